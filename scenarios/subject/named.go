@@ -3,17 +3,12 @@ package subject
 import (
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 )
 
 // Shipped is the name of the Raft that ships with raftsim, which a nil *Subject stands for.
 const Shipped = "raftsim"
-
-// What a subject may lack, as a scenario calls it.
-const (
-	PreVote     = "pre_vote"
-	CheckQuorum = "check_quorum"
-)
 
 // named is what a subject may be called: it stands in files, before its version.
 var named = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9.-]*$`)
@@ -30,10 +25,18 @@ func (s *Subject) Check() error {
 	case s.Boot == nil && s.Name != Shipped:
 		return fmt.Errorf("the subject %s has no Boot, which starts a node", s.Name)
 	}
-	for _, key := range s.Lacks {
-		if key != PreVote && key != CheckQuorum {
-			return fmt.Errorf("the subject %s lacks %q; only %s and %s can be lacking", s.Name, key, PreVote, CheckQuorum)
+	for _, feature := range s.Lacks {
+		if !slices.Contains(Features(), feature) {
+			return fmt.Errorf("subject %s: unknown feature %q; want one of %v", s.Name, feature, Features())
 		}
+	}
+	for _, fault := range slices.Concat(s.Tolerates, s.Excludes) {
+		if !slices.Contains(AllFaults(), fault) {
+			return fmt.Errorf("subject %s: unknown fault %q; want one of %v", s.Name, fault, AllFaults())
+		}
+	}
+	if err := s.Timing.check(); err != nil {
+		return fmt.Errorf("subject %s: %w", s.Name, err)
 	}
 	return nil
 }

@@ -43,11 +43,11 @@ func TestCheck(t *testing.T) {
 	require.NoError(t, (*subject.Subject)(nil).Check())
 	require.NoError(t, (&subject.Subject{Name: "my-raft", Version: "(devel) 0a1b", Boot: boot}).Check())
 	for says, s := range map[string]*subject.Subject{
-		`the subject's Name is ""`:                                                     {Boot: boot},
-		`the subject's Name is "my raft"`:                                              {Name: "my raft", Boot: boot},
-		`the Version of the subject x is "1\nseed"`:                                    {Name: "x", Version: "1\nseed", Boot: boot},
-		`the subject x lacks "prevote"; only pre_vote and check_quorum can be lacking`: {Name: "x", Boot: boot, Lacks: []string{"prevote"}},
-		`the subject x has no Boot`:                                                    {Name: "x"},
+		`the subject's Name is ""`:                  {Boot: boot},
+		`the subject's Name is "my raft"`:           {Name: "my raft", Boot: boot},
+		`the Version of the subject x is "1\nseed"`: {Name: "x", Version: "1\nseed", Boot: boot},
+		`unknown feature "prevote"`:                 {Name: "x", Boot: boot, Lacks: []string{"prevote"}},
+		`the subject x has no Boot`:                 {Name: "x"},
 	} {
 		require.ErrorContains(t, s.Check(), says)
 	}

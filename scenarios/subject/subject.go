@@ -31,11 +31,20 @@ type Subject struct {
 	Plain bool
 	// Unjudged names the invariants of [checker.Properties] that this Raft does not promise.
 	Unjudged []string
-	// Lacks names what this Raft does not have of the options of a scenario's cluster: pre_vote, check_quorum. Where a scenario has them, what it
-	// expects of leaders, counts and progress is not judged when it fails.
+	// Lacks names the [Features] that this Raft does not have. Generated scenarios do not use them, and scenarios that
+	// need them are skipped. If any other scenario uses one, its unmet expectations about leaders, counts and progress
+	// are reported as not checked.
 	Lacks []string
-	// stepped says that it is a [Stepped] core, which has a contract.
+	// Tolerates adds faults to the subject's fault model, which starts as [DefaultFaults], and Excludes removes faults
+	// from it. Generated scenarios stay within the model, and a failure after any other fault is labelled as outside it.
+	Tolerates, Excludes []Fault
+	// Timing is set if nodes ignore the timeouts that a scenario configures, or are slow to start.
+	Timing Timing
+
+	// stepped is true for a [Stepped] core, which has a contract.
 	stepped bool
+	// unimplemented, if not nil, returns the features whose interfaces a [Stepped] core does not implement.
+	unimplemented func() []string
 }
 
 // Ticks says whether its nodes have one timer for everything, which is [replica.TimerHeartbeat] and tells them that a tick has passed.
