@@ -10,9 +10,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"raftsim/scenarios/bench"
+	"raftsim/scenarios/internal/commands"
 )
 
-func benchCommand(s streams) *cobra.Command {
+func benchCommand(s commands.Streams) *cobra.Command {
 	var asJSON bool
 	names := make([]string, 0, 8)
 	about := &strings.Builder{}
@@ -50,7 +51,7 @@ else run meanwhile.
 	return cmd
 }
 
-func runBench(ctx context.Context, s streams, names []string, asJSON bool) error {
+func runBench(ctx context.Context, s commands.Streams, names []string, asJSON bool) error {
 	var loads []bench.Workload
 	for _, load := range bench.Workloads() {
 		if len(names) == 0 || slices.Contains(names, load.Name) {
@@ -63,7 +64,7 @@ func runBench(ctx context.Context, s streams, names []string, asJSON bool) error
 		if ctx.Err() != nil {
 			break
 		}
-		done := s.busy(load.Name)
+		done := s.Busy(load.Name)
 		f, err := load.Run()
 		done()
 		if err != nil {
@@ -71,7 +72,7 @@ func runBench(ctx context.Context, s streams, names []string, asJSON bool) error
 			break
 		}
 		measured = append(measured, f)
-		if asJSON && s.printJSON(f) != nil {
+		if asJSON && s.PrintJSON(f) != nil {
 			break
 		}
 	}
@@ -82,21 +83,21 @@ func runBench(ctx context.Context, s streams, names []string, asJSON bool) error
 	case failed != nil:
 		return failed
 	case len(measured) < len(loads):
-		s.sayf("interrupted after %d of %d workloads\n", len(measured), len(loads))
+		s.Sayf("interrupted after %d of %d workloads\n", len(measured), len(loads))
 	}
 	if len(measured) == 0 {
-		return exit(exitNothingRan)
+		return commands.Exit(commands.ExitNothingRan)
 	}
 	return nil
 }
 
-func printFigures(s streams, all []bench.Figures) {
+func printFigures(s commands.Streams, all []bench.Figures) {
 	names := []string{"workload"}
 	for _, f := range all {
 		names = append(names, f.Workload)
 	}
-	left := toTheLeft(names)
-	w := tabwriter.NewWriter(s.out, 0, 0, 2, ' ', tabwriter.AlignRight)
+	left := commands.ToTheLeft(names)
+	w := tabwriter.NewWriter(s.Out, 0, 0, 2, ' ', tabwriter.AlignRight)
 	fmt.Fprintln(w, left("workload")+"\tns/event\tvirtual s/CPU s\tcommits/s\tallocs/event\tallocs/commit\tseeds/CPU s\tMB/seed\t")
 	for _, f := range all {
 		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%.2f\t%.2f\t%s\t%s\t\n", left(f.Workload), number(f.NsPerEvent), number(f.VirtualSPerCPUS),

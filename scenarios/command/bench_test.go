@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"raftsim/scenarios/internal/commands"
 )
 
 func TestBench(t *testing.T) {
@@ -33,6 +35,6 @@ func TestBenchInterrupted(t *testing.T) {
 	ctx, interrupt := context.WithCancel(t.Context())
 	interrupt()
 	var out, err bytes.Buffer
-	require.Equal(t, 4, execute(ctx, []string{"bench", "idle-3", "load-3"}, streams{out: &out, err: &err}))
+	require.Equal(t, 4, commands.Execute(ctx, []string{"bench", "idle-3", "load-3"}, commands.Streams{Extension: extension(), Out: &out, Err: &err}))
 	require.Equal(t, "interrupted after 0 of 2 workloads\n", err.String())
 }

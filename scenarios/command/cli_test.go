@@ -12,6 +12,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"raftsim/scenarios/internal/commands"
 )
 
 var update = flag.Bool("update", false, "write the files in testdata that hold what is printed")
@@ -48,20 +50,16 @@ type said struct {
 // raftsim runs a command line, without a terminal.
 func raftsim(t *testing.T, args ...string) said {
 	t.Helper()
-	return raftsimReading(t, "", args...)
-}
-
-func raftsimReading(t *testing.T, in string, args ...string) said {
-	t.Helper()
-	var out, err bytes.Buffer
-	code := execute(t.Context(), args, streams{in: strings.NewReader(in), out: &out, err: &err, still: true})
-	return said{code, out.String(), err.String()}
+	return running(t.Context(), func(ctx context.Context, s commands.Streams) error {
+		return commands.Exit(commands.Execute(ctx, args, s))
+	})
 }
 
 // running runs one command's function, whose options a command line cannot give.
-func running(ctx context.Context, command func(context.Context, streams) error) said {
+func running(ctx context.Context, command func(context.Context, commands.Streams) error) said {
 	var out, err bytes.Buffer
-	code := codeOf(command(ctx, streams{in: strings.NewReader(""), out: &out, err: &err, still: true}))
+	s := commands.Streams{In: strings.NewReader(""), Out: &out, Err: &err, Still: true, Extension: extension()}
+	code := commands.CodeOf(command(ctx, s))
 	return said{code, out.String(), err.String()}
 }
 
@@ -88,29 +86,16 @@ expect:
   - {by: end, replicas: identical}
 `
 
-// impatient is one that passes with seeds 1, 2 and 5 and fails with 3 and 4.
-const impatient = `
-name: impatient
-duration: 2s
-cluster: {nodes: 3, election_timeout: 150ms..170ms, heartbeat: 50ms}
-network: {latency: 5ms..15ms}
-expect:
-  - {by: 300ms, leader: elected}
-`
-
 // records reads what --json printed: one object on every line, with the fields that are promised and no others.
-func records(t *testing.T, out string) []record {
+func records(t *testing.T, out string) []commands.Record {
 	t.Helper()
-	var all []record
+	var all []commands.Record
 	for line := range strings.Lines(out) {
-		var r record
+		var r commands.Record
 		d := json.NewDecoder(strings.NewReader(line))
 		d.DisallowUnknownFields()
 		require.NoError(t, d.Decode(&r), line)
 		require.False(t, d.More(), line)
-		var fields map[string]any
-		require.NoError(t, json.Unmarshal([]byte(line), &fields))
-		require.Len(t, fields, 15, line)
 		all = append(all, r)
 	}
 	return all
@@ -126,12 +111,4 @@ func golden(t *testing.T, path, got string) {
 	want, err := os.ReadFile(path)
 	require.NoError(t, err)
 	require.Equal(t, string(want), got, "go test ./scenarios/command -update writes the file anew")
-}
-
-// seedsOf are the seeds from 1 to n.
-func seedsOf(n uint64) seedFlags {
-	var f seedFlags
-	f.many.given = true
-	f.many.value = append(f.many.value, struct{ First, Last uint64 }{1, n})
-	return f
 }

@@ -15,6 +15,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"raftsim/scenarios/internal/commands"
 	"raftsim/scenarios/script"
 	"raftsim/scenarios/subject/wasi"
 	"raftsim/scenarios/subject/wasi/exec"
@@ -23,8 +24,8 @@ import (
 // execMemory is how much memory a program may have, all that WebAssembly has addresses for.
 const execMemory = 4 << 30
 
-func execCommand(s streams) *cobra.Command {
-	var seeds seedFlags
+func execCommand(s commands.Streams) *cobra.Command {
+	var seeds commands.SeedFlags
 	cmd := &cobra.Command{
 		Use:   "exec PROGRAM.wasm [ARG…]",
 		Short: "Play any program in virtual time, decided by a seed",
@@ -48,14 +49,14 @@ connections within the program work.`,
 			return nil
 		},
 		RunE: func(cmd *cobra.Command, args []string) error {
-			chosen, err := seeds.pick(script.Seeds{{First: 1, Last: 1}})
+			chosen, err := seeds.Pick(script.Seeds{{First: 1, Last: 1}})
 			if err != nil {
 				return err
 			}
 			return play(cmd.Context(), s, chosen, args)
 		},
 	}
-	seeds.add(cmd)
+	seeds.Add(cmd)
 	cmd.Flags().Lookup("seeds").Usage = "several seeds: 1..500, or 3,9 (default: seed 1)"
 	cmd.Flags().SetInterspersed(false) // what follows the program belongs to it
 	return cmd
@@ -68,7 +69,7 @@ type played struct {
 	out, err bytes.Buffer
 }
 
-func play(ctx context.Context, s streams, seeds script.Seeds, args []string) error {
+func play(ctx context.Context, s commands.Streams, seeds script.Seeds, args []string) error {
 	program, err := wasi.Open(args[0], execMemory)
 	if err != nil {
 		return err
@@ -79,20 +80,20 @@ func play(ctx context.Context, s streams, seeds script.Seeds, args []string) err
 	}
 	c := &exec.Command{
 		Program: program, Args: append([]string{filepath.Base(args[0])}, args[1:]...), Env: lasting(os.Environ()),
-		Dir: exec.GuestPath(dir), Files: exec.NewFiles(), In: exec.NewInput(s.in), Keep: keptFiles(dir, args[1:]),
+		Dir: exec.GuestPath(dir), Files: exec.NewFiles(), In: exec.NewInput(s.In), Keep: keptFiles(dir, args[1:]),
 	}
 	if seeds.Len() == 1 {
-		leaveSignals()
+		commands.LeaveSignals()
 		p := played{seed: seeds[0].First}
-		p.outcome = c.Run(p.seed, s.out, s.err)
+		p.outcome = c.Run(p.seed, s.Out, s.Err)
 		return concludeExec(s, c, args, &p, []*played{&p}, 1)
 	}
 	runs, shown := playAll(ctx, c, seeds)
 	if shown == nil {
-		return exit(exitInconclusive)
+		return commands.Exit(commands.ExitInconclusive)
 	}
-	_, _ = s.out.Write(shown.out.Bytes())
-	_, _ = s.err.Write(shown.err.Bytes())
+	_, _ = s.Out.Write(shown.out.Bytes())
+	_, _ = s.Err.Write(shown.err.Bytes())
 	return concludeExec(s, c, args, shown, runs, seeds.Len())
 }
 
@@ -138,7 +139,7 @@ func playAll(ctx context.Context, c *exec.Command, seeds script.Seeds) (failed [
 }
 
 // concludeExec says what failed and how to have it again, and passes on the exit code.
-func concludeExec(s streams, c *exec.Command, args []string, shown *played, runs []*played, seeds uint64) error {
+func concludeExec(s commands.Streams, c *exec.Command, args []string, shown *played, runs []*played, seeds uint64) error {
 	if err := shown.outcome.Keep(); err != nil {
 		return err
 	}
@@ -146,20 +147,20 @@ func concludeExec(s streams, c *exec.Command, args []string, shown *played, runs
 		return nil
 	}
 	if why := shown.outcome.Why(); shown.outcome.Code == 0 {
-		s.sayf("raftsim: %s failed after %v: %s\n", c.Args[0], shown.outcome.Lasted.Round(time.Millisecond), why)
+		s.Sayf("raftsim: %s failed after %v: %s\n", c.Args[0], shown.outcome.Lasted.Round(time.Millisecond), why)
 	}
 	if shown.outcome.Beyond {
-		s.sayf("A program for WASI can start no other and connect to none: only connections within it work.\n")
+		s.Sayf("A program for WASI can start no other and connect to none: only connections within it work.\n")
 	}
 	if seeds > 1 {
-		s.sayf("%d of %d seeds failed; above is seed %d\n", len(runs), seeds, shown.seed)
+		s.Sayf("%d of %d seeds failed; above is seed %d\n", len(runs), seeds, shown.seed)
 		for _, f := range byTest(runs) {
-			s.sayf("%s with seed %s\n  again: %s\n", f.test, listed(f.seeds), againLine(args, f.seeds[0]))
+			s.Sayf("%s with seed %s\n  again: %s\n", f.test, listed(f.seeds), againLine(args, f.seeds[0]))
 		}
 	} else {
-		s.sayf("  again: %s\n", againLine(args, shown.seed))
+		s.Sayf("  again: %s\n", againLine(args, shown.seed))
 	}
-	return exit(max(1, int(min(shown.outcome.Code, 125))))
+	return commands.Exit(max(1, int(min(shown.outcome.Code, 125))))
 }
 
 // lasting leaves out of an environment what differs from one terminal to the next, and would make another run of the same seed.

@@ -6,6 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"raftsim/scenarios/internal/commands"
 	"raftsim/scenarios/subject/wasi/guest"
 )
 
@@ -41,7 +42,7 @@ func TestExecFindsAFlakyTestAndHasItAgain(t *testing.T) {
 	program := guest.BuildTest(t, ".")
 
 	many := raftsim(t, "exec", "--seeds", "0..30", program, "-test.paniconexit0", "-test.timeout=10m0s", "-test.run=.")
-	require.Equal(t, exitViolation, many.code, many.err)
+	require.Equal(t, commands.ExitViolation, many.code, many.err)
 	require.Contains(t, many.out, "--- FAIL: TestLate")
 	require.Contains(t, many.err, "of 31 seeds failed; above is seed ")
 	require.Contains(t, many.err, "TestLate with seed ")
@@ -51,10 +52,10 @@ func TestExecFindsAFlakyTestAndHasItAgain(t *testing.T) {
 	seed := regexp.MustCompile(`above is seed (\d+)`).FindStringSubmatch(many.err)[1]
 	for range 2 {
 		one := raftsim(t, "exec", "--seed", seed, program, "-test.paniconexit0", "-test.timeout=10m0s", "-test.run=.")
-		require.Equal(t, exitViolation, one.code)
+		require.Equal(t, commands.ExitViolation, one.code)
 		require.Equal(t, many.out, one.out, "the same run")
 	}
 	calm := raftsim(t, "exec", "--seed", "0", program, "-test.v")
-	require.Equal(t, exitPass, calm.code, calm.out)
+	require.Equal(t, commands.ExitPass, calm.code, calm.out)
 	require.Contains(t, calm.out, "--- PASS: TestFine")
 }

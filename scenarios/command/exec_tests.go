@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"raftsim/scenarios/internal/commands"
 	"raftsim/scenarios/subject/wasi/exec"
 )
 
@@ -92,7 +93,7 @@ func againLine(args []string, seed uint64) string {
 	run := "raftsim exec --seed " + strconv.FormatUint(seed, 10)
 	if !slices.Contains(args, "-test.paniconexit0") { // which the go tool always gives
 		for _, a := range args {
-			run += " " + shellWord(a)
+			run += " " + commands.ShellWord(a)
 		}
 		return run
 	}
@@ -101,9 +102,9 @@ func againLine(args []string, seed uint64) string {
 	switch {
 	case err != nil:
 	case inModule(dir):
-		line += " -C " + shellWord(dir)
+		line += " -C " + commands.ShellWord(dir)
 	default: // it was given files
-		of = " " + shellWord(dir) + "/*.go"
+		of = " " + commands.ShellWord(dir) + "/*.go"
 	}
 	line += " test -exec '" + run + "'"
 	for _, a := range args[1:] {
@@ -118,7 +119,7 @@ func againLine(args []string, seed uint64) string {
 		case isTest:
 			line += " -" + flagWord(name)
 		default:
-			rest += " " + shellWord(a)
+			rest += " " + commands.ShellWord(a)
 		}
 	}
 	if rest != "" {
@@ -147,5 +148,5 @@ func flagWord(flag string) string {
 	if !ok {
 		return name
 	}
-	return name + "=" + shellWord(value)
+	return name + "=" + commands.ShellWord(value)
 }

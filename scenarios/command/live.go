@@ -14,21 +14,22 @@ import (
 	"github.com/spf13/cobra"
 
 	"raftsim/scenarios"
+	"raftsim/scenarios/internal/commands"
 	"raftsim/scenarios/live"
 	"raftsim/scenarios/script"
 )
 
 // liveFlags are those of `raftsim live`.
 type liveFlags struct {
-	seeds   seedFlags
+	seeds   commands.SeedFlags
 	json    bool
 	compose bool
-	slow    optional[int]
-	raftd   optional[string]
-	keep    optional[string]
+	slow    commands.Optional[int]
+	raftd   commands.Optional[string]
+	keep    commands.Optional[string]
 }
 
-func liveCommand(s streams) *cobra.Command {
+func liveCommand(s commands.Streams) *cobra.Command {
 	var f liveFlags
 	cmd := &cobra.Command{
 		Use:   "live FILE",
@@ -61,15 +62,15 @@ make image builds, and Docker with docker-compose or docker compose.`,
 			}
 			return nil
 		},
-		ValidArgsFunction: completeOneFile,
+		ValidArgsFunction: commands.CompleteOneFile,
 		RunE:              func(cmd *cobra.Command, args []string) error { return playLive(cmd.Context(), s, args[0], f) },
 	}
-	f.seeds.add(cmd)
+	f.seeds.Add(cmd)
 	cmd.Flags().Lookup("seeds").Usage = "several seeds: 1..5, or 3,9 (default: the first of the file's)"
 	cmd.Flags().BoolVar(&f.compose, "compose", false, "have the nodes be containers")
-	addOptional(cmd, &f.slow, "slow", "n", readCount(mostSlow), "stretch all times n-fold, for a machine that is slow or busy")
-	addFile(cmd, &f.raftd, "raftd", "the program of a node")
-	f.keep.kind, f.keep.read = "folder", func(text string) (string, error) {
+	commands.AddOptional(cmd, &f.slow, "slow", "n", commands.ReadCount(mostSlow), "stretch all times n-fold, for a machine that is slow or busy")
+	commands.AddFile(cmd, &f.raftd, "raftd", "the program of a node")
+	f.keep.Kind, f.keep.Read = "folder", func(text string) (string, error) {
 		if text == "" {
 			return "", errors.New("want the name of a folder")
 		}
@@ -83,20 +84,20 @@ make image builds, and Docker with docker-compose or docker compose.`,
 // mostSlow bounds --slow.
 const mostSlow = 1000
 
-func playLive(ctx context.Context, s streams, path string, f liveFlags) error {
-	if f.compose && f.raftd.given {
+func playLive(ctx context.Context, s commands.Streams, path string, f liveFlags) error {
+	if f.compose && f.raftd.Given {
 		return errors.New("--raftd is for processes; containers have the raftd of their image: give one of --compose and --raftd")
 	}
-	if f.raftd.given {
-		if _, err := exec.LookPath(f.raftd.value); err != nil {
-			return fmt.Errorf("--raftd %s: there is no such program", quoted(f.raftd.value))
+	if f.raftd.Given {
+		if _, err := exec.LookPath(f.raftd.Value); err != nil {
+			return fmt.Errorf("--raftd %s: there is no such program", commands.Quoted(f.raftd.Value))
 		}
 	}
-	file, err := loadOne(s, path)
+	file, err := commands.LoadOne(s, path)
 	if err != nil {
 		return err
 	}
-	seeds, err := f.seeds.pick(script.Seeds{{First: file.Scenario.Seeds[0].First, Last: file.Scenario.Seeds[0].First}})
+	seeds, err := f.seeds.Pick(script.Seeds{{First: file.Scenario.Seeds[0].First, Last: file.Scenario.Seeds[0].First}})
 	if err != nil {
 		return err
 	}
@@ -109,28 +110,28 @@ func playLive(ctx context.Context, s streams, path string, f liveFlags) error {
 	if err != nil {
 		return err
 	}
-	kept := f.keep.given
+	kept := f.keep.Given
 	defer func() {
 		if !kept {
 			os.RemoveAll(dir)
 		}
 	}()
-	o := live.Options{Raftd: f.raftd.value, Compose: f.compose, Slow: f.slow.value}
-	if !f.compose && !f.raftd.given {
-		built := s.busy("building raftd")
+	o := live.Options{Raftd: f.raftd.Value, Compose: f.compose, Slow: f.slow.Value}
+	if !f.compose && !f.raftd.Given {
+		built := s.Busy("building raftd")
 		o.Raftd, err = live.FindRaftd(ctx, dir)
 		built()
 		if err != nil {
 			return err
 		}
 	}
-	t := newTable([]scenarios.File{file})
+	t := commands.NewTable([]scenarios.File{file})
 	done := 0
 	verdicts := make(map[scenarios.Verdict]uint64)
 	interrupted := false
 	for seed := range seeds.All() {
 		o.Dir = filepath.Join(dir, fmt.Sprintf("seed-%d", seed))
-		played := s.busy(fmt.Sprintf("playing %s with real nodes, seed %d", file.Scenario.Name, seed))
+		played := s.Busy(fmt.Sprintf("playing %s with real nodes, seed %d", file.Scenario.Name, seed))
 		r, err := live.Play(ctx, file, seed, o)
 		played()
 		if interrupted = ctx.Err() != nil && (err != nil || r.Interrupted); interrupted {
@@ -141,46 +142,46 @@ func playLive(ctx context.Context, s streams, path string, f liveFlags) error {
 			return fmt.Errorf("%w\n  what there is to be seen of it: %s", err, o.Dir)
 		}
 		verdicts[r.Verdict]++
-		t.add(&r.Result)
+		t.Add(&r.Result)
 		done++
-		if f.json && s.printJSON(s.newLiveRecord(&r, f.again(&r.Result))) != nil {
+		if f.json && s.PrintJSON(newLiveRecord(s, &r, f.again(&r.Result))) != nil {
 			break // nobody hears what more runs have to say
 		}
-		if faults := faultList(r.Faults); faults != "" {
-			s.sayf("seed %d: faults that took effect: %s\n", seed, faults)
+		if faults := commands.FaultList(r.Faults); faults != "" {
+			s.Sayf("seed %d: faults that took effect: %s\n", seed, faults)
 		}
 		switch {
 		case r.Verdict != scenarios.Pass:
 			kept = true
-			s.sayf("%s\n  again: %s\n  its nodes' logs and what happened: %s\n", r.Line(), f.again(&r.Result), o.Dir)
-		case !f.keep.given:
+			s.Sayf("%s\n  again: %s\n  its nodes' logs and what happened: %s\n", r.Line(), f.again(&r.Result), o.Dir)
+		case !f.keep.Given:
 			os.RemoveAll(o.Dir)
 		}
 	}
 	if !f.json {
-		t.print(s)
+		t.Print(s)
 	}
-	t.printUntold(s)
-	s.sayf("not judged of real nodes: %s\n", strings.Join(live.Unwatched(), ", "))
-	code := codeFor(verdicts)
+	t.PrintUntold(s)
+	s.Sayf("not judged of real nodes: %s\n", strings.Join(live.Unwatched(), ", "))
+	code := commands.CodeFor(verdicts)
 	if interrupted {
-		s.sayf("interrupted after %d of %s\n", done, count(seeds.Len(), "run"))
-		if code == exitPass || code == exitNothingRan {
-			code = exitInconclusive
+		s.Sayf("interrupted after %d of %s\n", done, commands.Count(seeds.Len(), "run"))
+		if code == commands.ExitPass || code == commands.ExitNothingRan {
+			code = commands.ExitInconclusive
 		}
 	}
-	return end(code)
+	return commands.End(code)
 }
 
 // folder is where the runs keep what they have.
 func (f *liveFlags) folder() (string, error) {
-	if !f.keep.given {
+	if !f.keep.Given {
 		return os.MkdirTemp("", "raftsim-live-")
 	}
-	if names, err := os.ReadDir(f.keep.value); err == nil && len(names) > 0 {
-		return "", fmt.Errorf("--keep %s: there is something in that folder; give a new one", quoted(f.keep.value))
+	if names, err := os.ReadDir(f.keep.Value); err == nil && len(names) > 0 {
+		return "", fmt.Errorf("--keep %s: there is something in that folder; give a new one", commands.Quoted(f.keep.Value))
 	}
-	return f.keep.value, os.MkdirAll(f.keep.value, 0o777)
+	return f.keep.Value, os.MkdirAll(f.keep.Value, 0o777)
 }
 
 // again is the command that plays a run of the same draws, which is not the same run.
@@ -189,21 +190,21 @@ func (f *liveFlags) again(r *scenarios.Result) string {
 	if f.compose {
 		command += " --compose"
 	}
-	if f.slow.given {
-		command += fmt.Sprintf(" --slow %d", f.slow.value)
+	if f.slow.Given {
+		command += fmt.Sprintf(" --slow %d", f.slow.Value)
 	}
 	return command
 }
 
 // sayRefused prints why a scenario cannot be played with real nodes.
-func sayRefused(s streams, file scenarios.File, err error) error {
-	s.sayf("%v\n%s: %s cannot be played with real nodes; raftsim run plays it\n", err, s.called(), file.Path)
-	return exit(exitUsage)
+func sayRefused(s commands.Streams, file scenarios.File, err error) error {
+	s.Sayf("%v\n%s: %s cannot be played with real nodes; raftsim run plays it\n", err, s.Called(), file.Path)
+	return commands.Exit(commands.ExitUsage)
 }
 
 // newLiveRecord is the record of a run with real nodes, which has no fingerprint.
-func (s streams) newLiveRecord(r *live.Result, again string) record {
-	out := s.newRecord(&r.Result, again)
+func newLiveRecord(s commands.Streams, r *live.Result, again string) commands.Record {
+	out := s.NewRecord(&r.Result, again)
 	out.Fingerprint = ""
 	return out
 }

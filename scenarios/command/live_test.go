@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"raftsim/scenarios/internal/commands"
 )
 
 // raftd is the program of a node, built once.
@@ -78,7 +80,7 @@ func TestLiveFails(t *testing.T) {
 	require.Contains(t, got.out, "gentle        1     1          0             0      0            1s")
 
 	got = raftsim(t, "live", "bad.yaml", "--raftd", raftd, "--slow", "4")
-	require.Contains(t, []int{exitViolation, exitInconclusive}, got.code, "inconclusive where the machine is busy: %s", got.err)
+	require.Contains(t, []int{commands.ExitViolation, commands.ExitInconclusive}, got.code, "inconclusive where the machine is busy: %s", got.err)
 	require.Contains(t, got.err, "counts: ")
 	require.Contains(t, got.err, "  again: raftsim live bad.yaml --seed 5 --slow 4\n")
 	logs, err := filepath.Glob(filepath.Join(os.Getenv("TMPDIR"), "raftsim-live-*", "seed-5", "n1.log"))
@@ -104,7 +106,7 @@ func TestSignalEndsLive(t *testing.T) {
 	}, time.Minute, 20*time.Millisecond)
 	require.NoError(t, cmd.Process.Signal(os.Interrupt))
 	_ = cmd.Wait()
-	require.Equal(t, exitInconclusive, cmd.ProcessState.ExitCode(), err.String())
+	require.Equal(t, commands.ExitInconclusive, cmd.ProcessState.ExitCode(), err.String())
 	require.Contains(t, err.String(), "interrupted after 0 of 1 run")
 	// No node has the folder any more.
 	for _, n := range nodes {
@@ -123,7 +125,7 @@ func TestLiveRefuses(t *testing.T) {
 		"bad.yaml":           "bad.yaml:1:1: duration is missing\n",
 	} {
 		got := raftsim(t, "live", file, "--keep", "kept")
-		require.Equal(t, exitUsage, got.code)
+		require.Equal(t, commands.ExitUsage, got.code)
 		require.Empty(t, got.out)
 		require.Contains(t, got.err, says)
 		require.NoDirExists(t, "kept")

@@ -1,71 +1,30 @@
-// Package command is the testbed's command line as a package: [Main] is all that a program needs that tests a Raft.
+// Package command is the complete raftsim command line. It adds live, exec, mutants, bench and the flags that run
+// external programs to the commands of [raftsim/scenarios/cli], and therefore depends on gRPC, Prometheus and a
+// WebAssembly runtime.
 //
-//	package main
-//
-//	import (
-//		"raftsim/scenarios/command"
-//		"example.com/you/raft/undertest"
-//	)
-//
-//	func main() { command.Main(undertest.Subject()) }
-//
-// It has the commands run, replay, shrink, fuzz, merge, check, spec, schema, completion and help. What they print to be typed again names that
-// program as it was started ("go run ./cmd/mysim replay …"), and what they write names the subject and its version.
-//
-// Results go to stdout, words for people to stderr.
+// To test your own Raft, import [raftsim/scenarios/cli] instead: it offers a subject the same commands and compiles
+// less than half as many packages.
 package command
 
 import (
-	"context"
-	"errors"
-	"os"
-	"os/signal"
-	"syscall"
+	"github.com/spf13/cobra"
 
-	"raftsim/scenarios/apart"
-	"raftsim/scenarios/internal/collector"
+	"raftsim/scenarios/internal/commands"
 	"raftsim/scenarios/subject"
 )
 
-// Main runs the command line that the process was started with, and ends the process with its exit code. The subject is the Raft under
-// test; without one it is the Raft that ships, which has more commands.
-func Main(under ...*subject.Subject) {
-	collector.Seldom()
-	if len(under) == 1 && under[0] != nil && apart.Wanted() {
-		apart.Serve(under[0])
-	}
-	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
-	// After the first Ctrl-C what was found so far is printed; a second one ends the program at once.
-	context.AfterFunc(ctx, stop)
-	s := terminal(os.Stdin, os.Stdout, os.Stderr)
-	var err error
-	if s.program, err = programFor(under); err != nil {
-		s.sayf("raftsim: %v\n", err)
-		os.Exit(exitUsage)
-	}
-	if s.subject != nil {
-		s.elsewhere = apart.New(s.subject, nil).Play // the players end with this process
-	}
-	code := execute(ctx, os.Args[1:], s)
-	stop()
-	os.Exit(code)
-}
+// Main runs the process's command line and exits with its exit code. The optional subject is the Raft under test.
+// Without one, Main tests the built-in Raft and offers the additional commands.
+func Main(under ...*subject.Subject) { commands.Main(extension(), under...) }
 
-// programFor is this program, which tests one subject or the Raft that ships.
-func programFor(under []*subject.Subject) (program, error) {
-	switch len(under) {
-	case 0:
-		return thisProgram(shippedName), nil
-	case 1:
-		if under[0] == nil {
-			return programFor(nil)
-		}
-		p := thisProgram("")
-		p.subject = under[0]
-		return p, p.subject.Check()
+func extension() commands.Extension {
+	return commands.Extension{
+		Commands: func(s commands.Streams) []*cobra.Command {
+			return []*cobra.Command{liveCommand(s), execCommand(s), mutantsCommand(s), benchCommand(s)}
+		},
+		TakeSubject:     takeNode,
+		AddSubjectFlags: addNode,
+		BuildMutant:     buildMutant,
+		CompleteMutants: completeMutants,
 	}
-	return thisProgram(""), errors.New("command.Main takes one subject; write a program for each")
 }
-
-// leaveSignals gives Ctrl-C back its usual meaning, for a command that has nothing to show halfway.
-func leaveSignals() { signal.Reset(os.Interrupt, syscall.SIGTERM) }

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"raftsim/checker"
+	"raftsim/scenarios/internal/commands"
 	"raftsim/scenarios/mutants"
 )
 
@@ -18,11 +19,11 @@ import (
 type mutantsFlags struct {
 	list  bool
 	json  bool
-	hunts optional[int]
-	seeds optional[int]
+	hunts commands.Optional[int]
+	seeds commands.Optional[int]
 	// worlds is one of worldsWords, drawn how many seeds worlds are drawn from.
 	worlds string
-	drawn  optional[int]
+	drawn  commands.Optional[int]
 	dir    string
 	alone  bool
 	// minimal is the folder that catches are shrunk into, "" for none.
@@ -43,8 +44,8 @@ const (
 // worldsWords say what mutants are hunted with.
 var worldsWords = []string{"all", "shipped", "drawn"}
 
-func mutantsCommand(s streams) *cobra.Command {
-	f := mutantsFlags{hunts: optional[int]{value: usualHunts}, seeds: optional[int]{value: usualSeeds}, drawn: optional[int]{value: usualDrawn}}
+func mutantsCommand(s commands.Streams) *cobra.Command {
+	f := mutantsFlags{hunts: commands.Optional[int]{Value: usualHunts}, seeds: commands.Optional[int]{Value: usualSeeds}, drawn: commands.Optional[int]{Value: usualDrawn}}
 	cmd := &cobra.Command{
 		Use:   "mutants [NAME…]",
 		Short: "Hunt deliberately broken cores, to see that the checks find them",
@@ -92,9 +93,9 @@ What is built is kept in the user's cache folder. It needs Go and raftsim's sour
 	}
 	cmd.Flags().BoolVar(&f.list, "list", false, "print the name of each mutant and what it breaks, and hunt nothing")
 	cmd.Flags().BoolVar(&f.json, "json", false, "print one JSON object a mutant, and no table")
-	addOptional(cmd, &f.hunts, "hunts", "n", readCount(mostHunts), "how many times each is hunted, with seeds of its own (default: 10)")
-	addOptional(cmd, &f.seeds, "most-seeds", "n", readCount(mutants.SeedsPerHunt), "how many seeds a hunt tries with shipped scenarios (default: 30)")
-	addOptional(cmd, &f.drawn, "most-drawn", "n", readCount(mostDrawn), "how many seeds a hunt draws worlds from (default: 2000)")
+	commands.AddOptional(cmd, &f.hunts, "hunts", "n", commands.ReadCount(mostHunts), "how many times each is hunted, with seeds of its own (default: 10)")
+	commands.AddOptional(cmd, &f.seeds, "most-seeds", "n", commands.ReadCount(mutants.SeedsPerHunt), "how many seeds a hunt tries with shipped scenarios (default: 30)")
+	commands.AddOptional(cmd, &f.drawn, "most-drawn", "n", commands.ReadCount(mostDrawn), "how many seeds a hunt draws worlds from (default: 2000)")
 	cmd.Flags().StringVar(&f.worlds, "worlds", worldsWords[0], "what to hunt with: "+strings.Join(worldsWords, ", "))
 	_ = cmd.RegisterFlagCompletionFunc("worlds", cobra.FixedCompletions(worldsWords, cobra.ShellCompDirectiveNoFileComp))
 	cmd.Flags().StringVar(&f.dir, "dir", "", "hunt the mutants in this `folder` instead of those that ship")
@@ -109,8 +110,8 @@ What is built is kept in the user's cache folder. It needs Go and raftsim's sour
 
 // fit says what keeps any hunt from beginning.
 func (f *mutantsFlags) fit() error {
-	if mutated != "" {
-		return fmt.Errorf("this raftsim has the fault %s in it: mutants are hunted with one without", mutated)
+	if commands.Mutated != "" {
+		return fmt.Errorf("this raftsim has the fault %s in it: mutants are hunted with one without", commands.Mutated)
 	}
 	if f.json && f.markdown {
 		return errors.New("--json prints objects and no table; give one of it and --markdown")
@@ -121,7 +122,7 @@ func (f *mutantsFlags) fit() error {
 	return nil
 }
 
-func huntMutants(ctx context.Context, s streams, names []string, f mutantsFlags) error {
+func huntMutants(ctx context.Context, s commands.Streams, names []string, f mutantsFlags) error {
 	if err := f.fit(); err != nil {
 		return err
 	}
@@ -139,40 +140,40 @@ func huntMutants(ctx context.Context, s streams, names []string, f mutantsFlags)
 	if err != nil {
 		return err
 	}
-	p := &hunt{s: s, f: f, total: len(all) * f.hunts.value}
-	p.pulse = s.pulse(p.text)
-	defer p.stop()
+	p := &hunt{s: s, f: f, total: len(all) * f.hunts.Value}
+	p.Pulse = s.Pulse(p.text)
+	defer p.Stop()
 	for _, m := range all {
 		h, err := p.hunter(c, m)
 		if err != nil {
 			return err
 		}
-		p.update(func() { p.mutant = m.Name })
+		p.Update(func() { p.mutant = m.Name })
 		score, err := h.Hunt(ctx, m)
 		if ctx.Err() != nil {
 			break
 		}
 		if err != nil {
-			p.aside(func() { s.sayf("raftsim: %v\n", err) })
+			p.Aside(func() { s.Sayf("raftsim: %v\n", err) })
 			p.broken = append(p.broken, m.Name)
 			continue
 		}
 		if score.Errors > 0 {
-			p.aside(func() {
-				s.sayf("%s: %s of it told nothing, but showed a fault of the testbed\n", m.Name, count(score.Errors, "run"))
+			p.Aside(func() {
+				s.Sayf("%s: %s of it told nothing, but showed a fault of the testbed\n", m.Name, commands.Count(score.Errors, "run"))
 			})
 		}
 		p.scores = append(p.scores, score)
 		if f.json {
 			var unheard error
-			if p.aside(func() { unheard = s.printJSON(score) }); unheard != nil {
+			if p.Aside(func() { unheard = s.PrintJSON(score) }); unheard != nil {
 				break // nobody hears what more have to say
 			}
 		}
 	}
-	p.stop()
+	p.Stop()
 	if ctx.Err() != nil {
-		s.sayf("interrupted after %d of %d mutants\n", len(p.scores), len(all))
+		s.Sayf("interrupted after %d of %d mutants\n", len(p.scores), len(all))
 	}
 	return p.conclude(len(all))
 }
@@ -234,8 +235,8 @@ func named(all []*mutants.Mutant, names []string, dir string) ([]*mutants.Mutant
 
 // hunt is `raftsim mutants` under way.
 type hunt struct {
-	*pulse
-	s           streams
+	*commands.Pulse
+	s           commands.Streams
 	f           mutantsFlags
 	total, done int
 	missed      int
@@ -251,8 +252,8 @@ func (p *hunt) hunter(c *mutants.Checkout, m *mutants.Mutant) (*mutants.Hunter, 
 	if err != nil {
 		return nil, err
 	}
-	h := &mutants.Hunter{Checkout: c, Worlds: worlds, Hunts: p.f.hunts.value, Seeds: uint64(p.f.seeds.value),
-		Weigh: !p.f.alone, Minimal: p.f.minimal, DrawnSeeds: uint64(p.f.drawn.value)}
+	h := &mutants.Hunter{Checkout: c, Worlds: worlds, Hunts: p.f.hunts.Value, Seeds: uint64(p.f.seeds.Value),
+		Weigh: !p.f.alone, Minimal: p.f.minimal, DrawnSeeds: uint64(p.f.drawn.Value)}
 	if h.Drawn, err = mutants.Drawn(); err != nil {
 		return nil, err
 	}
@@ -271,15 +272,15 @@ func (p *hunt) hunter(c *mutants.Checkout, m *mutants.Mutant) (*mutants.Hunter, 
 		}
 	}
 	h.Each = func(_ *mutants.Mutant, _ int, caught *mutants.Catch) {
-		p.update(func() {
+		p.Update(func() {
 			p.done++
 			if !caught.Caught {
 				p.missed++
 			}
 		})
 		for _, replay := range caught.Alarms {
-			p.aside(func() {
-				p.s.sayf("this does not count as a catch, since the Raft without the fault fails as well; see why: %s\n", replay)
+			p.Aside(func() {
+				p.s.Sayf("this does not count as a catch, since the Raft without the fault fails as well; see why: %s\n", replay)
 			})
 		}
 	}
@@ -297,12 +298,12 @@ const mostReplays = 10
 // sayReplays prints how to look at the first catch of each.
 func (p *hunt) sayReplays() {
 	if len(p.scores) > mostReplays {
-		p.s.sayf("--json prints for each the command that replays its first catch\n")
+		p.s.Sayf("--json prints for each the command that replays its first catch\n")
 		return
 	}
 	for k := range p.scores {
 		if r := &p.scores[k]; r.Replay != "" {
-			p.s.sayf("%s, first catch: %s\n", r.Mutant, r.Replay)
+			p.s.Sayf("%s, first catch: %s\n", r.Mutant, r.Replay)
 		}
 	}
 }
@@ -316,24 +317,24 @@ func (p *hunt) conclude(wanted int) error {
 		}
 	}
 	if !p.f.json && len(p.scores) > 0 {
-		printBoard(p.s.out, p.scores, p.f.minimal != "", p.f.markdown)
+		printBoard(p.s.Out, p.scores, p.f.minimal != "", p.f.markdown)
 		p.sayReplays()
 	}
 	if len(survivors) > 0 {
-		p.s.sayf("survived: %s\n", strings.Join(survivors, ", "))
+		p.s.Sayf("survived: %s\n", strings.Join(survivors, ", "))
 	}
 	if len(p.broken) > 0 {
-		p.s.sayf("not hunted: %s\n", strings.Join(p.broken, ", "))
+		p.s.Sayf("not hunted: %s\n", strings.Join(p.broken, ", "))
 	}
 	switch {
 	case len(survivors) > 0:
-		return exit(exitViolation)
+		return commands.Exit(commands.ExitViolation)
 	case len(p.broken) > 0:
-		return exit(exitUsage)
+		return commands.Exit(commands.ExitUsage)
 	case len(p.scores) == 0:
-		return exit(exitNothingRan)
+		return commands.Exit(commands.ExitNothingRan)
 	case len(p.scores) < wanted:
-		return exit(exitInconclusive) // the rest may survive
+		return commands.Exit(commands.ExitInconclusive) // the rest may survive
 	}
 	return nil
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"raftsim/scenarios/fuzz"
+	"raftsim/scenarios/internal/commands"
 	"raftsim/scenarios/mutants"
 	"raftsim/scenarios/mutants/auto"
 )
@@ -21,10 +22,10 @@ import (
 // autoFlags are those of `raftsim mutants --auto` alone.
 type autoFlags struct {
 	on        bool
-	sample    optional[int]
-	shard     optional[fuzz.Shard]
-	resume    optional[string]
-	survivors optional[string]
+	sample    commands.Optional[int]
+	shard     commands.Optional[fuzz.Shard]
+	resume    commands.Optional[string]
+	survivors commands.Optional[string]
 }
 
 // What a change is hunted with unless it is said otherwise. There are thousands of them.
@@ -39,11 +40,11 @@ const (
 
 func (a *autoFlags) add(cmd *cobra.Command) {
 	cmd.Flags().BoolVar(&a.on, "auto", false, "break these packages of the core by rule, everywhere (default: all of it)")
-	addOptional(cmd, &a.sample, "sample", "n", readCount(mostSample), "with --auto, hunt no more than so many changes of each package, drawn once for all")
-	addOptional(cmd, &a.shard, "shard", "k/n", fuzz.ParseShard, "with --auto, hunt this part of the changes, such as 3/50")
-	addFile(cmd, &a.resume, "resume", "with --auto, go on with this file of results; it is begun when it is not there")
-	addFile(cmd, &a.survivors, "survivors", "with --auto, write each survivor as a mutant into this folder, for --mutant")
-	a.survivors.kind = "folder"
+	commands.AddOptional(cmd, &a.sample, "sample", "n", commands.ReadCount(mostSample), "with --auto, hunt no more than so many changes of each package, drawn once for all")
+	commands.AddOptional(cmd, &a.shard, "shard", "k/n", fuzz.ParseShard, "with --auto, hunt this part of the changes, such as 3/50")
+	commands.AddFile(cmd, &a.resume, "resume", "with --auto, go on with this file of results; it is begun when it is not there")
+	commands.AddFile(cmd, &a.survivors, "survivors", "with --auto, write each survivor as a mutant into this folder, for --mutant")
+	a.survivors.Kind = "folder"
 }
 
 // fit refuses flags that say nothing with --auto, and those that say nothing without.
@@ -65,7 +66,7 @@ func (a *autoFlags) fit(cmd *cobra.Command, on bool) error {
 }
 
 // huntChanges is `raftsim mutants --auto`.
-func huntChanges(ctx context.Context, s streams, args []string, f mutantsFlags) error {
+func huntChanges(ctx context.Context, s commands.Streams, args []string, f mutantsFlags) error {
 	if err := f.fit(); err != nil {
 		return err
 	}
@@ -83,7 +84,7 @@ func huntChanges(ctx context.Context, s streams, args []string, f mutantsFlags) 
 	if c.Sound, err = os.Executable(); err != nil {
 		return err
 	}
-	done := s.busy("reading the sources")
+	done := s.Busy("reading the sources")
 	k, err := c.Compiler(ctx)
 	var woven *auto.Woven
 	if err == nil {
@@ -94,8 +95,8 @@ func huntChanges(ctx context.Context, s streams, args []string, f mutantsFlags) 
 		return err
 	}
 	results := &auto.Results{Known: map[string]auto.Result{}}
-	if f.auto.resume.given {
-		if results, err = auto.Resume(f.auto.resume.value, woven); err != nil {
+	if f.auto.resume.Given {
+		if results, err = auto.Resume(f.auto.resume.Value, woven); err != nil {
 			return err
 		}
 	}
@@ -106,8 +107,8 @@ func huntChanges(ctx context.Context, s streams, args []string, f mutantsFlags) 
 
 // changes is `raftsim mutants --auto` under way.
 type changes struct {
-	*pulse
-	s       streams
+	*commands.Pulse
+	s       commands.Streams
 	f       *mutantsFlags
 	c       *mutants.Checkout
 	woven   *auto.Woven
@@ -119,11 +120,11 @@ type changes struct {
 // hunter returns how a change is hunted.
 func (h *changes) hunter() (*mutants.Hunter, error) {
 	one := &mutants.Hunter{Checkout: h.c, Hunts: 1, Seeds: autoSeeds, DrawnSeeds: autoDrawn, Patience: autoPatience}
-	if h.f.seeds.given {
-		one.Seeds = uint64(h.f.seeds.value)
+	if h.f.seeds.Given {
+		one.Seeds = uint64(h.f.seeds.Value)
 	}
-	if h.f.drawn.given {
-		one.DrawnSeeds = uint64(h.f.drawn.value)
+	if h.f.drawn.Given {
+		one.DrawnSeeds = uint64(h.f.drawn.Value)
 	}
 	var err error
 	if h.f.worlds != "drawn" {
@@ -143,15 +144,15 @@ func (h *changes) hunt(ctx context.Context) error {
 	var all []auto.Result
 	picked := map[string]*auto.Change{}
 	var sample map[int]bool
-	if n := h.f.auto.sample; n.given {
-		sample = h.woven.Sample(n.value)
+	if n := h.f.auto.sample; n.Given {
+		sample = h.woven.Sample(n.Value)
 	}
 	for i := range h.woven.Changes {
 		c := &h.woven.Changes[i]
 		if sample != nil && !sample[c.Number] {
 			continue
 		}
-		if s := h.f.auto.shard; s.given && uint64(i)%s.value.Total != s.value.Index {
+		if s := h.f.auto.shard; s.Given && uint64(i)%s.Value.Total != s.Value.Index {
 			continue
 		}
 		name := c.Name()
@@ -165,8 +166,8 @@ func (h *changes) hunt(ctx context.Context) error {
 		}
 	}
 	h.total = len(todo)
-	h.pulse = h.s.pulse(h.text)
-	defer h.stop()
+	h.Pulse = h.s.Pulse(h.text)
+	defer h.Stop()
 	if len(todo) > 0 {
 		hunter, err := h.hunter()
 		if err != nil {
@@ -188,7 +189,7 @@ func (h *changes) hunt(ctx context.Context) error {
 			if err != nil {
 				return err
 			}
-			h.update(func() {
+			h.Update(func() {
 				h.done++
 				if r.Verdict == auto.Survived || r.Verdict == auto.Unreached {
 					h.survived++
@@ -197,15 +198,15 @@ func (h *changes) hunt(ctx context.Context) error {
 			all = append(all, r)
 			if h.f.json {
 				var unheard error
-				if h.aside(func() { unheard = h.s.printJSON(r) }); unheard != nil {
+				if h.Aside(func() { unheard = h.s.PrintJSON(r) }); unheard != nil {
 					break // nobody hears what more there is to say
 				}
 			}
 		}
 	}
-	h.stop()
+	h.Stop()
 	if ctx.Err() != nil {
-		h.s.sayf("interrupted after %d of %d changes\n", h.done, h.total)
+		h.s.Sayf("interrupted after %d of %d changes\n", h.done, h.total)
 	}
 	return h.conclude(all, picked)
 }
@@ -221,17 +222,17 @@ func (h *changes) conclude(all []auto.Result, picked map[string]*auto.Change) er
 	if !h.f.json {
 		printScores(h.s, all, h.f.markdown)
 		for _, r := range survivors {
-			h.s.printf("%s %s:%d: %s\n", r.Verdict, r.File, r.Line, strings.TrimPrefix(r.Change, r.File+" "))
+			h.s.Printf("%s %s:%d: %s\n", r.Verdict, r.File, r.Line, strings.TrimPrefix(r.Change, r.File+" "))
 		}
 	}
-	if h.f.auto.survivors.given {
+	if h.f.auto.survivors.Given {
 		for _, r := range survivors {
 			name, text, err := picked[r.Change].Mutant(h.c.Root)
 			if err == nil {
-				err = os.MkdirAll(h.f.auto.survivors.value, 0o777)
+				err = os.MkdirAll(h.f.auto.survivors.Value, 0o777)
 			}
 			if err == nil {
-				err = os.WriteFile(filepath.Join(h.f.auto.survivors.value, name), text, 0o666)
+				err = os.WriteFile(filepath.Join(h.f.auto.survivors.Value, name), text, 0o666)
 			}
 			if err != nil {
 				return err
@@ -240,34 +241,34 @@ func (h *changes) conclude(all []auto.Result, picked map[string]*auto.Change) er
 	}
 	switch {
 	case len(survivors) > 0:
-		return exit(exitViolation)
+		return commands.Exit(commands.ExitViolation)
 	case h.done < h.total:
-		return exit(exitUnfinished)
+		return commands.Exit(commands.ExitUnfinished)
 	}
 	return nil
 }
 
 // printScores prints the table of files.
-func printScores(s streams, all []auto.Result, markdown bool) {
+func printScores(s commands.Streams, all []auto.Result, markdown bool) {
 	files, sum := auto.Sum(all)
 	sum.File = "all"
-	rows := [][]cell{plainCells("file", "changes", "equivalent", "killed", "by tests alone", "survived", "never reached", "score")}
+	rows := [][]commands.Cell{commands.PlainCells("file", "changes", "equivalent", "killed", "by tests alone", "survived", "never reached", "score")}
 	for _, f := range append(files, sum) {
 		permille := f.Permille()
-		rows = append(rows, plainCells(f.File, fmt.Sprint(f.Counted()+f.Equivalent), fmt.Sprint(f.Equivalent), fmt.Sprint(f.Killed),
+		rows = append(rows, commands.PlainCells(f.File, fmt.Sprint(f.Counted()+f.Equivalent), fmt.Sprint(f.Equivalent), fmt.Sprint(f.Killed),
 			fmt.Sprint(f.Tested), fmt.Sprint(f.Survived), fmt.Sprint(f.Unreached), fmt.Sprintf("%d.%d%%", permille/10, permille%10)))
 	}
 	if !markdown {
-		printCells(s, rows)
+		commands.PrintCells(s, rows)
 		return
 	}
 	for i, row := range rows {
 		for _, c := range row {
-			s.printf("| %s ", c.text)
+			s.Printf("| %s ", c.Text)
 		}
-		s.printf("|\n")
+		s.Printf("|\n")
 		if i == 0 {
-			s.printf("%s|\n", strings.Repeat("| --- ", len(row)))
+			s.Printf("%s|\n", strings.Repeat("| --- ", len(row)))
 		}
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"raftsim/scenarios/internal/commands"
 	"raftsim/scenarios/mutants"
 )
 
@@ -19,7 +20,7 @@ type listedMutant struct {
 }
 
 // listMutants is `raftsim mutants --list`: it builds and hunts nothing.
-func listMutants(cmd *cobra.Command, s streams, names []string, f mutantsFlags) error {
+func listMutants(cmd *cobra.Command, s commands.Streams, names []string, f mutantsFlags) error {
 	var idle error
 	cmd.Flags().Visit(func(flag *pflag.Flag) {
 		if idle == nil && !slices.Contains([]string{"list", "json", "dir"}, flag.Name) {
@@ -39,12 +40,12 @@ func listMutants(cmd *cobra.Command, s streams, names []string, f mutantsFlags) 
 	}
 	for _, m := range all {
 		if f.json {
-			if err := s.printJSON(listedMutant{m.Name, m.About, m.Source, m.Property}); err != nil {
+			if err := s.PrintJSON(listedMutant{m.Name, m.About, m.Source, m.Property}); err != nil {
 				return err
 			}
 			continue
 		}
-		fmt.Fprintf(s.out, "%s\n  %s\n", m.Name, m.About)
+		fmt.Fprintf(s.Out, "%s\n  %s\n", m.Name, m.About)
 	}
 	return nil
 }

@@ -12,7 +12,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"raftsim/scenarios"
+	"raftsim/scenarios/internal/commands"
 	"raftsim/scenarios/mutants"
 )
 
@@ -90,7 +90,7 @@ func TestMutantFlag(t *testing.T) {
 	if testing.Short() {
 		t.Skip("builds a raftsim")
 	}
-	run := func(args ...string) (record, int) {
+	run := func(args ...string) (commands.Record, int) {
 		cmd := process(t, args...)
 		var out strings.Builder
 		cmd.Stdout, cmd.Stderr = &out, os.Stderr
@@ -113,20 +113,6 @@ func TestMutantFlag(t *testing.T) {
 	require.Equal(t, broken.Detail, again.Detail)
 }
 
-func TestReplayLinesCarryTheMutant(t *testing.T) {
-	r := &scenarios.Result{File: "x.yaml", Seed: 7}
-	for argument, want := range map[string]string{
-		"":                 "raftsim replay x.yaml --seed 7",
-		"quorum-third":     "raftsim replay x.yaml --seed 7 --mutant quorum-third",
-		"../my/own.mutant": "raftsim replay x.yaml --seed 7 --mutant ../my/own.mutant",
-		"my own.mutant":    "raftsim replay x.yaml --seed 7 --mutant 'my own.mutant'",
-		"it's.mutant":      `raftsim replay x.yaml --seed 7 --mutant 'it'\''s.mutant'`,
-	} {
-		f := mutantFlag{argument: argument}
-		require.Equal(t, want, f.replay(r))
-	}
-}
-
 // Hunts that were interrupted have not seen every mutant caught.
 func TestInterruptedHuntsAreInconclusive(t *testing.T) {
 	caught, survived := mutants.Score{Hunts: 1, Caught: true}, mutants.Score{Hunts: 1, Missed: 1}
@@ -135,12 +121,14 @@ func TestInterruptedHuntsAreInconclusive(t *testing.T) {
 		wanted int
 		code   int
 	}{
-		{nil, 2, exitNothingRan},
-		{[]mutants.Score{caught}, 2, exitInconclusive},
-		{[]mutants.Score{survived}, 2, exitViolation},
-		{[]mutants.Score{caught, caught}, 2, exitPass},
+		{nil, 2, commands.ExitNothingRan},
+		{[]mutants.Score{caught}, 2, commands.ExitInconclusive},
+		{[]mutants.Score{survived}, 2, commands.ExitViolation},
+		{[]mutants.Score{caught, caught}, 2, commands.ExitPass},
 	} {
-		got := running(t.Context(), func(_ context.Context, s streams) error { return (&hunt{s: s, scores: c.scores}).conclude(c.wanted) })
+		got := running(t.Context(), func(_ context.Context, s commands.Streams) error {
+			return (&hunt{s: s, scores: c.scores}).conclude(c.wanted)
+		})
 		require.Equal(t, c.code, got.code)
 	}
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"raftsim/scenarios/internal/commands"
 	"raftsim/scenarios/subject/wasi/guest"
 )
 
@@ -23,7 +24,7 @@ func TestWhatIsNoProgramForWASI(t *testing.T) {
 		"missing.wasm": "missing.wasm: no such file",
 	} {
 		got := raftsim(t, "run", "--node", file, "leader-failure")
-		require.Equal(t, exitUsage, got.code)
+		require.Equal(t, commands.ExitUsage, got.code)
 		require.Contains(t, got.err, says)
 		require.Contains(t, raftsim(t, "exec", file).err, says)
 	}
@@ -37,7 +38,7 @@ func TestWhatIsNoProgramForWASI(t *testing.T) {
 		{[]string{"exec"}, "exec takes a program"},
 	} {
 		got := raftsim(t, c.args...)
-		require.Equal(t, exitUsage, got.code)
+		require.Equal(t, commands.ExitUsage, got.code)
 		require.Contains(t, got.err, c.says)
 	}
 }
@@ -59,11 +60,11 @@ func TestEveryLineNamesTheNode(t *testing.T) {
 	inFolder(t, map[string]string{"crashing.yaml": crashing})
 	require.NoError(t, os.Link(program, "a node.wasm"))
 	got := raftsim(t, "run", "--node", "a node.wasm", "crashing.yaml", "--seeds", "1..2")
-	require.Equal(t, exitViolation, got.code, got.err)
+	require.Equal(t, commands.ExitViolation, got.code, got.err)
 	require.Contains(t, got.err, "replay: raftsim replay --node 'a node.wasm' crashing.yaml --seed 1\n")
 	require.Contains(t, got.err, "shrink: raftsim shrink --node 'a node.wasm' crashing.yaml --seed 1\n")
 	got = raftsim(t, "replay", "--node=a node.wasm", "crashing.yaml", "--seed", "1")
-	require.Equal(t, exitViolation, got.code, got.err)
+	require.Equal(t, commands.ExitViolation, got.code, got.err)
 	require.Regexp(t, `client \d .* after client \d had been told that \S+ was written
 what led to it:
 (.*\n)+ .* n1 answers client \d: .*

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"text/tabwriter"
 
+	"raftsim/scenarios/internal/commands"
 	"raftsim/scenarios/mutants"
 )
 
@@ -48,7 +49,7 @@ func without(r *mutants.Score) string {
 	case w == nil:
 		return "-"
 	case w.Next == "":
-		return fmt.Sprintf("missed in %s", count(w.Seeds, "seed"))
+		return fmt.Sprintf("missed in %s", commands.Count(w.Seeds, "seed"))
 	default:
 		return fmt.Sprintf("%s, %d", w.Next, w.Seeds)
 	}
@@ -59,7 +60,7 @@ func shrunk(r *mutants.Score) []string {
 	if r.Shrunk == nil {
 		return []string{"-", "-"}
 	}
-	return []string{entriesOf(r.Shrunk.Entries) + ", " + count(uint64(r.Shrunk.Nodes), "node"), fmt.Sprintf("%.1fs", r.Shrunk.CPU)}
+	return []string{commands.EntriesOf(r.Shrunk.Entries) + ", " + commands.Count(uint64(r.Shrunk.Nodes), "node"), fmt.Sprintf("%.1fs", r.Shrunk.CPU)}
 }
 
 // firers names the properties that were violated, that of most hunts first.

@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"raftsim/scenarios/internal/commands"
 )
 
 // A wrong command line is told in one line that says what to do, on stderr, with exit code 2, and nothing is done.
@@ -143,7 +145,7 @@ func TestHelp(t *testing.T) {
 func TestVersion(t *testing.T) {
 	got := raftsim(t, "--version")
 	require.Zero(t, got.code)
-	require.Equal(t, "raftsim version "+source()+"\n", got.out) // as a trace says it
+	require.Equal(t, "raftsim version "+commands.Source()+"\n", got.out) // as a trace says it
 }
 
 func TestCompletionScripts(t *testing.T) {

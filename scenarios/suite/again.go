@@ -77,12 +77,13 @@ func onlyProgram(root, list string) string {
 	for line := range strings.Lines(list) {
 		line = strings.TrimRight(line, "\r\n")
 		imported, is := strings.CutPrefix(line, "\t")
+		entryPoint := imported == "raftsim/scenarios/cli" || imported == "raftsim/scenarios/command"
 		switch {
 		case !is:
 			dir = line
-		case imported == "raftsim/scenarios/command" && found != "":
+		case entryPoint && found != "":
 			return ""
-		case imported == "raftsim/scenarios/command":
+		case entryPoint:
 			found = dir
 		}
 	}

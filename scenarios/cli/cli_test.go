@@ -1,0 +1,19 @@
+package cli_test
+
+import (
+	"os/exec"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
+
+func TestAdaptersImportNoHeavyDependencies(t *testing.T) {
+	out, err := exec.Command("go", "list", "-deps", "raftsim/scenarios/cli", "raftsim/scenarios/suite").Output()
+	require.NoError(t, err)
+	packages := strings.Fields(string(out))
+	require.Contains(t, packages, "raftsim/scenarios/fuzz")
+	for _, name := range packages {
+		require.NotRegexp(t, `grpc|protobuf|prometheus|wazero|testify|^go/types$|^net/http$`, name)
+	}
+}

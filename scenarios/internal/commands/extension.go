@@ -1,0 +1,44 @@
+package commands
+
+import (
+	"context"
+	"regexp"
+	"strings"
+
+	"github.com/spf13/cobra"
+)
+
+// Extension adds the features that have heavy dependencies. Any field may be nil.
+type Extension struct {
+	// Commands returns the additional commands of a program without a subject of its own.
+	Commands func(Streams) []*cobra.Command
+	// TakeSubject removes the flags that select a subject, such as --node, from a command line before it is parsed.
+	// It returns the streams with Subject and SubjectFlags set.
+	TakeSubject func(s Streams, args []string) (Streams, []string, error)
+	// AddSubjectFlags declares those flags on a command, for help and completion.
+	AddSubjectFlags func(*cobra.Command)
+	// BuildMutant builds raftsim with the mutant that a name or path selects, and returns the executable's path.
+	BuildMutant func(ctx context.Context, s Streams, mutant string) (string, error)
+	// CompleteMutants completes the value of --mutant.
+	CompleteMutants cobra.CompletionFunc
+}
+
+// SubjectCommands are the commands that accept the flags that select a subject.
+var SubjectCommands = []string{"run", "replay", "shrink", "fuzz"}
+
+// addSubjectFlags declares the flags that select a subject, unless the program was built with one.
+func addSubjectFlags(cmd *cobra.Command, s Streams) {
+	if s.Extension.AddSubjectFlags != nil && (s.Subject == nil || s.SubjectFlags != "") {
+		s.Extension.AddSubjectFlags(cmd)
+	}
+}
+
+var subjectCommand = regexp.MustCompile("(^|[\\s\"'(`])(raftsim (?:" + strings.Join(SubjectCommands, "|") + `))\b`)
+
+// withSubjectFlags adds SubjectFlags to every command in text that accepts them.
+func (p program) withSubjectFlags(text string) string {
+	if p.SubjectFlags == "" {
+		return text
+	}
+	return subjectCommand.ReplaceAllString(text, "${1}${2} "+strings.ReplaceAll(p.SubjectFlags, "$", "$$"))
+}

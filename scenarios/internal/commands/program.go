@@ -1,0 +1,169 @@
+package commands
+
+import (
+	"os"
+	"os/exec"
+	"path"
+	"path/filepath"
+	"regexp"
+	"runtime/debug"
+	"slices"
+	"strings"
+
+	"golang.org/x/mod/modfile"
+
+	"raftsim/scenarios"
+	"raftsim/scenarios/subject"
+)
+
+// shippedName is what the program is called that has the shipped Raft under test.
+const shippedName = "raftsim"
+
+// program is how this program is called in what it prints. The zero value is raftsim, found in PATH.
+type program struct {
+	// Subject is the Raft that it tests, nil for the one that ships.
+	Subject *subject.Subject
+	// SubjectFlags are the shell-quoted flags that selected Subject, such as "--node raft.wasm", or "".
+	SubjectFlags string
+	// elsewhere plays runs in other processes, nil to play them here.
+	elsewhere func(path string, source []byte, seed uint64, o scenarios.Options) scenarios.Result
+	// name stands before messages: "mysim".
+	name string
+	// typed starts the program from where the user is: "./mysim", "go run ./cmd/mysim".
+	typed string
+	// recorded starts it on other machines, for results that others read.
+	recorded string
+}
+
+// Called returns the name, which begins messages.
+func (p program) Called() string {
+	if p.name == "" {
+		return shippedName
+	}
+	return p.name
+}
+
+// ours are the commands that texts mention: what follows the program's name there.
+var ours = regexp.MustCompile(`(^|[\s"'(` + "`" + `])raftsim ((?:bench|check|completion|docs|exec|fuzz|help|live|merge|mutants|replay|run|schema|shrink|spec)\b|COMMAND|--)`)
+
+// again writes the commands in a text, which are written for raftsim, so that the user can type them.
+func (p program) again(text string) string { return rename(p.withSubjectFlags(text), p.typed) }
+
+// forOthers is again for results that are read elsewhere.
+func (p program) forOthers(text string) string { return rename(p.withSubjectFlags(text), p.recorded) }
+
+// here is a command of results, as forOthers has written it on this machine or another, for the user to type.
+func (p program) here(command string) string {
+	if rest, ok := strings.CutPrefix(command, p.recorded+" "); ok {
+		return p.typed + " " + rest
+	}
+	return p.again(command)
+}
+
+func rename(text, as string) string {
+	if as == "" || as == shippedName {
+		return text
+	}
+	return ours.ReplaceAllString(text, "${1}"+strings.ReplaceAll(as, "$", "$$")+" ${2}")
+}
+
+// typedVariable hands what the user typed on to a program that takes the place of this one.
+const typedVariable = "RAFTSIM_TYPED"
+
+// thisProgram finds out how the process was started. Name is that of the program where it is known, "" otherwise.
+func thisProgram(name string) program {
+	info, _ := debug.ReadBuildInfo()
+	if info == nil {
+		info = &debug.BuildInfo{}
+	}
+	if name == "" {
+		name = strings.TrimSuffix(path.Base(info.Path), ".test")
+		if info.Path == "" || info.Path == "command-line-arguments" {
+			name = baseOf(os.Args[0])
+		}
+	}
+	p := program{name: name, typed: name, recorded: name}
+	if typed, ok := os.LookupEnv(typedVariable); ok {
+		os.Unsetenv(typedVariable) // it is not meant for those that this process starts
+		p.typed = typed
+		if strings.HasPrefix(typed, "go ") {
+			p.recorded = typed
+		}
+		return p
+	}
+	exe, _ := os.Executable()
+	if builtToRun(exe) {
+		dir, _ := os.Getwd()
+		p.typed = goCommand(info.Path, info.Main.Path, dir)
+		p.recorded = p.typed
+		return p
+	}
+	// Whoever would not find the program by its name has to type what was typed: a path, or the name that it was built or linked under.
+	if arg := os.Args[0]; !strings.HasSuffix(baseOf(arg), ".test") {
+		if found, err := exec.LookPath(name); err != nil || !sameFile(found, exe) {
+			p.typed = ShellWord(arg)
+		}
+	}
+	return p
+}
+
+func baseOf(arg string) string { return strings.TrimSuffix(filepath.Base(arg), ".exe") }
+
+func sameFile(a, b string) bool {
+	x, err1 := os.Stat(a)
+	y, err2 := os.Stat(b)
+	return err1 == nil && err2 == nil && os.SameFile(x, y)
+}
+
+// goBuilt is where go run and go tool put what they build: in a folder for this run, or in Go's build cache.
+var goBuilt = regexp.MustCompile(`/go-build\d+/b\d+/exe/[^/]+$|/[0-9a-f]{2}/[0-9a-f]{64}-d/[^/]+$`)
+
+// builtToRun says whether go run or go tool built this executable.
+func builtToRun(exe string) bool { return goBuilt.MatchString(filepath.ToSlash(exe)) }
+
+// goCommand is the command of the Go tool that builds and starts a main package from a folder, given the module that was built.
+func goCommand(pkg, module, dir string) string {
+	if pkg == "" || pkg == "command-line-arguments" {
+		return "go run ." // files were named; those of a folder usually make one program
+	}
+	root, mod := nearestModule(dir)
+	if mod == nil || mod.Module == nil {
+		return "go run " + pkg
+	}
+	if below, ok := strings.CutPrefix(pkg+"/", module+"/"); ok && mod.Module.Mod.Path == module {
+		if rel, err := filepath.Rel(dir, filepath.Join(root, filepath.FromSlash(below))); err == nil {
+			if rel = filepath.ToSlash(rel); !strings.HasPrefix(rel, ".") {
+				rel = "./" + rel
+			}
+			return "go run " + ShellWord(rel)
+		}
+	}
+	if slices.ContainsFunc(mod.Tool, func(t *modfile.Tool) bool { return t.Path == pkg }) {
+		return "go tool " + path.Base(pkg)
+	}
+	return "go run " + pkg
+}
+
+// nearestModule finds the module that a folder belongs to, nil where there is none that can be read.
+func nearestModule(dir string) (root string, mod *modfile.File) {
+	for root = dir; ; root = filepath.Dir(root) {
+		name := filepath.Join(root, "go.mod")
+		if text, err := os.ReadFile(name); err == nil {
+			mod, _ = modfile.Parse(name, text, nil)
+			return root, mod
+		}
+		if filepath.Dir(root) == root {
+			return root, nil
+		}
+	}
+}
+
+var plainWord = regexp.MustCompile(`^[A-Za-z0-9_./][A-Za-z0-9_./-]*$`)
+
+// ShellWord quotes a word for a shell where that is needed.
+func ShellWord(word string) string {
+	if plainWord.MatchString(word) {
+		return word
+	}
+	return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
+}

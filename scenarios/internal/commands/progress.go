@@ -1,0 +1,90 @@
+package commands
+
+import (
+	"fmt"
+	"time"
+)
+
+// progress tells on stderr how far a sweep is.
+type progress struct {
+	*Pulse
+	total, done, bad uint64
+	// what is being played.
+	what string
+}
+
+func newProgress(s Streams, total uint64) *progress {
+	p := &progress{total: total}
+	p.Pulse = s.Pulse(p.text)
+	return p
+}
+
+// step counts a finished run, and prints what there is to say of it.
+func (p *progress) step(what string, bad bool) {
+	p.Update(func() {
+		p.what = what
+		p.done++
+		if bad {
+			p.bad++
+		}
+	})
+}
+
+func (p *progress) text() string {
+	text := fmt.Sprintf("%d of %s", p.done, Count(p.total, "run"))
+	if p.bad > 0 {
+		text += fmt.Sprintf(", %d failed", p.bad)
+	}
+	if took := time.Since(p.begun); p.done > 0 {
+		left := time.Duration(float64(took) / float64(p.done) * float64(p.total-min(p.done, p.total)))
+		if left >= 2*time.Second {
+			text += ", about " + roughly(left) + " left"
+		}
+	}
+	if p.what != "" {
+		text += ": " + p.what
+	}
+	return text
+}
+
+// took says how much was done, and in what time.
+func (p *progress) took(interrupted bool) string {
+	done := Count(p.done, "run")
+	if p.done < p.total {
+		done = fmt.Sprintf("%d of %s", p.done, Count(p.total, "run"))
+	}
+	if interrupted {
+		done = "interrupted after " + done
+	}
+	return fmt.Sprintf("%s in %.1fs", done, time.Since(p.begun).Seconds())
+}
+
+// roughly writes a time in words, with one unit: "40 seconds", "3 minutes", "43 hours".
+func roughly(d time.Duration) string {
+	switch {
+	case d < 2*time.Minute:
+		return Count(uint64(d.Seconds()+0.5), "second")
+	case d < 2*time.Hour:
+		return Count(uint64(d.Minutes()+0.5), "minute")
+	case d < 72*time.Hour:
+		return Count(uint64(d.Hours()+0.5), "hour")
+	}
+	return Count(uint64(d.Hours()/24+0.5), "day")
+}
+
+// Count writes a number and what it counts.
+func Count(n uint64, what string) string {
+	if n == 1 {
+		return "1 " + what
+	}
+	return fmt.Sprintf("%d %ss", n, what)
+}
+
+// grouped writes a number with commas: "22,960".
+func grouped(n uint64) string {
+	text := fmt.Sprint(n)
+	for i := len(text) - 3; i > 0; i -= 3 {
+		text = text[:i] + "," + text[i:]
+	}
+	return text
+}

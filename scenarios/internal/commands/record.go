@@ -1,0 +1,63 @@
+package commands
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+
+	"raftsim/internal/printable"
+	"raftsim/scenarios"
+	"raftsim/scenarios/subject"
+)
+
+// Record is a run as --json prints it, one object a line: fields are only ever added.
+type Record struct {
+	Scenario    string  `json:"scenario"`
+	Seed        uint64  `json:"seed"`
+	Verdict     string  `json:"verdict"`
+	Property    string  `json:"property"`
+	Detail      string  `json:"detail"`
+	VirtualS    float64 `json:"virtual_s"`
+	WallS       float64 `json:"wall_s"`
+	Events      uint64  `json:"events"`
+	Commits     uint64  `json:"commits"`
+	Elections   uint64  `json:"elections"`
+	Term        uint64  `json:"term"`
+	Ops         uint64  `json:"ops"`
+	OpsUnknown  uint64  `json:"ops_unknown"`
+	Fingerprint string  `json:"fingerprint"`
+	Replay      string  `json:"replay"`
+	// Subject is the Raft under test and its version, where it is not the one that ships.
+	Subject string `json:"subject,omitempty"`
+}
+
+// subjectName names a subject in results, "" for the Raft that ships.
+func subjectName(under *subject.Subject) string {
+	if under == nil {
+		return ""
+	}
+	return under.String()
+}
+
+// NewRecord makes the record of a run that the command replay plays again.
+func (s Streams) NewRecord(r *scenarios.Result, replay string) Record {
+	return Record{
+		Scenario: r.Scenario, Seed: r.Seed, Verdict: string(r.Verdict), Property: r.Property, Detail: r.Detail,
+		VirtualS: r.Virtual.Seconds(), WallS: r.Wall.Seconds(),
+		Events: r.Events, Commits: r.Commits, Elections: r.Elections, Term: r.Term,
+		Ops: r.Ops, OpsUnknown: r.OpsUnknown,
+		Fingerprint: fmt.Sprintf("%016x", r.Fingerprint), Replay: s.forOthers(replay), Subject: subjectName(s.Subject),
+	}
+}
+
+// PrintJSON prints one object on a line of its own.
+func (s Streams) PrintJSON(v any) error {
+	var b bytes.Buffer
+	e := json.NewEncoder(&b)
+	e.SetEscapeHTML(false)
+	if err := e.Encode(v); err != nil {
+		return err
+	}
+	_, err := s.Out.Write(printable.JSON(b.Bytes()))
+	return err
+}

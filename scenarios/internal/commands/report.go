@@ -1,0 +1,143 @@
+package commands
+
+import (
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"runtime"
+	"strings"
+	"time"
+	"unicode"
+
+	"github.com/spf13/cobra"
+
+	"raftsim/scenarios"
+)
+
+// reportFlag is --report and --open of `raftsim replay`.
+type reportFlag struct {
+	file Optional[string]
+	open bool
+}
+
+func (f *reportFlag) add(cmd *cobra.Command) {
+	AddFile(cmd, &f.file, "report", "write a page that shows the run in a browser to this file")
+	cmd.Flags().BoolVar(&f.open, "open", false, "show the run in the browser at once")
+}
+
+// wanted says whether a page is.
+func (f *reportFlag) wanted() bool { return f.file.Given || f.open }
+
+// write writes the page, if one is wanted, and opens it.
+func (f *reportFlag) write(s Streams, again *scenarios.Replay, r *scenarios.Result, m *mutantFlag) error {
+	if !f.wanted() {
+		return nil
+	}
+	path := f.file.Value
+	if !f.file.Given {
+		path = filepath.Join(os.TempDir(), reportName(r))
+	}
+	if err := writeFile(path, func(to io.Writer) error { return again.WriteReport(to, afterwards(r, m)...) }); err != nil {
+		return err
+	}
+	s.Sayf("  report: %s\n", path)
+	if f.open {
+		if err := browse(path); err != nil {
+			s.Sayf("  no browser could be started (%v): open that file in one\n", err)
+		}
+	}
+	return nil
+}
+
+// reportName is the name of the file that a run's page is written to where none is given.
+func reportName(r *scenarios.Result) string {
+	seed := fmt.Sprintf("-%d", r.Seed) // which the names of drawn worlds end in
+	return strings.TrimSuffix(safeName(r.Scenario), seed) + seed + ".html"
+}
+
+// reportsFlag is --reports, which run and fuzz take.
+type reportsFlag struct {
+	folder Optional[string]
+	// written counts the pages by what failed.
+	written map[string]int
+}
+
+func (f *reportsFlag) add(cmd *cobra.Command) {
+	AddFile(cmd, &f.folder, "reports", fmt.Sprintf("write a page for each failure, up to %d of a kind, into this folder", tellMost))
+	f.folder.Kind = "folder"
+}
+
+// write writes the page of a run that failed, unless there are enough of its kind, and says where.
+func (f *reportsFlag) write(s Streams, file scenarios.File, r *scenarios.Result, kind string, o scenarios.Options, m *mutantFlag) error {
+	if !f.folder.Given || r.Verdict == scenarios.Error || r.Fatal || f.written[kind] == tellMost {
+		return nil
+	}
+	if f.written == nil {
+		f.written = map[string]int{}
+		if err := os.MkdirAll(f.folder.Value, 0o777); err != nil {
+			return err
+		}
+	}
+	f.written[kind]++
+	path := filepath.Join(f.folder.Value, reportName(r))
+	again := file.Again(r, o)
+	compare(again, file, r.Seed)
+	if err := writeFile(path, func(w io.Writer) error { return again.WriteReport(w, afterwards(r, m)...) }); err != nil {
+		return err
+	}
+	s.Sayf("  report: %s\n", path)
+	return nil
+}
+
+// safeName makes part of a file's name of any text.
+func safeName(text string) string {
+	return strings.Map(func(c rune) rune {
+		if c == '-' || c == '.' || unicode.IsLetter(c) || unicode.IsDigit(c) {
+			return c
+		}
+		return '-'
+	}, text)
+}
+
+// browse shows a file in the browser that the system opens such files with.
+func browse(path string) error {
+	path, err := filepath.Abs(path)
+	if err != nil {
+		return err
+	}
+	command := []string{"xdg-open", path}
+	switch runtime.GOOS {
+	case "darwin":
+		command = []string{"open", path}
+	case "windows":
+		command = []string{"rundll32", "url.dll,FileProtocolHandler", path}
+	}
+	opener := exec.Command(command[0], command[1:]...)
+	if err := opener.Start(); err != nil {
+		return err
+	}
+	// It ends soon, or goes on as the browser.
+	ended := make(chan error, 1)
+	go func() { ended <- opener.Wait() }()
+	select {
+	case err := <-ended:
+		return err
+	case <-time.After(openerFails):
+		return nil
+	}
+}
+
+// openerFails is how long what opens a browser may take to say that there is none.
+const openerFails = 3 * time.Second
+
+// afterwards are the commands that go on from a report.
+func afterwards(r *scenarios.Result, m *mutantFlag) []scenarios.ReportCommand {
+	replay := m.replay(r)
+	all := []scenarios.ReportCommand{{Does: "play this run again", Line: replay}, {Does: "go through it event by event", Line: replay + " --step"}}
+	if shrink := r.Shrink(); shrink != "" {
+		all = append(all, scenarios.ReportCommand{Does: "make a minimal scenario of it", Line: m.with(shrink)})
+	}
+	return all
+}

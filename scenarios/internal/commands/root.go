@@ -1,0 +1,115 @@
+package commands
+
+import (
+	"context"
+	"errors"
+	"runtime/debug"
+
+	"github.com/spf13/cobra"
+
+	"raftsim/scenarios/subject"
+)
+
+// Execute runs one command line and returns the exit code.
+func Execute(ctx context.Context, args []string, s Streams) int {
+	out := &results{to: s.Out}
+	s.Out = out
+	var err error
+	if take := s.Extension.TakeSubject; take != nil {
+		s, args, err = take(s, args)
+	}
+	if err == nil {
+		root := newRoot(s)
+		if completeWrongFlag(root, args, out) {
+			return ExitPass
+		}
+		root.SetArgs(args)
+		err = root.ExecuteContext(ctx)
+	}
+	var quiet Exit
+	if err != nil && !errors.As(err, &quiet) {
+		s.Sayf("raftsim: %v\n", err)
+	}
+	if out.err != nil {
+		s.Sayf("raftsim: cannot write results: %v\n", out.err)
+		return ExitUsage
+	}
+	return CodeOf(err)
+}
+
+func newRoot(s Streams) *cobra.Command {
+	root := &cobra.Command{
+		Use:   s.Called() + " COMMAND",
+		Short: "A deterministic simulation testbed for Raft",
+		Long: `raftsim plays Raft clusters in simulated time and makes things go wrong: crashes, cut networks,
+failing disks, wrong clocks. It checks Raft's safety rules after every event. One number, the
+seed, decides a whole run, so that every failure can be played again.
+
+` + whose(s.Subject) + `
+
+Exit codes: 0 all passed, 1 a failure was found, 2 a wrong command line or scenario,
+3 undecided or interrupted, 4 nothing ran, 5 a hunt that was interrupted before it found anything.`,
+		Example: `  raftsim run                              see it at work, in seconds
+  raftsim run my.yaml --seeds 1..1000      play a scenario of yours with a thousand seeds
+  raftsim replay my.yaml --seed 173        see what led to the failure of one run
+  raftsim shrink my.yaml --seed 173        make a small scenario that fails in the same way
+  raftsim fuzz --time 10m                  look for failures in random clusters
+  raftsim check history.jsonl              judge what the clients of any database saw`,
+		Version:       version(),
+		SilenceErrors: true,
+		SilenceUsage:  true,
+	}
+	cobra.EnableCommandSorting = false // those that people use most come first
+	root.AddCommand(runCommand(s), replayCommand(s), shrinkCommand(s), fuzzCommand(s), mergeCommand(s), checkCommand(s))
+	if s.Subject == nil && s.Extension.Commands != nil {
+		root.AddCommand(s.Extension.Commands(s)...)
+	}
+	root.AddCommand(docsCommand(s), schemaCommand(s), specCommand(s))
+	if s.Subject == nil { // these are about the Raft that ships
+		root.AddCommand(soundCommand(s))
+	}
+	// The sum that may be in it takes a moment, so it is made when it is asked for.
+	cobra.AddTemplateFunc("source", Source)
+	root.SetVersionTemplate(s.Called() + " version {{source}}" + tested(s.Subject) + "\n")
+	root.SetIn(s.In)
+	root.SetOut(s.Out)
+	root.SetErr(s.Err)
+	describeCommands(root, s)
+	return root
+}
+
+// whose says which Raft the clusters run.
+func whose(under *subject.Subject) string {
+	if under == nil {
+		return `The clusters run the Raft that ships with raftsim. docs/your-raft.md says how to test another.`
+	}
+	return "The clusters run " + under.String() + "."
+}
+
+// tested names a subject after the version of the program that tests it.
+func tested(under *subject.Subject) string {
+	if under == nil {
+		return ""
+	}
+	return ", which tests " + under.String()
+}
+
+// version is the module's version or source revision, as far as the build knows it.
+func version() string {
+	info, ok := debug.ReadBuildInfo()
+	if !ok {
+		return "unknown"
+	}
+	rev, dirty := "", ""
+	for _, kv := range info.Settings {
+		switch kv.Key {
+		case "vcs.revision":
+			rev = " " + kv.Value[:min(12, len(kv.Value))]
+		case "vcs.modified":
+			if kv.Value == "true" {
+				dirty = "+"
+			}
+		}
+	}
+	return builtFrom(info).Version + rev + dirty
+}

@@ -1,0 +1,36 @@
+package commands
+
+import (
+	"bytes"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
+
+// What comes from elsewhere has no colour, not even one that this program uses, and nothing else that a terminal obeys.
+func TestOnlyOwnColoursReachATerminal(t *testing.T) {
+	const evil = "a\x1b[31m\u009b2Jb"
+	const text = `a\x1b[31m\u009b2Jb`
+	var out, err bytes.Buffer
+	s := Streams{Out: &out, Err: &err, color: true, colorErr: true}
+	s.Printf("%s %s %s\n", evil, s.paint(magenta, evil), evil)
+	require.Equal(t, text+" \x1b[35m"+text+"\x1b[0m "+text+"\n", out.String())
+	out.Reset()
+	require.NoError(t, s.PrintJSON(evil))
+	require.Equal(t, `"a\u001b[31m\u009b2Jb"`+"\n", out.String())
+
+	inFolder(t, map[string]string{evil + ".jsonl": `{"scenario":"` + evil + `","verdict":"` + evil + `"}`, evil + ".yaml": "name: " + evil})
+	for _, args := range [][]string{{"merge", evil + ".jsonl"}, {"run", evil + ".yaml"}, {"replay", evil}, {"check", evil + ".jsonl"}, {evil}, {"run", "--" + evil}} {
+		out.Reset()
+		err.Reset()
+		Execute(t.Context(), args, s)
+		said := out.String() + err.String()
+		require.Contains(t, said, `\x1b[31m`, args)
+		for _, own := range []string{red, green, yellow, magenta, plain} {
+			said = strings.ReplaceAll(strings.ReplaceAll(said, "a"+own, "a!\x1b"), own, "")
+		}
+		require.NotContains(t, said, "\x1b", args)
+		require.NotContains(t, said, "\u009b", args)
+	}
+}

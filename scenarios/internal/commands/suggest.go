@@ -1,0 +1,84 @@
+package commands
+
+import (
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"raftsim/scenarios/script"
+)
+
+// nearFlag is the flag of a command that may have been meant by a name that none has; "" for none.
+func nearFlag(cmd *cobra.Command, word string) string { return script.Nearest(word, flagNames(cmd)) }
+
+func flagNames(cmd *cobra.Command) (names []string) {
+	cmd.Flags().VisitAll(func(f *pflag.Flag) {
+		if !f.Hidden {
+			names = append(names, f.Name)
+		}
+	})
+	return names
+}
+
+// noFlag says that a command has no such flag, and which may have been meant.
+func noFlag(cmd *cobra.Command, dashed, name string) string {
+	text := "there is no flag " + dashed
+	if near := nearFlag(cmd, name); near != "" {
+		text += "; did you mean --" + near + "?"
+	}
+	return text
+}
+
+// HintWhereNothingFits adds to what completion offers that nothing begins with the word, and what may have been meant. A shell shows it below
+// the line.
+func HintWhereNothingFits(offers []string, what, word string) []string {
+	var names []string
+	for _, offer := range offers {
+		name, _, _ := strings.Cut(offer, "\t")
+		names = append(names, name)
+	}
+	if word == "" || slices.ContainsFunc(names, func(n string) bool { return strings.HasPrefix(n, word) }) {
+		return offers
+	}
+	if near := script.Nearest(word, names); near != "" {
+		return cobra.AppendActiveHelp(offers, fmt.Sprintf("there is no %s %s; did you mean %s?", what, word, near))
+	}
+	return offers
+}
+
+// completeWrongFlag answers a shell that wants to complete a command line with a flag that there is not: for the command this is an error, and
+// the shell would say nothing. It returns false for any other command line.
+func completeWrongFlag(root *cobra.Command, args []string, out io.Writer) bool {
+	if len(args) < 2 || args[0] != cobra.ShellCompRequestCmd && args[0] != cobra.ShellCompNoDescRequestCmd {
+		return false
+	}
+	words := args[1:]
+	last := len(words) - 1
+	cmd, _, err := root.Find(words[:last])
+	if err != nil || cmd.DisableFlagParsing {
+		return false
+	}
+	cmd.InitDefaultHelpFlag()
+	for i, word := range words {
+		name, is := strings.CutPrefix(word, "--")
+		name, _, valued := strings.Cut(name, "=")
+		switch {
+		case word == "--":
+			return false
+		case !is || cmd.Flags().Lookup(name) != nil:
+			continue
+		case i == last && !valued && slices.ContainsFunc(flagNames(cmd), func(n string) bool { return strings.HasPrefix(n, name) }):
+			continue // it is being typed
+		}
+		for _, line := range cobra.AppendActiveHelp(nil, noFlag(cmd, "--"+name, name)) {
+			fmt.Fprintln(out, line)
+		}
+		fmt.Fprintf(out, ":%d\n", cobra.ShellCompDirectiveNoFileComp)
+		return true
+	}
+	return false
+}

@@ -1,0 +1,189 @@
+package commands
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+	"unicode/utf8"
+
+	"raftsim/scenarios"
+)
+
+// Table collects a sweep, a row for each file.
+type Table struct {
+	rows     []*row
+	index    map[string]*row // by path
+	unjudged unjudged
+}
+
+type row struct {
+	name     string
+	verdicts map[scenarios.Verdict]uint64
+	runs     uint64
+	events   uint64
+	commits  uint64
+	virtual  time.Duration
+	// told counts failures that were printed or could have been, stacks those of them that had one.
+	told, stacks int
+	// failures are those told, with their commands; worst is the worst verdict, and wall how long the runs took.
+	failures    []string
+	worst       scenarios.Verdict
+	wall        time.Duration
+	unexercised unexercised
+}
+
+// tellMost is how many failures of one file are printed; more of them say little.
+const tellMost = 5
+
+func NewTable(files []scenarios.File) *Table {
+	t := &Table{index: map[string]*row{}}
+	named := map[string]int{}
+	for _, f := range files {
+		named[f.Scenario.Name]++
+	}
+	for _, f := range files {
+		name := f.Scenario.Name
+		if named[name] > 1 {
+			name += " (" + f.Path + ")"
+		}
+		r := &row{name: name, verdicts: map[scenarios.Verdict]uint64{}}
+		t.rows = append(t.rows, r)
+		t.index[f.Path] = r
+	}
+	return t
+}
+
+func (t *Table) Add(r *scenarios.Result) {
+	w := t.index[r.File]
+	w.verdicts[r.Verdict]++
+	w.runs++
+	w.events += r.Events
+	w.commits += r.Commits
+	w.virtual += r.Virtual
+	w.wall += r.Wall
+	if graver(r.Verdict, w.worst) {
+		w.worst = r.Verdict
+	}
+	w.unexercised.add(r)
+	t.unjudged.add(r)
+}
+
+// graver says whether a verdict is worse than another.
+func graver(a, b scenarios.Verdict) bool {
+	order := []scenarios.Verdict{"", scenarios.Pass, scenarios.Inconclusive, scenarios.Error, scenarios.Violation}
+	return slices.Index(order, a) > slices.Index(order, b)
+}
+
+// worthTelling says whether a failure is to be printed, and whether with its stack, and counts it.
+func (t *Table) worthTelling(r *scenarios.Result) (failure, stack bool) {
+	w := t.index[r.File]
+	w.told++
+	if r.Stack != "" {
+		w.stacks++
+	}
+	return w.told <= tellMost, r.Stack != "" && w.stacks == 1
+}
+
+// keep keeps the first failures of a file for a report.
+func (t *Table) keep(s Streams, r *scenarios.Result, m *mutantFlag) {
+	w := t.index[r.File]
+	if r.Verdict == scenarios.Pass || len(w.failures) == tellMost {
+		return
+	}
+	text := r.Line() + "\n  replay: " + s.forOthers(m.replay(r)) + "\n"
+	if shrink := r.Shrink(); shrink != "" {
+		text += "  shrink: " + s.forOthers(m.with(shrink)) + "\n"
+	}
+	w.failures = append(w.failures, text)
+}
+
+// Print prints the table, names to the left and figures to the right.
+func (t *Table) Print(s Streams) {
+	rows := [][]Cell{PlainCells("scenario", "seeds", "pass", "violation", "inconclusive", "error", "virtual time", "events", "commits")}
+	unplayed := 0
+	for _, r := range t.rows {
+		if r.runs == 0 {
+			unplayed++ // the sweep was interrupted
+			continue
+		}
+		cells := PlainCells(r.name, fmt.Sprint(r.runs))
+		for _, v := range []scenarios.Verdict{scenarios.Pass, scenarios.Violation, scenarios.Inconclusive, scenarios.Error} {
+			c := Cell{Text: fmt.Sprint(r.verdicts[v])}
+			if r.verdicts[v] > 0 {
+				c.color = verdictColor(v)
+			}
+			cells = append(cells, c)
+		}
+		rows = append(rows, append(cells, PlainCells(r.virtual.Round(time.Second).String(), fmt.Sprint(r.events), fmt.Sprint(r.commits))...))
+	}
+	PrintCells(s, rows)
+	if unplayed > 0 {
+		s.Sayf("%s of %d came too late to be played\n", Count(uint64(unplayed), "scenario"), len(t.rows))
+	}
+}
+
+// Cell is what stands in a column of a row, with the colour it has on a terminal, "" for none.
+type Cell struct{ Text, color string }
+
+func PlainCells(texts ...string) []Cell {
+	cells := make([]Cell, len(texts))
+	for i, text := range texts {
+		cells[i].Text = text
+	}
+	return cells
+}
+
+// PrintCells prints rows, the first column to the left and the others, which are figures, to the right.
+func PrintCells(s Streams, rows [][]Cell) {
+	var widest []int
+	for _, row := range rows {
+		for i, c := range row {
+			if i == len(widest) {
+				widest = append(widest, 0)
+			}
+			widest[i] = max(widest[i], utf8.RuneCountInString(c.Text))
+		}
+	}
+	for _, row := range rows {
+		line := ""
+		for i, c := range row {
+			blanks := strings.Repeat(" ", widest[i]-utf8.RuneCountInString(c.Text))
+			if i == 0 {
+				line += "  " + s.paint(c.color, c.Text) + blanks
+			} else {
+				line += "  " + blanks + s.paint(c.color, c.Text)
+			}
+		}
+		s.Printf("%s\n", line)
+	}
+}
+
+// virtual is the time that passed in all runs together.
+func (t *Table) virtual() (sum time.Duration) {
+	for _, r := range t.rows {
+		sum += r.virtual
+	}
+	return sum
+}
+
+// ToTheLeft returns how to write the names of a column so that they stand to its left where figures stand to the right.
+func ToTheLeft(names []string) func(string) string {
+	widest := 0
+	for _, n := range names {
+		widest = max(widest, utf8.RuneCountInString(n))
+	}
+	return func(n string) string { return n + strings.Repeat(" ", widest-utf8.RuneCountInString(n)) }
+}
+
+// PrintUntold says of how many failures nothing was said, and what passed without having been tried.
+func (t *Table) PrintUntold(s Streams) {
+	for _, r := range t.rows {
+		if more := r.told - tellMost; more > 0 {
+			s.Sayf("%s: %s did not pass\n", r.name, Count(uint64(more), "more run"))
+		}
+		r.unexercised.print(s, r.name)
+	}
+	t.printLacks(s)
+	t.unjudged.print(s)
+}
