@@ -56,6 +56,8 @@ type World struct {
 	patience  patience
 	traced    Event
 	queue     queue
+	// shared holds the values of [node.Shared].
+	shared map[any]any
 }
 
 // script is a callback to come.

@@ -100,18 +100,18 @@ timeline:
 
 func misbehaves(t *testing.T, s stage) {
 	for what, want := range map[string]string{
-		"half-a-line": `did not answer init within 10s; it wrote the beginning of a line, {"src":"n1"`,
-		"silent":      "did not answer init within 10s",
-		"no-json":     "wrote to standard output what is no message: hello",
+		"half-a-line": `did not reply to init within 10s; its last output has no newline: {"src":"n1"`,
+		"silent":      "did not reply to init within 10s",
+		"no-json":     "wrote a line to stdout that is not a message: hello",
 		"long-line":   "wrote a line of more than 16 MiB",
-		"nowhere":     `sent a message to "n9", and there is no such node or client`,
-		"service":     "asks Maelstrom's service lin-kv",
-		"another":     `in the name of "n2"`,
-		"exit":        "exit code 3",
-		"ends":        "exit code 0",
-		"panic":       "exit code 2: panic: as asked",
-		"memory":      "exit code 2: fatal error: out of memory",
-		"spin":        "runs in a loop that never waits, sleeps or looks at the clock: in main.spin",
+		"nowhere":     `sent a message to "n9", which is not a node or client`,
+		"service":     "uses Maelstrom's lin-kv service",
+		"another":     `with src "n9"`,
+		"exit":        "exited with code 3",
+		"ends":        "exited with code 0",
+		"panic":       "exited with code 2: panic: as asked (at main.go:",
+		"memory":      "exited with code 2: fatal error: out of memory",
+		"spin":        "is spinning without waiting, sleeping or reading the clock: in main.spin",
 		"wrong-type":  "want write_ok",
 	} {
 		t.Run(what, func(t *testing.T) {
@@ -129,7 +129,7 @@ func misbehaves(t *testing.T, s stage) {
 func endless(t *testing.T, s stage) {
 	for _, what := range []string{"logs", "litters", "stares"} {
 		r := s.play(t, what, "", 1)
-		require.Contains(t, r.Detail, "n1 halted: the program did not answer init within 10s")
+		require.Contains(t, r.Detail, "n1 halted: the program did not reply to init within 10s")
 	}
 	for _, what := range []string{"chatters", "stares-later"} {
 		r := s.play(t, what, "expect: [{always: safety}]", 1)
@@ -163,9 +163,10 @@ timeline: [{at: 1s, transfer: n2}, {at: 2s, timeout: n3}, {at: 2s, join: n4}]
 expect: [{terms: ">= 2"}, {by: 4s, members: [n1, n2, n3, n4]}]
 `, 1)
 	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
-	require.Subset(t, r.NotJudged, []string{"counts: Maelstrom's protocol has no transfer", "members: Maelstrom's protocol has no transfer"})
+	const reason = "the program does not declare the feature transfer"
+	require.Subset(t, r.NotJudged, []string{"counts: " + reason, "members: " + reason})
 	for _, action := range []string{"transfer", "timeout", "join"} {
-		require.Contains(t, strings.Join(r.NotExercised, "\n"), action+": Maelstrom's protocol has no "+action)
+		require.Contains(t, strings.Join(r.NotExercised, "\n"), action+": ")
 	}
 }
 

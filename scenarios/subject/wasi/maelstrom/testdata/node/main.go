@@ -127,7 +127,7 @@ func misbehave() {
 	case "service":
 		say("lin-kv", map[string]any{"type": "read", "key": 1})
 	case "another":
-		sayAs("n2", "n3", map[string]any{"type": "hello"})
+		sayAs("n9", "n3", map[string]any{"type": "hello"})
 	case "logs":
 		for line := strings.Repeat("on and on ", 1<<16); ; {
 			fmt.Fprintln(os.Stderr, line)

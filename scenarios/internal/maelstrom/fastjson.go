@@ -9,10 +9,10 @@ import (
 	"raftsim/raft"
 )
 
-// Nearly all messages are plain: without white space between what they consist of, and their names and short texts without escapes. Such a message
-// is read here, in a fraction of the time that encoding/json takes, and comes to the same. Everything else is left to encoding/json.
+// This file is a fast path for compact JSON: no white space between tokens, and no escapes in names and short strings.
+// It gives the same results as encoding/json, to which it leaves all other input.
 
-// readEnvelope reads a line of the program's. The body is a part of the line if that is plain.
+// readEnvelope parses a line of output. The body may alias the line.
 func readEnvelope(line []byte) (envelope, error) {
 	var m envelope
 	if json.Valid(line) && members(line, []field{{"src", &m.Src}, {"dest", &m.Dest}, {"body", &m.Body}}) {
@@ -21,30 +21,35 @@ func readEnvelope(line []byte) (envelope, error) {
 	return unmarshal[envelope](line)
 }
 
-// readAnswer reads the body of a message, which is valid JSON.
+// readAnswer parses a reply body, which must be valid JSON.
 func readAnswer(body []byte) (answer, error) {
 	var a answer
-	if members(body, []field{{"type", &a.Type}, {"in_reply_to", &a.To}, {"value", &a.Value}, {"code", &a.Code}, {"text", &a.Text}}) {
+	var ignored json.RawMessage
+	if members(body, []field{
+		{"type", &a.Type}, {"in_reply_to", &a.To}, {"value", &a.Value}, {"code", &a.Code},
+		{"text", &ignored}, {"msg_id", &ignored},
+	}) {
 		return a, nil
 	}
 	return unmarshal[answer](body)
 }
 
-// readState reads the body of a message, which is valid JSON.
-func readState(body []byte) (state, error) {
-	var s state
+// readState parses a state report, which must be valid JSON.
+func readState(body []byte) (stateReport, error) {
+	var s stateReport
 	if members(body, []field{
-		{"type", &s.Type}, {"role", &s.Role}, {"term", &s.Term}, {"vote", &s.Vote}, {"leader", &s.Leader}, {"commit", &s.Commit}, {"applied", &s.Applied},
+		{"type", &s.Type}, {"role", &s.Role}, {"term", &s.Term}, {"vote", &s.Vote}, {"leader", &s.Leader},
+		{"commit", &s.Commit}, {"applied", &s.Applied}, {"compacted", &s.Compacted},
 		{"after", &s.After}, {"after_term", &s.AfterTerm}, {"log", &s.Log},
 	}) {
 		return s, nil
 	}
-	return unmarshal[state](body)
+	return unmarshal[stateReport](body)
 }
 
-func readEntry(entry []byte) (e shownEntry, ok bool) {
+func readEntry(entry []byte) (e reportedEntry, ok bool) {
 	ok = members(entry, []field{{"term", &e.Term}, {"data", &e.Data}})
-	e.Data = bytes.Clone(e.Data) // it outlives the message
+	e.Data = bytes.Clone(e.Data) // the entry outlives the message
 	return e, ok
 }
 
@@ -74,14 +79,11 @@ func fill(to any, value []byte) (ok bool) {
 	case **uint64:
 		n, ok = number(value)
 		*f = &n
-	case **int:
-		code, err := strconv.Atoi(string(value))
-		*f, ok = &code, err == nil
-	case **[]shownEntry:
+	case **[]reportedEntry:
 		if *f != nil || value[0] != '[' {
 			return false
 		}
-		*f = &[]shownEntry{}
+		*f = &[]reportedEntry{}
 		ok = elements(value, func(entry []byte) bool {
 			e, ok := readEntry(entry)
 			**f = append(**f, e)
@@ -97,7 +99,7 @@ func unmarshal[T any](text []byte) (T, error) {
 	return v, err
 }
 
-// members reads the members of an object, which is valid JSON, into fields. It returns false if one has no field or is not plain.
+// members parses a valid JSON object into fields. It reports whether every member is compact and has a field.
 func members(object []byte, fields []field) bool {
 	if object[0] != '{' {
 		return false

@@ -26,7 +26,7 @@ func same(t *testing.T, line []byte) (plain bool) {
 	body := bytes.Clone(m.Body)
 	s, err := readState(body)
 	clear(body) // what is shown outlives the message
-	wantState, wantErr := unmarshal[state](m.Body)
+	wantState, wantErr := unmarshal[stateReport](m.Body)
 	require.Equal(t, wantErr, err, "%s", m.Body)
 	require.Equal(t, wantState, s, "%s", m.Body)
 	return &m.Body[0] == &line[bytes.Index(line, m.Body)]
