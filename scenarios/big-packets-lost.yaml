@@ -12,7 +12,7 @@ cluster:
 
 clients:
   count: 4
-  rate: 5/s
+  rate: 10/s
   keys: 4
   value_size: 4KiB
 

@@ -23,7 +23,7 @@ network:
 
 clients:
   count: 4
-  rate: 10/s
+  rate: 40/s
   keys: 8
   mix: {get: 20%, put: 70%, cas: 10%}
   value_size: 1KiB

@@ -28,7 +28,7 @@ network:
 
 clients:
   count: 4
-  rate: 5/s
+  rate: 50/s
   keys: 32
   mix: {get: 30%, put: 50%, append: 5%, cas: 15%}
 

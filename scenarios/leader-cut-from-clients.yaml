@@ -13,7 +13,7 @@ cluster:
 
 clients:
   count: 4
-  rate: 10/s
+  rate: 20/s
   keys: 4
 
 timeline:

@@ -28,7 +28,7 @@ network:
 
 clients:
   count: 4
-  rate: 15/s
+  rate: 40/s
   keys: 3
   mix: {get: 50%, put: 30%, append: 10%, cas: 10%}
   timeout: 200ms

@@ -24,7 +24,7 @@ network:
 
 clients:
   count: 24
-  rate: 15/s
+  rate: 60/s
   keys: 1
   mix: {get: 85%, put: 15%}
   timeout: 30ms

@@ -22,7 +22,7 @@ network:
 
 clients:
   count: 8
-  rate: 10/s
+  rate: 40/s
   keys: 1
   mix: {get: 85%, put: 15%}
   timeout: 200ms
@@ -45,7 +45,7 @@ expect:
     leader: elected
   - during: 1s..16s
     elections: ">= 5"
-    commits: ">= 150"
+    commits: ">= 300"
   - by: end
     leader: elected
   - by: end

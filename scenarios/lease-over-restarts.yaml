@@ -22,7 +22,7 @@ network:
 
 clients:
   count: 8
-  rate: 10/s
+  rate: 40/s
   keys: 1
   mix: {get: 85%, put: 15%}
   timeout: 200ms
@@ -47,7 +47,7 @@ expect:
     leader: elected
   - during: 1s..7s
     elections: ">= 3"
-    commits: ">= 50"
+    commits: ">= 100"
   - by: end
     leader: elected
   - by: end

@@ -24,7 +24,7 @@ network:
 
 clients:
   count: 8
-  rate: 12/s
+  rate: 60/s
   keys: 2
   mix: {get: 70%, put: 30%}
   timeout: 200ms
@@ -53,7 +53,7 @@ expect:
   - always: safety
   - history: linearizable
   - during: 1s..14s
-    commits: ">= 200"
+    commits: ">= 500"
   - by: end
     leader: elected
   - by: end

@@ -30,7 +30,7 @@ network:
 
 clients:
   count: 8                     # several stay with the leader that is cut off, and do not notice
-  rate: 12/s
+  rate: 25/s
   keys: 8
   mix: {get: 20%, put: 50%, append: 20%, cas: 10%}
   timeout: 300ms

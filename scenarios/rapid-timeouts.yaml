@@ -25,7 +25,7 @@ network:
 
 clients:
   count: 2
-  rate: 10/s
+  rate: 20/s
   keys: 4
   timeout: 200ms
 

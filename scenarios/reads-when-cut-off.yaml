@@ -24,7 +24,7 @@ network:
 
 clients:
   count: 12                    # most of them only read for a while, and do not notice
-  rate: 15/s
+  rate: 50/s
   keys: 2
   mix: {get: 90%, put: 8%, cas: 2%}
   timeout: 150ms
@@ -44,7 +44,7 @@ expect:
   - during: 1s..2200ms         # the majority goes on
     commits: ">= 1"
   - during: 2300ms..2800ms
-    commits: ">= 2"
+    commits: ">= 5"
   - by: end
     replicas: identical
   - sometimes: [partition-with-writes, minority-leader-steps-down]

@@ -15,8 +15,8 @@ cluster:
   heartbeat: 50ms
   pre_vote: true
   check_quorum: true
-  snapshot_every: 60
-  snapshot_keep: 10
+  snapshot_every: 300
+  snapshot_keep: 50
 
 network:
   latency: 1ms..10ms
@@ -24,7 +24,7 @@ network:
 
 clients:
   count: 4
-  rate: 7/s
+  rate: 50/s
   keys: 8
   mix: {get: 30%, put: 50%, append: 10%, cas: 10%}
 

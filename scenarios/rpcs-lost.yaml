@@ -12,7 +12,7 @@ cluster:
 
 clients:
   count: 4
-  rate: 4/s
+  rate: 30/s
   keys: 4
 
 timeline:
@@ -29,8 +29,8 @@ expect:
   - always: safety
   - history: linearizable
   - during: 2s..5s
-    commits: ">= 25"
-  - during: 11s..16s
     commits: ">= 50"
+  - during: 11s..16s
+    commits: ">= 100"
   - by: end
     replicas: identical

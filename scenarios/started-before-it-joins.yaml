@@ -15,7 +15,7 @@ cluster:
 
 clients:
   count: 4
-  rate: 5/s
+  rate: 40/s
   keys: 8
 
 timeline:

@@ -26,7 +26,7 @@ network:
 
 clients:
   count: 3
-  rate: 5/s
+  rate: 20/s
   keys: 16
   mix: {get: 30%, put: 50%, append: 10%, cas: 10%}
 

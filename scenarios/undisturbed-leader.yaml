@@ -27,7 +27,7 @@ network:
 
 clients:
   count: 4
-  rate: 7/s
+  rate: 40/s
   keys: 3
   mix: {get: 60%, put: 30%, cas: 10%}
   timeout: 200ms
@@ -54,7 +54,7 @@ expect:
     elections: "== 0"
     terms: "== 0"
   - during: 2s..9s
-    commits: ">= 50"
+    commits: ">= 100"
   - during: 9s..10500ms
     elections: ">= 1"
   - by: 10500ms

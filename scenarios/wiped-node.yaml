@@ -27,7 +27,7 @@ network:
 
 clients:
   count: 4
-  rate: 20/s
+  rate: 50/s
   keys: 8
   mix: {get: 30%, put: 50%, append: 10%, cas: 10%}
 

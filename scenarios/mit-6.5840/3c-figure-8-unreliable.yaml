@@ -24,7 +24,7 @@ network:
 
 clients:
   count: 4
-  rate: 10/s
+  rate: 40/s
   keys: 4
   mix: {get: 10%, put: 60%, append: 30%}
   timeout: 200ms
@@ -52,7 +52,7 @@ expect:
   - by: 12s
     leader: elected
   - during: 12s..13s
-    commits: ">= 32"
+    commits: ">= 130"
   - by: end
     replicas: identical
   - sometimes:

@@ -24,7 +24,7 @@ network:
 
 clients:
   count: 4
-  rate: 12/s
+  rate: 100/s
   keys: 4
   mix: {get: 10%, put: 60%, append: 30%}
   timeout: 100ms

@@ -24,7 +24,7 @@ network:
 
 clients:
   count: 2
-  rate: 5/s
+  rate: 20/s
   keys: 2
   mix: {get: 30%, put: 40%, append: 30%}
   timeout: 200ms

@@ -24,7 +24,7 @@ network:
 
 clients:
   count: 3
-  rate: 10/s
+  rate: 40/s
   keys: 3
   mix: {get: 20%, put: 30%, append: 30%, cas: 20%}
   timeout: 200ms
@@ -52,11 +52,11 @@ expect:
   - by: 1s
     leader: elected
   - during: 1s..13s
-    commits: ">= 75"
+    commits: ">= 300"
   - by: 14s
     leader: elected
   - during: 14s..15s
-    commits: ">= 25"
+    commits: ">= 100"
   - by: end
     replicas: identical
   - sometimes:

@@ -25,7 +25,7 @@ network:
 
 clients:
   count: 3
-  rate: 20/s
+  rate: 40/s
   keys: 3
   mix: {get: 20%, put: 30%, append: 30%, cas: 20%}
   timeout: 200ms
@@ -55,12 +55,12 @@ expect:
   - by: 1s
     leader: elected
   - during: 1s..13s
-    commits: ">= 20"
+    commits: ">= 40"
     subject: raftsim           # in others a candidate that cannot win may put off the election of one that can
   - by: 14s
     leader: elected
   - during: 14s..15s
-    commits: ">= 50"
+    commits: ">= 100"
   - by: end
     replicas: identical
   - sometimes:

@@ -25,7 +25,7 @@ network:
 
 clients:
   count: 2
-  rate: 10/s
+  rate: 60/s
   keys: 4
   mix: {get: 20%, put: 60%, append: 20%}
   timeout: 200ms
@@ -44,7 +44,7 @@ expect:
     leader: elected
   - elections: ">= 5"
   - during: 1s..10s
-    commits: ">= 125"
+    commits: ">= 250"
   - by: end
     replicas: identical
   - sometimes: [log-compacted, leader-crashed, term-changes, retry-deduplicated]

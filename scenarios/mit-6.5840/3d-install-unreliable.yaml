@@ -28,7 +28,7 @@ network:
 
 clients:
   count: 2
-  rate: 15/s
+  rate: 60/s
   keys: 8
   mix: {get: 20%, put: 60%, append: 20%}
   timeout: 200ms

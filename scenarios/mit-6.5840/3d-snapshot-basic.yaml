@@ -24,7 +24,7 @@ network:
 
 clients:
   count: 1
-  rate: 30/s
+  rate: 60/s
   keys: 4
   mix: {get: 20%, put: 40%, append: 40%}
 

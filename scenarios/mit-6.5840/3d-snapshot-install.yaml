@@ -25,7 +25,7 @@ network:
 
 clients:
   count: 2
-  rate: 15/s
+  rate: 60/s
   keys: 4
   mix: {get: 20%, put: 60%, append: 20%}
   timeout: 200ms
@@ -45,7 +45,7 @@ expect:
   - by: 1s
     leader: elected
   - during: 1s..16s
-    commits: ">= 250"
+    commits: ">= 500"
   - by: end
     replicas: identical
   - sometimes: [snapshot-installed, log-compacted, partition-with-writes, minority-leader-steps-down]

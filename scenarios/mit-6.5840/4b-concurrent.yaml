@@ -21,7 +21,7 @@ network:
 
 clients:
   count: 5
-  rate: 12/s
+  rate: 50/s
   keys: 5
   mix: {get: 40%, put: 20%, append: 40%}
   timeout: 200ms
@@ -33,6 +33,6 @@ expect:
     leader: elected
   - elections: "== 1"
   - during: 1s..5s
-    commits: ">= 200"
+    commits: ">= 400"
   - by: end
     replicas: identical

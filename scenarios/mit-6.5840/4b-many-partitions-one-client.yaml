@@ -21,7 +21,7 @@ network:
 
 clients:
   count: 1
-  rate: 15/s
+  rate: 60/s
   keys: 1
   mix: {get: 40%, put: 20%, append: 40%}
   timeout: 200ms

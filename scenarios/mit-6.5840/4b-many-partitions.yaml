@@ -23,7 +23,7 @@ network:
 
 clients:
   count: 5
-  rate: 10/s
+  rate: 40/s
   keys: 5
   mix: {get: 40%, put: 20%, append: 30%, cas: 10%}
   timeout: 200ms
@@ -45,14 +45,14 @@ expect:
   - by: 1s
     leader: elected
   - during: 1s..8500ms
-    commits: ">= 112"
+    commits: ">= 450"
     elections: ">= 3"
     subject: raftsim           # in others a candidate that cannot win may put off the election of one that can
   - by: 9s
     leader: elected
     subject: raftsim
   - during: 9s..10s
-    commits: ">= 37"
+    commits: ">= 150"
     subject: raftsim
   - by: end
     replicas: identical

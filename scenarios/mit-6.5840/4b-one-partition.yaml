@@ -24,7 +24,7 @@ network:
 
 clients:
   count: 12
-  rate: 10/s
+  rate: 20/s
   keys: 3
   mix: {get: 90%, put: 10%}    # some read from the old leader for long, while others have moved on and write
   timeout: 300ms
@@ -41,12 +41,12 @@ expect:
   - by: 1s
     leader: elected
   - during: 1s..3500ms
-    commits: ">= 10"
+    commits: ">= 20"
     elections: ">= 1"
   - by: 4500ms
     leader: elected
   - during: 4500ms..6s
-    commits: ">= 6"
+    commits: ">= 12"
   - by: end
     replicas: identical
   - sometimes: [partition-with-writes, minority-leader-steps-down, logs-diverge, conflict-truncated]

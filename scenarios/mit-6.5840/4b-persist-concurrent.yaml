@@ -23,7 +23,7 @@ network:
 
 clients:
   count: 5
-  rate: 10/s
+  rate: 40/s
   keys: 5
   mix: {get: 40%, put: 20%, append: 30%, cas: 10%}
   timeout: 150ms
@@ -41,15 +41,15 @@ expect:
   - by: 1s
     leader: elected
   - during: 1100ms..2500ms
-    commits: ">= 37"
+    commits: ">= 150"
   - during: 2600ms..4s
-    commits: ">= 37"
+    commits: ">= 150"
   - during: 4100ms..5500ms
-    commits: ">= 37"
+    commits: ">= 150"
   - by: 7s
     leader: elected
   - during: 7s..8s
-    commits: ">= 37"
+    commits: ">= 150"
   - by: end
     replicas: identical
   - sometimes: [leader-crashed, earlier-term-committed, retry-deduplicated, split-vote]

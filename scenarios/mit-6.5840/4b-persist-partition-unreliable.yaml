@@ -23,7 +23,7 @@ network:
 
 clients:
   count: 15
-  rate: 8/s
+  rate: 15/s
   keys: 15
   mix: {get: 40%, put: 20%, append: 30%, cas: 10%}
   timeout: 200ms
@@ -45,12 +45,12 @@ expect:
   - always: safety
   - history: linearizable
   - during: 1s..8500ms
-    commits: ">= 50"
-    elections: ">= 2"
+    commits: ">= 100"
+    elections: ">= 3"
   - by: 9200ms
     leader: elected
   - during: 9200ms..10s
-    commits: ">= 75"
+    commits: ">= 150"
   - by: end
     replicas: identical
   - sometimes:

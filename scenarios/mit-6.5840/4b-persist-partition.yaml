@@ -21,7 +21,7 @@ network:
 
 clients:
   count: 5
-  rate: 5/s
+  rate: 30/s
   keys: 5
   mix: {get: 40%, put: 20%, append: 40%}
   timeout: 200ms

@@ -23,7 +23,7 @@ network:
 
 clients:
   count: 5
-  rate: 15/s
+  rate: 40/s
   keys: 5
   mix: {get: 40%, put: 20%, append: 40%}
   timeout: 200ms

@@ -24,7 +24,7 @@ network:
 
 clients:
   count: 15
-  rate: 5/s
+  rate: 20/s
   keys: 15
   mix: {get: 40%, put: 20%, append: 40%}
   timeout: 200ms

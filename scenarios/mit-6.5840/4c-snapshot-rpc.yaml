@@ -25,7 +25,7 @@ network:
 
 clients:
   count: 3
-  rate: 15/s
+  rate: 60/s
   keys: 10
   mix: {get: 40%, put: 20%, append: 40%}
   timeout: 200ms
@@ -42,9 +42,9 @@ expect:
   - by: 1s
     leader: elected
   - during: 1200ms..3s
-    commits: ">= 50"
+    commits: ">= 100"
   - during: 4200ms..5500ms
-    commits: ">= 15"
+    commits: ">= 30"
   - sometimes: [snapshot-installed, log-compacted, partition-with-writes]
   - by: end
     replicas: identical

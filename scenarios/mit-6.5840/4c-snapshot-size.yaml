@@ -23,7 +23,7 @@ network:
 
 clients:
   count: 4
-  rate: 40/s
+  rate: 80/s
   keys: 2
   mix: {get: 20%, put: 80%}
   timeout: 200ms
@@ -34,7 +34,7 @@ expect:
   - by: 1s
     leader: elected
   - during: 1s..6s
-    commits: ">= 400"
+    commits: ">= 800"
   - log_entries: "<= 120"       # snapshots every 40, while some hundred are written in a second
   - sometimes: log-compacted
   - by: end

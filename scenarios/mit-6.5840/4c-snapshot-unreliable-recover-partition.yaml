@@ -26,7 +26,7 @@ network:
 
 clients:
   count: 15
-  rate: 8/s
+  rate: 15/s
   keys: 15
   mix: {get: 40%, put: 20%, append: 30%, cas: 10%}
   timeout: 200ms
@@ -48,12 +48,12 @@ expect:
   - always: safety
   - history: linearizable
   - during: 1s..8500ms
-    commits: ">= 50"
+    commits: ">= 100"
     elections: ">= 2"          # the one after the last crash may take longer
   - by: 9200ms
     leader: elected
   - during: 9200ms..10s
-    commits: ">= 75"
+    commits: ">= 150"
   - sometimes: [snapshot-installed, log-compacted, leader-crashed, partition-with-writes, retry-deduplicated, minority-leader-steps-down]
   - by: end
     replicas: identical

@@ -24,7 +24,7 @@ network:
 
 clients:
   count: 5
-  rate: 10/s
+  rate: 40/s
   keys: 5
   mix: {get: 40%, put: 20%, append: 40%}
   timeout: 200ms

@@ -16,7 +16,7 @@ cluster:
 
 clients:
   count: 4
-  rate: 5/s
+  rate: 20/s
   keys: 4
 
 timeline:

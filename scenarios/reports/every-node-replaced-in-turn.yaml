@@ -16,7 +16,7 @@ cluster:
 
 clients:
   count: 4
-  rate: 5/s
+  rate: 20/s
   keys: 4
 
 timeline:
@@ -35,6 +35,6 @@ expect:
   - by: 14s
     members: [n4, n5, n6]
   - during: 14s..16s
-    commits: ">= 25"
+    commits: ">= 50"
   - by: end
     members: [n4, n5, n6]

@@ -20,7 +20,7 @@ cluster:
 
 clients:
   count: 12
-  rate: 5/s
+  rate: 40/s
   keys: 1
   mix: {get: 80%, put: 20%}
   timeout: 50ms

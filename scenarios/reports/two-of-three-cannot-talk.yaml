@@ -18,7 +18,7 @@ cluster:
 
 clients:
   count: 4
-  rate: 7/s
+  rate: 20/s
   keys: 4
 
 timeline:
