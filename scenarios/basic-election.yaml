@@ -1,15 +1,12 @@
 # yaml-language-server: $schema=./schema.json
 #
-# Shows: three nodes start as followers with empty logs. The first whose election timer runs out
-# asks for votes, becomes leader, and from then on its heartbeats keep the others from trying.
-# One client writes and reads all the while.
+# Three nodes start as followers with empty logs. The first to time out requests votes and becomes leader. Its
+# heartbeats then prevent further elections. One client reads and writes throughout.
 #
-# Wrong would be: two leaders in a term; no leader within a second; an election after the first
-# leader was in place although the network loses nothing; heartbeats that do not reach everybody,
-# so that a node stays behind.
+# Catches: two leaders in one term; no leader within a second; a second election on a lossless network; a follower
+# that falls behind because it gets no heartbeats.
 name: basic-election
-about: >
-  Three followers, one times out, becomes leader, and its heartbeats reach everybody.
+about: Three nodes elect a leader, which stays while a client reads and writes.
 
 duration: 3s
 seeds: 1..200
@@ -36,7 +33,7 @@ expect:
     elections: "== 1"          # the first leader stays
     commits: ">= 30"
   - during: 1s..3s
-    terms: "== 0"              # nobody even tries while heartbeats arrive
+    terms: "== 0"              # no node campaigns while heartbeats arrive
     rpcs: ">= 80"              # two followers, twenty heartbeats a second
   - by: end
     replicas: identical

@@ -1,9 +1,9 @@
-# Shows: `above`. The way to and from the leader swallows every packet of more than 1400 bytes, as a tunnel with a wrong MTU does, and lets small ones
-# pass. Entries do not arrive any more, whoever asks for votes is heard, and the cluster goes on under a leader whose lines are whole.
+# Demonstrates `above`. The leader's links drop every packet over 1400 bytes, like a tunnel with the wrong MTU.
+# Entries are lost but vote requests arrive, so the cluster elects a leader with healthy links.
 #
-# Wrong would be: a leader that keeps its followers quiet and never commits again.
+# Catches: a leader that suppresses elections but never commits again.
 name: big-packets-lost
-about: Packets of more than 1400 bytes to and from the leader are lost; another node leads and the cluster goes on.
+about: The leader's links drop packets over 1400 bytes; another node takes over.
 duration: 20s
 seeds: 1..200
 
@@ -26,7 +26,7 @@ expect:
   - history: linearizable
   - during: 8s..15s
     commits: ">= 20"
-    subject: raftsim           # others send heartbeats without entries, which small packets have room for
+    subject: raftsim           # other Rafts send empty heartbeats, which fit in small packets
   - by: end
     replicas: identical
   - sometimes: [term-changes]

@@ -1,9 +1,10 @@
-# Shows: `leader: none`. Six nodes are split three and three: neither side has a majority of four, so nobody leads with success and nothing is
-# committed. With CheckQuorum (Raft dissertation §6.2) the leader notices that and steps down. When the split ends there is a leader at once.
+# Demonstrates `leader: none`. Six nodes are partitioned three and three. Neither side has a quorum of four, so
+# nothing commits. With CheckQuorum (Raft dissertation §6.2) the leader steps down. A new leader is elected once the
+# partition heals.
 #
-# Wrong would be: a majority counted as three of six.
+# Catches: three of six counted as a majority.
 name: even-split
-about: Six nodes are split three and three; nobody leads and nothing is committed until the split ends.
+about: Six nodes split three and three; there is no leader until the partition heals.
 duration: 20s
 seeds: 1..200
 

@@ -1,10 +1,9 @@
-# Syncs fail: of a follower, of the leader, of both. What was to be made durable may be on the disk or not, and a later
-# sync would report success without saving it (the fsync of common systems). A node that is told so halts: there is
-# nothing else by which it could find out what it still has. It reads its disk anew when it comes back.
+# fsync fails on a follower, on the leader, then on both. After a failed fsync the data may or may not be on disk, and
+# on common systems a retry reports success without writing it. The node must halt and reread its disk on restart.
 #
-# Wrong would be: a sync that is tried again and believed; an acknowledgement of what a failed sync should have saved.
+# Catches: a node that trusts a retried fsync; an acknowledgement of data whose fsync failed.
 name: failing-sync
-about: Nodes whose syncs fail halt instead of trying again, and come back with what their disks hold.
+about: Nodes halt when fsync fails, and recover from their disks.
 duration: 14s
 seeds: 1..200
 

@@ -1,11 +1,11 @@
-# Windows and back-pressure (Raft dissertation §10.2.2): few messages and few bytes may be on their way to a follower, and a leader
-# takes only so much beyond what is committed. Large values come in bursts, over links that are slow and lossy and while
-# majorities are cut off, so that the leader is full and says so; clients wait and ask again.
+# Flow control and back-pressure (Raft dissertation §10.2.2). Few messages and bytes may be in flight to a follower,
+# and the leader limits its uncommitted log. Bursts of large values arrive while links are slow or lossy, or the
+# leader has no quorum. The leader replies that it is busy, and clients retry.
 #
-# Wrong would be: a leader that takes in without end what it cannot commit; a request that was turned away and takes
-# effect all the same; a window that never opens again after a loss, or that lets a slow follower hold up the others.
+# Catches: an unbounded uncommitted log; a rejected request that takes effect; a window that stays closed after a
+# loss; a slow follower that delays the others.
 name: flow-control
-about: Small windows and a leader that turns clients away when it is full; bursts of large values over slow and lossy links.
+about: Bursts of large values meet small windows and back-pressure on slow, lossy links.
 duration: 14s
 seeds: 1..200
 
@@ -31,12 +31,12 @@ clients:
 timeline:
   - at: 1500ms
     burst: 60
-  - during: 3s..4500ms         # a follower that is slow
+  - during: 3s..4500ms         # a slow follower
     network: {latency: 60ms..90ms}
     on: follower
   - during: 5s..6500ms
     partition: [[leader], rest]
-  - during: 7s..8s             # what is sent gets lost for the most part
+  - during: 7s..8s             # most messages are lost
     network: {loss: 50%}
   - at: 8s
     burst: {requests: 60, within: 200ms}

@@ -1,11 +1,11 @@
-# Disks fill up: a follower's, then the leader's, then a follower's and the leader's at once, under load and while snapshots are
-# taken. A node that cannot write what it has to promise halts at once, in the middle of a write perhaps; it is restarted when there
-# is room again, and reads what the full disk left of that write.
+# Disks fill up under load and during snapshots: a follower's, the leader's, then both. A node that cannot write its
+# log halts, possibly in the middle of a write. It restarts once there is free space, and recovers from the partial
+# write.
 #
-# Wrong would be: a promise that was not written; a node that goes on with a log that its disk does not hold; a half written
-# batch or snapshot that a boot takes for damage, or for whole.
+# Catches: an acknowledgement of unwritten data; a node that keeps running with a log that is not on disk; a partial
+# batch or snapshot that recovery treats as corrupt or as complete.
 name: full-disk
-about: Nodes whose disks are full halt before they promise what they cannot write, and come back when there is room.
+about: Nodes halt when their disks fill up, and recover once there is free space.
 duration: 14s
 seeds: 1..200
 

@@ -1,11 +1,11 @@
-# Everything breaks and stays broken; then a quorum, drawn anew for each seed, is healed and nothing else. The others go on
-# timing out in a hundredth of the time, on slow and lossy links, and hear nobody: they may not keep that
-# quorum from electing a leader, finishing what was taken in, and serving a client.
+# Faults hit the whole cluster, and then only a quorum, chosen by the seed, is healed. The other nodes keep timing out
+# 100 times too fast, on slow and lossy links, and receive nothing. They must not stop the quorum from electing a
+# leader, committing pending entries and serving a client.
 #
-# Wrong would be: a leader that steps down for somebody who cannot hear it (Raft dissertation §4.2.3, §9.6); entries that
-# are never sent again to who has missed them; a follower whose log is never brought to agree with the leader's.
+# Catches: a leader deposed by a node that cannot receive its messages (Raft dissertation §4.2.3, §9.6); lost entries
+# that are never resent; a follower whose log is never repaired.
 name: half-healed
-about: Everything breaks and stays broken but a quorum, which has to get on within three seconds.
+about: Only a quorum is healed; it must make progress within three seconds.
 duration: 8s
 seeds: 1..200
 
@@ -30,7 +30,7 @@ clients:
 
 timeline:
   - at: 2s
-    partition: [[leader], rest]         # its log grows apart
+    partition: [[leader], rest]         # the leader's log diverges
   - at: 3s
     crash: follower
   - at: 4s

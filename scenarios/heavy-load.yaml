@@ -1,15 +1,12 @@
 # yaml-language-server: $schema=./schema.json
 #
-# Shows: bursts of writes, some hundred at once, while leaders crash in the middle of them. A leader
-# dies with many entries on its own disk only, or on some; followers have taken different parts of the same stream. Logs
-# disagree for a while and always converge.
+# Leaders crash during bursts of several hundred writes. Many entries are then on only a few disks, and followers have
+# received different prefixes. The logs diverge for a while and must converge.
 #
-# Wrong would be: an acknowledged write lost with a leader; a write that two leaders both took in
-# and that takes effect twice; a log that stays different because a leader gave up resending or backed up too far;
-# a backlog that the cluster never works off.
+# Catches: an acknowledged write that is lost; a write that two leaders accepted and that is applied twice; a log that
+# never converges; a backlog that never drains.
 name: heavy-load
-about: >
-  Bursts of client writes while leaders crash. Logs disagree for a while and always converge.
+about: Leaders crash during bursts of hundreds of writes; the logs converge.
 
 duration: 8s
 seeds: 1..200
@@ -38,12 +35,12 @@ timeline:
     timeline:
       - at: 1500ms
         burst: {requests: 300, within: 100ms}
-      - during: 1550ms..2500ms # half of the burst is on its way
+      - during: 1550ms..2500ms # half of the burst is in flight
         crash: leader
 
   - at: 6s
     burst: 200                 # all at once
-  - during: 6005ms..6300ms     # and nobody hears the leader while they come in
+  - during: 6005ms..6300ms     # the leader's messages are lost during the burst
     cut: {from: leader, to: followers}
 
 expect:

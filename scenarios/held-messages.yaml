@@ -1,11 +1,10 @@
-# Messages wait on their way and then arrive all at once, in their order, from a time that has passed: appends and heartbeats of a
-# leader that has been deposed meanwhile, votes for an election that is over, acknowledgements of entries that were replaced. Timers
-# fire late and early, too.
+# Messages are held and later delivered together, in order: appends and heartbeats from a deposed leader, votes from a
+# finished election, and acknowledgements of overwritten entries. Timers also fire early and late.
 #
-# Wrong would be: a follower that goes by a leader of an earlier term; votes or acknowledgements that count in a term they are not
-# of; entries that were replaced and come back.
+# Catches: a follower that obeys a leader of an earlier term; votes or acknowledgements counted in the wrong term;
+# overwritten entries that reappear.
 name: held-messages
-about: Messages are held until they are of the past, and then arrive all at once; nobody goes by them.
+about: Messages are held until they are stale, then delivered all at once.
 duration: 16s
 seeds: 1..200
 
@@ -27,16 +26,16 @@ clients:
   mix: {get: 30%, put: 50%, append: 10%, cas: 10%}
 
 timeline:
-  - during: 2s..3s             # a leader speaks, and is heard by nobody until there is another
+  - during: 2s..3s             # the leader's messages arrive only after the next election
     hold: {from: leader, to: followers}
-  - during: 4s..5s             # it is heard, and hears nobody
+  - during: 4s..5s             # the leader can send but not receive
     hold: {from: followers, to: leader}
   - during: 6s..7s
     hold: {from: leader, to: follower}
   - repeat: 4
     every: 1500ms
     timeline:
-      - during: 8s..8700ms     # every way, and votes among what waits
+      - during: 8s..8700ms     # all links, votes included
         hold: {from: random(2), to: rest}
       - at: 8100ms
         timeout: random(2)
@@ -58,7 +57,7 @@ expect:
   - during: 2s..3s
     commits: ">= 1"
   - during: 6s..7s
-    commits: ">= 1"            # whom the leader does not reach may depose it more than once
+    commits: ">= 1"            # a node that the leader cannot reach may depose it repeatedly
   - by: end
     leader: elected
   - by: end

@@ -1,12 +1,12 @@
-# A node is added to a running cluster after an election (Raft paper §6, §7; dissertation §4.2.1). The log it would need is
-# gone by then, so it is sent the leader's snapshot and what follows, while clients write and packets get
-# lost; the leader crashes in the middle. It becomes a voter once it has caught up. Two more join at
-# once. When three of the first five are down, the joiners are needed for every majority, and one of them leads.
+# A node joins a running cluster (Raft paper §6, §7; dissertation §4.2.1). The log is already compacted, so it
+# receives a snapshot and the entries after it, while clients write, packets are lost and the leader crashes. It
+# becomes a voter once it has caught up. Then two more nodes join together. When three of the original five are down,
+# every quorum needs the new nodes, and one of them leads.
 #
-# Wrong would be: a joiner that votes or counts before it is a voter, one that never catches up, a commit
-# that its majority does not have, a write that is lost on the way, or two leaders of one term of two configurations.
+# Catches: a new node that votes or counts toward a quorum too early, or never catches up; a commit without a quorum;
+# a lost write; two leaders in one term under different configurations.
 name: late-joiner
-about: A new node joins a running cluster by snapshot and log, becomes a voter, and leads when others fail; then two join at once.
+about: New nodes join a running cluster, catch up from a snapshot and become voters.
 duration: 16s
 seeds: 1..200
 
@@ -33,21 +33,21 @@ clients:
   mix: {get: 30%, put: 50%, append: 5%, cas: 15%}
 
 timeline:
-  - at: 1s                      # there has been an election
+  - at: 1s                      # after the first election
     timeout: follower
   - at: 4s                      # several snapshots later
     join: n6
-  - during: 4.02s..6s           # amid its catching up
+  - during: 4.02s..6s           # during catch-up
     crash: leader
   - at: 7s                      # two at once
     join: [n7, n8]
   - during: 7.05s..8s
     crash: leader
-  - during: 11s..14s            # eight voters, five of them up: three of those have joined
+  - during: 11s..14s            # five of eight voters are up, three of them new
     crash: [n1, n2, n3]
   - at: 12s
     transfer: n7
-  - at: 13s                     # and to another, as n7 may have led already
+  - at: 13s                     # a second transfer, in case n7 was already the leader
     transfer: n8
 
 expect:

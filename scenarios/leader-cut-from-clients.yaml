@@ -1,10 +1,10 @@
-# Shows: `clients` as an end of a cut. The leader and its followers hear each other, and no client reaches the leader: it stays in office, and nothing
-# is written. Raft has no remedy for that, since followers have no reason to elect another. Clients that ask the followers are sent to the leader. When the
-# cut ends, they go on.
+# Demonstrates `clients` as one end of a cut. The nodes are connected, but no client can reach the leader. It stays
+# leader and nothing is written. Raft cannot fix this, because the followers have no reason to start an election; they
+# keep redirecting clients to the leader. Clients resume when the cut ends.
 #
-# Wrong would be: a write that is acknowledged meanwhile, or clients that never find back to the leader.
+# Catches: a write acknowledged during the cut; clients that never reconnect to the leader.
 name: leader-cut-from-clients
-about: Clients do not reach the leader while its followers do; nothing is committed until the cut ends.
+about: Clients cannot reach the leader; nothing commits until the link heals.
 duration: 20s
 seeds: 1..200
 
@@ -19,7 +19,7 @@ clients:
 timeline:
   - during: 5s..10s
     cut: {from: clients, to: leader}
-  - during: 12s..14s           # it hears them, and they do not hear it
+  - during: 12s..14s           # requests arrive, but replies are lost
     cut: {from: leader, to: clients}
 
 expect:
@@ -30,7 +30,7 @@ expect:
     elections: "== 0"
   - during: 10s..12s
     commits: ">= 50"
-  - during: 12500ms..14s       # a request whose answer is lost is sent again, and takes effect once
+  - during: 12500ms..14s       # a request whose reply is lost is retried and applied once
     commits: "< 200"
   - during: 14500ms..20s
     commits: ">= 100"

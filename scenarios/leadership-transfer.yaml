@@ -1,15 +1,13 @@
 # yaml-language-server: $schema=./schema.json
 #
-# Shows: leadership handed over again and again while clients write (Raft dissertation §3.10). The leader
-# takes no more requests, brings its successor up to date and tells it to stand for election at once, which the others
-# do not hold against it although they hear a leader (§4.2.3). Once the successor is paused and cannot win: the
-# leader goes on after an election timeout. Once the leader crashes in the middle of it.
+# Leadership transfer under load (Raft dissertation §3.10). The leader stops accepting requests, brings the target up
+# to date and tells it to campaign immediately, bypassing leader stickiness (§4.2.3). In one transfer the target is
+# paused, so the leader aborts after an election timeout. In another the leader crashes.
 #
-# Wrong would be: an accepted request lost on the way; a read served by the old leader when the
-# new one has taken writes; requests refused for longer than an election timeout; nobody leading.
+# Catches: an accepted request that is lost; a stale read at the old leader; requests rejected for longer than an
+# election timeout; no leader.
 name: leadership-transfer
-about: >
-  Leadership is handed over while clients write; some of the successors cannot take it.
+about: Leadership is transferred repeatedly while clients write.
 
 duration: 9s
 seeds: 1..200
@@ -40,7 +38,7 @@ timeline:
       - at: 1500ms
         transfer: follower
 
-  - during: 5s..6s             # it is told when it cannot hear
+  - during: 5s..6s             # the target is paused during the transfer
     pause: n1
   - at: 5050ms
     transfer: n1

@@ -1,13 +1,12 @@
-# What a lease rests on, shown by taking it away (Raft dissertation §6.4.1): the leader's clock runs at half
-# speed, and the lease counts with 0.1%. The leader is cut off. When the others' promises have run out they elect another and
-# write; by the old leader's clock its lease still holds, and it serves reads of the past. That was the fear of
+# Leases depend on bounded clock drift (Raft dissertation §6.4.1). Here the bound is 0.1%, but the leader's clock runs
+# at half speed. The leader is partitioned away. The other nodes wait out the lease, elect a new leader and accept
+# writes. The old leader still considers its lease valid and serves stale reads. See
 # https://github.com/tikv/tikv/issues/964.
 #
-# This file keeps a failure that is meant to be: it shows that the clients see a stale read, and that the bound is needed. The
-# property refinement would tell sooner, of the first read by a lease that another has been elected under, stale or not; it is
-# left out.
+# The violation is expected: it shows that the bound is necessary. The refinement check is off, because it would fail
+# at the first lease read after the election, before any client sees a stale value.
 name: lease-beyond-bound
-about: A leader whose clock is slower than the lease allows for serves a stale read.
+about: A leader whose clock drifts beyond the lease's bound serves a stale read.
 duration: 6s
 seeds: 1..200
 
@@ -30,7 +29,7 @@ clients:
   timeout: 30ms
 
 timeline:
-  - at: 0s                     # n2 is nearly always the first to miss a leader
+  - at: 0s                     # n2 nearly always times out first
     timeouts: {election: 150ms..2s}
     on: [n1, n3]
   - repeat: 4
@@ -45,5 +44,5 @@ timeline:
         partition: [[n1], rest]
 
 expect:
-  - always: [election-safety, leader-completeness, state-machine-safety, committed-entries]  # of the logs nothing is lost
+  - always: [election-safety, leader-completeness, state-machine-safety, committed-entries]  # the logs stay safe
   - violates: linearizability

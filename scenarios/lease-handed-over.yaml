@@ -1,10 +1,10 @@
-# A leader that reads by lease hands leadership over, and hears of nobody from that moment on (Raft dissertation §6.4.1,
-# §3.10). Whoever it told to stand for election wins at once: a request that says the leader itself wants it passes
-# over the promises that the lease rests on. So the lease has to end when the message leaves, though the clock says otherwise.
+# A leader with a lease transfers leadership and receives nothing afterwards (Raft dissertation §6.4.1, §3.10). The
+# target wins immediately, because voters ignore the lease during a transfer. The old leader must therefore drop its
+# lease when it sends TimeoutNow, before the lease expires.
 #
-# Wrong would be: a read served by the old leader after the new one has answered a write.
+# Catches: a read served by the old leader after the new one acknowledged a write.
 name: lease-handed-over
-about: A leader gives up its lease together with its office, although no clock ran out and it hears of nobody who won.
+about: A leader gives up its lease when it transfers leadership.
 duration: 16s
 seeds: 1..200
 
@@ -35,7 +35,7 @@ timeline:
         transfer: follower
       - during: 1s..1300ms
         cut: {from: followers, to: leader}
-      - at: 1020ms                # clients who find the new leader
+      - at: 1020ms                # these clients find the new leader
         burst: {requests: 30, within: 100ms}
 
 expect:

@@ -1,11 +1,11 @@
-# A lease rests on what a majority has promised, and nobody who made such a promise may forget it by a restart (Raft dissertation
-# §6.4.1; the promise is in memory only, so that who boots keeps to it for as long as one can last). The leader is cut off, and all
-# who answered it crash, are back at once, and one of them, whose timer fires, would be elected. Clients go on to read at the old leader.
+# A lease is safe only if a majority honors it, even after restarting (Raft dissertation §6.4.1). Leases are not
+# persisted, so a restarted node waits for a full lease duration before it votes. Here the leader is partitioned away,
+# the followers restart, and one of them times out. Clients keep reading from the old leader.
 #
-# Wrong would be: somebody elected, or only stood for, while the lease of the leader before can last; a read served by that one after
-# the next has answered a write.
+# Catches: a campaign or election while the old lease may be valid; a read served by the old leader after the new one
+# acknowledged a write.
 name: lease-over-restarts
-about: Those who promised the leader to elect no other restart, and keep to it.
+about: Followers honor the leader's lease across a restart.
 duration: 7s
 seeds: 1..200
 
@@ -35,7 +35,7 @@ timeline:
         partition: [[leader], rest]
       - during: 1005ms..1020ms
         crash: followers
-      - at: 1060ms                # all keep to the leader for 240 ms more
+      - at: 1060ms                # the lease binds all followers for another 240 ms
         timeout: follower
       - at: 1070ms
         burst: {requests: 30, within: 100ms}

@@ -1,11 +1,11 @@
-# Reads by lease (Raft dissertation §6.4.1): a leader that a majority has answered lately serves reads at once, since
-# whoever answered has promised to elect nobody else for a while. Clocks run up to 1.9% fast or slow, and
-# the lease counts with 2%. Leaders are cut off, and go on to serve reads for as long as they may; leadership is handed over.
+# Lease reads (Raft dissertation §6.4.1). A leader with recent replies from a majority serves reads locally, because
+# those followers will not vote for another node until the lease expires. Clocks drift by up to 1.9%, within the bound
+# of 2%. Leaders are partitioned away while their leases are valid, and leadership is transferred.
 #
-# Wrong would be: a read that lacks what was acknowledged before it began: a lease that outlasts the promises it
-# rests on, that is counted from the answer and not from the question, or that outlives a transfer.
+# Catches: stale reads from a lease that outlasts the followers' timers, is measured from the reply instead of the
+# request, or survives a transfer.
 name: lease-reads
-about: Leaders serve reads by lease on clocks that drift within the bound, while they are cut off and replaced; no read is stale.
+about: Lease reads stay linearizable under bounded clock drift and leader changes.
 duration: 14s
 seeds: 1..200
 
@@ -39,7 +39,7 @@ timeline:
   - repeat: 5
     every: 2s
     timeline:
-      # Answers wait on their way while the leader's questions do not arrive any more: it is told of promises that have nearly run out.
+      # Replies are held and new heartbeats are lost, so the leader learns of leases that have nearly expired.
       - during: 1900ms..2050ms
         cut: {from: leader, to: rest}
       - during: 1900ms..2050ms

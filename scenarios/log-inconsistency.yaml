@@ -1,20 +1,15 @@
 # yaml-language-server: $schema=./schema.json
 #
-# Shows: Figure 7 of the Raft paper, made anew. A leader is cut off from the others, not from its
-# clients: it goes on taking writes that reach no majority. The others elect a leader of a later
-# term, which commits, and is cut off in its turn; so is the third. Then
-# five logs end in entries of several terms, some too short, some too long, some both. When the
-# network heals, one leader brings all of them into line. Everything happens a second time, with crashes
-# in between, so that logs are also read back from disk while they disagree.
+# Recreates Figure 7 of the Raft paper. Three leaders in turn are partitioned from the other nodes but not from their
+# clients, so they append entries that cannot commit. The five logs end up with missing entries, extra entries, or
+# both. After the network heals, one leader repairs them all. A second round adds crashes, so divergent logs are also
+# recovered from disk.
 #
-# Wrong would be: an entry that was committed and is overwritten; entries of an old term counted as
-# committed because they are on a majority (§5.4.2, Figure 8); a leader elected without all that was
-# committed; a follower that keeps an entry its leader does not have; a client told that its
-# write took effect when it was thrown away.
+# Catches: a committed entry that is overwritten; an entry of an earlier term committed by counting replicas (§5.4.2,
+# Figure 8); a leader that lacks committed entries; a follower that keeps a conflicting entry; an acknowledged write
+# that was discarded.
 name: log-inconsistency
-about: >
-  Leaders are cut off with entries that reached no majority, over several terms, until logs diverge
-  as in Figure 7 of the paper. The new leader brings all logs into line; nothing committed is lost.
+about: Partitioned leaders leave divergent logs; a new leader repairs them.
 
 duration: 14s
 seeds: 1..200
@@ -29,7 +24,7 @@ network:
   loss: 1%
 
 clients:
-  count: 8                     # several stay with the leader that is cut off, and do not notice
+  count: 8                     # several clients keep using the isolated leader
   rate: 25/s
   keys: 8
   mix: {get: 20%, put: 50%, append: 20%, cas: 10%}
@@ -41,10 +36,10 @@ timeline:
     partition: [[leader], rest]
   - during: 2500ms..5s
     partition: [[leader], rest]
-  - during: 3500ms..5s         # three of five are alone now: nobody can commit
+  - during: 3500ms..5s         # three of five are isolated: nothing can commit
     partition: [[leader], rest]
 
-  # Two leaders, each with one follower that takes its entries, and a crash of those who disagree.
+  # Two leaders, each with one follower, then a crash of the nodes with divergent logs.
   - during: 7s..8500ms
     partition: [[leader, follower], rest]
   - during: 8500ms..10s
@@ -59,11 +54,11 @@ expect:
   - history: linearizable
   - by: 1500ms
     leader: elected
-  - during: 1500ms..3500ms     # the side with the majority goes on
+  - during: 1500ms..3500ms     # the majority side makes progress
     commits: ">= 20"
   - by: 6s
     leader: elected
-    subject: raftsim           # in others a candidate that cannot win may put off the election of one that can
+    subject: raftsim           # in other Rafts, a candidate with a stale log may delay the election
   - during: 6s..7s
     commits: ">= 20"
     subject: raftsim

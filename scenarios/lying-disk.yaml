@@ -1,10 +1,10 @@
-# Shows: `disk: {sync: lies}`. The disks report that they have saved what is still in their memory. All nodes lose their power at once,
-# and what they had acknowledged is gone from some disks. No Raft can bring it back. A node that finds less on its disk than it had acknowledged
-# refuses to start, so that a cluster stands still rather than go on without acknowledged writes.
+# Demonstrates `disk: {sync: lies}`. Disks report a successful fsync while the data is still in their cache. All nodes
+# lose power, and acknowledged entries vanish from some disks. No Raft can recover them. A node that detects the loss
+# refuses to start, so the cluster stops instead of dropping acknowledged writes.
 #
-# Wrong would be: a cluster that elects a leader without those entries and overwrites them.
+# Catches: a leader that is elected without those entries and overwrites them.
 name: lying-disk
-about: Disks that report success and save nothing; after a power cut, nodes that lack acknowledged entries refuse to start.
+about: Disks lie about fsync; after a power failure, nodes with lost entries refuse to start.
 duration: 10s
 seeds: 1..200
 

@@ -1,11 +1,11 @@
-# Members come and go, one at a time and several at once, while leaders crash and the network splits (Raft
-# paper §6, dissertation chapter 4). A leader is removed, and leads on until that is committed; joint changes are caught
-# by crashes half way, and a leader that was cut off takes back a change that it could not commit.
+# Members join and leave, singly and in groups, during crashes and partitions (Raft paper §6, dissertation chapter 4).
+# A removed leader keeps leading until its removal commits. Crashes interrupt joint consensus, and an isolated leader
+# rolls back an uncommitted change.
 #
-# Wrong would be: two leaders of one term, each by its own configuration; a commit that only one of two majorities
-# has; a change that survives being cut off the log; a node that goes on to vote after it left, or counts before it came.
+# Catches: two leaders in one term under different configurations; a commit by only one of two joint majorities; a
+# configuration that stays active after its entry is truncated; a node that votes before joining or after leaving.
 name: membership-churn
-about: Nodes join, leave and swap places, the leader among them, while leaders crash and the network splits.
+about: Nodes join and leave while leaders crash and the network is partitioned.
 duration: 22s
 seeds: 1..200
 
@@ -53,7 +53,7 @@ timeline:
   - during: 15.02s..16s
     crash: leader
   - at: 17s
-    join: [n2, n6]             # those who left come back, with what they have on their disks
+    join: [n2, n6]             # removed nodes rejoin with their old disks
 
 expect:
   - always: safety

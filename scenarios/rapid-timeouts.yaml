@@ -1,16 +1,12 @@
 # yaml-language-server: $schema=./schema.json
 #
-# Shows: for three seconds every election timer is shorter than a round trip. Candidates
-# outrun their own votes, terms race ahead, leaders last for moments. Then the timers are
-# long again, and a leader stays.
+# For three seconds, election timeouts are shorter than a round trip. Candidates time out before their votes arrive,
+# terms rise quickly and leaders are short-lived. Then the timeouts return to normal and a stable leader emerges.
 #
-# Wrong would be: two leaders in one term; a vote given twice in a term, which a race of
-# terms provokes as little else does; an entry lost that some short-lived leader had committed; no
-# stable leader once the timers are long again.
+# Catches: two leaders in one term; two votes by one node in a term; a committed entry that is lost; no stable leader
+# afterwards.
 name: rapid-timeouts
-about: >
-  Election timers shorter than a round trip: many elections, never two leaders in a term, and a
-  stable leader once it ends.
+about: Election timeouts drop below the round-trip time, then recover.
 
 duration: 7s
 seeds: 1..200
@@ -43,7 +39,7 @@ expect:
     terms: ">= 60"             # elections all the time
   - by: 6s
     leader: elected
-  - during: 6s..7s             # a leader stays, and works
+  - during: 6s..7s             # a stable leader commits
     terms: "== 0"
     elections: "== 0"
     commits: ">= 15"

@@ -1,14 +1,13 @@
 # yaml-language-server: $schema=./schema.json
 #
-# Shows: reads at a confirmed commit index (Raft dissertation §6.4) while the leader is cut off and does not know it.
-# Some clients go on asking it. It cannot confirm that it still leads, so it answers nobody, while
-# the majority has elected another that takes writes. Half of the reads go to followers, who ask the leader they know.
+# ReadIndex reads (Raft dissertation §6.4) while the leader is unknowingly partitioned away. Some clients keep reading
+# from it. It cannot confirm its leadership, so it must not reply, while the majority elects a new leader and accepts
+# writes. Half of the reads go to followers.
 #
-# Wrong would be: a read answered by the old leader, or by a follower cut off with it, that misses a write
-# acknowledged by the new one; a new leader that answers before it knows what its predecessors committed.
+# Catches: a stale read at the old leader or a follower on its side; a new leader that serves reads before committing
+# an entry of its term.
 name: reads-when-cut-off
-about: >
-  A leader that is cut off serves no reads, though it believes to lead and clients reach it.
+about: An isolated leader must not serve ReadIndex reads.
 
 duration: 9s
 seeds: 1..200

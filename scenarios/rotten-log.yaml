@@ -1,11 +1,11 @@
-# Bits flip on disks: in a follower's log, in the leader's, and in a snapshot. Who runs does not notice; when it is restarted it
-# refuses to boot, since it cannot know what it had promised. It stays down until somebody wipes it, and joins anew, as
-# a stranger (Raft dissertation §4.2, §3.8). Meanwhile a majority that remembers goes on.
+# Bits flip in a follower's log, in the leader's log and in a snapshot. A running node does not notice. On restart it
+# refuses to boot, because it cannot know what it has acknowledged. It stays down until it is wiped and rejoins as a
+# new member (Raft dissertation §4.2, §3.8). The intact majority keeps working.
 #
-# Wrong would be: a log that is cut off where it has rotted, so that what was acknowledged is lost; a
-# damaged snapshot that is loaded, or sent; a node that boots without what it had promised.
+# Catches: a log truncated at the corruption, losing acknowledged entries; a corrupt snapshot that is loaded or sent;
+# a node that boots without acknowledged state.
 name: rotten-log
-about: Nodes refuse logs and snapshots that have rotted, stay down, are wiped, and join anew.
+about: Nodes with corrupt logs or snapshots refuse to start, are wiped and rejoin.
 duration: 16s
 seeds: 1..200
 
@@ -32,9 +32,9 @@ timeline:
   - at: 3s
     disk: {rot: log}
     on: n2
-  - during: 4s..4500ms         # what was written since vouches for what has rotted
+  - during: 4s..4500ms         # later records prove that the corrupt one was durable
     crash: n2
-  - during: 5s..5500ms         # one of four who are left
+  - during: 5s..5500ms         # one of the remaining four
     crash: leader
   - at: 6s
     wipe: n2

@@ -1,9 +1,9 @@
-# Shows: `messages`. RPCs of one kind are lost, cut or held while all others pass: a third of the AppendEntries, then every request for a vote of one
-# node, then the acknowledgements on their way to the leader, which arrive all at once in the end.
+# Demonstrates `messages`. Faults hit one kind of RPC at a time: a third of AppendEntries are lost, then one node's
+# vote requests are blocked, then acknowledgements to the leader are held and delivered together.
 #
-# Wrong would be: a leader that counts what was not acknowledged, or never sends again what was lost.
+# Catches: a leader that counts unacknowledged entries, or never resends lost ones.
 name: rpcs-lost
-about: RPCs of one kind are lost, cut or held while all others pass, and the cluster goes on.
+about: RPCs of one kind are lost, blocked or held while the rest are delivered.
 duration: 16s
 seeds: 1..200
 
@@ -18,7 +18,7 @@ clients:
 timeline:
   - during: 2s..5s
     network: {loss: 30%, messages: [AppendEntries]}
-  - during: 6s..9s             # n1 stands for election, and nobody hears of it
+  - during: 6s..9s             # n1 campaigns, but its requests are dropped
     cut: {from: n1, to: [n2, n3, n4, n5], messages: [RequestVote]}
   - at: 7s
     timeout: n1

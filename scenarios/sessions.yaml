@@ -1,11 +1,11 @@
-# Sessions (Raft paper §8, dissertation §6.3): a request that is sent again takes effect once, across leaders, crashes and
-# snapshots, and a session that nobody used for long is forgotten by all replicas at the same entry of the log. Who comes back
-# to a forgotten session is told so, and cannot have an old request done twice.
+# Client sessions (Raft paper §8, dissertation §6.3). A retried request is applied once, across leader changes,
+# crashes and snapshots. All replicas expire an idle session at the same log index. A client with an expired session
+# gets an error, so an old request cannot be applied again.
 #
-# Wrong would be: an append done twice because the session was left out of a snapshot, or expired between two tries;
-# replicas that part because each forgot sessions by its own clock.
+# Catches: an append applied twice because its session expired or was missing from a snapshot; replicas that diverge
+# because they expire sessions by their own clocks.
 name: sessions
-about: Requests are retried across crashes and snapshots while idle sessions expire; each takes effect once.
+about: Retried requests are applied once across crashes, snapshots and session expiry.
 duration: 14s
 seeds: 1..200
 

@@ -1,15 +1,12 @@
 # yaml-language-server: $schema=./schema.json
 #
-# Shows: all election timers fire in the same instant, eight times over, so that every node votes for
-# itself and nobody wins. Timeouts drawn at random break the tie each time.
+# All election timers fire at the same instant, eight times. Every node votes for itself, and randomized timeouts must
+# resolve each split vote.
 #
-# Wrong would be: a tie that is never broken, because nodes draw alike or draw only once; two
-# leaders in a term out of crossing votes; a leader that goes on in its term although its
-# own timer had it stand again.
+# Catches: endless split votes because nodes pick equal or fixed timeouts; two leaders in one term; a leader that
+# stays in its old term after campaigning again.
 name: simultaneous-timeouts
-about: >
-  All timers fire together, again and again. Split votes end: there is a leader within ten terms
-  of the last time.
+about: All election timers fire at once; randomized timeouts resolve the split vote.
 
 duration: 8s
 seeds: 1..200

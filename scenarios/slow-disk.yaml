@@ -1,11 +1,10 @@
-# Disks take their time: first the leader's, whose own entries then count later than those of its followers (Raft dissertation
-# §10.2.1, it writes in parallel with them), then one follower's, then everybody's, up to beyond the heartbeat. Crashes come
-# while much is not synced; once nothing of it is left, once all of it, once it is torn.
+# Disks become slow: first the leader's, which writes in parallel with its followers (Raft dissertation §10.2.1), then
+# one follower's, then all, up to more than a heartbeat interval. Nodes crash with many unsynced writes, which are
+# lost, kept or torn.
 #
-# Wrong would be: an acknowledgement, or a commit by counting, before the disk has said so; a cluster that stops when one disk
-# is slow.
+# Catches: an acknowledgement or commit before fsync completes; a cluster that stalls on one slow disk.
 name: slow-disk
-about: Syncs take tens of milliseconds, and crashes come in between; nothing acknowledged is lost, and the others go on.
+about: Nodes crash during slow fsyncs; no acknowledged write is lost.
 duration: 16s
 seeds: 1..200
 
@@ -47,7 +46,7 @@ timeline:
     disk: {unsynced: torn}
   - during: 11s..11500ms
     crash: [leader, follower]
-  - during: 13s..15s           # slower than any patience
+  - during: 13s..15s           # slower than any timeout
     disk: {sync: 1s}
     on: leader
 
@@ -62,7 +61,7 @@ expect:
     commits: ">= 20"
   - during: 13s..15s           # a majority of fast disks is enough
     commits: ">= 20"
-    subject: raftsim           # others may apply an entry only once their own disk has it
+    subject: raftsim           # other Rafts may apply an entry only once their own disk has it
   - by: end
     leader: elected
   - by: end

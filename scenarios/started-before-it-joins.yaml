@@ -1,10 +1,9 @@
-# Shows: `restart` of a node that is no member yet, and `lag`. n4 runs from the beginning, with an empty disk and nobody to follow. It must neither
-# stand for election nor disturb anybody. At 8s it is made a member, and has to catch up with all that was written, over a slow disk.
+# Demonstrates `lag`, and `restart` of a non-member. n4 runs from the start with an empty disk and no configuration.
+# It must not campaign or disrupt the cluster. At 8s it joins and must catch up on a slow disk.
 #
-# Wrong would be: a node that elects itself since it knows of no other; a newcomer that fetches one snapshot after the other and never gets
-# into step.
+# Catches: a non-member that elects itself; a new member that installs snapshot after snapshot without catching up.
 name: started-before-it-joins
-about: A node runs long before it is a member, disturbs nobody, and gets into step once it has joined.
+about: A node runs long before it joins, causes no election, and then catches up.
 duration: 20s
 seeds: 1..200
 
@@ -32,7 +31,7 @@ expect:
   - history: linearizable
   - during: 1s..8s
     terms: "== 0"
-  - during: 8s..20s            # nor does it come with a later term than the leader's
+  - during: 8s..20s            # it must not bring a higher term than the leader's
     terms: "== 0"
   - by: 15s
     members: [n1, n2, n3, n4]

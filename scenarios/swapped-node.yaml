@@ -1,12 +1,11 @@
-# A voter is swapped for a new node in one change (Raft paper §6; dissertation §4.2.1): n4 comes for n1. As long as n4 has not caught
-# up, by the leader's snapshot and what follows, n1 votes, so that another of the three can be down without the cluster
-# standing still; then n4 comes and n1 goes, in one joint step. Next the leader is swapped, and leads until that is committed;
-# at last two are swapped for two, and a leader crashes in the middle of it, so that the next has to go on with it.
+# n4 replaces n1 in a single change (Raft paper §6; dissertation §4.2.1). n1 keeps voting until n4 has caught up, so
+# the cluster still tolerates one failure. One joint step then adds n4 and removes n1. Next the leader is replaced,
+# and leads until that commits. Finally two nodes are replaced at once, and the leader crashes during the change.
 #
-# Wrong would be: two voters instead of three meanwhile, whom one crash stops; a joiner that counts before it has caught up, a
-# leaver that stays once it has; two leaders of one term, each by its own configuration.
+# Catches: a temporary two-voter configuration; a new node that counts before it has caught up; a replaced node that
+# stays; two leaders in one term under different configurations.
 name: swapped-node
-about: Nodes are swapped for new ones, a leader among them, while another voter is down; the cluster goes on committing.
+about: Voters, the leader included, are replaced while another voter is down.
 duration: 16s
 seeds: 1..200
 
@@ -31,7 +30,7 @@ clients:
   mix: {get: 30%, put: 50%, append: 10%, cas: 10%}
 
 timeline:
-  - during: 3s..6s              # so that n4 takes its time
+  - during: 3s..6s              # slows n4's catch-up
     partition: [n4, rest]
   - at: 3.1s
     join: {nodes: n4, instead_of: n1}
@@ -41,7 +40,7 @@ timeline:
     join: {nodes: n5, instead_of: leader}
   - at: 11s                     # two at once
     join: {nodes: [n6, n7], instead_of: [n2, n3]}
-  - during: 11.1s..12s          # amid their catching up
+  - during: 11.1s..12s          # during their catch-up
     crash: leader
 
 expect:

@@ -1,10 +1,10 @@
-# Shows: `bandwidth`. The line between the nodes passes 64 KiB a second, and clients write values of 2 KiB. What the leader sends queues up
-# on the line, heartbeats behind entries. Small windows (Raft dissertation §10.2.1) keep the queue shorter than an election timeout, also while a
-# node that was down catches up.
+# Demonstrates `bandwidth`. Links carry 64 KiB a second, and clients write 2 KiB values, so heartbeats queue behind
+# entries. Small windows (Raft dissertation §10.2.1) keep the queueing delay below an election timeout, even while a
+# restarted node catches up.
 #
-# Wrong would be: a leader that fills the line until its followers time out, again and again.
+# Catches: a leader that repeatedly saturates its links until followers time out.
 name: thin-line
-about: A line that passes 64 KiB a second; windows keep heartbeats from waiting too long behind entries.
+about: On 64 KiB/s links, flow control keeps heartbeats from queueing behind entries.
 duration: 20s
 seeds: 1..200
 

@@ -1,15 +1,13 @@
 # yaml-language-server: $schema=./schema.json
 #
-# Shows: PreVote and CheckQuorum (Raft dissertation §9.6, §6.2, §4.2.3). A follower is cut off again and again, once in one
-# direction only, and times out all the while. Nobody would vote for it, so its term stays, and when it is back it
-# follows as if nothing had been. Gets are served by any node at a confirmed commit index (§6.4). At last
-# the leader itself is cut off: it steps down of its own accord, and the others elect another.
+# PreVote and CheckQuorum (Raft dissertation §9.6, §6.2, §4.2.3). A follower is isolated repeatedly, once in one
+# direction only. It wins no pre-vote, so its term stays the same and it rejoins without disruption. Any node serves
+# ReadIndex reads (§6.4). Finally the leader is isolated and steps down, and the others elect a new one.
 #
-# Wrong would be: an election because somebody came back; a leader that serves reads while another leads;
-# a cluster that cannot elect at all because everyone is deaf to everyone.
+# Catches: an election caused by a reconnecting node; reads served by a deposed leader; leader stickiness that blocks
+# all elections.
 name: undisturbed-leader
-about: >
-  A follower that was cut off comes back and disturbs nobody. A leader that is cut off steps down.
+about: With PreVote and CheckQuorum, a reconnecting follower causes no election.
 
 duration: 12s
 seeds: 1..200
@@ -39,7 +37,7 @@ timeline:
       - during: 2s..3s
         partition: [[follower], rest]
 
-  - during: 6600ms..7600ms     # it is heard, and hears nobody
+  - during: 6600ms..7600ms     # it can send but not receive
     cut: {from: all, to: follower}
 
   - during: 9s..10500ms
@@ -50,7 +48,7 @@ expect:
   - history: linearizable
   - by: 2s
     leader: elected
-  - during: 2s..9s             # whoever comes back
+  - during: 2s..9s             # no reconnecting node causes an election
     elections: "== 0"
     terms: "== 0"
   - during: 2s..9s

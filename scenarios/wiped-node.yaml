@@ -1,12 +1,11 @@
-# A node comes back with an empty disk under its old name (Raft dissertation §3.8, §4.2): it has forgotten whom it voted for
-# and what it acknowledged. The others notice that it is not who it was; it counts for nothing until it
-# is added anew, and is then brought up to date as a learner. A follower is wiped, then a leader, then
-# two at once: as many as leave a majority that remembers.
+# A node restarts with an empty disk under its old ID (Raft dissertation §3.8, §4.2), having lost its vote and its
+# acknowledged entries. The others detect the new incarnation and exclude it from quorums until it rejoins and catches
+# up as a learner. A follower is wiped, then a leader, then two nodes at once, which leaves an intact majority.
 #
-# Wrong would be: a wiped node that votes again in a term it voted in; an acknowledgement counted that its disk does not
-# hold any more; a committed entry lost because the wiped were taken for who they were.
+# Catches: a wiped node that votes twice in a term; an acknowledgement counted after its data was wiped; a lost
+# committed entry.
 name: wiped-node
-about: Nodes come back with empty disks, count for nothing, and are added anew; nothing committed is lost.
+about: Wiped nodes lose their vote until they rejoin; no committed entry is lost.
 duration: 16s
 seeds: 1..200
 
@@ -33,14 +32,14 @@ clients:
 
 timeline:
   - at: 2s
-    wipe: n2                   # back at once, as a stranger
+    wipe: n2                   # restarts immediately, as a non-member
   - at: 3s
     timeout: [n1, n3, n4, n5]  # elections without it
   - at: 4s
     join: n2
   - during: 6s..6.5s
     wipe: n3
-  - during: 6.1s..7s           # now three of four who remember are needed
+  - during: 6.1s..7s           # a quorum now needs three of the four intact nodes
     crash: leader
   - at: 7.5s
     join: n3
@@ -48,7 +47,7 @@ timeline:
     wipe: [n4, n5]
   - at: 11s
     join: [n4, n5]
-  - during: 13.5s..15s         # a majority of those who were wiped
+  - during: 13.5s..15s         # the quorum consists of nodes that were wiped
     crash: [n1, n2]
 
 expect:

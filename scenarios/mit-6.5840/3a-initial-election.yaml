@@ -2,13 +2,13 @@
 #
 # Source: MIT 6.5840, lab 3A, TestInitialElection3A.
 #
-# The lab: three servers on a network that does nothing wrong. There is one leader soon, all agree on its
-# term a little later, and two seconds on the term is the same and the leader is still there.
+# Three servers run on a reliable network. They elect one leader and agree on its term. Two seconds later, neither has
+# changed.
 #
-# Wrong would be: no leader within a second; two of them; a follower that stands although it hears heartbeats; a
-# server that does not learn of the term.
+# Catches: no leader within a second; two leaders; a follower that campaigns despite heartbeats; a server that does
+# not learn the term.
 name: mit-3a-initial-election
-about: Three servers elect a leader, who stays while nothing goes wrong.
+about: Three servers elect a leader, which stays on a healthy network.
 
 duration: 4s
 seeds: 1..200
@@ -27,7 +27,7 @@ expect:
     leader: elected
   - during: 0s..4s
     elections: "== 1"
-    commits: "== 1"            # the entry with which a leader starts its term
+    commits: "== 1"            # the leader's initial no-op entry
   - during: 1s..4s
     terms: "== 0"
     rpcs: ">= 236"             # two followers, twenty heartbeats a second and their answers

@@ -2,13 +2,12 @@
 #
 # Source: MIT 6.5840, lab 3A, TestManyElections3A.
 #
-# The lab: seven servers, and in each of many rounds three drawn at random are cut off. Either the leader is
-# among the other four, or those four elect one.
+# In each round, three of seven servers are isolated at random. The other four either include the leader or elect one.
 #
-# Wrong would be: four of seven that find no leader; a server that comes back with a high term
-# and keeps the cluster from settling; two leaders in one of the many terms.
+# Catches: four connected servers without a leader; a returning server whose high term keeps the cluster unstable; two
+# leaders in one term.
 name: mit-3a-many-elections
-about: In nine rounds three of seven servers are cut off; the four others have a leader each time.
+about: In each of nine rounds, three of seven servers are isolated; the rest keep a leader.
 
 duration: 12200ms
 seeds: 1..200
@@ -34,7 +33,7 @@ expect:
     leader: elected
   - by: 2200ms
     leader: elected
-    subject: raftsim   # in others a candidate that cannot win may put off the election of one that can
+    subject: raftsim   # in other Rafts, a candidate with a stale log may delay the election
   - by: 3400ms
     leader: elected
     subject: raftsim

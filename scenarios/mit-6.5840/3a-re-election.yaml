@@ -2,15 +2,14 @@
 #
 # Source: MIT 6.5840, lab 3A, TestReElection3A.
 #
-# The lab: the leader is cut off and another is elected. The old one comes back, which must leave one
-# leader. Then the leader and one more are cut off, so that no two servers hear each other, and for two
-# election timeouts nobody may be elected. One comes back, which makes a majority and a leader, and at last
-# the other.
+# The leader is isolated and another is elected. When the old leader returns, only one may remain. Then all three
+# servers are isolated for two election timeouts, and none may be elected. Two reconnect and elect a leader; finally
+# the third reconnects.
 #
-# Wrong would be: a leader elected without a majority; a majority that does not elect; an old leader that goes on
-# beside the new one.
+# Catches: a leader elected without a majority; a majority that elects no leader; an old leader that does not step
+# down.
 name: mit-3a-re-election
-about: Leaders are cut off and come back; there is a new one when, and only when, a majority is connected.
+about: A new leader is elected if, and only if, a majority is connected.
 
 duration: 6s
 seeds: 1..200
@@ -26,9 +25,9 @@ network:
 timeline:
   - during: 1s..2s             # the leader is gone
     partition: [[leader], rest]
-  - during: 3s..4s             # it is gone again, and one more with it: nobody hears anybody
+  - during: 3s..4s             # all three servers are isolated
     partition: [[leader], [follower], rest]
-  - during: 4s..5s             # the second of them is back, a leader of old is not
+  - during: 4s..5s             # the followers reconnect; the old leader stays isolated
     partition: [[leader], rest]
 
 expect:
@@ -41,10 +40,10 @@ expect:
     leader: elected
   - by: 3s
     leader: elected
-  - during: 3010ms..4s         # votes on their way at 3 s have been counted
+  - during: 3010ms..4s         # votes in flight at 3 s have been counted
     elections: "== 0"
     commits: "== 0"
-    terms: ">= 3"              # though they try
+    terms: ">= 3"              # they keep campaigning
   - during: 4s..5s
     elections: ">= 1"
   - by: 5s

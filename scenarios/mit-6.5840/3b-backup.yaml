@@ -2,15 +2,14 @@
 #
 # Source: MIT 6.5840, lab 3B, TestBackup3B.
 #
-# The lab: the leader and a follower are left alone with fifty commands that cannot commit, while the other
-# three commit fifty. Then those three are parted, so that their leader and one more take another fifty in vain, and the
-# first two come together with the third, and commit fifty again. At last all come together. Logs
-# differ in fifty entries and more, and have to be brought into line within the time of the test. Here it is a hundred.
+# The leader and one follower are partitioned away and append commands that cannot commit, while the other three
+# commit theirs. The second leader and one follower then do the same, while the first pair joins the remaining server
+# and commits more. Finally the network heals. The lab uses 50 commands per phase; this scenario uses 100.
 #
-# Wrong would be: a leader that goes back one entry a round trip, which takes too many messages and too long; a
-# committed entry lost on the way; a log that keeps a part of what was in vain.
+# Catches: a leader that backs up one entry per round trip; a lost committed entry; a log that keeps conflicting
+# entries.
 name: mit-3b-backup
-about: Logs that differ in many entries over several terms are brought into line with few messages.
+about: Logs that diverge over several terms are repaired with few messages.
 
 duration: 6s
 seeds: 1..200
@@ -35,7 +34,7 @@ timeline:
 
   - during: 500ms..2s
     partition: [[n1, n2], [n3, n4, n5]]
-  - at: 510ms                  # all take n1 for the leader, and it takes the commands
+  - at: 510ms                  # all clients still send to n1
     burst: {requests: 100, within: 20ms}
   - at: 600ms                  # n3 leads the others, who commit them
     timeout: n3
@@ -44,7 +43,7 @@ timeline:
     partition: [[n3, n4], [n1, n2, n5]]
   - at: 2010ms
     burst: {requests: 100, within: 20ms}
-  - at: 2100ms                 # n5 has all that was committed, and leads those who differ most
+  - at: 2100ms                 # n5 has every committed entry and leads the most divergent logs
     timeout: n5
 
 expect:
@@ -53,14 +52,14 @@ expect:
   - during: 500ms..2s
     commits: ">= 101"          # and a leader's first entry
     elections: "== 1"
-  - during: 2100ms..2200ms     # n5 finds the place where n1 and n2 agree, and fills in what they lack
+  - during: 2100ms..2200ms     # n5 finds where the logs of n1 and n2 match, and sends the rest
     rpcs: "<= 48"
   - during: 2s..4s
     commits: ">= 101"
     elections: "== 1"
   - during: 4s..6s
     rpcs: "<= 350"             # two seconds of heartbeats, and no message for each entry
-    subject: raftsim           # how often others send heartbeats depends on their ticks
+    subject: raftsim           # the heartbeat rate of other Rafts depends on their ticks
   - by: 4500ms
     leader: elected
   - by: end

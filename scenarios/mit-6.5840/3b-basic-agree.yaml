@@ -2,13 +2,11 @@
 #
 # Source: MIT 6.5840, lab 3B, TestBasicAgree3B.
 #
-# The lab: three commands, one after the other. None is committed before it is given, and all servers commit each at
-# the next index.
+# Three commands are submitted in sequence. All servers commit each at the next index, and nothing commits earlier.
 #
-# Wrong would be: a commit that nobody asked for; a command that takes more than one index, or that does not come
-# to all three within a round or two.
+# Catches: an unexpected commit; a command that takes several indexes, or more than two rounds to reach all servers.
 name: mit-3b-basic-agree
-about: Three commands one after the other take the next three indices on all servers, and nothing else does.
+about: Three sequential commands commit at the next three indexes on all servers.
 
 duration: 4s
 seeds: 1..200
@@ -22,7 +20,7 @@ network:
   latency: 1ms..3ms
 
 clients:
-  rate: 0/s                    # what the timeline asks for, no more
+  rate: 0/s                    # only the timeline's requests
   keys: 1
   mix: {put: 100%}
 

@@ -2,12 +2,11 @@
 #
 # Source: MIT 6.5840, lab 3B, TestConcurrentStarts3B.
 #
-# The lab: five commands at the same moment. Each gets an index of its own, and all are committed, in the one term.
+# Five commands are submitted at the same time. Each commits at its own index, all in one term.
 #
-# Wrong would be: two commands at one index, so that one is lost; a command committed twice; a message for each
-# where one for all would do, so many that an election comes in between.
+# Catches: two commands at one index; a command committed twice; so many messages that an election is triggered.
 name: mit-3b-concurrent-starts
-about: Five commands at the same moment are all committed, each once.
+about: Five concurrent commands each commit once.
 
 duration: 3s
 seeds: 1..200
@@ -43,7 +42,7 @@ expect:
     commits: "== 5"
   - during: 1500ms..1600ms
     rpcs: "<= 32"              # one for each command to each follower and its answer, and two or three heartbeats
-    subject: raftsim           # others tell followers of each commit at once
+    subject: raftsim           # other Rafts broadcast each commit immediately
   - during: 2s..2100ms
     commits: "== 20"
   - during: 2s..2100ms

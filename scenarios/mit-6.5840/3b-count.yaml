@@ -2,13 +2,12 @@
 #
 # Source: MIT 6.5840, lab 3B, TestCount3B.
 #
-# The lab counts RPCs: at most 30 until there is a leader, at most 42 for a dozen commands given together, and
-# at most 60 in a second in which nothing happens. Here a request and its answer count as two.
+# The lab allows 30 RPCs for the first election, 42 for a dozen concurrent commands, and 60 for an idle second. This
+# scenario counts a request and its reply as two messages.
 #
-# Wrong would be: a candidate that asks again and again; a message for every entry and every
-# answer; a leader that has too much to say.
+# Catches: excessive vote requests, appends or heartbeats.
 name: mit-3b-count
-about: Electing a leader, agreeing on a dozen commands, and doing nothing take few messages.
+about: An election, a dozen commands and an idle second each take few messages.
 
 duration: 4s
 seeds: 1..200
@@ -42,9 +41,9 @@ expect:
     commits: "== 12"
   - during: 1500ms..1600ms
     rpcs: "<= 56"              # one for each command to each follower, and two heartbeats; the lab allows 84
-    subject: raftsim           # others tell followers of each commit at once
+    subject: raftsim           # other Rafts broadcast each commit immediately
   - during: 2s..3s
-    rpcs: "<= 120"             # twenty heartbeats to two followers, and some
+    rpcs: "<= 120"             # twenty heartbeats to two followers, plus slack
   - during: 2s..3s
     rpcs: "<= 84"
     subject: raftsim

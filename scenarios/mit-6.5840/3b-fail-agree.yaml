@@ -2,13 +2,13 @@
 #
 # Source: MIT 6.5840, lab 3B, TestFailAgree3B.
 #
-# The lab: a follower is cut off while commands commit, some of them after more than an election timeout. It
-# comes back, and from then on all three agree, on the old commands and on new ones.
+# A follower is isolated for more than an election timeout while commands commit. After it reconnects, all three
+# servers agree on the old commands and on new ones.
 #
-# Wrong would be: a follower that is not brought up to date; one whose higher term stops the
-# cluster for good; a command lost when it deposes the leader.
+# Catches: a follower that never catches up; a higher term that stalls the cluster permanently; a command lost when
+# the follower deposes the leader.
 name: mit-3b-fail-agree
-about: A follower is cut off while commands commit; it comes back and has them all.
+about: An isolated follower reconnects and catches up.
 
 duration: 5s
 seeds: 1..200
@@ -37,7 +37,7 @@ timeline:
     timeline:
       - at: 1100ms
         burst: 2
-  - at: 2550ms                 # at once when it is back, and after a while
+  - at: 2550ms                 # right after it reconnects, and again later
     burst: 1
   - at: 4s
     burst: 1
@@ -51,7 +51,7 @@ expect:
   - by: 4s
     leader: elected
   - during: 4s..5s
-    commits: "== 1"            # only what was asked for: the cluster is at rest
+    commits: "== 1"            # only the submitted command: the cluster is stable
     terms: "== 0"
   - commits: ">= 9"            # seven commands, two leaders' first entries
   - by: end

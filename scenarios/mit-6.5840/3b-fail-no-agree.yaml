@@ -2,12 +2,12 @@
 #
 # Source: MIT 6.5840, lab 3B, TestFailNoAgree3B.
 #
-# The lab: three of five are cut off, each alone. What the leader is given then must not commit in two election timeouts.
-# They come back, and may have a leader who knows nothing of it; everything commits again.
+# Three of five servers are isolated. A command sent to the leader must not commit within two election timeouts. After
+# they reconnect, commands commit again, possibly under a leader that never saw that command.
 #
-# Wrong would be: a commit on two of five; a command that is in the way when the others come back.
+# Catches: a commit by two of five; an uncommitted command that blocks later ones.
 name: mit-3b-fail-no-agree
-about: With three of five cut off nothing commits; when they are back everything does.
+about: Nothing commits while three of five servers are isolated.
 
 duration: 5s
 seeds: 1..200
@@ -44,7 +44,7 @@ expect:
   - during: 1s..3s
     commits: "== 0"
     elections: "== 0"
-    terms: ">= 3"              # those alone try
+    terms: ">= 3"              # the isolated servers campaign
   - by: 4s
     leader: elected
   - during: 4s..5s

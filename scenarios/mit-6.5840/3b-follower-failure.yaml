@@ -2,13 +2,12 @@
 #
 # Source: MIT 6.5840, lab 3B, TestFollowerFailure3B.
 #
-# The lab: one follower of two is cut off for good, and commands still commit. Then the other is cut
-# off as well, and what the leader is given after that must not commit.
+# One of two followers is isolated, and commands still commit. Then the other is isolated too, and later commands must
+# not commit.
 #
-# Wrong would be: a leader that needs all followers; one that commits alone, or counts an answer from
-# before the cut.
+# Catches: a leader that needs all followers, commits alone, or counts a reply from before the partition.
 name: mit-3b-follower-failure
-about: Followers are cut off one after the other; commands commit with one of two, and not with none.
+about: Commands commit with one of two followers, but not with none.
 
 duration: 5s
 seeds: 1..200
@@ -28,7 +27,7 @@ clients:
   timeout: 200ms
 
 timeline:
-  - at: 100ms                  # n1 stands first, and leads
+  - at: 100ms                  # n1 campaigns first and wins
     timeout: n1
   - at: 500ms
     burst: 1
@@ -38,7 +37,7 @@ timeline:
     burst: 1
   - at: 2s                     # after an election timeout
     burst: 1
-  - during: 3s..5s             # a partition beside the other one: now all three are alone
+  - during: 3s..5s             # a second partition isolates all three
     partition: [[n3], rest]
   - at: 3050ms
     burst: 3
@@ -52,6 +51,6 @@ expect:
   - during: 3s..5s
     commits: "== 0"
     elections: "== 0"
-  - by: end                    # healed, what was asked for at the end is done or not, the same for all
+  - by: end                    # after healing, all servers agree on the last command's outcome
     replicas: identical
   - sometimes: [partition-with-writes, term-changes]

@@ -2,13 +2,13 @@
 #
 # Source: MIT 6.5840, lab 3B, TestLeaderFailure3B.
 #
-# The lab: the first leader is cut off, and the other two elect one and go on committing. Then that
-# leader is cut off as well, commands are given to every server, and none may commit.
+# The first leader is isolated, and the other two elect a leader and keep committing. That leader is isolated too.
+# Commands sent to any server must then not commit.
 #
-# Wrong would be: a leader elected by one; two servers that cannot go on without the third; an old leader that
-# commits what it is given.
+# Catches: a leader elected with one vote; two connected servers that make no progress; an isolated leader that
+# commits.
 name: mit-3b-leader-failure
-about: Leaders are cut off one after the other; two servers go on, one does not.
+about: Leaders are isolated in turn; two servers make progress, one does not.
 
 duration: 5s
 seeds: 1..200
@@ -39,7 +39,7 @@ timeline:
   - during: 3500ms..5s
     partition: [[leader], rest]
   - at: 3550ms
-    burst: 6                   # to whomever the clients find
+    burst: 6                   # to any server the clients reach
 
 expect:
   - always: safety

@@ -2,14 +2,14 @@
 #
 # Source: MIT 6.5840, lab 3B, TestRejoin3B.
 #
-# The lab: a leader is cut off and takes three commands that cannot commit. The others commit one under a new leader. Then
-# that one is cut off and the old leader comes back: with the third server it commits again, which takes
-# its three commands out of its log. At last all are together.
+# An isolated leader appends three commands that cannot commit, while the others commit one under a new leader. Then
+# the new leader is isolated and the old one reconnects. It commits again with the third server, which overwrites its
+# three entries. Finally the network heals.
 #
-# Wrong would be: the old leader's commands committed after all in place of the others'; the old leader elected
-# although its log lacks what was committed; a server that does not find the place where the logs agree.
+# Catches: uncommitted entries that replace committed ones; a leader that lacks committed entries; a leader that
+# cannot find where the logs match.
 name: mit-3b-rejoin
-about: A leader comes back with commands that nobody else has, just as its successor goes.
+about: An old leader rejoins with uncommitted entries just as its successor is isolated.
 
 duration: 6s
 seeds: 1..200

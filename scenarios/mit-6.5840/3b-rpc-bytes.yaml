@@ -2,13 +2,12 @@
 #
 # Source: MIT 6.5840, lab 3B, TestRPCBytes3B.
 #
-# The lab: ten commands of 5000 bytes, one after the other, and a count of all bytes that servers send each other. It may
-# not be much more than each command once to each server.
+# Ten commands of 5000 bytes are submitted in sequence. Total traffic between the servers must stay close to one copy
+# of each command per follower.
 #
-# Wrong would be: a leader that sends an entry again before it can be lost, or sends what the follower has;
-# followers that pass entries on; entries in heartbeats.
+# Catches: premature or redundant retransmission; followers that forward entries; heartbeats that carry entries.
 name: mit-3b-rpc-bytes
-about: Each command of 5000 bytes goes to each follower once, as the bytes between the servers show.
+about: Each 5000-byte command is sent to each follower once.
 
 duration: 3s
 seeds: 1..200
@@ -43,6 +42,6 @@ expect:
   - during: 1s..2s
     bytes: ">= 100000"         # ten times 5000 bytes to two followers
   - during: 1s..2s
-    bytes: "<= 110000"         # and little beside: heads, answers, heartbeats. The lab allows 200,000
+    bytes: "<= 110000"         # plus headers, replies and heartbeats; the lab allows 200,000
   - by: end
     replicas: identical

@@ -2,13 +2,13 @@
 #
 # Source: MIT 6.5840, lab 3C, TestFigure8Unreliable3C.
 #
-# The lab: as Figure 8, but leaders are cut off and not crashed, on a network that loses messages and, after a
-# while, holds back answers so long that they come after several elections, in any order.
+# Like the Figure 8 test, but leaders are isolated instead of crashed. The network loses messages, and later delays
+# replies so long that they arrive several elections late, in any order.
 #
-# Wrong would be: an answer of an earlier term or an earlier place in the log taken for a new one; an
-# entry of an old message put where a newer one stands; a committed entry overwritten.
+# Catches: a stale reply treated as current; a stale append that overwrites newer entries; a committed entry that is
+# overwritten.
 name: mit-3c-figure-8-unreliable
-about: Leaders with commands that few have are cut off over and over, on a network that delays and reorders.
+about: Leaders with uncommitted entries are isolated on a lossy, reordering network.
 
 duration: 13s
 seeds: 1..200
@@ -42,7 +42,7 @@ timeline:
         burst: {requests: 3, within: 10ms}
   - during: 4s..9s             # some answers come long after they matter
     network: {latency: 1ms..60ms, reorder: 30%, duplicate: 5%}
-  - at: 10s                    # at last all is well
+  - at: 10s                    # the network heals
     network: {latency: 1ms..3ms, loss: 0%}
 
 expect:

@@ -2,14 +2,13 @@
 #
 # Source: MIT 6.5840, lab 3C, TestFigure83C, after Figure 8 of the Raft paper.
 #
-# The lab: a thousand times a leader, if there is one, takes a command and crashes, mostly at once, before it can
-# commit, and now and then a little later. Servers restart only so that there are three. So leaders
-# come and go with entries of their own on some logs, and later leaders find them there.
+# The leader accepts a command and crashes, usually before it can commit; the lab repeats this 1,000 times. Servers
+# restart only to keep three running. Later leaders therefore find uncommitted entries from many terms.
 #
-# Wrong would be: an entry of an earlier term counted as committed because it is on a majority (§5.4.2); a committed one
-# overwritten; logs that do not come together once all are back.
+# Catches: an entry of an earlier term committed by counting replicas (§5.4.2); a committed entry that is overwritten;
+# logs that do not converge.
 name: mit-3c-figure-8
-about: Leaders crash as soon as they have taken a command, over and over; nothing committed is overwritten.
+about: Leaders repeatedly crash right after accepting a command.
 
 duration: 12s
 seeds: 1..200
@@ -54,7 +53,7 @@ expect:
   - by: 1s
     leader: elected
   - elections: ">= 24"
-    subject: raftsim           # in others a candidate that cannot win may put off the election of one that can
+    subject: raftsim           # in other Rafts, a candidate with a stale log may delay the election
   - during: 1s..7s
     commits: ">= 20"
     subject: raftsim

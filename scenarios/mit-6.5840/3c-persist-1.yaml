@@ -2,13 +2,13 @@
 #
 # Source: MIT 6.5840, lab 3C, TestPersist13C.
 #
-# The lab: all servers crash and come back from their disks; then the leader does; then the leader stays away
-# while the others commit; then a follower. After each, commands commit and nothing is lost.
+# All servers crash and restart, then only the leader. Next the leader stays down while the others commit, then a
+# follower does. Commands must commit after each step.
 #
-# Wrong would be: an acknowledged command that was not on the disk; a term or vote forgotten, so that
-# one votes twice; a server that comes back and does not catch up.
+# Catches: an acknowledged command that was not durable; a forgotten term or vote; a restarted server that does not
+# catch up.
 name: mit-3c-persist-1
-about: All servers crash, then leaders and a follower; what was acknowledged is there each time.
+about: Acknowledged commands survive crashes of all servers, the leader and a follower.
 
 duration: 6s
 seeds: 1..200

@@ -2,14 +2,13 @@
 #
 # Source: MIT 6.5840, lab 3C, TestPersist23C.
 #
-# The lab, five times over: two of five are cut off while the other three commit; then those three are cut off
-# and the first two come back from their disks, which is not enough; one of the three comes back from its
-# disk and they commit; the last two return.
+# Five rounds: two of five servers are isolated while three commit. Those three are isolated and the first two
+# restart, without a quorum. One of the three restarts and joins them, and they commit. Then the last two return.
 #
-# Wrong would be: a commit by two; what three committed lost when only one of them is left in the
-# majority; a server elected that lacks it.
+# Catches: a commit by two servers; a committed entry lost when only one of its replicas is in the majority; a leader
+# that lacks that entry.
 name: mit-3c-persist-2
-about: Majorities that share one server take turns, and come back from their disks between them.
+about: Majorities that overlap in one server alternate, with restarts in between.
 
 duration: 15s
 seeds: 1..200
@@ -35,10 +34,10 @@ timeline:
     timeline:
       - during: 800ms..1500ms  # n4 and n5 miss what the others commit
         crash: [n4, n5]
-      - during: 1500ms..3300ms # and come back to find nobody
+      - during: 1500ms..3300ms # they return without a quorum
         crash: [n1, n2]
       - during: 1500ms..1900ms
-        crash: n3              # but n3 was there
+        crash: n3              # n3 has the committed entries
 
 expect:
   - always: safety
@@ -51,7 +50,7 @@ expect:
   - during: 1900ms..3300ms     # and a third, who knows what was committed
     commits: ">= 1"
     elections: ">= 1"
-    subject: raftsim           # in others a candidate that cannot win may put off the election of one that can
+    subject: raftsim           # in other Rafts, a candidate with a stale log may delay the election
   - during: 4210ms..4600ms
     commits: "== 0"
     elections: "== 0"

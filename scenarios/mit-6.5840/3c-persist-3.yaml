@@ -2,13 +2,12 @@
 #
 # Source: MIT 6.5840, lab 3C, TestPersist33C.
 #
-# The lab: one follower of two is cut off while the leader and the other commit. Both of these crash. The one that was
-# cut off is back, and the old leader restarts; these two go on, and at last the third restarts.
+# One follower is isolated while the other two servers commit, and then both crash. The isolated follower reconnects
+# and the old leader restarts. These two make progress, and finally the third restarts.
 #
-# Wrong would be: the one that was away elected, which would lose what the two had committed; a leader that
-# comes back without it.
+# Catches: the election of the stale follower; a leader that restarts without its committed entries.
 name: mit-3c-persist-3
-about: The leader and the follower that knows everything crash; the leader restarts to one that knows nothing.
+about: The two up-to-date servers crash; one restarts and must beat a stale follower.
 
 duration: 5s
 seeds: 1..200
@@ -50,7 +49,7 @@ expect:
   - during: 2200ms..3500ms
     commits: ">= 10"
     elections: ">= 1"
-    subject: raftsim           # in others a candidate that cannot win may put off the election of one that can
+    subject: raftsim           # in other Rafts, a candidate with a stale log may delay the election
   - during: 4s..5s
     commits: ">= 36"
   - by: end

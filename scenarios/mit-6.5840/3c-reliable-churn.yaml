@@ -2,14 +2,12 @@
 #
 # Source: MIT 6.5840, lab 3C, TestReliableChurn3C.
 #
-# The lab: three clients write all the time, while servers drawn at random are cut off, crash, and come back, each a little
-# sooner than the cluster settles. At the end everybody is back, and every value
-# that a client was told of is in the log.
+# Three clients write while random servers are isolated, crash and restart faster than the cluster can settle. At the
+# end all servers are up, and every acknowledged value must be in the log.
 #
-# Wrong would be: an acknowledged value that is gone; one that is there twice; a cluster that does not
-# recover from so many changes one upon the other.
+# Catches: a lost or duplicated value; a cluster that does not recover.
 name: mit-3c-reliable-churn
-about: Servers are cut off, crash and come back all the time while three clients write.
+about: Servers are isolated, crash and restart continuously while three clients write.
 
 duration: 15s
 seeds: 1..200
@@ -30,7 +28,7 @@ clients:
   timeout: 200ms
 
 timeline:
-  - repeat: 10                 # three beats that drift against each other
+  - repeat: 10                 # three fault cycles with different periods
     every: 1200ms
     timeline:
       - during: 1s..1900ms

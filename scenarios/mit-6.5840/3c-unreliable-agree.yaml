@@ -2,13 +2,13 @@
 #
 # Source: MIT 6.5840, lab 3C, TestUnreliableAgree3C.
 #
-# The lab: five servers on a network that loses one message in ten and delays the others by up to 27 ms. Fifty times five
-# commands at once have to commit; then the network is well again and all servers agree.
+# Five servers run on a network that loses 10% of messages and delays the rest by up to 27 ms. Fifty batches of five
+# commands must commit. Then the network heals and all servers agree.
 #
-# Wrong would be: a lost message that is not sent again; a command committed twice because its answer was lost; elections
-# without end because some heartbeats are missing.
+# Catches: a lost message that is not resent; a command committed twice because its reply was lost; endless elections
+# caused by lost heartbeats.
 name: mit-3c-unreliable-agree
-about: Commands in fives commit on a network that loses a tenth of all messages.
+about: Batches of five commands commit with 10% message loss.
 
 duration: 6s
 seeds: 1..200
@@ -35,7 +35,7 @@ timeline:
     timeline:
       - at: 1s
         burst: 5
-  - at: 5s                     # the network is well again
+  - at: 5s                     # the network heals
     network: {latency: 1ms..3ms, loss: 0%}
   - at: 5800ms
     burst: 1
@@ -47,7 +47,7 @@ expect:
     leader: elected
   - during: 1s..5s
     commits: ">= 230"
-  - commits: ">= 240"          # of 49 times five, and one; a client gives up what five tries did not bring
+  - commits: ">= 240"          # of 246; a client gives up after five attempts
   - by: end
     replicas: identical
   - sometimes: [term-changes]

@@ -2,14 +2,12 @@
 #
 # Source: MIT 6.5840, lab 3C, TestUnreliableChurn3C.
 #
-# The lab: three clients write all the time, while servers drawn at random are cut off, crash, and come back, each a little
-# sooner than the cluster settles. The network loses and delays all the while. At the end everybody is back, and every value
-# that a client was told of is in the log.
+# Three clients write on a lossy, slow network while random servers are isolated, crash and restart faster than the
+# cluster can settle. At the end all servers are up, and every acknowledged value must be in the log.
 #
-# Wrong would be: an acknowledged value that is gone; one that is there twice; a cluster that does not
-# recover from so many changes one upon the other.
+# Catches: a lost or duplicated value; a cluster that does not recover.
 name: mit-3c-unreliable-churn
-about: Servers are cut off, crash and come back while three clients write, on a network that loses messages.
+about: Servers are isolated, crash and restart on a lossy network while clients write.
 
 duration: 15s
 seeds: 1..200
@@ -31,7 +29,7 @@ clients:
   timeout: 200ms
 
 timeline:
-  - repeat: 10                 # three beats that drift against each other
+  - repeat: 10                 # three fault cycles with different periods
     every: 1200ms
     timeline:
       - during: 1s..1900ms
@@ -46,7 +44,7 @@ timeline:
     timeline:
       - during: 1700ms..2400ms
         partition: [[random(1)], rest]
-  - at: 13s                    # the network is well again
+  - at: 13s                    # the network heals
     network: {latency: 1ms..3ms, loss: 0%}
 
 expect:
@@ -56,7 +54,7 @@ expect:
     leader: elected
   - during: 1s..13s
     commits: ">= 40"
-    subject: raftsim           # in others a candidate that cannot win may put off the election of one that can
+    subject: raftsim           # in other Rafts, a candidate with a stale log may delay the election
   - by: 14s
     leader: elected
   - during: 14s..15s

@@ -2,13 +2,12 @@
 #
 # Source: MIT 6.5840, lab 3D, TestSnapshotAllCrash3D.
 #
-# The lab: five times over, more than a snapshot's worth is committed, then all servers crash at once and come back from their
-# disks: from a snapshot, and the log after it.
+# Five rounds: enough commands commit to trigger a snapshot, then all servers crash together and recover from the
+# snapshot and the log after it.
 #
-# Wrong would be: a committed command that no disk has; indexes that begin anew after a restart; a cluster that
-# does not get on.
+# Catches: a committed command that is on no disk; indexes that restart from 1; a cluster that makes no progress.
 name: mit-3d-all-crash
-about: All servers crash at once, again and again, and come back from snapshots and logs.
+about: All servers crash repeatedly and recover from snapshots and logs.
 
 duration: 10s
 seeds: 1..200

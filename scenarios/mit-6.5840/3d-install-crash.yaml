@@ -2,13 +2,13 @@
 #
 # Source: MIT 6.5840, lab 3D, TestSnapshotInstallCrash3D.
 #
-# The lab: again and again one server crashes, follower or leader, while the others commit more than a snapshot's worth;
-# it comes back from its disk, and is sent a snapshot.
+# In each round one server, follower or leader, is down while the others commit and compact their logs. It restarts
+# and receives a snapshot.
 #
-# Wrong would be: a server that has forgotten its own snapshot, or boots from one without the log that goes with it; one
-# that applies again what its snapshot holds.
+# Catches: a server that loses its snapshot or the log after it; entries applied again although the snapshot covers
+# them.
 name: mit-3d-install-crash
-about: Servers that were down for longer than the log reaches back come back from their disks and are sent a snapshot.
+about: Servers restart after the log was compacted and receive a snapshot.
 
 duration: 16s
 seeds: 1..200

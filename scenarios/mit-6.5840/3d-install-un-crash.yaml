@@ -2,13 +2,12 @@
 #
 # Source: MIT 6.5840, lab 3D, TestSnapshotInstallUnCrash3D.
 #
-# The lab: the same as TestSnapshotInstallCrash3D, and the network loses and delays. A server crashes amid a
-# snapshot that is arriving, and a leader amid one that it sends.
+# Like TestSnapshotInstallCrash3D, on a network that loses and delays messages. A follower crashes while receiving a
+# snapshot, and a leader while sending one.
 #
-# Wrong would be: half a snapshot taken for a whole one after a restart; a snapshot acknowledged that was not
-# on the disk yet.
+# Catches: a partial snapshot loaded after a restart; a snapshot acknowledged before it is durable.
 name: mit-3d-install-un-crash
-about: Servers crash amid snapshots that arrive or are sent, on a network that loses and delays.
+about: Servers crash during snapshot transfers on a lossy network.
 
 duration: 16s
 seeds: 1..200

@@ -2,13 +2,12 @@
 #
 # Source: MIT 6.5840, lab 3D, TestSnapshotInstallUnreliable3D.
 #
-# The lab: the same as TestSnapshotInstall3D, and the network loses and delays: parts of snapshots get lost, come
-# twice, and come after those of a later one.
+# Like TestSnapshotInstall3D, but snapshot chunks are lost, duplicated, or overtaken by chunks of a later snapshot.
 #
-# Wrong would be: a snapshot put together of parts of two; one that starts over whenever a part is lost; a follower
-# set back by a late part of an old snapshot.
+# Catches: chunks of two snapshots mixed together; a transfer that restarts after every loss; a follower rolled back
+# by a stale chunk.
 name: mit-3d-install-unreliable
-about: Snapshots get through a network that loses, repeats and delays their parts.
+about: Snapshot chunks are lost, duplicated and delayed.
 
 duration: 16s
 seeds: 1..200

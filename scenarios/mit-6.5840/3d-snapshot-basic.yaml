@@ -2,12 +2,12 @@
 #
 # Source: MIT 6.5840, lab 3D, TestSnapshotBasic3D.
 #
-# The lab: three servers on a reliable network, and a snapshot after every ten commands. Nobody fails.
+# Three servers run without faults and take a snapshot every ten commands.
 #
-# Wrong would be: a command lost or applied twice where the log was dropped; a log that is not dropped; a snapshot
-# sent to a follower that has all it needs.
+# Catches: a command lost or applied twice at the compaction point; a log that is never compacted; a snapshot sent to
+# an up-to-date follower.
 name: mit-3d-snapshot-basic
-about: Snapshots every ten commands on a healthy cluster; nothing is lost and no follower needs one.
+about: A healthy cluster takes a snapshot every ten commands.
 
 duration: 5s
 seeds: 1..200

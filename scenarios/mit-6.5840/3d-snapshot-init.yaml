@@ -2,13 +2,12 @@
 #
 # Source: MIT 6.5840, lab 3D, TestSnapshotInit3D.
 #
-# The lab: all servers crash right after a snapshot that holds their whole log, come back, crash again with nothing
-# new, and come back again; the next command must still find its place.
+# All servers crash right after a snapshot that covers their whole log. They restart, crash again without writing, and
+# restart again. The next command must get the right index.
 #
-# Wrong would be: a log that is empty but for a snapshot counting its entries from 1 again; a server that loses its
-# snapshot when it restarts without having written since.
+# Catches: indexes that restart from 1; a snapshot lost in the second restart.
 name: mit-3d-snapshot-init
-about: Servers that hold a snapshot and not one entry restart twice, and the log goes on where it was.
+about: Servers with a snapshot and an empty log restart twice.
 
 duration: 5s
 seeds: 1..200

@@ -2,13 +2,12 @@
 #
 # Source: MIT 6.5840, lab 3D, TestSnapshotInstall3D.
 #
-# The lab: again and again one server is cut off, follower or leader, while the others commit more than a snapshot's worth; it
-# comes back to a leader whose log does not reach down to where its own ends.
+# In each round one server, follower or leader, is isolated while the others commit and compact their logs. When it
+# reconnects, the leader no longer has the entries it needs.
 #
-# Wrong would be: a leader that cannot bring such a follower up to date; one that comes back by the snapshot to
-# a state of its own.
+# Catches: a follower that never catches up; a state machine that diverges after installing the snapshot.
 name: mit-3d-snapshot-install
-about: Servers that were cut off for longer than the log reaches back are brought up to date by a snapshot.
+about: Isolated servers catch up from a snapshot.
 
 duration: 16s
 seeds: 1..200

@@ -2,13 +2,12 @@
 #
 # Source: MIT 6.5840, lab 4A of 2024, TestUnreliableOneKey4A.
 #
-# The lab: five clients append to the one key of a store, on a network that loses messages. In the end all that they
-# appended is in the value, once, and what one client appended is in its order.
+# Five clients append to one key on a lossy network. The final value must contain every append once, in each client's
+# order.
 #
-# Wrong would be: an append done twice because its answer was lost and the client asked again; one that
-# was acknowledged and is not there; a client told of another one's result.
+# Catches: a retried append applied twice; a lost acknowledged append; a result delivered to the wrong client.
 name: mit-4a-unreliable-one-key
-about: Clients append to one key on a network that loses messages; everything is in the value once.
+about: Clients append to one key on a lossy network; each append is applied once.
 
 duration: 6s
 seeds: 1..200

@@ -2,9 +2,9 @@
 #
 # Source: MIT 6.5840, lab 4B, TestBasic4B.
 #
-# The lab: one client, a reliable network, no failures: each get sees the appends before it, in order.
+# One client runs without faults. Each get must see all earlier appends, in order.
 #
-# Wrong would be: an append that is lost, done twice, or seen out of order.
+# Catches: an append that is lost, duplicated or reordered.
 name: mit-4b-basic
 about: One client on a healthy cluster sees its own appends in order.
 

@@ -2,11 +2,11 @@
 #
 # Source: MIT 6.5840, lab 4B, TestConcurrent4B.
 #
-# The lab: five clients at once, a reliable network, no failures.
+# Five clients run concurrently, without faults.
 #
-# Wrong would be: answers that no order of the operations explains.
+# Catches: a history that is not linearizable.
 name: mit-4b-concurrent
-about: Five clients at once on a healthy cluster.
+about: Five concurrent clients on a healthy cluster.
 
 duration: 5s
 seeds: 1..200

@@ -2,11 +2,11 @@
 #
 # Source: MIT 6.5840, lab 4B, TestManyPartitionsOneClient4B.
 #
-# The lab: one client, and servers that are divided anew again and again.
+# One client runs while the servers are repeatedly repartitioned.
 #
-# Wrong would be: a client that a minority answers.
+# Catches: a request served by a minority.
 name: mit-4b-many-partitions-one-client
-about: One client while the servers are divided anew, again and again.
+about: One client runs while the servers are repeatedly repartitioned.
 
 duration: 10s
 seeds: 1..200

@@ -2,13 +2,13 @@
 #
 # Source: MIT 6.5840, lab 4B, TestManyPartitionsManyClients4B.
 #
-# The lab: five clients and five servers, and every second or so the servers are divided anew at random. When that ends,
-# clients get on, and all that they saw is in one order.
+# Five clients run while five servers are repartitioned at random about once a second. Afterwards the clients must
+# make progress, and the history must be linearizable.
 #
-# Wrong would be: two parts that both serve; a request done in one part and again in the next; a client that is told of
-# success by a part that could not know.
+# Catches: two sides that both serve requests; a request applied again after a repartition; an acknowledgement without
+# a quorum.
 name: mit-4b-many-partitions
-about: Five servers are divided anew again and again while five clients read and write.
+about: Five clients run while five servers are repeatedly repartitioned.
 
 duration: 10s
 seeds: 1..200
@@ -47,7 +47,7 @@ expect:
   - during: 1s..8500ms
     commits: ">= 450"
     elections: ">= 3"
-    subject: raftsim           # in others a candidate that cannot win may put off the election of one that can
+    subject: raftsim           # in other Rafts, a candidate with a stale log may delay the election
   - by: 9s
     leader: elected
     subject: raftsim

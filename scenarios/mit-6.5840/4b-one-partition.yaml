@@ -2,13 +2,12 @@
 #
 # Source: MIT 6.5840, lab 4B, TestOnePartition4B.
 #
-# The lab: the leader and one more of five are parted from the other three. Clients of the three are served; those
-# of the two are not, neither puts nor gets, until the partition ends, and then they are.
+# The leader and one follower are partitioned from the other three. The majority serves its clients. The minority must
+# serve neither puts nor gets until the partition heals.
 #
-# Wrong would be: a get answered by the two, who do not know what was put since; a put acknowledged by them; a client that
-# waits for ever for a leader who has stepped down.
+# Catches: a get or put served by the minority; a client that waits forever for a deposed leader.
 name: mit-4b-one-partition
-about: The leader is parted from the majority; clients there are served, those it has are not, not even reads.
+about: The leader is in the minority; only the majority serves reads and writes.
 
 duration: 6s
 seeds: 1..200
@@ -17,7 +16,7 @@ cluster:
   nodes: 5
   election_timeout: 150ms..300ms
   heartbeat: 50ms
-  reads: index                 # what a leader could answer by itself, were it not to ask the others
+  reads: index                 # reads bypass the log, so a buggy leader could serve them alone
 
 network:
   latency: 1ms..3ms
@@ -26,7 +25,7 @@ clients:
   count: 12
   rate: 20/s
   keys: 3
-  mix: {get: 90%, put: 10%}    # some read from the old leader for long, while others have moved on and write
+  mix: {get: 90%, put: 10%}    # some clients keep reading from the old leader while others write
   timeout: 300ms
 
 timeline:

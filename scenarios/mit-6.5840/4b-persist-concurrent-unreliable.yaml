@@ -2,11 +2,11 @@
 #
 # Source: MIT 6.5840, lab 4B, TestPersistConcurrentUnreliable4B.
 #
-# The lab: five clients, a network that loses and delays, and all servers crash at once again and again.
+# Five clients run on a lossy, slow network while all servers repeatedly crash together.
 #
-# Wrong would be: a request done twice because who had done it first has crashed.
+# Catches: a request applied again after a crash.
 name: mit-4b-persist-concurrent-unreliable
-about: Five clients with loss, while all servers crash at once, again and again.
+about: Five clients on a lossy network; all servers crash repeatedly.
 
 duration: 10s
 seeds: 1..200

@@ -2,13 +2,12 @@
 #
 # Source: MIT 6.5840, lab 4B, TestPersistConcurrent4B.
 #
-# The lab: five clients and five servers, and again and again all servers crash at once and come back from
-# their disks.
+# Five clients run while all five servers repeatedly crash together and restart.
 #
-# Wrong would be: an acknowledged request that was on no disk; a request done once before the crash and once
-# after it, because nobody remembers its client; a store that differs from its log.
+# Catches: an acknowledged request that was not durable; a request applied twice because its session was lost; a store
+# that differs from its log.
 name: mit-4b-persist-concurrent
-about: All servers crash at once, again and again, while five clients read and write.
+about: Five clients; all servers crash repeatedly.
 
 duration: 8s
 seeds: 1..200

@@ -2,11 +2,11 @@
 #
 # Source: MIT 6.5840, lab 4B, TestPersistOneClient4B.
 #
-# The lab: one client, and all servers crash at once again and again.
+# One client runs while all servers repeatedly crash together.
 #
-# Wrong would be: what was acknowledged being gone after a restart.
+# Catches: an acknowledged write lost in a restart.
 name: mit-4b-persist-one-client
-about: One client while all servers crash at once, again and again.
+about: One client; all servers crash repeatedly.
 
 duration: 10s
 seeds: 1..200

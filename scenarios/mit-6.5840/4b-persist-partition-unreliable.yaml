@@ -2,12 +2,12 @@
 #
 # Source: MIT 6.5840, lab 4B, TestPersistPartitionUnreliableLinearizable4B.
 #
-# The lab: all of it together. Fifteen clients, seven servers, keys drawn at random, a network that loses and delays, servers
-# divided anew all the time, all of them crashed at once now and then, and a history that must be linearizable.
+# Fifteen clients use random keys on seven servers. The network loses and delays messages, partitions change
+# continuously, and all servers occasionally crash together.
 #
-# Wrong would be: anything that a client could notice.
+# Catches: a history that is not linearizable.
 name: mit-4b-persist-partition-unreliable
-about: Fifteen clients and seven servers with loss, partitions and crashes of all at once; the history is linearizable.
+about: Fifteen clients and seven servers with loss, partitions and cluster-wide crashes.
 
 duration: 10s
 seeds: 1..200
@@ -38,7 +38,7 @@ timeline:
         partition: [[random(2)], [random(1)], rest]
       - during: 2600ms..2700ms
         crash: all
-  - at: 8500ms                 # the network is well again
+  - at: 8500ms                 # the network heals
     network: {latency: 1ms..3ms, loss: 0%}
 
 expect:

@@ -2,11 +2,11 @@
 #
 # Source: MIT 6.5840, lab 4B, TestPersistPartition4B.
 #
-# The lab: five clients, servers divided anew all the time, and all of them crashed at once now and then.
+# Five clients run while partitions change continuously and all servers occasionally crash together.
 #
-# Wrong would be: a minority that comes back from its disks and takes itself for a majority.
+# Catches: a minority that acts as a majority after a restart.
 name: mit-4b-persist-partition
-about: Five clients while the servers are divided and crash in turn.
+about: Five clients with partitions and cluster-wide crashes.
 
 duration: 11s
 seeds: 1..200

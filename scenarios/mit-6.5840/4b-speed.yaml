@@ -2,13 +2,11 @@
 #
 # Source: MIT 6.5840, lab 4B, TestSpeed4B.
 #
-# The lab: one client puts a thousand values, one after the other, as fast as they are acknowledged. It has to
-# get three or more done in the time from one heartbeat to the next.
+# One client puts 1,000 values in sequence. At least three must complete per heartbeat interval.
 #
-# Wrong would be: a leader that sends a command with its next heartbeat only; followers that hold back their
-# answers, or a leader that holds back the client's.
+# Catches: a leader that replicates only with heartbeats; delayed replies from followers or the leader.
 name: mit-4b-speed
-about: One client, one request after the other, is served much faster than heartbeats come.
+about: Sequential requests complete much faster than the heartbeat interval.
 
 duration: 3s
 seeds: 1..200

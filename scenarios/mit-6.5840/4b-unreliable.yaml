@@ -2,12 +2,11 @@
 #
 # Source: MIT 6.5840, lab 4B, TestUnreliable4B.
 #
-# The lab: five clients and a network that loses and delays, so that requests and answers get lost and are sent
-# again.
+# Five clients run on a network that loses and delays messages, so requests are retried.
 #
-# Wrong would be: a request that takes effect once more for each time it was sent.
+# Catches: a request applied once per retry.
 name: mit-4b-unreliable
-about: Five clients on a network that loses and delays; retried requests take effect once.
+about: Five clients on a lossy network; retried requests are applied once.
 
 duration: 8s
 seeds: 1..200

@@ -2,11 +2,11 @@
 #
 # Source: MIT 6.5840, lab 4C, TestSnapshotRecoverManyClients4C.
 #
-# The lab: many clients with snapshots, and all servers crash at once again and again.
+# Many clients run with snapshots enabled while all servers repeatedly crash together.
 #
-# Wrong would be: a client's request done twice because the snapshot did not hold its session.
+# Catches: a request applied twice because the snapshot omitted its session.
 name: mit-4c-snapshot-recover-many-clients
-about: Fifteen clients and seven servers that crash all at once and come back from snapshots.
+about: Fifteen clients; seven servers crash together and recover from snapshots.
 
 duration: 9s
 seeds: 1..200

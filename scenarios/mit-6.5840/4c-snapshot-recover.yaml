@@ -2,11 +2,11 @@
 #
 # Source: MIT 6.5840, lab 4C, TestSnapshotRecover4C.
 #
-# The lab: one client with snapshots, and all servers crash at once again and again.
+# One client runs with snapshots enabled while all servers repeatedly crash together.
 #
-# Wrong would be: operations lost between a snapshot and the log that goes on from it.
+# Catches: operations lost between a snapshot and the log after it.
 name: mit-4c-snapshot-recover
-about: All servers crash and come back from snapshots, with one client.
+about: One client; all servers crash and recover from snapshots.
 
 duration: 10s
 seeds: 1..200

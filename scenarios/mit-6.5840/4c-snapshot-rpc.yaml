@@ -2,13 +2,12 @@
 #
 # Source: MIT 6.5840, lab 4C, TestSnapshotRPC4C.
 #
-# The lab: one of three is cut off while the others write far more than a snapshot's worth; then another one is
-# cut off, so that the first is needed, and has to be sent a snapshot.
+# One of three servers is isolated while the others write and compact their logs. Then a different server is isolated,
+# so the first must install a snapshot to form a quorum.
 #
-# Wrong would be: a server brought up to date by a snapshot that does not know what it holds, or who had asked for
-# what.
+# Catches: a server that lacks data or client sessions after installing a snapshot.
 name: mit-4c-snapshot-rpc
-about: A server is brought up to date by a snapshot and is needed for the next majority.
+about: A server catches up from a snapshot and is needed for the next quorum.
 
 duration: 8s
 seeds: 1..200

@@ -2,9 +2,9 @@
 #
 # Source: MIT 6.5840, lab 4C, TestSnapshotSize4C.
 #
-# The lab: many writes to few keys, and a bound on how large a log may be: it is dropped as snapshots are taken.
+# Many writes go to few keys. Compaction must keep the log below a size limit.
 #
-# Wrong would be: a log that grows although snapshots are taken; snapshots that grow although the data does not.
+# Catches: a log that grows despite snapshots; snapshots that grow although the data does not.
 name: mit-4c-snapshot-size
 about: Logs stay short under many writes.
 
@@ -35,7 +35,7 @@ expect:
     leader: elected
   - during: 1s..6s
     commits: ">= 800"
-  - log_entries: "<= 120"       # snapshots every 40, while some hundred are written in a second
+  - log_entries: "<= 120"       # a snapshot every 40 entries, at hundreds of writes a second
   - sometimes: log-compacted
   - by: end
     replicas: identical

@@ -2,12 +2,12 @@
 #
 # Source: MIT 6.5840, lab 4C, TestSnapshotUnreliableRecoverConcurrentPartitionLinearizable4C.
 #
-# The lab: all of it together: fifteen clients, seven servers, keys drawn at random, snapshots, a network that
-# loses and delays, servers divided anew all the time and crashed at once now and then.
+# Fifteen clients use random keys on seven servers with snapshots enabled. The network loses and delays messages,
+# partitions change continuously, and all servers occasionally crash together.
 #
-# Wrong would be: anything that a client could notice.
+# Catches: a history that is not linearizable.
 name: mit-4c-snapshot-unreliable-recover-partition
-about: Fifteen clients and seven servers with snapshots, loss, partitions and crashes of all at once.
+about: Fifteen clients with snapshots, loss, partitions and cluster-wide crashes.
 
 duration: 10s
 seeds: 1..200
@@ -41,7 +41,7 @@ timeline:
         partition: [[random(2)], [random(1)], rest]
       - during: 2600ms..2700ms
         crash: all
-  - at: 8500ms                 # the network is well again
+  - at: 8500ms                 # the network heals
     network: {latency: 1ms..3ms, loss: 0%}
 
 expect:

@@ -2,12 +2,11 @@
 #
 # Source: MIT 6.5840, lab 4C, TestSnapshotUnreliableRecover4C.
 #
-# The lab: five clients with snapshots, a network that loses and delays, and all servers crash at once again and
-# again.
+# Five clients run with snapshots enabled on a lossy, slow network while all servers repeatedly crash together.
 #
-# Wrong would be: a server that comes back behind its own snapshot.
+# Catches: a server that restarts with state older than its snapshot.
 name: mit-4c-snapshot-unreliable-recover
-about: Five clients with snapshots and loss, while all servers crash at once.
+about: Five clients with snapshots, loss and cluster-wide crashes.
 
 duration: 10s
 seeds: 1..200

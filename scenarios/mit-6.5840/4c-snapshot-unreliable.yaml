@@ -2,11 +2,11 @@
 #
 # Source: MIT 6.5840, lab 4C, TestSnapshotUnreliable4C.
 #
-# The lab: five clients with snapshots on a network that loses and delays.
+# Five clients run with snapshots enabled on a network that loses and delays messages.
 #
-# Wrong would be: a part of a snapshot that is lost for good, or taken for another's.
+# Catches: a snapshot chunk that is never resent, or is added to the wrong snapshot.
 name: mit-4c-snapshot-unreliable
-about: Five clients with snapshots on a network that loses and delays.
+about: Five clients with snapshots on a lossy network.
 
 duration: 9s
 seeds: 1..200

@@ -2,12 +2,12 @@
 #
 # Source: MIT 6.5840, lab 4C, TestSpeed4C.
 #
-# The lab: a thousand appends of one client, one after the other, with snapshots: at the speed of the network, not
-# of a timer.
+# One client makes 1,000 sequential appends with snapshots enabled. Latency must depend on the network, not on a
+# timer.
 #
-# Wrong would be: a leader that waits for the next heartbeat, or for a snapshot, before it replicates.
+# Catches: a leader that waits for a heartbeat or a snapshot before replicating.
 name: mit-4c-speed
-about: Operations take a round trip each, snapshots or not.
+about: Operations take one round trip each, even with snapshots.
 
 duration: 5s
 seeds: 1..200

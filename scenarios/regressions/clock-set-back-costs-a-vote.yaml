@@ -1,10 +1,12 @@
 # yaml-language-server: $schema=../schema.json
 #
-# Source: CHANGELOG, Fixed. clock-set-back-costs-a-vote.mutant undoes the mend, and this fails with it.
+# Source: a fixed bug in the built-in Raft. clock-set-back-costs-a-vote.mutant reverts the fix and makes this scenario
+# fail.
 #
-# n3 loses its disk twice, and joins anew. The leader has heard from the node with the first new disk. Then its clock is set back, so that
-# it seems to have heard from the node with the second one earlier. Asked to have n3 join once more, it took n3's vote away and made it a learner again.
+# n3 is wiped and rejoins twice. In between, the leader's clock jumps back, so n3's newest incarnation seems to be the
+# older one. The bug: on a repeated join request, the leader demoted n3 to a learner.
 name: clock-set-back-costs-a-vote
+about: A leader whose clock jumps back does not demote a rejoined node.
 duration: 3s
 seeds: 1..200
 cluster:
@@ -19,7 +21,7 @@ timeline:
     wipe: n3
   - at: 1300ms
     wipe: n3
-  - at: 1301ms                 # before the leader has heard of the second
+  - at: 1301ms                 # before the leader learns of the second wipe
     join: n3
   - at: 2s
     clock: {jump: -1m}

@@ -1,10 +1,11 @@
 # yaml-language-server: $schema=../schema.json
 #
-# Source: CHANGELOG, Fixed. clock-set-back.mutant undoes the mend, and this fails with it.
+# Source: a fixed bug in the built-in Raft. clock-set-back.mutant reverts the fix and makes this scenario fail.
 #
-# n1 is dead, and the clock of n2 is set back to before it was last heard of. n2 took it for alive until its clock was there
-# again, and promised n3 nothing.
+# n1 is down, and n2's clock jumps back to before n1's last heartbeat. The bug: n2 considered n1 alive and rejected
+# n3's pre-votes until its clock caught up.
 name: clock-set-back
+about: A follower whose clock jumps back still grants pre-votes.
 duration: 3s
 seeds: 1..200
 cluster:

@@ -1,10 +1,12 @@
 # yaml-language-server: $schema=../schema.json
 #
-# Source: CHANGELOG, Fixed. earlier-node-deposes-the-leader.mutant undoes the mend, and this fails with it.
+# Source: a fixed bug in the built-in Raft. earlier-node-deposes-the-leader.mutant reverts the fix and makes this
+# scenario fail.
 #
-# n3 asks for votes, loses its disk, and joins anew. What it asked of n2 before is long on its way: n2 listened to a node that is no
-# member any more, though its log was behind, and left the leader.
+# n3 requests votes, is wiped and rejoins. Its old request reaches n2 much later. The bug: n2 accepted the term of a
+# non-member with a stale log, which deposed the leader.
 name: earlier-node-deposes-the-leader
+about: A vote request from before a wipe does not depose the leader.
 duration: 3s
 seeds: 1..200
 cluster:
@@ -33,4 +35,4 @@ expect:
   - always: safety
   - during: 2050ms..3s
     commits: ">= 1"
-    subject: raftsim   # others need PreVote and CheckQuorum against a node that was removed
+    subject: raftsim   # other Rafts need PreVote and CheckQuorum against a node that was removed

@@ -1,10 +1,12 @@
 # yaml-language-server: $schema=../schema.json
 #
-# Source: CHANGELOG, Fixed. last-word-while-a-snapshot-arrives.mutant undoes the mend, and this fails with it.
+# Source: a fixed bug in the built-in Raft. last-word-while-a-snapshot-arrives.mutant reverts the fix and makes this
+# scenario fail.
 #
-# n2 comes back when n3 is gone. While n1 sends it a snapshot, it says that it has the whole log after all. n1 took that in, and did not see
-# that a majority had the last entry now. It takes no other request before that one is committed, so that nothing went on.
+# n2 returns while n3 is down. During a snapshot transfer from n1, it acknowledges the whole log. The bug: n1 did not
+# advance its commit index, and rejected all requests because its backlog was full.
 name: last-word-while-a-snapshot-arrives
+about: An acknowledgement during a snapshot transfer advances the commit index.
 duration: 2s
 seeds: 1..200
 cluster:

@@ -1,10 +1,12 @@
 # yaml-language-server: $schema=../schema.json
 #
-# Source: CHANGELOG, Fixed. late-word-costs-a-vote.mutant undoes the mend, and this fails with it.
+# Source: a fixed bug in the built-in Raft. late-word-costs-a-vote.mutant reverts the fix and makes this scenario
+# fail.
 #
-# n3 asks a leader for an index to read at, loses its disk, and joins anew. What it asked before is long on its way. The leader took it for a sign
-# that the new n3 had lost its disk as well: asked to have n3 join, which is so already, it took its vote away and had it learn again.
+# n3 sends a ReadIndex request, is wiped and rejoins. The request arrives much later. The bug: the leader concluded
+# that n3 had been wiped again, and demoted it to a learner on a repeated join request.
 name: late-word-costs-a-vote
+about: A message from before a wipe does not demote the rejoined node.
 duration: 3s
 seeds: 1..200
 cluster:

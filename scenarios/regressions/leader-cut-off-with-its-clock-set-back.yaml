@@ -1,10 +1,12 @@
 # yaml-language-server: $schema=../schema.json
 #
-# Source: CHANGELOG, Fixed. leader-cut-off-with-its-clock-set-back.mutant undoes the mend, and this fails with it.
+# Source: a fixed bug in the built-in Raft. leader-cut-off-with-its-clock-set-back.mutant reverts the fix and makes
+# this scenario fail.
 #
-# The clock of the leader, n1, is set back by two minutes, and right after that nothing reaches it any more. By its clock it had heard of the others two
-# minutes later, so that it kept them from electing another leader until then.
+# The clock of the leader, n1, jumps back two minutes, and n1 immediately stops receiving messages. The bug: its last
+# contact with the followers now lay in the future, so it did not step down for two minutes.
 name: leader-cut-off-with-its-clock-set-back
+about: A leader isolated right after its clock jumps back steps down.
 duration: 3s
 seeds: 1..200
 cluster:
@@ -22,7 +24,7 @@ timeline:
   - at: 500ms
     clock: {jump: -2m}
     on: n1
-  - during: 501ms..502ms       # after which its heartbeats go on
+  - during: 501ms..502ms       # its heartbeats resume afterwards
     timeouts: {election: 20ms..40ms}
     on: n1
   - at: 503ms

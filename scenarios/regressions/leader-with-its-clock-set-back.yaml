@@ -1,10 +1,12 @@
 # yaml-language-server: $schema=../schema.json
 #
-# Source: CHANGELOG, Fixed. leader-with-its-clock-set-back.mutant undoes the mend, and this fails with it.
+# Source: a fixed bug in the built-in Raft. leader-with-its-clock-set-back.mutant reverts the fix and makes this
+# scenario fail.
 #
-# The clock of the leader, n1, is set back by two minutes. Later nothing reaches it any more. It was to notice that only when its clock had got to where
-# it was, and kept the others from electing another leader until then.
+# The clock of the leader, n1, jumps back two minutes. Later n1 stops receiving messages. The bug: its next quorum
+# check waited for the clock to catch up, and its heartbeats blocked elections until then.
 name: leader-with-its-clock-set-back
+about: A leader keeps checking its quorum after its clock jumps back.
 duration: 3s
 seeds: 1..200
 cluster:
@@ -22,7 +24,7 @@ timeline:
   - at: 250ms
     clock: {jump: -2m}
     on: n1
-  - during: 270ms..280ms       # after which its heartbeats go on
+  - during: 270ms..280ms       # its heartbeats resume afterwards
     timeouts: {election: 20ms..40ms}
     on: n1
   - at: 500ms

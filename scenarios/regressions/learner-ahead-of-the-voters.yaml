@@ -1,11 +1,13 @@
 # yaml-language-server: $schema=../schema.json
 #
-# Source: CHANGELOG, Fixed. learner-ahead-of-the-voters.mutant undoes the mend, and this fails with it.
+# Source: a fixed bug in the built-in Raft. learner-ahead-of-the-voters.mutant reverts the fix and makes this scenario
+# fail.
 #
-# n2, which leads, makes n4 a voter, and nobody hears of it before n2 goes down. n1 leads then, has n4 for a learner, and goes down for good
-# with an entry that n4 alone was sent. n2 is back: it needs three votes of four, and n4, whose log was the longest of the three that are left,
-# had none for it; nor did n4 stand, since it knew itself as a learner. Nobody led ever again, with two voters of three up.
+# Leader n2 promotes n4 and crashes before replicating the change. n1 takes over with n4 as a learner, sends an entry
+# only to n4, and crashes permanently. n2 restarts and needs three of four votes. The bug: n4 had the longest log and
+# rejected n2, but did not campaign as a learner, so no leader was ever elected.
 name: learner-ahead-of-the-voters
+about: A learner's log never blocks an election.
 duration: 4s
 seeds: 1..200
 cluster:
@@ -18,7 +20,7 @@ timeline:
     timeout: n2
   - at: 500ms
     join: n4
-  - during: 585ms..1s          # n2 hears of n4 that it has caught up, and is not heard any more
+  - during: 585ms..1s          # n2 learns that n4 has caught up, but can no longer send
     cut: {from: n2, to: rest}
   - during: 620ms..1200ms
     crash: n2

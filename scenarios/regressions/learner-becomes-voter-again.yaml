@@ -1,10 +1,12 @@
 # yaml-language-server: $schema=../schema.json
 #
-# Source: CHANGELOG, Fixed. learner-becomes-voter-again.mutant undoes the mend, and this fails with it.
+# Source: a fixed bug in the built-in Raft. learner-becomes-voter-again.mutant reverts the fix and makes this scenario
+# fail.
 #
-# A voter is made a learner, and is to be a voter again. The leader waited to hear which node it is, though that was known, and
-# for ever.
+# A voter is demoted to a learner and then promoted again. The bug: the leader waited forever to learn its
+# incarnation, which was already known.
 name: learner-becomes-voter-again
+about: A demoted voter can be promoted again.
 duration: 1s
 seeds: 1..200
 cluster:

@@ -1,10 +1,12 @@
 # yaml-language-server: $schema=../schema.json
 #
-# Source: CHANGELOG, Fixed. learner-behind-slow-disks.mutant undoes the mend, and this fails with it.
+# Source: a fixed bug in the built-in Raft. learner-behind-slow-disks.mutant reverts the fix and makes this scenario
+# fail.
 #
-# A node joins voters whose disks are slow, while clients write. It is sent what is committed, so that a round that went to the end of the
-# leader's log would take as long as a commit and then some, which is too long here: the node would never come in.
+# A node joins voters with slow disks while clients write. Learners receive only committed entries. The bug: catch-up
+# rounds targeted the end of the leader's log, so each took longer than a commit, and the node was never promoted.
 name: learner-behind-slow-disks
+about: A learner is promoted even if the voters' disks are slow.
 duration: 8s
 seeds: 1..200
 cluster:
@@ -27,4 +29,4 @@ expect:
   - always: safety
   - by: 7s
     members: [n1, n2, n3, n4]
-    subject: raftsim   # others may send no heartbeat while they wait for the disk
+    subject: raftsim   # other Rafts may send no heartbeat while they wait for the disk

@@ -1,9 +1,11 @@
 # yaml-language-server: $schema=../schema.json
 #
-# Source: CHANGELOG, Fixed. learner-with-a-new-disk.mutant undoes the mend, and this fails with it.
+# Source: a fixed bug in the built-in Raft. learner-with-a-new-disk.mutant reverts the fix and makes this scenario
+# fail.
 #
-# A voter is made a learner, loses its disk, and is to be a voter again. The leader waited for the node that it had been.
+# A voter is demoted to a learner, wiped, and promoted again. The bug: the leader waited for its previous incarnation.
 name: learner-with-a-new-disk
+about: A wiped learner can be promoted.
 duration: 1010ms
 seeds: 1..200
 cluster:

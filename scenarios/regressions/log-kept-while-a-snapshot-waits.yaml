@@ -1,10 +1,12 @@
 # yaml-language-server: $schema=../schema.json
 #
-# Source: CHANGELOG, Fixed. log-kept-while-a-snapshot-waits.mutant undoes the mend, and this fails with it.
+# Source: a fixed bug in the built-in Raft. log-kept-while-a-snapshot-waits.mutant reverts the fix and makes this
+# scenario fail.
 #
-# n2 is sent a snapshot while it writes one of its own. Then its disk is full, and there is no room for the one it was sent. Its own is done, and
-# could take the place of the log, which would make room. But n2 kept the whole log.
+# n2 receives a snapshot while writing its own. Its own completes, but the disk is too full for the received one. The
+# bug: n2 did not compact its log, which would have freed the space.
 name: log-kept-while-a-snapshot-waits
+about: A node compacts its log to make space for a received snapshot.
 duration: 1500ms
 seeds: 1..200
 cluster:

@@ -1,10 +1,12 @@
 # yaml-language-server: $schema=../schema.json
 #
-# Source: CHANGELOG, Fixed. messages-that-overtake-each-other.mutant undoes the mend, and this fails with it.
+# Source: a fixed bug in the built-in Raft. messages-that-overtake-each-other.mutant reverts the fix and makes this
+# scenario fail.
 #
-# n2 is behind, and gets what it lacks in many small messages, most of which overtake others. For each answer that told of it, the leader sent as many
-# messages again as may be on their way, so that there were millions of them within a few milliseconds.
+# n2 catches up through many small messages, most of them reordered. The bug: the leader resent a full window for
+# every rejection, producing millions of messages within milliseconds.
 name: messages-that-overtake-each-other
+about: Reordered appends cause no message storm.
 duration: 2s
 seeds: 1..200
 cluster:

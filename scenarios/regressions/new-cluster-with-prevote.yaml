@@ -1,10 +1,11 @@
 # yaml-language-server: $schema=../schema.json
 #
-# Source: CHANGELOG, Fixed. new-cluster-with-prevote.mutant undoes the mend, and this fails with it.
+# Source: a fixed bug in the built-in Raft. new-cluster-with-prevote.mutant reverts the fix and makes this scenario
+# fail.
 #
-# A node of term 0 that asked for a pre-vote was not heard, so that a new cluster with PreVote never
-# elected anyone.
+# The bug: pre-vote requests from term 0 were ignored, so a new cluster with PreVote never elected a leader.
 name: new-cluster-with-prevote
+about: A new cluster with PreVote elects a leader.
 duration: 1s
 seeds: 1..200
 cluster:

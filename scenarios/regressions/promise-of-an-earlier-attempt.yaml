@@ -1,10 +1,12 @@
 # yaml-language-server: $schema=../schema.json
 #
-# Source: CHANGELOG, Fixed. promise-of-an-earlier-attempt.mutant undoes the mend, and this fails with it.
+# Source: a fixed bug in the built-in Raft. promise-of-an-earlier-attempt.mutant reverts the fix and makes this
+# scenario fail.
 #
-# While n1 is silent n3 promises n2 its vote, and the word of it is long on its way. n1 is back, and n2 asks again: the old promise
-# made it a candidate, and deposed n1.
+# While n1 is silent, n3 grants n2 a pre-vote, and the reply is delayed. n1 returns, and n2 starts another pre-vote
+# round. The bug: n2 counted the stale reply, became a candidate and deposed n1.
 name: promise-of-an-earlier-attempt
+about: A pre-vote from an earlier round is ignored.
 duration: 2s
 seeds: 1..200
 cluster:
@@ -28,4 +30,4 @@ expect:
   - always: safety
   - during: 500ms..2s
     terms: "== 0"
-    subject: raftsim   # a promise lasts until the term changes elsewhere
+    subject: raftsim   # in other Rafts a pre-vote stays valid for the whole term

@@ -1,10 +1,12 @@
 # yaml-language-server: $schema=../schema.json
 #
-# Source: CHANGELOG, Fixed. removed-with-the-longest-log.mutant undoes the mend, and this fails with it.
+# Source: a fixed bug in the built-in Raft. removed-with-the-longest-log.mutant reverts the fix and makes this
+# scenario fail.
 #
-# n1 removes itself and crashes before n2 hears of it. n2 needs the vote of n1, whose log is longer; n1 was no voter any more by
-# its own log, and did not stand for election: nobody ever led again (Raft dissertation §4.2.2).
+# n1 removes itself and crashes before n2 receives the change. n2 needs n1's vote, but n1's log is longer. The bug: n1
+# no longer considered itself a voter and never campaigned, so no leader was elected (Raft dissertation §4.2.2).
 name: removed-with-the-longest-log
+about: A node whose removal is uncommitted still campaigns.
 duration: 5s
 seeds: 1..200
 cluster:

@@ -1,10 +1,12 @@
 # yaml-language-server: $schema=../schema.json
 #
-# Source: CHANGELOG, Fixed. slow-disk-acknowledges.mutant undoes the mend, and this fails with it.
+# Source: a fixed bug in the built-in Raft. slow-disk-acknowledges.mutant reverts the fix and makes this scenario
+# fail.
 #
-# Entries keep coming faster than the disks write. Acknowledgements that waited were merged into one that was always ahead of
-# the disk, so that nothing was committed until the window was full.
+# Entries arrive faster than the disks write. The bug: pending acknowledgements were merged into one that always
+# waited for the newest entry, so nothing committed until the window was full.
 name: slow-disk-acknowledges
+about: Followers with slow disks keep acknowledging under load.
 duration: 1200ms
 seeds: 1..200
 cluster:

@@ -1,10 +1,12 @@
 # yaml-language-server: $schema=../schema.json
 #
-# Source: CHANGELOG, Fixed. snapshot-for-what-got-lost.mutant undoes the mend, and this fails with it.
+# Source: a fixed bug in the built-in Raft. snapshot-for-what-got-lost.mutant reverts the fix and makes this scenario
+# fail.
 #
-# What fills the leader's window to n3 gets lost, and the log is compacted beyond it. Nothing was sent to n3 until somebody
-# proposed something.
+# A full window of appends to n3 is lost, and the leader compacts those entries. The bug: n3 received nothing until
+# the next proposal.
 name: snapshot-for-what-got-lost
+about: An idle leader sends a snapshot in place of lost, compacted entries.
 duration: 320ms
 seeds: 1..200
 cluster:

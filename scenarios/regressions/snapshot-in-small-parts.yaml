@@ -1,10 +1,12 @@
 # yaml-language-server: $schema=../schema.json
 #
-# Source: CHANGELOG, Fixed. snapshot-in-small-parts.mutant undoes the mend, and this fails with it.
+# Source: a fixed bug in the built-in Raft. snapshot-in-small-parts.mutant reverts the fix and makes this scenario
+# fail.
 #
-# n3 is sent a snapshot in many parts, and its answers overtake each other. The leader took each late answer for word that n3
-# had started over, and sent all of the parts again, which brought as many answers more.
+# n3 receives a snapshot in many chunks, and its replies are reordered. The bug: the leader treated each late reply as
+# a restart of the transfer and resent every chunk, causing a message storm.
 name: snapshot-in-small-parts
+about: Reordered snapshot replies cause no message storm.
 duration: 3s
 seeds: 1..200
 cluster:

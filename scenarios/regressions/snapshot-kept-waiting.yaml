@@ -1,10 +1,11 @@
 # yaml-language-server: $schema=../schema.json
 #
-# Source: raftsim fuzz. snapshot-kept-waiting.mutant undoes the mend, and this fails with it.
+# Source: a fixed bug in the built-in Raft. snapshot-kept-waiting.mutant reverts the fix and makes this scenario fail.
 #
-# n1 was cut off and is sent a snapshot, which its disk has no room for. n3 is dead, and one more is out of reach in the end, so that
-# the others need n1 to commit anything. There is room again at once, and n1 took ten seconds to try again.
+# n1 receives a snapshot while its disk is briefly full. Two other nodes are unavailable, so the quorum needs n1. The
+# bug: n1 waited ten seconds before retrying the write.
 name: snapshot-kept-waiting
+about: A snapshot write is retried promptly after the disk was full.
 duration: 1.89s
 seeds: 1..200
 cluster:

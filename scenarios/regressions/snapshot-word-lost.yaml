@@ -1,10 +1,11 @@
 # yaml-language-server: $schema=../schema.json
 #
-# Source: CHANGELOG, Fixed. snapshot-word-lost.mutant undoes the mend, and this fails with it.
+# Source: a fixed bug in the built-in Raft. snapshot-word-lost.mutant reverts the fix and makes this scenario fail.
 #
-# n3 has written a snapshot, and the word of it gets lost, while the leader compacts its log once more. It asked nobody again, and
-# n3 never got on.
+# n3 installs a snapshot, but its acknowledgement is lost while the leader compacts again. The bug: the leader never
+# retried, so n3 never caught up.
 name: snapshot-word-lost
+about: A lost snapshot acknowledgement does not stall the follower.
 duration: 1130ms
 seeds: 1..200
 cluster:

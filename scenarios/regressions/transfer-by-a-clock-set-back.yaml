@@ -1,9 +1,12 @@
 # yaml-language-server: $schema=../schema.json
 #
-# Source: CHANGELOG, Fixed. transfer-by-a-clock-set-back.mutant undoes the mend, and this fails with it.
+# Source: a fixed bug in the built-in Raft. transfer-by-a-clock-set-back.mutant reverts the fix and makes this
+# scenario fail.
 #
-# n1 hands over to n2, which never hears of it, and n1's clock is set back. It refused all requests until the clock was there again.
+# n1 transfers leadership to n2, the message is lost, and n1's clock jumps back. The bug: n1 rejected all requests
+# until its clock caught up.
 name: transfer-by-a-clock-set-back
+about: A failed transfer times out even if the leader's clock jumps back.
 duration: 1s
 seeds: 1..200
 cluster:

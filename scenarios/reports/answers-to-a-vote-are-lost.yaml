@@ -2,12 +2,12 @@
 #
 # Source: https://github.com/vesoft-inc/nebula/pull/2419.
 #
-# The report: the votes that a candidate gets do not arrive. It asked again in the same term, and those who had voted
-# for it refused it as if it were somebody else.
+# Reported bug: a candidate's vote replies were lost. It retried in the same term, and the nodes that had voted for it
+# rejected the retry.
 #
-# Wrong would be: a cluster that elects nobody once votes arrive again.
+# Catches: no leader after vote replies are delivered again.
 name: answers-to-a-vote-are-lost
-about: Votes that are lost on their way cost an election and no more.
+about: Lost vote replies cost only one election.
 duration: 10s
 seeds: 1..200
 

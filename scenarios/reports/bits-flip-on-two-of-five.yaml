@@ -2,12 +2,12 @@
 #
 # Source: https://github.com/nats-io/nats-server/issues/7549.
 #
-# The report: single bits flip in the logs of two of five nodes, which then crash. They read on behind the damage as if
-# nothing had been there, and acknowledged writes were lost though three nodes had them all.
+# Reported bug: single bits flipped in the logs of two of five nodes, which then crashed. Recovery skipped the corrupt
+# records, and acknowledged writes were lost although three nodes had them.
 #
-# Wrong would be: an entry that changes or goes missing; a node that boots from a damaged log and does not notice.
+# Catches: a changed or missing entry; a node that boots from a corrupt log without noticing.
 name: bits-flip-on-two-of-five
-about: Damaged logs on a minority lose no acknowledged write.
+about: Corrupt logs on a minority lose no acknowledged write.
 duration: 12s
 seeds: 1..200
 

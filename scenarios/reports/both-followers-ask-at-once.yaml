@@ -2,12 +2,12 @@
 #
 # Source: https://github.com/etcd-io/etcd/issues/9586.
 #
-# The report: the leader of three nodes is cut off, and both followers ask at the same moment whether they could be
-# elected. Each still took the old leader for alive and refused the other, for ever.
+# Reported bug: the leader of three nodes was isolated, and both followers requested pre-votes at the same time. Each
+# still considered the old leader alive and rejected the other, forever.
 #
-# Wrong would be: no leader while two of three nodes reach each other.
+# Catches: no leader although two of three nodes are connected.
 name: both-followers-ask-at-once
-about: Two followers that miss the leader at the same moment elect one of them.
+about: Two followers that time out together still elect a leader.
 duration: 10s
 seeds: 1..200
 

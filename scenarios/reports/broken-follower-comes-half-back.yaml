@@ -2,12 +2,12 @@
 #
 # Source: https://github.com/etcd-io/etcd/issues/9563.
 #
-# The report: a follower is cut off. Then half of what it sends gets out again, and still nothing gets in. The healthy
-# rest elected a new leader every few seconds.
+# Reported bug: an isolated follower could send half of its messages again, but still received none. The healthy nodes
+# elected a new leader every few seconds.
 #
-# Wrong would be: an election among nodes that are well.
+# Catches: an election among the healthy nodes.
 name: broken-follower-comes-half-back
-about: A follower of which half the messages get out disturbs no leader.
+about: A follower with a lossy one-way link does not disrupt the leader.
 duration: 14s
 seeds: 1..200
 

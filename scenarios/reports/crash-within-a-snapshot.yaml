@@ -2,12 +2,12 @@
 #
 # Source: https://github.com/dgraph-io/dgraph/pull/2707.
 #
-# The report: a follower crashes while it receives a snapshot. The leader went on waiting for word of that snapshot, and
-# sent nothing to the follower any more.
+# Reported bug: a follower crashed while receiving a snapshot. The leader kept waiting for the acknowledgement and
+# never sent it anything again.
 #
-# Wrong would be: a follower that is back and gets nothing.
+# Catches: a restarted follower that receives nothing.
 name: crash-within-a-snapshot
-about: A follower that crashed while it received a snapshot gets it anew.
+about: A snapshot transfer restarts after the follower crashes.
 duration: 14s
 seeds: 1..200
 
@@ -27,7 +27,7 @@ timeline:
     timeout: n1                # n1 leads
   - during: 2s..7s
     crash: n3
-  - during: 7060ms..8s         # it has begun to receive
+  - during: 7060ms..8s         # during the transfer
     crash: n3
 
 expect:

@@ -2,12 +2,12 @@
 #
 # Source: https://github.com/baidu/braft/issues/292.
 #
-# The report: a follower comes back with an empty disk while no client writes. Heartbeats alone did not tell the leader
-# what it lacks, so it stayed empty until the next write.
+# Reported bug: a follower restarted with an empty disk while no client was writing. Heartbeats did not reveal the
+# missing entries, so it stayed empty until the next write.
 #
-# Wrong would be: a node that is still empty after seconds of heartbeats.
+# Catches: a node that is still empty after seconds of heartbeats.
 name: empty-disk-in-an-idle-cluster
-about: A node with an empty disk catches up although nobody writes.
+about: A wiped node catches up in an idle cluster.
 duration: 10s
 seeds: 1..200
 

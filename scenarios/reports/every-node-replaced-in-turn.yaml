@@ -2,12 +2,12 @@
 #
 # Source: https://github.com/moby/swarmkit/issues/212.
 #
-# The report: nodes stop and join again one after the other, each as a new member, and the old ones are never removed.
-# After half of them the cluster waits for a majority that does not exist any more.
+# Reported bug: nodes stopped and rejoined one by one as new members, and the old members were never removed. Halfway
+# through, the cluster lost its quorum.
 #
-# Wrong would be: a cluster without a leader once more than half of its nodes were replaced.
+# Catches: no leader after more than half of the nodes were replaced.
 name: every-node-replaced-in-turn
-about: Every node is replaced in turn by one with an empty disk, and the cluster goes on.
+about: Every node is replaced in turn by one with an empty disk.
 duration: 20s
 seeds: 1..200
 

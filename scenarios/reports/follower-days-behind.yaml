@@ -2,12 +2,12 @@
 #
 # Source: https://github.com/hashicorp/raft/issues/212.
 #
-# The report: a follower was down for so long that the leader has dropped the entries it lacks. It needs a snapshot, and
-# leader and follower tried in vain to pass it on.
+# Reported bug: a follower was down so long that the leader had compacted the entries it needed. The snapshot transfer
+# never succeeded.
 #
-# Wrong would be: a follower that is up and stays behind.
+# Catches: a running follower that stays behind.
 name: follower-days-behind
-about: A follower that lacks what was dropped from the log gets a snapshot and catches up.
+about: A follower that needs compacted entries catches up from a snapshot.
 duration: 14s
 seeds: 1..200
 

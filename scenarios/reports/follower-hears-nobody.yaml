@@ -2,12 +2,12 @@
 #
 # Source: https://github.com/Hoverbear/old-raft-rs/issues/27.
 #
-# The report: a follower sends and does not hear. It stands for election again and again, each time in a higher term,
-# and whoever hears of that deposes a leader that is well. With `pre_vote` it has to ask first.
+# Reported bug: a follower could send but not receive. It campaigned with ever higher terms, deposing a healthy leader
+# each time. `pre_vote` prevents this.
 #
-# Wrong would be: a term that goes up, or a leader that changes, while the follower is deaf.
+# Catches: a term or leader change while the follower cannot receive.
 name: follower-hears-nobody
-about: A follower that sends and does not hear disturbs no leader.
+about: A follower that can send but not receive does not disrupt the leader.
 duration: 12s
 seeds: 1..200
 

@@ -2,12 +2,12 @@
 #
 # Source: https://github.com/allengeorge/libraft/issues/16.
 #
-# The report: a bad network repeats packets. Heartbeats of a leader that is gone keep arriving, and its followers go on
-# waiting for it.
+# Reported bug: the network duplicated packets. Heartbeats from a dead leader kept arriving, so its followers never
+# timed out.
 #
-# Wrong would be: no election long after the leader has failed.
+# Catches: no election long after the leader failed.
 name: heartbeats-come-twice
-about: Repeated heartbeats do not hide that the leader is gone.
+about: Duplicated heartbeats do not hide a leader failure.
 duration: 10s
 seeds: 1..200
 

@@ -2,10 +2,10 @@
 #
 # Source: https://github.com/nats-io/nats-server/issues/7545.
 #
-# The report: in quick succession one of five nodes is cut off, it and two others are killed, and a fourth is removed. A
-# few writes from that moment, though acknowledged, were never seen again.
+# Reported bug: in quick succession, one of five nodes was isolated, it and two others were killed, and a fourth was
+# removed. A few writes acknowledged at that time were lost.
 #
-# Wrong would be: an acknowledged write that is missing once all are back.
+# Catches: an acknowledged write that is missing after recovery.
 name: killed-parted-and-removed
 about: A partition, three crashes and a removal at once lose no acknowledged write.
 duration: 14s

@@ -2,12 +2,12 @@
 #
 # Source: https://github.com/etcd-io/raft/issues/266.
 #
-# The report: nothing reaches the leader, and what it sends arrives. Its heartbeats keep the followers quiet, so nobody
-# else is elected and nothing is committed. With `check_quorum` the leader steps down.
+# Reported bug: the leader could send but not receive. Its heartbeats prevented elections, and nothing committed. With
+# `check_quorum` the leader steps down.
 #
-# Wrong would be: a cluster that waits until the network is repaired.
+# Catches: a cluster that stalls until the network heals.
 name: leader-hears-nobody
-about: A leader that sends and does not hear steps down, and another is elected.
+about: A leader that can send but not receive steps down.
 duration: 12s
 seeds: 1..200
 

@@ -2,13 +2,12 @@
 #
 # Source: https://github.com/etcd-io/etcd/issues/7617.
 #
-# The report: the leader's disk takes seconds to save, longer than an election timeout. Heartbeats that waited for the
-# disk as well cost the leader its office. An entry is committed once a majority has saved it, and the leader need not
-# be among them (Raft dissertation §10.2.1).
+# Reported bug: the leader's fsync took longer than an election timeout and blocked its heartbeats, so it was deposed.
+# An entry commits once any majority has persisted it, with or without the leader (Raft dissertation §10.2.1).
 #
-# Wrong would be: an election, or writes that wait for the slow disk.
+# Catches: an election; writes that wait for the slow disk.
 name: leader-waits-for-its-disk
-about: A leader with a slow disk stays in office, and the others' disks are enough to commit.
+about: A leader with a slow disk stays leader and commits through its followers.
 duration: 12s
 seeds: 1..200
 
@@ -32,6 +31,6 @@ expect:
   - during: 4s..9s
     elections: "== 0"
     commits: ">= 100"
-    subject: raftsim           # others may send no heartbeat, or apply nothing, while they wait for their own disk
+    subject: raftsim           # other Rafts may send no heartbeat, or apply nothing, while they wait for their own disk
   - by: end
     replicas: identical

@@ -2,12 +2,12 @@
 #
 # Source: https://github.com/etcd-io/etcd/issues/3068.
 #
-# The report: the leader's disk is full. It could not write and did not give way, and the whole cluster was out of reach
-# until somebody removed the leader.
+# Reported bug: the leader's disk was full. It neither wrote nor stepped down, and the cluster was unavailable until
+# an operator removed it.
 #
-# Wrong would be: clients that wait for as long as the disk is full.
+# Catches: clients that are blocked for as long as the disk is full.
 name: leader-without-disk-space
-about: A leader that cannot write any more gives way to another.
+about: A leader with a full disk is replaced.
 duration: 12s
 seeds: 1..200
 

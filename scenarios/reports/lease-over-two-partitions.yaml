@@ -2,12 +2,12 @@
 #
 # Source: https://github.com/sofastack/sofa-jraft/pull/34.
 #
-# The report: one follower is cut off, and then the other. The first is back in time to be elected by the second, while
-# the old leader still counts on a lease that it renewed too generously. For two seconds both answered reads.
+# Reported bug: the leader lost contact with one follower, then with the other. The two elected a new leader while the
+# old one relied on a lease that it had extended too far. Both served reads for two seconds.
 #
-# Wrong would be: a read that returns an old value.
+# Catches: a stale read.
 name: lease-over-two-partitions
-about: A lease ends before another leader can be elected, also if the followers are lost one by one.
+about: A lease expires before the next election, even if followers are lost one by one.
 duration: 9s
 seeds: 1..200
 

@@ -2,10 +2,10 @@
 #
 # Source: https://github.com/RedisLabs/redisraft/issues/17.
 #
-# The report: the leader is cut off and does not know it. A node is removed meanwhile, and both the old leader and the
-# new one act on it. Lists that clients appended to lacked what was acknowledged around that time.
+# Reported bug: a node was removed while the leader was unknowingly isolated, and both the old and the new leader
+# acted on the removal. Appends acknowledged around that time were lost.
 #
-# Wrong would be: an append that was acknowledged and is missing, or that is there twice.
+# Catches: a lost or duplicated append.
 name: members-change-behind-a-partition
 about: A removal while the leader is cut off loses no append.
 duration: 14s

@@ -2,12 +2,11 @@
 #
 # Source: https://github.com/hashicorp/raft/pull/476.
 #
-# The report: a follower was removed and goes on running. When the leader fails, the removed node stands for election,
-# and the others gave it their votes.
+# Reported bug: a removed follower kept running. When the leader failed, it campaigned and the members voted for it.
 #
-# Wrong would be: a leader that is no member.
+# Catches: a leader that is not a member.
 name: removed-and-still-a-candidate
-about: A removed node that still runs is elected by nobody.
+about: A removed node that keeps running is never elected.
 duration: 12s
 seeds: 1..200
 

@@ -2,12 +2,12 @@
 #
 # Source: https://github.com/databendlabs/openraft/pull/2002.
 #
-# The report: a node is removed, loses its disk, and is added again under its old name. It reads the log from the
-# beginning, where an old configuration makes it a majority with few others, and the cluster falls apart in two.
+# Reported bug: a node was removed, wiped and added again under its old ID. While replaying the log, it formed a
+# quorum under an old configuration, causing split brain.
 #
-# Wrong would be: two leaders of one term, or an entry committed by a majority of the past.
+# Catches: two leaders in one term; an entry committed under an outdated configuration.
 name: same-name-new-disk
-about: A node that returns under its old name with an empty disk counts only from when it has joined again.
+about: A wiped node with its old ID counts only after it has rejoined.
 duration: 14s
 seeds: 1..200
 

@@ -2,13 +2,12 @@
 #
 # Source: https://github.com/nats-io/nats-server/issues/7564.
 #
-# The report: writes are acknowledged at once and saved to the disk every two minutes. When all nodes lose their power,
-# what was acknowledged is gone, and the cluster goes on without it. Here the nodes notice what they lack, and refuse to
-# start.
+# Reported bug: writes were acknowledged immediately but synced only every two minutes. After a cluster-wide power
+# failure, the cluster continued without acknowledged writes. Here the nodes detect the loss and refuse to start.
 #
-# Wrong would be: a cluster that elects a leader without those writes.
+# Catches: a leader elected without those writes.
 name: saved-every-two-minutes
-about: After a power cut, nodes whose disks lack what they had acknowledged do not go on without it.
+about: After a power failure, nodes that lost acknowledged writes refuse to start.
 duration: 8s
 seeds: 1..200
 

@@ -2,12 +2,12 @@
 #
 # Source: https://github.com/openmessaging/dledger/pull/25.
 #
-# The report: the leader and one follower cannot reach each other, and both reach the third node. The one that misses
-# the leader stands for election over and over, and the cluster never comes to rest.
+# Reported bug: the leader and one follower could not reach each other, but both reached the third node. The follower
+# campaigned repeatedly, and the cluster never stabilized.
 #
-# Wrong would be: an election while the leader still reaches a majority.
+# Catches: an election while the leader still reaches a majority.
 name: two-of-three-cannot-talk
-about: A broken line between the leader and one follower changes no leader.
+about: A broken link between the leader and one follower causes no election.
 duration: 12s
 seeds: 1..200
 
