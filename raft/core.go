@@ -155,6 +155,8 @@ type Core struct {
 
 	log     log
 	durable durable
+	// applyLimit is the last index that Output may hand out as committed.
+	applyLimit Index
 	// uncommitted is the size of a leader's entries beyond the commit index.
 	uncommitted int
 	peers       []peer // leader: by place
@@ -199,7 +201,8 @@ func New(cfg Config, found Restored, now time.Duration) (*Core, error) {
 	cfg.Voters = nil
 	c := &Core{
 		id: cfg.ID, birth: birth, cfg: cfg, hard: found.HardState, snapshot: found.Snapshot,
-		window: tracker.Window{Messages: cfg.MaxInflight, Bytes: cfg.MaxInflightBytes},
+		window:     tracker.Window{Messages: cfg.MaxInflight, Bytes: cfg.MaxInflightBytes},
+		applyLimit: NoApplyLimit,
 	}
 	c.pool.blank = Message{From: c.id, Cluster: birth.Cluster, Incarnation: birth.Incarnation, pool: &c.pool}
 	if c.hard.Term == 0 && c.hard.Vote != None {
@@ -446,6 +449,13 @@ func (c *Core) Term() Term { return c.hard.Term }
 
 // Leader is whom the node believes to lead its term, or None.
 func (c *Core) Leader() NodeID { return c.leader }
+
+// NoApplyLimit is the default of [Core.LimitApply].
+const NoApplyLimit = ^Index(0)
+
+// LimitApply makes [Core.Output] hold back committed entries after index i, for a state machine that cannot keep up.
+// Replication and snapshot installation continue.
+func (c *Core) LimitApply(i Index) { c.applyLimit = i }
 
 // Applied is the index of the last entry handed out as committed.
 func (c *Core) Applied() Index { return c.log.applied }

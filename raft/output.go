@@ -184,15 +184,16 @@ func (c *Core) Output() *Output {
 		out.Ticket = o.ticket
 		o.writes = append(o.writes, write{ticket: o.ticket, hard: c.hard, last: l.unsaved - 1})
 	}
-	if l.applied < l.commit {
+	ready := min(l.commit, c.applyLimit)
+	if l.applied < ready {
 		out.Quiet = false
-		out.Committed = l.slice(l.applied+1, min(l.commit, l.last))
+		out.Committed = l.slice(l.applied+1, min(ready, l.last))
 		if len(out.Committed) == 0 {
 			panic(fmt.Sprintf("raft: entry %d counts as committed, but the log of %v ends at %d", l.commit, c.id, l.last))
 		}
 		l.applied += Index(len(out.Committed))
 	}
-	out.More = l.unsaved <= l.last || l.applied < l.commit
+	out.More = l.unsaved <= l.last || l.applied < ready
 	return out
 }
 

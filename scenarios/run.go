@@ -21,6 +21,8 @@ type (
 	Run = judge.Run
 	// Result is what became of one run.
 	Result = judge.Result
+	// Measurements are the outages and latencies of a run.
+	Measurements = judge.Measurements
 	// Verdict says how a run ended.
 	Verdict = judge.Verdict
 	// NodeView is one node's state at a moment, to be printed.

@@ -43,6 +43,8 @@ type Link struct {
 	// Latency is drawn for each message. A message is not delivered before one that was
 	// sent earlier on the same link, unless it is reordered.
 	Latency Range
+	// Tail delays some messages beyond Latency.
+	Tail Tail
 	// Loss is the chance that a message is lost.
 	Loss uint32
 	// Duplicate is the chance that a second copy arrives, at or after the first.
@@ -54,6 +56,14 @@ type Link struct {
 	Bandwidth uint64
 	// Some are messages that the link treats worse than others.
 	Some Some
+}
+
+// Tail is the long tail of a link's latency. As on a TCP connection, later messages wait behind a delayed one.
+type Tail struct {
+	// Chance is the share of messages that are delayed, in parts per million.
+	Chance uint32
+	// Delay is added to their latency.
+	Delay Range
 }
 
 // Some are the messages of a link that have chances of their own, in place of the link's. The zero value is none.

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"slices"
 	"strings"
 	"time"
 
@@ -20,7 +21,7 @@ type link struct {
 	// held counts what holds have kept back.
 	held uint64
 
-	latency, loss, duplicate, reorder stream
+	latency, loss, duplicate, reorder, tail stream
 }
 
 // manner is how links treat messages: a [Link], made ready for each of them. Links that are alike share it.
@@ -47,10 +48,13 @@ type packet struct {
 }
 
 // linkDraws are what links' streams come from.
-type linkDraws struct{ latency, loss, duplicate, reorder streamFamily }
+type linkDraws struct{ latency, loss, duplicate, reorder, tail streamFamily }
 
 func newLinkDraws(seed uint64) linkDraws {
-	return linkDraws{family(seed, "latency"), family(seed, "loss"), family(seed, "duplicate"), family(seed, "reorder")}
+	return linkDraws{
+		family(seed, "latency"), family(seed, "loss"), family(seed, "duplicate"), family(seed, "reorder"),
+		family(seed, "tail"),
+	}
 }
 
 func (d *linkDraws) link(o owner, m *manner) link {
@@ -60,6 +64,7 @@ func (d *linkDraws) link(o owner, m *manner) link {
 		loss:      d.loss.stream(o),
 		duplicate: d.duplicate.stream(o),
 		reorder:   d.reorder.stream(o),
+		tail:      d.tail.stream(o),
 	}
 }
 
@@ -77,7 +82,7 @@ func (w *World) manner(spec Link) *manner {
 		some:  chances{threshold(some.Loss), threshold(some.Duplicate), threshold(some.Reorder)},
 	}
 	m.spread = uint64(max(spec.Latency.Max, m.least)-m.least) + 1
-	m.faulty = spec.Loss|spec.Duplicate|spec.Reorder != 0 || spec.Bandwidth != 0 || m.picky
+	m.faulty = spec.Loss|spec.Duplicate|spec.Reorder|spec.Tail.Chance != 0 || spec.Bandwidth != 0 || m.picky
 	w.latest = m
 	return m
 }
@@ -97,6 +102,16 @@ func (l *link) delay() time.Duration {
 		return l.least
 	}
 	return l.least + time.Duration(l.latency.below(l.spread))
+}
+
+// tailDelay returns the extra delay of the next message, which is 0 unless it falls into the link's [Tail].
+func (l *link) tailDelay() time.Duration {
+	t := &l.spec.Tail
+	if t.Chance == 0 || !l.tail.happens(threshold(t.Chance)) {
+		return 0
+	}
+	least := max(t.Delay.Min, 0)
+	return least + time.Duration(l.tail.below(uint64(max(t.Delay.Max, least)-least)+1))
 }
 
 // carry decides when a message of some bytes sent now arrives, and in how many copies; none when it is
@@ -125,7 +140,7 @@ func (l *link) carryFaulty(w *World, size int, m Message) (copies uint8, at, aga
 		l.free = max(l.free, now) + transmission(size, l.spec.Bandwidth)
 		now = l.free
 	}
-	at = now + l.delay()
+	at = now + l.delay() + l.tailDelay()
 	if chance.reorder != impossible && l.reorder.happens(chance.reorder) {
 		c.Reordered++
 		at += time.Duration(l.reorder.below(4*max(uint64(l.least)+l.spread-1, uint64(time.Millisecond/4)) + 1))
@@ -346,4 +361,9 @@ func (w *World) Link(from, to raft.NodeID) Link {
 // Connected says whether no cut or partition keeps messages of one node from the other. It does not ask whether they are up.
 func (w *World) Connected(from, to raft.NodeID) bool {
 	return w.node(from) != nil && w.node(to) != nil && from != to && w.between(from, to).severed == 0
+}
+
+// Holding reports whether a hold keeps back all messages from one node to the other.
+func (w *World) Holding(from, to raft.NodeID) bool {
+	return slices.ContainsFunc(w.cuts, func(c cut) bool { return c.hold && c.names == "" && c.parts(from, to) })
 }

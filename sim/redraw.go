@@ -35,7 +35,7 @@ func (s *streams) redraw(seed uint64) {
 }
 
 func (l *link) redraw(seed uint64) {
-	for _, s := range [...]*stream{&l.latency, &l.loss, &l.duplicate, &l.reorder} {
+	for _, s := range [...]*stream{&l.latency, &l.loss, &l.duplicate, &l.reorder, &l.tail} {
 		s.redraw(seed)
 	}
 }

@@ -143,6 +143,8 @@ the address. With TLS, nodes and clients both show certificates: see raftd certs
 	fl.StringVar(&c.Cluster, "cluster", "raftd", "the cluster's name; nodes of another one are refused")
 	fl.Var(&f.election, "election-timeout", "how long without a leader before a node stands for election, drawn anew each time")
 	fl.DurationVar(&c.Timeouts.Heartbeat, "heartbeat", 100*time.Millisecond, "how often a leader makes itself heard")
+	fl.Var((*batchDelay)(&c.BatchDelay), "batch-delay",
+		"how long a busy leader holds new entries to send them together; 0 turns batching off")
 	fl.DurationVar(&c.Lease, "lease", 0, "serve reads without asking for as long as a lease lasts, which rests on clocks; 0 for none")
 	numberVar(fl, &c.ClockDriftPPM, "clock-drift", 500, "with a lease: how far clocks may drift, in parts per million")
 	numberVar(fl, &c.SnapshotEvery, "snapshot-every", 100_000, "entries after which the log is replaced by a snapshot; 0 for never")

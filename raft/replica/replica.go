@@ -1,6 +1,7 @@
 package replica
 
 import (
+	"cmp"
 	"fmt"
 	"time"
 
@@ -31,6 +32,9 @@ type Options struct {
 	MaxInflight, MaxInflightBytes, MaxChunkBytes, MaxUncommittedBytes int
 	// MaxAppendBytes, MaxEntries and MaxReads are as in [raft.Config], too.
 	MaxAppendBytes, MaxEntries, MaxReads int
+	// BatchDelay is how long a leader may hold new entries to send them together; see Linger in [raft.Config].
+	// 0 means [DefaultBatchDelay], and [NoBatching] turns batching off.
+	BatchDelay time.Duration
 	// MaxApply is about how many entries are applied in one event. A node that comes back with a long log, and finds it
 	// committed, would otherwise be deaf for as long as that takes, and be taken for dead. 0 is 4096.
 	MaxApply int
@@ -81,6 +85,7 @@ type Replica struct {
 	// nil for none.
 	arrived, fresh *raft.Snapshot
 	setback        setback
+	pace           pace
 
 	election, heartbeat time.Duration // what the Env's timers are armed for
 	role                raft.Role     // as last looked at, to see changes
@@ -136,7 +141,8 @@ func boot(id raft.NodeID, env Env, o Options) (Process, error) {
 		ID: id, Timeouts: o.Timeouts, PreVote: o.PreVote, CheckQuorum: o.CheckQuorum,
 		Lease: o.Lease, ClockDriftPPM: o.ClockDriftPPM,
 		MaxInflight: o.MaxInflight, MaxInflightBytes: o.MaxInflightBytes, MaxChunkBytes: o.MaxChunkBytes,
-		Linger: linger, MaxUncommittedBytes: o.MaxUncommittedBytes, MaxAppendBytes: o.MaxAppendBytes, MaxEntries: o.MaxEntries, MaxReads: o.MaxReads,
+		Linger: max(cmp.Or(o.BatchDelay, DefaultBatchDelay), 0), MaxUncommittedBytes: o.MaxUncommittedBytes,
+		MaxAppendBytes: o.MaxAppendBytes, MaxEntries: o.MaxEntries, MaxReads: o.MaxReads,
 		Draw:   func(n uint64) uint64 { return env.Draw("election-timeout", n) },
 		Memory: o.Memory.forCore(),
 	}, raft.Restored{Birth: found.Birth, HardState: found.HardState, Snapshot: latest, Entries: found.Entries}, env.Now())
@@ -153,8 +159,13 @@ func boot(id raft.NodeID, env Env, o Options) (Process, error) {
 	return r, nil
 }
 
-// linger is as in [raft.Config]: short beside a round trip between sites, and long beside one within a site.
-const linger = 5 * time.Millisecond
+// Values of [Options].BatchDelay.
+const (
+	// DefaultBatchDelay is shorter than a round trip between sites, and longer than one within a site.
+	DefaultBatchDelay = 5 * time.Millisecond
+	// NoBatching sends every entry at once.
+	NoBatching time.Duration = -1
+)
 
 // bounds fills in the bounds that are the replica's own where they were left 0, and checks them.
 func (o *Options) bounds() error {
@@ -203,7 +214,8 @@ func (r *Replica) Timer(t TimerID) {
 		r.heartbeat = raft.Never
 		r.expireSessions()
 		r.core.HeartbeatTimeout(now)
-	case TimerApply: // act goes on
+	case TimerApply:
+		r.finishApply()
 	}
 	r.act()
 }
@@ -316,6 +328,9 @@ func (r *Replica) act() {
 	}
 	if r.snapshotsWait() && !r.tendSnapshots() {
 		return
+	}
+	if r.pace.cost != nil {
+		r.startApply()
 	}
 	r.arm()
 }

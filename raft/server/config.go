@@ -37,6 +37,8 @@ type Config struct {
 
 	// Timeouts are as in [raft.Config].
 	Timeouts raft.Timeouts
+	// BatchDelay is as in replica.Options: 0 means 5 ms, and a negative value turns batching off.
+	BatchDelay time.Duration
 	// Lease and ClockDriftPPM are as in [raft.Config]; a lease of 0 has reads confirmed by a round of messages. A node's clock stands
 	// still while its machine sleeps, so that a leader that was suspended may serve the past once it wakes, for as long as a lease:
 	// no lease for machines that do so.

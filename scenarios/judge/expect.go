@@ -69,7 +69,11 @@ func (x *expectations) add(want script.Want) {
 		x.none = append(x.none, want)
 		x.timed = append(x.timed, judgement{want.From, x.leaderless})
 	case script.Lag:
-		x.by(want.By, func() { x.lag(want.Lag) })
+		x.byOrDuring(want.By, want.From, want.To, func() { x.lag(want.Lag) })
+	case script.LeaderIs:
+		x.byOrDuring(want.By, want.From, want.To, func() { x.leaderIs(want.Node) })
+	case script.Timing:
+		x.timing(&want)
 	case script.LeaderWithin:
 		l := &leaderWithin{LeaderWithin: want}
 		x.within = append(x.within, l)

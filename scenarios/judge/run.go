@@ -98,6 +98,8 @@ type Run struct {
 	untold []string
 	// history is what the check of the clients' history came to.
 	history *checker.Outcome
+	// measured is set once the measurements are final.
+	measured *Measurements
 	// ended says that the run came to its own end, brokenOff that it was to end before.
 	ended, brokenOff bool
 }
@@ -211,6 +213,7 @@ func (r *Run) toEnd() {
 		r.play.Close()
 		switch want := r.expect.liveness; {
 		case want != nil:
+			r.freezeMeasurements()
 			ok = r.liveness.await(r, want)
 		case r.expect.early:
 			// What is to be violated after some event was to be so by now: that it may happen some day is not what the file says.

@@ -29,7 +29,8 @@ func (r *Run) settle() bool {
 		all = append(all, id)
 		longest = max(longest, r.play.Timeouts(id).ElectionMax, r.play.Disk(id).SyncLatency.Max)
 		for _, other := range r.watch.Nodes() {
-			latency = max(latency, r.play.Link(id, other.ID).Latency.Max)
+			link := r.play.Link(id, other.ID)
+			latency = max(latency, link.Latency.Max+link.Tail.Delay.Max)
 		}
 	}
 	begin := r.play.World.Now()
@@ -135,6 +136,7 @@ func (r *Run) canProgress() bool {
 				continue
 			}
 			link := r.play.World.Link(a, b)
+			link.Latency.Max += link.Tail.Delay.Max
 			if !r.play.World.Connected(a, b) || link.Loss > mostLoss || link.Reorder > mostLoss {
 				return false
 			}

@@ -57,6 +57,8 @@ func impossible(a script.Action) string {
 	switch a := a.(type) {
 	case script.SetClock:
 		return "clock: real nodes share the machine's clock, which is left alone"
+	case script.SetApply:
+		return "apply: the state machine of a real node cannot be slowed down"
 	case script.SetTimers:
 		return "timers: when the timers of a real node fire is up to the machine"
 	case script.SetDisk:

@@ -306,7 +306,7 @@ func (r *Result) excuse() {
 		return
 	}
 	switch r.Property {
-	case script.LeaderPresent, script.CountsHold, script.MembersAgree, script.Progress:
+	case script.LeaderPresent, script.CountsHold, script.MembersAgree, script.Progress, script.TimingHolds:
 		r.Verdict = scenarios.Inconclusive
 		r.Detail += "; but " + r.Busy
 	}

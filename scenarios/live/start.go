@@ -45,6 +45,9 @@ func (p *play) args(id raft.NodeID) []string {
 			onOff(c.PreVote), onOff(c.CheckQuorum), reads, c.MaxInflight, c.MaxInflightBytes, c.SnapshotChunk, c.MaxUncommittedBytes, c.SegmentBytes,
 			c.MaxAppendBytes, c.MaxEntries, c.MaxReads, c.MaxApply, c.SnapshotWrite, c.MaxAppended),
 	}
+	if c.BatchDelay != 0 {
+		args = append(args, "--batch-delay", p.real(max(c.BatchDelay, 0)).String())
+	}
 	if c.Reads == script.ReadsLease {
 		args = append(args, "--lease", p.real(c.Lease).String(), "--clock-drift", fmt.Sprint(uint32(c.ClockDrift)))
 	}

@@ -107,7 +107,15 @@ func (t *timeline) act(e *entry) {
 	case script.SetNetwork, script.SetTimeouts:
 		t.changes = append(t.changes, e.place)
 		e.effects = t.apply(e)
-		t.p.Watch.Note("line %d: %s on %v", e.Position.Line, a.Verb(), e.nodes)
+		if e.groups != nil {
+			t.p.Watch.Note("line %d: network from %v to %v", e.Position.Line, e.groups[0], e.groups[1])
+		} else {
+			t.p.Watch.Note("line %d: %s on %v", e.Position.Line, a.Verb(), e.nodes)
+		}
+	case script.SetApply:
+		t.changes = append(t.changes, e.place)
+		t.setApply(e)
+		t.p.Watch.Note("line %d: applying an entry takes %v on %v", e.Position.Line, a.Time, e.nodes)
 	case script.SetTimers:
 		t.changes = append(t.changes, e.place)
 		e.effects = t.setTimers(e)
@@ -165,6 +173,10 @@ func (t *timeline) undo(e *entry) {
 		t.changes = slices.DeleteFunc(t.changes, func(i int) bool { return i == e.place })
 		t.setTimers(e)
 		t.p.Watch.Note("line %d: the change of timers ends", e.Position.Line)
+	case script.SetApply:
+		t.changes = slices.DeleteFunc(t.changes, func(i int) bool { return i == e.place })
+		t.setApply(e)
+		t.p.Watch.Note("line %d: the slow apply ends", e.Position.Line)
 	case script.Partition, script.Cut:
 		for _, c := range e.cuts {
 			w.Undo(c)
@@ -285,7 +297,7 @@ func (t *timeline) apply(e *entry) int {
 	for _, a := range t.p.Watch.Nodes() {
 		for _, b := range t.p.Watch.Nodes() {
 			from, to := a.ID, b.ID
-			if from == to || !slices.Contains(e.nodes, from) && !slices.Contains(e.nodes, to) {
+			if from == to || !t.changesLink(e, from, to) {
 				continue
 			}
 			if w.SetLink(from, to, t.p.Link(from, to)) {

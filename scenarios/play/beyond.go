@@ -2,6 +2,7 @@ package play
 
 import (
 	"cmp"
+	"slices"
 
 	"raftsim/scenarios/script"
 	"raftsim/scenarios/subject"
@@ -18,7 +19,7 @@ func (p *Play) Beyond() string {
 
 // names says whether the scenario has picked out messages by their RPC.
 func (p *Play) names() bool {
-	if p.Scenario.Network.Some.Messages != "" {
+	if p.Scenario.Network.Some.Messages != "" || slices.ContainsFunc(p.linkRules(), namesMessages) {
 		return true
 	}
 	for i := range p.timeline.entries {
@@ -48,7 +49,7 @@ func (p *Play) names() bool {
 func (t *timeline) ask(e *entry) {
 	for _, n := range t.p.Watch.Nodes() {
 		if p := t.p.World.Process(n.ID); p != nil && e.beyond == "" {
-			e.beyond = subject.Cannot(p, e.Action.Verb())
+			e.beyond = cmp.Or(cannotPace(p, e.Action), subject.Cannot(p, e.Action.Verb()))
 		}
 	}
 	t.beyond = cmp.Or(t.beyond, e.beyond)

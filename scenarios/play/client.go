@@ -84,11 +84,13 @@ func (c *client) Wake() {
 // begin starts an operation, once there is a session for it.
 func (c *client) begin() {
 	if c.session == 0 {
+		c.measureBegin(false)
 		c.open()
 		return
 	}
 	c.seq++
 	c.choose()
+	c.measureBegin(c.request.Op != kv.Get)
 	c.asked = c.w.p.World.Now()
 	c.handle = c.w.history.Call(uint64(c.host), &c.request, c.asked)
 	c.w.began(c.session, sessionAt{c.seq, c.handle})
@@ -270,6 +272,7 @@ func (c *client) refused() {
 
 // answered goes on after an answer.
 func (c *client) answered() {
+	c.measureEnd(true)
 	if c.burst != nil {
 		c.burst.answered++
 	}
@@ -284,6 +287,7 @@ func (c *client) giveUp() {
 		return
 	}
 	c.w.history.Lost(c.handle)
+	c.measureEnd(false)
 	c.session, c.seq = c.w.newSession(), 0
 	c.over()
 }
@@ -291,6 +295,7 @@ func (c *client) giveUp() {
 // expired ends an operation whose session is no more. Whether an earlier try took effect before the session went, nobody can tell.
 func (c *client) expired() {
 	c.w.history.Lost(c.handle)
+	c.measureEnd(false)
 	c.w.expiry = true
 	c.session = 0
 	c.over()

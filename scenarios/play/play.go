@@ -6,6 +6,7 @@ import (
 
 	"raftsim/raft"
 	"raftsim/raft/replica"
+	"raftsim/scenarios/internal/measure"
 	"raftsim/scenarios/script"
 	"raftsim/scenarios/subject"
 	"raftsim/scenarios/watch"
@@ -42,6 +43,9 @@ type Play struct {
 	clients    workload
 	memory     *sim.Memory
 	membership membership
+	meter      measure.Recorder
+	// afterEvent is called after every event of a node, unless it is nil.
+	afterEvent func()
 }
 
 // New makes the world of a scenario as it is at time 0. The error says why there can be none.
@@ -54,8 +58,14 @@ func New(c Config) (*Play, error) {
 	p.membership.p = p
 	o := c.Watch
 	o.Scenario = c.Scenario
-	o.RolesChanged = p.timeline.wake
-	o.MembersChanged = p.membership.settle
+	o.RolesChanged = func() {
+		p.timeline.wake()
+		p.measureLeader()
+	}
+	o.MembersChanged = func() {
+		p.membership.settle()
+		p.measureLeader()
+	}
 	o.Joining = p.membership.joining
 	o.Calm = func() bool { return len(p.timeline.changes) == 0 }
 	var err error
@@ -78,6 +88,7 @@ func New(c Config) (*Play, error) {
 			p.World.AddAbsent(p.start)
 		}
 	}
+	p.setTopology()
 	p.clients.init(p)
 	p.timeline.schedule()
 	return p, nil
@@ -88,6 +99,8 @@ func New(c Config) (*Play, error) {
 func (p *Play) Close() {
 	p.clients.stop()
 	p.timeline.close()
+	p.endSlowApply()
+	p.meter.Close(p.World.Now())
 }
 
 // start boots a node's process. One that joins, or whose disk was wiped, is born without knowing the cluster.
@@ -97,7 +110,11 @@ func (p *Play) start(id raft.NodeID, env replica.Env) (replica.Process, error) {
 	if p.Watch.Node(id).Wiped || int(id) > p.Scenario.Cluster.Nodes {
 		o.Voters = nil
 	}
-	return p.boot(id, env, o)
+	process, err := p.boot(id, env, o)
+	if err == nil && p.applyTime(id).Max > 0 {
+		p.paceApply(id, process)
+	}
+	return process, err
 }
 
 // clusterID names the cluster of every run.
@@ -111,7 +128,7 @@ func (p *Play) options() replica.Options {
 		ReadIndex: c.Reads != script.ReadsLog, Lease: c.Lease, ClockDriftPPM: uint64(c.ClockDrift),
 		SnapshotEvery: c.SnapshotEvery, SnapshotKeep: c.SnapshotKeep, MaxChunkBytes: c.SnapshotChunk,
 		MaxInflight: c.MaxInflight, MaxInflightBytes: c.MaxInflightBytes, MaxUncommittedBytes: c.MaxUncommittedBytes,
-		SessionTTL: c.SessionTTL, SegmentBytes: int64(c.SegmentBytes),
+		SessionTTL: c.SessionTTL, SegmentBytes: int64(c.SegmentBytes), BatchDelay: c.BatchDelay,
 		MaxAppendBytes: c.MaxAppendBytes, MaxEntries: c.MaxEntries, MaxApply: c.MaxApply, MaxReads: c.MaxReads,
 		MaxSessions: c.MaxSessions, SnapshotWriteBytes: c.SnapshotWrite, MaxAppended: c.MaxAppended, Memory: p.memory,
 	}
@@ -140,6 +157,7 @@ func BaseLink(n script.Network) sim.Link {
 	l := sim.Link{
 		Latency: sim.Range{Min: n.Latency.Min, Max: n.Latency.Max},
 		Loss:    uint32(n.Loss), Duplicate: uint32(n.Duplicate), Reorder: uint32(n.Reorder), Bandwidth: uint64(n.Bandwidth),
+		Tail: tail(n.Tail),
 	}
 	if !n.Some.All() {
 		l.Some = some(n.Some, l.Loss, l.Duplicate, l.Reorder)

@@ -63,39 +63,6 @@ func (p *Play) Drift(id raft.NodeID) int64 {
 	return drift
 }
 
-// Link is how a link is now: the network's, and every change in force that concerns one of its ends. Clients' links are
-// those that only a change for all nodes concerns.
-func (p *Play) Link(from, to raft.NodeID) sim.Link {
-	now := BaseLink(p.Scenario.Network)
-	for _, i := range p.timeline.changes {
-		e := &p.timeline.entries[i]
-		a, ok := e.Action.(script.SetNetwork)
-		if !ok || len(e.nodes) < len(p.Watch.Nodes()) && !slices.Contains(e.nodes, from) && !slices.Contains(e.nodes, to) {
-			continue
-		}
-		if c := a.Change.Latency; c != nil {
-			now.Latency = sim.Range{Min: c.Min, Max: c.Max}
-		}
-		if c := a.Change.Bandwidth; c != nil {
-			now.Bandwidth = uint64(*c)
-		}
-		if !a.Change.Some.All() {
-			now.Some = someOf(&a.Change, now)
-			continue
-		}
-		if c := a.Change.Loss; c != nil {
-			now.Loss = uint32(*c)
-		}
-		if c := a.Change.Duplicate; c != nil {
-			now.Duplicate = uint32(*c)
-		}
-		if c := a.Change.Reorder; c != nil {
-			now.Reorder = uint32(*c)
-		}
-	}
-	return now
-}
-
 // offset is how far ahead of true time a node's clock is to be set now: by the last change in force.
 func (p *Play) offset(id raft.NodeID) time.Duration {
 	offset := time.Duration(0)

@@ -95,7 +95,11 @@ func (t *timeline) schedule() {
 		case script.During:
 			turns = append(turns, turn{trigger.From, func() { t.start(i) }}, turn{trigger.To, func() { t.end(i) }})
 		default:
-			turns = append(turns, turn{trigger.From, func() { t.start(i) }})
+			at := trigger.From
+			if trigger.Spread > 0 {
+				at += time.Duration(t.p.World.Draw(t.entries[i].site()+", time", uint64(trigger.Spread)+1))
+			}
+			turns = append(turns, turn{at, func() { t.start(i) }})
 		}
 	}
 	slices.SortStableFunc(turns, func(a, b turn) int { return cmp.Compare(a.at, b.at) })
@@ -118,8 +122,11 @@ func (t *timeline) checkMilestones() {
 		k--
 		t.p.World.At(t.p.World.Now(), func() { t.start(i) })
 	}
+	if t.p.afterEvent != nil {
+		t.p.afterEvent()
+	}
 	if len(t.milestones) == 0 {
-		t.p.Watch.After = nil
+		t.p.Watch.After = t.p.afterEvent
 	}
 }
 
@@ -183,6 +190,7 @@ func (t *timeline) start(i int) {
 	}
 	t.ask(e)
 	t.act(e)
+	t.p.acted()
 	switch {
 	case e.Trigger.For > 0:
 		t.p.World.At(e.started+e.Trigger.For, func() { t.end(i) })
@@ -199,6 +207,7 @@ func (t *timeline) end(i int) {
 	}
 	if e.phase == active {
 		t.undo(e)
+		t.p.acted()
 		e.acknowledged = t.p.clients.written - e.writes
 		e.phase = done
 	}
@@ -224,7 +233,12 @@ func (t *timeline) bind(e *entry) bool {
 	case script.Transfer:
 		e.nodes, ok = t.p.bind(e.site(), upNode).group(&a.To)
 		ok = ok && t.p.Watch.Leader() != raft.None
-	case script.SetNetwork, script.SetTimeouts, script.SetTimers, script.SetClock, script.SetDisk, script.RotDisk:
+	case script.SetNetwork:
+		if a.From != nil {
+			return t.bindCut(e, a.From, a.To)
+		}
+		e.nodes, ok = t.p.bind(e.site(), anyNode).group(&e.On)
+	case script.SetApply, script.SetTimeouts, script.SetTimers, script.SetClock, script.SetDisk, script.RotDisk:
 		e.nodes, ok = t.p.bind(e.site(), anyNode).group(&e.On)
 	case script.Partition:
 		return t.bindPartition(e, a.Groups)

@@ -1,6 +1,9 @@
 package script
 
-import "time"
+import (
+	"cmp"
+	"time"
+)
 
 var (
 	clusterKeys = []string{
@@ -8,6 +11,7 @@ var (
 		"snapshot_every", "snapshot_keep", "snapshot_chunk",
 		"max_inflight", "max_inflight_bytes", "max_uncommitted_bytes", "session_ttl", "segment_bytes",
 		"max_append_bytes", "max_entries", "max_apply", "max_reads", "max_sessions", "snapshot_write", "max_appended",
+		"batch_delay",
 	}
 	readsWords = []string{"log", "index", "lease"}
 )
@@ -43,9 +47,22 @@ func (r *reader) cluster(n *node) {
 	if n := f.get("check_quorum"); n != nil {
 		c.CheckQuorum = r.yes(n)
 	}
+	if n := f.get("batch_delay"); n != nil {
+		c.BatchDelay = r.batchDelay(n)
+	}
 	r.timing(f)
 	r.reads(f)
 	r.limits(f)
+}
+
+// batchDelay reads a value for [Cluster].BatchDelay. A file turns batching off with 0, which needs no unit.
+func (r *reader) batchDelay(n *node) time.Duration {
+	const off = -1
+	if n.is == number && n.text == "0" {
+		return off
+	}
+	delay, _ := r.time(n, "ms", 0)
+	return cmp.Or(delay, off)
 }
 
 // timing reads the timeouts, and holds one against the other.

@@ -9,14 +9,14 @@ import (
 
 // metricNames are by Metric, from Commits.
 var metricNames = []string{"commits", "elections", "terms", "rpcs", "bytes", "log_entries",
-	"candidacies", "transfers", "configurations", "snapshot_parts", "overwrites", "restarts", "gets"}
+	"candidacies", "transfers", "configurations", "snapshot_parts", "overwrites", "restarts", "gets", "split_votes"}
 
 // compareOps are by CompareOp, from Less; where one begins like another, the longer is found first.
 var compareOps = []string{"<", "<=", "==", "!=", ">=", ">"}
 
 // String is the metric's key in a file.
 func (m Metric) String() string {
-	if m < Commits || m > Gets {
+	if m < Commits || m > SplitVotes {
 		return "metric(" + strconv.Itoa(int(m)) + ")"
 	}
 	return metricNames[m-Commits]

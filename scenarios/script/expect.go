@@ -10,9 +10,10 @@ import (
 
 var (
 	wantKeys = slices.Concat(
-		[]string{"always", "history", "leader", "liveness", "members", "replicas", "lag"}, metricNames, []string{"sometimes", "violates"})
+		[]string{"always", "history", "leader", "liveness", "members", "replicas", "lag"},
+		measureKeys, metricNames, []string{"sometimes", "violates"})
 	deadlineKeys = []string{"leader", "members", "replicas", "lag"}
-	windowKeys   = slices.Concat(metricNames, []string{"leader"})
+	windowKeys   = slices.Concat([]string{"leader", "lag"}, measureKeys, metricNames)
 	expectKeys   = slices.Concat([]string{"by", "during"}, wantKeys, []string{"within", "of", "subject"})
 )
 
@@ -112,6 +113,8 @@ func (r *reader) expectation(n *node) (Expectation, bool) {
 		e.Want, ok = r.replicas(f, want.value)
 	case "lag":
 		e.Want, ok = r.lag(f, want)
+	case string(Leaderless), string(Failover), string(Downtime), string(Latency):
+		e.Want, ok = r.timeLimits(f, want)
 	case "sometimes":
 		names, sound := r.names(want.value, "state", "states", stateNames())
 		e.Want, ok = Sometimes{names}, sound
@@ -202,15 +205,17 @@ func (r *reader) by(f fields) (Deadline, bool) {
 }
 
 func (r *reader) leader(f fields, n *node) (Want, bool) {
+	if n.text != "none" && n.text != "elected" {
+		return r.leaderIs(f, n)
+	}
 	if none := n.kind == scalar && n.text == "none"; none || f.get("during") != nil {
 		return r.noLeader(f, n, none)
 	}
-	ok := r.only(n, "elected")
 	within, of := f.among([]string{"within"}), f.among([]string{"of"})
 	switch {
 	case len(within) == 0 && len(of) == 0:
 		by, sound := r.by(f)
-		return LeaderElected{by}, ok && sound
+		return LeaderElected{by}, sound
 	case len(within) == 0:
 		r.at(of[0].pos, "of goes with within: {terms: 10}")
 		return nil, false
@@ -232,6 +237,7 @@ func (r *reader) leader(f fields, n *node) (Want, bool) {
 		}
 		sound = false
 	}
+	var ok bool
 	w.Of, ok = r.word(of[0].value, "action", verbKeys)
 	if ok && !r.verbs[w.Of] {
 		r.on(of[0].value, "the timeline has no %s to count from", w.Of)
@@ -246,7 +252,7 @@ func (r *reader) noLeader(f fields, n *node, none bool) (Want, bool) {
 	others := f.among([]string{"by", "within", "of"})
 	switch {
 	case !none:
-		r.on(n, "during goes with leader: none; that there is a leader is expected by a time")
+		r.on(n, `elected is checked at one moment; use by, or expect leaderless: "<= 0s" during the window`)
 	case during == nil:
 		r.on(n, "say for how long, as in during: 6s..15s")
 	case len(others) > 0:
@@ -260,13 +266,13 @@ func (r *reader) noLeader(f fields, n *node, none bool) (Want, bool) {
 
 // lag reads how far members may be behind.
 func (r *reader) lag(f fields, p pair) (Want, bool) {
-	by, sound := r.by(f)
+	by, window, sound := r.deadlineOrWindow(f)
 	c, ok := r.comparison(p)
 	if ok && (c.Op != Less && c.Op != LessEqual) {
 		r.on(p.value, `a lag is expected to be small; write "< 100"`)
 		ok = false
 	}
-	return Lag{by, c}, ok && sound
+	return Lag{By: by, Lag: c, From: window.Min, To: window.Max}, ok && sound
 }
 
 // liveness reads a bound, or the word that leaves it to the run.

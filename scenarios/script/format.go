@@ -3,6 +3,7 @@ package script
 import (
 	"fmt"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -25,7 +26,7 @@ func Format(s *Scenario) []byte {
 		w.key(0, "subject", words(s.Subject))
 	}
 	w.cluster(&s.Cluster)
-	w.section("network", linkKeys(s.Network.change(), true))
+	w.section("network", append(linkKeys(s.Network.change(), true), s.Network.Topology.lines()...))
 	w.clients(&s.Clients)
 	if len(s.Timeline) > 0 {
 		w.line(0, "timeline:")
@@ -61,7 +62,7 @@ func words(s string) string {
 
 // word writes a text that is most often one word, in quotes where it has to be.
 func word(s string) string {
-	if !plain.MatchString(s) || s == "null" || s == "true" || s == "false" {
+	if !plain.MatchString(s) || slices.Contains([]string{"null", "true", "false"}, strings.ToLower(s)) {
 		return strconv.Quote(s)
 	}
 	return s
@@ -111,6 +112,7 @@ func (w *writer) cluster(c *Cluster) {
 			keys = append(keys, fmt.Sprintf(format, value))
 		}
 	}
+	add(c.BatchDelay != 0, "batch_delay: %v", max(c.BatchDelay, 0))
 	add(c.PreVote, "pre_vote: %v", true)
 	add(c.CheckQuorum, "check_quorum: %v", true)
 	add(c.Reads != ReadsLog, "reads: %v", c.Reads)
@@ -139,6 +141,9 @@ func linkKeys(c *NetworkChange, whole bool) []string {
 	var keys []string
 	if c.Latency != nil {
 		keys = append(keys, "latency: "+c.Latency.String())
+	}
+	if c.Tail != nil && (!whole || *c.Tail != Tail{}) {
+		keys = append(keys, fmt.Sprintf("tail: {share: %v, delay: %v}", c.Tail.Share, c.Tail.Delay))
 	}
 	for _, share := range []struct {
 		key string
@@ -169,6 +174,7 @@ func messagesKey(names []string) []string {
 func (n *Network) change() *NetworkChange {
 	return &NetworkChange{
 		Latency: &n.Latency, Loss: &n.Loss, Duplicate: &n.Duplicate, Reorder: &n.Reorder, Bandwidth: &n.Bandwidth, Some: n.Some,
+		Tail: &n.Tail,
 	}
 }
 
@@ -244,13 +250,15 @@ func trigger(t *Trigger) (key, value string) {
 		}
 		return "when", "{" + strings.Join(parts, ", ") + "}"
 	}
-	return "at", t.From.String()
+	return "at", DurationRange{t.From, t.From + t.Spread}.String()
 }
 
 // GoesWithOn says whether `on` says whom an action is for.
 func GoesWithOn(a Action) bool {
-	switch a.(type) {
-	case SetNetwork, SetTimeouts, SetTimers, SetClock, SetDisk, RotDisk:
+	switch a := a.(type) {
+	case SetNetwork:
+		return a.From == nil
+	case SetApply, SetTimeouts, SetTimers, SetClock, SetDisk, RotDisk:
 		return true
 	}
 	return false
@@ -305,7 +313,13 @@ func action(a Action) (verb, what string) {
 	case Heal:
 		what = "all"
 	case SetNetwork:
-		what = "{" + strings.Join(linkKeys(&a.Change, false), ", ") + "}"
+		keys := linkKeys(&a.Change, false)
+		if a.From != nil {
+			keys = append(keys, "from: "+a.From.String(), "to: "+a.To.String())
+		}
+		what = "{" + join(keys) + "}"
+	case SetApply:
+		what = a.Time.String()
 	case SetTimeouts:
 		var keys []string
 		if a.Election != nil {
@@ -363,8 +377,13 @@ func (w *writer) expectation(want Want) {
 	case NoLeader:
 		w.key(2, "- during", want.From.String()+".."+want.To.String())
 		w.line(4, "leader: none")
+	case LeaderIs:
+		w.deadlineOrWindow(want.By, want.From, want.To)
+		w.key(4, "leader", want.Node.String())
+	case Timing:
+		w.timing(&want)
 	case Lag:
-		w.key(2, "- by", want.By.String())
+		w.deadlineOrWindow(want.By, want.From, want.To)
 		w.key(4, "lag", strconv.Quote(fmt.Sprintf("%v %d", want.Lag.Op, want.Lag.Value)))
 	case LeaderWithin:
 		w.line(2, "- leader: elected")

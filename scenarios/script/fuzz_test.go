@@ -174,12 +174,12 @@ func checkScenario(t *testing.T, s *Scenario) {
 			}
 			require.LessOrEqual(t, clients, 1)
 		case Hold:
-			require.Equal(t, During, e.Trigger.Kind)
+			require.True(t, e.Trigger.Ends())
 			checkSelector(t, s, a.From)
 			checkSelector(t, s, a.To)
 		case SetTimers:
 			require.NotEqual(t, SetTimers{}, a)
-		case Heal:
+		case Heal, SetApply:
 		case SetNetwork:
 			require.NotEqual(t, NetworkChange{}, a.Change)
 		case SetTimeouts:

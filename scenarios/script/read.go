@@ -29,7 +29,10 @@ var fileKeys = []string{"name", "about", "duration", "seeds", "mutant", "subject
 // Read reads a scenario file. name is what errors call it. The error is of type [Errors] and
 // holds everything that is wrong, unless the YAML itself cannot be read: then that alone.
 // Read keeps nothing of src. It never panics, whatever src is, and takes time linear in it.
-func Read(name string, src []byte) (*Scenario, error) {
+func Read(name string, src []byte) (*Scenario, error) { return ReadWith(name, src, nil) }
+
+// ReadWith is like [Read], but applies settings to the file before it is validated.
+func ReadWith(name string, src []byte, settings []Setting) (*Scenario, error) {
 	r := &reports{file: name}
 	r.door(src)
 	if err := r.err(); err != nil {
@@ -38,6 +41,12 @@ func Read(name string, src []byte) (*Scenario, error) {
 	root := parse(src, r)
 	if root == nil {
 		return nil, r.err()
+	}
+	for _, setting := range settings {
+		if err := setting.apply(root); err != nil {
+			r.at(Position{}, "%s: %v", quote(setting.Key), err)
+			return nil, r.err()
+		}
 	}
 	s := &Scenario{}
 	(&reader{reports: r, to: s}).file(root)
@@ -164,9 +173,9 @@ func (r *reader) file(root *node) {
 		r.to.Subject, _ = r.subject(n)
 	}
 	r.cluster(f.get("cluster"))
+	r.findJoiners(f.get("timeline"))
 	r.network(f.get("network"))
 	r.clients(f.get("clients"))
-	r.findJoiners(f.get("timeline"))
 	r.timeline(f.get("timeline"))
 	r.values(f.get("clients"))
 	r.expect(f.get("expect"), root)
@@ -231,7 +240,7 @@ func MutantName(s string) string {
 	return s
 }
 
-var networkKeys = []string{"latency", "loss", "duplicate", "reorder", "bandwidth", "above", "messages"}
+var networkKeys = []string{"latency", "tail", "loss", "duplicate", "reorder", "bandwidth", "above", "messages"}
 
 func (r *reader) network(n *node) {
 	w := &r.to.Network
@@ -239,7 +248,12 @@ func (r *reader) network(n *node) {
 	if n == nil {
 		return
 	}
-	change := r.networkChange(n)
+	f, _ := r.mapping(n, "network", networkSectionKeys)
+	r.topology(f)
+	change := r.networkChange(f)
+	if change.Tail != nil {
+		w.Tail = *change.Tail
+	}
 	if change.Latency != nil {
 		w.Latency = *change.Latency
 	}
@@ -257,10 +271,12 @@ func (r *reader) network(n *node) {
 	w.Some = change.Some
 }
 
-// networkChange reads what is given of a network.
-func (r *reader) networkChange(n *node) NetworkChange {
+// networkChange reads the link settings that are given.
+func (r *reader) networkChange(f fields) NetworkChange {
 	var c NetworkChange
-	f, _ := r.mapping(n, "network", networkKeys)
+	if n := f.get("tail"); n != nil {
+		c.Tail = r.tail(n)
+	}
 	if n := f.get("latency"); n != nil {
 		if v, ok := r.times(n, 0); ok {
 			c.Latency = &v

@@ -107,7 +107,7 @@ func keys(s *jsonschema.Schema) string {
 		}
 		for _, within := range append(p.AnyOf, p) {
 			for _, sub := range within.PropertyOrder {
-				if key != "when" { // what it counts is in the table of counts
+				if key != "when" && key != "latency" { // their keys are listed elsewhere
 					row(key+"."+sub, within.Properties[sub])
 				}
 			}
@@ -139,6 +139,7 @@ var forms = map[string]string{
 	comparisonFormat:   "comparison",
 	milestoneFormat:    "`\">= N\"`, `\"> N\"`",
 	lagFormat:          "`\"< N\"`, `\"<= N\"`",
+	timeLimitFormat:    "time limit",
 	bandwidthPattern:   "bandwidth",
 }
 
@@ -181,7 +182,7 @@ func values(s *jsonschema.Schema) []string {
 		add("number")
 	case s.Type == "array":
 		add("list of " + plural(strings.Join(values(s.Items), ", ")))
-	case s.Type == "object" && len(s.PropertyOrder) <= 5:
+	case s.Type == "object" && len(s.PropertyOrder) > 0 && len(s.PropertyOrder) <= 5:
 		add("`{" + strings.Join(s.PropertyOrder, ", ") + "}`")
 	case s.Type == "object":
 		add("mapping")

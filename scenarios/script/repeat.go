@@ -85,7 +85,7 @@ func span(entries []placed) time.Duration {
 		if i == 0 || e.Trigger.From < first {
 			first = e.Trigger.From
 		}
-		last = max(last, e.Trigger.From, e.Trigger.To)
+		last = max(last, e.Trigger.latest())
 	}
 	return last - first
 }

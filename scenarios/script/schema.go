@@ -51,6 +51,7 @@ const (
 	seedPattern      = wholePattern + `(\.\.` + wholePattern + `)?`
 	comparisonFormat = `^(<|<=|==|!=|>=|>) *` + wholePattern + ` *$`
 	lagFormat        = `^(<|<=) *` + wholePattern + ` *$`
+	timeLimitFormat  = `^(<|<=) *` + timePattern + ` *$`
 	milestoneFormat  = `^(>=|>) *` + wholePattern + ` *$`
 )
 
@@ -115,6 +116,8 @@ func aWindow() *jsonschema.Schema  { return matching(`^` + timePattern + `\.\.` 
 func times() *jsonschema.Schema    { return matching(`^` + timePattern + `(\.\.` + timePattern + `)?$`) }
 func percents() *jsonschema.Schema { return matching(percentPattern) }
 
+func anyOf(forms ...*jsonschema.Schema) *jsonschema.Schema { return &jsonschema.Schema{AnyOf: forms} }
+
 func yes() *jsonschema.Schema { return &jsonschema.Schema{Type: "boolean"} }
 
 // with gives a default.
@@ -155,7 +158,7 @@ func fileSchema() *jsonschema.Schema {
 		property{"subject", "The Raft that the file is for, and its version, such as etcd v3.7.0. Without this key it is for any.",
 			matching(subjectPattern)},
 		property{"cluster", "The nodes n1, n2, ... and how their Raft is configured.", clusterSchema()},
-		property{"network", "What every link between two nodes is like.", networkSchema()},
+		property{"network", "What every link between two nodes is like.", topologySchema()},
 		property{"clients", "What clients do. Without this key there are none.", clientsSchema()},
 		property{"timeline", "What happens to the cluster, and when.", listOf(ref("entry"), 0)},
 		property{"expect", "What has to hold.", &jsonschema.Schema{
@@ -180,6 +183,9 @@ func clusterSchema() *jsonschema.Schema {
 		property{"election_timeout", "The range from which a node draws its election timeout; longer than heartbeat.",
 			with(times(), "150ms..300ms")},
 		property{"heartbeat", "How often a leader sends heartbeats.", with(aTime(), "50ms")},
+		property{"batch_delay", "How long a leader holds new entries while two AppendEntries are in flight to a " +
+			"follower, at most half the heartbeat. 0 turns batching off. Built-in core only.",
+			with(anyOf(aTime(), &jsonschema.Schema{Enum: []any{0}}), "5ms")},
 		property{"pre_vote", "Whether a node asks if it could win before it starts an election (PreVote).", with(yes(), false)},
 		property{"check_quorum", "Whether a leader steps down when it does not hear from a majority, and followers that hear from a leader ignore candidates (CheckQuorum).", with(yes(), false)},
 		property{"reads", "How reads are served: through the log, at a confirmed commit index (ReadIndex), or by a leader that holds a lease.",
@@ -209,9 +215,44 @@ func clusterSchema() *jsonschema.Schema {
 	return s
 }
 
+// topologySchema is the network section of a file.
+func topologySchema() *jsonschema.Schema {
+	pair := listOf(matching(namePattern), 2)
+	pair.MaxItems = pair.MinItems
+	link := linkChangeSchema(
+		property{"between", "Two regions or nodes. The settings apply in both directions.", pair},
+		property{"from", "The sending region or node, for one direction.", matching(namePattern)},
+		property{"to", "The receiving region or node.", matching(namePattern)})
+	link.OneOf = having("between", "from")
+	s := networkSchema()
+	add(s,
+		property{"regions", "Named groups of nodes, as in {us: [n1, n2], eu: [n3]}.",
+			&jsonschema.Schema{Type: "object", AdditionalProperties: namesSchema()}},
+		property{"links", "Settings for the links between particular regions or nodes. Later items take precedence.",
+			listOf(link, 1)})
+	return s
+}
+
+// linkChangeSchema is at least one link setting, with the keys that select the links.
+func linkChangeSchema(ends ...property) *jsonschema.Schema {
+	s := networkSchema()
+	for _, p := range s.Properties {
+		p.Default = nil
+	}
+	add(s, ends...)
+	s.AnyOf = having(networkKeys...)
+	s.DependentRequired = map[string][]string{"from": {"to"}, "to": {"from"}}
+	return s
+}
+
 func networkSchema() *jsonschema.Schema {
+	tail := object("",
+		property{"share", "The share of messages that are delayed.", percents()},
+		property{"delay", "The delay added to their latency.", times()})
+	tail.Required = tailKeys
 	return object("",
 		property{"latency", "How long a message takes.", with(times(), "1ms..10ms")},
+		property{"tail", "A long tail of latency. Later messages on the link wait behind a delayed one.", tail},
 		property{"loss", "How many messages are lost.", with(percents(), "0%")},
 		property{"duplicate", "How many messages arrive twice.", with(percents(), "0%")},
 		property{"reorder", "How many messages are overtaken by later ones.", with(percents(), "0%")},
@@ -250,6 +291,7 @@ func oneSelectorSchema() *jsonschema.Schema {
 	return &jsonschema.Schema{AnyOf: []*jsonschema.Schema{
 		oneWord(selectorWords...),
 		matching(`^random\([1-9][0-9]?\)$`),
+		matching(`^region\([a-z0-9-]+\)$`),
 		matching(nodePattern),
 	}}
 }
@@ -260,12 +302,10 @@ func withClients() *jsonschema.Schema {
 }
 
 func actionSchema() *jsonschema.Schema {
-	network := networkSchema()
+	network := linkChangeSchema(
+		property{"from", "The senders. With from and to, only that direction changes.", ref("selector")},
+		property{"to", "The receivers.", ref("selector")})
 	least := 1
-	network.MinProperties = &least
-	for _, p := range network.Properties {
-		p.Default = nil
-	}
 	timeouts := object("",
 		property{"election", "The range from which a node draws its election timeout.", times()},
 		property{"heartbeat", "How often a leader sends heartbeats.", aTime()})
@@ -317,10 +357,10 @@ func actionSchema() *jsonschema.Schema {
 	milestone.MinProperties = &least
 
 	s := object("One thing that happens: a trigger and an action.",
-		property{"at", "Happens at this time, and is not undone.", aTime()},
+		property{"at", "Starts at this time. For a range, the seed picks the moment.", times()},
 		property{"during", "Happens at the start of this window, and is undone at its end.", aWindow()},
 		property{"when", "Happens once these counts over the whole run are reached. The key `for` says how long it lasts; without it, it is not undone.", milestone},
-		property{"for", "With when: how long it lasts before it is undone.", aTime()},
+		property{"for", "With at or when: the time after which the action is undone.", aTime()},
 		property{"crash", "Stops nodes; unsynced writes may be lost or torn. With during they restart at its end.", ref("selector")},
 		property{"restart", "Starts crashed nodes again, from what is on their disks.", ref("selector")},
 		property{"pause", "Freezes nodes: their messages and timers wait.", ref("selector")},
@@ -336,6 +376,7 @@ func actionSchema() *jsonschema.Schema {
 		property{"clock", "Has the clocks of nodes jump, or run faster or slower.", clock},
 		property{"disk", "Makes the disks of nodes full, slow or faulty.",
 			&jsonschema.Schema{AnyOf: []*jsonschema.Schema{oneWord("full"), disk}}},
+		property{"apply", "Slows down the state machines of nodes: the time to apply each entry.", times()},
 		property{"join", "Starts nodes if they are new, and adds them to the cluster.",
 			&jsonschema.Schema{AnyOf: append(namesSchema().AnyOf, joining)}},
 		property{"remove", "Removes nodes from the cluster; they go on running.", ref("selector")},
@@ -343,7 +384,8 @@ func actionSchema() *jsonschema.Schema {
 		property{"transfer", "Has the leader hand over to this node.", ref("selector")},
 		property{"burst", "Has the clients send so many extra requests in all.",
 			&jsonschema.Schema{AnyOf: []*jsonschema.Schema{whole(1, mostRequests), burst}}},
-		property{"on", "The nodes that network, timeouts, timers, clock and disk are for.", with(ref("selector"), "all")},
+		property{"on", "The nodes that network, timeouts, timers, clock, disk and apply affect.",
+			with(ref("selector"), "all")},
 	)
 	final := []string{}
 	for _, v := range verbKeys {
@@ -354,7 +396,7 @@ func actionSchema() *jsonschema.Schema {
 	s.AllOf = []*jsonschema.Schema{{OneOf: having(triggerKeys...)}, {OneOf: having(verbKeys...)}}
 	s.DependentSchemas = map[string]*jsonschema.Schema{
 		"during": {Not: needing(final...)},
-		"for":    {Not: needing(final...), Required: []string{"when"}},
+		"for":    {Not: needing(final...), AnyOf: having("at", "when")},
 		"hold":   needing("during", "for"),
 		"on":     needing(onVerbs...),
 	}
@@ -400,6 +442,7 @@ var metricMeanings = []string{
 	"How often a node replaced entries of its log while it was still writing.",
 	"How often a node came back after a crash.",
 	"Reads that nodes were asked for, repeated ones included.",
+	"Terms that had several candidates and ended without a leader.",
 }
 
 func expectationSchema() *jsonschema.Schema {
@@ -414,17 +457,29 @@ func expectationSchema() *jsonschema.Schema {
 	members.UniqueItems = true
 	by := &jsonschema.Schema{AnyOf: []*jsonschema.Schema{aTime(), oneWord("end")}}
 
+	percentiles := object("")
+	for _, key := range percentileKeys {
+		add(percentiles, property{key, "The bound on this percentile.", matching(timeLimitFormat)})
+	}
 	s := object("One thing that is expected.",
 		property{"by", "When leader, members, replicas or lag are checked. The end is after the cluster has settled.", with(by, "end")},
-		property{"during", "The window for counts, and for leader: none. The whole run if not set.", aWindow()},
+		property{"during", "The window for counts, measurements, lag, and a leader that is none or a node.", aWindow()},
 		property{"always", "Properties that hold after every event; safety is all of them.", always},
 		property{"history", "The operations of the clients are linearizable.", oneWord("linearizable")},
-		property{"leader", "elected: there is a leader, and a majority follows it. none: there is no leader at any time of the window.", oneWord("elected", "none")},
+		property{"leader", "elected: a majority follows a leader. A node: a majority follows that node. " +
+			"none: there is no leader at any time in the window.",
+			anyOf(oneWord("elected", "none"), matching(nodePattern))},
 		property{"liveness", "At the end only a majority, drawn at random, is repaired. Within a time it elects a leader, commits everything it accepted and serves a client, whatever the other nodes do. core is a time that depends on the timeouts.",
 			&jsonschema.Schema{AnyOf: []*jsonschema.Schema{oneWord("core"), soon}}},
 		property{"members", "The members of the cluster are exactly these.", members},
 		property{"replicas", "All running nodes with the same applied index have the same state.", oneWord("identical")},
 		property{"lag", "How many committed entries any running member has not applied yet.", matching(lagFormat)},
+		property{"leaderless", "The total time without a leader.", matching(timeLimitFormat)},
+		property{"failover", "The longest single period without a leader.", matching(timeLimitFormat)},
+		property{"downtime", "The longest period in which clients waited and no write was acknowledged.",
+			matching(timeLimitFormat)},
+		property{"latency", "The latency of every client request, or of a percentile: " + join(percentileKeys) + ".",
+			anyOf(matching(timeLimitFormat), percentiles)},
 	)
 	add(s, comparisonsSchema(matching(comparisonFormat))...)
 	add(s,
@@ -435,12 +490,14 @@ func expectationSchema() *jsonschema.Schema {
 		property{"subject", "The Raft that it is expected of, such as raftsim; any when it is left out.", matching(subjectPattern)},
 	)
 	s.OneOf = append(having("always", "history", "leader", "liveness", "members", "replicas", "lag", "sometimes", "violates"), needing(metricNames...))
+	s.OneOf = append(s.OneOf, having(measureKeys...)...)
 	s.DependentRequired = map[string][]string{"within": {"of", "leader"}, "of": {"within", "leader"}}
 	s.DependentSchemas = map[string]*jsonschema.Schema{
 		"by": {AnyOf: having(deadlineKeys...), Not: &jsonschema.Schema{Required: []string{"within"}}},
-		"during": {AnyOf: append(having(metricNames...), &jsonschema.Schema{
-			Required: []string{"leader"}, Properties: map[string]*jsonschema.Schema{"leader": oneWord("none")},
-		})},
+		"during": {
+			AnyOf: having(windowKeys...), Not: needing("by"),
+			Properties: map[string]*jsonschema.Schema{"leader": {Not: oneWord("elected")}},
+		},
 	}
 	return s
 }

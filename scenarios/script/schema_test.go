@@ -48,7 +48,7 @@ func value(n *node) any {
 	case n.is == null:
 		return nil
 	case n.is == boolean:
-		return n.text == "true"
+		return strings.EqualFold(n.text, "true")
 	}
 	if i, err := strconv.ParseInt(n.text, 0, 64); err == nil {
 		return i

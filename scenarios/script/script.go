@@ -75,6 +75,9 @@ type Cluster struct {
 	Names           int
 	ElectionTimeout DurationRange
 	Heartbeat       time.Duration
+	// BatchDelay is how long a leader may hold new entries to send them together: 0 for the default of 5 ms, negative
+	// for no batching.
+	BatchDelay time.Duration
 	// Lease and ClockDrift are for ReadsLease: how long whoever hears from a leader elects no other, and the bound
 	// on clocks that this rests on.
 	Lease      time.Duration
@@ -105,6 +108,9 @@ type Network struct {
 	// Bandwidth is how many bytes a link passes in a second, 0 for any number.
 	Bandwidth int
 	Some      Some
+	Tail      Tail
+	// Topology is nil if all links are alike.
+	Topology *Topology
 }
 
 // Some says which messages the chances of a network are for; the zero value is all of them. The others are neither lost, repeated nor overtaken, or, in
@@ -126,6 +132,7 @@ type NetworkChange struct {
 	Reorder   *PPM
 	Bandwidth *int
 	Some      Some
+	Tail      *Tail
 }
 
 // Clients is the workload.
@@ -163,8 +170,10 @@ type Trigger struct {
 	Kind      TriggerKind
 	From, To  time.Duration
 	Milestone Comparisons // for When: all must hold, counted over the whole run
-	// For is how long it lasts for When, 0 where it stays.
+	// For is how long the action lasts, for When and for At with a Spread. 0 is until the end.
 	For time.Duration
+	// Spread makes the time of At random: the seed picks a moment from From to From+Spread.
+	Spread time.Duration
 }
 
 // Ends says whether what the entry does is undone by itself.
@@ -174,7 +183,7 @@ func (t *Trigger) Ends() bool { return t.Kind == During || t.For > 0 }
 // has looked, does not: nodes need not agree about what they show.
 func (e *Entry) AltersClocks() bool {
 	c, ok := e.Action.(SetClock)
-	return ok && (c.Drift != nil || c.Offset != nil || e.Trigger.Kind != At || e.Trigger.From > 0)
+	return ok && (c.Drift != nil || c.Offset != nil || e.Trigger.Kind != At || e.Trigger.From+e.Trigger.Spread > 0)
 }
 
 // Entry is one entry of the timeline: a trigger and an action. Repeated groups are written out,
@@ -217,8 +226,14 @@ type (
 	}
 	// Heal takes away every partition and cut.
 	Heal struct{}
-	// SetNetwork changes the links to and from the nodes of Entry.On.
-	SetNetwork struct{ Change NetworkChange }
+	// SetNetwork changes the links to and from the nodes of Entry.On. If From and To are set, it changes only the
+	// links in that direction.
+	SetNetwork struct {
+		Change   NetworkChange
+		From, To *Selector
+	}
+	// SetApply slows down the state machines of the nodes of Entry.On: each entry takes Time to apply.
+	SetApply struct{ Time DurationRange }
 	// SetTimeouts changes timeouts of the nodes of Entry.On; nil/0 stays as it was.
 	SetTimeouts struct {
 		Election  *DurationRange
@@ -295,6 +310,7 @@ func (Remove) Verb() string      { return "remove" }
 func (Snapshot) Verb() string    { return "snapshot" }
 func (Wipe) Verb() string        { return "wipe" }
 func (SetClock) Verb() string    { return "clock" }
+func (SetApply) Verb() string    { return "apply" }
 func (SetDisk) Verb() string     { return "disk" }
 func (RotDisk) Verb() string     { return "disk" }
 
@@ -345,6 +361,8 @@ const (
 	Overwrites
 	Restarts
 	Gets
+	// SplitVotes counts the terms that had several candidates and ended without a leader.
+	SplitVotes
 )
 
 // Comparison compares a metric: `commits: ">= 1"`. It neither always holds nor never.
@@ -394,6 +412,8 @@ type (
 	Lag struct {
 		By  Deadline
 		Lag Comparison
+		// If To is not 0, the comparison holds throughout From..To, and By is unused.
+		From, To time.Duration
 	}
 	// LeaderWithin: after the last time that an action with the verb Of happened (the start of the
 	// last such entry, rounds included), there is a leader whom a majority follows, in a term at

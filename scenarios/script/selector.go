@@ -2,6 +2,7 @@ package script
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -21,7 +22,7 @@ var selectorKinds = []SelectorKind{
 const clientsWord = "clients"
 
 const selectorForms = "leader, follower, followers, candidate, learner, majority, minority, random(2), rest, all, " +
-	"a node like n1, or a list of these"
+	"region(us), a node like n1, or a list of these"
 
 // String writes the selector as files do.
 func (s Selector) String() string {
@@ -64,7 +65,7 @@ func (r *reader) selector(n *node) (Selector, bool) {
 func (r *reader) picks(n *node) (Selector, []pick, bool) {
 	if n.kind != list {
 		s, ok := r.oneSelector(n)
-		return s, []pick{{s, n}}, ok
+		return s, s.parts(n), ok
 	}
 	items, ok := r.list(n, "nodes")
 	all := Selector{Kind: SelList}
@@ -77,10 +78,24 @@ func (r *reader) picks(n *node) (Selector, []pick, bool) {
 		}
 		s, sound := r.oneSelector(item)
 		ok = ok && sound
-		all.List = append(all.List, s)
-		picks = append(picks, pick{s, item})
+		for _, p := range s.parts(item) {
+			all.List = append(all.List, p.Selector)
+			picks = append(picks, p)
+		}
 	}
 	return all, picks, ok
+}
+
+// parts returns the nodes of a region, and any other selector as it is.
+func (s Selector) parts(at *node) []pick {
+	if s.Kind != SelList {
+		return []pick{{s, at}}
+	}
+	var picks []pick
+	for _, one := range s.List {
+		picks = append(picks, pick{one, at})
+	}
+	return picks
 }
 
 func (r *reader) oneSelector(n *node) (Selector, bool) {
@@ -104,6 +119,13 @@ func (r *reader) oneSelector(n *node) (Selector, bool) {
 	}
 	if id, ok, isNode := r.node(n, s); isNode {
 		return Selector{Kind: SelNode, Node: id}, ok
+	}
+	if name, found := strings.CutPrefix(s, "region("); found && strings.HasSuffix(name, ")") {
+		return r.regionSelector(n, strings.TrimSuffix(name, ")"))
+	}
+	if slices.ContainsFunc(r.definedRegions(), func(region Region) bool { return region.Name == s }) {
+		r.on(n, "%s is a region; write region(%s) to select its nodes", s, s)
+		return Selector{}, false
 	}
 	if s == clientsWord {
 		r.on(n, "clients are no nodes; they can be one end of a cut, as in cut: {from: clients, to: leader}")

@@ -177,6 +177,8 @@ const (
 	MembersAgree = "members"
 	// CountsHold is a comparison of commits, elections, terms, rpcs or bytes.
 	CountsHold = "counts"
+	// TimingHolds is a bound on leaderless, failover, downtime or latency.
+	TimingHolds = "timing"
 	// Progress is that the cluster commits again within a bound once faults have ceased; with `liveness`, that a quorum which alone
 	// is healed finishes all it owes.
 	Progress = "progress"
@@ -193,5 +195,6 @@ const (
 // those judged over a run. The caller owns the slice.
 func Properties() []string {
 	return append(checker.Properties(),
-		Linearizability, ReplicasAgree, LeaderPresent, MembersAgree, CountsHold, Progress, NoPanic, Promises, Contradiction)
+		Linearizability, ReplicasAgree, LeaderPresent, MembersAgree, CountsHold, Progress, NoPanic, Promises,
+		Contradiction, TimingHolds)
 }

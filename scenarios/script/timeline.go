@@ -2,6 +2,7 @@ package script
 
 import (
 	"slices"
+	"strings"
 	"time"
 )
 
@@ -9,7 +10,7 @@ var (
 	triggerKeys = []string{"at", "during", "when"}
 	verbKeys    = []string{
 		"crash", "restart", "pause", "wipe", "partition", "cut", "hold", "heal", "network", "timeouts", "timeout", "timers", "clock", "disk",
-		"join", "remove", "transfer", "snapshot", "burst",
+		"join", "remove", "transfer", "snapshot", "burst", "apply",
 	}
 	entryKeys = slices.Concat(triggerKeys, verbKeys, []string{"for", "on", "repeat"})
 )
@@ -53,12 +54,15 @@ func order(when bool) int {
 	return 0
 }
 
+// latest returns the latest time at which an entry without a milestone starts or ends.
+func (t *Trigger) latest() time.Duration { return max(t.From+t.Spread+t.For, t.To) }
+
 // within checks that entries lie within the duration; of a repeated one, the first that does not.
 func (r *reader) within(entries []placed) {
 	told := map[Position]bool{}
 	for _, e := range entries {
 		t := e.Trigger
-		end := max(t.From, t.To)
+		end := t.latest()
 		if b, ok := e.Action.(Burst); ok && t.Kind == At {
 			end += b.Within
 		}
@@ -70,6 +74,8 @@ func (r *reader) within(entries []placed) {
 		case e.Round > 0:
 			r.on(e.trigger, "round %d of the repeat ends at %v, after the scenario's duration of %v",
 				e.Round+1, end, r.to.Duration)
+		case t.Spread > 0:
+			r.on(e.trigger, "the entry may end at %v, after the scenario's duration of %v", end, r.to.Duration)
 		case t.From <= r.to.Duration && t.Kind == At:
 			r.on(e.trigger, "the burst ends at %v, after the scenario's duration of %v", end, r.to.Duration)
 		case t.Kind == During:
@@ -159,7 +165,10 @@ func (r *reader) entry(n *node, depth int) (placed, bool) {
 	}
 	if on := f.among([]string{"on"}); len(on) == 1 {
 		if !slices.Contains(onVerbs, verb.key) {
-			r.at(on[0].pos, "%s says itself whom it is for; on goes with network, timeouts, timers, clock and disk", verb.key)
+			r.at(on[0].pos, "on cannot be used with %s, only with %s", verb.key, join(onVerbs))
+			sound = false
+		} else if a, is := e.Action.(SetNetwork); is && a.From != nil {
+			r.at(on[0].pos, "from and to already select the links; leave out on")
 			sound = false
 		} else if e.On, ok = r.selector(on[0].value); !ok {
 			sound = false
@@ -168,29 +177,38 @@ func (r *reader) entry(n *node, depth int) (placed, bool) {
 	return e, sound
 }
 
-// lasts reads for how long the action of a milestone lasts.
+// lasts reads `for`, the time after which an action is undone.
 func (r *reader) lasts(t *Trigger, p pair, trigger, verb string) (ok bool) {
 	switch {
-	case trigger != "when":
-		r.at(p.pos, "for goes with when; with a time, write during: 2s..3s")
+	case trigger == "during":
+		r.at(p.pos, "during already has an end; use for with at or when")
 		return false
 	case !slices.Contains(undoable, verb):
 		r.at(p.pos, "%s cannot be undone, so it has no end; leave out for", verb)
 		return false
 	}
 	t.For, ok = r.time(p.value, "ms", time.Microsecond)
+	if ok && t.Kind == At && t.Spread == 0 {
+		*t = Trigger{Kind: During, From: t.From, To: t.From + t.For}
+	}
 	return ok
 }
 
 // undoable are the actions that `during` can take back at its end.
-var undoable = []string{"crash", "pause", "wipe", "partition", "cut", "hold", "network", "timeouts", "timers", "clock", "disk"}
+var undoable = []string{
+	"crash", "pause", "wipe", "partition", "cut", "hold", "network", "timeouts", "timers", "clock", "disk", "apply",
+}
 
 // onVerbs are the actions that `on` says whom they are for.
-var onVerbs = []string{"network", "timeouts", "timers", "clock", "disk"}
+var onVerbs = []string{"network", "timeouts", "timers", "clock", "disk", "apply"}
 
 func (r *reader) trigger(p pair, depth int) (Trigger, bool) {
 	switch p.key {
 	case "at":
+		if strings.Contains(p.value.text, "..") {
+			t, ok := r.times(p.value, 0)
+			return Trigger{Kind: At, From: t.Min, Spread: t.Max - t.Min}, ok
+		}
 		t, ok := r.time(p.value, "s", 0)
 		return Trigger{Kind: At, From: t}, ok
 	case "during":
@@ -256,11 +274,10 @@ func (r *reader) action(verb pair) (Action, bool) {
 	case "heal":
 		return Heal{}, r.only(n, "all")
 	case "network":
-		change := r.networkChange(n)
-		if n.kind == mapping && len(n.pairs) == 0 {
-			r.on(n, "nothing is changed; give one of %s", join(networkKeys))
-		}
-		return SetNetwork{change}, true
+		return r.networkAction(n)
+	case "apply":
+		t, ok := r.times(n, 0)
+		return SetApply{t}, ok
 	case "timeouts":
 		return r.timeouts(n)
 	}

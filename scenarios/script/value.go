@@ -276,17 +276,13 @@ func (r *reports) integer(n *node, low, high int) (int, bool) {
 	return 0, false
 }
 
-// yes reads true or false.
+// yes reads a boolean in any of YAML 1.2's spellings: true, True or TRUE.
 func (r *reports) yes(n *node) bool {
 	s, ok := r.scalar(n, "true or false")
-	switch {
-	case !ok || s == "false" && !n.quoted:
-	case s == "true" && !n.quoted:
-		return true
-	default:
+	if ok && n.is != boolean {
 		r.on(n, "want true or false, not %s", n)
 	}
-	return false
+	return n.is == boolean && strings.EqualFold(s, "true")
 }
 
 // time reads a time from low to 24h.

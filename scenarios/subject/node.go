@@ -50,6 +50,7 @@ type node struct {
 	news     News
 	look     looking
 	compacts compacting
+	pace     pace
 
 	clients  clients
 	peers    map[raft.NodeID]uint64 // the latest node of that name that was heard of
@@ -189,6 +190,8 @@ func (n *node) Timer(t replica.TimerID) {
 		n.core.Tick()
 		n.saveCommit()
 		n.expireSessions()
+	case replica.TimerApply:
+		n.finishApply()
 	case timerCampaign:
 		n.refused(n.id, "to stand for election", n.core.Campaign())
 	}
@@ -329,10 +332,8 @@ func (n *node) take(o *Output) error {
 		}
 		n.persisted()
 	}
-	for k := range o.Committed {
-		if err := n.apply(&o.Committed[k]); err != nil {
-			return err
-		}
+	if err := n.applyCommitted(o); err != nil {
+		return err
 	}
 	if o.Members != nil {
 		n.configured(o.Members, o.Members.Since)
@@ -454,6 +455,7 @@ func (n *node) install(s *Snapshot) error {
 	}
 	n.hide()
 	n.installs++
+	n.pace.backlog, n.pace.busy = nil, false // the snapshot includes these entries
 	n.log.restart(s.Index, s.Term)
 	n.synced = 0
 	n.configured(&s.Members, s.Index)

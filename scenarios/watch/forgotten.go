@@ -18,6 +18,9 @@ type acked struct {
 // putsBack says whether disks are put back to older copies in a scenario, and the leader can tell: no message is so late that it could bring a node
 // what it lacks.
 func putsBack(s *script.Scenario) bool {
+	if s.Network.Topology != nil || s.Network.Tail.Share > 0 {
+		return false
+	}
 	back := false
 	for i := range s.Timeline {
 		switch a := s.Timeline[i].Action.(type) {
@@ -26,7 +29,7 @@ func putsBack(s *script.Scenario) bool {
 		case script.Hold, script.Pause:
 			return false
 		case script.SetNetwork:
-			if a.Change.Latency != nil || a.Change.Bandwidth != nil {
+			if a.Change.Latency != nil || a.Change.Bandwidth != nil || a.Change.Tail != nil {
 				return false
 			}
 		}

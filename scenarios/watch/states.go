@@ -184,6 +184,9 @@ func (s *states) termBegins() {
 	if s.candidate && !s.led {
 		s.reach(stateSplitVote)
 	}
+	if s.candidates > 1 && !s.led {
+		s.w.splitVotes++
+	}
 	if s.joining() && s.led {
 		s.reach(stateTermChangesDuringJoin)
 	}

@@ -68,6 +68,7 @@ type Watch struct {
 	finding    *Finding
 	applied    raft.Index
 	promises   promises
+	splitVotes uint64
 	// underWay counts what began, by metric from Candidacies on; begun is when it did last.
 	underWay [script.Gets - script.Candidacies + 1]uint64
 	begun    [script.Gets - script.Candidacies + 1]time.Duration
@@ -143,6 +144,8 @@ func (w *Watch) Metric(m script.Metric) uint64 {
 		return w.world.Counters().Messages
 	case script.Bytes:
 		return w.world.Counters().Bytes
+	case script.SplitVotes:
+		return w.splitVotes
 	case script.LogEntries:
 		return w.LongestLog
 	}

@@ -1,0 +1,157 @@
+// Package measure records the outages and client latencies of a run. Its memory does not grow with the run's length.
+package measure
+
+import (
+	"slices"
+	"time"
+)
+
+// Recorder follows leadership and client requests. The zero value is a cluster at time 0, without a leader.
+type Recorder struct {
+	// run is the default window, and windows are those of expectations.
+	run     Window
+	windows []*Window
+
+	led, everLed bool
+	// leaderLost is the start of the current period without a leader.
+	leaderLost time.Duration
+
+	// requests are indexed by client. inFlight counts the active ones, and writes the active writes.
+	requests         []request
+	inFlight, writes int
+	// stalled reports whether clients have been waiting for progress since stalledAt. An abandoned write sets owed,
+	// so that reads served afterwards do not end the stall.
+	stalled, owed bool
+	stalledAt     time.Duration
+
+	closed, frozen bool
+	closedAt       time.Duration
+}
+
+type request struct {
+	since         time.Duration
+	active, write bool
+}
+
+// Track adds a window before the run starts. If to is 0, the window starts with the first leader and has no end.
+// The window counts the requests that take longer than each of the limits.
+func (r *Recorder) Track(from, to time.Duration, limits ...time.Duration) *Window {
+	w := newWindow(from, to, limits)
+	r.windows = append(r.windows, &w)
+	return &w
+}
+
+func (r *Recorder) each(f func(*Window)) {
+	f(&r.run)
+	for _, w := range r.windows {
+		f(w)
+	}
+}
+
+// Leader records whether the cluster has a leader from now on.
+func (r *Recorder) Leader(now time.Duration, led bool) {
+	if led == r.led || r.closed && !led || r.frozen {
+		return
+	}
+	r.led = led
+	if !led {
+		r.leaderLost = now
+		return
+	}
+	r.each(func(w *Window) {
+		if w.To == 0 && !r.everLed {
+			*w = newWindow(now, 0, w.limits) // startup is not an outage
+		}
+		w.addLeaderless(r.leaderLost, now)
+	})
+	r.everLed = true
+}
+
+// Begin records a client's request. A second call before the request ends keeps the start time: a client that has to
+// open a session first chooses its operation afterwards.
+func (r *Recorder) Begin(now time.Duration, client int, write bool) {
+	for len(r.requests) <= client {
+		r.requests = append(r.requests, request{})
+	}
+	q := &r.requests[client]
+	if !q.active {
+		*q = request{since: now, active: true}
+		r.inFlight++
+	}
+	if write && !q.write {
+		q.write = true
+		r.writes++
+	}
+	if !r.stalled {
+		r.stalled, r.stalledAt = true, now
+	}
+}
+
+// End records that a client's request was answered, or that the client gave up.
+func (r *Recorder) End(now time.Duration, client int, answered bool) {
+	if r.frozen {
+		return
+	}
+	q := r.requests[client]
+	r.requests[client] = request{}
+	r.inFlight--
+	if q.write {
+		r.writes--
+		r.owed = !answered
+	}
+	r.each(func(w *Window) { w.addRequest(q.since, now, !answered) })
+	if answered && (q.write || r.writes == 0 && !r.owed) {
+		r.each(func(w *Window) { w.addStall(r.stalledAt, now) })
+		r.stalled, r.stalledAt = r.inFlight > 0, now
+	}
+}
+
+// Close marks the end of the scenario's duration, when clients stop retrying. An election in progress is still
+// followed to its end, but a leader lost later does not count.
+func (r *Recorder) Close(now time.Duration) { r.closed, r.closedAt = true, now }
+
+// Freeze ignores everything after [Recorder.Close], for a run whose faults the liveness check is about to repair.
+func (r *Recorder) Freeze() { r.frozen = true }
+
+// Led reports whether the cluster has a leader now, and whether it ever had one.
+func (r *Recorder) Led() (now, ever bool) { return r.led, r.everLed }
+
+// Stalled returns how long clients have been waiting for progress.
+func (r *Recorder) Stalled(now time.Duration) time.Duration {
+	if !r.stalled {
+		return 0
+	}
+	return max(r.clientTime(now)-r.stalledAt, 0)
+}
+
+// clientTime returns the last time up to now at which clients were active.
+func (r *Recorder) clientTime(now time.Duration) time.Duration {
+	if r.closed {
+		return r.closedAt
+	}
+	return now
+}
+
+// Run reads the window that starts with the first leader, or at time 0 if there has been none.
+func (r *Recorder) Run(now time.Duration) Window { return r.Read(&r.run, now) }
+
+// Read returns a copy of a window in which unfinished outages and requests count with their length so far.
+func (r *Recorder) Read(tracked *Window, now time.Duration) Window {
+	if r.frozen {
+		now = r.closedAt
+	}
+	w := *tracked
+	w.Over, w.latencies = slices.Clone(w.Over), slices.Clone(w.latencies)
+	if !r.led {
+		w.addLeaderless(r.leaderLost, now)
+	}
+	if r.stalled {
+		w.addStall(r.stalledAt, r.clientTime(now))
+	}
+	for _, q := range r.requests {
+		if q.active {
+			w.addRequest(q.since, r.clientTime(now), false)
+		}
+	}
+	return w
+}

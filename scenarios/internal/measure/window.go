@@ -1,0 +1,111 @@
+package measure
+
+import (
+	"math/bits"
+	"time"
+)
+
+// Period is a stretch of virtual time.
+type Period struct{ Start, Length time.Duration }
+
+func (p *Period) keepLonger(other Period) {
+	if other.Length > p.Length {
+		*p = other
+	}
+}
+
+// Window holds the measurements of From..To. A To of 0 means no end.
+type Window struct {
+	From, To time.Duration
+	// Leaderless is the total time without a leader, and Failover the longest such period.
+	Leaderless time.Duration
+	Failover   Period
+	// Downtime is the longest period in which clients waited and no write was acknowledged.
+	Downtime Period
+	// Requests counts the requests that were in flight in the window, and Abandoned those that a client gave up.
+	Requests, Abandoned uint64
+	// Slowest is the longest request. Time before From does not count, but time after To does.
+	Slowest Period
+	// Over counts, for each limit given to [Recorder.Track], the requests that took longer or were abandoned.
+	Over []uint64
+
+	limits []time.Duration
+	// latencies counts requests by bucket.
+	latencies []uint32
+}
+
+func newWindow(from, to time.Duration, limits []time.Duration) Window {
+	return Window{From: from, To: to, limits: limits, Over: make([]uint64, len(limits))}
+}
+
+// clip returns the part of start..end that lies in the window.
+func (w *Window) clip(start, end time.Duration) Period {
+	start = max(start, w.From)
+	if w.To != 0 {
+		end = min(end, w.To)
+	}
+	return Period{start, max(end-start, 0)}
+}
+
+func (w *Window) addLeaderless(start, end time.Duration) {
+	p := w.clip(start, end)
+	w.Leaderless += p.Length
+	w.Failover.keepLonger(p)
+}
+
+func (w *Window) addStall(start, end time.Duration) { w.Downtime.keepLonger(w.clip(start, end)) }
+
+func (w *Window) addRequest(start, end time.Duration, abandoned bool) {
+	if end < w.From || w.To != 0 && start >= w.To {
+		return
+	}
+	start = max(start, w.From)
+	latency := end - start
+	w.Requests++
+	if abandoned {
+		w.Abandoned++
+	}
+	w.Slowest.keepLonger(Period{start, latency})
+	for i, limit := range w.limits {
+		if abandoned || latency > limit {
+			w.Over[i]++
+		}
+	}
+	b := bucket(latency)
+	if missing := b + 1 - len(w.latencies); missing > 0 {
+		w.latencies = append(w.latencies, make([]uint32, missing)...)
+	}
+	w.latencies[b]++
+}
+
+// Rank returns how many of the window's requests make up a quantile, which is given in parts per million.
+func (w *Window) Rank(quantile uint32) uint64 {
+	const million = 1_000_000
+	return (w.Requests*uint64(quantile) + million - 1) / million
+}
+
+// Latency returns a quantile of the request latencies, rounded up by at most 1% plus a microsecond.
+func (w *Window) Latency(quantile uint32) time.Duration {
+	seen, rank := uint64(0), w.Rank(quantile)
+	for b, count := range w.latencies {
+		if seen += uint64(count); seen >= rank {
+			return min(bucketEnd(b), w.Slowest.Length)
+		}
+	}
+	return 0
+}
+
+// Each power of two of microseconds is divided into 1<<precision buckets.
+const precision = 7
+
+func bucket(d time.Duration) int {
+	us := uint64(d / time.Microsecond)
+	shift := max(bits.Len64(us)-precision-1, 0)
+	return shift<<precision + int(us>>shift)
+}
+
+// bucketEnd returns the shortest duration above a bucket.
+func bucketEnd(b int) time.Duration {
+	shift := max(b>>precision-1, 0)
+	return time.Duration(b-shift<<precision+1) << shift * time.Microsecond
+}

@@ -1,0 +1,253 @@
+package script
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"raftsim/raft"
+)
+
+// Tail gives latency a long tail: a share of the messages is delayed further. The zero value delays none.
+type Tail struct {
+	Share PPM
+	// Delay is added to the link's latency.
+	Delay DurationRange
+}
+
+// Topology describes the links that differ from the rest of a [Network].
+type Topology struct {
+	Regions []Region
+	// Links apply in order, so a later rule overrides an earlier one.
+	Links []LinkRule
+}
+
+// Region is a named group of nodes. A node is in at most one region.
+type Region struct {
+	Name  string
+	Nodes []raft.NodeID
+}
+
+// LinkRule changes the links between two regions. A single node is a region with that node's name.
+type LinkRule struct {
+	From, To Region
+	// OneWay leaves the links from To to From unchanged.
+	OneWay bool
+	Change NetworkChange
+}
+
+// Covers reports whether the rule applies to messages from one node to another.
+func (l *LinkRule) Covers(from, to raft.NodeID) bool {
+	a, b := l.From.Nodes, l.To.Nodes
+	return slices.Contains(a, from) && slices.Contains(b, to) ||
+		!l.OneWay && slices.Contains(a, to) && slices.Contains(b, from)
+}
+
+var (
+	tailKeys           = []string{"share", "delay"}
+	networkSectionKeys = slices.Concat(networkKeys, []string{"regions", "links"})
+	networkActionKeys  = slices.Concat(networkKeys, endKeys)
+	linkRuleKeys       = slices.Concat([]string{"between"}, networkActionKeys)
+)
+
+func (r *reader) tail(n *node) *Tail {
+	f, ok := r.mapping(n, "tail", tailKeys)
+	if !ok || f.odd {
+		return nil
+	}
+	if len(f.pairs) < len(tailKeys) {
+		r.on(n, "share and delay are both required, as in {share: 1%%, delay: 50ms..500ms}")
+		return nil
+	}
+	var t Tail
+	t.Share, _ = r.percent(f.get("share"))
+	t.Delay, _ = r.times(f.get("delay"), 0)
+	return &t
+}
+
+// topology reads the regions and links of the network section.
+func (r *reader) topology(f fields) {
+	regions, links := f.get("regions"), f.get("links")
+	if regions == nil && links == nil {
+		return
+	}
+	t := &Topology{}
+	r.to.Network.Topology = t
+	if regions != nil {
+		t.Regions = r.regions(regions)
+	}
+	if links != nil {
+		items, _ := r.list(links, "links")
+		for _, item := range items {
+			t.Links = append(t.Links, r.linkRule(item))
+		}
+	}
+}
+
+func (r *reader) regions(n *node) []Region {
+	if n.kind != mapping || len(n.pairs) == 0 || len(n.pairs) > mostNodes {
+		r.on(n, "want 1 to %d named lists of nodes, as in {us: [n1, n2], eu: [n3]}", mostNodes)
+		return nil
+	}
+	var all []Region
+	home := map[raft.NodeID]string{}
+	for _, p := range n.pairs {
+		if _, isNode := nodeNumber(p.key); isNode || !kebab.MatchString(p.key) || len(p.key) > mostName {
+			r.at(p.pos, "%s is not a region name like us-east: use lowercase letters, digits and hyphens, "+
+				"and not the name of a node", quote(p.key))
+			continue
+		}
+		items := []*node{p.value}
+		if p.value.kind == list {
+			items, _ = r.list(p.value, "nodes")
+		}
+		region := Region{Name: p.key}
+		for _, item := range items {
+			id, ok := r.namedNode(item, "a node like n1")
+			if !ok {
+				continue
+			}
+			if home[id] != "" {
+				r.on(item, "%v is already in region %s", id, home[id])
+				continue
+			}
+			home[id] = p.key
+			region.Nodes = append(region.Nodes, id)
+		}
+		all = append(all, region)
+	}
+	return all
+}
+
+// namedNode reads the name of an existing node. want describes the accepted values for errors.
+func (r *reader) namedNode(n *node, want string) (raft.NodeID, bool) {
+	s, ok := r.scalar(n, want)
+	if !ok {
+		return raft.None, false
+	}
+	id, ok, isNode := r.node(n, s)
+	if !isNode {
+		r.on(n, "want %s, not %s", want, n)
+	}
+	return id, ok
+}
+
+// definedRegions returns the regions read so far.
+func (r *reader) definedRegions() []Region {
+	if t := r.to.Network.Topology; t != nil {
+		return t.Regions
+	}
+	return nil
+}
+
+// region looks a region up by name, and reports an error at n if it is not defined.
+func (r *reader) region(n *node, name string) (Region, bool) {
+	var known []string
+	for _, region := range r.definedRegions() {
+		if region.Name == name {
+			return region, len(region.Nodes) > 0
+		}
+		known = append(known, region.Name)
+	}
+	if near := Nearest(name, known); near != "" {
+		r.on(n, "unknown region %s; did you mean %s?", quote(name), quote(near))
+	} else {
+		r.on(n, "unknown region %s; define it under network.regions", quote(name))
+	}
+	return Region{}, false
+}
+
+// regionSelector expands region(name) to the list of its nodes.
+func (r *reader) regionSelector(n *node, name string) (Selector, bool) {
+	region, ok := r.region(n, name)
+	s := Selector{Kind: SelList}
+	for _, id := range region.Nodes {
+		s.List = append(s.List, Selector{Kind: SelNode, Node: id})
+	}
+	return s, ok
+}
+
+// linkEnd reads a region or a node.
+func (r *reader) linkEnd(n *node) Region {
+	s, ok := r.scalar(n, "a region or a node")
+	if !ok {
+		return Region{}
+	}
+	if _, isNode := nodeNumber(s); isNode {
+		id, _, _ := r.node(n, s)
+		return Region{Name: s, Nodes: []raft.NodeID{id}}
+	}
+	if n.is == boolean {
+		r.on(n, "write %s in quotes", visible(s))
+	}
+	region, _ := r.region(n, s)
+	return region
+}
+
+func (r *reader) linkRule(n *node) LinkRule {
+	f, ok := r.mapping(n, "a link", linkRuleKeys)
+	if !ok || f.odd {
+		return LinkRule{}
+	}
+	l := LinkRule{Change: r.requiredChange(n, f)}
+	switch between, ends := f.get("between"), f.among(endKeys); {
+	case between != nil && len(between.items) == 2 && len(ends) == 0:
+		l.From, l.To = r.linkEnd(between.items[0]), r.linkEnd(between.items[1])
+	case between == nil && len(ends) == 2:
+		l.From, l.To, l.OneWay = r.linkEnd(f.get("from")), r.linkEnd(f.get("to")), true
+	default:
+		r.on(n, "a link has two ends; write between: [us, eu] for both directions, or from and to for one")
+	}
+	if _, isNode := nodeNumber(l.From.Name); isNode && l.From.Name == l.To.Name {
+		r.on(n, "%s has no link to itself", l.From.Name)
+	}
+	return l
+}
+
+// requiredChange reads link settings, of which there must be at least one.
+func (r *reader) requiredChange(n *node, f fields) NetworkChange {
+	if len(f.among(networkKeys)) == 0 && !f.odd {
+		r.on(n, "nothing is changed; give one of %s", join(networkKeys))
+	}
+	return r.networkChange(f)
+}
+
+// networkAction reads the `network` action.
+func (r *reader) networkAction(n *node) (Action, bool) {
+	f, ok := r.mapping(n, "network", networkActionKeys)
+	if !ok {
+		return nil, false
+	}
+	a := SetNetwork{Change: r.requiredChange(n, f)}
+	if len(f.among(endKeys)) == 0 {
+		return a, true
+	}
+	from, to, ok := r.nodeEnds(n, f, "link")
+	a.From, a.To = &from, &to
+	return a, ok
+}
+
+// lines formats the topology as lines of the network section. t may be nil.
+func (t *Topology) lines() []string {
+	if t == nil {
+		return nil
+	}
+	var lines []string
+	if len(t.Regions) > 0 {
+		lines = append(lines, "regions:")
+	}
+	for _, region := range t.Regions {
+		lines = append(lines, "  "+word(region.Name)+": "+strings.ReplaceAll(fmt.Sprint(region.Nodes), " ", ", "))
+	}
+	if len(t.Links) > 0 {
+		lines = append(lines, "links:")
+	}
+	for _, l := range t.Links {
+		format := "  - {between: [%s, %s], %s}"
+		if l.OneWay {
+			format = "  - {from: %s, to: %s, %s}"
+		}
+		lines = append(lines, fmt.Sprintf(format, word(l.From.Name), word(l.To.Name), join(linkKeys(&l.Change, false))))
+	}
+	return lines
+}

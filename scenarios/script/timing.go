@@ -1,0 +1,180 @@
+package script
+
+import (
+	"fmt"
+	"strings"
+	"time"
+
+	"raftsim/raft"
+)
+
+// Measure names a duration that a run measures.
+type Measure string
+
+// The durations that a scenario can bound. Each value is the key in a file.
+const (
+	// Leaderless is the total time without a leader.
+	Leaderless Measure = "leaderless"
+	// Failover is the longest single period without a leader.
+	Failover Measure = "failover"
+	// Downtime is the longest period in which clients waited and no write was acknowledged.
+	Downtime Measure = "downtime"
+	// Latency is the time from a client's first attempt at a request to its answer.
+	Latency Measure = "latency"
+)
+
+// TimeLimit is an upper bound on a duration.
+type TimeLimit struct {
+	// Quantile is the share of requests that must meet a bound on [Latency]. It is 100% for other measures.
+	Quantile PPM
+	// Op is Less or LessEqual.
+	Op    CompareOp
+	Value time.Duration
+}
+
+// Longest returns the longest duration that meets the limit.
+func (l TimeLimit) Longest() time.Duration {
+	if l.Op == Less {
+		return l.Value - 1
+	}
+	return l.Value
+}
+
+// String formats the comparison as files do: "< 300ms".
+func (l TimeLimit) String() string { return fmt.Sprintf("%v %v", l.Op, l.Value) }
+
+// Percentile names the quantile as files do: "p99", or "max".
+func (l TimeLimit) Percentile() string {
+	if l.Quantile == everyRequest {
+		return "max"
+	}
+	return "p" + strings.TrimSuffix(l.Quantile.String(), "%")
+}
+
+// Timing expects a measured duration to stay within limits over From..To. If To is 0, the window starts with the first
+// leader and lasts to the end of the run.
+type Timing struct {
+	Measure  Measure
+	From, To time.Duration
+	// Limits has one element, or one for each percentile of [Latency].
+	Limits []TimeLimit
+}
+
+// LeaderIs expects a majority to follow a particular node: throughout From..To, or at By if To is 0.
+type LeaderIs struct {
+	Node     raft.NodeID
+	By       Deadline
+	From, To time.Duration
+}
+
+// Key implements [Want].
+func (t Timing) Key() string { return string(t.Measure) }
+
+// Key implements [Want].
+func (LeaderIs) Key() string { return "leader" }
+
+const everyRequest PPM = 1_000_000
+
+var (
+	measureKeys    = []string{string(Leaderless), string(Failover), string(Downtime), string(Latency)}
+	percentileKeys = []string{"p50", "p90", "p95", "p99", "p99.9", "max"}
+	// quantiles are in the order of percentileKeys.
+	quantiles = []PPM{500_000, 900_000, 950_000, 990_000, 999_000, everyRequest}
+)
+
+// timeLimits reads an expectation about a [Measure].
+func (r *reader) timeLimits(f fields, p pair) (Want, bool) {
+	before := len(r.errs) + r.more
+	t := Timing{Measure: Measure(p.key)}
+	_, window, _ := r.deadlineOrWindow(f)
+	t.From, t.To = window.Min, window.Max
+	switch c := &r.to.Clients; {
+	case (t.Measure == Latency || t.Measure == Downtime) && c.Count == 0:
+		r.at(p.pos, "%s is measured by clients, and there are none; add clients: {count: 1}", p.key)
+	case t.Measure == Downtime && c.Mix.Get == everyRequest:
+		r.at(p.pos, "downtime is measured by writes, and the clients only read; change clients.mix, or use latency")
+	}
+	if t.Measure == Latency && len(p.value.pairs) > 0 {
+		given, _ := r.mapping(p.value, "latency", percentileKeys)
+		for i, key := range percentileKeys {
+			if n := given.get(key); n != nil {
+				t.Limits = append(t.Limits, r.timeLimit(n, quantiles[i]))
+			}
+		}
+	} else {
+		t.Limits = []TimeLimit{r.timeLimit(p.value, everyRequest)}
+	}
+	return t, len(r.errs)+r.more == before
+}
+
+// timeLimit reads "< 300ms".
+func (r *reader) timeLimit(n *node, quantile PPM) TimeLimit {
+	const want = `an upper bound like "< 300ms"`
+	l := TimeLimit{Quantile: quantile, Op: Less}
+	s, ok := r.scalar(n, want)
+	if !ok {
+		return l
+	}
+	if s, ok = strings.CutPrefix(s, "<"); !ok {
+		r.on(n, "want %s, not %s", want, n)
+		return l
+	}
+	if s, ok = strings.CutPrefix(s, "="); ok {
+		l.Op = LessEqual
+	}
+	var err error
+	if l.Value, err = parseTime(strings.Trim(s, " "), "ms"); err != nil {
+		r.on(n, "%v", err)
+	} else if l.Longest() < 0 {
+		r.on(n, `%s never holds; write "<= 0s"`, n)
+	}
+	return l
+}
+
+// deadlineOrWindow reads `by` or `during`. The one that does not apply is zero.
+func (r *reader) deadlineOrWindow(f fields) (by Deadline, window DurationRange, ok bool) {
+	switch during := f.get("during"); {
+	case during == nil:
+		by, ok = r.by(f)
+	case f.get("by") != nil:
+		r.on(f.get("by"), "by and during cannot be combined; write two expectations")
+	default:
+		window, ok = r.windowWithin(during)
+	}
+	return by, window, ok
+}
+
+// leaderIs reads `leader: n2`.
+func (r *reader) leaderIs(f fields, n *node) (Want, bool) {
+	id, ok := r.namedNode(n, "elected, none or a node like n1")
+	if others := f.among([]string{"within", "of"}); ok && len(others) > 0 {
+		r.at(others[0].pos, "%s requires leader: elected; for a named leader use by or during", others[0].key)
+		ok = false
+	}
+	by, window, valid := r.deadlineOrWindow(f)
+	return LeaderIs{Node: id, By: by, From: window.Min, To: window.Max}, ok && valid
+}
+
+// deadlineOrWindow starts an expectation with `during`, or with `by` if to is 0.
+func (w *writer) deadlineOrWindow(by Deadline, from, to time.Duration) {
+	if to == 0 {
+		w.key(2, "- by", by.String())
+	} else {
+		w.key(2, "- during", DurationRange{from, to}.String())
+	}
+}
+
+func (w *writer) timing(t *Timing) {
+	var limits []string
+	for _, l := range t.Limits {
+		limits = append(limits, fmt.Sprintf("%s: %q", l.Percentile(), l))
+	}
+	value := "{" + join(limits) + "}"
+	if len(t.Limits) == 1 && t.Limits[0].Quantile == everyRequest {
+		value = fmt.Sprintf("%q", t.Limits[0])
+	}
+	w.key(2, "- "+t.Key(), value)
+	if t.To != 0 {
+		w.key(4, "during", DurationRange{t.From, t.To}.String())
+	}
+}
