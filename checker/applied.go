@@ -20,10 +20,9 @@ type application struct {
 // an index made up.
 const farthest = 1 << 20
 
-// Applied tells that a node's state machine took in an entry, of the given client request; effect is false
-// when it took the request for one that it had already carried out. Session 0 is an entry of no client. It
-// returns nil while every property holds. Telling it is what client-once is checked by, and refinement of reads that go through the
-// log; entries may be left out. It keeps nothing of e.
+// Applied records that a node applied an entry for the given client request. effect is false for a deduplicated retry,
+// and session is 0 for an entry without a client. The client-once check and the refinement check of log reads depend on
+// these calls; entries may be skipped. It returns the first violation or nil, and does not retain e.
 func (c *Checker) Applied(at Moment, id raft.NodeID, e *raft.Entry, session kv.SessionID, seq uint64, effect bool) *Violation {
 	if c.first != nil || !c.checks(stateMachineSafety|clientOnce|refinement) {
 		return c.first

@@ -10,10 +10,9 @@ import (
 	"raftsim/raft"
 )
 
-// Checker holds what was seen of a cluster and judges every new sight of it. It is not safe for concurrent
-// use: one Checker watches one world.
+// Checker checks observations of one cluster against Raft's invariants. It is not safe for concurrent use.
 //
-// The first violation ends its work: from then on every call returns that one.
+// After the first violation, every call returns that violation.
 type Checker struct {
 	on    properties
 	first *Violation
@@ -88,17 +87,17 @@ var names = [...]string{
 // mostNodes is the highest NodeID: a cluster has at most as many names.
 const mostNodes = 99
 
-// Malformed is the Property of a Violation that no property of Raft is about: what a node shows of itself contradicts itself, such as
-// more entries on its disk than its log holds. Where that is not the node's own doing, it is the observer's.
+// Malformed is the Property of a Violation for a self-contradictory observation, such as a durable index beyond the end
+// of the log. The bug is in the node or in the adapter that observes it.
 const Malformed = "malformed-observation"
 
 // Properties returns the names of all properties, those of Figure 3 of the Raft paper first. The caller
 // owns the slice.
 func Properties() []string { return slices.Clone(names[:]) }
 
-// New returns a Checker for a cluster that begins with the voters n1 ... n<voters>; others, up to n99, are known once
-// they are seen. It checks the named properties, every one when they are nil, and keeps nothing of the slice. It is
-// an error when there is not at least 1 voter, or more than 99, or when a name is not one of [Properties].
+// New returns a Checker for a cluster with the initial voters n1 to n<voters>. Further nodes, up to n99, are added when
+// first observed. It checks the named properties, or all if the slice is nil, and does not retain the slice. It fails
+// unless voters is between 1 and 99 and every name is in [Properties].
 func New(voters int, properties []string) (*Checker, error) {
 	if voters < 1 || voters > mostNodes {
 		return nil, fmt.Errorf("a cluster of %d voters cannot be checked: give 1 to %d", voters, mostNodes)
@@ -134,7 +133,7 @@ func New(voters int, properties []string) (*Checker, error) {
 // Violation returns the first violation, nil when there was none.
 func (c *Checker) Violation() *Violation { return c.first }
 
-// Committed returns the last index that a node's commit index has covered, 0 at first.
+// Committed returns the highest commit index observed on any node.
 func (c *Checker) Committed() raft.Index { return c.committed.last() }
 
 // CommittedTerm returns the term of the committed entry at an index, 0 outside of 1..[Checker.Committed] and where

@@ -57,9 +57,8 @@ func (p *promises) down() {
 	p.pending = p.pending[:0]
 }
 
-// Promised tells that a message with a promise leaves a node. Whether the promise is kept is judged by the
-// node's observation after the same event: at once when that has been, otherwise when it comes. It returns
-// nil while every property holds.
+// Promised records that a node sent a vote or an acknowledgement. It is checked against the node's observation for the
+// same event, as soon as that is available. It returns the first violation or nil.
 func (c *Checker) Promised(at Moment, p Promise) *Violation {
 	if c.first != nil {
 		return c.first
@@ -89,7 +88,7 @@ func (c *Checker) Promised(at Moment, p Promise) *Violation {
 	return nil
 }
 
-// Owes says whether promises of a node, what else it said in messages, or reads it served wait for its next observation.
+// Owes reports whether messages sent or reads served by a node still need an observation to be checked.
 func (c *Checker) Owes(id raft.NodeID) bool {
 	return id < raft.NodeID(len(c.nodes)) && (len(c.nodes[id].pending) > 0 || c.nodes[id].owing)
 }

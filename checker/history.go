@@ -11,22 +11,22 @@ type Operation struct {
 	Client uint64
 	Key    string
 	Op     kv.Op
-	// Value and Expect are those of the [kv.Request].
+	// Value and Expect are as in [kv.Request].
 	Value, Expect string
-	// Result is what came back, zero when Unknown. Only get and cas see anything.
+	// Result is the response to a get or cas. It is zero if Unknown is set.
 	Result kv.Result
-	// Call and Return bound the time within which the operation took effect, both
-	// included. Return is without meaning when Unknown.
+	// Call and Return are the inclusive bounds of the time at which the operation took effect. Return is ignored if
+	// Unknown is set.
 	Call, Return time.Duration
-	// Unknown says that no answer came: the operation took effect at any time after Call, or never.
+	// Unknown marks an operation without a response. It may take effect at any time after Call, or never.
 	Unknown bool
-	// Untold says of a cas that did not swap that its answer did not tell the value, only that it was not the expected one.
+	// Untold marks a failed cas whose response did not include the current value.
 	Untold bool
 }
 
-// History is what clients asked and what they were told. An operation begins with
-// Call and ends with one of Return, Lost and Discard; what is said of it after its end is ignored.
-// One that has no end is as good as lost. A History is for one goroutine; its zero value is empty.
+// History records client operations. An operation starts with Call and ends with Return, Lost or Discard; later calls
+// for it are ignored. An operation that never ends counts as lost. The zero value is an empty history. It is not safe
+// for concurrent use.
 type History struct {
 	records records
 	// initial is the value of every key before the first operation.
@@ -78,8 +78,8 @@ const (
 	discarded
 )
 
-// Call begins an operation and returns its handle. Handles count up from 0. It keeps
-// nothing of r but its strings, and a value or an expectation only where the operation has any use for it.
+// Call starts an operation and returns its handle, counting from 0. It retains only the strings of r that the operation
+// uses.
 func (h *History) Call(client uint64, r *kv.Request, at time.Duration) int {
 	o := Operation{Client: client, Key: r.Key, Op: r.Op, Call: at, Unknown: true}
 	switch r.Op {
@@ -91,8 +91,8 @@ func (h *History) Call(client uint64, r *kv.Request, at time.Duration) int {
 	return h.records.add(record{Operation: o})
 }
 
-// Return ends an operation with what it saw. A time before its Call counts as
-// that of its Call. What an operation that sees nothing claims to have seen is dropped.
+// Return completes an operation with its result. A time before the call is clamped to the call time. The result is
+// ignored for operations that return nothing.
 func (h *History) Return(handle int, seen kv.Result, at time.Duration) {
 	r := h.records.at(handle)
 	if r.fate != pending {
@@ -107,7 +107,7 @@ func (h *History) Return(handle int, seen kv.Result, at time.Duration) {
 	r.fate, r.Unknown, r.Return = returned, false, max(at, r.Call)
 }
 
-// Refused ends a cas that did not swap, and whose answer did not tell the value that it found.
+// Refused completes a failed cas whose response did not include the current value.
 func (h *History) Refused(handle int, at time.Duration) {
 	r := h.records.at(handle)
 	if r.fate != pending || r.Op != kv.CAS {
@@ -117,17 +117,18 @@ func (h *History) Refused(handle int, at time.Duration) {
 	r.fate, r.Unknown, r.Return = returned, false, max(at, r.Call)
 }
 
-// Begin says what value every key holds before the first operation: "", which is no value, unless this is called.
+// Begin sets the initial value of every key. The default, "", means absent.
 func (h *History) Begin(value string) { h.initial = value }
 
-// CountEvents says that the history's times are no durations, but count the events from 1 on. Outcomes then speak of events.
+// CountEvents declares that the history's times are event numbers, starting at 1. Outcomes then report events instead
+// of durations.
 func (h *History) CountEvents() { h.events = true }
 
 // Lost ends an operation whose client stopped waiting: it may have taken effect, may do so later, or never.
 func (h *History) Lost(handle int) { h.end(handle, lost) }
 
-// Discard ends an operation that surely never takes effect, such as one that every node refused, or an append
-// that the store refused ([kv.Refused]): it is no part of the history, and what it would have written explains nothing.
+// Discard removes an operation that definitely had no effect, such as one that every node rejected, or an append that
+// returned [kv.Refused].
 func (h *History) Discard(handle int) { h.end(handle, discarded) }
 
 func (h *History) end(handle int, f fate) {
@@ -136,16 +137,15 @@ func (h *History) end(handle int, f fate) {
 	}
 }
 
-// SetOrder tells where an operation took effect, such as the index of its entry in the log, counted from 1. Of several
-// for one operation the lowest counts. It is a hint for [Linearizable], which believes
-// nothing of it that it cannot verify.
+// SetOrder records an operation's position in the execution order, such as its log index, starting at 1. If it is set
+// repeatedly, the lowest value is used. [Linearizable] treats it as a hint and verifies it.
 func (h *History) SetOrder(handle int, index uint64) {
 	if r := h.records.at(handle); r.order == 0 || index < r.order {
 		r.order = index
 	}
 }
 
-// Operations returns a copy of the history in the order of the calls' recording, without what was discarded.
+// Operations returns a copy of the operations in recording order, excluding discarded ones.
 func (h *History) Operations() []Operation {
 	out := make([]Operation, 0, h.records.count)
 	for i := range h.records.count {
@@ -156,8 +156,7 @@ func (h *History) Operations() []Operation {
 	return out
 }
 
-// Len is the number of operations in the history, without what was discarded, and
-// unknown is how many of them have no known outcome.
+// Len returns the number of operations, excluding discarded ones, and the number with an unknown outcome.
 func (h *History) Len() (operations, unknown int) {
 	for i := range h.records.count {
 		if r := h.records.at(i); r.fate != discarded {

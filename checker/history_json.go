@@ -49,14 +49,13 @@ type casArgument struct {
 	Put    string `json:"put"`
 }
 
-// WriteHistory writes the history as JSON, one operation a line, in the order of the calls' recording and without what was
-// discarded:
+// WriteHistory writes the history as JSON Lines in recording order, excluding discarded operations:
 //
 //	{"client":3,"key":"x","operation":"put","argument":"v17","result":"","call":1200,"return":1900}
 //
-// Times are in nanoseconds; an operation without a known outcome has no return. The argument of a cas
-// is the text {"expect":"a","put":"b"} and its result the value it saw. One that was refused without being told the value
-// has "swapped":false in place of a result. Key and values must be UTF-8, or else JSON could not hold them, which is an error.
+// Times are in nanoseconds. An operation with an unknown outcome has no return. The argument of a cas is the string
+// {"expect":"a","put":"b"}, and its result is the value it observed; a failed cas without an observed value has
+// "swapped":false instead. Keys and values must be valid UTF-8.
 func WriteHistory(w io.Writer, h *History) error {
 	out := bufio.NewWriter(w)
 	enc := json.NewEncoder(out)
@@ -107,12 +106,13 @@ func toLine(o *Operation) (line, error) {
 	return l, nil
 }
 
-// ReadHistory reads what [WriteHistory] writes, and nothing else: a field that is unknown, given twice, missing or
-// of another type, an operation that does not exist, a return before its call are errors, and so is a client that calls while
-// its last operation, which was answered, was under way. (One that got no answer may have been given up at any time.) The error names the
-// line of each, up to ten. argument may be left out where the operation has none, result where nothing was seen, and that of a cas where
-// swapped says what became of it. Numbers may be in quotes or end in .0, as spreadsheets leave them. Blank lines are skipped. The operations may
-// also be an array, or each go over several lines. Input without any operation is an empty history.
+// ReadHistory parses the format of [WriteHistory]. It rejects unknown, duplicate, missing and mistyped fields, unknown
+// operations, a return before its call, and a call that overlaps a completed operation of the same client. It reports
+// up to ten errors, with line numbers.
+//
+// argument and result may be omitted if the operation has none, and the result of a cas may be replaced by swapped.
+// Numbers may be quoted or end in .0. Operations may span lines or be wrapped in an array, and blank lines are ignored.
+// Empty input is an empty history.
 func ReadHistory(r io.Reader) (*History, error) {
 	begin := bufio.NewReader(r)
 	in := bufio.NewScanner(begin)

@@ -60,9 +60,9 @@ func (c *Checker) deposable(n *node, at Moment) bool {
 	return ok
 }
 
-// Leases tells that leaders may serve reads without asking anybody, as long as nobody can have been elected since (Raft
-// dissertation §6.4.1). Otherwise that is a violation of refinement. Whoever answers a leader elects nobody for that long after it
-// was asked, in true time: a lease divided by the pace of the fastest clock that leases count with.
+// Leases allows leaders to serve reads without a quorum round while no other leader can have been elected (Raft
+// dissertation §6.4.1). Otherwise such reads violate refinement. The duration is the minimum true time for which a
+// follower must withhold its vote: the lease divided by the fastest permitted clock rate.
 func (c *Checker) Leases(promise time.Duration) { c.leases, c.promise = true, promise }
 
 // askToConfirm notes the round of a leader's message.
@@ -119,8 +119,8 @@ func (c *Checker) confirmsLeader(n *node, m *raft.Message) *Violation {
 	return nil
 }
 
-// ClockSet tells that a node's clock was set, so that times it had waited for may be over, or far, by its own clock: it is held to
-// no promise of before. A read that is served because of it is still a violation.
+// ClockSet records that a node's clock jumped, which exempts the node from earlier leases. A resulting invalid read is
+// still a violation.
 func (c *Checker) ClockSet(id raft.NodeID) {
 	if n := c.node(id); n != nil {
 		n.keeping, n.confirming.at, n.clockSet = keeping{}, longAgo, true

@@ -36,11 +36,11 @@ import (
 // What is not checked: anything across keys, and the order of operations of one client beyond
 // what their times say. Times are believed.
 
-// DefaultBudget is the number of steps per key that is enough for the histories of the shipped scenarios
-// many times over. Spending it on one key takes seconds.
+// DefaultBudget is the default number of search steps per key, far more than the built-in scenarios need. Exhausting it
+// takes seconds.
 const DefaultBudget = 1_000_000
 
-// Verdict is what a check of a history comes to.
+// Verdict is the result of a linearizability check.
 type Verdict uint8
 
 // Verdicts on a history.
@@ -64,16 +64,16 @@ func (v Verdict) String() string {
 	return "verdict?"
 }
 
-// Tier is one of the ways in which a verdict is found.
+// Tier identifies the algorithm that produced a verdict.
 type Tier uint8
 
-// Tiers, from the cheapest to the dearest.
+// Tiers, from cheapest to most expensive.
 const (
-	// TierWitness: an order that explains the history was verified.
+	// TierWitness: a supplied linearization order was verified.
 	TierWitness Tier = iota + 1
-	// TierZones: the zone check. What it finds to be no linearizable history, porcupine has confirmed.
+	// TierZones: the zone algorithm for registers. Porcupine confirms every violation it finds.
 	TierZones
-	// TierSearch: the search for an order that explains the history.
+	// TierSearch: a search for a linearization.
 	TierSearch
 )
 
@@ -90,21 +90,21 @@ func (t Tier) String() string {
 	return "tier?"
 }
 
-// Outcome is a verdict and what it rests on. The same history and budget give the same outcome on every machine.
+// Outcome is a verdict with its evidence. It depends only on the history and the budget.
 type Outcome struct {
 	Verdict Verdict
-	// Tier is what decided, or gave up. Of a linearizable history it is the dearest one that any part of it took.
+	// Tier is the algorithm that decided or gave up. For a linearizable history, it is the most expensive one used.
 	Tier Tier
-	// Key is the first key, in order, that the verdict is about; "" when linearizable.
+	// Key is the first key, in sorted order, with this verdict. It is "" for a linearizable history.
 	Key string
-	// Steps is how many operations were tried as the next one, by the search and by porcupine, over all keys.
+	// Steps is the total number of search steps, including porcupine's.
 	Steps int
-	// Operations is how many operations of Key, between From and To, no order explains, or made
-	// the search give up. To includes the last operation's return.
+	// Operations is the number of operations on Key between From and To that are not linearizable or exhausted the
+	// budget. To includes the last return.
 	Operations int
 	From, To   time.Duration
-	// Fault says what is wrong with the checker itself: porcupine does not confirm what the zone check found. It is "" but
-	// for a bug, which makes the verdict inconclusive. [Outcome.String] tells it.
+	// Fault describes an internal error: porcupine did not confirm a violation found by the zone algorithm. If it is
+	// set, the verdict is inconclusive.
 	Fault string
 
 	view view
@@ -112,7 +112,7 @@ type Outcome struct {
 	events bool
 }
 
-// String says in one line what was found.
+// String summarizes the outcome in one line.
 func (o Outcome) String() string {
 	key := ""
 	if o.Key != "" { // a register has none
@@ -140,17 +140,15 @@ func (o Outcome) where() string {
 	return fmt.Sprintf("%s from %v to %v", what, o.From, o.To)
 }
 
-// Linearizable checks a history, helped by the order that [History.SetOrder] recorded, if any. The budget is how
-// many steps the search may take on one key; 0 or less is [DefaultBudget]. A key on which the
-// budget is spent does not keep the others from being checked: if one of them is not
-// linearizable, that is the verdict. It keeps strings of h, and h as such only until it returns.
+// Linearizable checks a history, using any hints from [History.SetOrder]. budget limits the search steps per key; 0 or
+// less means [DefaultBudget]. If one key exhausts the budget, the others are still checked, and a violation takes
+// precedence. The outcome may share strings with h.
 func Linearizable(h *History, budget int) Outcome {
 	return linearizable(h, budget, func(i int) uint64 { return h.records.at(i).order })
 }
 
-// LinearizableWith is [Linearizable] helped by another witness: witness[handle] is the place of an
-// operation in the order in which they took effect, 0 for one that has none. Handles beyond its end have
-// none, so that nil leaves all to the search. A wrong witness costs time and nothing else.
+// LinearizableWith is like [Linearizable] with an explicit hint: witness[handle] is the operation's position in the
+// execution order, or 0 if unknown. The slice may be short or nil. A wrong hint affects only speed.
 func LinearizableWith(h *History, witness []uint64, budget int) Outcome {
 	return linearizable(h, budget, func(i int) uint64 {
 		if i < len(witness) {

@@ -54,10 +54,9 @@ func newView(items []item, start string) view {
 	return v
 }
 
-// WritePicture writes an HTML page of what could not be explained: each operation as a bar from call to return, and the
-// longest orders that the search found possible. The page needs nothing but itself. Operations without a known outcome
-// are in rows of their own; those that nobody can have noticed are left out. An outcome
-// that is linearizable has no picture, which is an error.
+// WritePicture writes a self-contained HTML page that shows the conflicting operations and the longest partial
+// linearizations. Operations with unknown outcomes get their own rows, and are omitted if no client could have observed
+// them. It returns an error for a linearizable outcome.
 func (o Outcome) WritePicture(w io.Writer) error {
 	if len(o.view.items) == 0 {
 		return errors.New("checker: a linearizable history has no picture of what went wrong")

@@ -1,10 +1,10 @@
 package checker
 
-// Contradicting returns the operations that no order explains, in the order of their calls and as the history has them. There are none where the
-// history is linearizable. Of a conflict that takes more operations than can be read, it is those that show it.
+// Contradicting returns the conflicting operations in call order, or none for a linearizable history. A large conflict
+// is reduced to the operations that demonstrate it.
 func (o Outcome) Contradicting() []Operation { return o.shown(false) }
 
-// Before returns the latest operations on the key that were over before those of [Outcome.Contradicting].
+// Before returns the last operations on the key that completed before [Outcome.Contradicting].
 func (o Outcome) Before() []Operation { return o.shown(true) }
 
 func (o Outcome) shown(before bool) []Operation {

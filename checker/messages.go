@@ -166,15 +166,15 @@ func (t *tally) said(term raft.Term, m *raft.Member) *answer {
 	return &t.nothing
 }
 
-// Received tells that a message arrives at the node it is for, which is about to handle it; the node's observation after the event
-// is held to it. The message is not kept, the data of its entries are until the next one.
+// Received records that a node is about to handle a message. The node's next observation is checked against it. The
+// entries' data is retained until the next message; the message itself is not.
 func (c *Checker) Received(at Moment, m *raft.Message) {
 	if !c.Knows(m) {
 		c.ReceivedNews(at, m)
 	}
 }
 
-// ReceivedNews is [Checker.Received] for who has asked [Checker.Knows] already, and heard that it does not.
+// ReceivedNews is like [Checker.Received], for a message for which [Checker.Knows] has already returned false.
 func (c *Checker) ReceivedNews(at Moment, m *raft.Message) {
 	if !c.checks(refinement) {
 		return
@@ -230,8 +230,8 @@ func (c *Checker) ReceivedNews(at Moment, m *raft.Message) {
 	}
 }
 
-// Knows says whether [Checker.Received] need not be told of a message, since it can change nothing, as nearly all of an idle
-// cluster's: it is no news, and what arrived is nothing then.
+// Knows reports whether a message carries no new information, like most idle heartbeats. If so, the caller can skip
+// [Checker.Received].
 func (c *Checker) Knows(m *raft.Message) bool {
 	if m.To >= raft.NodeID(len(c.nodes)) {
 		return false
@@ -286,8 +286,8 @@ func (n *node) takeMatch(m *raft.Message, i raft.Index) {
 	}
 }
 
-// Sent tells that a message leaves a node, before the node is observed after the event. It returns nil while every property
-// holds, and keeps nothing of the message.
+// Sent records that a node sent a message. Call it before observing the node. It returns the first violation or nil,
+// and does not retain the message.
 func (c *Checker) Sent(at Moment, m *raft.Message) *Violation {
 	n := c.node(m.From)
 	if c.first != nil || n == nil || !c.told {

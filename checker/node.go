@@ -107,8 +107,8 @@ func (n *node) termAt(i raft.Index) raft.Term {
 	return n.log.at(i).term
 }
 
-// Down tells that a node crashed or halted. What it had on its disk counts until it is observed again, in a
-// higher boot. A node that was never seen, or is down already, is ignored.
+// Down records that a node crashed or halted. Its last durable state applies until it is observed after a restart.
+// Unknown and stopped nodes are ignored.
 func (c *Checker) Down(at Moment, id raft.NodeID) {
 	n := c.known(id)
 	if n == nil {
@@ -123,8 +123,8 @@ func (c *Checker) Down(at Moment, id raft.NodeID) {
 	n.reading.forget()
 }
 
-// Wiped tells that a node's disk was erased while it was down, and with it all that the node promised: what boots
-// under its name next is another node. One that is up is taken down.
+// Wiped records that a node's disk was erased, and marks the node as down. Its next boot is a new incarnation, unbound
+// by earlier votes and acknowledgements.
 func (c *Checker) Wiped(at Moment, id raft.NodeID) {
 	c.Down(at, id)
 	n := c.node(id)
@@ -143,8 +143,8 @@ func (c *Checker) Wiped(at Moment, id raft.NodeID) {
 	n.configurations = append(n.configurations[:0], configured{c.nobody, 0})
 }
 
-// PutBack tells that a node's disk is an older copy of itself: the node goes by its name and incarnation, and is held to nothing that it
-// promised. What it told its leader before still counts there, as that of a node whose disk was wiped does.
+// PutBack records that a node's disk was rolled back to an older copy. The node keeps its ID and incarnation, but is no
+// longer checked against its earlier votes and acknowledgements. Its leader may still count them, as after a wipe.
 func (c *Checker) PutBack(at Moment, id raft.NodeID) {
 	c.Wiped(at, id)
 	if n := c.node(id); n != nil {

@@ -54,10 +54,8 @@ type step struct {
 	claim raft.Index
 }
 
-// Observe judges what a node shows of itself after an event that touched it. It returns nil while every
-// property holds. It must be called after every event that changed the node, the last one before a crash
-// too, and after one in which it made a promise that [Checker.Owes] tells of; otherwise it may be left out.
-// It keeps nothing of o. When the observation shows nothing new, the call costs a few nanoseconds.
+// Observe checks a node's state after an event, and returns the first violation or nil. Call it after every event that
+// changed the node, including the last before a crash, and whenever [Checker.Owes] returns true. It does not retain o.
 func (c *Checker) Observe(at Moment, o *Observation) *Violation {
 	if o.Node-1 >= raft.NodeID(len(c.nodes)-1) && c.node(o.Node) == nil {
 		return c.report(at, malformed(o.Node, "an observation of %s: nodes are n1 to n%d", o.Node, mostNodes))
@@ -82,8 +80,8 @@ func (c *Checker) Observe(at Moment, o *Observation) *Violation {
 	return c.report(at, c.observe(at, n, o))
 }
 
-// ObserveProgress is [Checker.Observe] for who has seen that nothing of the node is other than in its last observation, which was of the same
-// boot, but LastIndex, Changed, Suffix, DurableIndex, Commit and Applied.
+// ObserveProgress is a faster [Checker.Observe]. The caller guarantees that only LastIndex, Changed, Suffix,
+// DurableIndex, Commit and Applied differ from the previous observation of the same boot.
 func (c *Checker) ObserveProgress(at Moment, o *Observation) *Violation {
 	if o.Node < raft.NodeID(len(c.nodes)) && c.first == nil && !c.thorough {
 		if n := &c.nodes[o.Node]; n.seen.boot == o.Boot && n.grows(o) {

@@ -110,15 +110,15 @@ func (r *reading) forget() {
 	*r = reading{told: r.told[:0], due: r.due[:0], readsUntold: r.readsUntold}
 }
 
-// AskedToRead tells that a client asks a node for a read, which is about to handle that. It may be told of the same request again.
+// AskedToRead records that a node is about to handle a read request. It may be called again for a retry.
 func (c *Checker) AskedToRead(at Moment, id raft.NodeID, session kv.SessionID, seq uint64) {
 	if n := c.node(id); n != nil && c.checks(refinement) {
 		n.gets.add(c.inquire(n, at, readName{uint64(session), seq})) // what was known when it was asked for first it may still see
 	}
 }
 
-// Answered tells that a node answers a client's request, having carried it out. Whether it was right to serve a read is
-// judged by its next observation: see [Checker.Owes]. Other requests, and reads that the checker was not told of, are ignored.
+// Answered records a successful response to a client. A read is checked at the node's next observation; see
+// [Checker.Owes]. Writes and unrecorded reads are ignored.
 func (c *Checker) Answered(id raft.NodeID, session kv.SessionID, seq uint64) {
 	n := c.known(id)
 	if n == nil || len(n.gets.all) == 0 || !c.told || n.readsUntold {

@@ -9,45 +9,46 @@ import (
 	"strings"
 )
 
-// Incarnation tells a node from an earlier one of the same name whose disk is gone: what that one
-// promised this one does not know. A node draws it when its disk is empty and keeps it there. 0 is not known yet.
+// Incarnation distinguishes a node from an earlier node with the same ID whose disk was lost, along with its votes and
+// acknowledged entries. A node picks it at random when its disk is empty, and persists it. 0 means unknown.
 type Incarnation uint64
 
-// FirstIncarnation is that of the nodes a cluster begins with.
+// FirstIncarnation is the incarnation of a cluster's initial members.
 const FirstIncarnation Incarnation = 1
 
 // Member is a node of a configuration.
 type Member struct {
 	ID NodeID
-	// Incarnation is which node of that name. It is 0 for a learner that has not been heard of.
+	// Incarnation is 0 for a learner that has not contacted the leader yet.
 	Incarnation Incarnation
-	// Promote is for learners: to be made a voter as soon as the log has caught up (Raft dissertation §4.2.1).
+	// Promote marks a learner that becomes a voter once it has caught up (Raft dissertation §4.2.1).
 	Promote bool
-	// Swap is for those who come and go together: learners that are to be promoted only once all such learners have caught
-	// up, and voters that leave in that same step, and are voters like any until then.
+	// Swap marks the members of a pending replacement. Once all marked learners have caught up, one step promotes them
+	// and removes the marked voters.
 	Swap bool
 }
 
 // same says whether it is the same node, whatever is to become of it.
 func (m *Member) same(o *Member) bool { return m.ID == o.ID && m.Incarnation == o.Incarnation }
 
-// Configuration is who takes part in the cluster (Raft paper §6, dissertation chapter 4). Each list is in the order
-// of the IDs and names nobody twice. A Configuration is never altered once made.
+// Configuration is the cluster's membership (Raft paper §6, dissertation chapter 4). It is immutable. Each list is
+// sorted by ID and has no duplicates.
 //
-// What holds: there is a voter, unless it is the configuration of a node that does not know its cluster yet; of each voter
-// the incarnation is known; no voter is a learner, but one that Outgoing alone still counts among the voters may be a learner already;
-// nobody is to leave in a swap unless somebody is to come in it, nor the other way round.
+// Invariants:
+//   - There is at least one voter, unless the node has not joined a cluster yet.
+//   - Every voter's incarnation is known.
+//   - Voters and Learners are disjoint. A member of Outgoing may be a learner.
+//   - A swap has both incoming and outgoing members.
 type Configuration struct {
-	// Voters decide; while the configuration is joint, those to be.
+	// Voters is the voter set, or the incoming voter set of a joint configuration.
 	Voters []Member
-	// Outgoing are, while the configuration is joint, those who were voters before and must agree as well; otherwise
-	// there are none.
+	// Outgoing is the previous voter set of a joint configuration, and is empty otherwise.
 	Outgoing []Member
-	// Learners are sent what is committed and decide nothing.
+	// Learners receive committed entries but do not vote.
 	Learners []Member
 }
 
-// NewConfiguration returns that of the voters a cluster begins with, in any order. The error says what is wrong.
+// NewConfiguration returns the initial configuration for the given voters, which may be in any order.
 func NewConfiguration(voters []NodeID) (Configuration, error) {
 	c := Configuration{Voters: make([]Member, len(voters))}
 	for k, id := range voters {
@@ -57,24 +58,24 @@ func NewConfiguration(voters []NodeID) (Configuration, error) {
 	return c, c.validate()
 }
 
-// ErrNoVoters says that a configuration names no voter: nobody could ever decide anything again.
+// ErrNoVoters is returned for a configuration without voters.
 var ErrNoVoters = errors.New("raft: a configuration needs a voter")
 
-// Known says whether the configuration names anybody.
+// Known reports whether the configuration has any members.
 func (c *Configuration) Known() bool { return len(c.Voters) > 0 }
 
-// Joint says whether two majorities have to agree (Raft paper §6).
+// Joint reports whether decisions need a majority of both voter sets (Raft paper §6).
 func (c *Configuration) Joint() bool { return len(c.Outgoing) > 0 }
 
-// Voter says whether a node of that name is among the voters, or was before a change that is under way.
+// Voter reports whether the node is in the incoming or outgoing voter set.
 func (c *Configuration) Voter(id NodeID) bool {
 	return find(c.Voters, id) != nil || find(c.Outgoing, id) != nil
 }
 
-// Member says whether a node of that name is a member, of any kind.
+// Member reports whether the node is a voter or a learner.
 func (c *Configuration) Member(id NodeID) bool { return c.Voter(id) || find(c.Learners, id) != nil }
 
-// IDs appends the names of all members to dst, each once, in order.
+// IDs appends the IDs of all members to dst, sorted and without duplicates.
 func (c *Configuration) IDs(dst []NodeID) []NodeID {
 	from := len(dst)
 	for _, list := range [...][]Member{c.Voters, c.Outgoing, c.Learners} {
@@ -86,12 +87,12 @@ func (c *Configuration) IDs(dst []NodeID) []NodeID {
 	return append(dst[:from], slices.Compact(dst[from:])...)
 }
 
-// Equal says whether two configurations are the same.
+// Equal reports whether two configurations are the same.
 func (c *Configuration) Equal(d *Configuration) bool {
 	return slices.Equal(c.Voters, d.Voters) && slices.Equal(c.Outgoing, d.Outgoing) && slices.Equal(c.Learners, d.Learners)
 }
 
-// Swapping says whether there are voters that are to leave once others have come in their place.
+// Swapping reports whether any voter is waiting to be replaced.
 func (c *Configuration) Swapping() bool { return slices.ContainsFunc(c.Voters, swapped) }
 
 func swapped(m Member) bool { return m.Swap }
@@ -183,11 +184,11 @@ const (
 	markSwap
 )
 
-// Encode appends the configuration to dst in the one form it has:
+// Encode appends the canonical encoding of the configuration to dst:
 //
 //	1 byte    version: 1
-//	3 lists   voters, outgoing, learners: uvarint how many, then of each
-//	          uvarint ID, uvarint incarnation, and 1 byte: the sum of 1 to be promoted and 2 to come or go in a swap
+//	3 lists   voters, outgoing, learners: a uvarint count, then for each member
+//	          uvarint ID, uvarint incarnation, and a flag byte (1: Promote, 2: Swap)
 func (c *Configuration) Encode(dst []byte) []byte {
 	dst = append(dst, configurationVersion)
 	for _, list := range [...][]Member{c.Voters, c.Outgoing, c.Learners} {
@@ -209,8 +210,8 @@ func (c *Configuration) Encode(dst []byte) []byte {
 	return dst
 }
 
-// DecodeConfiguration reads back what Encode made. It takes any bytes: what is no configuration is an error that
-// says why. A configuration without anybody, that of a node which has not joined yet, is [ErrNoVoters], too.
+// DecodeConfiguration decodes the output of Encode, and returns an error for malformed input. The empty configuration
+// of a node that has not joined yet yields [ErrNoVoters].
 func DecodeConfiguration(data []byte) (Configuration, error) {
 	if len(data) == 0 || data[0] != configurationVersion {
 		return Configuration{}, fmt.Errorf("raft: configuration is not of version %d", configurationVersion)

@@ -2,9 +2,8 @@ package raft
 
 import "time"
 
-// ElectionTimeout tells that the election timer has fired: nobody was heard of for too long.
-// A follower or candidate starts an election in a new term (Raft paper §5.2), or asks first whether it
-// could win; a leader looks whether it still has a majority.
+// ElectionTimeout handles the election timer. A follower or candidate starts an election or a pre-vote round (Raft
+// paper §5.2). A leader checks that it still has a quorum.
 func (c *Core) ElectionTimeout(now time.Duration) {
 	switch {
 	case c.role == Leader:

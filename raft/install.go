@@ -9,15 +9,15 @@ import (
 	"raftsim/raft/tracker"
 )
 
-// ErrChunk says that a part of a snapshot does not go with the parts before it, or that the whole is not what its
-// leader said it would be. What had arrived of it is forgotten when it is of no use. The leader is told where to go on, unless the part is of an
-// earlier snapshot than the one that is arriving.
+// ErrChunk is returned if a snapshot chunk does not match the previous chunks, or the complete snapshot fails
+// verification. Unusable data is discarded. The leader is told where to resume, unless the chunk belongs to an older
+// snapshot.
 var ErrChunk = errors.New("raft: the part of the snapshot does not fit what arrived before")
 
 // ecma is the polynomial of [Checksum]. It never changes.
 var ecma = crc64.MakeTable(crc64.ECMA)
 
-// Checksum is that of a snapshot's data on its way: CRC-64 by ECMA-182.
+// Checksum returns the CRC-64 (ECMA-182) that protects snapshot data in transit.
 func Checksum(data []byte) uint64 { return crc64.Checksum(data, ecma) }
 
 // validate says why a snapshot cannot be one of a node in that term.
@@ -31,9 +31,8 @@ func (s *Snapshot) validate(current Term) error {
 	return s.Configuration.validate()
 }
 
-// Snapshot makes a snapshot of what has been applied; data is what the state machine holds, never empty, and kept. Once
-// it is durable it is for [Core.Compact]. It is nil while the node does not know who the members are: it has yet to hear of
-// being added.
+// Snapshot creates a snapshot at the applied index. data is the state machine's non-empty serialized state, and is
+// retained. Pass the result to [Core.Compact] once it is durable. It returns nil if the node has no configuration yet.
 func (c *Core) Snapshot(data []byte) *Snapshot {
 	i := c.log.applied
 	if !c.configurationAt(i).Known() {
@@ -42,9 +41,9 @@ func (c *Core) Snapshot(data []byte) *Snapshot {
 	return &Snapshot{Index: i, Term: c.log.term(i), Configuration: *c.configurationAt(i), Data: data}
 }
 
-// Compact tells that a snapshot of this node's own is durable, and drops the log it stands for but for the last
-// keep entries, which spare those who are a little behind the snapshot (Raft paper §7). It keeps s. An older snapshot than the
-// latest changes nothing. The return value is up to where the log is gone.
+// Compact records that a local snapshot is durable and discards the entries it covers, except for the last keep
+// entries, which let slightly lagging followers catch up from the log (Raft paper §7). It retains s, ignores outdated
+// snapshots, and returns the last compacted index.
 func (c *Core) Compact(s *Snapshot, keep Index) Index {
 	if c.snapshot == nil || s.Index > c.snapshot.Index {
 		if s.Index > c.log.applied {
@@ -207,9 +206,9 @@ func (c *Core) answerInstall(to NodeID, index Index, offset uint64, done bool) {
 	c.send(r)
 }
 
-// SnapshotDurable tells that a snapshot handed out as [Output].Arrived is on the disk. It takes effect now: if the log
-// holds the last entry it stands for, all after that stays, and the entries up to it are committed; otherwise it takes the place of the
-// log (Raft paper Figure 13, steps 6 to 8). It keeps s.
+// SnapshotDurable records that the snapshot from [Output].Arrived is durable, and installs it. If the log contains the
+// snapshot's last entry, entries up to it are committed and later ones are kept. Otherwise the snapshot replaces the
+// log (Raft paper Figure 13, steps 6 to 8). It retains s.
 func (c *Core) SnapshotDurable(now time.Duration, s *Snapshot) {
 	c.forgetIncoming(s.Index)
 	holds := s.Index > c.log.commit && c.log.holds(s.Index, s.Term)

@@ -57,7 +57,7 @@ func (c *Core) appendOwn(kind EntryKind, data []byte) Index {
 	return e.Index
 }
 
-// HeartbeatTimeout tells that the heartbeat timer has fired. A leader makes itself heard, or sends entries that have waited long enough; others do
+// HeartbeatTimeout handles the heartbeat timer. A leader sends heartbeats or flushes batched entries. Other nodes do
 // nothing.
 func (c *Core) HeartbeatTimeout(now time.Duration) {
 	if c.role != Leader {

@@ -8,8 +8,8 @@ import (
 // A follower that comes back with an older copy of its disk, or without the end of its log, does not know what it has acknowledged. Its
 // leader does. Nobody can rely on such a node: it may have forgotten a vote as well.
 
-// ErrForgotten says that a node has less of the log than it acknowledged: the sender of an answer, whom the leader counts no more, or
-// this node, when its leader says so. It has to be wiped and added anew.
+// ErrForgotten is returned when a node has lost entries that it acknowledged. The node is either a follower, which the
+// leader then stops counting, or this node, as reported by its leader. It must be wiped and added again.
 var ErrForgotten = errors.New("raft: the node has less of the log than it acknowledged: wipe it and add it anew")
 
 // suspect looks at the refusal of an entry that the member at a place has acknowledged. An answer that is late can be such. So the leader

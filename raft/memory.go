@@ -9,7 +9,7 @@ type Memory struct {
 	messages arena.Arena[Message]
 }
 
-// Reset makes the memory ready for new cores. Those that were made with it, and anything that they handed out, may not be used after it.
+// Reset prepares the memory for reuse. It invalidates all cores created with it and all values they returned.
 func (m *Memory) Reset() {
 	m.entries.Reset()
 	m.messages.Reset()

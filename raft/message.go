@@ -5,11 +5,10 @@ import (
 	"time"
 )
 
-// MessageKind says which of its bodies a [Message] carries.
+// MessageKind selects the body of a [Message].
 type MessageKind uint8
 
-// Kinds of message. Each has one body of its own in [Message]; a field never
-// means two things.
+// Message kinds. Each has its own body field in [Message].
 const (
 	MsgRequestVote MessageKind = iota + 1
 	MsgVoteReply
@@ -53,7 +52,7 @@ func (k MessageKind) String() string {
 	return "message(" + strconv.Itoa(int(k)) + ")"
 }
 
-// Reply says whether messages of the kind answer another, so that a log of calls leaves them out.
+// Reply reports whether the kind is a reply. RPC logs omit replies.
 func (k MessageKind) Reply() bool {
 	switch k {
 	case MsgVoteReply, MsgAppendReply, MsgPreVoteReply, MsgReadIndexReply, MsgInstallReply:
@@ -62,16 +61,15 @@ func (k MessageKind) Reply() bool {
 	return false
 }
 
-// Message is what nodes say to each other. Kind says which one of the bodies
-// holds; the others are zero. A message is not altered after it has been sent,
-// and whoever receives it keeps the data of its entries but not the message.
+// Message is an RPC or reply between nodes. Kind selects the body; the other bodies are zero. A message is immutable
+// once sent. The receiver may retain its entries' data, but not the message.
 type Message struct {
 	Kind MessageKind
 	From NodeID
 	To   NodeID
 	// Term is the sender's term when it made the message.
 	Term Term
-	// Cluster is that of the sender, and Incarnation which node of the sender's name it is.
+	// Cluster and Incarnation identify the sender's cluster and incarnation.
 	Cluster     uint64
 	Incarnation Incarnation
 
@@ -82,53 +80,52 @@ type Message struct {
 
 	RequestVote RequestVote
 	VoteReply   VoteReply
-	// PreVote and PreVoteReply are of RequestPreVote and its reply.
+	// PreVote and PreVoteReply are the bodies of RequestPreVote and its reply.
 	PreVote      PreVote
 	PreVoteReply PreVoteReply
-	// Read is of ReadIndex and ReadIndexReply.
+	// Read is the body of ReadIndex and ReadIndexReply.
 	Read ReadIndex
-	// Install and InstallReply are of InstallSnapshot and its reply.
+	// Install and InstallReply are the bodies of InstallSnapshot and its reply.
 	Install      InstallSnapshot
 	InstallReply InstallReply
 }
 
 // RequestVote asks for a vote (Raft paper §5.2, §5.4.1).
 type RequestVote struct {
-	// LastIndex and LastTerm are of the last entry in the candidate's log.
+	// LastIndex and LastTerm identify the last entry in the candidate's log.
 	LastIndex Index
 	LastTerm  Term
-	// Transfer says that the leader itself wants the sender to follow it, so that nobody
-	// need protect that leader (Raft dissertation §3.10, §4.2.3).
+	// Transfer marks a leadership transfer, which bypasses leader stickiness (Raft dissertation §3.10, §4.2.3).
 	Transfer bool
 }
 
-// PreVote asks for the promise that a vote would be given (Raft dissertation §9.6). The
-// message's Term is the sender's own, as ever.
+// PreVote asks whether the receiver would grant its vote (Raft dissertation §9.6). The message's Term is the sender's
+// current term.
 type PreVote struct {
-	// Campaign is the term the sender would stand in.
+	// Campaign is the term in which the sender would campaign.
 	Campaign Term
-	// Asked is the sender's clock when it asked. A reply repeats it.
+	// Asked is the send time on the sender's clock. The reply echoes it.
 	Asked time.Duration
-	// LastIndex and LastTerm are of the last entry in its log.
+	// LastIndex and LastTerm identify the last entry in the sender's log.
 	LastIndex Index
 	LastTerm  Term
 }
 
-// ReadIndex asks a leader for an index that a read may be served at, and answers it (Raft dissertation §6.4).
+// ReadIndex is a request for a read index, or the leader's reply (Raft dissertation §6.4).
 type ReadIndex struct {
-	// ID is the asking node's name for the read.
+	// ID identifies the read at the requesting node.
 	ID uint64
-	// Index, in a reply, is what must be applied before the read; 0 is a refusal: the node does not lead.
+	// Index, in a reply, must be applied before the read is served. It is 0 if the sender is not the leader.
 	Index Index
 }
 
 // VoteReply answers a RequestVote.
 type VoteReply struct {
 	Granted bool
-	// Candidate is the incarnation of who asked: a vote for one is not for another of the same name.
+	// Candidate is the candidate's incarnation. The vote is invalid for any other incarnation.
 	Candidate Incarnation
-	// LastIndex and LastTerm are those of the request: a vote for a log is not for an older copy of it, which a candidate may have been given since.
-	// Zeros say that the voter does not tell, as those of earlier releases.
+	// LastIndex and LastTerm echo the request, so a candidate whose disk was rolled back cannot use the vote. Earlier
+	// releases send zeros.
 	LastIndex Index
 	LastTerm  Term
 }
@@ -136,20 +133,21 @@ type VoteReply struct {
 // PreVoteReply answers a RequestPreVote.
 type PreVoteReply struct {
 	Granted bool
-	// Asked is that of the request: a promise is good for the attempt it was asked for in, and not for a later one.
+	// Asked echoes the request, so the reply counts only in that pre-vote round.
 	Asked time.Duration
 }
 
 // AppendEntries replicates entries and, with none, is a heartbeat (Raft paper §5.3).
 type AppendEntries struct {
-	// PrevIndex and PrevTerm are of the entry just before Entries.
+	// PrevIndex and PrevTerm identify the entry that precedes Entries.
 	PrevIndex Index
 	PrevTerm  Term
 	// Commit is the leader's commit index.
 	Commit Index
-	// Round counts the leader's confirmations of its leadership; a reply repeats it (Raft dissertation §6.4).
+	// Round numbers the leader's read confirmation rounds. The reply echoes it (Raft dissertation §6.4).
 	Round uint64
-	// Acknowledged is up to where the receiver had acknowledged the log, for one that seems to have lost a part of that; 0 for any other.
+	// Acknowledged is the last index the receiver acknowledged, if it appears to have lost entries since. Otherwise it
+	// is 0.
 	Acknowledged Index
 	// Entries follow PrevIndex without a gap.
 	Entries []Entry
@@ -157,51 +155,50 @@ type AppendEntries struct {
 
 // AppendReply answers an AppendEntries.
 type AppendReply struct {
-	// Success says that the follower's log held the entry at PrevIndex.
+	// Success reports whether the follower's log matched at PrevIndex.
 	Success bool
-	// PrevIndex is that of the request this answers.
+	// PrevIndex echoes the request.
 	PrevIndex Index
-	// Match, when Success, is the last index up to which the follower's log is
-	// known to be the leader's, and durable.
+	// Match, on success, is the last index known to be durable on the follower and to match the leader's log.
 	Match Index
 	// HintTerm and HintIndex, when not Success, let the leader skip a whole
 	// term at once (Raft paper §5.3, end): the largest term and index at or
 	// below PrevIndex at which the logs can still agree.
 	HintTerm  Term
 	HintIndex Index
-	// Round is that of the latest request this answers.
+	// Round echoes the latest request that this reply covers.
 	Round uint64
 }
 
-// InstallSnapshot carries a part of a snapshot (Raft paper §7, Figure 13).
+// InstallSnapshot carries one chunk of a snapshot (Raft paper §7, Figure 13).
 type InstallSnapshot struct {
-	// Index and Term are of the last entry that the snapshot stands for.
+	// Index and Term identify the last entry that the snapshot covers.
 	Index Index
 	Term  Term
-	// Configuration is the latest as of Index. It is never altered.
+	// Configuration is the membership at Index. It is immutable.
 	Configuration *Configuration
-	// Size is how many bytes the snapshot's data has, at least 1, and Sum their [Checksum].
+	// Size is the snapshot's total size in bytes, at least 1, and Sum is its [Checksum].
 	Size uint64
 	Sum  uint64
-	// Offset is where in them Data belongs.
+	// Offset is the position of Data within the snapshot.
 	Offset uint64
 	Data   []byte
 }
 
 // InstallReply answers an InstallSnapshot.
 type InstallReply struct {
-	// Index is that of the snapshot.
+	// Index identifies the snapshot.
 	Index Index
-	// Offset is up to where the follower has its bytes: what it waits for next.
+	// Offset is the next byte offset that the follower expects.
 	Offset uint64
-	// Done says that what the snapshot stands for is on the follower's disk.
+	// Done reports whether the state covered by the snapshot is durable on the follower.
 	Done bool
 }
 
-// Name is Kind's name.
+// Name returns the name of the message's kind.
 func (m *Message) Name() string { return m.Kind.String() }
 
-// Size is the number of bytes the message would take on a wire, about.
+// Size returns the approximate wire size in bytes.
 func (m *Message) Size() int {
 	n := messageOverhead
 	switch m.Kind { // most are small: look at nothing else of them
@@ -217,9 +214,8 @@ func (m *Message) Size() int {
 
 const messageOverhead = 48
 
-// Release hands the message back to the core that made it, to be used for
-// another. Call it at most once, on the goroutine of that core, when nobody
-// will look at the message again. Not calling it costs an allocation.
+// Release returns the message to its core's pool. Call it at most once, on that core's goroutine, after the last use.
+// Omitting the call only costs an allocation.
 func (m *Message) Release() {
 	if p := m.pool; p != nil {
 		p.put(m)

@@ -2,8 +2,8 @@ package raft
 
 import "time"
 
-// Read is a read that may be served once entries up to Index are applied. Index 0 is a refusal: nobody can tell
-// whether the node that was asked still led.
+// Read may be served once Index is applied. Index 0 means that leadership could not be confirmed and the read is
+// rejected.
 type Read struct {
 	ID    uint64
 	Index Index
@@ -76,8 +76,8 @@ func (c *Core) beginRead(now time.Duration, from NodeID, id uint64) {
 	c.confirmReads() // a majority of one needs nobody
 }
 
-// Readable is what a leader knows to be committed, and what reads wait for; 0 while that may be less than what is, and for nodes that do not
-// lead.
+// Readable returns the commit index that reads must wait for. It returns 0 on followers, and on a leader whose commit
+// index may still be out of date.
 func (c *Core) Readable() Index {
 	if c.role != Leader {
 		return 0

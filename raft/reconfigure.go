@@ -8,18 +8,17 @@ import (
 )
 
 var (
-	// ErrChangeInFlight says that one change of the configuration has to be committed before the next.
+	// ErrChangeInFlight is returned while the previous configuration change is uncommitted.
 	ErrChangeInFlight = errors.New("raft: another change of the configuration is under way; ask again when it is committed")
-	// ErrTooEarly says that a leader has to commit an entry of its term before it changes the configuration: until then it
-	// cannot know whether another change is under way (Ongaro, "bug in single-server membership changes", 2015).
+	// ErrTooEarly is returned for a configuration change before the leader has committed an entry of its term. Until
+	// then, another change may be in progress (Ongaro, "bug in single-server membership changes", 2015).
 	ErrTooEarly = errors.New("raft: the leader has not committed anything in its term yet; ask again")
 )
 
-// ChangeError is a [Change] that means nothing: it has Node be two of voter, learner and gone at once, or names nobody, and then Node is
-// [None].
+// ChangeError describes an invalid [Change]: Node appears in more than one list, or is [None].
 type ChangeError struct{ Node NodeID }
 
-// Error says which of the two.
+// Error describes why the change is invalid.
 func (e *ChangeError) Error() string {
 	if e.Node == None {
 		return "raft: a change of the configuration names nobody"
@@ -27,23 +26,27 @@ func (e *ChangeError) Error() string {
 	return "raft: a change of the configuration has " + e.Node.String() + " be two of voter, learner and gone at once"
 }
 
-// Change is who is to come and to go, asked for all at once.
+// Change is a set of membership changes requested together.
 //
-// Voters that leave while others join are swapped for them: they stay voters until all those others have caught up, and one
-// joint step takes the ones in and the others out. So there is at no time a vote less than before or after. Until
-// then the swap can be changed: who is to leave and is asked to join stays, who is to leave and is asked to leave
-// without anybody joining leaves at once, and who is to join and is asked to leave does not join. When nobody
-// is left to come, those who were to leave for them stay; when nobody is left to go, the others join as if nobody had been. What is asked
-// for while a swap is under way, and is a swap, becomes one with it: all who are to come are waited for, until they are asked to leave. Who is not a voter leaves, and who is
-// to be a learner becomes one, with the first entry.
+// A change that both adds and removes voters is a swap. The outgoing voters keep voting until all incoming nodes have
+// caught up, and one joint step then exchanges them, so fault tolerance never drops. Later changes can amend a pending
+// swap:
+//
+//   - Joining an outgoing voter keeps it.
+//   - Removing an outgoing voter, with no join in the same change, removes it immediately.
+//   - Removing an incoming node cancels its join.
+//   - If no incoming node remains, the outgoing voters stay. If no outgoing voter remains, the incoming nodes join
+//     normally.
+//   - A second swap is merged into the pending one, which then waits for all incoming nodes.
+//
+// Removals of non-voters and demotions to learner take effect with the first entry.
 type Change struct {
-	// Join are to become voters. They start as learners, and are promoted by the leader of the day once they have
-	// caught up. Who goes by a voter's name and is not that voter, because its disk is gone, takes its
-	// place so, and the vote is lost meanwhile.
+	// Join lists nodes to add as voters. They start as learners and are promoted once they have caught up. A wiped
+	// voter rejoins this way, and has no vote in the meantime.
 	Join []NodeID
-	// Learn are to become learners for good, voters among them included.
+	// Learn lists nodes to add as permanent learners, or to demote.
 	Learn []NodeID
-	// Remove are to leave: at once when nobody joins.
+	// Remove lists nodes to remove. Removal is immediate unless other nodes join.
 	Remove []NodeID
 }
 
@@ -69,12 +72,12 @@ func (c *Change) String() string {
 	return "have " + strings.Join(parts, " and ")
 }
 
-// Reconfigure appends a new configuration to the leader's log, in force at once (Raft dissertation chapter 4): in one
-// step when one voter comes or goes, otherwise by way of joint consensus, which the leader leaves by itself. Who joins is
-// a learner first, and when others leave for it (see [Change]) they do not before it is a voter. What is so
-// already, or under way, is passed over, and if nothing is left to do the index is 0. The error
-// says why it cannot be done; nothing has changed then: [ErrNotLeader], [ErrTransferring], [ErrTooEarly],
-// [ErrChangeInFlight], [ErrNoVoters] or a [*ChangeError]. It keeps nothing of change.
+// Reconfigure appends a configuration entry, which takes effect immediately (Raft dissertation chapter 4). A change of
+// one voter takes one step; larger changes use joint consensus. See [Change] for joins and swaps. Parts of the change
+// that are already done or in progress are skipped, and the index is 0 if nothing remains. It does not retain change.
+//
+// On error nothing has changed. The error is [ErrNotLeader], [ErrTransferring], [ErrTooEarly], [ErrChangeInFlight],
+// [ErrNoVoters] or a [*ChangeError].
 func (c *Core) Reconfigure(now time.Duration, change *Change) (Index, error) {
 	if c.role != Leader {
 		return 0, ErrNotLeader

@@ -7,25 +7,23 @@ import (
 	"time"
 )
 
-// Why a message is refused. Nothing has changed then, but that the node may have noticed who is there.
+// Errors for rejected messages. A rejection changes no state, except that the node may record the sender's incarnation.
 var (
-	// ErrMalformed: the message is of no kind or no term there can be, or for somebody else.
+	// ErrMalformed: the message has an invalid kind or term, or is addressed to another node.
 	ErrMalformed = errors.New("raft: the message is none that a node sends to this one")
 	// ErrOtherCluster: the sender belongs to another cluster.
 	ErrOtherCluster = errors.New("raft: the sender belongs to another cluster")
-	// ErrNotMember: the sender is not, or no longer, a member, and what it says takes one; or it would stand for
-	// election with a log that is behind this node's.
+	// ErrNotMember: a non-member sent a message that requires membership, or campaigned with a stale log.
 	ErrNotMember = errors.New("raft: the sender is no member of the configuration; it may have been removed")
-	// ErrOtherIncarnation: the sender goes by a member's name, but its disk is not the member's: what that one promised
-	// it does not know. It has to be added again.
+	// ErrOtherIncarnation: the sender has a member's ID but a different disk. It must be added again.
 	ErrOtherIncarnation = errors.New("raft: the sender has lost the disk it had as a member, and has to be added again")
-	// ErrNotVoter: the node decides nothing, so that it cannot lead: it is a learner, about to leave, or no member. Also what
-	// [Core.TransferLeadership] says of such a one.
+	// ErrNotVoter: the node cannot lead because it is a learner, is leaving, or is not a member.
+	// [Core.TransferLeadership] also returns it.
 	ErrNotVoter = errors.New("raft: the node is no voter")
 )
 
-// ProtocolError is a message that only a node which broke the protocol can have sent: to obey it would be to lose what
-// was committed, or to follow two leaders. It is refused, and nothing has changed.
+// ProtocolError describes a message that no correct node can send: accepting it would lose committed entries or allow
+// two leaders. The message is rejected without changing state.
 type ProtocolError struct {
 	From NodeID
 	Kind MessageKind
@@ -33,7 +31,7 @@ type ProtocolError struct {
 	What string
 }
 
-// Error says who claimed what.
+// Error names the sender and the violation.
 func (e *ProtocolError) Error() string {
 	return fmt.Sprintf("raft: refused %v of %v in term %d: %s", e.Kind, e.From, e.Term, e.What)
 }
@@ -45,9 +43,9 @@ func (c *Core) breach(m *Message, format string, args ...any) error {
 // lastTerm is beyond what elections can come to; to follow somebody there would leave no term for the next.
 const lastTerm Term = 1 << 63
 
-// Step takes a message from another node. It keeps the data of its entries and of a snapshot, not the message.
-// The error says why it was refused: one of those above, [ErrChunk] or a [*ProtocolError]. A refused message
-// is as good as lost.
+// Step handles a message from another node. It retains entry and snapshot data, but not the message. An error, such as
+// [ErrMalformed], [ErrChunk] or a [*ProtocolError], means that the message was rejected, which is equivalent to losing
+// it.
 func (c *Core) Step(now time.Duration, m *Message) error {
 	if m.To != c.id || m.From == None || m.From == c.id || m.Kind < MsgRequestVote || m.Kind > MsgInstallReply || m.Incarnation == 0 {
 		return ErrMalformed
@@ -197,7 +195,7 @@ func (c *Core) notice(now time.Duration, m *Message) {
 	}
 }
 
-// Noticed returns how many nodes have been noticed to go by a member's name without being that member.
+// Noticed returns the number of nodes detected with a member's ID but a different incarnation.
 func (c *Core) Noticed() int { return len(c.noticed) }
 
 // meet takes in which node a learner is that was added by name alone. Should it come back with an empty disk it is

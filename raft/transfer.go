@@ -6,18 +6,18 @@ import (
 	"time"
 )
 
-// ErrTransferring says that the leader is handing over, so that it takes no proposals for the moment.
+// ErrTransferring is returned for proposals during a leadership transfer.
 var ErrTransferring = errors.New("raft: leadership is being handed over; ask again")
 
-// LeadsAlreadyError says that leadership was to be handed to Node, which has it.
+// LeadsAlreadyError is returned if the target of a transfer, Node, is already the leader.
 type LeadsAlreadyError struct{ Node NodeID }
 
 func (e *LeadsAlreadyError) Error() string { return "raft: " + e.Node.String() + " leads already" }
 
-// TransferLeadership hands leadership to another voter (Raft dissertation §3.10): from now on
-// proposals are refused, what is accepted is replicated, and then the other is told to stand for
-// election at once. If it has not won within an election timeout the leader goes on. The error
-// says why it cannot be done: [ErrNotLeader], [ErrNotVoter], [ErrTransferring] or a [*LeadsAlreadyError]; nothing has changed then.
+// TransferLeadership transfers leadership to another voter (Raft dissertation §3.10). The leader rejects proposals,
+// replicates its log to the target, and tells it to campaign. It aborts the transfer after an election timeout. The
+// error is [ErrNotLeader], [ErrNotVoter], [ErrTransferring] or a [*LeadsAlreadyError], and means that nothing has
+// changed.
 func (c *Core) TransferLeadership(now time.Duration, to NodeID) error {
 	k := c.members.place(to)
 	switch {

@@ -6,10 +6,10 @@ import (
 	"raftsim/raft/quorum"
 )
 
-// NodeID names a member of the cluster. Identifiers start at 1; [None] is nobody.
+// NodeID identifies a node. IDs start at 1.
 type NodeID uint64
 
-// None is the NodeID of nobody: no vote cast, no leader known.
+// None is the zero NodeID: no vote cast, or no leader known.
 const None NodeID = 0
 
 // String returns the name that scenario files and log lines use: "n1" for 1.
@@ -24,17 +24,16 @@ func (id NodeID) String() string {
 // at 1; 0 is the term of a node that has never heard of an election.
 type Term uint64
 
-// Index is the place of an entry in the log. Indexes start at 1; 0 is the place
-// before the first entry.
+// Index is a log position. The first entry has index 1.
 type Index = quorum.Index
 
-// Role is what a node is within its current term (Raft paper §5.1, Figure 4).
+// Role is a node's role in its current term (Raft paper §5.1, Figure 4).
 type Role uint8
 
 // The roles of the paper.
 const (
 	Follower Role = iota
-	// PreCandidate asks whether it could win before it disturbs anybody (Raft dissertation §9.6).
+	// PreCandidate is collecting pre-votes and has not incremented its term (Raft dissertation §9.6).
 	PreCandidate
 	Candidate
 	Leader
@@ -55,23 +54,22 @@ func (r Role) String() string {
 	return "role(" + strconv.Itoa(int(r)) + ")"
 }
 
-// EntryKind says what an entry is for.
+// EntryKind is the type of a log entry.
 type EntryKind uint8
 
 // Kinds of entry.
 const (
-	// EntryNoop is the empty entry a leader writes at the start of its term, so
-	// that it can commit what earlier terms left behind (Raft paper §8).
+	// EntryNoop is the empty entry that a new leader appends in order to commit entries of earlier terms (Raft paper
+	// §8).
 	EntryNoop EntryKind = iota
 	// EntryCommand carries a command for the state machine.
 	EntryCommand
-	// EntryConfiguration carries an encoded [Configuration], in force from when it is appended (Raft
-	// dissertation §4.1).
+	// EntryConfiguration carries an encoded [Configuration], which takes effect when appended (Raft dissertation §4.1).
 	EntryConfiguration
 )
 
-// Entry is one slot of the replicated log. Data is shared, not copied, between
-// the log, messages and the state machine: nobody alters it once proposed.
+// Entry is an entry of the replicated log. The log, messages and the state machine share Data, so it must not be
+// modified once proposed.
 type Entry struct {
 	Index Index
 	Term  Term
@@ -79,43 +77,40 @@ type Entry struct {
 	Data  []byte
 }
 
-// Size is the number of bytes the entry counts for in flow control: its data
-// and a fixed overhead for what surrounds it.
+// Size returns the entry's size for flow control: its data plus a fixed overhead.
 func (e *Entry) Size() int { return entryOverhead + len(e.Data) }
 
 const entryOverhead = 24
 
-// HardState is what a node must have on its disk before it answers anyone
-// (Raft paper Figure 2, "persistent state on all servers", besides the log).
+// HardState is the state, besides the log, that a node must persist before replying to RPCs (Raft paper Figure 2).
 type HardState struct {
 	// Term is the latest term the node has seen.
 	Term Term
-	// Vote is whom the node voted for in Term, or None.
+	// Vote is the candidate this node voted for in Term, or None.
 	Vote NodeID
 }
 
-// Birth is what a node writes to its disk before anything else.
+// Birth is the bootstrap record, the first record that a node persists.
 type Birth struct {
-	// Cluster names the cluster, so that a message of another one is told apart; any number.
+	// Cluster is an arbitrary cluster ID, used to reject messages from other clusters.
 	Cluster uint64
-	// Incarnation is the node's own.
+	// Incarnation is this node's incarnation.
 	Incarnation Incarnation
-	// Configuration is that of the cluster when it began, for those it began with; nobody for a node that joins.
+	// Configuration is the cluster's initial configuration. It is empty for a node that joins later.
 	Configuration Configuration
 }
 
-// Snapshot is what a state machine held once it had applied the entry at Index, in place of the log up to
-// there (Raft paper §7). It is never altered once made.
+// Snapshot is the state machine's state after applying the entry at Index. It replaces the log up to that entry (Raft
+// paper §7) and is immutable.
 type Snapshot struct {
-	// Index and Term are of the last entry it stands for.
+	// Index and Term identify the last entry that the snapshot covers.
 	Index Index
 	Term  Term
-	// Configuration is the latest as of Index.
+	// Configuration is the membership at Index.
 	Configuration Configuration
-	// Data is the state machine's.
+	// Data is the serialized state machine.
 	Data []byte
 }
 
-// Ticket numbers a request to make something durable. Tickets grow by one for
-// each request; 0 means that nothing was asked.
+// Ticket is the sequence number of a write request. 0 means no request.
 type Ticket uint64

@@ -10,16 +10,15 @@ import (
 	"raftsim/raft/replica"
 )
 
-// Clock says how a node's clock differs from the world's.
+// Clock describes how a node's clock deviates from virtual time.
 type Clock struct {
-	// Drift is how much faster than the world's it runs, in parts per million: 100 gains 100 µs a second. It is above -1,000,000,
-	// and below 1,000,000.
+	// Drift is the rate error in parts per million: 100 gains 100 µs a second. Its magnitude must be below 1,000,000.
 	Drift int64
-	// Jump is how far it is set forward now, or back when negative.
+	// Jump steps the clock forward, or back if negative.
 	Jump time.Duration
 }
 
-// String says it as traces do.
+// String formats the setting for traces.
 func (c Clock) String() string {
 	return fmt.Sprintf("set by %v, runs %+d ppm", c.Jump, c.Drift)
 }
@@ -74,8 +73,8 @@ func scaled(d time.Duration, num, den uint64, up bool) time.Duration {
 	return time.Duration(min(q, most))
 }
 
-// SetClock has a node's clock jump, and drift from now on, whether the node is up or not. Timers that are armed go by the clock:
-// those that it jumps past fire now. It returns false when there is no such node, or the drift is out of range.
+// SetClock steps a node's clock and sets its drift, even if the node is down. Timers whose deadlines are skipped fire
+// now. It returns false if the node does not exist or the drift is out of range.
 func (w *World) SetClock(id raft.NodeID, c Clock) bool {
 	n := w.node(id)
 	if n == nil || c.Drift <= -million || c.Drift >= million {

@@ -10,20 +10,20 @@ import (
 	"raftsim/raft/wal"
 )
 
-// DiskState is what a disk holds, all of it durable: its files, by name.
+// DiskState lists the durable files on a disk, sorted by name.
 type DiskState []FileState
 
-// NoteName is under what name a DiskState holds the note of a [wal.Noter], if there is one. No file can be called that.
+// NoteName is the reserved name of the [wal.Noter] end marker in a DiskState.
 const NoteName = "/note"
 
-// FileState is a file's name and bytes, which are not to be altered.
+// FileState holds a file's name and read-only contents.
 type FileState struct {
 	Name string
 	Data []byte
 }
 
-// CrashStates are all the states in which a crash may leave a disk, each once and in a fixed order, from that in which nothing is lost.
-// They are made when they are asked for.
+// CrashStates lazily enumerates the distinct states in which a crash can leave a disk. The order is fixed, and the
+// first state loses nothing.
 type CrashStates struct {
 	folders []crashFolder
 	total   uint64
@@ -37,13 +37,17 @@ type crashFolder struct {
 	count uint64
 }
 
-// CrashStates lists what a crash of a node, now, may leave on its disk: what the draws of a crash choose from, within the disk's [Fate].
-// Of the changes of the folder that are not durable any number may have happened, in their order; of each file any of its unfinished
-// cuts, and then any number of the bytes that are not durable, of which the last sector may be zeros or noise; or all of them, but for any of
-// their sectors, which are zeros: where there are many, those in which one is missing, or one alone is there. Where a cut has not happened,
-// sectors that were written after it may be there all the same, each in the place of an old one. Noise can be anything;
-// it is listed as one bit that is another, the first or the last that it can be, and as all bits that are. Of the notes it is the last, which
-// demands most. There are none when there is no such node. The list is of this moment, however the world goes on.
+// CrashStates returns the disk states that a crash of the node could produce now, within the disk's [Fate]. Later
+// events do not affect the result. It is empty if the node does not exist. The states combine:
+//
+//   - any prefix of the unsynced directory operations;
+//   - for each file, any of its unsynced truncations, then any prefix of its unsynced bytes, whose last sector may be
+//     zeroed or corrupt;
+//   - all unsynced bytes with any subset of sectors zeroed (for long writes: one sector missing, or only one present);
+//   - sectors written after an undone truncation, in place of the old ones.
+//
+// Corruption is represented by flipping the first bit, the last bit or all bits. The end marker is always the latest,
+// which is the strictest.
 func (w *World) CrashStates(id raft.NodeID) *CrashStates {
 	s := &CrashStates{}
 	n := w.node(id)
@@ -194,10 +198,10 @@ func eachTear(data []byte, torn int, add func([]byte)) {
 	})
 }
 
-// Len is how many there are, or the largest number if there are more than that.
+// Len returns the number of states, saturating on overflow.
 func (s *CrashStates) Len() uint64 { return s.total }
 
-// At makes the i-th, i less than Len.
+// At returns state i, which must be less than Len.
 func (s *CrashStates) At(i uint64) DiskState {
 	k := 0
 	for ; i >= s.folders[k].count; k++ {
@@ -216,8 +220,8 @@ func (s *CrashStates) At(i uint64) DiskState {
 	return state
 }
 
-// All makes all of them, or, where there are more than most, so many that are spread evenly, the first and the last among them. most is
-// at least 2, or 0 for no bound.
+// All yields all states, or an evenly spaced sample of most states that includes the first and last. most must be at
+// least 2, or 0 for no limit.
 func (s *CrashStates) All(most uint64) iter.Seq[DiskState] {
 	return func(yield func(DiskState) bool) {
 		n := s.total
@@ -253,8 +257,8 @@ func plus(a, b uint64) uint64 {
 	return sum
 }
 
-// Furnish has a node that has never booted, and is not about to, find this on its disk. It returns false for any other, or where two files
-// have one name or none. It keeps the bytes, which stay as they are.
+// Furnish sets the initial disk contents of a node that has never booted and is not scheduled to. It returns false for
+// other nodes, and for empty or duplicate file names. It retains the contents without modifying them.
 func (w *World) Furnish(id raft.NodeID, state DiskState) bool {
 	n := w.node(id)
 	if n == nil || n.boots > 0 || n.booting || len(n.disk.names) > 0 {

@@ -10,30 +10,31 @@ import (
 	"raftsim/raft"
 )
 
-// What a disk that fails on purpose tells, wrapped in an [io/fs.PathError].
+// Injected disk errors. They are wrapped in an [io/fs.PathError].
 var (
-	// ErrDiskFull: there was no room for the bytes or the name.
+	// ErrDiskFull: the disk has no free space.
 	ErrDiskFull = errors.New("no space left on the disk")
-	// ErrDiskWrite: a sync failed. What it should have made durable may or may not be.
+	// ErrDiskWrite: a sync failed, and its data may or may not be durable.
 	ErrDiskWrite = errors.New("the disk failed to write")
 )
 
-// Fate says what a crash does to what no finished sync covers.
+// Fate selects how a crash treats unsynced data.
 type Fate uint8
 
-// Fates of what was not synced.
+// Outcomes for unsynced data.
 const (
-	// FateDrawn: each file's bytes are kept, lost, shortened or torn, and some of the latest names are undone, as draws say.
+	// FateDrawn: each file's data is randomly kept, lost, shortened or torn, and recent directory operations may be
+	// undone.
 	FateDrawn Fate = iota
-	// FateKept: all of it is on the disk.
+	// FateKept: all unsynced data survives.
 	FateKept
-	// FateLost: none of it is.
+	// FateLost: all unsynced data is lost.
 	FateLost
-	// FateTorn: all names are, and of every file a drawn part of the bytes, of which the last sector is garbled.
+	// FateTorn: directory operations survive, and each file keeps a random prefix whose last sector is corrupt.
 	FateTorn
 )
 
-// String returns the word for it.
+// String returns the outcome's name.
 func (f Fate) String() string {
 	switch f {
 	case FateKept:
@@ -46,8 +47,8 @@ func (f Fate) String() string {
 	return "drawn"
 }
 
-// SetDisk changes how the disk of a node behaves from now on, whether the node is up or not. Syncs that are under way keep their
-// time, and fail or not by what holds when they end. It returns false when there is no such node.
+// SetDisk changes a node's disk settings, even if the node is down. Syncs in flight keep their completion times, and
+// succeed or fail according to the settings at completion. It returns false if the node does not exist.
 func (w *World) SetDisk(id raft.NodeID, c Disk) bool {
 	n := w.node(id)
 	if n == nil {
@@ -97,7 +98,7 @@ func flag(b bool) uint64 {
 	return 0
 }
 
-// Disk returns how the disk of a node behaves. It is zero when there is no such node.
+// Disk returns a node's disk settings, or the zero value if the node does not exist.
 func (w *World) Disk(id raft.NodeID) Disk {
 	if n := w.node(id); n != nil {
 		return n.disk.spec
@@ -105,7 +106,7 @@ func (w *World) Disk(id raft.NodeID) Disk {
 	return Disk{}
 }
 
-// DiskFaults is how often the disk of a node has refused to write or failed a sync, since the world began.
+// DiskFaults returns the number of failed writes and syncs on a node's disk.
 func (w *World) DiskFaults(id raft.NodeID) uint64 {
 	if n := w.node(id); n != nil {
 		return n.disk.faults
@@ -113,7 +114,7 @@ func (w *World) DiskFaults(id raft.NodeID) uint64 {
 	return 0
 }
 
-// Files returns the names in a node's folder, as the node sees it; nil when there is no such node.
+// Files returns the file names visible to a node, or nil if the node does not exist.
 func (w *World) Files(id raft.NodeID) []string {
 	n := w.node(id)
 	if n == nil {
@@ -158,8 +159,8 @@ func (d *disk) burn() {
 	})
 }
 
-// Rot flips one bit, drawn among the durable bytes of the node's files whose names end in suffix. A process that runs has read its
-// disk already: the next boot meets it. It returns false when there is no such node or no such byte.
+// Rot flips one random durable bit in the node's files whose names end in suffix. The process sees the corruption at
+// its next boot. It returns false if there is no such node or data.
 func (w *World) Rot(id raft.NodeID, suffix string) bool {
 	n := w.node(id)
 	if n == nil {
@@ -233,8 +234,7 @@ func (w *World) gaveUp(n *node, why error, rotten bool) bool {
 	return true
 }
 
-// GaveUp returns why a node that is down has halted or refused to boot, if its disk was to blame: it was full, failed to write, or
-// what was on it had rotted. It is nil otherwise.
+// GaveUp returns the error with which a node halted or refused to boot after a disk fault. Otherwise it returns nil.
 func (w *World) GaveUp(id raft.NodeID) error {
 	if n := w.node(id); n != nil && n.process == nil {
 		return n.gaveUp
@@ -242,7 +242,7 @@ func (w *World) GaveUp(id raft.NodeID) error {
 	return nil
 }
 
-// String says it as traces do.
+// String formats the settings for traces.
 func (c Disk) String() string {
 	text := fmt.Sprintf("syncs take %v..%v, what is not synced is %v at a crash", c.SyncLatency.Min, c.SyncLatency.Max, c.Unsynced)
 	if c.Full {

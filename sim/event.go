@@ -10,7 +10,7 @@ import (
 	"raftsim/raft/wal"
 )
 
-// EventKind says what happened.
+// EventKind is the type of an event.
 type EventKind uint8
 
 // Kinds of event.
@@ -19,7 +19,7 @@ const (
 	EventBoot EventKind = iota + 1
 	// EventMessage: Node receives Message from From.
 	EventMessage
-	// EventTimer: Timer of Node fires, Forced or by itself.
+	// EventTimer: Timer fires on Node. Forced is set if it was injected.
 	EventTimer
 	// EventSync: Node's sync with Ticket is done.
 	EventSync
@@ -31,20 +31,20 @@ const (
 	EventWake
 	// EventScript: a callback of World.At runs.
 	EventScript
-	// EventTimeouts: Node is given other Timeouts.
+	// EventTimeouts: Node receives new Timeouts.
 	EventTimeouts
 	// EventDrop: a message, request or answer of From (or Client) to Node (or Client) does not arrive; see Drop.
 	EventDrop
 	// EventCrash: Node crashes, or ends after a halt.
 	EventCrash
-	// EventPause and EventResume: Node stops to handle events, and goes on.
+	// EventPause and EventResume: Node stops and resumes handling events.
 	EventPause
 	EventResume
 	// EventPartition: the nodes are split into groups.
 	EventPartition
-	// EventCut: nothing gets from From to Node any more.
+	// EventCut: the link from From to Node is blocked.
 	EventCut
-	// EventMend: a cut or a partition is undone, or all cuts from From to Node.
+	// EventMend: one cut or partition is healed, or all cuts from From to Node.
 	EventMend
 	// EventHeal: every cut and partition is undone.
 	EventHeal
@@ -60,37 +60,37 @@ const (
 	EventWipe
 	// EventClock: the clock of Node changes to Clock.
 	EventClock
-	// EventDisk: the disk of Node behaves as Disk says from now on.
+	// EventDisk: the disk settings of Node change to Disk.
 	EventDisk
 	// EventRot: a bit on the disk of Node flips.
 	EventRot
-	// EventHalt: Node halts, or refuses to boot, for Err, which its disk is to blame for. EventCrash follows.
+	// EventHalt: Node halts or refuses to boot with Err after a disk fault. EventCrash follows.
 	EventHalt
-	// EventHold: messages from From to Node wait from now on; EventRelease: those that waited arrive.
+	// EventHold: messages from From to Node are held. EventRelease: the held messages are delivered.
 	EventHold
 	EventRelease
-	// EventTimers: the timers of Node are from now on as Timers says.
+	// EventTimers: the timer jitter of Node changes to Timers.
 	EventTimers
-	// EventOutside: Node does what the process outside of the world has done that it stands for.
+	// EventOutside: Node mirrors an action of the external process that it represents.
 	EventOutside
 )
 
-// Drop says why something did not arrive.
+// Drop is the reason a message was not delivered.
 type Drop uint8
 
-// Reasons of a drop.
+// Drop reasons.
 const (
-	// DropLost: the link lost it.
+	// DropLost: random message loss.
 	DropLost Drop = iota + 1
 	// DropCut: the link was cut, when it was sent or when it should have arrived.
 	DropCut
-	// DropDown: its node was down.
+	// DropDown: the destination was down.
 	DropDown
 	// DropNowhere: there is no such node, or it is the sender itself.
 	DropNowhere
 )
 
-// String returns the reason as a trace words it.
+// String formats the reason for traces.
 func (d Drop) String() string {
 	switch d {
 	case DropLost:
@@ -105,14 +105,12 @@ func (d Drop) String() string {
 	return "?"
 }
 
-// Event is one step of a world, or part of one: a fault, and the loss of a message that is being sent, have the ID of
-// the event during which they happen (of the last one, when they happen between two). Fields beyond those of every event are
-// set as its kind says.
+// Event is one simulation step, or part of one. A fault or a drop at send time shares the ID of the current or most
+// recent event. Kind determines which optional fields are set.
 type Event struct {
-	// ID numbers the event; Cause is the event during which it was scheduled, 0 when none was under way. What is
-	// part of an event has itself for its cause.
+	// ID numbers the event. Cause is the event that scheduled it, or 0. For a part of an event, Cause equals ID.
 	ID, Cause EventID
-	// At is virtual time since the world began.
+	// At is the virtual time of the event.
 	At   time.Duration
 	Kind EventKind
 
@@ -124,24 +122,24 @@ type Event struct {
 	Drop    Drop
 	Ticket  wal.SyncTicket
 	Message Message
-	// Request and Response are not to be kept.
+	// Request and Response must not be retained.
 	Request  *kv.Request
 	Response *Response
-	// Timeouts holds for EventTimeouts, Change for EventReconfigure, Clock for EventClock, Disk for EventDisk, Timers for
-	// EventTimers, Err for EventHalt.
+	// Timeouts is set for EventTimeouts, Change for EventReconfigure, Clock for EventClock, Disk for EventDisk, Timers
+	// for EventTimers, and Err for EventHalt.
 	Timeouts Timeouts
 	Change   *Change
 	Clock    Clock
 	Disk     Disk
 	Timers   Timers
 	Err      error
-	// Groups holds for EventPartition.
+	// Groups is set for EventPartition.
 	Groups [][]raft.NodeID
-	// Link holds for EventLink.
+	// Link is set for EventLink.
 	Link Link
 }
 
-// String returns one line.
+// String describes the event in one line.
 func (e *Event) String() string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "#%d %v %s", e.ID, e.At, e.what())

@@ -7,21 +7,21 @@ import (
 	"raftsim/raft"
 )
 
-// FailureKind says whose failure it was.
+// FailureKind classifies a [Failure].
 type FailureKind uint8
 
 // Kinds of failure.
 const (
 	// FailurePanic: a process panicked.
 	FailurePanic FailureKind = iota + 1
-	// FailureHalt: a process gave up by [Env].Halt.
+	// FailureHalt: a process called [Env].Halt.
 	FailureHalt
 	// FailureBoot: a Boot returned an error.
 	FailureBoot
 	// FailureTestbed: a hook, a script's callback, a client or the simulator itself panicked;
 	// this says nothing about the process under test.
 	FailureTestbed
-	// FailureEndless: the world would not have come to an end, since what processes do makes them do more without end.
+	// FailureEndless: the processes generated events without bound, as in a message storm.
 	FailureEndless
 )
 
@@ -42,7 +42,7 @@ func (k FailureKind) String() string {
 	return "failure?"
 }
 
-// Failure is what ended a world before its time.
+// Failure describes why a simulation ended early.
 type Failure struct {
 	Kind FailureKind
 	// Node is the node whose code failed, raft.None for FailureTestbed and FailureEndless.
@@ -50,15 +50,15 @@ type Failure struct {
 	// Event is the event being handled, 0 when there was none, and At its time.
 	Event EventID
 	At    time.Duration
-	// Value is what was panicked with, or what had no end.
+	// Value is the panic value, or a description of the unbounded activity.
 	Value any
 	// Err is the error of a halt or a boot.
 	Err error
-	// Stack is the panicking goroutine's, as text. It is not the same on every machine.
+	// Stack is the panic's stack trace. It varies between machines.
 	Stack string
 }
 
-// Error returns one line.
+// Error describes the failure in one line.
 func (f *Failure) Error() string {
 	who := f.Node.String()
 	var what string

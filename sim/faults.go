@@ -40,10 +40,9 @@ func (c *cut) group(id raft.NodeID) uint8 {
 	return c.groups[id-1]
 }
 
-// Crash ends a node's process. It loses its memory, and its disk what no finished sync covers, as the draws will. Messages it
-// has sent still travel, and so do those to it, which are lost if they find it down.
-// It returns false when the node is down already or there is none. One that its disk has crashed, and that is about to start
-// again, stays down from then on: see [Disk].Crashes.
+// Crash simulates a power failure: the node loses its memory and a random part of its unsynced data. Messages in flight
+// are unaffected, but are dropped if they arrive while it is down. It returns false if the node is already down or does
+// not exist. It cancels a pending restart from [Disk].Crashes.
 func (w *World) Crash(id raft.NodeID) bool {
 	n := w.node(id)
 	if n == nil {
@@ -58,8 +57,8 @@ func (w *World) Crash(id raft.NodeID) bool {
 	return true
 }
 
-// Restart boots a node that is down from its disk, as an event at the current time. It returns
-// false when the node is up or about to boot already, or there is none.
+// Restart schedules a boot of a stopped node at the current time. It returns false if the node is up, is already
+// scheduled to boot, or does not exist.
 func (w *World) Restart(id raft.NodeID) bool {
 	n := w.node(id)
 	if n == nil || n.process != nil || n.booting {
@@ -88,8 +87,8 @@ func (w *World) Wipe(id raft.NodeID) bool {
 	return true
 }
 
-// Pause stops a node from handling events, as a long pause of its machine would. What arrives waits, and its
-// timers do. It returns false when the node is not up or is paused already.
+// Pause suspends a node, like a long VM pause. Its messages and timers are queued. It returns false if the node is down
+// or already paused.
 func (w *World) Pause(id raft.NodeID) bool {
 	n := w.node(id)
 	if n == nil || n.process == nil || n.paused {
@@ -101,8 +100,8 @@ func (w *World) Pause(id raft.NodeID) bool {
 	return true
 }
 
-// Resume ends a pause. What has waited is handled at the current time, in the order in which it came, and before what comes now.
-// It returns false when the node is not paused.
+// Resume ends a pause. Queued events are handled at the current time, in order, before new ones. It returns false if
+// the node is not paused.
 func (w *World) Resume(id raft.NodeID) bool {
 	n := w.node(id)
 	if n == nil || !n.paused {
@@ -121,10 +120,9 @@ func (w *World) Resume(id raft.NodeID) bool {
 	return true
 }
 
-// Partition splits the nodes into groups between which nothing gets through, nor does what is on its way. Nodes that
-// no group names, and those added later, make up one more group. A node named twice belongs to the group that names it
-// first; unknown ones are passed over. Clients reach every node. Partitions add up: two nodes hear each other when no partition and
-// no cut parts them.
+// Partition blocks all messages between the groups, including those in flight. Unlisted nodes and nodes added later
+// form one more group. A node listed twice belongs to its first group, and unknown nodes are ignored. Clients are
+// unaffected. Partitions and cuts accumulate.
 func (w *World) Partition(groups [][]raft.NodeID) CutID {
 	c := cut{groups: make([]uint8, len(w.nodes))}
 	for g, group := range groups {
@@ -143,22 +141,22 @@ func (w *World) Partition(groups [][]raft.NodeID) CutID {
 	return w.sever(c)
 }
 
-// Cut keeps everything one node sends from reaching another, what is on its way included. The other
-// direction stays as it is. Cuts of the same link add up.
+// Cut blocks messages from one node to another, including those in flight. The reverse direction is unaffected. Cuts of
+// one link accumulate.
 func (w *World) Cut(from, to raft.NodeID) CutID {
 	w.mark(Event{Kind: EventCut, From: from, Node: to})
 	return w.sever(cut{from: from, to: to})
 }
 
-// CutSome is [World.Cut] for the messages with one of these names alone, which blanks separate.
+// CutSome is like [World.Cut] but affects only messages in a space-separated list of names.
 func (w *World) CutSome(from, to raft.NodeID, names string) CutID {
 	w.mark(Event{Kind: EventCut, From: from, Node: to})
 	w.mixText(names)
 	return w.sever(cut{from: from, to: to, names: names})
 }
 
-// CutClients keeps what one side sends from reaching the other, what is on its way included: from all clients to a node when from is
-// [raft.None], and from a node to all clients when to is.
+// CutClients blocks client traffic, including messages in flight: requests to a node if from is [raft.None], and
+// responses from a node if to is.
 func (w *World) CutClients(from, to raft.NodeID) CutID {
 	w.mark(Event{Kind: EventCut, From: from, Node: to})
 	return w.sever(cut{from: from, to: to, clients: true})
@@ -283,8 +281,8 @@ func (w *World) severNewest(c *cut) {
 	}
 }
 
-// SetLink changes how the link from one node to another treats what is sent from now on. Messages on their way
-// keep their time, and later ones do not overtake them. It returns false when there is no such link.
+// SetLink changes a link's settings for future messages. Messages in flight keep their arrival times and are not
+// overtaken. It returns false if the link does not exist.
 func (w *World) SetLink(from, to raft.NodeID, l Link) bool {
 	if w.node(from) == nil || w.node(to) == nil || from == to {
 		return false
@@ -294,7 +292,7 @@ func (w *World) SetLink(from, to raft.NodeID, l Link) bool {
 	return true
 }
 
-// SetClientLink changes all links between clients and nodes, and those to come.
+// SetClientLink changes the settings of all current and future client links.
 func (w *World) SetClientLink(l Link) {
 	w.mark(Event{Kind: EventLink, Link: l})
 	w.config.ClientLink = l

@@ -7,9 +7,9 @@ import (
 	"raftsim/raft"
 )
 
-// HeldUp is until when what has ended may still hold up these nodes and the links among them: messages that were sent over a slow
-// link, which later ones do not overtake; syncs that a slow disk has to finish before others; timers that were armed to be
-// late; clocks that were set back. It is in the past when nothing does. Nodes that there are not are passed over.
+// HeldUp returns the time until which past faults may still delay the given nodes: through messages queued on a slow
+// link, syncs queued on a slow disk, delayed timers, or clocks that were set back. The time is in the past if no delay
+// remains. Unknown nodes are ignored.
 func (w *World) HeldUp(ids []raft.NodeID) time.Duration {
 	until := time.Duration(0)
 	for _, id := range ids {
@@ -37,8 +37,8 @@ func (n *node) left(until time.Duration) time.Duration {
 	return scaled(until-n.world.now, uint64(million+n.clock.drift), million, true)
 }
 
-// Wake has the timers of a node fire that wait for a clock which was set back, as if they had been armed by a clock that nobody sets. From
-// then on the clock is no reason for the node to wait. It returns false when there was nothing to wake.
+// Wake fires the node's timers that a backward clock jump has delayed, as if they used a monotonic clock. It returns
+// false if there are none.
 func (w *World) Wake(id raft.NodeID) bool {
 	n := w.node(id)
 	if n == nil || n.behind <= w.now {

@@ -6,22 +6,22 @@ import (
 	"raftsim/raft"
 )
 
-// Hold keeps what one node sends from arriving at another, what is on its way included, until [World.Undo]: then all of it arrives
-// at once, in the order in which it would have. What is lost on the way stays lost. The other direction stays as it is. It is none of the
-// cuts that [World.Heal] and [World.Mend] undo.
+// Hold queues messages from one node to another, including those in flight, until [World.Undo] delivers them together
+// and in order. Loss still applies, and the reverse direction is unaffected. [World.Heal] and [World.Mend] do not
+// release a hold.
 func (w *World) Hold(from, to raft.NodeID) CutID {
 	w.mark(Event{Kind: EventHold, From: from, Node: to})
 	return w.sever(cut{from: from, to: to, hold: true})
 }
 
-// HoldSome is [World.Hold] for the messages with one of these names alone, which blanks separate.
+// HoldSome is like [World.Hold] but affects only messages in a space-separated list of names.
 func (w *World) HoldSome(from, to raft.NodeID, names string) CutID {
 	w.mark(Event{Kind: EventHold, From: from, Node: to})
 	w.mixText(names)
 	return w.sever(cut{from: from, to: to, hold: true, names: names})
 }
 
-// Held is how many messages from one node to another have been held since the world began.
+// Held returns the total number of messages held from one node to another.
 func (w *World) Held(from, to raft.NodeID) uint64 {
 	if w.node(from) == nil || w.node(to) == nil || from == to {
 		return 0

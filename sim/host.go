@@ -7,11 +7,11 @@ import (
 	"raftsim/raft/kv"
 )
 
-// Host is a client's program. It reaches nodes over the world's client links.
+// Host is a simulated client. It reaches nodes over the client links.
 type Host interface {
-	// Answered hands over a node's response, which is not kept.
+	// Answered handles a response, and must not retain it.
 	Answered(from raft.NodeID, r *Response)
-	// Wake comes at the time asked for with [World.WakeAt].
+	// Wake is called at the time set with [World.WakeAt].
 	Wake()
 }
 
@@ -93,8 +93,8 @@ func (w *World) HostDraw(c ClientID, purpose string, n uint64) uint64 {
 	return h.streams.draw(purpose, n)
 }
 
-// WakeAt has a client's Wake called at a time, or at the current time when it has passed. A client has one alarm: this
-// replaces what it was set to. Without such a client it does nothing.
+// WakeAt sets or resets a client's single timer. A time in the past fires at the current time. Unknown clients are
+// ignored.
 func (w *World) WakeAt(c ClientID, at time.Duration) {
 	if h := w.host(c); h != nil {
 		w.arm(&h.alarm, at, queuedWake.of(uint16(c), 0))

@@ -17,8 +17,8 @@ type order struct {
 	cause     EventID
 }
 
-// FireTimer fires a node's timer as an event at the current time, instead of when it is armed for and even when it is not.
-// It returns false when the node is not up or a process has no such timer.
+// FireTimer forces a node's timer to fire at the current time, whether or not it is set. It returns false if the node
+// is down or the timer ID is invalid.
 func (w *World) FireTimer(id raft.NodeID, t TimerID) bool {
 	n := w.node(id)
 	if n == nil || n.process == nil || t >= replica.Timers {
@@ -29,8 +29,8 @@ func (w *World) FireTimer(id raft.NodeID, t TimerID) bool {
 	return true
 }
 
-// SetTimeouts hands a node's process new timeouts, as an event at the current time. The process forgets them with a
-// crash. It returns false when the node is not up or its process is no [Tunable].
+// SetTimeouts delivers new timeouts to a process at the current time. They do not survive a crash. It returns false if
+// the node is down or not [Tunable].
 func (w *World) SetTimeouts(id raft.NodeID, t Timeouts) bool {
 	if !can[Tunable](w, id) {
 		return false
@@ -47,8 +47,8 @@ func (w *World) Transfer(id, to raft.NodeID) bool {
 	return w.order(id, order{kind: EventTransfer, successor: to})
 }
 
-// Reconfigure asks a node's process to change who is a member, as an event at the current time. It keeps change.
-// It returns false when the node is not up or its process is not [Reconfigurable].
+// Reconfigure requests a membership change at the current time, and retains change. It returns false if the node is
+// down or not [Reconfigurable].
 func (w *World) Reconfigure(id raft.NodeID, change *Change) bool {
 	if !can[Reconfigurable](w, id) {
 		return false

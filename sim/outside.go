@@ -6,10 +6,9 @@ import (
 	"raftsim/raft"
 )
 
-// Enter is for a process that stands for one outside of the world, as a proxy does: f has it do what the other has done by now, as an
-// event of its own at the world's time. A pause does not hold it up, since what it tells happened before. What comes
-// from outside no seed decides: such a world does not play twice the same. It returns false when the
-// node is not up or the world was stopped, and panics when called while an event is handled.
+// Enter runs f as an event of a node that mirrors an external process. It runs even if the node is paused, because the
+// external action has already happened. A simulation that uses Enter is not deterministic. It returns false if the node
+// is down or the simulation has stopped, and panics if called during an event.
 func (w *World) Enter(id raft.NodeID, f func()) bool {
 	n := w.node(id)
 	if w.stopped || n == nil || n.process == nil {
@@ -30,8 +29,8 @@ func (w *World) Enter(id raft.NodeID, f func()) bool {
 	return true
 }
 
-// Next is the time of the next event, or of one that may prove to be none; false when nothing is to come.
+// Next returns the time of the next queued event, which may have been cancelled, or false if the queue is empty.
 func (w *World) Next() (time.Duration, bool) { return w.queue.next() }
 
-// Stopped says whether the world has ended: no event is handled any more.
+// Stopped reports whether the simulation has ended.
 func (w *World) Stopped() bool { return w.stopped }

@@ -210,7 +210,8 @@ func giveBack(p Process) {
 	}
 }
 
-// Close closes the processes that are up, as far as they are [io.Closer]s. A crash does it to one of them. The world is not run any more.
+// Close closes every running process that implements [io.Closer], as a crash would. The simulation must not be run
+// afterwards.
 func (w *World) Close() {
 	w.stopped = true
 	for _, n := range w.nodes {

@@ -45,11 +45,11 @@ func (f streamFamily) stream(o owner) stream {
 	return s
 }
 
-// Stream is a sequence of random numbers for those outside of a world, who draw what a world is to be. It is no part
-// of any world's streams, whatever their seeds and purposes.
+// Stream is a deterministic random number stream for scenario generators. It is independent of all streams inside a
+// simulation.
 type Stream struct{ s stream }
 
-// NewStream returns the stream of a seed for a purpose: the same for the same two, on any machine.
+// NewStream returns the stream for a seed and purpose. It is identical on every machine.
 func NewStream(seed uint64, purpose string) *Stream {
 	return &Stream{newStream(seed, ofOutside, purpose)}
 }

@@ -7,18 +7,18 @@ import (
 	"raftsim/raft"
 )
 
-// Timers says how a node's timers miss their time. By how much is drawn whenever one is armed.
+// Timers configures a node's timer jitter, which is sampled each time a timer is set.
 type Timers struct {
-	// Late is how much later than armed for a timer fires, Early how much earlier; it still waits for half of the time at least.
+	// Late delays a timer, and Early advances it by at most half of its duration.
 	Late, Early Range
 }
 
-// String says it as traces do.
+// String formats the settings for traces.
 func (t Timers) String() string {
 	return fmt.Sprintf("late by %v..%v, early by %v..%v", t.Late.Min, t.Late.Max, t.Early.Min, t.Early.Max)
 }
 
-// SetTimers changes how the timers of a node that are armed from now on miss their time. It returns false when there is no such node.
+// SetTimers changes the jitter of timers that a node sets from now on. It returns false if the node does not exist.
 func (w *World) SetTimers(id raft.NodeID, t Timers) bool {
 	n := w.node(id)
 	if n == nil {

@@ -8,13 +8,13 @@ import (
 	"raftsim/raft"
 )
 
-// MaxNodes and MaxHosts are how many nodes and clients a world holds at most.
+// MaxNodes and MaxHosts limit the nodes and clients in a simulation.
 const (
 	MaxNodes = 99
 	MaxHosts = math.MaxUint16
 )
 
-// World is a cluster, its network, disks and clients, and their time. It is used from one goroutine.
+// World is one simulation: nodes, network, disks, clients and virtual time. It is not safe for concurrent use.
 type World struct {
 	now time.Duration
 	// event numbers the events so far. cause is the one under way, 0 between events.
@@ -66,7 +66,7 @@ type script struct {
 	cause EventID
 }
 
-// New makes a world at time 0 with nobody in it.
+// New returns an empty simulation at time 0.
 func New(c Config) *World {
 	w := &World{
 		config:    c,
@@ -90,7 +90,7 @@ func (w *World) AddNode(boot Boot) raft.NodeID {
 	return id
 }
 
-// AddAbsent adds a node like [World.AddNode], and leaves it to [World.Restart] to boot it for the first time.
+// AddAbsent is like [World.AddNode], but the node stays down until [World.Restart] boots it.
 func (w *World) AddAbsent(boot Boot) raft.NodeID {
 	if len(w.nodes) == MaxNodes {
 		return raft.None
@@ -105,8 +105,8 @@ func (w *World) AddAbsent(boot Boot) raft.NodeID {
 	return id
 }
 
-// Step handles the next event. It returns false when none is left, the world has been stopped, or
-// the event ended it. It panics when called while an event is handled.
+// Step handles the next event. It returns false if none remains or the simulation has ended. It panics if called during
+// an event.
 func (w *World) Step() bool {
 	if w.stopped {
 		return false
@@ -129,9 +129,8 @@ func (w *World) Step() bool {
 	}
 }
 
-// RunUntil handles every event up to t, those at t included. Now is t afterwards,
-// unless the world was stopped. A t that has passed does nothing. It panics when called while an
-// event is handled.
+// RunUntil handles all events up to and including time t and advances the clock to t, unless the simulation stops
+// first. It does nothing if t has passed, and panics if called during an event.
 func (w *World) RunUntil(t time.Duration) {
 	if w.stopped || t < w.now {
 		return
@@ -154,7 +153,7 @@ func (w *World) RunUntil(t time.Duration) {
 	w.now = t
 }
 
-// Stop ends the world: no event is handled after the one under way.
+// Stop ends the simulation after the current event.
 func (w *World) Stop() { w.stopped = true }
 
 func (w *World) enter() {
@@ -187,22 +186,22 @@ func (w *World) fail(f Failure) {
 	}
 }
 
-// Failure returns what ended the world before its time, or nil.
+// Failure returns the reason the simulation ended early, or nil.
 func (w *World) Failure() *Failure { return w.failure }
 
-// Now is the virtual time since the world began.
+// Now returns the current virtual time.
 func (w *World) Now() time.Duration { return w.now }
 
-// Event is the id of the event under way, or of the last one, and so the number of events so far.
+// Event returns the ID of the current or most recent event, which is also the event count.
 func (w *World) Event() EventID { return w.event }
 
-// Fingerprint is a hash over all events so far. Two runs that differ have, all but certainly, different ones.
+// Fingerprint returns a hash of all events so far.
 func (w *World) Fingerprint() uint64 { return uint64(w.print) }
 
 // Mix adds x to the fingerprint.
 func (w *World) Mix(x uint64) { w.print.mix(x) }
 
-// Counters returns the world's counters, which change as it runs.
+// Counters returns the live counters.
 func (w *World) Counters() *Counters { return &w.counters }
 
 // At runs f as an event at time t, or at the current time when t has passed.
@@ -214,10 +213,10 @@ func (w *World) At(t time.Duration, f func()) {
 	w.queue.push(max(t, w.now), queuedScript.of(0, ref))
 }
 
-// Draw returns a number in [0,n) from the world's own stream of that name, 0 when n is 0.
+// Draw returns a random number in [0,n) from the named global stream, or 0 if n is 0.
 func (w *World) Draw(purpose string, n uint64) uint64 { return w.streams.draw(purpose, n) }
 
-// Nodes is how many nodes were added.
+// Nodes returns the number of nodes.
 func (w *World) Nodes() int { return len(w.nodes) }
 
 // Process returns the process of a node that is up, else nil.
@@ -228,16 +227,16 @@ func (w *World) Process(id raft.NodeID) Process {
 	return nil
 }
 
-// Up says whether a node has booted and has not stopped since. A paused node is up.
+// Up reports whether a node is running or paused.
 func (w *World) Up(id raft.NodeID) bool { return w.Process(id) != nil }
 
-// Paused says whether a node is up and paused.
+// Paused reports whether a node is paused.
 func (w *World) Paused(id raft.NodeID) bool {
 	n := w.node(id)
 	return n != nil && n.paused
 }
 
-// Boots is how often a node has begun to boot.
+// Boots returns the number of a node's boot attempts.
 func (w *World) Boots(id raft.NodeID) uint32 {
 	if n := w.node(id); n != nil {
 		return n.boots

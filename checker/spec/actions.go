@@ -1,19 +1,18 @@
 package spec
 
-// Action is one of the relation's.
+// Action is one action of the next-state relation.
 type Action struct {
-	// Name is that of raft.tla, where there is one.
+	// Name matches raft.tla, if the action exists there.
 	Name string
-	// Each makes next every state in turn that the action leads to from s, and calls yield, with the server whose
-	// action it is and the other one that is concerned, if any. Whether next is within bounds is not asked here, only
-	// that a log has room.
+	// Each sets next to each successor of s in turn and calls yield with the acting server and its peer, if any. It
+	// checks log capacity but no other bounds.
 	Each func(s, next *State, b *Bounds, yield Yield)
 }
 
-// Yield is told whose action has led to the next state.
+// Yield receives the servers involved in a transition.
 type Yield func(i, j Node)
 
-// Actions are all there are. The caller owns the slice.
+// Actions returns all actions. The caller owns the slice.
 func Actions() []Action {
 	return []Action{
 		{"Restart", perServer(Restart)},
@@ -96,7 +95,7 @@ func perMessage(do ofMessage) func(s, next *State, b *Bounds, yield Yield) {
 	}
 }
 
-// Restart has a server start again from its disk. What it promised a leader it keeps.
+// Restart restarts a server from its disk. The server still honors any lease.
 func Restart(s *State, b *Bounds, i Node) bool {
 	if b.Restarts == 0 {
 		return false
@@ -108,7 +107,7 @@ func Restart(s *State, b *Bounds, i Node) bool {
 	return true
 }
 
-// Persist writes all a server has.
+// Persist makes a server's state durable.
 func Persist(s *State, _ *Bounds, i Node) bool {
 	v := s.At(i)
 	was := v.Disk
@@ -129,7 +128,7 @@ func follow(v *Server) {
 	v.Noted, v.Round, v.Confirmed = Inquiry{}, 0, [MaxServers]Round{}
 }
 
-// Timeout has a server that may decide something stand for election in a new term.
+// Timeout makes a voter campaign in a new term.
 func Timeout(s *State, b *Bounds, i Node) bool {
 	v := s.At(i)
 	c := s.Configuration(i)
@@ -142,7 +141,7 @@ func Timeout(s *State, b *Bounds, i Node) bool {
 	return true
 }
 
-// StepDown has a server give up what it is in its term.
+// StepDown makes a server a follower in its current term.
 func StepDown(s *State, b *Bounds, i Node) bool {
 	v := s.At(i)
 	if !b.StepDowns || v.Role == Follower {
@@ -152,7 +151,7 @@ func StepDown(s *State, b *Bounds, i Node) bool {
 	return true
 }
 
-// UpdateTerm has a server enter a later term, which another is in or a message is of.
+// UpdateTerm advances a server to a higher term found in another server or a message.
 func UpdateTerm(s *State, b *Bounds, i Node, term Term) bool {
 	v := s.At(i)
 	if term <= v.Term {
@@ -184,7 +183,7 @@ func eachTerm(s, next *State, b *Bounds, yield Yield) {
 	}
 }
 
-// DropStaleResponse is to receive an answer of an earlier term: nothing happens.
+// DropStaleResponse ignores a response from an earlier term.
 func DropStaleResponse(s *State, _ *Bounds, m Message) bool {
 	return (m.Kind == RequestVoteResponse || m.Kind == AppendEntriesResponse) && m.Term < s.At(m.To).Term
 }

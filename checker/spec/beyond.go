@@ -1,6 +1,6 @@
 package spec
 
-// TakeSnapshot has a server drop the log it has committed, for a snapshot (Raft paper §7). That is on the disk first.
+// TakeSnapshot replaces a server's committed log with a durable snapshot (Raft paper §7).
 func TakeSnapshot(s *State, b *Bounds, i Node) bool {
 	v := s.At(i)
 	if !b.Snapshots || v.Commit <= v.Base || v.Commit > v.Disk.Log.Len || !v.Disk.Log.Holds(&v.Log, v.Commit) {
@@ -11,7 +11,7 @@ func TakeSnapshot(s *State, b *Bounds, i Node) bool {
 	return true
 }
 
-// InstallSnapshot has a leader send its snapshot.
+// InstallSnapshot sends the leader's snapshot.
 func InstallSnapshot(s *State, b *Bounds, i, j Node) bool {
 	v := s.At(i)
 	if !b.Snapshots || v.Role != Leader || v.Base == 0 {
@@ -20,8 +20,8 @@ func InstallSnapshot(s *State, b *Bounds, i, j Node) bool {
 	return s.send(Message{Kind: InstallSnapshotRequest, From: i, To: j, Term: v.Term, Index: v.Base, LogTerm: v.Log.At(v.Base).Term})
 }
 
-// HandleInstallSnapshotRequest commits what a snapshot stands for. It takes the place of the log, unless that holds its last entry
-// (Raft paper Figure 13).
+// HandleInstallSnapshotRequest commits the entries that a snapshot covers. It replaces the log unless the log contains
+// the snapshot's last entry (Raft paper Figure 13).
 func HandleInstallSnapshotRequest(s *State, b *Bounds, m Message) bool {
 	v := s.At(m.To)
 	if m.Kind != InstallSnapshotRequest || m.Term != v.Term || v.Role == Leader {
@@ -38,9 +38,9 @@ func HandleInstallSnapshotRequest(s *State, b *Bounds, m Message) bool {
 	return acknowledge(s, m.To, m.From, m.Index)
 }
 
-// ChangeConfiguration has a leader append a configuration: the one before is committed and not joint, and an entry of its
-// own term is (Ongaro, "bug in single-server membership changes", 2015). More than one voter at a time come and go by way
-// of a joint one (Raft paper §6).
+// ChangeConfiguration appends a configuration at the leader. The previous configuration must be committed and not
+// joint, and an entry of the current term must be committed (Ongaro, "bug in single-server membership changes", 2015).
+// Changes of several voters use joint consensus (Raft paper §6).
 func ChangeConfiguration(s *State, b *Bounds, i Node, voters Set) bool {
 	v := s.At(i)
 	c, at := s.latest(&v.Log, v.Log.Len)
@@ -67,7 +67,7 @@ func eachConfiguration(s, next *State, b *Bounds, yield Yield) {
 	}
 }
 
-// LeaveJoint has a leader append the configuration that a joint one leads to, once that is committed.
+// LeaveJoint appends the new configuration once the joint configuration is committed.
 func LeaveJoint(s *State, b *Bounds, i Node) bool {
 	v := s.At(i)
 	c, at := s.latest(&v.Log, v.Log.Len)

@@ -7,26 +7,26 @@ import (
 
 // Bounds keep a search finite. A step that leads beyond them is not taken.
 type Bounds struct {
-	// Servers is how many there are, 1 to MaxServers; Voters are those the cluster begins with, all when empty.
+	// Servers is the cluster size, from 1 to MaxServers. Voters is the initial voter set; empty means all servers.
 	Servers int
 	Voters  Set
 	// Terms, Entries and Messages bound the highest term, the entries of a log, and the different messages ever sent.
 	Terms    Term
 	Entries  Index
 	Messages int
-	// Restarts bounds how often servers restart, all told.
+	// Restarts limits the total number of restarts.
 	Restarts int
-	// Prompt has everything on the disk at once, as in raft.tla.
+	// Prompt makes every write durable immediately, as in raft.tla.
 	Prompt bool
-	// StepDowns has servers give up by themselves.
+	// StepDowns enables the StepDown action.
 	StepDowns bool
-	// Snapshots has them taken.
+	// Snapshots enables snapshots.
 	Snapshots bool
-	// Reads is how many are asked for, and for how many a leader may find an index in its term, up to MaxReads.
+	// Reads limits the read requests, and the read rounds per term, up to MaxReads.
 	Reads int
-	// Leases has who hears from a leader promise to elect no other for a while.
+	// Leases enables leader leases.
 	Leases bool
-	// Configurations are those that leaders may change to.
+	// Configurations lists the configurations that leaders may propose.
 	Configurations []Set
 }
 
@@ -48,7 +48,7 @@ func (b *Bounds) allow(s *State) bool {
 	return true
 }
 
-// Init is the state a search begins in.
+// Init returns the initial state.
 func Init(b *Bounds) State {
 	var s State
 	s.Initial.Voters = b.Voters
@@ -58,7 +58,7 @@ func Init(b *Bounds) State {
 	return s
 }
 
-// String tells the bounds in words.
+// String describes the bounds.
 func (b *Bounds) String() string {
 	count := func(n int, one string) string {
 		if n == 1 {

@@ -1,6 +1,6 @@
 package spec
 
-// RequestVote has a candidate ask another server for its vote. Its own is on its disk: one that forgot it could ask again in
+// RequestVote sends a vote request. The candidate's own vote must be durable, or it could restart and campaign again in
 // the same term with a shorter log.
 func RequestVote(s *State, _ *Bounds, i, j Node) bool {
 	v := s.At(i)
@@ -14,7 +14,7 @@ func RequestVote(s *State, _ *Bounds, i, j Node) bool {
 // votedOnDisk says whether a server's vote in its term is on its disk.
 func votedOnDisk(v *Server, whom Node) bool { return v.Disk.Term == v.Term && v.Disk.Vote == whom }
 
-// HandleRequestVoteRequest gives the vote, if it can be given, and answers once it is on the disk.
+// HandleRequestVoteRequest grants the vote if allowed, and replies once it is durable.
 func HandleRequestVoteRequest(s *State, b *Bounds, m Message) bool {
 	v := s.At(m.To)
 	if m.Kind != RequestVoteRequest || !MayVote(m.Term, v.Term, v.Vote, Nobody, m.From) ||
@@ -36,7 +36,7 @@ func HandleRequestVoteResponse(s *State, _ *Bounds, m Message) bool {
 	return true
 }
 
-// BecomeLeader has a candidate lead that a majority voted for, itself included once that is on its disk.
+// BecomeLeader makes a candidate with a majority the leader. Its own vote counts once it is durable.
 func BecomeLeader(s *State, _ *Bounds, i Node) bool {
 	v := s.At(i)
 	votes := v.Granted

@@ -5,9 +5,9 @@ import (
 	"strings"
 )
 
-// Follow takes steps of the relation from [Init] on, each named as in a trace, with or without blanks: "Timeout(n1) RequestVote(n1,n2)".
-// Of several terms, or messages, it is the highest or last; of several places that AppendEntries sends from, the first from
-// which it has not sent. A step that cannot be taken is an error.
+// Follow executes steps from [Init], written as in a trace with optional spaces: "Timeout(n1) RequestVote(n1,n2)". An
+// ambiguous step uses the highest term, the latest message, or the first unsent log position. A step that is not
+// enabled is an error.
 func Follow(b *Bounds, actions []Action, steps string) (State, error) {
 	s := Init(b)
 	for step := range strings.SplitAfterSeq(strings.ReplaceAll(steps, " ", ""), ")") {

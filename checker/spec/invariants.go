@@ -2,16 +2,16 @@ package spec
 
 import "fmt"
 
-// Invariant is what has to hold in every state, or of every step.
+// Invariant is a property of every state or every transition.
 type Invariant struct {
 	Name string
-	// State says what is wrong with a state, "" for nothing; nil when the invariant is about steps.
+	// State describes a state's violation, or returns "". It is nil for a transition property.
 	State func(s *State) string
-	// Step says what is wrong with a step.
+	// Step describes a transition's violation, or returns "".
 	Step func(was, is *State) string
 }
 
-// Invariants are those of Figure 3 of the Raft paper first. The caller owns the slice.
+// Invariants returns all invariants, starting with those in Figure 3 of the Raft paper. The caller owns the slice.
 func Invariants() []Invariant {
 	return []Invariant{
 		{Name: "ElectionSafety", State: electionSafety},

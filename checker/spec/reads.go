@@ -2,7 +2,7 @@ package spec
 
 // Reads that leave no entry in the log (dissertation §6.4), and leases (§6.4.1). raft.tla has neither.
 
-// ReadRequest has a client ask a server for a read.
+// ReadRequest delivers a client's read to a server.
 func ReadRequest(s *State, b *Bounds, i Node) bool {
 	v := s.At(i)
 	if int(s.Reads) >= b.Reads || v.Read.ID != 0 {
@@ -13,13 +13,13 @@ func ReadRequest(s *State, b *Bounds, i Node) bool {
 	return true
 }
 
-// ReadIndex has a leader note its commit index for a read of its own, and begin a round of heartbeats.
+// ReadIndex records the leader's commit index for a local read and starts a heartbeat round.
 func ReadIndex(s *State, b *Bounds, i Node) bool {
 	r := &s.At(i).Read
 	return r.ID != 0 && !r.Known && note(s, b, i, i, r.ID)
 }
 
-// RequestReadIndex has a server ask another at which index a read may be made.
+// RequestReadIndex asks another server for a read index.
 func RequestReadIndex(s *State, _ *Bounds, i, j Node) bool {
 	v := s.At(i)
 	if v.Role == Leader || v.Read.ID == 0 || v.Read.Known {
@@ -28,7 +28,7 @@ func RequestReadIndex(s *State, _ *Bounds, i, j Node) bool {
 	return s.send(Message{Kind: ReadIndexRequest, From: i, To: j, Read: v.Read.ID})
 }
 
-// HandleReadIndexRequest has a leader do for another server's read what ReadIndex does for its own.
+// HandleReadIndexRequest is like ReadIndex, for another server's read.
 func HandleReadIndexRequest(s *State, b *Bounds, m Message) bool {
 	return m.Kind == ReadIndexRequest && note(s, b, m.To, m.From, m.Read)
 }
@@ -44,8 +44,8 @@ func note(s *State, b *Bounds, i, from Node, id ReadID) bool {
 	return true
 }
 
-// ConfirmLeader has a server answer a heartbeat of its term's leader, be it of the last round or of an earlier one. With leases it
-// promises to elect no other.
+// ConfirmLeader acknowledges a current or earlier heartbeat round of the term's leader. With leases, it also grants a
+// lease.
 func ConfirmLeader(s *State, b *Bounds, j, leader Node, round Round) bool {
 	v, l := s.At(j), s.At(leader)
 	if l.Role != Leader || l.Term != v.Term || round > l.Round {
@@ -69,7 +69,7 @@ func eachRound(s, next *State, b *Bounds, yield Yield) {
 	}
 }
 
-// HandleConfirmLeaderResponse learns that another server was in the leader's term after a round was begun.
+// HandleConfirmLeaderResponse records the acknowledgement of a heartbeat round.
 func HandleConfirmLeaderResponse(s *State, _ *Bounds, m Message) bool {
 	v := s.At(m.To)
 	if m.Kind != ConfirmLeaderResponse || m.Term != v.Term || v.Role != Leader {
@@ -80,8 +80,7 @@ func HandleConfirmLeaderResponse(s *State, _ *Bounds, m Message) bool {
 	return true
 }
 
-// ConfirmRead has a leader say at which index a read may be made, now that a majority has answered the round it began for it, or a
-// later one.
+// ConfirmRead releases a read index once a majority has acknowledged its round or a later one.
 func ConfirmRead(s *State, b *Bounds, i Node) bool {
 	v := s.At(i)
 	acks := SetOf(i)
@@ -93,9 +92,8 @@ func ConfirmRead(s *State, b *Bounds, i Node) bool {
 	return v.Noted.From != Nobody && s.Configuration(i).Agree(acks) && tell(s, i)
 }
 
-// LeaseRead has a leader say so although nobody was asked, while a majority keeps to its promise. It cannot see that; what tells it
-// are clocks, of which there are none here: that its lease is over before any promise is that it rests on is for whoever
-// reckons with them.
+// LeaseRead releases a read index without a heartbeat round while a majority honors the lease. The model has no clocks;
+// an implementation must ensure that the leader's lease expires before the followers' leases.
 func LeaseRead(s *State, b *Bounds, i Node) bool {
 	return b.Leases && s.At(i).Noted.From != Nobody && s.Configuration(i).Agree(promised(s, i)) && tell(s, i)
 }
@@ -123,7 +121,7 @@ func tell(s *State, i Node) bool {
 	return true
 }
 
-// HandleReadIndexResponse learns at which index a read may be made, when it is the one that the server was asked for.
+// HandleReadIndexResponse accepts a read index if it matches the server's pending read.
 func HandleReadIndexResponse(s *State, _ *Bounds, m Message) bool {
 	return m.Kind == ReadIndexResponse && learn(s.At(m.To), m.Read, m.Index)
 }
@@ -136,7 +134,7 @@ func learn(v *Server, id ReadID, index Index) bool {
 	return true
 }
 
-// Apply has a state machine take in an entry.
+// Apply applies one entry to the state machine.
 func Apply(s *State, b *Bounds, i Node) bool {
 	v := s.At(i)
 	if b.Reads == 0 || v.applied() >= v.Commit {
@@ -149,7 +147,7 @@ func Apply(s *State, b *Bounds, i Node) bool {
 // applied is up to where a state machine is: what a snapshot stands for it holds.
 func (v *Server) applied() Index { return max(v.Applied, v.Base) }
 
-// ServeRead has a server answer its client, with what its state machine holds.
+// ServeRead responds to a read from the state machine.
 func ServeRead(s *State, _ *Bounds, i Node) bool {
 	r := &s.At(i).Read
 	return r.Known && MayServe(s.At(i).applied(), r.Index) && serve(s, i)
@@ -164,7 +162,7 @@ func serve(s *State, i Node) bool {
 	return true
 }
 
-// EndPromise has a server be free to elect another: its promise has run out, or the leader has let it go by handing over.
+// EndPromise releases a server from a lease, through expiry or a leadership transfer.
 func EndPromise(s *State, _ *Bounds, i Node) bool {
 	v := s.At(i)
 	was := v.Promise

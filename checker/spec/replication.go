@@ -1,6 +1,6 @@
 package spec
 
-// ClientRequest has a leader append an entry.
+// ClientRequest appends an entry at the leader.
 func ClientRequest(s *State, b *Bounds, i Node) bool { return appendOwn(s, b, i, Configuration{}) }
 
 // appendOwn appends an entry of a leader's own term.
@@ -14,7 +14,7 @@ func appendOwn(s *State, b *Bounds, i Node, c Configuration) bool {
 	return true
 }
 
-// AppendEntries has a leader send the entry after an index, or none when there is none. It need not be on its own disk
+// AppendEntries sends the entry after an index, or a heartbeat. The entry need not be durable at the leader
 // (dissertation §10.2.1).
 func AppendEntries(s *State, _ *Bounds, i, j Node, prev Index) bool {
 	v := s.At(i)
@@ -43,8 +43,8 @@ func eachPlace(s, next *State, b *Bounds, yield Yield) {
 	}
 }
 
-// HandleAppendEntriesRequest takes an entry of the term's leader into the log, if what comes before it is there, and
-// acknowledges it once that is on the disk.
+// HandleAppendEntriesRequest appends the leader's entry if the preceding entry matches, and acknowledges it once it is
+// durable.
 func HandleAppendEntriesRequest(s *State, b *Bounds, m Message) bool {
 	v := s.At(m.To)
 	if m.Kind != AppendEntriesRequest || m.Term != v.Term || v.Role == Leader {
@@ -80,7 +80,7 @@ func acknowledge(s *State, j, leader Node, match Index) bool {
 	return s.send(Message{Kind: AppendEntriesResponse, From: j, To: leader, Term: v.Term, Index: match})
 }
 
-// HandleAppendEntriesResponse learns how far another log is the leader's.
+// HandleAppendEntriesResponse updates a follower's match index.
 func HandleAppendEntriesResponse(s *State, _ *Bounds, m Message) bool {
 	v := s.At(m.To)
 	if m.Kind != AppendEntriesResponse || m.Term != v.Term || v.Role != Leader {
@@ -91,8 +91,7 @@ func HandleAppendEntriesResponse(s *State, _ *Bounds, m Message) bool {
 	return true
 }
 
-// AdvanceCommitIndex has a leader commit what a majority has on its disks, itself included, by way of an entry of its own
-// term.
+// AdvanceCommitIndex commits an entry of the leader's term that is durable on a majority.
 func AdvanceCommitIndex(s *State, b *Bounds, i Node) bool {
 	v := s.At(i)
 	if v.Role != Leader {

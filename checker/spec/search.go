@@ -2,29 +2,28 @@ package spec
 
 import "fmt"
 
-// Found is what a search came to.
+// Found is the result of a search.
 type Found struct {
-	// States is how many different ones there are, Steps how many lead from one to one, and Depth how many steps it
-	// takes to the farthest.
+	// States counts distinct states, and Steps transitions. Depth is the distance to the farthest state.
 	States, Steps, Depth int
-	// Taken is how many steps are of each action, in the order of the actions.
+	// Taken counts the transitions of each action, in action order.
 	Taken []int
 	// Violation is nil when every invariant holds.
 	Violation *Violation
 }
 
-// Violation is a state, or a step to it, of which an invariant does not hold.
+// Violation is a state or transition that violates an invariant.
 type Violation struct {
-	// Invariant is its name, Detail what is wrong.
+	// Invariant names the invariant, and Detail describes the violation.
 	Invariant, Detail string
-	// Trace is a shortest way there: the actions, in order.
+	// Trace is a shortest sequence of actions that reaches the violation.
 	Trace []string
-	// State is where it ends.
+	// State is the final state of the trace.
 	State State
 }
 
-// Search visits breadth-first every state that the actions lead to within the bounds, and asks the [Invariants] about each
-// state and step. It ends at the first violation. It keeps every state: about 450 bytes each.
+// Search explores all reachable states within the bounds, breadth-first, and checks the [Invariants]. It stops at the
+// first violation. It uses about 450 bytes per state.
 func Search(from State, b *Bounds, actions []Action) Found {
 	s := search{b: b, actions: actions, invariants: Invariants(), found: Found{Taken: make([]int, len(actions))}}
 	s.table = make([]uint32, 1<<12)

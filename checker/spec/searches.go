@@ -1,10 +1,10 @@
 package spec
 
-// Bounded is a search that is made again and again: the tests know how many states it finds.
+// Bounded is a predefined search whose state count is pinned by tests.
 type Bounded struct {
 	Name   string
 	Bounds Bounds
-	// Begin are the steps to where it begins, for [Follow]; "" is [Init].
+	// Begin lists the steps to the starting state, as for [Follow]; "" means [Init].
 	Begin string
 }
 
@@ -13,7 +13,7 @@ const oneRead = "Timeout(n1) RequestVote(n1,n2) UpdateTerm(n2) HandleRequestVote
 	"ClientRequest(n1) AppendEntries(n1,n2) HandleAppendEntriesRequest(n2,n1) HandleAppendEntriesResponse(n1,n2) AdvanceCommitIndex(n1) " +
 	"ReadRequest(n1) ReadIndex(n1) ConfirmLeader(n2,n1) "
 
-// Searches are those that take seconds, each of which visits all there is. Together they take every action. The caller owns the slice.
+// Searches returns exhaustive searches that take seconds and together cover every action. The caller owns the slice.
 func Searches() []Bounded {
 	return []Bounded{
 		{"elections-and-logs", Bounds{Servers: 3, Terms: 2, Entries: 1, Messages: 5, Prompt: true}, ""},
@@ -31,7 +31,7 @@ func Searches() []Bounded {
 	}
 }
 
-// LargeSearches look farther, which takes half a minute or so and a gigabyte. The caller owns the slice.
+// LargeSearches returns searches with larger bounds, which take about 30 seconds and 1 GB. The caller owns the slice.
 func LargeSearches() []Bounded {
 	return []Bounded{
 		{"many-restarts", Bounds{Servers: 3, Terms: 2, Entries: 1, Messages: 4, Restarts: 1}, ""},
@@ -39,7 +39,7 @@ func LargeSearches() []Bounded {
 	}
 }
 
-// Search makes the search.
+// Search runs the search.
 func (s *Bounded) Search() (Found, error) {
 	from, err := Follow(&s.Bounds, Actions(), s.Begin)
 	if err != nil {

@@ -5,7 +5,7 @@ import (
 	"math/bits"
 )
 
-// What a State has room for. Searches are far smaller yet.
+// Capacity limits of a State. Practical searches are much smaller.
 const (
 	MaxServers  = 4
 	MaxEntries  = 4
@@ -17,13 +17,13 @@ const (
 // Term numbers elections, from 1; servers begin in term 0.
 type Term uint8
 
-// Index is the place of an entry in a log, from 1.
+// Index is a log position, starting at 1.
 type Index uint8
 
-// Node is a server, from 1.
+// Node is a server ID, starting at 1.
 type Node uint8
 
-// Nobody is the Node of a vote that was not given.
+// Nobody is the zero Node, meaning no vote.
 const Nobody Node = 0
 
 // Set is a set of servers.
@@ -38,13 +38,13 @@ func SetOf(nodes ...Node) Set {
 	return s
 }
 
-// Has says whether a server is in the set.
+// Has reports whether a server is in the set.
 func (s Set) Has(n Node) bool { return s>>(n-1)&1 != 0 }
 
-// Len is how many there are in the set.
+// Len returns the size of the set.
 func (s Set) Len() int { return bits.OnesCount8(uint8(s)) }
 
-// Role is what a server is in its term.
+// Role is a server's role in its term.
 type Role uint8
 
 // The roles of raft.tla.
@@ -54,20 +54,20 @@ const (
 	Leader
 )
 
-// Configuration is who decides: a majority of Voters, and while it is joint one of Outgoing too.
+// Configuration defines a quorum: a majority of Voters and, if it is joint, also of Outgoing.
 type Configuration struct{ Voters, Outgoing Set }
 
-// Agree says whether those are a majority, and one of both while the configuration is joint.
+// Agree reports whether the servers form a quorum.
 func (c Configuration) Agree(yes Set) bool {
 	return Majority((yes&c.Voters).Len(), c.Voters.Len()) &&
 		(c.Outgoing == 0 || Majority((yes&c.Outgoing).Len(), c.Outgoing.Len()))
 }
 
-// Entry is one of a log.
+// Entry is a log entry.
 type Entry struct {
 	Term Term
-	// Configuration is zero in a client's entry. What value that holds does not matter: an entry that is written in a
-	// term at an index is written by the one leader of the term.
+	// Configuration is zero in a client entry. Client values are not modelled, because term and index identify an
+	// entry.
 	Configuration Configuration
 }
 
@@ -88,7 +88,7 @@ func (l *Log) At(i Index) Entry {
 // LastTerm is the term of the last entry, 0 when there is none.
 func (l *Log) LastTerm() Term { return l.At(l.Len).Term }
 
-// Append adds an entry; there must be room.
+// Append adds an entry. The log must not be full.
 func (l *Log) Append(e Entry) {
 	l.Entries[l.Len] = e
 	l.Len++
@@ -101,12 +101,12 @@ func (l *Log) Prefix(i Index) Log {
 	return p
 }
 
-// Holds says whether the log has all that another has up to an index.
+// Holds reports whether the log matches another up to an index.
 func (l *Log) Holds(other *Log, i Index) bool {
 	return l.Len >= i && other.Len >= i && l.Prefix(i) == other.Prefix(i)
 }
 
-// Disk is what a server has when it starts again.
+// Disk is a server's durable state.
 type Disk struct {
 	Term Term
 	Vote Node
@@ -117,45 +117,45 @@ type Disk struct {
 // ReadID numbers reads, from 1.
 type ReadID uint8
 
-// Round numbers a leader's rounds of heartbeats that are to show that it is still followed, from 1.
+// Round numbers a leader's read confirmation rounds, starting at 1.
 type Round uint8
 
 // Read is a read that a client has asked a server for; there is one at a time.
 type Read struct {
 	// ID is 0 when there is none.
 	ID ReadID
-	// Known says that the server knows at which Index it may be made.
+	// Known reports whether Index holds the read index.
 	Known bool
 	Index Index
-	// Floor is the last index that was committed anywhere when it was asked for. It is history.
+	// Floor is a history variable: the highest index committed anywhere when the read was requested.
 	Floor Index
 }
 
-// Inquiry is a read that a leader finds an index for; there is one at a time.
+// Inquiry is the read that a leader is currently confirming.
 type Inquiry struct {
-	// From is who was asked for the read, Nobody when there is none.
+	// From is the server that received the read, or Nobody if none is pending.
 	From Node
 	ID   ReadID
-	// Index is the leader's commit index when it took note, Round what it began then.
+	// Index is the leader's commit index when the request arrived, and Round the round it started.
 	Index Index
 	Round Round
 }
 
-// Missed is a read that did not see what it had to.
+// Missed describes a stale read.
 type Missed struct {
-	// Server is who served it, Nobody for none.
+	// Server served the read, or is Nobody if no read was stale.
 	Server Node
-	// Applied is what it saw, Committed what was committed when it was asked for.
+	// Applied is the index that the read saw, and Committed the commit index when it was requested.
 	Applied, Committed Index
 }
 
-// Server is what one server has, named as in raft.tla but for the article "current".
+// Server is one server's state. Fields are named as in raft.tla, without the prefix "current".
 type Server struct {
 	Term   Term
 	Role   Role
 	Vote   Node
 	Commit Index
-	// Base is up to where only a snapshot has the log.
+	// Base is the last compacted index.
 	Base Index
 	Log  Log
 	Disk Disk
@@ -164,18 +164,19 @@ type Server struct {
 	Granted Set
 	Match   [MaxServers]Index
 
-	// Applied is up to where the state machine has taken in the log, what only a snapshot has apart.
+	// Applied is the last index applied from the log, not counting snapshots.
 	Applied Index
 	Read    Read
-	// Noted is a leader's, and so are Round, the last it began, and Confirmed, by server the last it was answered.
+	// Noted is the leader's pending read. Round is its latest round, and Confirmed the latest round that each server
+	// acknowledged.
 	Noted     Inquiry
 	Round     Round
 	Confirmed [MaxServers]Round
-	// Promise is the term whose leader the server has promised to elect no other, 0 for none or when that is over.
+	// Promise is the term whose leader holds a lease from this server, or 0.
 	Promise Term
 }
 
-// Kind is what a message is.
+// Kind is a message type.
 type Kind uint8
 
 // Kinds of message. Refusals are not sent.
@@ -188,24 +189,24 @@ const (
 	InstallSnapshotRequest
 	ReadIndexRequest
 	ReadIndexResponse
-	// ConfirmLeaderResponse is what the answer to a heartbeat, whether its entries are taken or refused, says of the leader.
+	// ConfirmLeaderResponse is the part of a heartbeat reply that confirms leadership, whether or not the entries were
+	// accepted.
 	ConfirmLeaderResponse
 )
 
-// Message is one that was sent. Each is there once, however often it was sent.
+// Message is a sent message. Duplicates are stored once.
 type Message struct {
 	Kind     Kind
 	From, To Node
 	Term     Term
-	// Index and LogTerm are of the last entry of the candidate's log, of the entry before Entry, or of the last one of the
-	// snapshot. Of an AppendEntriesResponse, Index is up to where the log is the leader's, of a ReadIndexResponse where the
-	// read may be made.
+	// Index and LogTerm identify the candidate's last entry, the entry before Entry, or the snapshot's last entry.
+	// Index is the match index in an AppendEntriesResponse, and the read index in a ReadIndexResponse.
 	Index   Index
 	LogTerm Term
 	// Entry is zero when there is none.
 	Entry  Entry
 	Commit Index
-	// Read is what ReadIndexRequest and ReadIndexResponse are about, and Round that of a ConfirmLeaderResponse.
+	// Read identifies the read in ReadIndexRequest and ReadIndexResponse. Round is set in ConfirmLeaderResponse.
 	Read  ReadID
 	Round Round
 }
@@ -221,20 +222,20 @@ func (e Entry) key() uint64 {
 	return uint64(e.Term)<<8 | uint64(e.Configuration.Voters)<<4 | uint64(e.Configuration.Outgoing)
 }
 
-// State is all there is of a cluster. States that are == are the same.
+// State is the complete state of a cluster. States can be compared with ==.
 type State struct {
 	Servers [MaxServers]Server
-	// Sent are the messages, by key, of which there are Messages.
+	// Messages is the number of messages in Sent, which is sorted by key.
 	Messages uint8
 	Sent     [MaxMessages]Message
 	// Initial is the configuration before any entry changes it.
 	Initial Configuration
-	// Restarts and Reads count them.
+	// Restarts and Reads count restarts and read requests.
 	Restarts, Reads uint8
 
-	// Leaders, by term, are those who were elected in it; Committed is what any commit index has covered, and CommittedIn, by
-	// index from 1, the term of the first server whose did. Missed is the first read that did. They are history: no action looks
-	// at them, but that a snapshot's content is taken from Committed, and a read's Floor.
+	// Leaders, Committed, CommittedIn and Missed are history variables: the leaders of each term, all committed
+	// entries, the term in which each was first committed, and the first stale read. Actions use them only for snapshot
+	// contents and a read's Floor.
 	Leaders     [MaxTerm + 1]Set
 	Committed   Log
 	CommittedIn [MaxEntries]Term
@@ -244,7 +245,7 @@ type State struct {
 // At returns a server.
 func (s *State) At(n Node) *Server { return &s.Servers[n-1] }
 
-// Configuration is the one in force on a server: the latest in its log (dissertation §4.1).
+// Configuration returns a server's active configuration, the latest in its log (dissertation §4.1).
 func (s *State) Configuration(n Node) Configuration {
 	log := &s.At(n).Log
 	c, _ := s.latest(log, log.Len)

@@ -6,9 +6,9 @@ import (
 	"raftsim/raft"
 )
 
-// Clock is a leader's clock, which stamps what it proposes (Raft dissertation §6.3). It goes on from the time that the log tells, by as much as
-// passes on the node's own clock. What that shows does not matter, since nodes need not agree about it, and one that is set back holds the
-// leader's up no longer than that moment. The time between two leaders is not counted, so that a session is rather kept too long.
+// Clock timestamps a leader's proposals (Raft dissertation §6.3). It starts at the log's latest timestamp and advances
+// by locally elapsed time, so nodes need not have synchronized clocks, and a backward jump does not stall it. Time
+// without a leader is not counted, so sessions expire late rather than early.
 type Clock struct {
 	term raft.Term
 	// now was the leader's clock when the node's own clock showed own.
@@ -16,7 +16,7 @@ type Clock struct {
 	own time.Duration
 }
 
-// Read returns the time of the leader of a term, whose own clock shows own, and whose store is at the time that the log tells.
+// Read returns the timestamp for the leader of a term, given its local clock, own, and its store's latest timestamp.
 func (c *Clock) Read(term raft.Term, own time.Duration, log Time) Time {
 	if c.term != term {
 		*c = Clock{term: term, own: own}

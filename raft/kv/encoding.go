@@ -14,8 +14,8 @@ const (
 	MaxValue = 1 << 20
 )
 
-// MaxAppended is how long a value append makes at most, in bytes: one that still goes into an answer, so that whatever is
-// stored can be read. Replicas have to agree on it, so it is no setting; with another one a log means other values.
+// MaxAppended is the maximum size in bytes of a value built by appends, chosen so that any value fits in a response. It
+// is not configurable, because replicas with different limits would diverge.
 const MaxAppended = 8<<20 - 64<<10
 
 // A command is what stands in the log: an encoded request, or a leader's expiry of sessions.
@@ -45,8 +45,8 @@ const (
 	opMask       = 1<<versionShift - 1
 )
 
-// Validate tells why no store would take the request: a seq of 0, an unknown operation, a session of 0, a key that
-// is empty or above [MaxKey], a value or expected value above [MaxValue], or one of these where the operation has none.
+// Validate returns an error if the request has a zero Seq or Session, an unknown operation, a key that is empty or
+// exceeds [MaxKey], a value that exceeds [MaxValue], or a field that its operation does not use.
 func (r *Request) Validate() error {
 	switch {
 	case r.Op < Get || r.Op > Open:
@@ -77,12 +77,11 @@ func (r *Request) Validate() error {
 
 func (o Op) hasValue() bool { return o == Put || o == Append || o == CAS }
 
-// MaxOverhead is how many bytes a command takes at most beside the strings of its request.
+// MaxOverhead is the maximum size of an encoded command, excluding the request's strings.
 const MaxOverhead = 1 + 5*binary.MaxVarintLen64
 
-// Encode appends the request's command to dst and returns it, as append does; now is the clock of the leader that
-// proposes it. It keeps nothing of r. The request must pass [Request.Validate]; what Encode makes of
-// another one does not decode, or not to the same.
+// Encode appends the encoded request to dst and returns the result. now is the proposing leader's timestamp. The
+// request must pass [Request.Validate], or it will not decode correctly. Encode does not retain r.
 func Encode(dst []byte, r *Request, now Time) []byte {
 	dst = append(dst, version<<versionShift|byte(r.Op)&opMask)
 	dst = binary.AppendUvarint(dst, uint64(now))
@@ -113,18 +112,17 @@ func EncodeExpiry(dst []byte, e Expiry, now Time) []byte {
 	return binary.AppendUvarint(dst, e.Keep)
 }
 
-// Command is what [Decode] finds in a command.
+// Command is a decoded log command.
 type Command struct {
-	// Time is the clock of the leader that proposed it.
+	// Time is the proposing leader's timestamp.
 	Time Time
-	// Request is what a client asked for. Its Op is [Expire], and all else of it zero, when no client did.
+	// Request is the client's request. For an expiry command, Op is [Expire] and the other fields are zero.
 	Request Request
-	// Expiry is what a leader asked for.
+	// Expiry holds the parameters of an expiry command.
 	Expiry Expiry
 }
 
-// Decode reads a command back. It takes any bytes: what is not the encoding of a valid
-// request or of an expiry is an error that says where. What it returns keeps nothing of data.
+// Decode decodes a command. For malformed input it returns an error with the position. The result does not alias data.
 func Decode(data []byte) (Command, error) {
 	var c command
 	if err := c.parse(data); err != nil {

@@ -1,14 +1,14 @@
 package kv
 
-// SessionID names a client's session. There are two kinds. Those below [FirstOpened] are for clients to choose, each of them
-// once; they start at 1. The others are given out by the store, to who asks with [Open]: no identifier is given out twice.
+// SessionID identifies a client session. Clients may choose IDs from 1 up to, but excluding, [FirstOpened], each only
+// once. The store assigns unique higher IDs in response to [Open].
 type SessionID uint64
 
-// FirstOpened is where the identifiers begin that the store gives out. One of them is FirstOpened and the index of
-// the entry that opened it.
+// FirstOpened is the base of store-assigned session IDs. An ID is FirstOpened plus the index of the entry that opened
+// the session.
 const FirstOpened SessionID = 1 << 63
 
-// Op is what a request asks of the store.
+// Op is a store operation.
 type Op uint8
 
 // Operations of the store.
@@ -18,10 +18,10 @@ const (
 	Append
 	CAS
 	Delete
-	// Open opens a session. It has no session, key or value; its Seq only tells its answer from others. Sent twice it
-	// opens two sessions, of which the one that nobody uses expires.
+	// Open opens a session. The request has no session, key or value, and Seq only matches it to its response. A
+	// duplicate opens a second session, which eventually expires.
 	Open
-	// Expire is no operation of clients: a leader asks for it, see [Expiry].
+	// Expire is proposed by leaders, never by clients; see [Expiry].
 	Expire
 )
 
@@ -54,23 +54,22 @@ type Request struct {
 	Seq     uint64
 	Op      Op
 	Key     string
-	// Value is what put writes, append adds, and cas writes when Expect holds.
+	// Value is the value to put, append or swap in.
 	Value string
-	// Expect is the value cas demands; "" is a key that is not there.
+	// Expect is the value that cas compares with; "" matches an absent key.
 	Expect string
 }
 
-// Result is what an operation saw. Value is the key's value for get ("" when
-// the key is not there), and the value before the operation for cas, whose
-// Swapped says whether it wrote. Refused is of an append that wrote nothing, since the value would
-// have come to more than [MaxAppended] bytes. Other operations leave all zero.
+// Result is the result of an operation. For get, Value is the key's value, or "" if it is absent. For cas, Value is the
+// previous value and Swapped reports whether it was replaced. For append, Refused reports that the value would have
+// exceeded [MaxAppended]. Other operations leave it zero.
 type Result struct {
 	Value   string
 	Swapped bool
 	Refused bool
 }
 
-// Status is how the request of an operation that was executed ends: [Refused] or [OK].
+// Status returns the status of an executed operation: [Refused] or [OK].
 func (r *Result) Status() Status {
 	if r.Refused {
 		return Refused
@@ -78,23 +77,23 @@ func (r *Result) Status() Status {
 	return OK
 }
 
-// Status says how a request ended.
+// Status is the outcome of a request.
 type Status uint8
 
-// How a request ends.
+// Request outcomes.
 const (
-	// OK: the operation took effect, once; Result holds.
+	// OK: the operation took effect exactly once, and Result is valid.
 	OK Status = iota + 1
-	// NotLeader: the node did nothing; Response.Leader may know better.
+	// NotLeader: the request had no effect. Response.Leader may name the leader.
 	NotLeader
-	// Unknown: the node proposed the operation and lost it; it may or may not take effect.
+	// Unknown: the operation was proposed, and may or may not take effect.
 	Unknown
-	// Invalid: the request cannot be carried out by anyone; see [Request.Validate].
+	// Invalid: the request failed [Request.Validate].
 	Invalid
-	// Busy: the node did nothing, and may be able to when the same request is sent to it again later.
+	// Busy: the request had no effect and can be retried later.
 	Busy
-	// Expired: the store does not know the session, or does no longer. This request took no effect; whether the
-	// same one did before, nobody can tell any more. The client has to open another session.
+	// Expired: the session is unknown or has expired. This attempt had no effect, but an earlier one may have. The
+	// client must open a new session.
 	Expired
 	// Refused: the operation was executed, once, and wrote nothing; see [Result].Refused. Sent again it gets the same answer.
 	Refused

@@ -6,21 +6,20 @@ import (
 	"raftsim/raft"
 )
 
-// Time is the time that a log tells, in milliseconds (Raft dissertation §6.3). Each command carries the clock of the
-// leader that proposed it, and the time of a [Store] is the latest that it has applied: all replicas agree on it, and it never
-// goes back, whatever the clocks of the leaders do.
+// Time is a replicated timestamp in milliseconds (Raft dissertation §6.3). Each command carries its leader's timestamp,
+// and a [Store] keeps the highest it has applied. Store time is therefore monotonic and equal on all replicas.
 type Time uint64
 
-// ErrExpired says that the store does not know a command's session: it has expired, or never was one. The operation
-// takes no effect now; whether it did before is forgotten.
+// ErrExpired is returned if a command's session is unknown or has expired. The command has no effect, but an earlier
+// attempt may have had one.
 var ErrExpired = errors.New("kv: session has expired, or never was; open another one")
 
-// Expiry says which sessions are to go. It is a leader's command, so that replicas agree whatever each of them
-// is configured to, and it is the only thing that a session ends by.
+// Expiry selects sessions to drop. It is the only way a session ends. It is replicated as a command, so replicas agree
+// regardless of their own settings.
 type Expiry struct {
 	// Horizon drops the sessions last used before it.
 	Horizon Time
-	// Keep is how many sessions stay at most: those not used for longest go. 0 is for any number.
+	// Keep is the maximum number of sessions to keep; the least recently used are dropped. 0 means no limit.
 	Keep uint64
 }
 
@@ -123,13 +122,13 @@ func (s *Store) expire(e Expiry) (dropped int) {
 	return dropped
 }
 
-// Time is the latest that was applied.
+// Time returns the highest applied timestamp.
 func (s *Store) Time() Time { return s.time }
 
-// Sessions is how many sessions there are.
+// Sessions returns the number of sessions.
 func (s *Store) Sessions() int { return len(s.sessions) }
 
-// IdleSince is when the session was used that has not been used for longest. It is not ok when there is none.
+// IdleSince returns when the least recently used session was last used, or false if there are no sessions.
 func (s *Store) IdleSince() (at Time, ok bool) {
 	if s.oldest == nil {
 		return 0, false

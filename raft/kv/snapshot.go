@@ -34,17 +34,17 @@ import (
 // store of a million keys is brought into it in a fraction of the time that comparing them would take.
 const snapshotVersion = 1
 
-// Snapshot returns all that the store holds, for [Store.Restore]: what [Store.Bytes] returns, and the index of
-// the last command. Stores that hold the same at the same index have the same snapshot. It is the caller's, and never empty.
+// Snapshot serializes the store for [Store.Restore]: [Store.Bytes] plus the last applied index. The encoding is
+// canonical and never empty. The caller owns the result.
 func (s *Store) Snapshot() []byte {
 	out := make([]byte, 0, 1+binary.MaxVarintLen64+s.size())
 	out = binary.AppendUvarint(append(out, snapshotVersion), uint64(s.applied))
 	return s.appendTo(out)
 }
 
-// Bytes returns all that the store holds in one fixed form: the time, the keys with their values, and the sessions in the
-// order they were last used in, with the last seq and its result. Two stores hold the same exactly when their
-// Bytes are equal. The index of the last command is not part of it.
+// Bytes returns a canonical encoding of the store's time, keys and values, and sessions in LRU order with their last
+// sequence numbers and results. It excludes the applied index. Two stores have equal contents if and only if their
+// Bytes are equal.
 func (s *Store) Bytes() []byte {
 	return s.appendTo(append(make([]byte, 0, 1+s.size()), snapshotVersion))
 }
@@ -185,8 +185,8 @@ func appendText[T string | []byte](dst []byte, s T) []byte {
 	return append(binary.AppendUvarint(dst, uint64(len(s))), s...)
 }
 
-// Restore puts what a snapshot says in the place of all that the store holds. It takes any bytes: what [Store.Snapshot] would not
-// write is an error that says where, and changes nothing. It keeps nothing of data.
+// Restore replaces the store's contents with a snapshot. For malformed input it returns an error with the position and
+// changes nothing. It does not retain data.
 func (s *Store) Restore(data []byte) error {
 	// All of it is checked before anything is made of it, numbers of things that are not there among it.
 	r := reader{data: data}

@@ -7,18 +7,17 @@ import (
 	"raftsim/raft"
 )
 
-// ErrStale says that a command's session has gone on to a later one: the operation
-// takes no effect now, and its result, if it ever had one, is forgotten. Nobody waits for it any more.
+// ErrStale is returned if the session has already applied a later command. The stale command has no effect, and its
+// result is no longer stored.
 var ErrStale = errors.New("kv: session has gone on to a later operation")
 
-// Store is the replicated state machine: keys with values, and the sessions that
-// make a repeated operation take effect once (Raft dissertation §6.3). What it holds follows from the
-// commands applied and their order alone, so that replicas of one log agree byte for byte.
+// Store is the replicated state machine: a key-value map, and the client sessions that deduplicate retries (Raft
+// dissertation §6.3). Its contents depend only on the sequence of applied commands.
 //
-// A key that is not there and a key whose value is "" are the same: a put of ""
-// is a delete, and a cas that expects "" holds for a key that is not there.
+// An empty value is equivalent to an absent key: putting "" deletes the key, and a cas that expects "" matches an
+// absent key.
 //
-// A Store is for one goroutine.
+// A Store is not safe for concurrent use.
 type Store struct {
 	// values holds no empty value. Pointers let a put to a known key look it up once.
 	values map[string]*value
@@ -63,22 +62,22 @@ func NewStore() *Store {
 	return &Store{values: make(map[string]*value), sessions: make(map[SessionID]*session), appended: MaxAppended}
 }
 
-// LimitAppended has append make values of so many bytes at most, up to [MaxAppended], which it is for 0. It is for tests: replicas have to agree on it,
-// from their first command on.
+// LimitAppended lowers the size limit for appended values; 0 restores [MaxAppended]. It is meant for tests. All
+// replicas must use the same limit from their first command on.
 func (s *Store) LimitAppended(bytes int) {
 	if s.appended = MaxAppended; bytes > 0 {
 		s.appended = min(bytes, MaxAppended)
 	}
 }
 
-// Effect is what a command came to.
+// Effect is the outcome of applying a command.
 type Effect struct {
-	// Session and Seq name the operation. They are 0 when the command is of no session that the store knows.
+	// Session and Seq identify the operation. They are 0 if the command has no known session.
 	Session SessionID
 	Seq     uint64
-	// Result is what the operation saw when it took effect.
+	// Result is the result of the operation's first execution.
 	Result Result
-	// Repeat says that it had taken effect before, and did not again.
+	// Repeat reports whether the command was a duplicate and was not executed again.
 	Repeat bool
 	// Opened is the session that an [Open] opened.
 	Opened SessionID
@@ -86,22 +85,22 @@ type Effect struct {
 	Expired int
 }
 
-// Apply takes in the command at index of the log and returns what it came to. The command that a session applied last
-// returns the remembered result and takes no effect again; one before it is answered with [ErrStale], and an Effect
-// without a result. Gaps in a session's seq are allowed: a client may give up an operation. A session comes to be when it
-// is opened; one that its client chose, with its first command, as long as no session has expired yet. A command
-// of another session is answered with [ErrExpired].
+// Apply applies the command at a log index. A duplicate of the session's last command returns the cached result. An
+// older command returns [ErrStale] and an Effect without a result. Sequence numbers may have gaps, because clients may
+// abandon operations.
 //
-// Indexes grow from call to call; one that does not, and data that [Decode] would not take,
-// are errors. An error changes no key, and is the same on every replica.
-// Apply keeps nothing of data.
+// A session is created by [Open]. A session with a client-chosen ID is created by its first command, provided that no
+// session has expired yet. Commands of other sessions return [ErrExpired].
+//
+// It is an error if the index does not increase or data is malformed. Errors change no key and are identical on all
+// replicas. Apply does not retain data.
 func (s *Store) Apply(index raft.Index, data []byte) (Effect, error) {
 	var took Effect
 	err := s.ApplyTo(&took, index, data)
 	return took, err
 }
 
-// ApplyTo is [Store.Apply] with the Effect put into took, which is zero, without a copy.
+// ApplyTo is like [Store.Apply] but writes the Effect to took, which must be zero.
 func (s *Store) ApplyTo(took *Effect, index raft.Index, data []byte) error {
 	if index <= s.applied {
 		return fmt.Errorf("kv: index %d is applied already, the store is at %d", index, s.applied)
@@ -233,10 +232,10 @@ func (s *Store) written(v *value) {
 	}
 }
 
-// Len is how many keys have a value.
+// Len returns the number of keys.
 func (s *Store) Len() int { return len(s.keys) }
 
-// Get returns the value of a key, "" when there is none, outside of the log: it is of no session and leaves no trace.
+// Get returns a key's value, or "" if it is absent, without using the log or a session.
 func (s *Store) Get(key string) string {
 	if v := s.values[key]; v != nil {
 		return v.text.String()
@@ -244,8 +243,7 @@ func (s *Store) Get(key string) string {
 	return ""
 }
 
-// Lookup returns the result of an operation that was the last its session applied, and false for any
-// other: one not applied yet, or one that the session has gone on from.
+// Lookup returns the cached result of a session's last applied operation. It returns false for any other operation.
 func (s *Store) Lookup(id SessionID, seq uint64) (Result, bool) {
 	if client := s.session(id); client != nil && client.seq == seq {
 		return client.result, true
@@ -253,9 +251,8 @@ func (s *Store) Lookup(id SessionID, seq uint64) (Result, bool) {
 	return Result{}, false
 }
 
-// Digest is a checksum of what [Store.Bytes] returns, at a cost that grows with what has changed since it was last asked for, and not with
-// the store. Stores that differ in it hold different things; stores that agree
-// hold the same unless 64 bits met by chance, which Bytes can tell.
+// Digest returns a 64-bit hash of the contents that [Store.Bytes] encodes. It is incremental: the cost depends on the
+// changes since the previous call. Compare Bytes to rule out a collision.
 func (s *Store) Digest() uint64 {
 	s.sumKeys()
 	s.sumSessions()

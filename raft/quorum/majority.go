@@ -1,18 +1,16 @@
-// Package quorum knows majorities and nothing else: how many make one, and up to
-// which index one of them agrees.
+// Package quorum computes majority sizes and the index that a majority has reached.
 package quorum
 
 import "cmp"
 
-// Index is the place of an entry in the log; package raft calls it raft.Index.
+// Index is a log position, like raft.Index.
 type Index uint64
 
-// Majority is the smallest number of n voters that overlaps with every other
-// such number of them (Raft paper §5.2): n/2 + 1.
+// Majority returns the quorum size for n voters, n/2 + 1 (Raft paper §5.2).
 func Majority(n int) int { return n/2 + 1 }
 
-// Reached returns the highest value that a majority has reached, given how far each voter has; none when
-// there are no voters. It reorders values.
+// Reached returns the highest value that a majority has reached, given one value per voter, or none if there are no
+// voters. It reorders values.
 func Reached[T cmp.Ordered](values []T, none T) T {
 	// Insertion sort, falling: clusters are small and nearly always nearly sorted.
 	for i := 1; i < len(values); i++ {
@@ -28,6 +26,6 @@ func Reached[T cmp.Ordered](values []T, none T) T {
 	return values[Majority(len(values))-1]
 }
 
-// Committed returns the highest index that a majority has reached, given how far each
-// voter has (Raft paper §5.3). No voters have reached 0. It reorders match.
+// Committed returns the highest index that a majority has reached, given each voter's match index (Raft paper §5.3), or
+// 0 if there are no voters. It reorders match.
 func Committed(match []Index) Index { return Reached(match, 0) }

@@ -1,11 +1,9 @@
-// Package replica is a whole Raft node but for the outside world: the core of
-// package raft, the durable log of package wal, the snapshots of package snapshot and the store of package kv, made one
-// event-driven program. What is outside it reaches through one interface, [Env].
+// Package replica combines the consensus core (raft), the write-ahead log (wal), snapshots (snapshot) and the key-value
+// store (kv) into one event-driven node. All I/O goes through [Env].
 //
-// The simulator hosts a replica on virtual clocks, networks and disks that fail on
-// purpose, the server on real ones; nothing else differs, so that a fault found in one is
-// a fault of the other. To put another Raft under test, implement [Process].
+// The simulator implements Env with virtual clocks and faulty networks and disks, and the server with real ones. The
+// replica code is the same in both, so bugs found in simulation apply to the server. To test another Raft at this
+// level, implement [Process].
 //
-// A replica writes ahead: entries and votes go to its log first, and no message that
-// promises them leaves before the disk has said that they are there.
+// A replica sends a vote or an acknowledgement only after the corresponding write is durable.
 package replica

@@ -6,15 +6,15 @@ import (
 	"raftsim/raft"
 )
 
-// LostError says that a node has lost something that it had acknowledged. It must not take part under its name any more, since others
-// rely on what it said.
+// LostError reports that a node has lost acknowledged data. Other nodes rely on those acknowledgements, so it must not
+// continue as the same member.
 type LostError struct {
 	Node raft.NodeID
-	// Reason says what is missing, and how that is known.
+	// Reason describes the missing data and the evidence.
 	Reason string
 }
 
-// Error says what has happened and what to do.
+// Error describes the loss and how to recover.
 func (e *LostError) Error() string {
 	return fmt.Sprintf("%v has less than it acknowledged: wipe it and add it anew (%s)", e.Node, e.Reason)
 }

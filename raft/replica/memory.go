@@ -14,13 +14,14 @@ type Memory struct {
 	found []raft.Entry
 }
 
-// Reset makes the memory ready for the next simulation. Nothing of the last one may be used after it, except for answers to clients.
+// Reset prepares the memory for the next simulation. It invalidates all data from the previous one, except client
+// responses.
 func (m *Memory) Reset() {
 	m.core.Reset()
 	m.files.Reset()
 }
 
-// File returns an empty slice with room for n bytes of a file.
+// File returns an empty file buffer with capacity for n bytes.
 func (m *Memory) File(n int) []byte {
 	if m == nil {
 		return make([]byte, 0, n)

@@ -7,8 +7,8 @@ import (
 	"raftsim/raft/kv"
 )
 
-// Rebuild returns a store that holds what a snapshot does, nil for none, and has applied the entries after it, committed or not. It is
-// for a node that is to go on without the others, who alone would know what was committed.
+// Rebuild restores a store from a snapshot, which may be nil, and applies all later entries, committed or not. It is
+// meant for disaster recovery from a single node, where the commit index is unknown.
 func Rebuild(s *raft.Snapshot, entries []raft.Entry) (*kv.Store, error) {
 	store, from := kv.NewStore(), raft.Index(0)
 	if s != nil {

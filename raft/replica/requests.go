@@ -82,8 +82,9 @@ func (s *slab) make(need int) int {
 	return len(s.free)
 }
 
-// Request implements [Process]. A leader proposes the request, a read like a write, and answers once it
-// is applied; others say who leads, if they know. One that has too much to do, or hands over, says that it is busy. With [Options].ReadIndex a read leaves no entry, and any node serves it.
+// Request implements [Process]. The leader proposes the request, even a read, and responds once it is applied. It
+// responds with Busy when overloaded or transferring leadership. Other nodes redirect to the leader. With
+// [Options].ReadIndex, any node serves reads without a log entry.
 func (r *Replica) Request(client ClientID, q *kv.Request) {
 	if q.Validate() != nil {
 		r.reply(client, q.Session, q.Seq, kv.Invalid, kv.Result{})

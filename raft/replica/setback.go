@@ -52,7 +52,8 @@ func (r *Replica) keepArrived(s *raft.Snapshot) {
 	}
 }
 
-// SnapshotFailure is how many snapshots could not be written, and why the last could not, nil when one has been written since.
+// SnapshotFailure returns the number of failed snapshot writes and the last error. The error is nil if a later write
+// succeeded.
 func (r *Replica) SnapshotFailure() (failures int, err error) {
 	return r.setback.failures, r.setback.err
 }

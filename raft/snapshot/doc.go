@@ -1,33 +1,34 @@
-// Package snapshot keeps the snapshots of a Raft node on its disk (Raft paper §7): the newest durable one, and
-// the one that is being written.
+// Package snapshot stores a Raft node's snapshots (Raft paper §7). It keeps the newest durable snapshot and the one
+// being written.
 //
 // # Format
 //
-// A snapshot is one file, named after the last entry it stands for, beside the segments of package wal:
+// A snapshot is one file in the directory of package wal, named after the last index it covers:
 //
 //	00000000000000000042.snap
 //
-// Numbers are little-endian.
+// Integers are little-endian.
 //
 //	0      8         12        16      24     32              40       48         52       56
 //	+------+---------+---------+-------+------+---------------+--------+----------+--------+- ~ -+- ~ -+
-//	| magic| version | config  | index | term | configuration | data   | data sum | header | con-| data|
-//	|      | 1       | sum     |       |      | bytes         | bytes  |          | sum    | fig |     |
+//	| magic| version | config  | index | term | configuration | data   | data CRC | header | con-| data|
+//	|      | 1       | CRC     |       |      | bytes         | bytes  |          | CRC    | fig |     |
 //	+------+---------+---------+-------+------+---------------+--------+----------+--------+- ~ -+- ~ -+
 //
-// All sums are CRC32C; the header sum is of the 52 bytes before it.
+// All checksums are CRC32C. The header CRC covers the preceding 52 bytes.
 //
-// # Promise
+// # Guarantees
 //
-// A snapshot is written under a name that ends in .snap.tmp, synced, renamed, and the folder is synced: a file
-// that has the name of a snapshot is whole, wherever a crash came. One that is not is damage, and [Open] refuses it. Older
-// snapshots are removed once a newer one is durable; at the worst a crash brings one back.
+// A snapshot is written to a .snap.tmp file, synced and renamed, and then the directory is synced. A crash therefore
+// never leaves a partial .snap file, and [Open] rejects one as corrupt. Older snapshots are removed once a newer one is
+// durable; a crash may undo the removal.
 //
-// A snapshot that cannot be written is dropped, with what there was of it, and told: the log does without it. Another can be saved.
+// If a write fails, the partial file is removed and the error is reported. The log is unaffected, and the caller may
+// try again.
 //
-// The log is to know of the snapshot's term before any of it is written, and is compacted only once it is durable: whatever a
-// crash leaves, the newest snapshot and the log go together.
+// The caller must persist the snapshot's term in the log before saving it, and compact the log only after it is
+// durable. This keeps the log and the newest snapshot consistent across crashes.
 //
-// Writing a snapshot takes no memory beyond the snapshot, but for the 4 MiB that an [wal.FS] is handed between two syncs.
-// Reading one takes the file's size, which the snapshot's data is then a part of.
+// Writing needs no extra memory beyond the 4 MiB passed to the [wal.FS] between syncs. Reading loads the whole file,
+// which the snapshot's data then aliases.
 package snapshot

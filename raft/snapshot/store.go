@@ -9,37 +9,37 @@ import (
 	"raftsim/raft/wal"
 )
 
-// FirstTicket is the least [wal.SyncTicket] that a Store takes; those below are the log's.
+// FirstTicket is the lowest [wal.SyncTicket] that a Store uses. Lower tickets belong to the log.
 const FirstTicket wal.SyncTicket = 1 << 63
 
-// DamagedError says that a snapshot on the disk is not what was written. Nothing has been altered.
+// DamagedError reports a corrupt snapshot file. The file has not been modified.
 type DamagedError struct {
-	// File is its name.
+	// File is the snapshot's file name.
 	File string
-	// Reason says what is wrong with it.
+	// Reason describes the corruption.
 	Reason string
 }
 
-// Error says what is damaged, how, and what to do.
+// Error describes the corruption and how to recover.
 func (e *DamagedError) Error() string {
 	return fmt.Sprintf("snapshot: %s is damaged: %s: put back an undamaged copy of the file, "+
 		"or wipe this node and add it to the cluster anew", e.File, e.Reason)
 }
 
-// FailedError says that a snapshot could not be written. What there was of it is removed, the snapshots that are durable stay, and
-// another can be saved: the log does not need it.
+// FailedError reports a failed snapshot write. The partial file is removed, durable snapshots and the log are
+// unaffected, and the caller may try again.
 type FailedError struct {
 	// Snapshot is the one that failed.
 	Snapshot *raft.Snapshot
-	// Err says what the disk refused.
+	// Err is the underlying disk error.
 	Err error
 }
 
 func (e *FailedError) Error() string { return "snapshot: " + e.Err.Error() }
 func (e *FailedError) Unwrap() error { return e.Err }
 
-// Store is the snapshots of one node. Like a [wal.Log] it never blocks; whoever owns the FS tells it the end of each of
-// its syncs through [Store.Synced]. It is not safe for concurrent use.
+// Store manages one node's snapshots. Like a [wal.Log], it never blocks: the owner of the FS reports completed syncs
+// with [Store.Synced]. It is not safe for concurrent use.
 type Store struct {
 	fs wal.FS
 	// durable is the index of the newest durable snapshot, 0 for none, and files are the names of all there are.
@@ -57,7 +57,8 @@ type Store struct {
 	last    wal.SyncTicket
 }
 
-// Read returns the newest snapshot in a folder, nil when there is none, and alters nothing. One that is damaged is a [*DamagedError].
+// Read returns the newest snapshot in a directory, or nil, without modifying anything. A corrupt snapshot returns a
+// [*DamagedError].
 func Read(fs wal.FS) (*raft.Snapshot, error) {
 	names, err := fs.List()
 	if err != nil {
@@ -94,9 +95,9 @@ func readFile(fs wal.FS, name string) (*raft.Snapshot, error) {
 	return s, nil
 }
 
-// Open finds the newest snapshot in a folder, nil when there is none, and readies the folder to take others. It is the
-// only time a Store reads. What a crash left unfinished is removed. A file that is damaged is a [*DamagedError]. Names
-// that do not end in .snap or .snap.tmp are none of its business.
+// Open returns a Store and the newest snapshot in the directory, or nil. It removes partial snapshots, and ignores
+// files that do not end in .snap or .snap.tmp. A corrupt snapshot returns a [*DamagedError]. The Store never reads
+// again.
 func Open(fs wal.FS) (*Store, *raft.Snapshot, error) {
 	names, err := fs.List()
 	if err != nil {
@@ -128,10 +129,9 @@ func Open(fs wal.FS) (*Store, *raft.Snapshot, error) {
 	return s, latest, nil
 }
 
-// Save starts to write a snapshot. [Store.Synced] tells when it is durable. While another is on its way it waits, and one that
-// waits already gives way to a later one, of which alone Synced will tell then. One that is not later than the newest durable, or than
-// one on its way, changes nothing. It keeps snap until it is durable or has given way. It makes no copy: the FS is handed at most
-// 4 MiB between two syncs. The error is a [*FailedError].
+// Save starts writing a snapshot; [Store.Synced] returns it once it is durable. If a write is in progress, the snapshot
+// is queued, replacing any older queued one. A snapshot no newer than the durable or in-progress one is ignored. Save
+// retains snap without copying it. The error is a [*FailedError].
 func (s *Store) Save(snap *raft.Snapshot) error {
 	switch {
 	case snap.Index <= s.durable:
@@ -144,7 +144,7 @@ func (s *Store) Save(snap *raft.Snapshot) error {
 	return nil
 }
 
-// Busy says whether a snapshot is on its way to the disk.
+// Busy reports whether a snapshot write is in progress.
 func (s *Store) Busy() bool { return s.writing != nil }
 
 // Latest is the index of the newest durable snapshot, 0 for none.
@@ -194,9 +194,8 @@ func (s *Store) cannotWrite(err error) error {
 	return s.fail("%s could not be written: free or check the disk: %w", s.name, err)
 }
 
-// Synced tells that the sync of that ticket has ended, or failed with err. It returns the snapshot that has become durable by
-// it, nil when none has. Tickets that the Store does not wait for change nothing. The error is a [*FailedError]; when a snapshot fails
-// and then the one that waited for it does, it is about the later one.
+// Synced records that a sync completed, or failed with err, and returns the snapshot that became durable, or nil. It
+// ignores unknown tickets. The error is a [*FailedError]; if a queued snapshot fails too, it describes that one.
 func (s *Store) Synced(t wal.SyncTicket, err error) (*raft.Snapshot, error) {
 	if t == 0 || t != s.flying {
 		return nil, nil

@@ -6,9 +6,8 @@ import (
 	"raftsim/raft/quorum"
 )
 
-// Chase tells whether a learner has caught up: in rounds, each of which brings it to what was committed
-// when the round began. It has once a round took less than an election timeout, since then
-// to wait for it can hold up nobody for longer (Raft dissertation §4.2.1).
+// Chase tracks a learner's catch-up in rounds. Each round replicates up to the commit index at its start. The learner
+// has caught up once a round takes less than an election timeout (Raft dissertation §4.2.1).
 type Chase struct {
 	// target is the commit index as of since, when the round began; 0 before the first.
 	target quorum.Index
@@ -17,7 +16,7 @@ type Chase struct {
 	quick bool
 }
 
-// CaughtUp notes how far the learner is, and says whether it has caught up.
+// CaughtUp records the learner's progress and reports whether it has caught up.
 func (c *Chase) CaughtUp(now time.Duration, match, commit quorum.Index, within time.Duration) bool {
 	if c.target == 0 {
 		c.target, c.since = commit, now
@@ -31,8 +30,8 @@ func (c *Chase) CaughtUp(now time.Duration, match, commit quorum.Index, within t
 	return c.quick
 }
 
-// Keeps says whether a learner that has caught up keeps up while others are waited for: its last round was quick enough, and the one under
-// way has not taken longer than it may, either.
+// Keeps reports whether a caught-up learner is keeping up: neither its last round nor the current one exceeded the
+// limit.
 func (c *Chase) Keeps(now time.Duration, within time.Duration) bool {
 	return c.quick && now-c.since < within && now >= c.since
 }

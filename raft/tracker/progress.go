@@ -1,5 +1,4 @@
-// Package tracker is a leader's view of its followers: how far each one's log is
-// known to agree, and what may be sent to it next.
+// Package tracker holds a leader's replication progress and flow control for each follower.
 package tracker
 
 import (
@@ -8,14 +7,13 @@ import (
 	"raftsim/raft/quorum"
 )
 
-// State says how a leader sends entries to a follower.
+// State is the replication mode for a follower.
 type State uint8
 
 const (
-	// Probe: where the logs agree is a guess. One message at a time.
+	// Probe: the match point is unknown, so one message is sent at a time.
 	Probe State = iota
-	// Replicate: the logs agree up to Match. Messages follow each other without waiting
-	// (Raft dissertation §10.2.2).
+	// Replicate: the logs agree up to Match, and appends are pipelined (Raft dissertation §10.2.2).
 	Replicate
 	// Install: the follower is so far behind that it is sent a snapshot (Raft paper §7).
 	Install
@@ -32,13 +30,13 @@ func (s State) String() string {
 	return "probe"
 }
 
-// Window bounds what is on its way to one follower without an acknowledgement.
+// Window limits the unacknowledged data in flight to one follower.
 type Window struct {
 	// Messages and Bytes are at least 1; one message always fits.
 	Messages, Bytes int
 }
 
-// Progress is what a leader knows of one follower. Match < Next, always.
+// Progress is the leader's view of one follower. Invariant: Match < Next.
 type Progress struct {
 	// Match is the highest index known to be on the follower's disk and equal to the leader's
 	// (matchIndex, Raft paper Figure 2).
@@ -46,24 +44,24 @@ type Progress struct {
 	// Next is the index of the next entry to send (nextIndex, Raft paper Figure 2).
 	Next  quorum.Index
 	State State
-	// Heard is when the follower was last heard of, by the leader's clock.
+	// Heard is the time of the follower's last message, on the leader's clock.
 	Heard time.Duration
-	// Round is the latest of the leader's confirmations that the follower has answered.
+	// Round is the latest read confirmation round that the follower has acknowledged.
 	Round uint64
 	// waiting says that a probe is on its way.
 	waiting bool
 	flights flights
-	// Shipment is how far a snapshot has come, in Install.
+	// Shipment tracks the snapshot transfer in state Install.
 	Shipment Shipment
-	// Chase says whether a learner has caught up.
+	// Chase tracks a learner's catch-up.
 	Chase Chase
 }
 
-// Start is the view at the start of a term: nothing is known, and the guess is that the
-// follower's log is as long as the leader's (Raft paper §5.3).
+// Start returns the initial progress for a term, which assumes that the follower's log is as long as the leader's (Raft
+// paper §5.3).
 func Start(last quorum.Index) Progress { return Progress{Next: last + 1} }
 
-// Ready says whether entries may leave now.
+// Ready reports whether entries may be sent now.
 func (p *Progress) Ready(w *Window) bool {
 	switch p.State {
 	case Replicate:
@@ -74,10 +72,10 @@ func (p *Progress) Ready(w *Window) bool {
 	return false
 }
 
-// InFlight is how many messages with entries are on their way.
+// InFlight returns the number of non-empty appends in flight.
 func (p *Progress) InFlight() int { return p.flights.n }
 
-// Sent notes that entries from Next up to last, of so many bytes, are on their way.
+// Sent records that the entries from Next through last are in flight, and their size in bytes.
 func (p *Progress) Sent(last quorum.Index, bytes int) {
 	if p.State == Probe {
 		p.waiting = true // Next stays: the guess is still to be confirmed
@@ -87,10 +85,10 @@ func (p *Progress) Sent(last quorum.Index, bytes int) {
 	p.flights.push(flight{last, bytes})
 }
 
-// Unblock lets another probe leave, in case the last one was lost.
+// Unblock allows another probe, in case the last one was lost.
 func (p *Progress) Unblock() { p.waiting = false }
 
-// Accepted notes that the follower has entries up to match on its disk. It says whether that is news.
+// Accepted records that the follower has persisted entries up to match, and reports whether its progress changed.
 func (p *Progress) Accepted(match quorum.Index) bool {
 	news := p.Holds(match)
 	if p.State == Probe {
@@ -102,7 +100,7 @@ func (p *Progress) Accepted(match quorum.Index) bool {
 	return news
 }
 
-// Holds notes the same for an answer to a message from before the current guess, which does not confirm it.
+// Holds is like Accepted for a reply that predates the current probe, and so does not confirm it.
 func (p *Progress) Holds(match quorum.Index) bool {
 	news := match > p.Match
 	if news {
@@ -113,8 +111,8 @@ func (p *Progress) Holds(match quorum.Index) bool {
 	return news
 }
 
-// Rejected notes that the follower does not have the leader's entry at prev, and that the
-// logs can agree at next-1 at best. It says whether that is news: replies of the past are not.
+// Rejected records that the follower's log does not match at prev and can match at most up to next-1. It returns false
+// for a stale reply.
 func (p *Progress) Rejected(prev, next quorum.Index) bool {
 	if prev <= p.Match || p.State == Install || p.State == Probe && prev != p.Next-1 {
 		return false
@@ -124,13 +122,13 @@ func (p *Progress) Rejected(prev, next quorum.Index) bool {
 	return true
 }
 
-// Installing notes that the follower is to be sent a snapshot of that index, from its first byte on.
+// Installing starts the transfer of the snapshot with the given index.
 func (p *Progress) Installing(index quorum.Index) {
 	p.become(Install)
 	p.Shipment = Shipment{Index: index}
 }
 
-// Installed notes that the follower has what a snapshot up to index stands for on its disk.
+// Installed records that the follower has persisted a snapshot up to index.
 func (p *Progress) Installed(index quorum.Index) {
 	p.Match = max(p.Match, index)
 	p.become(Replicate)

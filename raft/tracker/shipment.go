@@ -2,12 +2,12 @@ package tracker
 
 import "raftsim/raft/quorum"
 
-// Shipment is how far a snapshot has come on its way to a follower. Its bytes follow each other without
-// waiting; what got lost is sent again from where the follower says that it is.
+// Shipment tracks a snapshot transfer. Chunks are pipelined. After a loss, the transfer resumes at the offset that the
+// follower reports.
 type Shipment struct {
-	// Index is the snapshot's.
+	// Index identifies the snapshot.
 	Index quorum.Index
-	// Acked is how many of its bytes the follower has, Sent how many are on their way or there.
+	// Acked is the number of bytes acknowledged, and Sent the number sent.
 	Acked, Sent uint64
 	// stuck says that no byte was acknowledged since the last Resend.
 	stuck bool
@@ -15,13 +15,13 @@ type Shipment struct {
 	over bool
 }
 
-// Ready says whether the next of the snapshot's bytes may leave now, of size in all.
+// Ready reports whether the next chunk of a snapshot of the given size may be sent.
 func (t *Shipment) Ready(size uint64, w *Window) bool {
 	return t.Sent < size && t.Sent-t.Acked < uint64(w.Bytes)
 }
 
-// Arrived notes that the follower has the first so many bytes. It may have lost what it had. An answer that was overtaken says the same, so
-// that this is believed once between two calls of Resend: each time all that was on its way is sent again, and answered.
+// Arrived records the follower's offset. A lower offset means either lost data or a reordered reply. To avoid a
+// retransmission storm, it rewinds the transfer at most once between calls to Resend.
 func (t *Shipment) Arrived(bytes uint64) {
 	if bytes < t.Acked {
 		if t.over {
@@ -39,9 +39,8 @@ func (t *Shipment) Arrived(bytes uint64) {
 	t.Sent = max(t.Sent, bytes)
 }
 
-// Resend is to be called at every heartbeat: what has been on its way for a whole one without a sign of progress
-// counts as lost. If that can only be the word that the follower has written all of it, the last byte, of size in all, is
-// sent again to hear what has become of them.
+// Resend must be called at every heartbeat. It rewinds the transfer after a full interval without progress. If only the
+// final acknowledgement is missing, the last byte is resent to trigger another.
 func (t *Shipment) Resend(size uint64) {
 	t.over = false
 	if t.stuck {

@@ -26,9 +26,8 @@ func segmentAfter(n uint64, before raft.Index) segmentEntries {
 // headRoom is more than what begins a segment takes.
 const headRoom = 1 << 20
 
-// Compact tells that a durable snapshot stands for the entries up to index, which is of that term, and drops them
-// (Raft paper §7). The entries after it stay. Segments that hold nothing else are removed once the disk knows. An index that
-// Compact has seen, or passed, changes nothing.
+// Compact discards the entries up to the given index and term, which a durable snapshot must cover (Raft paper §7).
+// Obsolete segments are removed once the compaction record is durable. An index that is already compacted is ignored.
 func (l *Log) Compact(index raft.Index, term raft.Term) error {
 	if l.err != nil || index <= l.base.index {
 		return l.err
@@ -48,8 +47,8 @@ func (l *Log) Compact(index raft.Index, term raft.Term) error {
 	return l.err
 }
 
-// Rebase puts a durable snapshot, which ends in the entry at index of that term, in the place of the whole log: the
-// next entry to be saved follows it. It becomes durable with the next Save, which has to be made.
+// Rebase replaces the whole log with a durable snapshot that ends at the given index and term. The caller must then
+// call Save, which makes the change durable.
 func (l *Log) Rebase(index raft.Index, term raft.Term) error {
 	if l.err != nil {
 		return l.err

@@ -1,104 +1,101 @@
-// Package wal is the durable log of a Raft node: what it was born as, its hard state and its entries, on a
-// small file-system interface that can be real or simulated. A snapshot, which is package snapshot's to keep, may stand for
-// the beginning of the log.
+// Package wal implements a Raft node's write-ahead log: its bootstrap record, hard state and entries. It runs on a
+// small file system interface that can be real or simulated. Package snapshot stores the snapshots that replace a
+// compacted prefix.
 //
 // # Format
 //
-// The folder holds segments, numbered without a gap, from 1 on unless the first ones were removed, and beside them the
-// snapshots, whose names end otherwise:
+// The directory holds consecutively numbered segments, starting at 1 unless older ones were removed. Snapshots share
+// the directory under a different suffix.
 //
-//	00000000000000000004.wal   00000000000000000005.wal   …   the newest, which is appended to
+//	00000000000000000004.wal   00000000000000000005.wal   …   the newest is appended to
 //
-// A segment is a row of frames. Each begins at a multiple of 8 bytes; numbers are little-endian.
+// A segment is a sequence of frames, aligned to 8 bytes. Integers are little-endian.
 //
 //	0        4         8         12       16     17    18         24       32       40
 //	+--------+---------+---------+--------+------+-----+----------+--------+--------+----------- ~ -+
 //	| header | data    | data    | mark   | kind | sub | reserved |   a    |   b    | data, padded  |
-//	| sum    | sum     | bytes   | in 8 B |      |     | 0        |        |        | with zeros    |
+//	| CRC    | CRC     | bytes   | in 8 B |      |     | 0        |        |        | with zeros    |
 //	+--------+---------+---------+--------+------+-----+----------+--------+--------+----------- ~ -+
 //
 //	kind          sub          a            b                          data
-//	1 segment     version: 1   its number   bytes of the one before    –
+//	1 segment     version: 1   number       size of previous segment   –
 //	2 hard state  0            term         vote                       –
-//	3 entry       its kind     index        term                       its data
-//	4 birth       0            cluster      incarnation                the configuration, as package raft encodes it
-//	5 base        what stays   index        term                       –
+//	3 entry       entry kind   index        term                       entry data
+//	4 birth       0            cluster      incarnation                configuration, as encoded by package raft
+//	5 base        0 or 1       index        term                       –
 //	6 before      0            index        0                          –
 //
-// Both sums are CRC32C: the data sum of data and padding (0 if there is none), the header sum of the rest of
-// the header, starting from a salt made of the segment's number and the frame's offset. Old or misplaced
-// bytes therefore never pass for a frame. The first frame of a segment is its header, kind 1, and keeps this form
-// in every version.
+// Both checksums are CRC32C. The data CRC covers data and padding, and is 0 without data. The header CRC covers the
+// rest of the header and is salted with the segment number and frame offset, so stale or misplaced bytes do not form a
+// valid frame. A segment starts with a frame of kind 1, whose layout is the same in every version.
 //
-// An entry whose index is already there replaces the one there and all after it. Files are never cut for that.
+// An entry frame with an existing index replaces that entry and all later ones, without truncating the file.
 //
-// A birth says what the node is. It is the first thing a log says of its node, before there is anything to promise.
+// The birth frame is the bootstrap record. It precedes all hard states and entries.
 //
-// A base says that a durable snapshot stands for the log up to and including the entry of that index and term. With 0 the
-// entries after it stay, when the node compacts its log; with 1 nothing does, when a leader's snapshot takes the log's place.
+// A base frame records that a durable snapshot covers the log through the given index and term. With sub 0 (local
+// compaction), later entries are kept. With sub 1 (a snapshot from the leader), they are discarded.
 //
-// A segment but the first begins with what those before it said, so that they can be removed: before, the highest index
-// that any of them was ever given, replaced or not; then birth, hard state and base, as far as there are any. A crash that tears
-// this beginning leaves a segment that says less, and the next boot has it say what is missing.
+// Every segment after the first starts with a checkpoint, so that earlier segments can be removed: a before frame with
+// the highest index ever written to them, then the birth, hard state and base, if any. If a crash tears the checkpoint,
+// the next boot completes it.
 //
-// # Removal
+// # Removing segments
 //
-// A segment is removed when all that it and those before it were ever given is at or below a base that is durable, and
-// only while a later segment is durable. So whatever names a crash brings back, the segments without a gap up to the newest are a log: a
-// segment that came back says nothing that is not replaced, or below the base, in the end. Those before a gap are removed again. A
-// segment that is missing otherwise is found out: the first one left says up to where those before it went, and
-// that is above the base.
+// A segment is removed once a durable base covers every index ever written to it or to earlier segments, and a later
+// segment is durable. A crash may undo removals. The consecutive segments ending in the newest still form a valid log,
+// because every entry in a restored segment is overwritten or compacted later. Segments before a gap are removed again.
+// Any other missing segment is detected, because the before frame of the first remaining segment exceeds the base.
 //
-// # Batches, marks and order
+// # Batches and marks
 //
-// Everything saved while a sync is in flight waits in memory and is appended at once, as one batch, when that
-// sync ends. So when a batch goes to the file everything before it is durable. Each frame says so: its mark is
-// the offset at which its batch begins.
+// Records saved during a sync are buffered and appended as one batch when it completes. All earlier data is therefore
+// durable when a batch is written. Each frame records this in its mark, the offset at which its batch starts.
 //
 //	offset  0      40     80     120      176    216    256
 //	frames  [S    ][H    ][E    ][E      ][E    ][H    ]
 //	marks    0      0      0      120      120    216
 //	batch   first                second          third
 //
-// A new segment is created once all before it is durable, and what is in it counts once both its bytes
-// and its name are. It begins with the length of the one before it.
+// A new segment is created only after all earlier data is durable. Its records are durable once both the file and the
+// directory are synced.
 //
 // # Recovery
 //
-// A crash may keep, lose or tear any bytes not yet synced, so it can only have spoilt the last batch of the
-// newest segment. [Open] stops at the first bad frame, at X, and looks for proof that X was durable once:
+// A crash may keep, lose or tear unsynced bytes, so it can affect only the last batch of the newest segment. [Open]
+// stops at the first invalid frame, at offset X, and looks for proof that X was once durable:
 //
-//   - there is a later segment, even an empty one;
-//   - a later frame of the same segment has a good header with a mark beyond X.
+//   - a later segment exists, even an empty one; or
+//   - a later frame in the same segment has a valid header with a mark beyond X.
 //
-// With proof it is damage: Open alters nothing and returns a [*CorruptError]. So is a frame whose sums hold
-// but which no node can have saved: a gap in the indexes, a term that goes back, a vote that changes. So is a log that does not go
-// with the newest snapshot: it begins after what that stands for, or knows of no term as late as its. Without
-// proof it is the torn tail of a crash: Open cuts the file to X, and reports it in [Recovered].Torn. Nothing is
-// appended before the cut is durable, so nothing of the tail can return between new frames. If the crash comes
-// before, the next Open finds a torn tail at X again, or none.
+// With proof, the log is corrupt: Open modifies nothing and returns a [*CorruptError]. It does the same for valid
+// frames that no node can have written (an index gap, a decreasing term, a changed vote), and for a log that starts
+// after the newest snapshot or lacks its term.
 //
-// Damage to the last batches, which no later frame vouches for, looks like a torn tail even if they had been synced, and so does a
-// file that was cut, or a missing newest segment. What tells them apart is a note outside of the log's files, where the [FS] is a
-// [Noter]: the segment and the offset up to which the log was durable, renewed after every sync. Both only grow. A log that ends
-// before that place has lost what the node acknowledged, and Open returns a [*LostError]; if bytes are there that are no frames, a
-// [*CorruptError]. The note is written once the sync has
-// ended and is never synced itself, so that it may be behind, and never ahead of what a crash leaves. Where there is no note, Open does without.
+// Without proof, the frame is a torn tail. Open truncates the file to X and reports it in [Recovered].Torn. Nothing is
+// appended until the truncation is durable, so the old tail cannot reappear between new frames. After another crash,
+// Open finds the same torn tail or none.
+//
+// Corruption of the last synced batch, a truncated file and a missing last segment all look like a torn tail. To detect
+// them, the log keeps an end marker outside its files if the [FS] is a [Noter]. The marker holds the durable segment
+// and offset, and only advances. It is updated after each sync and never synced itself, so it can lag but never lead.
+// If the log ends before the marker, Open returns a [*LostError], or a [*CorruptError] if invalid bytes are present.
+// Without a marker, Open skips this check.
 //
 //	bytes 0 to 7    version: 1
 //	bytes 8 to 15   segment
 //	bytes 16 to 23  offset
 //
-// After a sync that failed, a system may go on handing out bytes that are not on the disk. Only the last batch can be such: Open has
-// a [Rewriter] write it again before it relies on it.
+// After a failed sync, the page cache may return bytes that are not on disk. This can affect only the last batch, which
+// Open rewrites if the FS is a [Rewriter].
 //
-// An [FS] may keep a file longer than what was appended to it, with zeros behind, as long as it hands out no more than that: [Written] says
-// how much it is. A crash may leave zeros where bytes were to come, as it may leave anything there.
+// An [FS] may preallocate files with zeros if it returns only the written part; see [Written]. A crash may leave zeros,
+// or any other bytes, in place of unsynced data.
 //
-// A torn batch leaves any number of its first records. Raft needs no more: nobody has been told of any of them, and
-// a hard state goes before the entries saved with it.
+// A torn batch leaves a prefix of its records. This is safe, because none was acknowledged and a hard state precedes
+// the entries saved with it.
 //
-// A snapshot that is durable when the base for it is not needs no more either. One of the node's own stands for entries that
-// the log holds, or that were committed before they were durable here. Where the log does not hold its last entry, Open puts
-// it in the log's place, and writes the base.
+// A snapshot may become durable before its base frame. This is also safe: a local snapshot covers entries that are in
+// the log or were committed elsewhere. If the log lacks the snapshot's last entry, Open replaces the log with the
+// snapshot and writes the base.
 package wal

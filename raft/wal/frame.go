@@ -134,8 +134,8 @@ func readData(b []byte, h header) ([]byte, bool) {
 	return b[headerBytes:end:end], true
 }
 
-// Written is how many bytes of a file of that name were appended, for an [FS] that lays zeros ahead of what will be: those that its frames
-// take. Where anything but zeros follows them, all of it was, and [Open] finds out what it is; so it is with a file that is no segment.
+// Written returns the length of a segment's frames, excluding zeros that an [FS] preallocated. If other bytes follow
+// the frames, or the file is not a segment, it returns the full length and leaves validation to [Open].
 func Written(name string, data []byte) int {
 	segment, ok := segmentNumber(name)
 	if !ok {

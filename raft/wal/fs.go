@@ -1,60 +1,58 @@
 package wal
 
-// SyncTicket numbers a sync begun on an [FS], so that its end can be told apart.
-// The caller chooses it and never uses one twice within one boot.
+// SyncTicket matches a sync on an [FS] to its completion. The caller chooses it, and must not reuse it within one boot.
 type SyncTicket uint64
 
-// FS is the disk under a log: one folder of append-only files. Nothing blocks:
-// a sync starts and its end is told later to whoever owns the FS, with the
-// ticket. Until a file's sync has ended its new bytes may be lost or torn by a crash,
-// and until the folder's sync has ended so may the names in it: a file made, removed or
-// renamed may or may not be there afterwards.
+// FS is a directory of append-only files. No method blocks: a sync completes asynchronously, and the owner of the FS is
+// notified with the ticket. A crash may lose or tear unsynced bytes. It may also undo a create, remove or rename until
+// the directory is synced.
 type FS interface {
-	// List returns the names in the folder, sorted. For booting only.
+	// List returns the sorted file names. Call it only while booting.
 	List() ([]string, error)
-	// ReadFile returns a file's bytes, which the caller must not alter. What it returns is durable: an FS
-	// syncs what it finds before it hands it out. One that cannot be sure of that is a [Rewriter]. For booting only.
+	// ReadFile returns a file's contents, which the caller must not modify. The FS syncs them first; an FS that cannot
+	// guarantee durability must implement [Rewriter]. Call it only while booting.
 	ReadFile(name string) ([]byte, error)
-	// Create makes an empty file and opens it. A file of that name is an error.
+	// Create creates and opens an empty file. It fails if the file exists.
 	Create(name string) (File, error)
 	// Open opens an existing file to append to it.
 	Open(name string) (File, error)
-	// Remove takes a name away.
+	// Remove deletes a file.
 	Remove(name string) error
-	// Rename gives a file another name, replacing what had it.
+	// Rename renames a file, replacing any existing target.
 	Rename(from, to string) error
-	// SyncDir starts to make the folder's names durable.
+	// SyncDir starts a sync of the directory.
 	SyncDir(t SyncTicket)
 }
 
-// Rewriter is an [FS] that may hand out, by ReadFile, what is not on its disk. Linux is like that: when a sync fails it takes what
-// it could not write for written, serves it from memory, and reports success from then on. [Open] has it write again what such
-// a sync may have left, before it believes it.
+// Rewriter is an [FS] whose ReadFile may return data that is not on disk. After a failed fsync, Linux marks the dirty
+// pages clean, keeps serving them from the page cache, and reports success for later syncs. [Open] rewrites any such
+// data before relying on it.
 type Rewriter interface {
-	// Rewrite writes a file's bytes, from an offset on, once more, and waits until they are on the disk. For booting only.
+	// Rewrite rewrites a file from an offset on and waits until the data is durable. Call it only while booting.
 	Rewrite(name string, from int64) error
 }
 
-// Noter is an [FS] that keeps a note apart from its files. The log notes there how far it is durable, so that [Open] can tell a log that
-// lost its end from one that a crash has torn.
+// Noter is an [FS] that stores an end marker outside its files. The log records its durable position there, so that
+// [Open] can distinguish lost data from a torn tail.
 type Noter interface {
-	// Note replaces the note, and keeps a copy of p, of [NoteBytes]. It costs no sync: after a crash the note may be an earlier one.
+	// Note replaces the marker with a copy of p, which has [NoteBytes] bytes. It does not sync, so a crash may restore
+	// an earlier marker.
 	Note(p []byte)
-	// Noted returns the note, whole, or nil when there is none. For booting only.
+	// Noted returns the complete marker, or nil if there is none. Call it only while booting.
 	Noted() ([]byte, error)
 }
 
-// NoteBytes is how long a note is.
+// NoteBytes is the size of the end marker.
 const NoteBytes = 24
 
 // File is an open file of an [FS].
 type File interface {
-	// Append adds bytes at the end and copies what it keeps. It does not wait for the disk.
+	// Append appends a copy of the bytes without waiting for the disk.
 	Append(p []byte) error
-	// Truncate cuts the file to n bytes, n at most its size.
+	// Truncate truncates the file to n bytes. n must not exceed its size.
 	Truncate(n int64) error
-	// Sync starts to make the file's bytes so far durable; bytes appended later are not part of it.
+	// Sync starts a sync of the bytes appended so far.
 	Sync(t SyncTicket)
-	// Close gives the handle back; it syncs nothing.
+	// Close closes the file without syncing it.
 	Close() error
 }

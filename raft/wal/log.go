@@ -6,7 +6,7 @@ import (
 	"raftsim/raft"
 )
 
-// DefaultSegmentBytes is the size after which a segment is followed by a new one, unless [Options] say otherwise.
+// DefaultSegmentBytes is the default size at which the log starts a new segment.
 const DefaultSegmentBytes = 1 << 20
 
 // maxIdleBuffer is how large a buffer the log keeps after a burst.
@@ -21,26 +21,23 @@ type Options struct {
 	// [DefaultSegmentBytes]. What is written between two syncs is never split, so a segment
 	// may grow past it by that much.
 	SegmentBytes int64
-	// Birth is what a node whose log is empty is born as, and what its log then begins with. With an incarnation of 0 there is
-	// nothing to write.
+	// Birth is the bootstrap record to write to an empty log. It is not written if its incarnation is 0.
 	Birth raft.Birth
-	// SnapshotIndex and SnapshotTerm are of the last entry that the newest snapshot on the disk stands for; 0 for none. A
-	// hard state of that term, or of a later one, was durable before a byte of the snapshot was written.
+	// SnapshotIndex and SnapshotTerm identify the last entry of the newest snapshot on disk, or are 0. A hard state
+	// with at least that term must have been durable before the snapshot was written.
 	SnapshotIndex raft.Index
 	SnapshotTerm  raft.Term
-	// Room is where [Recovered].Entries goes if it fits. It may be nil.
+	// Room is an optional buffer for [Recovered].Entries.
 	Room []raft.Entry
 }
 
-// Log is the durable log of one node: what the Raft paper's Figure 2 calls persistent
-// state. It never blocks and has no goroutine; whoever owns the [FS] tells it the end of
-// each sync through [Log.Synced]. It is not safe for concurrent use.
+// Log stores a node's persistent state (Raft paper Figure 2). It never blocks and starts no goroutine. The owner of the
+// [FS] reports completed syncs with [Log.Synced]. It is not safe for concurrent use.
 //
-// It numbers its syncs from 1 up. Others who use the same FS take SyncTickets from 1<<63.
+// Its sync tickets start at 1. Other users of the same FS must use tickets from 1<<63 on.
 //
-// The first error is final: every later call returns it. A disk that failed to
-// sync has perhaps dropped the bytes and would report success the next time, so there is
-// no second try: the node stops, and Open finds out what is there.
+// Errors are sticky. A failed sync may have dropped the data, and a retry would report success, so the node must stop
+// and recover with Open.
 type Log struct {
 	fs           FS
 	segmentBytes int64
@@ -81,18 +78,15 @@ type Log struct {
 	err error
 }
 
-// Save starts to make a hard state and entries durable: hs unless nil, and then entries, which follow
-// each other without a gap and replace the log from the index of the first of them on.
-// [Log.Durable] reaches t once they are. t is greater than that of any Save before.
+// Save starts persisting hs, unless it is nil, and then entries. The entries must be contiguous and replace the log
+// from their first index on. [Log.Durable] reaches t once they are durable. t must exceed all earlier tickets.
 //
-// Save keeps nothing that it is handed and does not wait. Saves made while a sync is in flight
-// become durable together with the next one. After a crash any prefix of the records
-// not yet durable may be there, even part of one Save; the hard state goes first, so
-// that no entry is ever found without the term it was saved under.
+// Save neither blocks nor retains its arguments. Saves made during a sync share the next sync. A crash may leave any
+// prefix of the unsynced records. The hard state is written first, so an entry is never recovered without its term.
 //
-// It refuses what Open would not accept: terms that go back, a second vote in one term, an
-// entry of a term above the hard state's, a gap, and data above 64 MiB. One thing is the
-// caller's duty alone: that the entry before the first replaced one has no greater term.
+// Save rejects a decreasing term, a second vote in one term, an entry with a term above the hard state's, an index gap,
+// and data over 64 MiB. The caller must ensure that the entry before the first replaced entry does not have a higher
+// term.
 func (l *Log) Save(hs *raft.HardState, entries []raft.Entry, t raft.Ticket) error {
 	if l.err != nil {
 		return l.err
@@ -127,9 +121,8 @@ func (l *Log) Save(hs *raft.HardState, entries []raft.Entry, t raft.Ticket) erro
 	return l.err
 }
 
-// Synced tells that the sync of that ticket has ended, or failed with err. It returns
-// [Log.Durable] as it is then. Tickets that are not the log's, or that it
-// does not wait for, change nothing. When more was saved in the meantime, the next sync starts here.
+// Synced records that a sync completed, or failed with err, and returns [Log.Durable]. It ignores unknown tickets, and
+// starts the next sync if records are buffered.
 func (l *Log) Synced(t SyncTicket, err error) (durable raft.Ticket, e error) {
 	if l.err != nil {
 		return l.durable, l.err
@@ -165,8 +158,8 @@ func (l *Log) Synced(t SyncTicket, err error) (durable raft.Ticket, e error) {
 	return l.durable, l.err
 }
 
-// Durable is the highest ticket such that everything saved with it and before it is on the disk;
-// 0 before the first of this boot. What Open recovered is durable as it is.
+// Durable returns the highest ticket up to which all saves are durable, or 0 if none has completed since Open.
+// Recovered data is already durable.
 func (l *Log) Durable() raft.Ticket { return l.durable }
 
 // ride makes a ticket that asks for nothing durable with what was asked before it.

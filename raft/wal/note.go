@@ -16,10 +16,10 @@ func (p position) before(q position) bool {
 	return p.segment < q.segment || p.segment == q.segment && p.offset < q.offset
 }
 
-// LostError says that a log has less than was durable once: files, or the end of one, are gone, or came from an older copy. A crash
-// cannot have done it, unless the disk lied. Nothing has been altered.
+// LostError reports that previously durable data is missing: files were deleted, truncated or restored from an older
+// copy, or the disk lied about a sync. The log has not been modified.
 type LostError struct {
-	// Reason says what is missing.
+	// Reason describes the missing data.
 	Reason string
 }
 
@@ -67,7 +67,7 @@ func (l *Log) note() {
 	l.notes.Note(l.noted[:])
 }
 
-// Disown notes that the log lacks what the node had acknowledged, so that [Open] refuses it from now on.
+// Disown marks the log as missing acknowledged entries, so that [Open] rejects it from now on.
 func (l *Log) Disown() {
 	if l.notes == nil {
 		return

@@ -9,57 +9,56 @@ import (
 	"raftsim/raft"
 )
 
-// Recovered is what [Open] found.
+// Recovered is the state that [Open] read from disk.
 type Recovered struct {
-	// Birth is what the node was born as: [Options].Birth when the log was empty.
+	// Birth is the bootstrap record, or [Options].Birth if the log was empty.
 	Birth raft.Birth
 	// HardState is the latest one saved; zero when there is none.
 	HardState raft.HardState
-	// Base and BaseTerm are of the last entry that is gone because a snapshot stands for it; 0 when none is.
+	// Base and BaseTerm identify the last compacted entry, or are 0.
 	Base     raft.Index
 	BaseTerm raft.Term
-	// Entries is the log after Base, without a gap. Their data is the file's bytes: nobody alters it.
+	// Entries is the contiguous log after Base. Entry data aliases the file contents and must not be modified.
 	Entries []raft.Entry
-	// Torn is what was cut off the end, or nil.
+	// Torn describes the truncated tail, or is nil.
 	Torn *Torn
 }
 
-// Torn says what a crash left incomplete at the end of a log, and Open cut off.
+// Torn describes an incomplete tail that a crash left and Open truncated.
 type Torn struct {
 	// File is the name of the segment.
 	File string
-	// Offset is the length it was cut to, in bytes.
+	// Offset is the segment's length after truncation, in bytes.
 	Offset int64
-	// Bytes is how many bytes were cut off.
+	// Bytes is the number of bytes removed.
 	Bytes int64
 }
 
-// CorruptError says that a log is damaged where no crash can have done it. Nothing has been altered.
+// CorruptError reports corruption that a crash cannot explain. The log has not been modified.
 type CorruptError struct {
 	// File is the segment's name.
 	File string
-	// Offset is where in it the first bad frame begins, in bytes; its end when what is wrong is what it does not hold.
+	// Offset is the byte offset of the first invalid frame, or the segment's length if a record is missing.
 	Offset int64
-	// Reason says what is wrong there and how that is known.
+	// Reason describes the corruption and the evidence.
 	Reason string
 }
 
-// Error says where the damage is, what it is, and what to do.
+// Error describes the corruption, its location and how to recover.
 func (e *CorruptError) Error() string {
 	return fmt.Sprintf("wal: %s is damaged at byte %d: %s: put back an undamaged copy of the file, "+
 		"or wipe this node and add it to the cluster anew", e.File, e.Offset, e.Reason)
 }
 
-// Open reads a log and readies it to be written. It is the only time the log reads.
-// An empty folder becomes an empty log. What a crash left incomplete at the end is cut off
-// and reported; any other damage is a [*CorruptError], and a log that has lost its end, where the FS is a [Noter], a [*LostError]. The package's doc says how they are told apart. A file in
-// the folder that is no segment is an error: the folder is the log's alone.
+// Open recovers a log and prepares it for writing; the log never reads again. An empty directory yields an empty log. A
+// torn tail is truncated and reported. Other corruption returns a [*CorruptError]. If the FS is a [Noter], missing
+// durable data returns a [*LostError]. See the package documentation.
 //
-// Names that end in .snap or .snap.tmp are passed over: they are package snapshot's. When the newest snapshot ends in an entry
-// that the log does not hold, it takes the place of the log: a crash came before [Log.Rebase] was durable. A log that begins later
-// than the snapshot ends, or knows of no term as late as the snapshot's, is a [*CorruptError].
+// Files ending in .snap or .snap.tmp are ignored, and any other foreign file is an error. If the log lacks the last
+// entry of the newest snapshot, a crash interrupted [Log.Rebase], and the snapshot replaces the log. A log that starts
+// after the snapshot or lacks its term is corrupt.
 //
-// What it recovers is durable, or would be found again. When something was cut off or added a sync is already in flight as Open returns.
+// The recovered state survives another crash. If recovery changed the log, a sync is in flight when Open returns.
 func Open(fs FS, o Options) (*Log, Recovered, error) {
 	if o.SegmentBytes == 0 {
 		o.SegmentBytes = DefaultSegmentBytes
@@ -102,7 +101,7 @@ func Open(fs FS, o Options) (*Log, Recovered, error) {
 	return l, r.out, nil
 }
 
-// Read reads a log as [Open] does, and alters nothing. With a [*LostError] it returns what the log still has.
+// Read is like [Open] but modifies nothing. With a [*LostError], it also returns the remaining contents.
 func Read(fs FS, o Options) (Recovered, error) {
 	r, _, _, err := readAll(fs, &o)
 	if lost := (*LostError)(nil); err != nil && !errors.As(err, &lost) {
@@ -216,7 +215,8 @@ const (
 // segmentName is the file name of a segment. Names sort as the numbers do.
 func segmentName(n uint64) string { return Numbered(n, segmentSuffix) }
 
-// Numbered is the name of a file that has a number: 20 digits, so that names are in the order of their numbers, and a suffix.
+// Numbered returns a file name made of a number and a suffix. The number is padded to 20 digits so that names sort
+// numerically.
 func Numbered(n uint64, suffix string) string {
 	name := append(make([]byte, 0, 32), "00000000000000000000"...)
 	for at := segmentDigits - 1; n > 0; at, n = at-1, n/10 {
