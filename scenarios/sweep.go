@@ -50,6 +50,8 @@ type SweepOptions struct {
 	Turns bool
 	// Run is passed to every run. Its callbacks come from several goroutines at once.
 	Run Options
+	// Verify, if not nil, is called concurrently after each run, with the run's index. It may change the result.
+	Verify func(ctx context.Context, index uint64, f File, r *Result)
 }
 
 // Sweep plays every job with every seed, in order, several at once. Each result is handed to each, in the order
@@ -75,6 +77,9 @@ func Sweep(ctx context.Context, jobs []Job, o SweepOptions, each func(Result)) S
 					return
 				}
 				r := t.file.Run(t.seed, o.Run)
+				if o.Verify != nil {
+					o.Verify(ctx, t.place, t.file, &r)
+				}
 				if r.Verdict == Pass {
 					r.History = nil
 				}

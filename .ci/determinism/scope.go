@@ -68,6 +68,7 @@ var product = scope{
 		{"raft/server/", "the real Env: wall clock, goroutines, files"},
 		{"raft/raftpb/", "generated; only the real Env uses it"},
 		{"checker/formats/", "reads histories from files, around worlds"},
+		{"scenarios/internal/triage/", "groups and repeats runs after they have ended"},
 		{"scenarios/internal/commands/", "the command line: reads flags and files, and starts simulations"},
 		{"scenarios/command/", "the command line: reads flags and files, and runs worlds"},
 		{"scenarios/subjects/small/cmd/", "a command line, too"},

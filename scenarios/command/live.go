@@ -153,11 +153,12 @@ func playLive(ctx context.Context, s commands.Streams, path string, f liveFlags)
 		switch {
 		case r.Verdict != scenarios.Pass:
 			kept = true
-			s.Sayf("%s\n  again: %s\n  its nodes' logs and what happened: %s\n", r.Line(), f.again(&r.Result), o.Dir)
+			s.ForReport(f.json).Sayf("%s\n  again: %s\n  logs and events: %s\n", r.Line(), f.again(&r.Result), o.Dir)
 		case !f.keep.Given:
 			os.RemoveAll(o.Dir)
 		}
 	}
+	s = s.ForReport(f.json)
 	if !f.json {
 		t.Print(s)
 	}

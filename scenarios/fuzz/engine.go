@@ -46,6 +46,8 @@ type Options struct {
 	Workers int
 	// Run is given to every run. Its callbacks come from several goroutines at once.
 	Run scenarios.Options
+	// Verify, if not nil, is called concurrently after each run, with the run's index. It may change the result.
+	Verify func(ctx context.Context, index uint64, f scenarios.File, r *scenarios.Result)
 }
 
 // Played is a world that was played.
@@ -59,6 +61,8 @@ type Played struct {
 	Full   bool
 	// Scenario is what was played, where no name and seed stand for it.
 	Scenario *script.Scenario
+	// File reproduces the run when it is run with the result's seed.
+	File scenarios.File
 }
 
 // Run plays worlds until ctx ends or there are no more, and hands each to each, in order and one at a time; each ends the hunt by
@@ -139,6 +143,9 @@ func (e *engine) work(ctx context.Context) {
 			o.Abstract = c.add
 		}
 		r := w.file.Run(w.seed, o)
+		if e.o.Verify != nil {
+			e.o.Verify(ctx, w.place, w.file, &r)
+		}
 		if r.Verdict == scenarios.Pass {
 			r.History, r.Linearizability = nil, nil
 		}
@@ -208,7 +215,7 @@ func (e *engine) judge(d *done) *Played {
 			fresh++
 		}
 	}
-	p := &Played{Place: d.place, Result: d.result, States: uint64(e.known.Len()), Full: e.known.Full()}
+	p := &Played{Place: d.place, Result: d.result, File: d.file, States: uint64(e.known.Len()), Full: e.known.Full()}
 	if g, ok := e.strategy.(*guided); ok {
 		g.learn(d, fresh)
 	}
@@ -248,7 +255,7 @@ func newStrategy(o *Options) (strategy, error) {
 // Check says what is wrong with the name of a strategy, nil for nothing.
 func Check(strategy string) error {
 	if !slices.Contains(Strategies(), strategy) {
-		return fmt.Errorf("there is no strategy %q; there are %s", strategy, strings.Join(Strategies(), ", "))
+		return fmt.Errorf("unknown strategy %q; want one of %s", strategy, strings.Join(Strategies(), ", "))
 	}
 	return nil
 }
@@ -257,7 +264,7 @@ func Check(strategy string) error {
 // where there is no such strategy, or where no seed stands for its worlds.
 func World(strategy string, seed uint64, nodes int) (*script.Scenario, error) {
 	if strategy == Guided {
-		return nil, errors.New("no seed stands for a world of the strategy guided: it comes from those before it")
+		return nil, errors.New("a guided scenario depends on earlier runs, so a seed alone cannot generate it")
 	}
 	f, err := fileOf(strategy)
 	switch {

@@ -115,7 +115,7 @@ func unfinished(parts []part) []string {
 	var open []string
 	for _, p := range parts {
 		if p.open {
-			open = append(open, fmt.Sprintf("shard %v after %d worlds (%s)", p.shard, p.worlds, p.path))
+			open = append(open, fmt.Sprintf("shard %v after %d runs (%s)", p.shard, p.worlds, p.path))
 		}
 	}
 	return open

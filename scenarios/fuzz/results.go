@@ -13,6 +13,8 @@ import (
 	"time"
 
 	"raftsim/scenarios"
+	"raftsim/scenarios/internal/triage"
+	"raftsim/scenarios/script"
 	"raftsim/scenarios/subject"
 )
 
@@ -51,6 +53,27 @@ type Failure struct {
 	// Replay and Shrink are commands.
 	Replay string `json:"replay"`
 	Shrink string `json:"shrink"`
+
+	// The remaining fields are absent from files of earlier releases.
+
+	// Site is the location of a panic and its caller.
+	Site string `json:"site,omitempty"`
+	// Faults are the kinds of fault that took effect.
+	Faults []string `json:"faults,omitempty"`
+	// Name is the scenario's name, without the seed.
+	Name string `json:"name,omitempty"`
+	// Scenario is the scenario as YAML. It stays valid when a later release generates another one from the seed.
+	Scenario    string `json:"scenario,omitempty"`
+	Fingerprint string `json:"fingerprint,omitempty"`
+	// Checkpoints are evenly spaced samples of the running fingerprint. Only the shortest runs of a group have them.
+	Checkpoints []byte `json:"checkpoints,omitempty"`
+	// Source identifies the build that found the failure. It defaults to the header's.
+	Source string `json:"source,omitempty"`
+	// Stack is the stack trace of a panic. It is not saved.
+	Stack string `json:"-"`
+	// Path is the results file that the failure was read from, if any, and Mutant is the mutant in its header.
+	Path   string `json:"-"`
+	Mutant string `json:"-"`
 }
 
 // Totals are what was done so far, whoever began it.
@@ -67,6 +90,8 @@ type Totals struct {
 	// VirtualS is virtual time, RunS how long the runs took, added up whichever went on at once; both in seconds.
 	VirtualS float64 `json:"virtual_s"`
 	RunS     float64 `json:"run_s"`
+	// Source identifies the build that resumed the campaign, if it is not the header's.
+	Source string `json:"source,omitempty"`
 }
 
 // How a hunt ended: as it was told to, or before that, so that there is more to play.
@@ -94,7 +119,7 @@ type Log struct {
 func Create(path string, h Header) (*Log, error) {
 	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o666)
 	if errors.Is(err, fs.ErrExist) {
-		return nil, fmt.Errorf("%s exists; --resume goes on after what is in it", path)
+		return nil, fmt.Errorf("%s already exists; use --resume to continue it", path)
 	}
 	if err != nil {
 		return nil, err
@@ -104,9 +129,9 @@ func Create(path string, h Header) (*Log, error) {
 	return l, l.Flush()
 }
 
-// Resume opens a file of results to go on after what is in it, or begins it when there is none. It refuses a file of
-// another format, source, strategy, first seed, shard, mutant or number of nodes. What a kill left half written is cut off, and so are
-// failures after the last totals: they will be found again.
+// Resume opens a results file to continue its campaign, or creates it if it does not exist. It refuses a file with a
+// different format, subject, strategy, first seed, shard, mutant or node count, but accepts one from another build.
+// It truncates the file after the last totals; any failure recorded after them will be found again.
 func Resume(path string, h Header) (*Log, error) {
 	f, err := os.OpenFile(path, os.O_RDWR, 0)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -127,7 +152,10 @@ func Resume(path string, h Header) (*Log, error) {
 	}
 	l := newLog(f, h)
 	l.totals = r.totals
-	l.totals.Ended = ""
+	l.totals.Ended, l.totals.Source = "", ""
+	if r.header.Source != h.Source {
+		l.totals.Source = h.Source
+	}
 	return l, nil
 }
 
@@ -138,7 +166,7 @@ func resumed(path string, f *os.File, h Header) (*recorded, error) {
 		return nil, err
 	}
 	if !about.Mode().IsRegular() {
-		return nil, fmt.Errorf("%s is no file that could be gone on with", path)
+		return nil, fmt.Errorf("cannot resume %s: not a regular file", path)
 	}
 	r, err := read(path, f, func(*Failure) {})
 	if err != nil {
@@ -176,10 +204,10 @@ func (h Header) same(path string, now Header) error {
 		{"the first seed", fmt.Sprint(h.From), fmt.Sprint(now.From)},
 		{"the number of nodes", fmt.Sprint(h.Nodes), fmt.Sprint(now.Nodes)},
 		{"the subject", cmp.Or(h.Subject, subject.Shipped), cmp.Or(now.Subject, subject.Shipped)},
-		{"the source", h.Source, now.Source},
 	} {
 		if part.was != part.is {
-			return fmt.Errorf("%s was begun with %s %q, and this is %q: go on as it was begun, or begin another file", path, part.what, part.was, part.is)
+			return fmt.Errorf("%s was started with %s %q, not %q; use the same flags or a new file",
+				path, part.what, part.was, part.is)
 		}
 	}
 	return nil
@@ -190,22 +218,34 @@ func (l *Log) Totals() Totals { return l.totals }
 
 // Add takes in a run, and writes it when it did not pass. The commands are those that play it again and shrink it.
 func (l *Log) Add(p *Played, replay, shrink string) (*Failure, error) {
-	t := &l.totals
-	t.add(p)
-	if p.Result.Verdict == scenarios.Pass {
-		return nil, l.err
+	var f *Failure
+	if triage.Failed(&p.Result) {
+		f = NewFailure(p, replay, shrink)
 	}
-	f := NewFailure(p, replay, shrink)
-	l.put(line{Failure: f})
-	return f, l.err
+	return f, l.Record(p, f)
+}
+
+// Record counts a run and writes its failure, which is nil for a run that passed.
+func (l *Log) Record(p *Played, f *Failure) error {
+	l.totals.add(p)
+	if f != nil {
+		f.Source = l.totals.Source
+		l.put(line{Failure: f})
+	}
+	return l.err
 }
 
 // NewFailure describes a run that did not pass.
 func NewFailure(p *Played, replay, shrink string) *Failure {
 	r := &p.Result
+	s := triage.SymptomOf(r)
 	f := &Failure{
 		Place: p.Place, Seed: r.Seed, Verdict: string(r.Verdict), Property: r.Property, Roles: []string{}, Line: r.Line(),
 		Events: r.Events, Replay: replay, Shrink: shrink,
+		Site: s.Site, Faults: s.Faults, Name: s.Scenario, Fingerprint: fmt.Sprintf("%016x", r.Fingerprint), Stack: r.Stack,
+	}
+	if p.File.Scenario != nil {
+		f.Scenario = string(script.Format(p.File.With(r.Seed)))
 	}
 	for _, role := range r.Roles {
 		f.Roles = append(f.Roles, role.String())
@@ -284,7 +324,7 @@ func readLine(in *bufio.Reader) ([]byte, error) {
 	}
 }
 
-var errTooLong = errors.New("a line is too long")
+var errTooLong = errors.New("line too long")
 
 // recorded is what a file holds.
 type recorded struct {
@@ -298,7 +338,7 @@ type recorded struct {
 var beginning = []byte(`{"raftsim_fuzz":`)
 
 func noResults(path string) error {
-	return fmt.Errorf("%s: these are no results of raftsim fuzz", path)
+	return fmt.Errorf("%s: not a results file of raftsim fuzz", path)
 }
 
 // read reads a file of results up to its last totals, and hands each failure on: there may be more than memory has room for.
@@ -323,21 +363,25 @@ func read(path string, from io.Reader, each func(*Failure)) (*recorded, error) {
 		}
 		at += int64(len(text))
 		if n == 1 {
+			text = bytes.TrimPrefix(text, []byte("\ufeff"))
 			if err := json.Unmarshal(text, &r.header); err != nil || r.header.Format == 0 {
 				return nil, noResults(path)
 			}
 			if r.header.Format != Format {
-				return nil, fmt.Errorf("%s: its format is %d, and this raftsim reads %d: use the raftsim that wrote it (%s)", path, r.header.Format, Format, r.header.Source)
+				return nil, fmt.Errorf("%s has format %d, but this raftsim reads format %d; use the version that wrote it (%s)",
+					path, r.header.Format, Format, r.header.Source)
 			}
 			continue
 		}
 		var l line
 		switch err := json.Unmarshal(text, &l); {
 		case err != nil:
-			return nil, fmt.Errorf("%s:%d: this line is damaged: %w", path, n, err)
+			return nil, fmt.Errorf("%s:%d: corrupt line: %w", path, n, err)
 		case l.Failure != nil:
+			l.Failure.Path, l.Failure.Mutant = path, r.header.Mutant
+			l.Failure.Source = cmp.Or(l.Failure.Source, r.header.Source)
 			if since = append(since, *l.Failure); len(since) > mostSince {
-				return nil, fmt.Errorf("%s:%d: the file is damaged: there are %d failures without totals", path, n, len(since))
+				return nil, fmt.Errorf("%s:%d: corrupt file: %d failures without totals", path, n, len(since))
 			}
 		case l.Totals != nil:
 			for i := range since {
@@ -345,11 +389,29 @@ func read(path string, from io.Reader, each func(*Failure)) (*recorded, error) {
 			}
 			r.totals, r.sound, since = *l.Totals, at, since[:0]
 		default:
-			return nil, fmt.Errorf("%s:%d: this line is damaged: it is neither a failure nor totals", path, n)
+			return nil, fmt.Errorf("%s:%d: corrupt line: neither a failure nor totals", path, n)
 		}
 	}
 	if r.sound == 0 {
-		return nil, fmt.Errorf("%s: it ends within its first lines; delete it and begin anew", path)
+		return nil, fmt.Errorf("%s: truncated before the first totals; delete it and start again", path)
 	}
 	return r, nil
+}
+
+// ReadFailures calls each for every failure in a results file, and returns the file's header.
+func ReadFailures(path string, each func(*Failure)) (Header, error) {
+	r, err := readFile(path, each)
+	if err != nil {
+		return Header{}, err
+	}
+	return r.header, nil
+}
+
+func readFile(path string, each func(*Failure)) (*recorded, error) {
+	f, err := os.Open(path)
+	if err != nil {
+		return nil, err
+	}
+	r, err := read(path, f, each)
+	return r, errors.Join(err, f.Close())
 }

@@ -35,6 +35,9 @@ const (
 // All others are in [script.Properties].
 const ExpectedViolation = "expected-violation"
 
+// Determinism is the property violated when two runs with the same scenario and seed differ.
+const Determinism = "determinism"
+
 // Result is what became of one run.
 type Result struct {
 	// Scenario is the scenario's name, File the path it was loaded from.
@@ -87,12 +90,15 @@ type Result struct {
 
 // Replay is the command that plays the run again.
 func (r *Result) Replay() string {
+	if r.Property == Determinism {
+		return "raftsim run " + shellQuote(r.File) + " --seed " + strconv.FormatUint(r.Seed, 10) + " --check-determinism"
+	}
 	return "raftsim replay " + shellQuote(r.File) + " --seed " + strconv.FormatUint(r.Seed, 10)
 }
 
 // Shrink is the command that makes a minimal scenario of a violation, "" where there is none to be shrunk.
 func (r *Result) Shrink() string {
-	if r.Verdict != Violation || r.Property == ExpectedViolation || r.Fatal {
+	if r.Verdict != Violation || r.Property == ExpectedViolation || r.Property == Determinism || r.Fatal {
 		return ""
 	}
 	return "raftsim shrink " + shellQuote(r.File) + " --seed " + strconv.FormatUint(r.Seed, 10)
@@ -106,6 +112,9 @@ func (r *Result) Line() string {
 	what := r.Detail
 	if r.Property != "" {
 		what = r.Property + ": " + r.Detail
+	}
+	if r.Property == Determinism { // the detail names the event
+		return what
 	}
 	at := "t=" + seconds(r.At)
 	if r.Event != 0 {

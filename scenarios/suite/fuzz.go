@@ -8,6 +8,7 @@ import (
 	"raftsim/scenarios"
 	"raftsim/scenarios/draw"
 	"raftsim/scenarios/fuzz/seen"
+	"raftsim/scenarios/internal/triage"
 	"raftsim/scenarios/subject"
 )
 
@@ -39,6 +40,8 @@ func FuzzSchedules(f *testing.F, kind string, o scenarios.Options) {
 		f.Add(schedule)
 	}
 	doNotMinimize(f)
+	known := loadKnown(f)
+	var runs uint64
 	var elsewhere *player
 	if flag.Lookup("test.fuzzworker").Value.String() == "true" && !*unguided {
 		elsewhere = &player{test: f.Name()}
@@ -63,8 +66,16 @@ func FuzzSchedules(f *testing.F, kind string, o scenarios.Options) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if r := file.Run(1, o); failed(&r) {
-			report(t, file, &r, o)
+		r := file.Run(1, o)
+		batch := triage.NewBatch(o, known)
+		batch.Verify(t.Context(), runs, file, &r)
+		runs++
+		if failed(&r) {
+			batch.Add(r)
+			batch.Report(t.Logf, func(r *scenarios.Result, text string) {
+				report(t, file, r, o)
+				t.Log(text)
+			})
 		}
 	})
 }

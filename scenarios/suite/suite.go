@@ -11,11 +11,18 @@ import (
 	"testing"
 
 	"raftsim/scenarios"
+	"raftsim/scenarios/internal/triage"
+	"raftsim/scenarios/judge"
 	"raftsim/scenarios/script"
 	"raftsim/scenarios/subject"
 )
 
-var seedsFlag = flag.String("raftsim.seeds", "", "play raftsim's scenarios with these seeds, such as 173 or 1..500; all for those that each file names")
+var (
+	seedsFlag = flag.String("raftsim.seeds", "",
+		`run the scenarios with these seeds, such as 173 or 1..500; "all" uses every seed listed in each file`)
+	knownFlag = flag.String("raftsim.known", "",
+		"count the failures listed in this `file` without failing (default "+triage.TestKnownFile+", if it exists)")
+)
 
 // Folder is where [Run] finds scenarios of your own, beside the test.
 const Folder = "testdata/scenarios"
@@ -24,8 +31,6 @@ const (
 	// usualSeeds is with how many seeds of its own a shipped scenario is played, shortSeeds with -short.
 	usualSeeds = 20
 	shortSeeds = 3
-	// mostReported is how many failing seeds of a scenario get a report of their own.
-	mostReported = 3
 )
 
 // Run plays every scenario with a Raft, each in a subtest: the shipped ones, then those in [Folder] and in the folders named. Shipped ones are
@@ -44,8 +49,9 @@ func Run(t *testing.T, under *subject.Subject, folders ...string) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	known := loadKnown(t)
 	for _, f := range files {
-		t.Run(f.Short(), func(t *testing.T) { play(t, f, under, seedsOf(f, asked, usualSeeds)) })
+		t.Run(f.Short(), func(t *testing.T) { play(t, f, under, known, seedsOf(f, asked, usualSeeds)) })
 	}
 	own, err := owned(folders)
 	if err != nil {
@@ -57,9 +63,18 @@ func Run(t *testing.T, under *subject.Subject, folders ...string) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			play(t, f, under, seedsOf(f, asked, 0))
+			play(t, f, under, known, seedsOf(f, asked, 0))
 		})
 	}
+}
+
+func loadKnown(tb testing.TB) *triage.Known {
+	tb.Helper()
+	known, err := triage.LoadTestKnown(*knownFlag)
+	if err != nil {
+		tb.Fatal(err)
+	}
+	return known
 }
 
 // seedsAsked reads the flag: nil for none, and no seeds at all for those of the files.
@@ -104,7 +119,7 @@ func owned(folders []string) ([]string, error) {
 			return nil, err
 		}
 		if len(more) == 0 {
-			return nil, fmt.Errorf("%s: no file in it ends in .yaml or .yml", folder)
+			return nil, fmt.Errorf("directory %s has no .yaml or .yml files", folder)
 		}
 		paths = append(paths, more...)
 	}
@@ -124,7 +139,7 @@ func within(folder string) (paths []string, err error) {
 }
 
 // play plays a scenario, and reports its failures.
-func play(t *testing.T, f scenarios.File, under *subject.Subject, seeds script.Seeds) {
+func play(t *testing.T, f scenarios.File, under *subject.Subject, known *triage.Known, seeds script.Seeds) {
 	if notice, err := under.Plays(f.Scenario.Subject); f.Scenario.Subject != "" && (err != nil || notice != "") {
 		if err != nil {
 			t.Skip(err)
@@ -132,29 +147,20 @@ func play(t *testing.T, f scenarios.File, under *subject.Subject, seeds script.S
 		t.Log(notice)
 	}
 	if f.Scenario.Mutant != "" {
-		t.Skipf("it is for a deliberate fault of raftsim's own Raft: raftsim run %s", f.Path)
+		t.Skipf("this scenario needs a mutant of the built-in Raft; use raftsim run %s", f.Path)
 	}
 	o := scenarios.Options{Subject: under}
-	var failing []scenarios.Result
-	jobs := []scenarios.Job{{File: f, Seeds: seeds}}
-	more := 0
-	summary := scenarios.Sweep(t.Context(), jobs, scenarios.SweepOptions{Run: o}, func(r scenarios.Result) {
-		switch {
-		case r.Verdict == scenarios.Pass:
-		case len(failing) < mostReported:
-			failing = append(failing, r)
-		default:
-			more++
-		}
+	batch := triage.NewBatch(o, known)
+	summary := batch.Sweep(t.Context(), scenarios.Job{File: f, Seeds: seeds})
+	batch.Report(t.Logf, func(r *scenarios.Result, text string) {
+		t.Fail() // even if -run filters out the subtest
+		t.Run(fmt.Sprintf("seed=%d", r.Seed), func(t *testing.T) {
+			report(t, f, r, o)
+			t.Log(text)
+		})
 	})
-	for i := range failing {
-		t.Run(fmt.Sprintf("seed=%d", failing[i].Seed), func(t *testing.T) { report(t, f, &failing[i], o) })
-	}
-	if more > 0 {
-		t.Errorf("%d more seeds fail, of %d", more, summary.Runs)
-	}
 	for _, u := range summary.Unreached {
-		t.Errorf("%s: no seed reached %q, which the file says happens sometimes", u.File.Path, u.State)
+		t.Errorf("%s: no seed reached %q, which the scenario lists under sometimes", u.File.Path, u.State)
 	}
 }
 
@@ -162,6 +168,10 @@ func play(t *testing.T, f scenarios.File, under *subject.Subject, seeds script.S
 func report(t *testing.T, f scenarios.File, r *scenarios.Result, o scenarios.Options) {
 	t.Helper()
 	text := r.Line() + "\n" + again(t, r)
+	if r.Property == judge.Determinism { // another run would not show the same events
+		t.Error(text)
+		return
+	}
 	if x := f.Explain(r.Seed, o); len(x.Lines) > 0 {
 		text += "\nwhat led to it:"
 		for _, line := range x.Lines {

@@ -103,7 +103,7 @@ func records(t *testing.T, out string) []Record {
 		require.False(t, d.More(), line)
 		var fields map[string]any
 		require.NoError(t, json.Unmarshal([]byte(line), &fields))
-		require.Len(t, fields, 15, line)
+		require.GreaterOrEqual(t, len(fields), 15, line)
 		all = append(all, r)
 	}
 	return all

@@ -15,6 +15,18 @@ type twice struct {
 	file scenarios.File
 	seed uint64
 	diff *scenarios.Difference
+	// trial is the result of a first run in a worker process, if the subject has workers.
+	trial scenarios.Result
+}
+
+// compare traces both runs in this process, unless a trial run shows that the subject would hang or exit.
+func (t *twice) compare(o scenarios.Options) {
+	if o.Elsewhere != nil {
+		t.trial = t.file.Run(t.seed, o)
+	}
+	if !t.trial.Fatal {
+		t.diff = t.file.CheckDeterminism(t.seed, o)
+	}
 }
 
 // checkDeterminism plays every run twice, a batch at once, and ends at the first, in their order, that was not the
@@ -26,13 +38,18 @@ func checkDeterminism(ctx context.Context, s Streams, jobs []scenarios.Job, tota
 		var done sync.WaitGroup
 		for i := range batch {
 			t := &batch[i]
-			done.Go(func() { t.diff = t.file.CheckDeterminism(t.seed, f.options) })
+			done.Go(func() { t.compare(f.options) })
 		}
 		done.Wait()
 		for _, t := range batch {
+			if t.trial.Fatal {
+				p.Stop()
+				s.Printf("cannot repeat %s with seed %d: %s\n", t.file.Path, t.seed, t.trial.Line())
+				return Exit(ExitViolation)
+			}
 			if t.diff != nil {
 				p.Stop()
-				s.Sayf("determinism: %s with seed %d did not do the same twice: %v\n", t.file.Path, t.seed, t.diff)
+				s.Printf("determinism: two runs of %s with seed %d differ: %v\n", t.file.Path, t.seed, t.diff)
 				s.Sayf("%s\n", p.took(false))
 				return Exit(ExitViolation)
 			}
@@ -43,10 +60,14 @@ func checkDeterminism(ctx context.Context, s Streams, jobs []scenarios.Job, tota
 		}
 	}
 	p.Stop()
-	s.Printf("%s, each the same twice, event by event\n", Count(p.done, "run"))
-	s.Sayf("%s\n", p.took(p.done < total))
 	if p.done < total {
-		return Exit(ExitInconclusive) // the rest was not looked at
+		s.Printf("%s: incomplete, no difference so far\n", p.took(true))
+		return Exit(ExitInconclusive)
+	}
+	s.Printf("%s repeated, all identical event by event\n", Count(p.done, "run"))
+	s.Sayf("%s\n", p.took(false))
+	if total == 0 {
+		return Exit(ExitNothingRan)
 	}
 	return nil
 }

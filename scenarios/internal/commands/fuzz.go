@@ -4,8 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
-	"io"
 	"os"
 	"strings"
 	"time"
@@ -14,6 +12,7 @@ import (
 
 	"raftsim/scenarios"
 	"raftsim/scenarios/fuzz"
+	"raftsim/scenarios/internal/triage"
 	"raftsim/scenarios/script"
 )
 
@@ -35,6 +34,7 @@ type fuzzFlags struct {
 	states   bool
 	coverage bool
 	json     bool
+	known    Optional[string]
 	junit    Optional[string]
 	mutant   mutantFlag
 	reports  reportsFlag
@@ -54,28 +54,28 @@ func fuzzCommand(s Streams) *cobra.Command {
 	f.options.Subject, f.options.Elsewhere = s.Subject, s.elsewhere
 	cmd := &cobra.Command{
 		Use:   "fuzz",
-		Short: "Look for failures in random clusters",
-		Long: `Look for failures in random clusters that nobody wrote a scenario for.
+		Short: "Search for failures in randomly generated scenarios",
+		Long: `Search for failures in randomly generated scenarios.
 
-Each seed draws a world: the cluster, its network and clients, and what breaks when. It ends
-with --time, --count or --first, or with Ctrl-C. Failures are grouped by the property that broke
-and the roles of the nodes concerned. The run with the fewest events comes first, and each has
-the commands that replay and shrink it.
+Each seed generates a cluster, a network, clients and a schedule of faults. The campaign runs until
+--time, --count or --first ends it, or until Ctrl-C. Failures are grouped by cause, rarest first.
+Each group shows its shortest run, with the commands that replay and shrink it, and the entry that
+accepts it in a --known file.
 
---strategy says how worlds are made. swarm leaves some kinds of faults out of each, so that rare
-combinations get their turn. priority plays calm worlds with a few forced delays. guided varies
-worlds that reached something new, and writes those that fail to files, in --corpus or here.
+--strategy selects the generator. swarm enables a random subset of the faults in each run, to reach
+rare combinations. priority forces a few delays in otherwise fault-free runs. guided mutates
+scenarios that reached new states, and saves failing ones in --corpus or the current directory.
 
---out writes results to a file as they come, one JSON object a line. After an interruption
---resume goes on where the file ends.
+--out writes results, including the failing scenarios, to a JSON Lines file as they arrive.
+--resume continues such a file after an interruption.
 
---shard 2/8 plays the second of eight parts, so that each machine can play one. Without it,
-Kubernetes, Bazel, GitLab and other systems say which part this is. raftsim merge makes one
-report of all parts.`,
-		Example: `  raftsim fuzz --time 10m                      for ten minutes
-  raftsim fuzz --count 10000 --first           until the first failure
-  raftsim fuzz --seed 173 --print              one of these worlds, as a scenario to edit
-  raftsim fuzz --time 8h --resume night.jsonl  a night, which may be interrupted`,
+--shard 2/8 runs the second of eight shards. Without it, the shard is read from the environment of
+Kubernetes, Bazel, GitLab and other CI systems. raftsim merge combines the results of all shards.`,
+		Example: `  raftsim fuzz --time 10m                      fuzz for ten minutes
+  raftsim fuzz --count 10000 --first           stop at the first failure
+  raftsim fuzz --time 10m --known known.yaml   fail only on new failures
+  raftsim fuzz --seed 173 --print              print one generated scenario
+  raftsim fuzz --time 8h --resume night.jsonl  run a campaign that survives interruptions`,
 		Args: wantNone,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if err := f.mutant.become(cmd.Context(), s); err != nil {
@@ -84,24 +84,29 @@ report of all parts.`,
 			return fuzzWorlds(cmd.Context(), s, f)
 		},
 	}
-	cmd.Flags().StringVar(&f.strategy, "strategy", fuzz.Swarm, "how worlds are made: "+strings.Join(fuzz.Strategies(), ", "))
+	cmd.Flags().StringVar(&f.strategy, "strategy", fuzz.Swarm,
+		"scenario generator: "+strings.Join(fuzz.Strategies(), ", "))
 	_ = cmd.RegisterFlagCompletionFunc("strategy", cobra.FixedCompletions(fuzz.Strategies(), cobra.ShellCompDirectiveNoFileComp))
-	AddOptional(cmd, &f.from, "seed", "seed", readSeed, "the first seed (default 1)")
-	AddOptional(cmd, &f.time, "time", "time", readTime, "end after this time, such as 20s or 8h")
-	AddOptional(cmd, &f.count, "count", "n", ReadCount(mostFuzzed), "end after so many worlds; with --shard, of this part")
-	cmd.Flags().BoolVar(&f.first, "first", false, "end with the first violation")
-	cmd.Flags().BoolVar(&f.print, "print", false, "print the scenario of --seed and play nothing")
-	AddOptional(cmd, &f.shard, "shard", "k/n", fuzz.ParseShard, "play this part of the worlds, such as 2/8")
-	AddOptional(cmd, &f.total, "shard-total", "n", ReadCount(mostFuzzed), "of how many parts, where the environment says only which")
+	AddOptional(cmd, &f.from, "seed", "seed", readSeed, "first seed (default 1)")
+	AddOptional(cmd, &f.time, "time", "time", readTime, "stop after this time, such as 20s or 8h")
+	AddOptional(cmd, &f.count, "count", "n", ReadCount(mostFuzzed), "stop after this many runs (per shard)")
+	cmd.Flags().BoolVar(&f.first, "first", false, "stop at the first violation that is not known")
+	addKnownFlag(cmd, &f.known)
+	cmd.Flags().BoolVar(&f.print, "print", false, "print the scenario for --seed instead of running it")
+	AddOptional(cmd, &f.shard, "shard", "k/n", fuzz.ParseShard, "run only this shard, such as 2/8")
+	AddOptional(cmd, &f.total, "shard-total", "n", ReadCount(mostFuzzed),
+		"total number of shards, if the environment gives only the index")
 	AddFile(cmd, &f.out, "out", "write results to this new file")
-	AddFile(cmd, &f.resume, "resume", "go on with this file of results; it is begun when it is not there")
-	AddOptional(cmd, &f.nodes, "nodes", "n", ReadCount(mostFuzzNodes), "have worlds begin with so many nodes (swarm and guided)")
-	AddFile(cmd, &f.corpus, "corpus", "keep what guided goes on from in this folder, and go on from what is there")
-	cmd.Flags().BoolVar(&f.states, "states", false, "count the abstract states that are reached (guided always does)")
-	cmd.Flags().BoolVar(&f.coverage, "coverage", false, "list which faults never struck during an election, a transfer, a snapshot and so on")
-	AddOptional(cmd, &f.workers, "workers", "n", ReadCount(mostWorkers), "how many worlds at once (default: one for each processor)")
-	AddFile(cmd, &f.junit, "junit", "write a summary in JUnit's format to this file")
-	cmd.Flags().BoolVar(&f.json, "json", false, "print one JSON object for each world that did not pass, and no report")
+	AddFile(cmd, &f.resume, "resume", "continue this results file, or create it")
+	AddOptional(cmd, &f.nodes, "nodes", "n", ReadCount(mostFuzzNodes), "initial cluster size (swarm and guided)")
+	AddFile(cmd, &f.corpus, "corpus", "corpus directory for --strategy guided")
+	f.corpus.Kind = "dir"
+	cmd.Flags().BoolVar(&f.states, "states", false, "count the abstract states reached (always on for guided)")
+	cmd.Flags().BoolVar(&f.coverage, "coverage", false,
+		"list the faults that never overlapped an election, transfer or snapshot")
+	AddOptional(cmd, &f.workers, "workers", "n", ReadCount(mostWorkers), "number of parallel runs (default: one per CPU)")
+	AddFile(cmd, &f.junit, "junit", "write a JUnit XML report to this file")
+	cmd.Flags().BoolVar(&f.json, "json", false, "print one JSON object per failed run instead of the report")
 	f.mutant.add(cmd, s)
 	f.reports.add(cmd)
 	addSubjectFlags(cmd, s)
@@ -109,8 +114,8 @@ report of all parts.`,
 }
 
 func fuzzWorlds(ctx context.Context, s Streams, f fuzzFlags) error {
-	o := fuzz.Options{Strategy: f.strategy, From: 1, Count: uint64(f.count.Value), Workers: f.workers.Value, Run: f.options,
-		Nodes: f.nodes.Value, Corpus: f.corpus.Value, States: f.states}
+	o := fuzz.Options{Strategy: f.strategy, From: 1, Count: uint64(f.count.Value), Workers: f.workers.Value,
+		Run: f.options, Nodes: f.nodes.Value, Corpus: f.corpus.Value, States: f.states}
 	if f.from.Given {
 		o.From = f.from.Value
 	}
@@ -119,20 +124,24 @@ func fuzzWorlds(ctx context.Context, s Streams, f fuzzFlags) error {
 	}
 	switch guided := f.strategy == fuzz.Guided; {
 	case f.print && !f.from.Given:
-		return errors.New("--print prints the scenario of one seed; give --seed")
+		return errors.New("--print requires --seed")
 	case f.corpus.Given && !guided:
-		return errors.New("--corpus is what --strategy guided goes on from; it does not go with others")
+		return errors.New("--corpus requires --strategy guided")
 	case f.resume.Given && guided && !f.corpus.Given:
-		return errors.New("guided goes on from what it has kept: --resume needs --corpus")
+		return errors.New("--resume with --strategy guided requires --corpus")
 	case f.nodes.Given && f.strategy == fuzz.Priority:
-		return errors.New("--nodes goes with swarm and guided")
+		return errors.New("--nodes requires --strategy swarm or guided")
 	case f.print:
 		return printWorld(s, &f)
 	}
 	if f.out.Given && f.resume.Given {
-		return errors.New("--out begins a file and --resume goes on with one; give one of them")
+		return errors.New("--out cannot be combined with --resume, which creates the file if necessary")
 	}
 	by, err := f.findShard(&o)
+	if err != nil {
+		return err
+	}
+	failed, err := newFailures(f.known.Value)
 	if err != nil {
 		return err
 	}
@@ -147,26 +156,27 @@ func fuzzWorlds(ctx context.Context, s Streams, f fuzzFlags) error {
 		defer enough()
 	}
 	if o.Shard.Total > 1 {
-		s.Sayf("shard %v of the worlds, as %s says\n", o.Shard, by)
+		s.Sayf("running shard %v, selected by %s\n", o.Shard, by)
 	}
-	h := &hunted{f: &f, log: log, begun: f.now(), before: log.Totals(), totals: log.Totals(), met: meetings{}}
-	if h.before.Runs > 0 {
-		s.Sayf("%s has %s; the hunt goes on after them\n", f.resume.Value, Count(h.before.Runs, "world"))
-	}
-	h.Pulse = s.Pulse(h.text)
-	defer h.Stop()
-	h.next = h.begun.Add(fuzz.FlushEvery)
-	err = fuzz.Run(ctx, o, h.each)
-	if err != nil && log.Totals().Runs == h.before.Runs {
+	c := &campaign{f: &f, log: log, failed: failed, met: meetings{}}
+	if err := c.start(s); err != nil {
 		return errors.Join(err, log.Close())
 	}
-	return cmp.Or(err, h.end(asked.Err() != nil && !h.found && (o.Count == 0 || log.Totals().Next < o.Count)))
+	defer c.Stop()
+	sampler := &triage.Sampler{Options: o.Run, Known: failed.known}
+	o.Verify = sampler.Verify
+	err = fuzz.Run(ctx, o, c.each)
+	if err != nil && log.Totals().Runs == c.before.Runs {
+		return errors.Join(err, log.Close())
+	}
+	c.err = cmp.Or(err, c.err)
+	return c.end(asked, o.Count == 0 || log.Totals().Next < o.Count)
 }
 
 // findShard finds out which part of the worlds is played here, and returns who says so.
 func (f *fuzzFlags) findShard(o *fuzz.Options) (by string, err error) {
 	if f.shard.Given && f.total.Given {
-		return "", errors.New("--shard says of how many it is one; it does not go with --shard-total")
+		return "", errors.New("--shard already includes the total; remove --shard-total")
 	}
 	if o.Shard, by = f.shard.Value, "--shard"; !f.shard.Given {
 		if o.Shard, by, err = fuzz.FindShard(os.Getenv, uint64(f.total.Value)); err != nil {
@@ -204,184 +214,4 @@ func (f *fuzzFlags) open(o *fuzz.Options) (*fuzz.Log, error) {
 		return fuzz.Create(f.out.Value, h)
 	}
 	return fuzz.Discard(h), nil
-}
-
-// hunted takes in what was played.
-type hunted struct {
-	f      *fuzzFlags
-	log    *fuzz.Log
-	report fuzz.Report
-	begun  time.Time
-	next   time.Time
-	before fuzz.Totals
-	*Pulse
-	// totals are those shown.
-	totals fuzz.Totals
-	err    error
-	// found says that the first violation was found and is enough.
-	found bool
-	// states is how many abstract states were reached, full that there may be more.
-	states uint64
-	full   bool
-	met    meetings
-	// faults add up what was done to the clusters.
-	faults []scenarios.Fault
-}
-
-// each takes in a world, and says whether the hunt goes on.
-func (h *hunted) each(p *fuzz.Played) bool {
-	replay := h.f.mutant.replay(&p.Result)
-	shrink := strings.Replace(replay, "raftsim replay ", "raftsim shrink ", 1)
-	h.met.add(p.Result.Meetings)
-	h.faults = scenarios.AddFaults(h.faults, p.Result.Faults)
-	failure, err := h.log.Add(p, h.s.forOthers(replay), h.s.forOthers(shrink))
-	h.Update(func() { h.totals, h.states, h.full = h.log.Totals(), p.States, p.Full })
-	if failure != nil {
-		if p.Scenario != nil {
-			if h.err = h.write(p); h.err != nil {
-				return false
-			}
-		}
-		kinds := len(h.report.Groups)
-		h.report.Add(failure)
-		if len(h.report.Groups) > kinds && !h.f.json && !h.f.first && h.f.now().Sub(h.begun) >= plainEvery {
-			// The report comes at the end, and that may be tomorrow.
-			h.Aside(func() { h.s.Sayf("%s\n  replay: %s\n", failure.Line, failure.Replay) })
-		}
-		if h.err = h.show(&p.Result); h.err != nil {
-			return false
-		}
-		if h.f.json {
-			var unheard error
-			if h.Aside(func() { unheard = h.s.PrintJSON(h.s.NewRecord(&p.Result, replay)) }); unheard != nil {
-				return false // nobody hears what more there is to say
-			}
-		}
-		if h.f.first && p.Result.Verdict == scenarios.Violation {
-			h.found = true
-			return false
-		}
-	}
-	if now := h.f.now(); !now.Before(h.next) || failure != nil && err == nil {
-		err = h.log.Flush()
-		if !now.Before(h.next) {
-			h.next = now.Add(fuzz.FlushEvery)
-		}
-	}
-	h.err = err
-	return err == nil
-}
-
-// write leaves a world that no seed stands for as a file.
-func (h *hunted) write(p *fuzz.Played) error {
-	return writeFile(p.Result.File, func(w io.Writer) error { _, err := w.Write(script.Format(p.Scenario)); return err })
-}
-
-// show writes the page of a world that failed, if pages are wanted.
-func (h *hunted) show(r *scenarios.Result) (err error) {
-	if !h.f.reports.folder.Given {
-		return nil
-	}
-	file, err := scenarios.Load(r.File)
-	if err == nil {
-		h.Aside(func() { err = h.f.reports.write(h.s, file, r, r.Property, h.f.options, &h.f.mutant) })
-	}
-	return err
-}
-
-// reached says how many abstract states were reached, where they are counted.
-func (h *hunted) reached() string {
-	switch {
-	case h.states == 0:
-		return ""
-	case h.full:
-		return fmt.Sprintf(", %d abstract states or more", h.states)
-	}
-	return fmt.Sprintf(", %d abstract states", h.states)
-}
-
-// text says in a line how far the hunt is.
-func (h *hunted) text() string {
-	done := h.totals.Runs - h.before.Runs
-	return fmt.Sprintf("fuzz %s: %s, %s%s, %.0f worlds/s", h.f.strategy, Count(h.totals.Runs, "world"), Count(h.totals.Violations, "violation"),
-		h.reached(), float64(done)/max(h.f.now().Sub(h.begun).Seconds(), 1e-9))
-}
-
-// end closes the file and says what was found. A hunt that ran into its time has ended as it was to.
-func (h *hunted) end(interrupted bool) error {
-	h.Stop()
-	h.report.Totals = h.log.Totals()
-	how := fuzz.Done
-	if interrupted {
-		how = fuzz.Interrupted
-	}
-	unwritten := errors.Join(h.err, h.log.End(how))
-	if h.f.junit.Given {
-		unwritten = errors.Join(unwritten, writeJUnit(h.f.junit.Value, h.s, "fuzz "+h.f.strategy, &h.report))
-	}
-	if !h.f.json {
-		tellGroups(h.s, &h.report)
-	}
-	verb := ""
-	if interrupted {
-		verb = "interrupted after "
-	}
-	t := &h.report.Totals
-	h.s.Sayf("%s%s in %.1fs, %s%s\n", verb, Count(t.Runs, "world"), h.f.now().Sub(h.begun).Seconds(), totals(h.s, t), h.reached())
-	if t.Runs > h.before.Runs {
-		h.s.Sayf("%s\n", whatWentWrong(h.faults))
-	}
-	if h.f.coverage || h.f.strategy == fuzz.Swarm && h.totals.Runs-h.before.Runs >= runsToMiss {
-		h.met.print(h.s, h.f.coverage)
-	}
-	if unwritten != nil {
-		return fmt.Errorf("results cannot be written: %w", unwritten)
-	}
-	return End(codeForHunt(t, interrupted))
-}
-
-// codeForHunt is codeForTotals for one that may have more to play. Whoever plays parts on many machines has it go on, unless it failed.
-func codeForHunt(t *fuzz.Totals, unfinished bool) Exit {
-	code := codeForTotals(t)
-	if unfinished && code != ExitViolation && code != ExitUsage {
-		return ExitUnfinished
-	}
-	return code
-}
-
-// totals says in how much of the clusters' time what became of a hunt's worlds.
-func totals(s Streams, t *fuzz.Totals) string {
-	return fmt.Sprintf("%s of cluster time: %s", roughly(time.Duration(t.VirtualS*float64(time.Second))), verdicts(s, verdictsOf(t), t.Runs))
-}
-
-// codeForTotals is the exit code of a hunt: the worst of what became of its worlds, as for a sweep. So 0 says that every world
-// passed, and one whose history could not be settled, which is rare, makes it 3.
-func codeForTotals(t *fuzz.Totals) Exit {
-	return CodeFor(verdictsOf(t))
-}
-
-func verdictsOf(t *fuzz.Totals) map[scenarios.Verdict]uint64 {
-	return map[scenarios.Verdict]uint64{
-		scenarios.Violation: t.Violations, scenarios.Error: t.Errors, scenarios.Inconclusive: t.Inconclusive,
-		scenarios.Pass: t.Runs - t.Violations - t.Errors - t.Inconclusive,
-	}
-}
-
-// tellGroups prints the failures, those of one kind together.
-func tellGroups(s Streams, r *fuzz.Report) {
-	for i := range r.Groups {
-		g := &r.Groups[i]
-		color := red
-		if g.Verdict == string(scenarios.Inconclusive) {
-			color = yellow
-		}
-		s.Printf("%s: %s\n", s.paint(color, g.Title()), Count(g.Count, "world"))
-		for k := range g.Failures {
-			f := &g.Failures[k]
-			s.Printf("  %s\n    replay: %s\n", f.Line, s.here(f.Replay))
-			if f.Verdict == string(scenarios.Violation) {
-				s.Printf("    shrink: %s\n", s.here(f.Shrink))
-			}
-		}
-	}
 }

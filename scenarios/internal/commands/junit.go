@@ -47,7 +47,7 @@ func (c *junitCase) fault(verdict scenarios.Verdict, f *junitFault) {
 	switch verdict {
 	case scenarios.Violation:
 		c.Failure = f
-	case scenarios.Inconclusive:
+	case scenarios.Inconclusive, knownFailure:
 		f.Type, c.Skipped = "", f
 	default:
 		c.Error = f
@@ -83,24 +83,37 @@ func (u *junitSuite) write(path string) error {
 	})
 }
 
-// writeJUnit writes what a hunt found: a case for the worlds that passed, and one for each kind of failure.
-func writeJUnit(path string, s Streams, name string, r *fuzz.Report) error {
+// addUnfinished adds an error, so that CI does not show incomplete work as green.
+func (u *junitSuite) addUnfinished(why string) {
+	u.Cases = append(u.Cases, junitCase{Class: u.Name, Name: "incomplete", Time: "0", Error: &junitFault{Message: why}})
+}
+
+// writeJUnit writes the result of a fuzz campaign: one case for the runs that passed, and one per group of failures.
+// Known failures are skipped cases.
+func writeJUnit(path string, s Streams, name string, r *fuzz.Report, unfinished bool) error {
 	name = s.Called() + " " + name
 	u := junitSuite{Name: name, Time: seconds(r.RunS)}
 	passed := r.Runs - r.Violations - r.Inconclusive - r.Errors
-	u.Cases = append(u.Cases, junitCase{Class: name, Name: fmt.Sprintf("%s passed", Count(passed, "world")), Time: seconds(r.RunS)})
-	for i := range r.Groups {
-		g := &r.Groups[i]
-		var text strings.Builder
-		for k := range g.Failures {
-			f := &g.Failures[k]
-			fmt.Fprintf(&text, "%s\n  replay: %s\n  shrink: %s\n", f.Line, f.Replay, f.Shrink)
+	u.Cases = append(u.Cases, junitCase{Class: name, Name: Count(passed, "run") + " passed", Time: seconds(r.RunS)})
+	for _, g := range r.Groups {
+		fault := &junitFault{Message: Count(g.Count, "run") + ": " + g.Failures[0].Line, Type: g.Property}
+		for _, f := range g.Failures {
+			fault.Text += f.Line + "\n  replay: " + f.Replay + "\n"
+			if f.Shrink != "" {
+				fault.Text += "  shrink: " + f.Shrink + "\n"
+			}
 		}
-		c := junitCase{Class: name, Name: g.Title(), Time: "0"}
-		c.fault(scenarios.Verdict(g.Verdict), &junitFault{
-			Message: fmt.Sprintf("%s: %s", Count(g.Count, "world"), g.Failures[0].Line), Type: g.Property, Text: text.String(),
-		})
+		verdict := scenarios.Verdict(g.Verdict)
+		if g.Known != 0 {
+			verdict = knownFailure
+			fault.Message = "known failure, " + fault.Message
+		}
+		c := junitCase{Class: name, Name: g.Title() + ": " + g.Message, Time: "0"}
+		c.fault(verdict, fault)
 		u.Cases = append(u.Cases, c)
+	}
+	if unfinished || r.Runs == 0 {
+		u.addUnfinished("the campaign is incomplete after " + Count(r.Runs, "run"))
 	}
 	return u.write(path)
 }
@@ -119,12 +132,16 @@ func (t *Table) junit(s Streams, unreached []scenarios.Unreached) *junitSuite {
 		for _, missed := range unreached {
 			if t.index[missed.File.Path] == r {
 				r.worst = scenarios.Violation
-				text += fmt.Sprintf("no seed reached %q, which the file says happens sometimes\n", missed.State)
+				text += fmt.Sprintf("no seed reached %q, which the scenario lists under sometimes\n", missed.State)
 			}
 		}
 		if text != "" {
 			first, _, _ := strings.Cut(text, "\n")
-			c.fault(r.worst, &junitFault{Message: fmt.Sprintf("%d of %s failed: %s", r.runs-r.verdicts[scenarios.Pass], Count(r.runs, "run"), first), Text: text})
+			failed := r.runs - r.verdicts[scenarios.Pass] - r.verdicts[knownFailure]
+			message := fmt.Sprintf("%d of %s failed: %s", failed, Count(r.runs, "run"), first)
+			c.fault(r.worst, &junitFault{Message: message, Text: text})
+		} else if known := r.verdicts[knownFailure]; known > 0 {
+			c.fault(knownFailure, &junitFault{Message: Count(known, "known failure") + " in " + Count(r.runs, "run")})
 		}
 		u.Cases = append(u.Cases, c)
 	}

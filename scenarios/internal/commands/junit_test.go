@@ -10,6 +10,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"raftsim/scenarios"
 	"raftsim/scenarios/fuzz"
 )
 
@@ -55,11 +56,11 @@ func TestMergeWritesFindings(t *testing.T) {
 		require.NoError(t, os.MkdirAll("parts", 0o777))
 		got := running(t.Context(), func(ctx context.Context, s Streams) error { return fuzzWorlds(ctx, s, f) })
 		require.Equal(t, ExitViolation, got.code)
-		require.Contains(t, got.err, "shard "+part+" of the worlds, as --shard says\n")
+		require.Contains(t, got.err, "running shard "+part+", selected by --shard\n")
 	}
 	got := raftsim(t, "merge", "parts", "--out", "found.jsonl", "--junit", "found.xml")
 	require.Equal(t, ExitViolation, got.code)
-	require.Contains(t, got.err, "2 files: 6 worlds, ")
+	require.Contains(t, got.out, "2 files: 6 runs, ")
 	text, err := os.ReadFile("found.jsonl")
 	require.NoError(t, err)
 	require.Contains(t, string(text), `{"verdict":"violation","property":"no-panic","roles":["follower"],"count":`)
@@ -68,7 +69,7 @@ func TestMergeWritesFindings(t *testing.T) {
 	require.Equal(t, "raftsim fuzz", u.Name)
 	require.Positive(t, u.Failures)
 	require.Contains(t, u.Cases[1].Failure.Text, "  replay: raftsim replay fuzz --seed ")
-	require.Equal(t, said{ExitUsage, "", "raftsim: empty is a folder, and no file in it ends in .jsonl\n"}, raftsim(t, "merge", "empty"))
+	require.Equal(t, said{ExitUsage, "", "raftsim: directory empty has no .jsonl files\n"}, raftsim(t, "merge", "empty"))
 }
 
 // A hunt that was interrupted before it had played its part ends with a code of its own, and so does a report of which parts lack.
@@ -82,7 +83,7 @@ func TestAnInterruptedHuntIsNotDone(t *testing.T) {
 	require.Equal(t, ExitUnfinished, got.code, got.err)
 	got = raftsim(t, "merge", "r.jsonl")
 	require.Equal(t, ExitUnfinished, got.code)
-	require.Contains(t, got.err, "not played to its end: shard 1/1 after 0 worlds (r.jsonl); raftsim fuzz --resume goes on\n")
+	require.Contains(t, got.out, "unfinished: shard 1/1 after 0 runs (r.jsonl); continue it with raftsim fuzz --resume\n")
 
 	require.Zero(t, raftsim(t, "fuzz", "--count", "2", "--resume", "r.jsonl").code)
 	require.Zero(t, raftsim(t, "merge", "r.jsonl").code)
@@ -90,8 +91,9 @@ func TestAnInterruptedHuntIsNotDone(t *testing.T) {
 	require.Zero(t, raftsim(t, "fuzz", "--count", "2", "--shard", "1/2", "--out", "half.jsonl").code)
 	require.Equal(t, ExitUnfinished, raftsim(t, "merge", "half.jsonl").code, "the other half is missing")
 
-	broken := fuzz.Totals{Runs: 3, Violations: 1}
-	require.EqualValues(t, ExitViolation, codeForHunt(&broken, true), "what was found is not to be looked for again")
-	require.EqualValues(t, ExitUnfinished, codeForHunt(&fuzz.Totals{Runs: 3, Inconclusive: 1}, true))
-	require.EqualValues(t, ExitInconclusive, codeForHunt(&fuzz.Totals{Runs: 3, Inconclusive: 1}, false))
+	broken := map[scenarios.Verdict]uint64{scenarios.Pass: 2, scenarios.Violation: 1}
+	unsettled := map[scenarios.Verdict]uint64{scenarios.Pass: 2, scenarios.Inconclusive: 1}
+	require.EqualValues(t, ExitViolation, campaignCode(broken, true), "what was found is not to be looked for again")
+	require.EqualValues(t, ExitUnfinished, campaignCode(unsettled, true))
+	require.EqualValues(t, ExitInconclusive, campaignCode(unsettled, false))
 }

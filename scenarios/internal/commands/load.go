@@ -20,7 +20,7 @@ func load(s Streams, paths []string) ([]scenarios.File, error) {
 		return scenarios.Shipped()
 	}
 	if slices.Contains(paths, "") {
-		return nil, errors.New("the name of a scenario file is empty")
+		return nil, errors.New("empty scenario name")
 	}
 	var files []scenarios.File
 	seen := map[string]bool{}
@@ -55,7 +55,7 @@ func load(s Streams, paths []string) ([]scenarios.File, error) {
 func (s Streams) plays(path, of string) error {
 	notice, err := s.Subject.Plays(of)
 	if err != nil {
-		return fmt.Errorf("%s cannot be played: %w", path, err)
+		return fmt.Errorf("cannot run %s: %w", path, err)
 	}
 	if notice != "" {
 		s.Sayf("%s: %s\n", path, notice)
@@ -65,7 +65,10 @@ func (s Streams) plays(path, of string) error {
 
 // loadNamed reads the one file of a name, or all of a folder. It says what is wrong with any, and returns whether nothing is.
 func loadNamed(s Streams, path string) ([]scenarios.File, bool) {
-	file, err := scenarios.Load(path)
+	file, saved, err := loadSaved(path)
+	if !saved {
+		file, err = scenarios.Load(path)
+	}
 	if err == nil {
 		return []scenarios.File{file}, true
 	}
@@ -123,7 +126,7 @@ func loadFolder(s Streams, path string) (files []scenarios.File, ok bool) {
 		files = append(files, file)
 	}
 	if ok && len(files) == 0 {
-		sayBadScenario(s, fmt.Errorf("%s is a folder, and no file in it ends in .yaml or .yml", path))
+		sayBadScenario(s, fmt.Errorf("directory %s has no .yaml or .yml files", path))
 		ok = false
 	}
 	return files, ok
@@ -140,7 +143,7 @@ func LoadOne(s Streams, path string) (scenarios.File, error) {
 		if _, err := os.Stat(one); err != nil { // it is a shipped one
 			one = files[0].Short()
 		}
-		s.Sayf("raftsim: %s is a folder of %d scenarios: name one, such as %s\n", path, len(files), one)
+		s.Sayf("raftsim: %s is a directory of %d scenarios; name one, such as %s\n", path, len(files), one)
 		return scenarios.File{}, Exit(ExitUsage)
 	}
 	return files[0], nil

@@ -1,6 +1,8 @@
 package commands
 
 import (
+	"cmp"
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -11,12 +13,14 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"raftsim/scenarios"
 	"raftsim/scenarios/fuzz"
 )
 
 // mergeFlags are those of `raftsim merge`.
 type mergeFlags struct {
 	out   Optional[string]
+	known Optional[string]
 	junit Optional[string]
 }
 
@@ -24,72 +28,85 @@ func mergeCommand(s Streams) *cobra.Command {
 	var f mergeFlags
 	cmd := &cobra.Command{
 		Use:   "merge FILE…",
-		Short: "Make one report of several hunts",
-		Long: `Make one report of the files that raftsim fuzz has written with --out or --resume, on this
-machine or others.
+		Short: "Combine fuzz results into one report",
+		Long: `Combine the results files that raftsim fuzz wrote with --out or --resume into one report.
 
-Failures are grouped by the property that broke and the roles of the nodes concerned, each with
-the commands that replay and shrink it. A folder stands for the .jsonl files in it.
+Failures are grouped by cause, rarest first, with the commands that replay and shrink them.
+A directory selects its .jsonl files. --known applies to all saved failures, whether or not the
+campaign used it. If another build found a failure, merge repeats the run and reports any change.
 
---out writes the same as a file for programs, a JSON object a line for each kind of failure.
-
-Parts that are missing, or were not played to their end, are named. If nothing failed, the exit
-code is then 5. Otherwise it is that of a raftsim fuzz that had played everything.`,
+Missing and unfinished shards are listed, and make the exit code 5 unless a run failed. Otherwise
+the exit code is the same as for raftsim fuzz.`,
 		Example: `  raftsim merge part-*.jsonl
   raftsim merge results/ --out findings.jsonl --junit report.xml`,
 		Args: func(_ *cobra.Command, args []string) error {
 			if len(args) == 0 {
-				return errors.New("merge takes files of results, and was given none")
+				return errors.New("merge requires at least one results file")
 			}
 			return nil
 		},
-		RunE: func(_ *cobra.Command, args []string) error { return merge(s, args, &f) },
+		RunE: func(cmd *cobra.Command, args []string) error { return merge(cmd.Context(), s, args, &f) },
 	}
-	AddFile(cmd, &f.out, "out", "write what was found to this file, a JSON object a line")
-	AddFile(cmd, &f.junit, "junit", "write a summary in JUnit's format to this file")
+	AddFile(cmd, &f.out, "out", "write one JSON object per group of failures to this file")
+	addKnownFlag(cmd, &f.known)
+	AddFile(cmd, &f.junit, "junit", "write a JUnit XML report to this file")
 	return cmd
 }
 
-func merge(s Streams, args []string, f *mergeFlags) error {
+func merge(ctx context.Context, s Streams, args []string, f *mergeFlags) error {
 	paths, err := resultFiles(args)
 	if err != nil {
 		return err
 	}
+	for _, path := range paths {
+		if sameFile(path, f.out.Value) || sameFile(path, f.junit.Value) {
+			return fmt.Errorf("%s is both an input and an output; write the report to another file", path)
+		}
+	}
+	all, err := newFailures(f.known.Value)
+	if err != nil {
+		return err
+	}
 	reading := s.Busy("reading " + Count(uint64(len(paths)), "file"))
-	r, err := fuzz.Merge(paths)
+	err = all.Read(paths)
 	reading()
 	if err != nil {
 		return err
 	}
-	if _, err := s.Subject.Plays(r.Subject); err != nil {
-		return fmt.Errorf("%s cannot be merged here: %w", paths[0], err)
+	// raftsim itself merges the results of any subject, because it also produces them, with --node for example.
+	if _, err := s.Subject.Plays(all.Subject); err != nil && s.Subject != nil {
+		return fmt.Errorf("cannot merge %s: %w", paths[0], err)
 	}
-	tellGroups(s, r)
-	t := &r.Totals
-	s.Sayf("%s: %s, %s\n", Count(uint64(r.Files), "file"), Count(t.Runs, "world"), totals(s, t))
-	for _, parts := range r.Missing {
-		s.Sayf("not all of it is here; missing: shard %s\n", parts)
-	}
-	for i, part := range r.Unfinished {
-		if i == mostUnfinished {
-			s.Sayf("and %d more were not played to their end\n", len(r.Unfinished)-i)
-			break
-		}
-		s.Sayf("not played to its end: %s; raftsim fuzz --resume goes on\n", part)
-	}
-	if len(r.Sources) > 1 {
-		s.Sayf("they are of different programs, and a seed may mean another run with each: %s\n", strings.Join(r.Sources, ", "))
-	}
+	all.revisit(ctx, s, scenarios.Options{Subject: s.Subject, Elsewhere: s.elsewhere})
+	out := s.ForReport(false)
+	all.print(out)
+	unfinished := len(all.Missing)+len(all.Unfinished) > 0
+	code := all.conclude(out, Count(uint64(all.Files), "file")+": "+Count(all.Runs, "run"), unfinished)
+	printGaps(out, &all.Report)
 	if f.out.Given {
-		err = writeFile(f.out.Value, func(w io.Writer) error { return writeFindings(w, r) })
+		err = writeFile(f.out.Value, func(w io.Writer) error { return writeFindings(w, &all.Report) })
 	}
 	if f.junit.Given && err == nil {
-		err = writeJUnit(f.junit.Value, s, "fuzz", r)
+		err = writeJUnit(f.junit.Value, s, "fuzz", &all.Report, unfinished)
 	}
-	if err != nil {
-		return err
+	return cmp.Or(err, End(code))
+}
+
+// printGaps lists the shards that are missing or unfinished, and warns of mixed builds.
+func printGaps(s Streams, r *fuzz.Report) {
+	for _, shards := range r.Missing {
+		s.Sayf("missing: shard %s\n", shards)
 	}
-	return End(codeForHunt(t, len(r.Missing)+len(r.Unfinished) > 0))
+	for i, shard := range r.Unfinished {
+		if i == mostUnfinished {
+			s.Sayf("and %d more unfinished shards\n", len(r.Unfinished)-i)
+			break
+		}
+		s.Sayf("unfinished: %s; continue it with raftsim fuzz --resume\n", shard)
+	}
+	if len(r.Sources) > 1 {
+		s.Sayf("these results come from several builds: %s\n", strings.Join(r.Sources, ", "))
+	}
 }
 
 // mostUnfinished is how many parts are named that were not played to their end.
@@ -114,7 +131,7 @@ func resultFiles(args []string) (paths []string, err error) {
 			}
 		}
 		if len(paths) == before {
-			return nil, fmt.Errorf("%s is a folder, and no file in it ends in .jsonl", arg)
+			return nil, fmt.Errorf("directory %s has no .jsonl files", arg)
 		}
 	}
 	return paths, nil
@@ -128,6 +145,9 @@ type finding struct {
 	// Count is how many worlds failed so, Fastest those with the fewest events.
 	Count   uint64         `json:"count"`
 	Fastest []fuzz.Failure `json:"fastest"`
+	Message string         `json:"message"`
+	Site    string         `json:"site,omitempty"`
+	Known   bool           `json:"known,omitempty"`
 }
 
 func writeFindings(w io.Writer, r *fuzz.Report) error {
@@ -135,7 +155,11 @@ func writeFindings(w io.Writer, r *fuzz.Report) error {
 	to.SetEscapeHTML(false)
 	for i := range r.Groups {
 		g := &r.Groups[i]
-		if err := to.Encode(finding{g.Verdict, g.Property, append([]string{}, g.Roles...), g.Count, g.Failures}); err != nil {
+		group := finding{
+			Verdict: g.Verdict, Property: g.Property, Roles: append([]string{}, g.Roles...), Count: g.Count,
+			Fastest: g.Failures, Message: g.Message, Site: g.Site, Known: g.Known != 0,
+		}
+		if err := to.Encode(group); err != nil {
 			return err
 		}
 	}

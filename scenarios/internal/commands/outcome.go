@@ -8,31 +8,34 @@ import (
 	"raftsim/scenarios"
 )
 
-// sayOutcome says in one line what a sweep came to.
-func sayOutcome(s Streams, sum *scenarios.Summary, took string, virtual time.Duration) {
-	if sum.Runs == 0 {
-		s.Sayf("%s\n", took)
-		return
-	}
-	s.Sayf("%s, %s of cluster time: %s\n", took, roughly(virtual), verdicts(s, sum.Verdicts, sum.Runs))
-}
-
-// verdicts says how many of so many runs ended how.
-func verdicts(s Streams, n map[scenarios.Verdict]uint64, runs uint64) string {
-	if n[scenarios.Pass] == runs {
-		return s.paintErr(green, "all passed")
-	}
+// printOutcome prints the line that sums up a command. Runs describes how much was run, such as "20 runs".
+func printOutcome(s Streams, runs string, virtual time.Duration, n map[scenarios.Verdict]uint64, unfinished bool) {
 	var parts []string
-	part := func(verdict scenarios.Verdict, color, what string) {
-		if n[verdict] > 0 {
-			parts = append(parts, s.paintErr(color, grouped(n[verdict])+" "+what))
+	for _, part := range []struct {
+		verdict      scenarios.Verdict
+		color, label string
+	}{
+		{scenarios.Pass, green, "passed"},
+		{scenarios.Violation, red, "failed"},
+		{knownFailure, yellow, "failed with a known cause"},
+		{scenarios.Inconclusive, yellow, "inconclusive"},
+		{scenarios.Error, red, "could not be run"},
+	} {
+		if n[part.verdict] > 0 {
+			parts = append(parts, s.paint(part.color, grouped(n[part.verdict])+" "+part.label))
 		}
 	}
-	part(scenarios.Pass, green, "passed")
-	part(scenarios.Violation, red, "failed")
-	part(scenarios.Inconclusive, yellow, "undecided")
-	part(scenarios.Error, red, "could not be played")
-	return strings.Join(parts, ", ")
+	allPassed := len(parts) == 1 && n[scenarios.Pass] > 0
+	switch {
+	case len(parts) == 0:
+		s.Printf("%s\n", runs)
+		return
+	case allPassed && unfinished:
+		parts[0] = s.paint(yellow, "incomplete, no failure so far")
+	case allPassed:
+		parts[0] = s.paint(green, "all passed")
+	}
+	s.Printf("%s, %s of cluster time: %s\n", runs, roughly(virtual), strings.Join(parts, ", "))
 }
 
 // wentWrong are the kinds of faults in the words of a summary, the worst first. Others are changes rather than faults.
@@ -40,24 +43,24 @@ var wentWrong = []struct{ kind, one, several string }{
 	{"crash", "crash", "crashes"},
 	{"wipe", "wiped disk", "wiped disks"},
 	{"disk", "disk fault", "disk faults"},
-	{"partition", "network split", "network splits"},
+	{"partition", "partition", "partitions"},
 	{"cut", "cut link", "cut links"},
-	{"pause", "frozen node", "frozen nodes"},
-	{"clock", "wrong clock", "wrong clocks"},
+	{"pause", "pause", "pauses"},
+	{"clock", "clock fault", "clock faults"},
 	{"message lost", "lost message", "lost messages"},
-	{"message repeated", "repeated message", "repeated messages"},
-	{"message overtaken", "message out of order", "messages out of order"},
+	{"message repeated", "duplicated message", "duplicated messages"},
+	{"message overtaken", "reordered message", "reordered messages"},
 }
 
 // whatWentWrong says in one line what the runs of a sweep had to cope with.
 func whatWentWrong(faults []scenarios.Fault) string {
 	if text := faultWords(faults, 4); text != "" {
-		return "the clusters went through " + text
+		return "injected " + text
 	}
-	return "nothing was made to fail in them"
+	return "no faults were injected"
 }
 
-// faultWords lists so many kinds of faults at most in plain words: "12 crashes, 3 network splits and 815 lost messages".
+// faultWords lists so many kinds of faults at most in plain words: "12 crashes, 3 partitions and 815 lost messages".
 func faultWords(faults []scenarios.Fault, most int) string {
 	fired := map[string]uint64{}
 	for _, f := range faults {

@@ -57,7 +57,7 @@ func (p program) here(command string) string {
 	if rest, ok := strings.CutPrefix(command, p.recorded+" "); ok {
 		return p.typed + " " + rest
 	}
-	return p.again(command)
+	return rename(command, p.typed)
 }
 
 func rename(text, as string) string {

@@ -7,6 +7,7 @@ import (
 
 	"raftsim/internal/printable"
 	"raftsim/scenarios"
+	"raftsim/scenarios/internal/triage"
 	"raftsim/scenarios/subject"
 )
 
@@ -29,6 +30,13 @@ type Record struct {
 	Replay      string  `json:"replay"`
 	// Subject is the Raft under test and its version, where it is not the one that ships.
 	Subject string `json:"subject,omitempty"`
+	// NotExercised lists the faults and actions that had no effect. NotChecked lists skipped checks, with reasons.
+	NotExercised []string `json:"not_exercised,omitempty"`
+	NotChecked   []string `json:"not_checked,omitempty"`
+	// Site is the location of a panic.
+	Site string `json:"site,omitempty"`
+	// Known marks a failure that is listed in the --known file.
+	Known bool `json:"known,omitempty"`
 }
 
 // subjectName names a subject in results, "" for the Raft that ships.
@@ -46,8 +54,17 @@ func (s Streams) NewRecord(r *scenarios.Result, replay string) Record {
 		VirtualS: r.Virtual.Seconds(), WallS: r.Wall.Seconds(),
 		Events: r.Events, Commits: r.Commits, Elections: r.Elections, Term: r.Term,
 		Ops: r.Ops, OpsUnknown: r.OpsUnknown,
-		Fingerprint: fmt.Sprintf("%016x", r.Fingerprint), Replay: s.forOthers(replay), Subject: subjectName(s.Subject),
+		Fingerprint: fmt.Sprintf("%016x", r.Fingerprint),
+		Replay:      s.forOthers(replay), Subject: subjectName(s.Subject),
+		NotExercised: r.NotExercised, NotChecked: r.NotJudged, Site: triage.Site(r.Stack, r.Fatal),
 	}
+}
+
+// printRecord prints a run as JSON.
+func (s Streams) printRecord(r *scenarios.Result, m *mutantFlag, known bool) error {
+	record := s.NewRecord(r, m.replay(r))
+	record.Known = known
+	return s.PrintJSON(record)
 }
 
 // PrintJSON prints one object on a line of its own.

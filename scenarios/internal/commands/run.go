@@ -1,15 +1,19 @@
 package commands
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
 	"raftsim/scenarios"
+	"raftsim/scenarios/fuzz"
+	"raftsim/scenarios/internal/triage"
 	"raftsim/scenarios/script"
 )
 
@@ -23,6 +27,7 @@ type runFlags struct {
 	turns       bool
 	all         bool
 	coverage    bool
+	known       Optional[string]
 	junit       Optional[string]
 	mutant      mutantFlag
 	reports     reportsFlag
@@ -38,30 +43,30 @@ func runCommand(s Streams) *cobra.Command {
 	f.options.Subject, f.options.Elsewhere = s.Subject, s.elsewhere
 	cmd := &cobra.Command{
 		Use:   "run [FILE…]",
-		Short: "Play scenarios with many seeds, and say which runs failed",
-		Long: `Play scenarios with many seeds, on all processors, and print a table of what passed.
+		Short: "Run scenarios with many seeds and report the failures",
+		Long: `Run scenarios with many seeds, on all CPUs, and print a table of the results.
 
-Without a file or a flag it plays a few shipped scenarios in a few seconds. A folder stands for
-the .yaml and .yml files in it. Shipped scenarios are found by their names: "leader-failure", or
-"mit-6.5840" for all of a folder.
+Without arguments or flags, run takes a short tour of the built-in scenarios. A directory selects
+its .yaml and .yml files. Select a built-in scenario by name, such as "leader-failure", or a whole
+group, such as "mit-6.5840".
 
-Each failure is printed in one line, with the commands that replay and shrink it. If a fault in
-a scenario never took effect, in no run, it is listed as not exercised. Ctrl-C prints what was
-found so far.
+Failures are grouped by cause, rarest first. Each group has one example, with the commands that
+replay and shrink it, and the entry that accepts it in a --known file. Faults that never took
+effect are listed as not exercised. Ctrl-C prints the results so far.
 
---check-determinism plays every run twice and compares them event by event. It judges nothing
-else.`,
-		Example: `  raftsim run my.yaml                        with the seeds that the file names
-  raftsim run my.yaml --seeds 1..2000        with others
-  raftsim run leader-failure my-folder       several, shipped ones among them
-  raftsim run --all                          every shipped scenario, in about a minute`,
+A sample of runs is repeated to detect a nondeterministic Raft. --check-determinism repeats every
+run, compares the two event by event, and checks nothing else.`,
+		Example: `  raftsim run my.yaml                      use the seeds listed in the file
+  raftsim run my.yaml --seeds 1..2000      use these seeds instead
+  raftsim run leader-failure my-dir        run a built-in scenario and a directory
+  raftsim run --all --known known.yaml     run all built-in scenarios; fail only on new failures`,
 		ValidArgsFunction: completeFiles,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if len(args) == 0 && cmd.Flags().NFlag() == 0 {
 				return tour(cmd.Context(), s, &f)
 			}
 			if f.all && len(args) > 0 {
-				return fmt.Errorf("--all plays every shipped scenario; leave out %s, or --all", args[0])
+				return fmt.Errorf("--all runs every built-in scenario; remove either %s or --all", args[0])
 			}
 			if err := f.mutant.become(cmd.Context(), s); err != nil {
 				return err
@@ -69,29 +74,31 @@ else.`,
 			return run(cmd.Context(), s, args, f)
 		},
 	}
-	cmd.Flags().BoolVar(&f.all, "all", false, "play every shipped scenario")
+	cmd.Flags().BoolVar(&f.all, "all", false, "run every built-in scenario")
 	f.seeds.Add(cmd)
-	cmd.Flags().BoolVar(&f.json, "json", false, "print one JSON object a run, and no table")
-	AddOptional(cmd, &f.workers, "workers", "n", ReadCount(mostWorkers), "how many runs at once (default: one for each processor)")
-	cmd.Flags().BoolVar(&f.first, "first", false, "end with the first violation")
-	cmd.Flags().BoolVar(&f.coverage, "coverage", false, "list the faults that took effect, and which known situations the runs reached")
-	AddFile(cmd, &f.junit, "junit", "write a summary in JUnit's format to this file")
-	cmd.Flags().BoolVar(&f.turns, "turns", false, "let several files take turns, seed by seed")
+	cmd.Flags().BoolVar(&f.json, "json", false, "print one JSON object per run instead of the report")
+	AddOptional(cmd, &f.workers, "workers", "n", ReadCount(mostWorkers), "number of parallel runs (default: one per CPU)")
+	cmd.Flags().BoolVar(&f.first, "first", false, "stop at the first violation that is not known")
+	addKnownFlag(cmd, &f.known)
+	cmd.Flags().BoolVar(&f.coverage, "coverage", false, "list the faults injected and the cluster states reached")
+	AddFile(cmd, &f.junit, "junit", "write a JUnit XML report to this file")
+	cmd.Flags().BoolVar(&f.turns, "turns", false, "interleave the scenarios, one seed at a time")
 	f.mutant.add(cmd, s)
 	f.reports.add(cmd)
 	addSubjectFlags(cmd, s)
-	cmd.Flags().StringVar(&f.options.Without, "without", "", "do not judge this `property`")
+	cmd.Flags().StringVar(&f.options.Without, "without", "", "do not check this `property`")
 	_ = cmd.Flags().MarkHidden("without") // the replay lines do not carry it: it is for raftsim mutants
-	cmd.Flags().BoolVar(&f.determinism, "check-determinism", false, "play every run twice, and stop at the first event that differs")
+	cmd.Flags().BoolVar(&f.determinism, "check-determinism", false, "repeat every run and stop at the first difference")
 	return cmd
 }
 
 func run(ctx context.Context, s Streams, paths []string, f runFlags) error {
 	if f.determinism && f.json {
-		return errors.New("--check-determinism compares runs and prints no objects; give one of it and --json")
+		return errors.New("--check-determinism cannot be combined with --json")
 	}
 	if known := script.Properties(); f.options.Without != "" && !slices.Contains(known, f.options.Without) {
-		return fmt.Errorf("--without %s: unknown property; known are %s", Quoted(f.options.Without), strings.Join(known, ", "))
+		return fmt.Errorf("--without %s: unknown property; want one of %s",
+			Quoted(f.options.Without), strings.Join(known, ", "))
 	}
 	seeds, err := f.seeds.Pick(nil)
 	if err != nil {
@@ -105,6 +112,10 @@ func run(ctx context.Context, s Streams, paths []string, f runFlags) error {
 		return err
 	}
 	f.options.Mutant = Mutated
+	failed, err := newFailures(f.known.Value)
+	if err != nil {
+		return err
+	}
 	total := uint64(0)
 	jobs := make([]scenarios.Job, len(files))
 	for i, file := range files {
@@ -129,76 +140,68 @@ func run(ctx context.Context, s Streams, paths []string, f runFlags) error {
 	for _, file := range files {
 		byPath[file.Path] = file
 	}
-	o := scenarios.SweepOptions{Workers: f.workers.Value, Turns: f.turns, Run: f.options}
+	sampler := &triage.Sampler{Options: f.options, Known: failed.known}
+	o := scenarios.SweepOptions{Workers: f.workers.Value, Turns: f.turns, Run: f.options, Verify: sampler.Verify}
 	sum := scenarios.Sweep(sweeping, jobs, o, func(r scenarios.Result) {
 		if found {
-			return // it was under way when the first was found
+			return // this run was already in progress when --first ended the sweep
+		}
+		var known, first bool
+		var failure *fuzz.Failure
+		if triage.Failed(&r) {
+			failure = newFailure(s, &fuzz.Played{Result: r}, &f.mutant)
+			known, first = failed.add(failure)
+		}
+		if f.json {
+			p.Aside(func() {
+				if s.printRecord(&r, &f.mutant, known) != nil {
+					enough() // Execute reports the error
+				}
+			})
+		}
+		if known {
+			r.Verdict = knownFailure
 		}
 		if f.first && r.Verdict == scenarios.Violation {
 			found = true
 			enough()
 		}
-		p.step(r.Scenario, r.Verdict != scenarios.Pass)
+		p.step(r.Scenario, triage.Failed(&r))
 		t.Add(&r)
-		if f.junit.Given {
-			t.keep(s, &r, &f.mutant)
-		}
-		if f.json {
+		t.keep(s, &r, &f.mutant)
+		if triage.Failed(&r) {
 			p.Aside(func() {
-				if s.PrintJSON(s.NewRecord(&r, f.mutant.replay(&r))) != nil {
-					enough() // nobody hears what more runs have to say
+				if first && !f.json && !found && !s.Still && time.Since(p.begun) >= plainEvery {
+					announce(s, failure)
 				}
+				unwritten = errors.Join(unwritten, writePage(s, &f.reports, byPath[r.File], &r, f.options, &f.mutant))
 			})
-			return
-		}
-		if r.Verdict != scenarios.Pass {
-			if failure, stack := t.worthTelling(&r); failure {
-				p.Aside(func() {
-					tell(s, &r, &f.mutant, stack)
-					unwritten = errors.Join(unwritten, f.reports.write(s, byPath[r.File], &r, r.File, f.options, &f.mutant))
-				})
-			}
 		}
 	})
 	p.Stop()
-	if !f.json {
-		t.Print(s)
-	}
-	t.PrintUntold(s)
 	interrupted := ctx.Err() != nil && sum.Interrupted
-	sayOutcome(s, &sum, p.took(interrupted), t.virtual())
+	sum.Verdicts = t.verdicts
+	out := s.ForReport(f.json)
+	if !f.json {
+		failed.listSeeds = true
+		failed.print(out)
+		t.Print(out)
+	}
+	t.PrintUntold(out)
+	printOutcome(out, p.took(interrupted), t.virtual(), t.verdicts, sum.Interrupted)
 	if f.coverage {
-		printCoverage(s, &sum)
+		printCoverage(out, &sum)
 	} else if sum.Runs > 0 {
-		s.Sayf("%s; --coverage lists all that happened, and what never did\n", whatWentWrong(sum.Faults))
+		out.Printf("%s; --coverage gives details\n", whatWentWrong(sum.Faults))
 	}
 	if f.junit.Given {
-		if err := t.junit(s, sum.Unreached).write(f.junit.Value); err != nil {
-			return err
+		suite := t.junit(s, sum.Unreached)
+		if interrupted {
+			suite.addUnfinished(p.took(true))
 		}
+		unwritten = errors.Join(unwritten, suite.write(f.junit.Value))
 	}
-	return errors.Join(unwritten, conclude(s, sum, interrupted))
-}
-
-// tell prints a failure: the property in one line, the stack if it is wanted, the one command that replays it, and the one
-// that shrinks it.
-func tell(s Streams, r *scenarios.Result, mutant *mutantFlag, stack bool) {
-	s.Sayf("%s\n", lineInColor(s, r))
-	if stack {
-		s.Sayf("%s\n", indented(r.Stack))
-	}
-	s.Sayf("  replay: %s\n", mutant.replay(r))
-	if shrink := r.Shrink(); shrink != "" {
-		s.Sayf("  shrink: %s\n", mutant.with(shrink))
-	}
-}
-
-// lineInColor is what was wrong with a run, for err, the property in colour.
-func lineInColor(s Streams, r *scenarios.Result) string {
-	if property, rest, ok := strings.Cut(r.Line(), ": "); ok && property == r.Property {
-		return s.paintErr(verdictColor(r.Verdict), property) + ": " + rest
-	}
-	return r.Line()
+	return cmp.Or(unwritten, conclude(out, sum, interrupted))
 }
 
 // indented sets a text of several lines in by two blanks.
@@ -214,7 +217,7 @@ func conclude(s Streams, sum scenarios.Summary, interrupted bool) error {
 		code = ExitInconclusive
 	}
 	for _, u := range sum.Unreached {
-		s.Sayf("%s: no seed reached %q, which the file says happens sometimes\n", u.File.Path, u.State)
+		s.Sayf("%s: no seed reached %q, which the scenario lists under sometimes\n", u.File.Path, u.State)
 		code = ExitViolation
 	}
 	return End(code)

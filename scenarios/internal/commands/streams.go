@@ -103,6 +103,18 @@ func (s Streams) Sayf(format string, a ...any) {
 	fmt.Fprint(s.Err, shown(s.again(text)))
 }
 
+// ForReport returns streams on which both Printf and Sayf write the final report: to stdout, or to stderr if stdout
+// is reserved for JSON.
+func (s Streams) ForReport(json bool) Streams {
+	if json {
+		s.Out, s.color = s.Err, s.colorErr
+	} else {
+		s.Err, s.colorErr = s.Out, s.color
+	}
+	s.live = false
+	return s
+}
+
 // results is an out that remembers its first error, so that a full disk is told once, at the end,
 // and no command ends well whose results went nowhere.
 type results struct {

@@ -8,13 +8,16 @@ import (
 	"unicode/utf8"
 
 	"raftsim/scenarios"
+	"raftsim/scenarios/internal/triage"
 )
 
 // Table collects a sweep, a row for each file.
 type Table struct {
-	rows     []*row
-	index    map[string]*row // by path
-	unjudged unjudged
+	rows      []*row
+	index     map[string]*row // by path
+	unchecked triage.SkippedChecks
+	// verdicts counts the runs of all rows.
+	verdicts map[scenarios.Verdict]uint64
 }
 
 type row struct {
@@ -24,8 +27,6 @@ type row struct {
 	events   uint64
 	commits  uint64
 	virtual  time.Duration
-	// told counts failures that were printed or could have been, stacks those of them that had one.
-	told, stacks int
 	// failures are those told, with their commands; worst is the worst verdict, and wall how long the runs took.
 	failures    []string
 	worst       scenarios.Verdict
@@ -36,8 +37,9 @@ type row struct {
 // tellMost is how many failures of one file are printed; more of them say little.
 const tellMost = 5
 
+// NewTable returns an empty table for the files.
 func NewTable(files []scenarios.File) *Table {
-	t := &Table{index: map[string]*row{}}
+	t := &Table{index: map[string]*row{}, verdicts: map[scenarios.Verdict]uint64{}}
 	named := map[string]int{}
 	for _, f := range files {
 		named[f.Scenario.Name]++
@@ -54,9 +56,11 @@ func NewTable(files []scenarios.File) *Table {
 	return t
 }
 
+// Add counts a run.
 func (t *Table) Add(r *scenarios.Result) {
 	w := t.index[r.File]
 	w.verdicts[r.Verdict]++
+	t.verdicts[r.Verdict]++
 	w.runs++
 	w.events += r.Events
 	w.commits += r.Commits
@@ -66,7 +70,7 @@ func (t *Table) Add(r *scenarios.Result) {
 		w.worst = r.Verdict
 	}
 	w.unexercised.add(r)
-	t.unjudged.add(r)
+	t.unchecked.Add(r)
 }
 
 // graver says whether a verdict is worse than another.
@@ -75,20 +79,10 @@ func graver(a, b scenarios.Verdict) bool {
 	return slices.Index(order, a) > slices.Index(order, b)
 }
 
-// worthTelling says whether a failure is to be printed, and whether with its stack, and counts it.
-func (t *Table) worthTelling(r *scenarios.Result) (failure, stack bool) {
-	w := t.index[r.File]
-	w.told++
-	if r.Stack != "" {
-		w.stacks++
-	}
-	return w.told <= tellMost, r.Stack != "" && w.stacks == 1
-}
-
 // keep keeps the first failures of a file for a report.
 func (t *Table) keep(s Streams, r *scenarios.Result, m *mutantFlag) {
 	w := t.index[r.File]
-	if r.Verdict == scenarios.Pass || len(w.failures) == tellMost {
+	if !triage.Failed(r) || len(w.failures) == tellMost {
 		return
 	}
 	text := r.Line() + "\n  replay: " + s.forOthers(m.replay(r)) + "\n"
@@ -100,7 +94,15 @@ func (t *Table) keep(s Streams, r *scenarios.Result, m *mutantFlag) {
 
 // Print prints the table, names to the left and figures to the right.
 func (t *Table) Print(s Streams) {
-	rows := [][]Cell{PlainCells("scenario", "seeds", "pass", "violation", "inconclusive", "error", "virtual time", "events", "commits")}
+	columns := []scenarios.Verdict{scenarios.Pass, scenarios.Violation, scenarios.Inconclusive, scenarios.Error}
+	if t.verdicts[knownFailure] > 0 {
+		columns = append(columns, knownFailure)
+	}
+	header := PlainCells("scenario", "seeds")
+	for _, v := range columns {
+		header = append(header, Cell{Text: string(v)})
+	}
+	rows := [][]Cell{append(header, PlainCells("virtual time", "events", "commits")...)}
 	unplayed := 0
 	for _, r := range t.rows {
 		if r.runs == 0 {
@@ -108,24 +110,26 @@ func (t *Table) Print(s Streams) {
 			continue
 		}
 		cells := PlainCells(r.name, fmt.Sprint(r.runs))
-		for _, v := range []scenarios.Verdict{scenarios.Pass, scenarios.Violation, scenarios.Inconclusive, scenarios.Error} {
+		for _, v := range columns {
 			c := Cell{Text: fmt.Sprint(r.verdicts[v])}
 			if r.verdicts[v] > 0 {
 				c.color = verdictColor(v)
 			}
 			cells = append(cells, c)
 		}
-		rows = append(rows, append(cells, PlainCells(r.virtual.Round(time.Second).String(), fmt.Sprint(r.events), fmt.Sprint(r.commits))...))
+		totals := PlainCells(r.virtual.Round(time.Second).String(), fmt.Sprint(r.events), fmt.Sprint(r.commits))
+		rows = append(rows, append(cells, totals...))
 	}
 	PrintCells(s, rows)
 	if unplayed > 0 {
-		s.Sayf("%s of %d came too late to be played\n", Count(uint64(unplayed), "scenario"), len(t.rows))
+		s.Sayf("%s of %d did not start\n", Count(uint64(unplayed), "scenario"), len(t.rows))
 	}
 }
 
 // Cell is what stands in a column of a row, with the colour it has on a terminal, "" for none.
 type Cell struct{ Text, color string }
 
+// PlainCells returns cells without colour.
 func PlainCells(texts ...string) []Cell {
 	cells := make([]Cell, len(texts))
 	for i, text := range texts {
@@ -176,14 +180,17 @@ func ToTheLeft(names []string) func(string) string {
 	return func(n string) string { return n + strings.Repeat(" ", widest-utf8.RuneCountInString(n)) }
 }
 
-// PrintUntold says of how many failures nothing was said, and what passed without having been tried.
+// PrintUntold prints what the runs did not exercise or check.
 func (t *Table) PrintUntold(s Streams) {
 	for _, r := range t.rows {
-		if more := r.told - tellMost; more > 0 {
-			s.Sayf("%s: %s did not pass\n", r.name, Count(uint64(more), "more run"))
-		}
 		r.unexercised.print(s, r.name)
 	}
 	t.printLacks(s)
-	t.unjudged.print(s)
+	printUnchecked(s, &t.unchecked)
+}
+
+func printUnchecked(s Streams, checks *triage.SkippedChecks) {
+	if line := checks.String(); line != "" {
+		s.Printf("%s\n", line)
+	}
 }

@@ -84,7 +84,8 @@ func (t *Table) printLacks(s Streams) {
 	}
 	for _, why := range slices.Sorted(maps.Keys(actions)) {
 		slices.Sort(actions[why])
-		s.Sayf("not exercised of %v: %s, in %s that passed (%s)\n", s.Subject, strings.Join(slices.Compact(actions[why]), ", "), Count(files[why], "scenario"), why)
+		s.Sayf("not exercised with %v: %s, in %s that passed (%s)\n",
+			s.Subject, strings.Join(slices.Compact(actions[why]), ", "), Count(files[why], "scenario"), why)
 	}
 }
 
@@ -136,7 +137,7 @@ func (u *unexercised) print(s Streams, name string) {
 		s.Sayf("%s: %s\n", name, strings.Replace(line, roundsOf, listRounds(rounds[line]), 1))
 	}
 	if more := len(lines) - mostTopics; more > 0 {
-		s.Sayf("%s: %d more things were hardly exercised; raftsim replay says which\n", name, more)
+		s.Sayf("%s: %d more actions were rarely or never exercised; --json lists them\n", name, more)
 	}
 }
 

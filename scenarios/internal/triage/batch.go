@@ -1,0 +1,99 @@
+package triage
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"slices"
+
+	"raftsim/scenarios"
+)
+
+// Group is the failures of one cause in a [Batch].
+type Group struct {
+	Cause
+	// Known is the entry that accepts these failures, or nil.
+	Known *Entry
+	Count int
+	// Example is the run with the fewest events.
+	Example scenarios.Result
+}
+
+// Batch triages the runs of one test. Unlike a fuzz report, it keeps whole results, for explanations and artifacts.
+type Batch struct {
+	Sampler
+	unchecked SkippedChecks
+	groups    []*Group
+}
+
+// NewBatch returns an empty batch for runs with the given options. Known may be nil.
+func NewBatch(o scenarios.Options, known *Known) *Batch {
+	return &Batch{Sampler: Sampler{Options: o, Known: known}}
+}
+
+// Sweep runs a job and adds its results.
+func (b *Batch) Sweep(ctx context.Context, job scenarios.Job) scenarios.Summary {
+	return scenarios.Sweep(ctx, []scenarios.Job{job}, scenarios.SweepOptions{Run: b.Options, Verify: b.Verify}, b.Add)
+}
+
+// Add records a run.
+func (b *Batch) Add(r scenarios.Result) {
+	b.unchecked.Add(&r)
+	if !Failed(&r) {
+		return
+	}
+	symptom := SymptomOf(&r)
+	cause, known := symptom.Cause(), b.Known.Match(symptom)
+	i := slices.IndexFunc(b.groups, func(g *Group) bool { return g.Cause == cause && g.Known == known })
+	if i < 0 {
+		i = len(b.groups)
+		b.groups = append(b.groups, &Group{Cause: cause, Known: known, Example: r})
+	}
+	g := b.groups[i]
+	g.Count++
+	if r.Events < g.Example.Events {
+		g.Example = r
+	}
+}
+
+// Report logs the skipped checks and known failures. It calls fail for each other group, rarest first, with the
+// group's example and a text that gives its size and its known-failure entry.
+func (b *Batch) Report(logf func(format string, args ...any), fail func(example *scenarios.Result, text string)) {
+	if line := b.unchecked.String(); line != "" {
+		logf("%s", line)
+	}
+	slices.SortStableFunc(b.groups, func(x, y *Group) int { return x.Count - y.Count })
+	for _, g := range b.groups {
+		text := fmt.Sprintf("%d of %d runs failed with this cause", g.Count, b.unchecked.runs)
+		if e := g.Known; e != nil {
+			logf("known (%s:%d): %s: %s; %s, such as seed %d",
+				b.Known.Path, e.Line, e.Check, cmp.Or(e.Note, e.Message), text, g.Example.Seed)
+			continue
+		}
+		if why := b.Known.NearMiss(SymptomOf(&g.Example)); why != "" {
+			text += "; " + why
+		}
+		if entry := g.Entry(); entry != "" {
+			file := TestKnownFile
+			if b.Known != nil {
+				file = b.Known.Path
+			}
+			text += "\nto accept it as known, add this entry to " + file + ":\n" + entry
+		}
+		fail(&g.Example, text)
+	}
+}
+
+// TestKnownFile is where tests look for known failures by default, relative to their package.
+const TestKnownFile = "testdata/known.yaml"
+
+// LoadTestKnown loads the file that a test's flag names, or else [TestKnownFile] if it exists.
+func LoadTestKnown(path string) (*Known, error) {
+	known, err := LoadKnown(cmp.Or(path, TestKnownFile))
+	if path == "" && errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	}
+	return known, err
+}

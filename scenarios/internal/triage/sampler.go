@@ -1,0 +1,115 @@
+package triage
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"strings"
+	"sync"
+
+	"raftsim/scenarios"
+	"raftsim/scenarios/judge"
+)
+
+const (
+	// sampleInterval is the distance between repeated runs. The sample starts with the second run, so that a single
+	// long run does not take twice as long.
+	sampleInterval = 64
+	// maxCauses bounds the number of failures that are repeated for being the first of their group.
+	maxCauses = 1000
+	// traceAttempts bounds the search for the event that differs: two runs of a flaky subject may happen to agree.
+	traceAttempts = 4
+
+	runsDiffer = "two runs with the same seed differ"
+)
+
+// Sampler repeats a sample of runs, and the first failure of each cause, to detect a nondeterministic subject.
+type Sampler struct {
+	// Options are those of the runs being sampled.
+	Options scenarios.Options
+	Known   *Known
+
+	mu   sync.Mutex
+	seen map[Cause]bool
+}
+
+// Verify repeats the run with the given index if it belongs to the sample. If the runs differ, it turns r into a
+// violation of [judge.Determinism]. It is safe for concurrent use.
+func (s *Sampler) Verify(ctx context.Context, index uint64, f scenarios.File, r *scenarios.Result) {
+	// A hang or a dead worker leaves no fingerprint to compare.
+	if r.Fatal || r.Verdict == scenarios.Error || ctx.Err() != nil {
+		return
+	}
+	if !s.firstOfCause(r) && index%sampleInterval != 1 {
+		return
+	}
+	second := f.Run(r.Seed, s.Options)
+	if ctx.Err() != nil || outcome(r) == outcome(&second) {
+		return
+	}
+	if second.Fatal || second.Verdict == scenarios.Error {
+		*r = second
+		return
+	}
+	flaky := s.difference(f, r, &second)
+	if !Failed(r) {
+		*r = second
+	}
+	// Accepting nondeterminism as known must not hide a failure of either run.
+	if !Failed(r) || s.Known.Match(SymptomOf(&flaky)) == nil {
+		*r = flaky
+	}
+}
+
+// Failed reports whether a run ended with a violation, an error or an inconclusive check.
+func Failed(r *scenarios.Result) bool {
+	return r.Verdict == scenarios.Violation || r.Verdict == scenarios.Error || r.Verdict == scenarios.Inconclusive
+}
+
+func (s *Sampler) firstOfCause(r *scenarios.Result) bool {
+	if !Failed(r) {
+		return false
+	}
+	cause := SymptomOf(r).Cause()
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.seen[cause] || len(s.seen) >= maxCauses {
+		return false
+	}
+	if s.seen == nil {
+		s.seen = map[Cause]bool{}
+	}
+	s.seen[cause] = true
+	return true
+}
+
+// outcome summarizes what two runs must agree on. It omits the message, which may contain addresses.
+func outcome(r *scenarios.Result) string {
+	verdict := strings.TrimSpace(r.Property + " " + string(r.Verdict))
+	return fmt.Sprintf("%s after %d events, fingerprint %016x", verdict, r.Events, r.Fingerprint)
+}
+
+// difference returns the determinism violation for two runs that differ.
+func (s *Sampler) difference(f scenarios.File, first, second *scenarios.Result) scenarios.Result {
+	r := *first
+	r.Verdict, r.Property = scenarios.Violation, judge.Determinism
+	r.Nodes, r.Roles, r.Stack = nil, nil, ""
+	r.Event, r.At = 0, 0
+	r.Detail = fmt.Sprintf("%s: %s versus %s", runsDiffer, outcome(first), outcome(second))
+	for range traceAttempts {
+		if d := f.CheckDeterminism(r.Seed, s.Options); d != nil && d.Event != 0 {
+			const ended = "the end of the run"
+			r.Event = d.Event
+			r.Detail = fmt.Sprintf("%s at event %d: %s versus %s",
+				runsDiffer, d.Event, cmp.Or(d.First, ended), cmp.Or(d.Second, ended))
+			break
+		}
+	}
+	for _, run := range []*scenarios.Result{first, second} {
+		if Failed(run) {
+			r.Detail += "; one run also failed with " + run.Line()
+			break
+		}
+	}
+	return r
+}

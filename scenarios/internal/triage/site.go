@@ -1,0 +1,97 @@
+package triage
+
+import (
+	"fmt"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// frame is one call in a stack trace.
+type frame struct{ function, file, line string }
+
+func (f frame) String() string {
+	return fmt.Sprintf("%s (%s:%s)", f.name(), path.Base(f.file), f.line)
+}
+
+// name is the function's name without its import path.
+func (f frame) name() string { return path.Base(f.function) }
+
+var (
+	goroutineHeader = regexp.MustCompile(`(?m)^goroutine \d+ .*\]:`)
+	goFrame         = regexp.MustCompile(`(?m)^(\S+)\(.*\)\r?\n\s+(.+?):(\d+)(?: .*)?\r?$`)
+	pythonFrame     = regexp.MustCompile(`File "(.+)", line (\d+), in (\S+)`)
+	rustPanic       = regexp.MustCompile(`panicked at (?:'.*', )?(\S+?):(\d+):\d+`)
+
+	// reporter matches functions that raise a panic on behalf of their caller.
+	reporter = regexp.MustCompile(`^(panic$|runtime[./]|internal/|log[./]|go\.uber\.org/zap|github\.com/sirupsen/logrus)` +
+		`|\.(?i:panic|fatal|assert|must)(f|ln)?(\[\.\.\.\])?$`)
+	// harness matches the functions of raftsim that call a subject.
+	harness = regexp.MustCompile(`^raftsim/(sim|scenarios(/(subject|play|judge|watch))?)\.`)
+)
+
+// Site returns the location of the crash in a Go, Python or Rust stack trace, or "" if it finds none. The site
+// includes the caller, because one assertion often guards against several bugs. It does not depend on the build
+// directory. Set fatal for the stack of a process that hung or died.
+func Site(stack string, fatal bool) string {
+	frames := slices.DeleteFunc(parseStack(stack), func(f frame) bool { return reporter.MatchString(f.function) })
+	if len(frames) == 0 {
+		return ""
+	}
+	if end := slices.IndexFunc(frames[1:], func(f frame) bool { return harness.MatchString(f.function) }); end >= 0 {
+		frames = frames[:end+1]
+	}
+	switch {
+	case strings.Contains(stack, "fatal error: stack overflow"):
+		return recursing(frames)
+	case fatal && strings.HasPrefix(stack, "goroutine "):
+		// A hang is sampled at an arbitrary instruction. Only the subject's entry point is stable.
+		return frames[len(frames)-1].name()
+	case len(frames) == 1:
+		return frames[0].String()
+	}
+	return frames[0].String() + " from " + frames[1].String()
+}
+
+// parseStack returns the frames of the first stack trace in text, innermost first.
+func parseStack(text string) []frame {
+	var frames []frame
+	if start := goroutineHeader.FindStringIndex(text); start != nil {
+		goroutine, _, _ := strings.Cut(text[start[0]:], "\n\n")
+		for _, m := range goFrame.FindAllStringSubmatch(goroutine, -1) {
+			if m[1] == "panic" {
+				frames = nil // the frames so far are deferred calls
+			}
+			frames = append(frames, frame{m[1], m[2], m[3]})
+		}
+		return frames
+	}
+	if m := rustPanic.FindStringSubmatch(text); m != nil {
+		return []frame{{"panic!", m[1], m[2]}}
+	}
+	for _, m := range slices.Backward(pythonFrame.FindAllStringSubmatch(text, -1)) {
+		frames = append(frames, frame{m[3], m[1], m[2]})
+	}
+	return frames
+}
+
+// recursing names an endless recursion by its alphabetically first function, wherever the stack ran out.
+func recursing(frames []frame) string {
+	var names []string
+	for _, f := range frames {
+		names = append(names, f.name())
+	}
+	slices.Sort(names)
+	for i := 1; i < len(names); i++ {
+		if names[i] == names[i-1] {
+			return names[i]
+		}
+	}
+	return ""
+}
+
+var sourceLine = regexp.MustCompile(` \([^()]+:\d+\)`)
+
+// withoutLines removes the files and line numbers from a site.
+func withoutLines(site string) string { return sourceLine.ReplaceAllString(site, "") }
