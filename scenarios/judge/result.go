@@ -82,6 +82,8 @@ type Result struct {
 	Faults []play.Fault
 	// Meetings are the faults that took effect while something else was under way.
 	Meetings []play.Meeting
+	// Measurements are the run's timing figures, such as the time without a leader.
+	Measurements Measurements
 	// History is what the clients saw.
 	History *checker.History
 	// Linearizability is what the check of the history came to, nil when it was not checked; it can draw a picture.
@@ -191,6 +193,7 @@ func (r *Run) sumUp(res *Result) {
 	w, counters := r.watch, r.play.World.Counters()
 	res.Commits, res.Elections, res.Term = uint64(w.Commit), w.Elections, uint64(w.Term)
 	res.Virtual, res.Events, res.Fingerprint = r.Now(), uint64(r.Event()), r.play.World.Fingerprint()
+	res.Measurements = r.measure()
 	res.RPCs, res.Bytes = counters.Messages, counters.Bytes
 	res.History, res.Linearizability = r.play.History(), r.history
 	ops, unknown := res.History.Len()
@@ -217,13 +220,14 @@ func (r *Run) turn(res *Result) {
 	case r.opts.Subject != nil && r.scenario.Subject == "":
 		// The file says what the Raft that ships does. Another one may do better.
 		if res.Verdict == Pass {
-			res.NotExercised = append(res.NotExercised, fmt.Sprintf("violates %s: that was seen with raftsim's own Raft, and not with %v", want, r.opts.Subject))
+			res.NotExercised = append(res.NotExercised,
+				fmt.Sprintf("violates %s: expected of the built-in Raft, but not seen with %v", want, r.opts.Subject))
 		}
 	case res.Verdict == Violation:
-		res.Detail = fmt.Sprintf("%s was to be violated, but %s was: %s", want, res.Property, res.Detail)
+		res.Detail = fmt.Sprintf("expected a violation of %s, but got %s: %s", want, res.Property, res.Detail)
 		res.Property = ExpectedViolation
 	case res.Verdict == Pass:
 		res.Verdict, res.Property, res.At = Violation, ExpectedViolation, res.Virtual
-		res.Detail = want + " was to be violated, but the run passed"
+		res.Detail = "expected a violation of " + want + ", but the run passed"
 	}
 }
