@@ -16,7 +16,7 @@ func (n *Node) Cannot(action string) string { return n.config.Profile.cannot(act
 
 // TransferLeadership implements [replica.Transferable].
 func (n *Node) TransferLeadership(to raft.NodeID) error {
-	return n.command("transfer", fmt.Sprintf(`{"type":"transfer","to":%q}`, n.name(to)))
+	return n.command("transfer", fmt.Sprintf(`{"type":"transfer","target":%q}`, n.name(to)))
 }
 
 // Compact implements [replica.Compactable].

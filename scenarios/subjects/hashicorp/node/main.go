@@ -1,4 +1,5 @@
-// Command node is a key-value store on HashiCorp's Raft that speaks Maelstrom's protocol.
+// Command node is a key-value store on HashiCorp's Raft that speaks Maelstrom's protocol, with raftsim's optional state
+// reports and commands. It builds both for WASI and natively.
 package main
 
 import (
@@ -7,120 +8,140 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"maps"
+	"log"
 	"os"
-	"strings"
 	"time"
 
 	"github.com/hashicorp/raft"
 )
 
-// request is from a client, or the first message: init.
-type request struct {
-	Src  string
-	Body struct {
-		Type                 string
-		ID                   int `json:"msg_id"`
-		Key, Value, From, To json.RawMessage
-		Node                 string          `json:"node_id"`
-		Nodes                []string        `json:"node_ids"`
-		Timeout              []time.Duration `json:"election_timeout"` // in milliseconds
-		SnapshotEvery        uint64          `json:"snapshot_every"`
-		SnapshotKeep         uint64          `json:"snapshot_keep"`
-		PreVote              bool            `json:"pre_vote"`
-	}
-}
-
 func main() {
-	var n *node
-	for in := bufio.NewReader(os.Stdin); ; {
-		line := must(in.ReadString('\n'))
-		if strings.HasPrefix(line, `{"src":"n`) {
-			n.receive(line)
-			continue
-		}
-		var q request
-		must(0, json.Unmarshal([]byte(line), &q))
-		if q.Body.Type == "init" {
-			n = start(q)
-		}
-		go func() { n.send(q.Src, fmt.Sprintf(`%s,"in_reply_to":%d`, n.answer(q), q.Body.ID)) }()
+	if err := run(bufio.NewReader(os.Stdin)); err != nil && !errors.Is(err, io.EOF) {
+		log.Fatal(err)
 	}
 }
 
-func start(init request) *node {
-	b := &init.Body
-	timeout := b.Timeout[0] * time.Millisecond
-	c := raft.DefaultConfig()
-	c.LocalID = raft.ServerID(b.Node)
-	c.HeartbeatTimeout, c.ElectionTimeout, c.LeaderLeaseTimeout = timeout, timeout, timeout/2
-	c.PreVoteDisabled = !b.PreVote
-	c.BatchApplyCh = true // commands that come together share one fsync
-	c.NoLegacyTelemetry = true
-	c.LogLevel = "INFO" // to standard error
-	if b.SnapshotEvery > 0 {
-		c.SnapshotThreshold, c.TrailingLogs, c.SnapshotInterval = b.SnapshotEvery, b.SnapshotKeep, timeout
+func run(in *bufio.Reader) error {
+	var init struct {
+		Src  string
+		Body settings
 	}
-	n := &node{store: openStore(), timeout: timeout / 2, calls: make(chan raft.RPC)}
-	_, n.InmemTransport = raft.NewInmemTransport(raft.ServerAddress(b.Node))
-	all := raft.Configuration{}
-	for _, id := range b.Nodes {
-		all.Servers = append(all.Servers, raft.Server{ID: raft.ServerID(id), Address: raft.ServerAddress(id)})
+	if err := readMessage(in, &init); err != nil {
+		return err
 	}
-	n.raft = must(raft.NewRaft(c, machine{}, n.store, n.store, must(raft.NewFileSnapshotStore(".", 2, nil)), n))
-	n.raft.BootstrapCluster(all) // which fails if it ran before
-	return n
-}
-
-// answer has a client's request replicated, be it a read, and returns the body of the answer.
-func (n *node) answer(q request) string {
-	b := &q.Body
-	if b.Type == "init" {
-		return `"type":"init_ok"`
-	}
-	command := []string{b.Type, string(b.Key), string(b.From), string(b.To) + string(b.Value)}
-	done := n.raft.Apply([]byte(strings.Join(command, "\n")), time.Second)
-	switch done.Error() {
-	case nil:
-		return done.Response().(string)
-	case raft.ErrNotLeader, raft.ErrEnqueueTimeout:
-		return `"type":"error","code":11`
-	}
-	return `"type":"error","code":13` // it may be in the log, and take effect yet
-}
-
-// machine is the replicated state, and a snapshot of it: values by key, both as JSON.
-type machine map[string]string
-
-// Apply carries out a command, and returns the body of the answer.
-func (m machine) Apply(l *raft.Log) any {
-	part := strings.Split(string(l.Data), "\n")
-	what, key, from, to := part[0], part[1], part[2], part[3]
-	switch value, known := m[key]; {
-	case !known && what != "write":
-		return `"type":"error","code":20`
-	case what == "read":
-		return `"type":"read_ok","value":` + value
-	case what == "cas" && value != from:
-		return `"type":"error","code":22`
-	}
-	m[key] = to
-	return `"type":"` + what + `_ok"`
-}
-
-func (m machine) Snapshot() (raft.FSMSnapshot, error) { return maps.Clone(m), nil }
-func (m machine) Release()                            {}
-func (m machine) Persist(to raft.SnapshotSink) error {
-	return errors.Join(json.NewEncoder(to).Encode(m), to.Close())
-}
-func (m machine) Restore(from io.ReadCloser) error {
-	clear(m)
-	return json.NewDecoder(from).Decode(&m)
-}
-
-func must[T any](v T, err error) T {
+	n, err := start(init.Body)
 	if err != nil {
-		panic(err)
+		return err
 	}
-	return v
+	n.out.sendJSON(init.Src, reply{
+		Type: "init_ok", InReplyTo: init.Body.MsgID,
+		Features: []string{"pre_vote", "check_quorum", "transfer", "snapshots", "membership", "named_rpcs"},
+	})
+	for {
+		var m message
+		if err := readMessage(in, &m); err != nil {
+			return err
+		}
+		switch m.Body.Type {
+		case "read", "write", "cas":
+			go n.serveClient(m)
+		case "transfer", "snapshot", "reconfigure":
+			go n.runCommand(m.Body)
+		default:
+			if err := n.transport.receive(m); err != nil {
+				return fmt.Errorf("%s from %s: %w", m.Body.Type, m.Src, err)
+			}
+		}
+	}
+}
+
+func readMessage(in *bufio.Reader, into any) error {
+	line, err := in.ReadBytes('\n')
+	if err != nil {
+		return err
+	}
+	return json.Unmarshal(line, into)
+}
+
+// settings is the body of the init message. Only the first three fields are part of Maelstrom's protocol.
+type settings struct {
+	MsgID   uint64   `json:"msg_id"`
+	NodeID  string   `json:"node_id"`
+	NodeIDs []string `json:"node_ids"` // empty for a node that joins later
+
+	ElectionTimeoutMS [2]int64 `json:"election_timeout"`
+	SnapshotEvery     uint64   `json:"snapshot_every"`
+	SnapshotKeep      uint64   `json:"snapshot_keep"`
+	PreVote           bool     `json:"pre_vote"`
+}
+
+func (s settings) raftConfig() *raft.Config {
+	c := raft.DefaultConfig()
+	c.LocalID = raft.ServerID(s.NodeID)
+	if ms := s.ElectionTimeoutMS[0]; ms > 0 {
+		c.ElectionTimeout = time.Duration(max(ms, 10)) * time.Millisecond // the library rejects a lease under 5 ms
+		c.HeartbeatTimeout = c.ElectionTimeout
+		c.LeaderLeaseTimeout = c.ElectionTimeout / 2
+	}
+	if s.SnapshotEvery > 0 {
+		c.SnapshotThreshold = s.SnapshotEvery
+		c.SnapshotInterval = c.ElectionTimeout
+	}
+	c.TrailingLogs = s.SnapshotKeep
+	c.PreVoteDisabled = !s.PreVote
+	c.ShutdownOnRemove = false
+	c.BatchApplyCh = true
+	c.NoLegacyTelemetry = true
+	c.LogLevel = "INFO"
+	return c
+}
+
+type node struct {
+	raft      *raft.Raft
+	out       output
+	transport *transport
+	reporter  *reporter
+	timeout   time.Duration
+}
+
+func start(s settings) (*node, error) {
+	config := s.raftConfig()
+	n := &node{out: output{s.NodeID}, timeout: config.ElectionTimeout}
+	logs, err := openStore("log")
+	if err != nil {
+		return nil, fmt.Errorf("open log: %w", err)
+	}
+	snapshots, err := raft.NewFileSnapshotStore(".", 2, os.Stderr)
+	if err != nil {
+		return nil, fmt.Errorf("open snapshots: %w", err)
+	}
+	n.reporter, err = newReporter(n.out, logs, snapshots)
+	if err != nil {
+		return nil, fmt.Errorf("list snapshots: %w", err)
+	}
+	n.transport = newTransport(n.out, n.timeout, n.reporter.report)
+	if logs.empty() && len(s.NodeIDs) > 0 {
+		if err := bootstrap(config, logs, n.transport, s.NodeIDs); err != nil {
+			return nil, fmt.Errorf("bootstrap: %w", err)
+		}
+	}
+	n.raft, err = raft.NewRaft(config, kvStore{},
+		reportedLog{logs, n.reporter}, logs, reportedSnapshots{snapshots, n.reporter}, n.transport)
+	if err != nil {
+		return nil, err
+	}
+	n.reporter.start(n.raft, n.timeout/2)
+	return n, nil
+}
+
+// bootstrap saves the initial configuration atomically. On its own, raft.BootstrapCluster writes the term and the
+// configuration separately, and a crash in between leaves a node that can neither campaign nor be bootstrapped again.
+func bootstrap(config *raft.Config, logs *store, t raft.Transport, ids []string) error {
+	var members raft.Configuration
+	for _, id := range ids {
+		members.Servers = append(members.Servers, raft.Server{ID: raft.ServerID(id), Address: raft.ServerAddress(id)})
+	}
+	return logs.atomically(func() error {
+		return raft.BootstrapCluster(config, logs, logs, raft.NewDiscardSnapshotStore(), t, members)
+	})
 }

@@ -1,108 +1,220 @@
 package main
 
 import (
-	"encoding/base64"
+	"cmp"
+	"encoding/binary"
 	"errors"
-	"fmt"
+	"hash/crc32"
 	"io"
+	"log"
 	"os"
+	"path/filepath"
 	"runtime"
-	"strconv"
-	"strings"
+	"slices"
 	"sync"
 
 	"github.com/hashicorp/raft"
 )
 
-// store is the log and the votes: in memory, and every change of them as a line in a file.
+// errNotFound must have this text, which the library compares.
+var errNotFound = errors.New("not found")
+
+// store implements raft.LogStore and raft.StableStore. It keeps its contents in memory and appends every change to a
+// file. Like raft-boltdb, which does not build for WASI, it allows gaps in the log.
 type store struct {
-	*raft.InmemStore
-	file *os.File
-	size int64
-	mu   sync.Mutex // for what follows
-	next uint64     // entry that raftsim does not know of
-	told [3]uint64  // role, term and commit index, as raftsim knows them
+	writeMu sync.Mutex // serializes writes
+	file    *os.File
+	// batch collects the changes made inside atomically, and is nil otherwise.
+	batch []byte
+
+	mu      sync.Mutex
+	entries []*raft.Log // sorted by index
+	values  map[string][]byte
+	// unchanged is the index up to which the log is as last reported.
+	unchanged uint64
 }
 
-// change is what one of these methods was called with.
+// change is one write to the store.
 type change struct {
-	Logs             []*raft.Log
-	Min, Max, Number uint64
-	Key, Value       []byte
+	entries              []*raft.Log
+	deleteFrom, deleteTo uint64
+	key, value           []byte
 }
 
-func (s *store) StoreLog(l *raft.Log) error           { return s.StoreLogs([]*raft.Log{l}) }
-func (s *store) StoreLogs(l []*raft.Log) error        { return s.save(&change{Logs: l, Min: l[0].Index}) }
-func (s *store) DeleteRange(min, max uint64) error    { return s.save(&change{Min: min, Max: max}) }
-func (s *store) Set(key, value []byte) error          { return s.save(&change{Key: key, Value: value}) }
-func (s *store) SetUint64(key []byte, n uint64) error { return s.save(&change{Key: key, Number: n}) }
+// A record consists of a length, a CRC-32 and one or more changes.
+const recordHeader = 8
 
-func (s *store) save(c *change) error {
-	runtime.Gosched() // with one thread, all goroutines wait for the disk: messages that are ready go out first
-	n, err := s.file.WriteAt([]byte(base64.StdEncoding.EncodeToString(pack(c))+"\n"), s.size)
+// openStore replays the file and cuts off a record that a crash has torn.
+func openStore(path string) (*store, error) {
+	file, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE|os.O_APPEND, 0o666)
+	if err != nil {
+		return nil, err
+	}
+	s := &store{file: file, values: map[string][]byte{}}
+	if err := s.recover(); err != nil {
+		return nil, errors.Join(err, file.Close())
+	}
+	return s, nil
+}
+
+func (s *store) recover() error {
+	data, err := io.ReadAll(s.file)
 	if err != nil {
 		return err
 	}
-	must(0, s.file.Sync()) // if that fails, nobody knows what is on the disk
-	s.size += int64(n)
-	return s.take(c)
+	rest := data
+	for len(rest) > recordHeader {
+		size, checksum := int(binary.BigEndian.Uint32(rest)), binary.BigEndian.Uint32(rest[4:])
+		payload := rest[recordHeader:]
+		if size == 0 || size > len(payload) || crc32.ChecksumIEEE(payload[:size]) != checksum {
+			break
+		}
+		if err := s.apply(payload[:size]); err != nil {
+			return err
+		}
+		rest = payload[size:]
+	}
+	if err := s.file.Truncate(int64(len(data) - len(rest))); err != nil {
+		return err
+	}
+	dir, err := os.Open(filepath.Dir(s.file.Name()))
+	if err != nil {
+		return err
+	}
+	return errors.Join(s.file.Sync(), dir.Sync(), dir.Close())
 }
 
-func (s *store) take(c *change) error {
-	if len(c.Key) > 0 { // the library asks for the one or the other
-		return errors.Join(s.InmemStore.Set(c.Key, c.Value), s.InmemStore.SetUint64(c.Key, c.Number))
+// atomically saves all writes that f makes as one record. Nothing else may use the store meanwhile.
+func (s *store) atomically(f func() error) error {
+	s.batch = []byte{}
+	defer func() { s.batch = nil }()
+	if err := f(); err != nil {
+		return err
 	}
+	return s.commit(s.batch)
+}
+
+func (s *store) save(c change) error {
+	if s.batch != nil {
+		s.batch = append(s.batch, encode(&c)...)
+		return nil
+	}
+	return s.commit(encode(&c))
+}
+
+// commit makes changes durable and then visible. It stops the node on an I/O error, after which the contents of the
+// file are unknown.
+func (s *store) commit(changes []byte) error {
+	s.writeMu.Lock()
+	defer s.writeMu.Unlock()
+	runtime.Gosched() // under WASI a sync blocks every goroutine, so let the others send their messages first
+	record := binary.BigEndian.AppendUint32(nil, uint32(len(changes)))
+	record = binary.BigEndian.AppendUint32(record, crc32.ChecksumIEEE(changes))
+	if _, err := s.file.Write(append(record, changes...)); err != nil {
+		log.Fatal(err)
+	}
+	if err := s.file.Sync(); err != nil {
+		log.Fatal(err)
+	}
+	return s.apply(changes)
+}
+
+func (s *store) apply(changes []byte) (err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	first := max(c.Min, 1) // 0 is for an empty log, and would make the last index 2^64-1
-	s.next = min(s.next, first)
-	if c.Max > 0 {
-		return s.InmemStore.DeleteRange(first, c.Max)
-	}
-	return s.InmemStore.StoreLogs(c.Logs)
-}
-
-func openStore() *store {
-	s := &store{InmemStore: raft.NewInmemStore(), file: must(os.OpenFile("log", os.O_RDWR|os.O_CREATE, 0o666)), next: 1}
-	must(0, must(os.Open(".")).Sync()) // the file's name has to outlive a crash, too
-	for line := range strings.Lines(string(must(io.ReadAll(s.file)))) {
-		data, err := base64.StdEncoding.DecodeString(line)
-		if err != nil || !strings.HasSuffix(line, "\n") {
-			break // a crash has torn it
-		}
+	for len(changes) > 0 {
 		var c change
-		unpack(data, &c)
-		must(0, s.take(&c))
-		s.size += int64(len(line))
+		if changes, err = decode(changes, &c); err != nil {
+			return err
+		}
+		if c.key != nil {
+			s.values[string(c.key)] = c.value
+		}
+		if c.deleteTo >= c.deleteFrom && c.deleteTo > 0 {
+			s.replace(c.deleteFrom, c.deleteTo)
+		}
+		for _, e := range c.entries {
+			s.replace(e.Index, e.Index, e)
+		}
 	}
-	must(0, s.file.Truncate(s.size))
-	return s
+	return nil
 }
 
-// show tells raftsim what is new of the node and its log.
-func (n *node) show() {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	now, last := [3]uint64{uint64(n.raft.State()), n.raft.CurrentTerm(), n.raft.CommitIndex()}, n.raft.LastIndex()
-	if now == n.told && last < n.next {
-		return
+// replace replaces the entries in an inclusive range of indexes.
+func (s *store) replace(from, to uint64, with ...*raft.Log) {
+	start, _ := s.search(from)
+	end, _ := s.search(to + 1)
+	s.entries = slices.Replace(s.entries, start, end, with...)
+	s.unchanged = min(s.unchanged, max(from, 1)-1)
+}
+
+func (s *store) search(index uint64) (position int, found bool) {
+	return slices.BinarySearchFunc(s.entries, index, func(e *raft.Log, i uint64) int { return cmp.Compare(e.Index, i) })
+}
+
+func (s *store) empty() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return len(s.values) == 0
+}
+
+func (s *store) FirstIndex() (uint64, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if len(s.entries) == 0 {
+		return 0, nil
 	}
-	n.told = now
-	after, afterTerm, entries := n.next-1, "0", []string{}
-	for ; n.next <= last; n.next++ {
-		var l raft.Log
-		if n.GetLog(n.next, &l) == nil {
-			entries = append(entries, fmt.Sprintf(`{"term":%d,"data":"%s"}`, l.Term, base64.StdEncoding.EncodeToString(l.Data)))
-			continue
-		}
-		stats := n.raft.Stats()
-		snapshot := must(strconv.ParseUint(stats["last_snapshot_index"], 10, 64))
-		if snapshot < n.next {
-			break // it was removed
-		}
-		after, afterTerm, entries = snapshot, stats["last_snapshot_term"], nil
-		n.next = snapshot // it stands for the entry
+	return s.entries[0].Index, nil
+}
+
+func (s *store) LastIndex() (uint64, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if len(s.entries) == 0 {
+		return 0, nil
 	}
-	n.send("raftsim", fmt.Sprintf(`"type":"state","role":"%s","term":%d,"commit":%d,"after":%d,"after_term":%s,"log":[%s]`,
-		strings.ToLower(n.raft.State().String()), now[1], min(now[2], n.next-1), after, afterTerm, strings.Join(entries, ",")))
+	return s.entries[len(s.entries)-1].Index, nil
+}
+
+func (s *store) GetLog(index uint64, entry *raft.Log) error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	position, found := s.search(index)
+	if !found {
+		return raft.ErrLogNotFound
+	}
+	*entry = *s.entries[position]
+	return nil
+}
+
+func (s *store) StoreLog(entry *raft.Log) error { return s.StoreLogs([]*raft.Log{entry}) }
+
+func (s *store) StoreLogs(entries []*raft.Log) error { return s.save(change{entries: entries}) }
+
+func (s *store) DeleteRange(from, to uint64) error {
+	return s.save(change{deleteFrom: from, deleteTo: to})
+}
+
+func (s *store) Set(key, value []byte) error { return s.save(change{key: key, value: value}) }
+
+func (s *store) SetUint64(key []byte, n uint64) error {
+	return s.Set(key, binary.BigEndian.AppendUint64(nil, n))
+}
+
+func (s *store) Get(key []byte) ([]byte, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	value, ok := s.values[string(key)]
+	if !ok {
+		return nil, errNotFound
+	}
+	return value, nil
+}
+
+func (s *store) GetUint64(key []byte) (uint64, error) {
+	value, err := s.Get(key)
+	if err != nil {
+		return 0, err
+	}
+	return binary.BigEndian.Uint64(value), nil
 }
