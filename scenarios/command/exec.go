@@ -1,7 +1,6 @@
 package command
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -28,18 +27,18 @@ func execCommand(s commands.Streams) *cobra.Command {
 	var seeds commands.SeedFlags
 	cmd := &cobra.Command{
 		Use:   "exec PROGRAM.wasm [ARG…]",
-		Short: "Play any program in virtual time, decided by a seed",
-		Long: `Play a program that was compiled for WASI preview 1, in virtual time: to sleep takes no time, and the
-same seed gives the same run. The seed decides random numbers and by how much each sleep takes
-longer, and so, in a program written in Go, also what a select picks and the order of a map.
+		Short: "Run a program or test deterministically in virtual time",
+		Long: `Run a program compiled for WASI preview 1 in virtual time: sleeping takes no real time, and the same
+seed gives the same run. The seed determines random numbers and timer delays, and in Go also select
+choices and map order.
 
-It is made for the go tool, which then plays a package's tests with many seeds:
+Use it with go test to run a package's tests under many seeds:
 
   GOOS=wasip1 GOARCH=wasm go test -exec 'raftsim exec --seeds 1..100' ./...
 
-The first run that failed is shown in full, and for each test that failed the command that has it fail again.
-The program sees the machine's files and the environment. What it writes to files is gone
-afterwards, but for the profiles that go test asks for. There are no sockets and no other processes; in Go,
+The first failing run is printed in full, followed by a replay command for each failing test.
+The program can read the host's files and environment. Its writes are discarded, except for the
+profiles and artifacts that go test asks for. There are no sockets or subprocesses; in Go,
 connections within the program work.`,
 		Example: `  raftsim exec --seed 7 program.wasm`,
 		Args: func(_ *cobra.Command, args []string) error {
@@ -62,11 +61,11 @@ connections within the program work.`,
 	return cmd
 }
 
-// played is what a run with a seed came to.
+// played is the result of one seed.
 type played struct {
-	seed     uint64
-	outcome  exec.Outcome
-	out, err bytes.Buffer
+	seed    uint64
+	outcome exec.Outcome
+	output  transcript
 }
 
 func play(ctx context.Context, s commands.Streams, seeds script.Seeds, args []string) error {
@@ -88,18 +87,24 @@ func play(ctx context.Context, s commands.Streams, seeds script.Seeds, args []st
 		p.outcome = c.Run(p.seed, s.Out, s.Err)
 		return concludeExec(s, c, args, &p, []*played{&p}, 1)
 	}
-	runs, shown := playAll(ctx, c, seeds)
-	if shown == nil {
-		return commands.Exit(commands.ExitInconclusive)
+	failed, shown, finished := playAll(ctx, c, seeds)
+	if finished < seeds.Len() {
+		s.Sayf("raftsim: interrupted after %d of %d seeds\n", finished, seeds.Len())
+		if len(failed) == 0 {
+			return commands.Exit(commands.ExitInconclusive) // without the output, which would say PASS
+		}
 	}
-	_, _ = s.Out.Write(shown.out.Bytes())
-	_, _ = s.Err.Write(shown.err.Bytes())
-	return concludeExec(s, c, args, shown, runs, seeds.Len())
+	if err := shown.output.replay(s.Out, s.Err); err != nil {
+		return err
+	}
+	return concludeExec(s, c, args, shown, failed, finished)
 }
 
-// playAll plays every seed, on all processors. It returns the runs that failed, by seed, and the one to show in full: the first that
-// failed, or else the first.
-func playAll(ctx context.Context, c *exec.Command, seeds script.Seeds) (failed []*played, shown *played) {
+// playAll runs the seeds in parallel until ctx is canceled. It returns the failed runs in seed order, the run to print
+// (the first failure, or else the first run), and the number of finished runs.
+func playAll(
+	ctx context.Context, c *exec.Command, seeds script.Seeds,
+) (failed []*played, shown *played, finished uint64) {
 	var (
 		mu    sync.Mutex
 		work  = make(chan uint64)
@@ -109,8 +114,9 @@ func playAll(ctx context.Context, c *exec.Command, seeds script.Seeds) (failed [
 		group.Go(func() {
 			for seed := range work {
 				p := &played{seed: seed}
-				p.outcome = c.Run(seed, &p.out, &p.err)
+				p.outcome = c.Run(seed, p.output.stdout(), p.output.stderr())
 				mu.Lock()
+				finished++
 				switch bad := p.outcome.Failed(); {
 				case bad:
 					failed = append(failed, p)
@@ -135,7 +141,7 @@ func playAll(ctx context.Context, c *exec.Command, seeds script.Seeds) (failed [
 	if len(failed) > 0 {
 		shown = failed[0]
 	}
-	return failed, shown
+	return failed, shown, finished
 }
 
 // concludeExec says what failed and how to have it again, and passes on the exit code.
@@ -150,15 +156,15 @@ func concludeExec(s commands.Streams, c *exec.Command, args []string, shown *pla
 		s.Sayf("raftsim: %s failed after %v: %s\n", c.Args[0], shown.outcome.Lasted.Round(time.Millisecond), why)
 	}
 	if shown.outcome.Beyond {
-		s.Sayf("A program for WASI can start no other and connect to none: only connections within it work.\n")
+		s.Sayf("A WASI program cannot start or connect to other processes; only in-process connections work.\n")
 	}
 	if seeds > 1 {
-		s.Sayf("%d of %d seeds failed; above is seed %d\n", len(runs), seeds, shown.seed)
+		s.Sayf("%d of %d seeds failed; the output above is from seed %d\n", len(runs), seeds, shown.seed)
 		for _, f := range byTest(runs) {
-			s.Sayf("%s with seed %s\n  again: %s\n", f.test, listed(f.seeds), againLine(args, f.seeds[0]))
+			s.Sayf("%s failed with seed %s\n  replay: %s\n", f.test, listed(f.seeds), againLine(args, f.seeds[0]))
 		}
 	} else {
-		s.Sayf("  again: %s\n", againLine(args, shown.seed))
+		s.Sayf("  replay: %s\n", againLine(args, shown.seed))
 	}
 	return commands.Exit(max(1, int(min(shown.outcome.Code, 125))))
 }

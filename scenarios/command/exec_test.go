@@ -44,12 +44,13 @@ func TestExecFindsAFlakyTestAndHasItAgain(t *testing.T) {
 	many := raftsim(t, "exec", "--seeds", "0..30", program, "-test.paniconexit0", "-test.timeout=10m0s", "-test.run=.")
 	require.Equal(t, commands.ExitViolation, many.code, many.err)
 	require.Contains(t, many.out, "--- FAIL: TestLate")
-	require.Contains(t, many.err, "of 31 seeds failed; above is seed ")
-	require.Contains(t, many.err, "TestLate with seed ")
+	require.Contains(t, many.err, "of 31 seeds failed; the output above is from seed ")
+	require.Contains(t, many.err, "TestLate failed with seed ")
 	require.NotContains(t, many.err, "TestFine")
-	require.Regexp(t, `again: GOOS=wasip1 GOARCH=wasm go -C \S+ test -exec 'raftsim exec --seed \d+' -run=\. \.`, many.err)
+	require.Regexp(t,
+		`replay: GOOS=wasip1 GOARCH=wasm go -C \S+ test -exec 'raftsim exec --seed \d+' -run=\. \.`, many.err)
 
-	seed := regexp.MustCompile(`above is seed (\d+)`).FindStringSubmatch(many.err)[1]
+	seed := regexp.MustCompile(`the output above is from seed (\d+)`).FindStringSubmatch(many.err)[1]
 	for range 2 {
 		one := raftsim(t, "exec", "--seed", seed, program, "-test.paniconexit0", "-test.timeout=10m0s", "-test.run=.")
 		require.Equal(t, commands.ExitViolation, one.code)

@@ -14,18 +14,23 @@ import (
 
 // What the go tool gives a test's program, and what the tests print, is known to this file alone.
 
-// keptFiles are the profiles that arguments of a test's program ask for.
+// keptFiles returns the profiles and artifacts that a test binary's arguments ask for.
 func keptFiles(dir string, args []string) []string {
 	var kept []string
 	out := dir
 	for _, a := range args {
 		if v, ok := strings.CutPrefix(a, "-test.outputdir="); ok {
 			out = v
+			if !filepath.IsAbs(v) {
+				out = filepath.Join(dir, v)
+			}
 		}
 	}
 	for _, a := range args {
 		name, value, _ := strings.Cut(a, "=")
 		switch name {
+		case "-test.artifacts":
+			kept = append(kept, exec.GuestPath(filepath.Join(out, "_artifacts")))
 		case "-test.coverprofile", "-test.cpuprofile", "-test.memprofile", "-test.blockprofile", "-test.mutexprofile", "-test.trace",
 			"-test.gocoverdir", "-test.testlogfile":
 			if !filepath.IsAbs(value) {
@@ -59,13 +64,13 @@ func byTest(runs []*played) []failure {
 		}
 	}
 	for _, r := range runs {
-		tests := failedTest.FindAllSubmatch(r.out.Bytes(), -1)
+		tests := failedTest.FindAllSubmatch(r.output.stdoutBytes(), -1)
 		for _, t := range tests {
 			add(string(t[1]), r.seed)
 		}
 		if len(tests) == 0 {
 			why, _, _ := strings.Cut(r.outcome.Why(), ":")
-			add("The program failed ("+why+")", r.seed)
+			add("The program ("+why+")", r.seed)
 		}
 	}
 	return list

@@ -1,7 +1,6 @@
 package command
 
 import (
-	"errors"
 	"fmt"
 	"path/filepath"
 	"regexp"
@@ -11,60 +10,44 @@ import (
 	"github.com/spf13/cobra"
 
 	"raftsim/scenarios/internal/commands"
+	"raftsim/scenarios/subject"
 	"raftsim/scenarios/subject/wasi"
 	"raftsim/scenarios/subject/wasi/maelstrom"
 )
 
-// The flag --node makes a program the Raft under test. It is taken before all else, so that the commands know no difference between that
-// and a subject that this program was built with.
-
-// takeNode takes the flag --node out of a command line, and returns what streams are with that subject.
+// takeNode removes --node and its related flags from a command line, and makes the program the subject. It runs before
+// the command is parsed, so commands treat the program like a subject that was compiled in.
 func takeNode(s commands.Streams, args []string) (commands.Streams, []string, error) {
 	if len(args) == 0 || !slices.Contains(commands.SubjectCommands, args[0]) || s.Subject != nil {
 		return s, args, nil
 	}
-	node := ""
-	left := args[:1:1]
-	for k := 1; k < len(args); k++ {
-		name, file, given := strings.Cut(args[k], "=")
-		switch {
-		case args[k] == "--":
-			left = append(left, args[k:]...)
-			k = len(args)
-			continue
-		case name != "--node" || !given && k+1 == len(args):
-			left = append(left, args[k])
-			continue
-		case !given:
-			k++
-			file = args[k]
-		}
-		if node != "" {
-			return s, nil, errors.New("--node is given twice; all nodes are instances of one program")
-		}
-		if file == "" {
-			return s, nil, errors.New("--node wants the file of a program for WASI")
-		}
-		node = file
+	var flags nodeFlags
+	rest, err := flags.take(args)
+	if err != nil || flags.path == "" {
+		return s, rest, err
 	}
-	if node == "" {
-		return s, args, nil
-	}
-	done := s.Busy("compiling " + node + ", which takes a while the first time")
-	program, err := wasi.Open(node, maelstrom.Memory)
-	done()
-	if err != nil {
+	if s.Subject, err = openNode(s, flags.path, flags.profile); err != nil {
 		return s, nil, fmt.Errorf("--node: %w", err)
 	}
-	s.Subject = maelstrom.Subject(nameOf(node), program)
-	s.SubjectFlags = "--node " + commands.ShellWord(node)
-	return s, left, nil
+	if t := s.Subject.Timing; t.Fixed() && !flags.profile.Timing.Fixed() {
+		s.Sayf("%s took %v to serve its first write, so that is assumed to be its election timeout; "+
+			"set --node-election to override\n", flags.path, t.ElectionMin)
+	}
+	s.SubjectFlags = strings.Join(flags.typed, " ")
+	return s, rest, nil
 }
 
-// addNode has help and completion know the flag.
-func addNode(cmd *cobra.Command) {
-	cmd.Flags().String("node", "", "play with this `program` as every node: built for WASI, speaking Maelstrom's protocol")
+func openNode(s commands.Streams, path string, profile maelstrom.Profile) (*subject.Subject, error) {
+	defer s.Busy("compiling " + path + ", which takes a while the first time")()
+	program, err := wasi.Open(path, maelstrom.Memory)
+	if err != nil {
+		return nil, err
+	}
+	return maelstrom.SubjectWith(nameOf(path), program, profile), nil
 }
+
+// addNode declares the flags for help and completion.
+func addNode(cmd *cobra.Command) { new(nodeFlags).declare(cmd.Flags()) }
 
 var unnamable = regexp.MustCompile(`[^A-Za-z0-9.-]+`)
 

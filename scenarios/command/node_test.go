@@ -18,9 +18,9 @@ func TestWhatIsNoProgramForWASI(t *testing.T) {
 		"strange.wasm": "\x00asm\x01\x00\x00\x00\x01\x04\x01\x60\x00\x00\x02\x09\x01\x03env\x01x\x00\x00",
 	})
 	for file, says := range map[string]string{
-		"text.wasm": "text.wasm: not WebAssembly; build it with GOOS=wasip1", "empty.wasm": "an empty file", "elf": "a program for this machine",
-		"component.wasm": "for WASI preview 2", "torn.wasm": "damaged WebAssembly: at byte 10", "library.wasm": "a library, without a main function",
-		"browser.wasm": "built for a browser", "strange.wasm": "needs functions that WASI preview 1 does not have: env.x", "folder": "folder is a folder",
+		"text.wasm": "text.wasm: not WebAssembly; build it with GOOS=wasip1", "empty.wasm": "an empty file", "elf": "a native executable",
+		"component.wasm": "for WASI preview 2", "torn.wasm": "WebAssembly: at byte 10", "library.wasm": "a library without _start",
+		"browser.wasm": "built for a browser", "strange.wasm": "needs functions that WASI preview 1 does not have: env.x", "folder": "folder is a directory",
 		"missing.wasm": "missing.wasm: no such file",
 	} {
 		got := raftsim(t, "run", "--node", file, "leader-failure")
@@ -32,8 +32,12 @@ func TestWhatIsNoProgramForWASI(t *testing.T) {
 		args []string
 		says string
 	}{
-		{[]string{"run", "--node"}, "--node wants a value"},
-		{[]string{"run", "--node="}, "--node wants the file"},
+		{[]string{"run", "--node"}, "--node needs a value"},
+		{[]string{"run", "--node-in-memory"}, "flags need --node"},
+		{[]string{"run", "--node=a", "--node-election", "4s..2s"}, "want the shortest and longest timeout"},
+		{[]string{"run", "--node=a", "--node-heartbeat=1s"}, "needs a longer timeout"},
+		{[]string{"run", "--node=a", "--node-features=prevote"}, `unknown feature "prevote"`},
+		{[]string{"run", "--node="}, "--node needs the path"},
 		{[]string{"run", "--node=a", "--node", "b"}, "--node is given twice"},
 		{[]string{"exec"}, "exec takes a program"},
 	} {

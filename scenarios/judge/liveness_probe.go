@@ -72,13 +72,22 @@ func (p *probe) Answered(_ raft.NodeID, a *sim.Response) {
 	}
 	r := p.l.r
 	again := r.play.World.Now()
-	switch a.Status {
+	status := a.Status
+	if status == kv.OK && p.request.Op == kv.CAS && !a.Result.Swapped {
+		status = kv.Refused
+	}
+	switch status {
 	case kv.OK:
 		switch p.request.Op {
 		case kv.Open:
 			p.begin(a.Opened)
-		case kv.Put:
-			p.request = kv.Request{Op: kv.Get, Session: a.Session, Seq: a.Seq + 1, Key: probeKey}
+		case kv.Put, kv.CAS:
+			next := kv.Request{Op: kv.Get, Session: a.Session, Seq: a.Seq + 1, Key: probeKey}
+			if p.request.Op == kv.Put && r.unserved(kv.CAS) {
+				next.Op = kv.CAS
+				next.Expect, next.Value = probeValue, probeValue // idempotent, so it can be retried without a session
+			}
+			p.request = next
 		default:
 			p.done = true
 			if a.Result.Value != probeValue {
@@ -104,9 +113,11 @@ func (p *probe) Answered(_ raft.NodeID, a *sim.Response) {
 func (p *probe) waits() string {
 	switch p.request.Op {
 	case kv.Open:
-		return "it wants a session"
+		return "no session was opened"
 	case kv.Put:
-		return "it wants to write"
+		return "its write did not complete"
+	case kv.CAS:
+		return "its compare-and-set did not succeed"
 	}
-	return "it wants to read what it wrote"
+	return "its read did not complete"
 }

@@ -136,7 +136,8 @@ expect: {liveness: {within: 3s}}`
 func TestACoreThatAnswersNobodyIsStuck(t *testing.T) {
 	deaf := kit.Breaking(kit.Broken{OnRequest: func(_ *kit.Broken, _ replica.ClientID, q *kv.Request) bool { return q.Op == kv.Get }})
 	r := kit.Play(t, "duration: 1s\nexpect: {liveness: {within: 2s}}", deaf)
-	kit.RequireViolation(t, r, "progress", "was healed and has not finished within 2s: a client that asked anew was not answered: it wants to read what it wrote")
+	kit.RequireViolation(t, r, "progress",
+		"was healed and has not finished within 2s: a client that asked anew was not answered: its read did not complete")
 	require.Equal(t, 3*time.Second, r.Virtual)
 
 	liar := kit.Breaking(kit.Broken{OnRequest: func(b *kit.Broken, c replica.ClientID, q *kv.Request) bool {

@@ -214,7 +214,8 @@ func (c *client) Answered(from raft.NodeID, a *sim.Response) {
 		c.w.retried++
 		c.rest() // nothing was done, and nobody else could do it
 	case kv.NotLeader, kv.Unknown:
-		if c.resting || c.w.stopped || from != c.target {
+		// In Maelstrom's protocol, the node that a request was forwarded to may reply.
+		if c.resting || c.w.stopped || from != c.target && !c.w.plain {
 			return // an answer to an earlier try
 		}
 		if a.Status == kv.Unknown && !c.mayAskAgain() {
@@ -263,9 +264,14 @@ func (c *client) finish(seen kv.Result) {
 	c.answered()
 }
 
-// refused ends an append that wrote nothing, and never will: no order of the others has a place for it, nor needs one.
+// refused ends an operation that wrote nothing. A failed compare-and-set stays in the history, because it claims that
+// the key did not hold the expected value.
 func (c *client) refused() {
-	c.w.history.Discard(c.handle)
+	if c.request.Op == kv.CAS {
+		c.w.history.Refused(c.handle, c.w.p.World.Now())
+	} else {
+		c.w.history.Discard(c.handle)
+	}
 	c.w.answered++
 	c.answered()
 }

@@ -86,7 +86,7 @@ func (i *instance) fdStatSetFlags(a []uint64) Errno {
 	if d == nil {
 		return BadFile
 	}
-	d.flags = uint16(a[1])
+	d.flags = uint16(a[1]) | d.flags&(flagSync|flagDataSync) // as with fcntl, these cannot be cleared
 	return Success
 }
 
@@ -156,7 +156,7 @@ func (i *instance) fdRead(a []uint64) Errno {
 	case d == nil || !d.reads:
 		return BadFile
 	case d.kind != ofTree:
-		return i.parts(a[1], a[2], a[3], i.world.Read)
+		return i.readStdin(d, a)
 	case d.file.IsDir():
 		return IsDirectory
 	}
@@ -165,6 +165,38 @@ func (i *instance) fdRead(a []uint64) Errno {
 		d.at += int64(n)
 		return n, e
 	})
+}
+
+// readStdin waits for input unless the descriptor is non-blocking.
+func (i *instance) readStdin(d *descriptor, a []uint64) Errno {
+	for {
+		e := i.parts(a[1], a[2], a[3], i.world.Read)
+		if e != Again || d.flags&flagNonblock != 0 {
+			return e
+		}
+		i.world.Wait(Forever, true)
+	}
+}
+
+// written completes a write that ended with e: it updates the modification time and honors O_SYNC and O_DSYNC.
+func (i *instance) written(d *descriptor, e Errno) Errno {
+	if d.kind != ofTree {
+		return e
+	}
+	if i.touch(e, d.file) == Success && d.flags&(flagSync|flagDataSync) != 0 {
+		return i.start.Files.Sync(d.file)
+	}
+	return e
+}
+
+// touch updates the modification time of files if e is Success, and returns e.
+func (i *instance) touch(e Errno, files ...*File) Errno {
+	if e == Success {
+		for _, f := range files {
+			f.Modified = i.world.Clock(true)
+		}
+	}
+	return e
 }
 
 func (i *instance) fdPread(a []uint64) Errno {
@@ -192,7 +224,7 @@ func (i *instance) fdWrite(a []uint64) Errno {
 	if d == nil || !d.writes {
 		return BadFile
 	}
-	return i.parts(a[1], a[2], a[3], func(p []byte) (int, Errno) {
+	e := i.parts(a[1], a[2], a[3], func(p []byte) (int, Errno) {
 		if d.kind != ofTree {
 			if e := i.world.Write(d.kind == stderr, p); e != Success {
 				return 0, e
@@ -213,6 +245,7 @@ func (i *instance) fdWrite(a []uint64) Errno {
 		d.at += int64(len(p))
 		return len(p), Success
 	})
+	return i.written(d, e)
 }
 
 func (i *instance) fdPwrite(a []uint64) Errno {
@@ -226,7 +259,7 @@ func (i *instance) fdPwrite(a []uint64) Errno {
 	case at < 0:
 		return Invalid
 	}
-	return i.parts(a[1], a[2], a[4], func(p []byte) (int, Errno) {
+	e = i.parts(a[1], a[2], a[4], func(p []byte) (int, Errno) {
 		e := i.start.Files.WriteAt(d.file, p, at)
 		if e != Success {
 			return 0, e
@@ -234,6 +267,7 @@ func (i *instance) fdPwrite(a []uint64) Errno {
 		at += int64(len(p))
 		return len(p), Success
 	})
+	return i.written(d, e)
 }
 
 func (i *instance) fdSeek(a []uint64) Errno {
@@ -296,7 +330,7 @@ func (i *instance) fdAllocate(a []uint64) Errno {
 	}
 	size, e := i.start.Files.Size(d.file)
 	if end := int64(a[1] + a[2]); e == Success && end > size {
-		e = i.start.Files.Resize(d.file, end)
+		e = i.touch(i.start.Files.Resize(d.file, end), d.file)
 	}
 	return e
 }
@@ -328,7 +362,7 @@ func (i *instance) fdFilestatSetSize(a []uint64) Errno {
 	case a[1] > mostBytes:
 		return TooBig
 	}
-	return i.start.Files.Resize(d.file, int64(a[1]))
+	return i.written(d, i.start.Files.Resize(d.file, int64(a[1])))
 }
 
 func (i *instance) fdFilestatSetTimes(a []uint64) Errno {
@@ -369,7 +403,7 @@ func (i *instance) putStat(address uint64, f *File) Errno {
 	binary.LittleEndian.PutUint64(p, 1)
 	binary.LittleEndian.PutUint64(p[8:], f.id)
 	p[16] = f.wasiType()
-	binary.LittleEndian.PutUint64(p[24:], 1)
+	binary.LittleEndian.PutUint64(p[24:], 1+f.extraLinks)
 	binary.LittleEndian.PutUint64(p[32:], uint64(size))
 	for at := 40; at < 64; at += 8 {
 		binary.LittleEndian.PutUint64(p[at:], uint64(f.Modified))

@@ -54,8 +54,26 @@ func (i *instance) pathFilestatSetTimes(a []uint64) Errno {
 	return i.setTimes(f, a[4], a[5], a[6])
 }
 
-// pathLink refuses: a file has one name here.
-func (i *instance) pathLink([]uint64) Errno { return NotSupported }
+func (i *instance) pathLink(a []uint64) Errno {
+	from, path, e := i.path(a[0], a[2], a[3])
+	if e != Success {
+		return e
+	}
+	to, newPath, e := i.path(a[4], a[5], a[6])
+	if e != Success {
+		return e
+	}
+	t := i.start.Files
+	f, e := t.find(from, path, a[1]&1 != 0)
+	if e != Success {
+		return e
+	}
+	dir, name, e := t.place(to, newPath)
+	if e != Success {
+		return e
+	}
+	return i.touch(t.hardLink(dir, name, f), dir)
+}
 
 // How to open a file.
 const (
@@ -89,7 +107,7 @@ func (i *instance) pathOpen(a []uint64) Errno {
 	case f.IsDir() && (rights&rightWrite != 0 || how&openCut != 0) && how&openFolder == 0:
 		return IsDirectory
 	case how&openCut != 0:
-		if e := t.Resize(f, 0); e != Success {
+		if e := i.touch(t.Resize(f, 0), f); e != Success {
 			return e
 		}
 	}
@@ -133,7 +151,7 @@ func (i *instance) remove(a []uint64, folder bool) Errno {
 	if e != Success {
 		return e
 	}
-	return i.start.Files.remove(dir, name, folder)
+	return i.touch(i.start.Files.remove(dir, name, folder), dir)
 }
 
 func (i *instance) pathRename(a []uint64) Errno {
@@ -154,7 +172,7 @@ func (i *instance) pathRename(a []uint64) Errno {
 	if e != Success {
 		return e
 	}
-	return t.rename(oldDir, oldName, newDir, newName)
+	return i.touch(t.rename(oldDir, oldName, newDir, newName), oldDir, newDir)
 }
 
 func (i *instance) pathSymlink(a []uint64) Errno {

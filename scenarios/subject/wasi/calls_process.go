@@ -110,7 +110,9 @@ func (i *instance) pollOneoff(a []uint64) Errno {
 		i.deadlines = append(i.deadlines, at)
 	}
 	input := false
-	if !ready {
+	if ready {
+		input = reading && i.world.Wait(now, true) // does not block
+	} else {
 		input = i.world.Wait(until, reading)
 		if now = i.world.Clock(false); !input {
 			now = max(now, until) // it was woken for that, whatever the clock says

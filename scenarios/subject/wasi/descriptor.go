@@ -26,22 +26,44 @@ const (
 // Flags of a descriptor.
 const (
 	flagAppend   = 1
+	flagDataSync = 2
 	flagNonblock = 4
+	flagSync     = 16
 )
 
 // mostOpen is how many descriptors a program may have.
 const mostOpen = 1 << 16
 
-// openFirst opens what a program finds open.
-func (i *instance) openFirst() {
+// openFirst opens the standard streams and the preopened directories.
+func (i *instance) openFirst(builtByGo bool) {
 	input := &descriptor{kind: stdin, reads: true}
-	if i.start.Stream {
+	if i.start.Stream && builtByGo {
+		// Go's runtime then polls stdin, so that a read blocks one goroutine as it does natively, and not all of them.
 		input.flags = flagNonblock
 	}
 	i.open = []*descriptor{input, {kind: stdout, writes: true}, {kind: stderr, writes: true}}
-	if i.start.Files != nil {
-		i.open = append(i.open, &descriptor{file: i.start.Files.Root, reads: true, preopened: "/"})
+	files := i.start.Files
+	if files == nil {
+		return
 	}
+	dir := files.Find(i.start.Dir)
+	if builtByGo || dir == nil || dir == files.Root {
+		i.preopen("/", files.Root)
+		return
+	}
+	// wasi-libc has no initial working directory. It strips a leading "/" or "./" and picks the preopened directory
+	// with the longest matching name. So "." catches relative paths, and each top-level directory absolute ones.
+	i.preopen(".", dir)
+	i.preopen(i.start.Dir, dir)
+	for _, e := range files.Root.entries {
+		if top := files.Find(e.Name); top != nil && top.IsDir() && files.Find(i.start.Dir+"/"+e.Name) == nil {
+			i.preopen("/"+e.Name, top)
+		}
+	}
+}
+
+func (i *instance) preopen(name string, dir *File) {
+	i.open = append(i.open, &descriptor{file: dir, reads: true, preopened: name})
 }
 
 // descriptor returns nil when there is none of that number.

@@ -29,6 +29,7 @@ type Program struct {
 	module    wazero.CompiledModule
 	memory    uint64
 	renewable bool
+	builtByGo bool
 	machines  machines
 }
 
@@ -42,9 +43,9 @@ func Open(path string, memory uint64) (*Program, error) {
 	case err != nil:
 		return nil, err
 	case info.IsDir():
-		return nil, fmt.Errorf("%s is a folder; give the file that `go build -o` wrote", path)
+		return nil, fmt.Errorf("%s is a directory; pass the file that `go build -o` wrote", path)
 	case info.Size() > MaxFile:
-		return nil, fmt.Errorf("%s is larger than a program can be, %d MiB", path, MaxFile>>20)
+		return nil, fmt.Errorf("%s exceeds the size limit of %d MiB", path, MaxFile>>20)
 	}
 	file, err := os.Open(path)
 	if err != nil {
@@ -70,10 +71,10 @@ func Compile(code []byte, memory uint64) (*Program, error) {
 	}
 	counted, renewable, err := meter.Add(room(int64(len(code)+len(code)/4)), code)
 	if err != nil {
-		return nil, fmt.Errorf("damaged WebAssembly: %w", err)
+		return nil, compileError(err)
 	}
 	ctx := experimental.WithCompilationWorkers(context.Background(), runtime.GOMAXPROCS(0))
-	config := wazero.NewRuntimeConfig()
+	config := wazero.NewRuntimeConfig().WithCoreFeatures(features)
 	if cache := cache(); cache != nil {
 		config = config.WithCompilationCache(cache)
 	}
@@ -84,14 +85,29 @@ func Compile(code []byte, memory uint64) (*Program, error) {
 	module, err := r.CompileModule(ctx, counted)
 	if err != nil {
 		_ = r.Close(ctx)
-		return nil, fmt.Errorf("damaged WebAssembly: %w", err)
+		return nil, compileError(err)
 	}
 	if err := check(module, memory); err != nil {
 		_ = r.Close(ctx)
 		return nil, err
 	}
 	sum := sha256.Sum256(code)
-	return &Program{Sum: hex.EncodeToString(sum[:]), runtime: r, module: module, memory: memory, renewable: renewable}, nil
+	return &Program{
+		Sum: hex.EncodeToString(sum[:]), runtime: r, module: module, memory: memory, renewable: renewable,
+		builtByGo: bytes.Contains(code, []byte(goProducer)),
+	}, nil
+}
+
+// goProducer is the entry that Go's linker writes to the producers section, also in stripped builds.
+const goProducer = "\x0cprocessed-by\x01\x0eGo cmd/compile"
+
+const features = api.CoreFeaturesV2 | experimental.CoreFeaturesTailCall | experimental.CoreFeaturesExtendedConst
+
+func compileError(err error) error {
+	if text := err.Error(); strings.Contains(text, "threads") || strings.Contains(text, "atomic") {
+		return errors.New(noThreads)
+	}
+	return fmt.Errorf("invalid or unsupported WebAssembly: %w", err)
 }
 
 // room returns room for so many bytes, which will nearly all be written. To fill it in page by page takes longer than to write it, on some machines.
@@ -128,7 +144,7 @@ func recognize(code []byte) error {
 	case head == "":
 		return errors.New("an empty file; " + howToBuild)
 	case strings.HasPrefix(head, "\x7fELF"), strings.HasPrefix(head, "MZ"), strings.HasPrefix(head, "\xcf\xfa\xed\xfe"):
-		return errors.New("a program for this machine, and not WebAssembly; " + howToBuild)
+		return errors.New("a native executable, not WebAssembly; " + howToBuild)
 	}
 	return errors.New("not WebAssembly; " + howToBuild)
 }
@@ -141,12 +157,14 @@ func check(module wazero.CompiledModule, memory uint64) error {
 		switch {
 		case from == "gojs" || from == "go":
 			return errors.New("built for a browser (GOOS=js); " + howToBuild)
+		case name == "thread-spawn":
+			return errors.New(noThreads)
 		case from == "wasi_unstable":
-			return errors.New("built for a forerunner of WASI preview 1; " + howToBuild)
+			return errors.New("built for wasi_unstable; " + howToBuild)
 		case from != namespace || calls[name].run == nil:
 			unknown = append(unknown, from+"."+name)
 		case !slices.Equal(f.ParamTypes(), calls[name].params) || !slices.Equal(f.ResultTypes(), calls[name].results()):
-			return fmt.Errorf("calls %s in another way than WASI preview 1 has it", name)
+			return fmt.Errorf("import %s does not match its WASI preview 1 signature", name)
 		}
 	}
 	if len(unknown) > 0 {
@@ -158,17 +176,17 @@ func check(module wazero.CompiledModule, memory uint64) error {
 	}
 	for _, m := range module.ImportedMemories() {
 		from, name, _ := m.Import()
-		return fmt.Errorf("needs a memory %s.%s from outside, as threads do; build it without them", from, name)
+		return fmt.Errorf("imports the memory %s.%s; build it without threads and without --import-memory", from, name)
 	}
 	if f := module.ExportedFunctions()["_start"]; f == nil || len(f.ParamTypes())+len(f.ResultTypes()) > 0 {
-		return errors.New("a library, without a main function that could be run; for Go, build package main without -buildmode=c-shared")
+		return errors.New("a library without _start; for Go, build package main without -buildmode=c-shared")
 	}
 	m := module.ExportedMemories()["memory"]
 	if m == nil {
-		return errors.New("it does not export its memory, as WASI demands")
+		return errors.New("does not export its memory, which WASI requires")
 	}
 	if need := uint64(m.Min()) << 16; need > memory {
-		return fmt.Errorf("needs %d MiB of memory to begin with, and may have %d", need>>20, memory>>20)
+		return fmt.Errorf("needs %d MiB of initial memory; the limit is %d MiB", need>>20, memory>>20)
 	}
 	return nil
 }

@@ -20,6 +20,8 @@ type Start struct {
 	Env []string
 	// Files is its disk, nil for none.
 	Files *Tree
+	// Dir is the absolute path of the working directory, or "" for the root. Go reads it from PWD in Env instead.
+	Dir string
 	// Stream says that standard input is a stream that may have nothing to read yet, rather than a file.
 	Stream bool
 	// Patience is how many iterations of loops it may go through without a call of its host: about a thousand million in a second.
@@ -65,7 +67,7 @@ type instanceKey struct{}
 // Run runs the program to its end. A panic of the world's own is passed on.
 func (p *Program) Run(world World, start Start) (exit Exit) {
 	i := &instance{world: world, start: start, patience: start.Patience}
-	i.openFirst()
+	i.openFirst(p.builtByGo)
 	i.imports = len(p.module.ImportedFunctions())
 	ctx := context.WithValue(context.Background(), instanceKey{}, i)
 	m, err := p.machine(ctx)
@@ -76,13 +78,14 @@ func (p *Program) Run(world World, start Start) (exit Exit) {
 	i.memory = m.Memory()
 	i.fuel = m.ExportedGlobal(meter.Fuel).(api.MutableGlobal)
 	i.fuel.Set(uint64(i.patience))
-	if f := m.ExportedFunction("_initialize"); f != nil {
-		if _, err := f.Call(ctx); err != nil {
-			return i.exit(err)
+	for _, name := range []string{meter.Start, "_initialize", "_start"} {
+		if f := m.ExportedFunction(name); f != nil {
+			if _, err := f.Call(ctx); err != nil {
+				return i.exit(err)
+			}
 		}
 	}
-	_, err = m.ExportedFunction("_start").Call(ctx)
-	return i.exit(err)
+	return Exit{}
 }
 
 // exit reads how the program ended from the error of its call.
@@ -92,8 +95,6 @@ func (i *instance) exit(err error) Exit {
 		by   ended
 	)
 	switch {
-	case err == nil:
-		return Exit{}
 	case errors.As(err, &code):
 		return Exit{Code: code.ExitCode()}
 	case errors.As(err, &by) && !by.spinning:

@@ -51,6 +51,8 @@ type File struct {
 	// size is that of a file which is not loaded yet. shared bytes are copied before they are changed.
 	size            int64
 	shared, changed bool
+	// extraLinks counts the hard links beyond the first.
+	extraLinks uint64
 }
 
 type fileKind uint8
@@ -265,6 +267,7 @@ func (t *Tree) make(dir *File, name string, k fileKind, now time.Duration) (*Fil
 	}
 	f := t.file(k, nil)
 	f.Modified = now
+	f.changed = k == regular
 	if t.Store != nil {
 		if e := t.Store.Make(dir, name, f); e != Success {
 			return nil, e
@@ -281,6 +284,30 @@ func (t *Tree) symlink(dir *File, name, target string, now time.Duration) Errno 
 		f.target = target
 	}
 	return e
+}
+
+// hardLink gives f another name. A [Store] supports this by having a Link method.
+func (t *Tree) hardLink(dir *File, name string, f *File) Errno {
+	if _, exists := dir.search(name); exists {
+		return Exists
+	}
+	if f.IsDir() {
+		return NotPermitted
+	}
+	if t.Store != nil {
+		store, ok := t.Store.(interface {
+			Link(dir *File, name string, f *File) Errno
+		})
+		if !ok {
+			return NotSupported
+		}
+		if e := store.Link(dir, name, f); e != Success {
+			return e
+		}
+	}
+	f.extraLinks++
+	dir.Put(name, f)
+	return Success
 }
 
 func (t *Tree) remove(dir *File, name string, folder bool) Errno {
@@ -324,6 +351,10 @@ func (t *Tree) empty(f *File) Errno {
 
 // gone takes in that a file has lost its name. Who has it open may go on with it.
 func (t *Tree) gone(f *File) {
+	if f.extraLinks > 0 {
+		f.extraLinks--
+		return
+	}
 	f.above = nil
 	t.Room += int64(len(f.data))
 }

@@ -22,6 +22,7 @@ func (d *disk) pass(t time.Duration) wasi.Errno {
 }
 
 func (d *disk) Make(*wasi.File, string, *wasi.File) wasi.Errno   { return d.pass(nameTime) }
+func (d *disk) Link(*wasi.File, string, *wasi.File) wasi.Errno   { return d.pass(nameTime) }
 func (d *disk) Remove(*wasi.File, string, *wasi.File) wasi.Errno { return d.pass(nameTime) }
 func (d *disk) Rename(_ *wasi.File, _ string, _ *wasi.File, _ string, _, _ *wasi.File) wasi.Errno {
 	return d.pass(nameTime)

@@ -62,6 +62,8 @@ type Outcome struct {
 
 	files *wasi.Tree
 	keep  []string
+	// threads is the advice for a program that failed to start a thread.
+	threads string
 }
 
 // Run plays the command with a seed. What it writes goes to out and err.
@@ -73,8 +75,11 @@ func (c *Command) Run(seed uint64, out, err io.Writer) Outcome {
 	files.Root.Put(strings.TrimPrefix(scratch, "/"), files.Folder(nil))
 	// To collect garbage seldom saves a tenth of the time. Of two variables of one name the first counts: a GOGC of the user's own.
 	env := slices.Concat([]string{"PWD=" + c.Dir, "TMPDIR=" + scratch}, c.Env, []string{"GOGC=400"})
-	exit := c.Program.Run(w, wasi.Start{Args: c.Args, Env: env, Files: files, Patience: patience})
-	return Outcome{Exit: exit, Stuck: w.stuck, Endless: w.written > mostWritten, Beyond: w.beyond, Lasted: w.clock.now - begin, files: files, keep: c.Keep}
+	exit := c.Program.Run(w, wasi.Start{Args: c.Args, Env: env, Files: files, Dir: c.Dir, Patience: patience})
+	return Outcome{
+		Exit: exit, Stuck: w.stuck, Endless: w.written > mostWritten, Beyond: w.beyond, Lasted: w.clock.now - begin,
+		files: files, keep: c.Keep, threads: w.threads,
+	}
 }
 
 // Failed says whether the program ended otherwise than well.
@@ -84,11 +89,13 @@ func (o *Outcome) Failed() bool { return o.Why() != "" }
 func (o *Outcome) Why() string {
 	switch {
 	case o.Stuck:
-		return "it waits for ever: for nothing that could still come"
+		return "deadlock: it waits without a timeout and nothing can wake it"
 	case o.Endless:
 		return fmt.Sprintf("it wrote more than %d MiB to standard output and standard error", mostWritten>>20)
 	case len(o.Spinning) > 0:
-		return "it runs in a loop that never waits or sleeps:\n\t" + strings.Join(o.Spinning, "\n\t")
+		return "it is spinning without waiting or sleeping:\n\t" + strings.Join(o.Spinning, "\n\t")
+	case o.threads != "" && (o.Trap != "" || o.Code != 0):
+		return o.threads
 	case o.Trap != "":
 		return o.Trap
 	case o.Code != 0:
@@ -119,12 +126,10 @@ func save(name string, f *wasi.File) error {
 		}
 		return os.WriteFile(hostPath(name), f.Bytes(), 0o666)
 	}
+	if err := os.MkdirAll(hostPath(name), 0o777); err != nil {
+		return err
+	}
 	for _, e := range f.Entries() {
-		if e.File.IsDir() {
-			if err := os.MkdirAll(hostPath(path.Join(name, e.Name)), 0o777); err != nil {
-				return err
-			}
-		}
 		if err := save(path.Join(name, e.Name), e.File); err != nil {
 			return err
 		}
@@ -142,6 +147,7 @@ type world struct {
 	stuck    bool
 	beyond   bool
 	written  int64
+	threads  string
 	// calls counts those since the program last waited.
 	calls, mostCalls int64
 }
@@ -200,6 +206,7 @@ func (w *world) Write(toError bool, p []byte) wasi.Errno {
 	to := w.out
 	if toError {
 		to = w.err
+		w.threads = cmp.Or(w.threads, wasi.ThreadsHint(string(p)))
 	}
 	for _, text := range beyondWASI {
 		w.beyond = w.beyond || bytes.Contains(p, text)

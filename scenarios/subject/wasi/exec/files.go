@@ -8,6 +8,7 @@ import (
 	"path"
 	"path/filepath"
 	"sync"
+	"time"
 
 	"raftsim/scenarios/subject/wasi"
 )
@@ -15,7 +16,7 @@ import (
 // Files are the machine's, read when a program first needs them and never written. All runs see them as the first one did.
 type Files struct {
 	mu      sync.Mutex
-	folders map[string][]fs.DirEntry
+	folders map[string][]fs.FileInfo
 	content map[string][]byte
 	// volume is the drive that paths are on, where there are drives.
 	volume string
@@ -27,7 +28,7 @@ var hidden = map[string]bool{"/proc": true, "/sys": true, "/dev": true}
 // NewFiles returns the machine's files, of the drive that the working folder is on.
 func NewFiles() *Files {
 	dir, _ := os.Getwd()
-	return &Files{folders: map[string][]fs.DirEntry{}, content: map[string][]byte{}, volume: filepath.VolumeName(dir)}
+	return &Files{folders: map[string][]fs.FileInfo{}, content: map[string][]byte{}, volume: filepath.VolumeName(dir)}
 }
 
 // GuestPath is how a program sees an absolute path of the machine.
@@ -58,23 +59,29 @@ func (f *Files) folder(t *wasi.Tree, name string) func(*wasi.File) wasi.Errno {
 		if err != nil {
 			return errnoOf(err)
 		}
-		for _, e := range list {
-			full := path.Join(name, e.Name())
-			switch e.Type() {
-			case fs.ModeDir:
-				dir.Put(e.Name(), t.Folder(f.folder(t, full)))
-			case fs.ModeSymlink:
-				if to, err := os.Readlink(f.volume + hostPath(full)); err == nil {
-					dir.Put(e.Name(), t.Link(GuestPath(to)))
-				}
-			case 0:
-				if info, err := e.Info(); err == nil {
-					dir.Put(e.Name(), t.Regular(info.Size(), f.file(full)))
-				}
+		for _, info := range list {
+			if file := f.entry(t, path.Join(name, info.Name()), info); file != nil {
+				file.Modified = time.Duration(info.ModTime().UnixNano())
+				dir.Put(info.Name(), file)
 			}
 		}
 		return wasi.Success
 	}
+}
+
+// entry returns the program's view of a host file, or nil for a device, socket or pipe.
+func (f *Files) entry(t *wasi.Tree, name string, info fs.FileInfo) *wasi.File {
+	switch info.Mode().Type() {
+	case fs.ModeDir:
+		return t.Folder(f.folder(t, name))
+	case fs.ModeSymlink:
+		if to, err := os.Readlink(f.volume + hostPath(name)); err == nil {
+			return t.Link(GuestPath(to))
+		}
+	case 0:
+		return t.Regular(info.Size(), f.file(name))
+	}
+	return nil
 }
 
 func (f *Files) file(name string) func(*wasi.File) wasi.Errno {
@@ -88,17 +95,24 @@ func (f *Files) file(name string) func(*wasi.File) wasi.Errno {
 	}
 }
 
-func (f *Files) list(name string) ([]fs.DirEntry, error) {
+func (f *Files) list(name string) ([]fs.FileInfo, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if list, ok := f.folders[name]; ok {
 		return list, nil
 	}
-	list, err := os.ReadDir(f.volume + hostPath(name))
-	if err == nil {
-		f.folders[name] = list
+	entries, err := os.ReadDir(f.volume + hostPath(name))
+	if err != nil {
+		return nil, err
 	}
-	return list, err
+	var list []fs.FileInfo
+	for _, e := range entries {
+		if info, err := e.Info(); err == nil { // the file may have been removed since
+			list = append(list, info)
+		}
+	}
+	f.folders[name] = list
+	return list, nil
 }
 
 func (f *Files) read(name string) ([]byte, error) {

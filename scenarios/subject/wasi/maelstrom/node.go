@@ -118,6 +118,8 @@ func (n *node) exitError() error {
 	case len(e.Spinning) > 0:
 		stack := strings.Join(e.Spinning[:min(3, len(e.Spinning))], ", called by ")
 		return fmt.Errorf("the program is spinning without waiting, sleeping or reading the clock: in %s", stack)
+	case wasi.ThreadsHint(n.ExitReason()) != "":
+		return fmt.Errorf("%s (%s)", wasi.ThreadsHint(n.ExitReason()), n.ExitReason())
 	case e.Trap != "":
 		return trapError(e.Trap, n.ExitReason())
 	}

@@ -22,6 +22,7 @@ type function struct {
 	count   []byte // the instructions at the head of a loop
 	lasting bool   // this function or an earlier one may change a table, or give up data
 
+	index   uint32 // of this function in the module
 	code    reader
 	blocks  []block  // all of them, in the order in which they begin; the first is the function itself
 	open    []int    // the blocks around the current instruction, innermost last
@@ -63,6 +64,7 @@ func (f *function) read(code reader) error {
 	f.blocks, f.open = append(f.blocks[:0], block{}), append(f.open[:0], 0)
 	f.table = table{leaves: f.table.leaves[:0], blocks: f.table.blocks[:0]}
 	f.returns, f.edits, f.text = f.returns[:0], f.edits[:0], f.text[:0]
+	f.edits = append(f.edits, edit{at: code.at, end: code.at}) // filled in if the function may recurse
 	r := &f.code
 	for !r.done() {
 		at := r.at
@@ -71,6 +73,8 @@ func (f *function) read(code reader) error {
 			if r.err == nil {
 				f.see(op, at)
 			}
+		case opCall, opReturnCall, opCallIndirect, opReturnCallIndirect:
+			f.call(op, at)
 		}
 		f.before = [2]int{f.before[1], at}
 	}
@@ -130,6 +134,15 @@ func (f *function) see(op byte, at int) {
 		case bulkDataDrop, bulkTableInit, bulkElemDrop, bulkTableCopy, bulkTableGrow, bulkTableFill:
 			f.lasting = true
 		}
+	}
+}
+
+// call makes the function take fuel on entry if this call could close a cycle. Every cycle in the call graph has an
+// indirect call or a call to a function of the same or a higher index, so other functions can stay unmetered.
+func (f *function) call(op byte, at int) {
+	callee := reader{data: f.code.data, at: at + 1}
+	if op == opCallIndirect || op == opReturnCallIndirect || callee.u32() >= f.index {
+		f.edits[0].text = f.count
 	}
 }
 

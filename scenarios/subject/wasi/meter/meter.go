@@ -16,6 +16,10 @@ import (
 // Fuel is the exported global, an i64, that every iteration of a loop takes one from. The module traps when it falls below zero.
 const Fuel = "raftsim:fuel"
 
+// Start is the name under which the module's start function is exported. It no longer runs on instantiation, because
+// the host has to provide fuel first.
+const Start = "raftsim:start"
+
 // Global is what the module exports its own global variables as, from 0 on, those that are constant left out.
 func Global(k int) string { return fmt.Sprintf("raftsim:global:%d", k) }
 
@@ -43,7 +47,7 @@ func Add(to, module []byte) (counted []byte, renewable bool, err error) {
 	if string(r.bytes(8)) != "\x00asm\x01\x00\x00\x00" {
 		return nil, false, errors.New("not a WebAssembly module of version 1")
 	}
-	m := &metered{out: append(to, module[:8]...)}
+	m := &metered{out: append(to, module[:8]...), start: startFunction(*r)}
 	for r.err == nil && !r.done() {
 		id := r.byte()
 		body := r.bytes(int(r.u32()))
@@ -64,6 +68,17 @@ func Add(to, module []byte) (counted []byte, renewable bool, err error) {
 	return m.out, !m.lasting, nil
 }
 
+// startFunction returns the encoded index of the module's start function, or nil.
+func startFunction(r reader) []byte {
+	for !r.done() {
+		id := r.byte()
+		if body := r.bytes(int(r.u32())); id == sectionStart {
+			return body
+		}
+	}
+	return nil
+}
+
 // metered is the new module as far as it has been written.
 type metered struct {
 	out []byte
@@ -71,6 +86,10 @@ type metered struct {
 	begun int
 	// imported is how many globals the module imports, fuel the index of ours.
 	imported, fuel uint32
+	// importedFunctions is the index of the module's first own function.
+	importedFunctions uint32
+	// start is the encoded index of the start function, or nil.
+	start []byte
 	// global and export say that the section with ours has been written.
 	global, export bool
 	// variables are the indexes of the module's own that are no constants.
@@ -102,6 +121,7 @@ func (m *metered) section(id byte, r *reader) error {
 	case sectionExport:
 		n := r.u32()
 		m.addExport(n, r.rest())
+	case sectionStart: // exported instead
 	case sectionCode:
 		m.begin(id)
 		m.code(r)
@@ -118,9 +138,7 @@ func (m *metered) section(id byte, r *reader) error {
 		m.copy(id, r.data)
 		switch id {
 		case sectionImport:
-			m.imported = importedGlobals(r)
-		case sectionStart:
-			m.lasting = true
+			m.importedFunctions, m.imported = countImports(r)
 		case sectionPieces:
 			m.named = true
 		}
@@ -181,7 +199,14 @@ func (m *metered) addGlobal(n uint32, there []byte) {
 func (m *metered) addExport(n uint32, there []byte) {
 	m.export = true
 	m.begin(sectionExport)
+	if m.start != nil {
+		n++
+	}
 	m.out = append(appendU32(m.out, n+1+uint32(len(m.variables))), there...)
+	if m.start != nil {
+		m.out = append(appendU32(m.out, uint32(len(Start))), Start...)
+		m.out = append(append(m.out, 0), m.start...)
+	}
 	m.addName(Fuel, m.fuel)
 	for k, index := range m.variables {
 		m.addName(Global(k), index)
@@ -199,7 +224,8 @@ func (m *metered) code(r *reader) {
 	f := function{ofGo: m.ofGo, count: m.counting()}
 	n := r.u32()
 	m.out = appendU32(m.out, n)
-	for range n {
+	for k := range n {
+		f.index = m.importedFunctions + k
 		size := int(r.u32())
 		code := reader{data: r.bytes(size), base: r.base + r.at - size}
 		if r.err != nil {
@@ -227,14 +253,13 @@ func (m *metered) counting() []byte {
 	return append(code, opIf, 0x40, opUnreachable, opEnd)
 }
 
-// importedGlobals counts them.
-func importedGlobals(r *reader) uint32 {
-	globals := uint32(0)
+func countImports(r *reader) (functions, globals uint32) {
 	for range r.u32() {
 		r.bytes(int(r.u32())) // module
 		r.bytes(int(r.u32())) // name
 		switch kind := r.byte(); kind {
-		case 0: // a function
+		case 0:
+			functions++
 			r.u32()
 		case 1: // a table
 			r.valueType()
@@ -252,10 +277,10 @@ func importedGlobals(r *reader) uint32 {
 			r.fail("an import of unknown kind %d", kind)
 		}
 		if r.err != nil {
-			return 0
+			return 0, 0
 		}
 	}
-	return globals
+	return functions, globals
 }
 
 func appendU32(to []byte, v uint32) []byte {

@@ -110,27 +110,31 @@ func (r *reader) limits() {
 
 // Instructions that are written, or looked for.
 const (
-	opUnreachable = 0x00
-	opBlock       = 0x02
-	opLoop        = 0x03
-	opIf          = 0x04
-	opTry         = 0x06
-	opEnd         = 0x0b
-	opBr          = 0x0c
-	opBrIf        = 0x0d
-	opBrTable     = 0x0e
-	opDelegate    = 0x18
-	opTryTable    = 0x1f
-	opLocalGet    = 0x20
-	opLocalSet    = 0x21
-	opGlobalGet   = 0x23
-	opGlobalSet   = 0x24
-	opTableSet    = 0x26
-	opI32Const    = 0x41
-	opI64Const    = 0x42
-	opI64LtS      = 0x53
-	opI64Sub      = 0x7d
-	opBulk        = 0xfc
+	opUnreachable        = 0x00
+	opBlock              = 0x02
+	opLoop               = 0x03
+	opIf                 = 0x04
+	opTry                = 0x06
+	opEnd                = 0x0b
+	opBr                 = 0x0c
+	opBrIf               = 0x0d
+	opBrTable            = 0x0e
+	opCall               = 0x10
+	opCallIndirect       = 0x11
+	opReturnCall         = 0x12
+	opReturnCallIndirect = 0x13
+	opDelegate           = 0x18
+	opTryTable           = 0x1f
+	opLocalGet           = 0x20
+	opLocalSet           = 0x21
+	opGlobalGet          = 0x23
+	opGlobalSet          = 0x24
+	opTableSet           = 0x26
+	opI32Const           = 0x41
+	opI64Const           = 0x42
+	opI64LtS             = 0x53
+	opI64Sub             = 0x7d
+	opBulk               = 0xfc
 )
 
 // What opBulk does besides, by its second number.
@@ -189,7 +193,7 @@ func (r *reader) instruction() byte {
 // special passes over what else may belong to an instruction.
 func (r *reader) special(op byte) {
 	switch op {
-	case 0x11, 0x13: // an indirect call
+	case opCallIndirect, opReturnCallIndirect:
 		r.skip()
 		r.skip()
 	case opBrTable:
