@@ -121,7 +121,12 @@ func (c *Checker) hasOnDisk(m *raft.Member, s *step, i raft.Index) bool {
 // formerlyTold says whether a member has told its leader so before its disk was wiped, or put back to an older copy.
 func (c *Checker) formerlyTold(n *node, m *raft.Member, s *step, i raft.Index) bool {
 	for k := range n.earlier {
-		if f := &n.earlier[k]; (f.incarnation == m.Incarnation || f.incarnation == 0) && c.toldBy(f, s.o.Term, &s.n.log, i) {
+		f := &n.earlier[k]
+		if f.incarnation != m.Incarnation && f.incarnation != 0 {
+			continue
+		}
+		// A leader that reports its state late may be in a newer term than the one in which it committed the entry.
+		if c.toldBy(f, s.o.Term, &s.n.log, i) || c.toldBy(f, s.n.log.term(i), &s.n.log, i) {
 			return true
 		}
 	}

@@ -48,15 +48,14 @@ type File struct {
 	// Draw makes the scenario that is played with a seed, always the same for the same seed, where it is not Scenario; nil otherwise.
 	// Scenario is then what can be said of all of them: a name, and the seeds of a sweep.
 	Draw func(seed uint64) *script.Scenario
+
+	// generated is true if the scenario is fitted to each subject, using the selection in faults.
+	generated bool
+	faults    draw.Selection
 }
 
-// With returns the scenario that is played with a seed. It is not to be altered.
-func (f File) With(seed uint64) *script.Scenario {
-	if f.Draw != nil {
-		return f.Draw(seed)
-	}
-	return f.Scenario
-}
+// With returns the scenario that the built-in Raft runs with a seed; see [File.For]. The caller must not modify it.
+func (f File) With(seed uint64) *script.Scenario { return f.For(nil, seed) }
 
 // Short is what a shipped file is called among others, and what [Load] finds it by: "leader-failure",
 // "mit-6.5840/3a-initial-election". Any other file has its path without its extension.
@@ -89,7 +88,11 @@ func Shipped() ([]File, error) {
 // [FuzzPriority] are no files, whatever lies there of that name: their scenarios are drawn from the seed. [FuzzTimeouts] and [FuzzFaults] with
 // their bytes are none either, and a file that a Go fuzz test of theirs has written is one. The error is a [script.Errors] when the file was
 // read but is no sound scenario.
-func Load(name string) (File, error) {
+//
+// The name of a generator may end in a selection of faults: "fuzz:only=partition,pause" or "fuzz:skip=crash".
+func Load(name string) (File, error) { return loadSelecting(name) }
+
+func load(name string) (File, error) {
 	switch name {
 	case Fuzz:
 		return File{Path: name, Scenario: draw.All(name), Draw: draw.World}, nil

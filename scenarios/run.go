@@ -83,12 +83,12 @@ func (f File) Run(seed uint64, o Options) Result {
 	if o.Elsewhere != nil && !o.Heard() {
 		source := f.Source
 		if source == nil && f.Draw == nil {
-			source = script.Format(f.Scenario)
+			source = script.Format(f.For(o.Subject, seed))
 		}
 		res = o.Elsewhere(f.Path, source, seed, o)
 	} else {
 		memory := memoryFor(&o)
-		res = judge.Scenario(f.Path, f.With(seed), seed, o, memory)
+		res = judge.Scenario(f.Path, f.For(o.Subject, seed), seed, o, memory)
 		reuse(memory, &res)
 	}
 	res.Wall = elapsed()
@@ -113,12 +113,13 @@ func (f File) Explain(seed uint64, o Options) Explanation {
 
 // Again returns a replay of a run that was played with options, to be told about.
 func (f File) Again(r *Result, o Options) *Replay {
-	return &Replay{f, tell.Again(f.With(r.Seed), o, f.with(r.Seed), r)}
+	return &Replay{f, o.Subject, tell.Again(f.For(o.Subject, r.Seed), o, f.with(r.Seed), r)}
 }
 
 // Replay is a run that is played again, once, for all that is told of it.
 type Replay struct {
-	file File
+	file  File
+	under *subject.Subject
 	*tell.Replay
 }
 
@@ -127,7 +128,7 @@ type ReportCommand = report.Command
 
 // WriteReport writes a page that shows the run in a browser, with commands to go on from there.
 func (r *Replay) WriteReport(w io.Writer, commands ...ReportCommand) error {
-	return r.Replay.WriteReport(w, r.file.With(r.Seed()), r.file.Source, commands)
+	return r.Replay.WriteReport(w, r.file.For(r.under, r.Seed()), r.file.Source, commands)
 }
 
 // Step is a run at one event, to be compared with the same run of another core.

@@ -35,7 +35,7 @@ func Schedule(kind string, schedule []byte) (File, error) {
 	schedule = bytes.TrimRight(schedule[:draw.Played(schedule)], "\x00")
 	for _, s := range schedules {
 		if s.name == kind {
-			return File{Path: kind + ":" + hex.EncodeToString(schedule), Scenario: s.scenario(schedule)}, nil
+			return File{Path: kind + ":" + hex.EncodeToString(schedule), Scenario: s.scenario(schedule), generated: true}, nil
 		}
 	}
 	return File{}, fmt.Errorf("there is no kind of schedule %q", kind)

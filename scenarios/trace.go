@@ -21,7 +21,7 @@ func (f File) TraceHead(seed uint64, mutant, by string) string {
 func (f File) TraceHeadOf(seed uint64, o Options, by string) string {
 	text := f.Source
 	if text == nil {
-		text = script.Format(f.With(seed))
+		text = script.Format(f.For(o.Subject, seed))
 	}
 	head := tell.TraceHead{Source: f.Path, Text: text, Seed: seed, Mutant: o.Mutant, By: by}
 	if o.Subject != nil {

@@ -59,7 +59,7 @@ func (w *World) handle(e queued) {
 	case queuedTimer:
 		n := w.nodes[e.id()-1]
 		a := &n.timers[e.ref()]
-		if n.paused && e.seq == a.seq && a.armed != never && a.armed <= e.at {
+		if n.suspended() && e.seq == a.seq && a.armed != never && a.armed <= e.at {
 			// It stays armed, since nothing has fired yet, and goes off with the same event.
 			n.held = append(n.held, e)
 			return
@@ -124,7 +124,7 @@ func (w *World) force(e queued) {
 		w.forcings.drop(e.ref())
 		return
 	}
-	if n.paused {
+	if n.suspended() {
 		n.held = append(n.held, e)
 		return
 	}

@@ -3,6 +3,8 @@ package sim
 import (
 	"fmt"
 	"time"
+
+	"raftsim/raft"
 )
 
 // A world has to end, and in bounded memory, whatever its processes do. So it is looked at every now and then, at a cost that no event notices.
@@ -14,24 +16,93 @@ const (
 	mostUnderWay = 1 << 21
 	// eachLook is how many events there are between two looks.
 	eachLook = 1 << 16
+	// eachReport is the number of events between two progress reports.
+	eachReport = 1 << 5
+	// A message storm is stormMessages deliveries with fewer than one timer or client request per stormRatio of them.
+	stormMessages = 1 << 20
+	stormRatio    = 1 << 10
 )
 
 // patience is how long a world goes on like this.
 type patience struct {
-	// next is the event before which the world is looked at again.
-	next EventID
+	// next is the event after which look is called again, and nextCheck the one after which it checks the limits.
+	next, nextCheck EventID
 	// since is the event from which on time has not come further than at.
 	since EventID
 	at    time.Duration
 	// atOnce and underWay are the limits.
 	atOnce   EventID
 	underWay int
+	// delivered and stimuli are the counters at windowStart, when the current window of the storm check began.
+	delivered, stimuli uint64
+	windowStart        time.Duration
+	progress           func()
+}
+
+// OnProgress has report called every few events, so that a watchdog can tell a busy simulation from a stuck process.
+// It does not affect the run.
+func (w *World) OnProgress(report func()) { w.patience.progress = report }
+
+// storm describes a message storm, in which messages only cause further messages. It returns "" if there is none.
+func (w *World) storm() string {
+	p := &w.patience
+	delivered := w.counters.Delivered - p.delivered
+	if delivered < stormMessages {
+		return ""
+	}
+	stimuli := w.counters.Timers + w.counters.Requests - p.stimuli
+	if stimuli*stormRatio < delivered {
+		return fmt.Sprintf("message storm: nodes exchanged %d messages within %v%s",
+			delivered, (w.now - p.windowStart).Round(time.Millisecond), w.busiestSender())
+	}
+	p.delivered += delivered
+	p.stimuli += stimuli
+	p.windowStart = w.now
+	return ""
+}
+
+// busiestSender names the most common sender and type among the messages in flight.
+func (w *World) busiestSender() string {
+	free := make([]bool, len(w.packets.items))
+	for _, i := range w.packets.free {
+		free[i] = true
+	}
+	type source struct {
+		name string
+		from raft.NodeID
+	}
+	counts := map[source]int{}
+	var top source
+	for i := range w.packets.items {
+		if p := &w.packets.items[i]; !free[i] {
+			s := source{p.message.Name(), raft.NodeID(p.from)}
+			counts[s]++
+			if counts[s] > counts[top] {
+				top = s
+			}
+		}
+	}
+	if len(counts) == 0 {
+		return ""
+	}
+	return fmt.Sprintf("; the most common in flight is %s from %v", top.name, top.from)
 }
 
 // look ends a world that does not come to an end: where time stands still, or messages become more and more.
 func (w *World) look() {
 	p := &w.patience
-	p.next = w.event + min(eachLook, p.atOnce)
+	due := w.event >= p.nextCheck
+	if due {
+		p.nextCheck = w.event + min(eachLook, p.atOnce)
+	}
+	p.next = p.nextCheck
+	if p.progress != nil {
+		p.progress()
+		p.next = min(p.next, w.event+eachReport)
+	}
+	if !due {
+		return
+	}
 	if w.now >= p.at+leastAdvance {
 		p.since, p.at = w.event, w.now
 	}
@@ -42,7 +113,9 @@ func (w *World) look() {
 	case flying >= p.underWay:
 		why = fmt.Sprintf("%d messages are on their way at once, and become more and more", flying)
 	default:
-		return
+		if why = w.storm(); why == "" {
+			return
+		}
 	}
 	w.fail(Failure{Kind: FailureEndless, Value: why})
 }

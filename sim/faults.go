@@ -109,14 +109,7 @@ func (w *World) Resume(id raft.NodeID) bool {
 	}
 	w.mark(Event{Kind: EventResume, Node: id})
 	n.paused = false
-	for _, e := range n.held {
-		seq := w.queue.pushAgain(w.now, e.what)
-		if e.kind() == queuedTimer {
-			a := &n.timers[e.ref()]
-			a.queued, a.seq = w.now, seq
-		}
-	}
-	n.held = n.held[:0]
+	w.requeueHeld(n)
 	return true
 }
 

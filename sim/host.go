@@ -147,7 +147,7 @@ func (w *World) serve(e queued) {
 		w.dropRequest(e.ref(), n.id, DropDown)
 		return
 	}
-	if n.paused {
+	if n.suspended() {
 		n.held = append(n.held, e)
 		return
 	}

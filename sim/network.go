@@ -253,7 +253,7 @@ func (w *World) deliver(e queued, n *node, p *packet) {
 		w.dropPacket(e.ref(), n.id, DropDown)
 		return
 	}
-	if n.paused {
+	if n.suspended() {
 		n.held = append(n.held, queued{what: queuedArrived.of(e.id(), e.ref())})
 		return
 	}

@@ -94,7 +94,7 @@ func (w *World) obey(e queued) {
 		w.dropOrder(e.ref())
 		return
 	}
-	if n.paused {
+	if n.suspended() {
 		n.held = append(n.held, e)
 		return
 	}

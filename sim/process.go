@@ -18,6 +18,8 @@ type node struct {
 	// process is nil while the node is down.
 	process Process
 	paused  bool
+	// blocked is true while the process waits for its disk; see Block.
+	blocked bool
 	// booting is true from AddNode or Restart until the boot, whose event has seq bootSeq.
 	booting   bool
 	bootSeq   uint64
@@ -175,6 +177,7 @@ func (w *World) end(n *node, leave func(*disk)) {
 	giveBack(n.process)
 	n.process = nil
 	n.booting, n.paused = false, false
+	n.blocked = false
 	n.life++
 	n.disarm()
 	for i := range n.held {

@@ -10,14 +10,14 @@ import (
 	"raftsim/sim"
 )
 
-// watchdog notices that a world does not get on: that a node does not return from an event, or that events at one moment never end.
+// watchdog detects a node that does not return from an event. The simulator itself ends runs that have too many events.
 type watchdog struct {
-	// beats counts the slices of virtual time that have begun or ended; it is odd within one.
+	// beats increases every few events. It is odd while a simulation is running.
 	beats atomic.Uint64
 	at    atomic.Int64
 	event atomic.Uint64
 	stuck chan stuck
-	// patience is how much processor time a slice may take, so that a busy machine accuses nobody.
+	// patience is the CPU time allowed between two beats. Wall time would blame nodes for a busy machine.
 	patience time.Duration
 }
 
@@ -30,10 +30,8 @@ type stuck struct {
 }
 
 const (
-	// slice is how much virtual time passes between two beats, which takes milliseconds.
-	slice         = 100 * time.Millisecond
 	usualPatience = 10 * time.Second
-	// longest is how long a slice may last that uses next to no processor time: it waits for something that never comes.
+	// longest is the wall time allowed between two beats for a node that is blocked and uses no CPU.
 	longest = time.Minute
 )
 
@@ -45,16 +43,17 @@ func newWatchdog(patience time.Duration) *watchdog {
 
 // advance implements [scenarios.Options].Advance.
 func (w *watchdog) advance(world *sim.World, t time.Duration) bool {
-	for now := world.Now(); ; now = min(now+slice, t) {
+	progress := func() {
 		w.at.Store(int64(world.Now()))
 		w.event.Store(uint64(world.Event()))
-		w.beats.Add(1)
-		world.RunUntil(now)
-		w.beats.Add(1)
-		if now >= t || world.Failure() != nil {
-			return true
-		}
+		w.beats.Add(2)
 	}
+	progress()
+	world.OnProgress(progress)
+	w.beats.Add(1)
+	world.RunUntil(t)
+	w.beats.Add(1)
+	return true
 }
 
 func (w *watchdog) watch() {

@@ -88,24 +88,6 @@ func (w *world) crashesInRecovery(d dice) {
 	}
 }
 
-// mayPutBack says whether the disk of a node may be put back to an older copy. The node may have forgotten a vote and entries that it acknowledged, and no
-// cluster of three or five survives that for sure. Where there are as many nodes as make two halves, any two majorities have two nodes in common, and one of
-// them remembers.
-func (w *world) mayPutBack() bool {
-	return w.s.Cluster.Nodes%2 == 0 && w.loss > 0 && !changesMembers(w.s)
-}
-
-// olderDisk puts the disk of a node back to an older copy, where that may be.
-func (w *world) olderDisk(d dice) {
-	w.loss--
-	end := w.s.Duration
-	from := d.time(end/8, end/2)
-	t := script.Trigger{Kind: script.During, From: from, To: min(from+d.time(500*time.Millisecond, one(d, 3*time.Second, time.Second)), end-time.Second/2)}
-	if t.To > t.From {
-		w.add(t, script.SetDisk{Copied: true}, named(d.between(1, w.s.Cluster.Nodes)))
-	}
-}
-
 // changesMembers says whether anybody comes, goes, or loses a disk.
 func changesMembers(s *script.Scenario) bool {
 	return slices.ContainsFunc(s.Timeline, func(e script.Entry) bool {

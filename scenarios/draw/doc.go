@@ -8,10 +8,11 @@
 // Each class draws from a stream of its own, so that a class more shifts nothing in the others. A draw of 0 is the
 // calm choice: no fault, the usual value.
 //
-// # Promise
+// # Fault model
 //
-// What is drawn is what Raft claims to survive. Nodes that lose their disks, leave, or stay down are together fewer than
-// would break a quorum of those the cluster began with; clocks stay within what leases count with; no disk rots; every cut, slow link
-// and disk that fails ends before the scenario does. So every world is expected to be safe, linearizable, and at rest with identical replicas at the end;
-// progress is judged as for any scenario. A scenario that was drawn can be written by [script.Format] and read back.
+// Generated scenarios stay within Raft's fault model. The nodes that lose their disks, leave or stay down are too few
+// to break a quorum of the initial cluster. Clocks stay within the bound that leases assume. No disk is corrupted or
+// rolled back, and every partition, slow link and disk error ends before the scenario does. Every run must therefore be
+// safe and linearizable, and end with identical replicas. [Fit] adapts a scenario to one subject's own model. A
+// generated scenario can be written with [script.Format] and read back.
 package draw

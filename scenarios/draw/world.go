@@ -36,11 +36,6 @@ func WorldOf(seed uint64, nodes int) *script.Scenario {
 	w.clients()
 	w.loss = (w.s.Cluster.Nodes - 1) / 2
 	w.members()
-	older := w.roll("older disk")
-	putBack := w.mayPutBack() && older.chance(60)
-	if putBack {
-		w.s.Duration = max(w.s.Duration, 3*time.Second) // long enough for the copy to be an older one
-	}
 	if d := w.roll("clocks apart"); d.chance(20) || (w.s.Cluster.SessionTTL > 0 || w.s.Cluster.Reads == script.ReadsLease) && d.chance(40) {
 		w.clocksApart(d)
 	}
@@ -63,9 +58,6 @@ func WorldOf(seed uint64, nodes int) *script.Scenario {
 				f.add(w, d)
 			}
 		}
-	}
-	if putBack && w.mayPutBack() { // unless what was drawn since changes the members
-		w.olderDisk(older)
 	}
 	return finish(w.s)
 }

@@ -14,6 +14,7 @@ import (
 	"raftsim/scenarios/draw"
 	"raftsim/scenarios/fuzz/seen"
 	"raftsim/scenarios/script"
+	"raftsim/scenarios/subject"
 )
 
 // Strategies are the names of those there are; the first is the usual one.
@@ -46,6 +47,8 @@ type Options struct {
 	Workers int
 	// Run is given to every run. Its callbacks come from several goroutines at once.
 	Run scenarios.Options
+	// Faults narrows or replaces the subject's fault model.
+	Faults draw.Selection
 	// Verify, if not nil, is called concurrently after each run, with the run's index. It may change the result.
 	Verify func(ctx context.Context, index uint64, f scenarios.File, r *scenarios.Result)
 }
@@ -63,6 +66,8 @@ type Played struct {
 	Scenario *script.Scenario
 	// File reproduces the run when it is run with the result's seed.
 	File scenarios.File
+	// Subject is the Raft under test, nil for the built-in one.
+	Subject *subject.Subject
 }
 
 // Run plays worlds until ctx ends or there are no more, and hands each to each, in order and one at a time; each ends the hunt by
@@ -101,6 +106,8 @@ type world struct {
 	place uint64
 	file  scenarios.File
 	seed  uint64
+	// unfitted is the scenario before it was fitted to the subject. It is nil if file is a generator.
+	unfitted *script.Scenario
 }
 
 // done is a world that was played.
@@ -179,6 +186,10 @@ func (e *engine) makeNext() {
 		e.empty = true
 		return
 	}
+	if w.file.Draw == nil { // a generator fits its scenarios itself
+		w.unfitted = w.file.Scenario
+		w.file.Scenario = draw.Fit(w.unfitted, w.seed, e.o.Run.Subject, e.o.Faults)
+	}
 	e.made++
 	e.ready = append(e.ready, w)
 }
@@ -216,6 +227,7 @@ func (e *engine) judge(d *done) *Played {
 		}
 	}
 	p := &Played{Place: d.place, Result: d.result, File: d.file, States: uint64(e.known.Len()), Full: e.known.Full()}
+	p.Subject = e.o.Run.Subject
 	if g, ok := e.strategy.(*guided); ok {
 		g.learn(d, fresh)
 	}
@@ -232,6 +244,9 @@ type strategy interface {
 }
 
 func newStrategy(o *Options) (strategy, error) {
+	if err := o.Faults.Check(o.Run.Subject); err != nil {
+		return nil, err
+	}
 	if o.Shard.Total == 0 {
 		o.Shard = Shard{0, 1}
 	}
@@ -245,6 +260,9 @@ func newStrategy(o *Options) (strategy, error) {
 		return newGuided(o)
 	}
 	f, err := fileOf(name)
+	if err == nil {
+		f, err = scenarios.Load(f.Path + o.Faults.Suffix())
+	}
 	c := &consecutive{file: f, from: o.From, shard: o.Shard}
 	if name == Swarm {
 		c.nodes = o.Nodes
@@ -304,7 +322,7 @@ func (c *consecutive) next(place uint64) (world, bool) {
 	if place > (left-min(left, c.shard.Index))/c.shard.Total || c.shard.Index > left {
 		return world{}, false
 	}
-	w := world{place, c.file, c.from + place*c.shard.Total + c.shard.Index}
+	w := world{place: place, file: c.file, seed: c.from + place*c.shard.Total + c.shard.Index}
 	if c.nodes > 0 {
 		w.file = scenarios.File{Path: failedName(w.seed), Scenario: draw.WorldOf(w.seed, c.nodes)}
 	}

@@ -89,7 +89,7 @@ func (g *guided) file(s *script.Scenario, seed uint64) scenarios.File {
 
 func (g *guided) learn(d *done, fresh int) {
 	if fresh > 0 && d.result.Events <= mostEvents {
-		g.keep(kept{scenario: d.file.Scenario, seed: d.seed, fresh: uint64(fresh)})
+		g.keep(kept{scenario: d.unfitted, seed: d.seed, fresh: uint64(fresh)})
 	}
 }
 

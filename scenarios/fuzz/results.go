@@ -30,6 +30,8 @@ type Header struct {
 	Mutant   string `json:"mutant,omitempty"`
 	// Nodes is how many every world begins with, 0 for as many as are drawn.
 	Nodes int `json:"nodes,omitempty"`
+	// Faults is the selection of faults, such as "skip=crash". It is empty for the subject's fault model.
+	Faults string `json:"faults,omitempty"`
 	// Ends says that the last totals tell how the hunt ended; files that are older do not.
 	Ends bool `json:"ends,omitempty"`
 	// Subject is the Raft that was under test and its version, "" for the one that ships.
@@ -203,6 +205,7 @@ func (h Header) same(path string, now Header) error {
 		{"the shard", h.Shard, now.Shard},
 		{"the first seed", fmt.Sprint(h.From), fmt.Sprint(now.From)},
 		{"the number of nodes", fmt.Sprint(h.Nodes), fmt.Sprint(now.Nodes)},
+		{"the fault selection", cmp.Or(h.Faults, "default"), cmp.Or(now.Faults, "default")},
 		{"the subject", cmp.Or(h.Subject, subject.Shipped), cmp.Or(now.Subject, subject.Shipped)},
 	} {
 		if part.was != part.is {
@@ -245,7 +248,7 @@ func NewFailure(p *Played, replay, shrink string) *Failure {
 		Site: s.Site, Faults: s.Faults, Name: s.Scenario, Fingerprint: fmt.Sprintf("%016x", r.Fingerprint), Stack: r.Stack,
 	}
 	if p.File.Scenario != nil {
-		f.Scenario = string(script.Format(p.File.With(r.Seed)))
+		f.Scenario = string(script.Format(p.File.For(p.Subject, r.Seed)))
 	}
 	for _, role := range r.Roles {
 		f.Roles = append(f.Roles, role.String())

@@ -207,6 +207,10 @@ func (x *expectations) counts(want *script.Counts) {
 				x.r.cannotTell(script.CountsHold, "its nodes do not show "+c.Metric.String())
 				continue
 			}
+			if x.r.dependsOnTiming(c.Metric) {
+				x.r.cannotTell(script.CountsHold, "the subject has its own timing, which changes the amount of traffic")
+				continue
+			}
 			if c.Metric == script.LogEntries && x.r.scenario.Cluster.SnapshotEvery > 0 && x.r.play.KeepsLog() {
 				x.r.cannotTell(script.CountsHold, "its nodes take no snapshots")
 				continue
@@ -272,7 +276,8 @@ func (r *Run) sameReplicas(nodes []*watch.Node) {
 				first.ID, first.Seen.Applied, n.ID, n.Seen.Applied), first.ID, n.ID)
 			return
 		case !watch.SameStore(first, n):
-			r.unmet(script.ReplicasAgree, fmt.Sprintf("%v and %v hold different things after the same %d entries",
+			// No missing feature excuses replicas that have diverged.
+			r.watch.Violated(script.ReplicasAgree, fmt.Sprintf("%v and %v hold different things after the same %d entries",
 				first.ID, n.ID, n.Seen.Applied), first.ID, n.ID)
 			return
 		}

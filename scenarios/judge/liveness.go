@@ -69,7 +69,7 @@ func (l *liveness) judge(want *script.Liveness) bool {
 		}
 	}
 	l.begun = r.play.World.Now()
-	l.within = max(r.play.World.HeldUp(l.core)-l.begun, 0) + l.bound(want)
+	l.within = max(r.play.World.HeldUp(l.core)-l.begun, 0) + r.startup() + l.bound(want)
 	l.probe = newProbe(l)
 	for t := l.begun; t < l.begun+l.within; {
 		t = min(t+max(r.scenario.Cluster.Heartbeat, time.Millisecond), l.begun+l.within)

@@ -11,6 +11,7 @@ import (
 	"raftsim/checker"
 	"raftsim/raft"
 	"raftsim/raft/replica"
+	"raftsim/scenarios/internal/faultmodel"
 	"raftsim/scenarios/play"
 	"raftsim/scenarios/script"
 	"raftsim/scenarios/subject"
@@ -107,7 +108,7 @@ type Run struct {
 // Scenario plays a scenario with a seed. Path is what results call the file. It does not panic, whatever the process under test does.
 // The memory of runs before it may be nil.
 func Scenario(path string, sc *script.Scenario, seed uint64, o Options, memory *sim.Memory) (res Result) {
-	r := &Run{path: path, scenario: sc, seed: seed, opts: o, memory: memory}
+	r := &Run{path: path, scenario: faultmodel.WithTimeouts(sc, o.Subject), seed: seed, opts: o, memory: memory}
 	defer func() {
 		if v := recover(); v != nil {
 			r.fault = &watch.Finding{Kind: watch.Faulty, Detail: fmt.Sprintf("the testbed panicked: %v", v), Stack: string(debug.Stack())}
@@ -123,7 +124,9 @@ func Scenario(path string, sc *script.Scenario, seed uint64, o Options, memory *
 	if o.AtEnd != nil {
 		o.AtEnd(r)
 	}
-	return r.result()
+	res = r.result()
+	r.labelOutsideModel(&res)
+	return res
 }
 
 // Now is the virtual time since the run began: that of the last event, or where the run was stopped.
@@ -160,6 +163,7 @@ func (r *Run) build() error {
 	var err error
 	r.play, err = play.New(play.Config{
 		Scenario: sc, Seed: r.seed, Boot: r.boot(), Plain: o.Subject != nil && o.Subject.Plain, Trace: trace, Happened: r.expect.happened, Memory: r.memory,
+		Subject: o.Subject,
 		Watch: watch.Config{
 			Invariants: r.invariants(), Without: o.Without, Blind: o.Blind, Log: o.Log, Abstract: o.Abstract, Thorough: o.Thorough, Followed: r.expect.led,
 			Promises: o.Subject == nil && o.Boot == nil && o.Advance == nil,

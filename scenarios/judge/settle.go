@@ -35,7 +35,7 @@ func (r *Run) settle() bool {
 	}
 	begin := r.play.World.Now()
 	round := longest + 2*latency
-	end := max(begin, r.play.World.HeldUp(all)) + settleRounds*round
+	end := max(begin, r.play.World.HeldUp(all)) + r.startup() + settleRounds*round
 	last, applied := end+mostCatchUp*settleRounds*round, r.applied()
 	// What clients sent last must arrive before quiet means anything.
 	for t := begin + 2*latency; t <= end; t += max(sc.Cluster.Heartbeat, time.Millisecond) {

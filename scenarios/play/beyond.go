@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"raftsim/scenarios/internal/faultmodel"
 	"raftsim/scenarios/script"
 	"raftsim/scenarios/subject"
 )
@@ -52,7 +53,27 @@ func (t *timeline) ask(e *entry) {
 			e.beyond = cmp.Or(cannotPace(p, e.Action), subject.Cannot(p, e.Action.Verb()))
 		}
 	}
+	// A fault that selects messages by name is still injected, because the subject's own message names may match.
+	feature := faultmodel.Feature(e.Action)
+	if e.beyond == "" && feature != "" && feature != subject.NamedRPCs && !t.p.subject.Has(feature) {
+		e.beyond = "the subject lacks the feature " + feature
+	}
 	t.beyond = cmp.Or(t.beyond, e.beyond)
+}
+
+// Injected returns the kinds of fault that the timeline has injected so far, possibly with duplicates.
+func (p *Play) Injected() []subject.Fault {
+	var faults []subject.Fault
+	for i := range p.timeline.entries {
+		e := &p.timeline.entries[i]
+		for _, f := range faultmodel.Faults(e.Action) {
+			// A rollback happens at the end of its window.
+			if e.effects > 0 && (f != subject.FaultRollback || e.phase == done) {
+				faults = append(faults, f)
+			}
+		}
+	}
+	return faults
 }
 
 // KeepsLog says whether a node that is up cannot take snapshots, so that it keeps its whole log.

@@ -15,6 +15,8 @@ type membership struct {
 	wanted []*wanted
 	// asking says that the leader will be asked again.
 	asking bool
+	// admitted holds every incarnation that has been a member; see noteMembers.
+	admitted []raft.Member
 }
 
 // wanted is a change that is not committed yet.
@@ -30,6 +32,7 @@ func (m *membership) members() *watch.Members { return &m.p.Watch.Members }
 // still is, as it is when a leader has begun with it.
 func (m *membership) want(e *entry, change replica.Change) {
 	m.p.Watch.Asked(&change)
+	m.noteMembers()
 	for _, id := range slices.Concat(change.Join, change.Learn, change.Remove) {
 		other := func(k raft.NodeID) bool { return k == id }
 		for _, w := range m.wanted {
@@ -59,6 +62,7 @@ func (m *membership) ask() {
 	}
 	if leader := m.p.Watch.Leader(); leader != raft.None {
 		for _, w := range m.wanted {
+			m.identify(leader, &w.change)
 			m.p.World.Reconfigure(leader, &w.change)
 		}
 	}
@@ -72,6 +76,7 @@ func (m *membership) ask() {
 
 // settle drops what is so by now.
 func (m *membership) settle() {
+	m.noteMembers()
 	m.wanted = slices.DeleteFunc(m.wanted, func(w *wanted) bool {
 		if !m.done(&w.change) {
 			return false

@@ -29,6 +29,8 @@ type Config struct {
 	Happened func(verb string)
 	// Memory is for nodes of the shipped Raft, and their disks; nil is the usual.
 	Memory *sim.Memory
+	// Subject decides which actions are supported. It is nil for the built-in Raft.
+	Subject *subject.Subject
 }
 
 // Play is a scenario that is being played.
@@ -38,6 +40,7 @@ type Play struct {
 	Watch    *watch.Watch
 
 	boot       func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error)
+	subject    *subject.Subject
 	happened   func(verb string)
 	timeline   timeline
 	clients    workload
@@ -50,7 +53,7 @@ type Play struct {
 
 // New makes the world of a scenario as it is at time 0. The error says why there can be none.
 func New(c Config) (*Play, error) {
-	p := &Play{Scenario: c.Scenario, boot: c.Boot, happened: c.Happened, memory: c.Memory}
+	p := &Play{Scenario: c.Scenario, boot: c.Boot, subject: c.Subject, happened: c.Happened, memory: c.Memory}
 	p.clients.plain = c.Plain
 	if p.happened == nil {
 		p.happened = func(string) {}

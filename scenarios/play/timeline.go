@@ -189,6 +189,11 @@ func (t *timeline) start(i int) {
 		}
 	}
 	t.ask(e)
+	if e.beyond != "" {
+		t.p.Watch.Note("line %d: %s is skipped: %s", e.Position.Line, e.Action.Verb(), e.beyond)
+		e.phase = done
+		return
+	}
 	t.act(e)
 	t.p.acted()
 	switch {

@@ -25,6 +25,9 @@ func Format(s *Scenario) []byte {
 	if s.Subject != "" {
 		w.key(0, "subject", words(s.Subject))
 	}
+	if len(s.Needs) > 0 {
+		w.key(0, "needs", "["+strings.Join(s.Needs, ", ")+"]")
+	}
 	w.cluster(&s.Cluster)
 	w.section("network", append(linkKeys(s.Network.change(), true), s.Network.Topology.lines()...))
 	w.clients(&s.Clients)

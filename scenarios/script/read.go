@@ -24,7 +24,10 @@ const lowestTimeout = 100 * time.Microsecond
 const needs = "a scenario needs at least name and duration"
 
 // keys of the whole file, in the order in which they are documented.
-var fileKeys = []string{"name", "about", "duration", "seeds", "mutant", "subject", "cluster", "network", "clients", "timeline", "expect"}
+var fileKeys = []string{
+	"name", "about", "duration", "seeds", "mutant", "subject", "needs", "cluster", "network", "clients", "timeline",
+	"expect",
+}
 
 // Read reads a scenario file. name is what errors call it. The error is of type [Errors] and
 // holds everything that is wrong, unless the YAML itself cannot be read: then that alone.
@@ -171,6 +174,9 @@ func (r *reader) file(root *node) {
 	}
 	if n := f.get("subject"); n != nil {
 		r.to.Subject, _ = r.subject(n)
+	}
+	if n := f.get("needs"); n != nil {
+		r.needs(n)
 	}
 	r.cluster(f.get("cluster"))
 	r.findJoiners(f.get("timeline"))

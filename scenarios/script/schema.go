@@ -157,6 +157,8 @@ func fileSchema() *jsonschema.Schema {
 			matching(mutantPattern)},
 		property{"subject", "The Raft that the file is for, and its version, such as etcd v3.7.0. Without this key it is for any.",
 			matching(subjectPattern)},
+		property{"needs", "Optional features that the scenario requires. It is skipped for a Raft that lacks one.",
+			oneOrMore(features)},
 		property{"cluster", "The nodes n1, n2, ... and how their Raft is configured.", clusterSchema()},
 		property{"network", "What every link between two nodes is like.", topologySchema()},
 		property{"clients", "What clients do. Without this key there are none.", clientsSchema()},

@@ -25,6 +25,8 @@ type Scenario struct {
 	Expect   []Expectation
 	// Notices say what in the file may not mean what its author had in mind, each with its place.
 	Notices []string
+	// Needs lists optional features. The scenario is skipped for a subject that lacks one of them.
+	Needs []string
 }
 
 // Violates returns the property that a scenario expects to be violated, "" where it expects none.

@@ -35,6 +35,8 @@ type client struct {
 	// key is that of a read that writes no entry.
 	key   string
 	asked time.Duration
+	// retryIn counts down the ticks until ReadIndex is repeated. It is 0 if no retry is scheduled.
+	retryIn int
 }
 
 func (c *clients) begin(env replica.Env) {
@@ -72,7 +74,7 @@ func (n *node) Request(from replica.ClientID, q *kv.Request) {
 		return
 	}
 	if n.opts.ReadIndex && q.Op == kv.Get && n.can.Reader != nil {
-		n.can.ReadIndex(binary.LittleEndian.AppendUint64(nil, c.name))
+		n.readIndex(&c)
 	} else {
 		if n.now.Role != raft.Leader {
 			n.reply(&c, kv.NotLeader)
@@ -89,6 +91,33 @@ func (n *node) Request(from replica.ClientID, q *kv.Request) {
 	n.clients.last = c.name
 	n.clients.wait(c, patience*n.opts.Timeouts.ElectionMax)
 	n.act()
+}
+
+// readIndex asks the core for the index of a read, using the request's name as the context.
+func (n *node) readIndex(c *client) {
+	n.can.ReadIndex(binary.LittleEndian.AppendUint64(nil, c.name))
+	c.retryIn = max(n.host.ElectionTicks/2, 1)
+}
+
+// readTimeout is how long a read is retried, in election timeouts.
+const readTimeout = 5
+
+// retryReads repeats ReadIndex for unanswered reads. It is called on every tick.
+func (n *node) retryReads() {
+	if !n.style.retryReads {
+		return
+	}
+	oldest := n.env.Now() - readTimeout*n.opts.Timeouts.ElectionMin
+	for i := range n.clients.waiting {
+		c := &n.clients.waiting[i]
+		if c.retryIn == 0 {
+			continue
+		}
+		c.retryIn--
+		if c.retryIn == 0 && c.asked >= oldest {
+			n.readIndex(c)
+		}
+	}
 }
 
 // clock is what commands are stamped with, for sessions to expire by.
@@ -174,7 +203,7 @@ func (n *node) expireSessions() {
 		n.clients.expiring = now + ttl/16
 		n.clients.last++
 		command := binary.LittleEndian.AppendUint64(make([]byte, 0, nameBytes+kv.MaxOverhead), n.clients.last)
-		n.refused(n.id, "to let sessions expire", n.core.Propose(kv.EncodeExpiry(command, kv.Expiry{Horizon: clock - idle}, clock)))
+		n.refused(n.id, "a session expiry", n.core.Propose(kv.EncodeExpiry(command, kv.Expiry{Horizon: clock - idle}, clock)))
 	}
 }
 

@@ -10,6 +10,8 @@ import (
 type compacting struct {
 	// last is the index of the latest snapshot that was begun or received, and base up to where the log may go once it is durable.
 	last, base raft.Index
+	// advanced is the applied index of the last completed Ready. The core may still read the entries after it.
+	advanced raft.Index
 }
 
 // snapshot returns one of what is applied.
@@ -18,9 +20,9 @@ func (n *node) snapshot() *Snapshot {
 }
 
 var (
-	errNothingApplied = errors.New("subject: nothing was applied since the last snapshot")
-	errNoCompacter    = errors.New("subject: this core keeps its whole log: it has no Compact")
-	errNotDurable     = errors.New("subject: the log is not on the disk yet; ask again")
+	errNothingApplied = errors.New("nothing was applied since the last snapshot")
+	errNoCompacter    = errors.New("the core does not implement Compact")
+	errNotDurable     = errors.New("the log is not durable yet")
 )
 
 // Compact implements [replica.Compactable].
@@ -46,7 +48,8 @@ func (n *node) Compact() error {
 // tendSnapshots drops the log that a durable snapshot stands for, and takes another one when it is due.
 func (n *node) tendSnapshots() {
 	c := &n.compacts
-	if c.base > n.log.base && n.look.installing == 0 && n.disk.Latest() >= c.last {
+	if c.base > n.log.base && c.base <= c.advanced && !n.blocked() &&
+		n.look.installing == 0 && n.disk.Latest() >= c.last {
 		if err := n.can.Compact(c.base); err != nil {
 			n.halt(err)
 			return

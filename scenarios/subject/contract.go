@@ -11,14 +11,14 @@ import (
 const (
 	allReturn       = "Every method returns, and none panics."
 	readyEnds       = "Ready returns false once nothing is left to do."
-	termsGrow       = "Terms never go back, and within a term a vote is cast once."
-	entriesFollow   = "Entries follow each other without a gap, and begin at most one after the end of the log."
-	entriesOfTerm   = "An entry is of the node's term or of an earlier one."
-	kindsTold       = "An entry with data says its Kind: a command or a configuration."
-	commitGrows     = "The commit index never goes back, and never passes the end of the log."
-	committedFollow = "Committed entries come in order, each once, as they stand in the log, and within the commit index."
-	nodesExist      = "Every node that it names exists, wherever it names one."
-	snapshotBeyond  = "A snapshot ends beyond what was committed."
+	termsGrow       = "The term never decreases, and a vote never changes within a term."
+	entriesFollow   = "Entries are consecutive and leave no gap after the end of the log."
+	entriesOfTerm   = "An entry's term is at most the node's term."
+	kindsTold       = "An entry with data has the Kind EntryCommand or EntryConfiguration."
+	commitGrows     = "The commit index never decreases and never exceeds the last index."
+	committedFollow = "Committed entries match the log, come once and in order, and stop at the commit index."
+	nodesExist      = "Every node ID refers to an existing node."
+	snapshotBeyond  = "A received snapshot is ahead of the commit index."
 )
 
 // Breach says that a core has broken its contract.
@@ -66,13 +66,13 @@ func (s *Subject) ended(what string) string {
 // honours says whether what a core wants done can be done, and otherwise which sentence of the contract it breaks.
 func (n *node) honours(o *Output) error {
 	if o.Term < n.hard.Term || o.Term == n.hard.Term && n.hard.Vote != 0 && o.Vote != n.hard.Vote {
-		return breach(termsGrow, "it was in term %d with a vote for %s, and now is in term %d with a vote for %s",
+		return breach(termsGrow, "went from term %d (vote %s) to term %d (vote %s)",
 			n.hard.Term, idName(n.hard.Vote), o.Term, idName(o.Vote))
 	}
 	end := n.log.last()
 	if s := o.Snapshot; s != nil {
 		if s.Index <= n.now.Commit {
-			return breach(snapshotBeyond, "it took a snapshot of index %d, and had committed index %d", s.Index, n.now.Commit)
+			return breach(snapshotBeyond, "snapshot index %d, commit index %d", s.Index, n.now.Commit)
 		}
 		end = s.Index
 	}
@@ -82,19 +82,19 @@ func (n *node) honours(o *Output) error {
 		case k == 0 && (e.Index == 0 || e.Index > end+1), k > 0 && e.Index != o.Entries[k-1].Index+1:
 			return breach(entriesFollow, "entry %d comes after entry %d", e.Index, end)
 		case k == 0 && o.Snapshot == nil && e.Index <= n.log.base:
-			return breach(entriesFollow, "entry %d is to be written anew, and a snapshot of index %d stands for it", e.Index, n.log.base)
+			return breach(entriesFollow, "entry %d is already compacted into the snapshot at index %d", e.Index, n.log.base)
 		case e.Term > o.Term:
-			return breach(entriesOfTerm, "entry %d is of term %d, and the node in term %d", e.Index, e.Term, o.Term)
+			return breach(entriesOfTerm, "entry %d has term %d, but the node is in term %d", e.Index, e.Term, o.Term)
 		case e.Kind == raft.EntryNoop && len(e.Data) > 0:
-			return breach(kindsTold, "entry %d has %d bytes of data and Kind is %v, which is for empty entries", e.Index, len(e.Data), e.Kind)
+			return breach(kindsTold, "entry %d has %d bytes of data but Kind %v", e.Index, len(e.Data), e.Kind)
 		}
 		end = e.Index
 	}
 	if o.Commit == n.now.Commit && o.Commit > end {
-		return breach(commitGrows, "it has committed index %d, and now the log ends at %d", o.Commit, end)
+		return breach(commitGrows, "the commit index is %d, but the log was truncated to %d", o.Commit, end)
 	}
 	if o.Commit < n.now.Commit || o.Commit > end {
-		return breach(commitGrows, "it went from %d to %d, and the log ends at %d", n.now.Commit, o.Commit, end)
+		return breach(commitGrows, "commit index went from %d to %d, last index %d", n.now.Commit, o.Commit, end)
 	}
 	return nil
 }
@@ -123,7 +123,8 @@ func (n *node) names(o *Output) error {
 // applies says the same of an entry that is to be applied.
 func (n *node) applies(e *raft.Entry) error {
 	if e.Index != n.now.Applied+1 || e.Index > n.now.Commit || e.Term != n.log.term(e.Index) {
-		return breach(committedFollow, "after entry %d it handed out entry %d of term %d; its log has one of term %d there, and its commit index is %d",
+		return breach(committedFollow,
+			"after entry %d came entry %d with term %d; the log has term %d there, and the commit index is %d",
 			n.now.Applied, e.Index, e.Term, n.log.term(e.Index), n.now.Commit)
 	}
 	return nil

@@ -59,18 +59,32 @@ func TestNodesThatDoNotExist(t *testing.T) {
 func TestBrokenContracts(t *testing.T) {
 	type ready = *subject.Ready[*small.Message]
 	for sentence, spoil := range map[string]func(ready){
-		"Every method returns, and none panics.":                                                   func(ready) { panic("oh") },
-		"Terms never go back, and within a term a vote is cast once.":                              func(r ready) { r.Term-- },
-		"Entries follow each other without a gap, and begin at most one after the end of the log.": func(r ready) { r.Entries = []raft.Entry{{Index: 1000, Term: r.Term}} },
-		"An entry is of the node's term or of an earlier one.":                                     func(r ready) { r.Entries = []raft.Entry{{Index: r.Commit + 1, Term: r.Term + 1}} },
-		"An entry with data says its Kind: a command or a configuration.":                          func(r ready) { r.Entries = []raft.Entry{{Index: r.Commit + 1, Term: r.Term, Data: []byte("x")}} },
-		"The commit index never goes back, and never passes the end of the log.":                   func(r ready) { r.Commit += 1000 },
-		"Committed entries come in order, each once, as they stand in the log, and within the commit index.": func(r ready) {
+		"Every method returns, and none panics.": func(ready) { panic("oh") },
+		"The term never decreases, and a vote never changes within a term.": func(r ready) {
+			r.Term--
+		},
+		"Entries are consecutive and leave no gap after the end of the log.": func(r ready) {
+			r.Entries = []raft.Entry{{Index: 1000, Term: r.Term}}
+		},
+		"An entry's term is at most the node's term.": func(r ready) {
+			r.Entries = []raft.Entry{{Index: r.Commit + 1, Term: r.Term + 1}}
+		},
+		"An entry with data has the Kind EntryCommand or EntryConfiguration.": func(r ready) {
+			r.Entries = []raft.Entry{{Index: r.Commit + 1, Term: r.Term, Data: []byte("x")}}
+		},
+		"The commit index never decreases and never exceeds the last index.": func(r ready) {
+			r.Commit += 1000
+		},
+		"Committed entries match the log, come once and in order, and stop at the commit index.": func(r ready) {
 			r.Committed = append([]raft.Entry{}, r.Committed[len(r.Committed)-1], r.Committed[0])
 		},
-		"A snapshot ends beyond what was committed.":              func(r ready) { r.Snapshot = &subject.Snapshot{Index: 1} },
-		"Every node that it names exists, wherever it names one.": func(r ready) { r.Send(7, &small.Message{}) },
-		"Ready returns false once nothing is left to do.":         nil,
+		"A received snapshot is ahead of the commit index.": func(r ready) {
+			r.Snapshot = &subject.Snapshot{Index: 1}
+		},
+		"Every node ID refers to an existing node.": func(r ready) {
+			r.Send(7, &small.Message{})
+		},
+		"Ready returns false once nothing is left to do.": nil,
 	} {
 		r := playSpoiled(t, spoil, spoil == nil)
 		require.Equal(t, scenarios.Violation, r.Verdict, sentence)

@@ -5,6 +5,7 @@ import (
 
 	"raftsim/raft"
 	"raftsim/raft/replica"
+	"raftsim/scenarios/internal/deepcopy"
 )
 
 // stepper is a core without its type of message.
@@ -31,13 +32,15 @@ type driver[M any] struct {
 
 func newDriver[M any](c Core[M]) *driver[M] {
 	e, _ := c.(Explainer[M])
-	return &driver[M]{core: c, explainer: e}
+	d := &driver[M]{core: c, explainer: e}
+	d.r.packets.cloner, _ = c.(Cloner[M])
+	return d
 }
 
 func (d *driver[M]) Tick()                        { d.core.Tick() }
 func (d *driver[M]) Campaign() error              { return d.core.Campaign() }
 func (d *driver[M]) Propose(command []byte) error { return d.core.Propose(command) }
-func (d *driver[M]) step(m envelope) error        { return d.core.Step(m.(*packet[M]).m) }
+func (d *driver[M]) step(m envelope) error        { return d.core.Step(d.r.packets.clone(m.(*packet[M]).m)) }
 func (d *driver[M]) output() *Output              { return &d.r.Output }
 
 func (d *driver[M]) ready() *Output {
@@ -82,8 +85,8 @@ type envelope interface {
 
 // address is what a message carries beside what the core says.
 type address struct {
-	sender, receiver uint64
-	meaning          raft.Message
+	receiver uint64
+	meaning  raft.Message
 }
 
 func (a *address) to() *address { return a }
@@ -103,10 +106,26 @@ type packet[M any] struct {
 	pool *pool[M]
 }
 
-// pool has the packets of a node that have come back.
-type pool[M any] struct{ free []*packet[M] }
+// pool wraps a node's messages in packets, reusing released ones.
+type pool[M any] struct {
+	free []*packet[M]
+	// cloner is nil if the core does not copy its own messages.
+	cloner Cloner[M]
+	copier deepcopy.Copier
+}
+
+// clone copies a message. Senders reuse buffers, receivers modify what they get, and a packet may be delivered twice.
+func (p *pool[M]) clone(m M) M {
+	if p.cloner != nil {
+		return p.cloner.Clone(m)
+	}
+	copied := m
+	deepcopy.Detach(&p.copier, &copied)
+	return copied
+}
 
 func (p *pool[M]) get(m M) *packet[M] {
+	m = p.clone(m)
 	if n := len(p.free); n > 0 {
 		k := p.free[n-1]
 		p.free = p.free[:n-1]

@@ -57,3 +57,7 @@ func (s *Subject) Survives(f Fault) bool {
 	}
 	return slices.Contains(DefaultFaults(), f) || s != nil && slices.Contains(s.Tolerates, f)
 }
+
+// RenewsIDs reports whether a removed node is wiped, and so gets a new ID, before it joins again. That is the case for
+// a [Stepped] core unless it tolerates [FaultReusedID].
+func (s *Subject) RenewsIDs() bool { return s != nil && s.stepped && !s.Survives(FaultReusedID) }

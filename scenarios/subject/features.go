@@ -12,6 +12,8 @@ const (
 	LeaseReads = "lease_reads"
 	// Membership covers the actions join and remove, and also wipe, because a wiped node has to join again.
 	Membership = "membership"
+	// Learners are non-voting members. A [Stepped] core that lacks them gets new nodes as voters right away.
+	Learners = "learners"
 	// Transfer is the action transfer.
 	Transfer = "transfer"
 	// Snapshots is the action snapshot.
@@ -22,11 +24,16 @@ const (
 	SetTimeouts = "set_timeouts"
 	// NamedRPCs means that messages identify their Raft RPC, so that a fault can select them with `messages`.
 	NamedRPCs = "named_rpcs"
+	// SlowApply is the action apply. It requires a state machine that raftsim runs, as it does for a [Stepped] core.
+	SlowApply = "slow_apply"
 )
 
 // Features returns the names of all optional features.
 func Features() []string {
-	return []string{PreVote, CheckQuorum, LeaseReads, Membership, Transfer, Snapshots, Campaign, SetTimeouts, NamedRPCs}
+	return []string{
+		PreVote, CheckQuorum, LeaseReads, Membership, Learners, Transfer, Snapshots, Campaign, SetTimeouts, NamedRPCs,
+		SlowApply,
+	}
 }
 
 // Has reports whether the subject has one of the [Features].
@@ -36,6 +43,10 @@ func (s *Subject) Has(feature string) bool {
 		return true
 	case slices.Contains(s.Lacks, feature), feature == SetTimeouts && s.Timing.Fixed():
 		return false
+	case feature == Learners:
+		return s.Has(Membership)
+	case feature == SlowApply:
+		return s.stepped || s.Boot == nil
 	}
 	return s.unimplemented == nil || !slices.Contains(s.unimplemented(), feature)
 }

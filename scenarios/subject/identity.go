@@ -60,3 +60,8 @@ func (m *Members) named(name raft.NodeID) uint64 {
 	}
 	return 0
 }
+
+// votes reports whether a node is a voter in either half of the configuration.
+func (m *Members) votes(id uint64) bool {
+	return slices.Contains(m.Voters, id) || slices.Contains(m.Outgoing, id)
+}

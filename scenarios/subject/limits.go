@@ -39,8 +39,6 @@ func (n *node) Cannot(action string) string {
 	switch {
 	case (action == "join" || action == "remove" || action == "wipe") && n.can.Changer == nil:
 		return NoMethod + "ChangeMembers"
-	case n.outside:
-		return ""
 	case action == "transfer" && n.can.Transferer == nil:
 		return NoMethod + "TransferLeader"
 	case action == "snapshot" && n.can.Compacter == nil:

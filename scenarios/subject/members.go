@@ -10,44 +10,17 @@ import (
 	"raftsim/raft/replica"
 )
 
-// greeting is a message by which nodes learn which node has a name now: one that was wiped is another than before. No core sees it.
-type greeting struct {
-	from, to uint64
-	asks     bool
+// membership is the host's state for driving membership changes.
+type membership struct {
+	// ids maps the name of a joining node to its current ID.
+	ids map[raft.NodeID]uint64
+	// retired holds the IDs that this node has seen leave the cluster.
+	retired []uint64
+	round   round
 }
 
-// Name implements [replica.Message].
-func (g *greeting) Name() string {
-	if g.asks {
-		return "Who"
-	}
-	return "Here"
-}
-
-// Size implements [replica.Message].
-func (g *greeting) Size() int { return 16 }
-
-// Release implements [replica.Message].
-func (g *greeting) Release() {}
-
-// heard takes in a greeting.
-func (n *node) heard(from raft.NodeID, g *greeting) {
-	n.peers[from] = g.from
-	if g.asks {
-		n.env.Send(from, &greeting{from: n.host.ID, to: g.from})
-	}
-}
-
-// misaddressed says whether a message is for an earlier node of this name, and tells its sender who is here now.
-func (n *node) misaddressed(from raft.NodeID, a *address) bool {
-	if a.receiver == n.host.ID {
-		return false
-	}
-	n.env.Send(from, &greeting{from: n.host.ID, to: a.sender})
-	return true
-}
-
-// round is what a learner has to be sent to catch up (Raft dissertation §4.2.1): all that was committed when the round began.
+// round is one round of a learner's catch-up (Raft dissertation §4.2.1). It ends when the learner has every entry that
+// was committed at its start.
 type round struct {
 	learner uint64
 	to      raft.Index
@@ -55,12 +28,112 @@ type round struct {
 	number  int
 }
 
-// mostRounds is after how many rounds a learner is made a voter, though none of them was shorter than an election timeout.
+// mostRounds is the number of rounds after which a learner is promoted even if none was faster than an election timeout.
 const mostRounds = 10
 
-// caughtUp says whether a learner has the log as well as can be.
+var (
+	errNoChanger = errors.New("the core does not implement ChangeMembers")
+	errJoint     = errors.New("the previous membership change is still in progress")
+	errLastVoter = errors.New("the change would leave no voter")
+)
+
+// Introduce tells the node which incarnation of a name is about to join, as an operator would. 0 means that no
+// incarnation is ready.
+func (n *node) Introduce(name raft.NodeID, incarnation raft.Incarnation) {
+	if n.membership.ids == nil {
+		n.membership.ids = map[raft.NodeID]uint64{}
+	}
+	if incarnation == 0 {
+		delete(n.membership.ids, name)
+		return
+	}
+	n.membership.ids[name] = idOf(name, incarnation)
+}
+
+// Reconfigure implements [replica.Reconfigurable]. It takes one step towards the change, and the caller repeats the
+// request until the whole change is committed.
+func (n *node) Reconfigure(c *replica.Change) error {
+	switch {
+	case n.can.Changer == nil:
+		return errNoChanger
+	case n.now.Role != raft.Leader:
+		return raft.ErrNotLeader
+	case len(n.members.Outgoing) > 0:
+		return errJoint
+	}
+	changes, err := n.nextChanges(c)
+	if err != nil || len(changes) == 0 {
+		return err
+	}
+	if n.style.singleChanges {
+		changes = changes[:1]
+	}
+	if !n.leavesVoter(changes) {
+		return errLastVoter
+	}
+	err = n.can.ChangeMembers(changes)
+	n.refused(n.id, "the membership change", err)
+	n.act()
+	return err
+}
+
+// nextChanges plans the next step. Replaced incarnations leave first, so no configuration lists a name twice. New nodes
+// then join as learners. Promotions, demotions and removals come last, together.
+func (n *node) nextChanges(c *replica.Change) ([]MemberChange, error) {
+	var additions, rest []MemberChange
+	for _, name := range slices.Concat(c.Join, c.Learn) {
+		id, listed := n.membership.ids[name], n.members.named(name)
+		votes, standing := slices.Contains(c.Join, name), n.members.standing(id)
+		switch {
+		case id == 0:
+			return nil, fmt.Errorf("%s has not started yet", name)
+		case listed != 0 && listed != id:
+			return []MemberChange{{listed, Stranger}}, nil
+		case standing == Stranger && !n.style.reusesIDs && slices.Contains(n.membership.retired, id):
+			return nil, fmt.Errorf("%s was removed and needs a new ID", name)
+		case standing == Stranger && n.style.noLearners:
+			additions = append(additions, MemberChange{id, Voter})
+		case standing == Stranger:
+			additions = append(additions, MemberChange{id, Learner})
+		case votes && standing == Learner:
+			rest = append(rest, MemberChange{id, Voter})
+		case !votes && standing == Voter:
+			rest = append(rest, MemberChange{id, Learner})
+		}
+	}
+	if len(additions) > 0 {
+		return additions, nil
+	}
+	for _, change := range rest {
+		if change.To == Voter && !n.caughtUp(change.ID) {
+			return nil, fmt.Errorf("%s is still catching up: it has %d of %d committed entries",
+				idName(change.ID), n.can.Match(change.ID), n.now.Commit)
+		}
+	}
+	for _, name := range c.Remove {
+		if id := n.members.named(name); id != 0 {
+			rest = append(rest, MemberChange{id, Stranger})
+		}
+	}
+	return rest, nil
+}
+
+// leavesVoter reports whether the cluster still has a voter after the changes.
+func (n *node) leavesVoter(changes []MemberChange) bool {
+	voters := len(n.members.Voters)
+	for _, change := range changes {
+		if change.To == Voter {
+			voters++
+		} else if n.members.standing(change.ID) == Voter {
+			voters--
+		}
+	}
+	return voters > 0
+}
+
+// caughtUp reports whether a learner is close enough to the leader to be promoted.
 func (n *node) caughtUp(id uint64) bool {
-	r, now := &n.round, n.env.Now()
+	r, now := &n.membership.round, n.env.Now()
 	if r.learner != id {
 		*r = round{learner: id, to: n.now.Commit, begun: now, number: 1}
 	}
@@ -75,53 +148,20 @@ func (n *node) caughtUp(id uint64) bool {
 	return false
 }
 
-var errSilent = errors.New("subject: it has yet to say which node it is")
-
-// Reconfigure implements [replica.Reconfigurable]. It takes the next step towards the change: whoever wants the change asks again until it
-// is committed.
-func (n *node) Reconfigure(c *replica.Change) error {
-	switch {
-	case n.can.Changer == nil:
-		return fmt.Errorf("subject: the members of this core cannot change: it has no ChangeMembers")
-	case n.now.Role != raft.Leader:
-		return raft.ErrNotLeader
-	}
-	n.peers[n.id] = n.host.ID
-	var first, then []MemberChange // those who come have to learn the log first
-	for _, name := range slices.Concat(c.Join, c.Learn) {
-		id, old := n.peers[name], n.members.named(name)
-		if id == 0 {
-			n.env.Send(name, &greeting{from: n.host.ID, asks: true})
-			return errSilent
-		}
-		joins, is := slices.Contains(c.Join, name), n.members.standing(id)
-		switch {
-		case is == Stranger:
-			first = append(first, MemberChange{id, Learner})
-			if old != 0 {
-				first = append(first, MemberChange{old, Stranger})
-			}
-		case joins && is == Learner && !n.caughtUp(id):
-			return fmt.Errorf("subject: %s has yet to catch up: it has the log up to index %d, and index %d is committed", name, n.can.Match(id), n.now.Commit)
-		case joins && is == Learner:
-			then = append(then, MemberChange{id, Voter})
-		case !joins && is == Voter:
-			then = append(then, MemberChange{id, Learner})
-		}
-	}
-	if len(first) == 0 {
-		for _, name := range c.Remove {
-			if id := n.members.named(name); id != 0 {
-				then = append(then, MemberChange{id, Stranger})
+// configured records the membership that is in force from an index on.
+func (n *node) configured(m *Members, at raft.Index) {
+	for _, list := range n.members.lists() {
+		for _, id := range *list {
+			if m.standing(id) == Stranger {
+				n.membership.retired = append(n.membership.retired, id)
 			}
 		}
-		first = then
 	}
-	if len(first) == 0 {
-		return nil
+	n.members = *m
+	for _, list := range n.members.lists() {
+		*list = slices.Clone(*list) // the core may update its own lists in place
 	}
-	err := n.can.ChangeMembers(first)
-	n.refused(n.id, "the change", err)
-	n.act()
-	return err
+	n.config = n.members.configuration()
+	n.now.ConfigurationIndex = at
+	n.fresh(Anything)
 }

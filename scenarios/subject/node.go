@@ -2,6 +2,7 @@ package subject
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"slices"
 	"strconv"
@@ -20,12 +21,13 @@ const (
 
 // node is a stepped core with all that makes it a node.
 type node struct {
-	id   raft.NodeID
-	env  replica.Env
-	opts replica.Options
-	host Host
-	core stepper
-	can  abilities
+	id    raft.NodeID
+	env   replica.Env
+	opts  replica.Options
+	host  Host
+	core  stepper
+	can   abilities
+	style style
 
 	disk    Storage
 	machine Machine
@@ -41,6 +43,7 @@ type node struct {
 
 	writes  []batch // not durable yet, oldest first
 	ticket  raft.Ticket
+	stalled *Output // the Ready that a blocking host is writing, or nil
 	durable hard
 	synced  raft.Index // up to where the log, as it stands, is on the disk
 	// installs is how many snapshots have taken the place of the log.
@@ -52,13 +55,15 @@ type node struct {
 	compacts compacting
 	pace     pace
 
-	clients  clients
-	peers    map[raft.NodeID]uint64 // the latest node of that name that was heard of
-	round    round
-	refusals map[raft.NodeID]string
-	halted   bool
-	// outside says that the node has no core of the Raft under test; see [outsider].
-	outside bool
+	clients    clients
+	membership membership
+	refusals   map[raft.NodeID]string
+	halted     bool
+}
+
+// style holds the options of [Stepped] that change how the host drives its core.
+type style struct {
+	blocking, retryReads, singleChanges, reusesIDs, noLearners bool
 }
 
 var (
@@ -93,6 +98,8 @@ type batch struct {
 	snapshot bool
 	// installs is how many snapshots had taken the place of the log by then.
 	installs int
+	// applied is the last index that the core had handed out to be applied.
+	applied raft.Index
 	// own says that the core has not asked for this write.
 	own      bool
 	messages []sent
@@ -104,7 +111,7 @@ func newNode(id raft.NodeID, env replica.Env, o replica.Options, electionTicks i
 	if electionTicks == 0 {
 		electionTicks = defaultElectionTicks
 	}
-	n := &node{id: id, env: env, opts: o, peers: map[raft.NodeID]uint64{}, refusals: map[raft.NodeID]string{}}
+	n := &node{id: id, env: env, opts: o, refusals: map[raft.NodeID]string{}}
 	n.tick = o.Timeouts.ElectionMin / time.Duration(electionTicks)
 	n.host = Host{node: n, Options: o, ElectionTicks: electionTicks}
 	n.host.MaxInflight = cmp.Or(o.MaxInflight, 512)
@@ -134,7 +141,7 @@ func (n *node) open(storage func(wal.FS, raft.Birth) (Storage, *Found, error), m
 	n.config = n.members.configuration()
 	if s := found.Snapshot; s != nil {
 		if err := n.machine.Restore(s.Data); err != nil {
-			return fmt.Errorf("subject: the snapshot of index %d cannot be used: %w", s.Index, err)
+			return fmt.Errorf("restoring the snapshot at index %d: %w", s.Index, err)
 		}
 		n.log.restart(s.Index, s.Term)
 		n.configured(&s.Members, s.Index)
@@ -190,30 +197,22 @@ func (n *node) Timer(t replica.TimerID) {
 		n.core.Tick()
 		n.saveCommit()
 		n.expireSessions()
+		n.retryReads()
 	case replica.TimerApply:
 		n.finishApply()
 	case timerCampaign:
-		n.refused(n.id, "to stand for election", n.core.Campaign())
+		if n.now.Role != raft.Leader && n.members.votes(n.host.ID) { // no other node has an election timer
+			n.refused(n.id, "Campaign", n.core.Campaign())
+		}
 	}
 	n.act()
 }
 
 // Receive implements [replica.Process].
 func (n *node) Receive(from raft.NodeID, m replica.Message) {
-	if g, ok := m.(*greeting); ok {
-		n.heard(from, g)
-		return
-	}
 	e, ok := m.(envelope)
-	if !ok {
-		return // not one of ours
-	}
-	a := e.to()
-	if n.peers[from] != a.sender {
-		n.peers[from] = a.sender
-	}
-	if n.misaddressed(from, a) {
-		return
+	if !ok || e.to().receiver != n.host.ID {
+		return // not a core's message, or addressed to an earlier incarnation
 	}
 	n.refused(from, m.Name(), n.core.step(e))
 	n.act()
@@ -228,7 +227,7 @@ func (n *node) refused(from raft.NodeID, what string, err error) {
 		}
 	case n.env.Logging() && n.refusals[from] != err.Error():
 		n.refusals[from] = err.Error()
-		n.env.Log(n.id.String() + " refuses " + what + " of " + from.String() + ": " + err.Error())
+		n.env.Log(n.id.String() + " rejects " + what + " from " + from.String() + ": " + err.Error())
 	}
 }
 
@@ -244,9 +243,11 @@ func (n *node) SetTimeouts(t replica.Timeouts) {
 func (n *node) TransferLeadership(to raft.NodeID) error {
 	switch {
 	case n.can.Transferer == nil:
-		return fmt.Errorf("subject: this core has no TransferLeader")
+		return errors.New("the core does not implement TransferLeader")
 	case n.now.Role != raft.Leader:
 		return raft.ErrNotLeader
+	case n.members.standing(n.members.named(to)) != Voter:
+		return fmt.Errorf("cannot transfer leadership to %s, which is not a voter", to)
 	}
 	n.can.TransferLeader(n.members.named(to))
 	n.act()
@@ -258,13 +259,13 @@ const mostReadies = 100_000
 
 // act does what the core wants done. It ends every event.
 func (n *node) act() {
-	for k := 0; !n.halted; k++ {
+	for k := 0; !n.halted && !n.blocked(); k++ {
 		o := n.core.ready()
 		if o == nil {
 			break
 		}
 		if k == mostReadies {
-			n.halt(breach(readyEnds, "it has returned true %d times after one event", k))
+			n.halt(breach(readyEnds, "Ready returned true %d times after one event", k))
 			return
 		}
 		if err := n.take(o); err != nil {
@@ -275,6 +276,9 @@ func (n *node) act() {
 	if !n.halted {
 		n.serveReads()
 		n.tendSnapshots()
+	}
+	if n.style.blocking {
+		n.gateInputs()
 	}
 }
 
@@ -304,15 +308,21 @@ func (n *node) take(o *Output) error {
 		}
 	}
 	b.installs = n.installs
+	b.applied = n.now.Applied + raft.Index(len(n.pace.backlog)+len(o.Committed))
 	entries := n.log.lacks(o.Entries)
 	if len(entries) > 0 {
 		n.append(entries)
 	}
-	n.show(o)
+	writes := hardChanged || b.snapshot || len(entries) > 0
+	if n.style.blocking && (writes || len(n.writes) > 0) {
+		n.stall(o)
+	} else {
+		n.show(o)
+	}
 	if err := n.sendAll(o.now); err != nil {
 		return err
 	}
-	if hardChanged || b.snapshot || len(entries) > 0 {
+	if writes {
 		n.ticket++
 		b.ticket, b.last = n.ticket, n.log.last()
 		b.messages = append(b.messages, o.later...)
@@ -330,8 +340,16 @@ func (n *node) take(o *Output) error {
 		if err := n.sendAll(o.later); err != nil {
 			return err
 		}
-		n.persisted()
+		n.persisted(&b)
 	}
+	if n.blocked() {
+		return nil
+	}
+	return n.deliver(o)
+}
+
+// deliver passes a Ready's committed entries, membership and reads on to the state machine and the clients.
+func (n *node) deliver(o *Output) error {
 	if err := n.applyCommitted(o); err != nil {
 		return err
 	}
@@ -373,7 +391,9 @@ func (n *node) saveCommit() {
 	}
 }
 
-func (n *node) persisted() {
+// persisted tells the core that a Ready is complete.
+func (n *node) persisted(b *batch) {
+	n.compacts.advanced = b.applied
 	if n.can.Persister != nil {
 		n.can.Persisted(n.synced)
 	}
@@ -406,12 +426,18 @@ func (n *node) Synced(t wal.SyncTicket, err error) {
 			b.messages = slices.DeleteFunc(b.messages, func(s sent) bool { return s.to != n.host.ID })
 		}
 		n.fresh(Progress)
+		if !b.own && n.blocked() {
+			if err := n.resume(); err != nil {
+				n.halt(err)
+				return
+			}
+		}
 		if err := n.sendAll(b.messages); err != nil {
 			n.halt(err)
 			return
 		}
 		if !b.own {
-			n.persisted()
+			n.persisted(&b)
 		}
 	}
 	n.act()
@@ -430,7 +456,7 @@ func (n *node) sendAll(list []sent) error {
 			return breach(nodesExist, "%s sends %s to node %s", n.id, s.m.Name(), strconv.FormatUint(s.to, 10))
 		}
 		a := s.m.to()
-		a.sender, a.receiver = n.host.ID, s.to
+		a.receiver = s.to
 		if m := &a.meaning; m.Kind != 0 {
 			m.From, m.To, m.Incarnation, m.Cluster = n.id, to, n.Incarnation(), n.opts.Cluster
 			if m.Kind == raft.MsgVoteReply {
@@ -451,7 +477,7 @@ func (n *node) exists(id raft.NodeID) bool {
 // install puts a leader's snapshot in the place of log and state machine.
 func (n *node) install(s *Snapshot) error {
 	if err := n.machine.Restore(s.Data); err != nil {
-		return fmt.Errorf("subject: the leader's snapshot of index %d cannot be used: %w", s.Index, err)
+		return fmt.Errorf("restoring the leader's snapshot at index %d: %w", s.Index, err)
 	}
 	n.hide()
 	n.installs++
@@ -461,14 +487,6 @@ func (n *node) install(s *Snapshot) error {
 	n.configured(&s.Members, s.Index)
 	n.now.Applied, n.compacts.last = s.Index, s.Index
 	return nil
-}
-
-// configured takes in who takes part from an index on.
-func (n *node) configured(m *Members, at raft.Index) {
-	n.members = *m
-	n.config = n.members.configuration()
-	n.now.ConfigurationIndex = at
-	n.fresh(Anything)
 }
 
 // apply has the state machine take in an entry.

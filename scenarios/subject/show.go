@@ -63,6 +63,9 @@ func (n *node) News(*raft.Status, *checker.Observation) News {
 func (n *node) Show(news News, s *raft.Status, o *checker.Observation) {
 	if news == Anything {
 		s.ID, s.Role, s.Term, s.Vote, s.Leader = n.id, n.now.Role, n.now.Term, nameOf(uint64(n.now.Vote)), n.now.Leader
+		if n.electedEarly() {
+			s.Role, s.Leader = raft.Candidate, raft.None
+		}
 		s.DurableHard = raft.HardState{Term: n.durable.Term, Vote: nameOf(n.durable.Vote)}
 		o.Incarnation, o.Role, o.Term, o.Vote = n.Incarnation(), s.Role, s.Term, s.Vote
 		o.DurableTerm, o.DurableVote = s.DurableHard.Term, s.DurableHard.Vote
@@ -79,7 +82,10 @@ func (n *node) Show(news News, s *raft.Status, o *checker.Observation) {
 	s.LastIndex, s.LastTerm, s.Commit, s.Applied, s.DurableIndex = l.last(), l.lastTerm(), now.Commit, now.Applied, synced
 	o.LastIndex, o.Commit, o.Applied, o.DurableIndex = s.LastIndex, s.Commit, s.Applied, s.DurableIndex
 	o.Changed, o.Suffix = 0, nil
-	if l.changed != 0 {
+	if n.electedEarly() { // the new leader's first entry appears together with its role
+		s.LastIndex, s.LastTerm = synced, l.term(synced)
+		o.LastIndex = synced
+	} else if l.changed != 0 {
 		o.Changed = max(l.changed, l.base+1)
 		o.Suffix = l.entries(o.Changed, s.LastIndex)
 		l.changed = 0

@@ -1,65 +1,86 @@
 package subject
 
 import (
-	// determinism: what is shared is the same for every core of a subject, and known before a node can join.
-	"sync/atomic"
+	"slices"
+	// determinism: the cached value depends only on the type of the core
+	"sync"
 
 	"raftsim/raft"
 	"raftsim/raft/replica"
 	"raftsim/raft/wal"
 )
 
-// Stepped puts a Raft under test that does nothing by itself: it is told of time, messages and proposals, and says what it wants done.
-// go.etcd.io/raft's RawNode, ports of raft-rs and most cores written for tests are like that. M is the core's own type of message.
+// Stepped adapts a Raft core that has no threads, timers or I/O: it receives ticks, messages and proposals, and reports
+// the work it needs done. go.etcd.io/raft's RawNode and ports of raft-rs work this way. M is the core's message type.
 //
-// Everything around the core is here: a durable log, snapshots, a key-value store with client sessions, answers to clients, reads,
-// nodes that join or lost their disk, timers, and what the checks look at. New is all that has to be given.
+// Stepped supplies the rest of the node: a durable log, snapshots, a key-value store with client sessions, reads,
+// membership changes and timers. Only Name and New are required.
 type Stepped[M any] struct {
 	// Name and Version are as in [Subject].
 	Name, Version string
-	// New starts a core on a node, from what the node's disk holds.
+	// New creates a core from the state on a node's disk. It is also called once outside any run, to find out which
+	// optional interfaces the core implements.
 	New func(h *Host) (Core[M], error)
-	// ElectionTicks is how many ticks the shortest election timeout has, 0 for 10. A scenario's timeouts decide how long a tick is.
+	// ElectionTicks is the number of ticks in the shortest election timeout. It defaults to 10. The scenario's timeouts
+	// determine the length of a tick.
 	ElectionTicks int
-	// Unjudged and Lacks are as in [Subject].
+	// Unjudged and Lacks are as in [Subject]. Lacks need not list features whose interfaces the core does not implement.
 	Unjudged, Lacks []string
 
-	// What follows takes the place of a shipped part, nil for that part.
-
-	// Storage opens what a node must not forget; see [OpenDisk].
+	// Storage opens the node's durable state. It defaults to [OpenDisk].
 	Storage func(fs wal.FS, birth raft.Birth) (Storage, *Found, error)
-	// Machine makes an empty state machine, which is to be a key-value store; see [kv.Decode] for its commands.
+	// Machine creates an empty key-value state machine; see [kv.Decode] for its commands. It defaults to [kv.NewStore].
 	Machine func() Machine
+
+	// Tolerates and Excludes are as in [Subject]. A removed node joins again with an empty disk and a new ID, unless
+	// Tolerates lists [FaultReusedID].
+	Tolerates, Excludes []Fault
+	// Blocking models a host that writes in its main loop. After a Ready that writes to disk, no method of the core is
+	// called until the write is durable. Messages and requests queue up, and missed ticks collapse into one.
+	Blocking bool
+	// RetryReads models a host that repeats an unanswered ReadIndex call with the same context, every half election
+	// timeout.
+	RetryReads bool
+	// SingleChanges passes ChangeMembers one change at a time, for a core without joint consensus.
+	SingleChanges bool
 }
 
-// Core is a Raft under test. The world calls one method at a time, and after each of them Ready until that returns false.
+// Core is a Raft under test. The host calls one method at a time, and after each it calls Ready until Ready returns
+// false.
 //
-// This is the contract. A core that breaks a sentence of it is stopped, and the violation quotes the sentence.
+// A core that breaks one of these rules is stopped, and the violation quotes the rule:
 //
 //   - Every method returns, and none panics.
 //   - Ready returns false once nothing is left to do.
-//   - Terms never go back, and within a term a vote is cast once.
-//   - Entries follow each other without a gap, and begin at most one after the end of the log.
-//   - An entry is of the node's term or of an earlier one.
-//   - An entry with data says its Kind: a command or a configuration.
-//   - The commit index never goes back, and never passes the end of the log.
-//   - Committed entries come in order, each once, as they stand in the log, and within the commit index.
-//   - Every node that it names exists, wherever it names one.
-//   - A snapshot ends beyond what was committed.
+//   - The term never decreases, and a vote never changes within a term.
+//   - Entries are consecutive and leave no gap after the end of the log.
+//   - An entry's term is at most the node's term.
+//   - An entry with data has the Kind EntryCommand or EntryConfiguration.
+//   - The commit index never decreases and never exceeds the last index.
+//   - Committed entries match the log, come once and in order, and stop at the commit index.
+//   - Every node ID refers to an existing node.
+//   - A received snapshot is ahead of the commit index.
 //
-// A core may implement more: [Persister], [Reader], [Transferer], [Changer], [Compacter] and [Explainer]. What it does not implement, the
-// scenarios that need it say by name.
+// A core may also implement [Persister], [Reader], [Transferer], [Changer], [Compacter], [Explainer] and [Cloner].
+// Built-in scenarios that need a missing interface are skipped.
 type Core[M any] interface {
-	// Tick tells that a tick has passed.
+	// Tick advances the core's clock by one tick.
 	Tick()
-	// Campaign has the node stand for election at once, whatever time it is.
+	// Campaign starts an election now. It is only called on a voter that is not the leader.
 	Campaign() error
-	// Step takes a message of another node. The message is shared with others, and must not be altered.
+	// Step handles a message. The core receives its own copy, which it may keep or modify.
 	Step(m M) error
-	// Propose has a leader append a command. The error says why it does not. The command may be kept, and never altered.
+	// Propose appends a command to the leader's log. The core may keep the command but must not modify it.
 	Propose(command []byte) error
-	// Ready tells what is to be done now, by filling in r. It returns false when nothing is.
+	// Ready fills in r with the pending work and reports whether there is any.
 	Ready(r *Ready[M]) bool
+}
+
+// Cloner is a [Core] that copies its own messages. A message is copied when it is sent and again when it is delivered.
+// By default that uses reflection, which is slower and follows every pointer in the message.
+type Cloner[M any] interface {
+	// Clone returns a copy that shares no mutable memory with m.
+	Clone(m M) M
 }
 
 // Persister is a [Core] that wants to know what is on the disk.
@@ -155,6 +176,9 @@ func (h *Host) Start() *Snapshot {
 // from here.
 func (h *Host) Draw(purpose string, n uint64) uint64 { return h.node.env.Draw(purpose, n) }
 
+// Fail stops the node and fails the run. It is for errors in methods that cannot return one, such as Ready.
+func (h *Host) Fail(err error) { h.node.halt(err) }
+
 // Logging says whether anybody reads [Host.Log].
 func (h *Host) Logging() bool { return h.node.env.Logging() }
 
@@ -232,33 +256,34 @@ func (r *Ready[M]) Send(to uint64, m M) { r.later = append(r.later, sent{to, r.p
 // SendNow has a message leave at once: it promises nothing that the disk has to hold.
 func (r *Ready[M]) SendNow(to uint64, m M) { r.now = append(r.now, sent{to, r.packets.get(m)}) }
 
-// Subject returns what scenarios play.
+// Subject returns the subject that runs this core.
 func (s Stepped[M]) Subject() *Subject {
-	var fixed atomic.Bool
-	return &Subject{Name: s.Name, Version: s.Version, Unjudged: s.Unjudged, Lacks: s.Lacks, stepped: true,
-		Boot: func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
-			return s.boot(id, env, o, &fixed)
-		}}
+	under := &Subject{
+		Name: s.Name, Version: s.Version, Unjudged: s.Unjudged, Lacks: s.Lacks,
+		Tolerates: s.Tolerates, Excludes: s.Excludes,
+		stepped: true, unimplemented: sync.OnceValue(s.unimplemented),
+	}
+	under.Boot = func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+		n := newNode(id, env, o, s.ElectionTicks)
+		n.style = style{
+			blocking:      s.Blocking,
+			retryReads:    s.RetryReads,
+			singleChanges: s.SingleChanges,
+			reusesIDs:     !under.RenewsIDs(),
+			noLearners:    slices.Contains(under.Lacks, Learners),
+		}
+		return s.boot(n)
+	}
+	return under
 }
 
-// boot starts a node. Fixed says, once a core has been seen, that the members of such cores cannot change.
-func (s Stepped[M]) boot(id raft.NodeID, env replica.Env, o replica.Options, fixed *atomic.Bool) (replica.Process, error) {
-	n := newNode(id, env, o, s.ElectionTicks)
+func (s Stepped[M]) boot(n *node) (replica.Process, error) {
 	if err := n.open(s.Storage, s.Machine); err != nil {
 		return nil, err
-	}
-	if n.outside = len(n.host.Voters) == 0; n.outside && fixed.Load() {
-		n.start(newDriver[M](outsider[M]{}), nil)
-		return n, nil
 	}
 	core, err := s.New(&n.host)
 	if err != nil {
 		return nil, err
-	}
-	if _, can := core.(Changer); can {
-		n.outside = false
-	} else if fixed.Store(true); n.outside {
-		core = outsider[M]{}
 	}
 	n.start(newDriver(core), core)
 	return n, nil

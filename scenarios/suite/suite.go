@@ -146,6 +146,9 @@ func play(t *testing.T, f scenarios.File, under *subject.Subject, known *triage.
 		}
 		t.Log(notice)
 	}
+	if reason := f.Skip(under); reason != "" {
+		t.Skip(reason)
+	}
 	if f.Scenario.Mutant != "" {
 		t.Skipf("this scenario needs a mutant of the built-in Raft; use raftsim run %s", f.Path)
 	}

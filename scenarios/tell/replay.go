@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"raftsim/checker"
+	"raftsim/scenarios/internal/faultmodel"
 	"raftsim/scenarios/judge"
 	"raftsim/scenarios/script"
 	"raftsim/scenarios/tell/explain"
@@ -143,7 +144,10 @@ func (p *Replay) Explain() Explanation {
 	if r.Property == "" || r.Verdict == judge.Error {
 		return Explanation{}
 	}
-	v := explain.Violation{Property: r.Property, Detail: r.Detail, Nodes: r.Nodes, Event: r.Event, At: r.At, Contradicting: p.contradicting(), Parted: p.parted, Instead: p.instead, Patience: p.patience}
+	v := explain.Violation{
+		Property: r.Property, Detail: faultmodel.Unlabel(r.Detail), Nodes: r.Nodes, Event: r.Event, At: r.At,
+		Contradicting: p.contradicting(), Parted: p.parted, Instead: p.instead, Patience: p.patience,
+	}
 	if len(v.Contradicting) > 0 {
 		v.Before = r.Linearizability.Before()
 		v.After = p.later(v.Contradicting)

@@ -30,6 +30,7 @@ func (w *Watch) stopped(id raft.NodeID) {
 		w.states.gaveUp(n)
 	}
 	if !n.Up {
+		w.check.Down(w.moment(), id) // a node that failed during boot may already have applied entries
 		return
 	}
 	w.states.stopped(n)

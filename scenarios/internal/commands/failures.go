@@ -61,6 +61,7 @@ func newFailure(s Streams, p *fuzz.Played, m *mutantFlag) *fuzz.Failure {
 	if shrink != "" {
 		shrink = s.forOthers(m.with(shrink))
 	}
+	p.Subject = s.Subject
 	return fuzz.NewFailure(p, s.forOthers(m.replay(&p.Result)), shrink)
 }
 

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"raftsim/scenarios"
+	"raftsim/scenarios/draw"
 	"raftsim/scenarios/fuzz"
 	"raftsim/scenarios/internal/triage"
 	"raftsim/scenarios/script"
@@ -36,6 +37,7 @@ type fuzzFlags struct {
 	json     bool
 	known    Optional[string]
 	junit    Optional[string]
+	faults   faultFlags
 	mutant   mutantFlag
 	reports  reportsFlag
 	// options are given to every run.
@@ -65,6 +67,11 @@ accepts it in a --known file.
 --strategy selects the generator. swarm enables a random subset of the faults in each run, to reach
 rare combinations. priority forces a few delays in otherwise fault-free runs. guided mutates
 scenarios that reached new states, and saves failing ones in --corpus or the current directory.
+
+By default, only faults that the Raft under test should survive are injected: loss, duplicate,
+reorder, delay, partition, crash, pause, clock, timeout, slow-disk, slow-apply, disk-error, wipe,
+membership, transfer and snapshot. --skip-faults leaves some out. --faults replaces the list, and
+also accepts rollback, lying-sync, corruption and reused-id, which are outside Raft's fault model.
 
 --out writes results, including the failing scenarios, to a JSON Lines file as they arrive.
 --resume continues such a file after an interruption.
@@ -107,6 +114,7 @@ Kubernetes, Bazel, GitLab and other CI systems. raftsim merge combines the resul
 	AddOptional(cmd, &f.workers, "workers", "n", ReadCount(mostWorkers), "number of parallel runs (default: one per CPU)")
 	AddFile(cmd, &f.junit, "junit", "write a JUnit XML report to this file")
 	cmd.Flags().BoolVar(&f.json, "json", false, "print one JSON object per failed run instead of the report")
+	f.faults.add(cmd)
 	f.mutant.add(cmd, s)
 	f.reports.add(cmd)
 	addSubjectFlags(cmd, s)
@@ -115,7 +123,10 @@ Kubernetes, Bazel, GitLab and other CI systems. raftsim merge combines the resul
 
 func fuzzWorlds(ctx context.Context, s Streams, f fuzzFlags) error {
 	o := fuzz.Options{Strategy: f.strategy, From: 1, Count: uint64(f.count.Value), Workers: f.workers.Value,
-		Run: f.options, Nodes: f.nodes.Value, Corpus: f.corpus.Value, States: f.states}
+		Run: f.options, Nodes: f.nodes.Value, Corpus: f.corpus.Value, States: f.states, Faults: f.faults.selection()}
+	if err := o.Faults.Check(o.Run.Subject); err != nil {
+		return err
+	}
 	if f.from.Given {
 		o.From = f.from.Value
 	}
@@ -192,7 +203,7 @@ func printWorld(s Streams, f *fuzzFlags) error {
 	if err != nil {
 		return err
 	}
-	s.Printf("%s", script.Format(world))
+	s.Printf("%s", script.Format(draw.Fit(world, f.from.Value, f.options.Subject, f.faults.selection())))
 	return nil
 }
 
@@ -201,6 +212,7 @@ func (f *fuzzFlags) open(o *fuzz.Options) (*fuzz.Log, error) {
 	h := fuzz.Header{
 		Format: fuzz.Format, Strategy: o.Strategy, From: o.From, Shard: o.Shard.String(), Mutant: f.mutant.argument,
 		Nodes: o.Nodes, Subject: subjectName(f.options.Subject), Source: Source(),
+		Faults: strings.TrimPrefix(o.Faults.Suffix(), ":"),
 	}
 	switch {
 	case f.resume.Given:

@@ -29,6 +29,7 @@ type runFlags struct {
 	coverage    bool
 	known       Optional[string]
 	junit       Optional[string]
+	faults      faultFlags
 	mutant      mutantFlag
 	reports     reportsFlag
 	// options are given to every run.
@@ -53,6 +54,9 @@ group, such as "mit-6.5840".
 Failures are grouped by cause, rarest first. Each group has one example, with the commands that
 replay and shrink it, and the entry that accepts it in a --known file. Faults that never took
 effect are listed as not exercised. Ctrl-C prints the results so far.
+
+A scenario is skipped if it needs a feature that the Raft under test lacks, or injects a fault that
+--faults or --skip-faults rules out.
 
 A sample of runs is repeated to detect a nondeterministic Raft. --check-determinism repeats every
 run, compares the two event by event, and checks nothing else.`,
@@ -83,6 +87,7 @@ run, compares the two event by event, and checks nothing else.`,
 	cmd.Flags().BoolVar(&f.coverage, "coverage", false, "list the faults injected and the cluster states reached")
 	AddFile(cmd, &f.junit, "junit", "write a JUnit XML report to this file")
 	cmd.Flags().BoolVar(&f.turns, "turns", false, "interleave the scenarios, one seed at a time")
+	f.faults.add(cmd)
 	f.mutant.add(cmd, s)
 	f.reports.add(cmd)
 	addSubjectFlags(cmd, s)
@@ -106,6 +111,9 @@ func run(ctx context.Context, s Streams, paths []string, f runFlags) error {
 	}
 	files, err := load(s, paths)
 	if err != nil {
+		return err
+	}
+	if files, err = f.faults.applicable(s.ForReport(f.json), files); err != nil {
 		return err
 	}
 	if err := f.mutant.asFilesSay(ctx, s, files); err != nil {

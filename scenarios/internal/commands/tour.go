@@ -56,6 +56,10 @@ func tour(ctx context.Context, s Streams, f *runFlags) error {
 		if err != nil {
 			return err
 		}
+		if reason := file.Skip(s.Subject); reason != "" {
+			s.Printf("  %-*s  skipped: %s\n", widest, at.what, reason)
+			continue
+		}
 		worst, sum := playStop(ctx, s, file, f.options, &virtual)
 		if ctx.Err() != nil {
 			s.Sayf("interrupted\n")

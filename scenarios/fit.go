@@ -1,0 +1,84 @@
+package scenarios
+
+import (
+	"bytes"
+	"fmt"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"raftsim/scenarios/draw"
+	"raftsim/scenarios/internal/faultmodel"
+	"raftsim/scenarios/script"
+	"raftsim/scenarios/subject"
+)
+
+// For returns the scenario that a subject runs with a seed. A generated scenario is fitted to the subject's fault
+// model, features and timing. A built-in scenario is stretched to its timing. Any other file runs as written. The
+// caller must not modify the result.
+func (f File) For(under *subject.Subject, seed uint64) *script.Scenario {
+	s := f.Scenario
+	if f.Draw != nil {
+		s = f.Draw(seed)
+	}
+	switch {
+	case f.generated:
+		return draw.Fit(s, seed, under, f.faults)
+	case under != nil && under.Timing != (subject.Timing{}) && f.builtIn():
+		return faultmodel.Stretch(s, under)
+	}
+	return s
+}
+
+// Skip returns the reason why the scenario does not apply to a subject, or "" if it does. A scenario needs the features
+// listed under `needs`. A built-in scenario also needs the features that its timeline uses, and is skipped if it
+// injects a fault outside the subject's model.
+func (f File) Skip(under *subject.Subject) string {
+	if under == nil || under.Boot == nil {
+		return ""
+	}
+	needs := slices.Clone(f.Scenario.Needs)
+	var faults []subject.Fault
+	if f.builtIn() && f.Scenario.Name != Chaos { // chaos-5 is useful with any subset of its faults
+		needs = append(needs, faultmodel.Features(f.Scenario)...)
+		faults = faultmodel.Injected(f.Scenario)
+	}
+	for _, feature := range subject.Features() {
+		if slices.Contains(needs, feature) && !under.Has(feature) {
+			return fmt.Sprintf("%s lacks the feature %s", under.Name, feature)
+		}
+	}
+	for _, fault := range faults {
+		if !under.Survives(fault) {
+			return fmt.Sprintf("%s is outside the fault model of %s", fault, under.Name)
+		}
+	}
+	return ""
+}
+
+// builtIn reports whether f is an unmodified built-in scenario.
+func (f File) builtIn() bool {
+	source, err := shipped.ReadFile(strings.TrimPrefix(path.Clean(filepath.ToSlash(f.Path)), folder))
+	return err == nil && bytes.Equal(source, f.Source)
+}
+
+// loadSelecting loads a name that may end in a selection of faults, such as "fuzz:skip=crash".
+func loadSelecting(name string) (File, error) {
+	base, faults, err := faultmodel.CutSuffix(name)
+	if err != nil {
+		return File{}, fmt.Errorf("%s: %w", name, err)
+	}
+	f, err := load(base)
+	switch {
+	case err != nil:
+		return File{}, err
+	case f.Draw != nil:
+		f.Path += faults.Suffix()
+		f.generated = true
+		f.faults = faults
+	case base != name:
+		return File{}, fmt.Errorf("%s: faults can only be selected for a generator, such as %s", name, Fuzz)
+	}
+	return f, nil
+}

@@ -1,0 +1,61 @@
+package subject
+
+import (
+	"errors"
+	"time"
+
+	"raftsim/raft"
+	"raftsim/raft/replica"
+	"raftsim/sim"
+)
+
+// errProbed ends the simulation that [Stepped.unimplemented] starts.
+var errProbed = errors.New("the core was only created to inspect its methods")
+
+// unimplemented creates one core in a scratch simulation and returns the features that it has no methods for. If New
+// fails or panics, it returns nil and leaves the report to the first real run.
+func (s Stepped[M]) unimplemented() []string {
+	options := replica.Options{
+		Cluster: 1,
+		Voters:  []raft.NodeID{1, 2, 3},
+		Timeouts: replica.Timeouts{
+			ElectionMin: 150 * time.Millisecond, ElectionMax: 300 * time.Millisecond, Heartbeat: 50 * time.Millisecond,
+		},
+	}
+	var missing []string
+	world := sim.New(sim.Config{})
+	world.AddNode(func(id raft.NodeID, env replica.Env) (replica.Process, error) {
+		n := newNode(id, env, options, s.ElectionTicks)
+		if err := n.open(s.Storage, s.Machine); err != nil {
+			return nil, err
+		}
+		core, err := s.New(&n.host)
+		if err != nil {
+			return nil, err
+		}
+		missing = missingFeatures(core)
+		return nil, errProbed
+	})
+	world.RunUntil(0)
+	return missing
+}
+
+func missingFeatures[M any](core Core[M]) []string {
+	var missing []string
+	if _, ok := core.(Changer); !ok {
+		missing = append(missing, Membership)
+	}
+	if _, ok := core.(Transferer); !ok {
+		missing = append(missing, Transfer)
+	}
+	if _, ok := core.(Compacter); !ok {
+		missing = append(missing, Snapshots)
+	}
+	if _, ok := core.(Explainer[M]); !ok {
+		missing = append(missing, NamedRPCs)
+	}
+	if _, ok := core.(Reader); !ok {
+		missing = append(missing, LeaseReads)
+	}
+	return missing
+}
