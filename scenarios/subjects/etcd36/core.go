@@ -1,0 +1,169 @@
+package etcd36
+
+import (
+	"fmt"
+
+	etcd "go.etcd.io/raft/v3"
+	pb "go.etcd.io/raft/v3/raftpb"
+
+	"raftsim/raft"
+	"raftsim/scenarios/subject"
+)
+
+// core is one node. RawNode provides Tick, Campaign, Step, Propose, ReadIndex and TransferLeader.
+type core struct {
+	*etcd.RawNode
+	host    *subject.Host
+	storage *storage
+	mode    mode
+	// timeout points at the library's election timeout. The library takes it from crypto/rand, so Ready overwrites it
+	// with a value that depends on the seed.
+	timeout *int
+	// pending is the Ready that is being written, if writing is true. Async modes use neither.
+	pending etcd.Ready
+	writing bool
+}
+
+// A wrong signature would silently turn a feature off, so assert the optional interfaces.
+var _ interface {
+	subject.Persister
+	subject.Reader
+	subject.Transferer
+	subject.Changer
+	subject.Compacter
+	subject.Explainer[pb.Message]
+	subject.Cloner[pb.Message]
+} = (*core)(nil)
+
+func newCore(host *subject.Host, m mode) (*core, error) {
+	store, err := loadStorage(host)
+	if err != nil {
+		return nil, err
+	}
+	config := &etcd.Config{
+		ID:                        host.ID,
+		ElectionTick:              host.ElectionTicks,
+		HeartbeatTick:             host.HeartbeatTicks,
+		Storage:                   store,
+		AsyncStorageWrites:        m.async(),
+		MaxSizePerMsg:             1 << 20,
+		MaxInflightMsgs:           host.MaxInflight,
+		MaxUncommittedEntriesSize: uint64(host.MaxUncommittedBytes),
+		PreVote:                   host.PreVote,
+		CheckQuorum:               host.CheckQuorum,
+		DisableProposalForwarding: true,
+		StepDownOnRemoval:         true,
+		Logger:                    host.Logger(),
+	}
+	if host.Lease > 0 {
+		config.ReadOnlyOption = etcd.ReadOnlyLeaseBased
+	}
+	node, err := etcd.NewRawNode(config)
+	if err != nil {
+		return nil, err
+	}
+	timeout := subject.Field[int](node, "raft", "randomizedElectionTimeout")
+	return &core{RawNode: node, host: host, storage: store, mode: m, timeout: timeout}, nil
+}
+
+// Ready implements [subject.Core].
+func (c *core) Ready(out *subject.Ready[pb.Message]) bool {
+	*c.timeout = c.host.ElectionTimeout()
+	if c.writing || !c.HasReady() {
+		return false
+	}
+	rd := c.RawNode.Ready()
+	if !c.mode.async() {
+		c.pending = rd
+		c.writing = true
+	}
+	c.reportState(&out.Output)
+	if err := c.storage.save(&rd, &out.Output); err != nil {
+		c.host.Fail(err)
+		return false
+	}
+	if err := c.apply(&rd, &out.Output); err != nil {
+		c.host.Fail(err)
+		return false
+	}
+	for _, m := range rd.Messages {
+		c.send(m, out)
+	}
+	return true
+}
+
+func (c *core) reportState(out *subject.Output) {
+	status := c.BasicStatus()
+	out.Role = roles[status.RaftState]
+	out.Leader = status.Lead
+	out.Term = raft.Term(status.Term)
+	out.Vote = status.Vote
+	out.Commit = fromIndex(status.Commit)
+}
+
+// apply hands committed entries and confirmed reads to the host, and applies membership changes to the core.
+func (c *core) apply(rd *etcd.Ready, out *subject.Output) error {
+	out.Committed = subject.Entries(rd.CommittedEntries, fromEntry)
+	for _, e := range rd.CommittedEntries {
+		if e.Type != pb.EntryConfChangeV2 {
+			continue
+		}
+		change := pb.ConfChangeV2{}
+		if err := change.Unmarshal(e.Data); err != nil {
+			return fmt.Errorf("decoding the membership change at index %d: %w", e.Index, err)
+		}
+		out.Members = fromConfState(c.ApplyConfChange(change), e.Index)
+	}
+	for _, read := range rd.ReadStates {
+		out.Reads = append(out.Reads, subject.Read{Index: fromIndex(read.Index), Context: read.RequestCtx})
+	}
+	return nil
+}
+
+func (c *core) send(m pb.Message, out *subject.Ready[pb.Message]) {
+	switch to := m.To; {
+	case etcd.IsLocalMsgTarget(to):
+		// The host does the work of the storage threads, and their responses wait for it.
+		for _, response := range m.Responses {
+			out.Send(response.To, response)
+		}
+	case c.waitsForDisk(m, out.Role):
+		out.Send(to, m)
+	default:
+		out.SendNow(to, m)
+	}
+	if m.Type == pb.MsgSnap {
+		c.ReportSnapshot(m.To, etcd.SnapshotFinish) // if it is lost, the next probe finds out
+	}
+}
+
+// waitsForDisk reports whether a message may only leave once its Ready is durable.
+func (c *core) waitsForDisk(m pb.Message, role raft.Role) bool {
+	switch c.mode {
+	case modeEarly:
+		return false
+	case modeAsync:
+		return m.Type == pb.MsgVote
+	default:
+		return role != raft.Leader // a leader writes in parallel with its followers (dissertation §10.2.1)
+	}
+}
+
+// Persisted implements [subject.Persister].
+func (c *core) Persisted(raft.Index) {
+	if c.writing {
+		c.writing = false
+		c.Advance(c.pending)
+	}
+}
+
+// ChangeMembers implements [subject.Changer].
+func (c *core) ChangeMembers(changes []subject.MemberChange) error {
+	return c.ProposeConfChange(toConfChange(changes))
+}
+
+// Match implements [subject.Changer].
+func (c *core) Match(id uint64) raft.Index { return fromIndex(c.Status().Progress[id].Match) }
+
+// Compact implements [subject.Compacter].
+func (c *core) Compact(to raft.Index) error { return c.storage.Compact(toIndex(to)) }
