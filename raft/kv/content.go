@@ -1,42 +1,35 @@
 package kv
 
-import (
-	"slices"
-	"unsafe"
-)
-
-// content is the value of a key. It is written over in place until somebody has been given it: a store that is written to more than it is
-// read from so allocates little.
+// content is the value of a key. Writes reuse its buffer, so a write-heavy store allocates little.
 type content struct {
 	bytes []byte
-	// lent says that bytes are somebody's string, and never change again.
-	lent bool
+	// text caches bytes as a string until the next write, so repeated reads share one copy.
+	text string
 }
 
-// String returns it as a string, which stays as it is.
+// String returns the value.
 func (c *content) String() string {
-	c.lent = true
-	return unsafe.String(unsafe.SliceData(c.bytes), len(c.bytes))
-}
-
-// set makes it what b says. It keeps nothing of b.
-func (c *content) set(b []byte) {
-	// What was long does not keep its memory for what is short.
-	if c.lent || cap(c.bytes) < len(b) || cap(c.bytes) > 2*len(b)+leastContent {
-		*c = content{bytes: make([]byte, len(b))}
+	if c.text == "" {
+		c.text = string(c.bytes)
 	}
-	c.bytes = c.bytes[:len(b)]
-	copy(c.bytes, b)
+	return c.text
 }
 
-// leastContent is how much memory is not worth giving back.
+// set replaces the value with a copy of b.
+func (c *content) set(b []byte) {
+	// A short value must not pin the buffer of a long one.
+	if cap(c.bytes) < len(b) || cap(c.bytes) > 2*len(b)+leastContent {
+		c.bytes = make([]byte, len(b))
+	}
+	c.bytes = append(c.bytes[:0], b...)
+	c.text = ""
+}
+
+// leastContent is the spare capacity, in bytes, that is not worth freeing.
 const leastContent = 64
 
-// add puts b at its end.
+// add appends b to the value.
 func (c *content) add(b []byte) {
-	if c.lent {
-		*c = content{bytes: slices.Concat(c.bytes, b)}
-	} else {
-		c.bytes = append(c.bytes, b...)
-	}
+	c.bytes = append(c.bytes, b...)
+	c.text = ""
 }

@@ -27,6 +27,7 @@ func TestWhatWasGivenOutStays(t *testing.T) {
 			want += string(b)
 		default:
 			s := c.String()
+			require.Equal(t, want, s)
 			out = append(out, given{s, strings.Clone(s)})
 		}
 		clear(b) // nothing of it is kept
