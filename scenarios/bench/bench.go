@@ -1,9 +1,8 @@
-// Package bench measures how fast the testbed is: the workloads of `raftsim bench`, each on
-// one processor, in CPU time, with everything on.
+// Package bench holds the workloads of `raftsim bench`. Each runs on one CPU and is measured in CPU time.
 //
-// The idle, load and lockstep workloads are those of a bare event loop around another
-// Raft library, so that the figures can stand beside each other; chaos-5 is the standard world of fault hunting,
-// and swarm has the worlds of `raftsim fuzz`.
+// The workloads are frozen so that figures stay comparable between releases: add a workload instead of changing one.
+// Only swarm changes, because it follows the defaults of `raftsim fuzz`. The module in the peer directory runs the
+// idle, load and lockstep workloads on go.etcd.io/raft.
 package bench
 
 import (
@@ -15,7 +14,7 @@ import (
 	"raftsim/scenarios/internal/collector"
 )
 
-// Figures is what one workload measured. A figure that the workload has nothing to say about is 0.
+// Figures holds the measurements of one workload. Fields that do not apply are 0.
 type Figures struct {
 	Workload   string  `json:"workload"`
 	NsPerEvent float64 `json:"ns_per_event"`
@@ -25,20 +24,21 @@ type Figures struct {
 	AllocsPerEvent  float64 `json:"allocs_per_event"`
 	AllocsPerCommit float64 `json:"allocs_per_commit"`
 	SeedsPerCPUS    float64 `json:"seeds_per_cpu_s,omitempty"`
-	// MBPerSeed is how much memory a world allocates in all, in megabytes.
+	// MBPerSeed is the total allocation of one run, in megabytes.
 	MBPerSeed float64 `json:"mb_per_seed,omitempty"`
+	// EventsPerRun is the mean number of events in a run. In the lockstep workloads, an event is a delivered message.
+	EventsPerRun float64 `json:"events_per_run"`
 }
 
-// Workload is one thing to measure.
+// Workload is one benchmark.
 type Workload struct {
 	Name string
-	// About says in a few words what it does.
+	// About is a one-line description.
 	About string
 	run   func(*meter) error
 }
 
-// Run measures the workload, which takes about a second or a few. It holds the process to one processor
-// meanwhile, so nothing else should run beside it.
+// Run measures the workload, which takes a few seconds. It sets GOMAXPROCS to 1 until it returns.
 func (w Workload) Run() (Figures, error) {
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
 	defer collector.Seldom()()
@@ -82,6 +82,7 @@ func (m *meter) figures(name string) Figures {
 	f.CommitsPerS = ratio(float64(m.commits), cpu)
 	f.SeedsPerCPUS = ratio(float64(m.seeds), cpu)
 	f.MBPerSeed = ratio(float64(m.bytes)/1e6, float64(m.seeds))
+	f.EventsPerRun = ratio(float64(m.events), float64(max(m.seeds, 1)))
 	f.NsPerEvent = ratio(cpu*1e9, float64(m.events))
 	f.AllocsPerEvent = ratio(float64(m.mallocs), float64(m.events))
 	f.AllocsPerCommit = ratio(float64(m.mallocs), float64(m.commits))
@@ -95,16 +96,19 @@ func ratio(a, b float64) float64 {
 	return a / b
 }
 
-// Workloads are all there are, in the order they are shown.
+// Workloads returns all workloads in display order.
 func Workloads() []Workload {
 	return []Workload{
-		{"idle-3", "three nodes, one virtual hour, no clients", runIdle(3)},
-		{"idle-5", "five nodes, one virtual hour, no clients", runIdle(5)},
-		{"load-3", "three nodes, 1,000,000 proposals, one a millisecond", runLoad(3)},
-		{"load-5", "five nodes, 1,000,000 proposals, one a millisecond", runLoad(5)},
+		{"idle-3", "three nodes, five virtual hours, no clients", runIdle(3)},
+		{"idle-5", "five nodes, five virtual hours, no clients", runIdle(5)},
+		{"load-3", "three nodes, 1,000,000 proposals, one a millisecond", runLoad(3, batched)},
+		{"load-3-unbatched", "load-3 without append batching", runLoad(3, unbatched)},
+		{"load-5", "five nodes, 1,000,000 proposals, one a millisecond", runLoad(5, batched)},
+		{"load-5-unbatched", "load-5 without append batching", runLoad(5, unbatched)},
 		{"lockstep-3", "three cores alone, messages delivered at once, one proposal at a time", runLockstep(1)},
 		{"lockstep-3-batch64", "the same, 64 proposals at a time", runLockstep(64)},
-		{"chaos-5", "five nodes, two clients at 30 requests/s, 20 virtual seconds, every fault, history checked", runChaos},
-		{"swarm", "the worlds of raftsim fuzz, as its first 2,000 seeds draw them", runSwarm},
+		{"chaos-5", "five nodes, every fault, two clients at 30 requests/s, 20 virtual seconds", runChaos(chaos5)},
+		{"chaos-5-full", "chaos-5 with four clients at 50 requests/s and 10 ms heartbeats", runChaos(chaos5Full)},
+		{"swarm", "the first 2,000 seeds of raftsim fuzz", runSwarm},
 	}
 }

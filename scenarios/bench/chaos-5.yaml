@@ -1,6 +1,5 @@
-# The standard world of fault hunting: whatever the product can do to a cluster, one after
-# the other and at once, while clients write. It stays within what Raft survives: those who are down for good, or who
-# have forgotten, leave a majority that remembers. Every run must pass.
+# Every kind of fault, in sequence and overlapping, while clients write. A majority always keeps its data, so every run
+# must pass. Mutation tests start with this scenario. It is also a frozen benchmark input: do not change it.
 name: chaos-5
 duration: 20s
 seeds: 1..1000

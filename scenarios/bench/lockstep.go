@@ -19,6 +19,8 @@ type lockstep struct {
 	compact []raft.Index
 	slab    []byte
 	next    uint64
+	// delivered counts messages.
+	delivered uint64
 }
 
 const (
@@ -86,6 +88,7 @@ func (l *lockstep) pump() {
 		m.Release()
 		l.drain(to)
 	}
+	l.delivered += uint64(len(l.queue))
 	l.queue = l.queue[:0]
 }
 
@@ -130,6 +133,7 @@ func runLockstep(batch int) func(*meter) error {
 			}
 		}
 		m.commits = lockstepProposals
+		m.events = l.delivered
 		return nil
 	}
 }

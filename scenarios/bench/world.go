@@ -21,17 +21,30 @@ const (
 	electionMax = 200 * time.Millisecond
 )
 
-// world is a scenario with those timings. Nodes keep the last 10,000 to 20,000 entries of their logs.
-func world(nodes int, duration time.Duration, more string) (scenarios.File, error) {
+// Append batching delays of the load workloads.
+const (
+	batched   = 5 * time.Millisecond
+	unbatched = time.Duration(0)
+)
+
+// world returns a scenario with those timings and further expectations. Nodes keep 10,000 to 20,000 log entries.
+func world(nodes int, duration, batchDelay time.Duration, expect string) (scenarios.File, error) {
 	return scenarios.Parse("bench.yaml", fmt.Appendf(nil, `
 name: bench
 duration: %v
-cluster: {nodes: %d, election_timeout: 100ms..200ms, heartbeat: 10ms, snapshot_every: 10000, snapshot_keep: 10000, segment_bytes: 256KiB}
+cluster:
+  nodes: %d
+  election_timeout: 100ms..200ms
+  heartbeat: 10ms
+  batch_delay: %v
+  snapshot_every: 10000
+  snapshot_keep: 10000
+  segment_bytes: 256KiB
 network: {latency: 1ms..10ms}
 timeline: []
 expect:
   - always: safety
-%s`, duration, nodes, more))
+%s`, duration, nodes, batchDelay, expect))
 }
 
 // play runs a scenario as it is and wants it to pass.
@@ -50,7 +63,7 @@ const idleHours = 5
 
 func runIdle(nodes int) func(*meter) error {
 	return func(m *meter) error {
-		f, err := world(nodes, idleHours*time.Hour, "")
+		f, err := world(nodes, idleHours*time.Hour, batched, "")
 		if err != nil {
 			return err
 		}
@@ -64,10 +77,10 @@ func runIdle(nodes int) func(*meter) error {
 
 const loadProposals = 1_000_000
 
-// runLoad has a client of its own send one request a millisecond, without waiting for answers.
-func runLoad(nodes int) func(*meter) error {
+// runLoad sends one request per millisecond without waiting for responses.
+func runLoad(nodes int, batchDelay time.Duration) func(*meter) error {
 	return func(m *meter) error {
-		f, err := world(nodes, loadProposals*time.Millisecond+2*time.Second, "  - by: 1s\n    leader: elected\n")
+		f, err := world(nodes, loadProposals*time.Millisecond+2*time.Second, batchDelay, "  - by: 1s\n    leader: elected\n")
 		if err != nil {
 			return err
 		}
@@ -127,20 +140,25 @@ func (p *proposer) Answered(from raft.NodeID, a *sim.Response) {
 //go:embed chaos-5.yaml
 var chaos5 []byte
 
+//go:embed chaos-5-full.yaml
+var chaos5Full []byte
+
 const chaosSeeds = 300
 
-// runChaos hunts with the standard world.
-func runChaos(m *meter) error {
-	f, err := scenarios.Parse("chaos-5.yaml", chaos5)
-	if err != nil {
-		return err
+// runChaos runs the first seeds of a scenario file.
+func runChaos(source []byte) func(*meter) error {
+	return func(m *meter) error {
+		f, err := scenarios.Parse("chaos.yaml", source)
+		if err != nil {
+			return err
+		}
+		return hunt(m, f, chaosSeeds)
 	}
-	return hunt(m, f, chaosSeeds)
 }
 
 const swarmSeeds = 2000
 
-// runSwarm hunts with drawn worlds.
+// runSwarm runs generated scenarios.
 func runSwarm(m *meter) error {
 	f, err := scenarios.Load(scenarios.Fuzz)
 	if err != nil {
@@ -149,7 +167,7 @@ func runSwarm(m *meter) error {
 	return hunt(m, f, swarmSeeds)
 }
 
-// hunt plays the first seeds of a file, all of which have to pass.
+// hunt runs the first seeds of a file, all of which have to pass.
 func hunt(m *meter, f scenarios.File, seeds uint64) error {
 	m.start()
 	for seed := uint64(1); seed <= seeds; seed++ {

@@ -23,10 +23,10 @@ func benchCommand(s commands.Streams) *cobra.Command {
 	}
 	cmd := &cobra.Command{
 		Use:   "bench [WORKLOAD…]",
-		Short: "Measure how fast the testbed is",
-		Long: `Measure workloads one after the other, each on one processor, in CPU time, with
-everything on: durable log, every invariant after every event, fingerprint. Let nothing
-else run meanwhile.
+		Short: "Benchmark the simulator",
+		Long: `Run benchmark workloads in turn, each on one CPU, and report rates per CPU second. The
+simulated workloads include the durable log, all invariant checks and the fingerprint.
+Run it on an idle machine.
 
 ` + strings.TrimRight(about.String(), "\n"),
 		Example: `  raftsim bench
@@ -34,7 +34,7 @@ else run meanwhile.
 		Args: func(_ *cobra.Command, args []string) error {
 			for _, name := range args {
 				if !slices.Contains(names, name) {
-					return fmt.Errorf("there is no workload %q; there are %s", name, strings.Join(names, ", "))
+					return fmt.Errorf("unknown workload %q; choose from %s", name, strings.Join(names, ", "))
 				}
 			}
 			return nil
@@ -47,7 +47,7 @@ else run meanwhile.
 			return runBench(cmd.Context(), s, args, asJSON)
 		},
 	}
-	cmd.Flags().BoolVar(&asJSON, "json", false, "print one JSON object a workload, and no table")
+	cmd.Flags().BoolVar(&asJSON, "json", false, "print one JSON object per workload instead of a table")
 	return cmd
 }
 
@@ -84,8 +84,6 @@ func runBench(ctx context.Context, s commands.Streams, names []string, asJSON bo
 		return failed
 	case len(measured) < len(loads):
 		s.Sayf("interrupted after %d of %d workloads\n", len(measured), len(loads))
-	}
-	if len(measured) == 0 {
 		return commands.Exit(commands.ExitNothingRan)
 	}
 	return nil
@@ -98,10 +96,12 @@ func printFigures(s commands.Streams, all []bench.Figures) {
 	}
 	left := commands.ToTheLeft(names)
 	w := tabwriter.NewWriter(s.Out, 0, 0, 2, ' ', tabwriter.AlignRight)
-	fmt.Fprintln(w, left("workload")+"\tns/event\tvirtual s/CPU s\tcommits/s\tallocs/event\tallocs/commit\tseeds/CPU s\tMB/seed\t")
+	fmt.Fprint(w, left("workload"), "\tns/event\tvirtual s/CPU s\tcommits/s\tallocs/event\tallocs/commit\t")
+	fmt.Fprintln(w, "seeds/CPU s\tMB/seed\tevents/run\t")
 	for _, f := range all {
-		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%.2f\t%.2f\t%s\t%s\t\n", left(f.Workload), number(f.NsPerEvent), number(f.VirtualSPerCPUS),
-			number(f.CommitsPerS), f.AllocsPerEvent, f.AllocsPerCommit, number(f.SeedsPerCPUS), megabytes(f.MBPerSeed))
+		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%.2f\t%.2f\t%s\t%s\t%s\t\n", left(f.Workload), number(f.NsPerEvent),
+			number(f.VirtualSPerCPUS), number(f.CommitsPerS), f.AllocsPerEvent, f.AllocsPerCommit,
+			number(f.SeedsPerCPUS), megabytes(f.MBPerSeed), number(f.EventsPerRun))
 	}
 	w.Flush()
 }

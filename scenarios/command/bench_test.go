@@ -18,7 +18,8 @@ func TestBench(t *testing.T) {
 	got := raftsim(t, "bench", "lockstep-3")
 	require.Zero(t, got.code)
 	require.Empty(t, got.err)
-	require.Regexp(t, `^  workload    ns/event .* seeds/CPU s  MB/seed\n  lockstep-3 +- +- +\d+ +\d+\.\d\d +\d+\.\d\d +- +-\n$`, got.out)
+	require.Regexp(t, `^  workload    ns/event .* seeds/CPU s  MB/seed  events/run\n`+
+		`  lockstep-3 +\d+ +- +\d+ +\d+\.\d\d +\d+\.\d\d +- +- +40000\d\d\n$`, got.out)
 
 	got = raftsim(t, "bench", "lockstep-3", "--json")
 	require.Zero(t, got.code)

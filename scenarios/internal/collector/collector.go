@@ -1,4 +1,4 @@
-// Package collector has Go collect its garbage as rarely as suits worlds that are played one after the other.
+// Package collector tunes the GC for many short simulations. docs/speed.md has the measured effect of each setting.
 package collector
 
 import (
@@ -8,18 +8,18 @@ import (
 	"raftsim/scenarios/internal/pages"
 )
 
-// A world's memory is small, and little of it outlives the world: to collect it as often as Go usually does takes a tenth to a third of
-// all processor time. Beyond largeHeap bytes it is collected as often as it takes to stay below, at up to half of the processor time.
+// A run's live heap is small, so the default GC pace costs 10% to 30% of the CPU time. largeHeap is a soft memory
+// limit.
 const (
 	collectAt = 200
 	largeHeap = 2 << 30
 )
 
-// ballast counts as memory in use, and is never touched. So the collector comes after some 100 MB, however little the worlds hold just then, and the
-// system need not take memory away and give it back all the time.
+// ballast sets a minimum heap size, which Go has no setting for. It is never touched, so it uses no physical memory.
+// It delays each GC cycle until about 100 MB are allocated.
 var ballast []byte
 
-// Seldom sets the collector, unless GOGC or GOMEMLIMIT do. Undo sets it back.
+// Seldom makes the GC run less often, unless GOGC or GOMEMLIMIT is set. undo restores the previous settings.
 func Seldom() (undo func()) {
 	if os.Getenv("GOGC") != "" || os.Getenv("GOMEMLIMIT") != "" {
 		return func() {}
@@ -28,7 +28,7 @@ func Seldom() (undo func()) {
 	if ballast == nil {
 		ballast = make([]byte, 32<<20)
 	}
-	// The first collection takes this back, and its addresses go to worlds. They keep their large pages.
+	// The first GC cycle frees this block, and later allocations reuse its huge pages.
 	pages.Large(make([]byte, 128<<20))
 	debug.SetGCPercent(collectAt)
 	return func() {
