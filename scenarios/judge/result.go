@@ -184,6 +184,7 @@ func (r *Run) result() Result {
 			res.Roles = append(res.Roles, role)
 		}
 	}
+	r.warnDiskless(&res)
 	r.turn(&res)
 	return res
 }

@@ -232,6 +232,7 @@ func (r *Run) toEnd() {
 	if ok {
 		r.watch.Ended()
 		r.judgeEnd()
+		r.checkServed()
 		r.ended = true
 	}
 }

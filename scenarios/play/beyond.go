@@ -12,7 +12,9 @@ import (
 // Beyond says why the Raft under test cannot do something that the scenario has asked for by now, and "" when it can do all of it. What is
 // expected after that is not judged when it fails.
 func (p *Play) Beyond() string {
-	if !p.Watch.Meaningful() && p.names() {
+	// A program with this feature uses the names of the RPCs as its message types.
+	declared := p.clients.plain && p.subject != nil && p.subject.Has(subject.NamedRPCs)
+	if !declared && !p.Watch.Meaningful() && p.names() {
 		return "its messages do not say which RPC they are"
 	}
 	return p.timeline.beyond

@@ -26,7 +26,8 @@ type Profile struct {
 // Features returns those of [subject.Features] that a program can have.
 func Features() []string {
 	return []string{
-		subject.PreVote, subject.CheckQuorum, subject.Transfer, subject.Snapshots, subject.Membership, subject.NamedRPCs,
+		subject.PreVote, subject.CheckQuorum, subject.Transfer, subject.Snapshots, subject.Membership,
+		subject.Learners, subject.NamedRPCs,
 	}
 }
 

@@ -13,6 +13,8 @@ type Tree struct {
 	Store Store
 	// Room is how many more bytes the files may take.
 	Room int64
+	// TempDir, if set, names a directory under the root that is created when a program first puts a file in it.
+	TempDir string
 
 	last uint64
 }
@@ -249,7 +251,11 @@ func (t *Tree) place(from *File, path string) (*File, string, Errno) {
 	dir := from
 	if k >= 0 {
 		var e Errno
-		if dir, e = t.find(from, path[:k+1], true); e != Success {
+		dir, e = t.find(from, path[:k+1], true)
+		if e == NoEntry && from == t.Root && path[:k] == t.TempDir {
+			dir, e = t.make(from, t.TempDir, folder, 0)
+		}
+		if e != Success {
 			return nil, "", e
 		}
 	}

@@ -53,6 +53,7 @@ func keptOf(f *wasi.File) *kept { return f.Tag.(*kept) }
 func (d *disk) load(from wal.FS) (*wasi.Tree, error) {
 	d.fs = from
 	t := wasi.NewTree(room)
+	t.TempDir = "tmp"
 	t.Root.Tag = &kept{folder: "0"}
 	names, err := from.List()
 	if err != nil {

@@ -26,7 +26,11 @@ func run(in *bufio.Reader) error {
 		Src  string
 		Body settings
 	}
-	if err := readMessage(in, &init); err != nil {
+	first, err := in.ReadBytes('\n')
+	if err != nil {
+		return err
+	}
+	if err := json.Unmarshal(first, &init); err != nil {
 		return err
 	}
 	n, err := start(init.Body)
@@ -35,11 +39,15 @@ func run(in *bufio.Reader) error {
 	}
 	n.out.sendJSON(init.Src, reply{
 		Type: "init_ok", InReplyTo: init.Body.MsgID,
-		Features: []string{"pre_vote", "check_quorum", "transfer", "snapshots", "membership", "named_rpcs"},
+		Features: []string{"pre_vote", "check_quorum", "transfer", "snapshots", "membership", "learners", "named_rpcs"},
 	})
 	for {
-		var m message
-		if err := readMessage(in, &m); err != nil {
+		line, err := in.ReadString('\n')
+		if err != nil {
+			return err
+		}
+		m, err := parseMessage(line)
+		if err != nil {
 			return err
 		}
 		switch m.Body.Type {
@@ -53,14 +61,6 @@ func run(in *bufio.Reader) error {
 			}
 		}
 	}
-}
-
-func readMessage(in *bufio.Reader, into any) error {
-	line, err := in.ReadBytes('\n')
-	if err != nil {
-		return err
-	}
-	return json.Unmarshal(line, into)
 }
 
 // settings is the body of the init message. Only the first three fields are part of Maelstrom's protocol.

@@ -1,9 +1,12 @@
 package main
 
 import (
+	"encoding/base64"
 	"encoding/json"
 	"log"
 	"os"
+	"strconv"
+	"strings"
 
 	"github.com/hashicorp/raft"
 )
@@ -61,4 +64,33 @@ func (o output) sendJSON(dest string, body any) {
 		log.Fatalf("encode message to %s: %v", dest, err)
 	}
 	o.send(dest, encoded)
+}
+
+// parseMessage decodes a line of input.
+func parseMessage(line string) (message, error) {
+	if m, ok := parseRPC(line); ok {
+		return m, nil
+	}
+	var m message
+	err := json.Unmarshal([]byte(line), &m)
+	return m, err
+}
+
+// parseRPC is a fast path for messages in exactly the layout that transport.send writes, which are nearly all input.
+func parseRPC(line string) (m message, ok bool) {
+	ok = true
+	field := func(before, after string) string {
+		rest, hasPrefix := strings.CutPrefix(line, before)
+		value, rest, found := strings.Cut(rest, after)
+		ok = ok && hasPrefix && found
+		line = rest
+		return value
+	}
+	m.Src = field(`{"src":"`, `"`)
+	field(`,"dest":"`, `"`)
+	m.Body.Type = field(`,"body":{"type":"`, `"`)
+	var callErr, dataErr error
+	m.Body.Call, callErr = strconv.ParseUint(field(`,"call":`, `,`), 10, 64)
+	m.Body.Data, dataErr = base64.StdEncoding.DecodeString(field(`"data":"`, `"`))
+	return m, ok && callErr == nil && dataErr == nil
 }
