@@ -6,13 +6,13 @@ package apart
 
 import (
 	"bytes"
-	"encoding/json"
-	"os"
+	"errors"
 	"os/exec"
 	"sync"
 
 	"raftsim/checker"
 	"raftsim/scenarios"
+	"raftsim/scenarios/internal/worker"
 	"raftsim/scenarios/script"
 	"raftsim/scenarios/subject"
 )
@@ -33,16 +33,15 @@ type Players struct {
 // added; nil starts this program again.
 func New(under *subject.Subject, start func() *exec.Cmd) *Players {
 	if start == nil {
-		start = func() *exec.Cmd {
-			me, err := os.Executable()
-			if err != nil {
-				me = os.Args[0]
-			}
-			return exec.Command(me)
-		}
+		start = func() *exec.Cmd { return worker.Self() }
 	}
 	return &Players{under: under, start: start}
 }
+
+const role worker.Role[question, answer] = Variable
+
+// player is one worker process.
+type player = worker.Client[question, answer]
 
 // question is what a player is asked: a run.
 type question struct {
@@ -60,20 +59,23 @@ type answer struct {
 	Result  scenarios.Result
 	History []byte
 	States  []uint64
-	// Last says that the player has ended with this run.
+	// Last is set if the run is still stuck in the worker, which must not be used again.
 	Last bool
 }
 
 // Play implements [scenarios.Options].Elsewhere.
 func (p *Players) Play(path string, source []byte, seed uint64, o scenarios.Options) scenarios.Result {
 	q := question{Path: path, Source: source, Seed: seed, Without: o.Without, Unwatched: o.Unwatched, Budget: o.HistoryBudget, States: o.Abstract != nil}
-	w, err := p.take()
-	if err != nil {
-		return scenarios.Result{File: path, Seed: seed, Verdict: scenarios.Error, Detail: "the process that plays it cannot be started: " + err.Error()}
+	w := p.take()
+	defer p.give(w)
+	a, err := w.Call(q)
+	var exit *worker.ExitError
+	if errors.As(err, &exit) {
+		return p.fatal(exit, &q)
 	}
-	var a answer
-	if err := w.ask(&q, &a); err != nil {
-		return p.fatal(w, &q)
+	if err != nil {
+		detail := "cannot run it in a worker process: " + err.Error()
+		return scenarios.Result{File: path, Seed: seed, Verdict: scenarios.Error, Detail: detail}
 	}
 	r := &a.Result
 	r.History = &checker.History{}
@@ -86,19 +88,16 @@ func (p *Players) Play(path string, source []byte, seed uint64, o scenarios.Opti
 		o.Abstract(s)
 	}
 	if a.Last {
-		w.stop()
-	} else {
-		p.give(w)
+		w.Close()
 	}
 	return *r
 }
 
-// fatal is what became of a run with which its process ended.
-func (p *Players) fatal(w *player, q *question) scenarios.Result {
-	how := w.stop()
+// fatal returns the result of a run that killed its worker.
+func (p *Players) fatal(exit *worker.ExitError, q *question) scenarios.Result {
 	r := scenarios.Result{
 		File: q.Path, Seed: q.Seed, Verdict: scenarios.Violation, Property: script.NoPanic, Fatal: true, History: &checker.History{},
-		Detail: p.under.Lost(how), Stack: w.crash.text(),
+		Detail: p.under.Lost(exit.Status), Stack: exit.Crash,
 	}
 	if f, err := q.file(); err == nil {
 		r.Scenario = f.With(q.Seed).Name
@@ -106,15 +105,15 @@ func (p *Players) fatal(w *player, q *question) scenarios.Result {
 	return r
 }
 
-func (p *Players) take() (*player, error) {
+func (p *Players) take() *player {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if n := len(p.idle); n > 0 {
 		w := p.idle[n-1]
 		p.idle = p.idle[:n-1]
-		return w, nil
+		return w
 	}
-	return begin(p.start())
+	return role.Client(p.start)
 }
 
 func (p *Players) give(w *player) {
@@ -128,48 +127,7 @@ func (p *Players) Close() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for _, w := range p.idle {
-		w.stop()
+		w.Close()
 	}
 	p.idle = nil
-}
-
-// player is one process.
-type player struct {
-	cmd   *exec.Cmd
-	to    *json.Encoder
-	from  *json.Decoder
-	close func() error
-	crash sieve
-}
-
-func begin(cmd *exec.Cmd) (*player, error) {
-	w := &player{cmd: cmd}
-	cmd.Env = append(cmd.Environ(), Variable+"=1")
-	cmd.Stderr = &w.crash
-	in, err := cmd.StdinPipe()
-	if err != nil {
-		return nil, err
-	}
-	out, err := cmd.StdoutPipe()
-	if err != nil {
-		return nil, err
-	}
-	w.to, w.from, w.close = json.NewEncoder(in), json.NewDecoder(out), in.Close
-	return w, cmd.Start()
-}
-
-func (w *player) ask(q *question, a *answer) error {
-	if err := w.to.Encode(q); err != nil {
-		return err
-	}
-	return w.from.Decode(a)
-}
-
-// stop ends the process, and returns how it ended.
-func (w *player) stop() string {
-	_ = w.close()
-	if err := w.cmd.Wait(); err != nil {
-		return err.Error()
-	}
-	return "exit status 0"
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/scenarios"
+	"raftsim/scenarios/internal/triage"
 	"raftsim/scenarios/script"
 	"raftsim/scenarios/subject"
 	"raftsim/scenarios/subjects/small"
@@ -100,6 +101,8 @@ func TestFatalRuns(t *testing.T) {
 				require.Empty(t, file.Explain(seed, o).Lines, "it is not played here")
 				if fault != "exits" {
 					require.Contains(t, r.Stack, "apart.")
+					site := map[string]string{"loops": "apart.(*faulty).Tick", "recurses": "apart.recurse"}[fault]
+					require.Equal(t, site, triage.Site(r.Stack, r.Fatal), r.Stack)
 				}
 			}
 		})
@@ -131,14 +134,4 @@ func TestPlayedElsewhere(t *testing.T) {
 		want.History, want.Linearizability, want.Wall = got.History, nil, got.Wall
 		require.Equal(t, want, got)
 	}
-}
-
-// The members of a player's last words that matter are the reason and the goroutine that ended it.
-func TestLastWords(t *testing.T) {
-	var s sieve
-	for _, part := range []string{"runtime: goroutine stack exceeds 100", "0-byte limit\nfatal error: stack overflow\n\ngoroutine 7 [running]:\nmain.f()\n", "\ngoroutine 1 [select]:\nmain.main()\n"} {
-		_, err := s.Write([]byte(part))
-		require.NoError(t, err)
-	}
-	require.Equal(t, "runtime: goroutine stack exceeds 1000-byte limit\nfatal error: stack overflow\n\ngoroutine 7 [running]:\nmain.f()", s.text())
 }

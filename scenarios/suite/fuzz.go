@@ -12,7 +12,8 @@ import (
 	"raftsim/scenarios/subject"
 )
 
-var unguided = flag.Bool("raftsim.unguided", false, "have go test -fuzz be guided by code alone, to measure what guidance by states is worth")
+var unguided = flag.Bool("raftsim.unguided", false,
+	"guide go test -fuzz by code coverage only, for comparison with guidance by cluster states")
 
 // Fuzz has go test look for schedules under which something fails with a Raft: crashes, partitions, held messages, disks, clocks, timers,
 // members that come and go. Its coverage sees the abstract states of the cluster, so that schedules which reach new ones are
@@ -28,8 +29,9 @@ func Fuzz(f *testing.F, under *subject.Subject) {
 // FuzzSchedules is [Fuzz] for schedules of one kind, [scenarios.FuzzTimeouts] or [scenarios.FuzzFaults], and with options for every run.
 func FuzzSchedules(f *testing.F, kind string, o scenarios.Options) {
 	f.Helper()
-	if isPlayer() {
-		servePlayer(kind, o)
+	known := loadKnown(f)
+	if playerRole.Wanted() {
+		servePlayer(f.Context(), kind, o, known)
 	}
 	f.Add([]byte(nil))
 	for _, text := range schedulesToBeginWith[kind] {
@@ -40,12 +42,10 @@ func FuzzSchedules(f *testing.F, kind string, o scenarios.Options) {
 		f.Add(schedule)
 	}
 	doNotMinimize(f)
-	known := loadKnown(f)
-	var runs uint64
 	var elsewhere *player
 	if flag.Lookup("test.fuzzworker").Value.String() == "true" && !*unguided {
-		elsewhere = &player{test: f.Name()}
-		f.Cleanup(elsewhere.stop)
+		elsewhere = newPlayer(f.Name())
+		f.Cleanup(elsewhere.Close)
 	}
 	f.Fuzz(func(t *testing.T, schedule []byte) {
 		if elsewhere != nil || *unguided {
@@ -68,8 +68,9 @@ func FuzzSchedules(f *testing.F, kind string, o scenarios.Options) {
 		}
 		r := file.Run(1, o)
 		batch := triage.NewBatch(o, known)
-		batch.Verify(t.Context(), runs, file, &r)
-		runs++
+		if !*unguided { // only corpus entries and suspected failures get here, so repeat them all
+			batch.Repeat(t.Context(), file, &r)
+		}
 		if failed(&r) {
 			batch.Add(r)
 			batch.Report(t.Logf, func(r *scenarios.Result, text string) {

@@ -4,6 +4,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -11,6 +12,7 @@ import (
 
 	"raftsim/raft"
 	"raftsim/raft/replica"
+	"raftsim/scenarios/internal/worker"
 	"raftsim/scenarios/subject"
 )
 
@@ -88,13 +90,33 @@ func TestAFailure(t *testing.T) {
 	require.Contains(t, out, "no-panic: ")
 	require.Contains(t, out, "  again: go test -run '^TestExample$/^testdata$/^scenarios$/^mine$' -raftsim.seeds 1\n")
 	require.Contains(t, out, "what led to it:\n")
-	require.Contains(t, out, "1 more seeds fail, of 4")
+	require.Contains(t, out, "4 of 4 runs failed with this cause")
 	require.Contains(t, out, "artifacts (kept with -artifacts): ")
 
 	out, err = inTest(t, "broken", map[string]string{Folder + "/mine.yaml": own}, "-test.run=^TestExample$/^testdata$/^scenarios$/^mine$", "-raftsim.seeds=3")
 	require.Error(t, err)
 	require.Contains(t, out, "/seed=3 ")
 	require.NotContains(t, out, "/seed=1 ")
+}
+
+func TestKnownFailures(t *testing.T) {
+	files := map[string]string{Folder + "/mine.yaml": own}
+	out, err := inTest(t, "broken", files, "-test.run=TestExample/testdata")
+	require.Error(t, err)
+	entry := regexp.MustCompile(`(?m)^ *- check: .*\n.*message: .*\n.*site: .*\n`).FindString(out)
+	require.NotEmpty(t, entry, out)
+
+	files["testdata/known.yaml"] = entry
+	out, err = inTest(t, "broken", files, "-test.run=TestExample/testdata|FuzzExample/seed#0", "-test.v")
+	require.NoError(t, err, out)
+	require.Equal(t, 2, strings.Count(out, "known (testdata/known.yaml:1): no-panic: "), out)
+
+	files["other.yaml"] = strings.Replace(entry, "patience", "memory", 1)
+	for _, test := range []string{"TestExample/testdata", "FuzzExample/seed#0"} {
+		out, err = inTest(t, "broken", files, "-test.run="+test, "-raftsim.known=other.yaml")
+		require.Error(t, err)
+		require.Contains(t, out, "add this entry to other.yaml")
+	}
 }
 
 // Bad input is told, and nothing is played.
@@ -108,7 +130,7 @@ func TestWhatIsWrong(t *testing.T) {
 	_, err = owned([]string{"nowhere"})
 	require.ErrorIs(t, err, os.ErrNotExist)
 	_, err = owned([]string{t.TempDir()})
-	require.ErrorContains(t, err, "no file in it ends in .yaml or .yml")
+	require.ErrorContains(t, err, "has no .yaml or .yml files")
 }
 
 // The program for a subject is found by what it imports; one of several cannot be known.
@@ -122,8 +144,8 @@ func TestOnlyProgram(t *testing.T) {
 
 // A player says of a schedule whether it reached something new, and goes on after the end of its process.
 func TestAPlayerAnswers(t *testing.T) {
-	p := player{test: "FuzzExample"}
-	defer p.stop()
+	p := newPlayer("FuzzExample")
+	defer p.Close()
 	a, err := p.play([]byte{1, 0, 200, 0})
 	require.NoError(t, err)
 	require.False(t, a.Failed)
@@ -135,16 +157,13 @@ func TestAPlayerAnswers(t *testing.T) {
 	require.NoError(t, err)
 	require.False(t, other.Shown, "it is the same run")
 
-	require.NoError(t, p.cmd.Process.Kill())
-	_ = p.cmd.Wait()
-	_, err = p.play([]byte{1, 0, 201, 0})
-	require.Error(t, err)
+	p.Close()
 	a, err = p.play([]byte{1, 0, 202, 0})
 	require.NoError(t, err)
 	require.True(t, a.Shown, "another process has seen nothing yet")
 
 	t.Setenv(example, "broken")
-	p.stop()
+	p.Close()
 	a, err = p.play([]byte{1, 0, 200, 0})
 	require.NoError(t, err)
 	require.True(t, a.Failed)
@@ -152,7 +171,7 @@ func TestAPlayerAnswers(t *testing.T) {
 
 // A player that cannot be is an error, and not the end of the worker.
 func TestAPlayerThatDoesNotCome(t *testing.T) {
-	p := player{test: "TestOnlyProgram"}
+	p := newPlayer("TestOnlyProgram")
 	_, err := p.play([]byte{1})
-	require.ErrorContains(t, err, "the test ends before it comes to fuzz")
+	require.ErrorIs(t, err, worker.ErrNotServing)
 }

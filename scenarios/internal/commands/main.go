@@ -23,6 +23,9 @@ func Main(ext Extension, under ...*subject.Subject) {
 	if len(under) == 1 && under[0] != nil && apart.Wanted() {
 		apart.Serve(under[0])
 	}
+	if unmutatedRole.Wanted() {
+		unmutatedRole.Serve(answerUnmutated)
+	}
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	// After the first Ctrl-C what was found so far is printed; a second one ends the program at once.
 	context.AfterFunc(ctx, stop)
@@ -54,7 +57,7 @@ func programFor(under []*subject.Subject) (program, error) {
 		p.Subject = under[0]
 		return p, p.Subject.Check()
 	}
-	return thisProgram(""), errors.New("command.Main takes one subject; write a program for each")
+	return thisProgram(""), errors.New("command.Main takes one subject; write a separate program for each")
 }
 
 // LeaveSignals gives Ctrl-C back its usual meaning, for a command that has nothing to show halfway.

@@ -1,11 +1,8 @@
 package commands
 
 import (
-	"bufio"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"os/exec"
 	"regexp"
@@ -13,12 +10,14 @@ import (
 	"github.com/spf13/cobra"
 
 	"raftsim/scenarios"
+	"raftsim/scenarios/internal/worker"
 	"raftsim/scenarios/script"
 	"raftsim/scenarios/shrink"
 )
 
-// A raftsim with a fault asks one without: while it shrinks, whether what is left shows the fault or fails whatever the core; and when it explains a run,
-// where the two cores part. The one with the fault was started by the other, which told where it is; it starts it again, and asks by lines of JSON.
+// A mutant consults the unmutated raftsim that built it: while shrinking, to reject scenarios that fail on any core,
+// and while explaining, to find the event at which the two cores diverge.
+const unmutatedRole worker.Role[soundQuestion, soundAnswer] = "RAFTSIM_UNMUTATED_WORKER"
 
 // soundQuestion is a scenario without mutant, and the seed to play it with.
 type soundQuestion struct {
@@ -38,48 +37,34 @@ type soundAnswer struct {
 	Error   string           `json:"error,omitempty"`
 }
 
-// mostQuestion bounds the length of a question, in bytes.
-const mostQuestion = 32 << 20
-
-// soundCommand is not for people.
+// soundCommand is how the mutants of earlier releases reach [answerUnmutated].
 func soundCommand(s Streams) *cobra.Command {
 	return &cobra.Command{
 		Use:    "sound",
-		Short:  "Answer whether scenarios show nothing wrong",
+		Short:  "Run scenarios on behalf of a mutant",
 		Hidden: true,
 		Args:   cobra.NoArgs,
-		RunE: func(*cobra.Command, []string) error {
-			questions := bufio.NewScanner(s.In)
-			questions.Buffer(nil, mostQuestion)
-			for questions.Scan() {
-				var q soundQuestion
-				var a soundAnswer
-				err := json.Unmarshal(questions.Bytes(), &q)
-				switch {
-				case err != nil:
-				case q.Steps > 0:
-					var file scenarios.File
-					if file, err = scenarios.Parse("scenario", []byte(q.Scenario)); err == nil {
-						a.Steps = file.Steps(q.Seed, scenarios.Options{}, q.Steps)
-					}
-				case q.Effects > 0:
-					var file scenarios.File
-					if file, err = scenarios.Parse("scenario", []byte(q.Scenario)); err == nil {
-						a.Effects = file.Effects(q.Seed, scenarios.Options{}, q.Effects)
-					}
-				default:
-					a.Sound, err = shrink.Sound([]byte(q.Scenario), q.Seed)
-				}
-				if err != nil {
-					a.Error = err.Error()
-				}
-				if err := s.PrintJSON(a); err != nil {
-					return err
-				}
-			}
-			return questions.Err()
-		},
+		RunE:   func(*cobra.Command, []string) error { return worker.Answer(s.In, s.Out, answerUnmutated) },
 	}
+}
+
+// answerUnmutated reports errors in the answer, so that the worker stays alive.
+func answerUnmutated(q soundQuestion) (soundAnswer, error) {
+	var a soundAnswer
+	file, err := scenarios.Parse("scenario", []byte(q.Scenario))
+	switch {
+	case err != nil:
+	case q.Steps > 0:
+		a.Steps = file.Steps(q.Seed, scenarios.Options{}, q.Steps)
+	case q.Effects > 0:
+		a.Effects = file.Effects(q.Seed, scenarios.Options{}, q.Effects)
+	default:
+		a.Sound, err = shrink.Sound(file.Source, q.Seed)
+	}
+	if err != nil {
+		a.Error = err.Error()
+	}
+	return a, nil
 }
 
 // askSound returns how to ask the raftsim without the fault whether a scenario shows nothing wrong, nil where this is it or none is known, and what
@@ -95,46 +80,26 @@ func askSound() (ask func([]byte, uint64) (bool, error), end func(), err error) 
 	}, end, nil
 }
 
-// soundProcess starts the raftsim without the fault and returns how to put questions to it, nil where this is it or none is known, and what ends it.
+// soundProcess returns functions that call and stop the unmutated raftsim. Put is nil unless this is a mutant.
 func soundProcess() (put func(soundQuestion) (soundAnswer, error), end func(), err error) {
 	path := os.Getenv(unmutatedVariable)
 	if Mutated == "" || path == "" {
 		return nil, func() {}, nil
 	}
-	cmd := exec.Command(path, "sound")
-	cmd.Stderr = os.Stderr
-	in, err := cmd.StdinPipe()
-	if err != nil {
-		return nil, nil, err
+	if _, err := exec.LookPath(path); err != nil {
+		return nil, nil, fmt.Errorf("cannot start the unmutated raftsim: %w", err)
 	}
-	out, err := cmd.StdoutPipe()
-	if err != nil {
-		return nil, nil, err
-	}
-	if err := cmd.Start(); err != nil {
-		return nil, nil, fmt.Errorf("the raftsim without the fault cannot be asked: %w", err)
-	}
-	questions, answers := json.NewEncoder(in), json.NewDecoder(out)
-	put = func(q soundQuestion) (soundAnswer, error) {
-		var a soundAnswer
-		err := questions.Encode(q)
-		if err == nil {
-			err = answers.Decode(&a)
-		}
+	client := unmutatedRole.Client(func() *exec.Cmd { return exec.Command(path) })
+	return func(q soundQuestion) (soundAnswer, error) {
+		a, err := client.Call(q)
 		if err == nil && a.Error != "" {
 			err = errors.New(a.Error)
 		}
 		if err != nil {
-			return a, fmt.Errorf("the raftsim without the fault, %s, does not answer: %w", path, err)
+			return a, fmt.Errorf("the unmutated raftsim, %s, failed: %w", path, err)
 		}
 		return a, nil
-	}
-	end = func() {
-		in.Close()
-		_, _ = io.Copy(io.Discard, out)
-		_ = cmd.Wait()
-	}
-	return put, end, nil
+	}, client.Close, nil
 }
 
 var ofMutant = regexp.MustCompile(`(?m)^mutant:.*$`)

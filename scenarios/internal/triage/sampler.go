@@ -33,14 +33,17 @@ type Sampler struct {
 	seen map[Cause]bool
 }
 
-// Verify repeats the run with the given index if it belongs to the sample. If the runs differ, it turns r into a
-// violation of [judge.Determinism]. It is safe for concurrent use.
+// Verify calls [Sampler.Repeat] if the run with the given index belongs to the sample. It is safe for concurrent use.
 func (s *Sampler) Verify(ctx context.Context, index uint64, f scenarios.File, r *scenarios.Result) {
+	if s.firstOfCause(r) || index%sampleInterval == 1 {
+		s.Repeat(ctx, f, r)
+	}
+}
+
+// Repeat executes a run again. If the two runs differ, it turns r into a violation of [judge.Determinism].
+func (s *Sampler) Repeat(ctx context.Context, f scenarios.File, r *scenarios.Result) {
 	// A hang or a dead worker leaves no fingerprint to compare.
 	if r.Fatal || r.Verdict == scenarios.Error || ctx.Err() != nil {
-		return
-	}
-	if !s.firstOfCause(r) && index%sampleInterval != 1 {
 		return
 	}
 	second := f.Run(r.Seed, s.Options)
