@@ -11,7 +11,8 @@ import (
 )
 
 // tally is for what measures how well go test is guided; see the benchmark of package seen.
-var tally = flag.String("tally", "", "write the abstract states that go test -fuzz reaches into files in this folder")
+var tally = flag.String("tally", "",
+	"write the abstract states that go test -fuzz reaches into files in this directory")
 
 func TestMain(m *testing.M) {
 	collector.Seldom()

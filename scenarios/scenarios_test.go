@@ -9,46 +9,44 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/scenarios"
+	"raftsim/scenarios/internal/triage"
 	"raftsim/scenarios/script"
 )
 
 var (
-	oneSeed   = flag.String("seed", "", "play the scenarios with this seed only, such as 173")
-	someSeeds = flag.String("seeds", "", "play the scenarios with these seeds, such as 1..500 or 3,9, instead of their own")
-	most      = flag.Uint64("most", 0, "play each scenario with its first so many seeds, and then only until every state of sometimes was reached")
+	knownFile = flag.String("known", "", "count the failures listed in this `file` without failing")
+	oneSeed   = flag.String("seed", "", "run the scenarios with this seed only, such as 173")
+	someSeeds = flag.String("seeds", "", "run the scenarios with these seeds, such as 1..500 or 3,9, instead of their own")
+	most      = flag.Uint64("most", 0,
+		"run each scenario's first n seeds, then more until all sometimes states are reached")
 )
 
 // shortSeeds is how many of its seeds a scenario is played with under -short.
 const shortSeeds = 10
-
-// mostReported is how many failing seeds of a scenario get a report of their own.
-const mostReported = 5
 
 // Every shipped scenario holds what it promises, with each of its seeds.
 func TestScenarios(t *testing.T) {
 	files, err := scenarios.Shipped()
 	require.NoError(t, err)
 	require.NotEmpty(t, files)
+	known, err := triage.LoadTestKnown(*knownFile)
+	require.NoError(t, err)
 	for _, f := range files {
 		t.Run(f.Short(), func(t *testing.T) {
-			var failing []scenarios.Result
-			see := func(r scenarios.Result) {
-				if r.Verdict != scenarios.Pass {
-					failing = append(failing, r)
-				}
-			}
+			batch := triage.NewBatch(scenarios.Options{}, known)
 			job := scenarios.Job{File: f, Seeds: seeds(t, f)}
-			summary := scenarios.Sweep(t.Context(), []scenarios.Job{job}, scenarios.SweepOptions{}, see)
+			summary := batch.Sweep(t.Context(), job)
 			require.NotZero(t, summary.Runs)
 			if *most > 0 && *oneSeed+*someSeeds == "" {
-				summary.Unreached = goOn(f, summary.Reached[f.Path], see)
+				summary.Unreached = goOn(f, summary.Reached[f.Path], batch.Add)
 			}
-			for i := range failing[:min(len(failing), mostReported)] {
-				t.Run(fmt.Sprintf("seed=%d", failing[i].Seed), func(t *testing.T) { report(t, f, &failing[i]) })
-			}
-			if more := len(failing) - mostReported; more > 0 {
-				t.Errorf("%d more seeds fail, of %d", more, summary.Runs)
-			}
+			batch.Report(t.Logf, func(r *scenarios.Result, text string) {
+				t.Fail() // even if -run filters out the subtest
+				t.Run(fmt.Sprintf("seed=%d", r.Seed), func(t *testing.T) {
+					report(t, f, r)
+					t.Log(text)
+				})
+			})
 			for _, u := range summary.Unreached {
 				t.Errorf("%s: no seed reached the state %s", u.File.Path, u.State)
 			}

@@ -38,7 +38,7 @@ func Schedule(kind string, schedule []byte) (File, error) {
 			return File{Path: kind + ":" + hex.EncodeToString(schedule), Scenario: s.scenario(schedule), generated: true}, nil
 		}
 	}
-	return File{}, fmt.Errorf("there is no kind of schedule %q", kind)
+	return File{}, fmt.Errorf("unknown kind of schedule %q", kind)
 }
 
 // loadSchedule is Load for a name that says a schedule; ok is false for any other.
@@ -49,7 +49,7 @@ func loadSchedule(name string) (f File, ok bool, err error) {
 	}
 	schedule, err := hex.DecodeString(text)
 	if err != nil {
-		return File{}, true, fmt.Errorf("%s: want the bytes of a schedule, two hexadecimal digits each", name)
+		return File{}, true, fmt.Errorf("%s: want a schedule in hexadecimal, two digits per byte", name)
 	}
 	f, err = Schedule(kind, schedule)
 	return f, true, err
@@ -70,11 +70,12 @@ func parseCorpus(name string, source []byte) (File, error) {
 		text, closed := strings.CutSuffix(text, ")")
 		schedule, err := strconv.Unquote(text)
 		if !isBytes || !closed || err != nil {
-			return File{}, fmt.Errorf("%s: this input of go test is no []byte, as those of %s are", name, target)
+			return File{}, fmt.Errorf("%s: a corpus entry of %s must be a single []byte", name, target)
 		}
 		f, err := Schedule(s.name, []byte(schedule))
 		f.Path = name
 		return f, err
 	}
-	return File{}, fmt.Errorf("%s: this is an input of the Go fuzz test %s, and scenarios are made of those of FuzzTimeouts and FuzzFaults: the folder says whose it is", name, target)
+	return File{}, fmt.Errorf(
+		"%s: corpus entry of %s; only entries in a FuzzTimeouts or FuzzFaults directory are scenarios", name, target)
 }

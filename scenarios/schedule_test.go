@@ -46,7 +46,7 @@ func TestASchedulesNameAndItsFileMeanTheSame(t *testing.T) {
 
 func TestWhatIsNoScheduleIsRefused(t *testing.T) {
 	for name, why := range map[string]string{
-		"fuzz-timeouts:0g":  "want the bytes of a schedule, two hexadecimal digits each",
+		"fuzz-timeouts:0g":  "want a schedule in hexadecimal, two digits per byte",
 		"fuzz-faults:123":   "want the bytes of a schedule",
 		"fuzz-elsewhere:12": "no such file",
 	} {
@@ -54,7 +54,7 @@ func TestWhatIsNoScheduleIsRefused(t *testing.T) {
 		require.ErrorContains(t, err, why)
 	}
 	_, err := scenarios.Schedule("fuzz", nil)
-	require.ErrorContains(t, err, `there is no kind of schedule "fuzz"`)
+	require.ErrorContains(t, err, `unknown kind of schedule "fuzz"`)
 	for text, why := range map[string]string{
 		"FuzzTimeouts/a go test fuzz v1\nstring(\"x\")\n":            "is no []byte, as those of FuzzTimeouts are",
 		"FuzzTimeouts/b go test fuzz v1\n[]byte(\"x\n":               "is no []byte",

@@ -3,6 +3,7 @@ package main
 import (
 	"errors"
 
+	"raftsim/internal/clihelp"
 	"raftsim/raft/server/client"
 )
 
@@ -37,7 +38,7 @@ func codeOf(err error) int {
 		return exitDone
 	case errors.As(err, &e):
 		return int(e)
-	case errors.As(err, &usage):
+	case errors.As(err, &usage), errors.As(err, new(clihelp.UsageError)):
 		return exitUsage
 	case errors.As(err, &unknown):
 		return exitUnknown

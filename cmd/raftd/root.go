@@ -6,6 +6,8 @@ import (
 	"runtime/debug"
 
 	"github.com/spf13/cobra"
+
+	"raftsim/internal/clihelp"
 )
 
 // execute runs one command line and returns the exit code.
@@ -51,7 +53,7 @@ another value, a node that is not well), 4 it is not known whether it was done.`
 		statusCommand(s), memberCommand(s), transferCommand(s), snapshotCommand(s), healthCommand(s), recoverCommand(s), certsCommand(s))
 	root.SetOut(s.out)
 	root.SetErr(s.err)
-	describeCommands(root, s)
+	clihelp.Install(root, exit(exitUsage))
 	return root
 }
 

@@ -8,6 +8,8 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+
+	"raftsim/internal/clihelp"
 )
 
 // prefix begins the names of the environment variables that are settings.
@@ -64,7 +66,7 @@ func wrong(f *pflag.Flag, err error) error {
 	if errors.As(err, &value) {
 		err = errors.Unwrap(value)
 	}
-	return explain(f, err)
+	return clihelp.InvalidValue(f, err)
 }
 
 // allSettings are the names that a file may hold: those of all commands, so that one file does for nodes and clients.

@@ -36,6 +36,7 @@ func TestBenchInterrupted(t *testing.T) {
 	ctx, interrupt := context.WithCancel(t.Context())
 	interrupt()
 	var out, err bytes.Buffer
-	require.Equal(t, 4, commands.Execute(ctx, []string{"bench", "idle-3", "load-3"}, commands.Streams{Extension: extension(), Out: &out, Err: &err}))
+	require.Equal(t, 4, commands.Execute(ctx, []string{"bench", "idle-3", "load-3"},
+		commands.Streams{Extension: extension(), Out: &out, Err: &err}))
 	require.Equal(t, "interrupted after 0 of 2 workloads\n", err.String())
 }

@@ -145,7 +145,8 @@ func playAll(
 }
 
 // concludeExec says what failed and how to have it again, and passes on the exit code.
-func concludeExec(s commands.Streams, c *exec.Command, args []string, shown *played, runs []*played, seeds uint64) error {
+func concludeExec(s commands.Streams, c *exec.Command, args []string, shown *played, runs []*played,
+	seeds uint64) error {
 	if err := shown.outcome.Keep(); err != nil {
 		return err
 	}

@@ -33,26 +33,23 @@ func liveCommand(s commands.Streams) *cobra.Command {
 	var f liveFlags
 	cmd := &cobra.Command{
 		Use:   "live FILE",
-		Short: "Play a scenario with real nodes: processes or containers",
-		Long: `Play a scenario with real nodes: processes of raftd on this machine, or containers with
---compose.
+		Short: "Run a scenario against real raftd processes or containers",
+		Long: `Run a scenario against real nodes: raftd processes on this machine, or containers with --compose.
 
-A second of the scenario takes a second. Crashes, pauses, timeouts and changes of members are
-real. What the nodes send each other goes through raftsim, which delays, loses, repeats and cuts
-messages as the file says. What cannot be done to real nodes, such as a wrong clock or a failing
-disk, is refused before anything starts.
+The scenario runs in real time, with real crashes, pauses, timeouts and membership changes. Messages
+between nodes pass through raftsim, which delays, drops, duplicates and partitions them. A scenario
+with faults that cannot be injected into real nodes, such as clock or disk faults, is rejected.
 
-What the clients saw is checked, and so is every invariant but refinement, after every event.
+raftsim checks the client history, and every invariant except refinement after every event.
 
-No two runs are alike: the seed decides what the network and the clients do, and not when a
-machine gets to its work. A run that was too slow on a busy machine is inconclusive; --slow 3
-gives everything three times as long. Without --seed and --seeds the file's first seed is
-played.
+Runs are not reproducible: the seed controls the network and the clients, but not the operating
+system's scheduler. A run that misses a deadline on a busy machine is inconclusive; --slow 3 triples
+all durations. By default, only the scenario's first seed is run.
 
-raftd is looked for beside raftsim, then built if this is a checkout, then looked for in PATH. A
-run that fails leaves the nodes' logs, all that happened in order, and what the clients saw in a
-folder; --keep names that folder, and keeps those of every run. Containers need the image that
-make image builds, and Docker with docker-compose or docker compose.`,
+raftsim uses the raftd next to its own executable, or builds one in a checkout, or else searches
+PATH. A failing run leaves the node logs, the event log and the client history in a directory; --keep
+names that directory and keeps passing runs too. --compose needs Docker Compose and the image that
+"make image" builds.`,
 		Example: `  raftsim live leader-failure
   raftsim live my.yaml --seeds 1..5 --keep out
   raftsim live late-joiner --compose`,
@@ -66,18 +63,19 @@ make image builds, and Docker with docker-compose or docker compose.`,
 		RunE:              func(cmd *cobra.Command, args []string) error { return playLive(cmd.Context(), s, args[0], f) },
 	}
 	f.seeds.Add(cmd)
-	cmd.Flags().Lookup("seeds").Usage = "several seeds: 1..5, or 3,9 (default: the first of the file's)"
-	cmd.Flags().BoolVar(&f.compose, "compose", false, "have the nodes be containers")
-	commands.AddOptional(cmd, &f.slow, "slow", "n", commands.ReadCount(mostSlow), "stretch all times n-fold, for a machine that is slow or busy")
-	commands.AddFile(cmd, &f.raftd, "raftd", "the program of a node")
-	f.keep.Kind, f.keep.Read = "folder", func(text string) (string, error) {
+	cmd.Flags().Lookup("seeds").Usage = "run these seeds, such as 1..5 or 3,9 (default: the scenario's first)"
+	cmd.Flags().BoolVar(&f.compose, "compose", false, "run the nodes in containers")
+	commands.AddOptional(cmd, &f.slow, "slow", "n", commands.ReadCount(mostSlow),
+		"multiply all durations by n, for a slow or busy machine")
+	commands.AddFile(cmd, &f.raftd, "raftd", "path of the raftd executable")
+	f.keep.Kind, f.keep.Read = "dir", func(text string) (string, error) {
 		if text == "" {
-			return "", errors.New("want the name of a folder")
+			return "", errors.New("want a directory name")
 		}
 		return text, nil
 	}
-	cmd.Flags().Var(&f.keep, "keep", "keep the nodes' data and logs of every run in this folder")
-	cmd.Flags().BoolVar(&f.json, "json", false, "print one JSON object a run, and no table")
+	cmd.Flags().Var(&f.keep, "keep", "keep the nodes' data and logs of every run in this directory")
+	cmd.Flags().BoolVar(&f.json, "json", false, "print one JSON object per run instead of the table")
 	return cmd
 }
 
@@ -86,11 +84,11 @@ const mostSlow = 1000
 
 func playLive(ctx context.Context, s commands.Streams, path string, f liveFlags) error {
 	if f.compose && f.raftd.Given {
-		return errors.New("--raftd is for processes; containers have the raftd of their image: give one of --compose and --raftd")
+		return errors.New("--raftd cannot be combined with --compose: containers use the raftd in their image")
 	}
 	if f.raftd.Given {
 		if _, err := exec.LookPath(f.raftd.Value); err != nil {
-			return fmt.Errorf("--raftd %s: there is no such program", commands.Quoted(f.raftd.Value))
+			return fmt.Errorf("--raftd %s: no such program", commands.Quoted(f.raftd.Value))
 		}
 	}
 	file, err := commands.LoadOne(s, path)
@@ -131,7 +129,7 @@ func playLive(ctx context.Context, s commands.Streams, path string, f liveFlags)
 	interrupted := false
 	for seed := range seeds.All() {
 		o.Dir = filepath.Join(dir, fmt.Sprintf("seed-%d", seed))
-		played := s.Busy(fmt.Sprintf("playing %s with real nodes, seed %d", file.Scenario.Name, seed))
+		played := s.Busy(fmt.Sprintf("running %s with real nodes, seed %d", file.Scenario.Name, seed))
 		r, err := live.Play(ctx, file, seed, o)
 		played()
 		if interrupted = ctx.Err() != nil && (err != nil || r.Interrupted); interrupted {
@@ -139,7 +137,7 @@ func playLive(ctx context.Context, s commands.Streams, path string, f liveFlags)
 		}
 		if err != nil {
 			kept = true
-			return fmt.Errorf("%w\n  what there is to be seen of it: %s", err, o.Dir)
+			return fmt.Errorf("%w\n  logs and events: %s", err, o.Dir)
 		}
 		verdicts[r.Verdict]++
 		t.Add(&r.Result)
@@ -163,7 +161,7 @@ func playLive(ctx context.Context, s commands.Streams, path string, f liveFlags)
 		t.Print(s)
 	}
 	t.PrintUntold(s)
-	s.Sayf("not judged of real nodes: %s\n", strings.Join(live.Unwatched(), ", "))
+	s.Sayf("not checked with real nodes: %s\n", strings.Join(live.Unwatched(), ", "))
 	code := commands.CodeFor(verdicts)
 	if interrupted {
 		s.Sayf("interrupted after %d of %s\n", done, commands.Count(seeds.Len(), "run"))
@@ -180,7 +178,7 @@ func (f *liveFlags) folder() (string, error) {
 		return os.MkdirTemp("", "raftsim-live-")
 	}
 	if names, err := os.ReadDir(f.keep.Value); err == nil && len(names) > 0 {
-		return "", fmt.Errorf("--keep %s: there is something in that folder; give a new one", commands.Quoted(f.keep.Value))
+		return "", fmt.Errorf("--keep %s: directory is not empty", commands.Quoted(f.keep.Value))
 	}
 	return f.keep.Value, os.MkdirAll(f.keep.Value, 0o777)
 }
@@ -199,7 +197,7 @@ func (f *liveFlags) again(r *scenarios.Result) string {
 
 // sayRefused prints why a scenario cannot be played with real nodes.
 func sayRefused(s commands.Streams, file scenarios.File, err error) error {
-	s.Sayf("%v\n%s: %s cannot be played with real nodes; raftsim run plays it\n", err, s.Called(), file.Path)
+	s.Sayf("%v\n%s: %s cannot run with real nodes; use raftsim run to simulate it\n", err, s.Called(), file.Path)
 	return commands.Exit(commands.ExitUsage)
 }
 

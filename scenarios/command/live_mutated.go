@@ -14,6 +14,6 @@ import (
 // nodes want of it would take longer to build than all the rest.
 func liveCommand(commands.Streams) *cobra.Command {
 	return &cobra.Command{Use: "live FILE", Hidden: true, RunE: func(*cobra.Command, []string) error {
-		return errors.New("a raftsim with a deliberate fault has no real nodes: the fault is in its own core")
+		return errors.New("a mutant cannot run real nodes; use an unmutated raftsim")
 	}}
 }

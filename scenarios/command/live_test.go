@@ -58,7 +58,7 @@ func TestLive(t *testing.T) {
 	require.Empty(t, all[0].Fingerprint)
 	require.NotZero(t, all[0].Commits)
 	require.Equal(t, "raftsim live gentle.yaml --seed 5 --slow 4", all[0].Replay)
-	require.Contains(t, got.err, "not judged of real nodes: refinement")
+	require.Contains(t, got.err, "not checked with real nodes: refinement")
 	for _, name := range []string{"n1.log", "n2.log", "n3.log", "trace.txt", "history.jsonl", "n1/node.json"} {
 		text, err := os.ReadFile(filepath.Join("kept/seed-5", name))
 		require.NoError(t, err)
@@ -80,7 +80,8 @@ func TestLiveFails(t *testing.T) {
 	require.Contains(t, got.out, "gentle        1     1          0             0      0            1s")
 
 	got = raftsim(t, "live", "bad.yaml", "--raftd", raftd, "--slow", "4")
-	require.Contains(t, []int{commands.ExitViolation, commands.ExitInconclusive}, got.code, "inconclusive where the machine is busy: %s", got.err)
+	require.Contains(t, []int{commands.ExitViolation, commands.ExitInconclusive}, got.code,
+		"inconclusive where the machine is busy: %s", got.err)
 	require.Contains(t, got.err, "counts: ")
 	require.Contains(t, got.err, "  again: raftsim live bad.yaml --seed 5 --slow 4\n")
 	logs, err := filepath.Glob(filepath.Join(os.Getenv("TMPDIR"), "raftsim-live-*", "seed-5", "n1.log"))
@@ -120,8 +121,8 @@ func TestSignalEndsLive(t *testing.T) {
 func TestLiveRefuses(t *testing.T) {
 	inFolder(t, map[string]string{"bad.yaml": "name: bad\n"})
 	for file, says := range map[string]string{
-		"rotten-log":         "scenarios/rotten-log.yaml:32:5: disk: bits do not rot on a real disk on demand\n",
-		"lease-beyond-bound": "raftsim: scenarios/lease-beyond-bound.yaml cannot be played with real nodes; raftsim run plays it\n",
+		"rotten-log":         "scenarios/rotten-log.yaml:32:5: disk: raftsim cannot corrupt a real disk\n",
+		"lease-beyond-bound": "raftsim: scenarios/lease-beyond-bound.yaml cannot run with real nodes; use raftsim run to simulate it\n",
 		"bad.yaml":           "bad.yaml:1:1: duration is missing\n",
 	} {
 		got := raftsim(t, "live", file, "--keep", "kept")

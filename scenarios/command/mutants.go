@@ -45,35 +45,33 @@ const (
 var worldsWords = []string{"all", "shipped", "drawn"}
 
 func mutantsCommand(s commands.Streams) *cobra.Command {
-	f := mutantsFlags{hunts: commands.Optional[int]{Value: usualHunts}, seeds: commands.Optional[int]{Value: usualSeeds}, drawn: commands.Optional[int]{Value: usualDrawn}}
+	f := mutantsFlags{hunts: commands.Optional[int]{Value: usualHunts}, seeds: commands.Optional[int]{Value: usualSeeds},
+		drawn: commands.Optional[int]{Value: usualDrawn}}
 	cmd := &cobra.Command{
 		Use:   "mutants [NAME…]",
-		Short: "Hunt deliberately broken cores, to see that the checks find them",
-		Long: `Build raftsim around cores with one deliberate fault each, and hunt every one with the
-chaos-5 world and the shipped scenarios, and then with worlds that are drawn like those of
-raftsim fuzz, until a run is a violation. Each hunt has seeds of its own: 30 for the shipped
-scenarios and 2,000 to draw worlds from. Without a name: every mutant there is.
---list says what each of them breaks, and hunts nothing.
+		Short: "Mutation-test the checks with deliberately broken Raft cores",
+		Long: `Build raftsim with one deliberate bug at a time (a mutant), and verify that the checks catch it.
 
-The table says which property was violated, and after how many seeds. Its last column is of
-one more hunt, with that check switched off: which other check saw the mutant then, and
-after how many seeds, or that it was missed. A mutant that survives is a hole in the checks,
-or no fault at all: the exit code is then 1.
+Each trial runs chaos-5 and the built-in scenarios with 30 seeds, then generated scenarios with 2,000
+seeds, and stops at the first violation. Trials use disjoint seeds. Without names, all mutants are
+tested.
 
---shrink turns the first catch of every mutant into a minimal scenario, sees that it fails
-three times the same and not with the shipped core, and adds what it has and took.
+The table shows which check caught each mutant, and after how many seeds. The last column is one more
+trial with that check disabled. A surviving mutant is either a gap in the checks or harmless; the
+exit code is then 1.
 
---auto breaks the core by rule instead, in every place by one small change: a condition turned
-round, a bound moved by one, a statement left out, two swapped. It prints a score for each
-file and the changes that survived. Arguments are packages then, such as raft/wal. It takes
-hours; --sample 100 hunts a hundred changes of each package, --shard 3/50 every fiftieth, and
---resume keeps results in a file and goes on after them.
+--shrink reduces each mutant's first failure to a minimal scenario, and verifies that it fails the
+same way three times and passes on the unmutated core.
 
-What is built is kept in the user's cache folder. It needs Go and raftsim's sources.`,
+--auto generates the mutants instead: it negates conditions, moves bounds by one, and deletes or swaps
+statements. The arguments are then packages, such as raft/wal. It prints a score per file and the
+survivors. A full run takes hours; see --sample, --shard and --resume.
+
+This command needs Go and raftsim's source. Builds are kept in the user's cache directory.`,
 		Example: `  raftsim mutants --list
   raftsim mutants
   raftsim mutants quorum-third figure-8 --hunts 3
-  raftsim mutants --dir my-faults --json
+  raftsim mutants --dir my-mutants --json
   raftsim mutants --hunts 1 --shrink minimal
   raftsim mutants --auto raft/wal --sample 100 --resume wal.jsonl
   raftsim run leader-failure --mutant quorum-third`,
@@ -91,19 +89,23 @@ What is built is kept in the user's cache folder. It needs Go and raftsim's sour
 			return huntMutants(cmd.Context(), s, args, f)
 		},
 	}
-	cmd.Flags().BoolVar(&f.list, "list", false, "print the name of each mutant and what it breaks, and hunt nothing")
-	cmd.Flags().BoolVar(&f.json, "json", false, "print one JSON object a mutant, and no table")
-	commands.AddOptional(cmd, &f.hunts, "hunts", "n", commands.ReadCount(mostHunts), "how many times each is hunted, with seeds of its own (default: 10)")
-	commands.AddOptional(cmd, &f.seeds, "most-seeds", "n", commands.ReadCount(mutants.SeedsPerHunt), "how many seeds a hunt tries with shipped scenarios (default: 30)")
-	commands.AddOptional(cmd, &f.drawn, "most-drawn", "n", commands.ReadCount(mostDrawn), "how many seeds a hunt draws worlds from (default: 2000)")
-	cmd.Flags().StringVar(&f.worlds, "worlds", worldsWords[0], "what to hunt with: "+strings.Join(worldsWords, ", "))
+	cmd.Flags().BoolVar(&f.list, "list", false, "list the mutants and their bugs without testing them")
+	cmd.Flags().BoolVar(&f.json, "json", false, "print one JSON object per mutant instead of the table")
+	commands.AddOptional(cmd, &f.hunts, "hunts", "n", commands.ReadCount(mostHunts),
+		"number of trials per mutant (default: 10)")
+	commands.AddOptional(cmd, &f.seeds, "most-seeds", "n", commands.ReadCount(mutants.SeedsPerHunt),
+		"seeds per trial for built-in scenarios (default: 30)")
+	commands.AddOptional(cmd, &f.drawn, "most-drawn", "n", commands.ReadCount(mostDrawn),
+		"seeds per trial for generated scenarios (default: 2000)")
+	cmd.Flags().StringVar(&f.worlds, "worlds", worldsWords[0],
+		"scenarios to use: all, shipped (built-in) or drawn (generated)")
 	_ = cmd.RegisterFlagCompletionFunc("worlds", cobra.FixedCompletions(worldsWords, cobra.ShellCompDirectiveNoFileComp))
-	cmd.Flags().StringVar(&f.dir, "dir", "", "hunt the mutants in this `folder` instead of those that ship")
+	cmd.Flags().StringVar(&f.dir, "dir", "", "test the mutants in this `directory` instead of the built-in ones")
 	_ = cmd.MarkFlagDirname("dir")
 	cmd.Flags().BoolVar(&f.markdown, "markdown", false, "print the table in Markdown")
-	cmd.Flags().StringVar(&f.minimal, "shrink", "", "shrink the first catch of each into this `folder`")
+	cmd.Flags().StringVar(&f.minimal, "shrink", "", "write a minimal scenario for each mutant to this `directory`")
 	_ = cmd.MarkFlagDirname("shrink")
-	cmd.Flags().BoolVar(&f.alone, "alone", false, "check nothing but the invariant that the mutant is for, where it is for one")
+	cmd.Flags().BoolVar(&f.alone, "alone", false, "check only the invariant that the mutant targets, if it names one")
 	f.auto.add(cmd)
 	return cmd
 }
@@ -111,13 +113,13 @@ What is built is kept in the user's cache folder. It needs Go and raftsim's sour
 // fit says what keeps any hunt from beginning.
 func (f *mutantsFlags) fit() error {
 	if commands.Mutated != "" {
-		return fmt.Errorf("this raftsim has the fault %s in it: mutants are hunted with one without", commands.Mutated)
+		return fmt.Errorf("this raftsim was built with mutant %s; use an unmutated one", commands.Mutated)
 	}
 	if f.json && f.markdown {
-		return errors.New("--json prints objects and no table; give one of it and --markdown")
+		return errors.New("--json cannot be combined with --markdown")
 	}
 	if !slices.Contains(worldsWords, f.worlds) {
-		return fmt.Errorf("--worlds %s: there are %s", f.worlds, strings.Join(worldsWords, ", "))
+		return fmt.Errorf("--worlds %s: want one of %s", f.worlds, strings.Join(worldsWords, ", "))
 	}
 	return nil
 }
@@ -127,7 +129,7 @@ func huntMutants(ctx context.Context, s commands.Streams, names []string, f muta
 		return err
 	}
 	if f.alone && f.worlds == "drawn" {
-		return errors.New("--alone is for shipped scenarios; it does not go with --worlds drawn")
+		return errors.New("--alone needs the built-in scenarios and cannot be combined with --worlds drawn")
 	}
 	c, err := mutants.Open(".")
 	if err != nil {
@@ -160,7 +162,7 @@ func huntMutants(ctx context.Context, s commands.Streams, names []string, f muta
 		}
 		if score.Errors > 0 {
 			p.Aside(func() {
-				s.Sayf("%s: %s of it told nothing, but showed a fault of the testbed\n", m.Name, commands.Count(score.Errors, "run"))
+				s.Sayf("%s: %s ended with an error in raftsim itself\n", m.Name, commands.Count(score.Errors, "run"))
 			})
 		}
 		p.scores = append(p.scores, score)
@@ -173,7 +175,7 @@ func huntMutants(ctx context.Context, s commands.Streams, names []string, f muta
 	}
 	p.Stop()
 	if ctx.Err() != nil {
-		s.Sayf("interrupted after %d of %d mutants\n", len(p.scores), len(all))
+		s.ForReport(f.json).Sayf("interrupted after %d of %d mutants\n", len(p.scores), len(all))
 	}
 	return p.conclude(len(all))
 }
@@ -226,7 +228,7 @@ func named(all []*mutants.Mutant, names []string, dir string) ([]*mutants.Mutant
 	for _, name := range names {
 		i := slices.IndexFunc(all, func(m *mutants.Mutant) bool { return m.Name == name })
 		if i < 0 {
-			return nil, fmt.Errorf("there is no mutant %q in %s", name, dir)
+			return nil, fmt.Errorf("unknown mutant %q in %s", name, dir)
 		}
 		picked = append(picked, all[i])
 	}
@@ -280,7 +282,7 @@ func (p *hunt) hunter(c *mutants.Checkout, m *mutants.Mutant) (*mutants.Hunter, 
 		})
 		for _, replay := range caught.Alarms {
 			p.Aside(func() {
-				p.s.Sayf("this does not count as a catch, since the Raft without the fault fails as well; see why: %s\n", replay)
+				p.s.Sayf("not counted, because the unmutated Raft fails too: %s\n", replay)
 			})
 		}
 	}
@@ -289,7 +291,7 @@ func (p *hunt) hunter(c *mutants.Checkout, m *mutants.Mutant) (*mutants.Hunter, 
 
 // text says how far the hunts are.
 func (p *hunt) text() string {
-	return fmt.Sprintf("%s: %d of %d hunts, %d missed (a mutant is built first, which may take a minute)", p.mutant, p.done, p.total, p.missed)
+	return fmt.Sprintf("%s: %d of %d trials, %d missed (building may take a minute)", p.mutant, p.done, p.total, p.missed)
 }
 
 // mostReplays is for how many mutants the command is printed that shows what was seen.
@@ -298,12 +300,12 @@ const mostReplays = 10
 // sayReplays prints how to look at the first catch of each.
 func (p *hunt) sayReplays() {
 	if len(p.scores) > mostReplays {
-		p.s.Sayf("--json prints for each the command that replays its first catch\n")
+		p.s.Sayf("--json includes the command that replays each mutant's first failure\n")
 		return
 	}
 	for k := range p.scores {
 		if r := &p.scores[k]; r.Replay != "" {
-			p.s.Sayf("%s, first catch: %s\n", r.Mutant, r.Replay)
+			p.s.Sayf("%s, first failure: %s\n", r.Mutant, r.Replay)
 		}
 	}
 }
@@ -316,6 +318,7 @@ func (p *hunt) conclude(wanted int) error {
 			survivors = append(survivors, score.Mutant)
 		}
 	}
+	p.s = p.s.ForReport(p.f.json)
 	if !p.f.json && len(p.scores) > 0 {
 		printBoard(p.s.Out, p.scores, p.f.minimal != "", p.f.markdown)
 		p.sayReplays()
@@ -324,7 +327,7 @@ func (p *hunt) conclude(wanted int) error {
 		p.s.Sayf("survived: %s\n", strings.Join(survivors, ", "))
 	}
 	if len(p.broken) > 0 {
-		p.s.Sayf("not hunted: %s\n", strings.Join(p.broken, ", "))
+		p.s.Sayf("not tested: %s\n", strings.Join(p.broken, ", "))
 	}
 	switch {
 	case len(survivors) > 0:

@@ -39,12 +39,13 @@ const (
 )
 
 func (a *autoFlags) add(cmd *cobra.Command) {
-	cmd.Flags().BoolVar(&a.on, "auto", false, "break these packages of the core by rule, everywhere (default: all of it)")
-	commands.AddOptional(cmd, &a.sample, "sample", "n", commands.ReadCount(mostSample), "with --auto, hunt no more than so many changes of each package, drawn once for all")
-	commands.AddOptional(cmd, &a.shard, "shard", "k/n", fuzz.ParseShard, "with --auto, hunt this part of the changes, such as 3/50")
-	commands.AddFile(cmd, &a.resume, "resume", "with --auto, go on with this file of results; it is begun when it is not there")
-	commands.AddFile(cmd, &a.survivors, "survivors", "with --auto, write each survivor as a mutant into this folder, for --mutant")
-	a.survivors.Kind = "folder"
+	cmd.Flags().BoolVar(&a.on, "auto", false, "generate mutants for the given packages (default: the whole core)")
+	commands.AddOptional(cmd, &a.sample, "sample", "n", commands.ReadCount(mostSample),
+		"with --auto, test a fixed random sample of n mutants per package")
+	commands.AddOptional(cmd, &a.shard, "shard", "k/n", fuzz.ParseShard, "with --auto, test only this shard, such as 3/50")
+	commands.AddFile(cmd, &a.resume, "resume", "with --auto, continue this results file, or create it")
+	commands.AddFile(cmd, &a.survivors, "survivors", "with --auto, save the survivors in this directory, for --mutant")
+	a.survivors.Kind = "dir"
 }
 
 // fit refuses flags that say nothing with --auto, and those that say nothing without.
@@ -57,9 +58,9 @@ func (a *autoFlags) fit(cmd *cobra.Command, on bool) error {
 		switch {
 		case !cmd.Flags().Changed(name):
 		case on:
-			return fmt.Errorf("--%s does not go with --auto, which hunts every change once", name)
+			return fmt.Errorf("--%s cannot be combined with --auto", name)
 		default:
-			return fmt.Errorf("--%s goes with --auto", name)
+			return fmt.Errorf("--%s requires --auto", name)
 		}
 	}
 	return nil
@@ -206,14 +207,14 @@ func (h *changes) hunt(ctx context.Context) error {
 	}
 	h.Stop()
 	if ctx.Err() != nil {
-		h.s.Sayf("interrupted after %d of %d changes\n", h.done, h.total)
+		h.s.ForReport(h.f.json).Sayf("interrupted after %d of %d mutants\n", h.done, h.total)
 	}
 	return h.conclude(all, picked)
 }
 
 // text says how far the hunt is.
 func (h *changes) text() string {
-	return fmt.Sprintf("%d of %d changes, %d survived (all are built first, which may take a minute)", h.done, h.total, h.survived)
+	return fmt.Sprintf("%d of %d mutants, %d survived (building may take a minute)", h.done, h.total, h.survived)
 }
 
 // conclude prints the score and who survived, and picks the exit code.
@@ -244,6 +245,9 @@ func (h *changes) conclude(all []auto.Result, picked map[string]*auto.Change) er
 		return commands.Exit(commands.ExitViolation)
 	case h.done < h.total:
 		return commands.Exit(commands.ExitUnfinished)
+	case len(all) == 0:
+		h.s.Sayf("no mutant was selected\n")
+		return commands.Exit(commands.ExitNothingRan)
 	}
 	return nil
 }
@@ -252,11 +256,13 @@ func (h *changes) conclude(all []auto.Result, picked map[string]*auto.Change) er
 func printScores(s commands.Streams, all []auto.Result, markdown bool) {
 	files, sum := auto.Sum(all)
 	sum.File = "all"
-	rows := [][]commands.Cell{commands.PlainCells("file", "changes", "equivalent", "killed", "by tests alone", "survived", "never reached", "score")}
+	rows := [][]commands.Cell{commands.PlainCells("file", "changes", "equivalent", "killed", "by tests alone", "survived",
+		"never reached", "score")}
 	for _, f := range append(files, sum) {
 		permille := f.Permille()
-		rows = append(rows, commands.PlainCells(f.File, fmt.Sprint(f.Counted()+f.Equivalent), fmt.Sprint(f.Equivalent), fmt.Sprint(f.Killed),
-			fmt.Sprint(f.Tested), fmt.Sprint(f.Survived), fmt.Sprint(f.Unreached), fmt.Sprintf("%d.%d%%", permille/10, permille%10)))
+		rows = append(rows,
+			commands.PlainCells(f.File, fmt.Sprint(f.Counted()+f.Equivalent), fmt.Sprint(f.Equivalent), fmt.Sprint(f.Killed),
+				fmt.Sprint(f.Tested), fmt.Sprint(f.Survived), fmt.Sprint(f.Unreached), fmt.Sprintf("%d.%d%%", permille/10, permille%10)))
 	}
 	if !markdown {
 		commands.PrintCells(s, rows)

@@ -24,7 +24,7 @@ func listMutants(cmd *cobra.Command, s commands.Streams, names []string, f mutan
 	var idle error
 	cmd.Flags().Visit(func(flag *pflag.Flag) {
 		if idle == nil && !slices.Contains([]string{"list", "json", "dir"}, flag.Name) {
-			idle = fmt.Errorf("--%s does not go with --list, which hunts nothing", flag.Name)
+			idle = fmt.Errorf("--%s cannot be combined with --list", flag.Name)
 		}
 	})
 	if idle != nil {

@@ -39,19 +39,21 @@ func TestMutantsThatAreNone(t *testing.T) {
 	write("one", "--- raft/core.go\n-never there\n")
 	write("two", "--- raft/nothing.go\n-x\n")
 	for line, says := range map[string][]string{
-		"mutants quorum-fourth":      {`there is no mutant "quorum-fourth"; there are` + "\n  ack-before-fsync, ", " quorum-third,", "\nand any file whose name ends in .mutant"},
-		"mutants quorum-thrid":       {`there is no mutant "quorum-thrid": did you mean quorum-third?`},
-		"run --mutant quorum-fourth": {`there is no mutant "quorum-fourth"`},
+		"mutants quorum-fourth": {`unknown mutant "quorum-fourth"; there are` + "\n  ack-before-fsync, ",
+			" quorum-third,", "\nand any file whose name ends in .mutant"},
+		"mutants quorum-thrid":       {`unknown mutant "quorum-thrid": did you mean quorum-third?`},
+		"run --mutant quorum-fourth": {`unknown mutant "quorum-fourth"`},
 		"mutants --hunts 0":          {"--hunts 0: want a whole number from 1 to 1000"},
 		"mutants --most-seeds 1001":  {"--most-seeds 1001: want a whole number from 1 to 1000"},
-		"mutants --list --hunts 3":   {"--hunts does not go with --list, which hunts nothing"},
-		"mutants --list no-such-one": {`there is no mutant "no-such-one"`},
+		"mutants --list --hunts 3":   {"--hunts cannot be combined with --list"},
+		"mutants --list no-such-one": {`unknown mutant "no-such-one"`},
 		"mutants --dir nowhere":      {"nowhere: no such file"},
-		"mutants --json --markdown":  {"--json prints objects and no table; give one of it and --markdown"},
+		"mutants --json --markdown":  {"--json cannot be combined with --markdown"},
 		"run --without tidiness":     {"--without tidiness: unknown property; known are election-safety, "},
-		"mutants three --dir " + dir: {`there is no mutant "three" in ` + dir},
+		"mutants three --dir " + dir: {`unknown mutant "three" in ` + dir},
 		// All that no longer apply are told at once.
-		"mutants --dir " + dir: {"mutant one no longer applies: raft/core.go, by the edit at ", "mutant two no longer applies: raft/nothing.go"},
+		"mutants --dir " + dir: {"mutant one no longer applies: raft/core.go, edit at ",
+			"mutant two no longer applies: raft/nothing.go"},
 	} {
 		got := raftsim(t, strings.Fields(line)...)
 		require.Equal(t, 2, got.code, line)

@@ -60,7 +60,8 @@ func shrunk(r *mutants.Score) []string {
 	if r.Shrunk == nil {
 		return []string{"-", "-"}
 	}
-	return []string{commands.EntriesOf(r.Shrunk.Entries) + ", " + commands.Count(uint64(r.Shrunk.Nodes), "node"), fmt.Sprintf("%.1fs", r.Shrunk.CPU)}
+	return []string{commands.EntriesOf(r.Shrunk.Entries) + ", " + commands.Count(uint64(r.Shrunk.Nodes), "node"),
+		fmt.Sprintf("%.1fs", r.Shrunk.CPU)}
 }
 
 // firers names the properties that were violated, that of most hunts first.

@@ -62,7 +62,8 @@ func TestAHuntEndsWhenToldTo(t *testing.T) {
 	require.NoError(t, fuzz.Run(ctx, fuzz.Options{From: 1}, func(*fuzz.Played) bool { played++; return true }))
 	require.Equal(t, 3, played)
 
-	require.ErrorContains(t, fuzz.Run(t.Context(), fuzz.Options{Strategy: "magic"}, nil), `there is no strategy "magic"; there are swarm, priority, guided`)
+	require.ErrorContains(t, fuzz.Run(t.Context(), fuzz.Options{Strategy: "magic"}, nil),
+		`unknown strategy "magic"; want one of swarm, priority, guided`)
 }
 
 func TestShardsFromTheEnvironment(t *testing.T) {
@@ -95,7 +96,7 @@ func TestShardsFromTheEnvironment(t *testing.T) {
 		{"BUILDKITE_PARALLEL_JOB=0 BUILDKITE_PARALLEL_JOB_COUNT=2", 0, "1/2", ""},
 		{"BUILDKITE_PARALLEL_JOB=x BUILDKITE_PARALLEL_JOB_COUNT=2", 0, "", "BUILDKITE_PARALLEL_JOB=x: Buildkite gives each process a number"},
 		{"TEST_SHARD_INDEX=0 TEST_TOTAL_SHARDS=many", 0, "", "TEST_TOTAL_SHARDS=many: want how many"},
-		{"", 8, "", "nothing says which of them this is"},
+		{"", 8, "", "the environment has no shard index"},
 	} {
 		env := map[string]string{}
 		for _, pair := range strings.Fields(c.env) {
@@ -111,7 +112,7 @@ func TestShardsFromTheEnvironment(t *testing.T) {
 		require.Equal(t, c.want, got.String(), c.env)
 	}
 	for text, want := range map[string]string{
-		"0/8": "the first shard is 1", "9/8": "shard 9 is past the last of 8, which is 8", "8": "like 2/8", "a/b": "like 2/8", "1/0": "not 0",
+		"0/8": "the first shard is 1", "9/8": "shard 9 is out of range: the last of 8 shards is 8", "8": "like 2/8", "a/b": "like 2/8", "1/0": "not 0",
 	} {
 		_, err := fuzz.ParseShard(text)
 		require.ErrorContains(t, err, want, text)
@@ -361,7 +362,7 @@ func TestAcknowledge(t *testing.T) {
 	require.NoError(t, fuzz.Acknowledge(get))
 	require.FileExists(t, path)
 	env["TEST_SHARD_STATUS_FILE"] = filepath.Join(path, "x")
-	require.ErrorContains(t, fuzz.Acknowledge(get), "the file that Bazel waits for cannot be made")
+	require.ErrorContains(t, fuzz.Acknowledge(get), "cannot create Bazel's shard status file")
 	delete(env, "TEST_SHARD_STATUS_FILE")
 	require.NoError(t, fuzz.Acknowledge(get))
 }
@@ -422,5 +423,5 @@ func TestMergeRefusesOthers(t *testing.T) {
 	require.ErrorContains(t, err, a+" is of raftsim, and "+b+" of etcd v3.7.0: they make two reports")
 	require.NoError(t, os.WriteFile(junk, bytes.Repeat([]byte("x"), 5<<20), 0o666))
 	_, err = fuzz.Merge([]string{junk})
-	require.ErrorContains(t, err, "these are no results of raftsim fuzz")
+	require.ErrorContains(t, err, "not a results file of raftsim fuzz")
 }

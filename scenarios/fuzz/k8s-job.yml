@@ -1,7 +1,7 @@
 # An Indexed Job that fuzzes on 16 Pods. See docs/fuzzing.md.
 #
-# Adapt the image, which has raftsim as its entry point, and the volume, which all Pods write their results to. Where
-# you change completions, change JOB_COMPLETIONS to the same number. Once the Job has ended:
+# Set the image, whose entry point must be raftsim, and the volume that all Pods write their results to.
+# Keep JOB_COMPLETIONS equal to completions. When the Job has finished, run:
 #
 #   raftsim merge /results
 apiVersion: batch/v1
@@ -12,31 +12,30 @@ spec:
   completionMode: Indexed
   completions: 16
   parallelism: 16
-  # A failure that was found ends its own index, and no other.
+  # A failure ends only its own shard.
   backoffLimitPerIndex: 2
   maxFailedIndexes: 16
   podFailurePolicy:
-    rules: # the first that matches counts
-      # 1 is a failure that was found, 3 a world whose history could not be settled: to try again would only find it again.
+    rules: # the first match wins
+      # 1 is a failure and 3 an inconclusive history check. A retry would give the same result.
       - action: FailIndex
         onExitCodes:
           containerName: raftsim
           operator: In
           values: [1, 3]
-      # 2 is a wrong command line, or a fault of the testbed: what is wrong is so for every index.
+      # 2 is an invalid command line or a bug in raftsim, which affects every shard.
       - action: FailJob
         onExitCodes:
           containerName: raftsim
           operator: In
           values: [2]
-      # 5 is a hunt that was interrupted before it had played its part, as when a node is drained. Another Pod goes on
-      # after the last world in the index's file.
+      # 5 is an interrupted shard, for example on a drained node. A new Pod resumes its results file.
       - action: Ignore
         onExitCodes:
           containerName: raftsim
           operator: In
           values: [5]
-      # So it does where the Pod was killed before it could say so.
+      # The same applies to a Pod that was killed before it could exit.
       - action: Ignore
         onPodConditions:
           - type: DisruptionTarget
@@ -46,8 +45,8 @@ spec:
       containers:
         - name: raftsim
           image: raftsim/raftsim
-          # Kubernetes sets JOB_COMPLETION_INDEX, which is which shard this is. A part is so many worlds, and not so much time:
-          # then a Pod that goes on knows what is left.
+          # Kubernetes sets JOB_COMPLETION_INDEX, the shard index. Shards are bounded by --count, not --time,
+          # so that a resumed Pod knows how much work remains.
           args:
             - fuzz
             - --count=100000

@@ -22,7 +22,7 @@ func ParseShard(text string) (Shard, error) {
 	k, err1 := strconv.ParseUint(a, 10, 64)
 	n, err2 := strconv.ParseUint(b, 10, 64)
 	if !found || err1 != nil || err2 != nil {
-		return Shard{}, fmt.Errorf("want which shard of how many, like 2/8")
+		return Shard{}, fmt.Errorf("want INDEX/TOTAL, such as 2/8")
 	}
 	return newShard(k, 1, n)
 }
@@ -31,11 +31,11 @@ func ParseShard(text string) (Shard, error) {
 func newShard(index, base, total uint64) (Shard, error) {
 	switch {
 	case total < 1 || total > mostShards:
-		return Shard{}, fmt.Errorf("there are from 1 to %d shards, not %d", mostShards, total)
+		return Shard{}, fmt.Errorf("the number of shards must be from 1 to %d, not %d", mostShards, total)
 	case index < base:
 		return Shard{}, fmt.Errorf("the first shard is %d", base)
 	case index-base >= total:
-		return Shard{}, fmt.Errorf("shard %d is past the last of %d, which is %d", index, total, total-1+base)
+		return Shard{}, fmt.Errorf("shard %d is out of range: the last of %d shards is %d", index, total, total-1+base)
 	}
 	return Shard{index - base, total}, nil
 }
@@ -101,7 +101,7 @@ func FindShard(env func(string) string, total uint64) (s Shard, by string, err e
 		return s, fmt.Sprintf("%s (%s=%s)", r.name, r.index, text), err
 	}
 	if total > 1 {
-		return Shard{}, "", fmt.Errorf("--shard-total %d: nothing says which of them this is; give --shard", total)
+		return Shard{}, "", fmt.Errorf("--shard-total %d: the environment has no shard index; use --shard", total)
 	}
 	return Shard{0, 1}, "", nil
 }
@@ -110,15 +110,16 @@ func FindShard(env func(string) string, total uint64) (s Shard, by string, err e
 func (r *runner) shard(env func(string) string, text string, n uint64) (Shard, error) {
 	index, err := strconv.ParseUint(text, 10, 64)
 	if err != nil {
-		return Shard{}, fmt.Errorf("%s=%s: %s gives each process a number there", r.index, text, r.name)
+		return Shard{}, fmt.Errorf("%s=%s: want a shard index from %s", r.index, text, r.name)
 	}
 	if v := env(r.total); n == 0 && v != "" {
 		if n, err = strconv.ParseUint(v, 10, 64); err != nil {
-			return Shard{}, fmt.Errorf("%s=%s: want how many processes there are", r.total, v)
+			return Shard{}, fmt.Errorf("%s=%s: want the number of shards", r.total, v)
 		}
 	}
 	if n == 0 {
-		return Shard{}, fmt.Errorf("%s=%s says which shard this is; say by --shard-total or %s of how many", r.index, text, r.total)
+		return Shard{}, fmt.Errorf("%s=%s sets the shard index; give the total with --shard-total or %s",
+			r.index, text, r.total)
 	}
 	s, err := newShard(index, r.base, n)
 	if err != nil {
@@ -142,7 +143,7 @@ func Acknowledge(env func(string) string) error {
 		if errors.As(err, &at) {
 			err = at.Err
 		}
-		return fmt.Errorf("%s=%s: the file that Bazel waits for cannot be made: %w", statusFile, path, err)
+		return fmt.Errorf("%s=%s: cannot create Bazel's shard status file: %w", statusFile, path, err)
 	}
 	return f.Close()
 }

@@ -270,10 +270,11 @@ func TestViolates(t *testing.T) {
 	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
 
 	r = kit.Play(t, "duration: 1s\nexpect: {violates: log-matching}", strangers)
-	kit.RequireViolation(t, r, scenarios.ExpectedViolation, "log-matching was to be violated, but election-safety was: ")
+	kit.RequireViolation(t, r, scenarios.ExpectedViolation,
+		"expected a violation of log-matching, but got election-safety: ")
 
 	r = kit.Play(t, "duration: 1s\nexpect: {violates: election-safety}", scenarios.Options{})
-	kit.RequireViolation(t, r, scenarios.ExpectedViolation, "election-safety was to be violated, but the run passed")
+	kit.RequireViolation(t, r, scenarios.ExpectedViolation, "expected a violation of election-safety, but the run passed")
 }
 
 // A cluster that elects leaders but commits nothing makes no progress, unless nothing could be expected of it.
@@ -360,10 +361,11 @@ func TestViolatesOfAnotherSubject(t *testing.T) {
 	}}}
 	r := kit.Play(t, "duration: 1s\nexpect: {violates: election-safety}", other)
 	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
-	require.Equal(t, []string{"violates election-safety: that was seen with raftsim's own Raft, and not with other v2"}, r.NotExercised)
+	require.Equal(t, []string{"violates election-safety: expected of the built-in Raft, but not seen with other v2"},
+		r.NotExercised)
 
 	r = kit.Play(t, "duration: 1s\nsubject: other v1\nexpect: {violates: election-safety}", other)
-	kit.RequireViolation(t, r, scenarios.ExpectedViolation, "election-safety was to be violated, but the run passed")
+	kit.RequireViolation(t, r, scenarios.ExpectedViolation, "expected a violation of election-safety, but the run passed")
 
 	r = kit.Play(t, "duration: 1s\nsubject: another v1", other)
 	require.Equal(t, scenarios.Error, r.Verdict)

@@ -73,11 +73,11 @@ func atLeast(a *atomic.Int64, d time.Duration) {
 func (c *canary) excuse(heartbeat, election time.Duration) string {
 	switch late, slow, long := time.Duration(c.late.Load()), time.Duration(c.slow.Load()), c.delays.longest(time.Now()); {
 	case late >= heartbeat:
-		return fmt.Sprintf("the machine was busy, and let a process wait for %v", late.Round(time.Millisecond))
+		return fmt.Sprintf("the machine was busy: a process was delayed by %v", late.Round(time.Millisecond))
 	case slow >= heartbeat:
-		return fmt.Sprintf("the disk was busy, and took %v for a sync", slow.Round(time.Millisecond))
+		return fmt.Sprintf("the disk was busy: a sync took %v", slow.Round(time.Millisecond))
 	case long >= election:
-		return fmt.Sprintf("the machine was busy, and took %v to start, stop or pause a node", long.Round(time.Millisecond))
+		return fmt.Sprintf("the machine was busy: it took %v to start, stop or pause a node", long.Round(time.Millisecond))
 	}
 	return ""
 }

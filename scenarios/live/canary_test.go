@@ -20,8 +20,12 @@ func TestABusyMachineIsToldOf(t *testing.T) {
 			atLeast(&c.slow, heartbeat-1)
 			c.delays.begin(began)(began.Add(election - 1))
 		},
-		"the machine was busy, and let a process wait for 50ms": func(c *canary) { atLeast(&c.late, heartbeat) },
-		"the disk was busy, and took 60ms for a sync":           func(c *canary) { atLeast(&c.slow, 60*time.Millisecond); atLeast(&c.slow, 1) },
+		"the machine was busy: a process was delayed by 50ms": func(c *canary) { atLeast(&c.late, heartbeat) },
+		"the disk was busy, and took 60ms for a sync": func(c *canary) {
+			atLeast(&c.slow,
+				60*time.Millisecond)
+			atLeast(&c.slow, 1)
+		},
 		"the machine was busy, and took 1h0m0s to start, stop or pause a node": func(c *canary) {
 			c.delays.begin(began)(began.Add(time.Hour))
 			c.delays.begin(began)(began.Add(time.Minute))

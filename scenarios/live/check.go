@@ -28,7 +28,8 @@ func Check(f scenarios.File, seed uint64) error {
 	}
 	sc := f.With(seed)
 	if sc.Mutant != "" {
-		say(script.Position{}, fmt.Sprintf("mutant: %s is a core for the simulator, and real nodes have the shipped one", sc.Mutant))
+		say(script.Position{},
+			fmt.Sprintf("mutant: %s exists only in the simulator; real nodes run the unmutated core", sc.Mutant))
 	}
 	for i := range sc.Timeline {
 		if why := impossible(sc.Timeline[i].Action); why != "" {
@@ -38,11 +39,11 @@ func Check(f scenarios.File, seed uint64) error {
 	for _, x := range sc.Expect {
 		switch want := x.Want.(type) {
 		case script.Violates:
-			say(x.Position, "violates: what is sure to go wrong in the simulator may go well with real nodes")
+			say(x.Position, "violates: real nodes are not deterministic, so a violation cannot be expected")
 		case script.Always:
 			unseen := func(p string) bool { return slices.Contains(Unwatched(), p) }
 			if len(want.Properties) > 0 && !slices.ContainsFunc(want.Properties, func(p string) bool { return !unseen(p) }) {
-				say(x.Position, fmt.Sprintf("always: %s cannot be seen of real nodes", strings.Join(want.Properties, ", ")))
+				say(x.Position, fmt.Sprintf("always: %s cannot be checked with real nodes", strings.Join(want.Properties, ", ")))
 			}
 		}
 	}
@@ -56,11 +57,11 @@ func Check(f scenarios.File, seed uint64) error {
 func impossible(a script.Action) string {
 	switch a := a.(type) {
 	case script.SetClock:
-		return "clock: real nodes share the machine's clock, which is left alone"
+		return "clock: real nodes share the machine's clock, which raftsim does not change"
 	case script.SetApply:
 		return "apply: the state machine of a real node cannot be slowed down"
 	case script.SetTimers:
-		return "timers: when the timers of a real node fire is up to the machine"
+		return "timers: raftsim cannot control the timers of a real node"
 	case script.SetDisk:
 		what := "slow"
 		switch {
@@ -69,15 +70,15 @@ func impossible(a script.Action) string {
 		case a.FailSyncs:
 			what = "failing"
 		case a.Copied:
-			return "disk: this program leaves the disks of real nodes as they are"
+			return "disk: raftsim does not modify the disks of real nodes"
 		case a.Crashes > 0:
-			return "disk: when a real disk begins or ends to write is not known to this program"
+			return "disk: raftsim cannot observe when a write to a real disk starts or ends"
 		case a.Unsynced != script.FateDrawn:
 			what = "lossy"
 		}
-		return "disk: a real disk cannot be made " + what + " by this program"
+		return "disk: raftsim cannot make a real disk " + what
 	case script.RotDisk:
-		return "disk: bits do not rot on a real disk on demand"
+		return "disk: raftsim cannot corrupt a real disk"
 	}
 	return ""
 }

@@ -38,19 +38,19 @@ func newContainers(ctx context.Context, dir string, names int) (*containers, err
 		ctx: ctx, dir: dir, file: filepath.Join(dir, "compose.yaml"), project: fmt.Sprintf("raftsim-live-%d", os.Getpid()),
 	}
 	if _, err := c.docker("version", "--format", "{{.Server.Version}}"); err != nil {
-		return nil, fmt.Errorf("--compose wants Docker, which cannot be reached: start it, or leave --compose out and have processes: %w", err)
+		return nil, fmt.Errorf("cannot reach Docker; start it, or omit --compose to run processes: %w", err)
 	}
 	switch _, err := exec.LookPath("docker-compose"); {
 	case err == nil:
 		c.compose = []string{"docker-compose"}
 	default:
 		if _, err := c.docker("compose", "version"); err != nil {
-			return nil, errors.New("--compose wants docker-compose (a package of that name), or docker compose, which is the same: install one, or have processes")
+			return nil, errors.New("--compose needs docker-compose or docker compose; install one, or omit --compose")
 		}
 		c.compose = []string{"docker", "compose"}
 	}
 	if _, err := c.docker("image", "inspect", Image); err != nil {
-		return nil, fmt.Errorf("there is no image %s: make image builds it", Image)
+		return nil, fmt.Errorf("image %s not found; build it with make image", Image)
 	}
 	if err := c.network(); err != nil {
 		return nil, err
@@ -66,13 +66,13 @@ func newContainers(ctx context.Context, dir string, names int) (*containers, err
 // network makes the network of the nodes, and finds out how they reach this machine.
 func (c *containers) network() error {
 	if _, err := c.docker("network", "create", c.project); err != nil {
-		return fmt.Errorf("there is no network for the nodes: %w", err)
+		return fmt.Errorf("cannot create the nodes' network: %w", err)
 	}
 	c.networked = true
 	gateway, err := c.docker("network", "inspect", "--format", "{{range .IPAM.Config}}{{.Gateway}}{{end}}", c.project)
 	if err != nil {
 		c.close()
-		return fmt.Errorf("it cannot be seen where the nodes reach this machine: %w", err)
+		return fmt.Errorf("cannot find this machine's address on the nodes' network: %w", err)
 	}
 	c.listen, c.host = net.JoinHostPort(gateway, "0"), gateway
 	if l, err := net.Listen("tcp", c.listen); err == nil {
@@ -137,7 +137,7 @@ func (c *containers) prepare(args func(raft.NodeID) []string) error {
 		return err
 	}
 	if err := c.composed(c.ctx, "up", "--no-start"); err != nil {
-		return fmt.Errorf("the containers cannot be made: %w", err)
+		return fmt.Errorf("cannot create the containers: %w", err)
 	}
 	return nil
 }

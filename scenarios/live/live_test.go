@@ -221,11 +221,11 @@ func TestCannotBeStarted(t *testing.T) {
 	_, err := live.Play(t.Context(), f, 1, live.Options{Raftd: filepath.Join(t.TempDir(), "nope"), Dir: t.TempDir()})
 	require.ErrorContains(t, err, "n1 cannot be started: ")
 	_, err = live.Play(t.Context(), f, 1, live.Options{Raftd: "/bin/false", Dir: t.TempDir()})
-	require.ErrorContains(t, err, "n1 cannot be started: it ended at once, without a word")
+	require.ErrorContains(t, err, "n1 cannot be started: it exited without any output")
 
 	t.Setenv("PATH", t.TempDir())
 	_, err = live.Play(t.Context(), f, 1, live.Options{Compose: true, Dir: t.TempDir()})
-	require.ErrorContains(t, err, "--compose wants Docker, which cannot be reached: start it, or leave --compose out and have processes")
+	require.ErrorContains(t, err, "cannot reach Docker; start it, or omit --compose to run processes")
 }
 
 // What cannot be done to real nodes is named with its place, all at once.
@@ -267,15 +267,15 @@ expect:
 		said = append(said, strings.Split(e.Error(), "\n")[0])
 	}
 	require.Equal(t, []string{
-		"test.yaml: mutant: figure-8 is a core for the simulator, and real nodes have the shipped one",
-		"test.yaml:6:5: clock: real nodes share the machine's clock, which is left alone",
-		"test.yaml:9:5: timers: when the timers of a real node fire is up to the machine",
+		"test.yaml: mutant: figure-8 exists only in the simulator; real nodes run the unmutated core",
+		"test.yaml:6:5: clock: real nodes share the machine's clock, which raftsim does not change",
+		"test.yaml:9:5: timers: raftsim cannot control the timers of a real node",
 		"test.yaml:11:5: disk: a real disk cannot be made full by this program",
 		"test.yaml:14:5: disk: a real disk cannot be made slow by this program",
-		"test.yaml:20:9: disk: bits do not rot on a real disk on demand",
-		"test.yaml:28:5: violates: what is sure to go wrong in the simulator may go well with real nodes",
+		"test.yaml:20:9: disk: raftsim cannot corrupt a real disk",
+		"test.yaml:28:5: violates: real nodes are not deterministic, so a violation cannot be expected",
 	}, said)
 
 	f = parse(t, "name: unseen\nduration: 1s\nexpect:\n  - always: [refinement]\n")
-	require.ErrorContains(t, live.Check(f, 1), "always: refinement cannot be seen of real nodes")
+	require.ErrorContains(t, live.Check(f, 1), "always: refinement cannot be checked with real nodes")
 }

@@ -30,7 +30,7 @@ func (m *mirror) take(s *raftpb.Sight) error {
 		m.config = c
 	}
 	if m.config == nil {
-		return fmt.Errorf("the first sight says nothing of members")
+		return fmt.Errorf("the first state report has no membership")
 	}
 	base, last, changed := raft.Index(s.Base), raft.Index(s.LastIndex), raft.Index(s.Changed)
 	if err := m.move(base, last, changed, s.Entries); err != nil {
@@ -56,7 +56,7 @@ func (m *mirror) move(base, last, changed raft.Index, entries []*raftpb.Entry) e
 	was := m.status.Base
 	switch {
 	case base < was:
-		return fmt.Errorf("the log begins after %d, and began after %d", base, was)
+		return fmt.Errorf("the log's base index is %d, but was %d before", base, was)
 	case base-was >= raft.Index(len(m.log)):
 		m.log = nil
 	default:
@@ -65,12 +65,13 @@ func (m *mirror) move(base, last, changed raft.Index, entries []*raftpb.Entry) e
 	end := base + raft.Index(len(m.log))
 	if changed == 0 {
 		if end != last {
-			return fmt.Errorf("the log ends at %d, and at %d by what was shown", last, end)
+			return fmt.Errorf("the log ends at %d, but at %d according to earlier reports", last, end)
 		}
 		return nil
 	}
 	if changed <= base || changed > end+1 || changed+raft.Index(len(entries)) != last+1 {
-		return fmt.Errorf("%d entries from %d on of a log from %d to %d, known to %d", len(entries), changed, base, last, end)
+		return fmt.Errorf("got %d entries from index %d for a log spanning %d to %d, known up to %d",
+			len(entries), changed, base, last, end)
 	}
 	m.log = m.log[:changed-base-1]
 	for k, e := range entries {

@@ -159,7 +159,7 @@ func (n *node) see(s *raftpb.Sight) {
 			n.applied(n.id, replica.Applied{Entry: &entry, Session: kv.SessionID(e.Session), Seq: e.Seq, Repeat: e.Repeat})
 		}
 		if err := n.take(s); err != nil {
-			n.p.fail(fmt.Errorf("%v shows what cannot be: %w", n.id, err))
+			n.p.fail(fmt.Errorf("%v sent an inconsistent state report: %w", n.id, err))
 		}
 	})
 	n.last = s.Number
@@ -305,7 +305,7 @@ func (n *node) Observe(o *checker.Observation) { n.mirror.Observe(o) }
 func (n *node) gone(why error, ended bool, said string) {
 	switch {
 	case !ended || strings.Contains(said, "cannot listen on"):
-		n.p.fail(fmt.Errorf("%v cannot be watched: %w; it said: %s", n.id, why, said))
+		n.p.fail(fmt.Errorf("cannot observe %v: %w; its last output: %s", n.id, why, said))
 		return
 	case said == "":
 		said = why.Error()

@@ -57,7 +57,7 @@ func Play(ctx context.Context, f scenarios.File, seed uint64, o Options) (Result
 		return Result{}, p.err
 	}
 	if _, err := res.WriteHistory(o.Dir); err != nil {
-		return Result{}, fmt.Errorf("what the clients saw cannot be written down: %w", err)
+		return Result{}, fmt.Errorf("cannot write the client history: %w", err)
 	}
 	out := Result{Result: res, Interrupted: res.Verdict == scenarios.Stopped, Busy: p.canary.excuse(p.real(p.scenario.Cluster.Heartbeat), p.real(p.scenario.Cluster.ElectionTimeout.Min))}
 	out.Fingerprint = 0 // it says nothing of runs that are never alike
@@ -117,7 +117,7 @@ type machines interface {
 
 func newPlay(ctx context.Context, sc *script.Scenario, o Options) (*play, error) {
 	if err := os.MkdirAll(o.Dir, 0o777); err != nil {
-		return nil, fmt.Errorf("there is no folder for the nodes: %w", err)
+		return nil, fmt.Errorf("cannot create the nodes' directory: %w", err)
 	}
 	names := sc.Cluster.Names
 	p := &play{

@@ -31,7 +31,7 @@ func FindRaftd(ctx context.Context, dir string) (string, error) {
 	if path, err := exec.LookPath(name); err == nil {
 		return path, nil
 	}
-	return "", errors.New("there is no raftd beside raftsim, nor in PATH: build it with go build -o bin/ ./cmd/..., or say where it is with --raftd")
+	return "", errors.New("raftd not found next to raftsim or in PATH; run go build -o bin/ ./cmd/..., or use --raftd")
 }
 
 // build builds the program of a node from the checkout.

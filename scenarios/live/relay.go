@@ -53,14 +53,14 @@ func (r *relay) Deliver(in grpc.ClientStreamingServer[raftpb.Parcel, raftpb.Rece
 	h := first.GetHello()
 	from, to := raft.NodeID(h.GetFrom()), raft.NodeID(h.GetTo())
 	if names := raft.NodeID(len(r.p.nodes) - 1); from-1 >= names || to-1 >= names || from == to {
-		return status.Errorf(codes.InvalidArgument, "there is no way from %v to %v", from, to)
+		return status.Errorf(codes.InvalidArgument, "no route from %v to %v", from, to)
 	}
 	for w := first; ; {
 		if len(w.Messages) > 0 {
 			asOf, messages := w.AsOf, make([]raft.Message, len(w.Messages))
 			for k := range w.Messages {
 				if err := server.FromWire(h, w.Messages[k], &messages[k]); err != nil {
-					r.p.later(func() { r.p.fail(fmt.Errorf("%v sends %v what cannot be read: %w", from, to, err)) })
+					r.p.later(func() { r.p.fail(fmt.Errorf("%v sent %v a malformed message: %w", from, to, err)) })
 					return status.Error(codes.InvalidArgument, err.Error())
 				}
 			}

@@ -76,7 +76,7 @@ func (p *play) await(id raft.NodeID) error {
 			return nil
 		}
 		if p.machines.ended(id, 0) {
-			return fmt.Errorf("%v cannot be started: %s", id, cmp.Or(p.machines.lastWords(id), "it ended at once, without a word"))
+			return fmt.Errorf("%v cannot be started: %s", id, cmp.Or(p.machines.lastWords(id), "it exited without any output"))
 		}
 		step, cancel := context.WithTimeout(ctx, 100*time.Millisecond)
 		conn.WaitForStateChange(step, state)
@@ -85,7 +85,7 @@ func (p *play) await(id raft.NodeID) error {
 		case p.ctx.Err() != nil:
 			return p.ctx.Err()
 		case ctx.Err() != nil:
-			return fmt.Errorf("%v does not listen within %v", id, startPatience)
+			return fmt.Errorf("%v did not start listening within %v", id, startPatience)
 		}
 		conn.Connect()
 	}

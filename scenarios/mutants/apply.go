@@ -32,7 +32,7 @@ func (m *Mutant) apply(root string, comes func(*Edit) string) (map[string][]byte
 		if _, read := source[e.File]; !read {
 			text, err := os.ReadFile(filepath.Join(root, filepath.FromSlash(e.File)))
 			if errors.Is(err, fs.ErrNotExist) {
-				return nil, m.stale(e, "there is no such file")
+				return nil, m.stale(e, "no such file")
 			}
 			if err != nil {
 				return nil, fmt.Errorf("mutant %s: %w", m.Name, err)
@@ -42,11 +42,11 @@ func (m *Mutant) apply(root string, comes func(*Edit) string) (map[string][]byte
 		at := places(source[e.File], e.Old)
 		switch len(at) {
 		case 0:
-			return nil, m.stale(e, "the lines it alters are not there")
+			return nil, m.stale(e, "the original lines were not found")
 		case 1:
 			byFile[e.File] = append(byFile[e.File], change{e, at[0]})
 		default:
-			return nil, m.stale(e, fmt.Sprintf("the lines it alters are there %d times: add some that stay", len(at)))
+			return nil, m.stale(e, fmt.Sprintf("the original lines occur %d times; add context lines", len(at)))
 		}
 	}
 	mutated := map[string][]byte{}
@@ -56,7 +56,7 @@ func (m *Mutant) apply(root string, comes func(*Edit) string) (map[string][]byte
 		done := 0
 		for _, c := range changes {
 			if c.at < done {
-				return nil, m.stale(c.Edit, "two edits alter the same lines: make them one")
+				return nil, m.stale(c.Edit, "two edits overlap; merge them")
 			}
 			text.WriteString(source[file][done:c.at])
 			text.WriteString(comes(c.Edit))
@@ -69,7 +69,7 @@ func (m *Mutant) apply(root string, comes func(*Edit) string) (map[string][]byte
 }
 
 func (m *Mutant) stale(e *Edit, why string) error {
-	return fmt.Errorf("mutant %s no longer applies: %s, by the edit at %s:%d: %s", m.Name, e.File, m.Path, e.Line, why)
+	return fmt.Errorf("mutant %s no longer applies: %s, edit at %s:%d: %s", m.Name, e.File, m.Path, e.Line, why)
 }
 
 // places returns where whole lines stand in a text.

@@ -52,14 +52,14 @@ func Open(dir string) (*Checkout, error) {
 	goTool, noGo := exec.LookPath("go")
 	cache, err := os.UserCacheDir()
 	if err != nil {
-		return nil, fmt.Errorf("mutants are kept in the user's cache folder: %w", err)
+		return nil, fmt.Errorf("cannot use the user's cache directory for mutants: %w", err)
 	}
 	cache = filepath.Join(cache, "raftsim", "mutants")
 	for !isRoot(root) {
 		up := filepath.Dir(root)
 		if up == root {
 			if root, err = fetched(goTool, cache); err != nil {
-				return nil, fmt.Errorf("raftsim's sources cannot be copied to where mutants are built: %w", err)
+				return nil, fmt.Errorf("cannot copy raftsim's source to the build directory: %w", err)
 			}
 			if root == "" {
 				root = builtFrom()
@@ -122,7 +122,7 @@ func (c *Checkout) Find(argument string) (*Mutant, error) {
 		if err != nil {
 			return nil, err
 		}
-		return nil, fmt.Errorf("there is no mutant %q%s", argument, instead(argument, all))
+		return nil, fmt.Errorf("unknown mutant %q%s", argument, instead(argument, all))
 	}
 	if err != nil {
 		return nil, err
@@ -149,7 +149,7 @@ func Dir(dir string) ([]*Mutant, error) {
 		all = append(all, m)
 	}
 	if len(all) == 0 {
-		return nil, fmt.Errorf("%s: no file in it ends in %s", dir, Extension)
+		return nil, fmt.Errorf("%s: the directory has no %s files", dir, Extension)
 	}
 	return all, nil
 }
@@ -171,7 +171,7 @@ func instead(name string, all []*Mutant) string {
 	if near := script.Nearest(name, list); near != "" {
 		return fmt.Sprintf(": did you mean %s?", near)
 	}
-	return "; there are\n" + script.Lines(list) + "and any file whose name ends in " + Extension
+	return "; the mutants are\n" + script.Lines(list) + "and any file whose name ends in " + Extension
 }
 
 // goOutput runs the Go tool in the checkout and returns what it prints.

@@ -75,7 +75,7 @@ func TestFindingAMutant(t *testing.T) {
 
 	for _, no := range []string{"quorum-fourth", "../mutants/" + canary, ""} {
 		_, err = c.Find(no)
-		require.ErrorContains(t, err, "there is no mutant", no)
+		require.ErrorContains(t, err, "unknown mutant", no)
 		require.ErrorContains(t, err, canary, "it says which there are")
 	}
 	_, err = c.Find(filepath.Join(t.TempDir(), "absent.mutant"))

@@ -96,7 +96,7 @@ func (k *Compiler) check(dir string, mutated map[string][]byte) error {
 func (k *Compiler) load(dir string, mutated map[string][]byte) (*Package, error) {
 	l := k.packages[dir]
 	if l == nil {
-		return nil, fmt.Errorf("%s has no package that goes into %s", dir, command)
+		return nil, fmt.Errorf("%s is not a dependency of %s", dir, command)
 	}
 	p := &Package{Fset: token.NewFileSet(), Info: types.Info{Types: map[ast.Expr]types.TypeAndValue{}}}
 	names := l.GoFiles
@@ -129,7 +129,7 @@ func (k *Compiler) load(dir string, mutated map[string][]byte) (*Package, error)
 // open finds what the compiler says of a package that is imported.
 func (k *Compiler) open(path string) (io.ReadCloser, error) {
 	if k.exports[path] == "" {
-		return nil, fmt.Errorf("%s imports nothing called %s", command, path)
+		return nil, fmt.Errorf("%s does not import %s", command, path)
 	}
 	return os.Open(k.exports[path])
 }

@@ -150,7 +150,7 @@ const mostLine = 1 << 20
 var errSilent = errors.New("it did not finish a run")
 
 // ErrStuck says that the process of a mutant did not come to its end: it was busy for ever, or took all memory.
-var ErrStuck = errors.New("the process did not play all runs")
+var ErrStuck = errors.New("the process did not finish all runs")
 
 // HuntBuilt hunts once with a raftsim that was built by [Checkout.BuildFiles] under a name, and that variables tell what to play with. Worlds that
 // are drawn come first: most faults show in some, and they take least. [ErrStuck] says that the process ended before it had played them all.
@@ -237,7 +237,7 @@ func (h *Hunter) take(c *Catch, line []byte, q quarry) error {
 		Scenario, Verdict, Property, Detail, Replay string
 	}
 	if err := json.Unmarshal(line, &run); err != nil {
-		return fmt.Errorf("what it prints is no run: %w", err)
+		return fmt.Errorf("its output is not a JSON run record: %w", err)
 	}
 	c.Runs++
 	c.Seeds = run.Seed - q.first + 1

@@ -53,7 +53,8 @@ func Parse(name string, text []byte) (*Mutant, error) {
 	p := &parser{file: name, values: map[string]string{}}
 	m := &Mutant{Name: Name(name), Path: name, Argument: name}
 	if !nameForm.MatchString(m.Name) || !strings.HasSuffix(name, Extension) {
-		return nil, fmt.Errorf("%s: a mutant's file is named like quorum-third%s: small letters, digits, single hyphens", name, Extension)
+		return nil, fmt.Errorf("%s: want a name like quorum-third%s: lowercase letters, digits and single hyphens",
+			name, Extension)
 	}
 	lines := strings.Split(strings.ReplaceAll(string(text), "\r\n", "\n"), "\n")
 	for i, line := range lines {
@@ -77,11 +78,11 @@ func Parse(name string, text []byte) (*Mutant, error) {
 		}
 	}
 	if len(p.edits) == 0 {
-		return nil, fmt.Errorf("%s: nothing is altered: a line like --- raft/core.go begins an edit", name)
+		return nil, fmt.Errorf("%s: no edits; start one with a line like --- raft/core.go", name)
 	}
 	m.About, m.Source, m.Property, m.Edits = p.values["about"], p.values["source"], p.values["property"], p.edits
 	if known := script.Properties(); !slices.Contains(known, m.Property) {
-		return nil, fmt.Errorf("%s: unknown property %q: known are %s", name, m.Property, strings.Join(known, ", "))
+		return nil, fmt.Errorf("%s: unknown property %q; want one of %s", name, m.Property, strings.Join(known, ", "))
 	}
 	return m, nil
 }
@@ -110,7 +111,7 @@ func (p *parser) header(line string) error {
 		return nil
 	case line[0] == ' ' || line[0] == '\t':
 		if p.key == "" {
-			return p.errorf("there is nothing before this line that it could go on with")
+			return p.errorf("continuation line without a preceding key")
 		}
 		p.values[p.key] += " " + value
 		return nil
@@ -157,7 +158,7 @@ func (p *parser) body(line string) error {
 	case '+':
 		e.New, p.alters = e.New+text, true
 	default:
-		return p.errorf("a line of an edit begins with a blank, a minus or a plus")
+		return p.errorf("each line of an edit must begin with a space, - or +")
 	}
 	return nil
 }
@@ -166,9 +167,9 @@ func (p *parser) body(line string) error {
 func (p *parser) begin(file string) error {
 	switch {
 	case path.Clean(file) != file || !filepath.IsLocal(file):
-		return p.errorf("%q is no path within the checkout, like raft/core.go", file)
+		return p.errorf("%q is not a path within the checkout, such as raft/core.go", file)
 	case path.Ext(file) != ".go" || strings.HasSuffix(file, "_test.go"):
-		return p.errorf("%s is no Go file of the product", file)
+		return p.errorf("%s is not a non-test Go file", file)
 	}
 	p.edits = append(p.edits, Edit{File: file, Line: p.line})
 	p.alters, p.blanks = false, 0
@@ -182,9 +183,9 @@ func (p *parser) close() error {
 	}
 	switch e := &p.edits[len(p.edits)-1]; {
 	case !p.alters || e.Old == e.New:
-		return fmt.Errorf("%s:%d: the edit alters nothing", p.file, e.Line)
+		return fmt.Errorf("%s:%d: the edit changes nothing", p.file, e.Line)
 	case strings.TrimSpace(e.Old) == "":
-		return fmt.Errorf("%s:%d: the edit does not say where: give a line that stays or goes", p.file, e.Line)
+		return fmt.Errorf("%s:%d: the edit has no position; add a context line or a removed line", p.file, e.Line)
 	}
 	return nil
 }

@@ -53,17 +53,17 @@ func TestWhatIsNoMutant(t *testing.T) {
 	for _, c := range []struct{ name, text, says string }{
 		{"x.mutant", "", "x.mutant: about is missing"},
 		{"x.mutant", "about: a\nproperty: monotonic\n--- a.go\n-x\n", "x.mutant: source is missing"},
-		{"x.mutant", head, "x.mutant: nothing is altered: a line like --- raft/core.go begins an edit"},
-		{"x.mutant", head + "--- a.go\n x\n", "x.mutant:5: the edit alters nothing"},
-		{"x.mutant", head + "--- a.go\n-x\n+x\n", "x.mutant:5: the edit alters nothing"},
-		{"x.mutant", head + "--- a.go\n--- b.go\n-x\n", "x.mutant:5: the edit alters nothing"},
+		{"x.mutant", head, "x.mutant: no edits; start one with a line like --- raft/core.go"},
+		{"x.mutant", head + "--- a.go\n x\n", "x.mutant:5: the edit changes nothing"},
+		{"x.mutant", head + "--- a.go\n-x\n+x\n", "x.mutant:5: the edit changes nothing"},
+		{"x.mutant", head + "--- a.go\n--- b.go\n-x\n", "x.mutant:5: the edit changes nothing"},
 		{"x.mutant", head + "--- a.go\n+x\n", "x.mutant:5: the edit does not say where"},
-		{"x.mutant", head + "--- a.go\nx\n", "x.mutant:6: a line of an edit begins with a blank, a minus or a plus"},
+		{"x.mutant", head + "--- a.go\nx\n", "x.mutant:6: each line of an edit must begin with a space, - or +"},
 		{"x.mutant", head + "--- ../a.go\n-x\n", `x.mutant:5: "../a.go" is no path within the checkout`},
 		{"x.mutant", head + "--- /a.go\n-x\n", `x.mutant:5: "/a.go" is no path within the checkout`},
 		{"x.mutant", head + "--- raft//a.go\n-x\n", `x.mutant:5: "raft//a.go" is no path within the checkout`},
-		{"x.mutant", head + "--- a_test.go\n-x\n", "x.mutant:5: a_test.go is no Go file of the product"},
-		{"x.mutant", head + "--- go.mod\n-x\n", "x.mutant:5: go.mod is no Go file of the product"},
+		{"x.mutant", head + "--- a_test.go\n-x\n", "x.mutant:5: a_test.go is not a non-test Go file"},
+		{"x.mutant", head + "--- go.mod\n-x\n", "x.mutant:5: go.mod is not a non-test Go file"},
 		{"x.mutant", "about: a\nsource: b\nproperty: tidiness\n--- a.go\n-x\n", `x.mutant: unknown property "tidiness": known are election-safety,`},
 		{"x.mutant", "about: a\nabout: b\n", "x.mutant:2: about is given twice"},
 		{"x.mutant", "auhtor: a\n", "x.mutant:1: want about:, source:, property:, or --- and a file"},
@@ -104,12 +104,12 @@ func TestAMutantAppliesWhereItsLinesStandOnce(t *testing.T) {
 		require.Equal(t, want, got, edits)
 	}
 	for edits, says := range map[string]string{
-		"--- a.go\n-five\n":                      "mutant x no longer applies: a.go, by the edit at x.mutant:5: the lines it alters are not there",
-		"--- a.go\n-ne\n":                        "the lines it alters are not there", // not a whole line
-		"--- a.go\n-one\n-two\n-three\n":         "the lines it alters are not there",
+		"--- a.go\n-five\n":                      "mutant x no longer applies: a.go, edit at x.mutant:5: the original lines were not found",
+		"--- a.go\n-ne\n":                        "the original lines were not found", // not a whole line
+		"--- a.go\n-one\n-two\n-three\n":         "the original lines were not found",
 		"--- a.go\n-three\n":                     "the lines it alters are there 2 times: add some that stay",
-		"--- b.go\n-one\n":                       "b.go, by the edit at x.mutant:5: there is no such file",
-		"--- a.go\n-one\n two\n@@\n-two\n+zwo\n": "two edits alter the same lines: make them one",
+		"--- b.go\n-one\n":                       "b.go, edit at x.mutant:5: no such file",
+		"--- a.go\n-one\n two\n@@\n-two\n+zwo\n": "two edits overlap; merge them",
 	} {
 		_, err := apply(edits)
 		require.ErrorContains(t, err, says, edits)

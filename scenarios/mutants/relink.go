@@ -47,7 +47,7 @@ func (w *workshop) relink(ctx context.Context, made string) error {
 	for _, a := range altered {
 		k := slices.IndexFunc(packages, func(p compiled) bool { return p.ImportPath == a.ImportPath })
 		if k < 0 {
-			return fmt.Errorf("%s does not go into %s", a.ImportPath, command)
+			return fmt.Errorf("%s is not a dependency of %s", a.ImportPath, command)
 		}
 		packages[k].Export = a.Export
 	}
@@ -78,11 +78,11 @@ func (w *workshop) usual(ctx context.Context) error {
 		return fmt.Errorf("go env: %w", err)
 	}
 	if env.GOOS != "linux" || runtime.GOOS != "linux" || env.GOARCH != runtime.GOARCH || env.GOEXPERIMENT != "" {
-		return fmt.Errorf("%+v is unusual", env)
+		return fmt.Errorf("cannot relink with %+v", env)
 	}
 	for _, f := range strings.Fields(env.GOFLAGS) {
 		if name, _, _ := strings.Cut(strings.TrimLeft(f, "-"), "="); !slices.Contains(harmless, name) {
-			return fmt.Errorf("%s in GOFLAGS is unusual", f)
+			return fmt.Errorf("cannot relink with %s in GOFLAGS", f)
 		}
 	}
 	return nil
@@ -121,7 +121,7 @@ func linkConfig(packages []compiled) ([]byte, error) {
 	for _, p := range packages {
 		// Those of the standard library are linked like any other; for others a C compiler may be asked.
 		if len(p.CgoFiles) > 0 && !p.Standard || p.DefaultGODEBUG != "" {
-			return nil, fmt.Errorf("%s is linked in a way of its own", p.ImportPath)
+			return nil, fmt.Errorf("%s needs special linker settings", p.ImportPath)
 		}
 		if p.Export != "" { // unsafe has nothing
 			fmt.Fprintf(&config, "packagefile %s=%s\n", p.ImportPath, p.Export)

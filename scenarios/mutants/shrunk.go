@@ -56,10 +56,11 @@ func (h *Hunter) believe(ctx context.Context, raftsim string, m *Mutant, c *Catc
 		out, _, err := h.played(ctx, raftsim, "run", "--json", "--seed", strconv.FormatUint(seed, 10), "--", f.Path)
 		var run struct{ Verdict, Property, Detail, Fingerprint string }
 		if json.Unmarshal(out, &run) != nil || err != nil || run.Verdict != string(scenarios.Pass) || run.Property != c.Property {
-			return fmt.Errorf("mutant %s: %s was shrunk to %s, which does not show it: %w\n%s", m.Name, c.Replay, f.Path, err, tail(string(out)))
+			return fmt.Errorf("mutant %s: %s was shrunk to %s, which does not reproduce the failure: %w\n%s",
+				m.Name, c.Replay, f.Path, err, tail(string(out)))
 		}
 		if now := run.Fingerprint + " " + run.Detail; before != "" && now != before {
-			return fmt.Errorf("mutant %s: %s does not do the same each time", m.Name, f.Path)
+			return fmt.Errorf("mutant %s: %s is not deterministic", m.Name, f.Path)
 		} else {
 			before = now
 		}
@@ -68,7 +69,7 @@ func (h *Hunter) believe(ctx context.Context, raftsim string, m *Mutant, c *Catc
 	sound.Mutant = ""
 	f.Scenario = &sound
 	if res := f.Run(seed, scenarios.Options{}); res.Verdict != scenarios.Violation {
-		return fmt.Errorf("mutant %s: the core without a fault fails %s, too: %s", m.Name, f.Path, res.Line())
+		return fmt.Errorf("mutant %s: the unmutated core also fails %s: %s", m.Name, f.Path, res.Line())
 	}
 	return nil
 }

@@ -58,7 +58,7 @@ func alone(f scenarios.File, property string) ([]byte, error) {
 	if known := checker.Properties(); history {
 		always = "election-safety"
 	} else if !slices.Contains(known, property) {
-		return nil, fmt.Errorf("%s cannot be checked alone: it is none of %s", property, strings.Join(known, ", "))
+		return nil, fmt.Errorf("%s cannot be checked alone: want one of %s", property, strings.Join(known, ", "))
 	}
 	var text strings.Builder
 	inside := false
@@ -84,7 +84,7 @@ func alone(f scenarios.File, property string) ([]byte, error) {
 			return out, nil
 		}
 	}
-	return nil, fmt.Errorf("%s: expect has to begin in the first column to be replaced", f.Path)
+	return nil, fmt.Errorf("%s: cannot replace expect unless it starts in the first column", f.Path)
 }
 
 // write puts a file in place whole, whoever else does the same.

@@ -20,7 +20,7 @@ func printCoverage(s Streams, sum *scenarios.Summary) {
 	if faults := FaultList(sum.Faults); faults != "" {
 		s.Sayf("faults that took effect: %s\n", faults)
 	}
-	const title = "states reached by the runs together, of those known:"
+	const title = "cluster states reached, by group:"
 	groups := script.StateGroups()
 	if sum.Runs < runsToMiss {
 		var counts []string

@@ -22,7 +22,7 @@ timeline: [{at: 1s, crash: leader}, {at: 1500ms, join: n4}, {at: 1600ms, restart
 	got := raftsim(t, "run", "calm.yaml", "crash.yaml", "--seeds", "1..50", "--coverage")
 	require.Zero(t, got.code, got.err)
 	require.Regexp(t, `(?m)^faults that took effect: crash 50 of 50, join 50 of 50, restart 0 of 50, message lost \d+$`, got.err)
-	require.Contains(t, got.err, "\nstates reached by the runs together, of those known:\n")
+	require.Contains(t, got.err, "\ncluster states reached, by group:\n")
 	_, told, _ := strings.Cut(got.err, "of those known:\n")
 	lines := strings.Split(strings.TrimSuffix(told, "\n"), "\n")
 	require.Len(t, lines, len(script.StateGroups()), "a line for each group, and nothing after")
@@ -47,7 +47,7 @@ timeline: [{at: 1s, crash: leader}, {at: 1500ms, join: n4}, {at: 1600ms, restart
 	got = raftsim(t, "run", "calm.yaml", "--seeds", "1..3", "--json", "--coverage")
 	require.NotContains(t, got.out, "elections  ")
 	require.NotContains(t, got.out, "leader-elected")
-	require.Regexp(t, `(?m)^states reached by the runs together, of those known: elections \d+/\d+, .*\d+/\d+$`, got.err)
+	require.Regexp(t, `(?m)^cluster states reached, by group: elections \d+/\d+, .*\d+/\d+$`, got.err)
 	require.NotContains(t, got.err, "never", "three runs do not say much")
 	require.NotContains(t, got.err, "faults that", "there were none")
 }

@@ -15,9 +15,9 @@ import (
 func docsCommand(s Streams) *cobra.Command {
 	return &cobra.Command{
 		Use:   "docs [WORD]",
-		Short: "Look up a word of the scenario language",
-		Long: `Print what the scenario language says of a word: a key, an action, a selector, a property, or a
-state that "sometimes" knows. Without a word: all of the language.`,
+		Short: "Show the scenario language reference",
+		Long: `Print the reference entry for a key, action, selector, property or "sometimes" state. Without an
+argument, print the whole reference.`,
 		Example: `  raftsim docs partition
   raftsim docs election_timeout
   raftsim docs | less`,
@@ -52,9 +52,9 @@ func lookUp(s Streams, word string) error {
 	examples, paragraphs := d.examples(word), d.paragraphs(word)
 	if len(about)+len(examples)+len(paragraphs) == 0 {
 		if near := script.Nearest(word, d.words()); near != "" {
-			return fmt.Errorf("the scenario language has no word %q; did you mean raftsim docs %s?", word, near)
+			return fmt.Errorf("the scenario reference has no entry for %q; did you mean raftsim docs %s?", word, near)
 		}
-		return fmt.Errorf("the scenario language has no word %q; raftsim docs prints all of it", word)
+		return fmt.Errorf("the scenario reference has no entry for %q; raftsim docs prints the whole reference", word)
 	}
 	var parts []string
 	for _, lines := range [][]string{about, examples} {
@@ -81,10 +81,10 @@ func newDictionary() *dictionary {
 		d.keys(schema)
 	}
 	for _, state := range script.States() {
-		d.add(state.Name, "A state that \"sometimes\" knows: "+state.Meaning+".")
+		d.add(state.Name, "A state for \"sometimes\": "+state.Meaning+".")
 	}
 	for _, property := range script.Properties() {
-		d.add(property, "A property that \"always\" and \"violates\" know.")
+		d.add(property, "A property for \"always\" and \"violates\".")
 	}
 	for part := range strings.SplitSeq(script.Reference(), "\n\n") {
 		if strings.HasPrefix(part, "\t") {

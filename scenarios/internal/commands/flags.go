@@ -8,43 +8,12 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
+
+	"raftsim/internal/clihelp"
 )
 
-// flagError says what is wrong with a flag in the words of this program.
-func flagError(cmd *cobra.Command, err error) error {
-	var value *pflag.InvalidValueError
-	var unknown *pflag.NotExistError
-	var missing *pflag.ValueRequiredError
-	switch {
-	case errors.As(err, &value):
-		why := errors.Unwrap(value)
-		if errors.Is(why, strconv.ErrSyntax) && value.GetFlag().Value.Type() == "bool" {
-			why = errors.New("want true or false")
-		}
-		err = fmt.Errorf("--%s %s: %w", value.GetFlag().Name, Quoted(value.GetValue()), why)
-	case errors.As(err, &unknown):
-		name := "--" + unknown.GetSpecifiedName()
-		if short := unknown.GetSpecifiedShortnames(); short != "" {
-			name = "-" + short[:1]
-		}
-		err = errors.New(noFlag(cmd, name, unknown.GetSpecifiedName()))
-		if strings.HasSuffix(err.Error(), "?") {
-			return err
-		}
-	case errors.As(err, &missing):
-		err = fmt.Errorf("--%s wants a value", missing.GetFlag().Name)
-	}
-	return fmt.Errorf("%w; see %s --help", err, cmd.CommandPath())
-}
-
-// Quoted shows a flag's value so that an empty one can be seen.
-func Quoted(value string) string {
-	if strings.Trim(value, " ") != value || value == "" {
-		return strconv.Quote(value)
-	}
-	return value
-}
+// Quoted quotes a flag's value for an error message if necessary.
+func Quoted(value string) string { return clihelp.Quoted(value) }
 
 // Optional is a flag's value that may not have been given, and at most once.
 type Optional[T any] struct {
@@ -75,7 +44,8 @@ func (o *Optional[T]) Set(text string) error {
 }
 
 // AddOptional gives a command a flag whose value is of some kind, as help calls it, and no file.
-func AddOptional[T any](cmd *cobra.Command, o *Optional[T], name, kind string, read func(string) (T, error), usage string) {
+func AddOptional[T any](cmd *cobra.Command, o *Optional[T], name, kind string, read func(string) (T, error),
+	usage string) {
 	o.Kind, o.Read = kind, read
 	cmd.Flags().Var(o, name, usage)
 	_ = cmd.RegisterFlagCompletionFunc(name, cobra.NoFileCompletions)
@@ -90,7 +60,7 @@ func AddFile(cmd *cobra.Command, o *Optional[string], name, usage string) {
 func addFileShort(cmd *cobra.Command, o *Optional[string], name, letter, usage string) {
 	o.Kind, o.Read = "file", func(text string) (string, error) {
 		if text == "" {
-			return "", errors.New("want the name of a file")
+			return "", errors.New("want a file name")
 		}
 		return text, nil
 	}
@@ -102,11 +72,11 @@ func readTime(text string) (time.Duration, error) {
 	t, err := time.ParseDuration(text)
 	switch {
 	case err != nil && isNumber(text):
-		return 0, fmt.Errorf("it has no unit; write %ss", text)
+		return 0, fmt.Errorf("missing unit; write %ss", text)
 	case err != nil:
 		return 0, errors.New("want a time such as 3.2s or 150ms")
 	case t < 0:
-		return 0, errors.New("that is before the run begins")
+		return 0, errors.New("must not be negative")
 	}
 	return t, nil
 }
@@ -119,7 +89,7 @@ func isNumber(text string) bool {
 func readEvent(text string) (uint64, error) {
 	id, err := strconv.ParseUint(strings.TrimPrefix(text, "#"), 10, 64)
 	if err != nil || id == 0 {
-		return 0, errors.New("want the id of an event; they count from 1")
+		return 0, errors.New("want an event number, starting at 1")
 	}
 	return id, nil
 }

@@ -45,7 +45,7 @@ timeline:
 			"many.yaml:6:13: during: 4s..2s ends before it starts\n",
 			`many.yaml:9:12: crash: there is no node "n9"; the cluster has 3 nodes, n1 to n3` + "\n",
 		},
-		"": {"raftsim: the name of a scenario file is empty"},
+		"": {"raftsim: empty scenario name"},
 	} {
 		for _, args := range [][]string{{"run", path}, {"run", path, "--json"}, {"run", path, "--check-determinism"}, {"replay", path, "--seed", "1"}} {
 			got := raftsim(t, args...)

@@ -45,9 +45,10 @@ func (m meetings) print(s Streams, every bool) {
 	}
 	hint := ""
 	if len(never) > 0 && !every {
-		hint = "; --coverage lists the others"
+		hint = "; --coverage lists the rest"
 	}
-	s.Sayf("faults that struck during elections, transfers, snapshots and the like: %d of %d kinds, and %d of %d pairs of them%s\n", metPairs, pairs, metTriples, triples, hint)
+	s.Sayf("faults overlapping elections, transfers, snapshots etc.: %d of %d single faults, %d of %d pairs%s\n",
+		metPairs, pairs, metTriples, triples, hint)
 	if every {
 		for _, line := range never {
 			s.Sayf("%s\n", line)

@@ -31,7 +31,8 @@ func (f *mutantFlag) add(cmd *cobra.Command, s Streams) {
 	if s.Subject != nil {
 		return
 	}
-	cmd.Flags().StringVar(&f.argument, "mutant", "", "play with this mutant, a Raft broken on purpose: its `name` or file (needs Go and sources)")
+	cmd.Flags().StringVar(&f.argument, "mutant", "",
+		"run a deliberately broken Raft: a mutant's `name` or file (needs Go and the source)")
 	if complete := s.Extension.CompleteMutants; complete != nil {
 		_ = cmd.RegisterFlagCompletionFunc("mutant", complete)
 	}
@@ -46,15 +47,15 @@ func (f *mutantFlag) become(ctx context.Context, s Streams) error {
 	}
 	if Mutated != "" {
 		if name := script.MutantName(f.argument); name != Mutated {
-			return fmt.Errorf("this raftsim has the fault %s in it: %s needs one without", Mutated, name)
+			return fmt.Errorf("this raftsim was built with mutant %s; use an unmutated one for %s", Mutated, name)
 		}
 		return nil
 	}
 	if s.Subject != nil {
-		return fmt.Errorf("the fault %s is one of raftsim's own Raft, and this program tests %v", f.argument, s.Subject)
+		return fmt.Errorf("mutant %s applies to the built-in Raft, but this program tests %v", f.argument, s.Subject)
 	}
 	if runtime.GOOS == "windows" { // where no process can become another
-		return fmt.Errorf("the fault %s cannot be played with on Windows: run raftsim on Linux, in WSL or in a container", f.argument)
+		return fmt.Errorf("cannot run mutant %s on Windows; use WSL or a container", f.argument)
 	}
 	if s.Extension.BuildMutant == nil {
 		return fmt.Errorf("this program cannot build mutant %s; use the raftsim command", f.argument)
@@ -72,7 +73,7 @@ func (f *mutantFlag) become(ctx context.Context, s Streams) error {
 		env = append(env, typedVariable+"="+s.typed)
 	}
 	if err := syscall.Exec(raftsim, os.Args, env); err != nil {
-		return fmt.Errorf("mutant %s cannot be run: %w", f.argument, err)
+		return fmt.Errorf("cannot run mutant %s: %w", f.argument, err)
 	}
 	return nil
 }
@@ -83,7 +84,8 @@ func (f *mutantFlag) asFilesSay(ctx context.Context, s Streams, files []scenario
 	for i, file := range files {
 		m := file.Scenario.Mutant
 		if i > 0 && m != want {
-			return fmt.Errorf("%s is for %s, and %s for %s: they take two runs", files[0].Path, coreOf(want), file.Path, coreOf(m))
+			return fmt.Errorf("%s is for %s, but %s is for %s; run them separately",
+				files[0].Path, coreOf(want), file.Path, coreOf(m))
 		}
 		want = m
 	}
@@ -91,7 +93,7 @@ func (f *mutantFlag) asFilesSay(ctx context.Context, s Streams, files []scenario
 		return nil
 	}
 	if f.argument != "" && script.MutantName(f.argument) != script.MutantName(want) {
-		return fmt.Errorf("%s is for %s, and not for %s", files[0].Path, coreOf(want), coreOf(f.argument))
+		return fmt.Errorf("%s is for %s, not %s", files[0].Path, coreOf(want), coreOf(f.argument))
 	}
 	f.inFile = true
 	if Mutated != "" {
@@ -103,7 +105,7 @@ func (f *mutantFlag) asFilesSay(ctx context.Context, s Streams, files []scenario
 
 func coreOf(mutant string) string {
 	if mutant == "" {
-		return "the core without a fault"
+		return "the unmutated core"
 	}
 	return "mutant " + mutant
 }

@@ -97,11 +97,11 @@ func TestTypedPath(t *testing.T) {
 		out, _ := cmd.CombinedOutput()
 		return string(out)
 	}
-	require.Equal(t, "raftsim: there is no flag --frobnicate; see ./raftsim run --help\n", run())
+	require.Equal(t, "raftsim: unknown flag --frobnicate; see ./raftsim run --help\n", run())
 	dir, err := os.Getwd()
 	require.NoError(t, err)
 	t.Setenv("PATH", dir)
-	require.Equal(t, "raftsim: there is no flag --frobnicate; see raftsim run --help\n", run())
+	require.Equal(t, "raftsim: unknown flag --frobnicate; see raftsim run --help\n", run())
 }
 
 // Results name the program so that it is found on any machine, and the report so that it is found here.

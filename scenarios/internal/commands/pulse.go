@@ -5,7 +5,8 @@ import (
 	"time"
 )
 
-// Pulse shows on stderr that something goes on: on a terminal by a line that rewrites itself, elsewhere by a plain line now and then.
+// Pulse shows on stderr that something goes on: on a terminal by a line that rewrites itself, elsewhere by a plain line
+// now and then.
 // What is done within a moment shows nothing.
 type Pulse struct {
 	s     Streams

@@ -154,7 +154,7 @@ func TestRunInterrupted(t *testing.T) {
 		got := running(ctx, runs(f, file, "basic-election"))
 		require.Equal(t, code, got.code, file)
 		require.NotContains(t, got.out, "basic-election", "which was not begun")
-		require.Contains(t, got.err, "1 scenario of 2 came too late to be played\n")
+		require.Contains(t, got.err, "1 scenario of 2 did not start\n")
 		require.Regexp(t, `(?m)^interrupted after \d+ of 2000000 runs in `, got.err)
 		require.Regexp(t, `(?m)^  (calm|impatient) +[1-9]\d* +[1-9]`, got.out, "the table is there, and not empty")
 	}
@@ -231,7 +231,7 @@ func TestUnexercised(t *testing.T) {
 	require.Empty(t, say(&scenarios.Result{Verdict: scenarios.Violation, NotExercised: []string{"loss"}}),
 		"a run that was cut short tried what it could")
 	require.Empty(t, say(passed("a: b: c", "a: b: d"), passed()), "a run counts once")
-	require.Contains(t, say(passed("a", "b", "c", "d", "e", "f", "g")), "x: 2 more things were hardly exercised")
+	require.Contains(t, say(passed("a", "b", "c", "d", "e", "f", "g")), "x: 2 more actions were rarely or never exercised")
 	require.Equal(t, "x: not exercised: line 5, rounds 2 and 4: crash: nobody\nx: not exercised: line 6, round 2: crash: nobody\n",
 		say(passed("line 5, round 2: crash: nobody", "line 6, round 2: crash: nobody", "line 5, round 4: crash: nobody")), "rounds of an entry go together")
 }
@@ -251,16 +251,18 @@ func TestMissingMethodsAreToldOnce(t *testing.T) {
 	}
 	var err bytes.Buffer
 	table.PrintUntold(Streams{Err: &err, program: program{Subject: &subject.Subject{Name: "mini", Version: "v0"}}})
-	require.Equal(t, "not exercised of mini v0: join, remove, in 2 scenarios that passed (its core has no ChangeMembers)\n"+
-		"not exercised of mini v0: transfer, in 2 scenarios that passed (its core has no TransferLeader)\n", err.String())
+	require.Equal(t,
+		"not exercised with mini v0: join, remove, in 2 scenarios that passed (its core has no ChangeMembers)\n"+
+			"not exercised with mini v0: transfer, in 2 scenarios that passed (its core has no TransferLeader)\n", err.String())
 }
 
-// A state that the file says happens sometimes, and that no seed of the file's own reached, is a violation of the sweep.
+// A state that the scenario lists under sometimes, and that no seed of the file's own reached, is a violation of the
+// sweep.
 func TestRunUnreachedState(t *testing.T) {
 	inFolder(t, map[string]string{"calm.yaml": calm + "  - sometimes: [leader-crashed]\n"})
 	got := raftsim(t, "run", "calm.yaml")
 	require.Equal(t, 1, got.code)
-	require.Contains(t, got.err, `calm.yaml: no seed reached "leader-crashed", which the file says happens sometimes`)
+	require.Contains(t, got.err, `calm.yaml: no seed reached "leader-crashed", which the scenario lists under sometimes`)
 	require.Zero(t, raftsim(t, "run", "calm.yaml", "--seeds", "1..3").code, "only its own seeds judge that")
 }
 

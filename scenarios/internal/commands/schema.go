@@ -10,7 +10,7 @@ func schemaCommand(s Streams) *cobra.Command {
 	return &cobra.Command{
 		Use:   "schema",
 		Short: "Print the JSON Schema of scenario files, for editors",
-		Long: `Print the JSON Schema of scenario files. With it an editor completes keys and marks mistakes.
+		Long: `Print the JSON Schema of scenario files. Editors use it to complete keys and flag errors.
 
 Save it beside your scenario, and begin the scenario with this line:
 

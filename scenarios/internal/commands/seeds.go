@@ -16,15 +16,16 @@ type SeedFlags struct {
 }
 
 func (f *SeedFlags) Add(cmd *cobra.Command) {
-	AddOptional(cmd, &f.one, "seed", "seed", readSeed, "one seed: 7")
-	AddOptional(cmd, &f.many, "seeds", "seeds", script.ParseSeeds, "several seeds: 1..500, or 3,9 (default: what each file says)")
+	AddOptional(cmd, &f.one, "seed", "seed", readSeed, "run this seed only")
+	AddOptional(cmd, &f.many, "seeds", "seeds", script.ParseSeeds,
+		"run these seeds, such as 1..500 or 3,9 (default: the scenario's)")
 }
 
 // Pick returns the seeds asked for, or otherwise.
 func (f *SeedFlags) Pick(otherwise script.Seeds) (script.Seeds, error) {
 	switch {
 	case f.one.Given && f.many.Given:
-		return nil, errors.New("--seed and --seeds say the same thing; give one of them")
+		return nil, errors.New("--seed cannot be combined with --seeds")
 	case f.one.Given:
 		return script.Seeds{{First: f.one.Value, Last: f.one.Value}}, nil
 	case f.many.Given:
@@ -39,7 +40,7 @@ func readSeed(text string) (uint64, error) {
 		return 0, err
 	}
 	if n := seeds.Len(); n != 1 {
-		return 0, fmt.Errorf("these are %d seeds; --seed takes one", n)
+		return 0, fmt.Errorf("got %d seeds; --seed takes one", n)
 	}
 	return seeds[0].First, nil
 }

@@ -10,7 +10,8 @@ import (
 	"sync"
 )
 
-// Source names the program so that another one has another name: by its version where that is of a release or of a revision as
+// Source names the program so that another one has another name: by its version where that is of a release or of a
+// revision as
 // it was committed. Otherwise, as in a worktree, with `go run` or with changes, it is the version and a sum of the executable, which
 // is the same for whoever has the same file.
 var Source = sync.OnceValue(func() string {

@@ -21,24 +21,23 @@ func specCommand(s Streams) *cobra.Command {
 	var f specFlags
 	cmd := &cobra.Command{
 		Use:   "spec [SEARCH…]",
-		Short: "Search the specification of Raft that nodes are compared with",
-		Long: `Visit every state that small clusters can reach by the specification of Raft, and check the
-invariants in each.
+		Short: "Model-check the Raft specification that nodes are compared with",
+		Long: `Model-check raftsim's specification of Raft: visit every reachable state of small clusters and
+check the invariants in each.
 
-Nodes are compared with that specification in every run; this shows that it deserves it. Without
-a name, every search that takes seconds is made.
+The refinement check compares nodes with this specification in every run; spec verifies the
+specification itself. Without arguments, it runs all searches that finish within seconds.
 
-The table says how many states there are within which bounds, how many steps lead from one to
-another, and how many it takes to the farthest. They are the same on every machine. If an
-invariant does not hold, the steps that break it are printed, and the exit code is 1.`,
+The table gives each search's states, transitions (steps), maximum depth and bounds. They are the
+same on every machine. If an invariant is violated, spec prints a counterexample and exits with 1.`,
 		Example: `  raftsim spec
   raftsim spec joint-consensus two-reads
-  raftsim spec --large          larger bounds: half a minute or so, and a gigabyte`,
+  raftsim spec --large          larger bounds: about 30 seconds and 1 GB`,
 		ValidArgsFunction: completeSearches,
 		RunE:              func(_ *cobra.Command, args []string) error { return searchSpec(s, args, f) },
 	}
-	cmd.Flags().BoolVar(&f.json, "json", false, "print one JSON object a search, and no table")
-	cmd.Flags().BoolVar(&f.large, "large", false, "make the large searches, too")
+	cmd.Flags().BoolVar(&f.json, "json", false, "print one JSON object per search instead of the table")
+	cmd.Flags().BoolVar(&f.large, "large", false, "also run the large searches")
 	return cmd
 }
 
@@ -123,9 +122,9 @@ func pickSearches(names []string, large bool) ([]spec.Bounded, error) {
 			continue
 		}
 		if near := script.Nearest(name, known); near != "" {
-			return nil, fmt.Errorf("there is no search %q: did you mean %s?", name, near)
+			return nil, fmt.Errorf("unknown search %q; did you mean %s?", name, near)
 		}
-		return nil, fmt.Errorf("there is no search %q; there are %s", name, strings.Join(known, ", "))
+		return nil, fmt.Errorf("unknown search %q; want one of %s", name, strings.Join(known, ", "))
 	}
 	return picked, nil
 }
@@ -133,14 +132,14 @@ func pickSearches(names []string, large bool) ([]spec.Bounded, error) {
 // printSearches prints the table, and what held, or what did not.
 func printSearches(s Streams, rows []searched) {
 	w := tabwriter.NewWriter(s.Out, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(w, "search\tstates\tsteps\tdepth\twithin")
+	fmt.Fprintln(w, "search\tstates\tsteps\tdepth\tbounds")
 	for _, r := range rows {
 		fmt.Fprintf(w, "%s\t%d\t%d\t%d\t%s\n", r.Search, r.States, r.Steps, r.Depth, r.Bounds)
 	}
 	_ = w.Flush()
 	last := &rows[len(rows)-1]
 	if last.Violated == "" {
-		s.Printf("in every state and step of these hold %s\n", strings.Join(last.Invariants, ", "))
+		s.Printf("invariants that hold in every state and step: %s\n", strings.Join(last.Invariants, ", "))
 		return
 	}
 	s.Printf("%s does not hold: %s\n", last.Violated, last.Detail)

@@ -13,7 +13,7 @@ func TestSpecTellsHowManyStatesThereAre(t *testing.T) {
 	require.Equal(t, said{0, `search          states  steps   depth  within
 giving-up       5405    22882   21     2 servers, 2 terms, 1 entry, 7 messages, giving up
 one-voter-more  14087   103120  19     3 servers, at first 2 voters, 1 term, 2 entries, 7 messages, 1 other configuration
-in every state and step of these hold ElectionSafety, LeaderAppendOnly, LogMatching, LeaderCompleteness, StateMachineSafety, ` +
+invariants that hold in every state and step: ElectionSafety, LeaderAppendOnly, LogMatching, LeaderCompleteness, StateMachineSafety, ` +
 		`CommittedNeverChanges, VoteNeverChanges, ReadsSeeWhatWasCommitted, LeasesExcludeElections
 `, ""}, got)
 	var row searched

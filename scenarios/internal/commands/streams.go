@@ -93,7 +93,8 @@ func shown(text string) string {
 	return strings.Join(parts, "")
 }
 
-// Sayf says something to the user. It is written as for raftsim, and names this program instead: in the commands that it tells to type,
+// Sayf says something to the user. It is written as for raftsim, and names this program instead: in the commands that
+// it tells to type,
 // and before what went wrong ("raftsim: no such file").
 func (s Streams) Sayf(format string, a ...any) {
 	text := fmt.Sprintf(format, a...)

@@ -45,7 +45,8 @@ func TestCommandsOfASubject(t *testing.T) {
 	for _, name := range []string{"mutants", "bench", "live"} {
 		require.NotRegexp(t, `(?m)^  `+name+` `, got.out)
 	}
-	require.Equal(t, "mysim: there is no flag --mutant; see go run ./cmd/mysim run --help\n", mysim(t, mine("v1"), "run", "--mutant", "x").err)
+	require.Equal(t, "mysim: unknown flag --mutant; see go run ./cmd/mysim run --help\n",
+		mysim(t, mine("v1"), "run", "--mutant", "x").err)
 	require.Regexp(t, `^mysim version .*, which tests mine v1\n$`, mysim(t, mine("v1"), "--version").out)
 }
 
@@ -67,7 +68,8 @@ func TestAFailureOfASubject(t *testing.T) {
 	require.Contains(t, trace.out, "\nsubject: mine v1\n")
 	require.NoError(t, os.WriteFile("trace.txt", []byte(trace.out), 0o666))
 	require.Equal(t, ExitViolation, mysim(t, broken(), "replay", "trace.txt").code)
-	refused := said{ExitUsage, "", "raftsim: trace.txt cannot be played: it is of mine v1, and this program tests raftsim\n"}
+	refused := said{ExitUsage, "",
+		"raftsim: trace.txt cannot be played: it is of mine v1, and this program tests raftsim\n"}
 	require.Equal(t, refused, raftsim(t, "replay", "trace.txt"))
 
 	got = mysim(t, broken(), "shrink", "trace.txt", "-o", "minimal.yaml")
@@ -83,7 +85,7 @@ func TestAFailureOfASubject(t *testing.T) {
 	got = mysim(t, mine("v2"), "run", "minimal.yaml")
 	require.Equal(t, ExitViolation, got.code)
 	require.Contains(t, got.err, "minimal.yaml: it is of mine v1, and this is mine v2, which may do something else\n")
-	require.Contains(t, got.err, "no-panic was to be violated, but the run passed")
+	require.Contains(t, got.err, "expected a violation of no-panic, but the run passed")
 
 	got = mysim(t, broken(), "fuzz", "--count", "3", "--out", "found.jsonl")
 	require.Equal(t, ExitViolation, got.code)
@@ -102,7 +104,8 @@ func TestWhatIsOfTheRaftThatShips(t *testing.T) {
 	require.NoError(t, os.WriteFile("trace.txt", []byte(raftsim(t, "replay", "calm.yaml", "--seed", "2", "--trace").out), 0o666))
 	require.Zero(t, raftsim(t, "replay", "trace.txt").code)
 	require.Equal(t, said{ExitUsage, "", "mysim: trace.txt cannot be played: it is of raftsim, and this program tests mine v1\n"}, mysim(t, mine("v1"), "replay", "trace.txt"))
-	require.Equal(t, "mysim: the fault figure-8 is one of raftsim's own Raft, and this program tests mine v1\n", mysim(t, mine("v1"), "run", "fault.yaml").err)
+	require.Equal(t, "mysim: mutant figure-8 applies to the built-in Raft, but this program tests mine v1\n",
+		mysim(t, mine("v1"), "run", "fault.yaml").err)
 }
 
 // The first command of a program with a subject plays that, and shows what fails with it.

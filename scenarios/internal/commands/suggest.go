@@ -7,33 +7,13 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
 
+	"raftsim/internal/clihelp"
 	"raftsim/scenarios/script"
 )
 
-// nearFlag is the flag of a command that may have been meant by a name that none has; "" for none.
-func nearFlag(cmd *cobra.Command, word string) string { return script.Nearest(word, flagNames(cmd)) }
-
-func flagNames(cmd *cobra.Command) (names []string) {
-	cmd.Flags().VisitAll(func(f *pflag.Flag) {
-		if !f.Hidden {
-			names = append(names, f.Name)
-		}
-	})
-	return names
-}
-
-// noFlag says that a command has no such flag, and which may have been meant.
-func noFlag(cmd *cobra.Command, dashed, name string) string {
-	text := "there is no flag " + dashed
-	if near := nearFlag(cmd, name); near != "" {
-		text += "; did you mean --" + near + "?"
-	}
-	return text
-}
-
-// HintWhereNothingFits adds to what completion offers that nothing begins with the word, and what may have been meant. A shell shows it below
+// HintWhereNothingFits adds to what completion offers that nothing begins with the word, and what may have been meant.
+// A shell shows it below
 // the line.
 func HintWhereNothingFits(offers []string, what, word string) []string {
 	var names []string
@@ -45,7 +25,7 @@ func HintWhereNothingFits(offers []string, what, word string) []string {
 		return offers
 	}
 	if near := script.Nearest(word, names); near != "" {
-		return cobra.AppendActiveHelp(offers, fmt.Sprintf("there is no %s %s; did you mean %s?", what, word, near))
+		return cobra.AppendActiveHelp(offers, fmt.Sprintf("unknown %s %s; did you mean %s?", what, word, near))
 	}
 	return offers
 }
@@ -66,15 +46,16 @@ func completeWrongFlag(root *cobra.Command, args []string, out io.Writer) bool {
 	for i, word := range words {
 		name, is := strings.CutPrefix(word, "--")
 		name, _, valued := strings.Cut(name, "=")
+		completes := func(flag string) bool { return strings.HasPrefix(flag, name) }
 		switch {
 		case word == "--":
 			return false
 		case !is || cmd.Flags().Lookup(name) != nil:
 			continue
-		case i == last && !valued && slices.ContainsFunc(flagNames(cmd), func(n string) bool { return strings.HasPrefix(n, name) }):
+		case i == last && !valued && slices.ContainsFunc(clihelp.FlagNames(cmd), completes):
 			continue // it is being typed
 		}
-		for _, line := range cobra.AppendActiveHelp(nil, noFlag(cmd, "--"+name, name)) {
+		for _, line := range cobra.AppendActiveHelp(nil, clihelp.UnknownFlag(cmd, "--"+name)) {
 			fmt.Fprintln(out, line)
 		}
 		fmt.Fprintf(out, ":%d\n", cobra.ShellCompDirectiveNoFileComp)

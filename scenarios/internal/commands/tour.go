@@ -65,7 +65,8 @@ func tour(ctx context.Context, s Streams, f *runFlags) error {
 			s.Sayf("interrupted\n")
 			return Exit(ExitInconclusive)
 		}
-		s.Printf("  %s%s  %s\n", at.what, strings.Repeat(" ", widest-utf8.RuneCountInString(at.what)), stopOutcome(s, &sum, worst))
+		s.Printf("  %s%s  %s\n",
+			at.what, strings.Repeat(" ", widest-utf8.RuneCountInString(at.what)), stopOutcome(s, &sum, worst))
 		if worst != nil && (shown == nil || shown.meant) {
 			shown = worst
 		}
@@ -94,7 +95,8 @@ func tour(ctx context.Context, s Streams, f *runFlags) error {
 }
 
 // playStop plays a scenario, and returns the failure that is quickest to look at, nil where there is none.
-func playStop(ctx context.Context, s Streams, file scenarios.File, o scenarios.Options, virtual *time.Duration) (*found, scenarios.Summary) {
+func playStop(ctx context.Context, s Streams, file scenarios.File, o scenarios.Options,
+	virtual *time.Duration) (*found, scenarios.Summary) {
 	var worst *found
 	p := newProgress(s, tourSeeds)
 	defer p.Stop()

@@ -31,9 +31,9 @@ func readEquivalents(text string) (map[string]string, error) {
 			}
 			why = strings.TrimSpace(why + " " + line)
 		case why == "":
-			return nil, fmt.Errorf("equivalent.txt:%d: there is no reason before this change", i+1)
+			return nil, fmt.Errorf("equivalent.txt:%d: a reason must precede this mutation", i+1)
 		case all[name] != "":
-			return nil, fmt.Errorf("equivalent.txt:%d: this change is there twice", i+1)
+			return nil, fmt.Errorf("equivalent.txt:%d: duplicate mutation", i+1)
 		default:
 			all[name], changes = why, true
 		}

@@ -65,7 +65,7 @@ func Begin(ctx context.Context, h *mutants.Hunter, w *Woven) (*Hunt, error) {
 		return nil, err
 	}
 	if c.Caught || len(c.Alarms) > 0 {
-		return nil, fmt.Errorf("the core fails without a change: %s%v", c.Detail, c.Alarms)
+		return nil, fmt.Errorf("the unmutated core fails: %s%v", c.Detail, c.Alarms)
 	}
 	all, err := os.ReadFile(reached)
 	return &Hunt{h, raftsim, all, tests{c: h.Checkout, files: w.Files}}, err

@@ -52,12 +52,12 @@ func Resume(path string, w *Woven) (*Results, error) {
 		var is header
 		var one Result
 		if err := errors.Join(json.Unmarshal(line, &is), json.Unmarshal(line, &one)); err != nil || is.Format == 0 && (one.Change == "" || i == 0) {
-			return nil, fmt.Errorf("%s:%d: this is no result of raftsim mutants --auto", path, i+1)
+			return nil, fmt.Errorf("%s:%d: not a result of raftsim mutants --auto", path, i+1)
 		}
 		if is.Format == 0 {
 			r.Known[one.Change] = one
 		} else if is != want {
-			return nil, fmt.Errorf("%s:%d: these results are of other sources, or of other packages: begin a new file", path, i+1)
+			return nil, fmt.Errorf("%s:%d: these results are for different source code or packages; use a new file", path, i+1)
 		}
 	}
 	if r.file, err = os.OpenFile(path, os.O_WRONLY|os.O_CREATE, 0o666); err != nil {

@@ -55,7 +55,7 @@ func TestEquivalentsHaveReasons(t *testing.T) {
 	_, err = readEquivalents("\ta.go f: x → y\n")
 	require.ErrorContains(t, err, "equivalent.txt:1: there is no reason")
 	_, err = readEquivalents("Why.\n\ta\nWhy not.\n\ta\n")
-	require.ErrorContains(t, err, "equivalent.txt:4: this change is there twice")
+	require.ErrorContains(t, err, "equivalent.txt:4: duplicate mutation")
 	_, err = readEquivalents(equivalent)
 	require.NoError(t, err)
 }

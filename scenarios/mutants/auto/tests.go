@@ -61,7 +61,7 @@ func (t *tests) program(ctx context.Context, pkg string) (string, error) {
 		return "", fmt.Errorf("the tests of %s do not compile: %w", pkg, err)
 	}
 	if said, err := t.run(ctx, pkg, program, 0); err != nil {
-		return "", errors.Join(ctx.Err(), fmt.Errorf("the tests of %s fail without a change: %w\n%s", pkg, err, said))
+		return "", errors.Join(ctx.Err(), fmt.Errorf("the tests of %s fail on unmutated code: %w\n%s", pkg, err, said))
 	}
 	t.built[pkg] = program
 	return program, nil
