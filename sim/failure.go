@@ -18,7 +18,7 @@ const (
 	FailureHalt
 	// FailureBoot: a Boot returned an error.
 	FailureBoot
-	// FailureTestbed: a hook, a script's callback, a client or the simulator itself panicked;
+	// FailureTestbed: a hook, a script's callback, a client or the simulator itself panicked or reached a limit;
 	// this says nothing about the process under test.
 	FailureTestbed
 	// FailureEndless: the processes generated events without bound, as in a message storm.
@@ -73,6 +73,9 @@ func (f *Failure) Error() string {
 		what = fmt.Sprint(f.Value)
 	default:
 		what = fmt.Sprintf("the testbed panicked: %v", f.Value)
+		if f.Err != nil {
+			what = f.Err.Error()
+		}
 	}
 	return fmt.Sprintf("%s (t=%v, event %d)", what, f.At, f.Event)
 }

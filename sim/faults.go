@@ -81,6 +81,7 @@ func (w *World) Wipe(id raft.NodeID) bool {
 	}
 	w.mark(Event{Kind: EventWipe, Node: id})
 	w.counters.Wipes++
+	n.wipes++
 	n.gaveUp = nil
 	n.disk.restarts = false
 	n.disk.wipe()

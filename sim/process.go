@@ -43,6 +43,7 @@ type node struct {
 	held    []queued
 	disk    disk
 	streams streams
+	wipes   int
 }
 
 var _ Env = (*node)(nil)
@@ -220,4 +221,5 @@ func (w *World) Close() {
 	for _, n := range w.nodes {
 		giveBack(n.process)
 	}
+	w.closeResource()
 }

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"io"
 	"math"
 	"runtime/debug"
 	"time"
@@ -58,6 +59,8 @@ type World struct {
 	queue     queue
 	// shared holds the values of [node.Shared].
 	shared map[any]any
+	// resource is the value of [World.Resource].
+	resource io.Closer
 }
 
 // script is a callback to come.

@@ -24,6 +24,9 @@ func Fit(s *script.Scenario, seed uint64, under *subject.Subject, faults Selecti
 	f.fitNetwork()
 	f.fitTimeline()
 	f.addStorageFaults()
+	if under != nil && under.Server {
+		f.fitServer()
+	}
 	return finish(faultmodel.Stretch(f.s, under))
 }
 

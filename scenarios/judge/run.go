@@ -308,6 +308,12 @@ func (r *Run) failed(f *sim.Failure) {
 	default:
 		found.Kind, found.Property = watch.Faulty, ""
 		found.Detail = fmt.Sprintf("the testbed panicked: %v", f.Value)
+		if f.Err != nil {
+			found.Detail = f.Err.Error()
+		}
+	}
+	if crash, ok := f.Err.(interface{ Stack() string }); ok {
+		found.Stack = crash.Stack()
 	}
 	r.watch.Found(found)
 }

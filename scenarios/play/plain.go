@@ -17,7 +17,7 @@ func (c *client) mayAskAgain() bool {
 
 // plainly turns an operation that there is not into one that there is.
 func (c *client) plainly(q *kv.Request) {
-	if c.w.plain && (q.Op == kv.Append || q.Op == kv.Delete || q.Op == kv.CAS && q.Expect == "") {
+	if c.w.plain && (q.Op == kv.Append || q.Op == kv.Delete || q.Op == kv.CAS && (q.Expect == "" || c.w.noCAS())) {
 		q.Op, q.Expect = kv.Put, ""
 		if q.Value == "" {
 			c.values++
@@ -25,6 +25,8 @@ func (c *client) plainly(q *kv.Request) {
 		}
 	}
 }
+
+func (w *workload) noCAS() bool { return w.p.subject != nil && w.p.subject.NoCAS }
 
 // link is a client's link, on which a request that matters does not come twice.
 func (w *workload) link(l sim.Link) sim.Link {
@@ -42,6 +44,9 @@ func (w *workload) unasked() string {
 	}
 	if w.spec.Mix.Delete > 0 {
 		missing = append(missing, "delete")
+	}
+	if w.spec.Mix.CAS > 0 && w.noCAS() {
+		missing = append(missing, "cas")
 	}
 	if !w.plain || len(missing) == 0 {
 		return ""

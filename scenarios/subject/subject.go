@@ -40,6 +40,10 @@ type Subject struct {
 	Tolerates, Excludes []Fault
 	// Timing is set if nodes ignore the timeouts that a scenario configures, or are slow to start.
 	Timing Timing
+	// NoCAS is set for a Plain subject without compare-and-swap. Its clients put instead.
+	NoCAS bool
+	// Server is set if the nodes are real servers, whose messages are TCP segments instead of RPCs.
+	Server bool
 
 	// stepped is true for a [Stepped] core, which has a contract.
 	stepped bool

@@ -78,6 +78,9 @@ func (w *Watch) look(n *Node) {
 			w.hidden.sees(n.View)
 		}
 		w.judge(n, &was)
+		if v, ok := n.View.(administered); ok {
+			w.configured(v.ConfirmedMembers())
+		}
 	}
 	if w.promises.on && n.took != n.Seen.Applied || n.gap != 0 {
 		w.promises.complete(n)
@@ -163,4 +166,9 @@ func (w *Watch) progressed(n *Node, last raft.Index) {
 			w.configured(g, s.ConfigurationIndex)
 		}
 	}
+}
+
+// administered is a view without a log, which knows the members from the commands that changed them.
+type administered interface {
+	ConfirmedMembers() (members *raft.Configuration, changes raft.Index)
 }

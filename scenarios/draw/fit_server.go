@@ -1,0 +1,33 @@
+package draw
+
+import (
+	"slices"
+	"time"
+
+	"raftsim/scenarios/script"
+	"raftsim/scenarios/subject"
+)
+
+// outageRecovery is how long clients keep running after an outage, so that they can notice a lost write.
+const outageRecovery = time.Second
+
+// fitServer adapts a scenario to real servers. Their disks are opaque, so a missing sync shows only when a whole
+// quorum loses a write, which ordinary crashes cause too rarely for runs this expensive.
+func (f *fitter) fitServer() {
+	// A server restarts to change its timeouts, which would add crashes that were not selected.
+	f.s.Timeline = slices.DeleteFunc(f.s.Timeline, func(e script.Entry) bool {
+		_, retimes := e.Action.(script.SetTimeouts)
+		return retimes
+	})
+	d := f.roll("outage")
+	if f.forbids(subject.FaultCrash) || !d.chance(30) {
+		return
+	}
+	all := script.Selector{Kind: script.SelAll}
+	outage := script.Trigger{Kind: script.During, From: f.s.Duration, To: f.s.Duration + 50*time.Millisecond}
+	f.s.Duration = outage.To + outageRecovery
+	if fate := one(d, script.FateDrawn, script.FateLost, script.FateLost, script.FateKept); fate != script.FateDrawn {
+		f.add(outage, script.SetDisk{Unsynced: fate}, all)
+	}
+	f.add(outage, script.Crash{Nodes: all})
+}

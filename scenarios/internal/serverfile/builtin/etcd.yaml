@@ -1,0 +1,61 @@
+# etcd, through the JSON gateway of its v3 API. Debian package: etcd-server.
+name: etcd
+command:
+  - etcd
+  - --name={name}
+  - --data-dir={dir}/etcd
+  - --listen-peer-urls=http://{ip}:2380
+  - --initial-advertise-peer-urls=http://{ip}:2380
+  - --listen-client-urls=http://{ip}:2379
+  - --advertise-client-urls=http://{ip}:2379
+  - --initial-cluster={peers}
+  - --election-timeout={election_ms}
+  - --heartbeat-interval={election_ms/5}   # the longest interval that etcd accepts
+  - --pre-vote={pre_vote}
+  - --snapshot-count={snapshot_every}
+  - --strict-reconfig-check=false          # otherwise members change only after 5s without a fault
+peer: "{name}=http://{ip}:2380"
+features: [pre_vote, check_quorum]
+
+client:
+  http:
+    write:
+      url: http://{ip}:2379/v3/kv/put
+      body: '{"key": "{key|base64}", "value": "{value|base64}"}'
+    read:
+      url: http://{ip}:2379/v3/kv/range
+      body: '{"key": "{key|base64}"}'
+      value: kvs.0.value
+      base64: true
+    cas:
+      url: http://{ip}:2379/v3/kv/txn
+      body: >-
+        {"compare": [{"key": "{key|base64}", "target": "VALUE", "value": "{expect|base64}"}],
+        "success": [{"request_put": {"key": "{key|base64}", "value": "{value|base64}"}}],
+        "failure": [{"request_range": {"key": "{key|base64}"}}]}
+      mismatch: '"response_range"'
+      value: responses.0.response_range.kvs.0.value
+      base64: true
+
+log:
+  leader: 'became leader at term (?P<term>\d+)'
+  follower: 'became follower at term (?P<term>\d+)'
+  candidate: 'became candidate at term (?P<term>\d+)'
+  # A joining member exits if it reaches no peer, or only one with an outdated member list.
+  restart: 'cannot fetch cluster info from peer urls|error validating peerURLs|incompatible with current running'
+
+members:
+  join_args: [--initial-cluster-state=existing]
+  add:
+    - url: http://{ip}:2379/v3/cluster/member/add
+      body: '{"peerURLs": ["http://{member_ip}:2380"], "isLearner": true}'
+      accept: 'Peer URLs already exists|member ID already exist'
+  promote:
+    - {method: POST, url: "http://{ip}:2379/v3/cluster/member/list", capture: '"ID":"(?P<uid>\d+)"[^}]*/{member_ip}:'}
+    - {url: "http://{ip}:2379/v3/cluster/member/promote", body: '{"ID": "{uid}"}', accept: 'a learner member"'}
+  remove:
+    - {method: POST, url: "http://{ip}:2379/v3/cluster/member/list", capture: '"ID":"(?P<uid>\d+)"[^}]*/{member_ip}:'}
+    - {url: "http://{ip}:2379/v3/cluster/member/remove", body: '{"ID": "{uid}"}', accept: 'member not found'}
+  transfer:
+    - {method: POST, url: "http://{ip}:2379/v3/cluster/member/list", capture: '"ID":"(?P<uid>\d+)"[^}]*/{member_ip}:'}
+    - {url: "http://{ip}:2379/v3/maintenance/transfer-leadership", body: '{"targetID": "{uid}"}'}

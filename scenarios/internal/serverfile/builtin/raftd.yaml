@@ -1,0 +1,37 @@
+# raftd, the server that ships with raftsim.
+name: raftd
+command:
+  - raftd
+  - serve
+  - --id={name}
+  - --data={dir}/raftd
+  - --listen={ip}:7100
+  - --peers={peers}
+  - --election-timeout={election_ms}ms..{election_max_ms}ms
+  - --heartbeat={heartbeat_ms}ms
+  - --snapshot-every={snapshot_every}
+  - --snapshot-keep={snapshot_every/10}
+  - --log-format=json
+env:
+  RAFTD_ENDPOINTS: "{ip}:7100"
+peer: "{name}={ip}:7100"
+features: [pre_vote, check_quorum]
+
+client:
+  raftd: "{ip}:7100"
+
+log:
+  leader: '"term":(?P<term>\d+),"role":"leader"'
+  follower: '"term":(?P<term>\d+),"role":"(pre-candidate|follower)"'
+  candidate: '"term":(?P<term>\d+),"role":"candidate"'
+
+members:
+  join_args: [--join]
+  add:
+    - command: [raftd, member, add, "{member}={member_ip}:7100", --learner]
+  promote:
+    - command: [raftd, member, promote, "{member}"]
+  remove:
+    - {command: [raftd, member, remove, "{member}"], accept: 3}
+  transfer:
+    - command: [raftd, transfer, "{member}"]

@@ -1,0 +1,125 @@
+package serverfile
+
+import (
+	"encoding/json"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/jsonschema-go/jsonschema"
+	"github.com/stretchr/testify/require"
+	"go.yaml.in/yaml/v4"
+)
+
+const example = `name: mystore
+command: [mystore, --id, "{name}", --peers, "{peers}"]
+peer: "{name}={ip}:7000"
+client:
+  http:
+    write: {method: PUT, url: "http://{ip}:7000/kv/{key}", body: "{value}"}
+    read: {url: "http://{ip}:7000/kv/{key}", missing: 404}
+log:
+  leader: 'became leader at term (?P<term>\d+)'
+`
+
+func TestParseAcceptsBOMAndCRLF(t *testing.T) {
+	f, err := Parse("s.yaml", []byte("\ufeff"+strings.ReplaceAll(example, "\n", "\r\n")))
+	require.NoError(t, err)
+	require.Equal(t, []string{"mystore", "--id", "n 1", "--peers", "{name}"},
+		ExpandAll(f.Command, Vars{"name": "n 1", "peers": "{name}"}))
+	require.True(t, f.Client.HTTP.Read.Missing.Matches(404, nil))
+	require.False(t, f.Client.HTTP.Read.Missing.Matches(200, []byte("404")))
+	require.True(t, f.Log.HasTerms())
+}
+
+func TestTimingIsFixedUnlessTheServerIsTold(t *testing.T) {
+	for src, want := range map[string]time.Duration{
+		example:                               time.Second,
+		example + "election_timeout: 4s..9s":  4 * time.Second,
+		example + `env: {T: "{election_ms}"}`: 0,
+	} {
+		f, err := Parse("s.yaml", []byte(src))
+		require.NoError(t, err)
+		require.Equal(t, want, f.Timing().ElectionMin)
+	}
+}
+
+func TestParseErrors(t *testing.T) {
+	for _, c := range []struct{ old, new, want string }{
+		{example, "# nothing", "s.yaml: the file is empty"},
+		{example, strings.Repeat("x", MaxSize+1), "larger than 64 KiB"},
+		{"name: mystore\n", "", ":1:1: name is missing"},
+		{"name: mystore", "name: my store", ":1:7: name must consist"},
+		{"name: mystore", "name:", "name has no value"},
+		{"command:", "comand:", `:2:1: unknown key "comand" in the server file; did you mean "command"?`},
+		{`"{name}",`, "{name},", ":2:26: command: expected a single value"},
+		{`"{name}",`, `"{nmae}",`, `:2:26: placeholder {nmae} is not available here; did you mean "name"?`},
+		{`"{name}",`, `"{key}",`, ":2:26: placeholder {key} is not available"},
+		{`"{name}",`, `"{name|hex}",`, ":2:26: invalid filter"},
+		{`"{name}",`, `"{election_ms/0}",`, ":2:26: invalid filter"},
+		{"peer:", "#", "{peers} needs the key peer"},
+		{"peer:", "name:", ":3:1: name is given twice"},
+		{`"{name}={ip}:7000"`, "{name}={ip}:7000", ":3:13: YAML"},
+		{"  http:", "  command: [c]\n  http:", ":5:3: client needs exactly one"},
+		{"PUT", "put", ":6:21: expected an HTTP method"},
+		{"http://", "https://", ":6:31: expected a URL"},
+		{`"{value}"`, "x", ":6:12: the request does not use {value}"},
+		{"404", "''", "an empty pattern"},
+		{`\d+)`, `\d+`, ":9:11: leader: error parsing regexp"},
+		{"<term>", "<trem>", `:9:11: unknown group "trem"`},
+		{"leader:", "follower:", "need a leader pattern"},
+		{"log:", "log:\n  follower: follows", ":9:13: either all role patterns"},
+		{"log:", "---\nlog:", ":9:1: a second document"},
+		{"log:", "skip_faults: [crsh]\nlog:", `:8:15: unknown fault "crsh"; did you mean "crash"?`},
+		{"log:", "election_timeout: 2s..1s\nlog:", ":8:19: election_timeout: expected an increasing range"},
+		{"log:", "members: {add: [{command: [a]}]}\nlog:", "add and remove need each other"},
+		{"log:", "members: {transfer: [{accept: 1}]}\nlog:", "a step is either"},
+		{"log:", "members: {transfer: [{command: [a], capture: '(?P<ip>.)'}]}\nlog:", "{ip} is a built-in"},
+	} {
+		_, err := Parse("s.yaml", []byte(strings.Replace(example, c.old, c.new, 1)))
+		require.ErrorContains(t, err, c.want)
+	}
+}
+
+func TestExpand(t *testing.T) {
+	template := Template{Text: `{"k":{key}} {key|base64} {n/4} {n/99} {{key}} ${HOME}`}
+	require.Equal(t, `{"k":k1} azE= 2 1 {key} ${HOME}`, template.Expand(Vars{"key": "k1", "n": "10"}))
+}
+
+func TestBuiltinFilesParseAndMatchTheSchema(t *testing.T) {
+	text, err := Schema()
+	require.NoError(t, err)
+	var schema jsonschema.Schema
+	require.NoError(t, json.Unmarshal(text, &schema))
+	resolved, err := schema.Resolve(nil)
+	require.NoError(t, err)
+	for _, name := range BuiltinNames() {
+		src, ok := Builtin(name)
+		require.True(t, ok)
+		_, err := Parse(name, src)
+		require.NoError(t, err)
+		var document map[string]any
+		require.NoError(t, yaml.Unmarshal(src, &document))
+		require.NoError(t, resolved.Validate(document))
+		document["unknown"] = 1
+		require.Error(t, resolved.Validate(document))
+	}
+}
+
+func FuzzParse(f *testing.F) {
+	f.Add([]byte(example))
+	for _, name := range BuiltinNames() {
+		src, _ := Builtin(name)
+		f.Add(src)
+	}
+	f.Fuzz(func(t *testing.T, src []byte) {
+		file, err := Parse("s.yaml", src)
+		if err != nil {
+			require.Contains(t, err.Error(), "s.yaml")
+			return
+		}
+		for _, command := range file.Commands() {
+			require.NotEmpty(t, ExpandAll(*command, sampleVars()))
+		}
+	})
+}
