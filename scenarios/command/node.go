@@ -30,7 +30,7 @@ func takeNode(s commands.Streams, args []string) (commands.Streams, []string, er
 		return s, nil, fmt.Errorf("--node: %w", err)
 	}
 	if t := s.Subject.Timing; t.Fixed() && !flags.profile.Timing.Fixed() {
-		s.Sayf("%s took %v to serve its first write, so that is assumed to be its election timeout; "+
+		s.Sayf("%s took %v to fail over, so that is assumed to be its election timeout; "+
 			"set --node-election to override\n", flags.path, t.ElectionMin)
 	}
 	s.SubjectFlags = strings.Join(flags.typed, " ")

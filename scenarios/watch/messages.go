@@ -182,7 +182,11 @@ func (w *Watch) requested(to raft.NodeID, c sim.ClientID, q *kv.Request) {
 // answered tells the checker that a request was carried out.
 func (w *Watch) answered(from raft.NodeID, c sim.ClientID, a *sim.Response) {
 	if w.Hidden() && (a.Status == kv.OK || a.Status == kv.Refused) {
-		w.serving(from, c)
+		leader := from
+		if a.Leader != raft.None && int(a.Leader) < len(w.nodes) {
+			leader = a.Leader // the reply was relayed
+		}
+		w.serving(leader, c)
 	}
 	switch a.Status {
 	case kv.OK:

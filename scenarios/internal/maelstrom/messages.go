@@ -1,6 +1,7 @@
 package maelstrom
 
 import (
+	"bytes"
 	"encoding/json"
 	"fmt"
 	"slices"
@@ -8,6 +9,7 @@ import (
 	"strings"
 
 	"raftsim/raft"
+	"raftsim/raft/kv"
 	"raftsim/raft/replica"
 )
 
@@ -83,6 +85,7 @@ func (n *Node) route(line []byte) error {
 		enqueue(&n.stdin, n.clients.line(m.Src, m.Dest, m.Body))
 	case to != raft.None:
 		n.admitPeers()
+		n.guessLeader(n.config.ID, m.Body)
 		n.config.Env.Send(to, &message{line: n.clients.line(m.Src, m.Dest, m.Body), fromClient: srcKind == 'c'})
 	case strings.HasSuffix(m.Dest, "-kv") || m.Dest == "lin-tso":
 		return fmt.Errorf("the program uses Maelstrom's %s service, which raftsim does not provide", m.Dest)
@@ -94,10 +97,26 @@ func (n *Node) route(line []byte) error {
 	return nil
 }
 
+// guessLeader notes the sender of a message that looks like AppendEntries. Without state reports, a follower that
+// relays replies would otherwise be taken for the leader.
+func (n *Node) guessLeader(from raft.NodeID, message []byte) {
+	if n.state.reported || from == n.replicator {
+		return
+	}
+	contains := func(text string) bool { return bytes.Contains(message, []byte(text)) }
+	names := []string{`"append_entries"`, `"appendEntries"`, `"AppendEntries"`}
+	if slices.ContainsFunc(names, contains) && !contains(`"in_reply_to"`) {
+		n.replicator = from
+	}
+}
+
 func (n *Node) reply(to replica.ClientID, body []byte) error {
 	r, err := n.clients.Reply(to, body)
 	if r != nil {
 		r.Leader = n.state.leader
+		if !n.state.reported && (r.Status == kv.OK || r.Status == kv.Refused) {
+			r.Leader = n.replicator
+		}
 		n.config.Env.Answer(to, r)
 	}
 	return err

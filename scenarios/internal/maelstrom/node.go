@@ -52,6 +52,8 @@ type Node struct {
 	earlyRequests, earlyMessages bytes.Buffer
 	initialized, peersAdmitted   bool
 	initWaited                   time.Duration
+	// replicator is the sender of the latest AppendEntries that this node sent or received.
+	replicator raft.NodeID
 	// declared are the features listed in init_ok.
 	declared []string
 }
@@ -122,12 +124,13 @@ func (n *Node) admitPeers() {
 }
 
 // Receive implements [replica.Process].
-func (n *Node) Receive(_ raft.NodeID, received replica.Message) {
+func (n *Node) Receive(from raft.NodeID, received replica.Message) {
 	m, ok := received.(*message)
 	if !ok || m.delivered && m.forwardsRequest() {
 		return
 	}
 	m.delivered = true
+	n.guessLeader(from, m.line)
 	if !n.peersAdmitted {
 		enqueue(&n.earlyMessages, m.line)
 		return

@@ -89,6 +89,17 @@ func TestForwardedRequestIsDeliveredOnceAndAnsweredByAnyNode(t *testing.T) {
 	require.Equal(t, []replica.Response{{Session: 4, Seq: 5, Status: kv.OK}}, e.answers)
 }
 
+func TestRelayedReplyNamesTheLeader(t *testing.T) {
+	e := &testEnv{}
+	n1, n2 := e.ready(t, 1), e.ready(t, 2)
+	say(t, n1, "n2", `"type":"append_entries"`)
+	n2.Receive(1, e.sent[0])
+	say(t, n2, "n1", `"type":"append_entries_res"`)
+	n2.Request(1, &kv.Request{Op: kv.Put, Key: "k1", Value: "v"})
+	say(t, n2, "c1", `"type":"write_ok","in_reply_to":1`)
+	require.EqualValues(t, 1, e.answers[0].Leader)
+}
+
 func TestErrorCodes(t *testing.T) {
 	for _, c := range []struct {
 		op     kv.Op

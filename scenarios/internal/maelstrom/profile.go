@@ -15,7 +15,7 @@ const ZeroBasedFlag = "--node-zero-based"
 type Profile struct {
 	// Features lists optional features in addition to those that the program declares in init_ok.
 	Features []string
-	// Timing states the program's fixed timeouts. If it is zero, they are estimated from a fault-free run.
+	// Timing states the program's fixed timeouts. If it is zero, they are estimated from trial runs.
 	Timing subject.Timing
 	// InMemory states that the program keeps nothing on disk, which takes crashes out of its fault model.
 	InMemory bool

@@ -23,6 +23,8 @@ type clock struct {
 	since, spent time.Duration
 	// back is how far the node's clock has been set back.
 	back time.Duration
+	// skew offsets the wall clock, so that programs that seed their random numbers from it get different seeds.
+	skew time.Duration
 }
 
 // update takes in that the node's clock has gone on.
@@ -47,7 +49,7 @@ func (c *clock) ahead() time.Duration { return c.spent }
 func (c *clock) read(wall bool) time.Duration {
 	c.update()
 	if wall {
-		return wallBegin + c.since + c.spent
+		return wallBegin + c.skew + c.since + c.spent
 	}
 	return clockBegin + c.back + c.since + c.spent
 }

@@ -73,6 +73,7 @@ type process struct{ *node }
 func boot(program *wasi.Program, args []string, c protocol.Config) (protocol.Process, error) {
 	n := &node{env: c.Env}
 	n.clock.env = c.Env
+	n.clock.skew = time.Duration(c.Env.Draw("wall clock skew", uint64(time.Millisecond)))
 	n.disk.node = n
 	files, err := n.disk.load(c.Env.FS())
 	if err != nil {
