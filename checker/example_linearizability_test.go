@@ -28,5 +28,5 @@ func ExampleLinearizable() {
 
 	// Output:
 	// linearizable
-	// key "x": no order explains what clients saw in 1 operation from 7ms to 8ms
+	// key "x": client 2 read "old" (at 8ms), expected "new"
 }

@@ -49,24 +49,26 @@ type casArgument struct {
 	Put    string `json:"put"`
 }
 
-// WriteHistory writes the history as JSON Lines in recording order, excluding discarded operations:
+// WriteHistory writes the history as JSON Lines, in the order recorded and excluding discarded operations:
 //
 //	{"client":3,"key":"x","operation":"put","argument":"v17","result":"","call":1200,"return":1900}
 //
 // Times are in nanoseconds. An operation with an unknown outcome has no return. The argument of a cas is the string
-// {"expect":"a","put":"b"}, and its result is the value it observed; a failed cas without an observed value has
-// "swapped":false instead. Keys and values must be valid UTF-8.
+// {"expect":"a","put":"b"}, and its result is the value that it observed; if it failed without reporting a value, it
+// has "swapped":false instead. A key or value that is not UTF-8 is an error.
 func WriteHistory(w io.Writer, h *History) error {
 	out := bufio.NewWriter(w)
 	enc := json.NewEncoder(out)
 	enc.SetEscapeHTML(false)
-	for i, op := range h.Operations() {
-		l, err := toLine(&op)
+	written := 0
+	for _, r := range h.records.kept() {
+		written++
+		l, err := toLine(&r.Operation)
 		if err == nil {
 			err = enc.Encode(l)
 		}
 		if err != nil {
-			return fmt.Errorf("history: operation %d: %w", i+1, err)
+			return fmt.Errorf("history: operation %d: %w", written, err)
 		}
 	}
 	if err := out.Flush(); err != nil {
@@ -106,13 +108,11 @@ func toLine(o *Operation) (line, error) {
 	return l, nil
 }
 
-// ReadHistory parses the format of [WriteHistory]. It rejects unknown, duplicate, missing and mistyped fields, unknown
-// operations, a return before its call, and a call that overlaps a completed operation of the same client. It reports
-// up to ten errors, with line numbers.
-//
-// argument and result may be omitted if the operation has none, and the result of a cas may be replaced by swapped.
-// Numbers may be quoted or end in .0. Operations may span lines or be wrapped in an array, and blank lines are ignored.
-// Empty input is an empty history.
+// ReadHistory reads the format of [WriteHistory] strictly. It rejects unknown, duplicate, missing and mistyped
+// fields, unknown operations, a return before its call, and overlapping completed operations of one client. The error
+// lists up to ten problems with their lines. Unused argument and result fields may be omitted, as may the result of a
+// cas that has swapped. Numbers may be quoted or end in .0. Blank lines are skipped. Operations may span lines or be
+// wrapped in an array. Empty input is an empty history.
 func ReadHistory(r io.Reader) (*History, error) {
 	begin := bufio.NewReader(r)
 	in := bufio.NewScanner(begin)
@@ -123,18 +123,14 @@ func ReadHistory(r io.Reader) (*History, error) {
 	}
 	h := &History{}
 	var errs []error
-	var blank []int // how many records there were before each line without one
-	var lines []int // of each record, where there is not one a line
 	number := 0
 	var known texts
 	for in.Scan() && len(errs) < maxErrors {
 		if number++; spread != nil {
 			number = spread.at
-			lines = append(lines, number)
 		}
 		text := bytes.TrimSpace(in.Bytes())
 		if len(text) == 0 {
-			blank = append(blank, h.records.count)
 			continue
 		}
 		op, err := readLine(text, &known)
@@ -150,6 +146,7 @@ func ReadHistory(r io.Reader) (*History, error) {
 			rec.fate = returned
 		}
 		h.records.add(rec)
+		h.lines = append(h.lines, uint32(number))
 	}
 	switch err := in.Err(); {
 	case errors.Is(err, bufio.ErrTooLong):
@@ -158,13 +155,7 @@ func ReadHistory(r io.Reader) (*History, error) {
 		errs = append(errs, fmt.Errorf("after line %d: %w", number, err))
 	}
 	if len(errs) == 0 {
-		errs = h.oneAtATime(func(i int) int {
-			if spread != nil {
-				return lines[i]
-			}
-			before, _ := slices.BinarySearch(blank, i+1)
-			return i + 1 + before
-		})
+		errs = h.oneAtATime()
 	}
 	if len(errs) > 0 {
 		return nil, errors.Join(errs...)
@@ -198,9 +189,8 @@ func (r *record) end() time.Duration {
 	return r.Return
 }
 
-// oneAtATime returns an error for each call of a client that had an operation under way, in the order of the lines and not
-// endlessly many. line is that of a record.
-func (h *History) oneAtATime(line func(i int) int) (errs []error) {
+// oneAtATime returns an error for each call by a client that still had an operation in flight, up to maxErrors.
+func (h *History) oneAtATime() (errs []error) {
 	type clash struct{ call, open int }
 	var clashes []clash
 	latest := make(map[uint64]int) // by client, of its operations so far the one that ends last
@@ -217,8 +207,9 @@ func (h *History) oneAtATime(line func(i int) int) (errs []error) {
 	slices.SortFunc(clashes, func(a, b clash) int { return cmp.Compare(a.call, b.call) })
 	for _, c := range clashes[:min(len(clashes), maxErrors)] {
 		is, of := h.records.at(c.call), h.records.at(c.open)
-		errs = append(errs, fmt.Errorf("line %d: client %d calls at %d, while its operation of line %d was under way from %d to %d",
-			line(c.call), is.Client, int64(is.Call), line(c.open), int64(of.Call), int64(of.Return)))
+		errs = append(errs, fmt.Errorf(
+			"line %d: client %d calls at %d, while its operation on line %d is in flight from %d to %d",
+			h.lines[c.call], is.Client, int64(is.Call), h.lines[c.open], int64(of.Call), int64(of.Return)))
 	}
 	return errs
 }
@@ -321,7 +312,7 @@ func (f *fieldSet) result(o *Operation) {
 	switch {
 	case sees || o.Result.Value == "":
 	case o.Unknown:
-		f.fail("result without a return: an operation of unknown outcome saw nothing")
+		f.fail("result without a return: add the return time, or remove the result")
 	default:
 		f.fail("%v has no result", o.Op)
 	}
@@ -331,6 +322,6 @@ func (f *fieldSet) result(o *Operation) {
 			o.Result.Swapped = f.flag("swapped")
 		}
 	} else if f.has("swapped") {
-		f.fail("swapped is for a cas with a return")
+		f.fail("swapped is only valid for a cas with a return")
 	}
 }

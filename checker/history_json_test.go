@@ -57,6 +57,7 @@ func TestAHistorySurvivesItsFile(t *testing.T) {
 		got, err := ReadHistory(strings.NewReader(written(t, h)))
 		require.NoError(t, err)
 		require.Equal(t, h.Operations(), got.Operations())
+		got.lines = nil // only the file has line numbers
 		require.Equal(t, LinearizableWith(h, nil, 0), LinearizableWith(got, nil, 0))
 	}
 	src := rand.New(rand.NewPCG(1, 0))
@@ -109,7 +110,7 @@ func TestAHistoryMayBeSpreadOverLines(t *testing.T) {
 		"[" + get + "]]":                        "something follows the array",
 		"[" + get[:9]:                           "line 1: not JSON: the object has no end",
 		"[\n" + get + ",\n7\n]":                 "line 3: not a JSON object",
-		"[\n\n" + get + ", " + get + "]":        "line 3: client 1 calls at 1, while its operation of line 3",
+		"[\n\n" + get + ", " + get + "]":        "line 3: client 1 calls at 1, while its operation on line 3",
 		"{\n" + get[1:] + "\n{\n\"client\":{}}": `line 3: field "client" is null, an object or an array`,
 	} {
 		_, err := ReadHistory(strings.NewReader(text))
@@ -159,7 +160,7 @@ func TestReadingNamesTheLineAndWhatIsWrong(t *testing.T) {
 		{with(`"x"`, `7`), `field "key" is 7, want a string`},
 		{with(`"a"`, `{"expect":"a","put":"b"}`), `field "argument" is null, an object or an array`},
 		{with(`"result":""`, `"result":"a"`), `put has no result`},
-		{with(`"result":""`, `"result":"","swapped":true`), `swapped is for a cas with a return`},
+		{with(`"result":""`, `"result":"","swapped":true`), `only valid for a cas`},
 		{with(`"put"`, `"get"`), `get takes no argument`},
 		{with(`"put"`, `"delete"`), `delete takes no argument`},
 		{with(`"put","argument":"a","result":""`, `"get"`), `field "result" is missing`},
@@ -200,11 +201,11 @@ func TestAClientHasOneOperationUnderWay(t *testing.T) {
 		require.NoError(t, err, text)
 	}
 	_, err := ReadHistory(strings.NewReader("\n" + at(1, 1, 5) + at(2, 2, 9) + at(1, 4, 9) + at(2, 3, 4) + at(2, 7, 0) + at(1, 8, 10) + at(1, 4, 9)))
-	require.EqualError(t, err, `line 4: client 1 calls at 4, while its operation of line 2 was under way from 1 to 5
-line 5: client 2 calls at 3, while its operation of line 3 was under way from 2 to 9
-line 6: client 2 calls at 7, while its operation of line 3 was under way from 2 to 9
-line 7: client 1 calls at 8, while its operation of line 4 was under way from 4 to 9
-line 8: client 1 calls at 4, while its operation of line 4 was under way from 4 to 9`)
+	require.EqualError(t, err, `line 4: client 1 calls at 4, while its operation on line 2 is in flight from 1 to 5
+line 5: client 2 calls at 3, while its operation on line 3 is in flight from 2 to 9
+line 6: client 2 calls at 7, while its operation on line 3 is in flight from 2 to 9
+line 7: client 1 calls at 8, while its operation on line 4 is in flight from 4 to 9
+line 8: client 1 calls at 4, while its operation on line 4 is in flight from 4 to 9`)
 	_, err = ReadHistory(strings.NewReader(strings.Repeat(at(1, 1, 2), 50)))
 	require.Len(t, strings.Split(err.Error(), "\n"), 10)
 }

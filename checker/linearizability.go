@@ -36,8 +36,8 @@ import (
 // What is not checked: anything across keys, and the order of operations of one client beyond
 // what their times say. Times are believed.
 
-// DefaultBudget is the default number of search steps per key, far more than the built-in scenarios need. Exhausting it
-// takes seconds.
+// DefaultBudget is the default number of search steps per key. It is ample for the built-in scenarios, and takes a
+// few seconds to exhaust.
 const DefaultBudget = 1_000_000
 
 // Verdict is the result of a linearizability check.
@@ -47,7 +47,7 @@ type Verdict uint8
 const (
 	VerdictLinearizable Verdict = iota + 1
 	VerdictNotLinearizable
-	// VerdictInconclusive: the budget was spent before an answer was found, or the checker contradicts itself (see [Outcome.Fault]).
+	// VerdictInconclusive means that the search ran out of budget, or that the checker has a bug ([Outcome.Fault]).
 	VerdictInconclusive
 )
 
@@ -64,16 +64,16 @@ func (v Verdict) String() string {
 	return "verdict?"
 }
 
-// Tier identifies the algorithm that produced a verdict.
+// Tier identifies the algorithm that reached a verdict.
 type Tier uint8
 
-// Tiers, from cheapest to most expensive.
+// Tiers, from the cheapest to the most expensive.
 const (
-	// TierWitness: a supplied linearization order was verified.
+	// TierWitness verifies a given order, such as the log order.
 	TierWitness Tier = iota + 1
-	// TierZones: the zone algorithm for registers. Porcupine confirms every violation it finds.
+	// TierZones is the zone check of Gibbons and Korach. Porcupine confirms each violation that it finds.
 	TierZones
-	// TierSearch: a search for a linearization.
+	// TierSearch searches for a valid order.
 	TierSearch
 )
 
@@ -90,29 +90,31 @@ func (t Tier) String() string {
 	return "tier?"
 }
 
-// Outcome is a verdict with its evidence. It depends only on the history and the budget.
+// Outcome is a verdict with its evidence. The same history and budget give the same outcome on every machine.
 type Outcome struct {
 	Verdict Verdict
-	// Tier is the algorithm that decided or gave up. For a linearizable history, it is the most expensive one used.
+	// Tier is the algorithm that decided or gave up. For a linearizable history it is the most expensive one used.
 	Tier Tier
 	// Key is the first key, in sorted order, with this verdict. It is "" for a linearizable history.
 	Key string
-	// Steps is the total number of search steps, including porcupine's.
+	// Steps is the number of search steps taken to reach the verdict, over all keys.
 	Steps int
-	// Operations is the number of operations on Key between From and To that are not linearizable or exhausted the
-	// budget. To includes the last return.
+	// Operations is the number of operations on Key, between From and To, that conflict or that exhausted the budget. To
+	// includes the return of the last one.
 	Operations int
 	From, To   time.Duration
-	// Fault describes an internal error: porcupine did not confirm a violation found by the zone algorithm. If it is
-	// set, the verdict is inconclusive.
+	// Fault describes a bug in the checker: porcupine did not confirm a violation that the zone check found. The verdict
+	// is then inconclusive. Fault is normally "".
 	Fault string
 
-	view view
-	// events says that From and To count events.
-	events bool
+	view          view
+	labels        Labels
+	culprit       *Culprit
+	culpritHandle int
+	timeline      []timelineRow
 }
 
-// String summarizes the outcome in one line.
+// String describes the outcome in one line.
 func (o Outcome) String() string {
 	key := ""
 	if o.Key != "" { // a register has none
@@ -121,10 +123,12 @@ func (o Outcome) String() string {
 	switch {
 	case o.Fault != "":
 		return fmt.Sprintf("%s%s, in %s; please report this with the history", key, o.Fault, o.where())
+	case o.culprit != nil:
+		return key + o.describeCulprit()
 	case o.Verdict == VerdictNotLinearizable:
-		return fmt.Sprintf("%sno order explains what clients saw in %s", key, o.where())
+		return fmt.Sprintf("%sno valid order exists for %s", key, o.where())
 	case o.Verdict == VerdictInconclusive:
-		return fmt.Sprintf("%sthe search spent its budget of steps in %s; try a larger one", key, o.where())
+		return fmt.Sprintf("%sthe search exhausted its step budget on %s", key, o.where())
 	}
 	return o.Verdict.String()
 }
@@ -134,23 +138,20 @@ func (o Outcome) where() string {
 	if o.Operations != 1 {
 		what = fmt.Sprintf("%d operations", o.Operations)
 	}
-	if o.events {
-		return fmt.Sprintf("%s from event %d to %d", what, o.From, o.To)
-	}
-	return fmt.Sprintf("%s from %v to %v", what, o.From, o.To)
+	return fmt.Sprintf("%s from %s to %s", what, o.labels.time(o.From), o.labels.time(o.To))
 }
 
-// Linearizable checks a history, using any hints from [History.SetOrder]. budget limits the search steps per key; 0 or
-// less means [DefaultBudget]. If one key exhausts the budget, the others are still checked, and a violation takes
-// precedence. The outcome may share strings with h.
+// Linearizable checks a history, using any order recorded by [History.SetOrder] as a hint. The budget limits the
+// search steps per key; 0 or less means [DefaultBudget]. If one key exhausts the budget, the others are still
+// checked, and a violation among them takes precedence. The outcome stays valid if h changes afterwards.
 func Linearizable(h *History, budget int) Outcome {
-	return linearizable(h, budget, func(i int) uint64 { return h.records.at(i).order })
+	return linearizable(h, budget, func(_ int, r *record) uint64 { return r.order })
 }
 
-// LinearizableWith is like [Linearizable] with an explicit hint: witness[handle] is the operation's position in the
-// execution order, or 0 if unknown. The slice may be short or nil. A wrong hint affects only speed.
+// LinearizableWith is [Linearizable] with an explicit hint: witness[handle] is an operation's position in the
+// execution order, or 0 if unknown. The witness may be short or nil. A wrong witness only costs time.
 func LinearizableWith(h *History, witness []uint64, budget int) Outcome {
-	return linearizable(h, budget, func(i int) uint64 {
+	return linearizable(h, budget, func(i int, _ *record) uint64 {
 		if i < len(witness) {
 			return witness[i]
 		}
@@ -158,28 +159,49 @@ func LinearizableWith(h *History, witness []uint64, budget int) Outcome {
 	})
 }
 
-func linearizable(h *History, budget int, order func(handle int) uint64) Outcome {
+// orderFunc returns an operation's position in the witness, or 0.
+type orderFunc func(handle int, r *record) uint64
+
+func linearizable(h *History, budget int, order orderFunc) Outcome {
 	if budget <= 0 {
 		budget = DefaultBudget
 	}
 	out := Outcome{Verdict: VerdictLinearizable, Tier: TierWitness}
 	var w work
+	if len(h.records.packed) > 0 {
+		w.checkLong(h, budget, order, longLimits{window: 1 << 13, batch: 1 << 18}, out.merge)
+		return out
+	}
 	for _, k := range splitKeys(h) {
 		w.items = k.items(h, order, w.items)
 		found := w.key(w.items, h.initial, budget)
-		found.Key, found.events = k.name, h.events
-		found.Steps += out.Steps
-		switch {
-		case found.Verdict == VerdictLinearizable && out.Verdict == VerdictLinearizable:
-			out.Tier = max(out.Tier, found.Tier)
-		case found.Verdict == VerdictNotLinearizable:
-			return found
-		case found.Verdict == VerdictInconclusive && out.Verdict == VerdictLinearizable:
-			out = found
+		found.Key, found.labels = k.name, h.notation()
+		if found.Verdict == VerdictNotLinearizable {
+			ops := make([]handled, len(k.handles))
+			for i, handle := range k.handles {
+				r := h.records.at(int(handle))
+				ops[i] = handled{r.Operation, int(handle), order(int(handle), r)}
+			}
+			w.diagnose(&found, ops, h.initial, wholeKey, budget)
 		}
-		out.Steps = found.Steps
+		if !out.merge(found) {
+			break
+		}
 	}
 	return out
+}
+
+// merge adds the outcome of one key, and reports whether further keys can change the verdict.
+func (o *Outcome) merge(key Outcome) bool {
+	key.Steps += o.Steps
+	switch {
+	case key.Verdict == VerdictLinearizable && o.Verdict == VerdictLinearizable:
+		o.Tier = max(o.Tier, key.Tier)
+	case key.Verdict == VerdictNotLinearizable || o.Verdict == VerdictLinearizable:
+		*o = key
+	}
+	o.Steps = key.Steps
+	return o.Verdict != VerdictNotLinearizable
 }
 
 // item is an operation as the check sees it.
@@ -241,7 +263,7 @@ func splitKeys(h *History) []oneKey {
 }
 
 // items returns the key's operations in the order of calls, in place of what is in the buffer.
-func (k *oneKey) items(h *History, order func(handle int) uint64, buffer []item) []item {
+func (k *oneKey) items(h *History, order orderFunc, buffer []item) []item {
 	items := slices.Grow(buffer[:0], len(k.handles))
 	for _, i := range k.handles {
 		r := h.records.at(int(i))
@@ -249,7 +271,7 @@ func (k *oneKey) items(h *History, order func(handle int) uint64, buffer []item)
 		if r.Unknown {
 			ret = forever
 		}
-		items = append(items, item{op: &r.Operation, call: r.Call, ret: ret, order: order(int(i))})
+		items = append(items, item{op: &r.Operation, call: r.Call, ret: ret, order: order(int(i), r)})
 	}
 	byCall(items)
 	return items
@@ -363,9 +385,9 @@ func (w *work) confirm(conflict []item, start string) Outcome {
 	out.From, out.To = bounds(conflict)
 	switch {
 	case explained:
-		out.Fault = "fault of the checker: the zone check found a violation, and porcupine finds an order that explains it"
+		out.Fault = "checker bug: the zone check found a violation, but porcupine found a valid order"
 	case s.spent:
-		out.Fault = "fault of the checker: the zone check found a violation, which porcupine could not confirm within its steps"
+		out.Fault = "checker bug: the zone check found a violation that porcupine could not confirm within its budget"
 	}
 	if out.Fault != "" {
 		out.Verdict = VerdictInconclusive

@@ -46,7 +46,7 @@ func (z *zoneCheck) piece(from, to int32) {
 		if op.Op == kv.CAS {
 			t.text = describe(&op)
 			op = Operation{Client: op.Client, Key: op.Key, Op: kv.Put, Value: op.Value, Call: op.Call, Return: op.Return}
-			t.note = join(t.note, "here for what it wrote, whatever it saw")
+			t.note = join(t.note, "treated as a plain write")
 		}
 		z.add(from, op, t)
 	}
@@ -57,7 +57,7 @@ func (z *zoneCheck) piece(from, to int32) {
 	if swaps > longest {
 		op, t := z.certain(to), z.tell(to)
 		op.Expect, op.Result.Value = value, value
-		t.note = join(t.note, fmt.Sprintf("the last of %d swaps that followed each other, all of which stand here as one", swaps))
+		t.note = join(t.note, fmt.Sprintf("represents a chain of %d consecutive swaps", swaps))
 		z.add(to, op, t)
 		return
 	}
@@ -104,7 +104,7 @@ func (z *zoneCheck) tell(i int32) told {
 		t.text = describe(op)
 	}
 	if z.items[i].op.Unknown {
-		t.note, t.unanswered = "no answer, but what it wrote was seen", true
+		t.note, t.unanswered = "its value was observed", true
 	}
 	return t
 }

@@ -326,7 +326,7 @@ func (v *values) elsewhere(s keyState) string {
 		return ""
 	}
 	if it := &v.items[m.by]; it.op.Op == kv.Append && it.effect.kind == swaps && it.effect.to != s {
-		return fmt.Sprintf("%s made %s, which was seen too", describe(it.op), quote(v.names[it.effect.to]))
+		return fmt.Sprintf("%s produced %s, which was also observed", describe(it.op), quote(v.names[it.effect.to]))
 	}
 	return ""
 }
@@ -336,7 +336,7 @@ func (v *values) name(s keyState) string {
 	if s != unseen {
 		return v.names[s]
 	}
-	name := "(some value that nobody saw)"
+	name := "(an unobserved value)"
 	for {
 		if _, ok := v.states[name]; !ok {
 			return name

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"html"
 	"io"
 	"slices"
 	"time"
@@ -54,28 +55,35 @@ func newView(items []item, start string) view {
 	return v
 }
 
-// WritePicture writes a self-contained HTML page that shows the conflicting operations and the longest partial
-// linearizations. Operations with unknown outcomes get their own rows, and are omitted if no client could have observed
-// them. It returns an error for a linearizable outcome.
+// WritePicture writes a self-contained HTML page. It opens on the [Culprit] and the operations around it, followed by
+// porcupine's view of the longest valid orders. It returns an error if the history is linearizable.
 func (o Outcome) WritePicture(w io.Writer) error {
 	if len(o.view.items) == 0 {
-		return errors.New("checker: a linearizable history has no picture of what went wrong")
+		return errors.New("checker: a linearizable history has no violation to draw")
 	}
 	s := trial{start: o.view.start, budget: viewBudget}
-	operations, rows := o.view.operations()
+	operations, rows := o.view.operations(&o.labels)
 	_, info := porcupine.CheckOperationsVerbose(s.model(), operations, 0)
 	info.AddAnnotations([]porcupine.Annotation{{
 		Tag: fmt.Sprintf("key %q", o.Key), Start: int64(o.From), End: int64(o.To),
 		Description: o.Verdict.String(),
-		Details:     o.String() + fmt.Sprintf("; value before the first operation shown: %s", quote(o.view.start)),
+		Details:     html.EscapeString(o.String() + "; starting value: " + o.labels.brief(o.view.start)),
 	}})
 	// Drawing takes the steps of the partial orders again.
-	s = trial{start: o.view.start, budget: int(^uint(0) >> 1)}
+	s = trial{start: o.view.start, budget: int(^uint(0) >> 1), labels: o.labels}
 	var page bytes.Buffer
 	if err := porcupine.Visualize(s.model(), info, &page); err != nil {
 		return fmt.Errorf("checker: picture of key %q: %w", o.Key, err)
 	}
-	_, err := w.Write(withRows(page.Bytes(), rows))
+	title := "Linearizability violation"
+	if o.Verdict == VerdictInconclusive {
+		title = "Inconclusive linearizability check"
+	}
+	if o.Key != "" {
+		title += fmt.Sprintf(" on key %q", o.Key)
+	}
+	_, err := fmt.Fprintf(w, picturePage, html.EscapeString(title), html.EscapeString(o.String()), o.timelineHTML(),
+		html.EscapeString(string(withRows(page.Bytes(), rows))))
 	return err
 }
 
@@ -99,7 +107,7 @@ func withRows(page []byte, rows []string) []byte {
 }
 
 // operations are the view's, in rows: one for each client, then one for each unknown outcome. Rows say whose each is.
-func (v view) operations() (out []porcupine.Operation, rows []string) {
+func (v view) operations(l *Labels) (out []porcupine.Operation, rows []string) {
 	var clients []uint64
 	end := v.items[0].call
 	for _, it := range v.items {
@@ -113,18 +121,18 @@ func (v view) operations() (out []porcupine.Operation, rows []string) {
 	clients = slices.Compact(clients)
 	extra := len(clients)
 	for _, c := range clients {
-		rows = append(rows, fmt.Sprintf("client %d", c))
+		rows = append(rows, "client "+l.client(c))
 	}
 	out = make([]porcupine.Operation, len(v.items))
 	for i, it := range v.items {
 		in := newInput(&it)
 		row, _ := slices.BinarySearch(clients, it.op.Client)
 		op := porcupine.Operation{ClientId: row, Input: &in, Call: int64(it.call), Return: int64(it.ret)}
-		told := fmt.Sprintf("client %d, %v to %v", it.op.Client, it.call, it.ret)
+		told := fmt.Sprintf("client %s, %s to %s", l.client(it.op.Client), l.time(it.call), l.time(it.ret))
 		if it.op.Unknown || it.told != nil && it.told.unanswered {
 			op.ClientId, extra = extra, extra+1
-			rows = append(rows, fmt.Sprintf("client %d", it.op.Client))
-			told = fmt.Sprintf("client %d, from %v, no answer", it.op.Client, it.call)
+			rows = append(rows, "client "+l.client(it.op.Client))
+			told = fmt.Sprintf("client %s, from %s, no response", l.client(it.op.Client), l.time(it.call))
 		}
 		if it.told != nil && it.told.note != "" {
 			told += "; " + it.told.note
@@ -132,7 +140,7 @@ func (v view) operations() (out []porcupine.Operation, rows []string) {
 		if it.ret == forever {
 			op.Return = int64(min(end, forever-time.Nanosecond) + time.Nanosecond)
 		}
-		op.Metadata = told
+		op.Metadata = html.EscapeString(told)
 		out[i] = op
 	}
 	return out, rows

@@ -145,7 +145,7 @@ type keyItems struct {
 
 func keysOf(h *History, order func(int) uint64) (keys []keyItems) {
 	for _, k := range splitKeys(h) {
-		keys = append(keys, keyItems{k.name, k.items(h, order, nil)})
+		keys = append(keys, keyItems{k.name, k.items(h, func(i int, _ *record) uint64 { return order(i) }, nil)})
 	}
 	return keys
 }
@@ -623,7 +623,7 @@ func TestTheOutcomeIsReproducible(t *testing.T) {
 func TestTheOutcomeSaysWhereItLooked(t *testing.T) {
 	h := historyOf(put("a").by(1, 10, 20), put("b").by(1, 30, 40), get("a").by(2, 50, 60), get("b").by(2, 70, 80))
 	out := Linearizable(h, 0)
-	require.Equal(t, `key "x": no order explains what clients saw in 1 operation from 50ns to 60ns`, out.String())
+	require.Equal(t, `key "x": client 2 read "a" (at 60ns), expected "b"`, out.String())
 	require.Equal(t, 1, out.Operations)
 	require.Equal(t, time.Duration(50), out.From)
 	require.Equal(t, time.Duration(60), out.To)
@@ -635,9 +635,11 @@ func TestThePictureShowsTheKeyAndWhatCameBefore(t *testing.T) {
 		put("c").by(7, 41, 0), get("a").by(1<<60, 50, 60), get("c").by(7, 70, 80))
 	out := Linearizable(h, 0)
 	require.Equal(t, VerdictNotLinearizable, out.Verdict)
-	var page bytes.Buffer
-	require.NoError(t, out.WritePicture(&page))
-	for _, want := range []string{`put \"b\"`, `put \"c\" → ?`, `get → \"a\"`, "client 1152921504606846976, 50ns to 60ns", "client 7, from 41ns, no answer", "not linearizable"} {
+	page := porcupinePage(t, out)
+	for _, want := range []string{
+		`put \"b\"`, `put \"c\" → ?`, `get → \"a\"`, "client 1152921504606846976, 50ns to 60ns",
+		"client 7, from 41ns, no response", "not linearizable",
+	} {
 		require.Contains(t, page.String(), want)
 	}
 	require.NotContains(t, page.String(), `another key`)
@@ -646,14 +648,13 @@ func TestThePictureShowsTheKeyAndWhatCameBefore(t *testing.T) {
 	require.Contains(t, page.String(), `const rowNames = ["client 7","client 900","client 1152921504606846976","client 7"]`, "and go by the clients' own numbers")
 	require.Equal(t, 2, strings.Count(page.String(), "? rowNames[i] :"))
 
-	require.Error(t, Outcome{Verdict: VerdictLinearizable}.WritePicture(&page))
+	require.Error(t, Outcome{Verdict: VerdictLinearizable}.WritePicture(page))
 }
 
 // The page puts states into its markup as they are.
 func TestAValueIsNoMarkupInThePicture(t *testing.T) {
 	h := historyOf(put("<img src=x onerror=alert(1)>").by(1, 1, 2), get("<b>").by(1, 3, 4))
-	var page bytes.Buffer
-	require.NoError(t, Linearizable(h, 0).WritePicture(&page))
+	page := porcupinePage(t, Linearizable(h, 0))
 	states := regexp.MustCompile(`"StateDescription":"[^}]*`).FindAllString(page.String(), -1)
 	require.NotEmpty(t, states)
 	for _, s := range states {

@@ -1,10 +1,10 @@
 package checker
 
-// Contradicting returns the conflicting operations in call order, or none for a linearizable history. A large conflict
-// is reduced to the operations that demonstrate it.
+// Contradicting returns the conflicting operations in call order, or nil if the history is linearizable. A large
+// conflict is reduced to the operations that demonstrate it.
 func (o Outcome) Contradicting() []Operation { return o.shown(false) }
 
-// Before returns the last operations on the key that completed before [Outcome.Contradicting].
+// Before returns the last operations on the key that precede those of [Outcome.Contradicting].
 func (o Outcome) Before() []Operation { return o.shown(true) }
 
 func (o Outcome) shown(before bool) []Operation {

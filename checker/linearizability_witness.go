@@ -12,11 +12,25 @@ import (
 // forever is after every time of a history.
 const forever time.Duration = math.MaxInt64
 
-// witnessed says whether the order the items carry explains them: every write with a known outcome has a place, in that
-// order the model allows what each saw, and none comes before one that had returned when it was called. Gets that have no place,
-// since they did not go through the log, are put where they fit. Any order that passes proves that the items are linearizable,
-// whoever made it up.
+// witnessed reports whether the order that the items carry is a linearization: it includes every completed write,
+// agrees with the model, and respects real time. Gets that bypassed the log are inserted where they fit.
 func (w *work) witnessed(items []item, value string) bool {
+	cursor := newWitnessCursor(value)
+	_, ok := w.followWitness(items, &cursor, forever)
+	return ok
+}
+
+// witnessCursor is the state after a verified prefix of the order: the value, and the latest call in the prefix.
+type witnessCursor struct {
+	value    string
+	lastCall time.Duration
+}
+
+func newWitnessCursor(value string) witnessCursor { return witnessCursor{value, math.MinInt64} }
+
+// followWitness extends the verified prefix until it has every item that returned before now, or every item if now is
+// forever. It returns the remaining items, and reports whether the order holds so far.
+func (w *work) followWitness(items []item, c *witnessCursor, now time.Duration) (rest []item, ok bool) {
 	w.order, w.active = w.order[:0], w.active[:0]
 	for i := range items {
 		switch it := &items[i]; {
@@ -26,30 +40,41 @@ func (w *work) witnessed(items []item, value string) bool {
 		case it.op.Op == kv.Get:
 			w.active = append(w.active, it)
 		default:
-			return false
+			return nil, false
 		}
 	}
 	slices.SortStableFunc(w.order, func(a, b item) int { return cmp.Compare(a.order, b.order) })
+	due := func(it *item) bool { return it.ret < now || now == forever }
+	required := len(w.order)
+	for required > 0 && !due(&w.order[required-1]) {
+		required--
+	}
 	reads := newReads(w.active, w.order)
-	lastCall := time.Duration(math.MinInt64)
-	for i := range w.order {
-		var ok bool
-		if lastCall, ok = reads.place(i, value, lastCall); !ok {
-			return false
+	for i := 0; ; i++ {
+		if c.lastCall, ok = reads.place(i, c.value, c.lastCall); !ok {
+			return nil, false
+		}
+		if i >= required && !slices.ContainsFunc(reads.open, due) && !slices.ContainsFunc(reads.later, due) {
+			rest = w.order[i:]
+			for _, it := range slices.Concat(reads.open, reads.later) {
+				rest = append(rest, *it)
+			}
+			return rest, true
+		}
+		if i == len(w.order) {
+			return nil, false
 		}
 		it := &w.order[i]
-		if it.op.Unknown && it.op.Op == kv.Append && len(value)+len(it.op.Value) > kv.MaxAppended {
-			continue // the store refused it, and its client never heard: it is one that never takes effect
+		if it.op.Unknown && it.op.Op == kv.Append && len(c.value)+len(it.op.Value) > kv.MaxAppended {
+			continue // the store rejected it, and the response was lost
 		}
-		if lastCall = max(lastCall, it.call); it.ret < lastCall || reads.due() < lastCall {
-			return false
+		if c.lastCall = max(c.lastCall, it.call); it.ret < c.lastCall || reads.due() < c.lastCall {
+			return nil, false
 		}
-		if value, ok = it.op.apply(value); !ok {
-			return false
+		if c.value, ok = it.op.apply(c.value); !ok {
+			return nil, false
 		}
 	}
-	_, ok := reads.place(len(w.order), value, lastCall)
-	return ok && reads.none()
 }
 
 // reads are gets without a place in an order of the others. Each is put as early as it can be, which leaves the most room to those
@@ -110,5 +135,3 @@ func (r *reads) due() time.Duration {
 	}
 	return first
 }
-
-func (r *reads) none() bool { return len(r.open)+len(r.later) == 0 }

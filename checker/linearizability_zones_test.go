@@ -330,7 +330,7 @@ func TestALongChainIsShownByItsEnds(t *testing.T) {
 		require.LessOrEqual(t, out.Operations, 5)
 		var page bytes.Buffer
 		require.NoError(t, out.WritePicture(&page))
-		require.Contains(t, page.String(), "swaps that followed each other, all of which stand here as one")
+		require.Contains(t, page.String(), "consecutive swaps")
 	}
 }
 
@@ -340,7 +340,8 @@ func TestADisagreementIsAFaultOfTheChecker(t *testing.T) {
 	w := work{doubt: true}
 	out := w.key(keysOf(h, func(int) uint64 { return 0 })[0].items, "", 1)
 	require.Equal(t, VerdictInconclusive, out.Verdict)
-	require.Contains(t, out.String(), "fault of the checker: the zone check found a violation, and porcupine finds an order that explains it, in 1 operation from 5ns to 6ns; please report this with the history")
+	require.Contains(t, out.String(), "checker bug: the zone check found a violation, but porcupine found a valid order, "+
+		"in 1 operation from 5ns to 6ns; please report this with the history")
 	require.NoError(t, out.WritePicture(&bytes.Buffer{}))
 }
 

@@ -47,6 +47,7 @@ type trial struct {
 	budget int
 	spent  bool
 	steps  int
+	labels Labels
 }
 
 // input is an operation as porcupine carries it.
@@ -59,11 +60,11 @@ type input struct {
 	text string
 }
 
-func (in *input) describe() string {
+func (in *input) describe(l *Labels) string {
 	if in.text != "" {
 		return in.text
 	}
-	return describe(in.op)
+	return describeWith(in.op, l.brief)
 }
 
 // model counts its steps. Past the budget no step is possible, which ends the search
@@ -81,9 +82,9 @@ func (s *trial) model() porcupine.Model {
 		},
 		Equal:             func(a, b any) bool { return a.(string) == b.(string) },
 		Hash:              func(state any) uint64 { return fnv1a(state.(string)) },
-		DescribeOperation: func(in, _ any) string { return in.(*input).describe() },
+		DescribeOperation: func(in, _ any) string { return in.(*input).describe(&s.labels) },
 		// The page puts this into its markup as it is.
-		DescribeState: func(state any) string { return html.EscapeString(quote(state.(string))) },
+		DescribeState: func(state any) string { return html.EscapeString(s.labels.brief(state.(string))) },
 	}
 }
 
@@ -108,8 +109,11 @@ func fnv1a(s string) uint64 {
 	return h
 }
 
-// describe puts an operation and what it saw in a few words.
-func describe(o *Operation) string {
+// describe summarizes an operation and its result.
+func describe(o *Operation) string { return describeWith(o, quote) }
+
+// describeWith is describe with a custom format for values.
+func describeWith(o *Operation, quote func(string) string) string {
 	seen := func(s string) string {
 		if o.Unknown {
 			return "?"
@@ -126,6 +130,9 @@ func describe(o *Operation) string {
 		}
 		return text
 	case kv.CAS:
+		if o.Untold && o.Value == o.Expect {
+			return "get → not " + quote(o.Expect)
+		}
 		if o.Untold {
 			return fmt.Sprintf("cas %s to %s → refused", quote(o.Expect), quote(o.Value))
 		}

@@ -2,10 +2,10 @@ package formats
 
 import (
 	"cmp"
-	"encoding/json"
 	"fmt"
 	"io"
-	"math"
+	"os"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"time"
@@ -14,388 +14,376 @@ import (
 	"raftsim/raft/kv"
 )
 
-// etcd's robustness tests leave a report with a folder for each client, in which operations.json has its requests and what came back.
-// Together they are one history. Every write that was answered tells the store's revision, and every read that of the key, so that the
-// history of each key is one of values with their revisions, each written once:
+// A report of etcd's robustness tests becomes two histories, in which a key holds a value with its modification
+// revision, and a request is one operation on each key that it touches.
 //
-//   - A request on several keys counts as one operation on each of them, all within its time.
-//   - The store's revision counts as a key of its own, which every write moves on by one.
-//   - A write without an answer may have taken effect under each revision at which its value was read, and whose write is not known.
-//   - A lease that is revoked may delete what was put under it, at any time from then on.
-//   - Reads of an old revision, compaction and defragmentation say nothing about the order, and are left out.
+// The first history uses real time. It has an extra key for the store's revision, which every write increments. The
+// second uses revisions as time, so a request sees all keys at exactly the revision of its response. That covers
+// atomicity across keys, conditions, lease revocation and reads of past revisions.
 //
-// All of this allows more than etcd does, so a violation is one.
+// A write with an unknown outcome becomes one optional operation for each thing that it may have done. That allows
+// slightly more than etcd's model does, so every violation is real.
 
-// revisionKey is the store's revision among the keys.
-const revisionKey = "(revision of the store)"
+const (
+	// revisionKey is the key that holds the store's revision.
+	revisionKey = "(store revision)"
+	// ticks is the time between two revisions in the second history. The steps of the write that creates a revision
+	// take the first half, and reads of that revision follow.
+	ticks             = 1 << 16
+	maxRevision int64 = 1 << 46
+)
 
-type etcdOperation struct {
-	ClientId uint64
-	Input    struct {
-		Type        string
-		Range       *etcdRange
-		Txn         *etcdTxn
-		LeaseRevoke *struct{ LeaseID int64 }
-	}
-	Call   int64
-	Output struct {
-		Txn *struct {
-			Failure bool
-			Results []etcdResult
-		}
-		Range                      *etcdResult
-		Revision                   int64
-		Error                      string
-		ClientError                string
-		PartialResponse, Persisted bool
-	}
-	Return int64
-}
-
-type etcdRange struct {
-	Start, End      string
-	Limit, Revision int64
-}
-
-type etcdTxn struct {
-	Conditions []struct {
-		Key              string
-		ExpectedRevision int64
-		ExpectedVersion  int64
-	}
-	OperationsOnSuccess, OperationsOnFailure []etcdStep
-}
-
-type etcdStep struct {
-	Type  string
-	Range etcdRange
-	Put   struct {
-		Key     string
-		Value   etcdValue
-		LeaseID int64
-	}
-	Delete struct{ Key string }
-}
-
-type etcdResult struct {
-	KVs []struct {
-		Key         string
-		Value       etcdValue
-		ModRevision int64
-	}
-	Count, Deleted int64
-}
-
-// etcdValue is a value, or of a long one the hash.
-type etcdValue struct {
-	Value string
-	Hash  uint32
-}
-
-func (v etcdValue) String() string {
-	if v.Hash != 0 {
-		return fmt.Sprintf("#%08x", v.Hash)
-	}
-	return v.Value
-}
-
-// version is a key at a revision.
-type version struct {
-	key      string
-	revision int64
-}
-
-// report makes a history of a report.
-type report struct {
-	h    *checker.History
-	ops  []etcdOperation
-	keys []string
-	// values are those of each version that an answer tells, and orphans those whose write was not answered.
-	values  map[version]string
-	written map[version]bool
-	// leased are the versions that were put under each lease.
-	leased map[int64][]version
-	// moved are the revisions that answered writes made, and writers those writes, by their place in ops.
-	moved   map[int64]bool
-	writers map[int]bool
-}
-
-func readEtcd(in io.Reader, _ *guard) (*checker.History, error) {
-	r := report{
-		h: &checker.History{}, values: map[version]string{}, written: map[version]bool{}, leased: map[int64][]version{}, moved: map[int64]bool{}, writers: map[int]bool{},
-	}
-	dec := json.NewDecoder(in)
-	for {
-		var op etcdOperation
-		err := dec.Decode(&op)
-		if err == io.EOF {
-			break
-		}
+// ReadEtcdReport reads the client-N/operations.json files of one report of etcd's robustness tests. The memory limit
+// works as in [ReadWithin].
+func ReadEtcdReport(paths []string, memory uint64) (*History, error) {
+	var all []*etcdOperation
+	for _, path := range paths {
+		name := filepath.Join(filepath.Base(filepath.Dir(path)), filepath.Base(path))
+		ops, err := readEtcdFile(path, name, memory)
 		if err != nil {
-			return nil, fmt.Errorf("operation %d: %w", len(r.ops)+1, err)
+			return nil, fmt.Errorf("%s: %w", name, err)
 		}
-		if op.Input.Type == "" || op.Return < op.Call {
-			return nil, fmt.Errorf("operation %d is none of a report of etcd's robustness tests: want Input.Type, and a Return after the Call", len(r.ops)+1)
-		}
-		r.ops = append(r.ops, op)
+		all = append(all, ops...)
 	}
-	slices.SortStableFunc(r.ops, func(a, b etcdOperation) int { return cmp.Compare(a.Call, b.Call) })
-	for i := range r.ops {
-		r.survey(i)
-	}
-	slices.Sort(r.keys)
-	r.keys = slices.Compact(r.keys)
-	for i := range r.ops {
-		if err := r.operation(&r.ops[i]); err != nil {
-			return nil, fmt.Errorf("the operation of client %d from %d to %d: %w", r.ops[i].ClientId, r.ops[i].Call, r.ops[i].Return, err)
-		}
-	}
-	r.revisions()
-	return r.h, nil
+	return etcdHistory(all), nil
 }
 
-// answered says whether the client saw the response.
-func (o *etcdOperation) answered() bool {
-	return o.Output.Error == "" && !o.Output.PartialResponse && !o.Output.Persisted
+func readEtcdFile(path, name string, memory uint64) ([]*etcdOperation, error) {
+	file, err := os.Open(path)
+	if err != nil {
+		return nil, err
+	}
+	defer func() { _ = file.Close() }() // read-only
+	in, err := plain(&guard{in: file, memory: memory})
+	if err != nil {
+		return nil, err
+	}
+	return decodeEtcd(in, name)
 }
 
-// steps are what a transaction did, with their results. Without an answer there are no results.
-func (o *etcdOperation) steps() (steps []etcdStep, results []etcdResult) {
-	t := o.Input.Txn
-	if t == nil {
-		return nil, nil
+func readEtcd(in io.Reader, _ *guard) (*History, error) {
+	ops, err := decodeEtcd(in, "")
+	if err != nil {
+		return nil, err
 	}
-	if !o.answered() || o.Output.Txn == nil {
-		return slices.Concat(t.OperationsOnSuccess, t.OperationsOnFailure), nil
-	}
-	if o.Output.Txn.Failure {
-		return t.OperationsOnFailure, o.Output.Txn.Results
-	}
-	return t.OperationsOnSuccess, o.Output.Txn.Results
+	return etcdHistory(ops), nil
 }
 
-// survey notes the keys, and which version has which value.
-func (r *report) survey(i int) {
-	o := &r.ops[i]
-	saw := func(result *etcdResult) {
-		for _, kv := range result.KVs {
-			r.keys = append(r.keys, kv.Key)
-			if v := (version{kv.Key, kv.ModRevision}); r.values[v] == "" {
-				r.values[v] = kv.Value.String()
+const etcdFormat = "etcd robustness report"
+
+func etcdHistory(ops []*etcdOperation) *History {
+	x := newEtcdIndex(ops)
+	h := &History{History: x.build(false), byRevision: x.build(true), Format: etcdFormat, Recorded: true}
+	unchecked := 0
+	for _, o := range ops {
+		if o.succeeded() {
+			h.Completed++
+		} else if !o.unknown() {
+			unchecked++
+		}
+	}
+	h.note(unchecked, "request", "not checked: compactions, defragmentations and rejected requests")
+	return h
+}
+
+// etcdBuilder builds one of the two histories.
+type etcdBuilder struct {
+	*etcdIndex
+	byRevision bool
+	h          *checker.History
+	// sources has the request behind each handle.
+	sources []*etcdOperation
+	// leased lists the puts under each lease.
+	leased map[int64][]kv.Request
+	// op is the request being converted, and tick the time of its next operation in the second history.
+	op   *etcdOperation
+	tick int64
+}
+
+func (x *etcdIndex) build(byRevision bool) *checker.History {
+	b := &etcdBuilder{etcdIndex: x, byRevision: byRevision, h: &checker.History{}, leased: map[int64][]kv.Request{}}
+	for _, b.op = range x.ops {
+		if b.op.succeeded() {
+			b.addCompleted()
+		} else {
+			b.addUnknown()
+		}
+	}
+	for _, b.op = range x.ops {
+		if b.op.Input.LeaseRevoke != nil {
+			b.addRevocation()
+		}
+	}
+	labels := checker.Labels{
+		Value: func(v string) string { return cmp.Or(v, "(absent)") },
+		Position: func(handle int) (string, int) {
+			if handle >= len(b.sources) {
+				return "", 0
 			}
-		}
+			return b.sources[handle].file, b.sources[handle].line
+		},
 	}
-	steps, results := o.steps()
-	changed := false
-	for n, s := range steps {
-		key := s.Put.Key + s.Delete.Key
-		if key != "" {
-			r.keys = append(r.keys, key)
-		}
-		if results == nil || n >= len(results) {
-			continue
-		}
-		saw(&results[n])
-		if s.Type == "put-operation" {
-			v := version{key, o.Output.Revision}
-			r.values[v], r.written[v] = s.Put.Value.String(), true
-			r.leased[s.Put.LeaseID] = append(r.leased[s.Put.LeaseID], v)
-			changed = true
-		}
-		changed = changed || results[n].Deleted > 0
+	if byRevision {
+		labels.Time = func(at time.Duration) string { return fmt.Sprintf("revision %d", at/ticks) }
+	} else {
+		b.addRevisions()
 	}
-	if o.answered() && o.Output.Range != nil {
-		saw(o.Output.Range)
+	b.h.SetLabels(labels)
+	return b.h
+}
+
+// call starts an operation of the current request. It stays optional unless the caller completes it at ret.
+func (b *etcdBuilder) call(q kv.Request) (handle int, ret time.Duration) {
+	from, to := b.op.Call, b.op.Return
+	if b.byRevision {
+		from, to = b.tick, b.tick
 	}
-	if o.Input.Range != nil && o.Input.Range.End == "" {
-		r.keys = append(r.keys, o.Input.Range.Start)
-	}
-	if changed {
-		r.moved[o.Output.Revision], r.writers[i] = true, true
+	b.sources = append(b.sources, b.op)
+	return b.h.Call(b.op.ClientID, &q, time.Duration(from)), time.Duration(to)
+}
+
+func (b *etcdBuilder) write(q kv.Request) {
+	handle, ret := b.call(q)
+	b.h.Return(handle, kv.Result{Value: q.Expect, Swapped: true}, ret)
+}
+
+func (b *etcdBuilder) observe(key, value string) {
+	handle, ret := b.call(kv.Request{Op: kv.Get, Key: key})
+	b.h.Return(handle, kv.Result{Value: value}, ret)
+}
+
+// exclude records that a key did not hold a value. In real time that would force a search and add nothing.
+func (b *etcdBuilder) exclude(key, value string) {
+	if b.byRevision {
+		b.h.Refused(b.call(kv.Request{Op: kv.CAS, Key: key, Expect: value, Value: value}))
 	}
 }
 
-// name is how a version stands in the history.
-func (r *report) name(v version) string {
-	if v.revision == 0 {
+// impossible records a response that contradicts the model, as a read of a value that no request can write.
+func (b *etcdBuilder) impossible(key, format string, args ...any) {
+	if b.byRevision {
+		b.observe(key, "("+fmt.Sprintf(format, args...)+")")
+	}
+}
+
+func versioned(value string, revision int64) string {
+	return value + "@" + strconv.FormatInt(revision, 10)
+}
+
+// valueAt is the content of a key with the given modification revision.
+func (b *etcdBuilder) valueAt(key string, revision int64) string {
+	if revision == 0 {
 		return ""
 	}
-	return r.values[v] + " @" + strconv.FormatInt(v.revision, 10)
+	return versioned(b.keys[key].values[revision], revision)
 }
 
-// add adds an operation on one key. Without an answer it may take effect at any time from its call on.
-func (r *report) add(o *etcdOperation, q kv.Request, saw string, swapped, answered bool) {
-	handle := r.h.Call(o.ClientId, &q, time.Duration(o.Call))
-	if answered {
-		r.h.Return(handle, kv.Result{Value: saw, Swapped: swapped}, time.Duration(o.Return))
+func (b *etcdBuilder) addCompleted() {
+	revision := b.op.Output.Revision
+	before := revision
+	b.tick = revision*ticks + ticks/2
+	if b.op.wrote() {
+		before, b.tick = revision-1, revision*ticks
+	}
+	if r := b.op.Input.Range; r != nil && r.Revision > 0 {
+		if r.Revision > revision {
+			b.impossible(r.Start, "future revision %d", r.Revision)
+		}
+		if r.Revision > revision || !b.byRevision {
+			return
+		}
+		before, b.tick = r.Revision, r.Revision*ticks+ticks/2
+	}
+	if b.op.Input.Txn != nil {
+		b.addConditions(before)
+	}
+	steps, results := b.op.steps()
+	for i, s := range steps {
+		b.tick += 2
+		switch key := s.key(); {
+		case s.Type == etcdRead:
+			b.addRange(&s.Range, &results[i], before)
+		case s.Type == etcdPut:
+			q := kv.Request{Op: kv.Put, Key: key, Value: versioned(s.Put.Value.String(), revision)}
+			b.write(q)
+			b.lease(s.Put.LeaseID, q)
+		case results[i].Deleted == 0:
+			b.observe(key, "")
+		case results[i].Deleted == 1:
+			b.exclude(key, "")
+			b.tick++
+			b.write(kv.Request{Op: kv.Delete, Key: key})
+		default:
+			b.impossible(key, "%d keys deleted", results[i].Deleted)
+		}
 	}
 }
 
-func (r *report) operation(o *etcdOperation) error {
-	switch o.Input.Type {
-	case "range":
-		if o.answered() && o.Input.Range != nil && o.Output.Range != nil && o.Input.Range.Revision == 0 {
-			r.read(o, o.Input.Range, o.Output.Range)
+func (b *etcdBuilder) lease(id int64, put kv.Request) {
+	if id != 0 {
+		b.leased[id] = append(b.leased[id], put)
+	}
+}
+
+// addConditions records what the branch that a transaction took says about the state at a revision.
+func (b *etcdBuilder) addConditions(revision int64) {
+	conditions, failed := b.op.Input.Txn.Conditions, b.op.Output.Txn.Failure
+	key := revisionKey
+	for _, c := range conditions {
+		switch key = c.Key; {
+		case !failed && c.ExpectedVersion > 0:
+			b.exclude(key, "")
+		case !failed:
+			b.observe(key, b.valueAt(key, c.ExpectedRevision))
+		case len(conditions) == 1 && c.ExpectedVersion <= 0:
+			b.exclude(key, b.valueAt(key, c.ExpectedRevision))
 		}
-	case "txn":
-		if o.Input.Txn == nil {
-			return fmt.Errorf("a txn without its operations")
-		}
-		r.transaction(o)
-	case "leaseRevoke":
-		if o.Input.LeaseRevoke != nil {
-			for _, v := range r.leased[o.Input.LeaseRevoke.LeaseID] {
-				r.add(o, kv.Request{Op: kv.CAS, Key: v.key, Expect: r.name(v)}, "", false, false)
+	}
+	if hold, certain := b.evaluate(conditions, revision); certain && hold == failed {
+		b.impossible(key, "a state in which the transaction's condition is %t", !failed)
+	}
+}
+
+// addRange records a read of every key in a range, up to the last key returned if the limit cut the result off.
+func (b *etcdBuilder) addRange(asked *etcdRange, got *etcdResult, revision int64) {
+	want := got.Count
+	if asked.Limit > 0 {
+		want = min(want, asked.Limit)
+	}
+	// least and most bound the number of keys in the range.
+	rest, least, most := got.KVs, int64(len(got.KVs)), int64(len(got.KVs))
+	for _, key := range b.keysIn(asked) {
+		switch {
+		case len(rest) > 0 && rest[0].Key == key:
+			b.addFound(&rest[0], asked.KeysOnly)
+			rest = rest[1:]
+		case len(rest) > 0 || want == got.Count:
+			b.observe(key, "")
+		default:
+			if state, certain := b.stateAt(key, revision); !certain || b.op.wrote() {
+				most++
+			} else if state.revision != 0 {
+				least, most = least+1, most+1
 			}
 		}
-	case "leaseGrant", "defragment", "compact":
-	default:
-		return fmt.Errorf("request type %q is unknown, want range, txn, leaseGrant, leaseRevoke, defragment or compact", o.Input.Type)
 	}
-	return nil
-}
-
-// read adds what a read saw of each key. One that was cut off at a limit says nothing of those after it.
-func (r *report) read(o *etcdOperation, asked *etcdRange, got *etcdResult) {
-	found := map[string]int64{}
-	for _, kv := range got.KVs {
-		found[kv.Key] = kv.ModRevision
-	}
-	for _, key := range r.keys {
-		if key != asked.Start && (asked.End == "" || key < asked.Start || key >= asked.End) {
-			continue
-		}
-		revision, ok := found[key]
-		if !ok && int64(len(got.KVs)) < got.Count {
-			continue
-		}
-		r.add(o, kv.Request{Op: kv.Get, Key: key}, r.name(version{key, revision}), false, true)
+	if len(rest) > 0 {
+		b.impossible(rest[0].Key, "this key out of order or outside the requested range")
+	} else if int64(len(got.KVs)) != want || got.Count < least || got.Count > most {
+		b.impossible(asked.Start, "%d keys with a wrong count of %d", len(got.KVs), got.Count)
 	}
 }
 
-func (r *report) transaction(o *etcdOperation) {
-	steps, results := o.steps()
-	// conditions has the version that each key was found at, where that is known.
-	conditions := map[string]version{}
-	for _, c := range o.Input.Txn.Conditions {
-		if c.ExpectedVersion == 0 {
-			conditions[c.Key] = version{c.Key, c.ExpectedRevision}
+func (b *etcdBuilder) addFound(found *etcdKeyValue, keysOnly bool) {
+	value := versioned(found.Value.String(), found.ModRevision)
+	if keysOnly {
+		value = versioned(b.keys[found.Key].values[found.ModRevision], found.ModRevision)
+	}
+	// Reports of older etcd releases have no versions.
+	put, _ := b.stateAt(found.Key, found.ModRevision)
+	if put.revision == found.ModRevision && put.version > 0 && found.Version > 0 && found.Version != put.version {
+		value += fmt.Sprintf(" with version %d instead of %d", found.Version, put.version)
+	}
+	b.observe(found.Key, value)
+	if now := b.tick; b.byRevision && b.isGap(found.ModRevision) && found.ModRevision < now/ticks {
+		// The read also shows when an unacknowledged put took effect.
+		b.tick = found.ModRevision*ticks + ticks/4
+		b.observe(found.Key, value)
+		b.tick = now
+	}
+}
+
+// addUnknown records the writes that a transaction without a response may have made.
+func (b *etcdBuilder) addUnknown() {
+	steps, _ := b.op.steps()
+	for i, s := range steps {
+		if s.Type == etcdRead {
+			continue
+		}
+		// The write can only have created a gap from first to last.
+		q, k := kv.Request{Op: kv.Put, Key: s.key()}, b.keys[s.key()]
+		first, last := b.nextGap(b.op.floor), int64(0)
+		if len(b.revisions) > 0 {
+			last = b.revisions[len(b.revisions)-1]
+		}
+		for _, c := range b.op.Input.Txn.Conditions {
+			if c.Key != q.Key || c.ExpectedVersion > 0 || i >= len(b.op.Input.Txn.OperationsOnSuccess) {
+				continue
+			}
+			q.Op, q.Expect = kv.CAS, b.valueAt(c.Key, c.ExpectedRevision)
+			first = max(first, b.nextGap(c.ExpectedRevision))
+			if n := k.writesThrough(c.ExpectedRevision); c.ExpectedRevision > 0 && n < len(k.writes) {
+				last = k.writes[n].revision
+			}
+		}
+		offer := func(value string, revision int64) {
+			if revision >= first && revision <= last {
+				q.Value, b.tick = value, revision*ticks
+				b.call(q)
+				b.lease(s.Put.LeaseID, q)
+			}
+		}
+		if s.Type == etcdDelete {
+			offer("", first)
+			continue
+		}
+		// A put takes effect at most once, so n puts of a value account for at most n revisions with that value.
+		value := s.Put.Value.String()
+		revisions := k.orphans[value][:min(len(k.orphans[value]), k.unknownPuts[value])]
+		if len(revisions) < k.unknownPuts[value] {
+			offer(value+"@?", first)
+			revisions = slices.Concat(revisions, k.orphans[unreadValue])
+		}
+		for _, revision := range revisions {
+			offer(b.valueAt(q.Key, revision), revision)
 		}
 	}
-	if results == nil && !o.answered() {
-		r.unanswered(o, steps, conditions)
+}
+
+// addRevocation records that revoking a lease deletes the keys that are still attached to it.
+func (b *etcdBuilder) addRevocation() {
+	revision := b.op.Output.Revision
+	if !b.op.succeeded() {
+		revision = b.nextGap(b.op.floor)
+	}
+	for _, put := range b.leased[b.op.Input.LeaseRevoke.LeaseID] {
+		b.tick = revision * ticks
+		if b.isGap(revision) {
+			b.call(kv.Request{Op: kv.CAS, Key: put.Key, Expect: put.Value})
+		}
+		if b.op.succeeded() {
+			b.tick += ticks / 4
+			b.exclude(put.Key, put.Value)
+		}
+	}
+}
+
+// addRevisions records the history of the store's revision. The nth gap cannot be created before n requests that can
+// account for a gap have been sent. The store may start at any revision up to the lowest that was seen.
+func (b *etcdBuilder) addRevisions() {
+	if len(b.revisions) == 0 {
 		return
 	}
-	if o.Output.Txn != nil && o.Output.Txn.Failure {
-		if v := o.Input.Txn.Conditions; len(v) == 1 && len(conditions) == 1 {
-			q := kv.Request{Op: kv.CAS, Key: v[0].Key, Expect: r.name(conditions[v[0].Key]), Value: "(not written)"}
-			r.h.Refused(r.h.Call(o.ClientId, &q, time.Duration(o.Call)), time.Duration(o.Return))
-		}
-		clear(conditions)
+	text := func(revision int64) string { return strconv.FormatInt(revision, 10) }
+	increment := func(to int64) kv.Request {
+		return kv.Request{Op: kv.CAS, Key: revisionKey, Expect: text(to - 1), Value: text(to)}
 	}
-	for n := range min(len(steps), len(results)) {
-		s, result := &steps[n], &results[n]
-		q := kv.Request{Key: s.Put.Key + s.Delete.Key}
-		switch s.Type {
-		case "range-operation":
-			r.read(o, &s.Range, result)
-			continue
-		case "put-operation":
-			q.Op, q.Value = kv.Put, r.name(version{q.Key, o.Output.Revision})
-		case "delete-operation":
-			if q.Op = kv.Delete; result.Deleted == 0 {
-				q.Op = kv.Get // there was none
-			}
-		}
-		saw := ""
-		if v, ok := conditions[q.Key]; ok {
-			if saw = r.name(v); q.Op != kv.Get {
-				q.Op, q.Expect = kv.CAS, saw
-			}
-			delete(conditions, q.Key)
-		}
-		r.add(o, q, saw, q.Op == kv.CAS, true)
+	revision := b.revisions[0]
+	if !b.isGap(revision) {
+		revision = max(revision-1, 1)
 	}
-	for _, key := range r.keys {
-		if v, ok := conditions[key]; ok { // it was found, and left as it was
-			r.add(o, kv.Request{Op: kv.Get, Key: key}, r.name(v), false, true)
+	b.op = &etcdOperation{Call: b.ops[0].Call - 1, Return: b.ops[0].Call - 1}
+	b.write(kv.Request{Op: kv.Put, Key: revisionKey, Value: text(revision)})
+	for _, b.op = range b.gapWriters {
+		if revision = b.nextGap(revision); revision <= b.revisions[len(b.revisions)-1] {
+			b.call(increment(revision))
 		}
 	}
-}
-
-// unanswered adds what a transaction may have done.
-func (r *report) unanswered(o *etcdOperation, steps []etcdStep, conditions map[string]version) {
-	for n, s := range steps {
-		q := kv.Request{Op: kv.Put, Key: s.Put.Key + s.Delete.Key}
-		if v, ok := conditions[q.Key]; ok && n < len(o.Input.Txn.OperationsOnSuccess) {
-			q.Op, q.Expect = kv.CAS, r.name(v)
-		}
-		switch s.Type {
-		case "put-operation":
-			for _, v := range r.orphans(q.Key, s.Put.Value.String()) {
-				q.Value = r.name(v)
-				r.add(o, q, "", false, false)
-				r.leased[s.Put.LeaseID] = append(r.leased[s.Put.LeaseID], v)
-			}
-		case "delete-operation":
-			r.add(o, q, "", false, false)
+	for _, b.op = range b.ops {
+		if b.op.wrote() {
+			b.write(increment(b.op.Output.Revision))
+		} else if b.op.succeeded() {
+			b.observe(revisionKey, text(b.op.Output.Revision))
 		}
 	}
-}
-
-// orphans are the versions of a key with this value whose write was not answered.
-func (r *report) orphans(key, value string) (found []version) {
-	for v, has := range r.values {
-		if v.key == key && has == value && !r.written[v] {
-			found = append(found, v)
-		}
-	}
-	slices.SortFunc(found, func(a, b version) int { return cmp.Compare(a.revision, b.revision) })
-	return found
-}
-
-// revisions adds the history of the store's revision. What moved it without an answer is not known, and is added without one.
-func (r *report) revisions() {
-	var all []int64
-	for i := range r.ops {
-		if o := &r.ops[i]; o.answered() && o.Output.Revision > 0 && !r.stale(o) {
-			all = append(all, o.Output.Revision)
-		}
-	}
-	slices.Sort(all)
-	all = slices.Compact(all)
-	text := func(revision int64) string {
-		if revision == 0 {
-			return ""
-		}
-		return strconv.FormatInt(revision, 10)
-	}
-	unseen := etcdOperation{ClientId: math.MaxUint64}
-	at := int64(0)
-	for _, revision := range all {
-		if at < revision-1 {
-			r.add(&unseen, kv.Request{Op: kv.CAS, Key: revisionKey, Expect: text(at), Value: text(revision - 1)}, "", false, false)
-		}
-		if !r.moved[revision] {
-			r.add(&unseen, kv.Request{Op: kv.CAS, Key: revisionKey, Expect: text(revision - 1), Value: text(revision)}, "", false, false)
-		}
-		at = revision
-	}
-	for i := range r.ops {
-		o := &r.ops[i]
-		if !o.answered() || o.Output.Revision <= 0 || r.stale(o) {
-			continue
-		}
-		q, saw := kv.Request{Op: kv.Get, Key: revisionKey}, text(o.Output.Revision)
-		if r.writers[i] {
-			saw = text(o.Output.Revision - 1)
-			q.Op, q.Expect, q.Value = kv.CAS, saw, text(o.Output.Revision)
-		}
-		r.add(o, q, saw, q.Op == kv.CAS, true)
-	}
-}
-
-// stale says whether the revision in an answer is not that at which the operation took effect.
-func (r *report) stale(o *etcdOperation) bool {
-	return o.Input.Type == "compact" || o.Input.Type == "defragment" || o.Input.Range != nil && o.Input.Range.Revision != 0
 }

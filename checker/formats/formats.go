@@ -1,5 +1,5 @@
-// Package formats reads the histories that people have, and tells by their content which format they are in: raftsim's own, those of
-// Jepsen and of what is built on it, and the reports of etcd's robustness tests. docs/histories.md says what each of them may hold.
+// Package formats reads client histories and detects their format from the content: raftsim's own, the formats of
+// Jepsen, Maelstrom, Knossos and porcupine, and the reports of etcd's robustness tests. See docs/histories.md.
 package formats
 
 import (
@@ -7,59 +7,28 @@ import (
 	"bytes"
 	"fmt"
 	"io"
+	"regexp"
 
 	"golang.org/x/text/encoding/unicode"
 
 	"raftsim/checker"
 )
 
-// History is a history that was read.
-type History struct {
-	*checker.History
-	// Format is the name of the format it was in.
-	Format string
-	// Initial are the values that keys may have held at the start, where the format does not say which. The first of them
-	// that explains the history counts.
-	Initial []string
-	// Recorded says that there were events, even if no operation among them took effect.
-	Recorded bool
-}
-
-// Check judges the history with the first of its initial values that explains it, and says which that was. If none does, it is the one with
-// which the history can be explained the furthest.
-func (h *History) Check(budget int) (out checker.Outcome, initial string) {
-	if len(h.Initial) == 0 {
-		return checker.Linearizable(h.History, budget), ""
-	}
-	for i, v := range h.Initial {
-		h.Begin(v)
-		found := checker.Linearizable(h.History, budget)
-		if i == 0 || found.Verdict == checker.VerdictLinearizable || out.Verdict == checker.VerdictNotLinearizable && found.To > out.To {
-			out, initial = found, v
-		}
-		if out.Verdict == checker.VerdictLinearizable {
-			break
-		}
-	}
-	h.Begin(initial)
-	return out, initial
-}
-
-// TransactionError says that a history has transactions of several operations, which cannot be judged key by key.
+// TransactionError reports a transaction with several operations, which cannot be checked key by key.
 type TransactionError struct {
-	// Text is the first of them.
+	// Text is the first such transaction, abbreviated.
 	Text string
 }
 
 func (e *TransactionError) Error() string {
-	return fmt.Sprintf("the transaction %s has several operations: linearizability is judged for operations on one key; Elle judges transactions", e.Text)
+	return fmt.Sprintf("the transaction %s has several operations; raftsim checks single-key operations, "+
+		"so use Elle for this workload", e.Text)
 }
 
-// Read reads a history in any of the formats. A byte-order mark, UTF-16 and blank lines do not matter. Errors name the line.
+// Read reads a history in any supported format, encoded as UTF-8 or UTF-16. Errors include the line number.
 func Read(in io.Reader) (*History, error) { return ReadWithin(in, 0) }
 
-// ReadWithin is [Read] for a process that may have so many bytes of memory in use; 0 is no bound. A history that takes more is an
-// error before they are gone.
+// ReadWithin is like [Read], but returns an error once the heap exceeds memory bytes. 0 means no limit.
 func ReadWithin(in io.Reader, memory uint64) (*History, error) {
 	g := &guard{in: in, memory: memory}
 	r, err := plain(g)
@@ -75,7 +44,8 @@ func ReadWithin(in io.Reader, memory uint64) (*History, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &History{History: h, Format: f.name, Initial: f.initial, Recorded: f.name != own.name}, nil
+	h.Format = f.name
+	return h, nil
 }
 
 // sniffed is how much of a history is looked at to tell its format.
@@ -132,34 +102,46 @@ func utf8Text(in io.Reader) (*bufio.Reader, error) {
 	return bufio.NewReaderSize(unicode.UTF16(order, unicode.UseBOM).NewDecoder().Reader(r), sniffed), nil
 }
 
-// format is a way to write a history.
+// format is a file format for histories.
 type format struct {
-	name    string
-	initial []string
-	read    func(r io.Reader, g *guard) (*checker.History, error)
+	name string
+	read func(r io.Reader, g *guard) (*History, error)
 }
 
 var (
-	own  = format{name: "raftsim", read: func(r io.Reader, _ *guard) (*checker.History, error) { return checker.ReadHistory(r) }}
-	etcd = format{name: "etcd robustness report", read: readEtcd}
-	// Knossos' own histories are of registers that begin with 0; Jepsen's most often with nil.
-	jepsenEDN  = jepsen("Jepsen EDN", readForms, dialect{initial: []string{"", "0"}})
-	jepsenJSON = jepsen("Jepsen JSON", readForms, dialect{initial: []string{"", "0"}})
-	jepsenText = jepsen("Jepsen text", readLog, dialect{initial: []string{"", "0"}})
-	jepsenLog  = jepsen("Jepsen log", readLog, dialect{refusals: true})
+	own          = format{"raftsim", readOwn}
+	etcd         = format{etcdFormat, readEtcd}
+	jepsenEDN    = jepsen("Jepsen EDN", dialect{read: (*eventLog).readForms})
+	jepsenJSON   = jepsen("Jepsen JSON", dialect{read: (*eventLog).readForms, json: true})
+	jepsenText   = jepsen("Jepsen text", dialect{read: (*eventLog).readText})
+	jepsenLog    = jepsen("Jepsen log", dialect{read: (*eventLog).readLog})
+	porcupineLog = jepsen("Jepsen log", dialect{read: (*eventLog).readLog, porcupine: true})
+
+	// logLine matches a line from any of Jepsen's loggers, and porcupineLine one in the layout that porcupine parses.
+	logLine       = regexp.MustCompile(`\b(INFO|WARN)\b.*\bjepsen\.[a-z]`)
+	porcupineLine = regexp.MustCompile(`^\s*(INFO|WARN)\s+jepsen\.\S+\s+-\s`)
 )
 
-func jepsen(name string, read func([]byte) eventReader, d dialect) format {
-	return format{name: name, initial: d.initial, read: func(r io.Reader, g *guard) (*checker.History, error) {
+func readOwn(r io.Reader, _ *guard) (*History, error) {
+	h, err := checker.ReadHistory(r)
+	if err != nil {
+		return nil, err
+	}
+	operations, unknown := h.Len()
+	return &History{History: h, Completed: operations - unknown}, nil
+}
+
+func jepsen(name string, d dialect) format {
+	return format{name, func(r io.Reader, g *guard) (*History, error) {
 		text, err := io.ReadAll(r)
 		if err != nil {
 			return nil, err
 		}
-		return readEvents(read(text), d, g)
+		return readJepsen(text, d, g)
 	}}
 }
 
-// formatOf tells the format by how a history begins. What is in none of them is for our own reader to complain about.
+// formatOf detects the format from the start of a file. Unrecognized input goes to raftsim's reader, which rejects it.
 func formatOf(begin []byte) format {
 	rest := bytes.TrimLeft(begin, " \t\r\n,")
 	if len(rest) == 0 {
@@ -177,11 +159,14 @@ func formatOf(begin []byte) format {
 		return formatOfObject(rest)
 	}
 	for line := range bytes.Lines(rest) {
-		if _, ok := logEvent(line); ok {
-			if bytes.Contains(line, []byte("jepsen.util")) {
-				return jepsenLog
-			}
+		if _, _, ok := lineEvent(line); ok {
 			return jepsenText
+		}
+		if porcupineLine.Match(line) {
+			return porcupineLog
+		}
+		if _, ok := loggedMessage(line); ok || logLine.Match(line) {
+			return jepsenLog
 		}
 	}
 	return own

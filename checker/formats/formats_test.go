@@ -70,8 +70,9 @@ func TestFormatsAreToldByTheirContent(t *testing.T) {
 			{"process":0,"type":"ok","f":"read","value":2.0}`, "Jepsen JSON", no},
 		{"history.txt", "0\t:invoke\t:write\t1\n:nemesis\t:info\t:start\tnil\n0\t:ok\t:write\t1\n1\t:invoke\t:cas\t[2 3]\n1\t:fail\t:cas\t[2 3]\t:timeout\n", "Jepsen text", yes},
 		{"a failed cas in history.txt says nothing", "0\t:invoke\t:write\t1\n0\t:ok\t:write\t1\n1\t:invoke\t:cas\t[1 3]\n1\t:fail\t:cas\t[1 3]\n", "Jepsen text", yes},
-		{"a refused cas in a log found another value", "INFO  jepsen.core - starting\nINFO  jepsen.util - 0\t:invoke\t:write\t1\nINFO  jepsen.util - 0\t:ok\t:write\t1\n" +
-			"INFO  jepsen.util - 1\t:invoke\t:cas\t[1 3]\nINFO  jepsen.util - 1\t:fail\t:cas\t[1 3]\n", "Jepsen log", no},
+		{"a failed cas in a log says nothing", "INFO  jepsen.core - starting\n" +
+			"INFO  jepsen.util - 0\t:invoke\t:write\t1\nINFO  jepsen.util - 0\t:ok\t:write\t1\n" +
+			"INFO  jepsen.util - 1\t:invoke\t:cas\t[1 3]\nINFO  jepsen.util - 1\t:fail\t:cas\t[1 3]\n", "Jepsen log", yes},
 		{"a timeout in a log", "INFO  jepsen.util - 0\t:invoke\t:write\t1\nINFO  jepsen.util - 0\t:info\t:write\t:timed-out\nINFO  jepsen.util - 1\t:invoke\t:read\tnil\n" +
 			"INFO  jepsen.util - 1\t:ok\t:read\tnil\nINFO  jepsen.util - 2 :invoke :read nil\nINFO  jepsen.util - 2   :ok :read   1\n", "Jepsen log", yes},
 		{"a register in a log does not begin with 0", "INFO  jepsen.util - 0\t:invoke\t:read\tnil\nINFO  jepsen.util - 0\t:ok\t:read\t0\n", "Jepsen log", no},
@@ -119,26 +120,30 @@ func TestWhatTheSecondEventMeans(t *testing.T) {
 	require.Equal(t, []checker.Operation{
 		{Client: 0, Op: kv.Put, Value: "2", Call: 3, Unknown: true},
 		{Client: 5, Op: kv.Get, Call: 5, Unknown: true},
-		{Client: 5, Op: kv.CAS, Expect: "2", Value: "3", Result: kv.Result{Value: "2", Swapped: true}, Call: 8, Return: 9},
+		{Client: 5, Op: kv.CAS, Expect: "2", Value: `"3"`, Result: kv.Result{Value: "2", Swapped: true},
+			Call: 8, Return: 9},
 		{Client: 6, Op: kv.Put, Value: "[4 5 6]", Call: 10, Unknown: true},
 	}, h.Operations())
 }
 
 func TestWhatIsWrongIsToldByTheLine(t *testing.T) {
 	for _, c := range []struct{ text, want string }{
-		{"{:process 0, :type :invoke, :f :read}\n{:process 0, :type :invoke, :f :read}", "line 2: process 0 invokes read while its read of line 1 is under way"},
-		{"\n{:process 0, :type :ok, :f :read, :value 1}", "line 2: process 0 ends its read without having invoked it"},
-		{"{:process 0, :type :invoke, :f :enqueue, :value 1}", `line 1: operation "enqueue" is not known: registers have read, write, cas, append and delete, a mutex acquire and release`},
+		{"{:process 0, :type :invoke, :f :read}\n{:process 0, :type :invoke, :f :read}",
+			"line 2: process 0 invokes read while its read on line 1 is in flight"},
+		{"\n{:process 0, :type :ok, :f :read, :value 1}", "line 2: process 0 completes a read that it did not invoke"},
+		{"{:process 0, :type :invoke, :f :enqueue, :value 1}", `line 1: the queue workload (operation :enqueue) is not`},
 		{"{:process 0, :type :maybe, :f :read}", `line 1: type "maybe" is unknown, want invoke, ok, fail or info`},
-		{"{:process 0, :type :invoke, :f :cas, :value 1}", "line 1: the value of cas is 1, want the expected value and the new one"},
-		{"{:process 0, :type :invoke, :f :acquire}\n{:process 1, :type :invoke, :f :read}", "line 2: the history has operations of a mutex and of a register"},
+		{"{:process 0, :type :invoke, :f :cas, :value 1}", "line 1: the value of cas is 1, want [expected new]"},
+		{"{:process 0, :type :invoke, :f :acquire}\n{:process 1, :type :invoke, :f :read}",
+			"line 2: the history mixes mutex and register operations"},
 		{"{:process 0, :type :invoke, :f :txn, :value [[:append 1 1] [:r 2 nil]]}", "line 1: the transaction [[:append 1 1] [:r 2 nil]] has several operations"},
-		{"{:process 0, :type :invoke, :f :read}\n{:process 0, :type :ok, :f :write}", "line 2: process 0 ends write, but its operation of line 1 is read"},
-		{"[{:process 0, :type :invoke, :f :read}\n", "line 2: the history begins with a bracket and has no ']' at its end"},
-		{"{:process 0, :type :invoke, :f :read\n", "line 2: the text ends within a form"},
-		{"{:a 1}", "line 1: {:a 1} has no :process and no :type"},
-		{`{"ClientId":1,"Input":{"Type":"watch"},"Call":1,"Output":{},"Return":2}`, `client 1 from 1 to 2: request type "watch" is unknown`},
-		{`{"ClientId":1,"Input":{"Type":"range"},"Call":3,"Output":{},"Return":2}`, "operation 1 is none of a report"},
+		{"{:process 0, :type :invoke, :f :read}\n{:process 0, :type :ok, :f :write}",
+			"line 2: process 0 completes a write, but invoked a read on line 1"},
+		{"[{:process 0, :type :invoke, :f :read}\n", "line 2: the history is missing its closing ']'"},
+		{"{:process 0, :type :invoke, :f :read\n", "line 2: unexpected end of input"},
+		{"{:a 1}", "line 1: {:a 1} has no :process"},
+		{`{"ClientId":1,"Input":{"Type":"watch"},"Call":1,"Output":{},"Return":2}`, `line 1: request type "watch"`},
+		{`{"ClientId":1,"Input":{"Type":"range"},"Call":3,"Output":{},"Return":2}`, "line 1: return 2 is before call 3"},
 		{"nonsense", "line 1: not JSON"},
 	} {
 		_, err := Read(strings.NewReader(c.text))
@@ -177,7 +182,7 @@ func TestAHistoryThatDoesNotFitIsRefused(t *testing.T) {
 		strings.Repeat("{:process 0, :type :invoke, :f :read}{:process 0, :type :ok, :f :read}\n", 2000),
 	} {
 		_, err := ReadWithin(strings.NewReader(text), 1)
-		require.ErrorContains(t, err, "the history takes more memory than there is")
+		require.ErrorContains(t, err, "the history does not fit in memory")
 		_, err = ReadWithin(strings.NewReader(text), 1<<40)
 		require.NoError(t, err)
 	}

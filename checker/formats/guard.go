@@ -38,7 +38,8 @@ func (g *guard) check() error {
 	if runtime.GC(); inUse() <= g.memory {
 		return nil
 	}
-	return fmt.Errorf("the history takes more memory than there is: %d MiB of it took %d MiB; keys are judged one by one, so that it can be judged in parts",
+	return fmt.Errorf("the history does not fit in memory: its first %d MiB need %d MiB; "+
+		"split it by key and check each part",
 		g.read>>20, inUse()>>20)
 }
 

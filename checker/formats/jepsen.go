@@ -1,9 +1,11 @@
 package formats
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
-	"io"
+	"math"
+	"slices"
 	"strconv"
 	"time"
 
@@ -12,421 +14,287 @@ import (
 	"raftsim/raft/kv"
 )
 
-// Jepsen and its relatives write two events for an operation: one of type invoke, and later one of type ok, fail or info by
-// the same process. What the second means, after Knossos:
+// Jepsen records an operation as an :invoke event and a later completion by the same process. Completions mean what
+// they mean in Knossos (knossos.history/complete and knossos.model):
 //
-//   - ok: it took effect. What a read saw is the value of this event; nil says that it is not known.
-//   - fail: it did not take effect, and never will. It says nothing else, so a refused cas does not tell that the value was another.
-//   - info, or no second event: it may take effect at any time from now on, or never.
+//   - :ok: the operation took effect, with the value of this event. A register's :read of nil is legal in any state.
+//   - :fail: it did not happen. A failed cas says nothing about the current value.
+//   - :info, or no completion: it may take effect at any later time, or never.
 //
-// Jepsen's old log is read as porcupine's tests read it. There a cas that failed is one that found another value, and a read of nil
-// one that found none.
-//
-// The order of the events is what counts. Their times are not looked at, since no analysis of Jepsen's does.
+// Only the order of events counts. Like Knossos, the reader ignores :time.
 
-// event is one entry of such a history.
-type event struct {
-	line    int
-	process uint64
-	kind    string
-	f       string
-	key     string
-	keyed   bool
-	value   edn.Value
-}
-
-// dialect is in what the relatives differ.
+// dialect describes how one of Jepsen's file formats differs from the others.
 type dialect struct {
-	// refusals says that a cas that failed found another value than it expected, and that a read of nil found nothing.
-	refusals bool
-	// initial are the values that a register may begin with, where the history does not say.
-	initial []string
+	read func(*eventLog, []byte) error
+	// json is set if the format has only one type of number.
+	json bool
+	// porcupine is set for the log layout of porcupine's test files. Its model starts absent, and nil means absent.
+	porcupine bool
 }
 
-// eventReader returns one event after the other, and io.EOF. Entries that are no client's are not returned.
-type eventReader func() (event, error)
-
-// readForms reads events as maps, or as [process type f value].
-func readForms(text []byte) eventReader {
-	r := edn.NewReader(text)
-	return func() (event, error) {
-		for {
-			line := r.Line()
-			form, err := r.Next()
-			if err == io.EOF {
-				return event{}, err
-			}
-			if err != nil {
-				return event{}, fmt.Errorf("line %d: %w", r.Line(), err)
-			}
-			e, ok, err := formEvent(&form)
-			if err != nil {
-				return event{}, fmt.Errorf("line %d: %w", line, err)
-			}
-			if ok {
-				e.line = line
-				return e, nil
-			}
-		}
-	}
-}
-
-// formEvent reads one event. It returns false for one that is no client's.
-func formEvent(form *edn.Value) (e event, ok bool, err error) {
-	var process, kind, f edn.Value
-	switch {
-	case form.Kind == edn.Map:
-		process, _ = form.Get("process")
-		kind, _ = form.Get("type")
-		f, _ = form.Get("f")
-		e.value, _ = form.Get("value")
-		var key edn.Value
-		if key, e.keyed = form.Get("key"); e.keyed {
-			e.key = text(&key)
-		}
-	case form.Kind == edn.Sequence && (len(form.Items) == 3 || len(form.Items) == 4):
-		process, kind, f = form.Items[0], form.Items[1], form.Items[2]
-		if len(form.Items) == 4 {
-			e.value = form.Items[3]
-		}
-	default:
-		return e, false, fmt.Errorf("%s is no operation, want {:process 0, :type :invoke, :f :read, :value nil}", short(form))
-	}
-	if process.Kind == edn.Nil && kind.Kind == edn.Nil {
-		return e, false, fmt.Errorf("%s has no :process and no :type", short(form))
-	}
-	if e.process, err = strconv.ParseUint(edn.Whole(process.Text), 10, 64); err != nil {
-		return e, false, nil // the nemesis, or another of Jepsen's own
-	}
-	e.kind, e.f = name(&kind), name(&f)
-	return e, true, nil
-}
-
-// name is the text of a word, with or without the colon that JSON may have kept.
-func name(v *edn.Value) string {
-	if len(v.Text) > 1 && v.Text[0] == ':' {
-		return v.Text[1:]
-	}
-	return v.Text
-}
-
-// text is how a value stands in a history: as it was written, and a string without its quotes, so that 3 and "3" are one value.
-func text(v *edn.Value) string {
-	switch v.Kind {
-	case edn.Nil:
-		return ""
-	case edn.Sequence, edn.Set, edn.Map:
-		return string(v.Append(nil))
-	}
-	return v.Text
-}
-
-// short shows a form in an error.
-func short(v *edn.Value) string {
-	s := string(v.Append(nil))
-	if len(s) > 60 {
-		s = s[:60] + "…"
-	}
-	return s
-}
-
-// pair returns the two parts of a sequence of two.
-func pair(v *edn.Value) (a, b edn.Value, ok bool) {
-	if v.Kind != edn.Sequence || len(v.Items) != 2 {
-		return a, b, false
-	}
-	return v.Items[0], v.Items[1], true
-}
-
-// register reads events into a history.
-type register struct {
-	dialect
-	h *checker.History
-	// keyed says that values are pairs of a key and what is meant for it, as jepsen.independent makes them.
-	keyed bool
-	// lists says that what is appended are elements, and what is read are lists of them.
-	lists bool
-	// open are the operations under way, by process.
-	open map[uint64]operation
-	// mutex says that there are locks, and data that there is anything else.
-	mutex, data bool
-}
-
-// operation is one whose end was not seen yet.
+// operation is an invocation merged with its completion. Its kind is "ok" or "info".
 type operation struct {
 	event
-	request kv.Request
-	handle  int
+	call, ret time.Duration
 }
 
-// locked is what the key of a mutex holds while somebody has it.
-const locked = "locked"
+// maxErrors is the number of errors that are reported for one history.
+const maxErrors = 10
 
-// readEvents reads a whole history.
-func readEvents(next eventReader, d dialect, g *guard) (*checker.History, error) {
-	var events []event
-	for {
-		e, err := next()
-		if err == io.EOF {
-			break
-		}
-		if err != nil {
-			return nil, err
-		}
-		events = append(events, e)
-		if len(events)%(1<<16) == 0 {
-			if err := g.check(); err != nil {
-				return nil, err
-			}
-		}
-	}
-	r := register{dialect: d, h: &checker.History{}, open: make(map[uint64]operation)}
-	r.h.CountEvents()
-	r.survey(events)
-	var errs []error
-	for i := range events {
-		if err := r.event(&events[i], time.Duration(i+1)); err != nil {
-			err = fmt.Errorf("line %d: %w", events[i].line, err)
-			if _, several := errors.AsType[*TransactionError](err); several {
-				return nil, err
-			}
-			errs = append(errs, err)
-			if len(errs) == mostErrors {
-				break
-			}
-		}
-	}
-	if len(errs) > 0 {
-		return nil, errors.Join(errs...)
-	}
-	return r.h, nil
+// jepsenHistory converts events to a history.
+type jepsenHistory struct {
+	eventLog
+	codec
+	tuples bool
+	ops    []operation
+	failed int
+	errs   []error
 }
 
-// survey finds out how values are written, which no single event tells: [1 2] may be a key and a value, or a list that was read.
-func (r *register) survey(events []event) {
-	for i := range events {
-		switch e := &events[i]; {
-		case e.keyed:
-		case operationOf(e.f) == kv.CAS:
-			if _, change, ok := pair(&e.value); ok && change.Kind == edn.Sequence {
-				r.keyed = true
-			}
-		case operationOf(e.f) == kv.Get && e.kind == "invoke":
-			if _, _, ok := pair(&e.value); ok {
-				r.keyed = true
-			}
+func readJepsen(text []byte, d dialect, g *guard) (*History, error) {
+	j := jepsenHistory{eventLog: eventLog{guard: g}, codec: codec{floats: !d.json}}
+	if err := d.read(&j.eventLog, text); err != nil {
+		return nil, err
+	}
+	if err := checkWorkload(j.events); err != nil {
+		return nil, err
+	}
+	j.tuples = independent(j.events)
+	j.match()
+	j.events = nil
+	j.inferType()
+	if len(j.errs) > 0 {
+		return nil, errors.Join(j.errs...)
+	}
+	// Knossos has no delete. Where there is one, nil can only mean that the key is absent.
+	nilIsAbsent := d.porcupine || j.data != registers ||
+		slices.ContainsFunc(j.ops, func(o operation) bool { return operationOf(o.f) == kv.Delete })
+	h := &History{History: j.build(nilIsAbsent), Recorded: true, codec: new(j.codec)}
+	keyed, nilReads := false, 0
+	for i := range j.ops {
+		o := &j.ops[i]
+		keyed = keyed || o.key != nil
+		if o.kind == "ok" {
+			h.Completed++
+		}
+		if o.readsNil() && !nilIsAbsent {
+			nilReads++
 		}
 	}
-	appends := false
-	for i := range events {
-		e := events[i]
-		if e.f == "txn" {
-			if op, err := single(&e.value); err == nil {
-				e.f, e.value = op.f, op.value
-			}
-		} else if _, v, ok := pair(&e.value); ok && r.keyed {
-			e.value = v
-		}
-		if e.f == "append" {
-			appends = true
-			r.lists = r.lists || e.value.Kind != edn.String
-		} else if operationOf(e.f) == kv.Get && e.value.Kind == edn.Sequence {
-			r.lists = true
-		}
+	if !keyed && j.data == registers && !d.porcupine {
+		h.Initial = []string{"", "0"} // Knossos defaults to nil, and its own test histories start at 0
 	}
-	r.lists = r.lists && appends
+	h.note(j.failed, "failed operation", "left out: :fail means that it did not happen")
+	h.note(nilReads, "read", "of nil not checked: Knossos accepts nil in any state")
+	if nilReads > 0 {
+		h.nilAsAbsent = j.build(true)
+	}
+	if len(j.skipped) > 0 {
+		h.note(len(j.skipped), "line", fmt.Sprintf("without an operation ignored, first line %d", slices.Min(j.skipped)))
+	}
+	return h, nil
 }
 
-// operationOf returns the operation that a word of Jepsen's clients means, or 0.
-func operationOf(f string) kv.Op {
-	switch f {
-	case "read", "get", "r":
-		return kv.Get
-	case "write", "put", "w", "set":
-		return kv.Put
-	case "append":
-		return kv.Append
-	case "cas", "compare-and-set":
-		return kv.CAS
-	case "delete", "del", "remove":
-		return kv.Delete
-	}
-	return 0
+func (o *operation) readsNil() bool {
+	return o.f == "read" && o.kind == "ok" && o.value.Kind == edn.Nil
 }
 
-// event takes in one event.
-func (r *register) event(e *event, at time.Duration) error {
-	switch e.kind {
-	case "invoke":
-		if was, ok := r.open[e.process]; ok {
-			return fmt.Errorf("process %d invokes %s while its %s of line %d is under way", e.process, e.f, was.f, was.line)
+func (j *jepsenHistory) errorf(line int, format string, args ...any) {
+	if len(j.errs) < maxErrors {
+		j.errs = append(j.errs, fmt.Errorf("line %d: %s", line, fmt.Sprintf(format, args...)))
+	}
+}
+
+// match pairs invocations with completions, and fills j.ops in call order.
+func (j *jepsenHistory) match() {
+	open := map[string]int{}
+	completions := make([]int, len(j.events)) // by invocation; 0 for none
+	for i, e := range j.events {
+		at, inFlight := open[e.process]
+		switch invoked := &j.events[at]; {
+		case e.kind == "invoke" && inFlight:
+			j.errorf(e.line, "process %s invokes %s while its %s on line %d is in flight",
+				e.process, e.f, invoked.f, invoked.line)
+		case e.kind == "invoke":
+			open[e.process] = i
+		case e.kind == "info" && (!inFlight || e.f != invoked.f && operationOf(e.f) == 0):
+			j.skipped = append(j.skipped, e.line)
+		case !inFlight:
+			j.errorf(e.line, "process %s completes a %s that it did not invoke", e.process, e.f)
+		case e.f != invoked.f:
+			j.errorf(e.line, "process %s completes a %s, but invoked a %s on line %d", e.process, e.f, invoked.f, invoked.line)
+			delete(open, e.process)
+		default:
+			completions[at] = i
+			delete(open, e.process)
 		}
-		return r.invoke(e, at)
-	case "ok", "fail", "info":
-		was, ok := r.open[e.process]
-		if !ok {
-			if e.kind == "info" {
-				return nil // a remark
-			}
-			return fmt.Errorf("process %d ends its %s without having invoked it", e.process, e.f)
+	}
+	for i, e := range j.events {
+		if e.kind != "invoke" {
+			continue
 		}
-		delete(r.open, e.process)
-		return r.end(&was, e, at)
+		o := operation{event: j.unwrap(e), call: time.Duration(i + 1), ret: time.Duration(completions[i] + 1)}
+		o.kind = "info"
+		switch completion := j.events[completions[i]]; {
+		case completions[i] == 0:
+		case completion.kind == "fail":
+			j.failed++
+			continue
+		case completion.kind == "ok":
+			j.complete(&o, j.unwrap(completion))
+		}
+		j.ops = append(j.ops, o)
 	}
-	return fmt.Errorf("type %q is unknown, want invoke, ok, fail or info", e.kind)
 }
 
-func (r *register) invoke(e *event, at time.Duration) error {
-	q, err := r.request(e)
-	if err != nil {
-		return err
-	}
-	o := operation{event: *e, request: q, handle: r.h.Call(e.process, &q, at)}
-	o.value = edn.Value{}
-	r.open[e.process] = o
-	return nil
-}
-
-// request is what an event asks for.
-func (r *register) request(e *event) (kv.Request, error) {
-	value := e.value
-	q := kv.Request{Key: e.key}
-	f := e.f
+// unwrap takes the key and the value out of a transaction or a tuple.
+func (j *jepsenHistory) unwrap(e event) event {
 	switch {
-	case f == "txn":
-		op, err := single(&value)
+	case e.value.Kind == edn.Nil:
+	case e.f == "txn":
+		op, err := single(&e.value)
 		if err != nil {
-			return q, err
+			j.errorf(e.line, "%v", err)
 		}
-		f, q.Key, value = op.f, op.key, op.value
-	case r.keyed:
-		k, v, ok := pair(&value)
-		if !ok {
-			return q, fmt.Errorf("the value of %s is %s, want a key and a value as in the other operations", f, short(&value))
+		e.f, e.key, e.value = op.f, op.key, op.value
+	case j.tuples && e.key == nil:
+		if key, value, ok := pair(&e.value); ok {
+			e.key, e.value = key, *value
+		} else {
+			j.errorf(e.line, "the value of %s is %s, want [key value] as in the other operations", e.f, short(&e.value))
 		}
-		q.Key, value = text(&k), v
 	}
-	if f == "acquire" || f == "release" || f == "lock" || f == "unlock" {
-		r.mutex = true
-		q.Op = kv.CAS
-		if q.Value = locked; f == "release" || f == "unlock" {
-			q.Value, q.Expect = "", locked
-		}
-	} else {
-		r.data = true
-		q.Op = operationOf(f)
-	}
-	if r.mutex && r.data {
-		return q, errors.New("the history has operations of a mutex and of a register, want one of them")
-	}
-	switch q.Op {
-	case 0:
-		return q, fmt.Errorf("operation %q is not known: registers have read, write, cas, append and delete, a mutex acquire and release", f)
-	case kv.Put:
-		q.Value = r.contents(&value)
-	case kv.Append:
-		q.Value = r.element(&value)
-	case kv.CAS:
-		if r.mutex {
-			break
-		}
-		from, to, ok := pair(&value)
-		if !ok {
-			return q, fmt.Errorf("the value of %s is %s, want the expected value and the new one", f, short(&value))
-		}
-		q.Expect, q.Value = r.contents(&from), r.contents(&to)
-	}
-	return q, nil
+	return e
 }
 
-// contents is what a register holds. A list is its elements, each followed by a space.
-func (r *register) contents(v *edn.Value) string {
-	if !r.lists || v.Kind != edn.Sequence {
-		return text(v)
+// complete merges an :ok event into its invocation.
+func (j *jepsenHistory) complete(o *operation, ok event) {
+	if o.key != nil && ok.key != nil && canonical(o.key, j.floats) != canonical(ok.key, j.floats) {
+		j.errorf(ok.line, "the key is %s, but the invocation on line %d has %s", short(ok.key), o.line, short(o.key))
 	}
-	var out []byte
-	for i := range v.Items {
-		out = append(out, r.element(&v.Items[i])...)
+	o.kind, o.line, o.key = "ok", ok.line, cmp.Or(ok.key, o.key)
+	if ok.value.Kind != edn.Nil || operationOf(ok.f) == kv.Get || operationOf(o.f) == kv.Get {
+		o.f, o.value = ok.f, ok.value
 	}
-	return string(out)
 }
 
-func (r *register) element(v *edn.Value) string {
-	if !r.lists {
-		return text(v)
-	}
-	if v.Kind == edn.Number || v.Kind == edn.String && number(v.Text) {
-		return v.Text + " "
-	}
-	return string(append(v.Append(nil), ' ')) // in quotes, so that a space in it ends nothing
-}
-
-func number(s string) bool {
-	_, err := strconv.ParseFloat(s, 64)
-	return err == nil
-}
-
-func (r *register) end(was *operation, e *event, at time.Duration) error {
-	if e.f != was.f {
-		return fmt.Errorf("process %d ends %s, but its operation of line %d is %s", e.process, e.f, was.line, was.f)
-	}
-	switch op := was.request.Op; {
-	case e.kind == "info":
-		r.h.Lost(was.handle)
-	case e.kind == "fail" && op == kv.CAS && r.refusals:
-		r.h.Refused(was.handle, at)
-	case e.kind == "fail":
-		r.h.Discard(was.handle)
-	case op == kv.CAS:
-		r.h.Return(was.handle, kv.Result{Value: was.request.Expect, Swapped: true}, at)
-	case op == kv.Get:
-		return r.saw(was, e, at)
-	default:
-		r.h.Return(was.handle, kv.Result{}, at)
-	}
-	return nil
-}
-
-// saw ends a read.
-func (r *register) saw(was *operation, e *event, at time.Duration) error {
-	value := e.value
-	if e.f == "txn" {
-		op, err := single(&value)
-		if err != nil {
-			return err
+// inferType sets the data type from the operations, and rejects those that do not fit it.
+func (j *jepsenHistory) inferType() {
+	var appends, writes, elements, keyValue bool
+	for i := range j.ops {
+		o := &j.ops[i]
+		mutex, op := locks(o.f) || unlocks(o.f), operationOf(o.f)
+		if mutex && i == 0 {
+			j.data = mutexes
 		}
-		value = op.value
-	} else if r.keyed {
-		_, v, ok := pair(&value)
-		if !ok {
-			return fmt.Errorf("the value of %s is %s, want a key and a value as in the other operations", e.f, short(&value))
-		}
-		value = v
-	}
-	if value.Kind == edn.Nil && !r.refusals && !r.lists && e.f != "get" {
-		r.h.Lost(was.handle)
-		return nil
-	}
-	r.h.Return(was.handle, kv.Result{Value: r.contents(&value)}, at)
-	return nil
-}
-
-// single returns the operation of a transaction that has but one. No other can be judged key by key.
-func single(txn *edn.Value) (event, error) {
-	if txn.Kind != edn.Sequence {
-		return event{}, fmt.Errorf("the value of txn is %s, want a list of operations", short(txn))
-	}
-	for i := range txn.Items {
-		if op := &txn.Items[i]; op.Kind != edn.Sequence || len(op.Items) != 3 {
-			return event{}, fmt.Errorf("%s in a transaction is no operation, want one such as [:r 5 nil]", short(op))
+		switch _, _, isPair := pair(&o.value); {
+		case mutex != (j.data == mutexes):
+			j.errorf(o.line, "the history mixes mutex and register operations; check them separately")
+			return
+		case op == 0:
+			j.errorf(o.line, "the value of txn is nil, want a list of operations")
+		case op == kv.CAS && !mutex && !isPair:
+			j.errorf(o.line, "the value of %s is %s, want [expected new]", o.f, short(&o.value))
+		case j.tuples && o.key == nil && op != kv.Get:
+			j.errorf(o.line, "the value of %s is nil, want [key value] as in the other operations", o.f)
+		case op == kv.Append:
+			appends = true
+			elements = elements || o.value.Kind != edn.String && o.value.Kind != edn.Nil
+		case op == kv.Get:
+			elements = elements || o.value.Kind == edn.Sequence
+			keyValue = keyValue || o.f == "get" && o.value.Kind == edn.String
+		default:
+			writes = true
 		}
 	}
-	if len(txn.Items) != 1 {
-		return event{}, &TransactionError{Text: short(txn)}
+	switch {
+	case elements && (appends || !writes):
+		j.data = lists
+	case appends || keyValue:
+		j.data = texts
 	}
-	op := txn.Items[0].Items
-	return event{f: name(&op[0]), key: text(&op[1]), keyed: true, value: op[2]}, nil
 }
 
-// mostErrors is how many errors of a history are told.
-const mostErrors = 10
+// build records the operations in a new history.
+func (j *jepsenHistory) build(nilIsAbsent bool) *checker.History {
+	h, clients, keyName := &checker.History{}, clientNames{ids: map[string]uint64{}}, j.keyNames()
+	lines := make([]int, len(j.ops))
+	for i := range j.ops {
+		o := &j.ops[i]
+		q := kv.Request{Op: operationOf(o.f)}
+		if o.key != nil {
+			q.Key = keyName(o.key)
+		}
+		switch {
+		case locks(o.f):
+			q.Value = locked
+		case unlocks(o.f):
+			q.Expect = locked
+		case q.Op == kv.CAS:
+			q.Expect, q.Value = j.encode(&o.value.Items[0]), j.encode(&o.value.Items[1])
+		case q.Op == kv.Append:
+			q.Value = j.element(&o.value)
+		case q.Op == kv.Put:
+			q.Value = j.encode(&o.value)
+		}
+		handle := h.Call(clients.id(o.process), &q, o.call)
+		lines[handle] = o.line
+		switch {
+		case o.kind != "ok" || o.readsNil() && !nilIsAbsent:
+			h.Lost(handle)
+		case q.Op == kv.Get:
+			h.Return(handle, kv.Result{Value: j.encode(&o.value)}, o.ret)
+		default:
+			h.Return(handle, kv.Result{Value: q.Expect, Swapped: true}, o.ret)
+		}
+	}
+	h.CountEvents()
+	h.SetLabels(checker.Labels{Client: clients.name, Value: j.format, Position: func(handle int) (string, int) {
+		if handle >= len(lines) {
+			return "", 0
+		}
+		return "", lines[handle]
+	}})
+	return h
+}
+
+// keyNames returns the function that names keys. Names omit the type, unless keys of different types occur.
+func (j *jepsenHistory) keyNames() func(*edn.Value) string {
+	var first *edn.Value
+	for i := range j.ops {
+		key := j.ops[i].key
+		if first = cmp.Or(first, key); key != nil && key.Kind != first.Kind {
+			return func(v *edn.Value) string { return canonical(v, j.floats) }
+		}
+	}
+	return untyped
+}
+
+// clientNames assigns client IDs to processes. A numbered process keeps its number; named ones start at firstNamed.
+type clientNames struct {
+	ids   map[string]uint64
+	names []string
+}
+
+const firstNamed uint64 = math.MaxInt64 + 1
+
+func (c *clientNames) id(process string) uint64 {
+	id, known := c.ids[process]
+	if known {
+		return id
+	}
+	id, err := strconv.ParseUint(process, 10, 63)
+	if err != nil {
+		id = firstNamed + uint64(len(c.names))
+		c.names = append(c.names, process)
+	}
+	c.ids[process] = id
+	return id
+}
+
+func (c *clientNames) name(id uint64) string {
+	if id >= firstNamed && id-firstNamed < uint64(len(c.names)) {
+		return c.names[id-firstNamed]
+	}
+	return strconv.FormatUint(id, 10)
+}

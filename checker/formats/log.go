@@ -3,75 +3,89 @@ package formats
 import (
 	"bytes"
 	"fmt"
-	"io"
-	"strconv"
+	"strings"
+	"unicode"
 
 	"raftsim/checker/formats/edn"
 )
 
-// Jepsen also writes its events as text: in history.txt, and among much else in its log, where the logger's name goes before them.
+// Jepsen also prints events as text: alone in history.txt, and after the logger's name in jepsen.log. An error may
+// follow the value, and may span several lines.
 //
-//	INFO  jepsen.util - 3	:invoke	:cas	[1 2]
 //	3	:ok	:cas	[1 2]
+//	2024-05-01 10:00:00,000{GMT}	INFO	[jepsen worker 3] jepsen.util: 3	:invoke	:cas	[1 2]
 
-// readLog reads events from such lines. All others in a log are passed over.
-func readLog(text []byte) eventReader {
+// readText reads history.txt.
+func (l *eventLog) readText(text []byte) error { return l.readLines(text, false) }
+
+// readLog reads jepsen.log, most of whose other lines come from other loggers.
+func (l *eventLog) readLog(text []byte) error { return l.readLines(text, true) }
+
+func (l *eventLog) readLines(text []byte, log bool) error {
 	number := 0
-	return func() (event, error) {
-		for len(text) > 0 {
-			var line []byte
-			line, text, _ = bytes.Cut(text, []byte("\n"))
-			number++
-			e, ok := logEvent(line)
-			if !ok {
-				continue
-			}
-			if rest := bytes.TrimSpace(e.rest); len(rest) > 0 {
-				value, err := edn.NewReader(rest).Form()
-				if err != nil {
-					return event{}, fmt.Errorf("line %d: %w", number, err)
-				}
-				e.value = value
-			}
-			e.line = number
-			return e.event, nil
+	for line := range bytes.Lines(text) {
+		number++
+		logged := false
+		if log {
+			line, logged = loggedMessage(line)
 		}
-		return event{}, io.EOF
+		e, value, ok := lineEvent(line)
+		e.line = number
+		switch {
+		case log && !logged && (!ok || !numeric(e.process)), e.process == "", e.process == "nemesis":
+			continue
+		case !ok && !log:
+			l.skipped = append(l.skipped, number)
+			continue
+		case !ok:
+			continue
+		case isEventType(e.process) || e.f == "":
+			return fmt.Errorf("line %d: incomplete event, want a process, type, operation and value: 0 :ok :read 1", number)
+		}
+		if len(value) > 0 {
+			var err error
+			if e.value, err = edn.NewReader(value).Form(); err != nil {
+				return fmt.Errorf("line %d: %w", number, err)
+			}
+		}
+		if err := l.add(e); err != nil {
+			return err
+		}
 	}
+	return nil
 }
 
-// logLine is an event whose value was not yet read.
-type logLine struct {
-	event
-	rest []byte
+// loggedMessage strips the prefix from a line by the logger of operations, whose name depends on Jepsen's version.
+func loggedMessage(line []byte) (message []byte, ok bool) {
+	for _, logger := range []string{"jepsen.util", "jepsen.print"} {
+		if _, after, found := bytes.Cut(line, []byte(logger)); found {
+			if separator, rest := word(after); separator == "-" || separator == ":" {
+				return rest, true
+			}
+			return after, true
+		}
+	}
+	return line, false
 }
 
-// logEvent reads the words of a line. It returns false for one that is no client's event.
-func logEvent(line []byte) (e logLine, ok bool) {
-	if _, after, found := bytes.Cut(line, []byte("jepsen.util")); found {
-		line = bytes.TrimLeft(after, " \t-:")
-	}
+// lineEvent splits a line into an event and its unparsed value. It reports whether the line looks like an event, even
+// a malformed one.
+func lineEvent(line []byte) (e event, value []byte, ok bool) {
 	process, line := word(line)
 	kind, line := word(line)
 	f, line := word(line)
-	if len(kind) < 2 || kind[0] != ':' || len(f) < 2 || f[0] != ':' {
-		return e, false
-	}
-	switch e.kind = string(kind[1:]); e.kind {
-	case "invoke", "ok", "fail", "info":
-	default:
-		return e, false
-	}
-	id, err := strconv.ParseUint(string(process), 10, 64)
-	e.process, e.f, e.rest = id, string(f[1:]), line
-	return e, err == nil
+	e = event{process: strings.Trim(process, `:"`), kind: strings.Trim(kind, `:"`), f: strings.Trim(f, `:"`)}
+	ok = strings.HasPrefix(kind, ":") && (isEventType(e.kind) || isEventType(e.process) || numeric(process))
+	return e, bytes.TrimSpace(line), ok || numeric(process) && isEventType(e.kind)
 }
 
-// word returns the first word of a line and what follows it.
-func word(line []byte) (first, rest []byte) {
-	line = bytes.TrimLeft(line, " \t")
-	if i := bytes.IndexAny(line, " \t\r"); i >= 0 {
-		return line[:i], line[i:]
+func numeric(s string) bool { return s != "" && strings.Trim(s, "0123456789") == "" }
+
+// word returns the first word of a line and the rest.
+func word(line []byte) (first string, rest []byte) {
+	line = bytes.TrimSpace(line)
+	if i := bytes.IndexFunc(line, unicode.IsSpace); i >= 0 {
+		return string(line[:i]), line[i:]
 	}
-	return line, nil
+	return string(line), nil
 }

@@ -28,7 +28,8 @@ import (
 func main() {
 	patience := flag.Duration("patience", time.Minute, "how long porcupine may search in one history")
 	flag.Usage = func() {
-		fmt.Fprintln(os.Stderr, "compare [--patience 1m] FILE|FOLDER...\n\nJudge histories with raftsim and with porcupine, and print the CPU time of both.")
+		fmt.Fprintln(os.Stderr, "compare [--patience 1m] FILE|DIRECTORY...\n\n"+
+			"Check histories with raftsim and with porcupine, and print the CPU time of both.")
 	}
 	flag.Parse()
 	if flag.NArg() == 0 {
@@ -44,7 +45,7 @@ func main() {
 			}
 			c, err := compare(path, *patience)
 			if err != nil {
-				fmt.Printf("%32s  %-18s %s: %s\n", "", "not judged", path, strings.SplitN(err.Error(), "\n", 2)[0])
+				fmt.Printf("%32s  %-18s %s: %s\n", "", "not checked", path, strings.SplitN(err.Error(), "\n", 2)[0])
 				return nil
 			}
 			verdict := c.verdict.String()
@@ -60,7 +61,7 @@ func main() {
 			os.Exit(1)
 		}
 	}
-	fmt.Printf("%10s %10s %10s  CPU time altogether\n", ms(read), ms(own), ms(other))
+	fmt.Printf("%10s %10s %10s  total CPU time\n", ms(read), ms(own), ms(other))
 }
 
 func ms(d time.Duration) string { return fmt.Sprintf("%.1fms", float64(d)/float64(time.Millisecond)) }

@@ -1,9 +1,8 @@
-// Package edn reads EDN (github.com/edn-format/edn), in which Jepsen and its tools write their histories, and JSON, in which some
-// of those tools write the same. It reads one form at a time, so that a long history never lies in memory as a tree.
+// Package edn reads EDN (github.com/edn-format/edn), the format of Jepsen's histories, and JSON. It reads one form at
+// a time, so a long history is never held in memory as one tree.
 //
-// Every form that the format defines is read. Tagged forms keep their tag and are otherwise what follows it, so that
-// #jepsen.history.Op{…} is a map. Numbers and characters stay the text they were written as, but whole numbers have no fraction:
-// tools that keep a column of them with gaps write 1 as 1.0.
+// Tags are dropped: #jepsen.history.Op{…} is a map. Numbers and characters keep their source text, except that whole
+// numbers lose their fraction and exponent.
 package edn
 
 import (
@@ -17,10 +16,10 @@ import (
 	"unicode/utf8"
 )
 
-// Kind is what a form is.
+// Kind is the type of a form.
 type Kind uint8
 
-// The kinds of forms. A list and a vector are both a Sequence: no history tells them apart.
+// The kinds of forms. Lists and vectors are both a Sequence, because Clojure treats them as equal.
 const (
 	Nil Kind = iota
 	Bool
@@ -34,15 +33,17 @@ const (
 	Map
 )
 
-// Value is a form. Text is that of one without parts: of a string what it says, of a keyword its name without the colon,
-// of anything else what was written. Items are the parts of the others; of a map these are each key and then its value.
+// Value is a form. Text holds a scalar: a string's content, a keyword's name without the colon, or the source text.
+// Items holds the elements of a collection; in a map, keys and values alternate.
 type Value struct {
-	Kind  Kind
+	Kind Kind
+	// Float reports whether a number was written with a fraction or an exponent.
+	Float bool
 	Text  string
 	Items []Value
 }
 
-// Get returns the value under a key of a map that is a keyword, a string or a symbol of this name.
+// Get looks up the map entry whose key is a keyword, string or symbol with the given name.
 func (v *Value) Get(name string) (Value, bool) {
 	if v.Kind == Map {
 		for i := 0; i+1 < len(v.Items); i += 2 {
@@ -62,6 +63,8 @@ type Reader struct {
 	text []byte
 	at   int
 	line int
+	// formLine is the first line of the form that Next returned last.
+	formLine int
 	// inside is the closing bracket of the sequence around everything, once its elements are read one by one.
 	inside byte
 }
@@ -75,8 +78,7 @@ func (r *Reader) Line() int {
 	return r.line
 }
 
-// Next returns the next form, or io.EOF. A history may be one sequence of maps, or maps one after the other: the
-// elements of a sequence around others count as forms of their own.
+// Next returns the next form, or io.EOF. A top-level sequence of collections is returned element by element.
 func (r *Reader) Next() (Value, error) {
 	for {
 		if err := r.skip(0); err != nil {
@@ -84,7 +86,7 @@ func (r *Reader) Next() (Value, error) {
 		}
 		if r.at == len(r.text) {
 			if r.inside != 0 {
-				return Value{}, fmt.Errorf("the history begins with a bracket and has no %q at its end", r.inside)
+				return Value{}, fmt.Errorf("the history is missing its closing %q", r.inside)
 			}
 			return Value{}, io.EOF
 		}
@@ -99,11 +101,15 @@ func (r *Reader) Next() (Value, error) {
 			r.inside = closing(c)
 			continue
 		}
+		r.formLine = r.line
 		return r.form(0)
 	}
 }
 
-// Form returns the next form whatever it is, with all that is in it.
+// FormLine returns the first line of the form that [Reader.Next] returned last.
+func (r *Reader) FormLine() int { return r.formLine }
+
+// Form returns the next form whole, even if it is a top-level sequence.
 func (r *Reader) Form() (Value, error) {
 	if err := r.skip(0); err != nil {
 		return Value{}, err
@@ -160,6 +166,9 @@ func (r *Reader) blank() {
 
 // skip skips what says nothing: blanks, and forms discarded by #_.
 func (r *Reader) skip(depth int) error {
+	if depth > mostDepth {
+		return fmt.Errorf("forms are nested more than %d deep", mostDepth)
+	}
 	for {
 		r.blank()
 		if r.at+1 >= len(r.text) || r.text[r.at] != '#' || r.text[r.at+1] != '_' {
@@ -175,7 +184,7 @@ func (r *Reader) skip(depth int) error {
 	}
 }
 
-var errUnfinished = errors.New("the text ends within a form")
+var errUnfinished = errors.New("unexpected end of input")
 
 func (r *Reader) form(depth int) (Value, error) {
 	if depth > mostDepth {
@@ -192,7 +201,7 @@ func (r *Reader) form(depth int) (Value, error) {
 		r.at++
 		return r.items(Map, '}', depth)
 	case ']', ')', '}':
-		return Value{}, fmt.Errorf("%q closes nothing", c)
+		return Value{}, fmt.Errorf("unmatched %q", c)
 	case '"':
 		return r.str()
 	case '\\':
@@ -306,7 +315,7 @@ func (r *Reader) word() (Value, error) {
 	text := r.token()
 	switch text {
 	case "":
-		return Value{}, fmt.Errorf("%q begins no form", r.text[r.at])
+		return Value{}, fmt.Errorf("unexpected character %q", r.text[r.at])
 	case "nil", "null":
 		return Value{}, nil
 	case "true", "false":
@@ -322,10 +331,10 @@ func (r *Reader) word() (Value, error) {
 	if digits[len(digits)-1] == 'N' { // of any size, which says nothing of its value
 		text = text[:len(text)-1]
 	}
-	return Value{Kind: Number, Text: Whole(text)}, nil
+	return Value{Kind: Number, Text: Whole(text), Float: strings.ContainsAny(text, ".eE")}, nil
 }
 
-// Whole returns a whole number that was written with a fraction or an exponent without them, and any other text as it is.
+// Whole rewrites a whole number such as 1.0 or 1e3 as an integer, and returns any other text unchanged.
 func Whole(text string) string {
 	if strings.IndexAny(text, ".eE") < 1 {
 		return text
@@ -403,7 +412,7 @@ func (r *Reader) escape(out []byte, i int) ([]byte, int, error) {
 	}
 	first, ok := r.unit(i)
 	if !ok {
-		return nil, 0, fmt.Errorf(`\%c is no escape`, r.text[i])
+		return nil, 0, fmt.Errorf(`invalid escape \%c`, r.text[i])
 	}
 	i += 5
 	if first < 0xd800 || first > 0xdfff {
@@ -414,7 +423,7 @@ func (r *Reader) escape(out []byte, i int) ([]byte, int, error) {
 			return utf8.AppendRune(out, 0x10000+(first-0xd800)<<10+(second-0xdc00)), i + 6, nil
 		}
 	}
-	return nil, 0, fmt.Errorf(`\u%x is half of a character`, first)
+	return nil, 0, fmt.Errorf(`\u%x is an unpaired surrogate`, first)
 }
 
 // unit reads the u and the four digits of an escape such as \u00e4.
@@ -426,7 +435,7 @@ func (r *Reader) unit(i int) (rune, bool) {
 	return rune(v), err == nil
 }
 
-// Append appends the form as EDN, with one space between parts, so that equal forms are equal text. Strings are in quotes.
+// Append appends the form as EDN, with elements in source order and separated by one space.
 func (v *Value) Append(out []byte) []byte {
 	brackets := ""
 	switch v.Kind {

@@ -55,9 +55,10 @@ func TestWhatIsNoFormIsAnError(t *testing.T) {
 		deep[i] = '['
 	}
 	for text, want := range map[string]string{
-		`{:a}`: "a key without a value", `[1`: "ends within a form", `]`: `']' closes nothing`, `"a`: "no closing quote", `"\x"`: `\x is no escape`,
-		`"\ud83d"`: "half of a character", `: a`: "a colon without a name", `#`: "ends within a form", string(deep): "nested more than 100 deep",
-		`[{:a 1}`: "no ']' at its end", `{:a 1)`: `')' closes nothing`, `"\`: "no closing quote",
+		`{:a}`: "a key without a value", `[1`: "unexpected end", `]`: `unmatched ']'`, `"a`: "no closing quote",
+		`"\x"`: `invalid escape \x`, `"\ud83d"`: "unpaired surrogate", `: a`: "a colon without a name",
+		`#`: "unexpected end", string(deep): "nested more than 100 deep", `[{:a 1}`: "missing its closing ']'",
+		`{:a 1)`: `unmatched ')'`, `"\`: "no closing quote",
 	} {
 		_, err := all(text)
 		require.ErrorContains(t, err, want, "%.20s", text)

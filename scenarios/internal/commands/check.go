@@ -6,11 +6,13 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"path/filepath"
 	"runtime/debug"
 
 	"github.com/spf13/cobra"
 
 	"raftsim/checker"
+	"raftsim/checker/formats"
 	"raftsim/scenarios"
 	"raftsim/scenarios/script"
 )
@@ -30,37 +32,32 @@ func checkCommand(s Streams) *cobra.Command {
 	var f checkFlags
 	cmd := &cobra.Command{
 		Use:   "check HISTORY...",
-		Short: "Say whether a history of clients' operations is linearizable",
-		Long: `Say whether a history is linearizable: whether all that clients were told can be explained
-by operations that take effect one after the other, each between its call and its return.
-"-" is the standard input; of a folder, every history in it is judged.
+		Short: "Check a client history for linearizability",
+		Long: `Check whether a history is linearizable: whether every operation appears to take effect at one
+instant between its call and its return. A violation names the first impossible operation, its
+line, and the values that it could have returned.
 
-The format is told by the content: raftsim's own, Jepsen's EDN, JSON, history.txt and log
-(so Maelstrom's and Knossos' too), porcupine's test files, and the reports of etcd's
-robustness tests, which are folders. Registers, compare-and-swap registers, maps of them,
-lists that are appended to, and mutexes are judged. raftsim's own has one operation a line:
+HISTORY is a file, a directory to search for histories, or "-" for standard input. The format is
+detected from the content: raftsim's own; EDN, JSON, history.txt or jepsen.log from Jepsen,
+Maelstrom or Knossos; porcupine's test files; or a report directory of etcd's robustness tests.
+Registers, key-value maps, append-only lists and mutexes are supported.
+
+raftsim's format has one operation per line:
 
   {"client":3,"key":"x","operation":"put","argument":"v17","result":"","call":1200,"return":1900}
 
-Times are in nanoseconds; without a return the outcome is unknown. Operations are get,
-put, append, cas and delete. get and delete have an empty argument; a get's result is the
-value, "" when there is none. A cas has {"expect":"a","put":"b"} as its argument's text,
-and the value it saw as its result, or "swapped":false in its place. A client has one
-operation under way at a time, but for those that got no answer.
+The operation is get, put, append, cas or delete. Times are in nanoseconds; omit "return" if the
+outcome is unknown. docs/histories.md describes every format.
 
-Each key is settled by the first tier that can: "witness" verifies an order, "zones" decides in
-one pass where every value was written once, and what it finds wrong porcupine has to confirm;
-"search" tries orders.
-
-The search for an explanation is bounded by a budget of steps for each key. What cannot
-be told within it is inconclusive.`,
+Exit codes: 0 linearizable, 1 violation, 2 unreadable or unsupported history, 3 search budget
+exhausted, 4 no completed operation.`,
 		Example: `  raftsim check history.jsonl
   raftsim check history.jsonl --picture history.html
-  raftsim check store/latest/history.edn                     a history of Jepsen or Maelstrom
-  raftsim replay my.yaml --seed 7 --history history.jsonl    how to get one`,
+  raftsim check store/latest                                 check a Jepsen or Maelstrom run
+  raftsim replay my.yaml --seed 7 --history history.jsonl    record a history`,
 		Args: func(_ *cobra.Command, args []string) error {
 			if len(args) == 0 {
-				return errors.New("check takes a history, or several")
+				return errors.New("check needs at least one history")
 			}
 			return nil
 		},
@@ -70,16 +67,16 @@ be told within it is inconclusive.`,
 		RunE: func(_ *cobra.Command, args []string) error { return check(s, args, f) },
 	}
 	cmd.Flags().BoolVar(&f.json, "json", false, "print each verdict as one JSON object")
-	AddFile(cmd, &f.picture, "picture", "write a page that draws what cannot be explained to this file")
+	AddFile(cmd, &f.picture, "picture", "write an HTML timeline of the violation to this file")
 	AddOptional(cmd, &f.budget, "budget", "n", ReadCount(mostBudget),
-		fmt.Sprintf("how many steps to search for each key (default %d)", checker.DefaultBudget))
+		fmt.Sprintf("maximum search steps per key (default %d)", checker.DefaultBudget))
 	AddOptional(cmd, &f.initial, "initial", "value", func(v string) (string, error) { return v, nil },
-		"what keys hold at the start (default: nothing; for Jepsen nothing or 0, what explains more)")
+		"initial value of every key (default: absent; 0 is also tried for a single Jepsen register)")
 	return cmd
 }
 
-// checked is the verdict on a history as --json prints it. The operations are those of the key between the times,
-// in nanoseconds, that no order explains, or that the search gave up on. Of a format without times of its own these count its events.
+// checked is the --json record of one history. Operations, From and To describe the conflict, or the part on which
+// the search gave up. Times are nanoseconds, or positions in a logical order for formats that are checked in one.
 type checked struct {
 	History    string `json:"history"`
 	Verdict    string `json:"verdict"`
@@ -97,7 +94,26 @@ type checked struct {
 	// Format is the one the history was read in, and Initial what its keys held at the start.
 	Format  string `json:"format"`
 	Initial string `json:"initial"`
+	// Assumptions are choices that the file leaves open and that the verdict depends on.
+	Assumptions []string `json:"assumptions,omitempty"`
+	// Notes describe input that was not checked.
+	Notes   []string        `json:"notes,omitempty"`
+	Culprit *checkedCulprit `json:"culprit,omitempty"`
 }
+
+// checkedCulprit is the JSON form of [checker.Culprit].
+type checkedCulprit struct {
+	Client    string   `json:"client"`
+	Operation string   `json:"operation"`
+	Value     string   `json:"value"`
+	File      string   `json:"file"`
+	Line      int      `json:"line"`
+	Possible  []string `json:"possible"`
+	Partial   bool     `json:"partial"`
+}
+
+// emptyHistory is the verdict on a history without a completed operation.
+const emptyHistory scenarios.Verdict = "empty"
 
 func check(s Streams, paths []string, f checkFlags) error {
 	LeaveSignals()
@@ -111,7 +127,7 @@ func check(s Streams, paths []string, f checkFlags) error {
 		return err
 	}
 	if len(found) != 1 && f.picture.Value != "" {
-		return fmt.Errorf("--picture draws one history, and there are %d", len(found))
+		return fmt.Errorf("--picture needs exactly one history, found %d", len(found))
 	}
 	if len(found) == 1 {
 		_, err := checkOne(s, found[0], f, memory, true)
@@ -124,20 +140,23 @@ func check(s Streams, paths []string, f checkFlags) error {
 		if err != nil && !errors.As(err, &code) {
 			return err
 		}
-		if code != ExitNothingRan {
-			verdicts[verdict]++
-		}
+		verdicts[verdict]++
 	}
+	empty := verdicts[emptyHistory]
+	delete(verdicts, emptyHistory)
 	if !f.json {
-		s.Printf("%d histories: %d linearizable, %d not, %d inconclusive, %d not judged\n", len(found),
-			verdicts[scenarios.Pass], verdicts[scenarios.Violation], verdicts[scenarios.Inconclusive], verdicts[scenarios.Error])
+		s.Printf("%d histories: %d linearizable, %d not linearizable, %d inconclusive, %d not checked\n", len(found),
+			verdicts[scenarios.Pass], verdicts[scenarios.Violation], verdicts[scenarios.Inconclusive],
+			verdicts[scenarios.Error]+empty)
 	}
-	return End(CodeFor(verdicts))
+	if err := End(CodeFor(verdicts)); err != nil || empty == 0 {
+		return err
+	}
+	return Exit(ExitNothingRan)
 }
 
-// checkOne judges one history, which may take so many bytes of memory, and says what came of it. If it is the only one, it also says what to do next.
+// checkOne checks one history and prints the verdict. If it is the only history, checkOne also suggests a next step.
 func checkOne(s Streams, found foundHistory, f checkFlags, memory uint64, only bool) (scenarios.Verdict, error) {
-	path := found.name
 	h, err := found.read(s, memory)
 	if err != nil {
 		return scenarios.Error, err
@@ -146,51 +165,16 @@ func checkOne(s Streams, found foundHistory, f checkFlags, memory uint64, only b
 		h.Initial = []string{f.initial.Value}
 	}
 	out, initial := h.Check(f.budget.Value)
-	ops, unknown := h.Len()
-	verdict, detail := scenarios.Pass, ""
-	empty := ops == 0 && !h.Recorded
-	switch {
-	case empty:
-		detail = "nothing was checked"
-	case ops == 0:
-		detail = "no operation took effect, so there is nothing to explain"
-	case out.Fault != "":
-		verdict, detail = scenarios.Error, out.String()
-	case out.Verdict == checker.VerdictNotLinearizable:
-		verdict, detail = scenarios.Violation, out.String()
-	case out.Verdict == checker.VerdictInconclusive:
-		verdict, detail = scenarios.Inconclusive, out.String()
+	record := newChecked(found.name, h, out)
+	record.Initial, record.Assumptions = initial, h.Assumptions(out, initial, f.budget.Value)
+	verdict := scenarios.Verdict(record.Verdict)
+	if !f.json {
+		record.print(s)
+	} else if err := s.PrintJSON(record); err != nil {
+		return verdict, err
 	}
-	property := ""
-	if verdict == scenarios.Violation || verdict == scenarios.Inconclusive {
-		property = script.Linearizability
-	}
-	if f.json {
-		_ = s.PrintJSON(checked{
-			History: path, Verdict: string(verdict), Property: property, Detail: detail, Key: out.Key, Operations: out.Operations,
-			From: int64(out.From), To: int64(out.To), Ops: ops, OpsUnknown: unknown, Tier: out.Tier.String(), Steps: out.Steps,
-			Format: h.Format, Initial: initial,
-		})
-	} else {
-		shown := s.paint(verdictColor(verdict), string(verdict))
-		if empty {
-			shown = "nothing was checked"
-		}
-		s.Printf("%s  %s\n", path, shown)
-		switch {
-		case property != "":
-			s.Printf("%s: %s\n", property, detail)
-		case detail != "" && !empty:
-			s.Printf("%s\n", detail)
-		}
-		s.Printf("  %s, %d with unknown outcome; tier %v, %s\n",
-			Count(uint64(ops), "operation"), unknown, out.Tier, Count(uint64(out.Steps), "step"))
-		if initial != "" && !f.initial.Given {
-			s.Printf("  taking it that the register held %s at the start; --initial says otherwise\n", initial)
-		}
-	}
-	if empty {
-		s.Sayf("raftsim: %s holds no operation, so there was nothing to check\n", path)
+	if verdict == emptyHistory {
+		s.Sayf("raftsim: %s has no operation that completed successfully, so there is nothing to check\n", found.name)
 		return verdict, Exit(ExitNothingRan)
 	}
 	if only {
@@ -204,6 +188,54 @@ func checkOne(s Streams, found foundHistory, f checkFlags, memory uint64, only b
 	return verdict, End(CodeFor(map[scenarios.Verdict]uint64{verdict: 1}))
 }
 
+func newChecked(path string, h *formats.History, out checker.Outcome) checked {
+	c := checked{
+		History: path, Verdict: string(scenarios.Pass), Key: out.Key, Operations: out.Operations,
+		From: int64(out.From), To: int64(out.To), Tier: out.Tier.String(), Steps: out.Steps, Format: h.Format, Notes: h.Notes,
+	}
+	c.Ops, c.OpsUnknown = h.Len()
+	switch {
+	case h.Completed == 0:
+		c.Verdict, c.Detail = string(emptyHistory), "nothing was checked"
+	case out.Fault != "":
+		c.Verdict, c.Detail = string(scenarios.Error), out.String()
+	case out.Verdict == checker.VerdictNotLinearizable:
+		c.Verdict, c.Property, c.Detail = string(scenarios.Violation), script.Linearizability, out.String()
+	case out.Verdict == checker.VerdictInconclusive:
+		c.Verdict, c.Property, c.Detail = string(scenarios.Inconclusive), script.Linearizability, out.String()
+	}
+	if op := out.Culprit(); op != nil {
+		c.Culprit = &checkedCulprit{
+			Client: op.Client, Operation: op.Operation.Op.String(), Value: op.Value, File: filepath.Join(path, op.File),
+			Line: op.Line, Possible: append([]string{}, op.Possible...), Partial: op.Partial,
+		}
+	}
+	return c
+}
+
+func (c *checked) print(s Streams) {
+	verdict := scenarios.Verdict(c.Verdict)
+	headline, detail := s.paint(verdictColor(verdict), c.Verdict), c.Detail
+	if verdict == emptyHistory {
+		headline, detail = detail, ""
+	}
+	for _, assumption := range c.Assumptions {
+		headline += " (assuming that " + assumption + ")"
+	}
+	s.Printf("%s  %s\n", c.History, headline)
+	if c.Property != "" {
+		detail = c.Property + ": " + detail
+	}
+	if detail != "" {
+		s.Printf("%s\n", detail)
+	}
+	s.Printf("  %s, %d with unknown outcome; tier %s, %s\n",
+		Count(uint64(c.Ops), "operation"), c.OpsUnknown, c.Tier, Count(uint64(c.Steps), "step"))
+	for _, note := range c.Notes {
+		s.Printf("  %s\n", note)
+	}
+}
+
 // drawHistory writes the picture of what a check could not explain, if one is wanted, and otherwise says how to get it.
 func drawHistory(s Streams, path string, out *checker.Outcome) error {
 	drawable := out != nil && out.Verdict != checker.VerdictLinearizable
@@ -213,7 +245,7 @@ func drawHistory(s Streams, path string, out *checker.Outcome) error {
 	case path == "" && drawable:
 		s.Sayf("  --picture FILE draws it\n")
 	case path != "" && !drawable:
-		s.Sayf("no picture was written: there is nothing in the history that cannot be explained\n")
+		s.Sayf("no picture was written: the history is linearizable\n")
 	case path != "":
 		return writeFile(path, out.WritePicture)
 	}

@@ -13,10 +13,11 @@ import (
 	"raftsim/checker/formats"
 )
 
-// foundHistory is a history and the files that it is in, "-" for the standard input. A report of etcd's robustness tests has one for each client.
+// foundHistory locates a history. The name "-" means standard input.
 type foundHistory struct {
-	name  string
-	files []string
+	name string
+	// report lists the files of an etcd report. If it is empty, name is the only file.
+	report []string
 }
 
 // historyNames are how the names of histories end. Only these are looked for in a folder.
@@ -34,7 +35,8 @@ func findHistories(paths []string) (found []foundHistory, err error) {
 				return nil, err
 			}
 			if len(in) == 0 {
-				return nil, fmt.Errorf("%s is a folder without a history; their names end in %s", path, strings.Join(historyNames, ", "))
+				return nil, fmt.Errorf("no history in directory %s; looked for files ending in %s",
+					path, strings.Join(historyNames, ", "))
 			}
 			found = append(found, in...)
 			continue
@@ -43,7 +45,7 @@ func findHistories(paths []string) (found []foundHistory, err error) {
 			found = append(found, foundHistory{report, reportFiles(report)})
 			continue
 		}
-		found = append(found, foundHistory{path, []string{path}})
+		found = append(found, foundHistory{name: path})
 	}
 	return found, nil
 }
@@ -65,17 +67,26 @@ func folderHistories(root string) (found []foundHistory, err error) {
 				found = append(found, foundHistory{path, files})
 				return filepath.SkipDir
 			}
-			// What Jepsen writes beside it says the same, or is no history.
-			if file := filepath.Join(path, "history.edn"); isFile(file) {
-				found = append(found, foundHistory{file, []string{file}})
-				return filepath.SkipDir
+			// The other files of a Jepsen run repeat the history or are not histories. An aborted run has only its log.
+			for _, name := range []string{"history.edn", "jepsen.log"} {
+				if file := filepath.Join(path, name); isFile(file) && isJepsenRun(path) {
+					found = append(found, foundHistory{name: file})
+					return filepath.SkipDir
+				}
 			}
 		case d.Type().IsRegular() && slices.Contains(historyNames, strings.ToLower(filepath.Ext(path))):
-			found = append(found, foundHistory{path, []string{path}})
+			found = append(found, foundHistory{name: path})
 		}
 		return nil
 	})
 	return found, err
+}
+
+// isJepsenRun reports whether Jepsen wrote a directory. In any other directory, every file may be a history.
+func isJepsenRun(dir string) bool {
+	has := func(name string) bool { return isFile(filepath.Join(dir, name)) }
+	return slices.ContainsFunc([]string{"results.edn", "test.jepsen", "test.fressian"}, has) ||
+		has("history.edn") && (has("history.txt") || has("jepsen.log"))
 }
 
 func isFile(path string) bool {
@@ -94,29 +105,26 @@ func escapeGlob(name string) string {
 	return strings.NewReplacer(`\`, `\\`, `*`, `\*`, `?`, `\?`, `[`, `\[`).Replace(name)
 }
 
-// read reads the history, which may take so many bytes of memory; 0 is no bound. What is wrong with it is said line by line.
+func (f *foundHistory) parse(stdin io.Reader, memory uint64) (*formats.History, error) {
+	if len(f.report) > 0 {
+		return formats.ReadEtcdReport(f.report, memory)
+	}
+	if f.name == "-" {
+		return formats.ReadWithin(stdin, memory)
+	}
+	file, err := os.Open(f.name)
+	if err != nil {
+		return nil, err
+	}
+	defer func() { _ = file.Close() }() // read-only
+	return formats.ReadWithin(file, memory)
+}
+
+// read reads the history within a memory limit in bytes, 0 for none. It prints each parse error on its own line.
 func (f *foundHistory) read(s Streams, memory uint64) (*formats.History, error) {
-	var parts []io.Reader
-	for _, path := range f.files {
-		if path == "-" {
-			parts = append(parts, s.In)
-			continue
-		}
-		file, err := os.Open(path)
-		if err != nil {
-			return nil, err
-		}
-		defer file.Close()
-		parts = append(parts, file)
-	}
-	h, err := formats.ReadWithin(io.MultiReader(parts...), memory)
-	if err == nil {
-		return h, nil
-	}
-	var several *formats.TransactionError
-	if errors.As(err, &several) {
-		s.Sayf("%s: not judged: %v\n", f.name, several)
-		return nil, Exit(ExitUsage)
+	h, err := f.parse(s.In, memory)
+	if _, unreadable := errors.AsType[*fs.PathError](err); err == nil || unreadable {
+		return h, err
 	}
 	for line := range strings.Lines(err.Error()) {
 		s.Sayf("%s: %s\n", f.name, strings.TrimRight(line, "\n"))

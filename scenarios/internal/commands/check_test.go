@@ -18,7 +18,7 @@ func TestCheck(t *testing.T) {
 	got = raftsim(t, "check", "testdata/stale-read.jsonl")
 	require.Equal(t, 1, got.code)
 	require.Equal(t, `testdata/stale-read.jsonl  violation
-linearizability: key "x": no order explains what clients saw in 1 operation from 5µs to 6µs
+linearizability: key "x": client 2 read "old" (line 3), expected "new"
   3 operations, 0 with unknown outcome; tier zones, 1 step
 `, got.out)
 	require.Equal(t, "  --picture FILE draws it\n", got.err)
@@ -41,8 +41,12 @@ func TestCheckJSON(t *testing.T) {
 	}{
 		{"linearizable", 0, checked{Verdict: "pass", Ops: 7, OpsUnknown: 1, Tier: "zones"}},
 		{"stale-read", 1, checked{Verdict: "violation", Property: "linearizability",
-			Detail: `key "x": no order explains what clients saw in 1 operation from 5µs to 6µs`,
-			Key:    "x", Operations: 1, From: 5000, To: 6000, Ops: 3, Tier: "zones"}},
+			Detail: `key "x": client 2 read "old" (line 3), expected "new"`,
+			Key:    "x", Operations: 1, From: 5000, To: 6000, Ops: 3, Tier: "zones",
+			Culprit: &checkedCulprit{
+				Client: "2", Operation: "get", Value: `"old"`, File: "testdata/stale-read.jsonl", Line: 3,
+				Possible: []string{`"new"`},
+			}}},
 	} {
 		path := "testdata/" + c.file + ".jsonl"
 		got := raftsim(t, "check", path, "--json")
@@ -50,6 +54,7 @@ func TestCheckJSON(t *testing.T) {
 		require.Equal(t, 1, strings.Count(got.out, "\n"))
 		var fields map[string]any
 		require.NoError(t, json.Unmarshal([]byte(got.out), &fields))
+		delete(fields, "culprit")
 		require.Len(t, fields, 14)
 		var is checked
 		require.NoError(t, json.Unmarshal([]byte(got.out), &is))
@@ -88,7 +93,7 @@ func TestCheckBudget(t *testing.T) {
 	}
 	got := raftsimReading(t, h.String(), "check", "-", "--budget", "2")
 	require.Equal(t, 3, got.code, got.out)
-	require.Contains(t, got.out, "-  inconclusive\nlinearizability: key \"x\": the search spent its budget of steps")
+	require.Contains(t, got.out, "-  inconclusive\nlinearizability: key \"x\": the search exhausted its step budget")
 	require.Contains(t, got.err, "--budget N searches longer\n")
 	require.Zero(t, raftsimReading(t, h.String(), "check", "-").code)
 }
@@ -107,11 +112,12 @@ func TestCheckACrowd(t *testing.T) {
 	picture := filepath.Join(t.TempDir(), "p.html")
 	got := raftsimReading(t, h.String(), "check", "-", "--budget", "1", "--picture", picture)
 	require.Equal(t, 1, got.code, got.err)
-	require.Contains(t, got.out, "-  violation\nlinearizability: key \"x\": no order explains what clients saw in 4 operations from 100µs to 200.15µs\n")
+	require.Contains(t, got.out, "-  violation\nlinearizability: key \"x\": "+
+		`client 1 read "v2970" (line 3002), expected "v2990"`)
 	require.Contains(t, got.out, "tier zones")
 	text, err := os.ReadFile(picture)
 	require.NoError(t, err)
-	require.Contains(t, string(text), "get → \\\"v2970\\\"")
+	require.Contains(t, string(text), "get → &#34;v2970&#34;")
 	require.NotContains(t, string(text), "v1000")
 }
 
@@ -126,12 +132,13 @@ testdata/malformed.jsonl: line 5: not JSON: the object has no end
 	got = raftsimReading(t, `{"client":1,"key":"x","operation":"put","argument":"a","result":"","call":1000,"return":3000}
 {"client":1,"key":"y","operation":"get","argument":"","result":"","call":2000,"return":4000}
 `, "check", "-")
-	require.Equal(t, said{2, "", "-: line 2: client 1 calls at 2000, while its operation of line 1 was under way from 1000 to 3000\n"}, got)
+	require.Equal(t, said{2, "",
+		"-: line 2: client 1 calls at 2000, while its operation on line 1 is in flight from 1000 to 3000\n"}, got)
 
 	inFolder(t, map[string]string{"empty.jsonl": "\n", "binary.jsonl": "\x00\xff\n", "folder/x": "", "calm.yaml": calm})
 	for path, says := range map[string]string{
 		"nope.jsonl":   "raftsim: open nope.jsonl: no such file or directory\n",
-		"folder":       "raftsim: folder is a folder without a history; their names end in .edn, .json",
+		"folder":       "raftsim: no history in directory folder; looked for files ending in .edn, .json",
 		"binary.jsonl": "binary.jsonl: line 1: not UTF-8\n",
 		"calm.yaml":    "calm.yaml: line 2: not JSON",
 	} {
@@ -144,7 +151,7 @@ testdata/malformed.jsonl: line 5: not JSON: the object has no end
 	}
 	got = raftsim(t, "check", "empty.jsonl")
 	require.Equal(t, 4, got.code)
-	require.Contains(t, got.err, "empty.jsonl holds no operation, so there was nothing to check")
+	require.Contains(t, got.err, "empty.jsonl has no operation that completed successfully")
 	require.Equal(t, "empty.jsonl  nothing was checked\n  0 operations, 0 with unknown outcome; tier witness, 0 steps\n", got.out)
 	require.Contains(t, raftsim(t, "check", "empty.jsonl", "--json").out, `"detail":"nothing was checked"`)
 }
@@ -167,20 +174,20 @@ func TestCheckSeveral(t *testing.T) {
   7 operations, 1 with unknown outcome; tier zones, 0 steps
 good/b.txt  pass
   1 operation, 0 with unknown outcome; tier zones, 0 steps
-2 histories: 2 linearizable, 0 not, 0 inconclusive, 0 not judged
+2 histories: 2 linearizable, 0 not linearizable, 0 inconclusive, 0 not checked
 `, got.out)
 
 	got = raftsim(t, "check", "all", "good/a.jsonl")
 	require.Equal(t, 1, got.code)
-	require.Contains(t, got.out, "3 histories: 1 linearizable, 1 not, 0 inconclusive, 1 not judged\n")
-	require.True(t, strings.HasPrefix(got.err, "all/refused.edn: not judged: the transaction [[:r 1 nil] [:w 2 3]] has several operations"), got.err)
+	require.Contains(t, got.out, "3 histories: 1 linearizable, 1 not linearizable, 0 inconclusive, 1 not checked\n")
+	require.True(t, strings.HasPrefix(got.err, "all/refused.edn: line 1: the transaction [[:r 1 nil] [:w 2 3]]"), got.err)
 	require.Equal(t, 1, strings.Count(got.err, "\n"), "advice is for a single history: %s", got.err)
 	require.Equal(t, 2, raftsim(t, "check", "all/refused.edn", "good").code)
 
 	require.Contains(t, raftsim(t, "check", "store").out, "store/run/history.edn  pass\n", "what lies beside Jepsen's history is none")
 	got = raftsim(t, "check", "good", "--picture", "p.html")
 	require.Equal(t, 2, got.code)
-	require.Contains(t, got.err, "--picture draws one history, and there are 2")
+	require.Contains(t, got.err, "--picture needs exactly one history, found 2")
 }
 
 // A register that is nowhere said to begin with a value may begin with 0, and that is told.
@@ -188,7 +195,7 @@ func TestCheckInitial(t *testing.T) {
 	const read = "{:process 0, :type :invoke, :f :read, :value nil}\n{:process 0, :type :ok, :f :read, :value 0}\n"
 	got := raftsimReading(t, read, "check", "-")
 	require.Zero(t, got.code)
-	require.Contains(t, got.out, "taking it that the register held 0 at the start; --initial says otherwise\n")
+	require.Contains(t, got.out, "-  pass (assuming that the initial value is 0; set it with --initial)\n")
 	require.Equal(t, 1, raftsimReading(t, read, "check", "-", "--initial", "").code)
 	require.Equal(t, 1, raftsimReading(t, read, "check", "-", "--initial", "7").code)
 }
@@ -206,4 +213,15 @@ func TestCheckReportOfEtcd(t *testing.T) {
 		require.Contains(t, got.out, "report  pass\n")
 	}
 	require.Equal(t, 1, raftsimReading(t, get, "check", "-").code, "alone it has read what nobody wrote")
+}
+
+func TestCheckDoesNotPassWhatItDidNotCheck(t *testing.T) {
+	inFolder(t, map[string]string{
+		"runs/history.edn":  "[0 :invoke :read] [0 :ok :read 0]",
+		"runs/timeouts.edn": "[0 :invoke :write 1] [0 :info :write 1]",
+	})
+	got := raftsim(t, "check", "runs", "--json")
+	require.Equal(t, 4, got.code)
+	require.Contains(t, got.out, `"assumptions":["the initial value is 0;`)
+	require.Contains(t, got.out, `"verdict":"empty"`)
 }
