@@ -22,8 +22,10 @@ func timelineAround(ops []handled, at int, possible []string) (rows []timelineRo
 	const neighbours = 8
 	culprit := &ops[at]
 	rows = append(rows, timelineRow{*culprit, "culprit"})
-	for _, step := range []int{-1, 1} {
-		shown, written := 0, map[string]bool{}
+	// One write per value is highlighted: one in flight if there is any, and otherwise the latest.
+	written := map[string]bool{}
+	for _, step := range []int{1, -1} {
+		shown := 0
 		for i := at + step; i >= 0 && i < len(ops); i += step {
 			o := &ops[i]
 			if o.Call > culprit.Return || o.Unknown && !o.mayWrite() {
