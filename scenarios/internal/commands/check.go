@@ -14,6 +14,7 @@ import (
 	"raftsim/checker"
 	"raftsim/checker/formats"
 	"raftsim/scenarios"
+	"raftsim/scenarios/internal/memory"
 	"raftsim/scenarios/script"
 )
 
@@ -117,10 +118,10 @@ const emptyHistory scenarios.Verdict = "empty"
 
 func check(s Streams, paths []string, f checkFlags) error {
 	LeaveSignals()
-	defer debug.SetGCPercent(debug.SetGCPercent(50)) // a long history is mostly kept, so garbage may not take as much again
-	memory := freeMemory() / 4 * 3
-	if memory > 0 {
-		defer debug.SetMemoryLimit(debug.SetMemoryLimit(int64(memory))) // rather collect garbage more often
+	defer memory.Frugal()()
+	limit := memory.Limit() / 4 * 3
+	if limit > 0 {
+		defer debug.SetMemoryLimit(debug.SetMemoryLimit(int64(limit)))
 	}
 	found, err := findHistories(paths)
 	if err != nil {
@@ -130,12 +131,12 @@ func check(s Streams, paths []string, f checkFlags) error {
 		return fmt.Errorf("--picture needs exactly one history, found %d", len(found))
 	}
 	if len(found) == 1 {
-		_, err := checkOne(s, found[0], f, memory, true)
+		_, err := checkOne(s, found[0], f, limit, true)
 		return err
 	}
 	verdicts := map[scenarios.Verdict]uint64{}
 	for _, h := range found {
-		verdict, err := checkOne(s, h, f, memory, false)
+		verdict, err := checkOne(s, h, f, limit, false)
 		var code Exit
 		if err != nil && !errors.As(err, &code) {
 			return err
@@ -156,8 +157,8 @@ func check(s Streams, paths []string, f checkFlags) error {
 }
 
 // checkOne checks one history and prints the verdict. If it is the only history, checkOne also suggests a next step.
-func checkOne(s Streams, found foundHistory, f checkFlags, memory uint64, only bool) (scenarios.Verdict, error) {
-	h, err := found.read(s, memory)
+func checkOne(s Streams, found foundHistory, f checkFlags, limit uint64, only bool) (scenarios.Verdict, error) {
+	h, err := found.read(s, limit)
 	if err != nil {
 		return scenarios.Error, err
 	}
