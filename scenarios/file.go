@@ -52,6 +52,10 @@ type File struct {
 	// generated is true if the scenario is fitted to each subject, using the selection in faults.
 	generated bool
 	faults    draw.Selection
+	// around is the scenario that a [FuzzAround] generator varies.
+	around *File
+	// original is set by [File.Set].
+	original *original
 }
 
 // With returns the scenario that the built-in Raft runs with a seed; see [File.For]. The caller must not modify it.
@@ -90,6 +94,7 @@ func Shipped() ([]File, error) {
 // read but is no sound scenario.
 //
 // The name of a generator may end in a selection of faults: "fuzz:only=partition,pause" or "fuzz:skip=crash".
+// The name of a scenario may start with [FuzzAround], and may end in settings; see [File.Set].
 func Load(name string) (File, error) { return loadSelecting(name) }
 
 func load(name string) (File, error) {
@@ -98,6 +103,11 @@ func load(name string) (File, error) {
 		return File{Path: name, Scenario: draw.All(name), Draw: draw.World}, nil
 	case FuzzPriority:
 		return File{Path: name, Scenario: draw.All(name), Draw: draw.Priority}, nil
+	case FuzzTimeouts:
+		return File{Path: name, Scenario: draw.All(name), Draw: draw.SeededTimeouts}, nil
+	}
+	if f, ok, err := loadDerived(name); ok {
+		return f, err
 	}
 	if f, ok, err := loadSchedule(name); ok {
 		return f, err

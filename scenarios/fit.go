@@ -18,6 +18,9 @@ import (
 // model, features and timing. A built-in scenario is stretched to its timing. Any other file runs as written. The
 // caller must not modify the result.
 func (f File) For(under *subject.Subject, seed uint64) *script.Scenario {
+	if f.around != nil {
+		return draw.Around(f.around.For(under, seed), seed, under, f.faults)
+	}
 	s := f.Scenario
 	if f.Draw != nil {
 		s = f.Draw(seed)

@@ -78,6 +78,7 @@ var product = scope{
 		{"scenarios/mutants/", "builds broken cores and runs them as programs of their own"},
 		{"scenarios/live/", "plays with real nodes, which no seed decides"},
 		{"scenarios/fuzz/", "plays many worlds, around them and on all processors"},
+		{"scenarios/internal/sweep/", "computes statistics and plots from finished runs"},
 		{"scenarios/internal/kit/", "plays scenarios in tests"},
 		{"scenarios/internal/pages/", "how the system hands out memory, not what is in it"},
 		{"scenarios/internal/collector/", "looks at GOGC before any world runs"},

@@ -37,6 +37,9 @@ var faults = []fault{
 	{"timers", 20, 3, (*world).timers},
 	{"any order", 20, 2, (*world).anyOrder},
 	{"crashing disk", 7, 3, (*world).crashingDisk},
+	{"slow apply", 8, 2, (*world).slowApply},
+	{"long tail", 5, 2, (*world).longTail},
+	{"distant region", 5, 1, (*world).distantRegion},
 	{"meeting", 0, 0, (*world).meetAny}, // for worlds that are mutated: where they are drawn, meet sees to it
 }
 

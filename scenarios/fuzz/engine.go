@@ -18,19 +18,25 @@ import (
 )
 
 // Strategies are the names of those there are; the first is the usual one.
-func Strategies() []string { return []string{Swarm, Priority, Guided} }
+func Strategies() []string { return []string{Swarm, Priority, Guided, Timeouts} }
 
 // Names of strategies.
 const (
 	Swarm    = "swarm"
 	Priority = "priority"
 	Guided   = "guided"
+	// Timeouts runs random schedules of timers and message delays, like the Go fuzz test FuzzTimeouts.
+	Timeouts = "timeouts"
+	// Around varies the timing of [Options].Scenario. It is not listed in [Strategies], because it needs a scenario.
+	Around = "around"
 )
 
 // Options say what is played, and how.
 type Options struct {
 	// Strategy is one of [Strategies]; Swarm when empty.
 	Strategy string
+	// Scenario is the path or name of the scenario for [Around].
+	Scenario string
 	// From is the first seed of all shards together; Shard is the part that is played here, the whole when Total is 0.
 	From  uint64
 	Shard Shard
@@ -259,6 +265,10 @@ func newStrategy(o *Options) (strategy, error) {
 		o.States = true
 		return newGuided(o)
 	}
+	if name == Around {
+		f, err := scenarios.Load(scenarios.FuzzAround + o.Scenario + o.Faults.Suffix())
+		return &consecutive{file: f, from: o.From, shard: o.Shard}, err
+	}
 	f, err := fileOf(name)
 	if err == nil {
 		f, err = scenarios.Load(f.Path + o.Faults.Suffix())
@@ -301,6 +311,8 @@ func fileOf(strategy string) (scenarios.File, error) {
 		return scenarios.Load(scenarios.Fuzz)
 	case Priority:
 		return scenarios.Load(scenarios.FuzzPriority)
+	case Timeouts:
+		return scenarios.Load(scenarios.FuzzTimeouts)
 	}
 	return scenarios.File{}, Check(strategy)
 }

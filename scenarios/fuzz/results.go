@@ -30,6 +30,8 @@ type Header struct {
 	Mutant   string `json:"mutant,omitempty"`
 	// Nodes is how many every world begins with, 0 for as many as are drawn.
 	Nodes int `json:"nodes,omitempty"`
+	// Scenario is the name and hash of the scenario that the strategy [Around] varied.
+	Scenario string `json:"scenario,omitempty"`
 	// Faults is the selection of faults, such as "skip=crash". It is empty for the subject's fault model.
 	Faults string `json:"faults,omitempty"`
 	// Ends says that the last totals tell how the hunt ended; files that are older do not.
@@ -201,6 +203,7 @@ func newLog(f io.WriteCloser, h Header) *Log {
 func (h Header) same(path string, now Header) error {
 	for _, part := range []struct{ what, was, is string }{
 		{"the strategy", h.Strategy, now.Strategy},
+		{"the scenario", h.Scenario, now.Scenario},
 		{"the mutant", h.Mutant, now.Mutant},
 		{"the shard", h.Shard, now.Shard},
 		{"the first seed", fmt.Sprint(h.From), fmt.Sprint(now.From)},

@@ -152,7 +152,8 @@ func linkKeys(c *NetworkChange, whole bool) []string {
 		key string
 		PPM *PPM
 	}{{"loss", c.Loss}, {"duplicate", c.Duplicate}, {"reorder", c.Reorder}} {
-		if share.PPM != nil && !(whole && *share.PPM == 0) {
+		// A selection of messages is only valid together with a chance, even one of 0%.
+		if share.PPM != nil && (!whole || *share.PPM != 0 || share.key == "loss" && !c.Some.All()) {
 			keys = append(keys, share.key+": "+share.PPM.String())
 		}
 	}

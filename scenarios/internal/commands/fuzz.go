@@ -40,6 +40,8 @@ type fuzzFlags struct {
 	faults   faultFlags
 	mutant   mutantFlag
 	reports  reportsFlag
+	// scenario is the scenario to fuzz around, or nil.
+	scenario *scenarios.File
 	// options are given to every run.
 	options scenarios.Options
 	now     func() time.Time
@@ -55,7 +57,7 @@ func fuzzCommand(s Streams) *cobra.Command {
 	f := fuzzFlags{now: time.Now}
 	f.options.Subject, f.options.Elsewhere = s.Subject, s.elsewhere
 	cmd := &cobra.Command{
-		Use:   "fuzz",
+		Use:   "fuzz [SCENARIO]",
 		Short: "Search for failures in randomly generated scenarios",
 		Long: `Search for failures in randomly generated scenarios.
 
@@ -67,6 +69,11 @@ accepts it in a --known file.
 --strategy selects the generator. swarm enables a random subset of the faults in each run, to reach
 rare combinations. priority forces a few delays in otherwise fault-free runs. guided mutates
 scenarios that reached new states, and saves failing ones in --corpus or the current directory.
+timeouts fires election timers early, late and together, and delays messages between them.
+
+With SCENARIO, each run keeps that scenario's cluster and faults, and varies their timing, the
+timers and message delays. Safety, linearizability and liveness are checked; the scenario's own
+deadlines and counts are not.
 
 By default, only faults that the Raft under test should survive are injected: loss, duplicate,
 reorder, delay, partition, crash, pause, clock, timeout, slow-disk, slow-apply, disk-error, wipe,
@@ -81,11 +88,16 @@ Kubernetes, Bazel, GitLab and other CI systems. raftsim merge combines the resul
 		Example: `  raftsim fuzz --time 10m                      fuzz for ten minutes
   raftsim fuzz --count 10000 --first           stop at the first failure
   raftsim fuzz --time 10m --known known.yaml   fail only on new failures
+  raftsim fuzz --strategy timeouts --time 1m   fuzz timeout schedules
+  raftsim fuzz rapid-timeouts --time 1m        fuzz around a scenario
   raftsim fuzz --seed 173 --print              print one generated scenario
   raftsim fuzz --time 8h --resume night.jsonl  run a campaign that survives interruptions`,
-		Args: wantNone,
-		RunE: func(cmd *cobra.Command, _ []string) error {
+		ValidArgsFunction: CompleteOneFile,
+		RunE: func(cmd *cobra.Command, args []string) error {
 			if err := f.mutant.become(cmd.Context(), s); err != nil {
+				return err
+			}
+			if err := f.takeScenario(cmd.Context(), s, args, cmd.Flags().Changed("strategy")); err != nil {
 				return err
 			}
 			return fuzzWorlds(cmd.Context(), s, f)
@@ -130,7 +142,9 @@ func fuzzWorlds(ctx context.Context, s Streams, f fuzzFlags) error {
 	if f.from.Given {
 		o.From = f.from.Value
 	}
-	if err := fuzz.Check(f.strategy); err != nil {
+	if f.scenario != nil {
+		o.Scenario = f.scenario.Path
+	} else if err := fuzz.Check(f.strategy); err != nil {
 		return err
 	}
 	switch guided := f.strategy == fuzz.Guided; {
@@ -140,8 +154,10 @@ func fuzzWorlds(ctx context.Context, s Streams, f fuzzFlags) error {
 		return errors.New("--corpus requires --strategy guided")
 	case f.resume.Given && guided && !f.corpus.Given:
 		return errors.New("--resume with --strategy guided requires --corpus")
-	case f.nodes.Given && f.strategy == fuzz.Priority:
+	case f.nodes.Given && f.strategy != fuzz.Swarm && !guided:
 		return errors.New("--nodes requires --strategy swarm or guided")
+	case f.print && f.scenario != nil:
+		return f.printVariation(s)
 	case f.print:
 		return printWorld(s, &f)
 	}
@@ -211,7 +227,7 @@ func printWorld(s Streams, f *fuzzFlags) error {
 func (f *fuzzFlags) open(o *fuzz.Options) (*fuzz.Log, error) {
 	h := fuzz.Header{
 		Format: fuzz.Format, Strategy: o.Strategy, From: o.From, Shard: o.Shard.String(), Mutant: f.mutant.argument,
-		Nodes: o.Nodes, Subject: subjectName(f.options.Subject), Source: Source(),
+		Nodes: o.Nodes, Subject: subjectName(f.options.Subject), Source: Source(), Scenario: f.scenarioID(),
 		Faults: strings.TrimPrefix(o.Faults.Suffix(), ":"),
 	}
 	switch {

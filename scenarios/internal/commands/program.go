@@ -44,7 +44,8 @@ func (p program) Called() string {
 }
 
 // ours are the commands that texts mention: what follows the program's name there.
-var ours = regexp.MustCompile(`(^|[\s"'(` + "`" + `])raftsim ((?:bench|check|completion|docs|exec|fuzz|help|live|merge|mutants|replay|run|schema|shrink|spec)\b|COMMAND|--)`)
+var ours = regexp.MustCompile(`(^|[\s"'(` + "`" + `])raftsim ((?:bench|check|completion|docs|exec|fuzz|help|` +
+	`list|live|merge|mutants|replay|run|schema|shrink|spec|sweep)\b|COMMAND|--)`)
 
 // again writes the commands in a text, which are written for raftsim, so that the user can type them.
 func (p program) again(text string) string { return rename(p.withSubjectFlags(text), p.typed) }

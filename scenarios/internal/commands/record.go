@@ -7,6 +7,7 @@ import (
 
 	"raftsim/internal/printable"
 	"raftsim/scenarios"
+	"raftsim/scenarios/internal/sweep"
 	"raftsim/scenarios/internal/triage"
 	"raftsim/scenarios/subject"
 )
@@ -37,6 +38,7 @@ type Record struct {
 	Site string `json:"site,omitempty"`
 	// Known marks a failure that is listed in the --known file.
 	Known bool `json:"known,omitempty"`
+	sweep.RunJSON
 }
 
 // subjectName names a subject in results, "" for the Raft that ships.
@@ -57,6 +59,7 @@ func (s Streams) NewRecord(r *scenarios.Result, replay string) Record {
 		Fingerprint: fmt.Sprintf("%016x", r.Fingerprint),
 		Replay:      s.forOthers(replay), Subject: subjectName(s.Subject),
 		NotExercised: r.NotExercised, NotChecked: r.NotJudged, Site: triage.Site(r.Stack, r.Fatal),
+		RunJSON: sweep.NewRunJSON(&r.Measurements),
 	}
 }
 

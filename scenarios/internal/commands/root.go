@@ -60,7 +60,8 @@ Exit codes: 0 all passed, 1 a failure was found, 2 a wrong command line or scena
 		SilenceUsage:  true,
 	}
 	cobra.EnableCommandSorting = false // those that people use most come first
-	root.AddCommand(runCommand(s), replayCommand(s), shrinkCommand(s), fuzzCommand(s), mergeCommand(s), checkCommand(s))
+	root.AddCommand(runCommand(s), listCommand(s), replayCommand(s), shrinkCommand(s), fuzzCommand(s), sweepCommand(s))
+	root.AddCommand(mergeCommand(s), checkCommand(s))
 	if s.Subject == nil && s.Extension.Commands != nil {
 		root.AddCommand(s.Extension.Commands(s)...)
 	}

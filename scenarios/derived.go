@@ -1,0 +1,51 @@
+package scenarios
+
+import (
+	"fmt"
+	"os"
+	"strings"
+
+	"raftsim/scenarios/draw"
+	"raftsim/scenarios/script"
+)
+
+// FuzzAround is a prefix for the name of a scenario. [Load] then returns a generator of variations of that scenario;
+// see [draw.Around].
+const FuzzAround = "fuzz-around:"
+
+// loadDerived loads a name that refers to another scenario: FuzzAround+NAME, or NAME@KEY=VALUE. It reports false for
+// any other name, and for the name of an existing file.
+func loadDerived(name string) (f File, ok bool, err error) {
+	inner, around := strings.CutPrefix(name, FuzzAround)
+	var settings []script.Setting
+	if !around {
+		inner, settings = cutSettings(name)
+	}
+	if inner == name {
+		return File{}, false, nil
+	}
+	if _, err := os.Stat(name); err == nil {
+		return File{}, false, nil
+	}
+	base, err := load(inner)
+	switch {
+	case err != nil:
+	case around:
+		f, err = base.variations()
+	default:
+		f, err = base.Set(settings...)
+	}
+	return f, true, err
+}
+
+func (f File) variations() (File, error) {
+	if f.Draw != nil {
+		return File{}, fmt.Errorf("%s is a generator and not a scenario; select a generator with --strategy", f.Path)
+	}
+	all := draw.All(strings.TrimSuffix(FuzzAround, ":"))
+	all.Duration, all.Mutant, all.Subject = f.Scenario.Duration, f.Scenario.Mutant, f.Scenario.Subject
+	return File{
+		Path: FuzzAround + f.Path, Scenario: all, around: &f,
+		Draw: func(seed uint64) *script.Scenario { return draw.Around(f.Scenario, seed, nil, draw.Selection{}) },
+	}, nil
+}

@@ -1,0 +1,97 @@
+package commands
+
+import (
+	"context"
+	"encoding/csv"
+	"encoding/json"
+	"os"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
+
+const leaderCrash = `
+name: leader-crash
+duration: 3s
+seeds: 1..10
+clients: {count: 2}
+timeline: [{at: 1s..1.075s, crash: leader}]
+`
+
+func TestSweepWorstSeedReplays(t *testing.T) {
+	inFolder(t, map[string]string{"a.yaml": leaderCrash})
+	got := raftsim(t, "sweep", "a.yaml", "--json", "--vary", "cluster.election_timeout=100ms..200ms,400ms..800ms")
+	require.Equal(t, ExitPass, got.code, got.err)
+	var medians []float64
+	for line := range strings.Lines(got.out) {
+		var row struct {
+			Replay     string
+			Leaderless struct{ P50, Max float64 } `json:"leaderless_s"`
+		}
+		require.NoError(t, json.Unmarshal([]byte(line), &row))
+		medians = append(medians, row.Leaderless.P50)
+		args := strings.Fields(strings.ReplaceAll(row.Replay, "'", ""))[1:]
+		again := raftsim(t, append(args, "--json")...)
+		require.Equal(t, row.Leaderless.Max, *records(t, again.out)[0].LeaderlessS)
+	}
+	require.Greater(t, medians[1], 2*medians[0])
+}
+
+func TestSweepOutputs(t *testing.T) {
+	inFolder(t, map[string]string{"a.yaml": leaderCrash})
+	args := []string{"sweep", "a.yaml", "--vary", "cluster.nodes=2,3", "--vary", "network.loss=0%,1%"}
+	got := raftsim(t, append(args, "--report", "a.html", "--plots", "plots")...)
+	require.Contains(t, got.out, "cluster.nodes=2 network.loss=0%: 10 of 10 runs passed (100%), 10 never recovered")
+	require.Contains(t, got.out, "cluster.nodes=3 network.loss=0%: 10 of 10 runs passed (100%)\n")
+	require.FileExists(t, "plots/downtime-heat.svg")
+	page, err := os.ReadFile("a.html")
+	require.NoError(t, err)
+	require.Contains(t, string(page), "(10 never recovered)</text>")
+	require.NotRegexp(t, `(src|href)=`, string(page))
+
+	rows, err := csv.NewReader(strings.NewReader(raftsim(t, append(args, "--csv")...).out)).ReadAll()
+	require.NoError(t, err)
+	require.Len(t, rows, 5)
+	require.Equal(t, []string{"2", "1%", "10", "true", "1", "10"}, rows[2][:6])
+
+	got = raftsim(t, "sweep", "a.yaml", "--vary", `expect.failover="< 1ms"`)
+	require.Equal(t, ExitViolation, got.code)
+	require.Contains(t, got.out, "failed: timing: no leader for")
+}
+
+func TestSweepRefusesBeforeRunning(t *testing.T) {
+	inFolder(t, map[string]string{"a.yaml": leaderCrash})
+	for args, want := range map[string]string{
+		"--vary cluster.node=3":                         `did you mean "nodes"?`,
+		"--vary cluster.heartbeat=10ms,1s":              "with cluster.heartbeat=1s:",
+		"--vary cluster.nodes=3 --vary cluster.nodes=5": "vary each key once",
+		"--vary cluster.nodes":                          "want KEY=A,B,C",
+		"--report missing/a.html":                       "--report",
+		"--report a.yaml":                               "would overwrite the scenario",
+		"--csv a.csv":                                   "redirect",
+	} {
+		got := raftsim(t, strings.Fields("sweep a.yaml "+args)...)
+		require.Equal(t, ExitUsage, got.code, args)
+		require.Contains(t, got.err, want)
+		require.Empty(t, got.out)
+	}
+}
+
+// cancelOnWrite interrupts a command when it prints its first result.
+type cancelOnWrite context.CancelFunc
+
+func (cancel cancelOnWrite) Write(p []byte) (int, error) {
+	cancel()
+	return len(p), nil
+}
+
+func TestInterruptedSweepIsNoPass(t *testing.T) {
+	inFolder(t, map[string]string{"a.yaml": leaderCrash})
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	var stderr strings.Builder
+	s := Streams{Out: cancelOnWrite(cancel), Err: &stderr, Still: true}
+	require.Equal(t, ExitInconclusive, Execute(ctx, []string{"sweep", "a.yaml", "--vary", "cluster.nodes=3,5"}, s))
+	require.Contains(t, stderr.String(), "interrupted after 10 of 20 runs")
+}

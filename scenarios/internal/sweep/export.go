@@ -1,0 +1,119 @@
+package sweep
+
+import (
+	"encoding/csv"
+	"fmt"
+	"io"
+	"math"
+	"strconv"
+
+	"raftsim/scenarios"
+)
+
+// Program describes the program that runs a sweep.
+type Program struct {
+	// Subject is the name of the Raft under test, or "" for the built-in core.
+	Subject string
+	// Command rewrites a raftsim command line for this program.
+	Command func(string) string
+}
+
+// RunJSON holds the measurements in the JSON record of one run. A field is absent if it was not measured.
+type RunJSON struct {
+	FirstLeaderS *float64 `json:"first_leader_s,omitempty"`
+	LeaderlessS  *float64 `json:"leaderless_s,omitempty"`
+	FailoverS    *float64 `json:"failover_s,omitempty"`
+	SplitVotes   *float64 `json:"split_votes,omitempty"`
+	DowntimeS    *float64 `json:"downtime_s,omitempty"`
+	LatencyP50S  *float64 `json:"latency_p50_s,omitempty"`
+	LatencyP99S  *float64 `json:"latency_p99_s,omitempty"`
+	LatencyMaxS  *float64 `json:"latency_max_s,omitempty"`
+	Abandoned    *float64 `json:"abandoned,omitempty"`
+	// Unrecovered reports that the run ended during an outage.
+	Unrecovered bool `json:"unrecovered,omitempty"`
+}
+
+// NewRunJSON converts the measurements of a run.
+func NewRunJSON(r *scenarios.Measurements) RunJSON {
+	get := func(m Metric) *float64 {
+		if v, ok := m.read(r); ok {
+			return &v.Number
+		}
+		return nil
+	}
+	return RunJSON{
+		FirstLeaderS: get(FirstLeader), LeaderlessS: get(Leaderless), FailoverS: get(Failover),
+		SplitVotes: get(SplitVotes), DowntimeS: get(Downtime), Abandoned: get(Abandoned),
+		LatencyP50S: get(LatencyP50), LatencyP99S: get(LatencyP99), LatencyMaxS: get(LatencyMax),
+		Unrecovered: r.NoLeader || r.Down,
+	}
+}
+
+// statisticNames are in the order of [Distribution.statistics].
+var statisticNames = []string{"mean", "p50", "p99", "p999", "max"}
+
+// rounded drops the noise that floating-point sums leave below a nanosecond.
+func rounded(v float64) float64 { return math.Round(v*1e9) / 1e9 }
+
+// JSON returns the object that --json prints for a combination.
+func (c *Combination) JSON(p Program) map[string]any {
+	settings := map[string]string{}
+	for _, s := range c.Settings {
+		settings[s.Key] = s.Value
+	}
+	object := map[string]any{
+		"scenario": c.File.Scenario.Name, "settings": settings, "runs": c.Runs, "complete": c.Complete(),
+		"verdicts": c.Verdicts, "pass_rate": c.PassRate(), "unrecovered": c.Unrecovered,
+		"worst_seed": c.WorstSeed(), "replay": p.Command(c.Replay(c.WorstSeed())),
+	}
+	if p.Subject != "" {
+		object["subject"] = p.Subject
+	}
+	if f := c.Failure; f != nil {
+		object["failure"] = map[string]any{
+			"seed": f.Seed, "property": f.Property, "detail": f.Detail, "replay": p.Command(f.Replay()),
+		}
+	}
+	for _, d := range c.Distributions {
+		statistics := map[string]any{"unrecovered": d.Unrecovered, "worst_seed": d.WorstSeed()}
+		for i, v := range d.statistics() {
+			statistics[statisticNames[i]] = rounded(v.Number)
+		}
+		object[string(d.Metric)] = statistics
+	}
+	return object
+}
+
+// WriteCSV writes a header and a row for each combination. Metrics that were not measured are empty.
+func (s *Sweep) WriteCSV(w io.Writer, p Program) error {
+	number := func(v float64) string { return strconv.FormatFloat(rounded(v), 'f', -1, 64) }
+	var header []string
+	for _, a := range s.Axes {
+		header = append(header, a.Keys...)
+	}
+	header = append(header, "runs", "complete", "pass_rate", "unrecovered")
+	for _, m := range metrics {
+		for _, name := range statisticNames {
+			header = append(header, string(m.Metric)+"_"+name)
+		}
+	}
+	rows := [][]string{append(header, "worst_seed", "replay")}
+	for _, c := range s.Started() {
+		var row []string
+		for _, setting := range c.Settings {
+			row = append(row, setting.Value)
+		}
+		row = append(row, fmt.Sprint(c.Runs), fmt.Sprint(c.Complete()), number(c.PassRate()), fmt.Sprint(c.Unrecovered))
+		for _, m := range metrics {
+			cells := make([]string, len(statisticNames))
+			if d := c.Distribution(m.Metric); d != nil {
+				for i, v := range d.statistics() {
+					cells[i] = number(v.Number)
+				}
+			}
+			row = append(row, cells...)
+		}
+		rows = append(rows, append(row, fmt.Sprint(c.WorstSeed()), p.Command(c.Replay(c.WorstSeed()))))
+	}
+	return csv.NewWriter(w).WriteAll(rows)
+}

@@ -1,0 +1,56 @@
+package scenarios
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+
+	"raftsim/scenarios/script"
+)
+
+// Set returns the scenario with some of its values replaced. The result's Path, such as
+// "failover.yaml@cluster.heartbeat=20ms", is a name that [Load] accepts, so its runs can be replayed and shrunk.
+func (f File) Set(settings ...script.Setting) (File, error) {
+	if len(settings) == 0 {
+		return f, nil
+	}
+	if f.Source == nil {
+		return File{}, fmt.Errorf("%s is generated from the seed and has no settings to change", f.Path)
+	}
+	next := original{path: f.Path, source: f.Source}
+	if f.original != nil {
+		next = *f.original
+	}
+	next.settings = slices.Concat(next.settings, settings)
+	sc, err := script.ReadWith(next.path, next.source, next.settings)
+	if err != nil {
+		return File{}, err
+	}
+	path := f.Path
+	for _, s := range settings {
+		path += "@" + s.String()
+	}
+	// Traces and subprocesses take the source, so it has to include the settings.
+	changed, err := Parse(path, script.Format(sc))
+	changed.original = &next
+	return changed, err
+}
+
+// original is the file that [File.Set] started from. Formatting sorts the timeline and expands repeats, so further
+// settings have to index into this text.
+type original struct {
+	path     string
+	source   []byte
+	settings []script.Setting
+}
+
+var settingStart = regexp.MustCompile(`@([\w.\[\]-]+)=`)
+
+// cutSettings splits FILE@KEY=VALUE@KEY=VALUE.
+func cutSettings(name string) (file string, settings []script.Setting) {
+	parts := settingStart.Split(name, -1)
+	for i, match := range settingStart.FindAllStringSubmatch(name, -1) {
+		settings = append(settings, script.Setting{Key: match[1], Value: parts[i+1]})
+	}
+	return parts[0], settings
+}
