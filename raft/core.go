@@ -9,56 +9,54 @@ import (
 	"raftsim/raft/tracker"
 )
 
-// Never is the deadline of what will not happen.
+// Never is the deadline of a timer that is not set.
 const Never time.Duration = math.MaxInt64
 
-// Config is what a core is made with.
+// Config holds the parameters of a [Core].
 type Config struct {
-	// ID is the node's own name.
+	// ID identifies this node.
 	ID NodeID
-	// Voters are those the cluster begins with, each once, in any order. They are for a node that was born
-	// without knowing, whose [Restored].Birth is zero; it is one of them. New copies them.
+	// Voters lists the initial voters, including this node, in any order and without duplicates. It is used only if
+	// [Restored].Birth is zero. New copies it.
 	Voters []NodeID
 	Timeouts
 	// MaxAppendBytes bounds the entries of one AppendEntries, by [Entry.Size]; one entry
 	// always fits. 0 is 1 MiB.
 	MaxAppendBytes int
-	// MaxInflight and MaxInflightBytes are how many messages, and how many bytes of entries or of a snapshot, may be
-	// on their way to one follower without an acknowledgement; one message more always may. 0 is 512 messages,
-	// and 8 MiB.
+	// MaxInflight and MaxInflightBytes limit the unacknowledged messages, and bytes of entries or snapshot data, in
+	// flight to one follower. One more message is always allowed. The defaults are 512 messages and 8 MiB.
 	MaxInflight      int
 	MaxInflightBytes int
-	// Linger is how long entries wait at most to be sent together with later ones, once two messages with entries are on their way to the
-	// follower. Under load this saves most messages. The wait never exceeds half a heartbeat interval. 0 is not to wait.
+	// Linger is the append batching delay: with two appends in flight to a follower, the leader holds new entries for
+	// up to this long, and never longer than half a heartbeat interval. 0 disables batching.
 	Linger time.Duration
 	// MaxChunkBytes bounds the data of one InstallSnapshot. 0 is 256 KiB.
 	MaxChunkBytes int
-	// MaxUncommittedBytes is how much a leader accepts beyond what is committed, by [Entry.Size], before it refuses more; one
-	// entry always fits. 0 is 64 MiB.
+	// MaxUncommittedBytes limits the leader's uncommitted log, measured by [Entry.Size]. Further proposals are
+	// rejected, but one entry always fits. The default is 64 MiB.
 	MaxUncommittedBytes int
-	// MaxEntries is how many entries an [Output] or a message has at most, beside the bounds in bytes. 0 is as many as lie together in
-	// memory, some hundreds.
+	// MaxEntries limits the number of entries in an [Output] or a message. The default is one contiguous chunk of the
+	// in-memory log, a few hundred entries.
 	MaxEntries int
-	// MaxReads is how many reads a leader lets wait before it refuses more: one that is cut off and does not know it would
-	// collect them without end. 0 is 4096.
+	// MaxReads limits pending reads, which would otherwise accumulate at an isolated leader. The default is 4096.
 	MaxReads int
 	// PreVote makes a node ask whether it could win before it starts an election, so that one that
 	// was cut off does not depose a working leader when it comes back (Raft dissertation §9.6).
 	PreVote bool
-	// CheckQuorum makes a leader step down when it has not heard of a majority for an election timeout, and
-	// everyone who has heard of a leader lately deaf to other candidates (Raft dissertation §6.2, §4.2.3).
+	// CheckQuorum makes a leader step down after an election timeout without contact with a majority. It also makes a
+	// node that recently heard from a leader ignore vote requests (Raft dissertation §6.2, §4.2.3).
 	CheckQuorum bool
-	// Lease, when not 0, is how long whoever hears from a leader elects no other, by its own clock. The leader serves
-	// reads without asking for as long as that must last on the clocks of a majority (Raft dissertation §6.4.1). It is
-	// the same on all nodes, whatever their timeouts, and rests on clocks: two that part faster than
-	// ClockDriftPPM allows, or one that jumps, let a read see the past. It needs CheckQuorum.
+	// Lease enables lease reads if it is not 0 (Raft dissertation §6.4.1). After hearing from a leader, a node votes
+	// for no other node for this long, and the leader serves reads locally while a majority is bound. It must be equal
+	// on all nodes and requires CheckQuorum. A clock that jumps, or drifts by more than ClockDriftPPM, can cause stale
+	// reads.
 	Lease time.Duration
 	// ClockDriftPPM is the bound on how much faster or slower than true time a node's clock may run, in
 	// parts per million, below 1,000,000.
 	ClockDriftPPM uint64
 	// Draw returns a number in [0,n), uniformly. It decides election timeouts.
 	Draw func(n uint64) uint64
-	// Memory is for simulations; nil is the usual.
+	// Memory lets simulations reuse allocations. It may be nil.
 	Memory *Memory
 }
 
@@ -98,9 +96,9 @@ func (cfg *Config) limits() error {
 // Timeouts are the intervals of a node (Raft paper §5.2, §5.6). A working cluster has
 // message delay << Heartbeat < ElectionMin <= ElectionMax, but any positive values are safe.
 type Timeouts struct {
-	// ElectionMin and ElectionMax bound the drawn election timeout, both included.
+	// ElectionMin and ElectionMax are the inclusive bounds of the randomized election timeout.
 	ElectionMin, ElectionMax time.Duration
-	// Heartbeat is how often a leader makes itself heard.
+	// Heartbeat is the interval between a leader's heartbeats.
 	Heartbeat time.Duration
 }
 
@@ -114,25 +112,24 @@ func (t *Timeouts) validate() error {
 	return nil
 }
 
-// Restored is what a node found on its disk. A node that never ran has found nothing.
+// Restored is the state recovered from disk. It is zero for a new node.
 type Restored struct {
-	// Birth is what the node was born with. When zero, it is one of [Config].Voters.
+	// Birth is the node's bootstrap record. If it is zero, the node bootstraps from [Config].Voters.
 	Birth     Birth
 	HardState HardState
-	// Snapshot is the latest, nil when there is none. The state machine holds what it says.
+	// Snapshot is the latest snapshot, or nil. The caller must have restored the state machine from it.
 	Snapshot *Snapshot
-	// Entries is the log, without a gap: from index 1 on, or from the snapshot's next or any index before that on.
-	// New copies the slice, not the data.
+	// Entries is the contiguous log. It starts at index 1, or at or before the index after the snapshot. New copies the
+	// slice but not the entries' data.
 	Entries []Entry
 }
 
-// Core is the consensus of one node: a pure state machine. What happens is told by
-// [Core.Step], [Core.ElectionTimeout], [Core.HeartbeatTimeout], [Core.Propose] and
-// [Core.Persisted]; what is to be done about it is collected by [Core.Output] after any number of them.
-// It is not safe for use by several goroutines.
+// Core is one node's consensus state machine. Feed it input with [Core.Step], [Core.ElectionTimeout],
+// [Core.HeartbeatTimeout], [Core.Propose] and [Core.Persisted], then collect the resulting work with [Core.Output]. It
+// is not safe for concurrent use.
 //
-// Time is the node's own clock, any clock that seldom jumps. The core has deadlines and
-// acts when told that one has passed; being told early or late is safe.
+// Times come from the node's own clock, which should rarely jump. The caller fires the core's timers; firing them early
+// or late is safe.
 type Core struct {
 	// First what nearly every call looks at, side by side.
 	id   NodeID
@@ -182,8 +179,8 @@ type Core struct {
 	transferEnds time.Duration
 }
 
-// New makes a core of what was found on the disk, as a follower at time now. A node that was born without a configuration
-// waits to be added to one.
+// New returns a follower initialized from the recovered state at time now. A node bootstrapped without a configuration
+// waits to be added to a cluster.
 func New(cfg Config, found Restored, now time.Duration) (*Core, error) {
 	if err := cfg.Timeouts.validate(); err != nil {
 		return nil, err
@@ -338,15 +335,15 @@ func (c *Core) follow(now time.Duration) {
 	c.resetElection(now) // a leader has none; a candidate's has to be drawn anew
 }
 
-// ErrNotLeader says that the node does not lead, so that it cannot take proposals.
+// ErrNotLeader is returned for a request that only the leader can handle.
 var ErrNotLeader = errors.New("raft: not the leader")
 
-// ErrBacklog says that too much waits to be committed already: nothing was done, and the client had better ask again later.
+// ErrBacklog is returned when too many requests are pending. The request had no effect and can be retried later.
 var ErrBacklog = errors.New("raft: too much waits to be committed; ask again later")
 
-// Propose appends a command to the leader's log and returns its place: the entry is committed
-// if, and only if, an entry of that index and term is handed out as committed. The core keeps
-// data. The error is [ErrNotLeader], [ErrTransferring] or [ErrBacklog].
+// Propose appends a command to the leader's log and returns its position. The command is committed if and only if an
+// entry with that index and term appears in [Output].Committed. The core retains data. The error is [ErrNotLeader],
+// [ErrTransferring] or [ErrBacklog].
 func (c *Core) Propose(data []byte) (Index, Term, error) {
 	if c.role != Leader {
 		return 0, 0, ErrNotLeader
@@ -360,7 +357,8 @@ func (c *Core) Propose(data []byte) (Index, Term, error) {
 	return c.appendOwn(EntryCommand, data), c.hard.Term, nil
 }
 
-// ProposeAt is [Core.Propose] at time now. If everybody is sent the command at once or within [Config.Linger], the next heartbeat is due an interval from now.
+// ProposeAt is [Core.Propose] at time now. If the command goes to all followers within [Config.Linger], the next
+// heartbeat is postponed to one interval from now.
 func (c *Core) ProposeAt(now time.Duration, data []byte) (Index, Term, error) {
 	c.now = now
 	i, t, err := c.Propose(data)
@@ -370,8 +368,8 @@ func (c *Core) ProposeAt(now time.Duration, data []byte) (Index, Term, error) {
 	return i, t, err
 }
 
-// SetTimeouts changes the timeouts from now on, the one that is running included. Zero fields stay as they were.
-// The error says what is wrong with the result; nothing has changed then.
+// SetTimeouts changes the timeouts, including the running timer. Zero fields keep their values. If the result is
+// invalid, it returns an error and changes nothing.
 func (c *Core) SetTimeouts(now time.Duration, t Timeouts) error {
 	next := c.cfg.Timeouts
 	if t.ElectionMin != 0 {
@@ -392,8 +390,8 @@ func (c *Core) SetTimeouts(now time.Duration, t Timeouts) error {
 	return nil
 }
 
-// Deadlines tells when the core wants to be woken: by [Core.ElectionTimeout] and by
-// [Core.HeartbeatTimeout]. Each may be [Never]. They change with any call.
+// Deadlines returns when [Core.ElectionTimeout] and [Core.HeartbeatTimeout] are due. Either may be [Never], and any
+// call on the core may change them.
 func (c *Core) Deadlines() (election, heartbeat time.Duration) {
 	if c.role == Leader {
 		heartbeat = min(c.heartbeat, c.lingering)
@@ -416,15 +414,15 @@ func after(t, d time.Duration) time.Duration {
 	return t + d
 }
 
-// Status is a core's state at a glance.
+// Status summarizes a core's state.
 type Status struct {
 	ID     NodeID
 	Role   Role
 	Term   Term
 	Vote   NodeID
-	Leader NodeID // whom the node believes to lead Term, or None
+	Leader NodeID // the known leader of Term, or None
 
-	// Base and BaseTerm are of the last entry that a snapshot stands for and that is no longer in the log; 0 for none.
+	// Base and BaseTerm identify the last compacted entry, or are 0.
 	Base      Index
 	BaseTerm  Term
 	LastIndex Index
@@ -432,22 +430,22 @@ type Status struct {
 	Commit    Index
 	Applied   Index
 
-	// ConfigurationIndex is of the entry that [Core.Configuration] came with, or of the snapshot; 0 when it is what the node
-	// was born with.
+	// ConfigurationIndex is the index of the entry or snapshot that holds [Core.Configuration], or 0 for the bootstrap
+	// configuration.
 	ConfigurationIndex Index
 
-	// DurableIndex is up to where the log is on the disk, DurableHard the hard state that is.
+	// DurableIndex is the last persisted log index, and DurableHard the persisted hard state.
 	DurableIndex Index
 	DurableHard  HardState
 }
 
-// Role is the node's role as of now.
+// Role returns the current role.
 func (c *Core) Role() Role { return c.role }
 
-// Term is the node's term as of now.
+// Term returns the current term.
 func (c *Core) Term() Term { return c.hard.Term }
 
-// Leader is whom the node believes to lead its term, or None.
+// Leader returns the known leader of the current term, or None.
 func (c *Core) Leader() NodeID { return c.leader }
 
 // NoApplyLimit is the default of [Core.LimitApply].
@@ -457,10 +455,10 @@ const NoApplyLimit = ^Index(0)
 // Replication and snapshot installation continue.
 func (c *Core) LimitApply(i Index) { c.applyLimit = i }
 
-// Applied is the index of the last entry handed out as committed.
+// Applied returns the index of the last entry delivered in [Output].Committed.
 func (c *Core) Applied() Index { return c.log.applied }
 
-// Status returns the state as of now.
+// Status returns the current state.
 func (c *Core) Status() Status {
 	var s Status
 	c.StatusTo(&s)
@@ -475,40 +473,40 @@ func (c *Core) StatusTo(s *Status) {
 	s.DurableIndex, s.DurableHard.Term, s.DurableHard.Vote = c.durable.index, c.durable.hard.Term, c.durable.hard.Vote
 }
 
-// Still says whether the state is what s says, the log's entries apart, at less cost than to compare
-// it with [Core.Status]. [Core.TakeChanged] tells of the entries.
+// Still reports whether the state still equals s. It is cheaper than comparing with [Core.Status]. It ignores the
+// contents of entries; see [Core.TakeChanged].
 func (c *Core) Still(s *Status) bool {
 	return s.Commit == c.log.commit && s.Applied == c.log.applied && s.LastIndex == c.log.last && s.DurableIndex == c.durable.index && c.Steady(s)
 }
 
-// Steady says whether the state is what s says but for LastIndex, LastTerm, Commit, Applied and DurableIndex.
+// Steady reports whether the state equals s, ignoring LastIndex, LastTerm, Commit, Applied and DurableIndex.
 func (c *Core) Steady(s *Status) bool {
 	return s.Term == c.hard.Term && s.Vote == c.hard.Vote && s.Role == c.role && s.Leader == c.leader &&
 		s.DurableHard == c.durable.hard && s.Base == c.log.base && s.ConfigurationIndex == c.members.index
 }
 
-// ProgressTo sets in s the five that [Core.Steady] leaves out.
+// ProgressTo updates the five fields of s that [Core.Steady] ignores.
 func (c *Core) ProgressTo(s *Status) {
 	s.LastIndex, s.LastTerm, s.Commit, s.Applied, s.DurableIndex = c.log.last, c.log.lastTerm(), c.log.commit, c.log.applied, c.durable.index
 }
 
-// Configuration is the latest of the node's log, committed or not, or what it was born with. It is never altered.
+// Configuration returns the latest configuration in the log, committed or not, or the bootstrap configuration. The
+// result is immutable.
 func (c *Core) Configuration() *Configuration { return c.members.config }
 
-// Incarnation is which node of its name this is.
+// Incarnation returns this node's incarnation.
 func (c *Core) Incarnation() Incarnation { return c.birth.Incarnation }
 
-// TakeChanged returns the lowest index of the log that was written or cut since
-// it was last asked, 0 for none. It is for those who watch the log, of whom there is one.
+// TakeChanged returns the lowest log index written or truncated since the previous call, or 0. It supports a single
+// observer.
 func (c *Core) TakeChanged() Index {
 	i := c.log.changed
 	c.log.changed = 0
 	return i
 }
 
-// Entries returns entries of the log from index lo on, up to hi or to where the log's memory breaks,
-// whichever comes first; ask again for what is missing. The slice is the log's own: not to be altered.
-// It is empty when lo is beyond the log's end or hi. What a snapshot stands for is passed over.
+// Entries returns log entries from lo through hi, skipping compacted ones. It may stop early at a chunk boundary; call
+// it again for the rest. The result is empty if lo is past hi or the end of the log. The caller must not modify it.
 func (c *Core) Entries(lo, hi Index) []Entry {
 	return c.log.slice(max(lo, c.log.base+1), min(hi, c.log.last))
 }

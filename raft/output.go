@@ -5,33 +5,33 @@ import (
 	"time"
 )
 
-// Output is what a core wants done. All of it is the core's own memory, valid until the next call of
-// [Core.Output]; entries and their data are valid for good, and never altered.
+// Output is the work that the caller must do for a core. It is valid until the next call to [Core.Output]. Entries and
+// their data are immutable and stay valid.
 type Output struct {
-	// HardState, when HardStateChanged, is to be on the disk before or together with Entries.
+	// HardState, if HardStateChanged, must be persisted before or together with Entries.
 	HardState        HardState
 	HardStateChanged bool
-	// Arrived, when not nil, is a snapshot to be put on the disk, apart from all else. Once it is durable, and everything
-	// older about it as well, [Core.SnapshotDurable] is to be told.
+	// Arrived, if not nil, is a received snapshot to persist separately. Call [Core.SnapshotDurable] once it and the
+	// writes that precede it are durable.
 	Arrived *Snapshot
-	// Installed, when not nil, is a durable snapshot that takes the place of log and state machine, before Entries
-	// and Committed: the log on the disk is to begin after it.
+	// Installed, if not nil, is a durable snapshot that replaces the log and the state machine. Handle it before
+	// Entries and Committed.
 	Installed *Snapshot
-	// Entries are to be on the disk: the log from Entries[0].Index on is replaced by them.
+	// Entries must be persisted. They replace the log from Entries[0].Index on.
 	Entries []Entry
-	// Ticket is what to call [Core.Persisted] with once HardState, Installed and Entries are durable;
-	// 0 when there is nothing to write. Writes become durable in the order of their tickets.
+	// Ticket must be passed to [Core.Persisted] once HardState, Installed and Entries are durable. It is 0 if there is
+	// nothing to write. Writes must become durable in ticket order.
 	Ticket Ticket
-	// Messages may leave at once, whatever was written or not. Each belongs to the caller, who
-	// may [Message.Release] it when nobody needs it any more.
+	// Messages may be sent immediately, without waiting for writes. The caller owns them and may call
+	// [Message.Release].
 	Messages []*Message
-	// Committed are entries to apply to the state machine, each handed out once, in order.
+	// Committed holds the entries to apply. Each is delivered once, in order.
 	Committed []Entry
-	// Reads are those asked for by [Core.ReadIndex] whose index is known now.
+	// Reads holds the results of [Core.ReadIndex] calls.
 	Reads []Read
-	// More says that another Output waits to be taken now.
+	// More reports whether another Output is pending.
 	More bool
-	// Quiet says that there is nothing to do but to send Messages, as mostly there is not.
+	// Quiet reports whether Messages is the only work, which is the common case.
 	Quiet bool
 }
 
@@ -129,7 +129,7 @@ func (c *Core) kept(m *Message) bool {
 	return true
 }
 
-// Output collects what is to be done since the last time. It returns the same Output every time, filled anew.
+// Output returns the work accumulated since the previous call. It reuses the same Output value.
 func (c *Core) Output() *Output {
 	o := &c.output
 	if c.role == Leader {
@@ -197,8 +197,8 @@ func (c *Core) Output() *Output {
 	return out
 }
 
-// Persisted tells that everything up to and including that ticket is on the disk. Tickets that were told before
-// are ignored; one that was never handed out is the caller's mistake, and a panic.
+// Persisted records that all writes up to and including the ticket are durable. It ignores repeated tickets and panics
+// on a ticket that was never issued.
 func (c *Core) Persisted(now time.Duration, t Ticket) {
 	o := &c.output
 	if t > o.ticket {

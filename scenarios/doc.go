@@ -1,27 +1,51 @@
-// Package scenarios plays scenario files: it builds the world that a file describes, runs its clients and its
-// timeline of faults, checks every property after every event, and judges what the file expects. What a run does is in the packages
-// below it: watch, play, judge and tell.
+// Package scenarios runs scenario files. It simulates the cluster, clients and faults that a file describes, checks
+// Raft's invariants after every event, and evaluates the file's expectations.
 //
-// # Use
+// # Usage
 //
-// [Load] reads a file, [Shipped] those that come with the product, and [File.Run] plays one with one seed:
+// [Load] reads a file or a built-in scenario, and [File.Run] runs it with one seed:
 //
 //	f, err := scenarios.Load("leader-failure")
 //	result := f.Run(173, scenarios.Options{})
 //	fmt.Println(result.Line())
 //
-// [Sweep] plays many seeds on many processors and judges what only many runs can show. To put another Raft under
-// test, set [Options].Subject; package subject says what that is.
+// [Shipped] lists the built-in scenarios, and [Sweep] runs many seeds in parallel.
 //
-// # Verdict
+// # Options
 //
-// A run ends at the first thing that is wrong: a panic, a node that halts or does not boot, a safety property, an
-// expectation that has come due. When it ends by itself, clients have stopped and replicas have come to rest; then
-// come progress, what is expected of the end, and the clients' history. What the scenario wanted to try
-// and the run did not is in [Result].NotExercised.
+// The zero [Options] runs the built-in Raft. The common fields are:
 //
-// # Promise
+//	Subject              the Raft under test (see package subject)
+//	Log, Trace           callbacks for log lines and events
+//	Observe, AtEnd       callbacks that inspect the nodes
+//	StopAt, StopAtEvent  end the run early
 //
-// The same file, seed and source give the same events, the same fingerprint and the same verdict, on any machine
-// and beside any number of other runs. A run happens on the caller's goroutine.
+// For all fields, run `go doc raftsim/scenarios/judge.Options`.
+//
+// # Results
+//
+// A run stops at the first failure: a panic, a node that halts or cannot boot, a broken invariant or a missed deadline.
+// Otherwise the clients stop and the replicas converge, and then liveness, final expectations and the client history
+// are checked. The common fields of [Result] are:
+//
+//	Verdict                  Pass, Violation, Inconclusive, Error or Stopped
+//	Property, Detail         the failed check and its message
+//	Nodes, Event, At         where and when it failed
+//	Seed, Fingerprint        identify the run
+//	Events, Commits, Ops     statistics
+//	NotExercised, NotJudged  faults that had no effect, and skipped checks
+//	History                  the client operations
+//
+// For all fields and methods, run `go doc raftsim/scenarios/judge.Result`.
+//
+// # Determinism
+//
+// The same file, seed and source produce the same events, fingerprint and verdict on any machine, regardless of
+// concurrent runs. A run executes on the caller's goroutine.
+//
+// # Related packages
+//
+// To test your own Raft, describe it with [raftsim/scenarios/subject], then run it with [raftsim/scenarios/suite] in go
+// test or with [raftsim/scenarios/cli] as a command. [raftsim/sim] and [raftsim/checker] also work on their own. The
+// other packages below this one implement raftsim; they stay compatible, but users rarely need them.
 package scenarios

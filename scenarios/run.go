@@ -13,35 +13,35 @@ import (
 	"raftsim/scenarios/watch"
 )
 
-// What a run takes and what it comes to is declared in the packages that do the work.
+// Aliases for the types of the implementing packages.
 type (
-	// Options say how a run is watched and what it runs.
+	// Options configures a run. For its fields, run `go doc raftsim/scenarios/judge.Options`.
 	Options = judge.Options
-	// Run is one run of a scenario while it lasts.
+	// Run is a run in progress.
 	Run = judge.Run
-	// Result is what became of one run.
+	// Result is the outcome of a run. For its fields, run `go doc raftsim/scenarios/judge.Result`.
 	Result = judge.Result
 	// Measurements are the outages and latencies of a run.
 	Measurements = judge.Measurements
-	// Verdict says how a run ended.
+	// Verdict classifies a run's outcome.
 	Verdict = judge.Verdict
-	// NodeView is one node's state at a moment, to be printed.
+	// NodeView is a printable snapshot of one node's state.
 	NodeView = watch.NodeView
-	// Started is an entry of the timeline that started in a run.
+	// Started records the start of a timeline entry.
 	Started = play.Started
-	// Fault is one kind of fault in a run.
+	// Fault counts the faults of one kind in a run.
 	Fault = play.Fault
-	// Meeting is a fault that took effect while something was under way, or two such faults.
+	// Meeting records one or two faults that overlapped a protocol activity.
 	Meeting = play.Meeting
-	// StateSet is some of the states of [script.States].
+	// StateSet is a subset of [script.States].
 	StateSet = watch.StateSet
-	// Observer is a process that shows its state, so that the checker can watch it.
+	// Observer is a process that exposes its state to the checker.
 	Observer = subject.Observer
-	// Explanation is what led to a violation.
+	// Explanation lists the events that led to a violation.
 	Explanation = tell.Explanation
-	// ExplanationLine is one event of it.
+	// ExplanationLine is one event in an Explanation.
 	ExplanationLine = tell.ExplanationLine
-	// Difference is the first place where two runs with one seed part.
+	// Difference is the first divergence between two runs of one seed.
 	Difference = tell.Difference
 )
 
@@ -55,14 +55,14 @@ const (
 )
 
 const (
-	// ExpectedViolation is the property that a run breaks which was to violate another and did not.
+	// ExpectedViolation is the property that fails when an expected violation does not occur.
 	ExpectedViolation = judge.ExpectedViolation
-	// NotComeTo is why an entry was not exercised whose time had not come when the run ended.
+	// NotComeTo is the reason given for a timeline entry that was not due before the run ended.
 	NotComeTo = play.NotComeTo
 )
 
-// Mirror is a process that stands for one elsewhere, a real node for example. It need only be an [Observer] with the method Shown; package
-// subject says what else a process can show.
+// Mirror is a proxy for an external process, such as a real node. Only [Observer] and Shown are required; package
+// subject describes the optional methods.
 type Mirror interface {
 	Observer
 	Status() raft.Status
@@ -70,13 +70,14 @@ type Mirror interface {
 	Incarnation() raft.Incarnation
 	Leader() raft.NodeID
 	Entries(lo, hi raft.Index) []raft.Entry
-	// Shown says whether anything has been told of the other since it booted. Until then the mirror is not looked at.
+	// Shown reports whether the external process has reported its state since booting. The mirror is not observed until
+	// then.
 	Shown() bool
-	// Digest is that of the other's store.
+	// Digest returns the hash of the external process's store.
 	Digest() uint64
 }
 
-// Run plays the scenario with a seed. It does not panic, whatever the process under test does.
+// Run runs the scenario with a seed. A panic in the subject is reported in the Result.
 func (f File) Run(seed uint64, o Options) Result {
 	elapsed := stopwatch()
 	var res Result
@@ -100,8 +101,8 @@ func (f File) with(seed uint64) func(Options) Result {
 	return func(o Options) Result { return f.Run(seed, o) }
 }
 
-// Explain plays a run and returns what led to its violation, and the zero Explanation when nothing was violated. What it holds in memory is
-// bounded however long the run is. The callbacks of o that only listen are not called.
+// Explain runs the scenario and explains its violation, or returns the zero Explanation if there is none. Memory use is
+// bounded. The observer callbacks in o are not called.
 func (f File) Explain(seed uint64, o Options) Explanation {
 	o.Log, o.Trace, o.Observe, o.AtEnd, o.Abstract, o.Each = nil, nil, nil, nil, nil, nil
 	r := f.Run(seed, o)
@@ -111,39 +112,39 @@ func (f File) Explain(seed uint64, o Options) Explanation {
 	return f.Again(&r, o).Explain()
 }
 
-// Again returns a replay of a run that was played with options, to be told about.
+// Again returns a replay of a finished run, given the options that it ran with.
 func (f File) Again(r *Result, o Options) *Replay {
 	return &Replay{f, o.Subject, tell.Again(f.For(o.Subject, r.Seed), o, f.with(r.Seed), r)}
 }
 
-// Replay is a run that is played again, once, for all that is told of it.
+// Replay repeats a run once to produce its explanation and report.
 type Replay struct {
 	file  File
 	under *subject.Subject
 	*tell.Replay
 }
 
-// ReportCommand is a command line that a report names, and what it does.
+// ReportCommand is a command line shown in a report, with its description.
 type ReportCommand = report.Command
 
-// WriteReport writes a page that shows the run in a browser, with commands to go on from there.
+// WriteReport writes the run's HTML report, including the given follow-up commands.
 func (r *Replay) WriteReport(w io.Writer, commands ...ReportCommand) error {
 	return r.Replay.WriteReport(w, r.file.For(r.under, r.Seed()), r.file.Source, commands)
 }
 
-// Step is a run at one event, to be compared with the same run of another core.
+// Step is a run's state at one event, for comparison with another core.
 type Step = tell.Step
 
-// Steps plays a run up to an event and returns its steps.
+// Steps runs the scenario up to an event and returns its steps.
 func (f File) Steps(seed uint64, o Options, to uint64) []Step { return tell.Steps(o, f.with(seed), to) }
 
-// Effects plays a run and says what one of its events did, to be compared with what it does with another core.
+// Effects runs the scenario and describes the effects of one event, for comparison with another core.
 func (f File) Effects(seed uint64, o Options, event uint64) []string {
 	return tell.Effects(o, f.with(seed), event)
 }
 
-// CheckDeterminism plays the scenario twice with a seed and compares the runs event by event. It returns nil when they are the same; else the
-// second run is stopped at the first difference. It holds every event of a run as text.
+// CheckDeterminism runs a seed twice and returns the first differing event, or nil. It keeps the text of every event in
+// memory.
 func (f File) CheckDeterminism(seed uint64, o Options) *Difference {
 	return tell.CheckDeterminism(o, f.with(seed))
 }

@@ -12,8 +12,8 @@ import (
 	"raftsim/scenarios/script"
 )
 
-// Names of the scenarios that are made from schedules of bytes; see [draw.Timeouts] and [draw.Faults]. [Load] finds one by the name
-// and the bytes, "fuzz-timeouts:0101640f", or in a file of the corpus of a Go fuzz test.
+// Names of the scenarios generated from byte schedules; see [draw.Timeouts] and [draw.Faults]. [Load] accepts a name
+// with hex bytes, such as "fuzz-timeouts:0101640f", or a Go fuzz corpus file.
 const (
 	FuzzTimeouts = "fuzz-timeouts"
 	FuzzFaults   = "fuzz-faults"
@@ -28,8 +28,8 @@ var schedules = []struct {
 	{FuzzFaults, "FuzzFaults", draw.Faults},
 }
 
-// Schedule is the scenario of a schedule, as a file whose name says it all. Kind is [FuzzTimeouts] or [FuzzFaults]. It is played with any
-// seed, which decides what the schedule leaves open.
+// Schedule returns the scenario for a byte schedule, with the bytes encoded in its name. kind is [FuzzTimeouts] or
+// [FuzzFaults]. The seed decides everything that the schedule leaves open.
 func Schedule(kind string, schedule []byte) (File, error) {
 	// What is beyond it, and calm at its end, says nothing.
 	schedule = bytes.TrimRight(schedule[:draw.Played(schedule)], "\x00")

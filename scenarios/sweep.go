@@ -10,53 +10,51 @@ import (
 	"raftsim/scenarios/script"
 )
 
-// Job is a file and the seeds to play it with.
+// Job is a scenario and the seeds to run.
 type Job struct {
 	File File
-	// Seeds are the file's own when nil.
+	// Seeds defaults to the file's seeds if nil.
 	Seeds script.Seeds
 }
 
-// Unreached is a state that the file's own seeds were to reach and did not.
+// Unreached is a `sometimes` state that none of the file's seeds reached.
 type Unreached struct {
 	File  File
 	State string
 }
 
-// Summary is what a sweep comes to.
+// Summary aggregates the results of a sweep.
 type Summary struct {
-	// Runs counts those that were delivered, Verdicts them by verdict.
+	// Runs counts the delivered results, and Verdicts counts them by verdict.
 	Runs     uint64
 	Verdicts map[Verdict]uint64
-	// Unreached are the states of `sometimes` that no run of a file's own seeds reached. Each is a violation of the
-	// sweep, though of no single run. States are not judged when a file was played with other seeds or the sweep
-	// was interrupted; what was reached is in Reached all the same.
+	// Unreached lists the `sometimes` states that no run reached. Each fails the sweep as a whole. They are checked
+	// only if the sweep completed with the file's own seeds.
 	Unreached []Unreached
 	// Reached counts, by file path and state, the runs that reached it.
 	Reached map[string]map[string]uint64
-	// States counts, by state, the runs of any file that reached it; Faults add up those of all runs, in the order in which they
-	// came up.
+	// States counts the runs that reached each state, across all files. Faults totals the faults, in order of first
+	// occurrence.
 	States map[string]uint64
 	Faults []Fault
-	// Interrupted says that the context ended the sweep.
+	// Interrupted reports whether the context was cancelled before the sweep finished.
 	Interrupted bool
 }
 
-// SweepOptions say how a sweep is done; the zero value is on all processors.
+// SweepOptions configures a sweep. The zero value uses all CPUs.
 type SweepOptions struct {
-	// Workers is how many runs go on at once; 0 is one for each processor.
+	// Workers is the number of parallel runs; 0 means one per CPU.
 	Workers int
-	// Turns says that the jobs take turns, seed by seed, instead of coming one after the other.
+	// Turns interleaves the jobs seed by seed.
 	Turns bool
-	// Run is passed to every run. Its callbacks come from several goroutines at once.
+	// Run is passed to every run. Its callbacks are called concurrently.
 	Run Options
 	// Verify, if not nil, is called concurrently after each run, with the run's index. It may change the result.
 	Verify func(ctx context.Context, index uint64, f File, r *Result)
 }
 
-// Sweep plays every job with every seed, in order, several at once. Each result is handed to each, in the order
-// of jobs and seeds (or in turns), one at a time, as soon as all before it are there; histories of runs that passed are dropped
-// first. When ctx ends, runs under way are finished and delivered as far as none before them is missing.
+// Sweep runs every seed of every job in parallel. It calls each with one result at a time, in job and seed order.
+// Passing results have no history. If ctx is cancelled, runs in progress finish and are delivered up to the first gap.
 func Sweep(ctx context.Context, jobs []Job, o SweepOptions, each func(Result)) Summary {
 	if o.Workers <= 0 {
 		// determinism: how many run at once decides nothing but how long it takes.
@@ -161,7 +159,7 @@ func (s *sweep) deliver(place uint64, r Result) {
 	s.room.Broadcast()
 }
 
-// AddFaults adds the faults of a run to those of others, each kind where it came up first.
+// AddFaults adds a run's fault counts to a total, keeping kinds in order of first occurrence.
 func AddFaults(all, more []Fault) []Fault {
 	for _, f := range more {
 		k := slices.IndexFunc(all, func(g Fault) bool { return g.Kind == f.Kind })

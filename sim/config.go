@@ -8,8 +8,8 @@ import (
 	"raftsim/raft/replica"
 )
 
-// What a process and its world say to each other is declared in
-// raftsim/raft/replica, so that a process need not import the simulator.
+// The interfaces between a process and the simulator are declared in raftsim/raft/replica, so that a process need not
+// import sim.
 type (
 	Env            = replica.Env
 	Process        = replica.Process
@@ -27,21 +27,19 @@ type (
 	Memory         = replica.Memory
 )
 
-// EventID numbers the events of a world, from 1 and without a gap; 0 is no event.
+// EventID numbers events consecutively from 1. 0 means no event.
 type EventID uint64
 
 // Range is a span of time, both ends inclusive. A Max below Min counts as Min; a
 // negative end counts as 0.
 type Range struct{ Min, Max time.Duration }
 
-// Certain is the chance of what always happens, in parts per million.
+// Certain is probability 1, in parts per million.
 const Certain = 1_000_000
 
-// Link says how one direction of a connection treats messages. The chances are
-// parts per million of messages, at most [Certain].
+// Link configures one direction of a network link. Probabilities are in parts per million, up to [Certain].
 type Link struct {
-	// Latency is drawn for each message. A message is not delivered before one that was
-	// sent earlier on the same link, unless it is reordered.
+	// Latency is sampled for each message. Delivery is FIFO, except for reordered messages.
 	Latency Range
 	// Tail delays some messages beyond Latency.
 	Tail Tail
@@ -49,12 +47,12 @@ type Link struct {
 	Loss uint32
 	// Duplicate is the chance that a second copy arrives, at or after the first.
 	Duplicate uint32
-	// Reorder is the chance that a message leaves the order of its link: it is held
-	// back for up to four times the link's greatest latency (and 1 ms at least), and waits for none.
+	// Reorder is the probability that a message bypasses FIFO order. It is delayed by up to four times the link's
+	// maximum latency, or up to 1 ms if that is longer.
 	Reorder uint32
-	// Bandwidth is how many bytes the link passes in a second. Messages that come faster queue up. 0 is no limit.
+	// Bandwidth is the link's capacity in bytes per second; excess messages queue. 0 means unlimited.
 	Bandwidth uint64
-	// Some are messages that the link treats worse than others.
+	// Some overrides the probabilities for selected messages.
 	Some Some
 }
 
@@ -66,81 +64,82 @@ type Tail struct {
 	Delay Range
 }
 
-// Some are the messages of a link that have chances of their own, in place of the link's. The zero value is none.
+// Some selects messages on a link and overrides their fault probabilities. The zero value selects none.
 type Some struct {
-	// Above selects messages of more bytes than that, Names those with one of these names, which blanks separate; "" is any name.
+	// Above selects messages larger than this many bytes. Names is a space-separated list of message names; "" matches
+	// all.
 	Above uint32
 	Names string
-	// Loss, Duplicate and Reorder are as those of [Link].
+	// Loss, Duplicate and Reorder are as in [Link].
 	Loss, Duplicate, Reorder uint32
 }
 
-// Disk says how a node's disk behaves. A process that halts, or refuses to boot, after its disk was full, failed or lied has
-// not failed: it counts as crashed. Its machine goes on, and so does the memory in which it keeps what is not on the disk yet,
-// unless Unsynced says what is to become of that.
+// Disk configures a node's disk. If a process halts or refuses to boot after a disk fault, that counts as a crash, not
+// a failure. Its page cache survives, unless Unsynced is set.
 type Disk struct {
-	// SyncLatency is drawn for each sync. A disk finishes its syncs in the order in which they began; with AnyOrder those of one file, or of
-	// the folder's names, and each file by itself.
+	// SyncLatency is sampled for each sync. Syncs complete in FIFO order. With AnyOrder, that order holds only per file
+	// and for the directory.
 	SyncLatency Range
 	AnyOrder    bool
-	// Full has no room: to create a file fails, and so does to append, after a drawn part of the bytes. Syncs, renames and
-	// removals go on.
+	// Full makes creates fail, and appends fail after a random prefix. Syncs, renames and removals still work.
 	Full bool
-	// FailSyncs makes every sync that ends fail, as Linux does when a disk cannot write. What the sync should have saved is
-	// still there to be read, also by a process that starts anew, until the power fails: a crash. Later syncs of the file
-	// report success and save nothing, unless the bytes are written again: see [wal.Rewriter].
+	// FailSyncs makes every sync fail, with Linux semantics. The unwritten data stays readable, even by a restarted
+	// process, until a power failure. Later syncs succeed without persisting it, unless it is rewritten; see
+	// [wal.Rewriter].
 	FailSyncs bool
-	// Lies makes every sync report success and save nothing. What it should have saved is there to be read until a crash, and is
-	// saved by the first sync after the disk has become honest. No Raft survives this.
+	// Lies makes syncs succeed without persisting anything. The data stays readable until a crash, and the first sync
+	// after Lies is cleared persists it. This fault is outside Raft's model.
 	Lies bool
-	// Crashes, unless 0, has the node crash when a sync begins or ends: at one of the first so many moments of the kind since it
-	// started, which is drawn. It starts again 10 ms later, and so on for as long as this holds.
+	// Crashes, if not 0, crashes the node at the start or end of a sync, chosen at random among the first Crashes such
+	// points after boot. The node restarts 10 ms later, and this repeats while the field is set.
 	Crashes int
-	// Copied keeps a copy of the disk as it is when this is set. Once it is not any more, the copy takes the disk's place, as a backup does that
-	// is put back: the node crashes if it is up, and starts from it. It may end because of that.
+	// Copied simulates restoring a backup. Setting it copies the disk. Clearing it crashes the node and restarts it
+	// from the copy, which may make the node halt.
 	Copied bool
-	// Unsynced is what a crash does to bytes and names that no finished sync covers.
+	// Unsynced selects how a crash treats unsynced data and directory changes.
 	Unsynced Fate
 }
 
-// Config is what a world is made of.
+// Config holds the parameters of a simulation.
 type Config struct {
 	// Seed decides every random draw.
 	Seed uint64
-	// Link is how nodes' links start out, ClientLink how all links between clients and nodes do.
+	// Link is the initial setting of links between nodes, and ClientLink of links between clients and nodes.
 	Link       Link
 	ClientLink Link
-	// Disk is how nodes' disks start out.
+	// Disk is the initial setting of every disk.
 	Disk  Disk
 	Hooks Hooks
-	// Name is what [Some] and [World.CutSome] call a message; nil is its own Name.
+	// Name returns the message name that [Some] and [World.CutSome] match. If nil, the message's Name method is used.
 	Name func(Message) string
-	// Memory is what disks take theirs from; nil is the usual.
+	// Memory lets disks reuse allocations. It may be nil.
 	Memory *Memory
 }
 
-// Hooks are called while the world runs; each may be nil. A hook may look at the world and call [World.Stop],
-// [World.At], [World.Request] and [World.WakeAt], but cause no fault: faults belong into a callback of [World.At].
-// None of them changes the fingerprint.
+// Hooks observe a running simulation without changing its fingerprint. Each may be nil. A hook may inspect the World
+// and call [World.Stop], [World.At], [World.Request] and [World.WakeAt]. To inject a fault, it must schedule a callback
+// with [World.At].
 type Hooks struct {
-	// Touched comes after every event that ran code of a node which is still up, or halts because of its disk.
+	// Touched is called after every event that ran a node's code, if the node is still up or is halting on a disk
+	// fault.
 	Touched func(id raft.NodeID)
-	// Sent comes when a node sends, before the network has its way. The message is not kept.
+	// Sent is called when a node sends a message, before network faults apply. It must not retain the message.
 	Sent func(from, to raft.NodeID, m Message)
-	// Received comes when a message is about to be handled by a node, and Touched after that. The message is not kept.
+	// Received is called before a node handles a message. It must not retain the message.
 	Received func(to, from raft.NodeID, m Message)
-	// Requested comes when a client's request is about to be handled by a node, and Touched after that. It is not kept.
+	// Requested is called before a node handles a client request. It must not retain the request.
 	Requested func(to raft.NodeID, from ClientID, r *kv.Request)
-	// Answered comes when a node answers a client, before the network has its way. The response is not kept.
+	// Answered is called when a node responds to a client, before network faults apply. It must not retain the
+	// response.
 	Answered func(from raft.NodeID, to ClientID, r *Response)
-	// Refused comes when a process returns an error to [World.Reconfigure], before Touched.
+	// Refused is called when a process rejects [World.Reconfigure], before Touched.
 	Refused func(id raft.NodeID, change *Change, err error)
-	// Booted comes when a node has booted, before Touched.
+	// Booted is called after a node boots, before Touched.
 	Booted func(id raft.NodeID)
-	// Stopped comes when a node has crashed or halted.
+	// Stopped is called after a node crashes or halts.
 	Stopped func(id raft.NodeID)
-	// Trace comes with every event before it is handled. The event is reused.
+	// Trace is called before each event is handled. The Event value is reused.
 	Trace func(e *Event)
-	// Log takes the lines that nodes log. When nil, [Env].Logging is false.
+	// Log receives the nodes' log lines. If it is nil, [Env].Logging returns false.
 	Log func(id raft.NodeID, line string)
 }

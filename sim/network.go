@@ -350,7 +350,7 @@ func (w *World) growLinks() {
 	}
 }
 
-// Link returns how the link between two nodes treats messages, cuts apart. It is zero when there is none.
+// Link returns the settings of a link, ignoring cuts, or the zero value if it does not exist.
 func (w *World) Link(from, to raft.NodeID) Link {
 	if w.node(from) == nil || w.node(to) == nil {
 		return Link{}
@@ -358,7 +358,7 @@ func (w *World) Link(from, to raft.NodeID) Link {
 	return w.between(from, to).spec
 }
 
-// Connected says whether no cut or partition keeps messages of one node from the other. It does not ask whether they are up.
+// Connected reports whether no cut or partition blocks the link. It ignores whether the nodes are up.
 func (w *World) Connected(from, to raft.NodeID) bool {
 	return w.node(from) != nil && w.node(to) != nil && from != to && w.between(from, to).severed == 0
 }

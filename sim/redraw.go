@@ -1,7 +1,7 @@
 package sim
 
-// Redraw has everything that is drawn from now on come out otherwise: the same in every world that has come so far in the same way and is given the same
-// number. What was drawn before stands, so that messages that are on their way arrive when they would have.
+// Redraw deterministically reseeds all random streams from the given number. Past decisions, such as the arrival times
+// of messages in flight, are unchanged.
 func (w *World) Redraw(number uint64) {
 	w.config.Seed = scramble(w.config.Seed ^ scramble(number))
 	w.linkDraws = newLinkDraws(w.config.Seed)

@@ -1,6 +1,6 @@
-// Raftd is a node of a Raft cluster that keeps keys and values, and what people and scripts use to speak to one.
+// Raftd is a replicated key-value server and its command-line client.
 //
-// Results go to stdout, words for people to stderr. See `raftd help`.
+// Results go to stdout and diagnostics to stderr. See `raftd help`.
 package main
 
 import (

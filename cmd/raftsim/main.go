@@ -1,5 +1,5 @@
-// Raftsim is the testbed's command line: it plays scenario files against a simulated
-// Raft cluster, replays a failing seed, checks histories, and measures how fast all of that is.
+// Raftsim runs scenarios against a simulated Raft cluster, fuzzes it, replays failing seeds and checks histories. See
+// `raftsim help`.
 package main
 
 import "raftsim/scenarios/command"

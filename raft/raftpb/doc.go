@@ -1,8 +1,7 @@
-// Package raftpb is what goes over the wire: between nodes, and between clients and nodes. It is made of
-// the .proto files beside it, which say what each word means; nothing in it is written by hand but this page.
+// Package raftpb holds the generated wire protocol for peers and clients. The .proto files document it.
 //
-// A field is never given another meaning, and never another number. What a reader does not know it passes over;
-// what changes what a known field says is a new version of [Hello].
+// Fields never change their meaning or number, and readers ignore unknown fields. An incompatible change requires a new
+// protocol version in [Hello].
 package raftpb
 
 //go:generate go run ./generate

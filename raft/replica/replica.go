@@ -11,19 +11,18 @@ import (
 	"raftsim/raft/wal"
 )
 
-// Options are what every node of a cluster is started with.
+// Options configures a replica.
 type Options struct {
-	// Cluster names the cluster; any number.
+	// Cluster is an arbitrary cluster ID.
 	Cluster uint64
-	// Voters are those a cluster begins with, for a node that is one of them and whose disk is empty because it never
-	// ran. None are for a node that is to join, or to join again because its disk is gone. Once there is something
-	// on the disk, that counts.
+	// Voters lists the initial voters when bootstrapping a cluster. Leave it empty for a node that joins, or rejoins
+	// after losing its disk. It is ignored unless the disk is empty.
 	Voters   []raft.NodeID
 	Timeouts raft.Timeouts
 	// PreVote and CheckQuorum are as in [raft.Config].
 	PreVote, CheckQuorum bool
-	// ReadIndex has gets served at a confirmed commit index instead of by way of the log, by followers too (Raft
-	// dissertation §6.4).
+	// ReadIndex serves gets with the ReadIndex protocol instead of through the log, on followers too (Raft dissertation
+	// §6.4).
 	ReadIndex bool
 	// Lease and ClockDriftPPM are as in [raft.Config]. A lease needs ReadIndex and CheckQuorum.
 	Lease         time.Duration
@@ -35,42 +34,41 @@ type Options struct {
 	// BatchDelay is how long a leader may hold new entries to send them together; see Linger in [raft.Config].
 	// 0 means [DefaultBatchDelay], and [NoBatching] turns batching off.
 	BatchDelay time.Duration
-	// MaxApply is about how many entries are applied in one event. A node that comes back with a long log, and finds it
-	// committed, would otherwise be deaf for as long as that takes, and be taken for dead. 0 is 4096.
+	// MaxApply is the approximate limit on entries applied per event. It keeps a node responsive while it replays a
+	// long log. The default is 4096.
 	MaxApply int
-	// SnapshotEvery is after how many applied entries a node takes a snapshot and drops the log before it, 0 for
-	// never. SnapshotKeep is how many entries before the snapshot stay, for followers that are a little behind.
+	// SnapshotEvery is the number of applied entries between snapshots; 0 disables them. SnapshotKeep is the number of
+	// entries kept before the snapshot for lagging followers.
 	SnapshotEvery, SnapshotKeep int
 	// SnapshotWriteBytes is how much of a snapshot is written between two syncs; 0 is 4 MiB.
 	SnapshotWriteBytes int
-	// SessionTTL is after how long without use a client's session expires, 0 for never. MaxSessions is how many sessions
-	// there may be, 0 for any number: when there are more, an eighth of them go, those not used for longest. What counts
-	// is what the leader is started with; time is that of the log, see [kv.Time], in milliseconds.
+	// SessionTTL is the idle time after which a session expires, measured in [kv.Time]; 0 means never. MaxSessions
+	// limits the number of sessions; 0 means no limit. Above the limit, the least recently used eighth is dropped. The
+	// leader's settings apply.
 	SessionTTL  time.Duration
 	MaxSessions int
-	// MaxAppended is for tests: how many bytes a value has at most that append makes, on all nodes alike; 0 is [kv.MaxAppended].
+	// MaxAppended overrides [kv.MaxAppended] in tests. It must be equal on all nodes.
 	MaxAppended int
-	// SegmentBytes is about the size of a file of the log; 0 is the log's own choice.
+	// SegmentBytes is the approximate size of a log segment; 0 selects the default.
 	SegmentBytes int64
-	// Memory is for simulations; nil is the usual.
+	// Memory lets simulations reuse allocations. It may be nil.
 	Memory *Memory
-	// Applied, when not nil, is called for each entry the state machine takes in.
+	// Applied, if not nil, is called for each applied entry.
 	Applied func(node raft.NodeID, a Applied)
 }
 
-// Applied tells of an entry that the state machine took in.
+// Applied describes an applied entry.
 type Applied struct {
 	Entry *raft.Entry
-	// Session and Seq name the client's request. They are 0 when no operation of a session can have come of the entry:
-	// when it opened a session, had some expire, is of a session that has expired, or is no command.
+	// Session and Seq identify the client request. They are 0 if the entry opens or expires sessions, belongs to an
+	// expired session, or is not a command.
 	Session kv.SessionID
 	Seq     uint64
-	// Repeat says that the request had taken effect before and did not again.
+	// Repeat reports whether the request was a duplicate and was not executed again.
 	Repeat bool
 }
 
-// Replica is a whole node: the core, its log on the disk and the key-value store, made one
-// program that an Env drives.
+// Replica is a complete node, driven by an [Env]: the core, its write-ahead log and the key-value store.
 type Replica struct {
 	id    raft.NodeID
 	env   Env
@@ -110,8 +108,8 @@ var (
 	_ Compactable    = (*Replica)(nil)
 )
 
-// New returns how to boot a replica: from an empty disk as a new node, from any other as the node
-// that left it. Booting fails when the disk is damaged or holds what no node can have written.
+// New returns a function that boots a replica, bootstrapping it from an empty disk or recovering it otherwise. Booting
+// fails if the disk is corrupt or inconsistent.
 func New(o Options) Boot {
 	return func(id raft.NodeID, env Env) (Process, error) { return boot(id, env, o) }
 }
@@ -178,10 +176,10 @@ func (o *Options) bounds() error {
 	return nil
 }
 
-// Core is the node's consensus, to be looked at only.
+// Core returns the consensus core, for inspection only.
 func (r *Replica) Core() *raft.Core { return r.core }
 
-// Store is the node's state machine, to be looked at only.
+// Store returns the state machine, for inspection only.
 func (r *Replica) Store() *kv.Store { return r.store }
 
 // Receive implements [Process].
@@ -237,7 +235,7 @@ func (r *Replica) Synced(t wal.SyncTicket, err error) {
 	r.act()
 }
 
-// SetTimeouts implements [Tunable]. Timeouts that cannot be leave all as it was.
+// SetTimeouts implements [Tunable]. Invalid timeouts are ignored.
 func (r *Replica) SetTimeouts(t Timeouts) {
 	err := r.core.SetTimeouts(r.env.Now(), t)
 	switch {
@@ -263,8 +261,8 @@ func (r *Replica) TransferLeadership(to raft.NodeID) error {
 	return err
 }
 
-// Together has several events be one: what they call for is done once, when events returns, so that entries which
-// came in together are written and sent together. Events may call Receive, Timer, Synced and Request, and nothing else.
+// Together batches several events: their entries are written and sent once, after events returns. events may call only
+// Receive, Timer, Synced and Request.
 func (r *Replica) Together(events func()) {
 	r.together = true
 	events()

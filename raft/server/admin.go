@@ -241,8 +241,8 @@ func (s *Server) leaderConn(forwarded bool) (*dialed, error) {
 // adminPatience is how long a change may take when the client sets no limit.
 const adminPatience = 30 * time.Second
 
-// NotBegun says whether a change of the members that failed, and whose answer ended with that trailer, was not begun for certain.
-// Errors of any other code than these come from a node, too, which refuses it.
+// NotBegun reports, from the error and the response trailer, whether a failed membership change definitely did not
+// start.
 func NotBegun(err error, trailer metadata.MD) bool {
 	switch status.Code(err) {
 	case codes.Unavailable, codes.DeadlineExceeded, codes.Canceled, codes.Internal, codes.Unknown:

@@ -16,32 +16,31 @@ import (
 	"raftsim/raft/kv"
 )
 
-// Config is what a node is started with.
+// Config configures a server.
 type Config struct {
-	// ID is the node's name.
+	// ID identifies the node.
 	ID raft.NodeID
-	// Cluster is the cluster's name, 1 to 64 bytes. Nodes of another one are strangers.
+	// Cluster is the cluster name, 1 to 64 bytes long. Peers with a different name are rejected.
 	Cluster string
-	// Data is the node's folder. It is made if it is not there.
+	// Data is the data directory. It is created if necessary.
 	Data string
-	// Listen is where the node serves others and clients, as host:port; port 0 is any that is free.
+	// Listen is the host:port for peers and clients. Port 0 picks a free port.
 	Listen string
-	// Advertise is where others reach the node, as host:port; "" is where it listens, and where Peers say it is if it listens on
-	// all addresses.
+	// Advertise is the host:port at which other nodes reach this one. It defaults to the listen address, or to the
+	// node's entry in Peers if it listens on all interfaces.
 	Advertise string
-	// Peers are those the cluster begins with, by name, with where they can be reached; the node itself is one of them. For a node
-	// that joins they are any that may know the cluster.
+	// Peers maps the initial members, including this node, to their addresses. With Join, it lists any existing
+	// members.
 	Peers map[raft.NodeID]string
-	// Join has a node whose folder is empty join the cluster that Peers belong to, instead of beginning it.
+	// Join makes a node with an empty data directory join the cluster of Peers instead of bootstrapping one.
 	Join bool
 
 	// Timeouts are as in [raft.Config].
 	Timeouts raft.Timeouts
 	// BatchDelay is as in replica.Options: 0 means 5 ms, and a negative value turns batching off.
 	BatchDelay time.Duration
-	// Lease and ClockDriftPPM are as in [raft.Config]; a lease of 0 has reads confirmed by a round of messages. A node's clock stands
-	// still while its machine sleeps, so that a leader that was suspended may serve the past once it wakes, for as long as a lease:
-	// no lease for machines that do so.
+	// Lease and ClockDriftPPM are as in [raft.Config]. With a zero Lease, reads use ReadIndex. Do not use leases on
+	// machines that suspend: the clock stops, so a resumed leader may serve stale reads for one lease period.
 	Lease         time.Duration
 	ClockDriftPPM uint64
 	// SnapshotEvery and SnapshotKeep are as in replica.Options.
@@ -49,32 +48,32 @@ type Config struct {
 	// SessionTTL and MaxSessions are as in replica.Options.
 	SessionTTL  time.Duration
 	MaxSessions int
-	// SegmentBytes is about the size of a file of the log.
+	// SegmentBytes is the approximate size of a log segment.
 	SegmentBytes int64
 
-	// TLS says which certificates to use; nil for none.
+	// TLS holds the certificate paths, or is nil for plaintext.
 	TLS *TLSFiles
 	// Insecure lets a node without TLS listen on other interfaces than loopback.
 	Insecure bool
-	// MaxConnections bounds the connections that clients have open at once, MaxRequests the clients' requests that wait for their answer;
-	// 0 is 1,024 and 16,384.
+	// MaxConnections limits open client connections, and MaxRequests pending client requests. The defaults are 1,024
+	// and 16,384.
 	MaxConnections, MaxRequests int
-	// RequestTimeout is after how long a client is told that the outcome of its request is unknown; 0 is 10 s.
+	// RequestTimeout is the time after which a pending request returns an unknown outcome. The default is 10 s.
 	RequestTimeout time.Duration
-	// Metrics is where the node serves Prometheus, as host:port; "" is nowhere.
+	// Metrics is the host:port of the Prometheus endpoint; "" disables it.
 	Metrics string
-	// TestControl serves the Control service, which is for tests; Test is what only they want, and without TestControl nobody has.
+	// TestControl enables the Control service for tests. Test holds test-only options and requires TestControl.
 	TestControl bool
 	Test        TestOptions
-	// Version is what the node says of its program.
+	// Version is the program version that the node reports.
 	Version string
-	// Log takes the node's log.
+	// Log is the node's logger.
 	Log *slog.Logger
 }
 
-// Bounds of what a node takes from outside, in bytes.
+// Size limits on incoming data, in bytes.
 const (
-	// MaxMessage is for one gRPC message.
+	// MaxMessage limits one gRPC message.
 	MaxMessage = 8 << 20
 	// maxAnswer is for the value that one answer carries.
 	maxAnswer = MaxMessage - 64<<10
@@ -84,7 +83,7 @@ const (
 	maxParcel = 1 << 20
 )
 
-// Check says what is wrong, as far as can be told without the disk and the network. New does so too.
+// Check validates the configuration without using the disk or the network. New calls it.
 func (c *Config) Check() error {
 	d := *c
 	return d.fill()
@@ -193,7 +192,7 @@ func checkAddress(address string) error {
 	return nil
 }
 
-// CheckReachable says what is wrong with a host:port as the place where a node can be reached.
+// CheckReachable validates a host:port for use as an advertised address.
 func CheckReachable(address string) error {
 	if err := checkAddress(address); err != nil {
 		return err
@@ -223,13 +222,13 @@ func loopback(address string) bool {
 	return host == "localhost" || ip != nil && ip.IsLoopback()
 }
 
-// ClusterNumber is the number that stands for a cluster's name in the log and in messages.
+// ClusterNumber returns the numeric ID that represents a cluster name in the log and in messages.
 func ClusterNumber(name string) uint64 {
 	sum := sha256.Sum256([]byte(name))
 	return binary.BigEndian.Uint64(sum[:])
 }
 
-// ParseID reads a node's name: n1, or 1.
+// ParseID parses a node ID such as "n1" or "1".
 func ParseID(text string) (raft.NodeID, error) {
 	n, err := strconv.ParseUint(strings.TrimPrefix(text, "n"), 10, 32)
 	if err != nil || n == 0 {

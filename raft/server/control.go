@@ -19,9 +19,10 @@ import (
 
 // TestOptions are for tests of whole clusters.
 type TestOptions struct {
-	// Wait has the node boot only once a test is attached, which says what it is if its folder is empty, and end when the test goes.
+	// Wait delays booting until a test attaches and supplies the bootstrap state. The node exits when the test
+	// detaches.
 	Wait bool
-	// NoPreVote, NoCheckQuorum and LogReads switch off what a node has otherwise: see replica.Options.
+	// NoPreVote, NoCheckQuorum and LogReads disable PreVote, CheckQuorum and ReadIndex.
 	NoPreVote, NoCheckQuorum, LogReads bool
 	// MaxInflight, MaxInflightBytes, MaxChunkBytes and MaxUncommittedBytes are as in [raft.Config].
 	MaxInflight, MaxInflightBytes, MaxChunkBytes, MaxUncommittedBytes int

@@ -1,34 +1,34 @@
-// Package server is a Raft node in the real world: it drives a [replica.Replica] by a wall clock, keeps its log in
-// files, and speaks gRPC with other nodes and with clients. It is the real Env; the simulator has the other one.
+// Package server runs a [replica.Replica] as a real node, with the system clock, files on disk, and gRPC for peers and
+// clients.
 //
 // # Goroutines
 //
-// One goroutine, the loop, owns the replica and all that belongs to it. Everything else puts events into its inbox:
+// One goroutine, the event loop, owns the replica. The others post events to its inbox:
 //
-//   - the disk, one goroutine for the log and one for snapshots: they write, sync, and say when it is done;
-//   - for each other node, one that sends, and one for each stream that comes in;
-//   - for each client's call or stream, one that waits for answers.
+//   - two disk goroutines, for the log and for snapshots;
+//   - one sender per peer, and one receiver per incoming stream;
+//   - one per client call or stream, which waits for responses.
 //
-// The loop takes all that has come in at once and hands it to the replica as one event, so that under load many
-// entries share one write, one sync and one message. None of what the replica calls blocks: what is for the disk, a
-// node or a client is put into a queue. A node's queue is bounded, and drops what finds it full; Raft
-// sends it again. What others send waits outside while too much waits for the loop, and a client's stream is read no further while it
-// is owed too many answers.
+// The loop hands all pending events to the replica as one batch, so under load many entries share one write, sync and
+// message. The replica never blocks: its output is queued. A full peer queue drops messages, and Raft retransmits them.
+// A full inbox applies back-pressure to peers, and a client stream is not read while too many of its responses are
+// pending.
 //
-// # The data folder
+// # Data directory
 //
-//	node.json    who the folder belongs to: name and cluster
-//	book.json    where other nodes can be reached
-//	lock         held by the process that runs the node
-//	log/         segments and snapshots, of packages wal and snapshot; zeros may follow in a segment
+//	node.json    node ID and cluster name
+//	book.json    peer addresses
+//	lock         held by the running process
+//	log.end      the position up to which the log is known to be durable
+//	log/         segments and snapshots (packages wal and snapshot); segments may end in zeros
 //
-// A node whose log is gone, with or without the rest, is not the one that made the promises in it: it asks the others whether it
-// has taken part before. It is told so by whoever has heard it, and by those who were told in turn; one that made a promise to a
-// single node, which had not passed that on before it went down, passes for one that never ran.
+// A node with an empty log asks its peers whether it has participated before, since it may have lost votes and
+// acknowledged entries. Peers share this knowledge with each other. If the only peer that knew is down, the node is
+// mistaken for a new one.
 //
-// # Who is told apart
+// # Peer identity
 //
-// A stream between nodes begins with the cluster's name, the protocol's version, and who speaks to whom; what does
-// not fit is refused, and the reason is in both logs. With TLS the certificate has to be the node's; the files are read anew when they
-// have changed, for the connections that are made from then on.
+// A peer stream starts with the cluster name, the protocol version, and both node IDs. On a mismatch the stream is
+// rejected and both sides log the reason. With TLS, the certificate must name the node. Changed certificate files are
+// reloaded for new connections.
 package server

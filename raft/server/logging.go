@@ -23,8 +23,8 @@ const (
 	keyIndex = "index"
 )
 
-// NewTextHandler writes logs for people: the time, two blanks, the words, and what else is said as name=value. Lines of
-// the Raft are those of the simulator's, to the letter.
+// NewTextHandler returns a handler for human-readable logs: the time, two spaces, the message, and attributes as
+// name=value. Raft log lines match the simulator's exactly.
 func NewTextHandler(w io.Writer, level slog.Leveler) slog.Handler {
 	return &textHandler{out: &output{w: w}, level: level}
 }

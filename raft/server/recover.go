@@ -18,21 +18,21 @@ import (
 	"raftsim/raft/wal"
 )
 
-// Survivor is the data folder of a node that does not run, and whose cluster has lost its majority. [OpenSurvivor] reads it, and
-// [Survivor.Recover] makes another cluster of what it holds.
+// Survivor is the data directory of a stopped node whose cluster has lost its quorum. [OpenSurvivor] reads it, and
+// [Survivor.Recover] creates a new cluster from it.
 type Survivor struct {
-	// Node is whose folder it is, and Cluster of which cluster.
+	// Node and Cluster identify the directory's owner.
 	Node    raft.NodeID
 	Cluster string
-	// Members are those of the latest configuration that the node knows.
+	// Members is the latest membership known to the node.
 	Members []raft.NodeID
-	// Last and LastTerm are of the last entry that it has. Of several survivors the one with the latest term, and among those with the
-	// highest index, has the most.
+	// Last and LastTerm identify the last log entry. The most up-to-date survivor has the highest term, then the
+	// highest index.
 	Last     raft.Index
 	LastTerm raft.Term
-	// Keys is how many keys have a value.
+	// Keys is the number of keys in the store.
 	Keys int
-	// Less says what the node had acknowledged and has lost, "" for nothing.
+	// Less describes acknowledged data that the node has lost, or is "".
 	Less string
 
 	folder *folder
@@ -46,8 +46,8 @@ const (
 	formerFolder    = "before-recovery"
 )
 
-// OpenSurvivor reads a data folder, and keeps others from using it until Close. It alters nothing, unless a recovery was interrupted: then
-// it ends that one, and the survivor is of the new cluster.
+// OpenSurvivor reads a data directory and locks it until Close. It modifies nothing, except to complete an interrupted
+// recovery, after which the survivor belongs to the new cluster.
 func OpenSurvivor(dir string) (*Survivor, error) {
 	if _, err := os.Stat(filepath.Join(dir, lockFile)); err != nil {
 		return nil, fmt.Errorf("%s is no data folder of a node: %w", dir, err)
@@ -65,7 +65,7 @@ func OpenSurvivor(dir string) (*Survivor, error) {
 	return s, nil
 }
 
-// Close lets others use the folder.
+// Close unlocks the directory.
 func (s *Survivor) Close() { s.folder.close() }
 
 func (s *Survivor) read() error {
@@ -146,9 +146,9 @@ func (s *Survivor) load(d *disk) error {
 	return nil
 }
 
-// Recover makes the node the only voter of a new cluster, which begins with all that it has. The others that are named, with where they can
-// be reached if that has changed, become voters once they have caught up, with empty folders. The name has to be a new one, so that
-// nodes of the former cluster that come back are strangers. What the folder held before is in before-recovery below it.
+// Recover makes the node the only voter of a new cluster that holds all of its data. The other listed nodes start with
+// empty directories and become voters once they have caught up. The cluster name must be new, so that old nodes are
+// rejected. The previous contents are kept in the before-recovery subdirectory.
 func (s *Survivor) Recover(cluster string, others map[raft.NodeID]string) error {
 	switch {
 	case cluster == "" || len(cluster) > 64:
@@ -300,7 +300,7 @@ func there(path string) bool {
 // interrupted says whether a recovery has begun to put its files in place, and not ended.
 func interrupted(dir string) bool { return there(filepath.Join(dir, recoveredFolder, ownerFile)) }
 
-// Others are the members but the node itself.
+// Others returns the members other than this node.
 func (s *Survivor) Others() []raft.NodeID {
 	return slices.DeleteFunc(slices.Clone(s.Members), func(id raft.NodeID) bool { return id == s.Node })
 }

@@ -71,7 +71,7 @@ type Server struct {
 	progress atomic.Pointer[catchUp]
 }
 
-// New takes the data folder and the address into use. The node is not there for others before [Server.Run].
+// New locks the data directory and binds the listen address. The node serves nothing until [Server.Run].
 func New(cfg Config) (*Server, error) {
 	if err := cfg.fill(); err != nil {
 		return nil, err
@@ -142,11 +142,11 @@ func (s *Server) open() error {
 	return nil
 }
 
-// Addr is where the node listens.
+// Addr returns the listen address.
 func (s *Server) Addr() string { return s.listener.Addr().String() }
 
-// Run is the node's life: it serves until ctx ends, and then hands leadership over, answers what is under way, and
-// returns nil. An error says why it cannot begin or go on.
+// Run serves until ctx is done, then transfers leadership, completes in-flight requests and returns nil. It returns an
+// error if the node cannot start or continue.
 func (s *Server) Run(ctx context.Context) error {
 	defer s.close()
 	s.serve()
@@ -298,8 +298,7 @@ func (s *Server) serve() {
 	go func() { _ = s.grpc.Serve(s.listener) }()
 }
 
-// ReadyService is the service whose health says whether the node is a member, has caught up and knows a leader, so that requests can be
-// carried out and the cluster can count on it.
+// ReadyService is the gRPC health service name for readiness: the node is a member, has caught up and knows a leader.
 const ReadyService = "raftsim.v1.KV"
 
 // watch keeps what the health service says up to date, and notes that the node has been a member.

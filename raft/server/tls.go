@@ -12,15 +12,15 @@ import (
 	"raftsim/raft"
 )
 
-// TLSFiles are the files of certificates, in PEM. All three are needed: nodes and clients both show who they are.
+// TLSFiles holds the paths of the PEM files for mutual TLS. All three are required.
 type TLSFiles struct {
 	// CA signs the certificates of nodes and clients.
 	CA string
-	// Cert and Key are one's own. A node's certificate names it: see NodeURI.
+	// Cert and Key are the local certificate and private key. A node's certificate must contain its [NodeURI].
 	Cert, Key string
 }
 
-// NodeURI is what a node's certificate has among its alternative names, so that a client's cannot pass for it.
+// NodeURI returns the subject alternative name that identifies a node, so that a client cannot impersonate it.
 func NodeURI(id raft.NodeID) *url.URL {
 	return &url.URL{Scheme: "raftsim", Opaque: "node:" + id.String()}
 }
@@ -71,7 +71,7 @@ func (t *TLSFiles) read(now time.Time) (*keys, error) {
 	return k, nil
 }
 
-// ClientTLS is how a client uses the files.
+// ClientTLS returns the TLS configuration for a client.
 func (t *TLSFiles) ClientTLS() (*tls.Config, error) {
 	k, err := t.read(time.Now())
 	if err != nil {

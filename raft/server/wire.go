@@ -10,10 +10,10 @@ import (
 	"raftsim/raft/raftpb"
 )
 
-// ProtocolVersion is that of the words between nodes.
+// ProtocolVersion is the version of the peer protocol.
 const ProtocolVersion = 1
 
-// ToWire makes a message of the wire of one of Raft's. It shares the entries' data.
+// ToWire converts a Raft message to its protobuf form, which shares the entries' data.
 func ToWire(m *raft.Message) *raftpb.Message {
 	w := &raftpb.Message{Term: uint64(m.Term)}
 	switch m.Kind {
@@ -76,8 +76,8 @@ func ToWire(m *raft.Message) *raftpb.Message {
 	return w
 }
 
-// FromWire reads a message that the sender of hello sent. The error says why it is none; whether it may be sent,
-// the core decides.
+// FromWire converts a protobuf message from the sender of hello. It rejects malformed messages; the core checks
+// protocol rules.
 func FromWire(h *raftpb.Hello, w *raftpb.Message, m *raft.Message) error {
 	*m = raft.Message{
 		From: raft.NodeID(h.From), To: raft.NodeID(h.To), Term: raft.Term(w.GetTerm()),

@@ -1,7 +1,7 @@
-// Package apart plays runs in other processes. A Raft under test that never returns, or that takes its process down with it, then costs
-// one run and not the sweep.
+// Package apart executes runs in subprocesses, so that a subject that hangs or crashes its process fails one run
+// instead of the whole sweep.
 //
-// The other process is the same program, told by [Variable] in its environment to [Serve].
+// A worker is the same program, started with [Variable] set, which makes it call [Serve].
 package apart
 
 import (
@@ -17,10 +17,10 @@ import (
 	"raftsim/scenarios/subject"
 )
 
-// Variable is the environment variable that makes a program serve.
+// Variable is the environment variable that marks a worker process.
 const Variable = "RAFTSIM_PLAYER"
 
-// Players are processes that play runs. As many are started as play at once.
+// Players is a pool of worker processes, one per concurrent run.
 type Players struct {
 	under *subject.Subject
 	start func() *exec.Cmd
@@ -29,8 +29,7 @@ type Players struct {
 	idle []*player
 }
 
-// New returns players for a subject, of which none has been started. Start makes the command that becomes one of them, to which the variable is
-// added; nil starts this program again.
+// New returns an empty worker pool for a subject. start creates the worker command; nil re-executes this program.
 func New(under *subject.Subject, start func() *exec.Cmd) *Players {
 	if start == nil {
 		start = func() *exec.Cmd { return worker.Self() }
@@ -122,7 +121,7 @@ func (p *Players) give(w *player) {
 	p.idle = append(p.idle, w)
 }
 
-// Close ends the processes that wait for a run.
+// Close stops the idle workers.
 func (p *Players) Close() {
 	p.mu.Lock()
 	defer p.mu.Unlock()

@@ -14,10 +14,10 @@ import (
 	"raftsim/scenarios/subject"
 )
 
-// Wanted says whether this process is to serve.
+// Wanted reports whether this process was started as a worker.
 func Wanted() bool { return role.Wanted() }
 
-// Serve plays the runs that the standard input asks for, and ends the process.
+// Serve executes the runs requested on stdin, then exits.
 func Serve(under *subject.Subject) { serveProcess(under, usualPatience) }
 
 func serveProcess(under *subject.Subject, patience time.Duration) {

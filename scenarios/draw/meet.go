@@ -56,12 +56,12 @@ var meetingFaults = []func(*world, dice) script.Action{
 	func(w *world, d dice) script.Action { return script.Snapshot{Nodes: all} },
 }
 
-// MeetingFaults are the verbs of the faults that are drawn to meet something, Situations what they are drawn to meet.
+// MeetingFaults lists the faults that the generator aims at protocol activities; see [Situations].
 func MeetingFaults() []string {
 	return []string{"crash", "pause", "partition", "hold", "disk", "clock", "timeout", "transfer", "snapshot"}
 }
 
-// Situations are what faults are drawn to meet; see [MeetingFaults].
+// Situations lists the protocol activities at which the generator aims faults; see [MeetingFaults].
 func Situations() []script.Metric {
 	var all []script.Metric
 	for _, s := range situations {

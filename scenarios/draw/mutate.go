@@ -8,9 +8,9 @@ import (
 	"raftsim/sim"
 )
 
-// Mutate makes a scenario that differs from one in a few things: an entry moved, added, dropped or repeated, some taken over from
-// other, or options of the cluster changed. It alters neither, and gives the same for the same stream. What it makes is within the
-// limits of [World].
+// Mutate returns a variant of a scenario: it moves, adds, drops or repeats entries, splices in entries from other, or
+// changes cluster options. It is deterministic for a given stream, modifies neither input, and stays within the limits
+// of [World].
 func Mutate(stream *sim.Stream, name string, of, other *script.Scenario) *script.Scenario {
 	d := dice{stream}
 	for range mostTries {

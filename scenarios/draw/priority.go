@@ -9,9 +9,10 @@ import (
 // mostChanges is at how many moments a world of [Priority] leaves the calm, at most.
 const mostChanges = 6
 
-// Priority draws the scenario of a seed after probabilistic concurrency testing (Burckhardt, Kothari, Musuvathi and Nagarakatte, ASPLOS 2010):
-// a bug of depth d needs d things to happen in one order, and few forced delays find it where much noise does not. The world is
-// calm, its messages all as fast as each other, but for a few moments: a node or link is held back, or a timer fires.
+// Priority generates a scenario in the style of probabilistic concurrency testing (Burckhardt, Kothari, Musuvathi and
+// Nagarakatte, ASPLOS 2010): a bug of depth d needs d ordering constraints, which a few forced delays satisfy more
+// often than heavy noise. The run is fault-free with uniform latency, except for a few points where a node or link is
+// delayed or a timer fires.
 func Priority(seed uint64) *script.Scenario {
 	w := begin(seed, "fuzz-priority")
 	d := w.roll("cluster")

@@ -6,21 +6,20 @@ import (
 	"raftsim/scenarios/script"
 )
 
-// A schedule is a row of records of [RecordBytes] each, so that a fuzzer of bytes makes scenarios by changing bytes:
+// A schedule is a sequence of [RecordBytes]-byte records, which lets a byte-level fuzzer generate scenarios:
 //
 //	kind  target  delay  argument
 //
-// Delay is how many milliseconds after the one before a record's moment is. Kind says what happens then, to the node or link that
-// the target says; the argument says for how long or how much. Every string of bytes is a schedule: what is too large is taken modulo
-// how many there are, and a record that is cut short ends in zeros. 0 is calm: a record of zeros is no event, and where the schedule
-// ends calm begins. Every scenario lasts as long as every other, so that a fuzzer does not come to prefer the dear ones: what would come
-// after its end, or after the last of [MostRecords], is not played.
+// delay is the time since the previous record in milliseconds. kind selects the action, target the node or link, and
+// argument the duration or amount. Every byte string is valid: values wrap around, and a partial record is padded with
+// zeros. A zero record does nothing. All scenarios have the same duration, so the fuzzer does not favor expensive ones.
+// Records past the end, or after [MostRecords], are ignored.
 const (
 	RecordBytes = 4
 	MostRecords = 64
 )
 
-// Played is how many bytes of a schedule decide its scenario: those up to the last moment, or the last record, that there can be.
+// Played returns the length of the schedule prefix that affects the scenario.
 func Played(schedule []byte) int {
 	at := time.Duration(0)
 	for i := 0; i < min(len(schedule), MostRecords*RecordBytes); i += RecordBytes {
@@ -34,12 +33,13 @@ func Played(schedule []byte) int {
 	return min(len(schedule), MostRecords*RecordBytes)
 }
 
-// Timeouts makes the scenario of a schedule of what timers and messages do: which timer fires when, and what waits.
+// Timeouts returns the scenario for a schedule of forced timeouts and message delays.
 func Timeouts(schedule []byte) *script.Scenario {
 	return scheduled("fuzz-timeouts", schedule, timingKinds)
 }
 
-// Faults makes the scenario of a schedule of all that can break, within what Raft survives. Kinds that [Timeouts] knows are the same.
+// Faults returns the scenario for a schedule of any faults in Raft's model. Its record kinds extend those of
+// [Timeouts].
 func Faults(schedule []byte) *script.Scenario {
 	return scheduled("fuzz-faults", schedule, append(timingKinds[:len(timingKinds):len(timingKinds)], faultKinds...))
 }

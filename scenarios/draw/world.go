@@ -18,10 +18,10 @@ const (
 	longest  = 20 * time.Second
 )
 
-// World draws the scenario of a seed.
+// World generates the scenario for a seed.
 func World(seed uint64) *script.Scenario { return WorldOf(seed, 0) }
 
-// WorldOf draws the scenario of a seed with so many nodes at first, 0 for as many as are drawn.
+// WorldOf is like [World] with a given initial cluster size; 0 picks one at random.
 func WorldOf(seed uint64, nodes int) *script.Scenario {
 	w := begin(seed, "fuzz")
 	d := w.roll("duration")
@@ -73,7 +73,7 @@ func begin(seed uint64, kind string) *world {
 	}}
 }
 
-// All is what can be said of every world of a kind: a name, and the seeds that a sweep of them covers unless it is told others.
+// All returns the placeholder scenario of a generator, which holds its name and default seeds.
 func All(name string) *script.Scenario {
 	return &script.Scenario{
 		Name: name, About: "Worlds drawn from the seed.", Duration: longest, Seeds: script.Seeds{{First: 1, Last: 200}},

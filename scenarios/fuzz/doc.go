@@ -1,24 +1,17 @@
-// Package fuzz hunts for failures: it plays worlds that nobody wrote, on all processors, until its context ends, a number of
-// seeds is reached, or the first failure.
+// Package fuzz runs generated scenarios on all CPUs until it is cancelled, reaches a run count, or the caller stops it.
 //
 // # Strategies
 //
-// Swarm plays the worlds of [draw.World], seed after seed: each has some classes of faults and lacks the others. Priority plays
-// those of [draw.Priority], which are calm but for a few moments at which one node or link is held back or a timer fires. Guided mutates
-// worlds that reached new abstract states. (go test -fuzz makes scenarios of bytes: see [draw.Timeouts] and package seen.)
+// Swarm runs the scenarios of [draw.World], each of which enables a random subset of fault kinds. Priority runs those
+// of [draw.Priority], which force only a few delays and timeouts. Guided mutates scenarios that reached new abstract
+// states. docs/fuzzing.md describes all strategies.
 //
-// # Promise
+// # Guarantees
 //
-// What a run of this package finds depends on strategy, first seed and shard, not on how many processors there are or how fast: worlds
-// are made and judged in order. Memory does not grow with their number. Results are lines of JSON that are flushed at
-// least once a second, so that a kill loses no more; [Resume] goes on after them, and [Merge] folds the files of many processes into one report.
+// Results depend on the strategy, first seed and shard, and not on the number or speed of CPUs. Memory does not grow
+// with the number of runs. Results are JSON Lines, flushed at least once a second. [Resume] continues an interrupted
+// campaign, and [Merge] combines the files of several [Shard]s.
 //
-// Abstract states are counted in a table that takes up to 32 MiB and then holds 3,145,728 of them, whatever the strategy. A hunt that
-// has filled it goes on with another, keeps the one before and no more, and takes for new what is in neither: a count of so many
-// ([Played].Full) is one of so many or more.
-//
-// # Many machines
-//
-// Each process plays a [Shard], and [Merge] makes one report of their files. docs/fuzzing.md tells how that is done on CI systems and, with
-// k8s-job.yml, on Kubernetes.
+// Abstract states are counted in a table of up to 32 MiB, which holds 3,145,728 states. When it is full, a second table
+// is started and only the last two are kept. The count is then a lower bound; see [Played].Full.
 package fuzz

@@ -17,7 +17,7 @@ import (
 	"raftsim/scenarios/subject"
 )
 
-// Strategies are the names of those there are; the first is the usual one.
+// Strategies lists the strategy names. The first is the default.
 func Strategies() []string { return []string{Swarm, Priority, Guided, Timeouts} }
 
 // Names of strategies.
@@ -31,27 +31,27 @@ const (
 	Around = "around"
 )
 
-// Options say what is played, and how.
+// Options configures a fuzz campaign.
 type Options struct {
 	// Strategy is one of [Strategies]; Swarm when empty.
 	Strategy string
 	// Scenario is the path or name of the scenario for [Around].
 	Scenario string
-	// From is the first seed of all shards together; Shard is the part that is played here, the whole when Total is 0.
+	// From is the first seed across all shards. Shard selects this process's share; a zero Total means everything.
 	From  uint64
 	Shard Shard
-	// Start is how many seeds of this shard were played before, which are left out; Count how many are played at most, those
-	// included, 0 for no end.
+	// Start is the number of this shard's seeds to skip. Count limits the total, including skipped seeds; 0 means no
+	// limit.
 	Start, Count uint64
-	// Nodes is how many nodes every world begins with, 0 for as many as are drawn. Swarm and Guided heed it.
+	// Nodes is the initial cluster size for Swarm and Guided; 0 picks it at random.
 	Nodes int
-	// Corpus is a folder where Guided keeps what it goes on from, and finds what an earlier hunt has kept; "" is to keep nothing.
+	// Corpus is the directory in which Guided loads and saves its corpus; "" disables that.
 	Corpus string
-	// States says that abstract states are counted, which Guided does in any case.
+	// States enables counting of abstract states. Guided always counts them.
 	States bool
-	// Workers is how many worlds are played at once, 0 for one for each processor. It decides nothing else.
+	// Workers is the number of parallel runs; 0 means one per CPU. It does not affect results.
 	Workers int
-	// Run is given to every run. Its callbacks come from several goroutines at once.
+	// Run is passed to every run. Its callbacks are called concurrently.
 	Run scenarios.Options
 	// Faults narrows or replaces the subject's fault model.
 	Faults draw.Selection
@@ -59,16 +59,16 @@ type Options struct {
 	Verify func(ctx context.Context, index uint64, f scenarios.File, r *scenarios.Result)
 }
 
-// Played is a world that was played.
+// Played is one completed run of a campaign.
 type Played struct {
-	// Place counts the worlds of this shard, from 0.
+	// Place is the run's index within its shard, starting at 0.
 	Place  uint64
 	Result scenarios.Result
-	// States is how many abstract states the hunt has reached up to here, 0 where they are not counted. Full says that it is as many as can
-	// be counted, so that it stays as it is; new is then what has not been reached of late.
+	// States is the number of abstract states reached so far, or 0 if they are not counted. Full reports that the
+	// counter has saturated.
 	States uint64
 	Full   bool
-	// Scenario is what was played, where no name and seed stand for it.
+	// Scenario is set if the scenario cannot be regenerated from a name and a seed.
 	Scenario *script.Scenario
 	// File reproduces the run when it is run with the result's seed.
 	File scenarios.File
@@ -76,9 +76,9 @@ type Played struct {
 	Subject *subject.Subject
 }
 
-// Run plays worlds until ctx ends or there are no more, and hands each to each, in order and one at a time; each ends the hunt by
-// returning false. Histories of runs that passed are dropped first. The error says that the options are wrong, and nothing was
-// played, or that the corpus could not be written.
+// Run runs a campaign until ctx is done or the count is reached. It calls each with one result at a time, in order, and
+// stops if each returns false. Passing results have no history. It returns an error for invalid options or an
+// unwritable corpus.
 func Run(ctx context.Context, o Options, each func(*Played) bool) error {
 	s, err := newStrategy(&o)
 	if err != nil {
@@ -280,7 +280,7 @@ func newStrategy(o *Options) (strategy, error) {
 	return c, err
 }
 
-// Check says what is wrong with the name of a strategy, nil for nothing.
+// Check validates a strategy name.
 func Check(strategy string) error {
 	if !slices.Contains(Strategies(), strategy) {
 		return fmt.Errorf("unknown strategy %q; want one of %s", strategy, strings.Join(Strategies(), ", "))
@@ -288,8 +288,8 @@ func Check(strategy string) error {
 	return nil
 }
 
-// World returns the scenario that a strategy plays with a seed, with so many nodes at first, 0 for as many as are drawn. It is an error
-// where there is no such strategy, or where no seed stands for its worlds.
+// World returns the scenario that a strategy generates for a seed and an initial cluster size (0 for random). It fails
+// if the strategy is unknown or its scenarios do not depend on the seed alone.
 func World(strategy string, seed uint64, nodes int) (*script.Scenario, error) {
 	if strategy == Guided {
 		return nil, errors.New("a guided scenario depends on earlier runs, so a seed alone cannot generate it")

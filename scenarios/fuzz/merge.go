@@ -9,24 +9,24 @@ import (
 	"raftsim/scenarios/subject"
 )
 
-// Report is what one or several hunts came to.
+// Report summarizes one or more campaigns.
 type Report struct {
 	Totals
-	// Files counts the files, Sources the programs that wrote them, sorted.
+	// Files counts the results files, and Sources lists the program versions that wrote them, sorted.
 	Files   int
 	Sources []string
 	// Groups are the failures by cause: new before known, violations first, and then the rarest first.
 	Groups []Group
-	// Missing names the parts that there is no file of, hunt by hunt; Unfinished those that were not played to their end.
+	// Missing lists the shards without a results file, by campaign, and Unfinished the shards that did not complete.
 	Missing, Unfinished []string
-	// Subject is the Raft that was under test and its version, "" for the one that ships.
+	// Subject is the name and version of the Raft under test, or "" for the built-in Raft.
 	Subject string
 	// Known, if not nil, returns the number of the known-failure entry that matches a failure, or 0 if none does.
 	Known func(*Failure) int
 }
 
-// Merge folds files of results into one report. It refuses what is no such file, a file of another format, and two
-// files that have a run in common.
+// Merge combines results files into one report. It rejects other files, unsupported format versions, and files whose
+// runs overlap.
 func Merge(paths []string) (*Report, error) {
 	r := &Report{}
 	if err := r.Read(paths); err != nil {

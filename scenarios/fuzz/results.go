@@ -21,40 +21,41 @@ import (
 // Format is the version of the results' format that this package writes and reads.
 const Format = 1
 
-// Header is the first line of a file of results: what was hunted with.
+// Header is the first line of a results file. It records the fuzzing parameters.
 type Header struct {
 	Format   int    `json:"raftsim_fuzz"`
 	Strategy string `json:"strategy"`
 	From     uint64 `json:"from"`
 	Shard    string `json:"shard"`
 	Mutant   string `json:"mutant,omitempty"`
-	// Nodes is how many every world begins with, 0 for as many as are drawn.
+	// Nodes is the initial cluster size, or 0 if it is random.
 	Nodes int `json:"nodes,omitempty"`
 	// Scenario is the name and hash of the scenario that the strategy [Around] varied.
 	Scenario string `json:"scenario,omitempty"`
 	// Faults is the selection of faults, such as "skip=crash". It is empty for the subject's fault model.
 	Faults string `json:"faults,omitempty"`
-	// Ends says that the last totals tell how the hunt ended; files that are older do not.
+	// Ends reports whether the final totals record how the campaign ended. It is false in older files.
 	Ends bool `json:"ends,omitempty"`
-	// Subject is the Raft that was under test and its version, "" for the one that ships.
+	// Subject is the name and version of the Raft under test, or "" for the built-in Raft.
 	Subject string `json:"subject,omitempty"`
-	// Source is the program: the revision it is of, or its own sum where that does not tell. Seeds mean other worlds, and worlds other runs, with another.
+	// Source is the program's revision, or its checksum if the revision is unknown. Another version may produce
+	// different runs for the same seeds.
 	Source string `json:"source"`
 }
 
 // Failure is a run that did not pass.
 type Failure struct {
-	// Place is the world's among those of the shard, from 0; Seed what it was played with.
+	// Place is the run's index within its shard, starting at 0, and Seed is its seed.
 	Place uint64 `json:"place"`
 	Seed  uint64 `json:"seed"`
-	// Verdict is one of [scenarios.Verdict] but pass; Property, Roles and Line are of the [scenarios.Result].
+	// Verdict, Property, Roles and Line come from the [scenarios.Result].
 	Verdict  string   `json:"verdict"`
 	Property string   `json:"property"`
 	Roles    []string `json:"roles"`
 	Line     string   `json:"line"`
-	// Events is after how many the run ended.
+	// Events is the number of events in the run.
 	Events uint64 `json:"events"`
-	// Replay and Shrink are commands.
+	// Replay and Shrink are the command lines that replay and shrink the run.
 	Replay string `json:"replay"`
 	Shrink string `json:"shrink"`
 
@@ -80,25 +81,25 @@ type Failure struct {
 	Mutant string `json:"-"`
 }
 
-// Totals are what was done so far, whoever began it.
+// Totals holds a campaign's cumulative counts, including runs from before a resume.
 type Totals struct {
-	// Next is the place to go on at.
+	// Next is the index at which to resume.
 	Next         uint64 `json:"next"`
 	Runs         uint64 `json:"runs"`
 	Violations   uint64 `json:"violations"`
 	Inconclusive uint64 `json:"inconclusive"`
 	Errors       uint64 `json:"errors"`
 	Events       uint64 `json:"events"`
-	// Ended is [Done] or [Interrupted] once the hunt has ended, "" while it is under way, or after a kill.
+	// Ended is [Done] or [Interrupted], or "" if the campaign is running or was killed.
 	Ended string `json:"ended,omitempty"`
-	// VirtualS is virtual time, RunS how long the runs took, added up whichever went on at once; both in seconds.
+	// VirtualS and RunS are the virtual and wall time summed over all runs, in seconds.
 	VirtualS float64 `json:"virtual_s"`
 	RunS     float64 `json:"run_s"`
 	// Source identifies the build that resumed the campaign, if it is not the header's.
 	Source string `json:"source,omitempty"`
 }
 
-// How a hunt ended: as it was told to, or before that, so that there is more to play.
+// Ways in which a campaign ends.
 const (
 	Done        = "done"
 	Interrupted = "interrupted"
@@ -110,7 +111,7 @@ type line struct {
 	Totals  *Totals  `json:"totals,omitempty"`
 }
 
-// Log is a file of results that is being written.
+// Log writes a results file.
 type Log struct {
 	file   io.WriteCloser
 	w      *bufio.Writer
@@ -119,7 +120,7 @@ type Log struct {
 	err    error
 }
 
-// Create begins a file of results. It refuses one that exists.
+// Create creates a results file. It fails if the file exists.
 func Create(path string, h Header) (*Log, error) {
 	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o666)
 	if errors.Is(err, fs.ErrExist) {
@@ -186,7 +187,7 @@ func resumed(path string, f *os.File, h Header) (*recorded, error) {
 	return r, err
 }
 
-// Discard is a file of results that nobody keeps.
+// Discard returns a Log that keeps totals but writes nothing.
 func Discard(h Header) *Log { return newLog(nowhere{}, h) }
 
 type nowhere struct{}
@@ -219,10 +220,10 @@ func (h Header) same(path string, now Header) error {
 	return nil
 }
 
-// Totals returns what was done so far.
+// Totals returns the cumulative counts.
 func (l *Log) Totals() Totals { return l.totals }
 
-// Add takes in a run, and writes it when it did not pass. The commands are those that play it again and shrink it.
+// Add counts a run. If the run failed, it also writes it with its replay and shrink commands.
 func (l *Log) Add(p *Played, replay, shrink string) (*Failure, error) {
 	var f *Failure
 	if triage.Failed(&p.Result) {
@@ -276,10 +277,10 @@ func (t *Totals) add(p *Played) {
 	t.RunS += r.Wall.Seconds()
 }
 
-// FlushEvery is how often [Log.Flush] is to be called, so that a kill loses no more.
+// FlushEvery is the recommended interval for [Log.Flush], which bounds the work lost if the process is killed.
 const FlushEvery = time.Second
 
-// Flush writes the totals, and hands all to the operating system.
+// Flush writes the totals and flushes buffered output.
 func (l *Log) Flush() error {
 	l.put(line{Totals: &l.totals})
 	if l.err == nil {
@@ -288,7 +289,7 @@ func (l *Log) Flush() error {
 	return l.err
 }
 
-// End notes how the hunt ended, which is [Done] or [Interrupted], and closes the file.
+// End records [Done] or [Interrupted] and closes the file.
 func (l *Log) End(how string) error {
 	l.totals.Ended = how
 	return l.Close()

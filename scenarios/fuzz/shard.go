@@ -10,13 +10,13 @@ import (
 	"strings"
 )
 
-// Shard is which part of the work a process does: of every Total seeds one, that at Index, which counts from 0.
+// Shard is one process's share of a campaign: every Total-th seed, starting at the zero-based Index.
 type Shard struct{ Index, Total uint64 }
 
 // mostShards bounds how many processes share the work.
 const mostShards = 1_000_000
 
-// ParseShard reads a shard as people write it, counted from 1: "2/8".
+// ParseShard parses a one-based shard such as "2/8".
 func ParseShard(text string) (Shard, error) {
 	a, b, found := strings.Cut(text, "/")
 	k, err1 := strconv.ParseUint(a, 10, 64)
@@ -80,14 +80,14 @@ func notOfAMatrix(env func(string) string) bool {
 	return name == "" || cloned.MatchString(name)
 }
 
-// ShardFrom returns the shard that the environment says this process is, the whole work when it says nothing. Total is how many
-// there are where that is known otherwise, or 0.
+// ShardFrom returns the shard set by CI environment variables, or the whole campaign if none is set. total is the
+// number of shards if it is known, or 0.
 func ShardFrom(env func(string) string, total uint64) (Shard, error) {
 	s, _, err := FindShard(env, total)
 	return s, err
 }
 
-// FindShard is [ShardFrom], and tells who says so: "CircleCI (CIRCLE_NODE_INDEX=2)"; "" where nobody does.
+// FindShard is like [ShardFrom], and also returns the source, such as "CircleCI (CIRCLE_NODE_INDEX=2)", or "".
 func FindShard(env func(string) string, total uint64) (s Shard, by string, err error) {
 	for _, r := range runners() {
 		text := env(r.index)
@@ -131,7 +131,7 @@ func (r *runner) shard(env func(string) string, text string, n uint64) (Shard, e
 // statusFile is the variable by which Bazel names a file that a test touches to say that it heeds shards. Bazel fails a test that does not.
 const statusFile = "TEST_SHARD_STATUS_FILE"
 
-// Acknowledge tells the system that started this process that it plays its shard only, where that wants to be told.
+// Acknowledge confirms sharding support to a test runner that requires it.
 func Acknowledge(env func(string) string) error {
 	path := env(statusFile)
 	if path == "" {

@@ -9,14 +9,14 @@ import (
 	"raftsim/checker"
 )
 
-// Names of the files that [Result.WriteHistory] leaves.
+// Names of the files that [Result.WriteHistory] creates.
 const (
 	HistoryFile = "history.jsonl"
 	PictureFile = "history.html"
 )
 
-// WriteHistory leaves in a folder, which must exist, the clients' history as `raftsim check` reads it ([HistoryFile]), and where
-// the history is why the run failed, a page that draws it ([PictureFile]). It returns the paths written.
+// WriteHistory writes the client history ([HistoryFile]) to an existing directory, in the format of `raftsim check`. If
+// the history caused the failure, it also writes a visualization ([PictureFile]). It returns the paths.
 func (r *Result) WriteHistory(folder string) (paths []string, err error) {
 	write := func(name string, fill func(*bufio.Writer) error) {
 		path := filepath.Join(folder, name)
@@ -34,7 +34,7 @@ func (r *Result) WriteHistory(folder string) (paths []string, err error) {
 	return paths, err
 }
 
-// FillFile makes a file.
+// FillFile creates a file and writes its contents with the given function.
 func FillFile(path string, fill func(*bufio.Writer) error) error {
 	file, err := os.Create(path)
 	if err != nil {

@@ -13,7 +13,7 @@ import (
 	"raftsim/scenarios/watch"
 )
 
-// Verdict says how a run ended.
+// Verdict classifies a run's outcome.
 type Verdict string
 
 // Verdicts of a run.
@@ -26,19 +26,18 @@ const (
 	Inconclusive Verdict = "inconclusive"
 	// Error: the scenario cannot be run, or the testbed failed.
 	Error Verdict = "error"
-	// Stopped: the run was asked to end early and nothing was wrong until then. Only
-	// [Options] StopAt and StopAtEvent lead to it.
+	// Stopped: [Options].StopAt or StopAtEvent ended the run before any failure.
 	Stopped Verdict = "stopped"
 )
 
-// ExpectedViolation is the property that a run breaks which was to violate another and did not.
-// All others are in [script.Properties].
+// ExpectedViolation is the property that fails when an expected violation does not occur. [script.Properties] lists the
+// other properties.
 const ExpectedViolation = "expected-violation"
 
 // Determinism is the property violated when two runs with the same scenario and seed differ.
 const Determinism = "determinism"
 
-// Result is what became of one run.
+// Result is the outcome of one run.
 type Result struct {
 	// Scenario is the scenario's name, File the path it was loaded from.
 	Scenario string
@@ -46,51 +45,53 @@ type Result struct {
 	Seed     uint64
 
 	Verdict Verdict
-	// Property is the one that did not hold (or was not settled), "" when there is none, and Detail says in one line what was seen.
+	// Property names the failed or inconclusive check, or is "". Detail is a one-line description.
 	Property string
 	Detail   string
-	// Nodes are those concerned, Roles what each of them was then, or last was before it went down. Event and At are when it was seen; Event is 0 for what was judged after the run.
+	// Nodes lists the nodes involved, and Roles their last known roles. Event and At locate the failure; Event is 0 for
+	// checks made after the run.
 	Nodes []raft.NodeID
 	Roles []raft.Role
 	Event uint64
 	At    time.Duration
-	// Stack is a panic's. It differs between machines.
+	// Stack is the stack trace of a panic. It varies between machines.
 	Stack string
-	// Fatal says that the run ended, or would have ended, the process it was played in: it cannot be played in this one to be told about.
+	// Fatal reports that the run crashed or hung its process, so it cannot be replayed in this process for an
+	// explanation.
 	Fatal bool
 
-	// Virtual is the time that passed in the world, Wall the time it took.
+	// Virtual is the simulated duration, and Wall the real time taken.
 	Virtual, Wall time.Duration
-	// Events counts the world's events, Commits the entries that became committed, Elections the leaders
-	// elected; Term is the latest term of any node.
+	// Events, Commits and Elections count events, committed entries and elected leaders. Term is the highest term of
+	// any node.
 	Events, Commits, Elections, Term uint64
-	// RPCs and Bytes count what nodes sent each other.
+	// RPCs and Bytes count the traffic between nodes.
 	RPCs, Bytes uint64
-	// Ops counts the operations clients began, OpsUnknown those whose outcome they never learned.
+	// Ops counts client operations, and OpsUnknown the operations with an unknown outcome.
 	Ops, OpsUnknown uint64
 	Fingerprint     uint64
 
-	// NotExercised says, one line each, what the scenario wanted to try and this run did not.
+	// NotExercised lists the faults and workloads that had no effect in this run, one per line.
 	NotExercised []string
-	// NotJudged says, one line each, which of the properties that the scenario asks for the Raft under test does not show enough for.
+	// NotJudged lists the checks skipped because the subject does not support them, with reasons.
 	NotJudged []string
-	// Reached are the states that the file's `sometimes` names and this run reached, in the file's order.
+	// Reached lists the file's `sometimes` states that this run reached, in file order.
 	Reached []string
-	// States are all that it reached.
+	// States is the set of all states reached.
 	States watch.StateSet
-	// Faults are what the scenario and the network did to the cluster, by kind, in the order of the file.
+	// Faults counts the injected faults by kind, in file order.
 	Faults []play.Fault
-	// Meetings are the faults that took effect while something else was under way.
+	// Meetings lists the faults that overlapped a protocol activity.
 	Meetings []play.Meeting
 	// Measurements are the run's timing figures, such as the time without a leader.
 	Measurements Measurements
-	// History is what the clients saw.
+	// History holds the client operations.
 	History *checker.History
-	// Linearizability is what the check of the history came to, nil when it was not checked; it can draw a picture.
+	// Linearizability is the outcome of the history check, or nil if it did not run.
 	Linearizability *checker.Outcome
 }
 
-// Replay is the command that plays the run again.
+// Replay returns the command that replays the run.
 func (r *Result) Replay() string {
 	if r.Property == Determinism {
 		return "raftsim run " + shellQuote(r.File) + " --seed " + strconv.FormatUint(r.Seed, 10) + " --check-determinism"
@@ -98,7 +99,7 @@ func (r *Result) Replay() string {
 	return "raftsim replay " + shellQuote(r.File) + " --seed " + strconv.FormatUint(r.Seed, 10)
 }
 
-// Shrink is the command that makes a minimal scenario of a violation, "" where there is none to be shrunk.
+// Shrink returns the command that shrinks the violation, or "" if there is nothing to shrink.
 func (r *Result) Shrink() string {
 	if r.Verdict != Violation || r.Property == ExpectedViolation || r.Property == Determinism || r.Fatal {
 		return ""
@@ -106,7 +107,7 @@ func (r *Result) Shrink() string {
 	return "raftsim shrink " + shellQuote(r.File) + " --seed " + strconv.FormatUint(r.Seed, 10)
 }
 
-// Line says in one line what was wrong, or the verdict when nothing was.
+// Line describes the failure in one line, or returns the verdict if there is none.
 func (r *Result) Line() string {
 	if r.Property == "" && r.Detail == "" {
 		return string(r.Verdict)

@@ -9,11 +9,10 @@ import (
 	"raftsim/scenarios/script"
 )
 
-// Unwatched are the invariants that are not checked of real nodes.
+// Unwatched lists the invariants that are skipped for real nodes.
 func Unwatched() []string { return []string{"refinement"} }
 
-// Check says what of a scenario, as it is played with a seed, cannot be done to real nodes, each with its place. The error is a
-// [script.Errors].
+// Check returns a [script.Errors] that locates every part of the scenario that real nodes do not support.
 func Check(f scenarios.File, seed uint64) error {
 	lines := strings.Split(string(f.Source), "\n")
 	var errs script.Errors

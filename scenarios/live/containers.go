@@ -16,7 +16,7 @@ import (
 	"raftsim/raft"
 )
 
-// Image is that of a node, which `make image` builds.
+// Image is the node's container image, built by `make image`.
 const Image = "raftsim/raftd"
 
 // containers are nodes that are containers of a Compose project, each with a volume of its own, on a network of their own.

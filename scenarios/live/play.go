@@ -17,32 +17,32 @@ import (
 	"raftsim/sim"
 )
 
-// Options say what the nodes are.
+// Options configures a live run.
 type Options struct {
-	// Raftd is the program of a node, for nodes that are processes.
+	// Raftd is the path of the raftd binary, for nodes that run as processes.
 	Raftd string
-	// Compose has them be containers instead.
+	// Compose runs the nodes in containers instead.
 	Compose bool
-	// Dir is the folder that takes the nodes' data and logs, what happened in the order in which it did, and what the clients saw. It is
-	// made if it is not there, and is not removed.
+	// Dir receives the nodes' data and logs, the event trace and the client history. It is created if necessary, and
+	// kept.
 	Dir string
-	// Slow stretches all times: a second of the scenario takes so many, and the nodes' timeouts are as much longer; 0 is 1.
+	// Slow multiplies all durations, including the nodes' timeouts; 0 means 1.
 	Slow int
 	// HistoryBudget is as in [scenarios.Options].
 	HistoryBudget int
 }
 
-// Result is what became of a run.
+// Result is the outcome of a live run.
 type Result struct {
 	scenarios.Result
-	// Interrupted says that the run was, and that nothing was wrong until then.
+	// Interrupted reports that the run was cancelled before any failure.
 	Interrupted bool
-	// Busy says what the machine did so late that a heartbeat may have been missed; "" when it was in time.
+	// Busy describes a machine stall long enough to miss a heartbeat, or is "".
 	Busy string
 }
 
-// Play plays a scenario that [Check] has nothing against, with a seed, at the pace of the wall's clock, until it is over or ctx
-// ends. Then no node is left. The error says why it could not be played; what is wrong with the nodes is in the Result.
+// Play runs a scenario that passes [Check] in real time, until it ends or ctx is done, and then stops all nodes. An
+// error means that the run could not be executed; failures of the nodes are in the Result.
 func Play(ctx context.Context, f scenarios.File, seed uint64, o Options) (Result, error) {
 	p, err := newPlay(ctx, f.With(seed), o)
 	if err != nil {

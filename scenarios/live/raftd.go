@@ -12,8 +12,8 @@ import (
 	"raftsim/scenarios/mutants"
 )
 
-// FindRaftd returns the program of a node: what lies beside this one, else what the checkout that the working folder belongs to
-// builds, into dir, else what is in PATH.
+// FindRaftd locates raftd. It looks next to this executable, then builds it into dir if the working directory is in a
+// checkout, then searches PATH.
 func FindRaftd(ctx context.Context, dir string) (string, error) {
 	name := "raftd"
 	if runtime.GOOS == "windows" {

@@ -17,8 +17,8 @@ type change struct {
 	at int
 }
 
-// Apply returns the files that the mutant alters in the checkout at root, as they are with the fault in, by their path relative
-// to it. Nothing is written. An edit whose text is not in its file exactly once is an error: the mutant no longer applies.
+// Apply returns the mutated files of the checkout at root, keyed by relative path, without writing them. It fails
+// unless each edit matches exactly once.
 func (m *Mutant) Apply(root string) (map[string][]byte, error) {
 	return m.apply(root, func(e *Edit) string { return e.New })
 }

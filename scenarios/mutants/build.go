@@ -24,8 +24,7 @@ const (
 // mostKept is how many builds of one mutant stay in the cache: those used last.
 const mostKept = 3
 
-// Build returns the path of a raftsim with the fault in. What was built before of the same sources is used again. The error
-// is the compiler's when the mutant does not compile.
+// Build returns the path of a raftsim binary with the mutant applied. Builds are cached. Compiler errors are returned.
 func (c *Checkout) Build(ctx context.Context, m *Mutant) (string, error) {
 	mutated, err := m.inPlace(c.Root)
 	if err != nil {
@@ -34,13 +33,14 @@ func (c *Checkout) Build(ctx context.Context, m *Mutant) (string, error) {
 	return c.build(ctx, m, mutated)
 }
 
-// BuildFiles is [Checkout.Build] for files by their path relative to the checkout, which are altered or come. The raftsim calls its fault by the name.
+// BuildFiles is like [Checkout.Build] for changed or added files, keyed by relative path. name is the mutant name that
+// the binary reports.
 func (c *Checkout) BuildFiles(ctx context.Context, name string, files map[string][]byte) (string, error) {
 	return c.build(ctx, &Mutant{Name: name}, files)
 }
 
-// BuildTests builds the test program of the package in a folder, which is relative to the checkout, with slashes, with altered files as in
-// [Checkout.BuildFiles]. It is written to made, and runs in that folder.
+// BuildTests builds a package's test binary with files overlaid as in [Checkout.BuildFiles], and writes it to made. The
+// package directory is a slash-separated relative path, and the binary must run there.
 func (c *Checkout) BuildTests(ctx context.Context, dir string, files map[string][]byte, made string) error {
 	work, err := os.MkdirTemp("", "raftsim-tests-")
 	if err != nil {

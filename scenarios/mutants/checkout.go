@@ -15,10 +15,10 @@ import (
 	"raftsim/scenarios/script"
 )
 
-// Folder is where the mutants that ship stand in the checkout.
+// Folder is the directory of the built-in mutants within a checkout.
 const Folder = "scenarios/mutants"
 
-// SoundVariable is the environment's name for the path of a raftsim without a fault.
+// SoundVariable is the environment variable that holds the path of an unmutated raftsim.
 const SoundVariable = "RAFTSIM_SOUND"
 
 // module is what go.mod of a checkout begins with.
@@ -26,24 +26,24 @@ const module = "raftsim"
 
 // Checkout is a source tree of raftsim, and the Go tool to build it with.
 type Checkout struct {
-	// Root is the folder of go.mod.
+	// Root is the directory that contains go.mod.
 	Root string
-	// Cache is where what is built is kept. It may be changed before the first build.
+	// Cache is the build cache directory. It may be changed before the first build.
 	Cache string
-	// Sound is the path of a raftsim without a fault, which those with one ask where they are told to by [SoundVariable]; "" for none.
+	// Sound is the path of an unmutated raftsim, passed to mutant builds in [SoundVariable], or "".
 	Sound string
 
 	goTool string
 }
 
-// ErrNoSources says that there is no checkout to build from.
+// ErrNoSources is returned if no raftsim source tree is found.
 var ErrNoSources = errors.New("mutants are built from source: run this within a clone of raftsim's repository")
 
-// ErrNoGo says that there is nothing to build with.
+// ErrNoGo is returned if the go command is not found.
 var ErrNoGo = errors.New("mutants are built with the Go tool, which is not in PATH: install Go and try again")
 
-// Open finds the checkout that a folder belongs to, and the Go tool. Outside a checkout it takes the sources that this program
-// was built from, if the Go tool has fetched them as a module or they are still where they were. The error is [ErrNoSources] or [ErrNoGo] where there is none.
+// Open finds the go command and the checkout that contains a directory. Outside a checkout, it uses this program's
+// sources from the module cache or from their original location. Otherwise it returns [ErrNoSources] or [ErrNoGo].
 func Open(dir string) (*Checkout, error) {
 	root, err := filepath.Abs(dir)
 	if err != nil {
@@ -102,7 +102,7 @@ func isRoot(dir string) bool {
 	return false
 }
 
-// Shipped returns the mutants that ship, sorted by name.
+// Shipped returns the built-in mutants, sorted by name.
 func (c *Checkout) Shipped() ([]*Mutant, error) {
 	all, err := Dir(filepath.Join(c.Root, filepath.FromSlash(Folder)))
 	for _, m := range all {
@@ -111,7 +111,7 @@ func (c *Checkout) Shipped() ([]*Mutant, error) {
 	return all, err
 }
 
-// Find returns the mutant that a command line means: the path of a file, or the name of one that ships.
+// Find returns a mutant by file path or built-in name.
 func (c *Checkout) Find(argument string) (*Mutant, error) {
 	if strings.HasSuffix(argument, Extension) {
 		return load(argument)
@@ -131,7 +131,7 @@ func (c *Checkout) Find(argument string) (*Mutant, error) {
 	return m, nil
 }
 
-// Dir returns the mutants in a folder, sorted by name. It is an error when there is none.
+// Dir returns the mutants in a directory, sorted by name. It fails if there are none.
 func Dir(dir string) ([]*Mutant, error) {
 	entries, err := os.ReadDir(dir)
 	if err != nil {

@@ -19,8 +19,7 @@ import (
 	"slices"
 )
 
-// Compiler says whether mutants compile, at a hundredth of what it takes to build them: what a mutant alters is checked
-// against the compiler's word on what it imports, and no code is made.
+// Compiler type-checks mutants against export data, about 100 times faster than building them.
 type Compiler struct {
 	root     string
 	packages map[string]*listed // by folder, as seen from the root, with slashes
@@ -35,7 +34,7 @@ type listed struct {
 	GoFiles    []string
 }
 
-// Compiler compiles the checkout as it stands. What is altered afterwards is seen in part only.
+// Compiler compiles the checkout's current state. Later source changes are only partly visible to the result.
 func (c *Checkout) Compiler(ctx context.Context) (*Compiler, error) {
 	out, err := c.goOutput(ctx, "list", "-pgo=off", "-deps", "-export", "-json=ImportPath,Dir,Export,GoFiles", command)
 	if err != nil {
@@ -56,7 +55,7 @@ func (c *Checkout) Compiler(ctx context.Context) (*Compiler, error) {
 	}
 }
 
-// Check returns what is wrong with a mutant that does not apply, or not compile.
+// Check returns an error if a mutant does not apply or compile.
 func (k *Compiler) Check(m *Mutant) error {
 	mutated, err := m.Apply(k.root)
 	if err != nil {
@@ -70,10 +69,10 @@ func (k *Compiler) Check(m *Mutant) error {
 	return nil
 }
 
-// Package is a package of the checkout, parsed and with its types.
+// Package is a parsed and type-checked package.
 type Package struct {
 	Fset *token.FileSet
-	// Names are the files' paths relative to the checkout, with slashes; Sources and Files have what is in them.
+	// Names holds the slash-separated relative file paths. Sources and Files hold the files' text and syntax trees.
 	Names   []string
 	Sources [][]byte
 	Files   []*ast.File
@@ -81,10 +80,10 @@ type Package struct {
 	Info    types.Info
 }
 
-// Load reads the package in a folder, which is relative to the checkout, with slashes.
+// Load loads the package in a slash-separated directory relative to the checkout.
 func (k *Compiler) Load(dir string) (*Package, error) { return k.load(dir, nil) }
 
-// CheckFiles returns what is wrong with a package if files by their path relative to the checkout are altered, or come.
+// CheckFiles type-checks a package with changed or added files, keyed by relative path.
 func (k *Compiler) CheckFiles(dir string, files map[string][]byte) error { return k.check(dir, files) }
 
 // check type-checks the package in a folder, with the altered files in the place of its own.

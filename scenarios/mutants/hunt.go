@@ -17,58 +17,56 @@ import (
 	"raftsim/scenarios"
 )
 
-// SeedsPerHunt is how many seeds a hunt has: hunt h those from h*1000+1 on, h from 0.
+// SeedsPerHunt is the number of seeds per trial. Trial h, counting from 0, starts at seed h*1000+1.
 const SeedsPerHunt = 1000
 
-// Hunter hunts mutants. Its fields are not altered once a hunt has begun.
+// Hunter runs mutation tests. Do not modify its fields after the first use.
 type Hunter struct {
 	Checkout *Checkout
-	// Worlds are played in turns: every seed with each of them before the next seed. Their paths are such that a raftsim
-	// started in the same folder finds them.
+	// Worlds lists the scenarios. Each seed runs on all of them before the next seed. Their paths must resolve from the
+	// working directory.
 	Worlds []scenarios.File
-	// Drawn are files that draw a world from each seed. A hunt that finds nothing with Worlds goes on with them, for DrawnSeeds seeds.
+	// Drawn lists scenario generators, which run for DrawnSeeds seeds if Worlds finds nothing.
 	Drawn      []scenarios.File
 	DrawnSeeds uint64
 	// Property, when not empty, is the only one whose violation counts.
 	Property string
-	// Without is a property that is not judged, so that no violation of it ends a run; "" for none.
+	// Without names a property to skip, or is "".
 	Without string
-	// Hunts is how many times a mutant is hunted, each time with seeds of its own; at least 1.
+	// Hunts is the number of trials per mutant, at least 1. Each trial uses different seeds.
 	Hunts int
-	// Seeds bounds the seeds of a hunt, 0 for [SeedsPerHunt], which is the most.
+	// Seeds limits the seeds per trial. The default and maximum is [SeedsPerHunt].
 	Seeds uint64
-	// Weigh says that each mutant that was caught is hunted once more without the check that saw it; see [Without].
+	// Weigh adds a trial without the check that caught the mutant; see [Without].
 	Weigh bool
-	// Minimal, when not empty, is a folder that the first catch of each mutant is shrunk into; see [Shrunk].
+	// Minimal, if not empty, is the directory for the shrunk first failure of each mutant; see [Shrunk].
 	Minimal string
-	// Patience is how long a mutant may take for one run, 0 for two minutes.
+	// Patience is the timeout for one run. The default is two minutes.
 	Patience time.Duration
-	// Each, when not nil, is told of every hunt that ended.
+	// Each, if not nil, is called after every trial.
 	Each func(m *Mutant, hunt int, c *Catch)
 }
 
-// Catch is how one hunt ended.
+// Catch is the result of one trial.
 type Catch struct {
-	// Caught says that a run was a violation, and that the same run of the shipped core is none.
+	// Caught reports whether a run failed with the mutant and passed without it.
 	Caught bool
-	// Seeds is how many were tried, the last one included; Runs how many runs that took.
+	// Seeds and Runs count the seeds and runs used, including the last.
 	Seeds, Runs uint64
-	// Property and Detail are those of the violation, and Replay is the command that plays the run again: that of File with Seed.
+	// Property and Detail describe the violation. Replay is the command that replays File with Seed.
 	Property, Detail, Replay string
 	File                     string
 	Seed                     uint64
-	// Drawn says that it was one of [Hunter].Drawn.
+	// Drawn reports whether the scenario came from [Hunter].Drawn.
 	Drawn bool
-	// Errors counts runs before it that showed a fault of the testbed, or a process that contradicts itself.
+	// Errors counts earlier runs that ended in an internal error or an inconsistent observation.
 	Errors uint64
-	// Alarms are runs before it that the shipped core fails as well, as commands that play them again
-	// with it: no catch, but a finding.
+	// Alarms holds the replay commands of earlier runs that also fail without the mutant.
 	Alarms []string
 }
 
-// Hunt builds the mutant and hunts it. An error says that it could not be: it does not build, a run of it did not end, or a
-// catch of it could not be shrunk.
-// When ctx ends, the score is of the hunts before, and the error is ctx's.
+// Hunt builds a mutant and runs the trials. It fails if the build fails, a run hangs, or shrinking fails. If ctx is
+// cancelled, it returns the score of the completed trials and the context's error.
 func (h *Hunter) Hunt(ctx context.Context, m *Mutant) (Score, error) {
 	var catches []Catch
 	score := func() Score {
@@ -149,11 +147,11 @@ const mostLine = 1 << 20
 // errSilent says that a mutant was ended because it did not finish a run.
 var errSilent = errors.New("it did not finish a run")
 
-// ErrStuck says that the process of a mutant did not come to its end: it was busy for ever, or took all memory.
+// ErrStuck is returned if a mutant's process hangs or runs out of memory.
 var ErrStuck = errors.New("the process did not finish all runs")
 
-// HuntBuilt hunts once with a raftsim that was built by [Checkout.BuildFiles] under a name, and that variables tell what to play with. Worlds that
-// are drawn come first: most faults show in some, and they take least. [ErrStuck] says that the process ended before it had played them all.
+// HuntBuilt runs one trial with a binary from [Checkout.BuildFiles] and the given environment variables. Generated
+// scenarios run first, because they are cheap and catch most bugs. It returns [ErrStuck] if the process ends early.
 func (h *Hunter) HuntBuilt(ctx context.Context, raftsim, name string, env ...string) (Catch, error) {
 	m := &Mutant{Name: name, Argument: name}
 	c := Catch{}

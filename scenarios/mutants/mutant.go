@@ -11,23 +11,22 @@ import (
 	"raftsim/scenarios/script"
 )
 
-// Extension is how the names of mutant files end.
+// Extension is the file name extension of mutants.
 const Extension = ".mutant"
 
-// Mutant is one deliberate fault.
+// Mutant is one deliberate bug.
 type Mutant struct {
-	// Name is the file's name without its folder and extension, in small letters: "quorum-third".
+	// Name is the lowercase base name of the file, such as "quorum-third".
 	Name string
-	// Path is where it was read.
+	// Path is the mutant file's path.
 	Path string
-	// Argument is what stands for the mutant on a command line: the name of one that ships, the path of any other.
+	// Argument selects the mutant on a command line: its name if it is built in, otherwise its path.
 	Argument string
-	// About says in a sentence what is broken, Source where the fault comes from: a section of the Raft paper or a
-	// dissertation, a known bug.
+	// About describes the bug. Source cites its origin, such as a section of the Raft paper or a known bug.
 	About, Source string
-	// Property is the one that should see it, of [script.Properties].
+	// Property names the check in [script.Properties] that should catch the bug.
 	Property string
-	// Edits are at least one.
+	// Edits is never empty.
 	Edits []Edit
 }
 
@@ -45,10 +44,10 @@ var (
 	keys     = []string{"about", "source", "property"}
 )
 
-// Name is the name of the mutant that a command line's argument means.
+// Name returns the mutant name for a command-line argument.
 func Name(argument string) string { return strings.TrimSuffix(filepath.Base(argument), Extension) }
 
-// Parse reads a mutant. name is its path, which errors begin with; they name the line as well. It keeps nothing of text.
+// Parse parses a mutant file. Errors start with name and a line number. It does not retain text.
 func Parse(name string, text []byte) (*Mutant, error) {
 	p := &parser{file: name, values: map[string]string{}}
 	m := &Mutant{Name: Name(name), Path: name, Argument: name}

@@ -2,41 +2,42 @@ package mutants
 
 import "slices"
 
-// Score is what became of all hunts of one mutant, as `raftsim mutants --json` prints it: fields are only ever added.
+// Score summarizes all trials of one mutant. `raftsim mutants --json` prints it, so fields are never removed.
 type Score struct {
 	Mutant string `json:"mutant"`
-	// Caught says that every hunt found a violation.
+	// Caught reports whether every trial found a violation.
 	Caught bool `json:"caught"`
-	// Property is the one that was violated in most hunts, the first by name where several were; "" when none was.
+	// Property is the property violated in the most trials, with ties broken by name, or "".
 	Property string `json:"property"`
 	Hunts    int    `json:"hunts"`
-	// Seeds are how many it took, over the hunts that found something; 0 when none did. The median of an even
-	// number is the lower of the two in the middle.
+	// The Seeds fields describe the number of seeds that successful trials needed, or are 0. The median of an even
+	// count is the lower middle value.
 	SeedsMedian uint64 `json:"seeds_median"`
 	SeedsMin    uint64 `json:"seeds_min"`
 	SeedsMax    uint64 `json:"seeds_max"`
 
-	// Expected is the property that the mutant's file names, Missed counts the hunts that found nothing.
+	// Expected is the property named in the mutant file. Missed counts the trials that found nothing.
 	Expected string `json:"expected"`
 	Missed   int    `json:"missed"`
-	// RunsMedian is of the runs it took, counted like Seeds.
+	// RunsMedian is the median number of runs that successful trials needed.
 	RunsMedian uint64 `json:"runs_median"`
-	// Properties counts the hunts by the property that was violated.
+	// Properties counts the trials by violated property.
 	Properties map[string]int `json:"properties"`
-	// Replay is the command that plays the first violation of Property again.
+	// Replay is the command that replays the first violation of Property.
 	Replay string `json:"replay"`
-	// Without is what was seen without the check of Property, Shrunk what its first catch was shrunk to; nil where that was not asked for.
+	// Without is the result with Property disabled, and Shrunk the minimized first failure. Each is nil unless
+	// requested.
 	Without *Without `json:"without,omitempty"`
 	Shrunk  *Shrunk  `json:"shrunk,omitempty"`
-	// Errors counts the runs that showed a fault of the testbed instead of one of the mutant.
+	// Errors counts the runs that ended in an internal error.
 	Errors uint64 `json:"errors,omitempty"`
-	// Alarms are the runs that the shipped core fails as well, as commands that play them again with it.
+	// Alarms holds the replay commands of runs that also fail without the mutant.
 	Alarms []string `json:"alarms,omitempty"`
 	// drawn says that the first violation of Property was seen in a world that was drawn.
 	drawn bool
 }
 
-// Sum is the score of hunts; what it says of the mutant is left empty.
+// Sum aggregates trials into a Score, leaving the fields that describe the mutant empty.
 func Sum(catches []Catch) Score {
 	var seeds, runs []uint64
 	s := Score{Hunts: len(catches), Properties: map[string]int{}}

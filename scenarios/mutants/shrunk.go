@@ -14,13 +14,13 @@ import (
 	"raftsim/scenarios"
 )
 
-// Shrunk is the minimal file that a catch was shrunk to.
+// Shrunk describes the minimal scenario for a caught mutant.
 type Shrunk struct {
-	// File is its path, Entries and Nodes how many it has, Runs how many it took.
+	// File is the scenario's path, Entries and Nodes are its size, and Runs is the number of runs spent on shrinking.
 	File    string `json:"file"`
 	Entries int    `json:"entries"`
 	Nodes   int    `json:"nodes"`
-	// CPU and Wall are what it took, in seconds.
+	// CPU and Wall are the time spent on shrinking, in seconds.
 	CPU  float64 `json:"cpu_s"`
 	Wall float64 `json:"wall_s"`
 }

@@ -8,13 +8,13 @@ import (
 	"raftsim/scenarios/script"
 )
 
-// Without is what becomes of a mutant when the check that saw it is taken away.
+// Without is the result of a trial with the catching check disabled.
 type Without struct {
-	// Property is the one that is not judged.
+	// Property is the disabled check.
 	Property string `json:"property"`
-	// Next is the one that is violated then, "" when none is: the mutant would have been missed.
+	// Next is the check that caught the mutant instead, or "" if it survived.
 	Next string `json:"next"`
-	// Seeds is how many were tried.
+	// Seeds is the number of seeds tried.
 	Seeds uint64 `json:"seeds"`
 }
 

@@ -14,7 +14,7 @@ import (
 	"raftsim/scenarios/script"
 )
 
-// Worlds are the scenarios that mutants are hunted with: chaos-5, then all that ship.
+// Worlds returns the scenarios for mutation tests: chaos-5, then all built-in scenarios.
 func Worlds() ([]scenarios.File, error) {
 	chaos, err := scenarios.Load(scenarios.Chaos)
 	if err != nil {
@@ -24,7 +24,7 @@ func Worlds() ([]scenarios.File, error) {
 	return append([]scenarios.File{chaos}, shipped...), err
 }
 
-// Drawn are the files that draw a world from each seed, as raftsim fuzz plays them.
+// Drawn returns the scenario generators of raftsim fuzz.
 func Drawn() ([]scenarios.File, error) {
 	var all []scenarios.File
 	for _, name := range []string{scenarios.Fuzz, scenarios.FuzzPriority} {
@@ -37,10 +37,9 @@ func Drawn() ([]scenarios.File, error) {
 	return all, nil
 }
 
-// Alone returns a scenario that is played like f and expects one invariant of [checker.Properties] and nothing
-// else, so that no other check can end the run before it; or that the history is linearizable, and of the invariants one that says
-// nothing of reads. Panics and failed boots remain violations. The scenario is
-// written into the cache, where replay commands find it.
+// Alone returns a copy of f that checks only one of [checker.Properties], so that no other check fails first. For
+// linearizability, it also keeps one invariant that ignores reads. Panics and failed boots remain violations. The copy
+// is written to the cache, where replay commands find it.
 func (c *Checkout) Alone(f scenarios.File, property string) (scenarios.File, error) {
 	text, err := alone(f, property)
 	if err != nil {

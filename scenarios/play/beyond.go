@@ -9,8 +9,8 @@ import (
 	"raftsim/scenarios/subject"
 )
 
-// Beyond says why the Raft under test cannot do something that the scenario has asked for by now, and "" when it can do all of it. What is
-// expected after that is not judged when it fails.
+// Beyond describes an action so far that the subject does not support, or returns "". Expectations that fail after such
+// an action are reported as skipped.
 func (p *Play) Beyond() string {
 	// A program with this feature uses the names of the RPCs as its message types.
 	declared := p.clients.plain && p.subject != nil && p.subject.Has(subject.NamedRPCs)
@@ -78,7 +78,7 @@ func (p *Play) Injected() []subject.Fault {
 	return faults
 }
 
-// KeepsLog says whether a node that is up cannot take snapshots, so that it keeps its whole log.
+// KeepsLog reports whether a running node lacks snapshot support and so never compacts its log.
 func (p *Play) KeepsLog() bool {
 	for _, n := range p.Watch.Nodes() {
 		if q := p.World.Process(n.ID); q != nil && subject.Cannot(q, "snapshot") != "" {

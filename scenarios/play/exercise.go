@@ -7,14 +7,14 @@ import (
 	"raftsim/scenarios/script"
 )
 
-// NotComeTo is why an entry was not exercised whose time had not come when the run ended.
+// NotComeTo is the reason given for a timeline entry that was not due before the run ended.
 const NotComeTo = "it did not come to it"
 
-// Unchanged is why a change of the members was not exercised that the cluster had not made when the run ended.
+// Unchanged is the reason given for a membership change that had not committed when the run ended.
 const Unchanged = "the cluster did not come to it"
 
-// Untried says, one line each, which entries of the timeline have tried nothing. Quiet says whether it is right that nobody was answered while an
-// entry lasted.
+// Untried describes each timeline entry that had no effect. quiet reports whether the scenario expects no responses
+// during an entry.
 func (p *Play) Untried(quiet func(*script.Entry) bool) []string {
 	var missing []string
 	if what := p.clients.unasked(); what != "" {
@@ -29,14 +29,14 @@ func (p *Play) Untried(quiet func(*script.Entry) bool) []string {
 	return missing
 }
 
-// Fault is one kind of fault in a run: how often the scenario asked for it, and how often it came to do something. What the
-// network draws for every message was not asked for so and so often: Asked is 0, and Fired counts messages.
+// Fault counts how often one kind of fault was requested and how often it took effect. For per-message network faults,
+// Asked is 0 and Fired counts messages.
 type Fault struct {
 	Kind         string
 	Asked, Fired uint64
 }
 
-// Faults counts what was done to the cluster.
+// Faults returns the fault counts.
 func (p *Play) Faults() []Fault {
 	var faults []Fault
 	for i := range p.timeline.entries {

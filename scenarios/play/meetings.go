@@ -7,18 +7,18 @@ import (
 	"raftsim/scenarios/script"
 )
 
-// Meeting is a fault that took effect while something was under way, or two such faults at about the same time.
+// Meeting records one or two faults that overlapped a protocol activity.
 type Meeting struct {
-	// With is what was under way, from [script.Candidacies] to [script.Gets].
+	// With is the activity, from [script.Candidacies] to [script.Gets].
 	With script.Metric
-	// Fault and Other are verbs of the timeline, in the order of the alphabet; Other is "" for one fault.
+	// Fault and Other are action names in alphabetical order. Other is "" for a single fault.
 	Fault, Other string
 }
 
 // together is how far apart two faults are at most that meet the same.
 const together = 100 * time.Millisecond
 
-// Meetings returns the meetings of the run, each once.
+// Meetings returns the run's distinct fault overlaps.
 func (p *Play) Meetings() []Meeting {
 	var all []Meeting
 	add := func(m Meeting) {

@@ -146,8 +146,8 @@ func (t *timeline) wipe(id raft.NodeID) bool {
 	return true
 }
 
-// Changing says whether the timeline has asked for members that are not committed yet.
+// Changing reports whether a requested membership change is still uncommitted.
 func (p *Play) Changing() bool { return len(p.membership.wanted) > 0 }
 
-// ForgetChanges has nobody ask for them any more. A change that is under way is the cluster's to finish.
+// ForgetChanges stops retrying membership changes. The cluster may still complete one in progress.
 func (p *Play) ForgetChanges() { p.membership.wanted = nil }

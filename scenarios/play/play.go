@@ -1,4 +1,4 @@
-// Package play runs a scenario's world: its nodes, its clients, and the timeline of what happens to them. It judges nothing.
+// Package play executes a scenario's nodes, clients and timeline. Package judge computes the verdict.
 package play
 
 import (
@@ -13,27 +13,27 @@ import (
 	"raftsim/sim"
 )
 
-// Config says what is played. Funcs may be nil, but Boot.
+// Config configures an execution. All functions except Boot may be nil.
 type Config struct {
 	Scenario *script.Scenario
 	Seed     uint64
-	// Boot starts a node from what its disk holds.
+	// Boot starts a node from its disk.
 	Boot func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error)
-	// Plain is that of the [subject.Subject].
+	// Plain is as in [subject.Subject].
 	Plain bool
-	// Watch says what is watched. Play fills in Scenario and all funcs that it answers itself.
+	// Watch configures observation. New fills in Scenario and the callbacks that Play implements.
 	Watch watch.Config
-	// Trace takes every event before it is handled.
+	// Trace receives each event before it is handled.
 	Trace func(*sim.Event)
-	// Happened is called whenever an action of the timeline takes place, with its verb.
+	// Happened is called with the name of each timeline action that executes.
 	Happened func(verb string)
-	// Memory is for nodes of the shipped Raft, and their disks; nil is the usual.
+	// Memory lets the built-in Raft and the disks reuse allocations. It may be nil.
 	Memory *sim.Memory
 	// Subject decides which actions are supported. It is nil for the built-in Raft.
 	Subject *subject.Subject
 }
 
-// Play is a scenario that is being played.
+// Play is a scenario being executed.
 type Play struct {
 	Scenario *script.Scenario
 	World    *sim.World
@@ -51,7 +51,7 @@ type Play struct {
 	afterEvent func()
 }
 
-// New makes the world of a scenario as it is at time 0. The error says why there can be none.
+// New sets up a scenario's simulation at time 0.
 func New(c Config) (*Play, error) {
 	p := &Play{Scenario: c.Scenario, boot: c.Boot, subject: c.Subject, happened: c.Happened, memory: c.Memory}
 	p.clients.plain = c.Plain
@@ -97,8 +97,7 @@ func New(c Config) (*Play, error) {
 	return p, nil
 }
 
-// Close ends the scenario's own part: clients send nothing more, and what of the timeline has not started does not any more. What is under
-// way goes on.
+// Close stops new client requests and cancels timeline entries that have not started. Work in progress continues.
 func (p *Play) Close() {
 	p.clients.stop()
 	p.timeline.close()
@@ -155,7 +154,7 @@ const (
 	SyncMax = 1 * time.Millisecond
 )
 
-// BaseLink is how links are as the scenario gives them.
+// BaseLink returns the scenario's initial link settings.
 func BaseLink(n script.Network) sim.Link {
 	l := sim.Link{
 		Latency: sim.Range{Min: n.Latency.Min, Max: n.Latency.Max},
@@ -182,5 +181,5 @@ func name(m sim.Message) string {
 	return m.Name()
 }
 
-// BaseDisk is how disks are unless the timeline changes them.
+// BaseDisk returns the initial disk settings.
 func BaseDisk() sim.Disk { return sim.Disk{SyncLatency: sim.Range{Min: syncMin, Max: SyncMax}} }

@@ -13,7 +13,7 @@ import (
 // The timeline changes links, clocks, timers, timeouts and disks. How each is at a moment follows from the scenario's cluster and all changes in
 // force, in the order in which they began.
 
-// Timeouts are those a node has now: the cluster's, and every change in force.
+// Timeouts returns a node's current timeouts, including timeline overrides.
 func (p *Play) Timeouts(id raft.NodeID) replica.Timeouts {
 	c := &p.Scenario.Cluster
 	now := replica.Timeouts{
@@ -34,7 +34,7 @@ func (p *Play) Timeouts(id raft.NodeID) replica.Timeouts {
 	return now
 }
 
-// Timers are how a node's timers miss their time now.
+// Timers returns a node's current timer jitter.
 func (p *Play) Timers(id raft.NodeID) sim.Timers {
 	var now sim.Timers
 	for _, i := range p.timeline.changes {
@@ -52,7 +52,7 @@ func (p *Play) Timers(id raft.NodeID) sim.Timers {
 	return now
 }
 
-// Drift is that of a node's clock now: the last change in force, in parts per million.
+// Drift returns a node's current clock drift in parts per million.
 func (p *Play) Drift(id raft.NodeID) int64 {
 	drift := int64(0)
 	for _, i := range p.timeline.changes {
@@ -74,7 +74,7 @@ func (p *Play) offset(id raft.NodeID) time.Duration {
 	return offset
 }
 
-// Disk is how a node's disk is now: as it began, and every change in force.
+// Disk returns a node's current disk settings, including timeline overrides.
 func (p *Play) Disk(id raft.NodeID) sim.Disk {
 	now := BaseDisk()
 	for _, i := range p.timeline.changes {
@@ -98,8 +98,8 @@ func (p *Play) Disk(id raft.NodeID) sim.Disk {
 	return now
 }
 
-// Healed takes back, for a node, all changes that the timeline has in force or will make, so that Timeouts, Timers, Drift and Disk are as the
-// cluster began with. The caller tells the world.
+// Healed cancels all current and future overrides of a node's Timeouts, Timers, Drift and Disk. The caller applies the
+// result to the simulation.
 func (p *Play) Healed(id raft.NodeID) { p.timeline.healed[id] = true }
 
 // someOf are the messages that a change is for. What it does not say of them is as on the rest of the link.

@@ -7,17 +7,17 @@ import (
 	"raftsim/raft"
 )
 
-// Started is an entry of the timeline that started in a run: when, and for whom.
+// Started records when a timeline entry started and which nodes it selected.
 type Started struct {
-	// Entry is its place in the scenario's Timeline.
+	// Entry is the index into the scenario's Timeline.
 	Entry int
 	At    time.Duration
-	// Nodes are those its selector picked; Groups those of a partition, or the two ends of a cut.
+	// Nodes lists the selected nodes. Groups holds a partition's groups or the two ends of a cut.
 	Nodes  []raft.NodeID
 	Groups [][]raft.NodeID
 }
 
-// Started returns the entries that have started, in the order of the timeline. It shares nothing with the run.
+// Started returns a copy of the entries that have started, in timeline order.
 func (p *Play) Started() []Started {
 	var all []Started
 	for i := range p.timeline.entries {

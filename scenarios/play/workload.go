@@ -162,7 +162,7 @@ func (w *workload) key(k uint64) string {
 	return w.keys[k]
 }
 
-// History is what the clients saw.
+// History returns the client history.
 func (p *Play) History() *checker.History { return &p.clients.history }
 
 // Answered counts the operations that were answered.

@@ -1,14 +1,14 @@
-// Package suite plays raftsim's scenarios in `go test`, for whoever has a Raft of their own:
+// Package suite runs raftsim's scenarios against your Raft in `go test`:
 //
 //	func TestRaft(t *testing.T) { suite.Run(t, undertest.Subject()) }
 //	func FuzzRaft(f *testing.F) { suite.Fuzz(f, undertest.Subject()) }
 //
-// [Run] has a subtest for each scenario: those that ship with raftsim, and your own, which are the .yaml and .yml files in
-// testdata/scenarios beside the test. A failure is told with what led to it, and with the command that plays it again.
+// [Run] creates a subtest for each built-in scenario and each .yaml or .yml file in testdata/scenarios. A failure
+// prints an explanation and a replay command.
 //
 //	go test -run TestRaft/leader-failure -raftsim.seeds 1..500
 //
-// [Fuzz] looks for schedules of faults under which something fails, and is guided by the states that the cluster reaches:
+// [Fuzz] searches for failing fault schedules, guided by the cluster states they reach:
 //
 //	go test -fuzz FuzzRaft
 package suite

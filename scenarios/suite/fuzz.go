@@ -15,9 +15,9 @@ import (
 var unguided = flag.Bool("raftsim.unguided", false,
 	"guide go test -fuzz by code coverage only, for comparison with guidance by cluster states")
 
-// Fuzz has go test look for schedules under which something fails with a Raft: crashes, partitions, held messages, disks, clocks, timers,
-// members that come and go. Its coverage sees the abstract states of the cluster, so that schedules which reach new ones are
-// mutated further. Without -fuzz a few schedules are played. A nil subject is the Raft that ships.
+// Fuzz fuzzes a Raft with schedules of crashes, partitions, delays, disk and clock faults, timeouts and membership
+// changes. Schedules that reach new cluster states are mutated further. Without -fuzz, only the seed corpus runs. A nil
+// subject means the built-in Raft.
 func Fuzz(f *testing.F, under *subject.Subject) {
 	f.Helper()
 	if err := under.Check(); err != nil {

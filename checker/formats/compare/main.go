@@ -1,9 +1,9 @@
-// Compare judges histories with raftsim's checker and with porcupine, and prints the CPU time that each of them took:
+// Compare checks histories with raftsim's checker and with porcupine, and prints the CPU time of each:
 //
-//	go run ./checker/formats/compare FOLDER
+//	go run ./checker/formats/compare DIRECTORY
 //
-// Porcupine gets the operations as they were read, one key by itself, and a model as its documentation has it. What is counted for
-// porcupine is the search alone; for raftsim it is that, and next to it the time to read the file.
+// Porcupine gets the parsed operations, partitioned by key, and a model that follows its documentation. Both times
+// cover the search only; parsing time is shown separately.
 package main
 
 import (

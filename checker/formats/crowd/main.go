@@ -1,8 +1,9 @@
-// Crowd writes a long history of clients that call again as soon as they have an answer, for measuring `raftsim check`:
+// Crowd generates a long history of closed-loop clients, for benchmarking `raftsim check`:
 //
 //	go run ./checker/formats/crowd --operations 10000000 > history.jsonl
 //
-// Its lines are like those of `raftsim replay --history`. The history is linearizable, unless a read near its end is made stale.
+// The format matches `raftsim replay --history`. The history is linearizable, unless a flag plants a stale read near
+// the end.
 package main
 
 import (

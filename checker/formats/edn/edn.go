@@ -58,7 +58,7 @@ func (v *Value) Get(name string) (Value, bool) {
 // mostDepth is how deep forms may be nested.
 const mostDepth = 100
 
-// Reader reads one form after the other.
+// Reader reads a stream of forms.
 type Reader struct {
 	text []byte
 	at   int

@@ -1,5 +1,5 @@
-// Generate makes the Go code of the .proto files in the working folder. It needs the Go tool and go.mod, and
-// nothing else: it reads the files itself and hands them to the plugins that go.mod names as tools.
+// Generate compiles the .proto files in the working directory to Go. It does not need protoc: it parses the files
+// itself and runs the plugins listed as tools in go.mod.
 package main
 
 import (

@@ -1,11 +1,11 @@
-// Benchlive measures three raftd nodes on loopback, with fsync on, beside three of etcd in the same run: how many puts of
-// 100-byte values 1, 16 and 64 writers get done, and how long the slowest hundredth of them takes; how soon there is a new leader
-// after SIGKILL; and how soon a node with a million entries in its log is back, alone and all at once, with snapshots and without.
+// Benchlive compares three raftd nodes with three etcd nodes on loopback, with fsync enabled. It measures throughput
+// and p99 latency of 100-byte puts with 1, 16 and 64 writers, failover time after SIGKILL, and restart time with a
+// million log entries, with and without snapshots.
 //
-// Rounds of the two alternate, so that what else the machine does concerns both. etcd is Debian's etcd-server; without it
-// raftd is measured alone. Writers of raftd share the stream of one client, as programs that use the client do. Those of etcd make a call
-// for each put, over a few connections, as etcd has nothing else; raftd is measured with such writers as well. Each writer has one put
-// under way at a time. The last columns are the processor time of a put, of the nodes and of the writers.
+// Rounds alternate between the two systems, so background load affects both. etcd is Debian's etcd-server, and is
+// skipped if absent. raftd writers share one client stream. etcd writers make one call per put over a few connections,
+// and raftd is measured that way too. Each writer has one put in flight. The last columns show CPU time per put, for
+// the nodes and for the writers.
 package main
 
 import (

@@ -1,5 +1,5 @@
-// Package client speaks to a cluster of raftd nodes: it finds the leader, and repeats what got lost so that it takes
-// effect once.
+// Package client is the Go client for raftd. It finds the leader and retries lost requests, which take effect at most
+// once.
 package client
 
 import (
@@ -22,13 +22,13 @@ import (
 	"raftsim/raft/raftpb"
 )
 
-// Config says where the cluster is.
+// Config configures a client.
 type Config struct {
-	// Endpoints are addresses of nodes, as host:port: any of them, at least one.
+	// Endpoints lists the host:port of one or more nodes.
 	Endpoints []string
-	// TLS is how to reach them; nil for without.
+	// TLS is the TLS configuration, or nil for plaintext.
 	TLS *tls.Config
-	// Proxy has nodes be reached through the proxy that the environment names (HTTPS_PROXY, NO_PROXY), instead of directly.
+	// Proxy enables the proxy from the environment (HTTPS_PROXY, NO_PROXY).
 	Proxy bool
 }
 
@@ -38,7 +38,7 @@ const maxMessage = 8 << 20
 // keepaliveTime is after how long a silent connection is tested, and then given up. gRPC allows no shorter, and nodes none below half of it.
 const keepaliveTime = 10 * time.Second
 
-// Client is a way to a cluster, for any number of goroutines. Operations are made by its sessions.
+// Client manages the connections to a cluster and is safe for concurrent use. Operations go through a [Session].
 type Client struct {
 	cfg Config
 
@@ -81,7 +81,7 @@ func New(cfg Config) (*Client, error) {
 	}, nil
 }
 
-// Close ends all connections. What is under way fails.
+// Close closes all connections. In-flight requests fail.
 func (c *Client) Close() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -91,7 +91,7 @@ func (c *Client) Close() {
 	}
 }
 
-// ErrClosed says that the client was closed.
+// ErrClosed is returned after the client is closed.
 var ErrClosed = errors.New("the client is closed")
 
 // Conn returns a connection to an address. It belongs to the client.
@@ -129,8 +129,8 @@ func (c *Client) conn(address string) (*grpc.ClientConn, error) {
 	return conn, nil
 }
 
-// Any calls f with a connection to one node after the other, from the one at hand on, until it succeeds or one of them has
-// answered with an error that is not about reaching it. The error is the last.
+// Any calls f for each node in turn, starting with the current one, until f succeeds or returns an error other than a
+// connection failure. It returns the last error.
 func (c *Client) Any(ctx context.Context, f func(ctx context.Context, conn *grpc.ClientConn) error) error {
 	c.mu.Lock()
 	list := append([]string{c.at}, c.cfg.Endpoints...)

@@ -19,7 +19,7 @@ import (
 
 var quickBackoff = backoff.Config{BaseDelay: 20 * time.Millisecond, Multiplier: 2, Jitter: 0.2, MaxDelay: time.Second}
 
-// NotBegun is in the trailer of an error with which a node says that nothing was begun of what it was asked for.
+// NotBegun is the trailer key with which a node marks a failed request that had no effect.
 const NotBegun = "raftd-not-begun"
 
 // link is a stream to a node, shared by all sessions of a client: what they ask for while the stream is busy goes
@@ -180,7 +180,7 @@ func (l *link) do(ctx context.Context, r *raftpb.Request, c chan answer) (*raftp
 	}
 }
 
-// Plain is what gRPC says of an error, without the words around it that are for programmers.
+// Plain returns the message of a gRPC error without the status prefix.
 func Plain(text string) string {
 	for _, before := range []string{"connection error: desc = \"", "transport: Error while dialing: ", "transport: "} {
 		if rest, ok := strings.CutPrefix(text, before); ok {

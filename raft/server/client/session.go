@@ -16,8 +16,7 @@ import (
 	"raftsim/raft/raftpb"
 )
 
-// Session makes operations one after the other. What is repeated, because an answer got lost, takes effect once. It is safe for
-// several goroutines, which wait for each other.
+// Session runs operations sequentially and deduplicates retries. Concurrent calls are serialized.
 type Session struct {
 	client *Client
 
@@ -42,10 +41,10 @@ func draw() uint64 {
 	return binary.LittleEndian.Uint64(b[:])>>1 | 1
 }
 
-// UnknownError says that an operation may or may not take effect, now or later: there was no answer in time.
+// UnknownError reports that an operation timed out. It may still take effect, now or later.
 type UnknownError struct{ Why error }
 
-// Error says why it is not known.
+// Error describes why the outcome is unknown.
 func (e *UnknownError) Error() string {
 	return fmt.Sprintf("it is not known whether the operation takes effect: %v", e.Why)
 }
@@ -59,7 +58,7 @@ func (s *Session) Get(ctx context.Context, key string) (string, error) {
 	return r.Value, err
 }
 
-// Put gives a key a value.
+// Put sets the value of a key.
 func (s *Session) Put(ctx context.Context, key, value string) error {
 	_, err := s.Do(ctx, kv.Request{Op: kv.Put, Key: key, Value: value})
 	return err
@@ -71,20 +70,21 @@ func (s *Session) Append(ctx context.Context, key, suffix string) error {
 	return err
 }
 
-// CAS gives a key a value if it has the one that is expected, "" for none. It says whether it did, and what it had.
+// CAS sets a key if its value equals the expected one; "" matches an absent key. It returns whether it swapped, and the
+// previous value.
 func (s *Session) CAS(ctx context.Context, key, expect, value string) (was string, swapped bool, err error) {
 	r, err := s.Do(ctx, kv.Request{Op: kv.CAS, Key: key, Expect: expect, Value: value})
 	return r.Value, r.Swapped, err
 }
 
-// Delete takes a key away.
+// Delete removes a key.
 func (s *Session) Delete(ctx context.Context, key string) error {
 	_, err := s.Do(ctx, kv.Request{Op: kv.Delete, Key: key})
 	return err
 }
 
-// Do makes one operation; Session and Seq of q are filled in. It goes on until there is an answer or ctx ends. The
-// error is an [*UnknownError] when the operation may have been made, and any other when it was not.
+// Do runs one operation, filling in Session and Seq of q. It retries until it gets a response or ctx is done. An
+// [*UnknownError] means that the operation may have taken effect; any other error means that it did not.
 func (s *Session) Do(ctx context.Context, q kv.Request) (kv.Result, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

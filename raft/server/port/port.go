@@ -1,14 +1,14 @@
-// Package port sets addresses of this machine aside for servers that start later, stop, and start again there.
+// Package port reserves local ports for servers that start later or restart.
 //
-// A port that is only looked up, by listening on port 0 and closing, is anybody's until the server listens: another process that
-// asks for any port gets it, and so does a connection that leaves from there.
+// Finding a port by listening on port 0 and closing it is racy: another listener or an outgoing connection can take it
+// first.
 package port
 
 import "fmt"
 
-// Reserve sets an address on loopback aside, "127.0.0.1:<port>", until release is called, which may be called again. Meanwhile the
-// system gives its port to nobody who asks for any, and to no outgoing connection; who names it can listen there, as net.Listen
-// does, one at a time. Elsewhere than on Linux the port is only one that was free, and that this process gives to nobody else.
+// Reserve reserves a loopback address, "127.0.0.1:<port>", until the idempotent release function is called. The kernel
+// does not assign the port automatically, but net.Listen can bind it explicitly. Outside Linux, the port is only known
+// to have been free, and is unique within this process.
 func Reserve() (address string, release func(), err error) {
 	address, release, err = reserve()
 	if err != nil {

@@ -1,32 +1,30 @@
-// Package seen makes abstract states visible to the coverage that Go's own fuzzer is guided by: a run that was worth it, for the states
-// that it was the first to reach, covers a case of a switch that none before had covered, so that its input is kept and mutated.
+// Package seen exposes abstract cluster states to the coverage guidance of Go's fuzzer. A run that reaches many new
+// states covers a new case of a generated switch, so the fuzzer keeps and mutates its input.
 //
-// # How
+// # Design
 //
-// Go's fuzzer keeps each input that covers a new branch, or one a new number of times, and gives all that it keeps the same share. A case for
-// each state would have it keep nearly every input, since nearly every run reaches states that none had. So a [Judge] tells runs that reached
-// more of them than others for what they cost, and the first of its new states decides which case of the switch, in switch.go, [Show] covers and
-// how often. The switch is generated: each case is empty and a block of its own. Two states may share a case. Outside of
-// `go test -fuzz` the compiler leaves nothing of it.
+// Go's fuzzer keeps every input that reaches a new branch or hit count, and mutates all of them equally. Nearly every
+// run reaches some new state, so one case per state would keep nearly every input. Instead, a [Judge] selects runs with
+// unusually many new states per event, and [Show] covers a case chosen by the first of them. States may share a case.
+// Outside `go test -fuzz`, the compiler removes the switch.
 //
-// The judge is in a process of its own, beside each worker of go test, and plays there (see scenarios/suite/player.go): the branches
-// of a world count as covered in the process where it is played, each a number of times that is all but random, and would have go test keep
-// every fourth input for no reason. It follows that go test is guided by states, and no more by code. The flag -raftsim.unguided has it
-// guided by code alone.
+// Simulations run in a subprocess of each fuzz worker. Otherwise their nearly random branch counts would make the
+// fuzzer keep a quarter of all inputs. The fuzzer is therefore guided by states, not by code coverage;
+// -raftsim.unguided reverses that.
 //
-// Go's fuzzer makes each input that it keeps shorter first, byte by byte and for up to a minute, in which time it tries no other. The
-// fuzz tests of package scenarios switch that off where -fuzzminimizetime is not given, and pass over inputs with bytes that nothing depends on.
+// Go's fuzzer minimizes each new input for up to a minute. The fuzz tests in package scenarios disable this unless
+// -fuzzminimizetime is given, and skip inputs with unused bytes.
 //
-// # What it is worth
+// # Effect
 //
-// BenchmarkGuidance measures it: abstract states that either way has reached in half a minute of CPU time, on one worker, for each CPU minute. With the
-// switch it was ahead in each of five pairs for either test, on a machine that was busy with other things:
+// BenchmarkGuidance measures abstract states per CPU minute, over 30 CPU seconds on one worker without minimization.
+// State guidance won all five pairs of runs for both tests, on a loaded machine:
 //
-//	               with the switch             without it (-raftsim.unguided)
+//	               guided                      -raftsim.unguided
 //	FuzzFaults     211,000 to 406,000          142,000 to 253,000
 //	FuzzTimeouts   63,000 to 107,000           38,000 to 57,000
 //
-// Neither made inputs shorter. Where go test does so, as it would by itself, FuzzFaults came to some 31,000 without the switch.
+// With Go's default minimization, unguided FuzzFaults reaches about 31,000.
 package seen
 
 //go:generate go run ./generate

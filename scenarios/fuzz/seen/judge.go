@@ -1,7 +1,7 @@
 package seen
 
-// Judge says which runs are worth going on from, by the abstract states that they were the first to reach: about one in twenty. The zero
-// value is ready.
+// Judge selects the runs worth mutating, about one in twenty, by the new abstract states that they reach. The zero
+// value is ready to use.
 type Judge struct {
 	memory Memory
 	// mark is what a run has to be above: how many new states there are for each event, in units of 1/unit.
@@ -19,7 +19,7 @@ const (
 	oneIn  = 20
 )
 
-// State takes a state that the run under way came to.
+// State records a state reached by the current run.
 func (j *Judge) State(state uint64) {
 	if j.memory.Add(state) {
 		if j.fresh == 0 {
@@ -29,8 +29,8 @@ func (j *Judge) State(state uint64) {
 	}
 }
 
-// End ends a run that had so many events, and says whether it is worth going on from. [Show] of the state then makes it so for go test. An
-// event costs about the same time everywhere, so that what counts is how many new states there were for each.
+// End ends a run and reports whether it is worth mutating, based on new states per event. Pass the returned state to
+// [Show] to make go test keep the input.
 func (j *Judge) End(events uint64) (state uint64, ok bool) {
 	got := j.fresh * unit / max(events, 1)
 	state, ok = j.first, got > j.mark

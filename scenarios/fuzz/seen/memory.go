@@ -1,7 +1,7 @@
 package seen
 
-// Memory is of the states of late, and does not grow beyond twice a [Set]'s bound: what was long ago is new again, so that a hunt of any
-// length goes on telling what is new. The zero value remembers nothing.
+// Memory remembers recent states in at most two [Set]s. Old states are forgotten, so novelty stays measurable in a
+// campaign of any length. The zero value is empty.
 type Memory struct {
 	// known, once it is full, becomes earlier, and those of earlier are forgotten.
 	known, earlier Set
@@ -17,7 +17,7 @@ func (m *Memory) Add(state uint64) bool {
 	return !m.earlier.Has(state) && m.known.Add(state)
 }
 
-// Len is how many states there have been, as long as that many can be told apart.
+// Len returns the number of distinct states, saturating at the capacity.
 func (m *Memory) Len() int {
 	if m.forgetful {
 		return m.earlier.Len()
@@ -25,5 +25,5 @@ func (m *Memory) Len() int {
 	return m.known.Len()
 }
 
-// Full says that there have been as many states as can be counted, or more.
+// Full reports whether the count has saturated.
 func (m *Memory) Full() bool { return m.forgetful || m.known.Full() }

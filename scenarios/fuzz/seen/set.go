@@ -6,10 +6,10 @@ type Set struct {
 	count int
 }
 
-// MostStates bounds the places of a set, three quarters of which are filled; a place has eight bytes.
+// MostStates is the maximum number of 8-byte slots in a set. At most three quarters are used.
 const MostStates = 1 << 22
 
-// Add adds a state, and returns whether it is new. In a set that is full none is.
+// Add adds a state and reports whether it is new. A full set always returns false.
 func (s *Set) Add(state uint64) bool {
 	v := max(state, 1) // 0 is an empty place
 	if s.table == nil {
@@ -39,7 +39,7 @@ func (s *Set) Add(state uint64) bool {
 	}
 }
 
-// Has says whether a state is in it.
+// Has reports whether the set contains a state.
 func (s *Set) Has(state uint64) bool {
 	if s.table == nil {
 		return false
@@ -55,8 +55,8 @@ func (s *Set) Has(state uint64) bool {
 	}
 }
 
-// Len is how many states there are.
+// Len returns the number of states.
 func (s *Set) Len() int { return s.count }
 
-// Full says that new states are not told from known ones any more.
+// Full reports whether the set has reached its capacity.
 func (s *Set) Full() bool { return len(s.table) >= MostStates && s.count*4 >= len(s.table)*3 }

@@ -3,8 +3,8 @@ package seen
 // levels are how many numbers of times a case can be covered that Go's fuzzer tells apart: powers of two up to what a byte holds.
 const levels = 8
 
-// Show covers the case of a state, as often as tells it from others that share the case. In a run of go test -fuzz it is called once for
-// each input at most.
+// Show covers a state's switch case, with a hit count that distinguishes it from other states in that case. Call it at
+// most once per fuzz input.
 func Show(state uint64) {
 	k := uint(state % Cases)
 	for range 1 << (state / Cases % levels) {

@@ -7,16 +7,16 @@ import (
 
 // Change is one small change of a source file.
 type Change struct {
-	// Number is what a process is told to play with it. It counts from 1.
+	// Number selects the change at run time, starting at 1.
 	Number int
 	// File is relative to the checkout, with slashes, and Line where the change is in it.
 	File string
 	Line int
-	// Func is the function that it is in.
+	// Func is the enclosing function.
 	Func string
-	// Was is what stands there, and Is what takes its place, "" for nothing.
+	// Was is the original code, and Is its replacement, or "" for a deletion.
 	Was, Is string
-	// Nth counts the changes of one function that read the same, from 1.
+	// Nth distinguishes identical changes within a function, starting at 1.
 	Nth int
 
 	// from and to are where Was is in the file; inert is what takes its place in a file of its own: it does the same as Is, and every name
@@ -25,7 +25,7 @@ type Change struct {
 	inert    string
 }
 
-// Name identifies the change for as long as its function is not altered there, whatever else moves in the file.
+// Name returns an identifier that is stable under unrelated edits to the file.
 func (c *Change) Name() string {
 	name := fmt.Sprintf("%s %s: %s", c.File, c.Func, c.Text())
 	if c.Nth > 1 {
@@ -34,7 +34,7 @@ func (c *Change) Name() string {
 	return name
 }
 
-// Text says what is changed: "a < b → a <= b".
+// Text describes the change, such as "a < b → a <= b".
 func (c *Change) Text() string {
 	is := oneLine(c.Is)
 	if is == "" {

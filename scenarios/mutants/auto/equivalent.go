@@ -9,7 +9,7 @@ import (
 //go:embed equivalent.txt
 var equivalent string
 
-// Equivalents returns the changes that alter nothing that anybody could see, by their names, each with the reason.
+// Equivalents maps the names of changes with no observable effect to the reasons.
 func Equivalents() map[string]string {
 	all, err := readEquivalents(equivalent)
 	if err != nil {

@@ -12,19 +12,19 @@ import (
 	"raftsim/scenarios/mutants"
 )
 
-// Woven are the changes of some packages, and their sources with all changes in, each behind its number.
+// Woven holds the changes of some packages, and sources that contain all of them behind run-time switches.
 type Woven struct {
 	Changes []Change
 	// Files are the sources by their path relative to the checkout, with slashes.
 	Files map[string][]byte
 }
 
-// Packages are those that are broken unless others are named: the core, and what makes it a node.
+// Packages lists the packages mutated by default: the core and the rest of a node.
 func Packages() []string {
 	return []string{"raft", "raft/wal", "raft/kv", "raft/snapshot", "raft/replica"}
 }
 
-// Find finds the changes of packages, which are named by their folders.
+// Find returns the changes for the packages in the given directories.
 func Find(k *mutants.Compiler, packages []string) (*Woven, error) {
 	w := &Woven{Files: map[string][]byte{}}
 	for _, dir := range packages {

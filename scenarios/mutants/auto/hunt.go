@@ -13,28 +13,30 @@ import (
 // Verdicts on a change.
 const (
 	Killed = "killed"
-	// Tested says that no world shows it, and that the package's own tests do: it is about what no node sends, or no disk returns.
+	// Tested means that only the package's unit tests caught the change, usually in a guard against input that no
+	// simulation produces.
 	Tested = "tested"
-	// Survived says that all worlds and tests passed, Unreached that the tests did and that no world of them came to where the change makes a difference.
+	// Survived means that all scenarios and tests passed. Unreached means that the tests passed and no scenario reached
+	// the change.
 	Survived, Unreached = "survived", "unreached"
-	// Equivalent says that nobody could see the change; see [Equivalents].
+	// Equivalent means that the change has no observable effect; see [Equivalents].
 	Equivalent = "equivalent"
 )
 
-// Result is what became of a change, as it is written to a file of results.
+// Result is the outcome for one change, as stored in a results file.
 type Result struct {
 	// Change is its name, see [Change.Name].
 	Change  string `json:"change"`
 	File    string `json:"file"`
 	Line    int    `json:"line"`
 	Verdict string `json:"verdict"`
-	// Property is the one that was violated; "" when the process did not come to an end.
+	// Property is the violated property, or "" if the process hung.
 	Property string `json:"property,omitempty"`
-	// Runs is how many it took.
+	// Runs is the number of runs used.
 	Runs uint64 `json:"runs,omitempty"`
 }
 
-// Hunt hunts changes one by one.
+// Hunt tests changes one at a time.
 type Hunt struct {
 	h       *mutants.Hunter
 	raftsim string
@@ -45,7 +47,7 @@ type Hunt struct {
 // name is what a raftsim with changes in it calls its fault.
 const name = "auto"
 
-// Begin builds a raftsim with all changes and has it play the worlds of the hunter without any, to see which they reach.
+// Begin builds a binary with all changes and runs the scenarios unmutated, to record which changes they reach.
 func Begin(ctx context.Context, h *mutants.Hunter, w *Woven) (*Hunt, error) {
 	raftsim, err := h.Checkout.BuildFiles(ctx, name, w.Files)
 	if err != nil {
@@ -71,10 +73,10 @@ func Begin(ctx context.Context, h *mutants.Hunter, w *Woven) (*Hunt, error) {
 	return &Hunt{h, raftsim, all, tests{c: h.Checkout, files: w.Files}}, err
 }
 
-// Close removes what was built for this hunt alone.
+// Close removes the temporary builds.
 func (t *Hunt) Close() error { return t.tests.close() }
 
-// Hunt hunts a change with worlds, and then with the tests of its package.
+// Hunt tests a change with the scenarios, then with its package's unit tests.
 func (t *Hunt) Hunt(ctx context.Context, c *Change) (Result, error) {
 	r, err := t.worlds(ctx, c)
 	if err != nil || r.Verdict == Killed {

@@ -12,7 +12,7 @@ import (
 
 var others = regexp.MustCompile(`[^a-z0-9]+`)
 
-// Mutant returns the change as the file of a mutant, by which every command can play with it, and the file's name.
+// Mutant returns the change as a mutant file for use with --mutant, and the file's name.
 func (c *Change) Mutant(root string) (name string, text []byte, err error) {
 	whole, err := os.ReadFile(filepath.Join(root, filepath.FromSlash(c.File)))
 	if err != nil {

@@ -13,7 +13,7 @@ import (
 	"slices"
 )
 
-// Results is a file of results, one JSON object a line, that a hunt goes on with. Files of several shards, one after the other, are such a file as well.
+// Results is a resumable results file in JSON Lines format. The files of several shards can be concatenated.
 type Results struct {
 	file *os.File
 	// Known are the results by the change's name.
@@ -36,7 +36,7 @@ func (w *Woven) header() header {
 	return header{format, hex.EncodeToString(sum.Sum(nil)[:8])}
 }
 
-// Resume opens a file of results, or begins it, to go on after what is in it. A line that a kill left unfinished is cut off.
+// Resume opens or creates a results file for appending. It truncates an incomplete last line.
 func Resume(path string, w *Woven) (*Results, error) {
 	r := &Results{Known: map[string]Result{}}
 	want := w.header()

@@ -7,8 +7,8 @@ import (
 	"slices"
 )
 
-// Sample returns the numbers of n changes of each package, or of all that it has. They are as good as drawn, and stay the same: a larger sample
-// holds the smaller ones, and a change of the sources alters it only where they changed.
+// Sample returns the numbers of up to n pseudo-randomly chosen changes per package. The choice is stable: larger
+// samples contain smaller ones, and source edits affect it only locally.
 func (w *Woven) Sample(n int) map[int]bool {
 	type ticket struct {
 		draw   uint64

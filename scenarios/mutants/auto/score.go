@@ -5,16 +5,17 @@ import (
 	"slices"
 )
 
-// Score is what became of the changes of a file.
+// Score summarizes the results for one file.
 type Score struct {
 	File                                            string
 	Killed, Tested, Survived, Unreached, Equivalent int
 }
 
-// Counted is how many changes there are that somebody could see.
+// Counted returns the number of non-equivalent changes.
 func (s *Score) Counted() int { return s.Killed + s.Tested + s.Survived + s.Unreached }
 
-// Permille is how many of those were found, by worlds or tests, in thousandths, rounded down; 1000 where there are none.
+// Permille returns the share of counted changes that scenarios or tests caught, in thousandths, rounded down. It is
+// 1000 if there are none.
 func (s *Score) Permille() int {
 	if s.Counted() == 0 {
 		return 1000
@@ -37,7 +38,7 @@ func (s *Score) add(r *Result) {
 	}
 }
 
-// Sum returns the score of each file, by name, and that of all.
+// Sum returns the score of each file, sorted by name, and the total.
 func Sum(results []Result) (files []Score, all Score) {
 	for k := range results {
 		r := &results[k]

@@ -64,7 +64,7 @@ func (f *finder) render(from, to, k int) string {
 	return text.String()
 }
 
-// Variables tell a process that has changes in it which one it plays with, or to which file it adds those that it reaches.
+// Environment variables that select the active change, or name the file that records reached changes.
 const (
 	ChangeVariable  = "RAFTSIM_CHANGE"
 	ReachedVariable = "RAFTSIM_REACHED"
