@@ -19,6 +19,9 @@ type promises struct {
 	// older is the highest index acknowledged in an earlier term than acked's. Both indexes go down when a
 	// later leader has entries overwritten.
 	older raft.Index
+	// replied is the highest acknowledgement that left the node. Unlike acked, it includes those that waited for the disk
+	// until the node was in a later term: the node is not held to them, but their leader may rely on them.
+	replied verified
 }
 
 // acknowledgement is the highest index acknowledged in the highest term of an acknowledgement.

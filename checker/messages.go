@@ -19,6 +19,8 @@ type heard struct {
 	verified verified
 	// toldCommit is the highest commit index that a term's leader has told it.
 	toldCommit verified
+	// received is the last entry that a term's leader has sent it, whether or not the entry fitted its log.
+	received   verified
 	confirming confirming
 	// claimed is the term it has sent entries or snapshots for, or handed over, without having been seen to lead it, 0 for none, and
 	// claimedCommit the highest commit index it has told of beyond what was seen.
@@ -63,6 +65,16 @@ type verified struct {
 	term  raft.Term
 	index raft.Index
 }
+
+// raise moves v forward to a later term, or to a higher index in the same term.
+func (v *verified) raise(term raft.Term, i raft.Index) {
+	if term > v.term || term == v.term && i > v.index {
+		*v = verified{term, i}
+	}
+}
+
+// covers reports whether v has reached an index in the given term.
+func (v verified) covers(term raft.Term, i raft.Index) bool { return v.term == term && v.index >= i }
 
 // standing is the log that a candidate stands with, and whether it does so at the word of a leader that hands over.
 type standing struct {
@@ -196,8 +208,9 @@ func (c *Checker) ReceivedNews(at Moment, m *raft.Message) {
 	case raft.MsgAppendEntries:
 		p := &m.Append
 		a.index, a.logTerm, a.commit, a.entries = p.PrevIndex, p.PrevTerm, p.Commit, p.Entries
-		if t := &n.toldCommit; m.Term > t.term || m.Term == t.term && p.Commit > t.index {
-			*t = verified{m.Term, p.Commit}
+		n.toldCommit.raise(m.Term, p.Commit)
+		if len(p.Entries) > 0 {
+			n.received.raise(m.Term, p.PrevIndex+raft.Index(len(p.Entries)))
 		}
 		n.askToConfirm(at, m)
 		n.verify(a)
@@ -290,6 +303,9 @@ func (n *node) takeMatch(m *raft.Message, i raft.Index) {
 // and does not retain the message.
 func (c *Checker) Sent(at Moment, m *raft.Message) *Violation {
 	n := c.node(m.From)
+	if n != nil && m.Kind == raft.MsgAppendReply && m.AppendReply.Success {
+		n.replied.raise(m.Term, m.AppendReply.Match)
+	}
 	if c.first != nil || n == nil || !c.told {
 		return c.first
 	}

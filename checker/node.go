@@ -47,15 +47,16 @@ type former struct {
 	acked       acknowledgement
 	log         chain
 	durable     raft.Index
+	replied     verified
 }
 
 // toldBy says whether a node told the leader of a term that it has what is in a log up to an index. Of what it told before it went on to a
 // later term, only that it still had it is known; so it is where messages do not say what they promise.
 func (c *Checker) toldBy(f *former, term raft.Term, log *chain, i raft.Index) bool {
-	if f.acked.term > term || !c.promised {
+	if max(f.acked.term, f.replied.term) > term || !c.promised {
 		return f.durable >= i && holds(&f.log, log, i)
 	}
-	return f.acked.term == term && f.acked.index >= i
+	return f.acked.term == term && f.acked.index >= i || f.replied.covers(term, i)
 }
 
 func newNode(c *Checker, id raft.NodeID) node {
@@ -132,7 +133,7 @@ func (c *Checker) Wiped(at Moment, id raft.NodeID) {
 		return
 	}
 	if n.boots > 0 && !n.wiped {
-		n.earlier = append(n.earlier, former{n.incarnation, n.acked, n.log, n.seen.durable})
+		n.earlier = append(n.earlier, former{n.incarnation, n.acked, n.log, n.seen.durable, n.replied})
 		n.log = newChain()
 	}
 	n.wiped = true

@@ -185,8 +185,10 @@ func (c *Checker) changesLog(s *step, a *arrival) *Violation {
 func (c *Checker) wroteOn(s *step) bool {
 	n, o := s.n, s.o
 	leader := c.known(c.leaders[o.Term])
-	wiped := leader != nil && len(leader.earlier) > 0
-	if !wiped && (leader == nil || !holds(&leader.log, &n.log, o.LastIndex)) {
+	// A former leader may have lost or compacted the entries that it sent, so its log proves nothing.
+	deposed := leader != nil && (!leader.seen.leads() || leader.seen.term != o.Term)
+	excused := leader != nil && len(leader.earlier) > 0 || deposed && n.received.covers(o.Term, o.LastIndex)
+	if !excused && (leader == nil || !holds(&leader.log, &n.log, o.LastIndex)) {
 		return n.log.term(o.LastIndex) < o.Term
 	}
 	n.verified = verified{o.Term, o.LastIndex}
@@ -260,6 +262,9 @@ func (c *Checker) advancesCommit(s *step, a *arrival) *Violation {
 	end := max(sent, o.Base, n.verifiedIn(o.Term))
 	if n.acked.term == o.Term {
 		end = max(end, n.acked.index) // over a restart, too
+	}
+	if n.replied.term == o.Term {
+		end = max(end, n.replied.index)
 	}
 	switch {
 	case s.renewed && o.Commit <= n.toldCommit.index && (n.toldCommit.term < o.Term || n.toldCommit.term == o.Term && o.Commit <= end):

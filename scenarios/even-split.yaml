@@ -7,6 +7,7 @@ name: even-split
 about: Six nodes split three and three; there is no leader until the partition heals.
 duration: 20s
 seeds: 1..200
+needs: check_quorum
 
 cluster:
   nodes: 6

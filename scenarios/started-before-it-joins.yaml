@@ -6,6 +6,7 @@ name: started-before-it-joins
 about: A node runs long before it joins, causes no election, and then catches up.
 duration: 20s
 seeds: 1..200
+needs: group_commit
 
 cluster:
   nodes: 3

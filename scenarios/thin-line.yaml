@@ -7,6 +7,7 @@ name: thin-line
 about: On 64 KiB/s links, flow control keeps heartbeats from queueing behind entries.
 duration: 20s
 seeds: 1..200
+needs: flow_control
 
 cluster:
   nodes: 3

@@ -11,6 +11,7 @@ about: With PreVote and CheckQuorum, a reconnecting follower causes no election.
 
 duration: 12s
 seeds: 1..200
+needs: [pre_vote, check_quorum]
 
 cluster:
   nodes: 5

@@ -9,6 +9,7 @@ name: slow-disk-acknowledges
 about: Followers with slow disks keep acknowledging under load.
 duration: 1200ms
 seeds: 1..200
+needs: group_commit
 cluster:
   nodes: 3
 network:

@@ -10,6 +10,7 @@ name: leader-hears-nobody
 about: A leader that can send but not receive steps down.
 duration: 12s
 seeds: 1..200
+needs: check_quorum
 
 cluster:
   nodes: 5

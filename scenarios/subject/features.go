@@ -26,13 +26,17 @@ const (
 	NamedRPCs = "named_rpcs"
 	// SlowApply is the action apply. It requires a state machine that raftsim runs, as it does for a [Stepped] core.
 	SlowApply = "slow_apply"
+	// GroupCommit means that entries which arrive during a disk write share the next write.
+	GroupCommit = "group_commit"
+	// FlowControl means that a leader does not resend entries that are still in flight.
+	FlowControl = "flow_control"
 )
 
 // Features returns the names of all optional features.
 func Features() []string {
 	return []string{
 		PreVote, CheckQuorum, LeaseReads, Membership, Learners, Transfer, Snapshots, Campaign, SetTimeouts, NamedRPCs,
-		SlowApply,
+		SlowApply, GroupCommit, FlowControl,
 	}
 }
 

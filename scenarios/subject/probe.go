@@ -13,7 +13,7 @@ import (
 var errProbed = errors.New("the core was only created to inspect its methods")
 
 // unimplemented creates one core in a scratch simulation and returns the features that it has no methods for. If New
-// fails or panics, it returns nil and leaves the report to the first real run.
+// fails or panics, the first real run reports that.
 func (s Stepped[M]) unimplemented() []string {
 	options := replica.Options{
 		Cluster: 1,
@@ -37,6 +37,9 @@ func (s Stepped[M]) unimplemented() []string {
 		return nil, errProbed
 	})
 	world.RunUntil(0)
+	if s.Blocking {
+		missing = append(missing, GroupCommit)
+	}
 	return missing
 }
 

@@ -1,4 +1,4 @@
-// Package small is a Raft for learning and for tests: elections and replication, as in Figure 2 of the Raft paper, and nothing else.
+// Package small is a minimal Raft for learning and for tests. It implements Figure 2 of the Raft paper and nothing else.
 package small
 
 import (
@@ -9,7 +9,7 @@ import (
 	"raftsim/scenarios/subject"
 )
 
-// Message is an RPC of the Raft paper, and who it is from and for.
+// Message is an RPC of the Raft paper, with its sender and receiver.
 type Message struct {
 	subject.RPC
 	From, To uint64
@@ -27,17 +27,24 @@ type Raft struct {
 	leader      uint64
 	ticks       int // since the last heartbeat, or since the leader was heard
 	votes       []uint64
-	next, match map[uint64]raft.Index // a leader's
+	next, match map[uint64]raft.Index // leader only
 
-	// What Ready has not told yet.
+	// Work for the next Ready.
 	news             bool
 	written, applied raft.Index
 	messages         []*Message
 }
 
-// New starts a node from what its disk holds.
+// New creates a node from the state on its disk.
 func New(h *subject.Host) (subject.Core[*Message], error) {
-	r := &Raft{host: h, term: h.Found.Term, vote: h.Found.Vote, log: h.Found.Entries, commit: h.Found.Commit, news: true}
+	r := &Raft{
+		host:   h,
+		term:   h.Found.Term,
+		vote:   h.Found.Vote,
+		log:    h.Found.Entries,
+		commit: h.Found.Commit,
+		news:   true,
+	}
 	r.written = r.last()
 	return r, nil
 }
@@ -47,22 +54,32 @@ func (r *Raft) Tick() {
 	r.ticks++
 	if r.role == raft.Leader && r.ticks >= r.host.HeartbeatTicks {
 		r.replicate()
-	} else if r.role != raft.Leader && r.ticks >= r.host.ElectionTimeout() {
-		_ = r.Campaign()
+	} else if r.role != raft.Leader && r.ticks >= r.host.ElectionTimeout() && r.isVoter() {
+		r.campaign()
 	}
 }
 
 // Campaign starts an election.
 func (r *Raft) Campaign() error {
-	if !slices.Contains(r.host.Voters, r.host.ID) {
-		return errors.New("this node is no voter")
+	if !r.isVoter() {
+		return errors.New("this node is not a voter")
 	}
+	r.campaign()
+	return nil
+}
+
+func (r *Raft) isVoter() bool { return slices.Contains(r.host.Voters, r.host.ID) }
+
+func (r *Raft) campaign() {
 	r.become(raft.Candidate, r.term+1, 0)
-	r.vote, r.votes = r.host.ID, []uint64{r.host.ID}
+	r.ticks = 0
+	r.vote = r.host.ID
+	r.votes = nil
+	// The node's own vote counts once it is durable, which is when a message to itself arrives.
+	r.send(r.host.ID, subject.RPC{Kind: raft.MsgVoteReply})
 	r.toOthers(func(uint64) subject.RPC {
 		return subject.RPC{Kind: raft.MsgRequestVote, Index: r.last(), LogTerm: r.termAt(r.last())}
 	})
-	return nil
 }
 
 // Propose appends a command to a leader's log.
@@ -75,7 +92,7 @@ func (r *Raft) Propose(command []byte) error {
 	return nil
 }
 
-// Step takes a message.
+// Step handles a message.
 func (r *Raft) Step(m *Message) error {
 	if m.Term > r.term {
 		r.become(raft.Follower, m.Term, 0)
@@ -85,7 +102,8 @@ func (r *Raft) Step(m *Message) error {
 	case raft.MsgRequestVote:
 		grant := current && (r.vote == 0 || r.vote == m.From) && r.mayLead(m)
 		if grant {
-			r.vote, r.ticks = m.From, 0
+			r.vote = m.From
+			r.ticks = 0
 		}
 		r.send(m.From, subject.RPC{Kind: raft.MsgVoteReply, Refused: !grant})
 	case raft.MsgVoteReply:
@@ -101,11 +119,12 @@ func (r *Raft) Step(m *Message) error {
 			return nil
 		}
 		r.become(raft.Follower, m.Term, m.From)
+		r.ticks = 0
 		r.follow(m)
 	case raft.MsgAppendReply:
 		if current && r.role == raft.Leader {
 			if m.Refused {
-				r.next[m.From] = max(1, min(r.next[m.From]-1, m.Index+1)) // a late one may say less than is known
+				r.next[m.From] = max(1, min(r.next[m.From]-1, m.Index+1)) // replies may arrive out of order
 			} else {
 				r.match[m.From] = max(r.match[m.From], m.Index)
 				r.next[m.From] = max(r.next[m.From], m.Index+1)
@@ -116,13 +135,13 @@ func (r *Raft) Step(m *Message) error {
 	return nil
 }
 
-// mayLead says whether a candidate's log is at least as good as this node's (Raft paper §5.4.1).
+// mayLead reports whether a candidate's log is at least as up to date as this node's (Raft paper §5.4.1).
 func (r *Raft) mayLead(m *Message) bool {
 	last := r.termAt(r.last())
 	return m.LogTerm > last || m.LogTerm == last && m.Index >= r.last()
 }
 
-// follow takes in a leader's entries.
+// follow appends a leader's entries.
 func (r *Raft) follow(m *Message) {
 	if m.Index > r.last() || r.termAt(m.Index) != m.LogTerm {
 		r.send(m.From, subject.RPC{Kind: raft.MsgAppendReply, Refused: true, Index: min(m.Index-1, r.last())})
@@ -142,7 +161,7 @@ func (r *Raft) follow(m *Message) {
 	r.send(m.From, subject.RPC{Kind: raft.MsgAppendReply, Index: end})
 }
 
-// lead begins a term of office, with an entry that says so.
+// lead makes the node leader and appends a no-op entry.
 func (r *Raft) lead() {
 	r.become(raft.Leader, r.term, r.host.ID)
 	r.next, r.match = map[uint64]raft.Index{}, map[uint64]raft.Index{}
@@ -153,16 +172,23 @@ func (r *Raft) lead() {
 	r.replicate()
 }
 
-// replicate sends everybody what they lack.
+// replicate sends every follower the entries that it is missing.
 func (r *Raft) replicate() {
 	r.ticks = 0
+	r.news = true
 	r.toOthers(func(id uint64) subject.RPC {
 		before := r.next[id] - 1
-		return subject.RPC{Kind: raft.MsgAppendEntries, Index: before, LogTerm: r.termAt(before), Entries: r.log[before:len(r.log):len(r.log)], Commit: r.commit}
+		return subject.RPC{
+			Kind:    raft.MsgAppendEntries,
+			Index:   before,
+			LogTerm: r.termAt(before),
+			Entries: r.log[before:],
+			Commit:  r.commit,
+		}
 	})
 }
 
-// Persisted tells up to where the log is on the disk, which a leader counts like a follower's answer.
+// Persisted lets a leader count its own durable entries like a follower's acknowledgement.
 func (r *Raft) Persisted(durable raft.Index) {
 	if r.role == raft.Leader {
 		r.match[r.host.ID] = durable
@@ -170,7 +196,7 @@ func (r *Raft) Persisted(durable raft.Index) {
 	}
 }
 
-// count commits what a majority has, if it is of this term (Raft paper §5.4.2).
+// count commits the last entry stored on a majority, if it is from the current term (Raft paper §5.4.2).
 func (r *Raft) count() {
 	var all []raft.Index
 	for _, id := range r.host.Voters {
@@ -178,25 +204,41 @@ func (r *Raft) count() {
 	}
 	slices.Sort(all)
 	if i := all[(len(all)-1)/2]; i > r.commit && r.termAt(i) == r.term {
-		r.commit, r.news = i, true
+		r.commit = i
+		r.news = true
 	}
 }
 
-// Ready tells what is to be done.
+// Ready reports the pending work.
 func (r *Raft) Ready(out *subject.Ready[*Message]) bool {
 	if !r.news {
 		return false
 	}
-	out.Role, out.Leader, out.Term, out.Vote, out.Commit = r.role, r.leader, r.term, r.vote, r.commit
-	out.Entries, out.Committed = r.log[r.written:], r.log[r.applied:r.commit]
+	out.Role = r.role
+	out.Leader = r.leader
+	out.Term = r.term
+	out.Vote = r.vote
+	out.Commit = r.commit
+	out.Entries = r.log[r.written:]
+	out.Committed = r.log[r.applied:r.commit]
 	for _, m := range r.messages {
-		out.Send(m.To, m) // once all of the above is on the disk
+		out.Send(m.To, m) // leaves once the state above is durable
 	}
-	r.news, r.written, r.applied, r.messages = false, r.last(), r.commit, nil
+	r.news = false
+	r.written = r.last()
+	r.applied = r.commit
+	r.messages = nil
 	return true
 }
 
-// Explain says what a message means.
+// Clone implements [subject.Cloner]. The data of an entry is immutable and can be shared.
+func (r *Raft) Clone(m *Message) *Message {
+	copied := *m
+	copied.Entries = slices.Clone(m.Entries)
+	return &copied
+}
+
+// Explain implements [subject.Explainer].
 func (r *Raft) Explain(m *Message, as *subject.RPC) { *as = m.RPC }
 
 func (r *Raft) last() raft.Index { return raft.Index(len(r.log)) }
@@ -210,14 +252,18 @@ func (r *Raft) termAt(i raft.Index) raft.Term {
 
 func (r *Raft) become(role raft.Role, term raft.Term, leader uint64) {
 	if term > r.term {
-		r.term, r.vote = term, 0
+		r.term = term
+		r.vote = 0
 	}
-	r.role, r.leader, r.ticks, r.news = role, leader, 0, true
+	r.role = role
+	r.leader = leader
+	r.news = true
 }
 
 func (r *Raft) send(to uint64, m subject.RPC) {
 	m.Term = r.term
-	r.messages, r.news = append(r.messages, &Message{m, r.host.ID, to}), true
+	r.messages = append(r.messages, &Message{RPC: m, From: r.host.ID, To: to})
+	r.news = true
 }
 
 func (r *Raft) toOthers(m func(id uint64) subject.RPC) {

@@ -8,5 +8,9 @@ import (
 )
 
 func main() {
-	command.Main(subject.Stepped[*small.Message]{Name: "small", New: small.New, Lacks: []string{subject.PreVote, subject.CheckQuorum}}.Subject())
+	command.Main(subject.Stepped[*small.Message]{
+		Name:  "small",
+		New:   small.New,
+		Lacks: []string{subject.PreVote, subject.CheckQuorum, subject.FlowControl},
+	}.Subject())
 }
