@@ -22,7 +22,7 @@ func (m Metric) String() string {
 	return metricNames[m-Commits]
 }
 
-// String is the operator as files write it.
+// String returns the operator in scenario syntax.
 func (op CompareOp) String() string {
 	if op < Less || op > Greater {
 		return "op(" + strconv.Itoa(int(op)) + ")"
@@ -30,10 +30,10 @@ func (op CompareOp) String() string {
 	return compareOps[op-Less]
 }
 
-// String writes the comparison for people: "commits >= 1".
+// String formats the comparison, such as "commits >= 1".
 func (c Comparison) String() string { return fmt.Sprintf("%v %v %d", c.Metric, c.Op, c.Value) }
 
-// String writes the comparisons for people: "commits >= 1 and terms < 10".
+// String formats the comparisons, such as "commits >= 1 and terms < 10".
 func (c Comparisons) String() string {
 	parts := make([]string, len(c))
 	for i, one := range c {
@@ -42,7 +42,7 @@ func (c Comparisons) String() string {
 	return strings.Join(parts, " and ")
 }
 
-// Holds says whether the comparison holds for what was counted.
+// Holds reports whether a count satisfies the comparison.
 func (c Comparison) Holds(count uint64) bool {
 	switch c.Op {
 	case Less:

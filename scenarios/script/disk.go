@@ -6,11 +6,11 @@ import (
 	"strings"
 )
 
-// Fate is what a crash does to what was not synced.
+// Fate selects how a crash treats unsynced data.
 type Fate uint8
 
 const (
-	// FateDrawn leaves it to the draws, or as another entry says.
+	// FateDrawn leaves the outcome to the seed, or to another timeline entry.
 	FateDrawn Fate = iota
 	FateKept
 	FateLost
@@ -20,7 +20,7 @@ const (
 // fateWords are in the order of the constants, from FateKept on.
 var fateWords = []string{"kept", "lost", "torn"}
 
-// String returns the word for it.
+// String returns the value in scenario syntax.
 func (f Fate) String() string {
 	if f == FateDrawn || int(f) > len(fateWords) {
 		return "drawn"

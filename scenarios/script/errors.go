@@ -8,20 +8,19 @@ import (
 	"unicode/utf8"
 )
 
-// Error is one thing wrong with a scenario file.
+// Error is one error in a scenario file.
 type Error struct {
 	// File is the name that was handed to [Read].
 	File string
-	// Line and Column say where, from 1; Column counts characters. Line is 0 for what concerns
-	// no place in particular.
+	// Line and Column are one-based, and Column counts characters. Line is 0 if the error has no position.
 	Line, Column int
-	// What says what is wrong and what to do about it, in one line.
+	// What describes the problem and its fix in one line.
 	What string
-	// Text is the source line as it stands in the file, without its line break.
+	// Text is the source line, without its line break.
 	Text string
 }
 
-// Errors is everything found wrong with a scenario file, by position. It is never empty.
+// Errors lists all errors in a scenario file, sorted by position. It is never empty.
 type Errors []*Error
 
 // Error prints "file:line:column: what", then the source line and a mark under the column.

@@ -9,8 +9,8 @@ import (
 	"time"
 )
 
-// Format writes a scenario as a file that [Read] reads back to the same scenario, but for the positions, and with repeats
-// written out. Keys that have their default are left out.
+// Format serializes a scenario so that [Read] returns it unchanged, except for positions. Repeats are expanded and
+// defaults omitted.
 func Format(s *Scenario) []byte {
 	w := &writer{}
 	w.key(0, "name", word(s.Name))
@@ -222,7 +222,7 @@ func formatRate(every time.Duration) string {
 	return fmt.Sprintf("%d.%03d/s", thousandths/1000, thousandths%1000)
 }
 
-// String writes the range as files do; one time when both ends are the same.
+// String returns the range in scenario syntax, or a single duration if both ends are equal.
 func (r DurationRange) String() string {
 	if r.Min == r.Max {
 		return r.Min.String()
@@ -257,7 +257,7 @@ func trigger(t *Trigger) (key, value string) {
 	return "at", DurationRange{t.From, t.From + t.Spread}.String()
 }
 
-// GoesWithOn says whether `on` says whom an action is for.
+// GoesWithOn reports whether an action takes its target nodes from `on`.
 func GoesWithOn(a Action) bool {
 	switch a := a.(type) {
 	case SetNetwork:
@@ -425,7 +425,7 @@ func (w *writer) expectation(want Want) {
 	}
 }
 
-// String writes the deadline as files do.
+// String returns the deadline in scenario syntax.
 func (d Deadline) String() string {
 	if d.End {
 		return "end"

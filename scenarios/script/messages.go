@@ -7,8 +7,8 @@ import (
 	"raftsim/raft"
 )
 
-// MessageNames returns the names of the RPCs between nodes, as `messages` has them. Those of a Raft under test go by the same names where its messages say
-// what they mean.
+// MessageNames returns the RPC names that `messages` accepts. They also apply to subjects that map their messages to
+// Raft RPCs.
 func MessageNames() []string {
 	var names []string
 	for k := raft.MsgRequestVote; k <= raft.MsgInstallReply; k++ {

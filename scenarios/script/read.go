@@ -29,9 +29,9 @@ var fileKeys = []string{
 	"expect",
 }
 
-// Read reads a scenario file. name is what errors call it. The error is of type [Errors] and
-// holds everything that is wrong, unless the YAML itself cannot be read: then that alone.
-// Read keeps nothing of src. It never panics, whatever src is, and takes time linear in it.
+// Read parses and validates a scenario file. name appears in error messages. The error is an [Errors] with every
+// problem found, or only the syntax error if the YAML is invalid. Read does not retain src, never panics, and runs in
+// linear time.
 func Read(name string, src []byte) (*Scenario, error) { return ReadWith(name, src, nil) }
 
 // ReadWith is like [Read], but applies settings to the file before it is validated.
@@ -59,7 +59,7 @@ func ReadWith(name string, src []byte, settings []Setting) (*Scenario, error) {
 	return s, nil
 }
 
-// UTF8 returns a file that begins with UTF-16's byte-order mark as UTF-8, and any other as it is.
+// UTF8 converts text with a UTF-16 byte-order mark to UTF-8, and returns other text unchanged.
 func UTF8(src []byte) []byte {
 	var order binary.ByteOrder = binary.LittleEndian
 	switch {
@@ -238,7 +238,7 @@ func (r *reader) subject(n *node) (string, bool) {
 // mutantExtension is how the names of mutants' files end.
 const mutantExtension = ".mutant"
 
-// MutantName is the name of the mutant that a file's `mutant` means, given by its name or by the path of its file.
+// MutantName returns the name for a `mutant` value, which may be a name or a file path.
 func MutantName(s string) string {
 	if rest, is := strings.CutSuffix(s, mutantExtension); is {
 		return rest[strings.LastIndexByte(rest, '/')+1:]
@@ -448,7 +448,7 @@ func (r *reader) mix(n *node) {
 	r.to.Clients.Mix = m
 }
 
-// String writes the probability as files do: "5%".
+// String returns the probability as a percentage, such as "5%".
 func (p PPM) String() string {
 	s := fmt.Sprintf("%d.%04d", p/10_000, p%10_000)
 	return strings.TrimSuffix(strings.TrimRight(s, "0"), ".") + "%"

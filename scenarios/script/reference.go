@@ -8,7 +8,7 @@ import (
 //go:embed doc.go
 var docSource string
 
-// Reference is the reference of the language: this package's comment, as plain text.
+// Reference returns the language reference, which is this package's documentation as plain text.
 func Reference() string {
 	var text strings.Builder
 	for line := range strings.Lines(docSource) {

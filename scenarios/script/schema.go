@@ -14,10 +14,8 @@ import (
 
 //go:generate go test -run "TestSchemaFile|TestReferenceIsCurrent" -update .
 
-// Schema returns the JSON Schema (draft 2020-12) of scenario files, indented, the same bytes each
-// time. It accepts every file that [Read] accepts and refuses what a schema can refuse: it
-// compares no two values, so windows that end before they start, unknown nodes and shares that do not
-// add up pass it.
+// Schema returns the JSON Schema (draft 2020-12) for scenario files. It accepts every file that [Read] accepts. It
+// cannot compare values, so it also accepts reversed windows, unknown nodes and shares that do not add up.
 func Schema() []byte {
 	compact, err := json.Marshal(fileSchema())
 	if err != nil {

@@ -6,24 +6,24 @@ import (
 	"raftsim/raft"
 )
 
-// Scenario is a scenario file that was read and found sound: every default is filled in,
-// every window lies within the duration, every node exists.
+// Scenario is a validated scenario: defaults are filled in, every window lies within the duration, and every node
+// exists.
 type Scenario struct {
 	Name     string
 	About    string
 	Duration time.Duration
-	// Seeds is what a sweep of this file covers; never empty.
+	// Seeds holds the default seeds. It is never empty.
 	Seeds Seeds
-	// Mutant is the core with a deliberate fault that the file is for, a name or the path of its file; "" is the shipped core.
+	// Mutant is the name or path of the mutant that the file requires, or "".
 	Mutant string
-	// Subject is the Raft that the file is for, and its version: "etcd v3.7.0"; "" is any.
+	// Subject is the Raft that the file requires, such as "etcd v3.7.0", or "" for any.
 	Subject  string
 	Cluster  Cluster
 	Network  Network
 	Clients  Clients
 	Timeline []Entry
 	Expect   []Expectation
-	// Notices say what in the file may not mean what its author had in mind, each with its place.
+	// Notices holds warnings about likely mistakes, with their positions.
 	Notices []string
 	// Needs lists optional features. The scenario is skipped for a subject that lacks one of them.
 	Needs []string
@@ -51,19 +51,19 @@ type DurationRange struct{ Min, Max time.Duration }
 // PPM is a probability in parts per million, 0..1,000,000: 5% is 50,000.
 type PPM uint32
 
-// Reads says how a get is served.
+// Reads selects how gets are served.
 type Reads uint8
 
 const (
-	// ReadsLog has a get go through the log, like a write.
+	// ReadsLog sends gets through the log, like writes.
 	ReadsLog Reads = iota
-	// ReadsIndex has it wait for a confirmed commit index (Raft dissertation §6.4).
+	// ReadsIndex uses the ReadIndex protocol (Raft dissertation §6.4).
 	ReadsIndex
-	// ReadsLease has the leader answer at once while it holds a lease (Raft dissertation §6.4.1).
+	// ReadsLease lets the leader serve gets locally while it holds a lease (Raft dissertation §6.4.1).
 	ReadsLease
 )
 
-// String returns the word for it.
+// String returns the value in scenario syntax.
 func (r Reads) String() string { return readsWords[r] }
 
 // Cluster is the cluster a run starts with: n1 ... nN.
@@ -73,41 +73,38 @@ type Cluster struct {
 	CheckQuorum bool
 	Reads       Reads
 	Nodes       int
-	// Names is the highest number of a node, of those that the timeline has join, too.
+	// Names is the highest node number, including nodes that join later.
 	Names           int
 	ElectionTimeout DurationRange
 	Heartbeat       time.Duration
 	// BatchDelay is how long a leader may hold new entries to send them together: 0 for the default of 5 ms, negative
 	// for no batching.
 	BatchDelay time.Duration
-	// Lease and ClockDrift are for ReadsLease: how long whoever hears from a leader elects no other, and the bound
-	// on clocks that this rests on.
+	// Lease is the lease duration for ReadsLease, and ClockDrift the drift bound that it assumes.
 	Lease      time.Duration
 	ClockDrift PPM
-	// SnapshotEvery is after how many applied entries a node takes a snapshot, 0 for never; SnapshotKeep how many
-	// entries before it stay in the log; SnapshotChunk how many bytes of it go into one message.
+	// SnapshotEvery is the number of applied entries between snapshots, or 0 for none. SnapshotKeep is the number of
+	// entries kept before a snapshot, and SnapshotChunk the snapshot bytes per message.
 	SnapshotEvery, SnapshotKeep, SnapshotChunk int
-	// MaxInflight and MaxInflightBytes bound what is on its way to one follower, MaxUncommittedBytes what a leader takes beyond
-	// what is committed; 0 is the core's own choice.
+	// MaxInflight and MaxInflightBytes limit the data in flight to one follower, and MaxUncommittedBytes the leader's
+	// uncommitted log. 0 selects the default.
 	MaxInflight, MaxInflightBytes, MaxUncommittedBytes int
-	// SessionTTL is after how long without use a session expires, 0 for never.
+	// SessionTTL is the idle time after which a session expires; 0 means never.
 	SessionTTL time.Duration
-	// SegmentBytes is about the size of a file of the log; 0 is the log's own choice.
+	// SegmentBytes is the approximate size of a log segment; 0 selects the default.
 	SegmentBytes int
-	// MaxAppendBytes and MaxEntries bound the entries of one message, MaxEntries also what is handed to the disk and the state machine at
-	// once; MaxApply is about how many entries are applied in one event, MaxReads how many reads a leader lets wait, MaxSessions how many
-	// sessions there are, SnapshotWrite how many bytes of a snapshot are written between two syncs, and MaxAppended how long a value append
-	// makes. 0 is the replica's own choice.
+	// MaxAppendBytes and the other limits set the corresponding fields of [raftsim/raft/replica.Options]. 0 selects the
+	// default.
 	MaxAppendBytes, MaxEntries, MaxApply, MaxReads, MaxSessions, SnapshotWrite, MaxAppended int
 }
 
-// Network is what every link does; the `network` action changes part of it.
+// Network holds the initial link settings, which the `network` action can override.
 type Network struct {
 	Latency   DurationRange
 	Loss      PPM
 	Duplicate PPM
 	Reorder   PPM
-	// Bandwidth is how many bytes a link passes in a second, 0 for any number.
+	// Bandwidth is each link's capacity in bytes per second; 0 means unlimited.
 	Bandwidth int
 	Some      Some
 	Tail      Tail
@@ -115,15 +112,16 @@ type Network struct {
 	Topology *Topology
 }
 
-// Some says which messages the chances of a network are for; the zero value is all of them. The others are neither lost, repeated nor overtaken, or, in
-// an action, as the network was before.
+// Some selects the messages to which loss, duplication and reordering apply; the zero value selects all. Other messages
+// are unaffected.
 type Some struct {
-	// Above is messages of more bytes than that. Messages names RPCs of [MessageNames], which blanks separate; "" is any.
+	// Above selects messages larger than this many bytes. Messages is a space-separated list of [MessageNames]; ""
+	// matches all.
 	Above    int
 	Messages string
 }
 
-// All says whether it is all messages.
+// All reports whether all messages are selected.
 func (s Some) All() bool { return s == Some{} }
 
 // NetworkChange is a `network` action: nil fields stay as they were.
@@ -140,25 +138,26 @@ type NetworkChange struct {
 // Clients is the workload.
 type Clients struct {
 	Count int
-	// Every is the mean time between two requests of one client: rate 50/s is 20ms. 0 is no requests but bursts.
+	// Every is the mean interval between one client's requests: a rate of 50/s is 20ms. With 0, clients send only
+	// bursts.
 	Every time.Duration
 	Keys  int
 	Mix   Mix
-	// ValueSize is how many bytes a written value has at least, up to 1 MiB; 0 is as few as tell it from others.
+	// ValueSize pads written values to this many bytes, up to 1 MiB. With 0, values are just long enough to be unique.
 	ValueSize int
 	// Timeout is how long a client waits for an answer before it tries again.
 	Timeout time.Duration
-	// ReadsAnywhere has clients ask any node for a get, and not the one that answered them last.
+	// ReadsAnywhere sends each get to a random node instead of the node that last responded.
 	ReadsAnywhere bool
 }
 
 // Mix is the share of each operation; the shares add up to 1,000,000.
 type Mix struct{ Get, Put, Append, CAS, Delete PPM }
 
-// Position is a place in the file, from 1, for messages of a run ("line 14 was not exercised").
+// Position is a one-based position in the scenario file.
 type Position struct{ Line, Column int }
 
-// TriggerKind says what starts a timeline entry.
+// TriggerKind selects what starts a timeline entry.
 type TriggerKind uint8
 
 const (
@@ -167,7 +166,7 @@ const (
 	When                          // when: happens once Milestone is reached
 )
 
-// Trigger says when an entry starts, and when it ends.
+// Trigger defines when an entry starts and ends.
 type Trigger struct {
 	Kind      TriggerKind
 	From, To  time.Duration
@@ -178,26 +177,25 @@ type Trigger struct {
 	Spread time.Duration
 }
 
-// Ends says whether what the entry does is undone by itself.
+// Ends reports whether the action is undone automatically.
 func (t *Trigger) Ends() bool { return t.Kind == During || t.For > 0 }
 
-// AltersClocks says whether clocks go on otherwise than true time because of the entry. One that has them begin at another time, before anybody
-// has looked, does not: nodes need not agree about what they show.
+// AltersClocks reports whether the entry makes a clock drift or jump during the run. An initial offset does not count,
+// since Raft needs no synchronized clocks.
 func (e *Entry) AltersClocks() bool {
 	c, ok := e.Action.(SetClock)
 	return ok && (c.Drift != nil || c.Offset != nil || e.Trigger.Kind != At || e.Trigger.From+e.Trigger.Spread > 0)
 }
 
-// Entry is one entry of the timeline: a trigger and an action. Repeated groups are written out,
-// and entries are in the order of Trigger.From; those of one time, and at the end those with a
-// milestone, in the order of the file, an earlier round before a later one.
+// Entry is a trigger and an action. In a timeline, repeats are expanded and entries are sorted by Trigger.From, with
+// milestone entries last. Ties keep file order, then round order.
 type Entry struct {
 	Position Position
-	// Round counts, from 0, how often the entry at this Position came before by a repeat.
+	// Round is the zero-based iteration of the enclosing repeat.
 	Round   int
 	Trigger Trigger
 	Action  Action
-	// On is whom the action is for where the action does not say it itself (timeouts, network); default all.
+	// On selects the target nodes of actions such as timeouts and network. The default is all.
 	On Selector
 }
 
@@ -209,10 +207,10 @@ type (
 	Crash struct{ Nodes Selector }
 	// Restart boots crashed nodes from their disks.
 	Restart struct{ Nodes Selector }
-	// Pause freezes nodes: messages and timers wait. Within a `during` they go on at its end.
+	// Pause suspends nodes, queueing their messages and timers. With `during`, they resume at the end.
 	Pause struct{ Nodes Selector }
-	// Partition parts the network into groups; clients reach every node. Groups may end in `rest`.
-	// Nodes that no group picks make up one more group.
+	// Partition splits the nodes into groups; the last may be `rest`. Unselected nodes form one more group. Clients are
+	// unaffected.
 	Partition struct{ Groups []Selector }
 	// Cut cuts the links from every node of From to every node of To, one way. One of them may be the clients. Messages, when not empty, names
 	// the only RPCs that are cut.
@@ -220,13 +218,13 @@ type (
 		From, To Selector
 		Messages []string
 	}
-	// Hold keeps the messages from every node of From to every node of To on their way; at its end all arrive, in their order. Messages is as
-	// that of Cut.
+	// Hold queues messages from the nodes in From to the nodes in To, and delivers them in order when it ends. Messages
+	// is as in [Cut].
 	Hold struct {
 		From, To Selector
 		Messages []string
 	}
-	// Heal takes away every partition and cut.
+	// Heal removes every partition and cut.
 	Heal struct{}
 	// SetNetwork changes the links to and from the nodes of Entry.On. If From and To are set, it changes only the
 	// links in that direction.
@@ -241,52 +239,51 @@ type (
 		Election  *DurationRange
 		Heartbeat time.Duration
 	}
-	// SetTimers has the timers of the nodes of Entry.On fire late or early, by a time that is drawn each time; nil stays as it was.
+	// SetTimers adds random jitter to the timers of the nodes in Entry.On. Nil fields are unchanged.
 	SetTimers struct{ Late, Early *DurationRange }
 	// FireTimeout makes the election timers of these nodes fire now, together.
 	FireTimeout struct{ Nodes Selector }
-	// Transfer has the leader hand over to a node. Without a leader it does nothing.
+	// Transfer transfers leadership to a node. It does nothing if there is no leader.
 	Transfer struct{ To Selector }
-	// Join has nodes come, boot with an empty disk if they never did, and become members: voters once they have caught up,
-	// or learners for good. The leader of the day is asked until it is so. InsteadOf, when not nil, leave in the step in which the
-	// others become voters, which is not for learners.
+	// Join boots nodes if necessary and adds them as permanent learners, or as voters once they have caught up. The
+	// request is retried until it commits. InsteadOf, if not nil, selects nodes to remove in the step that promotes the
+	// new voters.
 	Join struct {
 		Nodes     Selector
 		Learner   bool
 		InsteadOf *Selector
 	}
-	// Remove has nodes leave. The leader of the day is asked until it is so; the nodes go on running.
+	// Remove removes nodes from the cluster, retrying until the change commits. The nodes keep running.
 	Remove struct{ Nodes Selector }
-	// Snapshot has nodes take a snapshot of what they have applied and drop the log before it.
+	// Snapshot makes nodes take a snapshot and compact their logs.
 	Snapshot struct{ Nodes Selector }
-	// Wipe crashes nodes and erases their disks. They come back, at once or at the end of a `during`, as nodes that nobody knows.
+	// Wipe crashes nodes and erases their disks. They restart as non-members, immediately or at the end of a `during`.
 	Wipe struct{ Nodes Selector }
-	// SetClock has the clocks of the nodes of Entry.On jump, or sets them to so much before true time, and has them run faster or
-	// slower by Drift, in parts per million; nil leaves it. A jump is from what a clock shows, an offset from true
-	// time; one of them is 0 or nil. Within a `during` drift and offset end, and the clock is set right, or to
-	// the offset that is still in force, which undoes jumps; otherwise a jump stays.
+	// SetClock changes the clocks of the nodes in Entry.On. Jump is relative to the current reading and Offset to true
+	// time; at most one is set. Drift is in parts per million. Nil fields are unchanged. At the end of a `during`,
+	// drift and offset are undone. Undoing an offset also undoes jumps; otherwise a jump is permanent.
 	SetClock struct {
 		Drift  *int64
 		Jump   time.Duration
 		Offset *time.Duration
 	}
-	// SetDisk changes the disks of the nodes of Entry.On. What is nil, false or drawn stays as it was.
+	// SetDisk changes the disks of the nodes in Entry.On. Zero fields are unchanged.
 	SetDisk struct {
-		// Sync is how long a sync takes. Full has nothing more fit; FailSyncs has every sync fail; Lies has every sync report success and save
-		// nothing.
+		// Sync is the sync latency. Full makes writes fail, FailSyncs makes syncs fail, and Lies makes syncs succeed
+		// without persisting anything.
 		Sync                  *DurationRange
 		Full, FailSyncs, Lies bool
 		Unsynced              Fate
-		// AnyOrder has syncs of different files not wait for each other.
+		// AnyOrder lets syncs of different files complete out of order.
 		AnyOrder bool
-		// Crashes, unless 0, has nodes crash at one of the first so many moments since their start at which a sync begins or ends, again and again.
+		// Crashes, if not 0, repeatedly crashes nodes at one of the first Crashes sync boundaries after each boot.
 		Crashes int
-		// Copied has the disks, at the end, be as they were when it began.
+		// Copied rolls the disks back, when the action ends, to their state at its start.
 		Copied bool
 	}
-	// RotDisk flips a bit of what the disks of the nodes of Entry.On hold of their logs, or of their snapshots.
+	// RotDisk flips one bit in the log or snapshot of each node in Entry.On.
 	RotDisk struct{ Snapshot bool }
-	// Burst makes the clients together send Requests more, as fast as `Within` allows (0: at once).
+	// Burst sends Requests extra requests, spread over Within, or all at once if Within is 0.
 	Burst struct {
 		Requests int
 		Within   time.Duration
@@ -316,23 +313,23 @@ func (SetApply) Verb() string    { return "apply" }
 func (SetDisk) Verb() string     { return "disk" }
 func (RotDisk) Verb() string     { return "disk" }
 
-// SelectorKind says whom a selector picks.
+// SelectorKind is the type of a node selector.
 type SelectorKind uint8
 
 const (
 	SelLeader    SelectorKind = iota + 1
-	SelFollower               // one follower, drawn
+	SelFollower               // one random follower
 	SelFollowers              // every follower
 	SelCandidate
-	SelLearner  // one learner, drawn
-	SelMajority // a drawn majority of the nodes not yet picked in this entry
+	SelLearner  // one random learner
+	SelMajority // a random majority of the nodes not yet selected in this entry
 	SelMinority // the largest minority
 	SelRandom   // random(Count)
-	SelRest     // whoever the entry has not picked yet
+	SelRest     // all nodes not yet selected in this entry
 	SelAll
 	SelNode // Node
 	SelList // the union of List
-	// SelClients is no node but all clients, for the ends of a cut.
+	// SelClients selects all clients, as one end of a cut.
 	SelClients
 )
 
@@ -344,7 +341,7 @@ type Selector struct {
 	List  []Selector
 }
 
-// Metric is something a run counts.
+// Metric is a quantity that a run counts.
 type Metric uint8
 
 const (
@@ -353,9 +350,9 @@ const (
 	Terms
 	RPCs
 	Bytes
-	// LogEntries is not counted over a window: it is the most entries that any node's log has held so far, snapshots apart.
+	// LogEntries is the maximum length of any node's log so far, excluding compacted entries. It ignores windows.
 	LogEntries
-	// What is under way, so that a fault can meet it: see metricMeanings.
+	// Protocol activities at which a fault can be aimed; see metricMeanings.
 	Candidacies
 	Transfers
 	Configurations
@@ -367,7 +364,7 @@ const (
 	SplitVotes
 )
 
-// Comparison compares a metric: `commits: ">= 1"`. It neither always holds nor never.
+// Comparison compares a metric with a constant, as in `commits: ">= 1"`. It is never trivially true or false.
 type Comparison struct {
 	Metric Metric
 	Op     CompareOp
@@ -393,7 +390,7 @@ const (
 type Expectation struct {
 	Position Position
 	Want     Want
-	// Subject is the Raft that it is expected of, "" for any.
+	// Subject restricts the expectation to one Raft; "" means all.
 	Subject string
 }
 
@@ -401,8 +398,8 @@ type Expectation struct {
 type Want interface{ Key() string }
 
 type (
-	// Always: these invariants hold after every event. Empty is every one ("safety"). A file that
-	// names none, and no violation, has this for all of them.
+	// Always: these invariants hold after every event. An empty list means all ("safety"), which is the default unless
+	// the file expects a violation.
 	Always struct{ Properties []string }
 	// Linearizable: the clients' history is linearizable.
 	Linearizable struct{}
@@ -410,23 +407,23 @@ type (
 	LeaderElected struct{ By Deadline }
 	// NoLeader: at no time from From to To does a majority follow a leader.
 	NoLeader struct{ From, To time.Duration }
-	// Lag: by this time every member that runs has applied all committed entries but so many that the comparison holds.
+	// Lag: by the deadline, the number of committed entries that each running member has not applied satisfies the
+	// comparison.
 	Lag struct {
 		By  Deadline
 		Lag Comparison
 		// If To is not 0, the comparison holds throughout From..To, and By is unused.
 		From, To time.Duration
 	}
-	// LeaderWithin: after the last time that an action with the verb Of happened (the start of the
-	// last such entry, rounds included), there is a leader whom a majority follows, in a term at
-	// most Terms above the highest that any node had reached just before it.
+	// LeaderWithin: after the last action named Of, a majority follows a leader whose term exceeds the highest term
+	// before that action by at most Terms.
 	LeaderWithin struct {
 		Terms uint64
 		Of    string
 	}
-	// Liveness: once the clients have stopped, a quorum of the voters is drawn and only that is healed: its nodes restarted, its
-	// links and clocks set right. Within a time (0: one that goes by the timeouts) it has a leader, has committed and
-	// applied all that it took in, and serves a client, whatever the others do.
+	// Liveness: after the clients stop, a random quorum is healed and the other nodes are not. Within the time limit (0
+	// derives it from the timeouts), the quorum must elect a leader, commit and apply its pending entries, and serve a
+	// client.
 	Liveness struct{ Within time.Duration }
 	// Members: by this time the members are exactly these.
 	Members struct {
@@ -442,7 +439,7 @@ type (
 	}
 	// Sometimes: a sweep of the file's seeds reaches each of these states, of [States], at least once.
 	Sometimes struct{ States []string }
-	// Violates: the run breaks this property, one of [Properties]; the file is a known failure kept.
+	// Violates: the run must violate this property, one of [Properties]. Such a file records a known failure.
 	Violates struct{ Property string }
 )
 
@@ -452,7 +449,7 @@ type Deadline struct {
 	End bool
 }
 
-// Key is the key in a file that tells the expectation from others.
+// Key returns the expectation's key in a scenario file.
 func (Always) Key() string            { return "always" }
 func (Linearizable) Key() string      { return "history" }
 func (LeaderElected) Key() string     { return "leader" }

@@ -86,7 +86,7 @@ func (s Seeds) All() iter.Seq[uint64] {
 	}
 }
 
-// Len is how many seeds there are.
+// Len returns the number of seeds.
 func (s Seeds) Len() uint64 {
 	var n uint64
 	for _, g := range s {

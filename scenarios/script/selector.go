@@ -24,7 +24,7 @@ const clientsWord = "clients"
 const selectorForms = "leader, follower, followers, candidate, learner, majority, minority, random(2), rest, all, " +
 	"region(us), a node like n1, or a list of these"
 
-// String writes the selector as files do.
+// String returns the selector in scenario syntax.
 func (s Selector) String() string {
 	switch s.Kind {
 	case SelRandom:

@@ -2,14 +2,13 @@ package script
 
 import "raftsim/checker"
 
-// State is something a run can come through: what `sometimes` can ask for, and what a sweep counts, so that it shows what
-// was not tested.
+// State is a coverage goal: a situation that a run can reach and that `sometimes` can require.
 type State struct {
-	// Name is how files write it.
+	// Name is the name used in scenario files.
 	Name string
-	// Group is what it is about, one of [StateGroups].
+	// Group is the state's category, one of [StateGroups].
 	Group string
-	// Meaning says in one line when it was reached.
+	// Meaning is a one-line description.
 	Meaning string
 }
 
@@ -86,7 +85,7 @@ const (
 	groupClients     = "clients"
 )
 
-// StateGroups returns the groups of states in the order in which they are told. The caller owns the slice.
+// StateGroups returns the state categories in display order. The caller owns the slice.
 func StateGroups() []string {
 	return []string{groupElections, groupReplication, groupMembership, groupReads, groupCrashes, groupClients}
 }
@@ -164,8 +163,7 @@ func stateNames() []string {
 	return names
 }
 
-// Properties that are judged over a run and not by the checker after every event. Verdicts
-// and `violates` name them.
+// Properties that are checked over a whole run rather than after every event. Verdicts and `violates` use these names.
 const (
 	// Linearizability is `history: linearizable`.
 	Linearizability = "linearizability"
@@ -179,20 +177,20 @@ const (
 	CountsHold = "counts"
 	// TimingHolds is a bound on leaderless, failover, downtime or latency.
 	TimingHolds = "timing"
-	// Progress is that the cluster commits again within a bound once faults have ceased; with `liveness`, that a quorum which alone
-	// is healed finishes all it owes.
+	// Progress: the cluster commits again within a time limit after the faults end. With `liveness`, a healed quorum
+	// completes all pending work.
 	Progress = "progress"
-	// NoPanic is that no process under test panics or refuses to boot.
+	// NoPanic: no process panics or fails to boot.
 	NoPanic = "no-panic"
-	// Promises is that a node keeps what raftsim's own Raft promises beyond safety: it applies without gaps, sessions have their time,
-	// windows are kept, and members change only as asked.
+	// Promises: a node keeps the guarantees that the built-in Raft makes beyond safety, such as applying without gaps,
+	// session lifetimes, flow control, and changing membership only on request.
 	Promises = "promises"
-	// Contradiction is that no process under test claims of itself what cannot be.
+	// Contradiction: no process reports an inconsistent state.
 	Contradiction = checker.Malformed
 )
 
-// Properties returns every property that `violates` knows: those of [checker.Properties], then
-// those judged over a run. The caller owns the slice.
+// Properties returns every property that `violates` accepts: [checker.Properties], then the whole-run properties. The
+// caller owns the slice.
 func Properties() []string {
 	return append(checker.Properties(),
 		Linearizability, ReplicasAgree, LeaderPresent, MembersAgree, CountsHold, Progress, NoPanic, Promises,

@@ -21,15 +21,15 @@ const (
 	snapshotBeyond  = "A received snapshot is ahead of the commit index."
 )
 
-// Breach says that a core has broken its contract.
+// Breach reports that a core violated the [Core] contract.
 type Breach struct {
-	// Sentence is that of the contract, word for word.
+	// Sentence quotes the violated rule.
 	Sentence string
-	// Detail is what the core did.
+	// Detail describes the violation.
 	Detail string
 }
 
-// Error has both.
+// Error returns the rule and the detail.
 func (b *Breach) Error() string {
 	return fmt.Sprintf("the core broke the contract of subject.Core, %q: %s", b.Sentence, b.Detail)
 }
@@ -38,7 +38,7 @@ func breach(sentence, format string, args ...any) error {
 	return &Breach{sentence, fmt.Sprintf(format, args...)}
 }
 
-// Panicked is what there is to add when a node has panicked.
+// Panicked returns a hint to append to a panic report.
 func (s *Subject) Panicked() string {
 	if s == nil || !s.stepped {
 		return ""
@@ -46,12 +46,12 @@ func (s *Subject) Panicked() string {
 	return fmt.Sprintf("; the contract of subject.Core is %q", allReturn)
 }
 
-// Stuck is what a run came to in which a node has not returned for so long.
+// Stuck returns the failure message for a node that did not return within the given time.
 func (s *Subject) Stuck(took time.Duration) string {
 	return s.ended(fmt.Sprintf("a node has not returned from an event for %v", took))
 }
 
-// Lost is what a run came to that ended its process.
+// Lost returns the failure message for a run that terminated its process.
 func (s *Subject) Lost(how string) string {
 	return s.ended("the process in which it was played has ended: " + how)
 }

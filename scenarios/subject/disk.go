@@ -29,7 +29,7 @@ type disk struct {
 	data    []byte
 }
 
-// OpenDisk is the shipped storage of a [Stepped] node.
+// OpenDisk opens the default storage of a [Stepped] node.
 func OpenDisk(fs wal.FS, birth raft.Birth) (Storage, *Found, error) {
 	d := &disk{}
 	var latest *raft.Snapshot

@@ -7,8 +7,8 @@ import (
 	"unsafe"
 )
 
-// Field returns the field of a struct that a path leads to, through pointers and whether exported or not. With it the seed can decide what
-// a library draws for itself and shows nobody. It panics where there is no such field, or none of that type.
+// Field returns a pointer to the struct field at a path, following pointers and unexported fields. Adapters use it to
+// put a library's private randomness under the seed's control. It panics if the field is missing or has another type.
 func Field[T any](of any, path ...string) *T {
 	v := reflect.ValueOf(of)
 	for _, name := range path {

@@ -2,13 +2,14 @@ package subject
 
 import "raftsim/raft/replica"
 
-// Limited is a process that has methods of package replica for more than it can do.
+// Limited is a process that implements optional replica interfaces without supporting all of them.
 type Limited interface {
-	// Cannot says why the process cannot do what an action of a scenario asks for, such as "join", and "" when it can.
+	// Cannot returns the reason an action such as "join" is unsupported, or "".
 	Cannot(action string) string
 }
 
-// Cannot says why a process cannot do what an action of a scenario asks for, and "" when it can. What fails after that is not the Raft's fault.
+// Cannot returns the reason a process does not support a scenario action, or "". Failures that follow from an
+// unsupported action are not violations.
 func Cannot(p replica.Process, action string) string {
 	if l, ok := p.(Limited); ok {
 		return l.Cannot(action)
@@ -31,7 +32,7 @@ func Cannot(p replica.Process, action string) string {
 	return why
 }
 
-// NoMethod begins what [Cannot] says of a [Stepped] core that lacks a method, whose name follows.
+// NoMethod prefixes the method name in the reason that [Cannot] gives for a [Stepped] core.
 const NoMethod = "its core has no "
 
 // Cannot implements [Limited].

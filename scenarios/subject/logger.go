@@ -2,8 +2,8 @@ package subject
 
 import "fmt"
 
-// Logger writes to a node's log, with the methods that Go's logging libraries have in common. Nothing is formatted while nobody reads.
-// Debug lines are left out, and those that are fatal are panics, which end the run as a violation.
+// Logger adapts a node's log to the leveled methods of common logging libraries. It skips formatting when logging is
+// off and drops debug lines. Fatal methods panic, which fails the run.
 type Logger struct{ node *node }
 
 // Logger returns the node's log for a core that wants a logger with levels.

@@ -7,13 +7,13 @@ import (
 	"strings"
 )
 
-// Shipped is the name of the Raft that ships with raftsim, which a nil *Subject stands for.
+// Shipped is the name of the built-in Raft, which a nil *Subject represents.
 const Shipped = "raftsim"
 
 // named is what a subject may be called: it stands in files, before its version.
 var named = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9.-]*$`)
 
-// Check says what is wrong with a subject, nil for nothing.
+// Check validates the subject.
 func (s *Subject) Check() error {
 	switch {
 	case s == nil:
@@ -52,8 +52,8 @@ func (s *Subject) String() string {
 	return s.Name + " " + s.Version
 }
 
-// Plays says whether what was seen with a subject can be played with this one, given what a file says of it, which is a [Subject.String],
-// or "" for the Raft that ships. Another version may do something else: notice tells so. Another subject is an error.
+// Plays checks whether this subject can replay a file recorded with another, given as a [Subject.String] or "" for the
+// built-in Raft. A different version yields a notice, and a different name an error.
 func (s *Subject) Plays(written string) (notice string, err error) {
 	if written == "" {
 		written = Shipped

@@ -148,7 +148,7 @@ func (p *parts) join(log interface {
 	return *p
 }
 
-// Join returns the entries of a node's log from one index to another in one piece, as far as the node has them.
+// Join returns the available log entries in an index range as one slice.
 func Join(v View, from, to raft.Index) []raft.Entry {
 	var p parts
 	return p.join(v, from, to)

@@ -2,23 +2,23 @@ package subject
 
 import "raftsim/raft"
 
-// RPC is what a message means in the words of the Raft paper. Fields that its kind has no use for are not looked at.
+// RPC describes a message in the terms of the Raft paper. Fields that do not apply to its Kind are ignored.
 type RPC struct {
-	// Kind is 0 for a message that is none of Raft's RPCs.
+	// Kind is 0 if the message is not a Raft RPC.
 	Kind raft.MessageKind
-	// Term is the message's. In a RequestPreVote, and in a reply that grants it, it is the term that the candidate would stand in.
+	// Term is the message's term. In a pre-vote request or a granted reply, it is the term in which the candidate would
+	// campaign.
 	Term raft.Term
-	// Index and LogTerm are of an entry: of the candidate's last one in RequestVote and RequestPreVote, of the one before Entries in
-	// AppendEntries, and of the last one that an InstallSnapshot stands for. In an AppendEntriesReply, Index is up to where the log is known
-	// to be the leader's.
+	// Index and LogTerm identify the candidate's last entry in vote requests, the entry before Entries in
+	// AppendEntries, and the last covered entry in InstallSnapshot. In AppendEntriesReply, Index is the match index.
 	Index   raft.Index
 	LogTerm raft.Term
-	// Entries and Commit, the leader's commit index, are of AppendEntries.
+	// Entries and Commit, the leader's commit index, apply to AppendEntries.
 	Entries []raft.Entry
 	Commit  raft.Index
-	// Refused is of replies: no vote is given, or the log lacks the entry before those that were sent.
+	// Refused marks a reply that denies a vote or rejects an append.
 	Refused bool
-	// Transfer says of a RequestVote that the leader itself has asked the sender to stand.
+	// Transfer marks a RequestVote caused by a leadership transfer.
 	Transfer bool
 	// Snapshot is the data of an InstallSnapshot.
 	Snapshot []byte

@@ -7,13 +7,13 @@ import (
 	"raftsim/raft"
 )
 
-// Snapshot stands for the log up to an index.
+// Snapshot replaces the log up to an index.
 type Snapshot struct {
 	Index raft.Index
 	Term  raft.Term
-	// Members are those as of Index.
+	// Members is the membership at Index.
 	Members
-	// Data is the state machine's.
+	// Data is the serialized state machine.
 	Data []byte
 }
 
@@ -22,7 +22,7 @@ func (m *Members) lists() [4]*[]uint64 {
 	return [...]*[]uint64{&m.Voters, &m.Outgoing, &m.Learners, &m.Demoted}
 }
 
-// Encode returns all of a snapshot as bytes, for a core to send.
+// Encode serializes the snapshot for sending.
 func (s *Snapshot) Encode() []byte {
 	b := binary.AppendUvarint(nil, uint64(s.Index))
 	b = binary.AppendUvarint(b, uint64(s.Term))
@@ -38,7 +38,7 @@ func (s *Snapshot) Encode() []byte {
 
 var errSnapshot = errors.New("subject: this is no snapshot of a stepped node")
 
-// DecodeSnapshot reads what [Snapshot.Encode] has written. The snapshot holds a part of b.
+// DecodeSnapshot decodes the output of [Snapshot.Encode]. The result aliases b.
 func DecodeSnapshot(b []byte) (*Snapshot, error) {
 	number := func() uint64 {
 		v, n := binary.Uvarint(b)

@@ -83,88 +83,85 @@ type Cloner[M any] interface {
 	Clone(m M) M
 }
 
-// Persister is a [Core] that wants to know what is on the disk.
+// Persister is a [Core] that is notified when writes become durable.
 type Persister interface {
-	// Persisted is called once for each Ready that returned true, in their order, when all that was to be written by then is on the disk. The
-	// log, as it stands, is there up to durable.
+	// Persisted is called once for each Ready that returned true, in order, after its writes are durable. durable is
+	// the last durable index of the current log.
 	Persisted(durable raft.Index)
 }
 
-// Reader is a [Core] that finds an index for a read, so that no entry is written for it (Raft dissertation §6.4). Other cores' reads go
-// through the log.
+// Reader is a [Core] that supports ReadIndex (Raft dissertation §6.4). Without it, reads go through the log.
 type Reader interface {
-	// ReadIndex asks at which index a read may be served that begins now. The answer is one of [Output].Reads with the same context, or
-	// never comes.
+	// ReadIndex requests a read index. The result, if any, appears in [Output].Reads with the same context.
 	ReadIndex(context []byte)
 }
 
-// Transferer is a [Core] that can hand over leadership.
+// Transferer is a [Core] that supports leadership transfer.
 type Transferer interface {
 	TransferLeader(to uint64)
 }
 
-// Changer is a [Core] whose members can change. No other core is started on a node that the cluster did not begin with, or that has lost its disk:
-// nobody could have it join.
+// Changer is a [Core] that supports membership changes. Only a Changer is started on new or wiped nodes.
 type Changer interface {
-	// ChangeMembers has a leader propose all of the changes as one. The error says why it does not. Once they take effect, [Output].Members
-	// tells.
+	// ChangeMembers proposes the changes together at the leader. The core sets [Output].Members when they take effect.
 	ChangeMembers(changes []MemberChange) error
-	// Match is up to where a leader knows a member's log to be its own.
+	// Match returns the leader's match index for a member.
 	Match(member uint64) raft.Index
 }
 
-// MemberChange is what a node is to become.
+// MemberChange assigns a new membership status to a node.
 type MemberChange struct {
 	ID uint64
 	To Standing
 }
 
-// Standing is what a node is to the cluster.
+// Standing is a node's membership status.
 type Standing uint8
 
-// What a node can be.
+// Membership statuses. Stranger means non-member.
 const (
 	Stranger Standing = iota
 	Learner
 	Voter
 )
 
-// Compacter is a [Core] that can do with less of the log, and can be sent a snapshot in its place.
+// Compacter is a [Core] that supports log compaction and snapshot installation.
 type Compacter interface {
-	// Compact tells that the entries up to an index are not needed any more: a snapshot stands for them.
+	// Compact discards the entries up to an index, which a snapshot covers.
 	Compact(to raft.Index) error
 }
 
-// Explainer is a [Core] that says what its messages mean in Raft's own words. Promises are then held against the disk, every step is held
-// to the specification, and logs and scenarios call the messages by their usual names.
+// Explainer is a [Core] that maps its messages to Raft RPCs. This enables the durable-promises and refinement checks,
+// and standard RPC names in logs and scenarios.
 type Explainer[M any] interface {
-	// Explain fills in what the message means. It leaves as empty if that is none of Raft's RPCs.
+	// Explain describes a message as an RPC. It leaves the RPC zero for other messages.
 	Explain(m M, as *RPC)
 }
 
-// Host is what a core is started with, and what it may ask of its node.
+// Host gives a core its startup parameters and access to its simulated node.
 type Host struct {
-	// ID is the node's own. It is the number of its name, as 2 for n2, until a node of that name has lost its disk: the next of the name has a
-	// greater one, since it does not know what the one before has promised.
+	// ID is the core's node ID, such as 2 for n2. After a disk wipe the node gets a new, higher ID, because it has lost
+	// its votes and acknowledged entries.
 	ID uint64
-	// Voters are those the cluster began with, none for a node that is to join it.
+	// Voters lists the initial voters. It is empty for a node that joins later.
 	Voters []uint64
-	// Found is what the disk holds; all zero on a new node. A core whose first term is another than 0 sets Found.Term.
+	// Found is the state recovered from disk, and is zero on a new node. A core whose initial term is not 0 must set
+	// Found.Term.
 	Found Found
-	// ElectionTicks and HeartbeatTicks are how many ticks the shortest election timeout has, and the time between heartbeats, which has fewer.
+	// ElectionTicks is the minimum election timeout, and HeartbeatTicks the shorter heartbeat interval, both in ticks.
 	ElectionTicks, HeartbeatTicks int
-	// Options are what the scenario asks of the cluster. A core takes of them what it has.
+	// Options holds the scenario's cluster settings. A core uses the ones it supports.
 	replica.Options
 
 	node *node
 }
 
-// ElectionTimeout is how many ticks an election timeout has now: at least ElectionTicks and less than twice as many. The seed decides it anew
-// when the node's role or term changes.
+// ElectionTimeout returns the current randomized timeout, in [ElectionTicks, 2*ElectionTicks). It is resampled from the
+// seed when the role or term changes.
 func (h *Host) ElectionTimeout() int { return h.node.timeout }
 
-// Start is what the log begins after: the latest snapshot on the disk or, while there is none, one of index 0 with the voters that the cluster
-// began with. It is nil for a node that is to join the cluster.
+// Start returns the snapshot that precedes the log: the latest on disk, or one at index 0 with the initial voters. It
+// is nil for a node that has yet to join.
 func (h *Host) Start() *Snapshot {
 	if h.Found.Snapshot == nil && len(h.Voters) > 0 {
 		return &Snapshot{Members: Members{Voters: h.Voters}}
@@ -172,34 +169,34 @@ func (h *Host) Start() *Snapshot {
 	return h.Found.Snapshot
 }
 
-// Draw returns a number in [0,n) that the seed decides, from the stream of that name. Whatever a core leaves to chance has to come
-// from here.
+// Draw returns a seeded random number in [0,n) from the named stream. A core must use no other randomness.
 func (h *Host) Draw(purpose string, n uint64) uint64 { return h.node.env.Draw(purpose, n) }
 
 // Fail stops the node and fails the run. It is for errors in methods that cannot return one, such as Ready.
 func (h *Host) Fail(err error) { h.node.halt(err) }
 
-// Logging says whether anybody reads [Host.Log].
+// Logging reports whether logging is enabled.
 func (h *Host) Logging() bool { return h.node.env.Logging() }
 
 // Log writes a line to the node's log.
 func (h *Host) Log(line string) { h.node.env.Log(line) }
 
-// Snapshot returns one of what the node has applied, for a leader to send.
+// Snapshot returns a snapshot of the applied state, for a leader to send.
 func (h *Host) Snapshot() *Snapshot { return h.node.snapshot() }
 
-// Entries returns the node's log from index lo to hi, both included, as far as it is there. They are not to be altered.
+// Entries returns the available log entries from lo through hi. They must not be modified.
 func (h *Host) Entries(lo, hi raft.Index) []raft.Entry { return h.node.log.entries(lo, hi) }
 
-// Members is who takes part in the cluster.
+// Members is a cluster configuration.
 type Members struct {
-	// Voters decide. While two majorities have to agree, Outgoing are the voters before, and Demoted those of them who are learners after that.
+	// Voters is the voter set. In a joint configuration, Outgoing is the previous voter set, and Demoted lists the
+	// outgoing voters that will become learners.
 	Voters, Outgoing, Learners, Demoted []uint64
-	// Since is the index of the entry that made it so.
+	// Since is the index of the configuration's entry.
 	Since raft.Index
 }
 
-// Ready is what a core wants done. Role, Leader, Term, Vote and Commit stay as the core has set them until it sets them anew.
+// Ready is the work that a core hands to its host. Role, Leader, Term, Vote and Commit keep their values between calls.
 type Ready[M any] struct {
 	Output
 	packets pool[M]
@@ -208,7 +205,7 @@ type Ready[M any] struct {
 // Output is the part of [Ready] that does not depend on the core's type of message.
 type Output struct {
 	Role raft.Role
-	// Leader is whom the node believes to lead, 0 for nobody.
+	// Leader is the known leader, or 0.
 	Leader uint64
 	// Term and Vote are written to the disk when they change, before or together with Entries.
 	Term raft.Term
@@ -216,22 +213,23 @@ type Output struct {
 	// Commit is the commit index.
 	Commit raft.Index
 
-	// Entries are to be written: from the index of the first on they take the place of the log. What the log has already stays on the disk as it
-	// is, and is not written again.
+	// Entries must be persisted, and replace the log from their first index on. Entries that are already stored are not
+	// rewritten.
 	Entries []raft.Entry
-	// Snapshot, when not nil, came from a leader, and takes the place of log and state machine. Entries come after it.
+	// Snapshot, if not nil, is a snapshot from the leader that replaces the log and the state machine. Entries follow
+	// it.
 	Snapshot *Snapshot
 	// Committed are entries for the state machine to apply.
 	Committed []raft.Entry
-	// Members, when not nil, are others than before, by one of Committed.
+	// Members, if not nil, is the new configuration that an entry in Committed produced.
 	Members *Members
-	// Reads are those whose index is known now.
+	// Reads holds the results of ReadIndex calls.
 	Reads []Read
 
 	now, later []sent
 }
 
-// Entries makes a core's own entries those of an [Output].
+// Entries converts a core's entries for use in an [Output].
 func Entries[E any](list []E, entry func(E) raft.Entry) []raft.Entry {
 	if len(list) == 0 {
 		return nil
@@ -249,11 +247,11 @@ type Read struct {
 	Context []byte
 }
 
-// Send has a message leave once everything that was to be written by now is on the disk. This is right for every message. One to the node
-// itself is stepped then, without a way over the network.
+// Send sends a message once all writes so far are durable, which is safe for any message. A message to the node itself
+// bypasses the network.
 func (r *Ready[M]) Send(to uint64, m M) { r.later = append(r.later, sent{to, r.packets.get(m)}) }
 
-// SendNow has a message leave at once: it promises nothing that the disk has to hold.
+// SendNow sends a message immediately. The message must not depend on a pending write.
 func (r *Ready[M]) SendNow(to uint64, m M) { r.now = append(r.now, sent{to, r.packets.get(m)}) }
 
 // Subject returns the subject that runs this core.

@@ -5,37 +5,38 @@ import (
 	"raftsim/raft/wal"
 )
 
-// Storage keeps what a node must not forget. It does not block: it begins a sync on its [wal.FS], and is told of the end.
+// Storage persists a node's state. It must not block: it starts syncs on its [wal.FS] and is notified when they
+// complete.
 type Storage interface {
-	// Save begins to make a write durable. Writes become durable in the order of their tickets, which grow. It keeps nothing of w but the
-	// snapshot.
+	// Save starts persisting a write. Writes become durable in ticket order. It may retain only the snapshot of w.
 	Save(w *Write) error
-	// Compact begins to write a snapshot of the node's own. Once that is durable the entries up to an index, whose term is given, may go.
+	// Compact starts persisting a local snapshot. Once it is durable, entries up to the given index and term may be
+	// discarded.
 	Compact(s *Snapshot, to raft.Index, term raft.Term) error
 	// Latest is the index of the latest durable snapshot, 0 for none.
 	Latest() raft.Index
-	// Synced tells that a sync of the file system has ended, or failed. It returns the last ticket up to which all is durable.
+	// Synced handles the completion or failure of a sync, and returns the highest durable ticket.
 	Synced(t wal.SyncTicket, err error) (durable raft.Ticket, e error)
 }
 
-// Write is something to be made durable.
+// Write is a batch of state to persist.
 type Write struct {
 	Ticket raft.Ticket
-	// Term, Vote and Commit are the node's now. Commit may lag behind on the disk.
+	// Term, Vote and Commit are the current values. The stored Commit may lag.
 	Term   raft.Term
 	Vote   uint64
 	Commit raft.Index
-	// Hard says that Term or Vote are others than before.
+	// Hard reports whether Term or Vote has changed.
 	Hard bool
-	// Snapshot, when not nil, takes the place of the whole log, before Entries.
+	// Snapshot, if not nil, replaces the whole log before Entries are appended.
 	Snapshot *Snapshot
-	// Entries take the place of the log from the first of them on.
+	// Entries replace the log from their first index on.
 	Entries []raft.Entry
 }
 
-// Found is what a disk holds.
+// Found is the state recovered from disk.
 type Found struct {
-	// Born is what the node is, from when its disk was empty.
+	// Born is the node's bootstrap record.
 	Born   raft.Birth
 	Term   raft.Term
 	Vote   uint64
@@ -45,8 +46,8 @@ type Found struct {
 	Entries  []raft.Entry
 }
 
-// ReadDurable returns a file's bytes, all of which are on the disk then. A disk whose last sync has failed may return others (see [wal.Rewriter]),
-// and a node that relies on them loses them in its next crash.
+// ReadDurable reads a file and makes sure that its contents are durable. After a failed sync, a plain read may return
+// data that the next crash loses; see [wal.Rewriter].
 func ReadDurable(fs wal.FS, name string) ([]byte, error) {
 	text, err := fs.ReadFile(name)
 	if d, ok := fs.(wal.Rewriter); ok && err == nil {

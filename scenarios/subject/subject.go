@@ -1,14 +1,15 @@
-// Package subject says what a Raft under test is, and how the testbed looks at its nodes.
+// Package subject defines the system under test, called the subject, and how raftsim observes its nodes.
 //
-// A [Subject] boots nodes. A node is a [replica.Process], and shows itself as well as it can:
+// Most users wrap a single-threaded Raft core in [Stepped]; see docs/your-raft.md. In general, a [Subject] boots nodes
+// that implement [replica.Process]. Optional interfaces enable more checks:
 //
-//   - by [Observer]: its role, term, vote, log, and what of it is on the disk. All invariants, the classes of behaviour, `leader` and
-//     the like rest on this. [Partial] says that it shows less.
-//   - by [Meaningful] messages: what they promise, so that promises are held against the disk, and every step against the specification.
-//   - by [Digested] and [Led]: what its store holds, and whom it follows.
+//   - [Observer] exposes role, term, vote, log and durable state, which the invariants and coverage need. [Partial]
+//     exposes less.
+//   - [Meaningful] messages enable the durable-promises and refinement checks.
+//   - [Digested] exposes a hash of the store, and [Led] the known leader.
 //
-// What is not shown is not judged, and a run names the properties that were not. It is never a violation. Neither is what fails because a Raft cannot
-// do what a scenario asks for, such as to have nodes join: see [Cannot] and [Subject].Lacks.
+// A check that a subject cannot support is reported as skipped, by name. Unsupported actions do not cause violations
+// either; see [Cannot] and [Subject].Lacks.
 package subject
 
 import (
@@ -19,17 +20,18 @@ import (
 
 // Subject is a Raft under test.
 type Subject struct {
-	// Name is what traces, results and minimal files call it, such as "etcd": letters, digits, dots and dashes.
+	// Name identifies the subject in traces, results and minimal files, such as "etcd". It may contain letters, digits,
+	// dots and dashes.
 	Name string
-	// Version tells one build of it from another. A run is reproduced for certain only with the version it was seen with.
+	// Version identifies the build. A seed is guaranteed to replay only with the same version.
 	Version string
-	// Boot starts a node from what its disk holds. It is told the members the cluster begins with (nobody for a node that is
-	// to join one) and the timeouts that the node has now. The options' Applied may be called as entries are applied.
+	// Boot starts a node from its disk. The options hold the initial voters (none for a joining node) and the current
+	// timeouts. The node may call the options' Applied for each applied entry.
 	Boot func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error)
-	// Plain says that it knows no sessions, so that a request that reaches it twice may take effect twice. Its clients ask again only for
-	// what did nothing, and only to get, to put and to cas a key that is there.
+	// Plain declares that the subject does not deduplicate requests. Its clients retry only requests that definitely
+	// failed, and use only get, put, and cas on existing keys.
 	Plain bool
-	// Unjudged names the invariants of [checker.Properties] that this Raft does not promise.
+	// Unjudged lists the invariants in [checker.Properties] that do not apply to this subject.
 	Unjudged []string
 	// Lacks names the [Features] that this Raft does not have. Generated scenarios do not use them, and scenarios that
 	// need them are skipped. If any other scenario uses one, its unmet expectations about leaders, counts and progress
@@ -51,63 +53,63 @@ type Subject struct {
 	unimplemented func() []string
 }
 
-// Ticks says whether its nodes have one timer for everything, which is [replica.TimerHeartbeat] and tells them that a tick has passed.
+// Ticks reports whether nodes are driven by a single tick timer, [replica.TimerHeartbeat].
 func (s *Subject) Ticks() bool { return s != nil && s.stepped }
 
-// Observer is a process that shows its state.
+// Observer is a process that exposes its state.
 type Observer interface {
-	// Observe fills in what the node is now, all but Node and Boot, which are filled in already. It is called after every event that
-	// touched the node. Changed counts from the last call; at the first it is Base+1, also when the log is empty.
+	// Observe fills in every field except Node and Boot. It is called after every event on the node. Changed is
+	// relative to the previous call; on the first call it is Base+1, even for an empty log.
 	Observe(o *checker.Observation)
 }
 
-// Shown says how much an [Observer] shows.
+// Shown is the amount of state that an [Observer] exposes.
 type Shown uint8
 
 const (
-	// ShowsAll is everything an observation has.
+	// ShowsAll means a complete observation.
 	ShowsAll Shown = iota
 	// ShowsRoles is Role, Term, Vote, Commit and Applied.
 	ShowsRoles
-	// ShowsNothing is a node that has said nothing of itself yet, or never does.
+	// ShowsNothing means that the node has not reported any state.
 	ShowsNothing
 )
 
-// Partial is an [Observer] that does not show everything. It may come to show more while it runs.
+// Partial is an [Observer] that exposes only part of its state. The amount may grow during a run.
 type Partial interface {
 	Shows() Shown
 }
 
-// Led is a process that tells whom it believes to lead, or [raft.None].
+// Led is a process that reports its known leader, or [raft.None].
 type Led interface {
 	Leader() raft.NodeID
 }
 
-// MaybeLed is a [Led] process that may keep to itself whom it believes to lead.
+// MaybeLed is a [Led] process that does not always report a leader.
 type MaybeLed interface {
 	Led
 	TellsLeader() bool
 }
 
-// Digested is a process that tells what its store holds by a number: equal stores have equal numbers.
+// Digested is a process that reports a hash of its store.
 type Digested interface {
 	Digest() uint64
 }
 
-// Meaningful is a message that says what it means in Raft's own words.
+// Meaningful is a message that maps to a Raft RPC.
 type Meaningful interface {
 	replica.Message
-	// Meaning is the message as an RPC of the Raft paper, with From, To and Incarnation set, and is nil for one that promises
-	// nothing and asks for nothing. It is not altered.
+	// Meaning returns the equivalent RPC, with From, To and Incarnation set, or nil if there is none. The result is not
+	// modified.
 	Meaning() *raft.Message
 }
 
-// Sized is a message that says whether its Size can be relied on. That of any other can.
+// Sized is a message that reports whether its Size is accurate. Other messages are assumed to be accurate.
 type Sized interface {
 	Sized() bool
 }
 
-// MeaningOf is what a message says in Raft's own words, nil when it does not tell.
+// MeaningOf returns the Raft RPC equivalent to a message, or nil if it is unknown.
 func MeaningOf(m replica.Message) *raft.Message {
 	switch m := m.(type) {
 	case *raft.Message:

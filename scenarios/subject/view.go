@@ -6,29 +6,30 @@ import (
 	"raftsim/raft/replica"
 )
 
-// View is how the testbed looks at a node that runs.
+// View is the interface through which raftsim observes a running node.
 type View interface {
-	// News says how much has changed since s and o were brought up to date. It is asked once after every event that touched the node.
+	// News reports how much has changed since s and o were last updated. It is called once after every event on the
+	// node.
 	News(s *raft.Status, o *checker.Observation) News
-	// Show brings s and o up to date with the news that News has just told of. Between calls the caller leaves both as they are; before the
-	// first, s is zero but for ID, and o but for Node and Boot.
+	// Show updates s and o with the changes that News just reported. The caller does not modify them between calls.
+	// Initially, only s.ID, o.Node and o.Boot are set.
 	Show(news News, s *raft.Status, o *checker.Observation)
-	// Shows says how much the node shows.
+	// Shows returns the amount of state that the node exposes.
 	Shows() Shown
-	// Leader is whom the node believes to lead now, or [raft.None]; ok says whether it tells.
+	// Leader returns the known leader, or [raft.None]. ok is false if the node does not report it.
 	Leader() (id raft.NodeID, ok bool)
-	// Configuration is the one that the node goes by, whether that is the latest of its log or the latest it has applied. It is nil
-	// when the node does not tell, and never altered.
+	// Configuration returns the node's active configuration, or nil if it is not reported. The result is immutable.
 	Configuration() *raft.Configuration
-	// Incarnation is which node of its name it is, 0 when it does not tell.
+	// Incarnation returns the node's incarnation, or 0 if it is not reported.
 	Incarnation() raft.Incarnation
-	// Entries returns entries of the log from index lo on, up to hi or fewer: ask again for what is missing. They are not to be altered.
+	// Entries returns read-only log entries from lo through hi. It may stop early; call it again for the rest.
 	Entries(lo, hi raft.Index) []raft.Entry
-	// Store is what the node's store holds: its digest and, where they can be had, its bytes. The digest is 0 when the node does not tell.
+	// Store returns the store's hash, or 0 if it is not reported, and a function for its contents if they are
+	// available.
 	Store() (digest uint64, bytes func() []byte)
 }
 
-// News says what an event changed of what a node shows.
+// News classifies how an event changed a node's observable state.
 type News uint8
 
 const (
@@ -40,7 +41,7 @@ const (
 	Anything
 )
 
-// Look returns the view of a process, which may be one itself; nil for one that shows nothing.
+// Look returns the View of a process, or nil if it exposes no state.
 func Look(p replica.Process) View {
 	switch p := p.(type) {
 	case View:

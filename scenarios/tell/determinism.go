@@ -9,15 +9,15 @@ import (
 	"raftsim/sim"
 )
 
-// Difference is the first place where two runs with one seed part.
+// Difference is the first divergence between two runs of one seed.
 type Difference struct {
 	// Event is the id of the first event that differs, 0 when all events agree and only the results differ.
 	Event uint64
-	// First and Second say what happened in either run, "" where it had ended.
+	// First and Second describe the event in each run, or are "" if that run had ended.
 	First, Second string
 }
 
-// String says it in a few lines.
+// String describes the divergence in a few lines.
 func (d *Difference) String() string {
 	at := "the results differ"
 	if d.Event != 0 {
@@ -34,9 +34,8 @@ func orEnded(event string) string {
 	return event
 }
 
-// CheckDeterminism plays a run twice, which is what run does with the options that it is given, and compares event by event, what the
-// fingerprint says of all before included. It returns nil when they are the same; else the second run is stopped at the first
-// difference. It holds every event of a run as text.
+// CheckDeterminism calls run twice and compares the events and running fingerprints. It returns the first difference,
+// or nil. It keeps the text of every event in memory.
 func CheckDeterminism(o judge.Options, run func(judge.Options) judge.Result) *Difference {
 	var first bytes.Buffer
 	o.Each = func(r *judge.Run, e *sim.Event) { first.WriteString(fingerprinted(r, e)) }

@@ -1,3 +1,2 @@
-// Package tell says what happened in a run: an explanation of what led to a violation, a trace of every event, and where two runs that should be
-// the same part.
+// Package tell produces explanations of violations, event traces, and comparisons of two runs.
 package tell

@@ -11,16 +11,16 @@ import (
 	"raftsim/sim"
 )
 
-// Step is a run at one event, as two numbers that are the same in runs that are. A run is compared with that of another core by these.
+// Step holds hashes of one event and the cluster state, for comparing runs of different cores.
 type Step struct {
-	// Cause is the event that caused it, and What a sum of what it is, the content of a message included.
+	// Cause is the causing event. What is a hash of the event, including any message contents.
 	Cause, What uint64
-	// State is a sum of what the nodes were and held before it, of which files were on their disks, and of how much had been sent.
+	// State is a hash of the nodes' state, file names and traffic counters before the event.
 	State uint64
 }
 
-// Steps plays a run up to an event and returns its steps, the first event's first, and two more for how it ended: what the nodes were, and what was
-// wrong, which may have been in a message that has not arrived.
+// Steps executes a run up to an event and returns its steps in order. Two more steps hold the final node states and the
+// violation, which may concern an undelivered message.
 func Steps(o judge.Options, run func(judge.Options) judge.Result, to uint64) []Step {
 	var all []Step
 	o = quiet(o)
@@ -63,8 +63,8 @@ func Steps(o judge.Options, run func(judge.Options) judge.Result, to uint64) []S
 
 func entriesOf(m *raft.Message) []raft.Entry { return m.Append.Entries }
 
-// PartFrom tells the replay how the same run goes with another core, one without a fault: explanations have the first event at which the two do
-// not do the same.
+// PartFrom supplies the steps of the same run on the unmutated core, so that explanations can show the first
+// divergence.
 func (p *Replay) PartFrom(other []Step) {
 	mine := Steps(p.o, p.run, p.Needs())
 	p.same = slices.Equal(mine, other)
@@ -80,7 +80,7 @@ func (p *Replay) PartFrom(other []Step) {
 	}
 }
 
-// Needs is up to which event PartFrom wants to know of the other run: where the violation is, 0 where there is none.
+// Needs returns the last event that PartFrom needs: the violation's, or 0 if there is none.
 func (p *Replay) Needs() uint64 {
 	if p.result.Property == "" || p.result.Verdict == judge.Error {
 		return 0

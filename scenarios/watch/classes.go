@@ -286,23 +286,23 @@ func (s *states) turnedAway(op kv.Op) {
 
 // What follows is for the others who know what a run does beside the nodes: its timeline and its clients.
 
-// States are the classes of behaviour that the run has reached.
+// States returns the coverage states reached so far.
 func (w *Watch) States() StateSet { return w.states.reached }
 
-// LinksChanged takes in that cuts or partitions have begun or ended.
+// LinksChanged records that a cut or partition started or ended.
 func (w *Watch) LinksChanged() { w.states.linksChanged() }
 
-// TimerFired takes in that the scenario fires a node's election timer.
+// TimerFired records a forced election timeout.
 func (w *Watch) TimerFired(id raft.NodeID) { w.states.fired(id) }
 
-// ReadServed takes in that a node has answered a get that was asked for the first time at a time.
+// ReadServed records that a node served a get first requested at the given time.
 func (w *Watch) ReadServed(from raft.NodeID, asked time.Duration) { w.states.read(from, asked) }
 
-// ReadRefused takes in that a node did not do what a client asked for, since it does not lead.
+// ReadRefused records that a non-leader rejected a request.
 func (w *Watch) ReadRefused(op kv.Op) { w.states.turnedAway(op) }
 
-// TurnedAway takes in that a leader had too much to do for a client's request.
+// TurnedAway records that a busy leader rejected a request.
 func (w *Watch) TurnedAway() { w.states.reach(stateTurnedAway) }
 
-// SessionExpired takes in that a client heard that its session has expired.
+// SessionExpired records that a client was told its session had expired.
 func (w *Watch) SessionExpired() { w.states.reach(stateSessionExpired) }

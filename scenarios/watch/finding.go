@@ -7,7 +7,7 @@ import (
 	"raftsim/raft"
 )
 
-// Kind says what a finding means for the run.
+// Kind classifies a finding.
 type Kind uint8
 
 const (
@@ -19,25 +19,25 @@ const (
 	Faulty
 )
 
-// Finding is what was wrong in a run.
+// Finding describes a run's failure.
 type Finding struct {
 	Kind Kind
 	// Property is the one that did not hold, "" where there is none.
 	Property string
-	// Detail says in one line what was seen, Nodes who is concerned.
+	// Detail is a one-line description, and Nodes lists the nodes involved.
 	Detail string
 	Nodes  []raft.NodeID
-	// Event is 0 for what was found after the run.
+	// Event is 0 if the failure was detected after the run.
 	Event uint64
 	At    time.Duration
-	// Stack is that of a panic.
+	// Stack is the stack trace of a panic.
 	Stack string
 }
 
-// Finding is the first thing that was wrong, nil when nothing was.
+// Finding returns the first failure, or nil.
 func (w *Watch) Finding() *Finding { return w.finding }
 
-// Found records a finding, unless there is one already or violations of its property do not count, and ends the world.
+// Found records a finding and stops the simulation, unless one is already recorded or its property is disabled.
 func (w *Watch) Found(f Finding) {
 	if f.Property != "" && !w.Judges(f.Property) {
 		return
@@ -50,16 +50,16 @@ func (w *Watch) Found(f Finding) {
 	}
 }
 
-// Judges says whether violations of a property count.
+// Judges reports whether a property is enabled.
 func (w *Watch) Judges(property string) bool { return !w.Blind && property != w.Without }
 
-// Violated records that a property does not hold now, and ends the world.
+// Violated records a violation at the current event and stops the simulation.
 func (w *Watch) Violated(property, detail string, nodes ...raft.NodeID) {
 	m := w.moment()
 	w.Found(Finding{Property: property, Detail: detail, Nodes: nodes, Event: m.Event, At: m.At})
 }
 
-// Fault records that the testbed has failed, and ends the world.
+// Fault records an internal error and stops the simulation.
 func (w *Watch) Fault(detail string) {
 	m := w.moment()
 	w.Found(Finding{Kind: Faulty, Detail: detail, Event: m.Event, At: m.At})

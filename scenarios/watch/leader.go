@@ -12,7 +12,7 @@ type leadership struct {
 	until     time.Duration
 }
 
-// Led says whether a majority follows a leader.
+// Led reports whether a majority follows a leader.
 func (w *Watch) Led() bool { return w.leadership.now }
 
 // LastLed is when a majority last followed a leader; ok is false when none ever did.
@@ -23,8 +23,8 @@ func (w *Watch) LastLed() (at time.Duration, ok bool) {
 	return w.leadership.until, w.leadership.ever
 }
 
-// Leader is the member that runs and leads in the highest term, or [raft.None]. Where nodes do not show their roles, it is who carries out what
-// clients write.
+// Leader returns the running member that leads the highest term, or [raft.None]. If roles are not exposed, it returns
+// the node that acknowledges writes.
 func (w *Watch) Leader() raft.NodeID {
 	if w.Hidden() {
 		return w.hiddenLeader()
@@ -52,7 +52,7 @@ func (w *Watch) followed() bool {
 	})
 }
 
-// UpdateRoles takes in that it may be another who leads, or that somebody is up, down or paused who was not.
+// UpdateRoles re-evaluates leadership after a role change, crash, restart or pause.
 func (w *Watch) UpdateRoles() {
 	l := &w.leadership
 	if followed := w.followed(); followed != l.now {

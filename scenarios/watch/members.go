@@ -6,9 +6,9 @@ import (
 	"raftsim/raft"
 )
 
-// Members are the members of the cluster, as far as that is committed.
+// Members is the committed cluster membership.
 type Members struct {
-	// Configuration is the latest that was committed, Index that of its entry.
+	// Configuration is the latest committed configuration, and Index the index of its entry.
 	Configuration *raft.Configuration
 	Index         raft.Index
 }
@@ -28,7 +28,8 @@ func (w *Watch) configured(config *raft.Configuration, index raft.Index) {
 	w.UpdateRoles()
 }
 
-// Quorum says whether those for whom have is true are a majority of the voters, of both kinds while the configuration is joint.
+// Quorum reports whether the nodes for which have returns true form a majority, of both voter sets if the configuration
+// is joint.
 func (m *Members) Quorum(have func(raft.Member) bool) bool { return QuorumOf(m.Configuration, have) }
 
 // QuorumOf is [Members.Quorum] for any configuration.
@@ -47,10 +48,10 @@ func QuorumOf(c *raft.Configuration, have func(raft.Member) bool) bool {
 	return true
 }
 
-// Majority is how many voters make one.
+// Majority returns the quorum size.
 func (m *Members) Majority() int { return len(m.Configuration.Voters)/2 + 1 }
 
-// Voter says whether a node of that name is among the voters.
+// Voter reports whether the ID belongs to a voter.
 func (m *Members) Voter(id raft.NodeID) bool { return m.Configuration.Voter(id) }
 
 // Voters returns those of the nodes that are voters.
@@ -82,7 +83,7 @@ func MemberOf(list []raft.Member, id raft.NodeID) *raft.Member {
 	return nil
 }
 
-// Runs says whether a member is up and not paused, and the node of its name is that member.
+// Runs reports whether a member is up, is not paused and has the member's incarnation.
 func (w *Watch) Runs(v raft.Member) bool {
 	n := &w.nodes[v.ID]
 	return n.Up && !w.world.Paused(v.ID) && n.Is(v)
@@ -97,7 +98,7 @@ func (w *Watch) member(n *Node) bool {
 	return g != nil && n.Seen.ConfigurationIndex > w.Members.Index && g.Member(n.ID)
 }
 
-// Strangers returns the members whose disk was erased and that have not joined again: the node of that name is up, and is another.
+// Strangers returns the members that were wiped and restarted, but have not rejoined.
 func (w *Watch) Strangers() []raft.NodeID {
 	var list []raft.NodeID
 	for _, v := range w.Members.Configuration.Voters {
@@ -119,7 +120,7 @@ func (w *Watch) Running() []*Node {
 	return list
 }
 
-// Quorate says whether some voter that runs can talk with a majority of the voters, which run as well.
+// Quorate reports whether some running voter is connected to a running majority.
 func (w *Watch) Quorate() bool {
 	return slices.ContainsFunc(w.Members.Configuration.Voters, func(v raft.Member) bool {
 		return w.Runs(v) && w.Members.Quorum(func(o raft.Member) bool {

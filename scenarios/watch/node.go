@@ -6,18 +6,17 @@ import (
 	"raftsim/scenarios/subject"
 )
 
-// Node is what is known of a node.
+// Node is the observed state of a node.
 type Node struct {
 	ID raft.NodeID
-	// View looks at the process, nil while the node is down and for a process that shows nothing.
+	// View observes the process. It is nil if the node is down or exposes no state.
 	View subject.View
 	Up   bool
 	// Boot counts the node's boots.
 	Boot uint32
-	// Wiped says that the disk was erased at some time, so that the node is not the one the cluster began with; Blank that it has not
-	// booted since.
+	// Wiped reports whether the disk was ever erased, and Blank whether the node has not booted since.
 	Wiped, Blank bool
-	// PutBack says that its disk was replaced by an older copy at some time.
+	// PutBack reports whether the disk was ever rolled back.
 	PutBack bool
 	// Seen is the state after the last event that touched the node. After a crash it stays as it was.
 	Seen raft.Status
@@ -54,7 +53,7 @@ type Node struct {
 	acked, forgot acked
 }
 
-// Shows says how much the node shows of itself now.
+// Shows returns the amount of state that the node currently exposes.
 func (n *Node) Shows() subject.Shown {
 	if n.View == nil {
 		return subject.ShowsNothing
@@ -62,7 +61,7 @@ func (n *Node) Shows() subject.Shown {
 	return n.View.Shows()
 }
 
-// Configuration is the one that the node goes by, nil when it is down or does not tell.
+// Configuration returns the node's active configuration, or nil if it is down or does not report one.
 func (n *Node) Configuration() *raft.Configuration {
 	if n.View == nil {
 		return nil
@@ -70,12 +69,12 @@ func (n *Node) Configuration() *raft.Configuration {
 	return n.View.Configuration()
 }
 
-// Is says whether the node, which is up, is that member, and not another node of the same name.
+// Is reports whether the running node has the member's incarnation.
 func (n *Node) Is(v raft.Member) bool {
 	return n.View == nil || v.Incarnation == 0 || n.View.Incarnation() == 0 || n.View.Incarnation() == v.Incarnation
 }
 
-// Keeps says whether the node, up or down, has the disk with which it became that member.
+// Keeps reports whether the node, up or down, still has the disk with which it became that member.
 func (n *Node) Keeps(v raft.Member) bool {
 	switch {
 	case n.Boot == 0 || n.Blank || n.PutBack:
@@ -86,8 +85,8 @@ func (n *Node) Keeps(v raft.Member) bool {
 	return v.Incarnation == 0 || v.Incarnation == n.incarnation
 }
 
-// SameStore compares the stores of two nodes: byte for byte where the bytes can be had, and by their digests. A node that does not show
-// its store is taken to hold the same.
+// SameStore compares two nodes' stores by hash and, if available, byte for byte. A store that is not exposed counts as
+// equal.
 func SameStore(a, b *Node) bool {
 	if a.View == nil || b.View == nil {
 		return true

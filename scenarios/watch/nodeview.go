@@ -12,18 +12,18 @@ import (
 // tailEntries is how many of a log's last entries a view shows.
 const tailEntries = 8
 
-// NodeView is one node's state at a moment, to be printed. It shares nothing with the run.
+// NodeView is a printable copy of one node's state.
 type NodeView struct {
 	ID         raft.NodeID
 	Up, Paused bool
-	// Boots counts the node's boots. What follows is what the node was when it went down, if it is not up.
+	// Boots counts the node's boots. If the node is down, the following fields hold its last state.
 	Boots uint32
 	raft.Status
 	// Members is the configuration in force at the node, "" when it is down.
 	Members string
 	// Tail are the last entries of its log, oldest first; empty when it is down.
 	Tail []raft.Entry
-	// Digest is that of its key-value store, 0 when it is down or does not tell.
+	// Digest is the hash of the store, or 0 if the node is down or does not report it.
 	Digest uint64
 }
 
@@ -45,7 +45,7 @@ func (w *Watch) Views() []NodeView {
 	return views
 }
 
-// String says it in a few lines.
+// String describes the node in a few lines.
 func (v NodeView) String() string {
 	var b strings.Builder
 	state := v.Role.String()

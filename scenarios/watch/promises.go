@@ -124,7 +124,7 @@ func (p *promises) resigns(n *Node) {
 	}
 }
 
-// Awaited is a learner that is to be a voter and has all that its leader has, None where nobody waits.
+// Awaited returns a caught-up learner that is waiting for promotion, or None.
 func (w *Watch) Awaited() raft.NodeID {
 	if !w.promises.on || !w.Led() {
 		return raft.None
@@ -140,7 +140,7 @@ func (w *Watch) Awaited() raft.NodeID {
 	return raft.None
 }
 
-// Promotes judges a cluster that had all the time it needs to make voters of learners.
+// Promotes checks that caught-up learners were promoted, once the cluster has had enough time.
 func (w *Watch) Promotes() {
 	if id := w.Awaited(); id != raft.None {
 		w.promises.broken(id, "%v has caught up, and does not become the voter that it is to be", id)
@@ -300,7 +300,7 @@ func (p *promises) refuses(id raft.NodeID, change *replica.Change, err error) {
 	}
 }
 
-// Asked takes in that the cluster was asked for a change of its members.
+// Asked records a requested membership change.
 func (w *Watch) Asked(change *replica.Change) {
 	for _, list := range [...]struct {
 		ids []raft.NodeID
@@ -312,5 +312,5 @@ func (w *Watch) Asked(change *replica.Change) {
 	}
 }
 
-// Ended judges what can be seen when the run is over.
+// Ended runs the end-of-run checks.
 func (w *Watch) Ended() { w.promises.settled() }

@@ -155,7 +155,7 @@ func (s *states) reach(st state) { s.reached[st/64] |= 1 << (st % 64) }
 // has says whether a state was reached already, so that it need not be looked for.
 func (s *states) has(st state) bool { return s.reached[st/64]&(1<<(st%64)) != 0 }
 
-// StateSet is some of the states of [script.States].
+// StateSet is a subset of [script.States].
 type StateSet [2]uint64
 
 // Names returns the names of the states in the set, in a fixed order.

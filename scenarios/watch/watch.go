@@ -1,5 +1,5 @@
-// Package watch follows what the nodes of a run do. It shows every change of a node to the checker, knows who leads and who is a
-// member, counts commits and elections, and notes the classes of behaviour that a run reaches. It changes nothing in the world.
+// Package watch observes the nodes of a run without affecting it. It feeds state changes to the checker, tracks the
+// leader and the membership, counts commits and elections, and records coverage states.
 package watch
 
 import (
@@ -14,33 +14,32 @@ import (
 	"raftsim/sim"
 )
 
-// Config says what is watched, and who wants to hear of it. Funcs may be nil.
+// Config selects the checks and callbacks. Functions may be nil.
 type Config struct {
 	Scenario *script.Scenario
-	// Invariants are those that the checker watches, all when nil.
+	// Invariants lists the invariants to check; nil means all.
 	Invariants []string
 	// Without names a property whose violations do not count.
 	Without string
-	// Blind says that no violation counts.
+	// Blind disables all checks.
 	Blind bool
-	// Log takes what the scenario does, in words.
+	// Log receives descriptions of scenario actions.
 	Log func(at time.Duration, id raft.NodeID, line string)
-	// Abstract takes a number for every abstract state of the cluster, unless it is the one before.
+	// Abstract receives a hash whenever the abstract cluster state changes.
 	Abstract func(state uint64)
-	// Thorough judges everything in full, for tests that compare it with the shortcuts.
+	// Thorough disables the fast paths, so that tests can compare them with the full checks.
 	Thorough bool
-	// Promises says that the nodes are the shipped replica, whose promises are known.
+	// Promises enables checks of the guarantees specific to the built-in Raft.
 	Promises bool
 
 	// RolesChanged is called after a node has changed its role or term, went down, or came back; Followed when a majority comes to
 	// follow a leader; MembersChanged when another configuration is committed.
 	RolesChanged, Followed, MembersChanged func()
-	// Joining says whether nodes have been asked to join and have not yet, Calm that the network and all clocks are as the scenario's
-	// cluster has them.
+	// Joining reports whether a join is pending. Calm reports whether no network or clock fault is active.
 	Joining, Calm func() bool
 }
 
-// Watch is what is known of a run.
+// Watch holds the observed state of a run.
 type Watch struct {
 	Config
 	Members Members
@@ -74,7 +73,7 @@ type Watch struct {
 	begun    [script.Gets - script.Candidacies + 1]time.Duration
 }
 
-// New prepares to watch a cluster. The error says what is wrong with the configuration.
+// New returns a Watch for a cluster, or an error if the configuration is invalid.
 func New(c Config) (*Watch, error) {
 	cluster := &c.Scenario.Cluster
 	w := &Watch{Config: c, nodes: make([]Node, cluster.Names+1)}
@@ -114,10 +113,10 @@ func shortest(d time.Duration, drift script.PPM) time.Duration {
 	return d/pace*ppm + d%pace*ppm/pace - 2
 }
 
-// Attach begins to watch a world, which was made with [Watch.Hooks].
+// Attach starts observing a simulation that was created with [Watch.Hooks].
 func (w *Watch) Attach(world *sim.World) { w.world = world }
 
-// Hooks are what the world has to call.
+// Hooks returns the hooks to install in the simulation.
 func (w *Watch) Hooks() sim.Hooks {
 	return sim.Hooks{
 		Touched: w.touched(), Sent: w.sent(), Received: w.received(), Booted: w.booted, Stopped: w.stopped,
@@ -131,7 +130,7 @@ func (w *Watch) Node(id raft.NodeID) *Node { return &w.nodes[id] }
 // Nodes returns all nodes, n1 first, those included that have not joined yet.
 func (w *Watch) Nodes() []*Node { return w.all }
 
-// Metric is what was counted since the run began.
+// Metric returns a metric's total since the start of the run.
 func (w *Watch) Metric(m script.Metric) uint64 {
 	switch m {
 	case script.Commits:
@@ -161,14 +160,15 @@ func (w *Watch) begins(m script.Metric) {
 	w.begun[m-script.Candidacies] = w.world.Now()
 }
 
-// JustBegan says whether something of a kind, from [script.Candidacies] to [script.Gets], began so lately that it is likely to be under way.
+// JustBegan reports whether an activity, from [script.Candidacies] to [script.Gets], started so recently that it is
+// probably still in progress.
 func (w *Watch) JustBegan(m script.Metric) bool {
 	const lately = 50 * time.Millisecond
 	k := m - script.Candidacies
 	return w.underWay[k] > 0 && w.world.Now()-w.begun[k] <= lately
 }
 
-// Applied takes in an entry that a node's state machine has applied. It returns true when no node has applied that index before.
+// Applied records an applied entry, and reports whether this is the first node to apply that index.
 func (w *Watch) Applied(id raft.NodeID, a replica.Applied) bool {
 	if v := w.check.Applied(w.moment(), id, a.Entry, a.Session, a.Seq, !a.Repeat); v != nil {
 		w.broken(v)
@@ -185,21 +185,21 @@ func (w *Watch) Applied(id raft.NodeID, a replica.Applied) bool {
 	return true
 }
 
-// Wiped takes in that a node's disk was erased.
+// Wiped records that a node's disk was erased.
 func (w *Watch) Wiped(id raft.NodeID) {
 	n := &w.nodes[id]
 	n.Wiped, n.Blank = true, true
 	w.check.Wiped(w.moment(), id)
 }
 
-// PutBack takes in that a node's disk is an older copy of itself again: it may lack what the node has promised.
+// PutBack records that a node's disk was rolled back, so it may lack acknowledged state.
 func (w *Watch) PutBack(id raft.NodeID) {
 	w.nodes[id].PutBack = true
 	w.promises.forgets(&w.nodes[id])
 	w.check.PutBack(w.moment(), id)
 }
 
-// ClockSet takes in that a node's clock was set, so that what it promised for a time may end early.
+// ClockSet records a clock jump, which may end the node's lease early.
 func (w *Watch) ClockSet(id raft.NodeID) { w.check.ClockSet(id) }
 
 // Note logs a line of the scenario itself.

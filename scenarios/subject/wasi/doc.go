@@ -1,10 +1,10 @@
-// Package wasi runs programs that were compiled for WASI preview 1, each in a [World] of its caller's.
+// Package wasi runs WASI preview 1 programs in an environment that the caller supplies as a [World].
 //
-// A WebAssembly program has one thread, and all that reaches it comes from its host. So a program is deterministic when its world is:
-// its clock, random numbers, input and files, and the moment at which it goes on after it has waited.
+// A WebAssembly program has one thread and gets all input from its host. It is therefore deterministic if the World's
+// clock, randomness, input, files and wake-up times are.
 //
-// [Compile] makes a [Program] of a file. [Program.Run] runs it to its end, on the caller's goroutine: it calls the World where it
-// reads a clock, waits or writes. A world that has several programs makes each a coroutine, whose Wait gives control away.
+// [Compile] returns a [Program]. [Program.Run] runs it to completion on the caller's goroutine, and calls the World for
+// time, waiting and I/O. To run several programs together, make each a coroutine that yields in Wait.
 //
-// Files are a [Tree] in memory. It is filled by whoever makes it, and a [Store] may keep what the program changes.
+// The file system is an in-memory [Tree], populated by the caller. A [Store] can persist changes to it.
 package wasi

@@ -2,7 +2,7 @@ package wasi
 
 import "fmt"
 
-// Errno is an error as WASI numbers them; 0 is success.
+// Errno is a WASI error number; 0 is success.
 type Errno uint32
 
 // Errors that calls of this package return.

@@ -63,8 +63,8 @@ func Open(path string, memory uint64) (*Program, error) {
 	return p, nil
 }
 
-// Compile compiles a program, each instance of which may have so many bytes of memory. What was compiled is kept in the user's cache
-// folder, so that the next time takes a fraction.
+// Compile compiles a program with a per-instance memory limit in bytes. Machine code is cached in the user's cache
+// directory.
 func Compile(code []byte, memory uint64) (*Program, error) {
 	if err := recognize(code); err != nil {
 		return nil, err
@@ -191,7 +191,7 @@ func check(module wazero.CompiledModule, memory uint64) error {
 	return nil
 }
 
-// Close gives back what the compiled program takes. Nothing of it may run.
+// Close releases the compiled program. No instance may be running.
 func (p *Program) Close() error { return p.runtime.Close(context.Background()) }
 
 var (

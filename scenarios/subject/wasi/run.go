@@ -12,7 +12,7 @@ import (
 	"raftsim/scenarios/subject/wasi/meter"
 )
 
-// Start is what a program begins with.
+// Start holds a program's startup parameters.
 type Start struct {
 	// Args are its arguments, its name first.
 	Args []string
@@ -22,21 +22,20 @@ type Start struct {
 	Files *Tree
 	// Dir is the absolute path of the working directory, or "" for the root. Go reads it from PWD in Env instead.
 	Dir string
-	// Stream says that standard input is a stream that may have nothing to read yet, rather than a file.
+	// Stream makes stdin a stream that may be temporarily empty, rather than a file.
 	Stream bool
-	// Patience is how many iterations of loops it may go through without a call of its host: about a thousand million in a second.
+	// Patience limits the loop iterations between host calls. A CPU runs about a billion per second.
 	Patience int64
 }
 
 // Exit says how a program ended. One of its fields is set, or none when it ended with exit code 0.
 type Exit struct {
 	Code uint32
-	// Ended says that its world ended it.
+	// Ended reports that the World terminated the program.
 	Ended bool
-	// Trap is what no WebAssembly program may do, such as reaching beyond its memory, with the functions it was in below it.
+	// Trap describes a WebAssembly trap, such as an out-of-bounds access, with a stack trace.
 	Trap string
-	// Spinning names the functions in which it went on and on without a call of its host, or without waiting if its world minds that,
-	// innermost first.
+	// Spinning is the call stack, innermost first, of a program stopped in a busy loop.
 	Spinning []string
 }
 
@@ -64,7 +63,7 @@ func (i *instance) passes() {
 
 type instanceKey struct{}
 
-// Run runs the program to its end. A panic of the world's own is passed on.
+// Run runs the program to completion. Panics in the World propagate.
 func (p *Program) Run(world World, start Start) (exit Exit) {
 	i := &instance{world: world, start: start, patience: start.Patience}
 	i.openFirst(p.builtByGo)

@@ -6,12 +6,12 @@ import (
 	"time"
 )
 
-// Tree is the files that a program sees, in memory. It is for one program at a time.
+// Tree is the in-memory file system of one program.
 type Tree struct {
 	Root *File
-	// Store, when not nil, is told of every change before it is made.
+	// Store, if not nil, is notified before every change.
 	Store Store
-	// Room is how many more bytes the files may take.
+	// Room is the free space in bytes.
 	Room int64
 	// TempDir, if set, names a directory under the root that is created when a program first puts a file in it.
 	TempDir string
@@ -19,27 +19,27 @@ type Tree struct {
 	last uint64
 }
 
-// Store keeps the files of a tree somewhere else as well. A change that it returns an error for is not made, and the program gets
-// the error.
+// Store mirrors changes to a Tree. If a method returns an error, the change is not made and the program gets that
+// error.
 type Store interface {
-	// Make is for a new file, folder or symbolic link.
+	// Make creates a file, directory or symbolic link.
 	Make(dir *File, name string, f *File) Errno
-	// Write is for bytes that a file gets at a place, which is at most its length.
+	// Write writes bytes at an offset no greater than the file's size.
 	Write(f *File, p []byte, at int64) Errno
-	// Cut is for a file that becomes shorter.
+	// Cut truncates a file.
 	Cut(f *File, size int64) Errno
 	Remove(dir *File, name string, f *File) Errno
-	// Rename gives f another place, and takes away what was there, if anything.
+	// Rename moves f, replacing any existing target.
 	Rename(dir *File, name string, newDir *File, newName string, f, gone *File) Errno
-	// Sync returns once the file, or the names in a folder, are durable.
+	// Sync returns once the file or directory is durable.
 	Sync(f *File) Errno
 }
 
-// File is a file, folder or symbolic link.
+// File is a file, directory or symbolic link.
 type File struct {
-	// Modified is when it was changed last, since 1970.
+	// Modified is the modification time since the Unix epoch.
 	Modified time.Duration
-	// Load, when not nil, is called before the content is first needed, and is to set it.
+	// Load, if not nil, lazily loads the contents on first use.
 	Load func(*File) Errno
 	// Tag is for the tree's [Store].
 	Tag any
@@ -66,7 +66,7 @@ const (
 	null
 )
 
-// Entry is a file in a folder.
+// Entry is a directory entry.
 type Entry struct {
 	Name string
 	File *File
@@ -80,7 +80,7 @@ const (
 	mostBytes = 1 << 32
 )
 
-// NewTree makes a tree with nothing in it, which may take so many bytes.
+// NewTree returns an empty tree with the given capacity in bytes.
 func NewTree(room int64) *Tree {
 	t := &Tree{Room: room}
 	t.Root = t.Folder(nil)
@@ -88,20 +88,20 @@ func NewTree(room int64) *Tree {
 	return t
 }
 
-// Folder makes a folder, to be put somewhere by [File.Put].
+// Folder creates a directory, to be attached with [File.Put].
 func (t *Tree) Folder(load func(*File) Errno) *File { return t.file(folder, load) }
 
-// Regular makes a file of a size, to be put somewhere by [File.Put].
+// Regular creates a file of the given size, to be attached with [File.Put].
 func (t *Tree) Regular(size int64, load func(*File) Errno) *File {
 	f := t.file(regular, load)
 	f.size = size
 	return f
 }
 
-// Null makes a file that is always empty and takes anything.
+// Null creates a file that behaves like /dev/null.
 func (t *Tree) Null() *File { return t.file(null, nil) }
 
-// Link makes a symbolic link, to be put somewhere by [File.Put].
+// Link creates a symbolic link, to be attached with [File.Put].
 func (t *Tree) Link(target string) *File {
 	f := t.file(link, nil)
 	f.target = target
@@ -113,22 +113,22 @@ func (t *Tree) file(k fileKind, load func(*File) Errno) *File {
 	return &File{id: t.last, kind: k, Load: load}
 }
 
-// IsDir says whether it is a folder.
+// IsDir reports whether the file is a directory.
 func (f *File) IsDir() bool { return f.kind == folder }
 
-// IsLink says whether it is a symbolic link.
+// IsLink reports whether the file is a symbolic link.
 func (f *File) IsLink() bool { return f.kind == link }
 
-// Bytes are the content of a file, to be read only.
+// Bytes returns the file's read-only contents.
 func (f *File) Bytes() []byte { return f.data }
 
-// Changed says whether the program has written to it.
+// Changed reports whether the program has written to the file.
 func (f *File) Changed() bool { return f.changed }
 
-// Entries are a folder's, by name, to be read only. Those of a folder that was never needed are missing.
+// Entries returns a directory's read-only entries, sorted by name. It does not trigger lazy loading.
 func (f *File) Entries() []Entry { return f.entries }
 
-// Put puts a file into a folder, in the place of any other of that name.
+// Put adds a file to a directory, replacing any entry with that name.
 func (f *File) Put(name string, file *File) {
 	k, there := f.search(name)
 	if there {
@@ -139,7 +139,7 @@ func (f *File) Put(name string, file *File) {
 	file.above = f
 }
 
-// Share has a file begin with bytes that belong to somebody else, and stay as they are.
+// Share sets the file's initial contents to shared, copy-on-write bytes.
 func (f *File) Share(data []byte) { f.data, f.shared = data[:len(data):len(data)], true }
 
 func (f *File) take(name string) {
@@ -409,7 +409,7 @@ func (t *Tree) rename(dir *File, name string, newDir *File, newName string) Errn
 
 // ---- what is in files ----
 
-// Size is a file's length; that of a link is its target's.
+// Size returns a file's length, or the length of a link's target path.
 func (t *Tree) Size(f *File) (int64, Errno) {
 	switch {
 	case f.kind == link:
@@ -420,7 +420,7 @@ func (t *Tree) Size(f *File) (int64, Errno) {
 	return int64(len(f.data)), Success
 }
 
-// List returns the entries of a folder, by name.
+// List returns a directory's entries, sorted by name.
 func (t *Tree) List(f *File) ([]Entry, Errno) {
 	if e := t.load(f); e != Success {
 		return nil, e
@@ -428,7 +428,7 @@ func (t *Tree) List(f *File) ([]Entry, Errno) {
 	return f.entries, Success
 }
 
-// ReadAt reads from a place in a file: less than p holds at its end.
+// ReadAt reads at an offset. It returns fewer bytes at the end of the file.
 func (t *Tree) ReadAt(f *File, p []byte, at int64) (int, Errno) {
 	if e := t.load(f); e != Success {
 		return 0, e
@@ -474,7 +474,7 @@ func (t *Tree) WriteAt(f *File, p []byte, at int64) Errno {
 	return Success
 }
 
-// Resize cuts a file, or lengthens it by zeros.
+// Resize truncates a file or extends it with zeros.
 func (t *Tree) Resize(f *File, size int64) Errno {
 	if f.kind == null {
 		return Success
@@ -517,7 +517,7 @@ func (f *File) own(more int) {
 	f.data = slices.Grow(f.data, more)
 }
 
-// Sync has a file be durable, or the names in a folder.
+// Sync makes a file or directory durable.
 func (t *Tree) Sync(f *File) Errno {
 	if t.Store == nil {
 		return Success

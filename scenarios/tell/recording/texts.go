@@ -6,7 +6,7 @@ import (
 	"unicode/utf8"
 )
 
-// Texts holds many sentences that differ in their numbers only: each is a pattern, which is kept once, and its numbers.
+// Texts stores sentences compactly, as interned templates plus their numbers.
 type Texts struct {
 	// Patterns have a [Hole] for each number.
 	Patterns []string
@@ -14,13 +14,13 @@ type Texts struct {
 	numbers  []int64
 }
 
-// Phrase is a sentence: its pattern, and where its numbers begin.
+// Phrase refers to a sentence by its template and the offset of its numbers.
 type Phrase struct{ Pattern, first int }
 
-// NewTexts returns texts without any.
+// NewTexts returns an empty Texts.
 func NewTexts() Texts { return Texts{place: map[string]int{}} }
 
-// Hole stands for a number in a pattern. No text has one: it is taken out.
+// Hole is the placeholder for a number in a template. It is stripped from input text.
 const Hole = "\x00"
 
 // mostDigits keeps numbers within what JavaScript holds exactly; longer ones are several.
@@ -68,7 +68,7 @@ func (t *Texts) Text(p Phrase) string {
 	return b.String()
 }
 
-// Numbers are those of a sentence. They are not to be altered.
+// Numbers returns a sentence's numbers, which must not be modified.
 func (t *Texts) Numbers(p Phrase) []int64 {
 	return t.numbers[p.first : p.first+strings.Count(t.Patterns[p.Pattern], Hole)]
 }

@@ -1,3 +1,2 @@
-// Package exec plays a program for WASI from its start to its end in virtual time: the machine's files, and a clock and random numbers
-// that a seed decides.
+// Package exec runs a WASI program in virtual time, with the host's files and a seeded clock and random source.
 package exec

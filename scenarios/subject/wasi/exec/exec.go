@@ -15,23 +15,23 @@ import (
 	"raftsim/sim"
 )
 
-// Command is a program to play, with what it finds. Any number of goroutines may run it.
+// Command is a program and its environment. It is safe for concurrent runs.
 type Command struct {
 	Program *wasi.Program
 	// Args are its arguments, its name first.
 	Args []string
 	// Env are its environment variables, as NAME=VALUE.
 	Env []string
-	// Dir is the folder it runs in, an absolute path as the program sees it.
+	// Dir is the working directory, as an absolute guest path.
 	Dir string
-	// Files are those that it sees.
+	// Files is the file system visible to the program.
 	Files *Files
 	// In is its standard input.
 	In *Input
-	// Patience is how many iterations of loops it may go through without a call of its host, 0 for about half a minute of work. The number
-	// of calls without a pause is limited alike.
+	// Patience limits the loop iterations between host calls, and likewise the calls between waits. 0 allows about 30
+	// seconds of work.
 	Patience int64
-	// Keep are files and folders that are written back when [Outcome.Keep] is called.
+	// Keep lists the files and directories that [Outcome.Keep] copies to the host.
 	Keep []string
 }
 
@@ -48,16 +48,17 @@ const (
 	scratch = "/tmp.raftsim"
 )
 
-// Outcome is what a run came to.
+// Outcome is the result of a run.
 type Outcome struct {
 	wasi.Exit
-	// Stuck says that the program waited for what never comes.
+	// Stuck reports that the program blocked forever.
 	Stuck bool
-	// Endless says that the program wrote more to standard output and standard error than anybody reads.
+	// Endless reports that the program exceeded the output limit.
 	Endless bool
-	// Beyond says that the program printed an error of Go's for what WASI does not have: other processes, or connections to them.
+	// Beyond reports that the program printed a Go error about a feature that WASI lacks, such as subprocesses or
+	// sockets.
 	Beyond bool
-	// Lasted is how long it took, by its clock.
+	// Lasted is the virtual duration.
 	Lasted time.Duration
 
 	files *wasi.Tree
@@ -66,7 +67,7 @@ type Outcome struct {
 	threads string
 }
 
-// Run plays the command with a seed. What it writes goes to out and err.
+// Run runs the command with a seed, sending its output to out and err.
 func (c *Command) Run(seed uint64, out, err io.Writer) Outcome {
 	patience := cmp.Or(c.Patience, patience)
 	w := &world{clock: newClock(seed), mostCalls: patience / callPatience, random: sim.NewStream(seed, "random numbers"), in: c.In, out: out, err: err}
@@ -82,7 +83,7 @@ func (c *Command) Run(seed uint64, out, err io.Writer) Outcome {
 	}
 }
 
-// Failed says whether the program ended otherwise than well.
+// Failed reports whether the program failed.
 func (o *Outcome) Failed() bool { return o.Why() != "" }
 
 // Why says in a few words how the program failed, "" if it did not.
@@ -104,7 +105,7 @@ func (o *Outcome) Why() string {
 	return ""
 }
 
-// Keep writes back to the machine what the command says is to be kept.
+// Keep copies the paths in Command.Keep to the host.
 func (o *Outcome) Keep() error {
 	for _, name := range o.keep {
 		f := o.files.Find(name)

@@ -13,7 +13,7 @@ import (
 	"raftsim/scenarios/subject/wasi"
 )
 
-// Files are the machine's, read when a program first needs them and never written. All runs see them as the first one did.
+// Files is a lazily loaded, read-only view of the host's files. All runs see the same contents.
 type Files struct {
 	mu      sync.Mutex
 	folders map[string][]fs.FileInfo
@@ -25,13 +25,13 @@ type Files struct {
 // hidden folders are not those of a disk: what is in them is different every time.
 var hidden = map[string]bool{"/proc": true, "/sys": true, "/dev": true}
 
-// NewFiles returns the machine's files, of the drive that the working folder is on.
+// NewFiles returns a view of the volume that holds the working directory.
 func NewFiles() *Files {
 	dir, _ := os.Getwd()
 	return &Files{folders: map[string][]fs.FileInfo{}, content: map[string][]byte{}, volume: filepath.VolumeName(dir)}
 }
 
-// GuestPath is how a program sees an absolute path of the machine.
+// GuestPath converts an absolute host path to a guest path.
 func GuestPath(name string) string {
 	return filepath.ToSlash(name[len(filepath.VolumeName(name)):])
 }
@@ -146,7 +146,7 @@ type Input struct {
 	err  error
 }
 
-// NewInput returns what r holds. It is read as far as somebody needs it.
+// NewInput returns an Input that reads r on demand.
 func NewInput(r io.Reader) *Input { return &Input{from: r} }
 
 func (in *Input) readAt(p []byte, at int) (int, error) {

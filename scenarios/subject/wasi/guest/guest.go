@@ -12,14 +12,14 @@ import (
 	"raftsim/scenarios/subject/wasi"
 )
 
-// Build builds the main package in a folder and returns the file.
+// Build builds the main package in a directory and returns the binary's path.
 func Build(t testing.TB, dir string, flags ...string) string {
 	t.Helper()
 	file := filepath.Join(t.TempDir(), "program.wasm")
 	return run(t, dir, file, append([]string{"build", "-o", file}, flags...)...)
 }
 
-// BuildTest builds the tests of the package in a folder and returns the file.
+// BuildTest builds the test binary of the package in a directory and returns its path.
 func BuildTest(t testing.TB, dir string) string {
 	t.Helper()
 	file := filepath.Join(t.TempDir(), "package.test")
@@ -36,7 +36,7 @@ func run(t testing.TB, dir, file string, args ...string) string {
 	return file
 }
 
-// Open builds and compiles the main package in a folder.
+// Open builds and compiles the main package in a directory.
 func Open(t testing.TB, dir string, memory uint64) *wasi.Program {
 	t.Helper()
 	p, err := wasi.Open(Build(t, dir), memory)

@@ -1,10 +1,10 @@
-// Package meter rewrites WebAssembly modules so that they count their loops. A program that runs in a loop without ever calling
-// its host can then be stopped, after the same number of iterations on every machine.
+// Package meter instruments WebAssembly modules to count loop iterations, so that an endless loop stops at the same
+// point on every machine.
 //
-// Every loop gets a few instructions at its head that count a global variable down and trap when it is spent. The host finds the
-// variable among the module's exports, under the name [Fuel], and fills it up whenever it likes.
+// Each loop header decrements the exported global [Fuel] and traps when it runs out. The host can refill it at any
+// time.
 //
-// On the way, functions get shorter jumps, and pieces of data are joined, so that programs start and run faster.
+// The rewrite also shortens jumps and merges data segments, which makes programs start and run faster.
 package meter
 
 import (
@@ -13,14 +13,14 @@ import (
 	"strings"
 )
 
-// Fuel is the exported global, an i64, that every iteration of a loop takes one from. The module traps when it falls below zero.
+// Fuel names the exported i64 global that each loop iteration decrements. The module traps when it becomes negative.
 const Fuel = "raftsim:fuel"
 
 // Start is the name under which the module's start function is exported. It no longer runs on instantiation, because
 // the host has to provide fuel first.
 const Start = "raftsim:start"
 
-// Global is what the module exports its own global variables as, from 0 on, those that are constant left out.
+// Global gives the export name of the module's mutable globals, numbered from 0.
 func Global(k int) string { return fmt.Sprintf("raftsim:global:%d", k) }
 
 // Sections of a module, by their numbers in the binary format.
@@ -38,10 +38,10 @@ const (
 // order is the position of each section in a module.
 var order = [...]int{1: 1, 2: 2, 3: 3, 4: 4, 5: 5, 13: 6, 6: 7, 7: 8, 8: 9, 9: 10, 12: 11, 10: 12, 11: 13}
 
-// Add appends the module with its loops counted, to a slice that had best have room for a quarter more than the module takes. The module must be in
-// the binary format; an error says at which byte it is not. What Add does not look at is left to whoever compiles the module to check.
+// Add appends the instrumented module to a slice, which should have capacity for 125% of the module's size. The input
+// must be in binary format, and errors give the byte offset. Full validation is left to the compiler.
 //
-// An instance is renewable if it is as new once its memory and its variables are.
+// An instance is renewable if resetting its memory and globals restores its initial state.
 func Add(to, module []byte) (counted []byte, renewable bool, err error) {
 	r := &reader{data: module}
 	if string(r.bytes(8)) != "\x00asm\x01\x00\x00\x00" {
