@@ -1,0 +1,133 @@
+//go:build linux && amd64
+
+package kernel
+
+import (
+	"bufio"
+	"bytes"
+	"cmp"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"slices"
+	"strings"
+
+	"golang.org/x/sys/unix"
+
+	"raftsim/internal/tracer"
+)
+
+var defaultEnv = []string{
+	"HOME=" + DataDir, "LANG=C.UTF-8", "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin",
+	"TMPDIR=/tmp", "TZ=UTC", "USER=guest",
+	"OPENSSL_ia32cap=~0x4000000000000000:~0x40000", // hides rdrand and rdseed where cpuid cannot be trapped
+}
+
+// Process is a program started by [Host.Start].
+type Process struct {
+	process *process
+	stdin   *pipeEnd
+}
+
+// Start loads a program, which begins to run at the next Wake.
+func (h *Host) Start(c Command) (*Process, error) {
+	if h.closed || h.err != nil {
+		return nil, cmp.Or(h.err, os.ErrClosed)
+	}
+	defer h.enter()()
+	p := h.newProcess(inherited{host: h, cwd: h.dataDir, umask: 0o022, limits: defaultLimits()})
+	p.pgid, p.sid, p.exited = p.pid, p.pid, c.Exited
+	var err error
+	if p.cwd, err = p.lookup(cmp.Or(c.Dir, DataDir) + "/"); err != nil {
+		return nil, fmt.Errorf("working directory %s: %w", c.Dir, err)
+	}
+	if err := p.execPath(c.Path, c.Args, mergeEnv(c.Env), 0, 0); err != nil {
+		return nil, fmt.Errorf("cannot start %s: %w", c.Path, err)
+	}
+	h.processes = append(h.processes, p)
+	input := &pipe{}
+	p.install(0, h.describe(input.open(true, false), unix.O_RDONLY), false)
+	p.install(1, h.describe(&console{output: c.Stdout}, unix.O_WRONLY), false)
+	p.install(2, h.describe(&console{output: c.Stderr}, unix.O_WRONLY), false)
+	if c.Input != nil {
+		p.install(0, h.describe(&console{input: bufio.NewReader(c.Input)}, unix.O_RDONLY), false)
+	}
+	started := &Process{process: p, stdin: input.open(false, true)}
+	if !c.Stdin {
+		started.CloseStdin()
+	}
+	return started, nil
+}
+
+// mergeEnv adds settings to the defaults. The last value of a variable wins.
+func mergeEnv(settings []string) []string {
+	env := slices.Clone(defaultEnv)
+	for _, setting := range settings {
+		name, _, _ := strings.Cut(setting, "=")
+		env = append(slices.DeleteFunc(env, func(s string) bool { return strings.HasPrefix(s, name+"=") }), setting)
+	}
+	return env
+}
+
+// WriteStdin queues bytes on standard input, without limit. It does nothing once standard input is closed.
+func (p *Process) WriteStdin(b []byte) {
+	defer p.process.host.enter()()
+	if p.stdin != nil && !p.stdin.broken() {
+		p.stdin.pipe.push(b)
+	}
+}
+
+// CloseStdin ends standard input.
+func (p *Process) CloseStdin() {
+	defer p.process.host.enter()()
+	if p.stdin != nil {
+		p.stdin.close()
+		p.stdin = nil
+	}
+}
+
+// Signal sends a signal to the process. It ignores invalid numbers.
+func (p *Process) Signal(signal int) {
+	h := p.process.host
+	defer h.enter()()
+	if signal > 0 && signal <= maxSignal {
+		h.at(h.now, func() { p.process.signal(nil, &tracer.Siginfo{Signal: int32(signal), PID: 1}) })
+	}
+}
+
+// console is a standard stream that connects to Go code. It looks like a pipe that is always ready.
+type console struct {
+	base
+	input  *bufio.Reader
+	output func([]byte)
+}
+
+func (c *console) poll() uint32 {
+	if c.input != nil {
+		return unix.POLLIN
+	}
+	return unix.POLLOUT
+}
+
+// read stops after a line, so its result does not depend on how the input arrives in real time.
+func (c *console) read(n int, _ bool) (m message, _ error) {
+	for c.input != nil && len(m.data) < n && !bytes.HasSuffix(m.data, []byte("\n")) {
+		b, err := c.input.ReadByte()
+		if errors.Is(err, io.EOF) {
+			break
+		} else if err != nil {
+			return m, err
+		}
+		m.data = append(m.data, b)
+	}
+	return m, nil
+}
+
+func (c *console) write(m *message) (int, error) {
+	c.host.observe(m.data)
+	if c.output != nil {
+		c.output(m.data)
+	}
+	return len(m.data), nil
+}

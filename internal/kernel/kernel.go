@@ -1,0 +1,119 @@
+// Package kernel runs unmodified Linux x86-64 programs on simulated hosts, in virtual time.
+//
+// Guests are real, traced processes, of which one thread runs at a time. The real kernel manages their memory and
+// builds their signal frames. Everything else is modelled here: threads, clocks, signals, processes, descriptors,
+// sockets and files. A guest holds no real descriptor, so it cannot reach the real network or change a real file by
+// accident. This is not a sandbox for hostile code.
+//
+// The package has no event loop. The caller:
+//
+//  1. creates one [Machine] per simulation, and makes all further calls on the same goroutine;
+//  2. boots a [Host] per node and starts programs on it;
+//  3. calls [Host.Wake], [Host.Deliver] and [Host.Synced] as events occur, and checks [Host.Err] after each;
+//  4. closes the Machine.
+package kernel
+
+import (
+	"errors"
+	"io"
+	"net/netip"
+	"time"
+
+	"raftsim/internal/kernel/netstack"
+	"raftsim/internal/kernel/vfs"
+)
+
+// DataDir is the guest's path of the directory that is stored on the host's [Disk].
+const DataDir = "/node"
+
+// ErrUnavailable reports that native programs cannot run on this platform, or that ptrace is not permitted.
+var ErrUnavailable = errors.New("native programs need Linux on x86-64 with ptrace and seccomp")
+
+// Packet is a TCP segment or UDP datagram. It is immutable once sent.
+type Packet = netstack.Packet
+
+// Disk is the storage behind [DataDir]. It alone decides which unsynced changes survive a power failure.
+type Disk = vfs.Disk
+
+// Env connects a host to the event loop. No method may block or call back into the host.
+type Env interface {
+	// Now returns the host's clock. If it jumps back, the guests' wall clock follows and their monotonic clock
+	// does not.
+	Now() time.Duration
+	// SetTimer requests a call of [Host.Wake] once Now reaches at. It replaces the previous request.
+	SetTimer(at time.Duration)
+	// Send transmits a packet to the host at p.To.Addr(). The network may lose, delay, duplicate or reorder it.
+	Send(p *Packet)
+	// Draw returns a number in [0,n) from the named random stream. 0 is the fault-free choice.
+	Draw(purpose string, n uint64) uint64
+}
+
+// Options configure a [Machine]. The zero value selects the defaults.
+type Options struct {
+	// SpinLimit is the CPU time that a thread may use between two system calls. The default is 10 seconds.
+	SpinLimit time.Duration
+	// MemoryLimit bounds, in bytes, the resident memory of each process and the files of each host. The default is
+	// 2 GiB.
+	MemoryLimit int64
+	// Trace, if set, receives one line per system call. Comparing two traces shows where two runs diverge.
+	Trace io.Writer
+}
+
+// Config describes a [Host].
+type Config struct {
+	// Name is the host name.
+	Name string
+	// Addr is the host's IPv4 address. 127.0.0.1 and ::1 always refer to the host itself.
+	Addr netip.Addr
+	// Hosts lists the entries of /etc/hosts.
+	Hosts map[string]netip.Addr
+	// Disk stores [DataDir]. If it is nil, the directory starts empty and syncs complete at once.
+	Disk Disk
+	// SyncCreates makes the first fsync of a new file persist its directory entry too, as ext4 and XFS do.
+	SyncCreates bool
+	// Mounts maps absolute guest paths to real files or directories, read-only. A mount keeps a run independent of
+	// the real location. Other real files are readable at their own paths.
+	Mounts map[string]string
+	// Files maps absolute guest paths outside [DataDir] to the contents of additional files.
+	Files map[string][]byte
+	// Stalls configures thread stalls.
+	Stalls Stalls
+}
+
+// Stalls is a fault that delays single threads, as a busy machine does. The zero value disables it.
+type Stalls struct {
+	// OneIn is the average number of thread switches per stall.
+	OneIn uint64
+	// Max is the longest stall.
+	Max time.Duration
+}
+
+// Command describes a program to start. Its callbacks may call any method of the host except Wake, Deliver, Synced,
+// Kill and Close.
+type Command struct {
+	// Path is the guest's path of an ELF executable or a #! script.
+	Path string
+	// Args holds the arguments, starting with the program name.
+	Args []string
+	// Env holds NAME=value pairs that extend or override the defaults for HOME, LANG, PATH, TMPDIR, TZ and USER.
+	Env []string
+	// Dir is the working directory. The default is [DataDir].
+	Dir string
+	// Stdin keeps standard input open for [Process.WriteStdin]. Otherwise the program reads end of file.
+	Stdin bool
+	// Input, if set, replaces standard input. It always polls as readable, and the whole simulation waits while a
+	// guest reads it.
+	Input io.Reader
+	// Stdout and Stderr receive the bytes of each write, which they must not retain. Either may be nil.
+	Stdout, Stderr func(p []byte)
+	// Exited, if set, is called when the process ends, unless [Host.Kill] or [Host.Close] ended it.
+	Exited func(Exit)
+}
+
+// Exit describes how a process ended.
+type Exit struct {
+	// Code is the exit status, or 128 plus Signal.
+	Code int
+	// Signal is the number of the fatal signal, or 0.
+	Signal int
+}

@@ -1,0 +1,57 @@
+package netstack
+
+import "net/netip"
+
+type flags uint8
+
+const (
+	flagSYN flags = 1 << iota
+	flagACK
+	flagFIN
+	flagRST
+	flagProbe // a keepalive or window probe, which requests an acknowledgement
+	flagGap   // the sender holds data beyond ack
+	flagUDP
+)
+
+const headerSize = 40
+
+// connID takes the place of the two initial sequence numbers. Each side chooses one half, so old or duplicated packets
+// match no later connection between the same addresses.
+type connID struct{ client, server uint64 }
+
+// Packet is a TCP segment or UDP datagram. It is immutable once sent.
+type Packet struct {
+	From, To netip.AddrPort
+	Data     []byte
+
+	flags flags
+	conn  connID
+	// seq, ack and limit are stream offsets: of Data, of the next byte expected, and of the receive window's end.
+	seq, ack, limit int64
+}
+
+// Name returns the kind of packet: SYN, DATA, ACK, FIN, RST or UDP.
+func (p *Packet) Name() string {
+	switch {
+	case p.has(flagUDP):
+		return "UDP"
+	case p.has(flagRST):
+		return "RST"
+	case p.has(flagSYN):
+		return "SYN"
+	case len(p.Data) > 0:
+		return "DATA"
+	case p.has(flagFIN):
+		return "FIN"
+	}
+	return "ACK"
+}
+
+// Size returns the number of bytes on the wire.
+func (p *Packet) Size() int { return headerSize + len(p.Data) }
+
+// Release does nothing. It lets a Packet serve as a message of the simulated network.
+func (*Packet) Release() {}
+
+func (p *Packet) has(f flags) bool { return p.flags&f != 0 }

@@ -1,0 +1,130 @@
+// Package netstack models one host's TCP and UDP in virtual time, over a network that may lose, delay, duplicate and
+// reorder packets. No call blocks. Errors are [syscall.Errno] values, as Linux returns them.
+//
+// TCP has Linux's retransmission, keepalive and connection timeouts, and flow control. It has no congestion control
+// and no Nagle delay.
+package netstack
+
+import (
+	"maps"
+	"net/netip"
+	"slices"
+	"syscall"
+	"time"
+)
+
+// Env provides a stack with time and a network. No method may call back into the stack.
+type Env interface {
+	// Now returns monotonic time.
+	Now() time.Duration
+	// After schedules a callback.
+	After(d time.Duration, f func()) (cancel func())
+	// Send transmits a packet, which may be addressed to this stack.
+	Send(p *Packet)
+}
+
+// Change is a set of reasons to wake a socket's owner.
+type Change uint8
+
+// A change of connection state is both Readable and Writable.
+const (
+	Readable Change = 1 << iota
+	Writable
+)
+
+const firstEphemeral, ephemeralPorts = 32768, 28232
+
+var loopback = netip.AddrFrom4([4]byte{127, 0, 0, 1})
+
+type flow struct{ local, remote netip.AddrPort }
+
+// Stack holds the sockets of one host.
+type Stack struct {
+	env   Env
+	addr  netip.Addr
+	bound map[uint16][]*Socket
+	flows map[flow]*Socket
+	// serial numbers connections and ephemeral ports.
+	serial uint64
+}
+
+// New creates a stack. The seed must differ between boots, so that old packets do not match new connections.
+func New(env Env, addr netip.Addr, seed uint64) *Stack {
+	return &Stack{env: env, addr: addr, serial: seed, bound: map[uint16][]*Socket{}, flows: map[flow]*Socket{}}
+}
+
+// IsLocal reports whether an address belongs to this host.
+func (n *Stack) IsLocal(a netip.Addr) bool {
+	return a == n.addr || a == loopback || a == netip.IPv6Loopback()
+}
+
+// Listening returns the TCP ports that have a listener, in order.
+func (n *Stack) Listening() []uint16 {
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(n.bound)), func(port uint16) bool {
+		return !slices.ContainsFunc(n.bound[port], (*Socket).Listening)
+	})
+}
+
+// Deliver handles an incoming packet.
+func (n *Stack) Deliver(p *Packet) {
+	if p.has(flagUDP) {
+		n.deliverDatagram(p)
+		return
+	}
+	if s := n.flows[flow{p.To, p.From}]; s != nil {
+		if s.conn == p.conn || s.conn.client == p.conn.client && (p.flags == flagSYN || s.state == synSent) {
+			s.receive(p)
+			return
+		}
+		if p.flags == flagSYN && s.state != synSent {
+			// A restarted peer answers with a reset, which frees the addresses for its next SYN.
+			s.send(flagACK, s.sent, nil)
+			return
+		}
+	}
+	if p.flags == flagSYN {
+		for _, s := range n.bound[p.To.Port()] {
+			if s.Listening() && s.covers(p.To.Addr()) {
+				s.receiveSYN(p)
+				return
+			}
+		}
+	}
+	n.refuse(p)
+}
+
+func (n *Stack) refuse(p *Packet) {
+	if !p.has(flagRST) {
+		n.env.Send(&Packet{From: p.To, To: p.From, flags: flagRST | p.flags&flagUDP, conn: p.conn})
+	}
+}
+
+func (n *Stack) freePort() (uint16, error) {
+	for range ephemeralPorts {
+		n.serial++
+		if port := uint16(firstEphemeral + n.serial%ephemeralPorts); len(n.bound[port]) == 0 {
+			return port, nil
+		}
+	}
+	return 0, syscall.EADDRNOTAVAIL
+}
+
+// alarm is a timer with at most one pending callback.
+type alarm struct{ cancel func() }
+
+func (a *alarm) armed() bool { return a.cancel != nil }
+
+func (a *alarm) stop() {
+	if a.armed() {
+		a.cancel()
+		a.cancel = nil
+	}
+}
+
+func (a *alarm) set(env Env, d time.Duration, f func()) {
+	a.stop()
+	a.cancel = env.After(d, func() {
+		a.cancel = nil
+		f()
+	})
+}

@@ -1,0 +1,306 @@
+package netstack
+
+import (
+	"bytes"
+	"cmp"
+	"slices"
+	"syscall"
+)
+
+const maxSegment = 64 << 10
+
+// stream is the state of a TCP connection. Offsets start at 0, and a FIN occupies one.
+type stream struct {
+	conn           connID
+	connectPending bool // Connect has not returned the outcome yet
+	orphan         bool // closed by its owner
+
+	out                bytes.Buffer // starts at acked
+	acked, sent, limit int64
+	writeClosed        bool
+	finSent            bool
+
+	in          bytes.Buffer // ends at received
+	received    int64
+	advertised  int64
+	early       []*Packet // out of order, sorted by seq
+	readClosed  bool
+	finReceived bool
+
+	timers
+}
+
+// Read returns up to n bytes, which are valid until the next call into the stack. No bytes and no error mean the end
+// of the stream.
+func (s *Socket) Read(n int, peek bool) ([]byte, error) {
+	switch {
+	case s.in.Len() > 0 && peek:
+		return s.in.Bytes()[:min(n, s.in.Len())], nil
+	case s.in.Len() > 0:
+		data := s.in.Next(n)
+		if s.Connected() && s.window()-s.advertised >= BufferSize/2 {
+			s.send(flagACK, s.sent, nil)
+		}
+		return data, nil
+	case s.finReceived:
+		return nil, nil
+	case s.err != nil || s.readClosed:
+		return nil, s.TakeError()
+	case s.state <= listening:
+		return nil, syscall.ENOTCONN
+	}
+	return nil, syscall.EAGAIN
+}
+
+// Write queues as much of data as fits into the send buffer.
+func (s *Socket) Write(data []byte) (int, error) {
+	switch {
+	case s.err != nil:
+		return 0, s.TakeError()
+	case s.writeClosed || s.state <= listening:
+		return 0, syscall.EPIPE
+	case s.state == synSent || s.out.Len() == BufferSize:
+		return 0, syscall.EAGAIN
+	}
+	data = data[:min(len(data), BufferSize-s.out.Len())]
+	s.out.Write(data)
+	s.transmit()
+	return len(data), nil
+}
+
+func (s *Socket) window() int64 { return s.received + int64(BufferSize-s.in.Len()) }
+
+func (s *Socket) send(f flags, seq int64, data []byte) {
+	s.ackTimer.stop()
+	s.advertised = s.window()
+	s.stack.env.Send(&Packet{
+		From: s.local, To: s.remote, Data: slices.Clone(data),
+		flags: f, conn: s.conn, seq: seq, ack: s.received, limit: s.advertised,
+	})
+}
+
+// sendFrom sends one segment, if the peer's window admits any, and returns the offset after it.
+func (s *Socket) sendFrom(seq int64) int64 {
+	last := s.acked + int64(s.out.Len())
+	end := max(seq, min(last, s.limit, seq+maxSegment))
+	data := s.out.Bytes()[seq-s.acked : end-s.acked]
+	if s.writeClosed && end == last {
+		s.finSent = true
+		s.send(flagACK|flagFIN, seq, data)
+		return end + 1
+	}
+	if end > seq {
+		s.send(flagACK, seq, data)
+	}
+	return end
+}
+
+func (s *Socket) transmit() {
+	for !s.finSent {
+		next := s.sendFrom(s.sent)
+		if next == s.sent {
+			break
+		}
+		s.sent = next
+		if s.timedSeq == 0 {
+			s.timedSeq, s.timedAt = next, s.stack.env.Now()
+		}
+	}
+	if !s.retryTimer.armed() && (s.sent > s.acked || s.out.Len() > 0) {
+		s.startRetries()
+	}
+}
+
+func (s *Socket) open(f flow, initial state, conn connID) {
+	s.flow, s.state, s.conn = f, initial, conn
+	s.stack.flows[f] = s
+	s.resend()
+	s.startRetries()
+}
+
+// resend sends the oldest unacknowledged segment, or probes a closed window.
+func (s *Socket) resend() {
+	s.timedSeq = 0 // the acknowledgement would be ambiguous
+	switch {
+	case s.state == synSent:
+		s.send(flagSYN, 0, nil)
+	case s.state == synReceived:
+		s.send(flagSYN|flagACK, 0, nil)
+	case s.sent == s.acked:
+		s.send(flagACK|flagProbe, s.sent, nil)
+	default:
+		s.sent = max(s.sent, s.sendFrom(s.acked))
+	}
+}
+
+func (s *Socket) receiveSYN(p *Packet) {
+	if len(s.accepted) <= s.backlog {
+		c := &Socket{stack: s.stack, options: s.options, listener: s}
+		s.stack.serial++
+		c.open(flow{p.To, p.From}, synReceived, connID{p.conn.client, s.stack.serial})
+	}
+}
+
+func (s *Socket) receive(p *Packet) {
+	s.heard, s.probes = s.stack.env.Now(), 0
+	switch {
+	case p.has(flagRST):
+		s.receiveReset()
+	case s.state == finished: // TIME_WAIT
+		if p.has(flagFIN) {
+			s.send(flagACK, s.sent, nil)
+		}
+	case p.flags == flagSYN:
+		if s.state == synReceived {
+			s.resend()
+		}
+	case s.state == synReceived && !s.listener.Listening():
+		s.reset(nil)
+	case s.orphan && len(p.Data) > 0 && p.seq+int64(len(p.Data)) > s.received:
+		s.reset(nil)
+	default:
+		if s.state != established {
+			s.conn = p.conn
+			s.establish()
+		}
+		s.receiveAck(p)
+		s.receiveData(p)
+		s.transmit()
+		s.settle()
+	}
+}
+
+func (s *Socket) receiveReset() {
+	switch {
+	case s.state == synSent:
+		s.finish(syscall.ECONNREFUSED)
+	case s.finReceived && s.finSent:
+		s.finish(nil)
+	case s.finReceived:
+		s.finish(syscall.EPIPE)
+	default:
+		s.finish(syscall.ECONNRESET)
+	}
+}
+
+func (s *Socket) establish() {
+	if s.retries == 0 {
+		s.sampleRTT(s.heard - s.waitingSince)
+	}
+	s.state = established
+	s.retryTimer.stop()
+	s.armKeepalive()
+	if l := s.listener; l != nil {
+		l.accepted = append(l.accepted, s)
+		l.notify(Readable)
+	}
+	s.notify(Writable)
+}
+
+func (s *Socket) receiveAck(p *Packet) {
+	if s.sent == s.acked {
+		s.waitingSince = s.heard // a peer that answers window probes is alive
+		if p.limit > s.limit {
+			s.retryTimer.stop()
+		}
+	}
+	s.limit = max(s.limit, p.limit)
+	advanced := p.ack > s.acked && p.ack <= s.sent
+	if advanced {
+		if s.out.Len() == BufferSize {
+			defer s.notify(Writable)
+		}
+		s.out.Next(int(p.ack - s.acked))
+		s.acked = p.ack
+		s.retryTimer.stop()
+		if s.timedSeq != 0 && s.acked >= s.timedSeq {
+			s.sampleRTT(s.heard - s.timedAt)
+			s.timedSeq = 0
+		}
+	}
+	// A reported gap triggers a fast retransmission, as SACK and RACK do in Linux. During recovery, an acknowledgement
+	// that stops short reveals the next gap.
+	recovering := s.acked < s.recoverTo
+	gap := p.has(flagGap) && p.ack == s.acked && s.sent > s.acked
+	if recovering && advanced || gap && (!recovering || s.heard-s.resentAt > s.rtt+s.rtt/4) {
+		s.recoverLoss()
+	}
+}
+
+func (s *Socket) recoverLoss() {
+	s.resend()
+	s.recoverTo, s.resentAt = s.sent, s.stack.env.Now()
+}
+
+func (s *Socket) receiveData(p *Packet) {
+	if len(p.Data) == 0 && !p.has(flagFIN|flagSYN|flagProbe) {
+		return
+	}
+	routine := p.flags == flagACK && p.seq == s.received && len(s.early) == 0 && len(p.Data) < 1460
+	i, _ := slices.BinarySearchFunc(s.early, p.seq, func(q *Packet, seq int64) int { return cmp.Compare(q.seq, seq) })
+	s.early = slices.Insert(s.early, i, p)
+	used := 0
+	for ; used < len(s.early) && s.early[used].seq <= s.received; used++ {
+		s.consume(s.early[used])
+	}
+	s.early = slices.Delete(s.early, 0, used)
+	switch {
+	case len(s.early) > 0:
+		s.send(flagACK|flagGap, s.sent, nil)
+	case !routine:
+		s.send(flagACK, s.sent, nil)
+	case !s.ackTimer.armed():
+		s.ackTimer.set(s.stack.env, ackDelay, func() { s.send(flagACK, s.sent, nil) })
+	}
+}
+
+// consume takes the new part of a segment that starts at or before s.received.
+func (s *Socket) consume(p *Packet) {
+	if end := p.seq + int64(len(p.Data)); end > s.received {
+		s.in.Write(p.Data[s.received-p.seq:])
+		s.received = end
+		s.notify(Readable)
+	}
+	if p.has(flagFIN) && !s.finReceived {
+		s.received++
+		s.finReceived, s.readClosed = true, true
+		s.notify(Readable | Writable)
+	}
+}
+
+// settle winds the connection down once its FIN is acknowledged. The flow stays known for a while, so that the peer's
+// FIN is acknowledged instead of reset.
+func (s *Socket) settle() {
+	if !s.finSent || s.acked < s.sent || !s.finReceived && !s.orphan {
+		return
+	}
+	if s.finReceived {
+		s.state = finished
+		s.unbind()
+	}
+	s.keepTimer.stop()
+	if !s.retryTimer.armed() {
+		s.retryTimer.set(s.stack.env, finTimeout, func() { s.finish(nil) })
+	}
+}
+
+func (s *Socket) reset(err error) {
+	if s.state != finished {
+		s.send(flagRST, s.sent, nil)
+	}
+	s.finish(err)
+}
+
+func (s *Socket) finish(err error) {
+	s.retryTimer.stop()
+	s.ackTimer.stop()
+	s.keepTimer.stop()
+	if s.stack.flows[s.flow] == s {
+		delete(s.stack.flows, s.flow)
+	}
+	if s.orphan {
+		s.unbind()
+	}
+	s.state, s.err, s.readClosed, s.writeClosed = finished, err, true, true
+	s.notify(Readable | Writable)
+}

@@ -1,0 +1,62 @@
+package netstack
+
+import (
+	"cmp"
+	"net/netip"
+	"slices"
+	"syscall"
+)
+
+const maxDatagram = 65507
+
+// SendTo sends a datagram. An invalid address selects the connected peer.
+func (s *Socket) SendTo(data []byte, to netip.AddrPort) error {
+	switch to = cmp.Or(to, s.remote); {
+	case !to.IsValid():
+		return syscall.EDESTADDRREQ
+	case len(data) > maxDatagram:
+		return syscall.EMSGSIZE
+	case s.err != nil:
+		return s.TakeError()
+	}
+	f, err := s.route(to)
+	if err == nil {
+		s.stack.env.Send(&Packet{From: f.local, To: f.remote, Data: slices.Clone(data), flags: flagUDP})
+	}
+	return err
+}
+
+// ReceiveFrom returns the next datagram, and removes it unless peek is set.
+func (s *Socket) ReceiveFrom(peek bool) (*Packet, error) {
+	if s.err != nil || len(s.datagrams) == 0 {
+		return nil, cmp.Or[error](s.TakeError(), syscall.EAGAIN)
+	}
+	p := s.datagrams[0]
+	if !peek {
+		s.datagrams = s.datagrams[1:]
+		s.datagramBytes -= p.Size()
+	}
+	return p, nil
+}
+
+// Disconnect removes a UDP socket's peer.
+func (s *Socket) Disconnect() { s.state, s.remote = idle, netip.AddrPort{} }
+
+// deliverDatagram treats a reset as ICMP's "port unreachable".
+func (n *Stack) deliverDatagram(p *Packet) {
+	for _, s := range n.bound[p.To.Port()] {
+		switch {
+		case !s.udp || !s.covers(p.To.Addr()) || s.Connected() && s.remote != p.From:
+			continue
+		case p.has(flagRST) && s.Connected():
+			s.err = syscall.ECONNREFUSED
+			s.notify(Readable | Writable)
+		case !p.has(flagRST) && s.datagramBytes < BufferSize:
+			s.datagrams = append(s.datagrams, p)
+			s.datagramBytes += p.Size()
+			s.notify(Readable)
+		}
+		return
+	}
+	n.refuse(p)
+}

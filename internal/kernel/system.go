@@ -1,0 +1,111 @@
+//go:build linux && amd64
+
+package kernel
+
+import (
+	"time"
+
+	"golang.org/x/sys/unix"
+
+	"raftsim/internal/tracer"
+)
+
+// The machine that guests see.
+const (
+	guestUser               = 1000
+	totalMemory, freeMemory = 2 << 30, 1 << 30
+)
+
+func defaultLimits() (limits [16]unix.Rlimit) {
+	for i := range limits {
+		limits[i] = unix.Rlimit{Cur: unix.RLIM_INFINITY, Max: unix.RLIM_INFINITY}
+	}
+	limits[unix.RLIMIT_STACK].Cur = tracer.StackSize
+	limits[unix.RLIMIT_CORE].Cur = 0
+	limits[unix.RLIMIT_NOFILE] = unix.Rlimit{Cur: maxDescriptors, Max: maxDescriptors}
+	return limits
+}
+
+// rlimit reads and sets a limit. Only RLIMIT_NOFILE is enforced.
+func (t *thread) rlimit(p *process, resource int, set, get uint64) int64 {
+	ensure(uint(resource) < uint(len(p.limits)), unix.EINVAL)
+	old := p.limits[resource]
+	if set != 0 {
+		limit := load[unix.Rlimit](t, set)
+		ensure(limit.Cur <= limit.Max, unix.EINVAL)
+		ensure(limit.Max <= old.Max, unix.EPERM)
+		p.limits[resource] = limit
+	}
+	store(t, get, old)
+	return 0
+}
+
+func sysGetrlimit(t *thread) int64 { return t.rlimit(t.process, t.arg(0), 0, t.args[1]) }
+func sysSetrlimit(t *thread) int64 { return t.rlimit(t.process, t.arg(0), t.args[1], 0) }
+func sysPrlimit(t *thread) int64   { return t.rlimit(t.processAt(0), t.arg(1), t.args[2], t.args[3]) }
+
+// keepUser accepts only user and group IDs that change nothing.
+func keepUser(ids []uint64) int64 {
+	for _, id := range ids {
+		ensure(int32(id) == -1 || int32(id) == guestUser, unix.EPERM)
+	}
+	return 0
+}
+
+func setsIDs(count int) handler { return func(t *thread) int64 { return keepUser(t.args[:count]) } }
+
+func sysGetrandom(t *thread) int64 {
+	n := min(t.args[1], maxTransfer)
+	t.write(t.args[0], t.host.randomBytes(int(n)))
+	return int64(n)
+}
+
+func sysUname(t *thread) int64 {
+	var u unix.Utsname
+	copy(u.Sysname[:], "Linux")
+	copy(u.Nodename[:64], t.host.config.Name)
+	copy(u.Release[:], "6.1.0")
+	copy(u.Version[:], "#1")
+	copy(u.Machine[:], "x86_64")
+	store(t, t.args[0], u)
+	return 0
+}
+
+func sysSysinfo(t *thread) int64 {
+	uptime := int64((t.host.now + uptimeStart) / time.Second)
+	store(t, t.args[0], unix.Sysinfo_t{Uptime: uptime, Totalram: totalMemory, Freeram: freeMemory, Procs: 1, Unit: 1})
+	return 0
+}
+
+func sysGetaffinity(t *thread) int64 {
+	ensure(t.arg(1) >= 8, unix.EINVAL)
+	store(t, t.args[2], uint64(1))
+	return 8
+}
+
+func sysCapget(t *thread) int64 {
+	if load[uint32](t, t.args[0]) == unix.LINUX_CAPABILITY_VERSION_1 {
+		store(t, t.args[1], unix.CapUserData{})
+	} else {
+		store(t, t.args[0], uint32(unix.LINUX_CAPABILITY_VERSION_3))
+		store(t, t.args[1], [2]unix.CapUserData{})
+	}
+	return 0
+}
+
+func sysPrctl(t *thread) int64 {
+	switch t.arg(0) {
+	case unix.PR_SET_NAME:
+		t.name = [16]byte{}
+		copy(t.name[:15], t.readString(t.args[1]))
+	case unix.PR_GET_NAME:
+		store(t, t.args[1], t.name)
+	case unix.PR_SET_PDEATHSIG:
+		t.deathSignal = t.siginfo(t.arg(1), 0).Signal
+	case unix.PR_SET_DUMPABLE, unix.PR_GET_DUMPABLE, unix.PR_SET_NO_NEW_PRIVS, unix.PR_SET_TIMERSLACK,
+		unix.PR_SET_THP_DISABLE:
+	default:
+		return errno(unix.EINVAL)
+	}
+	return 0
+}

@@ -1,0 +1,263 @@
+//go:build linux && amd64
+
+package kernel
+
+import (
+	"fmt"
+	"math"
+	"path"
+	"slices"
+	"strconv"
+	"time"
+
+	"golang.org/x/sys/unix"
+
+	"raftsim/internal/tracer"
+)
+
+// Values that a handler may return in place of a result.
+const (
+	blocked     = math.MinInt64 + iota // the thread waits, or is gone
+	unchanged                          // the registers stay as they are, so the real kernel executes a pending call
+	restartable                        // a signal arrived; SA_RESTART decides between EINTR and repeating the call
+)
+
+const (
+	// callBudget is the number of clock reads and other calls that a thread may answer itself between two stops.
+	callBudget = 1000
+	// freePolls is the number of fruitless calls in a row after which a thread counts as busy-waiting.
+	freePolls = 64
+)
+
+// A thread that is not running is stopped at the start of a call. The call takes effect when the thread is next picked.
+type thread struct {
+	*process
+	tracee *tracer.Thread
+	tid    int
+	name   [16]byte
+
+	call   uint64
+	args   [6]uint64
+	inCall bool
+	wait   *wait
+	timer  *timer       // for the deadline of wait
+	held   *description // kept open while the call blocks on it
+	polls  int
+
+	runnable, stalled, gone bool
+
+	mask      sigset
+	savedMask *sigset // to restore after a call with a temporary mask
+	directed  signalQueue
+	clearTID  uint64
+	robust    uint64
+}
+
+// wait describes a call that cannot finish yet.
+type wait struct {
+	deadline time.Duration
+	// ready may be nil. Code that changes its answer sets Host.stirred.
+	ready func() bool
+	// finish completes the call once it is ready or the deadline has passed. It may wait again.
+	finish func() int64
+	// interrupt completes the call when a signal arrives. If it is nil, signals wait.
+	interrupt func() int64
+}
+
+func (w *wait) done(now time.Duration) bool { return now >= w.deadline || w.ready != nil && w.ready() }
+
+func (w *wait) over(t *thread) bool {
+	return w.done(t.host.now) || w.interrupt != nil && t.nextSignal() != 0
+}
+
+func succeed() int64     { return 0 }
+func interrupted() int64 { return errno(unix.EINTR) }
+func restart() int64     { return restartable }
+
+func (p *process) addThread(tracee *tracer.Thread, tid int, mask sigset) *thread {
+	t := &thread{process: p, tracee: tracee, tid: tid, mask: mask}
+	copy(t.name[:15], path.Base(p.exePath))
+	p.threads = append(p.threads, t)
+	t.setRunnable(true)
+	return t
+}
+
+// remove takes the thread out of the model.
+func (t *thread) remove() {
+	h := t.host
+	t.gone, h.stirred = true, true
+	t.setRunnable(false)
+	t.endWait()
+	t.hold(nil)
+	t.threads = without(t.threads, t)
+	h.futexes = slices.DeleteFunc(h.futexes, func(w *futexWaiter) bool { return w.thread == t })
+	t.releaseRobustFutexes()
+}
+
+func (t *thread) endWait() {
+	t.host.cancel(t.timer)
+	t.wait, t.timer = nil, nil
+}
+
+func (t *thread) hold(d *description) {
+	if d != nil {
+		d.refs++
+	}
+	if t.held != nil {
+		t.held.release()
+	}
+	t.held = d
+}
+
+func (t *thread) await(w *wait) int64 {
+	t.endWait()
+	if w.done(t.host.now) {
+		return w.finish()
+	}
+	if w.interrupt != nil && t.nextSignal() != 0 {
+		return w.interrupt()
+	}
+	t.wait = w
+	t.setRunnable(false)
+	t.timer = t.host.at(w.deadline, func() { t.setRunnable(true) })
+	return blocked
+}
+
+// step finishes the thread's call, if possible, and runs the thread to its next one.
+func (t *thread) step() {
+	if t.inCall {
+		result := t.execute()
+		if result == blocked || t.gone {
+			return
+		}
+		t.complete(result)
+	}
+	// A call that the real kernel has yet to execute cannot be interrupted.
+	if pending, _ := t.tracee.Call(); int64(pending) < 0 {
+		t.deliverSignals()
+	}
+	if !t.gone {
+		t.resume()
+	}
+}
+
+func (t *thread) execute() (result int64) {
+	defer func() {
+		switch r := recover().(type) {
+		case nil:
+		case abort:
+			result = errno(unix.Errno(r))
+		default:
+			panic(r)
+		}
+	}()
+	if t.wait != nil {
+		return t.await(t.wait)
+	}
+	if t.call >= uint64(len(calls)) || calls[t.call].handle == nil {
+		return t.unsupported(unix.ENOSYS, "%s", callName(t.call))
+	}
+	return calls[t.call].handle(t)
+}
+
+func (t *thread) complete(result int64) {
+	t.inCall = false
+	t.hold(nil)
+	if result == restartable && t.actions[t.nextSignal()].Flags&tracer.ActionRestart == 0 {
+		result = interrupted()
+	}
+	if t.host.tracing() {
+		t.traceCall(result)
+	}
+	if t.polls++; !t.fruitless(result) {
+		t.polls = 0
+	}
+	switch result {
+	case unchanged:
+	case restartable:
+		t.tracee.Restart()
+	default:
+		t.tracee.Return(result)
+	}
+}
+
+func (t *thread) traceCall(result int64) {
+	outcome := strconv.FormatInt(result, 10)
+	switch {
+	case result <= restartable:
+		outcome = "?"
+	case result < 0:
+		outcome = unix.ErrnoName(unix.Errno(-result))
+	case t.call == unix.SYS_MMAP || t.call == unix.SYS_MREMAP:
+		outcome = "address" // keeps traces comparable under ASLR
+	}
+	t.host.trace("thread %d %s = %s", t.tid, callName(t.call), outcome)
+}
+
+// fruitless reports whether the call could be part of a busy-wait loop.
+func (t *thread) fruitless(result int64) bool {
+	switch t.call {
+	case unix.SYS_CLOCK_GETTIME, unix.SYS_GETTIMEOFDAY, unix.SYS_TIME, unix.SYS_SCHED_YIELD:
+		return true
+	case unix.SYS_POLL, unix.SYS_PPOLL, unix.SYS_SELECT, unix.SYS_PSELECT6, unix.SYS_EPOLL_WAIT, unix.SYS_EPOLL_PWAIT,
+		unix.SYS_WAIT4:
+		return result == 0
+	}
+	return result == errno(unix.EAGAIN)
+}
+
+func (t *thread) resume() {
+	h := t.host
+	shared := h.machine.tracer.Shared
+	t.publish(shared)
+	fault, err := t.tracee.Run()
+	if err != nil {
+		h.fail(fmt.Errorf("%s: %w", path.Base(t.exePath), err))
+		return
+	}
+	h.now = max(h.now, shared.Now) + tracer.CallCost
+	for _, addr := range shared.Wakes[:min(shared.WakeCount, uint64(len(shared.Wakes)))] {
+		h.wakeFutex(futexKey{t.memory, addr}, 1, anyBits)
+	}
+	if fault != nil {
+		t.deliverFault(fault)
+		return
+	}
+	t.call, t.args = t.tracee.Call()
+	t.inCall = true
+	if t.polls > freePolls {
+		// Busy-waiting for a virtual second would otherwise take a million stops.
+		t.stall(min(time.Duration(t.polls-freePolls)*time.Microsecond, time.Millisecond))
+	}
+}
+
+// publish tells the thread which calls it may answer itself.
+func (t *thread) publish(s *tracer.Shared) {
+	h := t.host
+	s.Now, s.Budget, s.WakeCount = h.now, callBudget, 0
+	s.Horizon, s.IdleEpoll, s.Drained = 0, -1, 0
+	for id := range s.Offsets {
+		s.Offsets[id] = h.clockOffset(id)
+	}
+	if h.timers.next() <= h.now { // a loopback packet may be about to arrive
+		return
+	}
+	if h.wakeReady(); len(h.runnable) == 1 {
+		s.Horizon = min(h.timers.next(), h.outer+lookahead)
+	}
+	for fd, slot := range t.fds[:min(len(t.fds), 64)] {
+		if slot.description == nil {
+			continue
+		}
+		switch o := slot.object.(type) {
+		case *epoll:
+			if s.IdleEpoll < 0 && o.poll() == 0 {
+				s.IdleEpoll = int64(fd)
+			}
+		case *inetSocket:
+			if slot.nonblocking() && o.Drained() {
+				s.Drained |= 1 << fd
+			}
+		}
+	}
+}

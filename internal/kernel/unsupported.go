@@ -1,0 +1,102 @@
+//go:build !(linux && amd64)
+
+package kernel
+
+import (
+	"fmt"
+	"net/netip"
+	"runtime"
+	"time"
+)
+
+// Machine owns the real processes of one simulation. It cannot be created on this platform.
+type Machine struct{}
+
+// NewMachine returns an error that wraps [ErrUnavailable].
+func NewMachine(Options) (*Machine, error) {
+	return nil, fmt.Errorf("%w; this is %s/%s", ErrUnavailable, runtime.GOOS, runtime.GOARCH)
+}
+
+// Boot creates a host and loads its disk.
+func (*Machine) Boot(Env, Config) (*Host, error) { return nil, ErrUnavailable }
+
+// ASLR reports whether address randomization could not be turned off.
+func (*Machine) ASLR() bool { return false }
+
+// Close closes all hosts.
+func (*Machine) Close() error { return nil }
+
+// Host is one boot of a simulated computer.
+type Host struct{}
+
+// Start loads a program, which begins to run at the next Wake.
+func (*Host) Start(Command) (*Process, error) { return nil, ErrUnavailable }
+
+// Wake runs the timers and threads that are due.
+func (*Host) Wake() {}
+
+// Deliver handles a packet from the network.
+func (*Host) Deliver(*Packet) {}
+
+// Synced handles the completion of a disk sync.
+func (*Host) Synced(uint64, error) {}
+
+// After schedules a callback on the host's monotonic clock.
+func (*Host) After(time.Duration, func()) (cancel func()) { return func() {} }
+
+// Dial opens a TCP connection from this host.
+func (*Host) Dial(netip.AddrPort, func()) *Conn { return nil }
+
+// Listening returns the TCP ports that have a listener.
+func (*Host) Listening() []uint16 { return nil }
+
+// SetStalls replaces [Config.Stalls].
+func (*Host) SetStalls(Stalls) {}
+
+// StepWallClock moves the wall clock alone.
+func (*Host) StepWallClock(time.Duration) {}
+
+// Err returns the simulator limit that stopped the host, if any.
+func (*Host) Err() error { return ErrUnavailable }
+
+// Unsupported lists the unimplemented system calls that guests have tried.
+func (*Host) Unsupported() []string { return nil }
+
+// Digest returns a hash of the host's packets, output and file writes so far.
+func (*Host) Digest() uint64 { return 0 }
+
+// Export copies [DataDir] to a real directory.
+func (*Host) Export(string) error { return ErrUnavailable }
+
+// Kill ends all processes as SIGKILL does.
+func (*Host) Kill() {}
+
+// Close powers the host off.
+func (*Host) Close() error { return nil }
+
+// Process is a program started by [Host.Start].
+type Process struct{}
+
+// WriteStdin queues bytes on standard input.
+func (*Process) WriteStdin([]byte) {}
+
+// CloseStdin ends standard input.
+func (*Process) CloseStdin() {}
+
+// Signal sends a signal to the process.
+func (*Process) Signal(int) {}
+
+// Conn is a non-blocking TCP connection for Go code.
+type Conn struct{}
+
+// Connected reports whether the handshake has ever completed.
+func (*Conn) Connected() bool { return false }
+
+// Receive returns the bytes that have arrived since the last call.
+func (*Conn) Receive() ([]byte, error) { return nil, ErrUnavailable }
+
+// Send queues bytes for transmission.
+func (*Conn) Send([]byte) {}
+
+// Close closes the connection.
+func (*Conn) Close() {}

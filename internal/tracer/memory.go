@@ -1,0 +1,69 @@
+//go:build linux && amd64
+
+package tracer
+
+import (
+	"fmt"
+	"os"
+	"strings"
+	"unsafe"
+
+	"golang.org/x/sys/unix"
+)
+
+// Bytes returns the memory of a value that contains no pointers.
+func Bytes[T any](v *T) []byte { return unsafe.Slice((*byte)(unsafe.Pointer(v)), unsafe.Sizeof(*v)) }
+
+// Read fills b from the process's memory, and reports whether the whole range was readable.
+func (p *Process) Read(addr uint64, b []byte) bool {
+	return p.transfer(unix.SYS_PROCESS_VM_READV, addr, b)
+}
+
+// Write copies b to the process's memory, and reports whether the whole range was writable.
+func (p *Process) Write(addr uint64, b []byte) bool {
+	return p.transfer(unix.SYS_PROCESS_VM_WRITEV, addr, b)
+}
+
+func (p *Process) transfer(call uintptr, addr uint64, b []byte) bool {
+	if len(b) == 0 || p.reaped {
+		return len(b) == 0
+	}
+	local := unix.Iovec{Base: &b[0], Len: uint64(len(b))}
+	remote := unix.RemoteIovec{Base: uintptr(addr), Len: len(b)}
+	n, _, e := unix.RawSyscall6(call, uintptr(p.pid),
+		uintptr(unsafe.Pointer(&local)), 1, uintptr(unsafe.Pointer(&remote)), 1, 0)
+	return e == 0 && int(n) == len(b)
+}
+
+// poke writes regardless of page protection.
+func (t *Thread) poke(addr uint64, b []byte) {
+	_, err := unix.PtracePokeText(t.tid, uintptr(addr), b)
+	t.check("patching the program", err)
+}
+
+// Map makes an mmap call with the given arguments, but on f in place of the descriptor among them.
+func (t *Thread) Map(f *os.File, writable bool, args [6]uint64) int64 {
+	mode := uint64(unix.O_RDONLY)
+	if writable {
+		mode = unix.O_RDWR
+	}
+	name := fmt.Appendf(nil, "/proc/%d/fd/%d\x00", os.Getpid(), f.Fd())
+	fd := t.Inject(unix.SYS_OPEN, t.tracer.scratch(name), mode)
+	t.require("opening a file to map", fd)
+	args[4] = uint64(fd)
+	result := t.Inject(unix.SYS_MMAP, args[:]...)
+	t.require("close", t.Inject(unix.SYS_CLOSE, uint64(fd)))
+	return result
+}
+
+// StackMapping returns the line of /proc/PID/maps that describes the first thread's stack.
+func (p *Process) StackMapping() string {
+	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/maps", p.pid))
+	p.check("reading the memory map", err)
+	for line := range strings.Lines(string(text)) {
+		if strings.HasSuffix(line, "[stack]\n") {
+			return line
+		}
+	}
+	return ""
+}

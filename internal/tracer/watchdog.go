@@ -1,0 +1,48 @@
+//go:build linux && amd64
+
+package tracer
+
+import (
+	"encoding/binary"
+	"fmt"
+	"os"
+	"time"
+
+	"golang.org/x/sys/unix"
+)
+
+// tickInterval is the CPU time between two checks of a process's limits.
+const tickInterval = 20 * time.Millisecond
+
+// startWatchdog arms a CPU-time timer that stops the process periodically. The process never sees the signal, so real
+// time can end a run but cannot change it.
+func (t *Thread) startWatchdog() {
+	event := struct {
+		_      uint64
+		signal int32
+		_      [13]int32
+	}{signal: int32(stopTick)}
+	addr := t.tracer.scratch(Bytes(&event))
+	t.require("timer_create", t.Inject(unix.SYS_TIMER_CREATE, unix.CLOCK_PROCESS_CPUTIME_ID, addr, addr))
+	id := binary.LittleEndian.Uint32(t.tracer.region[scratchOffset:])
+	period := unix.NsecToTimespec(int64(tickInterval))
+	addr = t.tracer.scratch(Bytes(&unix.ItimerSpec{Interval: period, Value: period}))
+	t.require("timer_settime", t.Inject(unix.SYS_TIMER_SETTIME, uint64(id), 0, addr))
+}
+
+func (t *Thread) checkLimits(busy time.Duration) {
+	limits := t.tracer.limits
+	if busy > limits.Spin {
+		t.fail(fmt.Errorf("a thread used %v of CPU time without a system call, at address %#x; "+
+			"threads switch only at system calls, so a spin loop must sleep or yield", limits.Spin, t.regs.Rip))
+	}
+	var size, resident int64
+	statm, err := os.ReadFile(fmt.Sprintf("/proc/%d/statm", t.pid))
+	if err == nil {
+		_, err = fmt.Sscan(string(statm), &size, &resident)
+	}
+	t.check("reading memory use", err)
+	if resident*pageSize > limits.Memory {
+		t.fail(fmt.Errorf("the process exceeded the memory limit of %d MiB", limits.Memory>>20))
+	}
+}
