@@ -86,3 +86,16 @@ func TestSplitVotesNeedSeveralCandidates(t *testing.T) {
 		require.Equal(t, want, f.Run(1, scenarios.Options{}).Measurements.SplitVotes, entry)
 	}
 }
+
+func TestProgressIsNotExpectedWhereRaftCannotMakeIt(t *testing.T) {
+	for _, text := range []string{
+		"cluster: {election_timeout: 150ms..151ms}\nnetwork: {latency: 100us}\ntimeline: [{at: 0s, disk: {sync: 30ms}}]",
+		"network: {loss: 100%, messages: RequestVote}\nexpect: {liveness: core}",
+	} {
+		f, err := scenarios.Parse("stuck.yaml", []byte("name: stuck\nduration: 1s\n"+text))
+		require.NoError(t, err)
+		r := f.Run(1, scenarios.Options{})
+		require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
+		require.True(t, r.Measurements.NeverLed)
+	}
+}

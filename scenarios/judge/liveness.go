@@ -177,6 +177,7 @@ func (l *liveness) room() time.Duration {
 func (l *liveness) link() sim.Link {
 	link := play.BaseLink(l.r.scenario.Network)
 	link.Loss, link.Reorder = min(link.Loss, mostLoss), min(link.Reorder, mostLoss)
+	link.Some.Loss, link.Some.Reorder = min(link.Some.Loss, mostLoss), min(link.Some.Reorder, mostLoss)
 	link.Tail = sim.Tail{}
 	link.Latency.Max = min(link.Latency.Max, l.room())
 	link.Latency.Min = min(link.Latency.Min, link.Latency.Max)

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"raftsim/raft"
+	"raftsim/scenarios/play"
 	"raftsim/scenarios/script"
 	"raftsim/scenarios/subject"
 	"raftsim/scenarios/watch"
@@ -143,7 +144,9 @@ func (r *Run) canProgress() bool {
 			if t.Heartbeat+2*link.Latency.Max+2*disk.SyncLatency.Max+late.Max >= t.ElectionMin {
 				return false
 			}
-			if spread := t.ElectionMax - t.ElectionMin; spread == 0 || spread < 2*link.Latency.Max {
+			// A candidate may sync its own vote before it asks for others, so a slow disk counts like latency.
+			announce := link.Latency.Max + max(disk.SyncLatency.Max-play.SyncMax, 0)
+			if spread := t.ElectionMax - t.ElectionMin; spread == 0 || spread < 2*announce {
 				return false // all may stand at once, again and again (Raft paper §5.2)
 			}
 		}

@@ -103,7 +103,8 @@ func (ch chart) cdf() string {
 		c.curve(cdfPath(d, x, y), item.pen, item.label)
 		legend = append(legend, item)
 	}
-	return c.image(ch.title, chartWidth, c.legend(plotBottom+44, legend))
+	c.text(plotLeft, plotBottom+42, muted, ch.keys())
+	return c.image(ch.title, chartWidth, c.legend(plotBottom+42+lineHeight, legend))
 }
 
 // cdfPath returns a step curve with at most one step per pixel, so that its size does not depend on the seeds.

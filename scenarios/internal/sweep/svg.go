@@ -17,7 +17,7 @@ const (
 	plotBottom = 280.0
 	lineHeight = 18.0
 	// charWidth is a generous average for the 12 px font.
-	charWidth = 7.0
+	charWidth = 8.0
 )
 
 // canvas builds a standalone SVG image.

@@ -36,14 +36,8 @@ func (c *Combination) Table() [][]string {
 func (s *Sweep) Overview() [][]string {
 	started := s.Started()
 	metric := headline(started...)
-	var keys []string
-	for _, a := range s.Axes {
-		for _, key := range a.Keys {
-			keys = append(keys, shortKey(key))
-		}
-	}
 	rows := [][]string{{
-		strings.Join(keys, ", "), "passed", "unrecovered", "elections",
+		s.keys(), "passed", "unrecovered", "elections",
 		"mean " + metric.Name(), "median", "p99", "p99.9", "max",
 	}}
 	for _, c := range started {
@@ -59,6 +53,17 @@ func (s *Sweep) Overview() [][]string {
 		rows = append(rows, row)
 	}
 	return rows
+}
+
+// keys names the values in a [Sweep.Label].
+func (s *Sweep) keys() string {
+	var keys []string
+	for _, a := range s.Axes {
+		for _, key := range a.Keys {
+			keys = append(keys, shortKey(key))
+		}
+	}
+	return strings.Join(keys, ", ")
 }
 
 // shortKey returns the last element of a key's path.
