@@ -48,7 +48,7 @@ func (f File) WriteArtifacts(folder string, seed uint64, o Options) (paths []str
 	if res.Verdict != Error {
 		path = filepath.Join(folder, ReportFile)
 		err = judge.FillFile(path, func(w *bufio.Writer) error {
-			return f.Again(&res, o).WriteReport(w, ReportCommand{Does: "play this run again", Line: res.Replay()})
+			return f.Again(&res, o).WriteReport(w, ReportCommand{Does: "replay this run", Line: res.Replay()})
 		})
 		if err != nil {
 			return paths, err

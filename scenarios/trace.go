@@ -60,7 +60,7 @@ func OpenTrace(path string) (*Trace, error) {
 	f, err := Parse(t.Source+" in "+path, t.Text)
 	if err != nil {
 		t.Close()
-		return nil, fmt.Errorf("the scenario of this trace, which raftsim %s wrote, is none for this raftsim:\n%w", t.By, err)
+		return nil, fmt.Errorf("cannot read the scenario in this trace from raftsim %s:\n%w", t.By, err)
 	}
 	f.Path = path
 	return &Trace{File: f, Seed: t.Seed, Mutant: t.Mutant, Subject: t.Subject, By: t.By, Source: t.Source, trace: t}, nil

@@ -69,7 +69,7 @@ func TestEveryLineNamesTheNode(t *testing.T) {
 	require.Contains(t, got.err, "shrink: raftsim shrink --node 'a node.wasm' crashing.yaml --seed 1\n")
 	got = raftsim(t, "replay", "--node=a node.wasm", "crashing.yaml", "--seed", "1")
 	require.Equal(t, commands.ExitViolation, got.code, got.err)
-	require.Regexp(t, `client \d .* after client \d had been told that \S+ was written
+	require.Regexp(t, `client \d .* after client \d's write of \S+ was acknowledged
 what led to it:
 (.*\n)+ .* n1 answers client \d: .*
  .* n1 crashes

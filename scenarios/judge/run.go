@@ -219,8 +219,8 @@ func (r *Run) toEnd() {
 		case want != nil:
 			r.freezeMeasurements()
 			ok = r.liveness.await(r, want)
-		case r.expect.early:
-			// What is to be violated after some event was to be so by now: that it may happen some day is not what the file says.
+		case r.expect.early && !r.expect.replicas:
+			// The violation is expected within the duration, unless the scenario also asks for the replicas to settle.
 			r.ended, ok = true, false
 		default:
 			ok = r.settle()

@@ -2,7 +2,6 @@ package mutants_test
 
 import (
 	"errors"
-	"hash/fnv"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -17,14 +16,11 @@ import (
 	"raftsim/scenarios/mutants"
 )
 
-// drawn is true for one in n mutants, which are others after each change of the core, and for all with -every.
-func drawn(t *testing.T, c *mutants.Checkout, name string, n uint32) bool {
-	t.Helper()
-	core, err := os.ReadFile(filepath.Join(c.Root, "raft", "core.go"))
-	require.NoError(t, err)
-	sum := fnv.New32a()
-	_, _ = sum.Write(append(core, name...))
-	return *every || sum.Sum32()%n == 0
+// explainedByDefault are the mutants whose explanations are tested without -every. They cover elections, replication,
+// commits, durability, sessions, membership and reads.
+var explainedByDefault = []string{
+	canary, "vote-without-log-check", "prev-term-unchecked", "figure-8", "ack-before-fsync", "vote-not-restored",
+	"session-not-deduplicated", "change-before-term-entry", "read-unconfirmed", "lease-promise-forgotten",
 }
 
 // The explanation of what a mutant did wrong has the event at which it went wrong: the first after which the shipped core, given the same run, is
@@ -36,6 +32,10 @@ func TestExplanationsHaveWhatWentWrong(t *testing.T) {
 	c := open(t)
 	all, err := c.Shipped()
 	require.NoError(t, err)
+	for _, name := range explainedByDefault {
+		_, err := c.Find(name)
+		require.NoError(t, err)
+	}
 	worlds, err := mutants.Worlds()
 	require.NoError(t, err)
 	mended, err := filepath.Glob(filepath.Join(c.Root, "scenarios", regressions, "*.yaml")) // which some can hardly be seen without
@@ -54,7 +54,7 @@ func TestExplanationsHaveWhatWentWrong(t *testing.T) {
 	for _, m := range all {
 		t.Run(m.Name, func(t *testing.T) {
 			t.Parallel()
-			if m.Name != canary && m.Name != "figure-8" && !drawn(t, c, m.Name, 10) {
+			if !*every && !slices.Contains(explainedByDefault, m.Name) {
 				t.Skip("builds a raftsim; all are with -every")
 			}
 			worlds := worlds
@@ -96,7 +96,7 @@ func TestExplanationsHaveWhatWentWrong(t *testing.T) {
 }
 
 var (
-	parts = regexp.MustCompile(`(?m)^ +[\d.]+s  #(\d+) .* without the fault, .*$`)
+	parts = regexp.MustCompile(`(?m)^ +[\d.]+s  #(\d+) .* without the bug, .*$`)
 	print = regexp.MustCompile(`, fingerprint [0-9a-f]+`)
 	ends  = regexp.MustCompile(`(?m)^ +[\d.]+s  #(\d+) `)
 )

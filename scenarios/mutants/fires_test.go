@@ -91,7 +91,7 @@ func TestReadsAreSeenByRefinementWithinTenRuns(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			c := open(t)
-			if testing.Short() || !drawn(t, c, name, 3) {
+			if testing.Short() || !*every && name != "read-unconfirmed" && name != "lease-promise-forgotten" {
 				t.Skip("builds a raftsim; all are with -every")
 			}
 			m, err := c.Find(name)

@@ -50,6 +50,11 @@ func bound(sc *script.Scenario, e *script.Entry, st *scenarios.Started) (script.
 		if end := min(b.Trigger.From+e.Trigger.For, sc.Duration); e.Trigger.For > 0 && end > b.Trigger.From {
 			b.Trigger.Kind, b.Trigger.To = script.During, end
 		}
+	case e.Trigger.Spread > 0:
+		b.Trigger = script.Trigger{Kind: script.At, From: st.At}
+		if end := min(st.At+e.Trigger.For, sc.Duration); end > st.At {
+			b.Trigger.Kind, b.Trigger.To = script.During, end
+		}
 	case st.At > e.Trigger.From:
 		b.Trigger.From = st.At
 	}
@@ -73,7 +78,7 @@ func bound(sc *script.Scenario, e *script.Entry, st *scenarios.Started) (script.
 		}
 		b.Action = script.Partition{Groups: groups}
 		return b, true
-	case script.Cut, script.Hold:
+	case script.Cut, script.Hold, script.SetNetwork:
 		if len(st.Groups) < 2 || len(st.Groups[0]) == 0 || len(st.Groups[1]) == 0 {
 			return b, false
 		}
@@ -94,8 +99,11 @@ func bound(sc *script.Scenario, e *script.Entry, st *scenarios.Started) (script.
 	}
 }
 
-// nodes is a selector that picks these, which are not none.
+// nodes returns a selector for a non-empty list of nodes, in which [raft.None] stands for the clients.
 func nodes(ids []raft.NodeID) script.Selector {
+	if slices.Contains(ids, raft.None) {
+		return script.Selector{Kind: script.SelClients}
+	}
 	if len(ids) == 1 {
 		return script.Selector{Kind: script.SelNode, Node: ids[0]}
 	}
@@ -106,9 +114,11 @@ func nodes(ids []raft.NodeID) script.Selector {
 	return list
 }
 
-// named returns the nodes of a selector that names them, and false for any other.
+// named is the inverse of nodes. It returns false for a selector that picks by role or at random.
 func named(sel script.Selector) ([]raft.NodeID, bool) {
 	switch sel.Kind {
+	case script.SelClients:
+		return []raft.NodeID{raft.None}, true
 	case script.SelNode:
 		return []raft.NodeID{sel.Node}, true
 	case script.SelList:
@@ -131,16 +141,28 @@ func endsOf(a script.Action) (from, to script.Selector, ok bool) {
 		return a.From, a.To, true
 	case script.Hold:
 		return a.From, a.To, true
+	case script.SetNetwork:
+		if a.From != nil {
+			return *a.From, *a.To, true
+		}
 	}
 	return from, to, false
 }
 
-// withEnds is such an action with other ends.
+// withEnds returns a link action with different endpoints and otherwise unchanged.
 func withEnds(a script.Action, from, to script.Selector) script.Action {
-	if _, ok := a.(script.Hold); ok {
-		return script.Hold{From: from, To: to}
+	switch a := a.(type) {
+	case script.Cut:
+		a.From, a.To = from, to
+		return a
+	case script.Hold:
+		a.From, a.To = from, to
+		return a
+	case script.SetNetwork:
+		a.From, a.To = &from, &to
+		return a
 	}
-	return script.Cut{From: from, To: to}
+	return a
 }
 
 // withNodes is an action for these nodes, where it is for one group of them and says so itself.

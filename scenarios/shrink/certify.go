@@ -23,7 +23,8 @@ func (s *shrinker) certify() (*Minimum, error) {
 	for k := range times {
 		res, ok := s.fails(s.now, s.seed)
 		if !ok || k > 0 && (res.Fingerprint != s.result.Fingerprint || res.Detail != s.result.Detail) {
-			return nil, fmt.Errorf("the minimal scenario does not do the same each time with seed %d: raftsim run --check-determinism tells more", s.seed)
+			return nil, fmt.Errorf("the minimal scenario is not deterministic with seed %d; "+
+				"investigate with raftsim run --check-determinism", s.seed)
 		}
 		s.result = res
 	}
@@ -45,12 +46,13 @@ func (s *shrinker) needed(m *Minimum) ([]uint64, error) {
 			}
 		}
 	}
-	m.Minimal, m.scene, m.hope = true, false, false
+	m.Minimal, m.scene = true, false
 	for i := len(s.now.Scenario.Timeline) - 1; i >= 0; i-- {
 		if len(seeds) == 0 {
-			return nil, fmt.Errorf("the run violates %s only some of the times it is played: raftsim run --check-determinism tells more", s.want.property)
+			return nil, fmt.Errorf("the run violates %s only intermittently; "+
+				"investigate with raftsim run --check-determinism", s.want.property)
 		}
-		if s.spent() && len(s.now.Scenario.Timeline) > 2*mostEntries {
+		if s.expired() || s.spent() && len(s.now.Scenario.Timeline) > 2*mostEntries {
 			m.Minimal = false
 			break
 		}
@@ -69,12 +71,10 @@ func (s *shrinker) needed(m *Minimum) ([]uint64, error) {
 		}
 		switch {
 		case needed:
-		case !s.possible(f, seeds[0]):
-			m.hope = true
 		case !s.sound(f, seeds[0]):
 			m.scene = true
 		default:
-			s.now, m.scene, m.hope = f, false, false
+			s.now, m.scene = f, false
 			i = len(s.now.Scenario.Timeline)
 		}
 	}
@@ -121,7 +121,7 @@ func (s *shrinker) neighbour(seeds []uint64) string {
 				now := *e
 				sortTimeline(c.Timeline)
 				if s.allPass(c, seeds) {
-					return fmt.Sprintf("With %q in place of %q it passes.", script.FormatEntry(&now), script.FormatEntry(&entries[i]))
+					return fmt.Sprintf("It passes with %q instead of %q.", script.FormatEntry(&now), script.FormatEntry(&entries[i]))
 				}
 			}
 		}
@@ -130,7 +130,7 @@ func (s *shrinker) neighbour(seeds []uint64) string {
 		c := s.changed()
 		c.Timeline = slices.Delete(c.Timeline, i, i+1)
 		if s.allPass(c, seeds) {
-			return fmt.Sprintf("Without %q it passes.", script.FormatEntry(&entries[i]))
+			return fmt.Sprintf("It passes without %q.", script.FormatEntry(&entries[i]))
 		}
 	}
 	return ""
@@ -175,28 +175,24 @@ func (m *Minimum) head() string {
 	}
 	sentences := []string{m.Result.Property + ": " + m.Result.Detail + ".", from + "."}
 	if m.Seeds.Len() > 1 {
-		sentences = append(sentences, "It fails whatever the seed: nothing that is drawn matters.")
+		sentences = append(sentences, "It fails with every seed that was tried.")
 	} else {
 		sentences = append(sentences, "It fails with this seed.")
 	}
 	switch {
 	case !m.Minimal:
-		sentences = append(sentences, "There may be a smaller one: the search was ended by its budget.")
-	case m.entries > 0 && m.Seeds.Len() > 1:
-		sentences = append(sentences, "Every entry of the timeline is needed for that.")
+		sentences = append(sentences, "The search ran out of budget, so a smaller scenario may exist.")
 	case m.entries > 0:
-		sentences = append(sentences, "Every entry of the timeline is needed.")
+		sentences = append(sentences, "Every timeline entry is necessary for this failure.")
 	}
-	if m.hope {
-		sentences = append(sentences, "Without the faults it meets the expectation; some entries are there only for that.")
-	}
-	sound := "A core without the fault passes it"
+	sentences = append(sentences, m.guard.describe()...)
+	sound := "The unmutated Raft passes it"
 	if m.Scenario.Subject != "" {
 		sound = "raftsim's own Raft passes it"
 	}
 	switch {
 	case m.scene:
-		sentences = append(sentences, sound+"; some entries are there only for that.")
+		sentences = append(sentences, sound+"; some entries are needed only for that.")
 	case m.Sound:
 		sentences = append(sentences, sound+".")
 	}

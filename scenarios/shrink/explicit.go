@@ -3,7 +3,6 @@ package shrink
 import (
 	"cmp"
 	"slices"
-	"strings"
 	"time"
 
 	"raftsim/raft"
@@ -32,6 +31,9 @@ func (s *shrinker) makeExplicit() {
 	s.anySeed()
 	if len(s.every) > 0 {
 		return
+	}
+	if s.guard != nil {
+		return // the workload has to outlast the faults, so that the scenario passes without its timeline
 	}
 	s.readably(s.explicitRequests)
 	if s.anySeed(); len(s.every) == 0 && len(s.now.Scenario.Timeline) < mostEntries {
@@ -72,8 +74,8 @@ func (s *shrinker) readably(pass func()) {
 
 // explicitTimers has no election timer fire by itself: those that did are fired.
 func (s *shrinker) explicitTimers() {
-	if s.atEnd || s.quorate || s.o.Sound != nil {
-		return // what is expected then is expected of nodes whose timers fire
+	if s.late() || s.guard != nil || s.o.Sound != nil {
+		return // a cluster whose timers never fire would fail these checks for that reason alone
 	}
 	w := s.watch()
 	c := s.changed()
@@ -160,6 +162,9 @@ func (s *shrinker) explicitRequests() {
 // anySeed sees whether the scenario fails with every seed of the first few, which are then what changes are tried with.
 func (s *shrinker) anySeed() {
 	for seed := uint64(1); seed <= goodSeeds; seed++ {
+		if s.expired() {
+			return
+		}
 		if _, ok := s.fails(s.now, seed); !ok {
 			return
 		}
@@ -173,5 +178,5 @@ func (s *shrinker) anySeed() {
 
 // passes says whether a run showed nothing wrong: neither the failure nor another one.
 func passes(r *scenarios.Result) bool {
-	return r.Property == scenarios.ExpectedViolation && strings.HasSuffix(r.Detail, "but the run passed")
+	return r.NotReproduced()
 }

@@ -65,15 +65,17 @@ func withoutNode(sc *script.Scenario, id raft.NodeID) *script.Scenario {
 			c.Timeline = append(c.Timeline, e)
 		}
 	}
+	c.Network.Topology = topologyWithout(c.Network.Topology, id)
 	for i := range c.Expect {
-		if m, ok := c.Expect[i].Want.(script.Members); ok {
-			var left []raft.NodeID
-			for _, n := range m.Nodes {
-				if n != id {
-					left = append(left, n-after(n, id))
-				}
+		if l, ok := c.Expect[i].Want.(script.LeaderIs); ok {
+			if l.Node == id {
+				return nil
 			}
-			m.Nodes = left
+			l.Node -= after(l.Node, id)
+			c.Expect[i].Want = l
+		}
+		if m, ok := c.Expect[i].Want.(script.Members); ok {
+			m.Nodes = renumber(m.Nodes, id)
 			c.Expect[i].Want = m
 		}
 	}
@@ -94,12 +96,7 @@ func selectorWithout(sel script.Selector, id raft.NodeID) (left script.Selector,
 	if !ok {
 		return sel, false, false
 	}
-	var rest []raft.NodeID
-	for _, n := range ids {
-		if n != id {
-			rest = append(rest, n-after(n, id))
-		}
-	}
+	rest := renumber(ids, id)
 	if len(rest) == 0 {
 		return sel, true, true
 	}
@@ -123,7 +120,7 @@ func actionWithout(a script.Action, id raft.NodeID) (left script.Action, gone, o
 			}
 		}
 		return script.Partition{Groups: groups}, len(groups) < 2, true
-	case script.Cut, script.Hold:
+	case script.Cut, script.Hold, script.SetNetwork:
 		from, to, _ := endsOf(a)
 		from, noneFrom, okFrom := selectorWithout(from, id)
 		to, noneTo, okTo := selectorWithout(to, id)
@@ -149,4 +146,44 @@ func actionWithout(a script.Action, id raft.NodeID) (left script.Action, gone, o
 		return withNodes(j, rest), false, ok
 	}
 	return withNodes(a, rest), false, true
+}
+
+// renumber returns a list of nodes as it is after one node has been removed from the scenario.
+func renumber(ids []raft.NodeID, removed raft.NodeID) []raft.NodeID {
+	var rest []raft.NodeID
+	for _, n := range ids {
+		if n != removed {
+			rest = append(rest, n-after(n, removed))
+		}
+	}
+	return rest
+}
+
+// topologyWithout returns a copy of a topology without a node, or nil if no link rule remains.
+func topologyWithout(t *script.Topology, id raft.NodeID) *script.Topology {
+	if t == nil {
+		return nil
+	}
+	region := func(r script.Region) script.Region {
+		rest := script.Region{Name: r.Name, Nodes: renumber(r.Nodes, id)}
+		if len(rest.Nodes) == 1 && r.Name == r.Nodes[0].String() {
+			rest.Name = rest.Nodes[0].String()
+		}
+		return rest
+	}
+	var less script.Topology
+	for _, r := range t.Regions {
+		if r = region(r); len(r.Nodes) > 0 {
+			less.Regions = append(less.Regions, r)
+		}
+	}
+	for _, l := range t.Links {
+		if l.From, l.To = region(l.From), region(l.To); len(l.From.Nodes) > 0 && len(l.To.Nodes) > 0 {
+			less.Links = append(less.Links, l)
+		}
+	}
+	if len(less.Links) == 0 {
+		return nil
+	}
+	return &less
 }

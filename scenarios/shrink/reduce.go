@@ -98,7 +98,7 @@ func (s *shrinker) dropEnds(i int) {
 	for end := range 2 {
 		for k := len(ends()[end]) - 1; k >= 0; k-- {
 			ids := ends()
-			if len(ids[end]) < 2 || k >= len(ids[end]) {
+			if len(ids[end]) < 2 || len(ids[1-end]) == 0 || k >= len(ids[end]) {
 				continue
 			}
 			ids[end] = slices.Delete(slices.Clone(ids[end]), k, k+1)
@@ -113,7 +113,7 @@ func (s *shrinker) dropEnds(i int) {
 // cutOff ends the scenario where the failure shows, and takes away what starts only then.
 func (s *shrinker) cutOff() {
 	at := s.result.At
-	if s.atEnd {
+	if s.late() {
 		s.halveDuration()
 		return
 	}
@@ -123,6 +123,9 @@ func (s *shrinker) cutOff() {
 	}
 	if end := max(roundUp(at, unit), unit); end < s.now.Scenario.Duration {
 		s.try(s.endingAt(end))
+	}
+	if s.want.property == script.TimingHolds {
+		s.halveDuration() // the outage may have ended long before the window in which it is measured
 	}
 }
 
@@ -163,6 +166,15 @@ func (s *shrinker) endingAt(end time.Duration) *script.Scenario {
 			e.Want = want
 		case script.Members:
 			want.By.At = min(want.By.At, end)
+			e.Want = want
+		case script.Lag:
+			want.To = min(want.To, end)
+			e.Want = want
+		case script.LeaderIs:
+			want.To = min(want.To, end)
+			e.Want = want
+		case script.Timing:
+			want.To = min(want.To, end)
 			e.Want = want
 		case script.Counts:
 			if want.To > end {

@@ -1,23 +1,18 @@
-// Package shrink turns a run that failed into a scenario that a person can read: the fewest entries, nodes, clients and
-// faults with which the same property still fails, for nodes in the same roles.
-//
-// # Use
+// Package shrink reduces a failing run to a small scenario that fails for the same reason.
 //
 //	m, err := shrink.Shrink(file, 173, shrink.Options{})
 //	os.WriteFile("minimal.yaml", m.Format(), 0o666)
 //
-// # How
+// A change is kept if the same property fails for nodes in the same roles. An availability failure must also keep its
+// cause, and must not occur without the scenario's faults. The passes, in order:
 //
-// A change of the scenario is kept when what it makes fails like the original. First everything drawn about whom and
-// when is replaced by what the run drew (bind.go). Then things are taken away: entries, expectations, nodes, clients, options
-// (reduce.go, simplify.go, nodes.go). Then the draws that are left are replaced by events: election timers by timeouts that
-// are fired, lost messages by cuts, latencies by one latency (explicit.go), so that the file fails with every seed where
-// that can be had, and outlives changes of the random streams. Then times are rounded and moved together (times.go). In the
-// end every entry is seen to be needed (certify.go).
+//  1. Replace selectors and random times with the values that the run chose.
+//  2. Remove timeline entries, expectations, nodes, clients and options.
+//  3. Replace random timeouts, losses and latencies with scripted ones, to make the failure independent of the seed.
+//  4. Close the gaps between entries and round their times.
+//  5. Verify that each remaining entry is necessary.
 //
-// # Promise
-//
-// The same file, seed, options and source give the same minimum. What it costs is bounded by a number of runs and of events.
+// The result is determined by the file, seed, options and source, unless [Options].Stop ends the search.
 package shrink
 
 import (
@@ -51,6 +46,8 @@ type Options struct {
 	// without mutant or subject. Where that is so of the original it stays so: a scenario that fails whatever the core shows nothing of the fault. It
 	// is asked only of what a scenario can break by itself, by expecting too much: not of invariants and panics.
 	Sound func(text []byte, seed uint64) (bool, error)
+	// Stop, if not nil, is polled between runs. Once it returns true, Shrink returns the smallest scenario so far.
+	Stop func() bool
 	// Each, when not nil, is told of every change that was kept: how many runs there were, how many entries are left.
 	Each func(runs uint64, entries int)
 }
@@ -77,15 +74,15 @@ type Minimum struct {
 	mutant string
 	// scene says that without some entry every core fails.
 	scene bool
-	// hope says that without some entry the expectation could not be met without the faults either.
-	hope bool
+	// guard describes the cause that was preserved, if any.
+	guard *guard
 	// entries is how many the timeline has.
 	entries int
 	text    []byte
 }
 
 // ErrPasses says that the run to be shrunk does not fail.
-var ErrPasses = errors.New("it passes, so that there is nothing to shrink")
+var ErrPasses = errors.New("the run passes, so there is nothing to shrink")
 
 // Shrink shrinks the run of a scenario with a seed. The error is [ErrPasses] when it does not fail; a run that is
 // inconclusive, or shows a fault of the testbed, is refused as well.
@@ -102,6 +99,7 @@ func Shrink(f scenarios.File, seed uint64, o Options) (*Minimum, error) {
 	if err := s.begin(f); err != nil {
 		return nil, err
 	}
+	s.scaleDown()
 	s.bind()
 	s.whileBetter(s.cutOff, s.dropEntries, s.simplify, s.dropNodes)
 	s.searchWider()
@@ -116,7 +114,7 @@ func Shrink(f scenarios.File, seed uint64, o Options) (*Minimum, error) {
 	if err != nil {
 		return nil, err
 	}
-	m.Sound = s.o.Sound != nil
+	m.Sound, m.guard = s.o.Sound != nil, s.guard
 	m.from, m.seed, m.mutant = f.Path, seed, o.Mutant
 	return m, m.write(s.now)
 }
@@ -143,7 +141,7 @@ func (s *shrinker) begin(f scenarios.File) error {
 		return ErrPasses
 	case scenarios.Violation:
 	default:
-		return fmt.Errorf("only a violation can be shrunk, and this run is: %s", res.Line())
+		return fmt.Errorf("only a violation can be shrunk, but the run ended with: %s", res.Line())
 	}
 	s.want = signOf(&res)
 	early := s.want.property == script.NoPanic || slices.Contains(checker.Properties(), s.want.property)
@@ -151,22 +149,41 @@ func (s *shrinker) begin(f scenarios.File) error {
 	if early || !s.sound(s.now, s.seed) {
 		s.o.Sound = nil // there is nothing to hold on to
 	}
-	for _, expect := range s.expecting(sc.Expect) {
-		c := clone(sc)
-		c.Name, c.Expect = nameOf(sc.Name), expect
-		if early {
-			c.Duration = max(c.Duration, roundUp(res.At, 10*time.Millisecond)) // it has to show within the duration
-		}
+	for _, c := range s.restatements(sc, &res) {
 		if s.try(c) {
-			s.hopeful = true
-			s.hopeful = s.possible(s.now, s.seed)
-			if window, ok := s.tooFew(s.now.Scenario); ok && s.hopeful {
-				s.quorate = s.hasQuorum(s.now, s.seed, window.To)
-			}
+			s.guard = s.newGuard()
 			return nil
 		}
 	}
-	return fmt.Errorf("the run violates %s, but a file that expects just that does not", s.want.property)
+	if s.spent() {
+		return errors.New("the budget of runs is too small to reproduce the failure; increase it")
+	}
+	return fmt.Errorf("the run violates %s, but not when it is repeated; "+
+		"look for nondeterminism with raftsim run --check-determinism", s.want.property)
+}
+
+// restatements returns variants of a scenario that expect its violation, simplest first.
+func (s *shrinker) restatements(sc *script.Scenario, res *scenarios.Result) []*script.Scenario {
+	var all []*script.Scenario
+	restate := func(duration time.Duration, expect []script.Expectation) {
+		for _, way := range s.expecting(expect) {
+			c := clone(sc)
+			c.Name, c.Duration, c.Expect = nameOf(sc.Name), duration, way
+			all = append(all, c)
+		}
+	}
+	if res.At <= sc.Duration {
+		restate(sc.Duration, sc.Expect)
+		return all
+	}
+	// A scenario that expects a broken invariant ends at its duration, unless it also expects liveness or identical
+	// replicas. A longer duration is simpler, but changes the run: clients continue and nothing is healed.
+	if !s.atEnd {
+		restate(roundUp(res.At, 10*time.Millisecond), sc.Expect)
+	}
+	restate(sc.Duration, sc.Expect)
+	restate(sc.Duration, append(clip(sc.Expect), script.Expectation{Want: script.ReplicasIdentical{}}))
+	return all
 }
 
 // plain are expectations without that of a violation, which is expected like anything that is always to hold.

@@ -160,7 +160,8 @@ func (u unhurried) Timer(t replica.TimerID) {
 func TestAFaultOfTheTestbedIsNotShrunk(t *testing.T) {
 	f := parse(t, "name: calm\nduration: 1s\nmutant: quorum-third\n") // which this is not
 	_, err := shrink.Shrink(f, 1, shrink.Options{})
-	require.ErrorContains(t, err, "only a violation can be shrunk, and this run is: the file plays with the core of mutant quorum-third")
+	require.ErrorContains(t, err, "only a violation can be shrunk")
+	require.ErrorContains(t, err, "mutant quorum-third")
 }
 
 // deserter panics as it becomes a candidate of a late term.

@@ -104,6 +104,7 @@ func (s *shrinker) plainCluster() {
 		func(c *script.Cluster) { c.MaxSessions = 0 },
 		func(c *script.Cluster) { c.SnapshotWrite = 0 },
 		func(c *script.Cluster) { c.MaxAppended = 0 },
+		func(c *script.Cluster) { c.BatchDelay = 0 },
 	} {
 		c := s.changed()
 		was := c.Cluster
@@ -132,6 +133,9 @@ func (s *shrinker) plainNetwork() {
 			func(n *script.Network) { n.Reorder = 0 },
 			func(n *script.Network) { n.Duplicate = 0 },
 			func(n *script.Network) { n.Loss = 0 },
+			func(n *script.Network) { n.Bandwidth = 0 },
+			func(n *script.Network) { n.Tail = script.Tail{} },
+			func(n *script.Network) { n.Topology = nil },
 			// What happens to every message is drawn for none.
 			func(n *script.Network) { n.Reorder = certainly(n.Reorder) },
 			func(n *script.Network) { n.Duplicate = certainly(n.Duplicate) },
@@ -143,7 +147,25 @@ func (s *shrinker) plainNetwork() {
 			}
 		}
 	}
+	s.dropLinkRules()
 	s.oneLatency()
+}
+
+// dropLinkRules removes the per-link settings that the failure does not need.
+func (s *shrinker) dropLinkRules() {
+	rules := func() int {
+		if t := s.now.Scenario.Network.Topology; t != nil {
+			return len(t.Links)
+		}
+		return 0
+	}
+	s.without(rules, func(from, to int) *script.Scenario {
+		c := s.changed()
+		t := *c.Network.Topology
+		t.Links = slices.Delete(slices.Clone(t.Links), from, to)
+		c.Network.Topology = &t
+		return c
+	})
 }
 
 // certainly is what happens at all as what happens always.
@@ -194,6 +216,7 @@ func (s *shrinker) plainEntry(i int) {
 			func(n *script.NetworkChange) { n.Reorder = nil },
 			func(n *script.NetworkChange) { n.Duplicate = nil },
 			func(n *script.NetworkChange) { n.Loss = nil },
+			func(n *script.NetworkChange) { n.Tail = nil },
 			func(n *script.NetworkChange) { n.Latency = nil },
 		} {
 			change(func(e *script.Entry) {
@@ -230,6 +253,9 @@ func (s *shrinker) plainEntry(i int) {
 			_ = change(func(e *script.Entry) { e.Action = script.SetTimeouts{Election: a.Election} }) ||
 				change(func(e *script.Entry) { e.Action = script.SetTimeouts{Heartbeat: a.Heartbeat} })
 		}
+	case script.SetApply:
+		a.Time.Min = a.Time.Max
+		change(func(e *script.Entry) { e.Action = a })
 	case script.SetTimers:
 		s.plainTimers(i, a)
 	case script.SetClock:

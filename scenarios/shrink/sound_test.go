@@ -46,7 +46,7 @@ func TestWhatFailsWhateverTheCoreIsNotKept(t *testing.T) {
 	require.NoError(t, err)
 	require.NotZero(t, asked)
 	require.True(t, m.Sound)
-	require.Contains(t, string(m.Format()), "# A core without the fault passes it.\n")
+	require.Contains(t, string(m.Format()), "# The unmutated Raft passes it.\n")
 	require.NotZero(t, m.Scenario.Clients.Count)
 	require.LessOrEqual(t, len(m.Scenario.Timeline), 1)
 	f := certified(t, m, kit.Deaf)

@@ -54,21 +54,59 @@ func (s *shrinker) shorten() {
 			if less >= gap {
 				continue
 			}
-			from, by := points[i], gap-less
-			c := s.moved(func(t time.Duration) time.Duration {
-				if t >= from {
-					return t - by
-				}
-				return t
-			})
-			if c.Duration > by+time.Millisecond {
-				c.Duration -= by
-			}
-			if s.try(c) {
+			if s.try(s.advanced(points[i], gap-less)) {
 				break
 			}
 		}
 	}
+}
+
+// advanced returns the current scenario with everything from a time on moved earlier. Expectations move with the
+// timeline, so that each keeps its distance from the fault that precedes it.
+func (s *shrinker) advanced(from, by time.Duration) *script.Scenario {
+	by = by.Truncate(time.Millisecond) // round does not adjust expectations, so they must stay readable
+	move := func(t time.Duration) time.Duration {
+		if t >= from {
+			return t - by
+		}
+		return t
+	}
+	c := s.moved(move)
+	if c.Duration > by+time.Millisecond {
+		c.Duration -= by
+	}
+	for i := range c.Expect {
+		c.Expect[i].Want = movedWant(c.Expect[i].Want, move)
+	}
+	return c
+}
+
+// movedWant returns an expectation with its times mapped. A window in which something is counted keeps its length.
+func movedWant(want script.Want, move func(time.Duration) time.Duration) script.Want {
+	switch w := want.(type) {
+	case script.LeaderElected:
+		w.By.At = move(w.By.At)
+		return w
+	case script.Members:
+		w.By.At = move(w.By.At)
+		return w
+	case script.NoLeader:
+		w.From, w.To = move(w.From), move(w.To)
+		return w
+	case script.Lag:
+		w.By.At, w.From, w.To = move(w.By.At), move(w.From), move(w.To)
+		return w
+	case script.LeaderIs:
+		w.By.At, w.From, w.To = move(w.By.At), move(w.From), move(w.To)
+		return w
+	case script.Timing:
+		w.From, w.To = move(w.From), move(w.To)
+		return w
+	case script.Counts:
+		w.From, w.To = move(w.From), move(w.From)+w.To-w.From
+		return w
+	}
+	return want
 }
 
 // round brings times to round numbers, the roundest that can be had.

@@ -39,15 +39,27 @@ func signOf(r *scenarios.Result) sign {
 	}
 	slices.Sort(roles)
 	s.roles = strings.Join(roles, " ")
+	_, detail := r.Violation()
 	switch r.Property {
 	case script.NoPanic:
-		s.kind = withoutNumbers(r.Detail)
+		s.kind = withoutNumbers(detail)
 	case refinement:
-		s.kind = withoutNumbers(r.Detail[strings.LastIndex(r.Detail, ": ")+1:])
+		s.kind = withoutNumbers(detail[strings.LastIndex(detail, ": ")+1:])
 	case script.CountsHold:
-		s.kind = miscount(r.Detail)
+		s.kind = miscount(detail)
+	case script.TimingHolds:
+		_, s.kind, _ = strings.Cut(detail, "expected ")
+	case script.LeaderPresent, script.ReplicasAgree:
+		// These properties cover several checks, and "never elected" is not the same failure as "lost its leader".
+		s.kind = leadingWords(withoutNumbers(detail))
 	}
 	return s
+}
+
+// leadingWords returns the first three words of a text.
+func leadingWords(text string) string {
+	fields := strings.Fields(text)
+	return strings.Join(fields[:min(len(fields), 3)], " ")
 }
 
 // miscount says which count is wrong and in which direction, from what is said of it: "3 elections from 0s to 4s, expected elections == 1".
@@ -92,10 +104,8 @@ type shrinker struct {
 	// every are the seeds with which a change has to fail, once there is more than one.
 	every []uint64
 
-	// hopeful says that what the original expects could be met without its faults, which then stays so: see possible.
-	hopeful bool
-	// quorate says that a majority could talk at the end of the window in which too little happened.
-	quorate bool
+	// guard preserves the cause of an availability failure, and is nil for other failures.
+	guard *guard
 
 	runs, events uint64
 	tried        map[string]bool
@@ -106,7 +116,13 @@ type shrinker struct {
 }
 
 // spent says that the budget is used up.
-func (s *shrinker) spent() bool { return s.runs >= s.o.Runs || s.events >= s.o.Events }
+func (s *shrinker) spent() bool { return s.runs >= s.o.Runs || s.events >= s.o.Events || s.expired() }
+
+// expired reports whether the caller wants the result now.
+func (s *shrinker) expired() bool { return s.better > 0 && s.o.Stop != nil && s.o.Stop() }
+
+// late reports whether the failure appears only after the scenario's duration, while the cluster settles.
+func (s *shrinker) late() bool { return s.atEnd || s.result.At > s.now.Scenario.Duration }
 
 // run plays a scenario, as far as can matter.
 func (s *shrinker) run(f scenarios.File, seed uint64, watch func(*scenarios.Options)) scenarios.Result {
@@ -123,7 +139,7 @@ func (s *shrinker) run(f scenarios.File, seed uint64, watch func(*scenarios.Opti
 // fails says whether a run fails like the original.
 func (s *shrinker) fails(f scenarios.File, seed uint64) (scenarios.Result, bool) {
 	res := s.run(f, seed, nil)
-	return res, s.same(&res)
+	return res, s.same(&res) && s.keepsCause(f, &res)
 }
 
 // same says whether a run of a file that expects the violation failed like the original.
@@ -133,7 +149,7 @@ func (s *shrinker) same(res *scenarios.Result) bool {
 
 // try keeps a changed scenario if it can be written, read again, and fails like the original.
 func (s *shrinker) try(sc *script.Scenario) bool {
-	if s.spent() {
+	if s.spent() || !s.guard.allows(sc) {
 		return false
 	}
 	sc.Cluster.Names = 0 // it is found by reading
@@ -147,7 +163,7 @@ func (s *shrinker) try(sc *script.Scenario) bool {
 		return false
 	}
 	seed, res, ok := s.failing(f)
-	if !ok || !s.possible(f, seed) || !s.sound(f, seed) {
+	if !ok || !s.sound(f, seed) {
 		return false
 	}
 	s.now, s.seed, s.result = f, seed, res

@@ -176,10 +176,7 @@ func report(t *testing.T, f scenarios.File, r *scenarios.Result, o scenarios.Opt
 		return
 	}
 	if x := f.Explain(r.Seed, o); len(x.Lines) > 0 {
-		text += "\nwhat led to it:"
-		for _, line := range x.Lines {
-			text += fmt.Sprintf("\n%12.6fs  #%-6d %s", line.At.Seconds(), line.Event, line.Text)
-		}
+		text += "\n" + x.Text()
 	}
 	t.Error(text)
 	if r.Stack != "" {

@@ -39,7 +39,7 @@ func Effects(o judge.Options, run func(judge.Options) judge.Result, event uint64
 		t := &r.Nodes[n]
 		now, was := t.At(at), t.At(at-1)
 		if e := &r.Events[at]; e.Kind == recording.Boot && e.Node == t.ID && !now.Up {
-			all = append(all, fmt.Sprintf("%v does not start, because of what is on its disk", t.ID))
+			all = append(all, fmt.Sprintf("%v refuses to start from its disk", t.ID))
 		}
 		if now.Event == at && now.Up && !was.Up {
 			all = append(all, fmt.Sprintf("%v finds a log on its disk that ends at %s", t.ID, words.Place(now.LastIndex, now.LastTerm)))
@@ -49,7 +49,7 @@ func Effects(o judge.Options, run func(judge.Options) judge.Result, event uint64
 				all = append(all, named(t.ID, change))
 			}
 			if now.Applied != was.Applied {
-				all = append(all, fmt.Sprintf("%v carries out entries up to %d", t.ID, now.Applied))
+				all = append(all, fmt.Sprintf("%v applies entries up to %d", t.ID, now.Applied))
 			}
 		}
 	}
@@ -80,22 +80,22 @@ func inside(run *judge.Run) []string {
 	for _, n := range run.Watch().Nodes() {
 		if n.View != nil {
 			held, _ := n.View.Store()
-			all = append(all, fmt.Sprintf("%s%v holds other data\x00%x", within, n.ID, held))
+			all = append(all, fmt.Sprintf("%s%v holds different data\x00%x", within, n.ID, held))
 		}
-		all = append(all, fmt.Sprintf("%s%v has other files on its disk\x00%v", within, n.ID, run.World().Files(n.ID)))
+		all = append(all, fmt.Sprintf("%s%v has different files on disk\x00%v", within, n.ID, run.World().Files(n.ID)))
 	}
 	return all
 }
 
 // afterSync is said of what waits for the disk.
-const afterSync = " once that is on the disk"
+const afterSync = " after a disk sync"
 
 // named has a change of a node say whose it is.
 func named(id raft.NodeID, change string) string {
 	if rest, ok := strings.CutPrefix(change, "its log "); ok {
-		return "the log of " + id.String() + " " + rest
+		return id.String() + "'s log " + rest
 	}
-	if strings.HasPrefix(change, id.String()+" ") || strings.HasPrefix(change, "the log of ") {
+	if strings.HasPrefix(change, id.String()+" ") || strings.HasPrefix(change, id.String()+"'s ") {
 		return change
 	}
 	return id.String() + " " + change
@@ -130,20 +130,20 @@ func (p *Replay) Instead(other []string) {
 		return slices.Compact(left[:min(len(left), 2)])
 	}
 	if only := but(other, mine, false); len(only) > 0 {
-		p.instead = "without the fault, " + strings.Join(only, ", and ")
+		p.instead = "without the bug, " + strings.Join(only, ", and ")
 		return
 	}
 	if only := but(mine, other, false); len(only) > 0 {
-		p.instead = "without the fault, this does not happen: " + strings.Join(only, ", and ")
+		p.instead = "without the bug, this does not happen: " + strings.Join(only, ", and ")
 		return
 	}
 	if only := but(other, mine, true); len(only) > 0 {
 		what, _, _ := strings.Cut(strings.TrimPrefix(only[0], within), "\x00")
-		p.instead = "without the fault, " + what + " after " + p.carriedOut()
+		p.instead = "without the bug, " + what + " after " + p.carriedOut()
 		return
 	}
 	r := p.recording()
 	if i := r.Place(p.follows); i >= 0 && r.Events[i].Kind != recording.Wake {
-		p.instead = "without the fault, this does not come of it: " + r.Texts.Text(r.Events[i].Text)
+		p.instead = "without the bug, this does not follow: " + r.Texts.Text(r.Events[i].Text)
 	}
 }

@@ -1,6 +1,7 @@
 package tell_test
 
 import (
+	"fmt"
 	"regexp"
 	"slices"
 	"strings"
@@ -72,14 +73,15 @@ func TestAnExplanationHasWhatLedToIt(t *testing.T) {
 	require.Equal(t, []raft.Role{raft.Leader, raft.Leader}, res.Roles)
 	x := f.Explain(1, generously())
 	require.Equal(t, []string{
-		"the scenario fires n1's election timer: n1 becomes candidate of term 1, votes for itself",
-		"the scenario fires n2's election timer: n2 becomes candidate of term 1, votes for itself",
+		"the scenario fires n1's election timer: n1 becomes candidate in term 1, votes for itself",
+		"the scenario fires n2's election timer: n2 becomes candidate in term 1, votes for itself",
 	}, texts(x)[:2])
 	require.Equal(t, "n1 and n2 both lead the cluster in term 1 (paper §5.2, Election Safety)", x.Summary)
 	all := strings.Join(texts(x), "\n")
 	for _, has := range []string{
-		"n1 asks n3 for its vote in term 1, with an empty log: n3 goes on to term 1, votes for n1",
-		"n1 gets the vote of n3 in term 1: becomes leader of term 1", "n2 gets the vote of n3 in term 1: becomes leader of term 1",
+		"n3 receives RequestVote from n1 for term 1 (empty log): moves to term 1, votes for n1",
+		"n1 receives a vote from n3 in term 1: becomes leader of term 1",
+		"n2 receives a vote from n3 in term 1: becomes leader of term 1",
 	} {
 		require.Contains(t, all, has)
 	}
@@ -127,7 +129,7 @@ func TestWhatIsNotTheFaultsDoingIsSaid(t *testing.T) {
 	r := f.Run(1, scenarios.Options{})
 	again := f.Again(&r, scenarios.Options{})
 	again.PartFrom(f.Steps(1, scenarios.Options{}, again.Needs()))
-	require.Contains(t, again.Explain().Rule, "The Raft without the fault fails in the same way")
+	require.Contains(t, again.Explain().Rule, "The unmutated Raft fails in the same way")
 }
 
 func TestARunThatPassesHasNoExplanation(t *testing.T) {
@@ -164,23 +166,26 @@ expect:
 func TestAStaleReadIsExplained(t *testing.T) {
 	f := kit.Parse(t, cutOffLeader)
 	for seed := uint64(1); seed <= 4; seed++ {
-		require.Equal(t, "linearizability", func() string { r := f.Run(seed, scenarios.Options{}); return r.Property }())
+		r := f.Run(seed, scenarios.Options{})
+		require.Equal(t, "linearizability", r.Property)
 		x := f.Explain(seed, scenarios.Options{})
-		require.Regexp(t, `^client \d+ read c\d+-\d+ from k1 after client \d+ had (been told that c\d+-\d+ was written|read c\d+-\d+, which is newer)$`, x.Summary)
+		read := r.Linearizability.Culprit().Operation
+		require.Regexp(t, fmt.Sprintf(`client %d read "?%s\b`, read.Client, read.Result.Value), x.Summary)
 		all := strings.Join(texts(x), "\n")
-		require.Regexp(t, `the clock of n1 runs 50% slow`, all)
-		require.Regexp(t, `the network splits into n1 \| n2 and n3`, all)
-		require.Regexp(t, `n\d gets the vote of n\d in term 3: becomes leader of term 3`, all)
-		require.Regexp(t, `client \d+ asks n1 to read k1; n1 still takes itself for the leader, and has not heard that n\d was elected in term 3`, all)
+		require.Regexp(t, `n1's clock runs 50% slow`, all)
+		require.Regexp(t, `the network is partitioned into n1 \| n2 and n3`, all)
+		require.Regexp(t, `n\d receives a vote from n\d in term 3: becomes leader of term 3`, all)
+		require.Regexp(t, `client \d+ asks n1 to read k1; n1 still believes it is the leader, `+
+			`although n\d was elected in term 3`, all)
 		require.NotContains(t, all, "crash")
-		require.Contains(t, all, "is asked to hand leadership to n1", "which is why n1 stood")
+		require.Contains(t, all, "is asked to transfer leadership to n1", "which is why n1 stood")
 		for _, m := range acknowledged.FindAllStringSubmatch(all, -1) {
 			require.Regexp(t, m[1]+` receives entr(y|ies \d+ to) `+m[2]+` `, all, "the entry itself, and not one that was acknowledged with it")
 		}
 	}
 }
 
-var acknowledged = regexp.MustCompile(`hears that (n\d+) has its log up to index (\d+)`)
+var acknowledged = regexp.MustCompile(`acknowledgement from (n\d+) up to index (\d+)`)
 
 const withoutLeader = `
 duration: 4s
@@ -202,12 +207,13 @@ expect:
 func TestWhyNothingIsCommittedIsExplained(t *testing.T) {
 	f := kit.Parse(t, withoutLeader)
 	x := f.Explain(1, scenarios.Options{})
-	require.Equal(t, "There were 0 commits from 3.05s to 3.25s instead of at least 1, since no node could reach a majority", x.Summary)
+	require.Equal(t, "There were 0 commits from 3.05s to 3.25s instead of at least 1, "+
+		"because no node could reach a majority", x.Summary)
 	all := strings.Join(texts(x), "\n")
 	require.Equal(t, 2, strings.Count(all, " crashes"), all)
 	require.Regexp(t, `becomes leader of term 3`, all)
-	require.Contains(t, all, "the network splits into")
-	require.NotContains(t, all, "still takes itself for the leader")
+	require.Contains(t, all, "the network is partitioned into")
+	require.NotContains(t, all, "still believes it is the leader")
 	last := x.Lines[len(x.Lines)-1]
 	require.Equal(t, "the check fails: 0 commits from 3.05s to 3.25s, expected commits >= 1", last.Text, "whatever happened at that moment")
 	require.True(t, last.Fails)
@@ -233,7 +239,7 @@ expect:
 // Whoever stood for election and was refused is told, with the reason: also where it is no candidate any more.
 func TestRefusedCandidaciesAreExplained(t *testing.T) {
 	f := kit.Parse(t, shortLog)
-	require.Regexp(t, `n1 becomes candidate of term \d+, votes for itself; n\d, n\d and n\d refuse to vote for it, since their logs are newer`,
+	require.Regexp(t, `n\d receives RequestVote from n1 .*; n\d's log is newer`,
 		strings.Join(texts(f.Explain(1, scenarios.Options{})), "\n"))
 }
 
@@ -260,11 +266,11 @@ func TestEveryOccurrenceThatWasCountedIsTold(t *testing.T) {
 func TestTermsAndCommitsThatWereCountedAreTold(t *testing.T) {
 	x := kit.Parse(t, strings.Replace(manyElections, `elections: "<= 2"`, `terms: "<= 2"`, 1)).Explain(1, scenarios.Options{})
 	require.Regexp(t, `There were \d terms in the run instead of at most 2`, x.Summary)
-	for _, term := range []string{"candidate of term 1", "candidate of term 2", "candidate of term 3"} {
+	for _, term := range []string{"candidate in term 1", "candidate in term 2", "candidate in term 3"} {
 		require.Contains(t, strings.Join(texts(x), "\n"), term)
 	}
 	x = kit.Parse(t, strings.Replace(manyElections, `elections: "<= 2"`, `commits: ">= 100"`, 1)).Explain(1, scenarios.Options{})
-	require.GreaterOrEqual(t, strings.Count(strings.Join(texts(x), "\n"), "is committed"), 3, texts(x))
+	require.GreaterOrEqual(t, strings.Count(strings.Join(texts(x), "\n"), "commits index"), 3, texts(x))
 }
 
 const withoutMajority = `
@@ -285,7 +291,8 @@ expect:
 func TestAMissingMajorityIsExplained(t *testing.T) {
 	f := kit.Parse(t, withoutMajority)
 	x := f.Explain(1, scenarios.Options{})
-	require.Equal(t, "Nobody could be elected: no node could reach a majority", x.Summary)
+	require.Equal(t, "No majority followed the leader n4 at the deadline, because no node could reach a majority",
+		x.Summary)
 	var since []string
 	for _, l := range x.Lines {
 		if strings.Contains(l.Text, "no node can reach a majority") {
@@ -293,7 +300,8 @@ func TestAMissingMajorityIsExplained(t *testing.T) {
 			since = append(since, l.Text)
 		}
 	}
-	require.Equal(t, []string{"the network splits into n1 and n2 | n3, n4 and n5; from now on no node can reach a majority: 2 of 5 at most"}, since)
+	require.Equal(t, []string{"the network is partitioned into n1 and n2 | n3, n4 and n5; " +
+		"from now on no node can reach a majority (at most 2 of 5 voters)"}, since)
 }
 
 // Two runs that are the same part nowhere; with another core they part where that first does something else.
@@ -308,17 +316,17 @@ func TestWhereTwoCoresPart(t *testing.T) {
 	parted := f.Again(&r, generously())
 	parted.PartFrom(f.Steps(1, scenarios.Options{}, parted.Needs()))
 	told := texts(parted.Explain())
-	k := slices.IndexFunc(told, func(s string) bool { return strings.Contains(s, "without the fault, something else happens here") })
+	k := slices.IndexFunc(told, func(s string) bool { return strings.Contains(s, "without the bug, the run diverges here") })
 	require.GreaterOrEqual(t, k, 0)
-	require.Contains(t, told[k], "asks n3 for its vote in term 1", "the second vote of n3 is one too many")
+	require.Contains(t, told[k], "n3 receives RequestVote", "the second vote of n3 is one too many")
 
 	// What the other core does there is said, or else what it does not do.
 	does := f.Effects(1, generously(), parted.Parted())
-	require.Subset(t, does, []string{"n3 goes on to term 1", "n3 votes for n1", "n1 gets the vote of n3 in term 1"})
+	require.Subset(t, does, []string{"n3 moves to term 1", "n3 votes for n1", "n1 receives a vote from n3 in term 1"})
 	parted.Instead(append(slices.Clone(does), "n3 is silent"))
-	require.Regexp(t, `votes for n1; without the fault, n3 is silent$`, texts(parted.Explain())[k])
+	require.Regexp(t, `votes for n1; without the bug, n3 is silent$`, texts(parted.Explain())[k])
 	parted.Instead(slices.DeleteFunc(slices.Clone(does), func(s string) bool { return s == "n3 votes for n1" }))
-	require.Regexp(t, `votes for n1; without the fault, this does not happen: n3 votes for n1$`, texts(parted.Explain())[k])
+	require.Regexp(t, `votes for n1; without the bug, this does not happen: n3 votes for n1$`, texts(parted.Explain())[k])
 }
 
 // A new leader has nothing to commit as long as the clients wait for the old one.
@@ -336,6 +344,7 @@ expect:
     commits: ">= 10"
 `)
 	x := f.Explain(2, scenarios.Options{})
-	require.Regexp(t, `^There (was 1 commit|were \d commits) from 6s to 6.3s instead of at least 10, since the clients still waited for answers of (n\d) when n\d led$`, x.Summary)
+	require.Regexp(t, `^There (was 1 commit|were \d commits) from 6s to 6.3s instead of at least 10, `+
+		`because the clients were still waiting for n\d after n\d became leader$`, x.Summary)
 	require.Len(t, slices.DeleteFunc(texts(x), func(s string) bool { return !strings.Contains(s, " asks n") }), 3, "what they wait for")
 }

@@ -43,7 +43,7 @@ const (
 // The answer is the same whatever parallel does, and reports that are written
 // afterwards have it. It returns nil when nothing was violated.
 func (p *Replay) Odds(futures int, parallel Parallel, told func()) *Odds {
-	if r := p.result; r.Property == "" || r.Property == judge.ExpectedViolation || r.Verdict == judge.Error {
+	if !p.Violated() || p.result.Property == judge.ExpectedViolation {
 		return nil
 	}
 	end := p.lastCause()
@@ -142,10 +142,11 @@ func (p *Replay) fails(event, number uint64) bool {
 	return r.Property != "" && r.Property != judge.ExpectedViolation && r.Verdict != judge.Inconclusive
 }
 
-// String says it in a sentence.
+// String summarizes the result in a sentence.
 func (o *Odds) String() string {
 	if o.Certain == 0 {
-		return fmt.Sprintf("it took no luck: all of %d futures fail from the beginning", o.Futures)
+		return fmt.Sprintf("the failure does not depend on chance: all %d reruns from the start fail", o.Futures)
 	}
-	return fmt.Sprintf("from event %d on, all of %d futures fail; one event earlier %d do. The event: %s", o.Certain, o.Futures, o.Before, o.What)
+	return fmt.Sprintf("all %d reruns that branch after event %d fail; %d fail when branching one event earlier. "+
+		"Event %[2]d: %[4]s", o.Futures, o.Certain, o.Before, o.What)
 }

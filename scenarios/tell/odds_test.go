@@ -43,7 +43,7 @@ func TestOdds(t *testing.T) {
 	require.NotZero(t, odds.Certain)
 	require.Less(t, odds.Certain, r.Events)
 	require.Equal(t, 12, odds.Chances[len(odds.Chances)-1].Failed)
-	require.Contains(t, odds.String(), "all of 12 futures fail")
+	require.Contains(t, odds.String(), "all 12 reruns that branch after event")
 	require.Less(t, moments, 25)
 	require.Equal(t, odds, f.Again(&r, scenarios.Options{}).Odds(12, backwards, func() {}))
 }

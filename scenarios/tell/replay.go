@@ -1,6 +1,7 @@
 package tell
 
 import (
+	"fmt"
 	"io"
 	"regexp"
 	"strconv"
@@ -8,7 +9,6 @@ import (
 	"time"
 
 	"raftsim/checker"
-	"raftsim/scenarios/internal/faultmodel"
 	"raftsim/scenarios/judge"
 	"raftsim/scenarios/script"
 	"raftsim/scenarios/tell/explain"
@@ -65,7 +65,11 @@ const (
 func (p *Replay) recording() *recording.Run {
 	if p.recorded == nil {
 		r := recording.NewRecorder(p.keep())
-		p.run(r.Listen(p.o))
+		o := r.Listen(p.o)
+		if p.result.Verdict == judge.Stopped {
+			o.StopAtEvent = p.result.Events
+		}
+		p.run(o)
 		p.recorded = &r.Run
 	}
 	return p.recorded
@@ -78,6 +82,9 @@ func (p *Replay) keep() recording.Keep {
 		return recording.Keep{}
 	}
 	to := r.Events
+	if r.Property == "" {
+		to = mostRecorded - recordedAfter // the report of a passing run opens at its start
+	}
 	if r.Event != 0 {
 		to = r.Event
 	} else if ops := p.contradicting(); len(ops) > 0 {
@@ -133,6 +140,24 @@ type Explanation struct {
 	Lines []ExplanationLine
 	// LeftOut counts the events of the run that have no line.
 	LeftOut uint64
+	explain.Context
+}
+
+// Text formats the explanation for a terminal, without a final newline.
+func (x *Explanation) Text() string {
+	lines := []string{x.Summary}
+	if x.Rule != "" {
+		lines = append(lines, "  "+x.Rule)
+	}
+	lines = append(lines, "what led to it:")
+	for _, l := range x.Lines {
+		micros := l.At.Round(time.Microsecond).Microseconds()
+		lines = append(lines, fmt.Sprintf("%5d.%06ds  #%-6d %s", micros/1_000_000, micros%1_000_000, l.Event, l.Text))
+	}
+	for _, s := range x.Sections() {
+		lines = append(lines, s.Title+":", "  "+strings.Join(s.Lines, "\n  "))
+	}
+	return strings.Join(lines, "\n")
 }
 
 // ExplanationLine is one event, in a plain sentence.
@@ -141,15 +166,19 @@ type ExplanationLine = explain.Step
 // Explain tells what led to the violation. It returns the zero Explanation when nothing was violated.
 func (p *Replay) Explain() Explanation {
 	r := p.result
-	if r.Property == "" || r.Verdict == judge.Error {
+	if !p.Violated() {
 		return Explanation{}
 	}
 	v := explain.Violation{
-		Property: r.Property, Detail: faultmodel.Unlabel(r.Detail), Nodes: r.Nodes, Event: r.Event, At: r.At,
-		Contradicting: p.contradicting(), Parted: p.parted, Instead: p.instead, Patience: p.patience,
+		Nodes: r.Nodes, Event: r.Event, At: r.At, Contradicting: p.contradicting(),
+		Parted: p.parted, Instead: p.instead, Patience: p.patience,
 	}
+	v.Property, v.Detail = r.Violation()
 	if len(v.Contradicting) > 0 {
 		v.Before = r.Linearizability.Before()
+		if c := r.Linearizability.Culprit(); c != nil {
+			v.Culprit = &c.Operation
+		}
 		v.After = p.later(v.Contradicting)
 	}
 	told := explain.Explain(p.recording(), &v)
@@ -160,7 +189,14 @@ func (p *Replay) Explain() Explanation {
 	if p.same {
 		told.Rule = strings.TrimSpace(told.Rule + " " + words.SameWithout)
 	}
-	return Explanation{Summary: told.Summary, Rule: told.Rule, Lines: told.Steps, LeftOut: p.recording().Last - uint64(len(events))}
+	leftOut := p.recording().Last - uint64(len(events))
+	return Explanation{Summary: told.Summary, Rule: told.Rule, Lines: told.Steps, LeftOut: leftOut, Context: told.Context}
+}
+
+// Violated reports whether the run violated a property, whether or not the scenario expects that.
+func (p *Replay) Violated() bool {
+	r := p.result
+	return r.Property != "" && r.Verdict != judge.Error && r.Verdict != judge.Inconclusive && !r.NotReproduced()
 }
 
 // WriteReport writes a page that shows the run. Source is the scenario's text, nil for one that is drawn; commands are what to type to go on.
@@ -170,7 +206,9 @@ func (p *Replay) WriteReport(w io.Writer, sc *script.Scenario, source []byte, co
 		source = script.Format(sc)
 	}
 	page := &report.Page{
-		Title: r.Scenario, About: sc.About, Seed: r.Seed, Headline: words.Ending(r.Property, r.Detail), Failed: r.Property != "",
+		Title: r.Scenario, About: sc.About, Seed: r.Seed, Headline: words.Ending(r.Property, r.Detail),
+		Failed: p.Violated(), Verdict: string(r.Verdict), Line: r.Line(),
+		Passed: p.passedChecks(sc), NotChecked: r.NotJudged, NotExercised: r.NotExercised,
 		Property: r.Property, Detail: r.Detail, Event: r.Event, Index: indexOf(r.Detail), Events: r.Events, Virtual: r.Virtual,
 		Operations: r.History.Operations(), Contradicting: p.contradicting(), Source: string(source), Commands: commands,
 	}
@@ -178,7 +216,15 @@ func (p *Replay) WriteReport(w io.Writer, sc *script.Scenario, source []byte, co
 		page.Odds, page.Futures, page.Chances = p.odds.String(), p.odds.Futures, p.odds.Chances
 	}
 	if x := p.Explain(); len(x.Lines) > 0 {
-		page.Headline, page.Rule, page.Steps = x.Summary, x.Rule, x.Lines
+		page.Headline, page.Rule, page.Steps, page.Sections = x.Summary, x.Rule, x.Lines, x.Sections()
+	}
+	switch r.Verdict {
+	case judge.Inconclusive:
+		page.Headline = "The check " + r.Property + " reached no verdict"
+	case judge.Stopped:
+		page.Headline = "The run was stopped before its end"
+	case judge.Error:
+		page.Headline = "The run could not be completed"
 	}
 	return report.Write(w, p.recording(), page)
 }

@@ -5,12 +5,14 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"regexp"
 	"strconv"
 	"strings"
 
 	"raftsim/scenarios/judge"
+	"raftsim/scenarios/script"
 	"raftsim/sim"
 )
 
@@ -38,7 +40,21 @@ const (
 const maxTraceLine = 16<<20 + len(traceText)
 
 // IsTrace says whether a text begins as a trace does.
-func IsTrace(text []byte) bool { return bytes.HasPrefix(text, []byte(traceForm)) }
+func IsTrace(text []byte) bool {
+	return bytes.HasPrefix(bytes.TrimPrefix(script.UTF8(text), []byte(byteOrderMark)), []byte(traceForm))
+}
+
+const byteOrderMark = "\ufeff"
+
+// decoded returns a file's contents as UTF-8. PowerShell's redirection writes UTF-16.
+func decoded(file io.Reader) (io.Reader, error) {
+	r := bufio.NewReader(file)
+	if mark, err := r.Peek(2); err != nil || string(mark) != "\xff\xfe" && string(mark) != "\xfe\xff" {
+		return r, nil
+	}
+	text, err := io.ReadAll(r)
+	return bytes.NewReader(script.UTF8(text)), err
+}
 
 // TraceHead is all that it takes to play a run again.
 type TraceHead struct {
@@ -88,7 +104,7 @@ type Trace struct {
 }
 
 // ErrNoTrace says that a file is not the trace of a run.
-var ErrNoTrace = errors.New("this is not the trace of a run")
+var ErrNoTrace = errors.New("not a trace")
 
 // OpenTrace opens a trace and reads its head. The error is [ErrNoTrace] where there is no such file, or it is another, which has then
 // not been read to an end. The trace is to be closed.
@@ -100,7 +116,11 @@ func OpenTrace(path string) (*Trace, error) {
 	if err != nil {
 		return nil, ErrNoTrace // whoever reads it as something else says why
 	}
-	t := &Trace{path: path, file: file, lines: bufio.NewScanner(file)}
+	text, err := decoded(file)
+	if err != nil {
+		return nil, errors.Join(err, file.Close())
+	}
+	t := &Trace{path: path, file: file, lines: bufio.NewScanner(text)}
 	t.lines.Buffer(nil, maxTraceLine)
 	if err := t.readHead(); err != nil {
 		t.Close()
@@ -124,12 +144,13 @@ func (t *Trace) readHead() error {
 	if !t.next() {
 		return ErrNoTrace
 	}
-	switch first := t.lines.Text(); {
+	switch first := strings.TrimPrefix(t.lines.Text(), byteOrderMark); {
 	case first == traceHead:
 	case headless.MatchString(first):
-		return fmt.Errorf("%s: this is a trace without its head, which says what was played; write it again: raftsim replay FILE --seed N --trace > %[1]s", t.path)
+		return fmt.Errorf("%s: the trace has no header, so its scenario and seed are unknown; "+
+			"write it again with: raftsim replay FILE --seed N --trace > %[1]s", t.path)
 	case strings.HasPrefix(first, traceForm):
-		return fmt.Errorf("%s: this is %q, written by another version of raftsim, and this one reads %q", t.path, first, traceHead)
+		return fmt.Errorf("%s: unknown format %q (this version reads %q); upgrade raftsim", t.path, first, traceHead)
 	default:
 		return ErrNoTrace
 	}
@@ -165,7 +186,7 @@ func (t *Trace) readHead() error {
 	t.Text = []byte(text.String())
 	t.Seed, err = strconv.ParseUint(seed, 10, 64)
 	if err != nil || len(t.Text) == 0 || t.lines.Text() == "" {
-		return fmt.Errorf("%s: the trace ends in its head, or that is damaged: it lacks the seed, the scenario or the events", t.path)
+		return fmt.Errorf("%s: the trace's header is truncated or corrupt: no seed, scenario or events", t.path)
 	}
 	return nil
 }
@@ -177,9 +198,9 @@ func (t *Trace) broken() error {
 	return nil
 }
 
-// Verify plays the run and sees that it is the one that was written down, event by event. It reads the trace to its end, so that it can be
-// called once. The error says where they part, or that the trace is cut short. By is the version of this raftsim, and run plays the scenario of the
-// trace with its seed and the options that it is given.
+// Verify repeats the run and compares it with the trace, event by event. It consumes the trace, so it can be called
+// only once. The error is a [*Divergence] if the run differs. By is the current version of raftsim, and run executes
+// the trace's scenario with its seed.
 func (t *Trace) Verify(o judge.Options, by string, run func(judge.Options) judge.Result) error {
 	line, more := t.lines.Text(), true // of the first event
 	var parted error
@@ -194,7 +215,7 @@ func (t *Trace) Verify(o judge.Options, by string, run func(judge.Options) judge
 			return
 		}
 		if line != now {
-			parted = t.differs(line, now, by)
+			parted = t.differs(uint64(e.ID), line, now, by)
 			r.World().Stop()
 			return
 		}
@@ -214,11 +235,11 @@ func (t *Trace) Verify(o judge.Options, by string, run func(judge.Options) judge
 	verdict, print, ended := strings.Cut(strings.TrimPrefix(line, traceEnd), ", fingerprint ")
 	switch {
 	case res.Verdict == judge.Error:
-		return fmt.Errorf("%s: the run cannot be played: %s", t.path, res.Line())
+		return fmt.Errorf("%s: cannot run the trace's scenario: %s", t.path, res.Line())
 	case parted != nil:
 		return parted
 	case more:
-		return t.differs(line, "", by)
+		return t.differs(last+1, line, "", by)
 	case !strings.HasPrefix(line, traceEnd) || !ended:
 		return t.cutShort()
 	}
@@ -226,31 +247,20 @@ func (t *Trace) Verify(o judge.Options, by string, run func(judge.Options) judge
 		o.Each, o.StopAtEvent = nil, last
 		res = run(o)
 	} else if beyond != "" {
-		return t.differs("", beyond, by)
+		return t.differs(last+1, "", beyond, by)
 	}
 	if now := fmt.Sprintf("%016x", res.Fingerprint); now != print {
-		return fmt.Errorf("%s: all events are the same, and something within them is not: their fingerprint was %s and is %s%s", t.path, print, now, t.versions(by))
+		return t.diverged(0, fmt.Sprintf("%s: the events match, but their contents differ: fingerprint %s is now %s%s",
+			t.path, print, now, t.versions(by)))
+	}
+	if verdict != string(judge.Stopped) && verdict != string(res.Verdict) {
+		return t.diverged(0, fmt.Sprintf("%s: the events match, but the verdict %s is now %s%s",
+			t.path, verdict, res.Verdict, t.versions(by)))
 	}
 	return nil
 }
 
-// differs tells of the first event that is not the one written down; either is "" where the run had ended.
-func (t *Trace) differs(then, now, by string) error {
-	at := t.line
-	if then != "" && strings.HasPrefix(now, then) && !t.next() {
-		return t.cutShort() // in the middle of a line
-	}
-	return fmt.Errorf("%s:%d: the run is not the same any more%s\n  then: %s\n  now:  %s", t.path, at, t.versions(by), orEnded(then), orEnded(now))
-}
-
-// versions says what may be why a run is another.
-func (t *Trace) versions(by string) string {
-	if t.By == by {
-		return "; the source of raftsim has changed since, or the file was edited"
-	}
-	return fmt.Sprintf("; it was written by raftsim %s, and this is %s", t.By, by)
-}
-
 func (t *Trace) cutShort() error {
-	return fmt.Errorf("%s: the trace is cut short; write it again: %s --trace > FILE", t.path, (&judge.Result{File: t.Source, Seed: t.Seed}).Replay())
+	return fmt.Errorf("%s: the trace is truncated; write it again with: %s --trace > FILE",
+		t.path, (&judge.Result{File: t.Source, Seed: t.Seed}).Replay())
 }

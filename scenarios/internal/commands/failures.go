@@ -131,6 +131,10 @@ func (all *failures) printGroup(s Streams, g *fuzz.Group) {
 	if example.Shrink != "" && g.Verdict == string(scenarios.Violation) {
 		s.Printf("  shrink: %s\n", s.here(example.Shrink))
 	}
+	if g.Property == scenarios.ExpectedViolation {
+		s.Printf("  the expected violation no longer shows with this seed; other seeds may show it\n")
+		s.Printf("  search: %s\n", s.here(searchCommand(example.Replay)))
+	}
 	if all.listSeeds && g.Count > 1 {
 		s.Printf("  other seeds: %s\n", otherSeeds(g))
 	}

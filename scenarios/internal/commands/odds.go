@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"raftsim/scenarios"
+	"raftsim/scenarios/tell"
 )
 
 // mostFutures bounds --odds.
@@ -14,22 +15,51 @@ const mostFutures = 10_000
 
 // addOdds gives a command --odds.
 func addOdds(cmd *cobra.Command, o *Optional[int]) {
-	AddOptional(cmd, o, "odds", "n", ReadCount(mostFutures), "find out when the violation became inevitable, with so many futures from each moment")
+	AddOptional(cmd, o, "odds", "n", ReadCount(mostFutures),
+		"find when the failure became inevitable, using n reruns per branch point")
 }
 
-// tellOdds says when the violation of a run became inevitable.
-func tellOdds(s Streams, again *scenarios.Replay, futures int) {
+// findOdds implements --odds. It returns nil if the flag is absent or the run violated nothing.
+func findOdds(s Streams, again *scenarios.Replay, reruns Optional[int]) *tell.Odds {
+	if !reruns.Given {
+		return nil
+	}
 	moments := 0
-	odds := again.Odds(futures, parallel, func() {
+	odds := again.Odds(reruns.Value, parallel, func() {
 		moments++
-		s.passing("playing %d futures from moment %d …", futures, moments)
+		s.passing("running %d reruns from branch point %d …", reruns.Value, moments)
 	})
 	s.passed()
 	if odds == nil {
-		s.Sayf("--odds has nothing to find out: nothing was violated\n")
-		return
+		s.Sayf("--odds does not apply: the run has no violation\n")
 	}
-	s.Printf("%s\n", odds)
+	return odds
+}
+
+// oddsRecord is the result of --odds in JSON.
+type oddsRecord struct {
+	Reruns int `json:"reruns"`
+	// CertainEvent is the first event after which all reruns fail, or 0 if they fail from the start.
+	CertainEvent uint64      `json:"certain_event"`
+	Description  string      `json:"description,omitempty"`
+	Points       []oddsPoint `json:"points"`
+}
+
+// oddsPoint counts the failures among the reruns that branch after an event.
+type oddsPoint struct {
+	Event  uint64 `json:"event"`
+	Failed int    `json:"failed"`
+}
+
+func newOddsRecord(o *tell.Odds) *oddsRecord {
+	if o == nil {
+		return nil
+	}
+	r := &oddsRecord{Reruns: o.Futures, CertainEvent: o.Certain, Description: o.What}
+	for _, c := range o.Chances {
+		r.Points = append(r.Points, oddsPoint(c))
+	}
+	return r
 }
 
 // parallel does things on all processors.

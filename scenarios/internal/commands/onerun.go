@@ -1,86 +1,173 @@
 package commands
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 
+	"github.com/spf13/cobra"
+
 	"raftsim/scenarios"
 	"raftsim/scenarios/script"
+	"raftsim/scenarios/tell"
 )
 
-// oneRun finds the run that is to be looked into, which is played in this process from then on: that of a file with a seed, which need not
-// be given where the file is for one seed only, or expects a violation, or that of a trace. Without says what is missing without a seed.
-func oneRun(ctx context.Context, s Streams, path string, seed Optional[uint64], m *mutantFlag, o scenarios.Options, without string) (scenarios.File, uint64, error) {
+// maxSearch bounds --search.
+const maxSearch = 100_000_000
+
+// selectionFlags select the run for replay and shrink.
+type selectionFlags struct {
+	seed   Optional[uint64]
+	search Optional[int]
+}
+
+func (f *selectionFlags) add(cmd *cobra.Command) {
+	AddOptional(cmd, &f.seed, "seed", "seed", readSeed, "seed of the run (default: the file's only seed)")
+	AddOptional(cmd, &f.search, "search", "n", ReadCount(maxSearch), "search seeds 1 to n for the failure that FILE records")
+}
+
+// oneRun is a selected run.
+type oneRun struct {
+	file scenarios.File
+	seed uint64
+	// stale is set if the run comes from a trace that it no longer matches.
+	stale *tell.Divergence
+}
+
+// resolve selects a run from a scenario or a trace. If the file names a mutant, it switches to that build.
+func (f *selectionFlags) resolve(ctx context.Context, s Streams, path string, m *mutantFlag, o scenarios.Options) (oneRun, error) {
+	if f.seed.Given && f.search.Given {
+		return oneRun{}, errors.New("--seed and --search both select the seed; use only one")
+	}
+	o.Mutant = Mutated
 	trace, err := scenarios.OpenTrace(path)
 	if err == nil {
 		defer trace.Close()
-		return ofTrace(ctx, s, trace, seed, m, o)
+		return f.fromTrace(ctx, s, trace, m, o)
 	}
 	if !errors.Is(err, scenarios.ErrNoTrace) {
-		return scenarios.File{}, 0, err
+		return oneRun{}, err
 	}
 	file, err := LoadOne(s, path)
 	if err != nil {
-		return file, 0, err
+		return oneRun{}, err
 	}
-	broken := file.Scenario.Violates()
-	several := !seed.Given && file.Scenario.Seeds.Len() != 1
-	switch {
-	case several && broken == "":
-		return file, 0, errors.New("--seed is missing: " + without)
-	case !seed.Given:
-		seed.Value = file.Scenario.Seeds[0].First
+	seeds, property := file.Scenario.Seeds, file.Scenario.Violates()
+	if !f.seed.Given && !f.search.Given && seeds.Len() != 1 && property == "" {
+		return oneRun{}, errors.New("--seed is required, because the scenario has several seeds")
 	}
 	if err := m.asFilesSay(ctx, s, []scenarios.File{file}); err != nil {
-		return file, 0, err
+		return oneRun{}, err
 	}
 	LeaveSignals()
-	if several {
-		o.Mutant = Mutated
-		seed.Value = telling(s, file, broken, o)
-	}
-	return file, seed.Value, nil
-}
-
-// telling is the first seed of a file with which the property is violated that the file expects to be. Where it is with none, that is
-// what there is to look into, with the first of those that fail to.
-func telling(s Streams, file scenarios.File, broken string, o scenarios.Options) uint64 {
-	seeds := file.Scenario.Seeds
-	searching := s.Busy("looking for a seed of " + file.Scenario.Name + " that violates " + broken)
-	defer searching()
-	for seed := range seeds.All() {
-		r := file.Run(seed, o)
-		if r.Verdict == scenarios.Pass {
-			searching()
-			s.Sayf("%s: seed %d is the first of %v that violates %s\n", file.Path, seed, seeds, broken)
-			return seed
+	run := oneRun{file: file, seed: seeds[0].First}
+	switch {
+	case f.seed.Given:
+		run.seed = f.seed.Value
+	case f.search.Given:
+		return f.searchSeeds(s, file, property, o)
+	case seeds.Len() != 1:
+		if !run.find(s, seeds, property, o) {
+			s.Sayf("%s: no seed of %v violates %s; using seed %d\n", file.Path, seeds, property, run.seed)
 		}
 	}
-	searching()
-	s.Sayf("%s: no seed of %v violates %s; this is seed %d\n", file.Path, seeds, broken, seeds[0].First)
-	return seeds[0].First
+	return run, nil
 }
 
-// ofTrace is oneRun for a trace. The run has to be the one that was written down.
-func ofTrace(ctx context.Context, s Streams, t *scenarios.Trace, seed Optional[uint64], m *mutantFlag, o scenarios.Options) (scenarios.File, uint64, error) {
-	if seed.Given && seed.Value != t.Seed {
-		return t.File, 0, fmt.Errorf("%s is the trace of seed %d, and not of %d", t.File.Path, t.Seed, seed.Value)
+// find selects the first seed that violates a property, or any property if it is empty. It reports whether one does.
+// A run that cannot be executed also ends the search, so that its error is shown.
+func (r *oneRun) find(s Streams, seeds script.Seeds, property string, o scenarios.Options) bool {
+	done := s.Busy("searching the seeds of " + r.file.Scenario.Name)
+	defer done()
+	for seed := range seeds.All() {
+		res := r.file.Run(seed, o)
+		switch {
+		case res.Verdict == scenarios.Error:
+		case shows(&res, property):
+			done()
+			s.Sayf("%s: seed %d is the first of %v that violates %s\n", r.file.Path, seed, seeds, res.Property)
+		default:
+			continue
+		}
+		r.seed = seed
+		return true
 	}
+	return false
+}
+
+// shows reports whether a run violated a property, or any property if it is empty.
+func shows(r *scenarios.Result, property string) bool {
+	return r.Property != "" && r.Verdict != scenarios.Inconclusive && r.Property == cmp.Or(property, r.Property)
+}
+
+// searchSeeds implements --search.
+func (f *selectionFlags) searchSeeds(s Streams, file scenarios.File, property string, o scenarios.Options) (oneRun, error) {
+	run, seeds := oneRun{file: file}, script.Seeds{{First: 1, Last: uint64(f.search.Value)}}
+	if run.find(s, seeds, property, o) {
+		return run, nil
+	}
+	s.Sayf("%s: no seed of %v violates %s; the failure is fixed, or needs a longer --search\n",
+		file.Path, seeds, cmp.Or(property, "any property"))
+	return run, Exit(ExitInconclusive)
+}
+
+// fromTrace selects the run of a trace, and warns if it now differs.
+func (f *selectionFlags) fromTrace(
+	ctx context.Context, s Streams, t *scenarios.Trace, m *mutantFlag, o scenarios.Options,
+) (oneRun, error) {
+	run := oneRun{file: t.File, seed: t.Seed}
 	if m.argument != "" && script.MutantName(m.argument) != script.MutantName(t.Mutant) {
-		return t.File, 0, fmt.Errorf("%s is a trace of %s, and not of %s", t.File.Path, coreOf(t.Mutant), coreOf(m.argument))
+		return run, fmt.Errorf("%s is a trace of %s, not of %s", t.File.Path, coreOf(t.Mutant), coreOf(m.argument))
 	}
 	if err := s.plays(t.File.Path, t.Subject); err != nil {
-		return t.File, 0, err
+		return run, err
 	}
 	m.inFile = true
 	if m.argument == "" && t.Mutant != "" {
 		m.argument = t.Mutant
 		if err := m.become(ctx, s); err != nil {
-			return t.File, 0, err
+			return run, err
 		}
 	}
 	LeaveSignals()
-	o.Mutant = Mutated
-	return t.File, t.Seed, t.Verify(o, Source())
+	if f.seed.Given && f.seed.Value != t.Seed {
+		run.seed = f.seed.Value
+		s.Sayf("%s records seed %d; running its scenario with seed %d\n", t.File.Path, t.Seed, run.seed)
+		return run, nil
+	}
+	if err := t.Verify(o, Source()); !errors.As(err, &run.stale) {
+		return run, err
+	}
+	s.Sayf("%v\n", run.stale)
+	if !f.search.Given {
+		return run, nil
+	}
+	if res := t.File.Run(t.Seed, o); shows(&res, run.stale.Property) {
+		return run, nil
+	}
+	return f.searchSeeds(s, t.File, run.stale.Property, o)
 }
+
+// lostFailure reports whether a run no longer shows the failure that its file records. If so, it says how to find the
+// failure again.
+func (r *oneRun) lostFailure(s Streams, res *scenarios.Result, m *mutantFlag) bool {
+	property := r.file.Scenario.Violates()
+	recorded := res.Property == scenarios.ExpectedViolation
+	if r.stale != nil && !r.stale.Passed {
+		property, recorded = r.stale.Property, true
+	}
+	if !recorded || shows(res, property) || res.Verdict == scenarios.Stopped {
+		return false
+	}
+	if property == "" {
+		s.Sayf("the trace does not record how its run ended\n")
+	} else {
+		s.Sayf("the recorded violation of %s no longer shows with seed %d; other seeds may show it\n", property, r.seed)
+	}
+	s.Sayf("  search: %s\n", searchCommand(m.replay(res)))
+	return true
+}
+
+// searchCommand turns a replay command into one that searches other seeds for the same failure.
+func searchCommand(replay string) string { return seedFlag.ReplaceAllString(replay, " --search 1000") }

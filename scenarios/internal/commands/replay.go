@@ -13,13 +13,15 @@ import (
 	"raftsim/checker"
 	"raftsim/raft"
 	"raftsim/scenarios"
+	"raftsim/scenarios/internal/outline"
+	"raftsim/scenarios/internal/triage"
 	"raftsim/scenarios/script"
 	"raftsim/sim"
 )
 
 // replayFlags are those of `raftsim replay`.
 type replayFlags struct {
-	seed    Optional[uint64]
+	selectionFlags
 	log     logFlag
 	trace   bool
 	step    bool
@@ -41,34 +43,30 @@ func replayCommand(s Streams) *cobra.Command {
 	f.options.Subject, f.options.Elsewhere = s.Subject, s.elsewhere
 	cmd := &cobra.Command{
 		Use:   "replay FILE [--seed N]",
-		Short: "Play one run again and look into it",
-		Long: `Play one run of a scenario again. If it fails, see what led there: the events that matter, and
-no others.
+		Short: "Replay one run and explain it",
+		Long: `Replay one run of a scenario. If it fails, print the cause and the events that led to it. If it
+passes, print a short timeline of faults, elections and membership changes.
 
-The same file, seed and version of raftsim give the same run on any machine. --seed can be left
-out if the file names only one seed. If the file expects a violation, the default is the first
-seed that has it.
+The same file, seed and raftsim version give the same run on any machine. --seed is optional if the
+file has only one seed. If the file expects a violation, the default is the first seed that shows it.
 
-FILE may be a trace that --trace has printed, which begins with the scenario and the seed. The
-run is compared with it, event by event.
+FILE may be a trace from --trace, which contains the scenario and the seed. If the run now differs
+from the trace, replay names the first different event and continues. If a trace or minimal file no
+longer shows its failure, --search N tries seeds 1 to N for a violation of the same property.
 
---report writes a page for the browser: every node with its role, term and log, the messages
-between them, what broke when, and what led to the failure. It needs no network, and runs that
-pass have one, too. --open shows it at once.
+--report writes a self-contained HTML page with each node's role, term and log, the messages and
+the faults. --open shows it in a browser.
 
---odds finds out when the failure became inevitable. At moments along the run the cluster goes
-on with other random choices, N times each; the share of these futures that fail is printed, and
-drawn in the report.
-
---history writes what the clients saw, for raftsim check. If that is what was wrong, --picture
-draws it.`,
-		Example: `  raftsim replay my.yaml --seed 173                      what went wrong, and what led to it
-  raftsim replay my.yaml --seed 173 --open               see it in the browser
-  raftsim replay my.yaml --seed 173 --log                what the nodes logged
-  raftsim replay my.yaml --seed 173 --at 3.2s            the state of every node at that time
-  raftsim replay my.yaml --seed 173 --step               one event after the other, by hand
-  raftsim replay my.yaml --seed 173 --trace > trace.txt
-  raftsim replay trace.txt                               the same run again`,
+--odds N finds when the failure became inevitable. It branches the run at several points, continues
+each branch N times with different random choices, and counts the reruns that fail.`,
+		Example: `  raftsim replay my.yaml --seed 173                      explain the failure
+  raftsim replay my.yaml --seed 173 --open               show the run in a browser
+  raftsim replay my.yaml --seed 173 --log                print the nodes' logs
+  raftsim replay my.yaml --seed 173 --at 3.2s            print every node's state at that time
+  raftsim replay my.yaml --seed 173 --step               step through the events
+  raftsim replay my.yaml --seed 173 --trace > trace.txt  save the run
+  raftsim replay trace.txt                               replay a saved run
+  raftsim replay trace.txt --search 1000                 find its failure again after an upgrade`,
 		Args: func(_ *cobra.Command, args []string) error {
 			if len(args) != 1 {
 				return fmt.Errorf("replay takes one scenario file, not %d", len(args))
@@ -83,15 +81,15 @@ draws it.`,
 			return replay(cmd.Context(), s, args[0], f)
 		},
 	}
-	AddOptional(cmd, &f.seed, "seed", "seed", readSeed, "the seed of the run (default: that of the file, where it has one; see above)")
+	f.selectionFlags.add(cmd)
 	f.log.add(cmd)
-	cmd.Flags().BoolVar(&f.trace, "trace", false, "print every event and what caused it")
-	cmd.Flags().BoolVar(&f.step, "step", false, "go through the events by hand, from the violation or the first one")
+	cmd.Flags().BoolVar(&f.trace, "trace", false, "print every event and its cause")
+	cmd.Flags().BoolVar(&f.step, "step", false, "step through the events interactively")
 	AddOptional(cmd, &f.at, "at", "time", readTime, "stop at this virtual time and print every node's state")
 	AddOptional(cmd, &f.event, "event", "id", readEvent, "stop after this event and print every node's state")
-	cmd.Flags().BoolVar(&f.json, "json", false, "print the run as one JSON object, and nothing else")
-	AddFile(cmd, &f.history, "history", "write what the clients saw to this file")
-	AddFile(cmd, &f.picture, "picture", "write a page that draws why the history is wrong to this file")
+	cmd.Flags().BoolVar(&f.json, "json", false, "print the run as one JSON object")
+	AddFile(cmd, &f.history, "history", "write the client history to this file, for raftsim check")
+	AddFile(cmd, &f.picture, "picture", "write an HTML view of a linearizability violation to this file")
 	f.report.add(cmd)
 	addOdds(cmd, &f.odds)
 	f.mutant.add(cmd, s)
@@ -102,18 +100,17 @@ draws it.`,
 func replay(ctx context.Context, s Streams, path string, f replayFlags) error {
 	switch {
 	case f.at.Given && f.event.Given:
-		return errors.New("--at and --event both say where to stop; give one of them")
-	case f.json && (f.log.wanted() || f.trace || f.at.Given || f.event.Given):
-		return errors.New("--json prints one object and nothing else: it does not go with --log, --trace, --at and --event")
-	case f.json && f.odds.Given:
-		return errors.New("--json prints one object and nothing else: it does not go with --odds")
-	case f.step && (f.odds.Given || f.json || f.log.wanted() || f.trace || f.at.Given || f.event.Given || f.history.Given || f.picture.Given || f.report.wanted()):
-		return errors.New("--step shows one event after the other: it does not go with what prints or writes a whole run")
+		return errors.New("--at and --event both set the stopping point; use only one")
+	case f.json && !f.summarizes():
+		return errors.New("--json cannot be combined with --log, --trace, --at or --event")
+	case f.step && (f.odds.Given || f.json || !f.summarizes() || f.history.Given || f.picture.Given || f.report.wanted()):
+		return errors.New("--step is interactive and cannot be combined with other output flags")
 	}
-	file, seed, err := oneRun(ctx, s, path, f.seed, &f.mutant, f.options, "which run is to be played again?")
+	run, err := f.resolve(ctx, s, path, &f.mutant, f.options)
 	if err != nil {
 		return err
 	}
+	file, seed := run.file, run.seed
 	f.options.Mutant = Mutated
 	if f.options.Elsewhere != nil {
 		if r := file.Run(seed, f.options); r.Fatal {
@@ -135,7 +132,7 @@ func replay(ctx context.Context, s Streams, path string, f replayFlags) error {
 	}
 	played := func() {}
 	if !f.log.wanted() && !f.trace {
-		played = s.Busy(fmt.Sprintf("playing %s with seed %d", file.Scenario.Name, seed))
+		played = s.Busy(fmt.Sprintf("running %s with seed %d", file.Scenario.Name, seed))
 	}
 	if f.at.Given || f.event.Given {
 		// At 0 the nodes boot, so that is the first moment at which there is something to see.
@@ -150,30 +147,23 @@ func replay(ctx context.Context, s Streams, path string, f replayFlags) error {
 				s.Printf("%v\n", v)
 			}
 			if r.Now() < f.at.Value || uint64(r.Event()) < f.event.Value {
-				s.Sayf("the run ended there, before it came to %s\n", f.where())
+				s.Sayf("the run ended before %s\n", f.where())
 			}
 		}
+	}
+	var timeline outline.Outline
+	if f.summarizes() && !f.json {
+		o = timeline.Listen(o)
 	}
 	res := file.Run(seed, o)
 	played()
 	log.fold()
 	again := file.Again(&res, f.options)
-	if f.json {
-		_ = s.PrintJSON(s.NewRecord(&res, f.mutant.replay(&res)))
-	} else {
-		if f.trace {
-			s.Printf("%s\n", scenarios.TraceEnd(&res))
-		}
-		describe(s, &res)
-		if explains := res.Property != "" && !f.log.wanted() && !f.trace && !f.at.Given && !f.event.Given; explains || f.report.wanted() {
-			compare(again, file, seed)
-		}
-		if res.Property != "" && !f.log.wanted() && !f.trace && !f.at.Given && !f.event.Given {
-			explain(s, again)
-		}
-		if f.odds.Given {
-			tellOdds(s, again, f.odds.Value)
-		}
+	if !f.json && f.summarizes() || f.report.wanted() {
+		compare(again, file, seed)
+	}
+	if err := f.print(s, &res, again, &timeline); err != nil {
+		return err
 	}
 	if f.history.Given {
 		err := writeFile(f.history.Value, func(w io.Writer) error { return checker.WriteHistory(w, res.History) })
@@ -189,7 +179,40 @@ func replay(ctx context.Context, s Streams, path string, f replayFlags) error {
 	if err := f.report.write(s, again, &res, &f.mutant); err != nil {
 		return err
 	}
+	if run.lostFailure(s, &res, &f.mutant) && res.Verdict == scenarios.Pass {
+		return Exit(ExitInconclusive) // a different run that passes says nothing about the recorded failure
+	}
 	return End(CodeFor(map[scenarios.Verdict]uint64{res.Verdict: 1}))
+}
+
+// summarizes reports whether no flag asks for a detailed view in place of the explanation or timeline.
+func (f *replayFlags) summarizes() bool {
+	return !f.log.wanted() && !f.trace && !f.at.Given && !f.event.Given
+}
+
+// print prints the outcome of a run.
+func (f *replayFlags) print(s Streams, r *scenarios.Result, again *scenarios.Replay, timeline *outline.Outline) error {
+	if f.json {
+		return s.PrintJSON(struct {
+			Record
+			Odds *oddsRecord `json:"odds,omitempty"`
+		}{s.NewRecord(r, f.mutant.replay(r)), newOddsRecord(findOdds(s, again, f.odds))})
+	}
+	if f.trace {
+		s.Printf("%s\n", scenarios.TraceEnd(r))
+	}
+	describe(s, r)
+	switch {
+	case !f.summarizes() || r.Verdict == scenarios.Error:
+	case again.Violated():
+		explain(s, again)
+	default:
+		printTimeline(s, timeline)
+	}
+	if odds := findOdds(s, again, f.odds); odds != nil {
+		s.Printf("%s\n", odds)
+	}
+	return nil
 }
 
 // replayFatal tells of a run that ends its process. Its log and trace can be had up to a moment before.
@@ -205,7 +228,7 @@ func (f *replayFlags) replayFatal(s Streams, file scenarios.File, r *scenarios.R
 	}
 	o := f.options
 	if o.StopAt = r.At; r.At == 0 {
-		s.Sayf("what follows ends with this process\n")
+		s.Sayf("this process will crash at the end of the following output\n")
 	}
 	if f.log.wanted() {
 		log := logger{s: s, all: f.log.all}
@@ -264,11 +287,11 @@ func describe(s Streams, r *scenarios.Result) {
 		}
 		s.Printf("  not exercised: %s\n", line)
 	}
-	for _, line := range r.NotJudged {
-		s.Printf("  not judged: %s\n", line)
-	}
+	var skipped triage.SkippedChecks
+	skipped.Add(r)
+	printUnchecked(s, &skipped)
 	if early > 0 {
-		s.Printf("  it ended before %s of the timeline\n", EntriesOf(early))
+		s.Printf("  the run ended with %s of the timeline still to come\n", EntriesOf(early))
 	}
 }
 

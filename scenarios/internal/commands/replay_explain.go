@@ -1,27 +1,29 @@
 package commands
 
-import "raftsim/scenarios"
+import (
+	"raftsim/scenarios"
+	"raftsim/scenarios/internal/outline"
+)
 
-// explain tells what led to the violation of a run, if there was one.
+// explain prints what led to a run's violation.
 func explain(s Streams, r *scenarios.Replay) {
-	x := r.Explain()
-	if len(x.Lines) == 0 {
-		return
+	if x := r.Explain(); len(x.Lines) > 0 {
+		s.Printf("%s\n", x.Text())
+		s.Printf("%s omitted; --trace prints all, --step steps through them, --open shows the run in a browser\n",
+			Count(x.LeftOut, "other event"))
 	}
-	s.Printf("%s\n", x.Summary)
-	if x.Rule != "" {
-		s.Printf("  %s\n", x.Rule)
-	}
-	s.Printf("what led to it:\n")
-	for _, line := range x.Lines {
-		s.Printf("%s  #%-6d %s\n", clock(line.At), line.Event, line.Text)
-	}
-	s.Printf("%s left out; --trace prints every one, --step goes through them, --open shows the run in the browser\n", left(x.LeftOut))
 }
 
-func left(n uint64) string {
-	if n == 1 {
-		return "1 other event is"
+// printTimeline prints the outline of a run that violated nothing.
+func printTimeline(s Streams, t *outline.Outline) {
+	if len(t.Lines) > 0 {
+		s.Printf("timeline:\n")
 	}
-	return Count(n, "other event") + " are"
+	for _, line := range t.Lines {
+		s.Printf("%s  %s\n", clock(line.At), line.Text)
+	}
+	if t.Omitted > 0 {
+		s.Printf("%15s… and %d more\n", "", t.Omitted)
+	}
+	s.Printf("--log prints the nodes' logs, --open shows the run in a browser\n")
 }

@@ -16,7 +16,7 @@ type logFlag struct {
 }
 
 func (f *logFlag) add(cmd *cobra.Command) {
-	cmd.Flags().Var(f, "log", "print what the nodes and the scenario log, with virtual time; --log=all with every heartbeat")
+	cmd.Flags().Var(f, "log", "print the node and scenario logs; --log=all includes every heartbeat")
 	cmd.Flags().Lookup("log").NoOptDefVal = "true"
 }
 

@@ -29,7 +29,7 @@ type stepper struct {
 	keys keys
 }
 
-const stepHelp = "n/p next and previous event, N/P a hundred on and back, g EVENT go there, /TEXT search on, q quit"
+const stepHelp = "n/p next/previous event, N/P 100 forward/back, g EVENT go to, /TEXT search, q quit"
 
 // stride is how many events N and P go.
 const stride = 100
@@ -38,7 +38,7 @@ const stride = 100
 func step(s Streams, file scenarios.File, seed uint64, o scenarios.Options) error {
 	res := file.Run(seed, o)
 	if res.Events == 0 {
-		return fmt.Errorf("there is no event to show: %s", res.Line())
+		return fmt.Errorf("the run has no events: %s", res.Line())
 	}
 	st := &stepper{s: s, file: file, seed: seed, o: o, at: 1, last: res.Events, keys: keysOf(s)}
 	s.Printf("%s\n", res.Line())
@@ -73,7 +73,7 @@ func (st *stepper) do(command string) bool {
 	case command[0] == 'g':
 		id, err := strconv.ParseUint(strings.TrimPrefix(rest, "#"), 10, 64)
 		if err != nil {
-			st.s.Sayf("g wants the number of an event, from 1 to %d\n", st.last)
+			st.s.Sayf("g needs an event number from 1 to %d\n", st.last)
 			return false
 		}
 		st.at = id
@@ -82,12 +82,12 @@ func (st *stepper) do(command string) bool {
 			st.text = rest
 		}
 		if st.text == "" {
-			st.s.Sayf("/ wants a text to look for\n")
+			st.s.Sayf("/ needs a search text\n")
 			return false
 		}
 		found := st.search()
 		if found == 0 {
-			st.s.Sayf("no event after #%d has %q in it\n", st.at, st.text)
+			st.s.Sayf("no event after #%d contains %q\n", st.at, st.text)
 			return false
 		}
 		st.at = found
@@ -96,7 +96,7 @@ func (st *stepper) do(command string) bool {
 		return false
 	}
 	if st.at < 1 || st.at > st.last {
-		st.s.Sayf("events go from 1 to %d\n", st.last)
+		st.s.Sayf("events range from 1 to %d\n", st.last)
 		st.at = min(max(st.at, 1), st.last)
 	}
 	return st.at != before

@@ -20,6 +20,9 @@ func TestReplay(t *testing.T) {
 	require.Regexp(t, `^calm  seed 2  pass
   1\.\d+s of virtual time, \d+ events, \d+ commits, 1 election, term 1
   \d+ operations, 0 with unknown outcome, fingerprint [0-9a-f]{16}
+timeline:
+    0\.\d{6}s  n\d becomes leader of term 1
+--log .*, --open .*
 $`, got.out)
 
 	got = raftsim(t, "replay", "impatient.yaml", "--seed", "3")
@@ -52,7 +55,7 @@ func TestAFileThatExpectsAViolationIsReplayedWithASeedThatShowsIt(t *testing.T) 
 
 	given = raftsim(t, "replay", "never.yaml", "--seed", "5")
 	require.Equal(t, 1, given.code)
-	given.err = "never.yaml: no seed of 5,1..2 violates leader-elected; this is seed 5\n"
+	given.err = "never.yaml: no seed of 5,1..2 violates leader-elected; using seed 5\n" + given.err
 	require.Equal(t, given, raftsim(t, "replay", "never.yaml"))
 
 	require.Equal(t, raftsim(t, "replay", "only.yaml", "--seed", "4"), raftsim(t, "replay", "only.yaml"))
@@ -136,9 +139,12 @@ func TestReplayStops(t *testing.T) {
 		{args: []string{"--at", "0"}, shows: `^at 1ns, after event [3-9]\nn1  follower  term 0  vote none  leader none  boot 1\n`},
 		{args: []string{"--event", "3"}, shows: `^at 0s, after event 3\nn1  follower  term 0 `},
 		{args: []string{"--event", "#20"}, shows: `^at \S+ms, after event 20\n`},
-		{args: []string{"--at", "1h"}, shows: `^at 1\.\d+s, after event \d+\n`, says: `^the run ended there, before it came to 1h0m0s\n$`},
-		{args: []string{"--event", "99999999"}, shows: `^at 1\.\d+s, after event \d+\n`, says: `^the run ended there, before it came to event 99999999\n$`},
-		{args: []string{"--at", "1s"}, file: "impatient.yaml", code: 1, shows: `^at 300ms, after event \d+\n`, says: `^the run ended there, before it came to 1s\n$`},
+		{args: []string{"--at", "1h"}, shows: `^at 1\.\d+s, after event \d+\n`,
+			says: `^the run ended before 1h0m0s\n$`},
+		{args: []string{"--event", "99999999"}, shows: `^at 1\.\d+s, after event \d+\n`,
+			says: `^the run ended before event 99999999\n$`},
+		{args: []string{"--at", "1s"}, file: "impatient.yaml", code: 1, shows: `^at 300ms, after event \d+\n`,
+			says: `^the run ended before 1s\n$`},
 	} {
 		file, seed := "calm.yaml", "1"
 		if c.file != "" {
@@ -172,7 +178,7 @@ func TestReplayHistory(t *testing.T) {
 	inFolder(t, map[string]string{"calm.yaml": calm, "impatient.yaml": impatient})
 	got := running(t.Context(), replays(replayFlags{options: lying()}, 1, "calm.yaml"))
 	require.Equal(t, 1, got.code)
-	require.Regexp(t, `(?m)^linearizability: key "k\d": no order explains what clients saw in `, got.out)
+	require.Regexp(t, `(?m)^linearizability: key "k\d": client \d+`, got.out)
 	require.Equal(t, "  --picture FILE draws it\n", got.err)
 
 	f := replayFlags{options: lying()}

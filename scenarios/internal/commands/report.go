@@ -23,8 +23,8 @@ type reportFlag struct {
 }
 
 func (f *reportFlag) add(cmd *cobra.Command) {
-	AddFile(cmd, &f.file, "report", "write a page that shows the run in a browser to this file")
-	cmd.Flags().BoolVar(&f.open, "open", false, "show the run in the browser at once")
+	AddFile(cmd, &f.file, "report", "write an HTML report of the run to this file")
+	cmd.Flags().BoolVar(&f.open, "open", false, "open the report in a browser")
 }
 
 // wanted says whether a page is.
@@ -45,7 +45,7 @@ func (f *reportFlag) write(s Streams, again *scenarios.Replay, r *scenarios.Resu
 	s.Sayf("  report: %s\n", path)
 	if f.open {
 		if err := browse(path); err != nil {
-			s.Sayf("  no browser could be started (%v): open that file in one\n", err)
+			s.Sayf("  cannot start a browser (%v); open the file manually\n", err)
 		}
 	}
 	return nil
@@ -65,8 +65,9 @@ type reportsFlag struct {
 }
 
 func (f *reportsFlag) add(cmd *cobra.Command) {
-	AddFile(cmd, &f.folder, "reports", fmt.Sprintf("write a page for each failure, up to %d of a kind, into this folder", tellMost))
-	f.folder.Kind = "folder"
+	AddFile(cmd, &f.folder, "reports",
+		fmt.Sprintf("write HTML reports to this directory, up to %d per kind of failure", tellMost))
+	f.folder.Kind = "dir"
 }
 
 // write writes the page of a run that failed, unless there are enough of its kind, and says where.
@@ -135,9 +136,12 @@ const openerFails = 3 * time.Second
 // afterwards are the commands that go on from a report.
 func afterwards(r *scenarios.Result, m *mutantFlag) []scenarios.ReportCommand {
 	replay := m.replay(r)
-	all := []scenarios.ReportCommand{{Does: "play this run again", Line: replay}, {Does: "go through it event by event", Line: replay + " --step"}}
+	all := []scenarios.ReportCommand{
+		{Does: "replay this run", Line: replay},
+		{Does: "step through its events", Line: replay + " --step"},
+	}
 	if shrink := r.Shrink(); shrink != "" {
-		all = append(all, scenarios.ReportCommand{Does: "make a minimal scenario of it", Line: m.with(shrink)})
+		all = append(all, scenarios.ReportCommand{Does: "shrink it to a minimal scenario", Line: m.with(shrink)})
 	}
 	return all
 }

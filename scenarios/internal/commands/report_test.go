@@ -15,12 +15,12 @@ func TestReplayWritesAReport(t *testing.T) {
 	got := raftsim(t, "replay", "impatient.yaml", "--seed", "3", "--report", "failed.html")
 	require.Equal(t, 1, got.code)
 	require.Contains(t, got.err, "report: failed.html")
-	require.Contains(t, contents(t, "failed.html"), "the votes of term 1 were split: n1, n2 and n3 stood for election")
+	require.Contains(t, contents(t, "failed.html"), "term 1 ended in a split vote between n1, n2 and n3")
 	require.Contains(t, contents(t, "failed.html"), "raftsim replay impatient.yaml --seed 3 --step")
 
 	got = raftsim(t, "replay", "calm.yaml", "--seed", "2", "--report", "passed.html")
 	require.Zero(t, got.code)
-	require.Contains(t, contents(t, "passed.html"), "Nothing went wrong")
+	require.Contains(t, contents(t, "passed.html"), "No check failed")
 
 	got = raftsim(t, "replay", "calm.yaml", "--seed", "2", "--report", filepath.Join("nowhere", "x.html"))
 	require.NotZero(t, got.code)
@@ -40,12 +40,12 @@ func TestOpenShowsTheReport(t *testing.T) {
 	got := raftsim(t, "replay", "impatient.yaml", "--seed", "3", "--report", "failed.html", "--open")
 	require.Equal(t, 1, got.code)
 	require.Equal(t, filepath.Join(here, "failed.html")+"\n", contents(t, "opened"))
-	require.NotContains(t, got.err, "no browser")
+	require.NotContains(t, got.err, "cannot start")
 
 	require.NoError(t, os.WriteFile("xdg-open", []byte("#!/bin/sh\nexit 3\n"), 0o755))
 	got = raftsim(t, "replay", "calm.yaml", "--seed", "2", "--report", "passed.html", "--open")
 	require.Zero(t, got.code)
-	require.Contains(t, got.err, "report: passed.html\n  no browser could be started (exit status 3): open that file in one")
+	require.Contains(t, got.err, "report: passed.html\n  cannot start a browser (exit status 3); open the file manually")
 }
 
 func TestReportsOfWhatFailed(t *testing.T) {

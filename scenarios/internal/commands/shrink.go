@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -15,7 +16,8 @@ import (
 
 // shrinkFlags are those of `raftsim shrink`.
 type shrinkFlags struct {
-	seed   Optional[uint64]
+	selectionFlags
+	time   Optional[time.Duration]
 	out    Optional[string]
 	runs   Optional[int]
 	force  bool
@@ -32,23 +34,20 @@ func shrinkCommand(s Streams) *cobra.Command {
 	f.options.Subject, f.options.Elsewhere = s.Subject, s.elsewhere
 	cmd := &cobra.Command{
 		Use:   "shrink FILE [--seed N]",
-		Short: "Make a minimal scenario of a run that failed",
-		Long: `Turn a run that failed into a small scenario that fails in the same way.
+		Short: "Reduce a failing run to a minimal scenario",
+		Long: `Reduce a failing run to a small scenario that fails for the same reason.
 
-The run is played again and again with less in it, as long as the same property breaks for nodes
-in the same roles. Random choices become events at fixed times. The fewest entries, nodes and
-clients are left.
+shrink removes faults, nodes, clients and options for as long as the same property fails for nodes
+in the same roles. Where possible it replaces random choices with scripted events, so that the
+result fails with every seed. An availability failure also keeps its cause: a connected majority
+stays connected, and if the original passes without its faults, so does the result. If raftsim's
+own Raft meets an expectation that yours misses, it still meets it in the result.
 
-The scenario says what it shows and how it was found, and often the smallest change with which
-it passes. It expects the violation, so raftsim run passes on it. Where possible it fails with
-every seed. With --mutant, it passes for the Raft without that fault. If your own Raft misses an
-expectation that raftsim's meets, raftsim's still meets it in the small scenario. A file that is
-there is replaced only with --force, since you may have edited it.
+The result expects the violation, so raftsim run passes on it while the bug exists. Its header says
+where it came from and often names a small change that makes it pass.
 
-FILE may also be a trace that raftsim replay --trace has printed; a name that raftsim fuzz or go
-test -fuzz has, such as fuzz-timeouts:0101640f; or a file below testdata/fuzz. --seed can be
-left out if the file names only one seed. If the file expects a violation, the default is the
-first seed that has it.`,
+FILE is a scenario, a trace from raftsim replay --trace, a name printed by a fuzzer (such as
+fuzz-timeouts:0101640f) or a file under testdata/fuzz. --seed and --search work as in replay.`,
 		Example: `  raftsim shrink my.yaml --seed 173                   print the scenario
   raftsim shrink my.yaml --seed 173 -o minimal.yaml   write it to a file
   raftsim shrink trace.txt -o minimal.yaml`,
@@ -69,16 +68,30 @@ first seed that has it.`,
 			return shrinkRun(cmd.Context(), s, args[0], f)
 		},
 	}
-	AddOptional(cmd, &f.seed, "seed", "seed", readSeed, "the seed of the run (default: that of the file, where it has one; see above)")
-	addFileShort(cmd, &f.out, "out", "o", "write the scenario to this file, and not to stdout")
-	AddOptional(cmd, &f.runs, "runs", "n", ReadCount(mostShrinkRuns), fmt.Sprintf("end after so many runs (default: %d)", shrink.DefaultRuns))
-	cmd.Flags().BoolVar(&f.force, "force", false, "with --out: write over a file that is there")
+	f.selectionFlags.add(cmd)
+	addFileShort(cmd, &f.out, "out", "o", "write the scenario to this file instead of stdout")
+	AddOptional(cmd, &f.runs, "runs", "n", ReadCount(mostShrinkRuns),
+		fmt.Sprintf("stop after about this many runs (default %d)", shrink.DefaultRuns))
+	AddOptional(cmd, &f.time, "time", "time", readTime, "stop after about this time; 0 for no limit (default 10m)")
+	cmd.Flags().BoolVar(&f.force, "force", false, "overwrite the --out file if it exists")
 	f.mutant.add(cmd, s)
 	addSubjectFlags(cmd, s)
 	return cmd
 }
 
-// spare refuses a file to write to that holds something, be it an earlier minimum: somebody may have edited that.
+// defaultShrinkTime bounds shrinking for subjects whose runs take seconds each, such as real servers.
+const defaultShrinkTime = 10 * time.Minute
+
+// deadline returns a function that reports whether --time has passed.
+func (f *shrinkFlags) deadline() func() bool {
+	start, limit := time.Now(), defaultShrinkTime
+	if f.time.Given {
+		limit = f.time.Value
+	}
+	return func() bool { return limit > 0 && time.Since(start) >= limit }
+}
+
+// spare refuses to overwrite a non-empty file. Even an earlier result may have been edited.
 func (f *shrinkFlags) spare() error {
 	if !f.out.Given || f.force {
 		return nil
@@ -87,20 +100,22 @@ func (f *shrinkFlags) spare() error {
 	if err != nil || !about.Mode().IsRegular() || about.Size() == 0 {
 		return nil // what is wrong with it the writing tells
 	}
-	return fmt.Errorf("%s exists; --force writes over it", f.out.Value)
+	return fmt.Errorf("%s exists; use --force to overwrite it", f.out.Value)
 }
 
 func shrinkRun(ctx context.Context, s Streams, path string, f shrinkFlags) error {
-	file, seed, err := oneRun(ctx, s, path, f.seed, &f.mutant, f.options, "which run is to be shrunk?")
+	run, err := f.resolve(ctx, s, path, &f.mutant, f.options)
 	if err != nil {
 		return err
 	}
+	file, seed := run.file, run.seed
 	f.options.Mutant = Mutated
-	if f.options.Elsewhere != nil {
-		if r := file.Run(seed, f.options); r.Fatal {
-			return fmt.Errorf("%s with seed %d ends the process that plays it, and cannot be shrunk: %s", file.Path, seed, r.Detail)
-		}
+	original := file.Run(seed, f.options)
+	if original.Fatal {
+		return fmt.Errorf("cannot shrink %s with seed %d, because it crashes or hangs the process: %s",
+			file.Path, seed, original.Detail)
 	}
+	run.lostFailure(s, &original, &f.mutant)
 	sound, end, err := askSound()
 	if err != nil {
 		return err
@@ -110,6 +125,7 @@ func shrinkRun(ctx context.Context, s Streams, path string, f shrinkFlags) error
 		sound = shrink.Sound // by the Raft that ships
 	}
 	o := shrink.Options{Sound: sound, Run: f.options, Runs: uint64(f.runs.Value), Mutant: f.mutant.argument}
+	o.Stop = f.deadline()
 	text := "shrinking " + file.Scenario.Name
 	p := s.Pulse(func() string { return text })
 	o.Each = func(runs uint64, entries int) {

@@ -14,8 +14,8 @@ func TestShrink(t *testing.T) {
 	got := raftsim(t, "shrink", "impatient.yaml", "--seed", "3", "-o", "minimal.yaml")
 	require.Zero(t, got.code, got.err)
 	require.Empty(t, got.out)
-	require.Regexp(t, `^2 entries, 2 nodes, after \d+ runs: leader-elected: no leader was ever elected \(t=\d\.\d{3}s, event \d+\)
-  replay: raftsim replay minimal.yaml --seed 1
+	require.Regexp(t, `^0 entries, 3 nodes, after \d+ runs: leader-elected: no leader was ever elected \(t=.*\)
+  replay: raftsim replay minimal.yaml --seed 3
 $`, got.err)
 	require.Zero(t, raftsim(t, "run", "minimal.yaml").code)
 
@@ -26,7 +26,7 @@ $`, got.err)
 	got = raftsim(t, "shrink", "calm.yaml", "--seed", "1")
 	require.Equal(t, 4, got.code)
 	require.Empty(t, got.out)
-	require.Equal(t, "calm.yaml with seed 1: it passes, so that there is nothing to shrink\n", got.err)
+	require.Equal(t, "calm.yaml with seed 1: the run passes, so there is nothing to shrink\n", got.err)
 
 	got = raftsim(t, "shrink", "impatient.yaml", "--seed", "3", "-o", "nowhere/minimal.yaml")
 	require.Equal(t, 2, got.code)
@@ -48,7 +48,8 @@ func TestShrinkWritesOverNothing(t *testing.T) {
 	edited := minimal + "# and what I found out about it\n"
 	require.NoError(t, os.WriteFile("minimal.yaml", []byte(edited), 0o666))
 	for name, was := range map[string]string{"mine.yaml": calm, "minimal.yaml": edited} {
-		require.Equal(t, said{2, "", "raftsim: " + name + " exists; --force writes over it\n"}, raftsim(t, append(line, name)...))
+		require.Equal(t, said{2, "", "raftsim: " + name + " exists; use --force to overwrite it\n"},
+			raftsim(t, append(line, name)...))
 		require.Equal(t, was, read(name))
 	}
 	for _, more := range [][]string{{"empty.yaml"}, {"mine.yaml", "--force"}, {"minimal.yaml", "--force"}} {
@@ -84,7 +85,7 @@ func TestTheInputOfAGoFuzzTestIsShrunk(t *testing.T) {
 		require.Equal(t, raftsim(t, "replay", name, "--seed", "1"), raftsim(t, "replay", name))
 		got = raftsim(t, "shrink", name)
 		require.Equal(t, 4, got.code)
-		require.Equal(t, name+" with seed 1: it passes, so that there is nothing to shrink\n", got.err)
+		require.Equal(t, name+" with seed 1: the run passes, so there is nothing to shrink\n", got.err)
 	}
 	got := raftsim(t, "replay", "fuzz-timeouts:xy", "--seed", "1")
 	require.Equal(t, 2, got.code)

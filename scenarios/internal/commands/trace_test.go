@@ -57,24 +57,17 @@ func TestWhatIsWrongWithATraceIsSaid(t *testing.T) {
 		return strings.Replace(trace, old, with, 1)
 	}
 	for name, c := range map[string]struct{ text, says string }{
-		"cut between lines":    {trace[:strings.Index(trace, "\n#20 ")+1], "the trace is cut short; write it again: raftsim replay impatient.yaml --seed 3 --trace > FILE"},
-		"cut within a line":    {trace[:strings.Index(trace, "\n#20 ")+9], "the trace is cut short"},
-		"without its end":      {trace[:strings.Index(trace, "end of trace")], "the trace is cut short"},
-		"cut in its end":       {trace[:strings.Index(trace, "fingerprint")], "the trace is cut short"},
-		"cut in its head":      {trace[:strings.Index(trace, "| duration")], "ends in its head"},
-		"without a seed":       {replaced("seed: 3\n", ""), "ends in its head, or that is damaged"},
-		"of no seed":           {replaced("seed: 3\n", "seed: three\n"), "ends in its head, or that is damaged"},
-		"without a head":       {events, "this is a trace without its head"},
-		"of another form":      {replaced("raftsim trace 1\n", "raftsim trace 2\n"), `this is "raftsim trace 2", written by another version of raftsim, and this one reads "raftsim trace 1"`},
-		"of another scenario":  {replaced("duration: 2s", "duration: 2w"), "impatient.yaml in trace.txt:3:11: "},
-		"of another seed":      {replaced("seed: 3\n", "seed: 4\n"), "the run is not the same any more; the source of raftsim has changed since, or the file was edited\n  then: #"},
-		"of another version":   {strings.Replace(replaced("seed: 3\n", "seed: 4\n"), "by: ", "by: v9 ", 1), "any more; it was written by raftsim v9 " + Source() + ", and this is " + Source() + "\n"},
-		"another event":        {replaced("#20 ", "#20 1"), "\n  then: #20 1"},
-		"one event less":       {replaced(events[strings.Index(events, "#20 "):strings.Index(events, "#21 ")], ""), "\n  then: #21 "},
-		"one event more":       {replaced("end of trace", "#99 9s n1 boots\nend of trace"), "then: #99 9s n1 boots\n  now:  (the run had ended)"},
-		"ended before":         {strings.Replace(stopped, "end of trace: stopped", "end of trace: violation", 1), "then: (the run had ended)\n  now:  #21 "},
-		"another fingerprint":  {replaced(", fingerprint ", ", fingerprint 0"), "all events are the same, and something within them is not: their fingerprint was 0"},
-		"another one, stopped": {strings.Replace(stopped, ", fingerprint ", ", fingerprint 0", 1), "all events are the same, and something within them is not"},
+		"cut between lines": {trace[:strings.Index(trace, "\n#20 ")+1],
+			"the trace is truncated; write it again with: raftsim replay impatient.yaml --seed 3 --trace > FILE"},
+		"cut within a line":   {trace[:strings.Index(trace, "\n#20 ")+9], "the trace is truncated"},
+		"without its end":     {trace[:strings.Index(trace, "end of trace")], "the trace is truncated"},
+		"cut in its end":      {trace[:strings.Index(trace, "fingerprint")], "the trace is truncated"},
+		"cut in its head":     {trace[:strings.Index(trace, "| duration")], "header is truncated"},
+		"without a seed":      {replaced("seed: 3\n", ""), "header is truncated or corrupt"},
+		"of no seed":          {replaced("seed: 3\n", "seed: three\n"), "header is truncated or corrupt"},
+		"without a head":      {events, "the trace has no header"},
+		"of another form":     {replaced("raftsim trace 1\n", "raftsim trace 2\n"), `unknown format "raftsim trace 2"`},
+		"of another scenario": {replaced("duration: 2s", "duration: 2w"), "impatient.yaml in trace.txt:3:11: "},
 	} {
 		require.NoError(t, os.WriteFile("trace.txt", []byte(c.text), 0o666))
 		for _, command := range []string{"replay", "shrink"} {
@@ -86,11 +79,33 @@ func TestWhatIsWrongWithATraceIsSaid(t *testing.T) {
 		}
 	}
 
+	// A trace that differs from the run is still replayed, with a warning.
+	event20 := events[strings.Index(events, "#20 "):strings.Index(events, "#21 ")]
+	for _, c := range []struct{ text, says string }{
+		{replaced("seed: 3\n", "seed: 4\n"), "the code under test has changed, or the trace was edited\n  then: #"},
+		{strings.Replace(replaced("seed: 3\n", "seed: 4\n"), "by: ", "by: v9 ", 1), "the trace is from raftsim v9 "},
+		{replaced("#20 ", "#20 1"), "differs from the trace from event 20 on"},
+		{replaced(event20, ""), "\n  then: #21 "},
+		{replaced("end of trace", "#99 9s n1 boots\nend of trace"), "then: #99 9s n1 boots\n  now:  (the run had ended)"},
+		{strings.Replace(stopped, "trace: stopped", "trace: violation", 1), "then: (the run had ended)\n  now:  #21 "},
+		{replaced(", fingerprint ", ", fingerprint 0"), "the events match, but their contents differ"},
+		{strings.Replace(stopped, ", fingerprint ", ", fingerprint 0", 1), "the events match, but their contents differ"},
+		{replaced("trace: violation", "trace: pass"), "the verdict pass is now violation"},
+	} {
+		require.NoError(t, os.WriteFile("trace.txt", []byte(c.text), 0o666))
+		for command, code := range map[string]int{"replay": 1, "shrink": 0} {
+			got := raftsim(t, command, "trace.txt")
+			require.Equal(t, code, got.code, c.says)
+			require.Contains(t, got.err, c.says)
+			require.Contains(t, got.out, "split vote")
+		}
+	}
+
 	require.NoError(t, os.WriteFile("trace.txt", []byte(trace), 0o666))
 	for line, says := range map[string]string{
-		"replay trace.txt --seed 4":                  "trace.txt is the trace of seed 3, and not of 4",
+		"replay trace.txt --seed 4 --search 9":       "use only one",
 		"run trace.txt":                              "trace.txt: this is the trace of a run, and not a scenario: raftsim replay and raftsim shrink take it",
-		"replay trace.txt --trace --json":            "--json prints one object",
+		"replay trace.txt --trace --json":            "--json cannot be combined",
 		"shrink " + filepath.Join("no", "trace.txt"): "no such file",
 	} {
 		got := raftsim(t, strings.Fields(line)...)
@@ -102,7 +117,7 @@ func TestWhatIsWrongWithATraceIsSaid(t *testing.T) {
 	require.NoError(t, os.WriteFile("trace.txt", []byte(passing), 0o666))
 	got := raftsim(t, "shrink", "trace.txt")
 	require.Equal(t, 4, got.code)
-	require.Equal(t, "trace.txt with seed 1: it passes, so that there is nothing to shrink\n", got.err)
+	require.Equal(t, "trace.txt with seed 1: the run passes, so there is nothing to shrink\n", got.err)
 }
 
 // A trace says which core it is of, and is played with no other.
@@ -119,7 +134,7 @@ func TestATraceIsPlayedWithItsMutant(t *testing.T) {
 	require.Zero(t, raftsim(t, "replay", "faulty.txt").code)
 	got := raftsim(t, "replay", "sound.txt")
 	require.Equal(t, 2, got.code)
-	require.Equal(t, "raftsim: sound.txt is a trace of the core without a fault, and not of mutant figure-8\n", got.err)
+	require.Equal(t, "raftsim: sound.txt is a trace of the core without a fault, not of mutant figure-8\n", got.err)
 	got = raftsim(t, "replay", "faulty.txt", "--mutant", "quorum-third")
 	require.Equal(t, 2, got.code)
 	require.Contains(t, got.err, "this raftsim has the fault figure-8 in it: quorum-third needs one without")

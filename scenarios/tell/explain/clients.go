@@ -12,8 +12,9 @@ import (
 	"raftsim/scenarios/tell/words"
 )
 
-// operations has told how the answers came about that cannot all be right, and what the nodes that gave them were then.
-func (f *finder) operations(v *Violation) {
+// operations adds the origin of the contradictory replies and the state of the nodes that sent them. It returns the
+// last event involved.
+func (f *finder) operations(v *Violation) (end int) {
 	ops := v.Contradicting
 	if _, read, newer := contradiction(v); newer != nil {
 		f.forgotten(newer, read)
@@ -30,6 +31,7 @@ func (f *finder) operations(v *Violation) {
 			continue
 		}
 		answer := f.When(o.Client, o.Return, recording.Answer)
+		end = max(end, answer)
 		f.follow(answer, itself)
 		f.add(f.asked(answer), itself)
 		if e := &f.Events[answer]; e.Kind == recording.Answer {
@@ -40,25 +42,18 @@ func (f *finder) operations(v *Violation) {
 			f.accused(e.From, served, nil)
 		}
 	}
+	if end == 0 {
+		return len(f.Events) - 1
+	}
+	return end
 }
 
-// forgotten has told of an operation that a later read knows nothing of, and of the first crash between them of the node that answered the read, where
-// that does not show what its disk has lost.
+// forgotten adds an operation that a later read does not reflect, and the crashes between the two.
 func (f *finder) forgotten(o, read *checker.Operation) {
 	known, answer := f.When(o.Client, o.Return, recording.Answer), f.When(read.Client, read.Return, recording.Answer)
 	f.add(f.asked(known), itself)
 	f.add(known, itself)
-	id := f.Events[answer].From
-	if id == raft.None || int(id) > len(f.Nodes) || f.Nodes[id-1].At(answer).LastIndex > 0 {
-		return
-	}
-	t := &f.Nodes[id-1]
-	for k := range t.States {
-		if at := t.States[k].Event; at > known && at < answer && t.Before(k).Up && !t.States[k].Up {
-			f.add(at, cause)
-			return
-		}
-	}
+	f.addCrashes(known, answer)
 }
 
 // asked is the place of the request that an answer is to, -1 where it is not known.
@@ -123,7 +118,7 @@ func contradiction(v *Violation) (text string, read, newer *checker.Operation) {
 	for i := range slices.Backward(ops) {
 		r := &all[len(v.Before)+i]
 		old, ok := sees(r)
-		if !ok {
+		if c := v.Culprit; !ok || c != nil && (c.Client != r.Client || c.Call != r.Call) {
 			continue
 		}
 		if text, newer := stale(r, old, all); newer != nil {
@@ -136,6 +131,9 @@ func contradiction(v *Violation) (text string, read, newer *checker.Operation) {
 	if text := relapse(ops); text != "" {
 		return text, nil, nil
 	}
+	if v.Culprit != nil {
+		return words.Rounded(v.Detail), nil, nil
+	}
 	var clients []string
 	for i := range ops {
 		if name := fmt.Sprintf("client %d", ops[i].Client); !slices.Contains(clients, name) {
@@ -143,12 +141,13 @@ func contradiction(v *Violation) (text string, read, newer *checker.Operation) {
 		}
 	}
 	if len(clients) == 1 {
-		return fmt.Sprintf("what %s was told of %s cannot be true", clients[0], ops[0].Key), nil, nil
+		return fmt.Sprintf("the replies to %s for %s are not linearizable", clients[0], ops[0].Key), nil, nil
 	}
 	if len(clients) > 4 {
 		clients = append(clients[:3], "others")
 	}
-	return fmt.Sprintf("what %s were told of %s cannot all be true", strings.Join(clients, ", "), ops[0].Key), nil, nil
+	return fmt.Sprintf("the replies to %s for %s are not linearizable",
+		strings.Join(clients, ", "), ops[0].Key), nil, nil
 }
 
 // dropped says that a client saw a value without something that had been appended to it before, and which operations these are, nil where that is not so.
@@ -164,7 +163,8 @@ func dropped(ops []checker.Operation) (text string, read, lost *checker.Operatio
 			if o.Op != kv.Append || o.Unknown || o.Result.Refused || o.Return >= r.Call || strings.Contains(v, o.Value) || replaced(o, r, ops) {
 				continue
 			}
-			return fmt.Sprintf("%s after client %d had been told that %s was appended", found(r, v), o.Client, words.Value(o.Value)), r, o
+			return fmt.Sprintf("%s after client %d's append of %s was acknowledged",
+				found(r, v), o.Client, words.Value(o.Value)), r, o
 		}
 	}
 	return "", nil, nil
@@ -181,7 +181,7 @@ func replaced(o, before *checker.Operation, ops []checker.Operation) bool {
 // found says what a client saw.
 func found(r *checker.Operation, value string) string {
 	if value == "" {
-		return fmt.Sprintf("client %d found nothing in %s", r.Client, r.Key)
+		return fmt.Sprintf("client %d found no value for %s", r.Client, r.Key)
 	}
 	return fmt.Sprintf("client %d read %s from %s", r.Client, words.Value(value), r.Key)
 }
@@ -236,9 +236,9 @@ func stale(r *checker.Operation, old string, ops []checker.Operation) (text stri
 		}
 		if v, ok := leaves(o); ok && v != old && after(o, wrote) {
 			if v == "" {
-				return fmt.Sprintf("%s after client %d had been told that it was deleted", reads, o.Client), o
+				return fmt.Sprintf("%s after client %d's delete was acknowledged", reads, o.Client), o
 			}
-			return fmt.Sprintf("%s after client %d had been told that %s was written", reads, o.Client, words.Value(v)), o
+			return fmt.Sprintf("%s after client %d's write of %s was acknowledged", reads, o.Client, words.Value(v)), o
 		}
 		if v, ok := sees(o); ok && v != old && newer == nil && after(writer(v, o, ops), wrote) {
 			text, newer = fmt.Sprintf("%s after client %d had read %s, which is newer", reads, o.Client, words.Value(v)), o

@@ -24,18 +24,34 @@ func TestWhatClientsSawIsSaidOfTheOneThatIsWrong(t *testing.T) {
 		return checker.Operation{Client: client, Call: time.Duration(call), Return: time.Duration(ret), Op: kv.Append, Key: "k1", Value: value}
 	}
 	for said, ops := range map[string][]checker.Operation{
-		"client 3 read a from k1 after client 2 had been told that b was written":      {put(1, 1, 2, "a"), put(2, 3, 6, "b"), get(3, 7, 8, "a"), get(4, 9, 10, "b")},
-		"client 4 read a from k1 after client 3 had read b, which is newer":            {put(1, 1, 2, "a"), put(2, 3, 12, "b"), get(3, 4, 5, "b"), get(4, 6, 7, "a")},
-		"client 5 read a from k1 again after client 4 had read b":                      {put(1, 1, 10, "a"), put(2, 1, 10, "b"), get(3, 2, 3, "a"), get(4, 4, 5, "b"), get(5, 6, 7, "a")},
-		"client 2 found nothing in k1 after client 1 had been told that a was written": {put(1, 1, 2, "a"), get(2, 3, 4, "")},
-		"client 2 read a from k1 after client 2 had been told that it was deleted": {
+		"client 3 read a from k1 after client 2's write of b was acknowledged": {
+			put(1, 1, 2, "a"), put(2, 3, 6, "b"), get(3, 7, 8, "a"), get(4, 9, 10, "b"),
+		},
+		"client 4 read a from k1 after client 3 had read b, which is newer": {
+			put(1, 1, 2, "a"), put(2, 3, 12, "b"), get(3, 4, 5, "b"), get(4, 6, 7, "a"),
+		},
+		"client 5 read a from k1 again after client 4 had read b": {
+			put(1, 1, 10, "a"), put(2, 1, 10, "b"), get(3, 2, 3, "a"), get(4, 4, 5, "b"), get(5, 6, 7, "a"),
+		},
+		"client 2 found no value for k1 after client 1's write of a was acknowledged": {
+			put(1, 1, 2, "a"), get(2, 3, 4, ""),
+		},
+		"client 2 read a from k1 after client 2's delete was acknowledged": {
 			put(1, 1, 2, "a"), {Client: 2, Call: time.Duration(3), Return: time.Duration(4), Op: kv.Delete, Key: "k1"}, get(2, 5, 6, "a"),
 		},
-		"client 3 found nothing in k1 after client 1 had been told that a was appended": {add(1, 1, 2, "a"), get(3, 3, 4, "")},
-		"client 3 read b from k1 after client 1 had been told that a was appended":      {add(1, 1, 2, "a"), add(2, 3, 4, "b"), get(3, 5, 6, "b")},
+		"client 3 found no value for k1 after client 1's append of a was acknowledged": {
+			add(1, 1, 2, "a"), get(3, 3, 4, ""),
+		},
+		"client 3 read b from k1 after client 1's append of a was acknowledged": {
+			add(1, 1, 2, "a"), add(2, 3, 4, "b"), get(3, 5, 6, "b"),
+		},
 		// A write that was under way may have taken the place of what was appended.
-		"what client 1, client 2, client 3 were told of k1 cannot all be true": {add(1, 1, 2, "a"), put(2, 1, 9, "b"), get(3, 3, 4, "never written")},
-		"what client 1 was told of k1 cannot be true":                          {get(1, 1, 2, "never written")},
+		"the replies to client 1, client 2, client 3 for k1 are not linearizable": {
+			add(1, 1, 2, "a"), put(2, 1, 9, "b"), get(3, 3, 4, "never written"),
+		},
+		"the replies to client 1 for k1 are not linearizable": {
+			get(1, 1, 2, "never written"),
+		},
 	} {
 		x := explain.Explain(&recording.Run{}, &explain.Violation{Property: "linearizability", Contradicting: ops})
 		require.Equal(t, said, x.Summary)

@@ -5,7 +5,6 @@ import (
 	"maps"
 	"regexp"
 	"slices"
-	"strings"
 	"time"
 
 	"raftsim/raft"
@@ -25,6 +24,10 @@ func (f *finder) occurrences(v *Violation, end int) (why, right string) {
 	}
 	// Where there is no window the whole run counts. What was written by [time.Duration.String] can be read.
 	from, _ := time.ParseDuration(m[2])
+	if m[1] == script.SplitVotes.String() {
+		d := f.splitVotes(f.until(max(from, 1), end), end)
+		return d.why, d.rule
+	}
 	var found []int
 	for i := 0; i <= end; i++ {
 		if (f.Events[i].At > from || from == 0) && f.counts(m[1], i) {
@@ -42,7 +45,7 @@ func (f *finder) occurrences(v *Violation, end int) (why, right string) {
 		}
 	}
 	if early > 1 {
-		return "nodes stand for election though they have just heard from their leader", words.Patience
+		return "nodes start elections although they have just heard from their leader", words.Patience
 	}
 	return "", ""
 }
@@ -65,37 +68,12 @@ func (f *finder) impatient(i int, patience time.Duration) bool {
 			return false
 		}
 		if e.Node == id && e.From == leader && (e.Kind == recording.Heartbeat || e.Kind == recording.Entries) {
-			f.note(i, fmt.Sprintf("%v had heard from its leader %v only %v before it stood", id, leader, waited.Round(time.Millisecond)))
+			f.note(i, fmt.Sprintf("%v had heard from its leader %v only %v before it campaigned",
+				id, leader, waited.Round(time.Millisecond)))
 			return true
 		}
 	}
 	return false
-}
-
-// stalled says why fewer entries were committed or applied than should have been, and what Raft does against that, "" where it was not so or is not
-// known. Powerless says that no node can reach a majority.
-func (f *finder) stalled(v *Violation, at int, powerless bool) (why, right string) {
-	m := counted.FindStringSubmatch(v.Detail)
-	switch {
-	case m != nil && m[1] == script.Commits.String() && strings.HasPrefix(v.Detail, "0 "):
-		if powerless {
-			return unreached, ""
-		}
-		return f.standstill(at, raft.None)
-	case m != nil && m[1] == script.Commits.String() && strings.Contains(v.Detail, "expected commits >") && !powerless:
-		return f.stranded(at), ""
-	case v.Property == script.Progress && !powerless:
-		return f.unled(v, at)
-	case strings.Contains(v.Detail, " has not applied ") && len(v.Nodes) == 1:
-		return f.standstill(at, v.Nodes[0])
-	case v.Property == script.ReplicasAgree && strings.Contains(v.Detail, " has applied entries up to ") && len(v.Nodes) == 2:
-		behind := v.Nodes[0]
-		if f.Nodes[v.Nodes[1]-1].At(at).Applied < f.Nodes[behind-1].At(at).Applied {
-			behind = v.Nodes[1]
-		}
-		return f.standstill(at, behind)
-	}
-	return "", ""
 }
 
 // stranded says that all clients still wait for a node that leads no more, "" where they don't, and has told a few of the requests.
@@ -122,7 +100,7 @@ func (f *finder) stranded(at int) string {
 	for _, i := range asked[:min(len(asked), 3)] {
 		f.add(i, cause)
 	}
-	return fmt.Sprintf("the clients still waited for answers of %v when %v led", from, leader)
+	return fmt.Sprintf("the clients were still waiting for %v after %v became leader", from, leader)
 }
 
 // first says whether no node had come to something before an event.

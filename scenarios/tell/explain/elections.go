@@ -1,123 +1,309 @@
 package explain
 
 import (
+	"cmp"
 	"fmt"
+	"regexp"
 	"slices"
+	"strconv"
+	"strings"
 
 	"raftsim/raft"
 	"raftsim/scenarios/tell/recording"
 	"raftsim/scenarios/tell/words"
 )
 
-// unelected has told why nobody leads at an event, where nodes stood for election in the latest term and none won: who asked whom, and the refusals. It
-// says so in a sentence, "" where that is not what happened.
-func (f *finder) unelected(at int) string {
-	if f.powerless(at) {
-		return "Nobody could be elected: " + unreached
-	}
-	term := raft.Term(0)
-	for i := range f.Nodes {
-		if now := f.Nodes[i].At(at); now.Up {
-			term = max(term, now.Term)
-		}
-	}
-	var stood []raft.NodeID
-	for i := range f.Nodes {
-		if now := f.Nodes[i].At(at); now.Up && now.Role == raft.Candidate && now.Term == term {
-			stood = append(stood, now.ID)
-		}
-	}
-	if len(stood) == 0 {
-		return ""
-	}
-	for i := at; i >= 0 && len(f.steps) < mostSteps/2; i-- {
-		e := &f.Events[i]
-		if e.Node != raft.None && f.Nodes[e.Node-1].At(i).Term == term && e.Kind == recording.NoVote {
-			f.add(i, cause)
-			f.add(f.CausedBy(i), cause)
-		}
-	}
-	if len(stood) == 1 {
-		return fmt.Sprintf("%v stood for election in term %d and got no majority", stood[0], term)
-	}
-	return fmt.Sprintf("the votes of term %d were split: %s stood for election, and each voted for itself", term, words.List(stood))
+// election is a term in which nodes campaigned.
+type election struct {
+	term raft.Term
+	// candidates are the states in which nodes became candidates, in event order.
+	candidates []recording.State
+	won        bool
 }
 
-// refused has told who stood for election since the latest leader was elected and did not win, and who refused them.
-func (f *finder) refused(at int) {
-	since := 0
-	for n := range f.Nodes {
-		for k, s := range f.Nodes[n].States {
-			if s.Event <= at && s.Role == raft.Leader && f.Nodes[n].Before(k).Role != raft.Leader {
-				since = max(since, s.Event)
-			}
-		}
-	}
-	var stood []*recording.State
+// elections returns the terms in which a node campaigned after one event and up to another, in order.
+func (f *finder) elections(since, at int) []election {
+	var changes []recording.State
 	for n := range f.Nodes {
 		t := &f.Nodes[n]
-		for k, s := range t.States {
-			was := t.Before(k)
-			if s.Event <= since || s.Event > at || s.Role != raft.Candidate || was.Role == raft.Candidate && was.Term == s.Term {
-				continue
+		for k := f.last(t, at); k >= 0 && t.States[k].Event > since; k-- {
+			was, is := t.Before(k), t.States[k]
+			if is.Up && is.Role >= raft.Candidate && (was.Role != is.Role || was.Term != is.Term) {
+				changes = append(changes, is)
 			}
-			stood = append(stood, &t.States[k])
 		}
 	}
-	slices.SortFunc(stood, func(a, b *recording.State) int { return a.Event - b.Event })
-	for _, s := range stood[max(0, len(stood)-mostRefused):] {
-		f.add(s.Event, cause)
-		f.refusals(s, at)
+	slices.SortStableFunc(changes, func(a, b recording.State) int {
+		return cmp.Or(cmp.Compare(a.Term, b.Term), cmp.Compare(a.Event, b.Event))
+	})
+	var all []election
+	for _, s := range changes {
+		if len(all) == 0 || all[len(all)-1].term != s.Term {
+			all = append(all, election{term: s.Term})
+		}
+		if e := &all[len(all)-1]; s.Role == raft.Leader {
+			e.won = true
+		} else {
+			e.candidates = append(e.candidates, s)
+		}
+	}
+	return all
+}
+
+// finalState returns a node's last state, up to an event, before it moved beyond a term.
+func (f *finder) finalState(id raft.NodeID, term raft.Term, at int) recording.State {
+	t := &f.Nodes[id-1]
+	k := f.last(t, at)
+	for k >= 0 && t.States[k].Term > term {
+		k--
+	}
+	return t.Before(k + 1)
+}
+
+// supporters returns the nodes that had voted for a candidate in its term by an event, including the candidate.
+func (f *finder) supporters(c *recording.State, at int) []raft.NodeID {
+	var ids []raft.NodeID
+	for n := range f.Nodes {
+		if s := f.finalState(f.Nodes[n].ID, c.Term, at); s.ID == c.ID || s.Term == c.Term && s.Vote == c.ID {
+			ids = append(ids, s.ID)
+		}
+	}
+	return ids
+}
+
+// split reports whether an election is a split vote by an event: several candidates reached other voters, and the
+// votes are cast so that none can win.
+func (f *finder) split(e *election, at int) bool {
+	rivals := 0
+	for i := range e.candidates {
+		c := &e.candidates[i]
+		if f.reachesMajority(c.ID, c.Event) && f.heard(c, at) {
+			rivals++
+		}
+		possible := f.supporters(c, at)
+		for _, id := range f.reachable(c.ID, at) {
+			s := f.Nodes[id-1].At(at)
+			if undecided := s.Term < c.Term || s.Term == c.Term && s.Vote == raft.None; undecided && !newer(&s, c) &&
+				s.Role != raft.Candidate {
+				possible = append(possible, id)
+			}
+		}
+		if f.majority(possible, c.Event) {
+			return false
+		}
+	}
+	return !e.won && rivals > 1
+}
+
+// heard reports whether a candidate's request arrived anywhere while it was still in that term.
+func (f *finder) heard(c *recording.State, at int) bool {
+	for i := c.Event + 1; i <= at && f.Nodes[c.ID-1].At(i).Term == c.Term; i++ {
+		e := &f.Events[i]
+		if e.From == c.ID && (e.Kind == recording.AskVote && e.Term == c.Term || e.Kind == recording.Message) {
+			return true
+		}
+	}
+	return false
+}
+
+// splitVotes explains a stall by the split votes after an event. It shows the votes of the last one.
+func (f *finder) splitVotes(since, at int) diagnosis {
+	splits := slices.DeleteFunc(f.elections(since, at), func(e election) bool { return !f.split(&e, at) })
+	if len(splits) == 0 {
+		return diagnosis{}
+	}
+	e := splits[len(splits)-1]
+	var ids []raft.NodeID
+	for _, c := range e.candidates {
+		ids = append(ids, c.ID)
+		f.follow(c.Event, cause)
+		f.addBallots(&c, at)
+	}
+	slices.Sort(ids)
+	why := fmt.Sprintf("term %d ended in a split vote between %s", e.term, words.List(slices.Compact(ids)))
+	if len(splits) > 1 {
+		why = fmt.Sprintf("%d terms ended in a split vote, most recently term %d between %s",
+			len(splits), e.term, words.List(slices.Compact(ids)))
+	}
+	return diagnosis{SplitVote, why, words.Random}
+}
+
+// Split is a split vote.
+type Split struct {
+	Term       raft.Term
+	Candidates []raft.NodeID
+}
+
+// Splits returns all split votes of a run.
+func Splits(r *recording.Run) []Split {
+	f := newFinder(r)
+	var all []Split
+	elections := f.elections(-1, len(r.Events)-1)
+	for i := range elections {
+		if e := &elections[i]; !e.won && len(e.candidates) > 1 && f.split(e, len(r.Events)-1) {
+			s := Split{Term: e.term}
+			for _, c := range e.candidates {
+				s.Candidates = append(s.Candidates, c.ID)
+			}
+			all = append(all, s)
+		}
+	}
+	return all
+}
+
+// addBallots adds the events in which voters handled a candidate's RequestVote.
+func (f *finder) addBallots(c *recording.State, at int) {
+	for i := c.Event + 1; i <= at; i++ {
+		e := &f.Events[i]
+		if e.Kind != recording.AskVote || e.RPC != raft.MsgRequestVote || e.From != c.ID || e.Term != c.Term {
+			continue
+		}
+		f.add(i, cause)
 	}
 }
 
-// mostRefused is how many candidacies are told at most that came to nothing, the latest ones.
-const mostRefused = 8
+// newer reports whether a's log is more up to date than b's (paper §5.4.1).
+func newer(a, b *recording.State) bool {
+	return a.LastTerm > b.LastTerm || a.LastTerm == b.LastTerm && a.LastIndex > b.LastIndex
+}
 
-// refusals says beside a candidacy who did not vote for it, and why.
-func (f *finder) refusals(c *recording.State, at int) {
-	var shorter, taken []raft.NodeID
-	for i := c.Event + 1; i <= at; i++ {
-		e := &f.Events[i]
-		if e.Node != c.ID {
-			continue
-		}
-		if now := f.Nodes[c.ID-1].At(i - 1); now.Term != c.Term || now.Role != raft.Candidate {
+// outdated reports whether an event is a vote or pre-vote request from a node whose log is behind the voter's.
+func (f *finder) outdated(i int) bool {
+	e := &f.Events[i]
+	if e.Kind != recording.AskVote || e.RPC == raft.MsgTimeoutNow || f.CausedBy(i) < 0 {
+		return false
+	}
+	voter, candidate := f.Nodes[e.Node-1].At(i), f.Nodes[e.From-1].At(f.CausedBy(i))
+	return newer(&voter, &candidate)
+}
+
+// noteBallot notes why a voter withholds its vote, if the event is a request for it. The note belongs to this event
+// because the voter's state may be different when the candidate campaigns and when the reply arrives.
+func (f *finder) noteBallot(i int) {
+	e := &f.Events[i]
+	if e.Kind != recording.AskVote {
+		return
+	}
+	voter := f.Nodes[e.Node-1].At(i)
+	voted := e.RPC == raft.MsgRequestVote && voter.Term == e.Term && voter.Vote != raft.None
+	switch {
+	case voted && voter.Vote == e.From:
+	case voted && voter.Vote == e.Node:
+		f.note(i, fmt.Sprintf("%v has already voted for itself", e.Node))
+	case voted:
+		f.note(i, fmt.Sprintf("%v has already voted for %v", e.Node, voter.Vote))
+	case f.outdated(i):
+		f.note(i, fmt.Sprintf("%v's log is newer: it ends at %s", e.Node, words.Place(voter.LastIndex, voter.LastTerm)))
+	}
+}
+
+// campaigned reports whether a node started an election or a PreVote round after one event and up to another.
+func (f *finder) campaigned(id raft.NodeID, since, at int) bool {
+	t := &f.Nodes[id-1]
+	for k := f.last(t, at); k >= 0; k-- {
+		if s := &t.States[k]; s.Up && (s.Role == raft.Candidate || s.Role == raft.PreCandidate) {
+			return true
+		} else if s.Event <= since {
 			break
 		}
-		if _, told := f.steps[i]; told || e.Kind != recording.NoVote {
-			continue
-		}
-		// The reply may have waited for the voter's disk.
-		asked := f.CausedBy(i)
-		for asked >= 0 && f.Events[asked].Kind == recording.Sync {
-			asked = f.CausedBy(asked)
-		}
-		if asked < 0 || f.Events[asked].Kind != recording.AskVote {
-			continue
-		}
-		voter := f.Nodes[e.From-1].At(asked)
-		switch {
-		case voter.Term != c.Term:
-		case voter.Vote != raft.None && voter.Vote != c.ID:
-			taken = append(taken, e.From)
-		case voter.LastTerm > c.LastTerm || voter.LastTerm == c.LastTerm && voter.LastIndex > c.LastIndex:
-			shorter = append(shorter, e.From)
+	}
+	return false
+}
+
+// staleCandidates explains a stall in which only nodes that cannot win have campaigned.
+func (f *finder) staleCandidates(since, at int) diagnosis {
+	var stale, idle []raft.NodeID
+	for _, id := range f.connected(at) {
+		s := f.Nodes[id-1].At(at)
+		willing := slices.DeleteFunc(f.reachable(id, at), func(voter raft.NodeID) bool {
+			v := f.Nodes[voter-1].At(at)
+			return newer(&v, &s)
+		})
+		switch canWin, tried := f.majority(willing, at), f.campaigned(id, since, at); {
+		case canWin && tried:
+			return diagnosis{}
+		case canWin:
+			idle = append(idle, id)
+		case tried:
+			stale = append(stale, id)
 		}
 	}
-	slices.Sort(shorter)
-	slices.Sort(taken)
-	shorter, taken = slices.Compact(shorter), slices.Compact(taken)
-	if len(shorter) == 1 {
-		f.note(c.Event, fmt.Sprintf("%v refuses to vote for it, since its own log is newer", shorter[0]))
+	if len(stale) == 0 {
+		return diagnosis{}
 	}
-	if len(shorter) > 1 {
-		f.note(c.Event, words.List(shorter)+" refuse to vote for it, since their logs are newer")
+	var voters []raft.NodeID
+	for i := since + 1; i <= at; i++ {
+		if e := &f.Events[i]; f.outdated(i) && slices.Contains(stale, e.From) && !slices.Contains(voters, e.Node) {
+			voters = append(voters, e.Node)
+			f.add(i, cause)
+			f.follow(f.CausedBy(i), cause)
+		}
 	}
-	if len(taken) == 1 {
-		f.note(c.Event, fmt.Sprintf("%v has voted already", taken[0]))
+	why := words.List(stale) + " cannot win with an out-of-date log"
+	if len(idle) > 0 {
+		why += ", and " + f.idle(idle, at)
 	}
-	if len(taken) > 1 {
-		f.note(c.Event, words.List(taken)+" have voted already")
+	return diagnosis{StaleLog, why, words.UpToDate}
+}
+
+// idle says that nodes have not campaigned, and names any election timeouts that the scenario changed.
+func (f *finder) idle(ids []raft.NodeID, at int) string {
+	var changed []string
+	for _, id := range ids {
+		if s := f.spell(recording.Timeouts, id, at); s != nil {
+			changed = append(changed, s.Text)
+		}
+	}
+	text := words.List(ids) + " did not start an election"
+	if len(changed) > 0 {
+		text += " (" + strings.Join(changed, ", ") + ")"
+	}
+	return text
+}
+
+// noWinner explains a stall in which no node has campaigned, or no campaign has succeeded yet.
+func (f *finder) noWinner(since, at int) diagnosis {
+	connected := f.connected(at)
+	tried := slices.DeleteFunc(slices.Clone(connected), func(id raft.NodeID) bool { return !f.campaigned(id, since, at) })
+	if len(tried) == 0 {
+		return diagnosis{NoCampaign, f.idle(connected, at), words.Stands}
+	}
+	all := f.elections(since, at)
+	for _, e := range all[max(0, len(all)-often):] {
+		for _, c := range e.candidates {
+			f.follow(c.Event, cause)
+		}
+		if e.won {
+			return diagnosis{cause: NoWinner, why: fmt.Sprintf("the leader of term %d did not last", e.term)}
+		}
+	}
+	if len(all) == 1 {
+		c := all[0].candidates[0]
+		why := fmt.Sprintf("the first election started only at %s (%v, term %d)", f.timeOf(c.Event), c.ID, c.Term)
+		if f.Events[at+1].At-f.Events[c.Event].At < f.Events[c.Event].At-f.Events[since].At {
+			return diagnosis{NoCampaign, why, words.Stands}
+		}
+	}
+	return diagnosis{cause: NoWinner, why: words.List(tried) + " campaigned but did not receive enough votes in time"}
+}
+
+var electedTwice = regexp.MustCompile(`^(n\d+) was elected twice in term (\d+)`)
+
+// reelection adds the first of a node's two elections in one term, and the restart between them.
+func (f *finder) reelection(detail string, at int) {
+	m := electedTwice.FindStringSubmatch(detail)
+	if m == nil {
+		return
+	}
+	t := &f.Nodes[node(m[1])-1]
+	for _, s := range t.States {
+		if s.Event < at && s.Role == raft.Leader && strconv.FormatUint(uint64(s.Term), 10) == m[2] {
+			f.elected(t.ID, s.Event, cause)
+			f.add(s.Event, itself)
+			if f.restarted(t.ID, s.Event, at) {
+				f.because = "it crashed and restarted between the two elections"
+			}
+			return
+		}
 	}
 }

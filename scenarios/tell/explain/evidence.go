@@ -19,6 +19,7 @@ import (
 // for, "" for either where there is none.
 func (f *finder) findings(v *Violation, at int) (summary, right string) {
 	f.promise(v.Detail, at)
+	f.reelection(v.Detail, at)
 	f.lease(v, at)
 	f.uncounted(v.Detail, at)
 	f.misread(v.Detail, at)
@@ -61,11 +62,11 @@ func (f *finder) journey(i int) (right string) {
 		return right
 	}
 	if term := f.late(i); term != 0 {
-		f.because = fmt.Sprintf("%v counts a vote of term %d", e.Node, term)
+		f.because = fmt.Sprintf("%v counts a vote from term %d", e.Node, term)
 	}
 	// An answer is to a question, which may be one of an earlier life.
 	if asked := f.CausedBy(sent); asked >= 0 && f.Events[sent].From == e.Node && f.restarted(e.Node, asked, i-1) {
-		f.because = fmt.Sprintf("%v takes an answer to what it asked before it restarted for one to what it asks now", e.Node)
+		f.because = fmt.Sprintf("%v accepts a reply to a request that it sent before restarting", e.Node)
 		return right
 	}
 	overtaken := false
@@ -78,8 +79,8 @@ func (f *finder) journey(i int) (right string) {
 		case o.Node != e.Node || o.From != e.From || !o.Kind.Sent():
 		case o.Cause == e.Cause && o.Kind == e.Kind && f.Texts.Text(o.Text) == f.Texts.Text(e.Text):
 			f.add(k, cause)
-			if f.note(i, "this message arrives for the second time"); e.Kind == recording.Vote {
-				f.because = fmt.Sprintf("the vote of %v arrives twice, and is counted twice", e.From)
+			if f.note(i, "this message is a duplicate"); e.Kind == recording.Vote {
+				f.because = fmt.Sprintf("the vote from %v is duplicated and counted twice", e.From)
 			}
 			return right
 		case o.Cause > e.Cause:
@@ -87,7 +88,7 @@ func (f *finder) journey(i int) (right string) {
 		}
 	}
 	if overtaken {
-		f.note(i, fmt.Sprintf("this is an old message: later ones of %v have arrived before it", e.From))
+		f.note(i, fmt.Sprintf("this message was overtaken by later messages from %v", e.From))
 	}
 	return right
 }
@@ -145,9 +146,9 @@ func (f *finder) promise(detail string, at int) {
 	for i := at; i >= 0; i-- {
 		if e := &f.Events[i]; e.Node == id && e.From == leader && (e.Kind == recording.Heartbeat || e.Kind == recording.Entries) {
 			f.add(i, cause)
-			f.note(i, fmt.Sprintf("with its answer, %v promises %v to vote for nobody else for a while", id, leader))
+			f.note(i, fmt.Sprintf("by replying, %v grants %v a lease", id, leader))
 			if f.restarted(id, i, at) {
-				f.because = fmt.Sprintf("%v has restarted since it promised that, and has forgotten it", id)
+				f.because = fmt.Sprintf("%v has restarted since then and forgotten the lease", id)
 			}
 			return
 		}
@@ -173,7 +174,8 @@ func (f *finder) round(detail string, at int) string {
 			then = f.Nodes[leader-1].At(sent).Term
 		}
 		f.restarted(leader, max(f.CausedBy(i), 0), at)
-		return fmt.Sprintf("%v answers a message that %v sent in term %d as if it were of term %s, and repeats its round %d: %[2]v may take that for an answer to round %[5]d of now (dissertation §6.4)",
+		return fmt.Sprintf("%v answers a message that %v sent in term %d with term %s and echoes its round %d, "+
+			"which %[2]v may mistake for a current confirmation (dissertation §6.4)",
 			id, leader, then, m[4], number)
 	}
 	return ""
@@ -198,9 +200,11 @@ func (f *finder) replaced(id raft.NodeID, request, at int) string {
 		return ""
 	}
 	client := f.Events[request].Client
-	f.note(request, fmt.Sprintf("%v takes the request as entry %d", id, i))
-	f.note(at, fmt.Sprintf("entry %d is committed, and is another by now, of term %d: %v takes it for client %d's request", i, t.Term(i, at), id, client))
-	return fmt.Sprintf("%v answers client %d as if its request had been committed as entry %d, and another entry took that place when %[1]v was replaced as leader", id, client, i)
+	f.note(request, fmt.Sprintf("%v appends the request as entry %d", id, i))
+	f.note(at, fmt.Sprintf("the committed entry %d is from term %d, but %v treats it as client %d's request",
+		i, t.Term(i, at), id, client))
+	return fmt.Sprintf("%v answers client %d as if its request had been committed as entry %d, "+
+		"but that entry was overwritten after %[1]v was deposed", id, client, i)
 }
 
 // follow is what is said of entries that a leader sends: the place that they follow on.
@@ -219,11 +223,12 @@ func (f *finder) misfit(i int) bool {
 	was := t.At(i - 1)
 	switch has := t.Term(raft.Index(index), i-1); {
 	case was.LastIndex == 0 && index > 0:
-		f.note(i, fmt.Sprintf("the log of %v is empty, so that it lacks %s", e.Node, words.Entries(1, raft.Index(index))))
+		f.note(i, fmt.Sprintf("on arrival %v's log is empty and lacks %s", e.Node, words.Entries(1, raft.Index(index))))
 	case was.LastIndex < raft.Index(index):
-		f.note(i, fmt.Sprintf("the log of %v ends at index %d, so that it lacks %s", e.Node, was.LastIndex, words.Entries(was.LastIndex+1, raft.Index(index))))
+		f.note(i, fmt.Sprintf("on arrival %v's log ends at index %d and lacks %s",
+			e.Node, was.LastIndex, words.Entries(was.LastIndex+1, raft.Index(index))))
 	case has != 0 && has != raft.Term(term) && was.Base < raft.Index(index):
-		f.note(i, fmt.Sprintf("%v has an entry of term %d at index %d", e.Node, has, index))
+		f.note(i, fmt.Sprintf("on arrival %v has an entry of term %d at index %d", e.Node, has, index))
 	default:
 		return false
 	}
@@ -266,8 +271,9 @@ func (f *finder) lease(v *Violation, at int) {
 		return
 	}
 	f.add(first, cause)
-	f.note(first, fmt.Sprintf("this is the last time that %v asks and a majority answers", id))
-	f.note(at, fmt.Sprintf("a majority last answered what %v had asked %v before", id, (f.Events[at].At-f.Events[first].At).Round(100*time.Microsecond)))
+	f.note(first, fmt.Sprintf("this is %v's last message that a majority acknowledges", id))
+	f.note(at, fmt.Sprintf("%v sent its last majority-acknowledged message %v earlier",
+		id, (f.Events[at].At-f.Events[first].At).Round(100*time.Microsecond)))
 	for n := range f.Nodes {
 		f.clocks(f.Nodes[n].ID, at)
 	}
@@ -305,7 +311,8 @@ func (f *finder) members(detail string, at int) string {
 			break
 		}
 	}
-	return fmt.Sprintf("%v still takes those for members whom entry %d named, which has been replaced by another entry: the latest change in its log is entry %d (dissertation §4.1)", t.ID, from, index)
+	return fmt.Sprintf("%v still uses the configuration from the overwritten entry %d: "+
+		"the latest configuration in its log is entry %d (dissertation §4.1)", t.ID, from, index)
 }
 
 var counts = regexp.MustCompile(`^(n\d+)(?:, leader of term \d+,)? (?:commits|committed) index (\d+) .*(?:copies of|have on disk)`)
@@ -318,9 +325,9 @@ func (f *finder) uncounted(detail string, at int) {
 	}
 	now := f.Nodes[node(m[1])-1].At(at)
 	if i, _ := strconv.ParseUint(m[2], 10, 64); now.DurableIndex < raft.Index(i) {
-		f.because = fmt.Sprintf("%v counts itself, and its own disk has the log up to %d only", now.ID, now.DurableIndex)
+		f.because = fmt.Sprintf("%v counts itself, but has synced its log only up to index %d", now.ID, now.DurableIndex)
 	} else if of := among.FindStringSubmatch(detail); of != nil && !slices.Contains(strings.Fields(of[1]), m[1]) {
-		f.because = fmt.Sprintf("%v counts itself, and is no voter any more", now.ID)
+		f.because = fmt.Sprintf("%v counts itself although it is no longer a voter", now.ID)
 	}
 }
 
@@ -339,7 +346,8 @@ func (f *finder) kept(detail string, at int) string {
 	if term, _ := strconv.ParseUint(m[3], 10, 64); was.Vote != node(m[2]) || was.Term >= raft.Term(term) {
 		return ""
 	}
-	return fmt.Sprintf("%s takes its vote for %s along from term %d into term %s, and has none left to give there (paper §5.2)", m[1], m[2], was.Term, m[3])
+	return fmt.Sprintf("%s carries its vote for %s from term %d over into term %s (paper §5.2)",
+		m[1], m[2], was.Term, m[3])
 }
 
 // led is what is said of a message that only a leader sends.
@@ -363,7 +371,8 @@ func (f *finder) obeys(v *Violation, at int) string {
 	if said := acknowledged.FindStringSubmatch(v.Detail); said != nil {
 		f.because = fmt.Sprintf("it acknowledges the entries up to %s", said[1])
 	}
-	return fmt.Sprintf("%v %s term %d, and still obeys %s, the leader of term %d (paper §5.1)", e.Node, is, now.Term, m[1], term)
+	return fmt.Sprintf("%v %s term %d but accepts a message from %s, leader of term %d (paper §5.1)",
+		e.Node, is, now.Term, m[1], term)
 }
 
 var acknowledged = regexp.MustCompile(`^n\d+ acknowledges index (\d+)`)
@@ -382,7 +391,8 @@ func (f *finder) overwrites(detail string, at int) string {
 	if now.Event != at || now.Role != raft.Leader || was.LastIndex < raft.Index(i) {
 		return ""
 	}
-	return fmt.Sprintf("%s leads term %s and replaces entry %d of its own log, which is of term %s (paper §5.3, Leader Append-Only)", m[1], m[4], i, m[5])
+	return fmt.Sprintf("%s, leader of term %s, overwrites its own entry %d of term %s (paper §5.3, Leader Append-Only)",
+		m[1], m[4], i, m[5])
 }
 
 var differ = regexp.MustCompile(`^n\d+ and n\d+ hold an entry of term (\d+) at index (\d+), but their logs differ there`)
@@ -399,7 +409,7 @@ func (f *finder) misread(detail string, at int) {
 	for _, was := range slices.Backward(t.States) {
 		if was.Event < at && was.Up {
 			if was.LastIndex >= raft.Index(i) && t.Term(raft.Index(i), was.Event) == raft.Term(term) {
-				f.because = fmt.Sprintf("%v had the right one before it crashed, and has read another from its disk", e.Node)
+				f.because = fmt.Sprintf("%v had the correct entry before it crashed and read a different one from disk", e.Node)
 			}
 			return
 		}
@@ -425,7 +435,8 @@ func (f *finder) twice(detail string, at int) (said string, expired bool) {
 			continue
 		}
 		if asks := request.FindStringSubmatch(f.Texts.Text(f.Events[k].Text)); asks != nil {
-			said = fmt.Sprintf("The request of %s to %s took effect twice: as entry %s, and again as entry %s (paper §8)", asks[1], asks[2], m[1], m[2])
+			said = fmt.Sprintf("The request of %s to %s was applied twice: as entry %s and as entry %s (paper §8)",
+				asks[1], asks[2], m[1], m[2])
 			if first, last = last, k; first < 0 {
 				first = k
 			}
@@ -443,9 +454,9 @@ func (f *finder) twice(detail string, at int) (said string, expired bool) {
 
 // unsaved says that entries got lost which a node had counted as saved.
 func unsaved(id raft.NodeID, was, is *recording.State) string {
-	text := "its disk has lost " + words.Entries(is.LastIndex+1, was.LastIndex)
+	text := id.String() + " has lost " + words.Entries(is.LastIndex+1, was.LastIndex)
 	if last := min(was.DurableIndex, was.LastIndex); last > is.LastIndex {
-		text += fmt.Sprintf(", and %v had counted %s as saved", id, words.Entries(is.LastIndex+1, last))
+		text += fmt.Sprintf(" after reporting %s as synced", words.Entries(is.LastIndex+1, last))
 	}
 	return text
 }
@@ -459,7 +470,7 @@ func (f *finder) saved(t *recording.Track, i raft.Index, before int) {
 		}
 		f.add(is.Event, cause)
 		if began := f.CausedBy(is.Event); f.Events[is.Event].Kind == recording.Sync && began >= 0 && t.At(began).LastIndex < i {
-			f.note(is.Event, fmt.Sprintf("this write began when the log ended at index %d", t.At(began).LastIndex))
+			f.note(is.Event, fmt.Sprintf("this sync began when the log ended at index %d", t.At(began).LastIndex))
 		}
 		return
 	}

@@ -84,48 +84,55 @@ func TestASummaryHasWhatMadeTheDifference(t *testing.T) {
 	}{
 		{
 			"election-safety", "n1 leads term 3 with the votes of 1 of the 3 voters [n1 n2 n3]: [n1]", recorded(start, stands(2), asks, stands(3), wins(vote, 3)),
-			"n1 leads term 3 with 1 of 3 votes, which is no majority; n1 counts a vote of term 2 (paper §5.2)", "more than half of the voters",
+			"n1 leads term 3 with 1 of 3 votes, which is not a majority; n1 counts a vote from term 2 (paper §5.2)",
+			"more than half of the voters",
 		},
 		{
 			"election-safety", "n1 leads term 2 with the votes of 2 of the 5 voters [n1 n2 n3 n4 n5]: [n1 n2]", recorded(start, stands(2), asks, vote, wins(vote, 2)),
-			"n1 leads term 2 with 2 of 5 votes, which is no majority; the vote of n2 arrives twice, and is counted twice (paper §5.2)", "more than half of the voters",
+			"n1 leads term 2 with 2 of 5 votes, which is not a majority; " +
+				"the vote from n2 is duplicated and counted twice (paper §5.2)", "more than half of the voters",
 		},
 		{
 			"refinement", "n2 acknowledges index 5 in term 3, and its log is known to be the leader's up to 0 at most: HandleAppendEntriesRequest is not enabled",
 			recorded(start, happens{kind: recording.ElectionTimer, node: 2, text: "n2's election timer runs out", now: []raft.Status{as(raft.Candidate, follower(2, 3, 5, 1))}}, heartbeat(1, 0)),
-			"n2 is in term 3, and still obeys n1, the leader of term 1; it acknowledges the entries up to 5 (paper §5.1)", "whatever comes from an earlier term is refused",
+			"n2 is in term 3 but accepts a message from n1, leader of term 1; " +
+				"it acknowledges the entries up to 5 (paper §5.1)", "messages from an earlier term are rejected",
 		},
 		{
 			"refinement", "n2 confirms round 7 of n1 in term 3, and was asked for round 1 of that term at most: ConfirmLeader is not enabled",
 			recorded(start, happens{kind: recording.Timer, node: 1, text: "n1's heartbeat timer fires"}, heartbeat(1, 7)),
-			"n2 answers a message that n1 sent in term 1 as if it were of term 3, and repeats its round 7: n1 may take that for an answer to round 7 of now (dissertation §6.4)", "numbers its questions",
+			"n2 answers a message that n1 sent in term 1 with term 3 and echoes its round 7, " +
+				"which n1 may mistake for a current confirmation (dissertation §6.4)", "numbers its heartbeat rounds",
 		},
 		{
 			"refinement", "n2 votes for n3 in term 2, and is to elect nobody for another 31.234567ms: it has confirmed round 7 of n1: HandleRequestVoteRequest is not enabled",
 			recorded(start, start, heartbeat(1, 7), happens{kind: recording.Crash, node: 2, text: "n2 crashes", down: 2},
 				happens{kind: recording.Boot, node: 2, text: "n2 starts", now: []raft.Status{follower(2, 1, 5, 1)}},
 				happens{kind: recording.AskVote, node: 2, from: 3, cause: 1, text: "n3 asks n2 for its vote in term 2"}),
-			"n2 votes for n3 in term 2, though it promised its leader n1 to vote for nobody else for another 31ms; n2 has restarted since it promised that, and has forgotten it (dissertation §6.4.1; HandleRequestVoteRequest)",
-			"votes for nobody else for a while",
+			"n2 votes for n3 in term 2 while the lease it granted to n1 has 31ms left; " +
+				"n2 has restarted since then and forgotten the lease (dissertation §6.4.1; HandleRequestVoteRequest)",
+			"until the lease expires",
 		},
 		{
 			"refinement", "n2 votes for n3 in term 2, who has not asked: HandleRequestVoteRequest is not enabled",
 			recorded(happens{kind: recording.Boot, node: 2, text: "n2 starts", now: []raft.Status{{ID: 2, Term: 1, Vote: 3}}},
 				happens{kind: recording.AskVote, node: 2, from: 1, text: "n1 asks n2 for its vote in term 2", now: []raft.Status{{ID: 2, Term: 2, Vote: 3}}}),
-			"n2 takes its vote for n3 along from term 1 into term 2, and has none left to give there (paper §5.2)", "a vote of its own",
+			"n2 carries its vote for n3 from term 1 over into term 2 (paper §5.2)", "clears its vote",
 		},
 		{
 			"refinement", "n1, leader of term 2, commits index 6 with 1 copies of 3, those of [n2] of [n1 n2 n3]: AdvanceCommitIndex is not enabled",
 			recorded(start, stands(2), happens{kind: recording.Reply, node: 1, from: 2, text: "n1 hears that n2 has its log up to index 6", now: []raft.Status{
 				{ID: 1, Role: raft.Leader, Term: 2, LastIndex: 6, LastTerm: 2, DurableIndex: 5, Commit: 6}}}),
-			"n1 commits entry 6, which only 1 of the 3 voters have on their disks: n2; n1 counts itself, and its own disk has the log up to 5 only (paper §5.3; AdvanceCommitIndex)", "more than half of the voters",
+			"n1 commits entry 6, which only 1 of the 3 voters have on disk: n2; n1 counts itself, " +
+				"but has synced its log only up to index 5 (paper §5.3; AdvanceCommitIndex)", "more than half of the voters",
 		},
 		{
 			"refinement", "n1 sends n2 an entry of term 2 at index 5 in term 2, and has one of term 1 there: AppendEntries is not enabled",
 			recorded(start, stands(2), happens{kind: recording.Vote, node: 1, from: 2, text: "n1 gets the vote of n2 in term 2", now: []raft.Status{as(raft.Leader, follower(1, 2, 5, 2))}}),
-			"n1 leads term 2 and replaces entry 5 of its own log, which is of term 1 (paper §5.3, Leader Append-Only)", "only adds entries",
+			"n1, leader of term 2, overwrites its own entry 5 of term 1 (paper §5.3, Leader Append-Only)", "only appends",
 		},
-		{"no-panic", "n2 panicked: out of range", recorded(start, entries), "n2 panicked: out of range", "refuses entries unless it has the entry before them"},
+		{"no-panic", "n2 panicked: out of range", recorded(start, entries), "n2 panicked: out of range",
+			"rejects entries unless its log has the preceding entry"},
 	} {
 		x.run.Events[len(x.run.Events)-1].ID = 99
 		v := explain.Violation{Property: x.property, Detail: x.detail, Nodes: []raft.NodeID{1}, Event: 99}
@@ -145,8 +152,9 @@ func TestAStandstillIsExplained(t *testing.T) {
 			happens{kind: recording.Refusal, node: 1, from: 2, cause: uint64(2 * (i + 1)), text: "n1 hears that the log of n2 is another at index 8, and may agree up to 8"})
 	}
 	x := explain.Explain(recorded(events...), &explain.Violation{Property: "counts", Detail: "n2 has not applied 7 of 9 committed entries, expected a lag < 5", Nodes: []raft.NodeID{2}})
-	require.Equal(t, "n2 has not applied 7 of 9 committed entries, since n2 refuses what n1 sends, 10 times in a row: n1 looks for the place where their logs agree one entry at a time", x.Summary)
-	require.Contains(t, x.Rule, "says up to where the two logs may agree")
+	require.Equal(t, "n2 has not applied 7 of 9 committed entries, "+
+		"because n2 has rejected n1's entries 10 times while n1 searches for their common prefix", x.Summary)
+	require.Contains(t, x.Rule, "conflict hint")
 
 	events = []happens{leads}
 	for range 10 {
@@ -155,10 +163,12 @@ func TestAStandstillIsExplained(t *testing.T) {
 			happens{kind: recording.Heartbeat, node: 2, from: 1, cause: 1, text: "n2 gets a heartbeat of n1, leader of term 2: committed up to 3"})
 	}
 	x = explain.Explain(recorded(events...), &explain.Violation{Property: "counts", Detail: "0 commits from 1s to 2s, expected commits >= 1"})
-	require.Equal(t, "There were 0 commits from 1s to 2s instead of at least 1, since most messages with entries that n1 sends to the others get lost, and heartbeats arrive", x.Summary)
+	require.Equal(t, "There were 0 commits from 1s to 2s instead of at least 1, "+
+		"because most entries that n1 sends to its followers are lost, while its heartbeats arrive", x.Summary)
 
 	leads.now = []raft.Status{as(raft.Leader, follower(1, 3, 9, 2)), follower(2, 3, 9, 2)}
 	x = explain.Explain(recorded(leads, leads), &explain.Violation{Property: "counts", Detail: "0 commits from 1s to 2s, expected commits >= 1"})
-	require.Equal(t, "There were 0 commits from 1s to 2s instead of at least 1, since n1 leads term 3 and has no entry of that term in its log", x.Summary)
-	require.Contains(t, x.Rule, "writes an entry of its own at once")
+	require.Equal(t, "There were 0 commits from 1s to 2s instead of at least 1, "+
+		"because n1 leads term 3 and has no entry of that term in its log", x.Summary)
+	require.Contains(t, x.Rule, "appends a no-op entry")
 }

@@ -3,6 +3,7 @@ package explain
 
 import (
 	"cmp"
+	"maps"
 	"regexp"
 	"slices"
 	"strconv"
@@ -12,6 +13,7 @@ import (
 	"raftsim/checker"
 	"raftsim/raft"
 	"raftsim/scenarios/script"
+	"raftsim/scenarios/subject"
 	"raftsim/scenarios/tell/recording"
 	"raftsim/scenarios/tell/words"
 )
@@ -26,6 +28,8 @@ type Violation struct {
 	At time.Duration
 	// Contradicting are the clients' operations that no order explains, for a history that is not linearizable.
 	Contradicting []checker.Operation
+	// Culprit is the operation that the checker blames, or nil.
+	Culprit *checker.Operation
 	// Before are operations on the same key that were over by then.
 	Before []checker.Operation
 	// After are operations on the same key that began later.
@@ -46,6 +50,35 @@ type Explanation struct {
 	Rule string
 	// Steps are in the order in which they happened, about a page of them at most.
 	Steps []Step
+	Context
+}
+
+// Context is the part of an explanation that is not tied to single events.
+type Context struct {
+	// Faults lists the faults injected before the failure that are not among the steps.
+	Faults []string
+	// Cause classifies an availability failure. It and the following fields are empty for other failures.
+	Cause Cause
+	// Waiting says what each node and the clients were waiting for at the time WaitingAt.
+	Waiting   []string
+	WaitingAt time.Duration
+	// Repeats lists the events that recurred while the cluster was stuck.
+	Repeats []string
+}
+
+// Section is a titled list of sentences.
+type Section struct {
+	Title string
+	Lines []string
+}
+
+// Sections returns the lists that are not empty, in reading order.
+func (c *Context) Sections() []Section {
+	return slices.DeleteFunc([]Section{
+		{"state at " + words.Duration(c.WaitingAt), c.Waiting},
+		{"what repeats", c.Repeats},
+		{"other faults and actions before the failure", c.Faults},
+	}, func(s Section) bool { return len(s.Lines) == 0 })
 }
 
 // Step is one event, in a plain sentence.
@@ -57,6 +90,8 @@ type Step struct {
 	Notes []string
 	// Fails says that this is only when a check came to its end that judges a longer time, and no cause of anything.
 	Fails bool
+	// Part distinguishes records that share an event ID, such as messages dropped during the event. The first is 0.
+	Part int
 }
 
 // mostSteps is how many steps an explanation has at most.
@@ -66,9 +101,9 @@ const mostSteps = 36
 type weight int
 
 const (
-	itself  weight = iota // what was wrong
-	cause                 // what led there
-	setting               // what it happened in
+	itself weight = iota // what was wrong
+	fault                // an action of the scenario
+	cause                // an event that led to the violation
 )
 
 // finder collects the steps of one explanation. All places are of events in the recording.
@@ -86,17 +121,25 @@ type finder struct {
 }
 
 // aboutVotes are summaries for which it matters who voted for whom.
-var aboutVotes = regexp.MustCompile(`\b(votes?|voted|elected|both lead|stands for election|becomes leader)\b`)
+var aboutVotes = regexp.MustCompile(`\b(votes?|voted|elected|both lead|campaigns|becomes leader)\b`)
 
 // lasting are the properties that are judged over a time, or at the end of one: what happens at that moment is not to blame.
-var lasting = []string{script.LeaderPresent, script.CountsHold, script.Progress, script.MembersAgree, script.ReplicasAgree}
+var lasting = []string{
+	script.LeaderPresent, script.CountsHold, script.TimingHolds, script.Progress, script.MembersAgree,
+	script.ReplicasAgree,
+}
 
 // aboutMemory are summaries for which it matters what a restart has lost.
-var aboutMemory = regexp.MustCompile(`\b(restart|disks?|lost|lacks|forgot|start again|hold different)\b`)
+var aboutMemory = regexp.MustCompile(`\b(restart|disks?|lost|loses|without committed|hold different)\b`)
 
-// Explain tells what led to a violation.
+func newFinder(r *recording.Run) *finder {
+	return &finder{Run: r, steps: map[int]weight{}, notes: map[int][]string{}}
+}
+
+// Explain finds the events and faults that led to a violation. If no single event violated the check, it appends a
+// [recording.Check] record to r, once, to mark the time at which the check failed.
 func Explain(r *recording.Run, v *Violation) Explanation {
-	f := &finder{Run: r, steps: map[int]weight{}, notes: map[int][]string{}}
+	f := newFinder(r)
 	x := Explanation{Summary: summary(v), Rule: words.Right(v.Detail)}
 	f.ballots, f.memory = aboutVotes.MatchString(x.Summary), aboutMemory.MatchString(x.Summary)
 	if len(r.Events) == 0 {
@@ -104,46 +147,18 @@ func Explain(r *recording.Run, v *Violation) Explanation {
 		return x
 	}
 	end := len(r.Events) - 1
-	over := slices.Contains(lasting, v.Property)
-	if i := r.Place(v.Event); i >= 0 {
-		end = i
-		if !over {
+	switch {
+	case len(v.Contradicting) > 0:
+		end = f.operations(v)
+	case slices.Contains(lasting, v.Property):
+		end = f.expectation(v, &x)
+	default:
+		if i := r.Place(v.Event); i >= 0 {
+			end = i
 			f.follow(i, itself)
 			x.Rule = cmp.Or(x.Rule, f.journey(i))
 		}
-	}
-	if v.Property == script.LeaderPresent {
-		if text := f.unelected(end); text != "" {
-			x.Summary = text
-		}
-	}
-	if len(v.Contradicting) > 0 {
-		f.operations(v)
-	} else {
-		for _, id := range v.Nodes {
-			f.accused(id, end, indexesIn(v.Detail))
-		}
-		if len(v.Nodes) == 1 && strings.Contains(v.Detail, " serves a read ") {
-			if text := f.waiting(v.Nodes[0], end); text != "" {
-				x.Summary, x.Rule = text, words.Replaced
-			}
-		}
-		if text, right := f.findings(v, end); text != "" {
-			x.Summary, x.Rule = text, cmp.Or(right, x.Rule)
-		}
-		then := end
-		if over { // what ends at the same moment was there all the time that was judged
-			then = f.until(v.At, end)
-		}
-		powerless := (len(v.Nodes) == 0 || v.Property == script.Progress) && f.cluster(then)
-		if why, right := f.stalled(v, then, powerless); why != "" {
-			joined := ", since "
-			if strings.Contains(x.Summary, " though ") {
-				joined = ": "
-			}
-			x.Summary += joined + why
-			x.Rule = cmp.Or(right, x.Rule)
-		}
+		f.invariant(v, &x, end)
 	}
 	if f.because != "" {
 		x.Summary = words.Insert(x.Summary, "; "+f.because)
@@ -152,18 +167,61 @@ func Explain(r *recording.Run, v *Violation) Explanation {
 		f.add(i, itself)
 		f.note(i, cmp.Or(v.Instead, words.Faultless))
 	}
-	if v.Property == script.CountsHold {
-		if why, right := f.occurrences(v, end); why != "" {
-			x.Summary += ", since " + why
-			x.Rule = right
+	f.addActions(end)
+	chosen := f.choose()
+	for _, i := range chosen {
+		x.Steps = append(x.Steps, f.step(i))
+	}
+	x.Rule, x.Faults = words.Sentence(x.Rule), f.otherFaults(end, chosen)
+	return x
+}
+
+// invariant explains a violation that occurred in the event at.
+func (f *finder) invariant(v *Violation, x *Explanation, at int) {
+	for _, id := range v.Nodes {
+		f.accused(id, at, indexesIn(v.Detail))
+	}
+	f.addLossesOf(v.Detail, at)
+	if len(v.Nodes) == 1 && strings.Contains(v.Detail, " serves a read ") {
+		if text := f.waiting(v.Nodes[0], at); text != "" {
+			x.Summary, x.Rule = text, words.Replaced
 		}
 	}
-	x.Rule = words.Sentence(x.Rule)
-	x.Steps = f.told()
-	if over {
-		x.Steps = append(x.Steps, Step{Event: r.Events[end].ID, At: max(v.At, r.Events[end].At), Text: "the check fails: " + words.Rounded(v.Detail), Fails: true})
+	if text, right := f.findings(v, at); text != "" {
+		x.Summary, x.Rule = text, cmp.Or(right, x.Rule)
 	}
-	return x
+}
+
+// expectation explains a check that covers a period of time. It returns the last event that can have mattered.
+func (f *finder) expectation(v *Violation, x *Explanation) int {
+	if last := f.Events[len(f.Events)-1]; last.Kind != recording.Check {
+		text := f.Texts.Phrase("the check fails: " + words.Rounded(v.Detail))
+		check := recording.Event{ID: max(last.ID, f.Last), At: max(v.At, last.At), Kind: recording.Check, Text: text}
+		f.Events = append(f.Events, check)
+	}
+	f.add(len(f.Events)-1, itself)
+	end := len(f.Events) - 2
+	var d diagnosis
+	if Unavailable(v.Property, v.Detail) {
+		since, at := f.stall(v, end)
+		d = f.diagnose(v, since, at)
+		x.Cause, x.Waiting, x.Repeats = d.cause, f.waits(at), f.repeats(since, at)
+		x.WaitingAt = f.Events[at+1].At
+	} else {
+		for _, id := range v.Nodes {
+			f.accused(id, end, nil)
+		}
+		if len(v.Nodes) == 0 {
+			f.cluster(f.until(v.At, end))
+		}
+	}
+	if why, rule := f.occurrences(v, end); why != "" {
+		d.why, d.rule = why, rule
+	}
+	if d.why != "" {
+		x.Summary, x.Rule = x.Summary+", because "+d.why, cmp.Or(d.rule, x.Rule)
+	}
+	return end
 }
 
 // until is the last event up to another that is earlier than a time, which is 0 where it is not known.
@@ -266,7 +324,7 @@ func (f *finder) silent(i int) bool {
 // handedOver is the place at which a leader was asked to hand leadership over that tells another to stand for election, -1 for a candidate's message.
 func (f *finder) handedOver(i int) int {
 	e := &f.Events[i]
-	if f.Nodes[e.From-1].At(i).Role != raft.Leader {
+	if e.RPC != raft.MsgTimeoutNow {
 		return -1
 	}
 	for k := i - 1; k >= 0; k-- {
@@ -372,15 +430,11 @@ func (f *finder) cluster(at int) bool {
 			f.leadership(t.ID, at)
 			f.deposed(t.ID, at)
 		case now.Role == raft.Candidate:
-			f.follow(now.Event, cause)
+			f.follow(f.stood(t.ID, now.Term, at), cause)
 		}
 		f.spells(t.ID, at)
 	}
-	if f.powerless(at) {
-		return true
-	}
-	f.refused(at)
-	return false
+	return f.powerless(at)
 }
 
 // unreached says in a summary why the cluster stood still.
@@ -507,7 +561,7 @@ func (f *finder) fell(id raft.NodeID, at int) {
 func (f *finder) spells(id raft.NodeID, at int) {
 	for i := range f.Spells {
 		if s := &f.Spells[i]; s.Node == id && s.Holds(at) {
-			f.add(s.From, cause)
+			f.add(f.origin(s), cause)
 		}
 	}
 }
@@ -517,11 +571,11 @@ func (f *finder) spells(id raft.NodeID, at int) {
 func (f *finder) losses(t *recording.Track, at int, about []raft.Index) {
 	for k := f.last(t, at); k > 0 && f.memory; k-- {
 		was, is := t.Before(k), &t.States[k]
-		if is.LastIndex >= was.LastIndex || f.Events[is.Event].Kind != recording.Boot {
+		if is.LastIndex >= was.LastIndex || f.Events[is.Event].Kind != recording.Boot || is.Shows != subject.ShowsAll {
 			continue
 		}
 		if len(about) > 0 && !slices.ContainsFunc(about, func(i raft.Index) bool { return is.LastIndex < i && i <= was.LastIndex }) {
-			return
+			continue
 		}
 		f.add(is.Event, cause)
 		f.note(is.Event, unsaved(t.ID, &was, is))
@@ -563,15 +617,27 @@ func (f *finder) deposed(id raft.NodeID, at int) {
 	f.spells(leader, at)
 }
 
-// told picks the steps that matter most and puts them into order.
-func (f *finder) told() []Step {
-	var places []int
-	for i := range f.steps {
-		places = append(places, i)
+// origin returns the event that started a spell, preferring the scenario's action to its delivery at the node.
+func (f *finder) origin(s *recording.Spell) int {
+	if c := f.CausedBy(s.From); c >= 0 && s.Kind == recording.Timeouts {
+		return c
 	}
-	slices.Sort(places)
-	// What is furthest from the end, and weighs least, is spared first.
-	for w := setting; w > itself && len(places) > mostSteps; w-- {
+	return s.From
+}
+
+// choose returns the events that become steps, in order. It drops the earliest of the least important first.
+func (f *finder) choose() []int {
+	places := slices.Sorted(maps.Keys(f.steps))
+	// A scenario event is redundant next to the boots or timeouts that it caused.
+	places = slices.DeleteFunc(places, func(i int) bool {
+		if f.Events[i].Kind != recording.Script || len(f.notes[i]) > 0 {
+			return false
+		}
+		effect := f.outcome(i)[0]
+		_, shown := f.steps[effect]
+		return shown && effect != i
+	})
+	for w := cause; w > itself && len(places) > mostSteps; w-- {
 		spare := len(places) - mostSteps
 		places = slices.DeleteFunc(places, func(i int) bool {
 			if f.steps[i] == w && spare > 0 {
@@ -581,11 +647,16 @@ func (f *finder) told() []Step {
 			return false
 		})
 	}
-	places = places[max(0, len(places)-mostSteps):]
-	var steps []Step
-	for _, i := range places {
-		said := append([]string{f.Sentence(i)}, f.notes[i]...)
-		steps = append(steps, Step{Event: f.Events[i].ID, At: f.Events[i].At, Text: strings.Join(said, "; "), Notes: f.notes[i]})
+	return places[max(0, len(places)-mostSteps):]
+}
+
+// step describes an event together with its notes.
+func (f *finder) step(i int) Step {
+	f.noteBallot(i)
+	f.noteRestart(i)
+	e := &f.Events[i]
+	text := strings.Join(append([]string{f.Sentence(i)}, f.notes[i]...), "; ")
+	return Step{
+		Event: e.ID, Part: i - f.Place(e.ID), At: e.At, Text: text, Notes: f.notes[i], Fails: e.Kind == recording.Check,
 	}
-	return steps
 }

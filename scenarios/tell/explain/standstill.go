@@ -2,9 +2,11 @@ package explain
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"raftsim/raft"
+	"raftsim/scenarios/subject"
 	"raftsim/scenarios/tell/recording"
 	"raftsim/scenarios/tell/words"
 )
@@ -21,7 +23,7 @@ func (f *finder) standstill(at int, behind raft.NodeID) (why, right string) {
 	now := t.At(at)
 	since := f.advanced(leader, behind, at)
 	f.leadership(leader, at)
-	if behind == raft.None && now.LastTerm != now.Term {
+	if behind == raft.None && now.LastTerm != now.Term && now.Shows == subject.ShowsAll {
 		return fmt.Sprintf("%v leads term %d and has no entry of that term in its log", leader, now.Term), words.NoOp
 	}
 	var lost, refused []int
@@ -29,7 +31,8 @@ func (f *finder) standstill(at int, behind raft.NodeID) (why, right string) {
 	for i := since + 1; i <= at; i++ {
 		switch e := &f.Events[i]; {
 		case behind != raft.None && e.Node != behind && e.From != behind:
-		case e.Kind == recording.Lost && e.From == leader && strings.HasPrefix(f.Texts.Text(e.Text), "entr"):
+		case e.Kind == recording.Lost && e.From == leader && strings.HasPrefix(f.Texts.Text(e.Text), "entr") &&
+			slices.Contains(f.reachable(leader, i), e.Node):
 			lost = append(lost, i)
 		case e.Kind == recording.Entries && e.From == leader:
 			arrived++
@@ -39,19 +42,20 @@ func (f *finder) standstill(at int, behind raft.NodeID) (why, right string) {
 			refused = append(refused, i)
 		}
 	}
-	to := "the others"
+	to := "its followers"
 	if behind != raft.None {
 		to = behind.String()
 	}
 	switch {
 	case len(lost) > few && len(lost) > 2*arrived && heartbeats > few:
 		f.add(lost[0], cause)
-		f.note(lost[0], fmt.Sprintf("from now on, %d of the %d messages with entries that %v sends to %s get lost", len(lost), len(lost)+arrived, leader, to))
-		f.scripted(at)
-		return fmt.Sprintf("most messages with entries that %v sends to %s get lost, and heartbeats arrive", leader, to), ""
+		f.note(lost[0], fmt.Sprintf("from now on, %d of the %d messages with entries that %v sends to %s are lost",
+			len(lost), len(lost)+arrived, leader, to))
+		return fmt.Sprintf("most entries that %v sends to %s are lost, while its heartbeats arrive", leader, to), ""
 	case behind != raft.None && len(refused) > few && 2*len(refused) > arrived:
 		f.refusedInARow(leader, behind, refused)
-		return fmt.Sprintf("%v refuses what %v sends, %d times in a row: %[2]v looks for the place where their logs agree one entry at a time", behind, leader, len(refused)), words.Hint
+		return fmt.Sprintf("%v has rejected %v's entries %d times while %[2]v searches for their common prefix",
+			behind, leader, len(refused)), words.Hint
 	}
 	return "", ""
 }
@@ -65,7 +69,7 @@ func (f *finder) refusedInARow(leader, behind raft.NodeID, refused []int) {
 	f.add(first, cause)
 	f.add(f.CausedBy(first), cause)
 	f.add(last, cause)
-	f.note(last, fmt.Sprintf("this is refusal %d in a row of %v, and %v tries again just below", len(refused), behind, leader))
+	f.note(last, fmt.Sprintf("%v has now rejected %v's entries %d times", behind, leader, len(refused)))
 }
 
 // leader is the node that leads the latest term at an event, [raft.None] where none does.
@@ -93,13 +97,4 @@ func (f *finder) advanced(leader, behind raft.NodeID, at int) int {
 		}
 	}
 	return 0
-}
-
-// scripted has told what the scenario had done to the network as a whole by an event, and had not undone.
-func (f *finder) scripted(at int) {
-	for i := range f.Spells {
-		if s := &f.Spells[i]; s.Kind == recording.ByScenario && s.Holds(at) && strings.HasPrefix(s.Text, "network") {
-			f.add(s.From, cause)
-		}
-	}
 }

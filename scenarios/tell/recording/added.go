@@ -10,7 +10,7 @@ import (
 )
 
 // SessionsExpire is what is said of an entry by which a leader ends old sessions.
-const SessionsExpire = "sessions expire that were not used for long"
+const SessionsExpire = "idle sessions expire"
 
 // adds says beside an event what a leader has added to its log of its own accord: a change of the members, or that sessions expire. Nothing else tells of these.
 func (r *Recorder) adds(n *watch.Node, from raft.Index) {
@@ -22,7 +22,7 @@ func (r *Recorder) adds(n *watch.Node, from raft.Index) {
 		what := ""
 		switch {
 		case entry.Kind == raft.EntryConfiguration && n.Seen.ConfigurationIndex == entry.Index && n.Configuration() != nil:
-			what = fmt.Sprintf("entry %d makes the members %v", entry.Index, n.Configuration())
+			what = fmt.Sprintf("entry %d sets the membership to %v", entry.Index, n.Configuration())
 		case entry.Kind == raft.EntryCommand:
 			if c, err := kv.Decode(entry.Data); err == nil && c.Request.Op == kv.Expire {
 				what = fmt.Sprintf("with entry %d, %s", entry.Index, SessionsExpire)

@@ -33,6 +33,8 @@ const (
 	Message
 	Lost
 	Gap
+	// Check marks the time at which a check failed that no single event violated, such as a deadline.
+	Check
 )
 
 // Election says whether it is a message that decides who leads.
@@ -109,6 +111,8 @@ func numberOf(sent sim.Message) uint64 {
 		return m.Append.Round
 	case raft.MsgAppendReply:
 		return m.AppendReply.Round
+	case raft.MsgInstallSnapshot:
+		return uint64(m.Install.Offset)
 	case raft.MsgReadIndex, raft.MsgReadIndexReply:
 		return m.Read.ID
 	}

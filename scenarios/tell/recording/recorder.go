@@ -10,6 +10,7 @@ import (
 	"raftsim/raft/kv"
 	"raftsim/raft/replica"
 	"raftsim/scenarios/judge"
+	"raftsim/scenarios/subject"
 	"raftsim/scenarios/tell/words"
 	"raftsim/sim"
 )
@@ -38,6 +39,11 @@ type Recorder struct {
 	members raft.Index
 	// ticks says that nodes have one timer for everything.
 	ticks bool
+	// external is true for subjects other than the built-in Raft, and tuned once a node has accepted new timeouts.
+	external, tuned bool
+	// now is the time of the current event.
+	now      time.Duration
+	mentions []mention
 }
 
 // asked is what tells which request an answer is to, and what it asked for.
@@ -60,10 +66,11 @@ func NewRecorder(k Keep) *Recorder {
 // Listen returns options with which a run is written down.
 func (r *Recorder) Listen(o judge.Options) judge.Options {
 	o.Each, o.Log = r.each, r.log
-	r.ticks = o.Subject.Ticks()
+	r.ticks, r.external = o.Subject.Ticks(), o.Boot != nil || o.Subject != nil && o.Subject.Boot != nil
 	o.AtEnd = func(run *judge.Run) {
 		r.begin(run)
 		r.settle()
+		r.resolveActions()
 	}
 	return o
 }
@@ -71,7 +78,8 @@ func (r *Recorder) Listen(o judge.Options) judge.Options {
 // begin takes in who there is.
 func (r *Recorder) begin(run *judge.Run) {
 	if r.run == nil {
-		r.run = run
+		r.run, r.Scenario = run, run.Scenario()
+		r.voters()
 		for _, n := range run.Watch().Nodes() {
 			r.Nodes = append(r.Nodes, newTrack(n.ID))
 		}
@@ -87,7 +95,9 @@ func (r *Recorder) each(run *judge.Run, e *sim.Event) {
 	}
 	if uint64(e.ID) != r.current {
 		r.settle()
-		r.current, r.Last = uint64(e.ID), uint64(e.ID)
+		r.current, r.Last, r.now = uint64(e.ID), uint64(e.ID), e.At
+		r.tuned = r.tuned || e.Kind == sim.EventTimeouts
+		r.linked = r.linked || e.Kind == sim.EventBoot // a new node may join behind a partition
 		if r.open = r.keeps(e); !r.open {
 			r.skipped++
 			return
@@ -97,7 +107,18 @@ func (r *Recorder) each(run *judge.Run, e *sim.Event) {
 		r.add(e)
 		return
 	}
+	if e.At > r.now {
+		r.interject(e.At)
+	}
 	r.part(e)
+}
+
+// interject starts a record for something that the testbed does between events. It shares the previous event's ID.
+func (r *Recorder) interject(at time.Duration) {
+	r.settle()
+	r.gap(at)
+	r.main, r.open, r.now = len(r.Events), true, at
+	r.Events = append(r.Events, Event{ID: r.current, At: at, Kind: Script, Text: r.Texts.Phrase(words.Acts)})
 }
 
 // gap stands for the events that were not written down, and has what they did to nodes.
@@ -105,9 +126,9 @@ func (r *Recorder) gap(at time.Duration) {
 	if r.skipped == 0 {
 		return
 	}
-	what := "1 event is left out here"
+	what := "1 event is omitted here"
 	if r.skipped > 1 {
-		what = strconv.FormatUint(r.skipped, 10) + " events are left out here"
+		what = strconv.FormatUint(r.skipped, 10) + " events are omitted here"
 	}
 	r.main = len(r.Events)
 	r.Events = append(r.Events, Event{ID: r.current - 1, At: at, Kind: Gap, Text: r.Texts.Phrase(what)})
@@ -149,6 +170,10 @@ func (r *Recorder) add(e *sim.Event) {
 		ID: uint64(e.ID), Cause: uint64(e.Cause), At: e.At, Kind: kindOf(e), Node: e.Node, From: e.From, Client: uint16(e.Client),
 		Text: r.Texts.Phrase(text), Number: number,
 	})
+	if m := subject.MeaningOf(e.Message); m != nil {
+		added := &r.Events[len(r.Events)-1]
+		added.RPC, added.Term = m.Kind, m.Term
+	}
 }
 
 // part takes in what happens during the event under way.
@@ -179,7 +204,7 @@ func (r *Recorder) part(e *sim.Event) {
 		r.lasts(WrongClock, e.Node, text)
 	case sim.EventDisk:
 		text := words.Event(e)
-		if strings.HasSuffix(text, "as it should") {
+		if strings.HasSuffix(text, "works normally") {
 			text = ""
 		}
 		r.lasts(BadDisk, e.Node, text)
@@ -194,11 +219,21 @@ func (r *Recorder) part(e *sim.Event) {
 	r.parts = append(r.parts, words.Event(e))
 }
 
-// log takes the lines that the scenario logs, for which id is raft.None; those of nodes say what the events say.
-func (r *Recorder) log(_ time.Duration, id raft.NodeID, line string) {
-	if id == raft.None {
-		r.notes = append(r.notes, line)
+// livenessNote starts the lines that the liveness check logs.
+const livenessNote = "liveness: "
+
+// log receives the nodes' log lines, and the scenario's, for which id is raft.None.
+func (r *Recorder) log(at time.Duration, id raft.NodeID, line string) {
+	if id != raft.None {
+		if r.external {
+			r.output(id, line)
+		}
+		return
 	}
+	if r.current != 0 && (at > r.now || strings.HasPrefix(line, livenessNote)) {
+		r.interject(at)
+	}
+	r.notes = append(r.notes, line)
 }
 
 // settle takes in what the last event did.
@@ -211,7 +246,8 @@ func (r *Recorder) settle() {
 	if r.open && (len(r.parts) > 0 || len(r.notes) > 0) {
 		e := &r.Events[r.main]
 		text := r.parts
-		if len(text) == 0 {
+		if len(text) == 0 || len(r.notes) > 0 && strings.HasPrefix(r.notes[0], livenessNote) {
+			text = nil
 			for _, note := range r.notes {
 				text = append(text, words.Scenario(note))
 			}
@@ -223,7 +259,7 @@ func (r *Recorder) settle() {
 		e.Text = r.Texts.Phrase(said)
 	}
 	for _, note := range r.notes {
-		r.scripted(note)
+		r.mention(note)
 	}
 	r.parts, r.notes = r.parts[:0], r.notes[:0]
 	if !r.open {
@@ -238,6 +274,12 @@ func (r *Recorder) look() {
 	others := r.linked || members != r.members
 	if r.linked {
 		r.links()
+	}
+	if members != r.members {
+		r.voters()
+	}
+	if kind := r.Events[r.main].Kind; r.tuned && (kind == Script || kind == Other) {
+		r.timeouts()
 	}
 	r.linked, r.members = false, members
 	for i, n := range r.run.Watch().Nodes() {

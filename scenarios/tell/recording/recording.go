@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"raftsim/raft"
+	"raftsim/scenarios/script"
 	"raftsim/scenarios/tell/words"
 )
 
@@ -21,8 +22,16 @@ type Run struct {
 	Texts  Texts
 	// Last is the id of the run's last event.
 	Last uint64
+	// Scenario is the scenario that ran, and Actions are its timeline entries in the order in which they started.
+	Scenario *script.Scenario
+	Actions  []Action
+	// Output is the merged log of all nodes, without OmittedLines. It is empty for the built-in Raft, whose log lines
+	// only repeat the events.
+	Output       []Line
+	OmittedLines int
 
-	places map[uint64]int
+	memberships []membership
+	places      map[uint64]int
 }
 
 // Event is one that was written down.
@@ -34,9 +43,27 @@ type Event struct {
 	From      raft.NodeID
 	Client    uint16
 	Text      Phrase
-	// Number is what tells questions of a kind apart and is repeated in the answer: the round of a leader's message, the name of a read. It is 0 for
-	// other events.
+	// Number is a heartbeat round, a read's ID or a snapshot chunk's offset, and 0 for other events.
 	Number uint64
+	// RPC and Term describe a message whose meaning is known, and are 0 otherwise.
+	RPC  raft.MessageKind
+	Term raft.Term
+}
+
+// membership holds the cluster's voter sets from an event on.
+type membership struct {
+	event  int
+	voters [][]raft.NodeID
+}
+
+// Voters returns the cluster's voter sets after an event: two during a joint configuration, otherwise one.
+func (r *Run) Voters(event int) [][]raft.NodeID {
+	for _, m := range slices.Backward(r.memberships) {
+		if m.event <= event {
+			return m.voters
+		}
+	}
+	return nil
 }
 
 // Place is that of the event with an id, -1 where it was not written down.

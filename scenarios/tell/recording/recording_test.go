@@ -118,7 +118,7 @@ func TestTicksAreNoHeartbeats(t *testing.T) {
 	for i := range rec.Events {
 		all.WriteString(rec.Sentence(i) + "\n")
 	}
-	require.Contains(t, all.String(), "n1 is told of a tick\n")
-	require.Contains(t, all.String(), "'s election timer runs out: becomes candidate of term 1")
+	require.Contains(t, all.String(), "n1 ticks\n")
+	require.Contains(t, all.String(), "'s election timer fires: becomes candidate in term 1")
 	require.NotContains(t, all.String(), "heartbeat timer")
 }

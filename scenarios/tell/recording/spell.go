@@ -2,8 +2,7 @@ package recording
 
 import (
 	"fmt"
-	"regexp"
-	"strconv"
+	"slices"
 	"strings"
 
 	"raftsim/raft"
@@ -18,8 +17,8 @@ type Spell struct {
 	// From and To are places of events; To is -1 while it lasts.
 	From, To int
 	Text     string
-	// line is that of the scenario file, 0 where there is none.
-	line int
+	// peers are the nodes affected by a CutOff spell. The pointer keeps Spell comparable.
+	peers *[]raft.NodeID
 }
 
 // Holds says whether it lasts at an event.
@@ -36,10 +35,12 @@ const (
 	BadDisk
 	// NoMajority is of no node: none that runs can reach a majority, so that nobody can be elected and nothing be committed.
 	NoMajority
+	// Timeouts is an election timeout that differs from the cluster's.
+	Timeouts
 )
 
 // lasts ends what went on of that kind at a node, and begins something else unless text is "".
-func (r *Recorder) lasts(k SpellKind, id raft.NodeID, text string) {
+func (r *Recorder) lasts(k SpellKind, id raft.NodeID, text string, peers ...raft.NodeID) {
 	at := r.main
 	for i := len(r.Spells) - 1; i >= 0; i-- {
 		s := &r.Spells[i]
@@ -53,7 +54,7 @@ func (r *Recorder) lasts(k SpellKind, id raft.NodeID, text string) {
 		break
 	}
 	if text != "" {
-		r.Spells = append(r.Spells, Spell{Kind: k, Node: id, From: at, To: -1, Text: text})
+		r.Spells = append(r.Spells, Spell{Kind: k, Node: id, From: at, To: -1, Text: text, peers: &peers})
 	}
 }
 
@@ -83,12 +84,12 @@ func (r *Recorder) links() {
 			parts = append(parts, "cut off from "+words.List(cut))
 		}
 		if len(deaf) > 0 {
-			parts = append(parts, "hears nothing from "+words.List(deaf))
+			parts = append(parts, "cannot receive from "+words.List(deaf))
 		}
 		if len(mute) > 0 {
-			parts = append(parts, "cannot reach "+words.List(mute))
+			parts = append(parts, "cannot send to "+words.List(mute))
 		}
-		r.lasts(CutOff, id, strings.Join(parts, ", "))
+		r.lasts(CutOff, id, strings.Join(parts, ", "), slices.Concat(cut, deaf, mute)...)
 	}
 }
 
@@ -115,33 +116,39 @@ func (r *Recorder) majority() {
 	}
 	text := words.NoMajority
 	if len(config.Outgoing) == 0 { // else it takes two
-		text += fmt.Sprintf(": %d of %d at most", most, len(config.Voters))
+		text += fmt.Sprintf(" (at most %d of %d voters)", most, len(config.Voters))
 	}
 	r.lasts(NoMajority, raft.None, text)
 }
 
-// noted is a line that the scenario logs of its timeline; what ends an entry says so.
-var (
-	noted = regexp.MustCompile(`^line (\d+): (.*)$`)
-	ends  = regexp.MustCompile(`( ends| restart| go on| is released)$`)
-)
-
-// scripted takes in what the scenario says that it does.
-func (r *Recorder) scripted(note string) {
-	m := noted.FindStringSubmatch(note)
-	if m == nil {
-		return
-	}
-	line, _ := strconv.Atoi(m[1])
-	at := r.main
-	if ends.MatchString(m[2]) {
-		for i := range r.Spells {
-			if s := &r.Spells[i]; s.Kind == ByScenario && s.line == line && s.To < 0 {
-				s.To = at
-				return
-			}
+// timeouts records the election timeouts that differ from the cluster's.
+func (r *Recorder) timeouts() {
+	usual := r.Scenario.Cluster.ElectionTimeout
+	for i := range r.Nodes {
+		id, text := r.Nodes[i].ID, ""
+		if t := r.run.Timeouts(id); t.ElectionMin != usual.Min || t.ElectionMax != usual.Max {
+			text = fmt.Sprintf("%v's election timeout is %s", id, words.Span(t.ElectionMin, t.ElectionMax))
 		}
-		return
+		r.lasts(Timeouts, id, text)
 	}
-	r.Spells = append(r.Spells, Spell{Kind: ByScenario, From: at, To: -1, Text: m[2], line: line})
+}
+
+// voters records the cluster's current voter sets.
+func (r *Recorder) voters() {
+	m, config := membership{event: r.main}, r.run.Watch().Members.Configuration
+	for _, set := range [][]raft.Member{config.Voters, config.Outgoing} {
+		var ids []raft.NodeID
+		for _, v := range set {
+			ids = append(ids, v.ID)
+		}
+		if len(ids) > 0 {
+			m.voters = append(m.voters, ids)
+		}
+	}
+	r.memberships = append(r.memberships, m)
+}
+
+// Separates reports whether a [CutOff] spell cuts its node's link with a peer, in either direction.
+func (s *Spell) Separates(peer raft.NodeID) bool {
+	return s.peers != nil && slices.Contains(*s.peers, peer)
 }

@@ -26,6 +26,8 @@ type State struct {
 	Up    bool
 	// Paused says that it is frozen.
 	Paused bool
+	// Shows is how much of its state the node reports. Fields that it does not report are zero.
+	Shows subject.Shown
 	raft.Status
 }
 
@@ -88,6 +90,9 @@ func (t *Track) look(n *watch.Node, paused bool, event int) {
 	next := t.Now
 	next.Up, next.Paused, next.Status = n.Up, paused, n.Seen
 	next.ID = t.ID
+	if n.Up {
+		next.Shows = n.Shows()
+	}
 	if next == t.Now {
 		return
 	}

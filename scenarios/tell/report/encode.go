@@ -7,7 +7,10 @@ import (
 	"time"
 
 	"raftsim/checker"
+	"raftsim/raft"
 	"raftsim/raft/kv"
+	"raftsim/scenarios/subject"
+	"raftsim/scenarios/tell/explain"
 	"raftsim/scenarios/tell/recording"
 	"raftsim/scenarios/tell/words"
 )
@@ -36,6 +39,11 @@ type data struct {
 	Logs   [][]int64 `json:"logs"`
 	Spells []jsSpell `json:"spells"`
 
+	Splits []jsSplit `json:"splits"`
+	Output []jsLine  `json:"output"`
+	// PreVotes are the indexes of the PreVote requests and replies.
+	PreVotes []int `json:"preVotes"`
+
 	Operations []jsOperation `json:"operations"`
 	Steps      []jsStep      `json:"steps"`
 
@@ -43,7 +51,7 @@ type data struct {
 	Chances [][2]int `json:"chances"`
 
 	Failed bool `json:"failed"`
-	// Focus is the place of the event at which the violation was seen, or of the last one.
+	// Focus is the index of the event on which the page opens.
 	Focus int `json:"focus"`
 	// Index is of the entry that the violation is about, 0 for none.
 	Index  uint64 `json:"index"`
@@ -57,6 +65,18 @@ type jsSpell struct {
 	From int                 `json:"from"`
 	To   int                 `json:"to"`
 	Text string              `json:"text"`
+}
+
+// jsSplit is one candidate of a split vote.
+type jsSplit struct {
+	Node raft.NodeID `json:"node"`
+	Term raft.Term   `json:"term"`
+}
+
+type jsLine struct {
+	Event int         `json:"event"`
+	Node  raft.NodeID `json:"node"`
+	Text  string      `json:"text"`
 }
 
 type jsStep struct {
@@ -85,6 +105,9 @@ func encode(r *recording.Run, p *Page, told []step) ([]byte, error) {
 		}
 		d.Kind, d.Node, d.From, d.Client = append(d.Kind, int(e.Kind)), append(d.Node, int(e.Node)), append(d.From, int(e.From)), append(d.Client, e.Client)
 		d.Cause = append(d.Cause, cause)
+		if e.RPC == raft.MsgRequestPreVote || e.RPC == raft.MsgPreVoteReply {
+			d.PreVotes = append(d.PreVotes, i)
+		}
 		d.Pattern = append(d.Pattern, e.Text.Pattern)
 		d.Numbers = append(d.Numbers, r.Texts.Numbers(e.Text)...)
 	}
@@ -100,15 +123,17 @@ func encode(r *recording.Run, p *Page, told []step) ([]byte, error) {
 	}
 	for k, s := range p.Steps {
 		if i := r.Place(s.Event); i >= 0 {
-			d.Steps = append(d.Steps, jsStep{i, told[k].Text, told[k].Notes, s.Fails})
+			d.Steps = append(d.Steps, jsStep{i + s.Part, told[k].Text, told[k].Notes, s.Fails})
 		}
 	}
-	d.Focus = len(r.Events) - 1
-	if i := r.Place(p.Event); i >= 0 {
-		d.Focus = i
-	} else if len(p.Contradicting) > 0 {
-		last := slices.MaxFunc(p.Contradicting, func(a, b checker.Operation) int { return cmp.Compare(a.Return, b.Return) })
-		d.Focus = r.When(last.Client, last.Return, recording.Answer)
+	d.Focus = focus(r, p)
+	for _, s := range explain.Splits(r) {
+		for _, id := range s.Candidates {
+			d.Splits = append(d.Splits, jsSplit{id, s.Term})
+		}
+	}
+	for _, l := range r.Output {
+		d.Output = append(d.Output, jsLine(l))
 	}
 	for _, c := range p.Chances {
 		if i := r.Place(max(c.Event, 1)); i >= 0 {
@@ -120,6 +145,25 @@ func encode(r *recording.Run, p *Page, told []step) ([]byte, error) {
 	return json.Marshal(&d)
 }
 
+// focus returns the event on which the page opens: the violation, or else the scenario's first action.
+func focus(r *recording.Run, p *Page) int {
+	last := len(r.Events) - 1
+	switch {
+	case !p.Failed && len(r.Actions) > 0:
+		return r.Actions[0].From
+	case !p.Failed:
+		return 0
+	case r.Events[last].Kind == recording.Check:
+		return last
+	case r.Place(p.Event) >= 0:
+		return r.Place(p.Event)
+	case len(p.Contradicting) > 0:
+		op := slices.MaxFunc(p.Contradicting, func(a, b checker.Operation) int { return cmp.Compare(a.Return, b.Return) })
+		return r.When(op.Client, op.Return, recording.Answer)
+	}
+	return last
+}
+
 // fieldsOf are the fields of a state, in the order of their bits.
 func fieldsOf(s *recording.State) [11]int64 {
 	flags := int64(0)
@@ -128,6 +172,12 @@ func fieldsOf(s *recording.State) [11]int64 {
 	}
 	if s.Paused {
 		flags |= 2
+	}
+	if s.Shows != subject.ShowsAll {
+		flags |= 4
+	}
+	if s.Shows == subject.ShowsNothing {
+		flags |= 8
 	}
 	return [...]int64{
 		flags, int64(s.Role), int64(s.Term), int64(s.Vote), int64(s.Leader), int64(s.Base), int64(s.LastIndex), int64(s.LastTerm),
@@ -196,13 +246,13 @@ func operation(o *checker.Operation) string {
 	text := words.Operation(o.Op, o.Key, o.Value, o.Expect)
 	switch {
 	case o.Unknown:
-		return text + ": no answer"
+		return text + ": no reply"
 	case o.Op == kv.Get:
 		return text + ": " + words.Value(o.Result.Value)
 	case o.Op == kv.CAS && o.Result.Swapped:
 		return text + ": done"
 	case o.Op == kv.CAS:
-		return text + ": it was " + words.Value(o.Result.Value)
+		return text + ": failed, found " + words.Value(o.Result.Value)
 	}
 	return text
 }

@@ -5,6 +5,7 @@ package report
 
 import (
 	"embed"
+	"errors"
 	"html/template"
 	"io"
 	"regexp"
@@ -14,6 +15,7 @@ import (
 	"raftsim/checker"
 	"raftsim/scenarios/tell/explain"
 	"raftsim/scenarios/tell/recording"
+	"raftsim/scenarios/tell/words"
 )
 
 // Page is what a report says beside what was recorded.
@@ -24,6 +26,13 @@ type Page struct {
 	// Headline says in plain words how the run ended; what stands in parentheses at its end is shown smaller. Failed says that it ended badly, or with the violation that the scenario is for.
 	Headline string
 	Failed   bool
+	// Verdict and Line are the verdict and its one-line description, exactly as the terminal prints them. An empty
+	// Verdict is derived from Failed.
+	Verdict, Line string
+	// Passed, NotChecked and NotExercised say what the verdict covers.
+	Passed, NotChecked, NotExercised []string
+	// Sections are the parts of the explanation other than its steps.
+	Sections []explain.Section
 	// Rule says what Raft asks for in the place of what went wrong, "" for nothing.
 	Rule string
 	// Property and Detail are the check that failed and what it saw, "" where none did.
@@ -63,19 +72,26 @@ type Command struct{ Does, Line string }
 var files embed.FS
 
 // scripts are the parts of the page's program, in the order in which they need each other.
-var scripts = []string{"model.js", "axis.js", "draw.js", "panel.js", "main.js"}
+var scripts = []string{"model.js", "axis.js", "draw.js", "panel.js", "logs.js", "main.js"}
 
 // Write writes the page of a run that was recorded.
 func Write(w io.Writer, r *recording.Run, p *Page) error {
+	if len(r.Events) == 0 {
+		return errors.New("cannot write a report: the run has no events")
+	}
+	filled := *p
+	p = &filled
 	if len(p.Steps) == 0 {
-		filled := *p
-		filled.Steps = milestones(r)
-		p = &filled
+		p.Steps = milestones(r)
 	}
-	said, reference := p.Headline, ""
-	if k := strings.LastIndex(said, " ("); k > 0 && strings.HasSuffix(said, ")") {
-		said, reference = said[:k], said[k+1:]
+	if p.Verdict == "" {
+		p.Verdict, p.Line = "pass", p.Property+": "+p.Detail
+		if p.Failed {
+			p.Verdict = "violation"
+		}
 	}
+	said := words.Unreferenced(p.Headline)
+	reference := strings.TrimSpace(p.Headline[len(said):])
 	steps := noted(p.Steps)
 	data, err := encode(r, p, steps)
 	if err != nil {
@@ -101,7 +117,11 @@ func Write(w io.Writer, r *recording.Run, p *Page) error {
 		// Said is the headline, and Reference where to read about it.
 		Said, Reference string
 		Told            []step
-	}{p, template.CSS(part("page.css")), template.JS(program.String()), template.JS(data), leftOut(r), said, reference, steps})
+		Run             *recording.Run
+	}{
+		p, template.CSS(part("page.css")), template.JS(program.String()), template.JS(data),
+		leftOut(r), said, reference, steps, r,
+	})
 }
 
 // step is a step of the story: what happened, and what there is to know about it.

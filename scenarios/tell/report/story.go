@@ -7,6 +7,7 @@ import (
 	"raftsim/raft"
 	"raftsim/scenarios/tell/explain"
 	"raftsim/scenarios/tell/recording"
+	"raftsim/scenarios/tell/words"
 )
 
 // mostSteps is how many steps a page tells of a run that nothing is wrong with.
@@ -16,6 +17,9 @@ const mostSteps = 48
 // lead after it.
 func milestones(r *recording.Run) []explain.Step {
 	why := map[int]bool{}
+	if len(r.Actions) > 0 {
+		why[r.Actions[0].From] = true
+	}
 	elected := elections(r)
 	if len(elected) > 0 {
 		election(r, elected[0], why)
@@ -23,13 +27,13 @@ func milestones(r *recording.Run) []explain.Step {
 	}
 	later := slices.Clone(elected)
 	for i := range r.Events {
-		if k := r.Events[i].Kind; k == recording.Crash || k == recording.Script {
+		if e := &r.Events[i]; e.Kind == recording.Crash || e.Kind == recording.Script && r.Texts.Text(e.Text) != words.Acts {
 			later = append(later, i)
 		}
 	}
 	slices.Sort(later)
 	for _, i := range later {
-		if len(why) == mostSteps {
+		if len(why) >= mostSteps {
 			break
 		}
 		why[i] = true
@@ -41,7 +45,9 @@ func milestones(r *recording.Run) []explain.Step {
 	slices.Sort(places)
 	var steps []explain.Step
 	for _, i := range places {
-		steps = append(steps, explain.Step{Event: r.Events[i].ID, At: r.Events[i].At, Text: r.Sentence(i)})
+		if e := &r.Events[i]; e.Kind != recording.Gap {
+			steps = append(steps, explain.Step{Event: e.ID, Part: i - r.Place(e.ID), At: e.At, Text: r.Sentence(i)})
+		}
 	}
 	return steps
 }

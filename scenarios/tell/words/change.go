@@ -23,13 +23,13 @@ func Changes(was, now *raft.Status, who raft.NodeID) []string {
 	case now.Role == raft.Follower && was.Role != raft.Follower:
 		say("steps down in term %d", now.Term)
 	case now.Role == raft.Follower:
-		say("goes on to term %d", now.Term)
+		say("moves to term %d", now.Term)
 	case now.Role == raft.Leader:
 		say("becomes leader of term %d", now.Term)
 	case now.Role == raft.PreCandidate:
-		say("asks whether it could win")
+		say("starts a PreVote round")
 	default:
-		say("becomes %v of term %d", now.Role, now.Term)
+		say("becomes %v in term %d", now.Role, now.Term)
 	}
 	if now.Vote != raft.None && (now.Vote != was.Vote || now.Term != was.Term) {
 		if now.Vote == now.ID {
@@ -40,10 +40,10 @@ func Changes(was, now *raft.Status, who raft.NodeID) []string {
 	}
 	switch {
 	case now.LastIndex < was.LastIndex:
-		say("drops its log after index %d", now.LastIndex)
+		say("truncates its log after index %d", now.LastIndex)
 	case now.LastIndex > was.LastIndex || now.LastTerm != was.LastTerm:
 		if len(all) == 0 && now.ID != who {
-			all = append(all, fmt.Sprintf("the log of %v ends at %s", now.ID, Place(now.LastIndex, now.LastTerm)))
+			all = append(all, fmt.Sprintf("%v's log ends at %s", now.ID, Place(now.LastIndex, now.LastTerm)))
 		} else {
 			all = append(all, "its log ends at "+Place(now.LastIndex, now.LastTerm))
 		}
@@ -52,27 +52,27 @@ func Changes(was, now *raft.Status, who raft.NodeID) []string {
 		say("has a snapshot up to index %d", now.Base)
 	}
 	if now.DurableIndex > was.DurableIndex {
-		say("has its log on disk up to index %d", now.DurableIndex)
+		say("has synced its log up to index %d", now.DurableIndex)
 	}
 	switch {
 	case now.Commit > was.Commit:
-		say("knows that index %d is committed", now.Commit)
+		say("commits index %d", now.Commit)
 	case now.Commit < was.Commit:
-		say("counts only entries up to %d as committed", now.Commit)
+		say("lowers its commit index to %d", now.Commit)
 	}
 	return all
 }
 
 // Unaware says that a node takes itself for the leader although another was elected.
 func Unaware(id, leader raft.NodeID, term raft.Term) string {
-	return fmt.Sprintf("%v still takes itself for the leader, and has not heard that %v was elected in term %d", id, leader, term)
+	return fmt.Sprintf("%v still believes it is the leader, although %v was elected in term %d", id, leader, term)
 }
 
 const (
 	// NoMajority says why nobody can be elected and nothing be committed.
 	NoMajority = "no node can reach a majority"
 	// Faultless says of an event that another core, one without the fault, comes to something else there.
-	Faultless = "without the fault, something else happens here"
+	Faultless = "without the bug, the run diverges here"
 	// SameWithout says that the fault that is played with is not why a run fails.
-	SameWithout = "The Raft without the fault fails in the same way here, so that this is not what the fault does."
+	SameWithout = "The unmutated Raft fails in the same way, so the mutant's bug is not the cause."
 )

@@ -7,51 +7,67 @@ import (
 	"raftsim/scenarios/script"
 )
 
-// broken says in plain words what it means that a property did not hold.
+// broken is the generic description of each property's violation.
 var broken = map[string]string{
 	"election-safety":       "Two nodes led the cluster in the same term (paper §5.2, Election Safety)",
-	"leader-append-only":    "A leader changed its own log instead of adding to it (paper §5.3, Leader Append-Only)",
-	"log-matching":          "Two logs agree at one place and differ before it (paper §5.3, Log Matching)",
-	"leader-completeness":   "A node was elected that lacks something that was committed (paper §5.4, Leader Completeness)",
-	"state-machine-safety":  "Two nodes carried out different things at the same place (paper §5.4.3, State Machine Safety)",
-	"committed-entries":     "Something that counted as committed was not safe, or is gone",
-	"durable-promises":      "A node promised something that was not on its disk yet (paper Figure 2)",
-	"durable-state":         "A node forgot what it must remember (paper Figure 2)",
-	"monotonic":             "A node went back to something older than it had reached",
-	"client-once":           "A request of a client took effect twice, or not as it should (paper §8)",
-	"configuration-changes": "The members of the cluster were changed in a way that is not safe (paper §6)",
-	"incarnations":          "A node whose disk was erased came back as if nothing had happened",
-	"refinement":            "A node did something that Raft does not allow",
-	"replicas-identical":    "Nodes that should hold the same data do not",
-	"leader-elected":        "The cluster had no leader when it should have had one",
-	script.Linearizability:  "Clients were told things that cannot all be true",
-	script.NoPanic:          "A node stopped working",
-	"progress":              "The cluster stopped getting anything done",
-	"counts":                "Something happened more or less often than it should",
-	"members":               "The cluster did not end up with the members that it should have",
-	"expected-violation":    "The run was to fail in a certain way, and did not",
+	"leader-append-only":    "A leader overwrote or deleted its own entries (paper §5.3, Leader Append-Only)",
+	"log-matching":          "Two logs agree on an entry but differ before it (paper §5.3, Log Matching)",
+	"leader-completeness":   "A node was elected without a committed entry (paper §5.4, Leader Completeness)",
+	"state-machine-safety":  "Two nodes applied different entries at one index (paper §5.4.3, State Machine Safety)",
+	"committed-entries":     "An entry was committed unsafely, or a committed entry was lost",
+	"durable-promises":      "A node voted or acknowledged entries before writing to disk (paper Figure 2)",
+	"durable-state":         "A node lost persistent state (paper Figure 2)",
+	"monotonic":             "A node's term, commit index or applied index decreased",
+	"client-once":           "A client request was not applied exactly once (paper §8)",
+	"configuration-changes": "A membership change was unsafe (paper §6)",
+	"incarnations":          "A node whose disk was wiped restarted with its old identity",
+	"refinement":            "A node took a step that the Raft specification does not allow",
+	"replicas-identical":    "The replicas hold different data",
+	"leader-elected":        "The cluster had no leader at the deadline",
+	script.Linearizability:  "The client history is not linearizable",
+	script.NoPanic:          "A node panicked or exited",
+	"progress":              "The cluster stopped making progress",
+	script.TimingHolds:      "An outage or a request lasted longer than expected",
+	"counts":                "A count was outside its expected range",
+	"members":               "The cluster did not end up with the expected members",
+	"expected-violation":    "The violation that the scenario expects did not occur",
 }
 
 // expected are what expectations of a scenario say that were not met.
 var expected = []rule{
-	{saw(`(n\d+) halted: the core broke the contract of subject.Core, ".*": (.*)`), "The core of $1 broke its contract: $2", ""},
+	{saw(`(n\d+) halted: the core broke the contract of subject.Core, ".*": (.*)`),
+		"$1 violated the subject.Core contract: $2", ""},
 	{saw(`(n\d+) halted: wal: save refused: the vote in term (\d+) changes from (n\d+) to (n\d+)`),
-		"$1 votes for $4 in term $2 after it has voted for $3, and its log refuses to save that (paper §5.2)", inRaft + oneVote},
+		"$1 votes for $4 in term $2 after voting for $3, and its write-ahead log rejects the change (paper §5.2)",
+		inRaft + oneVote},
 	{saw(`(n\d+) halted: (.*)`), "$1 stopped: $2", ""},
-	{saw(`the core of (.*) was healed and has not finished within (\S+): there is no leader`), "Nobody is elected by $1 within $2, though they reach each other", ""},
-	{saw(`the core of (.*) was healed and has not finished within (\S+): (.*)`), "The cluster does not get on: $2 after all that concerns $1 was mended, $3", ""},
-	{saw(`(\S+) after the last fault ended, (.*)`), "The cluster does not get on: $1 after the last fault ended, $2", ""},
+	{saw(`the core of (.*) was healed and has not finished within (\S+): there is no leader`),
+		"$1 elect no leader within $2", ""},
+	{saw(`the core of (.*) was healed and has not finished within (\S+): (.*)`),
+		"The cluster makes no progress: $2 after $1 were healed, $3", ""},
+	{saw(`(\S+) after the last fault ended, (.*)`),
+		"The cluster makes no progress: $1 after the last fault ended, $2", ""},
+	{saw(`no leader for (.*), expected .*`), "The cluster had no leader for $1", ""},
+	{saw(`no (write was acknowledged for .*), expected .*`), "No $1", ""},
+	{saw(`(\d+ of \d+ requests were slow .*), expected .*`), "$1", ""},
+	{saw(`(n\d+ leads term \d+), expected (n\d+) to lead`), "$1 instead of $2", ""},
+	{saw(`no leader has a majority, expected (n\d+) to lead`), "No leader has a majority when $1 should lead", ""},
 	{saw(`(n\d+) panicked: (.*)`), "$1 panicked: $2", ""},
-	{saw(`(n\d+) refused to boot: n\d+ (has less .*)`), "$1 does not start again, since it $2", inRaft + saved},
-	{saw(`(n\d+) refused to boot: (.*)`), "$1 does not start again: $2", ""},
-	{saw(`(n\d+) has applied entries up to (\d+), (n\d+) up to 0`), "$3 has carried out none of the $2 entries that $1 has", ""},
-	{saw(`(n\d+) has applied entries up to (\d+), (n\d+) up to (\d+)`), "$1 has carried out the entries up to $2, and $3 those up to $4", ""},
-	{saw(`(n\d+) and (n\d+) hold different things after the same (\d+) entries`), "$1 and $2 have carried out the same $3 entries, and hold different data", inRaft + sameCommands},
+	{saw(`(n\d+) refused to boot: n\d+ (has less .*)`), "$1 cannot restart because it $2", inRaft + saved},
+	{saw(`(n\d+) refused to boot: (.*)`), "$1 cannot restart: $2", ""},
+	{saw(`(n\d+) has applied entries up to (\d+), (n\d+) up to 0`),
+		"$3 has applied none of the $2 entries that $1 has applied", ""},
+	{saw(`(n\d+) has applied entries up to (\d+), (n\d+) up to (\d+)`),
+		"$1 has applied entries up to $2, and $3 up to $4", ""},
+	{saw(`(n\d+) and (n\d+) hold different things after the same (\d+) entries`),
+		"$1 and $2 hold different data after applying the same $3 entries", inRaft + sameCommands},
 	{saw(`1 (\S+)s (from \S+ to \S+|in the run), expected \S+ (\S+) (\d+)`), "There was 1 $1 $2 instead of $3 $4", ""},
 	{saw(`(\d+) (\S+) (from \S+ to \S+|in the run), expected \S+ (\S+) (\d+)`), "There were $1 $2 $3 instead of $4 $5", ""},
 	{saw(`(.* committed entries), expected a lag .*`), "$1", ""},
-	{saw(`(n\d+) leads term \d+ and a majority follows it, expected no leader (from .*)`), "$1 leads the cluster, and there should be no leader $2", ""},
-	{saw(`(n\d+) leads term \d+, but no majority follows it`), "$1 takes itself for the leader, and no majority follows it", ""},
+	{saw(`(n\d+) leads term \d+ and a majority follows it, expected no leader (from .*)`),
+		"$1 leads the cluster, but no leader was expected $2", ""},
+	{saw(`(n\d+) leads term \d+, but no majority follows it`),
+		"No majority followed the leader $1 at the deadline", ""},
 	{saw(`no leader within (\d+) terms of the last (\S+) at (\S+), .*`), "The cluster needed more than $1 terms to elect a leader after the $2 at $3", ""},
 }
 
@@ -63,7 +79,7 @@ var operator = regexp.MustCompile(`instead of ([<>=!]+)`)
 // Ending says in a sentence how a run ended, from the property that did not hold, "" for none, and what was seen of that.
 func Ending(property, detail string) string {
 	if property == "" {
-		return "Nothing went wrong"
+		return "No check failed"
 	}
 	if text, _, ok := told(detail); ok {
 		return operator.ReplaceAllStringFunc(text, func(s string) string { return "instead of " + compared[operator.FindStringSubmatch(s)[1]] })
@@ -115,10 +131,10 @@ func unlike(detail string) string {
 	}
 	still := without(lack, without(lack, learners))
 	say(still, "is still a learner and should be a voter", "are still learners and should be voters")
-	say(without(lack, learners), "is no member and should be one", "are no members and should be")
+	say(without(lack, learners), "has not joined", "have not joined")
 	say(more, "is still a voter and should have left", "are still voters and should have left")
 	if len(parts) == 0 {
-		return "The last change of the members is not complete"
+		return "The last membership change is incomplete"
 	}
 	return strings.Join(parts, ", and ")
 }

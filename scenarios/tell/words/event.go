@@ -24,13 +24,13 @@ func Event(e *sim.Event) string {
 	case sim.EventTimer:
 		return timer(e)
 	case sim.EventSync:
-		return fmt.Sprintf("%v's disk finishes a write", e.Node)
+		return fmt.Sprintf("%v's disk completes a sync", e.Node)
 	case sim.EventRequest:
 		return fmt.Sprintf("client %d asks %v to %s", e.Client, e.Node, Operation(e.Request.Op, e.Request.Key, e.Request.Value, e.Request.Expect))
 	case sim.EventAnswer:
 		return answered(e)
 	case sim.EventWake:
-		return fmt.Sprintf("client %d goes on", e.Client)
+		return fmt.Sprintf("client %d wakes up", e.Client)
 	case sim.EventScript:
 		return Acts
 	case sim.EventDrop:
@@ -38,30 +38,33 @@ func Event(e *sim.Event) string {
 	case sim.EventCrash:
 		return fmt.Sprintf("%v crashes", e.Node)
 	case sim.EventPause:
-		return fmt.Sprintf("%v freezes", e.Node)
+		return fmt.Sprintf("%v pauses", e.Node)
 	case sim.EventResume:
-		return fmt.Sprintf("%v goes on after a pause", e.Node)
+		return fmt.Sprintf("%v resumes", e.Node)
 	case sim.EventPartition:
-		return "the network splits into " + Groups(e.Groups)
+		return "the network is partitioned into " + Groups(e.Groups)
 	case sim.EventCut:
-		return fmt.Sprintf("nothing gets from %v to %v any more", e.From, e.Node)
+		return fmt.Sprintf("the link from %s to %s is cut", endpoints(e.From), endpoints(e.Node))
 	case sim.EventMend:
 		if e.Node == raft.None {
-			return "a break of the network is mended"
+			return "a network fault ends"
 		}
-		return fmt.Sprintf("messages get from %v to %v again", e.From, e.Node)
+		return fmt.Sprintf("the link from %s to %v is restored", endpoints(e.From), e.Node)
 	case sim.EventHeal:
-		return "the network is whole again"
+		return "the network heals"
 	case sim.EventClock:
 		return Clock(e.Node, e.Clock)
 	case sim.EventTransfer:
 		return fmt.Sprintf("%v %s %v", e.Node, HandOver, e.From)
 	case sim.EventWipe:
-		return fmt.Sprintf("the disk of %v is erased", e.Node)
+		return fmt.Sprintf("%v's disk is wiped", e.Node)
 	case sim.EventRot:
-		return fmt.Sprintf("a bit flips on the disk of %v", e.Node)
+		return fmt.Sprintf("a bit flips on %v's disk", e.Node)
 	case sim.EventHalt:
-		return fmt.Sprintf("%v stops because of its disk: %v", e.Node, e.Err)
+		return fmt.Sprintf("%v stops after a disk error: %v", e.Node, e.Err)
+	case sim.EventTimeouts:
+		t := e.Timeouts
+		return fmt.Sprintf("%v now uses an election timeout of %s", e.Node, Span(t.ElectionMin, t.ElectionMax))
 	case sim.EventDisk:
 		return disk(e.Node, e.Disk)
 	}
@@ -77,10 +80,10 @@ func bare(e *sim.Event) string {
 }
 
 // Acts is what is said of a moment of the scenario at which it asks for nothing new.
-const Acts = "the scenario acts"
+const Acts = "the scenario checks its pending actions"
 
 // HandOver is what is said of a leader that another is to follow.
-const HandOver = "is asked to hand leadership to"
+const HandOver = "is asked to transfer leadership to"
 
 func timer(e *sim.Event) string {
 	name := "heartbeat timer"
@@ -91,7 +94,7 @@ func timer(e *sim.Event) string {
 	case e.Forced:
 		return fmt.Sprintf("the scenario fires %v's %s", e.Node, name)
 	case e.Timer == replica.TimerElection:
-		return fmt.Sprintf("%v's election timer runs out", e.Node)
+		return fmt.Sprintf("%v's election timer fires", e.Node)
 	}
 	return fmt.Sprintf("%v's %s fires", e.Node, name)
 }
@@ -99,7 +102,7 @@ func timer(e *sim.Event) string {
 // Tick is what is said of the timer of a core that is told of ticks. It has no other.
 func Tick(node raft.NodeID) string { return node.String() + ticks }
 
-const ticks = " is told of a tick"
+const ticks = " ticks"
 
 // Standing is what is said of an event whose first change is given. Where a core that is told of ticks stands for election, or leads at once as
 // the only voter, that was the election timer.
@@ -108,8 +111,9 @@ func Standing(event, change string) string {
 	if !ticked {
 		node, ticked = strings.CutSuffix(event, "'s heartbeat timer fires")
 	}
-	if ticked && (strings.HasPrefix(change, "becomes candidate") || strings.HasPrefix(change, "becomes leader") || change == "asks whether it could win") {
-		return node + "'s election timer runs out"
+	if ticked && (strings.HasPrefix(change, "becomes candidate") || strings.HasPrefix(change, "becomes leader") ||
+		change == "starts a PreVote round") {
+		return node + "'s election timer fires"
 	}
 	return event
 }
@@ -123,26 +127,27 @@ func received(to, from raft.NodeID, sent sim.Message) string {
 	switch m.Kind {
 	case raft.MsgRequestVote:
 		if m.RequestVote.LastIndex == 0 {
-			return fmt.Sprintf("%v asks %v for its vote in term %d, with an empty log", from, to, m.Term)
+			return fmt.Sprintf("%v receives RequestVote from %v for term %d (empty log)", to, from, m.Term)
 		}
-		return fmt.Sprintf("%v asks %v for its vote in term %d, with a log that ends at %s", from, to, m.Term,
+		return fmt.Sprintf("%v receives RequestVote from %v for term %d (last entry: %s)", to, from, m.Term,
 			Place(m.RequestVote.LastIndex, m.RequestVote.LastTerm))
 	case raft.MsgVoteReply:
 		if m.VoteReply.Granted {
-			return fmt.Sprintf("%v gets the vote of %v in term %d", to, from, m.Term)
+			return fmt.Sprintf("%v receives a vote from %v in term %d", to, from, m.Term)
 		}
-		return fmt.Sprintf("%v does not get the vote of %v in term %d", to, from, m.Term)
+		return fmt.Sprintf("%v receives a vote rejection from %v in term %d", to, from, m.Term)
 	case raft.MsgRequestPreVote:
-		return fmt.Sprintf("%v asks %v whether it could win term %d", from, to, m.PreVote.Campaign)
+		return fmt.Sprintf("%v receives PreVote from %v for term %d", to, from, m.PreVote.Campaign)
 	case raft.MsgPreVoteReply:
 		if m.PreVoteReply.Granted {
-			return fmt.Sprintf("%v hears that %v would vote for it", to, from)
+			return fmt.Sprintf("%v receives a pre-vote from %v", to, from)
 		}
-		return fmt.Sprintf("%v hears that %v would not vote for it", to, from)
+		return fmt.Sprintf("%v receives a pre-vote rejection from %v", to, from)
 	case raft.MsgAppendEntries:
 		a := &m.Append
 		if len(a.Entries) == 0 {
-			return fmt.Sprintf("%v gets a heartbeat of %v, leader of term %d: committed up to %d", to, from, m.Term, a.Commit)
+			return fmt.Sprintf("%v receives a heartbeat from %v, leader of term %d, with commit index %d",
+				to, from, m.Term, a.Commit)
 		}
 		what := Entries(a.Entries[0].Index, a.Entries[len(a.Entries)-1].Index)
 		if a.PrevIndex == 0 {
@@ -151,28 +156,30 @@ func received(to, from raft.NodeID, sent sim.Message) string {
 		return fmt.Sprintf("%v receives %s after %s from %v, leader of term %d", to, what, Place(a.PrevIndex, a.PrevTerm), from, m.Term)
 	case raft.MsgAppendReply:
 		if m.AppendReply.Success {
-			return fmt.Sprintf("%v hears that %v has its log up to index %d", to, from, m.AppendReply.Match)
+			return fmt.Sprintf("%v receives an acknowledgement from %v up to index %d", to, from, m.AppendReply.Match)
 		}
 		if m.AppendReply.HintIndex == 0 { // because of its term, or since nothing agrees
-			return fmt.Sprintf("%v hears that %v, in term %d, refuses the entries after index %d", to, from, m.Term, m.AppendReply.PrevIndex)
+			return fmt.Sprintf("%v learns that %v, in term %d, rejected the entries after index %d",
+				to, from, m.Term, m.AppendReply.PrevIndex)
 		}
-		return fmt.Sprintf("%v hears that the log of %v is another at index %d, and may agree up to %d", to, from, m.AppendReply.PrevIndex, m.AppendReply.HintIndex)
+		return fmt.Sprintf("%v learns that %v's log does not match at index %d and may match up to %d",
+			to, from, m.AppendReply.PrevIndex, m.AppendReply.HintIndex)
 	case raft.MsgInstallSnapshot:
-		return fmt.Sprintf("%v receives a part of a snapshot up to index %d from %v", to, m.Install.Index, from)
+		return fmt.Sprintf("%v receives a chunk of the snapshot up to index %d from %v", to, m.Install.Index, from)
 	case raft.MsgInstallReply:
 		if m.InstallReply.Done {
-			return fmt.Sprintf("%v hears that %v has the snapshot up to index %d", to, from, m.InstallReply.Index)
+			return fmt.Sprintf("%v learns that %v has the snapshot up to index %d", to, from, m.InstallReply.Index)
 		}
-		return fmt.Sprintf("%v hears how much of the snapshot %v has", to, from)
+		return fmt.Sprintf("%v receives a snapshot reply from %v", to, from)
 	case raft.MsgReadIndex:
-		return fmt.Sprintf("%v asks %v, as leader, from which index on it may serve a read", from, to)
+		return fmt.Sprintf("%v asks %v for a read index", from, to)
 	case raft.MsgReadIndexReply:
 		if m.Read.Index == 0 {
-			return fmt.Sprintf("%v hears that %v cannot say from where to serve a read", to, from)
+			return fmt.Sprintf("%v learns that %v cannot provide a read index", to, from)
 		}
-		return fmt.Sprintf("%v hears from %v that it may serve a read from index %d on", to, from, m.Read.Index)
+		return fmt.Sprintf("%v receives read index %d from %v", to, m.Read.Index, from)
 	case raft.MsgTimeoutNow:
-		return fmt.Sprintf("%v, leader of term %d, tells %v to take over", from, m.Term, to)
+		return fmt.Sprintf("%v receives TimeoutNow from %v, leader of term %d", to, from, m.Term)
 	}
 	return fmt.Sprintf("%v receives %s of term %d from %v", to, m.Name(), m.Term, from)
 }
@@ -183,9 +190,9 @@ func Answer(e *sim.Event, op kv.Op) string {
 	switch {
 	case a.Status != kv.OK:
 	case op == kv.Get && a.Result.Value == "":
-		return fmt.Sprintf("%v answers client %d: there is nothing", e.From, e.Client)
+		return fmt.Sprintf("%v answers client %d: key not found", e.From, e.Client)
 	case op == kv.CAS && !a.Result.Swapped:
-		return fmt.Sprintf("%v answers client %d: found %s, changed nothing", e.From, e.Client, Value(a.Result.Value))
+		return fmt.Sprintf("%v answers client %d: compare failed, found %s", e.From, e.Client, Value(a.Result.Value))
 	}
 	return answered(e)
 }
@@ -203,26 +210,27 @@ func answered(e *sim.Event) string {
 		return fmt.Sprintf("%v answers client %d: done", e.From, e.Client)
 	case kv.NotLeader:
 		if a.Leader != raft.None {
-			return fmt.Sprintf("%v sends client %d on to %v", e.From, e.Client, a.Leader)
+			return fmt.Sprintf("%v redirects client %d to %v", e.From, e.Client, a.Leader)
 		}
-		return fmt.Sprintf("%v tells client %d that it does not lead", e.From, e.Client)
+		return fmt.Sprintf("%v tells client %d that it is not the leader", e.From, e.Client)
 	case kv.Unknown:
-		return fmt.Sprintf("%v tells client %d that it lost track of the request", e.From, e.Client)
+		return fmt.Sprintf("%v tells client %d that the outcome is unknown", e.From, e.Client)
 	case kv.Busy:
-		return fmt.Sprintf("%v tells client %d to ask again later", e.From, e.Client)
+		return fmt.Sprintf("%v tells client %d to retry later", e.From, e.Client)
 	}
 	return fmt.Sprintf("%v answers client %d: %v", e.From, e.Client, a.Status)
 }
 
 func dropped(e *sim.Event) string {
 	why := map[sim.Drop]string{
-		sim.DropLost: "the network lost it", sim.DropCut: "there is no connection", sim.DropDown: "the node is down", sim.DropNowhere: "there is no such node",
+		sim.DropLost: "the network dropped it", sim.DropCut: "the link is cut", sim.DropDown: "the node is down",
+		sim.DropNowhere: "there is no such node",
 	}[e.Drop]
 	switch {
 	case e.Request != nil:
-		return fmt.Sprintf("a request of client %d does not reach %v: %s", e.Client, e.Node, why)
+		return fmt.Sprintf("a request from client %d does not reach %v: %s", e.Client, e.Node, why)
 	case e.Response != nil:
-		return fmt.Sprintf("an answer of %v does not reach client %d: %s", e.From, e.Client, why)
+		return fmt.Sprintf("a reply from %v does not reach client %d: %s", e.From, e.Client, why)
 	case e.Message != nil:
 		return fmt.Sprintf("%s from %v does not reach %v: %s", Message(e.Message), e.From, e.Node, why)
 	}
@@ -237,12 +245,12 @@ func Message(sent sim.Message) string {
 	}
 	switch m.Kind {
 	case raft.MsgRequestVote:
-		return "a request for a vote"
+		return "RequestVote"
 	case raft.MsgVoteReply:
 		if m.VoteReply.Granted {
 			return "a vote"
 		}
-		return "a refusal to vote"
+		return "a vote rejection"
 	case raft.MsgAppendEntries:
 		if n := len(m.Append.Entries); n > 0 {
 			return Entries(m.Append.Entries[0].Index, m.Append.Entries[n-1].Index)
@@ -344,9 +352,9 @@ func Clock(id raft.NodeID, c sim.Clock) string {
 	case c.Drift > 0:
 		parts = append(parts, fmt.Sprintf("runs %s fast", share(c.Drift, percent)))
 	case c.Jump == 0:
-		parts = append(parts, "is right again")
+		parts = append(parts, "runs at normal speed")
 	}
-	return fmt.Sprintf("the clock of %v %s", id, strings.Join(parts, " and "))
+	return fmt.Sprintf("%v's clock %s", id, strings.Join(parts, " and "))
 }
 
 func share(ppm, percent int64) string {
@@ -357,18 +365,27 @@ func share(ppm, percent int64) string {
 	return strings.TrimRight(fmt.Sprintf("%d.%04d", whole, rest), "0") + "%"
 }
 
+// disk lists the faults of a node's disk.
 func disk(id raft.NodeID, d sim.Disk) string {
-	switch {
-	case d.Full:
-		return fmt.Sprintf("the disk of %v is full", id)
-	case d.FailSyncs:
-		return fmt.Sprintf("the disk of %v fails to save what it is told to", id)
-	case d.Copied:
-		return fmt.Sprintf("what the disk of %v holds is copied, to be put back later", id)
-	case d.Crashes > 0:
-		return fmt.Sprintf("%v crashes while its disk writes, and starts again, over and over", id)
-	case d.SyncLatency.Max > 2*time.Millisecond:
-		return fmt.Sprintf("the disk of %v takes up to %v for a write", id, d.SyncLatency.Max)
+	var faults []string
+	for _, f := range []struct {
+		active bool
+		text   string
+	}{
+		{d.Full, "is full"},
+		{d.FailSyncs, "fails every sync"},
+		{d.Lies, "reports syncs without persisting them"},
+		{d.Copied, "will be rolled back to its current contents"},
+		{d.Crashes > 0, "crashes the node repeatedly during syncs"},
+		{d.AnyOrder, "completes syncs out of order"},
+		{d.SyncLatency.Max > 2*time.Millisecond, fmt.Sprintf("takes up to %v per sync", d.SyncLatency.Max)},
+	} {
+		if f.active {
+			faults = append(faults, f.text)
+		}
 	}
-	return fmt.Sprintf("the disk of %v works as it should", id)
+	if len(faults) == 0 {
+		return fmt.Sprintf("%v's disk works normally", id)
+	}
+	return fmt.Sprintf("%v's disk %s", id, strings.Join(faults, " and "))
 }

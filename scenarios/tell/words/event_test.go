@@ -10,9 +10,9 @@ import (
 func TestWhichTimerRanOut(t *testing.T) {
 	for _, fires := range []string{Tick(2), "n2's heartbeat timer fires"} {
 		for change, says := range map[string]string{
-			"becomes candidate of term 2": "n2's election timer runs out",
-			"becomes leader of term 1":    "n2's election timer runs out",
-			"asks whether it could win":   "n2's election timer runs out",
+			"becomes candidate of term 2": "n2's election timer fires",
+			"becomes leader of term 1":    "n2's election timer fires",
+			"starts a PreVote round":      "n2's election timer fires",
 			"steps down in term 2":        fires,
 		} {
 			require.Equal(t, says, Standing(fires, change))

@@ -17,30 +17,20 @@ var noted = []struct {
 	one  string
 }{
 	{saw(`crash \[(.*)\]`), "$1 crash", "$1 crashes"},
-	{saw(`\[(.*)\] restart`), "$1 start again", "$1 starts again"},
-	{saw(`restart \[(.*)\]`), "$1 start again", "$1 starts again"},
-	{saw(`pause \[(.*)\]`), "$1 freeze", "$1 freezes"},
-	{saw(`\[(.*)\] go on`), "$1 go on after a pause", "$1 goes on after a pause"},
-	{saw(`wipe \[(.*)\]`), "the disks of $1 are erased", "the disk of $1 is erased"},
-	{saw(`join \[(.*)\] instead of \[(.*)\]`), "$1 is to take the place of $2 in the cluster", ""},
-	{saw(`join \[(.*)\]`), "$1 is to join the cluster", ""},
-	{saw(`remove \[(.*)\]`), "$1 is to leave the cluster", ""},
-	{saw(`snapshot of \[(.*)\]`), "$1 take a snapshot", "$1 takes a snapshot"},
-	{saw(`rot on the disk of \[(.*)\]`), "bits flip on the disk of $1", "a bit flips on the disk of $1"},
-	{saw(`network on .*`), "the network changes", ""},
-	{saw(`timeouts on .*`), "election timeouts change", ""},
-	{saw(`timers of \[(.*)\]`), "the timers of $1 miss their time from now on", ""},
-	{saw(`timeout of \[(.*)\]`), "the election timers of $1 are fired", "the election timer of $1 is fired"},
-	{saw(`transfer from (\S+) to (\S+)`), "$1 is asked to hand leadership to $2", ""},
-	{saw(`burst of (\d+) requests?`), "$1 more requests come in at once", ""},
-	{saw(`messages from \[(.*)\] to \[(.*)\] are held`), "messages from $1 to $2 wait from now on", ""},
-	{saw(`what was held is released`), "the messages that waited are released", ""},
-	{saw(`the change of network ends`), "the network is as before", ""},
-	{saw(`the change of timeouts ends`), "election timeouts are as before", ""},
-	{saw(`the change of timers ends`), "timers are as before", ""},
-	{saw(`the change of (\S+) ends`), "the $1 is as before", ""},
-	{saw(`the (partition|cut) ends`), "the network is whole again", ""},
-	{saw(`heal`), "the network is whole again", ""},
+	{saw(`\[(.*)\] restart`), "$1 restart", "$1 restarts"},
+	{saw(`restart \[(.*)\]`), "$1 restart", "$1 restarts"},
+	{saw(`pause \[(.*)\]`), "$1 pause", "$1 pauses"},
+	{saw(`\[(.*)\] go on`), "$1 resume", "$1 resumes"},
+	{saw(`wipe \[(.*)\]`), "the disks of $1 are wiped", "$1's disk is wiped"},
+	{saw(`join \[(.*)\] instead of \[(.*)\]`), "the cluster is asked to replace $2 with $1", ""},
+	{saw(`join \[(.*)\]`), "the cluster is asked to add $1", ""},
+	{saw(`remove \[(.*)\]`), "the cluster is asked to remove $1", ""},
+	{saw(`snapshot of \[(.*)\]`), "a snapshot is requested on $1", ""},
+	{saw(`timeout of \[(.*)\]`), "the scenario forces an election timeout on $1", ""},
+	{saw(`what was held is released`), "the held messages are released", ""},
+	{saw(`the change of (\S+) ends`), "the $1 fault ends", ""},
+	{saw(`heal`), "the network heals", ""},
+	{saw(`liveness: only \[(.*)\] are healed`), "the liveness check heals $1 and isolates any other nodes", ""},
 }
 
 // line is where in its file the scenario says it.
@@ -96,7 +86,7 @@ func Cuts(links map[raft.NodeID][]raft.NodeID) []string {
 				like = append(like, other)
 			}
 		}
-		all = append(all, fmt.Sprintf("nothing gets from %s to %s any more", List(like), to))
+		all = append(all, fmt.Sprintf("the links from %s to %s are cut", endpoints(like...), endpoints(links[from]...)))
 	}
 	return all
 }

@@ -4,8 +4,19 @@ const TIMES = 28, HEAD = 56, ODDS = 46, BAND = 22, BOX = 15, SPELL = 16, ROW = 2
 // Where the parts of a lane begin, where there is room and where there are many nodes.
 const WIDE = { band: 12, log: 41, spell: 61 }, TIGHT = { band: 6, log: 30, spell: 48 };
 const LABELS = {
-  [ASK]: 'vote for me?', [VOTE]: 'yes', [NO_VOTE]: 'no', [HEARTBEAT]: 'I lead', [REPLY]: 'got it', [REFUSAL]: 'our logs differ', [SNAPSHOT]: 'snapshot',
+  [ASK]: 'RequestVote', [VOTE]: 'vote', [NO_VOTE]: 'no vote', [HEARTBEAT]: 'heartbeat', [REPLY]: 'ack',
+  [REFUSAL]: 'rejected', [SNAPSHOT]: 'snapshot', [LOST]: 'lost',
 };
+const PRE_VOTE_LABELS = { [ASK]: 'PreVote', [VOTE]: 'pre-vote', [NO_VOTE]: 'no pre-vote' };
+
+// labelOf returns the label of a message's arrow.
+function labelOf(run, i) {
+  const kind = run.kind[i], text = run.text(i);
+  if (kind === ENTRIES) return /entr(?:y|ies) \d+(?: to \d+)?/.exec(text)?.[0] ?? 'entries';
+  if (kind === ASK && text.includes('TimeoutNow')) return 'TimeoutNow';
+  if (kind === MESSAGE) return /receives (\S+) from/.exec(text)?.[1];
+  return run.preVotes.has(i) && PRE_VOTE_LABELS[kind] || LABELS[kind];
+}
 
 // PLACES are where on an arrow its label may stand, the best first.
 const PLACES = [0.5, 0.43, 0.57, 0.36, 0.64, 0.29, 0.71, 0.22, 0.78];
@@ -57,7 +68,8 @@ class Drawing {
     this.ink = name => style.getPropertyValue('--' + name).trim();
     this.c = {};
     for (const name of ['paper', 'ground', 'ink', 'soft', 'faint', 'rule', 'leader', 'on-leader', 'candidate', 'on-candidate', 'follower', 'on-follower', 'down',
-      'bad', 'on-bad', 'bad-soft', 'good', 'cut', 'select', 'on-select']) this.c[name] = this.ink(name);
+      'pre-candidate', 'bad', 'on-bad', 'bad-soft', 'good', 'cut', 'select',
+      'on-select']) this.c[name] = this.ink(name);
     this.hatches = {};
   }
 
@@ -233,15 +245,19 @@ class Drawing {
     return this.hatches[key];
   }
 
-  // words writes a text within a width, shorter ones where it does not fit.
-  words(texts, x, y, room, colour, font = '12px system-ui, sans-serif') {
+  // words draws the first text that fits. A plate is a solid background that keeps text legible on hatching.
+  words(texts, x, y, room, colour, font = '12px system-ui, sans-serif', plate = null) {
     const { pen } = this;
     pen.font = font;
-    pen.fillStyle = colour;
     pen.textAlign = 'left';
     const text = texts.find(t => pen.measureText(t).width <= room);
     if (!text) return 0;
     const width = pen.measureText(text).width;
+    if (plate) {
+      pen.fillStyle = plate;
+      pen.fillRect(x - 3, y - 7.5, width + 6, 14);
+    }
+    pen.fillStyle = colour;
     pen.fillText(text, x, y);
     this.written.push([x, y - 7, width, 14]);
     return width;
@@ -259,10 +275,11 @@ class Drawing {
       const width = Math.max(z - a, 1);
       let fill = c.follower, ink = c['on-follower'];
       if (b.look === 'leader') [fill, ink] = [c.leader, c['on-leader']];
-      if (b.look === 'candidate' || b.look === 'pre-candidate') [fill, ink] = [c.candidate, c['on-candidate']];
-      if (b.look === 'frozen') [fill, ink] = [this.hatch(c.faint, c.follower), c.ink];
+      if (b.look === 'candidate' || b.look === 'pre-candidate') [fill, ink] = [c[b.look], c['on-candidate']];
+      if (b.look === 'paused') [fill, ink] = [this.hatch(c.faint, c.follower), c.ink];
       if (b.look === 'down') {
         pen.strokeStyle = c.down;
+        pen.lineWidth = 1;
         pen.setLineDash([4, 3]);
         if (width > 3) pen.strokeRect(a + 0.5, y + 0.5, width - 1, BAND - 1);
         pen.setLineDash([]);
@@ -272,9 +289,21 @@ class Drawing {
       }
       pen.fillStyle = fill;
       pen.fillRect(a, y, width > 4 ? width - 1 : width, BAND);
+      if (b.split) {
+        pen.strokeStyle = c.bad;
+        pen.lineWidth = 3;
+        pen.strokeRect(a, y - 1, width - 1, BAND + 2);
+      }
       const strong = b.look === 'leader' || b.look === 'candidate';
-      const at = Math.max(a, left), next = stops.find(x => x > at + 10) ?? Infinity;
-      this.words([`${b.look}, term ${b.term}`, b.look, `${b.term}`], at + 15, y + BAND / 2 + 0.5, Math.min(z - 5, next - 13) - at - 15, ink, (strong ? '600 ' : '') + '12px system-ui, sans-serif');
+      const at = Math.max(a, left);
+      const name = b.split ? 'split vote' : b.look;
+      const texts = b.term ? [`${name}, term ${b.term}`, name, b.split ? 'split' : `${b.term}`] : [name];
+      const font = (strong ? '600 ' : '') + '12px system-ui, sans-serif', plate = b.look === 'paused' && c.follower;
+      // The label goes into the first gap between steps that has room for a word.
+      const starts = [at, ...stops.filter(x => x > at + 10 && x < z)];
+      const room = k => Math.min(z - 5, (starts[k + 1] ?? Infinity) - 13) - starts[k] - 15;
+      const k = Math.max(0, starts.findIndex((_, k) => room(k) > 8 * name.length));
+      this.words(texts, starts[k] + 15, y + BAND / 2 + 0.5, room(k), ink, font, plate);
     }
     this.logs(node, top + this.parts.log);
     for (const s of this.spells[node.id - 1]) this.spell(s, top + this.parts.spell + s.slot * SPELL);
@@ -290,7 +319,8 @@ class Drawing {
     pen.fillRect(a, y, z - a, 15);
     pen.globalAlpha = 1;
     pen.fillRect(a, y, Math.min(3, z - a), 15);
-    this.words([s.text, s.text.replace(/^the clock of n\d+ /, 'clock '), s.text.split(' from ')[0]], Math.max(a, this.label) + 8, y + 8, z - Math.max(a, this.label) - 12, c.ink, '11px system-ui, sans-serif');
+    const text = s.text.replace(/^n\d+'s /, ''), at = Math.max(a, this.label);
+    this.words([text, text.split(' from ')[0]], at + 8, y + 8, z - at - 12, c.ink, '11px system-ui, sans-serif');
   }
 
   // logs draws the end of a node's log where it has changed, as the paper does: a box for each entry, with its term.
@@ -377,7 +407,10 @@ class Drawing {
           pen.fillStyle = this.hatch(c.faint, c.follower);
           pen.fillRect(a, y, z - a - 1, ROW - 4);
         }
-        if (z - at > 24) this.words([text, text.replace('client ', 'c'), text.replace(/^client (\d+): (\w+) .*/, 'c$1 $2')], at + 5, y + 8.5, z - at - 8, near ? c['on-select'] : c['on-follower'], '11px system-ui, sans-serif');
+        if (z - at <= 24) continue;
+        const texts = [text, text.replace('client ', 'c'), text.replace(/^client (\d+): (\w+) .*/, 'c$1 $2')];
+        const [ink, plate] = near ? [c['on-select'], c.select] : [c['on-follower'], c.follower];
+        this.words(texts, at + 5, y + 8.5, z - at - 8, ink, '11px system-ui, sans-serif', op.ret < 0 && plate);
       }
     });
   }
@@ -444,7 +477,9 @@ class Drawing {
     pen.beginPath();
     pen.moveTo(ax, ay);
     pen.lineTo(bx, by);
+    pen.setLineDash(run.preVotes.has(i) ? [5, 4] : []);
     pen.stroke();
+    pen.setLineDash([]);
     if (lost) {
       const r = width > 2 ? 5 : 3;
       pen.beginPath();
@@ -464,10 +499,7 @@ class Drawing {
 
   // saying writes beside a message what it says, where there is room.
   saying(i, [ax, ay, bx, by], colour) {
-    const { run, pen, c } = this, kind = run.kind[i];
-    let text = LABELS[kind];
-    if (kind === ENTRIES) text = (/entr(?:y|ies) \d+(?: to \d+)?/.exec(run.text(i)) || ['entries'])[0];
-    if (kind === LOST) text = 'lost';
+    const { pen, c } = this, text = labelOf(this.run, i);
     if (!text) return;
     pen.font = '600 11px system-ui, sans-serif';
     const w = pen.measureText(text).width + 8, h = 15;

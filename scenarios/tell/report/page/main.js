@@ -9,6 +9,7 @@ setTheme(dark.matches);
 const drawing = new Drawing(run, axis, canvas);
 const names = new Names(run, drawing);
 const panel = new Panel(run, i => select(i, true));
+const logs = new Logs(run, i => select(i, true));
 let due = false, moving = 0;
 
 function redraw() {
@@ -45,6 +46,7 @@ function select(i, centre) {
   drawing.select(i, run.fails(i) ? [] : [...run.chain(i, 12), ...run.effects(i, 12)]);
   names.show(i);
   panel.show(i);
+  logs.show(i);
   const lane = run.fails(i) ? 0 : run.lane(i), y = lane ? drawing.middle(lane) - box.scrollTop : drawing.head;
   if (y < 14 || y > box.clientHeight - 14) box.scrollTop += y - box.clientHeight / 2;
   if (centre) {
@@ -70,19 +72,20 @@ function move(left, scale) {
   step(begun);
 }
 
-// open shows the end of the story: as many of its last steps as can be read at once.
+// open shows the steps that lead to the violation or, in a passing run, those that follow the first action.
 function open() {
   const stops = run.steps.map(s => s.event);
   if (axis.even) {
     const readable = innerWidth > 900 ? 64 : 58;
-    const last = stops.findIndex(e => e >= run.focus), end = run.failed && last >= 0 ? last : run.failed ? stops.length - 1 : 0;
+    const last = stops.findIndex(e => e >= run.focus), end = last >= 0 ? last : stops.length - 1;
     const many = Math.max(2, Math.floor(axis.width / readable));
-    if (stops.length <= many) axis.show(stops[0], stops.at(-1));
+    if (!run.failed && end > 0) axis.show(stops[end - 1], stops[Math.min(stops.length - 1, end + many - 2)]);
+    else if (stops.length <= many) axis.show(stops[0], stops.at(-1));
     else {
       const from = Math.max(0, Math.min(run.failed ? end - many + 2 : 0, stops.length - many));
       axis.show(stops[from], stops[Math.min(stops.length - 1, from + many - 1)]);
     }
-    select(run.failed ? stops[end] : stops[0]);
+    select(stops[end]);
   } else {
     axis.show(0, run.size - 1);
     select(run.focus);
@@ -138,12 +141,12 @@ function overview() {
     p.fillStyle = c.ground;
     p.fillRect(0, 0, wide, 46);
     const height = Math.min(8, 34 / run.nodes.length);
-    const colours = { leader: c.leader, candidate: c.candidate, 'pre-candidate': c.candidate, follower: c.rule, frozen: c.faint };
+    const colours = { ...c, follower: c.rule, running: c.rule, paused: c.faint, down: null };
     for (const node of run.nodes) {
       const y = 6 + (node.id - 1) * height;
       for (const b of node.bands) {
         if (!colours[b.look]) continue;
-        p.fillStyle = colours[b.look];
+        p.fillStyle = b.split ? c.bad : colours[b.look];
         const a = x(run.time[b.from]), z = x(run.time[Math.min(b.to, run.size - 1)]);
         p.fillRect(a, y, Math.max(z - a, b.look === 'follower' ? 0.1 : 1), height - 1);
       }
@@ -185,14 +188,18 @@ let typed = 0;
 function look() {
   const text = search.value.trim().toLowerCase();
   drawing.found = [];
-  if (text) for (let i = 0; i < run.size; i++) if (run.text(i).toLowerCase().includes(text)) drawing.found.push(i);
+  const logged = new Set(run.output.filter(line => line.text.toLowerCase().includes(text)).map(line => line.event));
+  for (let i = 0; text && i < run.size; i++) {
+    if (logged.has(i) || run.text(i).toLowerCase().includes(text)) drawing.found.push(i);
+  }
   strip = null;
   tell();
   redraw();
 }
 function tell() {
   const k = drawing.found.indexOf(drawing.selected);
-  count.textContent = !search.value.trim() ? '' : !drawing.found.length ? 'nothing' : (k >= 0 ? `${k + 1} of ` : '') + drawing.found.length.toLocaleString('en');
+  count.textContent = !search.value.trim() ? '' : !drawing.found.length ? 'no matches' :
+    (k >= 0 ? `${k + 1} of ` : '') + drawing.found.length.toLocaleString('en');
 }
 function nextFound(by) {
   const all = drawing.found, i = drawing.selected;

@@ -8,6 +8,8 @@ const isMessage = kind => kind >= ASK && kind <= MESSAGE;
 const ROLES = ['follower', 'pre-candidate', 'candidate', 'leader'];
 // Kinds of spell, in the order of spell.go.
 const [BY_SCENARIO, CUT, CLOCK, DISK] = Array(4).keys();
+// Flags of a node that does not report its log, or its role.
+const NO_LOG = 4, NO_ROLE = 8;
 const FIELDS = ['flags', 'role', 'term', 'vote', 'leader', 'base', 'last', 'lastTerm', 'commit', 'applied', 'durable'];
 const LOG = ['last', 'lastTerm', 'commit'].map(name => FIELDS.indexOf(name));
 
@@ -38,6 +40,12 @@ class Run {
     }
     this.nodes = d.nodes.map((states, n) => new Node(n + 1, states, d.logs[n]));
     this.spells = d.spells || [];
+    this.output = d.output || [];
+    this.preVotes = new Set(d.preVotes);
+    const splits = new Set((d.splits || []).map(s => `${s.node} ${s.term}`));
+    for (const n of this.nodes) {
+      for (const b of n.bands) b.split = b.look === 'candidate' && splits.has(`${n.id} ${b.term}`);
+    }
     this.chances = d.chances || []; // events, and how many percent of the futures fail that part from the run there
     this.steps = d.steps || [];
     this.stepAt = new Map(this.steps.map((s, k) => [s.event, k]));
@@ -140,7 +148,7 @@ class Node {
 
   look(s) {
     if (!(s.flags & 1)) return 'down';
-    return s.flags & 2 ? 'frozen' : ROLES[s.role];
+    return s.flags & 2 ? 'paused' : s.flags & NO_ROLE ? 'running' : ROLES[s.role];
   }
 
   // place is that of the state after an event, -1 before the node booted.
@@ -162,7 +170,7 @@ class Node {
   // tail is the end of its log: index, term and whether it is committed, of so many entries at most.
   tail(event, most) {
     const s = this.state(event);
-    if (!s) return [];
+    if (!s || s.flags & NO_LOG) return [];
     const found = [];
     for (let i = s.last; i > s.base && found.length < most; i--) {
       found.unshift({ index: i, term: this.term(i, event) || s.lastTerm, kept: i <= s.commit });
@@ -188,7 +196,8 @@ function after(sorted, x) {
   return low;
 }
 
-function clock(microseconds) { return (microseconds / 1e6).toFixed(microseconds % 1000 ? 4 : 3) + ' s'; }
+// clock truncates like the terminal does, so that both show the same digits.
+function clock(microseconds) { return (Math.floor(microseconds / 100) / 1e4).toFixed(4).replace(/0$/, '') + ' s'; }
 
 function lasting(microseconds) {
   if (microseconds >= 1e6) return (microseconds / 1e6).toFixed(microseconds < 1e7 ? 1 : 0) + ' s';

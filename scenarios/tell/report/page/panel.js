@@ -20,7 +20,7 @@ class Panel {
     document.getElementById('what').textContent = step === undefined ? capital(run.text(i)) : `${step + 1}. ${capital(run.steps[step].text)}`;
     const fails = run.fails(i);
     document.getElementById('where').textContent = `${clock(run.time[i])}, event ${run.id[i].toLocaleString('en')}` +
-      (run.failed && i === run.focus ? fails ? ': this is when it was seen' : ': this is where it went wrong' : '');
+      (run.failed && i === run.focus ? fails ? ': the check fails here' : ': the violation occurs here' : '');
     document.getElementById('notes').replaceChildren(...(run.steps[step]?.notes ?? []).map(note => make('p', capital(note) + '.')));
     this.changes(fails ? -1 : i);
     this.links(fails ? -1 : i);
@@ -62,7 +62,7 @@ class Panel {
       }
     };
     list('Caused by', this.run.cause[i] >= 0 ? [this.run.cause[i]] : []);
-    list('It caused', this.run.effects(i, 6));
+    list('Effects', this.run.effects(i, 6));
   }
 }
 
@@ -71,13 +71,13 @@ function differences(was, now) {
   const told = [];
   was ||= { flags: 0, role: 0, term: 0, vote: 0, last: 0, commit: 0, durable: 0, base: 0 };
   if ((was.flags ^ now.flags) & 1) return [now.flags & 1 ? 'is up' : 'is down'];
-  if ((was.flags ^ now.flags) & 2) told.push(now.flags & 2 ? 'is frozen' : 'goes on');
+  if ((was.flags ^ now.flags) & 2) told.push(now.flags & 2 ? 'is paused' : 'resumes');
   if (was.role !== now.role) told.push(`${ROLES[was.role]} → ${ROLES[now.role]}`);
   if (was.term !== now.term) told.push(`term ${was.term} → ${now.term}`);
   if (now.vote && (was.vote !== now.vote || was.term !== now.term)) told.push(`votes for n${now.vote}`);
-  if (was.last !== now.last) told.push(`log ends at ${was.last} → ${now.last}`);
-  if (was.durable !== now.durable) told.push(`on disk up to ${was.durable} → ${now.durable}`);
-  if (was.commit !== now.commit) told.push(`committed up to ${was.commit} → ${now.commit}`);
+  if (was.last !== now.last) told.push(`last index ${was.last} → ${now.last}`);
+  if (was.durable !== now.durable) told.push(`synced index ${was.durable} → ${now.durable}`);
+  if (was.commit !== now.commit) told.push(`commit index ${was.commit} → ${now.commit}`);
   if (was.base !== now.base) told.push(`snapshot up to ${now.base}`);
   return told;
 }
@@ -95,7 +95,7 @@ class Names {
       return e;
     };
     add('lane-title', 'scenario').style.top = TIMES + 5 + 'px';
-    if (drawing.head > HEAD) add('lane-title', 'futures that fail').style.top = HEAD + 14 + 'px';
+    if (drawing.head > HEAD) add('lane-title', 'failing reruns').style.top = HEAD + 14 + 'px';
     this.nodes = run.nodes.filter(n => drawing.row.has(n.id));
     this.lanes = this.nodes.map(() => add('lane'));
     this.clients = drawing.clients.map((client, r) => add('lane-title', client ? `client ${client}` : r && !drawing.clients[r - 1] ? '' : 'clients'));
@@ -118,12 +118,13 @@ class Names {
     this.nodes.forEach((node, k) => {
       const s = node.state(event), lane = this.lanes[k];
       lane.replaceChildren(make('b', 'n' + node.id));
-      const look = s ? node.look(s) : 'not there yet', role = make('span', look);
-      role.className = 'role ' + (s ? look.replace('pre-', '') : 'down');
+      const look = s ? node.look(s) : 'not started', role = make('span', look);
+      role.className = 'role ' + (s ? look : 'down');
       lane.append(role);
-      if (!s) return;
+      if (!s || s.flags & NO_ROLE) return;
       const end = make('small', `term ${s.term}` + (s.vote ? `, voted for n${s.vote}` : ''));
       lane.append(end);
+      if (s.flags & NO_LOG) return;
       const log = make('div');
       log.className = 'log';
       for (const e of node.tail(event, 6)) {

@@ -18,7 +18,7 @@
     return seen.size;
   };
   try {
-    check('it opens at what was wrong', drawing.selected === run.focus && text('where').includes('where it went wrong'), text('where'));
+    check('opens at the violation', drawing.selected === run.focus && text('where').includes('occurs'), text('where'));
     const x = drawing.x(run.focus);
     check('and shows it', x > drawing.label && x < drawing.wide, x);
     check('something is drawn', painted() > 8, painted());
@@ -63,10 +63,11 @@
     search.value = 'Becomes Leader';
     look();
     const none = text('found');
-    search.value = 'gets the VOTE of';
+    search.value = 'receives a VOTE from';
     look();
     search.dispatchEvent(new KeyboardEvent('keydown', { key: 'Enter', bubbles: true }));
-    check('search finds events', drawing.found.length > 1 && run.text(drawing.selected).includes('gets the vote of'), `${none}; ${text('found')}`);
+    check('search finds events', drawing.found.length > 1 && run.text(drawing.selected).includes('a vote from'),
+      `${none}; ${text('found')}`);
     const first = drawing.selected;
     search.dispatchEvent(new KeyboardEvent('keydown', { key: 'Enter', bubbles: true }));
     check('and goes on to the next', drawing.selected !== first && /^\d+ of \d+$/.test(text('found')), text('found'));

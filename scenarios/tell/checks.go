@@ -1,0 +1,71 @@
+package tell
+
+import (
+	"slices"
+	"strings"
+
+	"raftsim/checker"
+	"raftsim/scenarios/judge"
+	"raftsim/scenarios/script"
+)
+
+// passedChecks lists the checks of a passing run, without those that were skipped or had nothing to check.
+func (p *Replay) passedChecks(sc *script.Scenario) []string {
+	if p.result.Verdict != judge.Pass || sc.Violates() != "" {
+		return nil
+	}
+	var invariants, expectations []string
+	for _, e := range sc.Expect {
+		if _, err := p.o.Subject.Plays(e.Subject); e.Subject != "" && err != nil {
+			continue
+		}
+		switch want := e.Want.(type) {
+		case script.Sometimes: // a property of a sweep
+		case script.Always:
+			invariants = append(invariants, want.Properties...)
+			if len(want.Properties) == 0 {
+				invariants = checker.Properties()
+			}
+		default:
+			if !p.skipped(propertyOf(want)) && !p.skipped(want.Key()) {
+				expectations = append(expectations, expectationText(sc, e))
+			}
+		}
+	}
+	slices.Sort(invariants)
+	return append(expectations, slices.DeleteFunc(slices.Compact(invariants), p.skipped)...)
+}
+
+// skipped reports whether a property or expectation was disabled, not checked or not exercised.
+func (p *Replay) skipped(name string) bool {
+	about := func(line string) bool { return strings.HasPrefix(line, name+":") || strings.HasPrefix(line, name+" ") }
+	return name == p.o.Without || slices.Contains(p.o.Unwatched, name) ||
+		slices.ContainsFunc(p.result.NotJudged, about) || slices.ContainsFunc(p.result.NotExercised, about)
+}
+
+// propertyOf returns the property under which an unmet expectation is reported.
+func propertyOf(want script.Want) string {
+	switch want.(type) {
+	case script.Linearizable:
+		return script.Linearizability
+	case script.LeaderElected, script.LeaderWithin, script.LeaderIs, script.NoLeader:
+		return script.LeaderPresent
+	case script.Liveness:
+		return script.Progress
+	case script.Members:
+		return script.MembersAgree
+	case script.ReplicasIdentical:
+		return script.ReplicasAgree
+	case script.Timing:
+		return script.TimingHolds
+	}
+	return script.CountsHold
+}
+
+// expectationText formats an expectation on one line, in the scenario's syntax.
+func expectationText(sc *script.Scenario, e script.Expectation) string {
+	only := *sc
+	only.Timeline, only.Expect = nil, []script.Expectation{e}
+	_, text, _ := strings.Cut(string(script.Format(&only)), "\nexpect:\n  - ")
+	return strings.ReplaceAll(strings.TrimSpace(text), "\n    ", ", ")
+}

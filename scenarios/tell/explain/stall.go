@@ -1,0 +1,303 @@
+package explain
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"raftsim/raft"
+	"raftsim/scenarios/script"
+	"raftsim/scenarios/subject"
+	"raftsim/scenarios/tell/recording"
+	"raftsim/scenarios/tell/words"
+)
+
+// Cause classifies an availability failure: a run in which the cluster did too little, or did it too late.
+type Cause string
+
+// Causes of availability failures. All except NoMajority imply a connected majority at the time of the failure.
+const (
+	NoMajority   Cause = "no majority is running and connected"
+	LateMajority Cause = "a majority recovers too late"
+	SplitVote    Cause = "a split vote"
+	StaleLog     Cause = "only nodes with out-of-date logs campaign"
+	NoCampaign   Cause = "no node campaigns in time"
+	NoWinner     Cause = "no candidate establishes itself in time"
+	SnapshotLoop Cause = "a snapshot is sent again and again"
+	SlowDisk     Cause = "commits wait for slow disks"
+	SlowApply    Cause = "committed entries are applied too slowly"
+	SlowLeader   Cause = "the cluster makes too little progress despite having a leader"
+	Unexplained  Cause = "a connected majority makes too little progress"
+)
+
+// diagnosis is the reason for an availability failure. The zero value means that none was found.
+type diagnosis struct {
+	cause Cause
+	// why continues "because", and rule is the relevant rule of Raft. Either may be empty.
+	why, rule string
+}
+
+var (
+	wrongLeader = regexp.MustCompile(`leads term \d+, expected n`)
+	countBound  = regexp.MustCompile(`(\d+) (?:commits|elections) .*, expected \S+ \S+ (\d+)`)
+	outage      = regexp.MustCompile(`(\S+) from t=([\d.]+s)`)
+	// instant matches the checks that can fail in the event that makes them false.
+	instant    = regexp.MustCompile(`expected (n\d+ to lead|a lag )`)
+	sinceFault = regexp.MustCompile(`^no leader within \d+ terms of the last \S+ at (\S+),`)
+)
+
+// Unavailable reports whether a violation is an availability failure.
+func Unavailable(property, detail string) bool {
+	switch property {
+	case script.Progress, script.MembersAgree, script.TimingHolds:
+		return true
+	case script.LeaderPresent:
+		return !strings.Contains(detail, "expected no leader") && !wrongLeader.MatchString(detail)
+	case script.ReplicasAgree:
+		return strings.Contains(detail, " has applied entries up to ")
+	case script.CountsHold:
+		if m := countBound.FindStringSubmatch(detail); m != nil {
+			return strings.Contains(detail, " > ") || number(m[1]) < number(m[2])
+		}
+		return strings.Contains(detail, " has not applied ")
+	}
+	return false
+}
+
+// number parses digits that a pattern matched. It returns 0 on overflow.
+func number(digits string) uint64 {
+	n, err := strconv.ParseUint(digits, 10, 64)
+	if err != nil {
+		return 0
+	}
+	return n
+}
+
+// duration parses a duration that a pattern matched. It returns 0 for other text.
+func duration(text string) time.Duration {
+	d, err := time.ParseDuration(text)
+	if err != nil {
+		return 0
+	}
+	return d
+}
+
+// stall returns the events between which the cluster was stuck, for a check that failed after the event end.
+func (f *finder) stall(v *Violation, end int) (since, at int) {
+	// A fault that ends at the deadline was in force for the whole time that the check covers.
+	at = f.until(v.At, end)
+	if instant.MatchString(v.Detail) {
+		at = end
+	}
+	if m := outage.FindStringSubmatch(v.Detail); m != nil {
+		from := duration(m[2])
+		at = f.until(from+duration(m[1])-time.Microsecond, end) // the length is rounded to microseconds
+		return f.until(max(from, 1), at), at
+	}
+	if m := sinceFault.FindStringSubmatch(v.Detail); m != nil {
+		return f.until(max(duration(m[1]), 1), at), at
+	}
+	if behind := f.laggard(v, at); behind != raft.None {
+		return f.advanced(behind, behind, at), at
+	}
+	if steps := f.progress(at); len(steps) > 0 {
+		since = steps[len(steps)-1]
+	}
+	return since, at
+}
+
+// progress returns the events up to at in which the cluster's commit index rose. If nodes do not report commits, it
+// returns the acknowledged writes.
+func (f *finder) progress(at int) []int {
+	var commits, writes []int
+	highest := raft.Index(0)
+	for i := 0; i <= at; i++ {
+		switch e := &f.Events[i]; {
+		case e.Kind == recording.Answer && strings.HasSuffix(f.Texts.Patterns[e.Text.Pattern], ": done"):
+			writes = append(writes, i)
+		case e.Kind == recording.Gap || e.Node != raft.None:
+			for n := range f.Nodes {
+				if c := f.Nodes[n].At(i).Commit; c > highest {
+					highest, commits = c, append(commits, i)
+				}
+			}
+		}
+	}
+	if len(commits) == 0 {
+		return writes
+	}
+	return commits
+}
+
+// laggard returns the node that a violation reports as being behind, or [raft.None].
+func (f *finder) laggard(v *Violation, at int) raft.NodeID {
+	leader := f.leader(at)
+	if leader == raft.None || v.Property == script.LeaderPresent {
+		return raft.None
+	}
+	behind, applied := raft.None, f.Nodes[leader-1].At(at).Commit
+	for _, id := range v.Nodes {
+		if s := f.Nodes[id-1].At(at); s.Applied < applied || strings.HasPrefix(v.Detail, id.String()+" has not applied") {
+			behind, applied = id, s.Applied
+		}
+	}
+	return behind
+}
+
+// diagnose finds why the cluster was stuck between two events, and adds the evidence to the steps.
+func (f *finder) diagnose(v *Violation, since, at int) diagnosis {
+	f.addConditions(at)
+	if f.cluster(at) || f.Voters(at) != nil && len(f.connected(at)) == 0 {
+		return diagnosis{cause: NoMajority, why: unreached}
+	}
+	if d := f.snapshotLoop(since, at); d.cause != "" {
+		return d
+	}
+	// Elections without a connected majority could not have succeeded, so they explain nothing.
+	for i := range f.Spells {
+		if s := &f.Spells[i]; s.Kind == recording.NoMajority && s.To > since && s.To <= at {
+			lost := f.Events[s.To].At - f.Events[max(s.From, since)].At
+			if v.Property != script.Progress && lost > f.Events[at+1].At-f.Events[s.To].At {
+				f.add(s.From, cause)
+				why := fmt.Sprintf("%s from %s to %s", unreached, f.timeOf(s.From), f.timeOf(s.To))
+				return diagnosis{cause: LateMajority, why: why}
+			}
+			since = s.To
+		}
+	}
+	if f.hidden(at) {
+		return diagnosis{cause: Unexplained}
+	}
+	if leader := f.leader(at); leader != raft.None && f.followed(leader, at) {
+		return f.underLeader(v, leader, since, at)
+	}
+	if d := f.unled(v, at); d.cause != "" {
+		return d
+	}
+	if d := f.staleCandidates(since, at); d.cause != "" {
+		return d
+	}
+	if d := f.splitVotes(since, at); d.cause != "" {
+		return d
+	}
+	return f.noWinner(since, at)
+}
+
+// underLeader diagnoses a stall at whose end a leader can reach a majority.
+func (f *finder) underLeader(v *Violation, leader raft.NodeID, since, at int) diagnosis {
+	behind := f.laggard(v, at)
+	if behind != raft.None && !slices.Contains(f.reachable(leader, at), behind) {
+		return diagnosis{cause: SlowLeader, why: fmt.Sprintf("the leader %v cannot exchange messages with %v", leader, behind)}
+	}
+	if why, rule := f.standstill(at, behind); why != "" {
+		return diagnosis{SlowLeader, why, rule}
+	}
+	t := &f.Nodes[leader-1]
+	k := f.last(t, at)
+	for t.Before(k).Role == raft.Leader && t.Before(k).Term == t.States[k].Term {
+		k--
+	}
+	// The election explains the stall only if it took most of it.
+	elected := t.States[k].Event
+	late := f.Events[at].At-f.Events[elected].At < f.Events[elected].At-f.Events[since].At
+	if behind == raft.None && (late || sinceFault.MatchString(v.Detail)) {
+		if d := f.splitVotes(since, elected); d.cause != "" {
+			return d
+		}
+		return diagnosis{cause: NoWinner, why: fmt.Sprintf("%v was not elected until %s", leader, f.timeOf(elected))}
+	}
+	if s := f.Nodes[cmp.Or(behind, leader)-1].At(at); s.Applied < s.Commit && s.Shows == subject.ShowsAll {
+		return diagnosis{cause: SlowApply, why: fmt.Sprintf("%v is slow to apply committed entries", s.ID)}
+	}
+	if why := f.unsynced(leader, at); why != "" {
+		return diagnosis{cause: SlowDisk, why: why}
+	}
+	if (v.Property == script.CountsHold || v.Property == script.TimingHolds) && behind == raft.None {
+		return diagnosis{cause: SlowLeader, why: f.stranded(at)}
+	}
+	return diagnosis{cause: SlowLeader}
+}
+
+// unsynced describes the faulty disks that keep a leader from committing its log, or returns "".
+func (f *finder) unsynced(leader raft.NodeID, at int) string {
+	var slow, healthy []raft.NodeID
+	for _, id := range f.reachable(leader, at) {
+		if s := f.Nodes[id-1].At(at); s.DurableIndex < s.LastIndex && f.spell(recording.BadDisk, id, at) != nil {
+			slow = append(slow, id)
+		} else {
+			healthy = append(healthy, id)
+		}
+	}
+	if f.majority(healthy, at) {
+		return ""
+	}
+	return "commits were waiting for disk syncs on " + words.List(slow)
+}
+
+// hidden reports whether no running node reports its role at an event.
+func (f *finder) hidden(at int) bool {
+	return !slices.ContainsFunc(f.Nodes, func(t recording.Track) bool {
+		s := t.At(at)
+		return s.Up && s.Shows != subject.ShowsNothing
+	})
+}
+
+// spell returns the condition of a kind that affects a node at an event, or nil.
+func (f *finder) spell(kind recording.SpellKind, id raft.NodeID, at int) *recording.Spell {
+	for i := range f.Spells {
+		if s := &f.Spells[i]; s.Kind == kind && s.Node == id && s.Holds(at) {
+			return s
+		}
+	}
+	return nil
+}
+
+// reachable returns the running nodes that are connected to a node in both directions, including itself.
+func (f *finder) reachable(id raft.NodeID, at int) []raft.NodeID {
+	var ids []raft.NodeID
+	cut, held := f.spell(recording.CutOff, id, at), f.held(id, at)
+	for n := range f.Nodes {
+		if s := f.Nodes[n].At(at); s.Runs() && (cut == nil || !cut.Separates(s.ID)) && !slices.Contains(held, s.ID) {
+			ids = append(ids, s.ID)
+		}
+	}
+	return ids
+}
+
+// majority reports whether nodes include a majority of each voter set in force at an event.
+func (f *finder) majority(ids []raft.NodeID, at int) bool {
+	for _, voters := range f.Voters(at) {
+		absent := slices.DeleteFunc(slices.Clone(voters), func(v raft.NodeID) bool { return slices.Contains(ids, v) })
+		if 2*len(absent) >= len(voters) {
+			return false
+		}
+	}
+	return true
+}
+
+func (f *finder) reachesMajority(id raft.NodeID, at int) bool {
+	return f.majority(f.reachable(id, at), at)
+}
+
+// followed reports whether a leader can reach a majority that has not moved to a later term.
+func (f *finder) followed(leader raft.NodeID, at int) bool {
+	term := f.Nodes[leader-1].At(at).Term
+	ahead := func(id raft.NodeID) bool { return f.Nodes[id-1].At(at).Term > term }
+	return f.majority(slices.DeleteFunc(f.reachable(leader, at), ahead), at)
+}
+
+// connected returns the running voters that can reach a majority at an event.
+func (f *finder) connected(at int) []raft.NodeID {
+	var ids []raft.NodeID
+	voters := slices.Concat(f.Voters(at)...)
+	for n := range f.Nodes {
+		if s := f.Nodes[n].At(at); s.Runs() && slices.Contains(voters, s.ID) && f.reachesMajority(s.ID, at) {
+			ids = append(ids, s.ID)
+		}
+	}
+	return ids
+}

@@ -1,0 +1,39 @@
+package recording
+
+import (
+	"slices"
+	"strings"
+
+	"raftsim/raft"
+)
+
+// Line is a line that a node logged.
+type Line struct {
+	// Event is the index of the event during which the node logged it.
+	Event int
+	Node  raft.NodeID
+	Text  string
+}
+
+// Limits on the recorded output. The oldest lines are dropped first.
+const (
+	maxLines     = 20_000
+	maxLineBytes = 1000
+)
+
+// output records a line that a node logged during the current event.
+func (r *Recorder) output(id raft.NodeID, text string) {
+	if !r.open {
+		r.OmittedLines++
+		return
+	}
+	if len(r.Output) == maxLines {
+		r.Output = slices.Delete(r.Output, 0, maxLines/4)
+		r.OmittedLines += maxLines / 4
+	}
+	text = strings.TrimPrefix(text, id.String()+" ")
+	if len(text) > maxLineBytes {
+		text = strings.ToValidUTF8(text[:maxLineBytes], "") + "…"
+	}
+	r.Output = append(r.Output, Line{r.main, id, text})
+}

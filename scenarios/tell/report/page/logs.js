@@ -1,0 +1,28 @@
+// The merged log of all nodes, around the selected event.
+
+const LOG_CONTEXT = 200; // lines rendered before and after the selection
+
+class Logs {
+  constructor(run, go) {
+    this.run = run;
+    this.go = go;
+    this.box = document.getElementById('log-lines');
+    this.events = run.output.map(line => line.event);
+  }
+
+  show(event) {
+    const { run, box } = this;
+    if (!box) return;
+    const next = after(this.events, event), first = Math.max(0, next - LOG_CONTEXT);
+    box.replaceChildren(...run.output.slice(first, next + LOG_CONTEXT).map(line => {
+      const row = make('button');
+      row.type = 'button';
+      row.className = line.event === event ? 'current' : line.event > event ? 'later' : '';
+      row.append(make('time', clock(run.time[line.event])), make('b', 'n' + line.node), make('span', line.text));
+      row.onclick = () => this.go(line.event);
+      return row;
+    }));
+    const latest = box.children[next - first - 1];
+    box.scrollTop = latest ? latest.offsetTop + latest.offsetHeight - box.clientHeight * 0.8 : 0;
+  }
+}
