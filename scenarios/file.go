@@ -117,7 +117,7 @@ func load(name string) (File, error) {
 		return parseCorpus(name, source)
 	}
 	if err == nil && tell.IsTrace(source) {
-		return File{}, fmt.Errorf("%s: this is the trace of a run, and not a scenario: raftsim replay and raftsim shrink take it", name)
+		return File{}, fmt.Errorf("%s: this is a trace, not a scenario; use raftsim replay or raftsim shrink", name)
 	}
 	if err == nil {
 		return Parse(name, source)
@@ -177,9 +177,9 @@ func meant(name string, names []string) (string, error) {
 	case 1:
 		return found[0] + extension, nil
 	case 0:
-		return "", fmt.Errorf("%s: no such file, and no shipped scenario of that name%s", name, instead(short, names))
+		return "", fmt.Errorf("%s: no such file or built-in scenario%s", name, instead(short, names))
 	}
-	return "", fmt.Errorf("%s: no such file, and several shipped scenarios of that name: %s", name, strings.Join(found, ", "))
+	return "", fmt.Errorf("%s: several built-in scenarios have this name: %s", name, strings.Join(found, ", "))
 }
 
 // instead says what may have been meant by a short name that no shipped scenario has, or what there is.
@@ -198,7 +198,7 @@ func instead(short string, names []string) string {
 	if near := script.Nearest(short, known); near != "" {
 		return ": did you mean " + near + "?"
 	}
-	return "; there are\n" + script.Lines(top) + "and those of mit-6.5840/, regressions/ and reports/"
+	return "; the built-in scenarios are\n" + script.Lines(top) + "and those in mit-6.5840/, regressions/ and reports/"
 }
 
 // Parse reads a scenario from its text; name is what messages call it. The error is a [script.Errors].

@@ -62,6 +62,7 @@ var product = scope{
 		{path: "sim", sealed: true},
 		{path: "checker", sealed: true},
 		{path: "internal/arena", sealed: true},
+		{path: "internal/spelling", sealed: true},
 		{path: "scenarios"},
 	},
 	exempt: []exemption{
@@ -69,6 +70,7 @@ var product = scope{
 		{"raft/raftpb/", "generated; only the real Env uses it"},
 		{"checker/formats/", "reads histories from files, around worlds"},
 		{"scenarios/internal/triage/", "groups and repeats runs after they have ended"},
+		{"scenarios/internal/worker/", "talks to subprocesses, between runs"},
 		{"scenarios/internal/commands/", "the command line: reads flags and files, and starts simulations"},
 		{"scenarios/command/", "the command line: reads flags and files, and runs worlds"},
 		{"scenarios/subjects/small/cmd/", "a command line, too"},

@@ -94,7 +94,7 @@ func TestWrongCommandLines(t *testing.T) {
 		"check a --budget 0":      "--budget 0: want a whole number from 1 to 1000000000",
 		"bench idle-4":            `there is no workload "idle-4"; there are idle-3, idle-5,`,
 		"mutants --json=perhaps":  "--json perhaps: want true or false",
-		"run calm.yaml slow-dsik": "slow-dsik: no such file, and no shipped scenario of that name: did you mean slow-disk?",
+		"run calm.yaml slow-dsik": "slow-dsik: no such file or built-in scenario: did you mean slow-disk?",
 		"spec nope":               `unknown search "nope"; want one of elections-and-logs, restarts,`,
 		"spec two-raeds":          `unknown search "two-raeds"; did you mean two-reads?`,
 	} {

@@ -112,7 +112,7 @@ func (g *guided) load() error {
 		return os.MkdirAll(g.o.Corpus, 0o777)
 	}
 	if err != nil {
-		return fmt.Errorf("the corpus cannot be read: %w", err)
+		return fmt.Errorf("cannot read the corpus: %w", err)
 	}
 	for _, e := range entries { // they are sorted
 		if !strings.HasPrefix(e.Name(), "kept-") || !strings.HasSuffix(e.Name(), ".yaml") {
@@ -121,7 +121,7 @@ func (g *guided) load() error {
 		path := filepath.Join(g.o.Corpus, e.Name())
 		f, err := scenarios.Load(path)
 		if err != nil {
-			return fmt.Errorf("the corpus cannot be read; take this file away, or begin another corpus:\n%w", err)
+			return fmt.Errorf("cannot read the corpus; remove this file or use another directory:\n%w", err)
 		}
 		g.keep(kept{scenario: f.Scenario, seed: f.Scenario.Seeds[0].First, fresh: 1})
 	}
@@ -137,7 +137,7 @@ func (g *guided) save() error {
 	path := filepath.Join(g.o.Corpus, fmt.Sprintf("kept-%04d.yaml", k))
 	part := path + ".part"
 	if err := os.WriteFile(part, script.Format(g.corpus[k].scenario), 0o666); err != nil {
-		return fmt.Errorf("the corpus cannot be written: %w", err)
+		return fmt.Errorf("cannot write the corpus: %w", err)
 	}
 	return os.Rename(part, path)
 }

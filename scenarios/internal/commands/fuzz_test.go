@@ -20,16 +20,15 @@ func TestFuzzPlaysSoManyWorlds(t *testing.T) {
 	inFolder(t, nil)
 	got := raftsim(t, "fuzz", "--count", "6", "--out", "r.jsonl")
 	require.Zero(t, got.code, got.err)
-	require.Contains(t, got.err, "6 worlds in ")
-	require.Empty(t, got.out)
+	require.Contains(t, got.out, "6 runs in ")
 
 	got = raftsim(t, "fuzz", "--count", "9", "--resume", "r.jsonl")
 	require.Zero(t, got.code, got.err)
-	require.Contains(t, got.err, "9 worlds in ")
+	require.Contains(t, got.out, "9 runs in ")
 
 	got = raftsim(t, "merge", "r.jsonl")
 	require.Zero(t, got.code)
-	require.Contains(t, got.err, "1 file: 9 worlds, ")
+	require.Contains(t, got.out, "1 file: 9 runs, ")
 }
 
 // --print shows the scenario that run and replay play with that seed.
@@ -51,11 +50,13 @@ func TestFuzzTellsFailuresByKind(t *testing.T) {
 	f.count.Value, f.out.Value, f.out.Given = 8, "r.jsonl", true
 	got := running(t.Context(), func(ctx context.Context, s Streams) error { return fuzzWorlds(ctx, s, f) })
 	require.Equal(t, 1, got.code)
-	require.Equal(t, 1, strings.Count(got.out, ": 8 worlds\n"), got.out)
-	require.Contains(t, got.out, "    replay: raftsim replay fuzz --seed ")
-	require.Contains(t, got.out, "    shrink: raftsim shrink fuzz --seed ")
-	require.Equal(t, 5, strings.Count(got.out, "replay: "), "a few of a kind are enough")
-	require.Equal(t, got.out, raftsim(t, "merge", "r.jsonl").out)
+	require.Equal(t, 1, strings.Count(got.out, ": 8 runs\n"), got.out)
+	require.Contains(t, got.out, "  replay: raftsim replay fuzz --seed ")
+	require.Contains(t, got.out, "  shrink: raftsim shrink fuzz --seed ")
+	require.Equal(t, 1, strings.Count(got.out, "replay: "))
+	groups, _, _ := strings.Cut(raftsim(t, "merge", "r.jsonl").out, "1 file: ")
+	require.Contains(t, groups, "replay: ")
+	require.Contains(t, got.out, groups)
 
 	require.NotContains(t, got.err, "replay: ")
 
@@ -67,7 +68,7 @@ func TestFuzzTellsFailuresByKind(t *testing.T) {
 
 	f.first = true
 	got = running(t.Context(), func(ctx context.Context, s Streams) error { return fuzzWorlds(ctx, s, f) })
-	require.Regexp(t, `(?m)^1 world in [\d.]+s, \d+ seconds? of cluster time: 1 failed\n(the clusters went through|nothing was made to fail in them)`, got.err)
+	require.Regexp(t, `(?m)^1 run in [\d.]+s, \d+ seconds? of cluster time: 1 failed\n.*injected`, got.out)
 }
 
 // With --nodes it is the scenario with so many nodes that is printed: the one that is played.

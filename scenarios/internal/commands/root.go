@@ -41,20 +41,20 @@ func newRoot(s Streams) *cobra.Command {
 	root := &cobra.Command{
 		Use:   s.Called() + " COMMAND",
 		Short: "A deterministic simulation testbed for Raft",
-		Long: `raftsim plays Raft clusters in simulated time and makes things go wrong: crashes, cut networks,
-failing disks, wrong clocks. It checks Raft's safety rules after every event. One number, the
-seed, decides a whole run, so that every failure can be played again.
+		Long: `raftsim runs Raft clusters in simulated time and injects faults: crashes, partitions, disk errors
+and clock skew. It checks Raft's safety properties after every event. The seed determines the whole
+run, so every failure can be replayed.
 
 ` + whose(s.Subject) + `
 
-Exit codes: 0 all passed, 1 a failure was found, 2 a wrong command line or scenario,
-3 undecided or interrupted, 4 nothing ran, 5 a hunt that was interrupted before it found anything.`,
-		Example: `  raftsim run                              see it at work, in seconds
-  raftsim run my.yaml --seeds 1..1000      play a scenario of yours with a thousand seeds
-  raftsim replay my.yaml --seed 173        see what led to the failure of one run
-  raftsim shrink my.yaml --seed 173        make a small scenario that fails in the same way
-  raftsim fuzz --time 10m                  look for failures in random clusters
-  raftsim check history.jsonl              judge what the clients of any database saw`,
+Exit codes: 0 all passed, 1 a failure was found, 2 invalid command line or scenario,
+3 inconclusive or interrupted, 4 nothing ran, 5 an unfinished campaign with no failure so far.`,
+		Example: `  raftsim run                              take a short tour
+  raftsim run my.yaml --seeds 1..1000      run your scenario with a thousand seeds
+  raftsim replay my.yaml --seed 173        explain one failing run
+  raftsim shrink my.yaml --seed 173        reduce it to a minimal scenario
+  raftsim fuzz --time 10m                  search for failures in generated scenarios
+  raftsim check history.jsonl              check any database's client history`,
 		Version:       version(),
 		SilenceErrors: true,
 		SilenceUsage:  true,
@@ -82,7 +82,7 @@ Exit codes: 0 all passed, 1 a failure was found, 2 a wrong command line or scena
 // whose says which Raft the clusters run.
 func whose(under *subject.Subject) string {
 	if under == nil {
-		return `The clusters run the Raft that ships with raftsim. docs/your-raft.md says how to test another.`
+		return `The clusters run raftsim's built-in Raft. See docs/your-raft.md for testing your own.`
 	}
 	return "The clusters run " + under.String() + "."
 }

@@ -16,29 +16,34 @@ import (
 	"raftsim/sim"
 )
 
-// A sweep prints a table on stdout; on stderr what failed with the command that replays it, and how long it took.
+// The whole report goes to stdout, so that redirecting it saves the replay commands.
 func TestRun(t *testing.T) {
 	inFolder(t, map[string]string{"calm.yaml": calm, "impatient.yaml": impatient})
 	got := raftsim(t, "run", "calm.yaml", "impatient.yaml", "--seeds", "1..5")
 	require.Equal(t, 1, got.code)
-	require.Regexp(t, `^  scenario   seeds  pass  violation  inconclusive  error  virtual time  events  commits
-  calm           5     5          0             0      0 +\d+s +\d+ +\d+
-  impatient      5     3          2             0      0 +\d+s +\d+ +\d+
-$`, got.out)
-	require.Regexp(t, `^leader-elected: no leader was ever elected \(t=0\.300s, event \d+\)
+	require.Regexp(t, `^leader-elected in impatient: 2 runs
+  no leader was ever elected \(t=0\.300s, event \d+\)
   replay: raftsim replay impatient\.yaml --seed 3
   shrink: raftsim shrink impatient\.yaml --seed 3
-leader-elected: no leader was ever elected \(t=0\.300s, event \d+\)
-  replay: raftsim replay impatient\.yaml --seed 4
-  shrink: raftsim shrink impatient\.yaml --seed 4
+  other seeds: 4
+
+# To accept a failure as known, add its entry to a file and pass that to --known:
+- check: leader-elected
+  message: "no leader was ever elected"
+  scenario: "impatient"
+
+  scenario   seeds  pass  violation  inconclusive  error  virtual time  events  commits
+  calm           5     5          0             0      0 +\d+s +\d+ +\d+
+  impatient      5     3          2             0      0 +\d+s +\d+ +\d+
 10 runs in \d+\.\ds, \d+ seconds of cluster time: 8 passed, 2 failed
-nothing was made to fail in them; --coverage lists all that happened, and what never did
-$`, got.err)
+no faults were injected; --coverage gives details
+$`, got.out)
+	require.Empty(t, got.err)
 
 	got = raftsim(t, "run", "calm.yaml")
 	require.Zero(t, got.code)
 	require.Regexp(t, `(?m)^  calm +4 +4 +0 `, got.out, "the file's own seeds")
-	require.Regexp(t, `^4 runs in `, got.err)
+	require.Regexp(t, `(?m)^4 runs in .*: all passed$`, got.out)
 }
 
 // Files whose scenarios share a name can be told apart.
@@ -54,8 +59,8 @@ func TestRunTellsFew(t *testing.T) {
 	inFolder(t, map[string]string{"never.yaml": "name: never\nduration: 1s\nexpect: {by: 10ms, leader: elected}\n"})
 	got := raftsim(t, "run", "never.yaml", "--seeds", "1..40")
 	require.Equal(t, 1, got.code)
-	require.Equal(t, tellMost, strings.Count(got.err, "  replay: "))
-	require.Contains(t, got.err, "never: 35 more runs did not pass\n")
+	require.Equal(t, 1, strings.Count(got.out, "  replay: "))
+	require.Contains(t, got.out, " and 35 more; --json lists all\n")
 }
 
 // --json prints one object a run on stdout, in the order of seeds, and nothing else, whatever the runs do.
@@ -126,10 +131,10 @@ func TestRunPanic(t *testing.T) {
 	got := running(t.Context(), runs(runFlags{options: panicking(), seeds: seedsOf(3)}, "calm.yaml"))
 	require.Equal(t, 1, got.code)
 	require.Regexp(t, `(?m)^  calm +3 +0 +3 +0 +0 `, got.out)
-	require.Regexp(t, `(?m)^no-panic: n\d panicked: out of patience \(t=0\.\d{3}s, event \d+\)$`, got.err)
-	require.Regexp(t, `(?s)goroutine.*panics\.Timer.*faulty_test\.go`, got.err)
-	require.Equal(t, 3, strings.Count(got.err, "  replay: raftsim replay calm.yaml --seed "))
-	require.Equal(t, 1, strings.Count(got.err, "panics.Timer"), "one stack is enough")
+	require.Regexp(t, `(?m)^  n\d panicked: out of patience \(t=0\.\d{3}s, event \d+\)$`, got.out)
+	require.Regexp(t, `(?s)goroutine.*panics\.Timer.*faulty_test\.go`, got.out)
+	require.Equal(t, 1, strings.Count(got.out, "  replay: raftsim replay calm.yaml --seed "))
+	require.Equal(t, 1, strings.Count(got.out, "goroutine "), "one stack is enough")
 
 	got = running(t.Context(), runs(runFlags{options: panicking(), seeds: seedsOf(3), json: true}, "calm.yaml"))
 	require.Equal(t, 1, got.code)
@@ -151,11 +156,14 @@ func TestRunInterrupted(t *testing.T) {
 				interrupt()
 			}
 		}}}
+		f.junit.Value, f.junit.Given = "r.xml", true
 		got := running(ctx, runs(f, file, "basic-election"))
 		require.Equal(t, code, got.code, file)
 		require.NotContains(t, got.out, "basic-election", "which was not begun")
-		require.Contains(t, got.err, "1 scenario of 2 did not start\n")
-		require.Regexp(t, `(?m)^interrupted after \d+ of 2000000 runs in `, got.err)
+		require.Contains(t, got.out, "1 scenario of 2 did not start\n")
+		require.Regexp(t, `(?m)^interrupted after \d+ of 2000000 runs in `, got.out)
+		require.NotContains(t, got.out, "all passed")
+		require.Equal(t, 1, readJUnit(t, "r.xml").Errors)
 		require.Regexp(t, `(?m)^  (calm|impatient) +[1-9]\d* +[1-9]`, got.out, "the table is there, and not empty")
 	}
 
@@ -163,7 +171,7 @@ func TestRunInterrupted(t *testing.T) {
 	interrupt()
 	got := running(ctx, runs(runFlags{}, "calm.yaml"))
 	require.Equal(t, 4, got.code, "nothing ran")
-	require.Contains(t, got.err, "interrupted after 0 of 4 runs")
+	require.Contains(t, got.out, "interrupted after 0 of 4 runs")
 }
 
 // --first ends with the first violation, which is not an interruption.
@@ -190,11 +198,12 @@ expect:
 `})
 	got := raftsim(t, "run", "vain.yaml")
 	require.Zero(t, got.code)
-	require.Contains(t, got.err, "vain: not exercised in any of the 30 runs that passed: line 7: crash: there was nobody for it\n")
+	require.Contains(t, got.out, "vain: not exercised in any of the 30 runs that passed: line 7: crash: there was nobody for it\n")
 
 	got = raftsim(t, "run", "vain.yaml", "--seed", "1", "--json")
 	require.Contains(t, got.err, "vain: not exercised: line 7: crash: there was nobody for it\n")
 	require.Len(t, records(t, got.out), 1)
+	require.Len(t, records(t, got.out)[0].NotExercised, 1)
 }
 
 func TestUnexercised(t *testing.T) {
@@ -262,7 +271,7 @@ func TestRunUnreachedState(t *testing.T) {
 	inFolder(t, map[string]string{"calm.yaml": calm + "  - sometimes: [leader-crashed]\n"})
 	got := raftsim(t, "run", "calm.yaml")
 	require.Equal(t, 1, got.code)
-	require.Contains(t, got.err, `calm.yaml: no seed reached "leader-crashed", which the scenario lists under sometimes`)
+	require.Contains(t, got.out, `calm.yaml: no seed reached "leader-crashed", which the scenario lists under sometimes`)
 	require.Zero(t, raftsim(t, "run", "calm.yaml", "--seeds", "1..3").code, "only its own seeds judge that")
 }
 
@@ -295,18 +304,17 @@ func TestCheckDeterminism(t *testing.T) {
 	inFolder(t, map[string]string{"calm.yaml": calm})
 	got := raftsim(t, "run", "calm.yaml", "--check-determinism", "--seeds", "1..9")
 	require.Zero(t, got.code, got.err)
-	require.Equal(t, "9 runs, each the same twice, event by event\n", got.out)
+	require.Equal(t, "9 runs repeated, all identical event by event\n", got.out)
 	require.Regexp(t, `^9 runs in `, got.err)
 
 	f := runFlags{options: fickle(), determinism: true, seeds: seedsOf(9)}
 	f.workers.Value = 1
 	got = running(t.Context(), runs(f, "calm.yaml"))
 	require.Equal(t, 1, got.code)
-	require.Empty(t, got.out)
-	require.Regexp(t, `^determinism: calm\.yaml with seed 1 did not do the same twice: event \d+ differs
+	require.Regexp(t, `^determinism: two runs of calm\.yaml with seed 1 differ: event \d+ differs
   first run:  #\d+ .*
   second run: #\d+ .*
-0 of 9 runs in `, got.err)
+$`, got.out)
 }
 
 func TestCheckDeterminismInterrupted(t *testing.T) {
@@ -317,6 +325,6 @@ func TestCheckDeterminismInterrupted(t *testing.T) {
 	f.workers.Value = 2
 	got := running(ctx, runs(f, "calm.yaml"))
 	require.Equal(t, 3, got.code)
-	require.Equal(t, "2 runs, each the same twice, event by event\n", got.out)
-	require.Contains(t, got.err, "interrupted after 2 of 1000000 runs")
+	require.Contains(t, got.out, "incomplete")
+	require.Contains(t, got.out, "interrupted after 2 of 1000000 runs")
 }

@@ -41,7 +41,7 @@ type found struct {
 
 // tour plays a few scenarios, says in plain words what they came to, and shows how to go on.
 func tour(ctx context.Context, s Streams, f *runFlags) error {
-	s.Printf("Raft clusters in simulated time, each with %d random seeds. Clients read and write while things go wrong:\n\n", tourSeeds)
+	s.Printf("Simulating Raft clusters, %d seeds per scenario. Clients read and write while faults are injected:\n\n", tourSeeds)
 	var all scenarios.Summary
 	all.Verdicts = map[scenarios.Verdict]uint64{}
 	var shown *found
@@ -80,15 +80,15 @@ func tour(ctx context.Context, s Streams, f *runFlags) error {
 	if faults := faultWords(all.Faults, 4); faults != "" {
 		lived += ", " + faults
 	}
-	s.Printf("\nIn %.1fs, %d clusters lived through %s.\n", time.Since(begun).Seconds(), all.Runs, lived)
-	s.Printf("Raft's safety rules were checked after every event, and in the end whether the clients' reads and writes add up.\n\n")
+	s.Printf("\nIn %.1fs, %d runs simulated %s.\n", time.Since(begun).Seconds(), all.Runs, lived)
+	s.Printf("Raft's safety properties were checked after every event, and each client history for linearizability.\n\n")
 	if shown != nil {
 		tellFound(s, shown)
 	}
-	s.Printf("%s", s.again(`Then:
+	s.Printf("%s", s.again(`Next steps:
 
-  raftsim run --all             all scenarios with all their seeds, in about a minute
-  raftsim fuzz --time 1m        random clusters that nobody wrote a scenario for
+  raftsim run --all             run every built-in scenario with all its seeds
+  raftsim fuzz --time 1m        search for failures in generated scenarios
   raftsim --help
 `))
 	return End(CodeFor(all.Verdicts))
@@ -130,7 +130,7 @@ func stopOutcome(s Streams, sum *scenarios.Summary, worst *found) string {
 // inPlainWords says what a client or an operator would call the violation of a property.
 func inPlainWords(property string) string {
 	if property == script.Linearizability {
-		return "clients read old values"
+		return "stale reads"
 	}
 	return property + " violated"
 }
@@ -138,9 +138,9 @@ func inPlainWords(property string) string {
 // tellFound says what was found, and what to type to see it.
 func tellFound(s Streams, f *found) {
 	if f.meant {
-		s.Printf("In the last one clients read old values. The scenario expects that, so it counts as a pass. A leader that holds a lease\n" +
-			"answers reads without asking the others, which is safe while clocks are nearly right. This leader's clock was slow:\n" +
-			"it went on answering long after a new leader had been elected.\n")
+		s.Printf("The last scenario expects stale reads, so it counts as a pass. A leader with a lease answers reads\n" +
+			"without contacting its followers, which is safe only while clock drift is bounded. This leader's\n" +
+			"clock was too slow: it kept answering long after a new leader had been elected.\n")
 	} else {
 		s.Printf("%s\n", f.Line())
 	}

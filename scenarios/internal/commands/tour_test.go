@@ -16,7 +16,7 @@ func TestTour(t *testing.T) {
 		require.Contains(t, got.out, "  "+at.what+" ")
 	}
 	require.Equal(t, len(tourStops())-1, strings.Count(got.out, "  all passed\n"))
-	require.Contains(t, got.out, "  clients read old values\n")
+	require.Contains(t, got.out, "  stale reads\n")
 	for line := range strings.Lines(got.out) {
 		require.LessOrEqual(t, len(line), 120, line)
 	}

@@ -35,6 +35,7 @@ var (
 // includes the caller, because one assertion often guards against several bugs. It does not depend on the build
 // directory. Set fatal for the stack of a process that hung or died.
 func Site(stack string, fatal bool) string {
+	stack = strings.ToValidUTF8(stack, "?")
 	frames := slices.DeleteFunc(parseStack(stack), func(f frame) bool { return reporter.MatchString(f.function) })
 	if len(frames) == 0 {
 		return ""

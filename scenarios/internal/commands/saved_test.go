@@ -1,0 +1,64 @@
+package commands
+
+import (
+	"bytes"
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"raftsim/scenarios/subject"
+)
+
+// The files in testdata/releases were written by those releases.
+func TestResultsAndCorporaOfEarlierReleases(t *testing.T) {
+	for release, code := range map[string]int{"1ff3bd4": ExitPass, "7ff84d8": ExitViolation} {
+		t.Run(release, func(t *testing.T) {
+			dir := t.TempDir()
+			require.NoError(t, os.CopyFS(dir, os.DirFS(filepath.Join("testdata", "releases", release))))
+			t.Chdir(dir)
+
+			got := raftsim(t, "merge", "results.jsonl")
+			require.Equal(t, code, got.code, got.err)
+			if code == ExitViolation {
+				require.Contains(t, got.out, "it saved only the seed, which now passes\n  search other seeds: ")
+			}
+			got = raftsim(t, "fuzz", "--seed", "130094140", "--count", "4", "--resume", "results.jsonl")
+			require.Equal(t, code, got.code, got.err)
+			require.Contains(t, got.err, "was started by another build")
+			require.Regexp(t, `1 file: 4 runs, .*\nthese results come from several`, raftsim(t, "merge", "results.jsonl").out)
+
+			got = raftsim(t, "fuzz", "--strategy", "guided", "--corpus", "corpus", "--count", "3")
+			require.Zero(t, got.code, got.out+got.err)
+		})
+	}
+}
+
+func TestSavedScenarioOutlivesTheBuild(t *testing.T) {
+	inFolder(t, nil)
+	buggy := &subject.Subject{Name: "mine", Boot: panicking().Boot}
+	found := records(t, mysim(t, buggy, "fuzz", "--count", "1", "--json", "--out", "new.jsonl").out)[0]
+	text, err := os.ReadFile("new.jsonl")
+	require.NoError(t, err)
+	require.NoError(t, os.WriteFile("old.jsonl", bytes.ReplaceAll(text, []byte(Source()), []byte("v0")), 0o666))
+
+	got := mysim(t, buggy, "merge", "old.jsonl")
+	require.Contains(t, got.out, " replay old.jsonl:0 --seed 1\n")
+	require.NotContains(t, got.out, "another build", "the run is unchanged")
+	replayed := records(t, mysim(t, buggy, "replay", "old.jsonl:0", "--seed", "1", "--json").out)[0]
+	require.Equal(t, found.Fingerprint, replayed.Fingerprint)
+	require.Contains(t, mysim(t, buggy, "replay", "old.jsonl:5").err, "old.jsonl has no failure with index 5")
+
+	got = mysim(t, &subject.Subject{Name: "mine", Boot: flaky().Boot}, "merge", "old.jsonl")
+	require.Equal(t, ExitViolation, got.code)
+	require.Regexp(t, `found by another build, v0; the run now differs from event \d+ on, and passes\n`, got.out)
+	require.Contains(t, got.out, " run old.jsonl:0 --seeds 1..2000\n")
+}
+
+func TestMergeDoesNotOverwriteItsInput(t *testing.T) {
+	inFolder(t, nil)
+	require.Zero(t, raftsim(t, "fuzz", "--count", "1", "--out", "r.jsonl").code)
+	require.Equal(t, ExitUsage, raftsim(t, "merge", ".", "--out", "r.jsonl").code)
+	require.Zero(t, raftsim(t, "merge", "r.jsonl").code)
+}

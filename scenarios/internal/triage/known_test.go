@@ -1,0 +1,92 @@
+package triage
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"raftsim/scenarios"
+	"raftsim/scenarios/script"
+)
+
+var crash = Symptom{
+	Verdict: scenarios.Violation, Check: script.NoPanic, Site: "raft.commit (log.go:3) from raft.step (raft.go:9)",
+	Line: "no-panic: n1 panicked: index 5 is lost (t=1.000s, event 9)", Scenario: "churn", Faults: []string{"crash"},
+}
+
+func parse(t *testing.T, text string) *Known {
+	t.Helper()
+	k, err := ParseKnown("known.yaml", []byte(text))
+	require.NoError(t, err)
+	return k
+}
+
+func TestKnownEntryHidesNoOtherCause(t *testing.T) {
+	k := parse(t, crash.Cause().Entry()+"  scenario: churn\n  faults: [crash]\n")
+	same := crash
+	same.Line = "no-panic: n3 panicked: index 77 is lost (t=9.000s, event 1234)"
+	require.NotNil(t, k.Match(same))
+	for name, change := range map[string]func(*Symptom){
+		"verdict":  func(s *Symptom) { s.Verdict = scenarios.Inconclusive },
+		"check":    func(s *Symptom) { s.Check, s.Line = "progress", "progress: n1 panicked: index 5 is lost" },
+		"suffix":   func(s *Symptom) { s.Line = "no-panic: n1 panicked: index 5 is lost twice" },
+		"line":     func(s *Symptom) { s.Site = strings.Replace(s.Site, ":3", ":4", 1) },
+		"caller":   func(s *Symptom) { s.Site = strings.Replace(s.Site, "step", "tick", 1) },
+		"no site":  func(s *Symptom) { s.Site = "" },
+		"scenario": func(s *Symptom) { s.Scenario = "idle" },
+		"faults":   func(s *Symptom) { s.Faults = []string{"pause"} },
+	} {
+		other := crash
+		change(&other)
+		require.Nil(t, k.Match(other), name)
+	}
+}
+
+func TestKnownSite(t *testing.T) {
+	const entry = "- check: no-panic\n  message: 'n2 panicked: index 1 is lost'\n"
+	require.Nil(t, parse(t, entry).Match(crash), "a missing site is not a wildcard")
+	require.NotNil(t, parse(t, entry+"  site: raft.commit from raft.step").Match(crash))
+	moved := parse(t, entry+"  site: raft.commit (log.go:2) from raft.step (raft.go:9)")
+	require.Contains(t, moved.NearMiss(crash), "known.yaml:1 has the same message but different line numbers")
+}
+
+func TestParseKnown(t *testing.T) {
+	for _, empty := range []string{"", "# all fixed\n", "[]", "---\n"} {
+		require.Empty(t, parse(t, empty).Entries)
+	}
+	require.NotNil(t, parse(t, "\ufeff"+strings.ReplaceAll(crash.Cause().Entry(), "\n", "\r\n")).Match(crash))
+
+	const valid = "- check: progress\n  message: x\n"
+	for text, want := range map[string]string{
+		"check: progress":           "known.yaml:1: want a list",
+		"- progress":                "known.yaml:1: want an entry",
+		"- check: progress":         "known.yaml:1: an entry needs both check and message",
+		"- {check: x, message: x}":  `known.yaml:1: unknown check "x"`,
+		valid + "  sight: x":        `known.yaml:3: unknown key "sight"`,
+		valid + "  check: counts":   `known.yaml:3: duplicate key "check"`,
+		valid + "  faults: crash":   "known.yaml:3: faults must be a list",
+		valid + "  note: [x]":       "known.yaml:3: note must be a string",
+		valid + "  verdict: error":  "want violation or inconclusive",
+		valid + "---\n" + valid:     "second YAML document",
+		valid + "  note: 'unclosed": "known.yaml: ",
+	} {
+		_, err := ParseKnown("known.yaml", []byte(text))
+		require.ErrorContains(t, err, want, text)
+	}
+}
+
+// No input makes a parser panic, and the entry printed for any message matches that message.
+func FuzzKnown(f *testing.F) {
+	for _, text := range []string{crash.Cause().Entry(), stackOf(func() { commit(0) }), "a: \"b\" #\\ \x00\xff\u2028é"} {
+		f.Add(text)
+	}
+	f.Fuzz(func(t *testing.T, text string) {
+		if _, err := ParseKnown("known.yaml", []byte(text)); err != nil {
+			require.ErrorContains(t, err, "known.yaml:")
+		}
+		s := crash
+		s.Line, s.Site = "failed "+text, Site(text, false)
+		require.NotNil(t, parse(t, s.Cause().Entry()).Match(s))
+	})
+}
