@@ -20,6 +20,6 @@ func TestTheExitCodeOfAHunt(t *testing.T) {
 		{fuzz.Totals{Runs: 9, Inconclusive: 1, Errors: 1}, ExitUsage},
 		{fuzz.Totals{Runs: 9, Inconclusive: 1, Errors: 1, Violations: 1}, ExitViolation},
 	} {
-		require.Equal(t, c.code, codeForTotals(&c.met), "%+v", c.met)
+		require.Equal(t, c.code, CodeFor((&failures{Report: fuzz.Report{Totals: c.met}}).verdicts()), "%+v", c.met)
 	}
 }
