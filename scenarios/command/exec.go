@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"io"
 	"os"
 	"path/filepath"
 	"runtime"
@@ -16,34 +17,33 @@ import (
 
 	"raftsim/scenarios/internal/commands"
 	"raftsim/scenarios/script"
-	"raftsim/scenarios/subject/wasi"
-	"raftsim/scenarios/subject/wasi/exec"
 )
 
-// execMemory is how much memory a program may have, all that WebAssembly has addresses for.
-const execMemory = 4 << 30
+// maxExitCode is the highest exit code without a special meaning to shells.
+const maxExitCode = 125
 
 func execCommand(s commands.Streams) *cobra.Command {
 	var seeds commands.SeedFlags
 	cmd := &cobra.Command{
-		Use:   "exec PROGRAM.wasm [ARG…]",
+		Use:   "exec PROGRAM [ARG…]",
 		Short: "Run a program or test deterministically in virtual time",
-		Long: `Run a program compiled for WASI preview 1 in virtual time: sleeping takes no real time, and the same
-seed gives the same run. The seed determines random numbers and timer delays, and in Go also select
-choices and map order.
+		Long: `Run a program in virtual time: sleeping takes no real time, and the same seed gives the same run.
+The seed determines random numbers, thread order and delays, and in Go also select choices and map
+order. The program is a Linux x86-64 executable or script, or is compiled for WASI preview 1.
 
 Use it with go test to run a package's tests under many seeds:
 
+  go test -exec 'raftsim exec --seeds 1..100' ./...
   GOOS=wasip1 GOARCH=wasm go test -exec 'raftsim exec --seeds 1..100' ./...
 
 The first failing run is printed in full, followed by a replay command for each failing test.
-The program can read the host's files and environment. Its writes are discarded, except for the
-profiles and artifacts that go test asks for. There are no sockets or subprocesses; in Go,
-connections within the program work.`,
+The program can read the host's files and environment. It changes no real file, except for the
+profiles and artifacts that go test asks for. A native program may use threads, local sockets and
+child processes. A WASI program may not, but runs on any host.`,
 		Example: `  raftsim exec --seed 7 program.wasm`,
 		Args: func(_ *cobra.Command, args []string) error {
 			if len(args) == 0 {
-				return errors.New("exec takes a program: raftsim exec PROGRAM.wasm")
+				return errors.New("exec takes a program: raftsim exec PROGRAM")
 			}
 			return nil
 		},
@@ -61,33 +61,49 @@ connections within the program work.`,
 	return cmd
 }
 
+// runner runs a program with one seed. It is safe for concurrent use.
+type runner func(seed uint64, stdout, stderr io.Writer) outcome
+
+// outcome describes how a program ended.
+type outcome struct {
+	// why is empty if the program succeeded. hint may explain a failure.
+	why, hint string
+	// limit is set if a failure may be due to a limit of raftsim.
+	limit  bool
+	code   int
+	lasted time.Duration
+	// keep writes the files that go test asked for. verify, if set, checks that the run repeats.
+	keep, verify func() error
+}
+
 // played is the result of one seed.
 type played struct {
 	seed    uint64
-	outcome exec.Outcome
+	outcome outcome
 	output  transcript
 }
 
 func play(ctx context.Context, s commands.Streams, seeds script.Seeds, args []string) error {
-	program, err := wasi.Open(args[0], execMemory)
-	if err != nil {
-		return err
-	}
 	dir, err := os.Getwd()
 	if err != nil {
 		return err
 	}
-	c := &exec.Command{
-		Program: program, Args: append([]string{filepath.Base(args[0])}, args[1:]...), Env: lasting(os.Environ()),
-		Dir: exec.GuestPath(dir), Files: exec.NewFiles(), In: exec.NewInput(s.In), Keep: keptFiles(dir, args[1:]),
+	var run runner
+	if isNative(args[0]) {
+		run, err = nativeRunner(ctx, s, dir, args)
+	} else {
+		run, err = wasiRunner(s, dir, args)
+	}
+	if err != nil {
+		return err
 	}
 	if seeds.Len() == 1 {
 		commands.LeaveSignals()
 		p := played{seed: seeds[0].First}
-		p.outcome = c.Run(p.seed, s.Out, s.Err)
-		return concludeExec(s, c, args, &p, []*played{&p}, 1)
+		p.outcome = run(p.seed, s.Out, s.Err)
+		return concludeExec(s, args, &p, []*played{&p}, 1)
 	}
-	failed, shown, finished := playAll(ctx, c, seeds)
+	failed, shown, finished := playAll(ctx, run, seeds)
 	if finished < seeds.Len() {
 		s.Sayf("raftsim: interrupted after %d of %d seeds\n", finished, seeds.Len())
 		if len(failed) == 0 {
@@ -97,13 +113,13 @@ func play(ctx context.Context, s commands.Streams, seeds script.Seeds, args []st
 	if err := shown.output.replay(s.Out, s.Err); err != nil {
 		return err
 	}
-	return concludeExec(s, c, args, shown, failed, finished)
+	return concludeExec(s, args, shown, failed, finished)
 }
 
 // playAll runs the seeds in parallel until ctx is canceled. It returns the failed runs in seed order, the run to print
 // (the first failure, or else the first run), and the number of finished runs.
 func playAll(
-	ctx context.Context, c *exec.Command, seeds script.Seeds,
+	ctx context.Context, run runner, seeds script.Seeds,
 ) (failed []*played, shown *played, finished uint64) {
 	var (
 		mu    sync.Mutex
@@ -114,10 +130,13 @@ func playAll(
 		group.Go(func() {
 			for seed := range work {
 				p := &played{seed: seed}
-				p.outcome = c.Run(seed, p.output.stdout(), p.output.stderr())
+				p.outcome = run(seed, p.output.stdout(), p.output.stderr())
+				if p.outcome.limit && ctx.Err() != nil {
+					continue // interrupted
+				}
 				mu.Lock()
 				finished++
-				switch bad := p.outcome.Failed(); {
+				switch bad := p.outcome.why != ""; {
 				case bad:
 					failed = append(failed, p)
 				case shown == nil || p.seed < shown.seed:
@@ -145,19 +164,24 @@ func playAll(
 }
 
 // concludeExec says what failed and how to have it again, and passes on the exit code.
-func concludeExec(s commands.Streams, c *exec.Command, args []string, shown *played, runs []*played,
+func concludeExec(s commands.Streams, args []string, shown *played, runs []*played,
 	seeds uint64) error {
-	if err := shown.outcome.Keep(); err != nil {
+	if err := shown.outcome.keep(); err != nil {
 		return err
 	}
-	if !shown.outcome.Failed() {
+	if shown.outcome.why == "" {
 		return nil
 	}
-	if why := shown.outcome.Why(); shown.outcome.Code == 0 {
-		s.Sayf("raftsim: %s failed after %v: %s\n", c.Args[0], shown.outcome.Lasted.Round(time.Millisecond), why)
+	if why := shown.outcome.why; shown.outcome.code == 0 {
+		s.Sayf("raftsim: %s failed after %v: %s\n", filepath.Base(args[0]), shown.outcome.lasted.Round(time.Millisecond), why)
 	}
-	if shown.outcome.Beyond {
-		s.Sayf("A WASI program cannot start or connect to other processes; only in-process connections work.\n")
+	if hint := shown.outcome.hint; hint != "" {
+		s.Sayf("%s\n", hint)
+	}
+	if verify := shown.outcome.verify; verify != nil {
+		if err := verify(); err != nil && !errors.Is(err, context.Canceled) {
+			s.Sayf("raftsim: %v\n", err)
+		}
 	}
 	if seeds > 1 {
 		s.Sayf("%d of %d seeds failed; the output above is from seed %d\n", len(runs), seeds, shown.seed)
@@ -167,7 +191,10 @@ func concludeExec(s commands.Streams, c *exec.Command, args []string, shown *pla
 	} else {
 		s.Sayf("  replay: %s\n", againLine(args, shown.seed))
 	}
-	return commands.Exit(max(1, int(min(shown.outcome.Code, 125))))
+	if shown.outcome.limit {
+		return commands.Exit(commands.ExitInconclusive)
+	}
+	return commands.Exit(max(1, min(shown.outcome.code, maxExitCode)))
 }
 
 // lasting leaves out of an environment what differs from one terminal to the next, and would make another run of the same seed.

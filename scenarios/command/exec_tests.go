@@ -14,9 +14,8 @@ import (
 
 // What the go tool gives a test's program, and what the tests print, is known to this file alone.
 
-// keptFiles returns the profiles and artifacts that a test binary's arguments ask for.
-func keptFiles(dir string, args []string) []string {
-	var kept []string
+// outputDir returns the directory for the output files of a test binary that runs in dir.
+func outputDir(dir string, args []string) string {
 	out := dir
 	for _, a := range args {
 		if v, ok := strings.CutPrefix(a, "-test.outputdir="); ok {
@@ -26,6 +25,13 @@ func keptFiles(dir string, args []string) []string {
 			}
 		}
 	}
+	return out
+}
+
+// keptFiles returns the profiles and artifacts that a test binary's arguments ask for.
+func keptFiles(dir string, args []string) []string {
+	var kept []string
+	out := outputDir(dir, args)
 	for _, a := range args {
 		name, value, _ := strings.Cut(a, "=")
 		switch name {
@@ -69,7 +75,7 @@ func byTest(runs []*played) []failure {
 			add(string(t[1]), r.seed)
 		}
 		if len(tests) == 0 {
-			why, _, _ := strings.Cut(r.outcome.Why(), ":")
+			why, _, _ := strings.Cut(r.outcome.why, ":")
 			add("The program ("+why+")", r.seed)
 		}
 	}
@@ -104,6 +110,9 @@ func againLine(args []string, seed uint64) string {
 	}
 	// The go tool runs a package's tests in the package's folder, wherever it was called.
 	line, rest, of := "GOOS=wasip1 GOARCH=wasm go", "", " ."
+	if isNative(args[0]) {
+		line = "go"
+	}
 	switch {
 	case err != nil:
 	case inModule(dir):

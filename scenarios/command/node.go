@@ -1,7 +1,11 @@
 package command
 
 import (
+	"errors"
 	"fmt"
+	"io"
+	"os"
+	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -23,6 +27,10 @@ func takeNode(s commands.Streams, args []string) (commands.Streams, []string, er
 	}
 	var flags nodeFlags
 	rest, err := flags.take(args)
+	s.SubjectFlags = strings.Join(flags.typed, " ")
+	if err == nil && flags.server != "" {
+		s.Subject, err = openServer(s, flags.server)
+	}
 	if err != nil || flags.path == "" {
 		return s, rest, err
 	}
@@ -33,17 +41,31 @@ func takeNode(s commands.Streams, args []string) (commands.Streams, []string, er
 		s.Sayf("%s took %v to fail over, so that is assumed to be its election timeout; "+
 			"set --node-election to override\n", flags.path, t.ElectionMin)
 	}
-	s.SubjectFlags = strings.Join(flags.typed, " ")
 	return s, rest, nil
 }
 
 func openNode(s commands.Streams, path string, profile maelstrom.Profile) (*subject.Subject, error) {
+	if isNative(path) {
+		return openNativeNode(s, path, profile)
+	}
 	defer s.Busy("compiling " + path + ", which takes a while the first time")()
 	program, err := wasi.Open(path, maelstrom.Memory)
 	if err != nil {
 		return nil, err
 	}
 	return maelstrom.SubjectWith(nameOf(path), program, profile), nil
+}
+
+// isNative reports whether a program is an ELF file, a script, or a command on PATH.
+func isNative(path string) bool {
+	f, err := os.Open(path)
+	if err != nil {
+		_, err = exec.LookPath(path)
+		return err == nil
+	}
+	var magic [4]byte
+	_, err = io.ReadFull(f, magic[:])
+	return errors.Join(err, f.Close()) == nil && (string(magic[:]) == "\x7fELF" || string(magic[:2]) == "#!")
 }
 
 // addNode declares the flags for help and completion.

@@ -3,6 +3,7 @@ package command
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -12,8 +13,9 @@ import (
 	"raftsim/scenarios/internal/maelstrom"
 )
 
-// nodeFlags are --node and the flags that describe its program.
+// nodeFlags are --server, --node and the flags that describe a node program.
 type nodeFlags struct {
+	server                string
 	path, electionTimeout string
 	profile               maelstrom.Profile
 	// typed repeats the flags for replay commands, quoted for a shell.
@@ -22,6 +24,7 @@ type nodeFlags struct {
 
 func (n *nodeFlags) declare(f *pflag.FlagSet) {
 	p := &n.profile
+	f.StringVar(&n.server, "server", "", "run a real `server` as every node: etcd, nats, raftd or a server file")
 	f.StringVar(&n.path, "node", "", "run this `program` as every node; it must speak Maelstrom's protocol")
 	f.StringVar(&n.electionTimeout, "node-election", "", "the program's fixed election timeout, a `range` like 2s..4s")
 	f.DurationVar(&p.Timing.Heartbeat, "node-heartbeat", 0, "the program's fixed heartbeat `time`")
@@ -69,6 +72,12 @@ func (n *nodeFlags) take(args []string) (rest []string, err error) {
 }
 
 func (n *nodeFlags) check() error {
+	if slices.Contains(n.typed, "--server") {
+		if n.server == "" || len(n.typed) > 2 {
+			return errors.New("--server needs a name or a file, and cannot be combined with the --node flags")
+		}
+		return nil
+	}
 	if n.path == "" && len(n.typed) > 0 {
 		return errors.New("--node needs the path of a program, and the --node-* flags need --node")
 	}

@@ -162,3 +162,17 @@ func (in *Input) readAt(p []byte, at int) (int, error) {
 	}
 	return copy(p, in.have[at:]), nil
 }
+
+// Reader returns a reader of the input from its start.
+func (in *Input) Reader() io.Reader { return &inputReader{in: in} }
+
+type inputReader struct {
+	in *Input
+	at int
+}
+
+func (r *inputReader) Read(p []byte) (int, error) {
+	n, err := r.in.readAt(p, r.at)
+	r.at += n
+	return n, err
+}

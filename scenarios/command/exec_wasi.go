@@ -1,0 +1,33 @@
+package command
+
+import (
+	"io"
+	"os"
+	"path/filepath"
+
+	"raftsim/scenarios/internal/commands"
+	"raftsim/scenarios/subject/wasi"
+	"raftsim/scenarios/subject/wasi/exec"
+)
+
+// execMemory is the memory limit of a program: WebAssembly's whole address space.
+const execMemory = 4 << 30
+
+func wasiRunner(s commands.Streams, dir string, args []string) (runner, error) {
+	program, err := wasi.Open(args[0], execMemory)
+	if err != nil {
+		return nil, err
+	}
+	c := &exec.Command{
+		Program: program, Args: append([]string{filepath.Base(args[0])}, args[1:]...), Env: lasting(os.Environ()),
+		Dir: exec.GuestPath(dir), Files: exec.NewFiles(), In: exec.NewInput(s.In), Keep: keptFiles(dir, args[1:]),
+	}
+	return func(seed uint64, stdout, stderr io.Writer) outcome {
+		o := c.Run(seed, stdout, stderr)
+		result := outcome{why: o.Why(), code: int(min(o.Code, maxExitCode)), lasted: o.Lasted, keep: o.Keep}
+		if o.Beyond {
+			result.hint = "A WASI program cannot start or connect to other processes; only in-process connections work."
+		}
+		return result
+	}, nil
+}

@@ -1,0 +1,77 @@
+//go:build !mutated
+
+package command
+
+import (
+	"fmt"
+	"os"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"raftsim/scenarios/internal/commands"
+	"raftsim/scenarios/internal/maelstrom"
+	"raftsim/scenarios/internal/native"
+	"raftsim/scenarios/internal/serverfile"
+	"raftsim/scenarios/subject"
+	"raftsim/scenarios/subject/server"
+)
+
+// checkNative fails where native programs cannot run, and prints any restriction of this machine.
+func checkNative(s commands.Streams) error {
+	notice, err := native.Probe()
+	if notice != "" {
+		s.Sayf("raftsim: %s\n", notice)
+	}
+	return err
+}
+
+// openServer opens the value of --server: a name or a file, optionally followed by arguments for the server.
+func openServer(s commands.Streams, value string) (*subject.Subject, error) {
+	if err := checkNative(s); err != nil {
+		return nil, err
+	}
+	words := strings.Fields(value)
+	if _, err := os.Stat(value); err == nil || len(words) == 0 {
+		words = []string{value}
+	}
+	defer s.Busy("checking that " + words[0] + " works without faults")()
+	return server.Open(words[0], words[1:]...)
+}
+
+func openNativeNode(s commands.Streams, path string, profile maelstrom.Profile) (*subject.Subject, error) {
+	if err := checkNative(s); err != nil {
+		return nil, err
+	}
+	defer s.Busy("starting " + path)()
+	return native.NodeSubject(nameOf(path), path, profile)
+}
+
+func serverCommand(s commands.Streams) *cobra.Command {
+	names := append(serverfile.BuiltinNames(), "schema")
+	return &cobra.Command{
+		Use:   "server " + strings.Join(names, "|"),
+		Short: "Print a built-in server file, or the schema of server files",
+		Long: `Print a built-in server file to adapt, or the JSON Schema of server files for an editor.
+
+A server file tells --server how to start a real server and how to read and write its keys.
+See docs/servers.md.`,
+		Example: `  raftsim server etcd > my-etcd.yaml
+  raftsim run leader-failure --server my-etcd.yaml --seeds 1..3`,
+		ValidArgs:             names,
+		DisableFlagsInUseLine: true,
+		RunE: func(_ *cobra.Command, args []string) (err error) {
+			name := strings.Join(args, " ")
+			text, ok := serverfile.Builtin(name)
+			if name == "schema" {
+				text, err = serverfile.Schema()
+			} else if !ok {
+				err = fmt.Errorf("server takes one of %s", strings.Join(names, ", "))
+			}
+			if err == nil {
+				_, err = s.Out.Write(text)
+			}
+			return err
+		},
+	}
+}

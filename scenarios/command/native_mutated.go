@@ -1,0 +1,31 @@
+//go:build mutated
+
+package command
+
+import (
+	"context"
+	"errors"
+
+	"github.com/spf13/cobra"
+
+	"raftsim/scenarios/internal/commands"
+	"raftsim/scenarios/internal/maelstrom"
+	"raftsim/scenarios/subject"
+)
+
+// Mutant builds leave native programs out, because they are linked often and test only the built-in Raft.
+var errMutantBuild = errors.New("a build with a mutant cannot run native programs")
+
+func openServer(commands.Streams, string) (*subject.Subject, error) { return nil, errMutantBuild }
+
+func openNativeNode(commands.Streams, string, maelstrom.Profile) (*subject.Subject, error) {
+	return nil, errMutantBuild
+}
+
+func nativeRunner(context.Context, commands.Streams, string, []string) (runner, error) {
+	return nil, errMutantBuild
+}
+
+func serverCommand(commands.Streams) *cobra.Command {
+	return &cobra.Command{Use: "server", Hidden: true}
+}

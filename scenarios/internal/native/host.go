@@ -1,0 +1,149 @@
+package native
+
+import (
+	"errors"
+	"fmt"
+	"net/netip"
+	"strings"
+	"time"
+
+	"raftsim/internal/kernel"
+	"raftsim/raft"
+	"raftsim/raft/replica"
+	"raftsim/raft/wal"
+	"raftsim/sim"
+)
+
+// wakeTimer drives the kernel. Timer 0 stays free, because scenarios fire it to force an election.
+const wakeTimer replica.TimerID = 1
+
+// stalls delays a thread now and then, briefly enough for every scenario's deadlines.
+func stalls() kernel.Stalls { return kernel.Stalls{OneIn: 500, Max: 2 * time.Millisecond} }
+
+// Host is one boot of a node. A subject embeds it and adds Request to obtain a [replica.Process].
+type Host struct {
+	ID         raft.NodeID
+	Env        Env
+	Kernel     *kernel.Host
+	simulation *simulation
+
+	// output holds the latest lines of all programs on the host.
+	output            Tail
+	closed, contacted bool
+}
+
+// Boot powers a node on and loads its disk.
+func Boot(id raft.NodeID, nodeEnv replica.Env, programs *Programs) (*Host, error) {
+	env, ok := nodeEnv.(Env)
+	if !ok {
+		return nil, errors.New("native programs run only in the simulator")
+	}
+	h := &Host{ID: id, Env: env}
+	var err error
+	if h.simulation, err = simulationOf(env); err != nil {
+		h.Abort(err)
+		return nil, err
+	}
+	names := map[string]netip.Addr{}
+	for other := raft.NodeID(1); int(other) <= env.World().Nodes(); other++ {
+		names[other.String()] = Addr(other)
+	}
+	faults := env.World().DiskFaults(id)
+	h.Kernel, err = h.simulation.machine.Boot(kernelEnv{env}, kernel.Config{
+		Name: id.String(), Addr: Addr(id), Hosts: names, Mounts: programs.mounts, Stalls: stalls(),
+		Disk: &disk{fs: env.FS(), open: map[string]wal.File{}}, SyncCreates: true,
+	})
+	if err != nil {
+		if env.World().DiskFaults(id) == faults {
+			h.Abort(err)
+		}
+		return nil, err
+	}
+	h.simulation.hosts[id] = h
+	return h, nil
+}
+
+// kernelEnv adapts a node's environment to [kernel.Env].
+type kernelEnv struct{ Env }
+
+func (e kernelEnv) SetTimer(at time.Duration) { e.Env.SetTimer(wakeTimer, at) }
+
+func (e kernelEnv) Send(p *kernel.Packet) {
+	to := raft.NodeID(p.To.Addr().As16()[15])
+	if p.To.Addr() == Addr(to) && to != raft.None && int(to) <= e.World().Nodes() {
+		e.Env.Send(to, p)
+	}
+}
+
+// Receive implements [replica.Process].
+func (h *Host) Receive(_ raft.NodeID, m replica.Message) {
+	if p, ok := m.(*kernel.Packet); ok {
+		h.contacted = h.contacted || len(p.Data) > 0
+		h.Kernel.Deliver(p)
+		h.afterRun()
+	}
+}
+
+// Pristine reports whether the node has seen neither a crash, nor a disk error, nor data from another host. A program
+// that exits in this state was started wrongly.
+func (h *Host) Pristine() bool {
+	w := h.Env.World()
+	return w.Boots(h.ID) == 1 && w.DiskFaults(h.ID) == 0 && !h.contacted
+}
+
+// Timer implements [replica.Process].
+func (h *Host) Timer(replica.TimerID) {
+	h.Kernel.Wake()
+	h.afterRun()
+}
+
+// Synced implements [replica.Process].
+func (h *Host) Synced(ticket wal.SyncTicket, err error) {
+	h.Kernel.Synced(uint64(ticket), guestError(err))
+	h.afterRun()
+}
+
+// afterRun adds the guests' output to the fingerprint, so that two runs differ from the first differing byte on.
+func (h *Host) afterRun() {
+	h.Env.World().Mix(h.Kernel.Digest())
+	if err := h.Kernel.Err(); err != nil {
+		h.Abort(err)
+	}
+}
+
+// Close is a crash. If the disk keeps unsynced writes, only the processes die and their peers see connections close.
+// Otherwise the power fails, and the peers hear nothing.
+func (h *Host) Close() error {
+	if w := h.Env.World(); !h.closed && !w.Stopped() && w.Disk(h.ID).Unsynced == sim.FateKept {
+		h.Kernel.Kill()
+	}
+	h.closed = true
+	return h.Kernel.Close()
+}
+
+// Log adds a line to the node's log.
+func (h *Host) Log(line string) {
+	h.output.Add(line)
+	if h.Env.Logging() {
+		h.Env.Log(h.ID.String() + " " + line)
+	}
+}
+
+// Abort ends the run with an error instead of a violation.
+func (h *Host) Abort(err error) {
+	if h.Kernel != nil && len(h.Kernel.Unsupported()) > 0 {
+		err = fmt.Errorf("%w (it tried system calls that raftsim does not support: %s)",
+			err, strings.Join(h.Kernel.Unsupported(), ", "))
+	}
+	h.Env.Abort(fmt.Errorf("%v: %w", h.ID, err), h.output.String())
+}
+
+// Crashed reports that the program under test ended by itself. That is a violation, unless the disk has failed or an
+// unsupported system call may be the cause.
+func (h *Host) Crashed(err *ExitError) {
+	if len(h.Kernel.Unsupported()) > 0 && h.Env.World().DiskFaults(h.ID) == 0 {
+		h.Abort(err)
+		return
+	}
+	h.Env.Halt(err)
+}

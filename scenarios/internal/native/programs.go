@@ -1,0 +1,156 @@
+package native
+
+import (
+	"bytes"
+	"crypto/sha256"
+	"debug/elf"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+)
+
+// Guests see the user's files at fixed paths, so that a seed does not depend on where they are.
+const (
+	// AppDir is the guest's path of the directory of the server file or node program.
+	AppDir = "/app"
+	binDir = "/raftsim"
+)
+
+// Programs locates the programs of a subject before any run, and hashes them.
+type Programs struct {
+	dir    string
+	mounts map[string]string
+	// hashes holds the SHA-256 of each input, the main program's first.
+	hashes [][sha256.Size]byte
+}
+
+// NewPrograms returns a set whose relative paths start at dir, which guests see as [AppDir]. dir may be empty.
+func NewPrograms(dir string) (*Programs, error) {
+	p := &Programs{mounts: map[string]string{}}
+	if dir == "" {
+		return p, nil
+	}
+	var err error
+	p.dir, err = filepath.Abs(dir)
+	p.mounts[AppDir] = p.dir
+	return p, err
+}
+
+// Hash includes data in the version.
+func (p *Programs) Hash(data []byte) {
+	if sum := sha256.Sum256(data); !slices.Contains(p.hashes, sum) {
+		p.hashes = append(p.hashes, sum)
+	}
+}
+
+// Version returns a prefix of the main program's SHA-256, followed by a hash of any other inputs.
+func (p *Programs) Version() string {
+	version := fmt.Sprintf("%.6x", p.hashes[0])
+	if len(p.hashes) > 1 {
+		version += fmt.Sprintf("+%.3x", sha256.Sum256(fmt.Appendf(nil, "%x", p.hashes[1:])))
+	}
+	return version
+}
+
+// Resolve returns a command line as the guest needs it: the program and every argument that names a file in the
+// directory become guest paths, and "#!/usr/bin/env" is resolved with the user's PATH.
+func (p *Programs) Resolve(args []string) ([]string, error) {
+	resolved, err := p.program(args[0], true)
+	if err != nil {
+		return nil, err
+	}
+	for _, arg := range args[1:] {
+		file := filepath.Join(p.dir, arg)
+		if info, err := os.Stat(file); p.dir != "" && !filepath.IsAbs(arg) && err == nil && info.Mode().IsRegular() {
+			data, err := os.ReadFile(file)
+			if err != nil {
+				return nil, err
+			}
+			p.Hash(data)
+			if strings.ContainsAny(arg, "./") { // a bare word is more likely a subcommand
+				arg = p.guestPath(file)
+			}
+		}
+		resolved = append(resolved, arg)
+	}
+	return resolved, nil
+}
+
+func (p *Programs) program(name string, followEnv bool) ([]string, error) {
+	file, err := p.find(name)
+	if err != nil {
+		return nil, err
+	}
+	data, err := os.ReadFile(file)
+	if err != nil {
+		return nil, err
+	}
+	p.Hash(data)
+	guest := p.guestPath(file)
+	if script, ok := bytes.CutPrefix(data, []byte("#!")); ok {
+		line, _, _ := bytes.Cut(script, []byte("\n"))
+		words := strings.Fields(string(line))
+		if !followEnv || len(words) != 2 || filepath.Base(words[0]) != "env" {
+			return []string{guest}, nil
+		}
+		interpreter, err := p.program(words[1], false)
+		if err != nil {
+			return nil, fmt.Errorf("the interpreter of %s: %w", name, err)
+		}
+		return append(interpreter, guest), nil
+	}
+	binary, err := elf.NewFile(bytes.NewReader(data))
+	if err != nil || binary.Machine != elf.EM_X86_64 {
+		return nil, fmt.Errorf("%s is neither a Linux x86-64 executable nor a script that starts with #!", name)
+	}
+	// Interpreters and launchers find their libraries relative to their own path. Go binaries can be moved.
+	if moved := binDir + "/" + filepath.Base(file); binary.Section(".go.buildinfo") != nil {
+		if taken := p.mounts[moved]; taken == "" || taken == file {
+			guest, p.mounts[moved] = moved, file
+		}
+	}
+	return []string{guest}, nil
+}
+
+// find returns the absolute path of an executable.
+func (p *Programs) find(name string) (string, error) {
+	if rest, ok := strings.CutPrefix(name, "{here}/"); ok {
+		name = "./" + rest
+	}
+	if strings.Contains(name, "/") {
+		file, err := filepath.Abs(name)
+		if p.dir != "" && !filepath.IsAbs(name) {
+			file = filepath.Join(p.dir, name)
+		}
+		if err != nil {
+			return "", err
+		}
+		if _, err := os.Stat(file); err != nil {
+			return "", fmt.Errorf("cannot find the program %s", file)
+		}
+		if _, err := exec.LookPath(file); err != nil {
+			return "", fmt.Errorf("%s is not an executable file; see chmod +x", file)
+		}
+		return file, nil
+	}
+	candidates := []string{name, "/usr/sbin/" + name}
+	if self, err := os.Executable(); err == nil {
+		candidates = append(candidates, filepath.Join(filepath.Dir(self), name))
+	}
+	for _, candidate := range candidates {
+		if file, err := exec.LookPath(candidate); err == nil {
+			return file, nil
+		}
+	}
+	return "", fmt.Errorf("cannot find the program %q on PATH; install it, or give its path", name)
+}
+
+func (p *Programs) guestPath(file string) string {
+	if rel, err := filepath.Rel(p.dir, file); err == nil && filepath.IsLocal(rel) {
+		return AppDir + "/" + filepath.ToSlash(rel)
+	}
+	return file
+}

@@ -1,0 +1,191 @@
+package serverclient
+
+import (
+	"bytes"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"maps"
+	"math"
+	"net/netip"
+	"slices"
+
+	"golang.org/x/net/http2"
+	"golang.org/x/net/http2/hpack"
+)
+
+// Sizes from RFC 9113 and from gRPC's framing.
+const (
+	frameHeaderSize = 9
+	maxFrameSize    = 16384
+	initialWindow   = 65535
+	grpcPrefixSize  = 5
+)
+
+// grpcConn makes unary gRPC calls over cleartext HTTP/2. The gRPC library cannot run in the event loop, because it
+// needs goroutines and the wall clock.
+type grpcConn struct {
+	conn          Conn
+	authority     string
+	dead          bool
+	input, output bytes.Buffer
+	framer        *http2.Framer
+	nextStream    uint32
+	calls         map[uint32]*grpcCall
+	// window is the connection's send window, and streamWindow the initial send window of each stream.
+	window, streamWindow int
+}
+
+type grpcCall struct {
+	unsent, response []byte
+	// credit is the stream's send window, relative to the initial one.
+	credit int
+	done   func(message []byte, err error)
+}
+
+func dialGRPC(host Host, address netip.AddrPort) (*grpcConn, error) {
+	c := &grpcConn{
+		authority: address.String(), nextStream: 1, calls: map[uint32]*grpcCall{},
+		window: initialWindow, streamWindow: initialWindow,
+	}
+	c.framer = http2.NewFramer(&c.output, &c.input)
+	c.output.WriteString(http2.ClientPreface)
+	err := errors.Join(
+		c.framer.WriteSettings(http2.Setting{ID: http2.SettingInitialWindowSize, Val: maxResponse}),
+		c.framer.WriteWindowUpdate(0, math.MaxInt32-initialWindow))
+	if err != nil {
+		return nil, err
+	}
+	c.conn = host.Dial(address, c.received, c.closed)
+	return c, nil
+}
+
+func (c *grpcConn) call(method string, message []byte, done func([]byte, error)) {
+	stream := c.nextStream
+	c.nextStream += 2
+	prefix := binary.BigEndian.AppendUint32([]byte{0}, uint32(len(message)))
+	c.calls[stream] = &grpcCall{unsent: append(prefix, message...), done: done}
+	if err := errors.Join(c.writeHeaders(stream, method), c.flush()); err != nil {
+		c.closed(err)
+	}
+}
+
+func (c *grpcConn) writeHeaders(stream uint32, method string) error {
+	var block bytes.Buffer
+	encoder := hpack.NewEncoder(&block)
+	for _, field := range []hpack.HeaderField{
+		{Name: ":method", Value: "POST"}, {Name: ":scheme", Value: "http"}, {Name: ":path", Value: method},
+		{Name: ":authority", Value: c.authority}, {Name: "content-type", Value: "application/grpc"},
+		{Name: "te", Value: "trailers"},
+	} {
+		if err := encoder.WriteField(field); err != nil {
+			return err
+		}
+	}
+	return c.framer.WriteHeaders(http2.HeadersFrameParam{StreamID: stream, BlockFragment: block.Bytes(), EndHeaders: true})
+}
+
+// flush sends the queued frames and as much request data as flow control allows.
+func (c *grpcConn) flush() error {
+	for _, stream := range slices.Sorted(maps.Keys(c.calls)) {
+		for call := c.calls[stream]; ; {
+			n := min(len(call.unsent), maxFrameSize, c.window, c.streamWindow+call.credit)
+			if n <= 0 {
+				break
+			}
+			if err := c.framer.WriteData(stream, n == len(call.unsent), call.unsent[:n]); err != nil {
+				return err
+			}
+			call.unsent = call.unsent[n:]
+			call.credit -= n
+			c.window -= n
+		}
+	}
+	if c.output.Len() > 0 {
+		c.conn.Send(c.output.Bytes())
+		c.output.Reset()
+	}
+	return nil
+}
+
+func (c *grpcConn) received(data []byte) {
+	c.input.Write(data)
+	if err := c.readFrames(); err != nil {
+		c.closed(err)
+	}
+}
+
+func (c *grpcConn) readFrames() error {
+	for c.input.Len() >= frameHeaderSize {
+		if size := int(binary.BigEndian.Uint32(c.input.Bytes()) >> 8); c.input.Len() < frameHeaderSize+size {
+			break
+		}
+		frame, err := c.framer.ReadFrame()
+		if err != nil {
+			return err
+		}
+		if err := c.handle(frame); err != nil {
+			return err
+		}
+	}
+	return c.flush()
+}
+
+func (c *grpcConn) handle(frame http2.Frame) error {
+	call := c.calls[frame.Header().StreamID]
+	switch f := frame.(type) {
+	case *http2.SettingsFrame:
+		if size, ok := f.Value(http2.SettingInitialWindowSize); ok {
+			c.streamWindow = int(size)
+		}
+		if !f.IsAck() {
+			return c.framer.WriteSettingsAck()
+		}
+	case *http2.PingFrame:
+		if !f.IsAck() {
+			return c.framer.WritePing(true, f.Data)
+		}
+	case *http2.GoAwayFrame:
+		return fmt.Errorf("the server is closing the connection: %v", f.ErrCode)
+	case *http2.WindowUpdateFrame:
+		if f.StreamID == 0 {
+			c.window += int(f.Increment)
+		} else if call != nil {
+			call.credit += int(f.Increment)
+		}
+	case *http2.DataFrame:
+		if call != nil {
+			call.response = append(call.response, f.Data()...)
+		}
+	case *http2.HeadersFrame:
+		if f.StreamEnded() {
+			c.finish(f.StreamID, errors.New("the gRPC call failed"))
+		}
+	case *http2.RSTStreamFrame:
+		c.finish(f.StreamID, fmt.Errorf("the gRPC call was reset: %v", f.ErrCode))
+	}
+	return nil
+}
+
+// finish ends a call with its response, or with err if no complete response has arrived.
+func (c *grpcConn) finish(stream uint32, err error) {
+	call := c.calls[stream]
+	if call == nil {
+		return
+	}
+	delete(c.calls, stream)
+	size := len(call.response) - grpcPrefixSize
+	if size < 0 || size != int(binary.BigEndian.Uint32(call.response[1:])) {
+		call.done(nil, err)
+		return
+	}
+	call.done(call.response[grpcPrefixSize:], nil)
+}
+
+func (c *grpcConn) closed(err error) {
+	c.dead = true
+	c.conn.Close()
+	for _, stream := range slices.Sorted(maps.Keys(c.calls)) {
+		c.finish(stream, err)
+	}
+}

@@ -1,0 +1,160 @@
+package serverclient
+
+import (
+	"bufio"
+	"bytes"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"net/netip"
+	"slices"
+	"time"
+)
+
+const (
+	// httpTimeout only reclaims connections: the workload gives up on a request by its own timeout.
+	httpTimeout  = time.Minute
+	maxRedirects = 5
+)
+
+// Transport sends HTTP/1.1 requests over a pool of persistent connections. It never resends a request, except to
+// follow a redirect.
+type Transport struct {
+	Host Host
+	idle []*httpConn
+}
+
+// Response is a complete HTTP response.
+type Response struct {
+	Status   int
+	Body     []byte
+	location string
+}
+
+// OK reports whether the status is 2xx.
+func (r Response) OK() bool { return r.Status/100 == 2 }
+
+// Err describes the response as an error.
+func (r Response) Err() error {
+	return fmt.Errorf("HTTP %d: %.200q", r.Status, bytes.TrimSpace(r.Body))
+}
+
+// redirects reports whether the request should be repeated elsewhere. After 302 and 303 a write may have happened.
+func (r Response) redirects() bool {
+	return r.location != "" && (r.Status == http.StatusMovedPermanently ||
+		r.Status == http.StatusTemporaryRedirect || r.Status == http.StatusPermanentRedirect)
+}
+
+func (t *Transport) roundTrip(req *http.Request, body []byte, hops int, done func(Response, error)) {
+	address, err := netip.ParseAddrPort(req.URL.Host)
+	if err != nil {
+		done(Response{}, fmt.Errorf("%w to %s: expected IP:port", ErrNotSent, req.URL.Host))
+		return
+	}
+	if len(body) > 0 {
+		req.Body, req.ContentLength = io.NopCloser(bytes.NewReader(body)), int64(len(body))
+	}
+	var wire bytes.Buffer
+	if err := req.Write(&wire); err != nil {
+		done(Response{}, err)
+		return
+	}
+	c := t.connect(address)
+	c.cancel = t.Host.After(httpTimeout, func() { c.closed(errors.New("no response")) })
+	c.done = func(r Response, err error) {
+		if err != nil || !r.redirects() || hops == maxRedirects {
+			done(r, err)
+			return
+		}
+		if req.URL, err = req.URL.Parse(r.location); err != nil {
+			done(r, err)
+			return
+		}
+		req.Host = req.URL.Host
+		t.roundTrip(req, body, hops+1, done)
+	}
+	c.conn.Send(wire.Bytes())
+}
+
+func (t *Transport) connect(address netip.AddrPort) *httpConn {
+	for i, c := range t.idle {
+		if c.address == address {
+			t.idle = slices.Delete(t.idle, i, i+1)
+			return c
+		}
+	}
+	c := &httpConn{transport: t, address: address}
+	c.conn = t.Host.Dial(address, c.received, c.closed)
+	return c
+}
+
+// httpConn carries one request at a time. done is nil while it is idle.
+type httpConn struct {
+	transport *Transport
+	address   netip.AddrPort
+	conn      Conn
+	input     []byte
+	done      func(Response, error)
+	cancel    func()
+}
+
+func (c *httpConn) received(data []byte) {
+	c.input = append(c.input, data...)
+	if c.done == nil || len(c.input) > maxResponse {
+		c.closed(errors.New("oversized or unsolicited response"))
+		return
+	}
+	r, reusable, err := parseResponse(c.input, false)
+	if errors.Is(err, io.ErrUnexpectedEOF) {
+		return
+	}
+	if reusable {
+		c.transport.idle = append(c.transport.idle, c)
+	} else {
+		c.conn.Close()
+	}
+	c.finish(r, err)
+}
+
+func (c *httpConn) closed(err error) {
+	c.conn.Close()
+	if c.done == nil {
+		c.transport.idle = slices.DeleteFunc(c.transport.idle, func(other *httpConn) bool { return other == c })
+		return
+	}
+	var r Response
+	if errors.Is(err, io.EOF) {
+		r, _, err = parseResponse(c.input, true)
+	}
+	c.finish(r, err)
+}
+
+func (c *httpConn) finish(r Response, err error) {
+	done := c.done
+	c.cancel()
+	c.done, c.input = nil, c.input[:0]
+	done(r, err)
+}
+
+// parseResponse returns io.ErrUnexpectedEOF until input holds a whole response.
+func parseResponse(input []byte, atEOF bool) (r Response, reusable bool, err error) {
+	if !bytes.Contains(input, []byte("\n\r\n")) && !bytes.Contains(input, []byte("\n\n")) {
+		return r, false, io.ErrUnexpectedEOF
+	}
+	reader := bufio.NewReaderSize(bytes.NewReader(input), len(input))
+	response, err := http.ReadResponse(reader, nil)
+	if err != nil {
+		return r, false, err
+	}
+	if response.StatusCode < http.StatusOK { // informational; the final response follows
+		return parseResponse(input[len(input)-reader.Buffered():], atEOF)
+	}
+	body, err := io.ReadAll(response.Body)
+	endsAtEOF := response.ContentLength < 0 && len(response.TransferEncoding) == 0
+	if errors.Join(err, response.Body.Close()) != nil || endsAtEOF && !atEOF {
+		return r, false, io.ErrUnexpectedEOF
+	}
+	r = Response{response.StatusCode, body, response.Header.Get("Location")}
+	return r, !response.Close && reader.Buffered() == 0, nil
+}

@@ -1,0 +1,108 @@
+package server
+
+import (
+	"fmt"
+	"strconv"
+
+	"raftsim/checker"
+	"raftsim/raft"
+	"raftsim/scenarios/internal/serverfile"
+	"raftsim/scenarios/subject"
+)
+
+// state is the part of a node's Raft state that its log reveals.
+type state struct {
+	role raft.Role
+	term raft.Term
+}
+
+var _ subject.View = (*node)(nil)
+
+// matchRole updates the node's state from a log line.
+func (n *node) matchRole(line string) {
+	log := &n.server.Log
+	for _, p := range []struct {
+		role raft.Role
+		*serverfile.Pattern
+	}{{raft.Leader, log.Leader}, {raft.Follower, log.Follower}, {raft.Candidate, log.Candidate}} {
+		if p.Pattern == nil {
+			continue
+		}
+		match := p.FindStringSubmatch(line)
+		if match == nil {
+			continue
+		}
+		term := n.cluster.latestTerm
+		if group := p.SubexpIndex("term"); group >= 0 {
+			number, err := strconv.ParseUint(match[group], 10, 63)
+			if err != nil {
+				n.Abort(fmt.Errorf("line %d of the server file captured %q as the term", p.Line, match[group]))
+			}
+			term = raft.Term(number)
+		} else if p.role == raft.Leader && n.logged != (state{raft.Leader, term}) {
+			term++ // without terms in the log, elections are numbered instead
+		}
+		n.logged = state{p.role, term}
+		n.cluster.matched[p.role] = true
+		if p.role == raft.Leader {
+			n.cluster.latestTerm = max(n.cluster.latestTerm, term)
+		}
+		return
+	}
+}
+
+// News implements [subject.View].
+func (n *node) News(*raft.Status, *checker.Observation) subject.News {
+	log := &n.server.Log
+	switch {
+	case n.observed == nil || *n.observed != n.logged || n.observedChanges != n.cluster.changes:
+		return subject.Anything
+	case (log.Follower == nil || !log.HasTerms()) && n.logged.term < n.cluster.latestTerm:
+		// The log does not say whom the node follows, so assume the latest leader.
+		n.logged = state{raft.Follower, n.cluster.latestTerm}
+		return subject.Anything
+	}
+	return subject.Nothing
+}
+
+// Show implements [subject.View].
+func (n *node) Show(_ subject.News, s *raft.Status, o *checker.Observation) {
+	now := n.logged
+	*s = raft.Status{ID: n.ID, Role: now.role, Term: now.term}
+	*o = checker.Observation{Node: o.Node, Boot: o.Boot, Role: now.role, Term: now.term}
+	if n.observed == nil {
+		o.Changed = 1
+	}
+	if len(n.Configuration().Voters) == 1 || len(n.cluster.confirmed.Voters) == 1 {
+		// A sole voter logs its victory before the term is durable, and may win the same term again after a crash.
+		o.Role = raft.Follower
+	}
+	n.observed, n.observedChanges = &now, n.cluster.changes
+}
+
+// Shows implements [subject.View].
+func (n *node) Shows() subject.Shown {
+	if n.server.Log.Leader == nil {
+		return subject.ShowsNothing
+	}
+	return subject.ShowsRoles
+}
+
+// Configuration implements [subject.View]. It includes a change that may or may not have taken effect.
+func (n *node) Configuration() *raft.Configuration { return n.cluster.proposed }
+
+// Incarnation implements [subject.View].
+func (n *node) Incarnation() raft.Incarnation {
+	return raft.FirstIncarnation + raft.Incarnation(n.Env.Wipes())
+}
+
+// ConfirmedMembers returns the members according to the successful member commands, and the number of changes.
+func (n *node) ConfirmedMembers() (*raft.Configuration, raft.Index) {
+	return n.cluster.confirmed, n.cluster.changes
+}
+
+// A server does not reveal the rest of [subject.View].
+
+func (*node) Leader() (raft.NodeID, bool)          { return raft.None, false }
+func (*node) Entries(_, _ raft.Index) []raft.Entry { return nil }
+func (*node) Store() (uint64, func() []byte)       { return 0, nil }

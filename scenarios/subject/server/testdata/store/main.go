@@ -1,0 +1,136 @@
+// Store is a small server for tests. Node n1 keeps the data, and the others redirect to it. With -client, it is a
+// lin-kv client of that server instead.
+package main
+
+import (
+	"encoding/json"
+	"errors"
+	"flag"
+	"fmt"
+	"io"
+	"log"
+	"net/http"
+	"os"
+	"strings"
+	"sync"
+	"syscall"
+	"time"
+)
+
+const primary = "http://127.0.1.1:7000"
+
+var (
+	name   = flag.String("name", "", "node name")
+	bug    = flag.String("bug", "", "deliberate misbehavior")
+	client = flag.Bool("client", false, "be the client")
+)
+
+func check(err error) {
+	if err != nil {
+		log.Fatal(err)
+	}
+}
+
+func main() {
+	flag.Parse()
+	if *client {
+		runClient()
+	}
+	if *name == "n1" || *bug == "two-leaders" {
+		log.Printf("leader of term %d", time.Now().Unix())
+	}
+	s := open()
+	misbehave(s)
+	check(http.ListenAndServe(":7000", s))
+}
+
+func misbehave(s *store) {
+	switch *bug {
+	case "deaf":
+		log.Print("still warming up")
+		time.Sleep(time.Hour)
+	case "syscall":
+		_, _, errno := syscall.Syscall(syscall.SYS_MQ_GETSETATTR, ^uintptr(0), 0, 0)
+		log.Fatal(errno)
+	case "recovery":
+		if len(s.values) > 0 {
+			panic("cannot recover")
+		}
+	}
+}
+
+type store struct {
+	sync.Mutex
+	journal *os.File
+	values  map[string]string
+}
+
+func open() *store {
+	journal, err := os.OpenFile("journal", os.O_CREATE|os.O_RDWR|os.O_APPEND, 0o600)
+	check(err)
+	data, err := io.ReadAll(journal)
+	check(err)
+	s := &store{journal: journal, values: map[string]string{}}
+	for _, record := range strings.Fields(string(data)) {
+		key, value, _ := strings.Cut(record, "=")
+		s.values[key] = value
+	}
+	return s
+}
+
+func (s *store) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	if *name != "n1" {
+		http.Redirect(w, r, primary+r.RequestURI, http.StatusTemporaryRedirect)
+		return
+	}
+	s.Lock()
+	defer s.Unlock()
+	if value := r.FormValue("set"); value != "" {
+		_, err := fmt.Fprintf(s.journal, "%s=%s\n", r.URL.Path, value)
+		check(err)
+		if *bug != "no-sync" {
+			check(s.journal.Sync())
+		}
+		s.values[r.URL.Path] = value
+	}
+	if s.values[r.URL.Path] == "" {
+		http.NotFound(w, r)
+	} else if _, err := io.WriteString(w, s.values[r.URL.Path]); err != nil {
+		log.Print(err)
+	}
+}
+
+type object = map[string]any
+
+func runClient() {
+	for in, out := json.NewDecoder(os.Stdin), json.NewEncoder(os.Stdout); ; {
+		var request struct {
+			Src  string
+			Body object
+		}
+		check(in.Decode(&request))
+		reply := call(request.Body)
+		reply["in_reply_to"] = request.Body["msg_id"]
+		check(out.Encode(object{"dest": request.Src, "body": reply}))
+	}
+}
+
+func call(q object) object {
+	url := fmt.Sprint(primary, "/", q["key"])
+	if q["type"] == "write" {
+		url += fmt.Sprint("?set=", q["value"])
+	} else if q["type"] != "read" {
+		return object{"type": "error", "code": 10}
+	}
+	response, err := http.Post(url, "", nil)
+	check(err) // raftsim starts the client again
+	body, err := io.ReadAll(response.Body)
+	check(errors.Join(err, response.Body.Close()))
+	switch {
+	case response.StatusCode == http.StatusNotFound:
+		return object{"type": "error", "code": 20}
+	case q["type"] == "write" && strings.HasSuffix(string(body), "7"): // an error after the write took effect
+		return object{"type": "error", "code": 11}
+	}
+	return object{"type": fmt.Sprint(q["type"], "_ok"), "value": json.RawMessage(body)}
+}
