@@ -28,7 +28,7 @@ func (f File) For(under *subject.Subject, seed uint64) *script.Scenario {
 	switch {
 	case f.generated:
 		return draw.Fit(s, seed, under, f.faults)
-	case under != nil && under.Timing != (subject.Timing{}) && f.builtIn():
+	case under != nil && (under.Timing != (subject.Timing{}) || under.Server) && f.builtIn():
 		return faultmodel.Stretch(s, under)
 	}
 	return s

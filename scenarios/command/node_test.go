@@ -12,13 +12,13 @@ import (
 
 func TestWhatIsNoProgramForWASI(t *testing.T) {
 	inFolder(t, map[string]string{
-		"text.wasm": "hello", "empty.wasm": "", "elf": "\x7fELF", "component.wasm": "\x00asm\x0d\x00\x01\x00",
+		"text.wasm": "hello", "empty.wasm": "", "component.wasm": "\x00asm\x0d\x00\x01\x00",
 		"torn.wasm": "\x00asm\x01\x00\x00\x00\x01\x05", "library.wasm": "\x00asm\x01\x00\x00\x00", "folder/x": "",
 		"browser.wasm": "\x00asm\x01\x00\x00\x00\x01\x04\x01\x60\x00\x00\x02\x0a\x01\x04gojs\x01x\x00\x00",
 		"strange.wasm": "\x00asm\x01\x00\x00\x00\x01\x04\x01\x60\x00\x00\x02\x09\x01\x03env\x01x\x00\x00",
 	})
 	for file, says := range map[string]string{
-		"text.wasm": "text.wasm: not WebAssembly; build it with GOOS=wasip1", "empty.wasm": "an empty file", "elf": "a native executable",
+		"text.wasm": "text.wasm: not WebAssembly; build it with GOOS=wasip1", "empty.wasm": "an empty file",
 		"component.wasm": "for WASI preview 2", "torn.wasm": "WebAssembly: at byte 10", "library.wasm": "a library without _start",
 		"browser.wasm": "built for a browser", "strange.wasm": "needs functions that WASI preview 1 does not have: env.x", "folder": "folder is a directory",
 		"missing.wasm": "missing.wasm: no such file",

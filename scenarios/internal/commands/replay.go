@@ -29,6 +29,7 @@ type replayFlags struct {
 	event   Optional[uint64]
 	json    bool
 	history Optional[string]
+	data    Optional[string]
 	picture Optional[string]
 	report  reportFlag
 	odds    Optional[int]
@@ -90,6 +91,9 @@ each branch N times with different random choices, and counts the reruns that fa
 	cmd.Flags().BoolVar(&f.json, "json", false, "print the run as one JSON object")
 	AddFile(cmd, &f.history, "history", "write the client history to this file, for raftsim check")
 	AddFile(cmd, &f.picture, "picture", "write an HTML view of a linearizability violation to this file")
+	if s.Extension.AddSubjectFlags != nil || s.Subject != nil && s.Subject.Server {
+		AddFile(cmd, &f.data, "save-data", "copy native nodes' data to this `directory`, as of --at, --event or the end")
+	}
 	f.report.add(cmd)
 	addOdds(cmd, &f.odds)
 	f.mutant.add(cmd, s)
@@ -119,6 +123,11 @@ func replay(ctx context.Context, s Streams, path string, f replayFlags) error {
 		f.options.Elsewhere = nil
 	}
 	o := f.options
+	if f.data.Given {
+		if err := f.saveData(s, file, seed); err != nil {
+			return err
+		}
+	}
 	if f.step {
 		return step(s, file, seed, o)
 	}

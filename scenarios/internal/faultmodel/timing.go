@@ -12,6 +12,10 @@ import (
 // maxDuration is the longest time that a scenario file can express.
 const maxDuration = 24 * time.Hour
 
+// serverSlowdown brings the usual election timeout of 150 ms into the range that real servers are built for: above
+// TCP's retransmission timeout of 200 ms, and comparable to their own reconnection delays.
+const serverSlowdown = 5
+
 // WithTimeouts returns s with the subject's fixed timeouts in place of its own, or s itself if the subject has none.
 func WithTimeouts(s *script.Scenario, under *subject.Subject) *script.Scenario {
 	if under == nil || !under.Timing.Fixed() {
@@ -28,6 +32,9 @@ func WithTimeouts(s *script.Scenario, under *subject.Subject) *script.Scenario {
 // was written for. Clients slow down too, so the number of operations stays the same. The base network does not: a long
 // election timeout says nothing about how long a node waits for a reply. Stretch does not modify s.
 func Stretch(s *script.Scenario, under *subject.Subject) *script.Scenario {
+	if under != nil && under.Server && !under.Timing.Fixed() {
+		s = slowed(s, min(serverSlowdown, maxDuration/s.Duration))
+	}
 	if under == nil || under.Timing == (subject.Timing{}) {
 		return s
 	}
@@ -38,11 +45,17 @@ func Stretch(s *script.Scenario, under *subject.Subject) *script.Scenario {
 	if factor <= 1 {
 		return s
 	}
-	out := *s
-	scale(reflect.ValueOf(&out).Elem(), factor)
+	out := slowed(s, factor)
 	out.Cluster = s.Cluster
 	out.Cluster.SessionTTL = min(s.Cluster.SessionTTL*factor, maxDuration)
 	out.Network = s.Network
+	return out
+}
+
+// slowed returns a copy of s in which every duration is multiplied by factor.
+func slowed(s *script.Scenario, factor time.Duration) *script.Scenario {
+	out := *s
+	scale(reflect.ValueOf(&out).Elem(), factor)
 	if every := out.Clients.Every; every > 0 {
 		// A file states the rate in thousandths of a request per second. Round to that, so a saved scenario replays.
 		const unit = 1000 * time.Second

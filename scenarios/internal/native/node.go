@@ -3,6 +3,7 @@ package native
 import (
 	"fmt"
 	"path/filepath"
+	"time"
 
 	"raftsim/internal/kernel"
 	"raftsim/raft"
@@ -43,24 +44,30 @@ func startNode(c maelstrom.Config, programs *Programs, args []string) (maelstrom
 	n := &node{Host: host}
 	c.Wake = n.feed
 	n.Node = maelstrom.NewNode(c)
-	stderr := &Lines{Each: host.Log}
-	n.process, err = host.Kernel.Start(kernel.Command{
-		Path: args[0], Args: args, Stdin: true, Stdout: n.stdout, Stderr: stderr.Add,
-		Exited: func(exit kernel.Exit) {
-			stderr.Flush()
-			n.exited(&ExitError{Program: "the program", Exit: exit, Output: &host.output})
-		},
-	})
-	if err != nil {
-		host.Abort(fmt.Errorf("cannot start %s: %w", args[0], err))
-		return nil, err
-	}
-	n.feed()
+	// Some programs seed their random numbers from the clock, so nodes must not start at the same instant.
+	host.Kernel.After(time.Duration(c.Env.Draw("program start", uint64(5*time.Millisecond))), func() { n.start(args) })
 	return n, nil
 }
 
+func (n *node) start(args []string) {
+	stderr := &Lines{Each: n.Log}
+	process, err := n.Kernel.Start(kernel.Command{
+		Path: args[0], Args: args, Stdin: true, Stdout: n.stdout, Stderr: stderr.Add,
+		Exited: func(exit kernel.Exit) {
+			stderr.Flush()
+			n.exited(&ExitError{Program: "the program", Exit: exit, Output: &n.output})
+		},
+	})
+	if err != nil {
+		n.Abort(fmt.Errorf("cannot start %s: %w", args[0], err))
+		return
+	}
+	n.process = process
+	n.feed()
+}
+
 func (n *node) feed() {
-	if input := make([]byte, n.Unread()); len(input) > 0 {
+	if input := make([]byte, n.Unread()); len(input) > 0 && n.process != nil {
 		n.process.WriteStdin(input[:n.ReadStdin(input)])
 	}
 }

@@ -19,6 +19,8 @@ import (
 const (
 	// maxStartDelay keeps the servers' tickers out of step, as they are on real machines.
 	maxStartDelay = 50 * time.Millisecond
+	// maxStagger separates the first starts. Servers that bootstrap simultaneously may wait for each other.
+	maxStagger = 200 * time.Millisecond
 	// joinPoll is how often a node that is not a member checks whether it has been added.
 	joinPoll = 20 * time.Millisecond
 	// restartDelay passes between an exit by design and the next start.
@@ -63,7 +65,11 @@ func (s *server) boot(id raft.NodeID, env replica.Env, o replica.Options) (repli
 	n := &node{Host: host, server: s, options: o, cluster: clusterOf(host.Env), logged: state{role: raft.Follower}}
 	n.cluster.booted(id, n.Incarnation(), o.Voters)
 	n.transport = &serverclient.Transport{Host: clientHost{host.Kernel}}
-	n.scheduleStart()
+	if n.Pristine() && !n.joins() {
+		n.Kernel.After(time.Duration(id-1)*min(o.Timeouts.ElectionMin/5, maxStagger), n.scheduleStart)
+	} else {
+		n.scheduleStart()
+	}
 	return n, nil
 }
 
