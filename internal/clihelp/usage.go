@@ -61,10 +61,10 @@ func flagError(cmd *cobra.Command, err error) error {
 
 // InvalidValue replaces the parse errors of pflag's own types, which quote Go function names.
 func InvalidValue(f *pflag.Flag, err error) error {
-	switch f.Value.Type() {
-	case "bool":
+	switch kind := f.Value.Type(); {
+	case kind == "bool" && errors.Is(err, strconv.ErrSyntax):
 		return errors.New("want true or false")
-	case "duration":
+	case kind == "duration":
 		return errors.New("want a time such as 150ms or 2s")
 	}
 	return err

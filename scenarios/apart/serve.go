@@ -50,7 +50,8 @@ func (q *question) run(under *subject.Subject, guard *watchdog) (answer, error) 
 	case stuck := <-guard.stuck:
 		a.Last = true
 		a.Result = scenarios.Result{
-			Scenario: f.With(q.Seed).Name, File: f.Path, Seed: q.Seed, Verdict: scenarios.Violation, Property: script.NoPanic, Fatal: true,
+			Scenario: f.With(q.Seed).Name, File: f.Path, Seed: q.Seed,
+			Verdict: scenarios.Violation, Property: script.NoPanic, Fatal: true,
 			Detail: under.Stuck(stuck.took), At: stuck.at, Event: stuck.event, Stack: stuck.stack,
 		}
 	}

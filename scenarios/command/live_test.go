@@ -82,8 +82,8 @@ func TestLiveFails(t *testing.T) {
 	got = raftsim(t, "live", "bad.yaml", "--raftd", raftd, "--slow", "4")
 	require.Contains(t, []int{commands.ExitViolation, commands.ExitInconclusive}, got.code,
 		"inconclusive where the machine is busy: %s", got.err)
-	require.Contains(t, got.err, "counts: ")
-	require.Contains(t, got.err, "  again: raftsim live bad.yaml --seed 5 --slow 4\n")
+	require.Contains(t, got.out, "counts: ")
+	require.Contains(t, got.out, "  again: raftsim live bad.yaml --seed 5 --slow 4\n")
 	logs, err := filepath.Glob(filepath.Join(os.Getenv("TMPDIR"), "raftsim-live-*", "seed-5", "n1.log"))
 	require.NoError(t, err)
 	require.Len(t, logs, 1)
@@ -95,7 +95,7 @@ func TestSignalEndsLive(t *testing.T) {
 	inFolder(t, map[string]string{"long.yaml": "name: long\nduration: 1h\n"})
 	cmd := process(t, "live", "long.yaml", "--raftd", raftd, "--keep", "kept")
 	var err bytes.Buffer
-	cmd.Stderr = &err
+	cmd.Stdout, cmd.Stderr = &err, &err
 	require.NoError(t, cmd.Start())
 	nodes := []string{"n1", "n2", "n3"}
 	// Each has a folder by then that says whose it is.
@@ -122,7 +122,7 @@ func TestLiveRefuses(t *testing.T) {
 	inFolder(t, map[string]string{"bad.yaml": "name: bad\n"})
 	for file, says := range map[string]string{
 		"rotten-log":         "scenarios/rotten-log.yaml:32:5: disk: raftsim cannot corrupt a real disk\n",
-		"lease-beyond-bound": "raftsim: scenarios/lease-beyond-bound.yaml cannot run with real nodes; use raftsim run to simulate it\n",
+		"lease-beyond-bound": "lease-beyond-bound.yaml cannot run with real nodes; use raftsim run to simulate it\n",
 		"bad.yaml":           "bad.yaml:1:1: duration is missing\n",
 	} {
 		got := raftsim(t, "live", file, "--keep", "kept")

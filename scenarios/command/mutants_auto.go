@@ -262,7 +262,8 @@ func printScores(s commands.Streams, all []auto.Result, markdown bool) {
 		permille := f.Permille()
 		rows = append(rows,
 			commands.PlainCells(f.File, fmt.Sprint(f.Counted()+f.Equivalent), fmt.Sprint(f.Equivalent), fmt.Sprint(f.Killed),
-				fmt.Sprint(f.Tested), fmt.Sprint(f.Survived), fmt.Sprint(f.Unreached), fmt.Sprintf("%d.%d%%", permille/10, permille%10)))
+				fmt.Sprint(f.Tested), fmt.Sprint(f.Survived), fmt.Sprint(f.Unreached), fmt.Sprintf("%d.%d%%",
+					permille/10, permille%10)))
 	}
 	if !markdown {
 		commands.PrintCells(s, rows)

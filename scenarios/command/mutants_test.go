@@ -39,7 +39,7 @@ func TestMutantsThatAreNone(t *testing.T) {
 	write("one", "--- raft/core.go\n-never there\n")
 	write("two", "--- raft/nothing.go\n-x\n")
 	for line, says := range map[string][]string{
-		"mutants quorum-fourth": {`unknown mutant "quorum-fourth"; there are` + "\n  ack-before-fsync, ",
+		"mutants quorum-fourth": {`unknown mutant "quorum-fourth"; the mutants are` + "\n  ack-before-fsync, ",
 			" quorum-third,", "\nand any file whose name ends in .mutant"},
 		"mutants quorum-thrid":       {`unknown mutant "quorum-thrid": did you mean quorum-third?`},
 		"run --mutant quorum-fourth": {`unknown mutant "quorum-fourth"`},
@@ -49,7 +49,7 @@ func TestMutantsThatAreNone(t *testing.T) {
 		"mutants --list no-such-one": {`unknown mutant "no-such-one"`},
 		"mutants --dir nowhere":      {"nowhere: no such file"},
 		"mutants --json --markdown":  {"--json cannot be combined with --markdown"},
-		"run --without tidiness":     {"--without tidiness: unknown property; known are election-safety, "},
+		"run --without tidiness":     {"--without tidiness: unknown property; want one of election-safety, "},
 		"mutants three --dir " + dir: {`unknown mutant "three" in ` + dir},
 		// All that no longer apply are told at once.
 		"mutants --dir " + dir: {"mutant one no longer applies: raft/core.go, edit at ",

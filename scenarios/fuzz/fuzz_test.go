@@ -76,10 +76,10 @@ func TestShardsFromTheEnvironment(t *testing.T) {
 		{"", 0, "1/1", ""},
 		{"JOB_COMPLETION_INDEX=0 JOB_COMPLETIONS=8", 0, "1/8", ""},
 		{"JOB_COMPLETION_INDEX=7", 8, "8/8", ""},
-		{"JOB_COMPLETION_INDEX=8", 8, "", "JOB_COMPLETION_INDEX=8: shard 8 is past the last of 8, which is 7"},
-		{"JOB_COMPLETION_INDEX=3", 0, "", "say by --shard-total or JOB_COMPLETIONS of how many"},
+		{"JOB_COMPLETION_INDEX=8", 8, "", "JOB_COMPLETION_INDEX=8: shard 8 is out of range: the last of 8 shards is 7"},
+		{"JOB_COMPLETION_INDEX=3", 0, "", "give the total with --shard-total or JOB_COMPLETIONS"},
 		{"TEST_SHARD_INDEX=1 TEST_TOTAL_SHARDS=2", 0, "2/2", ""},
-		{"TEST_SHARD_INDEX=2 TEST_TOTAL_SHARDS=2", 0, "", "past the last"},
+		{"TEST_SHARD_INDEX=2 TEST_TOTAL_SHARDS=2", 0, "", "out of range"},
 		{"CI_NODE_INDEX=1 CI_NODE_TOTAL=4", 0, "1/4", ""},
 		{"CI_NODE_INDEX=4 CI_NODE_TOTAL=4", 0, "4/4", ""},
 		{"CI_NODE_INDEX=0 CI_NODE_TOTAL=4", 0, "", "the first shard is 1"},
@@ -87,15 +87,16 @@ func TestShardsFromTheEnvironment(t *testing.T) {
 		{"CI_NODE_INDEX=2 CI_NODE_TOTAL=4 CI_JOB_NAME=hunt:_[amd64,_fast]", 0, "1/1", ""}, // a matrix
 		{"CI_NODE_TOTAL=1 CI_JOB_NAME=hunt", 0, "1/1", ""},
 		{"CI_NODE_INDEX=0 CI_NODE_TOTAL=4 HEROKU_TEST_RUN_ID=e5e2", 0, "1/4", ""},
-		{"CI_NODE_INDEX=4 CI_NODE_TOTAL=4 HEROKU_TEST_RUN_ID=e5e2", 0, "", "shard 4 is past the last of 4, which is 3"},
+		{"CI_NODE_INDEX=4 CI_NODE_TOTAL=4 HEROKU_TEST_RUN_ID=e5e2", 0, "", "the last of 4 shards is 3"},
 		{"CIRCLE_NODE_INDEX=2 CIRCLE_NODE_TOTAL=3", 0, "3/3", ""},
 		{"SEMAPHORE_JOB_INDEX=1 SEMAPHORE_JOB_COUNT=3", 0, "1/3", ""},
 		{"AWS_BATCH_JOB_ARRAY_INDEX=999 AWS_BATCH_JOB_ARRAY_SIZE=1000", 0, "1000/1000", ""},
 		{"RAFTSIM_SHARD_INDEX=0 RAFTSIM_SHARD_TOTAL=2 CIRCLE_NODE_INDEX=2 CIRCLE_NODE_TOTAL=3", 0, "1/2", ""},
-		{"CI_NODE_INDEX=5 CI_NODE_TOTAL=4", 0, "", "shard 5 is past the last of 4, which is 4"},
+		{"CI_NODE_INDEX=5 CI_NODE_TOTAL=4", 0, "", "shard 5 is out of range: the last of 4 shards is 4"},
 		{"BUILDKITE_PARALLEL_JOB=0 BUILDKITE_PARALLEL_JOB_COUNT=2", 0, "1/2", ""},
-		{"BUILDKITE_PARALLEL_JOB=x BUILDKITE_PARALLEL_JOB_COUNT=2", 0, "", "BUILDKITE_PARALLEL_JOB=x: Buildkite gives each process a number"},
-		{"TEST_SHARD_INDEX=0 TEST_TOTAL_SHARDS=many", 0, "", "TEST_TOTAL_SHARDS=many: want how many"},
+		{"BUILDKITE_PARALLEL_JOB=x BUILDKITE_PARALLEL_JOB_COUNT=2", 0, "",
+			"BUILDKITE_PARALLEL_JOB=x: want a shard index from Buildkite"},
+		{"TEST_SHARD_INDEX=0 TEST_TOTAL_SHARDS=many", 0, "", "TEST_TOTAL_SHARDS=many: want the number of shards"},
 		{"", 8, "", "the environment has no shard index"},
 	} {
 		env := map[string]string{}
@@ -112,7 +113,8 @@ func TestShardsFromTheEnvironment(t *testing.T) {
 		require.Equal(t, c.want, got.String(), c.env)
 	}
 	for text, want := range map[string]string{
-		"0/8": "the first shard is 1", "9/8": "shard 9 is out of range: the last of 8 shards is 8", "8": "like 2/8", "a/b": "like 2/8", "1/0": "not 0",
+		"0/8": "the first shard is 1", "9/8": "shard 9 is out of range: the last of 8 shards is 8",
+		"8": "such as 2/8", "a/b": "such as 2/8", "1/0": "not 0",
 	} {
 		_, err := fuzz.ParseShard(text)
 		require.ErrorContains(t, err, want, text)
@@ -156,7 +158,7 @@ func TestResumeGoesOnAfterAKill(t *testing.T) {
 		require.Equal(t, uint64(3), r.Runs)
 		require.Equal(t, uint64(2), r.Violations)
 		require.Len(t, r.Groups, 1)
-		require.Equal(t, uint64(2), r.Groups[0].Count)
+		require.Equal(t, uint64(3), r.Groups[1].Count)
 		require.Equal(t, uint64(5), r.Groups[0].Failures[0].Events)
 	}
 }
@@ -167,11 +169,12 @@ func TestResumeRefusesWhatIsNotItsOwn(t *testing.T) {
 	require.NoError(t, err)
 	require.NoError(t, l.Close())
 	_, err = fuzz.Create(path, header())
-	require.ErrorContains(t, err, "--resume goes on after what is in it")
+	require.ErrorContains(t, err, "use --resume to continue it")
 	for want, change := range map[string]func(*fuzz.Header){
 		"the strategy": func(h *fuzz.Header) { h.Strategy = "priority" }, "the mutant": func(h *fuzz.Header) { h.Mutant = "m" },
 		"the shard": func(h *fuzz.Header) { h.Shard = "1/2" }, "the first seed": func(h *fuzz.Header) { h.From = 2 },
-		"the source": func(h *fuzz.Header) { h.Source = "def" }, "the number of nodes": func(h *fuzz.Header) { h.Nodes = 5 },
+		"the subject":         func(h *fuzz.Header) { h.Subject = "def" },
+		"the number of nodes": func(h *fuzz.Header) { h.Nodes = 5 },
 	} {
 		h := header()
 		change(&h)
@@ -179,13 +182,13 @@ func TestResumeRefusesWhatIsNotItsOwn(t *testing.T) {
 		require.ErrorContains(t, err, want)
 	}
 	for text, want := range map[string]string{
-		"name: x\n":                                              "no results of raftsim fuzz",
-		"my only notes":                                          "no results of raftsim fuzz",
-		`{"raftsim_fuzz":1,"stra`:                                "it ends within its first lines",
-		`{"raftsim_fuzz":9,"source":"z"}` + "\n":                 "its format is 9, and this raftsim reads 1: use the raftsim that wrote it (z)",
-		`{"raftsim_fuzz":1}` + "\n":                              "it ends within its first lines",
-		`{"raftsim_fuzz":1}` + "\n" + `{"tot` + "\n{}\n":         ":2: this line is damaged",
-		`{"raftsim_fuzz":1}` + "\n" + `{"totals":{}}` + "\n{}\n": ":3: this line is damaged",
+		"name: x\n":                                              "not a results file of raftsim fuzz",
+		"my only notes":                                          "not a results file of raftsim fuzz",
+		`{"raftsim_fuzz":1,"stra`:                                "truncated before the first totals",
+		`{"raftsim_fuzz":9,"source":"z"}` + "\n":                 "reads format 1; use the version that wrote it (z)",
+		`{"raftsim_fuzz":1}` + "\n":                              "truncated before the first totals",
+		`{"raftsim_fuzz":1}` + "\n" + `{"tot` + "\n{}\n":         ":2: corrupt line",
+		`{"raftsim_fuzz":1}` + "\n" + `{"totals":{}}` + "\n{}\n": ":3: corrupt line",
 	} {
 		require.NoError(t, os.WriteFile(path, []byte(text), 0o666))
 		_, err := fuzz.Resume(path, header())
@@ -193,7 +196,7 @@ func TestResumeRefusesWhatIsNotItsOwn(t *testing.T) {
 	}
 }
 
-// Failures of one property and roles are one group, whatever the order of the nodes; the fastest come first, what was not settled last.
+// Roles do not split a group. The rarest violation comes first, and inconclusive runs come last.
 func TestMergeGroupsFailures(t *testing.T) {
 	var r fuzz.Report
 	for _, f := range []fuzz.Failure{
@@ -210,9 +213,9 @@ func TestMergeGroupsFailures(t *testing.T) {
 		titles = append(titles, g.Title())
 	}
 	require.Equal(t, []string{
-		"election-safety of follower and leader", "progress", "election-safety of leader and leader", "linearizability, inconclusive",
+		"progress", "election-safety", "linearizability, inconclusive",
 	}, titles)
-	require.Equal(t, uint64(2), r.Groups[0].Count)
+	require.Equal(t, uint64(3), r.Groups[1].Count)
 }
 
 func TestMergeRefusesTheSameWorkTwice(t *testing.T) {
@@ -224,7 +227,7 @@ func TestMergeRefusesTheSameWorkTwice(t *testing.T) {
 		require.NoError(t, l.Close())
 	}
 	_, err := fuzz.Merge([]string{a, b})
-	require.ErrorContains(t, err, "are of the same work")
+	require.ErrorContains(t, err, "cover the same work")
 }
 
 // Parts of the same hunt that were cut in different ways may have runs in common, and a part may have been forgotten.
@@ -256,9 +259,9 @@ func TestMergeOfParts(t *testing.T) {
 		4:  {of(4, "1/1", "priority"), of(1, "1/1", "priority")}, // 4 5 6 7 and 1 2 3 4
 	} {
 		_, err := merge(parts...)
-		require.ErrorContains(t, err, fmt.Sprintf("have both played seed %d:", seed))
+		require.ErrorContains(t, err, fmt.Sprintf("both contain seed %d,", seed))
 		_, err = merge(parts[1], parts[0])
-		require.ErrorContains(t, err, fmt.Sprintf("have both played seed %d:", seed))
+		require.ErrorContains(t, err, fmt.Sprintf("both contain seed %d,", seed))
 	}
 	for _, parts := range [][]fuzz.Header{
 		{of(1, "1/1", "swarm"), of(5, "1/1", "swarm")},
@@ -387,7 +390,8 @@ func TestMergeTellsWhatIsUnfinished(t *testing.T) {
 	}
 	r, err := fuzz.Merge(paths)
 	require.NoError(t, err)
-	require.Equal(t, []string{"shard 2/3 after 1 worlds (" + paths[1] + ")", "shard 3/3 after 1 worlds (" + paths[2] + ")"}, r.Unfinished)
+	require.Equal(t, []string{"shard 2/3 after 1 runs (" + paths[1] + ")", "shard 3/3 after 1 runs (" + paths[2] + ")"},
+		r.Unfinished)
 
 	// One that goes on is under way again.
 	h := header()
@@ -420,7 +424,7 @@ func TestMergeRefusesOthers(t *testing.T) {
 		require.NoError(t, l.Close())
 	}
 	_, err := fuzz.Merge([]string{a, b})
-	require.ErrorContains(t, err, a+" is of raftsim, and "+b+" of etcd v3.7.0: they make two reports")
+	require.ErrorContains(t, err, a+" tests raftsim, but "+b+" tests etcd v3.7.0; merge them separately")
 	require.NoError(t, os.WriteFile(junk, bytes.Repeat([]byte("x"), 5<<20), 0o666))
 	_, err = fuzz.Merge([]string{junk})
 	require.ErrorContains(t, err, "not a results file of raftsim fuzz")

@@ -113,7 +113,7 @@ func TestACorpusIsGoneOnFrom(t *testing.T) {
 	require.Len(t, g.corpus, len(files))
 
 	require.NoError(t, os.WriteFile(files[0], []byte("name: x\nnope: 1\n"), 0o666))
-	require.ErrorContains(t, Run(t.Context(), o, nil), "cannot read the corpus; take this file away")
+	require.ErrorContains(t, Run(t.Context(), o, nil), "cannot read the corpus; remove this file")
 	o.Corpus = files[0]
 	require.ErrorContains(t, Run(t.Context(), o, nil), "cannot read the corpus")
 }

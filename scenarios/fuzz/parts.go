@@ -24,7 +24,8 @@ func newPart(path string, r *recorded) (part, error) {
 	if err != nil {
 		return part{}, fmt.Errorf("%s: shard %q: %w", path, r.header.Shard, err)
 	}
-	p := part{path, r.header, r.header.From, shard, r.totals.Next, r.header.Ends && r.totals.Ended != Done}
+	recordsEnd := r.header.Ends || r.totals.Source != "" // a file of the first release does once it is resumed
+	p := part{path, r.header, r.header.From, shard, r.totals.Next, recordsEnd && r.totals.Ended != Done}
 	p.hunt.From, p.hunt.Shard, p.hunt.Ends = 0, "", false
 	return p, nil
 }

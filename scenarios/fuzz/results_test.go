@@ -26,5 +26,5 @@ func TestAFullDiskIsTold(t *testing.T) {
 
 func TestResumeRefusesWhatIsNoFile(t *testing.T) {
 	_, err := Resume("/dev/null", Header{})
-	require.ErrorContains(t, err, "/dev/null is no file that could be gone on with")
+	require.ErrorContains(t, err, "cannot resume /dev/null: not a regular file")
 }

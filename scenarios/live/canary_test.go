@@ -21,12 +21,12 @@ func TestABusyMachineIsToldOf(t *testing.T) {
 			c.delays.begin(began)(began.Add(election - 1))
 		},
 		"the machine was busy: a process was delayed by 50ms": func(c *canary) { atLeast(&c.late, heartbeat) },
-		"the disk was busy, and took 60ms for a sync": func(c *canary) {
+		"the disk was busy: a sync took 60ms": func(c *canary) {
 			atLeast(&c.slow,
 				60*time.Millisecond)
 			atLeast(&c.slow, 1)
 		},
-		"the machine was busy, and took 1h0m0s to start, stop or pause a node": func(c *canary) {
+		"the machine was busy: it took 1h0m0s to start, stop or pause a node": func(c *canary) {
 			c.delays.begin(began)(began.Add(time.Hour))
 			c.delays.begin(began)(began.Add(time.Minute))
 		},

@@ -270,8 +270,8 @@ expect:
 		"test.yaml: mutant: figure-8 exists only in the simulator; real nodes run the unmutated core",
 		"test.yaml:6:5: clock: real nodes share the machine's clock, which raftsim does not change",
 		"test.yaml:9:5: timers: raftsim cannot control the timers of a real node",
-		"test.yaml:11:5: disk: a real disk cannot be made full by this program",
-		"test.yaml:14:5: disk: a real disk cannot be made slow by this program",
+		"test.yaml:11:5: disk: raftsim cannot make a real disk full",
+		"test.yaml:14:5: disk: raftsim cannot make a real disk slow",
 		"test.yaml:20:9: disk: raftsim cannot corrupt a real disk",
 		"test.yaml:28:5: violates: real nodes are not deterministic, so a violation cannot be expected",
 	}, said)

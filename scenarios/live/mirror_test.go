@@ -62,15 +62,15 @@ func TestMirror(t *testing.T) {
 	require.Equal(t, []raft.Term{4}, terms())
 
 	for says, s := range map[string]*raftpb.Sight{
-		"the log begins after 8, and began after 9":               {Base: 8, LastIndex: 10},
-		"the log ends at 11, and at 10 by what was shown":         {Base: 9, LastIndex: 11},
-		"1 entries from 12 on of a log from 9 to 12, known to 10": {Base: 9, LastIndex: 12, Changed: 12, Entries: entries(4)},
-		"2 entries from 10 on of a log from 9 to 10, known to 10": {Base: 9, LastIndex: 10, Changed: 10, Entries: entries(4, 4)},
-		"configuration is not of version":                         {Base: 9, LastIndex: 10, Configuration: []byte{9}},
+		"base index is 8, but was 9 before":                  {Base: 8, LastIndex: 10},
+		"the log ends at 11, but at 10":                      {Base: 9, LastIndex: 11},
+		"1 entries from index 12 for a log spanning 9 to 12": {Base: 9, LastIndex: 12, Changed: 12, Entries: entries(4)},
+		"2 entries from index 10 for a log spanning 9 to 10": {Base: 9, LastIndex: 10, Changed: 10, Entries: entries(4, 4)},
+		"configuration is not of version":                    {Base: 9, LastIndex: 10, Configuration: []byte{9}},
 	} {
 		require.ErrorContains(t, m.take(s), says)
 	}
-	require.ErrorContains(t, (&mirror{}).take(&raftpb.Sight{}), "says nothing of members")
+	require.ErrorContains(t, (&mirror{}).take(&raftpb.Sight{}), "has no membership")
 }
 
 // A newcomer's members are nobody.

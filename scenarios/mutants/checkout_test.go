@@ -81,7 +81,7 @@ func TestFindingAMutant(t *testing.T) {
 	_, err = c.Find(filepath.Join(t.TempDir(), "absent.mutant"))
 	require.ErrorIs(t, err, os.ErrNotExist)
 	_, err = mutants.Dir(t.TempDir())
-	require.ErrorContains(t, err, "no file in it ends in .mutant")
+	require.ErrorContains(t, err, "has no .mutant files")
 }
 
 // Outside of any checkout it is the one that the program was built from.

@@ -57,19 +57,20 @@ func TestWhatIsNoMutant(t *testing.T) {
 		{"x.mutant", head + "--- a.go\n x\n", "x.mutant:5: the edit changes nothing"},
 		{"x.mutant", head + "--- a.go\n-x\n+x\n", "x.mutant:5: the edit changes nothing"},
 		{"x.mutant", head + "--- a.go\n--- b.go\n-x\n", "x.mutant:5: the edit changes nothing"},
-		{"x.mutant", head + "--- a.go\n+x\n", "x.mutant:5: the edit does not say where"},
+		{"x.mutant", head + "--- a.go\n+x\n", "x.mutant:5: the edit has no position"},
 		{"x.mutant", head + "--- a.go\nx\n", "x.mutant:6: each line of an edit must begin with a space, - or +"},
-		{"x.mutant", head + "--- ../a.go\n-x\n", `x.mutant:5: "../a.go" is no path within the checkout`},
-		{"x.mutant", head + "--- /a.go\n-x\n", `x.mutant:5: "/a.go" is no path within the checkout`},
-		{"x.mutant", head + "--- raft//a.go\n-x\n", `x.mutant:5: "raft//a.go" is no path within the checkout`},
+		{"x.mutant", head + "--- ../a.go\n-x\n", `x.mutant:5: "../a.go" is not a path within the checkout`},
+		{"x.mutant", head + "--- /a.go\n-x\n", `x.mutant:5: "/a.go" is not a path within the checkout`},
+		{"x.mutant", head + "--- raft//a.go\n-x\n", `x.mutant:5: "raft//a.go" is not a path within the checkout`},
 		{"x.mutant", head + "--- a_test.go\n-x\n", "x.mutant:5: a_test.go is not a non-test Go file"},
 		{"x.mutant", head + "--- go.mod\n-x\n", "x.mutant:5: go.mod is not a non-test Go file"},
-		{"x.mutant", "about: a\nsource: b\nproperty: tidiness\n--- a.go\n-x\n", `x.mutant: unknown property "tidiness": known are election-safety,`},
+		{"x.mutant", "about: a\nsource: b\nproperty: tidiness\n--- a.go\n-x\n",
+			`x.mutant: unknown property "tidiness"; want one of election-safety,`},
 		{"x.mutant", "about: a\nabout: b\n", "x.mutant:2: about is given twice"},
 		{"x.mutant", "auhtor: a\n", "x.mutant:1: want about:, source:, property:, or --- and a file"},
-		{"x.mutant", "  a\n", "x.mutant:1: there is nothing before this line"},
-		{"x.yaml", head + "--- a.go\n-x\n", "x.yaml: a mutant's file is named like quorum-third.mutant"},
-		{"No Name.mutant", head + "--- a.go\n-x\n", "No Name.mutant: a mutant's file is named like"},
+		{"x.mutant", "  a\n", "x.mutant:1: continuation line without"},
+		{"x.yaml", head + "--- a.go\n-x\n", "x.yaml: want a name like quorum-third.mutant"},
+		{"No Name.mutant", head + "--- a.go\n-x\n", "No Name.mutant: want a name like"},
 	} {
 		_, err := mutants.Parse(c.name, []byte(c.text))
 		require.ErrorContains(t, err, c.says, "%q", c.text)
@@ -104,10 +105,10 @@ func TestAMutantAppliesWhereItsLinesStandOnce(t *testing.T) {
 		require.Equal(t, want, got, edits)
 	}
 	for edits, says := range map[string]string{
-		"--- a.go\n-five\n":                      "mutant x no longer applies: a.go, edit at x.mutant:5: the original lines were not found",
+		"--- a.go\n-five\n":                      "mutant x no longer applies: a.go, edit at x.mutant:5: the original lines",
 		"--- a.go\n-ne\n":                        "the original lines were not found", // not a whole line
 		"--- a.go\n-one\n-two\n-three\n":         "the original lines were not found",
-		"--- a.go\n-three\n":                     "the lines it alters are there 2 times: add some that stay",
+		"--- a.go\n-three\n":                     "the original lines occur 2 times; add context lines",
 		"--- b.go\n-one\n":                       "b.go, edit at x.mutant:5: no such file",
 		"--- a.go\n-one\n two\n@@\n-two\n+zwo\n": "two edits overlap; merge them",
 	} {

@@ -103,6 +103,6 @@ func TestUnusualFlagsAreLeftToTheGoTool(t *testing.T) {
 	for _, flags := range []string{"-race", "-mod=mod -ldflags=-w", "-buildmode=pie", "-trimpath"} {
 		t.Setenv("GOFLAGS", flags)
 		w := atWork(t, shipped(t, "commit-goes-back"))
-		require.ErrorContains(t, w.relink(t.Context(), filepath.Join(w.dir, "raftsim")), "is unusual")
+		require.ErrorContains(t, w.relink(t.Context(), filepath.Join(w.dir, "raftsim")), "cannot relink with")
 	}
 }

@@ -21,9 +21,10 @@ timeline: [{at: 1s, crash: leader}, {at: 1500ms, join: n4}, {at: 1600ms, restart
 `})
 	got := raftsim(t, "run", "calm.yaml", "crash.yaml", "--seeds", "1..50", "--coverage")
 	require.Zero(t, got.code, got.err)
-	require.Regexp(t, `(?m)^faults that took effect: crash 50 of 50, join 50 of 50, restart 0 of 50, message lost \d+$`, got.err)
-	require.Contains(t, got.err, "\ncluster states reached, by group:\n")
-	_, told, _ := strings.Cut(got.err, "of those known:\n")
+	require.Regexp(t, `(?m)^faults that took effect: crash 50 of 50, join 50 of 50, restart 0 of 50, message lost \d+$`,
+		got.out)
+	require.Contains(t, got.out, "\ncluster states reached, by group:\n")
+	_, told, _ := strings.Cut(got.out, "by group:\n")
 	lines := strings.Split(strings.TrimSuffix(told, "\n"), "\n")
 	require.Len(t, lines, len(script.StateGroups()), "a line for each group, and nothing after")
 	for i, group := range script.StateGroups() {

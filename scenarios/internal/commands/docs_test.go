@@ -25,8 +25,12 @@ cluster:
 	require.Contains(t, raftsim(t, "docs", "random").out, "timeline:\n  - during: 12s..13s\n    pause: random(2)\n\nNodes are picked when ")
 	require.Contains(t, raftsim(t, "docs", "split-vote").out, "a term had a candidate, and no leader before the next term began")
 
-	require.Equal(t, said{ExitUsage, "", "raftsim: the scenario reference has no entry for \"partiton\"; did you mean raftsim docs partition?\n"}, raftsim(t, "docs", "partiton"))
-	require.Equal(t, said{ExitUsage, "", "raftsim: the scenario reference has no entry for \"a(b\"; raftsim docs prints the whole reference\n"}, raftsim(t, "docs", "a(b"))
+	require.Equal(t, said{ExitUsage, "",
+		"raftsim: the scenario reference has no entry for \"partiton\"; did you mean raftsim docs partition?\n"},
+		raftsim(t, "docs", "partiton"))
+	require.Equal(t, said{ExitUsage, "",
+		"raftsim: the scenario reference has no entry for \"a(b\"; raftsim docs prints the whole reference\n"},
+		raftsim(t, "docs", "a(b"))
 }
 
 // Every word that a file may use as a key can be looked up.

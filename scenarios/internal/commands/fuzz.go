@@ -105,7 +105,8 @@ Kubernetes, Bazel, GitLab and other CI systems. raftsim merge combines the resul
 	}
 	cmd.Flags().StringVar(&f.strategy, "strategy", fuzz.Swarm,
 		"scenario generator: "+strings.Join(fuzz.Strategies(), ", "))
-	_ = cmd.RegisterFlagCompletionFunc("strategy", cobra.FixedCompletions(fuzz.Strategies(), cobra.ShellCompDirectiveNoFileComp))
+	_ = cmd.RegisterFlagCompletionFunc("strategy",
+		cobra.FixedCompletions(fuzz.Strategies(), cobra.ShellCompDirectiveNoFileComp))
 	AddOptional(cmd, &f.from, "seed", "seed", readSeed, "first seed (default 1)")
 	AddOptional(cmd, &f.time, "time", "time", readTime, "stop after this time, such as 20s or 8h")
 	AddOptional(cmd, &f.count, "count", "n", ReadCount(mostFuzzed), "stop after this many runs (per shard)")

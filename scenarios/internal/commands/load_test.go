@@ -36,7 +36,7 @@ timeline:
 		"empty.yaml":  {"empty.yaml:1:1: the file is empty"},
 		"binary.yaml": {"binary.yaml:1:", "a scenario is a text file"},
 		"huge.yaml":   {"huge.yaml:1:1: the file has 10485760 bytes; a scenario has at most 1048576"},
-		"folder":      {"raftsim: folder is a folder, and no file in it ends in .yaml or .yml"},
+		"folder":      {"raftsim: directory folder has no .yaml or .yml files"},
 		"nope.yaml":   {"raftsim: nope.yaml: no such file or built-in scenario; there are\n  basic-election"},
 		"good.yaml/x": {"raftsim: open good.yaml/x: not a directory"},
 		"many.yaml": {
@@ -121,7 +121,8 @@ func TestAFolderOfScenarios(t *testing.T) {
 
 	refuses(filepath.Join("other", "bad.yaml")+":1:1: duration is missing", "run", "some", "other")
 	refuses(filepath.Join("other", "worse.yaml")+":1:1: the file is empty", "run", "some", "other")
-	refuses("some is a folder of 2 scenarios: name one, such as "+filepath.Join("some", "a.yaml")+"\n", "replay", "some", "--seed", "1")
+	refuses("some is a directory of 2 scenarios; name one, such as "+filepath.Join("some", "a.yaml")+"\n", "replay",
+		"some", "--seed", "1")
 
 	// What a folder names is never looked for among the shipped ones.
 	if err := os.Symlink("nowhere", filepath.Join("some", "leader-failure.yaml")); err == nil {
@@ -141,5 +142,5 @@ func TestAFolderOfShippedScenarios(t *testing.T) {
 	require.Len(t, files, len(all))
 	c := raftsim(t, "replay", "mit-6.5840", "--seed", "1")
 	require.Equal(t, ExitUsage, c.code)
-	require.Contains(t, c.err, "mit-6.5840 is a folder of")
+	require.Contains(t, c.err, "mit-6.5840 is a directory of")
 }

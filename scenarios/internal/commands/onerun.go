@@ -24,7 +24,8 @@ type selectionFlags struct {
 
 func (f *selectionFlags) add(cmd *cobra.Command) {
 	AddOptional(cmd, &f.seed, "seed", "seed", readSeed, "seed of the run (default: the file's only seed)")
-	AddOptional(cmd, &f.search, "search", "n", ReadCount(maxSearch), "search seeds 1 to n for the failure that FILE records")
+	AddOptional(cmd, &f.search, "search", "n", ReadCount(maxSearch),
+		"search seeds 1 to n for the failure that FILE records")
 }
 
 // oneRun is a selected run.
@@ -36,7 +37,8 @@ type oneRun struct {
 }
 
 // resolve selects a run from a scenario or a trace. If the file names a mutant, it switches to that build.
-func (f *selectionFlags) resolve(ctx context.Context, s Streams, path string, m *mutantFlag, o scenarios.Options) (oneRun, error) {
+func (f *selectionFlags) resolve(ctx context.Context, s Streams, path string, m *mutantFlag,
+	o scenarios.Options) (oneRun, error) {
 	if f.seed.Given && f.search.Given {
 		return oneRun{}, errors.New("--seed and --search both select the seed; use only one")
 	}
@@ -102,7 +104,8 @@ func shows(r *scenarios.Result, property string) bool {
 }
 
 // searchSeeds implements --search.
-func (f *selectionFlags) searchSeeds(s Streams, file scenarios.File, property string, o scenarios.Options) (oneRun, error) {
+func (f *selectionFlags) searchSeeds(s Streams, file scenarios.File, property string, o scenarios.Options) (oneRun,
+	error) {
 	run, seeds := oneRun{file: file}, script.Seeds{{First: 1, Last: uint64(f.search.Value)}}
 	if run.find(s, seeds, property, o) {
 		return run, nil

@@ -49,6 +49,8 @@ func TestSignalLeavesAHuntUnfinished(t *testing.T) {
 	inFolder(t, nil)
 	for _, limit := range [][]string{{"--time", "1h"}, {"--count", "100000000"}} {
 		cmd := process(t, append([]string{"fuzz", "--shard", "1/2"}, limit...)...)
+		var out bytes.Buffer
+		cmd.Stdout = &out
 		said, e := cmd.StderrPipe()
 		require.NoError(t, e)
 		require.NoError(t, cmd.Start())
@@ -61,7 +63,8 @@ func TestSignalLeavesAHuntUnfinished(t *testing.T) {
 		require.NoError(t, e)
 		_ = cmd.Wait()
 		require.EqualValues(t, ExitUnfinished, cmd.ProcessState.ExitCode(), "%s", rest)
-		require.Contains(t, string(rest), "interrupted after")
+		require.Contains(t, out.String(), "interrupted after")
+		require.NotContains(t, out.String(), "all passed")
 	}
 }
 

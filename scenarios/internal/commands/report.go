@@ -71,7 +71,8 @@ func (f *reportsFlag) add(cmd *cobra.Command) {
 }
 
 // write writes the page of a run that failed, unless there are enough of its kind, and says where.
-func (f *reportsFlag) write(s Streams, file scenarios.File, r *scenarios.Result, kind string, o scenarios.Options, m *mutantFlag) error {
+func (f *reportsFlag) write(s Streams, file scenarios.File, r *scenarios.Result, kind string, o scenarios.Options,
+	m *mutantFlag) error {
 	if !f.folder.Given || r.Verdict == scenarios.Error || r.Fatal || f.written[kind] == tellMost {
 		return nil
 	}

@@ -134,7 +134,7 @@ func TestRunPanic(t *testing.T) {
 	require.Regexp(t, `(?m)^  n\d panicked: out of patience \(t=0\.\d{3}s, event \d+\)$`, got.out)
 	require.Regexp(t, `(?s)goroutine.*panics\.Timer.*faulty_test\.go`, got.out)
 	require.Equal(t, 1, strings.Count(got.out, "  replay: raftsim replay calm.yaml --seed "))
-	require.Equal(t, 1, strings.Count(got.out, "goroutine "), "one stack is enough")
+	require.Equal(t, 1, strings.Count(got.out, "[running]"), "one stack is enough")
 
 	got = running(t.Context(), runs(runFlags{options: panicking(), seeds: seedsOf(3), json: true}, "calm.yaml"))
 	require.Equal(t, 1, got.code)
@@ -198,7 +198,8 @@ expect:
 `})
 	got := raftsim(t, "run", "vain.yaml")
 	require.Zero(t, got.code)
-	require.Contains(t, got.out, "vain: not exercised in any of the 30 runs that passed: line 7: crash: there was nobody for it\n")
+	require.Contains(t, got.out,
+		"vain: not exercised in any of the 30 runs that passed: line 7: crash: there was nobody for it\n")
 
 	got = raftsim(t, "run", "vain.yaml", "--seed", "1", "--json")
 	require.Contains(t, got.err, "vain: not exercised: line 7: crash: there was nobody for it\n")

@@ -2,8 +2,11 @@ package commands
 
 import (
 	"bytes"
+	"context"
+	"io"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -28,6 +31,12 @@ func TestResultsAndCorporaOfEarlierReleases(t *testing.T) {
 			require.Equal(t, code, got.code, got.err)
 			require.Contains(t, got.err, "was started by another build")
 			require.Regexp(t, `1 file: 4 runs, .*\nthese results come from several`, raftsim(t, "merge", "results.jsonl").out)
+
+			ctx, interrupt := context.WithCancel(t.Context())
+			interrupt()
+			Execute(ctx, strings.Fields("fuzz --seed 130094140 --resume results.jsonl"),
+				Streams{Out: io.Discard, Err: io.Discard})
+			require.Contains(t, raftsim(t, "merge", "results.jsonl").out, "unfinished: ")
 
 			got = raftsim(t, "fuzz", "--strategy", "guided", "--corpus", "corpus", "--count", "3")
 			require.Zero(t, got.code, got.out+got.err)

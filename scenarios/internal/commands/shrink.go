@@ -144,11 +144,16 @@ func shrinkRun(ctx context.Context, s Streams, path string, f shrinkFlags) error
 	}
 	if !f.out.Given {
 		s.Printf("%s", m.Format())
-	} else if err := writeFile(f.out.Value, func(w io.Writer) error { _, err := w.Write(m.Format()); return err }); err != nil {
+	} else if err := writeFile(f.out.Value, func(w io.Writer) error {
+		_,
+			err := w.Write(m.Format())
+		return err
+	}); err != nil {
 		s.Printf("%s", m.Format()) // it took long
 		return err
 	}
-	s.Sayf("%s, %s, after %s: %s\n", EntriesOf(len(m.Scenario.Timeline)), Count(uint64(m.Scenario.Cluster.Nodes), "node"), Count(m.Runs, "run"), m.Result.Line())
+	s.Sayf("%s, %s, after %s: %s\n", EntriesOf(len(m.Scenario.Timeline)), Count(uint64(m.Scenario.Cluster.Nodes), "node"),
+		Count(m.Runs, "run"), m.Result.Line())
 	if f.out.Given {
 		m.Result.File = f.out.Value
 		s.Sayf("  replay: %s\n", m.Result.Replay()) // the file says which mutant it is for

@@ -89,5 +89,5 @@ func TestTheInputOfAGoFuzzTestIsShrunk(t *testing.T) {
 	}
 	got := raftsim(t, "replay", "fuzz-timeouts:xy", "--seed", "1")
 	require.Equal(t, 2, got.code)
-	require.Equal(t, "raftsim: fuzz-timeouts:xy: want the bytes of a schedule, two hexadecimal digits each\n", got.err)
+	require.Equal(t, "raftsim: fuzz-timeouts:xy: want a schedule in hexadecimal, two digits per byte\n", got.err)
 }

@@ -35,7 +35,7 @@ func TestWhichVersionsTellOneSourceFromAnother(t *testing.T) {
 }
 
 // A test is built without a revision, like what is built in a worktree: two such programs have two names, one has one.
-func TestFuzzRefusesToGoOnWithAnotherProgramsResults(t *testing.T) {
+func TestResumeNoticesAnotherBuild(t *testing.T) {
 	_, sum, ok := strings.Cut(Source(), " ")
 	require.True(t, ok, Source())
 	require.Equal(t, executableSum(), sum)
@@ -50,6 +50,6 @@ func TestFuzzRefusesToGoOnWithAnotherProgramsResults(t *testing.T) {
 	other := strings.Replace(string(text), sum, "0123456789ab", 1)
 	require.NoError(t, os.WriteFile("r.jsonl", []byte(other), 0o666))
 	got := raftsim(t, "fuzz", "--count", "3", "--resume", "r.jsonl")
-	require.Equal(t, ExitUsage, got.code)
-	require.Contains(t, got.err, "was begun with the source")
+	require.Equal(t, ExitPass, got.code)
+	require.Contains(t, got.err, "was started by another build")
 }

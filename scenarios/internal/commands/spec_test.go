@@ -10,11 +10,11 @@ import (
 // What the specification was searched for is shown, and the same everywhere.
 func TestSpecTellsHowManyStatesThereAre(t *testing.T) {
 	got := raftsim(t, "spec", "giving-up", "one-voter-more")
-	require.Equal(t, said{0, `search          states  steps   depth  within
+	require.Equal(t, said{0, `search          states  steps   depth  bounds
 giving-up       5405    22882   21     2 servers, 2 terms, 1 entry, 7 messages, giving up
 one-voter-more  14087   103120  19     3 servers, at first 2 voters, 1 term, 2 entries, 7 messages, 1 other configuration
-invariants that hold in every state and step: ElectionSafety, LeaderAppendOnly, LogMatching, LeaderCompleteness, StateMachineSafety, ` +
-		`CommittedNeverChanges, VoteNeverChanges, ReadsSeeWhatWasCommitted, LeasesExcludeElections
+invariants that hold in every state and step: ElectionSafety, LeaderAppendOnly, LogMatching, LeaderCompleteness, ` +
+		`StateMachineSafety, CommittedNeverChanges, VoteNeverChanges, ReadsSeeWhatWasCommitted, LeasesExcludeElections
 `, ""}, got)
 	var row searched
 	require.NoError(t, json.Unmarshal([]byte(raftsim(t, "spec", "giving-up", "--json").out), &row))

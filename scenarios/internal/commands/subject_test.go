@@ -55,7 +55,8 @@ func TestAFailureOfASubject(t *testing.T) {
 	inFolder(t, map[string]string{"calm.yaml": calm})
 	got := mysim(t, broken(), "run", "calm.yaml", "--seed", "2")
 	require.Equal(t, ExitViolation, got.code)
-	require.Contains(t, got.err, "\n  replay: go run ./cmd/mysim replay calm.yaml --seed 2\n  shrink: go run ./cmd/mysim shrink calm.yaml --seed 2\n")
+	require.Contains(t, got.out,
+		"\n  replay: go run ./cmd/mysim replay calm.yaml --seed 2\n  shrink: go run ./cmd/mysim shrink calm.yaml --seed 2\n")
 
 	got = mysim(t, broken(), "run", "calm.yaml", "--seed", "2", "--json")
 	var r map[string]any
@@ -69,7 +70,7 @@ func TestAFailureOfASubject(t *testing.T) {
 	require.NoError(t, os.WriteFile("trace.txt", []byte(trace.out), 0o666))
 	require.Equal(t, ExitViolation, mysim(t, broken(), "replay", "trace.txt").code)
 	refused := said{ExitUsage, "",
-		"raftsim: trace.txt cannot be played: it is of mine v1, and this program tests raftsim\n"}
+		"raftsim: cannot run trace.txt: it is of mine v1, and this program tests raftsim\n"}
 	require.Equal(t, refused, raftsim(t, "replay", "trace.txt"))
 
 	got = mysim(t, broken(), "shrink", "trace.txt", "-o", "minimal.yaml")
@@ -79,23 +80,26 @@ func TestAFailureOfASubject(t *testing.T) {
 	require.NoError(t, err)
 	require.Contains(t, string(minimal), "\nsubject: mine v1\n")
 	require.Zero(t, mysim(t, broken(), "run", "minimal.yaml").code)
-	require.Contains(t, raftsim(t, "run", "minimal.yaml").err, "minimal.yaml cannot be played: it is of mine v1, and this program tests raftsim")
+	require.Contains(t, raftsim(t, "run", "minimal.yaml").err,
+		"cannot run minimal.yaml: it is of mine v1, and this program tests raftsim")
 
 	// Another version plays it, and says so; this one is mended.
 	got = mysim(t, mine("v2"), "run", "minimal.yaml")
 	require.Equal(t, ExitViolation, got.code)
 	require.Contains(t, got.err, "minimal.yaml: it is of mine v1, and this is mine v2, which may do something else\n")
-	require.Contains(t, got.err, "expected a violation of no-panic, but the run passed")
+	require.Contains(t, got.out, "expected a violation of no-panic, but the run passed")
 
 	got = mysim(t, broken(), "fuzz", "--count", "3", "--out", "found.jsonl")
 	require.Equal(t, ExitViolation, got.code)
-	require.Contains(t, got.out, "    replay: go run ./cmd/mysim replay fuzz --seed 1\n")
+	require.Contains(t, got.out, "  replay: go run ./cmd/mysim replay fuzz --seed 1\n")
 	found, err := os.ReadFile("found.jsonl")
 	require.NoError(t, err)
 	require.Contains(t, string(found), `"subject":"mine v1"`)
 	require.Contains(t, string(found), `"replay":"go run ./cmd/mysim replay fuzz --seed 1"`)
-	require.Contains(t, mysim(t, broken(), "merge", "found.jsonl").out, "    replay: go run ./cmd/mysim replay fuzz --seed 1\n")
-	require.Contains(t, mysim(t, mine("v2"), "fuzz", "--resume", "found.jsonl").err, `was begun with the subject "mine v1", and this is "mine v2"`)
+	require.Contains(t, mysim(t, broken(), "merge", "found.jsonl").out,
+		"  replay: go run ./cmd/mysim replay fuzz --seed 1\n")
+	require.Contains(t, mysim(t, mine("v2"), "fuzz", "--resume", "found.jsonl").err,
+		`was started with the subject "mine v1", not "mine v2"`)
 }
 
 // A trace without a subject is of the Raft that ships, and a mutant is one of that.
@@ -103,7 +107,7 @@ func TestWhatIsOfTheRaftThatShips(t *testing.T) {
 	inFolder(t, map[string]string{"calm.yaml": calm, "fault.yaml": calm + "mutant: figure-8\n"})
 	require.NoError(t, os.WriteFile("trace.txt", []byte(raftsim(t, "replay", "calm.yaml", "--seed", "2", "--trace").out), 0o666))
 	require.Zero(t, raftsim(t, "replay", "trace.txt").code)
-	require.Equal(t, said{ExitUsage, "", "mysim: trace.txt cannot be played: it is of raftsim, and this program tests mine v1\n"}, mysim(t, mine("v1"), "replay", "trace.txt"))
+	require.Equal(t, said{ExitUsage, "", "mysim: cannot run trace.txt: it is of raftsim, and this program tests mine v1\n"}, mysim(t, mine("v1"), "replay", "trace.txt"))
 	require.Equal(t, "mysim: mutant figure-8 applies to the built-in Raft, but this program tests mine v1\n",
 		mysim(t, mine("v1"), "run", "fault.yaml").err)
 }

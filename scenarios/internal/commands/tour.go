@@ -41,7 +41,8 @@ type found struct {
 
 // tour plays a few scenarios, says in plain words what they came to, and shows how to go on.
 func tour(ctx context.Context, s Streams, f *runFlags) error {
-	s.Printf("Simulating Raft clusters, %d seeds per scenario. Clients read and write while faults are injected:\n\n", tourSeeds)
+	s.Printf("Simulating Raft clusters, %d seeds per scenario. Clients read and write while faults are injected:\n\n",
+		tourSeeds)
 	var all scenarios.Summary
 	all.Verdicts = map[scenarios.Verdict]uint64{}
 	var shown *found

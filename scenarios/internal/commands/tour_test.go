@@ -27,7 +27,8 @@ func TestTour(t *testing.T) {
 	require.Zero(t, shown.code)
 	require.Contains(t, shown.out, "linearizability: ")
 	require.Contains(t, shown.out, "  pass\nas expected, ")
-	require.Contains(t, got.out, "The scenario expects that, so it counts as a pass.", "what the replay says as well")
+	require.Contains(t, got.out, "The last scenario expects stale reads, so it counts as a pass.",
+		"what the replay says as well")
 }
 
 // A failure of the Raft under test is what the tour shows, and not the one that is meant to be.
@@ -43,6 +44,8 @@ func TestTourOfABrokenRaft(t *testing.T) {
 func TestTourIsForNobodyElse(t *testing.T) {
 	all := raftsim(t, "run", "--all", "--seeds", "1..1")
 	require.Greater(t, strings.Count(all.out, "\n"), 80)
-	require.Equal(t, all.out, raftsim(t, "run", "--seeds", "1..1").out)
-	require.Equal(t, said{2, "", "raftsim: --all plays every shipped scenario; leave out x.yaml, or --all\n"}, raftsim(t, "run", "--all", "x.yaml"))
+	table, _, _ := strings.Cut(all.out, " runs in ")
+	require.Contains(t, raftsim(t, "run", "--seeds", "1..1").out, table)
+	require.Equal(t, said{2, "", "raftsim: --all runs every built-in scenario; remove either x.yaml or --all\n"},
+		raftsim(t, "run", "--all", "x.yaml"))
 }

@@ -104,7 +104,7 @@ func TestWhatIsWrongWithATraceIsSaid(t *testing.T) {
 	require.NoError(t, os.WriteFile("trace.txt", []byte(trace), 0o666))
 	for line, says := range map[string]string{
 		"replay trace.txt --seed 4 --search 9":       "use only one",
-		"run trace.txt":                              "trace.txt: this is the trace of a run, and not a scenario: raftsim replay and raftsim shrink take it",
+		"run trace.txt":                              "trace.txt: this is a trace, not a scenario; use raftsim replay or raftsim shrink",
 		"replay trace.txt --trace --json":            "--json cannot be combined",
 		"shrink " + filepath.Join("no", "trace.txt"): "no such file",
 	} {
@@ -134,8 +134,8 @@ func TestATraceIsPlayedWithItsMutant(t *testing.T) {
 	require.Zero(t, raftsim(t, "replay", "faulty.txt").code)
 	got := raftsim(t, "replay", "sound.txt")
 	require.Equal(t, 2, got.code)
-	require.Equal(t, "raftsim: sound.txt is a trace of the core without a fault, not of mutant figure-8\n", got.err)
+	require.Equal(t, "raftsim: sound.txt is a trace of the unmutated core, not of mutant figure-8\n", got.err)
 	got = raftsim(t, "replay", "faulty.txt", "--mutant", "quorum-third")
 	require.Equal(t, 2, got.code)
-	require.Contains(t, got.err, "this raftsim has the fault figure-8 in it: quorum-third needs one without")
+	require.Contains(t, got.err, "this raftsim was built with mutant figure-8; use an unmutated one for quorum-third")
 }

@@ -15,8 +15,16 @@ func (f frame) String() string {
 	return fmt.Sprintf("%s (%s:%s)", f.name(), path.Base(f.file), f.line)
 }
 
-// name is the function's name without its import path.
-func (f frame) name() string { return path.Base(f.function) }
+// name returns the function's name without its import path. All closures of a package are called "func", because
+// their full names depend on where the compiler inlined the enclosing function.
+func (f frame) name() string {
+	name := path.Base(majorVersion.ReplaceAllString(f.function, "."))
+	if closure.MatchString(name) {
+		pkg, _, _ := strings.Cut(name, ".")
+		return pkg + ".func"
+	}
+	return name
+}
 
 var (
 	goroutineHeader = regexp.MustCompile(`(?m)^goroutine \d+ .*\]:`)
@@ -24,6 +32,8 @@ var (
 	pythonFrame     = regexp.MustCompile(`File "(.+)", line (\d+), in (\S+)`)
 	rustPanic       = regexp.MustCompile(`panicked at (?:'.*', )?(\S+?):(\d+):\d+`)
 
+	majorVersion = regexp.MustCompile(`/v\d+\.`)
+	closure      = regexp.MustCompile(`\.func\d|-range\d`)
 	// reporter matches functions that raise a panic on behalf of their caller.
 	reporter = regexp.MustCompile(`^(panic$|runtime[./]|internal/|log[./]|go\.uber\.org/zap|github\.com/sirupsen/logrus)` +
 		`|\.(?i:panic|fatal|assert|must)(f|ln)?(\[\.\.\.\])?$`)

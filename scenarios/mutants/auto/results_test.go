@@ -37,11 +37,11 @@ func TestResultsGoOnAfterAKill(t *testing.T) {
 	require.NoError(t, r.Close())
 
 	_, err = Resume(path, &Woven{})
-	require.ErrorContains(t, err, path+":1: these results are of other sources")
+	require.ErrorContains(t, err, path+":1: these results are for different source code")
 	for _, junk := range []string{"nonsense\n", "{}\n", `{"change":"one"}` + "\n"} {
 		require.NoError(t, os.WriteFile(path, []byte(junk), 0o666))
 		_, err = Resume(path, w)
-		require.ErrorContains(t, err, path+":1: this is no result", junk)
+		require.ErrorContains(t, err, path+":1: not a result", junk)
 		left, err := os.ReadFile(path)
 		require.NoError(t, err)
 		require.Equal(t, junk, string(left), "a file of something else stays as it is")
@@ -53,7 +53,7 @@ func TestEquivalentsHaveReasons(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, map[string]string{"a.go f: x → y": "The same in two ways.", "a.go f: y → x": "The same in two ways.", "b.go g: x → y": "Another."}, all)
 	_, err = readEquivalents("\ta.go f: x → y\n")
-	require.ErrorContains(t, err, "equivalent.txt:1: there is no reason")
+	require.ErrorContains(t, err, "equivalent.txt:1: a reason must precede")
 	_, err = readEquivalents("Why.\n\ta\nWhy not.\n\ta\n")
 	require.ErrorContains(t, err, "equivalent.txt:4: duplicate mutation")
 	_, err = readEquivalents(equivalent)
