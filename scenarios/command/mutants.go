@@ -318,7 +318,9 @@ func (p *hunt) conclude(wanted int) error {
 			survivors = append(survivors, score.Mutant)
 		}
 	}
-	p.s = p.s.ForReport(p.f.json)
+	if !p.f.markdown { // Markdown output is only the table
+		p.s = p.s.ForReport(p.f.json)
+	}
 	if !p.f.json && len(p.scores) > 0 {
 		printBoard(p.s.Out, p.scores, p.f.minimal != "", p.f.markdown)
 		p.sayReplays()

@@ -158,7 +158,7 @@ func TestResumeGoesOnAfterAKill(t *testing.T) {
 		require.Equal(t, uint64(3), r.Runs)
 		require.Equal(t, uint64(2), r.Violations)
 		require.Len(t, r.Groups, 1)
-		require.Equal(t, uint64(3), r.Groups[1].Count)
+		require.Equal(t, uint64(2), r.Groups[0].Count)
 		require.Equal(t, uint64(5), r.Groups[0].Failures[0].Events)
 	}
 }

@@ -196,7 +196,7 @@ func TestReplayHistory(t *testing.T) {
 
 	got = raftsim(t, "replay", "calm.yaml", "--seed", "1", "--history", "good.jsonl", "--picture", "good.html")
 	require.Zero(t, got.code)
-	require.Equal(t, "no picture was written: there is nothing in the history that cannot be explained\n", got.err)
+	require.Equal(t, "no picture was written: the history is linearizable\n", got.err)
 	require.NoFileExists(t, "good.html")
 	require.Zero(t, raftsim(t, "check", "good.jsonl").code)
 

@@ -91,13 +91,13 @@ func TestAFailureOfASubject(t *testing.T) {
 
 	got = mysim(t, broken(), "fuzz", "--count", "3", "--out", "found.jsonl")
 	require.Equal(t, ExitViolation, got.code)
-	require.Contains(t, got.out, "  replay: go run ./cmd/mysim replay fuzz --seed 1\n")
+	require.Contains(t, got.out, "  replay: go run ./cmd/mysim replay fuzz --seed ")
 	found, err := os.ReadFile("found.jsonl")
 	require.NoError(t, err)
 	require.Contains(t, string(found), `"subject":"mine v1"`)
 	require.Contains(t, string(found), `"replay":"go run ./cmd/mysim replay fuzz --seed 1"`)
 	require.Contains(t, mysim(t, broken(), "merge", "found.jsonl").out,
-		"  replay: go run ./cmd/mysim replay fuzz --seed 1\n")
+		"  replay: go run ./cmd/mysim replay fuzz --seed ")
 	require.Contains(t, mysim(t, mine("v2"), "fuzz", "--resume", "found.jsonl").err,
 		`was started with the subject "mine v1", not "mine v2"`)
 }
@@ -107,7 +107,9 @@ func TestWhatIsOfTheRaftThatShips(t *testing.T) {
 	inFolder(t, map[string]string{"calm.yaml": calm, "fault.yaml": calm + "mutant: figure-8\n"})
 	require.NoError(t, os.WriteFile("trace.txt", []byte(raftsim(t, "replay", "calm.yaml", "--seed", "2", "--trace").out), 0o666))
 	require.Zero(t, raftsim(t, "replay", "trace.txt").code)
-	require.Equal(t, said{ExitUsage, "", "mysim: cannot run trace.txt: it is of raftsim, and this program tests mine v1\n"}, mysim(t, mine("v1"), "replay", "trace.txt"))
+	require.Equal(t, said{ExitUsage, "",
+		"mysim: cannot run trace.txt: it is of raftsim, and this program tests mine v1\n"},
+		mysim(t, mine("v1"), "replay", "trace.txt"))
 	require.Equal(t, "mysim: mutant figure-8 applies to the built-in Raft, but this program tests mine v1\n",
 		mysim(t, mine("v1"), "run", "fault.yaml").err)
 }

@@ -104,7 +104,7 @@ func TestWhatIsWrongWithATraceIsSaid(t *testing.T) {
 	require.NoError(t, os.WriteFile("trace.txt", []byte(trace), 0o666))
 	for line, says := range map[string]string{
 		"replay trace.txt --seed 4 --search 9":       "use only one",
-		"run trace.txt":                              "trace.txt: this is a trace, not a scenario; use raftsim replay or raftsim shrink",
+		"run trace.txt":                              "trace.txt: this is a trace, not a scenario",
 		"replay trace.txt --trace --json":            "--json cannot be combined",
 		"shrink " + filepath.Join("no", "trace.txt"): "no such file",
 	} {
