@@ -190,10 +190,9 @@ func sysFcntl(t *thread) int64 {
 	const changeable = unix.O_APPEND | unix.O_NONBLOCK | unix.O_DIRECT | unix.O_NOATIME
 	d := t.fd(0)
 	switch t.arg(1) {
-	case unix.F_DUPFD:
-		return t.allocate(t.arg(2), d, 0)
-	case unix.F_DUPFD_CLOEXEC:
-		return t.allocate(t.arg(2), d, unix.O_CLOEXEC)
+	case unix.F_DUPFD, unix.F_DUPFD_CLOEXEC:
+		ensure(uint64(t.arg(2)) < t.limits[unix.RLIMIT_NOFILE].Cur, unix.EINVAL)
+		return t.allocate(t.arg(2), d, int(flagIf(t.arg(1) == unix.F_DUPFD_CLOEXEC, unix.O_CLOEXEC)))
 	case unix.F_GETFD:
 		return int64(flagIf(t.fds[t.arg(0)].closeOnExec, unix.FD_CLOEXEC))
 	case unix.F_SETFD:

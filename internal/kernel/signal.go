@@ -156,10 +156,6 @@ func (t *thread) maskDuringCall(addr uint64) {
 }
 
 func (t *thread) deliverSignals() {
-	if t.savedMask != nil && t.nextSignal() == 0 {
-		t.setMask(*t.savedMask)
-		t.savedMask = nil
-	}
 	for s := t.nextSignal(); s != 0; s = t.nextSignal() {
 		t.deliver(t.takeSignal(s))
 	}

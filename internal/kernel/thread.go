@@ -22,12 +22,8 @@ const (
 	restartable                        // a signal arrived; SA_RESTART decides between EINTR and repeating the call
 )
 
-const (
-	// callBudget is the number of clock reads and other calls that a thread may answer itself between two stops.
-	callBudget = 1000
-	// freePolls is the number of fruitless calls in a row after which a thread counts as busy-waiting.
-	freePolls = 64
-)
+// freePolls is the number of fruitless calls in a row after which a thread counts as busy-waiting.
+const freePolls = 64
 
 // A thread that is not running is stopped at the start of a call. The call takes effect when the thread is next picked.
 type thread struct {
@@ -166,6 +162,10 @@ func (t *thread) complete(result int64) {
 	if result == restartable && t.actions[t.nextSignal()].Flags&tracer.ActionRestart == 0 {
 		result = interrupted()
 	}
+	if t.savedMask != nil && result != interrupted() { // otherwise the handler's return restores it
+		t.setMask(*t.savedMask)
+		t.savedMask = nil
+	}
 	if t.host.tracing() {
 		t.traceCall(result)
 	}
@@ -209,16 +209,14 @@ func (t *thread) fruitless(result int64) bool {
 func (t *thread) resume() {
 	h := t.host
 	shared := h.machine.tracer.Shared
-	t.publish(shared)
+	offered := t.publish(shared)
 	fault, err := t.tracee.Run()
 	if err != nil {
 		h.fail(fmt.Errorf("%s: %w", path.Base(t.exePath), err))
 		return
 	}
-	h.now = max(h.now, shared.Now) + tracer.CallCost
-	for _, addr := range shared.Wakes[:min(shared.WakeCount, uint64(len(shared.Wakes)))] {
-		h.wakeFutex(futexKey{t.memory, addr}, 1, anyBits)
-	}
+	t.absorb(shared, offered)
+	h.now += tracer.CallCost
 	if fault != nil {
 		t.deliverFault(fault)
 		return
@@ -228,36 +226,5 @@ func (t *thread) resume() {
 	if t.polls > freePolls {
 		// Busy-waiting for a virtual second would otherwise take a million stops.
 		t.stall(min(time.Duration(t.polls-freePolls)*time.Microsecond, time.Millisecond))
-	}
-}
-
-// publish tells the thread which calls it may answer itself.
-func (t *thread) publish(s *tracer.Shared) {
-	h := t.host
-	s.Now, s.Budget, s.WakeCount = h.now, callBudget, 0
-	s.Horizon, s.IdleEpoll, s.Drained = 0, -1, 0
-	for id := range s.Offsets {
-		s.Offsets[id] = h.clockOffset(id)
-	}
-	if h.timers.next() <= h.now { // a loopback packet may be about to arrive
-		return
-	}
-	if h.wakeReady(); len(h.runnable) == 1 {
-		s.Horizon = min(h.timers.next(), h.outer+lookahead)
-	}
-	for fd, slot := range t.fds[:min(len(t.fds), 64)] {
-		if slot.description == nil {
-			continue
-		}
-		switch o := slot.object.(type) {
-		case *epoll:
-			if s.IdleEpoll < 0 && o.poll() == 0 {
-				s.IdleEpoll = int64(fd)
-			}
-		case *inetSocket:
-			if slot.nonblocking() && o.Drained() {
-				s.Drained |= 1 << fd
-			}
-		}
 	}
 }

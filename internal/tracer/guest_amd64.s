@@ -4,6 +4,7 @@
 #include "textflag.h"
 
 #define SYS_read 0
+#define SYS_write 1
 #define SYS_nanosleep 35
 #define SYS_futex 202
 #define SYS_clock_gettime 228
@@ -36,7 +37,8 @@ slow:
 	RET
 
 // guestFastCall is called just before a SYSCALL instruction. It either returns to that instruction, or answers the
-// call and returns past it. Like SYSCALL, it overwrites CX and R11.
+// call and returns past it. Like SYSCALL, it overwrites CX and R11. An answered read or write also overwrites SI and
+// DI, which its only caller, Syscall6, does not need.
 TEXT ·guestFastCall(SB), NOSPLIT|NOFRAME, $0-0
 	MOVQ $const_sharedAddress, R11
 	DECQ Shared_Budget(R11)
@@ -47,22 +49,58 @@ TEXT ·guestFastCall(SB), NOSPLIT|NOFRAME, $0-0
 	JEQ  epoll
 	CMPQ AX, $SYS_futex
 	JEQ  futex
+	CMPQ DI, $const_FastDescriptors
+	JCC  slow
+	CMPQ DX, $0
+	JLE  slow
+	CMPQ SI, $const_pageSize        // a null buffer must fail with EFAULT
+	JCS  slow
 	CMPQ AX, $SYS_read
 	JEQ  read
+	CMPQ AX, $SYS_write
+	JEQ  write
 
 slow:
 	RET
 
 read:
-	CMPQ  DI, $63
-	JHI   slow
-	TESTQ DX, DX
-	JEQ   slow
-	MOVQ  Shared_Drained(R11), CX
-	BTQ   DI, CX
-	JCC   slow
-	MOVQ  $-EAGAIN, AX
-	JMP   done
+	BTQ  DI, Shared_Drained(R11)
+	JCC  input
+	MOVQ $-EAGAIN, AX
+	JMP  done
+
+input:
+	MOVWQZX Shared_inputSizes(R11)(DI*2), CX
+	CMPQ    CX, DX
+	JHI     slow
+	BTRQ    DI, Shared_Readable(R11)
+	JCC     slow
+	BTSQ    DI, Shared_Drained(R11)
+	IMULQ   $const_inputSize, DI
+	LEAQ    Shared_inputs(R11)(DI*1), DI
+	XCHGQ   SI, DI
+	JMP     copy
+
+write:
+	BTQ  DI, Shared_Writable(R11)
+	JCC  slow
+	MOVQ Shared_outputUsed(R11), CX
+	LEAQ 4(CX)(DX*1), CX
+	CMPQ CX, $const_outputSize
+	JHI  slow
+	MOVQ CX, Shared_outputUsed(R11)
+	SUBQ DX, CX
+	LEAQ Shared_output(R11)(CX*1), CX
+	MOVW DI, -4(CX)
+	MOVW DX, -2(CX)
+	MOVQ CX, DI
+	MOVQ DX, CX
+	MOVQ $0, Shared_Horizon(R11)      // the data must leave before the thread sleeps
+
+copy:
+	MOVQ CX, AX
+	REP; MOVSB
+	JMP  done
 
 futex:
 	CMPL SI, $FUTEX_WAKE_PRIVATE
@@ -95,6 +133,7 @@ nanosleep:
 	CMPQ CX, Shared_Horizon(R11)
 	JGE  slow
 	MOVQ CX, Shared_Now(R11)
+	MOVQ $0, Shared_Writable(R11) // the thread is now ahead of the network
 
 zero:
 	XORL AX, AX

@@ -66,6 +66,7 @@ func (tr *Tracer) Start(program Program) (*Thread, error) {
 	t.Return(0)
 	entry := t.patchAuxv(&program)
 	t.enclose()
+	t.Inject(unix.SYS_PRCTL, unix.PR_SET_NAME, tr.scratch([]byte("raftsim-guest\x00"))) // for ps and top
 	t.trapInstructions(!t.patchGo(image, entry))
 	if p.err != nil {
 		return nil, errors.Join(fmt.Errorf("%w: %w", ErrRefused, p.err), p.Kill())
@@ -105,7 +106,7 @@ func (t *Thread) enclose() {
 	t.poke(t.regs.Rip, injectCode)
 	t.require("mmap", t.injectAt(t.regs.Rip, unix.SYS_MMAP, regionAddress, pageSize, unix.PROT_READ|unix.PROT_EXEC, flags))
 	t.poke(t.regs.Rip, original)
-	t.require("mmap", t.Inject(unix.SYS_MMAP, regionAddress+pageSize, regionSize-pageSize,
+	t.require("mmap", t.Inject(unix.SYS_MMAP, regionAddress+pageSize, uint64(regionSize-pageSize),
 		unix.PROT_READ|unix.PROT_WRITE, flags, 0, pageSize))
 	t.require("prctl", t.Inject(unix.SYS_PRCTL, unix.PR_SET_NO_NEW_PRIVS, 1))
 	t.require("seccomp", t.Inject(unix.SYS_SECCOMP, unix.SECCOMP_SET_MODE_FILTER, unix.SECCOMP_FILTER_FLAG_SPEC_ALLOW,

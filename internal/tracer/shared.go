@@ -4,6 +4,7 @@ package tracer
 
 import (
 	"debug/elf"
+	"encoding/binary"
 	"errors"
 	"os"
 	"time"
@@ -17,7 +18,7 @@ import (
 const (
 	pageSize      = 4096
 	regionAddress = 0x100000
-	regionSize    = 4 * pageSize
+	regionSize    = (sharedOffset + int64(unsafe.Sizeof(Shared{})) + pageSize) &^ (pageSize - 1)
 
 	// The first page is read-only code. It starts with the vDSO's headers.
 	clockOffset    = 512
@@ -41,7 +42,7 @@ const (
 	TimerSlack = 50 * time.Microsecond
 )
 
-const maxWakes = 8
+const maxWakes, inputSize, outputSize = 8, 2048, 8192
 
 // Shared lets a thread read the clock, and a Go program make its most frequent system calls, without stopping. The
 // caller fills it before [Thread.Run] and reads it afterwards.
@@ -56,11 +57,51 @@ type Shared struct {
 	Horizon time.Duration
 	// IdleEpoll is an epoll descriptor without events, or -1.
 	IdleEpoll int64
-	// Drained has a bit for each descriptor below 64 on which read fails with EAGAIN.
-	Drained uint64
+	// These have one bit per descriptor. Reading a Readable one returns its input and makes it Drained; reading a
+	// Drained one fails with EAGAIN; writing to a Writable one appends to output.
+	Readable, Drained, Writable uint64
 	// Wakes holds the addresses of WakeCount private futexes. The caller must wake one waiter of each.
 	Wakes     [maxWakes]uint64
 	WakeCount uint64
+
+	outputUsed uint64
+	output     [outputSize]byte // per write: descriptor (2 bytes), length (2), data
+	inputSizes [FastDescriptors]uint16
+	inputs     [FastDescriptors][inputSize]byte
+}
+
+// FastDescriptors is the number of descriptors, from 0, that [Shared.Offer] accepts.
+const FastDescriptors = 64
+
+// Reset withdraws all offers and discards the recorded calls.
+func (s *Shared) Reset(now time.Duration, budget int64) {
+	s.Now, s.Budget, s.Horizon, s.IdleEpoll = now, budget, 0, -1
+	s.Readable, s.Drained, s.Writable = 0, 0, 0
+	s.WakeCount, s.outputUsed = 0, 0
+}
+
+// Offer describes a non-blocking stream by all its unread bytes and its free space for writes.
+func (s *Shared) Offer(fd int, unread []byte, space int) {
+	if len(unread) == 0 {
+		s.Drained |= 1 << fd
+	} else if len(unread) <= inputSize {
+		s.Readable |= 1 << fd
+		s.inputSizes[fd] = uint16(copy(s.inputs[fd][:], unread))
+	}
+	if space >= outputSize {
+		s.Writable |= 1 << fd
+	}
+}
+
+// Writes iterates over the recorded writes, which the caller must apply in order.
+func (s *Shared) Writes(yield func(fd int, data []byte) bool) {
+	for rest := s.output[:min(s.outputUsed, outputSize)]; len(rest) >= 4; {
+		end := min(4+int(binary.LittleEndian.Uint16(rest[2:])), len(rest))
+		if !yield(int(binary.LittleEndian.Uint16(rest)), rest[4:end]) {
+			return
+		}
+		rest = rest[end:]
+	}
 }
 
 // guestCode returns the position-independent routines of guest_amd64.s.
@@ -85,7 +126,7 @@ func (tr *Tracer) mapRegion() error {
 	}
 	tr.file = os.NewFile(uintptr(fd), "shared memory")
 	if err = tr.file.Truncate(regionSize); err == nil {
-		tr.region, err = unix.Mmap(fd, 0, regionSize, unix.PROT_READ|unix.PROT_WRITE, unix.MAP_SHARED)
+		tr.region, err = unix.Mmap(fd, 0, int(regionSize), unix.PROT_READ|unix.PROT_WRITE, unix.MAP_SHARED)
 	}
 	if err != nil {
 		return errors.Join(err, tr.file.Close())

@@ -81,8 +81,11 @@ func (s *Socket) Remote() netip.AddrPort { return s.remote }
 // Listening reports whether the socket accepts connections.
 func (s *Socket) Listening() bool { return s.state == listening }
 
-// Drained reports whether the socket is an open TCP connection with nothing to read.
-func (s *Socket) Drained() bool { return s.Connected() && !s.udp && s.in.Len() == 0 && !s.readClosed }
+// Buffers returns the unread bytes and the free space for writes. ok reports whether the socket is a TCP connection
+// that is open in both directions.
+func (s *Socket) Buffers() (unread []byte, space int, ok bool) {
+	return s.in.Bytes(), BufferSize - s.out.Len(), s.Connected() && !s.udp && !s.readClosed && !s.writeClosed
+}
 
 // Connected reports whether the socket has a peer now.
 func (s *Socket) Connected() bool { return s.state == established }
