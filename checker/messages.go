@@ -19,6 +19,8 @@ type heard struct {
 	verified verified
 	// toldCommit is the highest commit index that a term's leader has told it.
 	toldCommit verified
+	// unexplained is the last event in which the node received a message of unknown meaning, or 0.
+	unexplained uint64
 	// received is the last entry that a term's leader has sent it, whether or not the entry fitted its log.
 	received   verified
 	confirming confirming
@@ -183,6 +185,14 @@ func (t *tally) said(term raft.Term, m *raft.Member) *answer {
 func (c *Checker) Received(at Moment, m *raft.Message) {
 	if !c.Knows(m) {
 		c.ReceivedNews(at, m)
+	}
+}
+
+// ReceivedUnexplained records that a node is about to handle a message whose meaning is unknown. Such a message may
+// justify any step, so refinement is not checked for this event. All other properties are.
+func (c *Checker) ReceivedUnexplained(at Moment, to raft.NodeID) {
+	if n := c.known(to); n != nil {
+		n.unexplained = at.Event
 	}
 }
 

@@ -50,7 +50,7 @@ func (c *Checker) refinement(s *step) *Violation {
 	if s.elected {
 		s.n.first = s.was.last + 1
 	}
-	if !c.told {
+	if !c.told || s.unexplained() {
 		return nil
 	}
 	if s.boot {
@@ -75,6 +75,9 @@ func (c *Checker) refinement(s *step) *Violation {
 	}
 	return v
 }
+
+// unexplained reports whether the step was caused by a message of unknown meaning.
+func (s *step) unexplained() bool { return s.event != 0 && s.n.unexplained == s.event }
 
 // notEnabled is a violation by a node of this step.
 func (c *Checker) notEnabled(s *step, action, format string, args ...any) *Violation {

@@ -108,7 +108,7 @@ func (c *Checker) judgeUsual(s *step) *Violation {
 			return v
 		}
 	}
-	if !c.checks(refinement) || !c.told {
+	if !c.checks(refinement) || !c.told || s.unexplained() {
 		return nil
 	}
 	a := s.n.heard.in(s.event)

@@ -109,6 +109,8 @@ func (h *hidden) lacks(property string) string {
 		return "its nodes do not show their logs"
 	case property == "refinement" && h.meaningless && !h.meaningful:
 		return "its messages do not say what they mean"
+	case property == "refinement" && h.meaningless:
+		return "in part, because some messages do not identify their RPC"
 	case property == script.ReplicasAgree && !h.stored:
 		return "its nodes do not show what they store"
 	}

@@ -78,13 +78,17 @@ func (s *said) take(to raft.NodeID, m *raft.Message, last raft.Index) {
 func (w *Watch) received() func(to, from raft.NodeID, m sim.Message) {
 	return func(to, _ raft.NodeID, m sim.Message) {
 		rm := subject.MeaningOf(m)
-		if rm != nil && w.promises.hears {
+		if rm == nil {
+			w.check.ReceivedUnexplained(w.moment(), to)
+			return
+		}
+		if w.promises.hears {
 			w.promises.received(to, rm)
 		}
-		if rm != nil && rm.Kind == raft.MsgPreVoteReply {
+		if rm.Kind == raft.MsgPreVoteReply {
 			w.nodes[to].support.hears(rm)
 		}
-		if rm != nil && !w.check.Knows(rm) {
+		if !w.check.Knows(rm) {
 			w.states.told(to, rm)
 			w.check.ReceivedNews(w.moment(), rm)
 		}

@@ -1,99 +1,163 @@
 package etcd
 
 import (
-	"context"
 	"flag"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"raftsim/scenarios"
+	"raftsim/scenarios/fuzz"
+	"raftsim/scenarios/internal/triage"
+	"raftsim/scenarios/script"
 	"raftsim/scenarios/subject"
 )
 
-var seeds = flag.Uint64("seeds", 2, "how many seeds of each scenario to play")
+var (
+	seeds     = flag.Uint64("seeds", 2, "number of seeds per scenario")
+	runs      = flag.Uint64("runs", 300, "number of fuzz runs per subject and strategy")
+	firstSeed = flag.Uint64("first-seed", 1, "first seed of the fuzz runs")
+)
 
-// leases are the shipped scenarios in which clients read old values, since the library's leases do not hold (docs/found.md), and whether they do
-// with every seed.
-var leases = map[string]bool{
-	"lease-handed-over":                 true,
-	"lease-over-restarts":               true,
-	"lease-reads":                       false,
-	"reports/lease-over-two-partitions": false,
+// safeSubjects avoid the library's bug with early votes.
+var safeSubjects = []*subject.Subject{Sync, Async, Blocking}
+
+func load(t *testing.T, name string) scenarios.File {
+	t.Helper()
+	f, err := scenarios.Load(name)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return f
 }
 
-// Every shipped scenario passes, but for those in which the library is at fault.
+func loadAll(t *testing.T, pattern string) []scenarios.File {
+	t.Helper()
+	paths, err := filepath.Glob(pattern)
+	if err != nil || len(paths) == 0 {
+		t.Fatalf("no files match %s (error: %v)", pattern, err)
+	}
+	var files []scenarios.File
+	for _, path := range paths {
+		files = append(files, load(t, path))
+	}
+	return files
+}
+
+func sweep(t *testing.T, f scenarios.File, under *subject.Subject, each func(scenarios.Result)) {
+	jobs := []scenarios.Job{{File: f, Seeds: f.Scenario.Seeds.First(*seeds)}}
+	scenarios.Sweep(t.Context(), jobs, scenarios.SweepOptions{Run: scenarios.Options{Subject: under}}, each)
+}
+
+func expectPass(t *testing.T, under *subject.Subject, r scenarios.Result) {
+	t.Helper()
+	if r.Verdict != scenarios.Pass {
+		t.Errorf("%s, %s, seed %d: %s\n%s", under.Name, r.File, r.Seed, r.Line(), r.Stack)
+	}
+}
+
+// expectLeaseBug fails the test unless a failure is listed in known.yaml and disappears without leases.
+func expectLeaseBug(t *testing.T, f scenarios.File, under *subject.Subject, r scenarios.Result) {
+	t.Helper()
+	known, err := triage.LoadKnown("known.yaml")
+	if err != nil {
+		t.Error(err)
+	}
+	s := *f.For(under, r.Seed)
+	if s.Cluster.Reads != script.ReadsLease || known.Match(triage.SymptomOf(&r)) == nil {
+		t.Errorf("seed %d: %s\n%s\n%s", r.Seed, r.Line(), r.Stack, script.Format(&s))
+		return
+	}
+	s.Cluster.Reads = script.ReadsIndex
+	s.Cluster.Lease = 0
+	s.Expect = []script.Expectation{{Want: script.Always{}}, {Want: script.Linearizable{}}}
+	expectPass(t, under, scenarios.File{Path: f.Path, Scenario: &s}.Run(r.Seed, scenarios.Options{Subject: under}))
+}
+
 func TestShipped(t *testing.T) {
 	files, err := scenarios.Shipped()
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, under := range []*subject.Subject{Sync, Async} {
+	for _, under := range safeSubjects {
 		for _, f := range files {
 			t.Run(under.Name+"/"+f.Short(), func(t *testing.T) {
-				always, sometimes := leases[f.Short()]
-				failed := 0
-				play(f, under, func(r scenarios.Result) {
-					switch {
-					case r.Verdict == scenarios.Pass:
-					case sometimes && r.Property == "linearizability":
-						failed++
-					default:
-						t.Errorf("seed %d: %s\n%s", r.Seed, r.Line(), r.Stack)
+				if reason := f.Skip(under); reason != "" {
+					t.Skip(reason)
+				}
+				sweep(t, f, under, func(r scenarios.Result) {
+					if r.Verdict != scenarios.Pass {
+						expectLeaseBug(t, f, under, r)
 					}
 				})
-				if always && failed == 0 {
-					t.Error("clients read no old value any more: is the library mended?")
-				}
 			})
 		}
 	}
 }
 
-// The files of docs/found.md show what it says.
-func TestFound(t *testing.T) {
-	paths, err := filepath.Glob("found/*.yaml")
-	if err != nil || len(paths) == 0 {
-		t.Fatal("there are none", err)
-	}
-	for _, path := range paths {
-		f, err := scenarios.Load(path)
-		if err != nil {
-			t.Fatal(err)
+func TestLeaseScenariosFindTheBug(t *testing.T) {
+	for _, under := range safeSubjects {
+		for _, name := range []string{"lease-handed-over", "lease-over-restarts"} {
+			if r := load(t, name).Run(1, scenarios.Options{Subject: under}); r.Property != script.Linearizability {
+				t.Errorf("%s, %s: got %q, want a stale read", under.Name, name, r.Line())
+			}
 		}
+	}
+}
+
+// TestFuzz checks that every failure of a campaign is a documented bug of the library.
+func TestFuzz(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs thousands of simulations")
+	}
+	for _, under := range safeSubjects {
+		for _, strategy := range fuzz.Strategies() {
+			t.Run(under.Name+"/"+strategy, func(t *testing.T) {
+				o := fuzz.Options{Strategy: strategy, From: *firstSeed, Count: *runs, Run: scenarios.Options{Subject: under}}
+				var total, failed uint64
+				err := fuzz.Run(t.Context(), o, func(p *fuzz.Played) bool {
+					total++
+					if p.Result.Verdict != scenarios.Pass {
+						failed++
+						expectLeaseBug(t, p.File, under, p.Result)
+					}
+					return true
+				})
+				if err != nil || total != *runs {
+					t.Fatalf("campaign ended after %d of %d runs (error: %v)", total, *runs, err)
+				}
+				t.Logf("%d runs, %d failed", total, failed)
+			})
+		}
+	}
+}
+
+// TestFound checks that the scenarios in docs/found.md still show the violations that they expect.
+func TestFound(t *testing.T) {
+	for _, f := range loadAll(t, "found/*.yaml") {
 		under := Sync
-		if f.Scenario.Name == "elected-twice" {
+		if strings.HasPrefix(f.Scenario.Subject, Early.Name) {
 			under = Early
 		}
-		play(f, under, func(r scenarios.Result) {
-			if r.Verdict != scenarios.Pass {
-				t.Errorf("%s: %s", path, r.Line())
+		sweep(t, f, under, func(r scenarios.Result) { expectPass(t, under, r) })
+	}
+}
+
+// TestFalseAlarms runs scenarios in which the library is correct but raftsim once reported a violation.
+func TestFalseAlarms(t *testing.T) {
+	for _, f := range loadAll(t, "testdata/*.yaml") {
+		for _, under := range []*subject.Subject{Sync, Async, Blocking, Early} {
+			sweep(t, f, under, func(r scenarios.Result) { expectPass(t, under, r) })
+		}
+	}
+}
+
+func TestRollbackIsOutsideTheModel(t *testing.T) {
+	for name, cause := range map[string]string{"panic": "n1 panicked", "storm": "message storm"} {
+		sweep(t, load(t, "testdata/rollback/"+name+".yaml"), Sync, func(r scenarios.Result) {
+			if want := "outside the fault model (rollback): " + cause; !strings.HasPrefix(r.Detail, want) {
+				t.Errorf("got %q, want the prefix %q", r.Detail, want)
 			}
 		})
 	}
-}
-
-// What the testbed has taken for faults, or made of its own.
-func TestFalseAlarms(t *testing.T) {
-	files, err := filepath.Glob("testdata/*.yaml")
-	if err != nil || len(files) == 0 {
-		t.Fatal("there are none", err)
-	}
-	for _, path := range files {
-		f, err := scenarios.Load(path)
-		if err != nil {
-			t.Fatal(err)
-		}
-		for _, under := range []*subject.Subject{Sync, Async} {
-			play(f, under, func(r scenarios.Result) {
-				if r.Verdict != scenarios.Pass {
-					t.Errorf("%s, %s: %s", under.Name, path, r.Line())
-				}
-			})
-		}
-	}
-}
-
-func play(f scenarios.File, under *subject.Subject, each func(scenarios.Result)) {
-	jobs := []scenarios.Job{{File: f, Seeds: f.Scenario.Seeds.First(*seeds)}}
-	scenarios.Sweep(context.Background(), jobs, scenarios.SweepOptions{Run: scenarios.Options{Subject: under}}, each)
 }

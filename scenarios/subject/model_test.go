@@ -1,0 +1,130 @@
+package subject_test
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"raftsim/raft"
+	"raftsim/raft/replica"
+	"raftsim/scenarios"
+	"raftsim/scenarios/internal/faultmodel"
+	"raftsim/scenarios/internal/kit"
+	"raftsim/scenarios/script"
+	"raftsim/scenarios/subject"
+	"raftsim/scenarios/subjects/small"
+)
+
+func load(t *testing.T, name string) scenarios.File {
+	t.Helper()
+	f, err := scenarios.Load(name)
+	require.NoError(t, err)
+	return f
+}
+
+// slowSubject is the built-in Raft with fixed timeouts and no optional features.
+func slowSubject() *subject.Subject {
+	timeouts := replica.Timeouts{ElectionMin: 2 * time.Second, ElectionMax: 4 * time.Second, Heartbeat: time.Second / 2}
+	return &subject.Subject{
+		Name:   "slow",
+		Lacks:  subject.Features(),
+		Timing: subject.Timing{ElectionMin: timeouts.ElectionMin, Heartbeat: timeouts.Heartbeat},
+		Boot: func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+			o.Timeouts = timeouts
+			return replica.New(o)(id, env)
+		},
+	}
+}
+
+// generated returns the faults that a generator injects, and checks that every scenario survives being saved.
+func generated(t *testing.T, name string, under *subject.Subject) []subject.Fault {
+	t.Helper()
+	var faults []subject.Fault
+	f := load(t, name)
+	for seed := range uint64(100) {
+		s := f.For(under, seed)
+		saved, err := script.Read("saved.yaml", script.Format(s))
+		require.NoError(t, err, "%s, seed %d", name, seed)
+		saved.Notices = nil
+		require.Equal(t, saved, s, "%s, seed %d", name, seed)
+		for _, feature := range faultmodel.Features(s) {
+			require.True(t, under.Has(feature), "%s, seed %d: %s", name, seed, feature)
+		}
+		faults = append(faults, faultmodel.Injected(s)...)
+	}
+	slices.Sort(faults)
+	return slices.Compact(faults)
+}
+
+func TestGeneratedFaults(t *testing.T) {
+	require.ElementsMatch(t, subject.DefaultFaults(), generated(t, "fuzz", nil))
+	require.NotContains(t, generated(t, "fuzz:skip=crash", nil), subject.FaultCrash)
+	for _, only := range []string{"partition,pause", "rollback,wipe", "corruption,crash,lying-sync"} {
+		require.Equal(t, only, faultmodel.Join(generated(t, "fuzz:only="+only, nil), ","))
+	}
+	under := slowSubject()
+	under.Tolerates = []subject.Fault{subject.FaultRollback}
+	under.Excludes = []subject.Fault{subject.FaultPause}
+	for _, name := range []string{scenarios.Fuzz, scenarios.FuzzPriority, scenarios.FuzzTimeouts} {
+		faults := generated(t, name, under)
+		require.Contains(t, faults, subject.FaultRollback)
+		require.NotContains(t, faults, subject.FaultPause)
+	}
+}
+
+func TestFixedTiming(t *testing.T) {
+	under := slowSubject()
+	f := load(t, "3a-re-election")
+	r := f.Run(1, scenarios.Options{Subject: under})
+	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
+	require.Equal(t, load(t, "3a-re-election"), f, "stretching must not modify the file")
+
+	own := kit.Parse(t, "duration: 3s")
+	require.Equal(t, 3*time.Second, own.For(under, 1).Duration, "a user's file runs as written")
+
+	under.Timing = subject.Timing{}
+	require.Equal(t, scenarios.Violation, f.Run(1, scenarios.Options{Subject: under}).Verdict)
+}
+
+func TestSkip(t *testing.T) {
+	under := subject.Stepped[*small.Message]{Name: "small", New: small.New, Lacks: []string{subject.PreVote}}.Subject()
+	for name, want := range map[string]string{
+		"leader-failure":     "",
+		"membership-churn":   "small lacks the feature membership",
+		"undisturbed-leader": "small lacks the feature pre_vote",
+		"older-disk":         "rollback is outside the fault model of small",
+	} {
+		require.Equal(t, want, load(t, name).Skip(under))
+		require.Empty(t, load(t, name).Skip(nil))
+	}
+	require.Contains(t, load(t, "promise-of-an-earlier-attempt").Skip(slowSubject()), subject.Campaign)
+
+	all := kit.Parse(t, "duration: 1s\nneeds: ["+strings.Join(subject.Features(), ", ")+"]")
+	require.Equal(t, subject.Features(), all.Scenario.Needs)
+	require.NotEmpty(t, all.Skip(under))
+}
+
+func TestUnsupportedActionIsNotExecuted(t *testing.T) {
+	r := kit.Play(t, "duration: 3s\ntimeline: [{at: 1s, wipe: all}]", scenarios.Options{
+		Subject: slowSubject(),
+		AtEnd:   func(run *scenarios.Run) { require.Zero(t, run.World().Counters().Crashes) },
+	})
+	require.Equal(t, []string{"line 3: wipe: the subject lacks the feature membership"}, r.NotExercised)
+}
+
+func TestFailureOutsideModelIsLabelled(t *testing.T) {
+	const label = "outside the fault model (rollback): "
+	detail := func(window string, under *subject.Subject) string {
+		r := kit.Play(t, "duration: 3s\ntimeline: [{during: 1s..2s, disk: {end: as-begun}, on: follower}]\n"+
+			"expect: {during: "+window+", commits: '>= 1000'}", scenarios.Options{Subject: under})
+		require.Equal(t, scenarios.Violation, r.Verdict)
+		return r.Detail
+	}
+	require.True(t, strings.HasPrefix(detail("0s..3s", nil), label))
+	require.NotContains(t, detail("0s..1.5s", nil), label, "the disk has not been rolled back yet")
+	tolerant := &subject.Subject{Name: subject.Shipped, Tolerates: []subject.Fault{subject.FaultRollback}}
+	require.NotContains(t, detail("0s..3s", tolerant), label)
+}
