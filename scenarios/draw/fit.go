@@ -84,6 +84,9 @@ func (f *fitter) fitTimeline() {
 	f.s.Timeline = slices.DeleteFunc(f.s.Timeline, func(e script.Entry) bool {
 		return highestNode(append(selectors(e.Action), e.On)) > nodes
 	})
+	if len(f.s.Timeline) == 0 {
+		f.s.Timeline = nil // as when the scenario is read from a file
+	}
 }
 
 // weaken removes the part of an action that the subject does not support, if the rest is still useful.

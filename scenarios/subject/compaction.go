@@ -12,6 +12,8 @@ type compacting struct {
 	last, base raft.Index
 	// advanced is the applied index of the last completed Ready. The core may still read the entries after it.
 	advanced raft.Index
+	// received is the index of the last snapshot from a leader. The core has already dropped the entries up to it.
+	received raft.Index
 }
 
 // snapshot returns one of what is applied.
@@ -50,9 +52,11 @@ func (n *node) tendSnapshots() {
 	c := &n.compacts
 	if c.base > n.log.base && c.base <= c.advanced && !n.blocked() &&
 		n.look.installing == 0 && n.disk.Latest() >= c.last {
-		if err := n.can.Compact(c.base); err != nil {
-			n.halt(err)
-			return
+		if c.base > c.received {
+			if err := n.can.Compact(c.base); err != nil {
+				n.halt(err)
+				return
+			}
 		}
 		n.log.compact(c.base)
 		n.fresh(Anything)

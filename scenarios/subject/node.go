@@ -300,6 +300,12 @@ func (n *node) take(o *Output) error {
 	if err := n.names(o); err != nil {
 		return err
 	}
+	if n.retainsSuffix(o) {
+		if err := n.fastForward(o.Snapshot); err != nil {
+			return err
+		}
+		o.Snapshot = nil
+	}
 	b := batch{hard: hard{o.Term, o.Vote}, snapshot: o.Snapshot != nil}
 	n.hard = b.hard
 	if o.Snapshot != nil {
@@ -474,18 +480,32 @@ func (n *node) exists(id raft.NodeID) bool {
 	return id != raft.None && (!tells || e.Exists(id))
 }
 
-// install puts a leader's snapshot in the place of log and state machine.
+// install replaces the log and the state machine with a leader's snapshot.
 func (n *node) install(s *Snapshot) error {
+	n.hide()
+	n.installs++
+	n.log.restart(s.Index, s.Term)
+	n.synced = 0
+	return n.fastForward(s)
+}
+
+// retainsSuffix reports whether the core keeps the entries that follow a snapshot of a prefix of its log (Raft paper,
+// Figure 13, step 6). The log then stays on disk, because a crash while it is rewritten would lose acknowledged entries.
+func (n *node) retainsSuffix(o *Output) bool {
+	s := o.Snapshot
+	return s != nil && len(o.Entries) > 0 && s.Index < n.log.last() && n.log.term(s.Index) == s.Term
+}
+
+// fastForward replaces the state machine with a leader's snapshot.
+func (n *node) fastForward(s *Snapshot) error {
 	if err := n.machine.Restore(s.Data); err != nil {
 		return fmt.Errorf("restoring the leader's snapshot at index %d: %w", s.Index, err)
 	}
-	n.hide()
-	n.installs++
 	n.pace.backlog, n.pace.busy = nil, false // the snapshot includes these entries
-	n.log.restart(s.Index, s.Term)
-	n.synced = 0
 	n.configured(&s.Members, s.Index)
-	n.now.Applied, n.compacts.last = s.Index, s.Index
+	n.now.Applied = s.Index
+	n.compacts.last = s.Index
+	n.compacts.received = s.Index
 	return nil
 }
 

@@ -218,6 +218,7 @@ type Output struct {
 	Entries []raft.Entry
 	// Snapshot, if not nil, is a snapshot from the leader that replaces the log and the state machine. Entries follow
 	// it.
+	// A core that keeps the entries after the snapshot lists them in Entries again.
 	Snapshot *Snapshot
 	// Committed are entries for the state machine to apply.
 	Committed []raft.Entry

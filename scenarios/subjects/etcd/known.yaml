@@ -1,0 +1,4 @@
+# Documented bugs of go.etcd.io/raft, for --known. See docs/found.md.
+- check: linearizability
+  message: "key <value>: client <n> read <value> (at <time>), expected <value>"
+  note: stale read with ReadOnlyLeaseBased; TestFuzz also verifies that it disappears without leases
