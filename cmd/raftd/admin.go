@@ -17,13 +17,13 @@ func transferCommand(s streams) *cobra.Command {
 	var f clientFlags
 	cmd := &cobra.Command{
 		Use:   "transfer [NODE]",
-		Short: "Hand leadership to another node",
-		Long: `Hand leadership to another node, and wait until it leads. Without a name it is the voter that has
-most of the log.`,
+		Short: "Transfer leadership to another node",
+		Long: `Transfer leadership to another node and wait until it is the leader. The default target is the
+voter with the most complete log.`,
 		Example: "  raftd transfer n2",
 		Args: func(cmd *cobra.Command, args []string) error {
 			if len(args) > 1 {
-				return usagef("%s takes one node, and was given %d", cmd.CommandPath(), len(args))
+				return usagef("%s takes one node, got %d", cmd.CommandPath(), len(args))
 			}
 			return nil
 		},
@@ -52,7 +52,7 @@ most of the log.`,
 					s.printf("%v leads term %d\n", leader, r.Term)
 				}
 				if to != raft.None && leader != to {
-					s.sayf("raftd: another node than %v won the election\n", to)
+					s.sayf("raftd: a node other than %v won the election\n", to)
 					return exit(exitNot)
 				}
 				return nil
@@ -67,9 +67,9 @@ func snapshotCommand(s streams) *cobra.Command {
 	var f clientFlags
 	cmd := &cobra.Command{
 		Use:   "snapshot",
-		Short: "Have a node take a snapshot",
-		Long: `Have a node, the first of the endpoints that can be reached, take a snapshot of what it holds, and
-drop the log that it stands for. Nodes do so by themselves as well: see raftd serve --help.`,
+		Short: "Take a snapshot on one node",
+		Long: `Take a snapshot on the first reachable endpoint and compact its log. Nodes also take snapshots
+automatically: see --snapshot-every in raftd serve --help.`,
 		Example: "  raftd snapshot --endpoints 127.0.0.1:7102",
 		Args:    wantArgs(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -83,7 +83,7 @@ drop the log that it stands for. Nodes do so by themselves as well: see raftd se
 						Index uint64 `json:"index"`
 					}{r.Index})
 				}
-				s.printf("a snapshot of entry %d is on the disk\n", r.Index)
+				s.printf("saved a snapshot at index %d\n", r.Index)
 				return nil
 			})
 		},
@@ -97,12 +97,12 @@ func healthCommand(s streams) *cobra.Command {
 	var ready bool
 	cmd := &cobra.Command{
 		Use:   "health",
-		Short: "Say whether a node is well",
-		Long: `Say whether a node is well, the first of the endpoints that can be reached: it runs and can write
-its log; so does one that is no member any more. With --ready it has to be a member that has caught up,
-and to know a leader, too, so that it can carry out requests and the cluster can count on it. The exit
-code is 0 if so, and otherwise 3, with the reason and what to do, or 1 when no node can be reached. It is
-what a container's health check runs.`,
+		Short: "Check the health of a node",
+		Long: `Check the health of the first reachable endpoint. A node is healthy if it is running and can write
+its log, even if it has been removed from the cluster. With --ready, it must also be a member, be
+caught up, and know the leader. Use this command as a container health check.
+
+Exit codes: 0 healthy, 3 unhealthy (the reason is printed), 1 no node is reachable.`,
 		Example: "  raftd health\n  raftd health --ready --timeout 1s",
 		Args:    wantArgs(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -128,7 +128,7 @@ what a container's health check runs.`,
 						return err
 					}
 				} else {
-					s.printf("%s\n", map[bool]string{true: "well", false: "not well"}[well])
+					s.printf("%s\n", map[bool]string{true: "healthy", false: "unhealthy"}[well])
 					if problem != "" {
 						s.sayf("raftd: %s\n", problem)
 					}
@@ -141,7 +141,8 @@ what a container's health check runs.`,
 		},
 	}
 	f.add(cmd, 3*time.Second)
-	cmd.Flags().BoolVar(&ready, "ready", false, "ask whether it is a member, has caught up and knows a leader, too")
+	cmd.Flags().BoolVar(&ready, "ready", false,
+		"also require that the node is a member, is caught up and knows the leader")
 	return settled(s, cmd)
 }
 

@@ -49,7 +49,8 @@ func TestAnAuthorityOutlivesWhatItSigns(t *testing.T) {
 	require.Equal(t, first, certificate(t, dir, "ca"))
 
 	later := began.AddDate(12, 0, 0) // the authority would end first
-	require.Contains(t, issue(later, "c", 3650), "ca.crt: the authority was good until "+first.NotAfter.Format(time.DateOnly)+" only, and is renewed until ")
+	require.Contains(t, issue(later, "c", 3650),
+		"ca.crt: the CA was valid only until "+first.NotAfter.Format(time.DateOnly)+" and is renewed until ")
 	second := certificate(t, dir, "ca")
 	require.NotEqual(t, first.NotAfter, second.NotAfter)
 	good(later, "b", second)

@@ -38,14 +38,15 @@ func certsCommand(s streams) *cobra.Command {
 	var f certsFlags
 	cmd := &cobra.Command{
 		Use:   "certs",
-		Short: "Make certificates for development",
-		Long: `Make certificates for development: an authority, and signed by it one certificate for each node and
-each client. A node's is good for its own name and for the host where it can be reached, and only
-for that node. An authority that is there already is used again; a certificate that is there already
-stays, and is replaced only with --force, as to renew it. The authority is good for 20 years. One that
-would end before what it signs is renewed with the same key, so that what it signed before stays good;
-nodes and clients then need the new ca.crt. The authority's key can sign anything: keep it away from the
-nodes, and have a real authority for real clusters.`,
+		Short: "Generate TLS certificates for development",
+		Long: `Generate a development CA and one certificate for each node and client. A node's certificate is
+valid only for that node's name and host.
+
+An existing CA is reused. Existing certificates are replaced only with --force. The CA is valid for
+20 years. If it would expire before a new certificate does, it is renewed with the same key: older
+certificates stay valid, but nodes and clients need the new ca.crt.
+
+Keep the CA key off the nodes, and use your own CA in production.`,
 		Example: `  raftd certs --dir certs --nodes n1=127.0.0.1,n2=127.0.0.1,n3=127.0.0.1 --clients me`,
 		Args:    wantArgs(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -53,11 +54,11 @@ nodes, and have a real authority for real clusters.`,
 			return makeCerts(s, &f, time.Now())
 		},
 	}
-	pathVar(cmd.Flags(), &f.dir, "dir", "certs", "the folder for them")
-	cmd.Flags().Var(&f.nodes, "nodes", "nodes and the host of each")
-	cmd.Flags().StringSliceVar(&f.clients, "clients", []string{"client"}, "names of clients")
-	numberVar(cmd.Flags(), &f.days, "days", 365, "how long they are good for")
-	cmd.Flags().BoolVar(&f.force, "force", false, "replace certificates that are there already")
+	pathVar(cmd.Flags(), &f.dir, "dir", "certs", "output directory")
+	cmd.Flags().Var(&f.nodes, "nodes", "node names and their hosts")
+	cmd.Flags().StringSliceVar(&f.clients, "clients", []string{"client"}, "client names")
+	numberVar(cmd.Flags(), &f.days, "days", 365, "validity period in days")
+	cmd.Flags().BoolVar(&f.force, "force", false, "replace existing certificates")
 	return cmd
 }
 
@@ -76,14 +77,14 @@ func makeCerts(s streams, f *certsFlags, now time.Time) error {
 		return usagef("--days %d: want 1 to 3650", f.days)
 	}
 	if len(f.nodes)+len(f.clients) == 0 {
-		return usagef("give --nodes or --clients")
+		return usagef("--nodes or --clients is required")
 	}
 	for _, name := range f.clients {
 		if name == "" || name != filepath.Base(name) || name == "ca" {
 			return usagef("--clients %s: want plain names", quoted(name))
 		}
 		if _, err := server.ParseID(name); err == nil {
-			return usagef("--clients %s: that is a node's name", name)
+			return usagef("--clients %s: this name is reserved for a node", name)
 		}
 	}
 	clients := f.clients
@@ -93,7 +94,8 @@ func makeCerts(s streams, f *certsFlags, now time.Time) error {
 	if !f.force {
 		for _, name := range append(names(f.nodes), clients...) {
 			if f.there(name) {
-				return fmt.Errorf("%s is there already: give --force to have it replaced, or another --dir", filepath.Join(f.dir, name+".crt"))
+				return fmt.Errorf("%s already exists: use --force to replace it, or choose another --dir",
+					filepath.Join(f.dir, name+".crt"))
 			}
 		}
 	}
@@ -167,14 +169,14 @@ func (i *issuer) authority(s streams) error {
 	if err == nil {
 		key, err := os.ReadFile(keyPath)
 		if err != nil {
-			return fmt.Errorf("there is an authority's certificate, and its key cannot be read: %w", err)
+			return fmt.Errorf("found a CA certificate but cannot read its key: %w", err)
 		}
 		c, k := decodePEM(cert), decodePEM(key)
 		if i.cert, err = x509.ParseCertificate(c); err == nil {
 			i.key, err = x509.ParseECPrivateKey(k)
 		}
 		if err != nil {
-			return fmt.Errorf("the authority in %s cannot be used: move it away to have another one made: %w", i.dir, err)
+			return fmt.Errorf("the CA in %s is unusable; move it away to generate a new one: %w", i.dir, err)
 		}
 		if i.cert.NotAfter.Before(i.expire) {
 			return i.renewAuthority(s)
@@ -203,7 +205,7 @@ func (i *issuer) renewAuthority(s streams) error {
 	t.NotBefore, t.NotAfter = i.now.Add(-time.Minute), i.now.AddDate(authorityYears, 0, 0)
 	cert, err := i.sign(&t, &t, &i.key.PublicKey)
 	if err != nil {
-		return fmt.Errorf("the authority in %s cannot be renewed: move it away to have another one made: %w", i.dir, err)
+		return fmt.Errorf("cannot renew the CA in %s; move it away to generate a new one: %w", i.dir, err)
 	}
 	if i.cert, err = x509.ParseCertificate(cert); err != nil {
 		return err
@@ -211,7 +213,7 @@ func (i *issuer) renewAuthority(s streams) error {
 	if err := writePEM(path, "CERTIFICATE", cert, 0o644); err != nil {
 		return err
 	}
-	s.sayf("%s: the authority was good until %s only, and is renewed until %s: give the new file to all nodes and clients\n",
+	s.sayf("%s: the CA was valid only until %s and is renewed until %s; copy the new file to all nodes and clients\n",
 		path, was.UTC().Format(time.DateOnly), t.NotAfter.UTC().Format(time.DateOnly))
 	return nil
 }

@@ -21,9 +21,9 @@ import (
 type tlsFlags struct{ ca, cert, key string }
 
 func (f *tlsFlags) add(cmd *cobra.Command) {
-	pathVar(cmd.Flags(), &f.ca, "tls-ca", "", "TLS: the certificate of the authority that signs all others")
-	pathVar(cmd.Flags(), &f.cert, "tls-cert", "", "TLS: one's own certificate")
-	pathVar(cmd.Flags(), &f.key, "tls-key", "", "TLS: the key of one's own certificate")
+	pathVar(cmd.Flags(), &f.ca, "tls-ca", "", "TLS CA certificate")
+	pathVar(cmd.Flags(), &f.cert, "tls-cert", "", "TLS certificate")
+	pathVar(cmd.Flags(), &f.key, "tls-key", "", "TLS private key")
 }
 
 // files are those to be read, nil when there is no TLS.
@@ -39,6 +39,7 @@ type clientFlags struct {
 	endpoints []string
 	// given says whether somebody said which they are.
 	given   func() bool
+	cluster string
 	timeout time.Duration
 	json    bool
 	proxy   bool
@@ -47,17 +48,18 @@ type clientFlags struct {
 
 func (f *clientFlags) add(cmd *cobra.Command, timeout time.Duration) {
 	f.given = func() bool { return cmd.Flags().Changed("endpoints") }
-	cmd.Flags().StringSliceVar(&f.endpoints, "endpoints", []string{"127.0.0.1:7100"}, "nodes of the cluster, any of them, as host:port")
-	cmd.Flags().DurationVar(&f.timeout, "timeout", timeout, "how long to try")
+	cmd.Flags().StringSliceVar(&f.endpoints, "endpoints", []string{"127.0.0.1:7100"}, "node addresses, as host:port")
+	cmd.Flags().DurationVar(&f.timeout, "timeout", timeout, "time limit for the command, including retries")
 	cmd.Flags().BoolVar(&f.json, "json", false, "print one JSON object")
-	cmd.Flags().BoolVar(&f.proxy, "proxy", false, "reach nodes through the proxy that HTTPS_PROXY names")
+	cmd.Flags().BoolVar(&f.proxy, "proxy", false, "connect through the proxy in HTTPS_PROXY")
+	cmd.Flags().StringVar(&f.cluster, "cluster", "", "use only nodes of the cluster with this name")
 	f.tls.add(cmd)
 }
 
 // with calls f with a client.
 func (f *clientFlags) with(ctx context.Context, do func(context.Context, *client.Client) error) error {
 	if f.timeout <= 0 {
-		return usagef("--timeout %v: want a time such as 5s", f.timeout)
+		return usagef("--timeout %v: want a duration such as 5s", f.timeout)
 	}
 	var conf *tls.Config
 	if files := f.tls.files(); files != nil {
@@ -66,7 +68,7 @@ func (f *clientFlags) with(ctx context.Context, do func(context.Context, *client
 			return usageError{err}
 		}
 	}
-	c, err := client.New(client.Config{Endpoints: f.endpoints, TLS: conf, Proxy: f.proxy})
+	c, err := client.New(client.Config{Endpoints: f.endpoints, TLS: conf, Proxy: f.proxy, Cluster: f.cluster})
 	if err != nil {
 		return usageError{err}
 	}
@@ -74,8 +76,11 @@ func (f *clientFlags) with(ctx context.Context, do func(context.Context, *client
 	ctx, cancel := context.WithTimeout(ctx, f.timeout)
 	defer cancel()
 	err = plainError(do(ctx, c), f.timeout)
+	if conflict, ok := errors.AsType[*client.ConflictError](err); ok {
+		return fmt.Errorf("%w; stop the old cluster's nodes, and pin clients to the right one with --cluster", conflict)
+	}
 	if err != nil && !f.given() && strings.Contains(err.Error(), ": dial ") {
-		return fmt.Errorf("%w; --endpoints or RAFTD_ENDPOINTS says where the nodes are", err)
+		return fmt.Errorf("%w; set the node addresses with --endpoints or RAFTD_ENDPOINTS", err)
 	}
 	return err
 }
@@ -95,10 +100,10 @@ func plainError(err error, timeout time.Duration) error {
 		return err
 	case errors.Is(err, context.DeadlineExceeded) || ok && st.Code() == codes.DeadlineExceeded:
 		if ok && st.Message() != "" && st.Message() != context.DeadlineExceeded.Error() {
-			return fmt.Errorf("not done within %v: %s", timeout, st.Message())
+			return fmt.Errorf("timed out after %v: %s", timeout, st.Message())
 		}
 		text := strings.TrimSuffix(err.Error(), ": "+context.DeadlineExceeded.Error())
-		return fmt.Errorf("not done within %v: %s", timeout, text)
+		return fmt.Errorf("timed out after %v: %s", timeout, text)
 	case ok:
 		return errors.New(client.Plain(st.Message()))
 	}

@@ -162,7 +162,8 @@ func TestASnapshotThatDoesNotFit(t *testing.T) {
 	got := raftd(t, "snapshot", "--endpoints", c.addresses[1])
 	require.Equal(t, exitFailed, got.code)
 	require.Contains(t, got.err, "could not write a snapshot: ")
-	require.Contains(t, raftd(t, "status", "--endpoints", c.addresses[1]).err, "raftd: n2: its log grows, since no snapshot can be written: ")
+	require.Contains(t, raftd(t, "status", "--endpoints", c.addresses[1]).err,
+		"raftd: n2: its log keeps growing because snapshots fail: ")
 
 	if out, err := exec.Command("mount", "-o", "remount,size=64m", c.data(1)).CombinedOutput(); err != nil {
 		t.Skipf("skipped: the disk cannot be made larger: %v: %s", err, out)

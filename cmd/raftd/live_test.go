@@ -80,7 +80,7 @@ func TestRollingRestart(t *testing.T) {
 		k := c.leader(t, cl)
 		c.nodes[k].signal(syscall.SIGTERM)
 		require.Equal(t, exitDone, c.nodes[k].exits(t))
-		c.nodes[k].says(t, "goes down")
+		c.nodes[k].says(t, "shuts down")
 		require.NotEqual(t, k, c.leader(t, cl))
 		c.start(t, k)
 	}

@@ -50,10 +50,10 @@ func (c *cluster) replace(t *testing.T, k int) {
 	name := fmt.Sprintf("n%d", k+1)
 	said := c.nodes[k].errors.String()
 	require.Contains(t, said, name+" has less than it acknowledged: wipe it and add it anew")
-	require.Contains(t, said, "remove the data folder "+c.data(k)+", start the node again, and then type: raftd member add "+name)
+	require.Contains(t, said, "delete the data directory "+c.data(k)+", restart the node, and run: raftd member add "+name)
 	require.NoError(t, os.RemoveAll(c.data(k)))
 	c.start(t, k)
-	c.nodes[k].says(t, "takes part again once it is added: raftd member add "+name)
+	c.nodes[k].says(t, "to add it back, run: raftd member add "+name)
 	got := raftd(t, "member", "add", name, "--endpoints", strings.Join(c.addresses, ","))
 	require.Equal(t, exitDone, got.code, got.err)
 	c.agree(t)
@@ -128,8 +128,9 @@ func TestAWipedNodeIsNotReady(t *testing.T) {
 	c.start(t, k)
 	cl := c.client(t)
 	eventually(t, "it knows a leader", func() bool { s := c.status(t, cl)[k]; return s != nil && s.Leader != 0 })
-	says := "raftd: " + name + ": its disk is not the one it had as a member, so that it has no vote and the cluster survives fewer failures: raftd member add " + name + "\n"
-	require.Equal(t, said{exitNot, "not well\n", says}, ready())
+	says := "raftd: " + name + ": it has lost its data and cannot vote, so the cluster tolerates fewer failures; run: " +
+		"raftd member add " + name + "\n"
+	require.Equal(t, said{exitNot, "unhealthy\n", says}, ready())
 	got := raftd(t, "status", "--endpoints", at)
 	require.Equal(t, exitDone, got.code)
 	require.Equal(t, says, got.err)
@@ -149,7 +150,7 @@ func TestALogThatIsTakenAwayFromARunningNode(t *testing.T) {
 	ends := func() {
 		t.Helper()
 		require.Equal(t, exitFailed, c.nodes[k].exits(t))
-		require.Contains(t, c.nodes[k].errors.String(), "node "+name+" cannot go on: somebody took its log away while it ran")
+		require.Contains(t, c.nodes[k].errors.String(), "node "+name+" cannot continue: its log was moved or deleted")
 	}
 	require.NoError(t, os.Rename(c.data(k), c.data(k)+".moved"))
 	ends()
@@ -183,7 +184,8 @@ func TestADamagedFileIsNamed(t *testing.T) {
 		c.start(t, k)
 		require.Equal(t, exitFailed, c.nodes[k].exits(t))
 		require.Contains(t, c.nodes[k].errors.String(), filepath.Base(files[0])+" is damaged")
-		require.Contains(t, c.nodes[k].errors.String(), "to wipe it, remove the data folder "+c.data(k)+", start the node again, and then type: raftd member add n")
+		require.Contains(t, c.nodes[k].errors.String(),
+			"to wipe it, delete the data directory "+c.data(k)+", restart the node, and run: raftd member add n")
 		require.NoError(t, os.WriteFile(files[0], whole, 0o600))
 		c.start(t, k)
 		c.agree(t)

@@ -28,8 +28,8 @@ func memberCommand(s streams) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "member COMMAND",
 		Short: "Add, promote and remove members",
-		Long: `Add, promote and remove members. A change is done when a majority has it; those that come start as
-learners, which are sent the log and decide nothing, and become voters once they have caught up.`,
+		Long: `Add, promote and remove members. A change is complete when it is committed. New nodes start as
+learners, which replicate the log without voting, and become voters once they have caught up.`,
 		Example: `  raftd member add n4=127.0.0.1:7104
   raftd member add n5=127.0.0.1:7105 --instead-of n1
   raftd member remove n2`,
@@ -44,15 +44,15 @@ func memberAddCommand(s streams) *cobra.Command {
 	var insteadOf []string
 	cmd := &cobra.Command{
 		Use:   "add NODE[=HOST:PORT]...",
-		Short: "Have nodes join",
-		Long: `Have nodes join, and wait until they are voters. A node can be added before it runs: until it does
-it is a learner. One whose disk was lost is added again by its name alone. With --learner it
-stays a learner until it is promoted.
+		Short: "Add nodes to the cluster",
+		Long: `Add nodes and wait until they are voters. A node can be added before it is started, and remains a
+learner until then. To add back a node that lost its disk, give only its name. With --learner, a
+node remains a learner until it is promoted.
 
-With --instead-of other members leave for those that join: they vote until all that join have caught
-up, and leave in the step in which those become voters, so that the cluster has no voter less
-meanwhile. Until then they are shown as leaving. To call it off, add them again, or remove those that
-were to join. A name that is no member's changes nothing, and the exit code is 3.`,
+With --instead-of, the new nodes replace existing members. The old members keep voting, shown as
+"leaving", until all new nodes have caught up; then one configuration change swaps them. To cancel,
+add the old members again or remove the new ones. If --instead-of names a non-member, nothing
+changes and the exit code is 3.`,
 		Example: "  raftd member add n4=127.0.0.1:7104\n  raftd member add n4=127.0.0.1:7104 --learner\n  raftd member add n5=127.0.0.1:7105 --instead-of n1",
 		Args:    wantNodes,
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -67,7 +67,7 @@ were to join. A name that is no member's changes nothing, and the exit code is 3
 			r := &raftpb.ChangeMembersRequest{Add: list, Remove: leave}
 			if learner {
 				if len(leave) > 0 {
-					return usagef("--learner and --instead-of do not go together: nobody leaves for a learner; have it removed")
+					return usagef("--learner cannot be combined with --instead-of; use raftd member remove for the old member")
 				}
 				r = &raftpb.ChangeMembersRequest{Learn: list}
 			}
@@ -75,9 +75,10 @@ were to join. A name that is no member's changes nothing, and the exit code is 3
 		},
 	}
 	f.add(cmd, 30*time.Second)
-	cmd.Flags().BoolVar(&learner, "learner", false, "have them be learners until they are promoted")
-	cmd.Flags().BoolVar(&noWait, "no-wait", false, "do not wait until they are voters")
-	cmd.Flags().StringSliceVar(&insteadOf, "instead-of", nil, "members that leave once these are voters, like n1,n2")
+	cmd.Flags().BoolVar(&learner, "learner", false, "keep the nodes as learners until they are promoted")
+	cmd.Flags().BoolVar(&noWait, "no-wait", false, "do not wait until the nodes are voters")
+	cmd.Flags().StringSliceVar(&insteadOf, "instead-of", nil,
+		"members to remove once the new nodes are voters, such as n1,n2")
 	return settled(s, cmd)
 }
 
@@ -85,8 +86,8 @@ func memberPromoteCommand(s streams) *cobra.Command {
 	var f clientFlags
 	cmd := &cobra.Command{
 		Use:     "promote NODE...",
-		Short:   "Make voters of learners",
-		Long:    "Make voters of learners, as soon as they have caught up, and wait until they are.",
+		Short:   "Promote learners to voters",
+		Long:    "Promote learners to voters once they have caught up, and wait for the promotion.",
 		Example: "  raftd member promote n4",
 		Args:    wantNodes,
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -105,11 +106,11 @@ func memberRemoveCommand(s streams) *cobra.Command {
 	var f clientFlags
 	cmd := &cobra.Command{
 		Use:   "remove NODE...",
-		Short: "Have nodes leave",
-		Long: `Have nodes leave. The leader can be removed too: it steps down once the others have the change. A
-node that was removed goes on running, in good health, and can be stopped. One that is leaving for
-another (see raftd member add --instead-of) leaves at once. A name that is no member's changes
-nothing, and the exit code is 3.`,
+		Short: "Remove nodes from the cluster",
+		Long: `Remove nodes from the cluster. A removed leader steps down once the change is committed. A removed
+node keeps running until you stop it. A node that is being replaced (see raftd member add
+--instead-of) is removed immediately. If a name is not a member, nothing changes and the exit code
+is 3.`,
 		Example: "  raftd member remove n4",
 		Args:    wantNodes,
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -167,7 +168,7 @@ func those(ids []uint64, members []*raftpb.Member, is raftpb.Membership) []strin
 
 func wantNodes(cmd *cobra.Command, args []string) error {
 	if len(args) == 0 {
-		return usagef("%s wants the names of nodes", cmd.CommandPath())
+		return usagef("%s needs at least one node name", cmd.CommandPath())
 	}
 	return nil
 }
@@ -199,7 +200,7 @@ func newcomers(args []string) ([]*raftpb.Newcomer, error) {
 		}
 		if given {
 			if err := server.CheckReachable(address); err != nil {
-				return nil, usagef("%q: node %v cannot be reached there: %w", a, id, err)
+				return nil, usagef("%q: invalid address for node %v: %w", a, id, err)
 			}
 		}
 		if slices.ContainsFunc(out, func(n *raftpb.Newcomer) bool { return n.Id == uint64(id) }) {
@@ -279,7 +280,7 @@ func await(ctx context.Context, s streams, c *client.Client, r *raftpb.ChangeMem
 		select {
 		case <-time.After(100 * time.Millisecond):
 		case <-ctx.Done():
-			s.sayf("raftd: not all of them are voters yet: they become so once they run and have caught up\n")
+			s.sayf("raftd: some nodes are not voters yet; they will be promoted once they are running and caught up\n")
 			return nil, exit(exitNot)
 		}
 		var leader *raftpb.NodeStatus
@@ -301,11 +302,12 @@ func await(ctx context.Context, s streams, c *client.Client, r *raftpb.ChangeMem
 			continue
 		}
 		if len(gone) > 0 {
-			s.sayf("raftd: %s: removed by somebody else before all were voters; see raftd status\n", strings.Join(gone, ", "))
+			s.sayf("raftd: %s: removed by another client before the change completed; see raftd status\n",
+				strings.Join(gone, ", "))
 			return nil, exit(exitNot)
 		}
 		if stay := those(r.Remove, leader.Members, raftpb.Membership_MEMBERSHIP_VOTER); len(stay) > 0 {
-			s.sayf("raftd: %s: added again by somebody else in the meantime, and stays; see raftd status\n", strings.Join(stay, ", "))
+			s.sayf("raftd: %s: added back by another client and still a member; see raftd status\n", strings.Join(stay, ", "))
 			return nil, exit(exitNot)
 		}
 		return leader.Members, nil

@@ -57,11 +57,11 @@ func (a *told) ChangeMembers(ctx context.Context, _ *raftpb.ChangeMembersRequest
 	a.changes++
 	if a.idle {
 		_ = grpc.SetTrailer(ctx, metadata.Pairs("raftd-not-begun", "true"))
-		return nil, status.Error(codes.Unavailable, "node n1 knows of no leader now")
+		return nil, status.Error(codes.Unavailable, "node n1 knows of no leader")
 	}
 	a.members(true)
 	if a.changes <= a.lost {
-		return nil, status.Error(codes.Unavailable, "the connection broke")
+		return nil, status.Error(codes.Unavailable, "the connection was lost")
 	}
 	return &raftpb.ChangeMembersReply{Members: a.members(false)}, nil
 }
@@ -90,9 +90,12 @@ func TestWaitingForAChangeChangesNothing(t *testing.T) {
 		code     int
 		out, err string
 	}{
-		"it is done":        {[]string{before, under, under, "n1 outgoing n2 voter n5 voter", "n2 voter n5 voter"}, exitDone, "n2\tvoter\thost:1\nn5\tvoter\thost:1\n", ""},
-		"it is called off":  {[]string{before, under, "n1 voter n2 voter n5 learner", "n1 voter n2 voter n5 voter"}, exitNot, "", "raftd: n1: added again by somebody else in the meantime, and stays; see raftd status\n"},
-		"who came was sent": {[]string{before, under, before}, exitNot, "", "raftd: n5: removed by somebody else before all were voters; see raftd status\n"},
+		"it is done": {[]string{before, under, under, "n1 outgoing n2 voter n5 voter", "n2 voter n5 voter"}, exitDone,
+			"n2\tvoter\thost:1\nn5\tvoter\thost:1\n", ""},
+		"it is called off": {[]string{before, under, "n1 voter n2 voter n5 learner", "n1 voter n2 voter n5 voter"}, exitNot,
+			"", "raftd: n1: added back by another client and still a member; see raftd status\n"},
+		"who came was sent": {[]string{before, under, before}, exitNot, "",
+			"raftd: n5: removed by another client before the change completed; see raftd status\n"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			a := &told{states: c.states}
@@ -115,13 +118,14 @@ func TestAChangeOfWhichNothingIsKnown(t *testing.T) {
 		a := &told{lost: 2, states: []string{"n1 voter n2 voter", "n2 voter"}}
 		got := a.asked(t, line)
 		require.Equal(t, exitUnknown, got.code)
-		require.Regexp(t, `^raftd: it is not known whether the operation takes effect: 127\.0\.0\.1:\d+: the connection broke\n$`, got.err)
+		require.Regexp(t, `^raftd: the outcome of the operation is unknown: 127\.0\.0\.1:\d+: the connection was lost\n$`,
+			got.err)
 		require.Equal(t, 2, a.changes)
 
 		a = &told{idle: true, states: []string{"n1 voter n2 voter"}}
 		got = a.asked(t, line)
 		require.Equal(t, exitFailed, got.code)
-		require.Regexp(t, `^raftd: 127\.0\.0\.1:\d+: node n1 knows of no leader now\n$`, got.err)
+		require.Regexp(t, `^raftd: 127\.0\.0\.1:\d+: node n1 knows of no leader\n$`, got.err)
 		require.Equal(t, 2, a.changes)
 	}
 	got := raftd(t, "member", "add", "n3=host:1", "--endpoints", freeAddress(t))

@@ -37,7 +37,7 @@ func (n *number[T]) Type() string { return n.name }
 
 func (n *number[T]) Set(text string) error {
 	if octal.MatchString(text) {
-		return errors.New("want a whole number that does not begin with 0")
+		return errors.New("want a whole number without a leading 0")
 	}
 	if n.name == "int" {
 		v, err := strconv.ParseInt(text, 0, strconv.IntSize)

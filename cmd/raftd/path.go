@@ -36,9 +36,9 @@ func (p path) Set(text string) error {
 		if err != nil {
 			home = "/home/me"
 		}
-		return errors.New("only a shell makes a home folder of ~: write " + strings.TrimSuffix(home+"/"+rest, "/"))
+		return errors.New("~ is only expanded by a shell: write " + strings.TrimSuffix(home+"/"+rest, "/"))
 	case strings.HasPrefix(first, "~") || strings.HasPrefix(first, "$"):
-		return fmt.Errorf("only a shell replaces %s: write the path out, or ./%s if it is a name", first, text)
+		return fmt.Errorf("%s is only expanded by a shell: write the full path, or ./%s for a literal name", first, text)
 	}
 	*p.to = text
 	return nil

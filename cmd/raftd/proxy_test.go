@@ -41,7 +41,7 @@ func TestNobodyGoesThroughAProxyUnasked(t *testing.T) {
 	}
 	at := freeAddress(t)
 	n := run("serve", "--id", "n1", "--data", t.TempDir(), "--listen", at, "--peers", "n1="+at+",n2="+other)
-	n.mentions(t, "has no data, and waits for n2")
+	n.mentions(t, "has no data and is waiting for n2")
 	c := run("status", "--endpoints", other, "--timeout", "2s")
 	require.Equal(t, exitFailed, c.exits(t))
 	require.Zero(t, asked.Load())

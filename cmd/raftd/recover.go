@@ -13,23 +13,35 @@ import (
 
 func recoverCommand(s streams) *cobra.Command {
 	var data, cluster string
-	var understood bool
+	var understood, check bool
 	cmd := &cobra.Command{
 		Use:   "recover [NODE[=HOST:PORT]]...",
-		Short: "Go on with a survivor, when a majority is gone for good",
-		Long: `Make another cluster of what a node has, when a majority of its cluster is gone for good. While there is
-hope for the others, wait for them: what only they have is lost.
+		Short: "Check a backup, or recover from the permanent loss of a majority",
+		Long: `Create a new cluster from one node's data directory, after a majority is permanently lost. If the
+other nodes may return, wait for them: recovery loses the writes that only they have.
 
-The node must not run. Without --understood nothing is changed: the command says what the folder holds,
-whether it is whole, and what may be lost. Of several survivors choose the one with the latest term, and
-among those the one with the highest entry. With --understood the node becomes the only voter of a new
-cluster, of another name. The nodes that are named join it, with empty folders; they become voters once
-they have caught up. The folder as it was is kept in before-recovery, below the data folder.`,
-		Example: `  raftd recover --data n1
+Stop the node first. Without --understood, the command only reports what the directory contains and
+exits with 3, or with 1 if data is missing or corrupt. Among several survivors, choose the highest
+term, then the highest index.
+
+With --understood, the node becomes the only voter of a cluster with a new name. The listed nodes
+join with empty data directories and become voters once they have caught up. The previous contents
+are kept in the subdirectory before-recovery.
+
+A majority of the old nodes can still accept writes if it returns. Keep the old nodes stopped until
+they are wiped, and give every client the new name with --cluster.
+
+--check verifies a backup, which may be read-only. It exits with 0 if the copy is intact, 1 if data
+is missing or corrupt, and 4 if the copy has no usable log.end to verify its length against.`,
+		Example: `  raftd recover --data backup --check
+  raftd recover --data n1
   raftd recover --data n1 --understood n2 n3=127.0.0.1:7203`,
 		RunE: func(_ *cobra.Command, args []string) error {
 			if data == "" {
-				return usagef("there is no data folder: give --data")
+				return usagef("--data is required")
+			}
+			if check && (understood || len(args) > 0 || cluster != "") {
+				return usagef("--check takes only --data")
 			}
 			list, err := newcomers(args)
 			if err != nil {
@@ -49,47 +61,74 @@ they have caught up. The folder as it was is kept in before-recovery, below the 
 				cluster = nextName(node.Cluster)
 			}
 			if !understood {
-				tellSurvivor(s, node, data)
-				return exit(exitNot)
+				return inspect(s, node, data, check)
+			}
+			if node.Less != "" {
+				s.sayf("raftd: warning: recovering from an incomplete log: %s\n", node.Less)
 			}
 			if err := node.Recover(cluster, others); err != nil {
 				return err
 			}
-			s.printf("%v is cluster %s now, and its only voter. Start it with --cluster %s.\n", node.Node, cluster, cluster)
+			s.printf("%v is now the only voter of cluster %s. Start it with --cluster %s.\n", node.Node, cluster, cluster)
 			if len(others) > 0 {
 				var names []string
 				for id := range others {
 					names = append(names, id.String())
 				}
 				slices.Sort(names)
-				s.printf("Then remove the data folders of %s, and start them with --cluster %s --join.\n", strings.Join(names, " and "), cluster)
+				s.printf("Then delete the data directories of %s, and start them with --cluster %s --join.\n",
+					strings.Join(names, " and "), cluster)
 			}
+			s.printf(afterRecovery, node.Cluster, cluster)
 			return nil
 		},
 	}
-	pathVar(cmd.Flags(), &data, "data", "", "the data folder of the node")
-	cmd.Flags().StringVar(&cluster, "cluster", "", "the name of the new cluster (default that of the former one, with a number)")
-	cmd.Flags().BoolVar(&understood, "understood", false, "do it: what may be lost is understood")
+	pathVar(cmd.Flags(), &data, "data", "", "the node's data directory")
+	cmd.Flags().StringVar(&cluster, "cluster", "", "name of the new cluster (default: the old name with a number)")
+	cmd.Flags().BoolVar(&understood, "understood", false, "perform the recovery, accepting possible data loss")
+	cmd.Flags().BoolVar(&check, "check", false, "only verify the data directory; exit with 0 if it is intact")
 	return cmd
 }
 
-// tellSurvivor says what a node has, and what a cluster that is made of it may lack.
-func tellSurvivor(s streams, n *server.Survivor, data string) {
+const afterRecovery = `
+The old cluster %[1]s cannot be disabled from here. If a majority of its nodes returns, it accepts
+writes that never reach %[2]s. To prevent that:
+  - Keep every old node stopped, also across reboots, until its data directory is deleted.
+  - Restart every client with --cluster %[2]s (or RAFTD_CLUSTER), so that it rejects old nodes.
+`
+
+// inspect reports the contents of a data directory and, unless check is set, the risks of recovering from it.
+func inspect(s streams, n *server.Survivor, data string, check bool) error {
 	var members []string
 	for _, id := range n.Members {
 		members = append(members, id.String())
 	}
-	s.printf("%v of cluster %s, whose members are %s, has %d keys, and the log up to entry %d of term %d. What is there is whole.\n",
+	s.printf("%v of cluster %s (members %s) has %d keys; its log ends at index %d, term %d.\n",
 		n.Node, n.Cluster, strings.Join(members, " "), n.Keys, n.Last, n.LastTerm)
-	if n.Less != "" {
-		s.printf("It has less than it once had: %s.\n", n.Less)
+	code := exitDone
+	switch {
+	case n.Less != "":
+		code = exitFailed
+		s.printf("The log is incomplete, and acknowledged writes may be missing: %s.\n", n.Less)
+	case n.Unverified:
+		code = exitUnknown
+		s.printf("Checksums are valid, but log.end is missing or unusable, so the log may be truncated.\n")
+	default:
+		s.printf("The data is intact.\n")
 	}
-	s.printf(`A cluster that is made of it
-  - lacks every write that others acknowledged and that never came to this node, which nobody can tell now;
-  - may hold writes that nobody was told had been made.
-Of several survivors take the one with the latest term, and among those the one with the highest entry.
-If that is this one, and the others are gone for good: raftd recover --data %s --understood
+	if check {
+		return exit(code)
+	}
+	s.printf(`A cluster recovered from this directory
+  - loses any acknowledged write that did not reach this node, and cannot detect the loss;
+  - may contain writes that were never acknowledged.
+Among several survivors, choose the highest term, then the highest index.
+To recover from this one, stop all old nodes and run: raftd recover --data %s --understood
 `, data)
+	if code != exitFailed {
+		code = exitNot
+	}
+	return exit(code)
 }
 
 // nextName is the name of a cluster that follows one.

@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"raftsim/raft/server/client"
 )
 
 // Two of three nodes are gone for good. What the third has goes on as another cluster, which the others join with empty folders; what is left
@@ -25,30 +27,32 @@ func TestASurvivorGoesOn(t *testing.T) {
 
 	got = raftd(t, "recover", "--data", c.data(k))
 	require.Equal(t, exitNot, got.code, got.err)
-	require.Contains(t, got.out, name(k)+" of cluster raftd, whose members are n1 n2 n3, has 40 keys, and the log up to entry ")
-	require.Contains(t, got.out, "lacks every write that others acknowledged")
+	require.Contains(t, got.out, name(k)+" of cluster raftd (members n1 n2 n3) has 40 keys; its log ends at index ")
+	require.Contains(t, got.out, "loses any acknowledged write")
 	require.NoDirExists(t, filepath.Join(c.data(k), "before-recovery"), "nothing was changed")
 
 	got = raftd(t, "recover", "--data", c.data(k), "--understood", name(others[0]), name(others[1]))
 	require.Equal(t, exitDone, got.code, got.err)
-	require.Contains(t, got.out, name(k)+" is cluster raftd-2 now, and its only voter. Start it with --cluster raftd-2.\n")
+	require.Contains(t, got.out, name(k)+" is now the only voter of cluster raftd-2. Start it with --cluster raftd-2.\n")
 	c.start(t, k)
 	require.Equal(t, exitFailed, c.nodes[k].exits(t))
-	require.Contains(t, c.nodes[k].errors.String(), `belongs to cluster "raftd-2", and this node is of "raftd"`)
+	require.Contains(t, c.nodes[k].errors.String(), `belongs to cluster "raftd-2", not "raftd"`)
 
 	// One of the others is back on its old folder, which has to change nothing.
 	former := others[0]
 	c.start(t, former)
 	c.flags = append(c.flags, "--cluster", "raftd-2", "--join")
 	c.start(t, k)
-	cl := c.client(t)
+	cl, err := client.New(client.Config{Endpoints: c.addresses, Cluster: "raftd-2"})
+	require.NoError(t, err)
+	defer cl.Close()
 	for n := range 40 {
 		v, err := cl.Session().Get(t.Context(), fmt.Sprintf("key%d", n))
 		require.NoError(t, err)
 		require.Equal(t, "value", v)
 	}
 	require.NoError(t, cl.Session().Put(t.Context(), "key", "later"))
-	c.nodes[former].mentions(t, `is of cluster "raftd"`)
+	c.nodes[former].mentions(t, "cluster conflict: ")
 	c.nodes[former].kill()
 
 	for _, o := range others {
@@ -110,12 +114,12 @@ func TestARecoveryThatWasInterrupted(t *testing.T) {
 		for _, cluster := range []string{"a", "b"} {
 			if n := serve(data, cluster); steps < 8 {
 				require.Equal(t, exitFailed, n.exits(t))
-				require.Contains(t, n.errors.String(), "was interrupted: type raftd recover --data "+data)
+				require.Contains(t, n.errors.String(), "was interrupted: run raftd recover --data "+data)
 			}
 		}
 		got := raftd(t, "recover", "--data", data)
 		require.Equal(t, exitNot, got.code, got.err)
-		require.Contains(t, got.out, "n1 of cluster b, ")
+		require.Contains(t, got.out, "n1 of cluster b (")
 		n := serve(data, "b")
 		n.says(t, "Node n1 becomes leader")
 		require.Equal(t, "v\n", raftd(t, "get", "k", "--endpoints", at).out)

@@ -67,7 +67,7 @@ func TestCertificatesAreRenewed(t *testing.T) {
 		require.NoError(t, os.Rename(filepath.Join(old, file+".new"), filepath.Join(dir, file)))
 	}
 	for _, n := range c.nodes[:2] {
-		n.mentions(t, "takes up the certificate ", "which is good until ")
+		n.mentions(t, "loaded the certificate ", "valid until ")
 	}
 	got = ask("get", "color")
 	require.Equal(t, said{0, "blue\n", ""}, got)

@@ -32,15 +32,15 @@ func newRoot(s streams) *cobra.Command {
 	root := &cobra.Command{
 		Use:   "raftd COMMAND",
 		Short: "A node of a replicated key-value store, and its client",
-		Long: `raftd serve is a node of a Raft cluster that keeps keys and values. The other commands speak
-to a cluster: to any of its nodes, which leads them to the leader.
+		Long: `raftd serve runs one node of a key-value store that is replicated with Raft. Most other commands are
+clients: they connect to any node and find the leader from there.
 
-Every flag can be set by an environment variable too, --data by RAFTD_DATA and so on, and by
-a line of a YAML file that --config or RAFTD_CONFIG names: "data: /var/lib/raftd". The command
-line counts before the environment, and that before the file.
+Flags can also be set by environment variables (RAFTD_DATA for --data) or in the YAML file named by
+--config or RAFTD_CONFIG ("data: /var/lib/raftd"). Flags override the environment, which overrides
+the file.
 
-Exit codes: 0 done, 1 it could not be done, 2 usage or a wrong setting, 3 no (a cas that found
-another value, a node that is not well), 4 it is not known whether it was done.`,
+Exit codes: 0 success, 1 failure, 2 invalid usage or setting, 3 negative result (a cas mismatch, an
+unhealthy node), 4 unknown outcome.`,
 		Example: `  raftd serve --id n1 --data n1 --listen 127.0.0.1:7101 --peers n1=127.0.0.1:7101
   raftd put color blue --endpoints 127.0.0.1:7101
   raftd get color --endpoints 127.0.0.1:7101

@@ -92,7 +92,7 @@ func (b *between) Set(text string) error {
 		b.max, err = time.ParseDuration(strings.TrimSpace(to))
 	}
 	if err != nil {
-		return errors.New("want times such as 500ms..1s")
+		return errors.New("want a range such as 500ms..1s")
 	}
 	return nil
 }
@@ -113,17 +113,16 @@ func serveCommand(s streams) *cobra.Command {
 	f := serveFlags{election: between{500 * time.Millisecond, time.Second}}
 	cmd := &cobra.Command{
 		Use:   "serve",
-		Short: "Be a node of a cluster",
-		Long: `Be a node of a cluster, until SIGTERM or Ctrl-C: then a leader hands leadership over, what is
-under way is answered, and the node stays a member. SIGKILL at any time loses nothing that was
-acknowledged.
+		Short: "Run a cluster node",
+		Long: `Run a cluster node. On SIGTERM or Ctrl-C, a leader transfers leadership, and the node finishes the
+requests in flight and exits; it remains a member. SIGKILL never loses an acknowledged write.
 
-The nodes a cluster begins with are told of each other by --peers, the same for all of them.
-One that comes later is given --join, and any of the others as --peers; it becomes a voter
-once it has caught up. The data folder remembers what the node is a member of.
+To bootstrap a cluster, give every initial node the same --peers. To add a node later, start it with
+--join and at least one member in --peers; it becomes a voter once it has caught up. Membership is
+stored in the data directory.
 
-Without TLS a node listens on loopback only, unless --insecure says that nobody else can reach
-the address. With TLS, nodes and clients both show certificates: see raftd certs.`,
+Without TLS, a node listens only on loopback, unless --insecure is set. With TLS, both nodes and
+clients present certificates: see raftd certs.`,
 		Example: `  raftd serve --id n1 --data n1 --listen 127.0.0.1:7101 \
     --peers n1=127.0.0.1:7101,n2=127.0.0.1:7102,n3=127.0.0.1:7103
   raftd serve --id n4 --data n4 --listen 127.0.0.1:7104 --join --peers n1=127.0.0.1:7101
@@ -134,33 +133,36 @@ the address. With TLS, nodes and clients both show certificates: see raftd certs
 	c := &f.cfg
 	fl := cmd.Flags()
 	fl.SortFlags = false
-	fl.Var(&f.id, "id", "the node's name: n1, n2 and so on")
-	pathVar(fl, &c.Data, "data", "", "the node's folder, made if it is not there")
-	fl.StringVar(&c.Listen, "listen", "127.0.0.1:7100", "where to listen for nodes and clients")
-	fl.StringVar(&c.Advertise, "advertise", "", "where others reach this node (default where it listens, or what peers say if that is everywhere)")
-	fl.Var(&f.peers, "peers", "the nodes that the cluster begins with; with --join some that are members")
+	fl.Var(&f.id, "id", "node name: n1, n2 and so on")
+	pathVar(fl, &c.Data, "data", "", "data directory, created if it does not exist")
+	fl.StringVar(&c.Listen, "listen", "127.0.0.1:7100", "listen address for peers and clients")
+	fl.StringVar(&c.Advertise, "advertise", "",
+		"address that peers and clients connect to (default: --listen, or the --peers entry for a wildcard address)")
+	fl.Var(&f.peers, "peers", "initial members; with --join, any existing members")
 	fl.BoolVar(&c.Join, "join", false, "join the cluster that the peers belong to")
-	fl.StringVar(&c.Cluster, "cluster", "raftd", "the cluster's name; nodes of another one are refused")
-	fl.Var(&f.election, "election-timeout", "how long without a leader before a node stands for election, drawn anew each time")
-	fl.DurationVar(&c.Timeouts.Heartbeat, "heartbeat", 100*time.Millisecond, "how often a leader makes itself heard")
+	fl.StringVar(&c.Cluster, "cluster", "raftd", "cluster name; peers with a different name are rejected")
+	fl.Var(&f.election, "election-timeout", "range of the randomized election timeout")
+	fl.DurationVar(&c.Timeouts.Heartbeat, "heartbeat", 100*time.Millisecond, "interval between the leader's heartbeats")
 	fl.Var((*batchDelay)(&c.BatchDelay), "batch-delay",
 		"how long a busy leader holds new entries to send them together; 0 turns batching off")
-	fl.DurationVar(&c.Lease, "lease", 0, "serve reads without asking for as long as a lease lasts, which rests on clocks; 0 for none")
-	numberVar(fl, &c.ClockDriftPPM, "clock-drift", 500, "with a lease: how far clocks may drift, in parts per million")
-	numberVar(fl, &c.SnapshotEvery, "snapshot-every", 100_000, "entries after which the log is replaced by a snapshot; 0 for never")
-	numberVar(fl, &c.SnapshotKeep, "snapshot-keep", 10_000, "entries before a snapshot that stay, for nodes a little behind")
-	fl.DurationVar(&c.SessionTTL, "session-ttl", time.Hour, "after how long without use a client's session expires; 0 for never")
-	numberVar(fl, &c.MaxSessions, "max-sessions", 100_000, "sessions of clients; beyond it those not used for longest expire; 0 for any number")
-	fl.DurationVar(&c.RequestTimeout, "request-timeout", 10*time.Second, "after how long a client is told that the outcome is unknown")
-	numberVar(fl, &c.MaxConnections, "max-connections", 1024, "connections that clients have open at once; other nodes have room of their own")
-	numberVar(fl, &c.MaxRequests, "max-requests", 16384, "clients' requests that wait for their answer at once")
-	fl.StringVar(&c.Metrics, "metrics", "", "where to serve Prometheus, as host:port; nowhere if empty")
+	fl.DurationVar(&c.Lease, "lease", 0, "leader lease for local reads, safe only with bounded clock drift; 0 disables it")
+	numberVar(fl, &c.ClockDriftPPM, "clock-drift", 500, "maximum clock drift that leases allow for, in parts per million")
+	numberVar(fl, &c.SnapshotEvery, "snapshot-every", 100_000, "entries between snapshots; 0 disables them")
+	numberVar(fl, &c.SnapshotKeep, "snapshot-keep", 10_000, "entries to retain before a snapshot, for slow followers")
+	fl.DurationVar(&c.SessionTTL, "session-ttl", time.Hour, "idle time after which a client session expires; 0 for never")
+	numberVar(fl, &c.MaxSessions, "max-sessions", 100_000,
+		"maximum client sessions; the least recently used expire first; 0 for no limit")
+	fl.DurationVar(&c.RequestTimeout, "request-timeout", 10*time.Second,
+		"time after which a request fails with an unknown outcome")
+	numberVar(fl, &c.MaxConnections, "max-connections", 1024, "maximum client connections; peers have a separate limit")
+	numberVar(fl, &c.MaxRequests, "max-requests", 16384, "maximum client requests in flight")
+	fl.StringVar(&c.Metrics, "metrics", "", "host:port for Prometheus metrics; empty disables them")
 	fl.StringVar(&f.logForm, "log-format", "text", "text or json")
-	fl.StringVar(&f.logLevel, "log-level", "info", "debug (every AppendEntries too), info, warn or error")
-	fl.BoolVar(&c.Insecure, "insecure", false, "listen beyond loopback without TLS")
+	fl.StringVar(&f.logLevel, "log-level", "info", "debug (logs every AppendEntries), info, warn or error")
+	fl.BoolVar(&c.Insecure, "insecure", false, "allow a non-loopback address without TLS")
 	f.tls.add(cmd)
-	fl.BoolVar(&c.TestControl, "test-control", false, "let a test look on, set and fire timers, and order the node about")
-	fl.Var(&f.test, "test-options", "with --test-control: what only tests want, such as pre-vote=off,reads=log")
+	fl.BoolVar(&c.TestControl, "test-control", false, "enable the test API, which observes and controls the node")
+	fl.Var(&f.test, "test-options", "test-only options for --test-control, such as pre-vote=off,reads=log")
 	return settled(s, cmd)
 }
 

@@ -22,7 +22,7 @@ func variable(flag string) string {
 
 // settled makes a command take its flags from the environment and from a file as well, before it runs.
 func settled(s streams, cmd *cobra.Command) *cobra.Command {
-	pathVar(cmd.Flags(), new(string), "config", "", "a YAML file with settings, named as the flags are")
+	pathVar(cmd.Flags(), new(string), "config", "", "YAML file with settings, keyed by flag name")
 	run := cmd.RunE
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		if err := settle(cmd, s.env); err != nil {

@@ -50,29 +50,29 @@ endpoints: [a:1, b:2]   # is for clients
 func TestWrongSettings(t *testing.T) {
 	t.Setenv("HOME", "/home/somebody")
 	for text, says := range map[string]string{
-		"lisen: x":              `n.yaml:1:1: there is no setting "lisen"`,
-		"snapshot_every: 1":     `there is no setting "snapshot_every"; did you mean snapshot-every?`,
-		"id: n1\nid: n2":        "n.yaml:2:5: id: it was said before",
+		"lisen: x":              `n.yaml:1:1: unknown setting "lisen"`,
+		"snapshot_every: 1":     `unknown setting "snapshot_every"; did you mean snapshot-every?`,
+		"id: n1\nid: n2":        "n.yaml:2:5: id: duplicate setting",
 		"heartbeat: often":      "n.yaml:1:12: heartbeat: want a time such as 150ms or 2s",
-		"peers: {n1: [a, b]}":   "n.yaml:1:8: peers: want lines of a name and a word",
-		"peers: {n1: a, x: b}":  `peers: "x" is no node's name`,
-		"data: [[a]]":           "data: want a list of words",
+		"peers: {n1: [a, b]}":   "n.yaml:1:8: peers: want a mapping of names to scalars",
+		"peers: {n1: a, x: b}":  `peers: invalid node name "x"`,
+		"data: [[a]]":           "data: want a list of scalars",
 		"- id: n1":              "want lines such as data: /var/lib/raftd",
 		"just words":            "want lines such as data: /var/lib/raftd",
 		"id: [":                 "n.yaml",
-		"config: other.yaml":    `there is no setting "config"`,
+		"config: other.yaml":    `unknown setting "config"`,
 		"id: n1\nheartbeat: xs": "n.yaml:2:12: heartbeat: want a time",
 
-		"id: n1\n---\nid: n2":        "n.yaml: line 2: a second document begins here",
-		"data: ~/x":                  "n.yaml:1:7: data: only a shell makes a home folder of ~: write /home/somebody/x",
-		"snapshot-every: 0100":       "snapshot-every: want a whole number that does not begin with 0",
-		"metrics: ~":                 "metrics: ~ is no value: write one, or leave the line out",
-		"peers: {n1: null}":          "peers: null is no value",
-		"data: &a x\ncluster: *a":    "data: settings know no anchors and tags",
-		"data: !!str x":              "data: settings know no anchors and tags",
+		"id: n1\n---\nid: n2":        "n.yaml: line 2: a second YAML document starts",
+		"data: ~/x":                  "n.yaml:1:7: data: ~ is only expanded by a shell: write /home/somebody/x",
+		"snapshot-every: 0100":       "snapshot-every: want a whole number without a leading 0",
+		"metrics: ~":                 "metrics: ~ is not a value: set one, or remove the line",
+		"peers: {n1: null}":          "peers: null is not a value",
+		"data: &a x\ncluster: *a":    "data: YAML anchors and tags are not",
+		"data: !!str x":              "data: YAML anchors and tags are not",
 		"data: a\x00b":               "n.yaml:1: control character 0x00",
 		"id: n1\ndata: a\xffb":       "n.yaml:2: byte 0xff is not UTF-8",
-		strings.Repeat("#", 1<<20+1): "it has more than 1048576 bytes",
+		strings.Repeat("#", 1<<20+1): "more than 1048576 bytes",
 		"data: " + strings.Repeat("[", 99) + strings.Repeat("]", 99): "nested too deep",
 	} {
 		_, err := settledWith(t, []string{"RAFTD_CONFIG=" + write(t, "n.yaml", text)})
@@ -111,12 +111,13 @@ func utf16Of(order binary.AppendByteOrder, text string) string {
 func TestWhatAShellWouldHaveMade(t *testing.T) {
 	t.Setenv("HOME", "/home/somebody")
 	_, err := settledWith(t, []string{"RAFTD_DATA=~/x"})
-	require.ErrorContains(t, err, "RAFTD_DATA=~/x: only a shell makes a home folder of ~")
+	require.ErrorContains(t, err, "RAFTD_DATA=~/x: ~ is only expanded by a shell")
 	for what, says := range map[string]string{
-		"~":        "--data ~: only a shell makes a home folder of ~: write /home/somebody",
-		"~/x":      "--data ~/x: only a shell makes a home folder of ~: write /home/somebody/x",
-		"~other/x": "--data ~other/x: only a shell replaces ~other: write the path out, or ./~other/x if it is a name",
-		"$HOME/x":  "--data $HOME/x: only a shell replaces $HOME: write the path out, or ./$HOME/x if it is a name",
+		"~":   "--data ~: ~ is only expanded by a shell: write /home/somebody",
+		"~/x": "--data ~/x: ~ is only expanded by a shell: write /home/somebody/x",
+		"~other/x": "--data ~other/x: ~other is only expanded by a shell: write the full path, " +
+			"or ./~other/x for a literal name",
+		"$HOME/x": "--data $HOME/x: $HOME is only expanded by a shell: write the full path, or ./$HOME/x for a literal name",
 	} {
 		for _, command := range []string{"serve", "recover"} {
 			got := raftd(t, command, "--data="+what)
@@ -126,7 +127,7 @@ func TestWhatAShellWouldHaveMade(t *testing.T) {
 	}
 	got := raftd(t, "serve", "--max-requests", "0100")
 	require.Equal(t, exitUsage, got.code)
-	require.Contains(t, got.err, "--max-requests 0100: want a whole number that does not begin with 0")
+	require.Contains(t, got.err, "--max-requests 0100: want a whole number without a leading 0")
 }
 
 // Whatever a file holds, reading it ends with settings or with an error that says where.

@@ -49,11 +49,12 @@ func readSettings(cmd *cobra.Command, path string, given map[string]bool) []erro
 			errs = append(errs, fmt.Errorf("%s:%d:%d: %s: %w", path, value.Line, value.Column, name, err))
 		}
 		if !slices.Contains(known, name) {
-			errs = append(errs, fmt.Errorf("%s:%d:%d: there is no setting %q%s", path, key.Line, key.Column, name, suggestion(name, known)))
+			errs = append(errs,
+				fmt.Errorf("%s:%d:%d: unknown setting %q%s", path, key.Line, key.Column, name, suggestion(name, known)))
 			continue
 		}
 		if seen[name] {
-			fail(errors.New("it was said before"))
+			fail(errors.New("duplicate setting"))
 			continue
 		}
 		seen[name] = true
@@ -77,19 +78,19 @@ func readSettings(cmd *cobra.Command, path string, given map[string]bool) []erro
 func readText(path string) ([]byte, error) {
 	f, err := os.Open(path)
 	if err != nil {
-		return nil, fmt.Errorf("the settings cannot be read: %w", err)
+		return nil, fmt.Errorf("cannot read the settings: %w", err)
 	}
 	defer f.Close()
 	text, err := io.ReadAll(io.LimitReader(f, mostSettings+1))
 	switch {
 	case err != nil:
-		return nil, fmt.Errorf("the settings cannot be read: %w", err)
+		return nil, fmt.Errorf("cannot read the settings: %w", err)
 	case len(text) > mostSettings:
-		return nil, fmt.Errorf("%s: it has more than %d bytes, and is no file of settings", path, mostSettings)
+		return nil, fmt.Errorf("%s: too large for a settings file (more than %d bytes)", path, mostSettings)
 	}
 	if bytes.HasPrefix(text, []byte("\xff\xfe")) || bytes.HasPrefix(text, []byte("\xfe\xff")) {
 		if text, err = encoding.UTF16(encoding.LittleEndian, encoding.ExpectBOM).NewDecoder().Bytes(text); err != nil {
-			return nil, fmt.Errorf("%s: it begins like UTF-16, and is not: %w", path, err)
+			return nil, fmt.Errorf("%s: invalid UTF-16: %w", path, err)
 		}
 	}
 	text = bytes.TrimPrefix(text, []byte("\ufeff"))
@@ -99,7 +100,7 @@ func readText(path string) ([]byte, error) {
 		case c == utf8.RuneError && n == 1:
 			return nil, fmt.Errorf("%s:%d: byte 0x%02x is not UTF-8: save the file as text", path, line, rest[0])
 		case unicode.IsControl(c) && !strings.ContainsRune("\t\r\n", c):
-			return nil, fmt.Errorf("%s:%d: control character 0x%02x: take it out", path, line, c)
+			return nil, fmt.Errorf("%s:%d: control character 0x%02x: remove it", path, line, c)
 		case c == '\n':
 			line++
 		}
@@ -112,7 +113,7 @@ func readText(path string) ([]byte, error) {
 func onlyDocument(text []byte) (root *yaml.Node, err error) {
 	defer func() {
 		if cause := recover(); cause != nil {
-			err = fmt.Errorf("the reader of YAML failed: %v", cause)
+			err = fmt.Errorf("the YAML parser failed: %v", cause)
 		}
 	}()
 	loader, err := yaml.NewLoader(bytes.NewReader(text), yaml.WithPlugin(loaderlimits.New(loaderlimits.DepthFunc(
@@ -132,7 +133,7 @@ func onlyDocument(text []byte) (root *yaml.Node, err error) {
 		return nil, err
 	}
 	if err := loader.Load(&second); err == nil {
-		return nil, fmt.Errorf("line %d: a second document begins here, and would not be read: keep one", second.Line)
+		return nil, fmt.Errorf("line %d: a second YAML document starts here; only one is allowed", second.Line)
 	} else if err != io.EOF {
 		return nil, err
 	}
@@ -151,7 +152,7 @@ func plainValue(n *yaml.Node) (string, error) {
 	case yaml.SequenceNode:
 		for _, e := range n.Content {
 			if e.Kind != yaml.ScalarNode {
-				return "", errors.New("want a list of words")
+				return "", errors.New("want a list of scalars")
 			}
 			word, err := plainWord(e)
 			if err != nil {
@@ -162,7 +163,7 @@ func plainValue(n *yaml.Node) (string, error) {
 	case yaml.MappingNode:
 		for k := 0; k+1 < len(n.Content); k += 2 {
 			if n.Content[k].Kind != yaml.ScalarNode || n.Content[k+1].Kind != yaml.ScalarNode {
-				return "", errors.New("want lines of a name and a word")
+				return "", errors.New("want a mapping of names to scalars")
 			}
 			name, err1 := plainWord(n.Content[k])
 			word, err2 := plainWord(n.Content[k+1])
@@ -172,7 +173,7 @@ func plainValue(n *yaml.Node) (string, error) {
 			parts = append(parts, name+"="+word)
 		}
 	default:
-		return "", errors.New("want a word, a list or a mapping, written out")
+		return "", errors.New("want a scalar, a list or a mapping")
 	}
 	return strings.Join(parts, ","), nil
 }
@@ -181,9 +182,9 @@ func plainValue(n *yaml.Node) (string, error) {
 func plainWord(n *yaml.Node) (string, error) {
 	switch {
 	case n.Anchor != "" || n.Style&yaml.TaggedStyle != 0:
-		return "", errors.New("settings know no anchors and tags: write the value alone")
+		return "", errors.New("YAML anchors and tags are not supported: write the plain value")
 	case n.Tag == "!!null" && n.Value != "":
-		return "", fmt.Errorf("%s is no value: write one, or leave the line out", n.Value)
+		return "", fmt.Errorf("%s is not a value: set one, or remove the line", n.Value)
 	}
 	return n.Value, nil
 }

@@ -3,6 +3,8 @@ package main
 import (
 	"context"
 	"fmt"
+	"maps"
+	"slices"
 	"strings"
 	"text/tabwriter"
 	"time"
@@ -13,6 +15,7 @@ import (
 	"raftsim/internal/printable"
 	"raftsim/raft"
 	"raftsim/raft/raftpb"
+	"raftsim/raft/server/client"
 )
 
 // nodeStatus is a node as --json prints it.
@@ -34,13 +37,14 @@ type nodeStatus struct {
 	Version    string `json:"version"`
 	Error      string `json:"error"`
 	Problem    string `json:"problem"`
+	Cluster    string `json:"cluster"`
 }
 
 func newNodeStatus(n *raftpb.NodeStatus) nodeStatus {
 	out := nodeStatus{
 		ID: raft.NodeID(n.Id).String(), Address: n.Address, Membership: membership(n.Membership), Reachable: n.Reachable,
 		Role: n.Role, Term: n.Term, Commit: n.Commit, Applied: n.Applied, Last: n.LastIndex, Lag: n.Lag, Base: n.Base,
-		LogBytes: n.LogBytes, Version: n.Version, Error: n.Error, Problem: n.Problem,
+		LogBytes: n.LogBytes, Version: n.Version, Error: n.Error, Problem: n.Problem, Cluster: n.ClusterName,
 	}
 	if n.Leader != 0 {
 		out.Leader = raft.NodeID(n.Leader).String()
@@ -71,25 +75,59 @@ func statusCommand(s streams) *cobra.Command {
 	var f clientFlags
 	cmd := &cobra.Command{
 		Use:   "status",
-		Short: "Say how the nodes are",
-		Long: `Say how the nodes are: one line for each member, as seen by the node that is asked. lag is how many
-entries a node has applied fewer than the one that has committed most. A node that is wiped goes by
-a member's name, and has lost the disk of that one. What is wrong with a node, and what to do about it,
-follows. With --json one object for each node.`,
+		Short: "Show the state of every member",
+		Long: `Show one line per member, followed by any problems and how to fix them. LAG is the number of
+committed entries that a node has not applied. A "wiped" node has a member's name but has lost that
+member's data. With --json, print one object per node.
+
+If the endpoints or members belong to more than one cluster, status names each cluster and exits
+with code 1.`,
 		Example: "  raftd status\n  raftd status --json --endpoints node1:7100,node2:7100",
 		Args:    wantArgs(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return f.any(cmd.Context(), func(ctx context.Context, conn *grpc.ClientConn) error {
-				r, err := raftpb.NewAdminClient(conn).Status(ctx, &raftpb.StatusRequest{})
-				if err != nil {
-					return err
-				}
-				return printStatus(s, &f, r)
+			return f.with(cmd.Context(), func(ctx context.Context, c *client.Client) error {
+				return showClusters(ctx, s, &f, c)
 			})
 		},
 	}
 	f.add(cmd, 5*time.Second)
 	return settled(s, cmd)
+}
+
+// showClusters prints the status of every cluster behind the endpoints, and fails if there is more than one.
+func showClusters(ctx context.Context, s streams, f *clientFlags, c *client.Client) error {
+	clusters := c.Clusters(ctx)
+	show := func(ctx context.Context, conn *grpc.ClientConn) error {
+		r, err := raftpb.NewAdminClient(conn).Status(ctx, &raftpb.StatusRequest{})
+		if err != nil {
+			return err
+		}
+		for _, n := range r.Nodes {
+			if n.ClusterName != "" && !slices.Contains(clusters[n.ClusterName], n.Address) {
+				clusters[n.ClusterName] = append(clusters[n.ClusterName], oneLine(n.Address))
+			}
+		}
+		if len(clusters) > 1 && !f.json {
+			s.printf("cluster %s:\n", oneLine(r.ClusterName))
+		}
+		return printStatus(s, f, r)
+	}
+	if len(clusters) <= 1 {
+		if err := c.Any(ctx, show); err != nil || len(clusters) <= 1 {
+			return err
+		}
+		return &client.ConflictError{Clusters: clusters}
+	}
+	for _, name := range slices.Sorted(maps.Keys(clusters)) {
+		conn, err := c.Conn(clusters[name][0])
+		if err == nil {
+			err = show(ctx, conn)
+		}
+		if err != nil {
+			s.sayf("raftd: cluster %s: %v\n", oneLine(name), plainError(err, f.timeout))
+		}
+	}
+	return &client.ConflictError{Clusters: clusters}
 }
 
 // printStatus prints a line for each node.

@@ -75,9 +75,10 @@ func storeCommand(s streams, cmd *cobra.Command, names []string, make func(args 
 
 func getCommand(s streams) *cobra.Command {
 	return storeCommand(s, &cobra.Command{
-		Use:     "get KEY",
-		Short:   "Print the value of a key",
-		Long:    "Print the value of a key, an empty line when it has none. The value is the latest there is: no stale read. With\n--json one that is not UTF-8 is value_base64.",
+		Use:   "get KEY",
+		Short: "Print the value of a key",
+		Long: "Print the value of a key, or an empty line if the key is absent. The read is linearizable.\n" +
+			"With --json, a value that is not UTF-8 is printed as value_base64.",
 		Example: "  raftd get color",
 	}, []string{"KEY"}, func(args []string) (kv.Request, error) {
 		return kv.Request{Op: kv.Get, Key: args[0]}, nil
@@ -87,9 +88,9 @@ func getCommand(s streams) *cobra.Command {
 func putCommand(s streams) *cobra.Command {
 	return storeCommand(s, &cobra.Command{
 		Use:   "put KEY VALUE",
-		Short: "Give a key a value",
-		Long: `Give a key a value, of at most 1 MiB. "-" reads it from the standard input. Once the command has
-ended well the value is on the disks of a majority.`,
+		Short: "Set the value of a key",
+		Long: `Set the value of a key, up to 1 MiB. "-" reads the value from standard input. When the command
+succeeds, the value is durable on a majority of the nodes.`,
 		Example: "  raftd put color blue\n  raftd put photo - <photo.jpg",
 	}, []string{"KEY", "VALUE"}, func(args []string) (kv.Request, error) {
 		value, err := argument(args[1])
@@ -100,10 +101,9 @@ ended well the value is on the disks of a majority.`,
 func appendCommand(s streams) *cobra.Command {
 	return storeCommand(s, &cobra.Command{
 		Use:   "append KEY SUFFIX",
-		Short: "Add to the value of a key",
-		Long: `Add to the value of a key. "-" reads what to add from the standard input. It is added once, however
-often it had to be sent. An append after which the value would have more than 8,323,072 bytes, the most that
-can be read back, writes nothing and says so; the exit code is then 1.`,
+		Short: "Append to the value of a key",
+		Long: `Append to the value of a key. "-" reads the suffix from standard input. Retries never append twice.
+If the value would exceed 8,323,072 bytes, nothing is written and the exit code is 1.`,
 		Example: "  raftd append colors ,blue",
 	}, []string{"KEY", "SUFFIX"}, func(args []string) (kv.Request, error) {
 		value, err := argument(args[1])
@@ -114,9 +114,9 @@ can be read back, writes nothing and says so; the exit code is then 1.`,
 func casCommand(s streams) *cobra.Command {
 	return storeCommand(s, &cobra.Command{
 		Use:   "cas KEY EXPECT VALUE",
-		Short: "Give a key a value if it has the expected one",
-		Long: `Give a key a value if it has the expected one; "" expects that it has none. With another value there
-nothing is written, and the exit code is 3.`,
+		Short: "Compare and swap the value of a key",
+		Long: `Set the value of a key if it currently has the expected value; "" expects the key to be absent.
+On a mismatch, nothing is written and the exit code is 3.`,
 		Example: "  raftd cas lock \"\" mine\n  raftd cas lock mine \"\"",
 	}, []string{"KEY", "EXPECT", "VALUE"}, func(args []string) (kv.Request, error) {
 		return kv.Request{Op: kv.CAS, Key: args[0], Expect: args[1], Value: args[2]}, nil
@@ -126,8 +126,8 @@ nothing is written, and the exit code is 3.`,
 func deleteCommand(s streams) *cobra.Command {
 	return storeCommand(s, &cobra.Command{
 		Use:     "delete KEY",
-		Short:   "Take a key away",
-		Long:    "Take a key away. One that is not there is gone already, which is no error.",
+		Short:   "Delete a key",
+		Long:    "Delete a key. Deleting an absent key is not an error.",
 		Example: "  raftd delete color",
 	}, []string{"KEY"}, func(args []string) (kv.Request, error) {
 		return kv.Request{Op: kv.Delete, Key: args[0]}, nil
@@ -141,7 +141,7 @@ func argument(text string) (string, error) {
 	}
 	b, err := io.ReadAll(io.LimitReader(os.Stdin, kv.MaxValue+1))
 	if len(b) > kv.MaxValue {
-		return "", usagef("the standard input has more than %d bytes, which is the most that a value can have", kv.MaxValue)
+		return "", usagef("standard input has more than %d bytes, the maximum size of a value", kv.MaxValue)
 	}
 	return string(b), err
 }

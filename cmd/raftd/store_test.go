@@ -39,5 +39,5 @@ func TestAValueThatIsTooLarge(t *testing.T) {
 	os.Stdin = f
 	got := raftd(t, "put", "k", "-", "--endpoints", "127.0.0.1:1")
 	require.Equal(t, exitUsage, got.code)
-	require.Equal(t, "raftd: the standard input has more than 1048576 bytes, which is the most that a value can have\n", got.err)
+	require.Equal(t, "raftd: standard input has more than 1048576 bytes, the maximum size of a value\n", got.err)
 }

@@ -79,7 +79,7 @@ func (t *testOptions) set(name, value string) error {
 			"max-apply": &t.MaxApply, "snapshot-write-bytes": &t.SnapshotWriteBytes, "max-appended": &t.MaxAppended,
 		}[name]
 		if to == nil {
-			return fmt.Errorf("there is no option %q for tests", name)
+			return fmt.Errorf("unknown test option %q", name)
 		}
 		n, err := number(31)
 		*to = int(n)

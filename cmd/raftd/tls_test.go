@@ -62,14 +62,14 @@ func TestAClusterWithTLS(t *testing.T) {
 
 	got = ask(nil, "get", "color", "--timeout", "1s")
 	require.Equal(t, exitFailed, got.code, "without a certificate")
-	require.Contains(t, got.err, "wants TLS")
+	require.Contains(t, got.err, "may require TLS")
 	got = ask(tlsOf(certificates(t), "me"), "get", "color", "--timeout", "1s")
 	require.Equal(t, exitFailed, got.code, "with one of another authority")
 	require.Contains(t, got.err, "certificate signed by unknown authority")
 
 	// A client's certificate does not make a node, nor does one node's make another.
-	require.ErrorContains(t, deliver(t, dir, "me", at[0], 2), "the certificate is not that of node n2")
-	require.ErrorContains(t, deliver(t, dir, "n3", at[0], 2), "the certificate is not that of node n2")
+	require.ErrorContains(t, deliver(t, dir, "me", at[0], 2), "the certificate does not belong to node n2")
+	require.ErrorContains(t, deliver(t, dir, "n3", at[0], 2), "the certificate does not belong to node n2")
 	require.NoError(t, deliver(t, dir, "n2", at[0], 2))
 }
 
@@ -120,7 +120,8 @@ func TestCertificatesOfNoUse(t *testing.T) {
 	refused([]string{"--tls-cert", filepath.Join(dir, "n1.crt")}, "TLS needs three files")
 	refused([]string{"--tls-ca", filepath.Join(dir, "ca.crt"), "--tls-cert", filepath.Join(dir, "n1.crt"), "--tls-key", filepath.Join(dir, "n2.key")}, "private key does not match public key")
 	refused([]string{"--tls-ca", filepath.Join(certificates(t), "ca.crt"), "--tls-cert", filepath.Join(dir, "n1.crt"), "--tls-key", filepath.Join(dir, "n1.key")}, "is not signed by")
-	refused([]string{"--tls-ca", filepath.Join(dir, "n1.key"), "--tls-cert", filepath.Join(dir, "n1.crt"), "--tls-key", filepath.Join(dir, "n1.key")}, "holds no certificate")
+	refused([]string{"--tls-ca", filepath.Join(dir, "n1.key"), "--tls-cert", filepath.Join(dir, "n1.crt"), "--tls-key",
+		filepath.Join(dir, "n1.key")}, "contains no certificate")
 }
 
 // An authority that is there is used again, so that nodes can come later.
@@ -145,7 +146,7 @@ func TestCertificatesThatAreThereStay(t *testing.T) {
 	for _, line := range [][]string{{"--nodes", "n4=node4,n1=127.0.0.1", "--clients", "you"}, {"--clients", "you,me"}} {
 		got := raftd(t, append([]string{"certs", "--dir", dir}, line...)...)
 		require.Equal(t, exitFailed, got.code)
-		require.Contains(t, got.err, ".crt is there already: give --force to have it replaced, or another --dir")
+		require.Contains(t, got.err, ".crt already exists: use --force to replace it, or choose another --dir")
 		require.NoFileExists(t, filepath.Join(dir, "n4.crt"))
 		require.NoFileExists(t, filepath.Join(dir, "you.crt"))
 	}

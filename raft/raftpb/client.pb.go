@@ -677,7 +677,9 @@ type NodeStatus struct {
 	// What is wrong with it, and what to do, for people. Empty when all is well.
 	Problem string `protobuf:"bytes,19,opt,name=problem,proto3" json:"problem,omitempty"`
 	// What a leader knows to be committed, 0 while that may be less than what is. Other nodes do not say, nor do those of earlier versions.
-	Readable      *uint64 `protobuf:"varint,20,opt,name=readable,proto3,oneof" json:"readable,omitempty"`
+	Readable *uint64 `protobuf:"varint,20,opt,name=readable,proto3,oneof" json:"readable,omitempty"`
+	// The cluster of the node that responded at this address. Empty if none did, and in earlier releases.
+	ClusterName   string `protobuf:"bytes,21,opt,name=cluster_name,json=clusterName,proto3" json:"cluster_name,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -850,6 +852,13 @@ func (x *NodeStatus) GetReadable() uint64 {
 		return *x.Readable
 	}
 	return 0
+}
+
+func (x *NodeStatus) GetClusterName() string {
+	if x != nil {
+		return x.ClusterName
+	}
+	return ""
 }
 
 type Member struct {
@@ -1322,7 +1331,7 @@ const file_client_proto_rawDesc = "" +
 	"\x03own\x18\x01 \x01(\bR\x03own\"^\n" +
 	"\vStatusReply\x12,\n" +
 	"\x05nodes\x18\x01 \x03(\v2\x16.raftsim.v1.NodeStatusR\x05nodes\x12!\n" +
-	"\fcluster_name\x18\x02 \x01(\tR\vclusterName\"\xc0\x04\n" +
+	"\fcluster_name\x18\x02 \x01(\tR\vclusterName\"\xe3\x04\n" +
 	"\n" +
 	"NodeStatus\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x18\n" +
@@ -1348,7 +1357,8 @@ const file_client_proto_rawDesc = "" +
 	"\x06digest\x18\x11 \x01(\x06R\x06digest\x12\x14\n" +
 	"\x05error\x18\x12 \x01(\tR\x05error\x12\x18\n" +
 	"\aproblem\x18\x13 \x01(\tR\aproblem\x12\x1f\n" +
-	"\breadable\x18\x14 \x01(\x04H\x00R\breadable\x88\x01\x01B\v\n" +
+	"\breadable\x18\x14 \x01(\x04H\x00R\breadable\x88\x01\x01\x12!\n" +
+	"\fcluster_name\x18\x15 \x01(\tR\vclusterNameB\v\n" +
 	"\t_readable\"\x8c\x01\n" +
 	"\x06Member\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x18\n" +

@@ -58,7 +58,8 @@ func (a adminService) Status(ctx context.Context, r *raftpb.StatusRequest) (*raf
 		asked.Go(func() {
 			n, err := a.s.statusOf(ctx, id)
 			if err != nil {
-				n = &raftpb.NodeStatus{Id: m.Id, Address: m.Address, Error: reason(err)}
+				cluster, _ := errors.AsType[foreignError](err)
+				n = &raftpb.NodeStatus{Id: m.Id, Address: m.Address, Error: reason(err), ClusterName: string(cluster)}
 			}
 			mu.Lock()
 			defer mu.Unlock()
@@ -94,7 +95,7 @@ func (s *Server) statusByLeader(ctx context.Context, own *raftpb.NodeStatus) (*r
 	}
 	ctx, cancel := context.WithTimeout(ctx, 2*statusPatience)
 	defer cancel()
-	r, err := raftpb.NewAdminClient(conn).Status(ctx, &raftpb.StatusRequest{})
+	r, err := raftpb.NewAdminClient(conn).Status(s.inCluster(ctx), &raftpb.StatusRequest{})
 	if err == nil && !slices.ContainsFunc(r.Nodes, func(n *raftpb.NodeStatus) bool { return n.Id == own.Id }) {
 		r.Nodes = append(r.Nodes, own)
 		slices.SortFunc(r.Nodes, func(a, b *raftpb.NodeStatus) int { return cmp.Compare(a.Id, b.Id) })
@@ -122,6 +123,9 @@ func (s *Server) statusOf(ctx context.Context, id raft.NodeID) (*raftpb.NodeStat
 	if err != nil {
 		return nil, err
 	}
+	if r.ClusterName != s.cfg.Cluster {
+		return nil, foreignError(r.ClusterName)
+	}
 	if len(r.Nodes) != 1 || r.Nodes[0].Id != uint64(id) {
 		return nil, errors.New("another node answers at its address")
 	}
@@ -133,7 +137,7 @@ func (s *Server) ownStatus() *raftpb.NodeStatus {
 	v := s.view.get()
 	n := &raftpb.NodeStatus{
 		Id: uint64(s.cfg.ID), Address: s.advertised, Reachable: true, Role: "starting",
-		Version: s.cfg.Version, LogBytes: uint64(s.disk.bytes.Load()),
+		Version: s.cfg.Version, LogBytes: uint64(s.disk.bytes.Load()), ClusterName: s.cfg.Cluster,
 	}
 	n.Problem = s.problem(&v)
 	if !v.booted {
@@ -227,13 +231,13 @@ func (s *Server) leaderConn(forwarded bool) (*dialed, error) {
 	leader := s.view.get().Leader
 	switch {
 	case forwarded:
-		return nil, status.Errorf(codes.Unavailable, "node %v does not lead any more: ask again", s.cfg.ID)
+		return nil, status.Errorf(codes.Unavailable, "node %v is no longer the leader: retry", s.cfg.ID)
 	case leader == raft.None || leader == s.cfg.ID:
-		return nil, status.Errorf(codes.Unavailable, "node %v knows of no leader now: ask again, or see raftd status", s.cfg.ID)
+		return nil, status.Errorf(codes.Unavailable, "node %v knows of no leader: retry, or see raftd status", s.cfg.ID)
 	}
 	conn, err := s.peer(leader).dial()
 	if err != nil {
-		return nil, status.Errorf(codes.Unavailable, "node %v leads, and cannot be reached: %v", leader, err)
+		return nil, status.Errorf(codes.Unavailable, "the leader, %v, is unreachable: %v", leader, err)
 	}
 	return conn, nil
 }
@@ -266,7 +270,8 @@ func (a adminService) ChangeMembers(ctx context.Context, r *raftpb.ChangeMembers
 	}
 	for _, n := range addresses {
 		if n.Address == "" && a.s.book.address(raft.NodeID(n.Node), 0) == "" {
-			return nil, status.Errorf(codes.InvalidArgument, "nobody has said where node %v is: give %v=HOST:PORT", raft.NodeID(n.Node), raft.NodeID(n.Node))
+			return nil, status.Errorf(codes.InvalidArgument, "the address of node %v is unknown: give %v=HOST:PORT",
+				raft.NodeID(n.Node), raft.NodeID(n.Node))
 		}
 	}
 	asked := change.Join
@@ -276,7 +281,8 @@ func (a adminService) ChangeMembers(ctx context.Context, r *raftpb.ChangeMembers
 	running, silent := a.s.incarnations(ctx, slices.Concat(change.Join, change.Learn))
 	for _, id := range silent { // nothing would be done, though it may have lost its disk
 		if v := a.s.view.get(); slices.Contains(change.Join, id) == v.config.Voter(id) {
-			return nil, status.Errorf(codes.FailedPrecondition, "node %v is a member already, and does not answer, so that nobody knows whether it still has its disk: start it, and ask again", id)
+			return nil, status.Errorf(codes.FailedPrecondition,
+				"node %v is already a member but is unreachable, so its data cannot be verified: start it and retry", id)
 		}
 	}
 	for {
@@ -288,7 +294,7 @@ func (a adminService) ChangeMembers(ctx context.Context, r *raftpb.ChangeMembers
 				change.Join, change.Learn = nil, nil
 				for _, id := range asked {
 					if a.s.loop.leaving(id) { // nor is it for the node to say that it stays
-						err = fmt.Errorf("node %v is about to leave, once others have come for it", id)
+						err = fmt.Errorf("node %v is being replaced", id)
 						return
 					}
 					if a.s.loop.learner(id) {
@@ -323,7 +329,7 @@ func (a adminService) ChangeMembers(ctx context.Context, r *raftpb.ChangeMembers
 		case <-time.After(20 * time.Millisecond):
 		case <-ctx.Done():
 			sayNotBegun(ctx)
-			return nil, status.Errorf(codes.DeadlineExceeded, "it could not be begun in time: %s", told(err))
+			return nil, status.Errorf(codes.DeadlineExceeded, "timed out before the change could start: %s", told(err))
 		}
 	}
 }
@@ -372,7 +378,7 @@ func (s *state) heardOf(id raft.NodeID) bool {
 }
 
 // errUnnoticed: a node is to be added that lost its disk, and the leader has yet to hear from it, so that it takes it for the member.
-var errUnnoticed = errors.New("the leader has yet to hear from a node that lost its disk")
+var errUnnoticed = errors.New("the leader has not heard from a wiped node yet")
 
 // unnoticed says whether one of the nodes that run is another than the member of its name.
 func (l *loop) unnoticed(running map[raft.NodeID]raft.Incarnation) error {
@@ -395,7 +401,7 @@ func (a adminService) passOn(ctx context.Context, r *raftpb.ChangeMembersRequest
 	r.Forwarded = true
 	var at grpcpeer.Peer
 	var trailer metadata.MD
-	reply, err := raftpb.NewAdminClient(conn).ChangeMembers(ctx, r, grpc.Peer(&at), grpc.Trailer(&trailer))
+	reply, err := raftpb.NewAdminClient(conn).ChangeMembers(a.s.inCluster(ctx), r, grpc.Peer(&at), grpc.Trailer(&trailer))
 	if err != nil && (at.Addr == nil || NotBegun(err, trailer)) {
 		sayNotBegun(ctx) // it was not sent, or so the leader says
 	}
@@ -424,7 +430,8 @@ func (a adminService) committed(ctx context.Context, index raft.Index, term raft
 		return nil, err
 	}
 	if v.Commit < index || v.Term != term { // in a later term another entry may have its place
-		return nil, status.Error(codes.Unavailable, "the leader has changed, and it is not known whether the change came to be: see raftd status, and ask again")
+		return nil, status.Error(codes.Unavailable,
+			"the leader changed, and the outcome of the change is unknown: check raftd status and retry")
 	}
 	return &raftpb.ChangeMembersReply{Members: a.s.members(v.config)}, nil
 }
@@ -437,7 +444,7 @@ func readChange(r *raftpb.ChangeMembersRequest) (*raft.Change, []*raftpb.Address
 	add := func(list []*raftpb.Newcomer, to *[]raft.NodeID) error {
 		for _, n := range list {
 			if n.GetId() == 0 {
-				return errors.New("a node has no name")
+				return errors.New("a node name is missing")
 			}
 			id := raft.NodeID(n.Id)
 			if slices.ContainsFunc(addresses, func(a *raftpb.Address) bool { return a.Node == n.Id }) {
@@ -445,7 +452,7 @@ func readChange(r *raftpb.ChangeMembersRequest) (*raft.Change, []*raftpb.Address
 			}
 			if n.Address != "" {
 				if err := CheckReachable(n.Address); err != nil {
-					return fmt.Errorf("node %v cannot be reached at %q: %w", id, n.Address, err)
+					return fmt.Errorf("node %v has an invalid address %q: %w", id, n.Address, err)
 				}
 			}
 			*to = append(*to, raft.NodeID(n.Id))
@@ -460,7 +467,7 @@ func readChange(r *raftpb.ChangeMembersRequest) (*raft.Change, []*raftpb.Address
 		change.Remove = append(change.Remove, raft.NodeID(id))
 	}
 	if n := len(change.Join) + len(change.Learn) + len(change.Remove); n == 0 || n > 99 {
-		return nil, nil, errors.New("a change names 1 to 99 nodes")
+		return nil, nil, errors.New("a change must name 1 to 99 nodes")
 	}
 	return change, addresses, nil
 }
@@ -479,7 +486,7 @@ func (a adminService) Transfer(ctx context.Context, r *raftpb.TransferRequest) (
 			return nil, err
 		}
 		r.Forwarded = true
-		return raftpb.NewAdminClient(conn).Transfer(ctx, r)
+		return raftpb.NewAdminClient(conn).Transfer(a.s.inCluster(ctx), r)
 	}
 	v, err := a.s.handOver(ctx, to)
 	if err != nil {
@@ -492,7 +499,7 @@ func (a adminService) Transfer(ctx context.Context, r *raftpb.TransferRequest) (
 func (s *Server) handOver(ctx context.Context, to raft.NodeID) (state, error) {
 	if to == raft.None {
 		if to = s.successor(ctx); to == raft.None {
-			return state{}, status.Error(codes.FailedPrecondition, "there is no other voter to be reached")
+			return state{}, status.Error(codes.FailedPrecondition, "no other voter is reachable")
 		}
 	}
 	if to == s.cfg.ID {
@@ -515,7 +522,7 @@ func (s *Server) handOver(ctx context.Context, to raft.NodeID) (state, error) {
 	defer cancel()
 	v, err := s.until(ctx, func(v *state) bool { return v.Term > term && v.Leader != raft.None })
 	if err != nil && v.Role == raft.Leader {
-		return v, status.Errorf(codes.Aborted, "node %v did not take over in time, and %v goes on", to, s.cfg.ID)
+		return v, status.Errorf(codes.Aborted, "node %v did not take over in time; %v remains the leader", to, s.cfg.ID)
 	}
 	return v, err
 }

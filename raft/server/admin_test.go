@@ -77,12 +77,12 @@ func TestChangesThatNobodyCanMean(t *testing.T) {
 	at := func(id uint64, address string) []*raftpb.Newcomer {
 		return []*raftpb.Newcomer{{Id: id, Address: address}}
 	}
-	nobody("a change names 1 to 99 nodes", &raftpb.ChangeMembersRequest{})
-	nobody("a node has no name", &raftpb.ChangeMembersRequest{Add: at(0, "a:1")})
+	nobody("a change must name 1 to 99 nodes", &raftpb.ChangeMembersRequest{})
+	nobody("a node name is missing", &raftpb.ChangeMembersRequest{Add: at(0, "a:1")})
 	nobody("node n4 is named twice", &raftpb.ChangeMembersRequest{Add: append(at(4, "a:1"), at(4, "b:1")...)})
 	nobody("node n4 is named twice", &raftpb.ChangeMembersRequest{Add: at(4, "a:1"), Learn: at(4, "a:1")})
 	for _, address := range []string{"a", ":1", "a:0", "0.0.0.0:1", "[::]:1", "a:65536"} {
-		nobody(fmt.Sprintf("node n4 cannot be reached at %q", address), &raftpb.ChangeMembersRequest{Learn: at(4, address)})
+		nobody(fmt.Sprintf("node n4 has an invalid address %q", address), &raftpb.ChangeMembersRequest{Learn: at(4, address)})
 	}
 	_, addresses, err := readChange(&raftpb.ChangeMembersRequest{Add: append(at(4, "a:1"), at(5, "")...), Remove: []uint64{4}})
 	require.NoError(t, err)

@@ -26,7 +26,7 @@ func (s *Server) defendAddress() {
 		_, _, changed := s.book.since(0)
 		if at := s.book.address(s.cfg.ID, 0); at != s.advertised {
 			if v := s.view.get(); v.member(s.cfg.ID) && !s.answersAt(at) {
-				s.log(fmt.Sprintf("Node %v is not at %s, as others were told, but at %s, and tells them so", s.cfg.ID, at, s.advertised))
+				s.log(fmt.Sprintf("Node %v corrects its advertised address from %s to %s", s.cfg.ID, at, s.advertised))
 				s.announce()
 			}
 		}
@@ -52,6 +52,6 @@ func (s *Server) answersAt(address string) bool {
 	defer conn.Close()
 	ctx, cancel := context.WithTimeout(s.ctx, 3*statusPatience)
 	defer cancel()
-	r, err := raftpb.NewAdminClient(conn).Status(ctx, &raftpb.StatusRequest{Own: true})
+	r, err := raftpb.NewAdminClient(conn).Status(s.inCluster(ctx), &raftpb.StatusRequest{Own: true})
 	return err == nil && len(r.Nodes) == 1 && r.Nodes[0].Id == uint64(s.cfg.ID) && raft.Incarnation(r.Nodes[0].Incarnation) == s.view.get().incarnation
 }

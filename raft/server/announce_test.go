@@ -21,10 +21,11 @@ func TestAMemberDefendsItsAddress(t *testing.T) {
 	cfg.Peers = maps.Clone(cfg.Peers)
 	cfg.Peers[1] = cfg.Listen
 	other := run(t, cfg)
-	eventually(t, "the member hears of it", func() bool { return nodes[0].hasSaid("Node n1 is not at " + cfg.Listen) })
+	eventually(t, "the member hears of it",
+		func() bool { return nodes[0].hasSaid("Node n1 corrects its advertised address from " + cfg.Listen) })
 	eventually(t, "the others know better", func() bool {
 		return nodes[1].book.address(1, 0) == nodes[0].Addr() && nodes[2].book.address(1, 0) == nodes[0].Addr()
 	})
-	require.False(t, other.hasSaid("Node n1 is not at"))
+	require.False(t, other.hasSaid("Node n1 corrects its advertised address from"))
 	require.NotEqual(t, raft.FirstIncarnation, other.view.get().incarnation)
 }

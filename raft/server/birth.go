@@ -48,7 +48,8 @@ func (s *Server) known(ctx context.Context) (bool, error) {
 			met, err := raftpb.NewPeerClient(conns[id]).Meet(asking, s.hello(id))
 			cancel()
 			if err != nil {
-				if text, ok := s.refusals.say("Node %v cannot ask Node %v whether it is known: %s", s.cfg.ID, id, reason(err)); ok && tries > 20 {
+				if text, ok := s.refusals.say("Node %v cannot ask Node %v whether it was a member before: %s",
+					s.cfg.ID, id, reason(err)); ok && tries > 20 {
 					s.log(text)
 				}
 				continue
@@ -64,7 +65,8 @@ func (s *Server) known(ctx context.Context) (bool, error) {
 		if len(answered) == len(others) || begun >= (len(others)+1)/2 {
 			return false, nil
 		}
-		waits := fmt.Sprintf("has no data, and waits for %s, which may have some: start all of --peers, or, if the cluster is new, name only those there are", missing(others, answered))
+		waits := fmt.Sprintf("has no data and is waiting for %s, which may have some: start every node in --peers or, "+
+			"for a new cluster, list only the nodes that exist", missing(others, answered))
 		s.waits.Store(&waits)
 		if tries == 20 {
 			s.log(fmt.Sprintf("Node %v %s", s.cfg.ID, waits))
@@ -89,11 +91,11 @@ func (s *Server) join() {
 		s.askOthers(5*time.Second, func(ctx context.Context, id raft.NodeID, conn *dialed) bool {
 			_, err := raftpb.NewPeerClient(conn).Meet(ctx, s.hello(id)) // which a node of another cluster refuses
 			if err == nil {
-				if _, err = raftpb.NewAdminClient(conn).ChangeMembers(ctx, request); err == nil {
+				if _, err = raftpb.NewAdminClient(conn).ChangeMembers(s.inCluster(ctx), request); err == nil {
 					return true
 				}
 			}
-			if text, ok := s.refusals.say("Node %v asked Node %v to join, in vain: %s", s.cfg.ID, id, reason(err)); ok {
+			if text, ok := s.refusals.say("Node %v failed to join through Node %v: %s", s.cfg.ID, id, reason(err)); ok {
 				s.log(text)
 			}
 			return false

@@ -27,7 +27,7 @@ func TestANodeWhoseLogAloneIsGoneDoesNotBegin(t *testing.T) {
 	back := run(t, gone.cfg)
 	<-back.booted
 	require.NotEqual(t, raft.FirstIncarnation, back.view.get().incarnation)
-	require.True(t, back.hasSaid("has been a member before"))
+	require.True(t, back.hasSaid("was a member but has lost its log"))
 }
 
 // A node that joined, and whose disk is gone, asks to join until it is a member itself: that its name is one is not enough.
@@ -60,7 +60,7 @@ func TestANodeThatWaitsForItsPeersStopsInGoodOrder(t *testing.T) {
 	n := run(t, config(t.TempDir(), 1, at))
 	n.end()
 	require.NoError(t, n.err)
-	require.True(t, n.hasSaid("Node n1 goes down before it has begun"))
+	require.True(t, n.hasSaid("Node n1 shuts down during startup"))
 }
 
 // Two nodes that lost their disks have a majority of the votes between them. They must not begin a new cluster while the node that still has
@@ -79,14 +79,14 @@ func TestNodesThatLostTheirDisksDoNotBeginAnew(t *testing.T) {
 	}
 	for _, n := range back {
 		eventually(t, "it waits for the third", func() bool {
-			return strings.Contains(statusOf(t, n)[n.cfg.ID].Problem, "it has no data, and waits for n3,")
+			return strings.Contains(statusOf(t, n)[n.cfg.ID].Problem, "it has no data and is waiting for n3,")
 		})
 	}
 	survivor := run(t, nodes[2].cfg)
 	for _, n := range back {
 		<-n.booted
-		require.True(t, n.hasSaid("has been a member before"))
-		require.Contains(t, statusOf(t, n)[n.cfg.ID].Problem, "raftd recover, on one that has its own")
+		require.True(t, n.hasSaid("was a member but has lost its log"))
+		require.Contains(t, statusOf(t, n)[n.cfg.ID].Problem, "run raftd recover on a node")
 	}
 	<-survivor.booted
 	eventually(t, "it says the same of them", func() bool {
@@ -123,7 +123,8 @@ func TestANodeDoesNotJoinAnotherCluster(t *testing.T) {
 	cfg.ID, cfg.Cluster, cfg.Join, cfg.Peers = 4, "other", true, map[raft.NodeID]string{1: leader.Addr()}
 	stranger := run(t, cfg)
 	eventually(t, "it is refused", func() bool {
-		return stranger.hasSaid(`asked Node n1 to join, in vain: node n4 is of cluster "other", and n1 of "test"`)
+		return stranger.hasSaid(`failed to join through Node n1: cluster conflict: node n4 belongs to cluster "other", ` +
+			`but n1 belongs to "test"`)
 	})
 	v := leader.view.get()
 	require.False(t, v.names(4))

@@ -57,12 +57,13 @@ func openBook(dir string, given map[raft.NodeID]string) (*book, error) {
 	b := &book{path: filepath.Join(dir, "book.json"), nodes: make(map[raft.NodeID]*place), wake: make(chan struct{})}
 	text, err := os.ReadFile(b.path)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return nil, fmt.Errorf("it cannot be read where other nodes are: %w", err)
+		return nil, fmt.Errorf("cannot read the peer addresses: %w", err)
 	}
 	if err == nil {
 		var file bookFile
 		if err := json.Unmarshal(text, &file); err != nil || file.Version != bookVersion {
-			return nil, fmt.Errorf("%s is damaged or of another version: remove it, and give where all other nodes are: version %d, %v", b.path, file.Version, err)
+			return nil, fmt.Errorf("%s is corrupt or has an unsupported version; delete it and list all nodes in --peers: "+
+				"version %d, %v", b.path, file.Version, err)
 		}
 		for _, p := range file.Nodes {
 			if p != nil {
@@ -126,7 +127,7 @@ const maxBook = 1024
 func (b *book) meet(id raft.NodeID) error {
 	err := b.learn([]*raftpb.Address{{Node: uint64(id), Met: true}})
 	if err == nil && !b.met(id) {
-		err = fmt.Errorf("node %v is one too many: no more than %d can be kept in mind", id, maxBook)
+		err = fmt.Errorf("cannot store the address of node %v: the limit is %d nodes", id, maxBook)
 	}
 	return err
 }
@@ -169,7 +170,7 @@ func (b *book) save() error {
 		err = writeFile(b.path, append(text, '\n'))
 	}
 	if err != nil {
-		return fmt.Errorf("it cannot be written where other nodes are: %w", err)
+		return fmt.Errorf("cannot save the peer addresses: %w", err)
 	}
 	return nil
 }

@@ -35,7 +35,7 @@ func TestABookKeepsTheLatestWord(t *testing.T) {
 
 	require.NoError(t, os.WriteFile(filepath.Join(dir, "book.json"), []byte("{"), 0o600))
 	_, err = openBook(dir, nil)
-	require.ErrorContains(t, err, "book.json is damaged")
+	require.ErrorContains(t, err, "book.json is corrupt")
 }
 
 // Whoever has heard all so far is told what is new, once.

@@ -93,7 +93,7 @@ func (s *Server) forward(ctx context.Context, w *raftpb.Request, refusal *raftpb
 		return refusal
 	}
 	w.Forward = false
-	r, err := raftpb.NewKVClient(conn).Do(ctx, w)
+	r, err := raftpb.NewKVClient(conn).Do(s.inCluster(ctx), w)
 	switch {
 	case err == nil:
 		return r
@@ -111,7 +111,7 @@ func (s *Server) forward(ctx context.Context, w *raftpb.Request, refusal *raftpb
 func tooLarge(r *replica.Response, bytes int) *raftpb.Response {
 	return &raftpb.Response{
 		Session: uint64(r.Session), Seq: r.Seq, Status: raftpb.Status_STATUS_INVALID,
-		Error: fmt.Sprintf("the value has %d bytes, more than a message holds", bytes),
+		Error: fmt.Sprintf("the value has %d bytes, which exceeds the message size limit", bytes),
 	}
 }
 
@@ -127,7 +127,8 @@ func toResponse(r *replica.Response) *raftpb.Response {
 		out.Status = raftpb.Status_STATUS_INVALID
 	case kv.Refused:
 		out.Status, out.Refused = raftpb.Status_STATUS_INVALID, true
-		out.Error = fmt.Sprintf("nothing was appended: the value would have more than %d bytes, which is the most that append makes; go on in another key", kv.MaxAppended)
+		out.Error = fmt.Sprintf("nothing was appended: the value would have more than %d bytes; use another key",
+			kv.MaxAppended)
 	case kv.Busy:
 		out.Status = raftpb.Status_STATUS_BUSY
 	case kv.Expired:

@@ -60,11 +60,11 @@ func (s *Server) behind(v *state) string {
 	c := s.progress.Load()
 	switch {
 	case c != nil && c.reached && !v.promoted(s.cfg.ID):
-		return "it has no vote yet, and gets one as soon as a majority of the voters agrees"
+		return "it is not a voter yet; its promotion is waiting for a majority"
 	case c != nil && c.reached:
 		return ""
 	case c == nil || c.goal == 0:
-		return "it has yet to hear from the leader how far behind it is"
+		return "it is waiting for the leader's commit index"
 	}
 	return fmt.Sprintf("it is catching up: it has applied entry %d of %d", v.Applied, c.goal)
 }

@@ -84,11 +84,12 @@ func TestWhatANodeHasYetToComeTo(t *testing.T) {
 		learners []raft.Member
 		says     string
 	}{
-		{nil, nil, "it has yet to hear from the leader how far behind it is"},
-		{&catchUp{}, nil, "it has yet to hear from the leader how far behind it is"},
+		{nil, nil, "it is waiting for the leader's commit index"},
+		{&catchUp{}, nil, "it is waiting for the leader's commit index"},
 		{&catchUp{goal: 12}, nil, "it is catching up: it has applied entry 7 of 12"},
 		{&catchUp{goal: 7, reached: true}, nil, ""},
-		{&catchUp{goal: 7, reached: true}, []raft.Member{{ID: 1, Promote: true}}, "it has no vote yet, and gets one as soon as a majority of the voters agrees"},
+		{&catchUp{goal: 7, reached: true}, []raft.Member{{ID: 1, Promote: true}},
+			"it is not a voter yet; its promotion is waiting for a majority"},
 		{&catchUp{goal: 7, reached: true}, []raft.Member{{ID: 1}, {ID: 2, Promote: true}}, ""},
 	} {
 		n.progress.Store(c.progress)

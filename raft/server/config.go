@@ -111,27 +111,29 @@ func (c *Config) fill() error {
 	}
 	switch {
 	case c.ID == raft.None:
-		return errors.New("the node has no name: give --id n1, say")
+		return errors.New("--id is required, for example --id n1")
 	case c.Cluster == "" || len(c.Cluster) > 64:
-		return fmt.Errorf("the cluster's name has %d bytes: give 1 to 64", len(c.Cluster))
+		return fmt.Errorf("the cluster name has %d bytes, want 1 to 64", len(c.Cluster))
 	case c.Data == "":
-		return errors.New("there is no data folder: give --data")
+		return errors.New("--data is required")
 	case c.MaxConnections < 1 || c.MaxRequests < 1 || c.RequestTimeout < 0:
-		return errors.New("limits have to be positive")
+		return errors.New("limits must be positive")
 	case c.SnapshotEvery < 0 || c.SnapshotKeep < 0:
-		return errors.New("a number of entries cannot be negative")
+		return errors.New("entry counts cannot be negative")
 	case !c.TestControl && c.Test != (TestOptions{}):
-		return errors.New("options for tests go with --test-control")
+		return errors.New("test options require --test-control")
 	case c.SessionTTL < 0 || c.MaxSessions < 0:
-		return errors.New("limits of sessions cannot be negative")
+		return errors.New("session limits cannot be negative")
 	}
 	switch t := c.Timeouts; {
 	case t.ElectionMin <= 0 || t.Heartbeat <= 0 || t.ElectionMax < t.ElectionMin:
-		return fmt.Errorf("timeouts have to be positive and in order, not election %v..%v, heartbeat %v", t.ElectionMin, t.ElectionMax, t.Heartbeat)
+		return fmt.Errorf("timeouts must be positive and ranges ascending, got election %v..%v, heartbeat %v",
+			t.ElectionMin, t.ElectionMax, t.Heartbeat)
 	case t.Heartbeat >= t.ElectionMin:
-		return fmt.Errorf("a leader that makes itself heard every %v is deposed after %v: the heartbeat has to be shorter", t.Heartbeat, t.ElectionMin)
+		return fmt.Errorf("the heartbeat interval (%v) must be shorter than the election timeout (%v)",
+			t.Heartbeat, t.ElectionMin)
 	case c.Lease < 0 || c.ClockDriftPPM >= 1_000_000:
-		return fmt.Errorf("a lease of %v with clocks that drift by %d parts per million cannot be", c.Lease, c.ClockDriftPPM)
+		return fmt.Errorf("invalid lease of %v with a clock drift of %d parts per million", c.Lease, c.ClockDriftPPM)
 	}
 	if err := c.TLS.check(); err != nil {
 		return err
@@ -141,27 +143,29 @@ func (c *Config) fill() error {
 	}
 	for _, id := range sorted(c.Peers) {
 		if err := CheckReachable(c.Peers[id]); err != nil {
-			return fmt.Errorf("node %v cannot be reached at %q: %w", id, c.Peers[id], err)
+			return fmt.Errorf("node %v has an invalid address %q: %w", id, c.Peers[id], err)
 		}
 	}
 	if host, _, _ := net.SplitHostPort(c.Listen); c.Advertise == "" && everywhere(host) {
 		if c.Advertise = c.Peers[c.ID]; c.Advertise == "" && c.Join {
-			return fmt.Errorf("others cannot reach node %v at %q, where it listens: say by --advertise where they can", c.ID, c.Listen)
+			return fmt.Errorf("peers cannot reach node %v at its listen address %q: set --advertise", c.ID, c.Listen)
 		}
 	}
 	if c.Advertise != "" {
 		if err := CheckReachable(c.Advertise); err != nil {
-			return fmt.Errorf("cannot be reached at %q: %w", c.Advertise, err)
+			return fmt.Errorf("cannot advertise %q: %w", c.Advertise, err)
 		}
 	}
 	if _, among := c.Peers[c.ID]; !among && !c.Join {
-		return fmt.Errorf("node %v is not among the peers %v: name it there, or give --join for a node that comes later", c.ID, sorted(c.Peers))
+		return fmt.Errorf("node %v is not among the peers %v: add it to --peers, or use --join to join an existing cluster",
+			c.ID, sorted(c.Peers))
 	}
 	if c.Join && len(c.others()) == 0 {
-		return errors.New("a node that joins has to know another one: give --peers")
+		return errors.New("--join needs at least one other node in --peers")
 	}
 	if c.TLS == nil && !c.Insecure && !loopback(c.Listen) {
-		return fmt.Errorf("without TLS a node listens on loopback only, not on %q: give certificates (raftd certs makes some), or --insecure if nobody else can reach that address", c.Listen)
+		return fmt.Errorf("without TLS a node listens on loopback only, not on %q: "+
+			"configure certificates (see raftd certs), or use --insecure on a trusted network", c.Listen)
 	}
 	return nil
 }
@@ -187,7 +191,7 @@ func checkAddress(address string) error {
 		return errors.New("want host:port")
 	}
 	if n, err := strconv.Atoi(port); err != nil || n < 0 || n > 65535 {
-		return fmt.Errorf("%q is no port from 0 to 65535", port)
+		return fmt.Errorf("%q is not a port from 0 to 65535", port)
 	}
 	return nil
 }
@@ -199,9 +203,9 @@ func CheckReachable(address string) error {
 	}
 	switch host, port, _ := net.SplitHostPort(address); {
 	case everywhere(host):
-		return errors.New("that is no host: want host:port")
+		return errors.New("invalid host: want host:port")
 	case port == "0":
-		return errors.New("nobody listens on port 0: want host:port")
+		return errors.New("cannot connect to port 0: want host:port")
 	}
 	return nil
 }
@@ -232,7 +236,7 @@ func ClusterNumber(name string) uint64 {
 func ParseID(text string) (raft.NodeID, error) {
 	n, err := strconv.ParseUint(strings.TrimPrefix(text, "n"), 10, 32)
 	if err != nil || n == 0 {
-		return raft.None, fmt.Errorf("%q is no node's name: want n1, n2 and so on", text)
+		return raft.None, fmt.Errorf("invalid node name %q: want n1, n2 and so on", text)
 	}
 	return raft.NodeID(n), nil
 }

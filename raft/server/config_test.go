@@ -20,10 +20,13 @@ func TestWhereOthersReachANode(t *testing.T) {
 		"where the peers say":                  {listen: "0.0.0.0:1", peer: "there:1", want: "there:1"},
 		"where the peers say, of all networks": {listen: "[::]:1", peer: "there:1", want: "there:1"},
 		"where the peers say, without a host":  {listen: ":1", peer: "there:1", want: "there:1"},
-		"nobody has said where":                {listen: ":1", join: true, says: `others cannot reach node n1 at ":1", where it listens: say by --advertise where they can`},
-		"nowhere":                              {listen: ":1", advertise: "0.0.0.0:1", peer: "there:1", says: "that is no host"},
-		"at no port":                           {listen: ":1", advertise: "here:0", peer: "there:1", says: "nobody listens on port 0"},
-		"peers nowhere":                        {listen: "127.0.0.1:1", peer: ":1", says: "node n1 cannot be reached at \":1\": that is no host"},
+		"nobody has said where": {listen: ":1", join: true,
+			says: `peers cannot reach node n1 at its listen address ":1": set --advertise`},
+		"nowhere": {listen: ":1", advertise: "0.0.0.0:1", peer: "there:1", says: "invalid host"},
+		"at no port": {listen: ":1", advertise: "here:0", peer: "there:1",
+			says: "cannot connect to port 0"},
+		"peers nowhere": {listen: "127.0.0.1:1", peer: ":1",
+			says: "node n1 has an invalid address \":1\": invalid host"},
 	} {
 		cfg := config(t.TempDir(), 1, []string{"127.0.0.1:1"})
 		cfg.Listen, cfg.Advertise, cfg.Join, cfg.Insecure = c.listen, c.advertise, c.join, true

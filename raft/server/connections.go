@@ -64,7 +64,7 @@ func newConnections(l net.Listener, most int, turnedAway func(why string)) *conn
 }
 
 func (a *connections) full() string {
-	return fmt.Sprintf("it has %d connections of clients, as many as --max-connections allows", a.most)
+	return fmt.Sprintf("it has %d client connections, the limit set by --max-connections", a.most)
 }
 
 // Accept implements [net.Listener].
@@ -93,7 +93,7 @@ func (a *connections) Accept() (net.Conn, error) {
 
 // turnAway closes a connection that nobody has use for.
 func (c *connection) turnAway() {
-	c.all.turnedAway(fmt.Sprintf("a connection of %s, which said nothing: %s", hostOf(c.RemoteAddr()), c.all.full()))
+	c.all.turnedAway(fmt.Sprintf("an idle connection from %s: %s", hostOf(c.RemoteAddr()), c.all.full()))
 	c.Close()
 }
 
@@ -160,7 +160,7 @@ func (a *connections) node(ctx context.Context) error {
 		return nil
 	}
 	if a.nodes == maxNodes {
-		return status.Errorf(codes.Unavailable, "it has %d connections of other nodes, and takes no more", maxNodes)
+		return status.Errorf(codes.Unavailable, "it has reached its limit of %d peer connections", maxNodes)
 	}
 	key, open := c.key, c.is != standingClosed
 	a.drop(c)
@@ -195,7 +195,7 @@ func (a *connections) call(ctx context.Context, method string) error {
 		return nil
 	}
 	a.turnedAway(fmt.Sprintf("a client at %s: %s", hostOf(c.RemoteAddr()), a.full()))
-	return status.Errorf(codes.Unavailable, "the node is full: %s", a.full())
+	return status.Errorf(codes.Unavailable, "the node is at capacity: %s", a.full())
 }
 
 func keyOf(remote, local net.Addr) string { return remote.String() + " " + local.String() }

@@ -34,7 +34,7 @@ func TestIdleClientsLeaveRoomForNodes(t *testing.T) {
 	again := run(t, back.cfg)
 	eventually(t, "it follows again", func() bool { v := again.view.get(); return v.Leader != 0 && v.member(back.cfg.ID) })
 	leader := leaderOf(t, append([]*running{again}, nodes...)...)
-	require.True(t, leader.hasSaid("turns away a connection of 127.0.0.1, which said nothing: it has 8 connections of clients"))
+	require.True(t, leader.hasSaid("rejects an idle connection from 127.0.0.1: it has 8 client connections"))
 	_, err := grpc_health_v1.NewHealthClient(conn(t, leader)).Check(within(t), &grpc_health_v1.HealthCheckRequest{})
 	require.NoError(t, err)
 }

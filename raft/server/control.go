@@ -69,11 +69,11 @@ func (c controlService) Attach(in grpc.BidiStreamingServer[raftpb.Order, raftpb.
 		return err
 	}
 	if first.GetBegin() == nil {
-		return status.Error(codes.InvalidArgument, "the first order is to begin")
+		return status.Error(codes.InvalidArgument, "the first command must be Begin")
 	}
 	w := c.s.sights
 	if !w.begin(first.GetBegin()) {
-		return status.Error(codes.FailedPrecondition, "a test is attached to the node, or was to one that waited for it")
+		return status.Error(codes.FailedPrecondition, "a test has already attached to this node")
 	}
 	defer w.end()
 	c.s.inbox.put(event{do: func() {}}) // after which it is looked at
@@ -153,7 +153,7 @@ func (c controlService) order(o *raftpb.Order) (func(), error) {
 		case raftpb.TimerName_TIMER_NAME_HEARTBEAT:
 			which = replica.TimerHeartbeat
 		default:
-			return nil, fmt.Errorf("there is no timer %d", what.Timer.GetName())
+			return nil, fmt.Errorf("unknown timer %d", what.Timer.GetName())
 		}
 		return func() {
 			l.timers[which] = raft.Never
@@ -173,5 +173,5 @@ func (c controlService) order(o *raftpb.Order) (func(), error) {
 	case *raftpb.Order_Snapshot:
 		return func() { _ = l.replica.Compact() }, nil
 	}
-	return nil, errors.New("an order that this version does not know")
+	return nil, errors.New("unknown test command")
 }

@@ -41,8 +41,9 @@ func (p peerService) Deliver(in grpc.ClientStreamingServer[raftpb.Parcel, raftpb
 	}
 	h := first.GetHello()
 	if err := p.s.admit(in.Context(), h); err != nil {
-		if text, ok := p.s.refusals.say("Node %v refuses Node %v: %s", p.s.cfg.ID, raft.NodeID(h.GetFrom()), reason(err)); ok {
-			p.s.log(text)
+		if text, ok := p.s.refusals.say("Node %v rejects Node %v: %s",
+			p.s.cfg.ID, raft.NodeID(h.GetFrom()), reason(err)); ok {
+			p.s.logPeerError(text, err)
 		}
 		return err
 	}
@@ -90,7 +91,8 @@ func (s *Server) accept(h *raftpb.Hello, parcel *raftpb.Parcel) error {
 	bytes := 0
 	for k, w := range parcel.Messages {
 		if err := FromWire(h, w, &messages[k]); err != nil {
-			return status.Errorf(codes.InvalidArgument, "node %v cannot read what node %v sends: %v", s.cfg.ID, raft.NodeID(h.From), err)
+			return status.Errorf(codes.InvalidArgument, "node %v cannot decode a message from node %v: %v",
+				s.cfg.ID, raft.NodeID(h.From), err)
 		}
 		bytes += messages[k].Size()
 	}
@@ -100,7 +102,7 @@ func (s *Server) accept(h *raftpb.Hello, parcel *raftpb.Parcel) error {
 	return nil
 }
 
-var errStopping = status.Error(codes.Unavailable, "the node is going down")
+var errStopping = status.Error(codes.Unavailable, "the node is shutting down")
 
 // admit says why a node is not listened to.
 func (s *Server) admit(ctx context.Context, h *raftpb.Hello) error {
@@ -109,15 +111,16 @@ func (s *Server) admit(ctx context.Context, h *raftpb.Hello) error {
 	}
 	switch {
 	case h == nil:
-		return status.Error(codes.InvalidArgument, "a stream between nodes begins with a hello")
+		return status.Error(codes.InvalidArgument, "a peer stream must start with a Hello")
 	case h.Version != ProtocolVersion:
-		return refuse("node %v speaks version %d of the protocol, and %v version %d: upgrade the older one", raft.NodeID(h.From), h.Version, s.cfg.ID, ProtocolVersion)
+		return refuse("node %v uses protocol version %d, but %v uses version %d: upgrade the older node",
+			raft.NodeID(h.From), h.Version, s.cfg.ID, ProtocolVersion)
 	case h.Cluster != ClusterNumber(s.cfg.Cluster):
-		return refuse("node %v is of cluster %q, and %v of %q", raft.NodeID(h.From), h.ClusterName, s.cfg.ID, s.cfg.Cluster)
+		return s.conflictWith(h)
 	case h.To != uint64(s.cfg.ID):
-		return refuse("this is node %v, and %v is called: its address is wrong", s.cfg.ID, raft.NodeID(h.To))
+		return refuse("this is node %v, not %v: the peer address is wrong", s.cfg.ID, raft.NodeID(h.To))
 	case h.From == 0 || h.From == uint64(s.cfg.ID):
-		return refuse("a node calls itself %v, which is this one's name", raft.NodeID(h.From))
+		return refuse("a peer uses the name %v, which is invalid or belongs to this node", raft.NodeID(h.From))
 	}
 	if s.keys == nil {
 		return s.listener.node(ctx)
@@ -131,5 +134,5 @@ func (s *Server) admit(ctx context.Context, h *raftpb.Hello) error {
 			return s.listener.node(ctx)
 		}
 	}
-	return status.Error(codes.Unauthenticated, "a node has to show its certificate")
+	return status.Error(codes.Unauthenticated, "a peer must present a certificate")
 }

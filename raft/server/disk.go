@@ -120,7 +120,7 @@ func (d *disk) ReadFile(name string) ([]byte, error) {
 	data := make([]byte, info.Size())
 	n, err := f.ReadAt(data, 0)
 	if err != nil || n != len(data) {
-		return nil, fmt.Errorf("%d of %d bytes could be read: %w", n, len(data), err)
+		return nil, fmt.Errorf("read only %d of %d bytes: %w", n, len(data), err)
 	}
 	data = data[:wal.Written(name, data)]
 	d.bytes.Add(int64(len(data)) - d.names[name])
@@ -297,7 +297,7 @@ func (d *disk) misplaced(to chan<- error) {
 		case errors.Is(err, fs.ErrNotExist):
 			to <- err
 		case err == nil && !os.SameFile(written, read):
-			to <- fmt.Errorf("another file is at %s", d.path(f.name))
+			to <- fmt.Errorf("%s was replaced by another file", d.path(f.name))
 		default: // any other error is for whoever writes
 			to <- nil
 		}

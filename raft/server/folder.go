@@ -46,7 +46,7 @@ const (
 // openFolder takes a data folder into use, for that node of that cluster.
 func openFolder(dir string, id raft.NodeID, cluster string) (*folder, error) {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
-		return nil, fmt.Errorf("the data folder cannot be made: %w", err)
+		return nil, fmt.Errorf("cannot create the data directory: %w", err)
 	}
 	f := &folder{dir: dir}
 	var err error
@@ -64,17 +64,18 @@ func openFolder(dir string, id raft.NodeID, cluster string) (*folder, error) {
 func (f *folder) identify(id raft.NodeID, cluster string) error {
 	log, err := os.ReadDir(filepath.Join(f.dir, logFolder))
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return fmt.Errorf("it cannot be read whether the data folder has a log: %w", err)
+		return fmt.Errorf("cannot list the log directory: %w", err)
 	}
 	f.fresh = len(log) == 0
 	if interrupted(f.dir) {
-		return fmt.Errorf("the recovery of the data folder %s was interrupted: type raftd recover --data %s, which goes on with it", f.dir, f.dir)
+		return fmt.Errorf("the recovery of %s was interrupted: run raftd recover --data %s to finish it", f.dir, f.dir)
 	}
 	err = f.read()
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
 		if !f.fresh {
-			return fmt.Errorf("the data folder %s has a log but no %s, so that it is not known whose it is: put the file back, or move the folder away", f.dir, ownerFile)
+			return fmt.Errorf("the data directory %s has a log but no %s to identify its node: restore the file, "+
+				"or move the directory away", f.dir, ownerFile)
 		}
 		f.owner = owner{Version: ownerVersion, Node: id.String(), Cluster: cluster}
 		return nil // written once it is known what the node is born as
@@ -83,11 +84,12 @@ func (f *folder) identify(id raft.NodeID, cluster string) error {
 	}
 	switch o := f.owner; {
 	case o.Cluster != cluster:
-		return fmt.Errorf("the data folder %s belongs to cluster %q, and this node is of %q: give another --data or --cluster", f.dir, o.Cluster, cluster)
+		return fmt.Errorf("the data directory %s belongs to cluster %q, not %q: change --data or --cluster",
+			f.dir, o.Cluster, cluster)
 	case o.Node != id.String():
-		return fmt.Errorf("the data folder %s belongs to node %s, and this is %v: give another --data or --id", f.dir, o.Node, id)
+		return fmt.Errorf("the data directory %s belongs to node %s, not %v: change --data or --id", f.dir, o.Node, id)
 	case f.fresh && o.Joined:
-		return f.lost(&replica.LostError{Node: id, Reason: "it was a member, and its log is gone"})
+		return f.lost(&replica.LostError{Node: id, Reason: "it was a member, but its log is missing"})
 	}
 	return nil
 }
@@ -96,13 +98,14 @@ func (f *folder) identify(id raft.NodeID, cluster string) error {
 func (f *folder) read() error {
 	text, err := os.ReadFile(filepath.Join(f.dir, ownerFile))
 	if err != nil {
-		return fmt.Errorf("it cannot be read who the data folder belongs to: %w", err)
+		return fmt.Errorf("cannot read the node's identity: %w", err)
 	}
 	if err := json.Unmarshal(text, &f.owner); err != nil {
-		return fmt.Errorf("%s in the data folder %s is damaged: put back an undamaged copy: %w", ownerFile, f.dir, err)
+		return fmt.Errorf("%s in the data directory %s is corrupt; restore an intact copy: %w", ownerFile, f.dir, err)
 	}
 	if v := f.owner.Version; v != ownerVersion {
-		return fmt.Errorf("the data folder %s is of version %d, and this program knows version %d: use the program that wrote it", f.dir, v, ownerVersion)
+		return fmt.Errorf("the data directory %s has format version %d, but this raftd supports version %d: "+
+			"use the release that wrote it", f.dir, v, ownerVersion)
 	}
 	return nil
 }
@@ -114,7 +117,7 @@ func (f *folder) lost(err *replica.LostError) error {
 
 // wipe says how a node is wiped and added anew.
 func (f *folder) wipe(id raft.NodeID) string {
-	return fmt.Sprintf("remove the data folder %s, start the node again, and then type: raftd member add %v", f.dir, id)
+	return fmt.Sprintf("delete the data directory %s, restart the node, and run: raftd member add %v", f.dir, id)
 }
 
 // born notes what a node without a log begins as.
@@ -154,7 +157,7 @@ func (f *folder) save() error {
 		err = writeFile(filepath.Join(f.dir, ownerFile), append(text, '\n'))
 	}
 	if err != nil {
-		return fmt.Errorf("it cannot be written who the data folder belongs to: %w", err)
+		return fmt.Errorf("cannot save the node's identity: %w", err)
 	}
 	return nil
 }

@@ -69,13 +69,14 @@ func (k *keychain) current() *keys {
 	}
 	keys, err := k.files.read(now)
 	if err != nil {
-		if text, ok := k.said.say("keeps to the certificate it has: %v", err); ok {
+		if text, ok := k.said.say("keeps its current certificate: %v", err); ok {
 			k.say(text)
 		}
 		return k.keys
 	}
 	k.keys, k.read = keys, read
-	k.say(fmt.Sprintf("takes up the certificate %s, which is good until %s", k.files.Cert, keys.own.Leaf.NotAfter.UTC().Format(time.DateTime)))
+	k.say(fmt.Sprintf("loaded the certificate %s, valid until %s",
+		k.files.Cert, keys.own.Leaf.NotAfter.UTC().Format(time.DateTime)))
 	return k.keys
 }
 

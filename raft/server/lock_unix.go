@@ -12,16 +12,23 @@ import (
 
 // lockFolder keeps other processes from using a data folder, for as long as the file is open and the process lives.
 func lockFolder(dir string) (*os.File, error) {
-	f, err := os.OpenFile(filepath.Join(dir, lockFile), os.O_RDWR|os.O_CREATE, 0o600)
+	return flock(dir, os.O_RDWR|os.O_CREATE, syscall.LOCK_EX)
+}
+
+// lockFolderShared keeps a node from using a data directory, and needs only read access.
+func lockFolderShared(dir string) (*os.File, error) { return flock(dir, os.O_RDONLY, syscall.LOCK_SH) }
+
+func flock(dir string, flag, how int) (*os.File, error) {
+	f, err := os.OpenFile(filepath.Join(dir, lockFile), flag, 0o600)
 	if err != nil {
-		return nil, fmt.Errorf("the data folder %s cannot be locked: check the disk, and whose the folder is: %w", dir, err)
+		return nil, fmt.Errorf("cannot lock the data directory %s; check the disk and the permissions: %w", dir, err)
 	}
-	if err := syscall.Flock(int(f.Fd()), syscall.LOCK_EX|syscall.LOCK_NB); err != nil {
+	if err := syscall.Flock(int(f.Fd()), how|syscall.LOCK_NB); err != nil {
 		f.Close()
 		if errors.Is(err, syscall.EWOULDBLOCK) {
-			return nil, fmt.Errorf("the data folder %s is in use by another process: stop that one", dir)
+			return nil, fmt.Errorf("the data directory %s is in use by another process: stop it first", dir)
 		}
-		return nil, fmt.Errorf("the data folder %s cannot be locked, which its file system may not support: %w", dir, err)
+		return nil, fmt.Errorf("cannot lock the data directory %s; its file system may not support locks: %w", dir, err)
 	}
 	return f, nil
 }

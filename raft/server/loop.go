@@ -330,7 +330,7 @@ func (l *loop) Log(line string) {
 // Halt implements [replica.Env].
 func (l *loop) Halt(err error) {
 	if l.halted == nil {
-		l.halted = fmt.Errorf("node %v cannot go on: %w", l.s.cfg.ID, err)
+		l.halted = fmt.Errorf("node %v cannot continue: %w", l.s.cfg.ID, err)
 	}
 }
 

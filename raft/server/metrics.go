@@ -40,7 +40,7 @@ func newMetrics(s *Server) *metrics {
 		m.out[k] = messages.WithLabelValues("out", k.String())
 	}
 	requests := prometheus.NewCounterVec(prometheus.CounterOpts{
-		Name: "raftd_requests_total", Help: "Clients' requests that were answered, by operation and status.",
+		Name: "raftd_requests_total", Help: "Completed client requests, by operation and status.",
 	}, []string{"op", "status"})
 	for op := range m.requests {
 		for st := range m.requests[op] {
@@ -51,13 +51,13 @@ func newMetrics(s *Server) *metrics {
 		}
 	}
 	m.dropped = prometheus.NewCounter(prometheus.CounterOpts{
-		Name: "raftd_messages_dropped_total", Help: "Raft messages dropped because too many waited for their node.",
+		Name: "raftd_messages_dropped_total", Help: "Raft messages dropped because a peer's send queue was full.",
 	})
 	m.took = prometheus.NewHistogram(prometheus.HistogramOpts{
-		Name: "raftd_request_seconds", Help: "From when the node took a request to its answer, of those that came to be.", Buckets: buckets,
+		Name: "raftd_request_seconds", Help: "Latency of successful client requests.", Buckets: buckets,
 	})
 	m.sync = prometheus.NewHistogram(prometheus.HistogramOpts{
-		Name: "raftd_sync_seconds", Help: "How long the disk took to make a part of the log durable.", Buckets: buckets,
+		Name: "raftd_sync_seconds", Help: "Latency of log syncs.", Buckets: buckets,
 	})
 	m.registry.MustRegister(messages, requests, m.dropped, m.took, m.sync,
 		collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
@@ -67,13 +67,13 @@ func newMetrics(s *Server) *metrics {
 	}{
 		{"term", "The node's term.", func(v *state) float64 { return float64(v.Term) }},
 		{"role", "0 follower, 1 pre-candidate, 2 candidate, 3 leader.", func(v *state) float64 { return float64(v.Role) }},
-		{"leader", "Whom the node believes to lead, 0 for nobody.", func(v *state) float64 { return float64(v.Leader) }},
-		{"commit_index", "The highest entry known to be committed.", func(v *state) float64 { return float64(v.Commit) }},
-		{"applied_index", "The highest entry that was applied.", func(v *state) float64 { return float64(v.Applied) }},
-		{"last_index", "The last entry of the log.", func(v *state) float64 { return float64(v.LastIndex) }},
-		{"snapshot_index", "The last entry that the newest snapshot stands for.", func(v *state) float64 { return float64(v.snapshot) }},
-		{"log_bytes", "Log and snapshots on the disk.", func(*state) float64 { return float64(s.disk.bytes.Load()) }},
-		{"peers_connected", "Nodes to which a stream is open.", func(*state) float64 { return float64(s.connected()) }},
+		{"leader", "ID of the leader known to this node, or 0.", func(v *state) float64 { return float64(v.Leader) }},
+		{"commit_index", "Commit index.", func(v *state) float64 { return float64(v.Commit) }},
+		{"applied_index", "Index of the last applied entry.", func(v *state) float64 { return float64(v.Applied) }},
+		{"last_index", "Index of the last log entry.", func(v *state) float64 { return float64(v.LastIndex) }},
+		{"snapshot_index", "Index of the latest snapshot.", func(v *state) float64 { return float64(v.snapshot) }},
+		{"log_bytes", "Size of the log and snapshots on disk.", func(*state) float64 { return float64(s.disk.bytes.Load()) }},
+		{"peers_connected", "Number of connected peers.", func(*state) float64 { return float64(s.connected()) }},
 	} {
 		m.registry.MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 			Name: "raftd_" + g.name, Help: g.help,

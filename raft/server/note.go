@@ -43,6 +43,13 @@ func openNotes(path string) (*notes, error) {
 	if err != nil {
 		return nil, err
 	}
+	n := parseNotes(text)
+	n.file, err = os.OpenFile(path, os.O_WRONLY, 0)
+	return n, err
+}
+
+// parseNotes finds the latest valid note in the contents of the file.
+func parseNotes(text []byte) *notes {
 	n := &notes{}
 	for ; len(text) >= noteSector; text = text[noteSector:] {
 		number := binary.LittleEndian.Uint64(text[8:])
@@ -50,8 +57,7 @@ func openNotes(path string) (*notes, error) {
 			n.number, n.last = number, text[16:noteRecord:noteRecord]
 		}
 	}
-	n.file, err = os.OpenFile(path, os.O_WRONLY, 0)
-	return n, err
+	return n
 }
 
 // write replaces the older note. What fails leaves the node with a note that is behind, which is safe.

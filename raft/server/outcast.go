@@ -40,7 +40,8 @@ func (s *Server) lookForPlace() {
 			if !s.castOut(v.ConfigurationIndex) {
 				continue
 			}
-			s.log(fmt.Sprintf("Node %v is no member of this cluster any more, and waits to be added again: raftd member add %v", s.cfg.ID, s.cfg.ID))
+			s.log(fmt.Sprintf("Node %v is no longer a member of this cluster; to add it back, run: raftd member add %v",
+				s.cfg.ID, s.cfg.ID))
 		}
 	}
 }

@@ -30,7 +30,7 @@ func TestANodeThatWasRemovedSaysSoAndIsQuiet(t *testing.T) {
 	soon := gone.cfg
 	soon.Timeouts.ElectionMin, soon.Timeouts.ElectionMax = 100*time.Millisecond, 200*time.Millisecond
 	again := run(t, soon)
-	says := "Node " + gone.cfg.ID.String() + " is no member of this cluster any more"
+	says := "Node " + gone.cfg.ID.String() + " is no longer a member of this cluster"
 	eventually(t, "it says that it is no member", func() bool { return again.hasSaid(says) })
 	v := again.view.get()
 	require.True(t, v.names(gone.cfg.ID), "its own log does not say so")

@@ -152,7 +152,7 @@ func (p *peer) run() {
 			break
 		}
 		if text, ok := p.said.say("Node %v cannot reach Node %v: %s", p.s.cfg.ID, p.id, reason(err)); ok {
-			p.s.log(text)
+			p.s.logPeerError(text, err)
 		}
 		p.take(nil) // it is old by the time the node can be reached
 		if time.Since(began) > time.Second {
@@ -199,7 +199,7 @@ func (p *peer) dial() (*dialed, error) {
 	p.mu.Unlock()
 	address := p.s.book.address(p.id, tries)
 	if address == "" {
-		return nil, fmt.Errorf("nobody has said where it is: raftd member add %v=HOST:PORT says so", p.id)
+		return nil, fmt.Errorf("its address is unknown: set it with raftd member add %v=HOST:PORT", p.id)
 	}
 	if c := p.conn.Load(); c != nil {
 		if p.connected.Load() || c.address == address && !p.anew.Swap(false) {

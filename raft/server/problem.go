@@ -23,27 +23,29 @@ func (s *Server) problem(v *state) string {
 		if waits := s.waits.Load(); waits != nil {
 			return "it " + *waits
 		}
-		return "it has not begun yet"
+		return "it is still starting"
 	case !v.member(s.cfg.ID) && !s.cfg.Join && s.folder.newcomer():
 		if v.Leader == raft.None {
-			return "its disk is not the one it had as a member, and it knows of no leader: start the others; if a majority has lost its data: raftd recover, on one that has its own"
+			return "it has lost its data and knows of no leader: start the other nodes; if a majority has lost its data, " +
+				"run raftd recover on a node that has not"
 		}
 		return wipedProblem(s.cfg.ID)
 	case !v.member(s.cfg.ID) && s.cfg.Join && !s.folder.joined():
-		return "it has asked to join, and is no member yet"
+		return "it has asked to join but is not a member yet"
 	case !v.member(s.cfg.ID) || s.outcast.Load():
-		return "it is no member of the cluster: stop it, or have it take part with: " + again
+		return "it is not a member of the cluster: stop it, or add it with: " + again
 	case v.snapshotFailure != nil:
-		return fmt.Sprintf("its log grows, since no snapshot can be written: %v", v.snapshotFailure)
+		return fmt.Sprintf("its log keeps growing because snapshots fail: %v", v.snapshotFailure)
 	case v.Leader == raft.None:
-		return "it knows of no leader: a majority of the voters has to be up and reach each other; see raftd status"
+		return "it knows of no leader: a majority of the voters must be running and connected; see raftd status"
 	}
 	return s.behind(v)
 }
 
 // wipedProblem is what is wrong with a node that lost its disk.
 func wipedProblem(id raft.NodeID) string {
-	return fmt.Sprintf("its disk is not the one it had as a member, so that it has no vote and the cluster survives fewer failures: raftd member add %v", id)
+	return fmt.Sprintf("it has lost its data and cannot vote, so the cluster tolerates fewer failures; run: "+
+		"raftd member add %v", id)
 }
 
 // judge says what a node is, given what the members are: one that goes by a member's name need not be that member.

@@ -34,11 +34,15 @@ type Survivor struct {
 	Keys int
 	// Less describes acknowledged data that the node has lost, or is "".
 	Less string
+	// Unverified reports that log.end is missing or unusable, so a truncated log would go unnoticed.
+	Unverified bool
 
 	folder *folder
 	book   *book
 	hard   raft.HardState
 	store  *kv.Store
+	// exclusive is set once the directory is locked for writing.
+	exclusive bool
 }
 
 const (
@@ -46,18 +50,20 @@ const (
 	formerFolder    = "before-recovery"
 )
 
-// OpenSurvivor reads a data directory and locks it until Close. It modifies nothing, except to complete an interrupted
-// recovery, after which the survivor belongs to the new cluster.
+// OpenSurvivor reads a data directory, which may be read-only, and keeps nodes from using it until Close. It changes
+// nothing, except that it completes an interrupted recovery; the survivor then belongs to the new cluster.
 func OpenSurvivor(dir string) (*Survivor, error) {
-	if _, err := os.Stat(filepath.Join(dir, lockFile)); err != nil {
-		return nil, fmt.Errorf("%s is no data folder of a node: %w", dir, err)
+	if _, err := os.Stat(filepath.Join(dir, ownerFile)); err != nil && !interrupted(dir) {
+		return nil, fmt.Errorf("%s is not a raftd data directory: %w", dir, err)
 	}
-	f := &folder{dir: dir}
-	var err error
-	if f.lock, err = lockFolder(dir); err != nil {
-		return nil, err
+	s := &Survivor{folder: &folder{dir: dir}}
+	// A copy may have no lock file. No node is using it then, because a node creates one.
+	if there(filepath.Join(dir, lockFile)) && s.lockForWriting() != nil {
+		var err error
+		if s.folder.lock, err = lockFolderShared(dir); err != nil {
+			return nil, err
+		}
 	}
-	s := &Survivor{folder: f}
 	if err := s.read(); err != nil {
 		s.Close()
 		return nil, err
@@ -68,9 +74,22 @@ func OpenSurvivor(dir string) (*Survivor, error) {
 // Close unlocks the directory.
 func (s *Survivor) Close() { s.folder.close() }
 
+// lockForWriting takes the exclusive lock, unless the survivor already holds it.
+func (s *Survivor) lockForWriting() (err error) {
+	if !s.exclusive {
+		s.folder.close()
+		s.folder.lock, err = lockFolder(s.folder.dir)
+		s.exclusive = err == nil
+	}
+	return err
+}
+
 func (s *Survivor) read() error {
 	dir := s.folder.dir
 	if interrupted(dir) {
+		if err := s.lockForWriting(); err != nil {
+			return err
+		}
 		if err := s.swap(); err != nil {
 			return err
 		}
@@ -81,29 +100,25 @@ func (s *Survivor) read() error {
 	s.Cluster = s.folder.owner.Cluster
 	var err error
 	if s.Node, err = ParseID(s.folder.owner.Node); err != nil {
-		return fmt.Errorf("%s in the data folder %s is damaged: %w", ownerFile, dir, err)
+		return fmt.Errorf("%s in the data directory %s is corrupt: %w", ownerFile, dir, err)
 	}
 	if s.book, err = openBook(dir, nil); err != nil {
 		return err
 	}
 	if _, err := os.Stat(filepath.Join(dir, logFolder)); err != nil {
-		return fmt.Errorf("the data folder %s has no log, so that there is nothing to begin with: %w", dir, err)
+		return fmt.Errorf("the data directory %s has no log to recover from: %w", dir, err)
 	}
-	d, err := openSettled(filepath.Join(dir, logFolder), nil)
-	if err != nil {
+	text, err := os.ReadFile(filepath.Join(dir, noteFile))
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
-	defer d.close()
-	if note := filepath.Join(dir, noteFile); there(note) {
-		if d.notes, err = openNotes(note); err != nil {
-			return err
-		}
-	}
+	d := readOnlyDisk{dir: filepath.Join(dir, logFolder), note: parseNotes(text).last}
+	s.Unverified = d.note == nil
 	return s.load(d)
 }
 
 // load takes in what the disk holds.
-func (s *Survivor) load(d *disk) error {
+func (s *Survivor) load(d wal.FS) error {
 	latest, err := snapshot.Read(d)
 	if err != nil {
 		return err
@@ -136,7 +151,7 @@ func (s *Survivor) load(d *disk) error {
 		}
 	}
 	if s.Last == 0 {
-		return fmt.Errorf("the log in %s holds no entry, so that there is nothing to begin with", s.folder.dir)
+		return fmt.Errorf("the log in %s has no entries to recover from", s.folder.dir)
 	}
 	s.Members, s.hard = config.IDs(nil), found.HardState
 	if s.store, err = replica.Rebuild(latest, found.Entries); err != nil {
@@ -152,13 +167,17 @@ func (s *Survivor) load(d *disk) error {
 func (s *Survivor) Recover(cluster string, others map[raft.NodeID]string) error {
 	switch {
 	case cluster == "" || len(cluster) > 64:
-		return fmt.Errorf("the cluster's name has %d bytes: give 1 to 64", len(cluster))
+		return fmt.Errorf("the cluster name has %d bytes, want 1 to 64", len(cluster))
 	case cluster == s.Cluster:
-		return fmt.Errorf("the new cluster needs another name than %q, so that nodes which come back do not take part in it", cluster)
+		return fmt.Errorf("the new cluster needs a name other than %q, so that it can reject old nodes that return", cluster)
 	}
 	dir := s.folder.dir
 	if _, err := os.Stat(filepath.Join(dir, formerFolder)); !errors.Is(err, fs.ErrNotExist) {
-		return fmt.Errorf("%s is there, from an earlier recovery: move it away first (%v)", filepath.Join(dir, formerFolder), err)
+		return fmt.Errorf("%s exists from an earlier recovery: move it away first (%v)",
+			filepath.Join(dir, formerFolder), err)
+	}
+	if err := s.lockForWriting(); err != nil {
+		return err
 	}
 	staging := filepath.Join(dir, recoveredFolder)
 	if err := os.RemoveAll(staging); err != nil {
@@ -198,7 +217,7 @@ func (s *Survivor) writeBook(staging string, others map[raft.NodeID]string) erro
 			address = s.book.address(id, 0)
 		}
 		if address == "" && id != s.Node {
-			return fmt.Errorf("nobody has said where node %v is: give %v=HOST:PORT", id, id)
+			return fmt.Errorf("the address of node %v is unknown: give %v=HOST:PORT", id, id)
 		}
 		if err := b.learn([]*raftpb.Address{{Node: uint64(id), Address: address, Said: now, Met: true}}); err != nil {
 			return err
@@ -214,7 +233,7 @@ func writeLog(dir string, birth raft.Birth, term raft.Term, snap *raft.Snapshot)
 		err error
 	}
 	syncs := make(chan ended, 16)
-	d, err := openSettled(dir, func(t wal.SyncTicket, err error) { syncs <- ended{t, err} })
+	d, err := openDisk(dir, func(t wal.SyncTicket, err error) { syncs <- ended{t, err} }, func(time.Duration) {})
 	if err != nil {
 		return err
 	}
@@ -256,14 +275,6 @@ func writeLog(dir string, birth raft.Birth, term raft.Term, snap *raft.Snapshot)
 		return err
 	}
 	return save(nil, 2)
-}
-
-// openSettled opens a folder of files by itself, without a node that measures it.
-func openSettled(dir string, synced func(wal.SyncTicket, error)) (*disk, error) {
-	if synced == nil {
-		synced = func(wal.SyncTicket, error) {}
-	}
-	return openDisk(dir, synced, func(time.Duration) {})
 }
 
 // swap puts what was made in the place of what was there. If it is interrupted the node does not start, and the next recovery goes on

@@ -11,7 +11,8 @@ const logReserve = 64 << 20
 func leaveRoom(dir string, bytes int64) error {
 	free, size, ok := roomOf(dir)
 	if keep := min(size/16, logReserve); ok && free-bytes < keep {
-		return fmt.Errorf("no space left on device but what is kept for the log: %.1f MiB are free, and %.1f MiB are kept", float64(free)/(1<<20), float64(keep)/(1<<20))
+		return fmt.Errorf("no space left on device outside the log's reserve: %.1f MiB free, %.1f MiB reserved",
+			float64(free)/(1<<20), float64(keep)/(1<<20))
 	}
 	return nil
 }

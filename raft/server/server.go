@@ -108,10 +108,11 @@ func (s *Server) open() error {
 	}
 	listener, err := net.Listen("tcp", s.cfg.Listen)
 	if err != nil {
-		return fmt.Errorf("cannot listen on %s: give another --listen, or stop what has it: %w", s.cfg.Listen, err)
+		return fmt.Errorf("cannot listen on %s; change --listen, or stop the process that uses the address: %w",
+			s.cfg.Listen, err)
 	}
 	s.listener = newConnections(listener, s.cfg.MaxConnections, func(why string) {
-		if text, ok := s.refusals.say("Node %v turns away %s", s.cfg.ID, why); ok {
+		if text, ok := s.refusals.say("Node %v rejects %s", s.cfg.ID, why); ok {
 			s.log(text)
 		}
 	})
@@ -122,17 +123,18 @@ func (s *Server) open() error {
 		func(t ticket, err error) { s.inbox.put(event{ticket: t, err: err}) },
 		func(d time.Duration) { s.metrics.synced(d) })
 	if err != nil {
-		return fmt.Errorf("the log's folder cannot be opened: check the disk: %w", err)
+		return fmt.Errorf("cannot open the log directory; check the disk: %w", err)
 	}
 	if s.disk.notes, err = openNotes(filepath.Join(s.cfg.Data, noteFile)); err != nil {
-		return fmt.Errorf("it cannot be read how far the log was saved: free or check the disk: %w", err)
+		return fmt.Errorf("cannot open log.end; check the disk and its free space: %w", err)
 	}
 	s.metrics = newMetrics(s)
 	s.loop = newLoop(s)
 	if s.cfg.Metrics != "" {
 		l, err := net.Listen("tcp", s.cfg.Metrics)
 		if err != nil {
-			return fmt.Errorf("cannot serve metrics on %s: give another --metrics, or stop what has it: %w", s.cfg.Metrics, err)
+			return fmt.Errorf("cannot serve metrics on %s; change --metrics, or stop the process that uses the address: %w",
+				s.cfg.Metrics, err)
 		}
 		mux := http.NewServeMux()
 		mux.Handle("/metrics", promhttp.HandlerFor(s.metrics.registry, promhttp.HandlerOpts{}))
@@ -152,7 +154,7 @@ func (s *Server) Run(ctx context.Context) error {
 	s.serve()
 	switch err := s.boot(ctx); {
 	case errors.Is(err, errToldToStop):
-		s.log(fmt.Sprintf("Node %v goes down before it has begun", s.cfg.ID))
+		s.log(fmt.Sprintf("Node %v shuts down during startup", s.cfg.ID))
 		return nil
 	case err != nil:
 		return err
@@ -178,7 +180,7 @@ func (s *Server) Run(ctx context.Context) error {
 		<-ended
 		return err
 	case <-gone:
-		return errors.New("the test that the node was for has gone")
+		return errors.New("the controlling test has disconnected")
 	case <-ctx.Done():
 	}
 	s.leave()
@@ -243,7 +245,8 @@ func (s *Server) beBorn(ctx context.Context) error {
 			return err
 		}
 		if newcomer = known; known {
-			s.log(fmt.Sprintf("Node %v has been a member before, and its log is gone with what it promised, so it takes part again once it is added: raftd member add %v", s.cfg.ID, s.cfg.ID))
+			s.log(fmt.Sprintf("Node %v was a member but has lost its log; to add it back, run: raftd member add %v",
+				s.cfg.ID, s.cfg.ID))
 		}
 	}
 	return s.folder.born(newcomer)
@@ -367,7 +370,9 @@ func (s *Server) watchLog(misplaced chan<- error) {
 		select {
 		case err := <-answer:
 			if err != nil {
-				misplaced <- fmt.Errorf("node %v cannot go on: somebody took its log away while it ran (%w): put the data folder %s back as it was and start the node again, or, if it is gone, remove what is left of it, start the node, and then type: raftd member add %v", s.cfg.ID, err, s.cfg.Data, s.cfg.ID)
+				misplaced <- fmt.Errorf("node %v cannot continue: its log was moved or deleted while it was running (%w): "+
+					"restore the data directory %s and restart the node; if the data is lost, delete the directory, "+
+					"restart the node, and run: raftd member add %v", s.cfg.ID, err, s.cfg.Data, s.cfg.ID)
 				return
 			}
 		case <-s.ctx.Done():
@@ -384,7 +389,7 @@ func (s *Server) leave() {
 	s.health.Shutdown()
 	if v := s.view.get(); v.Role == raft.Leader && len(v.config.Voters) > 1 {
 		if _, err := s.handOver(ctx, raft.None); err != nil {
-			s.log(fmt.Sprintf("Node %v goes down without handing leadership over: %s", s.cfg.ID, reason(err)))
+			s.log(fmt.Sprintf("Node %v shuts down without transferring leadership: %s", s.cfg.ID, reason(err)))
 		}
 	}
 	s.draining.Store(true)
@@ -400,7 +405,7 @@ func (s *Server) leave() {
 		}
 	}
 	close(s.closing)
-	s.log(fmt.Sprintf("Node %v goes down", s.cfg.ID))
+	s.log(fmt.Sprintf("Node %v shuts down", s.cfg.ID))
 }
 
 // close gives back what there is.
@@ -452,7 +457,7 @@ func (s *Server) log(line string) {
 // guardUnary has a panic of one call end that call and no more.
 func (s *Server) guardUnary(ctx context.Context, req any, info *grpc.UnaryServerInfo, handler grpc.UnaryHandler) (_ any, err error) {
 	defer s.guard(info.FullMethod, &err)
-	if err := s.listener.call(ctx, info.FullMethod); err != nil {
+	if err := s.admitCall(ctx, info.FullMethod); err != nil {
 		sayNotBegun(ctx)
 		return nil, err
 	}
@@ -461,7 +466,7 @@ func (s *Server) guardUnary(ctx context.Context, req any, info *grpc.UnaryServer
 
 func (s *Server) guardStream(srv any, stream grpc.ServerStream, info *grpc.StreamServerInfo, handler grpc.StreamHandler) (err error) {
 	defer s.guard(info.FullMethod, &err)
-	if err := s.listener.call(stream.Context(), info.FullMethod); err != nil {
+	if err := s.admitCall(stream.Context(), info.FullMethod); err != nil {
 		stream.SetTrailer(metadata.Pairs(client.NotBegun, "true"))
 		return err
 	}
@@ -470,10 +475,11 @@ func (s *Server) guardStream(srv any, stream grpc.ServerStream, info *grpc.Strea
 
 func (s *Server) guard(method string, err *error) {
 	if p := recover(); p != nil {
-		s.cfg.Log.Error(fmt.Sprintf("Node %v failed in %s: %v: this is a fault of the program", s.cfg.ID, method, p), "stack", string(debug.Stack()))
+		s.cfg.Log.Error(fmt.Sprintf("Node %v panicked in %s: %v; this is a bug in raftd", s.cfg.ID, method, p), "stack",
+			string(debug.Stack()))
 		*err = status.Error(codes.Internal, "the node failed to handle the call")
 	}
 }
 
 // errToldToStop: the node was told to stop before it had begun, and did.
-var errToldToStop = errors.New("told to stop before the node had begun")
+var errToldToStop = errors.New("stopped during startup")

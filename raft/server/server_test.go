@@ -147,10 +147,10 @@ func TestChangesOfMembers(t *testing.T) {
 	leaderOf(t, nodes...)
 	admin := raftpb.NewAdminClient(conn(t, nodes[0]))
 	for says, r := range map[string]*raftpb.ChangeMembersRequest{
-		"a change names 1 to 99 nodes":                     {},
-		"nobody has said where node n2 is":                 {Add: []*raftpb.Newcomer{{Id: 2}}},
+		"a change must name 1 to 99 nodes":                 {},
+		"the address of node n2 is unknown":                {Add: []*raftpb.Newcomer{{Id: 2}}},
 		"want host:port":                                   {Add: []*raftpb.Newcomer{{Id: 2, Address: "here"}}},
-		"a node has no name":                               {Learn: []*raftpb.Newcomer{{Address: "127.0.0.1:1"}}},
+		"a node name is missing":                           {Learn: []*raftpb.Newcomer{{Address: "127.0.0.1:1"}}},
 		"a configuration needs a voter":                    {Remove: []uint64{1}},
 		"has n2 be two of voter, learner and gone at once": {Add: []*raftpb.Newcomer{{Id: 2, Address: "127.0.0.1:1"}}, Remove: []uint64{2}},
 		"a change of the configuration names ":             {Remove: []uint64{0}},
@@ -185,7 +185,7 @@ func TestAMemberIsSwappedForAnother(t *testing.T) {
 	require.Equal(t, raftpb.Membership_MEMBERSHIP_LEAVING, nodesNow[leaver.cfg.ID].Membership)
 	require.Equal(t, raftpb.Membership_MEMBERSHIP_LEARNER, nodesNow[4].Membership)
 	_, err = admin.ChangeMembers(within(t), &raftpb.ChangeMembersRequest{Self: true, Add: []*raftpb.Newcomer{{Id: uint64(leaver.cfg.ID)}}})
-	require.ErrorContains(t, err, "is about to leave, once others have come for it")
+	require.ErrorContains(t, err, "is being replaced")
 	run(t, cfg)
 	eventually(t, "it has come", func() bool { return leader.view.get().config.Voter(4) })
 	reply, err := admin.ChangeMembers(within(t), swap)
@@ -207,11 +207,11 @@ func TestANodeWhoseDiskIsGoneIsAddedAgain(t *testing.T) {
 	gone.end()
 	_, err := raftpb.NewAdminClient(conn(t, followerOf(t, others(nodes, gone)...))).ChangeMembers(within(t),
 		&raftpb.ChangeMembersRequest{Add: []*raftpb.Newcomer{{Id: uint64(gone.cfg.ID)}}})
-	require.ErrorContains(t, err, "is a member already, and does not answer")
+	require.ErrorContains(t, err, "is already a member but is unreachable")
 	require.NoError(t, os.RemoveAll(gone.cfg.Data))
 	back := run(t, gone.cfg)
 	eventually(t, "it is back", func() bool { return back.view.get().booted })
-	require.True(t, back.hasSaid("has been a member before, and its log is gone"))
+	require.True(t, back.hasSaid("was a member but has lost its log"))
 	require.NotEqual(t, raft.FirstIncarnation, back.view.get().incarnation)
 
 	var leader *running
@@ -330,7 +330,7 @@ func TestControlIsForTests(t *testing.T) {
 	_, err = control.SetTimeouts(within(t), &raftpb.Timeouts{ElectionMin: -1})
 	require.ErrorContains(t, err, "cannot be negative")
 	_, err = control.FireTimer(within(t), &raftpb.Timer{Name: 7})
-	require.ErrorContains(t, err, "there is no timer 7")
+	require.ErrorContains(t, err, "unknown timer 7")
 	_, err = control.SetTimeouts(within(t), &raftpb.Timeouts{ElectionMin: int64(time.Hour), ElectionMax: int64(time.Hour)})
 	require.NoError(t, err)
 	fired := followerOf(t, nodes...)
@@ -404,10 +404,11 @@ func TestConnectionsAreLimited(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), 300*time.Millisecond)
 	defer cancel()
 	err := third.Session().Put(ctx, "key", "value")
-	require.ErrorContains(t, err, "the node is full: it has 2 connections of clients, as many as --max-connections allows")
+	require.ErrorContains(t, err,
+		"the node is at capacity: it has 2 client connections, the limit set by --max-connections")
 	var unknown *client.UnknownError
 	require.NotErrorAs(t, err, &unknown, "nothing was begun")
-	require.True(t, nodes[0].hasSaid("turns away a client at 127.0.0.1: it has 2 connections of clients"))
+	require.True(t, nodes[0].hasSaid("rejects a client at 127.0.0.1: it has 2 client connections"))
 	first.Close()
 	require.NoError(t, third.Session().Put(within(t), "key", "value"))
 }

@@ -26,13 +26,13 @@ func TestStrangersAreRefused(t *testing.T) {
 	require.NoError(t, deliver(&raftpb.Parcel{Hello: &good}))
 	require.Equal(t, codes.InvalidArgument, status.Code(deliver(&raftpb.Parcel{})))
 	for says, change := range map[string]func(*raftpb.Hello){
-		"node n2 speaks version 2 of the protocol, and n1 version 1: upgrade the older one": func(h *raftpb.Hello) { h.Version = 2 },
-		`node n2 is of cluster "other", and n1 of "test"`: func(h *raftpb.Hello) {
+		"node n2 uses protocol version 2, but n1 uses version 1": func(h *raftpb.Hello) { h.Version = 2 },
+		`node n2 belongs to cluster "other", but n1 belongs to "test"`: func(h *raftpb.Hello) {
 			h.ClusterName, h.Cluster = "other", ClusterNumber("other")
 		},
-		"this is node n1, and n3 is called: its address is wrong": func(h *raftpb.Hello) { h.To = 3 },
-		"a node calls itself n1, which is this one's name":        func(h *raftpb.Hello) { h.From = 1 },
-		"a node calls itself none":                                func(h *raftpb.Hello) { h.From = 0 },
+		"this is node n1, not n3: the peer address is wrong": func(h *raftpb.Hello) { h.To = 3 },
+		"a peer uses the name n1":                            func(h *raftpb.Hello) { h.From = 1 },
+		"a peer uses the name none":                          func(h *raftpb.Hello) { h.From = 0 },
 	} {
 		h := &raftpb.Hello{Version: good.Version, ClusterName: good.ClusterName, Cluster: good.Cluster, From: good.From, To: good.To}
 		change(h)
@@ -42,7 +42,7 @@ func TestStrangersAreRefused(t *testing.T) {
 		_, err = peer.Meet(within(t), h)
 		require.ErrorContains(t, err, says)
 	}
-	require.True(t, nodes[0].hasSaid("Node n1 refuses Node n2"))
+	require.True(t, nodes[0].hasSaid("Node n1 rejects Node n2"))
 	require.ErrorContains(t, deliver(&raftpb.Parcel{Hello: &good, Messages: []*raftpb.Message{{Term: 1}}}),
-		"node n1 cannot read what node n2 sends: a message of a kind that version 1 of the protocol does not know")
+		"node n1 cannot decode a message from node n2: unknown message kind in protocol version 1")
 }

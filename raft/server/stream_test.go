@@ -119,6 +119,6 @@ func TestAValueThatNoMessageHolds(t *testing.T) {
 	n.loop.respond(c, &replica.Response{Session: 1, Seq: 2, Status: kv.OK, Result: kv.Result{Value: strings.Repeat("x", 9<<20)}})
 	r := <-c.answer
 	require.Equal(t, raftpb.Status_STATUS_INVALID, r.Status)
-	require.Equal(t, "the value has 9437184 bytes, more than a message holds", r.Error)
+	require.Equal(t, "the value has 9437184 bytes, which exceeds the message size limit", r.Error)
 	require.Empty(t, r.Value)
 }

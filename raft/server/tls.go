@@ -53,17 +53,18 @@ func (t *TLSFiles) read(now time.Time) (*keys, error) {
 	}
 	switch {
 	case now.After(own.Leaf.NotAfter):
-		return nil, fmt.Errorf("the certificate %s expired on %s: make a new one", t.Cert, own.Leaf.NotAfter.Format(time.DateTime))
+		return nil, fmt.Errorf("the certificate %s expired on %s: renew it", t.Cert, own.Leaf.NotAfter.Format(time.DateTime))
 	case now.Before(own.Leaf.NotBefore):
-		return nil, fmt.Errorf("the certificate %s is not valid before %s: wait, or set the clock", t.Cert, own.Leaf.NotBefore.Format(time.DateTime))
+		return nil, fmt.Errorf("the certificate %s is not valid before %s: wait, or correct the clock",
+			t.Cert, own.Leaf.NotBefore.Format(time.DateTime))
 	}
 	ca, err := os.ReadFile(t.CA)
 	if err != nil {
-		return nil, fmt.Errorf("the authority's certificate cannot be read: %w", err)
+		return nil, fmt.Errorf("cannot read the CA certificate: %w", err)
 	}
 	k := &keys{own: own, pool: x509.NewCertPool()}
 	if !k.pool.AppendCertsFromPEM(ca) {
-		return nil, fmt.Errorf("%s holds no certificate", t.CA)
+		return nil, fmt.Errorf("%s contains no certificate", t.CA)
 	}
 	if _, err := own.Leaf.Verify(x509.VerifyOptions{Roots: k.pool, CurrentTime: now, KeyUsages: []x509.ExtKeyUsage{x509.ExtKeyUsageAny}}); err != nil {
 		return nil, fmt.Errorf("the certificate %s is not signed by %s: %w", t.Cert, t.CA, err)
@@ -107,5 +108,5 @@ func isNode(chain []*x509.Certificate, id raft.NodeID) error {
 			}
 		}
 	}
-	return fmt.Errorf("the certificate is not that of node %v: it does not name %s", id, want)
+	return fmt.Errorf("the certificate does not belong to node %v: it does not name %s", id, want)
 }

@@ -110,11 +110,11 @@ func TestAttach(t *testing.T) {
 
 	other := attach(t, r, &raftpb.Begin{})
 	_, err = other.stream.Recv()
-	require.ErrorContains(t, err, "a test is attached to the node")
+	require.ErrorContains(t, err, "a test has already attached")
 
 	require.NoError(t, a.stream.CloseSend())
 	<-r.ended
-	require.ErrorContains(t, r.err, "the test that the node was for has gone")
+	require.ErrorContains(t, r.err, "the controlling test has disconnected")
 }
 
 // A test may come later, to a node that did not wait for it, and another after it.
@@ -142,11 +142,11 @@ func TestAttachRefuses(t *testing.T) {
 	require.NoError(t, err)
 	require.NoError(t, stream.Send(&raftpb.Order{}))
 	_, err = stream.Recv()
-	require.ErrorContains(t, err, "the first order is to begin")
+	require.ErrorContains(t, err, "the first command must be Begin")
 	for says, o := range map[string]*raftpb.Order{
-		"an order that this version does not know": {},
-		"there is no timer 9":                      {What: &raftpb.Order_Timer{Timer: &raftpb.Timer{Name: 9}}},
-		"a change names 1 to 99 nodes":             {What: &raftpb.Order_Change{Change: &raftpb.ChangeMembersRequest{}}},
+		"unknown test command":             {},
+		"unknown timer 9":                  {What: &raftpb.Order_Timer{Timer: &raftpb.Timer{Name: 9}}},
+		"a change must name 1 to 99 nodes": {What: &raftpb.Order_Change{Change: &raftpb.ChangeMembersRequest{}}},
 	} {
 		a := attach(t, r, &raftpb.Begin{})
 		a.order(o)
@@ -157,7 +157,7 @@ func TestAttachRefuses(t *testing.T) {
 	}
 	cfg := config(t.TempDir(), 1, addresses(t, 1))
 	cfg.Test.Wait = true
-	require.ErrorContains(t, cfg.Check(), "options for tests go with --test-control")
+	require.ErrorContains(t, cfg.Check(), "test options require --test-control")
 }
 
 // A node that is a newcomer by the word of its test does not begin the cluster.

@@ -131,7 +131,7 @@ func FromWire(h *raftpb.Hello, w *raftpb.Message, m *raft.Message) error {
 		r := b.InstallReply
 		m.InstallReply = raft.InstallReply{Index: raft.Index(r.GetIndex()), Offset: r.GetOffset(), Done: r.GetDone()}
 	default:
-		return fmt.Errorf("a message of a kind that version %d of the protocol does not know", ProtocolVersion)
+		return fmt.Errorf("unknown message kind in protocol version %d", ProtocolVersion)
 	}
 	return nil
 }
@@ -151,7 +151,7 @@ func fromAppend(w *raftpb.AppendEntries, a *raft.AppendEntries) error {
 	a.Entries = make([]raft.Entry, n)
 	for k, e := range w.Entries {
 		if e.GetKind() > uint32(raft.EntryConfiguration) {
-			return fmt.Errorf("entry %d is of kind %d, which this version does not know", a.PrevIndex+quorum.Index(k)+1, e.Kind)
+			return fmt.Errorf("entry %d has unknown kind %d", a.PrevIndex+quorum.Index(k)+1, e.Kind)
 		}
 		a.Entries[k] = raft.Entry{
 			Index: a.PrevIndex + quorum.Index(k) + 1, Term: raft.Term(e.GetTerm()), Kind: raft.EntryKind(e.GetKind()), Data: e.GetData(),

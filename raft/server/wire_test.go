@@ -53,11 +53,11 @@ func TestMessagesThatNobodyCanMean(t *testing.T) {
 		return &raftpb.Message{Term: 1, Body: &raftpb.Message_Append{Append: &raftpb.AppendEntries{PrevIndex: prev, Entries: []*raftpb.Entry{e}}}}
 	}
 	for says, w := range map[string]*raftpb.Message{
-		"of a kind that version 1 of the protocol does not know": {Term: 1},
-		"entry 1 is of kind 3, which this version does not know": append(0, &raftpb.Entry{Kind: 3}),
-		"entry 5: kv: command is empty":                          append(4, &raftpb.Entry{Kind: 1}),
-		"1 entries after entry 18446744073709551615":             append(1<<64-1, &raftpb.Entry{}),
-		"configuration is not of version 1":                      {Term: 1, Body: &raftpb.Message_Install{}},
+		"unknown message kind in protocol version 1": {Term: 1},
+		"entry 1 has unknown kind 3":                 append(0, &raftpb.Entry{Kind: 3}),
+		"entry 5: kv: command is empty":              append(4, &raftpb.Entry{Kind: 1}),
+		"1 entries after entry 18446744073709551615": append(1<<64-1, &raftpb.Entry{}),
+		"configuration is not of version 1":          {Term: 1, Body: &raftpb.Message_Install{}},
 	} {
 		var m raft.Message
 		require.ErrorContains(t, FromWire(&raftpb.Hello{}, w, &m), says)

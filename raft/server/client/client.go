@@ -10,6 +10,7 @@ import (
 	"net"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"google.golang.org/grpc"
@@ -30,6 +31,9 @@ type Config struct {
 	TLS *tls.Config
 	// Proxy enables the proxy from the environment (HTTPS_PROXY, NO_PROXY).
 	Proxy bool
+	// Cluster is the name of the only cluster to use; nodes of other clusters are skipped. If it is empty, the client
+	// stays with the first cluster that it reaches, and returns a [*ConflictError] if its endpoints disagree.
+	Cluster string
 }
 
 // maxMessage is how large a message may be, in bytes; it is the nodes' own limit.
@@ -41,6 +45,10 @@ const keepaliveTime = 10 * time.Second
 // Client manages the connections to a cluster and is safe for concurrent use. Operations go through a [Session].
 type Client struct {
 	cfg Config
+	// cluster is the name of the cluster in use. It is set once.
+	cluster atomic.Pointer[string]
+	// choosing is held while the endpoints are compared.
+	choosing chan struct{}
 
 	mu    sync.Mutex
 	conns map[string]*grpc.ClientConn
@@ -67,18 +75,23 @@ type badness struct {
 // New returns a client. It connects when it is used.
 func New(cfg Config) (*Client, error) {
 	if len(cfg.Endpoints) == 0 {
-		return nil, errors.New("there is no endpoint: give the address of a node")
+		return nil, errors.New("no endpoint: give the address of a node")
 	}
 	for _, e := range cfg.Endpoints {
 		if host, port, err := net.SplitHostPort(e); err != nil || host == "" || port == "" {
-			return nil, fmt.Errorf("the endpoint %q cannot be reached: want host:port", e)
+			return nil, fmt.Errorf("invalid endpoint %q: want host:port", e)
 		}
 	}
 	cfg.Endpoints = slices.Clone(cfg.Endpoints)
-	return &Client{
+	c := &Client{
 		cfg: cfg, conns: make(map[string]*grpc.ClientConn), links: make(map[string]*link),
 		at: cfg.Endpoints[0], nodes: make(map[uint64]string), bad: make(map[string]badness),
-	}, nil
+		choosing: make(chan struct{}, 1),
+	}
+	if cfg.Cluster != "" {
+		c.cluster.Store(&cfg.Cluster)
+	}
+	return c, nil
 }
 
 // Close closes all connections. In-flight requests fail.
@@ -94,7 +107,7 @@ func (c *Client) Close() {
 // ErrClosed is returned after the client is closed.
 var ErrClosed = errors.New("the client is closed")
 
-// Conn returns a connection to an address. It belongs to the client.
+// Conn returns a connection to an address, without checking the node's cluster. The client owns the connection.
 func (c *Client) Conn(address string) (*grpc.ClientConn, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -108,6 +121,14 @@ func (c *Client) conn(address string) (*grpc.ClientConn, error) {
 	if conn := c.conns[address]; conn != nil {
 		return conn, nil
 	}
+	conn, err := c.dial(address)
+	if err == nil {
+		c.conns[address] = conn
+	}
+	return conn, err
+}
+
+func (c *Client) dial(address string) (*grpc.ClientConn, error) {
 	creds := insecure.NewCredentials()
 	if c.cfg.TLS != nil {
 		creds = credentials.NewTLS(c.cfg.TLS)
@@ -125,13 +146,15 @@ func (c *Client) conn(address string) (*grpc.ClientConn, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%s cannot be reached: %w", address, err)
 	}
-	c.conns[address] = conn
 	return conn, nil
 }
 
 // Any calls f for each node in turn, starting with the current one, until f succeeds or returns an error other than a
 // connection failure. It returns the last error.
 func (c *Client) Any(ctx context.Context, f func(ctx context.Context, conn *grpc.ClientConn) error) error {
+	if err := c.chooseCluster(ctx); err != nil {
+		return err
+	}
 	c.mu.Lock()
 	list := append([]string{c.at}, c.cfg.Endpoints...)
 	c.mu.Unlock()
@@ -144,7 +167,11 @@ func (c *Client) Any(ctx context.Context, f func(ctx context.Context, conn *grpc
 		if err != nil {
 			return err
 		}
-		if last = f(ctx, conn); last == nil || !unreachable(last) || ctx.Err() != nil {
+		verified, err := c.verify(ctx, conn)
+		if err == nil {
+			err = f(verified, conn)
+		}
+		if last = err; last == nil || !unreachable(last) || ctx.Err() != nil {
 			return last
 		}
 		last = fmt.Errorf("%s: %s", address, Plain(status.Convert(last).Message()))
@@ -165,7 +192,7 @@ func (c *Client) current() (*link, bool, error) {
 		if err != nil {
 			return nil, false, err
 		}
-		l = openLink(c.at, raftpb.NewKVClient(conn))
+		l = c.openLink(c.at, conn)
 		c.links[c.at] = l
 	}
 	return l, c.forward, nil

@@ -55,10 +55,16 @@ type errLink struct {
 
 func (e errLink) Unwrap() error { return e.error }
 
-func openLink(address string, kv raftpb.KVClient) *link {
+func (c *Client) openLink(address string, conn *grpc.ClientConn) *link {
 	ctx, cancel := context.WithCancel(context.Background())
 	l := &link{address: address, cancel: cancel, waiting: make(map[name]chan answer), wake: make(chan struct{}, 1), ended: make(chan struct{})}
-	go l.run(ctx, kv)
+	go func() {
+		if verified, err := c.verify(ctx, conn); err != nil {
+			l.fail(errLink{err, true})
+		} else {
+			l.run(verified, raftpb.NewKVClient(conn))
+		}
+	}()
 	return l
 }
 
@@ -189,11 +195,11 @@ func Plain(text string) string {
 	}
 	switch {
 	case text == "error reading from server: EOF":
-		return "the connection broke"
+		return "the connection was lost"
 	case text == "error reading server preface: EOF":
-		return "it hung up at once, as a node does that wants TLS and is spoken to without"
+		return "the node closed the connection immediately; it may require TLS"
 	case strings.Contains(text, "received prior goaway: code: NO_ERROR"):
-		return "the node went down in good order"
+		return "the node shut down"
 	}
 	return text
 }

@@ -46,7 +46,7 @@ type UnknownError struct{ Why error }
 
 // Error describes why the outcome is unknown.
 func (e *UnknownError) Error() string {
-	return fmt.Sprintf("it is not known whether the operation takes effect: %v", e.Why)
+	return fmt.Sprintf("the outcome of the operation is unknown: %v", e.Why)
 }
 
 // Unwrap returns Why.
@@ -113,7 +113,7 @@ func (s *Session) Do(ctx context.Context, q kv.Request) (kv.Result, error) {
 		}
 		s.id = 0 // it has expired
 		if a.sent {
-			return kv.Result{}, &UnknownError{Why: errors.New("the session expired before there was an answer")}
+			return kv.Result{}, &UnknownError{Why: errors.New("the session expired before a response arrived")}
 		}
 	}
 }
@@ -125,11 +125,11 @@ func (s *Session) open(ctx context.Context) error {
 	var unknown *UnknownError
 	switch {
 	case errors.As(err, &unknown):
-		return fmt.Errorf("no session could be opened: %w", unknown.Why)
+		return fmt.Errorf("cannot open a session: %w", unknown.Why)
 	case err != nil:
-		return fmt.Errorf("no session could be opened: %w", err)
+		return fmt.Errorf("cannot open a session: %w", err)
 	case r.Status != raftpb.Status_STATUS_OK || r.Opened == 0:
-		return errors.New("no session could be opened: the node does not know how to")
+		return errors.New("cannot open a session: the node does not support sessions")
 	}
 	s.id, s.seq = r.Opened, 0
 	return nil
@@ -138,6 +138,9 @@ func (s *Session) open(ctx context.Context) error {
 // try sends a request to one node after the other until one of them says what came of it, or that its session expired.
 func (s *Session) try(ctx context.Context, a *attempt, q *kv.Request) (*raftpb.Response, error) {
 	for {
+		if err := s.client.chooseCluster(ctx); err != nil {
+			return nil, a.failed(err)
+		}
 		link, forward, err := s.client.current()
 		if err != nil {
 			return nil, a.failed(err)
@@ -165,7 +168,7 @@ func (s *Session) try(ctx context.Context, a *attempt, q *kv.Request) (*raftpb.R
 		case r.Status == raftpb.Status_STATUS_INVALID:
 			return nil, errors.New(r.Error)
 		case r.Status == raftpb.Status_STATUS_NOT_LEADER:
-			a.last = fmt.Errorf("node n%d does not lead", r.Node)
+			a.last = fmt.Errorf("node n%d is not the leader", r.Node)
 			if r.Leader == 0 {
 				a.last = fmt.Errorf("node n%d knows of no leader", r.Node)
 			}
@@ -174,11 +177,11 @@ func (s *Session) try(ctx context.Context, a *attempt, q *kv.Request) (*raftpb.R
 			}
 			a.hops++
 		case r.Status == raftpb.Status_STATUS_BUSY:
-			a.last = fmt.Errorf("node n%d has too much to do", r.Node)
+			a.last = fmt.Errorf("node n%d is overloaded", r.Node)
 			a.wait(ctx)
 		default: // unknown: ask again, the same operation
 			a.sent = true
-			a.last = fmt.Errorf("node n%d could not say what became of it", r.Node)
+			a.last = fmt.Errorf("node n%d reported an unknown outcome", r.Node)
 			a.wait(ctx)
 		}
 		if ctx.Err() != nil && a.last != nil {
@@ -194,6 +197,8 @@ type attempt struct {
 	last  error
 	pause time.Duration
 	hops  int
+	// foreign describes the last node that was skipped because it belongs to another cluster.
+	foreign error
 }
 
 const (
@@ -209,10 +214,15 @@ func (a *attempt) lost(ctx context.Context, l *link, err error) bool {
 	errors.As(err, &broken)
 	// It may have arrived before the link broke: the repetition carries the same session and seq.
 	a.sent = a.sent || !broken.unsent
+	if wrong, ok := errors.AsType[wrongClusterError](err); ok {
+		a.foreign = fmt.Errorf("%s: %s", l.address, wrong.Error())
+		a.last = a.foreign
+		return false
+	}
 	code := codes.Unknown
 	switch {
 	case errors.Is(err, context.DeadlineExceeded) || errors.Is(err, context.Canceled):
-		err = errors.New("no answer")
+		err = errors.New("no response")
 	case broken.error != nil:
 		code = status.Code(broken.error)
 		err = errors.New(Plain(status.Convert(broken.error).Message()))
@@ -233,6 +243,9 @@ func (a *attempt) wait(ctx context.Context) {
 }
 
 func (a *attempt) failed(err error) error {
+	if a.foreign != nil && !errors.Is(err, a.foreign) {
+		err = fmt.Errorf("%w; %w", a.foreign, err)
+	}
 	if a.sent {
 		return &UnknownError{Why: err}
 	}
