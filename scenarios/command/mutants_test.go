@@ -184,9 +184,10 @@ func TestMutantsScoreboard(t *testing.T) {
 
 	got := raftsim(t, "mutants", "quorum-third", harmless, "--hunts", "2", "--most-seeds", "3")
 	require.Equal(t, 1, got.code)
-	require.Regexp(t, `^quorum-third, first catch: raftsim replay \S+ --seed \d+ --mutant quorum-third\nsurvived: harmless\n$`, got.err)
+	require.Regexp(t,
+		`\nquorum-third, first failure: raftsim replay \S+ --seed \d+ --mutant quorum-third\nsurvived: harmless\n$`, got.out)
 	lines := strings.Split(strings.TrimSpace(got.out), "\n")
-	require.Len(t, lines, 3)
+	require.Len(t, lines, 5)
 	require.Regexp(t, `^mutant +caught +by +meant for +seeds \(median, range\) +without that check$`, lines[0])
 	require.Regexp(t, `^quorum-third +2 of 2 +\S.* +election-safety +1, 1\.\.\d +[a-z-]+, \d+$`, lines[1])
 	require.Regexp(t, `^harmless +0 of 2 +- +monotonic +- +-$`, lines[2])

@@ -125,7 +125,7 @@ func (all *failures) printGroup(s Streams, g *fuzz.Group) {
 	s.Printf("%s: %s\n", s.paint(verdictColor(scenarios.Verdict(g.Verdict)), g.Title()), Count(g.Count, "run"))
 	s.Printf("  %s\n", strings.TrimPrefix(example.Line, g.Property+": "))
 	if example.Stack != "" {
-		s.Printf("%s\n", indented(indented(example.Stack)))
+		s.Printf("%s\n", indented(indented(triage.ShortStack(example.Stack))))
 	}
 	s.Printf("  replay: %s\n", s.here(example.Replay))
 	if example.Shrink != "" && g.Verdict == string(scenarios.Violation) {

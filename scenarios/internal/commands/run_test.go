@@ -132,9 +132,9 @@ func TestRunPanic(t *testing.T) {
 	require.Equal(t, 1, got.code)
 	require.Regexp(t, `(?m)^  calm +3 +0 +3 +0 +0 `, got.out)
 	require.Regexp(t, `(?m)^  n\d panicked: out of patience \(t=0\.\d{3}s, event \d+\)$`, got.out)
-	require.Regexp(t, `(?s)goroutine.*panics\.Timer.*faulty_test\.go`, got.out)
+	require.Regexp(t, `(?m)^    commands\.panics\.Timer.*faulty_test\.go`, got.out)
 	require.Equal(t, 1, strings.Count(got.out, "  replay: raftsim replay calm.yaml --seed "))
-	require.Equal(t, 1, strings.Count(got.out, "[running]"), "one stack is enough")
+	require.Equal(t, 1, strings.Count(got.out, "panics.Timer  "), "one stack is enough")
 
 	got = running(t.Context(), runs(runFlags{options: panicking(), seeds: seedsOf(3), json: true}, "calm.yaml"))
 	require.Equal(t, 1, got.code)

@@ -45,15 +45,10 @@ var (
 // includes the caller, because one assertion often guards against several bugs. It does not depend on the build
 // directory. Set fatal for the stack of a process that hung or died.
 func Site(stack string, fatal bool) string {
-	stack = strings.ToValidUTF8(stack, "?")
-	frames := slices.DeleteFunc(parseStack(stack), func(f frame) bool { return reporter.MatchString(f.function) })
-	if len(frames) == 0 {
-		return ""
-	}
-	if end := slices.IndexFunc(frames[1:], func(f frame) bool { return harness.MatchString(f.function) }); end >= 0 {
-		frames = frames[:end+1]
-	}
+	frames := subjectFrames(stack)
 	switch {
+	case len(frames) == 0:
+		return ""
 	case strings.Contains(stack, "fatal error: stack overflow"):
 		return recursing(frames)
 	case fatal && strings.HasPrefix(stack, "goroutine "):
@@ -63,6 +58,35 @@ func Site(stack string, fatal bool) string {
 		return frames[0].String()
 	}
 	return frames[0].String() + " from " + frames[1].String()
+}
+
+// maxFrames bounds the frames that [ShortStack] prints.
+const maxFrames = 8
+
+// ShortStack returns the innermost frames of the subject in a Go stack trace, one per line, after any text that
+// precedes the trace. It returns other text unchanged.
+func ShortStack(stack string) string {
+	frames, start := subjectFrames(stack), goroutineHeader.FindStringIndex(stack)
+	if len(frames) == 0 || start == nil {
+		return stack
+	}
+	text, _, _ := strings.Cut(stack[:start[0]], "runtime stack:")
+	for _, f := range frames[:min(len(frames), maxFrames)] {
+		text += fmt.Sprintf("%s  %s:%s\n", f.name(), f.file, f.line)
+	}
+	return text
+}
+
+// subjectFrames returns the frames between the code that raised a panic and the simulator.
+func subjectFrames(stack string) []frame {
+	frames := parseStack(strings.ToValidUTF8(stack, "?"))
+	frames = slices.DeleteFunc(frames, func(f frame) bool { return reporter.MatchString(f.function) })
+	for i, f := range frames {
+		if i > 0 && harness.MatchString(f.function) {
+			return frames[:i]
+		}
+	}
+	return frames
 }
 
 // parseStack returns the frames of the first stack trace in text, innermost first.
