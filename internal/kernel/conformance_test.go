@@ -3,6 +3,7 @@
 package kernel_test
 
 import (
+	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
@@ -14,10 +15,25 @@ import (
 	"raftsim/internal/kernel"
 )
 
+// programs caches the compiled C guests, by name.
+var programs = map[string][]byte{}
+
 func compile(t *testing.T, name string) string {
 	program := filepath.Join(t.TempDir(), name)
+	if code := programs[name]; code != nil {
+		require.NoError(t, os.WriteFile(program, code, 0o755))
+		return program
+	}
 	build(t, "gcc", "-w", "-pthread", "-o", program, "testdata/"+name+".c")
+	code, err := os.ReadFile(program)
+	require.NoError(t, err)
+	programs[name] = code
 	return program
+}
+
+// guest returns a command line of testdata/faults.c.
+func guest(t *testing.T, args ...string) []string {
+	return append([]string{compile(t, "faults")}, args...)
 }
 
 func TestCallsMatchTheRealKernel(t *testing.T) {

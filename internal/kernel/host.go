@@ -37,6 +37,7 @@ type Host struct {
 	runnable  []*thread
 	current   *thread
 	stirred   bool // a waiting thread may have become ready
+	busyCalls int  // since the host was last idle
 	lastID    int
 	futexes   []*futexWaiter
 

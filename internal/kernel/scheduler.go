@@ -18,6 +18,9 @@ const (
 	lookahead = time.Millisecond
 	// switchOneIn is the average number of calls after which a running thread may be preempted.
 	switchOneIn = 8
+	// slowdownCalls is the number of calls without idle time after which each takes one CallCost longer. An endless loop
+	// of calls then reaches the end of a scenario in bounded CPU time.
+	slowdownCalls = 20_000
 )
 
 // later adds without overflow.
@@ -123,6 +126,7 @@ func (h *Host) run(event func()) {
 			continue
 		}
 		if h.wakeReady(); len(h.runnable) == 0 {
+			h.busyCalls = 0
 			return
 		}
 		if t := h.pick(); t.runnable {

@@ -216,7 +216,8 @@ func (t *thread) resume() {
 		return
 	}
 	t.absorb(shared, offered)
-	h.now += tracer.CallCost
+	h.busyCalls++
+	h.now += tracer.CallCost * (1 + time.Duration(h.busyCalls/slowdownCalls))
 	if fault != nil {
 		t.deliverFault(fault)
 		return

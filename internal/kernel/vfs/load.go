@@ -111,6 +111,11 @@ func (l *loader) fill(n *Inode) error {
 		e := &entry{dir: n, name: name, inode: child, stored: r.String()}
 		e.insert()
 		delete(l.unused, e.stored)
+		if r.mode != child.Mode { // a crash interrupted Chmod of a file with several names
+			if err := l.fs.storeEntry(e, e); err != nil {
+				return err
+			}
+		}
 	}
 	return nil
 }

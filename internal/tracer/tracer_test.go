@@ -1,0 +1,106 @@
+//go:build linux && amd64
+
+package tracer
+
+import (
+	"bytes"
+	"debug/elf"
+	"errors"
+	"os"
+	"testing"
+	"time"
+	"unsafe"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+	"golang.org/x/sys/unix"
+)
+
+const syscallCode = "\x0f\x05"
+
+// start runs machine code in place of a program's entry point.
+func start(t *testing.T, code string) *Thread {
+	tr, err := New(Limits{Spin: time.Second, Memory: 1 << 30})
+	require.NoError(t, err)
+	file, err := os.Open("/proc/self/exe")
+	require.NoError(t, err)
+	t.Cleanup(func() { assert.NoError(t, errors.Join(file.Close(), tr.Close())) })
+	thread, err := tr.Start(Program{File: file, Args: []string{"guest"}})
+	if errors.Is(err, ErrRefused) && os.Getenv("RAFTSIM_REQUIRE_NATIVE") == "" {
+		t.Skip(err)
+	}
+	require.NoError(t, err)
+	t.Cleanup(func() { assert.NoError(t, thread.Kill()) })
+	thread.poke(thread.regs.Rip, []byte(code))
+	return thread
+}
+
+func nextCall(t *testing.T, thread *Thread) uint64 {
+	fault, err := thread.Run()
+	require.NoError(t, err)
+	require.Nil(t, fault)
+	number, _ := thread.Call()
+	return number
+}
+
+func TestCallerDecidesResults(t *testing.T) {
+	thread := start(t, syscallCode+syscallCode+"\x0f\x0b") // each result is the next call's number; then ud2
+	thread.Return(1000)
+	assert.EqualValues(t, 1000, nextCall(t, thread))
+	assert.EqualValues(t, thread.pid, thread.Inject(unix.SYS_GETPID))
+	thread.Restart()
+	assert.EqualValues(t, 1000, nextCall(t, thread))
+	thread.Return(1001)
+	assert.EqualValues(t, 1001, nextCall(t, thread))
+	fault, err := thread.Run()
+	require.NoError(t, err)
+	assert.EqualValues(t, unix.SIGILL, fault.Signal)
+}
+
+func TestMemoryAccessObeysProtection(t *testing.T) {
+	thread, b := start(t, syscallCode), make([]byte, 2)
+	assert.True(t, thread.Read(thread.regs.Rip, b))
+	assert.Equal(t, syscallCode, string(b))
+	assert.True(t, thread.Write(thread.regs.Rsp, b))
+	assert.False(t, thread.Write(thread.regs.Rip, b))
+	assert.False(t, thread.Read(uint64(regionAddress+regionSize-1), b))
+}
+
+// Not every CPU can trap these instructions, so the test sends the fault itself.
+func TestTrappedInstructionsAreEmulated(t *testing.T) {
+	run := func(code string) unix.PtraceRegs {
+		thread := start(t, code+"\x48\x89\xcf\x48\x89\xc6\x31\xc0"+syscallCode) // mov rdi, rcx; mov rsi, rax; xor eax, eax
+		thread.tracer.Shared.Now = 5<<32 + 7
+		const siKernel = 0x80
+		mask, info := ^uint64(0), thread.tracer.scratch(Bytes(&Siginfo{Code: siKernel}))
+		thread.ptrace(unix.PTRACE_SETSIGMASK, 8, unsafe.Pointer(&mask))
+		require.Zero(t, thread.Inject(unix.SYS_RT_SIGQUEUEINFO, uint64(thread.pid), uint64(unix.SIGSEGV), info))
+		thread.ptrace(unix.PTRACE_SETSIGMASK, 8, unsafe.Pointer(new(uint64)))
+		thread.Return(1)
+		nextCall(t, thread)
+		return thread.regs
+	}
+	for _, code := range []string{"\x0f\x31", "\x0f\x01\xf9"} {
+		r := run(code)
+		assert.Equal(t, []uint64{5, 7 + uint64(ClockCost)}, []uint64{r.Rdx, r.Rsi})
+	}
+	r := run("\x0f\xa2")
+	model, _, _, _ := cpuid(1, 0)
+	assert.EqualValues(t, model, r.Rsi)
+	assert.Zero(t, r.Rdi&(1<<30), "rdrand")
+	assert.Zero(t, r.Rbx>>24, "APIC ID")
+}
+
+// A Go release that changes this code would silently cost speed or determinism.
+func TestCurrentGoRuntimeIsRecognized(t *testing.T) {
+	program, err := elf.Open("/proc/self/exe")
+	require.NoError(t, err)
+	text, err := program.Section(".text").Data()
+	require.NoError(t, errors.Join(err, program.Close()))
+	assert.True(t, bytes.Contains(text, []byte(cputicks)))
+	found := 0
+	for _, site := range callSites {
+		found += min(1, bytes.Count(text, []byte(site.before+site.moved+syscallCode)))
+	}
+	assert.Equal(t, len(callSites)-1, found, "only epollwait has no site of its own")
+}
