@@ -113,6 +113,9 @@ func (c *Checker) inForce(s *step, i raft.Index, f func(*raft.Configuration) boo
 		for k > 0 && list[k].index > max(i, s.was.last) {
 			k--
 		}
+		if k > 0 && list[k].index == i && addsSecondVoter(list[k-1].config, list[k].config, s.n.id) {
+			k--
+		}
 		return f(list[k].config)
 	}
 	for _, g := range s.n.countedBy(i, s.o.InForceWhenApplied) {
@@ -128,6 +131,13 @@ func (c *Checker) inForce(s *step, i raft.Index, f func(*raft.Configuration) boo
 		}
 	}
 	return false
+}
+
+// addsSecondVoter reports whether a change adds one voter to a cluster whose only voter is the leader. The leader may
+// commit such an entry alone, as HashiCorp's Raft does, because every old and new majority includes the leader.
+func addsSecondVoter(before, after *raft.Configuration, leader raft.NodeID) bool {
+	return before != nil && after != nil && !before.Joint() && !after.Joint() &&
+		len(before.Voters) == 1 && len(after.Voters) == 2 && before.Voter(leader) && after.Voter(leader)
 }
 
 // from is the latest of some configurations as of an index, and those after it.

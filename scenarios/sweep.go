@@ -54,13 +54,14 @@ type SweepOptions struct {
 }
 
 // Sweep runs every seed of every job in parallel. It calls each with one result at a time, in job and seed order.
-// Passing results have no history. If ctx is cancelled, runs in progress finish and are delivered up to the first gap.
+// Passing results have no history. If ctx is cancelled, runs in progress are abandoned.
 func Sweep(ctx context.Context, jobs []Job, o SweepOptions, each func(Result)) Summary {
 	if o.Workers <= 0 {
 		// determinism: how many run at once decides nothing but how long it takes.
 		o.Workers = runtime.GOMAXPROCS(0)
 	}
 	s := &sweep{each: each, summary: Summary{Verdicts: map[Verdict]uint64{}, States: map[string]uint64{}, Reached: map[string]map[string]uint64{}}}
+	o.Run.Canceled = ctx.Err
 	s.todo = newQueue(jobs, o.Turns)
 	s.room = sync.NewCond(&s.mu)
 	var done sync.WaitGroup
@@ -75,6 +76,9 @@ func Sweep(ctx context.Context, jobs []Job, o SweepOptions, each func(Result)) S
 					return
 				}
 				r := t.file.Run(t.seed, o.Run)
+				if r.Verdict == Stopped && ctx.Err() != nil {
+					break
+				}
 				if o.Verify != nil {
 					o.Verify(ctx, t.place, t.file, &r)
 				}

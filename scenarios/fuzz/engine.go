@@ -155,7 +155,15 @@ func (e *engine) work(ctx context.Context) {
 		if e.o.States {
 			o.Abstract = c.add
 		}
+		o.Canceled = ctx.Err
 		r := w.file.Run(w.seed, o)
+		if r.Verdict == scenarios.Stopped && ctx.Err() != nil {
+			e.mu.Lock()
+			e.over = true
+			e.turn.Broadcast()
+			e.mu.Unlock()
+			return
+		}
 		if e.o.Verify != nil {
 			e.o.Verify(ctx, w.place, w.file, &r)
 		}

@@ -31,6 +31,8 @@ type Options struct {
 	Observe func(*Run)
 	// AtEnd is called once, where the run ended, before the world is given up.
 	AtEnd func(*Run)
+	// Canceled is polled every few events, and ends the run as [Stopped] by returning an error. Pass a context's Err.
+	Canceled func() error
 	// StopAtEvent ends the run after the event of that id, StopAt after the last event up to that time; 0 is not to. Expectations after the
 	// stopping point are not judged.
 	StopAtEvent uint64
@@ -174,6 +176,9 @@ func (r *Run) build() error {
 	}
 	r.watch = r.play.Watch
 	r.expect.init(r)
+	if o.Canceled != nil {
+		r.play.World.OnProgress(r.pollCanceled)
+	}
 	if o.Start != nil {
 		o.Start(r.play.World)
 	}
@@ -233,7 +238,7 @@ func (r *Run) toEnd() {
 		r.watch.Ended()
 		r.judgeEnd()
 		r.checkServed()
-		r.ended = true
+		r.ended = !r.brokenOff
 	}
 }
 
@@ -272,6 +277,13 @@ func (r *Run) advance(t time.Duration) {
 		r.play.World.RunUntil(t)
 	} else if !r.opts.Advance(r.play.World, t) {
 		r.brokenOff = true
+	}
+}
+
+func (r *Run) pollCanceled() {
+	if r.opts.Canceled() != nil {
+		r.brokenOff = true
+		r.play.World.Stop()
 	}
 }
 

@@ -26,6 +26,8 @@ type message struct {
 	name       string
 	fromClient bool
 	delivered  bool
+	// hops is how often a client request has been forwarded, and 0 for other messages.
+	hops int
 }
 
 var _ replica.Message = (*message)(nil)
@@ -86,7 +88,7 @@ func (n *Node) route(line []byte) error {
 	case to != raft.None:
 		n.admitPeers()
 		n.guessLeader(n.config.ID, m.Body)
-		n.config.Env.Send(to, &message{line: n.clients.line(m.Src, m.Dest, m.Body), fromClient: srcKind == 'c'})
+		n.send(to, &message{line: n.clients.line(m.Src, m.Dest, m.Body), fromClient: srcKind == 'c'})
 	case strings.HasSuffix(m.Dest, "-kv") || m.Dest == "lin-tso":
 		return fmt.Errorf("the program uses Maelstrom's %s service, which raftsim does not provide", m.Dest)
 	case m.Dest == "n0":
@@ -95,6 +97,21 @@ func (n *Node) route(line []byte) error {
 		return fmt.Errorf("the program sent a message to %q, which is not a node or client: %s", m.Dest, short(line))
 	}
 	return nil
+}
+
+// maxHops is how often a client request is forwarded before the network drops it. Nodes without a leader may otherwise
+// pass requests around for the rest of the run, which is harmless but takes minutes to simulate.
+const maxHops = 16
+
+func (n *Node) send(to raft.NodeID, m *message) {
+	if bytes.Contains(m.line, []byte(`"key"`)) && slices.Contains([]string{"read", "write", "cas"}, m.Name()) {
+		m.hops = n.hops + 1
+	}
+	if m.hops <= maxHops {
+		n.config.Env.Send(to, m)
+	} else if n.config.Env.Logging() {
+		n.config.Env.Log(fmt.Sprintf("%v: dropped a %s that was forwarded %d times", n.config.ID, m.Name(), maxHops))
+	}
 }
 
 // guessLeader notes the sender of a message that looks like AppendEntries. Without state reports, a follower that

@@ -54,6 +54,8 @@ type Node struct {
 	initWaited                   time.Duration
 	// replicator is the sender of the latest AppendEntries that this node sent or received.
 	replicator raft.NodeID
+	// hops is the hop count of the latest request, which is taken to be the one that the program forwards next.
+	hops int
 	// declared are the features listed in init_ok.
 	declared []string
 }
@@ -130,6 +132,9 @@ func (n *Node) Receive(from raft.NodeID, received replica.Message) {
 		return
 	}
 	m.delivered = true
+	if m.hops > 0 {
+		n.hops = m.hops
+	}
 	n.guessLeader(from, m.line)
 	if !n.peersAdmitted {
 		enqueue(&n.earlyMessages, m.line)
@@ -149,6 +154,7 @@ func (n *Node) Request(from replica.ClientID, q *kv.Request) {
 	if q.Value != "" && n.config.Env.Logging() {
 		n.config.Env.Log(fmt.Sprintf("%v receives value %s as %s", n.config.ID, short([]byte(q.Value)), line[:len(line)-1]))
 	}
+	n.hops = 0
 	n.deliverRequest(line)
 }
 

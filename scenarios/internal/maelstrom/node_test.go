@@ -100,6 +100,19 @@ func TestRelayedReplyNamesTheLeader(t *testing.T) {
 	require.EqualValues(t, 1, e.answers[0].Leader)
 }
 
+func TestForwardingLoopEnds(t *testing.T) {
+	e := &testEnv{}
+	n := e.ready(t, 1)
+	for range 2 * maxHops {
+		say(t, n, "n2", `"type":"read","key":1`)
+		n.Receive(2, e.sent[len(e.sent)-1])
+	}
+	require.Len(t, e.sent, maxHops)
+	n.Request(1, &kv.Request{Op: kv.Get, Key: "k1"})
+	say(t, n, "n2", `"type":"read","key":1`)
+	require.Len(t, e.sent, maxHops+1)
+}
+
 func TestErrorCodes(t *testing.T) {
 	for _, c := range []struct {
 		op     kv.Op

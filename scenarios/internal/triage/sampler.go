@@ -46,7 +46,9 @@ func (s *Sampler) Repeat(ctx context.Context, f scenarios.File, r *scenarios.Res
 	if r.Fatal || r.Verdict == scenarios.Error || ctx.Err() != nil {
 		return
 	}
-	second := f.Run(r.Seed, s.Options)
+	options := s.Options
+	options.Canceled = ctx.Err
+	second := f.Run(r.Seed, options)
 	if ctx.Err() != nil || outcome(r) == outcome(&second) {
 		return
 	}

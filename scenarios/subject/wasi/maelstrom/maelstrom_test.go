@@ -71,6 +71,8 @@ func outlives(t *testing.T, s stage) {
 		r := s.play(t, "saves", crashes, seed+1)
 		require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
 		require.Greater(t, r.Events, uint64(300))
+		r = s.play(t, "o-sync", crashes, seed+1)
+		require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
 	}
 }
 

@@ -49,7 +49,14 @@ func main() {
 
 // open reads the log, each line of which is whole or the last.
 func open() {
-	log, _ = os.OpenFile("log", os.O_CREATE|os.O_RDWR, 0o666)
+	name, flags := "log", os.O_CREATE|os.O_RDWR
+	if how == "o-sync" {
+		name, flags = "/tmp/log", flags|os.O_SYNC
+	}
+	var err error
+	if log, err = os.OpenFile(name, flags, 0o666); err != nil {
+		panic(err)
+	}
 	whole := int64(0)
 	for lines := bufio.NewReader(log); ; {
 		line, err := lines.ReadString('\n')
@@ -71,7 +78,7 @@ func open() {
 func save(key, value any) {
 	line, _ := json.Marshal([]any{key, value})
 	_, err := log.Write(append(line, '\n'))
-	if err == nil && how != "saves-unsynced" {
+	if err == nil && how != "saves-unsynced" && how != "o-sync" {
 		err = log.Sync()
 	}
 	if err != nil {
