@@ -25,18 +25,18 @@ func (r *Run) notExercised() []string {
 		say("liveness: %s", l.lack)
 	}
 	if strangers := r.watch.Strangers(); len(strangers) > 0 && (r.expect.replicas || r.expect.membership) {
-		say("%s: the disk was erased and nothing has joined it again, so that what it holds was not judged", listed(strangers))
+		say("%s: wiped and never added again, so its state was not checked", listed(strangers))
 	}
 	clients, answered := &r.scenario.Clients, r.play.Answered()
 	ops, _ := r.play.History().Len()
 	switch {
 	case clients.Count > 0 && clients.Every > 0 && ops == 0:
-		say("clients: no operation was begun")
+		say("clients: no operation was started")
 	case ops > 0 && answered == 0:
 		say("clients: none of %d operations was answered", ops)
 	}
 	if r.expect.history && answered == 0 {
-		say("history: it holds no answer, so that anything is linearizable")
+		say("history: no operation completed, so it is trivially linearizable")
 	}
 	c, n := r.play.World.Counters(), &r.scenario.Network
 	for _, fault := range []struct {
@@ -81,7 +81,7 @@ func (r *Run) notJudged() []string {
 	if s := r.opts.Subject; s != nil {
 		for _, name := range asked {
 			if slices.Contains(s.Unjudged, name) && !slices.ContainsFunc(missing, func(line string) bool { return strings.HasPrefix(line, name+":") }) {
-				missing = append(missing, name+": it does not promise that")
+				missing = append(missing, name+": the subject does not guarantee it")
 			}
 		}
 	}

@@ -50,7 +50,8 @@ func (x *expectations) init(r *Run) {
 		e := &r.scenario.Expect[i]
 		if e.Subject != "" {
 			if _, err := r.opts.Subject.Plays(e.Subject); err != nil {
-				x.others = append(x.others, fmt.Sprintf("line %d of %s: that is expected of %s alone", e.Position.Line, r.scenario.Name, e.Subject))
+				x.others = append(x.others,
+					fmt.Sprintf("line %d of %s: expected only of %s", e.Position.Line, r.scenario.Name, e.Subject))
 				continue
 			}
 		}
@@ -178,7 +179,7 @@ func (r *Run) judgeHistory() {
 func (x *expectations) lag(want script.Comparison) {
 	w := x.r.watch
 	if !w.Tells(script.Commits) {
-		x.r.cannotTell(script.CountsHold, "its nodes do not show what they have applied")
+		x.r.cannotTell(script.CountsHold, "its nodes do not report their applied index")
 		return
 	}
 	for _, n := range w.Running() {
@@ -204,7 +205,7 @@ func (x *expectations) counts(want *script.Counts) {
 	judge := func() {
 		for i, c := range want.Comparisons {
 			if !x.r.watch.Tells(c.Metric) {
-				x.r.cannotTell(script.CountsHold, "its nodes do not show "+c.Metric.String())
+				x.r.cannotTell(script.CountsHold, "its nodes do not report "+c.Metric.String())
 				continue
 			}
 			if x.r.dependsOnTiming(c.Metric) {
@@ -277,8 +278,9 @@ func (r *Run) sameReplicas(nodes []*watch.Node) {
 			return
 		case !watch.SameStore(first, n):
 			// No missing feature excuses replicas that have diverged.
-			r.watch.Violated(script.ReplicasAgree, fmt.Sprintf("%v and %v hold different things after the same %d entries",
-				first.ID, n.ID, n.Seen.Applied), first.ID, n.ID)
+			r.watch.Violated(script.ReplicasAgree,
+				fmt.Sprintf("%v and %v have different state after applying the same %d entries",
+					first.ID, n.ID, n.Seen.Applied), first.ID, n.ID)
 			return
 		}
 	}

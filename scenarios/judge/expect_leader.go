@@ -25,7 +25,7 @@ func (x *expectations) leaderElected() {
 	case leader != raft.None:
 		r.unmet(script.LeaderPresent, fmt.Sprintf("%v leads term %d, but no majority follows it", leader, r.watch.Node(leader).Seen.Term), leader)
 	case ever:
-		r.unmet(script.LeaderPresent, fmt.Sprintf("there is no leader, since %v", until))
+		r.unmet(script.LeaderPresent, fmt.Sprintf("there has been no leader since %v", until))
 	default:
 		r.unmet(script.LeaderPresent, "no leader was ever elected")
 	}
@@ -36,9 +36,9 @@ func (x *expectations) leaderServes(lately time.Duration) {
 	r := x.r
 	switch since, waiting := r.watch.Unserved(); {
 	case waiting && r.Now()-since > lately+2*r.scenario.Clients.Timeout:
-		r.unmet(script.LeaderPresent, fmt.Sprintf("there is no leader: no client's write was carried out since %v", since))
+		r.unmet(script.LeaderPresent, fmt.Sprintf("there is no leader: no write has succeeded since %v", since))
 	case r.watch.Leader() == raft.None:
-		r.cannotTell(script.LeaderPresent, "its nodes do not show who leads, and no client's write tells")
+		r.cannotTell(script.LeaderPresent, "its nodes do not report their roles, and no write identified a leader")
 	}
 }
 
@@ -67,7 +67,7 @@ func (x *expectations) happened(verb string) {
 func (x *expectations) leaderless() {
 	w, now := x.r.watch, x.r.Now()
 	if w.Hidden() {
-		x.r.cannotTell(script.LeaderPresent, "its nodes do not show who leads")
+		x.r.cannotTell(script.LeaderPresent, "its nodes do not report their roles")
 		return
 	}
 	for _, none := range x.none {
@@ -100,7 +100,7 @@ func (l *leaderWithin) within(r *Run) bool {
 func (x *expectations) leaderWithin(l *leaderWithin) {
 	r := x.r
 	if r.watch.Hidden() {
-		r.cannotTell(script.LeaderPresent, "its nodes do not show their terms")
+		r.cannotTell(script.LeaderPresent, "its nodes do not report their terms")
 		return
 	}
 	if !l.happened || l.met || r.watch.Led() && l.within(r) {

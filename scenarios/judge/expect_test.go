@@ -38,7 +38,7 @@ func TestLagIsExpected(t *testing.T) {
 func TestWhoWasWipedIsNotJudged(t *testing.T) {
 	r := kit.Play(t, "duration: 3s\ntimeline: [{at: 1s, wipe: n3}]\nexpect: {replicas: identical}"+kit.Writers, scenarios.Options{})
 	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
-	require.Contains(t, r.NotExercised, "n3: the disk was erased and nothing has joined it again, so that what it holds was not judged")
+	require.Contains(t, r.NotExercised, "n3: wiped and never added again, so its state was not checked")
 }
 
 // Nodes that were removed and go on running are no part of the cluster's terms.

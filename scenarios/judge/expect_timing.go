@@ -62,11 +62,14 @@ func (x *expectations) timing(want *script.Timing) {
 func (x *expectations) checkTiming(want *script.Timing, w *measure.Window) {
 	r := x.r
 	byClients := want.Measure == script.Latency || want.Measure == script.Downtime
-	led, _ := r.play.Meter().Led()
+	// An outage that never ends exceeds every limit, however little of it the run has seen.
+	m := r.measure()
+	endless := want.To == 0 && x.liveness == nil && m.NoLeader &&
+		(!byClients || want.Measure == script.Downtime && m.Down)
 	switch detail := exceeded(want, w); {
 	case !byClients && r.watch.Hidden():
 		r.cannotTell(script.TimingHolds, noRoles)
-	case !byClients && want.To == 0 && !led && x.liveness == nil:
+	case endless:
 		r.unmet(script.TimingHolds,
 			fmt.Sprintf("the run ended without a leader, expected %s %v", want.Measure, want.Limits[0]))
 	case detail != "":

@@ -45,6 +45,8 @@ func TestTimingExpectations(t *testing.T) {
 		{outage, `latency: {p50: "<= 20ms"}`, `latency: {p50: "<= 20ms", p99: "< 1h"}`, script.TimingHolds, "p99"},
 		{"at: 3s, crash: all", `during: 1s..3s, leaderless: "<= 0s"`, `failover: "< 1h"`,
 			script.TimingHolds, "ended without a leader"},
+		{"at: 3s, crash: all", `during: 1s..4s, downtime: "< 2s"`, `downtime: "< 2s"`,
+			script.TimingHolds, "ended without a leader"},
 		{transfer, "by: 1.2s, leader: n2", "by: 1.2s, leader: n1", script.LeaderPresent, "n2 leads"},
 		{transfer, "during: 1.2s..4s, leader: n2", "during: 0.9s..2s, leader: n1", script.LeaderPresent, "expected n1"},
 		{slow, `during: 2.1s..4s, lag: "< 10"`, `during: 0.9s..3s, lag: "< 10"`, script.CountsHold, "n3 has not applied"},

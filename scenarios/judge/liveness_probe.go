@@ -98,7 +98,7 @@ func (p *probe) Answered(_ raft.NodeID, a *sim.Response) {
 	case kv.Expired:
 		p.begin(0)
 	case kv.Invalid:
-		r.watch.Fault("a node calls a request invalid: " + p.request.Op.String() + " " + p.request.Key)
+		r.watch.Fault("a node rejected a request as invalid: " + p.request.Op.String() + " " + p.request.Key)
 		return
 	default: // it does not lead, or has too much to do
 		if k := slices.Index(p.l.core, a.Leader); k >= 0 {

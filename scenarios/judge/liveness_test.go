@@ -254,13 +254,14 @@ expect: [{liveness: core}, {by: end, replicas: identical}]
 		require.Contains(t, strings.Join(r.NotExercised, "\n"), "liveness: no quorum of n1 n2 n3 n4 n5 has its data")
 	}
 	inStep := strings.Replace(text, "{during: 1s..2s, pause: n1}, ", "", 1)
-	kit.RequireViolation(t, kit.Play(t, inStep, different(t)), "replicas-identical", "n1 and n2 hold different things after the same")
+	kit.RequireViolation(t, kit.Play(t, inStep, different(t)), "replicas-identical",
+		"n1 and n2 have different state after applying the same")
 }
 
 // A core that has applied the same and holds other things has not finished in agreement.
 func TestACoreThatHoldsDifferentThingsIsFound(t *testing.T) {
 	kit.RequireViolation(t, kit.Play(t, "duration: 1s\ncluster: {nodes: 2}\nexpect: {liveness: core}"+kit.Clients, different(t)),
-		"replicas-identical", "n1 and n2 hold different things after the same")
+		"replicas-identical", "n1 and n2 have different state after applying the same")
 }
 
 // The kept file of a core that is stuck passes.

@@ -47,12 +47,13 @@ func TestWhatIsNotShownIsNotJudged(t *testing.T) {
 
 	r = kit.Play(t, "duration: 2s\nexpect: {by: 1s, leader: elected}", o)
 	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
-	require.Contains(t, r.NotJudged, "leader-elected: its nodes do not show who leads, and no client's write tells")
+	require.Contains(t, r.NotJudged,
+		"leader-elected: its nodes do not report their roles, and no write identified a leader")
 
 	r = kit.Play(t, "duration: 6s\ntimeline: [{during: 2s..6s, crash: [n1, n2]}]\nexpect: [{by: 5s, leader: elected}, {during: 3s..4s, commits: == 0}]"+kit.Writers, o)
 	require.Equal(t, scenarios.Violation, r.Verdict, r.Line())
-	require.Contains(t, r.Line(), "leader-elected: there is no leader: no client's write was carried out since ")
-	require.Contains(t, r.NotJudged, "counts: its nodes do not show commits")
+	require.Contains(t, r.Line(), "leader-elected: there is no leader: no write has succeeded since ")
+	require.Contains(t, r.NotJudged, "counts: its nodes do not report commits")
 
 	r = kit.Play(t, crash+kit.Writers, scenarios.Options{})
 	require.Empty(t, r.NotJudged)
@@ -68,5 +69,5 @@ func TestUnjudgedOfASubject(t *testing.T) {
 	o := scenarios.Options{Subject: &subject.Subject{Name: "other", Unjudged: []string{"monotonic"}, Boot: func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
 		return replica.New(o)(id, env)
 	}}}
-	require.Equal(t, []string{"monotonic: it does not promise that"}, kit.Play(t, "duration: 1s", o).NotJudged)
+	require.Equal(t, []string{"monotonic: the subject does not guarantee it"}, kit.Play(t, "duration: 1s", o).NotJudged)
 }

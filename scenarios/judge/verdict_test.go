@@ -169,7 +169,7 @@ func different(t *testing.T) scenarios.Options {
 // Replicas at the same index that hold different things are not identical.
 func TestReplicasDiffer(t *testing.T) {
 	kit.RequireViolation(t, kit.Play(t, "duration: 1s\nexpect: {by: end, replicas: identical}"+kit.Clients, different(t)),
-		"replicas-identical", "n1 and n2 hold different things after the same")
+		"replicas-identical", "n1 and n2 have different state after applying the same")
 }
 
 // A panic, a halt and a boot that fails are findings about the process, with their event.
@@ -381,6 +381,6 @@ func TestNotJudged(t *testing.T) {
 	r := kit.Play(t, text, scenarios.Options{Subject: other})
 	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
 	require.Len(t, r.NotJudged, 2)
-	require.Equal(t, "refinement: it does not promise that", r.NotJudged[0])
-	require.Contains(t, r.NotJudged[1], "that is expected of raftsim alone")
+	require.Equal(t, "refinement: the subject does not guarantee it", r.NotJudged[0])
+	require.Contains(t, r.NotJudged[1], "expected only of raftsim")
 }

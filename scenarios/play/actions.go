@@ -70,7 +70,7 @@ func (t *timeline) act(e *entry) {
 		t.p.Watch.Note("line %d: disk of %v", e.Position.Line, e.nodes)
 	case script.RotDisk:
 		t.rot(e, a)
-		t.p.Watch.Note("line %d: rot on the disk of %v", e.Position.Line, e.nodes)
+		t.p.Watch.Note("line %d: corrupt the disk of %v", e.Position.Line, e.nodes)
 	case script.Pause:
 		for _, id := range e.nodes {
 			if w.Pause(id) {
@@ -161,14 +161,14 @@ func (t *timeline) undo(e *entry) {
 				w.Resume(id)
 			}
 		}
-		t.p.Watch.Note("line %d: %v go on", e.Position.Line, e.nodes)
+		t.p.Watch.Note("line %d: %v resume", e.Position.Line, e.nodes)
 		t.p.Watch.UpdateRoles()
 	case script.Hold:
 		for _, c := range e.cuts {
 			w.Undo(c)
 		}
 		e.held = t.held(e) - e.held
-		t.p.Watch.Note("line %d: what was held is released", e.Position.Line)
+		t.p.Watch.Note("line %d: the held messages are released", e.Position.Line)
 	case script.SetTimers:
 		t.changes = slices.DeleteFunc(t.changes, func(i int) bool { return i == e.place })
 		t.setTimers(e)

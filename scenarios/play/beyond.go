@@ -15,7 +15,7 @@ func (p *Play) Beyond() string {
 	// A program with this feature uses the names of the RPCs as its message types.
 	declared := p.clients.plain && p.subject != nil && p.subject.Has(subject.NamedRPCs)
 	if !declared && !p.Watch.Meaningful() && p.names() {
-		return "its messages do not say which RPC they are"
+		return "its messages do not identify their RPC"
 	}
 	return p.timeline.beyond
 }

@@ -236,7 +236,7 @@ func (c *client) Answered(from raft.NodeID, a *sim.Response) {
 			c.rest()
 		}
 	default:
-		c.w.p.Watch.Fault("a node calls a request invalid: " + c.request.Op.String() + " " + c.request.Key)
+		c.w.p.Watch.Fault("a node rejected a request as invalid: " + c.request.Op.String() + " " + c.request.Key)
 	}
 }
 

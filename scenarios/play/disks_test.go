@@ -67,7 +67,7 @@ expect:
 		"3s the disk of n1 is changed: as at first",
 		"3s n1 boots",
 	}, lines[2:])
-	require.Equal(t, []string{"line 6: disk: nothing was written that it could have failed"}, r.NotExercised,
+	require.Equal(t, []string{"line 6: disk: no write occurred during the fault"}, r.NotExercised,
 		"the disk was full, so that there was nothing to sync")
 	require.Contains(t, r.Reached, "halted-by-disk")
 }
@@ -80,7 +80,7 @@ timeline:
   - {at: 3500ms, disk: {fail: sync}, on: all}
 `)
 	require.Equal(t, []string{
-		"line 4: disk: nothing was written that it could have failed", "line 5: disk: nothing was written that it could have failed",
+		"line 4: disk: no write occurred during the fault", "line 5: disk: no write occurred during the fault",
 	}, r.NotExercised)
 	require.Equal(t, []scenarios.Fault{{Kind: "disk", Asked: 2}}, r.Faults, "it came to do nothing")
 }
@@ -119,7 +119,7 @@ expect:
 func TestRotOfASnapshotNeedsASnapshot(t *testing.T) {
 	lines, r := diskFaults(t, "duration: 2s\ntimeline:\n  - {at: 1s, disk: {rot: snapshot}}\n")
 	require.Empty(t, lines)
-	require.Equal(t, []string{"line 4: disk: there was nothing to do"}, r.NotExercised)
+	require.Equal(t, []string{"line 4: disk: it had no effect"}, r.NotExercised)
 }
 
 // Whoever halts although its disk has done nothing has failed, and so has who refuses a disk that is whole.

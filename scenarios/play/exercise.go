@@ -8,10 +8,10 @@ import (
 )
 
 // NotComeTo is the reason given for a timeline entry that was not due before the run ended.
-const NotComeTo = "it did not come to it"
+const NotComeTo = "the run ended before it was due"
 
 // Unchanged is the reason given for a membership change that had not committed when the run ended.
-const Unchanged = "the cluster did not come to it"
+const Unchanged = "the membership change was not committed"
 
 // Untried describes each timeline entry that had no effect. quiet reports whether the scenario expects no responses
 // during an entry.
@@ -66,7 +66,7 @@ func (p *Play) Faults() []Fault {
 func (p *Play) lack(e *entry, quiet bool) string {
 	what := e.lack(quiet)
 	if a, ok := e.Action.(script.SetDisk); ok && what == "" && (a.Full || a.FailSyncs) && !p.timeline.metFaults(e) {
-		return "nothing was written that it could have failed"
+		return "no write occurred during the fault"
 	}
 	return what
 }
@@ -75,26 +75,26 @@ func (p *Play) lack(e *entry, quiet bool) string {
 func (e *entry) lack(quiet bool) string {
 	switch {
 	case e.phase == pending && e.Trigger.Kind == script.When:
-		return fmt.Sprintf("the milestone %v was not reached", e.Trigger.Milestone)
+		return fmt.Sprintf("the condition %v was never met", e.Trigger.Milestone)
 	case e.phase == pending:
 		return NotComeTo
 	case e.phase == waiting:
-		return "there was nobody for it"
+		return "no node matched the selector"
 	case e.beyond != "":
 		return e.beyond
 	case e.effects == 0 && (e.Action.Verb() == "join" || e.Action.Verb() == "remove"):
 		return Unchanged
 	case e.effects == 0:
-		return "there was nothing to do"
+		return "it had no effect"
 	case e.Action.Verb() == "hold" && e.phase == done && e.held == 0:
 		return "no message was held"
 	case quiet:
 		return ""
 	case e.burst != nil && e.burst.answered == 0:
-		return "no request of it was answered"
+		return "none of its requests was answered"
 	}
 	if _, ok := e.Action.(script.Partition); ok && e.Trigger.Ends() && e.phase == done && e.acknowledged == 0 {
-		return "no write was acknowledged while it stood"
+		return "no write was acknowledged during the partition"
 	}
 	return ""
 }

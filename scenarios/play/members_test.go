@@ -22,7 +22,7 @@ timeline:
     remove: n4
 `, scenarios.Options{})
 	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
-	require.Contains(t, r.NotExercised, "line 6: join: the cluster did not come to it")
+	require.Contains(t, r.NotExercised, "line 6: join: the membership change was not committed")
 }
 
 // What a node goes by counts, committed or not: where that wants the vote of one who is gone, nobody can get on.
@@ -58,7 +58,7 @@ expect:
     members: [n1, n4, n5]
 `, scenarios.Options{})
 	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
-	require.Contains(t, r.NotExercised, "line 8: join: the cluster did not come to it")
+	require.Contains(t, r.NotExercised, "line 8: join: the membership change was not committed")
 }
 
 // To have a node join again that is to come for another leaves that as it is, whether a leader has begun with it or not: an entry does not

@@ -51,5 +51,6 @@ func (w *workload) unasked() string {
 	if !w.plain || len(missing) == 0 {
 		return ""
 	}
-	return fmt.Sprintf("clients: the Raft under test has no %s, so they put instead", strings.Join(missing, " and no "))
+	return fmt.Sprintf("clients: the Raft under test has no %s, so put was used instead",
+		strings.Join(missing, " and no "))
 }

@@ -178,7 +178,7 @@ func (t *timeline) start(i int) {
 		return
 	}
 	if e.phase == waiting {
-		t.p.Watch.Note("line %d: %s starts late, at last there is somebody for it", e.Position.Line, e.Action.Verb())
+		t.p.Watch.Note("line %d: %s starts late, now that a node matches its selector", e.Position.Line, e.Action.Verb())
 	}
 	e.phase, e.started = active, t.p.World.Now()
 	e.writes = t.p.clients.written

@@ -93,7 +93,7 @@ timeline:
 expect: {always: safety}
 `, sim.EventCrash, sim.EventBoot)
 	require.Equal(t, []string{"1s n1 crashes", "2s n2 crashes", "3s n2 boots", "4s n2 crashes"}, lines)
-	require.Contains(t, strings.Join(r.NotExercised, "\n"), "crash: there was nothing to do")
+	require.Contains(t, strings.Join(r.NotExercised, "\n"), "crash: it had no effect")
 
 	lines, _ = faults(t, `
 duration: 5s
@@ -264,7 +264,8 @@ timeline:
 `, sim.EventCrash)
 	require.Empty(t, lines)
 	require.Equal(t, []string{
-		"line 4: crash: there was nobody for it", "line 6: crash: there was nobody for it", "line 7: restart: there was nobody for it",
+		"line 4: crash: no node matched the selector", "line 6: crash: no node matched the selector",
+		"line 7: restart: no node matched the selector",
 	}, r.NotExercised)
 }
 
@@ -275,7 +276,7 @@ duration: 2s
 timeline: [{during: 1ms..50ms, crash: leader}]
 `, sim.EventCrash)
 	require.Empty(t, lines)
-	require.Equal(t, []string{"line 3: crash: there was nobody for it"}, r.NotExercised)
+	require.Equal(t, []string{"line 3: crash: no node matched the selector"}, r.NotExercised)
 }
 
 // A leader that is frozen leads nobody: who asks for the leader gets the next one.
@@ -300,7 +301,7 @@ timeline:
   - {when: {commits: 100000}, crash: leader}
 `+kit.Clients, sim.EventPause)
 	require.Len(t, lines, 1)
-	require.Equal(t, []string{"line 5: crash: the milestone commits >= 100000 was not reached"}, r.NotExercised)
+	require.Equal(t, []string{"line 5: crash: the condition commits >= 100000 was never met"}, r.NotExercised)
 
 	kit.Play(t, "duration: 3s\ntimeline: [{when: {commits: 50}, pause: follower}]"+kit.Clients, scenarios.Options{
 		Observe: func(r *scenarios.Run) {
@@ -320,7 +321,7 @@ func TestPartitionWithoutWrites(t *testing.T) {
 duration: 3s
 timeline: [{during: 1s..2s, partition: [[n1], [n2], [n3]]}]
 `+kit.Clients)
-	require.Equal(t, []string{"line 3: partition: no write was acknowledged while it stood"}, r.NotExercised)
+	require.Equal(t, []string{"line 3: partition: no write was acknowledged during the partition"}, r.NotExercised)
 }
 
 // Forced timers fire together, at the same moment.

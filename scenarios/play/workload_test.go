@@ -173,7 +173,7 @@ expect: {history: linearizable}
 `, scenarios.Options{})
 	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
 	require.Len(t, r.NotExercised, 3)
-	require.Equal(t, "line 6: burst: no request of it was answered", r.NotExercised[0])
+	require.Equal(t, "line 6: burst: none of its requests was answered", r.NotExercised[0])
 	require.Contains(t, r.NotExercised[1], "clients: none of ")
-	require.Contains(t, r.NotExercised[2], "history: it holds no answer")
+	require.Contains(t, r.NotExercised[2], "history: no operation completed")
 }

@@ -97,7 +97,7 @@ func (r *reader) reads(f fields) {
 	c := &r.to.Cluster
 	n := f.get("reads")
 	if n != nil {
-		word, ok := r.word(n, "way to read", readsWords)
+		word, ok := r.word(n, "read mode", readsWords)
 		for i, w := range readsWords {
 			if ok && w == word {
 				c.Reads = Reads(i)
@@ -106,12 +106,12 @@ func (r *reader) reads(f fields) {
 	}
 	if c.Reads != ReadsLease {
 		for _, p := range f.among([]string{"lease", "clock_drift"}) {
-			r.at(p.pos, "%s goes with reads: lease", p.key)
+			r.at(p.pos, "%s requires reads: lease", p.key)
 		}
 		return
 	}
 	if !c.CheckQuorum {
-		r.on(n, "leases need check_quorum: true, without which followers do not keep to a leader")
+		r.on(n, "leases require check_quorum: true, which stops followers from voting during a lease")
 	}
 	c.Lease, c.ClockDrift = c.ElectionTimeout.Min, normalDrift
 	if n := f.get("lease"); n != nil {
@@ -120,7 +120,7 @@ func (r *reader) reads(f fields) {
 	if n := f.get("clock_drift"); n != nil {
 		drift, ok := r.percent(n)
 		if ok && drift > mostDrift {
-			r.on(n, "%v is more than %v; no clock is that bad", drift, mostDrift)
+			r.on(n, "%v exceeds the maximum drift of %v", drift, mostDrift)
 		}
 		c.ClockDrift = drift
 	}

@@ -68,7 +68,7 @@ func (r *reader) milestone(n *node) (Comparisons, bool) {
 		return nil, false
 	}
 	if len(n.pairs) == 0 {
-		r.on(n, "nothing to wait for; write {commits: 2000}")
+		r.on(n, "the condition is empty; write {commits: 2000}")
 		return nil, false
 	}
 	var all Comparisons
@@ -89,7 +89,7 @@ func (r *reader) milestoneOf(p pair) (Comparison, bool) {
 	if p.value.is == number && !p.value.quoted && decimal(s) {
 		v, err := strconv.ParseUint(s, 10, 64)
 		if err != nil {
-			r.on(p.value, "%s is over %d", s, uint64(math.MaxUint64))
+			r.on(p.value, "%s exceeds %d", s, uint64(math.MaxUint64))
 			return c, false
 		}
 		c.Value = v
@@ -98,11 +98,11 @@ func (r *reader) milestoneOf(p pair) (Comparison, bool) {
 	}
 	// Counts grow, and may grow by more than one at a time.
 	if c.Op != GreaterEqual && c.Op != Greater {
-		r.on(p.value, "%s: counts only grow, so a milestone is reached with >= or >", quote(s))
+		r.on(p.value, "%s: counts only increase; use >= or >", quote(s))
 		return c, false
 	}
 	if c.Holds(0) {
-		r.on(p.value, "%s is reached before anything happens; use at", quote(s))
+		r.on(p.value, "%s already holds at the start; use at", quote(s))
 		return c, false
 	}
 	return c, true
@@ -125,17 +125,17 @@ func (r *reader) comparison(p pair) (Comparison, bool) {
 	v, err := strconv.ParseUint(digits, 10, 64)
 	switch {
 	case c.Op == 0 && decimal(s):
-		r.on(p.value, `%s alone does not compare; write ">= %s" or "== %s"`, s, s, s)
+		r.on(p.value, `%s has no operator; write ">= %s" or "== %s"`, s, s, s)
 	case c.Op == 0 || !decimal(digits):
 		r.on(p.value, `%s is not a comparison like ">= 1"; operators are < <= == != >= >`, quote(s))
 	case err != nil:
-		r.on(p.value, "%s is over %d", quote(s), uint64(math.MaxUint64))
+		r.on(p.value, "%s exceeds %d", quote(s), uint64(math.MaxUint64))
 	case c.Op == GreaterEqual && v == 0:
-		r.on(p.value, "%s always holds, so it expects nothing", quote(s))
+		r.on(p.value, "%s is always true, so it checks nothing", quote(s))
 	case c.Op == Less && v == 0, c.Op == Greater && v == math.MaxUint64:
 		r.on(p.value, "%s never holds", quote(s))
 	case c.Op == LessEqual && v == math.MaxUint64:
-		r.on(p.value, "%s always holds, so it expects nothing", quote(s))
+		r.on(p.value, "%s is always true, so it checks nothing", quote(s))
 	default:
 		c.Value = v
 		return c, true

@@ -55,7 +55,7 @@ func (r *reader) disk(n *node) (Action, bool) {
 	}
 	if rot := f.among([]string{"rot"}); len(rot) > 0 {
 		if len(n.pairs) > 1 && !f.odd {
-			r.at(rot[0].pos, "rot happens once and the others last; make it two entries")
+			r.at(rot[0].pos, "rot cannot be combined with other disk settings; write two entries")
 			return nil, false
 		}
 		word, ok := r.word(rot[0].value, "kind of file", rotWords)
@@ -70,11 +70,11 @@ func (r *reader) disk(n *node) (Action, bool) {
 		d.Sync, sound = &v, sound && ok
 	}
 	if n := f.get("fail"); n != nil {
-		_, ok := r.word(n, "thing to fail", []string{"sync"})
+		_, ok := r.word(n, "operation", []string{"sync"})
 		d.FailSyncs, sound = true, sound && ok
 	}
 	if n := f.get("unsynced"); n != nil {
-		word, ok := r.word(n, "fate", fateWords)
+		word, ok := r.word(n, "outcome", fateWords)
 		d.Unsynced, sound = Fate(slices.Index(fateWords, word)+1), sound && ok
 	}
 	if n := f.get("order"); n != nil {

@@ -41,7 +41,8 @@ func (r *reader) agree(root *node) {
 	for _, e := range r.to.Expect {
 		if v, ok := e.Want.(Violates); ok {
 			if broken != "" {
-				r.at(e.Position, "a run has one violation, and %s is expected at %d:%d", broken, brokenAt.Line, brokenAt.Column)
+				r.at(e.Position, "only one violation can be expected, and %s is already expected at %d:%d", broken, brokenAt.Line,
+					brokenAt.Column)
 			}
 			broken, brokenAt = v.Property, e.Position
 		}
@@ -55,7 +56,7 @@ func (r *reader) agree(root *node) {
 				names = checker.Properties()
 			}
 			if slices.Contains(names, broken) {
-				r.at(e.Position, "%s is always to hold here, and to be violated at %d:%d", broken, brokenAt.Line, brokenAt.Column)
+				r.at(e.Position, "%s is expected to hold here, but to be violated at %d:%d", broken, brokenAt.Line, brokenAt.Column)
 			}
 		}
 	}
@@ -79,7 +80,7 @@ func (r *reader) expectation(n *node) (Expectation, bool) {
 	wants := f.among(wantKeys)
 	if len(wants) == 0 {
 		if !f.odd {
-			r.at(n.pos, "nothing is expected: it needs one of %s", join(wantKeys))
+			r.at(n.pos, "the expectation is empty; give one of %s", join(wantKeys))
 		}
 		return e, false
 	}
@@ -142,7 +143,7 @@ func (r *reader) fitting(f fields, want string) bool {
 		default:
 			continue
 		}
-		r.at(p.pos, "%s does not go with %s; it goes with %s", p.key, want, whose)
+		r.at(p.pos, "%s cannot be used with %s, only with %s", p.key, want, whose)
 		ok = false
 	}
 	return ok
@@ -198,7 +199,7 @@ func (r *reader) by(f fields) (Deadline, bool) {
 	}
 	t, ok := r.time(n, "s", 0)
 	if ok && t > r.to.Duration {
-		r.on(n, "%v is after the scenario's duration of %v; write end for after it", t, r.to.Duration)
+		r.on(n, "%v is after the scenario's duration of %v; write end to check after the run", t, r.to.Duration)
 		return Deadline{}, false
 	}
 	return Deadline{At: t}, ok
@@ -217,13 +218,13 @@ func (r *reader) leader(f fields, n *node) (Want, bool) {
 		by, sound := r.by(f)
 		return LeaderElected{by}, sound
 	case len(within) == 0:
-		r.at(of[0].pos, "of goes with within: {terms: 10}")
+		r.at(of[0].pos, "of requires within, as in within: {terms: 10}")
 		return nil, false
 	case len(of) == 0:
-		r.at(within[0].pos, "within needs of: the action to count from, like timeout")
+		r.at(within[0].pos, "within requires the action to count from, as in of: timeout")
 		return nil, false
 	case f.get("by") != nil:
-		r.on(f.get("by"), "by and within exclude each other; make it two items")
+		r.on(f.get("by"), "by and within cannot be combined; write two expectations")
 		return nil, false
 	}
 	w := LeaderWithin{}
@@ -254,9 +255,9 @@ func (r *reader) noLeader(f fields, n *node, none bool) (Want, bool) {
 	case !none:
 		r.on(n, `elected is checked at one moment; use by, or expect leaderless: "<= 0s" during the window`)
 	case during == nil:
-		r.on(n, "say for how long, as in during: 6s..15s")
+		r.on(n, "none requires a window, as in during: 6s..15s")
 	case len(others) > 0:
-		r.at(others[0].pos, "%s does not go with leader: none, which is for a window", others[0].key)
+		r.at(others[0].pos, "%s cannot be used with leader: none; use during", others[0].key)
 	default:
 		w, ok := r.windowWithin(during)
 		return NoLeader{w.Min, w.Max}, ok
@@ -269,7 +270,7 @@ func (r *reader) lag(f fields, p pair) (Want, bool) {
 	by, window, sound := r.deadlineOrWindow(f)
 	c, ok := r.comparison(p)
 	if ok && (c.Op != Less && c.Op != LessEqual) {
-		r.on(p.value, `a lag is expected to be small; write "< 100"`)
+		r.on(p.value, `want an upper bound like "< 100"`)
 		ok = false
 	}
 	return Lag{By: by, Lag: c, From: window.Min, To: window.Max}, ok && sound
@@ -288,7 +289,7 @@ func (r *reader) liveness(n *node) (Want, bool) {
 	within := f.get("within")
 	if !ok || within == nil {
 		if ok && !f.odd {
-			r.on(n, "within is missing; write {within: 5s}, or core for a bound that goes by the timeouts")
+			r.on(n, "within is missing; write {within: 5s}, or core to derive the limit from the timeouts")
 		}
 		return nil, false
 	}

@@ -296,17 +296,19 @@ func documented(t *testing.T) *script.Scenario {
 func TestDocumentedLanguageReads(t *testing.T) {
 	sc := documented(t)
 	require.Equal(t, "leader-crash", sc.Name)
-	require.Len(t, sc.Expect, 11)
+	require.Len(t, sc.Expect, 15)
 	verbs := map[string]bool{}
 	for _, e := range sc.Timeline {
 		verbs[e.Action.Verb()] = true
 	}
-	require.Len(t, verbs, 19, "every action is shown")
+	require.Len(t, verbs, 20, "every action is shown")
 }
 
 // A partition of single nodes says what it does, since most people mean another one.
 func TestAPartitionOfSingleNodesIsPointedOut(t *testing.T) {
-	require.Equal(t, []string{"x.yaml:4:25: [n1, n2] parts these from each other as well; to keep them together, write [[n1, n2], rest]"},
+	require.Equal(t,
+		[]string{"x.yaml:4:25: [n1, n2] also separates these nodes from each other; to keep them together, write " +
+			"[[n1, n2], rest]"},
 		read(t, "timeline:\n  - {at: 1s, partition: [n1, n2]}\n").Notices)
 	for _, meant := range []string{"[[n1, n2], rest]", "[[n1], [n2]]", "[n1, n2, n3]", "[majority, minority]", "[leader, rest]"} {
 		require.Empty(t, read(t, "timeline:\n  - {at: 1s, partition: "+meant+"}\n").Notices, meant)

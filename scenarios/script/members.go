@@ -81,7 +81,7 @@ func (r *reader) join(n *node) (Action, bool) {
 			s, ok := r.selector(of)
 			j.InsteadOf, sound = &s, sound && ok
 			if j.Learner {
-				r.on(of, "nobody leaves for a learner; leave out as, or write a remove")
+				r.on(of, "a learner cannot replace a member; leave out as, or use remove")
 				sound = false
 			}
 		}
@@ -89,7 +89,7 @@ func (r *reader) join(n *node) (Action, bool) {
 	s, picks, ok := r.picks(who)
 	for _, p := range picks {
 		if ok && p.Kind != SelNode {
-			r.on(p.at, "a node joins by its name, like n6")
+			r.on(p.at, "a joining node must be named, like n6")
 			return nil, false
 		}
 	}
@@ -105,7 +105,7 @@ func (r *reader) apart(j Join, n *node) bool {
 	for _, comes := range append([]Selector{j.Nodes}, j.Nodes.List...) {
 		for _, leaves := range append([]Selector{*j.InsteadOf}, j.InsteadOf.List...) {
 			if comes.Kind == SelNode && leaves.Kind == SelNode && comes.Node == leaves.Node {
-				r.on(n, "%v cannot leave for itself; a node whose disk is gone joins again by its name alone", comes)
+				r.on(n, "%v cannot replace itself; to add a wiped node again, leave out instead_of", comes)
 				return false
 			}
 		}
@@ -130,7 +130,7 @@ func (r *reader) clock(n *node) (Action, bool) {
 		v, ok := r.signed(n, func(n *node) (int64, bool) {
 			p, ok := r.percent(n)
 			if ok && p > mostDrift {
-				r.on(n, "%v is more than %v; no clock is that bad", p, mostDrift)
+				r.on(n, "%v exceeds the maximum drift of %v", p, mostDrift)
 				ok = false
 			}
 			return int64(p), ok
@@ -145,7 +145,7 @@ func (r *reader) clock(n *node) (Action, bool) {
 		v, ok := r.signedTime(n)
 		c.Offset, sound = &v, sound && ok
 		if f.get("jump") != nil {
-			r.on(n, "jump and offset both set the clock, from what it shows and from true time; give one of them")
+			r.on(n, "jump and offset both set the clock; give one of them")
 			sound = false
 		}
 	}

@@ -45,7 +45,7 @@ func parseBandwidth(s string) (int, error) {
 	case err != nil:
 		return 0, fmt.Errorf("%s is not %s: %w", quote(s), aBandwidth, err)
 	case n < 1 || n > mostBandwidth:
-		return 0, fmt.Errorf("%s is not from 1B/s to %dGiB/s", quote(s), mostBandwidth>>30)
+		return 0, fmt.Errorf("%s is outside the range 1B/s to %dGiB/s", quote(s), mostBandwidth>>30)
 	}
 	return int(n), nil
 }

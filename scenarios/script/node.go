@@ -93,7 +93,7 @@ func (r *reports) mapping(n *node, where string, known []string) (fields, bool) 
 		return fields{}, false
 	}
 	if n.kind != mapping {
-		r.at(n.pos, "%s is a mapping of keys to values, not %s", where, n)
+		r.at(n.pos, "%s must be a mapping of keys to values, not %s", where, n)
 		return fields{}, false
 	}
 	var f fields

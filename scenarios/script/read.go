@@ -86,7 +86,7 @@ func (r *reports) door(src []byte) {
 	start := Position{1, 1}
 	switch {
 	case len(src) > mostBytes:
-		r.at(start, "the file has %d bytes; a scenario has at most %d", len(src), mostBytes)
+		r.at(start, "the file has %d bytes; the limit is %d", len(src), mostBytes)
 		return
 	case len(bytes.TrimSpace(src)) == 0:
 		r.at(start, "the file is empty; %s", needs)
@@ -108,7 +108,7 @@ func (r *reports) door(src []byte) {
 				r.at(pos, "control character 0x%02x; a scenario is a text file", c)
 				return
 			case c == '\u2028', c == '\u2029', c == '\ufeff', c == '\ufffe', c == '\uffff':
-				r.at(pos, "character U+%04X does not show; take it out", c)
+				r.at(pos, "invisible character U+%04X; remove it", c)
 				return
 			}
 		}
@@ -148,8 +148,8 @@ func (r *reader) file(root *node) {
 		r.name(n)
 	}
 	if n := f.get("about"); n != nil {
-		if s, ok := r.scalar(n, "a text"); ok && n.is != text && !n.quoted {
-			r.on(n, "want a text; write %s in quotes", visible(s))
+		if s, ok := r.scalar(n, "a string"); ok && n.is != text && !n.quoted {
+			r.on(n, "want a string; write %s in quotes", visible(s))
 		} else {
 			r.to.About = strings.TrimSpace(s)
 		}
@@ -202,9 +202,9 @@ func (r *reader) name(n *node) {
 	switch {
 	case !ok:
 	case !kebab.MatchString(s), n.is != text && !n.quoted:
-		r.on(n, "%s is not a name like leader-crash: small letters, digits, single hyphens between", quote(s))
+		r.on(n, "%s is not a name like leader-crash; use lowercase letters, digits and single hyphens", quote(s))
 	case len(s) > mostName:
-		r.on(n, "the name has %d characters; at most %d", len(s), mostName)
+		r.on(n, "the name has %d characters; the limit is %d", len(s), mostName)
 	default:
 		r.to.Name = s
 	}
@@ -310,7 +310,7 @@ func (r *reader) networkChange(f fields) NetworkChange {
 		c.Some.Messages = strings.Join(names, " ")
 	}
 	if some := f.among([]string{"above", "messages"}); len(some) > 0 && len(f.among([]string{"loss", "duplicate", "reorder"})) == 0 && !f.odd {
-		r.at(some[0].pos, "%s says which messages are lost, duplicated or reordered; give loss, duplicate or reorder", some[0].key)
+		r.at(some[0].pos, "%s only selects messages; add loss, duplicate or reorder", some[0].key)
 	}
 	return c
 }
@@ -415,7 +415,9 @@ func (r *reader) values(n *node) {
 	written := product(share(c.Mix.Put, c.Mix.CAS, c.Mix.Append), size)
 	seen := product(product(share(c.Mix.Get, c.Mix.CAS, c.Mix.Append), 1+long), size)
 	if all := written + seen; all > mostValues {
-		r.on(n, "the values that clients write and read would take %d MiB of memory, and at most %d fit: lower the rate, value_size, the duration or the share of append",
+		r.on(n,
+			"client values would need %d MiB of memory, and the limit is %d; lower the rate, value_size, the duration or "+
+				"the share of append",
 			all>>20, mostValues>>20)
 	}
 }

@@ -47,6 +47,7 @@ func TestReferenceIsCurrent(t *testing.T) {
 		"counts":       keys(only(expectation, metricNames...)),
 		"states":       states(),
 		"shipped":      shipped(t, ".."),
+		"timeouts":     shipped(t, "../timeouts"),
 		"mit":          shipped(t, "../mit-6.5840"),
 		"reports":      reported(t, "../reports"),
 	} {
@@ -78,9 +79,9 @@ func keys(s *jsonschema.Schema) string {
 	var b strings.Builder
 	defaults := slices.ContainsFunc(s.PropertyOrder, func(key string) bool { return s.Properties[key].Default != nil })
 	if defaults {
-		b.WriteString("| key | value | default | |\n|---|---|---|---|\n")
+		b.WriteString("| key | value | default | meaning |\n|---|---|---|---|\n")
 	} else {
-		b.WriteString("| key | value | |\n|---|---|---|\n")
+		b.WriteString("| key | value | meaning |\n|---|---|---|\n")
 	}
 	row := func(key string, p *jsonschema.Schema) {
 		about := strings.ReplaceAll(p.Description, "|", `\|`)
@@ -121,6 +122,7 @@ var sections = map[string]string{
 	"always":    "`safety`, [properties](#properties)",
 	"violates":  "a [property](#properties)",
 	"sometimes": "[states](#states)",
+	"needs":     "[features](your-raft.md)",
 	"of":        "an [action](#actions)",
 	"messages":  "[messages](#messages)",
 }
@@ -215,7 +217,7 @@ func plural(word string) string {
 // states is a table of what `sometimes` can ask for.
 func states() string {
 	var b strings.Builder
-	b.WriteString("| | state | reached when |\n|---|---|---|\n")
+	b.WriteString("| group | state | reached when |\n|---|---|---|\n")
 	group := ""
 	for _, s := range States() {
 		shown := ""
@@ -235,7 +237,7 @@ func shipped(t *testing.T, dir string) string {
 	require.NoError(t, err)
 	require.NotEmpty(t, files)
 	var b strings.Builder
-	b.WriteString("| scenario | what it shows |\n|---|---|\n")
+	b.WriteString("| scenario | description |\n|---|---|\n")
 	for _, file := range files {
 		text, err := os.ReadFile(file)
 		require.NoError(t, err)
@@ -254,7 +256,7 @@ func reported(t *testing.T, dir string) string {
 	require.NoError(t, err)
 	require.NotEmpty(t, files)
 	var b strings.Builder
-	b.WriteString("| scenario | what is right | reported as |\n|---|---|---|\n")
+	b.WriteString("| scenario | expected behavior | reported as |\n|---|---|---|\n")
 	for _, file := range files {
 		text, err := os.ReadFile(file)
 		require.NoError(t, err)

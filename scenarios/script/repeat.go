@@ -55,7 +55,7 @@ func (r *reader) repeat(n *node, depth int) []placed {
 		every = span(entries)
 	}
 	if every == 0 && rounds > 1 {
-		r.on(f.get("repeat"), "all entries are at the same time, so the rounds would be too; say how far apart with every")
+		r.on(f.get("repeat"), "all entries start at the same time; set the interval between rounds with every")
 		return nil
 	}
 	// An entry of a repeat within this one recurs several times in each round.

@@ -142,26 +142,28 @@ func needing(keys ...string) *jsonschema.Schema { return &jsonschema.Schema{AnyO
 
 func fileSchema() *jsonschema.Schema {
 	longName := mostName
-	s := object("A scenario of raftsim: a cluster, what happens to it, and what is expected of it. Times are virtual.",
-		property{"name", "The scenario's name: small letters, digits and single hyphens.",
+	s := object("A raftsim scenario: a cluster, a timeline of faults, and expectations. Times are virtual.",
+		property{"name", "The scenario's name: lowercase letters, digits and single hyphens.",
 			&jsonschema.Schema{Type: "string", Pattern: namePattern, MaxLength: &longName}},
-		property{"about", "What the scenario shows.", &jsonschema.Schema{Type: "string"}},
+		property{"about", "A one-line description.", &jsonschema.Schema{Type: "string"}},
 		property{"duration", "How long the run lasts, in virtual time, up to 24h. Clients stop at its end.", aTime()},
-		property{"seeds", "The seeds that raftsim run plays: 1..200, or 3,9, or 7.", with(&jsonschema.Schema{AnyOf: []*jsonschema.Schema{
-			{Type: "integer", Minimum: new(float64)},
-			matching(`^ *` + seedPattern + `( *, *` + seedPattern + `)* *$`),
-		}}, "1..200")},
-		property{"mutant", "Plays with a Raft that has this deliberate fault: the name of a shipped mutant, or the path of a file. It takes Go and raftsim's sources.",
+		property{"seeds", "The seeds to run by default: 1..200, or 3,9, or 7.",
+			with(&jsonschema.Schema{AnyOf: []*jsonschema.Schema{
+				{Type: "integer", Minimum: new(float64)},
+				matching(`^ *` + seedPattern + `( *, *` + seedPattern + `)* *$`),
+			}}, "1..200")},
+		property{"mutant",
+			"Runs the built-in core with this deliberate bug: a mutant's name or file. Requires Go and raftsim's source.",
 			matching(mutantPattern)},
-		property{"subject", "The Raft that the file is for, and its version, such as etcd v3.7.0. Without this key it is for any.",
+		property{"subject", "Restricts the scenario to one Raft implementation, such as etcd v3.7.0.",
 			matching(subjectPattern)},
 		property{"needs", "Optional features that the scenario requires. It is skipped for a Raft that lacks one.",
 			oneOrMore(features)},
-		property{"cluster", "The nodes n1, n2, ... and how their Raft is configured.", clusterSchema()},
-		property{"network", "What every link between two nodes is like.", topologySchema()},
-		property{"clients", "What clients do. Without this key there are none.", clientsSchema()},
-		property{"timeline", "What happens to the cluster, and when.", listOf(ref("entry"), 0)},
-		property{"expect", "What has to hold.", &jsonschema.Schema{
+		property{"cluster", "The initial nodes (n1, n2, ...) and their Raft configuration.", clusterSchema()},
+		property{"network", "The latency and reliability of the links.", topologySchema()},
+		property{"clients", "The client workload. Without this key there are no clients.", clientsSchema()},
+		property{"timeline", "The faults and other actions, each with a trigger.", listOf(ref("entry"), 0)},
+		property{"expect", "The checks that a run must pass.", &jsonschema.Schema{
 			AnyOf: []*jsonschema.Schema{listOf(ref("expectation"), 1), ref("expectation")},
 		}},
 	)
@@ -180,33 +182,48 @@ func fileSchema() *jsonschema.Schema {
 func clusterSchema() *jsonschema.Schema {
 	s := object("",
 		property{"nodes", "How many nodes the cluster starts with.", with(whole(1, mostNodes), 3)},
-		property{"election_timeout", "The range from which a node draws its election timeout; longer than heartbeat.",
+		property{"election_timeout", "The range of the randomized election timeout. It must exceed heartbeat.",
 			with(times(), "150ms..300ms")},
 		property{"heartbeat", "How often a leader sends heartbeats.", with(aTime(), "50ms")},
 		property{"batch_delay", "How long a leader holds new entries while two AppendEntries are in flight to a " +
 			"follower, at most half the heartbeat. 0 turns batching off. Built-in core only.",
 			with(anyOf(aTime(), &jsonschema.Schema{Enum: []any{0}}), "5ms")},
-		property{"pre_vote", "Whether a node asks if it could win before it starts an election (PreVote).", with(yes(), false)},
-		property{"check_quorum", "Whether a leader steps down when it does not hear from a majority, and followers that hear from a leader ignore candidates (CheckQuorum).", with(yes(), false)},
+		property{"pre_vote", "Enables PreVote: a node checks that it could win before it starts an election.",
+			with(yes(), false)},
+		property{"check_quorum",
+			"Enables CheckQuorum: a leader steps down when it loses contact with a majority, and followers of a live " +
+				"leader ignore candidates.", with(yes(), false)},
 		property{"reads", "How reads are served: through the log, at a confirmed commit index (ReadIndex), or by a leader that holds a lease.",
 			with(oneWord(readsWords...), "log")},
-		property{"lease", "With reads: lease, for how long a node that heard from the leader votes for no other. The shortest election timeout if not set.", aTime()},
-		property{"clock_drift", "With reads: lease, how far clocks may drift for leases to be safe.", with(percents(), normalDrift.String())},
-		property{"snapshot_every", "After how many applied entries a node takes a snapshot. Never if not set.", whole(1, mostEvery)},
-		property{"snapshot_keep", "How many entries before a snapshot stay in the log.", with(whole(0, mostEvery), 0)},
-		property{"snapshot_chunk", "How much of a snapshot goes into one message; up to 1MiB.", with(matching(sizePattern), "256KiB")},
-		property{"max_inflight", "How many messages may be on their way to one follower.", with(whole(1, mostInflight), 512)},
-		property{"max_inflight_bytes", "How many bytes of entries or of a snapshot may be on their way to one follower; up to 1MiB. 8 MiB if not set.", matching(sizePattern)},
-		property{"max_uncommitted_bytes", "How many uncommitted bytes a leader accepts before it turns clients away; up to 1MiB. 64 MiB if not set.", matching(sizePattern)},
-		property{"session_ttl", "How long a client's session lasts without being used. Forever if not set.", aTime()},
-		property{"segment_bytes", "The approximate size of a file of the log; up to 1MiB.", with(matching(sizePattern), "1MiB")},
-		property{"max_append_bytes", "How many bytes of entries go into one message; a single entry may be larger.", with(matching(sizePattern), "1MiB")},
-		property{"max_entries", "How many entries go into one message, or to the disk or the state machine, at once.", with(whole(1, mostInflight), 512)},
-		property{"max_apply", "About how many entries a node applies before it looks at what else has happened.", with(whole(1, mostInflight), 4096)},
-		property{"max_reads", "How many reads a leader lets wait before clients are told to ask again.", with(whole(1, mostInflight), 4096)},
-		property{"max_sessions", "How many client sessions there may be before those unused for longest expire. Any number if not set.", whole(1, mostInflight)},
+		property{"lease", "The lease duration, for reads: lease. Defaults to the minimum election timeout.", aTime()},
+		property{"clock_drift", "The maximum clock drift that leases allow for.", with(percents(), normalDrift.String())},
+		property{"snapshot_every", "The number of applied entries between snapshots. By default, nodes take none.",
+			whole(1, mostEvery)},
+		property{"snapshot_keep", "The number of log entries kept behind a snapshot.", with(whole(0, mostEvery), 0)},
+		property{"snapshot_chunk", "The chunk size of a snapshot transfer, up to 1MiB.",
+			with(matching(sizePattern), "256KiB")},
+		property{"max_inflight", "The maximum number of messages in flight to one follower.",
+			with(whole(1, mostInflight), 512)},
+		property{"max_inflight_bytes", "The maximum bytes in flight to one follower, up to 1MiB. 8 MiB if not set.",
+			matching(sizePattern)},
+		property{"max_uncommitted_bytes",
+			"The uncommitted bytes at which a leader rejects requests, up to 1MiB. 64 MiB if not set.", matching(sizePattern)},
+		property{"session_ttl", "The idle time after which a client session expires. By default, it never does.", aTime()},
+		property{"segment_bytes", "The approximate size of a log segment, up to 1MiB.", with(matching(sizePattern), "1MiB")},
+		property{"max_append_bytes", "The maximum size of the entries in one message. A single entry may exceed it.",
+			with(matching(sizePattern), "1MiB")},
+		property{"max_entries", "The maximum number of entries per message, disk write or apply batch.",
+			with(whole(1, mostInflight), 512)},
+		property{"max_apply", "The approximate number of entries a node applies before it handles other events.",
+			with(whole(1, mostInflight), 4096)},
+		property{"max_reads", "The maximum number of pending reads. Beyond it, the leader tells clients to retry.",
+			with(whole(1, mostInflight), 4096)},
+		property{"max_sessions",
+			"The maximum number of client sessions; the least recently used expire first. Unlimited if not set.",
+			whole(1, mostInflight)},
 		property{"snapshot_write", "How many bytes of a snapshot are written between two syncs. 4 MiB if not set.", matching(sizePattern)},
-		property{"max_appended", "How long append makes a value at most; it refuses what would be longer. Almost 8 MiB if not set.", matching(sizePattern)},
+		property{"max_appended", "The maximum size of a value after an append. Almost 8 MiB if not set.",
+			matching(sizePattern)},
 	)
 	leased := &jsonschema.Schema{
 		Required: []string{"reads"}, Properties: map[string]*jsonschema.Schema{"reads": oneWord(ReadsLease.String())},
@@ -251,23 +268,25 @@ func networkSchema() *jsonschema.Schema {
 		property{"delay", "The delay added to their latency.", times()})
 	tail.Required = tailKeys
 	return object("",
-		property{"latency", "How long a message takes.", with(times(), "1ms..10ms")},
+		property{"latency", "The one-way latency of a message.", with(times(), "1ms..10ms")},
 		property{"tail", "A long tail of latency. Later messages on the link wait behind a delayed one.", tail},
-		property{"loss", "How many messages are lost.", with(percents(), "0%")},
-		property{"duplicate", "How many messages arrive twice.", with(percents(), "0%")},
-		property{"reorder", "How many messages are overtaken by later ones.", with(percents(), "0%")},
-		property{"bandwidth", "How much each link carries in a second; more messages queue up. Unlimited if not set.", matching(bandwidthPattern)},
-		property{"above", "Only larger messages are lost, duplicated and reordered.", matching(sizePattern)},
-		property{"messages", "Only these messages are lost, duplicated and reordered.", oneOrMore(MessageNames())},
+		property{"loss", "The share of messages that are dropped.", with(percents(), "0%")},
+		property{"duplicate", "The share of messages that are delivered twice.", with(percents(), "0%")},
+		property{"reorder", "The share of messages that are delivered out of order.", with(percents(), "0%")},
+		property{"bandwidth", "The throughput of each link; excess messages queue. Unlimited if not set.",
+			matching(bandwidthPattern)},
+		property{"above", "Limits loss, duplicate and reorder to messages above this size.", matching(sizePattern)},
+		property{"messages", "Limits loss, duplicate and reorder to these RPCs.", oneOrMore(MessageNames())},
 	)
 }
 
 func clientsSchema() *jsonschema.Schema {
 	return object("",
-		property{"count", "How many clients there are.", with(whole(0, mostClients), 1)},
-		property{"rate", "How many requests each client sends. With 0/s clients only send bursts.", with(matching(ratePattern), "10/s")},
+		property{"count", "The number of clients.", with(whole(0, mostClients), 1)},
+		property{"rate", "The maximum request rate of each client. With 0/s, clients only send bursts.",
+			with(matching(ratePattern), "10/s")},
 		property{"keys", "How many keys the clients share.", with(whole(1, mostKeys), 8)},
-		property{"mix", "The share of each operation; together 100%.", with(object("",
+		property{"mix", "The share of each operation. The shares must add up to 100%.", with(object("",
 			property{"get", "Share of reads.", percents()},
 			property{"put", "Share of writes.", percents()},
 			property{"append", "Share of appends to a value.", percents()},
@@ -276,7 +295,8 @@ func clientsSchema() *jsonschema.Schema {
 		), map[string]string{"get": "50%", "put": "50%"})},
 		property{"value_size", "The size of written values, up to 1MiB. As short as possible if not set.", matching(sizePattern)},
 		property{"timeout", "How long a client waits for an answer before it tries again.", with(aTime(), "500ms")},
-		property{"reads_anywhere", "Whether clients ask any node for a get, and not the one that answered them last.", with(yes(), false)},
+		property{"reads_anywhere", "Sends each read to a random node instead of the last one that answered.",
+			with(yes(), false)},
 	)
 }
 
@@ -307,17 +327,17 @@ func actionSchema() *jsonschema.Schema {
 		property{"to", "The receivers.", ref("selector")})
 	least := 1
 	timeouts := object("",
-		property{"election", "The range from which a node draws its election timeout.", times()},
+		property{"election", "The range of the randomized election timeout.", times()},
 		property{"heartbeat", "How often a leader sends heartbeats.", aTime()})
 	timeouts.MinProperties = &least
 	cut := object("",
-		property{"from", "Whose messages are dropped.", withClients()},
-		property{"to", "Who the messages are for.", withClients()},
+		property{"from", "The senders.", withClients()},
+		property{"to", "The receivers.", withClients()},
 		property{"messages", "Only these messages between nodes are dropped.", oneOrMore(MessageNames())})
 	cut.Required = endKeys
 	hold := object("",
-		property{"from", "Whose messages are held.", ref("selector")},
-		property{"to", "Who the messages are for.", ref("selector")},
+		property{"from", "The senders.", ref("selector")},
+		property{"to", "The receivers.", ref("selector")},
 		property{"messages", "Only these messages are held.", oneOrMore(MessageNames())})
 	hold.Required = endKeys
 	timers := object("",
@@ -326,29 +346,38 @@ func actionSchema() *jsonschema.Schema {
 	timers.MinProperties = &least
 	clock := object("",
 		property{"drift", "How much faster than true time the clocks run; negative is slower.", matching(`^-?` + strings.TrimPrefix(percentPattern, "^"))},
-		property{"jump", "How far the clocks are set forward from what they show; negative is back.", matching(`^-?` + timePattern + `$`)},
-		property{"offset", "How far ahead of true time the clocks are set; negative is behind. Not together with jump.", matching(`^-?` + timePattern + `$`)})
+		property{"jump", "Steps the clocks forward, or back if negative.", matching(`^-?` + timePattern + `$`)},
+		property{"offset", "Sets the clocks ahead of true time, or behind if negative. Excludes jump.",
+			matching(`^-?` + timePattern + `$`)})
 	clock.MinProperties = &least
 	clock.Not = &jsonschema.Schema{Required: []string{"jump", "offset"}}
 	disk := object("",
 		property{"sync", "How long a sync takes. With lies it reports success and saves nothing.",
 			&jsonschema.Schema{AnyOf: []*jsonschema.Schema{times(), oneWord("lies")}}},
-		property{"fail", "What fails.", oneWord("sync")},
-		property{"unsynced", "What a crash does to unsynced writes. Drawn at random if not set.", oneWord(fateWords...)},
-		property{"order", "Syncs of different files end in any order. Otherwise in that in which they began.", oneWord("any")},
-		property{"crash", "Crashes nodes when a sync begins or ends, at one of the first so many such moments since their start. They restart after 10ms, and it happens again.", whole(1, mostMoments)},
-		property{"end", "At the end the disks are again as they were when this began, as if a backup had been put back. Their nodes start from that. Few clusters survive it.", oneWord("as-begun")},
-		property{"rot", "Flips a bit in a file of this kind, which the node finds at its next start. Without other keys, and with at or when.", oneWord(rotWords...)})
+		property{"fail", "Makes every sync return an error.", oneWord("sync")},
+		property{"unsynced", "The effect of a crash on unsynced writes. Random if not set.", oneWord(fateWords...)},
+		property{"order", "Lets syncs of different files complete out of order.", oneWord("any")},
+		property{"crash",
+			"Crashes a node at one of the first N starts or ends of a sync after each boot. It restarts after 10ms.",
+			whole(1, mostMoments)},
+		property{"end",
+			"When the window ends, rolls the disks back to its start and restarts the nodes. This is outside Raft's " +
+				"fault model.", oneWord("as-begun")},
+		property{"rot",
+			"Flips a bit in a log or snapshot file, which the node reads at its next boot. Cannot be undone or combined " +
+				"with other keys.", oneWord(rotWords...)})
 	disk.MinProperties = &least
 	disk.DependentSchemas = map[string]*jsonschema.Schema{"rot": {MaxProperties: &least}}
 	joining := object("",
-		property{"nodes", "Who joins.", namesSchema()},
-		property{"as", "What they become: a voter is a learner first, until it has caught up.", with(oneWord(joinAsWord...), "voter")},
-		property{"instead_of", "Nodes that leave in the same step in which the new ones become voters.", ref("selector")})
+		property{"nodes", "The nodes to add.", namesSchema()},
+		property{"as", "Their role. A voter starts as a learner and is promoted once it has caught up.",
+			with(oneWord(joinAsWord...), "voter")},
+		property{"instead_of", "Nodes to remove in the same configuration change that promotes the new ones.",
+			ref("selector")})
 	joining.Required = []string{"nodes"}
 	joining.DependentSchemas = map[string]*jsonschema.Schema{"instead_of": {Properties: map[string]*jsonschema.Schema{"as": oneWord("voter")}}}
 	burst := object("",
-		property{"requests", "How many requests.", whole(1, mostRequests)},
+		property{"requests", "The total number of requests.", whole(1, mostRequests)},
 		property{"within", "The time over which the requests are spread.", aTime()})
 	burst.Required = []string{"requests"}
 	atLeastOne := whole(1, 1)
@@ -356,33 +385,37 @@ func actionSchema() *jsonschema.Schema {
 	milestone := object("", comparisonsSchema(atLeastOne, matching(milestoneFormat))...)
 	milestone.MinProperties = &least
 
-	s := object("One thing that happens: a trigger and an action.",
+	s := object("A timeline entry: a trigger and an action.",
 		property{"at", "Starts at this time. For a range, the seed picks the moment.", times()},
-		property{"during", "Happens at the start of this window, and is undone at its end.", aWindow()},
-		property{"when", "Happens once these counts over the whole run are reached. The key `for` says how long it lasts; without it, it is not undone.", milestone},
+		property{"during", "Starts at the beginning of this window, and is undone at its end.", aWindow()},
+		property{"when", "Starts as soon as these counts are reached.", milestone},
 		property{"for", "With at or when: the time after which the action is undone.", aTime()},
 		property{"crash", "Stops nodes; unsynced writes may be lost or torn. With during they restart at its end.", ref("selector")},
-		property{"restart", "Starts crashed nodes again, from what is on their disks.", ref("selector")},
+		property{"restart", "Restarts crashed nodes from their disks.", ref("selector")},
 		property{"pause", "Freezes nodes: their messages and timers wait.", ref("selector")},
-		property{"wipe", "Crashes nodes and erases their disks; they come back as strangers, which have to join again.", ref("selector")},
-		property{"partition", "Splits the network into groups that cannot reach each other. Nodes in no group are one more group.", listOf(ref("selector"), 2)},
+		property{"wipe", "Crashes nodes and erases their disks. They restart as non-members and must join again.",
+			ref("selector")},
+		property{"partition",
+			"Splits the nodes into groups that cannot reach each other. Unlisted nodes form one more group.",
+			listOf(ref("selector"), 2)},
 		property{"cut", "Drops the messages from some nodes to others, one way.", cut},
-		property{"hold", "Delays the messages from some nodes to others until the end; then they arrive, in order.", hold},
+		property{"hold",
+			"Holds back the messages from some nodes to others, and delivers them in order when the entry ends.", hold},
 		property{"heal", "Ends every partition and cut.", oneWord("all")},
 		property{"network", "Changes the links of nodes.", network},
 		property{"timeouts", "Changes the timeouts of nodes.", timeouts},
-		property{"timeout", "Has the election timers of these nodes fire now, all at once.", ref("selector")},
-		property{"timers", "Has the timers of nodes fire late or early.", timers},
-		property{"clock", "Has the clocks of nodes jump, or run faster or slower.", clock},
+		property{"timeout", "Fires the election timers of these nodes simultaneously.", ref("selector")},
+		property{"timers", "Makes the timers of nodes fire late or early.", timers},
+		property{"clock", "Makes the clocks of nodes jump or drift.", clock},
 		property{"disk", "Makes the disks of nodes full, slow or faulty.",
 			&jsonschema.Schema{AnyOf: []*jsonschema.Schema{oneWord("full"), disk}}},
 		property{"apply", "Slows down the state machines of nodes: the time to apply each entry.", times()},
 		property{"join", "Starts nodes if they are new, and adds them to the cluster.",
 			&jsonschema.Schema{AnyOf: append(namesSchema().AnyOf, joining)}},
-		property{"remove", "Removes nodes from the cluster; they go on running.", ref("selector")},
-		property{"snapshot", "Has nodes take a snapshot and drop the log before it.", ref("selector")},
-		property{"transfer", "Has the leader hand over to this node.", ref("selector")},
-		property{"burst", "Has the clients send so many extra requests in all.",
+		property{"remove", "Removes nodes from the cluster. Their processes keep running.", ref("selector")},
+		property{"snapshot", "Makes nodes take a snapshot and compact their logs.", ref("selector")},
+		property{"transfer", "Transfers leadership to this node.", ref("selector")},
+		property{"burst", "Sends this many additional client requests.",
 			&jsonschema.Schema{AnyOf: []*jsonschema.Schema{whole(1, mostRequests), burst}}},
 		property{"on", "The nodes that network, timeouts, timers, clock, disk and apply affect.",
 			with(ref("selector"), "all")},
@@ -409,9 +442,9 @@ func namesSchema() *jsonschema.Schema {
 }
 
 func repeatSchema() *jsonschema.Schema {
-	s := object("Entries that recur; in each round their times are later by every.",
-		property{"repeat", "How many rounds there are.", whole(1, mostEntries)},
-		property{"every", "The time from one round to the next. As long as the entries take if not set.", aTime()},
+	s := object("A group of entries that repeats at a fixed interval.",
+		property{"repeat", "The number of rounds.", whole(1, mostEntries)},
+		property{"every", "The interval between rounds. Defaults to the time that the entries span.", aTime()},
 		property{"timeline", "The entries, with their times in the first round.", listOf(ref("entry"), 1)},
 	)
 	s.Required = []string{"repeat", "timeline"}
@@ -431,27 +464,27 @@ func comparisonsSchema(values ...*jsonschema.Schema) []property {
 var metricMeanings = []string{
 	"Committed entries.",
 	"Elections won: how often a node became leader.",
-	"Terms begun.",
+	"Terms started.",
 	"Messages between nodes.",
-	"Bytes of these messages.",
-	"The most entries that any node's log has held since the run began, not counting those that a snapshot replaced.",
-	"How often a node stood for election.",
-	"How often a leader told another node to take over.",
-	"How often a leader changed the configuration, committed or not.",
-	"Parts of snapshots that came to a node.",
-	"How often a node replaced entries of its log while it was still writing.",
-	"How often a node came back after a crash.",
-	"Reads that nodes were asked for, repeated ones included.",
+	"Bytes sent between nodes.",
+	"The greatest length of any node's log so far, excluding compacted entries.",
+	"Elections started.",
+	"Leadership transfers started.",
+	"Configuration changes proposed.",
+	"Snapshot chunks received.",
+	"Log truncations while a write was in flight.",
+	"Restarts after a crash.",
+	"Read requests received, including retries.",
 	"Terms that had several candidates and ended without a leader.",
 }
 
 func expectationSchema() *jsonschema.Schema {
-	within := object("", property{"terms", "How many terms above the highest that there was.", whole(1, 1<<31-1)})
+	within := object("", property{"terms", "The maximum increase of the term.", whole(1, 1<<31-1)})
 	within.Required = []string{"terms"}
 	properties := checker.Properties()
 	always := oneOrMore(properties)
 	always.AnyOf[1] = oneWord(append([]string{"safety"}, properties...)...)
-	soon := object("", property{"within", "How much virtual time it has.", aTime()})
+	soon := object("", property{"within", "The time limit for recovery.", aTime()})
 	soon.Required = []string{"within"}
 	members := listOf(matching(nodePattern), 1)
 	members.UniqueItems = true
@@ -461,19 +494,23 @@ func expectationSchema() *jsonschema.Schema {
 	for _, key := range percentileKeys {
 		add(percentiles, property{key, "The bound on this percentile.", matching(timeLimitFormat)})
 	}
-	s := object("One thing that is expected.",
-		property{"by", "When leader, members, replicas or lag are checked. The end is after the cluster has settled.", with(by, "end")},
-		property{"during", "The window for counts, measurements, lag, and a leader that is none or a node.", aWindow()},
-		property{"always", "Properties that hold after every event; safety is all of them.", always},
-		property{"history", "The operations of the clients are linearizable.", oneWord("linearizable")},
+	s := object("One expectation.",
+		property{"by",
+			"The time at which leader, members, replicas or lag is checked. end is after the cluster has settled.",
+			with(by, "end")},
+		property{"during", "The window for counts, measurements, lag, leader: none or a named leader.", aWindow()},
+		property{"always", "Invariants to check after every event. safety selects all of them.", always},
+		property{"history", "Checks that the client history is linearizable.", oneWord("linearizable")},
 		property{"leader", "elected: a majority follows a leader. A node: a majority follows that node. " +
 			"none: there is no leader at any time in the window.",
 			anyOf(oneWord("elected", "none"), matching(nodePattern))},
-		property{"liveness", "At the end only a majority, drawn at random, is repaired. Within a time it elects a leader, commits everything it accepted and serves a client, whatever the other nodes do. core is a time that depends on the timeouts.",
+		property{"liveness",
+			"At the end, heals only a random quorum. It must elect a leader, commit its log and serve a client within a " +
+				"time limit, which core derives from the timeouts.",
 			&jsonschema.Schema{AnyOf: []*jsonschema.Schema{oneWord("core"), soon}}},
-		property{"members", "The members of the cluster are exactly these.", members},
+		property{"members", "The exact membership of the cluster.", members},
 		property{"replicas", "All running nodes with the same applied index have the same state.", oneWord("identical")},
-		property{"lag", "How many committed entries any running member has not applied yet.", matching(lagFormat)},
+		property{"lag", "A bound on the committed entries that each running member has yet to apply.", matching(lagFormat)},
 		property{"leaderless", "The total time without a leader.", matching(timeLimitFormat)},
 		property{"failover", "The longest single period without a leader.", matching(timeLimitFormat)},
 		property{"downtime", "The longest period in which clients waited and no write was acknowledged.",
@@ -484,10 +521,12 @@ func expectationSchema() *jsonschema.Schema {
 	add(s, comparisonsSchema(matching(comparisonFormat))...)
 	add(s,
 		property{"sometimes", "States that at least one of the file's seeds reaches.", oneOrMore(stateNames())},
-		property{"violates", "The property that the run breaks. Such a file records a known failure.", oneWord(Properties()...)},
-		property{"within", "With leader: how many terms it may take after the last action that of names.", within},
-		property{"of", "The action that within counts from.", oneWord(verbKeys...)},
-		property{"subject", "The Raft that it is expected of, such as raftsim; any when it is left out.", matching(subjectPattern)},
+		property{"violates", "Records a known failure: the run passes only if it violates this property.",
+			oneWord(Properties()...)},
+		property{"within", "With leader: elected, a limit on the terms that the election may take.", within},
+		property{"of", "The action whose last occurrence starts the count for within.", oneWord(verbKeys...)},
+		property{"subject", "Restricts the expectation to one Raft implementation, such as raftsim.",
+			matching(subjectPattern)},
 	)
 	s.OneOf = append(having("always", "history", "leader", "liveness", "members", "replicas", "lag", "sometimes", "violates"), needing(metricNames...))
 	s.OneOf = append(s.OneOf, having(measureKeys...)...)

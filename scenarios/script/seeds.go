@@ -65,7 +65,7 @@ func parseSeed(s string) (uint64, error) {
 	case errors.Is(err, strconv.ErrRange):
 		return 0, fmt.Errorf("seed %s is over %d", quote(s), uint64(1<<64-1))
 	case err != nil || !decimal(s):
-		return 0, fmt.Errorf("%s is no seed; write 7, 3,9 or 1..200", quote(s))
+		return 0, fmt.Errorf("%s is not a seed; write 7, 3,9 or 1..200", quote(s))
 	}
 	return n, nil
 }

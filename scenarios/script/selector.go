@@ -72,7 +72,7 @@ func (r *reader) picks(n *node) (Selector, []pick, bool) {
 	var picks []pick
 	for _, item := range items {
 		if item.kind == list {
-			r.on(item, "a list within a list; write one list of nodes")
+			r.on(item, "lists cannot be nested here; write one list of nodes")
 			ok = false
 			continue
 		}
@@ -112,7 +112,7 @@ func (r *reader) oneSelector(n *node) (Selector, bool) {
 		k = strings.TrimSuffix(k, ")")
 		count, err := strconv.Atoi(k)
 		if !decimal(k) || err != nil || count < 1 || count > r.to.Cluster.Nodes {
-			r.on(n, "%s: want random(k) with k from 1 to %d, the nodes there are", quote(s), r.to.Cluster.Nodes)
+			r.on(n, "%s: want random(k) with k from 1 to %d, the cluster size", quote(s), r.to.Cluster.Nodes)
 			return Selector{}, false
 		}
 		return Selector{Kind: SelRandom, Count: count}, true
@@ -128,7 +128,7 @@ func (r *reader) oneSelector(n *node) (Selector, bool) {
 		return Selector{}, false
 	}
 	if s == clientsWord {
-		r.on(n, "clients are no nodes; they can be one end of a cut, as in cut: {from: clients, to: leader}")
+		r.on(n, "clients can only be one end of a cut, as in cut: {from: clients, to: leader}")
 		return Selector{}, false
 	}
 	r.on(n, "unknown selector %s; %s", quote(s), insteadOfSelector(s))
@@ -139,7 +139,7 @@ func insteadOfSelector(s string) string {
 	if near := Nearest(s, selectorWords); near != "" {
 		return "did you mean " + quote(near) + "?"
 	}
-	return "known are " + selectorForms
+	return "want one of " + selectorForms
 }
 
 // node reads a node's name. isNode is false when s does not look like one.
@@ -189,30 +189,30 @@ func (r *reader) distinct(picks []pick) bool {
 		case SelRest:
 			switch {
 			case i == 0:
-				r.on(p.at, "rest is who was not picked before it, and nobody was; write all")
+				r.on(p.at, "rest must follow another selector; write all")
 			case i < len(picks)-1:
-				r.on(p.at, "rest leaves nobody for what stands behind it; it comes last")
+				r.on(p.at, "rest must be the last selector")
 			case taken == nodes:
-				r.on(p.at, "rest is nobody: %s is picked before it", r.all())
+				r.on(p.at, "rest is empty: %s is already selected", r.all())
 			}
 		case SelAll:
 			if len(picks) > 1 {
-				r.on(p.at, "all leaves nobody for the others; write all alone, or rest as the last")
+				r.on(p.at, "all cannot be combined with other selectors; use it alone, or end with rest")
 			}
 		case SelLeader, SelFollowers, SelNode:
 			if at, twice := first[word]; twice {
-				r.on(p.at, "%s is picked twice, first at %d:%d", word, at.Line, at.Column)
+				r.on(p.at, "%s is selected twice, first at %d:%d", word, at.Line, at.Column)
 			}
 		case SelFollower:
 			if at, twice := first["followers"]; twice {
-				r.on(p.at, "followers at %d:%d has every follower already", at.Line, at.Column)
+				r.on(p.at, "followers at %d:%d already selects every follower", at.Line, at.Column)
 			}
 		}
 		first[word] = p.at.pos
 		taken += atLeast(p.Selector, nodes)
 		sound = len(r.errs)+r.more == before
 		if sound && taken > nodes {
-			r.on(p.at, "up to here %d nodes are picked of %d", taken, nodes)
+			r.on(p.at, "this selects %d nodes, but the cluster has %d", taken, nodes)
 			return false
 		}
 	}
@@ -221,7 +221,7 @@ func (r *reader) distinct(picks []pick) bool {
 
 func (r *reader) all() string {
 	if nodes := r.to.Cluster.Nodes + len(r.joining); nodes > 1 {
-		return fmt.Sprintf("every one of %d nodes", nodes)
+		return fmt.Sprintf("each of the %d nodes", nodes)
 	}
 	return "the only node"
 }

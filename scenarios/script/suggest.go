@@ -12,7 +12,7 @@ func instead(word string, known []string) string {
 	if near := Nearest(word, known); near != "" {
 		return "did you mean " + quote(near) + "?"
 	}
-	return "known are " + strings.Join(known, ", ")
+	return "want one of " + strings.Join(known, ", ")
 }
 
 // Lines puts words into lines of at most 100 columns, indented by two, each ending in a comma and a line break.

@@ -99,7 +99,7 @@ func (r *reader) entries(items []*node, depth int) []placed {
 			all = append(all, e)
 		}
 		if len(all) > mostEntries {
-			r.at(n.pos, "up to here the timeline has %d entries, repeats written out; at most %d", len(all), mostEntries)
+			r.at(n.pos, "the timeline has %d entries with repeats expanded; the limit is %d", len(all), mostEntries)
 			r.full = true
 		}
 	}
@@ -117,10 +117,10 @@ func (r *reader) entry(n *node, depth int) (placed, bool) {
 	triggers := f.among(triggerKeys)
 	switch {
 	case len(triggers) == 0 && !f.odd:
-		r.at(n.pos, "the entry does not say when: it needs at, during or when")
+		r.at(n.pos, "the entry has no trigger; add at, during or when")
 		sound = false
 	case len(triggers) > 1:
-		r.at(triggers[1].pos, "%s and %s exclude each other; make it two entries", triggers[0].key, triggers[1].key)
+		r.at(triggers[1].pos, "%s and %s cannot be combined; write two entries", triggers[0].key, triggers[1].key)
 		sound = false
 	case len(triggers) == 1:
 		e.trigger = triggers[0].value
@@ -133,10 +133,10 @@ func (r *reader) entry(n *node, depth int) (placed, bool) {
 	actions := f.among(verbKeys)
 	switch {
 	case len(actions) == 0 && !f.odd:
-		r.at(n.pos, "the entry does nothing: it needs one of %s", join(verbKeys))
+		r.at(n.pos, "the entry has no action; add one of %s", join(verbKeys))
 		return e, false
 	case len(actions) > 1:
-		r.at(actions[1].pos, "%s and %s are two actions; make it two entries", actions[0].key, actions[1].key)
+		r.at(actions[1].pos, "%s and %s are two actions; write two entries", actions[0].key, actions[1].key)
 		return e, false
 	case len(actions) == 0:
 		return e, false
@@ -156,11 +156,11 @@ func (r *reader) entry(n *node, depth int) (placed, bool) {
 		}
 	}
 	if verb.key == "hold" && len(triggers) == 1 && triggers[0].key != "during" && f.get("for") == nil {
-		r.at(triggers[0].pos, "what is held arrives when the hold ends; use during")
+		r.at(triggers[0].pos, "hold needs an end, at which the messages are delivered; use during")
 		sound = false
 	}
 	if _, rot := e.Action.(RotDisk); rot && e.Trigger.Ends() {
-		r.at(triggers[0].pos, "a bit that has flipped stays so; use at")
+		r.at(triggers[0].pos, "corruption cannot be undone; use at")
 		sound = false
 	}
 	if on := f.among([]string{"on"}); len(on) == 1 {
@@ -216,7 +216,7 @@ func (r *reader) trigger(p pair, depth int) (Trigger, bool) {
 		return Trigger{Kind: During, From: w.Min, To: w.Max}, ok
 	}
 	if depth > 0 {
-		r.at(p.pos, "a milestone is reached once, so it cannot be repeated; take the entry out of the repeat")
+		r.at(p.pos, "a when trigger fires only once; move the entry out of the repeat")
 		return Trigger{}, false
 	}
 	c, ok := r.milestone(p.value)
@@ -257,7 +257,7 @@ func (r *reader) action(verb pair) (Action, bool) {
 	case "transfer":
 		s, ok := r.selector(n)
 		if one := s.Kind == SelFollower || s.Kind == SelNode || s.Kind == SelRandom && s.Count == 1; ok && !one {
-			r.on(n, "leadership goes to one node: follower, random(1) or a name")
+			r.on(n, "the target must be one node: follower, random(1) or a name")
 			return nil, false
 		}
 		return Transfer{s}, ok
@@ -290,7 +290,7 @@ func (r *reader) partition(n *node) (Action, bool) {
 		return nil, false
 	}
 	if len(items) < 2 {
-		r.on(n, "a partition has two groups or more, like [[leader, follower], rest]")
+		r.on(n, "a partition needs at least two groups, like [[leader, follower], rest]")
 		return nil, false
 	}
 	var p Partition
@@ -302,7 +302,7 @@ func (r *reader) partition(n *node) (Action, bool) {
 		picked = append(picked, picks...)
 	}
 	if single := (Selector{Kind: SelList, List: p.Groups}); ok && r.partsSingleNodes(p.Groups) {
-		r.notice(n, "%v parts these from each other as well; to keep them together, write [%v, rest]", single, single)
+		r.notice(n, "%v also separates these nodes from each other; to keep them together, write [%v, rest]", single, single)
 	}
 	return p, ok && r.distinct(picked)
 }
@@ -349,9 +349,9 @@ func (r *reader) clientEnds(f fields, verb string) (from, to Selector, ok bool) 
 	}
 	switch {
 	case verb != "cut":
-		r.on(at, "%s goes between nodes; cut can part clients from nodes", verb)
+		r.on(at, "%s applies only between nodes; use cut to disconnect clients", verb)
 	case f.get("messages") != nil:
-		r.on(f.get("messages"), "these are RPCs between nodes; what clients and nodes say to each other is cut as a whole")
+		r.on(f.get("messages"), "only RPCs between nodes can be selected; client links are cut entirely")
 	case other == nil:
 		r.on(at, "the other end is missing; a cut is {from: clients, to: leader}")
 	case isClients(other):
@@ -467,7 +467,7 @@ func (r *reader) burst(n *node) (Action, bool) {
 		b.Requests, sound = r.integer(n, 1, mostRequests)
 	}
 	if r.to.Clients.Count == 0 {
-		r.on(n, "there are no clients to send it; give clients a count")
+		r.on(n, "a burst needs clients; add clients: {count: 1}")
 		sound = false
 	}
 	return b, sound

@@ -58,7 +58,7 @@ func parseTime(s, unit string) (time.Duration, error) {
 			return 0, fmt.Errorf("%s has the unknown unit %s; units are ns, us, ms, s, m and h", quote(s), quote(name))
 		}
 		if size >= last {
-			return 0, fmt.Errorf("%s: units go from large to small, each once", quote(s))
+			return 0, fmt.Errorf("%s: write units from largest to smallest, each at most once", quote(s))
 		}
 		n, ok := scale(whole, frac, uint64(size))
 		if !ok {
@@ -226,7 +226,7 @@ var sizeUnits = [...]struct {
 func parseSize(s string) (int, error) {
 	n, err := sizeOf(s)
 	if err == nil && (n < 1 || n > kv.MaxValue) {
-		err = fmt.Errorf("%s is not from 1B to 1MiB", quote(s))
+		err = fmt.Errorf("%s is outside the range 1B to 1MiB", quote(s))
 	}
 	return int(n), err
 }
@@ -269,7 +269,7 @@ func (r *reports) integer(n *node, low, high int) (int, bool) {
 	case n.quoted:
 		r.on(n, "want a number; write %s without quotes", s)
 	case err != nil || v < low || v > high:
-		r.on(n, "%s is not from %d to %d", visible(s), low, high)
+		r.on(n, "%s is outside the range %d to %d", visible(s), low, high)
 	default:
 		return v, true
 	}
@@ -335,7 +335,7 @@ func (r *reports) window(n *node) (DurationRange, bool) {
 	}
 	w, err := parseTimes(s, "s")
 	if err == nil && w.Min == w.Max {
-		err = fmt.Errorf("%s ends when it starts", s)
+		err = fmt.Errorf("the window %s is empty", s)
 	}
 	if err != nil {
 		r.on(n, "%v", err)

@@ -33,7 +33,7 @@ func parse(src []byte, r *reports) *node {
 	}
 	var doc, second yaml.Node
 	if err := load(loader, &doc); err == io.EOF {
-		r.at(Position{1, 1}, "the file holds nothing but comments; %s", needs)
+		r.at(Position{1, 1}, "the file contains only comments; %s", needs)
 		return nil
 	} else if err != nil {
 		r.syntax(err)
@@ -58,7 +58,7 @@ func parse(src []byte, r *reports) *node {
 func load(loader *yaml.Loader, into *yaml.Node) (err error) {
 	defer func() {
 		if cause := recover(); cause != nil {
-			err = fmt.Errorf("the reader of YAML failed: %v", cause)
+			err = fmt.Errorf("the YAML parser failed: %v", cause)
 		}
 	}()
 	return loader.Load(into)
@@ -84,7 +84,9 @@ func (r *reports) syntax(err error) {
 	pos, what := Position{e.Mark.Line, max(e.Mark.Column, 1)}, e.Message
 	switch {
 	case strings.HasPrefix(what, "mapping values are not allowed"):
-		what = `a ":" is out of place: a value that has ": " in it stands in quotes, and the keys of one mapping start in one column`
+		what = `unexpected ":"; quote a value that contains ": ", and indent the keys of a mapping equally`
+	case pos.Line <= len(r.lines) && strings.HasPrefix(r.lines[pos.Line-1], "```"):
+		what, e.ContextMsg = "a Markdown code fence; remove this line", ""
 	case what == tooDeep:
 		e.ContextMsg = ""
 	case strings.Contains(what, "tab character"), pos.Line <= len(r.lines) && strings.HasPrefix(r.lines[pos.Line-1][min(pos.Column-1, len(r.lines[pos.Line-1])):], "\t"):
@@ -112,7 +114,7 @@ func (r *reports) syntax(err error) {
 	}
 	if pos.Line <= len(r.lines) {
 		if m := bareComparison.FindStringSubmatch(r.lines[pos.Line-1]); m != nil {
-			what = fmt.Sprintf(`a comparison stands in quotes: "%s"`, m[1])
+			what = fmt.Sprintf(`a comparison must be quoted: "%s"`, m[1])
 		}
 	}
 	r.at(pos, "YAML: %s", what)
@@ -123,12 +125,12 @@ func (r *reports) convert(n *yaml.Node, name string) *node {
 	out := &node{pos: Position{n.Line, n.Column}, name: name}
 	switch {
 	case n.Kind == yaml.AliasNode:
-		r.at(out.pos, "alias %s: scenarios know no anchors and aliases; write the value out", quote("*"+n.Value))
+		r.at(out.pos, "alias %s: anchors and aliases are not supported; write the value out", quote("*"+n.Value))
 		return out
 	case n.Anchor != "":
-		r.at(out.pos, "anchor %s: scenarios know no anchors and aliases; write the value out", quote("&"+n.Anchor))
+		r.at(out.pos, "anchor %s: anchors and aliases are not supported; write the value out", quote("&"+n.Anchor))
 	case n.Style&yaml.TaggedStyle != 0:
-		r.at(out.pos, "tag %s: scenarios know no tags; leave it out", quote(n.Tag))
+		r.at(out.pos, "tag %s: tags are not supported; remove it", quote(n.Tag))
 	}
 	switch n.Kind {
 	case yaml.SequenceNode:
@@ -162,13 +164,13 @@ func (r *reports) convertPairs(n *yaml.Node, out *node) {
 		pos := Position{k.Line, k.Column}
 		switch {
 		case k.Kind != yaml.ScalarNode:
-			r.at(pos, "a key is a word, not a list, a mapping or an alias")
+			r.at(pos, "a key must be a word, not a list, a mapping or an alias")
 			continue
 		case k.Tag == "!!merge":
-			r.at(pos, "scenarios know no merge keys; write the values out")
+			r.at(pos, "merge keys are not supported; write the values out")
 			continue
 		case k.Anchor != "" || k.Style&yaml.TaggedStyle != 0:
-			r.at(pos, "key %s: scenarios know no anchors and tags; write the key alone", quote(k.Value))
+			r.at(pos, "key %s: anchors and tags are not supported; write the key alone", quote(k.Value))
 			continue
 		}
 		value := r.convert(v, k.Value)

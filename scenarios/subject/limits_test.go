@@ -25,8 +25,8 @@ func TestWhatACoreCannotDoIsNotJudged(t *testing.T) {
 			"counts: its core has no TransferLeader"},
 		{loud, "duration: 3s\ncluster: {snapshot_every: 10}\nexpect: {log_entries: <= 20}" + kit.Writers, "counts: its nodes take no snapshots"},
 		{mute, "duration: 3s\ntimeline: [{during: 0s..3s, network: {loss: 100%, messages: [RequestVote]}}]\nexpect: {during: 0s..3s, leader: none}",
-			"leader-elected: its messages do not say which RPC they are"},
-		{mute, "duration: 3s\nexpect: {bytes: '>= 1000000'}" + kit.Writers, "counts: its nodes do not show bytes"},
+			"leader-elected: its messages do not identify their RPC"},
+		{mute, "duration: 3s\nexpect: {bytes: '>= 1000000'}" + kit.Writers, "counts: its nodes do not report bytes"},
 	} {
 		r := kit.Play(t, c.file, scenarios.Options{Subject: c.under})
 		require.Equal(t, scenarios.Pass, r.Verdict, r.Line())

@@ -35,7 +35,7 @@ timeline:
 	for path, says := range map[string][]string{
 		"empty.yaml":  {"empty.yaml:1:1: the file is empty"},
 		"binary.yaml": {"binary.yaml:1:", "a scenario is a text file"},
-		"huge.yaml":   {"huge.yaml:1:1: the file has 10485760 bytes; a scenario has at most 1048576"},
+		"huge.yaml":   {"huge.yaml:1:1: the file has 10485760 bytes; the limit is 1048576"},
 		"folder":      {"raftsim: directory folder has no .yaml or .yml files"},
 		"nope.yaml":   {"raftsim: nope.yaml: no such file or built-in scenario; the built-in scenarios are\n  basic-election"},
 		"good.yaml/x": {"raftsim: open good.yaml/x: not a directory"},
@@ -61,7 +61,7 @@ timeline:
 	require.Equal(t, 2, got.code)
 	require.Empty(t, got.out, "the good one is not run")
 	require.Contains(t, got.err, "many.yaml:9:12:")
-	require.Contains(t, got.err, "more.yaml:3:18: nodes: 300 is not from 1 to 99")
+	require.Contains(t, got.err, "more.yaml:3:18: nodes: 300 is outside the range 1 to 99")
 	require.Contains(t, got.err, "nope.yaml: no such file")
 }
 

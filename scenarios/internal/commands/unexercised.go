@@ -90,7 +90,7 @@ func (t *Table) printLacks(s Streams) {
 }
 
 // splitTopic parts what was to be tried from why it was not, which differs between runs: "line 5: crash" and
-// "there was nobody for it".
+// "no node matched the selector".
 func splitTopic(line string) (name, why string) {
 	parts := strings.SplitN(line, ": ", 3)
 	if len(parts) == 1 {

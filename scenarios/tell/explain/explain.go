@@ -130,7 +130,7 @@ var lasting = []string{
 }
 
 // aboutMemory are summaries for which it matters what a restart has lost.
-var aboutMemory = regexp.MustCompile(`\b(restart|disks?|lost|loses|without committed|hold different)\b`)
+var aboutMemory = regexp.MustCompile(`\b(restart|disks?|lost|loses|without committed|different state)\b`)
 
 func newFinder(r *recording.Run) *finder {
 	return &finder{Run: r, steps: map[int]weight{}, notes: map[int][]string{}}

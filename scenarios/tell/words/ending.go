@@ -59,7 +59,7 @@ var expected = []rule{
 		"$3 has applied none of the $2 entries that $1 has applied", ""},
 	{saw(`(n\d+) has applied entries up to (\d+), (n\d+) up to (\d+)`),
 		"$1 has applied entries up to $2, and $3 up to $4", ""},
-	{saw(`(n\d+) and (n\d+) hold different things after the same (\d+) entries`),
+	{saw(`(n\d+) and (n\d+) have different state after applying the same (\d+) entries`),
 		"$1 and $2 hold different data after applying the same $3 entries", inRaft + sameCommands},
 	{saw(`1 (\S+)s (from \S+ to \S+|in the run), expected \S+ (\S+) (\d+)`), "There was 1 $1 $2 instead of $3 $4", ""},
 	{saw(`(\d+) (\S+) (from \S+ to \S+|in the run), expected \S+ (\S+) (\d+)`), "There were $1 $2 $3 instead of $4 $5", ""},

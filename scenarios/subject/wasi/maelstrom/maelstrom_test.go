@@ -148,8 +148,8 @@ func shows(t *testing.T, s stage) {
 	require.Equal(t, scenarios.Violation, r.Verdict, r.Line())
 	require.Equal(t, "election-safety", r.Property)
 	for how, unseen := range map[string][]string{
-		"shows": {"counts: its nodes do not show commits"},
-		"saves": {"counts: its nodes do not show commits", "counts: its nodes do not show terms"},
+		"shows": {"counts: its nodes do not report commits"},
+		"saves": {"counts: its nodes do not report commits", "counts: its nodes do not report terms"},
 	} {
 		r = s.play(t, how, "expect: [{commits: '>= 10'}, {terms: '<= 1'}, {by: 3s, leader: elected}]", 1)
 		require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
