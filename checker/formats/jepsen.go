@@ -207,6 +207,10 @@ func (j *jepsenHistory) inferType() {
 			writes = true
 		}
 	}
+	write := slices.IndexFunc(j.ops, func(o operation) bool { return operationOf(o.f) == kv.Put || o.f == "append" })
+	if write >= 0 && !slices.ContainsFunc(j.ops, func(o operation) bool { return o.value.Kind != edn.Nil }) {
+		j.errorf(j.ops[write].line, "this %s has no :value, and neither has any other operation", j.ops[write].f)
+	}
 	switch {
 	case elements && (appends || !writes):
 		j.data = lists

@@ -67,6 +67,7 @@ func TestJepsenSemantics(t *testing.T) {
 		{write("[1 2]") + "[0 :invoke :cas [[1 2] [3 4]]] [0 :ok :cas]" + read("[3 4]"), `^linearizable$`},
 		{"[0 :invoke :acquire [1 nil]] [0 :ok :acquire] [1 :invoke :acquire [2 nil]] [1 :ok :acquire]", `^linearizable$`},
 		{"[0 :invoke :txn [[:r 1 nil]]] [0 :ok :txn [[:r 1 []]]]", `^linearizable$`},
+		{"{:process 0 :type :invoke :f :write :val 1} [0 :ok :write]", `this write has no :value`},
 		{"[0 :invoke :write 1] [0 :fail :write 1]", `^empty$`},
 		{"[\n#_[]\n" + write("1") + read("2") + "]", `\(line 4\)`},
 		{"{:process 0 :type :ok :f :read :value 1 :value 2}", `has :value twice`},
