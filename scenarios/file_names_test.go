@@ -22,7 +22,7 @@ func TestNamesOfShippedFiles(t *testing.T) {
 	_, err := meant("figure-8", names)
 	require.EqualError(t, err, "figure-8: several built-in scenarios have this name: lab/figure-8, paper/figure-8")
 	_, err = meant("figure-9", names)
-	require.ErrorContains(t, err, "no shipped scenario of that name: did you mean figure-8?")
+	require.ErrorContains(t, err, "no such file or built-in scenario: did you mean figure-8?")
 }
 
 // What a table of verdicts shows is enough to find a scenario by, and a folder is all that is in it.

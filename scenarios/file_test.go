@@ -110,7 +110,8 @@ func TestLoad(t *testing.T) {
 	require.Equal(t, "basic-election.yaml", f.Path)
 
 	_, err = scenarios.Load("nowhere.yaml")
-	require.ErrorContains(t, err, "nowhere.yaml: no such file or built-in scenario; there are\n  basic-election, ")
+	require.ErrorContains(t, err,
+		"nowhere.yaml: no such file or built-in scenario; the built-in scenarios are\n  basic-election, ")
 	require.ErrorContains(t, err, " wiped-node,\nand those in mit-6.5840/, regressions/ and reports/")
 	for name, meant := range map[string]string{"leader-failur": "leader-failure", "leader-faliure.yaml": "leader-failure", "3b-bakcup": "3b-backup"} {
 		_, err = scenarios.Load(name)

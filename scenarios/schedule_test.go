@@ -47,7 +47,7 @@ func TestASchedulesNameAndItsFileMeanTheSame(t *testing.T) {
 func TestWhatIsNoScheduleIsRefused(t *testing.T) {
 	for name, why := range map[string]string{
 		"fuzz-timeouts:0g":  "want a schedule in hexadecimal, two digits per byte",
-		"fuzz-faults:123":   "want the bytes of a schedule",
+		"fuzz-faults:123":   "want a schedule in hexadecimal",
 		"fuzz-elsewhere:12": "no such file",
 	} {
 		_, err := scenarios.Load(name)
@@ -56,13 +56,13 @@ func TestWhatIsNoScheduleIsRefused(t *testing.T) {
 	_, err := scenarios.Schedule("fuzz", nil)
 	require.ErrorContains(t, err, `unknown kind of schedule "fuzz"`)
 	for text, why := range map[string]string{
-		"FuzzTimeouts/a go test fuzz v1\nstring(\"x\")\n":            "is no []byte, as those of FuzzTimeouts are",
-		"FuzzTimeouts/b go test fuzz v1\n[]byte(\"x\n":               "is no []byte",
-		"FuzzTimeouts/c go test fuzz v1\n[]byte(\"x\")\nint(3)\n":    "is no []byte",
-		"FuzzTimeouts/d go test fuzz v1\n":                           "is no []byte",
-		"FuzzStep/e go test fuzz v1\n[]byte(\"x\")\n":                "the Go fuzz test FuzzStep, and scenarios are made of those of FuzzTimeouts and FuzzFaults",
+		"FuzzTimeouts/a go test fuzz v1\nstring(\"x\")\n":            "FuzzTimeouts must be a single []byte",
+		"FuzzTimeouts/b go test fuzz v1\n[]byte(\"x\n":               "must be a single []byte",
+		"FuzzTimeouts/c go test fuzz v1\n[]byte(\"x\")\nint(3)\n":    "must be a single []byte",
+		"FuzzTimeouts/d go test fuzz v1\n":                           "must be a single []byte",
+		"FuzzStep/e go test fuzz v1\n[]byte(\"x\")\n":                "corpus entry of FuzzStep; only entries in",
 		"FuzzFaults/f go test fuzz v2\n[]byte(\"x\")\n":              "f:1:1",
-		"FuzzFaults/g go test fuzz v1\n[]byte(\"\\x0g\")\nname: a\n": "is no []byte",
+		"FuzzFaults/g go test fuzz v1\n[]byte(\"\\x0g\")\nname: a\n": "must be a single []byte",
 	} {
 		name, text, _ := strings.Cut(text, " ")
 		path := filepath.Join(t.TempDir(), name)

@@ -2,8 +2,8 @@
 package main
 
 import (
-	"raftsim/scenarios/command"
+	"raftsim/scenarios/cli"
 	"raftsim/scenarios/subjects/etcd"
 )
 
-func main() { command.Main(etcd.Blocking) }
+func main() { cli.Main(etcd.Blocking) }

@@ -2,8 +2,8 @@
 package main
 
 import (
-	"raftsim/scenarios/command"
+	"raftsim/scenarios/cli"
 	"raftsim/scenarios/subjects/etcd36"
 )
 
-func main() { command.Main(etcd36.Sync) }
+func main() { cli.Main(etcd36.Sync) }

@@ -2,13 +2,13 @@
 package main
 
 import (
-	"raftsim/scenarios/command"
+	"raftsim/scenarios/cli"
 	"raftsim/scenarios/subject"
 	"raftsim/scenarios/subjects/small"
 )
 
 func main() {
-	command.Main(subject.Stepped[*small.Message]{
+	cli.Main(subject.Stepped[*small.Message]{
 		Name:  "small",
 		New:   small.New,
 		Lacks: []string{subject.PreVote, subject.CheckQuorum, subject.FlowControl},
