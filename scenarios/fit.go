@@ -60,6 +60,16 @@ func (f File) Skip(under *subject.Subject) string {
 	return ""
 }
 
+// SeedsFor returns the seeds to run if the user chose none, or nil for the file's own. A run with real servers takes
+// seconds, so they get only a few seeds of a built-in scenario.
+func (f File) SeedsFor(under *subject.Subject) script.Seeds {
+	const serverSeeds = 3
+	if under != nil && under.Server && (f.generated || f.builtIn()) {
+		return f.Scenario.Seeds.First(serverSeeds)
+	}
+	return nil
+}
+
 // builtIn reports whether f is an unmodified built-in scenario.
 func (f File) builtIn() bool {
 	source, err := shipped.ReadFile(strings.TrimPrefix(path.Clean(filepath.ToSlash(f.Path)), folder))

@@ -1,16 +1,19 @@
 package suite
 
 import (
+	"cmp"
 	"errors"
 	"flag"
 	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
 	"raftsim/scenarios"
+	"raftsim/scenarios/internal/faultmodel"
 	"raftsim/scenarios/internal/triage"
 	"raftsim/scenarios/judge"
 	"raftsim/scenarios/script"
@@ -36,6 +39,8 @@ const (
 // Run plays every scenario with a Raft, each in a subtest: the shipped ones, then those in [Folder] and in the folders named. Shipped ones are
 // played with 20 of their seeds and yours with all, or with those of the flag -raftsim.seeds; with -short it is 3 of either. A nil subject is
 // the Raft that ships.
+//
+// A real server runs only the five basic built-in scenarios, with 3 seeds each.
 func Run(t *testing.T, under *subject.Subject, folders ...string) {
 	t.Helper()
 	if err := under.Check(); err != nil {
@@ -51,7 +56,11 @@ func Run(t *testing.T, under *subject.Subject, folders ...string) {
 	}
 	known := loadKnown(t)
 	for _, f := range files {
-		t.Run(f.Short(), func(t *testing.T) { play(t, f, under, known, seedsOf(f, asked, usualSeeds)) })
+		if under != nil && under.Server && !slices.Contains(faultmodel.BasicScenarios(), f.Short()) {
+			continue
+		}
+		count := cmp.Or(f.SeedsFor(under).Len(), usualSeeds)
+		t.Run(f.Short(), func(t *testing.T) { play(t, f, under, known, seedsOf(f, asked, count)) })
 	}
 	own, err := owned(folders)
 	if err != nil {

@@ -13,6 +13,7 @@ import (
 
 	"raftsim/scenarios"
 	"raftsim/scenarios/fuzz"
+	"raftsim/scenarios/internal/faultmodel"
 	"raftsim/scenarios/internal/triage"
 	"raftsim/scenarios/script"
 )
@@ -66,6 +67,9 @@ run, compares the two event by event, and checks nothing else.`,
   raftsim run --all --known known.yaml     run all built-in scenarios; fail only on new failures`,
 		ValidArgsFunction: completeFiles,
 		RunE: func(cmd *cobra.Command, args []string) error {
+			if len(args) == 0 && !f.all && s.Subject != nil && s.Subject.Server {
+				args = faultmodel.BasicScenarios()
+			}
 			if len(args) == 0 && cmd.Flags().NFlag() == 0 {
 				return tour(cmd.Context(), s, &f)
 			}
@@ -129,9 +133,12 @@ func run(ctx context.Context, s Streams, paths []string, f runFlags) error {
 	for i, file := range files {
 		jobs[i] = scenarios.Job{File: file, Seeds: seeds}
 		if seeds == nil {
+			jobs[i].Seeds = file.SeedsFor(s.Subject)
+		}
+		if jobs[i].Seeds == nil {
 			total += file.Scenario.Seeds.Len()
 		} else {
-			total += seeds.Len()
+			total += jobs[i].Seeds.Len()
 		}
 	}
 	if f.determinism {

@@ -92,6 +92,9 @@ func (f *sweepFlags) plan(ctx context.Context, s Streams, path string) (*sweep.S
 	if reason := file.Skip(s.Subject); reason != "" {
 		return nil, fmt.Errorf("cannot sweep %s: %s", file.Path, reason)
 	}
+	if seeds == nil {
+		seeds = file.SeedsFor(s.Subject)
+	}
 	plan, err := sweep.New(file, axes, seeds)
 	if err != nil {
 		return nil, err

@@ -106,7 +106,7 @@ type CAS struct {
 type Log struct {
 	script.Position
 	Leader    *Pattern `key:"leader" doc:"The node has become the leader."`
-	Follower  *Pattern `key:"follower" doc:"The node has become a follower, or follows in a new term."`
+	Follower  *Pattern `key:"follower" doc:"The node has become a follower."`
 	Candidate *Pattern `key:"candidate" doc:"The node has started an election."`
 	Restart   *Pattern `key:"restart" doc:"The server is about to exit by design and should be started again."`
 }

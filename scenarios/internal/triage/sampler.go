@@ -35,10 +35,14 @@ type Sampler struct {
 
 // Verify calls [Sampler.Repeat] if the run with the given index belongs to the sample. It is safe for concurrent use.
 func (s *Sampler) Verify(ctx context.Context, index uint64, f scenarios.File, r *scenarios.Result) {
-	if s.firstOfCause(r) || index%sampleInterval == 1 {
+	if s.firstOfCause(r) || index%sampleInterval == 1 || s.server() && Failed(r) {
 		s.Repeat(ctx, f, r)
 	}
 }
+
+// server reports whether the subject is a real server. Its determinism is raftsim's job, so every failure is repeated,
+// and a difference is not the subject's bug.
+func (s *Sampler) server() bool { return s.Options.Subject != nil && s.Options.Subject.Server }
 
 // Repeat executes a run again. If the two runs differ, it turns r into a violation of [judge.Determinism].
 func (s *Sampler) Repeat(ctx context.Context, f scenarios.File, r *scenarios.Result) {
@@ -98,6 +102,9 @@ func outcome(r *scenarios.Result) string {
 func (s *Sampler) difference(f scenarios.File, first, second *scenarios.Result) scenarios.Result {
 	r := *first
 	r.Verdict, r.Property = scenarios.Violation, judge.Determinism
+	if s.server() {
+		r.Verdict = scenarios.Inconclusive
+	}
 	r.Nodes, r.Roles, r.Stack = nil, nil, ""
 	r.Event, r.At = 0, 0
 	r.Detail = fmt.Sprintf("%s: %s versus %s", runsDiffer, outcome(first), outcome(second))

@@ -57,8 +57,8 @@ func (n *node) News(*raft.Status, *checker.Observation) subject.News {
 	switch {
 	case n.observed == nil || *n.observed != n.logged || n.observedChanges != n.cluster.changes:
 		return subject.Anything
-	case (log.Follower == nil || !log.HasTerms()) && n.logged.term < n.cluster.latestTerm:
-		// The log does not say whom the node follows, so assume the latest leader.
+	case n.logged.term < n.cluster.latestTerm && (log.Follower == nil || n.logged.role == raft.Follower):
+		// Few servers log every new term, so a follower is assumed to follow the latest leader.
 		n.logged = state{raft.Follower, n.cluster.latestTerm}
 		return subject.Anything
 	}
