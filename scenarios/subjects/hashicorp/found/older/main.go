@@ -1,8 +1,10 @@
-// Command older shows, with the library alone, that a follower takes a snapshot older than its state, and panics when the next entry is committed.
+// Command older shows, with the library alone, that a follower installs a snapshot older than its state and panics at
+// the next commit. It uses TrailingLogs: 0, or with -monotonic the default TrailingLogs and a raft.MonotonicLogStore.
 package main
 
 import (
 	"errors"
+	"flag"
 	"fmt"
 	"io"
 	"strings"
@@ -27,14 +29,26 @@ func (c *count) Restore(from io.ReadCloser) error {
 	return err
 }
 
+type monotonicStore struct{ raft.LogStore }
+
+func (monotonicStore) IsMonotonic() bool { return true }
+
 func main() {
+	monotonic := flag.Bool("monotonic", false, "use a MonotonicLogStore and the default TrailingLogs")
+	flag.Parse()
 	address, t := raft.NewInmemTransport("follower")
 	_, leader := raft.NewInmemTransport("leader")
 	leader.Connect(address, t)
 	c := raft.DefaultConfig()
-	c.LocalID, c.TrailingLogs, c.LogLevel = "follower", 0, "ERROR"
-	log := raft.NewInmemStore()
-	r, err := raft.NewRaft(c, &count{}, log, log, raft.NewInmemSnapshotStore(), t)
+	c.LocalID = "follower"
+	c.LogLevel = "ERROR"
+	var log raft.LogStore = raft.NewInmemStore()
+	if *monotonic {
+		log = monotonicStore{log}
+	} else {
+		c.TrailingLogs = 0
+	}
+	r, err := raft.NewRaft(c, &count{}, log, raft.NewInmemStore(), raft.NewInmemSnapshotStore(), t)
 	check(err)
 
 	header := raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax, ID: []byte("leader"), Addr: []byte("leader")}
