@@ -10,7 +10,7 @@ import (
 
 // ErrForgotten is returned when a node has lost entries that it acknowledged. The node is either a follower, which the
 // leader then stops counting, or this node, as reported by its leader. It must be wiped and added again.
-var ErrForgotten = errors.New("raft: the node has less of the log than it acknowledged: wipe it and add it anew")
+var ErrForgotten = errors.New("raft: the node has lost acknowledged entries: wipe it and add it again")
 
 // suspect looks at the refusal of an entry that the member at a place has acknowledged. An answer that is late can be such. So the leader
 // begins a round, and an answer to what it sent in that round, or later, cannot be late.

@@ -170,7 +170,8 @@ func TestANodeRefusesALogThatALyingDiskHasCut(t *testing.T) {
 		l.run(200 * ms)
 		require.Nil(t, l.Failure())
 		if why := l.GaveUp(1); why != nil {
-			require.Regexp(t, "n1 has less than it acknowledged|while it is noted that everything before byte [0-9]+ had been synced", why.Error())
+			require.Regexp(t, "n1 has lost acknowledged entries|although log.end records that everything before "+
+				"byte [0-9]+ had been synced", why.Error())
 			refused++
 			continue
 		}

@@ -36,7 +36,7 @@ func TestWhatAFailedSyncLeftInMemory(t *testing.T) {
 	for s.Append(up, "large", strings.Repeat("x", 100<<10)) == nil {
 	}
 	require.Equal(t, exitFailed, c.nodes[0].exits(t))
-	require.Contains(t, c.nodes[0].errors.String(), "could not be synced, and what of it is on the disk is unknown: check the disk")
+	require.Contains(t, c.nodes[0].errors.String(), "could not be synced, so its state on disk is unknown: check the disk")
 
 	require.NoError(t, os.Remove(filepath.Join(under, "full")))
 	c.start(t, 0)

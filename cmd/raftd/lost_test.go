@@ -49,7 +49,7 @@ func (c *cluster) replace(t *testing.T, k int) {
 	t.Helper()
 	name := fmt.Sprintf("n%d", k+1)
 	said := c.nodes[k].errors.String()
-	require.Contains(t, said, name+" has less than it acknowledged: wipe it and add it anew")
+	require.Contains(t, said, name+" has lost acknowledged entries: wipe it and add it again")
 	require.Contains(t, said, "delete the data directory "+c.data(k)+", restart the node, and run: raftd member add "+name)
 	require.NoError(t, os.RemoveAll(c.data(k)))
 	c.start(t, k)
@@ -106,7 +106,8 @@ func TestAnOlderCopyOfAFolder(t *testing.T) {
 	require.NoError(t, os.Rename(older, c.data(k)))
 	c.start(t, k)
 	require.Equal(t, exitFailed, c.nodes[k].exits(t))
-	c.nodes[leader].says(t, fmt.Sprintf("refuses AppendEntriesReply of Node n%d: raft: the node has less of the log than it acknowledged: wipe it and add it anew", k+1))
+	c.nodes[leader].says(t, fmt.Sprintf("refuses AppendEntriesReply of Node n%d: raft: "+
+		"the node has lost acknowledged entries: wipe it and add it again", k+1))
 	c.nodes[k].errors.Reset()
 	c.start(t, k)
 	require.Equal(t, exitFailed, c.nodes[k].exits(t))
@@ -183,7 +184,7 @@ func TestADamagedFileIsNamed(t *testing.T) {
 		require.NoError(t, os.WriteFile(files[0], damaged, 0o600))
 		c.start(t, k)
 		require.Equal(t, exitFailed, c.nodes[k].exits(t))
-		require.Contains(t, c.nodes[k].errors.String(), filepath.Base(files[0])+" is damaged")
+		require.Contains(t, c.nodes[k].errors.String(), filepath.Base(files[0])+" is corrupt")
 		require.Contains(t, c.nodes[k].errors.String(),
 			"to wipe it, delete the data directory "+c.data(k)+", restart the node, and run: raftd member add n")
 		require.NoError(t, os.WriteFile(files[0], whole, 0o600))

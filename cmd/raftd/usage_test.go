@@ -127,7 +127,7 @@ func TestNodesThatCannotStart(t *testing.T) {
 		log[k] ^= 0xff
 	}
 	require.NoError(t, os.WriteFile(segment, log, 0o600))
-	refuses(serve(data), "00000000000000000001.wal is damaged at byte 0")
+	refuses(serve(data), "00000000000000000001.wal is corrupt at byte 0")
 
 	require.NoError(t, os.Remove(filepath.Join(data, "node.json")))
 	refuses(serve(data), "has a log but no node.json")

@@ -87,7 +87,7 @@ func TestADamagedDiskRefusesToBootAndSaysWhere(t *testing.T) {
 	require.ErrorAs(t, err, &damage)
 	require.Equal(t, firstSegment, damage.File)
 	require.Equal(t, int64(40), damage.Offset)
-	require.ErrorContains(t, err, firstSegment+" is damaged at byte 40")
+	require.ErrorContains(t, err, firstSegment+" is corrupt at byte 40")
 	require.Equal(t, before.files[0].data, d.files[0].data, "the evidence stays as it was")
 	require.Empty(t, n.calls, "and nothing has begun")
 }

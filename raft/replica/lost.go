@@ -16,7 +16,7 @@ type LostError struct {
 
 // Error describes the loss and how to recover.
 func (e *LostError) Error() string {
-	return fmt.Sprintf("%v has less than it acknowledged: wipe it and add it anew (%s)", e.Node, e.Reason)
+	return fmt.Sprintf("%v has lost acknowledged entries: wipe it and add it again (%s)", e.Node, e.Reason)
 }
 
 // forgotten ends the node, for good, when its leader knows that it had acknowledged more than it holds.

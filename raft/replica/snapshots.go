@@ -17,7 +17,8 @@ func (r *Replica) openSnapshots() (*raft.Snapshot, error) {
 		return nil, err
 	}
 	if err := r.store.Restore(latest.Data); err != nil {
-		return nil, fmt.Errorf("replica: the snapshot of entry %d cannot be used: wipe this node and add it to the cluster anew: %w", latest.Index, err)
+		return nil, fmt.Errorf("replica: the snapshot of entry %d cannot be used: "+
+			"wipe this node and add it to the cluster again: %w", latest.Index, err)
 	}
 	r.compacted = latest.Index
 	return latest, nil

@@ -486,7 +486,7 @@ func TestASnapshotThatTheStateMachineCannotUseEndsTheNode(t *testing.T) {
 	require.ErrorContains(t, n.halted, "the snapshot of entry 9, sent by the leader, cannot be used")
 	require.Empty(t, n.sent)
 	_, err := replica.New(n.opts)(1, env(t, n.disk.copy(), n.opts))
-	require.ErrorContains(t, err, "the snapshot of entry 9 cannot be used: wipe this node and add it to the cluster anew")
+	require.ErrorContains(t, err, "the snapshot of entry 9 cannot be used: wipe this node and add it to the cluster again")
 }
 
 func TestADamagedSnapshotRefusesToBoot(t *testing.T) {
@@ -507,7 +507,7 @@ func TestADamagedSnapshotRefusesToBoot(t *testing.T) {
 	_, err = replica.New(n.opts)(1, env(t, d, n.opts))
 	var gone *wal.CorruptError
 	require.ErrorAs(t, err, &gone)
-	require.ErrorContains(t, err, "the log begins after entry 2, and the newest snapshot there is stands for the entries up to 0 only")
+	require.ErrorContains(t, err, "the log begins after entry 2, and the newest snapshot covers entries up to 0 only")
 }
 
 // A crash between a snapshot and the log's compaction leaves a log that is longer than it need be. The next boot cuts it.

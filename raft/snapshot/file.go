@@ -75,7 +75,7 @@ func decode(b []byte) (*raft.Snapshot, error) {
 	rest := b[headerBytes:]
 	configBytes, dataBytes := le.Uint64(b[32:]), le.Uint64(b[40:])
 	if configBytes > uint64(len(rest)) || dataBytes != uint64(len(rest))-configBytes {
-		return nil, fmt.Errorf("its header tells of %d and %d bytes, and %d follow", configBytes, dataBytes, len(rest))
+		return nil, fmt.Errorf("its header declares %d and %d bytes, and %d follow", configBytes, dataBytes, len(rest))
 	}
 	config, data := rest[:configBytes], rest[configBytes:]
 	switch {

@@ -22,8 +22,8 @@ type DamagedError struct {
 
 // Error describes the corruption and how to recover.
 func (e *DamagedError) Error() string {
-	return fmt.Sprintf("snapshot: %s is damaged: %s: put back an undamaged copy of the file, "+
-		"or wipe this node and add it to the cluster anew", e.File, e.Reason)
+	return fmt.Sprintf("snapshot: %s is corrupt: %s: restore an intact copy of the file, "+
+		"or wipe this node and add it to the cluster again", e.File, e.Reason)
 }
 
 // FailedError reports a failed snapshot write. The partial file is removed, durable snapshots and the log are
@@ -62,7 +62,7 @@ type Store struct {
 func Read(fs wal.FS) (*raft.Snapshot, error) {
 	names, err := fs.List()
 	if err != nil {
-		return nil, fmt.Errorf("snapshot: the folder could not be listed: check the disk: %w", err)
+		return nil, fmt.Errorf("snapshot: the directory could not be listed: check the disk: %w", err)
 	}
 	newest := ""
 	for _, name := range names {
@@ -101,7 +101,7 @@ func readFile(fs wal.FS, name string) (*raft.Snapshot, error) {
 func Open(fs wal.FS) (*Store, *raft.Snapshot, error) {
 	names, err := fs.List()
 	if err != nil {
-		return nil, nil, fmt.Errorf("snapshot: the folder could not be listed: check the disk: %w", err)
+		return nil, nil, fmt.Errorf("snapshot: the directory could not be listed: check the disk: %w", err)
 	}
 	s := &Store{fs: fs, last: FirstTicket - 1, atOnce: chunkBytes}
 	for _, name := range names {
@@ -112,7 +112,7 @@ func Open(fs wal.FS) (*Store, *raft.Snapshot, error) {
 			}
 		case strings.HasSuffix(name, suffix):
 			if !isName(name) {
-				return nil, nil, fmt.Errorf("snapshot: %s is not the name of a snapshot: the folder is the node's alone, move the file away", name)
+				return nil, nil, fmt.Errorf("snapshot: %s is not the name of a snapshot: move it out of the log directory", name)
 			}
 			s.files = append(s.files, name)
 		}
@@ -229,7 +229,7 @@ func (s *Store) publish() error {
 		err = s.fs.Rename(s.name, s.finalName())
 	}
 	if err != nil {
-		return s.fail("%s could not be given its name: check the disk: %w", s.finalName(), err)
+		return s.fail("%s could not be renamed: check the disk: %w", s.finalName(), err)
 	}
 	s.renamed = true
 	s.last++

@@ -139,7 +139,7 @@ func TestReadFindsTheNewestAndAltersNothing(t *testing.T) {
 
 	d.failing = "list"
 	_, err = Read(d)
-	require.ErrorContains(t, err, "the folder could not be listed")
+	require.ErrorContains(t, err, "the directory could not be listed")
 	require.ErrorIs(t, err, errDisk)
 	d.failing = "read " + nine
 	_, err = Read(d)
@@ -231,8 +231,8 @@ func requireDamage(t *testing.T, d *disk, says string) {
 	var damage *DamagedError
 	require.ErrorAs(t, err, &damage)
 	require.Equal(t, nine, damage.File)
-	require.ErrorContains(t, err, "snapshot: "+nine+" is damaged: ")
-	require.ErrorContains(t, err, "put back an undamaged copy of the file, or wipe this node and add it to the cluster anew")
+	require.ErrorContains(t, err, "snapshot: "+nine+" is corrupt: ")
+	require.ErrorContains(t, err, "restore an intact copy of the file, or wipe this node and add it to the cluster again")
 	require.ErrorContains(t, err, says)
 	require.Equal(t, before, d.list())
 }
@@ -252,7 +252,7 @@ func TestDamageSaysWhatIsWrong(t *testing.T) {
 		"it has 55 bytes, fewer than a header":               good[:55],
 		"it does not begin like a snapshot":                  flipped(0),
 		"its header's checksum is wrong":                     flipped(20),
-		"its header tells of 13 and 26 bytes, and 38 follow": good[:len(good)-1],
+		"its header declares 13 and 26 bytes, and 38 follow": good[:len(good)-1],
 		"its configuration's checksum is wrong":              flipped(headerBytes),
 		"its data's checksum is wrong":                       flipped(len(good) - 1),
 		"it is of entry 8":                                   slices.Concat(encodeHead(snapshotOf(8, 2)), snapshotOf(8, 2).Data),
@@ -289,8 +289,8 @@ func TestASnapshotThatCannotBeWrittenIsDropped(t *testing.T) {
 		"create " + nine + ".tmp":            nine + ".tmp could not be written",
 		"append 69":                          nine + ".tmp could not be written",
 		"append 26":                          nine + ".tmp could not be written",
-		"close":                              nine + " could not be given its name",
-		"rename " + nine + ".tmp to " + nine: nine + " could not be given its name",
+		"close":                              nine + " could not be renamed",
+		"rename " + nine + ".tmp to " + nine: nine + " could not be renamed",
 		"first sync":                         nine + " could not be synced",
 		"second sync":                        nine + " could not be synced",
 	} {
@@ -366,7 +366,7 @@ func TestAnOlderSnapshotThatStays(t *testing.T) {
 
 func TestOpenTellsWhatTheDiskRefused(t *testing.T) {
 	for call, says := range map[string]string{
-		"list":                    "the folder could not be listed",
+		"list":                    "the directory could not be listed",
 		"read " + nine:            nine + " could not be read",
 		"remove " + nine + ".tmp": nine + ".tmp was never finished and could not be removed",
 	} {

@@ -173,11 +173,13 @@ func TestALogThatDoesNotGoWithTheSnapshotIsRefused(t *testing.T) {
 		term  raft.Term
 		says  string
 	}{
-		{"none", 0, 0, "the log begins after entry 4, and the newest snapshot there is stands for the entries up to 0 only"},
-		{"one too old", 3, 1, "the log begins after entry 4, and the newest snapshot there is stands for the entries up to 3 only"},
-		{"another there", 4, 2, "the log does not go with the newest snapshot: the base goes from entry 4 of term 1 to entry 4 of term 2"},
-		{"one of a term to come", 9, 2, "the log does not go with the newest snapshot: the base, entry 9, is of term 2, and the hard state of term 1"},
-		{"one of an older term", 9, 0, "the log does not go with the newest snapshot: "},
+		{"none", 0, 0, "the log begins after entry 4, and the newest snapshot covers entries up to 0 only"},
+		{"one too old", 3, 1, "the log begins after entry 4, and the newest snapshot covers entries up to 3 only"},
+		{"another there", 4, 2,
+			"the log does not match the newest snapshot: the base goes from entry 4 of term 1 to entry 4 of term 2"},
+		{"one of a term to come", 9, 2,
+			"the log does not match the newest snapshot: the base, entry 9, is of term 2, and the hard state of term 1"},
+		{"one of an older term", 9, 0, "the log does not match the newest snapshot: "},
 	} {
 		t.Run(c.what, func(t *testing.T) {
 			d := n.disk.clone()
@@ -193,7 +195,7 @@ func TestALogThatDoesNotGoWithTheSnapshotIsRefused(t *testing.T) {
 	}
 	t.Run("no log", func(t *testing.T) {
 		_, _, err := Open(diskOf(), Options{Birth: born, SnapshotIndex: 4, SnapshotTerm: 1})
-		require.ErrorContains(t, err, segmentName(1)+" is damaged at byte 0: the log does not go with the newest snapshot")
+		require.ErrorContains(t, err, segmentName(1)+" is corrupt at byte 0: the log does not match the newest snapshot")
 	})
 }
 
@@ -277,7 +279,7 @@ func TestALogWithoutABirthIsNotThatOfANodeWhichJoined(t *testing.T) {
 	n.save(hard(1, 1))
 	n.endAll()
 	_, _, err := Open(n.disk.clone(), Options{Birth: raft.Birth{Cluster: 7, Incarnation: 99}})
-	require.ErrorContains(t, err, "the log does not say what the node was born as")
+	require.ErrorContains(t, err, "the log has no bootstrap record")
 }
 
 // TestOpenRefusesBirthsBasesAndAccounts that no node can have written.

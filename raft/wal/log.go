@@ -132,13 +132,13 @@ func (l *Log) Synced(t SyncTicket, err error) (durable raft.Ticket, e error) {
 		return l.durable, nil
 	case t == l.fileSync:
 		if err != nil {
-			return l.durable, l.fail(fmt.Errorf("wal: %s could not be synced, and what of it is on the disk is unknown: "+
+			return l.durable, l.fail(fmt.Errorf("wal: %s could not be synced, so its state on disk is unknown: "+
 				"check the disk, then start the node again: %w", segmentName(l.flyingSegment()), err))
 		}
 		l.fileSync = 0
 	case t == l.dirSync:
 		if err != nil {
-			return l.durable, l.fail(fmt.Errorf("wal: the log's folder could not be synced, so the name %s may be lost: "+
+			return l.durable, l.fail(fmt.Errorf("wal: the log directory could not be synced, so the name %s may be lost: "+
 				"check the disk, then start the node again: %w", segmentName(l.flyingSegment()), err))
 		}
 		l.dirSync = 0

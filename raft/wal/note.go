@@ -36,7 +36,7 @@ func checkNote(fs FS, end position, torn *Torn) error {
 	}
 	p, err := n.Noted()
 	if err != nil {
-		return fmt.Errorf("wal: it cannot be read how far the log was durable: check the disk: %w", err)
+		return fmt.Errorf("wal: cannot read the log's durable position: check the disk: %w", err)
 	}
 	switch at := decodeNote(p); {
 	case at == disowned:
@@ -45,7 +45,8 @@ func checkNote(fs FS, end position, torn *Torn) error {
 		return nil
 	case torn != nil && at.segment == end.segment && at.offset <= end.offset+torn.Bytes:
 		return &CorruptError{File: torn.File, Offset: torn.Offset,
-			Reason: fmt.Sprintf("the frame's checksum does not match, while it is noted that everything before byte %d had been synced", at.offset)}
+			Reason: fmt.Sprintf("the frame's checksum does not match, "+
+				"although log.end records that everything before byte %d had been synced", at.offset)}
 	case end.segment == 0:
 		return &LostError{fmt.Sprintf("there is no log, and it had reached %s", segmentName(at.segment))}
 	default:

@@ -46,8 +46,8 @@ type CorruptError struct {
 
 // Error describes the corruption, its location and how to recover.
 func (e *CorruptError) Error() string {
-	return fmt.Sprintf("wal: %s is damaged at byte %d: %s: put back an undamaged copy of the file, "+
-		"or wipe this node and add it to the cluster anew", e.File, e.Offset, e.Reason)
+	return fmt.Sprintf("wal: %s is corrupt at byte %d: %s: restore an intact copy of the file, "+
+		"or wipe this node and add it to the cluster again", e.File, e.Offset, e.Reason)
 }
 
 // Open recovers a log and prepares it for writing; the log never reads again. An empty directory yields an empty log. A
@@ -74,7 +74,8 @@ func Open(fs FS, o Options) (*Log, Recovered, error) {
 	if fs, ok := fs.(Rewriter); ok && last > 0 {
 		// The sync of the last batch may have failed; that of each before it has not, or there would be no later one.
 		if err := fs.Rewrite(segmentName(last), r.mark); err != nil {
-			return nil, Recovered{}, fmt.Errorf("wal: what %s holds cannot be written again, so that it is not known to be on the disk: check the disk: %w", segmentName(last), err)
+			return nil, Recovered{}, fmt.Errorf("wal: cannot rewrite %s to make it durable: check the disk: %w",
+				segmentName(last), err)
 		}
 	}
 	// All is well: from here on things are altered.
@@ -239,7 +240,7 @@ func segmentNumber(name string) (uint64, bool) {
 func segments(fs FS) (first, last uint64, removed []string, err error) {
 	names, err := fs.List()
 	if err != nil {
-		return 0, 0, nil, fmt.Errorf("wal: the log's folder could not be listed: check the disk: %w", err)
+		return 0, 0, nil, fmt.Errorf("wal: the log directory could not be listed: check the disk: %w", err)
 	}
 	for _, name := range names {
 		if strings.HasSuffix(name, ".snap") || strings.HasSuffix(name, ".snap.tmp") {
@@ -247,7 +248,7 @@ func segments(fs FS) (first, last uint64, removed []string, err error) {
 		}
 		n, ok := segmentNumber(name)
 		if !ok || n == 0 {
-			return 0, 0, nil, fmt.Errorf("wal: %q in the log's folder is no segment: move it elsewhere, the folder is the log's alone", name)
+			return 0, 0, nil, fmt.Errorf("wal: %q in the log directory is not a segment: move it elsewhere", name)
 		}
 		if n != last+1 || last == 0 {
 			for ; last != 0 && first <= last; first++ {

@@ -84,8 +84,8 @@ func TestOpenRefuses(t *testing.T) {
 			"the frame at byte 80 says that everything before byte 80 had been synced"},
 		{"a flip in a header that a later frame vouches for", [][]byte{flipped(good, 1)}, 1, 0, "the frame at byte 40 says"},
 		{"a flip in the last frame of a full segment", [][]byte{flipped(good, 159), segment(2, segmentFrame(2, 160))}, 1, 120,
-			"the next segment is there"},
-		{"a bad segment before an empty one", [][]byte{flipped(good, 159), {}}, 1, 120, "the next segment is there"},
+			"a later segment exists"},
+		{"a bad segment before an empty one", [][]byte{flipped(good, 159), {}}, 1, 120, "a later segment exists"},
 		{"an empty segment before another", [][]byte{good, {}, segment(3, segmentFrame(3, 0))}, 2, 0, "the segment is empty"},
 		{"a segment that lost its end", [][]byte{good[:120], segment(2, segmentFrame(2, 160))}, 1, 120,
 			"the segment ends there, while the next one says that it has 160 bytes"},
@@ -119,7 +119,7 @@ func TestOpenRefuses(t *testing.T) {
 			require.Equal(t, segmentName(c.file), damage.File)
 			require.Equal(t, c.offset, damage.Offset)
 			require.ErrorContains(t, err, c.says)
-			require.ErrorContains(t, err, "put back an undamaged copy")
+			require.ErrorContains(t, err, "restore an intact copy")
 			require.Nil(t, l)
 			require.Equal(t, Recovered{}, r)
 			require.Equal(t, before, d.contents(), "damage is left as it is")
@@ -133,7 +133,8 @@ func TestOpenRefusesReservedBytes(t *testing.T) {
 	b[40+23] = 1
 	binary.LittleEndian.PutUint32(b[40:], crc32.Update(place{1, 40}.salt(), castagnoli, b[44:80]))
 	_, _, err := Open(diskOf(b), Options{})
-	require.ErrorContains(t, err, "00000000000000000001.wal is damaged at byte 40: the frame's reserved bytes are not zero")
+	require.ErrorContains(t, err,
+		"00000000000000000001.wal is corrupt at byte 40: the frame's reserved bytes are not zero")
 }
 
 func TestOpenRefusesAnotherVersion(t *testing.T) {
@@ -172,14 +173,14 @@ func TestOpenRefusesOtherFiles(t *testing.T) {
 		d := diskOf(segment(1, segmentFrame(1, 0)))
 		d.add(name, nil)
 		_, _, err := Open(d, Options{})
-		require.ErrorContains(t, err, `"`+name+`" in the log's folder is no segment: move it elsewhere`)
+		require.ErrorContains(t, err, `"`+name+`" in the log directory is not a segment: move it elsewhere`)
 	}
 }
 
 func TestOpenTellsWhatTheDiskRefused(t *testing.T) {
 	torn := append(segment(1, segmentFrame(1, 0)), 1)
 	for call, says := range map[string]string{
-		"list":     "folder could not be listed",
+		"list":     "directory could not be listed",
 		"read":     "00000000000000000001.wal could not be read",
 		"open":     "00000000000000000001.wal could not be opened",
 		"truncate": "00000000000000000001.wal could not be cut to 40 bytes",

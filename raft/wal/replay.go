@@ -64,11 +64,11 @@ func (r *replay) read(segment uint64, data []byte, newest bool) error {
 	total := int64(len(data))
 	switch {
 	case !newest && total == 0:
-		return r.corrupt("the segment is empty, while the next one is there, which is made only after this one is complete")
+		return r.corrupt("the segment is empty, although a later segment exists")
 	case r.size == total:
 		return nil
 	case !newest:
-		return r.corrupt("the frame's checksum does not match, while the next segment is there, which is made only after this one is complete")
+		return r.corrupt("the frame's checksum does not match, although a later segment exists")
 	}
 	if proof, ok := provenDurable(data, segment, r.size, behind); ok {
 		return r.corrupt(fmt.Sprintf("the frame's checksum does not match, while the frame at byte %d "+
@@ -264,7 +264,8 @@ func (r *replay) end(o *Options) error {
 	out := &r.out
 	out.Base, out.BaseTerm, out.Entries = r.base.index, r.base.term, r.entries
 	if r.first > 1 && (!r.known || r.base.index == 0 || r.base.index < r.gone) {
-		return &CorruptError{File: segmentName(r.first - 1), Reason: fmt.Sprintf("the segment is missing, while %s is there, and no snapshot stands for what was in it", segmentName(r.first))}
+		return &CorruptError{File: segmentName(r.first - 1), Reason: fmt.Sprintf("the segment is missing, "+
+			"while %s is there, and no snapshot covers it", segmentName(r.first))}
 	}
 	if len(r.entries) > 0 && r.entries[0].Index != r.base.index+1 {
 		return &CorruptError{File: segmentName(r.first), Reason: fmt.Sprintf("entries %d to %d are missing", r.base.index+1, r.entries[0].Index-1)}
@@ -272,16 +273,16 @@ func (r *replay) end(o *Options) error {
 	// A log that holds something and does not say whose it is was written before logs did, by one of those its cluster began with.
 	if used := out.HardState != (raft.HardState{}) || len(r.entries) > 0; used && out.Birth.Incarnation == 0 &&
 		o.Birth.Incarnation != 0 && !o.Birth.Configuration.Known() {
-		return r.corrupt("the log does not say what the node was born as, and so is not that of a node which joined")
+		return r.corrupt("the log has no bootstrap record, so it does not belong to a node that joined")
 	}
 	snapshot := base{o.SnapshotIndex, o.SnapshotTerm}
 	if r.base.index > snapshot.index {
-		return r.corrupt(fmt.Sprintf("the log begins after entry %d, and the newest snapshot there is stands for the entries up to %d only",
+		return r.corrupt(fmt.Sprintf("the log begins after entry %d, and the newest snapshot covers entries up to %d only",
 			r.base.index, snapshot.index))
 	}
 	if !r.holds(snapshot) {
 		if why := checkBase(r.base, snapshot, out.HardState.Term); why != "" {
-			return r.corrupt("the log does not go with the newest snapshot: " + why)
+			return r.corrupt("the log does not match the newest snapshot: " + why)
 		}
 	}
 	return nil
