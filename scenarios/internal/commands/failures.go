@@ -196,3 +196,16 @@ func writePage(
 	}
 	return reports.write(s, file, r, fmt.Sprint(triage.SymptomOf(r).Cause()), o, m)
 }
+
+// excuseUnreached drops the unreached `sometimes` states of scenarios in which known failures ended runs early.
+func (t *Table) excuseUnreached(s Streams, unreached []scenarios.Unreached) []scenarios.Unreached {
+	var remaining []scenarios.Unreached
+	for _, u := range unreached {
+		if t.index[u.File.Path].verdicts[knownFailure] == 0 {
+			remaining = append(remaining, u)
+			continue
+		}
+		s.Printf("%s: not exercised: no seed reached %q, and known failures ended runs early\n", u.File.Path, u.State)
+	}
+	return remaining
+}

@@ -101,3 +101,12 @@ func TestNondeterminismIsReported(t *testing.T) {
 	require.Equal(t, ExitViolation, got.code, "known nondeterminism hides no failure")
 	require.Contains(t, got.out, "- check: counts")
 }
+
+func TestKnownFailureExcusesStatesThatItCutsOff(t *testing.T) {
+	inFolder(t, map[string]string{"late.yaml": "name: late\nduration: 1s\nseeds: 1..2\n" +
+		"expect: [{by: 1ms, leader: elected}, {sometimes: [leader-elected]}]\n"})
+	writeKnown(t, knownEntry.FindString(raftsim(t, "run", "late.yaml").out))
+	got := raftsim(t, "run", "late.yaml", "--known", "known.yaml")
+	require.Zero(t, got.code, got.out+got.err)
+	require.Contains(t, got.out, "known failures ended runs early")
+}

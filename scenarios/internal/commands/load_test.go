@@ -37,7 +37,7 @@ timeline:
 		"binary.yaml": {"binary.yaml:1:", "a scenario is a text file"},
 		"huge.yaml":   {"huge.yaml:1:1: the file has 10485760 bytes; the limit is 1048576"},
 		"folder":      {"raftsim: directory folder has no .yaml or .yml files"},
-		"nope.yaml":   {"raftsim: nope.yaml: no such file or built-in scenario; the built-in scenarios are\n  basic-election"},
+		"nope.yaml":   {"nope.yaml: no such file or built-in scenario; the built-in scenarios are\n  basic-election"},
 		"good.yaml/x": {"raftsim: open good.yaml/x: not a directory"},
 		"many.yaml": {
 			`many.yaml:2:1: unknown key "durration" in a scenario; did you mean "duration"?` + "\n    durration: 5s\n    ^\n",

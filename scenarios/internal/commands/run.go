@@ -203,6 +203,7 @@ func run(ctx context.Context, s Streams, paths []string, f runFlags) error {
 		t.Print(out)
 	}
 	t.PrintUntold(out)
+	sum.Unreached = t.excuseUnreached(out, sum.Unreached)
 	printOutcome(out, p.took(interrupted), t.virtual(), t.verdicts, sum.Interrupted)
 	if f.coverage {
 		printCoverage(out, &sum)

@@ -33,9 +33,13 @@ func NewBatch(o scenarios.Options, known *Known) *Batch {
 	return &Batch{Sampler: Sampler{Options: o, Known: known}}
 }
 
-// Sweep runs a job and adds its results.
+// Sweep runs a job and adds its results. If known failures ended runs early, it reports no unreached states.
 func (b *Batch) Sweep(ctx context.Context, job scenarios.Job) scenarios.Summary {
-	return scenarios.Sweep(ctx, []scenarios.Job{job}, scenarios.SweepOptions{Run: b.Options, Verify: b.Verify}, b.Add)
+	sum := scenarios.Sweep(ctx, []scenarios.Job{job}, scenarios.SweepOptions{Run: b.Options, Verify: b.Verify}, b.Add)
+	if slices.ContainsFunc(b.groups, func(g *Group) bool { return g.Known != nil }) {
+		sum.Unreached = nil
+	}
+	return sum
 }
 
 // Add records a run.
