@@ -20,11 +20,16 @@ func (h *Host) clockOffset(id int) time.Duration {
 	switch id {
 	case unix.CLOCK_REALTIME, unix.CLOCK_REALTIME_COARSE, unix.CLOCK_REALTIME_ALARM, unix.CLOCK_TAI:
 		return h.wallOffset
-	case unix.CLOCK_MONOTONIC, unix.CLOCK_MONOTONIC_COARSE, unix.CLOCK_MONOTONIC_RAW, unix.CLOCK_BOOTTIME:
+	case unix.CLOCK_MONOTONIC, unix.CLOCK_MONOTONIC_COARSE, unix.CLOCK_MONOTONIC_RAW, unix.CLOCK_BOOTTIME,
+		unix.CLOCK_BOOTTIME_ALARM:
 		return uptimeStart
 	}
 	ensure(id <= unix.CLOCK_TAI, unix.EINVAL)
-	return 0 // CPU-time clocks
+	return -h.idle // every CPU-time clock shows the whole host's busy time
+}
+
+func isCPUClock(id int) bool {
+	return id < 0 || id == unix.CLOCK_PROCESS_CPUTIME_ID || id == unix.CLOCK_THREAD_CPUTIME_ID
 }
 
 func (h *Host) wallTime() time.Duration { return h.now + h.wallOffset }

@@ -27,6 +27,7 @@ type Host struct {
 	// now is the time since boot as guests see it. It may be slightly ahead of outer, the event loop's time since boot.
 	now, outer time.Duration
 	bootTime   time.Duration // on the clock of env
+	idle       time.Duration // the part of now in which no thread ran
 	wallOffset time.Duration
 	timers     timerHeap
 	lastTimer  uint64

@@ -110,7 +110,7 @@ func sysTimerCreate(t *thread) int64 {
 		target = t.host.findThread(int(event.tid))
 		ensure(target != nil && target.process == t.process, unix.EINVAL)
 	}
-	silent := event.notify == notifyNone || t.host.clockOffset(t.arg(0)) == 0
+	silent := event.notify == notifyNone || isCPUClock(t.arg(0))
 	info := &tracer.Siginfo{Signal: event.signal, Code: codeTimer, PID: int32(id), Value: event.value}
 	it := &intervalTimer{host: t.host, clock: t.arg(0)}
 	it.expire = func(count uint64) {
@@ -153,7 +153,7 @@ func (*timerfd) write(*message) (int, error) { return 0, unix.EINVAL }
 func (f *timerfd) close()                    { f.timer.stop() }
 
 func sysTimerfdCreate(t *thread) int64 {
-	ensure(t.host.clockOffset(t.arg(0)) != 0, unix.EINVAL)
+	ensure(!isCPUClock(t.arg(0)) && t.arg(0) < unix.CLOCK_TAI, unix.EINVAL)
 	f := &timerfd{}
 	f.timer = intervalTimer{host: t.host, clock: t.arg(0), expire: func(count uint64) {
 		f.count += count

@@ -51,6 +51,12 @@ func sysStatfs(t *thread) int64 {
 	return 0
 }
 
+func sysFstatfs(t *thread) int64 {
+	t.fd(0)
+	store(t, t.args[1], volumeInfo)
+	return 0
+}
+
 func sysFchmod(t *thread) int64   { return status(t.fd(0).inode.Chmod(uint32(t.args[1]))) }
 func sysFchmodat(t *thread) int64 { return status(t.inodeAt(0, 0).Chmod(uint32(t.args[2]))) }
 

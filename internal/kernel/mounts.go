@@ -10,6 +10,8 @@ import (
 	"strconv"
 	"strings"
 
+	"golang.org/x/sys/unix"
+
 	"raftsim/internal/kernel/vfs"
 )
 
@@ -72,6 +74,7 @@ func (h *Host) systemFiles() map[string]string {
 		table = fmt.Appendln(table, hosts[name], name)
 	}
 	memory := fmt.Sprintf("MemTotal: %d kB\nMemFree: %d kB\nMemAvailable: %[2]d kB\n", totalMemory>>10, freeMemory>>10)
+	const mounts = "/dev/root / ext4 ro 0 0\n/dev/data " + DataDir + " ext4 rw 0 0\ntmpfs /tmp tmpfs rw 0 0\n"
 	return map[string]string{
 		"/etc/hosts":         string(table),
 		"/etc/hostname":      h.config.Name + "\n",
@@ -83,6 +86,9 @@ func (h *Host) systemFiles() map[string]string {
 
 		"/proc/cpuinfo":                    "processor\t: 0\nphysical id\t: 0\ncpu cores\t: 1\n\n",
 		"/proc/loadavg":                    "0.00 0.00 0.00 1/1 1\n",
+		"/proc/mounts":                     mounts,
+		"/proc/self/mounts":                mounts,
+		"/proc/self/statm":                 "0 0 0 0 0 0 0\n",
 		"/proc/meminfo":                    memory,
 		"/proc/sys/kernel/hostname":        h.config.Name + "\n",
 		"/proc/sys/net/core/somaxconn":     fmt.Sprintln(maxBacklog),
@@ -149,6 +155,10 @@ func (h *Host) mountProc() {
 	file := func(name string, text generator) { h.attachTagged(name, vfs.TypeRegular|0o444, text) }
 	file("/proc/self/cmdline", func(t *thread) string { return strings.Join(t.argv, "\x00") + "\x00" })
 	file("/proc/self/maps", func(t *thread) string { return t.real.StackMapping() }) // glibc finds the stack here
+	file("/proc/self/stat", func(t *thread) string {
+		name, counters := unix.ByteSliceToString(t.threads[0].name[:]), strings.Repeat(" 0", 46)
+		return fmt.Sprintf("%d (%s) R %d %d %d%s\n", t.pid, name, sysGetppid(t), t.pgid, t.sid, counters)
+	})
 	file("/proc/sys/kernel/random/uuid", func(*thread) string {
 		b := h.randomBytes(16)
 		return fmt.Sprintf("%x-%x-%x-%x-%x\n", b[:4], b[4:6], b[6:8], b[8:10], b[10:])

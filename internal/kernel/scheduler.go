@@ -95,6 +95,7 @@ func (h *Host) enter() (leave func()) {
 		h.requested = never
 	}
 	h.outer = max(h.outer, outer)
+	h.idle += max(0, h.outer-h.now)
 	h.now = max(h.now, h.outer)
 	return h.leave
 }

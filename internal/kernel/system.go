@@ -22,7 +22,7 @@ func defaultLimits() (limits [16]unix.Rlimit) {
 	}
 	limits[unix.RLIMIT_STACK].Cur = tracer.StackSize
 	limits[unix.RLIMIT_CORE].Cur = 0
-	limits[unix.RLIMIT_NOFILE] = unix.Rlimit{Cur: maxDescriptors, Max: maxDescriptors}
+	limits[unix.RLIMIT_NOFILE] = unix.Rlimit{Cur: 1024, Max: maxDescriptors}
 	return limits
 }
 

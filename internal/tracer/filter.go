@@ -17,6 +17,7 @@ var absent = []uint32{
 	unix.SYS_CLONE3, unix.SYS_RSEQ, unix.SYS_IO_URING_SETUP, unix.SYS_IO_URING_ENTER, unix.SYS_IO_URING_REGISTER,
 	unix.SYS_MEMBARRIER, unix.SYS_PKEY_ALLOC, unix.SYS_PIDFD_OPEN, unix.SYS_OPENAT2, unix.SYS_FCHMODAT2,
 	unix.SYS_GET_MEMPOLICY, unix.SYS_SET_MEMPOLICY, unix.SYS_MBIND, unix.SYS_USERFAULTFD, unix.SYS_PERF_EVENT_OPEN,
+	unix.SYS_PIDFD_SEND_SIGNAL,
 }
 
 // seccompFilter returns a BPF program that stops all other calls.

@@ -43,6 +43,7 @@ type Socket struct {
 	stream
 	stack   *Stack
 	options Options
+	boundTo netip.AddrPort // local before Connect narrowed it
 	udp     bool
 	state   state
 	err     error // reported once
@@ -169,6 +170,7 @@ func (s *Socket) Bind(a netip.AddrPort) error {
 		s.local = netip.AddrPort{}
 		return syscall.EADDRINUSE
 	}
+	s.boundTo = a
 	n.bound[a.Port()] = append(n.bound[a.Port()], s)
 	return nil
 }
@@ -250,7 +252,7 @@ func (s *Socket) Connect(to netip.AddrPort) error {
 	case !s.connectPending:
 		return syscall.EISCONN
 	case s.state == finished:
-		s.state, s.stream = idle, stream{}
+		s.state, s.flow, s.stream = idle, flow{local: s.boundTo}, stream{}
 		return cmp.Or[error](s.TakeError(), syscall.ECONNABORTED)
 	default:
 		s.connectPending = false

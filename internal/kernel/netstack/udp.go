@@ -39,8 +39,8 @@ func (s *Socket) ReceiveFrom(peek bool) (*Packet, error) {
 	return p, nil
 }
 
-// Disconnect removes a UDP socket's peer.
-func (s *Socket) Disconnect() { s.state, s.remote = idle, netip.AddrPort{} }
+// Disconnect removes a UDP socket's peer, and the source address that was chosen for it.
+func (s *Socket) Disconnect() { s.state, s.flow = idle, flow{local: s.boundTo} }
 
 // deliverDatagram treats a reset as ICMP's "port unreachable".
 func (n *Stack) deliverDatagram(p *Packet) {

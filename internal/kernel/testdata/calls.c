@@ -110,6 +110,7 @@ static void files(void) {
     S(fcntl(20, F_GETFD));
     S(dup3(f, f, 0));
     S(close(21));
+    S(syscall(SYS_fstatfs, 21, buf));
     R(read(open("/dev/zero", O_RDONLY), buf, 3));
     S(setrlimit(RLIMIT_NOFILE, &(struct rlimit){4, 4}));
     S(dup(f));
@@ -354,6 +355,8 @@ static void udp(void) {
     S(connect(s, &address, sizeof address)); // keeps the port, but no longer receives from c
     S(write(c, "x", 1));
     S(read(c, buf, 1));
+    S(connect(c, &(struct sockaddr){AF_UNSPEC}, sizeof(struct sockaddr))); // as getaddrinfo does between addresses
+    S((getsockname(c, &from, &(socklen_t){sizeof from}), from.sin_addr.s_addr));
     struct ifaddrs *interfaces;
     S(getifaddrs(&interfaces));
     puts(interfaces->ifa_name);
@@ -482,7 +485,9 @@ static void timers(void) {
     clock_gettime(CLOCK_REALTIME, &setting.it_value);
     S(events(fd, 0));
     S(timerfd_settime(fd, TFD_TIMER_ABSTIME, &setting, NULL));
-    usleep(5000);
+    clock_t before = clock();
+    usleep(200000);
+    S(clock() - before < 190000);
     S((read(fd, buf, 8), *(long *)buf >= 5));
 }
 
