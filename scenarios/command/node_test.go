@@ -65,8 +65,8 @@ func TestEveryLineNamesTheNode(t *testing.T) {
 	require.NoError(t, os.Link(program, "a node.wasm"))
 	got := raftsim(t, "run", "--node", "a node.wasm", "crashing.yaml", "--seeds", "1..2")
 	require.Equal(t, commands.ExitViolation, got.code, got.err)
-	require.Contains(t, got.err, "replay: raftsim replay --node 'a node.wasm' crashing.yaml --seed 1\n")
-	require.Contains(t, got.err, "shrink: raftsim shrink --node 'a node.wasm' crashing.yaml --seed 1\n")
+	require.Contains(t, got.out, "replay: raftsim replay --node 'a node.wasm' crashing.yaml --seed 1\n")
+	require.Contains(t, got.out, "shrink: raftsim shrink --node 'a node.wasm' crashing.yaml --seed 1\n")
 	got = raftsim(t, "replay", "--node=a node.wasm", "crashing.yaml", "--seed", "1")
 	require.Equal(t, commands.ExitViolation, got.code, got.err)
 	require.Regexp(t, `client \d .* after client \d's write of \S+ was acknowledged

@@ -140,13 +140,13 @@ func ends(t *testing.T, s *stage) {
 	c := s.command("spin")
 	c.Patience = 1 << 20
 	o = c.Run(1, &bytes.Buffer{}, &bytes.Buffer{})
-	require.Contains(t, o.Why(), "it runs in a loop that never waits")
+	require.Contains(t, o.Why(), "it is spinning without waiting")
 	require.Contains(t, o.Why(), "main.spin")
 
 	c = s.command("stare")
 	c.Patience = 1 << 20
 	o = c.Run(1, &bytes.Buffer{}, &bytes.Buffer{})
-	require.Contains(t, o.Why(), "it runs in a loop that never waits")
+	require.Contains(t, o.Why(), "it is spinning without waiting")
 	require.Contains(t, o.Why(), "main.stare")
 
 	// The go tool strips the names of functions from tests.
