@@ -2,6 +2,7 @@ package explain
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -29,6 +30,7 @@ func (f *finder) actionsUpTo(end int) []recording.Action {
 // addActions makes steps of the actions before an event, if there are few. An action that is a step for any reason has
 // its end shown too, so that it does not appear to be still in force.
 func (f *finder) addActions(end int) {
+	f.addDiskFaults()
 	actions := f.actionsUpTo(end)
 	for _, a := range actions {
 		if _, shown := f.steps[a.From]; !shown && len(actions) > fewActions {
@@ -147,6 +149,25 @@ func (f *finder) addLossesOf(detail string, at int) {
 	for n := range f.Nodes {
 		if about := indexesIn(detail); len(about) > 0 {
 			f.losses(&f.Nodes[n], at, about)
+		}
+	}
+}
+
+// addDiskFaults adds the disk faults of every process whose crash, according to the steps, lost state.
+func (f *finder) addDiskFaults() {
+	for _, boot := range slices.Sorted(maps.Keys(f.steps)) {
+		e := &f.Events[boot]
+		if f.noteRestart(boot); e.Kind != recording.Boot || len(f.notes[boot]) == 0 {
+			continue
+		}
+		previous := boot - 1
+		for previous > 0 && (f.Events[previous].Kind != recording.Boot || f.Events[previous].Node != e.Node) {
+			previous--
+		}
+		for _, s := range f.Spells {
+			if s.Kind == recording.BadDisk && s.Node == e.Node && s.From < boot && (s.To < 0 || s.To > previous) {
+				f.add(s.From, cause)
+			}
 		}
 	}
 }

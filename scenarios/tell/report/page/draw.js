@@ -444,6 +444,7 @@ class Drawing {
     }
     pen.globalAlpha = 1;
     for (const i of run.steps.map(s => s.event)) if (i >= far && run.cause[i] >= 0 && run.cause[i] < this.last) steps.push(i);
+    const arrows = [];
     for (const i of steps) {
       const kind = run.kind[i];
       if (!(isMessage(kind) || kind === LOST) || !run.from[i] || !run.node[i]) continue;
@@ -452,8 +453,9 @@ class Drawing {
       const votes = kind === ASK || kind === VOTE || kind === NO_VOTE;
       const colour = kind === LOST ? c.bad : votes ? c.candidate : kind === ENTRIES || kind === HEARTBEAT ? c.leader : c.soft;
       const ends = this.arrow(i, colour, 2.2);
-      if (ends) this.saying(i, ends, colour);
+      if (ends) arrows.push([i, ends, colour]);
     }
+    for (const arrow of arrows) this.saying(...arrow); // last, so that no arrow crosses a label
   }
 
   // arrow draws a message from where and when it was sent to where it arrived, or got lost.
