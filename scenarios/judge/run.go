@@ -200,6 +200,9 @@ func (r *Run) boot() func(raft.NodeID, replica.Env, replica.Options) (replica.Pr
 
 // trace comes before every event.
 func (r *Run) trace(e *sim.Event) {
+	if r.play == nil {
+		return // the simulation is still being configured
+	}
 	o := &r.opts
 	if o.Observe != nil && e.ID > 1 {
 		o.Observe(r)

@@ -20,11 +20,14 @@ func load(t *testing.T, name string) scenarios.File {
 	return f
 }
 
+// lostWrites rolls back every disk, which loses acknowledged writes.
 const lostWrites = `
 duration: 3s
-clients: {count: 2, rate: 20/s, keys: 1, mix: {get: 80%, put: 20%}}
+clients: {count: 2, rate: 20/s, keys: 4, mix: {get: 80%, put: 20%}}
+expect: [{always: [election-safety]}, {history: linearizable}]
 timeline:
-  - {during: 500ms..1600ms, disk: {sync: lies, unsynced: lost}}
+  - {repeat: 12, every: 30ms, timeline: [{at: 0s, burst: 1}]}
+  - {during: 500ms..1600ms, disk: {end: as-begun}}
   - {during: 1500ms..1700ms, crash: all}
 `
 
@@ -145,7 +148,7 @@ func TestExplanationAndShrinkingAgreeOnTheCause(t *testing.T) {
 
 func TestLostDataIsTracedToItsCrash(t *testing.T) {
 	x := kit.Parse(t, lostWrites).Explain(1, scenarios.Options{})
-	require.Regexp(t, `(?s)sets disk \{.*lies.* n1 crashes.* n1 starts; n1 has lost entries \d+ to \d+`, x.Text())
+	require.Regexp(t, `(?s)sets disk \{end: as-begun.* n1 crashes.* n1 has lost entries .*last of 12 repetitions`, x.Text())
 }
 
 // A scenario that expects one violation and gets another is explained by the one that it got.

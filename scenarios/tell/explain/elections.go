@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"raftsim/raft"
+	"raftsim/scenarios/subject"
 	"raftsim/scenarios/tell/recording"
 	"raftsim/scenarios/tell/words"
 )
@@ -28,7 +29,9 @@ func (f *finder) elections(since, at int) []election {
 		t := &f.Nodes[n]
 		for k := f.last(t, at); k >= 0 && t.States[k].Event > since; k-- {
 			was, is := t.Before(k), t.States[k]
-			if is.Up && is.Role >= raft.Candidate && (was.Role != is.Role || was.Term != is.Term) {
+			// Some subjects report a PreVote round as a candidacy in their current term.
+			campaigns := is.Role == raft.Candidate && is.Term > was.Term
+			if wins := is.Role == raft.Leader && (was.Role != raft.Leader || is.Term > was.Term); campaigns || wins {
 				changes = append(changes, is)
 			}
 		}
@@ -83,8 +86,8 @@ func (f *finder) split(e *election, at int) bool {
 		possible := f.supporters(c, at)
 		for _, id := range f.reachable(c.ID, at) {
 			s := f.Nodes[id-1].At(at)
-			if undecided := s.Term < c.Term || s.Term == c.Term && s.Vote == raft.None; undecided && !newer(&s, c) &&
-				s.Role != raft.Candidate {
+			undecided := s.Term < c.Term || s.Term == c.Term && s.Vote == raft.None && s.Role != raft.Candidate
+			if undecided && !newer(&s, c) {
 				possible = append(possible, id)
 			}
 		}
@@ -255,6 +258,9 @@ func (f *finder) idle(ids []raft.NodeID, at int) string {
 		}
 	}
 	text := words.List(ids) + " did not start an election"
+	if slices.ContainsFunc(ids, func(id raft.NodeID) bool { return f.Nodes[id-1].At(at).Shows != subject.ShowsAll }) {
+		text = words.List(ids) + " reported no new election"
+	}
 	if len(changed) > 0 {
 		text += " (" + strings.Join(changed, ", ") + ")"
 	}

@@ -130,7 +130,7 @@ var lasting = []string{
 }
 
 // aboutMemory are summaries for which it matters what a restart has lost.
-var aboutMemory = regexp.MustCompile(`\b(restart|disks?|lost|loses|without committed|different state)\b`)
+var aboutMemory = regexp.MustCompile(`\b(restart|disks?|lost|loses|without committed|different (state|data))\b`)
 
 func newFinder(r *recording.Run) *finder {
 	return &finder{Run: r, steps: map[int]weight{}, notes: map[int][]string{}}
@@ -555,6 +555,7 @@ func (f *finder) fell(id raft.NodeID, at int) {
 		k--
 	}
 	f.add(t.States[k].Event, cause)
+	f.restarted(id, t.States[k].Event, at) // a start that failed
 }
 
 // spells has told what was wrong with a node at an event: its clock, its disk, its links.
@@ -628,6 +629,8 @@ func (f *finder) origin(s *recording.Spell) int {
 // choose returns the events that become steps, in order. It drops the earliest of the least important first.
 func (f *finder) choose() []int {
 	places := slices.Sorted(maps.Keys(f.steps))
+	// A gap does not say when its changes happened.
+	places = slices.DeleteFunc(places, func(i int) bool { return f.Events[i].Kind == recording.Gap })
 	// A scenario event is redundant next to the boots or timeouts that it caused.
 	places = slices.DeleteFunc(places, func(i int) bool {
 		if f.Events[i].Kind != recording.Script || len(f.notes[i]) > 0 {

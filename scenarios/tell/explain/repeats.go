@@ -44,7 +44,10 @@ var digits = regexp.MustCompile(`\d+`)
 // repeats describes the events and log lines that recur during a stall, except those of a healthy idle cluster.
 func (f *finder) repeats(since, at int) []string {
 	var lines []string
-	report := func(times, first int, latest string) {
+	report := func(times, first, last int, latest string) {
+		if !f.ongoing(first, last, at) {
+			return
+		}
 		lines = append(lines, fmt.Sprintf("%d times since %s, most recently: %s", times, f.timeOf(first), latest))
 	}
 	for _, g := range recurring(since+1, at, func(i int) string {
@@ -53,7 +56,7 @@ func (f *finder) repeats(since, at int) []string {
 		}
 		return f.eventKey(i)
 	}) {
-		report(len(g), g[0], f.Sentence(g[len(g)-1]))
+		report(len(g), g[0], g[len(g)-1], f.Sentence(g[len(g)-1]))
 	}
 	for _, g := range recurring(0, len(f.Output)-1, func(i int) string {
 		if l := &f.Output[i]; l.Event > since && l.Event <= at {
@@ -62,21 +65,31 @@ func (f *finder) repeats(since, at int) []string {
 		return ""
 	}) {
 		l := &f.Output[g[len(g)-1]]
-		report(len(g), f.Output[g[0]].Event, fmt.Sprintf("%v logs: %.200s", l.Node, l.Text))
+		report(len(g), f.Output[g[0]].Event, l.Event, fmt.Sprintf("%v logs: %.200s", l.Node, l.Text))
 	}
 	return lines
 }
+
+// ongoing reports whether a series of events has been silent, by the event at, for no longer than it lasted.
+func (f *finder) ongoing(first, last, at int) bool {
+	return f.Events[at].At-f.Events[last].At <= f.Events[last].At-f.Events[first].At
+}
+
+// segment matches the ordinary packets of real servers.
+var segment = regexp.MustCompile(` (DATA|ACK|UDP) `)
 
 // notable reports whether the repetition of an event would be a symptom.
 func (f *finder) notable(i int) bool {
 	switch e := &f.Events[i]; e.Kind {
 	case recording.ElectionTimer, recording.AskVote, recording.NoVote, recording.Refusal, recording.Snapshot,
-		recording.Boot, recording.Crash, recording.Message:
+		recording.Boot, recording.Crash:
 		return true
+	case recording.Message:
+		return !segment.MatchString(f.Texts.Patterns[e.Text.Pattern])
 	case recording.Entries:
 		return f.Nodes[e.Node-1].At(i).Event != i
 	case recording.Timer:
-		return f.stands(i)
+		return f.stands(i) || f.Nodes[e.Node-1].At(i).Term > f.Nodes[e.Node-1].At(i-1).Term
 	case recording.Lost:
 		// Losses to a node that is known to be down or cut off add nothing.
 		return e.From != raft.None && slices.Contains(f.reachable(e.From, i), e.Node)
@@ -109,7 +122,7 @@ func (f *finder) snapshotLoop(since, at int) diagnosis {
 	}) {
 		first, last := g[0], g[len(g)-1]
 		e := &f.Events[last]
-		if len(g) <= few || f.Events[at].At-e.At > e.At-f.Events[first].At {
+		if len(g) <= few || !f.ongoing(first, last, at) {
 			continue
 		}
 		f.add(first, cause)

@@ -104,33 +104,34 @@ func (f *finder) stall(v *Violation, end int) (since, at int) {
 	if behind := f.laggard(v, at); behind != raft.None {
 		return f.advanced(behind, behind, at), at
 	}
-	if steps := f.progress(at); len(steps) > 0 {
-		since = steps[len(steps)-1]
-	}
-	return since, at
+	return f.lastProgress(at), at
 }
 
-// progress returns the events up to at in which the cluster's commit index rose. If nodes do not report commits, it
-// returns the acknowledged writes.
-func (f *finder) progress(at int) []int {
-	var commits, writes []int
+// lastProgress returns the last event up to at in which the cluster's commit index rose. If nodes do not report
+// commits, it returns the last acknowledged write, or else the last election won.
+func (f *finder) lastProgress(at int) int {
+	var committed, elected int
 	highest := raft.Index(0)
-	for i := 0; i <= at; i++ {
-		switch e := &f.Events[i]; {
-		case e.Kind == recording.Answer && strings.HasSuffix(f.Texts.Patterns[e.Text.Pattern], ": done"):
-			writes = append(writes, i)
-		case e.Kind == recording.Gap || e.Node != raft.None:
-			for n := range f.Nodes {
-				if c := f.Nodes[n].At(i).Commit; c > highest {
-					highest, commits = c, append(commits, i)
-				}
+	for n := range f.Nodes {
+		t := &f.Nodes[n]
+		for k, s := range t.States[:f.last(t, at)+1] {
+			if s.Commit > highest || s.Commit == highest && s.Event < committed {
+				highest, committed = s.Commit, s.Event
+			}
+			if s.Role == raft.Leader && t.Before(k).Role != raft.Leader {
+				elected = max(elected, s.Event)
 			}
 		}
 	}
-	if len(commits) == 0 {
-		return writes
+	if highest > 0 {
+		return committed
 	}
-	return commits
+	for i := at; i >= 0; i-- {
+		if e := &f.Events[i]; e.Kind == recording.Answer && strings.HasSuffix(f.Texts.Text(e.Text), ": done") {
+			return i
+		}
+	}
+	return elected
 }
 
 // laggard returns the node that a violation reports as being behind, or [raft.None].

@@ -161,6 +161,8 @@ func (r *Recorder) add(e *sim.Event) {
 		text = words.Again(text)
 	} else if r.ticks && e.Kind == sim.EventTimer && e.Timer == replica.TimerHeartbeat {
 		text = words.Tick(e.Node)
+	} else if r.external && e.Kind == sim.EventTimer && e.Timer == replica.TimerHeartbeat {
+		text = e.Node.String() + "'s timer fires" // programs use this timer for all of theirs
 	}
 	number := uint64(0)
 	if e.Message != nil {

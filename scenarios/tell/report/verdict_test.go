@@ -8,12 +8,25 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/raft"
+	"raftsim/raft/kv"
+	"raftsim/raft/replica"
 	"raftsim/scenarios"
 	"raftsim/scenarios/internal/kit"
 )
 
 func TestHeaderAgreesWithTheTerminal(t *testing.T) {
 	const history = "duration: 1s" + kit.Clients + "expect: [{always: safety}, {history: linearizable}]"
+	// Wrong reads among many concurrent appends exhaust the smallest budget.
+	const crowd = "duration: 1s\nclients: {count: 8, rate: 500/s, keys: 1, mix: {get: 30%, append: 60%, delete: 10%}}\n" +
+		"expect: [{always: [election-safety]}, {history: linearizable}]"
+	undecided := kit.Breaking(kit.Broken{OnRequest: func(b *kit.Broken, c replica.ClientID, q *kv.Request) bool {
+		wrong := q.Op == kv.Get && q.Seq%8 == 0
+		if wrong {
+			b.Env.Answer(c, &replica.Response{Session: q.Session, Seq: q.Seq, Status: kv.OK})
+		}
+		return wrong
+	}})
+	undecided.HistoryBudget = 1
 	for _, c := range []struct {
 		text       string
 		options    scenarios.Options
@@ -23,7 +36,7 @@ func TestHeaderAgreesWithTheTerminal(t *testing.T) {
 		{standstill, scenarios.Options{}, scenarios.Violation, "t=2.500s", `id="passed"`},
 		{standstill + "  - violates: counts", scenarios.Options{}, scenarios.Pass, "expected violation", `id="passed"`},
 		{history, scenarios.Options{StopAtEvent: 50}, scenarios.Stopped, "stopped before its end", `id="passed"`},
-		{history, scenarios.Options{HistoryBudget: 1}, scenarios.Inconclusive, "reached no verdict", `id="passed"`},
+		{crowd, undecided, scenarios.Inconclusive, "reached no verdict", `id="passed"`},
 		{history, scenarios.Options{Without: "refinement"}, scenarios.Pass, "<li>history: linearizable", "refinement"},
 	} {
 		f := kit.Parse(t, c.text)

@@ -109,7 +109,7 @@ const ticks = " ticks"
 func Standing(event, change string) string {
 	node, ticked := strings.CutSuffix(event, ticks)
 	if !ticked {
-		node, ticked = strings.CutSuffix(event, "'s heartbeat timer fires")
+		node, ticked = strings.CutSuffix(strings.Replace(event, " heartbeat timer", " timer", 1), "'s timer fires")
 	}
 	if ticked && (strings.HasPrefix(change, "becomes candidate") || strings.HasPrefix(change, "becomes leader") ||
 		change == "starts a PreVote round") {

@@ -147,7 +147,9 @@ class Drawing {
       }
       if (!step && x < right + 10) continue;
       const next = stops.find(t => t > x + 1) ?? Infinity, text = run.text(s.from);
-      const wide = this.words([text, text.split(';')[0] + ' …', text.split(/ into |;/)[0]], x + (step ? 14 : 6), y, next - 14 - x - 14, step ? c.ink : c.soft, '11px system-ui, sans-serif');
+      const wide = this.words([text, text.split(';')[0] + ' …', text.split(/ into |;/)[0],
+        text.replace(/^the (scenario|network is) /, '').split(/ into | on | \{|;/)[0]],
+      x + (step ? 16 : 6), y, next - 14 - x - 16, step ? c.ink : c.soft, '11px system-ui, sans-serif');
       if (wide) right = x + 14 + wide;
     }
     pen.fillStyle = c.rule;
