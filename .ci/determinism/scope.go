@@ -88,6 +88,8 @@ var product = scope{
 		{"scenarios/internal/kit/", "plays scenarios in tests"},
 		{"scenarios/internal/pages/", "how the system hands out memory, not what is in it"},
 		{"scenarios/internal/collector/", "looks at GOGC before any world runs"},
+		{"scenarios/internal/memory/", "reads memory limits and tunes the GC"},
+		{"scenarios/judge/memory.go", "aborts a run that does not fit in memory, and changes no event"},
 		{"scenarios/judge/result.go", "says in words what a run was, once it is over"},
 		{"scenarios/subject/wasi/exec/", "plays programs that are no nodes, many at once and with the machine's files"},
 		{"scenarios/subject/wasi/guest/", "builds programs for tests"},

@@ -88,6 +88,7 @@ type Run struct {
 	opts     Options
 	// memory is that of runs before it, or nil.
 	memory *sim.Memory
+	guard  memoryGuard
 
 	// play and watch are nil when the world could not be made.
 	play     *play.Play
@@ -122,6 +123,7 @@ func Scenario(path string, sc *script.Scenario, seed uint64, o Options, memory *
 		return r.result()
 	}
 	defer r.play.World.Close()
+	defer r.guard.release()
 	r.toEnd()
 	if o.AtEnd != nil {
 		o.AtEnd(r)
@@ -277,7 +279,7 @@ func (r *Run) playUntil(t time.Duration) bool {
 // advance runs the world up to a time.
 func (r *Run) advance(t time.Duration) {
 	if r.opts.Advance == nil {
-		r.play.World.RunUntil(t)
+		r.runWithinMemory(t)
 	} else if !r.opts.Advance(r.play.World, t) {
 		r.brokenOff = true
 	}
