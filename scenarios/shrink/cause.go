@@ -51,7 +51,9 @@ func (s *shrinker) newGuard() *guard {
 
 // keepOnly removes all timeline entries except those with the given verbs.
 func keepOnly(c *script.Scenario, verbs []string) {
-	c.Timeline = slices.DeleteFunc(c.Timeline, func(e script.Entry) bool { return !slices.Contains(verbs, e.Action.Verb()) })
+	c.Timeline = slices.DeleteFunc(c.Timeline, func(e script.Entry) bool {
+		return !slices.Contains(verbs, e.Action.Verb())
+	})
 }
 
 // allows reports whether a candidate is worth running. Deadlines are meaningful only relative to the timeouts.

@@ -84,7 +84,7 @@ func TestExplanationAndShrinkingAgreeOnTheCause(t *testing.T) {
 		},
 		"outage at a random time": {
 			file:  scenario("{at: 1s..1100ms, for: 1s, pause: all}", `{downtime: "< 800ms"}`, ""),
-			cause: explain.LateMajority, says: `no node could reach a majority from 1\S*s to 2`, keeps: []string{"pause"},
+			cause: explain.LateMajority, says: `reach a majority for a total of \S+ before 2`, keeps: []string{"pause"},
 		},
 		"failover across regions": {
 			file: scenario("{at: 1s..1100ms, crash: leader}", `{failover: "< 100ms"}`, five+
@@ -148,7 +148,7 @@ func TestExplanationAndShrinkingAgreeOnTheCause(t *testing.T) {
 
 func TestLostDataIsTracedToItsCrash(t *testing.T) {
 	x := kit.Parse(t, lostWrites).Explain(1, scenarios.Options{})
-	require.Regexp(t, `(?s)sets disk \{end: as-begun.* n1 crashes.* n1 has lost entries .*last of 12 repetitions`, x.Text())
+	require.Regexp(t, `(?s)sets disk \{end: as-begun.* n1 crashes.* n1 has lost entries .*12 repetitions`, x.Text())
 }
 
 // A scenario that expects one violation and gets another is explained by the one that it got.

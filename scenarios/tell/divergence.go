@@ -48,7 +48,8 @@ func (t *Trace) differs(event uint64, then, now, by string) error {
 	if then != "" && strings.HasPrefix(now, then) && !t.next() {
 		return t.cutShort() // in the middle of a line
 	}
-	return t.diverged(event, fmt.Sprintf("%s:%d: the run differs from the trace from event %d on%s\n  then: %s\n  now:  %s",
+	return t.diverged(event, fmt.Sprintf(
+		"%s:%d: the run differs from the trace from event %d on%s\n  then: %s\n  now:  %s",
 		t.path, at, event, t.versions(by), orEnded(then), orEnded(now)))
 }
 

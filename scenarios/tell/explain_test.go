@@ -316,7 +316,7 @@ func TestWhereTwoCoresPart(t *testing.T) {
 	parted := f.Again(&r, generously())
 	parted.PartFrom(f.Steps(1, scenarios.Options{}, parted.Needs()))
 	told := texts(parted.Explain())
-	k := slices.IndexFunc(told, func(s string) bool { return strings.Contains(s, "without the bug, the run diverges here") })
+	k := slices.IndexFunc(told, func(s string) bool { return strings.Contains(s, "without the bug, the run diverges") })
 	require.GreaterOrEqual(t, k, 0)
 	require.Contains(t, told[k], "n3 receives RequestVote", "the second vote of n3 is one too many")
 

@@ -153,23 +153,48 @@ func (f *finder) laggard(v *Violation, at int) raft.NodeID {
 func (f *finder) diagnose(v *Violation, since, at int) diagnosis {
 	f.addConditions(at)
 	if f.cluster(at) || f.Voters(at) != nil && len(f.connected(at)) == 0 {
-		return diagnosis{cause: NoMajority, why: unreached}
+		d := diagnosis{cause: NoMajority, why: unreached}
+		if s := f.spell(recording.NoMajority, raft.None, at); s != nil && v.Property == script.TimingHolds {
+			d.why += " after " + f.timeOf(s.From)
+		}
+		return d
 	}
 	if d := f.snapshotLoop(since, at); d.cause != "" {
 		return d
 	}
-	// Elections without a connected majority could not have succeeded, so they explain nothing.
-	for i := range f.Spells {
-		if s := &f.Spells[i]; s.Kind == recording.NoMajority && s.To > since && s.To <= at {
-			lost := f.Events[s.To].At - f.Events[max(s.From, since)].At
-			if v.Property != script.Progress && lost > f.Events[at+1].At-f.Events[s.To].At {
-				f.add(s.From, cause)
-				why := fmt.Sprintf("%s from %s to %s", unreached, f.timeOf(s.From), f.timeOf(s.To))
-				return diagnosis{cause: LateMajority, why: why}
-			}
-			since = s.To
+	lost, recovered := f.withoutMajority(since, at)
+	// Liveness is timed from the recovery, so the outage before it is no excuse.
+	if lost == 0 || v.Property == script.Progress {
+		return f.withMajority(v, recovered, at)
+	}
+	why := fmt.Sprintf("%s for a total of %s before %s", unreached, words.Duration(lost), f.timeOf(recovered))
+	if 2*lost > f.Events[at+1].At-f.Events[since].At {
+		return diagnosis{cause: LateMajority, why: why}
+	}
+	d := f.withMajority(v, recovered, at)
+	if d.why != "" && v.Property == script.TimingHolds {
+		d.why = why + ", and then " + d.why
+	}
+	return d
+}
+
+// withoutMajority returns how long no majority was connected between two events, and the event since which one is.
+func (f *finder) withoutMajority(since, at int) (total time.Duration, recovered int) {
+	recovered = since
+	for _, s := range f.Spells {
+		if s.Kind != recording.NoMajority || s.To <= since || s.To > at {
+			continue
+		}
+		if length := f.Events[s.To].At - f.Events[max(s.From, since)].At; length > 0 {
+			total, recovered = total+length, s.To
+			f.add(s.From, cause)
 		}
 	}
+	return total, recovered
+}
+
+// withMajority diagnoses a stall throughout which a majority was connected.
+func (f *finder) withMajority(v *Violation, since, at int) diagnosis {
 	if f.hidden(at) {
 		return diagnosis{cause: Unexplained}
 	}
@@ -192,7 +217,7 @@ func (f *finder) diagnose(v *Violation, since, at int) diagnosis {
 func (f *finder) underLeader(v *Violation, leader raft.NodeID, since, at int) diagnosis {
 	behind := f.laggard(v, at)
 	if behind != raft.None && !slices.Contains(f.reachable(leader, at), behind) {
-		return diagnosis{cause: SlowLeader, why: fmt.Sprintf("the leader %v cannot exchange messages with %v", leader, behind)}
+		return diagnosis{cause: SlowLeader, why: fmt.Sprintf("the leader %v cannot reach %v", leader, behind)}
 	}
 	if why, rule := f.standstill(at, behind); why != "" {
 		return diagnosis{SlowLeader, why, rule}
@@ -209,7 +234,8 @@ func (f *finder) underLeader(v *Violation, leader raft.NodeID, since, at int) di
 		if d := f.splitVotes(since, elected); d.cause != "" {
 			return d
 		}
-		return diagnosis{cause: NoWinner, why: fmt.Sprintf("%v was not elected until %s", leader, f.timeOf(elected))}
+		why := fmt.Sprintf("the latest leader, %v, was elected only at %s", leader, f.timeOf(elected))
+		return diagnosis{cause: NoWinner, why: why}
 	}
 	if s := f.Nodes[cmp.Or(behind, leader)-1].At(at); s.Applied < s.Commit && s.Shows == subject.ShowsAll {
 		return diagnosis{cause: SlowApply, why: fmt.Sprintf("%v is slow to apply committed entries", s.ID)}
