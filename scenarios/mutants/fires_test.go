@@ -124,7 +124,7 @@ func TestEveryExpectationFires(t *testing.T) {
 		script.LeaderPresent:   {mutant: "vote-kept-over-terms", world: "simultaneous-timeouts"},
 		script.MembersAgree:    {mutant: "learner-not-promoted", world: "late-joiner"},
 		script.CountsHold:      {mutant: "heartbeat-ignored", world: "basic-election"},
-		script.TimingHolds:     {mutant: "heartbeat-ignored", world: "slow-state-machine", without: script.LeaderPresent},
+		script.TimingHolds:     {mutant: "testdata/slow-failover.mutant", world: "one-datacenter"},
 		script.Progress:        {mutant: "no-noop", world: "mit-3b-leader-failure"},
 		script.NoPanic:         {mutant: "gap-unchecked", world: "leader-failure"},
 		script.Promises:        {mutant: "window-ignored", world: "flow-control"},

@@ -72,7 +72,8 @@ func TestRandomTimeCoversItsRange(t *testing.T) {
 }
 
 func TestSlowApplyDelaysAnswersButNotHeartbeats(t *testing.T) {
-	for _, under := range []*subject.Subject{nil, subject.Stepped[*small.Message]{Name: "small", New: small.New}.Subject()} {
+	stepped := subject.Stepped[*small.Message]{Name: "small", New: small.New}.Subject()
+	for _, under := range []*subject.Subject{nil, stepped} {
 		r := mustPass(t, `
 network: {latency: 1ms}
 clients: {timeout: 2s}

@@ -50,6 +50,11 @@ var wentWrong = []struct{ kind, one, several string }{
 	{"message lost", "lost message", "lost messages"},
 	{"message repeated", "duplicated message", "duplicated messages"},
 	{"message overtaken", "reordered message", "reordered messages"},
+	{"timeout", "forced timeout", "forced timeouts"},
+	{"timers", "timer fault", "timer faults"},
+	{"hold", "message hold", "message holds"},
+	{"network", "link change", "link changes"},
+	{"apply", "slow state machine", "slow state machines"},
 }
 
 // whatWentWrong says in one line what the runs of a sweep had to cope with.

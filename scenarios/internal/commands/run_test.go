@@ -199,10 +199,10 @@ expect:
 	got := raftsim(t, "run", "vain.yaml")
 	require.Zero(t, got.code)
 	require.Contains(t, got.out,
-		"vain: not exercised in any of the 30 runs that passed: line 7: crash: there was nobody for it\n")
+		"vain: not exercised in any of the 30 runs that passed: line 7: crash: no node matched the selector\n")
 
 	got = raftsim(t, "run", "vain.yaml", "--seed", "1", "--json")
-	require.Contains(t, got.err, "vain: not exercised: line 7: crash: there was nobody for it\n")
+	require.Contains(t, got.err, "vain: not exercised: line 7: crash: no node matched the selector\n")
 	require.Len(t, records(t, got.out), 1)
 	require.Len(t, records(t, got.out)[0].NotExercised, 1)
 }
@@ -228,14 +228,16 @@ func TestUnexercised(t *testing.T) {
 	}
 	require.Empty(t, say())
 	require.Empty(t, say(many(10, passed())...))
-	require.Equal(t, "x: not exercised in any of the 4 runs that passed: line 5: crash: there was nobody for it\n",
-		say(append(many(3, passed("line 5: crash: there was nobody for it")), passed("line 5: crash: it did not come to it"))...),
+	require.Equal(t, "x: not exercised in any of the 4 runs that passed: line 5: crash: no node matched the selector\n",
+		say(append(many(3, passed("line 5: crash: no node matched the selector")),
+			passed("line 5: crash: the run ended before it was due"))...),
 		"for whatever reasons")
 	require.Equal(t, "x: exercised in only 1 of the 20 runs that passed: loss\n",
 		say(append(many(19, passed("loss")), passed())...))
 	require.Empty(t, say(append(many(18, passed("loss")), passed(), passed())...), "one in ten is not hardly any")
-	require.Equal(t, "x: line 7: join: the cluster did not come to it in 3 of the 10 runs that passed\n",
-		say(append(many(3, passed("line 7: join: the cluster did not come to it")), many(7, passed())...)...), "a pass may rest on members that never came")
+	require.Equal(t, "x: line 7: join: the membership change was not committed in 3 of the 10 runs that passed\n",
+		say(append(many(3, passed("line 7: join: the membership change was not committed")), many(7, passed())...)...),
+		"a pass may rest on members that never came")
 	require.Empty(t, say(append(many(9, passed("network: loss: none")), many(9, passed("network: reorder: none"))...)...),
 		"these are two things")
 	require.Empty(t, say(&scenarios.Result{Verdict: scenarios.Violation, NotExercised: []string{"loss"}}),
