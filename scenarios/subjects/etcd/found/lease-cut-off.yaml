@@ -3,7 +3,7 @@
 name: lease-cut-off
 about: A leader that reads by lease is cut off, and answers a read after another was elected and has answered a write.
 duration: 1s
-seeds: 3
+seeds: 50
 subject: etcd v3.7.0
 cluster:
   nodes: 3
