@@ -2,6 +2,7 @@ package subject_test
 
 import (
 	"errors"
+	"math"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -156,4 +157,39 @@ func TestUnexplainedMessagesAreNoViolation(t *testing.T) {
 	r := kit.Play(t, "duration: 2s\ntimeline: [{at: 1s, crash: leader}]", o)
 	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
 	require.Contains(t, r.NotJudged, "refinement: in part, because some messages do not identify their RPC")
+}
+
+// retaining applies committed entries by taking its leader's snapshot whenever it has further entries to keep.
+type retaining struct {
+	silent
+	id    uint64
+	hosts map[uint64]*subject.Host
+	taken *int
+}
+
+func (c retaining) Ready(r *smallReady) bool {
+	more := c.silent.Ready(r)
+	if len(r.Committed) == 0 || len(r.Entries) > 0 || r.Leader == 0 || r.Leader == c.id {
+		return more
+	}
+	suffix := c.hosts[c.id].Entries(r.Commit+1, math.MaxInt32)
+	if s := c.hosts[r.Leader].Snapshot(); s.Index == r.Commit && len(suffix) > 0 {
+		r.Snapshot = s
+		r.Entries = suffix
+		r.Committed = nil
+		*c.taken++
+	}
+	return more
+}
+
+func TestRetainedEntriesSurviveCrashes(t *testing.T) {
+	hosts := map[uint64]*subject.Host{}
+	taken := 0
+	o := wrapped(smallStepped{}, func(r *small.Raft, h *subject.Host) smallCore {
+		hosts[h.ID] = h
+		return retaining{silent{r, r}, h.ID, hosts, &taken}
+	})
+	r := kit.Play(t, "duration: 20s\ntimeline: [{during: 1s..19s, disk: {crash: 20}, on: followers}]"+kit.Writers, o)
+	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
+	require.Positive(t, taken)
 }

@@ -1,5 +1,5 @@
-# The leader n3 is cut off. The others elect n1 once an election timeout has passed without a heartbeat. n3 looks only once in an election timeout
-# whether it has heard from a majority since the last look, so it notices up to two election timeouts after the cut, and answers reads until then.
+# The leader n3 is partitioned, and the others elect n2 after one election timeout. n3 checks its quorum only once per
+# election timeout, so it takes up to two to notice, and it serves reads until then.
 name: lease-cut-off
 about: A leader that reads by lease is cut off, and answers a read after another was elected and has answered a write.
 duration: 1s
