@@ -71,6 +71,7 @@ var product = scope{
 		{"checker/formats/", "reads histories from files, around worlds"},
 		{"scenarios/internal/triage/", "groups and repeats runs after they have ended"},
 		{"scenarios/internal/worker/", "talks to subprocesses, between runs"},
+		{"scenarios/cli/", "the command line's entry point"},
 		{"scenarios/internal/commands/", "the command line: reads flags and files, and starts simulations"},
 		{"scenarios/command/", "the command line: reads flags and files, and runs worlds"},
 		{"scenarios/subjects/small/cmd/", "a command line, too"},

@@ -156,6 +156,7 @@ func TestRunInterrupted(t *testing.T) {
 				interrupt()
 			}
 		}}}
+		f.workers.Value = 1 // otherwise the interrupt may abandon the first run, and with it all later results
 		f.junit.Value, f.junit.Given = "r.xml", true
 		got := running(ctx, runs(f, file, "basic-election"))
 		require.Equal(t, code, got.code, file)
