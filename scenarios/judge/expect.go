@@ -208,6 +208,10 @@ func (x *expectations) counts(want *script.Counts) {
 				x.r.cannotTell(script.CountsHold, "its nodes do not report "+c.Metric.String())
 				continue
 			}
+			if s := x.r.opts.Subject; s != nil && s.Plain && c.Metric == script.Bytes && x.r.scenario.Clients.ValueSize > 0 {
+				x.r.cannotTell(script.CountsHold, "its clients ignore value_size")
+				continue
+			}
 			if x.r.dependsOnTiming(c.Metric) {
 				x.r.cannotTell(script.CountsHold, "the subject has its own timing, which changes the amount of traffic")
 				continue

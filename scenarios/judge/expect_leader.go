@@ -34,8 +34,11 @@ func (x *expectations) leaderElected() {
 // leaderServes judges by the clients alone whether there is a leader. A client may have asked a node that is down and waited for it first.
 func (x *expectations) leaderServes(lately time.Duration) {
 	r := x.r
+	recently := r.Now() - lately - 2*r.scenario.Clients.Timeout
 	switch since, waiting := r.watch.Unserved(); {
-	case waiting && r.Now()-since > lately+2*r.scenario.Clients.Timeout:
+	case waiting && since < recently && !r.watch.AllAskedSince(recently):
+		r.cannotTell(script.LeaderPresent, "its nodes do not report their roles, and clients did not try them all")
+	case waiting && since < recently:
 		r.unmet(script.LeaderPresent, fmt.Sprintf("there is no leader: no write has succeeded since %v", since))
 	case r.watch.Leader() == raft.None:
 		r.cannotTell(script.LeaderPresent, "its nodes do not report their roles, and no write identified a leader")

@@ -24,12 +24,25 @@ func (r *Run) unserved(op kv.Op) bool {
 	})
 }
 
+// serviceSymptom returns a reason to doubt that such a subject serves clients, or "".
+func (r *Run) serviceSymptom() string {
+	for _, op := range []kv.Op{kv.Put, kv.Get, kv.CAS} {
+		if r.unserved(op) {
+			return fmt.Sprintf("no %v succeeded", op)
+		}
+	}
+	since, waiting := r.watch.Unserved()
+	if s := r.opts.Subject; s != nil && s.Plain && r.watch.Hidden() && waiting {
+		return fmt.Sprintf("no write has succeeded since %v", since)
+	}
+	return ""
+}
+
 // checkServed must be the last check, because it continues the run. Faults or a short run can explain an unserved
 // operation, so the run only fails if a new client is not served either after the whole cluster has been healed.
 func (r *Run) checkServed() {
-	ops := []kv.Op{kv.Put, kv.Get, kv.CAS}
-	i := slices.IndexFunc(ops, r.unserved)
-	if i < 0 || r.watch.Finding() != nil || r.expect.liveness != nil { // the liveness check has its own probe
+	symptom := r.serviceSymptom()
+	if symptom == "" || r.watch.Finding() != nil || r.expect.liveness != nil { // the liveness check has its own probe
 		return
 	}
 	l := &liveness{r: r, in: make([]bool, len(r.watch.Nodes())+1)}
@@ -40,7 +53,7 @@ func (r *Run) checkServed() {
 		}
 	}
 	if l.room() < 1 || !l.suffices() {
-		r.cannotTell(script.Progress, fmt.Sprintf("no %v succeeded, and the scenario leaves no working quorum", ops[i]))
+		r.cannotTell(script.Progress, symptom+", and the scenario leaves no working quorum")
 		return
 	}
 	l.heal()
@@ -53,6 +66,6 @@ func (r *Run) checkServed() {
 		}
 	}
 	r.watch.Violated(script.Progress, fmt.Sprintf(
-		"no %v succeeded, and a new client was not served within %v of healing all faults: %s",
-		ops[i], within, probe.waits()))
+		"%s, and a new client was not served within %v of healing all faults: %s",
+		symptom, within, probe.waits()))
 }

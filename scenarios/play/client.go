@@ -218,7 +218,7 @@ func (c *client) Answered(from raft.NodeID, a *sim.Response) {
 		if c.resting || c.w.stopped || from != c.target && !c.w.plain {
 			return // an answer to an earlier try
 		}
-		if a.Status == kv.Unknown && !c.mayAskAgain() {
+		if a.Status == kv.Unknown && !c.mayAskAgain() || c.readOverdue() {
 			c.giveUp()
 			return
 		}

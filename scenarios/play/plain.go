@@ -15,6 +15,12 @@ func (c *client) mayAskAgain() bool {
 	return !c.w.plain || c.request.Op == kv.Get
 }
 
+// readOverdue reports whether a read has been rejected for a whole timeout. The client then moves on, because a new
+// leader that appends no entry of its own may rightly reject reads until it has committed a write.
+func (c *client) readOverdue() bool {
+	return c.w.plain && c.request.Op == kv.Get && c.w.p.World.Now()-c.asked > c.w.spec.Timeout
+}
+
 // plainly turns an operation that there is not into one that there is.
 func (c *client) plainly(q *kv.Request) {
 	if c.w.plain && (q.Op == kv.Append || q.Op == kv.Delete || q.Op == kv.CAS && (q.Expect == "" || c.w.noCAS())) {

@@ -26,6 +26,8 @@ type hidden struct {
 	// waiting says that clients have asked for writes since one was last carried out, and unserved since when.
 	waiting  bool
 	unserved time.Duration
+	// lastWrite is when each node last received a write.
+	lastWrite map[raft.NodeID]time.Duration
 }
 
 // Meaningful says whether any message has said so far what it means.
@@ -46,11 +48,15 @@ func (h *hidden) sees(v subject.View) {
 }
 
 // asked takes in a client's request.
-func (h *hidden) asked(c sim.ClientID, q *kv.Request, now time.Duration) {
+func (h *hidden) asked(to raft.NodeID, c sim.ClientID, q *kv.Request, now time.Duration) {
 	if h.writes == nil {
 		h.writes = map[sim.ClientID]bool{}
+		h.lastWrite = map[raft.NodeID]time.Duration{}
 	}
 	h.writes[c] = q.Op != kv.Get
+	if h.writes[c] {
+		h.lastWrite[to] = now
+	}
 	if h.writes[c] && !h.waiting {
 		h.waiting, h.unserved = true, now
 	}
@@ -73,6 +79,12 @@ func (w *Watch) serving(from raft.NodeID, c sim.ClientID) {
 // nodes that are [Watch.Hidden].
 func (w *Watch) Unserved() (since time.Duration, waiting bool) {
 	return w.hidden.unserved, w.hidden.waiting
+}
+
+// AllAskedSince reports whether every running member has received a write after t. It is for nodes that are
+// [Watch.Hidden].
+func (w *Watch) AllAskedSince(t time.Duration) bool {
+	return !slices.ContainsFunc(w.Running(), func(n *Node) bool { return w.hidden.lastWrite[n.ID] <= t })
 }
 
 // hiddenLeader is who has answered a client's write last, if it runs.

@@ -174,7 +174,7 @@ func (w *Watch) promised(at checker.Moment, from raft.NodeID, m *raft.Message, k
 // requested tells the checker of a read that a client asks for.
 func (w *Watch) requested(to raft.NodeID, c sim.ClientID, q *kv.Request) {
 	if w.Hidden() {
-		w.hidden.asked(c, q, w.world.Now())
+		w.hidden.asked(to, c, q, w.world.Now())
 	}
 	w.nodes[to].asked = uint64(w.world.Event())
 	if q.Op == kv.Get {

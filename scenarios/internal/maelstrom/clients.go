@@ -21,6 +21,7 @@ type Clients struct {
 	otherKeys []string
 	// messages counts envelope IDs, which Maelstrom assigns across the whole network.
 	messages uint64
+	requests int
 }
 
 type requestID struct {
@@ -55,6 +56,7 @@ func (c *Clients) Request(from replica.ClientID, dest string, q *kv.Request) []b
 		c.pending = map[requestID]kv.Request{}
 		c.lastID = map[replica.ClientID]uint64{}
 	}
+	c.requests++
 	c.lastID[from]++
 	id := c.lastID[from]
 	c.pending[requestID{from, id}] = *q

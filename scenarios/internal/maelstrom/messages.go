@@ -88,7 +88,7 @@ func (n *Node) route(line []byte) error {
 	case to != raft.None:
 		n.admitPeers()
 		n.guessLeader(n.config.ID, m.Body)
-		n.send(to, &message{line: n.clients.line(m.Src, m.Dest, m.Body), fromClient: srcKind == 'c'})
+		return n.send(to, &message{line: n.clients.line(m.Src, m.Dest, m.Body), fromClient: srcKind == 'c'})
 	case strings.HasSuffix(m.Dest, "-kv") || m.Dest == "lin-tso":
 		return fmt.Errorf("the program uses Maelstrom's %s service, which raftsim does not provide", m.Dest)
 	case m.Dest == "n0":
@@ -103,7 +103,7 @@ func (n *Node) route(line []byte) error {
 // pass requests around for the rest of the run, which is harmless but takes minutes to simulate.
 const maxHops = 16
 
-func (n *Node) send(to raft.NodeID, m *message) {
+func (n *Node) send(to raft.NodeID, m *message) error {
 	if bytes.Contains(m.line, []byte(`"key"`)) && slices.Contains([]string{"read", "write", "cas"}, m.Name()) {
 		m.hops = n.hops + 1
 	}
@@ -112,6 +112,7 @@ func (n *Node) send(to raft.NodeID, m *message) {
 	} else if n.config.Env.Logging() {
 		n.config.Env.Log(fmt.Sprintf("%v: dropped a %s that was forwarded %d times", n.config.ID, m.Name(), maxHops))
 	}
+	return n.checkStorm(to, m)
 }
 
 // guessLeader notes the sender of a message that looks like AppendEntries. Without state reports, a follower that

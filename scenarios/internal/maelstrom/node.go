@@ -42,6 +42,7 @@ type Node struct {
 	clients *Clients
 	state   state
 	stderr  stderr
+	traffic traffic
 
 	stdin bytes.Buffer
 	// partial is the unterminated last line of stdout.

@@ -113,6 +113,13 @@ func TestForwardingLoopEnds(t *testing.T) {
 	require.Len(t, e.sent, maxHops+1)
 }
 
+func TestMessageStormHaltsTheNode(t *testing.T) {
+	n := (&testEnv{}).ready(t, 1)
+	line := `{"src":"n1","dest":"n2","body":{"type":"ping"}}` + "\n"
+	require.NoError(t, n.Stdout([]byte(strings.Repeat(line, stormMessages))))
+	require.ErrorContains(t, n.Stdout([]byte(line)), "message storm")
+}
+
 func TestErrorCodes(t *testing.T) {
 	for _, c := range []struct {
 		op     kv.Op

@@ -105,8 +105,10 @@ func load(t *testing.T, more string) scenarios.File {
 	require.NoError(t, os.WriteFile(path, []byte(`name: test
 duration: 2s
 cluster: {nodes: 3}
-clients: {count: 3, rate: 20/s, mix: {get: 40%, put: 40%, cas: 20%}}
-expect: [{history: linearizable}, {replicas: identical}]
+clients: {count: 3, rate: 20/s, timeout: 200ms, mix: {get: 40%, put: 40%, cas: 20%}}
+expect:
+  - history: linearizable
+  - replicas: identical
 `+more), 0o666))
 	f, err := scenarios.Load(path)
 	require.NoError(t, err)
@@ -142,6 +144,23 @@ func TestRejectingProgramFails(t *testing.T) {
 		r := run(t, rejecting(c.types, c.code), "")
 		require.Equal(t, c.property, r.Property, "%v: %s", c, r.Line())
 	}
+}
+
+func TestMissingLeaderNeedsEvidence(t *testing.T) {
+	const expectLeader = "  - {by: 2s, leader: elected}\n"
+	unavailable := func(from, to time.Duration) interceptor {
+		return func(p *program, _ message) object {
+			if now := p.env.Now(); from <= now && now < to {
+				return object{"type": "error", "code": 11}
+			}
+			return nil
+		}
+	}
+	const cutClients = "timeline: [{at: 300ms, cut: {from: clients, to: all}}]"
+	r := run(t, unavailable(0, time.Second), expectLeader+cutClients)
+	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
+	require.Equal(t, "leader-elected", run(t, unavailable(0, 3*time.Second), expectLeader).Property)
+	require.Equal(t, "progress", run(t, unavailable(time.Second, time.Hour), "").Property)
 }
 
 func TestProgramWithoutDiskIsToldSo(t *testing.T) {

@@ -133,11 +133,10 @@ func endless(t *testing.T, s stage) {
 		r := s.play(t, what, "", 1)
 		require.Contains(t, r.Detail, "n1 halted: the program did not reply to init within 10s")
 	}
-	for _, what := range []string{"chatters", "stares-later"} {
-		r := s.play(t, what, "expect: [{always: safety}]", 1)
-		require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
-		require.GreaterOrEqual(t, r.Virtual, 4*time.Second)
-	}
+	require.Contains(t, s.play(t, "chatters", "", 1).Detail, "message storm")
+	r := s.play(t, "stares-later", "", 1)
+	require.Equal(t, "progress", r.Property, r.Line())
+	require.GreaterOrEqual(t, r.Virtual, 4*time.Second)
 }
 
 // withServer is a seed with which n1, which alone serves clients, is among the nodes that are repaired at the end.
