@@ -34,6 +34,8 @@ func (t *thread) publish(s *tracer.Shared) (offered uint64) {
 			if s.IdleEpoll < 0 && o.poll() == 0 {
 				s.IdleEpoll = int64(fd)
 			}
+		case *openFile:
+			s.OfferPosition(fd, o.position)
 		case *inetSocket:
 			// A duplicated socket would offer the same input twice.
 			if slot.nonblocking() && slot.refs == 1 {

@@ -80,7 +80,7 @@ func (h *Host) systemFiles() map[string]string {
 		"/etc/hostname":      h.config.Name + "\n",
 		"/etc/timezone":      "Etc/UTC\n",
 		"/etc/resolv.conf":   "nameserver 127.0.0.1\n",
-		"/etc/nsswitch.conf": "hosts: files\npasswd: files\ngroup: files\n",
+		"/etc/nsswitch.conf": "hosts: files dns\npasswd: files\ngroup: files\n",
 		"/etc/passwd":        fmt.Sprintf("root:x:0:0::/:/bin/sh\nguest:x:%d:%[1]d::%s:/bin/sh\n", guestUser, DataDir),
 		"/etc/group":         fmt.Sprintf("root:x:0:\nguest:x:%d:\n", guestUser),
 

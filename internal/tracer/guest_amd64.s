@@ -5,15 +5,17 @@
 
 #define SYS_read 0
 #define SYS_write 1
+#define SYS_lseek 8
 #define SYS_nanosleep 35
 #define SYS_futex 202
 #define SYS_clock_gettime 228
 #define SYS_epoll_pwait 281
 #define FUTEX_WAKE_PRIVATE 129
+#define SEEK_CUR 1
 #define EAGAIN 11
 
 // guestClock is the vDSO's clock_gettime. The budget makes a loop that only watches the clock stop eventually.
-TEXT ·guestClock(SB), NOSPLIT|NOFRAME, $0-0
+TEXT guestClock<>(SB), NOSPLIT|NOFRAME, $0-0
 	MOVQ $const_sharedAddress, R8
 	CMPL DI, $7
 	JHI  slow
@@ -39,7 +41,7 @@ slow:
 // guestFastCall is called just before a SYSCALL instruction. It either returns to that instruction, or answers the
 // call and returns past it. Like SYSCALL, it overwrites CX and R11. An answered read or write also overwrites SI and
 // DI, which its only caller, Syscall6, does not need.
-TEXT ·guestFastCall(SB), NOSPLIT|NOFRAME, $0-0
+TEXT guestFastCall<>(SB), NOSPLIT|NOFRAME, $0-0
 	MOVQ $const_sharedAddress, R11
 	DECQ Shared_Budget(R11)
 	JMI  slow
@@ -51,6 +53,8 @@ TEXT ·guestFastCall(SB), NOSPLIT|NOFRAME, $0-0
 	JEQ  futex
 	CMPQ DI, $const_FastDescriptors
 	JCC  slow
+	CMPQ AX, $SYS_lseek
+	JEQ  lseek
 	CMPQ DX, $0
 	JLE  slow
 	CMPQ SI, $const_pageSize        // a null buffer must fail with EFAULT
@@ -62,6 +66,16 @@ TEXT ·guestFastCall(SB), NOSPLIT|NOFRAME, $0-0
 
 slow:
 	RET
+
+lseek:
+	CMPQ SI, $0
+	JNE  slow
+	CMPQ DX, $SEEK_CUR
+	JNE  slow
+	BTQ  DI, Shared_seekable(R11)
+	JCC  slow
+	MOVQ Shared_positions(R11)(DI*8), AX
+	JMP  done
 
 read:
 	BTQ  DI, Shared_Drained(R11)
@@ -145,9 +159,9 @@ done:
 	RET
 
 TEXT ·guestCode(SB), NOSPLIT, $0-16
-	LEAQ ·guestClock(SB), AX
+	LEAQ guestClock<>(SB), AX
 	MOVQ AX, clock+0(FP)
-	LEAQ ·guestFastCall(SB), AX
+	LEAQ guestFastCall<>(SB), AX
 	MOVQ AX, fastCall+8(FP)
 	RET
 

@@ -64,6 +64,8 @@ type Shared struct {
 	Wakes     [maxWakes]uint64
 	WakeCount uint64
 
+	seekable   uint64
+	positions  [FastDescriptors]int64
 	outputUsed uint64
 	output     [outputSize]byte // per write: descriptor (2 bytes), length (2), data
 	inputSizes [FastDescriptors]uint16
@@ -76,7 +78,7 @@ const FastDescriptors = 64
 // Reset withdraws all offers and discards the recorded calls.
 func (s *Shared) Reset(now time.Duration, budget int64) {
 	s.Now, s.Budget, s.Horizon, s.IdleEpoll = now, budget, 0, -1
-	s.Readable, s.Drained, s.Writable = 0, 0, 0
+	s.Readable, s.Drained, s.Writable, s.seekable = 0, 0, 0, 0
 	s.WakeCount, s.outputUsed = 0, 0
 }
 
@@ -93,6 +95,12 @@ func (s *Shared) Offer(fd int, unread []byte, space int) {
 	}
 }
 
+// OfferPosition sets the result of lseek(fd, 0, SEEK_CUR).
+func (s *Shared) OfferPosition(fd int, position int64) {
+	s.seekable |= 1 << fd
+	s.positions[fd] = position
+}
+
 // Writes iterates over the recorded writes, which the caller must apply in order.
 func (s *Shared) Writes(yield func(fd int, data []byte) bool) {
 	for rest := s.output[:min(s.outputUsed, outputSize)]; len(rest) >= 4; {
@@ -106,10 +114,6 @@ func (s *Shared) Writes(yield func(fd int, data []byte) bool) {
 
 // guestCode returns the position-independent routines of guest_amd64.s.
 func guestCode() (clock *[injectOffset - clockOffset]byte, fastCall *[filterOffset - fastCallOffset]byte)
-
-// These run only in traced processes.
-func guestClock()    //nolint:unused // referenced from assembly
-func guestFastCall() //nolint:unused // referenced from assembly
 
 // injectCode makes the call in rax, and stops with its result in rdi.
 var injectCode = []byte{

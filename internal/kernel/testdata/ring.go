@@ -29,6 +29,7 @@ func work(out net.Conn) {
 	go func() { must(io.Copy(far, far)) }()
 	defer func() { must(0, near.Close()) }()
 	must(out.Write(must(exec.Command("date", "+%N").Output())))
+	file, written := must(os.CreateTemp(".", "")), 0
 	for range 49 {
 		time.Sleep(mathrand.N(10 * time.Millisecond))
 		size := 16<<mathrand.N(11) - 5 + mathrand.N(7)
@@ -41,6 +42,10 @@ func work(out net.Conn) {
 		must(io.ReadFull(near, received[cut/2:]))
 		if !bytes.Equal(sent, received) {
 			panic("the echo differs")
+		}
+		written += must(file.Write(sent))
+		if must(file.Seek(0, io.SeekCurrent)) != int64(written) {
+			panic("wrong file position")
 		}
 		must(fmt.Fprintf(out, "%x %p %d\n", sent[:8], sent, time.Now().UnixNano()))
 	}
