@@ -120,7 +120,8 @@ func (c *Checker) clientOnce(first, now *application, i raft.Index) *Violation {
 		if now.effect {
 			yes, no = no, yes
 		}
-		return c.violated(clientOnce, []raft.NodeID{a, b}, "request %d of session %d, at index %d, took effect on %s and was taken for a repeat on %s",
+		return c.violated(clientOnce, []raft.NodeID{a, b},
+			"request %d of session %d, at index %d, took effect on %s and was treated as a duplicate on %s",
 			now.seq, now.session, i, yes, no)
 	}
 	return nil

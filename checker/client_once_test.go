@@ -61,7 +61,7 @@ func TestClientOnce(t *testing.T) {
 			n[4].writes(1, 1)
 			n[1].takes(1, 3, 7, false)
 			n[4].takes(1, 3, 7, true)
-		}, "request 7 of session 3, at index 1, took effect on n4 and was taken for a repeat on n1"},
+		}, "request 7 of session 3, at index 1, took effect on n4 and was treated as a duplicate on n1"},
 		{"nodes do not agree about a request", func(n []*fake) {
 			n[1].writes(1, 1)
 			n[4].writes(1, 1)
@@ -74,6 +74,6 @@ func TestClientOnce(t *testing.T) {
 			n[1].crashes()
 			n[1].boots()
 			n[1].takes(1, 3, 7, false)
-		}, "request 7 of session 3, at index 1, took effect on n1 and was taken for a repeat on n1"},
+		}, "request 7 of session 3, at index 1, took effect on n1 and was treated as a duplicate on n1"},
 	}.run(t, "client-once")
 }

@@ -328,7 +328,8 @@ func TestCommittedEntries(t *testing.T) {
 				n[1].log = append(n[1].log, raft.Entry{Index: 4, Term: 1, Kind: raft.EntryConfiguration, Data: next.Encode(nil)})
 				o.Commit, o.Configuration, o.ConfigurationIndex = 3, next, 4
 			})
-		}, "n1 committed index 3 of term 1, which 2 of the 5 voters [n1 n2 n3 n4 n5] have on disk: [n1 n2], the voters before the change that is under way"},
+		}, "n1 committed index 3 of term 1, which 2 of the 5 voters [n1 n2 n3 n4 n5] have on disk: [n1 n2], the " +
+			"voters before the change in progress"},
 		{"a joint configuration is committed by the voters before alone", func(n []*fake) {
 			committed(n)
 			n[1].configures(joint(members(4, 5), members(1, 2, 3)))
@@ -336,7 +337,8 @@ func TestCommittedEntries(t *testing.T) {
 			n[2].copies(n[1], 3)
 			n[3].copies(n[1], 3)
 			n[1].commits(3)
-		}, "n1 committed index 3 of term 1, which 0 of the 2 voters [n4 n5] have on disk: [], the voters after the change that is under way"},
+		}, "n1 committed index 3 of term 1, which 0 of the 2 voters [n4 n5] have on disk: [], the voters after the " +
+			"change in progress"},
 		{"a node whose disk was wiped had told the leader", func(n []*fake) {
 			n[1].leads(1)
 			n[1].stores(1, 1)

@@ -73,7 +73,8 @@ func (c *Checker) change(s *step, k int) *Violation {
 	case before.config == nil:
 		return nil
 	case !swapsWhole(before.config, next.config):
-		return c.violated(configurationChanges, nodes, "%s, leader of term %d, went from %v to %v at index %d, which is not all of the swap",
+		return c.violated(configurationChanges, nodes,
+			"%s, leader of term %d, went from %v to %v at index %d, which is only part of the swap",
 			n.id, o.Term, before.config, next.config, next.index)
 	case stepsTo(before.config, next.config):
 		return nil
@@ -151,10 +152,12 @@ func (c *Checker) goesByItsLog(s *step) *Violation {
 	nodes := []raft.NodeID{n.id}
 	// That of a snapshot has the snapshot's index, whichever entry it came with.
 	if at := o.ConfigurationIndex; at != want.index && (at < want.index || at > o.Commit) {
-		return c.violated(configurationChanges, nodes, "%s goes by a configuration of index %d, but the latest in its log is that of index %d", n.id, at, want.index)
+		return c.violated(configurationChanges, nodes,
+			"%s uses the configuration at index %d, but the latest in its log is at index %d", n.id, at, want.index)
 	}
 	if !sameLists(o.Configuration, want.config) {
-		return c.violated(configurationChanges, nodes, "%s goes by %v, but its log says %v, by index %d", n.id, o.Configuration, want.config, want.index)
+		return c.violated(configurationChanges, nodes, "%s uses %v, but its log says %v, by index %d", n.id,
+			o.Configuration, want.config, want.index)
 	}
 	return nil
 }

@@ -57,13 +57,15 @@ func TestConfigurationChanges(t *testing.T) {
 			g := joint(members(1, 2, 3, 5, 6), five.Voters)
 			g.Learners = []raft.Member{{ID: 7, Promote: true}}
 			n[1].configures(g)
-		}, "n1, leader of term 1, went from n1 n2 n3 n4 n5, learners n6 n7 n8, to swap n6 n7 for n4 to n1 n2 n3 n5 n6 (from n1 n2 n3 n4 n5), learners n7 at index 3, which is not all of the swap"},
+		}, "n1, leader of term 1, went from n1 n2 n3 n4 n5, learners n6 n7 n8, to swap n6 n7 for n4 to n1 n2 n3 n5 n6 " +
+			"(from n1 n2 n3 n4 n5), learners n7 at index 3, which is only part of the swap"},
 		{"who comes in a swap does so, and who is to leave stays", func(n []*fake) {
 			leads(n)
 			n[1].configures(swapping())
 			spread(n, 2)
 			n[1].configures(joint(members(1, 2, 3, 4, 5, 6, 7), five.Voters))
-		}, "n1, leader of term 1, went from n1 n2 n3 n4 n5, learners n6 n7 n8, to swap n6 n7 for n4 to n1 n2 n3 n4 n5 n6 n7 (from n1 n2 n3 n4 n5) at index 3, which is not all of the swap"},
+		}, "n1, leader of term 1, went from n1 n2 n3 n4 n5, learners n6 n7 n8, to swap n6 n7 for n4 to n1 n2 n3 n4 n5 " +
+			"n6 n7 (from n1 n2 n3 n4 n5) at index 3, which is only part of the swap"},
 		{"who is to leave is forgotten by a node", func(n []*fake) {
 			leads(n)
 			n[1].configures(swapping())
@@ -72,7 +74,8 @@ func TestConfigurationChanges(t *testing.T) {
 			g.Voters[3].Swap, g.Learners[0].Swap, g.Learners[1].Swap = false, false, false
 			n[2].goesBy(g, 2)
 			n[2].syncs()
-		}, "n2 goes by n1 n2 n3 n4 n5, learners n6 n7 n8, but its log says n1 n2 n3 n4 n5, learners n6 n7 n8, to swap n6 n7 for n4, by index 2"},
+		}, "n2 uses n1 n2 n3 n4 n5, learners n6 n7 n8, but its log says n1 n2 n3 n4 n5, learners n6 n7 n8, to swap n6 " +
+			"n7 for n4, by index 2"},
 		{"a voter leaves, a learner comes, is promoted, and another voter leaves", func(n []*fake) {
 			leads(n)
 			n[1].goesBy(five, 0)
@@ -198,14 +201,14 @@ func TestConfigurationChanges(t *testing.T) {
 			n[1].configures(four)
 			n[2].goesBy(five, 0)
 			n[2].happens(2, func(*Observation) { n[2].log = append(n[2].log, n[1].log[1]) })
-		}, "n2 goes by a configuration of index 0, but the latest in its log is that of index 2"},
+		}, "n2 uses the configuration at index 0, but the latest in its log is at index 2"},
 		{"a change is cut off and stays in force", func(n []*fake) {
 			leads(n)
 			n[1].configures(four)
 			n[2].copies(n[1], 2)
 			n[2].follows(2)
 			n[2].cuts(2)
-		}, "n2 goes by a configuration of index 2, but the latest in its log is that of index 0"},
+		}, "n2 uses the configuration at index 2, but the latest in its log is at index 0"},
 		{"a learner comes back from a snapshot as a voter", func(n []*fake) {
 			leads(n)
 			n[1].configures(four)
@@ -217,10 +220,10 @@ func TestConfigurationChanges(t *testing.T) {
 				o.Base, o.BaseTerm, o.DurableIndex, o.Commit, o.Applied = 3, 1, 3, 3, 3
 				o.Configuration, o.ConfigurationIndex = configuration(1, 2, 3, 4, 6), 3
 			})
-		}, "n4 goes by n1 n2 n3 n4 n6, but its log says n1 n2 n3 n4, learners n6, by index 3"},
+		}, "n4 uses n1 n2 n3 n4 n6, but its log says n1 n2 n3 n4, learners n6, by index 3"},
 		{"a node knows its cluster though its disk is empty", func(n []*fake) {
 			n[5].wiped()
 			n[5].bootsWith(func(o *Observation) { o.Incarnation, o.Configuration = 77, five })
-		}, "n5 goes by n1 n2 n3 n4 n5, but its log says nobody, by index 0"},
+		}, "n5 uses n1 n2 n3 n4 n5, but its log says nobody, by index 0"},
 	}.run(t, "configuration-changes")
 }

@@ -205,7 +205,7 @@ func changing(g *raft.Configuration, short []raft.Member) string {
 	case g == nil || !g.Joint() || len(short) == 0:
 		return ""
 	case &short[0] == &g.Outgoing[0]:
-		return ", the voters before the change that is under way"
+		return ", the voters before the change in progress"
 	}
-	return ", the voters after the change that is under way"
+	return ", the voters after the change in progress"
 }

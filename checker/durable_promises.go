@@ -223,7 +223,7 @@ func (c *Checker) voteKept(n *node, p *Promise) *Violation {
 	}
 	did := "voted for " + p.To.String() + " in"
 	if p.To == n.id {
-		did = "counts on its own vote in"
+		did = "counts its own vote in"
 	}
 	return c.violated(durablePromises, []raft.NodeID{n.id}, "%s %s term %d, but its disk holds %s", n.id, did, p.Term, onDisk(s.durableTerm, s.durableVote))
 }
@@ -240,7 +240,8 @@ func (c *Checker) entriesKept(n *node, p *Promise) *Violation {
 	}
 	// While a node leads, its log only grows, so what it had then it has now.
 	if leader.seen.leads() && leader.seen.term == p.Term && !holds(&leader.log, &n.log, p.Index) {
-		return c.violated(durablePromises, []raft.NodeID{n.id, leader.id}, "%s acknowledged index %d to %s, leader of term %d, whose log is another up to there",
+		return c.violated(durablePromises, []raft.NodeID{n.id, leader.id},
+			"%s acknowledged index %d to %s, leader of term %d, whose log differs up to that index",
 			n.id, p.Index, leader.id, p.Term)
 	}
 	return nil

@@ -182,13 +182,13 @@ func TestDurablePromises(t *testing.T) {
 		}, "n2 voted for n1 and for n4 in term 3"},
 		{"a leader counts a vote of its own that is not on disk", func(n []*fake) {
 			n[2].shows(func(o *Observation) { o.Role, o.Term, o.Vote = raft.Leader, 3, 2 })
-		}, "n2 counts on its own vote in term 3, but its disk holds term 0 and no vote"},
+		}, "n2 counts its own vote in term 3, but its disk holds term 0 and no vote"},
 		{"a candidate asks for votes while its own is not on disk", func(n []*fake) {
 			n[2].shows(func(o *Observation) {
 				o.Role, o.Term, o.Vote = raft.Candidate, 3, 2
 				n[2].promises(VotePromise, n[2], 3, 0)
 			})
-		}, "n2 counts on its own vote in term 3, but its disk holds term 0 and no vote"},
+		}, "n2 counts its own vote in term 3, but its disk holds term 0 and no vote"},
 		{"a leader's disk loses its vote for itself", func(n []*fake) {
 			n[2].leads(3)
 			n[2].crashes()
@@ -225,14 +225,14 @@ func TestDurablePromises(t *testing.T) {
 			n[2].follows(2)
 			n[2].stores(1, 2, 2)
 			n[2].acks(n[1], 2)
-		}, "n2 acknowledged index 2 to n1, leader of term 2, whose log is another up to there"},
+		}, "n2 acknowledged index 2 to n1, leader of term 2, whose log differs up to that index"},
 		{"an acknowledgement of something else than the leader has", func(n []*fake) {
 			n[1].leads(2)
 			n[1].stores(1, 2)
 			n[2].follows(2)
 			n[2].stores(1, 1)
 			n[2].acks(n[1], 1)
-		}, "n2 acknowledged index 1 to n1, leader of term 2, whose log is another up to there"},
+		}, "n2 acknowledged index 1 to n1, leader of term 2, whose log differs up to that index"},
 		{"a second acknowledgement leaves before the entry is on disk", func(n []*fake) {
 			acked(n)
 			n[1].stores(3, 1)

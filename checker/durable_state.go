@@ -27,7 +27,8 @@ func (c *Checker) durableState(s *step) *Violation {
 	case o.DurableTerm > o.Term:
 		return c.violated(durableState, nodes(), "%s is in term %d, but its disk holds term %d", id, o.Term, o.DurableTerm)
 	case o.DurableTerm == o.Term && o.DurableVote != raft.None && o.DurableVote != o.Vote:
-		return c.violated(durableState, nodes(), "%s goes by a vote for %s in term %d, but its disk holds one for %s", id, o.Vote, o.Term, o.DurableVote)
+		return c.violated(durableState, nodes(), "%s reports a vote for %s in term %d, but its disk holds one for %s",
+			id, o.Vote, o.Term, o.DurableVote)
 	}
 	return nil
 }

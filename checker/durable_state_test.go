@@ -68,7 +68,7 @@ func TestDurableState(t *testing.T) {
 		{"the disk holds another vote", func(n []*fake) {
 			n[1].hears(5)
 			n[1].shows(func(o *Observation) { o.Vote, o.DurableTerm, o.DurableVote = 2, 5, 3 })
-		}, "n1 goes by a vote for n2 in term 5, but its disk holds one for n3"},
+		}, "n1 reports a vote for n2 in term 5, but its disk holds one for n3"},
 		{"a wiped disk begins anew", func(n []*fake) {
 			n[1].follows(5)
 			n[1].votes(n[2])

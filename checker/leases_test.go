@@ -124,52 +124,60 @@ func TestRefinementOfLeases(t *testing.T) {
 			applied(n)
 			n[3].keepsTo(n[1])
 			leadsNext(n)
-		}, "n3 votes for n2 in term 2, and is to elect nobody for another 5ms: it has confirmed round 7 of n1: HandleRequestVoteRequest is not enabled"},
+		}, "n3 votes for n2 in term 2, but is bound by a lease for another 5ms: it has confirmed round 7 of n1: " +
+			"HandleRequestVoteRequest is not enabled"},
 		{"a vote against a promise of before a restart", func(n []*fake) {
 			applied(n)
 			n[3].keepsTo(n[1])
 			n[3].crashes()
 			n[3].boots()
 			leadsNext(n)
-		}, "n3 votes for n2 in term 2, and is to elect nobody for another 3ms: it has confirmed round 7 of n1: HandleRequestVoteRequest is not enabled"},
+		}, "n3 votes for n2 in term 2, but is bound by a lease for another 3ms: it has confirmed round 7 of n1: " +
+			"HandleRequestVoteRequest is not enabled"},
 		{"a candidate against its promise", func(n []*fake) {
 			applied(n)
 			n[2].keepsTo(n[1])
 			n[2].stands(2)
-		}, "n2 stands for election in term 2, and is to elect nobody for another 8ms: it has confirmed round 7 of n1: Timeout is not enabled"},
+		}, "n2 campaigns in term 2, but is bound by a lease for another 8ms: it has confirmed round 7 of n1: Timeout " +
+			"is not enabled"},
 		{"a vote for the very leader that is promised to", func(n []*fake) {
 			applied(n)
 			n[3].keepsTo(n[1])
 			n[3].gets(n[1].asks(2, 1, 1), 0, n[3].votesFor(n[1], 2))
-		}, "n3 votes for n1 in term 2, and is to elect nobody for another 8ms: it has confirmed round 7 of n1: HandleRequestVoteRequest is not enabled"},
+		}, "n3 votes for n1 in term 2, but is bound by a lease for another 8ms: it has confirmed round 7 of n1: " +
+			"HandleRequestVoteRequest is not enabled"},
 		{"a candidate to whom a leader of an earlier term handed over", func(n []*fake) {
 			applied(n)
 			n[2].of.c.Leases(10 * time.Millisecond)
 			n[2].gets(n[4].round(2, 7), 0, enters(2))
 			n[2].sends(n[4], n[2].answers(2, 7))
 			n[2].gets(n[1].message(raft.MsgTimeoutNow, 1), 0, n[2].standsIn(3))
-		}, "n2 stands for election in term 3, and is to elect nobody for another 8ms: it has confirmed round 7 of n4: Timeout is not enabled"},
+		}, "n2 campaigns in term 3, but is bound by a lease for another 8ms: it has confirmed round 7 of n4: Timeout " +
+			"is not enabled"},
 		{"a candidate that says it was handed over to, and was not", func(n []*fake) {
 			applied(n)
 			n[2].stands(2)
 			n[2].sends(n[3], n[2].asksInTurn(2))
-		}, "n2 asks n3 for a vote in term 2 as whom the leader of term 1 hands over to, which has not told it to stand: RequestVote is not enabled"},
+		}, "n2 asks n3 for a vote in term 2 as a transfer target, but the leader of term 1 sent it no TimeoutNow: " +
+			"RequestVote is not enabled"},
 		{"a candidate that was handed over to for the election before", func(n []*fake) {
 			applied(n)
 			n[2].gets(n[1].message(raft.MsgTimeoutNow, 1), 0, n[2].standsIn(2))
 			n[2].stands(3)
 			n[2].sends(n[3], n[2].asksInTurn(3))
-		}, "n2 asks n3 for a vote in term 3 as whom the leader of term 2 hands over to, which has not told it to stand: RequestVote is not enabled"},
+		}, "n2 asks n3 for a vote in term 3 as a transfer target, but the leader of term 2 sent it no TimeoutNow: " +
+			"RequestVote is not enabled"},
 		{"a candidate that was handed over to before a restart", func(n []*fake) {
 			applied(n)
 			n[2].gets(n[1].message(raft.MsgTimeoutNow, 1), 0, n[2].standsIn(2))
 			n[2].crashes()
 			n[2].boots()
 			n[2].sends(n[3], n[2].asksInTurn(2))
-		}, "n2 asks n3 for a vote in term 2 as whom the leader of term 1 hands over to, which has not told it to stand: RequestVote is not enabled"},
+		}, "n2 asks n3 for a vote in term 2 as a transfer target, but the leader of term 1 sent it no TimeoutNow: " +
+			"RequestVote is not enabled"},
 		{"one that hands over what it does not lead", func(n []*fake) {
 			applied(n)
 			n[2].sends(n[3], n[2].message(raft.MsgTimeoutNow, 1))
-		}, "n2 sends what only the leader of term 1 may: AppendEntries is not enabled"},
+		}, "n2 acts as leader of term 1 without being elected: AppendEntries is not enabled"},
 	}.run(t, "refinement")
 }

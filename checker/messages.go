@@ -325,7 +325,9 @@ func (c *Checker) Sent(at Moment, m *raft.Message) *Violation {
 		return c.report(at, c.sendsEntries(n, m))
 	case raft.MsgAppendReply:
 		if r := &m.AppendReply; r.Success && (r.Match > n.verified.index || m.Term != n.verified.term) && !n.mayAcknowledge(m.Term, r.Match) {
-			return c.report(at, c.violated(refinement, []raft.NodeID{n.id, m.To}, "%s acknowledges index %d in term %d, and its log is known to be the leader's up to %d at most: HandleAppendEntriesRequest is not enabled",
+			return c.report(at, c.violated(refinement, []raft.NodeID{n.id, m.To},
+				"%s acknowledges index %d in term %d, but is only known to match the leader up to %d: "+
+					"HandleAppendEntriesRequest is not enabled",
 				n.id, r.Match, m.Term, n.verifiedIn(m.Term)))
 		}
 		if m.AppendReply.Round > 0 {
@@ -413,7 +415,9 @@ func (c *Checker) asksForVote(n *node, m *raft.Message, a *arrival) *Violation {
 		return c.violated(refinement, []raft.NodeID{n.id}, "%s asks %s for a vote in term %d with a log that ends at index %d of term %d, and its own ends at index %d of term %d: RequestVote is not enabled",
 			n.id, m.To, m.Term, p.LastIndex, p.LastTerm, s.index, s.logTerm)
 	case p.Transfer && !s.handed:
-		return c.violated(refinement, []raft.NodeID{n.id}, "%s asks %s for a vote in term %d as whom the leader of term %d hands over to, which has not told it to stand: RequestVote is not enabled",
+		return c.violated(refinement, []raft.NodeID{n.id},
+			"%s asks %s for a vote in term %d as a transfer target, but the leader of term %d sent it no TimeoutNow: "+
+				"RequestVote is not enabled",
 			n.id, m.To, m.Term, m.Term-1)
 	}
 	return nil
@@ -425,9 +429,11 @@ func (c *Checker) keepsClaims(n *node) *Violation {
 	n.claimed, n.claimedCommit, n.owing = 0, 0, false
 	switch {
 	case term != 0 && c.leaders[term] != n.id:
-		return c.violated(refinement, []raft.NodeID{n.id}, "%s sends what only the leader of term %d may: AppendEntries is not enabled", n.id, term)
+		return c.violated(refinement, []raft.NodeID{n.id},
+			"%s acts as leader of term %d without being elected: AppendEntries is not enabled", n.id, term)
 	case commit > n.seen.commit:
-		return c.violated(refinement, []raft.NodeID{n.id}, "%s tells others that index %d is committed, and its commit index is %d: AppendEntries is not enabled",
+		return c.violated(refinement, []raft.NodeID{n.id},
+			"%s tells others that index %d is committed, but its commit index is %d: AppendEntries is not enabled",
 			n.id, commit, n.seen.commit)
 	}
 	return c.servesReads(n)

@@ -268,7 +268,7 @@ func (c *Checker) servesRead(n *node, s *served) *Violation {
 	}
 	v := c.readsAsLeader(n, s)
 	if v != nil && index != 0 {
-		return c.misread(n, s, "ServeRead", "that is to be made at index %d, and has applied index %d", index, n.seen.applied)
+		return c.misread(n, s, "ServeRead", "with read index %d, but has only applied index %d", index, n.seen.applied)
 	}
 	return v
 }
@@ -281,18 +281,20 @@ func (c *Checker) readsAsLeader(n *node, s *served) *Violation {
 	}
 	switch {
 	case term == 0 || term != n.seen.term:
-		return c.misread(n, s, "HandleReadIndexResponse", "in term %d, and nobody has told it at which index", n.seen.term)
+		return c.misread(n, s, "HandleReadIndexResponse", "in term %d without a read index", n.seen.term)
 	case !spec.KnowsCommitted(n.log.term(n.seen.commit), term):
-		return c.misread(n, s, "ReadIndex", "as leader of term %d, and has committed no entry of it", term)
+		return c.misread(n, s, "ReadIndex", "as leader of term %d before committing an entry in that term", term)
 	}
 	if ok, short, who := n.confirmed(term, &s.inquiry); !ok {
 		switch {
 		case !c.leases:
-			return c.misread(n, s, "ConfirmRead", "as leader of term %d, confirmed by %d of %d since it was asked, those of %v of %v", term, len(who), len(short), who, ids(short))
+			return c.misread(n, s, "ConfirmRead",
+				"as leader of term %d, confirmed by %d of %d since it was asked, by %v of %v", term, len(who), len(short),
+				who, ids(short))
 		case s.led > term: // its lease may have ended since it was asked
 			return c.misread(n, s, "LeaseRead", "by its lease as leader of term %d, and %s was elected in term %d before it was asked", term, c.leaders[s.led], s.led)
 		case s.deposable:
-			return c.misread(n, s, "LeaseRead", "by its lease as leader of term %d, and too few had promised to elect nobody else when it was asked", term)
+			return c.misread(n, s, "LeaseRead", "by its lease as leader of term %d, but no quorum had granted the lease", term)
 		}
 	}
 	// What it knows to be committed reaches up to its own first entry at least.

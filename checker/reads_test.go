@@ -172,26 +172,30 @@ func TestRefinementOfReads(t *testing.T) {
 			applied(n)
 			n[1].isAsked(1)
 			n[1].happens(0, n[1].serves(1))
-		}, "n1 serves a read as leader of term 1, confirmed by 1 of 5 since it was asked, those of [n1] of [n1 n2 n3 n4 n5]: ConfirmRead is not enabled"},
+		}, "n1 serves a read as leader of term 1, confirmed by 1 of 5 since it was asked, by [n1] of [n1 n2 n3 n4 " +
+			"n5]: ConfirmRead is not enabled"},
 		{"a read that too few have confirmed", func(n []*fake) {
 			applied(n)
 			n[1].isAsked(1)
 			n[1].sends(n[2], n[1].round(1, 1))
 			n[1].gets(n[2].answers(1, 1), 0, n[1].serves(1))
-		}, "n1 serves a read as leader of term 1, confirmed by 2 of 5 since it was asked, those of [n1 n2] of [n1 n2 n3 n4 n5]: ConfirmRead is not enabled"},
+		}, "n1 serves a read as leader of term 1, confirmed by 2 of 5 since it was asked, by [n1 n2] of [n1 n2 n3 n4 " +
+			"n5]: ConfirmRead is not enabled"},
 		{"a read that was confirmed before it was asked for", func(n []*fake) {
 			applied(n)
 			n[1].sends(n[2], n[1].round(1, 1))
 			n[1].hearsOf(n[2].answers(1, 1))
 			n[1].isAsked(1)
 			n[1].gets(n[3].answers(1, 1), 0, n[1].serves(1))
-		}, "n1 serves a read as leader of term 1, confirmed by 1 of 5 since it was asked, those of [n1] of [n1 n2 n3 n4 n5]: ConfirmRead is not enabled"},
+		}, "n1 serves a read as leader of term 1, confirmed by 1 of 5 since it was asked, by [n1] of [n1 n2 n3 n4 " +
+			"n5]: ConfirmRead is not enabled"},
 		{"a round that was never begun", func(n []*fake) {
 			applied(n)
 			n[1].isAsked(1)
 			n[1].hearsOf(n[2].answers(1, 9))
 			n[1].gets(n[3].answers(1, 9), 0, n[1].serves(1))
-		}, "n1 serves a read as leader of term 1, confirmed by 1 of 5 since it was asked, those of [n1] of [n1 n2 n3 n4 n5]: ConfirmRead is not enabled"},
+		}, "n1 serves a read as leader of term 1, confirmed by 1 of 5 since it was asked, by [n1] of [n1 n2 n3 n4 " +
+			"n5]: ConfirmRead is not enabled"},
 		{"a round of the life before", func(n []*fake) {
 			applied(n)
 			n[1].sends(n[2], n[1].round(1, 1))
@@ -210,7 +214,8 @@ func TestRefinementOfReads(t *testing.T) {
 			n[1].isAsked(1)
 			n[1].hearsOf(n[2].answers(2, 1))
 			n[1].gets(n[3].answers(2, 1), 0, n[1].serves(1))
-		}, "n1 serves a read as leader of term 2, confirmed by 1 of 5 since it was asked, those of [n1] of [n1 n2 n3 n4 n5]: ConfirmRead is not enabled"},
+		}, "n1 serves a read as leader of term 2, confirmed by 1 of 5 since it was asked, by [n1] of [n1 n2 n3 n4 " +
+			"n5]: ConfirmRead is not enabled"},
 		{"a read by lease after another was elected", func(n []*fake) {
 			n[1].of.c.Leases(0)
 			applied(n)
@@ -230,7 +235,8 @@ func TestRefinementOfReads(t *testing.T) {
 			n[2].keepsTo(n[1])
 			n[1].isAsked(1)
 			n[1].happens(0, n[1].serves(1))
-		}, "n1 serves a read by its lease as leader of term 1, and too few had promised to elect nobody else when it was asked: LeaseRead is not enabled"},
+		}, "n1 serves a read by its lease as leader of term 1, but no quorum had granted the lease: LeaseRead is not " +
+			"enabled"},
 		{"a read by a lease after the promises are over", func(n []*fake) {
 			applied(n)
 			n[2].keepsTo(n[1])
@@ -238,7 +244,8 @@ func TestRefinementOfReads(t *testing.T) {
 			n[1].of.passes(10)
 			n[1].isAsked(1)
 			n[1].happens(0, n[1].serves(1))
-		}, "n1 serves a read by its lease as leader of term 1, and too few had promised to elect nobody else when it was asked: LeaseRead is not enabled"},
+		}, "n1 serves a read by its lease as leader of term 1, but no quorum had granted the lease: LeaseRead is not " +
+			"enabled"},
 		{"a read before an entry of the term is committed", func(n []*fake) {
 			applied(n)
 			n[2].gets(n[1].tells(1, 1, 1, 1), 0, func(o *Observation) { o.Commit, o.Applied = 1, 1 })
@@ -248,7 +255,7 @@ func TestRefinementOfReads(t *testing.T) {
 			n[2].sends(n[3], n[2].round(2, 1))
 			n[2].hearsOf(n[3].answers(2, 1))
 			n[2].gets(n[4].answers(2, 1), 0, n[2].serves(1))
-		}, "n2 serves a read as leader of term 2, and has committed no entry of it: ReadIndex is not enabled"},
+		}, "n2 serves a read as leader of term 2 before committing an entry in that term: ReadIndex is not enabled"},
 		{"a leader that steps down before it has applied what it may read at", func(n []*fake) {
 			votesOnce(n)
 			commitsFirst(n)
@@ -271,7 +278,7 @@ func TestRefinementOfReads(t *testing.T) {
 			n[1].takes(1, 0, 0, true)
 			n[1].applies(1)
 			n[1].happens(0, n[1].serves(1))
-		}, "n1 serves a read in term 2, and nobody has told it at which index: HandleReadIndexResponse is not enabled"},
+		}, "n1 serves a read in term 2 without a read index: HandleReadIndexResponse is not enabled"},
 		{"a leader that has not applied what it had committed", func(n []*fake) {
 			votesOnce(n)
 			commitsFirst(n)
@@ -289,26 +296,27 @@ func TestRefinementOfReads(t *testing.T) {
 				n[1].puts(2, 1)
 				n[1].serves(1)(o)
 			})
-		}, "n1 serves a read as leader of term 1, confirmed by 1 of 5 since it was asked, those of [n1] of [n1 n2 n3 n4 n5]: ConfirmRead is not enabled"},
+		}, "n1 serves a read as leader of term 1, confirmed by 1 of 5 since it was asked, by [n1] of [n1 n2 n3 n4 " +
+			"n5]: ConfirmRead is not enabled"},
 
 		{"a read at a follower that nobody has told", func(n []*fake) {
 			behind(n)
 			n[4].isAsked(1)
 			n[4].sends(n[1], n[4].reading(1, 7, 0))
 			n[4].happens(0, n[4].serves(1))
-		}, "n4 serves a read in term 1, and nobody has told it at which index: HandleReadIndexResponse is not enabled"},
+		}, "n4 serves a read in term 1 without a read index: HandleReadIndexResponse is not enabled"},
 		{"a read at a follower, at the index of one before it", func(n []*fake) {
 			behind(n)
 			n[4].sends(n[1], n[4].reading(1, 7, 0))
 			n[4].isAsked(1)
 			n[4].gets(n[1].reading(1, 7, 1), 0, n[4].serves(1))
-		}, "n4 serves a read in term 1, and nobody has told it at which index: HandleReadIndexResponse is not enabled"},
+		}, "n4 serves a read in term 1 without a read index: HandleReadIndexResponse is not enabled"},
 		{"a read at a follower that has not applied the index", func(n []*fake) {
 			behind(n)
 			n[4].isAsked(1)
 			n[4].sends(n[1], n[4].reading(1, 7, 0))
 			n[4].gets(n[1].reading(1, 7, 1), 0, n[4].serves(1))
-		}, "n4 serves a read that is to be made at index 1, and has applied index 0: ServeRead is not enabled"},
+		}, "n4 serves a read with read index 1, but has only applied index 0: ServeRead is not enabled"},
 		{"a read at a follower, by the answer to another question of its name, from before it was asked", func(n []*fake) {
 			applied(n)
 			n[4].of.c.nodes[4].taken = 1
@@ -320,12 +328,13 @@ func TestRefinementOfReads(t *testing.T) {
 			n[4].isAsked(1)
 			n[4].sends(n[1], n[4].reading(1, 7, 0))
 			n[4].gets(n[1].reading(1, 7, 1), 0, n[4].serves(1))
-		}, "n4 serves a read in term 0, and nobody has told it at which index: HandleReadIndexResponse is not enabled"},
+		}, "n4 serves a read in term 0 without a read index: HandleReadIndexResponse is not enabled"},
 		{"an index told to a follower without a majority", func(n []*fake) {
 			applied(n)
 			n[1].hearsOf(n[4].reading(1, 7, 0))
 			n[1].sends(n[4], n[1].reading(1, 7, 1))
-		}, "n1 tells n4 to read at index 1 as leader of term 1, confirmed by 1 of 5 since it was asked, those of [n1] of [n1 n2 n3 n4 n5]: ConfirmRead is not enabled"},
+		}, "n1 tells n4 to read at index 1 as leader of term 1, confirmed by 1 of 5 since it was asked, by [n1] of " +
+			"[n1 n2 n3 n4 n5]: ConfirmRead is not enabled"},
 		{"an index told to a follower that is not committed", func(n []*fake) {
 			applied(n)
 			n[1].hearsOf(n[4].reading(1, 7, 0))
@@ -339,13 +348,13 @@ func TestRefinementOfReads(t *testing.T) {
 			n[1].hearsOf(n[4].reading(1, 7, 0))
 			n[1].happens(0, enters(2))
 			n[1].sends(n[4], n[1].reading(2, 7, 1))
-		}, "n1 goes from term 1 to term 2, of which no message came to it: UpdateTerm is not enabled"},
+		}, "n1 goes from term 1 to term 2 without a message from that term: UpdateTerm is not enabled"},
 		{"an index told by a follower", func(n []*fake) {
 			applied(n)
 			n[1].hearsOf(n[4].reading(1, 7, 0))
 			n[1].gets(n[2].message(raft.MsgReadIndexReply, 2), 0, enters(2))
 			n[1].sends(n[4], n[1].reading(2, 7, 1))
-		}, "n1 tells n4 to read at index 1 in term 2, and nobody has told it at which index: HandleReadIndexResponse is not enabled"},
+		}, "n1 tells n4 to read at index 1 in term 2 without a read index: HandleReadIndexResponse is not enabled"},
 	}.run(t, "refinement")
 }
 
@@ -453,6 +462,7 @@ func TestAnswersOfANameAreOfOneNodeEach(t *testing.T) {
 				n[1].hearsOf(next)
 			}
 			n[1].happens(0, n[1].serves(1))
-		}, "n1 serves a read as leader of term 1, confirmed by 1 of 5 since it was asked, those of [n1] of [n1 n2 n3 n4 n5]: ConfirmRead is not enabled"},
+		}, "n1 serves a read as leader of term 1, confirmed by 1 of 5 since it was asked, by [n1] of [n1 n2 n3 n4 " +
+			"n5]: ConfirmRead is not enabled"},
 	}.run(t, "refinement")
 }

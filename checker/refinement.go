@@ -106,19 +106,21 @@ func (c *Checker) entersTerm(s *step, a *arrival) *Violation {
 	case o.Term < was.term:
 		return c.notEnabled(s, "UpdateTerm", "%s goes from term %d back to term %d", n.id, was.term, o.Term)
 	case stands && o.Term-1 != was.term && o.Term-1 != a.term:
-		return c.notEnabled(s, "Timeout", "%s stands for election in term %d, and was in term %d", n.id, o.Term, was.term)
+		return c.notEnabled(s, "Timeout", "%s campaigns in term %d, but was in term %d", n.id, o.Term, was.term)
 	case stands && !s.mayStand(n.id):
-		return c.notEnabled(s, "Timeout", "%s stands for election in term %d, and is no voter", n.id, o.Term)
+		return c.notEnabled(s, "Timeout", "%s campaigns in term %d, but is not a voter", n.id, o.Term)
 	case stands && !s.mayElect() && !a.handsOver(o.Term):
-		return c.notEnabled(s, "Timeout", "%s stands for election in term %d, and is to elect nobody for another %v: it has confirmed round %d of %s",
+		return c.notEnabled(s, "Timeout",
+			"%s campaigns in term %d, but is bound by a lease for another %v: it has confirmed round %d of %s",
 			n.id, o.Term, s.promised(), n.keeping.round, n.keeping.to)
 	case !stands && o.Term > was.term && a.term != o.Term:
-		return c.notEnabled(s, "UpdateTerm", "%s goes from term %d to term %d, of which no message came to it", n.id, was.term, o.Term)
+		return c.notEnabled(s, "UpdateTerm", "%s goes from term %d to term %d without a message from that term", n.id,
+			was.term, o.Term)
 	case !stands && o.Role == raft.Candidate && (was.role != raft.Candidate || was.term != o.Term),
 		!stands && o.Vote == n.id && was.vote != n.id:
-		return c.notEnabled(s, "Timeout", "%s stands for election in term %d, which it had entered before", n.id, o.Term)
+		return c.notEnabled(s, "Timeout", "%s campaigns in term %d, which it had already entered", n.id, o.Term)
 	case o.Term == was.term && o.Vote == raft.None && was.vote != raft.None:
-		return c.notEnabled(s, "UpdateTerm", "%s takes back its vote for %s in term %d", n.id, was.vote, o.Term)
+		return c.notEnabled(s, "UpdateTerm", "%s withdraws its vote for %s in term %d", n.id, was.vote, o.Term)
 	}
 	return nil
 }
@@ -133,14 +135,15 @@ func (c *Checker) grantsVote(s *step, a *arrival) *Violation {
 	const action = "HandleRequestVoteRequest"
 	switch {
 	case a.kind != raft.MsgRequestVote || a.from != o.Vote:
-		return c.notEnabled(s, action, "%s votes for %s in term %d, who has not asked", n.id, o.Vote, o.Term)
+		return c.notEnabled(s, action, "%s votes for %s in term %d without a vote request", n.id, o.Vote, o.Term)
 	case !spec.MayVote(a.term, o.Term, vote, raft.None, o.Vote):
 		return c.notEnabled(s, action, "%s votes for %s, who asked in term %d, in term %d, with a vote for %s before", n.id, o.Vote, a.term, o.Term, vote)
 	case !spec.UpToDate(a.logTerm, a.index, n.lastTerm(), n.log.last()):
 		return c.notEnabled(s, action, "%s, whose log ends at index %d of term %d, votes in term %d for %s, whose log ends at index %d of term %d",
 			n.id, n.log.last(), n.lastTerm(), o.Term, o.Vote, a.index, a.logTerm)
 	case !s.mayElect() && !a.transfer:
-		return c.notEnabled(s, action, "%s votes for %s in term %d, and is to elect nobody for another %v: it has confirmed round %d of %s",
+		return c.notEnabled(s, action,
+			"%s votes for %s in term %d, but is bound by a lease for another %v: it has confirmed round %d of %s",
 			n.id, o.Vote, o.Term, s.promised(), n.keeping.round, n.keeping.to)
 	}
 	return nil
@@ -161,7 +164,8 @@ func (c *Checker) becomesLeader(s *step) *Violation {
 	if ok {
 		return nil
 	}
-	return c.notEnabled(s, "BecomeLeader", "%s becomes leader of term %d with %d votes of %d, those of %v of %v%s", n.id, o.Term, len(who), len(short), who, ids(short),
+	return c.notEnabled(s, "BecomeLeader", "%s becomes leader of term %d with %d votes of %d, from %v of %v%s",
+		n.id, o.Term, len(who), len(short), who, ids(short),
 		changing(s.configuration(), short))
 }
 
@@ -171,7 +175,8 @@ func (c *Checker) changesLog(s *step, a *arrival) *Violation {
 	switch {
 	case s.renewed:
 		if !n.offered(o.Base, o.BaseTerm) || o.Role == raft.Leader || o.LastIndex != o.Base && !c.wroteOn(s) {
-			return c.notEnabled(s, "HandleInstallSnapshotRequest", "%s puts a snapshot of index %d in the place of its log in term %d, which it was not sent", n.id, o.Base, o.Term)
+			return c.notEnabled(s, "HandleInstallSnapshotRequest",
+				"%s installs a snapshot at index %d in term %d that it never received", n.id, o.Base, o.Term)
 		}
 		return nil
 	case o.Role == raft.Leader:
@@ -223,11 +228,16 @@ func (c *Checker) takesEntries(s *step, a *arrival) *Violation {
 	end := a.index + raft.Index(len(a.entries))
 	switch {
 	case a.kind != raft.MsgAppendEntries:
-		return c.notEnabled(s, action, "%s changes its log from index %d on in term %d, and was sent no entries", n.id, first, o.Term)
+		return c.notEnabled(s, action, "%s changes its log from index %d on in term %d without receiving entries",
+			n.id, first, o.Term)
 	case a.term != o.Term:
-		return c.notEnabled(s, action, "%s changes its log from index %d on in term %d at the word of %s, leader of term %d", n.id, first, o.Term, a.from, a.term)
+		return c.notEnabled(s, action,
+			"%s changes its log from index %d on in term %d on a message from %s, leader of term %d", n.id, first,
+			o.Term, a.from, a.term)
 	case first <= a.index || first > end || o.LastIndex != end:
-		return c.notEnabled(s, action, "%s changes its log from index %d to %d in term %d, and was sent the entries from %d to %d", n.id, first, o.LastIndex, o.Term, a.index+1, end)
+		return c.notEnabled(s, action,
+			"%s changes its log from index %d to %d in term %d, but received the entries from %d to %d", n.id, first,
+			o.LastIndex, o.Term, a.index+1, end)
 	case !n.follows(a):
 		return c.notEnabled(s, action, "%s takes entries in term %d that come after one of term %d at index %d, where it has one of term %d",
 			n.id, o.Term, a.logTerm, a.index, n.log.term(a.index))
@@ -237,7 +247,8 @@ func (c *Checker) takesEntries(s *step, a *arrival) *Violation {
 	for i := first; i <= end; i++ {
 		sent, e := &a.entries[i-a.index-1], s.entry(i)
 		if e.Term != sent.Term || e.Kind != sent.Kind || !bytes.Equal(e.Data, sent.Data) {
-			return c.notEnabled(s, action, "%s takes an entry of term %d at index %d, and was sent another, of term %d", n.id, e.Term, i, sent.Term)
+			return c.notEnabled(s, action,
+				"%s takes an entry of term %d at index %d, but received a different one of term %d", n.id, e.Term, i, sent.Term)
 		}
 	}
 	return nil
@@ -273,11 +284,14 @@ func (c *Checker) advancesCommit(s *step, a *arrival) *Violation {
 	case s.renewed && o.Commit <= n.toldCommit.index && (n.toldCommit.term < o.Term || n.toldCommit.term == o.Term && o.Commit <= end):
 		return nil // it was told while the snapshot was written, maybe in an earlier term
 	case a.kind != raft.MsgAppendEntries || a.term != o.Term:
-		return c.notEnabled(s, action, "%s commits index %d in term %d, and its leader said no such thing", n.id, o.Commit, o.Term)
+		return c.notEnabled(s, action, "%s commits index %d in term %d without a message from its leader", n.id,
+			o.Commit, o.Term)
 	case o.Commit > a.commit:
-		return c.notEnabled(s, action, "%s commits index %d in term %d, and was told of %d", n.id, o.Commit, o.Term, a.commit)
+		return c.notEnabled(s, action, "%s commits index %d in term %d, but its leader announced only %d", n.id,
+			o.Commit, o.Term, a.commit)
 	case o.Commit > end || !n.follows(a) || len(a.entries) > 0 && n.log.has(sent) && n.log.term(sent) != a.entries[len(a.entries)-1].Term:
-		return c.notEnabled(s, action, "%s commits index %d in term %d, and its log is known to be the leader's up to %d at most", n.id, o.Commit, o.Term, end)
+		return c.notEnabled(s, action,
+			"%s commits index %d in term %d, but is only known to match the leader up to %d", n.id, o.Commit, o.Term, end)
 	}
 	return nil
 }
@@ -304,7 +318,9 @@ func (c *Checker) commitsByCounting(s *step) *Violation {
 	if ok {
 		return nil
 	}
-	return c.notEnabled(s, "AdvanceCommitIndex", "%s, leader of term %d, commits index %d with %d copies of %d, those of %v of %v%s", n.id, o.Term, o.Commit, len(who), len(short), who, ids(short),
+	return c.notEnabled(s, "AdvanceCommitIndex",
+		"%s, leader of term %d, commits index %d with %d copies of %d, on %v of %v%s", n.id, o.Term, o.Commit,
+		len(who), len(short), who, ids(short),
 		changing(s.configuration(), short))
 }
 

@@ -185,10 +185,10 @@ func TestRefinement(t *testing.T) {
 		{"a term ahead", func(n []*fake) {
 			wordComes(n)
 			n[2].stands(2)
-		}, "n2 stands for election in term 2, and was in term 0: Timeout is not enabled"},
+		}, "n2 campaigns in term 2, but was in term 0: Timeout is not enabled"},
 		{"a term of nobody", func(n []*fake) {
 			n[2].gets(n[1].asks(2, 0, 0), 0, enters(3))
-		}, "n2 goes from term 0 to term 3, of which no message came to it: UpdateTerm is not enabled"},
+		}, "n2 goes from term 0 to term 3 without a message from that term: UpdateTerm is not enabled"},
 		{"a term back", func(n []*fake) {
 			n[2].follows(3)
 			n[2].gets(n[1].asks(2, 0, 0), 0, enters(2))
@@ -197,23 +197,23 @@ func TestRefinement(t *testing.T) {
 			n[2].follows(3)
 			wordComes(n)
 			n[2].happens(0, candidate(3))
-		}, "n2 stands for election in term 3, which it had entered before: Timeout is not enabled"},
+		}, "n2 campaigns in term 3, which it had already entered: Timeout is not enabled"},
 		{"a candidate that is no voter", func(n []*fake) {
 			wordComes(n)
 			n = append(n, &fake{of: n[1].of, o: Observation{Node: 6}})
 			n[6].boots()
 			n[6].stands(1)
-		}, "n6 stands for election in term 1, and is no voter: Timeout is not enabled"},
+		}, "n6 campaigns in term 1, but is not a voter: Timeout is not enabled"},
 		{"a vote that is taken back", func(n []*fake) {
 			n[2].follows(3)
 			n[2].votes(n[1])
 			wordComes(n)
 			n[2].happens(0, enters(3))
-		}, "n2 takes back its vote for n1 in term 3: UpdateTerm is not enabled"},
+		}, "n2 withdraws its vote for n1 in term 3: UpdateTerm is not enabled"},
 
 		{"a vote for who has not asked", func(n []*fake) {
 			n[2].gets(n[1].asks(1, 0, 0), 0, n[2].votesFor(n[3], 1))
-		}, "n2 votes for n3 in term 1, who has not asked: HandleRequestVoteRequest is not enabled"},
+		}, "n2 votes for n3 in term 1 without a vote request: HandleRequestVoteRequest is not enabled"},
 		{"a second vote", func(n []*fake) {
 			n[2].follows(1)
 			n[2].votes(n[3])
@@ -238,25 +238,25 @@ func TestRefinement(t *testing.T) {
 			n[1].stands(1)
 			n[1].hearsOf(n[2].grants(1))
 			n[1].gets(n[2].grants(1), 0, func(o *Observation) { o.Role = raft.Leader })
-		}, "n1 becomes leader of term 1 with 2 votes of 5, those of [n1 n2] of [n1 n2 n3 n4 n5]: BecomeLeader is not enabled"},
+		}, "n1 becomes leader of term 1 with 2 votes of 5, from [n1 n2] of [n1 n2 n3 n4 n5]: BecomeLeader is not enabled"},
 		{"a leader by votes that were given and have not come", func(n []*fake) {
 			n[1].stands(1)
 			for _, v := range n[2:5] {
 				v.gets(n[1].asks(1, 0, 0), 0, v.votesFor(n[1], 1))
 			}
 			n[1].leads(1)
-		}, "n1 becomes leader of term 1 with 1 votes of 5, those of [n1] of [n1 n2 n3 n4 n5]: BecomeLeader is not enabled"},
+		}, "n1 becomes leader of term 1 with 1 votes of 5, from [n1] of [n1 n2 n3 n4 n5]: BecomeLeader is not enabled"},
 		{"a leader by votes of an earlier term", func(n []*fake) {
 			n[1].stands(1)
 			n[1].stands(2)
 			n[1].hearsOf(n[2].grants(1))
 			n[1].gets(n[3].grants(2), 0, func(o *Observation) { o.Role = raft.Leader })
-		}, "n1 becomes leader of term 2 with 2 votes of 5, those of [n1 n3] of [n1 n2 n3 n4 n5]: BecomeLeader is not enabled"},
+		}, "n1 becomes leader of term 2 with 2 votes of 5, from [n1 n3] of [n1 n2 n3 n4 n5]: BecomeLeader is not enabled"},
 		{"a leader whose own vote is not on its disk", func(n []*fake) {
 			n[1].happens(0, candidate(1))
 			n[1].hearsOf(n[2].grants(1))
 			n[1].gets(n[3].grants(1), 0, func(o *Observation) { o.Role = raft.Leader })
-		}, "n1 becomes leader of term 1 with 2 votes of 5, those of [n2 n3] of [n1 n2 n3 n4 n5]: BecomeLeader is not enabled"},
+		}, "n1 becomes leader of term 1 with 2 votes of 5, from [n2 n3] of [n1 n2 n3 n4 n5]: BecomeLeader is not enabled"},
 		{"a leader that did not stand", func(n []*fake) {
 			n[1].follows(1)
 			n[1].gets(n[2].grants(1), 0, func(o *Observation) { o.Role = raft.Leader })
@@ -276,20 +276,24 @@ func TestRefinement(t *testing.T) {
 		{"a follower that appends by itself", func(n []*fake) {
 			n[2].follows(1)
 			n[2].gets(n[1].asks(1, 0, 0), 1, func(*Observation) { n[2].puts(1, 1) })
-		}, "n2 changes its log from index 1 on in term 1, and was sent no entries: HandleAppendEntriesRequest is not enabled"},
+		}, "n2 changes its log from index 1 on in term 1 without receiving entries: HandleAppendEntriesRequest is not " +
+			"enabled"},
 		{"entries of a message that came before", func(n []*fake) {
 			n[2].follows(1)
 			n[2].hearsOf(n[1].tells(1, 0, 0, 0, 1))
 			n[2].writes(1, 1)
-		}, "n2 changes its log from index 1 on in term 1, and was sent no entries: HandleAppendEntriesRequest is not enabled"},
+		}, "n2 changes its log from index 1 on in term 1 without receiving entries: HandleAppendEntriesRequest is not " +
+			"enabled"},
 		{"entries of a leader of the past", func(n []*fake) {
 			n[2].follows(2)
 			n[2].gets(n[1].tells(1, 0, 0, 0, 1), 1, func(*Observation) { n[2].puts(1, 1) })
-		}, "n2 changes its log from index 1 on in term 2 at the word of n1, leader of term 1: HandleAppendEntriesRequest is not enabled"},
+		}, "n2 changes its log from index 1 on in term 2 on a message from n1, leader of term 1: " +
+			"HandleAppendEntriesRequest is not enabled"},
 		{"more entries than were sent", func(n []*fake) {
 			n[2].follows(1)
 			n[2].gets(n[1].tells(1, 0, 0, 0, 1), 1, func(*Observation) { n[2].puts(1, 1, 1) })
-		}, "n2 changes its log from index 1 to 2 in term 1, and was sent the entries from 1 to 1: HandleAppendEntriesRequest is not enabled"},
+		}, "n2 changes its log from index 1 to 2 in term 1, but received the entries from 1 to 1: " +
+			"HandleAppendEntriesRequest is not enabled"},
 		{"entries after another than the leader's", func(n []*fake) {
 			n[2].follows(2)
 			n[2].stores(1, 1)
@@ -300,12 +304,14 @@ func TestRefinement(t *testing.T) {
 			n[2].gets(n[1].tells(1, 0, 0, 0, 1), 1, func(*Observation) {
 				n[2].log = []raft.Entry{{Index: 1, Term: 1, Kind: raft.EntryCommand, Data: []byte("made up")}}
 			})
-		}, "n2 takes an entry of term 1 at index 1, and was sent another, of term 1: HandleAppendEntriesRequest is not enabled"},
+		}, "n2 takes an entry of term 1 at index 1, but received a different one of term 1: " +
+			"HandleAppendEntriesRequest is not enabled"},
 		{"entries that are dropped without a conflict", func(n []*fake) {
 			n[2].follows(1)
 			n[2].stores(1, 1, 1, 1)
 			n[2].gets(n[1].tells(1, 0, 0, 0, 1), 2, func(*Observation) { n[2].puts(2) })
-		}, "n2 changes its log from index 2 to 1 in term 1, and was sent the entries from 1 to 1: HandleAppendEntriesRequest is not enabled"},
+		}, "n2 changes its log from index 2 to 1 in term 1, but received the entries from 1 to 1: " +
+			"HandleAppendEntriesRequest is not enabled"},
 		{"another entry of the same term in the place of one", func(n []*fake) {
 			n[2].follows(1)
 			n[2].writesData(1, 1, "one")
@@ -316,18 +322,20 @@ func TestRefinement(t *testing.T) {
 			commitsFirst(n)
 			n[4].gets(n[1].snapshot(1, 2, 1), 0, enters(1))
 			n[4].installs(1, 1)
-		}, "n4 puts a snapshot of index 1 in the place of its log in term 1, which it was not sent: HandleInstallSnapshotRequest is not enabled"},
+		}, "n4 installs a snapshot at index 1 in term 1 that it never received: HandleInstallSnapshotRequest is not enabled"},
 
 		{"a commit by the copies of too few", func(n []*fake) {
 			votesOnce(n)
 			n[1].gets(n[2].has(1, 1), 0, func(o *Observation) { o.Commit = 1 })
-		}, "n1, leader of term 1, commits index 1 with 2 copies of 5, those of [n1 n2] of [n1 n2 n3 n4 n5]: AdvanceCommitIndex is not enabled"},
+		}, "n1, leader of term 1, commits index 1 with 2 copies of 5, on [n1 n2] of [n1 n2 n3 n4 n5]: " +
+			"AdvanceCommitIndex is not enabled"},
 		{"a commit by what was acknowledged to another leader", func(n []*fake) {
 			votesOnce(n)
 			n[1].hearsOf(n[2].has(1, 1))
 			n[1].hearsOf(n[3].has(0, 1))
 			n[1].commits(1)
-		}, "n1, leader of term 1, commits index 1 with 2 copies of 5, those of [n1 n2] of [n1 n2 n3 n4 n5]: AdvanceCommitIndex is not enabled"},
+		}, "n1, leader of term 1, commits index 1 with 2 copies of 5, on [n1 n2] of [n1 n2 n3 n4 n5]: " +
+			"AdvanceCommitIndex is not enabled"},
 		{"an earlier term committed by counting", func(n []*fake) {
 			n[1].follows(1)
 			n[1].stores(1, 1)
@@ -342,31 +350,33 @@ func TestRefinement(t *testing.T) {
 			n[2].stores(1, 1)
 			wordComes(n)
 			n[2].commits(1)
-		}, "n2 commits index 1 in term 1, and its leader said no such thing: HandleAppendEntriesRequest is not enabled"},
+		}, "n2 commits index 1 in term 1 without a message from its leader: HandleAppendEntriesRequest is not enabled"},
 		{"a commit beyond what the leader said", func(n []*fake) {
 			n[2].follows(1)
 			n[2].gets(n[1].tells(1, 0, 0, 1, 1, 1), 1, func(o *Observation) {
 				n[2].puts(1, 1, 1)
 				o.Commit = 2
 			})
-		}, "n2 commits index 2 in term 1, and was told of 1: HandleAppendEntriesRequest is not enabled"},
+		}, "n2 commits index 2 in term 1, but its leader announced only 1: HandleAppendEntriesRequest is not enabled"},
 		{"a commit of what may not be the leader's", func(n []*fake) {
 			n[2].follows(1)
 			n[2].stores(1, 1, 1)
 			n[2].gets(n[1].tells(1, 1, 1, 2), 0, func(o *Observation) { o.Commit = 2 })
-		}, "n2 commits index 2 in term 1, and its log is known to be the leader's up to 1 at most: HandleAppendEntriesRequest is not enabled"},
+		}, "n2 commits index 2 in term 1, but is only known to match the leader up to 1: HandleAppendEntriesRequest " +
+			"is not enabled"},
 		{"an acknowledgement of what may not be the leader's", func(n []*fake) {
 			n[2].follows(1)
 			n[2].stores(1, 1, 1)
 			n[2].hearsOf(n[1].tells(1, 1, 1, 0))
 			n[2].sends(n[1], n[2].has(1, 2))
-		}, "n2 acknowledges index 2 in term 1, and its log is known to be the leader's up to 1 at most: HandleAppendEntriesRequest is not enabled"},
+		}, "n2 acknowledges index 2 in term 1, but is only known to match the leader up to 1: " +
+			"HandleAppendEntriesRequest is not enabled"},
 
 		{"entries of who does not lead", func(n []*fake) {
 			n[1].follows(1)
 			wordComes(n)
 			n[1].sends(n[2], n[1].tells(1, 0, 0, 0))
-		}, "n1 sends what only the leader of term 1 may: AppendEntries is not enabled"},
+		}, "n1 acts as leader of term 1 without being elected: AppendEntries is not enabled"},
 		{"entries that the leader does not have", func(n []*fake) {
 			n[1].leads(2)
 			n[1].stores(1, 2)
@@ -378,7 +388,7 @@ func TestRefinement(t *testing.T) {
 			n[1].stores(1, 2)
 			wordComes(n)
 			n[1].sends(n[2], n[1].tells(2, 1, 2, 1))
-		}, "n1 tells others that index 1 is committed, and its commit index is 0: AppendEntries is not enabled"},
+		}, "n1 tells others that index 1 is committed, but its commit index is 0: AppendEntries is not enabled"},
 		{"a snapshot of another log", func(n []*fake) {
 			votesOnce(n)
 			commitsFirst(n)

@@ -109,9 +109,9 @@ func (w *World) look() {
 	var why string
 	switch flying := len(w.packets.items) - len(w.packets.free); {
 	case w.event-p.since >= p.atOnce:
-		why = fmt.Sprintf("%d events happened within %v, and there is no end to them", w.event-p.since, leastAdvance)
+		why = fmt.Sprintf("%d events happened within %v, so virtual time does not advance", w.event-p.since, leastAdvance)
 	case flying >= p.underWay:
-		why = fmt.Sprintf("%d messages are on their way at once, and become more and more", flying)
+		why = fmt.Sprintf("%d messages are in flight, and the number keeps growing", flying)
 	default:
 		if why = w.storm(); why == "" {
 			return

@@ -41,7 +41,7 @@ func TestAWorldWhoseMessagesMultiplyEnds(t *testing.T) {
 	s.FireTimer(1, 0)
 	s.RunUntil(time.Hour)
 	require.Equal(t, sim.FailureEndless, s.Failure().Kind)
-	require.ErrorContains(t, s.Failure(), "messages are on their way at once")
+	require.ErrorContains(t, s.Failure(), "messages are in flight")
 }
 
 func TestManyEventsThatGetSomewhereAreNoReasonToEnd(t *testing.T) {

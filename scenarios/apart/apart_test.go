@@ -80,8 +80,8 @@ func TestFatalRuns(t *testing.T) {
 	require.NoError(t, err)
 	for fault, says := range map[string]string{
 		"loops":    `^no-panic: the core broke the contract of subject.Core, "Every method returns, and none panics.": a node has not returned from an event for [0-9.]+m?s \(t=0.\d00s, event \d+\)$`,
-		"recurses": `the process in which it was played has ended: exit status 2`,
-		"exits":    `the process in which it was played has ended: exit status 7`,
+		"recurses": `the worker process exited: exit status 2`,
+		"exits":    `the worker process exited: exit status 7`,
 	} {
 		t.Run(fault, func(t *testing.T) {
 			o := scenarios.Options{Subject: under(fault), Elsewhere: players(t, fault).Play}

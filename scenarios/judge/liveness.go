@@ -77,7 +77,7 @@ func (l *liveness) judge(want *script.Liveness) bool {
 			return false
 		}
 		if l.finished() {
-			r.watch.Note("liveness: %v have finished within %v", l.core, r.play.World.Now()-l.begun)
+			r.watch.Note("liveness: %v recovered within %v", l.core, r.play.World.Now()-l.begun)
 			return l.agree()
 		}
 	}
@@ -86,7 +86,8 @@ func (l *liveness) judge(want *script.Liveness) bool {
 		r.watch.Note("liveness: %s", l.lack)
 		return true
 	}
-	r.unmet(script.Progress, fmt.Sprintf("%v was healed and has not finished within %v: %s", l.names(), l.within, l.unfinished()), l.core...)
+	r.unmet(script.Progress, fmt.Sprintf("%v was healed but did not recover within %v: %s", l.names(), l.within,
+		l.unfinished()), l.core...)
 	return r.watch.Finding() == nil
 }
 
@@ -120,7 +121,7 @@ func (l *liveness) choose() string {
 	r := l.r
 	c := &r.scenario.Cluster
 	if l.room() < 1 {
-		return fmt.Sprintf("election timeouts of %v to %v with heartbeats every %v leave no time for a message and its answer",
+		return fmt.Sprintf("election timeouts of %v to %v with heartbeats every %v leave no time for a round trip",
 			c.ElectionTimeout.Min, c.ElectionTimeout.Max, c.Heartbeat)
 	}
 	var able, lost []raft.NodeID
@@ -324,7 +325,7 @@ func (l *liveness) unfinished() string {
 		}
 	}
 	if !l.probe.done {
-		return "a client that asked anew was not answered: " + l.probe.waits()
+		return "a new client got no answer: " + l.probe.waits()
 	}
 	return ""
 }
@@ -344,7 +345,7 @@ func (l *liveness) behind(n, leader *watch.Node) string {
 	case s.Term != to.Term || !follows(n, leader):
 		return fmt.Sprintf("%v does not follow %v, which leads term %d", n.ID, leader.ID, to.Term)
 	case s.LastIndex != to.LastIndex || s.Commit != to.LastIndex || s.Applied != to.LastIndex:
-		return fmt.Sprintf("%v has %d entries of %d that %v leads it to, knows %d to be committed and has applied %d",
+		return fmt.Sprintf("%v has %d of the %d entries of leader %v, with commit index %d and applied index %d",
 			n.ID, s.LastIndex, to.LastIndex, leader.ID, s.Commit, s.Applied)
 	}
 	return ""
@@ -370,7 +371,8 @@ func (l *liveness) impossible() string {
 			continue
 		}
 		if !l.quorum(c) {
-			return fmt.Sprintf("entry %d of %v's log makes the members %v, of whom %s is no quorum", n.Seen.ConfigurationIndex, id, c, l.names())
+			return fmt.Sprintf("entry %d of %v's log makes the members %v, of whom %s is not a quorum",
+				n.Seen.ConfigurationIndex, id, c, l.names())
 		}
 	}
 	if last < l.r.watch.Commit {
@@ -379,7 +381,7 @@ func (l *liveness) impossible() string {
 	return ""
 }
 
-func (l *liveness) names() string { return "the core of " + listed(l.core) }
+func (l *liveness) names() string { return "the quorum " + listed(l.core) }
 
 // listed writes names as "n1, n2 and n4".
 func listed(ids []raft.NodeID) string {

@@ -92,7 +92,7 @@ func stuck(t *testing.T, results []scenarios.Result) (n int, detail string) {
 	for _, r := range results {
 		if r.Verdict == scenarios.Violation {
 			require.Equal(t, "progress", r.Property, r.Line())
-			require.Contains(t, r.Detail, "was healed and has not finished within")
+			require.Contains(t, r.Detail, "was healed but did not recover within")
 			require.NotEmpty(t, r.Nodes)
 			n, detail = n+1, r.Detail
 		}
@@ -137,7 +137,7 @@ func TestACoreThatAnswersNobodyIsStuck(t *testing.T) {
 	deaf := kit.Breaking(kit.Broken{OnRequest: func(_ *kit.Broken, _ replica.ClientID, q *kv.Request) bool { return q.Op == kv.Get }})
 	r := kit.Play(t, "duration: 1s\nexpect: {liveness: {within: 2s}}", deaf)
 	kit.RequireViolation(t, r, "progress",
-		"was healed and has not finished within 2s: a client that asked anew was not answered: its read did not complete")
+		"was healed but did not recover within 2s: a new client got no answer: its read did not complete")
 	require.Equal(t, 3*time.Second, r.Virtual)
 
 	liar := kit.Breaking(kit.Broken{OnRequest: func(b *kit.Broken, c replica.ClientID, q *kv.Request) bool {
@@ -220,9 +220,9 @@ func TestWhatNoCoreCanDoIsProven(t *testing.T) {
 		"a majority's disks have rotted": {
 			"timeline: [{at: 1s, crash: all}, {at: 1s, disk: {rot: log}, on: [n1, n2]}]", "no quorum of n1 n2 n3 has its data: the disk of n1 and n2 was erased or is damaged"},
 		"timers are alike": {
-			"cluster: {election_timeout: 150ms}", "leave no time for a message and its answer"},
+			"cluster: {election_timeout: 150ms}", "leave no time for a round trip"},
 		"timers leave no room": {
-			"cluster: {election_timeout: 51ms..100ms, heartbeat: 50ms}", "leave no time for a message and its answer"},
+			"cluster: {election_timeout: 51ms..100ms, heartbeat: 50ms}", "leave no time for a round trip"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			r := kit.Play(t, "duration: 2s\n"+c.text+"\nexpect: {liveness: core}"+kit.Writers, scenarios.Options{})

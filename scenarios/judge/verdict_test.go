@@ -369,7 +369,7 @@ func TestViolatesOfAnotherSubject(t *testing.T) {
 
 	r = kit.Play(t, "duration: 1s\nsubject: another v1", other)
 	require.Equal(t, scenarios.Error, r.Verdict)
-	require.Equal(t, "it is of another v1, and this program tests other v2", r.Detail)
+	require.Equal(t, "recorded with another v1, but this program tests other v2", r.Detail)
 	require.Equal(t, scenarios.Error, kit.Play(t, "duration: 1s\nsubject: other v1", scenarios.Options{}).Verdict)
 }
 

@@ -53,7 +53,7 @@ func (s *Subject) Stuck(took time.Duration) string {
 
 // Lost returns the failure message for a run that terminated its process.
 func (s *Subject) Lost(how string) string {
-	return s.ended("the process in which it was played has ended: " + how)
+	return s.ended("the worker process exited: " + how)
 }
 
 func (s *Subject) ended(what string) string {

@@ -19,7 +19,8 @@ func Field[T any](of any, path ...string) *T {
 		v = v.FieldByName(name)
 	}
 	if !v.CanAddr() || v.Type() != reflect.TypeFor[T]() {
-		panic(fmt.Sprintf("subject.Field: %s of %T is a %s; want a %s in what a pointer leads to", strings.Join(path, "."), of, v.Type(), reflect.TypeFor[T]()))
+		panic(fmt.Sprintf("subject.Field: %s of %T is a %s; want a %s reachable through a pointer", strings.Join(path,
+			"."), of, v.Type(), reflect.TypeFor[T]()))
 	}
 	// determinism: the address leads to the field, and decides nothing
 	return (*T)(unsafe.Pointer(v.UnsafeAddr()))

@@ -18,6 +18,7 @@ func TestField(t *testing.T) {
 	*subject.Field[int](o, "in", "n") = 2
 	require.Equal(t, 2, o.in.n)
 	require.PanicsWithValue(t, "subject.Field: *subject_test.outer has no field in.m", func() { subject.Field[int](o, "in", "m") })
-	require.PanicsWithValue(t, "subject.Field: in.n of *subject_test.outer is a int; want a string in what a pointer leads to",
+	require.PanicsWithValue(t,
+		"subject.Field: in.n of *subject_test.outer is a int; want a string reachable through a pointer",
 		func() { subject.Field[string](o, "in", "n") })
 }

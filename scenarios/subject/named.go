@@ -21,7 +21,8 @@ func (s *Subject) Check() error {
 	case !named.MatchString(s.Name):
 		return fmt.Errorf("the subject's Name is %q; want letters, digits, dots and dashes, such as etcd", s.Name)
 	case strings.ContainsFunc(s.Version, func(r rune) bool { return r < ' ' }) || strings.TrimSpace(s.Version) != s.Version:
-		return fmt.Errorf("the Version of the subject %s is %q; want one line without blanks around it, such as v3.7.0", s.Name, s.Version)
+		return fmt.Errorf("the Version of the subject %s is %q; want one line without surrounding spaces, such as "+
+			"v3.7.0", s.Name, s.Version)
 	case s.Boot == nil && s.Name != Shipped:
 		return fmt.Errorf("the subject %s has no Boot, which starts a node", s.Name)
 	}
@@ -60,10 +61,10 @@ func (s *Subject) Plays(written string) (notice string, err error) {
 	}
 	name, version, _ := strings.Cut(written, " ")
 	if mine, _, _ := strings.Cut(s.String(), " "); name != mine {
-		return "", fmt.Errorf("it is of %s, and this program tests %s", written, s)
+		return "", fmt.Errorf("recorded with %s, but this program tests %s", written, s)
 	}
 	if s != nil && version != "" && version != s.Version {
-		return fmt.Sprintf("it is of %s, and this is %s, which may do something else", written, s), nil
+		return fmt.Sprintf("recorded with %s, but this is %s, which may behave differently", written, s), nil
 	}
 	return "", nil
 }

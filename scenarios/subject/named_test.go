@@ -22,12 +22,13 @@ func TestPlays(t *testing.T) {
 	}{
 		{s: nil, written: ""},
 		{s: nil, written: "raftsim"},
-		{s: nil, written: "etcd v3.7.0", err: "it is of etcd v3.7.0, and this program tests raftsim"},
+		{s: nil, written: "etcd v3.7.0", err: "recorded with etcd v3.7.0, but this program tests raftsim"},
 		{s: etcd, written: "etcd v3.7.0"},
 		{s: etcd, written: "etcd"},
-		{s: etcd, written: "etcd v3.6.0", notice: "it is of etcd v3.6.0, and this is etcd v3.7.0, which may do something else"},
-		{s: etcd, written: "etcd-fork v3.7.0", err: "it is of etcd-fork v3.7.0, and this program tests etcd v3.7.0"},
-		{s: etcd, written: "", err: "it is of raftsim, and this program tests etcd v3.7.0"},
+		{s: etcd, written: "etcd v3.6.0",
+			notice: "recorded with etcd v3.6.0, but this is etcd v3.7.0, which may behave differently"},
+		{s: etcd, written: "etcd-fork v3.7.0", err: "recorded with etcd-fork v3.7.0, but this program tests etcd v3.7.0"},
+		{s: etcd, written: "", err: "recorded with raftsim, but this program tests etcd v3.7.0"},
 	} {
 		notice, err := c.s.Plays(c.written)
 		require.Equal(t, c.notice, notice, c.written)

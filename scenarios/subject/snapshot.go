@@ -36,7 +36,7 @@ func (s *Snapshot) Encode() []byte {
 	return append(b, s.Data...)
 }
 
-var errSnapshot = errors.New("subject: this is no snapshot of a stepped node")
+var errSnapshot = errors.New("subject: the data was not produced by Snapshot.Encode")
 
 // DecodeSnapshot decodes the output of [Snapshot.Encode]. The result aliases b.
 func DecodeSnapshot(b []byte) (*Snapshot, error) {

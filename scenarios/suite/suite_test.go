@@ -79,7 +79,7 @@ func TestRun(t *testing.T) {
 		require.Contains(t, out, "--- PASS: TestExample/"+name+" ")
 	}
 	require.Contains(t, out, "--- SKIP: TestExample/testdata/scenarios/other ")
-	require.Contains(t, out, "it is of other v1, and this program tests example v1")
+	require.Contains(t, out, "recorded with other v1, but this program tests example v1")
 }
 
 // A failure says what was wrong, what led to it, and how to have it again.

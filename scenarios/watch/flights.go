@@ -50,7 +50,7 @@ func (p *promises) fits(from *Node, to raft.NodeID, m *raft.Message) {
 		size += entries[k].Size()
 	}
 	if n := len(entries); n > 1 && (c.MaxEntries > 0 && n > c.MaxEntries || c.MaxAppendBytes > 0 && size > c.MaxAppendBytes) {
-		p.broken(from.ID, "%v sends %v %d entries of %d bytes in one message, more than it may", from.ID, to, n, size)
+		p.broken(from.ID, "%v sends %v %d entries of %d bytes in one message, which exceeds the limit", from.ID, to, n, size)
 	}
 	if !p.inflight {
 		return
@@ -60,7 +60,8 @@ func (p *promises) fits(from *Node, to raft.NodeID, m *raft.Message) {
 		f.clear()
 	}
 	if c.MaxInflight > 0 && len(f.list) >= c.MaxInflight || c.MaxInflightBytes > 0 && len(f.list) > 0 && f.bytes >= c.MaxInflightBytes {
-		p.broken(from.ID, "%v sends %v more entries while %d messages of %d bytes are on their way, as many as there may be", from.ID, to, len(f.list), f.bytes)
+		p.broken(from.ID, "%v sends %v more entries while %d messages of %d bytes are in flight, which is the limit",
+			from.ID, to, len(f.list), f.bytes)
 	}
 	f.list, f.bytes = append(f.list, flight{entries[len(entries)-1].Index, size}), f.bytes+size
 }

@@ -70,6 +70,6 @@ func (p *promises) counted(n *Node) {
 	f := &n.forgot
 	if leader := &p.w.nodes[f.to].Seen; f.index != 0 && n.Up && n.Boot == f.boot && n.Seen.LastIndex >= f.index && n.Seen.Base < f.index &&
 		p.w.nodes[f.to].Up && leader.Role == raft.Leader && leader.Term == f.term {
-		p.broken(n.ID, "%v had acknowledged entry %d to %v, came back with less, and goes on as if nothing had been", n.ID, f.index, f.to)
+		p.broken(n.ID, "%v had acknowledged entry %d to %v and lost it, but the leader did not notice", n.ID, f.index, f.to)
 	}
 }

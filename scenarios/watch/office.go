@@ -36,7 +36,7 @@ func (p *promises) obeys(to raft.NodeID, m *raft.Message) {
 func (p *promises) encourages(n *Node, to raft.NodeID) {
 	s, h := &n.Seen, &n.hears
 	if ago := p.w.world.Now() - h.at; p.steady && s.Role == raft.Follower && s.Leader != raft.None && s.Leader == h.from && ago < p.w.Scenario.Cluster.ElectionTimeout.Min {
-		p.broken(n.ID, "%v tells %v that it could win an election, and has heard from %v, which leads, %v ago", n.ID, to, h.from, ago)
+		p.broken(n.ID, "%v grants %v a pre-vote, but heard from leader %v %v ago", n.ID, to, h.from, ago)
 	}
 }
 

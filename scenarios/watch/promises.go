@@ -77,7 +77,7 @@ func (p *promises) took(n *Node, a *replica.Applied) {
 			n.tookIn, n.tookThen = event, 0
 		}
 		if n.tookThen++; n.tookThen > most+2*p.piece() {
-			p.broken(n.ID, "%v applies %d entries in one event, and it is to be about %d", n.ID, n.tookThen, most)
+			p.broken(n.ID, "%v applies %d entries in one event, but the limit is about %d", n.ID, n.tookThen, most)
 		}
 	}
 	if p.on && n.took != 0 && a.Entry.Index != n.took+1 {
@@ -120,7 +120,8 @@ func (p *promises) resigns(n *Node) {
 		return
 	}
 	if e := n.View.Entries(s.Commit, s.Commit); len(e) == 1 && e[0].Term == s.Term { // before that it cannot tell what is committed
-		p.broken(n.ID, "%v leads term %d, and has committed entry %d, by which it is no voter", n.ID, s.Term, s.ConfigurationIndex)
+		p.broken(n.ID, "%v leads term %d, and has committed entry %d, which removes it as a voter", n.ID, s.Term,
+			s.ConfigurationIndex)
 	}
 }
 
@@ -143,7 +144,7 @@ func (w *Watch) Awaited() raft.NodeID {
 // Promotes checks that caught-up learners were promoted, once the cluster has had enough time.
 func (w *Watch) Promotes() {
 	if id := w.Awaited(); id != raft.None {
-		w.promises.broken(id, "%v has caught up, and does not become the voter that it is to be", id)
+		w.promises.broken(id, "%v has caught up but is not promoted to voter", id)
 	}
 }
 
@@ -194,7 +195,7 @@ func (p *promises) expires(id raft.NodeID, c *kv.Command) {
 	case e.Horizon > 0 && (ttl == 0 || e.Horizon+ttl > c.Time):
 		p.broken(id, "at %d ms all sessions expire that were not used since %d ms, and they have %v", c.Time, e.Horizon, cluster.SessionTTL)
 	case e.Keep > 0 && (cluster.MaxSessions == 0 || e.Keep < least):
-		p.broken(id, "all sessions but %d expire, and there may be %d", e.Keep, cluster.MaxSessions)
+		p.broken(id, "all sessions but %d expire, but the limit is %d", e.Keep, cluster.MaxSessions)
 	}
 	s.horizon, s.crowded = max(s.horizon, e.Horizon), s.crowded || e.Keep > 0
 }
@@ -256,7 +257,7 @@ func (p *promises) takes(n *Node) {
 		i += raft.Index(len(part))
 	}
 	if size > most {
-		p.broken(n.ID, "%v has taken %d bytes that are not committed, and it may be %d", n.ID, size, most)
+		p.broken(n.ID, "%v has taken %d bytes that are not committed, but the limit is %d", n.ID, size, most)
 	}
 }
 
@@ -267,23 +268,23 @@ func (p *promises) members(was, now *raft.Configuration) {
 	}
 	for _, v := range now.Voters {
 		if !was.Voter(v.ID) && MemberOf(was.Outgoing, v.ID) == nil && !p.comers[v.ID] {
-			p.broken(v.ID, "%v is a voter, and nobody asked for that", v.ID)
+			p.broken(v.ID, "%v is a voter without a request", v.ID)
 		}
 	}
 	for _, v := range was.Voters {
 		if MemberOf(now.Learners, v.ID) != nil && !p.learners[v.ID] && p.w.Node(v.ID).Keeps(v) {
-			p.broken(v.ID, "%v loses its vote, and nobody asked for that: it has the disk that it had", v.ID)
+			p.broken(v.ID, "%v loses its vote without a request: its disk is unchanged", v.ID)
 		}
 	}
 	for _, l := range now.Learners {
 		if MemberOf(was.Learners, l.ID) == nil && !p.comers[l.ID] && !p.learners[l.ID] {
-			p.broken(l.ID, "%v is a learner, and nobody asked for that", l.ID)
+			p.broken(l.ID, "%v is a learner without a request", l.ID)
 		}
 	}
 	for _, list := range [...][]raft.Member{was.Voters, was.Outgoing, was.Learners} {
 		for _, m := range list {
 			if !now.Member(m.ID) && !p.leavers[m.ID] {
-				p.broken(m.ID, "%v is no member any more, and nobody asked for that", m.ID)
+				p.broken(m.ID, "%v is no longer a member without a request", m.ID)
 			}
 		}
 	}
@@ -296,7 +297,7 @@ var refusals = []error{raft.ErrNotLeader, raft.ErrTransferring, raft.ErrTooEarly
 func (p *promises) refuses(id raft.NodeID, change *replica.Change, err error) {
 	var nonsense *raft.ChangeError
 	if p.on && !errors.As(err, &nonsense) && !slices.ContainsFunc(refusals, func(e error) bool { return errors.Is(err, e) }) {
-		p.broken(id, "%v does not %v, for no reason that there may be: %v", id, change, err)
+		p.broken(id, "%v does not %v and has no valid reason: %v", id, change, err)
 	}
 }
 

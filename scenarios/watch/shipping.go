@@ -20,7 +20,7 @@ func (p *promises) ships(from *Node, to raft.NodeID, m *raft.Message) {
 	n := &p.w.nodes[to]
 	n.flights.clear() // what it is sent next begins anew
 	if most, size := p.w.Scenario.Cluster.SnapshotChunk, len(m.Install.Data); most > 0 && size > most {
-		p.broken(from.ID, "%v sends %v %d bytes of a snapshot in one message, and it is to be %d at most", from.ID, to, size, most)
+		p.broken(from.ID, "%v sends %v %d bytes of a snapshot in one message, but the limit is %d", from.ID, to, size, most)
 	}
 	was, now := n.shipping, shipping{by: from.ID, term: m.Term, changed: from.Seen.ConfigurationIndex, boot: n.Boot, index: m.Install.Index}
 	if now.by == was.by && now.term == was.term && now.index == was.index {
@@ -46,7 +46,9 @@ func (p *promises) compacts(n *Node) {
 	}
 	latest, keep := r.LatestSnapshot(), raft.Index(p.w.Scenario.Cluster.SnapshotKeep)
 	if latest <= n.Seen.Applied && n.Seen.Base+keep < latest {
-		p.broken(n.ID, "%v has a snapshot of entry %d, and its log still begins after entry %d: it is to keep %d entries", n.ID, latest, n.Seen.Base, keep)
+		p.broken(n.ID,
+			"%v has a snapshot of entry %d, and its log still begins after entry %d: it should keep %d entries", n.ID,
+			latest, n.Seen.Base, keep)
 	}
 }
 

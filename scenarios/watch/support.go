@@ -36,7 +36,7 @@ func (p *promises) stands(n *Node, m *raft.Message) {
 		return // the message has waited for the disk, and means nothing any more
 	}
 	if s.campaign != m.Term || !QuorumOf(g, func(v raft.Member) bool { return v.ID == n.ID || slices.Contains(s.by, v.ID) }) {
-		p.broken(n.ID, "%v stands for election in term %d, and no majority has said that it could win: only %v", n.ID, m.Term, s.by)
+		p.broken(n.ID, "%v campaigns in term %d without a majority of pre-votes: only %v", n.ID, m.Term, s.by)
 	}
 }
 
@@ -47,6 +47,7 @@ func (p *promises) handsOver(n *Node, to raft.NodeID) {
 		return
 	}
 	if s := &p.w.nodes[to]; !s.Wiped && !s.PutBack && s.Seen.Term <= n.Seen.Term && s.Seen.LastIndex < n.Seen.LastIndex {
-		p.broken(n.ID, "%v tells %v to stand for election, whose log ends at entry %d, and its own at %d", n.ID, to, s.Seen.LastIndex, n.Seen.LastIndex)
+		p.broken(n.ID, "%v transfers leadership to %v, whose log ends at entry %d, and its own at %d", n.ID, to,
+			s.Seen.LastIndex, n.Seen.LastIndex)
 	}
 }

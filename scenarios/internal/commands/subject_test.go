@@ -70,7 +70,7 @@ func TestAFailureOfASubject(t *testing.T) {
 	require.NoError(t, os.WriteFile("trace.txt", []byte(trace.out), 0o666))
 	require.Equal(t, ExitViolation, mysim(t, broken(), "replay", "trace.txt").code)
 	refused := said{ExitUsage, "",
-		"raftsim: cannot run trace.txt: it is of mine v1, and this program tests raftsim\n"}
+		"raftsim: cannot run trace.txt: recorded with mine v1, but this program tests raftsim\n"}
 	require.Equal(t, refused, raftsim(t, "replay", "trace.txt"))
 
 	got = mysim(t, broken(), "shrink", "trace.txt", "-o", "minimal.yaml")
@@ -81,12 +81,13 @@ func TestAFailureOfASubject(t *testing.T) {
 	require.Contains(t, string(minimal), "\nsubject: mine v1\n")
 	require.Zero(t, mysim(t, broken(), "run", "minimal.yaml").code)
 	require.Contains(t, raftsim(t, "run", "minimal.yaml").err,
-		"cannot run minimal.yaml: it is of mine v1, and this program tests raftsim")
+		"cannot run minimal.yaml: recorded with mine v1, but this program tests raftsim")
 
 	// Another version plays it, and says so; this one is mended.
 	got = mysim(t, mine("v2"), "run", "minimal.yaml")
 	require.Equal(t, ExitViolation, got.code)
-	require.Contains(t, got.err, "minimal.yaml: it is of mine v1, and this is mine v2, which may do something else\n")
+	require.Contains(t, got.err,
+		"minimal.yaml: recorded with mine v1, but this is mine v2, which may behave differently\n")
 	require.Contains(t, got.out, "expected a violation of no-panic, but the run passed")
 
 	got = mysim(t, broken(), "fuzz", "--count", "3", "--out", "found.jsonl")
@@ -108,7 +109,7 @@ func TestWhatIsOfTheRaftThatShips(t *testing.T) {
 	require.NoError(t, os.WriteFile("trace.txt", []byte(raftsim(t, "replay", "calm.yaml", "--seed", "2", "--trace").out), 0o666))
 	require.Zero(t, raftsim(t, "replay", "trace.txt").code)
 	require.Equal(t, said{ExitUsage, "",
-		"mysim: cannot run trace.txt: it is of raftsim, and this program tests mine v1\n"},
+		"mysim: cannot run trace.txt: recorded with raftsim, but this program tests mine v1\n"},
 		mysim(t, mine("v1"), "replay", "trace.txt"))
 	require.Equal(t, "mysim: mutant figure-8 applies to the built-in Raft, but this program tests mine v1\n",
 		mysim(t, mine("v1"), "run", "fault.yaml").err)

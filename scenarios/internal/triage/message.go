@@ -24,6 +24,7 @@ var collapses = []struct {
 	{listOf("<node>"), "<node>"},
 	{listOf("<value>"), "<value>"},
 	{listOf("<n>"), "<n>"},
+	{regexp.MustCompile(`for example <value>`), "<value>"},
 	{regexp.MustCompile(`<n> entry\b`), "<n> entries"},
 	{regexp.MustCompile(`<n> (operation|voter|node|event|term|time|message|request|election|byte)\b`), "<n> ${1}s"},
 }

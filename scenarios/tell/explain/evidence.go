@@ -132,7 +132,7 @@ func (f *finder) restarted(id raft.NodeID, after, at int) bool {
 }
 
 var (
-	promised  = regexp.MustCompile(`^(n\d+) .* is to elect nobody for another \S+: .* of (n\d+)`)
+	promised  = regexp.MustCompile(`^(n\d+) .* is bound by a lease for another \S+: .* of (n\d+)`)
 	confirmed = regexp.MustCompile(`^(n\d+) confirms round (\d+) of (n\d+) in term (\d+), `)
 )
 
@@ -288,7 +288,7 @@ func (f *finder) clocks(id raft.NodeID, at int) {
 	}
 }
 
-var goesBy = regexp.MustCompile(`^(n\d+) goes by .*(?:by index|is that of index) (\d+)$`)
+var goesBy = regexp.MustCompile(`^(n\d+) uses .*(?:by index|is at index) (\d+)$`)
 
 // members has told where a node has its members from that are not those of its log.
 func (f *finder) members(detail string, at int) string {
@@ -334,7 +334,7 @@ func (f *finder) uncounted(detail string, at int) {
 // among are the voters of whom too few have an entry.
 var among = regexp.MustCompile(`(?:\] of|voters) \[(.*?)\]`)
 
-var unasked = regexp.MustCompile(`^(n\d+) votes for (n\d+) in term (\d+), who has not asked`)
+var unasked = regexp.MustCompile(`^(n\d+) votes for (n\d+) in term (\d+) without a vote request`)
 
 // kept says that a node has taken its vote along from an earlier term, "" where that is not what happened.
 func (f *finder) kept(detail string, at int) string {

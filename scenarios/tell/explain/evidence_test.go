@@ -93,7 +93,8 @@ func TestASummaryHasWhatMadeTheDifference(t *testing.T) {
 				"the vote from n2 is duplicated and counted twice (paper §5.2)", "more than half of the voters",
 		},
 		{
-			"refinement", "n2 acknowledges index 5 in term 3, and its log is known to be the leader's up to 0 at most: HandleAppendEntriesRequest is not enabled",
+			"refinement", "n2 acknowledges index 5 in term 3, but is only known to match the leader up to 0: " +
+				"HandleAppendEntriesRequest is not enabled",
 			recorded(start, happens{kind: recording.ElectionTimer, node: 2, text: "n2's election timer runs out", now: []raft.Status{as(raft.Candidate, follower(2, 3, 5, 1))}}, heartbeat(1, 0)),
 			"n2 is in term 3 but accepts a message from n1, leader of term 1; " +
 				"it acknowledges the entries up to 5 (paper §5.1)", "messages from an earlier term are rejected",
@@ -105,7 +106,8 @@ func TestASummaryHasWhatMadeTheDifference(t *testing.T) {
 				"which n1 may mistake for a current confirmation (dissertation §6.4)", "numbers its heartbeat rounds",
 		},
 		{
-			"refinement", "n2 votes for n3 in term 2, and is to elect nobody for another 31.234567ms: it has confirmed round 7 of n1: HandleRequestVoteRequest is not enabled",
+			"refinement", "n2 votes for n3 in term 2, but is bound by a lease for another 31.234567ms: it has confirmed " +
+				"round 7 of n1: HandleRequestVoteRequest is not enabled",
 			recorded(start, start, heartbeat(1, 7), happens{kind: recording.Crash, node: 2, text: "n2 crashes", down: 2},
 				happens{kind: recording.Boot, node: 2, text: "n2 starts", now: []raft.Status{follower(2, 1, 5, 1)}},
 				happens{kind: recording.AskVote, node: 2, from: 3, cause: 1, text: "n3 asks n2 for its vote in term 2"}),
@@ -114,13 +116,14 @@ func TestASummaryHasWhatMadeTheDifference(t *testing.T) {
 			"until the lease expires",
 		},
 		{
-			"refinement", "n2 votes for n3 in term 2, who has not asked: HandleRequestVoteRequest is not enabled",
+			"refinement", "n2 votes for n3 in term 2 without a vote request: HandleRequestVoteRequest is not enabled",
 			recorded(happens{kind: recording.Boot, node: 2, text: "n2 starts", now: []raft.Status{{ID: 2, Term: 1, Vote: 3}}},
 				happens{kind: recording.AskVote, node: 2, from: 1, text: "n1 asks n2 for its vote in term 2", now: []raft.Status{{ID: 2, Term: 2, Vote: 3}}}),
 			"n2 carries its vote for n3 from term 1 over into term 2 (paper §5.2)", "clears its vote",
 		},
 		{
-			"refinement", "n1, leader of term 2, commits index 6 with 1 copies of 3, those of [n2] of [n1 n2 n3]: AdvanceCommitIndex is not enabled",
+			"refinement", "n1, leader of term 2, commits index 6 with 1 copies of 3, on [n2] of [n1 n2 n3]: " +
+				"AdvanceCommitIndex is not enabled",
 			recorded(start, stands(2), happens{kind: recording.Reply, node: 1, from: 2, text: "n1 hears that n2 has its log up to index 6", now: []raft.Status{
 				{ID: 1, Role: raft.Leader, Term: 2, LastIndex: 6, LastTerm: 2, DurableIndex: 5, Commit: 6}}}),
 			"n1 commits entry 6, which only 1 of the 3 voters have on disk: n2; n1 counts itself, " +

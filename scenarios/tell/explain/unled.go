@@ -13,7 +13,7 @@ import (
 	"raftsim/scenarios/tell/words"
 )
 
-var healed = regexp.MustCompile(`^the core of .* was healed and has not finished within (\S+): there is no leader`)
+var healed = regexp.MustCompile(`^the quorum .* was healed but did not recover within (\S+): there is no leader`)
 
 // often is how many times something has to happen to be why nobody is elected.
 const often = 3

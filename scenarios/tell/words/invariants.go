@@ -46,7 +46,7 @@ var invariants = []rule{
 	// committed-entries
 	{saw(`(n\d+), leader of term (\d+), committed index (\d+), whose entry is of term (\d+), without one of its own term`), byCounting, inRaft + ownTerm},
 	{saw(`(n\d+) committed index (\d+) of term \d+, which (\d+) of the (\d+) voters .*, the voters (before|after) ` +
-		`the change that is under way`),
+		`the change in progress`),
 		"$1 commits entry $2 during a membership change, but only $3 of the $4 voters $5 the change have it on disk " +
 			"(paper §6)", inRaft + jointly},
 	{saw(`(n\d+) committed index (\d+) of term \d+, which 0 of the (\d+) voters .*`),
@@ -80,7 +80,7 @@ var invariants = []rule{
 	{saw(`(n\d+) acknowledged entries in term (\d+), but its disk holds (.*)`),
 		"$1 acknowledges entries in term $2 before persisting that term: its disk holds $3 (paper Figure 2)",
 		inRaft + savedTerm},
-	{saw(`(n\d+) acknowledged index (\d+) to (n\d+), leader of term (\d+), whose log is another up to there`),
+	{saw(`(n\d+) acknowledged index (\d+) to (n\d+), leader of term (\d+), whose log differs up to that index`),
 		"$1 tells $3, leader of term $4, that their logs match up to index $2, but they differ (paper §5.3)",
 		inRaft + acknowledges},
 	{saw(`(n\d+) acknowledged index (\d+) before, but its disk holds the log up to index (\d+) only`),
@@ -91,7 +91,7 @@ var invariants = []rule{
 		"$1 deletes entry $2 after acknowledging it to the leader of term $3 (paper §5.3)", inRaft + keepsWhatFits},
 	{saw(`(n\d+) voted for (n\d+) in term (\d+), but its disk holds (.*)`),
 		"$1 votes for $2 in term $3 before persisting the vote: its disk holds $4 (paper Figure 2)", inRaft + savedTerm},
-	{saw(`(n\d+) counts on its own vote in term (\d+), but its disk holds (.*)`),
+	{saw(`(n\d+) counts its own vote in term (\d+), but its disk holds (.*)`),
 		"$1 campaigns in term $2 before persisting its own vote: its disk holds $3 (paper Figure 2)", inRaft + savedTerm},
 	{saw(`(n\d+) voted for (n\d+) in term (\d+), but found (.*) on its disk`),
 		"$1 lost its vote for $2 in term $3 in a restart: its disk holds $4 (paper Figure 2)", inRaft + savedTerm},
@@ -110,7 +110,7 @@ var invariants = []rule{
 		"$1 withdraws its vote for $3 in term $2 (paper §5.2)", inRaft + oneVote},
 	{saw(`(n\d+) is in term (\d+), but its disk holds term (\d+)`),
 		"$1 runs in term $2, but its disk holds term $3 (paper Figure 2)", inRaft + remembered},
-	{saw(`(n\d+) goes by a vote for (.*) in term (\d+), but its disk holds one for (n\d+)`),
+	{saw(`(n\d+) reports a vote for (.*) in term (\d+), but its disk holds one for (n\d+)`),
 		"$1 has a vote for $4 in term $3 on disk, but a vote for $2 in memory (paper Figure 2)", inRaft + remembered},
 	// monotonic
 	{saw(`(n\d+) went back from term (\d+) to term (\d+)`), "$1 goes back from term $2 to term $3 (paper §5.1)", inRaft + termsGrow},
@@ -135,7 +135,7 @@ var invariants = []rule{
 		"A client request was applied a second time as entry $1, long after the first (paper §8)", inRaft + onceOnly},
 	{saw(`index (\d+) is request \d+ of session \d+ on (n\d+), and request \d+ of session \d+ on (n\d+)`),
 		"$2 and $3 apply different client requests at index $1 (paper §5.4.3)", inRaft + sameCommands},
-	{saw(`request \d+ of session \d+, at index (\d+), took effect on (n\d+) and was taken for a repeat on (n\d+)`),
+	{saw(`request \d+ of session \d+, at index (\d+), took effect on (n\d+) and was treated as a duplicate on (n\d+)`),
 		"$2 applies the request in entry $1, but $3 skips it as a duplicate (paper §8)", inRaft + onceOnly},
 	// configuration-changes
 	{saw(`(n\d+) has an entry at index (\d+) that should hold a configuration, and does not: .*`),
@@ -148,10 +148,10 @@ var invariants = []rule{
 		`committed`),
 		"$1, leader of term $2, starts a membership change (entry $3) before committing an entry in its term " +
 			"(dissertation §4.1, as corrected in 2015)", inRaft + ownEntry},
-	{saw(`(n\d+) goes by a configuration of index (\d+), but the latest in its log is that of index (\d+)`),
+	{saw(`(n\d+) uses the configuration at index (\d+), but the latest in its log is at index (\d+)`),
 		"$1 uses the configuration from entry $2, but the latest configuration in its log is entry $3 (dissertation §4.1)",
 		inRaft + latestConfig},
-	{saw(`(n\d+) goes by (.*), but its log says (.*), by index (\d+)`),
+	{saw(`(n\d+) uses (.*), but its log says (.*), by index (\d+)`),
 		"$1 uses the configuration $2, but entry $4 of its log specifies $3 (dissertation §4.1)", inRaft + latestConfig},
 	{saw(`(n\d+) has applied (.*) at index (\d+), and others (.*)`),
 		"$1 has the configuration $2 after applying entry $3, but other nodes have $4 (paper §6)", inRaft + sameCommands},
@@ -163,7 +163,8 @@ var invariants = []rule{
 }
 
 // stepped are changes from one configuration to another that may not follow it; what they did is made of both.
-var stepped = regexp.MustCompile(`^(n\d+)(?:, leader of term \d+,)? went (in one step )?from (.*?) to (n\d+.*) at index (\d+), (?:which is not all of the swap|whose majorities need not overlap)$`)
+var stepped = regexp.MustCompile(`^(n\d+)(?:, leader of term \d+,)? went (in one step )?from (.*?) to (n\d+.*) ` +
+	`at index (\d+), (?:which is only part of the swap|whose majorities need not overlap)$`)
 
 // configured says which change of the members was wrong, from what the checker says of the property configuration-changes. It returns false for
 // anything else.
@@ -205,7 +206,7 @@ func configured(detail string) (says, right string, ok bool) {
 }
 
 // goesBy is a node that takes others for members than the latest change in its log says.
-var goesBy = regexp.MustCompile(`^(n\d+) goes by (n.*), but its log says (n.*), by index (\d+)$`)
+var goesBy = regexp.MustCompile(`^(n\d+) uses (n.*), but its log says (n.*), by index (\d+)$`)
 
 // itself names nodes in a sentence about one.
 func itself(id string, list []string) string {

@@ -120,8 +120,9 @@ func detailsOf(call *ast.CallExpr) []string {
 
 // filled has something in place of each verb that may stand there.
 func filled(format string) string {
-	format = strings.ReplaceAll(format, "those of %v of %v%s", "those of [n1] of [n1 n2], the voters before the change that is under way")
-	format = strings.ReplaceAll(format, "those of %v of %v", "those of [n1] of [n1 n2]")
+	format = strings.ReplaceAll(format, "%v of %v%s",
+		"[n1] of [n1 n2], the voters before the change in progress")
+	format = strings.ReplaceAll(format, "%v of %v", "[n1] of [n1 n2]")
 	format = strings.ReplaceAll(format, "starts as %s", "starts as leader")
 	format = strings.ReplaceAll(format, "in which it was %s", "in which it was follower")
 	format = strings.ReplaceAll(format, "another %v", "another 10ms")
