@@ -116,15 +116,15 @@ func (h *hidden) lacks(property string) string {
 	invariant := slices.Contains(checker.Properties(), property)
 	switch {
 	case invariant && h.shown == subject.ShowsNothing:
-		return "its nodes do not show themselves"
+		return "nodes do not report their state"
 	case invariant && h.shown == subject.ShowsRoles && !slices.Contains(byRoles, property):
-		return "its nodes do not show their logs"
+		return "nodes do not report their logs"
 	case property == "refinement" && h.meaningless && !h.meaningful:
-		return "its messages do not say what they mean"
+		return "messages do not identify their RPC"
 	case property == "refinement" && h.meaningless:
 		return "in part, because some messages do not identify their RPC"
 	case property == script.ReplicasAgree && !h.stored:
-		return "its nodes do not show what they store"
+		return "nodes do not report their stored data"
 	}
 	return ""
 }
