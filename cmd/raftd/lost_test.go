@@ -113,7 +113,7 @@ func TestAnOlderCopyOfAFolder(t *testing.T) {
 	require.Equal(t, exitFailed, c.nodes[k].exits(t))
 	require.Empty(t, c.nodes[k].lines, "it does not begin")
 	c.replace(t, k)
-	for _, n := range c.status(t, cl) {
+	for _, n := range c.status(t, c.client(t)) { // cl may still be backing off from the restarted node
 		require.Equal(t, raftpb.Membership_MEMBERSHIP_VOTER, n.Membership)
 	}
 }
