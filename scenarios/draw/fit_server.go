@@ -8,6 +8,9 @@ import (
 	"raftsim/scenarios/subject"
 )
 
+// bootstrapTime passes before the first fault. Many servers need every founding member to form a cluster.
+const bootstrapTime = 700 * time.Millisecond
+
 // outageRecovery is how long clients keep running after an outage, so that they can notice a lost write.
 const outageRecovery = time.Second
 
@@ -19,6 +22,16 @@ func (f *fitter) fitServer() {
 		_, retimes := e.Action.(script.SetTimeouts)
 		return retimes
 	})
+	f.s.Duration += bootstrapTime
+	for i := range f.s.Timeline {
+		switch t := &f.s.Timeline[i].Trigger; t.Kind {
+		case script.At:
+			t.From += bootstrapTime
+		case script.During:
+			t.From += bootstrapTime
+			t.To += bootstrapTime
+		}
+	}
 	d := f.roll("outage")
 	if f.forbids(subject.FaultCrash) || !d.chance(30) {
 		return

@@ -17,6 +17,8 @@ import (
 // wakeTimer drives the kernel. Timer 0 stays free, because scenarios fire it to force an election.
 const wakeTimer replica.TimerID = 1
 
+const restartDelay = 10 * time.Millisecond
+
 // stalls delays a thread now and then, briefly enough for every scenario's deadlines.
 func stalls() kernel.Stalls { return kernel.Stalls{OneIn: 500, Max: 2 * time.Millisecond} }
 
@@ -30,6 +32,7 @@ type Host struct {
 	// output holds the latest lines of all programs on the host.
 	output            Tail
 	closed, contacted bool
+	earlierFaults     uint64
 }
 
 // Boot powers a node on and loads its disk.
@@ -38,7 +41,7 @@ func Boot(id raft.NodeID, nodeEnv replica.Env, programs *Programs) (*Host, error
 	if !ok {
 		return nil, errors.New("native programs run only in the simulator")
 	}
-	h := &Host{ID: id, Env: env}
+	h := &Host{ID: id, Env: env, earlierFaults: env.World().DiskFaults(id)}
 	var err error
 	if h.simulation, err = simulationOf(env); err != nil {
 		h.Abort(err)
@@ -48,13 +51,12 @@ func Boot(id raft.NodeID, nodeEnv replica.Env, programs *Programs) (*Host, error
 	for other := raft.NodeID(1); int(other) <= env.World().Nodes(); other++ {
 		names[other.String()] = Addr(other)
 	}
-	faults := env.World().DiskFaults(id)
 	h.Kernel, err = h.simulation.machine.Boot(kernelEnv{env}, kernel.Config{
 		Name: id.String(), Addr: Addr(id), Hosts: names, Mounts: programs.mounts, Stalls: stalls(),
 		Disk: &disk{fs: env.FS(), open: map[string]wal.File{}}, SyncCreates: true,
 	})
 	if err != nil {
-		if env.World().DiskFaults(id) == faults {
+		if !h.diskFailed() {
 			h.Abort(err)
 		}
 		return nil, err
@@ -141,9 +143,19 @@ func (h *Host) Abort(err error) {
 // Crashed reports that the program under test ended by itself. That is a violation, unless the disk has failed or an
 // unsupported system call may be the cause.
 func (h *Host) Crashed(err *ExitError) {
-	if len(h.Kernel.Unsupported()) > 0 && h.Env.World().DiskFaults(h.ID) == 0 {
+	if len(h.Kernel.Unsupported()) > 0 && !h.diskFailed() {
 		h.Abort(err)
 		return
 	}
 	h.Env.Halt(err)
+	// The end of a disk fault restarts the nodes that it has stopped, but a program may take longer to exit.
+	w := h.Env.World()
+	w.At(w.Now()+restartDelay, func() {
+		if d := w.Disk(h.ID); errors.Is(w.GaveUp(h.ID), err) && h.diskFailed() && !d.Full && !d.FailSyncs {
+			w.Restart(h.ID)
+		}
+	})
 }
+
+// diskFailed reports whether the disk has returned an error since this boot began.
+func (h *Host) diskFailed() bool { return h.Env.World().DiskFaults(h.ID) > h.earlierFaults }

@@ -9,7 +9,7 @@ import (
 	"raftsim/scenarios/script"
 )
 
-// Template is text with placeholders: {name}, {name|base64} or {name/N}. {{name}} stands for a literal {name}.
+// Template is text with placeholders: {name}, {name|base64}, {name|onoff} or {name/N}. {{name}} is a literal {name}.
 type Template struct {
 	script.Position
 	Text string
@@ -34,6 +34,9 @@ func (t *Template) ExpandEscaped(vars Vars, escape func(string) string) string {
 		}
 		if name, ok := strings.CutSuffix(inner, "|base64"); ok {
 			return escape(base64.StdEncoding.EncodeToString([]byte(vars[name])))
+		}
+		if name, ok := strings.CutSuffix(inner, "|onoff"); ok {
+			return strings.NewReplacer("true", "on", "false", "off").Replace(vars[name])
 		}
 		if name, divisor, ok := strings.Cut(inner, "/"); ok {
 			return strconv.Itoa(max(1, number(vars[name])/max(1, number(divisor))))

@@ -85,9 +85,9 @@ func (v validator) templates(available string, templates ...Template) {
 				v.errorf(t.Position, "placeholder {%s} is not available here; %s", name, suggest(name, known))
 			case (name == "peers" || name == "others") && v.file.Peer == nil:
 				v.errorf(t.Position, `{%s} needs the key peer, such as peer: "{name}={ip}:7000"`, name)
-			case filter == "" || filter == "|base64":
+			case filter == "" || filter == "|base64" || match[0] == "{pre_vote|onoff}":
 			case filter[0] != '/' || number(filter[1:]) < 1 || !slices.Contains(strings.Fields(numberVars), name):
-				v.errorf(t.Position, "invalid filter in %s; the forms are {key|base64} and {election_ms/10}", match[0])
+				v.errorf(t.Position, "invalid filter in %s; use {key|base64}, {pre_vote|onoff} or {election_ms/10}", match[0])
 			}
 		}
 	}

@@ -11,6 +11,7 @@ command:
   - --routes={peers}
 peer: nats://{ip}:6222
 election_timeout: 4s..9s
+skip_faults: [disk-error]   # JetStream turns itself off until an operator steps in
 
 client:
   nats: "{ip}:4222"

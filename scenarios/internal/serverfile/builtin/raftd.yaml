@@ -12,6 +12,8 @@ command:
   - --snapshot-every={snapshot_every}
   - --snapshot-keep={snapshot_every/10}
   - --log-format=json
+  - --test-control                         # only a test may turn pre-vote off
+  - --test-options=pre-vote={pre_vote|onoff}
 env:
   RAFTD_ENDPOINTS: "{ip}:7100"
 peer: "{name}={ip}:7100"

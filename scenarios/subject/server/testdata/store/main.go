@@ -37,7 +37,7 @@ func main() {
 		runClient()
 	}
 	if *name == "n1" || *bug == "two-leaders" {
-		log.Printf("leader of term %d", time.Now().Unix())
+		log.Printf("leader of term %d", time.Now().Unix()) // a new term after each crash
 	}
 	s := open()
 	misbehave(s)
@@ -50,8 +50,10 @@ func misbehave(s *store) {
 		log.Print("still warming up")
 		time.Sleep(time.Hour)
 	case "syscall":
-		_, _, errno := syscall.Syscall(syscall.SYS_MQ_GETSETATTR, ^uintptr(0), 0, 0)
-		log.Fatal(errno)
+		if len(s.values) > 0 {
+			_, _, errno := syscall.Syscall(syscall.SYS_MQ_GETSETATTR, ^uintptr(0), 0, 0)
+			log.Fatal(errno)
+		}
 	case "recovery":
 		if len(s.values) > 0 {
 			panic("cannot recover")

@@ -1,0 +1,61 @@
+package command
+
+import (
+	"os"
+	"path/filepath"
+	"regexp"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"raftsim/scenarios/internal/commands"
+	"raftsim/scenarios/internal/native/nativetest"
+)
+
+func TestNativeExec(t *testing.T) {
+	nativetest.Require(t)
+	dir := t.TempDir()
+	binary := filepath.Join(dir, "native.test")
+	nativetest.Go(t, "test", "-c", "-cover", "-o", binary, "./testdata/nativetests")
+
+	got := raftsim(t, "exec", binary, "-test.v", "-test.run=Kernel", "-test.outputdir="+dir, "-test.coverprofile=c.out")
+	require.Zero(t, got.code, got.out+got.err)
+	for _, want := range []string{"tcp says hello", "unix says hello", "slept 2m0s"} {
+		require.Contains(t, got.out, want)
+	}
+	require.FileExists(t, filepath.Join(dir, "c.out"))
+
+	got = raftsim(t, "exec", "--seeds", "1..20", binary, "-test.run=Flaky")
+	require.Equal(t, 1, got.code, got.err)
+	require.NotContains(t, got.err, "20 of 20")
+	require.NotContains(t, got.err, "does not repeat")
+	seed := regexp.MustCompile(`exec --seed (\d+)`).FindStringSubmatch(got.err)[1]
+	require.Equal(t, got.out, raftsim(t, "exec", "--seed", seed, binary, "-test.run=Flaky").out)
+}
+
+func TestNativeNode(t *testing.T) {
+	nativetest.Require(t)
+	binary := filepath.Join(t.TempDir(), "node")
+	nativetest.Go(t, "build", "-o", binary, "../subject/wasi/maelstrom/testdata/node")
+	inFolder(t, map[string]string{"crashing.yaml": crashing})
+
+	args := []string{"replay", "crashing.yaml", "--node", binary, "--seed", "1", "--save-data", "data"}
+	got := raftsim(t, args...)
+	require.Equal(t, commands.ExitViolation, got.code, got.err)
+	require.Contains(t, got.out, "lineariz")
+	require.FileExists(t, "data/n1/log")
+	require.Contains(t, raftsim(t, args...).err, "not an empty directory")
+
+	require.NoError(t, os.WriteFile("broken", []byte("#!/usr/bin/env sh\necho no such library >&2; exit 3\n"), 0o700))
+	got = raftsim(t, "run", "crashing.yaml", "--node", "broken", "--seed", "1")
+	require.Equal(t, commands.ExitUsage, got.code)
+	require.Contains(t, got.out+got.err, "exited with code 3: no such library")
+}
+
+func TestServerFlagAndCommand(t *testing.T) {
+	require.Contains(t, raftsim(t, "server", "etcd").out, "name: etcd")
+	require.Contains(t, raftsim(t, "server", "schema").out, `"join_args"`)
+	require.Contains(t, raftsim(t, "server", "ectd").err, "one of etcd, nats, raftd, schema")
+	require.Contains(t, raftsim(t, "run", "--server", "etcd", "--node", "x").err, "cannot be combined")
+	require.Contains(t, raftsim(t, "run", "--server=").err, "needs a name or a file")
+}

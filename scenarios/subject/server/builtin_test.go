@@ -1,0 +1,91 @@
+package server_test
+
+import (
+	"os"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"raftsim/scenarios"
+	"raftsim/scenarios/internal/kit"
+	"raftsim/scenarios/internal/native/nativetest"
+	"raftsim/scenarios/script"
+)
+
+// administration uses every member command and every way to end a server. At its end, a majority needs the new members.
+const administration = `
+duration: 26s
+cluster: {nodes: 3, election_timeout: 500ms..1s, heartbeat: 100ms, pre_vote: true, check_quorum: true}
+clients: {count: 2, rate: 2/s, keys: 2, timeout: 1s, mix: {get: 40%, put: 30%, cas: 30%}}
+timeline:
+  - {at: 3s, join: n4}
+  - {at: 6s, transfer: n4}
+  - {at: 8s, remove: n1}
+  - {at: 10s, wipe: n2}
+  - {at: 11s, join: n2}
+  - {at: 16s, timeouts: {election: 600ms..1200ms}}
+  - {during: 19s..19500ms, crash: all}
+  - {at: 20s, crash: n3}
+expect:
+  - {always: safety}
+  - {history: linearizable}
+  - {by: 7s, leader: n4}
+  - {by: 16s, members: [n2, n3, n4]}
+  - {during: 16s..19s, elections: ">= 1"}
+  - {by: 26s, leader: elected}
+`
+
+func requireRepeatablePass(t *testing.T, scenario string, o scenarios.Options) {
+	t.Helper()
+	r := kit.Play(t, scenario, o)
+	requirePass(t, r)
+	require.Equal(t, r.Fingerprint, kit.Play(t, scenario, o).Fingerprint)
+}
+
+func requireBuiltinPass(t *testing.T, name string, o scenarios.Options) {
+	t.Helper()
+	f, err := scenarios.Load(name)
+	require.NoError(t, err)
+	requirePass(t, f.Run(1, o))
+}
+
+// slowPowerFailure leaves time for elections that take several seconds.
+func slowPowerFailure() string {
+	return strings.NewReplacer("5s", "60s", "2s..2500ms", "20s..21s", "10/s", "1/s, timeout: 3s").Replace(powerFailure)
+}
+
+func TestEtcd(t *testing.T) {
+	nativetest.Require(t, "etcd", "--version")
+	o := open(t, "etcd")
+	requireRepeatablePass(t, administration, o)
+	requireBuiltinPass(t, "basic-election", o)
+	requirePass(t, kit.Play(t, powerFailure, o))
+	r := kit.Play(t, powerFailure, open(t, "etcd", "--unsafe-no-fsync"))
+	require.Equal(t, script.Linearizability, r.Property, r.Line())
+}
+
+func TestRaftd(t *testing.T) {
+	nativetest.Require(t)
+	bin := t.TempDir()
+	nativetest.Go(t, "build", "-o", bin, "raftsim/cmd/raftd")
+	t.Setenv("PATH", bin+string(os.PathListSeparator)+os.Getenv("PATH"))
+	o := open(t, "raftd")
+	requireRepeatablePass(t, administration, o)
+	requireBuiltinPass(t, "basic-election", o)
+	// These values exceed HTTP/2's frame size and initial window.
+	requirePass(t, kit.Play(t, strings.Replace(powerFailure, "10/s", "2/s, value_size: 64KiB", 1), o))
+}
+
+func TestNATS(t *testing.T) {
+	nativetest.Require(t, "/usr/sbin/nats-server", "--version")
+	o := open(t, "nats")
+	requireRepeatablePass(t, strings.Replace(slowPowerFailure(), "lost", "kept", 1), o)
+	r := kit.Play(t, slowPowerFailure(), o)
+	require.Equal(t, script.Linearizability, r.Property, r.Line())
+}
+
+func TestPySyncObj(t *testing.T) {
+	nativetest.Require(t, "/usr/bin/python3", "-c", "import pysyncobj")
+	requireBuiltinPass(t, "basic-election", open(t, "testdata/syncobj/syncobj.yaml"))
+}

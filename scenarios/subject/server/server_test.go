@@ -1,0 +1,135 @@
+package server_test
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"raftsim/raft"
+	"raftsim/scenarios"
+	"raftsim/scenarios/internal/kit"
+	"raftsim/scenarios/internal/native/nativetest"
+	"raftsim/scenarios/script"
+	"raftsim/scenarios/subject/server"
+)
+
+const (
+	storeHead = `name: store
+command: [./store, "-name={name}"]
+log: {leader: 'leader of term (?P<term>\d+)'}
+`
+	httpStore = storeHead + `client:
+  http:
+    write: {url: "http://{ip}:7000/{key}?set={value}"}
+    read: {url: "http://{ip}:7000/{key}", missing: 404}
+`
+	commandStore = storeHead + "client:\n  command: [./store, -client]\n"
+
+	powerFailure = `
+duration: 5s
+cluster: {nodes: 3}
+clients: {count: 2, rate: 10/s, keys: 8}
+timeline:
+  - {at: 0s, disk: {unsynced: lost}}
+  - {during: 2s..2500ms, crash: all}
+expect: [{always: safety}, {history: linearizable}, {by: end, leader: elected}]
+`
+)
+
+func open(t *testing.T, name string, args ...string) scenarios.Options {
+	t.Helper()
+	under, err := server.Open(name, args...)
+	require.NoError(t, err)
+	return scenarios.Options{Subject: under}
+}
+
+func requirePass(t *testing.T, r scenarios.Result) {
+	t.Helper()
+	require.Equal(t, scenarios.Pass, r.Verdict, "%s\n%s", r.Line(), r.Stack)
+	require.Greater(t, r.Ops, 2*r.OpsUnknown, "most requests are answered")
+}
+
+// buildStore builds the test server. The returned function puts it and a server file into a new directory.
+func buildStore(t *testing.T) func(text string) string {
+	t.Helper()
+	nativetest.Require(t)
+	binary := filepath.Join(t.TempDir(), "store")
+	nativetest.Go(t, "build", "-o", binary, "./testdata/store")
+	return func(text string) string {
+		dir := t.TempDir()
+		require.NoError(t, os.Link(binary, filepath.Join(dir, "store")))
+		require.NoError(t, os.WriteFile(filepath.Join(dir, "store.yaml"), []byte(text), 0o600))
+		return filepath.Join(dir, "store.yaml")
+	}
+}
+
+func TestVerdicts(t *testing.T) {
+	file := buildStore(t)
+	t.Run("a correct server passes alike in any directory", func(t *testing.T) {
+		r := kit.Play(t, powerFailure, open(t, file(httpStore)))
+		requirePass(t, r)
+		require.Equal(t, r.Fingerprint, kit.Play(t, powerFailure, open(t, file(httpStore))).Fingerprint)
+	})
+	t.Run("a missing fsync survives a kill but not a power failure", func(t *testing.T) {
+		o := open(t, file(httpStore), "-bug=no-sync")
+		require.Equal(t, script.Linearizability, kit.Play(t, powerFailure, o).Property)
+		requirePass(t, kit.Play(t, strings.Replace(powerFailure, "lost", "kept", 1), o))
+	})
+	t.Run("two leaders", func(t *testing.T) {
+		require.Equal(t, "election-safety", kit.Play(t, powerFailure, open(t, file(httpStore), "-bug=two-leaders")).Property)
+	})
+	t.Run("panic", func(t *testing.T) {
+		r := kit.Play(t, powerFailure, open(t, file(httpStore), "-bug=recovery"))
+		require.Equal(t, script.NoPanic, r.Property)
+		require.Contains(t, r.Detail, "store exited with code 2: panic: cannot recover")
+		require.Contains(t, r.Stack, "main.misbehave")
+	})
+	t.Run("an unsupported system call is no violation", func(t *testing.T) {
+		r := kit.Play(t, powerFailure, open(t, file(httpStore), "-bug=syscall"))
+		require.Equal(t, scenarios.Error, r.Verdict)
+		require.Contains(t, r.Detail, "does not support")
+	})
+	t.Run("a client's error is definite only if the file says so", func(t *testing.T) {
+		oneKey := strings.Replace(powerFailure, "10/s, keys: 8", "40/s, keys: 1", 1)
+		requirePass(t, kit.Play(t, oneKey, open(t, file(commandStore))))
+		require.Equal(t, script.Linearizability, kit.Play(t, oneKey, open(t, file(commandStore+"  definite: [11]"))).Property)
+	})
+	t.Run("logs and the data of a crashed node", func(t *testing.T) {
+		o, dir, log := open(t, file(httpStore)), t.TempDir(), ""
+		o.StopAt = 2200 * time.Millisecond
+		o.Log = func(_ time.Duration, _ raft.NodeID, line string) { log += line + "\n" }
+		o.AtEnd = func(r *scenarios.Run) {
+			require.NoError(t, r.World().Resource().(interface{ SaveData(string) error }).SaveData(dir))
+		}
+		kit.Play(t, powerFailure, o)
+		require.Regexp(t, "n1 .*leader of term", log)
+		journal, err := os.ReadFile(filepath.Join(dir, "n1", "journal"))
+		require.NoError(t, err)
+		require.Contains(t, string(journal), "=c1-")
+	})
+}
+
+func TestOpenExplainsMistakes(t *testing.T) {
+	file := buildStore(t)
+	for _, c := range []struct{ old, new, want string }{
+		{"./store", "no-such-store", `store.yaml:2: cannot find the program "no-such-store" on PATH`},
+		{"-name=", "-nmae=", "exited with code 2: flag provided but not defined: -nmae"},
+		{"./store", "./store, -bug=deaf", `(?s)not listening on any TCP port.*still warming up`},
+		{"7000", "7001", `cannot connect to .*:7001.*listens on ports \[7000\]`},
+		{", missing: 404", "", "a read of a missing key still fails: HTTP 404"},
+		{"leader of", "boss of", `no output matches log.leader \(line 3\)`},
+	} {
+		_, err := server.Open(file(strings.Replace(httpStore, c.old, c.new, 1)))
+		require.Error(t, err)
+		require.Regexp(t, c.want, err.Error())
+	}
+}
+
+func TestOpenListsBuiltinServers(t *testing.T) {
+	_, err := server.Open("ectd")
+	require.ErrorContains(t, err, "(etcd, nats, raftd)")
+}
