@@ -36,10 +36,20 @@ func (f *fitter) fitServer() {
 	if f.forbids(subject.FaultCrash) || !d.chance(30) {
 		return
 	}
+	fate := one(d, script.FateLost, script.FateLost, script.FateDrawn, script.FateKept)
+	if fate == script.FateLost {
+		// Killing the servers first makes their earlier data durable. A cluster that loses everything only fails to start.
+		f.appendOutage(script.FateKept)
+	}
+	f.appendOutage(fate)
+}
+
+// appendOutage extends the scenario by a crash of all nodes and the time to recover from it.
+func (f *fitter) appendOutage(fate script.Fate) {
 	all := script.Selector{Kind: script.SelAll}
 	outage := script.Trigger{Kind: script.During, From: f.s.Duration, To: f.s.Duration + 50*time.Millisecond}
 	f.s.Duration = outage.To + outageRecovery
-	if fate := one(d, script.FateDrawn, script.FateLost, script.FateLost, script.FateKept); fate != script.FateDrawn {
+	if fate != script.FateDrawn {
 		f.add(outage, script.SetDisk{Unsynced: fate}, all)
 	}
 	f.add(outage, script.Crash{Nodes: all})

@@ -36,6 +36,18 @@ expect:
   - {by: 26s, leader: elected}
 `
 
+const killThenPowerFailure = `
+duration: 6s
+cluster: {nodes: 3}
+clients: {count: 2, rate: 10/s, keys: 8}
+timeline:
+  - {at: 0s, disk: {unsynced: kept}}
+  - {during: 2s..2100ms, crash: all}
+  - {at: 3s, disk: {unsynced: lost}}
+  - {during: 4s..4100ms, crash: all}
+expect: [{history: linearizable}]
+`
+
 func requireRepeatablePass(t *testing.T, scenario string, o scenarios.Options) {
 	t.Helper()
 	r := kit.Play(t, scenario, o)
@@ -60,8 +72,8 @@ func TestEtcd(t *testing.T) {
 	o := open(t, "etcd")
 	requireRepeatablePass(t, administration, o)
 	requireBuiltinPass(t, "basic-election", o)
-	requirePass(t, kit.Play(t, powerFailure, o))
-	r := kit.Play(t, powerFailure, open(t, "etcd", "--unsafe-no-fsync"))
+	requirePass(t, kit.Play(t, killThenPowerFailure, o))
+	r := kit.Play(t, killThenPowerFailure, open(t, "etcd", "--unsafe-no-fsync"))
 	require.Equal(t, script.Linearizability, r.Property, r.Line())
 }
 
