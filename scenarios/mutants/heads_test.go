@@ -31,6 +31,7 @@ var proofs = map[string]string{
 	"log-inconsistency":       "figure-8",
 	"lying-disk":              "lost-end-accepted",
 	"membership-churn":        "configuration-not-rolled-back",
+	"older-disk":              "entries-sent-again",
 	"rapid-timeouts":          "vote-changed",
 	"reads-when-cut-off":      "read-unconfirmed",
 	"rotten-log":              "rot-taken-for-a-torn-end",

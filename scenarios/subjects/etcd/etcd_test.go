@@ -56,22 +56,61 @@ func expectPass(t *testing.T, under *subject.Subject, r scenarios.Result) {
 	}
 }
 
-// expectLeaseBug fails the test unless a failure is listed in known.yaml and disappears without leases.
-func expectLeaseBug(t *testing.T, f scenarios.File, under *subject.Subject, r scenarios.Result) {
+// expectKnownBug fails the test unless a failure is listed in known.yaml and has the documented cause.
+func expectKnownBug(t *testing.T, f scenarios.File, under *subject.Subject, r scenarios.Result) {
 	t.Helper()
 	known, err := triage.LoadKnown("known.yaml")
 	if err != nil {
 		t.Error(err)
 	}
 	s := *f.For(under, r.Seed)
-	if s.Cluster.Reads != script.ReadsLease || known.Match(triage.SymptomOf(&r)) == nil {
+	explained := false
+	switch r.Property {
+	case script.Linearizability:
+		explained = causedByLease(s, under, r.Seed)
+	case script.Progress:
+		explained = causedByRemovedLeader(f, under, r)
+	}
+	if !explained || known.Match(triage.SymptomOf(&r)) == nil {
 		t.Errorf("seed %d: %s\n%s\n%s", r.Seed, r.Line(), r.Stack, script.Format(&s))
 		return
+	}
+	t.Logf("seed %d: known %s bug", r.Seed, r.Property)
+}
+
+// causedByLease reports whether a scenario uses leases and is linearizable without them.
+func causedByLease(s script.Scenario, under *subject.Subject, seed uint64) bool {
+	if s.Cluster.Reads != script.ReadsLease {
+		return false
 	}
 	s.Cluster.Reads = script.ReadsIndex
 	s.Cluster.Lease = 0
 	s.Expect = []script.Expectation{{Want: script.Always{}}, {Want: script.Linearizable{}}}
-	expectPass(t, under, scenarios.File{Path: f.Path, Scenario: &s}.Run(r.Seed, scenarios.Options{Subject: under}))
+	return scenarios.File{Scenario: &s}.Run(seed, scenarios.Options{Subject: under}).Verdict == scenarios.Pass
+}
+
+// causedByRemovedLeader reports whether a stalled quorum has a node that knows it is no longer a voter, while the others
+// still count it as one and have shorter logs.
+func causedByRemovedLeader(f scenarios.File, under *subject.Subject, r scenarios.Result) bool {
+	found := false
+	f.Run(r.Seed, scenarios.Options{Subject: under, AtEnd: func(run *scenarios.Run) {
+		for _, id := range r.Nodes {
+			removed := run.Watch().Node(id)
+			blocks := removed.Up && !removed.Configuration().Voter(id)
+			for _, other := range r.Nodes {
+				if n := run.Watch().Node(other); other != id {
+					blocks = blocks && n.Up && n.Configuration().Voter(id) && n.Seen.LastIndex < removed.Seen.LastIndex
+				}
+			}
+			found = found || blocks
+		}
+	}})
+	return found
+}
+
+func TestRemovedLeaderIsRecognized(t *testing.T) {
+	f := load(t, "testdata/known/removed-leader.yaml")
+	expectKnownBug(t, f, Early, f.Run(48, scenarios.Options{Subject: Early}))
 }
 
 func TestShipped(t *testing.T) {
@@ -87,7 +126,7 @@ func TestShipped(t *testing.T) {
 				}
 				sweep(t, f, under, func(r scenarios.Result) {
 					if r.Verdict != scenarios.Pass {
-						expectLeaseBug(t, f, under, r)
+						expectKnownBug(t, f, under, r)
 					}
 				})
 			})
@@ -119,7 +158,7 @@ func TestFuzz(t *testing.T) {
 					total++
 					if p.Result.Verdict != scenarios.Pass {
 						failed++
-						expectLeaseBug(t, p.File, under, p.Result)
+						expectKnownBug(t, p.File, under, p.Result)
 					}
 					return true
 				})
