@@ -11,7 +11,7 @@ import (
 	"raftsim/sim"
 )
 
-// Names of the files that [File.WriteArtifacts] leaves.
+// Names of the files that [File.WriteArtifacts] creates.
 const (
 	TraceFile   = "trace.txt"
 	ReportFile  = "run.html"
@@ -19,9 +19,8 @@ const (
 	PictureFile = judge.PictureFile
 )
 
-// WriteArtifacts plays a run again and leaves in a folder, which must exist, what one needs to understand it: every event
-// with its cause and the nodes' log lines ([TraceFile], which [OpenTrace] reads), a page that shows the run in a browser
-// ([ReportFile]), and what [Result.WriteHistory] leaves. It returns the paths written.
+// WriteArtifacts replays a run and writes its trace ([TraceFile]), its HTML report ([ReportFile]) and the files of
+// [Result.WriteHistory] to an existing directory. It returns their paths.
 func (f File) WriteArtifacts(folder string, seed uint64, o Options) (paths []string, err error) {
 	var res Result
 	path := filepath.Join(folder, TraceFile)

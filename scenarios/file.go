@@ -22,10 +22,10 @@ import (
 //go:embed *.yaml */*.yaml
 var shipped embed.FS
 
-// Chaos is the name under which [Load] finds the standard world of fault hunting, which is not among the shipped scenarios.
+// Chaos is the [Load] name of the scenario that injects every kind of fault. [Shipped] does not list it.
 const Chaos = "chaos-5"
 
-// Names under which [Load] finds the worlds that are drawn from the seed; see [draw.World] and [draw.Priority].
+// [Load] names of the scenario generators; see [draw.World] and [draw.Priority].
 const (
 	Fuzz         = "fuzz"
 	FuzzPriority = "fuzz-priority"
@@ -38,15 +38,15 @@ const (
 	extension   = ".yaml"
 )
 
-// File is a scenario file that was read and found sound.
+// File is a parsed and validated scenario file.
 type File struct {
-	// Path is the path as it was typed, or "scenarios/x.yaml" for a shipped file.
+	// Path is the path as given, or "scenarios/x.yaml" for a built-in scenario.
 	Path     string
 	Scenario *script.Scenario
-	// Source is the file's text, not to be altered; nil where the scenario is drawn.
+	// Source is the file's text, or nil for a generator. It must not be modified.
 	Source []byte
-	// Draw makes the scenario that is played with a seed, always the same for the same seed, where it is not Scenario; nil otherwise.
-	// Scenario is then what can be said of all of them: a name, and the seeds of a sweep.
+	// Draw, if not nil, deterministically generates the scenario for a seed. Scenario then holds only the name and the
+	// default seeds.
 	Draw func(seed uint64) *script.Scenario
 
 	// generated is true if the scenario is fitted to each subject, using the selection in faults.
@@ -61,14 +61,13 @@ type File struct {
 // With returns the scenario that the built-in Raft runs with a seed; see [File.For]. The caller must not modify it.
 func (f File) With(seed uint64) *script.Scenario { return f.For(nil, seed) }
 
-// Short is what a shipped file is called among others, and what [Load] finds it by: "leader-failure",
-// "mit-6.5840/3a-initial-election". Any other file has its path without its extension.
+// Short returns the [Load] name of a built-in scenario, such as "leader-failure" or "mit-6.5840/3a-initial-election".
+// For other files it returns the path without its extension.
 func (f File) Short() string {
 	return strings.TrimSuffix(strings.TrimPrefix(f.Path, folder), extension)
 }
 
-// Shipped returns the scenarios that come with the product: those of the top level, then those of each folder, each
-// sorted by name.
+// Shipped returns the built-in scenarios: the top level first, then each subdirectory, sorted by name.
 func Shipped() ([]File, error) {
 	var files []File
 	for _, name := range shippedNames() {
@@ -147,8 +146,8 @@ func called(name string) (File, bool) {
 	return File{}, false
 }
 
-// ShippedIn returns the scenarios of a folder that come with the product, as "mit-6.5840" or "scenarios/mit-6.5840/"; none where there is no
-// such folder.
+// ShippedIn returns the built-in scenarios in a directory such as "mit-6.5840" or "scenarios/mit-6.5840/", or none if
+// it does not exist.
 func ShippedIn(name string) []File {
 	name = strings.TrimPrefix(path.Clean(name), folder)
 	files, err := Shipped()
@@ -201,8 +200,8 @@ func instead(short string, names []string) string {
 	return "; the built-in scenarios are\n" + script.Lines(top) + "and those in mit-6.5840/, regressions/ and reports/"
 }
 
-// Parse reads a scenario from its text; name is what messages call it. The error is a [script.Errors].
-// It keeps source, which may be UTF-16 as PowerShell writes it.
+// Parse parses a scenario from UTF-8 or UTF-16 text, and retains source. name appears in error messages. The error is a
+// [script.Errors].
 func Parse(name string, source []byte) (File, error) {
 	source = script.UTF8(source)
 	sc, err := script.Read(name, source)

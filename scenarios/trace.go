@@ -8,16 +8,16 @@ import (
 	"raftsim/sim"
 )
 
-// ErrNoTrace says that a file is not the trace of a run.
+// ErrNoTrace is returned for a file that is not a trace.
 var ErrNoTrace = tell.ErrNoTrace
 
-// TraceHead is how the trace of a run begins: with all that it takes to play the run again. Mutant is "" for the shipped core,
-// by the version of what plays it.
+// TraceHead returns a trace header, which holds everything needed to replay the run. mutant is "" for the unmodified
+// core, and by is the raftsim version.
 func (f File) TraceHead(seed uint64, mutant, by string) string {
 	return f.TraceHeadOf(seed, Options{Mutant: mutant}, by)
 }
 
-// TraceHeadOf is TraceHead for a run with these options, which say what was under test.
+// TraceHeadOf is like TraceHead, taking the subject from the options.
 func (f File) TraceHeadOf(seed uint64, o Options, by string) string {
 	text := f.Source
 	if text == nil {
@@ -30,28 +30,28 @@ func (f File) TraceHeadOf(seed uint64, o Options, by string) string {
 	return head.String()
 }
 
-// TraceLine is the line of an event.
+// TraceLine formats an event for a trace.
 func TraceLine(e *sim.Event) string { return tell.TraceLine(e) }
 
-// TraceEnd is how the trace of a run ends.
+// TraceEnd returns a trace's footer.
 func TraceEnd(r *Result) string { return tell.TraceEnd(r) }
 
-// Trace is a trace that is being read.
+// Trace is an open trace file.
 type Trace struct {
-	// File is the scenario of the run, under the trace's own path. Seed and Mutant are those it was played with.
+	// File is the recorded scenario, with the trace's path. Seed and Mutant are the recorded run parameters.
 	File   File
 	Seed   uint64
 	Mutant string
-	// Subject names the Raft that it was played with and its version, "" for the one that ships.
+	// Subject is the name and version of the Raft under test, or "" for the built-in Raft.
 	Subject string
-	// By is the version that wrote it, Source where the scenario was then.
+	// By is the raftsim version that wrote the trace, and Source the scenario's original path.
 	By, Source string
 
 	trace *tell.Trace
 }
 
-// OpenTrace opens a trace and reads its head. The error is [ErrNoTrace] where there is no such file, or it is another, which has then
-// not been read to an end. The trace is to be closed.
+// OpenTrace opens a trace and reads its header. It returns [ErrNoTrace] if the file is missing or is not a trace. The
+// caller must close the trace.
 func OpenTrace(path string) (*Trace, error) {
 	t, err := tell.OpenTrace(path)
 	if err != nil {
@@ -69,6 +69,6 @@ func OpenTrace(path string) (*Trace, error) {
 // Close closes the file.
 func (t *Trace) Close() { t.trace.Close() }
 
-// Verify plays the run and sees that it is the one that was written down, event by event. It reads the trace to its end, so that it can be
-// called once. The error says where they part, or that the trace is cut short. By is the version of this raftsim.
+// Verify replays the run and compares it with the trace, event by event. It consumes the trace. The error describes the
+// first difference or a truncated trace. by is the current raftsim version.
 func (t *Trace) Verify(o Options, by string) error { return t.trace.Verify(o, by, t.File.with(t.Seed)) }

@@ -1,5 +1,5 @@
-// Package judge plays a scenario to its end and says what came of it: whether every invariant, every expectation of the file and the clients'
-// history hold, and whether the cluster gets on once nothing stands in its way.
+// Package judge runs a scenario to completion and computes its verdict from the invariants, the file's expectations,
+// liveness and the client history.
 package judge
 
 import (
@@ -19,68 +19,66 @@ import (
 	"raftsim/sim"
 )
 
-// Options say how a run is watched and what it runs; the zero value is the shipped replica, watched by nobody.
+// Options configures a run. The zero value runs the built-in Raft without callbacks.
 type Options struct {
-	// Log takes the lines that nodes log, and those of the scenario itself, for which id is raft.None.
+	// Log receives log lines from the nodes, and from the scenario with id raft.None.
 	Log func(at time.Duration, id raft.NodeID, line string)
-	// Trace takes every event before it is handled. The event is reused.
+	// Trace receives each event before it is handled. The Event value is reused.
 	Trace func(*sim.Event)
-	// Start is called once, with the world at time 0: to add hosts of one's own, say. The world must not be run.
+	// Start is called once at time 0, for example to add custom clients. It must not advance the simulation.
 	Start func(*sim.World)
 	// Observe is called after every event. It makes a run several times slower.
 	Observe func(*Run)
-	// AtEnd is called once, where the run ended, before the world is given up.
+	// AtEnd is called once when the run ends, while the nodes can still be inspected.
 	AtEnd func(*Run)
 	// Canceled is polled every few events, and ends the run as [Stopped] by returning an error. Pass a context's Err.
 	Canceled func() error
-	// StopAtEvent ends the run after the event of that id, StopAt after the last event up to that time; 0 is not to. Expectations after the
-	// stopping point are not judged.
+	// StopAtEvent ends the run after that event, and StopAt at that time; 0 disables either. Later expectations are not
+	// checked.
 	StopAtEvent uint64
 	StopAt      time.Duration
-	// Mutant is the name of the mutant that this build's core is, "" for the shipped one. A file that is for a mutant is
-	// run by no other.
+	// Mutant names the mutant compiled into this build, or is "". A scenario that names a mutant runs only with that
+	// mutant.
 	Mutant string
-	// HistoryBudget is how many steps the check of the history may take on one key, 0 for
-	// [checker.DefaultBudget].
+	// HistoryBudget limits linearizability search steps per key; 0 means [checker.DefaultBudget].
 	HistoryBudget int
-	// Without names a property of [script.Properties] that is not judged, so that what others see of the same fault comes to light; ""
-	// is to judge all that the file expects. A run that cannot go on, since a process panicked, ends where it would have failed.
+	// Without disables one of [script.Properties], to show which other checks catch the same bug. A panic still ends
+	// the run.
 	Without string
-	// Blind judges nothing, so that a run goes on after a violation, to see what came of it.
+	// Blind disables all checks, so that a run continues past a violation.
 	Blind bool
-	// Subject is the Raft under test, the shipped one when nil.
+	// Subject is the Raft under test; nil means the built-in Raft.
 	Subject *subject.Subject
-	// Boot starts the process under test in place of the Subject's. It is told the cluster's members and the timeouts the node has now;
-	// Applied may be called as entries are applied. See package subject for how a process shows itself.
+	// Boot overrides the subject's Boot function; see [subject.Subject].
 	Boot func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error)
 
-	// Abstract takes a number for every abstract state that the run comes to, unless it is the one before: roles, and who is ahead of
-	// whom in terms, logs and commits, whatever the nodes' names. The same state has the same number in every run.
+	// Abstract receives a hash whenever the abstract cluster state changes. That state consists of roles and the
+	// relative order of terms, logs and commit indexes, ignoring node IDs. Hashes are stable across runs.
 	Abstract func(state uint64)
 
-	// Advance, when not nil, is called instead of [sim.World.RunUntil] and does the same, at a pace of its own: for processes that stand
-	// for others outside of the world. False is to end the run, as StopAt does.
+	// Advance, if not nil, replaces [sim.World.RunUntil] in order to pace the run for external processes. Returning
+	// false stops the run, like StopAt.
 	Advance func(w *sim.World, t time.Duration) bool
-	// Unwatched are invariants that are not checked.
+	// Unwatched lists invariants to skip.
 	Unwatched []string
 
-	// Elsewhere, when not nil, plays the runs that nobody listens to, in another process: Source is the scenario's text, nil where the path is a
-	// name that [raftsim/scenarios.Load] knows. Of the options it heeds Without, Unwatched, HistoryBudget and Abstract.
+	// Elsewhere, if not nil, executes runs without callbacks in another process. source is the scenario text, or nil if
+	// path is a name that [raftsim/scenarios.Load] resolves. It honors Without, Unwatched, HistoryBudget and Abstract.
 	Elsewhere func(path string, source []byte, seed uint64, o Options) Result
 
-	// Each is Trace for those who need the run, too.
+	// Each is like Trace, and also receives the Run.
 	Each func(*Run, *sim.Event)
-	// Thorough judges everything in full, for tests that compare it with the shortcuts.
+	// Thorough disables the checker's fast paths, so that tests can compare them with the full checks.
 	Thorough bool
 }
 
-// Heard says whether anybody listens to the run while it lasts, or takes a hand in it.
+// Heard reports whether any option observes or controls the run while it executes.
 func (o *Options) Heard() bool {
 	return o.Log != nil || o.Trace != nil || o.Start != nil || o.Observe != nil || o.AtEnd != nil || o.StopAtEvent != 0 || o.StopAt != 0 ||
 		o.Boot != nil || o.Advance != nil || o.Each != nil || o.Thorough || o.Blind
 }
 
-// Run is one run of a scenario while it lasts.
+// Run is a run in progress.
 type Run struct {
 	path     string
 	scenario *script.Scenario
@@ -108,8 +106,8 @@ type Run struct {
 	ended, brokenOff bool
 }
 
-// Scenario plays a scenario with a seed. Path is what results call the file. It does not panic, whatever the process under test does.
-// The memory of runs before it may be nil.
+// Scenario runs a scenario with a seed. path is the file name used in the Result, and memory may be nil. A panic in the
+// subject is reported in the Result.
 func Scenario(path string, sc *script.Scenario, seed uint64, o Options, memory *sim.Memory) (res Result) {
 	r := &Run{path: path, scenario: faultmodel.WithTimeouts(sc, o.Subject), seed: seed, opts: o, memory: memory}
 	defer func() {
@@ -133,22 +131,22 @@ func Scenario(path string, sc *script.Scenario, seed uint64, o Options, memory *
 	return res
 }
 
-// Now is the virtual time since the run began: that of the last event, or where the run was stopped.
+// Now returns the virtual time of the last event, or the time at which the run stopped.
 func (r *Run) Now() time.Duration { return r.play.World.Now() }
 
 // Event is the id of the last event.
 func (r *Run) Event() sim.EventID { return r.play.World.Event() }
 
-// Nodes shows every node as it is now, n1 first.
+// Nodes returns the current state of every node, starting with n1.
 func (r *Run) Nodes() []watch.NodeView { return r.watch.Views() }
 
-// Started returns the entries of the timeline that have started, in its order. It shares nothing with the run.
+// Started returns a copy of the timeline entries that have started, in timeline order.
 func (r *Run) Started() []play.Started { return r.play.Started() }
 
-// World is the world that is played; it must not be altered.
+// World returns the simulation, for inspection only.
 func (r *Run) World() *sim.World { return r.play.World }
 
-// Watch is what is known of the nodes; it must not be altered.
+// Watch returns the observed cluster state, for inspection only.
 func (r *Run) Watch() *watch.Watch { return r.watch }
 
 // build makes the world as it is at time 0.

@@ -164,7 +164,8 @@ func (m *Minimum) write(now scenarios.File) error {
 	return nil
 }
 
-// Format is the file: a head that says what it shows and where it comes from, and the scenario. It is not to be altered.
+// Format returns the scenario file, with a header comment on the failure and its origin. The result must not be
+// modified.
 func (m *Minimum) Format() []byte { return m.text }
 
 // head is the comment that the file begins with.

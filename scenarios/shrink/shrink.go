@@ -26,47 +26,46 @@ import (
 	"raftsim/scenarios/script"
 )
 
-// What shrinking may cost unless [Options] say otherwise.
+// The default shrinking budget.
 const (
 	DefaultRuns   = 5000
 	DefaultEvents = 40_000_000
 )
 
-// Options say what is run, and how long shrinking may take. The zero value runs the shipped replica.
+// Options configures shrinking. The zero value uses the built-in Raft and the default budget.
 type Options struct {
-	// Run is passed to every run. Its callbacks, but Boot, are not called.
+	// Run is passed to every run. Callbacks other than Boot are not called.
 	Run scenarios.Options
-	// Runs and Events bound the runs and the events of all of them together; 0 is [DefaultRuns] and [DefaultEvents].
-	// When one is used up, what has been reached is the result.
+	// Runs and Events limit the total work; 0 means [DefaultRuns] and [DefaultEvents]. When either runs out, the
+	// smallest scenario so far is returned.
 	Runs, Events uint64
-	// Mutant is what a command line calls the core with a fault that is run, "" for the shipped one, or for what the file says.
-	// It goes into the minimal file.
+	// Mutant is the --mutant argument to record in the minimal file. If it is "", the file's own setting is kept.
 	Mutant string
-	// Sound, when not nil, says whether a core without the fault shows nothing wrong in a scenario, which it is given as the text of a file
-	// without mutant or subject. Where that is so of the original it stays so: a scenario that fails whatever the core shows nothing of the fault. It
-	// is asked only of what a scenario can break by itself, by expecting too much: not of invariants and panics.
+	// Sound, if not nil, reports whether a correct Raft passes a scenario, given as text without a mutant or subject.
+	// If it passes the original, it must pass every candidate, so that shrinking cannot produce an impossible
+	// expectation. It is not consulted for invariants and panics.
 	Sound func(text []byte, seed uint64) (bool, error)
 	// Stop, if not nil, is polled between runs. Once it returns true, Shrink returns the smallest scenario so far.
 	Stop func() bool
-	// Each, when not nil, is told of every change that was kept: how many runs there were, how many entries are left.
+	// Each, if not nil, is called after every accepted change with the run count and the remaining entries.
 	Each func(runs uint64, entries int)
 }
 
-// Minimum is what a failure was shrunk to.
+// Minimum is the result of shrinking.
 type Minimum struct {
-	// Scenario expects that the property is violated. It is what Format writes, read again.
+	// Scenario is the parsed output of Format. It expects the violation.
 	Scenario *script.Scenario
-	// Seeds are those with which it fails; the first is the one that Result is of.
+	// Seeds lists the failing seeds. Result belongs to the first.
 	Seeds  script.Seeds
 	Result scenarios.Result
-	// Neighbour says in words what change, as small as could be found, makes the failure go away; "" when none was found.
+	// Neighbour describes the smallest change found that makes the scenario pass, or is "".
 	Neighbour string
-	// Minimal says that without any one entry of the timeline it does not fail any more with each of Seeds. It is
-	// false only when the budget was used up before that was seen.
+	// Minimal reports that removing any one timeline entry makes some seed pass. It is false only if the budget ran out
+	// first.
 	Minimal bool
-	// Runs counts the runs that it took.
+	// Runs counts the runs spent on shrinking.
 	Runs uint64
-	// Sound says that [Options].Sound was asked, and said yes.
+	// Sound reports whether [Options].Sound was consulted and accepted the scenario.
 	Sound bool
 
 	from   string
@@ -81,11 +80,11 @@ type Minimum struct {
 	text    []byte
 }
 
-// ErrPasses says that the run to be shrunk does not fail.
+// ErrPasses is returned if the run to shrink does not fail.
 var ErrPasses = errors.New("the run passes, so there is nothing to shrink")
 
-// Shrink shrinks the run of a scenario with a seed. The error is [ErrPasses] when it does not fail; a run that is
-// inconclusive, or shows a fault of the testbed, is refused as well.
+// Shrink minimizes the failure of a scenario with a seed. It returns [ErrPasses] if the run passes, and also rejects
+// inconclusive runs and internal errors.
 func Shrink(f scenarios.File, seed uint64, o Options) (*Minimum, error) {
 	if o.Runs == 0 {
 		o.Runs = DefaultRuns

@@ -218,8 +218,8 @@ func (s *shrinker) sound(f scenarios.File, seed uint64) bool {
 	return ok && err == nil
 }
 
-// Sound plays the text of a scenario and says whether it shows nothing wrong; where it expects a violation, that the property holds
-// as well. The error says why the text is none.
+// Sound runs a scenario from its text and reports whether every property holds, including one that the file expects to
+// be violated. It returns an error if the text is invalid.
 func Sound(text []byte, seed uint64) (bool, error) {
 	f, err := scenarios.Parse(shrunkPath, text)
 	if err != nil {

@@ -27,7 +27,7 @@ var (
 		"count the failures listed in this `file` without failing (default "+triage.TestKnownFile+", if it exists)")
 )
 
-// Folder is where [Run] finds scenarios of your own, beside the test.
+// Folder is the directory in which [Run] finds your scenarios, relative to the test.
 const Folder = "testdata/scenarios"
 
 const (

@@ -15,8 +15,8 @@ import (
 // effectsAfter is how many events after another are looked through for what came of it.
 const effectsAfter = 1000
 
-// Effects plays a run and says what one of its events did: how it changed nodes, and which messages and answers came of it. The run goes on after a
-// violation, so that these arrive.
+// Effects executes a run and describes the state changes and messages that one event caused. The run continues past a
+// violation so that those messages arrive.
 func Effects(o judge.Options, run func(judge.Options) judge.Result, event uint64) []string {
 	r := recording.NewRecorder(recording.Keep{From: event, To: event + effectsAfter})
 	o = quiet(o)
@@ -101,7 +101,7 @@ func named(id raft.NodeID, change string) string {
 	return id.String() + " " + change
 }
 
-// Parted is the first event at which a core without the fault does something else, 0 where none is known.
+// Parted returns the first event at which the unmutated core behaves differently, or 0 if unknown.
 func (p *Replay) Parted() uint64 { return p.parted }
 
 // carriedOut names the entry that a node carries out in the event at which the cores part, where it is one and was a client's request.
@@ -122,7 +122,7 @@ func (p *Replay) carriedOut() string {
 	return "this"
 }
 
-// Instead tells the replay what [Effects] the event has, at which the cores part, with the other core.
+// Instead supplies the unmutated core's [Effects] at the diverging event.
 func (p *Replay) Instead(other []string) {
 	mine := Effects(p.o, p.run, p.parted)
 	but := func(all, these []string, hidden bool) []string {

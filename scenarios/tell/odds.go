@@ -11,22 +11,22 @@ import (
 	"raftsim/sim"
 )
 
-// Odds say when a violation became inevitable. From moments along the run the world goes on with other draws, so many times each; the share of
-// these futures that fail tells how much luck it still took.
+// Odds estimates when a violation became inevitable. The run is branched at several points and continued with new
+// randomness, and the failing continuations are counted.
 type Odds struct {
-	// Futures is how many were played from each moment.
+	// Futures is the number of continuations per branch point.
 	Futures int
 	// Chances are in the order of their events.
 	Chances []Chance
-	// Certain is the first event after which all futures fail, 0 where they do from the beginning. Before is how many of those fail that part from
-	// the run one event earlier.
+	// Certain is the first event after which every continuation fails, or 0 if all fail from the start. Before counts
+	// the failures when branching one event earlier.
 	Certain uint64
 	Before  int
-	// What says what happened at that event.
+	// What describes that event.
 	What string
 }
 
-// Chance is how many of the futures fail that part from the run after an event.
+// Chance counts the failing continuations that branch after an event.
 type Chance = report.Chance
 
 // Parallel calls do for every number below n, in any order or all at once.
@@ -39,9 +39,9 @@ const (
 	grace = 3
 )
 
-// Odds finds when the violation became inevitable. It plays as many futures from each of some twenty moments; told is called before each moment.
-// The answer is the same whatever parallel does, and reports that are written
-// afterwards have it. It returns nil when nothing was violated.
+// Odds finds when the violation became inevitable, by running continuations from about 20 branch points. told is called
+// before each point. The result does not depend on parallel, and is included in later reports. It is nil if there was
+// no violation.
 func (p *Replay) Odds(futures int, parallel Parallel, told func()) *Odds {
 	if !p.Violated() || p.result.Property == judge.ExpectedViolation {
 		return nil

@@ -39,7 +39,7 @@ const (
 // maxTraceLine bounds a line of a trace.
 const maxTraceLine = 16<<20 + len(traceText)
 
-// IsTrace says whether a text begins as a trace does.
+// IsTrace reports whether a text starts with a trace header.
 func IsTrace(text []byte) bool {
 	return bytes.HasPrefix(bytes.TrimPrefix(script.UTF8(text), []byte(byteOrderMark)), []byte(traceForm))
 }
@@ -56,18 +56,18 @@ func decoded(file io.Reader) (io.Reader, error) {
 	return bytes.NewReader(script.UTF8(text)), err
 }
 
-// TraceHead is all that it takes to play a run again.
+// TraceHead holds everything needed to replay a run.
 type TraceHead struct {
-	// Source is where the scenario was, Text its text.
+	// Source is the scenario's original path, and Text its contents.
 	Source string
 	Text   []byte
 	Seed   uint64
-	// Mutant is the mutant that the core was, "" for none; Subject the Raft under test and its version, "" for the one that ships; By the
-	// version of what wrote the trace.
+	// Mutant names the mutant, if any. Subject is the Raft under test, or "" for the built-in Raft. By is the raftsim
+	// version that wrote the trace.
 	Mutant, Subject, By string
 }
 
-// String is how the trace begins.
+// String formats the trace header.
 func (h TraceHead) String() string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s\nsource: %s\nseed: %d\n", traceHead, h.Source, h.Seed)
@@ -84,10 +84,10 @@ func (h TraceHead) String() string {
 	return b.String()
 }
 
-// TraceLine is the line of an event.
+// TraceLine formats an event for a trace.
 func TraceLine(e *sim.Event) string { return strings.ReplaceAll(e.String(), "\n", " ") }
 
-// TraceEnd is how the trace of a run ends.
+// TraceEnd returns a trace's footer.
 func TraceEnd(r *judge.Result) string {
 	return fmt.Sprintf("%s%s, fingerprint %016x", traceEnd, r.Verdict, r.Fingerprint)
 }
@@ -103,11 +103,11 @@ type Trace struct {
 	line int
 }
 
-// ErrNoTrace says that a file is not the trace of a run.
+// ErrNoTrace is returned for a file that is not a trace.
 var ErrNoTrace = errors.New("not a trace")
 
-// OpenTrace opens a trace and reads its head. The error is [ErrNoTrace] where there is no such file, or it is another, which has then
-// not been read to an end. The trace is to be closed.
+// OpenTrace opens a trace and reads its header. It returns [ErrNoTrace] if the file is missing or is not a trace. The
+// caller must close the trace.
 func OpenTrace(path string) (*Trace, error) {
 	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() {
 		return nil, ErrNoTrace

@@ -30,10 +30,10 @@ type hidden struct {
 	lastWrite map[raft.NodeID]time.Duration
 }
 
-// Meaningful says whether any message has said so far what it means.
+// Meaningful reports whether any message so far mapped to a Raft RPC.
 func (w *Watch) Meaningful() bool { return w.hidden.meaningful }
 
-// Hidden says whether no node has shown its role so far. The leader is then whoever answers clients that write.
+// Hidden reports whether no node has exposed its role. The leader is then inferred from acknowledged writes.
 func (w *Watch) Hidden() bool { return w.hidden.shown == subject.ShowsNothing }
 
 // sees takes in what a node shows after it has booted or been looked at.
@@ -75,8 +75,8 @@ func (w *Watch) serving(from raft.NodeID, c sim.ClientID) {
 	}
 }
 
-// Unserved is since when clients have asked for writes and none was carried out; waiting is false when nobody has asked. It is for
-// nodes that are [Watch.Hidden].
+// Unserved returns the time since which writes have been requested without success. waiting is false if none was
+// requested. It applies to [Watch.Hidden] nodes.
 func (w *Watch) Unserved() (since time.Duration, waiting bool) {
 	return w.hidden.unserved, w.hidden.waiting
 }
@@ -95,8 +95,7 @@ func (w *Watch) hiddenLeader() raft.NodeID {
 	return raft.None
 }
 
-// Unjudged returns the properties of a list that the nodes have not shown enough for, each with what was missing: "refinement: its messages do not say what
-// they mean".
+// Unjudged returns those of the given properties that the nodes expose too little state for, each as "name: reason".
 func (w *Watch) Unjudged(properties []string) []string {
 	h := &w.hidden
 	var all []string
@@ -129,7 +128,7 @@ func (h *hidden) lacks(property string) string {
 	return ""
 }
 
-// Tells says whether nodes have shown what a metric counts.
+// Tells reports whether the nodes expose the state that a metric needs.
 func (w *Watch) Tells(m script.Metric) bool {
 	switch m {
 	case script.RPCs:
@@ -142,7 +141,7 @@ func (w *Watch) Tells(m script.Metric) bool {
 	return !w.Hidden()
 }
 
-// Role is what a node is: where nodes do not show it, the leader or a follower.
+// Role returns a node's role. If roles are not exposed, it infers leader or follower.
 func (w *Watch) Role(n *Node) raft.Role {
 	if w.Hidden() && w.hiddenLeader() == n.ID {
 		return raft.Leader

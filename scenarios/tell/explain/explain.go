@@ -1,4 +1,4 @@
-// Package explain finds what led to a violation in a run that was recorded, and tells it: first in a sentence, then step by step.
+// Package explain finds the events that led to a violation in a recorded run, and describes them.
 package explain
 
 import (
@@ -18,35 +18,35 @@ import (
 	"raftsim/scenarios/tell/words"
 )
 
-// Violation is what a run broke.
+// Violation describes the failure to explain.
 type Violation struct {
 	Property, Detail string
-	// Nodes are those concerned, Event is when it was seen, 0 for what was found once the run was over.
+	// Nodes lists the nodes involved. Event is where the violation was detected, or 0 if that was after the run.
 	Nodes []raft.NodeID
 	Event uint64
-	// At is the time of that, which for a check that judges a longer time is the end of it.
+	// At is the time of detection; for a check over a window, the window's end.
 	At time.Duration
-	// Contradicting are the clients' operations that no order explains, for a history that is not linearizable.
+	// Contradicting holds the conflicting operations of a non-linearizable history.
 	Contradicting []checker.Operation
 	// Culprit is the operation that the checker blames, or nil.
 	Culprit *checker.Operation
-	// Before are operations on the same key that were over by then.
+	// Before holds earlier completed operations on the same key.
 	Before []checker.Operation
 	// After are operations on the same key that began later.
 	After []checker.Operation
-	// Parted is the first event at which a core without a fault does something else, 0 where none is known.
+	// Parted is the first event at which the unmutated core behaves differently, or 0 if unknown.
 	Parted uint64
-	// Instead says what that one does there, "" where it is not known.
+	// Instead describes the unmutated core's behavior at that event, or is "".
 	Instead string
-	// Patience is how long a node waits for its leader at least before it stands for election, 0 where that is not known.
+	// Patience is the minimum election timeout, or 0 if unknown.
 	Patience time.Duration
 }
 
-// Explanation is what led to a violation, and only that.
+// Explanation summarizes a violation and lists the events that led to it.
 type Explanation struct {
 	// Summary says in a sentence what went wrong.
 	Summary string
-	// Rule says what Raft asks for in its place, "" where the matter is none of Raft's rules.
+	// Rule states the Raft rule that was broken, or is "" if none applies.
 	Rule string
 	// Steps are in the order in which they happened, about a page of them at most.
 	Steps []Step
@@ -86,9 +86,9 @@ type Step struct {
 	Event uint64
 	At    time.Duration
 	Text  string
-	// Notes are the last parts of Text: what the event does not show of itself.
+	// Notes holds the trailing clauses of Text, which add context to the event.
 	Notes []string
-	// Fails says that this is only when a check came to its end that judges a longer time, and no cause of anything.
+	// Fails marks the deadline of a failed check, rather than a cause.
 	Fails bool
 	// Part distinguishes records that share an event ID, such as messages dropped during the event. The first is 0.
 	Part int

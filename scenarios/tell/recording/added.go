@@ -9,7 +9,7 @@ import (
 	"raftsim/scenarios/watch"
 )
 
-// SessionsExpire is what is said of an entry by which a leader ends old sessions.
+// SessionsExpire describes a session expiry entry.
 const SessionsExpire = "idle sessions expire"
 
 // adds says beside an event what a leader has added to its log of its own accord: a change of the members, or that sessions expire. Nothing else tells of these.

@@ -7,7 +7,7 @@ import (
 	"raftsim/sim"
 )
 
-// Kind says what an event is. The numbers are known to the page of a report, in report/page/model.js.
+// Kind is the type of a recorded event. The values must match report/page/model.js.
 type Kind uint8
 
 // Kinds of event.
@@ -37,10 +37,10 @@ const (
 	Check
 )
 
-// Election says whether it is a message that decides who leads.
+// Election reports whether the event is an election message.
 func (k Kind) Election() bool { return k == AskVote || k == Vote || k == NoVote }
 
-// Sent says whether it is a message between nodes that arrived.
+// Sent reports whether the event is a delivered message between nodes.
 func (k Kind) Sent() bool { return k >= AskVote && k <= Message }
 
 func kindOf(e *sim.Event) Kind {

@@ -15,7 +15,7 @@ import (
 	"raftsim/sim"
 )
 
-// Recorder writes a run down while it is played, and changes nothing in it. A Recorder is for one run.
+// Recorder records one run without affecting it.
 type Recorder struct {
 	Run
 	keep Keep
@@ -54,8 +54,8 @@ type asked struct {
 	again bool
 }
 
-// Keep says which events of a run are written down: those from From to To, and everywhere else only what matters most, such as elections and
-// faults. The zero value keeps all.
+// Keep selects the events to record: all from From to To, and elsewhere only key events such as elections and faults.
+// The zero value keeps all.
 type Keep struct{ From, To uint64 }
 
 // NewRecorder makes a recorder for one run.
@@ -63,7 +63,7 @@ func NewRecorder(k Keep) *Recorder {
 	return &Recorder{keep: k, asked: map[sim.ClientID]asked{}, Run: Run{Texts: NewTexts()}}
 }
 
-// Listen returns options with which a run is written down.
+// Listen returns options that attach the recorder to a run.
 func (r *Recorder) Listen(o judge.Options) judge.Options {
 	o.Each, o.Log = r.each, r.log
 	r.ticks, r.external = o.Subject.Ticks(), o.Boot != nil || o.Subject != nil && o.Subject.Boot != nil

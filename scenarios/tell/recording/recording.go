@@ -1,5 +1,4 @@
-// Package recording writes a run down while it is played: its events, what caused them, and what every node was. Explanations and reports are made
-// of that.
+// Package recording records a run's events, their causes and the nodes' states, for explanations and reports.
 package recording
 
 import (
@@ -13,10 +12,10 @@ import (
 	"raftsim/scenarios/tell/words"
 )
 
-// Run is a run that was written down. What points to an event is the place of it in Events.
+// Run is a recorded run. References to events are indexes into Events.
 type Run struct {
 	Events []Event
-	// Nodes are by place, n1 first.
+	// Nodes holds each node's history, starting with n1.
 	Nodes  []Track
 	Spells []Spell
 	Texts  Texts
@@ -34,7 +33,7 @@ type Run struct {
 	places      map[uint64]int
 }
 
-// Event is one that was written down.
+// Event is a recorded event.
 type Event struct {
 	ID, Cause uint64
 	At        time.Duration
@@ -66,7 +65,7 @@ func (r *Run) Voters(event int) [][]raft.NodeID {
 	return nil
 }
 
-// Place is that of the event with an id, -1 where it was not written down.
+// Place returns the index of the event with an ID, or -1 if it was not recorded.
 func (r *Run) Place(id uint64) int {
 	if r.places == nil {
 		r.places = make(map[uint64]int, len(r.Events))
@@ -82,7 +81,7 @@ func (r *Run) Place(id uint64) int {
 	return -1
 }
 
-// CausedBy is the place of the event that caused another, -1 for none.
+// CausedBy returns the index of an event's cause, or -1.
 func (r *Run) CausedBy(i int) int {
 	if c := r.Place(r.Events[i].Cause); c < i {
 		return c
@@ -90,7 +89,8 @@ func (r *Run) CausedBy(i int) int {
 	return -1
 }
 
-// When is the place of the event of a kind at which a client did something, or else of any of its events at that time, or of the last one until then.
+// When returns the index of a client's event of the given kind and time. It falls back to any event of that client at
+// that time, then to the last earlier event.
 func (r *Run) When(client uint64, at time.Duration, k Kind) int {
 	first, _ := slices.BinarySearchFunc(r.Events, at, func(e Event, t time.Duration) int { return cmp.Compare(e.At, t) })
 	found := min(first, len(r.Events)-1)
@@ -105,7 +105,8 @@ func (r *Run) When(client uint64, at time.Duration, k Kind) int {
 	return found
 }
 
-// RequestOf is the place of the event, up to another, at which a client's request became an entry of a log, -1 where it was not written down.
+// RequestOf returns the index of the event, up to a limit, that appended a client's request to a log, or -1 if it was
+// not recorded.
 func (r *Run) RequestOf(i raft.Index, upTo int) int {
 	for k := upTo; k >= 0; k-- {
 		e := &r.Events[k]

@@ -9,31 +9,31 @@ import (
 	"raftsim/scenarios/tell/words"
 )
 
-// Spell is something that lasts.
+// Spell is an interval during which a condition, such as a fault, holds.
 type Spell struct {
 	Kind SpellKind
-	// Node is whom it concerns, [raft.None] for what the scenario says of itself.
+	// Node is the affected node, or [raft.None] for a scenario-wide condition.
 	Node raft.NodeID
-	// From and To are places of events; To is -1 while it lasts.
+	// From and To are event indexes. To is -1 while the interval is open.
 	From, To int
 	Text     string
 	// peers are the nodes affected by a CutOff spell. The pointer keeps Spell comparable.
 	peers *[]raft.NodeID
 }
 
-// Holds says whether it lasts at an event.
+// Holds reports whether the interval contains an event.
 func (s *Spell) Holds(event int) bool { return s.From <= event && (s.To < 0 || event < s.To) }
 
-// SpellKind says what lasts. The numbers are known to the page of a report, in report/page/model.js.
+// SpellKind is the type of an interval. The values must match report/page/model.js.
 type SpellKind uint8
 
-// Kinds of spell.
+// Interval types.
 const (
 	ByScenario SpellKind = iota
 	CutOff
 	WrongClock
 	BadDisk
-	// NoMajority is of no node: none that runs can reach a majority, so that nobody can be elected and nothing be committed.
+	// NoMajority is an interval in which no running node can reach a quorum.
 	NoMajority
 	// Timeouts is an election timeout that differs from the cluster's.
 	Timeouts

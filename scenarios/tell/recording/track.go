@@ -8,30 +8,30 @@ import (
 	"raftsim/scenarios/watch"
 )
 
-// Track is what a node was, event by event.
+// Track is the history of one node's state.
 type Track struct {
 	ID raft.NodeID
-	// Now is its state after the last event that was written down, States each one that was another than that before.
+	// Now is the state after the last recorded event, and States lists every state change.
 	Now    State
 	States []State
-	// Runs are the terms of its log now, Logs how they changed.
+	// Runs is the current log as runs of equal terms, and Logs lists its changes.
 	Runs []Terms
 	Logs []LogChange
 }
 
-// State is what a node was from an event on.
+// State is a node's state from one event on.
 type State struct {
-	// Event is the place of the event, -1 for a node that has not booted.
+	// Event is the event index, or -1 if the node has not booted.
 	Event int
 	Up    bool
-	// Paused says that it is frozen.
+	// Paused reports whether the node is paused.
 	Paused bool
 	// Shows is how much of its state the node reports. Fields that it does not report are zero.
 	Shows subject.Shown
 	raft.Status
 }
 
-// Runs says whether the node is up and not frozen.
+// Runs reports whether the node is up and not paused.
 func (s *State) Runs() bool { return s.Up && !s.Paused }
 
 // Terms is a part of a log in which all entries are of one term.
@@ -40,14 +40,14 @@ type Terms struct {
 	Term  raft.Term
 }
 
-// LogChange says that from an event on the log, from an index on, consists of other parts.
+// LogChange records that an event replaced the log from an index on.
 type LogChange struct {
 	Event int
 	From  raft.Index
 	Runs  []Terms
 }
 
-// Before is what the node was before it came to the k-th state.
+// Before returns the state that preceded state k.
 func (t *Track) Before(k int) State {
 	if k > 0 {
 		return t.States[k-1]
@@ -55,7 +55,7 @@ func (t *Track) Before(k int) State {
 	return State{Event: -1, Status: raft.Status{ID: t.ID}}
 }
 
-// At is what the node was after an event.
+// At returns the node's state after an event.
 func (t *Track) At(event int) State {
 	k, found := slices.BinarySearchFunc(t.States, event, func(s State, event int) int { return s.Event - event })
 	if !found {
@@ -64,7 +64,7 @@ func (t *Track) At(event int) State {
 	return t.Before(k + 1)
 }
 
-// Term is that of an entry of the log after an event, 0 where it is not known.
+// Term returns the term of a log entry after an event, or 0 if unknown.
 func (t *Track) Term(i raft.Index, event int) raft.Term {
 	for k := len(t.Logs) - 1; k >= 0; k-- {
 		c := &t.Logs[k]

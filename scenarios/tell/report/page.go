@@ -1,6 +1,4 @@
-// Package report makes a page of a run: one HTML file that shows, in any browser and without a network, what the nodes did and what went wrong.
-//
-// It is made of a recording of the run. What the browser runs is in page/.
+// Package report renders a recorded run as one self-contained HTML file. The browser code is in page/.
 package report
 
 import (
@@ -18,12 +16,13 @@ import (
 	"raftsim/scenarios/tell/words"
 )
 
-// Page is what a report says beside what was recorded.
+// Page holds the report's content other than the recording.
 type Page struct {
-	// Title is what the run was, such as the scenario's name; About what the scenario shows, "" for nothing.
+	// Title names the run, and About is the scenario's description.
 	Title, About string
 	Seed         uint64
-	// Headline says in plain words how the run ended; what stands in parentheses at its end is shown smaller. Failed says that it ended badly, or with the violation that the scenario is for.
+	// Headline states the outcome; a trailing parenthesis is set in smaller type. Failed reports a violation, even an
+	// expected one.
 	Headline string
 	Failed   bool
 	// Verdict and Line are the verdict and its one-line description, exactly as the terminal prints them. An empty
@@ -33,33 +32,33 @@ type Page struct {
 	Passed, NotChecked, NotExercised []string
 	// Sections are the parts of the explanation other than its steps.
 	Sections []explain.Section
-	// Rule says what Raft asks for in the place of what went wrong, "" for nothing.
+	// Rule states the Raft rule that was broken, or is "".
 	Rule string
 	// Property and Detail are the check that failed and what it saw, "" where none did.
 	Property, Detail string
-	// Event is when it was seen, 0 for what was found once the run was over.
+	// Event is where the violation was detected, or 0 if that was after the run.
 	Event uint64
-	// Index is of the entry of the log that it is about, 0 for none.
+	// Index is the log index involved, or 0.
 	Index uint64
 	// Events and Virtual are how many events the run had and how long it took.
 	Events  uint64
 	Virtual time.Duration
-	// Commands are what to type to go on from here.
+	// Commands lists suggested follow-up commands.
 	Commands []Command
 	// Source is the scenario's text.
 	Source string
-	// Steps tell the run. Where there are none, they are made of what matters in any run: elections, faults, and the way of a write.
+	// Steps is the narrative. If it is empty, the report shows elections, faults and the path of one write.
 	Steps []explain.Step
-	// Odds say in a sentence when the violation became inevitable, "" where nobody asked; Chances are how many of so many Futures fail that part
-	// from the run at some events.
+	// Odds states when the violation became inevitable, or is "". Chances counts the failures among Futures
+	// continuations at each branch point.
 	Odds    string
 	Futures int
 	Chances []Chance
-	// Operations are the clients', and Contradicting those of them that no order explains.
+	// Operations is the client history, and Contradicting its non-linearizable part.
 	Operations, Contradicting []checker.Operation
 }
 
-// Chance is how many futures fail that part from a run after an event.
+// Chance counts the failing continuations that branch after an event.
 type Chance struct {
 	Event  uint64
 	Failed int

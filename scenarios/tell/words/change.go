@@ -6,8 +6,7 @@ import (
 	"raftsim/raft"
 )
 
-// Changes says how a node's state differs from what it was, in parts of a sentence. Who is the node that the sentence is about already;
-// others are named.
+// Changes describes a node's state changes as clauses. who is the sentence's subject; other nodes are named.
 func Changes(was, now *raft.Status, who raft.NodeID) []string {
 	var all []string
 	// The first part names the node, unless the sentence has.
@@ -63,16 +62,16 @@ func Changes(was, now *raft.Status, who raft.NodeID) []string {
 	return all
 }
 
-// Unaware says that a node takes itself for the leader although another was elected.
+// Unaware describes a node that still believes it is the leader after another was elected.
 func Unaware(id, leader raft.NodeID, term raft.Term) string {
 	return fmt.Sprintf("%v still believes it is the leader, although %v was elected in term %d", id, leader, term)
 }
 
 const (
-	// NoMajority says why nobody can be elected and nothing be committed.
+	// NoMajority describes the loss of quorum.
 	NoMajority = "no node can reach a majority"
-	// Faultless says of an event that another core, one without the fault, comes to something else there.
+	// Faultless describes an event at which the unmutated core behaves differently.
 	Faultless = "without the bug, the run diverges here"
-	// SameWithout says that the fault that is played with is not why a run fails.
+	// SameWithout states that the run also fails without the mutant.
 	SameWithout = "The unmutated Raft fails in the same way, so the mutant's bug is not the cause."
 )

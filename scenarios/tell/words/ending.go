@@ -76,7 +76,7 @@ var compared = map[string]string{"<": "fewer than", "<=": "at most", "==": "exac
 
 var operator = regexp.MustCompile(`instead of ([<>=!]+)`)
 
-// Ending says in a sentence how a run ended, from the property that did not hold, "" for none, and what was seen of that.
+// Ending describes a run's outcome, given the failed property, or "", and its detail.
 func Ending(property, detail string) string {
 	if property == "" {
 		return "No check failed"
@@ -93,7 +93,7 @@ func Ending(property, detail string) string {
 	return "The check " + property + " failed"
 }
 
-// Unreferenced is a sentence without the place in a paper that it ends with.
+// Unreferenced strips a trailing citation from a sentence.
 func Unreferenced(text string) string {
 	if k := strings.LastIndex(text, " ("); k > 0 && strings.HasSuffix(text, ")") && paper.MatchString(text[k:]) {
 		return text[:k]
@@ -103,7 +103,7 @@ func Unreferenced(text string) string {
 
 var paper = regexp.MustCompile(`^ \((paper|dissertation) `)
 
-// Insert adds to a sentence, before the place in a paper that it ends with.
+// Insert appends text to a sentence, before any trailing citation.
 func Insert(text, more string) string {
 	said := Unreferenced(text)
 	return said + more + text[len(said):]
@@ -162,7 +162,7 @@ func told(detail string) (says, right string, ok bool) {
 	return "", "", false
 }
 
-// Right says in half a sentence what is right in the place of what was seen, "" where there is no rule for it.
+// Right returns a clause that states the correct behavior, or "" if no rule applies.
 func Right(detail string) string {
 	if m := notEnabled.FindStringSubmatch(detail); m != nil {
 		for i := range rules {
@@ -175,7 +175,7 @@ func Right(detail string) string {
 	return right
 }
 
-// Sentence makes a sentence of half of one.
+// Sentence turns a clause into a sentence.
 func Sentence(text string) string {
 	if text == "" {
 		return ""

@@ -1,5 +1,5 @@
-// Package words says in plain English what happens in a run: its events, what they change, and how a run ended. Explanations, reports and
-// logs for people share it. Names are those of the Raft paper.
+// Package words formats events, state changes and outcomes as English, in the terms of the Raft paper. Explanations,
+// reports and logs share it.
 package words
 
 import (
@@ -79,10 +79,10 @@ func bare(e *sim.Event) string {
 	return parts[len(parts)-1]
 }
 
-// Acts is what is said of a moment of the scenario at which it asks for nothing new.
+// Acts describes a scenario event that starts no new action.
 const Acts = "the scenario checks its pending actions"
 
-// HandOver is what is said of a leader that another is to follow.
+// HandOver describes a leadership transfer.
 const HandOver = "is asked to transfer leadership to"
 
 func timer(e *sim.Event) string {
@@ -99,13 +99,13 @@ func timer(e *sim.Event) string {
 	return fmt.Sprintf("%v's %s fires", e.Node, name)
 }
 
-// Tick is what is said of the timer of a core that is told of ticks. It has no other.
+// Tick describes the timer event of a tick-driven core.
 func Tick(node raft.NodeID) string { return node.String() + ticks }
 
 const ticks = " ticks"
 
-// Standing is what is said of an event whose first change is given. Where a core that is told of ticks stands for election, or leads at once as
-// the only voter, that was the election timer.
+// Standing describes an event given its first state change. A tick that starts an election is described as an election
+// timeout.
 func Standing(event, change string) string {
 	node, ticked := strings.CutSuffix(event, ticks)
 	if !ticked {
@@ -184,7 +184,7 @@ func received(to, from raft.NodeID, sent sim.Message) string {
 	return fmt.Sprintf("%v receives %s of term %d from %v", to, m.Name(), m.Term, from)
 }
 
-// Answer says what a node answers to an operation, where it is known which one that was: an answer alone does not tell "done" from "there is nothing".
+// Answer describes the response to a known operation. The response alone cannot distinguish success from an absent key.
 func Answer(e *sim.Event, op kv.Op) string {
 	a := e.Response
 	switch {
@@ -262,10 +262,10 @@ func Message(sent sim.Message) string {
 	return m.Name()
 }
 
-// Again has a client's request be one that it has sent before.
+// Again marks the description of a request as a retry.
 func Again(request string) string { return strings.Replace(request, " to ", " again to ", 1) }
 
-// Operation says what a client wants.
+// Operation describes a client request.
 func Operation(op kv.Op, key, value, expect string) string {
 	switch op {
 	case kv.Get:
@@ -284,7 +284,7 @@ func Operation(op kv.Op, key, value, expect string) string {
 	return strings.TrimSpace(op.String() + " " + key)
 }
 
-// Value is a value, cut where it would fill the page.
+// Value formats a value, truncating long ones.
 func Value(v string) string {
 	const most = 40
 	switch {
@@ -296,7 +296,7 @@ func Value(v string) string {
 	return strings.ToValidUTF8(v[:most], "") + "…"
 }
 
-// Place is an entry's index and term.
+// Place formats an entry's index and term.
 func Place(i raft.Index, t raft.Term) string {
 	if i == 0 {
 		return "nothing"
@@ -327,7 +327,7 @@ func List[T fmt.Stringer](all []T) string {
 	return b.String()
 }
 
-// Groups says who is with whom.
+// Groups formats the groups of a partition.
 func Groups(groups [][]raft.NodeID) string {
 	var all []string
 	for _, g := range groups {
@@ -336,7 +336,7 @@ func Groups(groups [][]raft.NodeID) string {
 	return strings.Join(all, " | ")
 }
 
-// Clock says how a node's clock goes from now on.
+// Clock describes a clock change.
 func Clock(id raft.NodeID, c sim.Clock) string {
 	var parts []string
 	switch {

@@ -162,8 +162,8 @@ func saw(text string) pattern {
 	return sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile("^" + text + "$") })
 }
 
-// Rule says what a node did against the rules of Raft, from what the checker says of the property refinement, and names the action of the
-// specification last. It returns false where it has no words for it.
+// Rule rephrases a refinement violation as a broken Raft rule, ending with the specification's action. It returns false
+// if it does not recognize the message.
 func Rule(detail string) (string, bool) {
 	m := notEnabled.FindStringSubmatch(detail)
 	if m == nil {

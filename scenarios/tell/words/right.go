@@ -86,7 +86,7 @@ const (
 	Expired = inRaft + "a session detects a client's retries. After it expires, duplicates cannot be detected, " +
 		"so its requests must be rejected (dissertation §6.3)"
 
-	// Hint, NoOp and Replaced are about what is found out by looking at the run.
+	// Hint, NoOp and Replaced apply to causes inferred from the recording.
 	Hint = inRaft + "a follower that rejects entries can return a conflict hint, so that the leader finds the " +
 		"matching prefix in a few round trips (paper §5.3)"
 	NoOp = inRaft + "a new leader immediately appends a no-op entry, which also commits the entries of " +

@@ -35,7 +35,7 @@ var noted = []struct {
 // line is where in its file the scenario says it.
 var line = regexp.MustCompile(`^line \d+: `)
 
-// Scenario says in a sentence what a line means that a scenario logs of its own doing.
+// Scenario rephrases a scenario log line as a sentence.
 func Scenario(note string) string {
 	text := line.ReplaceAllString(note, "")
 	for _, n := range noted {
@@ -57,7 +57,7 @@ var single = regexp.MustCompile(`\[n\d+\]`)
 // names are nodes in a row, as a list prints them.
 var names = regexp.MustCompile(`\bn\d+( n\d+)+\b`)
 
-// Link says how messages fare on a link.
+// Link describes a link's settings.
 func Link(l sim.Link) string {
 	text := "messages take " + l.Latency.Min.String()
 	if l.Latency.Max > l.Latency.Min {
@@ -69,7 +69,7 @@ func Link(l sim.Link) string {
 	return text
 }
 
-// Cuts says which links do not carry messages any more, those to the same nodes together. It is given whom each node does not reach.
+// Cuts describes blocked links, given each node's unreachable peers. Nodes with the same peers are grouped.
 func Cuts(links map[raft.NodeID][]raft.NodeID) []string {
 	var all []string
 	told := map[string]bool{}
