@@ -19,6 +19,8 @@ type heard struct {
 	verified verified
 	// toldCommit is the highest commit index that a term's leader has told it.
 	toldCommit verified
+	// earlierCommit is the highest commit index from the terms before that. A new leader may announce a lower one.
+	earlierCommit raft.Index
 	// unexplained is the last event in which the node received a message of unknown meaning, or 0.
 	unexplained uint64
 	// received is the last entry that a term's leader has sent it, whether or not the entry fitted its log.
@@ -218,6 +220,9 @@ func (c *Checker) ReceivedNews(at Moment, m *raft.Message) {
 	case raft.MsgAppendEntries:
 		p := &m.Append
 		a.index, a.logTerm, a.commit, a.entries = p.PrevIndex, p.PrevTerm, p.Commit, p.Entries
+		if m.Term > n.toldCommit.term {
+			n.earlierCommit = max(n.earlierCommit, n.toldCommit.index)
+		}
 		n.toldCommit.raise(m.Term, p.Commit)
 		if len(p.Entries) > 0 {
 			n.received.raise(m.Term, p.PrevIndex+raft.Index(len(p.Entries)))

@@ -281,6 +281,8 @@ func (c *Checker) advancesCommit(s *step, a *arrival) *Violation {
 		end = max(end, n.replied.index)
 	}
 	switch {
+	case s.renewed && o.Commit <= n.earlierCommit:
+		return nil // an earlier leader announced it while the snapshot was being written
 	case s.renewed && o.Commit <= n.toldCommit.index && (n.toldCommit.term < o.Term || n.toldCommit.term == o.Term && o.Commit <= end):
 		return nil // it was told while the snapshot was written, maybe in an earlier term
 	case a.kind != raft.MsgAppendEntries || a.term != o.Term:

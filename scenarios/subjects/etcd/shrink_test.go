@@ -10,7 +10,7 @@ import (
 
 // The second election happens after the scenario's duration, during the liveness check.
 func TestDoubleElectionShrinks(t *testing.T) {
-	f, err := scenarios.Load("testdata/early-twice.yaml")
+	f, err := scenarios.Load("testdata/known/early-twice.yaml")
 	if err != nil {
 		t.Fatal(err)
 	}
