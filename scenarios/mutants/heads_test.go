@@ -39,6 +39,7 @@ var proofs = map[string]string{
 	"sessions":                "snapshot-without-sessions",
 	"simultaneous-timeouts":   "timeouts-drawn-alike",
 	"slow-disk":               "leader-counts-itself-early",
+	"slow-state-machine":      "read-before-applied",
 	"started-before-it-joins": "stranger-stands-for-election",
 	"swapped-node":            "swap-in-parts",
 	"thin-line":               "window-ignored",

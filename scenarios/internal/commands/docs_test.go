@@ -20,10 +20,10 @@ func TestDocs(t *testing.T) {
 	require.Equal(t, `How reads are served: through the log, at a confirmed commit index (ReadIndex), or by a leader that holds a lease. Default: log.
 
 cluster:
-  reads: lease                 # by a leader that holds a lease; or index: at a confirmed commit index; default log
+  reads: lease                 # log (default), index (ReadIndex) or lease
 `, got.out)
-	require.Contains(t, raftsim(t, "docs", "random").out, "timeline:\n  - during: 12s..13s\n    pause: random(2)\n\nNodes are picked when ")
-	require.Contains(t, raftsim(t, "docs", "split-vote").out, "a term had a candidate, and no leader before the next term began")
+	require.Contains(t, raftsim(t, "docs", "random").out, "timeline:\n  - during: 12s..13s\n    pause: random(2)\n\nSelectors are resolved ")
+	require.Contains(t, raftsim(t, "docs", "split-vote").out, "a term had a candidate but ended without a leader")
 
 	require.Equal(t, said{ExitUsage, "",
 		"raftsim: the scenario reference has no entry for \"partiton\"; did you mean raftsim docs partition?\n"},
