@@ -18,6 +18,10 @@ func wasiRunner(s commands.Streams, dir string, args []string) (runner, error) {
 	if err != nil {
 		return nil, err
 	}
+	return programRunner(s, program, dir, args), nil
+}
+
+func programRunner(s commands.Streams, program *wasi.Program, dir string, args []string) runner {
 	c := &exec.Command{
 		Program: program, Args: append([]string{filepath.Base(args[0])}, args[1:]...), Env: lasting(os.Environ()),
 		Dir: exec.GuestPath(dir), Files: exec.NewFiles(), In: exec.NewInput(s.In), Keep: keptFiles(dir, args[1:]),
@@ -29,5 +33,5 @@ func wasiRunner(s commands.Streams, dir string, args []string) (runner, error) {
 			result.hint = "A WASI program cannot start or connect to other processes; only in-process connections work."
 		}
 		return result
-	}, nil
+	}
 }

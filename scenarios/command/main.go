@@ -20,7 +20,9 @@ func Main(under ...*subject.Subject) { commands.Main(extension(), under...) }
 func extension() commands.Extension {
 	return commands.Extension{
 		Commands: func(s commands.Streams) []*cobra.Command {
-			return []*cobra.Command{liveCommand(s), execCommand(s), serverCommand(s), mutantsCommand(s), benchCommand(s)}
+			return []*cobra.Command{
+				liveCommand(s), execCommand(s), goCommand(s), serverCommand(s), mutantsCommand(s), benchCommand(s),
+			}
 		},
 		TakeSubject:     takeNode,
 		AddSubjectFlags: addNode,

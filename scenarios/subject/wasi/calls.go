@@ -29,7 +29,7 @@ func (c call) results() []api.ValueType {
 
 func params(t ...api.ValueType) []api.ValueType { return t }
 
-// calls are all functions of WASI preview 1.
+// calls are all functions of WASI preview 1, and one extension.
 var calls map[string]call
 
 func init() {
@@ -80,6 +80,7 @@ func init() {
 		"path_rename":             {params(i32, i32, i32, i32, i32, i32), (*instance).pathRename, false},
 		"path_symlink":            {params(i32, i32, i32, i32, i32), (*instance).pathSymlink, false},
 		"path_unlink_file":        {params(i32, i32, i32), (*instance).pathUnlinkFile, false},
+		"raftsim_poll_sync":       {params(i32, i64), (*instance).pollSync, false},
 	}
 }
 

@@ -50,6 +50,8 @@ type instance struct {
 	imports  int // how many functions it has from outside
 	// deadlines are those of a call of poll_oneoff.
 	deadlines []time.Duration
+	// syncs holds the background syncs in progress, by ID.
+	syncs map[uint64]func() Errno
 }
 
 // callLoops is how much work a call of its host is, in iterations of loops.

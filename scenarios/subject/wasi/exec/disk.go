@@ -32,3 +32,14 @@ func (d *disk) Write(_ *wasi.File, p []byte, _ int64) wasi.Errno {
 }
 func (d *disk) Cut(*wasi.File, int64) wasi.Errno { return d.pass(writeTime) }
 func (d *disk) Sync(*wasi.File) wasi.Errno       { return d.pass(syncTime) }
+
+// StartSync starts a sync that does not block the program.
+func (d *disk) StartSync(*wasi.File) (poll func() wasi.Errno) {
+	done := d.clock.now + syncTime + d.clock.delay(d.clock.running)
+	return func() wasi.Errno {
+		if d.clock.now < done {
+			return wasi.Again
+		}
+		return wasi.Success
+	}
+}

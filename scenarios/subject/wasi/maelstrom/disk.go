@@ -280,18 +280,35 @@ func (d *disk) Rename(_ *wasi.File, _ string, dir *wasi.File, name string, f, go
 
 // Sync implements [wasi.Store]: the program waits until the disk is done.
 func (d *disk) Sync(f *wasi.File) wasi.Errno {
+	poll := d.StartSync(f)
+	if e := poll(); e != wasi.Again {
+		return e
+	}
+	d.node.pause(syncing)
+	return poll()
+}
+
+// StartSync starts a sync that does not block the program.
+func (d *disk) StartSync(f *wasi.File) (poll func() wasi.Errno) {
 	n, k := d.node, keptOf(f)
 	n.ticket++
 	if f.IsDir() {
 		d.fs.SyncDir(n.ticket)
 	} else {
 		if err := d.open(k); err != nil {
-			return errnoOf(err)
+			return func() wasi.Errno { return errnoOf(err) }
 		}
 		k.file.Sync(n.ticket)
 	}
-	n.pause(syncing)
-	return errnoOf(n.synced)
+	ticket := n.ticket
+	return func() wasi.Errno {
+		err, done := n.synced[ticket]
+		if !done {
+			return wasi.Again
+		}
+		delete(n.synced, ticket)
+		return errnoOf(err)
+	}
 }
 
 func errnoOf(err error) wasi.Errno {

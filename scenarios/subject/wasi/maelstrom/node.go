@@ -59,9 +59,9 @@ type node struct {
 	scratch []byte
 	// calls counts host calls since the program last waited.
 	calls time.Duration
-	// ticket identifies the latest sync, and synced is its result.
+	// ticket identifies the latest sync, and synced holds the results that the program has not collected.
 	ticket wal.SyncTicket
-	synced error
+	synced map[wal.SyncTicket]error
 }
 
 var _ wasi.World = (*node)(nil)
@@ -71,7 +71,7 @@ type process struct{ *node }
 
 // boot starts a program and runs it until it first waits.
 func boot(program *wasi.Program, args []string, c protocol.Config) (protocol.Process, error) {
-	n := &node{env: c.Env}
+	n := &node{env: c.Env, synced: map[wal.SyncTicket]error{}}
 	n.clock.env = c.Env
 	n.clock.skew = time.Duration(c.Env.Draw("wall clock skew", uint64(time.Millisecond)))
 	n.disk.node = n
@@ -163,8 +163,8 @@ func (p *process) Timer(t replica.TimerID) {
 
 // Synced implements [replica.Process].
 func (p *process) Synced(t wal.SyncTicket, err error) {
+	p.synced[t] = err
 	if p.now == syncing && t == p.ticket {
-		p.synced = err
 		p.run()
 	}
 }
