@@ -20,8 +20,9 @@ import (
 
 func build(t *testing.T, compiler string, args ...string) {
 	t.Helper()
-	_, err := exec.LookPath(compiler)
-	skipUnavailable(t, err)
+	if compiler != "go" { // go test puts its own toolchain first on PATH
+		compiler = tool(t, compiler)
+	}
 	output, err := exec.Command(compiler, args...).CombinedOutput()
 	require.NoError(t, err, "%s", output)
 }
