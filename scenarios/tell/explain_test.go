@@ -170,7 +170,8 @@ func TestAStaleReadIsExplained(t *testing.T) {
 		require.Equal(t, "linearizability", r.Property)
 		x := f.Explain(seed, scenarios.Options{})
 		read := r.Linearizability.Culprit().Operation
-		require.Regexp(t, fmt.Sprintf(`client %d read "?%s\b`, read.Client, read.Result.Value), x.Summary)
+		require.Regexp(t, fmt.Sprintf(`^client %d read %s from k1 after client`, read.Client, read.Result.Value), x.Summary)
+		require.Equal(t, read.Return, x.Lines[len(x.Lines)-1].At, "the explanation ends at the verdict's operation")
 		all := strings.Join(texts(x), "\n")
 		require.Regexp(t, `n1's clock runs 50% slow`, all)
 		require.Regexp(t, `the network is partitioned into n1 \| n2 and n3`, all)

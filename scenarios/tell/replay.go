@@ -8,7 +8,6 @@ import (
 	"strings"
 	"time"
 
-	"raftsim/checker"
 	"raftsim/scenarios/judge"
 	"raftsim/scenarios/script"
 	"raftsim/scenarios/tell/explain"
@@ -107,29 +106,6 @@ func (p *Replay) eventAt(t time.Duration) (id uint64) {
 	return id
 }
 
-// contradicting are the operations that no order explains.
-func (p *Replay) contradicting() []checker.Operation {
-	if l := p.result.Linearizability; l != nil && l.Verdict == checker.VerdictNotLinearizable {
-		return l.Contradicting()
-	}
-	return nil
-}
-
-// later are the operations on the same key that began after some others had.
-func (p *Replay) later(than []checker.Operation) []checker.Operation {
-	last := time.Duration(0)
-	for i := range than {
-		last = max(last, than[i].Call)
-	}
-	var all []checker.Operation
-	for _, o := range p.result.History.Operations() {
-		if o.Key == than[0].Key && o.Call > last {
-			all = append(all, o)
-		}
-	}
-	return all
-}
-
 // Explanation is what led to a violation, and only that: first in a sentence, then event by event.
 type Explanation struct {
 	// Summary says in a sentence what went wrong.
@@ -175,11 +151,10 @@ func (p *Replay) Explain() Explanation {
 	}
 	v.Property, v.Detail = r.Violation()
 	if len(v.Contradicting) > 0 {
-		v.Before = r.Linearizability.Before()
+		v.Before, v.After = p.around(v.Contradicting)
 		if c := r.Linearizability.Culprit(); c != nil {
 			v.Culprit = &c.Operation
 		}
-		v.After = p.later(v.Contradicting)
 	}
 	told := explain.Explain(p.recording(), &v)
 	events := map[uint64]bool{} // a check may fail at one that has a line of its own

@@ -213,7 +213,9 @@ func relapse(ops []checker.Operation) string {
 // writer is the operation but one that left a value, nil where none of them did: then it was there before them.
 func writer(value string, but *checker.Operation, ops []checker.Operation) *checker.Operation {
 	for i := range slices.Backward(ops) {
-		if v, ok := leaves(&ops[i]); ok && v == value && &ops[i] != but {
+		v, ok := leaves(&ops[i])
+		appended := ops[i].Op == kv.Append && strings.HasSuffix(value, ops[i].Value)
+		if (ok && v == value || appended) && &ops[i] != but {
 			return &ops[i]
 		}
 	}

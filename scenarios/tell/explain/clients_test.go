@@ -45,6 +45,10 @@ func TestWhatClientsSawIsSaidOfTheOneThatIsWrong(t *testing.T) {
 		"client 3 read b from k1 after client 1's append of a was acknowledged": {
 			add(1, 1, 2, "a"), add(2, 3, 4, "b"), get(3, 5, 6, "b"),
 		},
+		// The read reflects the put, so the put is not what it misses.
+		"client 3 read pb from k1 after client 1's append of a was acknowledged": {
+			put(4, 1, 2, "p"), add(1, 3, 4, "a"), add(2, 5, 6, "b"), get(3, 7, 8, "pb"),
+		},
 		// A write that was under way may have taken the place of what was appended.
 		"the replies to client 1, client 2, client 3 for k1 are not linearizable": {
 			add(1, 1, 2, "a"), put(2, 1, 9, "b"), get(3, 3, 4, "never written"),

@@ -175,3 +175,10 @@ func TestAStandstillIsExplained(t *testing.T) {
 		"because n1 leads term 3 and has no entry of that term in its log", x.Summary)
 	require.Contains(t, x.Rule, "appends a no-op entry")
 }
+
+func TestMessageStormIsACauseOfItsOwn(t *testing.T) {
+	start := happens{kind: recording.Boot, node: 1, text: "n1 starts", now: []raft.Status{follower(1, 1, 5, 1)}}
+	x := explain.Explain(recorded(start), &explain.Violation{Property: "progress", Detail: "message storm: 9 messages"})
+	require.Equal(t, explain.MessageStorm, x.Cause)
+	require.Contains(t, x.Summary, "message storm")
+}

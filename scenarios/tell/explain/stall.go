@@ -19,7 +19,7 @@ import (
 // Cause classifies an availability failure: a run in which the cluster did too little, or did it too late.
 type Cause string
 
-// Causes of availability failures. All except NoMajority imply a connected majority at the time of the failure.
+// Causes of availability failures. All except NoMajority and MessageStorm imply that a majority was connected.
 const (
 	NoMajority   Cause = "no majority is running and connected"
 	LateMajority Cause = "a majority recovers too late"
@@ -28,6 +28,7 @@ const (
 	NoCampaign   Cause = "no node campaigns in time"
 	NoWinner     Cause = "no candidate establishes itself in time"
 	SnapshotLoop Cause = "a snapshot is sent again and again"
+	MessageStorm Cause = "a message storm"
 	SlowDisk     Cause = "commits wait for slow disks"
 	SlowApply    Cause = "committed entries are applied too slowly"
 	SlowLeader   Cause = "the cluster makes too little progress despite having a leader"
@@ -152,6 +153,10 @@ func (f *finder) laggard(v *Violation, at int) raft.NodeID {
 // diagnose finds why the cluster was stuck between two events, and adds the evidence to the steps.
 func (f *finder) diagnose(v *Violation, since, at int) diagnosis {
 	f.addConditions(at)
+	if strings.HasPrefix(v.Detail, "message storm") {
+		f.cluster(at)
+		return diagnosis{cause: MessageStorm, why: "its nodes are caught in a message storm"}
+	}
 	if f.cluster(at) || f.Voters(at) != nil && len(f.connected(at)) == 0 {
 		d := diagnosis{cause: NoMajority, why: unreached}
 		if s := f.spell(recording.NoMajority, raft.None, at); s != nil && v.Property == script.TimingHolds {
