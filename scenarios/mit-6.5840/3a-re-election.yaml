@@ -43,7 +43,9 @@ expect:
   - during: 3010ms..4s         # votes in flight at 3 s have been counted
     elections: "== 0"
     commits: "== 0"
+  - during: 3010ms..4s
     terms: ">= 3"              # they keep campaigning
+    subject: raftsim           # a Raft that always uses PreVote stays in its term
   - during: 4s..5s
     elections: ">= 1"
   - by: 5s

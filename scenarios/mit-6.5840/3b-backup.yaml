@@ -55,8 +55,12 @@ expect:
   - during: 2100ms..2200ms     # n5 finds where the logs of n1 and n2 match, and sends the rest
     rpcs: "<= 48"
   - during: 2s..4s
+    commits: ">= 100"
+    elections: "<= 1"
+  - during: 2s..4s
     commits: ">= 101"
     elections: "== 1"
+    subject: raftsim           # a Raft that always uses PreVote may keep its leader
   - during: 4s..6s
     rpcs: "<= 350"             # two seconds of heartbeats, and no message for each entry
     subject: raftsim           # the heartbeat rate of other Rafts depends on their ticks

@@ -53,7 +53,9 @@ expect:
   - during: 3510ms..5s
     commits: "== 0"
     elections: "== 0"
+  - during: 3510ms..5s
     terms: ">= 3"
+    subject: raftsim           # a Raft that always uses PreVote stays in its term
   - by: end
     replicas: identical
   - sometimes: [partition-with-writes, minority-leader-steps-down, logs-diverge, conflict-truncated]
