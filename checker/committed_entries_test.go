@@ -299,6 +299,35 @@ func TestCommittedEntries(t *testing.T) {
 			shrunk(n)
 			n[2].commits(4)
 		}, ""},
+		{"a change commits an earlier entry in the event that appends it", func(n []*fake) {
+			shrunk(n)
+			n[2].copies(n[1], 5)
+			n[1].commits(5)
+			n[1].configures(configuration(1, 2))
+			n[1].syncs()
+			n[2].copies(n[1], 6)
+			n[1].commits(6)
+			n[1].stores(7, 1)
+			n[1].happens(8, func(o *Observation) {
+				next := configuration(1)
+				n[1].log = append(n[1].log, raft.Entry{Index: 8, Term: 1, Kind: raft.EntryConfiguration, Data: next.Encode(nil)})
+				o.Commit, o.Configuration, o.ConfigurationIndex = 7, next, 8
+			})
+		}, ""},
+		{"a sole voter commits the addition of a second, but nothing after it", func(n []*fake) {
+			committed(n)
+			for _, g := range []*raft.Configuration{joint(members(1), members(1, 2, 3, 4, 5)), configuration(1)} {
+				n[1].configures(g)
+				n[1].syncs()
+				n[2].copies(n[1], n[1].o.LastIndex)
+				n[3].copies(n[1], n[1].o.LastIndex)
+				n[1].commits(n[1].o.LastIndex)
+			}
+			n[1].configures(configuration(1, 2))
+			n[1].stores(6, 1)
+			n[1].commits(5)
+			n[1].commits(6)
+		}, "n1 committed index 6 of term 1, which 1 of the 2 voters [n1 n2] have on disk: [n1]"},
 		{"a learner does not count", func(n []*fake) {
 			committed(n)
 			g := configuration(1, 2, 3, 4)

@@ -113,6 +113,10 @@ func (c *Checker) inForce(s *step, i raft.Index, f func(*raft.Configuration) boo
 		for k > 0 && list[k].index > max(i, s.was.last) {
 			k--
 		}
+		// A program reports a change only once it is durable, and may have used it to commit earlier entries by then.
+		if k+1 < len(list) && list[k].index <= s.was.commit && f(list[k+1].config) {
+			return true
+		}
 		if k > 0 && list[k].index == i && addsSecondVoter(list[k-1].config, list[k].config, s.n.id) {
 			k--
 		}

@@ -25,6 +25,9 @@ func (f File) For(under *subject.Subject, seed uint64) *script.Scenario {
 	if f.Draw != nil {
 		s = f.Draw(seed)
 	}
+	if under != nil && under.Plain && !f.generated && f.builtIn() {
+		s = faultmodel.PortableCounts(s)
+	}
 	switch {
 	case f.generated:
 		return draw.Fit(s, seed, under, f.faults)

@@ -27,7 +27,7 @@ type Profile struct {
 func Features() []string {
 	return []string{
 		subject.PreVote, subject.CheckQuorum, subject.Transfer, subject.Snapshots, subject.Membership,
-		subject.Learners, subject.NamedRPCs,
+		subject.Learners, subject.NamedRPCs, subject.GroupCommit, subject.FlowControl,
 	}
 }
 

@@ -2,6 +2,7 @@ package main
 
 import (
 	"log"
+	"time"
 
 	"github.com/hashicorp/raft"
 )
@@ -35,8 +36,14 @@ func (n *node) reconfigure(c body) error {
 	}
 	timeout := n.timeout / 20 // short, so that outdated commands do not queue up
 	for _, id := range c.Join {
-		if !voters[id] {
-			return n.raft.AddVoter(id, raft.ServerAddress(id), 0, timeout).Error()
+		switch address := raft.ServerAddress(id); {
+		case voters[id]:
+		case !members[id]:
+			return n.raft.AddNonvoter(id, address, 0, timeout).Error()
+		case time.Since(n.transport.lastCaughtUp(address)) < n.timeout:
+			return n.raft.AddVoter(id, address, 0, timeout).Error()
+		default:
+			return nil // a voter that is behind could stall commits
 		}
 	}
 	for _, id := range c.Learn {

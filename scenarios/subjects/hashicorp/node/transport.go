@@ -42,6 +42,7 @@ type transport struct {
 	// responses has an entry for each call in received. It is nil until the library has responded.
 	responses map[uint64][]byte
 	received  []uint64
+	caughtUp  map[raft.ServerAddress]time.Time
 }
 
 type request struct {
@@ -59,6 +60,7 @@ func newTransport(out output, electionTimeout time.Duration, beforeSend func()) 
 		lastCall:   rand.Uint64N(1 << 52), // unique across nodes and restarts, so a late reply matches no new call
 		waiting:    map[uint64]chan []byte{},
 		responses:  map[uint64][]byte{},
+		caughtUp:   map[raft.ServerAddress]time.Time{},
 	}
 	go t.serve(t.requests, func(rpc raft.RPC) { t.consumer <- rpc })
 	return t
@@ -197,7 +199,22 @@ func (t *transport) AppendEntriesPipeline(raft.ServerID, raft.ServerAddress) (ra
 func (t *transport) AppendEntries(
 	_ raft.ServerID, to raft.ServerAddress, req *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse,
 ) error {
-	return t.call(to, "AppendEntries", encode(req), resp)
+	if err := t.call(to, "AppendEntries", encode(req), resp); err != nil {
+		return err
+	}
+	if resp.Success && req.LeaderCommitIndex > 0 && req.PrevLogEntry+uint64(len(req.Entries)) >= req.LeaderCommitIndex {
+		t.mu.Lock()
+		defer t.mu.Unlock()
+		t.caughtUp[to] = time.Now()
+	}
+	return nil
+}
+
+// lastCaughtUp returns when a peer was last seen to hold all committed entries. The library does not expose this.
+func (t *transport) lastCaughtUp(peer raft.ServerAddress) time.Time {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return t.caughtUp[peer]
 }
 
 func (t *transport) RequestVote(
