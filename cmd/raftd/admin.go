@@ -128,7 +128,8 @@ Exit codes: 0 healthy, 3 unhealthy (the reason is printed), 1 no node is reachab
 						return err
 					}
 				} else {
-					s.printf("%s\n", map[bool]string{true: "healthy", false: "unhealthy"}[well])
+					// Scripts compare these released words.
+					s.printf("%s\n", map[bool]string{true: "well", false: "not well"}[well])
 					if problem != "" {
 						s.sayf("raftd: %s\n", problem)
 					}

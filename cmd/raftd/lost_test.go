@@ -131,7 +131,7 @@ func TestAWipedNodeIsNotReady(t *testing.T) {
 	eventually(t, "it knows a leader", func() bool { s := c.status(t, cl)[k]; return s != nil && s.Leader != 0 })
 	says := "raftd: " + name + ": it has lost its data and cannot vote, so the cluster tolerates fewer failures; run: " +
 		"raftd member add " + name + "\n"
-	require.Equal(t, said{exitNot, "unhealthy\n", says}, ready())
+	require.Equal(t, said{exitNot, "not well\n", says}, ready())
 	got := raftd(t, "status", "--endpoints", at)
 	require.Equal(t, exitDone, got.code)
 	require.Equal(t, says, got.err)
