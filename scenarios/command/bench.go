@@ -84,6 +84,9 @@ func runBench(ctx context.Context, s commands.Streams, names []string, asJSON bo
 		return failed
 	case len(measured) < len(loads):
 		s.Sayf("interrupted after %d of %d workloads\n", len(measured), len(loads))
+		if len(measured) > 0 {
+			return commands.Exit(commands.ExitInconclusive)
+		}
 		return commands.Exit(commands.ExitNothingRan)
 	}
 	return nil

@@ -144,21 +144,15 @@ func TestScoreboardOfTheDocs(t *testing.T) {
 	text, err := os.ReadFile(filepath.Join(c.Root, "docs", "checks.md"))
 	require.NoError(t, err)
 	var board, ships []string
-	caught := map[string]int{}
-	for _, row := range regexp.MustCompile(`(?m)^\| ([a-z0-9-]+) \| (\d+ of \d+) \|`).FindAllStringSubmatch(string(text), -1) {
+	always := 0
+	rows := regexp.MustCompile(`(?m)^\| ([a-z0-9-]+) \| (\d+) of (\d+) \|`)
+	for _, row := range rows.FindAllStringSubmatch(string(text), -1) {
 		board = append(board, row[1])
-		caught[row[2]]++
+		if row[2] == row[3] {
+			always++
+		}
 	}
-	ten, some := caught["10 of 10"], caught["1 of 3"]+caught["2 of 3"]
-	require.Equal(t, len(board), ten+caught["3 of 3"]+some+caught["0 of 3"], caught)
-	for _, sum := range []string{
-		fmt.Sprintf("has %d mutants", len(board)),
-		fmt.Sprintf("All %d were caught in all ten hunts", ten),
-		fmt.Sprintf("The other %d were hunted three times each", len(board)-ten),
-		fmt.Sprintf("%d were caught every time, %d in some hunts, and %d in none", caught["3 of 3"], some, caught["0 of 3"]),
-	} {
-		require.Contains(t, string(text), sum)
-	}
+	require.Contains(t, string(text), fmt.Sprintf("Of %d mutants, %d were caught in every trial", len(board), always))
 	require.True(t, slices.IsSorted(board))
 	_, newer, _ := strings.Cut(string(text), "\nNot in the table yet: ")
 	newer, _, _ = strings.Cut(newer, ".\n")

@@ -17,7 +17,7 @@ import (
 	"raftsim/sim"
 )
 
-// Replay is a run that is played again, once, for all that is told of it.
+// Replay repeats a run once to produce its explanation and report.
 type Replay struct {
 	run    func(judge.Options) judge.Result
 	o      judge.Options
@@ -39,8 +39,8 @@ type Replay struct {
 	recorded *recording.Run
 }
 
-// Again returns a replay of a run of a scenario that was played before: run plays it with the options that it is given. Of o what decides the run is
-// honoured; its callbacks are not called.
+// Again returns a replay of a finished run, which run executes. Options in o that affect the run are kept; its
+// callbacks are not called.
 func Again(sc *script.Scenario, o judge.Options, run func(judge.Options) judge.Result, r *judge.Result) *Replay {
 	return &Replay{run: run, o: quiet(o), result: r, timeout: sc.Cluster.ElectionTimeout.Max, patience: sc.Cluster.ElectionTimeout.Min}
 }
@@ -51,7 +51,7 @@ func quiet(o judge.Options) judge.Options {
 	return o
 }
 
-// Seed is that of the run.
+// Seed returns the run's seed.
 func (p *Replay) Seed() uint64 { return p.result.Seed }
 
 const (
@@ -106,13 +106,13 @@ func (p *Replay) eventAt(t time.Duration) (id uint64) {
 	return id
 }
 
-// Explanation is what led to a violation, and only that: first in a sentence, then event by event.
+// Explanation summarizes a violation and lists the events that led to it.
 type Explanation struct {
 	// Summary says in a sentence what went wrong.
 	Summary string
-	// Rule says what Raft asks for in its place, "" where the matter is none of Raft's rules.
+	// Rule states the Raft rule that was broken, or is "" if none applies.
 	Rule string
-	// Lines are in the order in which it happened, about a page of them at most.
+	// Lines holds up to about a page of events, in order.
 	Lines []ExplanationLine
 	// LeftOut counts the events of the run that have no line.
 	LeftOut uint64
@@ -174,7 +174,8 @@ func (p *Replay) Violated() bool {
 	return r.Property != "" && r.Verdict != judge.Error && r.Verdict != judge.Inconclusive && !r.NotReproduced()
 }
 
-// WriteReport writes a page that shows the run. Source is the scenario's text, nil for one that is drawn; commands are what to type to go on.
+// WriteReport writes the run's HTML report. source is the scenario text, or nil if it was generated, and commands are
+// suggested follow-up commands.
 func (p *Replay) WriteReport(w io.Writer, sc *script.Scenario, source []byte, commands []report.Command) error {
 	r := p.result
 	if source == nil {
