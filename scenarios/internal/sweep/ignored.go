@@ -9,12 +9,18 @@ import (
 )
 
 // Ignored warns about varied settings that a subject does not follow, which would otherwise look as if they made no
-// difference. under is nil for the built-in core.
+// difference, and about a scenario that is stretched for it. under is nil for the built-in core.
 func (s *Sweep) Ignored(under *subject.Subject) []string {
 	if under == nil || under.Boot == nil {
 		return nil
 	}
 	var warnings []string
+	file := s.Combinations[0].File
+	if factor := file.For(under, 0).Duration / file.Scenario.Duration; factor > 1 {
+		warnings = append(warnings, fmt.Sprintf(
+			"%s runs this built-in scenario %d times slower; with --vary, or from a copy, it runs as written",
+			under.Name, int64(factor)))
+	}
 	first := &s.Combinations[0].File.Scenario.Cluster
 	for _, combination := range s.Combinations {
 		for _, reason := range ignored(under, first, &combination.File.Scenario.Cluster) {

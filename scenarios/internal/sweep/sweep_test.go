@@ -8,8 +8,11 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"raftsim/raft"
+	"raftsim/raft/replica"
 	"raftsim/scenarios"
 	"raftsim/scenarios/script"
+	"raftsim/scenarios/subject"
 )
 
 func runSweep(t *testing.T, name string, seeds uint64, vary ...string) *Sweep {
@@ -43,6 +46,15 @@ func TestMissedDeadlineDoesNotTruncateOutages(t *testing.T) {
 	require.Equal(t, "100%", passing.Passed())
 	require.Equal(t, "0%", failing.Passed())
 	require.Equal(t, passing.Distributions, failing.Distributions)
+}
+
+func TestStretchedScenarioIsAnnounced(t *testing.T) {
+	server := &subject.Subject{Name: "store", Server: true}
+	server.Boot = func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+		return replica.New(o)(id, env)
+	}
+	require.Contains(t, strings.Join(runSweep(t, "basic-election", 1).Ignored(server), ""), "5 times slower")
+	require.Empty(t, runSweep(t, "basic-election", 1, "cluster.nodes=3").Ignored(server))
 }
 
 func TestUnrecoveredRunsRankLast(t *testing.T) {
