@@ -79,6 +79,9 @@ type Played struct {
 // Run runs a campaign until ctx is done or the count is reached. It calls each with one result at a time, in order, and
 // stops if each returns false. Passing results have no history. It returns an error for invalid options or an
 // unwritable corpus.
+//
+// Runs in progress are completed after ctx is done, because the slowest runs are often the failing ones. Set
+// o.Run.Canceled to abandon them.
 func Run(ctx context.Context, o Options, each func(*Played) bool) error {
 	s, err := newStrategy(&o)
 	if err != nil {
@@ -155,9 +158,8 @@ func (e *engine) work(ctx context.Context) {
 		if e.o.States {
 			o.Abstract = c.add
 		}
-		o.Canceled = ctx.Err
 		r := w.file.Run(w.seed, o)
-		if r.Verdict == scenarios.Stopped && ctx.Err() != nil {
+		if r.Verdict == scenarios.Stopped && (ctx.Err() != nil || o.Canceled != nil && o.Canceled() != nil) {
 			e.mu.Lock()
 			e.over = true
 			e.turn.Broadcast()

@@ -65,6 +65,8 @@ type Failure struct {
 	Site string `json:"site,omitempty"`
 	// Faults are the kinds of fault that took effect.
 	Faults []string `json:"faults,omitempty"`
+	// Reads is the scenario's read mode.
+	Reads string `json:"reads,omitempty"`
 	// Name is the scenario's name, without the seed.
 	Name string `json:"name,omitempty"`
 	// Scenario is the scenario as YAML. It stays valid when a later release generates another one from the seed.
@@ -248,7 +250,7 @@ func NewFailure(p *Played, replay, shrink string) *Failure {
 	s := triage.SymptomOf(r)
 	f := &Failure{
 		Place: p.Place, Seed: r.Seed, Verdict: string(r.Verdict), Property: r.Property, Roles: []string{}, Line: r.Line(),
-		Events: r.Events, Replay: replay, Shrink: shrink,
+		Events: r.Events, Replay: replay, Shrink: shrink, Reads: s.Reads,
 		Site: s.Site, Faults: s.Faults, Name: s.Scenario, Fingerprint: fmt.Sprintf("%016x", r.Fingerprint), Stack: r.Stack,
 	}
 	if p.File.Scenario != nil {

@@ -1,6 +1,7 @@
 package judge
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -43,6 +44,8 @@ type Result struct {
 	Scenario string
 	File     string
 	Seed     uint64
+	// Reads is the scenario's read mode: "log", "index" or "lease".
+	Reads string
 
 	Verdict Verdict
 	// Property names the failed or inconclusive check, or is "". Detail is a one-line description.
@@ -162,7 +165,8 @@ var verdicts = [...]Verdict{watch.Violated: Violation, watch.Unsettled: Inconclu
 // result sums a run up, wherever it ended.
 func (r *Run) result() Result {
 	res := Result{Scenario: r.scenario.Name, File: r.path, Seed: r.seed, Verdict: Pass, History: &checker.History{}}
-	found := r.fault
+	res.Reads = r.scenario.Cluster.Reads.String()
+	found := cmp.Or(r.fault, r.graver)
 	if r.watch != nil {
 		r.sumUp(&res)
 		if found == nil {

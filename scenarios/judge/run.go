@@ -100,6 +100,8 @@ type Run struct {
 	untold []string
 	// history is what the check of the clients' history came to.
 	history *checker.Outcome
+	// graver replaces the finding that ended the run; see checkHistorySoFar.
+	graver *watch.Finding
 	// measured is set once the measurements are final.
 	measured *Measurements
 	// ended says that the run came to its own end, brokenOff that it was to end before.
@@ -243,6 +245,7 @@ func (r *Run) toEnd() {
 		r.checkServed()
 		r.ended = !r.brokenOff
 	}
+	r.checkHistorySoFar()
 }
 
 // playUntil runs up to a time, and judges the expectations that come before. It returns false when

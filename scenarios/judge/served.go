@@ -58,7 +58,7 @@ func (r *Run) checkServed() {
 	}
 	l.heal()
 	probe := newProbe(l)
-	within := l.bound(&script.Liveness{})
+	within := r.startup() + l.bound(&script.Liveness{})
 	end := max(r.Now(), r.play.World.HeldUp(l.core)) + within
 	for t := r.Now(); t <= end; t += max(r.scenario.Cluster.Heartbeat, time.Millisecond) {
 		if !r.playUntil(t) || probe.done {

@@ -51,7 +51,7 @@ func newFailures(path string) (*failures, error) {
 func symptomOf(f *fuzz.Failure) triage.Symptom {
 	return triage.Symptom{
 		Verdict: scenarios.Verdict(f.Verdict), Check: f.Property, Site: f.Site, Line: f.Line,
-		Scenario: f.Name, Faults: f.Faults,
+		Scenario: f.Name, Faults: f.Faults, Reads: f.Reads,
 	}
 }
 

@@ -28,15 +28,18 @@ func (f *faultFlags) selection() faultmodel.Selection {
 	return faultmodel.Selection{Only: f.only.Value, Skip: f.skip.Value}
 }
 
+// skippedScenarios lists scenario names by the reason for skipping them.
+type skippedScenarios map[string][]string
+
 // applicable returns the files that apply to the subject and the selected faults, and prints why the others are
 // skipped. It is an error if none is left, because a run that checks nothing must not pass.
-func (f *faultFlags) applicable(s Streams, files []scenarios.File) ([]scenarios.File, error) {
+func (f *faultFlags) applicable(s Streams, files []scenarios.File) ([]scenarios.File, skippedScenarios, error) {
 	selection := f.selection()
 	if err := selection.Check(s.Subject); err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	var kept []scenarios.File
-	skipped := map[string][]string{} // by reason
+	skipped := skippedScenarios{}
 	for _, file := range files {
 		if reason := skipReason(file, s.Subject, selection); reason != "" {
 			skipped[reason] = append(skipped[reason], file.Short())
@@ -45,7 +48,7 @@ func (f *faultFlags) applicable(s Streams, files []scenarios.File) ([]scenarios.
 		if suffix := selection.Suffix(); file.Draw != nil && suffix != "" {
 			var err error
 			if file, err = scenarios.Load(file.Path + suffix); err != nil {
-				return nil, err
+				return nil, nil, err
 			}
 		}
 		kept = append(kept, file)
@@ -54,9 +57,9 @@ func (f *faultFlags) applicable(s Streams, files []scenarios.File) ([]scenarios.
 		s.Sayf("skipped %s: %s\n", firstNames(skipped[reason]), reason)
 	}
 	if len(kept) == 0 {
-		return nil, errors.New("nothing to run: every scenario was skipped")
+		return nil, nil, errors.New("nothing to run: every scenario was skipped")
 	}
-	return kept, nil
+	return kept, skipped, nil
 }
 
 func skipReason(file scenarios.File, under *subject.Subject, selection faultmodel.Selection) string {

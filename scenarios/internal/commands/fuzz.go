@@ -192,7 +192,10 @@ func fuzzWorlds(ctx context.Context, s Streams, f fuzzFlags) error {
 	}
 	defer c.Stop()
 	sampler := &triage.Sampler{Options: o.Run, Known: failed.known}
-	o.Verify = sampler.Verify
+	o.Verify = func(_ context.Context, index uint64, file scenarios.File, r *scenarios.Result) {
+		sampler.Verify(asked, index, file, r)
+	}
+	o.Run.Canceled = asked.Err
 	err = fuzz.Run(ctx, o, c.each)
 	if err != nil && log.Totals().Runs == c.before.Runs {
 		return errors.Join(err, log.Close())

@@ -35,6 +35,7 @@ type campaign struct {
 	met       meetings
 	faults    []scenarios.Fault
 	unchecked triage.SkippedChecks
+	vacuous   triage.VacuousChecks
 }
 
 // start loads the failures of a resumed file and starts the progress line.
@@ -68,6 +69,7 @@ func (c *campaign) each(p *fuzz.Played) bool {
 	c.met.add(p.Result.Meetings)
 	c.faults = scenarios.AddFaults(c.faults, p.Result.Faults)
 	c.unchecked.Add(&p.Result)
+	c.vacuous.Add(&p.Result)
 	failed := triage.Failed(&p.Result)
 	if failed {
 		c.err = c.recordFailure(p)
@@ -157,6 +159,9 @@ func (c *campaign) end(ctx context.Context, seedsRemain bool) error {
 		c.failed.print(out)
 	}
 	printUnchecked(out, &c.unchecked)
+	for _, line := range c.vacuous.Lines() {
+		out.Printf("%s\n", line)
+	}
 	code := c.failed.conclude(out, runs, interrupted)
 	if c.runs > c.before.Runs {
 		out.Printf("%s\n", whatWentWrong(c.faults))

@@ -4,6 +4,8 @@ import (
 	"encoding/xml"
 	"fmt"
 	"io"
+	"maps"
+	"slices"
 	"strings"
 
 	"raftsim/scenarios"
@@ -86,6 +88,15 @@ func (u *junitSuite) write(path string) error {
 // addUnfinished adds an error, so that CI does not show incomplete work as green.
 func (u *junitSuite) addUnfinished(why string) {
 	u.Cases = append(u.Cases, junitCase{Class: u.Name, Name: "incomplete", Time: "0", Error: &junitFault{Message: why}})
+}
+
+// addSkipped adds a skipped case for each scenario that did not apply.
+func (u *junitSuite) addSkipped(skipped skippedScenarios) {
+	for _, reason := range slices.Sorted(maps.Keys(skipped)) {
+		for _, name := range skipped[reason] {
+			u.Cases = append(u.Cases, junitCase{Class: u.Name, Name: name, Time: "0", Skipped: &junitFault{Message: reason}})
+		}
+	}
 }
 
 // writeJUnit writes the result of a fuzz campaign: one case for the runs that passed, and one per group of failures.

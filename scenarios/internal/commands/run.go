@@ -117,7 +117,8 @@ func run(ctx context.Context, s Streams, paths []string, f runFlags) error {
 	if err != nil {
 		return err
 	}
-	if files, err = f.faults.applicable(s.ForReport(f.json), files); err != nil {
+	files, skipped, err := f.faults.applicable(s.ForReport(f.json), files)
+	if err != nil {
 		return err
 	}
 	if err := f.mutant.asFilesSay(ctx, s, files); err != nil {
@@ -212,6 +213,7 @@ func run(ctx context.Context, s Streams, paths []string, f runFlags) error {
 	}
 	if f.junit.Given {
 		suite := t.junit(s, sum.Unreached)
+		suite.addSkipped(skipped)
 		if interrupted {
 			suite.addUnfinished(p.took(true))
 		}

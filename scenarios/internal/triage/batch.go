@@ -25,6 +25,7 @@ type Group struct {
 type Batch struct {
 	Sampler
 	unchecked SkippedChecks
+	vacuous   VacuousChecks
 	groups    []*Group
 }
 
@@ -45,6 +46,7 @@ func (b *Batch) Sweep(ctx context.Context, job scenarios.Job) scenarios.Summary 
 // Add records a run.
 func (b *Batch) Add(r scenarios.Result) {
 	b.unchecked.Add(&r)
+	b.vacuous.Add(&r)
 	if !Failed(&r) {
 		return
 	}
@@ -66,6 +68,9 @@ func (b *Batch) Add(r scenarios.Result) {
 // group's example and a text that gives its size and its known-failure entry.
 func (b *Batch) Report(logf func(format string, args ...any), fail func(example *scenarios.Result, text string)) {
 	if line := b.unchecked.String(); line != "" {
+		logf("%s", line)
+	}
+	for _, line := range b.vacuous.Lines() {
 		logf("%s", line)
 	}
 	slices.SortStableFunc(b.groups, func(x, y *Group) int { return x.Count - y.Count })

@@ -35,6 +35,8 @@ type Symptom struct {
 	Scenario string
 	// Faults are the kinds of fault that took effect.
 	Faults []string
+	// Reads is the scenario's read mode, or "" if it is unknown.
+	Reads string
 }
 
 var generatedName = regexp.MustCompile(`^((?:fuzz|guided|swarm|priority|timeouts)\b.*?)-\d+$`)
@@ -43,7 +45,7 @@ var generatedName = regexp.MustCompile(`^((?:fuzz|guided|swarm|priority|timeouts
 func SymptomOf(r *scenarios.Result) Symptom {
 	s := Symptom{
 		Verdict: r.Verdict, Check: r.Property, Site: Site(r.Stack, r.Fatal), Line: r.Line(),
-		Scenario: generatedName.ReplaceAllString(r.Scenario, "$1"),
+		Scenario: generatedName.ReplaceAllString(r.Scenario, "$1"), Reads: r.Reads,
 	}
 	for _, f := range r.Faults {
 		if f.Fired > 0 {

@@ -19,7 +19,9 @@ type Entry struct {
 	Cause
 	// Faults must all have taken effect in the run.
 	Faults []string
-	Note   string
+	// Reads, if set, must be the scenario's read mode.
+	Reads string
+	Note  string
 	// Line is the entry's line in the file.
 	Line int
 }
@@ -66,6 +68,9 @@ func (e *Entry) mismatch(s Symptom) string {
 	}
 	if e.Scenario != "" && e.Scenario != s.Scenario {
 		return "is limited to scenario " + e.Scenario
+	}
+	if e.Reads != "" && e.Reads != s.Reads {
+		return "is limited to reads: " + e.Reads
 	}
 	for _, fault := range e.Faults {
 		if !slices.Contains(s.Faults, fault) {

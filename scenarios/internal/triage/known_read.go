@@ -95,7 +95,7 @@ func parseEntry(node *yaml.Node) (*Entry, error) {
 	e := &Entry{Line: node.Line, Cause: Cause{Verdict: scenarios.Violation}}
 	fields := map[string]any{
 		"check": &e.Check, "message": &e.Message, "site": &e.Site, "scenario": &e.Scenario,
-		"verdict": &e.Verdict, "faults": &e.Faults, "note": &e.Note,
+		"verdict": &e.Verdict, "faults": &e.Faults, "reads": &e.Reads, "note": &e.Note,
 	}
 	seen := map[string]bool{}
 	for pair := range slices.Chunk(node.Content, 2) {
@@ -117,11 +117,14 @@ func parseEntry(node *yaml.Node) (*Entry, error) {
 		}
 	}
 	checks := append(script.Properties(), judge.ExpectedViolation, judge.Determinism)
+	modes := []string{script.ReadsLog.String(), script.ReadsIndex.String(), script.ReadsLease.String()}
 	switch {
 	case e.Check == "" || e.Message == "":
 		return nil, fmt.Errorf("%d: an entry needs both check and message; copy it from the failure report", e.Line)
 	case !slices.Contains(checks, e.Check):
 		return nil, fmt.Errorf("%d: unknown check %q; want one of %s", e.Line, e.Check, strings.Join(checks, ", "))
+	case e.Reads != "" && !slices.Contains(modes, e.Reads):
+		return nil, fmt.Errorf("%d: reads is %q; want one of %s", e.Line, e.Reads, strings.Join(modes, ", "))
 	case e.Verdict != scenarios.Violation && e.Verdict != scenarios.Inconclusive:
 		return nil, fmt.Errorf("%d: verdict is %q; want violation or inconclusive", e.Line, e.Verdict)
 	}

@@ -66,6 +66,7 @@ func TestParseKnown(t *testing.T) {
 		valid + "  sight: x":        `known.yaml:3: unknown key "sight"`,
 		valid + "  check: counts":   `known.yaml:3: duplicate key "check"`,
 		valid + "  faults: crash":   "known.yaml:3: faults must be a list",
+		valid + "  reads: leased":   `known.yaml:1: reads is "leased"`,
 		valid + "  note: [x]":       "known.yaml:3: note must be a string",
 		valid + "  verdict: error":  "want violation or inconclusive",
 		valid + "---\n" + valid:     "second YAML document",

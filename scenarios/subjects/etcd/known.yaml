@@ -1,7 +1,13 @@
 # Documented bugs of go.etcd.io/raft, for --known. See docs/found.md.
 - check: linearizability
   message: "key <value>: client <n> read <value> (at <time>), expected <value>"
+  reads: lease
   note: stale read with ReadOnlyLeaseBased; TestFuzz also verifies that it disappears without leases
 - check: progress
   message: "the quorum <node> was healed but did not recover within <time>: there is no leader"
+  faults: [remove]
   note: a removed leader blocks elections; TestFuzz also verifies that the final state shows this
+- check: progress
+  message: "the quorum <node> was healed but did not recover within <time>: there is no leader"
+  faults: [join]
+  note: the same, when a joining node replaces the leader
