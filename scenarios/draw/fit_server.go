@@ -8,49 +8,55 @@ import (
 	"raftsim/scenarios/subject"
 )
 
-// bootstrapTime passes before the first fault. Many servers need every founding member to form a cluster.
-const bootstrapTime = 700 * time.Millisecond
+const (
+	// minServers is the smallest cluster that every server supports.
+	minServers = 3
+	// outagePhase is long enough for an election and a few requests.
+	outagePhase  = 500 * time.Millisecond
+	outageLength = 50 * time.Millisecond
+)
 
-// outageRecovery is how long clients keep running after an outage, so that they can notice a lost write.
-const outageRecovery = time.Second
-
-// fitServer adapts a scenario to real servers. Their disks are opaque, so a missing sync shows only when a whole
-// quorum loses a write, which ordinary crashes cause too rarely for runs this expensive.
+// fitServer adapts a scenario to real servers.
 func (f *fitter) fitServer() {
+	f.s.Cluster.Nodes = max(f.s.Cluster.Nodes, minServers)
 	// A server restarts to change its timeouts, which would add crashes that were not selected.
 	f.s.Timeline = slices.DeleteFunc(f.s.Timeline, func(e script.Entry) bool {
 		_, retimes := e.Action.(script.SetTimeouts)
 		return retimes
 	})
-	f.s.Duration += bootstrapTime
+	// Many servers need every founding member to form a cluster, so faults wait for that.
+	f.delayTimeline(outagePhase + f.s.Cluster.ElectionTimeout.Max)
+	if d := f.roll("outage"); !f.forbids(subject.FaultCrash) && d.chance(30) {
+		f.appendOutage(one(d, script.FateLost, script.FateLost, script.FateDrawn, script.FateKept))
+	}
+}
+
+func (f *fitter) delayTimeline(delay time.Duration) {
+	f.s.Duration += delay
 	for i := range f.s.Timeline {
 		switch t := &f.s.Timeline[i].Trigger; t.Kind {
 		case script.At:
-			t.From += bootstrapTime
+			t.From += delay
 		case script.During:
-			t.From += bootstrapTime
-			t.To += bootstrapTime
+			t.From += delay
+			t.To += delay
 		}
 	}
-	d := f.roll("outage")
-	if f.forbids(subject.FaultCrash) || !d.chance(30) {
-		return
-	}
-	fate := one(d, script.FateLost, script.FateLost, script.FateDrawn, script.FateKept)
-	if fate == script.FateLost {
-		// Killing the servers first makes their earlier data durable. A cluster that loses everything only fails to start.
-		f.appendOutage(script.FateKept)
-	}
-	f.appendOutage(fate)
 }
 
-// appendOutage extends the scenario by a crash of all nodes and the time to recover from it.
+// appendOutage ends the scenario with a crash of all nodes. A server's disk is opaque, so a missing sync shows only
+// when a whole quorum loses a write, which ordinary crashes cause too rarely for runs this expensive.
 func (f *fitter) appendOutage(fate script.Fate) {
 	all := script.Selector{Kind: script.SelAll}
-	outage := script.Trigger{Kind: script.During, From: f.s.Duration, To: f.s.Duration + 50*time.Millisecond}
-	f.s.Duration = outage.To + outageRecovery
+	// Older data is written back first. A cluster that loses everything would only fail to start.
+	writeback := script.Trigger{Kind: script.During, From: f.s.Duration, To: f.s.Duration + outagePhase/2}
+	f.add(writeback, script.SetDisk{Unsynced: script.FateKept}, all)
+
+	start := writeback.To + outagePhase
+	outage := script.Trigger{Kind: script.During, From: start, To: start + outageLength}
 	if fate != script.FateDrawn {
 		f.add(outage, script.SetDisk{Unsynced: fate}, all)
 	}
 	f.add(outage, script.Crash{Nodes: all})
+	f.s.Duration = outage.To + 2*outagePhase
 }

@@ -15,6 +15,23 @@ import (
 type disk struct {
 	fs   wal.FS
 	open map[string]wal.File
+	// writebacks counts the syncs that no guest asked for.
+	writebacks uint64
+}
+
+// writebackTickets is the first ticket of those syncs, beyond any that the kernel uses.
+const writebackTickets = 1 << 62
+
+// writeBack starts to make all changes durable, as Linux does in the background.
+func (d *disk) writeBack() {
+	ticket := func() uint64 {
+		d.writebacks++
+		return writebackTickets + d.writebacks
+	}
+	for _, name := range slices.Sorted(maps.Keys(d.open)) {
+		d.Sync(name, ticket())
+	}
+	d.SyncDir(ticket())
 }
 
 func guestError(err error) error {

@@ -29,6 +29,9 @@ type Host struct {
 	Kernel     *kernel.Host
 	simulation *simulation
 
+	disk *disk
+	// keeping is set while the disk keeps unsynced writes. When that ends, they are written back.
+	keeping bool
 	// output holds the latest lines of all programs on the host.
 	output            Tail
 	closed, contacted bool
@@ -42,6 +45,7 @@ func Boot(id raft.NodeID, nodeEnv replica.Env, programs *Programs) (*Host, error
 		return nil, errors.New("native programs run only in the simulator")
 	}
 	h := &Host{ID: id, Env: env, earlierFaults: env.World().DiskFaults(id)}
+	h.disk = &disk{fs: env.FS(), open: map[string]wal.File{}}
 	var err error
 	if h.simulation, err = simulationOf(env); err != nil {
 		h.Abort(err)
@@ -53,7 +57,7 @@ func Boot(id raft.NodeID, nodeEnv replica.Env, programs *Programs) (*Host, error
 	}
 	h.Kernel, err = h.simulation.machine.Boot(kernelEnv{env}, kernel.Config{
 		Name: id.String(), Addr: Addr(id), Hosts: names, Mounts: programs.mounts, Stalls: stalls(),
-		Disk: &disk{fs: env.FS(), open: map[string]wal.File{}}, SyncCreates: true,
+		Disk: h.disk, SyncCreates: true,
 	})
 	if err != nil {
 		if !h.diskFailed() {
@@ -101,6 +105,12 @@ func (h *Host) Timer(replica.TimerID) {
 
 // Synced implements [replica.Process].
 func (h *Host) Synced(ticket wal.SyncTicket, err error) {
+	if ticket >= writebackTickets {
+		if err != nil { // no guest would learn that its data is lost
+			h.Env.Halt(err)
+		}
+		return
+	}
 	h.Kernel.Synced(uint64(ticket), guestError(err))
 	h.afterRun()
 }
@@ -108,6 +118,11 @@ func (h *Host) Synced(ticket wal.SyncTicket, err error) {
 // afterRun adds the guests' output to the fingerprint, so that two runs differ from the first differing byte on.
 func (h *Host) afterRun() {
 	h.Env.World().Mix(h.Kernel.Digest())
+	keeping := h.Env.World().Disk(h.ID).Unsynced == sim.FateKept
+	if h.keeping && !keeping {
+		h.disk.writeBack()
+	}
+	h.keeping = keeping
 	if err := h.Kernel.Err(); err != nil {
 		h.Abort(err)
 	}

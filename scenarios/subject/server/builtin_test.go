@@ -36,15 +36,14 @@ expect:
   - {by: 26s, leader: elected}
 `
 
-const killThenPowerFailure = `
-duration: 6s
+const recentWritesLost = `
+duration: 5s
 cluster: {nodes: 3}
 clients: {count: 2, rate: 10/s, keys: 8}
 timeline:
   - {at: 0s, disk: {unsynced: kept}}
-  - {during: 2s..2100ms, crash: all}
-  - {at: 3s, disk: {unsynced: lost}}
-  - {during: 4s..4100ms, crash: all}
+  - {at: 2s, disk: {unsynced: lost}}
+  - {during: 3s..3100ms, crash: all}
 expect: [{history: linearizable}]
 `
 
@@ -72,8 +71,8 @@ func TestEtcd(t *testing.T) {
 	o := open(t, "etcd")
 	requireRepeatablePass(t, administration, o)
 	requireBuiltinPass(t, "basic-election", o)
-	requirePass(t, kit.Play(t, killThenPowerFailure, o))
-	r := kit.Play(t, killThenPowerFailure, open(t, "etcd", "--unsafe-no-fsync"))
+	requirePass(t, kit.Play(t, recentWritesLost, o))
+	r := kit.Play(t, recentWritesLost, open(t, "etcd", "--unsafe-no-fsync"))
 	require.Equal(t, script.Linearizability, r.Property, r.Line())
 }
 
