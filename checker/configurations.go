@@ -14,7 +14,7 @@ type configured struct {
 
 // birth is what a node goes by whose log names no configuration.
 func (c *Checker) birth(n *node) *raft.Configuration {
-	first := n.incarnation == raft.FirstIncarnation || n.incarnation == 0 && !n.wiped && len(n.earlier) == 0
+	first := n.incarnation == raft.FirstIncarnation || n.incarnation == 0 && !n.erased
 	if first && isMember(c.initial, n.id) {
 		return c.initial
 	}

@@ -25,6 +25,8 @@ type node struct {
 	wiped bool
 	// putBack says that its disk was at any time put back to an older copy.
 	putBack bool
+	// erased is set once the disk has been wiped. Unlike a rollback, that also loses the initial configuration.
+	erased bool
 	// earlier are the nodes of its name whose disks are gone, oldest first.
 	earlier []former
 	// taken is the last index its state machine took in since it booted.
@@ -137,6 +139,7 @@ func (c *Checker) Wiped(at Moment, id raft.NodeID) {
 		n.log = newChain()
 	}
 	n.wiped = true
+	n.erased = true
 	n.promises = promises{pending: n.pending[:0]}
 	n.keeping = keeping{}
 	n.seen = state{}
@@ -147,8 +150,10 @@ func (c *Checker) Wiped(at Moment, id raft.NodeID) {
 // PutBack records that a node's disk was rolled back to an older copy. The node keeps its ID and incarnation, but is no
 // longer checked against its earlier votes and acknowledgements. Its leader may still count them, as after a wipe.
 func (c *Checker) PutBack(at Moment, id raft.NodeID) {
-	c.Wiped(at, id)
 	if n := c.node(id); n != nil {
+		erased := n.erased
+		c.Wiped(at, id)
+		n.erased = erased
 		n.putBack = true
 	}
 }

@@ -1,21 +1,20 @@
-# Nodes take snapshots at different entries, and keep none of those before. So a follower may no longer have the entry after which its leader sends, once an
-# answer was lost. The leader then sends its own snapshot, which is older, and the follower goes back to it. At the next commit it needs entries that
-# are gone.
+# The leader misses a follower's acknowledgements while the follower compacts its log. The leader then sends its own,
+# older snapshot, and the follower goes back to it. At the next commit the follower needs entries that are gone.
 name: older-snapshot
-about: A follower takes a snapshot that is older than its state, and panics at the next commit.
-duration: 20s
-seeds: 2,3,8,11
+about: A follower installs a snapshot that is older than its state, and panics at the next commit.
+duration: 5s
+seeds: 1..5
 subject: hashicorp
-cluster:
-  nodes: 3
-  snapshot_every: 20
-  snapshot_keep: 0
-network:
-  latency: 1ms..27ms
-  loss: 10%
-clients:
-  count: 5
-  rate: 20/s
-  mix: {get: 50%, put: 50%}
+cluster: {nodes: 3, pre_vote: true, snapshot_keep: 0}
+network: {latency: 5ms}
+clients: {rate: 0/s, mix: {put: 100%}}
+timeline:
+  - {during: 0s..800ms, cut: {from: [n2, n3], to: all, messages: [RequestPreVote]}}   # n1 leads
+  - {at: 1s, burst: 3}
+  - {at: 1.2s, snapshot: n1}
+  - {during: 1.3s..2.5s, cut: {from: n3, to: n1}}
+  - {at: 1.4s, burst: 3}
+  - {at: 2s, snapshot: n3}
+  - {at: 3.2s, crash: n1}
 expect:
   - violates: no-panic
