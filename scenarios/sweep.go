@@ -8,6 +8,7 @@ import (
 	"sync"
 
 	"raftsim/scenarios/script"
+	"raftsim/scenarios/subject"
 )
 
 // Job is a scenario and the seeds to run.
@@ -93,7 +94,7 @@ func Sweep(ctx context.Context, jobs []Job, o SweepOptions, each func(Result)) S
 	done.Wait()
 	s.summary.Interrupted = !s.finished()
 	if !s.summary.Interrupted {
-		s.judgeStates(jobs)
+		s.judgeStates(jobs, o.Run.Subject)
 	}
 	return s.summary
 }
@@ -207,15 +208,22 @@ func (s *sweep) finished() bool {
 	return s.empty && s.delivered == s.taken
 }
 
-// judgeStates judges `sometimes` where a file was played with its own seeds, all of them.
-func (s *sweep) judgeStates(jobs []Job) {
+// judgeStates checks `sometimes` for the files that ran with all their own seeds. The states listed in a built-in
+// scenario describe the built-in Raft. Another Raft may never reach them, or never report them.
+func (s *sweep) judgeStates(jobs []Job, under *subject.Subject) {
 	for _, j := range jobs {
+		if under != nil && under.Boot != nil && j.File.builtIn() {
+			continue
+		}
 		if j.Seeds != nil && j.Seeds.String() != j.File.Scenario.Seeds.String() {
 			continue
 		}
 		for _, e := range j.File.Scenario.Expect {
 			some, ok := e.Want.(script.Sometimes)
 			if !ok {
+				continue
+			}
+			if _, err := under.Plays(e.Subject); e.Subject != "" && err != nil {
 				continue
 			}
 			for _, name := range some.States {

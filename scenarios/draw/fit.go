@@ -138,7 +138,7 @@ func (f *fitter) mayHaveLeft(node script.Selector) bool {
 	})
 }
 
-// addStorageFaults adds the selected faults from outside Raft's model. Each damages one node, and a quorum stays intact.
+// addStorageFaults adds the selected faults from outside Raft's model. Each damages one node of a minority.
 func (f *fitter) addStorageFaults() {
 	f.loss = (f.s.Cluster.Nodes-1)/2 - losses(f.s)
 	for _, fault := range []subject.Fault{subject.FaultRollback, subject.FaultLyingSync, subject.FaultCorruption} {

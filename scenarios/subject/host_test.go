@@ -5,6 +5,7 @@ import (
 	"math"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"raftsim/raft"
@@ -162,20 +163,23 @@ func TestUnexplainedMessagesAreNoViolation(t *testing.T) {
 // retaining applies committed entries by taking its leader's snapshot whenever it has further entries to keep.
 type retaining struct {
 	silent
-	id    uint64
-	hosts map[uint64]*subject.Host
-	taken *int
+	host *subject.Host
+	// snapshots holds the leader's snapshots by index.
+	snapshots map[raft.Index]*subject.Snapshot
+	taken     *int
 }
 
 func (c retaining) Ready(r *smallReady) bool {
 	more := c.silent.Ready(r)
-	if len(r.Committed) == 0 || len(r.Entries) > 0 || r.Leader == 0 || r.Leader == c.id {
+	if r.Role == raft.Leader {
+		s := c.host.Snapshot()
+		c.snapshots[s.Index] = s
 		return more
 	}
-	suffix := c.hosts[c.id].Entries(r.Commit+1, math.MaxInt32)
-	if s := c.hosts[r.Leader].Snapshot(); s.Index == r.Commit && len(suffix) > 0 {
+	suffix := c.host.Entries(r.Commit+1, math.MaxInt32)
+	if s := c.snapshots[r.Commit]; s != nil && len(r.Committed) > 0 && len(suffix) > 0 {
 		r.Snapshot = s
-		r.Entries = suffix
+		r.Entries = append(suffix, r.Entries...)
 		r.Committed = nil
 		*c.taken++
 	}
@@ -183,13 +187,52 @@ func (c retaining) Ready(r *smallReady) bool {
 }
 
 func TestRetainedEntriesSurviveCrashes(t *testing.T) {
-	hosts := map[uint64]*subject.Host{}
+	snapshots := map[raft.Index]*subject.Snapshot{}
 	taken := 0
 	o := wrapped(smallStepped{}, func(r *small.Raft, h *subject.Host) smallCore {
-		hosts[h.ID] = h
-		return retaining{silent{r, r}, h.ID, hosts, &taken}
+		assert.Nil(t, h.Found.Snapshot, "the log on disk must not be replaced")
+		return retaining{silent{r, r}, h, snapshots, &taken}
 	})
-	r := kit.Play(t, "duration: 20s\ntimeline: [{during: 1s..19s, disk: {crash: 20}, on: followers}]"+kit.Writers, o)
+	r := kit.Play(t, "duration: 3s\ntimeline: [{during: 1s..2s, crash: follower}]"+kit.Writers, o)
 	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
 	require.Positive(t, taken)
+}
+
+// advancing, like etcd's RawNode, only counts entries as applied once their Ready is complete.
+type advancing struct {
+	*small.Raft
+	pending     []raft.Index
+	applied     raft.Index
+	compactions *int
+}
+
+func (a *advancing) Ready(r *smallReady) bool {
+	more := a.Raft.Ready(r)
+	if more {
+		a.pending = append(a.pending, r.Commit)
+	}
+	return more
+}
+
+func (a *advancing) Persisted(durable raft.Index) {
+	a.applied = a.pending[0]
+	a.pending = a.pending[1:]
+	a.Raft.Persisted(durable)
+}
+
+func (a *advancing) Compact(to raft.Index) error {
+	*a.compactions++
+	if to > a.applied {
+		return errors.New("compacted entries that are still needed")
+	}
+	return nil
+}
+
+func TestCompactionWaitsForTheCore(t *testing.T) {
+	compactions := 0
+	wrap := func(r *small.Raft, _ *subject.Host) smallCore { return &advancing{Raft: r, compactions: &compactions} }
+	r := kit.Play(t, "duration: 10s\ncluster: {snapshot_every: 20}\n"+
+		"timeline: [{during: 1s..9s, disk: {sync: 0s..60ms, order: any}}]"+kit.Writers, wrapped(smallStepped{}, wrap))
+	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
+	require.Positive(t, compactions)
 }

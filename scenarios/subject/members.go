@@ -28,7 +28,7 @@ type round struct {
 	number  int
 }
 
-// mostRounds is the number of rounds after which a learner is promoted even if none was faster than an election timeout.
+// mostRounds is the number of rounds after which a learner is promoted however slow they were.
 const mostRounds = 10
 
 var (

@@ -128,3 +128,14 @@ func TestFailureOutsideModelIsLabelled(t *testing.T) {
 	tolerant := &subject.Subject{Name: subject.Shipped, Tolerates: []subject.Fault{subject.FaultRollback}}
 	require.NotContains(t, detail("0s..3s", tolerant), label)
 }
+
+func TestBuiltInStatesAreNotRequiredOfOtherSubjects(t *testing.T) {
+	unreached := func(f scenarios.File) []scenarios.Unreached {
+		f.Scenario.Seeds = f.Scenario.Seeds.First(1)
+		f.Scenario.Expect = []script.Expectation{{Want: script.Sometimes{States: []string{"conflict-truncated"}}}}
+		o := scenarios.SweepOptions{Run: scenarios.Options{Subject: slowSubject()}}
+		return scenarios.Sweep(t.Context(), []scenarios.Job{{File: f}}, o, func(scenarios.Result) {}).Unreached
+	}
+	require.Empty(t, unreached(load(t, "3a-initial-election")))
+	require.Len(t, unreached(kit.Parse(t, "duration: 1s")), 1)
+}

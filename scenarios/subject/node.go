@@ -490,7 +490,7 @@ func (n *node) install(s *Snapshot) error {
 }
 
 // retainsSuffix reports whether the core keeps the entries that follow a snapshot of a prefix of its log (Raft paper,
-// Figure 13, step 6). The log then stays on disk, because a crash while it is rewritten would lose acknowledged entries.
+// Figure 13, step 6). The log then stays on disk, because a crash during a rewrite would lose acknowledged entries.
 func (n *node) retainsSuffix(o *Output) bool {
 	s := o.Snapshot
 	return s != nil && len(o.Entries) > 0 && s.Index < n.log.last() && n.log.term(s.Index) == s.Term

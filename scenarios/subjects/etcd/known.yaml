@@ -1,4 +1,5 @@
 # Documented bugs of go.etcd.io/raft, for --known. See docs/found.md.
+# The rare stale read at a sole voter has no entry, because that would also hide stale reads in larger clusters.
 - check: linearizability
   message: "key <value>: client <n> read <value> (at <time>), expected <value>"
   reads: lease

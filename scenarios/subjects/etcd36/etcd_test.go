@@ -2,6 +2,7 @@ package etcd36
 
 import (
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"raftsim/scenarios"
@@ -19,12 +20,11 @@ func TestScenarios(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		all := []*subject.Subject{Sync, Async}
-		if f.Scenario.Subject != "" {
-			all = all[:1]
-		}
-		if f.Scenario.Name == "elected-twice" {
-			all = []*subject.Subject{Early}
+		all := []*subject.Subject{Sync, Async, Blocking}
+		for _, under := range []*subject.Subject{Sync, Async, Early} {
+			if strings.HasPrefix(f.Scenario.Subject, under.Name+" ") {
+				all = []*subject.Subject{under}
+			}
 		}
 		for _, under := range all {
 			for seed := range f.Scenario.Seeds.First(1).All() {

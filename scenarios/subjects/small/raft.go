@@ -1,4 +1,4 @@
-// Package small is a minimal Raft for learning and for tests. It implements Figure 2 of the Raft paper and nothing else.
+// Package small is a minimal Raft for learning and for tests. It implements only Figure 2 of the Raft paper.
 package small
 
 import (
