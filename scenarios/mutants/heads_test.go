@@ -21,6 +21,7 @@ var proofs = map[string]string{
 	"half-healed":             "vote-kept-over-terms",
 	"heavy-load":              "answered-by-index",
 	"held-messages":           "stale-append-taken",
+	"idle-old-leader":         "read-unconfirmed",
 	"late-joiner":             "learner-not-promoted",
 	"leader-cut-from-clients": "heartbeat-ignored",
 	"leader-failure":          "session-not-deduplicated",

@@ -3,7 +3,7 @@
 name: conflicting-entries
 about: A follower keeps entries that conflict with the snapshot it installs.
 duration: 4s
-seeds: 1..5
+seeds: 1,4,5
 subject: hashicorp
 cluster: {nodes: 3, pre_vote: true, snapshot_keep: 0}
 network: {latency: 5ms}

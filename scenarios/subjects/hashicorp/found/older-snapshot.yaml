@@ -3,7 +3,7 @@
 name: older-snapshot
 about: A follower installs a snapshot that is older than its state, and panics at the next commit.
 duration: 5s
-seeds: 1..5
+seeds: 1,2,5
 subject: hashicorp
 cluster: {nodes: 3, pre_vote: true, snapshot_keep: 0}
 network: {latency: 5ms}

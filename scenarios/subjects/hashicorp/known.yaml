@@ -1,0 +1,28 @@
+# Failures caused by bugs in github.com/hashicorp/raft v1.7.3. Each note names a section of docs/found.md.
+- check: no-panic
+  message: "<node> halted: the program exited with code 2: panic: log not found (at raft.go:1329)"
+  note: A follower goes back to an older snapshot
+- check: monotonic
+  message: "<node> went back from term <n> to term <n>"
+  note: A heartbeat races with the main loop
+- check: monotonic
+  message: "<node> is in term <n> with an entry of term <n> at index <n>"
+  note: A heartbeat races with the main loop
+- check: log-matching
+  message: >-
+    <node> holds an entry of term <n> at index <n>, but its log up to there is not the one seen with that entry before
+  note: A snapshot leaves conflicting entries in the log
+- check: log-matching
+  message: "<node> hold an entry of term <n> at index <n>, but their logs differ at index <n>"
+  note: A snapshot leaves conflicting entries in the log
+
+# These two also match any other stuck follower. In `replay --log`, the known bugs show as a node with a snapshot that
+# rejects the same AppendEntries again and again.
+- check: progress
+  message: >-
+    the quorum <node> was healed but did not recover within <time>:
+    <node> leads term <n> and has committed <n> of <n> entries
+  note: A snapshot leaves conflicting entries in the log, or A follower rejects the entry after its snapshot
+- check: replicas-identical
+  message: "<node> has applied entries up to <n>, <node> up to <n>"
+  note: A snapshot leaves conflicting entries in the log, or A follower rejects the entry after its snapshot
