@@ -1,7 +1,7 @@
-# A node of the cluster: one static binary, built beforehand by `make image`, and nothing else. No image is pulled.
+# A raftd node. The image contains only the static binary that `make image` builds, so no base image is pulled.
 FROM scratch
 COPY bin/image/raftd /raftd
-# A volume that is new takes its owner from the folder that it covers.
+# A new volume inherits the owner of the directory it is mounted on.
 COPY --chown=65532:65532 bin/image/data /data
 USER 65532:65532
 ENV RAFTD_DATA=/data RAFTD_LISTEN=0.0.0.0:7100

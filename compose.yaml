@@ -1,11 +1,11 @@
-# Five nodes, and a sixth that joins when it is asked for:
+# A five-node cluster, and an optional sixth node that joins it:
 #
 #   make image                                      build the binary and the image
 #   docker-compose up -d                            start node1 to node5
-#   docker-compose --profile join up -d node6       have a sixth join
-#   docker-compose --profile join down              stop and remove them; with -v what they hold, too
+#   docker-compose --profile join up -d node6       add the sixth node
+#   docker-compose --profile join down              stop and remove the nodes; -v also deletes their data
 #
-# Nodes speak to each other on a network of their own, without TLS. From this machine, and from nowhere else, node1 is at
+# Nodes communicate over a private network, without TLS. Ports are published on loopback only: node1 is at
 # 127.0.0.1:7101, and so on.
 
 x-node: &node

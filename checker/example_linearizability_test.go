@@ -8,7 +8,7 @@ import (
 	"raftsim/raft/kv"
 )
 
-// A client reads a value after another client was told that it had been replaced.
+// A stale read: a client reads the old value after another client's write was acknowledged.
 func ExampleLinearizable() {
 	var h checker.History
 	const ms = time.Millisecond

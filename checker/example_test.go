@@ -8,7 +8,7 @@ import (
 	"raftsim/raft"
 )
 
-// Three nodes boot; n1 is elected in term 1 and n3, who should know better, in the same one.
+// Three nodes boot, and both n1 and n3 become leader in term 1.
 func ExampleChecker() {
 	c, err := checker.New(3, nil)
 	if err != nil {

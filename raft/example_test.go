@@ -7,8 +7,8 @@ import (
 	"raftsim/raft"
 )
 
-// Three cores elect a leader and commit a command. Whoever drives a core tells it what happens and does what its
-// Output asks for; here disks and messages take no time.
+// Three cores elect a leader and commit a command. The caller feeds events to each core and processes its Output. In
+// this example, disk writes and message delivery are instant.
 func Example() {
 	voters := []raft.NodeID{1, 2, 3}
 	cores := map[raft.NodeID]*raft.Core{}
@@ -28,7 +28,7 @@ func Example() {
 	now := 150 * time.Millisecond
 
 	var network []*raft.Message
-	// act does what a core wants done.
+	// act processes a core's pending output.
 	act := func(id raft.NodeID) {
 		for more := true; more; {
 			out := cores[id].Output()
@@ -44,7 +44,7 @@ func Example() {
 			}
 		}
 	}
-	// settle delivers every message there is, and those that come of it.
+	// settle delivers messages until none is in flight.
 	settle := func(from raft.NodeID) {
 		act(from)
 		for len(network) > 0 {
@@ -64,7 +64,7 @@ func Example() {
 	}
 	settle(2)
 	now += 50 * time.Millisecond
-	cores[2].HeartbeatTimeout(now) // tells the others what is committed
+	cores[2].HeartbeatTimeout(now) // sends the commit index to the followers
 	settle(2)
 
 	// Output:

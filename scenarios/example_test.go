@@ -7,7 +7,7 @@ import (
 	"raftsim/scenarios"
 )
 
-// One run of a scenario that is written in the program, and a sweep over some of its seeds.
+// Run an inline scenario once, then sweep a range of seeds.
 func Example() {
 	f, err := scenarios.Parse("split.yaml", []byte(`
 name: split

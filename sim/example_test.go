@@ -10,14 +10,14 @@ import (
 	"raftsim/sim"
 )
 
-// claim says who the sender thinks leads.
+// claim announces the node that the sender believes is the leader.
 type claim struct{ leader raft.NodeID }
 
 func (claim) Name() string { return "Claim" }
 func (claim) Size() int    { return 8 }
 func (claim) Release()     {}
 
-// bully is a process of another make: the node with the highest id that can be heard leads.
+// bully implements bully election: the reachable node with the highest ID leads.
 type bully struct {
 	env    sim.Env
 	id     raft.NodeID
@@ -47,7 +47,7 @@ func (b *bully) Receive(from raft.NodeID, m sim.Message) {
 func (b *bully) Synced(wal.SyncTicket, error)      {}
 func (b *bully) Request(sim.ClientID, *kv.Request) {}
 
-// Any process can be put into a world: here three bullies, the strongest of which crashes.
+// The simulator can run any process. Here three nodes run bully election, and the leader crashes.
 func ExampleWorld() {
 	w := sim.New(sim.Config{
 		Seed: 7,

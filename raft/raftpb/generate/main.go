@@ -26,7 +26,7 @@ func main() {
 func generate() error {
 	names, err := filepath.Glob("*.proto")
 	if err != nil || len(names) == 0 {
-		return fmt.Errorf("there is no .proto file in the working folder (%v)", err)
+		return fmt.Errorf("no .proto file in the working directory (%v)", err)
 	}
 	compiler := protocompile.Compiler{
 		Resolver:       protocompile.WithStandardImports(&protocompile.SourceResolver{}),
