@@ -32,7 +32,7 @@ func (c *Checker) Applied(at Moment, id raft.NodeID, e *raft.Entry, session kv.S
 		return c.report(at, malformed(id, "%s applied index %d: nodes are n1 to n%d", id, e.Index, mostNodes))
 	}
 	if e.Index == 0 || e.Index > end && e.Index-end > farthest {
-		return c.report(at, malformed(id, "%s applied index %d when nobody had applied any beyond %d", id, e.Index, end-1))
+		return c.report(at, malformed(id, "%s applied index %d, but no node had applied beyond index %d", id, e.Index, end-1))
 	}
 	for c.applied.n <= e.Index {
 		*c.applied.add() = application{} // the page may be an old one

@@ -79,7 +79,8 @@ func (c *Checker) baseCommitted(s *step) *Violation {
 		return c.violated(committedEntries, nodes, "%s has a snapshot of term %d in place of its log up to index %d, where an entry of term %d was committed",
 			id, s.o.BaseTerm, b, committed.at(b).term)
 	case !same(&s.n.log, committed, b):
-		return c.violated(committedEntries, nodes, "%s has a snapshot in place of its log up to index %d, where another log was committed", id, b)
+		return c.violated(committedEntries, nodes,
+			"%s has a snapshot in place of its log up to index %d, but it differs from the committed log", id, b)
 	}
 	return nil
 }

@@ -120,7 +120,7 @@ func New(voters int, properties []string) (*Checker, error) {
 	for _, name := range properties {
 		i := slices.Index(names[:], name)
 		if i < 0 {
-			return nil, fmt.Errorf("unknown property %q: known are %s", name, strings.Join(names[:], ", "))
+			return nil, fmt.Errorf("unknown property %q: valid properties are %s", name, strings.Join(names[:], ", "))
 		}
 		c.on |= 1 << i
 	}

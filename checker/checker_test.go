@@ -363,15 +363,18 @@ func TestWhatContradictsItselfIsMalformed(t *testing.T) {
 		{"nobody", Observation{Node: 0, Boot: 1}, "an observation of none"},
 		{"boot 0", Observation{Node: 1, Boot: 0}, "boot 0 after boot 2"},
 		{"a boot of the past", Observation{Node: 1, Boot: 1, Changed: 1}, "boot 1 after boot 2"},
-		{"a boot without its log", Observation{Node: 1, Boot: 3}, "in boot 3 with changes from index 0"},
+		{"a boot without its log", Observation{Node: 1, Boot: 3}, "boot 3 with changes from index 0"},
 		{"an unknown role", Observation{Node: 1, Boot: 2, Role: 9, LastIndex: 2}, "role(9)"},
-		{"a disk that knows more", Observation{Node: 1, Boot: 2, LastIndex: 2, DurableIndex: 3}, "ends at 2 and is on disk up to 3"},
+		{"a disk that knows more",
+			Observation{Node: 1, Boot: 2, LastIndex: 2, DurableIndex: 3}, "ends at 2 but is durable up to 3"},
 		{"a log that grew in silence", Observation{Node: 1, Boot: 2, LastIndex: 3}, "no change since it ended at 2"},
-		{"entries that are no change", Observation{Node: 1, Boot: 2, LastIndex: 2, Suffix: []raft.Entry{entry(2)}}, "with 1 entries handed over"},
+		{"entries that are no change",
+			Observation{Node: 1, Boot: 2, LastIndex: 2, Suffix: []raft.Entry{entry(2)}}, "with 1 entries attached"},
 		{"a gap", Observation{Node: 1, Boot: 2, LastIndex: 4, Changed: 4, Suffix: []raft.Entry{entry(4)}}, "from index 4 of a log that ended at 2"},
 		{"changes beyond the end", Observation{Node: 1, Boot: 2, LastIndex: 1, Changed: 3}, "ends at 1"},
 		{"too few entries", Observation{Node: 1, Boot: 2, LastIndex: 3, Changed: 2, Suffix: []raft.Entry{entry(2)}}, "1 entries for the indexes 2 to 3"},
-		{"entries out of place", Observation{Node: 1, Boot: 2, LastIndex: 3, Changed: 3, Suffix: []raft.Entry{entry(4)}}, "index 4 at 3"},
+		{"entries out of place",
+			Observation{Node: 1, Boot: 2, LastIndex: 3, Changed: 3, Suffix: []raft.Entry{entry(4)}}, "index 4 at position 3"},
 		{"a log without end", Observation{Node: 1, Boot: 2, LastIndex: 1<<64 - 1, Changed: 1}, "begins after index 0, of term 0, and ends at 18446744073709551615"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -402,7 +405,8 @@ func TestWhatContradictsItselfIsMalformed(t *testing.T) {
 	require.Nil(t, w.c.Violation())
 	w.nodes[1].crashes()
 	w.nodes[1].shows(func(*Observation) {})
-	require.Equal(t, "n1 shows boot 1 after boot 1: boots count up from 1", w.c.Violation().Detail, "seen while it is down")
+	require.Equal(t, "n1 reports boot 1 after boot 1: boots count up from 1",
+		w.c.Violation().Detail, "seen while it is down")
 }
 
 func TestLinksTellEntriesApart(t *testing.T) {

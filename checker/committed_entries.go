@@ -54,7 +54,8 @@ func (c *Checker) commitCovers(s *step) *Violation {
 		return nil
 	}
 	i := missing(log, &c.committed, end)
-	return c.violated(committedEntries, []raft.NodeID{id}, "%s committed an entry of term %d at index %d, where another, of term %d, was committed before",
+	return c.violated(committedEntries, []raft.NodeID{id},
+		"%s committed an entry of term %d at index %d, but a different entry of term %d was committed before",
 		id, log.term(i), i, c.committed.term(i))
 }
 

@@ -152,13 +152,13 @@ func TestCommittedEntries(t *testing.T) {
 			n[4].follows(2)
 			n[4].stores(1, 1, 2, 2)
 			n[4].commits(2)
-		}, "n4 committed an entry of term 2 at index 2, where another, of term 1, was committed before"},
+		}, "n4 committed an entry of term 2 at index 2, but a different entry of term 1 was committed before"},
 		{"a node commits further on another log", func(n []*fake) {
 			committed(n)
 			n[4].follows(2)
 			n[4].stores(1, 1, 2, 2)
 			n[4].commits(3)
-		}, "n4 committed an entry of term 2 at index 2, where another, of term 1, was committed before"},
+		}, "n4 committed an entry of term 2 at index 2, but a different entry of term 1 was committed before"},
 		{"a node commits beyond its log", func(n []*fake) {
 			committed(n)
 			n[4].follows(1)
@@ -245,7 +245,7 @@ func TestCommittedEntries(t *testing.T) {
 				o.Base, o.BaseTerm, o.Commit = 1, 1, 1
 				n[4].log = n[4].log[1:]
 			})
-		}, "n4 has a snapshot in place of its log up to index 1, where another log was committed"},
+		}, "n4 has a snapshot in place of its log up to index 1, but it differs from the committed log"},
 		{"a log is compacted beyond its commit index", func(n []*fake) {
 			committed(n)
 			n[2].compacts(2)

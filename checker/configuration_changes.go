@@ -65,7 +65,8 @@ func (c *Checker) change(s *step, k int) *Violation {
 	nodes := []raft.NodeID{n.id}
 	switch {
 	case before.index > o.Commit:
-		return c.violated(configurationChanges, nodes, "%s, leader of term %d, appended a configuration at index %d while that at index %d was not committed",
+		return c.violated(configurationChanges, nodes,
+			"%s, leader of term %d, appended a configuration at index %d while the one at index %d was not committed",
 			n.id, o.Term, next.index, before.index)
 	case n.log.term(o.Commit) != o.Term:
 		return c.violated(configurationChanges, nodes, "%s, leader of term %d, appended a configuration at index %d before an entry of its term was committed",

@@ -160,7 +160,7 @@ func TestConfigurationChanges(t *testing.T) {
 			leads(n)
 			n[1].configures(four)
 			n[1].configures(configuration(1, 2, 3))
-		}, "n1, leader of term 1, appended a configuration at index 3 while that at index 2 was not committed"},
+		}, "n1, leader of term 1, appended a configuration at index 3 while the one at index 2 was not committed"},
 		{"a change before an entry of the leader's term is committed", func(n []*fake) {
 			leads(n)
 			n[2].leads(2)

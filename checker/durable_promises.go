@@ -67,7 +67,7 @@ func (c *Checker) Promised(at Moment, p Promise) *Violation {
 		return c.first
 	}
 	if p.Node-1 >= raft.NodeID(len(c.nodes)-1) && c.node(p.Node) == nil || p.Kind != VotePromise && p.Kind != EntryPromise {
-		return c.report(at, malformed(p.Node, "a promise of kind %d by %s", p.Kind, p.Node))
+		return c.report(at, malformed(p.Node, "invalid Promise: kind %d, node %s", p.Kind, p.Node))
 	}
 	n := &c.nodes[p.Node]
 	c.promised = c.promised || p.Kind == EntryPromise

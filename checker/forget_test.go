@@ -119,7 +119,8 @@ func TestWhatComesBackFromLongAgoIsJudgedOnceItReachesWhatIsKnown(t *testing.T) 
 		want string
 	}{
 		{"as it was", 1, ""},
-		{"as another", 2, "n3 committed an entry of term 2 at index 6001, where another, of term 1, was committed before"},
+		{"as another",
+			2, "n3 committed an entry of term 2 at index 6001, but a different entry of term 1 was committed before"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			l := newLoad(t)

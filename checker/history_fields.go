@@ -223,14 +223,14 @@ func (f *fieldSet) anyFields(text []byte) error {
 		return jsonError(err)
 	}
 	if _, err := dec.Token(); err != io.EOF {
-		return errors.New("something follows the object")
+		return errors.New("unexpected data after the object")
 	}
 	return nil
 }
 
 func jsonError(err error) error {
 	if err == io.EOF || err == io.ErrUnexpectedEOF {
-		return errors.New("not JSON: the object has no end")
+		return errors.New("not JSON: unterminated object")
 	}
 	return fmt.Errorf("not JSON: %w", err)
 }
@@ -251,7 +251,7 @@ func soundText(text []byte) error {
 		}
 		second, ok := surrogate(text[min(i+5, len(text)):])
 		if first >= 0xdc00 || !ok || second < 0xdc00 {
-			return fmt.Errorf(`\u%x is half of a character`, first)
+			return fmt.Errorf(`\u%x is an unpaired surrogate`, first)
 		}
 		i += 10
 	}

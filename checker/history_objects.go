@@ -29,8 +29,8 @@ func spread(in *bufio.Reader) *objects {
 }
 
 var (
-	errOpenArray  = errors.New("the array has no ] at its end")
-	errAfterArray = errors.New("something follows the array")
+	errOpenArray  = errors.New("the array has no closing ]")
+	errAfterArray = errors.New("unexpected data after the array")
 )
 
 // split is a bufio.SplitFunc.

@@ -56,7 +56,8 @@ func (c *Checker) appliedChanges(s *step) *Violation {
 	}
 	if p := n.proposed; s.changes > 0 && o.Role == raft.Leader && len(p) > 1 {
 		if before, next := p[len(p)-2], p[len(p)-1]; before > o.Commit && n.log.term(next) == o.Term {
-			return c.violated(configurationChanges, nodes, "%s, leader of term %d, appended a configuration at index %d while that at index %d was not committed",
+			return c.violated(configurationChanges, nodes,
+				"%s, leader of term %d, appended a configuration at index %d while the one at index %d was not committed",
 				n.id, o.Term, next, before)
 		}
 	}

@@ -31,7 +31,8 @@ func (c *Checker) incarnations(s *step) *Violation {
 	}
 	for k := range n.earlier {
 		if n.earlier[k].incarnation == now {
-			return c.violated(incarnations, []raft.NodeID{n.id}, "%s came back from a wiped disk as incarnation %d, which it was before", n.id, now)
+			return c.violated(incarnations, []raft.NodeID{n.id},
+				"%s came back from a wiped disk as incarnation %d, reusing an earlier incarnation", n.id, now)
 		}
 	}
 	return nil

@@ -58,13 +58,13 @@ func TestIncarnations(t *testing.T) {
 			known(n)
 			n[2].wiped()
 			n[2].joins(raft.FirstIncarnation)
-		}, "n2 came back from a wiped disk as incarnation 1, which it was before"},
+		}, "n2 came back from a wiped disk as incarnation 1, reusing an earlier incarnation"},
 		{"a wiped disk comes back as what was on it long before", func(n []*fake) {
 			known(n)
 			n[2].wiped()
 			n[2].joins(77)
 			n[2].wiped()
 			n[2].joins(raft.FirstIncarnation)
-		}, "n2 came back from a wiped disk as incarnation 1, which it was before"},
+		}, "n2 came back from a wiped disk as incarnation 1, reusing an earlier incarnation"},
 	}.run(t, "incarnations")
 }

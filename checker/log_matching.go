@@ -88,6 +88,7 @@ func (c *Checker) logMatching(s *step) *Violation {
 				a, b, log.at(i).term, i, differ(log, &other.log, i))
 		}
 	}
-	return c.violated(logMatching, []raft.NodeID{id}, "%s holds an entry of term %d at index %d, but its log up to there is not the one seen with that entry before",
+	return c.violated(logMatching, []raft.NodeID{id},
+		"%s holds an entry of term %d at index %d, but the preceding entries differ from those seen with it earlier",
 		id, log.at(i).term, i)
 }

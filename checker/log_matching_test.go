@@ -43,20 +43,20 @@ func TestLogMatching(t *testing.T) {
 			n[1].writesData(1, 2, "x")
 			n[2].follows(2)
 			n[2].writesData(1, 1, "y")
-		}, "n2 holds an entry of term 1 at index 1, but its log up to there is not the one seen with that entry before"},
+		}, "n2 holds an entry of term 1 at index 1, but the preceding entries differ from those seen with it earlier"},
 		{"a later term seen earlier than an earlier one, then again with other data", func(n []*fake) {
 			n[1].follows(2)
 			n[1].writesData(1, 2, "x")
 			n[1].writesData(1, 1, "x")
 			n[1].writesData(1, 1, "y")
-		}, "n1 holds an entry of term 1 at index 1, but its log up to there is not the one seen with that entry before"},
+		}, "n1 holds an entry of term 1 at index 1, but the preceding entries differ from those seen with it earlier"},
 		{"data that changed on the disk", func(n []*fake) {
 			n[1].follows(1)
 			n[1].stores(1, 1, 1)
 			n[1].crashes()
 			n[1].log[1].Data = []byte("rotten")
 			n[1].boots()
-		}, "n1 holds an entry of term 1 at index 2, but its log up to there is not the one seen with that entry before"},
+		}, "n1 holds an entry of term 1 at index 2, but the preceding entries differ from those seen with it earlier"},
 		{"other data after a snapshot", func(n []*fake) {
 			committed(n)
 			n[1].writesData(3, 1, "x")

@@ -277,42 +277,50 @@ func inconsistent(n *node, o *Observation) *Violation {
 	boot := o.Boot != n.seen.boot
 	switch {
 	case o.Boot == 0 || boot && o.Boot <= n.boots:
-		return malformed(n.id, "%s shows boot %d after boot %d: boots count up from 1", n.id, o.Boot, n.boots)
+		return malformed(n.id, "%s reports boot %d after boot %d: boots count up from 1", n.id, o.Boot, n.boots)
 	case !boot && o.Incarnation != n.incarnation && o.Incarnation != 0:
-		return malformed(n.id, "%s shows itself as incarnation %d and, within one boot, as %d", n.id, n.incarnation, o.Incarnation)
+		return malformed(n.id, "%s reports incarnation %d and, in the same boot, incarnation %d",
+			n.id, n.incarnation, o.Incarnation)
 	case o.Base > o.LastIndex || o.LastIndex > farthestIndex || o.Base == 0 && o.BaseTerm != 0:
-		return malformed(n.id, "%s shows a log that begins after index %d, of term %d, and ends at %d", n.id, o.Base, o.BaseTerm, o.LastIndex)
+		return malformed(n.id, "%s reports a log that begins after index %d, of term %d, and ends at %d",
+			n.id, o.Base, o.BaseTerm, o.LastIndex)
 	case boot && o.Changed != o.Base+1:
-		return malformed(n.id, "%s shows itself for the first time in boot %d with changes from index %d: on a boot they start at %d, where its log begins",
+		return malformed(n.id,
+			"%s first reports boot %d with changes from index %d: changes must start at %d, where its log begins",
 			n.id, o.Boot, o.Changed, o.Base+1)
 	case o.Role > raft.Leader:
-		return malformed(n.id, "%s shows the unknown %s", n.id, o.Role)
+		return malformed(n.id, "%s reports the unknown %s", n.id, o.Role)
 	case o.DurableIndex > o.LastIndex:
-		return malformed(n.id, "%s shows a log that ends at %d and is on disk up to %d", n.id, o.LastIndex, o.DurableIndex)
+		return malformed(n.id, "%s reports a log that ends at %d but is durable up to %d", n.id, o.LastIndex, o.DurableIndex)
 	case !boot && o.Base < n.seen.base:
-		return malformed(n.id, "%s shows a log that begins after index %d, and before, in the same boot, began after %d", n.id, o.Base, n.seen.base)
+		return malformed(n.id, "%s reports a log that begins after index %d, but earlier in this boot it began after %d",
+			n.id, o.Base, n.seen.base)
 	case o.Changed == 0:
 		if o.LastIndex != n.seen.last || len(o.Suffix) != 0 {
-			return malformed(n.id, "%s shows a log that ends at %d, with %d entries handed over, and no change since it ended at %d",
+			return malformed(n.id,
+				"%s reports a log that ends at %d, with %d entries attached, but no change since it ended at %d",
 				n.id, o.LastIndex, len(o.Suffix), n.seen.last)
 		}
 		if was := n.termAt(o.Base); was != o.BaseTerm {
-			return malformed(n.id, "%s shows no change of its log, and a term %d at index %d, where it was %d", n.id, o.BaseTerm, o.Base, was)
+			return malformed(n.id, "%s reports an unchanged log, but term %d at index %d, where it was %d",
+				n.id, o.BaseTerm, o.Base, was)
 		}
 		return nil
 	case o.Changed <= o.Base || o.Changed-1 > o.LastIndex:
-		return malformed(n.id, "%s shows changes from index %d of a log that begins after %d and ends at %d", n.id, o.Changed, o.Base, o.LastIndex)
+		return malformed(n.id, "%s reports changes from index %d of a log that begins after %d and ends at %d",
+			n.id, o.Changed, o.Base, o.LastIndex)
 	case o.Changed > n.log.n && o.Changed != o.Base+1:
-		return malformed(n.id, "%s shows changes from index %d of a log that ended at %d and ends at %d", n.id, o.Changed, n.log.last(), o.LastIndex)
+		return malformed(n.id, "%s reports changes from index %d of a log that ended at %d and ends at %d",
+			n.id, o.Changed, n.log.last(), o.LastIndex)
 	case !boot && (o.Changed != o.Base+1 || o.Base == n.seen.base) && n.termAt(o.Base) != o.BaseTerm:
-		return malformed(n.id, "%s shows changes from index %d only, and a term %d at index %d, where it was %d",
+		return malformed(n.id, "%s reports changes from index %d only, but term %d at index %d, where it was %d",
 			n.id, o.Changed, o.BaseTerm, o.Base, n.termAt(o.Base))
 	case raft.Index(len(o.Suffix)) != o.LastIndex-(o.Changed-1):
-		return malformed(n.id, "%s shows %d entries for the indexes %d to %d", n.id, len(o.Suffix), o.Changed, o.LastIndex)
+		return malformed(n.id, "%s reports %d entries for the indexes %d to %d", n.id, len(o.Suffix), o.Changed, o.LastIndex)
 	}
 	for i := range o.Suffix {
 		if want := o.Changed + raft.Index(i); o.Suffix[i].Index != want {
-			return malformed(n.id, "%s shows an entry of index %d at %d", n.id, o.Suffix[i].Index, want)
+			return malformed(n.id, "%s reports an entry with index %d at position %d", n.id, o.Suffix[i].Index, want)
 		}
 	}
 	return nil

@@ -26,7 +26,8 @@ func (c *Checker) stateMachineSafety(s *step) *Violation {
 	if at > s.o.LastIndex {
 		return c.violated(stateMachineSafety, []raft.NodeID{id}, "%s applied index %d, but its log ends at %d", id, i, s.o.LastIndex)
 	}
-	return c.violated(stateMachineSafety, []raft.NodeID{id}, "%s applied index %d with an entry of term %d at index %d; the one committed there is another, of term %d",
+	return c.violated(stateMachineSafety, []raft.NodeID{id},
+		"%s applied index %d with an entry of term %d at index %d; the committed entry differs and has term %d",
 		id, i, s.n.log.term(at), at, c.committed.term(at))
 }
 

@@ -33,7 +33,7 @@ func TestStateMachineSafety(t *testing.T) {
 			n[4].follows(3)
 			n[4].writes(1, 1, 2)
 			n[4].applies(2)
-		}, "n4 applied index 2 with an entry of term 2 at index 2; the one committed there is another, of term 1"},
+		}, "n4 applied index 2 with an entry of term 2 at index 2; the committed entry differs and has term 1"},
 		{"state machines are handed different entries", func(n []*fake) {
 			n[1].writesData(1, 1, "x")
 			n[2].writesData(1, 1, "y")

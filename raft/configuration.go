@@ -135,25 +135,26 @@ func (c *Configuration) validate() error {
 	for _, list := range [...][]Member{c.Voters, c.Outgoing, c.Learners} {
 		for k := range list {
 			if list[k].ID == None || k > 0 && list[k].ID <= list[k-1].ID {
-				return fmt.Errorf("raft: configuration %v names a node twice, nobody, or out of order", c)
+				return fmt.Errorf("raft: configuration %v has a duplicate, zero or unsorted node ID", c)
 			}
 		}
 	}
 	for k := range c.Learners {
 		if id := c.Learners[k].ID; find(c.Voters, id) != nil {
-			return fmt.Errorf("raft: configuration %v has %v for a voter and for a learner", c, id)
+			return fmt.Errorf("raft: configuration %v lists %v as both voter and learner", c, id)
 		}
 	}
 	for _, list := range [...][]Member{c.Voters, c.Outgoing} {
 		for k := range list {
 			if m := &list[k]; m.Incarnation == 0 || m.Promote {
-				return fmt.Errorf("raft: configuration %v has %v for a voter without saying which node that is, or to be made one", c, m.ID)
+				return fmt.Errorf("raft: configuration %v: voter %v has no incarnation or is marked for promotion", c, m.ID)
 			}
 		}
 	}
 	for k := range c.Outgoing {
 		if v := find(c.Voters, c.Outgoing[k].ID); v != nil && !v.same(&c.Outgoing[k]) {
-			return fmt.Errorf("raft: configuration %v has two nodes called %v for voters", c, v.ID)
+			return fmt.Errorf("raft: configuration %v: voter %v has different incarnations in the old and new voter sets",
+				c, v.ID)
 		}
 	}
 	return c.validateSwap()
@@ -163,14 +164,14 @@ func (c *Configuration) validate() error {
 func (c *Configuration) validateSwap() error {
 	for k := range c.Learners {
 		if l := &c.Learners[k]; l.Swap && !l.Promote {
-			return fmt.Errorf("raft: configuration %v has %v come in a swap and stay a learner", c, l.ID)
+			return fmt.Errorf("raft: configuration %v: learner %v has Swap set without Promote", c, l.ID)
 		}
 	}
 	if slices.ContainsFunc(c.Outgoing, swapped) {
-		return fmt.Errorf("raft: configuration %v says of voters before that they are to leave", c)
+		return fmt.Errorf("raft: configuration %v has Swap set on an outgoing voter", c)
 	}
 	if c.Swapping() != slices.ContainsFunc(c.Learners, swapped) {
-		return fmt.Errorf("raft: configuration %v has a swap in which nobody comes, or nobody goes", c)
+		return fmt.Errorf("raft: configuration %v has a swap that lacks a joining or a leaving node", c)
 	}
 	return nil
 }
@@ -239,12 +240,12 @@ func DecodeConfiguration(data []byte) (Configuration, error) {
 		}
 	}
 	if len(rest) > 0 {
-		return Configuration{}, fmt.Errorf("raft: configuration has %d bytes too many", len(rest))
+		return Configuration{}, fmt.Errorf("raft: configuration has %d trailing bytes", len(rest))
 	}
 	return c, c.validate()
 }
 
-var errTruncated = errors.New("raft: configuration is cut short")
+var errTruncated = errors.New("raft: configuration is truncated")
 
 // takeUvarint takes a number of the shortest form off the front of b.
 func takeUvarint(b *[]byte) (uint64, bool) {

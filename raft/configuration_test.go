@@ -45,7 +45,7 @@ func TestAConfigurationIsReadBackAsItWas(t *testing.T) {
 			require.Error(t, err, "cut off after %d bytes", n)
 		}
 		_, err = raft.DecodeConfiguration(append(data[6:], 0))
-		require.ErrorContains(t, err, "1 bytes too many")
+		require.ErrorContains(t, err, "1 trailing bytes")
 	}
 	nobody := raft.Configuration{}
 	require.Equal(t, "nobody", nobody.String())
@@ -55,19 +55,25 @@ func TestAConfigurationIsReadBackAsItWas(t *testing.T) {
 
 func TestAConfigurationThatCannotBeIsRefused(t *testing.T) {
 	for want, c := range map[string]raft.Configuration{
-		"a configuration needs a voter":               {Learners: first(1)},
-		"names a node twice, nobody, or out of order": {Voters: first(1, 1)},
-		"n2 n1 names a node twice":                    {Voters: first(2, 1)},
-		"none n1 names a node twice":                  {Voters: first(raft.None, 1)},
-		"n2 for a voter and for a learner":            {Voters: first(1, 2), Learners: first(2)},
-		"n1 for a voter without saying which":         {Voters: []raft.Member{{ID: 1}}},
-		"n2 for a voter without saying which":         {Voters: first(1), Outgoing: []raft.Member{{ID: 2}}},
-		"or to be made one":                           {Voters: []raft.Member{{ID: 1, Incarnation: 1, Promote: true}}},
-		"two nodes called n1 for voters":              {Voters: first(1), Outgoing: []raft.Member{{ID: 1, Incarnation: 2}}},
-		"a swap in which nobody comes":                {Voters: []raft.Member{{ID: 1, Incarnation: 1, Swap: true}}, Learners: []raft.Member{{ID: 2, Promote: true}}},
-		"nobody comes, or nobody goes":                {Voters: first(1), Learners: []raft.Member{{ID: 2, Promote: true, Swap: true}}},
-		"n2 come in a swap and stay a learner":        {Voters: []raft.Member{{ID: 1, Incarnation: 1, Swap: true}}, Learners: []raft.Member{{ID: 2, Swap: true}}},
-		"says of voters before that they are to leave": {
+		"a configuration needs a voter":             {Learners: first(1)},
+		"has a duplicate, zero or unsorted node ID": {Voters: first(1, 1)},
+		"n2 n1 has a duplicate":                     {Voters: first(2, 1)},
+		"none n1 has a duplicate":                   {Voters: first(raft.None, 1)},
+		"n2 as both voter and learner":              {Voters: first(1, 2), Learners: first(2)},
+		"n1 has no incarnation":                     {Voters: []raft.Member{{ID: 1}}},
+		"n2 has no incarnation":                     {Voters: first(1), Outgoing: []raft.Member{{ID: 2}}},
+		"marked for promotion":                      {Voters: []raft.Member{{ID: 1, Incarnation: 1, Promote: true}}},
+		"n1 has different incarnations":             {Voters: first(1), Outgoing: []raft.Member{{ID: 1, Incarnation: 2}}},
+		"a swap that lacks a joining": {
+			Voters: []raft.Member{{ID: 1, Incarnation: 1, Swap: true}}, Learners: []raft.Member{{ID: 2, Promote: true}},
+		},
+		"or a leaving node": {
+			Voters: first(1), Learners: []raft.Member{{ID: 2, Promote: true, Swap: true}},
+		},
+		"n2 has Swap set without Promote": {
+			Voters: []raft.Member{{ID: 1, Incarnation: 1, Swap: true}}, Learners: []raft.Member{{ID: 2, Swap: true}},
+		},
+		"has Swap set on an outgoing voter": {
 			Voters: []raft.Member{{ID: 1, Incarnation: 1, Swap: true}}, Outgoing: []raft.Member{{ID: 1, Incarnation: 1, Swap: true}},
 			Learners: []raft.Member{{ID: 2, Promote: true, Swap: true}},
 		},
@@ -76,7 +82,7 @@ func TestAConfigurationThatCannotBeIsRefused(t *testing.T) {
 		require.ErrorContains(t, err, want)
 	}
 	_, err := raft.NewConfiguration([]raft.NodeID{1, 2, 1})
-	require.ErrorContains(t, err, "names a node twice")
+	require.ErrorContains(t, err, "has a duplicate")
 	_, err = raft.DecodeConfiguration([]byte{9})
 	require.EqualError(t, err, "raft: configuration is not of version 1")
 }

@@ -86,9 +86,10 @@ func (cfg *Config) limits() error {
 	case cfg.Linger < 0:
 		return fmt.Errorf("raft: Linger cannot be negative: %v", cfg.Linger)
 	case cfg.Lease < 0 || cfg.ClockDriftPPM >= ppm:
-		return fmt.Errorf("raft: a lease of %v with clocks that drift by %d parts per million cannot be", cfg.Lease, cfg.ClockDriftPPM)
+		return fmt.Errorf("raft: invalid lease of %v with a clock drift of %d parts per million",
+			cfg.Lease, cfg.ClockDriftPPM)
 	case cfg.Lease > 0 && !cfg.CheckQuorum:
-		return errors.New("raft: leases need CheckQuorum: without it nobody keeps to a leader")
+		return errors.New("raft: leases need CheckQuorum: without it followers may vote during a lease")
 	}
 	return nil
 }
@@ -107,7 +108,7 @@ func (t *Timeouts) validate() error {
 	case t.ElectionMin <= 0 || t.Heartbeat <= 0:
 		return fmt.Errorf("raft: timeouts must be positive, not election %v, heartbeat %v", t.ElectionMin, t.Heartbeat)
 	case t.ElectionMax < t.ElectionMin:
-		return fmt.Errorf("raft: election timeout ends at %v, before it begins at %v", t.ElectionMax, t.ElectionMin)
+		return fmt.Errorf("raft: the maximum election timeout %v is below the minimum %v", t.ElectionMax, t.ElectionMin)
 	}
 	return nil
 }
@@ -203,7 +204,7 @@ func New(cfg Config, found Restored, now time.Duration) (*Core, error) {
 	}
 	c.pool.blank = Message{From: c.id, Cluster: birth.Cluster, Incarnation: birth.Incarnation, pool: &c.pool}
 	if c.hard.Term == 0 && c.hard.Vote != None {
-		return nil, fmt.Errorf("raft: restored vote for %v in term 0, in which nobody votes", c.hard.Vote)
+		return nil, fmt.Errorf("raft: restored vote for %v in term 0, which has no election", c.hard.Vote)
 	}
 	c.log.together, c.log.memory, c.pool.memory = Index(cfg.MaxEntries), cfg.Memory, cfg.Memory
 	if err := c.restoreLog(&found); err != nil {
@@ -299,7 +300,7 @@ func (c *Core) restoreConfiguration(now time.Duration) error {
 			}
 			next, err := DecodeConfiguration(part[k].Data)
 			if err != nil {
-				return fmt.Errorf("raft: restored entry %d holds no configuration: %w", part[k].Index, err)
+				return fmt.Errorf("raft: restored entry %d has an invalid configuration: %w", part[k].Index, err)
 			}
 			c.members.earlier = append(c.members.earlier, configured{&next, part[k].Index})
 		}
@@ -339,7 +340,7 @@ func (c *Core) follow(now time.Duration) {
 var ErrNotLeader = errors.New("raft: not the leader")
 
 // ErrBacklog is returned when too many requests are pending. The request had no effect and can be retried later.
-var ErrBacklog = errors.New("raft: too much waits to be committed; ask again later")
+var ErrBacklog = errors.New("raft: too many uncommitted entries; retry later")
 
 // Propose appends a command to the leader's log and returns its position. The command is committed if and only if an
 // entry with that index and term appears in [Output].Committed. The core retains data. The error is [ErrNotLeader],

@@ -45,7 +45,7 @@ func TestSetTimeouts(t *testing.T) {
 		c := newCluster(t, 3)
 		before, _ := c.core(1).Deadlines()
 		err := c.core(1).SetTimeouts(0, raft.Timeouts{ElectionMin: time.Hour, Heartbeat: time.Second})
-		require.EqualError(t, err, "raft: election timeout ends at 300ms, before it begins at 1h0m0s")
+		require.EqualError(t, err, "raft: the maximum election timeout 300ms is below the minimum 1h0m0s")
 		require.Error(t, c.core(1).SetTimeouts(0, raft.Timeouts{Heartbeat: -1}))
 		after, _ := c.core(1).Deadlines()
 		require.Equal(t, before, after)
@@ -137,7 +137,7 @@ func TestRestoredStateIsValidated(t *testing.T) {
 			"raft: restored entry 1 of term 0 cannot follow entry 0 of term 0 in term 2"},
 		"a vote in no term": {
 			raft.Restored{HardState: raft.HardState{Vote: 2}},
-			"raft: restored vote for n2 in term 0, in which nobody votes"},
+			"raft: restored vote for n2 in term 0, which has no election"},
 	} {
 		t.Run(what, func(t *testing.T) {
 			_, err := raft.New(cfg, c.found, 0)

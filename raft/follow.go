@@ -19,7 +19,7 @@ func (c *Core) handleAppend(now time.Duration, m *Message, stale bool) error {
 	fork := Index(0)
 	if len(a.Entries) > 0 {
 		if fork = c.fork(a); fork != 0 && fork <= c.log.commit {
-			return c.breach(m, "entry %d is another than the one that is committed there", fork)
+			return c.breach(m, "entry %d conflicts with a committed entry", fork)
 		}
 	}
 	c.obey(now, m.From)
@@ -69,7 +69,7 @@ func (c *Core) soundAppend(m *Message) error {
 	for k := range a.Entries {
 		e := &a.Entries[k]
 		if want := a.PrevIndex + 1 + Index(k); e.Index != want || want == 0 {
-			return c.breach(m, "entry %d stands where entry %d belongs", e.Index, want)
+			return c.breach(m, "got entry %d, expected entry %d", e.Index, want)
 		}
 		if e.Term < last || e.Term == 0 || e.Term > m.Term {
 			return c.breach(m, "entry %d of term %d follows one of term %d", e.Index, e.Term, last)
@@ -77,7 +77,7 @@ func (c *Core) soundAppend(m *Message) error {
 		last = e.Term
 		if e.Kind == EntryConfiguration {
 			if _, err := DecodeConfiguration(e.Data); err != nil {
-				return c.breach(m, "entry %d holds no configuration: %v", e.Index, err)
+				return c.breach(m, "entry %d has an invalid configuration: %v", e.Index, err)
 			}
 		}
 	}

@@ -185,12 +185,13 @@ func TestWhatNoCorrectNodeSaysIsRefused(t *testing.T) {
 		say  raft.AppendEntries
 		want string
 	}{
-		{one(raft.Entry{Index: 2, Term: 3}), "entry 2 stands where entry 1 belongs"},
+		{one(raft.Entry{Index: 2, Term: 3}), "got entry 2, expected entry 1"},
 		{one(raft.Entry{Index: 1}), "entry 1 of term 0 follows one of term 0"},
-		{one(raft.Entry{Index: 1, Term: 3}, raft.Entry{Index: 3, Term: 3}), "entry 3 stands where entry 2 belongs"},
+		{one(raft.Entry{Index: 1, Term: 3}, raft.Entry{Index: 3, Term: 3}), "got entry 3, expected entry 2"},
 		{one(raft.Entry{Index: 1, Term: 3}, raft.Entry{Index: 2, Term: 2}), "entry 2 of term 2 follows one of term 3"},
 		{one(raft.Entry{Index: 1, Term: 2}, raft.Entry{Index: 2, Term: 5}), "entry 2 of term 5 follows one of term 2"},
-		{one(raft.Entry{Index: 1, Term: 2, Kind: raft.EntryConfiguration, Data: []byte("?")}), "entry 1 holds no configuration"},
+		{one(raft.Entry{Index: 1, Term: 2, Kind: raft.EntryConfiguration, Data: []byte("?")}),
+			"entry 1 has an invalid configuration"},
 	} {
 		refused(follower(t, disk(raft.HardState{Term: 3})), appendFrom(1, 2, 4, r.say), r.want)
 	}
@@ -198,7 +199,7 @@ func TestWhatNoCorrectNodeSaysIsRefused(t *testing.T) {
 	c := follower(t, disk(raft.HardState{Term: 3}, 1, 1))
 	c.step(appendFrom(1, 2, 3, raft.AppendEntries{PrevIndex: 2, PrevTerm: 1, Commit: 2}))
 	refused(c, appendFrom(1, 2, 3, raft.AppendEntries{PrevIndex: 1, PrevTerm: 1, Entries: entries(1, 3)}),
-		"entry 2 is another than the one that is committed there")
+		"entry 2 conflicts with a committed entry")
 
 	c = newCluster(t, 3)
 	c.elect(1)
@@ -206,7 +207,7 @@ func TestWhatNoCorrectNodeSaysIsRefused(t *testing.T) {
 	refused(c, &raft.Message{Kind: raft.MsgAppendReply, From: 2, To: 1, Term: 1, AppendReply: raft.AppendReply{Success: true, Match: 7}},
 		"it acknowledges entry 7 of a log that ends at 1")
 	refused(c, &raft.Message{Kind: raft.MsgAppendReply, From: 2, To: 1, Term: 1, AppendReply: raft.AppendReply{Success: true, Match: 1, Round: 9}},
-		"it answers round 9, and there were 0")
+		"it acknowledges round 9, but the latest round is 0")
 }
 
 // The leader's log and six that have come to differ from it (Figure 7 of the paper, §5.3): whatever is missing or

@@ -12,7 +12,7 @@ import (
 // ErrChunk is returned if a snapshot chunk does not match the previous chunks, or the complete snapshot fails
 // verification. Unusable data is discarded. The leader is told where to resume, unless the chunk belongs to an older
 // snapshot.
-var ErrChunk = errors.New("raft: the part of the snapshot does not fit what arrived before")
+var ErrChunk = errors.New("raft: the snapshot chunk does not match the earlier chunks")
 
 // ecma is the polynomial of [Checksum]. It never changes.
 var ecma = crc64.MakeTable(crc64.ECMA)
@@ -24,9 +24,10 @@ func Checksum(data []byte) uint64 { return crc64.Checksum(data, ecma) }
 func (s *Snapshot) validate(current Term) error {
 	switch {
 	case s.Index == 0 || s.Term == 0 || s.Term > current:
-		return fmt.Errorf("raft: a snapshot of entry %d of term %d cannot be that of a node in term %d", s.Index, s.Term, current)
+		return fmt.Errorf("raft: a snapshot of entry %d of term %d is invalid for a node in term %d",
+			s.Index, s.Term, current)
 	case len(s.Data) == 0:
-		return fmt.Errorf("raft: the snapshot of entry %d holds nothing", s.Index)
+		return fmt.Errorf("raft: the snapshot of entry %d is empty", s.Index)
 	}
 	return s.Configuration.validate()
 }
@@ -133,7 +134,7 @@ func (c *Core) soundInstall(m *Message) error {
 		return ErrChunk
 	}
 	if err := p.Configuration.validate(); err != nil {
-		return c.breach(m, "a snapshot with no configuration: %v", err)
+		return c.breach(m, "a snapshot with an invalid configuration: %v", err)
 	}
 	return nil
 }
@@ -151,7 +152,7 @@ func (c *Core) handleInstall(now time.Duration, m *Message, stale bool) error {
 		return c.breach(m, "%v leads that term", c.id)
 	}
 	if p.Index >= c.log.base && p.Index <= c.log.commit && c.log.term(p.Index) != p.Term {
-		return c.breach(m, "a snapshot of entry %d of term %d, where another is committed", p.Index, p.Term)
+		return c.breach(m, "a snapshot of entry %d of term %d, which conflicts with a committed entry", p.Index, p.Term)
 	}
 	c.obey(now, m.From)
 	in := &c.incoming

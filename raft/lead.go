@@ -217,7 +217,7 @@ func (c *Core) handleAppendReply(now time.Duration, from int, m *Message) error 
 		return c.breach(m, "it acknowledges entry %d of a log that ends at %d", r.Match, c.log.last)
 	}
 	if r.Round > c.reads.round {
-		return c.breach(m, "it answers round %d, and there were %d", r.Round, c.reads.round)
+		return c.breach(m, "it acknowledges round %d, but the latest round is %d", r.Round, c.reads.round)
 	}
 	p := &c.peers[from]
 	if p.forgotten != 0 {

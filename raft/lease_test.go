@@ -164,10 +164,18 @@ func TestAClockThatIsSetBackDoesNotHoldAPromiseForever(t *testing.T) {
 
 func TestLeasesThatCannotBeAreRefused(t *testing.T) {
 	for want, alter := range map[string]func(*raft.Config){
-		"raft: leases need CheckQuorum: without it nobody keeps to a leader":                 func(cfg *raft.Config) { cfg.Lease = 1 },
-		"raft: a lease of -1ns with clocks that drift by 0 parts per million cannot be":      func(cfg *raft.Config) { cfg.Lease = -1 },
-		"raft: a lease of 1ns with clocks that drift by 1000000 parts per million cannot be": func(cfg *raft.Config) { cfg.Lease, cfg.ClockDriftPPM = 1, 1_000_000 },
-		"raft: MaxChunkBytes cannot be negative: -1":                                         func(cfg *raft.Config) { cfg.MaxChunkBytes = -1 },
+		"raft: leases need CheckQuorum: without it followers may vote during a lease": func(cfg *raft.Config) {
+			cfg.Lease = 1
+		},
+		"raft: invalid lease of -1ns with a clock drift of 0 parts per million": func(cfg *raft.Config) {
+			cfg.Lease = -1
+		},
+		"raft: invalid lease of 1ns with a clock drift of 1000000 parts per million": func(cfg *raft.Config) {
+			cfg.Lease, cfg.ClockDriftPPM = 1, 1_000_000
+		},
+		"raft: MaxChunkBytes cannot be negative: -1": func(cfg *raft.Config) {
+			cfg.MaxChunkBytes = -1
+		},
 	} {
 		cfg := (&cluster{nodes: make([]*node, 4)}).config(1)
 		alter(&cfg)

@@ -146,7 +146,7 @@ func (l *log) newChunk(es []Entry, more int) []Entry {
 // cut takes away entry i and all after it. Cutting what is committed would lose it: a panic.
 func (l *log) cut(i Index) {
 	if i <= l.commit {
-		panic(fmt.Sprintf("raft: asked to cut the log at %d, but it is committed up to %d", i, l.commit))
+		panic(fmt.Sprintf("raft: cannot truncate the log at %d: it is committed up to %d", i, l.commit))
 	}
 	l.touch(i)
 	at := i - 1 - l.gone

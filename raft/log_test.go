@@ -175,7 +175,7 @@ func TestWhatIsCommittedIsNotCut(t *testing.T) {
 	l.commit = 2
 	l.cut(3)
 	require.Equal(t, Index(2), l.last)
-	require.PanicsWithValue(t, "raft: asked to cut the log at 2, but it is committed up to 2", func() { l.cut(2) })
+	require.PanicsWithValue(t, "raft: cannot truncate the log at 2: it is committed up to 2", func() { l.cut(2) })
 }
 
 func TestEntriesHaveToFollow(t *testing.T) {

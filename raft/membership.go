@@ -166,7 +166,7 @@ func (c *Core) stands() bool {
 func (c *Core) adopt(now time.Duration, e *Entry) {
 	config, err := DecodeConfiguration(e.Data)
 	if err != nil {
-		panic(fmt.Sprintf("raft: entry %d of %v holds no configuration, though it was looked at: %v", e.Index, c.id, err))
+		panic(fmt.Sprintf("raft: entry %d of %v has an invalid configuration that passed validation: %v", e.Index, c.id, err))
 	}
 	c.members.earlier = append(c.members.earlier, configured{&config, e.Index})
 	c.configure(now, &config, e.Index)

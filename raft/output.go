@@ -202,7 +202,7 @@ func (c *Core) Output() *Output {
 func (c *Core) Persisted(now time.Duration, t Ticket) {
 	o := &c.output
 	if t > o.ticket {
-		panic(fmt.Sprintf("raft: told that ticket %d is durable, but only %d were handed out", t, o.ticket))
+		panic(fmt.Sprintf("raft: ticket %d was reported durable, but only %d were issued", t, o.ticket))
 	}
 	done := false
 	for o.head < len(o.writes) && o.writes[o.head].ticket <= t {

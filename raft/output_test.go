@@ -227,7 +227,8 @@ func TestTicketsToldAgainAreIgnored(t *testing.T) {
 	c.act(1)
 	require.Equal(t, before, c.status(1))
 	require.Empty(t, c.net)
-	require.PanicsWithValue(t, "raft: told that ticket 2 is durable, but only 1 were handed out", func() { c.core(1).Persisted(c.now, 2) })
+	require.PanicsWithValue(t, "raft: ticket 2 was reported durable, but only 1 were issued",
+		func() { c.core(1).Persisted(c.now, 2) })
 }
 
 // Several hundred writes may be under way at once; each counts when it is done, in order.

@@ -9,10 +9,10 @@ import (
 
 var (
 	// ErrChangeInFlight is returned while the previous configuration change is uncommitted.
-	ErrChangeInFlight = errors.New("raft: another change of the configuration is under way; ask again when it is committed")
+	ErrChangeInFlight = errors.New("raft: another configuration change is in progress; retry once it is committed")
 	// ErrTooEarly is returned for a configuration change before the leader has committed an entry of its term. Until
 	// then, another change may be in progress (Ongaro, "bug in single-server membership changes", 2015).
-	ErrTooEarly = errors.New("raft: the leader has not committed anything in its term yet; ask again")
+	ErrTooEarly = errors.New("raft: the leader has not committed anything in its term yet; retry")
 )
 
 // ChangeError describes an invalid [Change]: Node appears in more than one list, or is [None].
@@ -21,9 +21,9 @@ type ChangeError struct{ Node NodeID }
 // Error describes why the change is invalid.
 func (e *ChangeError) Error() string {
 	if e.Node == None {
-		return "raft: a change of the configuration names nobody"
+		return "raft: the configuration change has a zero node ID"
 	}
-	return "raft: a change of the configuration has " + e.Node.String() + " be two of voter, learner and gone at once"
+	return "raft: the configuration change lists " + e.Node.String() + " as more than one of voter, learner and removed"
 }
 
 // Change is a set of membership changes requested together.

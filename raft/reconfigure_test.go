@@ -15,9 +15,11 @@ func TestChangesThatCannotBeMadeAreRefused(t *testing.T) {
 	before := c.status(1)
 	require.ErrorIs(t, c.reconfigure(1, raft.Change{Remove: []raft.NodeID{1, 2, 3}}), raft.ErrNoVoters)
 	require.ErrorIs(t, c.reconfigure(1, raft.Change{Learn: []raft.NodeID{1, 2, 3}}), raft.ErrNoVoters)
-	require.ErrorContains(t, c.reconfigure(1, raft.Change{Join: []raft.NodeID{raft.None}}), "nobody")
-	require.ErrorContains(t, c.reconfigure(1, raft.Change{Join: []raft.NodeID{4}, Remove: []raft.NodeID{4}}), "n4 be two of voter, learner and gone")
-	require.ErrorContains(t, c.reconfigure(1, raft.Change{Join: []raft.NodeID{4}, Learn: []raft.NodeID{4}}), "n4 be two of voter, learner and gone")
+	require.ErrorContains(t, c.reconfigure(1, raft.Change{Join: []raft.NodeID{raft.None}}), "zero node ID")
+	require.ErrorContains(t, c.reconfigure(1, raft.Change{Join: []raft.NodeID{4}, Remove: []raft.NodeID{4}}),
+		"n4 as more than one of")
+	require.ErrorContains(t, c.reconfigure(1, raft.Change{Join: []raft.NodeID{4}, Learn: []raft.NodeID{4}}),
+		"n4 as more than one of")
 	require.NoError(t, c.reconfigure(1, raft.Change{Join: []raft.NodeID{2}, Remove: []raft.NodeID{9}}), "it is so already")
 	require.Equal(t, before, c.status(1), "nothing has changed")
 
@@ -135,10 +137,18 @@ func TestAChangeThatMeansNothingIsRefused(t *testing.T) {
 	c.elect(1)
 	c.settle(c.all()...)
 	for says, change := range map[string]raft.Change{
-		"raft: a change of the configuration names nobody":                                     {Learn: []raft.NodeID{raft.None}},
-		"raft: a change of the configuration has n4 be two of voter, learner and gone at once": {Join: []raft.NodeID{4}, Remove: []raft.NodeID{4}},
-		"raft: a change of the configuration has n3 be two of voter, learner and gone at once": {Learn: []raft.NodeID{2, 3}, Remove: []raft.NodeID{3}},
-		"raft: a change of the configuration has n2 be two of voter, learner and gone at once": {Join: []raft.NodeID{2}, Learn: []raft.NodeID{2}},
+		"raft: the configuration change has a zero node ID": {
+			Learn: []raft.NodeID{raft.None},
+		},
+		"raft: the configuration change lists n4 as more than one of voter, learner and removed": {
+			Join: []raft.NodeID{4}, Remove: []raft.NodeID{4},
+		},
+		"raft: the configuration change lists n3 as more than one of voter, learner and removed": {
+			Learn: []raft.NodeID{2, 3}, Remove: []raft.NodeID{3},
+		},
+		"raft: the configuration change lists n2 as more than one of voter, learner and removed": {
+			Join: []raft.NodeID{2}, Learn: []raft.NodeID{2},
+		},
 	} {
 		err := c.reconfigure(1, change)
 		var wrong *raft.ChangeError

@@ -10,16 +10,16 @@ import (
 // Errors for rejected messages. A rejection changes no state, except that the node may record the sender's incarnation.
 var (
 	// ErrMalformed: the message has an invalid kind or term, or is addressed to another node.
-	ErrMalformed = errors.New("raft: the message is none that a node sends to this one")
+	ErrMalformed = errors.New("raft: the message is invalid or addressed to another node")
 	// ErrOtherCluster: the sender belongs to another cluster.
 	ErrOtherCluster = errors.New("raft: the sender belongs to another cluster")
 	// ErrNotMember: a non-member sent a message that requires membership, or campaigned with a stale log.
-	ErrNotMember = errors.New("raft: the sender is no member of the configuration; it may have been removed")
+	ErrNotMember = errors.New("raft: the sender is not a member of the configuration; it may have been removed")
 	// ErrOtherIncarnation: the sender has a member's ID but a different disk. It must be added again.
-	ErrOtherIncarnation = errors.New("raft: the sender has lost the disk it had as a member, and has to be added again")
+	ErrOtherIncarnation = errors.New("raft: the sender lost its disk and must be added again")
 	// ErrNotVoter: the node cannot lead because it is a learner, is leaving, or is not a member.
 	// [Core.TransferLeadership] also returns it.
-	ErrNotVoter = errors.New("raft: the node is no voter")
+	ErrNotVoter = errors.New("raft: the node is not a voter")
 )
 
 // ProtocolError describes a message that no correct node can send: accepting it would lose committed entries or allow

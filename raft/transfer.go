@@ -7,7 +7,7 @@ import (
 )
 
 // ErrTransferring is returned for proposals during a leadership transfer.
-var ErrTransferring = errors.New("raft: leadership is being handed over; ask again")
+var ErrTransferring = errors.New("raft: a leadership transfer is in progress; retry")
 
 // LeadsAlreadyError is returned if the target of a transfer, Node, is already the leader.
 type LeadsAlreadyError struct{ Node NodeID }
@@ -24,13 +24,15 @@ func (c *Core) TransferLeadership(now time.Duration, to NodeID) error {
 	case c.role != Leader:
 		return ErrNotLeader
 	case k < 0:
-		return fmt.Errorf("raft: cannot hand leadership to %v, which is not a member of %v: %w", to, c.members.config, ErrNotVoter)
+		return fmt.Errorf("raft: cannot transfer leadership to %v, which is not a member of %v: %w",
+			to, c.members.config, ErrNotVoter)
 	case c.members.kinds[k]&voter == 0:
-		return fmt.Errorf("raft: cannot hand leadership to %v: %w", to, ErrNotVoter)
+		return fmt.Errorf("raft: cannot transfer leadership to %v: %w", to, ErrNotVoter)
 	case k == c.members.self:
 		return &LeadsAlreadyError{to}
 	case c.successor != None:
-		return fmt.Errorf("raft: cannot hand leadership to %v while it is being handed to %v: %w", to, c.successor, ErrTransferring)
+		return fmt.Errorf("raft: cannot transfer leadership to %v during a transfer to %v: %w",
+			to, c.successor, ErrTransferring)
 	}
 	c.successor = to
 	c.transferEnds = after(now, c.cfg.ElectionMax)

@@ -74,7 +74,7 @@ func TestTransfersThatCannotBeAreRefused(t *testing.T) {
 	require.ErrorAs(t, c.core(1).TransferLeadership(0, 1), &leads)
 	require.EqualError(t, leads, "raft: n1 leads already")
 	require.NoError(t, c.core(1).TransferLeadership(0, 2))
-	require.ErrorContains(t, c.core(1).TransferLeadership(0, 3), "being handed to n2")
+	require.ErrorContains(t, c.core(1).TransferLeadership(0, 3), "during a transfer to n2")
 }
 
 func TestATimeoutNowOfThePastIsIgnored(t *testing.T) {

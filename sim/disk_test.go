@@ -447,9 +447,9 @@ func TestADiskSaysWhatWasWrong(t *testing.T) {
 	require.Error(t, f.Truncate(-1))
 	require.NoError(t, f.Truncate(0))
 	_, err = d.fs().List()
-	require.ErrorContains(t, err, "only while it boots")
+	require.ErrorContains(t, err, "only during boot")
 	_, err = d.fs().ReadFile("a")
-	require.ErrorContains(t, err, "only while it boots")
+	require.ErrorContains(t, err, "only during boot")
 
 	require.NoError(t, f.Close())
 	require.ErrorIs(t, f.Close(), fs.ErrClosed)

@@ -10,8 +10,8 @@ import (
 )
 
 var (
-	errNotBooting = errors.New("a process reads its disk only while it boots")
-	errLength     = errors.New("a file is cut to no more than its length, and no less than nothing")
+	errNotBooting = errors.New("a process may read its disk only during boot")
+	errLength     = errors.New("the truncation size must be between 0 and the file's length")
 )
 
 // file is what a disk holds of one file.

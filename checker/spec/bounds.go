@@ -79,8 +79,8 @@ func (b *Bounds) String() string {
 		words string
 	}{
 		{b.Restarts > 0, count(b.Restarts, "restart")},
-		{!b.Prompt, "disks that write later"},
-		{b.StepDowns, "giving up"},
+		{!b.Prompt, "asynchronous disk writes"},
+		{b.StepDowns, "step-downs"},
 		{b.Snapshots, "snapshots"},
 		{b.Reads > 0, count(b.Reads, "read")},
 		{b.Leases, "leases"},

@@ -56,7 +56,8 @@ func logMatching(s *State) string {
 			for i := Index(1); i <= min(a.Len, b.Len); i++ {
 				same = same && a.At(i) == b.At(i)
 				if !same && a.At(i).Term == b.At(i).Term {
-					return fmt.Sprintf("%v and %v hold an entry of term %d at index %d, and other logs", Node(j+1), Node(k+1), a.At(i).Term, i)
+					return fmt.Sprintf("%v and %v hold an entry of term %d at index %d, but their logs differ",
+						Node(j+1), Node(k+1), a.At(i).Term, i)
 				}
 			}
 		}
@@ -81,7 +82,8 @@ func leaderCompleteness(s *State) string {
 func stateMachineSafety(s *State) string {
 	for k := range s.Servers {
 		if v := &s.Servers[k]; v.Commit > v.Log.Len || !s.Committed.Holds(&v.Log, v.Commit) {
-			return fmt.Sprintf("%v committed another log up to index %d than the one that was", Node(k+1), v.Commit)
+			return fmt.Sprintf("%v committed a log up to index %d that differs from the log committed earlier",
+				Node(k+1), v.Commit)
 		}
 	}
 	return ""
@@ -98,7 +100,7 @@ func committedNeverChanges(was, is *State) string {
 	for k := range was.Servers {
 		a, b := &was.Servers[k], &is.Servers[k]
 		if b.Commit < a.Commit || !b.Log.Holds(&a.Log, a.Commit) {
-			return fmt.Sprintf("%v lost what it had committed up to index %d", Node(k+1), a.Commit)
+			return fmt.Sprintf("%v lost committed entries up to index %d", Node(k+1), a.Commit)
 		}
 	}
 	return ""
@@ -109,7 +111,7 @@ func voteNeverChanges(was, is *State) string {
 	for k := range was.Servers {
 		a, b := &was.Servers[k].Disk, &is.Servers[k].Disk
 		if b.Term < a.Term || b.Term == a.Term && a.Vote != Nobody && a.Vote != b.Vote {
-			return fmt.Sprintf("%v took back its vote for %v in term %d", Node(k+1), a.Vote, a.Term)
+			return fmt.Sprintf("%v retracted its vote for %v in term %d", Node(k+1), a.Vote, a.Term)
 		}
 	}
 	return ""
@@ -118,7 +120,8 @@ func voteNeverChanges(was, is *State) string {
 // readsSeeCommitted is: a read sees all that was committed when it was asked for.
 func readsSeeCommitted(s *State) string {
 	if m := s.Missed; m.Server != Nobody {
-		return fmt.Sprintf("%v served a read with what it had applied up to index %d, and index %d was committed before it was asked for", m.Server, m.Applied, m.Committed)
+		return fmt.Sprintf("%v served a read at applied index %d, but index %d was committed before the read began",
+			m.Server, m.Applied, m.Committed)
 	}
 	return ""
 }
@@ -132,7 +135,8 @@ func leasesExcludeElections(s *State) string {
 		}
 		for term := int(v.Term) + 1; term < len(s.Leaders); term++ {
 			if s.Leaders[term] != 0 {
-				return fmt.Sprintf("term %d was led while a majority keeps to %v, leader of term %d", term, Node(k+1), v.Term)
+				return fmt.Sprintf("term %d had a leader while a majority was bound by the lease of %v, leader of term %d",
+					term, Node(k+1), v.Term)
 			}
 		}
 	}

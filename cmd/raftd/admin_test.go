@@ -20,7 +20,7 @@ func TestWhatTheClusterCannotDo(t *testing.T) {
 
 	got = ask("transfer n9")
 	require.Equal(t, exitFailed, got.code)
-	require.Contains(t, got.err, "raftd: cannot hand leadership to n9, which is not a member of ")
+	require.Contains(t, got.err, "raftd: cannot transfer leadership to n9, which is not a member of ")
 	require.NotContains(t, got.err, "raft: ")
 
 	got = ask("member remove n9 n1")

@@ -213,7 +213,7 @@ func (c *command) parseExpiry(data []byte, at int) error {
 }
 
 func tooMuch(n, at int) error {
-	return fmt.Errorf("kv: command has %d bytes too many, from byte %d", n, at)
+	return fmt.Errorf("kv: command has %d trailing bytes, from byte %d", n, at)
 }
 
 func malformed(what string, at int) error {

@@ -141,16 +141,16 @@ func TestDecodeRefusesWhatEncodeDoesNotWrite(t *testing.T) {
 		"a key cut short":           {"\x21\x09\x02\x02\x02x", "key at byte 4"},
 		"a key too long":            {"\x21\x09\x02\x02\x81\x08" + strings.Repeat("k", MaxKey+1), "key at byte 4"},
 		"a length that overflows":   {"\x21\x09\x02\x02\xff\xff\xff\xff\xff\xff\xff\xff\xff\x01x", "key at byte 4"},
-		"a get with a value":        {string(get) + "v", "1 bytes too many, from byte 6"},
+		"a get with a value":        {string(get) + "v", "1 trailing bytes, from byte 6"},
 		"a cas without expect":      {string(cas[:6]), "expected value at byte 6"},
 		"an expect cut short":       {string(cas[:7]), "expected value at byte 6"},
 		"a value too long":          {"\x22\x09\x02\x02\x01x" + strings.Repeat("v", MaxValue+1), "value of 1048577 bytes"},
 		"an open without seq":       {"\x26\x09", "seq at byte 2"},
-		"an open with more":         {"\x26\x09\x01x", "1 bytes too many, from byte 3"},
+		"an open with more":         {"\x26\x09\x01x", "1 trailing bytes, from byte 3"},
 		"an expiry without horizon": {"\x27\x09", "horizon at byte 2"},
 		"a horizon below 0":         {"\x27\x09\x0a\x00", "no valid horizon"},
 		"an expiry without keep":    {"\x27\x09\x09", "number of sessions at byte 3"},
-		"an expiry with more":       {"\x27\x09\x09\x00x", "1 bytes too many, from byte 4"},
+		"an expiry with more":       {"\x27\x09\x09\x00x", "1 trailing bytes, from byte 4"},
 	} {
 		_, err := Decode([]byte(c.data))
 		require.ErrorContains(t, err, c.want, name)

@@ -12,7 +12,7 @@ type Time uint64
 
 // ErrExpired is returned if a command's session is unknown or has expired. The command has no effect, but an earlier
 // attempt may have had one.
-var ErrExpired = errors.New("kv: session has expired, or never was; open another one")
+var ErrExpired = errors.New("kv: session has expired or never existed; open a new session")
 
 // Expiry selects sessions to drop. It is the only way a session ends. It is replicated as a command, so replicas agree
 // regardless of their own settings.

@@ -242,7 +242,7 @@ func (s *Store) restoreSessions(r *reader) error {
 	}
 	s.applied, s.time = applied, now
 	if len(s.sessions) < n {
-		return errors.New("kv: snapshot has a session twice")
+		return errors.New("kv: snapshot has a duplicate session")
 	}
 	return nil
 }
@@ -273,7 +273,7 @@ func (r *reader) byte() byte {
 func (r *reader) number() uint64 {
 	v, next, ok := uvarint(r.data, r.at)
 	if !ok {
-		r.refuse(r.at, "no valid number")
+		r.refuse(r.at, "an invalid number")
 		return 0
 	}
 	r.at = next
@@ -283,7 +283,7 @@ func (r *reader) number() uint64 {
 func (r *reader) bytes() []byte {
 	b, next, ok := bytesAt(r.data, r.at, len(r.data))
 	if !ok {
-		r.refuse(r.at, "no whole string")
+		r.refuse(r.at, "a truncated string")
 		return nil
 	}
 	r.at = next
@@ -295,7 +295,7 @@ func (r *reader) session() SessionID { return SessionID(bits.RotateLeft64(r.numb
 // bool checks a byte that says yes or no.
 func (r *reader) bool() {
 	if at := r.at; r.byte() > 1 {
-		r.refuse(at, "neither yes nor no")
+		r.refuse(at, "an invalid boolean")
 	}
 }
 
@@ -310,13 +310,13 @@ func (r *reader) check() error {
 	at := r.at
 	applied, now := raft.Index(r.number()), Time(r.number())
 	if applied >= raft.Index(FirstOpened) {
-		r.refuse(at, "an index beyond all")
+		r.refuse(at, "an index out of range")
 	}
 	r.bool()
 	r.checkKeys()
 	r.checkSessions(applied, now)
 	if r.fault == nil && r.at < len(r.data) {
-		return fmt.Errorf("kv: snapshot has %d bytes too many, from byte %d", len(r.data)-r.at, r.at)
+		return fmt.Errorf("kv: snapshot has %d trailing bytes, from byte %d", len(r.data)-r.at, r.at)
 	}
 	return r.fault
 }
@@ -355,11 +355,11 @@ func (r *reader) checkSessions(applied raft.Index, now Time) {
 		at := r.at
 		later := raft.Index(r.number())
 		if later == 0 || later > applied-index {
-			r.refuse(at, "a session used at no index that was applied")
+			r.refuse(at, "a session last used at an unapplied index")
 		}
 		index += later
 		if id == 0 || id == FirstOpened || id > FirstOpened|SessionID(index) {
-			r.refuse(idAt, "a session that there cannot have been")
+			r.refuse(idAt, "an invalid session ID")
 		}
 		at = r.at
 		if passed := Time(r.number()); passed > now-used {
@@ -370,7 +370,7 @@ func (r *reader) checkSessions(applied raft.Index, now Time) {
 		at = r.at
 		seq := r.number()
 		if (seq == 0) != (id == FirstOpened|SessionID(index)) {
-			r.refuse(at, "a seq that is not of this session")
+			r.refuse(at, "an invalid sequence number")
 		}
 		at = r.at
 		came := r.byte()
@@ -379,9 +379,9 @@ func (r *reader) checkSessions(applied raft.Index, now Time) {
 		}
 		switch saw := r.bytes(); {
 		case seq == 0 && (len(saw) > 0 || came != 0):
-			r.refuse(at, "a result of no operation")
+			r.refuse(at, "a result without an operation")
 		case came == 2 && len(saw) > 0:
-			r.refuse(at, "a refused append that saw a value")
+			r.refuse(at, "a refused append with a result value")
 		}
 	}
 }

@@ -9,7 +9,7 @@ import (
 
 // ErrStale is returned if the session has already applied a later command. The stale command has no effect, and its
 // result is no longer stored.
-var ErrStale = errors.New("kv: session has gone on to a later operation")
+var ErrStale = errors.New("kv: stale request: the session has executed a later operation")
 
 // Store is the replicated state machine: a key-value map, and the client sessions that deduplicate retries (Raft
 // dissertation §6.3). Its contents depend only on the sequence of applied commands.

@@ -94,8 +94,8 @@ func TestADamagedDiskRefusesToBootAndSaysWhere(t *testing.T) {
 
 func TestANodeDoesNotBootWithOptionsThatCannotBe(t *testing.T) {
 	for says, change := range map[string]func(*replica.Options){
-		"node n1 is not among the voters n2 n3 the cluster begins with": func(o *replica.Options) { o.Voters = []raft.NodeID{2, 3} },
-		"names a node twice":        func(o *replica.Options) { o.Voters = []raft.NodeID{2, 2} },
+		"node n1 is not among the initial voters n2 n3": func(o *replica.Options) { o.Voters = []raft.NodeID{2, 3} },
+		"has a duplicate":           func(o *replica.Options) { o.Voters = []raft.NodeID{2, 2} },
 		"timeouts must be positive": func(o *replica.Options) { o.Timeouts = replica.Timeouts{} },
 		"SegmentBytes is -1":        func(o *replica.Options) { o.SegmentBytes = -1 },
 	} {

@@ -118,7 +118,7 @@ func TestMessagesThatAreNotOneOfOursAreRefused(t *testing.T) {
 	foreign := voteRequest(9)
 	foreign.Cluster = 77
 	wiped := raft.Message{Kind: raft.MsgVoteReply, Term: 9, Incarnation: 5}
-	const none = "raft: the message is none that a node sends to this one"
+	const none = "raft: the message is invalid or addressed to another node"
 	for what, c := range map[string]struct {
 		receive func(n *node)
 		line    string // "" when it is not even worth one

@@ -168,7 +168,8 @@ const (
 // bounds fills in the bounds that are the replica's own where they were left 0, and checks them.
 func (o *Options) bounds() error {
 	if o.MaxApply < 0 || o.SnapshotWriteBytes < 0 {
-		return fmt.Errorf("replica: %d entries applied at once and %d bytes of a snapshot written at once: neither can be negative", o.MaxApply, o.SnapshotWriteBytes)
+		return fmt.Errorf("replica: the apply limit (%d entries) and snapshot write size (%d bytes) cannot be negative",
+			o.MaxApply, o.SnapshotWriteBytes)
 	}
 	if o.MaxApply == 0 {
 		o.MaxApply = 4096

@@ -62,9 +62,9 @@ func (r *Replica) expiryDue(now kv.Time) (e kv.Expiry) {
 func (o *Options) validateSessions() error {
 	switch {
 	case o.SessionTTL < 0:
-		return fmt.Errorf("replica: sessions expire after %v, want 0 for never or more", o.SessionTTL)
+		return fmt.Errorf("replica: session TTL is %v, want a positive duration, or 0 for no expiry", o.SessionTTL)
 	case o.MaxSessions < 0:
-		return fmt.Errorf("replica: at most %d sessions, want 0 for any number or more", o.MaxSessions)
+		return fmt.Errorf("replica: session limit is %d, want a positive number, or 0 for no limit", o.MaxSessions)
 	}
 	return nil
 }

@@ -57,7 +57,7 @@ func (r *Replica) birth() (raft.Birth, error) {
 	}
 	config, err := raft.NewConfiguration(r.opts.Voters)
 	if err == nil && !config.Voter(r.id) {
-		err = fmt.Errorf("replica: node %v is not among the voters %v the cluster begins with", r.id, &config)
+		err = fmt.Errorf("replica: node %v is not among the initial voters %v", r.id, &config)
 	}
 	b.Incarnation, b.Configuration = raft.FirstIncarnation, config
 	return b, err
@@ -106,9 +106,9 @@ func (r *Replica) writeSnapshot(s *raft.Snapshot) {
 // Why no snapshot is taken.
 var (
 	errNothingApplied = errors.New("replica: nothing was applied since the last snapshot")
-	errSnapshotBusy   = errors.New("replica: a snapshot is being written already; ask again when it is done")
-	errTermNotDurable = errors.New("replica: the log is not on the disk yet; ask again")
-	errNoMembers      = errors.New("replica: this node has yet to hear of being added to the cluster")
+	errSnapshotBusy   = errors.New("replica: a snapshot is already in progress; retry when it is done")
+	errTermNotDurable = errors.New("replica: the log is not durable yet; retry")
+	errNoMembers      = errors.New("replica: this node has not yet learned that it was added to the cluster")
 )
 
 // takeIfDue takes a snapshot as the policy says: unless the disk is behind, when it is put off, so that nobody makes one

@@ -102,7 +102,7 @@ func TestWithoutAPolicyNoSnapshotIsTakenUnlessAskedFor(t *testing.T) {
 	require.NoError(t, n.Compact())
 	require.ErrorContains(t, n.Compact(), "nothing was applied since the last snapshot")
 	n.puts(21, 21)
-	require.ErrorContains(t, n.Compact(), "a snapshot is being written already")
+	require.ErrorContains(t, n.Compact(), "a snapshot is already in progress")
 	n.sync()
 	require.Equal(t, raft.Index(21), n.Core().Status().Base)
 	require.NoError(t, n.Compact())
@@ -141,7 +141,7 @@ func TestNoSnapshotIsWrittenBeforeTheLogKnowsItsTerm(t *testing.T) {
 		Entries: []raft.Entry{command(2, 2, put(9, 1, "k", "v"))}})
 	require.Equal(t, raft.Index(2), n.Core().Status().Applied, "a leader says so, though here it is not durable")
 	require.Empty(t, n.disk.snapshots())
-	require.ErrorContains(t, n.Compact(), "the log is not on the disk yet")
+	require.ErrorContains(t, n.Compact(), "the log is not durable yet")
 	n.syncLog()
 	require.Equal(t, []string{name("2") + ".tmp"}, n.disk.snapshots())
 
@@ -149,7 +149,7 @@ func TestNoSnapshotIsWrittenBeforeTheLogKnowsItsTerm(t *testing.T) {
 	n.learn(2, "v")
 	n.ship(3, 2, sent(t, 9, 2, "new"), 1000)
 	require.Empty(t, n.disk.snapshots(), "nor a leader's")
-	require.ErrorContains(t, n.Compact(), "a snapshot is being written already", "it waits")
+	require.ErrorContains(t, n.Compact(), "a snapshot is already in progress", "it waits")
 	n.sync()
 	require.Equal(t, []string{name("9")}, n.disk.snapshots())
 	require.Equal(t, "new", n.Store().Get("k"))
@@ -563,7 +563,7 @@ func TestANodeWithoutAConfigurationHasNoSnapshotToTake(t *testing.T) {
 	n.sync()
 	n.heartbeat(2, 1, raft.AppendEntries{Commit: 1, Entries: []raft.Entry{noop(1, 1)}})
 	n.sync()
-	require.ErrorContains(t, n.Compact(), "this node has yet to hear of being added to the cluster")
+	require.ErrorContains(t, n.Compact(), "this node has not yet learned that it was added to the cluster")
 }
 
 // A leader ships what it has compacted away.

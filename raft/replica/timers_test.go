@@ -95,7 +95,8 @@ func TestTimeoutsChangeAtOnce(t *testing.T) {
 func TestTimeoutsThatCannotBeLeaveAllAsItWas(t *testing.T) {
 	n := startFollower(t, nil)
 	n.SetTimeouts(replica.Timeouts{ElectionMax: 50 * ms, Heartbeat: 1 * ms})
-	require.Equal(t, []string{"Node n1 keeps its timeouts: raft: election timeout ends at 50ms, before it begins at 100ms"}, n.lines)
+	require.Equal(t,
+		[]string{"Node n1 keeps its timeouts: raft: the maximum election timeout 50ms is below the minimum 100ms"}, n.lines)
 	require.Empty(t, n.calls)
 
 	n.logging = false

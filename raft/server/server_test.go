@@ -147,13 +147,13 @@ func TestChangesOfMembers(t *testing.T) {
 	leaderOf(t, nodes...)
 	admin := raftpb.NewAdminClient(conn(t, nodes[0]))
 	for says, r := range map[string]*raftpb.ChangeMembersRequest{
-		"a change must name 1 to 99 nodes":                 {},
-		"the address of node n2 is unknown":                {Add: []*raftpb.Newcomer{{Id: 2}}},
-		"want host:port":                                   {Add: []*raftpb.Newcomer{{Id: 2, Address: "here"}}},
-		"a node name is missing":                           {Learn: []*raftpb.Newcomer{{Address: "127.0.0.1:1"}}},
-		"a configuration needs a voter":                    {Remove: []uint64{1}},
-		"has n2 be two of voter, learner and gone at once": {Add: []*raftpb.Newcomer{{Id: 2, Address: "127.0.0.1:1"}}, Remove: []uint64{2}},
-		"a change of the configuration names ":             {Remove: []uint64{0}},
+		"a change must name 1 to 99 nodes":  {},
+		"the address of node n2 is unknown": {Add: []*raftpb.Newcomer{{Id: 2}}},
+		"want host:port":                    {Add: []*raftpb.Newcomer{{Id: 2, Address: "here"}}},
+		"a node name is missing":            {Learn: []*raftpb.Newcomer{{Address: "127.0.0.1:1"}}},
+		"a configuration needs a voter":     {Remove: []uint64{1}},
+		"lists n2 as more than one of":      {Add: []*raftpb.Newcomer{{Id: 2, Address: "127.0.0.1:1"}}, Remove: []uint64{2}},
+		"change has a zero node ID":         {Remove: []uint64{0}},
 	} {
 		_, err := admin.ChangeMembers(within(t), r)
 		require.ErrorContains(t, err, says)
@@ -242,7 +242,7 @@ func TestLeadershipIsHandedOver(t *testing.T) {
 	require.EqualValues(t, to.cfg.ID, r.Leader)
 	require.Equal(t, raft.Follower, leader.view.get().Role)
 	_, err = admin.Transfer(within(t), &raftpb.TransferRequest{To: 9})
-	require.ErrorContains(t, err, "cannot hand leadership to n9")
+	require.ErrorContains(t, err, "cannot transfer leadership to n9")
 }
 
 // Whoever stops a leader in good order finds another one at once, not after an election timeout.

@@ -105,7 +105,7 @@ func Workloads() []Workload {
 		{"load-3-unbatched", "load-3 without append batching", runLoad(3, unbatched)},
 		{"load-5", "five nodes, 1,000,000 proposals, one a millisecond", runLoad(5, batched)},
 		{"load-5-unbatched", "load-5 without append batching", runLoad(5, unbatched)},
-		{"lockstep-3", "three cores alone, messages delivered at once, one proposal at a time", runLockstep(1)},
+		{"lockstep-3", "three Raft cores without the simulator, instant delivery, one proposal at a time", runLockstep(1)},
 		{"lockstep-3-batch64", "the same, 64 proposals at a time", runLockstep(64)},
 		{"chaos-5", "five nodes, every fault, two clients at 30 requests/s, 20 virtual seconds", runChaos(chaos5)},
 		{"chaos-5-full", "chaos-5 with four clients at 50 requests/s and 10 ms heartbeats", runChaos(chaos5Full)},

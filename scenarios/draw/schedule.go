@@ -88,7 +88,7 @@ var all = script.Selector{Kind: script.SelAll}
 // scheduled makes the scenario of a schedule.
 func scheduled(name string, schedule []byte, kinds []kind) *script.Scenario {
 	w := begin(1, name)
-	w.s.Name, w.s.About = name, "Made from the bytes of a schedule."
+	w.s.Name, w.s.About = name, "Generated from a fuzz input."
 	w.quiet()
 	var records []record
 	var what []kind

@@ -66,7 +66,7 @@ func WorldOf(seed uint64, nodes int) *script.Scenario {
 func begin(seed uint64, kind string) *world {
 	return &world{seed: seed, kind: kind, s: &script.Scenario{
 		Name:  fmt.Sprintf("%s-%d", kind, seed),
-		About: "Drawn from the seed of its name.", Seeds: script.Seeds{{First: seed, Last: seed}},
+		About: "Generated from the seed in its name.", Seeds: script.Seeds{{First: seed, Last: seed}},
 		Expect: []script.Expectation{
 			{Want: script.Always{}}, {Want: script.Linearizable{}}, {Want: script.ReplicasIdentical{}}, {Want: script.Liveness{}},
 		},
@@ -76,7 +76,8 @@ func begin(seed uint64, kind string) *world {
 // All returns the placeholder scenario of a generator, which holds its name and default seeds.
 func All(name string) *script.Scenario {
 	return &script.Scenario{
-		Name: name, About: "Worlds drawn from the seed.", Duration: longest, Seeds: script.Seeds{{First: 1, Last: 200}},
+		Name: name, About: "Scenarios generated from the seed.",
+		Duration: longest, Seeds: script.Seeds{{First: 1, Last: 200}},
 	}
 }
 

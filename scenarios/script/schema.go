@@ -352,7 +352,7 @@ func actionSchema() *jsonschema.Schema {
 	clock.MinProperties = &least
 	clock.Not = &jsonschema.Schema{Required: []string{"jump", "offset"}}
 	disk := object("",
-		property{"sync", "How long a sync takes. With lies it reports success and saves nothing.",
+		property{"sync", "How long a sync takes. With the value lies, syncs succeed without persisting anything.",
 			&jsonschema.Schema{AnyOf: []*jsonschema.Schema{times(), oneWord("lies")}}},
 		property{"fail", "Makes every sync return an error.", oneWord("sync")},
 		property{"unsynced", "The effect of a crash on unsynced writes. Random if not set.", oneWord(fateWords...)},

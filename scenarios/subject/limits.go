@@ -21,7 +21,7 @@ func Cannot(p replica.Process, action string) string {
 		why = "its members cannot change"
 	case "transfer":
 		_, able = p.(replica.Transferable)
-		why = "leadership cannot be handed over"
+		why = "it does not support leadership transfer"
 	case "snapshot":
 		_, able = p.(replica.Compactable)
 		why = "it takes no snapshots"

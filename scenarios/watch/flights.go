@@ -26,7 +26,8 @@ func (f *flights) clear() { f.list, f.bytes = f.list[:0], 0 }
 // sends judges a message with entries that leaves a leader.
 func (p *promises) sends(from *Node, to raft.NodeID, m *raft.Message) {
 	if last := m.Append.Entries[len(m.Append.Entries)-1].Index; last > m.Append.Commit && p.learner(from, to) {
-		p.broken(from.ID, "%v sends the learner %v entries up to %d, and they are committed up to %d", from.ID, to, last, m.Append.Commit)
+		p.broken(from.ID, "%v sends the learner %v entries up to %d, but the commit index is %d",
+			from.ID, to, last, m.Append.Commit)
 	}
 	if p.sizes {
 		p.fits(from, to, m)

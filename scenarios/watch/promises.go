@@ -89,7 +89,8 @@ func (p *promises) took(n *Node, a *replica.Applied) {
 // declines judges a node that tells a client that it did nothing. A read that leaves no entry can be given up at any time.
 func (p *promises) declines(n *Node, a *replica.Response) {
 	if p.on && p.w.Scenario.Cluster.Reads == script.ReadsLog && n.asked != uint64(p.w.world.Event()) {
-		p.broken(n.ID, "%v says that it did nothing with request %d of session %d (%v), after it had taken it", n.ID, a.Seq, a.Session, a.Status)
+		p.broken(n.ID, "%v reports no effect for request %d of session %d (%v) after accepting it",
+			n.ID, a.Seq, a.Session, a.Status)
 	}
 }
 
@@ -101,14 +102,15 @@ func (p *promises) complete(n *Node) {
 	s := &n.Seen
 	switch {
 	case n.gap != 0 && s.Base+1 < n.gap:
-		p.broken(n.ID, "%v applied entry %d, and not the one before it", n.ID, n.gap)
+		p.broken(n.ID, "%v applied entry %d but skipped the previous entry", n.ID, n.gap)
 	case n.took < s.Applied && s.Base < s.Applied && !n.fresh:
 		// Who ends in this event, because of its disk, was on the way. Another event shows that it went on.
 		if event := uint64(p.w.world.Event()); n.lacking == 0 || n.lacking == event {
 			n.lacking = event
 			return
 		}
-		p.broken(n.ID, "%v counts entries up to %d as applied, and its state machine was given those up to %d", n.ID, s.Applied, n.took)
+		p.broken(n.ID, "%v reports applied index %d, but its state machine received entries up to %d",
+			n.ID, s.Applied, n.took)
 	}
 	n.gap, n.took, n.lacking = 0, s.Applied, 0
 }
@@ -179,7 +181,8 @@ func (p *promises) applied(id raft.NodeID, a *replica.Applied) {
 	default:
 		used, known := s.used[q.Session]
 		if known && a.Session == 0 && used >= s.horizon && !s.crowded {
-			p.broken(id, "session %d has expired, though it was used at %d ms and nobody asked for more than those from before %d ms", q.Session, used, s.horizon)
+			p.broken(id, "session %d has expired, though it was used at %d ms and the expiry cutoff is %d ms",
+				q.Session, used, s.horizon)
 		}
 		if a.Session != 0 {
 			s.used[q.Session] = max(used, c.Time)
@@ -193,7 +196,8 @@ func (p *promises) expires(id raft.NodeID, c *kv.Command) {
 	ttl := kv.Time(cluster.SessionTTL / time.Millisecond)
 	switch least := uint64(cluster.MaxSessions - cluster.MaxSessions/8); {
 	case e.Horizon > 0 && (ttl == 0 || e.Horizon+ttl > c.Time):
-		p.broken(id, "at %d ms all sessions expire that were not used since %d ms, and they have %v", c.Time, e.Horizon, cluster.SessionTTL)
+		p.broken(id, "at %d ms all sessions expire that were not used since %d ms, but session_ttl is %v",
+			c.Time, e.Horizon, cluster.SessionTTL)
 	case e.Keep > 0 && (cluster.MaxSessions == 0 || e.Keep < least):
 		p.broken(id, "all sessions but %d expire, but the limit is %d", e.Keep, cluster.MaxSessions)
 	}
@@ -217,7 +221,7 @@ func (p *promises) settled() {
 			}
 		}
 		if n.Up && snapshots > 2 { // the newest, and one that is about to be
-			p.broken(n.ID, "%v has %d snapshots on its disk, and needs the newest", n.ID, snapshots)
+			p.broken(n.ID, "%v has %d snapshots on its disk but needs only the newest", n.ID, snapshots)
 		}
 	}
 }

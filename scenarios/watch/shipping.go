@@ -31,7 +31,8 @@ func (p *promises) ships(from *Node, to raft.NodeID, m *raft.Message) {
 	begun := was.index
 	keep := raft.Index(p.w.Scenario.Cluster.SnapshotKeep)
 	if was.index = now.index; now == was && !n.Wiped && !n.PutBack && n.Seen.LastIndex+keep < begun { // who has another disk starts anew
-		p.broken(from.ID, "%v begins to send %v the snapshot of entry %d, and has not finished that of entry %d", from.ID, to, now.index, begun)
+		p.broken(from.ID, "%v begins to send %v the snapshot of entry %d before finishing the snapshot of entry %d",
+			from.ID, to, now.index, begun)
 	}
 }
 
@@ -69,6 +70,7 @@ func (p *promises) precedes(n *Node) {
 		term = e[0].Term
 	}
 	if latest >= s.Base && term > s.DurableHard.Term {
-		p.broken(n.ID, "%v has a snapshot of entry %d of term %d on its disk, and the log there is of term %d", n.ID, latest, term, s.DurableHard.Term)
+		p.broken(n.ID, "%v has a snapshot of entry %d of term %d on its disk, but its persisted term is %d",
+			n.ID, latest, term, s.DurableHard.Term)
 	}
 }

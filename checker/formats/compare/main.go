@@ -26,7 +26,7 @@ import (
 )
 
 func main() {
-	patience := flag.Duration("patience", time.Minute, "how long porcupine may search in one history")
+	patience := flag.Duration("patience", time.Minute, "porcupine's time limit per history")
 	flag.Usage = func() {
 		fmt.Fprintln(os.Stderr, "compare [--patience 1m] FILE|DIRECTORY...\n\n"+
 			"Check histories with raftsim and with porcupine, and print the CPU time of both.")

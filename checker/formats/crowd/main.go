@@ -40,12 +40,12 @@ type crowd struct {
 }
 
 func main() {
-	operations := flag.Int("operations", 1_000_000, "how many operations")
-	clients := flag.Int("clients", 50, "how many clients")
-	keys := flag.Int("keys", 1000, "how many keys")
-	repeated := flag.Int("values", 0, "write so many different values again and again, instead of each once")
-	seed := flag.Uint64("seed", 1, "the seed of all draws")
-	stale := flag.Bool("stale", false, "have one read near the end return an old value")
+	operations := flag.Int("operations", 1_000_000, "number of operations")
+	clients := flag.Int("clients", 50, "number of clients")
+	keys := flag.Int("keys", 1000, "number of keys")
+	repeated := flag.Int("values", 0, "number of distinct values to write (default: every write is unique)")
+	seed := flag.Uint64("seed", 1, "random seed")
+	stale := flag.Bool("stale", false, "inject one stale read near the end")
 	flag.Parse()
 	c := crowd{src: rand.New(rand.NewPCG(*seed, 0)), out: bufio.NewWriterSize(os.Stdout, 1<<20), store: make([]string, *keys), repeated: *repeated}
 	now := make([]*operation, *clients)

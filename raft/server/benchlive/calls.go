@@ -112,7 +112,7 @@ func wentWell(out []byte) error {
 		}
 		rest = rest[n:]
 	}
-	return fmt.Errorf("a put was answered by %x", out)
+	return fmt.Errorf("unexpected reply to a put: %x", out)
 }
 
 func (c *called) stop() { c.conns.close() }

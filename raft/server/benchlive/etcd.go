@@ -65,7 +65,7 @@ func startEtcd(ctx context.Context, dir string) (*etcd, error) {
 	}
 	if leader == "" {
 		e.stop()
-		return nil, fmt.Errorf("etcd does not come up")
+		return nil, fmt.Errorf("etcd did not start")
 	}
 	e.conns, err = connect(strings.TrimPrefix(leader, "http://"))
 	return e, err

@@ -31,12 +31,12 @@ func main() {
 }
 
 func run(ctx context.Context) error {
-	writers := flag.String("writers", "1,16,64", "how many writers, one figure after the other")
-	round := flag.Duration("round", 3*time.Second, "how long a round is")
-	rounds := flag.Int("rounds", 3, "rounds of each, of which the median counts")
+	writers := flag.String("writers", "1,16,64", "comma-separated writer counts to measure")
+	round := flag.Duration("round", 3*time.Second, "duration of each round")
+	rounds := flag.Int("rounds", 3, "rounds per measurement; the median is reported")
 	peer := flag.Bool("etcd", true, "measure etcd as well")
-	elections := flag.Int("elections", 11, "how often to kill the leader; 0 for not at all")
-	entries := flag.Int("entries", 1_000_000, "entries in the log that is restarted; 0 for not at all")
+	elections := flag.Int("elections", 11, "number of times to kill the leader; 0 to skip")
+	entries := flag.Int("entries", 1_000_000, "log entries for the restart benchmark; 0 to skip")
 	binary := flag.String("raftd", "", "the program to measure; built from the source if empty")
 	flag.Parse()
 

@@ -85,7 +85,7 @@ func startRaftd(dir, binary string, n int, flags ...string) (*raftd, error) {
 	defer cancel()
 	if err := r.client.Session().Put(ctx, "ready", "yes"); err != nil {
 		r.stop()
-		return nil, fmt.Errorf("raftd does not come up: %w", err)
+		return nil, fmt.Errorf("raftd did not start: %w", err)
 	}
 	return r, nil
 }

@@ -12,7 +12,7 @@ import "fmt"
 func Reserve() (address string, release func(), err error) {
 	address, release, err = reserve()
 	if err != nil {
-		return "", nil, fmt.Errorf("no port can be set aside on loopback: %w", err)
+		return "", nil, fmt.Errorf("cannot reserve a loopback port: %w", err)
 	}
 	return address, release, nil
 }

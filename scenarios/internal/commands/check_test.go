@@ -126,7 +126,7 @@ func TestCheckBadHistories(t *testing.T) {
 	got := raftsim(t, "check", "testdata/malformed.jsonl")
 	require.Equal(t, said{2, "", `testdata/malformed.jsonl: line 2: operation "increment" is unknown, want get, put, append, cas or delete
 testdata/malformed.jsonl: line 4: return 6000 is before call 7000
-testdata/malformed.jsonl: line 5: not JSON: the object has no end
+testdata/malformed.jsonl: line 5: not JSON: unterminated object
 `}, got)
 
 	got = raftsimReading(t, `{"client":1,"key":"x","operation":"put","argument":"a","result":"","call":1000,"return":3000}

@@ -11,7 +11,7 @@ import (
 func TestSpecTellsHowManyStatesThereAre(t *testing.T) {
 	got := raftsim(t, "spec", "giving-up", "one-voter-more")
 	require.Equal(t, said{0, `search          states  steps   depth  bounds
-giving-up       5405    22882   21     2 servers, 2 terms, 1 entry, 7 messages, giving up
+giving-up       5405    22882   21     2 servers, 2 terms, 1 entry, 7 messages, step-downs
 one-voter-more  14087   103120  19     3 servers, at first 2 voters, 1 term, 2 entries, 7 messages, 1 other configuration
 invariants that hold in every state and step: ElectionSafety, LeaderAppendOnly, LogMatching, LeaderCompleteness, ` +
 		`StateMachineSafety, CommittedNeverChanges, VoteNeverChanges, ReadsSeeWhatWasCommitted, LeasesExcludeElections

@@ -28,7 +28,7 @@ const Forever = time.Duration(1<<63 - 1)
 // ended is what End and EndSpinning unwind a program with.
 type ended struct{ spinning bool }
 
-func (ended) Error() string { return "ended by its world" }
+func (ended) Error() string { return "stopped by the simulation" }
 
 // End terminates the calling program. [Program.Run] returns with [Exit].Ended set.
 func End() { panic(ended{}) }

@@ -23,8 +23,8 @@ var invariants = []rule{
 	{saw(`(n\d+) and (n\d+) hold an entry of term (\d+) at index (\d+), but their logs differ at index (\d+)`),
 		"$1 and $2 agree on entry $4 of term $3 but differ at the earlier entry $5 (paper §5.3, Log Matching)",
 		inRaft + sameLogs},
-	{saw(`(n\d+) holds an entry of term (\d+) at index (\d+), but its log up to there is not the one seen with that ` +
-		`entry before`),
+	{saw(`(n\d+) holds an entry of term (\d+) at index (\d+), but the preceding entries differ from those seen ` +
+		`with it earlier`),
 		"$1 has entry $3 of term $2, but the preceding entries differ from those in other logs with that entry (paper " +
 			"§5.3, Log Matching)", inRaft + sameLogs},
 	{saw(`(n\d+) leads term (\d+) without the entry of term (\d+) at index (\d+), which was committed before`),
@@ -34,8 +34,8 @@ var invariants = []rule{
 		"$1 applies entry $2, but the log is committed only up to index $3 (paper §5.3)", inRaft + onlyCommitted},
 	{saw(`(n\d+) applied index (\d+), but its log ends at (\d+)`),
 		"$1 reports entry $2 as applied, but its log ends at index $3 (paper §5.3)", inRaft + onlyCommitted},
-	{saw(`(n\d+) applied index \d+ with an entry of term (\d+) at index (\d+); the one committed there is another, ` +
-		`of term (\d+)`),
+	{saw(`(n\d+) applied index \d+ with an entry of term (\d+) at index (\d+); the committed entry differs ` +
+		`and has term (\d+)`),
 		"$1 applies entry $3 of term $2, but the entry committed at that index has term $4 (paper §5.4.3, State Machine " +
 			"Safety)", inRaft + sameCommands},
 	{saw(`(n\d+) applied index (\d+) after index (\d+)`),
@@ -53,7 +53,8 @@ var invariants = []rule{
 		"$1 commits entry $2, which none of the $3 voters has on disk (paper §5.3)", inRaft + majorityCopies},
 	{saw(`(n\d+) committed index (\d+) of term \d+, which (\d+) of the (\d+) voters \[.*\] have on disk: \[(.*)\]`),
 		"$1 commits entry $2, which only $3 of the $4 voters have on disk: $5 (paper §5.3)", inRaft + majorityCopies},
-	{saw(`(n\d+) committed an entry of term (\d+) at index (\d+), where another, of term (\d+), was committed before.*`),
+	{saw(`(n\d+) committed an entry of term (\d+) at index (\d+), but a different entry of term (\d+) ` +
+		`was committed before.*`),
 		"$1 commits an entry of term $2 at index $3, where an entry of term $4 was already committed (paper §5.4)",
 		inRaft + committedStays},
 	{saw(`(n\d+) committed index (\d+), but its log ends at (\d+)`),
@@ -70,7 +71,7 @@ var invariants = []rule{
 		`was committed`),
 		"$1 has a snapshot that ends at index $3 of term $2, but the entry committed at that index has term $4 (paper §7)",
 		inRaft + snapshots},
-	{saw(`(n\d+) has a snapshot in place of its log up to index (\d+), where another log was committed`),
+	{saw(`(n\d+) has a snapshot in place of its log up to index (\d+), but it differs from the committed log`),
 		"$1 has a snapshot up to index $2 that does not match the committed log (paper §7)", inRaft + snapshots},
 	// durable-promises
 	{saw(`(n\d+) acknowledged index (\d+) in term \d+, but its disk holds the log up to index 0, and .*`),
@@ -140,8 +141,8 @@ var invariants = []rule{
 	// configuration-changes
 	{saw(`(n\d+) has an entry at index (\d+) that should hold a configuration, and does not: .*`),
 		"$1 has a configuration entry at index $2 that cannot be decoded (paper §6)", inRaft + latestConfig},
-	{saw(`(n\d+), leader of term (\d+), appended a configuration at index (\d+) while that at index (\d+) was not ` +
-		`committed`),
+	{saw(`(n\d+), leader of term (\d+), appended a configuration at index (\d+) while the one at index (\d+) ` +
+		`was not committed`),
 		"$1 starts a membership change (entry $3) before the previous change (entry $4) is committed (dissertation §4.1)",
 		inRaft + oneChange},
 	{saw(`(n\d+), leader of term (\d+), appended a configuration at index (\d+) before an entry of its term was ` +
@@ -158,7 +159,7 @@ var invariants = []rule{
 	// incarnations
 	{saw(`(n\d+) was incarnation (\d+) and came back as (\d+), though its disk was not wiped`),
 		"$1 restarts with a new identity although its disk is intact (dissertation §3.8)", inRaft + newName},
-	{saw(`(n\d+) came back from a wiped disk as incarnation \d+, which it was before`),
+	{saw(`(n\d+) came back from a wiped disk as incarnation \d+, reusing an earlier incarnation`),
 		"$1 lost its disk but restarts with its old identity (dissertation §3.8)", inRaft + newName},
 }
 

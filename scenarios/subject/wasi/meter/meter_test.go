@@ -99,8 +99,8 @@ func TestWhatIsNoModuleIsRefused(t *testing.T) {
 	for text, want := range map[string]string{
 		"":                                 "not a WebAssembly module",
 		"\x00asm\x02\x00\x00\x00":          "not a WebAssembly module of version 1",
-		magic + "\x0a":                     "at byte 9: the module ends too early",
-		magic + "\x0a\x7f":                 "ends too early",
+		magic + "\x0a":                     "at byte 9: the module is truncated",
+		magic + "\x0a\x7f":                 "is truncated",
 		magic + "\x2a\x00":                 "section 42 is unknown",
 		magic + "\x0a\x04\x01\x02\x00\xff": "at byte 14: instruction 0xff is unknown",
 		magic + "\x0a\x80\x80\x80\x80\x80": "a number is too large",

@@ -31,7 +31,7 @@ func (r *reader) byte() byte {
 	return 0
 }
 
-func (r *reader) early() { r.fail("the module ends too early") }
+func (r *reader) early() { r.fail("the module is truncated") }
 
 func (r *reader) bytes(n int) []byte {
 	if n < 0 || n > len(r.data)-r.at {
