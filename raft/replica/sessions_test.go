@@ -494,8 +494,8 @@ func TestALeaderWithTooManyReadsSaysThatItIsBusy(t *testing.T) {
 
 func TestANodeDoesNotBootWithSessionsThatCannotBe(t *testing.T) {
 	for want, change := range map[string]func(*replica.Options){
-		"sessions expire after -1s": ttl(-time.Second),
-		"at most -1 sessions":       func(o *replica.Options) { o.MaxSessions = -1 },
+		"session TTL is -1s":  ttl(-time.Second),
+		"session limit is -1": func(o *replica.Options) { o.MaxSessions = -1 },
 	} {
 		n := env(t, &disk{}, with(change))
 		_, err := replica.New(n.opts)(1, n)

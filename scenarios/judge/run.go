@@ -155,7 +155,7 @@ func (r *Run) Watch() *watch.Watch { return r.watch }
 func (r *Run) build() error {
 	sc, o := r.scenario, &r.opts
 	if want := script.MutantName(sc.Mutant); want != "" && want != o.Mutant {
-		return fmt.Errorf("the file plays with the core of mutant %s, and this one is another: raftsim run and replay build it", want)
+		return fmt.Errorf("the scenario needs a build with mutant %s: raftsim run and replay build it", want)
 	}
 	if _, err := o.Subject.Plays(sc.Subject); sc.Subject != "" && err != nil {
 		return err

@@ -148,7 +148,7 @@ func (p *Play) applied(id raft.NodeID, a replica.Applied) {
 	}
 }
 
-// The latency of a disk's sync: that of a solid-state drive.
+// The default sync latency, typical of an SSD.
 const (
 	syncMin = 100 * time.Microsecond
 	SyncMax = 1 * time.Millisecond

@@ -1,7 +1,7 @@
 # The leader n5 hands leadership over to n3, and hears from nobody after that. n3 is elected at once, since a vote that the leader has asked for need not
 # wait for its lease to end. n5 goes by the lease all the same, and answers a read.
 name: lease-handed-over
-about: A leader that reads by lease hands leadership over, and answers a read after its successor has answered a write.
+about: After a leadership transfer, the old leader serves a stale lease read.
 duration: 300ms
 seeds: 1
 subject: etcd v3.7.0

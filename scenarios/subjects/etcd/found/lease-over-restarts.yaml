@@ -1,7 +1,7 @@
 # The leader n5 is cut off, and has heard from a majority a moment ago. n1 and n2 crash, are back at once, and have forgotten that they heard from n5. So
 # they vote for n3 while the lease of n5 lasts, and n5 answers a read.
 name: lease-over-restarts
-about: Followers restart and vote for another while the lease of their leader lasts, which then answers a read.
+about: Restarted followers elect a new leader during the old leader's lease; the old leader serves a stale read.
 duration: 1110ms
 seeds: 1
 subject: etcd v3.7.0
