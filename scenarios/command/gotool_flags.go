@@ -102,13 +102,13 @@ func (l *goLine) replay() (r goReplay) {
 	}
 	r.head += "raftsim go test"
 	for _, arg := range slices.Concat(l.chdir, l.goArgs) {
-		r.head += " " + commands.ShellWord(arg)
+		r.head += " " + goWord(arg)
 	}
 	if l.maxStall != defaultMaxStall {
 		r.head += " --max-stall " + l.maxStall.String()
 	}
 	for _, arg := range l.testArgs {
-		r.tail += " " + commands.ShellWord(arg)
+		r.tail += " " + goWord(arg)
 	}
 	return r
 }
@@ -120,4 +120,10 @@ func (r goReplay) command(seed uint64, pattern string) string {
 		line += run
 	}
 	return line + r.tail
+}
+
+// goWord quotes an argument for a shell, and leaves a flag's dashes outside the quotes.
+func goWord(arg string) string {
+	rest := strings.TrimLeft(arg, "-")
+	return strings.TrimSuffix(arg, rest) + commands.ShellWord(rest)
 }

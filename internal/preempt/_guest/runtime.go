@@ -27,6 +27,8 @@ var raftsimMaxStall string
 var raftsim struct {
 	started, shuffle bool
 	epochEnd, budget int64
+	// stallThirds is the share of preemptions that stall. The others only yield, which keeps goroutines close together.
+	stallThirds uint32
 	// chance is the probability of a preemption on the first visit to a point, in units of 2^-32.
 	chance           uint64
 	points, previous uint32
@@ -38,7 +40,8 @@ func raftsimStartEpoch() {
 	s := &raftsim
 	s.started = true
 	s.shuffle = cheaprandn(2) == 0
-	s.chance = 1 << 31 >> cheaprandn(9)
+	s.chance = 1 << 31 >> cheaprandn(1+cheaprandn(12)) // short runs need a high chance, long runs a low one
+	s.stallThirds = cheaprandn(4)
 	s.epochEnd = nanotime() + raftsimEpochNanos
 	s.budget = 0
 	for _, digit := range raftsimMaxStall {
@@ -87,7 +90,7 @@ func raftsimPreempt() {
 	s := &raftsim
 	budget := s.budget
 	// A sleep in a synctest bubble would advance the bubble's clock and let synctest.Wait return early.
-	if budget <= 0 || getg().bubble != nil || cheaprandn(4) == 0 {
+	if budget <= 0 || getg().bubble != nil || cheaprandn(3) >= s.stallThirds {
 		Gosched()
 		return
 	}
