@@ -106,8 +106,8 @@ func testNodeRaceIsFound(t *testing.T) {
 		node := filepath.Join(t.TempDir(), "node")
 		got := raftsim(t, "go", "build", "-ldflags=-X main.bug="+bug, "-o", node, "./node")
 		require.Zero(t, got.code, got)
-		got = raftsim(t, "run", "node/busy.yaml", "--seeds=1..100", "--node", node, "--node-election=150ms..300ms")
+		got = raftsim(t, "run", "node/busy.yaml", "--seeds=1..50", "--node", node, "--node-election=150ms..300ms")
 		require.Equal(t, code, got.code, got)
-		require.Equal(t, code != 0, strings.Contains(got.out, "not linearizable"), got)
+		require.Equal(t, code != 0, strings.Contains(got.out, "linearizability: "), got)
 	}
 }

@@ -1,10 +1,10 @@
 name: busy
 cluster:
   nodes: 1
-duration: 300ms
+duration: 100ms
 clients:
   count: 8
-  rate: 1000/s
+  rate: 4000/s
 expect:
   - always: safety
   - history: linearizable

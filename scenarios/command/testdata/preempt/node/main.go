@@ -63,8 +63,10 @@ func (n *node) handle(m message) object {
 		next[q.Key] = q.To
 	}
 	if bug == "unlock" {
-		n.mu.Unlock()
-		n.mu.Lock()
+		for range 100 {
+			n.mu.Unlock()
+			n.mu.Lock()
+		}
 	}
 	n.values = next
 	must(json.NewEncoder(n.file).Encode(q))
