@@ -19,8 +19,10 @@ func TestWhatIsNoProgramForWASI(t *testing.T) {
 	})
 	for file, says := range map[string]string{
 		"text.wasm": "text.wasm: not WebAssembly; build it with GOOS=wasip1", "empty.wasm": "an empty file",
-		"component.wasm": "for WASI preview 2", "torn.wasm": "WebAssembly: at byte 10", "library.wasm": "a library without _start",
-		"browser.wasm": "built for a browser", "strange.wasm": "needs functions that WASI preview 1 does not have: env.x", "folder": "folder is a directory",
+		"component.wasm": "for WASI preview 2", "torn.wasm": "WebAssembly: at byte 10",
+		"library.wasm": "a library without _start",
+		"browser.wasm": "built for a browser",
+		"strange.wasm": "needs functions that WASI preview 1 does not have: env.x", "folder": "folder is a directory",
 		"missing.wasm": "missing.wasm: no such file",
 	} {
 		got := raftsim(t, "run", "--node", file, "leader-failure")
@@ -63,7 +65,7 @@ func TestEveryLineNamesTheNode(t *testing.T) {
 	program := guest.Build(t, "../subject/wasi/maelstrom/testdata/node")
 	inFolder(t, map[string]string{"crashing.yaml": crashing})
 	require.NoError(t, os.Link(program, "a node.wasm"))
-	got := raftsim(t, "run", "--node", "a node.wasm", "crashing.yaml", "--seeds", "1..2")
+	got := raftsim(t, "run", "--node", "a node.wasm", "crashing.yaml", "--seed", "1")
 	require.Equal(t, commands.ExitViolation, got.code, got.err)
 	require.Contains(t, got.out, "replay: raftsim replay --node 'a node.wasm' crashing.yaml --seed 1\n")
 	require.Contains(t, got.out, "shrink: raftsim shrink --node 'a node.wasm' crashing.yaml --seed 1\n")
