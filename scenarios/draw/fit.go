@@ -46,6 +46,9 @@ func (f *fitter) forbids(fault subject.Fault) bool { return !f.faults.Allows(f.u
 
 func (f *fitter) fitCluster() {
 	c := &f.s.Cluster
+	if f.under != nil && f.under.Server && !f.under.Has(subject.Membership) {
+		c.Nodes = min(c.Nodes, maxReplicas)
+	}
 	c.PreVote = c.PreVote && f.under.Has(subject.PreVote)
 	c.CheckQuorum = c.CheckQuorum && f.under.Has(subject.CheckQuorum)
 	if c.Reads == script.ReadsLease && (!c.CheckQuorum || !f.under.Has(subject.LeaseReads)) {
@@ -176,6 +179,10 @@ func selectors(action script.Action) []script.Selector {
 	switch a := action.(type) {
 	case script.Partition:
 		return slices.Clone(a.Groups)
+	case script.SetNetwork:
+		if a.From != nil && a.To != nil {
+			return []script.Selector{*a.From, *a.To}
+		}
 	case script.Cut:
 		return []script.Selector{a.From, a.To}
 	case script.Hold:

@@ -11,6 +11,9 @@ import (
 const (
 	// minServers is the smallest cluster that every server supports.
 	minServers = 3
+	// maxReplicas bounds a cluster whose members raftsim does not manage. In a larger one, a server such as NATS places
+	// its data on some nodes only, and a majority of the nodes is no quorum.
+	maxReplicas = 5
 	// outagePhase is long enough for an election and a few requests.
 	outagePhase  = 500 * time.Millisecond
 	outageLength = 50 * time.Millisecond

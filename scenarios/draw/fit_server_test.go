@@ -1,0 +1,28 @@
+package draw
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"raftsim/scenarios/script"
+	"raftsim/scenarios/subject"
+)
+
+func TestScenariosForServers(t *testing.T) {
+	under := &subject.Subject{Name: "server", Server: true, Lacks: []string{subject.Membership}}
+	for seed := range uint64(200) {
+		s := Fit(World(seed), seed, under, Selection{})
+		_, err := script.Read("generated", script.Format(s))
+		require.NoError(t, err, "seed %d", seed)
+		require.Contains(t, []int{3, 4, 5}, s.Cluster.Nodes)
+		for _, e := range s.Timeline {
+			if e.Trigger.Kind != script.When {
+				require.Greater(t, e.Trigger.From, s.Cluster.ElectionTimeout.Max, "seed %d: a fault during bootstrap", seed)
+			}
+		}
+		for _, e := range Fit(World(seed), seed, under, Selection{Skip: []subject.Fault{subject.FaultCrash}}).Timeline {
+			require.NotContains(t, []string{"crash", "timeouts"}, e.Action.Verb())
+		}
+	}
+}
