@@ -16,7 +16,7 @@
   message: "<node> hold an entry of term <n> at index <n>, but their logs differ at index <n>"
   note: A snapshot leaves conflicting entries in the log
 
-# These two also match any other stuck follower. In `replay --log`, the known bugs show as a node with a snapshot that
+# These three also match any other stuck follower. In `replay --log`, the known bugs show as a node with a snapshot that
 # rejects the same AppendEntries again and again.
 - check: progress
   message: >-
@@ -26,3 +26,19 @@
 - check: replicas-identical
   message: "<node> has applied entries up to <n>, <node> up to <n>"
   note: A snapshot leaves conflicting entries in the log, or A follower rejects the entry after its snapshot
+- check: progress
+  message: >-
+    the quorum <node> was healed but did not recover within <time>:
+    <node> has <n> of the <n> entries of leader <node>, with commit index <n> and applied index <n>
+  note: A snapshot leaves conflicting entries in the log, or A follower rejects the entry after its snapshot
+
+- check: progress
+  message: >-
+    the quorum <node> was healed but did not recover within <time>:
+    a new client got no answer: its write did not complete
+  faults: [transfer]
+  note: An interrupted transfer blocks the leader
+- check: progress
+  message: "the quorum <node> was healed but did not recover within <time>: there is no leader"
+  faults: [remove]
+  note: A node that is being removed does not campaign
