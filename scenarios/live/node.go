@@ -301,9 +301,11 @@ func (n *node) Compact() error {
 // Observe implements [scenarios.Observer].
 func (n *node) Observe(o *checker.Observation) { n.mirror.Observe(o) }
 
-// gone takes in that the real node ended although nobody killed it, or cannot be watched any more.
+// gone handles a real node that exited by itself or can no longer be observed.
 func (n *node) gone(why error, ended bool, said string) {
 	switch {
+	case n.p.ctx.Err() != nil:
+		return // nodes exit when an interrupted run detaches from them
 	case !ended || strings.Contains(said, "cannot listen on"):
 		n.p.fail(fmt.Errorf("cannot observe %v: %w; its last output: %s", n.id, why, said))
 		return

@@ -127,7 +127,7 @@ func newPlay(ctx context.Context, sc *script.Scenario, o Options) (*play, error)
 			ElectionMin: sc.Cluster.ElectionTimeout.Min, ElectionMax: sc.Cluster.ElectionTimeout.Max, Heartbeat: sc.Cluster.Heartbeat,
 		},
 	}
-	p.ctx, p.cancel = context.WithCancel(ctx)
+	p.ctx, p.cancel = context.WithCancel(noDeadline{ctx})
 	p.inbox.init()
 	err := p.open(o)
 	if err != nil {
@@ -136,6 +136,11 @@ func newPlay(ctx context.Context, sc *script.Scenario, o Options) (*play, error)
 	}
 	return p, nil
 }
+
+// noDeadline hides a context's deadline. gRPC would forward it, and a node could then exit before the run is cancelled.
+type noDeadline struct{ context.Context }
+
+func (noDeadline) Deadline() (time.Time, bool) { return time.Time{}, false }
 
 // open starts what has to be there before the world begins: the nodes of its beginning among it, so that they do not
 // come late to it.
