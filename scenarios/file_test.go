@@ -37,7 +37,7 @@ func TestShipped(t *testing.T) {
 		case "mit-6.5840/":
 			require.Equal(t, "mit-"+base, f.Scenario.Name)
 			foldered = append(foldered, f.Short())
-		case "regressions/", "reports/":
+		case "regressions/", "reports/", "timeouts/":
 			require.Equal(t, base, f.Scenario.Name)
 			foldered = append(foldered, f.Short())
 		default:
@@ -61,7 +61,7 @@ func TestShipped(t *testing.T) {
 	})
 	// None was forgotten when they were embedded.
 	var lie []string
-	for _, folder := range []string{"mit-6.5840", "regressions", "reports"} {
+	for _, folder := range []string{"mit-6.5840", "regressions", "reports", "timeouts"} {
 		names, err := filepath.Glob(filepath.Join(here, folder, "*.yaml"))
 		require.NoError(t, err)
 		require.NotEmpty(t, names, folder)

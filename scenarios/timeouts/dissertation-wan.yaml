@@ -1,5 +1,7 @@
 # yaml-language-server: $schema=../schema.json
 #
+# Source: Raft dissertation, chapter 9.
+#
 # The simulated WAN of chapter 9 of Ongaro's dissertation: fresh election timers, instant disks, and one node down from
 # the start. The election time is the first_leader measurement. docs/timeouts.md compares it with the published results.
 #

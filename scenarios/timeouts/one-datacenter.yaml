@@ -1,5 +1,7 @@
 # yaml-language-server: $schema=../schema.json
 #
+# Source: the example deployments in docs/timeouts.md.
+#
 # Three nodes in one data center. Messages take under a millisecond, but one in 500 is held up for as long as a TCP
 # retransmission takes. The leader crashes once, so every election after the second is needless.
 #

@@ -1,5 +1,7 @@
 # yaml-language-server: $schema=../schema.json
 #
+# Source: Raft paper §9.3.
+#
 # The experiment behind Figure 16 of the Raft paper. The leader crashes at a random point of its heartbeat interval, and
 # two of the four followers have shorter logs and cannot win. A round trip plus a disk write takes about 15 ms.
 # docs/timeouts.md compares the failover measurement with the published results.

@@ -1,5 +1,7 @@
 # yaml-language-server: $schema=../schema.json
 #
+# Source: the example deployments in docs/timeouts.md.
+#
 # Three nodes on a fast network, with disks that take 20 to 100 ms per sync. A vote counts only when it is on disk, so
 # the disks set the length of an election. The leader crashes once, so every election after the second is needless.
 #

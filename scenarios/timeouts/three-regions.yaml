@@ -1,5 +1,7 @@
 # yaml-language-server: $schema=../schema.json
 #
+# Source: the example deployments in docs/timeouts.md.
+#
 # Five nodes in three regions. On the links between regions, one message in 200 is held up as by a TCP retransmission.
 # The leader crashes once, so every election after the second is needless.
 #

@@ -22,7 +22,8 @@ func TestDocs(t *testing.T) {
 cluster:
   reads: lease                 # log (default), index (ReadIndex) or lease
 `, got.out)
-	require.Contains(t, raftsim(t, "docs", "random").out, "timeline:\n  - during: 12s..13s\n    pause: random(2)\n\nSelectors are resolved ")
+	require.Contains(t, raftsim(t, "docs", "random").out,
+		"timeline:\n  - during: 12s..13s\n    pause: random(2)\n\nSelectors are resolved ")
 	require.Contains(t, raftsim(t, "docs", "split-vote").out, "a term had a candidate but ended without a leader")
 
 	require.Equal(t, said{ExitUsage, "",

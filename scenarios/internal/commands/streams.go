@@ -54,9 +54,6 @@ const (
 // paint colours text for out, where colour is wanted.
 func (s Streams) paint(color, text string) string { return paint(s.color, color, text) }
 
-// paintErr is paint for err.
-func (s Streams) paintErr(color, text string) string { return paint(s.colorErr, color, text) }
-
 func paint(wanted bool, color, text string) string {
 	if !wanted || color == "" {
 		return text

@@ -16,6 +16,7 @@ type Process interface {
 	protocol() *Node
 }
 
+//lint:ignore U1000 types in other packages implement Process by embedding Node
 func (n *Node) protocol() *Node { return n }
 
 // Start starts a program. It sets the callbacks in the Config and passes it to [NewNode].

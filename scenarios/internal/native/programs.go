@@ -104,7 +104,7 @@ func (p *Programs) program(name string, followEnv bool) ([]string, error) {
 	}
 	binary, err := elf.NewFile(bytes.NewReader(data))
 	if err != nil || binary.Machine != elf.EM_X86_64 {
-		return nil, fmt.Errorf("%s is neither a Linux x86-64 executable nor a script that starts with #!", name)
+		return nil, fmt.Errorf("%s is neither a Linux x86-64 executable nor a script with a #! line", name)
 	}
 	// Interpreters and launchers find their libraries relative to their own path. Go binaries can be moved.
 	if moved := binDir + "/" + filepath.Base(file); binary.Section(".go.buildinfo") != nil {
