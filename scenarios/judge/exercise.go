@@ -85,6 +85,7 @@ func (r *Run) notJudged() []string {
 			}
 		}
 	}
+	missing = append(missing, r.watch.SkippedPromises()...)
 	missing = append(missing, r.expect.others...)
 	return append(missing, r.untold...)
 }

@@ -170,7 +170,7 @@ func (r *Run) build() error {
 		Subject: o.Subject,
 		Watch: watch.Config{
 			Invariants: r.invariants(), Without: o.Without, Blind: o.Blind, Log: o.Log, Abstract: o.Abstract, Thorough: o.Thorough, Followed: r.expect.led,
-			Promises: o.Subject == nil && o.Boot == nil && o.Advance == nil,
+			Promises: o.Subject == nil && o.Boot == nil && o.Advance == nil, Subject: r.otherRaft(),
 		},
 	})
 	if err != nil {
@@ -183,6 +183,14 @@ func (r *Run) build() error {
 	}
 	if o.Start != nil {
 		o.Start(r.play.World)
+	}
+	return nil
+}
+
+// otherRaft returns the subject if the run boots its nodes, or else nil.
+func (r *Run) otherRaft() *subject.Subject {
+	if o := &r.opts; o.Boot == nil && o.Subject != nil && o.Subject.Boot != nil {
+		return o.Subject
 	}
 	return nil
 }

@@ -69,5 +69,9 @@ func TestUnjudgedOfASubject(t *testing.T) {
 	o := scenarios.Options{Subject: &subject.Subject{Name: "other", Unjudged: []string{"monotonic"}, Boot: func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
 		return replica.New(o)(id, env)
 	}}}
-	require.Equal(t, []string{"monotonic: the subject does not guarantee it"}, kit.Play(t, "duration: 1s", o).NotJudged)
+	skipped := kit.Play(t, "duration: 1s", o).NotJudged
+	require.Equal(t, "monotonic: the subject does not guarantee it", skipped[0])
+	for _, line := range skipped[1:] {
+		require.Regexp(t, "^promises/", line)
+	}
 }

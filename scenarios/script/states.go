@@ -183,8 +183,8 @@ const (
 	Progress = "progress"
 	// NoPanic: no process panics or fails to boot.
 	NoPanic = "no-panic"
-	// Promises: a node keeps the guarantees that the built-in Raft makes beyond safety, such as applying without gaps,
-	// session lifetimes, flow control, and changing membership only on request.
+	// Promises: a node keeps its guarantees beyond safety, such as applying without gaps and changing membership only
+	// on request. Some, such as session lifetimes and flow control, apply only to the built-in Raft.
 	Promises = "promises"
 	// Contradiction: no process reports an inconsistent state.
 	Contradiction = checker.Malformed

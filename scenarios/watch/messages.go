@@ -76,8 +76,11 @@ func (s *said) take(to raft.NodeID, m *raft.Message, last raft.Index) {
 //
 //go:noinline
 func (w *Watch) received() func(to, from raft.NodeID, m sim.Message) {
-	return func(to, _ raft.NodeID, m sim.Message) {
+	return func(to, from raft.NodeID, m sim.Message) {
 		rm := subject.MeaningOf(m)
+		if w.guarantees.on {
+			w.guarantees.received(to, from, rm)
+		}
 		if rm == nil {
 			w.check.ReceivedUnexplained(w.moment(), to)
 			return
@@ -132,6 +135,9 @@ func (w *Watch) judgeSent(n *Node, to raft.NodeID, rm *raft.Message) {
 		w.broken(v)
 	}
 	w.states.sent(from, to, rm)
+	if w.guarantees.on {
+		w.guarantees.sent(n, to, rm)
+	}
 	switch {
 	case rm.Kind == raft.MsgAppendEntries: // most are
 	case rm.Kind == raft.MsgAppendReply:
@@ -177,6 +183,7 @@ func (w *Watch) requested(to raft.NodeID, c sim.ClientID, q *kv.Request) {
 		w.hidden.asked(to, c, q, w.world.Now())
 	}
 	w.nodes[to].asked = uint64(w.world.Event())
+	w.guarantees.requested(q)
 	if q.Op == kv.Get {
 		w.begins(script.Gets)
 		w.check.AskedToRead(w.moment(), to, q.Session, q.Seq)
@@ -196,6 +203,7 @@ func (w *Watch) answered(from raft.NodeID, c sim.ClientID, a *sim.Response) {
 	case kv.OK:
 		w.check.Answered(from, a.Session, a.Seq)
 	case kv.NotLeader, kv.Busy:
+		w.guarantees.rejected(a)
 		w.promises.declines(&w.nodes[from], a)
 	}
 }

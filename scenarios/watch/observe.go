@@ -16,6 +16,7 @@ func (w *Watch) booted(id raft.NodeID) {
 		n.incarnation = n.View.Incarnation()
 	}
 	w.states.booted(n)
+	w.guarantees.booted(id)
 	n.Seen, n.said = raft.Status{ID: id}, said{}
 	n.took, n.gap, n.lacking = 0, 0, 0
 	n.shown = checker.Observation{Node: id, Boot: n.Boot}
@@ -84,6 +85,9 @@ func (w *Watch) look(n *Node) {
 	}
 	if w.promises.on && n.took != n.Seen.Applied || n.gap != 0 {
 		w.promises.complete(n)
+	}
+	if w.guarantees.on {
+		w.guarantees.observed(n)
 	}
 	n.fresh = false
 }

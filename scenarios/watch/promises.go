@@ -31,7 +31,7 @@ import (
 //   - a node that asks first stands for election when a majority has said that it could win;
 //   - a leader hands over to a node that has all of its log.
 //
-// They are the shipped replica's: what another Raft promises is not known. What a cluster does not bound costs nothing.
+// These apply to the built-in Raft. For the subset that applies to any Raft, see [guarantees].
 type promises struct {
 	w        *Watch
 	on       bool

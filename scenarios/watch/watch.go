@@ -31,6 +31,8 @@ type Config struct {
 	Thorough bool
 	// Promises enables checks of the guarantees specific to the built-in Raft.
 	Promises bool
+	// Subject, if it is set and Promises is not, enables checks of the guarantees that any Raft makes.
+	Subject *subject.Subject
 
 	// RolesChanged is called after a node has changed its role or term, went down, or came back; Followed when a majority comes to
 	// follow a leader; MembersChanged when another configuration is committed.
@@ -67,6 +69,7 @@ type Watch struct {
 	finding    *Finding
 	applied    raft.Index
 	promises   promises
+	guarantees guarantees
 	splitVotes uint64
 	// underWay counts what began, by metric from Candidacies on; begun is when it did last.
 	underWay [script.Gets - script.Candidacies + 1]uint64
@@ -101,6 +104,7 @@ func New(c Config) (*Watch, error) {
 	w.hidden.shown = subject.ShowsNothing
 	w.states.w = w
 	w.promises.init(w)
+	w.guarantees.init(w)
 	w.abstract.init(w)
 	return w, nil
 }
@@ -182,6 +186,9 @@ func (w *Watch) Applied(id raft.NodeID, a replica.Applied) bool {
 	}
 	w.applied = a.Entry.Index
 	w.promises.applied(id, &a)
+	if w.guarantees.on {
+		w.guarantees.applied(id, &a)
+	}
 	return true
 }
 

@@ -1,6 +1,6 @@
 package words
 
-// kept describes violations of `promises`: the built-in Raft's guarantees beyond the paper.
+// kept describes violations of `promises`: guarantees beyond Raft's safety properties.
 var kept = []rule{
 	{saw(`(n\d+) applies (\d+) entries in one event, but the limit is about (\d+)`),
 		"$1 applies $2 entries in one event, but max_apply allows about $3",
@@ -62,6 +62,8 @@ var kept = []rule{
 	{saw(`(n\d+) reports no effect for request (\d+) of session (\d+) \((\S+)\) after accepting it`),
 		"$1 tells a client that its request had no effect, after appending the request to its log",
 		"an appended request may still commit, so a node must report its outcome as unknown"},
+	{saw(`(n\d+ applies request \d+ of session \d+, although every attempt was rejected)`),
+		"$1", "a rejected request has no effect, so Propose must not return an error after appending the command"},
 	{saw(`(n\d+) loses its vote without a request: .*`),
 		"$1 is demoted to learner without a request, although its disk is intact",
 		"only a node that lost its disk must catch up as a learner before it votes again"},
