@@ -50,6 +50,9 @@ func newMemoryFile() (*os.File, error) {
 	return os.NewFile(uintptr(fd), "mapped file"), nil
 }
 
+// goHeapChunk is the unit by which the Go runtime grows its heap, with MAP_FIXED.
+const goHeapChunk = 4 << 20
+
 func sysMmap(t *thread) (result int64) {
 	var n *vfs.Inode
 	shared := t.args[3]&unix.MAP_SHARED != 0
@@ -57,6 +60,10 @@ func sysMmap(t *thread) (result int64) {
 		t.args[3] |= unix.MAP_ANONYMOUS
 		n = t.host.fs.NewInode(vfs.Memory, vfs.TypeRegular) // identifies the memory in futex keys
 		result = t.tracee.Inject(unix.SYS_MMAP, t.args[:]...)
+		if result >= 0 && !shared && t.args[1]%goHeapChunk == 0 && t.args[2]&unix.PROT_WRITE != 0 {
+			// Page faults dominate the cost of a boot. A refusal only costs speed.
+			t.tracee.Inject(unix.SYS_MADVISE, uint64(result), t.args[1], unix.MADV_HUGEPAGE)
+		}
 	} else {
 		d := t.fd(4)
 		n = d.inode

@@ -39,7 +39,8 @@ func seccompFilter() []byte {
 		ifEqual(regionAddress+injectOffset+2, load(ipHigh), ifEqual(0, ret(allow))),
 		load(number),
 		ifEqual(unix.SYS_MMAP,
-			load(arg3), and(unix.MAP_ANONYMOUS|unix.MAP_SHARED), ifEqual(unix.MAP_ANONYMOUS, ret(allow)), ret(stop)),
+			load(arg3), and(unix.MAP_ANONYMOUS|unix.MAP_SHARED|unix.MAP_FIXED), ifEqual(unix.MAP_ANONYMOUS, ret(allow)),
+			ret(stop)),
 		ifEqual(unix.SYS_MPROTECT, load(arg2), and(unix.PROT_WRITE), ifEqual(0, ret(allow)), ret(stop)),
 	}
 	for _, call := range unobserved {
