@@ -28,11 +28,46 @@ func (p *Process) transfer(call uintptr, addr uint64, b []byte) bool {
 	if len(b) == 0 || p.reaped {
 		return len(b) == 0
 	}
+	if p.tracer.procMemory {
+		return p.transferByFile(call == unix.SYS_PROCESS_VM_WRITEV, addr, b)
+	}
 	local := unix.Iovec{Base: &b[0], Len: uint64(len(b))}
 	remote := unix.RemoteIovec{Base: uintptr(addr), Len: len(b)}
 	n, _, e := unix.RawSyscall6(call, uintptr(p.pid),
 		uintptr(unsafe.Pointer(&local)), 1, uintptr(unsafe.Pointer(&remote)), 1, 0)
+	if e == unix.EPERM || e == unix.ENOSYS {
+		p.tracer.procMemory = true
+		return p.transfer(call, addr, b)
+	}
 	return e == 0 && int(n) == len(b)
+}
+
+// transferByFile serves systems that permit ptrace but not process_vm_readv, such as Docker 20.10. It fails for
+// unmapped memory, but ignores page protection.
+func (p *Process) transferByFile(write bool, addr uint64, b []byte) bool {
+	if p.memory == nil {
+		file, err := os.OpenFile(fmt.Sprintf("/proc/%d/mem", p.pid), os.O_RDWR, 0)
+		if err != nil {
+			p.fail(err)
+			return false
+		}
+		p.memory = file
+	}
+	access := p.memory.ReadAt
+	if write {
+		access = p.memory.WriteAt
+	}
+	_, err := access(b, int64(addr))
+	return err == nil
+}
+
+func (p *Process) closeMemory() error {
+	file := p.memory
+	if file == nil {
+		return nil
+	}
+	p.memory = nil
+	return file.Close()
 }
 
 // poke writes regardless of page protection.

@@ -36,6 +36,7 @@ type Process struct {
 	reaped bool
 	early  int // a new child whose first stop was collected while waiting for its parent
 	err    error
+	memory *os.File // see transferByFile
 }
 
 // Start executes a program and holds it before its first instruction.
@@ -101,7 +102,7 @@ func (t *Thread) enclose() {
 	// The first call borrows the entry point, because the region's own code is not mapped yet.
 	original := make([]byte, len(injectCode))
 	if !t.Read(t.regs.Rip, original) {
-		t.check("process_vm_readv", unix.EPERM)
+		t.check("reading the program's memory", unix.EPERM)
 	}
 	t.poke(t.regs.Rip, injectCode)
 	t.require("mmap", t.injectAt(t.regs.Rip, unix.SYS_MMAP, regionAddress, pageSize, unix.PROT_READ|unix.PROT_EXEC, flags))
@@ -137,7 +138,9 @@ func (p *Process) fail(err error) {
 func (p *Process) Err() error { return p.err }
 
 // Kill ends the process and waits until all its threads are gone.
-func (p *Process) Kill() error {
+func (p *Process) Kill() error { return errors.Join(p.reap(), p.closeMemory()) }
+
+func (p *Process) reap() error {
 	p.fail(os.ErrProcessDone)
 	if p.reaped { // the ID may belong to another process by now
 		return nil

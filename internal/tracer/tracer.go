@@ -32,6 +32,8 @@ type Tracer struct {
 	file   *os.File
 	region []byte
 	aslr   bool
+	// procMemory is set once process_vm_readv has turned out to be unavailable.
+	procMemory bool
 }
 
 // New creates a tracer. It locks the calling goroutine to its thread, and the thread to one CPU, until Close.

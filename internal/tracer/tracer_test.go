@@ -7,6 +7,7 @@ import (
 	"debug/elf"
 	"errors"
 	"os"
+	"runtime"
 	"testing"
 	"time"
 	"unsafe"
@@ -62,7 +63,27 @@ func TestMemoryAccessObeysProtection(t *testing.T) {
 	assert.True(t, thread.Read(thread.regs.Rip, b))
 	assert.Equal(t, syscallCode, string(b))
 	assert.True(t, thread.Write(thread.regs.Rsp, b))
-	assert.False(t, thread.Write(thread.regs.Rip, b))
+	assert.Equal(t, thread.tracer.procMemory, thread.Write(thread.regs.Rip, b))
+	assert.False(t, thread.Read(uint64(regionAddress+regionSize-1), b))
+}
+
+func TestMemoryAccessWithoutProcessVM(t *testing.T) {
+	runtime.LockOSThread() // never unlocked, so the thread and its filter end with the test
+	filter := []unix.SockFilter{
+		{Code: unix.BPF_LD | unix.BPF_W | unix.BPF_ABS},
+		{Code: unix.BPF_JMP | unix.BPF_JEQ, K: unix.SYS_PROCESS_VM_READV, Jt: 1},
+		{Code: unix.BPF_JMP | unix.BPF_JEQ, K: unix.SYS_PROCESS_VM_WRITEV, Jf: 1},
+		{Code: unix.BPF_RET, K: unix.SECCOMP_RET_ERRNO | uint32(unix.EPERM)},
+		{Code: unix.BPF_RET, K: unix.SECCOMP_RET_ALLOW},
+	}
+	thread, b := start(t, syscallCode), make([]byte, 2)
+	require.NoError(t, unix.Prctl(unix.PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0))
+	program := unix.SockFprog{Len: uint16(len(filter)), Filter: &filter[0]}
+	_, _, e := unix.RawSyscall(unix.SYS_SECCOMP, unix.SECCOMP_SET_MODE_FILTER, 0, uintptr(unsafe.Pointer(&program)))
+	require.Zero(t, e)
+	assert.True(t, thread.Write(thread.regs.Rsp, []byte("ok")))
+	assert.True(t, thread.Read(thread.regs.Rsp, b))
+	assert.Equal(t, "ok", string(b))
 	assert.False(t, thread.Read(uint64(regionAddress+regionSize-1), b))
 }
 
