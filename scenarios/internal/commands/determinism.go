@@ -29,18 +29,22 @@ func (t *twice) compare(o scenarios.Options) {
 	}
 }
 
-// checkDeterminism plays every run twice, a batch at once, and ends at the first, in their order, that was not the
-// same both times.
+// checkDeterminism executes every run twice, in parallel batches, and stops at the first run that differs.
 func checkDeterminism(ctx context.Context, s Streams, jobs []scenarios.Job, total uint64, f *runFlags) error {
 	p := newProgress(s, total)
 	defer p.Stop()
+	options := f.options
+	options.Canceled = ctx.Err
 	for batch := range batches(jobs, cmp.Or(f.workers.Value, runtime.GOMAXPROCS(0))) {
 		var done sync.WaitGroup
 		for i := range batch {
 			t := &batch[i]
-			done.Go(func() { t.compare(f.options) })
+			done.Go(func() { t.compare(options) })
 		}
 		done.Wait()
+		if ctx.Err() != nil {
+			break // interrupted runs stop at different events
+		}
 		for _, t := range batch {
 			if t.trial.Fatal {
 				p.Stop()
@@ -54,9 +58,6 @@ func checkDeterminism(ctx context.Context, s Streams, jobs []scenarios.Job, tota
 				return Exit(ExitViolation)
 			}
 			p.step(t.file.Scenario.Name, false)
-		}
-		if ctx.Err() != nil {
-			break
 		}
 	}
 	p.Stop()

@@ -330,5 +330,5 @@ func TestCheckDeterminismInterrupted(t *testing.T) {
 	got := running(ctx, runs(f, "calm.yaml"))
 	require.Equal(t, 3, got.code)
 	require.Contains(t, got.out, "incomplete")
-	require.Contains(t, got.out, "interrupted after 2 of 1000000 runs")
+	require.Contains(t, got.out, "interrupted after 0 of 1000000 runs", "the runs in progress are abandoned")
 }
