@@ -101,6 +101,9 @@ func (w *World) fire(n *node, at time.Duration, t TimerID, cause EventID, forced
 	if w.hooks.Trace != nil {
 		e := w.trace(EventTimer, cause)
 		e.Node, e.Timer, e.Forced = n.id, t, forced
+		if p, ok := n.process.(interface{ TimerName() string }); ok {
+			e.timerName = p.TimerName()
+		}
 		w.show()
 	}
 	w.running = n.id

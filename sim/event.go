@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 	"time"
@@ -137,6 +138,9 @@ type Event struct {
 	Groups [][]raft.NodeID
 	// Link is set for EventLink.
 	Link Link
+
+	// timerName is the process's own name for Timer, if it has one.
+	timerName string
 }
 
 // String describes the event in one line.
@@ -159,7 +163,7 @@ func (e *Event) what() string {
 		if e.Forced {
 			return fmt.Sprintf("%v has its %s forced", e.Node, timerName(e.Timer))
 		}
-		return fmt.Sprintf("%v has its %s fire", e.Node, timerName(e.Timer))
+		return fmt.Sprintf("%v has its %s fire", e.Node, cmp.Or(e.timerName, timerName(e.Timer)))
 	case EventSync:
 		return fmt.Sprintf("%v is told that sync %d is done", e.Node, e.Ticket)
 	case EventRequest:

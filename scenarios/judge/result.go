@@ -68,6 +68,8 @@ type Result struct {
 	// Events, Commits and Elections count events, committed entries and elected leaders. Term is the highest term of
 	// any node.
 	Events, Commits, Elections, Term uint64
+	// CommitsUnknown and ElectionsUnknown report that the nodes do not expose Commits, or Elections and Term.
+	CommitsUnknown, ElectionsUnknown bool
 	// RPCs and Bytes count the traffic between nodes.
 	RPCs, Bytes uint64
 	// Ops counts client operations, and OpsUnknown the operations with an unknown outcome.
@@ -198,6 +200,7 @@ func (r *Run) result() Result {
 func (r *Run) sumUp(res *Result) {
 	w, counters := r.watch, r.play.World.Counters()
 	res.Commits, res.Elections, res.Term = uint64(w.Commit), w.Elections, uint64(w.Term)
+	res.CommitsUnknown, res.ElectionsUnknown = !w.Tells(script.Commits), !w.Tells(script.Elections)
 	res.Virtual, res.Events, res.Fingerprint = r.Now(), uint64(r.Event()), r.play.World.Fingerprint()
 	res.Measurements = r.measure()
 	res.RPCs, res.Bytes = counters.Messages, counters.Bytes

@@ -4,7 +4,9 @@ import (
 	"bytes"
 	"fmt"
 	"strings"
+	"time"
 
+	"raftsim/raft"
 	"raftsim/scenarios/judge"
 	"raftsim/sim"
 )
@@ -38,17 +40,28 @@ func orEnded(event string) string {
 // or nil. It keeps the text of every event in memory.
 func CheckDeterminism(o judge.Options, run func(judge.Options) judge.Result) *Difference {
 	var first bytes.Buffer
-	o.Each = func(r *judge.Run, e *sim.Event) { first.WriteString(fingerprinted(r, e)) }
+	var output eventOutput
+	if o.Subject != nil && o.Subject.Server && o.Log == nil {
+		o.Log = output.add // a server's events are opaque, but its log often shows the value that differs
+	}
+	o.Each = func(r *judge.Run, e *sim.Event) {
+		first.WriteString(fingerprinted(r, e))
+		output.end(e.ID)
+	}
 	one := run(o)
+	firstOutput := output.byEvent
+	output = eventOutput{}
 
 	var diff *Difference
 	o.Each = func(r *judge.Run, e *sim.Event) {
 		if diff != nil {
 			return
 		}
+		output.end(e.ID)
 		before, _ := first.ReadString('\n')
 		if now := fingerprinted(r, e); now != before {
 			diff = &Difference{uint64(e.ID), strings.TrimSpace(before), strings.TrimSpace(now)}
+			diff.addOutput(firstOutput[e.ID], output.byEvent[e.ID])
 			r.World().Stop()
 		}
 	}
@@ -63,6 +76,37 @@ func CheckDeterminism(o judge.Options, run func(judge.Options) judge.Result) *Di
 		return &Difference{First: a, Second: b}
 	}
 	return nil
+}
+
+// eventOutput collects the log lines of each event.
+type eventOutput struct {
+	pending []string
+	byEvent map[sim.EventID][]string
+}
+
+func (o *eventOutput) add(_ time.Duration, _ raft.NodeID, line string) {
+	o.pending = append(o.pending, line)
+}
+
+func (o *eventOutput) end(id sim.EventID) {
+	if o.pending == nil {
+		return
+	}
+	if o.byEvent == nil {
+		o.byEvent = map[sim.EventID][]string{}
+	}
+	o.byEvent[id], o.pending = append(o.byEvent[id], o.pending...), nil
+}
+
+// addOutput adds the first pair of log lines that differ.
+func (d *Difference) addOutput(first, second []string) {
+	for i := range min(len(first), len(second)) {
+		if first[i] != second[i] {
+			d.First += fmt.Sprintf(", output %.300q", first[i])
+			d.Second += fmt.Sprintf(", output %.300q", second[i])
+			return
+		}
+	}
 }
 
 func fingerprinted(r *judge.Run, e *sim.Event) string {

@@ -285,8 +285,14 @@ func describe(s Streams, r *scenarios.Result) {
 	} else if r.Property != "" {
 		s.Printf("as expected, %s\n", r.Line())
 	}
-	s.Printf("  %v of virtual time, %s, %s, %s, term %d\n",
-		r.Virtual, Count(r.Events, "event"), Count(r.Commits, "commit"), Count(r.Elections, "election"), r.Term)
+	counts := Count(r.Events, "event")
+	if !r.CommitsUnknown {
+		counts += ", " + Count(r.Commits, "commit")
+	}
+	if !r.ElectionsUnknown {
+		counts += fmt.Sprintf(", %s, term %d", Count(r.Elections, "election"), r.Term)
+	}
+	s.Printf("  %v of virtual time, %s\n", r.Virtual, counts)
 	s.Printf("  %s, %d with unknown outcome, fingerprint %016x\n", Count(r.Ops, "operation"), r.OpsUnknown, r.Fingerprint)
 	early := 0
 	for _, line := range r.NotExercised {

@@ -32,6 +32,8 @@ type row struct {
 	worst       scenarios.Verdict
 	wall        time.Duration
 	unexercised unexercised
+
+	commitsUnknown bool
 }
 
 // tellMost is how many failures of one file are printed; more of them say little.
@@ -64,6 +66,7 @@ func (t *Table) Add(r *scenarios.Result) {
 	w.runs++
 	w.events += r.Events
 	w.commits += r.Commits
+	w.commitsUnknown = w.commitsUnknown || r.CommitsUnknown
 	w.virtual += r.Virtual
 	w.wall += r.Wall
 	if graver(r.Verdict, w.worst) {
@@ -117,7 +120,11 @@ func (t *Table) Print(s Streams) {
 			}
 			cells = append(cells, c)
 		}
-		totals := PlainCells(r.virtual.Round(time.Second).String(), fmt.Sprint(r.events), fmt.Sprint(r.commits))
+		commits := fmt.Sprint(r.commits)
+		if r.commitsUnknown && r.commits == 0 {
+			commits = "-"
+		}
+		totals := PlainCells(r.virtual.Round(time.Second).String(), fmt.Sprint(r.events), commits)
 		rows = append(rows, append(cells, totals...))
 	}
 	PrintCells(s, rows)

@@ -103,6 +103,9 @@ func (h *Host) Timer(replica.TimerID) {
 	h.afterRun()
 }
 
+// TimerName names the host's only timer in traces. It serves all threads and TCP connections.
+func (*Host) TimerName() string { return "kernel timer" }
+
 // Synced implements [replica.Process].
 func (h *Host) Synced(ticket wal.SyncTicket, err error) {
 	if ticket >= writebackTickets {

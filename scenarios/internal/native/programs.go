@@ -2,6 +2,7 @@ package native
 
 import (
 	"bytes"
+	"cmp"
 	"crypto/sha256"
 	"debug/elf"
 	"fmt"
@@ -23,6 +24,7 @@ const (
 type Programs struct {
 	dir    string
 	mounts map[string]string
+	main   string
 	// hashes holds the SHA-256 of each input, the main program's first.
 	hashes [][sha256.Size]byte
 }
@@ -38,6 +40,9 @@ func NewPrograms(dir string) (*Programs, error) {
 	p.mounts[AppDir] = p.dir
 	return p, err
 }
+
+// Main returns the real path of the first program that was located.
+func (p *Programs) Main() string { return p.main }
 
 // Hash includes data in the version.
 func (p *Programs) Hash(data []byte) {
@@ -89,6 +94,7 @@ func (p *Programs) program(name string, followEnv bool) ([]string, error) {
 		return nil, err
 	}
 	p.Hash(data)
+	p.main = cmp.Or(p.main, file)
 	guest := p.guestPath(file)
 	if script, ok := bytes.CutPrefix(data, []byte("#!")); ok {
 		line, _, _ := bytes.Cut(script, []byte("\n"))

@@ -118,7 +118,7 @@ func (n *node) start(c kernel.Command) *kernel.Process {
 	}
 	process, err := n.Kernel.Start(c)
 	if err != nil {
-		n.Abort(fmt.Errorf("cannot start %s: %w", c.Path, err))
+		n.Abort(err)
 		return nil
 	}
 	return process
@@ -136,7 +136,8 @@ func (n *node) serverExited(err *native.ExitError) {
 		n.Log("raftsim: restarting the server")
 		n.Kernel.After(restartDelay, n.startServer)
 	case n.Pristine() && !n.served:
-		n.Abort(fmt.Errorf("%w; check the command line and the scenario's timeouts", err))
+		hint := "check the command line and the scenario's timeouts"
+		n.Abort(fmt.Errorf("%w; %s (the program is %s)", err, hint, n.server.programs.Main()))
 	default:
 		n.Crashed(err)
 	}

@@ -1,6 +1,7 @@
 package server_test
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -15,6 +16,7 @@ import (
 	"raftsim/scenarios/internal/native/nativetest"
 	"raftsim/scenarios/script"
 	"raftsim/scenarios/subject/server"
+	"raftsim/sim"
 )
 
 const (
@@ -98,6 +100,18 @@ func TestVerdicts(t *testing.T) {
 		requirePass(t, kit.Play(t, oneKey, open(t, file(commandStore))))
 		require.Equal(t, script.Linearizability, kit.Play(t, oneKey, open(t, file(commandStore+"  definite: [11]"))).Property)
 	})
+	t.Run("a run that does not repeat shows the output that differs", func(t *testing.T) {
+		path := file(httpStore)
+		o, runs := open(t, path, "-bug=outside"), 0
+		o.Start = func(*sim.World) {
+			runs++
+			require.NoError(t, os.WriteFile(filepath.Join(filepath.Dir(path), "outside"), fmt.Append(nil, runs), 0o600))
+		}
+		d := kit.Parse(t, powerFailure).CheckDeterminism(1, o)
+		require.NotNil(t, d)
+		require.Regexp(t, `kernel timer.*outside: 1"`, d.First)
+		require.Contains(t, d.Second, `outside: 2"`)
+	})
 	t.Run("logs and the data of a crashed node", func(t *testing.T) {
 		o, dir, log := open(t, file(httpStore)), t.TempDir(), ""
 		o.StopAt = 2200 * time.Millisecond
@@ -117,10 +131,10 @@ func TestOpenExplainsMistakes(t *testing.T) {
 	file := buildStore(t)
 	for _, c := range []struct{ old, new, want string }{
 		{"./store", "no-such-store", `store.yaml:2: cannot find the program "no-such-store" on PATH`},
-		{"-name=", "-nmae=", "exited with code 2: flag provided but not defined: -nmae"},
+		{"-name=", "-nmae=", "exited with code 2: flag provided but not defined: -nmae.*the program is /.*/store"},
 		{"./store", "./store, -bug=deaf", `(?s)not listening on any TCP port.*still warming up`},
 		{"7000", "7001", `cannot connect to .*:7001.*listens on ports \[7000\]`},
-		{", missing: 404", "", "a read of a missing key still fails: HTTP 404"},
+		{", missing: 404", "", "a read of a missing key still fails: HTTP 404.*set client.http.read.missing"},
 		{"leader of", "boss of", `no output matches log.leader \(line 3\)`},
 	} {
 		_, err := server.Open(file(strings.Replace(httpStore, c.old, c.new, 1)))

@@ -19,6 +19,8 @@ const (
 	// smokePause separates requests, so that even a server with stale reads passes and is left to the real checks.
 	smokePause   = 200 * time.Millisecond
 	smokeTimeout = 3 * time.Second
+
+	readMissing = "read of a missing key"
 )
 
 // smokeStep is a request and its correct result.
@@ -33,7 +35,7 @@ func smokeSteps() []smokeStep {
 	return []smokeStep{
 		{name: "write", request: kv.Request{Op: kv.Put, Key: "k1", Value: "c1-1"}},
 		{name: "read", request: kv.Request{Op: kv.Get, Key: "k1"}, value: "c1-1"},
-		{name: "read of a missing key", request: kv.Request{Op: kv.Get, Key: "k2"}},
+		{name: readMissing, request: kv.Request{Op: kv.Get, Key: "k2"}},
 		{name: "mismatching cas", request: kv.Request{Op: kv.CAS, Key: "k1", Expect: "c1-2", Value: "c1-3"}, value: "c1-1"},
 		{name: "cas", request: kv.Request{Op: kv.CAS, Key: "k1", Expect: "c1-1", Value: "c1-4"}, swapped: true},
 	}
@@ -175,6 +177,9 @@ func (c *smokeClient) Answered(from raft.NodeID, r *sim.Response) {
 func (c *smokeClient) startOver(err error) {
 	if c.step >= c.furthest {
 		c.problem = fmt.Errorf("a %s still fails: %w", c.steps[c.step].name, err)
+		if c.steps[c.step].name == readMissing && strings.HasPrefix(err.Error(), "HTTP ") {
+			c.problem = fmt.Errorf("%w; if that is the normal response, set client.http.read.missing", c.problem)
+		}
 		c.furthest, c.culprit = c.step, c.target
 	}
 	c.step, c.target = 0, c.target%smokeNodes+1

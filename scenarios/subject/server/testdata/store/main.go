@@ -54,6 +54,10 @@ func misbehave(s *store) {
 			_, _, errno := syscall.Syscall(syscall.SYS_MQ_GETSETATTR, ^uintptr(0), 0, 0)
 			log.Fatal(errno)
 		}
+	case "outside":
+		if text, err := os.ReadFile("/app/outside"); err == nil {
+			log.Printf("outside: %s", text)
+		}
 	case "recovery":
 		if len(s.values) > 0 {
 			panic("cannot recover")
