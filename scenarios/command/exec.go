@@ -9,7 +9,6 @@ import (
 	"path/filepath"
 	"runtime"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
@@ -39,7 +38,10 @@ Use it with go test to run a package's tests under many seeds:
 The first failing run is printed in full, followed by a replay command for each failing test.
 The program can read the host's files and environment. It changes no real file, except for the
 profiles and artifacts that go test asks for. A native program may use threads, local sockets and
-child processes. A WASI program may not, but runs on any host.`,
+child processes. A WASI program may not, but runs on any host.
+
+A seed depends on the environment. To replay it on another machine, set RAFTSIM_ENV to the names
+of the variables to pass on, such as RAFTSIM_ENV=PATH,DEBUG, or to nothing to pass none.`,
 		Example: `  raftsim exec --seed 7 program.wasm`,
 		Args: func(_ *cobra.Command, args []string) error {
 			if len(args) == 0 {
@@ -195,15 +197,4 @@ func concludeExec(s commands.Streams, args []string, shown *played, runs []*play
 		return commands.Exit(commands.ExitInconclusive)
 	}
 	return commands.Exit(max(1, min(shown.outcome.code, maxExitCode)))
-}
-
-// lasting leaves out of an environment what differs from one terminal to the next, and would make another run of the same seed.
-func lasting(env []string) []string {
-	env = slices.DeleteFunc(slices.Clone(env), func(v string) bool {
-		name, _, _ := strings.Cut(v, "=")
-		return slices.Contains([]string{"", "_", "PWD", "OLDPWD", "SHLVL", "TMPDIR", "TERM", "COLUMNS", "LINES", "WINDOWID"}, name) ||
-			strings.HasPrefix(name, "SSH_") || strings.HasPrefix(name, "XDG_SESSION")
-	})
-	slices.Sort(env)
-	return env
 }

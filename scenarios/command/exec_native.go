@@ -26,11 +26,11 @@ func nativeRunner(ctx context.Context, s commands.Streams, dir string, args []st
 	if _, err := os.Stat(args[0]); err == nil && !strings.Contains(args[0], "/") {
 		args[0] = "./" + args[0]
 	}
-	c, err := native.NewCommand(args)
+	c, err := native.NewCommand(dir, args)
 	if err != nil {
 		return nil, err
 	}
-	c.Env, c.Dir = append(lasting(os.Environ()), "PWD="+dir), dir
+	c.Env = guestEnv(describesUser)
 	c.Input, c.KeepFiles = exec.NewInput(s.In).Reader, len(outputs) > 0
 	return func(seed uint64, stdout, stderr io.Writer) outcome {
 		o, err := c.Run(ctx, seed, stdout, stderr)

@@ -106,7 +106,7 @@ func againLine(args []string, seed uint64) string {
 		for _, a := range args {
 			run += " " + commands.ShellWord(a)
 		}
-		return run
+		return envPrefix() + run
 	}
 	// The go tool runs a package's tests in the package's folder, wherever it was called.
 	line, rest, of := "GOOS=wasip1 GOARCH=wasm go", "", " ."
@@ -139,7 +139,7 @@ func againLine(args []string, seed uint64) string {
 	if rest != "" {
 		rest = " -args" + rest
 	}
-	return line + of + rest
+	return envPrefix() + line + of + rest
 }
 
 // inModule says whether a folder is within a Go module.

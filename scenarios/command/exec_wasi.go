@@ -2,7 +2,6 @@ package command
 
 import (
 	"io"
-	"os"
 	"path/filepath"
 
 	"raftsim/scenarios/internal/commands"
@@ -23,7 +22,7 @@ func wasiRunner(s commands.Streams, dir string, args []string) (runner, error) {
 
 func programRunner(s commands.Streams, program *wasi.Program, dir string, args []string) runner {
 	c := &exec.Command{
-		Program: program, Args: append([]string{filepath.Base(args[0])}, args[1:]...), Env: lasting(os.Environ()),
+		Program: program, Args: append([]string{filepath.Base(args[0])}, args[1:]...), Env: guestEnv(nil),
 		Dir: exec.GuestPath(dir), Files: exec.NewFiles(), In: exec.NewInput(s.In), Keep: keptFiles(dir, args[1:]),
 	}
 	return func(seed uint64, stdout, stderr io.Writer) outcome {

@@ -119,7 +119,7 @@ func (r goReplay) command(seed uint64, pattern string) string {
 	if run := " -run " + commands.ShellWord(pattern); pattern != "" && !strings.Contains(line, run+" ") {
 		line += run
 	}
-	return line + r.tail
+	return envPrefix() + line + r.tail
 }
 
 // goWord quotes an argument for a shell, and leaves a flag's dashes outside the quotes.

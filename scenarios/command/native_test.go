@@ -33,6 +33,36 @@ func TestNativeExec(t *testing.T) {
 	require.Equal(t, got.out, raftsim(t, "exec", "--seed", seed, binary, "-test.run=Flaky").out)
 }
 
+func TestNativeExecIgnoresLocationAndUser(t *testing.T) {
+	nativetest.Require(t)
+	run := func(user string) string {
+		home := filepath.Join(t.TempDir(), user)
+		require.NoError(t, os.MkdirAll(filepath.Join(home, "project", "pkg"), 0o700))
+		t.Chdir(filepath.Join(home, "project", "pkg"))
+		t.Setenv("HOME", home)
+		t.Setenv("USER", user)
+		for name, text := range map[string]string{
+			"../go.mod": "inside\n", "../../file": "outside\n",
+			"show": "#!/bin/sh\necho $0 $HOME $USER $SETTING $NOISE; pwd -P; cat ../go.mod ../../file; date +%N\n",
+		} {
+			require.NoError(t, os.WriteFile(name, []byte(text), 0o700))
+		}
+		got := raftsim(t, "exec", "./show")
+		require.Zero(t, got.code, got.err)
+		require.Contains(t, got.out, "inside\noutside\n")
+		require.Contains(t, got.out, "inherited")
+		return got.out
+	}
+	t.Setenv("SETTING", "inherited")
+	require.Equal(t, run("first"), run("second"))
+
+	t.Setenv("RAFTSIM_ENV", "SETTING")
+	quiet := run("first")
+	t.Setenv("NOISE", "noise")
+	require.Equal(t, quiet, run("second"))
+	require.Contains(t, raftsim(t, "exec", "/bin/false").err, "replay: RAFTSIM_ENV=SETTING raftsim exec")
+}
+
 func TestNativeNode(t *testing.T) {
 	nativetest.Require(t)
 	binary := filepath.Join(t.TempDir(), "node")
@@ -43,6 +73,7 @@ func TestNativeNode(t *testing.T) {
 	got := raftsim(t, args...)
 	require.Equal(t, commands.ExitViolation, got.code, got.err)
 	require.Contains(t, got.out, "lineariz")
+	require.NotContains(t, got.out, "0 commits", "the node does not report commits")
 	require.FileExists(t, "data/n1/log")
 	require.Contains(t, raftsim(t, args...).err, "not an empty directory")
 

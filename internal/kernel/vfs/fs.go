@@ -55,6 +55,7 @@ type Inode struct {
 	fs *FS
 	// real is the path of the real file, or of the real directory whose entries show through.
 	real     string
+	mounted  bool              // the root of a mount
 	children map[string]*entry // nil values hide real entries
 	entries  []*entry          // the names of this inode
 	contents
@@ -124,6 +125,8 @@ func (n *Inode) Child(name string) *Inode {
 	switch e, known := n.children[name]; {
 	case name == ".":
 		return n
+	case name == ".." && n.mounted:
+		return n.realParent()
 	case name == "..":
 		return n.parent()
 	case e != nil:

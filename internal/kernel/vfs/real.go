@@ -10,7 +10,8 @@ import (
 	"slices"
 )
 
-// Mount makes a real file or directory visible, read-only, at an absolute path.
+// Mount makes a real file or directory visible, read-only, at an absolute path. In a mounted directory, ".." leads to
+// the real parent, so that relative paths keep working.
 func (f *FS) Mount(name, realPath string) error {
 	info, err := os.Stat(realPath)
 	if err != nil {
@@ -20,6 +21,7 @@ func (f *FS) Mount(name, realPath string) error {
 	if n == nil {
 		return fmt.Errorf("%s is neither a regular file nor a directory", realPath)
 	}
+	n.mounted = filepath.IsAbs(realPath)
 	f.Attach(name, n)
 	return nil
 }
@@ -29,6 +31,14 @@ func (f *FS) Overlay(name string) {
 	n := f.NewInode(Memory, TypeDir|0o1777)
 	n.real = name
 	f.Attach(name, n)
+}
+
+// realParent returns the directory that contains the source of a mount, unless that is hidden.
+func (n *Inode) realParent() *Inode {
+	if at, err := n.fs.Resolve(n.fs.Root, n.real, true); err == nil && at.Inode != nil {
+		return at.Inode.parent()
+	}
+	return n.parent()
 }
 
 func (n *Inode) realChild(name string) *Inode {

@@ -8,6 +8,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -20,9 +21,8 @@ const maxOutput = 256 << 20
 
 // Command is a program that runs alone on one host. It may run with several seeds concurrently.
 type Command struct {
-	// Env and Dir are the environment and the working directory, which is read-only.
+	// Env is the environment, without PWD.
 	Env []string
-	Dir string
 	// Input returns standard input from its start.
 	Input func() io.Reader
 	// KeepFiles asks for [Outcome].Files.
@@ -30,16 +30,27 @@ type Command struct {
 
 	programs *Programs
 	args     []string
+	dir      string // as the guest sees it
 }
 
-// NewCommand locates a program.
-func NewCommand(args []string) (*Command, error) {
+// NewCommand locates a program that runs in the real directory dir, which is read-only for it.
+func NewCommand(dir string, args []string) (*Command, error) {
 	programs, err := NewPrograms("")
 	if err != nil {
 		return nil, err
 	}
-	args, err = programs.Resolve(args)
-	return &Command{programs: programs, args: args}, err
+	resolved, err := programs.Resolve(args[:1])
+	if err != nil {
+		return nil, err
+	}
+	project := findProject(dir)
+	if project != "" {
+		programs.mounts[projectDir] = string(project)
+	}
+	for i, file := range resolved {
+		resolved[i] = project.guestPath(file)
+	}
+	return &Command{programs: programs, args: append(resolved, args[1:]...), dir: project.guestPath(dir)}, nil
 }
 
 // Outcome is the result of one run of a [Command].
@@ -77,7 +88,7 @@ func (c *Command) run(
 	var output outputLimit
 	exited := false
 	_, err = host.Start(kernel.Command{
-		Path: c.args[0], Args: c.args, Env: c.Env, Dir: c.Dir, Input: c.Input(),
+		Path: c.args[0], Args: c.args, Env: append(slices.Clip(c.Env), "PWD="+c.dir), Dir: c.dir, Input: c.Input(),
 		Stdout: output.to(stdout), Stderr: output.to(stderr),
 		Exited: func(exit kernel.Exit) { o.Exit, exited = exit, true },
 	})
