@@ -79,7 +79,7 @@ func (w *world) retime(d dice) {
 		if t := &s.Timeline[i].Trigger; t.Spread > 0 {
 			at := d.within(t.From, t.From+t.Spread)
 			if t.For > 0 {
-				*t = script.Trigger{Kind: script.During, From: at, To: at + t.For}
+				*t = script.Trigger{Kind: script.During, From: at, To: at + t.For, Until: t.Until}
 			} else {
 				*t = script.Trigger{Kind: script.At, From: at}
 			}
@@ -101,6 +101,9 @@ func (w *world) retime(d dice) {
 		t := &s.Timeline[i].Trigger
 		t.From, t.To = warp(t.From), warp(t.To)
 		t.For = d.within(max(t.For/2, min(t.For, time.Microsecond)), min(2*t.For, s.Duration))
+		if t.Delay > 0 {
+			t.Delay = d.within(t.Delay/2, min(2*t.Delay, s.Duration))
+		}
 		switch a := s.Timeline[i].Action.(type) {
 		case script.Burst:
 			t.From = min(t.From, max(s.Duration-a.Within, 0))

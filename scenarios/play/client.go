@@ -30,6 +30,8 @@ type client struct {
 	// oneShot clients have no rate of their own: they work for bursts, and burst is the one they work for now.
 	oneShot bool
 	burst   *burst
+	// task is set for the prober's clients.
+	task probeTask
 
 	busy    bool
 	request kv.Request
@@ -70,7 +72,7 @@ func (c *client) Wake() {
 	case c.resting:
 		c.send()
 	default:
-		if c.tries++; c.tries == mostTries || !c.mayAskAgain() {
+		if c.tries++; c.tries == mostTries || !c.mayAskAgain() || c.pinned() {
 			c.giveUp()
 			return
 		}
@@ -120,6 +122,10 @@ func (c *client) choose() {
 		}
 		share -= op.share
 	}
+	if c.task.active() {
+		c.key = c.task.key
+		q.Op, q.Key = c.task.op, c.w.key(c.key)
+	}
 	switch q.Op {
 	case kv.CAS:
 		q.Expect = c.w.seen[c.key]
@@ -146,9 +152,12 @@ func (c *client) value() string {
 // send asks the target, and waits.
 func (c *client) send() {
 	c.resting = false
-	now := c.w.p.World.Now()
+	now, timeout := c.w.p.World.Now(), c.w.spec.Timeout
+	if c.task.active() {
+		timeout = c.aim()
+	}
 	c.w.p.World.Request(c.host, c.target, &c.request)
-	c.w.p.World.WakeAt(c.host, now+c.w.spec.Timeout)
+	c.w.p.World.WakeAt(c.host, now+timeout)
 }
 
 // rest waits a little before it asks again, so that a cluster without a leader is not run down.
@@ -218,7 +227,7 @@ func (c *client) Answered(from raft.NodeID, a *sim.Response) {
 		if c.resting || c.w.stopped || from != c.target && !c.w.plain {
 			return // an answer to an earlier try
 		}
-		if a.Status == kv.Unknown && !c.mayAskAgain() || c.readOverdue() {
+		if a.Status == kv.Unknown && !c.mayAskAgain() || c.readOverdue() || c.pinned() {
 			c.giveUp()
 			return
 		}
@@ -260,6 +269,9 @@ func (c *client) finish(seen kv.Result) {
 	}
 	if c.request.Op != kv.Get {
 		w.written++
+		if w.prober != nil {
+			w.prober.acknowledged(c.key)
+		}
 	}
 	c.answered()
 }
@@ -330,6 +342,10 @@ func (c *client) opened(id kv.SessionID) {
 // over goes on to the next operation, at the time its rate gives it or at once when that has passed.
 func (c *client) over() {
 	c.busy, c.resting = false, false
+	if c.task.active() {
+		c.w.prober.release(c)
+		return
+	}
 	if c.oneShot {
 		c.w.free(c)
 		return

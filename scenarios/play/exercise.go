@@ -41,6 +41,9 @@ func (p *Play) Faults() []Fault {
 	var faults []Fault
 	for i := range p.timeline.entries {
 		e := &p.timeline.entries[i]
+		if isAwait(*e.Entry) {
+			continue
+		}
 		kind := e.Action.Verb()
 		k := slices.IndexFunc(faults, func(f Fault) bool { return f.Kind == kind })
 		if k < 0 {
@@ -74,8 +77,10 @@ func (p *Play) lack(e *entry, quiet bool) string {
 // lack is what an entry lacks that says so itself.
 func (e *entry) lack(quiet bool) string {
 	switch {
-	case e.phase == pending && e.Trigger.Kind == script.When:
+	case e.phase == pending && len(e.Trigger.Milestone) > 0:
 		return fmt.Sprintf("the condition %v was never met", e.Trigger.Milestone)
+	case e.phase == pending && e.Trigger.After != "":
+		return fmt.Sprintf("the await %s did not complete in time", e.Trigger.After)
 	case e.phase == pending:
 		return NotComeTo
 	case e.phase == waiting:
@@ -84,6 +89,8 @@ func (e *entry) lack(quiet bool) string {
 		return e.beyond
 	case e.effects == 0 && (e.Action.Verb() == "join" || e.Action.Verb() == "remove"):
 		return Unchanged
+	case e.effects == 0 && isAwait(*e.Entry):
+		return "the event was not observed"
 	case e.effects == 0:
 		return "it had no effect"
 	case e.Action.Verb() == "hold" && e.phase == done && e.held == 0:

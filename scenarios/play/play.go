@@ -2,6 +2,7 @@
 package play
 
 import (
+	"slices"
 	"time"
 
 	"raftsim/raft"
@@ -63,6 +64,9 @@ func New(c Config) (*Play, error) {
 	o.Scenario = c.Scenario
 	o.RolesChanged = func() {
 		p.timeline.wake()
+		if p.clients.prober != nil {
+			p.clients.prober.rolesChanged()
+		}
 		p.measureLeader()
 	}
 	o.MembersChanged = func() {
@@ -76,6 +80,9 @@ func New(c Config) (*Play, error) {
 		return nil, err
 	}
 	hooks := p.Watch.Hooks()
+	if slices.ContainsFunc(c.Scenario.Timeline, isAwait) {
+		hooks = p.detectEvents(hooks)
+	}
 	hooks.Trace = c.Trace
 	if c.Watch.Log != nil {
 		hooks.Log = func(id raft.NodeID, line string) { c.Watch.Log(p.World.Now(), id, line) }

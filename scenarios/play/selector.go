@@ -56,6 +56,11 @@ func (b *binding) pick(group []raft.NodeID, s *script.Selector) ([]raft.NodeID, 
 	case script.SelNode:
 		// Named nodes are taken as they are: it is the action that finds nothing to do.
 		return b.take(group, s.Node), true
+	case script.SelAwaited:
+		if id, ok := b.p.timeline.awaits.nodes[s.Name]; ok {
+			return b.take(group, id), true
+		}
+		return group, false
 	case script.SelLeader:
 		if id := b.p.Watch.Leader(); id != raft.None && !b.picked[id] {
 			return b.take(group, id), true

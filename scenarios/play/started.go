@@ -12,20 +12,22 @@ type Started struct {
 	// Entry is the index into the scenario's Timeline.
 	Entry int
 	At    time.Duration
+	// EndedEarly is the time at which `until` ended the entry, or 0.
+	EndedEarly time.Duration
 	// Nodes lists the selected nodes. Groups holds a partition's groups or the two ends of a cut.
 	Nodes  []raft.NodeID
 	Groups [][]raft.NodeID
 }
 
-// Started returns a copy of the entries that have started, in timeline order.
+// Started returns a copy of the entries that have started, in timeline order. It omits awaits, which change nothing.
 func (p *Play) Started() []Started {
 	var all []Started
 	for i := range p.timeline.entries {
 		e := &p.timeline.entries[i]
-		if e.phase != active && e.phase != done {
+		if e.phase != active && e.phase != done || isAwait(*e.Entry) {
 			continue
 		}
-		s := Started{Entry: i, At: e.started, Nodes: slices.Clone(e.nodes)}
+		s := Started{Entry: i, At: e.started, EndedEarly: e.endedEarly, Nodes: slices.Clone(e.nodes)}
 		for _, g := range e.groups {
 			s.Groups = append(s.Groups, slices.Clone(g))
 		}

@@ -30,6 +30,7 @@ type timeline struct {
 	healed []bool
 	// beyond is why the nodes cannot do something that was asked of them, "" for nothing; see [Play.Beyond].
 	beyond string
+	awaits awaits
 }
 
 // phase is how far an entry has come.
@@ -49,6 +50,8 @@ type entry struct {
 	phase phase
 	// started is when it did.
 	started time.Duration
+	// endedEarly is when `until` ended it, or 0.
+	endedEarly time.Duration
 	// nodes are those it changed, or all whom it concerns where it concerns links; groups a partition's.
 	nodes  []raft.NodeID
 	groups [][]raft.NodeID
@@ -70,6 +73,7 @@ type entry struct {
 
 func (t *timeline) init(p *Play) {
 	t.p = p
+	t.awaits.nodes = map[string]raft.NodeID{}
 	t.entries = make([]entry, len(p.Scenario.Timeline))
 	for i := range t.entries {
 		t.entries[i] = entry{Entry: &p.Scenario.Timeline[i], place: i}
@@ -91,7 +95,9 @@ func (t *timeline) schedule() {
 		trigger := &t.entries[i].Trigger
 		switch trigger.Kind {
 		case script.When:
-			t.milestones = append(t.milestones, i)
+			if trigger.After == "" {
+				t.milestones = append(t.milestones, i)
+			}
 		case script.During:
 			turns = append(turns, turn{trigger.From, func() { t.start(i) }}, turn{trigger.To, func() { t.end(i) }})
 		default:
@@ -159,6 +165,7 @@ func (t *timeline) wake() {
 func (t *timeline) close() {
 	t.closed = true
 	t.waiting, t.milestones = nil, nil
+	t.awaits.armed = nil
 	for i := range t.entries {
 		if t.entries[i].Trigger.For > 0 {
 			t.end(i)
@@ -175,6 +182,12 @@ func (t *timeline) start(i int) {
 	if !t.bind(e) {
 		e.phase = waiting
 		t.waiting = append(t.waiting, i)
+		return
+	}
+	if a, ok := e.Action.(script.Await); ok {
+		e.phase, e.started = done, t.p.World.Now()
+		t.p.happened(a.Verb())
+		t.arm(e, a)
 		return
 	}
 	if e.phase == waiting {
@@ -231,6 +244,8 @@ func (t *timeline) bind(e *entry) bool {
 		e.nodes, ok = t.p.bind(e.site(), upNode).group(&a.Nodes)
 	case script.Wipe, script.Snapshot, script.Remove, script.Join:
 		return t.bindMembers(e)
+	case script.Await:
+		e.nodes, ok = t.p.bind(e.site(), anyNode).group(&a.Nodes)
 	case script.Restart:
 		e.nodes, ok = t.p.bind(e.site(), downNode).group(&a.Nodes)
 	case script.FireTimeout:

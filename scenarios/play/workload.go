@@ -27,6 +27,8 @@ type workload struct {
 	idle    []*client
 	backlog []*burst
 	stopped bool
+	// prober is nil unless the scenario probes for stale reads.
+	prober *prober
 	// plain says that nodes know no sessions: see [subject.Subject].
 	plain bool
 
@@ -53,6 +55,9 @@ func (w *workload) init(p *Play) {
 			c.due = c.draw("first request", w.spec.Every)
 			p.World.WakeAt(c.host, c.due)
 		}
+	}
+	if w.spec.ProbeStale {
+		w.prober = newProber(w)
 	}
 }
 

@@ -66,6 +66,7 @@
 //	  value_size: 5KiB             # pad values, up to 1MiB each and 1GiB per run
 //	  timeout: 500ms               # default; the time until a retry
 //	  reads_anywhere: true         # default false; send each read to a random node
+//	  probe_stale: true            # default false; read fresh writes at paused, isolated and deposed nodes
 //
 //	timeline:
 //	  - during: 2s..4s             # undone at the end of the window
@@ -101,6 +102,15 @@
 //	  - when: {snapshot_parts: 3}  # during a snapshot transfer
 //	    for: 200ms
 //	    pause: leader
+//	  - at: 14s
+//	    await: {name: winner, event: elected, nodes: followers, within: 1s}
+//	  - after: winner
+//	    await: {name: written, event: write-ack}
+//	  - after: winner              # when that await completes
+//	    delay: 5ms
+//	    for: 1s
+//	    until: written             # ends the pause early
+//	    pause: node(winner)
 //	  - at: 15s
 //	    restart: n3                # also boots a node that has yet to join
 //	  - at: 15s

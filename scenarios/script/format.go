@@ -79,8 +79,14 @@ func FormatEntry(e *Entry) string {
 	if GoesWithOn(e.Action) {
 		on = " on " + e.On.String()
 	}
+	if e.Trigger.Delay != 0 {
+		value += " + " + e.Trigger.Delay.String()
+	}
 	if e.Trigger.For != 0 {
 		value += " for " + e.Trigger.For.String()
+	}
+	if e.Trigger.Until != "" {
+		value += " or until " + e.Trigger.Until
 	}
 	return fmt.Sprintf("%s %s: %s %s%s", key, value, verb, what, on)
 }
@@ -206,6 +212,9 @@ func (w *writer) clients(c *Clients) {
 	if c.ReadsAnywhere {
 		keys = append(keys, "reads_anywhere: true")
 	}
+	if c.ProbeStale {
+		keys = append(keys, "probe_stale: true")
+	}
 	w.section("clients", keys)
 }
 
@@ -233,8 +242,14 @@ func (r DurationRange) String() string {
 func (w *writer) entry(e *Entry) {
 	key, value := trigger(&e.Trigger)
 	w.key(2, "- "+key, value)
+	if e.Trigger.Delay != 0 {
+		w.key(4, "delay", e.Trigger.Delay.String())
+	}
 	if e.Trigger.For != 0 {
 		w.key(4, "for", e.Trigger.For.String())
+	}
+	if e.Trigger.Until != "" {
+		w.key(4, "until", word(e.Trigger.Until))
 	}
 	verb, what := action(e.Action)
 	w.key(4, verb, what)
@@ -248,6 +263,9 @@ func trigger(t *Trigger) (key, value string) {
 	case During:
 		return "during", t.From.String() + ".." + t.To.String()
 	case When:
+		if t.After != "" {
+			return "after", word(t.After)
+		}
 		var parts []string
 		for _, c := range t.Milestone {
 			parts = append(parts, fmt.Sprintf("%v: %q", c.Metric, fmt.Sprintf("%v %d", c.Op, c.Value)))
@@ -314,6 +332,8 @@ func action(a Action) (verb, what string) {
 			keys = append(keys, "early: "+a.Early.String())
 		}
 		what = "{" + strings.Join(keys, ", ") + "}"
+	case Await:
+		what = a.format()
 	case Heal:
 		what = "all"
 	case SetNetwork:

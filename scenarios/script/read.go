@@ -125,6 +125,8 @@ type reader struct {
 	joining map[raft.NodeID]bool
 	// full says that the timeline has too many entries.
 	full bool
+
+	awaits awaits
 }
 
 var kebab = regexp.MustCompile(`^[a-z][a-z0-9]*(-[a-z0-9]+)*$`)
@@ -316,7 +318,7 @@ func (r *reader) networkChange(f fields) NetworkChange {
 }
 
 var (
-	clientKeys = []string{"count", "rate", "keys", "mix", "value_size", "timeout", "reads_anywhere"}
+	clientKeys = []string{"count", "rate", "keys", "mix", "value_size", "timeout", "reads_anywhere", "probe_stale"}
 	mixKeys    = []string{"get", "put", "append", "cas", "delete"}
 )
 
@@ -365,6 +367,9 @@ func (r *reader) clients(n *node) {
 	}
 	if n := f.get("reads_anywhere"); n != nil {
 		c.ReadsAnywhere = r.yes(n)
+	}
+	if n := f.get("probe_stale"); n != nil {
+		c.ProbeStale = r.yes(n)
 	}
 }
 

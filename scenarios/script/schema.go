@@ -297,6 +297,9 @@ func clientsSchema() *jsonschema.Schema {
 		property{"timeout", "How long a client waits for an answer before it tries again.", with(aTime(), "500ms")},
 		property{"reads_anywhere", "Sends each read to a random node instead of the last one that answered.",
 			with(yes(), false)},
+		property{"probe_stale",
+			"Adds clients that read freshly written keys at paused, isolated, deposed and restarted nodes.",
+			with(yes(), false)},
 	)
 }
 
@@ -311,7 +314,7 @@ func oneSelectorSchema() *jsonschema.Schema {
 	return &jsonschema.Schema{AnyOf: []*jsonschema.Schema{
 		oneWord(selectorWords...),
 		matching(`^random\([1-9][0-9]?\)$`),
-		matching(`^region\([a-z0-9-]+\)$`),
+		matching(`^(region|node)\([a-z0-9-]+\)$`),
 		matching(nodePattern),
 	}}
 }
@@ -389,7 +392,11 @@ func actionSchema() *jsonschema.Schema {
 		property{"at", "Starts at this time. For a range, the seed picks the moment.", times()},
 		property{"during", "Starts at the beginning of this window, and is undone at its end.", aWindow()},
 		property{"when", "Starts as soon as these counts are reached.", milestone},
-		property{"for", "With at or when: the time after which the action is undone.", aTime()},
+		property{"after", "Starts when the await of this name completes.", matching(namePattern)},
+		property{"delay", "With after: how much later the entry starts.", aTime()},
+		property{"for", "With at, when or after: the time after which the action is undone.", aTime()},
+		property{"until", "With for or during: undoes the action early if the await of this name completes meanwhile.",
+			matching(namePattern)},
 		property{"crash", "Stops nodes; unsynced writes may be lost or torn. With during they restart at its end.", ref("selector")},
 		property{"restart", "Restarts crashed nodes from their disks.", ref("selector")},
 		property{"pause", "Freezes nodes: their messages and timers wait.", ref("selector")},
@@ -417,6 +424,7 @@ func actionSchema() *jsonschema.Schema {
 		property{"transfer", "Transfers leadership to this node.", ref("selector")},
 		property{"burst", "Sends this many additional client requests.",
 			&jsonschema.Schema{AnyOf: []*jsonschema.Schema{whole(1, mostRequests), burst}}},
+		property{"await", "Waits for an event, and names its moment and its node for other entries.", awaitSchema()},
 		property{"on", "The nodes that network, timeouts, timers, clock, disk and apply affect.",
 			with(ref("selector"), "all")},
 	)
@@ -429,10 +437,23 @@ func actionSchema() *jsonschema.Schema {
 	s.AllOf = []*jsonschema.Schema{{OneOf: having(triggerKeys...)}, {OneOf: having(verbKeys...)}}
 	s.DependentSchemas = map[string]*jsonschema.Schema{
 		"during": {Not: needing(final...)},
-		"for":    {Not: needing(final...), AnyOf: having("at", "when")},
+		"for":    {Not: needing(final...), AnyOf: having("at", "when", "after")},
+		"delay":  needing("after"),
+		"until":  needing("during", "for"),
 		"hold":   needing("during", "for"),
 		"on":     needing(onVerbs...),
 	}
+	return s
+}
+
+func awaitSchema() *jsonschema.Schema {
+	s := object("",
+		property{"name", "The name for after, until and node(NAME).", matching(namePattern)},
+		property{"event", "The event to wait for. Without one, a node is named immediately.", oneWord(eventNames...)},
+		property{"nodes", "The nodes to observe.", with(ref("selector"), "all")},
+		property{"within", "The longest wait. The timeline then continues with a random one of the nodes.", aTime()})
+	s.Required = []string{"name"}
+	s.DependentRequired = map[string][]string{"within": {"event"}}
 	return s
 }
 

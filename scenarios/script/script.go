@@ -149,6 +149,8 @@ type Clients struct {
 	Timeout time.Duration
 	// ReadsAnywhere sends each get to a random node instead of the node that last responded.
 	ReadsAnywhere bool
+	// ProbeStale adds clients that read freshly written keys at paused, isolated, deposed and restarted nodes.
+	ProbeStale bool
 }
 
 // Mix is the share of each operation; the shares add up to 1,000,000.
@@ -163,7 +165,7 @@ type TriggerKind uint8
 const (
 	At     TriggerKind = iota + 1 // at: happens at From and stays
 	During                        // during: happens at From, undone at To
-	When                          // when: happens once Milestone is reached
+	When                          // when or after: happens once Milestone is reached, or follows After
 )
 
 // Trigger defines when an entry starts and ends.
@@ -175,6 +177,11 @@ type Trigger struct {
 	For time.Duration
 	// Spread makes the time of At random: the seed picks a moment from From to From+Spread.
 	Spread time.Duration
+	// After replaces Milestone: the entry starts Delay after the [Await] of this name completes.
+	After string
+	Delay time.Duration
+	// Until names an [Await] whose completion ends the action early.
+	Until string
 }
 
 // Ends reports whether the action is undone automatically.
@@ -331,6 +338,8 @@ const (
 	SelList // the union of List
 	// SelClients selects all clients, as one end of a cut.
 	SelClients
+	// SelAwaited selects the node at which the [Await] called Name completed.
+	SelAwaited
 )
 
 // Selector picks nodes when its entry starts.
@@ -339,6 +348,7 @@ type Selector struct {
 	Count int
 	Node  raft.NodeID
 	List  []Selector
+	Name  string
 }
 
 // Metric is a quantity that a run counts.

@@ -22,7 +22,7 @@ var selectorKinds = []SelectorKind{
 const clientsWord = "clients"
 
 const selectorForms = "leader, follower, followers, candidate, learner, majority, minority, random(2), rest, all, " +
-	"region(us), a node like n1, or a list of these"
+	"region(us), node(winner), a node like n1, or a list of these"
 
 // String returns the selector in scenario syntax.
 func (s Selector) String() string {
@@ -31,6 +31,8 @@ func (s Selector) String() string {
 		return fmt.Sprintf("random(%d)", s.Count)
 	case SelNode:
 		return s.Node.String()
+	case SelAwaited:
+		return "node(" + s.Name + ")"
 	case SelList:
 		parts := make([]string, len(s.List))
 		for i, one := range s.List {
@@ -120,6 +122,9 @@ func (r *reader) oneSelector(n *node) (Selector, bool) {
 	if id, ok, isNode := r.node(n, s); isNode {
 		return Selector{Kind: SelNode, Node: id}, ok
 	}
+	if awaited, ok := r.awaitedSelector(n, s); ok {
+		return awaited, true
+	}
 	if name, found := strings.CutPrefix(s, "region("); found && strings.HasSuffix(name, ")") {
 		return r.regionSelector(n, strings.TrimSuffix(name, ")"))
 	}
@@ -199,7 +204,7 @@ func (r *reader) distinct(picks []pick) bool {
 			if len(picks) > 1 {
 				r.on(p.at, "all cannot be combined with other selectors; use it alone, or end with rest")
 			}
-		case SelLeader, SelFollowers, SelNode:
+		case SelLeader, SelFollowers, SelNode, SelAwaited:
 			if at, twice := first[word]; twice {
 				r.on(p.at, "%s is selected twice, first at %d:%d", word, at.Line, at.Column)
 			}
@@ -229,7 +234,7 @@ func (r *reader) all() string {
 // atLeast is how many nodes a selector picks when it matches.
 func atLeast(s Selector, nodes int) int {
 	switch s.Kind {
-	case SelNode, SelLeader, SelFollower, SelCandidate, SelLearner:
+	case SelNode, SelLeader, SelFollower, SelCandidate, SelLearner, SelAwaited:
 		return 1
 	case SelRandom:
 		return s.Count

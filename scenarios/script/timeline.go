@@ -7,12 +7,12 @@ import (
 )
 
 var (
-	triggerKeys = []string{"at", "during", "when"}
+	triggerKeys = []string{"at", "during", "when", "after"}
 	verbKeys    = []string{
 		"crash", "restart", "pause", "wipe", "partition", "cut", "hold", "heal", "network", "timeouts", "timeout", "timers", "clock", "disk",
-		"join", "remove", "transfer", "snapshot", "burst", "apply",
+		"join", "remove", "transfer", "snapshot", "burst", "apply", "await",
 	}
-	entryKeys = slices.Concat(triggerKeys, verbKeys, []string{"for", "on", "repeat"})
+	entryKeys = slices.Concat(triggerKeys, verbKeys, []string{"for", "delay", "until", "on", "repeat"})
 )
 
 // placed is an entry with what messages about it point at.
@@ -33,7 +33,9 @@ func (r *reader) timeline(n *node) {
 		return
 	}
 	r.verbs = map[string]bool{}
+	r.awaits.defined = map[string]Position{}
 	entries := r.entries(items, 0)
+	r.checkAwaitUses()
 	r.within(entries)
 	// Milestones come after what has a time: their place among it is not known.
 	slices.SortStableFunc(entries, func(a, b placed) int {
@@ -117,7 +119,7 @@ func (r *reader) entry(n *node, depth int) (placed, bool) {
 	triggers := f.among(triggerKeys)
 	switch {
 	case len(triggers) == 0 && !f.odd:
-		r.at(n.pos, "the entry has no trigger; add at, during or when")
+		r.at(n.pos, "the entry has no trigger; add at, during, when or after")
 		sound = false
 	case len(triggers) > 1:
 		r.at(triggers[1].pos, "%s and %s cannot be combined; write two entries", triggers[0].key, triggers[1].key)
@@ -154,6 +156,11 @@ func (r *reader) entry(n *node, depth int) (placed, bool) {
 		if !r.lasts(&e.Trigger, lasts[0], triggers[0].key, verb.key) {
 			sound = false
 		}
+	}
+	r.relativeTimes(f, &e.Trigger)
+	if verb.key == "await" && depth > 0 {
+		r.at(verb.pos, "an await completes only once; move the entry out of the repeat")
+		sound = false
 	}
 	if verb.key == "hold" && len(triggers) == 1 && triggers[0].key != "during" && f.get("for") == nil {
 		r.at(triggers[0].pos, "hold needs an end, at which the messages are delivered; use during")
@@ -216,8 +223,11 @@ func (r *reader) trigger(p pair, depth int) (Trigger, bool) {
 		return Trigger{Kind: During, From: w.Min, To: w.Max}, ok
 	}
 	if depth > 0 {
-		r.at(p.pos, "a when trigger fires only once; move the entry out of the repeat")
+		r.at(p.pos, "the %s trigger fires only once; move the entry out of the repeat", p.key)
 		return Trigger{}, false
+	}
+	if p.key == "after" {
+		return r.after(p.value)
 	}
 	c, ok := r.milestone(p.value)
 	return Trigger{Kind: When, Milestone: c}, ok
@@ -248,6 +258,8 @@ func (r *reader) action(verb pair) (Action, bool) {
 	case "remove":
 		s, ok := r.selector(n)
 		return Remove{s}, ok
+	case "await":
+		return r.await(n)
 	case "join":
 		return r.join(n)
 	case "clock":
@@ -256,7 +268,8 @@ func (r *reader) action(verb pair) (Action, bool) {
 		return r.disk(n)
 	case "transfer":
 		s, ok := r.selector(n)
-		if one := s.Kind == SelFollower || s.Kind == SelNode || s.Kind == SelRandom && s.Count == 1; ok && !one {
+		one := s.Kind == SelFollower || s.Kind == SelNode || s.Kind == SelAwaited || s.Kind == SelRandom && s.Count == 1
+		if ok && !one {
 			r.on(n, "the target must be one node: follower, random(1) or a name")
 			return nil, false
 		}

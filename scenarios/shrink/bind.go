@@ -58,6 +58,10 @@ func bound(sc *script.Scenario, e *script.Entry, st *scenarios.Started) (script.
 	case st.At > e.Trigger.From:
 		b.Trigger.From = st.At
 	}
+	b.Trigger.Until = ""
+	if st.EndedEarly > 0 && b.Trigger.Kind == script.During {
+		b.Trigger.To = min(max(st.EndedEarly+time.Nanosecond, b.Trigger.From+time.Microsecond), b.Trigger.To)
+	}
 	if script.GoesWithOn(e.Action) {
 		if len(st.Nodes) == 0 {
 			return b, false
@@ -81,6 +85,9 @@ func bound(sc *script.Scenario, e *script.Entry, st *scenarios.Started) (script.
 	case script.Cut, script.Hold, script.SetNetwork:
 		if len(st.Groups) < 2 || len(st.Groups[0]) == 0 || len(st.Groups[1]) == 0 {
 			return b, false
+		}
+		if len(st.Groups[0]) == 1 && slices.Equal(st.Groups[0], st.Groups[1]) {
+			return b, false // a node has no link to itself
 		}
 		b.Action = withEnds(a, nodes(st.Groups[0]), nodes(st.Groups[1]))
 		return b, true

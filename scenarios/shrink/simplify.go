@@ -43,6 +43,9 @@ var mixes = []script.Mix{{Put: 1_000_000}, {Append: 1_000_000}, {Get: 1_000_000}
 
 func (s *shrinker) plainClients() {
 	now := func() *script.Clients { return &s.now.Scenario.Clients }
+	if now().ProbeStale {
+		s.edit(func(c *script.Scenario) { c.Clients.ProbeStale = false })
+	}
 	if now().Count == 0 {
 		return
 	}

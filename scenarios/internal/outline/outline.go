@@ -99,7 +99,7 @@ func (t *Outline) end(r *judge.Run) {
 			continue // already recorded as events
 		}
 		actions = append(actions, Line{s.At, words.Action(e, &s)})
-		end := cmp.Or(e.Trigger.To, min(s.At+e.Trigger.For, r.Scenario().Duration))
+		end := cmp.Or(s.EndedEarly, e.Trigger.To, min(s.At+e.Trigger.For, r.Scenario().Duration))
 		if e.Trigger.Ends() && end <= r.Now() {
 			actions = append(actions, Line{end, words.ActionEnd(e, &s)})
 		}

@@ -1,0 +1,55 @@
+package play_test
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"raftsim/raft"
+	"raftsim/raft/kv"
+	"raftsim/raft/replica"
+	"raftsim/scenarios"
+	"raftsim/scenarios/internal/kit"
+)
+
+// idleLeaderReads makes a leader without pending writes serve reads from its own store.
+var idleLeaderReads = kit.Breaking(kit.Broken{OnRequest: func(b *kit.Broken, c replica.ClientID, q *kv.Request) bool {
+	status := b.Core().Status()
+	if q.Op != kv.Get || status.Role != raft.Leader || status.Applied != status.LastIndex {
+		return false
+	}
+	result := kv.Result{Value: b.Store().Get(q.Key)}
+	b.Env.Answer(c, &replica.Response{Session: q.Session, Seq: q.Seq, Status: kv.OK, Result: result})
+	return true
+}})
+
+const probed = `
+duration: 3s
+clients: {rate: 0/s, probe_stale: true}
+timeline: [%s]
+expect:
+  - always: election-safety
+  - history: linearizable
+`
+
+func TestProbesFindStaleReads(t *testing.T) {
+	for name, fault := range map[string]string{
+		"isolated": "{during: 1s..2s, partition: [[leader], rest]}",
+		"paused":   "{during: 1s..2100ms, hold: {from: followers, to: leader}}, {during: 1s..2s, pause: leader}",
+	} {
+		t.Run(name, func(t *testing.T) {
+			f := kit.Parse(t, fmt.Sprintf(probed, fault))
+			for seed := range uint64(10) {
+				kit.RequireViolation(t, f.Run(seed, idleLeaderReads), "linearizability", "read")
+				correct := f.Run(seed, scenarios.Options{})
+				require.Equal(t, scenarios.Pass, correct.Verdict, correct.Line())
+			}
+		})
+	}
+}
+
+func TestHealthyClusterIsNotProbed(t *testing.T) {
+	r := kit.Play(t, fmt.Sprintf(probed, ""), scenarios.Options{})
+	require.Empty(t, r.History.Operations())
+}

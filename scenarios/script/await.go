@@ -1,0 +1,168 @@
+package script
+
+import (
+	"slices"
+	"strings"
+	"time"
+)
+
+// Event is something that happens at one node and that a timeline can wait for.
+type Event string
+
+// The events. docs/scenarios.md defines them.
+const (
+	EventCampaign         Event = "campaign"
+	EventVote             Event = "vote"
+	EventElected          Event = "elected"
+	EventStepDown         Event = "step-down"
+	EventCommit           Event = "commit"
+	EventTruncate         Event = "truncate"
+	EventCompact          Event = "compact"
+	EventReconfigure      Event = "reconfigure"
+	EventSnapshotReceived Event = "snapshot-received"
+	EventUnsyncedSend     Event = "unsynced-send"
+	EventBoot             Event = "boot"
+	EventRead             Event = "read"
+	EventWrite            Event = "write"
+	EventWriteAck         Event = "write-ack"
+)
+
+var eventNames = []string{
+	string(EventCampaign), string(EventVote), string(EventElected), string(EventStepDown), string(EventCommit),
+	string(EventTruncate), string(EventCompact), string(EventReconfigure), string(EventSnapshotReceived),
+	string(EventUnsyncedSend), string(EventBoot), string(EventRead), string(EventWrite), string(EventWriteAck),
+}
+
+// Await waits for the next event at one of the nodes. Other entries refer to its moment with [Trigger].After and
+// [Trigger].Until, and to its node with [SelAwaited].
+type Await struct {
+	Name string
+	// Event may be empty, which names one of the nodes without waiting.
+	Event Event
+	Nodes Selector
+	// Within, if not 0, limits the wait. The timeline then continues with a random one of the nodes.
+	Within time.Duration
+}
+
+// Verb returns "await".
+func (Await) Verb() string { return "await" }
+
+func (a Await) format() string {
+	keys := []string{"name: " + word(a.Name)}
+	if a.Event != "" {
+		keys = append(keys, "event: "+string(a.Event))
+	}
+	if a.Nodes.Kind != SelAll {
+		keys = append(keys, "nodes: "+a.Nodes.String())
+	}
+	if a.Within > 0 {
+		keys = append(keys, "within: "+a.Within.String())
+	}
+	return "{" + join(keys) + "}"
+}
+
+// awaits tracks the names of a timeline's await entries while it is read.
+type awaits struct {
+	defined map[string]Position
+	// uses are the references that may precede their definition.
+	uses []awaitUse
+}
+
+type awaitUse struct {
+	name string
+	at   *node
+}
+
+var awaitKeys = []string{"name", "event", "nodes", "within"}
+
+func (r *reader) await(n *node) (Action, bool) {
+	f, ok := r.mapping(n, "await", awaitKeys)
+	if !ok {
+		return nil, false
+	}
+	errors := len(r.errs) + r.more
+	a := Await{Nodes: Selector{Kind: SelAll}}
+	if name := f.get("name"); name != nil {
+		a.Name = r.defineAwait(name)
+	} else if !f.odd {
+		r.on(n, "name is missing; write {name: winner, event: elected}")
+	}
+	if event := f.get("event"); event != nil {
+		name, _ := r.word(event, "event", eventNames)
+		a.Event = Event(name)
+	}
+	if nodes := f.get("nodes"); nodes != nil {
+		a.Nodes, _ = r.selector(nodes)
+	}
+	if within := f.get("within"); within != nil {
+		a.Within, _ = r.time(within, "ms", time.Microsecond)
+		if !has(n, "event") {
+			r.on(within, "there is nothing to wait for; add an event or leave out within")
+		}
+	}
+	return a, !f.odd && len(r.errs)+r.more == errors
+}
+
+func (r *reader) defineAwait(n *node) string {
+	name, ok := r.scalar(n, "a name like winner")
+	first, duplicate := r.awaits.defined[name]
+	switch {
+	case !ok:
+	case !kebab.MatchString(name) || len(name) > mostName || n.is != text && !n.quoted:
+		r.on(n, "%s is not a valid name; use lowercase letters, digits and hyphens, like old-leader", quote(name))
+	case duplicate:
+		r.on(n, "the await in line %d is also named %s; choose another name", first.Line, name)
+	default:
+		r.awaits.defined[name] = n.pos
+	}
+	return name
+}
+
+// after reads an `after` trigger. Its await must come first, which rules out cycles.
+func (r *reader) after(n *node) (Trigger, bool) {
+	name, ok := r.scalar(n, "the name of an await")
+	if _, defined := r.awaits.defined[name]; ok && !defined {
+		r.on(n, "no await above this entry is named %s; add one, or move this entry below it", quote(name))
+		ok = false
+	}
+	return Trigger{Kind: When, After: name}, ok
+}
+
+// awaitedSelector reads node(NAME). It returns false if text has another form.
+func (r *reader) awaitedSelector(n *node, text string) (Selector, bool) {
+	name, opened := strings.CutPrefix(text, "node(")
+	name, closed := strings.CutSuffix(name, ")")
+	if !opened || !closed {
+		return Selector{}, false
+	}
+	r.awaits.uses = append(r.awaits.uses, awaitUse{name, n})
+	return Selector{Kind: SelAwaited, Name: name}, true
+}
+
+// relativeTimes reads the `delay` and `until` keys of an entry.
+func (r *reader) relativeTimes(f fields, t *Trigger) {
+	given := func(key string) bool { return f.get(key) != nil }
+	if n := f.get("delay"); n != nil {
+		t.Delay, _ = r.time(n, "ms", 0)
+		if !given("after") {
+			r.on(n, "delay counts from an await; name one with after")
+		}
+	}
+	if n := f.get("until"); n != nil {
+		var ok bool
+		if t.Until, ok = r.scalar(n, "the name of an await"); ok {
+			r.awaits.uses = append(r.awaits.uses, awaitUse{t.Until, n})
+		}
+		if !slices.ContainsFunc([]string{"for", "during"}, given) {
+			r.on(n, "the event may never happen; limit the action with for or during")
+		}
+	}
+}
+
+func (r *reader) checkAwaitUses() {
+	for _, use := range r.awaits.uses {
+		if _, defined := r.awaits.defined[use.name]; !defined {
+			r.on(use.at, "no await is named %s; add an entry with await: {name: ...}", quote(use.name))
+		}
+	}
+}
