@@ -25,10 +25,12 @@ var shipped embed.FS
 // Chaos is the [Load] name of the scenario that injects every kind of fault. [Shipped] does not list it.
 const Chaos = "chaos-5"
 
-// [Load] names of the scenario generators; see [draw.World] and [draw.Priority].
+// [Load] names of the scenario generators; see [draw.Swarm], [draw.Priority], [draw.Aimed] and [draw.World].
 const (
 	Fuzz         = "fuzz"
 	FuzzPriority = "fuzz-priority"
+	FuzzAimed    = "fuzz-aimed"
+	FuzzRandom   = "fuzz-random"
 )
 
 // folder is where the shipped files stand in the source tree, and how they are named; chaosFolder is within it.
@@ -99,9 +101,15 @@ func Load(name string) (File, error) { return loadSelecting(name) }
 func load(name string) (File, error) {
 	switch name {
 	case Fuzz:
+		swarm := func(seed uint64) *script.Scenario { return draw.Swarm(seed, 0) }
+		return File{Path: name, Scenario: draw.All(name), Draw: swarm}, nil
+	case FuzzRandom:
 		return File{Path: name, Scenario: draw.All(name), Draw: draw.World}, nil
 	case FuzzPriority:
 		return File{Path: name, Scenario: draw.All(name), Draw: draw.Priority}, nil
+	case FuzzAimed:
+		aimed := func(seed uint64) *script.Scenario { return draw.Aimed(seed, 0) }
+		return File{Path: name, Scenario: draw.All(name), Draw: aimed}, nil
 	case FuzzTimeouts:
 		return File{Path: name, Scenario: draw.All(name), Draw: draw.SeededTimeouts}, nil
 	}

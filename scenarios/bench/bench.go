@@ -109,6 +109,6 @@ func Workloads() []Workload {
 		{"lockstep-3-batch64", "the same, 64 proposals at a time", runLockstep(64)},
 		{"chaos-5", "five nodes, every fault, two clients at 30 requests/s, 20 virtual seconds", runChaos(chaos5)},
 		{"chaos-5-full", "chaos-5 with four clients at 50 requests/s and 10 ms heartbeats", runChaos(chaos5Full)},
-		{"swarm", "the first 2,000 seeds of raftsim fuzz", runSwarm},
+		{"swarm", "the first 2,000 seeds of raftsim fuzz --strategy random", runSwarm},
 	}
 }

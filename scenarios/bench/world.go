@@ -160,7 +160,7 @@ const swarmSeeds = 2000
 
 // runSwarm runs generated scenarios.
 func runSwarm(m *meter) error {
-	f, err := scenarios.Load(scenarios.Fuzz)
+	f, err := scenarios.Load(scenarios.FuzzRandom)
 	if err != nil {
 		return err
 	}

@@ -78,6 +78,9 @@ func (f *fitter) fitTimeline() {
 	f.s.Timeline = nil
 	for _, e := range entries {
 		e.Action = f.weaken(e.Action)
+		if timeout, ok := e.Action.(script.FireTimeout); ok && e.Trigger.After != "" && !f.supports(timeout) {
+			e.Action = script.Transfer{To: timeout.Nodes} // the rest of the chain depends on this election
+		}
 		if f.supports(e.Action) {
 			f.s.Timeline = append(f.s.Timeline, e)
 		}

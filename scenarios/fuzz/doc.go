@@ -2,7 +2,7 @@
 //
 // # Strategies
 //
-// Swarm runs the scenarios of [draw.World], each of which enables a random subset of fault kinds. Priority runs those
+// Swarm, the default, mixes the scenarios of [draw.Aimed] and [draw.World]. Priority runs those
 // of [draw.Priority], which force only a few delays and timeouts. Guided mutates scenarios that reached new abstract
 // states. docs/fuzzing.md describes all strategies.
 //

@@ -18,11 +18,16 @@ import (
 )
 
 // Strategies lists the strategy names. The first is the default.
-func Strategies() []string { return []string{Swarm, Priority, Guided, Timeouts} }
+func Strategies() []string { return []string{Swarm, Priority, Guided, Timeouts, Aimed, Random} }
 
 // Names of strategies.
 const (
-	Swarm    = "swarm"
+	// Swarm chooses Aimed or Random for each seed.
+	Swarm = "swarm"
+	// Aimed injects faults in reaction to events in the cluster; see [draw.Aimed].
+	Aimed = "aimed"
+	// Random injects a random subset of the faults, mostly at random times; see [draw.World].
+	Random   = "random"
 	Priority = "priority"
 	Guided   = "guided"
 	// Timeouts runs random schedules of timers and message delays, like the Go fuzz test FuzzTimeouts.
@@ -43,7 +48,7 @@ type Options struct {
 	// Start is the number of this shard's seeds to skip. Count limits the total, including skipped seeds; 0 means no
 	// limit.
 	Start, Count uint64
-	// Nodes is the initial cluster size for Swarm and Guided; 0 picks it at random.
+	// Nodes is the initial cluster size for Swarm, Aimed, Random and Guided; 0 picks it at random.
 	Nodes int
 	// Corpus is the directory in which Guided loads and saves its corpus; "" disables that.
 	Corpus string
@@ -284,10 +289,23 @@ func newStrategy(o *Options) (strategy, error) {
 		f, err = scenarios.Load(f.Path + o.Faults.Suffix())
 	}
 	c := &consecutive{file: f, from: o.From, shard: o.Shard}
-	if name == Swarm {
+	if c.generate = sized(name); c.generate != nil {
 		c.nodes = o.Nodes
 	}
 	return c, err
+}
+
+// sized returns a strategy's generator if it accepts a cluster size, and otherwise nil.
+func sized(strategy string) func(seed uint64, nodes int) *script.Scenario {
+	switch strategy {
+	case Swarm:
+		return draw.Swarm
+	case Random:
+		return draw.WorldOf
+	case Aimed:
+		return draw.Aimed
+	}
+	return nil
 }
 
 // Check validates a strategy name.
@@ -308,8 +326,8 @@ func World(strategy string, seed uint64, nodes int) (*script.Scenario, error) {
 	switch {
 	case err != nil:
 		return nil, err
-	case nodes > 0 && strategy == Swarm:
-		return draw.WorldOf(seed, nodes), nil
+	case nodes > 0 && sized(strategy) != nil:
+		return sized(strategy)(seed, nodes), nil
 	}
 	return f.With(seed), nil
 }
@@ -319,6 +337,10 @@ func fileOf(strategy string) (scenarios.File, error) {
 	switch strategy {
 	case Swarm:
 		return scenarios.Load(scenarios.Fuzz)
+	case Aimed:
+		return scenarios.Load(scenarios.FuzzAimed)
+	case Random:
+		return scenarios.Load(scenarios.FuzzRandom)
 	case Priority:
 		return scenarios.Load(scenarios.FuzzPriority)
 	case Timeouts:
@@ -335,8 +357,9 @@ type consecutive struct {
 	file  scenarios.File
 	from  uint64
 	shard Shard
-	// nodes is how many the worlds begin with where it is not drawn: then no name and seed stand for them.
-	nodes int
+	// nodes, if not 0, is the cluster size to pass to generate. A name and a seed cannot reproduce such a scenario.
+	nodes    int
+	generate func(seed uint64, nodes int) *script.Scenario
 }
 
 func (c *consecutive) next(place uint64) (world, bool) {
@@ -346,7 +369,7 @@ func (c *consecutive) next(place uint64) (world, bool) {
 	}
 	w := world{place: place, file: c.file, seed: c.from + place*c.shard.Total + c.shard.Index}
 	if c.nodes > 0 {
-		w.file = scenarios.File{Path: failedName(w.seed), Scenario: draw.WorldOf(w.seed, c.nodes)}
+		w.file = scenarios.File{Path: failedName(w.seed), Scenario: c.generate(w.seed, c.nodes)}
 	}
 	return w, true
 }

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"os"
+	"slices"
 	"strings"
 	"time"
 
@@ -66,7 +67,9 @@ Each seed generates a cluster, a network, clients and a schedule of faults. The 
 Each group shows its shortest run, with the commands that replay and shrink it, and the entry that
 accepts it in a --known file.
 
---strategy selects the generator. swarm enables a random subset of the faults in each run, to reach
+--strategy selects the generator. The default, swarm, mixes aimed and random. aimed injects faults
+right after events such as a vote, a read or an acknowledgement, and reads at nodes that may be
+stale. random enables a random subset of the faults in each run, to reach
 rare combinations. priority forces a few delays in otherwise fault-free runs. guided mutates
 scenarios that reached new states, and saves failing ones in --corpus or the current directory.
 timeouts fires election timers early, late and together, and delays messages between them.
@@ -118,7 +121,7 @@ Kubernetes, Bazel, GitLab and other CI systems. raftsim merge combines the resul
 		"total number of shards, if the environment gives only the index")
 	AddFile(cmd, &f.out, "out", "write results to this new file")
 	AddFile(cmd, &f.resume, "resume", "continue this results file, or create it")
-	AddOptional(cmd, &f.nodes, "nodes", "n", ReadCount(mostFuzzNodes), "initial cluster size (swarm and guided)")
+	AddOptional(cmd, &f.nodes, "nodes", "n", ReadCount(mostFuzzNodes), "initial cluster size (default: random)")
 	AddFile(cmd, &f.corpus, "corpus", "corpus directory for --strategy guided")
 	f.corpus.Kind = "dir"
 	cmd.Flags().BoolVar(&f.states, "states", false, "count the abstract states reached (always on for guided)")
@@ -155,8 +158,8 @@ func fuzzWorlds(ctx context.Context, s Streams, f fuzzFlags) error {
 		return errors.New("--corpus requires --strategy guided")
 	case f.resume.Given && guided && !f.corpus.Given:
 		return errors.New("--resume with --strategy guided requires --corpus")
-	case f.nodes.Given && f.strategy != fuzz.Swarm && !guided:
-		return errors.New("--nodes requires --strategy swarm or guided")
+	case f.nodes.Given && !slices.Contains([]string{fuzz.Swarm, fuzz.Aimed, fuzz.Random, fuzz.Guided}, f.strategy):
+		return errors.New("--nodes requires --strategy swarm, aimed, random or guided")
 	case f.print && f.scenario != nil:
 		return f.printVariation(s)
 	case f.print:

@@ -1,0 +1,120 @@
+package draw
+
+import (
+	"time"
+
+	"raftsim/scenarios/script"
+)
+
+// allFaults are the faults that a step waits out.
+var allFaults = []func(*chain){
+	(*chain).crashTarget, (*chain).crashAll, (*chain).pauseTarget, (*chain).isolateTarget, (*chain).delayLinks,
+	(*chain).depose,
+}
+
+// backgroundFaults overlap the step's main fault.
+var backgroundFaults = []func(*chain){
+	(*chain).holdAcross, (*chain).holdAcross, (*chain).holdAcross, (*chain).stallDisk, (*chain).unorderDisk,
+	(*chain).stallApply, (*chain).compact,
+}
+
+// crashTarget may also lose the node's last messages, as if they were still in its send buffer.
+func (c *chain) crashTarget() {
+	downtime := c.anyTime()
+	if c.d.chance(50) {
+		downtime = max(downtime, c.roundTrip/2)
+		c.doFor(c.roundTrip/2, script.Cut{From: c.target(), To: one(c.d, others, c.anyFollower())})
+	}
+	c.powerOff(c.target(), downtime)
+}
+
+func (c *chain) crashAll() {
+	c.powerOff(all, c.upTo(c.election/4))
+	c.wait(c.upTo(c.election))
+}
+
+func (c *chain) powerOff(nodes script.Selector, downtime time.Duration) {
+	if c.d.chance(60) {
+		c.doFor(downtime, script.SetDisk{Unsynced: script.FateLost}, nodes)
+	}
+	c.doFor(downtime, script.Crash{Nodes: nodes})
+	c.wait(downtime + c.upTo(c.roundTrip))
+	c.restarted = true
+}
+
+// pauseTarget may also reorder the links whose input queues up during the pause.
+func (c *chain) pauseTarget() {
+	length := c.failoverTime()
+	c.doFor(length, script.Pause{Nodes: c.target()})
+	if c.d.chance(70) {
+		c.holdInbound(length)
+	}
+	c.wait(length + 2*c.roundTrip)
+}
+
+// holdInbound holds the messages to the target for at least the given time, and releases each link separately.
+func (c *chain) holdInbound(length time.Duration) {
+	for i := range c.s.Cluster.Nodes {
+		c.doFor(length+c.upTo(c.roundTrip), script.Hold{From: named(i + 1), To: c.target()})
+	}
+}
+
+// delayLinks isolates the target without losing messages. Its outbound links may work for longer, so that replies to
+// its retries pile up, all of which are stale when they arrive.
+func (c *chain) delayLinks() {
+	headStart, length := c.upTo(one(c.d, c.roundTrip, c.election)), c.failoverTime()
+	c.holdInbound(headStart + length)
+	c.wait(headStart)
+	c.doFor(length+c.roundTrip, script.Hold{From: c.target(), To: others})
+	c.wait(length + 2*c.roundTrip)
+}
+
+func (c *chain) isolateTarget() {
+	length := c.failoverTime()
+	c.doFor(length, one[script.Action](c.d,
+		script.Partition{Groups: []script.Selector{list(c.target()), others}},
+		script.Partition{Groups: []script.Selector{list(c.target()), others}},
+		script.Cut{From: c.target(), To: others},
+		script.Cut{From: all, To: c.target()}))
+	if c.d.chance(40) {
+		c.do(script.FireTimeout{Nodes: c.anyFollower()})
+	}
+	c.wait(length)
+}
+
+// depose starts a new term.
+func (c *chain) depose() {
+	c.campaign(c.anyFollower())
+	c.wait(c.upTo(4 * c.roundTrip))
+}
+
+// holdAcross delivers the messages of this step in the next one, after a new term, a restart or a membership change.
+func (c *chain) holdAcross() {
+	hold := script.Hold{From: named(c.d.between(1, c.s.Cluster.Nodes)), To: c.target()}
+	if c.d.chance(50) {
+		hold.From = all
+		hold.Messages = []string{one(c.d, kinds...).String()}
+	}
+	if c.d.chance(40) {
+		hold.From, hold.To = hold.To, hold.From
+	}
+	c.linger(hold)
+}
+
+// stallDisk makes the target's syncs slower than the network.
+func (c *chain) stallDisk() {
+	sync := span(2*c.roundTrip, 4*c.roundTrip+c.upTo(c.election))
+	c.doFor(c.election, script.SetDisk{Sync: &sync}, c.target())
+}
+
+// unorderDisk lets the target's syncs overtake each other.
+func (c *chain) unorderDisk() {
+	sync := span(0, 4*c.roundTrip+c.upTo(c.election/2))
+	c.doFor(2*c.election, script.SetDisk{Sync: &sync, AnyOrder: true}, c.target())
+}
+
+func (c *chain) stallApply() {
+	c.doFor(c.failoverTime(), script.SetApply{Time: span(0, c.anyTime())}, one(c.d, c.target(), all))
+}
+
+func (c *chain) compact() { c.do(script.Snapshot{Nodes: one(c.d, c.target(), all)}) }

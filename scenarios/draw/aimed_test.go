@@ -1,0 +1,52 @@
+package draw_test
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"raftsim/scenarios/draw"
+	"raftsim/scenarios/internal/faultmodel"
+	"raftsim/scenarios/script"
+	"raftsim/scenarios/subject"
+)
+
+func requireRoundTrip(t *testing.T, s *script.Scenario) {
+	t.Helper()
+	text := script.Format(s)
+	read, err := script.Read("aimed.yaml", text)
+	require.NoError(t, err, "%s", text)
+	read.Notices = nil
+	require.Equal(t, read, s, "%s", text)
+}
+
+func TestAimedScenariosRoundTrip(t *testing.T) {
+	for seed := range uint64(600) {
+		requireRoundTrip(t, draw.Aimed(seed, int(seed%6)))
+	}
+}
+
+func TestChainsSurviveFaultSelection(t *testing.T) {
+	faults := subject.AllFaults()
+	for seed := range uint64(400) {
+		skipped := faults[int(seed)%len(faults)]
+		s := draw.Fit(draw.Aimed(seed, 0), seed, nil, draw.Selection{Skip: []subject.Fault{skipped}})
+		requireRoundTrip(t, s)
+		require.NotContains(t, faultmodel.Injected(s), skipped)
+	}
+}
+
+func TestSwarmMixesBothGeneratorsInEveryShard(t *testing.T) {
+	const shards, runs = 4, 100
+	for shard := range uint64(shards) {
+		aimed := 0
+		for i := range uint64(runs) {
+			timeline := draw.Swarm(i*shards+shard, 0).Timeline
+			if slices.ContainsFunc(timeline, func(e script.Entry) bool { return e.Trigger.After != "" }) {
+				aimed++
+			}
+		}
+		require.InDelta(t, runs/2, aimed, runs/5)
+	}
+}
