@@ -25,6 +25,9 @@ type NodeView struct {
 	Tail []raft.Entry
 	// Digest is the hash of the store, or 0 if the node is down or does not report it.
 	Digest uint64
+
+	// stateHidden is set if the node reports nothing, and logHidden if it reports only its role and term.
+	stateHidden, logHidden bool
 }
 
 // Views shows every node as it is now, n1 first.
@@ -32,6 +35,7 @@ func (w *Watch) Views() []NodeView {
 	views := make([]NodeView, 0, len(w.all))
 	for _, n := range w.all {
 		v := NodeView{ID: n.ID, Up: n.Up, Paused: w.world.Paused(n.ID), Boots: n.Boot, Status: n.Seen}
+		v.stateHidden, v.logHidden = w.Hidden(), w.Subject != nil && w.Subject.Server
 		if n.View != nil {
 			if g := n.View.Configuration(); g != nil {
 				v.Members = g.String()
@@ -49,6 +53,9 @@ func (w *Watch) Views() []NodeView {
 func (v NodeView) String() string {
 	var b strings.Builder
 	state := v.Role.String()
+	if v.stateHidden {
+		state = "up"
+	}
 	switch {
 	case v.Boots == 0:
 		return v.ID.String() + "  not booted yet"
@@ -56,6 +63,12 @@ func (v NodeView) String() string {
 		state = "down, was " + state
 	case v.Paused:
 		state += ", paused"
+	}
+	switch {
+	case v.stateHidden:
+		return fmt.Sprintf("%v  %s  boot %d", v.ID, strings.TrimSuffix(state, ", was up"), v.Boots)
+	case v.logHidden:
+		return fmt.Sprintf("%v  %s  term %d  boot %d", v.ID, state, v.Term, v.Boots)
 	}
 	fmt.Fprintf(&b, "%v  %s  term %d  vote %v  leader %v  boot %d\n", v.ID, state, v.Term, v.Vote, v.Leader, v.Boots)
 	fmt.Fprintf(&b, "    log to %d (term %d)  durable %d (term %d, vote %v)  commit %d  applied %d",

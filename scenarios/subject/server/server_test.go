@@ -79,6 +79,7 @@ func TestVerdicts(t *testing.T) {
 	t.Run("a missing fsync survives a kill but not a power failure", func(t *testing.T) {
 		o := open(t, file(httpStore), "-bug=no-sync")
 		require.Equal(t, script.Linearizability, kit.Play(t, powerFailure, o).Property)
+		require.Contains(t, kit.Parse(t, powerFailure).Explain(1, o).Rule, "probably not synced")
 		requirePass(t, kit.Play(t, strings.Replace(powerFailure, "lost", "kept", 1), o))
 	})
 	t.Run("two leaders", func(t *testing.T) {
@@ -118,6 +119,7 @@ func TestVerdicts(t *testing.T) {
 		o.Log = func(_ time.Duration, _ raft.NodeID, line string) { log += line + "\n" }
 		o.AtEnd = func(r *scenarios.Run) {
 			require.NoError(t, r.World().Resource().(interface{ SaveData(string) error }).SaveData(dir))
+			require.Regexp(t, `^n1  down, was leader  term \d+  boot 1$`, r.Nodes()[0].String())
 		}
 		kit.Play(t, powerFailure, o)
 		require.Regexp(t, "n1 .*leader of term", log)

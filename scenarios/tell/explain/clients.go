@@ -56,6 +56,27 @@ func (f *finder) forgotten(o, read *checker.Operation) {
 	f.addCrashes(known, answer)
 }
 
+// lostWrite points to durability if a majority restarted between an operation and a read that does not reflect it.
+func (f *finder) lostWrite(v *Violation) string {
+	_, read, newer := contradiction(v)
+	if newer == nil {
+		return ""
+	}
+	known := f.When(newer.Client, newer.Return, recording.Answer)
+	answer := f.When(read.Client, read.Return, recording.Answer)
+	restarted := map[raft.NodeID]bool{}
+	for i := known; i < answer; i++ {
+		if e := &f.Events[i]; e.Kind == recording.Boot && f.Nodes[e.Node-1].At(known).Up {
+			restarted[e.Node] = true
+		}
+	}
+	if 2*len(restarted) <= len(f.Nodes) {
+		return ""
+	}
+	return "a write is acknowledged only once a majority has synced it to disk (paper Figure 2). " +
+		"A majority restarted before this read, so the write was probably not synced, or not recovered"
+}
+
 // asked is the place of the request that an answer is to, -1 where it is not known.
 func (f *finder) asked(answer int) int {
 	a := &f.Events[answer]

@@ -150,6 +150,7 @@ func Explain(r *recording.Run, v *Violation) Explanation {
 	switch {
 	case len(v.Contradicting) > 0:
 		end = f.operations(v)
+		x.Rule = cmp.Or(x.Rule, f.lostWrite(v))
 	case slices.Contains(lasting, v.Property):
 		end = f.expectation(v, &x)
 	default:
