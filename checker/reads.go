@@ -188,11 +188,11 @@ func (n *node) mayRead(w word) {
 	}
 }
 
-// stepsDown notes for which reads a leader knew the index: it may have yet to apply the entries up to there, and serve them then. commit is
-// what it knows to be committed after the event.
+// stepsDown records the reads that a leader had confirmed, which it may still serve once it has applied their index.
+// commit is its commit index after the event, which the message that deposed it may have moved into a later term.
 func (c *Checker) stepsDown(n *node, commit raft.Index) {
 	term := n.seen.term
-	if !spec.KnowsCommitted(n.log.term(commit), term) {
+	if !spec.KnowsCommitted(n.log.term(n.seen.commit), term) && !spec.KnowsCommitted(n.log.term(commit), term) {
 		return
 	}
 	for k := range n.gets.all {

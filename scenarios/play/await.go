@@ -20,6 +20,11 @@ func isAwait(e script.Entry) bool {
 	return ok
 }
 
+// selfLink reports whether an awaited node turned out to be both ends of an entry's link, which leaves nothing to do.
+func (e *entry) selfLink() bool {
+	return e.Trigger.After != "" && len(e.groups) == 2 && len(e.groups[0]) == 1 && slices.Equal(e.groups[0], e.groups[1])
+}
+
 // arm starts an await.
 func (t *timeline) arm(e *entry, a script.Await) {
 	anyNode := func() raft.NodeID { return e.nodes[t.p.World.Draw(e.site()+", await", uint64(len(e.nodes)))] }

@@ -90,6 +90,6 @@ func TestAwaitWithoutItsEventIsNotExercised(t *testing.T) {
 	require.Equal(t, []string{
 		"line 9: await: the event was not observed",
 		"line 10: await: the event was not observed",
-		"line 12: pause: the await endless did not complete in time",
+		"line 12: pause: the run ended before it was due",
 	}, r.NotExercised)
 }

@@ -79,8 +79,6 @@ func (e *entry) lack(quiet bool) string {
 	switch {
 	case e.phase == pending && len(e.Trigger.Milestone) > 0:
 		return fmt.Sprintf("the condition %v was never met", e.Trigger.Milestone)
-	case e.phase == pending && e.Trigger.After != "":
-		return fmt.Sprintf("the await %s did not complete in time", e.Trigger.After)
 	case e.phase == pending:
 		return NotComeTo
 	case e.phase == waiting:

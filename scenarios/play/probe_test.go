@@ -53,3 +53,20 @@ func TestHealthyClusterIsNotProbed(t *testing.T) {
 	r := kit.Play(t, fmt.Sprintf(probed, ""), scenarios.Options{})
 	require.Empty(t, r.History.Operations())
 }
+
+// The message that deposes n1 also commits an entry of the new term. n1 may still serve the read that it had confirmed.
+func TestConfirmedReadOutlivesLeadership(t *testing.T) {
+	r := kit.Play(t, `
+duration: 690ms
+cluster: {election_timeout: 10s, reads: index}
+network: {latency: 6ms}
+clients: {rate: 0/s, keys: 1, probe_stale: true}
+timeline:
+  - {at: 0s, apply: 0s..1s}
+  - {at: 50ms, timeout: n2}
+  - {at: 200ms, timeout: n1}
+  - {during: 300ms..600ms, partition: [n1, rest]}
+  - {at: 500ms, timeout: n2}
+`, scenarios.Options{})
+	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
+}

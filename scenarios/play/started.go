@@ -24,7 +24,7 @@ func (p *Play) Started() []Started {
 	var all []Started
 	for i := range p.timeline.entries {
 		e := &p.timeline.entries[i]
-		if e.phase != active && e.phase != done || isAwait(*e.Entry) {
+		if e.phase != active && e.phase != done || isAwait(*e.Entry) || e.selfLink() {
 			continue
 		}
 		s := Started{Entry: i, At: e.started, EndedEarly: e.endedEarly, Nodes: slices.Clone(e.nodes)}

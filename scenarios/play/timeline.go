@@ -190,6 +190,10 @@ func (t *timeline) start(i int) {
 		t.arm(e, a)
 		return
 	}
+	if e.selfLink() {
+		e.phase = done
+		return
+	}
 	if e.phase == waiting {
 		t.p.Watch.Note("line %d: %s starts late, now that a node matches its selector", e.Position.Line, e.Action.Verb())
 	}
