@@ -49,6 +49,8 @@ type disk struct {
 	// last is when the latest sync ends, lastNames when the latest of the folder does among those that keep no other order. ordered is until
 	// when syncs end that all keep one order.
 	last, lastNames, ordered time.Duration
+	// syncedAt is the latest start of a completed file sync.
+	syncedAt time.Duration
 }
 
 var (
@@ -81,6 +83,7 @@ type syncing struct {
 	ticket        wal.SyncTicket
 	err           error
 	cause         EventID
+	started       time.Duration
 	life          uint32
 	// done is true when the disk has done its part, and only the node has not been told.
 	done bool
@@ -282,6 +285,7 @@ func (d *disk) begin(t wal.SyncTicket, file *file, version, upTo int, err error)
 	s := w.syncs.at(ref) // filled where it is: to copy what was just made makes the processor wait
 	s.file, s.upTo, s.version, s.ticket, s.err = file, upTo, version, t, err
 	s.cause, s.life, s.done = w.cause, d.node.life, false
+	s.started = w.now
 	if d.fuse != 0 {
 		d.burn()
 	}
@@ -353,6 +357,9 @@ func (d *disk) finish(s *syncing) {
 		if s.file != nil {
 			s.file.spoilt = true
 		}
+	}
+	if s.file != nil {
+		d.syncedAt = max(d.syncedAt, s.started)
 	}
 	d.lied = d.lied || s.err == nil && d.spec.Lies
 	switch {

@@ -2,6 +2,7 @@ package sim
 
 import (
 	"slices"
+	"time"
 
 	"raftsim/raft"
 )
@@ -13,4 +14,12 @@ func (w *World) Unsynced(id raft.NodeID) bool {
 		return false
 	}
 	return len(n.disk.ops) > 0 || slices.ContainsFunc(n.disk.names, func(entry name) bool { return entry.file.unsaved() })
+}
+
+// SyncedAt returns the latest start time of the node's completed file syncs. No later write can be durable.
+func (w *World) SyncedAt(id raft.NodeID) time.Duration {
+	if n := w.node(id); n != nil {
+		return n.disk.syncedAt
+	}
+	return 0
 }

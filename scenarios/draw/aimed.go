@@ -54,6 +54,9 @@ func (w *world) aimedCluster(nodes int) {
 	if c.Reads == script.ReadsLog && d.chance(50) {
 		c.Reads = script.ReadsIndex
 	}
+	if c.Reads != script.ReadsLease && d.chance(30) {
+		c.PreVote, c.CheckQuorum = false, false // both suppress many of the elections that a chain starts
+	}
 	w.loss = (c.Nodes - 1) / 2
 	w.network()
 	if d.chance(70) {

@@ -9,7 +9,7 @@ import (
 // allFaults are the faults that a step waits out.
 var allFaults = []func(*chain){
 	(*chain).crashTarget, (*chain).crashAll, (*chain).pauseTarget, (*chain).isolateTarget, (*chain).delayLinks,
-	(*chain).depose,
+	(*chain).depose, (*chain).churn,
 }
 
 // backgroundFaults overlap the step's main fault.
@@ -88,6 +88,13 @@ func (c *chain) depose() {
 	c.wait(c.upTo(4 * c.roundTrip))
 }
 
+// churn starts several terms in quick succession.
+func (c *chain) churn() {
+	for range c.d.between(2, 4) {
+		c.depose()
+	}
+}
+
 // holdAcross delivers the messages of this step in the next one, after a new term, a restart or a membership change.
 func (c *chain) holdAcross() {
 	hold := script.Hold{From: named(c.d.between(1, c.s.Cluster.Nodes)), To: c.target()}
@@ -109,7 +116,7 @@ func (c *chain) stallDisk() {
 
 // unorderDisk lets the target's syncs overtake each other.
 func (c *chain) unorderDisk() {
-	sync := span(0, 4*c.roundTrip+c.upTo(c.election/2))
+	sync := span(0, 2*c.roundTrip+c.upTo(4*c.roundTrip))
 	c.doFor(2*c.election, script.SetDisk{Sync: &sync, AnyOrder: true}, c.target())
 }
 

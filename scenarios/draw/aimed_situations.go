@@ -8,9 +8,9 @@ var allThemes = []theme{
 	{(*chain).duringRead, []func(*chain){(*chain).pauseTarget, (*chain).delayLinks, (*chain).isolateTarget}},
 	{(*chain).duringWrite, []func(*chain){(*chain).crashAll, (*chain).crashTarget, (*chain).isolateTarget}},
 	{(*chain).duringTransfer, []func(*chain){(*chain).depose, (*chain).isolateTarget, (*chain).delayLinks}},
-	{(*chain).duringSnapshot, []func(*chain){(*chain).depose, (*chain).crashTarget}},
+	{(*chain).duringSnapshot, []func(*chain){(*chain).churn, (*chain).churn, (*chain).crashTarget}},
 	{(*chain).duringReconfiguration, []func(*chain){(*chain).isolateTarget, (*chain).crashTarget, (*chain).depose}},
-	{(*chain).duringRecovery, []func(*chain){(*chain).crashTarget, (*chain).depose}},
+	{(*chain).duringRecovery, []func(*chain){(*chain).crashTarget, (*chain).churn}},
 }
 
 // promote tries to make the target the leader. Losing the leader is the only way that works with every subject.
@@ -101,20 +101,26 @@ func (c *chain) duringTransfer() {
 	c.pick(c.anyFollower())
 	successor := c.target()
 	if c.d.chance(70) {
-		c.doFor(c.roundTrip+c.upTo(2*c.election), one[script.Action](c.d,
-			script.Hold{From: old, To: successor}, script.Hold{From: successor, To: old}, script.Pause{Nodes: successor}))
+		lag := c.anyTime()
+		c.doFor(lag+c.upTo(c.election), one[script.Action](c.d,
+			script.Hold{From: old, To: successor}, script.Cut{From: successor, To: old}, script.Pause{Nodes: successor}))
 		c.sendRequests()
-		c.wait(c.upTo(2 * c.roundTrip))
+		c.wait(lag)
 	}
 	c.do(script.Transfer{To: successor})
 	c.pick(old)
 }
 
-// fallBehind isolates the target while the others continue. A leader also collects entries that will conflict.
+// fallBehind isolates the target while the others continue. A leader also collects entries that will conflict. Its
+// log ends up the longest only if the clients are too patient to retry at its successor.
 func (c *chain) fallBehind() {
 	length := c.failoverTime()
+	if c.d.chance(60) {
+		c.pick(leader)
+		c.s.Clients.Timeout = 4 * c.election
+	}
 	c.doFor(length, script.Partition{Groups: []script.Selector{list(c.target()), others}})
-	c.do(script.Burst{Requests: one(c.d, 4, 10, 25)})
+	c.do(script.Burst{Requests: one(c.d, 4, 15, 30)})
 	c.wait(length - 3*c.roundTrip)
 	c.sendRequests()
 	c.wait(3 * c.roundTrip)
@@ -127,7 +133,7 @@ func (c *chain) duringSnapshot() {
 	}
 	c.fallBehind()
 	c.do(script.Snapshot{Nodes: leader})
-	if c.d.chance(50) {
+	if c.d.chance(70) {
 		c.unorderDisk()
 	}
 	event := one(c.d, script.EventSnapshotReceived, script.EventSnapshotReceived, script.EventCompact)

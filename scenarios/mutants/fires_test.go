@@ -153,6 +153,17 @@ func TestEveryExpectationFires(t *testing.T) {
 	}
 }
 
+// The scenario has no crash, so only a comparison with the disk can reveal the wrong durable index.
+func TestOverstatedDurableIndexIsCaught(t *testing.T) {
+	if testing.Short() {
+		t.Skip("builds a mutant")
+	}
+	f, err := scenarios.Load("testdata/snapshot-over-pending-write.yaml")
+	require.NoError(t, err)
+	hunter := mutants.Hunter{Checkout: open(t), Worlds: []scenarios.File{f}}
+	caught(t, "old-write-after-snapshot-bounded", "durable-promises", hunter)
+}
+
 // mostSeeds is far beyond what any of these mutants has needed.
 const mostSeeds = 200
 

@@ -51,6 +51,7 @@ type Node struct {
 	shipping shipping
 	// acked is what it has told its leader that it has, forgot what of that an older copy of its disk may lack.
 	acked, forgot acked
+	lastAppend    lastAppend
 }
 
 // Shows returns the amount of state that the node currently exposes.

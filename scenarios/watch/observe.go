@@ -148,6 +148,9 @@ func (w *Watch) progressed(n *Node, last raft.Index) {
 	if w.Abstract != nil {
 		w.abstract.logChanged(n)
 	}
+	if w.Promises {
+		w.verifyDurable(n)
+	}
 	if w.promises.backlog {
 		w.promises.takes(n)
 	}
