@@ -8,7 +8,7 @@ COMPOSE ?= docker-compose
 TRIM ?= -trimpath
 
 # ./... skips the tools in .ci.
-ALL = ./... ./.ci/determinism ./.ci/dist ./.ci/long ./.ci/module
+ALL = ./... ./.ci/determinism ./.ci/dist ./.ci/long ./.ci/module ./.ci/realbugs
 
 # Without PGO and vet (lint runs vet), no package is compiled twice. Tests that build programs inherit these flags.
 test sweep mutation crash-live: export GOFLAGS += -pgo=off -vet=off
@@ -26,7 +26,7 @@ SEEDS ?= 50
 OUT ?= bin/module
 
 .PHONY: help build test sweep others race race-tests lint bench bench-live crash-live profile generate image up down module dist ci
-.PHONY: mutation bench-compare
+.PHONY: mutation bench-compare real-bugs
 
 help: ## list the targets
 	@sed -n 's/^\([a-z-]*\):.*## /  make \1\t/p' $(MAKEFILE_LIST) | expand -t 20
@@ -67,6 +67,9 @@ bench: ## benchmark the simulator on one CPU
 bench-compare: ## print the table in docs/speed.md: raftsim beside go.etcd.io/raft, median of five runs
 	$(GO) build -o bin/ ./cmd/raftsim
 	$(GO) -C scenarios/bench/peer run . -raftsim "$(CURDIR)/bin/raftsim"
+
+real-bugs: ## print the table in docs/real-bugs.md: CPU time until fuzz reports each bug (Linux; ARGS=-h lists options)
+	$(GO) run ./.ci/realbugs $(ARGS)
 
 bench-live: ## compare three raftd nodes with three etcd nodes (apt-get install etcd-server), with fsync on
 	$(GO) run ./raft/server/benchlive

@@ -10,7 +10,7 @@
   note: A heartbeat races with the main loop
 - check: log-matching
   message: >-
-    <node> holds an entry of term <n> at index <n>, but its log up to there is not the one seen with that entry before
+    <node> holds an entry of term <n> at index <n>, but the preceding entries differ from those seen with it earlier
   note: A snapshot leaves conflicting entries in the log
 - check: log-matching
   message: "<node> hold an entry of term <n> at index <n>, but their logs differ at index <n>"

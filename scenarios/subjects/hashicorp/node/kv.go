@@ -33,8 +33,10 @@ func (n *node) serveClient(m message) {
 	switch err := future.Error(); {
 	case err == nil:
 		r = future.Response().(reply)
-	case errors.Is(err, raft.ErrNotLeader), errors.Is(err, raft.ErrEnqueueTimeout),
-		errors.Is(err, raft.ErrLeadershipTransferInProgress):
+	case errors.Is(err, raft.ErrLeadershipTransferInProgress):
+		log.Printf("%s: %v", m.Body.Type, err)
+		fallthrough
+	case errors.Is(err, raft.ErrNotLeader), errors.Is(err, raft.ErrEnqueueTimeout):
 		r = reply{Type: "error", Code: codeUnavailable, Text: err.Error()}
 	default: // the entry may be in the log, and may still commit
 		r = reply{Type: "error", Code: codeCrash, Text: err.Error()}
