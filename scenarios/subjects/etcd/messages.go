@@ -9,7 +9,7 @@ import (
 	"raftsim/scenarios/subject"
 )
 
-var rpcs = map[pb.MessageType]raft.MessageKind{
+var rpcs = [...]raft.MessageKind{
 	pb.MsgVote:          raft.MsgRequestVote,
 	pb.MsgVoteResp:      raft.MsgVoteReply,
 	pb.MsgPreVote:       raft.MsgRequestPreVote,
@@ -26,7 +26,9 @@ var rpcs = map[pb.MessageType]raft.MessageKind{
 
 // Explain implements [subject.Explainer].
 func (c *core) Explain(m *pb.Message, rpc *subject.RPC) {
-	rpc.Kind = rpcs[m.GetType()]
+	if int(m.GetType()) < len(rpcs) {
+		rpc.Kind = rpcs[m.GetType()]
+	}
 	rpc.Term = raft.Term(m.GetTerm())
 	rpc.Index = fromIndex(m.GetIndex())
 	rpc.LogTerm = raft.Term(m.GetLogTerm())
@@ -45,8 +47,15 @@ func (c *core) Explain(m *pb.Message, rpc *subject.RPC) {
 }
 
 // Clone implements [subject.Cloner], which is only an optimization. The library replaces fields of a message that it
-// forwards, but never modifies an entry, a snapshot or a context once it has been sent.
+// forwards, and may append to the entries that it receives. It modifies nothing else once a message is sent, so the
+// frequent types need no copy.
 func (c *core) Clone(m *pb.Message) *pb.Message {
+	switch m.GetType() {
+	case pb.MsgApp, pb.MsgAppResp, pb.MsgHeartbeat, pb.MsgHeartbeatResp, pb.MsgStorageAppendResp, pb.MsgStorageApplyResp:
+		if len(m.Entries) == cap(m.Entries) {
+			return m
+		}
+	}
 	return &pb.Message{
 		Type:       m.Type,
 		To:         m.To,

@@ -13,6 +13,8 @@ import (
 type storage struct {
 	*etcd.MemoryStorage
 	host *subject.Host
+	// The library asks for these several times per message, and MemoryStorage would take a lock each time.
+	first, last, lastTerm uint64
 }
 
 // loadStorage rebuilds the log from the state that the host found on disk.
@@ -34,11 +36,14 @@ func loadStorage(host *subject.Host) (*storage, error) {
 	if err := s.SetHardState(state); err != nil {
 		return nil, fmt.Errorf("loading the hard state: %w", err)
 	}
-	return s, nil
+	return s, s.cacheBounds()
 }
 
 // save adds a Ready's snapshot and entries to the log, and asks the host to make them durable.
 func (s *storage) save(rd *etcd.Ready, out *subject.Output) error {
+	if len(rd.Entries) == 0 && etcd.IsEmptySnap(rd.Snapshot) {
+		return nil
+	}
 	if !etcd.IsEmptySnap(rd.Snapshot) {
 		snapshot, err := subject.DecodeSnapshot(rd.Snapshot.Data)
 		if err != nil {
@@ -49,8 +54,46 @@ func (s *storage) save(rd *etcd.Ready, out *subject.Output) error {
 		}
 		out.Snapshot = snapshot
 	}
-	out.Entries = subject.Entries(rd.Entries, fromEntry)
-	return s.Append(rd.Entries)
+	for _, e := range rd.Entries {
+		out.Entries = append(out.Entries, fromEntry(e))
+	}
+	if err := s.Append(rd.Entries); err != nil {
+		return err
+	}
+	return s.cacheBounds()
+}
+
+func (s *storage) compact(to uint64) error {
+	if err := s.Compact(to); err != nil {
+		return err
+	}
+	return s.cacheBounds()
+}
+
+// cacheBounds must follow every change to the log.
+func (s *storage) cacheBounds() (err error) {
+	if s.first, err = s.MemoryStorage.FirstIndex(); err != nil {
+		return err
+	}
+	if s.last, err = s.MemoryStorage.LastIndex(); err != nil {
+		return err
+	}
+	s.lastTerm, err = s.MemoryStorage.Term(s.last)
+	return err
+}
+
+// FirstIndex implements [etcd.Storage].
+func (s *storage) FirstIndex() (uint64, error) { return s.first, nil }
+
+// LastIndex implements [etcd.Storage].
+func (s *storage) LastIndex() (uint64, error) { return s.last, nil }
+
+// Term implements [etcd.Storage].
+func (s *storage) Term(i uint64) (uint64, error) {
+	if i == s.last {
+		return s.lastTerm, nil
+	}
+	return s.MemoryStorage.Term(i)
 }
 
 // Snapshot returns the current state, for a leader to send to a follower.

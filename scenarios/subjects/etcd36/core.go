@@ -19,7 +19,7 @@ type core struct {
 	// timeout points at the library's election timeout. The library takes it from crypto/rand, so Ready overwrites it
 	// with a value that depends on the seed.
 	timeout *int
-	// pending is the Ready that is being written, if writing is true. Async modes use neither.
+	// pending is the latest Ready. writing reports whether the next one has to wait until that is durable.
 	pending etcd.Ready
 	writing bool
 }
@@ -72,17 +72,15 @@ func (c *core) Ready(out *subject.Ready[pb.Message]) bool {
 	if c.writing || !c.HasReady() {
 		return false
 	}
-	rd := c.RawNode.Ready()
-	if !c.mode.async() {
-		c.pending = rd
-		c.writing = true
-	}
-	c.reportState(&out.Output)
-	if err := c.storage.save(&rd, &out.Output); err != nil {
+	c.pending = c.RawNode.Ready()
+	c.writing = !c.mode.async()
+	rd := &c.pending
+	c.reportState(rd, &out.Output)
+	if err := c.storage.save(rd, &out.Output); err != nil {
 		c.host.Fail(err)
 		return false
 	}
-	if err := c.apply(&rd, &out.Output); err != nil {
+	if err := c.apply(rd, &out.Output); err != nil {
 		c.host.Fail(err)
 		return false
 	}
@@ -92,19 +90,24 @@ func (c *core) Ready(out *subject.Ready[pb.Message]) bool {
 	return true
 }
 
-func (c *core) reportState(out *subject.Output) {
-	status := c.BasicStatus()
-	out.Role = roles[status.RaftState]
-	out.Leader = status.Lead
-	out.Term = raft.Term(status.Term)
-	out.Vote = status.Vote
-	out.Commit = fromIndex(status.Commit)
+// reportState passes on the state that has changed. The host remembers the rest.
+func (c *core) reportState(rd *etcd.Ready, out *subject.Output) {
+	if rd.SoftState != nil {
+		out.Role = roles[rd.RaftState]
+		out.Leader = rd.Lead
+	}
+	out.Commit = max(out.Commit, c.host.Found.Commit) // no Ready reports the recovered commit index
+	if !etcd.IsEmptyHardState(rd.HardState) {
+		out.Term = raft.Term(rd.Term)
+		out.Vote = rd.Vote
+		out.Commit = fromIndex(rd.Commit)
+	}
 }
 
 // apply hands committed entries and confirmed reads to the host, and applies membership changes to the core.
 func (c *core) apply(rd *etcd.Ready, out *subject.Output) error {
-	out.Committed = subject.Entries(rd.CommittedEntries, fromEntry)
 	for _, e := range rd.CommittedEntries {
+		out.Committed = append(out.Committed, fromEntry(e))
 		if e.Type != pb.EntryConfChangeV2 {
 			continue
 		}
@@ -166,4 +169,4 @@ func (c *core) ChangeMembers(changes []subject.MemberChange) error {
 func (c *core) Match(id uint64) raft.Index { return fromIndex(c.Status().Progress[id].Match) }
 
 // Compact implements [subject.Compacter].
-func (c *core) Compact(to raft.Index) error { return c.storage.Compact(toIndex(to)) }
+func (c *core) Compact(to raft.Index) error { return c.storage.compact(toIndex(to)) }

@@ -9,7 +9,7 @@ import (
 	"raftsim/scenarios/subject"
 )
 
-var rpcs = map[pb.MessageType]raft.MessageKind{
+var rpcs = [...]raft.MessageKind{
 	pb.MsgVote:          raft.MsgRequestVote,
 	pb.MsgVoteResp:      raft.MsgVoteReply,
 	pb.MsgPreVote:       raft.MsgRequestPreVote,
@@ -26,7 +26,9 @@ var rpcs = map[pb.MessageType]raft.MessageKind{
 
 // Explain implements [subject.Explainer].
 func (c *core) Explain(m pb.Message, rpc *subject.RPC) {
-	rpc.Kind = rpcs[m.Type]
+	if int(m.Type) < len(rpcs) {
+		rpc.Kind = rpcs[m.Type]
+	}
 	rpc.Term = raft.Term(m.Term)
 	rpc.Index = fromIndex(m.Index)
 	rpc.LogTerm = raft.Term(m.LogTerm)
@@ -44,9 +46,9 @@ func (c *core) Explain(m pb.Message, rpc *subject.RPC) {
 	}
 }
 
-// Clone implements [subject.Cloner], which is only an optimization. The library replaces fields of a message that it
-// forwards, but never modifies an entry, a snapshot or a context once it has been sent.
+// Clone implements [subject.Cloner], which is only an optimization. The library may append to the entries that it
+// receives, but never modifies an entry, a snapshot or a context once it has been sent.
 func (c *core) Clone(m pb.Message) pb.Message {
-	m.Entries = slices.Clone(m.Entries)
+	m.Entries = slices.Clip(m.Entries)
 	return m
 }
