@@ -105,9 +105,18 @@ func (l *inquiries) add(q inquiry) {
 	l.all = append(l.all, q)
 }
 
-// forget is for a node that goes down.
+// emptied returns an empty list that reuses the memory of l.
+func (l *inquiries) emptied() inquiries {
+	clear(l.places)
+	return inquiries{all: l.all[:0], places: l.places}
+}
+
+// forget discards the reads of a node that goes down.
 func (r *reading) forget() {
-	*r = reading{told: r.told[:0], due: r.due[:0], readsUntold: r.readsUntold}
+	*r = reading{
+		gets: r.gets.emptied(), asked: r.asked.emptied(), noted: r.noted.emptied(),
+		told: r.told[:0], due: r.due[:0], readsUntold: r.readsUntold,
+	}
 }
 
 // AskedToRead records that a node is about to handle a read request. It may be called again for a retry.

@@ -12,7 +12,7 @@ var memories sync.Pool
 
 // memoryFor returns memory for a run to use, nil where a listener may keep what it saw.
 func memoryFor(o *Options) *sim.Memory {
-	if o.Subject != nil || o.Heard() {
+	if o.Heard() {
 		return nil
 	}
 	// determinism: as above.

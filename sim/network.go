@@ -265,6 +265,7 @@ func (w *World) deliver(e queued, n *node, p *packet) {
 		w.show()
 	}
 	w.counters.Delivered++
+	n.lastDelivery = p.copies == 1
 	if w.hooks.Received != nil {
 		w.hooks.Received(n.id, from, m)
 	}
@@ -280,6 +281,9 @@ func (w *World) deliver(e queued, n *node, p *packet) {
 	w.running = raft.None
 	w.after(n)
 }
+
+// LastDelivery reports, during Receive, whether the network holds no duplicate of the message.
+func (n *node) LastDelivery() bool { return n.lastDelivery }
 
 // dropPacket loses a copy of a message that was on its way.
 func (w *World) dropPacket(ref uint32, to raft.NodeID, why Drop) {

@@ -20,6 +20,8 @@ type node struct {
 	paused  bool
 	// blocked is true while the process waits for its disk; see Block.
 	blocked bool
+	// lastDelivery is the result of LastDelivery.
+	lastDelivery bool
 	// booting is true from AddNode or Restart until the boot, whose event has seq bootSeq.
 	booting   bool
 	bootSeq   uint64

@@ -10,8 +10,10 @@ import (
 
 	"raftsim/checker"
 	"raftsim/scenarios"
+	"raftsim/scenarios/judge"
 	"raftsim/scenarios/script"
 	"raftsim/scenarios/subject"
+	"raftsim/sim"
 )
 
 // Wanted reports whether this process was started as a worker.
@@ -23,16 +25,33 @@ func Serve(under *subject.Subject) { serveProcess(under, usualPatience) }
 func serveProcess(under *subject.Subject, patience time.Duration) {
 	signal.Ignore(os.Interrupt, syscall.SIGTERM) // the parent finishes the runs in progress
 	debug.SetMaxStack(mostStack)
-	guard := newWatchdog(patience)
-	role.Serve(func(q question) (answer, error) { return q.run(under, guard) })
+	s := &server{under: under, guard: newWatchdog(patience), jobs: make(chan func())}
+	go func() {
+		for job := range s.jobs {
+			job()
+		}
+	}()
+	role.Serve(s.run)
+}
+
+// server executes a worker's runs, one at a time.
+type server struct {
+	under *subject.Subject
+	guard *watchdog
+	// jobs feeds one goroutine, whose stack then grows only once.
+	jobs   chan func()
+	memory sim.Memory
+	// parsed is the scenario of the previous run.
+	parsed scenarios.File
 }
 
 // mostStack is how much stack a subject may use: more than any needs, and less than takes long to fill.
 const mostStack = 64 << 20
 
 // run executes the requested run, unless the watchdog finds it stuck.
-func (q *question) run(under *subject.Subject, guard *watchdog) (answer, error) {
-	f, err := q.file()
+func (s *server) run(q question) (answer, error) {
+	under, guard := s.under, s.guard
+	f, err := s.file(&q)
 	if err != nil {
 		r := scenarios.Result{File: q.Path, Seed: q.Seed, Verdict: scenarios.Error, Detail: err.Error()}
 		return answer{Result: r}, nil
@@ -44,7 +63,13 @@ func (q *question) run(under *subject.Subject, guard *watchdog) (answer, error) 
 		o.Abstract = func(s uint64) { a.States = append(a.States, s) }
 	}
 	done := make(chan scenarios.Result, 1)
-	go func() { done <- f.Run(q.Seed, o) }()
+	s.jobs <- func() {
+		s.memory.Reset() // the previous result has been sent
+		start := time.Now()
+		result := judge.Scenario(f.Path, f.For(under, q.Seed), q.Seed, o, &s.memory)
+		result.Wall = time.Since(start)
+		done <- result
+	}
 	select {
 	case a.Result = <-done:
 	case stuck := <-guard.stuck:
@@ -79,4 +104,16 @@ func (q *question) file() (scenarios.File, error) {
 		return scenarios.Load(q.Path)
 	}
 	return scenarios.Parse(q.Path, q.Source)
+}
+
+// file returns the requested scenario. Consecutive runs of the same text parse it once.
+func (s *server) file(q *question) (scenarios.File, error) {
+	if len(q.Source) == 0 || s.parsed.Path != q.Path || !bytes.Equal(s.parsed.Source, q.Source) {
+		f, err := q.file()
+		if err != nil {
+			return f, err
+		}
+		s.parsed = f
+	}
+	return s.parsed, nil
 }

@@ -13,7 +13,8 @@ type stepper interface {
 	Tick()
 	Campaign() error
 	Propose(command []byte) error
-	step(m envelope) error
+	// step hands the core a copy of the message if it is shared, and otherwise the message itself.
+	step(m envelope, shared bool) error
 	// ready returns nil when nothing is to be done.
 	ready() *Output
 	// output is what the last ready has left standing.
@@ -40,8 +41,15 @@ func newDriver[M any](c Core[M]) *driver[M] {
 func (d *driver[M]) Tick()                        { d.core.Tick() }
 func (d *driver[M]) Campaign() error              { return d.core.Campaign() }
 func (d *driver[M]) Propose(command []byte) error { return d.core.Propose(command) }
-func (d *driver[M]) step(m envelope) error        { return d.core.Step(d.r.packets.clone(m.(*packet[M]).m)) }
 func (d *driver[M]) output() *Output              { return &d.r.Output }
+
+func (d *driver[M]) step(m envelope, shared bool) error {
+	message := m.(*packet[M]).m
+	if shared {
+		message = d.r.packets.clone(message)
+	}
+	return d.core.Step(message)
+}
 
 func (d *driver[M]) ready() *Output {
 	o := &d.r.Output

@@ -2,6 +2,7 @@ package subject
 
 import (
 	"bytes"
+	"slices"
 
 	"raftsim/raft"
 )
@@ -62,11 +63,17 @@ func (l *log) lacks(entries []raft.Entry) []raft.Entry {
 	return nil
 }
 
-// write puts entries into the place of the log from the first of them on.
+// minLogGrowth saves short logs the first few reallocations.
+const minLogGrowth = 16
+
+// write replaces the log from the first of the entries on.
 func (l *log) write(entries []raft.Entry) {
 	first := entries[0].Index
 	if keep := first - l.base - 1; keep < raft.Index(len(l.tail)) {
 		l.tail = l.tail[:keep:keep] // others may still look at what is cut off
+	}
+	if len(l.tail)+len(entries) > cap(l.tail) {
+		l.tail = slices.Grow(l.tail, len(l.tail)+max(len(entries), minLogGrowth))
 	}
 	l.tail = append(l.tail, entries...)
 	l.note(first)
@@ -86,6 +93,6 @@ func (l *log) restart(i raft.Index, t raft.Term) {
 // compact drops the entries up to an index.
 func (l *log) compact(to raft.Index) {
 	t := l.term(to)
-	l.tail = append([]raft.Entry(nil), l.tail[to-l.base:]...)
+	l.tail = l.tail[to-l.base:] // the next growth releases the dropped entries
 	l.base, l.baseTerm = to, t
 }

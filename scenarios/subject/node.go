@@ -41,8 +41,11 @@ type node struct {
 	members Members
 	config  *raft.Configuration
 
-	writes  []batch // not durable yet, oldest first
-	ticket  raft.Ticket
+	writes []batch // not durable yet, oldest first
+	ticket raft.Ticket
+	// write is reused for every call of Save, and spare holds the message lists of finished batches.
+	write   Write
+	spare   [][]sent
 	stalled *Output // the Ready that a blocking host is writing, or nil
 	durable hard
 	synced  raft.Index // up to where the log, as it stands, is on the disk
@@ -214,8 +217,25 @@ func (n *node) Receive(from raft.NodeID, m replica.Message) {
 	if !ok || e.to().receiver != n.host.ID {
 		return // not a core's message, or addressed to an earlier incarnation
 	}
-	n.refused(from, m.Name(), n.core.step(e))
+	n.step(from, e, n.shared(e))
 	n.act()
+}
+
+// shared reports whether a message is still needed after this delivery: for a duplicate, or by the checker, which
+// compares its entries or snapshot with the node's next state.
+func (n *node) shared(e envelope) bool {
+	env, ok := n.env.(interface{ LastDelivery() bool })
+	m := &e.to().meaning
+	return !ok || !env.LastDelivery() || len(m.Append.Entries) > 0 || m.Kind == raft.MsgInstallSnapshot
+}
+
+// step hands a message to the core. Its name may be expensive to compute, so that is left to the error path.
+func (n *node) step(from raft.NodeID, m envelope, shared bool) {
+	if err := n.core.step(m, shared); err != nil {
+		n.refused(from, m.Name(), err)
+	} else if len(n.refusals) > 0 {
+		delete(n.refusals, from)
+	}
 }
 
 // refused logs why a core does not do what it was asked for, once until there is something else to say.
@@ -331,17 +351,18 @@ func (n *node) take(o *Output) error {
 	if writes {
 		n.ticket++
 		b.ticket, b.last = n.ticket, n.log.last()
-		b.messages = append(b.messages, o.later...)
-		n.writes = append(n.writes, b)
-		w := Write{Ticket: b.ticket, Term: o.Term, Vote: o.Vote, Commit: o.Commit, Hard: hardChanged, Snapshot: o.Snapshot, Entries: entries}
+		n.enqueue(&b, o.later)
+		n.write = Write{
+			Ticket: b.ticket, Term: o.Term, Vote: o.Vote, Commit: o.Commit,
+			Hard: hardChanged, Snapshot: o.Snapshot, Entries: entries,
+		}
 		n.saved = max(n.saved, o.Commit)
-		if err := n.disk.Save(&w); err != nil {
+		if err := n.disk.Save(&n.write); err != nil {
 			return err
 		}
 	} else if k := len(n.writes); k > 0 {
 		b.ticket, b.last = n.writes[k-1].ticket, n.writes[k-1].last
-		b.messages = append(b.messages, o.later...)
-		n.writes = append(n.writes, b)
+		n.enqueue(&b, o.later)
 	} else {
 		if err := n.sendAll(o.later); err != nil {
 			return err
@@ -352,6 +373,15 @@ func (n *node) take(o *Output) error {
 		return nil
 	}
 	return n.deliver(o)
+}
+
+// enqueue makes a batch and its messages wait for the disk.
+func (n *node) enqueue(b *batch, messages []sent) {
+	if last := len(n.spare) - 1; last >= 0 && len(messages) > 0 {
+		b.messages, n.spare = n.spare[last], n.spare[:last]
+	}
+	b.messages = append(b.messages, messages...)
+	n.writes = append(n.writes, *b)
 }
 
 // deliver passes a Ready's committed entries, membership and reads on to the state machine and the clients.
@@ -391,8 +421,11 @@ func (n *node) saveCommit() {
 	n.saved = n.now.Commit
 	n.ticket++
 	n.writes = append(n.writes, batch{ticket: n.ticket, hard: n.hard, last: last, installs: n.installs, own: true})
-	w := Write{Ticket: n.ticket, Term: n.hard.Term, Vote: n.hard.Vote, Commit: n.now.Commit, Entries: n.log.entries(last, last)}
-	if err := n.disk.Save(&w); err != nil {
+	n.write = Write{
+		Ticket: n.ticket, Term: n.hard.Term, Vote: n.hard.Vote, Commit: n.now.Commit,
+		Entries: n.log.entries(last, last),
+	}
+	if err := n.disk.Save(&n.write); err != nil {
 		n.halt(err)
 	}
 }
@@ -442,6 +475,9 @@ func (n *node) Synced(t wal.SyncTicket, err error) {
 			n.halt(err)
 			return
 		}
+		if b.messages != nil {
+			n.spare = append(n.spare, b.messages[:0])
+		}
 		if !b.own {
 			n.persisted(&b)
 		}
@@ -452,7 +488,7 @@ func (n *node) Synced(t wal.SyncTicket, err error) {
 func (n *node) sendAll(list []sent) error {
 	for _, s := range list {
 		if s.to == n.host.ID {
-			n.refused(n.id, s.m.Name(), n.core.step(s.m))
+			n.step(n.id, s.m, false)
 			s.m.Release()
 			continue
 		}

@@ -76,7 +76,7 @@ type Core[M any] interface {
 	Ready(r *Ready[M]) bool
 }
 
-// Cloner is a [Core] that copies its own messages. A message is copied when it is sent and again when it is delivered.
+// Cloner is a [Core] that copies its own messages. A message is copied when it is sent, and often on delivery too.
 // By default that uses reflection, which is slower and follows every pointer in the message.
 type Cloner[M any] interface {
 	// Clone returns a copy that shares no mutable memory with m.

@@ -3,6 +3,7 @@ package deepcopy
 
 import (
 	"reflect"
+	"slices"
 	"strings"
 	"unsafe"
 )
@@ -20,6 +21,8 @@ type visit struct{ original, copied reflect.Value }
 type plan struct {
 	// flat is true if assignment is a sufficient copy.
 	flat bool
+	// bytes is true for a byte slice.
+	bytes bool
 	// elem is the plan for the elements of a pointer, slice, array or map.
 	elem *plan
 	// fields are the fields of a struct that are not flat.
@@ -53,6 +56,7 @@ func (c *Copier) planFor(t reflect.Type) *plan {
 	switch t.Kind() {
 	case reflect.Pointer, reflect.Slice, reflect.Map, reflect.Array:
 		p.elem = c.planFor(t.Elem())
+		p.bytes = t.Kind() == reflect.Slice && t.Elem().Kind() == reflect.Uint8
 		p.flat = t.Kind() == reflect.Array && p.elem.flat
 	case reflect.Struct:
 		for i := range t.NumField() {
@@ -82,18 +86,19 @@ func opaque(t reflect.Type) bool {
 
 // detach requires v to be settable.
 func (c *Copier) detach(v reflect.Value, p *plan) {
-	kind := v.Kind()
-	if p.flat || kind != reflect.Struct && kind != reflect.Array && v.IsNil() {
+	if p.flat || isNil(v) {
 		return
 	}
-	switch kind {
+	switch v.Kind() {
 	case reflect.Pointer:
 		v.Set(c.pointer(v, p.elem))
 	case reflect.Interface:
 		v.Set(c.value(v.Elem(), c.planFor(v.Elem().Type())))
 	case reflect.Struct:
 		for _, f := range p.fields {
-			c.detach(settable(v.Field(f.index)), f.plan)
+			if inner := v.Field(f.index); !isNil(inner) {
+				c.detach(settable(inner), f.plan)
+			}
 		}
 	case reflect.Map:
 		copied := reflect.MakeMapWithSize(v.Type(), v.Len())
@@ -103,6 +108,10 @@ func (c *Copier) detach(v reflect.Value, p *plan) {
 		}
 		v.Set(copied)
 	case reflect.Slice:
+		if p.bytes {
+			v.SetBytes(slices.Clip(slices.Clone(v.Bytes())))
+			return
+		}
 		copied := reflect.MakeSlice(v.Type(), v.Len(), v.Len())
 		reflect.Copy(copied, v)
 		v.Set(copied)
@@ -122,8 +131,11 @@ func (c *Copier) value(v reflect.Value, p *plan) reflect.Value {
 }
 
 func (c *Copier) pointer(v reflect.Value, elem *plan) reflect.Value {
-	for i := 0; !elem.flat && i < len(c.path); i++ {
-		if c.path[i].original.Equal(v) {
+	if elem.flat {
+		return copyFlat(v)
+	}
+	for i := range c.path {
+		if original := c.path[i].original; original.Type() == v.Type() && original.Equal(v) {
 			return c.path[i].copied
 		}
 	}
@@ -133,6 +145,23 @@ func (c *Copier) pointer(v reflect.Value, elem *plan) reflect.Value {
 	c.detach(copied.Elem(), elem)
 	c.path = c.path[:len(c.path)-1]
 	return copied
+}
+
+// copyFlat copies the target of a pointer by assignment.
+func copyFlat(v reflect.Value) reflect.Value {
+	// Protobuf messages hold most terms, indexes and IDs this way.
+	if n, ok := reflect.TypeAssert[*uint64](v); ok {
+		copied := *n
+		return reflect.ValueOf(&copied)
+	}
+	copied := reflect.New(v.Type().Elem())
+	copied.Elem().Set(v.Elem())
+	return copied
+}
+
+// isNil requires a value whose plan is not flat.
+func isNil(v reflect.Value) bool {
+	return v.Kind() != reflect.Struct && v.Kind() != reflect.Array && v.IsNil()
 }
 
 // settable gives write access to a field even if it is unexported.

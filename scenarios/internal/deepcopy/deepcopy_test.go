@@ -14,6 +14,7 @@ type message struct {
 	byID    map[int][]int
 	body    any
 	terms   [1]*int
+	index   *uint64
 	err     error
 	sent    time.Time
 }
@@ -25,6 +26,7 @@ func sample() *message {
 		byID:    map[int][]int{1: {2}},
 		body:    message{Data: []byte("c")},
 		terms:   [1]*int{new(3)},
+		index:   new(uint64(5)),
 		err:     io.EOF,
 		sent:    time.Unix(4, 0),
 	}
@@ -42,6 +44,7 @@ func TestCopySharesNothingMutable(t *testing.T) {
 	original.entries[0].Data[0]++
 	original.byID[1][0]++
 	*original.terms[0]++
+	*original.index++
 	require.Equal(t, sample(), copied)
 	require.ErrorIs(t, copied.err, io.EOF)
 	require.Same(t, time.Local, copied.sent.Location())
