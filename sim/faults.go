@@ -2,6 +2,7 @@ package sim
 
 import (
 	"slices"
+	"time"
 
 	"raftsim/raft"
 )
@@ -110,6 +111,9 @@ func (w *World) Resume(id raft.NodeID) bool {
 	}
 	w.mark(Event{Kind: EventResume, Node: id})
 	n.paused = false
+	if p, ok := n.process.(interface{ ResumedAt(time.Duration) }); ok {
+		p.ResumedAt(w.now)
+	}
 	w.requeueHeld(n)
 	return true
 }

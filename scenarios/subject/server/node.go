@@ -53,6 +53,7 @@ type node struct {
 	delayed     []replica.Message
 	delayOver   bool
 	cancelDelay func()
+	backlog     backlog
 	// changing is set while a membership command is in progress.
 	changing bool
 }

@@ -14,11 +14,19 @@ import (
 // Request implements [replica.Process]. The request has already crossed the simulated network, so a client on the
 // node's own host passes it to the server.
 func (n *node) Request(from replica.ClientID, q *kv.Request) {
+	if request := *q; n.resuming() {
+		n.deferRequest(func() { n.send(from, request) })
+	} else {
+		n.send(from, request)
+	}
+}
+
+func (n *node) send(from replica.ClientID, q kv.Request) {
 	if n.client == nil {
 		n.client = n.newClient()
 	}
 	session, seq := q.Session, q.Seq
-	n.client.Do(*q, func(reply serverclient.Reply) {
+	n.client.Do(q, func(reply serverclient.Reply) {
 		n.lastError = reply.Err
 		n.served = n.served || reply.Err == nil
 		reply.Session, reply.Seq = session, seq

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -112,6 +113,29 @@ func TestVerdicts(t *testing.T) {
 		require.NotNil(t, d)
 		require.Regexp(t, `kernel timer.*outside: 1"`, d.First)
 		require.Contains(t, d.Second, `outside: 2"`)
+	})
+	t.Run("the seed orders the requests that waited for a paused server", func(t *testing.T) {
+		const pause = `
+duration: 3s
+cluster: {nodes: 1}
+clients: {count: 4, rate: 2/s, timeout: 5s, mix: {get: 100%}}
+timeline: [{during: 1s..2s, pause: n1}]
+expect: [{history: linearizable}]
+`
+		o, first := open(t, file(httpStore)), map[int]bool{}
+		for seed := range uint64(16) {
+			var asked, answered []sim.ClientID
+			o.Each = func(_ *scenarios.Run, e *sim.Event) {
+				if e.At >= 2*time.Second && e.Kind == sim.EventRequest {
+					asked = append(asked, e.Client)
+				} else if e.At >= 2*time.Second && e.Kind == sim.EventAnswer {
+					answered = append(answered, e.Client)
+				}
+			}
+			requirePass(t, kit.Parse(t, pause+"network: {latency: 1ms}").Run(seed+1, o))
+			first[slices.Index(asked, answered[0])] = true
+		}
+		require.GreaterOrEqual(t, len(first), 3)
 	})
 	t.Run("logs and the data of a crashed node", func(t *testing.T) {
 		o, dir, log := open(t, file(httpStore)), t.TempDir(), ""

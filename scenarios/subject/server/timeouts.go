@@ -46,6 +46,7 @@ func (n *node) Timer(t replica.TimerID) {
 	}
 	before := n.logged
 	n.Host.Timer(t)
+	n.deliverBacklog()
 	if n.delayed != nil && (n.delayOver || n.logged != before) {
 		n.cancelDelay()
 		for _, packet := range n.delayed {
@@ -59,6 +60,10 @@ func (n *node) Timer(t replica.TimerID) {
 func (n *node) Receive(from raft.NodeID, packet replica.Message) {
 	if n.delayed != nil {
 		n.delayed = append(n.delayed, packet)
+		return
+	}
+	if n.resuming() || n.backlog.peers != nil {
+		n.deferPacket(from, packet)
 		return
 	}
 	n.Host.Receive(from, packet)

@@ -1,0 +1,71 @@
+package server
+
+import (
+	"slices"
+	"time"
+
+	"raftsim/raft"
+	"raftsim/raft/replica"
+	"raftsim/raft/wal"
+)
+
+// backlogSpread is the time over which a resumed server notices its waiting requests.
+const backlogSpread = time.Millisecond
+
+// backlog is the input that arrived during a pause. A real process finds all its sockets ready at once and serves them
+// in any order, so the seed picks the order instead of the arrival times.
+type backlog struct {
+	resumedAt time.Duration
+	// peers holds the packets of each sender, which stay in order. They are delivered once due is set.
+	peers []peerPackets
+	due   bool
+}
+
+type peerPackets struct {
+	from    raft.NodeID
+	packets []replica.Message
+}
+
+// ResumedAt is called by the simulator at the end of a pause, before it delivers the waiting input.
+func (n *node) ResumedAt(now time.Duration) { n.backlog.resumedAt = now }
+
+func (n *node) resuming() bool {
+	return n.backlog.resumedAt > 0 && n.backlog.resumedAt == n.Env.World().Now()
+}
+
+func (n *node) deferRequest(send func()) {
+	n.Kernel.After(time.Duration(n.Env.Draw("backlog request", uint64(backlogSpread))), send)
+}
+
+func (n *node) deferPacket(from raft.NodeID, packet replica.Message) {
+	b := &n.backlog
+	if b.peers == nil {
+		n.Kernel.After(time.Duration(n.Env.Draw("backlog packets", uint64(2*backlogSpread))), func() { b.due = true })
+	}
+	i := slices.IndexFunc(b.peers, func(p peerPackets) bool { return p.from == from })
+	if i < 0 {
+		i = len(b.peers) - int(n.Env.Draw("backlog order", uint64(len(b.peers)+1)))
+		b.peers = slices.Insert(b.peers, i, peerPackets{from: from})
+	}
+	b.peers[i].packets = append(b.peers[i].packets, packet)
+}
+
+// deliverBacklog runs outside the kernel's timers, which must not deliver packets.
+func (n *node) deliverBacklog() {
+	if !n.backlog.due {
+		return
+	}
+	peers := n.backlog.peers
+	n.backlog.peers, n.backlog.due = nil, false
+	for _, peer := range peers {
+		for _, packet := range peer.packets {
+			n.Host.Receive(peer.from, packet)
+		}
+	}
+}
+
+// Synced implements [replica.Process]. Like any event, it may run the timer that makes the backlog due.
+func (n *node) Synced(ticket wal.SyncTicket, err error) {
+	n.Host.Synced(ticket, err)
+	n.deliverBacklog()
+}
