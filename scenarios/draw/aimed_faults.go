@@ -52,8 +52,13 @@ func (c *chain) pauseTarget() {
 	c.wait(length + 2*c.roundTrip)
 }
 
-// holdInbound holds the messages to the target for at least the given time, and releases each link separately.
+// holdInbound holds the messages to the target for at least the given time. It releases the links one by one, or
+// all together behind the clients' requests.
 func (c *chain) holdInbound(length time.Duration) {
+	if c.d.chance(50) {
+		c.doFor(length+c.upTo(c.roundTrip/8), script.Hold{From: all, To: c.target()})
+		return
+	}
 	for i := range c.s.Cluster.Nodes {
 		c.doFor(length+c.upTo(c.roundTrip), script.Hold{From: named(i + 1), To: c.target()})
 	}

@@ -1,6 +1,10 @@
 package draw
 
-import "raftsim/scenarios/script"
+import (
+	"time"
+
+	"raftsim/scenarios/script"
+)
 
 var allThemes = []theme{
 	{(*chain).duringElection, []func(*chain){(*chain).crashTarget, (*chain).depose, (*chain).delayLinks}},
@@ -78,13 +82,21 @@ func (c *chain) pickCandidate() {
 func (c *chain) duringRead() {
 	c.pick(leader)
 	target := c.target()
-	c.sendRequests()
-	if c.d.chance(50) {
+	if c.d.chance(40) {
+		c.sendRequests()
 		c.await(script.EventRead, target, c.election/2)
 		return
 	}
-	c.await(script.EventRead, all, c.election/2)
-	c.wait(c.upTo(c.roundTrip))
+	c.s.Clients.ReadsAnywhere = true
+	if c.s.Clients.ProbeStale && c.d.chance(40) {
+		c.s.Clients.Mix = script.Mix{Get: percent(100)} // no write keeps the leader busy
+	}
+	if c.d.chance(30) { // otherwise the read is the only one in flight
+		c.sendRequests()
+	}
+	c.await(script.EventRead, script.Selector{Kind: script.SelFollowers}, 2*c.election)
+	latency := c.s.Network.Latency
+	c.wait((latency.Min+latency.Max)/2 + c.upTo(latency.Max+time.Microsecond)) // until it has reached the leader
 	c.pick(target)
 }
 
