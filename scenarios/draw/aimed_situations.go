@@ -82,7 +82,7 @@ func (c *chain) pickCandidate() {
 func (c *chain) duringRead() {
 	c.pick(leader)
 	target := c.target()
-	if c.d.chance(40) {
+	if c.d.chance(40) || c.s.Cluster.Nodes == 1 {
 		c.sendRequests()
 		c.await(script.EventRead, target, c.election/2)
 		return
