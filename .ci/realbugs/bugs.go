@@ -59,8 +59,7 @@ type bug struct {
 var bugs = []bug{
 	{
 		name: "etcd raft v3.7.0, async writes: a term is led twice", goal: 5 * time.Second, subject: etcdEarly,
-		symptom: `^election-safety: n\d+ was elected twice`,
-		confirm: logShows(func(_ *failure, log string) bool { return strings.Contains(log, "and restarts in term") }),
+		symptom: `^election-safety: n\d+ was elected twice`, confirm: restartedBetweenElections,
 	},
 	{
 		name: "etcd raft v3.7.0: stale lease read", goal: 2 * time.Second, subject: etcd,
@@ -132,6 +131,11 @@ func (s subject) passes(ctx context.Context, scenario, seed string) (bool, error
 	var record struct{ Verdict string }
 	err = json.Unmarshal([]byte(out), &record)
 	return record.Verdict == "pass", err
+}
+
+func restartedBetweenElections(ctx context.Context, f *failure) (bool, error) {
+	explanation, err := f.subject.output(ctx, "replay", f.name(), "--seed", f.seed())
+	return strings.Contains(explanation, "it crashed and restarted between the two elections"), err
 }
 
 var leaseKeys = regexp.MustCompile(`reads: lease\n( +(lease|clock_drift): .*\n)*`)
