@@ -50,6 +50,18 @@ func TestMessagesShareNoMemory(t *testing.T) {
 	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
 }
 
+type explainedScribbler struct{ scribbler }
+
+func (explainedScribbler) Explain(m *small.Message, rpc *subject.RPC) { *rpc = m.RPC }
+
+func TestReceiverCannotAlterTheCheckersEntries(t *testing.T) {
+	o := wrapped(smallStepped{}, func(r *small.Raft, _ *subject.Host) smallCore {
+		return explainedScribbler{scribbler{silent{r, r}}}
+	})
+	r := kit.Play(t, "duration: 1s"+kit.Writers, o)
+	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
+}
+
 // exclusive fails if it is called between Ready and Persisted.
 type exclusive struct {
 	*small.Raft

@@ -113,7 +113,8 @@ func (g *guarantees) rejected(a *replica.Response) {
 func (g *guarantees) applied(node raft.NodeID, a *replica.Applied) {
 	id := requestID{a.Session, a.Seq}
 	if count, ok := g.accepted[id]; ok && count == 0 && !a.Repeat {
-		g.broken(node, "%v applies request %d of session %d, although every attempt was rejected", node, a.Seq, a.Session)
+		g.broken(node, "%v applies request %d of session %d, although every attempt was rejected",
+			node, a.Seq, a.Session)
 	}
 	delete(g.accepted, id)
 }

@@ -58,6 +58,7 @@ func (g *guarantees) checkTenure(n *Node) {
 	}
 	recent := func(v raft.Member) bool { return v.ID == n.ID || now-t.heard[v.ID] <= limit }
 	if now-t.since > limit && g.applies(partCheckQuorum) && !QuorumOf(config, recent) {
-		g.broken(n.ID, "%v still leads term %d, and no majority of the voters has answered it for %v", n.ID, s.Term, limit)
+		g.broken(n.ID, "%v still leads term %d, and no majority of the voters has answered it for %v",
+			n.ID, s.Term, limit)
 	}
 }

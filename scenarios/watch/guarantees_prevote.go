@@ -94,9 +94,8 @@ func (g *guarantees) checkCampaign(n *Node, m *raft.Message) {
 			granted = append(granted, raft.NodeID(id))
 		}
 	}
-	won := func(c *raft.Configuration) bool {
-		return c.Known() && QuorumOf(c, func(v raft.Member) bool { return v.ID == n.ID || slices.Contains(granted, v.ID) })
-	}
+	supports := func(v raft.Member) bool { return v.ID == n.ID || slices.Contains(granted, v.ID) }
+	won := func(c *raft.Configuration) bool { return c.Known() && QuorumOf(c, supports) }
 	if !won(g.w.Members.Configuration) && !slices.ContainsFunc(e.configs, won) {
 		g.broken(n.ID, "%v campaigns in term %d without a majority of pre-votes: only %v", n.ID, m.Term, granted)
 	}

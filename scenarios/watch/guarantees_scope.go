@@ -36,8 +36,8 @@ var partNames = [partCount]string{
 
 const (
 	notGuaranteed = "the subject does not guarantee it"
-	builtInOnly   = "promises/built-in: size limits, session expiry, snapshot handling, learner catch-up, refusals of " +
-		"membership changes and rollback detection are specific to the built-in Raft"
+	builtInOnly   = "promises/built-in: size limits, session expiry, snapshot handling, learner catch-up, " +
+		"refusals of membership changes and rollback detection are specific to the built-in Raft"
 )
 
 // SkippedPromises returns the parts of the promises check that did not apply to [Config].Subject in this run, each as

@@ -51,7 +51,8 @@ func (c *core) Explain(m *pb.Message, rpc *subject.RPC) {
 // frequent types need no copy.
 func (c *core) Clone(m *pb.Message) *pb.Message {
 	switch m.GetType() {
-	case pb.MsgApp, pb.MsgAppResp, pb.MsgHeartbeat, pb.MsgHeartbeatResp, pb.MsgStorageAppendResp, pb.MsgStorageApplyResp:
+	case pb.MsgApp, pb.MsgAppResp, pb.MsgHeartbeat, pb.MsgHeartbeatResp,
+		pb.MsgStorageAppendResp, pb.MsgStorageApplyResp:
 		if len(m.Entries) == cap(m.Entries) {
 			return m
 		}

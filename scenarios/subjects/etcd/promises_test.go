@@ -105,7 +105,8 @@ func TestPromises(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			for m, correct := range map[mode]*subject.Subject{modeSync: Sync, modeBlocking: Blocking, modeAsync: Async} {
+			modes := map[mode]*subject.Subject{modeSync: Sync, modeBlocking: Blocking, modeAsync: Async}
+			for m, correct := range modes {
 				if r := f.Run(1, scenarios.Options{Subject: correct}); r.Verdict != scenarios.Pass {
 					t.Errorf("%s without the bug: %s", correct.Name, r.Line())
 				}
