@@ -70,7 +70,11 @@ var bugs = []bug{
 		symptom: `^linearizability`, confirm: passesWithNextRelease,
 	},
 	{
-		name: "hashicorp/raft 697: endless InstallSnapshot", goal: time.Minute, subject: hashicorp,
+		name: "hashicorp/raft 697: a snapshot leaves conflicting entries", goal: time.Minute, subject: hashicorp,
+		symptom: `^log-matching: n\d+ holds`, confirm: failsAtSnapshot,
+	},
+	{
+		name: "hashicorp/raft 697: the endless InstallSnapshot that follows", goal: time.Minute, subject: hashicorp,
 		symptom: `^(progress|replicas-identical)`, confirm: logShows(snapshotLoop),
 	},
 	{
@@ -136,6 +140,14 @@ func (s subject) passes(ctx context.Context, scenario, seed string) (bool, error
 func restartedBetweenElections(ctx context.Context, f *failure) (bool, error) {
 	explanation, err := f.subject.output(ctx, "replay", f.name(), "--seed", f.seed())
 	return strings.Contains(explanation, "it crashed and restarted between the two elections"), err
+}
+
+var endsWithSnapshot = regexp.MustCompile(`has a snapshot up to index .*\n.* other events omitted`)
+
+// failsAtSnapshot reports whether the violating event is one in which a node completes a snapshot.
+func failsAtSnapshot(ctx context.Context, f *failure) (bool, error) {
+	explanation, err := f.subject.output(ctx, "replay", f.name(), "--seed", f.seed())
+	return endsWithSnapshot.MatchString(explanation), err
 }
 
 var leaseKeys = regexp.MustCompile(`reads: lease\n( +(lease|clock_drift): .*\n)*`)

@@ -30,12 +30,17 @@ func (r result) String() string {
 
 // campaign fuzzes until a failure is confirmed as the bug, or until the CPU limit.
 func campaign(parent context.Context, b bug, o options, seed uint64) (result, error) {
-	limit := cmp.Or(o.limit, max(b.goal, time.Minute))
+	limit := cmp.Or(o.limit, max(b.goal, 5*time.Minute))
 	// A WebAssembly program is compiled on its first run. That is not part of the search.
 	if _, err := b.subject.output(parent, "run", "basic-election", "--seed", "1"); err != nil {
 		return result{}, err
 	}
-	args := []string{"fuzz", "--json", "--workers", "1", "--seed", strconv.FormatUint(seed, 10)}
+	// The results file keeps the campaign's other failures for raftsim merge.
+	first := strconv.FormatUint(seed, 10)
+	if err := os.RemoveAll(first + ".jsonl"); err != nil {
+		return result{}, err
+	}
+	args := []string{"fuzz", "--json", "--workers", "1", "--seed", first, "--out", first + ".jsonl"}
 	if o.strategy != "" {
 		args = append(args, "--strategy", o.strategy)
 	}

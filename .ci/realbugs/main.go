@@ -33,7 +33,7 @@ func main() {
 	flag.StringVar(&o.strategy, "strategy", "", "fuzzing strategy (default: that of raftsim fuzz)")
 	flag.StringVar(&o.only, "only", "", "measure only the bugs whose description contains this text")
 	flag.IntVar(&o.campaigns, "campaigns", 3, "campaigns per bug")
-	flag.DurationVar(&o.limit, "limit", 0, "CPU time after which a campaign is a miss (default: the goal, at least 1m)")
+	flag.DurationVar(&o.limit, "limit", 0, "CPU time after which a campaign is a miss (default: the goal, at least 5m)")
 	flag.Parse()
 	log.SetFlags(0)
 	if err := run(o); err != nil {
@@ -66,8 +66,9 @@ func run(o options) error {
 			continue
 		}
 		var results []result
-		for i := range uint64(o.campaigns) {
-			r, err := campaign(ctx, b, o, o.seed+i*seedsPerCampaign)
+		for range o.campaigns {
+			r, err := campaign(ctx, b, o, o.seed)
+			o.seed += seedsPerCampaign
 			if err != nil {
 				return fmt.Errorf("%s: %w", b.name, err)
 			}

@@ -1,5 +1,5 @@
-// Package draw makes scenarios out of seeds. [World] draws all of one: how many nodes, which features and
-// limits, what network and clients, and what breaks when. The same seed gives the same scenario, on any machine.
+// Package draw generates scenarios from seeds: the cluster, the network, the clients and the faults. The same seed
+// gives the same scenario on any machine. [World] schedules faults by time, [Aimed] by events, and [Swarm] mixes both.
 //
 // # Policy
 //

@@ -2,9 +2,9 @@
 //
 // # Strategies
 //
-// Swarm, the default, mixes the scenarios of [draw.Aimed] and [draw.World]. Priority runs those
-// of [draw.Priority], which force only a few delays and timeouts. Guided mutates scenarios that reached new abstract
-// states. docs/fuzzing.md describes all strategies.
+// Swarm, the default, mixes the scenarios of [draw.Aimed] and [draw.World]. Priority runs those of [draw.Priority],
+// which force only a few delays and timeouts. Guided mutates scenarios that reached new abstract states.
+// docs/fuzzing.md describes all strategies.
 //
 // # Guarantees
 //

@@ -69,10 +69,10 @@ accepts it in a --known file.
 
 --strategy selects the generator. The default, swarm, mixes aimed and random. aimed injects faults
 right after events such as a vote, a read or an acknowledgement, and reads at nodes that may be
-stale. random enables a random subset of the faults in each run, to reach
-rare combinations. priority forces a few delays in otherwise fault-free runs. guided mutates
-scenarios that reached new states, and saves failing ones in --corpus or the current directory.
-timeouts fires election timers early, late and together, and delays messages between them.
+stale. random enables a random subset of the faults in each run, to reach rare combinations.
+priority forces a few delays in otherwise fault-free runs. guided mutates scenarios that reached new
+states, and saves failing ones in --corpus or the current directory. timeouts fires election timers
+early, late and together, and delays messages between them.
 
 With SCENARIO, each run keeps that scenario's cluster and faults, and varies their timing, the
 timers and message delays. Safety, linearizability and liveness are checked; the scenario's own
