@@ -50,3 +50,28 @@ func TestSwarmMixesBothGeneratorsInEveryShard(t *testing.T) {
 		require.InDelta(t, runs/2, aimed, runs/5)
 	}
 }
+
+func TestAroundKeepsChainsIntact(t *testing.T) {
+	base, err := script.Read("chain.yaml", []byte(`
+name: chain
+duration: 2s
+clients: {count: 0, probe_stale: true}
+timeline:
+  - {at: 1s, await: {name: old, nodes: leader}}
+  - {after: old, delay: 800ms, crash: node(old)}
+  - {after: old, delay: 900ms, restart: node(old)}
+`))
+	require.NoError(t, err)
+	for seed := range uint64(30) {
+		s := draw.Around(base, seed, nil, draw.Selection{})
+		require.True(t, s.Clients.ProbeStale)
+		for _, e := range s.Timeline {
+			switch e.Action.(type) {
+			case script.Await:
+				require.LessOrEqual(t, e.Trigger.From, base.Timeline[0].Trigger.From)
+			case script.Crash:
+				require.Equal(t, base.Timeline[1].Trigger, e.Trigger)
+			}
+		}
+	}
+}

@@ -18,7 +18,7 @@ func Around(base *script.Scenario, seed uint64, under *subject.Subject, faults S
 	s := w.s
 	s.Name, s.Seeds, s.About, s.Notices = name, seeds, "A variation of "+base.Name+".", nil
 	s.Expect = timeless(base.Expect)
-	if s.Clients.Count == 0 { // an empty history is always linearizable
+	if s.Clients.Count == 0 && !s.Clients.ProbeStale { // an empty history is always linearizable
 		s.Clients = script.Clients{
 			Count: 2, Every: 100 * time.Millisecond, Keys: 2, Mix: script.Mix{Get: percent(50), Put: percent(50)},
 			Timeout: max(s.Cluster.ElectionTimeout.Max, 500*time.Millisecond),
@@ -92,18 +92,23 @@ func (w *world) retime(d dice) {
 		low := min(max(after[i-1]+time.Microsecond, before[i]-reach), before[i])
 		after[i] = d.within(low, min(before[i+1]-1, before[i]+reach))
 	}
+	// Entries that follow an await keep their distances, so they stay within the run only if nothing starts later.
+	chained := slices.ContainsFunc(s.Timeline, func(e script.Entry) bool { return e.Trigger.After != "" })
 	warp := func(t time.Duration) time.Duration {
 		i, _ := slices.BinarySearch(before, t)
+		if chained {
+			return min(after[i], t)
+		}
 		return after[i]
 	}
 	reorder := d.chance(30)
 	for i := range s.Timeline {
 		t := &s.Timeline[i].Trigger
+		if t.After != "" {
+			continue
+		}
 		t.From, t.To = warp(t.From), warp(t.To)
 		t.For = d.within(max(t.For/2, min(t.For, time.Microsecond)), min(2*t.For, s.Duration))
-		if t.Delay > 0 {
-			t.Delay = d.within(t.Delay/2, min(2*t.Delay, s.Duration))
-		}
 		switch a := s.Timeline[i].Action.(type) {
 		case script.Burst:
 			t.From = min(t.From, max(s.Duration-a.Within, 0))

@@ -25,7 +25,7 @@ func TestGuidedIsAheadOfSwarm(t *testing.T) {
 	if testing.Short() {
 		t.Skip("takes hundreds of worlds")
 	}
-	o := Options{From: 1, Count: 200, Nodes: 3, States: true}
+	o := Options{Strategy: Random, From: 1, Count: 200, Nodes: 3, States: true}
 	swarm := reached(t, o)
 	o.Strategy = Guided
 	guided := reached(t, o)
@@ -41,7 +41,7 @@ func TestGuidedIsAheadOfSwarm(t *testing.T) {
 //	go test ./scenarios/fuzz -run '^$' -bench GuidedAgainstSwarm -benchtime 1x -timeout 6h
 func BenchmarkGuidedAgainstSwarm(b *testing.B) {
 	for pair := range uint64(10) {
-		o := Options{From: 1 + pair*1_000_000, Count: 10_000, Nodes: 3, States: true}
+		o := Options{Strategy: Random, From: 1 + pair*1_000_000, Count: 10_000, Nodes: 3, States: true}
 		b.Run(fmt.Sprintf("from=%d", o.From), func(b *testing.B) {
 			for b.Loop() {
 				swarm, _ := reachedUntilFull(b, o)

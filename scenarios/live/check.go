@@ -57,6 +57,10 @@ func impossible(a script.Action) string {
 	switch a := a.(type) {
 	case script.SetClock:
 		return "clock: real nodes share the machine's clock, which raftsim does not change"
+	case script.Await:
+		if a.Event == script.EventUnsyncedSend {
+			return "await: raftsim cannot observe the unsynced writes of a real disk"
+		}
 	case script.SetApply:
 		return "apply: the state machine of a real node cannot be slowed down"
 	case script.SetTimers:

@@ -27,10 +27,16 @@ func (e *entry) selfLink() bool {
 
 // arm starts an await.
 func (t *timeline) arm(e *entry, a script.Await) {
-	anyNode := func() raft.NodeID { return e.nodes[t.p.World.Draw(e.site()+", await", uint64(len(e.nodes)))] }
+	randomNode := func() raft.NodeID {
+		nodes := t.p.bind(e.site(), anyNode).born(slices.Clone(e.nodes))
+		if len(nodes) == 0 {
+			nodes = e.nodes
+		}
+		return nodes[t.p.World.Draw(e.site()+", await", uint64(len(nodes)))]
+	}
 	if a.Event == "" {
 		e.effects++
-		t.complete(e, anyNode())
+		t.complete(e, randomNode())
 		return
 	}
 	t.awaits.armed = append(t.awaits.armed, e)
@@ -38,7 +44,7 @@ func (t *timeline) arm(e *entry, a script.Await) {
 		t.p.World.At(t.p.World.Now()+a.Within, func() {
 			if k := slices.Index(t.awaits.armed, e); k >= 0 {
 				t.awaits.armed = slices.Delete(t.awaits.armed, k, k+1)
-				t.complete(e, anyNode())
+				t.complete(e, randomNode())
 			}
 		})
 	}
@@ -63,7 +69,7 @@ func (t *timeline) complete(await *entry, id raft.NodeID) {
 	t.awaits.nodes[name] = id
 	for i := range t.entries {
 		e := &t.entries[i]
-		if e.Trigger.Until == name && e.phase == active {
+		if e.Trigger.Until == name && (e.phase == active || e.phase == waiting) {
 			e.endedEarly = w.Now()
 			w.At(w.Now(), func() { t.end(i) })
 		}

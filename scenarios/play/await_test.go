@@ -46,6 +46,9 @@ func TestAwaitFiresAtTheEvent(t *testing.T) {
 		{"snapshot-received", "all", "{at: 100ms, snapshot: n1}; {at: 200ms, join: n4}", 4, 200 * ms, 300 * ms},
 		{"truncate", "all", "{during: 90ms..300ms, partition: [n1, rest]}; {at: 100ms, burst: 5}; {at: 200ms, timeout: n2}",
 			1, 300 * ms, 400 * ms},
+		// The new entry replaces the old one, so the log's length does not change.
+		{"truncate", "all", "{during: 90ms..300ms, partition: [n1, rest]}; {at: 100ms, burst: 1}; {at: 200ms, timeout: n2}",
+			1, 300 * ms, 400 * ms},
 	} {
 		t.Run(c.event, func(t *testing.T) {
 			text := scripted + "  - {at: 5ms, await: {name: it, event: " + c.event + ", nodes: " + c.nodes + "}}\n" +
@@ -90,6 +93,14 @@ func TestAwaitWithoutItsEventIsNotExercised(t *testing.T) {
 	require.Equal(t, []string{
 		"line 9: await: the event was not observed",
 		"line 10: await: the event was not observed",
-		"line 12: pause: the run ended before it was due",
+		"line 12: pause: the await endless did not complete",
 	}, r.NotExercised)
+}
+
+func TestUntilCancelsAnEntryThatWaitsForItsSelector(t *testing.T) {
+	lines, _ := faults(t, scripted+`
+  - {during: 0s..1s, until: candidate, pause: leader}
+  - {at: 0s, await: {name: candidate, event: campaign}}
+`, sim.EventPause)
+	require.Empty(t, lines)
 }

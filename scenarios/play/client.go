@@ -106,7 +106,7 @@ func (c *client) begin() {
 // choose draws what to do.
 func (c *client) choose() {
 	p, mix := c.w.p, &c.w.spec.Mix
-	c.key = p.World.HostDraw(c.host, "key", uint64(len(c.w.keys)))
+	c.key = p.World.HostDraw(c.host, "key", uint64(c.w.spec.Keys))
 	q := kv.Request{Session: c.session, Seq: c.seq, Key: c.w.key(c.key)}
 	share := p.World.HostDraw(c.host, "operation", 1_000_000)
 	for _, op := range [...]struct {

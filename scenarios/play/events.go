@@ -46,8 +46,9 @@ func (d *detector) booted(id raft.NodeID) {
 }
 
 func (d *detector) touched(id raft.NodeID) {
-	d.inner.Touched(id)
 	node := d.p.Watch.Node(id)
+	truncations := node.Truncations
+	d.inner.Touched(id)
 	was, now := &d.last[id], node.Seen
 	now.ID = id
 	now.Role = d.p.Watch.Role(node)
@@ -59,7 +60,7 @@ func (d *detector) touched(id raft.NodeID) {
 		d.report(script.EventElected, id, newRole && now.Role == raft.Leader)
 		d.report(script.EventStepDown, id, newRole && was.Role == raft.Leader)
 		d.report(script.EventCommit, id, now.Commit > was.Commit)
-		d.report(script.EventTruncate, id, now.LastIndex < was.LastIndex)
+		d.report(script.EventTruncate, id, node.Truncations > truncations)
 		d.report(script.EventCompact, id, now.Base > was.Base)
 		d.report(script.EventReconfigure, id, now.ConfigurationIndex > max(was.ConfigurationIndex, now.Base))
 	}

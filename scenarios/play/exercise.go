@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"raftsim/raft"
 	"raftsim/scenarios/script"
 )
 
@@ -19,6 +20,9 @@ func (p *Play) Untried(quiet func(*script.Entry) bool) []string {
 	var missing []string
 	if what := p.clients.unasked(); what != "" {
 		missing = append(missing, what)
+	}
+	if pr := p.clients.prober; pr != nil && !pr.exercised && p.timeline.closed {
+		missing = append(missing, "clients: probe_stale found no node to probe")
 	}
 	for i := range p.timeline.entries {
 		e := &p.timeline.entries[i]
@@ -67,6 +71,9 @@ func (p *Play) Faults() []Fault {
 // lack says what was missing for an entry to have tried anything, "" when it has. Quiet is that it need not
 // have led to an answer.
 func (p *Play) lack(e *entry, quiet bool) string {
+	if after := e.Trigger.After; after != "" && p.timeline.closed && p.timeline.awaits.nodes[after] == raft.None {
+		return fmt.Sprintf("the await %s did not complete", after)
+	}
 	what := e.lack(quiet)
 	if a, ok := e.Action.(script.SetDisk); ok && what == "" && (a.Full || a.FailSyncs) && !p.timeline.metFaults(e) {
 		return "no write occurred during the fault"

@@ -20,17 +20,21 @@ const (
 //
 // A node is suspect while it is paused, cut off or deposed, and for an election timeout after that or after a restart.
 // While any node is suspect, the prober writes at a healthy node. When a write is acknowledged, it reads that key at
-// each suspect node. Probes are part of the history, but not of the measurements.
+// each suspect node. It writes only a key of its own, because overwriting another could hide a lost write. Probes are
+// part of the history, but not of the measurements.
 type prober struct {
 	w     *workload
 	nodes []probedNode // by node ID
 	idle  []*client
-	// leader is the most recent leader.
+	// leader is the most recent leader, and term its term.
 	leader raft.NodeID
-	// key was written by the most recently acknowledged write.
-	key uint64
+	term   raft.Term
+	// clientKey is the key of the ordinary clients' most recently acknowledged write.
+	clientKey uint64
 	// writers counts the writes in flight.
 	writers int
+	// exercised is true once a read has been sent.
+	exercised bool
 }
 
 type probedNode struct {
@@ -51,6 +55,8 @@ type probeTask struct {
 func (t probeTask) active() bool { return t.node != raft.None }
 
 func newProber(w *workload) *prober {
+	w.keys = append(w.keys, "")
+	w.seen = append(w.seen, "")
 	pr := &prober{w: w, nodes: make([]probedNode, len(w.p.Watch.Nodes())+1)}
 	w.p.World.At(pr.interval(), pr.tick)
 	return pr
@@ -60,12 +66,14 @@ func (pr *prober) now() time.Duration      { return pr.w.p.World.Now() }
 func (pr *prober) election() time.Duration { return pr.w.p.Scenario.Cluster.ElectionTimeout.Max }
 func (pr *prober) interval() time.Duration { return pr.election() / 3 }
 
+func (pr *prober) ownKey() uint64 { return uint64(pr.w.spec.Keys) }
+
 func (pr *prober) suspect(id raft.NodeID) bool { return pr.now() < pr.nodes[id].suspectUntil }
 
 // disturbed reports whether a node may be missing writes right now.
 func (pr *prober) disturbed(n *watch.Node) bool {
 	p := pr.w.p
-	if !n.Up || p.World.Paused(n.ID) || p.applyTime(n.ID).Max > 0 {
+	if !n.Up || p.World.Paused(n.ID) {
 		return n.Boot > 0
 	}
 	if n.Seen.Role == raft.Leader && n.ID != p.Watch.Leader() {
@@ -80,7 +88,7 @@ func (pr *prober) disturbed(n *watch.Node) bool {
 func (pr *prober) survey() bool {
 	found := false
 	for _, n := range pr.w.p.Watch.Nodes() {
-		if pr.disturbed(n) {
+		if pr.disturbed(n) || pr.w.p.applyTime(n.ID).Max > 0 {
 			pr.nodes[n.ID].suspectUntil = pr.now() + pr.election()
 		}
 		found = found || n.Up && pr.suspect(n.ID)
@@ -98,21 +106,22 @@ func (pr *prober) tick() {
 	pr.w.p.World.At(pr.now()+pr.interval(), pr.tick)
 }
 
-// rolesChanged probes a new leader at once: it may not have applied the last write yet, and its predecessor is most
-// likely to serve a stale read right after its first write.
+// rolesChanged probes a new leader at once: it may have lost the last write or not applied it yet, and its predecessor
+// is most likely to serve a stale read right after its first write.
 func (pr *prober) rolesChanged() {
 	pr.survey()
 	leader, previous := pr.w.p.Watch.Leader(), pr.leader
-	if leader == raft.None || leader == previous {
+	if leader == raft.None || leader == previous && pr.w.p.Watch.Node(leader).Seen.Term == pr.term {
 		return
 	}
 	pr.leader = leader
+	pr.term = pr.w.p.Watch.Node(leader).Seen.Term
 	if previous == raft.None {
 		return
 	}
 	pr.nodes[previous].suspectUntil = pr.now() + pr.election()
 	pr.w.p.World.At(pr.now(), func() {
-		pr.read(leader)
+		pr.read(leader, pr.clientKey)
 		pr.write()
 	})
 }
@@ -134,25 +143,28 @@ func (pr *prober) write() {
 	if target != pr.leader && !pr.w.p.Watch.Hidden() {
 		return // a follower would forward the write to the disturbed leader
 	}
-	if target != raft.None && pr.writers < maxProbes && pr.start(probeTask{target, kv.Put, pr.key}) {
+	if target != raft.None && pr.writers < maxProbes && pr.start(probeTask{target, kv.Put, pr.ownKey()}) {
 		pr.writers++
 	}
 }
 
 // acknowledged is called when any client's write has succeeded.
 func (pr *prober) acknowledged(key uint64) {
-	pr.key = key
+	if key != pr.ownKey() {
+		pr.clientKey = key
+	}
 	for _, n := range pr.w.p.Watch.Nodes() {
 		probed := &pr.nodes[n.ID]
 		due := probed.lastLeader != pr.leader || pr.now()-probed.lastRead >= pr.interval()/2
 		if due && n.Up && pr.suspect(n.ID) {
-			pr.read(n.ID)
+			pr.read(n.ID, key)
 		}
 	}
 }
 
-func (pr *prober) read(id raft.NodeID) {
-	if n := &pr.nodes[id]; n.reads < maxProbes && pr.start(probeTask{id, kv.Get, pr.key}) {
+func (pr *prober) read(id raft.NodeID, key uint64) {
+	if n := &pr.nodes[id]; n.reads < maxProbes && pr.start(probeTask{id, kv.Get, key}) {
+		pr.exercised = true
 		n.reads++
 		n.lastRead = pr.now()
 		n.lastLeader = pr.leader

@@ -52,6 +52,7 @@ func TestProbesFindStaleReads(t *testing.T) {
 func TestHealthyClusterIsNotProbed(t *testing.T) {
 	r := kit.Play(t, fmt.Sprintf(probed, ""), scenarios.Options{})
 	require.Empty(t, r.History.Operations())
+	require.Contains(t, r.NotExercised, "clients: probe_stale found no node to probe")
 }
 
 // The message that deposes n1 also commits an entry of the new term. n1 may still serve the read that it had confirmed.
@@ -69,4 +70,18 @@ timeline:
   - {at: 500ms, timeout: n2}
 `, scenarios.Options{})
 	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
+}
+
+// A probe that overwrote a client's key could hide the loss of that client's write.
+func TestProbesWriteOnlyTheirOwnKey(t *testing.T) {
+	written := map[string]bool{}
+	kit.Play(t, fmt.Sprintf(probed, "{during: 1s..2s, apply: 1ms}"), kit.Breaking(kit.Broken{
+		OnRequest: func(_ *kit.Broken, _ replica.ClientID, q *kv.Request) bool {
+			if q.Op == kv.Put {
+				written[q.Key] = true
+			}
+			return false
+		},
+	}))
+	require.Equal(t, map[string]bool{"k9": true}, written, "ordinary clients use k1 to k8")
 }

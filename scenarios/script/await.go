@@ -1,7 +1,6 @@
 package script
 
 import (
-	"slices"
 	"strings"
 	"time"
 )
@@ -93,6 +92,9 @@ func (r *reader) await(n *node) (Action, bool) {
 	}
 	if nodes := f.get("nodes"); nodes != nil {
 		a.Nodes, _ = r.selector(nodes)
+		if strings.Contains(a.Nodes.String(), "node("+a.Name+")") {
+			r.on(nodes, "an await cannot select its own node; name another await")
+		}
 	}
 	if within := f.get("within"); within != nil {
 		a.Within, _ = r.time(within, "ms", time.Microsecond)
@@ -146,6 +148,8 @@ func (r *reader) relativeTimes(f fields, t *Trigger) {
 		t.Delay, _ = r.time(n, "ms", 0)
 		if !given("after") {
 			r.on(n, "delay counts from an await; name one with after")
+		} else if t.Delay > r.to.Duration {
+			r.on(n, "%v is longer than the scenario's duration of %v", t.Delay, r.to.Duration)
 		}
 	}
 	if n := f.get("until"); n != nil {
@@ -153,8 +157,10 @@ func (r *reader) relativeTimes(f fields, t *Trigger) {
 		if t.Until, ok = r.scalar(n, "the name of an await"); ok {
 			r.awaits.uses = append(r.awaits.uses, awaitUse{t.Until, n})
 		}
-		if !slices.ContainsFunc([]string{"for", "during"}, given) {
+		if !given("for") && !given("during") {
 			r.on(n, "the event may never happen; limit the action with for or during")
+		} else if ok && t.Until == t.After {
+			r.on(n, "the entry starts after %s, so it cannot end there; name a later await", quote(t.After))
 		}
 	}
 }

@@ -125,6 +125,7 @@ var sections = map[string]string{
 	"needs":     "[features](your-raft.md)",
 	"of":        "an [action](#actions)",
 	"messages":  "[messages](#messages)",
+	"event":     "an [event](#reacting-to-events)",
 }
 
 // forms tell what a pattern means.

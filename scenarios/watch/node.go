@@ -16,6 +16,8 @@ type Node struct {
 	Boot uint32
 	// Wiped reports whether the disk was ever erased, and Blank whether the node has not booted since.
 	Wiped, Blank bool
+	// Truncations counts how often conflicting entries were removed from the log.
+	Truncations uint64
 	// PutBack reports whether the disk was ever rolled back.
 	PutBack bool
 	// Seen is the state after the last event that touched the node. After a crash it stays as it was.

@@ -163,6 +163,7 @@ func (w *Watch) progressed(n *Node, last raft.Index) {
 	}
 	if o.Changed != 0 && o.Changed <= last && s.Base <= last {
 		w.states.reach(stateConflictTruncated)
+		n.Truncations++
 		if n.writing {
 			w.begins(script.Overwrites)
 		}
