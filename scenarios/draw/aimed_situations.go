@@ -106,18 +106,24 @@ func (c *chain) duringWrite() {
 	c.await(one(c.d, script.EventWriteAck, script.EventWriteAck, script.EventWrite, script.EventCommit), all, c.election)
 }
 
-// duringTransfer targets the old leader. A successor that has to catch up first keeps the transfer open for longer.
+// duringTransfer targets the old leader. A successor that has to catch up first keeps the transfer open for longer,
+// and the request may then be retried, as an operator would.
 func (c *chain) duringTransfer() {
 	c.pick(leader)
 	old := c.target()
 	c.pick(c.anyFollower())
 	successor := c.target()
 	if c.d.chance(70) {
-		lag := c.anyTime()
-		c.doFor(lag+c.upTo(c.election), one[script.Action](c.d,
+		lag, retries := c.anyTime(), time.Duration(c.d.below(3))
+		interval := c.election/2 + c.upTo(c.election/2)
+		c.doFor(lag+retries*interval+c.upTo(c.election), one[script.Action](c.d,
 			script.Hold{From: old, To: successor}, script.Cut{From: successor, To: old}, script.Pause{Nodes: successor}))
 		c.sendRequests()
 		c.wait(lag)
+		for range retries {
+			c.do(script.Transfer{To: successor})
+			c.wait(interval)
+		}
 	}
 	c.do(script.Transfer{To: successor})
 	c.pick(old)

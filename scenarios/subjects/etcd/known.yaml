@@ -4,6 +4,10 @@
   message: "key <value>: client <n> read <value> (at <time>), expected <value>"
   reads: lease
   note: stale read with ReadOnlyLeaseBased; TestFuzz also verifies that it disappears without leases
+- check: linearizability
+  message: "key <value>: client <n>'s cas from <value> to <value> succeeded (at <time>), but the value was <value>"
+  reads: lease
+  note: the same, when concurrent writes could explain the stale read but not a later operation
 - check: progress
   message: "the quorum <node> was healed but did not recover within <time>: there is no leader"
   faults: [remove]

@@ -8,6 +8,12 @@
 - check: monotonic
   message: "<node> is in term <n> with an entry of term <n> at index <n>"
   note: A heartbeat races with the main loop
+- check: election-safety
+  message: "<node> both lead term <n>"
+  note: A heartbeat races with the main loop
+- check: monotonic
+  message: "<node> has an entry of term <n> at index <n> after one of term <n>"
+  note: A snapshot leaves conflicting entries in the log
 - check: log-matching
   message: >-
     <node> holds an entry of term <n> at index <n>, but the preceding entries differ from those seen with it earlier
