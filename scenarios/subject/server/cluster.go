@@ -58,6 +58,8 @@ type cluster struct {
 	latestTerm raft.Term
 	// matched records the role patterns that have matched a line.
 	matched map[raft.Role]bool
+	// requests counts the client requests that have reached a node.
+	requests int64
 	// lastSender numbers the requests to command clients.
 	lastSender sim.ClientID
 }

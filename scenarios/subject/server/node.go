@@ -14,6 +14,7 @@ import (
 	"raftsim/scenarios/internal/native"
 	"raftsim/scenarios/internal/serverclient"
 	"raftsim/scenarios/internal/serverfile"
+	"raftsim/sim"
 )
 
 const (
@@ -54,6 +55,7 @@ type node struct {
 	delayOver   bool
 	cancelDelay func()
 	backlog     backlog
+	traffic     [sim.MaxNodes + 1]traffic // by sender
 	// changing is set while a membership command is in progress.
 	changing bool
 }

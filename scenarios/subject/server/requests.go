@@ -14,6 +14,7 @@ import (
 // Request implements [replica.Process]. The request has already crossed the simulated network, so a client on the
 // node's own host passes it to the server.
 func (n *node) Request(from replica.ClientID, q *kv.Request) {
+	n.cluster.requests++
 	if request := *q; n.resuming() {
 		n.deferRequest(func() { n.send(from, request) })
 	} else {

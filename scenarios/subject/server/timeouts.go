@@ -58,6 +58,7 @@ func (n *node) Timer(t replica.TimerID) {
 
 // Receive implements [replica.Process].
 func (n *node) Receive(from raft.NodeID, packet replica.Message) {
+	n.checkStorm(from, packet)
 	if n.delayed != nil {
 		n.delayed = append(n.delayed, packet)
 		return

@@ -2,7 +2,7 @@
 name: power-failure
 duration: 60s
 cluster: {nodes: 3, election_timeout: 4s..9s}
-clients: {count: 2, rate: 1/s, keys: 8, timeout: 3s}
+clients: {count: 2, rate: 3/s, keys: 8, timeout: 3s, mix: {get: 75%, put: 25%}}
 timeline:
   - {at: 0s, disk: {unsynced: kept}}
   - {at: 15s, disk: {unsynced: lost}}
