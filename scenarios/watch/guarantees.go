@@ -1,6 +1,7 @@
 package watch
 
 import (
+	"cmp"
 	"time"
 
 	"raftsim/raft"
@@ -130,7 +131,10 @@ func (g *guarantees) checkMembers(was, now *raft.Configuration) {
 	for _, n := range g.w.all {
 		id := n.ID
 		join, learn, remove := asked.comers[id], asked.learners[id], asked.leavers[id]
-		replaced := (join || learn) && (n.Wiped || n.PutBack)
+		// A node that crashes before its first sync also comes back with a new identity.
+		old := cmp.Or(MemberOf(was.Voters, id), MemberOf(was.Outgoing, id), MemberOf(was.Learners, id))
+		newDisk := n.Wiped || n.PutBack || old != nil && !n.Keeps(*old)
+		replaced := (join || learn) && newDisk
 		mayVote := join || learn && !g.w.Subject.Has(subject.Learners)
 		switch {
 		case hasVote(now, id) && !hasVote(was, id) && !mayVote:
@@ -139,7 +143,7 @@ func (g *guarantees) checkMembers(was, now *raft.Configuration) {
 			g.broken(id, "%v is a learner without a request", id)
 		case was.Member(id) && !now.Member(id) && !remove && !replaced:
 			g.broken(id, "%v is no longer a member without a request", id)
-		case hasVote(was, id) && !hasVote(now, id) && !learn && !remove && !n.Wiped && !n.PutBack:
+		case hasVote(was, id) && !hasVote(now, id) && !learn && !remove && !newDisk:
 			g.broken(id, "%v loses its vote without a request: its disk is unchanged", id)
 		}
 	}
