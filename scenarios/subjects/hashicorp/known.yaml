@@ -7,7 +7,7 @@
   note: A heartbeat races with the main loop
 - check: monotonic
   message: "<node> is in term <n> with an entry of term <n> at index <n>"
-  note: A heartbeat races with the main loop
+  note: A deposed leader keeps replicating, or A heartbeat races with the main loop
 - check: election-safety
   message: "<node> both lead term <n>"
   note: A heartbeat races with the main loop
