@@ -4,6 +4,7 @@ name: deposed-leader
 about: A deposed leader sends entries of a later term under its own term.
 duration: 540ms
 seeds: 2
+subject: hashicorp
 network:
   latency: 1ms
 clients:
