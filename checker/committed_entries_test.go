@@ -438,3 +438,26 @@ func TestCommittedEntries(t *testing.T) {
 		}, "n1 committed index 1 of term 1, which 2 of the 5 voters [n1 n2 n3 n4 n5] have on disk: [n1 n2]"},
 	}.run(t, "committed-entries")
 }
+
+func TestOldQuorumCommitsOnlyUpToAChange(t *testing.T) {
+	// Entry 7 adds a fourth voter. Entries 6 and 7 are on two nodes, a majority of the old three.
+	growing := func(n []*fake) {
+		shrunk(n)
+		n[2].copies(n[1], 5)
+		n[1].commits(5)
+		n[1].stores(6, 1)
+		n[1].configures(configuration(1, 2, 3, 4))
+		n[1].syncs()
+		n[2].copies(n[1], 6)
+	}
+	scripts{
+		{"the entry before the change", func(n []*fake) {
+			growing(n)
+			n[1].commits(6)
+		}, ""},
+		{"the change itself", func(n []*fake) {
+			growing(n)
+			n[1].commits(7)
+		}, "n1 committed index 7 of term 1, which 2 of the 4 voters [n1 n2 n3 n4] have on disk: [n1 n2]"},
+	}.run(t, "committed-entries")
+}

@@ -120,7 +120,9 @@ func (c *Checker) inForce(s *step, i raft.Index, f func(*raft.Configuration) boo
 		if k > 0 && list[k].index == i && addsSecondVoter(list[k-1].config, list[k].config, s.n.id) {
 			k--
 		}
-		return f(list[k].config)
+		// A program may also count an entry before it appends a change, and report the commit afterwards. That is safe:
+		// a candidate that uses the new configuration has the change, and therefore the entry.
+		return k > 0 && list[k].index > i && f(list[k-1].config) || f(list[k].config)
 	}
 	for _, g := range s.n.countedBy(i, s.o.InForceWhenApplied) {
 		if f(g.config) {
