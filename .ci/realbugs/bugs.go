@@ -215,12 +215,16 @@ func stuckTransfer(f *failure, log string) bool {
 	return false
 }
 
+var lateAnswer = regexp.MustCompile(`ignored a MsgReadIndexResp message with lower term from \w+ \[term: \d+\]`)
+
 // retriedReadIndex reports whether a node repeated a ReadIndex request, and a deposed leader then answered both copies.
 func retriedReadIndex(_ *failure, log string) bool {
-	answers := logged(log, "ignored a MsgReadIndexResp message with lower term")
-	for node, retries := range logged(log, "waiting for ReadIndex response took too long, retrying") {
-		if late := answers[node]; len(late) >= 2 && late[len(late)-2] > retries[0] {
-			return true
+	retries := logged(log, "waiting for ReadIndex response took too long, retrying")
+	for _, answer := range lateAnswer.FindAllString(log, -1) {
+		for node, times := range logged(log, answer) {
+			if len(times) >= 2 && len(retries[node]) > 0 && retries[node][0] < times[0] {
+				return true
+			}
 		}
 	}
 	return false

@@ -34,3 +34,13 @@ func TestMissesCountTowardsTheMedian(t *testing.T) {
 	require.Equal(t, "| x | 5 s | missed in 60 s | missed in 60 s; 1 s, 7; missed in 60 s |",
 		row(b, []result{miss, {found: true, cpu: time.Second, runs: 7}, miss}))
 }
+
+func TestRetriedReadIndexNeedsTwoAnswersFromOneTerm(t *testing.T) {
+	retry := repeated("n1", "waiting for ReadIndex response took too long, retrying", 0)
+	answer := func(term int) string {
+		return fmt.Sprintf("5.0s n1 ignored a MsgReadIndexResp message with lower term from c159 [term: %d]\n", term)
+	}
+	require.True(t, retriedReadIndex(nil, retry+answer(2)+answer(2)))
+	require.False(t, retriedReadIndex(nil, retry+answer(2)+answer(3)))
+	require.False(t, retriedReadIndex(nil, answer(2)+answer(2)))
+}
