@@ -4,7 +4,10 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"maps"
+	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"google.golang.org/grpc"
@@ -18,51 +21,43 @@ type ticket = wal.SyncTicket
 
 const levelInfo = slog.LevelInfo
 
-// known asks the others whether this node, which has no log, has taken part before: then it is not the one that made
-// those promises, and must not vote in its name. The answers of nodes that have been members settle it, once these nodes and this one
-// are a majority. A node without a log may have lost it as well, so that at a cluster's first start all have to answer: otherwise
-// nodes that lost their disks would begin a new cluster while the node that still has the data is down.
+// known asks the peers whether this node, which has no log, has taken part before. If so, it has forgotten its votes
+// and acknowledgements, and must not vote under its old identity.
+//
+// The answers of members decide once they and this node are a majority. A peer without a log may have lost it too, so
+// in a new cluster every peer must answer. Otherwise nodes that lost their disks would start a new cluster while the
+// node with the data is down.
 func (s *Server) known(ctx context.Context) (bool, error) {
 	others := s.cfg.others()
-	answered := make(map[raft.NodeID]bool)
-	begun := 0 // how many of them have been members
-	conns := make(map[raft.NodeID]*grpc.ClientConn)
-	defer func() {
-		for _, c := range conns {
-			c.Close()
+	// A peer is asked until it answers as a member, because the cluster may start while this node waits.
+	pending := make(map[raft.NodeID]raftpb.PeerClient)
+	for _, id := range others {
+		conn, err := grpc.NewClient("passthrough:///"+s.cfg.Peers[id], s.dialOptions(id)...)
+		if err != nil {
+			return false, fmt.Errorf("node %v cannot be reached: %w", id, err)
 		}
-	}()
+		defer conn.Close()
+		pending[id] = raftpb.NewPeerClient(conn)
+	}
+	answered := make(map[raft.NodeID]bool)
 	for tries := 0; ; tries++ {
-		for _, id := range others {
-			if answered[id] {
-				continue
-			}
-			if conns[id] == nil {
-				c, err := grpc.NewClient("passthrough:///"+s.cfg.Peers[id], s.dialOptions(id)...)
-				if err != nil {
-					return false, fmt.Errorf("node %v cannot be reached: %w", id, err)
-				}
-				conns[id] = c
-			}
-			asking, cancel := context.WithTimeout(ctx, time.Second)
-			met, err := raftpb.NewPeerClient(conns[id]).Meet(asking, s.hello(id))
-			cancel()
-			if err != nil {
+		for _, a := range s.meetAll(ctx, pending) {
+			if a.err != nil {
 				if text, ok := s.refusals.say("Node %v cannot ask Node %v whether it was a member before: %s",
-					s.cfg.ID, id, reason(err)); ok && tries > 20 {
+					s.cfg.ID, a.from, reason(a.err)); ok && tries > 20 {
 					s.log(text)
 				}
 				continue
 			}
-			if met.Known {
+			if a.met.Known {
 				return true, nil
 			}
-			answered[id] = true
-			if met.Begun {
-				begun++
+			answered[a.from] = true
+			if a.met.Begun {
+				delete(pending, a.from)
 			}
 		}
-		if len(answered) == len(others) || begun >= (len(others)+1)/2 {
+		if members := len(others) - len(pending); len(answered) == len(others) || members >= (len(others)+1)/2 {
 			return false, nil
 		}
 		waits := fmt.Sprintf("has no data and is waiting for %s, which may have some: start every node in --peers or, "+
@@ -77,6 +72,28 @@ func (s *Server) known(ctx context.Context) (bool, error) {
 		case <-time.After(50 * time.Millisecond):
 		}
 	}
+}
+
+type meetAnswer struct {
+	from raft.NodeID
+	met  *raftpb.Met
+	err  error
+}
+
+// meetAll asks the peers in parallel, so that the timeouts of unreachable ones do not add up.
+func (s *Server) meetAll(ctx context.Context, peers map[raft.NodeID]raftpb.PeerClient) []meetAnswer {
+	ctx, cancel := context.WithTimeout(ctx, time.Second)
+	defer cancel()
+	answers := make([]meetAnswer, len(peers))
+	var calls sync.WaitGroup
+	for i, id := range slices.Sorted(maps.Keys(peers)) {
+		calls.Go(func() {
+			met, err := peers[id].Meet(ctx, s.hello(id))
+			answers[i] = meetAnswer{from: id, met: met, err: err}
+		})
+	}
+	calls.Wait()
+	return answers
 }
 
 // join asks to be made a member until the node is one. That whoever was asked has done so is not enough: if the disk of a member of

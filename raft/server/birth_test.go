@@ -129,3 +129,19 @@ func TestANodeDoesNotJoinAnotherCluster(t *testing.T) {
 	v := leader.view.get()
 	require.False(t, v.names(4))
 }
+
+// n3 hears from n2 before the cluster starts, and never reaches n1. It must ask n2 again to learn of the start.
+func TestBootstrapNoticesThatTheClusterHasStarted(t *testing.T) {
+	dir, at := t.TempDir(), addresses(t, 4)
+	second := run(t, config(dir, 2, at[:3]))
+	cfg := config(dir, 3, at[:3])
+	cfg.Peers[1] = at[3] // nothing listens there
+	third := run(t, cfg)
+	eventually(t, "n3 waits for n1 alone", func() bool { return third.hasSaid("is waiting for n1,") })
+
+	first := run(t, config(dir, 1, at[:3]))
+	eventually(t, "n2 is a member", second.folder.joined)
+	first.end()
+	require.NoError(t, clientOf(t, second, third).Session().Put(within(t), "key", "value"))
+	require.Equal(t, raft.FirstIncarnation, third.view.get().incarnation)
+}
