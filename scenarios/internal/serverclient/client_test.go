@@ -138,6 +138,19 @@ func TestNATSReadDoesNotTrustAStaleReplica(t *testing.T) {
 	}
 }
 
+func TestNATSWritesAreDeduplicated(t *testing.T) {
+	h := &fakeHost{}
+	client := &NATS{Host: h, Inbox: "i", created: true}
+	for i, ack := range []string{`{"seq":1}`, `{"seq":0,"duplicate":true}`} {
+		client.Do(kv.Request{Op: kv.Put, Key: "k", Value: "v"}, h.done)
+		id := fmt.Sprintf("_INBOX.i.1.%d", i+1)
+		require.Contains(t, h.sent, "HPUB kv.k.write "+id+" 39 40\r\nNATS/1.0\r\nNats-Msg-Id: "+id+"\r\n\r\nv\r\n")
+		h.respond(fmt.Sprintf("MSG %s 1 %d\r\n%s\r\n", id, len(ack), ack))
+	}
+	require.Equal(t, succeeded(kv.Result{}), h.replies[0])
+	require.Equal(t, failed(nil).Response, h.replies[1].Response)
+}
+
 // Whatever a server sends before it hangs up, a request gets exactly one reply.
 func FuzzResponse(f *testing.F) {
 	f.Add(response(200, `{"kvs":["dg=="]}`))

@@ -2,8 +2,10 @@ package serverclient
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"net/netip"
+	"time"
 
 	"raftsim/raft/kv"
 )
@@ -30,6 +32,8 @@ const (
 	natsMaxReplicas = 5
 	natsNoMessage   = 10037
 	natsGet         = "$JS.API.STREAM.MSG.GET.KV"
+	// natsDuplicateWindow outlasts any delay and clock jump. The default is two minutes.
+	natsDuplicateWindow = 365 * 24 * time.Hour
 )
 
 // natsResponse has the fields of a publish acknowledgement and of the API responses in use.
@@ -38,8 +42,9 @@ type natsResponse struct {
 		Code        int `json:"err_code"`
 		Description string
 	}
-	Seq     uint64
-	Message natsMessage
+	Seq       uint64
+	Duplicate bool
+	Message   natsMessage
 }
 
 type natsMessage struct {
@@ -54,8 +59,8 @@ func (c *NATS) Do(q kv.Request, done func(Reply)) {
 		done(rejected(ErrUnsupported))
 	case !c.created:
 		// Creating a stream is idempotent, and applications do it when they start.
-		config := fmt.Sprintf(`{"name":"KV","subjects":["kv.>"],"storage":"file","num_replicas":%d}`,
-			min(c.Nodes, natsMaxReplicas))
+		config := fmt.Sprintf(`{"name":"KV","subjects":["kv.>"],"storage":"file","num_replicas":%d,"duplicate_window":%d}`,
+			min(c.Nodes, natsMaxReplicas), natsDuplicateWindow.Nanoseconds())
 		c.call("$JS.API.STREAM.CREATE.KV", config, func(r Reply) { done(rejected(r.Err)) }, func(natsResponse) {
 			c.created = true
 			c.Do(q, done)
@@ -109,6 +114,8 @@ func (c *NATS) call(subject, body string, fail func(Reply), next func(natsRespon
 			fail(failed(err))
 		case r.Error != nil && r.Error.Code != natsNoMessage:
 			fail(failed(fmt.Errorf("JetStream error %d: %s", r.Error.Code, r.Error.Description)))
+		case r.Duplicate: // some releases answer this before the first copy is committed
+			fail(failed(errors.New("JetStream received the message twice")))
 		default:
 			next(r)
 		}

@@ -25,11 +25,17 @@ func (c *natsConn) handshake() {
 	c.conn.Send(fmt.Appendf(nil, "CONNECT %s\r\nSUB %s.* 1\r\n", options, c.inbox))
 }
 
+// request publishes a message and waits for the first reply.
+//
+// A publish reaches every node that believes it leads the stream, and a delayed copy can be stored long after the first
+// was acknowledged. JetStream discards that copy only if the message has an ID.
 func (c *natsConn) request(subject, body string, done func([]byte, error)) {
 	c.sent++
 	replyTo := c.inbox + "." + strconv.Itoa(c.sent)
 	c.pending[replyTo] = done
-	c.conn.Send(fmt.Appendf(nil, "PUB %s %s %d\r\n%s\r\n", subject, replyTo, len(body), body))
+	header := "NATS/1.0\r\nNats-Msg-Id: " + replyTo + "\r\n\r\n"
+	message := header + body
+	c.conn.Send(fmt.Appendf(nil, "HPUB %s %s %d %d\r\n%s\r\n", subject, replyTo, len(header), len(message), message))
 }
 
 func (c *natsConn) received(data []byte) {
