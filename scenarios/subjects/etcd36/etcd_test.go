@@ -9,12 +9,13 @@ import (
 	"raftsim/scenarios/subject"
 )
 
-// Scenarios with joining nodes, snapshots, leases and slow disks pass, and the faults that docs/found.md tells of are here as well.
+// TestScenarios runs a sample of the built-in scenarios, and checks that the bugs in docs/found.md reproduce.
 func TestScenarios(t *testing.T) {
 	found, err := filepath.Glob("../etcd/found/*.yaml")
 	if err != nil || len(found) == 0 {
 		t.Fatal("there are none", err)
 	}
+	found = append(found, "found/retried-read.yaml")
 	for _, name := range append(found, "leader-failure", "membership-churn", "wiped-node", "slow-disk", "reads-when-cut-off") {
 		f, err := scenarios.Load(name)
 		if err != nil {

@@ -1,4 +1,5 @@
-# The replicas of a NATS 2.9.10 stream diverge without any crash. Shrunk from a fuzz run; it depends on the seed.
+# NATS 2.9.10 counts a vote from an earlier term: n1 wins at 89s, while its own requests are still held.
+# Shrunk from a fuzz run; it depends on the seed.
 name: diverging-replicas
 duration: 3m49.119s
 seeds: 2
