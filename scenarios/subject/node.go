@@ -494,6 +494,10 @@ func (n *node) sendAll(list []sent) error {
 		}
 		n.core.explain(s.m)
 		to := nameOf(s.to)
+		if to == n.id && n.Incarnation() != raft.FirstIncarnation {
+			s.m.Release() // for an earlier incarnation of this node, whose request may have been forwarded here
+			continue
+		}
 		if to == n.id || !n.exists(to) {
 			return breach(nodesExist, "%s sends %s to node %s", n.id, s.m.Name(), strconv.FormatUint(s.to, 10))
 		}
