@@ -1,6 +1,7 @@
 package command
 
 import (
+	"os"
 	"path/filepath"
 	"regexp"
 	"strings"
@@ -72,6 +73,9 @@ func TestPreemption(t *testing.T) {
 			t.Run("races", testRacesAreFoundAndReplayed)
 			t.Run("correct", testCorrectCodePasses)
 			t.Run("node", testNodeRaceIsFound)
+			if target.os == "linux" {
+				t.Run("server", testServerRaceIsFound)
+			}
 		})
 	}
 }
@@ -107,6 +111,29 @@ func testNodeRaceIsFound(t *testing.T) {
 		got := raftsim(t, "go", "build", "-ldflags=-X main.bug="+bug, "-o", node, "./node")
 		require.Zero(t, got.code, got)
 		got = raftsim(t, "run", "node/busy.yaml", "--seeds=1..50", "--node", node, "--node-election=150ms..300ms")
+		require.Equal(t, code, got.code, got)
+		require.Equal(t, code != 0, strings.Contains(got.out, "linearizability: "), got)
+	}
+}
+
+const storeFile = `
+name: store
+command: [./store, "-name={name}"]
+client:
+  http:
+    write: {url: "http://{ip}:7000/{key}?set={value}"}
+    read: {url: "http://{ip}:7000/{key}", missing: 404}
+`
+
+func testServerRaceIsFound(t *testing.T) {
+	const source = "../../../subject/server/testdata/store"
+	dir := t.TempDir()
+	file := filepath.Join(dir, "store.yaml")
+	require.NoError(t, os.WriteFile(file, []byte(storeFile), 0o600))
+	got := raftsim(t, "go", "build", "-o", filepath.Join(dir, "store"), source)
+	require.Zero(t, got.code, got)
+	for code, bug := range []string{"none", "unlock"} {
+		got = raftsim(t, "run", "server.yaml", "--server", file+" -bug="+bug)
 		require.Equal(t, code, got.code, got)
 		require.Equal(t, code != 0, strings.Contains(got.out, "linearizability: "), got)
 	}

@@ -14,6 +14,7 @@ import (
 	"raftsim/raft/replica"
 	"raftsim/raft/wal"
 	"raftsim/scenarios"
+	"raftsim/scenarios/internal/kit"
 	"raftsim/scenarios/internal/maelstrom"
 	"raftsim/scenarios/script"
 	"raftsim/scenarios/subject"
@@ -89,8 +90,9 @@ func rejecting(types string, code int) interceptor {
 	}
 }
 
-func subjectOf(t *testing.T, intercept interceptor) *subject.Subject {
-	return maelstrom.Subject("test", "1", maelstrom.Profile{}, func(c maelstrom.Config) (maelstrom.Process, error) {
+func subjectOf(t *testing.T, intercept interceptor, features ...string) *subject.Subject {
+	profile := maelstrom.Profile{Features: features}
+	return maelstrom.Subject("test", "1", profile, func(c maelstrom.Config) (maelstrom.Process, error) {
 		p := &program{t: t, env: c.Env, store: map[any]any{}, intercept: intercept}
 		c.Wake = p.run
 		p.Node = maelstrom.NewNode(c)
@@ -198,4 +200,27 @@ func TestCancelAbandonsARun(t *testing.T) {
 	summary := scenarios.Sweep(ctx, jobs, options, func(r scenarios.Result) { t.Error("delivered:", r.Line()) })
 	require.True(t, summary.Interrupted)
 	require.Less(t, lastRead, time.Second)
+}
+
+func TestIsolatedLeaderMustStepDownWithCheckQuorum(t *testing.T) {
+	const isolated = `
+duration: 6s
+cluster: {nodes: 3, check_quorum: true}
+clients: {count: 3, rate: 20/s, timeout: 200ms}
+timeline: [{during: 1s..5s, partition: [n1, rest]}]
+`
+	alwaysLeads := func(p *program, m message) object {
+		role := "follower"
+		if m.Dest == "n1" {
+			role = "leader"
+		}
+		state, err := json.Marshal(message{m.Dest, "raftsim", object{"type": "state", "role": role, "term": 1}})
+		require.NoError(t, err)
+		require.NoError(t, p.Stdout(append(state, '\n')))
+		return nil
+	}
+	declared := scenarios.Options{Subject: subjectOf(t, alwaysLeads, subject.CheckQuorum)}
+	kit.RequireViolation(t, kit.Play(t, isolated, declared), script.Promises, "still leads")
+	r := kit.Play(t, isolated, scenarios.Options{Subject: subjectOf(t, alwaysLeads)})
+	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
 }

@@ -97,6 +97,11 @@ func (s *store) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		if *bug != "no-sync" {
 			check(s.journal.Sync())
 		}
+		if *bug == "unlock" { // no system call falls into this gap
+			delete(s.values, r.URL.Path)
+			s.Unlock()
+			s.Lock()
+		}
 		s.values[r.URL.Path] = value
 	}
 	if s.values[r.URL.Path] == "" {
