@@ -137,7 +137,10 @@ func TestBootstrapNoticesThatTheClusterHasStarted(t *testing.T) {
 	cfg := config(dir, 3, at[:3])
 	cfg.Peers[1] = at[3] // nothing listens there
 	third := run(t, cfg)
-	eventually(t, "n3 waits for n1 alone", func() bool { return third.hasSaid("is waiting for n1,") })
+	eventually(t, "n3 waits for n1 alone", func() bool {
+		waits := third.waits.Load()
+		return waits != nil && strings.Contains(*waits, "is waiting for n1,")
+	})
 
 	first := run(t, config(dir, 1, at[:3]))
 	eventually(t, "n2 is a member", second.folder.joined)

@@ -26,7 +26,8 @@ func (p peerService) Meet(ctx context.Context, h *raftpb.Hello) (*raftpb.Met, er
 		return nil, err
 	}
 	from := raft.NodeID(h.From)
-	met := &raftpb.Met{Known: p.s.book.met(from), Begun: p.s.folder.joined()}
+	met := &raftpb.Met{Begun: p.s.folder.joined()}
+	met.Known = p.s.book.met(from) // read last, so that a member's answer includes all it knew when it became one
 	if v := p.s.view.get(); v.settled() {
 		met.ConfigurationIndex, met.Member = uint64(v.ConfigurationIndex), v.names(from)
 	}

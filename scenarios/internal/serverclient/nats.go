@@ -59,7 +59,8 @@ func (c *NATS) Do(q kv.Request, done func(Reply)) {
 		done(rejected(ErrUnsupported))
 	case !c.created:
 		// Creating a stream is idempotent, and applications do it when they start.
-		config := fmt.Sprintf(`{"name":"KV","subjects":["kv.>"],"storage":"file","num_replicas":%d,"duplicate_window":%d}`,
+		config := fmt.Sprintf(
+			`{"name":"KV","subjects":["kv.>"],"storage":"file","num_replicas":%d,"duplicate_window":%d}`,
 			min(c.Nodes, natsMaxReplicas), natsDuplicateWindow.Nanoseconds())
 		c.call("$JS.API.STREAM.CREATE.KV", config, func(r Reply) { done(rejected(r.Err)) }, func(natsResponse) {
 			c.created = true
@@ -114,7 +115,7 @@ func (c *NATS) call(subject, body string, fail func(Reply), next func(natsRespon
 			fail(failed(err))
 		case r.Error != nil && r.Error.Code != natsNoMessage:
 			fail(failed(fmt.Errorf("JetStream error %d: %s", r.Error.Code, r.Error.Description)))
-		case r.Duplicate: // some releases answer this before the first copy is committed
+		case r.Duplicate: // NATS 2.10.20 answers this before the first copy is committed
 			fail(failed(errors.New("JetStream received the message twice")))
 		default:
 			next(r)

@@ -8,6 +8,9 @@
 - check: monotonic
   message: "<node> is in term <n> with an entry of term <n> at index <n>"
   note: A deposed leader keeps replicating, or A heartbeat races with the main loop
+- check: monotonic
+  message: "<node> had term <n> on its disk and came back in term <n>"
+  note: A heartbeat races with the main loop   # the node crashed while it wrote the lower term
 - check: election-safety
   message: "<node> both lead term <n>"
   note: A heartbeat races with the main loop
