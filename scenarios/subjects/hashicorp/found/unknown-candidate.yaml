@@ -14,4 +14,4 @@ timeline:
   - {at: 2400ms, crash: [n1, n2]}
 expect:
   - {by: end, leader: elected}
-  - violates: progress
+  - violates: leader-elected
