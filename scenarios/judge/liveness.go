@@ -116,7 +116,14 @@ func (l *liveness) ruins() bool {
 	return found
 }
 
-// choose draws the core, and says why there is none.
+// bootstrapping reports whether a cluster of servers has yet to answer its first request. Servers may need every node
+// until then, because a node with an empty log cannot tell whether it has lost data.
+func (l *liveness) bootstrapping() bool {
+	under, p := l.r.opts.Subject, l.r.play
+	return under != nil && under.Server && p.Answered() == 0 && len(p.History().Operations()) > 0
+}
+
+// choose picks a random quorum to heal, or returns the reason none exists.
 func (l *liveness) choose() string {
 	r := l.r
 	c := &r.scenario.Cluster
@@ -141,7 +148,7 @@ func (l *liveness) choose() string {
 		able[k], able[j] = able[j], able[k]
 		l.in[able[k]] = true
 		l.core = append(l.core, able[k])
-		if l.suffices() {
+		if l.suffices() && (k == len(able)-1 || !l.bootstrapping()) {
 			slices.Sort(l.core)
 			return ""
 		}

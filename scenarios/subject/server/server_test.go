@@ -83,6 +83,22 @@ func TestVerdicts(t *testing.T) {
 		require.Contains(t, kit.Parse(t, powerFailure).Explain(1, o).Rule, "probably not synced")
 		requirePass(t, kit.Play(t, strings.Replace(powerFailure, "lost", "kept", 1), o))
 	})
+	t.Run("a majority must suffice only after the first answer", func(t *testing.T) {
+		const outage = `
+duration: 2s
+cluster: {nodes: 3}
+clients: {count: 1, rate: 10/s}
+timeline: [{at: %s, crash: n1}]
+expect: [{liveness: core}]
+`
+		o, stalls := open(t, file(httpStore)), false
+		for seed := uint64(1); seed <= 20 && !stalls; seed++ {
+			r := kit.Parse(t, fmt.Sprintf(outage, "0s")).Run(seed, o)
+			require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
+			stalls = kit.Parse(t, fmt.Sprintf(outage, "1s")).Run(seed, o).Property == script.Progress
+		}
+		require.True(t, stalls, "some seed heals a majority without n1")
+	})
 	t.Run("two leaders", func(t *testing.T) {
 		require.Equal(t, "election-safety", kit.Play(t, powerFailure, open(t, file(httpStore), "-bug=two-leaders")).Property)
 	})
