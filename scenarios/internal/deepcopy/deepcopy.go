@@ -13,16 +13,24 @@ type Copier struct {
 	plans map[reflect.Type]*plan
 	// path holds the pointers that are being copied, so that cycles terminate.
 	path []visit
+	// words is unused memory for numbers. Protobuf messages hold each term, index and ID behind a pointer.
+	words []uint64
 }
 
-type visit struct{ original, copied reflect.Value }
+// wordsPerBlock is small, because a single retained number keeps its whole block alive.
+const wordsPerBlock = 16
+
+type visit struct {
+	original, copied unsafe.Pointer
+	plan             *plan
+}
 
 // plan caches which parts of a type refer to other memory.
 type plan struct {
+	typ  reflect.Type
+	kind reflect.Kind
 	// flat is true if assignment is a sufficient copy.
 	flat bool
-	// bytes is true for a byte slice.
-	bytes bool
 	// elem is the plan for the elements of a pointer, slice, array or map.
 	elem *plan
 	// fields are the fields of a struct that are not flat.
@@ -30,15 +38,14 @@ type plan struct {
 }
 
 type field struct {
-	index int
-	plan  *plan
+	offset uintptr
+	plan   *plan
 }
 
 // Detach replaces everything that *p refers to with a copy, including unexported fields. Strings, functions, channels,
 // map keys and errors stay shared, as do the internals of time, sync, reflect and protobuf types.
 func Detach[T any](c *Copier, p *T) {
-	v := reflect.ValueOf(p).Elem()
-	c.detach(v, c.planFor(v.Type()))
+	c.detach(unsafe.Pointer(p), c.planFor(reflect.TypeFor[T]()))
 }
 
 func (c *Copier) planFor(t reflect.Type) *plan {
@@ -48,7 +55,7 @@ func (c *Copier) planFor(t reflect.Type) *plan {
 	if c.plans == nil {
 		c.plans = map[reflect.Type]*plan{}
 	}
-	p := &plan{flat: opaque(t)}
+	p := &plan{typ: t, kind: t.Kind(), flat: opaque(t)}
 	c.plans[t] = p
 	if p.flat {
 		return p
@@ -56,12 +63,11 @@ func (c *Copier) planFor(t reflect.Type) *plan {
 	switch t.Kind() {
 	case reflect.Pointer, reflect.Slice, reflect.Map, reflect.Array:
 		p.elem = c.planFor(t.Elem())
-		p.bytes = t.Kind() == reflect.Slice && t.Elem().Kind() == reflect.Uint8
 		p.flat = t.Kind() == reflect.Array && p.elem.flat
 	case reflect.Struct:
 		for i := range t.NumField() {
 			if inner := c.planFor(t.Field(i).Type); !inner.flat {
-				p.fields = append(p.fields, field{i, inner})
+				p.fields = append(p.fields, field{t.Field(i).Offset, inner})
 			}
 		}
 		p.flat = len(p.fields) == 0
@@ -84,91 +90,109 @@ func opaque(t reflect.Type) bool {
 	}
 }
 
-// detach requires v to be settable.
-func (c *Copier) detach(v reflect.Value, p *plan) {
-	if p.flat || isNil(v) {
+// at returns the settable value at an address.
+func (p *plan) at(address unsafe.Pointer) reflect.Value { return reflect.NewAt(p.typ, address).Elem() }
+
+// detach works on addresses, which is faster than reflection and also reaches unexported fields.
+func (c *Copier) detach(address unsafe.Pointer, p *plan) {
+	if p.flat {
 		return
 	}
-	switch v.Kind() {
+	switch p.kind {
 	case reflect.Pointer:
-		v.Set(c.pointer(v, p.elem))
-	case reflect.Interface:
-		v.Set(c.value(v.Elem(), c.planFor(v.Elem().Type())))
+		if target := (*unsafe.Pointer)(address); *target != nil {
+			*target = c.pointer(*target, p.elem)
+		}
 	case reflect.Struct:
 		for _, f := range p.fields {
-			if inner := v.Field(f.index); !isNil(inner) {
-				c.detach(settable(inner), f.plan)
-			}
+			c.detach(unsafe.Add(address, f.offset), f.plan)
+		}
+	case reflect.Array:
+		c.detachElements(address, p.typ.Len(), p.elem)
+	case reflect.Slice:
+		c.detachSlice(address, p)
+	case reflect.Interface:
+		if v := p.at(address); !v.IsNil() {
+			v.Set(c.value(v.Elem(), c.planFor(v.Elem().Type())))
 		}
 	case reflect.Map:
-		copied := reflect.MakeMapWithSize(v.Type(), v.Len())
-		// determinism: the copy is the same in any order
-		for entry := v.MapRange(); entry.Next(); {
-			copied.SetMapIndex(entry.Key(), c.value(entry.Value(), p.elem))
-		}
-		v.Set(copied)
-	case reflect.Slice:
-		if p.bytes {
-			v.SetBytes(slices.Clip(slices.Clone(v.Bytes())))
-			return
-		}
-		copied := reflect.MakeSlice(v.Type(), v.Len(), v.Len())
+		c.detachMap(p.at(address), p.elem)
+	}
+}
+
+func (c *Copier) detachElements(first unsafe.Pointer, count int, elem *plan) {
+	for i := 0; !elem.flat && i < count; i++ {
+		c.detach(unsafe.Add(first, uintptr(i)*elem.typ.Size()), elem)
+	}
+}
+
+func (c *Copier) detachSlice(address unsafe.Pointer, p *plan) {
+	switch bytes := (*[]byte)(address); { // all slices have the same header
+	case *bytes == nil:
+	case p.elem.kind == reflect.Uint8:
+		*bytes = slices.Clip(slices.Clone(*bytes))
+	default:
+		v := p.at(address)
+		copied := reflect.MakeSlice(p.typ, v.Len(), v.Len())
 		reflect.Copy(copied, v)
 		v.Set(copied)
-		fallthrough
-	case reflect.Array:
-		for i := 0; !p.elem.flat && i < v.Len(); i++ {
-			c.detach(v.Index(i), p.elem)
-		}
+		c.detachElements(targetOf(copied), copied.Len(), p.elem)
 	}
+}
+
+func (c *Copier) detachMap(v reflect.Value, elem *plan) {
+	if v.IsNil() {
+		return
+	}
+	copied := reflect.MakeMapWithSize(v.Type(), v.Len())
+	// determinism: the copy is the same in any order
+	for entry := v.MapRange(); entry.Next(); {
+		copied.SetMapIndex(entry.Key(), c.value(entry.Value(), elem))
+	}
+	v.Set(copied)
 }
 
 func (c *Copier) value(v reflect.Value, p *plan) reflect.Value {
-	copied := reflect.New(v.Type()).Elem()
-	copied.Set(v)
-	c.detach(copied, p)
-	return copied
+	copied := reflect.New(p.typ)
+	copied.Elem().Set(v)
+	c.detach(targetOf(copied), p)
+	return copied.Elem()
 }
 
-func (c *Copier) pointer(v reflect.Value, elem *plan) reflect.Value {
-	if elem.flat {
-		return copyFlat(v)
+// pointer returns the address of a deep copy of a value.
+func (c *Copier) pointer(original unsafe.Pointer, p *plan) unsafe.Pointer {
+	switch p.kind {
+	case reflect.Uint64, reflect.Int64:
+		return copyNumber[uint64](c, original)
+	case reflect.Uint32, reflect.Int32:
+		return copyNumber[uint32](c, original)
 	}
-	for i := range c.path {
-		if original := c.path[i].original; original.Type() == v.Type() && original.Equal(v) {
-			return c.path[i].copied
+	for _, v := range c.path {
+		if v.original == original && v.plan == p {
+			return v.copied
 		}
 	}
-	copied := reflect.New(v.Type().Elem())
-	copied.Elem().Set(v.Elem())
-	c.path = append(c.path, visit{v, copied})
-	c.detach(copied.Elem(), elem)
+	v := reflect.New(p.typ)
+	v.Elem().Set(p.at(original))
+	copied := targetOf(v)
+	c.path = append(c.path, visit{original, copied, p})
+	c.detach(copied, p)
 	c.path = c.path[:len(c.path)-1]
 	return copied
 }
 
-// copyFlat copies the target of a pointer by assignment.
-func copyFlat(v reflect.Value) reflect.Value {
-	// Protobuf messages hold most terms, indexes and IDs this way.
-	if n, ok := reflect.TypeAssert[*uint64](v); ok {
-		copied := *n
-		return reflect.ValueOf(&copied)
+func copyNumber[T uint32 | uint64](c *Copier, original unsafe.Pointer) unsafe.Pointer {
+	if len(c.words) == 0 {
+		c.words = make([]uint64, wordsPerBlock)
 	}
-	copied := reflect.New(v.Type().Elem())
-	copied.Elem().Set(v.Elem())
+	copied := unsafe.Pointer(&c.words[0])
+	c.words = c.words[1:]
+	*(*T)(copied) = *(*T)(original)
 	return copied
 }
 
-// isNil requires a value whose plan is not flat.
-func isNil(v reflect.Value) bool {
-	return v.Kind() != reflect.Struct && v.Kind() != reflect.Array && v.IsNil()
-}
-
-// settable gives write access to a field even if it is unexported.
-func settable(v reflect.Value) reflect.Value {
-	if v.CanSet() {
-		return v
-	}
-	// determinism: the address only locates the field
-	return reflect.NewAt(v.Type(), unsafe.Pointer(v.UnsafeAddr())).Elem()
+// targetOf returns the address that a pointer or slice holds.
+func targetOf(v reflect.Value) unsafe.Pointer {
+	// determinism: the address only locates the value
+	return v.UnsafePointer()
 }

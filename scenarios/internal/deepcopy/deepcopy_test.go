@@ -58,3 +58,25 @@ func TestCycle(t *testing.T) {
 	require.NotSame(t, original, copied)
 	require.Same(t, copied, copied.entries[0].body)
 }
+
+func TestNumbersAreCopiedSeparately(t *testing.T) {
+	type numbers struct {
+		term  *int64
+		kinds [2]*int32
+		empty []uint64
+	}
+	build := func() (list []numbers) {
+		for i := range int32(wordsPerBlock) {
+			list = append(list, numbers{new(int64(i) << 40), [2]*int32{new(i), new(-i)}, []uint64{}})
+		}
+		return list
+	}
+	original := build()
+	copied := original
+	Detach(&Copier{}, &copied)
+	for _, n := range original {
+		*n.term++
+		*n.kinds[1]++
+	}
+	require.Equal(t, build(), copied)
+}
