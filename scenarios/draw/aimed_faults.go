@@ -42,11 +42,21 @@ func (c *chain) powerOff(nodes script.Selector, downtime time.Duration) {
 	c.restarted = true
 }
 
-// pauseTarget may also reorder the links whose input queues up during the pause.
+// pauseTarget may first withhold the target's input while it still runs. Its operations then stay in flight long enough
+// to be retried, and it wakes up to the replies to several attempts. Its links may also resume in any order.
 func (c *chain) pauseTarget() {
+	if c.d.chance(50) {
+		starved := c.election/4 + c.upTo(c.election/2)
+		c.doFor(starved, script.Hold{From: all, To: c.target()})
+		c.wait(starved)
+	}
 	length := c.failoverTime()
 	c.doFor(length, script.Pause{Nodes: c.target()})
-	if c.d.chance(70) {
+	if c.d.chance(80) {
+		// Input from before the hold is waiting when the target resumes, and news of a new term comes later.
+		unheld := one(c.d, 0, c.upTo(c.election/2))
+		c.wait(unheld)
+		length -= unheld
 		c.holdInbound(length)
 	}
 	c.wait(length + 2*c.roundTrip)

@@ -87,16 +87,19 @@ func (c *chain) duringRead() {
 		c.await(script.EventRead, target, c.election/2)
 		return
 	}
-	c.s.Clients.ReadsAnywhere = true
-	if c.s.Clients.ProbeStale && c.d.chance(40) {
-		c.s.Clients.Mix = script.Mix{Get: percent(100)} // no write keeps the leader busy
-	}
-	if c.d.chance(30) { // otherwise the read is the only one in flight
+	clients := &c.s.Clients
+	clients.ReadsAnywhere = true
+	if c.d.chance(30) {
 		c.sendRequests()
+	} else if clients.ProbeStale && c.d.chance(70) {
+		// With one patient reader, this read is the only request in flight. The probes do the writing.
+		clients.Count, clients.Timeout, clients.Mix = 1, 4*c.election, script.Mix{Get: percent(100)}
 	}
 	c.await(script.EventRead, script.Selector{Kind: script.SelFollowers}, 2*c.election)
-	latency := c.s.Network.Latency
-	c.wait((latency.Min+latency.Max)/2 + c.upTo(latency.Max+time.Microsecond)) // until it has reached the leader
+	// The leader stays silent until the read has reached it, so it cannot confirm the read before the fault.
+	forwarding := c.roundTrip / 2
+	c.doFor(forwarding, script.Hold{From: target, To: others})
+	c.wait(forwarding)
 	c.pick(target)
 }
 
