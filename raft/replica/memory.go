@@ -10,6 +10,8 @@ import (
 type Memory struct {
 	core  raft.Memory
 	files arena.Arena[byte]
+	// entries backs the logs of cores other than the built-in one.
+	entries arena.Arena[raft.Entry]
 	// found is room for the log that a replica finds when it boots.
 	found []raft.Entry
 }
@@ -19,6 +21,7 @@ type Memory struct {
 func (m *Memory) Reset() {
 	m.core.Reset()
 	m.files.Reset()
+	m.entries.Reset()
 }
 
 // File returns an empty file buffer with capacity for n bytes.
@@ -27,6 +30,14 @@ func (m *Memory) File(n int) []byte {
 		return make([]byte, 0, n)
 	}
 	return m.files.Make(n)
+}
+
+// Entries returns an empty log buffer with capacity for n entries.
+func (m *Memory) Entries(n int) []raft.Entry {
+	if m == nil {
+		return make([]raft.Entry, 0, n)
+	}
+	return m.entries.Make(n)
 }
 
 // forCore is where a core gets its memory.

@@ -28,7 +28,7 @@ type Config struct {
 	Trace func(*sim.Event)
 	// Happened is called with the name of each timeline action that executes.
 	Happened func(verb string)
-	// Memory lets the built-in Raft and the disks reuse allocations. It may be nil.
+	// Memory lets the nodes and their disks reuse allocations. It may be nil.
 	Memory *sim.Memory
 	// Subject decides which actions are supported. It is nil for the built-in Raft.
 	Subject *subject.Subject

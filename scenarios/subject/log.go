@@ -2,9 +2,9 @@ package subject
 
 import (
 	"bytes"
-	"slices"
 
 	"raftsim/raft"
+	"raftsim/raft/replica"
 )
 
 // log is a node's log as its core has it, on the disk or not: the entries after base.
@@ -14,6 +14,8 @@ type log struct {
 	tail     []raft.Entry
 	// changed is the lowest index written since that was last asked, 0 for none.
 	changed raft.Index
+	// memory backs tail. It may be nil.
+	memory *replica.Memory
 }
 
 func (l *log) last() raft.Index { return l.base + raft.Index(len(l.tail)) }
@@ -73,7 +75,7 @@ func (l *log) write(entries []raft.Entry) {
 		l.tail = l.tail[:keep:keep] // others may still look at what is cut off
 	}
 	if len(l.tail)+len(entries) > cap(l.tail) {
-		l.tail = slices.Grow(l.tail, len(l.tail)+max(len(entries), minLogGrowth))
+		l.tail = append(l.memory.Entries(2*len(l.tail)+max(len(entries), minLogGrowth)), l.tail...)
 	}
 	l.tail = append(l.tail, entries...)
 	l.note(first)

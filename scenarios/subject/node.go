@@ -114,7 +114,7 @@ func newNode(id raft.NodeID, env replica.Env, o replica.Options, electionTicks i
 	if electionTicks == 0 {
 		electionTicks = defaultElectionTicks
 	}
-	n := &node{id: id, env: env, opts: o, refusals: map[raft.NodeID]string{}}
+	n := &node{id: id, env: env, opts: o, log: log{memory: o.Memory}, refusals: map[raft.NodeID]string{}}
 	n.tick = o.Timeouts.ElectionMin / time.Duration(electionTicks)
 	n.host = Host{node: n, Options: o, ElectionTicks: electionTicks}
 	n.host.MaxInflight = cmp.Or(o.MaxInflight, 512)
