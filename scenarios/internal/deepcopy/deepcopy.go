@@ -3,7 +3,6 @@ package deepcopy
 
 import (
 	"reflect"
-	"slices"
 	"strings"
 	"unsafe"
 )
@@ -15,6 +14,8 @@ type Copier struct {
 	path []visit
 	// words is unused memory for numbers. Protobuf messages hold each term, index and ID behind a pointer.
 	words []uint64
+	// last is the plan of the previous call. A copier usually sees only one type.
+	last *plan
 }
 
 // wordsPerBlock is small, because a single retained number keeps its whole block alive.
@@ -35,6 +36,10 @@ type plan struct {
 	elem *plan
 	// fields are the fields of a struct that are not flat.
 	fields []field
+	// pointerTo is a variable of type *typ, and target its address. Aiming it at a value is much cheaper than
+	// [reflect.NewAt].
+	pointerTo reflect.Value
+	target    *unsafe.Pointer
 }
 
 type field struct {
@@ -45,7 +50,10 @@ type field struct {
 // Detach replaces everything that *p refers to with a copy, including unexported fields. Strings, functions, channels,
 // map keys and errors stay shared, as do the internals of time, sync, reflect and protobuf types.
 func Detach[T any](c *Copier, p *T) {
-	c.detach(unsafe.Pointer(p), c.planFor(reflect.TypeFor[T]()))
+	if t := reflect.TypeFor[T](); c.last == nil || c.last.typ != t {
+		c.last = c.planFor(t)
+	}
+	c.detach(unsafe.Pointer(p), c.last)
 }
 
 func (c *Copier) planFor(t reflect.Type) *plan {
@@ -57,6 +65,8 @@ func (c *Copier) planFor(t reflect.Type) *plan {
 	}
 	p := &plan{typ: t, kind: t.Kind(), flat: opaque(t)}
 	c.plans[t] = p
+	variable := reflect.New(reflect.PointerTo(t))
+	p.pointerTo, p.target = variable.Elem(), (*unsafe.Pointer)(targetOf(variable))
 	if p.flat {
 		return p
 	}
@@ -91,7 +101,15 @@ func opaque(t reflect.Type) bool {
 }
 
 // at returns the settable value at an address.
-func (p *plan) at(address unsafe.Pointer) reflect.Value { return reflect.NewAt(p.typ, address).Elem() }
+func (p *plan) at(address unsafe.Pointer) reflect.Value {
+	*p.target = address
+	return p.pointerTo.Elem()
+}
+
+// isNil reports whether a value is a nil pointer or slice, as most fields of a typical message are.
+func (p *plan) isNil(address unsafe.Pointer) bool {
+	return (p.kind == reflect.Pointer || p.kind == reflect.Slice) && *(*unsafe.Pointer)(address) == nil
+}
 
 // detach works on addresses, which is faster than reflection and also reaches unexported fields.
 func (c *Copier) detach(address unsafe.Pointer, p *plan) {
@@ -105,7 +123,9 @@ func (c *Copier) detach(address unsafe.Pointer, p *plan) {
 		}
 	case reflect.Struct:
 		for _, f := range p.fields {
-			c.detach(unsafe.Add(address, f.offset), f.plan)
+			if field := unsafe.Add(address, f.offset); !f.plan.isNil(field) {
+				c.detach(field, f.plan)
+			}
 		}
 	case reflect.Array:
 		c.detachElements(address, p.typ.Len(), p.elem)
@@ -130,7 +150,11 @@ func (c *Copier) detachSlice(address unsafe.Pointer, p *plan) {
 	switch bytes := (*[]byte)(address); { // all slices have the same header
 	case *bytes == nil:
 	case p.elem.kind == reflect.Uint8:
-		*bytes = slices.Clip(slices.Clone(*bytes))
+		*bytes = clone(*bytes)
+	case p.elem.kind == reflect.Pointer:
+		pointers := (*[]unsafe.Pointer)(address)
+		*pointers = clone(*pointers)
+		c.detachElements(unsafe.Pointer(unsafe.SliceData(*pointers)), len(*pointers), p.elem)
 	default:
 		v := p.at(address)
 		copied := reflect.MakeSlice(p.typ, v.Len(), v.Len())
@@ -138,6 +162,13 @@ func (c *Copier) detachSlice(address unsafe.Pointer, p *plan) {
 		v.Set(copied)
 		c.detachElements(targetOf(copied), copied.Len(), p.elem)
 	}
+}
+
+// clone copies a slice without spare capacity.
+func clone[T any](s []T) []T {
+	copied := make([]T, len(s))
+	copy(copied, s)
+	return copied
 }
 
 func (c *Copier) detachMap(v reflect.Value, elem *plan) {
