@@ -1,6 +1,7 @@
 package etcd36
 
 import (
+	"cmp"
 	"fmt"
 
 	etcd "go.etcd.io/raft/v3"
@@ -46,7 +47,7 @@ func newCore(host *subject.Host, m mode) (*core, error) {
 		HeartbeatTick:             host.HeartbeatTicks,
 		Storage:                   store,
 		AsyncStorageWrites:        m.async(),
-		MaxSizePerMsg:             1 << 20,
+		MaxSizePerMsg:             uint64(cmp.Or(host.MaxAppendBytes, 1<<20)),
 		MaxInflightMsgs:           host.MaxInflight,
 		MaxUncommittedEntriesSize: uint64(host.MaxUncommittedBytes),
 		PreVote:                   host.PreVote,
@@ -54,6 +55,10 @@ func newCore(host *subject.Host, m mode) (*core, error) {
 		DisableProposalForwarding: true,
 		StepDownOnRemoval:         true,
 		Logger:                    host.Logger(),
+	}
+	if limit := uint64(host.MaxInflightBytes); limit > 0 {
+		config.MaxSizePerMsg = min(config.MaxSizePerMsg, limit) // as the library requires
+		config.MaxInflightBytes = limit
 	}
 	if host.Lease > 0 {
 		config.ReadOnlyOption = etcd.ReadOnlyLeaseBased
