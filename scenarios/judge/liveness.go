@@ -71,6 +71,8 @@ func (l *liveness) judge(want *script.Liveness) bool {
 	l.begun = r.play.World.Now()
 	l.within = max(r.play.World.HeldUp(l.core)-l.begun, 0) + r.startup() + l.bound(want)
 	l.probe = newProbe(l)
+	limit, catchUp := l.within+mostCatchUp*l.bound(want), l.bound(want)/4
+	applied, _ := l.slowest()
 	for t := l.begun; t < l.begun+l.within; {
 		t = min(t+max(r.scenario.Cluster.Heartbeat, time.Millisecond), l.begun+l.within)
 		if !r.playUntil(t) {
@@ -79,6 +81,11 @@ func (l *liveness) judge(want *script.Liveness) bool {
 		if l.finished() {
 			r.watch.Note("liveness: %v recovered within %v", l.core, r.play.World.Now()-l.begun)
 			return l.agree()
+		}
+		// A backlog may replicate one entry per round trip, so a derived deadline moves while the slowest node advances.
+		if now, behind := l.slowest(); want.Within == 0 && behind && now > applied {
+			applied = now
+			l.within = min(max(l.within, t-l.begun+catchUp), limit)
 		}
 	}
 	if l.lack = l.impossible(); l.lack != "" {
@@ -89,6 +96,21 @@ func (l *liveness) judge(want *script.Liveness) bool {
 	r.unmet(script.Progress, fmt.Sprintf("%v was healed but did not recover within %v: %s", l.names(), l.within,
 		l.unfinished()), l.core...)
 	return r.watch.Finding() == nil
+}
+
+// slowest returns the lowest applied index in the quorum, and reports whether that is short of the leader's log.
+func (l *liveness) slowest() (applied raft.Index, behind bool) {
+	leader := l.leader()
+	if leader == nil {
+		return 0, false
+	}
+	applied = leader.Seen.Applied
+	for _, id := range l.core {
+		if !l.left(id, leader) {
+			applied = min(applied, l.r.watch.Node(id).Seen.Applied)
+		}
+	}
+	return applied, applied < leader.Seen.LastIndex
 }
 
 // agree judges whether all of the core, which has applied the same, holds the same.

@@ -149,6 +149,29 @@ func TestACoreThatAnswersNobodyIsStuck(t *testing.T) {
 	kit.RequireViolation(t, kit.Play(t, "duration: 1s\nexpect: [{always: [election-safety]}, {liveness: core}]", liar), "linearizability", `"alive" was written and acknowledged, and then "" was read`)
 }
 
+func TestSlowCatchUpIsNotAStall(t *testing.T) {
+	const text = `
+duration: 10s
+cluster: {nodes: 3, pre_vote: true, max_inflight: 1, max_entries: 1}
+network: {latency: 20ms}
+clients: {count: 1, rate: 1/s, timeout: 1m}
+timeline:
+  - {at: 0s, network: {latency: 100us}}
+  - {at: 1s, crash: follower}
+  - {at: 2s, burst: {requests: 1000, within: 5s}}
+expect: {liveness: %s}`
+	slow := 0
+	for _, r := range healed(t, 6, fmt.Sprintf(text, "core"), scenarios.Options{}) {
+		require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
+		if r.Virtual > 30*time.Second { // the derived limit is 13.6s
+			slow++
+		}
+	}
+	require.Positive(t, slow)
+	failed, _ := stuck(t, healed(t, 6, fmt.Sprintf(text, "{within: 14s}"), scenarios.Options{}))
+	require.Equal(t, slow, failed, "an explicit limit is never extended")
+}
+
 // The bound is the file's, and without one goes by the timeouts.
 func TestTheCoreHasItsTime(t *testing.T) {
 	const text = "duration: 1s\ntimeline: [{at: 500ms, crash: all}]\nexpect: {liveness: %s}"

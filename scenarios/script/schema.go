@@ -527,7 +527,7 @@ func expectationSchema() *jsonschema.Schema {
 			anyOf(oneWord("elected", "none"), matching(nodePattern))},
 		property{"liveness",
 			"At the end, heals only a random quorum. It must elect a leader, commit its log and serve a client within a " +
-				"time limit, which core derives from the timeouts.",
+				"time limit. With core, the limit follows from the timeouts, and grows while a backlog is replicating.",
 			&jsonschema.Schema{AnyOf: []*jsonschema.Schema{oneWord("core"), soon}}},
 		property{"members", "The exact membership of the cluster.", members},
 		property{"replicas", "All running nodes with the same applied index have the same state.", oneWord("identical")},
