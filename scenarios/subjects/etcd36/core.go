@@ -57,8 +57,9 @@ func newCore(host *subject.Host, m mode) (*core, error) {
 		Logger:                    host.Logger(),
 	}
 	if limit := uint64(host.MaxInflightBytes); limit > 0 {
-		config.MaxSizePerMsg = min(config.MaxSizePerMsg, limit) // as the library requires
-		config.MaxInflightBytes = limit
+		// The library requires room for a whole message. Messages of one entry could not keep up with the clients.
+		config.MaxSizePerMsg = min(config.MaxSizePerMsg, max(limit, 1<<10))
+		config.MaxInflightBytes = max(limit, config.MaxSizePerMsg)
 	}
 	if host.Lease > 0 {
 		config.ReadOnlyOption = etcd.ReadOnlyLeaseBased
