@@ -4,6 +4,7 @@ import (
 	"strconv"
 	"time"
 
+	"raftsim/raft"
 	"raftsim/scenarios/script"
 )
 
@@ -11,7 +12,8 @@ import (
 //
 // The timeline is a chain of steps. Each step provokes a situation, awaits its critical event, and injects a fault at
 // the node where the event happened. The next step often repeats the situation on that node or makes it the leader,
-// because state left over from an interrupted operation matters only when the operation runs again.
+// because state left over from an interrupted operation matters only when the operation runs again. Some chains end by
+// freezing the cluster at a critical event, and the liveness check then has one random quorum recover from that state.
 func Aimed(seed uint64, nodes int) *script.Scenario {
 	w := begin(seed, "fuzz-aimed")
 	w.aimedCluster(nodes)
@@ -24,18 +26,21 @@ func Aimed(seed uint64, nodes int) *script.Scenario {
 	w.add(script.Trigger{Kind: script.At, From: c.length}, script.Await{Name: c.anchor, Nodes: leader})
 	// Like swarm testing, each run concentrates on a few kinds of situation.
 	themes := [...]theme{one(c.d, allThemes...), one(c.d, allThemes...)}
-	for c.length < chainElections*c.election {
+	if c.d.chance(15) {
+		c.addLearner()
+		c.wait(c.election / 2)
+	}
+	// Later elections and restarts can repair a stuck node, so some chains are short.
+	for limit := c.length + one(c.d, 0, 4*c.election, 4*c.election); c.length < limit; {
 		c.episode(one(c.d, themes[:]...))
 	}
-	w.s.Duration = (c.length + c.election).Round(time.Millisecond)
+	one(c.d, c.episode, c.finale)(one(c.d, themes[:]...))
+	w.s.Duration = max(c.length+c.election, shortest).Round(time.Millisecond) // the noise below needs that much time
 	if d := w.roll("noise"); d.chance(25) {
 		one(d, faults...).add(w, d)
 	}
 	return finish(w.s)
 }
-
-// chainElections is the time after which a chain starts no further episode, in election timeouts.
-const chainElections = 8
 
 var (
 	leader   = script.Selector{Kind: script.SelLeader}
@@ -89,25 +94,27 @@ type chain struct {
 	restarted bool
 	// lingering lists the timeline indexes of faults that the next critical event ends.
 	lingering []int
+	// learners lists the nodes that have joined as learners and have not been promoted.
+	learners []script.Selector
 }
 
-// theme is a situation together with the faults that are most likely to matter in it.
+// theme is a situation together with the faults and messages that are most likely to matter in it.
 type theme struct {
-	provoke func(*chain)
-	faults  []func(*chain)
+	provoke  func(*chain)
+	faults   []func(*chain)
+	messages []raft.MessageKind
 }
 
 // episode runs up to three steps.
 func (c *chain) episode(t theme) {
-	c.pick(one(c.d, leader, c.anyFollower()))
+	c.pickAny()
 	for steps := c.d.between(1, 3); steps > 0; steps-- {
-		t.provoke(c)
-		c.endLingering()
-		if c.d.chance(35) {
-			c.wait(c.upTo(c.roundTrip))
-		}
-		if c.d.chance(20) {
-			one(c.d, backgroundFaults...)(c)
+		c.reach(t)
+		if c.d.chance(10) { // another operation overtakes this one
+			c.withhold(one(c.d, t.messages...))
+			c.pickAny()
+			t = one(c.d, allThemes...)
+			c.reach(t)
 		}
 		one(c.d, one(c.d, t.faults, t.faults, allFaults)...)(c)
 		switch c.d.below(4) {
@@ -121,6 +128,32 @@ func (c *chain) episode(t theme) {
 		}
 	}
 	c.wait(c.upTo(c.election))
+}
+
+// finale runs a step whose fault lasts until the end of the scenario.
+func (c *chain) finale(t theme) {
+	c.pickAny()
+	c.reach(t)
+	c.freeze()
+}
+
+// reach takes the cluster to the moment of a step's main fault.
+func (c *chain) reach(t theme) {
+	if c.d.chance(15) {
+		c.straggle()
+	}
+	t.provoke(c)
+	if len(c.lingering) > 0 && c.d.chance(30) { // the news of the event spreads first
+		c.wait(c.upTo(2 * c.roundTrip))
+		c.pick(c.target())
+	}
+	c.endLingering()
+	if c.d.chance(35) {
+		c.wait(c.upTo(c.roundTrip))
+	}
+	if c.d.chance(20) {
+		one(c.d, backgroundFaults...)(c)
+	}
 }
 
 func (c *chain) target() script.Selector {
@@ -196,3 +229,5 @@ func (c *chain) await(event script.Event, nodes script.Selector, limit time.Dura
 
 // pick changes the target.
 func (c *chain) pick(node script.Selector) { c.await("", node, 0) }
+
+func (c *chain) pickAny() { c.pick(one(c.d, leader, c.anyFollower())) }

@@ -1,8 +1,10 @@
 package draw
 
 import (
+	"slices"
 	"time"
 
+	"raftsim/raft"
 	"raftsim/scenarios/script"
 )
 
@@ -84,11 +86,12 @@ func (c *chain) delayLinks() {
 	c.wait(length + 2*c.roundTrip)
 }
 
+// isolateTarget may leave the target with the learners, which must not count as a quorum.
 func (c *chain) isolateTarget() {
 	length := c.failoverTime()
 	c.doFor(length, one[script.Action](c.d,
 		script.Partition{Groups: []script.Selector{list(c.target()), others}},
-		script.Partition{Groups: []script.Selector{list(c.target()), others}},
+		script.Partition{Groups: []script.Selector{list(append([]script.Selector{c.target()}, c.learners...)...), others}},
 		script.Cut{From: c.target(), To: others},
 		script.Cut{From: all, To: c.target()}))
 	if c.d.chance(40) {
@@ -121,6 +124,37 @@ func (c *chain) holdAcross() {
 		hold.From, hold.To = hold.To, hold.From
 	}
 	c.linger(hold)
+}
+
+// withhold delays the target's requests of one kind, or the replies to it, until the next critical event.
+func (c *chain) withhold(kind raft.MessageKind) {
+	hold := script.Hold{From: c.target(), To: others, Messages: []string{kind.String()}}
+	if kind.Reply() {
+		hold.From, hold.To = all, c.target()
+	}
+	c.linger(hold)
+}
+
+// straggle targets a follower that misses everything until the next critical event, and may then need a snapshot.
+func (c *chain) straggle() {
+	c.pick(c.anyFollower())
+	c.linger(script.Cut{From: all, To: c.target()})
+	c.sendRequests()
+	c.wait(3 * c.roundTrip)
+	if c.d.chance(60) {
+		c.snapshotOften()
+		c.do(script.Snapshot{Nodes: leader})
+	}
+}
+
+// freeze stops the cluster for good. Only the quorum that the liveness check heals can catch up, and that check
+// compares the quorum's replicas itself.
+func (c *chain) freeze() {
+	c.s.Expect = slices.DeleteFunc(c.s.Expect, func(e script.Expectation) bool {
+		_, everyReplica := e.Want.(script.ReplicasIdentical)
+		return everyReplica
+	})
+	c.do(one[script.Action](c.d, script.Crash{Nodes: all}, script.Pause{Nodes: all}, script.Cut{From: all, To: all}))
 }
 
 // stallDisk makes the target's syncs slower than the network.

@@ -3,19 +3,38 @@ package draw
 import (
 	"time"
 
+	"raftsim/raft"
 	"raftsim/scenarios/script"
 )
 
 var allThemes = []theme{
-	{(*chain).duringElection, []func(*chain){(*chain).crashTarget, (*chain).depose, (*chain).delayLinks}},
-	{(*chain).beforeSync, []func(*chain){(*chain).crashTarget}},
-	{(*chain).duringRead, []func(*chain){(*chain).pauseTarget, (*chain).delayLinks, (*chain).isolateTarget}},
-	{(*chain).duringWrite, []func(*chain){(*chain).crashAll, (*chain).crashTarget, (*chain).isolateTarget}},
-	{(*chain).duringTransfer, []func(*chain){(*chain).depose, (*chain).isolateTarget, (*chain).delayLinks}},
-	{(*chain).duringSnapshot, []func(*chain){(*chain).churn, (*chain).churn, (*chain).crashTarget}},
-	{(*chain).duringReconfiguration, []func(*chain){(*chain).isolateTarget, (*chain).crashTarget, (*chain).depose}},
-	{(*chain).duringRecovery, []func(*chain){(*chain).crashTarget, (*chain).churn}},
+	{
+		(*chain).duringElection,
+		[]func(*chain){(*chain).crashTarget, (*chain).depose, (*chain).delayLinks, (*chain).isolateTarget},
+		[]raft.MessageKind{raft.MsgRequestVote, raft.MsgVoteReply, raft.MsgPreVoteReply},
+	},
+	{(*chain).beforeSync, []func(*chain){(*chain).crashTarget}, replication},
+	{
+		(*chain).duringRead,
+		[]func(*chain){(*chain).pauseTarget, (*chain).delayLinks, (*chain).isolateTarget},
+		[]raft.MessageKind{raft.MsgAppendReply},
+	},
+	{(*chain).duringWrite, []func(*chain){(*chain).crashAll, (*chain).crashTarget, (*chain).isolateTarget}, replication},
+	{
+		(*chain).duringTransfer,
+		[]func(*chain){(*chain).depose, (*chain).isolateTarget, (*chain).delayLinks},
+		[]raft.MessageKind{raft.MsgTimeoutNow},
+	},
+	{(*chain).duringSnapshot, []func(*chain){(*chain).churn, (*chain).churn, (*chain).crashTarget}, replication},
+	{
+		(*chain).duringReconfiguration,
+		[]func(*chain){(*chain).isolateTarget, (*chain).crashTarget, (*chain).depose},
+		replication,
+	},
+	{(*chain).duringRecovery, []func(*chain){(*chain).crashTarget, (*chain).churn}, replication},
 }
+
+var replication = []raft.MessageKind{raft.MsgAppendEntries, raft.MsgAppendReply}
 
 // promote tries to make the target the leader. Losing the leader is the only way that works with every subject.
 func (c *chain) promote() {
@@ -147,11 +166,15 @@ func (c *chain) fallBehind() {
 	c.wait(3 * c.roundTrip)
 }
 
-func (c *chain) duringSnapshot() {
+func (c *chain) snapshotOften() {
 	if cluster := &c.s.Cluster; cluster.SnapshotEvery == 0 || cluster.SnapshotEvery > 10 {
 		cluster.SnapshotEvery = one(c.d, 3, 5, 10)
 		cluster.SnapshotKeep = one(c.d, 0, 0, 1, 3)
 	}
+}
+
+func (c *chain) duringSnapshot() {
+	c.snapshotOften()
 	c.fallBehind()
 	c.do(script.Snapshot{Nodes: leader})
 	if c.d.chance(70) {
@@ -159,24 +182,6 @@ func (c *chain) duringSnapshot() {
 	}
 	event := one(c.d, script.EventSnapshotReceived, script.EventSnapshotReceived, script.EventCompact)
 	c.await(event, c.target(), c.election)
-}
-
-func (c *chain) duringReconfiguration() {
-	next := names(c.s) + 1
-	switch {
-	case c.s.Cluster.CheckQuorum && c.loss > 0 && c.d.chance(40):
-		c.loss--
-		c.do(script.Remove{Nodes: c.target()})
-	case next <= c.s.Cluster.Nodes+mostJoiners:
-		c.do(script.Join{Nodes: named(next), Learner: c.d.chance(20)})
-	default:
-		c.duringElection()
-		return
-	}
-	c.await(script.EventReconfigure, leader, c.election/2)
-	if c.d.chance(50) { // a join takes several changes
-		c.await(one(c.d, script.EventReconfigure, script.EventCommit), c.target(), c.election/2)
-	}
 }
 
 // duringRecovery catches a node that is returning from a crash or a partition.

@@ -25,6 +25,7 @@ func TestAimedScenariosRoundTrip(t *testing.T) {
 	for seed := range uint64(600) {
 		requireRoundTrip(t, draw.Aimed(seed, int(seed%6)))
 	}
+	requireRoundTrip(t, draw.Aimed(319198, 0)) // a very short chain with a long random partition
 }
 
 func TestChainsSurviveFaultSelection(t *testing.T) {
@@ -35,6 +36,28 @@ func TestChainsSurviveFaultSelection(t *testing.T) {
 		requireRoundTrip(t, s)
 		require.NotContains(t, faultmodel.Injected(s), skipped)
 	}
+}
+
+func TestChainsSurviveMissingFeatures(t *testing.T) {
+	for seed := range uint64(600) {
+		under := &subject.Subject{Name: "partial", Server: seed%2 == 0, Lacks: [][]string{
+			{subject.Membership, subject.Learners}, {subject.Learners}, {subject.NamedRPCs, subject.CheckQuorum},
+		}[seed%3]}
+		original := draw.Aimed(seed, 0)
+		s := draw.Fit(original, seed, under, draw.Selection{})
+		requireRoundTrip(t, s)
+		require.Equal(t, chainedPartitions(original), chainedPartitions(s), "seed %d", seed)
+	}
+}
+
+func chainedPartitions(s *script.Scenario) int {
+	n := 0
+	for _, e := range s.Timeline {
+		if _, ok := e.Action.(script.Partition); ok && e.Trigger.After != "" {
+			n++
+		}
+	}
+	return n
 }
 
 func TestSwarmMixesBothGeneratorsInEveryShard(t *testing.T) {

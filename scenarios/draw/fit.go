@@ -87,12 +87,32 @@ func (f *fitter) fitTimeline() {
 	}
 	// Dropping a join leaves entries that name a node which no longer exists.
 	nodes := names(f.s)
+	for i := range f.s.Timeline {
+		if e := &f.s.Timeline[i]; e.Trigger.After != "" {
+			e.Action = withoutAbsent(e.Action, nodes)
+		}
+	}
 	f.s.Timeline = slices.DeleteFunc(f.s.Timeline, func(e script.Entry) bool {
 		return highestNode(append(selectors(e.Action), e.On)) > nodes
 	})
 	if len(f.s.Timeline) == 0 {
 		f.s.Timeline = nil // as when the scenario is read from a file
 	}
+}
+
+// withoutAbsent removes the nodes that never join from the groups of a chain's partition.
+func withoutAbsent(action script.Action, nodes int) script.Action {
+	partition, ok := action.(script.Partition)
+	if !ok {
+		return action
+	}
+	partition.Groups = slices.Clone(partition.Groups)
+	for i := range partition.Groups {
+		if g := &partition.Groups[i]; g.Kind == script.SelList {
+			g.List = slices.DeleteFunc(slices.Clone(g.List), func(s script.Selector) bool { return int(s.Node) > nodes })
+		}
+	}
+	return partition
 }
 
 // weaken removes the part of an action that the subject does not support, if the rest is still useful.

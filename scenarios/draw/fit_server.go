@@ -27,10 +27,30 @@ func (f *fitter) fitServer() {
 		_, retimes := e.Action.(script.SetTimeouts)
 		return retimes
 	})
+	f.guessHiddenEvents()
 	// Many servers need every founding member to form a cluster, so faults wait for that.
 	f.delayTimeline(outagePhase + f.s.Cluster.ElectionTimeout.Max)
 	if d := f.roll("outage"); !f.forbids(subject.FaultCrash) && d.chance(30) {
 		f.appendOutage(one(d, script.FateLost, script.FateLost, script.FateDrawn, script.FateKept))
+	}
+}
+
+// guessHiddenEvents shortens the awaits for events that no server exposes. After the full time limit, the operation
+// that the next fault should interrupt would long be over.
+func (f *fitter) guessHiddenEvents() {
+	d := f.roll("hidden events")
+	for i := range f.s.Timeline {
+		await, ok := f.s.Timeline[i].Action.(script.Await)
+		if !ok || await.Within == 0 {
+			continue
+		}
+		switch await.Event {
+		case script.EventVote, script.EventCommit, script.EventTruncate, script.EventCompact, script.EventReconfigure,
+			script.EventSnapshotReceived:
+			soon := min(await.Within, 4*f.s.Network.Latency.Max+10*time.Millisecond)
+			await.Within = d.within(time.Microsecond, one(d, soon, soon, await.Within))
+			f.s.Timeline[i].Action = await
+		}
 	}
 }
 

@@ -2,6 +2,7 @@ package draw
 
 import (
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -24,5 +25,26 @@ func TestScenariosForServers(t *testing.T) {
 		for _, e := range Fit(World(seed), seed, under, Selection{Skip: []subject.Fault{subject.FaultCrash}}).Timeline {
 			require.NotContains(t, []string{"crash", "timeouts"}, e.Action.Verb())
 		}
+	}
+}
+
+func TestServersDoNotWaitOutHiddenEvents(t *testing.T) {
+	base, err := script.Read("chain.yaml", []byte(`
+name: chain
+duration: 5s
+timeline:
+  - {at: 1s, await: {name: visible, event: elected, within: 1s}}
+  - {after: visible, await: {name: hidden, event: commit, within: 1s}}
+`))
+	require.NoError(t, err)
+	for seed := range uint64(20) {
+		var limits []time.Duration
+		for _, e := range Fit(base, seed, &subject.Subject{Name: "server", Server: true}, Selection{}).Timeline {
+			if await, ok := e.Action.(script.Await); ok {
+				limits = append(limits, await.Within)
+			}
+		}
+		require.Equal(t, 5*time.Second, limits[0])
+		require.Less(t, limits[1], limits[0])
 	}
 }
