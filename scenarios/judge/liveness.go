@@ -138,11 +138,11 @@ func (l *liveness) ruins() bool {
 	return found
 }
 
-// bootstrapping reports whether a cluster of servers has yet to answer its first request. Servers may need every node
-// until then, because a node with an empty log cannot tell whether it has lost data.
+// bootstrapping reports whether the quorum includes a server that has never been part of a working cluster. Such a
+// server may need every other node, because with an empty log it cannot tell whether it has lost data.
 func (l *liveness) bootstrapping() bool {
-	under, p := l.r.opts.Subject, l.r.play
-	return under != nil && under.Server && p.Answered() == 0 && len(p.History().Operations()) > 0
+	p := l.r.play
+	return slices.ContainsFunc(l.core, p.MayBeEmpty) && len(p.History().Operations()) > 0
 }
 
 // choose picks a random quorum to heal, or returns the reason none exists.

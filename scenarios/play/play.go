@@ -50,6 +50,8 @@ type Play struct {
 	meter      measure.Recorder
 	// afterEvent is called after every event of a node, unless it is nil.
 	afterEvent func()
+	// contacted is indexed by node ID; see [Play.MayBeEmpty].
+	contacted [sim.MaxNodes + 1]bool
 }
 
 // New sets up a scenario's simulation at time 0.

@@ -99,6 +99,20 @@ expect: [{liveness: core}]
 		}
 		require.True(t, stalls, "some seed heals a majority without n1")
 	})
+	t.Run("a server that has missed every write need not form a majority", func(t *testing.T) {
+		const text = `
+duration: 2s
+cluster: {nodes: 3}
+clients: {count: 1, rate: 10/s}
+timeline: [{at: 0s, crash: [n2, n3]}]
+expect: [{liveness: core}]
+`
+		o := open(t, file(httpStore))
+		for seed := uint64(1); seed <= 10; seed++ {
+			r := kit.Parse(t, text).Run(seed, o)
+			require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
+		}
+	})
 	t.Run("two leaders", func(t *testing.T) {
 		require.Equal(t, "election-safety", kit.Play(t, powerFailure, open(t, file(httpStore), "-bug=two-leaders")).Property)
 	})
