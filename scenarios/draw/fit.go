@@ -24,10 +24,11 @@ func Fit(s *script.Scenario, seed uint64, under *subject.Subject, faults Selecti
 	f.fitNetwork()
 	f.fitTimeline()
 	f.addStorageFaults()
-	if under != nil && under.Server {
-		f.fitServer()
+	if under == nil || !under.Server {
+		return finish(faultmodel.Stretch(f.s, under))
 	}
-	return finish(faultmodel.Stretch(f.s, under))
+	f.fitServer()
+	return finish(limitCrashLoops(faultmodel.Stretch(f.s, under)))
 }
 
 // rollsBack reports whether an entry is a disk rollback, which a corpus from an earlier release may contain.

@@ -17,6 +17,8 @@ const (
 	// outagePhase is long enough for an election and a few requests.
 	outagePhase  = 500 * time.Millisecond
 	outageLength = 50 * time.Millisecond
+	// maxCrashLoop allows a few dozen boots of a server that crashes during its recovery.
+	maxCrashLoop = 3 * time.Second
 )
 
 // fitServer adapts a scenario to real servers.
@@ -82,4 +84,17 @@ func (f *fitter) appendOutage(fate script.Fate) {
 	}
 	f.add(outage, script.Crash{Nodes: all})
 	f.s.Duration = outage.To + 2*outagePhase
+}
+
+// limitCrashLoops shortens the windows in which nodes crash after every boot. Stretching a scenario does not slow the
+// restarts down, and thousands of boots would take minutes of CPU time.
+func limitCrashLoops(s *script.Scenario) *script.Scenario {
+	for i := range s.Timeline {
+		e := &s.Timeline[i]
+		if disk, ok := e.Action.(script.SetDisk); ok && disk.Crashes > 0 {
+			e.Trigger.To = min(e.Trigger.To, e.Trigger.From+maxCrashLoop)
+			e.Trigger.For = min(e.Trigger.For, maxCrashLoop)
+		}
+	}
+	return s
 }

@@ -21,6 +21,10 @@ func TestScenariosForServers(t *testing.T) {
 			if e.Trigger.Kind != script.When {
 				require.Greater(t, e.Trigger.From, s.Cluster.ElectionTimeout.Max, "seed %d: a fault during bootstrap", seed)
 			}
+			if disk, ok := e.Action.(script.SetDisk); ok && disk.Crashes > 0 {
+				require.True(t, e.Trigger.Ends(), "seed %d", seed)
+				require.LessOrEqual(t, max(e.Trigger.To-e.Trigger.From, e.Trigger.For), maxCrashLoop, "seed %d", seed)
+			}
 		}
 		for _, e := range Fit(World(seed), seed, under, Selection{Skip: []subject.Fault{subject.FaultCrash}}).Timeline {
 			require.NotContains(t, []string{"crash", "timeouts"}, e.Action.Verb())
