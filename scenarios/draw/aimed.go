@@ -94,7 +94,7 @@ type chain struct {
 	restarted bool
 	// lingering lists the timeline indexes of faults that the next critical event ends.
 	lingering []int
-	// learners lists the nodes that have joined as learners and have not been promoted.
+	// learners lists the nodes that were asked to join as learners, and not to be promoted.
 	learners []script.Selector
 }
 

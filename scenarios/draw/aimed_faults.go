@@ -89,9 +89,10 @@ func (c *chain) delayLinks() {
 // isolateTarget may leave the target with the learners, which must not count as a quorum.
 func (c *chain) isolateTarget() {
 	length := c.failoverTime()
+	withLearners := append([]script.Selector{c.target()}, c.learners...)
 	c.doFor(length, one[script.Action](c.d,
 		script.Partition{Groups: []script.Selector{list(c.target()), others}},
-		script.Partition{Groups: []script.Selector{list(append([]script.Selector{c.target()}, c.learners...)...), others}},
+		script.Partition{Groups: []script.Selector{list(withLearners...), others}},
 		script.Cut{From: c.target(), To: others},
 		script.Cut{From: all, To: c.target()}))
 	if c.d.chance(40) {
@@ -147,7 +148,7 @@ func (c *chain) straggle() {
 	}
 }
 
-// freeze stops the cluster for good. Only the quorum that the liveness check heals can catch up, and that check
+// freeze stops the cluster until the liveness check. Only the quorum that is healed then can catch up, and that check
 // compares the quorum's replicas itself.
 func (c *chain) freeze() {
 	c.s.Expect = slices.DeleteFunc(c.s.Expect, func(e script.Expectation) bool {
@@ -155,6 +156,15 @@ func (c *chain) freeze() {
 		return everyReplica
 	})
 	c.do(one[script.Action](c.d, script.Crash{Nodes: all}, script.Pause{Nodes: all}, script.Cut{From: all, To: all}))
+}
+
+// freezes reports whether an entry was added by [chain.freeze].
+func freezes(e script.Entry) bool {
+	switch e.Action.(type) {
+	case script.Crash, script.Pause, script.Cut:
+		return e.Trigger.After != "" && !e.Trigger.Ends()
+	}
+	return false
 }
 
 // stallDisk makes the target's syncs slower than the network.

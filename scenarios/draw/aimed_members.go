@@ -15,7 +15,8 @@ func (c *chain) duringReconfiguration() {
 	one(c.d, changes...)(c)
 	c.await(script.EventReconfigure, leader, 2*c.election)
 	if c.d.chance(60) { // a join takes several changes
-		c.await(one(c.d, script.EventReconfigure, script.EventReconfigure, script.EventCommit), c.target(), c.election/2)
+		event := one(c.d, script.EventReconfigure, script.EventReconfigure, script.EventCommit)
+		c.await(event, c.target(), c.election/2)
 	}
 }
 

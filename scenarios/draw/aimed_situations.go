@@ -19,7 +19,11 @@ var allThemes = []theme{
 		[]func(*chain){(*chain).pauseTarget, (*chain).delayLinks, (*chain).isolateTarget},
 		[]raft.MessageKind{raft.MsgAppendReply},
 	},
-	{(*chain).duringWrite, []func(*chain){(*chain).crashAll, (*chain).crashTarget, (*chain).isolateTarget}, replication},
+	{
+		(*chain).duringWrite,
+		[]func(*chain){(*chain).crashAll, (*chain).crashTarget, (*chain).isolateTarget},
+		replication,
+	},
 	{
 		(*chain).duringTransfer,
 		[]func(*chain){(*chain).depose, (*chain).isolateTarget, (*chain).delayLinks},

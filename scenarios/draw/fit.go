@@ -107,10 +107,11 @@ func withoutAbsent(action script.Action, nodes int) script.Action {
 	if !ok {
 		return action
 	}
+	absent := func(s script.Selector) bool { return int(s.Node) > nodes }
 	partition.Groups = slices.Clone(partition.Groups)
 	for i := range partition.Groups {
 		if g := &partition.Groups[i]; g.Kind == script.SelList {
-			g.List = slices.DeleteFunc(slices.Clone(g.List), func(s script.Selector) bool { return int(s.Node) > nodes })
+			g.List = slices.DeleteFunc(slices.Clone(g.List), absent)
 		}
 	}
 	return partition

@@ -32,7 +32,8 @@ func (f *fitter) fitServer() {
 	f.guessHiddenEvents()
 	// Many servers need every founding member to form a cluster, so faults wait for that.
 	f.delayTimeline(outagePhase + f.s.Cluster.ElectionTimeout.Max)
-	if d := f.roll("outage"); !f.forbids(subject.FaultCrash) && d.chance(30) {
+	frozen := slices.ContainsFunc(f.s.Timeline, freezes)
+	if d := f.roll("outage"); !frozen && !f.forbids(subject.FaultCrash) && d.chance(35) {
 		f.appendOutage(one(d, script.FateLost, script.FateLost, script.FateDrawn, script.FateKept))
 	}
 }

@@ -120,7 +120,7 @@ func losses(s *script.Scenario) int {
 				lost++
 			}
 		case script.Crash:
-			if !e.Trigger.Ends() && !comesBack(s, i, a) {
+			if !e.Trigger.Ends() && !freezes(*e) && !comesBack(s, i, a) {
 				lost++
 			}
 		}

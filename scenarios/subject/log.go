@@ -95,6 +95,6 @@ func (l *log) restart(i raft.Index, t raft.Term) {
 // compact drops the entries up to an index.
 func (l *log) compact(to raft.Index) {
 	t := l.term(to)
-	l.tail = l.tail[to-l.base:] // the next growth releases the dropped entries
+	l.tail = l.tail[to-l.base:] // the next growth leaves the dropped entries behind
 	l.base, l.baseTerm = to, t
 }
