@@ -24,6 +24,9 @@ func (r *Run) notExercised() []string {
 	if l := &r.liveness; l.lack != "" {
 		say("liveness: %s", l.lack)
 	}
+	if r.liveness.widened {
+		say("liveness: all nodes were healed instead of a majority, because one may have an empty log")
+	}
 	if strangers := r.watch.Strangers(); len(strangers) > 0 && (r.expect.replicas || r.expect.membership) {
 		say("%s: wiped and never added again, so its state was not checked", listed(strangers))
 	}

@@ -1,6 +1,7 @@
 package judge
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -37,6 +38,8 @@ type liveness struct {
 	// lack says why nothing could be judged, "" when it was; hopeless that no quorum seemed to have its data.
 	lack     string
 	hopeless bool
+	// widened is set if more than a quorum was healed, because a server may have an empty log.
+	widened bool
 }
 
 // await heals a core and plays on until it has finished; where the others are expected to hold the same, it then lets them hear
@@ -71,8 +74,7 @@ func (l *liveness) judge(want *script.Liveness) bool {
 	l.begun = r.play.World.Now()
 	l.within = max(r.play.World.HeldUp(l.core)-l.begun, 0) + r.startup() + l.bound(want)
 	l.probe = newProbe(l)
-	limit, catchUp := l.within+mostCatchUp*l.bound(want), l.bound(want)/4
-	applied, _ := l.slowest()
+	limit, shortest := l.within+mostCatchUp*l.bound(want), l.shortestLog()
 	for t := l.begun; t < l.begun+l.within; {
 		t = min(t+max(r.scenario.Cluster.Heartbeat, time.Millisecond), l.begun+l.within)
 		if !r.playUntil(t) {
@@ -82,10 +84,10 @@ func (l *liveness) judge(want *script.Liveness) bool {
 			r.watch.Note("liveness: %v recovered within %v", l.core, r.play.World.Now()-l.begun)
 			return l.agree()
 		}
-		// A backlog may replicate one entry per round trip, so a derived deadline moves while the slowest node advances.
-		if now, behind := l.slowest(); want.Within == 0 && behind && now > applied {
-			applied = now
-			l.within = min(max(l.within, t-l.begun+catchUp), limit)
+		// A backlog may replicate one entry at a time, so each entry adds to a derived time limit.
+		if now := l.shortestLog(); want.Within == 0 && now > shortest {
+			l.within = min(l.within+time.Duration(now-shortest)*l.timePerEntry(), limit)
+			shortest = now
 		}
 	}
 	if l.lack = l.impossible(); l.lack != "" {
@@ -98,19 +100,37 @@ func (l *liveness) judge(want *script.Liveness) bool {
 	return r.watch.Finding() == nil
 }
 
-// slowest returns the lowest applied index in the quorum, and reports whether that is short of the leader's log.
-func (l *liveness) slowest() (applied raft.Index, behind bool) {
+// shortestLog returns the lowest last index among the members in the quorum.
+func (l *liveness) shortestLog() raft.Index {
 	leader := l.leader()
-	if leader == nil {
-		return 0, false
-	}
-	applied = leader.Seen.Applied
+	shortest := l.mostUpToDate().Seen.LastIndex
 	for _, id := range l.core {
-		if !l.left(id, leader) {
-			applied = min(applied, l.r.watch.Node(id).Seen.Applied)
+		if leader == nil || !l.left(id, leader) {
+			shortest = min(shortest, l.r.watch.Node(id).Seen.LastIndex)
 		}
 	}
-	return applied, applied < leader.Seen.LastIndex
+	return shortest
+}
+
+// mostUpToDate returns the node of the quorum whose log the others have to vote for.
+func (l *liveness) mostUpToDate() *watch.Node {
+	return l.r.watch.Node(slices.MaxFunc(l.core, func(a, b raft.NodeID) int {
+		x, y := &l.r.watch.Node(a).Seen, &l.r.watch.Node(b).Seen
+		return cmp.Or(cmp.Compare(x.LastTerm, y.LastTerm), cmp.Compare(x.LastIndex, y.LastIndex))
+	}))
+}
+
+// outdated reports whether a node's configuration is no obstacle, because a voter with a better log has a later one.
+// The node has to vote for that candidate even if it does not know it (Raft dissertation §4.1).
+func (l *liveness) outdated(n *watch.Node) bool {
+	best := l.mostUpToDate()
+	c := best.Configuration()
+	return c != nil && c.Voter(best.ID) && n.Seen.ConfigurationIndex < best.Seen.ConfigurationIndex
+}
+
+// timePerEntry allows for a leader that waits for each acknowledgement, and then for its next heartbeat.
+func (l *liveness) timePerEntry() time.Duration {
+	return 2*l.link().Latency.Max + play.SyncMax + l.r.scenario.Cluster.Heartbeat
 }
 
 // agree judges whether all of the core, which has applied the same, holds the same.
@@ -170,10 +190,14 @@ func (l *liveness) choose() string {
 		able[k], able[j] = able[j], able[k]
 		l.in[able[k]] = true
 		l.core = append(l.core, able[k])
-		if l.suffices() && (k == len(able)-1 || !l.bootstrapping()) {
+		if !l.suffices() {
+			continue
+		}
+		if k == len(able)-1 || !l.bootstrapping() {
 			slices.Sort(l.core)
 			return ""
 		}
+		l.widened = true
 	}
 	return fmt.Sprintf("no quorum of %v has its data: the disk of %s was erased or is damaged", r.watch.Members.Configuration, listed(lost))
 }
@@ -399,7 +423,7 @@ func (l *liveness) impossible() string {
 			}
 			continue
 		}
-		if !l.quorum(c) {
+		if !l.quorum(c) && !l.outdated(n) {
 			return fmt.Sprintf("entry %d of %v's log makes the members %v, of whom %s is not a quorum",
 				n.Seen.ConfigurationIndex, id, c, l.names())
 		}

@@ -159,17 +159,46 @@ timeline:
   - {at: 0s, network: {latency: 100us}}
   - {at: 1s, crash: follower}
   - {at: 2s, burst: {requests: 1000, within: 5s}}
+  - {at: 9s, crash: all}
 expect: {liveness: %s}`
 	slow := 0
 	for _, r := range healed(t, 6, fmt.Sprintf(text, "core"), scenarios.Options{}) {
 		require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
-		if r.Virtual > 30*time.Second { // the derived limit is 13.6s
+		if r.Virtual > 30*time.Second { // without a backlog, the run would fail at 23.6s
 			slow++
 		}
 	}
 	require.Positive(t, slow)
 	failed, _ := stuck(t, healed(t, 6, fmt.Sprintf(text, "{within: 14s}"), scenarios.Options{}))
 	require.Equal(t, slow, failed, "an explicit limit is never extended")
+
+	calls := 0
+	trickle := kit.Breaking(kit.Broken{OnReceive: func(b *kit.Broken, m *raft.Message) bool {
+		calls++
+		return b.Env.Now() > 10*time.Second && len(m.Append.Entries) > 0 && calls%7 != 0
+	}})
+	for _, r := range healed(t, 6, fmt.Sprintf(text, "core"), trickle) {
+		require.Less(t, r.Virtual, time.Minute, "a trickle earns little time")
+	}
+}
+
+func TestOutdatedConfigurationDoesNotExcuseAStall(t *testing.T) {
+	const text = `
+duration: 3s
+timeline:
+  - {at: 0s, timeout: n2}
+  - {at: 500ms, crash: n3}
+  - {at: 600ms, join: {nodes: n4, instead_of: n1}}
+  - {at: 2s, crash: all}
+cluster: {nodes: 3, check_quorum: true}
+expect: {liveness: core}`
+	requireAllPass(t, healed(t, 12, text, scenarios.Options{}))
+	ignoresNewcomer := kit.Breaking(kit.Broken{OnReceive: func(_ *kit.Broken, m *raft.Message) bool {
+		return m.Kind == raft.MsgRequestVote && m.From == 4 && m.To == 3
+	}})
+	failed, detail := stuck(t, healed(t, 12, text, ignoresNewcomer))
+	require.Positive(t, failed)
+	require.Contains(t, detail, "the quorum n3 and n4")
 }
 
 // The bound is the file's, and without one goes by the timeouts.

@@ -1,10 +1,21 @@
 package play
 
-import "raftsim/raft"
+import (
+	"cmp"
+	"time"
 
-// MayBeEmpty reports whether a node is a real server that has not been in contact with the cluster at the time of any
-// answer to a client. A server's log is hidden, so this is the only sign that it may never have received an entry.
-func (p *Play) MayBeEmpty(id raft.NodeID) bool { return p.runsServers() && !p.contacted[id] }
+	"raftsim/raft"
+)
+
+// contact spans the answers to clients during which a server could reach the answering node.
+type contact struct{ first, last time.Duration }
+
+// MayBeEmpty reports whether a node is a real server that has not been in contact with a working cluster for a
+// heartbeat interval. A server's log is hidden, so this is the only sign that it may never have received an entry.
+func (p *Play) MayBeEmpty(id raft.NodeID) bool {
+	c := p.contacts[id]
+	return p.runsServers() && c.last-c.first < p.Scenario.Cluster.Heartbeat
+}
 
 func (p *Play) runsServers() bool { return p.subject != nil && p.subject.Server }
 
@@ -15,8 +26,9 @@ func (p *Play) noteContacts(answering raft.NodeID) {
 	}
 	for _, n := range p.Watch.Nodes() {
 		connected := n.ID == answering || p.delivers(answering, n.ID) && p.delivers(n.ID, answering)
-		if connected && n.Up && !p.World.Paused(n.ID) {
-			p.contacted[n.ID] = true
+		if c := &p.contacts[n.ID]; connected && n.Up && !p.World.Paused(n.ID) {
+			c.last = p.World.Now()
+			c.first = cmp.Or(c.first, c.last)
 		}
 	}
 }

@@ -143,6 +143,7 @@ func (t *timeline) wipe(id raft.NodeID) bool {
 		return false
 	}
 	t.p.Watch.Wiped(id)
+	t.p.contacts[id] = contact{}
 	return true
 }
 

@@ -50,8 +50,8 @@ type Play struct {
 	meter      measure.Recorder
 	// afterEvent is called after every event of a node, unless it is nil.
 	afterEvent func()
-	// contacted is indexed by node ID; see [Play.MayBeEmpty].
-	contacted [sim.MaxNodes + 1]bool
+	// contacts is indexed by node ID; see [Play.MayBeEmpty].
+	contacts [sim.MaxNodes + 1]contact
 }
 
 // New sets up a scenario's simulation at time 0.

@@ -99,7 +99,7 @@ expect: [{liveness: core}]
 		}
 		require.True(t, stalls, "some seed heals a majority without n1")
 	})
-	t.Run("a server that has missed every write need not form a majority", func(t *testing.T) {
+	t.Run("a server that has missed every answer need not form a majority", func(t *testing.T) {
 		const text = `
 duration: 2s
 cluster: {nodes: 3}
@@ -111,6 +111,7 @@ expect: [{liveness: core}]
 		for seed := uint64(1); seed <= 10; seed++ {
 			r := kit.Parse(t, text).Run(seed, o)
 			require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
+			require.Contains(t, strings.Join(r.NotExercised, "\n"), "all nodes were healed")
 		}
 	})
 	t.Run("two leaders", func(t *testing.T) {
