@@ -8,6 +8,16 @@
   message: "key <value>: client <n>'s cas from <value> to <value> succeeded (at <time>), but the value was <value>"
   reads: lease
   note: the same, when concurrent writes could explain the stale read but not a later operation
+- check: linearizability
+  message: >-
+    key <value>: client <n>'s cas from <value> to <value> failed and returned <value> (at <time>),
+    but the value was <value>
+  reads: lease
+  note: the same
+- check: linearizability
+  message: "key <value>: client <n> read <value> (at <time>), which no order of the operations allows"
+  reads: lease
+  note: the same
 - check: progress
   message: "the quorum <node> was healed but did not recover within <time>: there is no leader"
   faults: [remove]
