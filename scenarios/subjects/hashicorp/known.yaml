@@ -47,6 +47,9 @@
     a new client got no answer: its write did not complete
   faults: [transfer]
   note: An interrupted transfer blocks the leader
+
+# This matches any failure to elect, and a leader that keeps stepping down for a follower that is stuck on a snapshot.
+# In `replay --log`, the reason for the rejected pre-votes tells the bugs apart.
 - check: progress
   message: "the quorum <node> was healed but did not recover within <time>: there is no leader"
-  note: Membership changes can block elections   # this entry also matches any other failure to elect
+  note: Membership changes can block elections, or A candidate never forgets its leader
