@@ -1,8 +1,10 @@
 package etcd
 
 import (
+	"cmp"
 	"flag"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -11,6 +13,7 @@ import (
 	"raftsim/scenarios/internal/triage"
 	"raftsim/scenarios/script"
 	"raftsim/scenarios/subject"
+	"raftsim/scenarios/watch"
 )
 
 var (
@@ -71,7 +74,8 @@ func expectKnownBug(t *testing.T, f scenarios.File, under *subject.Subject, r sc
 		explained = causedByLocalReads(s, under, r.Seed)
 		listed = listed || s.Cluster.Nodes == 1 // known.yaml cannot select a cluster size
 	case script.Progress:
-		explained = causedByRemovedLeader(f, under, r)
+		explained = causedByMembershipChange(f, under, r)
+		listed = true // known.yaml cannot select a membership change that never completed
 	}
 	if !explained || !listed {
 		t.Errorf("seed %d: %s\n%s\n%s", r.Seed, r.Line(), r.Stack, script.Format(&s))
@@ -96,23 +100,34 @@ func causedByLocalReads(s script.Scenario, under *subject.Subject, seed uint64) 
 	return scenarios.File{Scenario: &s}.Run(seed, scenarios.Options{Subject: under}).Verdict == scenarios.Pass
 }
 
-// causedByRemovedLeader reports whether a stalled quorum has a node that knows it is no longer a voter, while the
-// others still count it as one and have shorter logs.
-func causedByRemovedLeader(f scenarios.File, under *subject.Subject, r scenarios.Result) bool {
+// causedByMembershipChange reports whether the node with the best log in a stalled quorum cannot win for one of the
+// documented reasons. Either it is not a voter in its own configuration, while another node needs its vote. Or a node
+// that does not know it has a higher term, and ignores its requests.
+func causedByMembershipChange(f scenarios.File, under *subject.Subject, r scenarios.Result) bool {
 	found := false
 	f.Run(r.Seed, scenarios.Options{Subject: under, AtEnd: func(run *scenarios.Run) {
+		var quorum []*watch.Node
 		for _, id := range r.Nodes {
-			removed := run.Watch().Node(id)
-			blocks := removed.Up && !removed.Configuration().Voter(id)
-			for _, other := range r.Nodes {
-				if n := run.Watch().Node(other); other != id {
-					blocks = blocks && n.Up && n.Configuration().Voter(id) && n.Seen.LastIndex < removed.Seen.LastIndex
-				}
+			n := run.Watch().Node(id)
+			if !n.Up {
+				return
 			}
-			found = found || blocks
+			quorum = append(quorum, n)
 		}
+		best := slices.MaxFunc(quorum, compareLogs)
+		campaigns, preVote := best.Configuration().Voter(best.ID), f.For(under, r.Seed).Cluster.PreVote
+		found = slices.ContainsFunc(quorum, func(n *watch.Node) bool {
+			if n.Configuration().Voter(best.ID) {
+				return !campaigns && compareLogs(n, best) < 0
+			}
+			return campaigns && !preVote && n.Seen.Term > best.Seen.Term
+		})
 	}})
 	return found
+}
+
+func compareLogs(a, b *watch.Node) int {
+	return cmp.Or(cmp.Compare(a.Seen.LastTerm, b.Seen.LastTerm), cmp.Compare(a.Seen.LastIndex, b.Seen.LastIndex))
 }
 
 func TestKnownBugsAreRecognized(t *testing.T) {

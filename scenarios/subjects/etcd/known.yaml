@@ -25,4 +25,4 @@
 - check: progress
   message: "the quorum <node> was healed but did not recover within <time>: there is no leader"
   faults: [join]
-  note: the same, when a joining node replaces the leader
+  note: the same when a joining node replaces the leader, or a promoted learner or an ignored newcomer blocks elections
