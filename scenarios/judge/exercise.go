@@ -25,7 +25,7 @@ func (r *Run) notExercised() []string {
 		say("liveness: %s", l.lack)
 	}
 	if r.liveness.widened {
-		say("liveness: all nodes were healed instead of a majority, because one may have an empty log")
+		say("liveness: all nodes were healed, because one may have an empty log or have missed a membership change")
 	}
 	if strangers := r.watch.Strangers(); len(strangers) > 0 && (r.expect.replicas || r.expect.membership) {
 		say("%s: wiped and never added again, so its state was not checked", listed(strangers))

@@ -38,7 +38,7 @@ type liveness struct {
 	// lack says why nothing could be judged, "" when it was; hopeless that no quorum seemed to have its data.
 	lack     string
 	hopeless bool
-	// widened is set if more than a quorum was healed, because a server may have an empty log.
+	// widened is set if more than a quorum was healed, because a server is unsettled.
 	widened bool
 }
 
@@ -158,11 +158,11 @@ func (l *liveness) ruins() bool {
 	return found
 }
 
-// bootstrapping reports whether the quorum includes a server that has never been part of a working cluster. Such a
-// server may need every other node, because with an empty log it cannot tell whether it has lost data.
-func (l *liveness) bootstrapping() bool {
+// unsettled reports whether the quorum includes a server for which it may not be a quorum. With an empty log, a server
+// cannot tell whether it has lost data, and may need every other node. Or it may go by other members.
+func (l *liveness) unsettled() bool {
 	p := l.r.play
-	return slices.ContainsFunc(l.core, p.MayBeEmpty) && len(p.History().Operations()) > 0
+	return slices.ContainsFunc(l.core, p.Unsettled) && len(p.History().Operations()) > 0
 }
 
 // choose picks a random quorum to heal, or returns the reason none exists.
@@ -193,7 +193,7 @@ func (l *liveness) choose() string {
 		if !l.suffices() {
 			continue
 		}
-		if k == len(able)-1 || !l.bootstrapping() {
+		if k == len(able)-1 || !l.unsettled() {
 			slices.Sort(l.core)
 			return ""
 		}

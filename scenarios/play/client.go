@@ -291,7 +291,7 @@ func (c *client) refused() {
 // answered goes on after an answer.
 func (c *client) answered() {
 	c.measureEnd(true)
-	c.w.p.noteContacts(c.target)
+	c.w.p.noteContacts(c.target, c.request.Op)
 	if c.burst != nil {
 		c.burst.answered++
 	}

@@ -82,6 +82,7 @@ func (m *membership) settle() {
 			return false
 		}
 		w.entry.effects++
+		m.p.contacts = contacts{reconfigured: true}
 		return true
 	})
 }
@@ -143,7 +144,7 @@ func (t *timeline) wipe(id raft.NodeID) bool {
 		return false
 	}
 	t.p.Watch.Wiped(id)
-	t.p.contacts[id] = contact{}
+	t.p.contacts.spans[id] = contact{}
 	return true
 }
 

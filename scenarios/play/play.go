@@ -50,8 +50,7 @@ type Play struct {
 	meter      measure.Recorder
 	// afterEvent is called after every event of a node, unless it is nil.
 	afterEvent func()
-	// contacts is indexed by node ID; see [Play.MayBeEmpty].
-	contacts [sim.MaxNodes + 1]contact
+	contacts   contacts
 }
 
 // New sets up a scenario's simulation at time 0.

@@ -66,12 +66,29 @@ func slowPowerFailure() string {
 	return strings.NewReplacer("5s", "60s", "2s..2500ms", "20s..21s", "10/s", "1/s, timeout: 3s").Replace(powerFailure)
 }
 
+// forgottenRemoval restarts the nodes before they have saved the commit index of a removal. They then go by four
+// members again, so a majority of the remaining three cannot elect a leader.
+const forgottenRemoval = `
+duration: 5s
+cluster: {nodes: 4, election_timeout: 500ms..1s, check_quorum: true}
+network: {latency: 1ms}
+clients: {count: 1, rate: 5/s, mix: {get: 100%}}
+timeline:
+  - {at: 4s, remove: n4}
+  - {at: 4s, disk: {unsynced: lost}}
+  - {at: 4200ms, crash: all}
+expect: {liveness: core}
+`
+
 func TestEtcd(t *testing.T) {
 	nativetest.Require(t, "etcd", "--version")
 	o := open(t, "etcd")
 	requireRepeatablePass(t, administration, o)
 	requireBuiltinPass(t, "basic-election", o)
 	requirePass(t, kit.Play(t, recentWritesLost, o))
+	for seed := uint64(1); seed <= 3; seed++ {
+		requirePass(t, kit.Parse(t, forgottenRemoval).Run(seed, o))
+	}
 	r := kit.Play(t, recentWritesLost, open(t, "etcd", "--unsafe-no-fsync"))
 	require.Equal(t, script.Linearizability, r.Property, r.Line())
 }
