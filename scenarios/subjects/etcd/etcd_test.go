@@ -148,6 +148,9 @@ func TestShipped(t *testing.T) {
 				if reason := f.Skip(under); reason != "" {
 					t.Skip(reason)
 				}
+				if f.Short() == reorderedAppends {
+					t.Skip("can take minutes; see TestReorderedAppendsAreAmplified")
+				}
 				sweep(t, f, under, func(r scenarios.Result) {
 					if r.Verdict != scenarios.Pass {
 						expectKnownBug(t, f, under, r)
@@ -155,6 +158,23 @@ func TestShipped(t *testing.T) {
 				})
 			})
 		}
+	}
+}
+
+const reorderedAppends = "regressions/messages-that-overtake-each-other"
+
+// TestReorderedAppendsAreAmplified checks the message storm in docs/found.md and its workaround.
+func TestReorderedAppendsAreAmplified(t *testing.T) {
+	run := func(under *subject.Subject, window int) scenarios.Result {
+		s := *load(t, reorderedAppends).Scenario
+		s.Cluster.MaxInflight = window
+		return scenarios.File{Scenario: &s}.Run(1, scenarios.Options{Subject: under})
+	}
+	for _, under := range safeSubjects {
+		expectPass(t, under, run(under, 16))
+	}
+	if narrow, wide := run(Sync, 16).Events, run(Sync, 512).Events; wide < 10*narrow {
+		t.Errorf("%d events with a window of 512 and %d with 16; is the bug fixed?", wide, narrow)
 	}
 }
 
