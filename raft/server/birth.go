@@ -36,7 +36,7 @@ func (s *Server) known(ctx context.Context) (bool, error) {
 		if err != nil {
 			return false, fmt.Errorf("node %v cannot be reached: %w", id, err)
 		}
-		defer conn.Close()
+		defer func() { _ = conn.Close() }() // the answers are in by then
 		pending[id] = raftpb.NewPeerClient(conn)
 	}
 	answered := make(map[raft.NodeID]bool)
