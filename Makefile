@@ -52,7 +52,7 @@ race: race-tests ## run the concurrent packages and one seed of every scenario u
 
 race-tests:
 	$(GO) test $(PATIENT) -race -short $(RACED)
-	$(GO) test $(PATIENT) -race -short ./scenarios/command ./scenarios/internal/commands -run 'Interrupt|Fuzz'
+	$(GO) test $(PATIENT) -race -short ./scenarios/command ./scenarios/internal/commandline/commands -run 'Interrupt|Fuzz'
 
 lint: ## run gofmt, vet, staticcheck, the determinism rules, and golangci-lint on new code
 	@unformatted=$$(gofmt -l .); test -z "$$unformatted" || { echo "run gofmt -w on:"; echo "$$unformatted"; exit 1; }

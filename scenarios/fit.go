@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"raftsim/scenarios/draw"
-	"raftsim/scenarios/internal/faultmodel"
+	"raftsim/scenarios/internal/engine/faultmodel"
 	"raftsim/scenarios/script"
 	"raftsim/scenarios/subject"
 )

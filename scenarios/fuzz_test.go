@@ -5,8 +5,8 @@ import (
 	"os"
 	"testing"
 
+	"raftsim/internal/collector"
 	"raftsim/scenarios"
-	"raftsim/scenarios/internal/collector"
 	"raftsim/scenarios/suite"
 )
 

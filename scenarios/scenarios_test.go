@@ -9,7 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/scenarios"
-	"raftsim/scenarios/internal/triage"
+	"raftsim/scenarios/internal/engine/triage"
 	"raftsim/scenarios/script"
 )
 

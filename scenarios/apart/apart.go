@@ -12,7 +12,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/scenarios"
-	"raftsim/scenarios/internal/worker"
+	"raftsim/scenarios/internal/engine/worker"
 	"raftsim/scenarios/script"
 	"raftsim/scenarios/subject"
 )

@@ -10,8 +10,8 @@ import (
 	"runtime"
 	"time"
 
+	"raftsim/internal/collector"
 	"raftsim/internal/cputime"
-	"raftsim/scenarios/internal/collector"
 )
 
 // Figures holds the measurements of one workload. Fields that do not apply are 0.

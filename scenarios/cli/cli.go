@@ -16,7 +16,7 @@
 package cli
 
 import (
-	"raftsim/scenarios/internal/commands"
+	"raftsim/scenarios/internal/commandline/commands"
 	"raftsim/scenarios/subject"
 )
 

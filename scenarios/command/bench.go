@@ -10,7 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"raftsim/scenarios/bench"
-	"raftsim/scenarios/internal/commands"
+	"raftsim/scenarios/internal/commandline/commands"
 )
 
 func benchCommand(s commands.Streams) *cobra.Command {

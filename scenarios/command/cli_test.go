@@ -13,7 +13,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"raftsim/scenarios/internal/commands"
+	"raftsim/scenarios/internal/commandline/commands"
 )
 
 var update = flag.Bool("update", false, "write the files in testdata that hold what is printed")

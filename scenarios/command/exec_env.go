@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"raftsim/scenarios/internal/commands"
+	"raftsim/scenarios/internal/commandline/commands"
 )
 
 // envSelector, if set, lists the only variables that a program inherits. That is not the default, because a test that

@@ -13,8 +13,8 @@ import (
 	"strings"
 
 	"raftsim/internal/kernel"
-	"raftsim/scenarios/internal/commands"
-	"raftsim/scenarios/internal/native"
+	"raftsim/scenarios/internal/commandline/commands"
+	"raftsim/scenarios/internal/hosts/native"
 	"raftsim/scenarios/subject/wasi/exec"
 )
 

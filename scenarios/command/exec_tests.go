@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"strings"
 
-	"raftsim/scenarios/internal/commands"
+	"raftsim/scenarios/internal/commandline/commands"
 	"raftsim/scenarios/subject/wasi/exec"
 )
 

@@ -4,7 +4,7 @@ import (
 	"io"
 	"path/filepath"
 
-	"raftsim/scenarios/internal/commands"
+	"raftsim/scenarios/internal/commandline/commands"
 	"raftsim/scenarios/subject/wasi"
 	"raftsim/scenarios/subject/wasi/exec"
 )

@@ -15,7 +15,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"raftsim/internal/preempt"
-	"raftsim/scenarios/internal/commands"
+	"raftsim/scenarios/internal/commandline/commands"
 )
 
 func goCommand(s commands.Streams) *cobra.Command {

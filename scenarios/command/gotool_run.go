@@ -15,7 +15,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"raftsim/internal/preempt"
-	"raftsim/scenarios/internal/commands"
+	"raftsim/scenarios/internal/commandline/commands"
 	"raftsim/scenarios/script"
 	"raftsim/scenarios/subject/wasi"
 )

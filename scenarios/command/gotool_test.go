@@ -10,7 +10,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/stretchr/testify/require"
 
-	"raftsim/scenarios/internal/native/nativetest"
+	"raftsim/scenarios/internal/hosts/native/nativetest"
 )
 
 func TestGoRejectsBadFlags(t *testing.T) {

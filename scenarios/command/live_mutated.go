@@ -7,7 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"raftsim/scenarios/internal/commands"
+	"raftsim/scenarios/internal/commandline/commands"
 )
 
 // liveCommand is what a raftsim with a deliberate fault has in its place: it is built often and played at once, and what real

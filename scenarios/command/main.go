@@ -9,7 +9,7 @@ package command
 import (
 	"github.com/spf13/cobra"
 
-	"raftsim/scenarios/internal/commands"
+	"raftsim/scenarios/internal/commandline/commands"
 	"raftsim/scenarios/subject"
 )
 

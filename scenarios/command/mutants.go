@@ -11,7 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"raftsim/checker"
-	"raftsim/scenarios/internal/commands"
+	"raftsim/scenarios/internal/commandline/commands"
 	"raftsim/scenarios/mutants"
 )
 

@@ -14,7 +14,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"raftsim/scenarios/fuzz"
-	"raftsim/scenarios/internal/commands"
+	"raftsim/scenarios/internal/commandline/commands"
 	"raftsim/scenarios/mutants"
 	"raftsim/scenarios/mutants/auto"
 )

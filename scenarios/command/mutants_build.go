@@ -6,7 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"raftsim/scenarios/internal/commands"
+	"raftsim/scenarios/internal/commandline/commands"
 	"raftsim/scenarios/mutants"
 )
 

@@ -9,10 +9,10 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"raftsim/scenarios/internal/commands"
-	"raftsim/scenarios/internal/maelstrom"
-	"raftsim/scenarios/internal/native"
-	"raftsim/scenarios/internal/serverfile"
+	"raftsim/scenarios/internal/commandline/commands"
+	"raftsim/scenarios/internal/hosts/maelstrom"
+	"raftsim/scenarios/internal/hosts/native"
+	"raftsim/scenarios/internal/hosts/serverfile"
 	"raftsim/scenarios/subject"
 	"raftsim/scenarios/subject/server"
 )

@@ -8,8 +8,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"raftsim/scenarios/internal/commands"
-	"raftsim/scenarios/internal/maelstrom"
+	"raftsim/scenarios/internal/commandline/commands"
+	"raftsim/scenarios/internal/hosts/maelstrom"
 	"raftsim/scenarios/subject"
 )
 

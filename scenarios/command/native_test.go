@@ -8,8 +8,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"raftsim/scenarios/internal/commands"
-	"raftsim/scenarios/internal/native/nativetest"
+	"raftsim/scenarios/internal/commandline/commands"
+	"raftsim/scenarios/internal/hosts/native/nativetest"
 )
 
 func TestNativeExec(t *testing.T) {

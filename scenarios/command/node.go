@@ -13,7 +13,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"raftsim/scenarios/internal/commands"
+	"raftsim/scenarios/internal/commandline/commands"
 	"raftsim/scenarios/subject"
 	"raftsim/scenarios/subject/wasi"
 	"raftsim/scenarios/subject/wasi/maelstrom"

@@ -9,8 +9,8 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"raftsim/scenarios/internal/commands"
-	"raftsim/scenarios/internal/maelstrom"
+	"raftsim/scenarios/internal/commandline/commands"
+	"raftsim/scenarios/internal/hosts/maelstrom"
 )
 
 // nodeFlags are --server, --node and the flags that describe a node program.

@@ -6,7 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"raftsim/scenarios/internal/commands"
+	"raftsim/scenarios/internal/commandline/commands"
 	"raftsim/scenarios/subject/wasi/guest"
 )
 

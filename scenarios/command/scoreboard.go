@@ -7,7 +7,7 @@ import (
 	"strings"
 	"text/tabwriter"
 
-	"raftsim/scenarios/internal/commands"
+	"raftsim/scenarios/internal/commandline/commands"
 	"raftsim/scenarios/mutants"
 )
 

@@ -7,7 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/scenarios/draw"
-	"raftsim/scenarios/internal/faultmodel"
+	"raftsim/scenarios/internal/engine/faultmodel"
 	"raftsim/scenarios/script"
 	"raftsim/scenarios/subject"
 )

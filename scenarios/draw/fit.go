@@ -3,7 +3,7 @@ package draw
 import (
 	"slices"
 
-	"raftsim/scenarios/internal/faultmodel"
+	"raftsim/scenarios/internal/engine/faultmodel"
 	"raftsim/scenarios/script"
 	"raftsim/scenarios/subject"
 )

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"raftsim/scenarios/internal/triage"
+	"raftsim/scenarios/internal/engine/triage"
 )
 
 // Group is a set of failures with the same cause: the same verdict, property, panic site and normalized message.

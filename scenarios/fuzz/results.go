@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"raftsim/scenarios"
-	"raftsim/scenarios/internal/triage"
+	"raftsim/scenarios/internal/engine/triage"
 	"raftsim/scenarios/script"
 	"raftsim/scenarios/subject"
 )

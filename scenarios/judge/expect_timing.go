@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"raftsim/raft"
-	"raftsim/scenarios/internal/measure"
+	"raftsim/scenarios/internal/engine/measure"
 	"raftsim/scenarios/script"
 )
 

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"raftsim/scenarios/internal/faultmodel"
+	"raftsim/scenarios/internal/engine/faultmodel"
 	"raftsim/scenarios/script"
 	"raftsim/scenarios/subject"
 	"raftsim/scenarios/watch"

@@ -12,7 +12,7 @@ import (
 	"raftsim/raft/kv"
 	"raftsim/raft/replica"
 	"raftsim/scenarios"
-	"raftsim/scenarios/internal/kit"
+	"raftsim/scenarios/internal/engine/kit"
 	"raftsim/scenarios/judge"
 	"raftsim/sim"
 )

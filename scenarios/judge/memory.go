@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"raftsim/scenarios/internal/memory"
+	"raftsim/internal/memory"
 	"raftsim/sim"
 )
 

@@ -4,7 +4,7 @@ import (
 	"regexp"
 	"strings"
 
-	"raftsim/scenarios/internal/faultmodel"
+	"raftsim/scenarios/internal/engine/faultmodel"
 )
 
 var otherViolation = regexp.MustCompile(`(?s)^expected a violation of \S+, but got (\S+): (.*)`)

@@ -11,7 +11,7 @@ import (
 	"raftsim/checker"
 	"raftsim/raft"
 	"raftsim/raft/replica"
-	"raftsim/scenarios/internal/faultmodel"
+	"raftsim/scenarios/internal/engine/faultmodel"
 	"raftsim/scenarios/play"
 	"raftsim/scenarios/script"
 	"raftsim/scenarios/subject"

@@ -10,7 +10,7 @@ import (
 	"raftsim/raft/replica"
 	"raftsim/raft/wal"
 	"raftsim/scenarios"
-	"raftsim/scenarios/internal/kit"
+	"raftsim/scenarios/internal/engine/kit"
 	"raftsim/scenarios/subject"
 )
 

@@ -11,7 +11,7 @@ import (
 	"raftsim/raft/kv"
 	"raftsim/raft/replica"
 	"raftsim/scenarios"
-	"raftsim/scenarios/internal/kit"
+	"raftsim/scenarios/internal/engine/kit"
 )
 
 // A property that is not to be judged ends no run, and what else is wrong comes to light.

@@ -20,7 +20,7 @@ type workshop struct {
 
 // named is the linker's flag that makes a raftsim know which mutant it is.
 func (w *workshop) named() string {
-	return "raftsim/scenarios/internal/commands.Mutated=" + w.mutant.Name
+	return "raftsim/scenarios/internal/commandline/commands.Mutated=" + w.mutant.Name
 }
 
 // whole builds the mutant as any other program: what imports an altered package is compiled as well.

@@ -9,7 +9,7 @@ import (
 
 	"raftsim/raft"
 	"raftsim/scenarios"
-	"raftsim/scenarios/internal/kit"
+	"raftsim/scenarios/internal/engine/kit"
 	"raftsim/sim"
 )
 

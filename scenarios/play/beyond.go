@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"raftsim/scenarios/internal/faultmodel"
+	"raftsim/scenarios/internal/engine/faultmodel"
 	"raftsim/scenarios/script"
 	"raftsim/scenarios/subject"
 )

@@ -2,7 +2,7 @@ package play
 
 import (
 	"raftsim/raft"
-	"raftsim/scenarios/internal/measure"
+	"raftsim/scenarios/internal/engine/measure"
 	"raftsim/sim"
 )
 

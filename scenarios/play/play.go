@@ -7,7 +7,7 @@ import (
 
 	"raftsim/raft"
 	"raftsim/raft/replica"
-	"raftsim/scenarios/internal/measure"
+	"raftsim/scenarios/internal/engine/measure"
 	"raftsim/scenarios/script"
 	"raftsim/scenarios/subject"
 	"raftsim/scenarios/watch"

@@ -10,7 +10,7 @@ import (
 	"raftsim/raft/kv"
 	"raftsim/raft/replica"
 	"raftsim/scenarios"
-	"raftsim/scenarios/internal/kit"
+	"raftsim/scenarios/internal/engine/kit"
 )
 
 // idleLeaderReads makes a leader without pending writes serve reads from its own store.

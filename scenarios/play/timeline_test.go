@@ -10,7 +10,7 @@ import (
 
 	"raftsim/raft"
 	"raftsim/scenarios"
-	"raftsim/scenarios/internal/kit"
+	"raftsim/scenarios/internal/engine/kit"
 	"raftsim/sim"
 )
 

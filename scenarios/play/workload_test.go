@@ -9,7 +9,7 @@ import (
 	"raftsim/checker"
 	"raftsim/raft/kv"
 	"raftsim/scenarios"
-	"raftsim/scenarios/internal/kit"
+	"raftsim/scenarios/internal/engine/kit"
 	"raftsim/sim"
 )
 

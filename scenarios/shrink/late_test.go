@@ -9,7 +9,7 @@ import (
 	"raftsim/raft"
 	"raftsim/raft/kv"
 	"raftsim/raft/replica"
-	"raftsim/scenarios/internal/kit"
+	"raftsim/scenarios/internal/engine/kit"
 	"raftsim/scenarios/script"
 	"raftsim/scenarios/shrink"
 )

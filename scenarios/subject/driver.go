@@ -3,9 +3,9 @@ package subject
 import (
 	"fmt"
 
+	"raftsim/internal/deepcopy"
 	"raftsim/raft"
 	"raftsim/raft/replica"
-	"raftsim/scenarios/internal/deepcopy"
 )
 
 // stepper is a core without its type of message.

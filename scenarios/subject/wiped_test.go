@@ -8,7 +8,7 @@ import (
 
 	"raftsim/raft"
 	"raftsim/scenarios"
-	"raftsim/scenarios/internal/kit"
+	"raftsim/scenarios/internal/engine/kit"
 	"raftsim/scenarios/subject"
 	"raftsim/scenarios/subjects/small"
 )

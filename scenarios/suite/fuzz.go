@@ -8,7 +8,7 @@ import (
 	"raftsim/scenarios"
 	"raftsim/scenarios/draw"
 	"raftsim/scenarios/fuzz/seen"
-	"raftsim/scenarios/internal/triage"
+	"raftsim/scenarios/internal/engine/triage"
 	"raftsim/scenarios/subject"
 )
 

@@ -7,11 +7,11 @@ import (
 	"os/exec"
 	"strings"
 
+	"raftsim/internal/collector"
 	"raftsim/scenarios"
 	"raftsim/scenarios/fuzz/seen"
-	"raftsim/scenarios/internal/collector"
-	"raftsim/scenarios/internal/triage"
-	"raftsim/scenarios/internal/worker"
+	"raftsim/scenarios/internal/engine/triage"
+	"raftsim/scenarios/internal/engine/worker"
 )
 
 // Under go test -fuzz, schedules run in a subprocess. In the fuzzer's own process every branch of the simulator counts

@@ -13,8 +13,8 @@ import (
 	"testing"
 
 	"raftsim/scenarios"
-	"raftsim/scenarios/internal/faultmodel"
-	"raftsim/scenarios/internal/triage"
+	"raftsim/scenarios/internal/engine/faultmodel"
+	"raftsim/scenarios/internal/engine/triage"
 	"raftsim/scenarios/judge"
 	"raftsim/scenarios/script"
 	"raftsim/scenarios/subject"

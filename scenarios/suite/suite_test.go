@@ -12,7 +12,7 @@ import (
 
 	"raftsim/raft"
 	"raftsim/raft/replica"
-	"raftsim/scenarios/internal/worker"
+	"raftsim/scenarios/internal/engine/worker"
 	"raftsim/scenarios/subject"
 )
 

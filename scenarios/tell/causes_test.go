@@ -7,7 +7,7 @@ import (
 
 	"raftsim/raft"
 	"raftsim/scenarios"
-	"raftsim/scenarios/internal/kit"
+	"raftsim/scenarios/internal/engine/kit"
 	"raftsim/scenarios/script"
 	"raftsim/scenarios/shrink"
 	"raftsim/scenarios/tell/explain"

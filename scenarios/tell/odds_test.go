@@ -6,7 +6,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/scenarios"
-	"raftsim/scenarios/internal/kit"
+	"raftsim/scenarios/internal/engine/kit"
 )
 
 // impatient has hardly any time for an election, so that some seeds fail.

@@ -8,7 +8,7 @@ import (
 	"raftsim/raft"
 	"raftsim/raft/replica"
 	"raftsim/scenarios"
-	"raftsim/scenarios/internal/kit"
+	"raftsim/scenarios/internal/engine/kit"
 	"raftsim/scenarios/script"
 	"raftsim/scenarios/subject"
 	"raftsim/scenarios/subjects/small"

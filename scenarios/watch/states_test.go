@@ -9,7 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/scenarios"
-	"raftsim/scenarios/internal/kit"
+	"raftsim/scenarios/internal/engine/kit"
 	"raftsim/scenarios/script"
 )
 

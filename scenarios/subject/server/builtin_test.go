@@ -8,8 +8,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/scenarios"
-	"raftsim/scenarios/internal/kit"
-	"raftsim/scenarios/internal/native/nativetest"
+	"raftsim/scenarios/internal/engine/kit"
+	"raftsim/scenarios/internal/hosts/native/nativetest"
 	"raftsim/scenarios/script"
 )
 

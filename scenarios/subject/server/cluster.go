@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"raftsim/raft"
-	"raftsim/scenarios/internal/native"
-	"raftsim/scenarios/internal/serverfile"
+	"raftsim/scenarios/internal/hosts/native"
+	"raftsim/scenarios/internal/hosts/serverfile"
 	"raftsim/sim"
 )
 

@@ -11,10 +11,10 @@ import (
 	"raftsim/internal/kernel"
 	"raftsim/raft/kv"
 	"raftsim/raft/replica"
-	"raftsim/scenarios/internal/maelstrom"
-	"raftsim/scenarios/internal/native"
-	"raftsim/scenarios/internal/serverclient"
-	"raftsim/scenarios/internal/serverfile"
+	"raftsim/scenarios/internal/hosts/maelstrom"
+	"raftsim/scenarios/internal/hosts/native"
+	"raftsim/scenarios/internal/hosts/serverclient"
+	"raftsim/scenarios/internal/hosts/serverfile"
 )
 
 // Error codes of Maelstrom's protocol.

@@ -11,9 +11,9 @@ import (
 	"raftsim/internal/kernel"
 	"raftsim/raft"
 	"raftsim/raft/replica"
-	"raftsim/scenarios/internal/native"
-	"raftsim/scenarios/internal/serverclient"
-	"raftsim/scenarios/internal/serverfile"
+	"raftsim/scenarios/internal/hosts/native"
+	"raftsim/scenarios/internal/hosts/serverclient"
+	"raftsim/scenarios/internal/hosts/serverfile"
 	"raftsim/sim"
 )
 

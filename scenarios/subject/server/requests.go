@@ -7,8 +7,8 @@ import (
 	"raftsim/internal/kernel"
 	"raftsim/raft/kv"
 	"raftsim/raft/replica"
-	"raftsim/scenarios/internal/serverclient"
-	"raftsim/scenarios/internal/serverfile"
+	"raftsim/scenarios/internal/hosts/serverclient"
+	"raftsim/scenarios/internal/hosts/serverfile"
 )
 
 // Request implements [replica.Process]. The request has already crossed the simulated network, so a client on the

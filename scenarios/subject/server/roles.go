@@ -6,7 +6,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/raft"
-	"raftsim/scenarios/internal/serverfile"
+	"raftsim/scenarios/internal/hosts/serverfile"
 	"raftsim/scenarios/subject"
 )
 

@@ -24,8 +24,8 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/kernel"
-	"raftsim/scenarios/internal/native"
-	"raftsim/scenarios/internal/serverfile"
+	"raftsim/scenarios/internal/hosts/native"
+	"raftsim/scenarios/internal/hosts/serverfile"
 	"raftsim/scenarios/subject"
 )
 

@@ -13,8 +13,8 @@ import (
 
 	"raftsim/raft"
 	"raftsim/scenarios"
-	"raftsim/scenarios/internal/kit"
-	"raftsim/scenarios/internal/native/nativetest"
+	"raftsim/scenarios/internal/engine/kit"
+	"raftsim/scenarios/internal/hosts/native/nativetest"
 	"raftsim/scenarios/script"
 	"raftsim/scenarios/subject/server"
 	"raftsim/sim"

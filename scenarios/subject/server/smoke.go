@@ -10,7 +10,7 @@ import (
 	"raftsim/raft"
 	"raftsim/raft/kv"
 	"raftsim/raft/replica"
-	"raftsim/scenarios/internal/serverclient"
+	"raftsim/scenarios/internal/hosts/serverclient"
 	"raftsim/sim"
 )
 

@@ -7,7 +7,7 @@ import (
 
 	"github.com/tetratelabs/wazero/experimental"
 
-	"raftsim/scenarios/internal/pages"
+	"raftsim/internal/pages"
 )
 
 // reserve gives a machine a range of addresses for all of its memory at once, so that nothing is copied when it grows, and the

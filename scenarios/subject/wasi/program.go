@@ -17,7 +17,7 @@ import (
 	"github.com/tetratelabs/wazero/api"
 	"github.com/tetratelabs/wazero/experimental"
 
-	"raftsim/scenarios/internal/pages"
+	"raftsim/internal/pages"
 	"raftsim/scenarios/subject/wasi/meter"
 )
 

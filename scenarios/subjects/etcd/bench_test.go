@@ -3,8 +3,8 @@ package etcd
 import (
 	"testing"
 
+	"raftsim/internal/collector"
 	"raftsim/scenarios"
-	"raftsim/scenarios/internal/collector"
 )
 
 // BenchmarkRun runs in this process, so that it can be profiled.

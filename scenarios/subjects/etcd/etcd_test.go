@@ -10,7 +10,7 @@ import (
 
 	"raftsim/scenarios"
 	"raftsim/scenarios/fuzz"
-	"raftsim/scenarios/internal/triage"
+	"raftsim/scenarios/internal/engine/triage"
 	"raftsim/scenarios/script"
 	"raftsim/scenarios/subject"
 	"raftsim/scenarios/watch"

@@ -13,7 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/scenarios"
-	"raftsim/scenarios/internal/kit"
+	"raftsim/scenarios/internal/engine/kit"
 )
 
 // chromium is the path of a browser, "" where none is installed.

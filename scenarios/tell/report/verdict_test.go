@@ -11,7 +11,7 @@ import (
 	"raftsim/raft/kv"
 	"raftsim/raft/replica"
 	"raftsim/scenarios"
-	"raftsim/scenarios/internal/kit"
+	"raftsim/scenarios/internal/engine/kit"
 )
 
 func TestHeaderAgreesWithTheTerminal(t *testing.T) {

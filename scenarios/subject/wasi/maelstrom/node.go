@@ -8,7 +8,7 @@ import (
 
 	"raftsim/raft/replica"
 	"raftsim/raft/wal"
-	protocol "raftsim/scenarios/internal/maelstrom"
+	protocol "raftsim/scenarios/internal/hosts/maelstrom"
 	"raftsim/scenarios/subject/wasi"
 )
 

@@ -1,7 +1,7 @@
 package maelstrom
 
 import (
-	protocol "raftsim/scenarios/internal/maelstrom"
+	protocol "raftsim/scenarios/internal/hosts/maelstrom"
 	"raftsim/scenarios/subject"
 	"raftsim/scenarios/subject/wasi"
 )

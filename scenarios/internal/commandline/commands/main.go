@@ -12,8 +12,8 @@ import (
 	"os/signal"
 	"syscall"
 
+	"raftsim/internal/collector"
 	"raftsim/scenarios/apart"
-	"raftsim/scenarios/internal/collector"
 	"raftsim/scenarios/subject"
 )
 

@@ -13,8 +13,8 @@ import (
 
 	"raftsim/scenarios"
 	"raftsim/scenarios/fuzz"
-	"raftsim/scenarios/internal/faultmodel"
-	"raftsim/scenarios/internal/triage"
+	"raftsim/scenarios/internal/engine/faultmodel"
+	"raftsim/scenarios/internal/engine/triage"
 	"raftsim/scenarios/script"
 )
 

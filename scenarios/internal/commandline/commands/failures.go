@@ -11,7 +11,7 @@ import (
 
 	"raftsim/scenarios"
 	"raftsim/scenarios/fuzz"
-	"raftsim/scenarios/internal/triage"
+	"raftsim/scenarios/internal/engine/triage"
 	"raftsim/scenarios/judge"
 )
 

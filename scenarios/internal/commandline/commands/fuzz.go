@@ -14,7 +14,7 @@ import (
 	"raftsim/scenarios"
 	"raftsim/scenarios/draw"
 	"raftsim/scenarios/fuzz"
-	"raftsim/scenarios/internal/triage"
+	"raftsim/scenarios/internal/engine/triage"
 	"raftsim/scenarios/script"
 )
 

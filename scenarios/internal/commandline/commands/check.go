@@ -13,8 +13,8 @@ import (
 
 	"raftsim/checker"
 	"raftsim/checker/formats"
+	"raftsim/internal/memory"
 	"raftsim/scenarios"
-	"raftsim/scenarios/internal/memory"
 	"raftsim/scenarios/script"
 )
 

@@ -10,7 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"raftsim/scenarios"
-	"raftsim/scenarios/internal/faultmodel"
+	"raftsim/scenarios/internal/engine/faultmodel"
 	"raftsim/scenarios/subject"
 )
 

@@ -11,7 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"raftsim/scenarios"
-	"raftsim/scenarios/internal/sweep"
+	"raftsim/scenarios/internal/commandline/sweep"
 )
 
 // sweepFlags are the flags of `raftsim sweep`.

@@ -10,7 +10,7 @@ import (
 
 	"raftsim/scenarios"
 	"raftsim/scenarios/fuzz"
-	"raftsim/scenarios/internal/triage"
+	"raftsim/scenarios/internal/engine/triage"
 )
 
 // campaign records the runs of `raftsim fuzz` and reports the result.

@@ -10,7 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"raftsim/scenarios"
-	"raftsim/scenarios/internal/worker"
+	"raftsim/scenarios/internal/engine/worker"
 	"raftsim/scenarios/script"
 	"raftsim/scenarios/shrink"
 )

@@ -8,7 +8,7 @@ import (
 	"unicode/utf8"
 
 	"raftsim/scenarios"
-	"raftsim/scenarios/internal/triage"
+	"raftsim/scenarios/internal/engine/triage"
 )
 
 // Table collects a sweep, a row for each file.

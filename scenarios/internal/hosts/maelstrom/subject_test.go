@@ -14,8 +14,8 @@ import (
 	"raftsim/raft/replica"
 	"raftsim/raft/wal"
 	"raftsim/scenarios"
-	"raftsim/scenarios/internal/kit"
-	"raftsim/scenarios/internal/maelstrom"
+	"raftsim/scenarios/internal/engine/kit"
+	"raftsim/scenarios/internal/hosts/maelstrom"
 	"raftsim/scenarios/script"
 	"raftsim/scenarios/subject"
 )

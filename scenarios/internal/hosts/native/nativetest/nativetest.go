@@ -8,7 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"raftsim/scenarios/internal/native"
+	"raftsim/scenarios/internal/hosts/native"
 )
 
 // Require skips a test under -short, where native programs cannot run, or if the given command fails. With

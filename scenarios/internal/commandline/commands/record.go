@@ -7,8 +7,8 @@ import (
 
 	"raftsim/internal/printable"
 	"raftsim/scenarios"
-	"raftsim/scenarios/internal/sweep"
-	"raftsim/scenarios/internal/triage"
+	"raftsim/scenarios/internal/commandline/sweep"
+	"raftsim/scenarios/internal/engine/triage"
 	"raftsim/scenarios/subject"
 )
 

@@ -13,8 +13,8 @@ import (
 	"raftsim/checker"
 	"raftsim/raft"
 	"raftsim/scenarios"
-	"raftsim/scenarios/internal/outline"
-	"raftsim/scenarios/internal/triage"
+	"raftsim/scenarios/internal/commandline/outline"
+	"raftsim/scenarios/internal/engine/triage"
 	"raftsim/scenarios/script"
 	"raftsim/sim"
 )

@@ -8,7 +8,7 @@ import (
 	"raftsim/internal/kernel"
 	"raftsim/raft"
 	"raftsim/raft/replica"
-	"raftsim/scenarios/internal/maelstrom"
+	"raftsim/scenarios/internal/hosts/maelstrom"
 	"raftsim/scenarios/subject"
 )
 

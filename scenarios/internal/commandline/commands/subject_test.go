@@ -11,7 +11,7 @@ import (
 
 	"raftsim/raft"
 	"raftsim/raft/replica"
-	"raftsim/scenarios/internal/kit"
+	"raftsim/scenarios/internal/engine/kit"
 	"raftsim/scenarios/subject"
 )
 

@@ -16,7 +16,7 @@ import (
 
 	"raftsim/raft/kv"
 	"raftsim/raft/replica"
-	"raftsim/scenarios/internal/serverfile"
+	"raftsim/scenarios/internal/hosts/serverfile"
 )
 
 // HTTP is the client that a server file describes under client.http.

@@ -10,7 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/raft/kv"
-	"raftsim/scenarios/internal/serverfile"
+	"raftsim/scenarios/internal/hosts/serverfile"
 )
 
 // fakeHost lets a test play the server, and records the client's replies.

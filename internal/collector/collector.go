@@ -5,7 +5,7 @@ import (
 	"os"
 	"runtime/debug"
 
-	"raftsim/scenarios/internal/pages"
+	"raftsim/internal/pages"
 )
 
 // A run's live heap is small, so the default GC pace costs 10% to 30% of the CPU time. largeHeap is a soft memory

@@ -2,7 +2,7 @@ package commands
 
 import (
 	"raftsim/scenarios"
-	"raftsim/scenarios/internal/outline"
+	"raftsim/scenarios/internal/commandline/outline"
 )
 
 // explain prints what led to a run's violation.
