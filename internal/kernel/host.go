@@ -103,7 +103,7 @@ func (h *Host) Kill() {
 	defer h.enter()()
 	for _, p := range slices.Clone(h.processes) {
 		p.exited = nil
-		p.die(unix.SIGKILL)
+		p.end(exitBy(unix.SIGKILL))
 	}
 }
 

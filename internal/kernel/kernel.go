@@ -32,6 +32,12 @@ var ErrUnavailable = errors.New("native programs need Linux on x86-64 with ptrac
 // Packet is a TCP segment or UDP datagram. It is immutable once sent.
 type Packet = netstack.Packet
 
+// Stream identifies one direction of a TCP connection.
+type Stream = netstack.Stream
+
+// Tap observes a host's TCP connections with other hosts.
+type Tap = netstack.Tap
+
 // Disk is the storage behind [DataDir]. It alone decides which unsynced changes survive a power failure.
 type Disk = vfs.Disk
 
@@ -78,6 +84,12 @@ type Config struct {
 	Files map[string][]byte
 	// Stalls configures thread stalls.
 	Stalls Stalls
+	// Tap, if set, observes the host's connections, including those of [Host.Dial]. It does not affect the run. When a
+	// thread reads and writes between two stops, the reads are reported first.
+	Tap Tap
+	// ChildKilled, if set, is called when a signal ends a process that a guest forked, except during [Host.Kill] and
+	// [Host.Close]. It must not call into the host.
+	ChildKilled func(program string, signal int)
 }
 
 // Stalls is a fault that delays single threads, as a busy machine does. The zero value disables it.

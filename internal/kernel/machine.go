@@ -51,6 +51,7 @@ func (m *Machine) Boot(env Env, config Config) (*Host, error) {
 	h.observe([]byte(config.Name))
 	h.entropy.Seed(env.Draw("kernel entropy", 1<<62), h.digest+uint64(h.bootTime))
 	h.net = netstack.New(networkEnv{h}, config.Addr, h.entropy.Uint64())
+	h.net.SetTap(config.Tap)
 	if err := h.mountAll(); err != nil {
 		return nil, err
 	}

@@ -44,6 +44,7 @@ type process struct {
 	deathSignal int32
 
 	stopped, dead bool
+	forked        bool            // by a guest
 	vforked       bool            // the parent waits for exec or exit
 	change        *tracer.Siginfo // the state change that wait has not reported yet
 	exited        func(Exit)
@@ -152,7 +153,7 @@ func forkWith(flags uint64) handler {
 func (p *process) fork(tracee *tracer.Process, flags uint64) *process {
 	child := p.host.newProcess(p.inherited)
 	child.real, child.parent, child.memory = tracee, p, p.memory
-	child.vforked = flags&unix.CLONE_VFORK != 0
+	child.forked, child.vforked = true, flags&unix.CLONE_VFORK != 0
 	if flags&unix.CLONE_VM == 0 {
 		child.memory = &addressSpace{shared: slices.Clone(p.memory.shared)}
 	}
@@ -186,7 +187,14 @@ func sysExitGroup(t *thread) int64 {
 	return blocked
 }
 
-func (p *process) die(signal unix.Signal) { p.end(Exit{Code: 128 + int(signal), Signal: int(signal)}) }
+func exitBy(signal unix.Signal) Exit { return Exit{Code: 128 + int(signal), Signal: int(signal)} }
+
+func (p *process) die(signal unix.Signal) {
+	if notify := p.host.config.ChildKilled; notify != nil && p.forked && !p.dead {
+		notify(p.exePath, int(signal))
+	}
+	p.end(exitBy(signal))
+}
 
 // dropImage ends the real process, for exit or exec.
 func (p *process) dropImage() {

@@ -25,8 +25,9 @@ type Packet struct {
 	From, To netip.AddrPort
 	Data     []byte
 
-	flags flags
-	conn  connID
+	flags  flags
+	conn   connID
+	dialed bool // the sender opened the connection
 	// seq, ack and limit are stream offsets: of Data, of the next byte expected, and of the receive window's end.
 	seq, ack, limit int64
 }

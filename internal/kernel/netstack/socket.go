@@ -252,6 +252,7 @@ func (s *Socket) Connect(to netip.AddrPort) error {
 	case !s.connectPending:
 		return syscall.EISCONN
 	case s.state == finished:
+		s.stopTap()
 		s.state, s.flow, s.stream = idle, flow{local: s.boundTo}, stream{}
 		return cmp.Or[error](s.TakeError(), syscall.ECONNABORTED)
 	default:
@@ -300,6 +301,7 @@ func (s *Socket) Shutdown(read, write bool) error {
 func (s *Socket) stopListening() {
 	for _, c := range s.accepted {
 		c.orphan = true
+		c.stopTap()
 		c.reset(nil)
 	}
 	s.state, s.accepted = idle, nil
@@ -308,6 +310,7 @@ func (s *Socket) stopListening() {
 // Close releases the socket. Data that was already written is still delivered.
 func (s *Socket) Close() {
 	s.Notify, s.orphan = nil, true
+	s.stopTap()
 	switch {
 	case s.udp || s.state != established:
 		s.stopListening()

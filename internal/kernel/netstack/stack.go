@@ -46,6 +46,7 @@ type Stack struct {
 	flows map[flow]*Socket
 	// serial numbers connections and ephemeral ports.
 	serial uint64
+	tap    Tap
 }
 
 // New creates a stack. The seed must differ between boots, so that old packets do not match new connections.

@@ -14,6 +14,7 @@ type stream struct {
 	conn           connID
 	connectPending bool // Connect has not returned the outcome yet
 	orphan         bool // closed by its owner
+	tap            Tap
 
 	out                bytes.Buffer // starts at acked
 	acked, sent, limit int64
@@ -22,6 +23,7 @@ type stream struct {
 
 	in          bytes.Buffer // ends at received
 	received    int64
+	taken       int64 // by the owner
 	advertised  int64
 	early       []*Packet // out of order, sorted by seq
 	readClosed  bool
@@ -38,6 +40,10 @@ func (s *Socket) Read(n int, peek bool) ([]byte, error) {
 		return s.in.Bytes()[:min(n, s.in.Len())], nil
 	case s.in.Len() > 0:
 		data := s.in.Next(n)
+		s.taken += int64(len(data))
+		if s.tap != nil {
+			s.tap.Read(s.outgoing().Reverse(), s.taken)
+		}
 		if s.Connected() && s.window()-s.advertised >= BufferSize/2 {
 			s.send(flagACK, s.sent, nil)
 		}
@@ -64,6 +70,9 @@ func (s *Socket) Write(data []byte) (int, error) {
 	}
 	data = data[:min(len(data), BufferSize-s.out.Len())]
 	s.out.Write(data)
+	if s.tap != nil && len(data) > 0 {
+		s.tap.Wrote(s.outgoing(), data)
+	}
 	s.transmit()
 	return len(data), nil
 }
@@ -75,7 +84,7 @@ func (s *Socket) send(f flags, seq int64, data []byte) {
 	s.advertised = s.window()
 	s.stack.env.Send(&Packet{
 		From: s.local, To: s.remote, Data: slices.Clone(data),
-		flags: f, conn: s.conn, seq: seq, ack: s.received, limit: s.advertised,
+		flags: f, conn: s.conn, dialed: s.listener == nil, seq: seq, ack: s.received, limit: s.advertised,
 	})
 }
 
@@ -188,6 +197,7 @@ func (s *Socket) establish() {
 		s.sampleRTT(s.heard - s.waitingSince)
 	}
 	s.state = established
+	s.startTap()
 	s.retryTimer.stop()
 	s.armKeepalive()
 	if l := s.listener; l != nil {
@@ -259,6 +269,9 @@ func (s *Socket) consume(p *Packet) {
 	if end := p.seq + int64(len(p.Data)); end > s.received {
 		s.in.Write(p.Data[s.received-p.seq:])
 		s.received = end
+		if s.tap != nil {
+			s.tap.Delivered(s.outgoing().Reverse(), end)
+		}
 		s.notify(Readable)
 	}
 	if p.has(flagFIN) && !s.finReceived {
