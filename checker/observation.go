@@ -3,6 +3,7 @@ package checker
 import (
 	"time"
 
+	"raftsim/internal/failure"
 	"raftsim/raft"
 )
 
@@ -89,6 +90,10 @@ type Promise struct {
 type Violation struct {
 	// Property is the property's name, as scenario files write it: "election-safety".
 	Property string
+	// Code names the way in which the property failed, such as "two-leaders". It is stable across releases. Fields
+	// holds the nodes, terms and indexes that Detail is rendered from.
+	Code   string
+	Fields failure.Fields
 	// Detail is a one-line description, such as "n2 and n4 both lead term 7".
 	Detail string
 	// Nodes lists the nodes involved.

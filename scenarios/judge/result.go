@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"raftsim/checker"
+	"raftsim/internal/failure"
 	"raftsim/raft"
 	"raftsim/scenarios/play"
 	"raftsim/scenarios/script"
@@ -51,6 +52,10 @@ type Result struct {
 	// Property names the failed or inconclusive check, or is "". Detail is a one-line description.
 	Property string
 	Detail   string
+	// Code names the way in which the property failed, such as "two-leaders". It is stable across releases. Fields
+	// holds the nodes, terms and indexes that Detail is rendered from.
+	Code   string
+	Fields failure.Fields
 	// Nodes lists the nodes involved, and Roles their last known roles. Event and At locate the failure; Event is 0 for
 	// checks made after the run.
 	Nodes []raft.NodeID
@@ -182,7 +187,7 @@ func (r *Run) result() Result {
 	}
 	if f := found; f != nil {
 		res.Verdict, res.Property, res.Detail, res.Nodes = verdicts[f.Kind], f.Property, f.Detail, f.Nodes
-		res.Event, res.At, res.Stack = f.Event, f.At, f.Stack
+		res.Code, res.Fields, res.Event, res.At, res.Stack = f.Code, f.Fields, f.Event, f.At, f.Stack
 		for _, id := range f.Nodes {
 			role := raft.Follower // of a node that does not exist
 			if int(id) <= len(r.watch.Nodes()) {

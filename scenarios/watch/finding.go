@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"raftsim/checker"
+	"raftsim/internal/failure"
 	"raftsim/raft"
 )
 
@@ -24,6 +25,9 @@ type Finding struct {
 	Kind Kind
 	// Property is the one that did not hold, "" where there is none.
 	Property string
+	// Code and Fields describe a violation as data; see [checker.Violation].
+	Code   string
+	Fields failure.Fields
 	// Detail is a one-line description, and Nodes lists the nodes involved.
 	Detail string
 	Nodes  []raft.NodeID
@@ -53,7 +57,15 @@ func (w *Watch) Found(f Finding) {
 // Judges reports whether a property is enabled.
 func (w *Watch) Judges(property string) bool { return !w.Blind && property != w.Without }
 
-// Violated records a violation at the current event and stops the simulation.
+// Fail records a violation at the current event and stops the simulation. The nodes involved default to f.Node.
+func (w *Watch) Fail(k *failure.Kind, f failure.Fields, nodes ...raft.NodeID) {
+	m := w.moment()
+	w.Found(Finding{
+		Property: k.Check, Code: k.Code, Fields: f, Detail: k.Message(f), Nodes: f.Involved(nodes), Event: m.Event, At: m.At,
+	})
+}
+
+// Violated records a violation without a code at the current event and stops the simulation.
 func (w *Watch) Violated(property, detail string, nodes ...raft.NodeID) {
 	m := w.moment()
 	w.Found(Finding{Property: property, Detail: detail, Nodes: nodes, Event: m.Event, At: m.At})
@@ -67,5 +79,7 @@ func (w *Watch) Fault(detail string) {
 
 // broken takes in a violation that the checker has seen.
 func (w *Watch) broken(v *checker.Violation) {
-	w.Found(Finding{Property: v.Property, Detail: v.Detail, Nodes: v.Nodes, Event: v.Event, At: v.At})
+	w.Found(Finding{
+		Property: v.Property, Code: v.Code, Fields: v.Fields, Detail: v.Detail, Nodes: v.Nodes, Event: v.Event, At: v.At,
+	})
 }

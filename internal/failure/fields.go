@@ -1,0 +1,157 @@
+package failure
+
+import (
+	"fmt"
+	"reflect"
+	"strconv"
+	"strings"
+	"time"
+
+	"raftsim/raft"
+)
+
+// Fields holds the facts of one failure. Each kind sets the fields that apply, and the rest are zero.
+//
+// A template names a field by its JSON key: "{node} leads term {term}". A list prints as "n1 n2 n3", or with
+// {voters:and} as "n1, n2 and n3". {key:q} quotes a string.
+type Fields struct {
+	// Node is the node that did wrong or is stuck. Peer and Other are further nodes that the message names.
+	Node  raft.NodeID `json:"node,omitzero"`
+	Peer  raft.NodeID `json:"peer,omitzero"`
+	Other raft.NodeID `json:"other,omitzero"`
+	// Voters is a configuration or quorum, Group the nodes that voted, acknowledged or answered. Added and Removed are
+	// the difference between two configurations.
+	Voters  []raft.NodeID `json:"voters,omitempty"`
+	Group   []raft.NodeID `json:"group,omitempty"`
+	Added   []raft.NodeID `json:"added,omitempty"`
+	Removed []raft.NodeID `json:"removed,omitempty"`
+
+	// Term is Node's term, and EntryTerm the term of the entry at Index. The Other fields are what they conflict with.
+	Term           raft.Term `json:"term,omitzero"`
+	OtherTerm      raft.Term `json:"other_term,omitzero"`
+	EntryTerm      raft.Term `json:"entry_term,omitzero"`
+	OtherEntryTerm raft.Term `json:"other_entry_term,omitzero"`
+
+	// Index is the entry that the failure is about. Last is the end of a log or range.
+	Index      raft.Index `json:"index,omitzero"`
+	OtherIndex raft.Index `json:"other_index,omitzero"`
+	Last       raft.Index `json:"last,omitzero"`
+	OtherLast  raft.Index `json:"other_last,omitzero"`
+	Commit     raft.Index `json:"commit,omitzero"`
+	Applied    raft.Index `json:"applied,omitzero"`
+
+	// Count and Bytes are measured, and Limit and ByteLimit are their bounds or totals.
+	Count     uint64 `json:"count,omitzero"`
+	Limit     uint64 `json:"limit,omitzero"`
+	Bytes     uint64 `json:"bytes,omitzero"`
+	ByteLimit uint64 `json:"byte_limit,omitzero"`
+	// Session and Request identify a client request.
+	Session      uint64 `json:"session,omitzero"`
+	Request      uint64 `json:"request,omitzero"`
+	OtherSession uint64 `json:"other_session,omitzero"`
+	OtherRequest uint64 `json:"other_request,omitzero"`
+
+	// Duration is measured, and Bound is its limit. From and To delimit the period that the failure covers, in virtual
+	// time since the start of the run.
+	Duration time.Duration `json:"duration_ns,omitzero"`
+	Bound    time.Duration `json:"bound_ns,omitzero"`
+	From     time.Duration `json:"from_ns,omitzero"`
+	To       time.Duration `json:"to_ns,omitzero"`
+	// Events are earlier events that prove the failure. The explanation shows them.
+	Events []uint64 `json:"events,omitempty"`
+
+	// Key is a key of the store, and Name a metric, message type or action.
+	Key  string `json:"key,omitzero"`
+	Name string `json:"name,omitzero"`
+	// Text and OtherText are values or clauses for the message only.
+	Text      string `json:"text,omitzero"`
+	OtherText string `json:"other_text,omitzero"`
+	// Reason is text from the subject, such as a panic's message. It tells bugs apart, so it is part of a failure's
+	// group.
+	Reason string `json:"reason,omitzero"`
+}
+
+// Expand fills in a template.
+func (f *Fields) Expand(template string) string { return f.expand(template, false) }
+
+// Prose fills in a template for a sentence: lists are joined with "and", and durations truncated to milliseconds.
+func (f *Fields) Prose(template string) string { return f.expand(template, true) }
+
+func (f *Fields) expand(template string, prose bool) string {
+	var b strings.Builder
+	for {
+		text, placeholder, rest := cutPlaceholder(template)
+		b.WriteString(text)
+		if placeholder == "" {
+			return b.String()
+		}
+		b.WriteString(f.format(placeholder, prose))
+		template = rest
+	}
+}
+
+// cutPlaceholder splits a template around its first placeholder, which is "" if there is none.
+func cutPlaceholder(template string) (before, placeholder, after string) {
+	before, after, _ = strings.Cut(template, "{")
+	placeholder, after, _ = strings.Cut(after, "}")
+	return before, placeholder, after
+}
+
+// field returns the field that a placeholder names, or the zero Value.
+func (f *Fields) field(placeholder string) reflect.Value {
+	name, _, _ := strings.Cut(placeholder, ":")
+	v := reflect.ValueOf(f).Elem()
+	for i := range v.NumField() {
+		if key, _, _ := strings.Cut(v.Type().Field(i).Tag.Get("json"), ","); strings.TrimSuffix(key, "_ns") == name {
+			return v.Field(i)
+		}
+	}
+	return reflect.Value{}
+}
+
+func (f *Fields) format(placeholder string, prose bool) string {
+	field := f.field(placeholder)
+	if !field.IsValid() {
+		return "{" + placeholder + "}"
+	}
+	switch v := field.Interface().(type) {
+	case []raft.NodeID:
+		if prose || strings.HasSuffix(placeholder, ":and") {
+			return List(v)
+		}
+		return strings.Trim(fmt.Sprint(v), "[]")
+	case time.Duration:
+		if prose && v > time.Millisecond {
+			return v.Truncate(time.Millisecond).String()
+		}
+	case string:
+		if strings.HasSuffix(placeholder, ":q") {
+			return strconv.Quote(v)
+		}
+	}
+	return fmt.Sprint(field.Interface())
+}
+
+// List joins nodes as "n1, n2 and n3".
+func List(ids []raft.NodeID) string {
+	var b strings.Builder
+	for i, id := range ids {
+		switch {
+		case i == 0:
+		case i == len(ids)-1:
+			b.WriteString(" and ")
+		default:
+			b.WriteString(", ")
+		}
+		b.WriteString(id.String())
+	}
+	return b.String()
+}
+
+// Involved returns nodes, or else f.Node if it is set.
+func (f *Fields) Involved(nodes []raft.NodeID) []raft.NodeID {
+	if len(nodes) == 0 && f.Node != raft.None {
+		return []raft.NodeID{f.Node}
+	}
+	return nodes
+}
