@@ -14,7 +14,7 @@ type Kind struct {
 	Check, Code string
 	// Detail is the one-line message.
 	Detail string
-	// Was lists the wordings of Detail in release 0.1, if it has been reworded since. Known-failure entries with a
+	// Was lists the wordings of Detail in earlier releases, if it has been reworded since. Known-failure entries with a
 	// message match them.
 	Was []string
 	// Summary is the headline of the explanation. It defaults to Detail.

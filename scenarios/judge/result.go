@@ -85,6 +85,8 @@ type Result struct {
 	NotExercised []string
 	// NotJudged lists the checks skipped because the subject does not support them, with reasons.
 	NotJudged []string
+	// Exemptions names the exemptions from the progress check that took effect in this run.
+	Exemptions []string
 	// Reached lists the file's `sometimes` states that this run reached, in file order.
 	Reached []string
 	// States is the set of all states reached.
