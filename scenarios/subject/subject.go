@@ -16,6 +16,7 @@ import (
 	"raftsim/checker"
 	"raftsim/raft"
 	"raftsim/raft/replica"
+	"raftsim/scenarios/internal/engine/capability"
 )
 
 // Subject is a Raft under test.
@@ -47,6 +48,9 @@ type Subject struct {
 	NoCAS bool
 	// Server is set if the nodes are real servers, whose messages are TCP segments instead of RPCs.
 	Server bool
+	// Declared is set by raftsim's own hosts of programs and servers. Leave it nil: [Subject.Capabilities] then derives
+	// the capabilities from the other fields.
+	Declared *capability.Set
 
 	// stepped is true for a [Stepped] core, which has a contract.
 	stepped bool

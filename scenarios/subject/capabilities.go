@@ -1,0 +1,32 @@
+package subject
+
+import "raftsim/scenarios/internal/engine/capability"
+
+// Capabilities returns what raftsim can observe of the subject and ask of it. A nil Subject is the built-in Raft.
+func (s *Subject) Capabilities() capability.Set {
+	// A process may implement any of the optional interfaces. A run finds out which it does.
+	const process = capability.NodeState | capability.RPCs | capability.Sizes | capability.KeyValue
+	const builtIn = process | capability.StateMachine | capability.Internals
+	c := capability.Set{Have: process}
+	switch {
+	case s == nil:
+		return capability.Set{Have: builtIn, Features: s}
+	case s.Declared != nil:
+		c = *s.Declared
+	case s.Boot == nil:
+		c.Have = builtIn
+	case s.stepped:
+		c.Have |= capability.StateMachine
+	case s.Server:
+		c.Have = capability.Roles | capability.Candidates | capability.Terms | capability.Sizes | capability.KeyValue |
+			capability.Native
+	}
+	if s.Plain {
+		c.Have &^= capability.Sessions
+	}
+	if s.Plain && s.NoCAS {
+		c.Have &^= capability.CAS
+	}
+	c.Waived, c.Features = s.Unjudged, s
+	return c
+}
