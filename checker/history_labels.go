@@ -16,6 +16,9 @@ type Labels struct {
 	Value func(value string) string
 	// Time formats a call or return time. The default is a duration.
 	Time func(at time.Duration) string
+	// Culprit describes the impossible operation on a key in the terms of the data type, such as a lock, given its
+	// position. It returns "" for the default description.
+	Culprit func(key string, c *Culprit, where string) string
 }
 
 // SetLabels sets the notation that outcomes use for this history.

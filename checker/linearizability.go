@@ -124,7 +124,7 @@ func (o Outcome) String() string {
 	case o.Fault != "":
 		return fmt.Sprintf("%s%s, in %s; please report this with the history", key, o.Fault, o.where())
 	case o.culprit != nil:
-		return key + o.describeCulprit()
+		return cmp.Or(o.labeledCulprit(), key+o.describeCulprit())
 	case o.Verdict == VerdictNotLinearizable:
 		return fmt.Sprintf("%sno valid order exists for %s", key, o.where())
 	case o.Verdict == VerdictInconclusive:

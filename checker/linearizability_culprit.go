@@ -32,6 +32,18 @@ type Culprit struct {
 // the search ran out of budget before it had isolated one operation.
 func (o Outcome) Culprit() *Culprit { return o.culprit }
 
+func (o Outcome) culpritPosition() string {
+	return cmp.Or(o.labels.place(o.culpritHandle), "at "+o.labels.time(o.culprit.Operation.Return))
+}
+
+// labeledCulprit returns the description that the history's labels give, or "".
+func (o Outcome) labeledCulprit() string {
+	if o.labels.Culprit == nil {
+		return ""
+	}
+	return o.labels.Culprit(o.Key, o.culprit, o.culpritPosition())
+}
+
 // describeCulprit returns a sentence such as `client 2 read "a" (line 6), expected "b"`.
 func (o Outcome) describeCulprit() string {
 	const maxListed = 8
@@ -48,7 +60,7 @@ func (o Outcome) describeCulprit() string {
 	if c.Partial || len(c.Possible) > maxListed {
 		possible = "for example " + possible
 	}
-	where := cmp.Or(o.labels.place(o.culpritHandle), "at "+o.labels.time(op.Return))
+	where := o.culpritPosition()
 	action, link := " read "+elide(c.Value, focus), "expected"
 	if op.Op == kv.CAS {
 		action = fmt.Sprintf("'s cas from %s to %s ", o.labels.brief(op.Expect), o.labels.brief(op.Value))

@@ -4,10 +4,12 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"raftsim/checker"
@@ -33,22 +35,50 @@ const (
 	maxRevision int64 = 1 << 46
 )
 
-// ReadEtcdReport reads the client-N/operations.json files of one report of etcd's robustness tests. The memory limit
-// works as in [ReadWithin].
+// ReadEtcdReport reads the client-N/operations.json files of one report of etcd's robustness tests, and checks the
+// client-N/watch.json files of the same report. The memory limit works as in [ReadWithin].
 func ReadEtcdReport(paths []string, memory uint64) (*History, error) {
-	var all []*etcdOperation
+	ops, err := readEtcdFiles[etcdOperation](paths, memory)
+	if err != nil {
+		return nil, err
+	}
+	watchPaths, err := watchFiles(paths)
+	if err != nil {
+		return nil, err
+	}
+	watches, err := readEtcdFiles[etcdWatch](watchPaths, memory)
+	if err != nil {
+		return nil, err
+	}
+	return etcdHistory(ops, watches), nil
+}
+
+// watchFiles returns the watch files of a report. A client that only watches has no operations.json.
+func watchFiles(operations []string) ([]string, error) {
+	if len(operations) == 0 {
+		return nil, nil
+	}
+	report := filepath.Dir(filepath.Dir(operations[0]))
+	paths, err := fs.Glob(os.DirFS(report), "client-*/watch.json")
+	for i, path := range paths {
+		paths[i] = filepath.Join(report, path)
+	}
+	return paths, err
+}
+
+func readEtcdFiles[T any, R etcdRecord[T]](paths []string, memory uint64) (all []R, err error) {
 	for _, path := range paths {
 		name := filepath.Join(filepath.Base(filepath.Dir(path)), filepath.Base(path))
-		ops, err := readEtcdFile(path, name, memory)
+		records, err := readEtcdFile[T, R](path, name, memory)
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", name, err)
 		}
-		all = append(all, ops...)
+		all = append(all, records...)
 	}
-	return etcdHistory(all), nil
+	return all, nil
 }
 
-func readEtcdFile(path, name string, memory uint64) ([]*etcdOperation, error) {
+func readEtcdFile[T any, R etcdRecord[T]](path, name string, memory uint64) ([]R, error) {
 	file, err := os.Open(path)
 	if err != nil {
 		return nil, err
@@ -58,22 +88,23 @@ func readEtcdFile(path, name string, memory uint64) ([]*etcdOperation, error) {
 	if err != nil {
 		return nil, err
 	}
-	return decodeEtcd(in, name)
+	return decodeEtcd[T, R](in, name)
 }
 
 func readEtcd(in io.Reader, _ *guard) (*History, error) {
-	ops, err := decodeEtcd(in, "")
+	ops, err := decodeEtcd[etcdOperation](in, "")
 	if err != nil {
 		return nil, err
 	}
-	return etcdHistory(ops), nil
+	return etcdHistory(ops, nil), nil
 }
 
 const etcdFormat = "etcd robustness report"
 
-func etcdHistory(ops []*etcdOperation) *History {
+func etcdHistory(ops []*etcdOperation, watches []*etcdWatch) *History {
 	x := newEtcdIndex(ops)
 	h := &History{History: x.build(false), byRevision: x.build(true), Format: etcdFormat, Recorded: true}
+	h.Watches, h.Watch = len(watches), x.checkWatches(watches)
 	unchecked := 0
 	for _, o := range ops {
 		if o.succeeded() {
@@ -127,9 +158,25 @@ func (x *etcdIndex) build(byRevision bool) *checker.History {
 		labels.Time = func(at time.Duration) string { return fmt.Sprintf("revision %d", at/ticks) }
 	} else {
 		b.addRevisions()
+		labels.Culprit = describeRevision
 	}
 	b.h.SetLabels(labels)
 	return b.h
+}
+
+// describeRevision describes an impossible operation on the key that stands for the store's revision.
+func describeRevision(key string, c *checker.Culprit, where string) string {
+	if key != revisionKey {
+		return ""
+	}
+	text := fmt.Sprintf("client %s's response has revision %s (%s)", c.Client, c.Value, where)
+	if c.Operation.Op == kv.CAS {
+		text = fmt.Sprintf("client %s's write created revision %s (%s)", c.Client, c.Operation.Value, where)
+	}
+	if len(c.Possible) == 0 || c.Partial || slices.Contains(c.Possible, c.Value) {
+		return text + ", which no order of the writes allows"
+	}
+	return text + ", but the store was at revision " + strings.Join(c.Possible, " or ")
 }
 
 // call starts an operation of the current request. It stays optional unless the caller completes it at ret.

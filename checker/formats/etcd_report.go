@@ -191,8 +191,17 @@ func (o *etcdOperation) validate() error {
 	return nil
 }
 
-// decodeEtcd reads the operations of one file.
-func decodeEtcd(in io.Reader, file string) (ops []*etcdOperation, err error) {
+func (o *etcdOperation) setPosition(file string, line int) { o.file, o.line = file, line }
+
+// etcdRecord is a pointer to an object in a file of a report.
+type etcdRecord[T any] interface {
+	*T
+	setPosition(file string, line int)
+	validate() error
+}
+
+// decodeEtcd reads the operations or watches of one file.
+func decodeEtcd[T any, R etcdRecord[T]](in io.Reader, file string) (ops []R, err error) {
 	text, err := io.ReadAll(in)
 	if err != nil {
 		return nil, err
@@ -202,7 +211,8 @@ func decodeEtcd(in io.Reader, file string) (ops []*etcdOperation, err error) {
 		start := len(text) - len(bytes.TrimLeft(text[dec.InputOffset():], " \t\r\n"))
 		line += bytes.Count(text[counted:start], []byte("\n"))
 		counted = start
-		o := &etcdOperation{file: file, line: line}
+		o := R(new(T))
+		o.setPosition(file, line)
 		err := dec.Decode(o)
 		if errors.Is(err, io.EOF) {
 			return ops, nil

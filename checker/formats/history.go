@@ -22,6 +22,10 @@ type History struct {
 	Completed int
 	// Notes describes the parts of the input that are not checked.
 	Notes []string
+	// Watches is the number of watches in an etcd report, and Watch is the first violation among them, or nil.
+	// [History.Check] does not cover watches.
+	Watches int
+	Watch   *WatchViolation
 
 	// codec is set for Jepsen's formats.
 	codec *codec

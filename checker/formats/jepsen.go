@@ -253,13 +253,29 @@ func (j *jepsenHistory) build(nilIsAbsent bool) *checker.History {
 		}
 	}
 	h.CountEvents()
-	h.SetLabels(checker.Labels{Client: clients.name, Value: j.format, Position: func(handle int) (string, int) {
+	labels := checker.Labels{Client: clients.name, Value: j.format, Position: func(handle int) (string, int) {
 		if handle >= len(lines) {
 			return "", 0
 		}
 		return "", lines[handle]
-	}})
+	}}
+	if j.data == mutexes {
+		labels.Culprit = describeLock
+	}
+	h.SetLabels(labels)
 	return h
+}
+
+// describeLock describes an impossible operation on a mutex, which the checker models as a compare-and-swap.
+func describeLock(key string, c *checker.Culprit, where string) string {
+	lock := "the lock"
+	if key != "" {
+		lock = fmt.Sprintf("lock %q", key)
+	}
+	if c.Operation.Value == locked {
+		return fmt.Sprintf("client %s acquired %s (%s) while it was held", c.Client, lock, where)
+	}
+	return fmt.Sprintf("client %s released %s (%s) while it was not held", c.Client, lock, where)
 }
 
 // keyNames returns the function that names keys. Names omit the type, unless keys of different types occur.

@@ -41,7 +41,8 @@ line, and the values that it could have returned.
 HISTORY is a file, a directory to search for histories, or "-" for standard input. The format is
 detected from the content: raftsim's own; EDN, JSON, history.txt or jepsen.log from Jepsen,
 Maelstrom or Knossos; porcupine's test files; or a report directory of etcd's robustness tests.
-Registers, key-value maps, append-only lists and mutexes are supported.
+Registers, key-value maps, append-only lists and mutexes are supported. The watches in an etcd
+report are checked against etcd's guarantees.
 
 raftsim's format has one operation per line:
 
@@ -82,6 +83,7 @@ type checked struct {
 	History    string `json:"history"`
 	Verdict    string `json:"verdict"`
 	Property   string `json:"property"`
+	Code       string `json:"code,omitempty"`
 	Detail     string `json:"detail"`
 	Key        string `json:"key"`
 	Operations int    `json:"operations"`
@@ -89,6 +91,8 @@ type checked struct {
 	To         int64  `json:"to"`
 	Ops        int    `json:"ops"`
 	OpsUnknown int    `json:"ops_unknown"`
+	// Watches is the number of watches that were checked.
+	Watches int `json:"watches,omitempty"`
 	// Tier is what decided, or gave up: "witness", "zones" or "search".
 	Tier  string `json:"tier"`
 	Steps int    `json:"steps"`
@@ -195,7 +199,10 @@ func newChecked(path string, h *formats.History, out checker.Outcome) checked {
 		From: int64(out.From), To: int64(out.To), Tier: out.Tier.String(), Steps: out.Steps, Format: h.Format, Notes: h.Notes,
 	}
 	c.Ops, c.OpsUnknown = h.Len()
+	c.Watches = h.Watches
 	switch {
+	case h.Watch != nil && out.Verdict != checker.VerdictNotLinearizable:
+		c.Verdict, c.Property, c.Code, c.Detail = string(scenarios.Violation), "watch", h.Watch.Code, h.Watch.Detail
 	case h.Completed == 0:
 		c.Verdict, c.Detail = string(emptyHistory), "nothing was checked"
 	case out.Fault != "":
@@ -232,6 +239,9 @@ func (c *checked) print(s Streams) {
 	}
 	s.Printf("  %s, %d with unknown outcome; tier %s, %s\n",
 		Count(uint64(c.Ops), "operation"), c.OpsUnknown, c.Tier, Count(uint64(c.Steps), "step"))
+	if c.Watches > 0 {
+		s.Printf("  watches checked: %d\n", c.Watches)
+	}
 	for _, note := range c.Notes {
 		s.Printf("  %s\n", note)
 	}

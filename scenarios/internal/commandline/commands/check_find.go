@@ -20,6 +20,12 @@ type foundHistory struct {
 	report []string
 }
 
+// files returns the files that the history is read from.
+func (f *foundHistory) files() []string {
+	watches, _ := filepath.Glob(filepath.Join(escapeGlob(f.name), "client-*", "watch.json")) // the pattern is valid
+	return slices.Concat([]string{f.name}, f.report, watches)
+}
+
 // historyNames are how the names of histories end. Only these are looked for in a folder.
 var historyNames = []string{".edn", ".json", ".jsonl", ".ndjson", ".log", ".txt"}
 

@@ -225,3 +225,9 @@ func TestCheckDoesNotPassWhatItDidNotCheck(t *testing.T) {
 	require.Contains(t, got.out, `"assumptions":["the initial value is 0;`)
 	require.Contains(t, got.out, `"verdict":"empty"`)
 }
+
+func TestCheckReportsAWatchThatGoesBack(t *testing.T) {
+	got := raftsim(t, "check", "testdata/watch-goes-back")
+	require.Equal(t, ExitViolation, got.code)
+	require.Contains(t, got.out, `watch: the watch of "k" (client-1/watch.json:1) received revision 3 after revision 4`)
+}
