@@ -81,11 +81,18 @@ func inverse(x, m uint64) uint64 {
 	return uint64(t)
 }
 
-// missing says which parts of a hunt there is no file of, hunt by hunt: "2/3 and 3/3".
+// campaign identifies the campaign that a shard belongs to. Its shards may come from different builds.
+func (p *part) campaign() Header {
+	h := p.hunt
+	h.From, h.Subject, h.Source = p.from, nameOf(h.Subject), ""
+	return h
+}
+
+// missing lists, for each campaign, the shards that have no file: "2/3, 3/3".
 func missing(parts []part) []string {
 	var out []string
 	for k, p := range parts {
-		of := func(o part) bool { return o.hunt == p.hunt && o.from == p.from && o.shard.Total == p.shard.Total }
+		of := func(o part) bool { return o.campaign() == p.campaign() && o.shard.Total == p.shard.Total }
 		if slices.ContainsFunc(parts[:k], of) {
 			continue
 		}

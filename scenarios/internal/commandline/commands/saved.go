@@ -35,6 +35,7 @@ func loadSaved(name string) (scenarios.File, bool, error) {
 	case saved.Verdict == "":
 		err = fmt.Errorf("%s has no failure with index %s; raftsim merge %s lists its failures", m[1], m[2], ShellWord(m[1]))
 	case saved.Scenario == "":
+		useSaved(&saved)
 		err = fmt.Errorf("%s was saved by a release that kept only the seed; try %s", name, saved.Replay)
 	}
 	if err != nil {
@@ -62,15 +63,26 @@ func scenarioIn(command string) string {
 
 // useSaved points a failure's commands at its saved scenario, unless they would load that same scenario anyway.
 func useSaved(f *fuzz.Failure) {
-	if f.Path == "" || f.Scenario == "" {
+	if f.Path == "" {
+		return
+	}
+	if f.Scenario == "" {
+		// The releases that saved only the seed had one generator behind this name, which is now called fuzz-random.
+		if scenarioIn(f.Replay) == scenarios.Fuzz {
+			setScenario(f, scenarios.FuzzRandom)
+		}
 		return
 	}
 	if name := scenarioIn(f.Replay); f.Source == Source() && !isYAML(name) {
 		return // this build generates it from the seed
 	}
-	saved := fmt.Sprintf("%s:%d --seed ", ShellWord(f.Path), f.Place)
-	f.Replay = scenarioArgument.ReplaceAllLiteralString(f.Replay, saved)
-	f.Shrink = scenarioArgument.ReplaceAllLiteralString(f.Shrink, saved)
+	setScenario(f, fmt.Sprintf("%s:%d", ShellWord(f.Path), f.Place))
+}
+
+// setScenario replaces the scenario argument in a failure's commands.
+func setScenario(f *fuzz.Failure, word string) {
+	f.Replay = scenarioArgument.ReplaceAllLiteralString(f.Replay, word+" --seed ")
+	f.Shrink = scenarioArgument.ReplaceAllLiteralString(f.Shrink, word+" --seed ")
 }
 
 // revisit prepares failures that were read from results files for printing. It repeats each example that another build

@@ -71,3 +71,23 @@ func TestMergeDoesNotOverwriteItsInput(t *testing.T) {
 	require.Equal(t, ExitUsage, raftsim(t, "merge", ".", "--out", "r.jsonl").code)
 	require.Zero(t, raftsim(t, "merge", "r.jsonl").code)
 }
+
+func TestMergeNamesTheGeneratorOfSeedOnlyResults(t *testing.T) {
+	got := raftsim(t, "merge", filepath.Join("testdata", "releases", "7ff84d8", "results.jsonl"))
+	require.Contains(t, got.out, "replay: raftsim replay fuzz-random --seed ")
+	require.Contains(t, got.out, "shrink: raftsim shrink fuzz-random --seed ")
+	require.NotContains(t, got.out, " fuzz --seed ")
+}
+
+func TestMergeAcceptsShardsOfTwoBuilds(t *testing.T) {
+	inFolder(t, nil)
+	require.Zero(t, raftsim(t, "fuzz", "--count", "1", "--shard", "1/2", "--out", "a.jsonl").code)
+	require.Zero(t, raftsim(t, "fuzz", "--count", "1", "--shard", "2/2", "--out", "b.jsonl").code)
+	text, err := os.ReadFile("b.jsonl")
+	require.NoError(t, err)
+	require.NoError(t, os.WriteFile("b.jsonl", bytes.ReplaceAll(text, []byte(Source()), []byte("v0")), 0o666))
+	got := raftsim(t, "merge", ".")
+	require.Zero(t, got.code, got.out)
+	require.NotContains(t, got.out, "missing")
+	require.Contains(t, raftsim(t, "merge", "b.jsonl").out, "missing: shard 1/2\n")
+}
