@@ -2,6 +2,7 @@ package scenarios
 
 import (
 	"context"
+	"maps"
 	"runtime"
 	"slices"
 	// determinism: runs share nothing, and what becomes of them is put into order before anyone sees it.
@@ -55,7 +56,8 @@ type SweepOptions struct {
 }
 
 // Sweep runs every seed of every job in parallel. It calls each with one result at a time, in job and seed order.
-// Passing results have no history. If ctx is cancelled, runs in progress are abandoned.
+// Passing results have no history. If ctx is cancelled, runs in progress are abandoned, and the runs that have finished
+// are still delivered.
 func Sweep(ctx context.Context, jobs []Job, o SweepOptions, each func(Result)) Summary {
 	if o.Workers <= 0 {
 		// determinism: how many run at once decides nothing but how long it takes.
@@ -93,6 +95,9 @@ func Sweep(ctx context.Context, jobs []Job, o SweepOptions, each func(Result)) S
 	}
 	done.Wait()
 	s.summary.Interrupted = !s.finished()
+	for _, place := range slices.Sorted(maps.Keys(s.early)) { // finished behind an abandoned run
+		s.report(s.early[place])
+	}
 	if !s.summary.Interrupted {
 		s.judgeStates(jobs, o.Run.Subject)
 	}
@@ -156,12 +161,16 @@ func (s *sweep) deliver(place uint64, r Result) {
 		}
 		delete(s.early, s.delivered)
 		s.delivered++
-		s.count(&r)
-		if s.each != nil {
-			s.each(r)
-		}
+		s.report(r)
 	}
 	s.room.Broadcast()
+}
+
+func (s *sweep) report(r Result) {
+	s.count(&r)
+	if s.each != nil {
+		s.each(r)
+	}
 }
 
 // AddFaults adds a run's fault counts to a total, keeping kinds in order of first occurrence.

@@ -67,7 +67,7 @@ names that directory and keeps passing runs too. --compose needs Docker Compose 
 	cmd.Flags().BoolVar(&f.compose, "compose", false, "run the nodes in containers")
 	commands.AddOptional(cmd, &f.slow, "slow", "n", commands.ReadCount(mostSlow),
 		"multiply all durations by n, for a slow or busy machine")
-	commands.AddFile(cmd, &f.raftd, "raftd", "path of the raftd executable")
+	commands.AddInputFile(cmd, &f.raftd, "raftd", "path of the raftd executable")
 	f.keep.Kind, f.keep.Read = "dir", func(text string) (string, error) {
 		if text == "" {
 			return "", errors.New("want a directory name")

@@ -3,9 +3,13 @@
 package command
 
 import (
+	"context"
 	"fmt"
 	"os"
+	"path/filepath"
 	"strings"
+	"time"
+	"unicode"
 
 	"github.com/spf13/cobra"
 
@@ -27,16 +31,34 @@ func checkNative(s commands.Streams) error {
 }
 
 // openServer opens the value of --server: a name or a file, optionally followed by arguments for the server.
-func openServer(s commands.Streams, value string) (*subject.Subject, error) {
+func openServer(ctx context.Context, s commands.Streams, value string, o startupOptions) (commands.Streams, error) {
 	if err := checkNative(s); err != nil {
-		return nil, err
+		return s, err
 	}
 	words := strings.Fields(value)
 	if _, err := os.Stat(value); err == nil || len(words) == 0 {
 		words = []string{value}
 	}
 	defer s.Busy("checking that " + words[0] + " works without faults")()
-	return server.Open(words[0], words[1:]...)
+	begun := time.Now()
+	under, err := server.Open(words[0], words[1:]...)
+	s.Subject, s.SubjectFiles, s.Startup = under, serverFiles(words[0]), time.Since(begun)
+	return s, err
+}
+
+// serverFiles returns a server file and every word in it as a path beside it, which covers the scripts that it names.
+func serverFiles(path string) []string {
+	text, err := os.ReadFile(path)
+	if err != nil {
+		return nil // a built-in server
+	}
+	files := []string{path}
+	for _, word := range strings.FieldsFunc(string(text), func(c rune) bool {
+		return unicode.IsSpace(c) || strings.ContainsRune(`[]{},"'=`, c)
+	}) {
+		files = append(files, word, filepath.Join(filepath.Dir(path), word))
+	}
+	return files
 }
 
 func openNativeNode(s commands.Streams, path string, profile maelstrom.Profile) (*subject.Subject, error) {

@@ -16,7 +16,9 @@ import (
 // Mutant builds leave native programs out, because they are linked often and test only the built-in Raft.
 var errMutantBuild = errors.New("a build with a mutant cannot run native programs")
 
-func openServer(commands.Streams, string) (*subject.Subject, error) { return nil, errMutantBuild }
+func openServer(_ context.Context, s commands.Streams, _ string, _ startupOptions) (commands.Streams, error) {
+	return s, errMutantBuild
+}
 
 func openNativeNode(commands.Streams, string, maelstrom.Profile) (*subject.Subject, error) {
 	return nil, errMutantBuild

@@ -1,6 +1,7 @@
 package command
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -21,7 +22,7 @@ import (
 
 // takeNode removes --node and its related flags from a command line, and makes the program the subject. It runs before
 // the command is parsed, so commands treat the program like a subject that was compiled in.
-func takeNode(s commands.Streams, args []string) (commands.Streams, []string, error) {
+func takeNode(ctx context.Context, s commands.Streams, args []string) (commands.Streams, []string, error) {
 	if len(args) == 0 || !slices.Contains(commands.SubjectCommands, args[0]) || s.Subject != nil {
 		return s, args, nil
 	}
@@ -29,11 +30,12 @@ func takeNode(s commands.Streams, args []string) (commands.Streams, []string, er
 	rest, err := flags.take(args)
 	s.SubjectFlags = strings.Join(flags.typed, " ")
 	if err == nil && flags.server != "" {
-		s.Subject, err = openServer(s, flags.server)
+		s, err = openServer(ctx, s, flags.server, startupOptionsOf(rest))
 	}
 	if err != nil || flags.path == "" {
 		return s, rest, err
 	}
+	s.SubjectFiles = []string{flags.path}
 	if s.Subject, err = openNode(s, flags.path, flags.profile); err != nil {
 		return s, nil, fmt.Errorf("--node: %w", err)
 	}

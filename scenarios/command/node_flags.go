@@ -99,3 +99,29 @@ func (n *nodeFlags) check() error {
 	}
 	return nil
 }
+
+// startupOptions are the flags of a command that also apply to a server's start-up check.
+type startupOptions struct {
+	// limit is --time, or 0.
+	limit time.Duration
+	log   bool
+}
+
+// startupOptionsOf reads those flags before the command does. The command reports invalid values.
+func startupOptionsOf(args []string) (o startupOptions) {
+	for i, arg := range args {
+		name, value, hasValue := strings.Cut(arg, "=")
+		if !hasValue && i+1 < len(args) {
+			value = args[i+1]
+		}
+		switch name {
+		case "--log":
+			o.log = true
+		case "--time":
+			if limit, err := time.ParseDuration(value); err == nil {
+				o.limit = limit
+			}
+		}
+	}
+	return o
+}

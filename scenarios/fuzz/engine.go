@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"math"
 	"runtime"
 	"slices"
@@ -62,6 +63,9 @@ type Options struct {
 	Faults draw.Selection
 	// Verify, if not nil, is called concurrently after each run, with the run's index. It may change the result.
 	Verify func(ctx context.Context, index uint64, f scenarios.File, r *scenarios.Result)
+	// Unordered, if not nil, is called when runs have been canceled: in order, with each canceled run, whose verdict is
+	// Stopped, and each run that finished behind one. A resumed campaign repeats all of them.
+	Unordered func(*Played)
 }
 
 // Played is one completed run of a campaign.
@@ -108,6 +112,11 @@ func Run(ctx context.Context, o Options, each func(*Played) bool) error {
 		workers.Go(func() { e.work(ctx) })
 	}
 	workers.Wait()
+	if o.Unordered != nil && !e.over {
+		for _, place := range slices.Sorted(maps.Keys(e.early)) {
+			o.Unordered(e.played(new(e.early[place])))
+		}
+	}
 	return e.err
 }
 
@@ -129,6 +138,8 @@ type done struct {
 	world
 	result scenarios.Result
 	states []uint64
+	// canceled is set if the run was abandoned. No later run is delivered.
+	canceled bool
 }
 
 // engine is a hunt under way.
@@ -142,7 +153,8 @@ type engine struct {
 	// made and delivered count worlds, early has those that were played before their turn.
 	made, delivered uint64
 	early           map[uint64]done
-	over            bool
+	// over is set when no more results are wanted, and canceled once a run has been abandoned.
+	over, canceled bool
 	// ready are worlds that nobody plays yet; empty says that no more are made.
 	ready []world
 	empty bool
@@ -166,7 +178,8 @@ func (e *engine) work(ctx context.Context) {
 		r := w.file.Run(w.seed, o)
 		if r.Verdict == scenarios.Stopped && (ctx.Err() != nil || o.Canceled != nil && o.Canceled() != nil) {
 			e.mu.Lock()
-			e.over = true
+			e.canceled = true
+			e.early[w.place] = done{world: w, result: r, canceled: true}
 			e.turn.Broadcast()
 			e.mu.Unlock()
 			return
@@ -177,7 +190,7 @@ func (e *engine) work(ctx context.Context) {
 		if r.Verdict == scenarios.Pass {
 			r.History, r.Linearizability = nil, nil
 		}
-		e.deliver(done{w, r, c.distinct()})
+		e.deliver(done{world: w, result: r, states: c.distinct()})
 	}
 }
 
@@ -185,10 +198,10 @@ func (e *engine) work(ctx context.Context) {
 func (e *engine) take(ctx context.Context) (world, bool) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	for !e.over && len(e.ready) == 0 && !e.empty {
+	for !e.over && !e.canceled && len(e.ready) == 0 && !e.empty {
 		e.turn.Wait()
 	}
-	if e.over || ctx.Err() != nil || len(e.ready) == 0 {
+	if e.over || e.canceled || ctx.Err() != nil || len(e.ready) == 0 {
 		return world{}, false
 	}
 	w := e.ready[0]
@@ -222,7 +235,7 @@ func (e *engine) deliver(d done) {
 	e.early[d.place] = d
 	for !e.over {
 		d, ok := e.early[e.delivered]
-		if !ok {
+		if !ok || d.canceled {
 			break
 		}
 		delete(e.early, e.delivered)
@@ -247,11 +260,15 @@ func (e *engine) judge(d *done) *Played {
 			fresh++
 		}
 	}
-	p := &Played{Place: d.place, Result: d.result, File: d.file, States: uint64(e.known.Len()), Full: e.known.Full()}
-	p.Subject = e.o.Run.Subject
 	if g, ok := e.strategy.(*guided); ok {
 		g.learn(d, fresh)
 	}
+	return e.played(d)
+}
+
+func (e *engine) played(d *done) *Played {
+	p := &Played{Place: d.place, Result: d.result, File: d.file, States: uint64(e.known.Len()), Full: e.known.Full()}
+	p.Subject = e.o.Run.Subject
 	if d.file.Draw == nil {
 		p.Scenario = d.file.Scenario
 	}

@@ -13,8 +13,8 @@ type Extension struct {
 	// Commands returns the additional commands of a program without a subject of its own.
 	Commands func(Streams) []*cobra.Command
 	// TakeSubject removes the flags that select a subject, such as --node, from a command line before it is parsed.
-	// It returns the streams with Subject and SubjectFlags set.
-	TakeSubject func(s Streams, args []string) (Streams, []string, error)
+	// It returns the streams with Subject, SubjectFlags and SubjectFiles set.
+	TakeSubject func(ctx context.Context, s Streams, args []string) (Streams, []string, error)
 	// AddSubjectFlags declares those flags on a command, for help and completion.
 	AddSubjectFlags func(*cobra.Command)
 	// BuildMutant builds raftsim with the mutant that a name or path selects, and returns the executable's path.

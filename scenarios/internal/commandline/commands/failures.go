@@ -19,7 +19,7 @@ import (
 const knownFailure scenarios.Verdict = "known"
 
 func addKnownFlag(cmd *cobra.Command, path *Optional[string]) {
-	AddFile(cmd, path, "known", "count the failures listed in this YAML file, and fail only on others")
+	AddInputFile(cmd, path, "known", "count the failures listed in this YAML file, and fail only on others")
 }
 
 // failures groups the failed runs of run, fuzz and merge by cause, and separates known failures from new ones.

@@ -51,22 +51,6 @@ func AddOptional[T any](cmd *cobra.Command, o *Optional[T], name, kind string, r
 	_ = cmd.RegisterFlagCompletionFunc(name, cobra.NoFileCompletions)
 }
 
-// AddFile gives a command a flag that names a file to be written.
-func AddFile(cmd *cobra.Command, o *Optional[string], name, usage string) {
-	addFileShort(cmd, o, name, "", usage)
-}
-
-// addFileShort is addFile for a flag that has a letter, too.
-func addFileShort(cmd *cobra.Command, o *Optional[string], name, letter, usage string) {
-	o.Kind, o.Read = "file", func(text string) (string, error) {
-		if text == "" {
-			return "", errors.New("want a file name")
-		}
-		return text, nil
-	}
-	cmd.Flags().VarP(o, name, letter, usage)
-}
-
 // readTime reads a virtual time.
 func readTime(text string) (time.Duration, error) {
 	t, err := time.ParseDuration(text)

@@ -168,6 +168,9 @@ func fuzzWorlds(ctx context.Context, s Streams, f fuzzFlags) error {
 	if f.out.Given && f.resume.Given {
 		return errors.New("--out cannot be combined with --resume, which creates the file if necessary")
 	}
+	if err := f.checkFaults(s); err != nil {
+		return err
+	}
 	by, err := f.findShard(&o)
 	if err != nil {
 		return err
@@ -180,12 +183,12 @@ func fuzzWorlds(ctx context.Context, s Streams, f fuzzFlags) error {
 	if err != nil {
 		return err
 	}
-	asked := ctx // to stop; to run out of time is not
+	limit := &timeLimit{now: time.Now}
 	if f.time.Given {
-		var enough context.CancelFunc
-		ctx, enough = context.WithTimeout(ctx, f.time.Value)
-		defer enough()
+		limit.deadline = time.Now().Add(f.time.Value - s.Startup)
 	}
+	starting, running, release := limit.contexts(ctx)
+	defer release()
 	if o.Shard.Total > 1 {
 		s.Sayf("running shard %v, selected by %s\n", o.Shard, by)
 	}
@@ -196,15 +199,16 @@ func fuzzWorlds(ctx context.Context, s Streams, f fuzzFlags) error {
 	defer c.Stop()
 	sampler := &triage.Sampler{Options: o.Run, Known: failed.known}
 	o.Verify = func(_ context.Context, index uint64, file scenarios.File, r *scenarios.Result) {
-		sampler.Verify(asked, index, file, r)
+		limit.finished(r.Wall)
+		sampler.Verify(running, index, file, r)
 	}
-	o.Run.Canceled = asked.Err
-	err = fuzz.Run(ctx, o, c.each)
+	o.Run.Canceled, o.Unordered = running.Err, c.unordered
+	err = fuzz.Run(starting, o, c.each)
 	if err != nil && log.Totals().Runs == c.before.Runs {
 		return errors.Join(err, log.Close())
 	}
 	c.err = cmp.Or(err, c.err)
-	return c.end(asked, o.Count == 0 || log.Totals().Next < o.Count)
+	return c.end(ctx, o.Count == 0 || log.Totals().Next < o.Count)
 }
 
 // findShard finds out which part of the worlds is played here, and returns who says so.

@@ -27,6 +27,10 @@ type campaign struct {
 	err error
 	// found is set when --first has ended the campaign.
 	found bool
+	// abandoned holds the replay commands of canceled runs. unsaved counts, by verdict, the failures that finished
+	// behind one of them: the results file has no place for these.
+	abandoned []string
+	unsaved   map[scenarios.Verdict]uint64
 
 	// The progress line reads these fields; change them through Update. full means that states is a lower bound.
 	runs, newFailures, states uint64
@@ -84,6 +88,21 @@ func (c *campaign) each(p *fuzz.Played) bool {
 	return c.err == nil && !c.found
 }
 
+// unordered records a canceled run, or a run that finished behind one.
+func (c *campaign) unordered(p *fuzz.Played) {
+	switch r := &p.Result; {
+	case r.Verdict == scenarios.Stopped && p.Scenario == nil:
+		c.abandoned = append(c.abandoned, c.s.again(c.f.mutant.replay(r)))
+	case triage.Failed(r):
+		if c.unsaved == nil {
+			c.unsaved = map[scenarios.Verdict]uint64{}
+		}
+		c.unsaved[r.Verdict]++
+		c.Update(func() { c.runs++ })
+		c.err = cmp.Or(c.err, c.report(p, newFailure(c.s, p, &c.f.mutant)))
+	}
+}
+
 func (c *campaign) recordFailure(p *fuzz.Played) error {
 	f, r := c.f, &p.Result
 	failure := newFailure(c.s, p, &f.mutant)
@@ -92,9 +111,14 @@ func (c *campaign) recordFailure(p *fuzz.Played) error {
 	if isExample && (f.out.Given || f.resume.Given) && r.Shrink() != "" {
 		failure.Checkpoints = triage.Checkpoints(p.File, r.Seed, f.options, r.Events)
 	}
+	return errors.Join(c.log.Record(p, failure), c.report(p, failure))
+}
+
+// report adds a failure to its group, and writes the outputs that are wanted for each failure.
+func (c *campaign) report(p *fuzz.Played, failure *fuzz.Failure) (err error) {
+	f, r := c.f, &p.Result
 	known, first := c.failed.add(failure)
-	err := c.log.Record(p, failure)
-	if err == nil && p.Scenario != nil { // the seed alone does not reproduce it
+	if p.Scenario != nil { // the seed alone does not reproduce it
 		err = writeFile(r.File, func(w io.Writer) error {
 			_, err := io.WriteString(w, failure.Scenario)
 			return err
@@ -139,10 +163,16 @@ func (c *campaign) text() string {
 // is complete, even if seeds remain.
 func (c *campaign) end(ctx context.Context, seedsRemain bool) error {
 	c.Stop()
-	c.failed.Totals = c.log.Totals()
+	totals := c.log.Totals()
+	unsaved := c.runs - totals.Runs
+	totals.Runs = c.runs
+	totals.Violations += c.unsaved[scenarios.Violation]
+	totals.Inconclusive += c.unsaved[scenarios.Inconclusive]
+	totals.Errors += c.unsaved[scenarios.Error]
+	c.failed.Totals = totals
 	interrupted := seedsRemain && (ctx.Err() != nil && !c.found || c.err != nil)
 	ended := fuzz.Done
-	if interrupted || seedsRemain && c.found { // merge --known may accept the failure that --first stopped at
+	if interrupted || unsaved > 0 || seedsRemain && c.found { // merge --known may accept the failure that --first stopped at
 		ended = fuzz.Interrupted
 	}
 	unwritten := cmp.Or(c.err, c.log.End(ended))
@@ -161,6 +191,14 @@ func (c *campaign) end(ctx context.Context, seedsRemain bool) error {
 	printUnchecked(out, &c.unchecked)
 	for _, line := range c.vacuous.Lines() {
 		out.Printf("%s\n", line)
+	}
+	if !interrupted && len(c.abandoned) > 0 {
+		out.Printf("abandoned %s still in progress after --time, such as: %s\n",
+			Count(uint64(len(c.abandoned)), "run"), c.abandoned[0])
+	}
+	if unsaved > 0 && (c.f.out.Given || c.f.resume.Given) {
+		out.Printf("the results file lacks %s that finished behind an abandoned run; --resume adds them\n",
+			Count(unsaved, "failure"))
 	}
 	code := c.failed.conclude(out, runs, interrupted)
 	if c.runs > c.before.Runs {

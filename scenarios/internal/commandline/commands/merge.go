@@ -58,11 +58,6 @@ func merge(ctx context.Context, s Streams, args []string, f *mergeFlags) error {
 	if err != nil {
 		return err
 	}
-	for _, path := range paths {
-		if sameFile(path, f.out.Value) || sameFile(path, f.junit.Value) {
-			return fmt.Errorf("%s is both an input and an output; write the report to another file", path)
-		}
-	}
 	all, err := newFailures(f.known.Value)
 	if err != nil {
 		return err

@@ -9,6 +9,7 @@ import (
 	"runtime/debug"
 	"slices"
 	"strings"
+	"time"
 
 	"golang.org/x/mod/modfile"
 
@@ -25,6 +26,10 @@ type program struct {
 	Subject *subject.Subject
 	// SubjectFlags are the shell-quoted flags that selected Subject, such as "--node raft.wasm", or "".
 	SubjectFlags string
+	// SubjectFiles are the files that those flags select. No output may overwrite them.
+	SubjectFiles []string
+	// Startup is how long it took to check a server before the command began. It counts towards --time.
+	Startup time.Duration
 	// elsewhere plays runs in other processes, nil to play them here.
 	elsewhere func(path string, source []byte, seed uint64, o scenarios.Options) scenarios.Result
 	// name stands before messages: "mysim".

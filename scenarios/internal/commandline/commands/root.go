@@ -16,7 +16,7 @@ func Execute(ctx context.Context, args []string, s Streams) int {
 	s.Out = out
 	var err error
 	if take := s.Extension.TakeSubject; take != nil {
-		s, args, err = take(s, args)
+		s, args, err = take(ctx, s, args)
 	}
 	if err == nil {
 		root := newRoot(s)
@@ -58,6 +58,9 @@ Exit codes: 0 all passed, 1 a failure was found, 2 invalid command line or scena
 		Version:       version(),
 		SilenceErrors: true,
 		SilenceUsage:  true,
+		PersistentPreRunE: func(cmd *cobra.Command, args []string) error {
+			return checkOutputs(s, cmd, args)
+		},
 	}
 	cobra.EnableCommandSorting = false // those that people use most come first
 	root.AddCommand(runCommand(s), listCommand(s), replayCommand(s), shrinkCommand(s), fuzzCommand(s), sweepCommand(s))

@@ -69,7 +69,7 @@ fuzz-timeouts:0101640f) or a file under testdata/fuzz. --seed and --search work 
 		},
 	}
 	f.selectionFlags.add(cmd)
-	addFileShort(cmd, &f.out, "out", "o", "write the scenario to this file instead of stdout")
+	addPath(cmd, &f.out, writesFile, "out", "o", "write the scenario to this file instead of stdout")
 	AddOptional(cmd, &f.runs, "runs", "n", ReadCount(mostShrinkRuns),
 		fmt.Sprintf("stop after about this many runs (default %d)", shrink.DefaultRuns))
 	AddOptional(cmd, &f.time, "time", "time", readTime, "stop after about this time; 0 for no limit (default 10m)")

@@ -105,11 +105,11 @@ func (f *sweepFlags) plan(ctx context.Context, s Streams, path string) (*sweep.S
 	if err := f.mutant.asFilesSay(ctx, s, []scenarios.File{file}); err != nil {
 		return nil, err
 	}
-	return plan, f.checkOutputs(path)
+	return plan, f.createOutputs()
 }
 
-// checkOutputs finds an unwritable destination before the runs and not after them.
-func (f *sweepFlags) checkOutputs(scenario string) error {
+// createOutputs finds an unwritable destination before the runs and not after them.
+func (f *sweepFlags) createOutputs() error {
 	if f.plots.Given {
 		if err := os.MkdirAll(f.plots.Value, 0o777); err != nil {
 			return fmt.Errorf("--plots: %w", err)
@@ -117,9 +117,6 @@ func (f *sweepFlags) checkOutputs(scenario string) error {
 	}
 	if !f.report.Given {
 		return nil
-	}
-	if sameFile(f.report.Value, scenario) {
-		return fmt.Errorf("--report %s would overwrite the scenario; name an HTML file", f.report.Value)
 	}
 	file, err := os.OpenFile(f.report.Value, os.O_WRONLY|os.O_CREATE, 0o666)
 	if err != nil {

@@ -68,7 +68,7 @@ func TestSweepRefusesBeforeRunning(t *testing.T) {
 		"--vary cluster.nodes=3 --vary cluster.nodes=5": "vary each key once",
 		"--vary cluster.nodes":                          "want KEY=A,B,C",
 		"--report missing/a.html":                       "--report",
-		"--report a.yaml":                               "would overwrite the scenario",
+		"--report a.yaml":                               "would overwrite an input",
 		"--csv a.csv":                                   "redirect",
 	} {
 		got := raftsim(t, strings.Fields("sweep a.yaml "+args)...)

@@ -5,7 +5,9 @@ import (
 	"fmt"
 	"io"
 	"math"
+	"regexp"
 	"strconv"
+	"strings"
 
 	"raftsim/scenarios"
 )
@@ -115,5 +117,22 @@ func (s *Sweep) WriteCSV(w io.Writer, p Program) error {
 		}
 		rows = append(rows, append(row, fmt.Sprint(c.WorstSeed()), p.Command(c.Replay(c.WorstSeed()))))
 	}
+	for _, row := range rows {
+		for i := range row {
+			row[i] = asText(row[i])
+		}
+	}
 	return csv.NewWriter(w).WriteAll(rows)
+}
+
+// signedQuantity matches values such as -5% and +1.5s, which a spreadsheet cannot evaluate as anything but a constant.
+var signedQuantity = regexp.MustCompile(`^[-+][0-9.]+(%|ns|us|µs|ms|s|m|h)?$`)
+
+// asText puts an apostrophe before a cell that a spreadsheet would run as a formula.
+func asText(cell string) string {
+	start := strings.TrimLeft(cell, " \t\r\n")
+	if start != "" && strings.Contains("=+-@", start[:1]) && !signedQuantity.MatchString(cell) {
+		return "'" + cell
+	}
+	return cell
 }

@@ -1,0 +1,128 @@
+package commands
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+)
+
+// Annotations of the flags that name a file.
+const (
+	readsFile  = "raftsim_reads_file"
+	writesFile = "raftsim_writes_file"
+)
+
+// AddFile declares a flag that names a file or directory to be written. [checkOutputs] applies to it.
+func AddFile(cmd *cobra.Command, o *Optional[string], name, usage string) {
+	addPath(cmd, o, writesFile, name, "", usage)
+}
+
+// AddInputFile declares a flag that names a file to be read.
+func AddInputFile(cmd *cobra.Command, o *Optional[string], name, usage string) {
+	addPath(cmd, o, readsFile, name, "", usage)
+}
+
+func addPath(cmd *cobra.Command, o *Optional[string], access, name, letter, usage string) {
+	o.Kind, o.Read = "file", func(text string) (string, error) {
+		if text == "" {
+			return "", errors.New("want a file name")
+		}
+		return text, nil
+	}
+	cmd.Flags().VarPF(o, name, letter, usage).Annotations = map[string][]string{access: nil}
+}
+
+// pathFlag is a flag of the command line that names a file.
+type pathFlag struct{ name, path string }
+
+func pathFlags(cmd *cobra.Command, access string) (flags []pathFlag) {
+	cmd.Flags().Visit(func(f *pflag.Flag) {
+		if _, ok := f.Annotations[access]; ok {
+			flags = append(flags, pathFlag{f.Name, f.Value.(*Optional[string]).Value})
+		}
+	})
+	return flags
+}
+
+// checkOutputs refuses a command line that would write over one of its inputs, or write two outputs to one file. It
+// runs before every command. Only --force, where a command has it, replaces an input.
+func checkOutputs(s Streams, cmd *cobra.Command, args []string) error {
+	outputs := pathFlags(cmd, writesFile)
+	if force := cmd.Flag("force"); len(outputs) == 0 || force != nil && force.Value.String() == "true" {
+		return nil
+	}
+	inputs := inputsOf(s, cmd, args)
+	for i, out := range outputs {
+		if info, err := os.Stat(out.path); err == nil && !info.Mode().IsRegular() {
+			continue // a directory, or a device such as /dev/stdout
+		}
+		for _, in := range inputs {
+			if sameFile(in, out.path) {
+				return fmt.Errorf("--%s %s would overwrite an input of this command; name another file", out.name, out.path)
+			}
+		}
+		for _, other := range outputs[:i] {
+			if samePath(other.path, out.path) {
+				return fmt.Errorf("--%s and --%s both write to %s; name two files", other.name, out.name, out.path)
+			}
+		}
+	}
+	return nil
+}
+
+// samePath reports whether two paths name one file, which need not exist yet.
+func samePath(a, b string) bool {
+	return sameFile(a, b) || filepath.Base(a) == filepath.Base(b) && sameFile(filepath.Dir(a), filepath.Dir(b))
+}
+
+// inputsOf returns the paths that a command line may read. Some may not exist; the command reports that.
+func inputsOf(s Streams, cmd *cobra.Command, args []string) []string {
+	inputs := append([]string{"/dev/stdin"}, s.SubjectFiles...)
+	for _, f := range pathFlags(cmd, readsFile) {
+		inputs = append(inputs, f.path)
+	}
+	if mutant := cmd.Flag("mutant"); mutant != nil {
+		inputs = append(inputs, mutant.Value.String())
+	}
+	for _, arg := range args {
+		inputs = append(inputs, embeddedPaths(arg)...)
+		switch cmd.Name() {
+		case "check":
+			histories, _ := findHistories([]string{arg})
+			for _, h := range histories {
+				inputs = append(inputs, h.files()...)
+			}
+		case "merge":
+			results, _ := resultFiles([]string{arg})
+			inputs = append(inputs, results...)
+		default:
+			entries, _ := os.ReadDir(arg)
+			for _, e := range entries {
+				if isYAML(e.Name()) {
+					inputs = append(inputs, filepath.Join(arg, e.Name()))
+				}
+			}
+		}
+	}
+	return inputs
+}
+
+// embeddedPaths returns every part of an argument that lies between the separators of derived scenario names, such as
+// the file in "my.yaml@cluster.nodes=3", "night.jsonl:172" and "fuzz-around:my.yaml:skip=crash". A path may itself
+// contain separators.
+func embeddedPaths(arg string) (paths []string) {
+	for rest, more := arg, true; more; _, rest, more = strings.Cut(rest, ":") {
+		for end, c := range rest {
+			if c == ':' || c == '@' {
+				paths = append(paths, rest[:end])
+			}
+		}
+		paths = append(paths, rest)
+	}
+	return paths
+}
