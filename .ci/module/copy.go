@@ -30,6 +30,18 @@ func (t *tree) copyAs(newPath, dir string) error {
 		if err != nil {
 			return err
 		}
+		if err := os.MkdirAll(filepath.Dir(to), 0o777); err != nil {
+			return err
+		}
+		if target, err := os.Readlink(from); err == nil {
+			if !filepath.IsLocal(filepath.Join(filepath.Dir(name), target)) || filepath.IsAbs(target) {
+				return fmt.Errorf("%s links to %s, which is outside the tree", name, target)
+			}
+			if err := os.Symlink(target, to); err != nil {
+				return err
+			}
+			continue
+		}
 		if !st.Mode().IsRegular() {
 			return fmt.Errorf("%s is not a regular file, and cannot be part of a module", name)
 		}
@@ -39,9 +51,6 @@ func (t *tree) copyAs(newPath, dir string) error {
 		}
 		if text, err = r.file(name, text); err != nil {
 			return fmt.Errorf("%s: %w", name, err)
-		}
-		if err := os.MkdirAll(filepath.Dir(to), 0o777); err != nil {
-			return err
 		}
 		if err := os.WriteFile(to, text, st.Mode().Perm()); err != nil {
 			return err

@@ -25,41 +25,42 @@ var roles = [...]raft.Role{
 	etcd.StateLeader:       raft.Leader,
 }
 
-func fromEntry(e *pb.Entry) raft.Entry {
+func fromEntry(e entry) raft.Entry {
 	kind := raft.EntryCommand
-	if e.GetType() == pb.EntryConfChangeV2 {
+	if get(e.Type) == pb.EntryConfChangeV2 {
 		kind = raft.EntryConfiguration
 	}
-	return raft.Entry{Index: fromIndex(e.GetIndex()), Term: raft.Term(e.GetTerm()), Kind: kind, Data: e.Data}
+	return raft.Entry{Index: fromIndex(get(e.Index)), Term: raft.Term(get(e.Term)), Kind: kind, Data: e.Data}
 }
 
-func toEntries(entries []raft.Entry) []*pb.Entry {
-	out := make([]*pb.Entry, len(entries))
+func toEntries(entries []raft.Entry) []entry {
+	out := make([]entry, len(entries))
 	for i, e := range entries {
 		kind := pb.EntryNormal
 		if e.Kind == raft.EntryConfiguration {
 			kind = pb.EntryConfChangeV2
 		}
-		out[i] = &pb.Entry{Index: new(toIndex(e.Index)), Term: new(uint64(e.Term)), Type: new(kind), Data: e.Data}
+		index, term := toIndex(e.Index), uint64(e.Term)
+		out[i] = record(&pb.Entry{Index: field(index), Term: field(term), Type: field(kind), Data: e.Data})
 	}
 	return out
 }
 
-func toSnapshot(s *subject.Snapshot) *pb.Snapshot {
-	return &pb.Snapshot{
+func toSnapshot(s *subject.Snapshot) snapshot {
+	return record(&pb.Snapshot{
 		Data: s.Encode(),
-		Metadata: &pb.SnapshotMetadata{
-			Index: new(toIndex(s.Index)),
-			Term:  new(max(uint64(s.Term), bootstrapTerm)),
-			ConfState: &pb.ConfState{
+		Metadata: record(&pb.SnapshotMetadata{
+			Index: field(toIndex(s.Index)),
+			Term:  field(max(uint64(s.Term), bootstrapTerm)),
+			ConfState: record(&pb.ConfState{
 				Voters:         s.Voters,
 				VotersOutgoing: s.Outgoing,
 				Learners:       s.Learners,
 				LearnersNext:   s.Demoted,
-				AutoLeave:      new(len(s.Outgoing) > 0),
-			},
-		},
-	}
+				AutoLeave:      field(len(s.Outgoing) > 0),
+			}),
+		}),
+	})
 }
 
 func fromConfState(state *pb.ConfState, index uint64) *subject.Members {
@@ -81,7 +82,7 @@ var changeTypes = [...]pb.ConfChangeType{
 func toConfChange(changes []subject.MemberChange) *pb.ConfChangeV2 {
 	out := &pb.ConfChangeV2{}
 	for _, c := range changes {
-		out.Changes = append(out.Changes, &pb.ConfChangeSingle{Type: new(changeTypes[c.To]), NodeId: new(c.ID)})
+		out.Changes = append(out.Changes, singleChange(changeTypes[c.To], c.ID))
 	}
 	return out
 }

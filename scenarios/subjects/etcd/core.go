@@ -6,7 +6,6 @@ import (
 
 	etcd "go.etcd.io/raft/v3"
 	pb "go.etcd.io/raft/v3/raftpb"
-	"google.golang.org/protobuf/proto"
 
 	"raftsim/raft"
 	"raftsim/scenarios/subject"
@@ -33,8 +32,8 @@ var _ interface {
 	subject.Transferer
 	subject.Changer
 	subject.Compacter
-	subject.Explainer[*pb.Message]
-	subject.Cloner[*pb.Message]
+	subject.Explainer[message]
+	subject.Cloner[message]
 } = (*core)(nil)
 
 func newCore(host *subject.Host, m mode) (*core, error) {
@@ -74,7 +73,7 @@ func newCore(host *subject.Host, m mode) (*core, error) {
 }
 
 // Ready implements [subject.Core].
-func (c *core) Ready(out *subject.Ready[*pb.Message]) bool {
+func (c *core) Ready(out *subject.Ready[message]) bool {
 	*c.timeout = c.host.ElectionTimeout()
 	if c.writing || !c.HasReady() {
 		return false
@@ -105,9 +104,9 @@ func (c *core) reportState(rd *etcd.Ready, out *subject.Output) {
 	}
 	out.Commit = max(out.Commit, c.host.Found.Commit) // no Ready reports the recovered commit index
 	if !etcd.IsEmptyHardState(rd.HardState) {
-		out.Term = raft.Term(rd.GetTerm())
-		out.Vote = rd.GetVote()
-		out.Commit = fromIndex(rd.GetCommit())
+		out.Term = raft.Term(get(rd.Term))
+		out.Vote = get(rd.Vote)
+		out.Commit = fromIndex(get(rd.Commit))
 	}
 }
 
@@ -115,14 +114,14 @@ func (c *core) reportState(rd *etcd.Ready, out *subject.Output) {
 func (c *core) apply(rd *etcd.Ready, out *subject.Output) error {
 	for _, e := range rd.CommittedEntries {
 		out.Committed = append(out.Committed, fromEntry(e))
-		if e.GetType() != pb.EntryConfChangeV2 {
+		if get(e.Type) != pb.EntryConfChangeV2 {
 			continue
 		}
-		change := &pb.ConfChangeV2{}
-		if err := proto.Unmarshal(e.Data, change); err != nil {
-			return fmt.Errorf("decoding the membership change at index %d: %w", e.GetIndex(), err)
+		change, err := decodeConfChange(e.Data)
+		if err != nil {
+			return fmt.Errorf("decoding the membership change at index %d: %w", get(e.Index), err)
 		}
-		out.Members = fromConfState(c.ApplyConfChange(change), e.GetIndex())
+		out.Members = fromConfState(c.ApplyConfChange(change), get(e.Index))
 	}
 	for _, read := range rd.ReadStates {
 		out.Reads = append(out.Reads, subject.Read{Index: fromIndex(read.Index), Context: read.RequestCtx})
@@ -130,30 +129,30 @@ func (c *core) apply(rd *etcd.Ready, out *subject.Output) error {
 	return nil
 }
 
-func (c *core) send(m *pb.Message, out *subject.Ready[*pb.Message]) {
-	switch to := m.GetTo(); {
+func (c *core) send(m message, out *subject.Ready[message]) {
+	switch to := get(m.To); {
 	case etcd.IsLocalMsgTarget(to):
 		// The host does the work of the storage threads, and their responses wait for it.
 		for _, response := range m.Responses {
-			out.Send(response.GetTo(), response)
+			out.Send(get(response.To), response)
 		}
 	case c.waitsForDisk(m, out.Role):
 		out.Send(to, m)
 	default:
 		out.SendNow(to, m)
 	}
-	if m.GetType() == pb.MsgSnap {
-		c.ReportSnapshot(m.GetTo(), etcd.SnapshotFinish) // if it is lost, the next probe finds out
+	if get(m.Type) == pb.MsgSnap {
+		c.ReportSnapshot(get(m.To), etcd.SnapshotFinish) // if it is lost, the next probe finds out
 	}
 }
 
 // waitsForDisk reports whether a message may only leave once its Ready is durable.
-func (c *core) waitsForDisk(m *pb.Message, role raft.Role) bool {
+func (c *core) waitsForDisk(m message, role raft.Role) bool {
 	switch c.mode {
 	case modeEarly:
 		return false
 	case modeAsync:
-		return m.GetType() == pb.MsgVote
+		return get(m.Type) == pb.MsgVote
 	default:
 		return role != raft.Leader // a leader writes in parallel with its followers (dissertation §10.2.1)
 	}

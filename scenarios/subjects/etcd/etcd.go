@@ -1,13 +1,7 @@
 // Package etcd adapts go.etcd.io/raft to raftsim. Copy it as a starting point for an adapter of your own.
 package etcd
 
-import (
-	pb "go.etcd.io/raft/v3/raftpb"
-
-	"raftsim/scenarios/subject"
-)
-
-const version = "v3.7.0"
+import "raftsim/scenarios/subject"
 
 // Each subject drives the library in one of the ways that its documentation describes.
 var (
@@ -36,10 +30,10 @@ const (
 func (m mode) async() bool { return m == modeAsync || m == modeEarly }
 
 func newSubject(name string, m mode, unchecked ...string) *subject.Subject {
-	return subject.Stepped[*pb.Message]{
+	return subject.Stepped[message]{
 		Name:       name,
 		Version:    version,
-		New:        func(host *subject.Host) (subject.Core[*pb.Message], error) { return newCore(host, m) },
+		New:        func(host *subject.Host) (subject.Core[message], error) { return newCore(host, m) },
 		Unjudged:   unchecked,
 		Blocking:   m == modeBlocking,
 		RetryReads: true,

@@ -1,8 +1,6 @@
 package etcd
 
 import (
-	"slices"
-
 	pb "go.etcd.io/raft/v3/raftpb"
 
 	"raftsim/raft"
@@ -25,51 +23,23 @@ var rpcs = [...]raft.MessageKind{
 }
 
 // Explain implements [subject.Explainer].
-func (c *core) Explain(m *pb.Message, rpc *subject.RPC) {
-	if int(m.GetType()) < len(rpcs) {
-		rpc.Kind = rpcs[m.GetType()]
+func (c *core) Explain(m message, rpc *subject.RPC) {
+	if int(get(m.Type)) < len(rpcs) {
+		rpc.Kind = rpcs[get(m.Type)]
 	}
-	rpc.Term = raft.Term(m.GetTerm())
-	rpc.Index = fromIndex(m.GetIndex())
-	rpc.LogTerm = raft.Term(m.GetLogTerm())
-	rpc.Refused = m.GetReject()
-	switch m.GetType() {
+	rpc.Term = raft.Term(get(m.Term))
+	rpc.Index = fromIndex(get(m.Index))
+	rpc.LogTerm = raft.Term(get(m.LogTerm))
+	rpc.Refused = get(m.Reject)
+	switch get(m.Type) {
 	case pb.MsgApp, pb.MsgHeartbeat:
 		rpc.Entries = subject.Entries(m.Entries, fromEntry)
-		rpc.Commit = fromIndex(m.GetCommit())
+		rpc.Commit = fromIndex(get(m.Commit))
 	case pb.MsgVote:
 		rpc.Transfer = len(m.Context) > 0
 	case pb.MsgSnap:
-		rpc.Index = fromIndex(m.Snapshot.Metadata.GetIndex())
-		rpc.LogTerm = raft.Term(m.Snapshot.Metadata.GetTerm())
+		rpc.Index = fromIndex(get(m.Snapshot.Metadata.Index))
+		rpc.LogTerm = raft.Term(get(m.Snapshot.Metadata.Term))
 		rpc.Snapshot = m.Snapshot.Data
-	}
-}
-
-// Clone implements [subject.Cloner], which is only an optimization. The library replaces fields of a message that it
-// forwards, and may append to the entries that it receives. It modifies nothing else once a message is sent, so the
-// frequent types need no copy.
-func (c *core) Clone(m *pb.Message) *pb.Message {
-	switch m.GetType() {
-	case pb.MsgApp, pb.MsgAppResp, pb.MsgHeartbeat, pb.MsgHeartbeatResp,
-		pb.MsgStorageAppendResp, pb.MsgStorageApplyResp:
-		if len(m.Entries) == cap(m.Entries) {
-			return m
-		}
-	}
-	return &pb.Message{
-		Type:       m.Type,
-		To:         m.To,
-		From:       m.From,
-		Term:       m.Term,
-		LogTerm:    m.LogTerm,
-		Index:      m.Index,
-		Entries:    slices.Clone(m.Entries),
-		Commit:     m.Commit,
-		Vote:       m.Vote,
-		Snapshot:   m.Snapshot,
-		Reject:     m.Reject,
-		RejectHint: m.RejectHint,
-		Context:    m.Context,
 	}
 }

@@ -32,8 +32,8 @@ func loadStorage(host *subject.Host) (*storage, error) {
 	if err := s.Append(toEntries(found.Entries)); err != nil {
 		return nil, fmt.Errorf("loading the log: %w", err)
 	}
-	state := &pb.HardState{Term: new(uint64(found.Term)), Vote: new(found.Vote), Commit: new(commit)}
-	if err := s.SetHardState(state); err != nil {
+	state := &pb.HardState{Term: field(uint64(found.Term)), Vote: field(found.Vote), Commit: field(commit)}
+	if err := s.SetHardState(record(state)); err != nil {
 		return nil, fmt.Errorf("loading the hard state: %w", err)
 	}
 	return s, s.cacheBounds()
@@ -45,14 +45,14 @@ func (s *storage) save(rd *etcd.Ready, out *subject.Output) error {
 		return nil
 	}
 	if !etcd.IsEmptySnap(rd.Snapshot) {
-		snapshot, err := subject.DecodeSnapshot(rd.Snapshot.Data)
+		installed, err := subject.DecodeSnapshot(rd.Snapshot.Data)
 		if err != nil {
 			return err
 		}
 		if err := s.ApplySnapshot(rd.Snapshot); err != nil {
-			return fmt.Errorf("installing the snapshot at index %d: %w", snapshot.Index, err)
+			return fmt.Errorf("installing the snapshot at index %d: %w", installed.Index, err)
 		}
-		out.Snapshot = snapshot
+		out.Snapshot = installed
 	}
 	for _, e := range rd.Entries {
 		out.Entries = append(out.Entries, fromEntry(e))
@@ -97,4 +97,4 @@ func (s *storage) Term(i uint64) (uint64, error) {
 }
 
 // Snapshot returns the current state, for a leader to send to a follower.
-func (s *storage) Snapshot() (*pb.Snapshot, error) { return toSnapshot(s.host.Snapshot()), nil }
+func (s *storage) Snapshot() (snapshot, error) { return toSnapshot(s.host.Snapshot()), nil }

@@ -172,7 +172,8 @@ func (c *campaign) end(ctx context.Context, seedsRemain bool) error {
 	c.failed.Totals = totals
 	interrupted := seedsRemain && (ctx.Err() != nil && !c.found || c.err != nil)
 	ended := fuzz.Done
-	if interrupted || unsaved > 0 || seedsRemain && c.found { // merge --known may accept the failure that --first stopped at
+	// merge --known may accept the failure that --first stopped at.
+	if interrupted || unsaved > 0 || seedsRemain && c.found {
 		ended = fuzz.Interrupted
 	}
 	unwritten := cmp.Or(c.err, c.log.End(ended))

@@ -1,0 +1,1 @@
+../../../etcd/messages.go
