@@ -54,14 +54,30 @@ type cluster struct {
 	confirmed, proposed *raft.Configuration
 	changes             raft.Index
 
-	// latestTerm is the highest term that has had a leader.
-	latestTerm raft.Term
+	// latestTerm is the highest term for which a node has logged that it leads, and latestLeader is that node.
+	latestTerm   raft.Term
+	latestLeader raft.NodeID
 	// matched records the role patterns that have matched a line.
 	matched map[raft.Role]bool
 	// requests counts the client requests that have reached a node.
 	requests int64
 	// lastSender numbers the requests to command clients.
 	lastSender sim.ClientID
+	// lastNumber is the latest value of {number}.
+	lastNumber int64
+	// lastWriter is the node that acknowledged the latest write.
+	lastWriter raft.NodeID
+}
+
+func (c *cluster) elected(id raft.NodeID, term raft.Term) {
+	if term >= c.latestTerm {
+		c.latestTerm, c.latestLeader = term, id
+	}
+}
+
+func (c *cluster) number() int64 {
+	c.lastNumber++
+	return c.lastNumber
 }
 
 func newCluster() *cluster {

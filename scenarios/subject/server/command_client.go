@@ -116,7 +116,8 @@ func (c *commandClient) reply(line []byte) error {
 	if body.Type == "error" && body.Code != codeKeyDoesNotExist && body.Code != codePreconditionFailed {
 		// Client libraries retry internally, so an error is definite only if the server file says so.
 		code := codeCrash
-		if c.server.Client.IsDefinite(body.Code, []byte(body.Text)) {
+		if spec, text := &c.server.Client, []byte(body.Text); spec.IsDefinite(body.Code, text) &&
+			!spec.IsUnknown(body.Code, text) {
 			code = codeUnavailable
 		}
 		message.Body = fmt.Appendf(nil, `{"type":"error","in_reply_to":%d,"code":%d}`, body.InReplyTo, code)

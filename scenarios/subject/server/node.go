@@ -2,10 +2,7 @@ package server
 
 import (
 	"fmt"
-	"maps"
-	"slices"
-	"strconv"
-	"strings"
+	"net/netip"
 	"time"
 
 	"raftsim/internal/kernel"
@@ -13,7 +10,6 @@ import (
 	"raftsim/raft/replica"
 	"raftsim/scenarios/internal/hosts/native"
 	"raftsim/scenarios/internal/hosts/serverclient"
-	"raftsim/scenarios/internal/hosts/serverfile"
 	"raftsim/sim"
 )
 
@@ -34,6 +30,8 @@ type node struct {
 	server  *server
 	cluster *cluster
 	options replica.Options
+	// names resolves host names for the client.
+	names map[string]netip.Addr
 
 	// process is nil while the server is not running. retiming is set while it is being killed for new timeouts.
 	process  *kernel.Process
@@ -50,6 +48,8 @@ type node struct {
 	logged          state
 	observed        *state
 	observedChanges raft.Index
+	// heardTerm is the highest logged term whose leader has sent the node a packet.
+	heardTerm raft.Term
 	// delayed holds the packets that wait while an election is being forced. It is nil otherwise.
 	delayed     []replica.Message
 	delayOver   bool
@@ -61,13 +61,24 @@ type node struct {
 }
 
 func (s *server) boot(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
-	host, err := native.Boot(id, env, s.programs)
+	n, err := s.bootNode(id, env, o)
+	if err != nil {
+		return nil, err
+	}
+	return n, nil
+}
+
+func (s *server) bootNode(id raft.NodeID, env replica.Env, o replica.Options) (*node, error) {
+	host, err := native.NewHost(id, env)
 	if err != nil {
 		return nil, err
 	}
 	n := &node{Host: host, server: s, options: o, cluster: clusterOf(host.Env), logged: state{role: raft.Follower}}
 	n.cluster.booted(id, n.Incarnation(), o.Voters)
-	n.transport = &serverclient.Transport{Host: clientHost{host.Kernel}}
+	if err := host.PowerOn(s.programs, n.configure); err != nil {
+		return nil, err
+	}
+	n.transport = &serverclient.Transport{Host: clientHost{host.Kernel}, Names: n.names}
 	if n.Pristine() && !n.joins() {
 		n.Kernel.After(time.Duration(id-1)*min(o.Timeouts.ElectionMin/5, maxStagger), n.scheduleStart)
 	} else {
@@ -88,11 +99,6 @@ func (n *node) startServer() {
 		n.Kernel.After(joinPoll, n.startServer)
 		return
 	}
-	vars := n.vars()
-	args := serverfile.ExpandAll(n.server.Command, vars)
-	if n.joins() {
-		args = append(args, serverfile.ExpandAll(n.server.Members.JoinArgs, vars)...)
-	}
 	output := &native.Tail{}
 	line := func(line string) {
 		output.Add(line)
@@ -101,30 +107,14 @@ func (n *node) startServer() {
 	}
 	stdout, stderr := &native.Lines{Each: line}, &native.Lines{Each: line}
 	n.process = n.start(kernel.Command{
-		Args: append(args, n.server.args...), Stdout: stdout.Add, Stderr: stderr.Add,
+		// A console loop would spin at the end of its input, so standard input stays open.
+		Args: n.commandLine(), Stdin: true, Stdout: stdout.Add, Stderr: stderr.Add,
 		Exited: func(exit kernel.Exit) {
 			stdout.Flush()
 			stderr.Flush()
 			n.serverExited(&native.ExitError{Program: n.server.Name.Text, Exit: exit, Output: output})
 		},
 	})
-}
-
-// start runs a program in the server file's environment. It returns nil after aborting the run.
-func (n *node) start(c kernel.Command) *kernel.Process {
-	c.Path = c.Args[0]
-	vars := n.vars()
-	c.Env = []string{"PYTHONUNBUFFERED=1"} // or log lines would wait in a buffer
-	for _, name := range slices.Sorted(maps.Keys(n.server.Env)) {
-		value := n.server.Env[name]
-		c.Env = append(c.Env, name+"="+value.Expand(vars))
-	}
-	process, err := n.Kernel.Start(c)
-	if err != nil {
-		n.Abort(err)
-		return nil
-	}
-	return process
 }
 
 func (n *node) serverExited(err *native.ExitError) {
@@ -138,6 +128,8 @@ func (n *node) serverExited(err *native.ExitError) {
 	case restart != nil && err.Output.Contains(restart.Regexp):
 		n.Log("raftsim: restarting the server")
 		n.Kernel.After(restartDelay, n.startServer)
+	case err.Exit.Code == 0 && n.Env.World().Boots(n.ID) == 1 && !n.served && (n.Pristine() || !n.server.checked):
+		n.Abort(fmt.Errorf("%w; the server must stay in the foreground, so a script should start it with exec", err))
 	case n.Pristine() && !n.served:
 		hint := "check the command line and the scenario's timeouts"
 		n.Abort(fmt.Errorf("%w; %s (the program is %s)", err, hint, n.server.programs.Main()))
@@ -146,36 +138,7 @@ func (n *node) serverExited(err *native.ExitError) {
 	}
 }
 
-func identity(id raft.NodeID) serverfile.Vars {
-	return serverfile.Vars{"name": id.String(), "id": strconv.Itoa(int(id)), "ip": native.Addr(id).String()}
+// warn adds a line to the node's log and to the result of the run.
+func (n *node) warn(text string) {
+	n.Log("raftsim: " + text)
 }
-
-// vars returns the values of the node's placeholders.
-func (n *node) vars() serverfile.Vars {
-	o, timeouts := &n.options, acceptable(n.options.Timeouts)
-	members := o.Voters
-	if n.joins() {
-		members = n.cluster.registered()
-	}
-	var peers, others []string
-	if template := n.server.Peer; template != nil {
-		for _, id := range members {
-			peer := template.Expand(identity(id))
-			peers = append(peers, peer)
-			if id != n.ID {
-				others = append(others, peer)
-			}
-		}
-	}
-	vars := serverfile.Vars{
-		"dir": kernel.DataDir, "here": native.AppDir, "nodes": strconv.Itoa(len(members)),
-		"peers": strings.Join(peers, ","), "others": strings.Join(others, ","),
-		"election_ms": milliseconds(timeouts.ElectionMin), "election_max_ms": milliseconds(timeouts.ElectionMax),
-		"heartbeat_ms": milliseconds(timeouts.Heartbeat),
-		"pre_vote":     strconv.FormatBool(o.PreVote), "snapshot_every": strconv.Itoa(o.SnapshotEvery),
-	}
-	maps.Copy(vars, identity(n.ID))
-	return vars
-}
-
-func milliseconds(d time.Duration) string { return strconv.FormatInt(max(1, d.Milliseconds()), 10) }

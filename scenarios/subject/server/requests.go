@@ -1,14 +1,19 @@
 package server
 
 import (
+	"errors"
 	"fmt"
 	"net/netip"
+	"strings"
 
 	"raftsim/internal/kernel"
+	"raftsim/internal/printable"
+	"raftsim/raft"
 	"raftsim/raft/kv"
 	"raftsim/raft/replica"
 	"raftsim/scenarios/internal/hosts/serverclient"
 	"raftsim/scenarios/internal/hosts/serverfile"
+	"raftsim/scenarios/subject"
 )
 
 // Request implements [replica.Process]. The request has already crossed the simulated network, so a client on the
@@ -26,20 +31,63 @@ func (n *node) send(from replica.ClientID, q kv.Request) {
 	if n.client == nil {
 		n.client = n.newClient()
 	}
-	session, seq := q.Session, q.Seq
-	n.client.Do(q, func(reply serverclient.Reply) {
+	answer := func(reply serverclient.Reply) {
 		n.lastError = reply.Err
 		n.served = n.served || reply.Err == nil
-		reply.Session, reply.Seq = session, seq
+		reply.Session, reply.Seq = q.Session, q.Seq
 		n.Env.Answer(from, &reply.Response)
+	}
+	needsLeader := q.Op == kv.Get && n.server.Client.Reads.Text == serverfile.ReadsLeader
+	if needsLeader && !n.leads() {
+		answer(n.redirect())
+		return
+	}
+	term := n.state().term
+	n.client.Do(q, func(reply serverclient.Reply) {
+		n.logResponse(&q, reply.Raw)
+		if needsLeader && (!n.leads() || n.state().term != term) { // a follower may have answered
+			reply = n.redirect()
+		}
+		if q.Op != kv.Get && reply.Status == kv.OK {
+			n.cluster.lastWriter = n.ID
+		}
+		answer(reply)
 	})
+}
+
+// leads reports whether the node believes that it is the leader. If roles are hidden, the node that acknowledged the
+// latest write does.
+func (n *node) leads() bool {
+	if n.Shows() == subject.ShowsNothing {
+		return n.cluster.lastWriter == n.ID && n.served
+	}
+	return n.state().role == raft.Leader
+}
+
+var errNotLeader = errors.New("client.reads is leader, and the node is not known to be the leader")
+
+// redirect refuses a read on behalf of a node whose reads may be stale.
+func (n *node) redirect() serverclient.Reply {
+	return serverclient.Reply{Response: replica.Response{Status: kv.NotLeader}, Err: errNotLeader}
+}
+
+// logResponse bypasses [native.Host.Log], whose latest lines are quoted as the server's own output.
+func (n *node) logResponse(q *kv.Request, r *serverclient.Response) {
+	if r != nil && n.Env.Logging() {
+		request := strings.TrimSpace(fmt.Sprintf("%v %s %.40s", q.Op, q.Key, q.Value))
+		n.Env.Log(printable.Text(fmt.Sprintf("%v raftsim: %s: %v", n.ID, request, r)))
+	}
 }
 
 func (n *node) newClient() serverclient.Client {
 	spec, host := &n.server.Client, n.transport.Host
+	interpreter := serverclient.Interpreter{Spec: spec, Vars: n.vars(), Missing: n.server.missing, Number: n.cluster.number}
 	switch {
 	case spec.HTTP != nil:
-		return &serverclient.HTTP{Transport: n.transport, Spec: spec, Vars: n.vars()}
+		return &serverclient.HTTP{Interpreter: interpreter, Transport: n.transport}
+	case spec.GRPC != nil:
+		address := n.address(&spec.GRPC.Address)
+		return &serverclient.GRPC{Interpreter: interpreter, Host: host, Address: address, Methods: n.server.methods}
 	case spec.NATS != nil:
 		inbox := fmt.Sprintf("%v.%d", n.ID, n.Env.World().Boots(n.ID))
 		return &serverclient.NATS{Host: host, Address: n.address(spec.NATS), Inbox: inbox, Nodes: n.cluster.founders}
@@ -50,7 +98,7 @@ func (n *node) newClient() serverclient.Client {
 }
 
 func (n *node) address(template *serverfile.Template) netip.AddrPort {
-	address, err := netip.ParseAddrPort(template.Expand(identity(n.ID)))
+	address, err := n.transport.Resolve(template.Expand(identity(n.ID)))
 	if err != nil {
 		n.Abort(fmt.Errorf("line %d of the server file: %w", template.Line, err))
 	}

@@ -45,7 +45,7 @@ func (n *node) matchRole(line string) {
 		n.logged = state{p.role, term}
 		n.cluster.matched[p.role] = true
 		if p.role == raft.Leader {
-			n.cluster.latestTerm = max(n.cluster.latestTerm, term)
+			n.cluster.elected(n.ID, term)
 		}
 		return
 	}
@@ -53,21 +53,34 @@ func (n *node) matchRole(line string) {
 
 // News implements [subject.View].
 func (n *node) News(*raft.Status, *checker.Observation) subject.News {
-	log := &n.server.Log
-	switch {
-	case n.observed == nil || *n.observed != n.logged || n.observedChanges != n.cluster.changes:
+	if n.observed == nil || *n.observed != n.state() || n.observedChanges != n.cluster.changes {
 		return subject.Anything
-	case n.logged.term < n.cluster.latestTerm && (log.Follower == nil || n.logged.role == raft.Follower):
-		// Few servers log every new term, so a follower is assumed to follow the latest leader.
+	}
+	if n.superseded() {
 		n.logged = state{raft.Follower, n.cluster.latestTerm}
-		return subject.Anything
+		return n.News(nil, nil)
 	}
 	return subject.Nothing
 }
 
+// superseded reports whether the node is assumed to follow the latest leader, although its log does not say so. Few
+// servers log every new term, or every time that they step down.
+func (n *node) superseded() bool {
+	log, latest := &n.server.Log, n.cluster.latestTerm
+	switch {
+	case n.logged.role == raft.Candidate && log.HasTerms():
+		return n.logged.term <= latest
+	case n.logged.role == raft.Leader && log.Follower != nil:
+		return n.logged.term < n.heardTerm
+	}
+	return n.logged.term < latest
+}
+
+func (n *node) state() state { return n.logged }
+
 // Show implements [subject.View].
 func (n *node) Show(_ subject.News, s *raft.Status, o *checker.Observation) {
-	now := n.logged
+	now := n.state()
 	*s = raft.Status{ID: n.ID, Role: now.role, Term: now.term}
 	*o = checker.Observation{Node: o.Node, Boot: o.Boot, Role: now.role, Term: now.term}
 	if n.observed == nil {

@@ -13,18 +13,14 @@
 package server
 
 import (
-	"errors"
+	"context"
 	"fmt"
-	"io"
-	"io/fs"
-	"os"
-	"path/filepath"
 	"slices"
-	"strings"
 
 	"raftsim/checker"
 	"raftsim/internal/kernel"
 	"raftsim/scenarios/internal/hosts/native"
+	"raftsim/scenarios/internal/hosts/serverclient"
 	"raftsim/scenarios/internal/hosts/serverfile"
 	"raftsim/scenarios/subject"
 )
@@ -32,99 +28,61 @@ import (
 // ErrUnavailable is wrapped by the error of [Open] on a platform that cannot run native programs.
 var ErrUnavailable = kernel.ErrUnavailable
 
-// server is a server file whose programs have been located. Runs share it and do not modify it.
+// server is a server file whose programs have been located. Only the start-up check modifies it; later runs share it.
 type server struct {
 	*serverfile.File
 	programs *native.Programs
 	// args are appended to the command line as they are.
 	args []string
+	// methods are those of the gRPC client.
+	methods serverclient.Methods
+
+	// checked is set once the start-up check has passed. The check fills in the following fields.
+	checked       bool
+	noRead, noCAS bool
+	// missing is [serverclient.Interpreter.Missing].
+	missing string
+	// summary describes the check's findings to the user.
+	summary []string
+}
+
+func (s *server) notef(format string, args ...any) {
+	s.summary = append(s.summary, fmt.Sprintf(format, args...))
 }
 
 // Open returns the subject for a built-in server ("etcd", "nats" or "raftd") or for the path of a server file. The
 // arguments are appended to the server's command line.
 //
-// Open first runs three nodes without faults, and returns an error unless they serve requests as the file describes.
+// Open first runs three nodes without faults, and returns an error unless they work as the file describes.
 func Open(name string, args ...string) (*subject.Subject, error) {
+	under, _, err := OpenContext(context.Background(), name, args...)
+	return under, err
+}
+
+// OpenContext is like [Open], but stops when the context is canceled. It also returns lines to show to the user: what
+// the fault-free run has learned about the server, and which checks follow from that.
+//
+// If that run fails, the error has a method Log() string, which returns the output of all nodes.
+func OpenContext(ctx context.Context, name string, args ...string) (*subject.Subject, []string, error) {
 	s, err := load(name, args)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
-	hasCAS, err := s.smokeTest()
-	if err != nil {
-		return nil, err
+	if err := s.check(ctx); err != nil {
+		return nil, nil, err
 	}
-	under := s.subject(hasCAS)
-	return under, under.Check()
+	s.checked = true
+	under := s.subject()
+	return under, s.summary, under.Check()
 }
 
-func load(name string, args []string) (*server, error) {
-	src, dir, err := source(name)
-	if err != nil {
-		return nil, err
-	}
-	s := &server{args: slices.Clone(args)}
-	if s.File, err = serverfile.Parse(name, src); err != nil {
-		return nil, err
-	}
-	if _, err := native.Probe(); err != nil {
-		return nil, err
-	}
-	if s.programs, err = native.NewPrograms(dir); err != nil {
-		return nil, err
-	}
-	for _, command := range s.Commands() {
-		if err := s.resolve(command); err != nil {
-			if dir == "" {
-				return nil, err
-			}
-			return nil, fmt.Errorf("%s:%d: %w", name, (*command)[0].Line, err)
-		}
-	}
-	s.programs.Hash(fmt.Appendf(src, "%q", args))
-	return s, nil
-}
-
-// source returns the text of a server file and its directory, which is empty for a built-in file.
-func source(name string) (src []byte, dir string, err error) {
-	if src, ok := serverfile.Builtin(name); ok {
-		return src, "", nil
-	}
-	f, err := os.Open(name)
-	if errors.Is(err, fs.ErrNotExist) {
-		builtin := strings.Join(serverfile.BuiltinNames(), ", ")
-		return nil, "", fmt.Errorf("%q is neither a server file nor a built-in server (%s)", name, builtin)
-	}
-	if err != nil {
-		return nil, "", err
-	}
-	src, err = io.ReadAll(io.LimitReader(f, serverfile.MaxSize+1))
-	return src, filepath.Dir(name), errors.Join(err, f.Close())
-}
-
-// resolve replaces the paths in a command line by the paths that the guest sees.
-func (s *server) resolve(command *[]serverfile.Template) error {
-	var args []string
-	for _, t := range *command {
-		args = append(args, t.Text)
-	}
-	args, err := s.programs.Resolve(args)
-	if err != nil {
-		return err
-	}
-	*command = nil
-	for _, arg := range args {
-		*command = append(*command, serverfile.Template{Text: arg})
-	}
-	return nil
-}
-
-func (s *server) subject(hasCAS bool) *subject.Subject {
+func (s *server) subject() *subject.Subject {
 	under := &subject.Subject{
 		Name: s.Name.Text, Version: s.programs.Version(), Boot: s.boot, Plain: s.Client.Raftd == nil,
 		// Log lines say nothing about what is durable, which even the check that terms only grow would need.
 		Unjudged: checker.Properties(),
 		Lacks:    []string{subject.LeaseReads, subject.Snapshots, subject.NamedRPCs},
-		Timing:   s.Timing(), Server: true, NoCAS: !hasCAS,
+		Timing:   s.Timing(), Server: true, NoCAS: s.noCAS,
 	}
 	for _, fault := range s.SkipFaults {
 		under.Excludes = append(under.Excludes, subject.Fault(fault.Text))

@@ -4,18 +4,15 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"strings"
 	"time"
 
 	"raftsim/raft"
 	"raftsim/raft/kv"
-	"raftsim/raft/replica"
 	"raftsim/scenarios/internal/hosts/serverclient"
 	"raftsim/sim"
 )
 
 const (
-	smokeNodes = 3
 	// smokePause separates requests, so that even a server with stale reads passes and is left to the real checks.
 	smokePause   = 200 * time.Millisecond
 	smokeTimeout = 3 * time.Second
@@ -43,7 +40,7 @@ func smokeSteps() []smokeStep {
 
 // smokeClient sends the steps to one node. After any error it starts over with the next node.
 type smokeClient struct {
-	world  *sim.World
+	*startup
 	id     sim.ClientID
 	steps  []smokeStep
 	step   int
@@ -51,7 +48,6 @@ type smokeClient struct {
 	// session is new for each request, and waiting is set until that request is answered.
 	session kv.SessionID
 	waiting bool
-	hasCAS  bool
 
 	// problem ended the attempt that got furthest, at step furthest on node culprit.
 	problem  error
@@ -59,83 +55,14 @@ type smokeClient struct {
 	culprit  raft.NodeID
 }
 
-// smokeTest runs the server without faults. A mistake in the server file would otherwise look like a violation, or
-// like a pass in which no request was answered.
-func (s *server) smokeTest() (hasCAS bool, err error) {
-	w := s.smokeWorld()
-	defer w.Close()
-	c := &smokeClient{world: w, steps: smokeSteps(), target: 1, hasCAS: true}
-	c.id = w.AddHost(c)
-	w.WakeAt(c.id, smokePause)
-	timing := s.Timing()
-	for deadline := 30*time.Second + timing.Startup + 4*timing.ElectionMax; !w.Stopped(); {
-		w.RunUntil(w.Now() + smokePause)
-		n := c.node(cmp.Or(c.culprit, 1))
-		if n == nil || w.Stopped() {
-			break
-		}
-		problem := c.diagnose(n)
-		if problem == nil {
-			return c.hasCAS, nil
-		}
-		if w.Now() >= deadline {
-			n.Abort(fmt.Errorf("after %v, %w", deadline, problem))
-		}
-	}
-	return false, s.smokeError(w.Failure())
-}
-
-func (s *server) smokeWorld() *sim.World {
-	latency := sim.Range{Min: 200 * time.Microsecond, Max: time.Millisecond}
-	link := sim.Link{Latency: latency}
-	w := sim.New(sim.Config{Seed: 1, Link: link, ClientLink: link, Disk: sim.Disk{SyncLatency: latency}})
-	options := replica.Options{
-		Timeouts: raft.Timeouts{ElectionMin: time.Second / 2, ElectionMax: time.Second, Heartbeat: time.Second / 10},
-	}
-	for range smokeNodes {
-		id := w.AddNode(func(id raft.NodeID, env sim.Env) (sim.Process, error) { return s.boot(id, env, options) })
-		options.Voters = append(options.Voters, id)
-	}
-	return w
-}
-
-func (s *server) smokeError(f *sim.Failure) error {
-	cause, log := cmp.Or(f.Err, error(f)), f.Stack
-	if crash, ok := f.Err.(interface{ Stack() string }); ok {
-		cause, log = fmt.Errorf("%v: %w", f.Node, f.Err), crash.Stack()
-	}
-	if log != "" {
-		log = fmt.Sprintf("\nlast output of %v:\n    %s", f.Node, strings.ReplaceAll(log, "\n", "\n    "))
-	}
-	return fmt.Errorf("%s does not work without faults: %w%s", s.Name.Text, cause, log)
-}
-
-// diagnose returns the reason why the test has not passed yet.
-func (c *smokeClient) diagnose(n *node) error {
-	switch log, ports := &n.server.Log, n.Kernel.Listening(); {
-	case !c.done() && len(ports) == 0:
-		return errors.New("the server is not listening on any TCP port")
-	case !c.done() && errors.Is(c.problem, serverclient.ErrNotSent):
-		return fmt.Errorf("%w; the server listens on ports %v", c.problem, ports)
-	case !c.done():
-		return cmp.Or(c.problem, errors.New("no request was answered"))
-	case log.Leader != nil && !n.cluster.matched[raft.Leader]:
-		return fmt.Errorf("requests succeed, but no output matches log.leader (line %d)", log.Leader.Line)
-	case log.Follower != nil && !n.cluster.matched[raft.Follower]:
-		return fmt.Errorf("requests succeed, but no output matches log.follower (line %d)", log.Follower.Line)
-	}
-	return nil
+func newSmokeClient(u *startup) *smokeClient {
+	c := &smokeClient{startup: u, steps: smokeSteps(), target: 1}
+	c.id = u.world.AddHost(c)
+	u.world.WakeAt(c.id, smokePause)
+	return c
 }
 
 func (c *smokeClient) done() bool { return c.step == len(c.steps) }
-
-// node returns nil for a node that is down.
-func (c *smokeClient) node(id raft.NodeID) *node {
-	if n, ok := c.world.Process(id).(*node); ok {
-		return n
-	}
-	return nil
-}
 
 // Wake implements [sim.Host].
 func (c *smokeClient) Wake() {
@@ -160,9 +87,13 @@ func (c *smokeClient) Answered(from raft.NodeID, r *sim.Response) {
 	}
 	c.waiting = false
 	c.world.WakeAt(c.id, c.world.Now()+smokePause)
-	switch step, err := c.steps[c.step], c.node(from).lastError; {
-	case step.request.Op == kv.CAS && errors.Is(err, serverclient.ErrUnsupported):
-		c.hasCAS, c.step = false, len(c.steps)
+	var response *serverclient.ResponseError
+	switch step, err := c.steps[c.step], c.nodes[from].lastError; {
+	case step.request.Op != kv.Put && errors.Is(err, serverclient.ErrUnsupported):
+		c.noRead, c.noCAS, c.step = step.request.Op == kv.Get, true, len(c.steps)
+	case step.name == readMissing && errors.As(err, &response) && response.Reason != "":
+		c.missing = response.Reason
+		c.step++
 	case r.Status != kv.OK && (r.Status != kv.Refused || step.request.Op != kv.CAS):
 		c.startOver(cmp.Or(err, errors.New(r.Status.String())))
 	case r.Result.Swapped != step.swapped:
@@ -177,10 +108,14 @@ func (c *smokeClient) Answered(from raft.NodeID, r *sim.Response) {
 func (c *smokeClient) startOver(err error) {
 	if c.step >= c.furthest {
 		c.problem = fmt.Errorf("a %s still fails: %w", c.steps[c.step].name, err)
-		if c.steps[c.step].name == readMissing && strings.HasPrefix(err.Error(), "HTTP ") {
-			c.problem = fmt.Errorf("%w; if that is the normal response, set client.http.read.missing", c.problem)
+		if c.steps[c.step].name == readMissing && errors.As(err, new(*serverclient.ResponseError)) {
+			kind := "http"
+			if c.Client.GRPC != nil {
+				kind = "grpc"
+			}
+			c.problem = fmt.Errorf("%w; if that is the normal response, set client.%s.read.missing", c.problem, kind)
 		}
 		c.furthest, c.culprit = c.step, c.target
 	}
-	c.step, c.target = 0, c.target%smokeNodes+1
+	c.step, c.target = 0, c.target%startupNodes+1
 }

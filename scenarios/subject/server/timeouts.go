@@ -39,15 +39,15 @@ func (n *node) SetTimeouts(t replica.Timeouts) {
 // Timer implements [replica.Process]. To force an election, it delays incoming packets until the server's own timer
 // has expired.
 func (n *node) Timer(t replica.TimerID) {
-	if t == replica.TimerElection && n.delayed == nil && n.logged.role != raft.Leader {
+	if t == replica.TimerElection && n.delayed == nil && n.state().role != raft.Leader {
 		n.delayed = []replica.Message{}
 		n.delayOver = false
 		n.cancelDelay = n.Kernel.After(n.options.Timeouts.ElectionMax, func() { n.delayOver = true })
 	}
-	before := n.logged
+	before := n.state()
 	n.Host.Timer(t)
 	n.deliverBacklog()
-	if n.delayed != nil && (n.delayOver || n.logged != before) {
+	if n.delayed != nil && (n.delayOver || n.state() != before) {
 		n.cancelDelay()
 		for _, packet := range n.delayed {
 			n.Host.Receive(raft.None, packet)
@@ -59,6 +59,9 @@ func (n *node) Timer(t replica.TimerID) {
 // Receive implements [replica.Process].
 func (n *node) Receive(from raft.NodeID, packet replica.Message) {
 	n.checkStorm(from, packet)
+	if from == n.cluster.latestLeader {
+		n.heardTerm = n.cluster.latestTerm
+	}
 	if n.delayed != nil {
 		n.delayed = append(n.delayed, packet)
 		return

@@ -28,6 +28,8 @@ type Host struct {
 	Env        Env
 	Kernel     *kernel.Host
 	simulation *simulation
+	// Label, if set, wraps each outgoing packet. The receiving process must unwrap it for [Host.Receive].
+	Label func(*kernel.Packet) replica.Message
 
 	disk *disk
 	// keeping is set while the disk keeps unsynced writes. When that ends, they are written back.
@@ -39,7 +41,16 @@ type Host struct {
 }
 
 // Boot powers a node on and loads its disk.
-func Boot(id raft.NodeID, nodeEnv replica.Env, programs *Programs) (*Host, error) {
+func Boot(id raft.NodeID, env replica.Env, programs *Programs) (*Host, error) {
+	h, err := NewHost(id, env)
+	if err != nil {
+		return nil, err
+	}
+	return h, h.PowerOn(programs, func(*kernel.Config) {})
+}
+
+// NewHost returns a host without a kernel. [Host.PowerOn] completes it.
+func NewHost(id raft.NodeID, nodeEnv replica.Env) (*Host, error) {
 	env, ok := nodeEnv.(Env)
 	if !ok {
 		return nil, errors.New("native programs run only in the simulator")
@@ -51,34 +62,54 @@ func Boot(id raft.NodeID, nodeEnv replica.Env, programs *Programs) (*Host, error
 		h.Abort(err)
 		return nil, err
 	}
-	names := map[string]netip.Addr{}
-	for other := raft.NodeID(1); int(other) <= env.World().Nodes(); other++ {
-		names[other.String()] = Addr(other)
-	}
-	h.Kernel, err = h.simulation.machine.Boot(kernelEnv{env}, kernel.Config{
-		Name: id.String(), Addr: Addr(id), Hosts: names, Mounts: programs.mounts, Stalls: stalls(),
-		Disk: h.disk, SyncCreates: true,
-	})
-	if err != nil {
-		if !h.diskFailed() {
-			h.Abort(err)
-		}
-		return nil, err
-	}
-	h.simulation.hosts[id] = h
 	return h, nil
 }
 
+// PowerOn boots the kernel, whose configuration configure may change, and loads the disk.
+func (h *Host) PowerOn(programs *Programs, configure func(*kernel.Config)) (err error) {
+	names := map[string]netip.Addr{}
+	for other := raft.NodeID(1); int(other) <= h.Env.World().Nodes(); other++ {
+		names[other.String()] = Addr(other)
+	}
+	config := kernel.Config{
+		Name: h.ID.String(), Addr: Addr(h.ID), Hosts: names, Mounts: programs.mounts, Stalls: stalls(),
+		Disk: h.disk, SyncCreates: true,
+	}
+	configure(&config)
+	if h.Kernel, err = h.simulation.machine.Boot(kernelEnv{h.Env, h}, config); err != nil {
+		if !h.diskFailed() {
+			h.Abort(err)
+		}
+		return err
+	}
+	h.simulation.hosts[h.ID] = h
+	return nil
+}
+
 // kernelEnv adapts a node's environment to [kernel.Env].
-type kernelEnv struct{ Env }
+type kernelEnv struct {
+	Env
+	host *Host
+}
 
 func (e kernelEnv) SetTimer(at time.Duration) { e.Env.SetTimer(wakeTimer, at) }
 
 func (e kernelEnv) Send(p *kernel.Packet) {
-	to := raft.NodeID(p.To.Addr().As16()[15])
-	if p.To.Addr() == Addr(to) && to != raft.None && int(to) <= e.World().Nodes() {
+	switch to := NodeAt(p.To.Addr()); {
+	case to == raft.None || int(to) > e.World().Nodes():
+	case e.host.Label != nil:
+		e.Env.Send(to, e.host.Label(p))
+	default:
 		e.Env.Send(to, p)
 	}
+}
+
+// NodeAt is the inverse of [Addr]. It returns [raft.None] for any other address.
+func NodeAt(addr netip.Addr) raft.NodeID {
+	if id := raft.NodeID(addr.As16()[15]); addr == Addr(id) {
+		return id
+	}
+	return raft.None
 }
 
 // Receive implements [replica.Process].

@@ -41,6 +41,8 @@ type Reply struct {
 	replica.Response
 	// Err is the reason for a status other than kv.OK or kv.Refused.
 	Err error
+	// Raw is the server's response, for the clients that a server file describes.
+	Raw *Response
 }
 
 // ErrNotSent marks errors that occurred before the server could have seen the request.

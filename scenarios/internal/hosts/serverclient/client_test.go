@@ -59,13 +59,18 @@ name: s
 command: [s]
 client:
   definite: [not leader]
+  unknown: ["Error: timeout"]
   http:
     write: {url: "http://{ip}:1/{key}", body: '{"v":"{value}"}'}
     read: {url: "http://{ip}:1/{key}", missing: 404, value: kvs.0, base64: true}
     cas: {url: "http://{ip}:1/{key}?old={expect}", body: "{value}", mismatch: 409}
 `))
 	require.NoError(t, err)
-	return &HTTP{Transport: &Transport{Host: h}, Spec: &f.Client, Vars: serverfile.Vars{"ip": "127.0.1.1"}}
+	return &HTTP{Transport: &Transport{Host: h}, Interpreter: interpreterOf(f)}
+}
+
+func interpreterOf(f *serverfile.File) Interpreter {
+	return Interpreter{Spec: &f.Client, Vars: serverfile.Vars{"ip": "127.0.1.1"}, Number: func() int64 { return 7 }}
 }
 
 func response(status int, body string) string {
@@ -92,6 +97,14 @@ func TestHTTPOutcomes(t *testing.T) {
 		{kv.Put, response(503, "timeout"), kv.Unknown, ""},
 		{kv.Put, response(503, "not leader"), kv.NotLeader, ""},
 		{kv.Put, "", kv.Unknown, ""},
+		{kv.Put, response(200, "not leader"), kv.NotLeader, ""},
+		{kv.Put, response(200, "Error: timeout"), kv.Unknown, ""},
+		{kv.Put, response(200, "not leader any more. Error: timeout"), kv.Unknown, ""},
+		{kv.Put, response(200, `{"success": false}`), kv.Unknown, ""},
+		{kv.Put, response(200, `{"Status": "FAILED"}`), kv.Unknown, ""},
+		{kv.Put, response(200, `{"error": {"code": 3}}`), kv.Unknown, ""},
+		{kv.Put, response(200, `{"ok": true, "error": null, "err": "OK", "message": "stored"}`), kv.OK, ""},
+		{kv.Get, response(200, `{"error": "no quorum"}`), kv.Unknown, ""},
 		{kv.CAS, response(409, ""), kv.Refused, ""},
 	} {
 		h := &fakeHost{}
@@ -102,6 +115,27 @@ func TestHTTPOutcomes(t *testing.T) {
 		require.Equal(t, c.status, h.replies[0].Status, c.wire)
 		require.Equal(t, c.value, h.replies[0].Result.Value, c.wire)
 	}
+}
+
+func TestOnlyTheLearnedErrorMeansAMissingKey(t *testing.T) {
+	h := &fakeHost{}
+	client := newHTTP(t, h)
+	read := func(key, body string) Reply {
+		client.Do(kv.Request{Op: kv.Get, Key: key}, h.done)
+		h.respond(response(200, body))
+		return h.replies[len(h.replies)-1]
+	}
+	var missing *ResponseError
+	require.ErrorAs(t, read("k1", `{"success":false,"message":"no k1","term":1}`).Err, &missing)
+	client.Missing = missing.Reason
+	require.Equal(t, kv.OK, read("k2", `{"success":false,"message":"no k2","term":2}`).Status)
+	require.Equal(t, kv.Unknown, read("k2", `{"success":false,"message":"no quorum","term":2}`).Status)
+}
+
+func TestValuePathTakesPlaceholdersAndKeepsNumbers(t *testing.T) {
+	spec := &serverfile.Extract{Value: serverfile.Template{Text: "data.{key}"}}
+	reply := extract(spec, serverfile.Vars{"key": "k2"}, []byte(`{"data":{"k1":1,"k2":123456789012345678901234}}`))
+	require.Equal(t, "123456789012345678901234", reply.Result.Value)
 }
 
 func TestHTTPEscapesReusesAndRedirects(t *testing.T) {

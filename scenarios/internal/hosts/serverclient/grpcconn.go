@@ -8,7 +8,10 @@ import (
 	"maps"
 	"math"
 	"net/netip"
+	"net/url"
 	"slices"
+	"strconv"
+	"strings"
 
 	"golang.org/x/net/http2"
 	"golang.org/x/net/http2/hpack"
@@ -20,6 +23,7 @@ const (
 	maxFrameSize    = 16384
 	initialWindow   = 65535
 	grpcPrefixSize  = 5
+	headerTableSize = 4096
 )
 
 // grpcConn makes unary gRPC calls over cleartext HTTP/2. The gRPC library cannot run in the event loop, because it
@@ -34,6 +38,28 @@ type grpcConn struct {
 	calls         map[uint32]*grpcCall
 	// window is the connection's send window, and streamWindow the initial send window of each stream.
 	window, streamWindow int
+
+	decoder *hpack.Decoder
+	// headers is the header block in progress, and endsStream is set if it holds a stream's trailers.
+	headers    []byte
+	endsStream bool
+}
+
+// statusError is a gRPC status other than OK.
+type statusError struct {
+	code    uint32
+	message string
+}
+
+func (e *statusError) Error() string {
+	// The names are from gRPC's statuscodes.md.
+	names := strings.Fields(`OK CANCELLED UNKNOWN INVALID_ARGUMENT DEADLINE_EXCEEDED NOT_FOUND ALREADY_EXISTS
+		PERMISSION_DENIED RESOURCE_EXHAUSTED FAILED_PRECONDITION ABORTED OUT_OF_RANGE UNIMPLEMENTED INTERNAL UNAVAILABLE
+		DATA_LOSS UNAUTHENTICATED`)
+	if int(e.code) >= len(names) {
+		return fmt.Sprintf("status %d: %s", e.code, e.message)
+	}
+	return names[e.code] + ": " + e.message
 }
 
 type grpcCall struct {
@@ -46,7 +72,7 @@ type grpcCall struct {
 func dialGRPC(host Host, address netip.AddrPort) (*grpcConn, error) {
 	c := &grpcConn{
 		authority: address.String(), nextStream: 1, calls: map[uint32]*grpcCall{},
-		window: initialWindow, streamWindow: initialWindow,
+		window: initialWindow, streamWindow: initialWindow, decoder: hpack.NewDecoder(headerTableSize, nil),
 	}
 	c.framer = http2.NewFramer(&c.output, &c.input)
 	c.output.WriteString(http2.ClientPreface)
@@ -158,16 +184,55 @@ func (c *grpcConn) handle(frame http2.Frame) error {
 			call.response = append(call.response, f.Data()...)
 		}
 	case *http2.HeadersFrame:
-		if f.StreamEnded() {
-			c.finish(f.StreamID, errors.New("the gRPC call failed"))
-		}
+		c.endsStream = f.StreamEnded()
+		return c.addHeaders(f.StreamID, f.HeaderBlockFragment(), f.HeadersEnded())
+	case *http2.ContinuationFrame:
+		return c.addHeaders(f.StreamID, f.HeaderBlockFragment(), f.HeadersEnded())
 	case *http2.RSTStreamFrame:
 		c.finish(f.StreamID, fmt.Errorf("the gRPC call was reset: %v", f.ErrCode))
 	}
 	return nil
 }
 
-// finish ends a call with its response, or with err if no complete response has arrived.
+// addHeaders handles a fragment of a header block. Every block is decoded, because each updates the HPACK table.
+func (c *grpcConn) addHeaders(stream uint32, fragment []byte, complete bool) error {
+	if c.headers = append(c.headers, fragment...); len(c.headers) > maxResponse {
+		return errors.New("oversized gRPC headers")
+	}
+	if !complete {
+		return nil
+	}
+	fields, err := c.decoder.DecodeFull(c.headers)
+	c.headers = c.headers[:0]
+	if err == nil && c.endsStream {
+		c.finish(stream, trailerError(fields))
+	}
+	return err
+}
+
+// trailerError returns the error of a call that ends with the given trailers and without a response.
+func trailerError(trailers []hpack.HeaderField) error {
+	status := &statusError{}
+	for _, field := range trailers {
+		switch field.Name {
+		case "grpc-status":
+			if code, err := strconv.ParseUint(field.Value, 10, 32); err == nil {
+				status.code = uint32(code)
+			}
+		case "grpc-message":
+			status.message = field.Value
+			if text, err := url.PathUnescape(field.Value); err == nil {
+				status.message = text
+			}
+		}
+	}
+	if status.code == 0 {
+		return errors.New("the gRPC call ended without a response")
+	}
+	return status
+}
+
+// finish ends a call with its response, or with err if that is a status or no complete response has arrived.
 func (c *grpcConn) finish(stream uint32, err error) {
 	call := c.calls[stream]
 	if call == nil {
@@ -175,11 +240,14 @@ func (c *grpcConn) finish(stream uint32, err error) {
 	}
 	delete(c.calls, stream)
 	size := len(call.response) - grpcPrefixSize
-	if size < 0 || size != int(binary.BigEndian.Uint32(call.response[1:])) {
+	switch {
+	case errors.As(err, new(*statusError)) || size < 0 || size != int(binary.BigEndian.Uint32(call.response[1:])):
 		call.done(nil, err)
-		return
+	case call.response[0] != 0:
+		call.done(nil, errors.New("the gRPC response is compressed, although the client did not offer that"))
+	default:
+		call.done(call.response[grpcPrefixSize:], nil)
 	}
-	call.done(call.response[grpcPrefixSize:], nil)
 }
 
 func (c *grpcConn) closed(err error) {

@@ -1,114 +1,41 @@
 package serverclient
 
 import (
-	"bytes"
 	"cmp"
-	"encoding/base64"
-	"encoding/json"
 	"fmt"
 	"maps"
 	"net/http"
 	"net/url"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 
 	"raftsim/raft/kv"
-	"raftsim/raft/replica"
 	"raftsim/scenarios/internal/hosts/serverfile"
 )
 
 // HTTP is the client that a server file describes under client.http.
 type HTTP struct {
+	Interpreter
 	Transport *Transport
-	Spec      *serverfile.Client
-	Vars      serverfile.Vars
 }
 
 // Do implements [Client].
 func (c *HTTP) Do(q kv.Request, done func(Reply)) {
 	var request *serverfile.Request
+	op := operation{vars: c.vars(&q)}
 	switch spec := c.Spec.HTTP; {
-	case q.Op == kv.Get:
-		request = &spec.Read.Request
 	case q.Op == kv.Put:
 		request = &spec.Write
+	case q.Op == kv.Get && spec.Read != nil:
+		request, op.read = &spec.Read.Request, &spec.Read.ReadResponse
 	case q.Op == kv.CAS && spec.CAS != nil:
-		request = &spec.CAS.Request
+		request, op.cas = &spec.CAS.Request, &spec.CAS.CASResponse
 	default:
 		done(rejected(ErrUnsupported))
 		return
 	}
-	vars := maps.Clone(c.Vars)
-	vars["key"], vars["value"], vars["expect"] = q.Key, q.Value, q.Expect
-	c.Transport.Send(request, vars, func(r Response, err error) {
-		if err != nil {
-			done(failed(err))
-			return
-		}
-		done(c.interpret(&q, r))
-	})
-}
-
-func (c *HTTP) interpret(q *kv.Request, r Response) Reply {
-	switch spec := c.Spec.HTTP; {
-	case q.Op == kv.Get && spec.Read.Missing.Matches(r.Status, r.Body):
-		return succeeded(kv.Result{})
-	case q.Op == kv.CAS && spec.CAS.Mismatch.Matches(r.Status, r.Body):
-		if spec.CAS.Value.Text == "" {
-			return Reply{Response: replica.Response{Status: kv.Refused}}
-		}
-		return extract(&spec.CAS.Extract, r.Body)
-	case c.Spec.IsDefinite(r.Status, r.Body):
-		return rejected(r.Err())
-	case !r.OK():
-		return failed(r.Err())
-	case q.Op == kv.Get:
-		return extract(&spec.Read.Extract, r.Body)
-	}
-	return succeeded(kv.Result{Value: q.Expect, Swapped: q.Op == kv.CAS})
-}
-
-// extract returns the value in a response. An undecodable value is returned as it is, so that the history check sees
-// corrupt data.
-func extract(spec *serverfile.Extract, body []byte) Reply {
-	value := string(bytes.TrimSpace(body))
-	if path := spec.Value.Text; path != "" {
-		var document any
-		if err := json.Unmarshal(body, &document); err != nil {
-			return failed(fmt.Errorf("the response %.200q is not JSON: %w", body, err))
-		}
-		value = lookup(document, path)
-	}
-	if spec.Base64 {
-		if decoded, err := base64.StdEncoding.DecodeString(value); err == nil {
-			value = string(decoded)
-		}
-	}
-	return succeeded(kv.Result{Value: value})
-}
-
-// lookup follows a dotted path through a JSON document. It returns "" if nothing is there.
-func lookup(document any, path string) string {
-	for step := range strings.FieldsFuncSeq(path, func(r rune) bool { return r == '.' }) {
-		switch parent := document.(type) {
-		case map[string]any:
-			document = parent[step]
-		case []any:
-			i, err := strconv.Atoi(step)
-			if err != nil || i < 0 || i >= len(parent) {
-				return ""
-			}
-			document = parent[i]
-		default:
-			return ""
-		}
-	}
-	if document == nil {
-		return ""
-	}
-	return fmt.Sprint(document)
+	c.Transport.Send(request, op.vars, c.finish(op, done))
 }
 
 var looksLikeJSON = regexp.MustCompile(`^\s*(\{\s*["}]|\[|")`)

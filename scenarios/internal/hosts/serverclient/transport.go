@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"net/netip"
 	"slices"
+	"strings"
 	"time"
 )
 
@@ -22,22 +23,9 @@ const (
 // follow a redirect.
 type Transport struct {
 	Host Host
-	idle []*httpConn
-}
-
-// Response is a complete HTTP response.
-type Response struct {
-	Status   int
-	Body     []byte
-	location string
-}
-
-// OK reports whether the status is 2xx.
-func (r Response) OK() bool { return r.Status/100 == 2 }
-
-// Err describes the response as an error.
-func (r Response) Err() error {
-	return fmt.Errorf("HTTP %d: %.200q", r.Status, bytes.TrimSpace(r.Body))
+	// Names resolves the host names in URLs.
+	Names map[string]netip.Addr
+	idle  []*httpConn
 }
 
 // redirects reports whether the request should be repeated elsewhere. After 302 and 303 a write may have happened.
@@ -46,10 +34,23 @@ func (r Response) redirects() bool {
 		r.Status == http.StatusTemporaryRedirect || r.Status == http.StatusPermanentRedirect)
 }
 
-func (t *Transport) roundTrip(req *http.Request, body []byte, hops int, done func(Response, error)) {
-	address, err := netip.ParseAddrPort(req.URL.Host)
+// Resolve returns the address for host:port.
+func (t *Transport) Resolve(hostPort string) (netip.AddrPort, error) {
+	numeric := hostPort
+	if name, port, ok := strings.Cut(hostPort, ":"); ok && t.Names[name].IsValid() {
+		numeric = t.Names[name].String() + ":" + port
+	}
+	address, err := netip.ParseAddrPort(numeric)
 	if err != nil {
-		done(Response{}, fmt.Errorf("%w to %s: expected IP:port", ErrNotSent, req.URL.Host))
+		return address, fmt.Errorf("%w to %s: expected the address or name of a node, and a port", ErrNotSent, hostPort)
+	}
+	return address, nil
+}
+
+func (t *Transport) roundTrip(req *http.Request, body []byte, hops int, done func(Response, error)) {
+	address, err := t.Resolve(req.URL.Host)
+	if err != nil {
+		done(Response{}, err)
 		return
 	}
 	if len(body) > 0 {
@@ -155,6 +156,6 @@ func parseResponse(input []byte, atEOF bool) (r Response, reusable bool, err err
 	if errors.Join(err, response.Body.Close()) != nil || endsAtEOF && !atEOF {
 		return r, false, io.ErrUnexpectedEOF
 	}
-	r = Response{response.StatusCode, body, response.Header.Get("Location")}
+	r = Response{Status: response.StatusCode, Body: body, location: response.Header.Get("Location")}
 	return r, !response.Close && reader.Buffered() == 0, nil
 }

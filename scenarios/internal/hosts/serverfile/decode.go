@@ -3,14 +3,18 @@ package serverfile
 import (
 	"bytes"
 	"cmp"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
+	"os"
+	"path/filepath"
 	"reflect"
 	"regexp"
 	"slices"
 	"strings"
 	"time"
+	"unicode/utf8"
 
 	"go.yaml.in/yaml/v4"
 
@@ -63,6 +67,9 @@ func (d *decoder) document(src []byte) *yaml.Node {
 	src = bytes.TrimPrefix(script.UTF8(src), []byte("\ufeff"))
 	d.lines = strings.Split(string(src), "\n")
 	docs, err := loadAll(src)
+	if d.noBreakSpace(err != nil) {
+		return nil
+	}
 	var syntax *yaml.LoadError
 	switch {
 	case errors.As(err, &syntax):
@@ -71,13 +78,45 @@ func (d *decoder) document(src []byte) *yaml.Node {
 	case err != nil:
 		d.errorf(script.Position{}, "YAML: %v", err)
 	case len(docs) == 0:
-		d.errorf(script.Position{}, "the file is empty; a server file needs name, command and client")
+		d.errorf(script.Position{}, "the file is empty; a server file needs name and command")
 	case len(docs) > 1:
 		d.errorf(position(docs[1]), "a second document starts here; a file describes one server")
 	default:
 		return docs[0]
 	}
 	return nil
+}
+
+// misplacedSpace matches a no-break space where YAML needs a space: in the indentation, or after a key.
+var misplacedSpace = regexp.MustCompile(`^[ -]*([\w.-]+: *)?\x{a0}`)
+
+// noBreakSpace reports the first no-break space that changes the structure of the file. If the file has a syntax error,
+// any such space outside a comment is suspect.
+func (d *decoder) noBreakSpace(broken bool) (found bool) {
+	for i, line := range d.lines {
+		before, _, has := strings.Cut(line, "\u00a0")
+		if has && (broken && !strings.Contains(before, "#") || misplacedSpace.MatchString(line)) {
+			at := script.Position{Line: i + 1, Column: utf8.RuneCountInString(before) + 1}
+			d.errorf(at, "YAML: a no-break space, as copied from a page; type a space")
+			return true
+		}
+	}
+	return false
+}
+
+// readBeside reads a file whose path is relative to the server file.
+func (d *decoder) readBeside(name string) ([]byte, error) {
+	if !filepath.IsAbs(name) {
+		name = filepath.Join(filepath.Dir(d.path), name)
+	}
+	info, err := os.Stat(name)
+	if err != nil {
+		return nil, err
+	}
+	if !info.Mode().IsRegular() || info.Size() > MaxSize {
+		return nil, fmt.Errorf("%s is not a regular file of at most %d KiB", name, MaxSize>>10)
+	}
+	return os.ReadFile(name)
 }
 
 func loadAll(src []byte) (roots []*yaml.Node, err error) {
@@ -108,6 +147,15 @@ func (d *decoder) decode(n *yaml.Node, v reflect.Value, name string) {
 	case v.Kind() == reflect.Pointer:
 		v.Set(reflect.New(v.Type().Elem()))
 		d.decode(n, v.Elem(), name)
+	case v.Type() == reflect.TypeFor[JSON]() && n.Kind == yaml.MappingNode:
+		v.Set(reflect.ValueOf(JSON{Template{position(n), d.toJSON(n, name)}}))
+	case v.Type() == reflect.TypeFor[Wire]() && n.Kind == yaml.ScalarNode:
+		if n.Value != "none" {
+			d.errorf(position(n), "%s must be none, or a mapping with keys such as proto and fields", name)
+		}
+		v.Set(reflect.ValueOf(Wire{Position: position(n), None: true}))
+	case v.Type() == reflect.TypeFor[Paths]() && n.Kind == yaml.ScalarNode:
+		v.Set(reflect.ValueOf(Paths{{position(n), n.Value}}))
 	case scalarTypes(v.Type()) != nil:
 		if err := decodeScalar(n, v.Addr().Interface()); err != nil {
 			d.errorf(position(n), "%s: %v", name, err)
@@ -126,6 +174,30 @@ func (d *decoder) decode(n *yaml.Node, v reflect.Value, name string) {
 	default:
 		d.decodeStruct(n, v, name)
 	}
+}
+
+// toJSON returns the JSON text of a value.
+func (d *decoder) toJSON(n *yaml.Node, name string) string {
+	var parts []string
+	switch {
+	case n.Kind == yaml.MappingNode:
+		d.eachPair(n, func(key, value *yaml.Node) { parts = append(parts, `"`+key.Value+`":`+d.toJSON(value, key.Value)) })
+		return "{" + strings.Join(parts, ",") + "}"
+	case n.Kind == yaml.SequenceNode:
+		for _, item := range n.Content {
+			parts = append(parts, d.toJSON(item, name))
+		}
+		return "[" + strings.Join(parts, ",") + "]"
+	case n.Kind != yaml.ScalarNode || n.Tag == "!!null":
+		d.errorf(position(n), `%s needs a value; a placeholder needs quotes, as in "{key}"`, name)
+	case n.Tag != "!!str" && json.Valid([]byte(n.Value)):
+		return n.Value
+	}
+	text, err := json.Marshal(n.Value)
+	if err != nil {
+		d.errorf(position(n), "%s: %v", name, err)
+	}
+	return string(text)
 }
 
 func (d *decoder) decodeList(n *yaml.Node, v reflect.Value, name string) {
@@ -214,6 +286,10 @@ func scalarTypes(t reflect.Type) []string {
 		return []string{"string", "number", "boolean"}
 	case Pattern, Range, time.Duration:
 		return []string{"string"}
+	case JSON:
+		return []string{"object", "string"}
+	case int:
+		return []string{"integer"}
 	case Match:
 		return []string{"string", "integer"}
 	case bool:
@@ -231,6 +307,12 @@ func decodeScalar(n *yaml.Node, target any) (err error) {
 		*target = Text{position(n), n.Value}
 	case *Template:
 		*target = Template{position(n), n.Value}
+	case *JSON:
+		target.Template = Template{position(n), n.Value}
+	case *int:
+		if *target = number(n.Value); *target < 1 {
+			return errors.New("expected a positive integer")
+		}
 	case *Pattern:
 		target.Position = position(n)
 		target.Regexp, err = compile(n.Value)

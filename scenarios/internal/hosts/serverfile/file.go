@@ -5,6 +5,7 @@
 package serverfile
 
 import (
+	"maps"
 	"regexp"
 	"slices"
 	"time"
@@ -20,10 +21,19 @@ type File struct {
 	Command []Template          `key:"command,required" doc:"Program and arguments that start one node."`
 	Env     map[string]Template `key:"env" doc:"Environment of the server, the client and member commands."`
 	Peer    *Template           `key:"peer" doc:"One element of {peers} and {others}."`
-	Client  Client              `key:"client,required" doc:"How to read and write keys."`
+	Client  Client              `key:"client" doc:"How to write and read keys."`
+	Wire    Wire                `key:"wire" doc:"How to decode the messages between nodes, or none."`
 	Log     Log                 `key:"log" doc:"Regular expressions for lines of standard output and standard error."`
 	Members Members             `key:"members" doc:"Administrative operations. They run on the leader's host."`
 
+	Nodes     map[string]*Override `key:"nodes" doc:"Changes for single nodes, by name: n1, n2 and so on."`
+	Hostnames []Template           `key:"hostnames" doc:"Further names of each node, such as node{id}. The first is its host name."`
+	Localhost Text                 `key:"localhost" doc:"shared if nodes reach each other at localhost:PORT, otherwise private."`
+	Data      []Template           `key:"data" doc:"Directories besides {dir} that are on the node's disk."`
+	Workdir   *Template            `key:"workdir" doc:"Working directory. Default: {dir}."`
+	Files     []Generated          `key:"files" doc:"Configuration files to generate for each node."`
+
+	Voters          int           `key:"voters" doc:"The most nodes that vote, if the server chooses them itself."`
 	ElectionTimeout *Range        `key:"election_timeout" doc:"The server's own election timeout, if it is fixed."`
 	Startup         time.Duration `key:"startup" doc:"Time from the start of the server to its first election."`
 	Features        []Text        `key:"features" doc:"Raft extensions that the server has: pre_vote, check_quorum."`
@@ -35,11 +45,21 @@ func (f *File) Has(feature string) bool {
 	return slices.ContainsFunc(f.Features, func(t Text) bool { return t.Text == feature })
 }
 
-// Timing returns the timeouts that a scenario cannot set.
+// TakesTimeouts reports whether the server is told the scenario's election timeout.
+func (f *File) TakesTimeouts() bool {
+	return slices.ContainsFunc(f.launchTemplates(), func(t Template) bool {
+		return t.Uses("election_ms") || t.Uses("election_max_ms")
+	})
+}
+
+// Timing returns the timeouts that a scenario cannot set. A server that is not told the scenario's timeouts must not be
+// held to deadlines derived from them, so it gets a default.
 func (f *File) Timing() subject.Timing {
 	timing := subject.Timing{Startup: f.Startup}
 	if r := f.ElectionTimeout; r != nil {
 		timing.ElectionMin, timing.ElectionMax = r.Min, r.Max
+	} else if !f.TakesTimeouts() {
+		timing.ElectionMin, timing.ElectionMax = time.Second, 2*time.Second
 	}
 	return timing
 }
@@ -47,6 +67,9 @@ func (f *File) Timing() subject.Timing {
 // Commands returns every command line in the file, starting with the server's.
 func (f *File) Commands() []*[]Template {
 	commands := []*[]Template{&f.Command, &f.Client.Command}
+	for _, name := range slices.Sorted(maps.Keys(f.Nodes)) {
+		commands = append(commands, &f.Nodes[name].Command)
+	}
 	for _, steps := range f.Members.operations() {
 		for i := range steps {
 			commands = append(commands, &steps[i].Command)
@@ -55,52 +78,17 @@ func (f *File) Commands() []*[]Template {
 	return slices.DeleteFunc(commands, func(c *[]Template) bool { return *c == nil })
 }
 
-// Client selects exactly one way of sending requests.
-type Client struct {
+// Wire overrides what raftsim detects about the messages between nodes.
+type Wire struct {
 	script.Position
-	HTTP    *HTTP      `key:"http" doc:"One HTTP request per operation."`
-	Command []Template `key:"command" doc:"Program that takes Maelstrom lin-kv requests on standard input."`
-	NATS    *Template  `key:"nats" doc:"Address of a NATS server with JetStream, as IP:port."`
-	Raftd   *Template  `key:"raftd" doc:"Address of raftd's gRPC service, as IP:port."`
-
-	Definite []Match `key:"definite" doc:"Errors that guarantee that the operation had no effect."`
+	// None is set by "wire: none".
+	None   bool
+	Proto  Paths           `key:"proto" doc:".proto files. Default: those beside the server file."`
+	Fields map[string]Text `key:"fields" doc:"The server's names for fields that are not recognized."`
 }
 
-// HTTP maps the operations of a key-value store to requests.
-type HTTP struct {
-	Write Request `key:"write,required" doc:"Sets {key} to {value}."`
-	Read  Read    `key:"read,required" doc:"Returns the value of {key}."`
-	CAS   *CAS    `key:"cas" doc:"Sets {key} to {value} if it holds {expect}."`
-}
-
-// Request is an HTTP request. Any 2xx response means success.
-type Request struct {
-	script.Position
-	Method  Text                `key:"method" doc:"Default: POST with a body, GET without."`
-	URL     *Template           `key:"url" doc:"For example http://{ip}:7000/kv/{key}."`
-	Headers map[string]Template `key:"headers" doc:"Request headers."`
-	Body    *Template           `key:"body" doc:"Request body."`
-}
-
-// Extract locates a value in a response body.
-type Extract struct {
-	Value  Text `key:"value" doc:"Path of the key's value in a JSON response, such as kvs.0.value."`
-	Base64 bool `key:"base64" doc:"Whether the returned value is base64-encoded."`
-}
-
-// Read is a request that returns a value.
-type Read struct {
-	Request
-	Extract
-	Missing *Match `key:"missing" doc:"The response for a key that does not exist."`
-}
-
-// CAS is a compare-and-swap request.
-type CAS struct {
-	Request
-	Extract
-	Mismatch Match `key:"mismatch,required" doc:"The response when the key does not hold {expect}."`
-}
+// Paths lists files, relative to the server file. A single path needs no brackets.
+type Paths []Text
 
 // Log recognizes log lines. A role pattern may capture the term in a group named "term".
 type Log struct {
@@ -164,9 +152,4 @@ func (m *Match) Matches(code int, text []byte) bool {
 		return m.Pattern.Match(text)
 	}
 	return m.Code == code
-}
-
-// IsDefinite reports whether the file lists an error as having had no effect.
-func (c *Client) IsDefinite(code int, text []byte) bool {
-	return slices.ContainsFunc(c.Definite, func(m Match) bool { return m.Matches(code, text) })
 }

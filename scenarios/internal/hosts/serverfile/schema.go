@@ -15,6 +15,17 @@ func Schema() ([]byte, error) {
 }
 
 func schemaOf(t reflect.Type) map[string]any {
+	switch t {
+	case reflect.TypeFor[Wire]():
+		return map[string]any{"anyOf": []any{map[string]any{"const": "none"}, longFormOf(t)}}
+	case reflect.TypeFor[Paths]():
+		return map[string]any{"anyOf": []any{map[string]any{"type": "string"}, longFormOf(t)}}
+	}
+	return longFormOf(t)
+}
+
+// longFormOf returns the schema of a type without its abbreviations.
+func longFormOf(t reflect.Type) map[string]any {
 	if types := scalarTypes(t); types != nil {
 		return map[string]any{"type": types}
 	}

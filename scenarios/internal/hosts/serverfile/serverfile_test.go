@@ -37,6 +37,8 @@ func TestTimingIsFixedUnlessTheServerIsTold(t *testing.T) {
 		example:                               time.Second,
 		example + "election_timeout: 4s..9s":  4 * time.Second,
 		example + `env: {T: "{election_ms}"}`: 0,
+
+		example + `files: [{path: a, text: "{election_ms}"}]`: 0,
 	} {
 		f, err := Parse("s.yaml", []byte(src))
 		require.NoError(t, err)
@@ -72,6 +74,24 @@ func TestParseErrors(t *testing.T) {
 		{"log:", "---\nlog:", ":9:1: a second document"},
 		{"log:", "skip_faults: [crsh]\nlog:", `:8:15: unknown fault "crsh"; did you mean "crash"?`},
 		{"log:", "election_timeout: 2s..1s\nlog:", ":8:19: election_timeout: expected an increasing range"},
+		{"name: mystore", "name:\u00a0mystore", ":1:6: YAML: a no-break space"},
+		{"  leader:", " \u00a0leader:", ":9:2: YAML: a no-break space"},
+		{"  http:", "  reads: local\n  http:", `:5:10: unknown kind of reads "local"`},
+		{"    read:", "  reads: stale\n#", "reads needs a client with a read"},
+		{"missing: 404", `value: "{value}"`, "placeholder {value} is not available here"},
+		{`"{peers}"`, `"-p={peers|args}"`, "{peers|args} must be a whole argument"},
+		{"log:", "wire: off\nlog:", ":8:7: wire must be none, or a mapping"},
+		{"log:", "voters: 0\nlog:", "voters: expected a positive integer"},
+		{"log:", "nodes: {first: {args: [a]}}\nlog:", `"first" in nodes is not a node`},
+		{"log:", "nodes: {n1: {args: ['{key}']}}\nlog:", "placeholder {key} is not available"},
+		{"log:", "hostnames: [node]\nlog:", "a host name that differs between nodes"},
+		{"log:", "data: [data]\nlog:", ":8:8: expected an absolute directory outside /node"},
+		{"log:", "data: [/node/data]\nlog:", ":8:8: expected an absolute directory outside /node"},
+		{"log:", "workdir: src\nlog:", "expected an absolute directory"},
+		{"log:", "localhost: yes\nlog:", "unknown kind of localhost"},
+		{"log:", "files: [{path: a}]\nlog:", "either text or from"},
+		{"log:", "files: [{path: a, from: absent}]\nlog:", ":8:25: from: stat absent"},
+		{"log:", "files: [{path: a, from: .}]\nlog:", "not a regular file"},
 		{"log:", "members: {add: [{command: [a]}]}\nlog:", "add and remove need each other"},
 		{"log:", "members: {transfer: [{accept: 1}]}\nlog:", "a step is either"},
 		{"log:", "members: {transfer: [{command: [a], capture: '(?P<ip>.)'}]}\nlog:", "{ip} is a built-in"},
@@ -84,6 +104,38 @@ func TestParseErrors(t *testing.T) {
 func TestExpand(t *testing.T) {
 	template := Template{Text: `{"k":{key}} {key|base64} {n/4} {n/99} {{key}} ${HOME}`}
 	require.Equal(t, `{"k":k1} azE= 2 1 {key} ${HOME}`, template.Expand(Vars{"key": "k1", "n": "10"}))
+}
+
+func TestExpandOffsetsAndLists(t *testing.T) {
+	vars := Vars{"id": "1"}
+	vars.SetList("peers", []string{"a,1", "b 2"})
+	vars.SetList("others", nil)
+	var templates []Template
+	for _, text := range []string{"{id-1} {id+8000} ${x-1}", "{peers}", "{peers|lines}", "{peers|args}", "{others|args}"} {
+		templates = append(templates, Template{Text: text})
+	}
+	require.Equal(t, []string{"0 8001 ${x-1}", "a,1,b 2", "a,1\nb 2", "a,1", "b 2"}, ExpandAll(templates, vars))
+}
+
+func TestClientIsOptional(t *testing.T) {
+	f, err := Parse("s.yaml", []byte("name: s\ncommand: [s]\nwire: none\n"))
+	require.NoError(t, err)
+	require.False(t, f.Client.Present())
+	require.True(t, f.Wire.None)
+
+	f, err = Parse("s.yaml", []byte(`
+name: s
+command: [s]
+wire: {proto: raft.proto}
+client:
+  grpc:
+    address: localhost:{id+5000}
+    write: {method: Add, request: {op: {n: "{number}", tags: [1, "2", true, a"b]}}}
+`))
+	require.NoError(t, err)
+	require.True(t, f.Client.WriteOnly())
+	require.Equal(t, "raft.proto", f.Wire.Proto[0].Text)
+	require.Equal(t, `{"op":{"n":"{number}","tags":[1,"2",true,"a\"b"]}}`, f.Client.GRPC.Write.Request.Text)
 }
 
 func TestBuiltinFilesParseAndMatchTheSchema(t *testing.T) {
@@ -119,7 +171,7 @@ func FuzzParse(f *testing.F) {
 			return
 		}
 		for _, command := range file.Commands() {
-			require.NotEmpty(t, ExpandAll(*command, sampleVars()))
+			require.NotEmpty(t, ExpandAll(*command, SampleVars()))
 		}
 	})
 }

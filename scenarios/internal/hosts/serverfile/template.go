@@ -9,7 +9,7 @@ import (
 	"raftsim/scenarios/script"
 )
 
-// Template is text with placeholders: {name}, {name|base64}, {name|onoff} or {name/N}. {{name}} is a literal {name}.
+// Template is text with placeholders: {name}, {name|filter}, {name/N}, {id+N} or {id-N}. {{name}} is a literal {name}.
 type Template struct {
 	script.Position
 	Text string
@@ -18,7 +18,24 @@ type Template struct {
 // Vars holds the values of placeholders.
 type Vars map[string]string
 
-var placeholder = regexp.MustCompile(`\{\{[a-z_]+\}\}|\{([a-z_]+)([|/]\w*)?\}`)
+var placeholder = regexp.MustCompile(`\{\{[a-z_]+\}\}|\{([a-z_]+)([|/]\w*)?\}|\{(id|member_id)([+-]\d{1,5})\}`)
+
+// nameAndFilter splits a match of placeholder. The name is empty for a literal.
+func nameAndFilter(match []string) (name, filter string) {
+	return match[1] + match[3], match[2] + match[4]
+}
+
+// argsFilter turns a list into one argument per element.
+const argsFilter = "|args"
+
+func listFilters() []string { return []string{"|lines", "|spaces", argsFilter} }
+
+// SetList defines a placeholder whose value is a list. Without a filter, commas join its elements.
+func (v Vars) SetList(name string, elements []string) {
+	v[name] = strings.Join(elements, ",")
+	v[name+"|lines"], v[name+"|spaces"] = strings.Join(elements, "\n"), strings.Join(elements, " ")
+	v[name+argsFilter] = strings.Join(elements, "\n")
+}
 
 // Expand substitutes the placeholders.
 func (t *Template) Expand(vars Vars) string {
@@ -41,6 +58,9 @@ func (t *Template) ExpandEscaped(vars Vars, escape func(string) string) string {
 		if name, divisor, ok := strings.Cut(inner, "/"); ok {
 			return strconv.Itoa(max(1, number(vars[name])/max(1, number(divisor))))
 		}
+		if i := strings.IndexAny(inner, "+-"); i >= 0 {
+			return strconv.Itoa(number(vars[inner[:i]]) + number(inner[i:]))
+		}
 		return escape(vars[inner])
 	})
 }
@@ -57,18 +77,22 @@ func number(text string) int {
 // Uses reports whether the template contains the named placeholder.
 func (t *Template) Uses(name string) bool {
 	for _, match := range placeholder.FindAllStringSubmatch(t.Text, -1) {
-		if match[1] == name {
+		if used, _ := nameAndFilter(match); used == name {
 			return true
 		}
 	}
 	return false
 }
 
-// ExpandAll expands a command line, one argument per template.
+// ExpandAll expands a command line. Each template gives one argument, except for a list with the filter args.
 func ExpandAll(templates []Template, vars Vars) []string {
-	args := make([]string, len(templates))
-	for i := range templates {
-		args[i] = templates[i].Expand(vars)
+	args := make([]string, 0, len(templates))
+	for _, t := range templates {
+		if arg := t.Expand(vars); !strings.HasSuffix(t.Text, argsFilter+"}") {
+			args = append(args, arg)
+		} else if arg != "" {
+			args = append(args, strings.Split(arg, "\n")...)
+		}
 	}
 	return args
 }

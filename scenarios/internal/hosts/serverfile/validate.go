@@ -2,28 +2,24 @@ package serverfile
 
 import (
 	"maps"
-	"net/netip"
-	"net/url"
 	"regexp"
 	"slices"
 	"strings"
-	"time"
 
+	"raftsim/internal/kernel"
 	"raftsim/scenarios/subject"
 )
 
 // Placeholders, by the part of the file in which they are available.
 const (
-	peerVars   = "name id ip"
-	numberVars = "nodes election_ms election_max_ms heartbeat_ms snapshot_every"
-	nodeVars   = peerVars + " dir here peers others pre_vote " + numberVars
-	memberVars = nodeVars + " member member_id member_ip"
+	numberingVars = "name id"
+	peerVars      = numberingVars + " ip"
+	numberVars    = "nodes election_ms election_max_ms heartbeat_ms snapshot_every"
+	nodeVars      = peerVars + " dir here peers others pre_vote " + numberVars
+	memberVars    = nodeVars + " member member_id member_ip"
 )
 
-var (
-	validName   = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9.-]*$`)
-	validMethod = regexp.MustCompile(`^[A-Z]*$`)
-)
+var validName = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9.-]*$`)
 
 // validator checks the rules that the types alone do not express.
 type validator struct {
@@ -36,11 +32,22 @@ func (d *decoder) validate(f *File) {
 	if !validName.MatchString(f.Name.Text) || f.Name.Text == subject.Shipped {
 		d.errorf(f.Name.Position, "name must consist of letters, digits, dots and dashes, and differ from raftsim")
 	}
-	v.templates(nodeVars, slices.Concat(f.Command, sortedValues(f.Env), f.Members.JoinArgs, f.Client.Command)...)
+	for i := range f.Files {
+		v.generated(&f.Files[i])
+	}
+	for _, command := range f.Commands() {
+		if program := (*command)[0]; strings.HasSuffix(program.Text, argsFilter+"}") {
+			v.errorf(program.Position, "a command starts with a program")
+		}
+	}
+	v.templates(nodeVars, slices.Concat(f.launchTemplates(), f.Client.Command)...)
 	if f.Peer != nil {
 		v.templates(peerVars, *f.Peer)
 	}
-	v.client(&f.Client)
+	if f.Client.Present() {
+		v.client(&f.Client)
+	}
+	v.host(f)
 	v.log(&f.Log)
 	v.members(&f.Members)
 	var faults []string
@@ -49,13 +56,6 @@ func (d *decoder) validate(f *File) {
 	}
 	v.words("fault", f.SkipFaults, faults)
 	v.words("feature", f.Features, []string{subject.PreVote, subject.CheckQuorum})
-	// A server that is not told the scenario's timeouts must not be held to deadlines derived from them.
-	told := slices.ContainsFunc(slices.Concat(f.Command, sortedValues(f.Env)), func(t Template) bool {
-		return t.Uses("election_ms") || t.Uses("election_max_ms")
-	})
-	if !told && f.ElectionTimeout == nil {
-		f.ElectionTimeout = &Range{time.Second, 2 * time.Second}
-	}
 }
 
 func (v validator) words(kind string, words []Text, known []string) {
@@ -79,88 +79,35 @@ func (v validator) templates(available string, templates ...Template) {
 	known := strings.Fields(available)
 	for _, t := range templates {
 		for _, match := range placeholder.FindAllStringSubmatch(t.Text, -1) {
-			switch name, filter := match[1], match[2]; {
+			switch name, filter := nameAndFilter(match); {
 			case name == "":
 			case !slices.Contains(known, name):
 				v.errorf(t.Position, "placeholder {%s} is not available here; %s", name, suggest(name, known))
 			case (name == "peers" || name == "others") && v.file.Peer == nil:
 				v.errorf(t.Position, `{%s} needs the key peer, such as peer: "{name}={ip}:7000"`, name)
 			case filter == "" || filter == "|base64" || match[0] == "{pre_vote|onoff}":
+			case filter[0] == '+' || filter[0] == '-':
+			case (name == "peers" || name == "others") && slices.Contains(listFilters(), filter):
+				if filter == argsFilter && t.Text != match[0] {
+					v.errorf(t.Position, "%s must be a whole argument", match[0])
+				}
 			case filter[0] != '/' || number(filter[1:]) < 1 || !slices.Contains(strings.Fields(numberVars), name):
-				v.errorf(t.Position, "invalid filter in %s; use {key|base64}, {pre_vote|onoff} or {election_ms/10}", match[0])
+				v.errorf(t.Position, "invalid filter in %s; use {key|base64}, {pre_vote|onoff}, {election_ms/10}, "+
+					"{id-1}, {peers|lines}, {peers|spaces} or {peers|args}", match[0])
 			}
 		}
 	}
 }
 
-// sampleVars returns plausible values, for checking the syntax of expanded templates.
-func sampleVars() Vars {
+// SampleVars returns plausible values, for checking the syntax of expanded templates.
+func SampleVars() Vars {
 	vars := Vars{}
-	for name := range strings.FieldsSeq(memberVars) {
+	for name := range strings.FieldsSeq(memberVars + " " + casVars) {
 		vars[name] = "1"
 	}
 	vars["ip"], vars["member_ip"] = "127.0.1.1", "127.0.1.2"
+	vars["dir"], vars["here"] = kernel.DataDir, "/app"
 	return vars
-}
-
-func validAddress(text string) bool {
-	address, err := netip.ParseAddrPort(text)
-	return err == nil && address.Addr().Is4() && address.Addr().IsLoopback()
-}
-
-func (v validator) client(c *Client) {
-	kinds := 0
-	for _, address := range []*Template{c.NATS, c.Raftd} {
-		if address == nil {
-			continue
-		}
-		kinds++
-		v.templates(peerVars, *address)
-		if !validAddress(address.Expand(sampleVars())) {
-			v.errorf(address.Position, `expected an address such as "{ip}:7000"`)
-		}
-		if c.Definite != nil {
-			v.errorf(c.Position, "definite applies only to http and command clients")
-		}
-	}
-	if c.Command != nil {
-		kinds++
-	}
-	if h := c.HTTP; h != nil {
-		kinds++
-		v.request(&h.Write, nodeVars, "key", "value")
-		v.request(&h.Read.Request, nodeVars, "key")
-		if h.CAS != nil {
-			v.request(&h.CAS.Request, nodeVars, "key", "value", "expect")
-		}
-	}
-	if kinds != 1 {
-		v.errorf(c.Position, "client needs exactly one of http, command, nats and raftd")
-	}
-}
-
-// request checks an HTTP request, which must use each of the required placeholders.
-func (v validator) request(r *Request, available string, required ...string) {
-	if r.URL == nil {
-		v.errorf(r.Position, "url is missing")
-		return
-	}
-	parts := append(sortedValues(r.Headers), *r.URL)
-	if r.Body != nil {
-		parts = append(parts, *r.Body)
-	}
-	v.templates(available+" "+strings.Join(required, " "), parts...)
-	for _, name := range required {
-		if !slices.ContainsFunc(parts, func(t Template) bool { return t.Uses(name) }) {
-			v.errorf(r.Position, "the request does not use {%s} in its url, headers or body", name)
-		}
-	}
-	if u, err := url.Parse(r.URL.Expand(sampleVars())); err != nil || u.Scheme != "http" || !validAddress(u.Host) {
-		v.errorf(r.URL.Position, "expected a URL such as http://{ip}:7000/path; for TLS, use a command client")
-	}
-	if !validMethod.MatchString(r.Method.Text) {
-		v.errorf(r.Method.Position, "expected an HTTP method in upper case, such as PUT")
-	}
 }
 
 func (v validator) log(l *Log) {
@@ -211,7 +158,7 @@ func (v validator) step(s *Step, available string) []string {
 		return nil
 	}
 	v.templates(available, *s.Capture)
-	pattern, err := s.CapturePattern(sampleVars())
+	pattern, err := s.CapturePattern(SampleVars())
 	if err != nil {
 		v.errorf(s.Capture.Position, "capture: %v", err)
 		return nil

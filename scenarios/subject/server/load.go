@@ -1,0 +1,82 @@
+package server
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"raftsim/scenarios/internal/hosts/native"
+	"raftsim/scenarios/internal/hosts/serverfile"
+)
+
+// load reads a server file, and locates its programs.
+func load(name string, args []string) (*server, error) {
+	src, dir, err := source(name)
+	if err != nil {
+		return nil, err
+	}
+	s := &server{args: slices.Clone(args)}
+	if s.File, err = serverfile.Parse(name, src); err != nil {
+		return nil, err
+	}
+	if _, err := native.Probe(); err != nil {
+		return nil, err
+	}
+	if s.programs, err = native.NewPrograms(dir); err != nil {
+		return nil, err
+	}
+	for _, command := range s.Commands() {
+		if err := s.resolve(command); err != nil {
+			if dir == "" {
+				return nil, err
+			}
+			return nil, fmt.Errorf("%s:%d: %w", name, (*command)[0].Line, err)
+		}
+	}
+	s.programs.Hash(fmt.Appendf(src, "%q", args))
+	for _, g := range s.Files {
+		if g.From != nil {
+			s.programs.Hash([]byte(g.Text.Text))
+		}
+	}
+	return s, nil
+}
+
+// source returns the text of a server file and its directory, which is empty for a built-in file.
+func source(name string) (src []byte, dir string, err error) {
+	if src, ok := serverfile.Builtin(name); ok {
+		return src, "", nil
+	}
+	f, err := os.Open(name)
+	if errors.Is(err, fs.ErrNotExist) {
+		builtin := strings.Join(serverfile.BuiltinNames(), ", ")
+		return nil, "", fmt.Errorf("%q is neither a server file nor a built-in server (%s)", name, builtin)
+	}
+	if err != nil {
+		return nil, "", err
+	}
+	src, err = io.ReadAll(io.LimitReader(f, serverfile.MaxSize+1))
+	return src, filepath.Dir(name), errors.Join(err, f.Close())
+}
+
+// resolve replaces the paths in a command line by the paths that the guest sees.
+func (s *server) resolve(command *[]serverfile.Template) error {
+	var args []string
+	for _, t := range *command {
+		args = append(args, t.Text)
+	}
+	args, err := s.programs.Resolve(args)
+	if err != nil {
+		return err
+	}
+	*command = nil
+	for _, arg := range args {
+		*command = append(*command, serverfile.Template{Text: arg})
+	}
+	return nil
+}
