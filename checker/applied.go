@@ -1,6 +1,7 @@
 package checker
 
 import (
+	"raftsim/internal/failure"
 	"raftsim/raft"
 	"raftsim/raft/kv"
 )
@@ -29,10 +30,10 @@ func (c *Checker) Applied(at Moment, id raft.NodeID, e *raft.Entry, session kv.S
 	}
 	n, end := c.node(id), c.applied.n
 	if n == nil {
-		return c.report(at, malformed(id, "%s applied index %d: nodes are n1 to n%d", id, e.Index, mostNodes))
+		return c.report(at, violation(failure.UnknownApplier, facts{Node: id, Index: e.Index, Limit: mostNodes}))
 	}
 	if e.Index == 0 || e.Index > end && e.Index-end > farthest {
-		return c.report(at, malformed(id, "%s applied index %d, but no node had applied beyond index %d", id, e.Index, end-1))
+		return c.report(at, violation(failure.AppliedFarAhead, facts{Node: id, Index: e.Index, Applied: end - 1}))
 	}
 	for c.applied.n <= e.Index {
 		*c.applied.add() = application{} // the page may be an old one

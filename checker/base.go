@@ -1,6 +1,9 @@
 package checker
 
-import "raftsim/raft"
+import (
+	"raftsim/internal/failure"
+	"raftsim/raft"
+)
 
 // takeBase follows the place where the node's log begins: a snapshot moves it on, and a crash may move it back. The log's
 // shadow has a link of that place then.
@@ -67,20 +70,17 @@ func (c *Checker) resume(s *step, last link, i raft.Index, e *raft.Entry) link {
 // baseCommitted is the part of committed-entries about what is no longer in a log: a snapshot stands for committed
 // entries only, and for those that were.
 func (c *Checker) baseCommitted(s *step) *Violation {
-	id, b, committed := s.n.id, s.o.Base, &c.committed
-	nodes := []raft.NodeID{id}
+	b, committed := s.o.Base, &c.committed
 	switch {
 	case b > s.o.Commit:
-		return c.violated(committedEntries, nodes, "%s has a snapshot in place of its log up to index %d, but its commit index is %d", id, b, s.o.Commit)
+		return s.violated(failure.SnapshotBeyondCommit, facts{Index: b, Commit: s.o.Commit})
 	case b > committed.last():
-		return c.violated(committedEntries, nodes, "%s has a snapshot in place of its log up to index %d, but only index %d is committed",
-			id, b, committed.last())
+		return s.violated(failure.SnapshotUncommitted, facts{Index: b, Commit: committed.last()})
 	case committed.has(b) && committed.at(b).term != s.o.BaseTerm:
-		return c.violated(committedEntries, nodes, "%s has a snapshot of term %d in place of its log up to index %d, where an entry of term %d was committed",
-			id, s.o.BaseTerm, b, committed.at(b).term)
+		return s.violated(failure.SnapshotWrongTerm,
+			facts{Index: b, EntryTerm: s.o.BaseTerm, OtherEntryTerm: committed.at(b).term})
 	case !same(&s.n.log, committed, b):
-		return c.violated(committedEntries, nodes,
-			"%s has a snapshot in place of its log up to index %d, but it differs from the committed log", id, b)
+		return s.violated(failure.SnapshotDiffers, facts{Index: b})
 	}
 	return nil
 }

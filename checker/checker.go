@@ -2,7 +2,6 @@ package checker
 
 import (
 	"fmt"
-	"math/bits"
 	"slices"
 	"strings"
 	"time"
@@ -44,44 +43,10 @@ type Checker struct {
 	// leases says that leaders may serve reads by lease, promise how long whoever answers one elects no other.
 	leases  bool
 	promise time.Duration
-	// thorough has every observation go the long way, for a test to compare.
+	// thorough disables the fast path of judgeUsual.
 	thorough bool
-}
-
-// properties is a set of properties.
-type properties uint16
-
-const (
-	electionSafety properties = 1 << iota
-	leaderAppendOnly
-	logMatching
-	leaderCompleteness
-	stateMachineSafety
-	committedEntries
-	durablePromises
-	durableState
-	monotonic
-	clientOnce
-	configurationChanges
-	incarnations
-	refinement
-)
-
-// names are in the order of the constants above.
-var names = [...]string{
-	"election-safety",
-	"leader-append-only",
-	"log-matching",
-	"leader-completeness",
-	"state-machine-safety",
-	"committed-entries",
-	"durable-promises",
-	"durable-state",
-	"monotonic",
-	"client-once",
-	"configuration-changes",
-	"incarnations",
-	"refinement",
+	// step is the observation being checked. A local variable would escape to the heap.
+	step step
 }
 
 // mostNodes is the highest NodeID: a cluster has at most as many names.
@@ -93,7 +58,7 @@ const Malformed = "malformed-observation"
 
 // Properties returns the names of all properties, those of Figure 3 of the Raft paper first. The caller
 // owns the slice.
-func Properties() []string { return slices.Clone(names[:]) }
+func Properties() []string { return names() }
 
 // New returns a Checker for a cluster with the initial voters n1 to n<voters>. Further nodes, up to n99, are added when
 // first observed. It checks the named properties, or all if the slice is nil, and does not retain the slice. It fails
@@ -118,14 +83,17 @@ func New(voters int, properties []string) (*Checker, error) {
 	c.meet(raft.NodeID(voters))
 	c.applied.add()
 	for _, name := range properties {
-		i := slices.Index(names[:], name)
+		i := slices.Index(names(), name)
 		if i < 0 {
-			return nil, fmt.Errorf("unknown property %q: valid properties are %s", name, strings.Join(names[:], ", "))
+			return nil, fmt.Errorf("unknown property %q: valid properties are %s", name, strings.Join(names(), ", "))
 		}
 		c.on |= 1 << i
 	}
 	if properties == nil {
-		c.on = 1<<len(names) - 1
+		c.on = 1<<len(invariants) - 1
+	}
+	for i := range invariants {
+		c.thorough = c.thorough || c.checks(1<<i) && !invariants[i].fast
 	}
 	return c, nil
 }
@@ -164,19 +132,6 @@ func (c *Checker) meet(id raft.NodeID) *node {
 
 // checks says whether a property is to be checked.
 func (c *Checker) checks(p properties) bool { return c.on&p != 0 }
-
-// violated makes a violation of a property.
-func (c *Checker) violated(p properties, nodes []raft.NodeID, format string, args ...any) *Violation {
-	return &Violation{
-		Property: names[bits.TrailingZeros16(uint16(p))],
-		Detail:   fmt.Sprintf(format, args...),
-		Nodes:    nodes,
-	}
-}
-
-func malformed(id raft.NodeID, format string, args ...any) *Violation {
-	return &Violation{Property: Malformed, Detail: fmt.Sprintf(format, args...), Nodes: []raft.NodeID{id}}
-}
 
 // report remembers the first violation and says when it was.
 func (c *Checker) report(at Moment, v *Violation) *Violation {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"raftsim/internal/failure"
 	"raftsim/raft"
 	"raftsim/raft/kv"
 )
@@ -322,6 +323,7 @@ func TestTheFirstViolationStays(t *testing.T) {
 	first := w.c.Violation()
 	require.Equal(t, &Violation{
 		Property: "election-safety", Detail: "n2 and n4 both lead term 7", Nodes: []raft.NodeID{2, 4},
+		Code: "two-leaders", Fields: failure.Fields{Node: 2, Peer: 4, Term: 7},
 		Moment: Moment{Event: 7, At: 7 * time.Millisecond},
 	}, first)
 	require.EqualError(t, first, "election-safety: n2 and n4 both lead term 7")

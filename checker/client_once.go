@@ -1,8 +1,7 @@
 package checker
 
 import (
-	"fmt"
-
+	"raftsim/internal/failure"
 	"raftsim/raft"
 	"raftsim/raft/kv"
 )
@@ -100,12 +99,11 @@ func (c *Checker) clientOnce(first, now *application, i raft.Index) *Violation {
 			return nil
 		}
 		if twice, before := c.sessions.effect(now.session, now.seq); twice && c.checks(clientOnce) {
-			where := fmt.Sprintf("at index %d", before)
+			kind := failure.AppliedTwice
 			if before == 0 {
-				where = "long before"
+				kind = failure.AppliedAgainLater
 			}
-			return c.violated(clientOnce, []raft.NodeID{b}, "request %d of session %d took effect %s and, on %s, again at index %d",
-				now.seq, now.session, where, b, i)
+			return violation(kind, facts{Node: b, Request: now.seq, Session: uint64(now.session), Index: i, OtherIndex: before})
 		}
 		c.sessions.took(now.session, now.seq, i)
 		return nil
@@ -113,16 +111,17 @@ func (c *Checker) clientOnce(first, now *application, i raft.Index) *Violation {
 	switch {
 	case !c.checks(clientOnce):
 	case first.session != now.session || first.seq != now.seq:
-		return c.violated(clientOnce, []raft.NodeID{a, b}, "index %d is request %d of session %d on %s, and request %d of session %d on %s",
-			i, first.seq, first.session, a, now.seq, now.session, b)
+		return violation(failure.RequestsDiffer, facts{
+			Node: a, Peer: b, Index: i, Request: first.seq,
+			Session: uint64(first.session), OtherRequest: now.seq, OtherSession: uint64(now.session),
+		}, a, b)
 	case first.session != 0 && first.effect != now.effect:
 		yes, no := a, b
 		if now.effect {
 			yes, no = no, yes
 		}
-		return c.violated(clientOnce, []raft.NodeID{a, b},
-			"request %d of session %d, at index %d, took effect on %s and was treated as a duplicate on %s",
-			now.seq, now.session, i, yes, no)
+		return violation(failure.DuplicatesDiffer,
+			facts{Node: yes, Peer: no, Index: i, Request: now.seq, Session: uint64(now.session)}, a, b)
 	}
 	return nil
 }

@@ -1,6 +1,9 @@
 package checker
 
-import "raftsim/raft"
+import (
+	"raftsim/internal/failure"
+	"raftsim/raft"
+)
 
 // committedEntries is: what is committed is never lost or changed.
 //
@@ -45,27 +48,25 @@ func (c *Checker) committedEntries(s *step) *Violation {
 
 // commitCovers compares what the commit index newly covers with what is committed.
 func (c *Checker) commitCovers(s *step) *Violation {
-	id, log, o := s.n.id, &s.n.log, s.o
+	log, o := &s.n.log, s.o
 	if o.Commit > o.LastIndex {
-		return c.violated(committedEntries, []raft.NodeID{id}, "%s committed index %d, but its log ends at %d", id, o.Commit, o.LastIndex)
+		return s.violated(failure.CommittedBeyondLog, facts{Index: o.Commit, Last: o.LastIndex})
 	}
 	end := min(o.Commit, s.known)
 	if holds(log, &c.committed, end) {
 		return nil
 	}
 	i := missing(log, &c.committed, end)
-	return c.violated(committedEntries, []raft.NodeID{id},
-		"%s committed an entry of term %d at index %d, but a different entry of term %d was committed before",
-		id, log.term(i), i, c.committed.term(i))
+	return s.violated(failure.CommittedConflict,
+		facts{Index: i, EntryTerm: log.term(i), OtherEntryTerm: c.committed.term(i)})
 }
 
 // commitBacked asks what entitles the first node to commit an index.
 func (c *Checker) commitBacked(s *step) *Violation {
-	id, i := s.n.id, s.claim
+	i := s.claim
 	term := s.n.log.term(i)
 	if s.o.Role == raft.Leader && term != s.o.Term {
-		return c.violated(committedEntries, []raft.NodeID{id}, "%s, leader of term %d, committed index %d, whose entry is of term %d, without one of its own term",
-			id, s.o.Term, i, term)
+		return s.violated(failure.CommittedEarlierTerm, facts{Index: i, EntryTerm: term})
 	}
 	if c.backedPlainly(s, i) {
 		return nil
@@ -82,8 +83,8 @@ func (c *Checker) commitBacked(s *step) *Violation {
 	if backed {
 		return nil
 	}
-	return c.violated(committedEntries, []raft.NodeID{id}, "%s committed index %d of term %d, which %d of the %d voters %v have on disk: %v%s",
-		id, i, term, len(who), len(short), ids(short), who, side)
+	return s.outvoted(failure.CommittedByMinority, failure.CommittedByOneSide, facts{Index: i, EntryTerm: term, Text: side},
+		short, who)
 }
 
 // backedPlainly is the case of nearly every commit, at less cost: of a leader whose configuration did not change, and is not joint.
@@ -145,17 +146,15 @@ func ids(list []raft.Member) []raft.NodeID {
 
 // committedKept looks at the entry that a node lost.
 func (c *Checker) committedKept(s *step) *Violation {
-	id, i := s.n.id, s.fork
+	i := s.fork
 	if i > s.known || !c.committed.has(i) || s.lost != *c.committed.at(i) {
 		return nil
 	}
 	switch {
 	case s.boot && i <= s.was.durable:
-		return c.violated(committedEntries, []raft.NodeID{id}, "%s lost the committed entry of term %d at index %d, which was on its disk, in a restart",
-			id, s.lost.term, i)
+		return s.violated(failure.CommittedLost, facts{Index: i, EntryTerm: s.lost.term})
 	case !s.boot && i <= c.committedBelow(s.o.Term+1):
-		return c.violated(committedEntries, []raft.NodeID{id}, "%s dropped the committed entry of term %d at index %d in term %d",
-			id, s.lost.term, i, s.o.Term)
+		return s.violated(failure.CommittedDropped, facts{Index: i, EntryTerm: s.lost.term})
 	}
 	return nil
 }

@@ -3,6 +3,7 @@ package checker
 import (
 	"slices"
 
+	"raftsim/internal/failure"
 	"raftsim/raft"
 )
 
@@ -38,8 +39,7 @@ func (c *Checker) configurationChanges(s *step) *Violation {
 		return c.appliedChanges(s)
 	}
 	if s.unreadable != nil {
-		return c.violated(configurationChanges, []raft.NodeID{n.id}, "%s has an entry at index %d that should hold a configuration, and does not: %v",
-			n.id, s.unreadableAt, s.unreadable)
+		return s.violated(failure.ConfigUndecodable, facts{Index: s.unreadableAt, Text: s.unreadable.Error()})
 	}
 	if s.changes > 0 && o.Role == raft.Leader {
 		for k := len(n.configurations) - s.changes; k < len(n.configurations); k++ {
@@ -62,26 +62,19 @@ func (c *Checker) change(s *step, k int) *Violation {
 		return nil
 	}
 	before := n.configurations[k-1]
-	nodes := []raft.NodeID{n.id}
 	switch {
 	case before.index > o.Commit:
-		return c.violated(configurationChanges, nodes,
-			"%s, leader of term %d, appended a configuration at index %d while the one at index %d was not committed",
-			n.id, o.Term, next.index, before.index)
+		return s.violated(failure.ConcurrentChange, facts{Index: next.index, OtherIndex: before.index})
 	case n.log.term(o.Commit) != o.Term:
-		return c.violated(configurationChanges, nodes, "%s, leader of term %d, appended a configuration at index %d before an entry of its term was committed",
-			n.id, o.Term, next.index)
+		return s.violated(failure.ChangeBeforeCommit, facts{Index: next.index})
 	case before.config == nil:
 		return nil
 	case !swapsWhole(before.config, next.config):
-		return c.violated(configurationChanges, nodes,
-			"%s, leader of term %d, went from %v to %v at index %d, which is only part of the swap",
-			n.id, o.Term, before.config, next.config, next.index)
+		return s.violated(failure.PartialSwap, swapFacts(before.config, next.config, next.index))
 	case stepsTo(before.config, next.config):
 		return nil
 	}
-	return c.violated(configurationChanges, nodes, "%s, leader of term %d, went in one step from %v to %v at index %d, whose majorities need not overlap",
-		n.id, o.Term, before.config, next.config, next.index)
+	return s.violated(failure.DisjointChange, changeFacts(before.config, next.config, next.index))
 }
 
 // stepsTo says whether one configuration may follow another.
@@ -150,15 +143,12 @@ func (c *Checker) goesByItsLog(s *step) *Violation {
 	if o.Configuration == nil || want.config == nil {
 		return nil
 	}
-	nodes := []raft.NodeID{n.id}
 	// That of a snapshot has the snapshot's index, whichever entry it came with.
 	if at := o.ConfigurationIndex; at != want.index && (at < want.index || at > o.Commit) {
-		return c.violated(configurationChanges, nodes,
-			"%s uses the configuration at index %d, but the latest in its log is at index %d", n.id, at, want.index)
+		return s.violated(failure.ConfigOutdated, facts{Index: want.index, OtherIndex: at})
 	}
 	if !sameLists(o.Configuration, want.config) {
-		return c.violated(configurationChanges, nodes, "%s uses %v, but its log says %v, by index %d", n.id,
-			o.Configuration, want.config, want.index)
+		return s.violated(failure.ConfigNotInLog, changeFacts(want.config, o.Configuration, want.index))
 	}
 	return nil
 }

@@ -205,13 +205,14 @@ func sameLists(a, b *raft.Configuration) bool {
 	return slices.Equal(a.Voters, b.Voters) && slices.Equal(a.Outgoing, b.Outgoing) && slices.Equal(a.Learners, b.Learners)
 }
 
-// changing says of voters that are no majority which side of a change they are on, "" where none is under way.
+// changing returns "before" or "after" for the voter set of a joint configuration that is short of a majority, or ""
+// if the configuration is not joint.
 func changing(g *raft.Configuration, short []raft.Member) string {
 	switch {
 	case g == nil || !g.Joint() || len(short) == 0:
 		return ""
 	case &short[0] == &g.Outgoing[0]:
-		return ", the voters before the change in progress"
+		return "before"
 	}
-	return ", the voters after the change in progress"
+	return "after"
 }

@@ -3,6 +3,7 @@ package checker
 import (
 	"fmt"
 
+	"raftsim/internal/failure"
 	"raftsim/raft"
 )
 
@@ -67,7 +68,7 @@ func (c *Checker) Promised(at Moment, p Promise) *Violation {
 		return c.first
 	}
 	if p.Node-1 >= raft.NodeID(len(c.nodes)-1) && c.node(p.Node) == nil || p.Kind != VotePromise && p.Kind != EntryPromise {
-		return c.report(at, malformed(p.Node, "invalid Promise: kind %d, node %s", p.Kind, p.Node))
+		return c.report(at, violation(failure.InvalidPromise, facts{Node: p.Node, Count: uint64(p.Kind)}))
 	}
 	n := &c.nodes[p.Node]
 	c.promised = c.promised || p.Kind == EntryPromise
@@ -126,16 +127,14 @@ func (c *Checker) durablePromises(s *step) *Violation {
 	} else if s.fork != 0 {
 		if s.fork <= n.acked.index {
 			if o.Term <= n.acked.term {
-				return c.violated(durablePromises, []raft.NodeID{n.id}, "%s dropped index %d, which it had acknowledged in term %d, within that term",
-					n.id, s.fork, n.acked.term)
+				return violation(failure.AckDropped, facts{Node: n.id, Index: s.fork, Term: n.acked.term})
 			}
 			n.acked.index = s.fork - 1
 		}
 		n.older = min(n.older, s.fork-1)
 	}
 	if promised := max(n.acked.index, n.older); durable(o) < promised {
-		return c.violated(durablePromises, []raft.NodeID{n.id}, "%s acknowledged index %d before, but its disk holds the log up to index %d only",
-			n.id, promised, durable(o))
+		return s.violated(failure.AckNoLongerSynced, facts{Index: promised, Last: durable(o)})
 	}
 	return nil
 }
@@ -144,12 +143,11 @@ func (c *Checker) durablePromises(s *step) *Violation {
 func (c *Checker) promisesSurvive(s *step) *Violation {
 	n, o := s.n, s.o
 	if b := &n.ballot; o.DurableTerm < b.term || o.DurableTerm == b.term && b.term != 0 && o.DurableVote != b.to {
-		return c.violated(durablePromises, []raft.NodeID{n.id}, "%s voted for %s in term %d, but found %s on its disk",
-			n.id, b.to, b.term, onDisk(o.DurableTerm, o.DurableVote))
+		return violation(failure.VoteLost,
+			facts{Node: n.id, Peer: b.to, Term: b.term, Text: onDisk(o.DurableTerm, o.DurableVote)})
 	}
 	if o.DurableTerm < n.acked.term {
-		return c.violated(durablePromises, []raft.NodeID{n.id}, "%s acknowledged entries in term %d, but found %s on its disk",
-			n.id, n.acked.term, onDisk(o.DurableTerm, o.DurableVote))
+		return violation(failure.TermLost, facts{Node: n.id, Term: n.acked.term, Text: onDisk(o.DurableTerm, o.DurableVote)})
 	}
 	promised := max(n.acked.index, n.older)
 	lost := s.fork
@@ -164,7 +162,7 @@ func (c *Checker) promisesSurvive(s *step) *Violation {
 		lost = o.Base
 	}
 	if !n.superseded(lost, o) {
-		return c.violated(durablePromises, []raft.NodeID{n.id}, "%s acknowledged index %d, but lost index %d in a restart", n.id, promised, lost)
+		return s.violated(failure.AckLost, facts{Index: promised, OtherIndex: lost})
 	}
 	n.acked.index, n.older = min(n.acked.index, o.Base), min(n.older, o.Base) // the snapshot may end before what it took the place of
 	return nil
@@ -216,23 +214,24 @@ func (c *Checker) settle(n *node) *Violation {
 func (c *Checker) voteKept(n *node, p *Promise) *Violation {
 	s := &n.seen
 	if n.ballot.term == p.Term && n.ballot.to != p.To {
-		return c.violated(durablePromises, []raft.NodeID{n.id, n.ballot.to, p.To}, "%s voted for %s and for %s in term %d", n.id, n.ballot.to, p.To, p.Term)
+		return violation(failure.TwoVotes,
+			facts{Node: n.id, Peer: n.ballot.to, Other: p.To, Term: p.Term}, n.id, n.ballot.to, p.To)
 	}
 	if s.durableTerm > p.Term || s.durableTerm == p.Term && s.durableVote == p.To {
 		return nil
 	}
-	did := "voted for " + p.To.String() + " in"
+	kind := failure.VoteNotSynced
 	if p.To == n.id {
-		did = "counts its own vote in"
+		kind = failure.OwnVoteNotSynced
 	}
-	return c.violated(durablePromises, []raft.NodeID{n.id}, "%s %s term %d, but its disk holds %s", n.id, did, p.Term, onDisk(s.durableTerm, s.durableVote))
+	return violation(kind, facts{Node: n.id, Peer: p.To, Term: p.Term, Text: onDisk(s.durableTerm, s.durableVote)})
 }
 
 func (c *Checker) entriesKept(n *node, p *Promise) *Violation {
 	s := &n.seen
 	if s.durable < p.Index || s.durableTerm < p.Term {
-		return c.violated(durablePromises, []raft.NodeID{n.id}, "%s acknowledged index %d in term %d, but its disk holds the log up to index %d, and %s",
-			n.id, p.Index, p.Term, s.durable, onDisk(s.durableTerm, s.durableVote))
+		return violation(failure.AckNotSynced,
+			facts{Node: n.id, Index: p.Index, Term: p.Term, Last: s.durable, Text: onDisk(s.durableTerm, s.durableVote)})
 	}
 	leader := c.known(p.To)
 	if leader == nil {
@@ -240,9 +239,8 @@ func (c *Checker) entriesKept(n *node, p *Promise) *Violation {
 	}
 	// While a node leads, its log only grows, so what it had then it has now.
 	if leader.seen.leads() && leader.seen.term == p.Term && !holds(&leader.log, &n.log, p.Index) {
-		return c.violated(durablePromises, []raft.NodeID{n.id, leader.id},
-			"%s acknowledged index %d to %s, leader of term %d, whose log differs up to that index",
-			n.id, p.Index, leader.id, p.Term)
+		return violation(failure.AckMismatch,
+			facts{Node: n.id, Peer: leader.id, Index: p.Index, Term: p.Term}, n.id, leader.id)
 	}
 	return nil
 }

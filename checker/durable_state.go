@@ -1,6 +1,9 @@
 package checker
 
-import "raftsim/raft"
+import (
+	"raftsim/internal/failure"
+	"raftsim/raft"
+)
 
 // durableState is: a node's term and vote on its disk never go back, and a vote once cast in a term never
 // changes.
@@ -15,20 +18,18 @@ import "raftsim/raft"
 // changes from Nil only, unless currentTerm grows (HandleRequestVoteRequest, Timeout, UpdateTerm).
 func (c *Checker) durableState(s *step) *Violation {
 	id, o, was := s.n.id, s.o, s.was
-	nodes := func() []raft.NodeID { return []raft.NodeID{id} }
 	switch {
 	case o.DurableTerm < was.durableTerm:
-		return c.violated(durableState, nodes(), "%s had term %d on its disk, and now has term %d", id, was.durableTerm, o.DurableTerm)
+		return violation(failure.DiskTermFell, facts{Node: id, Term: o.DurableTerm, OtherTerm: was.durableTerm})
 	case o.DurableTerm == was.durableTerm && was.durableVote != raft.None && o.DurableVote != was.durableVote:
-		return c.violated(durableState, nodes(), "%s had a vote for %s in term %d on its disk, and now has %s there",
-			id, was.durableVote, was.durableTerm, onDisk(o.DurableTerm, o.DurableVote))
+		return violation(failure.DiskVoteChanged,
+			facts{Node: id, Peer: was.durableVote, Term: was.durableTerm, Text: onDisk(o.DurableTerm, o.DurableVote)})
 	case !s.boot && o.Term == was.term && was.vote != raft.None && o.Vote != was.vote:
-		return c.violated(durableState, nodes(), "%s changed its vote in term %d from %s to %s", id, o.Term, was.vote, o.Vote)
+		return s.violated(failure.VoteChanged, facts{Peer: was.vote, Other: o.Vote})
 	case o.DurableTerm > o.Term:
-		return c.violated(durableState, nodes(), "%s is in term %d, but its disk holds term %d", id, o.Term, o.DurableTerm)
+		return s.violated(failure.TermBehindDisk, facts{OtherTerm: o.DurableTerm})
 	case o.DurableTerm == o.Term && o.DurableVote != raft.None && o.DurableVote != o.Vote:
-		return c.violated(durableState, nodes(), "%s reports a vote for %s in term %d, but its disk holds one for %s",
-			id, o.Vote, o.Term, o.DurableVote)
+		return s.violated(failure.VoteDiffersFromDisk, facts{Peer: o.Vote, Other: o.DurableVote})
 	}
 	return nil
 }

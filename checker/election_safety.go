@@ -1,6 +1,9 @@
 package checker
 
-import "raftsim/raft"
+import (
+	"raftsim/internal/failure"
+	"raftsim/raft"
+)
 
 // votes are those a node gave last, whatever its incarnation then.
 type votes struct {
@@ -68,10 +71,10 @@ func (c *Checker) electionSafety(s *step) *Violation {
 	case !taken:
 		return c.electedByMajority(s)
 	case first == id:
-		return c.violated(electionSafety, []raft.NodeID{id}, "%s was elected twice in term %d", id, term)
+		return violation(failure.ElectedTwice, facts{Node: id, Term: term})
 	}
 	a, b := min(first, id), max(first, id)
-	return c.violated(electionSafety, []raft.NodeID{a, b}, "%s and %s both lead term %d", a, b, term)
+	return violation(failure.TwoLeaders, facts{Node: a, Peer: b, Term: term}, a, b)
 }
 
 // electedByMajority counts the votes that a new leader was sent.
@@ -88,6 +91,5 @@ func (c *Checker) electedByMajority(s *step) *Violation {
 	if ok {
 		return nil
 	}
-	return c.violated(electionSafety, []raft.NodeID{id}, "%s leads term %d with the votes of %d of the %d voters %v: %v",
-		id, term, len(who), len(short), ids(short), who)
+	return violation(failure.MinorityLeader, tallied(facts{Node: id, Term: term}, short, who))
 }

@@ -3,6 +3,7 @@ package checker
 import (
 	"slices"
 
+	"raftsim/internal/failure"
 	"raftsim/raft"
 )
 
@@ -50,15 +51,12 @@ func (s *step) propose(i raft.Index) {
 // appliedChanges is configuration-changes for such a node.
 func (c *Checker) appliedChanges(s *step) *Violation {
 	n, o := s.n, s.o
-	nodes := []raft.NodeID{n.id}
 	if s.otherwise != nil {
-		return c.violated(configurationChanges, nodes, "%s has applied %v at index %d, and others %v", n.id, o.Configuration, o.ConfigurationIndex, s.otherwise)
+		return s.violated(failure.ConfigsDiffer, changeFacts(s.otherwise, o.Configuration, o.ConfigurationIndex))
 	}
 	if p := n.proposed; s.changes > 0 && o.Role == raft.Leader && len(p) > 1 {
 		if before, next := p[len(p)-2], p[len(p)-1]; before > o.Commit && n.log.term(next) == o.Term {
-			return c.violated(configurationChanges, nodes,
-				"%s, leader of term %d, appended a configuration at index %d while the one at index %d was not committed",
-				n.id, o.Term, next, before)
+			return s.violated(failure.ConcurrentChange, facts{Index: next, OtherIndex: before})
 		}
 	}
 	k, at := len(n.configurations)-2, slices.Index(n.proposed, o.ConfigurationIndex)
@@ -70,8 +68,7 @@ func (c *Checker) appliedChanges(s *step) *Violation {
 		return nil // it has applied more than one
 	}
 	if from.config != nil && !stepsTo(from.config, o.Configuration) {
-		return c.violated(configurationChanges, nodes, "%s went in one step from %v to %v at index %d, whose majorities need not overlap",
-			n.id, from.config, o.Configuration, o.ConfigurationIndex)
+		return s.violated(failure.DisjointApplied, changeFacts(from.config, o.Configuration, o.ConfigurationIndex))
 	}
 	return nil
 }

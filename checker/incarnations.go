@@ -1,6 +1,11 @@
 package checker
 
-import "raftsim/raft"
+import (
+	"fmt"
+
+	"raftsim/internal/failure"
+	"raftsim/raft"
+)
 
 // incarnations is: a node whose disk was wiped comes back as another node of the same name, which nobody takes for the
 // one before; any other comes back as the one it was.
@@ -24,15 +29,14 @@ func (c *Checker) incarnations(s *step) *Violation {
 		if was == 0 || was == now || born {
 			return nil
 		}
-		return c.violated(incarnations, []raft.NodeID{n.id}, "%s was incarnation %d and came back as %d, though its disk was not wiped", n.id, was, now)
+		return s.violated(failure.IncarnationChanged, facts{Text: fmt.Sprintf("%d", now), OtherText: fmt.Sprintf("%d", was)})
 	}
 	if n.putBack {
 		return nil
 	}
 	for k := range n.earlier {
 		if n.earlier[k].incarnation == now {
-			return c.violated(incarnations, []raft.NodeID{n.id},
-				"%s came back from a wiped disk as incarnation %d, reusing an earlier incarnation", n.id, now)
+			return s.violated(failure.IncarnationReused, facts{Text: fmt.Sprintf("%d", now)})
 		}
 	}
 	return nil

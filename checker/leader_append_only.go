@@ -1,6 +1,6 @@
 package checker
 
-import "raftsim/raft"
+import "raftsim/internal/failure"
 
 // leaderAppendOnly is Leader Append-Only: a leader never overwrites or deletes entries in its log; it only
 // appends.
@@ -17,10 +17,9 @@ func (c *Checker) leaderAppendOnly(s *step) *Violation {
 	if s.boot || s.was.term != term || c.leaders[term] != s.n.id {
 		return nil
 	}
-	did := "overwrote"
+	kind := failure.LeaderOverwrote
 	if s.fork > s.o.LastIndex {
-		did = "deleted"
+		kind = failure.LeaderDeleted
 	}
-	return c.violated(leaderAppendOnly, []raft.NodeID{s.n.id}, "%s, leader of term %d, %s its entry of term %d at index %d",
-		s.n.id, term, did, s.lost.term, s.fork)
+	return s.violated(kind, facts{Index: s.fork, EntryTerm: s.lost.term})
 }

@@ -1,6 +1,9 @@
 package checker
 
-import "raftsim/raft"
+import (
+	"raftsim/internal/failure"
+	"raftsim/raft"
+)
 
 // leaderCompleteness is Leader Completeness: an entry committed in a term is in the log of the leader of
 // every later term.
@@ -38,6 +41,5 @@ func (c *Checker) leaderCompleteness(s *step) *Violation {
 // incomplete accuses a leader whose log does not hold what is committed up to an index.
 func (c *Checker) incomplete(id raft.NodeID, log *chain, term raft.Term, end raft.Index) *Violation {
 	i := missing(log, &c.committed, end)
-	return c.violated(leaderCompleteness, []raft.NodeID{id}, "%s leads term %d without the entry of term %d at index %d, which was committed before",
-		id, term, c.committed.term(i), i)
+	return violation(failure.LeaderLacksEntry, facts{Node: id, Term: term, Index: i, EntryTerm: c.committed.term(i)})
 }

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"raftsim/checker/spec"
+	"raftsim/internal/failure"
 	"raftsim/raft"
 )
 
@@ -106,8 +107,8 @@ func (c *Checker) confirmsLeader(n *node, m *raft.Message) *Violation {
 	}
 	switch {
 	case round > asked:
-		return c.violated(refinement, []raft.NodeID{n.id, m.To}, "%s confirms round %d of %s in term %d, and was asked for round %d of that term at most: ConfirmLeader is not enabled",
-			n.id, round, m.To, m.Term, asked)
+		return violation(failure.ConfirmsUnsentRound,
+			facts{Node: n.id, Peer: m.To, Term: m.Term, Request: round, OtherRequest: asked}, n.id, m.To)
 	case round == asked && round > 0 && c.promise > 0:
 		if until := q.at + c.promise; until > n.keeping.until {
 			n.keeping = keeping{q.leader, round, until}

@@ -1,6 +1,9 @@
 package checker
 
-import "raftsim/raft"
+import (
+	"raftsim/internal/failure"
+	"raftsim/raft"
+)
 
 // matching has, by index and term, the prefix that every log with an entry of that term at that index must
 // have.
@@ -82,13 +85,11 @@ func (c *Checker) logMatching(s *step) *Violation {
 		if i > other.log.vague && other.log.has(i) && other.log.at(i).term == log.at(i).term && *other.log.at(i) != *log.at(i) {
 			a, b := min(id, other.id), max(id, other.id)
 			if differ(log, &other.log, i) == i {
-				return c.violated(logMatching, []raft.NodeID{a, b}, "%s and %s hold an entry of term %d at index %d, but their logs differ there", a, b, log.at(i).term, i)
+				return violation(failure.EntriesDiffer, facts{Node: a, Peer: b, Index: i, EntryTerm: log.at(i).term}, a, b)
 			}
-			return c.violated(logMatching, []raft.NodeID{a, b}, "%s and %s hold an entry of term %d at index %d, but their logs differ at index %d",
-				a, b, log.at(i).term, i, differ(log, &other.log, i))
+			return violation(failure.PrefixesDiffer,
+				facts{Node: a, Peer: b, Index: i, EntryTerm: log.at(i).term, OtherIndex: differ(log, &other.log, i)}, a, b)
 		}
 	}
-	return c.violated(logMatching, []raft.NodeID{id},
-		"%s holds an entry of term %d at index %d, but the preceding entries differ from those seen with it earlier",
-		id, log.at(i).term, i)
+	return s.violated(failure.PrefixChanged, facts{Index: i, EntryTerm: log.at(i).term})
 }

@@ -3,6 +3,7 @@ package checker
 import (
 	"slices"
 
+	"raftsim/internal/failure"
 	"raftsim/raft"
 )
 
@@ -330,10 +331,8 @@ func (c *Checker) Sent(at Moment, m *raft.Message) *Violation {
 		return c.report(at, c.sendsEntries(n, m))
 	case raft.MsgAppendReply:
 		if r := &m.AppendReply; r.Success && (r.Match > n.verified.index || m.Term != n.verified.term) && !n.mayAcknowledge(m.Term, r.Match) {
-			return c.report(at, c.violated(refinement, []raft.NodeID{n.id, m.To},
-				"%s acknowledges index %d in term %d, but is only known to match the leader up to %d: "+
-					"HandleAppendEntriesRequest is not enabled",
-				n.id, r.Match, m.Term, n.verifiedIn(m.Term)))
+			return c.report(at, violation(failure.AcksUnverified,
+				facts{Node: n.id, Peer: m.To, Term: m.Term, Index: r.Match, Last: n.verifiedIn(m.Term)}, n.id, m.To))
 		}
 		if m.AppendReply.Round > 0 {
 			return c.report(at, c.confirmsLeader(n, m))
@@ -382,9 +381,8 @@ func (c *Checker) sendsEntries(n *node, m *raft.Message) *Violation {
 			own = log.term(last)
 		}
 		if own != term && last >= log.base {
-			v := c.violated(refinement, []raft.NodeID{n.id}, "%s sends %s an entry of term %d at index %d in term %d, and has one of term %d there: AppendEntries is not enabled",
-				n.id, m.To, term, last, m.Term, own)
-			return v
+			return violation(failure.SendsOtherEntry,
+				facts{Node: n.id, Peer: m.To, Term: m.Term, Index: last, EntryTerm: term, OtherEntryTerm: own})
 		}
 		if len(p.Entries) == 0 {
 			break
@@ -400,8 +398,8 @@ func (c *Checker) sendsSnapshot(n *node, m *raft.Message) *Violation {
 	p := &m.Install
 	n.claim(m.Term, p.Index)
 	if c.committed.has(p.Index) && c.committed.term(p.Index) != p.Term {
-		return c.violated(refinement, []raft.NodeID{n.id}, "%s sends %s a snapshot of an entry of term %d at index %d, where one of term %d is committed: InstallSnapshot is not enabled",
-			n.id, m.To, p.Term, p.Index, c.committed.term(p.Index))
+		return violation(failure.SendsWrongSnapshot,
+			facts{Node: n.id, Peer: m.To, Index: p.Index, EntryTerm: p.Term, OtherEntryTerm: c.committed.term(p.Index)})
 	}
 	return nil
 }
@@ -417,13 +415,12 @@ func (c *Checker) asksForVote(n *node, m *raft.Message, a *arrival) *Violation {
 	}
 	switch {
 	case s.index != p.LastIndex || s.logTerm != p.LastTerm:
-		return c.violated(refinement, []raft.NodeID{n.id}, "%s asks %s for a vote in term %d with a log that ends at index %d of term %d, and its own ends at index %d of term %d: RequestVote is not enabled",
-			n.id, m.To, m.Term, p.LastIndex, p.LastTerm, s.index, s.logTerm)
+		return violation(failure.WrongLogClaimed, facts{
+			Node: n.id, Peer: m.To, Term: m.Term, Last: s.index,
+			EntryTerm: s.logTerm, OtherLast: p.LastIndex, OtherEntryTerm: p.LastTerm,
+		})
 	case p.Transfer && !s.handed:
-		return c.violated(refinement, []raft.NodeID{n.id},
-			"%s asks %s for a vote in term %d as a transfer target, but the leader of term %d sent it no TimeoutNow: "+
-				"RequestVote is not enabled",
-			n.id, m.To, m.Term, m.Term-1)
+		return violation(failure.TransferClaimed, facts{Node: n.id, Peer: m.To, Term: m.Term, OtherTerm: m.Term - 1})
 	}
 	return nil
 }
@@ -434,12 +431,9 @@ func (c *Checker) keepsClaims(n *node) *Violation {
 	n.claimed, n.claimedCommit, n.owing = 0, 0, false
 	switch {
 	case term != 0 && c.leaders[term] != n.id:
-		return c.violated(refinement, []raft.NodeID{n.id},
-			"%s acts as leader of term %d without being elected: AppendEntries is not enabled", n.id, term)
+		return violation(failure.SendsAsNonLeader, facts{Node: n.id, Term: term})
 	case commit > n.seen.commit:
-		return c.violated(refinement, []raft.NodeID{n.id},
-			"%s tells others that index %d is committed, but its commit index is %d: AppendEntries is not enabled",
-			n.id, commit, n.seen.commit)
+		return violation(failure.AnnouncesUncommitted, facts{Node: n.id, Index: commit, Commit: n.seen.commit})
 	}
 	return c.servesReads(n)
 }

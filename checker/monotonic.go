@@ -1,6 +1,6 @@
 package checker
 
-import "raftsim/raft"
+import "raftsim/internal/failure"
 
 // monotonic is: what Raft says only grows does.
 //
@@ -16,26 +16,26 @@ import "raftsim/raft"
 // appendix B.3). There an old message may take a follower's commitIndex back, which does no harm; here it
 // may not.
 func (c *Checker) monotonic(s *step) *Violation {
-	id, o, was := s.n.id, s.o, s.was
-	nodes := func() []raft.NodeID { return []raft.NodeID{id} }
+	o, was := s.o, s.was
 	switch {
 	case !s.boot && o.Term < was.term:
-		return c.violated(monotonic, nodes(), "%s went back from term %d to term %d", id, was.term, o.Term)
+		return s.violated(failure.TermFell, facts{OtherTerm: was.term})
 	case s.boot && o.Term < was.durableTerm:
-		return c.violated(monotonic, nodes(), "%s had term %d on its disk and came back in term %d", id, was.durableTerm, o.Term)
+		return s.violated(failure.TermFellInRestart, facts{OtherTerm: was.durableTerm})
 	case o.Commit < was.commit:
-		return c.violated(monotonic, nodes(), "%s went back from commit index %d to %d", id, was.commit, o.Commit)
+		return s.violated(failure.CommitFell, facts{Index: was.commit, Commit: o.Commit})
 	case o.Applied < was.applied:
-		return c.violated(monotonic, nodes(), "%s went back from applied index %d to %d", id, was.applied, o.Applied)
+		return s.violated(failure.AppliedFell, facts{Index: was.applied, Applied: o.Applied})
 	case o.Applied > o.Commit:
-		return c.violated(monotonic, nodes(), "%s applied index %d, but its commit index is %d", id, o.Applied, o.Commit)
+		return s.violated(failure.AppliedBeyondCommit, facts{Index: o.Applied, Commit: o.Commit})
 	case o.Commit > o.LastIndex:
-		return c.violated(monotonic, nodes(), "%s has commit index %d, but its log ends at %d", id, o.Commit, o.LastIndex)
+		return s.violated(failure.CommitBeyondLog, facts{Commit: o.Commit, Last: o.LastIndex})
 	case s.unordered != 0:
 		i := s.unordered
-		return c.violated(monotonic, nodes(), "%s has an entry of term %d at index %d after one of term %d", id, s.n.log.term(i), i, s.n.log.term(i-1))
+		return s.violated(failure.TermsUnordered,
+			facts{Index: i, EntryTerm: s.n.log.term(i), OtherEntryTerm: s.n.log.term(i - 1)})
 	case s.lastTerm > o.Term:
-		return c.violated(monotonic, nodes(), "%s is in term %d with an entry of term %d at index %d", id, o.Term, s.lastTerm, o.LastIndex)
+		return s.violated(failure.EntryFromLaterTerm, facts{Index: o.LastIndex, EntryTerm: s.lastTerm})
 	}
 	return nil
 }

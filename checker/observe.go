@@ -1,8 +1,10 @@
 package checker
 
 import (
+	"fmt"
 	"time"
 
+	"raftsim/internal/failure"
 	"raftsim/raft"
 )
 
@@ -58,7 +60,7 @@ type step struct {
 // changed the node, including the last before a crash, and whenever [Checker.Owes] returns true. It does not retain o.
 func (c *Checker) Observe(at Moment, o *Observation) *Violation {
 	if o.Node-1 >= raft.NodeID(len(c.nodes)-1) && c.node(o.Node) == nil {
-		return c.report(at, malformed(o.Node, "an observation of %s: nodes are n1 to n%d", o.Node, mostNodes))
+		return c.report(at, violation(failure.UnknownNode, facts{Node: o.Node, Limit: mostNodes}))
 	}
 	n := &c.nodes[o.Node]
 	s := &n.seen
@@ -93,8 +95,8 @@ func (c *Checker) ObserveProgress(at Moment, o *Observation) *Violation {
 
 // observe judges an observation that shows something new.
 func (c *Checker) observe(at Moment, n *node, o *Observation) *Violation {
-	var s step
-	s.n, s.o, s.event, s.at, s.was, s.known = n, o, at.Event, at.At, &n.seen, c.Committed()
+	s := &c.step
+	*s = step{n: n, o: o, event: at.Event, at: at.At, was: &n.seen, known: c.Committed()}
 	if v := inconsistent(n, o); v != nil {
 		return v
 	}
@@ -107,12 +109,12 @@ func (c *Checker) observe(at Moment, n *node, o *Observation) *Violation {
 	}
 	s.elected = o.Role == raft.Leader && (s.was.role != raft.Leader || s.was.term != o.Term)
 
-	c.takeLog(&s)
-	c.takeCommit(&s)
+	c.takeLog(s)
+	c.takeCommit(s)
 	if o.InForceWhenApplied {
-		c.takeApplied(&s)
+		c.takeApplied(s)
 	}
-	v := c.judge(&s)
+	v := c.judge(s)
 
 	if s.was.leads() && !s.boot && (o.Role != raft.Leader || o.Term != s.was.term) {
 		c.stepsDown(n, o.Commit)
@@ -124,7 +126,7 @@ func (c *Checker) observe(at Moment, n *node, o *Observation) *Violation {
 	if compacted {
 		c.forget()
 	}
-	return c.keepsPromises(&s, v)
+	return c.keepsPromises(s, v)
 }
 
 // keepsPromises judges, unless v is wrong already, what the node has promised and said by what it is after the event.
@@ -146,67 +148,6 @@ func (c *Checker) keeps(n *node) *Violation {
 		return v
 	}
 	return c.keepsClaims(n)
-}
-
-// judge asks the properties in their order, each only when the step can have broken it.
-func (c *Checker) judge(s *step) *Violation {
-	if s.elected {
-		if v := c.electionSafety(s); v != nil {
-			return v
-		}
-	}
-	if s.fork != 0 && c.checks(leaderAppendOnly) {
-		if v := c.leaderAppendOnly(s); v != nil {
-			return v
-		}
-	}
-	if s.mismatch != 0 {
-		return c.logMatching(s)
-	}
-	if (s.elected || s.claim != 0) && c.checks(leaderCompleteness) {
-		if v := c.leaderCompleteness(s); v != nil {
-			return v
-		}
-	}
-	if s.o.Applied > s.was.applied && c.checks(stateMachineSafety) {
-		if v := c.stateMachineSafety(s); v != nil {
-			return v
-		}
-	}
-	if (s.o.Commit > s.was.commit || s.fork != 0 || s.o.Base != s.was.base || s.boot) && c.checks(committedEntries) {
-		if v := c.committedEntries(s); v != nil {
-			return v
-		}
-	}
-	if c.checks(durablePromises) {
-		if v := c.durablePromises(s); v != nil {
-			return v
-		}
-	}
-	if c.checks(durableState) {
-		if v := c.durableState(s); v != nil {
-			return v
-		}
-	}
-	if c.checks(monotonic) {
-		if v := c.monotonic(s); v != nil {
-			return v
-		}
-	}
-	if s.boot && c.checks(incarnations) {
-		if v := c.incarnations(s); v != nil {
-			return v
-		}
-	}
-	if c.checks(configurationChanges) {
-		if v := c.configurationChanges(s); v != nil {
-			return v
-		}
-	}
-	if c.checks(refinement) {
-		return c.refinement(s)
-	}
-	return nil
 }
 
 // takeLog brings the node's shadow up to date, at a cost of the entries handed over.
@@ -277,50 +218,46 @@ func inconsistent(n *node, o *Observation) *Violation {
 	boot := o.Boot != n.seen.boot
 	switch {
 	case o.Boot == 0 || boot && o.Boot <= n.boots:
-		return malformed(n.id, "%s reports boot %d after boot %d: boots count up from 1", n.id, o.Boot, n.boots)
+		return violation(failure.BootsUnordered, facts{Node: n.id, Count: uint64(o.Boot), Limit: uint64(n.boots)})
 	case !boot && o.Incarnation != n.incarnation && o.Incarnation != 0:
-		return malformed(n.id, "%s reports incarnation %d and, in the same boot, incarnation %d",
-			n.id, n.incarnation, o.Incarnation)
+		return violation(failure.TwoIncarnations,
+			facts{Node: n.id, Text: fmt.Sprintf("%d", o.Incarnation), OtherText: fmt.Sprintf("%d", n.incarnation)})
 	case o.Base > o.LastIndex || o.LastIndex > farthestIndex || o.Base == 0 && o.BaseTerm != 0:
-		return malformed(n.id, "%s reports a log that begins after index %d, of term %d, and ends at %d",
-			n.id, o.Base, o.BaseTerm, o.LastIndex)
+		return violation(failure.InvalidLogRange, facts{Node: n.id, Index: o.Base, EntryTerm: o.BaseTerm, Last: o.LastIndex})
 	case boot && o.Changed != o.Base+1:
-		return malformed(n.id,
-			"%s first reports boot %d with changes from index %d: changes must start at %d, where its log begins",
-			n.id, o.Boot, o.Changed, o.Base+1)
+		return violation(failure.PartialFirstReport,
+			facts{Node: n.id, Count: uint64(o.Boot), Index: o.Changed, OtherIndex: o.Base + 1})
 	case o.Role > raft.Leader:
-		return malformed(n.id, "%s reports the unknown %s", n.id, o.Role)
+		return violation(failure.UnknownRole, facts{Node: n.id, Name: o.Role.String()})
 	case o.DurableIndex > o.LastIndex:
-		return malformed(n.id, "%s reports a log that ends at %d but is durable up to %d", n.id, o.LastIndex, o.DurableIndex)
+		return violation(failure.DurableBeyondLog, facts{Node: n.id, Last: o.LastIndex, Index: o.DurableIndex})
 	case !boot && o.Base < n.seen.base:
-		return malformed(n.id, "%s reports a log that begins after index %d, but earlier in this boot it began after %d",
-			n.id, o.Base, n.seen.base)
+		return violation(failure.BaseFell, facts{Node: n.id, Index: o.Base, OtherIndex: n.seen.base})
 	case o.Changed == 0:
 		if o.LastIndex != n.seen.last || len(o.Suffix) != 0 {
-			return malformed(n.id,
-				"%s reports a log that ends at %d, with %d entries attached, but no change since it ended at %d",
-				n.id, o.LastIndex, len(o.Suffix), n.seen.last)
+			return violation(failure.UnreportedChange,
+				facts{Node: n.id, Last: o.LastIndex, Count: uint64(len(o.Suffix)), OtherLast: n.seen.last})
 		}
 		if was := n.termAt(o.Base); was != o.BaseTerm {
-			return malformed(n.id, "%s reports an unchanged log, but term %d at index %d, where it was %d",
-				n.id, o.BaseTerm, o.Base, was)
+			return violation(failure.BaseTermChanged,
+				facts{Node: n.id, Index: o.Base, EntryTerm: o.BaseTerm, OtherEntryTerm: was})
 		}
 		return nil
 	case o.Changed <= o.Base || o.Changed-1 > o.LastIndex:
-		return malformed(n.id, "%s reports changes from index %d of a log that begins after %d and ends at %d",
-			n.id, o.Changed, o.Base, o.LastIndex)
+		return violation(failure.ChangeOutsideLog, facts{Node: n.id, Index: o.Changed, OtherIndex: o.Base, Last: o.LastIndex})
 	case o.Changed > n.log.n && o.Changed != o.Base+1:
-		return malformed(n.id, "%s reports changes from index %d of a log that ended at %d and ends at %d",
-			n.id, o.Changed, n.log.last(), o.LastIndex)
+		return violation(failure.ChangeAfterGap,
+			facts{Node: n.id, Index: o.Changed, OtherLast: n.log.last(), Last: o.LastIndex})
 	case !boot && (o.Changed != o.Base+1 || o.Base == n.seen.base) && n.termAt(o.Base) != o.BaseTerm:
-		return malformed(n.id, "%s reports changes from index %d only, but term %d at index %d, where it was %d",
-			n.id, o.Changed, o.BaseTerm, o.Base, n.termAt(o.Base))
+		return violation(failure.ChangeBeforeSuffix,
+			facts{Node: n.id, OtherIndex: o.Changed, Index: o.Base, EntryTerm: o.BaseTerm, OtherEntryTerm: n.termAt(o.Base)})
 	case raft.Index(len(o.Suffix)) != o.LastIndex-(o.Changed-1):
-		return malformed(n.id, "%s reports %d entries for the indexes %d to %d", n.id, len(o.Suffix), o.Changed, o.LastIndex)
+		return violation(failure.WrongEntryCount,
+			facts{Node: n.id, Count: uint64(len(o.Suffix)), Index: o.Changed, Last: o.LastIndex})
 	}
 	for i := range o.Suffix {
 		if want := o.Changed + raft.Index(i); o.Suffix[i].Index != want {
-			return malformed(n.id, "%s reports an entry with index %d at position %d", n.id, o.Suffix[i].Index, want)
+			return violation(failure.WrongEntryIndex, facts{Node: n.id, Index: o.Suffix[i].Index, OtherIndex: want})
 		}
 	}
 	return nil

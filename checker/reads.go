@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"raftsim/checker/spec"
+	"raftsim/internal/failure"
 	"raftsim/raft"
 	"raftsim/raft/kv"
 )
@@ -277,7 +278,7 @@ func (c *Checker) servesRead(n *node, s *served) *Violation {
 	}
 	v := c.readsAsLeader(n, s)
 	if v != nil && index != 0 {
-		return c.misread(n, s, "ServeRead", "with read index %d, but has only applied index %d", index, n.seen.applied)
+		return n.misread(s, failure.ReadBeforeApply, facts{Index: index, Applied: n.seen.applied})
 	}
 	return v
 }
@@ -290,40 +291,39 @@ func (c *Checker) readsAsLeader(n *node, s *served) *Violation {
 	}
 	switch {
 	case term == 0 || term != n.seen.term:
-		return c.misread(n, s, "HandleReadIndexResponse", "in term %d without a read index", n.seen.term)
+		return n.misread(s, failure.ReadWithoutIndex, facts{})
 	case !spec.KnowsCommitted(n.log.term(n.seen.commit), term):
-		return c.misread(n, s, "ReadIndex", "as leader of term %d before committing an entry in that term", term)
+		return n.misread(s, failure.ReadBeforeCommit, facts{})
 	}
 	if ok, short, who := n.confirmed(term, &s.inquiry); !ok {
 		switch {
 		case !c.leases:
-			return c.misread(n, s, "ConfirmRead",
-				"as leader of term %d, confirmed by %d of %d since it was asked, by %v of %v", term, len(who), len(short),
-				who, ids(short))
+			return n.misread(s, failure.ReadUnconfirmed, tallied(facts{}, short, who))
 		case s.led > term: // its lease may have ended since it was asked
-			return c.misread(n, s, "LeaseRead", "by its lease as leader of term %d, and %s was elected in term %d before it was asked", term, c.leaders[s.led], s.led)
+			return n.misread(s, failure.LeaseReadDeposed, facts{Other: c.leaders[s.led], OtherTerm: s.led})
 		case s.deposable:
-			return c.misread(n, s, "LeaseRead", "by its lease as leader of term %d, but no quorum had granted the lease", term)
+			return n.misread(s, failure.LeaseReadUngranted, facts{})
 		}
 	}
 	// What it knows to be committed reaches up to its own first entry at least.
 	index := max(s.commit, n.first)
 	switch {
 	case s.to == raft.None && !spec.MayServe(n.seen.applied, index):
-		return c.misread(n, s, "ServeRead", "as leader of term %d, and has applied index %d, while index %d was committed", term, n.seen.applied, index)
+		return n.misread(s, failure.LeaderReadBeforeApply, facts{Index: index, Applied: n.seen.applied})
 	case s.to != raft.None && (s.index < index || s.index > n.seen.commit):
-		return c.misread(n, s, "HandleReadIndexRequest", "as leader of term %d, which had committed index %d when it was asked, and index %d now", term, index, n.seen.commit)
+		return n.misread(s, failure.WrongReadIndex, facts{Index: index, Commit: n.seen.commit})
 	}
 	return nil
 }
 
-// misread is a violation by a node that serves a read, or tells another to.
-func (c *Checker) misread(n *node, s *served, action, format string, args ...any) *Violation {
-	nodes, what := []raft.NodeID{n.id}, n.id.String()+" serves a read"
-	if s.to != raft.None {
-		nodes, what = append(nodes, s.to), fmt.Sprintf("%s tells %s to read at index %d", n.id, s.to, s.index)
+// misread returns a violation by a node that serves a read, or gives another node a read index.
+func (n *node) misread(s *served, k *failure.Kind, f facts) *Violation {
+	f.Node, f.Term, f.Text = n.id, n.seen.term, "serves a read"
+	if s.to == raft.None {
+		return violation(k, f)
 	}
-	return c.violated(refinement, nodes, "%s %s: %s is not enabled", what, fmt.Sprintf(format, args...), action)
+	f.Peer, f.OtherIndex, f.Text = s.to, s.index, fmt.Sprintf("tells %s to read at index %d", s.to, s.index)
+	return violation(k, f, n.id, s.to)
 }
 
 // throughLog says whether a read has taken its turn in the log, or may have: where nobody tells what a state machine takes in.

@@ -4,6 +4,7 @@ import (
 	"bytes"
 
 	"raftsim/checker/spec"
+	"raftsim/internal/failure"
 	"raftsim/raft"
 )
 
@@ -79,21 +80,14 @@ func (c *Checker) refinement(s *step) *Violation {
 // unexplained reports whether the step was caused by a message of unknown meaning.
 func (s *step) unexplained() bool { return s.event != 0 && s.n.unexplained == s.event }
 
-// notEnabled is a violation by a node of this step.
-func (c *Checker) notEnabled(s *step, action, format string, args ...any) *Violation {
-	v := c.violated(refinement, []raft.NodeID{s.n.id}, format, args...)
-	v.Detail += ": " + action + " is not enabled"
-	return v
-}
-
 // restarts is about Restart. What is on the disk is for durable-promises to ask.
 func (c *Checker) restarts(s *step) *Violation {
 	n, o := s.n, s.o
 	switch {
 	case o.Role != raft.Follower:
-		return c.notEnabled(s, "Restart", "%s starts as %s of term %d", n.id, o.Role, o.Term)
+		return s.violated(failure.RestartsInRole, facts{Name: o.Role.String()})
 	case n.boots > 0 && !n.wiped && o.Term > s.was.term:
-		return c.notEnabled(s, "Restart", "%s went down in term %d and starts in term %d", n.id, s.was.term, o.Term)
+		return s.violated(failure.RestartsInLaterTerm, facts{OtherTerm: s.was.term})
 	}
 	return nil
 }
@@ -104,23 +98,21 @@ func (c *Checker) entersTerm(s *step, a *arrival) *Violation {
 	stands := o.Term > was.term && o.Vote == n.id
 	switch {
 	case o.Term < was.term:
-		return c.notEnabled(s, "UpdateTerm", "%s goes from term %d back to term %d", n.id, was.term, o.Term)
+		return s.violated(failure.TermGoesBack, facts{OtherTerm: was.term})
 	case stands && o.Term-1 != was.term && o.Term-1 != a.term:
-		return c.notEnabled(s, "Timeout", "%s campaigns in term %d, but was in term %d", n.id, o.Term, was.term)
+		return s.violated(failure.CampaignSkipsTerm, facts{OtherTerm: was.term})
 	case stands && !s.mayStand(n.id):
-		return c.notEnabled(s, "Timeout", "%s campaigns in term %d, but is not a voter", n.id, o.Term)
+		return s.violated(failure.CampaignByNonVoter, facts{})
 	case stands && !s.mayElect() && !a.handsOver(o.Term):
-		return c.notEnabled(s, "Timeout",
-			"%s campaigns in term %d, but is bound by a lease for another %v: it has confirmed round %d of %s",
-			n.id, o.Term, s.promised(), n.keeping.round, n.keeping.to)
+		return s.violated(failure.CampaignDuringLease,
+			facts{Duration: s.promised(), Request: n.keeping.round, Other: n.keeping.to})
 	case !stands && o.Term > was.term && a.term != o.Term:
-		return c.notEnabled(s, "UpdateTerm", "%s goes from term %d to term %d without a message from that term", n.id,
-			was.term, o.Term)
+		return s.violated(failure.TermWithoutMessage, facts{OtherTerm: was.term})
 	case !stands && o.Role == raft.Candidate && (was.role != raft.Candidate || was.term != o.Term),
 		!stands && o.Vote == n.id && was.vote != n.id:
-		return c.notEnabled(s, "Timeout", "%s campaigns in term %d, which it had already entered", n.id, o.Term)
+		return s.violated(failure.CampaignInSameTerm, facts{})
 	case o.Term == was.term && o.Vote == raft.None && was.vote != raft.None:
-		return c.notEnabled(s, "UpdateTerm", "%s withdraws its vote for %s in term %d", n.id, was.vote, o.Term)
+		return s.violated(failure.VoteWithdrawn, facts{Peer: was.vote})
 	}
 	return nil
 }
@@ -132,19 +124,21 @@ func (c *Checker) grantsVote(s *step, a *arrival) *Violation {
 	if o.Term == s.was.term {
 		vote = s.was.vote
 	}
-	const action = "HandleRequestVoteRequest"
 	switch {
 	case a.kind != raft.MsgRequestVote || a.from != o.Vote:
-		return c.notEnabled(s, action, "%s votes for %s in term %d without a vote request", n.id, o.Vote, o.Term)
+		return s.violated(failure.VoteUnrequested, facts{Peer: o.Vote})
 	case !spec.MayVote(a.term, o.Term, vote, raft.None, o.Vote):
-		return c.notEnabled(s, action, "%s votes for %s, who asked in term %d, in term %d, with a vote for %s before", n.id, o.Vote, a.term, o.Term, vote)
+		kind := failure.SecondVote
+		if vote == raft.None {
+			kind = failure.VoteForOldRequest
+		}
+		return s.violated(kind, facts{Peer: o.Vote, OtherTerm: a.term, Other: vote})
 	case !spec.UpToDate(a.logTerm, a.index, n.lastTerm(), n.log.last()):
-		return c.notEnabled(s, action, "%s, whose log ends at index %d of term %d, votes in term %d for %s, whose log ends at index %d of term %d",
-			n.id, n.log.last(), n.lastTerm(), o.Term, o.Vote, a.index, a.logTerm)
+		return s.violated(failure.VoteForStaleLog,
+			facts{Peer: o.Vote, Last: n.log.last(), EntryTerm: n.lastTerm(), OtherLast: a.index, OtherEntryTerm: a.logTerm})
 	case !s.mayElect() && !a.transfer:
-		return c.notEnabled(s, action,
-			"%s votes for %s in term %d, but is bound by a lease for another %v: it has confirmed round %d of %s",
-			n.id, o.Vote, o.Term, s.promised(), n.keeping.round, n.keeping.to)
+		return s.violated(failure.VoteDuringLease,
+			facts{Peer: o.Vote, Duration: s.promised(), Request: n.keeping.round, Other: n.keeping.to})
 	}
 	return nil
 }
@@ -153,7 +147,7 @@ func (c *Checker) grantsVote(s *step, a *arrival) *Violation {
 func (c *Checker) becomesLeader(s *step) *Violation {
 	n, o, was := s.n, s.o, s.was
 	if was.role != raft.Candidate && o.Term == was.term || o.Vote != n.id {
-		return c.notEnabled(s, "BecomeLeader", "%s becomes leader of term %d, in which it was %s", n.id, o.Term, was.role)
+		return s.violated(failure.LeadsWithoutCampaign, facts{Name: was.role.String()})
 	}
 	ok, short, who := agree(s.configuration(), func(m *raft.Member) bool {
 		if m.ID == n.id {
@@ -164,9 +158,8 @@ func (c *Checker) becomesLeader(s *step) *Violation {
 	if ok {
 		return nil
 	}
-	return c.notEnabled(s, "BecomeLeader", "%s becomes leader of term %d with %d votes of %d, from %v of %v%s",
-		n.id, o.Term, len(who), len(short), who, ids(short),
-		changing(s.configuration(), short))
+	return s.outvoted(failure.LeadsByMinority, failure.LeadsByOneSide, facts{Text: changing(s.configuration(), short)},
+		short, who)
 }
 
 // changesLog is about what writes a log.
@@ -175,8 +168,7 @@ func (c *Checker) changesLog(s *step, a *arrival) *Violation {
 	switch {
 	case s.renewed:
 		if !n.offered(o.Base, o.BaseTerm) || o.Role == raft.Leader || o.LastIndex != o.Base && !c.wroteOn(s) {
-			return c.notEnabled(s, "HandleInstallSnapshotRequest",
-				"%s installs a snapshot at index %d in term %d that it never received", n.id, o.Base, o.Term)
+			return s.violated(failure.InstallsUnsent, facts{Index: o.Base})
 		}
 		return nil
 	case o.Role == raft.Leader:
@@ -205,13 +197,13 @@ func (c *Checker) wroteOn(s *step) bool {
 
 // appendsOwn is about ClientRequest and the like.
 func (c *Checker) appendsOwn(s *step) *Violation {
-	n, o := s.n, s.o
+	o := s.o
 	if s.fork != 0 {
-		return c.notEnabled(s, "ClientRequest", "%s, leader of term %d, loses its entry of index %d", n.id, o.Term, s.fork)
+		return s.violated(failure.LeaderLosesEntry, facts{Index: s.fork})
 	}
 	for i := s.was.last + 1; i <= o.LastIndex; i++ {
 		if e := s.entry(i); e.Term != o.Term {
-			return c.notEnabled(s, "ClientRequest", "%s, leader of term %d, appends an entry of term %d at index %d", n.id, o.Term, e.Term, i)
+			return s.violated(failure.LeaderAppendsOtherTerm, facts{Index: i, EntryTerm: e.Term})
 		}
 	}
 	return nil
@@ -219,7 +211,6 @@ func (c *Checker) appendsOwn(s *step) *Violation {
 
 // takesEntries is about HandleAppendEntriesRequest.
 func (c *Checker) takesEntries(s *step, a *arrival) *Violation {
-	const action = "HandleAppendEntriesRequest"
 	n, o := s.n, s.o
 	first := s.was.last + 1
 	if s.fork != 0 {
@@ -228,27 +219,22 @@ func (c *Checker) takesEntries(s *step, a *arrival) *Violation {
 	end := a.index + raft.Index(len(a.entries))
 	switch {
 	case a.kind != raft.MsgAppendEntries:
-		return c.notEnabled(s, action, "%s changes its log from index %d on in term %d without receiving entries",
-			n.id, first, o.Term)
+		return s.violated(failure.LogChangesUnprompted, facts{Index: first})
 	case a.term != o.Term:
-		return c.notEnabled(s, action,
-			"%s changes its log from index %d on in term %d on a message from %s, leader of term %d", n.id, first,
-			o.Term, a.from, a.term)
+		return s.violated(failure.AcceptsOtherTerm, facts{Index: first, Peer: a.from, OtherTerm: a.term})
 	case first <= a.index || first > end || o.LastIndex != end:
-		return c.notEnabled(s, action,
-			"%s changes its log from index %d to %d in term %d, but received the entries from %d to %d", n.id, first,
-			o.LastIndex, o.Term, a.index+1, end)
+		return s.violated(failure.ChangesOtherRange,
+			facts{Index: first, Last: o.LastIndex, OtherIndex: a.index + 1, OtherLast: end})
 	case !n.follows(a):
-		return c.notEnabled(s, action, "%s takes entries in term %d that come after one of term %d at index %d, where it has one of term %d",
-			n.id, o.Term, a.logTerm, a.index, n.log.term(a.index))
+		return s.violated(failure.AcceptsMismatch,
+			facts{Index: a.index, EntryTerm: n.log.term(a.index), OtherEntryTerm: a.logTerm})
 	case s.fork != 0 && a.entries[first-a.index-1].Term == s.lost.term:
-		return c.notEnabled(s, action, "%s drops its entry of term %d at index %d, which the leader of term %d has as well", n.id, s.lost.term, first, o.Term)
+		return s.violated(failure.DropsMatching, facts{Index: first, EntryTerm: s.lost.term})
 	}
 	for i := first; i <= end; i++ {
 		sent, e := &a.entries[i-a.index-1], s.entry(i)
 		if e.Term != sent.Term || e.Kind != sent.Kind || !bytes.Equal(e.Data, sent.Data) {
-			return c.notEnabled(s, action,
-				"%s takes an entry of term %d at index %d, but received a different one of term %d", n.id, e.Term, i, sent.Term)
+			return s.violated(failure.StoresOtherEntry, facts{Index: i, EntryTerm: e.Term, OtherEntryTerm: sent.Term})
 		}
 	}
 	return nil
@@ -271,7 +257,6 @@ func (c *Checker) advancesCommit(s *step, a *arrival) *Violation {
 	if o.Role == raft.Leader || was.leads() && was.term == o.Term { // who is no voter any more leads no longer
 		return c.commitsByCounting(s)
 	}
-	const action = "HandleAppendEntriesRequest"
 	sent := a.index + raft.Index(len(a.entries))
 	end := max(sent, o.Base, n.verifiedIn(o.Term))
 	if n.acked.term == o.Term {
@@ -286,14 +271,11 @@ func (c *Checker) advancesCommit(s *step, a *arrival) *Violation {
 	case s.renewed && o.Commit <= n.toldCommit.index && (n.toldCommit.term < o.Term || n.toldCommit.term == o.Term && o.Commit <= end):
 		return nil // it was told while the snapshot was written, maybe in an earlier term
 	case a.kind != raft.MsgAppendEntries || a.term != o.Term:
-		return c.notEnabled(s, action, "%s commits index %d in term %d without a message from its leader", n.id,
-			o.Commit, o.Term)
+		return s.violated(failure.CommitsUnprompted, facts{Index: o.Commit})
 	case o.Commit > a.commit:
-		return c.notEnabled(s, action, "%s commits index %d in term %d, but its leader announced only %d", n.id,
-			o.Commit, o.Term, a.commit)
+		return s.violated(failure.CommitsBeyondLeader, facts{Index: o.Commit, Commit: a.commit})
 	case o.Commit > end || !n.follows(a) || len(a.entries) > 0 && n.log.has(sent) && n.log.term(sent) != a.entries[len(a.entries)-1].Term:
-		return c.notEnabled(s, action,
-			"%s commits index %d in term %d, but is only known to match the leader up to %d", n.id, o.Commit, o.Term, end)
+		return s.violated(failure.CommitsUnverified, facts{Index: o.Commit, Last: end})
 	}
 	return nil
 }
@@ -302,7 +284,7 @@ func (c *Checker) advancesCommit(s *step, a *arrival) *Violation {
 func (c *Checker) commitsByCounting(s *step) *Violation {
 	n, o := s.n, s.o
 	if term := n.log.term(o.Commit); !spec.CommitsByCounting(term, o.Term) {
-		return c.notEnabled(s, "AdvanceCommitIndex", "%s, leader of term %d, commits index %d, of term %d", n.id, o.Term, o.Commit, term)
+		return s.violated(failure.CommitsEarlierTerm, facts{Index: o.Commit, EntryTerm: term})
 	}
 	if s.countedPlainly() {
 		return nil
@@ -320,10 +302,8 @@ func (c *Checker) commitsByCounting(s *step) *Violation {
 	if ok {
 		return nil
 	}
-	return c.notEnabled(s, "AdvanceCommitIndex",
-		"%s, leader of term %d, commits index %d with %d copies of %d, on %v of %v%s", n.id, o.Term, o.Commit,
-		len(who), len(short), who, ids(short),
-		changing(s.configuration(), short))
+	return s.outvoted(failure.CommitsByMinority, failure.CommitsByOneSide,
+		facts{Index: o.Commit, Text: changing(s.configuration(), short)}, short, who)
 }
 
 // countedPlainly is the case of nearly every commit, at less cost: of a majority by the latest configuration, which is not joint.

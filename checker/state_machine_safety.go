@@ -1,6 +1,9 @@
 package checker
 
-import "raftsim/raft"
+import (
+	"raftsim/internal/failure"
+	"raftsim/raft"
+)
 
 // stateMachineSafety is State Machine Safety: when a node has applied an entry at an index, no node ever
 // applies a different entry at that index.
@@ -15,20 +18,19 @@ import "raftsim/raft"
 // Raft paper §5.4.3, Figure 3. Ongaro's TLA+ specification has no state machine: commitIndex stands for it,
 // and the property follows from Lemmas 8 and 9 of the proof (dissertation, appendix B.3).
 func (c *Checker) stateMachineSafety(s *step) *Violation {
-	id, i := s.n.id, s.o.Applied
+	i := s.o.Applied
 	if i > c.Committed() {
-		return c.violated(stateMachineSafety, []raft.NodeID{id}, "%s applied index %d, but only index %d is committed", id, i, c.Committed())
+		return s.violated(failure.AppliedUncommitted, facts{Index: i, Commit: c.Committed()})
 	}
 	if holds(&s.n.log, &c.committed, i) {
 		return nil
 	}
 	at := missing(&s.n.log, &c.committed, i)
 	if at > s.o.LastIndex {
-		return c.violated(stateMachineSafety, []raft.NodeID{id}, "%s applied index %d, but its log ends at %d", id, i, s.o.LastIndex)
+		return s.violated(failure.AppliedBeyondLog, facts{Index: i, Last: s.o.LastIndex})
 	}
-	return c.violated(stateMachineSafety, []raft.NodeID{id},
-		"%s applied index %d with an entry of term %d at index %d; the committed entry differs and has term %d",
-		id, i, s.n.log.term(at), at, c.committed.term(at))
+	return s.violated(failure.AppliedWrongEntry,
+		facts{Applied: i, Index: at, EntryTerm: s.n.log.term(at), OtherEntryTerm: c.committed.term(at)})
 }
 
 // sameApplied is the part about what state machines are handed; a is what the first of them was handed at
@@ -36,10 +38,11 @@ func (c *Checker) stateMachineSafety(s *step) *Violation {
 func (c *Checker) sameApplied(n *node, e *raft.Entry, entry link, a *application) *Violation {
 	switch {
 	case e.Index <= n.taken:
-		return c.violated(stateMachineSafety, []raft.NodeID{n.id}, "%s applied index %d after index %d", n.id, e.Index, n.taken)
+		return violation(failure.AppliedOutOfOrder, facts{Node: n.id, Index: e.Index, Applied: n.taken})
 	case a.by != 0 && a.entry != entry:
-		return c.violated(stateMachineSafety, []raft.NodeID{raft.NodeID(a.by), n.id}, "%s and %s applied different entries at index %d, of terms %d and %d",
-			raft.NodeID(a.by), n.id, e.Index, a.entry.term, entry.term)
+		return violation(failure.AppliedDifferent, facts{
+			Node: raft.NodeID(a.by), Peer: n.id, Index: e.Index, EntryTerm: a.entry.term, OtherEntryTerm: entry.term,
+		}, raft.NodeID(a.by), n.id)
 	}
 	return nil
 }

@@ -3,6 +3,7 @@ package failure
 import (
 	"fmt"
 	"reflect"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -154,4 +155,9 @@ func (f *Fields) Involved(nodes []raft.NodeID) []raft.NodeID {
 		return []raft.NodeID{f.Node}
 	}
 	return nodes
+}
+
+// Without returns the nodes of a list that are not in another.
+func Without(list, others []raft.NodeID) []raft.NodeID {
+	return slices.DeleteFunc(slices.Clone(list), func(id raft.NodeID) bool { return slices.Contains(others, id) })
 }
