@@ -108,8 +108,11 @@ type Config struct {
 	Link       Link
 	ClientLink Link
 	// Disk is the initial setting of every disk.
-	Disk  Disk
-	Hooks Hooks
+	Disk Disk
+	// POSIXDisks lets a crash do to the files of WASI and native programs whatever POSIX allows, instead of only what
+	// ext4, XFS or btrfs can do. Files in a node's [wal.FS] are always subject to the strict rules.
+	POSIXDisks bool
+	Hooks      Hooks
 	// Name returns the message name that [Some] and [World.CutSome] match. If nil, the message's Name method is used.
 	Name func(Message) string
 	// Memory lets disks reuse allocations. It may be nil.

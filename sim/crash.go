@@ -31,6 +31,9 @@ func (d *disk) exit() {
 // left of each file is decided for itself. A sync under way may so have had its effect, all or part of it, or none.
 func (d *disk) crash() {
 	w := d.node.world
+	if d.drive != nil {
+		d.crashDrive()
+	}
 	if n := len(d.ops); n > 0 {
 		undone := 0
 		switch d.spec.Unsynced {

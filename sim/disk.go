@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"raftsim/internal/drive"
 	"raftsim/raft"
 	"raftsim/raft/wal"
 )
@@ -51,6 +52,8 @@ type disk struct {
 	last, lastNames, ordered time.Duration
 	// syncedAt is the latest start of a completed file sync.
 	syncedAt time.Duration
+	// drive holds the files of a program, if the node runs one. copiedDrive is its counterpart of copied.
+	drive, copiedDrive *drive.Drive
 }
 
 var (
@@ -87,6 +90,8 @@ type syncing struct {
 	life          uint32
 	// done is true when the disk has done its part, and only the node has not been told.
 	done bool
+	// finishDrive is set for a sync of the drive.
+	finishDrive func(ok bool)
 }
 
 func (d *disk) init(n *node, c Disk) {
@@ -106,6 +111,7 @@ func (d *disk) set(c Disk) {
 	if c.Copied && !d.spec.Copied {
 		d.copy()
 	}
+	d.configureDrive(c)
 	d.spec = c
 	d.least = max(c.SyncLatency.Min, 0)
 	d.spread = uint64(max(c.SyncLatency.Max, d.least)-d.least) + 1
@@ -279,13 +285,13 @@ func (d *disk) SyncDir(t wal.SyncTicket) {
 }
 
 // begin starts a sync, which ends as an event.
-func (d *disk) begin(t wal.SyncTicket, file *file, version, upTo int, err error) {
+func (d *disk) begin(t wal.SyncTicket, file *file, version, upTo int, err error) *syncing {
 	w := d.node.world
 	ref := w.syncs.take()
 	s := w.syncs.at(ref) // filled where it is: to copy what was just made makes the processor wait
 	s.file, s.upTo, s.version, s.ticket, s.err = file, upTo, version, t, err
 	s.cause, s.life, s.done = w.cause, d.node.life, false
-	s.started = w.now
+	s.started, s.finishDrive = w.now, nil
 	if d.fuse != 0 {
 		d.burn()
 	}
@@ -293,13 +299,17 @@ func (d *disk) begin(t wal.SyncTicket, file *file, version, upTo int, err error)
 	if d.spread > 1 {
 		at += time.Duration(d.latency.below(d.spread))
 	}
-	if d.spec.AnyOrder {
-		at = d.after(file, at)
-	} else {
+	switch {
+	case !d.spec.AnyOrder:
 		at = max(at, d.last)
+	case d.drive != nil: // each sync covers all earlier changes of its file, so none has to wait for another
+		at = max(at, d.ordered)
+	default:
+		at = d.after(file, at)
 	}
 	d.last = max(at, d.last)
 	w.queue.push(at, queuedSync.of(uint16(d.node.id), ref))
+	return s
 }
 
 // after is when a sync ends that waits for none but those of its own file, or of the folder.
@@ -358,11 +368,13 @@ func (d *disk) finish(s *syncing) {
 			s.file.spoilt = true
 		}
 	}
-	if s.file != nil {
+	if s.file != nil || s.finishDrive != nil {
 		d.syncedAt = max(d.syncedAt, s.started)
 	}
 	d.lied = d.lied || s.err == nil && d.spec.Lies
 	switch {
+	case s.finishDrive != nil:
+		s.finishDrive(s.err == nil)
 	case s.err != nil || d.spec.Lies || s.file != nil && s.file.spoilt:
 	case s.file != nil:
 		s.file.settle(s.version, s.upTo)
@@ -376,7 +388,7 @@ func (d *disk) wipe() {
 	clear(d.names)
 	clear(d.durable)
 	d.names, d.durable, d.ops = d.names[:0], d.durable[:0], d.ops[:0]
-	d.noted, d.lied = 0, false
+	d.noted, d.lied, d.drive = 0, false, nil
 }
 
 func (d *disk) change(op nameOp) {

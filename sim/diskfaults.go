@@ -80,6 +80,9 @@ func (d *disk) copy() {
 		d.copied = append(d.copied, name{n.name, &file{data: data, durable: len(data), read: len(data)}})
 	}
 	d.copiedNotes, d.copiedNoted = d.notes, d.noted
+	if d.drive != nil {
+		d.copiedDrive = d.drive.Backup()
+	}
 }
 
 // putBack has the disk hold what was copied. What was written since is lost, whatever the disk had said: that is as if it had lied.
@@ -89,6 +92,8 @@ func (d *disk) putBack() {
 	d.durable = append(d.durable, d.copied...)
 	d.notes, d.noted = d.copiedNotes, d.copiedNoted
 	d.copied, d.lied = nil, true
+	d.drive, d.copiedDrive = d.copiedDrive, nil
+	d.configureDrive(d.spec)
 }
 
 func flag(b bool) uint64 {
@@ -119,6 +124,9 @@ func (w *World) Files(id raft.NodeID) []string {
 	n := w.node(id)
 	if n == nil {
 		return nil
+	}
+	if n.disk.drive != nil {
+		return n.disk.drive.Paths()
 	}
 	var names []string
 	for i := range n.disk.names {

@@ -13,6 +13,9 @@ func (w *World) Unsynced(id raft.NodeID) bool {
 	if n == nil {
 		return false
 	}
+	if n.disk.drive != nil {
+		return n.disk.drive.Unsynced()
+	}
 	return len(n.disk.ops) > 0 || slices.ContainsFunc(n.disk.names, func(entry name) bool { return entry.file.unsaved() })
 }
 

@@ -61,6 +61,8 @@ type World struct {
 	shared map[any]any
 	// resource is the value of [World.Resource].
 	resource io.Closer
+	// powerFailures is the result of [World.PowerFailures].
+	powerFailures []PowerFailure
 }
 
 // script is a callback to come.

@@ -11,9 +11,10 @@ var (
 		"snapshot_every", "snapshot_keep", "snapshot_chunk",
 		"max_inflight", "max_inflight_bytes", "max_uncommitted_bytes", "session_ttl", "segment_bytes",
 		"max_append_bytes", "max_entries", "max_apply", "max_reads", "max_sessions", "snapshot_write", "max_appended",
-		"batch_delay",
+		"batch_delay", "disk",
 	}
 	readsWords = []string{"log", "index", "lease"}
+	diskWords  = []string{"linux", "posix"}
 )
 
 // normalDrift is the bound on clocks that leases count with unless a file says otherwise, in parts per million.
@@ -49,6 +50,10 @@ func (r *reader) cluster(n *node) {
 	}
 	if n := f.get("batch_delay"); n != nil {
 		c.BatchDelay = r.batchDelay(n)
+	}
+	if n := f.get("disk"); n != nil {
+		word, _ := r.word(n, "set of disk rules", diskWords)
+		c.POSIXDisks = word == "posix"
 	}
 	r.timing(f)
 	r.reads(f)

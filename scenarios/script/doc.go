@@ -22,6 +22,7 @@
 //	  nodes: 5                     # n1 ... n5; 1 to 99, default 3
 //	  election_timeout: 150ms..300ms   # default; must exceed the heartbeat
 //	  heartbeat: 50ms              # default
+//	  disk: linux                  # default; posix lets a crash do to files all that POSIX allows
 //	  batch_delay: 5ms             # default; how long a busy leader holds new entries; 0 turns batching off
 //	  pre_vote: false              # default
 //	  check_quorum: true           # default false; a leader without a majority steps down

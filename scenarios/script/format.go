@@ -122,6 +122,7 @@ func (w *writer) cluster(c *Cluster) {
 		}
 	}
 	add(c.BatchDelay != 0, "batch_delay: %v", max(c.BatchDelay, 0))
+	add(c.POSIXDisks, "disk: %v", "posix")
 	add(c.PreVote, "pre_vote: %v", true)
 	add(c.CheckQuorum, "check_quorum: %v", true)
 	add(c.Reads != ReadsLog, "reads: %v", c.Reads)

@@ -188,6 +188,9 @@ func clusterSchema() *jsonschema.Schema {
 		property{"batch_delay", "How long a leader holds new entries while two AppendEntries are in flight to a " +
 			"follower, at most half the heartbeat. 0 turns batching off. Built-in core only.",
 			with(anyOf(aTime(), &jsonschema.Schema{Enum: []any{0}}), "5ms")},
+		property{"disk", "What a power failure may do to a program's files: what ext4, XFS or btrfs can do, or all " +
+			"that POSIX allows. The built-in Raft and stepped cores always get posix.",
+			with(oneWord(diskWords...), "linux")},
 		property{"pre_vote", "Enables PreVote: a node checks that it could win before it starts an election.",
 			with(yes(), false)},
 		property{"check_quorum",

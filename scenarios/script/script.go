@@ -80,6 +80,9 @@ type Cluster struct {
 	// BatchDelay is how long a leader may hold new entries to send them together: 0 for the default of 5 ms, negative
 	// for no batching.
 	BatchDelay time.Duration
+	// POSIXDisks lets a crash do to a program's files whatever POSIX allows, instead of only what ext4, XFS or btrfs
+	// can do.
+	POSIXDisks bool
 	// Lease is the lease duration for ReadsLease, and ClockDrift the drift bound that it assumes.
 	Lease      time.Duration
 	ClockDrift PPM
