@@ -1,0 +1,145 @@
+package framing
+
+import (
+	"bytes"
+	"compress/gzip"
+	"compress/zlib"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"net/url"
+	"slices"
+	"strings"
+
+	"raftsim/internal/wire/record"
+)
+
+// A bodyDecoder decodes the body of an HTTP request or response.
+type bodyDecoder interface {
+	// step is as in [protocol].
+	step(b []byte, at int64) (int, error)
+	// finish receives the bytes that step left when the body ends, at the stream offset end.
+	finish(rest []byte, end int64) error
+}
+
+// body is an HTTP body in progress. It discards its bytes if it has no decoder.
+type body struct {
+	input
+	decoder bodyDecoder
+}
+
+func (b *body) write(data []byte, end int64) error {
+	if b.decoder == nil {
+		return nil
+	}
+	return b.feed(data, end, b.decoder.step)
+}
+
+func (b *body) finish(end int64) error {
+	ended := *b
+	*b = body{}
+	if ended.decoder == nil {
+		return nil
+	}
+	return ended.decoder.finish(ended.pending, end)
+}
+
+// jsonBody decodes a body of JSON values. It emits each at its last byte, because a receiver need not wait for the end
+// of the body. Other bodies are not errors: nodes also forward their clients' requests.
+type jsonBody struct {
+	conn     *Conn
+	template record.Record
+	encoding string
+	query    string
+	form     bool
+	scanner  jsonScanner
+	// emitted is set once the body has produced a record, and opaque once it has turned out not to be JSON.
+	emitted, opaque bool
+}
+
+func (j *jsonBody) step(b []byte, at int64) (int, error) {
+	switch {
+	case j.opaque:
+		return len(b), nil
+	case compressed(j.encoding):
+		return 0, nil
+	case b[0] == ' ' || b[0] == '\t' || b[0] == '\r' || b[0] == '\n':
+		return 1, nil
+	case b[0] == '{' || b[0] == '[':
+		size := j.scanner.scan(b)
+		if size > 0 {
+			value, err := record.ParseJSON(b[:size])
+			j.emit(value, err, at+int64(size))
+		}
+		return size, nil
+	case j.form:
+		return 0, nil
+	}
+	j.opaque = true
+	return len(b), nil
+}
+
+func (j *jsonBody) finish(rest []byte, end int64) error {
+	switch {
+	case compressed(j.encoding) && len(rest) > 0:
+		var value record.Value
+		plain, err := decompress(j.encoding, rest)
+		if err == nil {
+			value, err = record.ParseJSON(plain)
+		}
+		j.emit(value, err, end)
+	case j.emitted || j.template.Reply:
+	case j.opaque || len(rest) > 0 && !j.form:
+		j.emit(record.Value{}, errors.New("the body is not JSON"), end)
+	case len(rest) > 0 || j.query != "":
+		value, err := parseForm(j.query + "&" + string(rest))
+		j.emit(value, err, end)
+	}
+	return nil
+}
+
+func (j *jsonBody) emit(value record.Value, err error, end int64) {
+	r := j.template
+	r.Body, r.End = value, end
+	if err != nil {
+		r.Problem = err.Error()
+	}
+	j.emitted = true
+	j.conn.emit(r)
+}
+
+// parseForm decodes the parameters of a URL or a form, which some servers use for requests without entries.
+func parseForm(form string) (record.Value, error) {
+	values, err := url.ParseQuery(form)
+	object := record.Value{Kind: record.Object}
+	for _, name := range slices.Sorted(maps.Keys(values)) {
+		object.Fields = append(object.Fields, record.Field{Name: name, Value: record.Number(values.Get(name))})
+	}
+	return object, err
+}
+
+func compressed(encoding string) bool { return encoding != "" && encoding != "identity" }
+
+func decompress(encoding string, data []byte) ([]byte, error) {
+	var r io.Reader
+	var err error
+	switch strings.ToLower(encoding) {
+	case "gzip":
+		r, err = gzip.NewReader(bytes.NewReader(data))
+	case "deflate":
+		r, err = zlib.NewReader(bytes.NewReader(data))
+	default:
+		return nil, fmt.Errorf("it is compressed with %.20q; use gzip or no compression", encoding)
+	}
+	if err == nil {
+		data, err = io.ReadAll(io.LimitReader(r, MaxMessage+1))
+	}
+	if err != nil {
+		return nil, fmt.Errorf("invalid %s data: %w", encoding, err)
+	}
+	if len(data) > MaxMessage {
+		return nil, errTooLarge
+	}
+	return data, nil
+}

@@ -1,0 +1,97 @@
+// Package record holds decoded messages as trees of named fields. It connects package framing, which produces records,
+// with package mapping, which must not depend on framing's protocol libraries.
+package record
+
+// Protocol names a protocol as the start-up check prints it.
+type Protocol string
+
+// The protocols that framing detects.
+const (
+	GRPC      Protocol = "gRPC"
+	HTTP      Protocol = "JSON over HTTP"
+	JSON      Protocol = "JSON over TCP"
+	NetRPC    Protocol = "net/rpc"
+	Gob       Protocol = "gob over TCP"
+	Etcd      Protocol = "etcd's peer protocol"
+	Hashicorp Protocol = "hashicorp/raft's TCP transport"
+	Raftd     Protocol = "raftd's peer protocol"
+	Maelstrom Protocol = "Maelstrom's JSON"
+)
+
+// Record is a request or a reply.
+type Record struct {
+	Protocol Protocol
+	// Method is the RPC's name or the URL's path, in replies too. It is empty if the protocol has neither.
+	Method string
+	// Reply reports whether the side that accepted the connection wrote the record. On a stream, that side may send
+	// requests too.
+	Reply bool
+	// Call identifies the RPC or stream within its connection. It is 0 if the connection is a single stream.
+	Call uint64
+	Body Value
+	// Problem says why the body could not be decoded. The connection's later records are unaffected.
+	Problem string
+	// End is the offset in the sender's byte stream from which the receiver can decode the record.
+	End int64
+}
+
+// Kind is the type of a [Value].
+type Kind uint8
+
+// The kinds of value.
+const (
+	Null Kind = iota
+	Bool
+	Int
+	// Text is a string, a byte string, the name of an enum value, or the decimal form of a fraction.
+	Text
+	List
+	Object
+)
+
+// Value is a decoded value. Where a format omits zero values but has a schema, as protobuf and gob do, the scalar and
+// list fields are all present.
+type Value struct {
+	Kind Kind
+	// Int is an integer, or 1 for true. Unsigned integers of 2^63 and above wrap around.
+	Int  int64
+	Text string
+	// Fields holds an object's fields, or a list's elements without names.
+	Fields []Field
+}
+
+// Field is a named value.
+type Field struct {
+	Name string
+	Value
+}
+
+// Limits on one decoded value, which bound the memory and the stack that a message can take.
+const (
+	MaxDepth  = 64
+	MaxValues = 1 << 20
+)
+
+// Integer returns a value of kind [Int].
+func Integer(n int64) Value { return Value{Kind: Int, Int: n} }
+
+// String returns a value of kind [Text].
+func String(s string) Value { return Value{Kind: Text, Text: s} }
+
+// Boolean returns a value of kind [Bool].
+func Boolean(b bool) Value {
+	if b {
+		return Value{Kind: Bool, Int: 1}
+	}
+	return Value{Kind: Bool}
+}
+
+// Get returns the field with exactly this name, or a [Null] value.
+func (v Value) Get(name string) Value {
+	for i := range v.Fields {
+		if v.Fields[i].Name == name {
+			return v.Fields[i].Value
+		}
+	}
+	return Value{}
+}
