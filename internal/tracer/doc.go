@@ -2,7 +2,7 @@
 //
 // A seccomp filter stops a thread at every system call, except a few that only manage its own memory. The caller
 // decides the result of each call. The tracer also replaces the inputs that bypass system calls: the vDSO, the
-// auxiliary vector, address randomization and, where the CPU can trap them, rdtsc and cpuid.
+// auxiliary vector, address randomization, rdtsc and cpuid. It preempts a thread that spins on memory.
 //
 // A failed ptrace request is recorded in the [Process] and returned by the next [Thread.Run].
 package tracer

@@ -20,8 +20,11 @@ var absent = []uint32{
 	unix.SYS_PIDFD_SEND_SIGNAL,
 }
 
-// seccompFilter returns a BPF program that stops all other calls.
-func seccompFilter() []byte {
+// mapKind selects the flags of mmap that must equal MAP_ANONYMOUS for the call to be unobserved.
+const mapKind = unix.MAP_ANONYMOUS | unix.MAP_SHARED | unix.MAP_FIXED
+
+// seccompFilter returns a BPF program that stops all other calls, and every mmap if capped is set.
+func seccompFilter(capped bool) []byte {
 	const number, arch, ipLow, ipHigh, arg2, arg3 = 0, 4, 8, 12, 32, 40 // offsets in struct seccomp_data
 	const allow, stop = unix.SECCOMP_RET_ALLOW, unix.SECCOMP_RET_TRACE
 	const refuse = unix.SECCOMP_RET_ERRNO | uint32(unix.ENOSYS)
@@ -34,13 +37,15 @@ func seccompFilter() []byte {
 		jump := unix.SockFilter{Code: unix.BPF_JMP | unix.BPF_JEQ, K: k, Jf: uint8(len(body) / 8)}
 		return append(Bytes(&jump), body...)
 	}
+	allocate := ret(allow)
+	if capped {
+		allocate = ret(stop)
+	}
 	rules := [][]byte{
 		load(ipLow),
 		ifEqual(regionAddress+injectOffset+2, load(ipHigh), ifEqual(0, ret(allow))),
 		load(number),
-		ifEqual(unix.SYS_MMAP,
-			load(arg3), and(unix.MAP_ANONYMOUS|unix.MAP_SHARED|unix.MAP_FIXED), ifEqual(unix.MAP_ANONYMOUS, ret(allow)),
-			ret(stop)),
+		ifEqual(unix.SYS_MMAP, load(arg3), and(mapKind), ifEqual(unix.MAP_ANONYMOUS, allocate), ret(stop)),
 		ifEqual(unix.SYS_MPROTECT, load(arg2), and(unix.PROT_WRITE), ifEqual(0, ret(allow)), ret(stop)),
 	}
 	for _, call := range unobserved {

@@ -4,10 +4,13 @@ package tracer
 
 import "golang.org/x/sys/unix"
 
+// trapCost is the share of [Shared.Budget] that an emulated rdtsc takes.
+const trapCost = 16
+
 func cpuid(leaf, subleaf uint32) (a, b, c, d uint32)
 
-// trapInstructions asks the kernel to make cpuid, and optionally rdtsc, fault. Many CPUs and hypervisors cannot, and
-// the instructions then return real values.
+// trapInstructions asks the kernel to make cpuid, and optionally rdtsc, fault. That covers generated code, which
+// trapSites does not, but many CPUs and hypervisors cannot do it.
 func (t *Thread) trapInstructions(rdtsc bool) {
 	const archSetCPUID = 0x1012
 	t.Inject(unix.SYS_ARCH_PRCTL, archSetCPUID, 0)
@@ -23,17 +26,21 @@ func (t *Thread) emulateInstruction() bool {
 	if !t.Read(r.Rip, code[:]) {
 		return false
 	}
+	if code[0] == opCLI {
+		code[0] = codeCPUID[0]
+	}
 	switch {
-	case string(code[:2]) == "\x0f\xa2":
+	case string(code[:2]) == codeCPUID:
 		a, b, c, d := maskedCPUID(uint32(r.Rax), uint32(r.Rcx))
 		r.Rax, r.Rbx, r.Rcx, r.Rdx = uint64(a), uint64(b), uint64(c), uint64(d)
-	case string(code[:]) == "\x0f\x01\xf9":
+	case string(code[:]) == codeRDTSCP:
 		r.Rip++
 		r.Rcx = 0
 		fallthrough
-	case string(code[:2]) == "\x0f\x31":
+	case string(code[:2]) == codeRDTSC:
 		shared := t.tracer.Shared
 		shared.Now += ClockCost
+		shared.Budget -= trapCost
 		r.Rax, r.Rdx = uint64(uint32(shared.Now)), uint64(shared.Now>>32)
 	default:
 		return false

@@ -88,6 +88,9 @@ func (t *Thread) Map(f *os.File, writable bool, args [6]uint64) int64 {
 	args[4] = uint64(fd)
 	result := t.Inject(unix.SYS_MMAP, args[:]...)
 	t.require("close", t.Inject(unix.SYS_CLOSE, uint64(fd)))
+	if result >= 0 && args[2]&unix.PROT_EXEC != 0 && args[3]&unix.MAP_SHARED == 0 {
+		t.trapSites(t.sitesOf(f), uint64(result), args[5], args[1])
+	}
 	return result
 }
 

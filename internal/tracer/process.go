@@ -68,6 +68,7 @@ func (tr *Tracer) Start(program Program) (*Thread, error) {
 	entry := t.patchAuxv(&program)
 	t.enclose()
 	t.Inject(unix.SYS_PRCTL, unix.PR_SET_NAME, tr.scratch([]byte("raftsim-guest\x00"))) // for ps and top
+	t.trapProgram(program.File, image, entry)
 	t.trapInstructions(!t.patchGo(image, entry))
 	if p.err != nil {
 		return nil, errors.Join(fmt.Errorf("%w: %w", ErrRefused, p.err), p.Kill())

@@ -136,7 +136,7 @@ func (tr *Tracer) mapRegion() error {
 		return errors.Join(err, tr.file.Close())
 	}
 	clock, fastCall := guestCode()
-	filter := seccompFilter()
+	filter := seccompFilter(tr.addressCap != "")
 	writeVDSO(tr.region)
 	writeThunks(tr.region)
 	copy(tr.region[clockOffset:], clock[:])

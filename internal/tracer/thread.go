@@ -34,6 +34,9 @@ type Thread struct {
 	regs    unix.PtraceRegs
 	dirty   bool // regs differs from the real registers
 	exiting bool
+	// loop is the length of the spin loop in which the thread is stopped, or 0.
+	loop        int
+	preemptions uint32
 }
 
 // Call returns the system call at which the thread has stopped.
@@ -53,29 +56,62 @@ func (t *Thread) Restart() {
 	t.Return(int64(t.regs.Orig_rax))
 }
 
-// Run resumes the thread until its next system call, or until an instruction faults.
-func (t *Thread) Run() (fault *Siginfo, err error) {
-	var busy time.Duration
-	for t.err == nil {
+// Stop is the reason why [Thread.Run] returned. The zero value means a system call.
+type Stop struct {
+	// Fault is set if an instruction faulted.
+	Fault *Siginfo
+	// Loop, unless zero, is the number of instructions in the spin loop at which the thread was preempted.
+	Loop int
+}
+
+// Address returns the address of the next instruction.
+func (t *Thread) Address() uint64 { return t.regs.Rip }
+
+// Run resumes the thread until its next system call, until an instruction faults, or until it spins.
+func (t *Thread) Run() (Stop, error) {
+	if t.loop > 0 && !t.dirty { // most likely it still spins
+		if t.loop = t.preemptSpin(t.loop); t.loop > 0 {
+			return Stop{Loop: t.loop}, t.err
+		}
+	}
+	t.loop = 0
+	for ticks := 0; t.err == nil; {
 		t.flush()
+		if t.allocates() {
+			t.runAllocation()
+			continue
+		}
 		s := t.resume(unix.PTRACE_CONT, 0)
 		t.loadRegs(&t.regs)
 		switch s {
 		case stopCall, stopGone:
-			return nil, t.err
+			if !t.hiddenStop() {
+				return Stop{}, t.err
+			}
 		case stopTick:
-			busy += tickInterval
-			t.checkLimits(busy)
+			ticks++
+			t.checkLimits(time.Duration(ticks) * tickInterval)
+			t.regs.Orig_rax = noCall // a call that the filter allowed may just have returned
+			// Stepping is slow, so its share of a long computation is kept small.
+			if ticks > 1 && ticks&(ticks-1) == 0 {
+				if t.loop = t.preemptSpin(min(64*ticks, maxLoop)); t.loop > 0 {
+					return Stop{Loop: t.loop}, t.err
+				}
+			}
 		default:
 			info := new(Siginfo)
 			t.ptrace(unix.PTRACE_GETSIGINFO, 0, unsafe.Pointer(info))
-			// Signals from outside the simulation have a code of 0 or less, and are dropped.
-			if info.Code > 0 && (s != stop(unix.SIGSEGV) || !t.emulateInstruction()) {
-				return info, t.err
+			switch {
+			case info.Code <= 0: // a signal from outside the simulation, which is dropped
+				t.regs.Orig_rax = noCall
+			case s != stop(unix.SIGSEGV) || !t.emulateInstruction():
+				return Stop{Fault: info}, t.err
+			case t.tracer.Shared.Budget < 0: // it waits by watching the time stamp counter
+				return Stop{Loop: 1}, t.err
 			}
 		}
 	}
-	return nil, t.err
+	return Stop{}, t.err
 }
 
 // Inject makes a real, non-blocking system call in the thread. It returns the result or a negated error number.
@@ -95,6 +131,7 @@ func (t *Thread) injectAt(code, number uint64, args ...uint64) int64 {
 	if t.loadRegs(&r); t.err != nil {
 		return -int64(unix.ESRCH)
 	}
+	t.checkAllocation(number, a, int64(r.Rdi))
 	return int64(r.Rdi)
 }
 

@@ -32,6 +32,8 @@ type Tracer struct {
 	file   *os.File
 	region []byte
 	aslr   bool
+	// addressCap describes the inherited limits on virtual memory, if any.
+	addressCap string
 	// procMemory is set once process_vm_readv has turned out to be unavailable.
 	procMemory bool
 }
@@ -41,7 +43,11 @@ func New(limits Limits) (*Tracer, error) {
 	if err := prepareProcess(); err != nil {
 		return nil, err
 	}
-	tr := &Tracer{limits: limits}
+	capped, err := addressCap()
+	if err != nil {
+		return nil, err
+	}
+	tr := &Tracer{limits: limits, addressCap: capped}
 	if err := tr.mapRegion(); err != nil {
 		return nil, fmt.Errorf("creating shared memory: %w", err)
 	}

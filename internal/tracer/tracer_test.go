@@ -37,9 +37,10 @@ func start(t *testing.T, code string) *Thread {
 }
 
 func nextCall(t *testing.T, thread *Thread) uint64 {
-	fault, err := thread.Run()
+	thread.tracer.Shared.Budget = 1000
+	stop, err := thread.Run()
 	require.NoError(t, err)
-	require.Nil(t, fault)
+	require.Zero(t, stop)
 	number, _ := thread.Call()
 	return number
 }
@@ -53,9 +54,9 @@ func TestCallerDecidesResults(t *testing.T) {
 	assert.EqualValues(t, 1000, nextCall(t, thread))
 	thread.Return(1001)
 	assert.EqualValues(t, 1001, nextCall(t, thread))
-	fault, err := thread.Run()
+	stop, err := thread.Run()
 	require.NoError(t, err)
-	assert.EqualValues(t, unix.SIGILL, fault.Signal)
+	assert.EqualValues(t, unix.SIGILL, stop.Fault.Signal)
 }
 
 func TestMemoryAccessObeysProtection(t *testing.T) {

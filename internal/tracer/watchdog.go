@@ -15,7 +15,7 @@ import (
 const tickInterval = 20 * time.Millisecond
 
 // startWatchdog arms a CPU-time timer that stops the process periodically. The process never sees the signal, so real
-// time can end a run but cannot change it.
+// time can end a run but cannot change it. The ticks also prompt the search for spin loops.
 func (t *Thread) startWatchdog() {
 	event := struct {
 		_      uint64
@@ -34,7 +34,7 @@ func (t *Thread) checkLimits(busy time.Duration) {
 	limits := t.tracer.limits
 	if busy > limits.Spin {
 		t.fail(fmt.Errorf("a thread used %v of CPU time without a system call, at address %#x; "+
-			"threads switch only at system calls, so a spin loop must sleep or yield", limits.Spin, t.regs.Rip))
+			"if it waits for another thread and counts its turns, it must sleep or yield", limits.Spin, t.regs.Rip))
 	}
 	var size, resident int64
 	statm, err := os.ReadFile(fmt.Sprintf("/proc/%d/statm", t.pid))

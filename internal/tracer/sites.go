@@ -1,0 +1,181 @@
+//go:build linux && amd64
+
+package tracer
+
+import (
+	"bytes"
+	"cmp"
+	"debug/elf"
+	"encoding/binary"
+	"io"
+	"os"
+	"slices"
+	"sync"
+
+	"golang.org/x/arch/x86/x86asm"
+	"golang.org/x/sys/unix"
+)
+
+// Many CPUs and hypervisors cannot trap rdtsc and cpuid, which libraries such as Abseil and libstdc++ use for timing
+// and to find rdrand. The tracer therefore overwrites their first byte with a privileged instruction, in the process's
+// private copy of the code.
+const (
+	codeRDTSC, codeRDTSCP, codeCPUID = "\x0f\x31", "\x0f\x01\xf9", "\x0f\xa2"
+
+	opCLI = 0xfa
+)
+
+// decode returns the first instruction of code. ok is false if it is invalid or unknown.
+func decode(code []byte) (inst x86asm.Inst, ok bool) {
+	const endbr64 = "\xf3\x0f\x1e\xfa"
+	if bytes.HasPrefix(code, []byte(endbr64)) {
+		return x86asm.Inst{Op: x86asm.NOP, Len: len(endbr64)}, true
+	}
+	var padded [32]byte // the decoder does not check the bounds of every encoding
+	n := copy(padded[:], code)
+	inst, err := x86asm.Decode(padded[:], 64)
+	return inst, err == nil && inst.Op != 0 && inst.Len <= n
+}
+
+// startsInstruction reports whether decoding a function from its start arrives at an offset.
+func startsInstruction(function []byte, offset int) bool {
+	at := 0
+	for at < offset {
+		inst, ok := decode(function[at:])
+		if !ok {
+			return false
+		}
+		at += inst.Len
+	}
+	return at == offset
+}
+
+// unwindTable is the sorted index of functions in .eh_frame_hdr. Stripped files have it too.
+type unwindTable struct {
+	image   *elf.File
+	address uint64
+	entries []unwindEntry
+}
+
+// unwindEntry holds the addresses of a function and its frame description, relative to the table.
+type unwindEntry struct{ Start, Frame int32 }
+
+func readSegment(segment *elf.Prog) []byte {
+	data, err := io.ReadAll(segment.Open())
+	if err != nil {
+		return nil
+	}
+	return data
+}
+
+// readUnwindTable returns nil if the file has no table in the encoding that linkers use on x86-64.
+func readUnwindTable(image *elf.File) *unwindTable {
+	const header, headerSize, entrySize = "\x01\x1b\x03\x3b", 12, 8
+	for _, segment := range image.Progs {
+		if segment.Type != elf.PT_GNU_EH_FRAME {
+			continue
+		}
+		data := readSegment(segment)
+		if len(data) < headerSize || string(data[:len(header)]) != header {
+			return nil
+		}
+		table := &unwindTable{image: image, address: segment.Vaddr}
+		for rest := data[headerSize:]; len(rest) >= entrySize; rest = rest[entrySize:] {
+			start, frame := binary.LittleEndian.Uint32(rest), binary.LittleEndian.Uint32(rest[4:])
+			table.entries = append(table.entries, unwindEntry{int32(start), int32(frame)})
+		}
+		return table
+	}
+	return nil
+}
+
+// function returns the start of the function that contains an address.
+func (u *unwindTable) function(addr uint64) (start uint64, ok bool) {
+	i, _ := slices.BinarySearchFunc(u.entries, int64(addr-u.address)+1, func(e unwindEntry, after int64) int {
+		return cmp.Compare(int64(e.Start), after)
+	})
+	if i == 0 {
+		return 0, false
+	}
+	start, at := u.address+uint64(u.entries[i-1].Start), u.address+uint64(u.entries[i-1].Frame)
+	var frame struct{ length, common, start, size int32 }
+	for _, segment := range u.image.Progs {
+		if segment.Type == elf.PT_LOAD && at-segment.Vaddr < segment.Filesz {
+			_, err := segment.ReadAt(Bytes(&frame), int64(at-segment.Vaddr))
+			return start, err == nil && at+8+uint64(frame.start) == start && addr-start < uint64(frame.size)
+		}
+	}
+	return 0, false
+}
+
+// findSites returns the file offsets of the instructions to trap. The same bytes also occur inside other instructions
+// and in tables, so a match counts only if it is an instruction of a function that the unwind table lists.
+func findSites(file io.ReaderAt) (sites []uint64) {
+	image, err := elf.NewFile(file)
+	if err != nil {
+		return nil
+	}
+	table := readUnwindTable(image)
+	for _, segment := range image.Progs {
+		if table == nil || segment.Type != elf.PT_LOAD || segment.Flags&elf.PF_X == 0 {
+			continue
+		}
+		text := readSegment(segment)
+		for _, code := range []string{codeRDTSC, codeRDTSCP, codeCPUID} {
+			for at := 0; ; at++ {
+				next := bytes.Index(text[at:], []byte(code))
+				if next < 0 {
+					break
+				}
+				at += next
+				start, ok := table.function(segment.Vaddr + uint64(at))
+				if start -= segment.Vaddr; ok && start <= uint64(at) && startsInstruction(text[start:], at-int(start)) {
+					sites = append(sites, segment.Off+uint64(at))
+				}
+			}
+		}
+	}
+	return sites
+}
+
+type fileVersion struct {
+	device, inode uint64
+	size          int64
+	changed       unix.Timespec
+}
+
+// siteCache maps a fileVersion to the result of findSites, for all simulations.
+var siteCache sync.Map
+
+func (t *Thread) sitesOf(file *os.File) []uint64 {
+	var stat unix.Stat_t
+	t.check("fstat", unix.Fstat(int(file.Fd()), &stat))
+	version := fileVersion{stat.Dev, stat.Ino, stat.Size, stat.Ctim}
+	if sites, ok := siteCache.Load(version); ok {
+		return sites.([]uint64)
+	}
+	sites := findSites(file)
+	if stat.Nlink > 0 { // a file in memory is never seen again
+		siteCache.Store(version, sites)
+	}
+	return sites
+}
+
+// trapSites patches a private mapping of size bytes, which starts at an offset of the file.
+func (t *Thread) trapSites(sites []uint64, addr, offset, size uint64) {
+	for _, site := range sites {
+		if site-offset < size {
+			t.poke(addr+site-offset, []byte{opCLI})
+		}
+	}
+}
+
+// trapProgram patches the program, which the real kernel has mapped.
+func (t *Thread) trapProgram(file *os.File, image *elf.File, entry uint64) {
+	sites := t.sitesOf(file)
+	for _, segment := range image.Progs {
+		if segment.Type == elf.PT_LOAD && segment.Flags&elf.PF_X != 0 {
+			t.trapSites(sites, segment.Vaddr+entry-image.Entry, segment.Off, segment.Filesz)
+		}
+	}
+}
