@@ -159,6 +159,10 @@ var calls = [...]struct {
 	unix.SYS_MLOCKALL:     {"mlockall", returns(0)},
 	unix.SYS_MUNLOCKALL:   {"munlockall", returns(0)},
 	unix.SYS_MEMFD_CREATE: {"memfd_create", sysMemfdCreate},
+	unix.SYS_SHMGET:       {"shmget", sysShmget},
+	unix.SYS_SHMAT:        {"shmat", sysShmat},
+	unix.SYS_SHMDT:        {"shmdt", sysShmdt},
+	unix.SYS_SHMCTL:       {"shmctl", sysShmctl},
 
 	// Descriptors.
 	unix.SYS_READ:          {"read", sysRead},
@@ -172,7 +176,7 @@ var calls = [...]struct {
 	unix.SYS_PWRITEV:       {"pwritev", sysWrite},
 	unix.SYS_PWRITEV2:      {"pwritev2", sysWrite},
 	unix.SYS_SENDFILE:      {"sendfile", sysSendfile},
-	unix.SYS_CLOSE:         {"close", sysClose},
+	unix.SYS_CLOSE:         {"close", sysCloseLingering},
 	unix.SYS_CLOSE_RANGE:   {"close_range", sysCloseRange},
 	unix.SYS_DUP:           {"dup", sysDup},
 	unix.SYS_DUP2:          {"dup2", legacy(sysDup3, 2)},
@@ -293,7 +297,6 @@ var calls = [...]struct {
 	unix.SYS_INOTIFY_INIT:  {"inotify_init", nil},
 	unix.SYS_INOTIFY_INIT1: {"inotify_init1", nil},
 	unix.SYS_IO_SETUP:      {"io_setup", nil},
-	unix.SYS_SHMGET:        {"shmget", nil},
 	unix.SYS_SEMGET:        {"semget", nil},
 	unix.SYS_MSGGET:        {"msgget", nil},
 	unix.SYS_MQ_OPEN:       {"mq_open", nil},

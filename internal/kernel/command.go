@@ -46,6 +46,7 @@ func (h *Host) Start(c Command) (*Process, error) {
 		return nil, fmt.Errorf("cannot start %s: %w", c.Path, err)
 	}
 	h.processes = append(h.processes, p)
+	h.creditRequest()
 	input := &pipe{}
 	p.install(0, h.describe(input.open(true, false), unix.O_RDONLY), false)
 	p.install(1, h.describe(&console{output: c.Stdout}, unix.O_WRONLY), false)
@@ -74,6 +75,7 @@ func mergeEnv(settings []string) []string {
 func (p *Process) WriteStdin(b []byte) {
 	defer p.process.host.enter()()
 	if p.stdin != nil && !p.stdin.broken() {
+		p.process.host.creditRequest()
 		p.stdin.pipe.push(b)
 	}
 }

@@ -30,6 +30,9 @@ type Conn struct {
 func (h *Host) Dial(to netip.AddrPort, notify func()) *Conn {
 	defer h.enter()()
 	c := &Conn{host: h, socket: h.net.TCP()}
+	options := c.socket.Options()
+	options.NoDelay = true
+	c.socket.SetOptions(options)
 	c.socket.Notify = func(netstack.Change) {
 		if c.socket.Connected() {
 			c.connected = true
@@ -74,6 +77,7 @@ func (c *Conn) Receive() ([]byte, error) {
 // Send queues bytes for transmission, without limit. Errors are reported by Receive.
 func (c *Conn) Send(b []byte) {
 	defer c.host.enter()()
+	c.host.creditRequest()
 	c.unsent = append(c.unsent, b...)
 	c.flush()
 }

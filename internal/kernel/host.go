@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"hash/crc32"
 	"math/rand/v2"
+	"net/netip"
 	"slices"
 	"time"
 
@@ -39,6 +40,7 @@ type Host struct {
 	current   *thread
 	stirred   bool // a waiting thread may have become ready
 	busyCalls int  // since the host was last idle
+	work      workMeter
 	lastID    int
 	futexes   []*futexWaiter
 
@@ -50,6 +52,9 @@ type Host struct {
 
 	net             *netstack.Stack
 	abstractSockets map[string]*unixSocket
+	unresolved      []string
+	refused         []netip.AddrPort
+	segments        []*segment
 
 	entropy     rand.PCG
 	digest      uint64
@@ -117,7 +122,7 @@ func (h *Host) Close() error {
 	earlier := h.err
 	h.err = nil
 	h.Kill()
-	err := errors.Join(h.err, h.fs.Close())
+	err := errors.Join(h.err, h.fs.Close(), h.closeSegments())
 	h.err = earlier
 	h.machine.hosts = without(h.machine.hosts, h)
 	return err
@@ -166,6 +171,10 @@ func (h *Host) scratch(n int) []byte {
 type networkEnv struct{ h *Host }
 
 func (e networkEnv) Now() time.Duration { return e.h.now }
+
+func (e networkEnv) Draw(purpose string, n uint64) uint64 { return e.h.env.Draw(purpose, n) }
+
+func (e networkEnv) Refused(to netip.AddrPort) { remember(&e.h.refused, to) }
 
 func (e networkEnv) After(d time.Duration, f func()) func() {
 	t := e.h.at(later(e.h.now, d), f)

@@ -108,3 +108,19 @@ func (s *inetSocket) write(m *message) (int, error) {
 	}
 	return len(m.data), s.SendTo(m.data, to)
 }
+
+// sysCloseLingering is close, which waits for the peer's acknowledgements if SO_LINGER asks for that.
+func sysCloseLingering(t *thread) int64 {
+	d := t.fd(0)
+	result := sysClose(t)
+	s, ok := d.object.(*inetSocket)
+	if !ok || d.refs > 0 || s.Options().Linger == 0 {
+		return result
+	}
+	s.Notify = func(netstack.Change) { s.notify(unix.POLLOUT) }
+	return t.await(&wait{
+		deadline: t.deadline(s.Options().Linger),
+		ready:    func() bool { return s.Info().Unacknowledged == 0 },
+		finish:   succeed, interrupt: succeed,
+	})
+}

@@ -29,6 +29,9 @@ const DataDir = "/node"
 // ErrUnavailable reports that native programs cannot run on this platform, or that ptrace is not permitted.
 var ErrUnavailable = errors.New("native programs need Linux on x86-64 with ptrace and seccomp")
 
+// ErrCallLimit reports that a host has exceeded [Options.CallLimit].
+var ErrCallLimit = errors.New("too much work to simulate")
+
 // Packet is a TCP segment or UDP datagram. It is immutable once sent.
 type Packet = netstack.Packet
 
@@ -61,6 +64,11 @@ type Options struct {
 	// MemoryLimit bounds, in bytes, the resident memory of each process and the files of each host. The default is
 	// 2 GiB.
 	MemoryLimit int64
+	// CallLimit bounds the system calls of each host, beyond those that CallRate and requests from outside allow for. The
+	// default is 30 million.
+	CallLimit int64
+	// CallRate is the number of system calls per second of virtual time that a host may keep up indefinitely.
+	CallRate int64
 	// Trace, if set, receives one line per system call. Comparing two traces shows where two runs diverge.
 	Trace io.Writer
 }
@@ -71,8 +79,12 @@ type Config struct {
 	Name string
 	// Addr is the host's IPv4 address. 127.0.0.1 and ::1 always refer to the host itself.
 	Addr netip.Addr
-	// Hosts lists the entries of /etc/hosts.
+	// Hosts lists the entries of /etc/hosts, which the name server knows too.
 	Hosts map[string]netip.Addr
+	// Forward, if set, lets programs that expect all nodes on one machine run on several hosts. It returns the host
+	// that stands in for a loopback port on which nothing listens here; the guest sees that address as its peer. Sockets
+	// bound to a loopback address then also accept packets for Addr.
+	Forward func(port uint16) (netip.Addr, bool)
 	// Disk stores [DataDir]. If it is nil, the directory starts empty and syncs complete at once.
 	Disk Disk
 	// SyncCreates makes the first fsync of a new file persist its directory entry too, as ext4 and XFS do.

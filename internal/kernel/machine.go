@@ -26,6 +26,7 @@ type Machine struct {
 func NewMachine(o Options) (*Machine, error) {
 	o.SpinLimit = cmp.Or(o.SpinLimit, 10*time.Second)
 	o.MemoryLimit = cmp.Or(o.MemoryLimit, 2<<30)
+	o.CallLimit = cmp.Or(o.CallLimit, defaultCallLimit)
 	tr, err := tracer.New(tracer.Limits{Spin: o.SpinLimit, Memory: o.MemoryLimit})
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrUnavailable, err)
@@ -52,9 +53,11 @@ func (m *Machine) Boot(env Env, config Config) (*Host, error) {
 	h.entropy.Seed(env.Draw("kernel entropy", 1<<62), h.digest+uint64(h.bootTime))
 	h.net = netstack.New(networkEnv{h}, config.Addr, h.entropy.Uint64())
 	h.net.SetTap(config.Tap)
+	h.net.Forward = config.Forward
 	if err := h.mountAll(); err != nil {
 		return nil, err
 	}
+	h.mountStatus()
 	m.hosts = append(m.hosts, h)
 	return h, nil
 }

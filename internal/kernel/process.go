@@ -37,6 +37,7 @@ type process struct {
 	threads []*thread
 	fds     []slot
 	memory  *addressSpace
+	loops   loopDetector
 
 	undirected  signalQueue
 	itimers     [3]intervalTimer

@@ -7,6 +7,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"raftsim/internal/kernel/netstack"
 	"raftsim/internal/tracer"
 )
 
@@ -28,6 +29,9 @@ func sysSetsockopt(t *thread) int64 {
 	case socketOption{unix.IPPROTO_IP, unix.IP_ADD_MEMBERSHIP}, socketOption{unix.IPPROTO_IPV6, unix.IPV6_JOIN_GROUP}:
 		return t.unsupported(unix.ENODEV, "multicast")
 	}
+	if least := leastBuffer(option); least > 0 { // Linux doubles the size, to allow for bookkeeping
+		value = le.AppendUint32(nil, max(2*min(le.Uint32(value), unixCapacity), least))
+	}
 	if inet, ok := s.(*inetSocket); ok && len(value) >= 4 {
 		inet.apply(option, value)
 	}
@@ -36,6 +40,12 @@ func sysSetsockopt(t *thread) int64 {
 	}
 	b.options[option] = value
 	return 0
+}
+
+// leastBuffer returns the least value of an option that sets the size of a buffer, and 0 for other options.
+func leastBuffer(option socketOption) uint32 {
+	return flagIf(option == socketOption{unix.SOL_SOCKET, unix.SO_SNDBUF}, 4608) |
+		flagIf(option == socketOption{unix.SOL_SOCKET, unix.SO_RCVBUF}, 2304)
 }
 
 func (s *inetSocket) apply(option socketOption, value []byte) {
@@ -49,7 +59,18 @@ func (s *inetSocket) apply(option socketOption, value []byte) {
 		o.KeepAlive = n != 0
 	case socketOption{unix.SOL_SOCKET, unix.SO_LINGER}:
 		ensure(len(value) >= unix.SizeofLinger, unix.EINVAL)
-		o.ResetOnClose = n != 0 && le.Uint32(value[4:]) == 0
+		o.Linger = time.Duration(flagIf(n != 0, le.Uint32(value[4:]))) * time.Second
+		o.ResetOnClose = n != 0 && o.Linger == 0
+	case socketOption{unix.SOL_SOCKET, unix.SO_SNDBUF}:
+		o.SendBuffer = n
+	case socketOption{unix.SOL_SOCKET, unix.SO_RCVBUF}:
+		o.ReceiveBuffer = n
+	case socketOption{unix.IPPROTO_TCP, unix.TCP_NODELAY}:
+		o.NoDelay = n != 0
+	case socketOption{unix.IPPROTO_TCP, unix.TCP_QUICKACK}:
+		if n != 0 {
+			s.QuickAck()
+		}
 	case socketOption{unix.IPPROTO_IPV6, unix.IPV6_V6ONLY}:
 		o.V6Only = n != 0
 	case socketOption{unix.IPPROTO_TCP, unix.TCP_KEEPIDLE}:
@@ -96,6 +117,10 @@ func defaultOption(s socket, option socketOption) []byte {
 		local, ok := s.(*unixSocket)
 		ensure(ok && local.peer != nil, unix.ENOTCONN)
 		return tracer.Bytes(&unix.Ucred{Pid: int32(local.peer.pid), Uid: guestUser, Gid: guestUser})
+	case socketOption{unix.IPPROTO_TCP, unix.TCP_INFO}:
+		inet, ok := s.(*inetSocket)
+		ensure(ok && !inet.datagram(), unix.EOPNOTSUPP)
+		return tracer.Bytes(inet.tcpInfo())
 	default:
 		if inet, ok := s.(*inetSocket); ok {
 			n = inet.defaultOption(option)
@@ -122,7 +147,35 @@ func (s *inetSocket) defaultOption(option socketOption) int {
 	case socketOption{unix.IPPROTO_TCP, unix.TCP_MAXSEG}:
 		return interfaceMTU - 40
 	}
-	ensure(option != socketOption{unix.IPPROTO_TCP, unix.TCP_INFO}, unix.ENOPROTOOPT)
 	ensure(option.level != unix.IPPROTO_UDP && option.level != unix.SOL_MPTCP, unix.ENOPROTOOPT)
 	return 0
+}
+
+// tcpInfo fills in the state, the round-trip time and the segment counts. The model has no congestion window.
+func (s *inetSocket) tcpInfo() *unix.TCPInfo {
+	const size = netstack.SegmentSize
+	c := s.Info()
+	info := &unix.TCPInfo{
+		State: unix.BPF_TCP_CLOSE, Snd_mss: size, Rcv_mss: size, Advmss: size, Pmtu: interfaceMTU, Snd_cwnd: 10,
+		Unacked: uint32((c.Unacknowledged + size - 1) / size),
+		Rtt:     uint32(c.RTT.Microseconds()), Rttvar: uint32(c.RTTVariance.Microseconds()),
+	}
+	switch {
+	case s.Listening():
+		info.State = unix.BPF_TCP_LISTEN
+	case c.Connecting:
+		info.State = unix.BPF_TCP_SYN_SENT
+	case !c.Established:
+	case c.FINSent && c.FINReceived:
+		info.State = unix.BPF_TCP_LAST_ACK
+	case c.FINSent && c.Unacknowledged > 0:
+		info.State = unix.BPF_TCP_FIN_WAIT1
+	case c.FINSent:
+		info.State = unix.BPF_TCP_FIN_WAIT2
+	case c.FINReceived:
+		info.State = unix.BPF_TCP_CLOSE_WAIT
+	default:
+		info.State = unix.BPF_TCP_ESTABLISHED
+	}
+	return info
 }

@@ -25,7 +25,8 @@ const (
 // freePolls is the number of fruitless calls in a row after which a thread counts as busy-waiting.
 const freePolls = 64
 
-// A thread that is not running is stopped at the start of a call. The call takes effect when the thread is next picked.
+// A thread that is not running is stopped at the start of a call, or in a spin loop. The call takes effect when the
+// thread is next picked.
 type thread struct {
 	*process
 	tracee *tracer.Thread
@@ -39,6 +40,7 @@ type thread struct {
 	timer  *timer       // for the deadline of wait
 	held   *description // kept open while the call blocks on it
 	polls  int
+	spins  int // preemptions since the last call
 
 	runnable, stalled, gone bool
 
@@ -169,6 +171,7 @@ func (t *thread) complete(result int64) {
 	if t.host.tracing() {
 		t.traceCall(result)
 	}
+	t.detectLoop(result)
 	if t.polls++; !t.fruitless(result) {
 		t.polls = 0
 	}
@@ -181,14 +184,19 @@ func (t *thread) complete(result int64) {
 	}
 }
 
-func (t *thread) traceCall(result int64) {
-	outcome := strconv.FormatInt(result, 10)
+func describeResult(result int64) string {
 	switch {
 	case result <= restartable:
-		outcome = "?"
+		return "?"
 	case result < 0:
-		outcome = unix.ErrnoName(unix.Errno(-result))
-	case t.call == unix.SYS_MMAP || t.call == unix.SYS_MREMAP:
+		return unix.ErrnoName(unix.Errno(-result))
+	}
+	return strconv.FormatInt(result, 10)
+}
+
+func (t *thread) traceCall(result int64) {
+	outcome := describeResult(result)
+	if result >= 0 && (t.call == unix.SYS_MMAP || t.call == unix.SYS_MREMAP) {
 		outcome = "address" // keeps traces comparable under ASLR
 	}
 	t.host.trace("thread %d %s = %s", t.tid, callName(t.call), outcome)
@@ -210,7 +218,7 @@ func (t *thread) resume() {
 	h := t.host
 	shared := h.machine.tracer.Shared
 	offered := t.publish(shared)
-	fault, err := t.tracee.Run()
+	stop, err := t.tracee.Run()
 	if err != nil {
 		h.fail(fmt.Errorf("%s: %w", path.Base(t.exePath), err))
 		return
@@ -218,14 +226,31 @@ func (t *thread) resume() {
 	t.absorb(shared, offered)
 	h.busyCalls++
 	h.now += tracer.CallCost * (1 + time.Duration(h.busyCalls/slowdownCalls))
-	if fault != nil {
-		t.deliverFault(fault)
+	if stop.Loop > 0 {
+		t.preempt(stop.Loop)
+		return
+	}
+	if stop.Fault != nil {
+		t.charge(spinning, 1)
+		t.deliverFault(stop.Fault)
 		return
 	}
 	t.call, t.args = t.tracee.Call()
-	t.inCall = true
+	t.inCall, t.spins = true, 0
+	t.charge(t.call, 1)
 	if t.polls > freePolls {
 		// Busy-waiting for a virtual second would otherwise take a million stops.
 		t.stall(min(time.Duration(t.polls-freePolls)*time.Microsecond, time.Millisecond))
 	}
+}
+
+// preempt lets other threads run while this one spins in a loop of the given length. The pause grows to about 10 ms,
+// the length of a time slice.
+func (t *thread) preempt(loop int) {
+	if t.host.tracing() {
+		t.host.trace("thread %d spins in a loop of %d instructions", t.tid, loop)
+	}
+	t.charge(spinning, spinCalls+int64(loop))
+	t.stall(yieldTime << min(t.spins, 10))
+	t.spins++
 }

@@ -62,6 +62,12 @@ func (*Host) Err() error { return ErrUnavailable }
 // Unsupported lists the unimplemented system calls that guests have tried.
 func (*Host) Unsupported() []string { return nil }
 
+// Unresolved lists the first names whose address guests asked for in vain.
+func (*Host) Unresolved() []string { return nil }
+
+// Refused lists the first addresses that refused a connection from this host.
+func (*Host) Refused() []netip.AddrPort { return nil }
+
 // Digest returns a hash of the host's packets, output and file writes so far.
 func (*Host) Digest() uint64 { return 0 }
 

@@ -25,9 +25,10 @@ type Packet struct {
 	From, To netip.AddrPort
 	Data     []byte
 
-	flags  flags
-	conn   connID
-	dialed bool // the sender opened the connection
+	flags     flags
+	conn      connID
+	dialed    bool // the sender opened the connection
+	awaitsAck bool // the sender holds further small segments until this one is acknowledged
 	// seq, ack and limit are stream offsets: of Data, of the next byte expected, and of the receive window's end.
 	seq, ack, limit int64
 }

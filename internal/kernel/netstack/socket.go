@@ -8,12 +8,17 @@ import (
 	"time"
 )
 
-// BufferSize is the capacity of each socket's send and receive buffers.
+// BufferSize is the greatest capacity of a socket's send and receive buffers.
 const BufferSize = 1 << 20
 
 // Options are the socket options that affect the model. Accepted sockets inherit them.
 type Options struct {
 	ReuseAddr, ReusePort, V6Only bool
+	NoDelay                      bool
+	// SendBuffer and ReceiveBuffer, unless zero, fix the sizes of the buffers.
+	SendBuffer, ReceiveBuffer int
+	// Linger, unless zero, is how long the owner waits in close until all data is acknowledged.
+	Linger time.Duration
 	// ResetOnClose is SO_LINGER with a timeout of zero.
 	ResetOnClose           bool
 	KeepAlive              bool
@@ -69,8 +74,15 @@ func (s *Socket) Options() Options { return s.options }
 
 // SetOptions replaces the options.
 func (s *Socket) SetOptions(o Options) {
+	full := s.space() == 0
 	s.options = o
 	s.armKeepalive()
+	if s.Connected() && !s.udp {
+		s.transmit()
+	}
+	if full && s.space() > 0 {
+		s.notify(Writable)
+	}
 }
 
 // Local returns the bound address, which is invalid if there is none.
@@ -85,7 +97,7 @@ func (s *Socket) Listening() bool { return s.state == listening }
 // Buffers returns the unread bytes and the free space for writes. ok reports whether the socket is a TCP connection
 // that is open in both directions.
 func (s *Socket) Buffers() (unread []byte, space int, ok bool) {
-	return s.in.Bytes(), BufferSize - s.out.Len(), s.Connected() && !s.udp && !s.readClosed && !s.writeClosed
+	return s.in.Bytes(), s.space(), s.Connected() && !s.udp && !s.readClosed && !s.writeClosed
 }
 
 // Connected reports whether the socket has a peer now.
@@ -113,7 +125,7 @@ func (s *Socket) Ready() Readiness {
 		r.Write, r.Closed = true, true
 	case s.state >= established:
 		r.Read = s.in.Len() > 0 || s.readClosed
-		r.Write = s.out.Len() < BufferSize || s.writeClosed
+		r.Write = s.space() > 0 || s.writeClosed
 		r.ReadClosed, r.Closed = s.readClosed, s.readClosed && s.writeClosed
 	}
 	return r
@@ -149,6 +161,18 @@ func (s *Socket) conflicts(other *Socket) bool {
 	return s.covers(other.local.Addr()) || other.covers(s.local.Addr())
 }
 
+// conflictsWithConnection reports whether a connection holds the socket's port. The end that closed first still does
+// in TIME_WAIT.
+func (s *Socket) conflictsWithConnection() bool {
+	// determinism: the result does not depend on the order
+	for f, other := range s.stack.flows {
+		if f.local.Port() == s.local.Port() && (other.state != finished || other.closedFirst) && s.conflicts(other) {
+			return true
+		}
+	}
+	return false
+}
+
 // Bind sets the local address. Port 0 selects a free port.
 func (s *Socket) Bind(a netip.AddrPort) error {
 	n := s.stack
@@ -158,7 +182,8 @@ func (s *Socket) Bind(a netip.AddrPort) error {
 	if !a.Addr().IsUnspecified() && !n.IsLocal(a.Addr()) {
 		return syscall.EADDRNOTAVAIL
 	}
-	if a.Port() == 0 {
+	chosen := a.Port() == 0
+	if chosen {
 		port, err := n.freePort()
 		if err != nil {
 			return err
@@ -166,7 +191,7 @@ func (s *Socket) Bind(a netip.AddrPort) error {
 		a = netip.AddrPortFrom(a.Addr(), port)
 	}
 	s.local = a
-	if slices.ContainsFunc(n.bound[a.Port()], s.conflicts) {
+	if slices.ContainsFunc(n.bound[a.Port()], s.conflicts) || !chosen && s.conflictsWithConnection() {
 		s.local = netip.AddrPort{}
 		return syscall.EADDRINUSE
 	}
@@ -203,7 +228,7 @@ func (s *Socket) route(to netip.AddrPort) (flow, error) {
 	if err := s.ensureBound(); err != nil {
 		return flow{}, err
 	}
-	from := s.local.Addr()
+	from, to := s.local.Addr(), s.stack.forward(to, s.udp)
 	if !s.stack.IsLocal(to.Addr()) {
 		from = s.stack.addr
 	} else if from.IsUnspecified() {

@@ -1,8 +1,8 @@
 // Package netstack models one host's TCP and UDP in virtual time, over a network that may lose, delay, duplicate and
 // reorder packets. No call blocks. Errors are [syscall.Errno] values, as Linux returns them.
 //
-// TCP has Linux's retransmission, keepalive and connection timeouts, and flow control. It has no congestion control
-// and no Nagle delay.
+// TCP has Linux's retransmission, keepalive and connection timeouts, and flow control. It has no congestion control.
+// The seed decides about Nagle's algorithm, buffer sizes and segment boundaries.
 package netstack
 
 import (
@@ -21,6 +21,12 @@ type Env interface {
 	After(d time.Duration, f func()) (cancel func())
 	// Send transmits a packet, which may be addressed to this stack.
 	Send(p *Packet)
+	// Draw returns a number in [0,n) from the named random stream. 0 is the fault-free choice.
+	Draw(purpose string, n uint64) uint64
+	// Resolve returns the reply to a DNS query for 127.0.0.1, or nil. A socket bound to that port takes precedence.
+	Resolve(query []byte) []byte
+	// Refused reports that a TCP connection was refused.
+	Refused(to netip.AddrPort)
 }
 
 // Change is a set of reasons to wake a socket's owner.
@@ -40,10 +46,15 @@ type flow struct{ local, remote netip.AddrPort }
 
 // Stack holds the sockets of one host.
 type Stack struct {
-	env   Env
-	addr  netip.Addr
-	bound map[uint16][]*Socket
-	flows map[flow]*Socket
+	// Forward, if set, returns the host that stands in for a loopback port on which no socket listens here. Sockets
+	// that are bound to a loopback address then also receive packets for the host's address.
+	Forward func(port uint16) (netip.Addr, bool)
+
+	traits traits
+	env    Env
+	addr   netip.Addr
+	bound  map[uint16][]*Socket
+	flows  map[flow]*Socket
 	// serial numbers connections and ephemeral ports.
 	serial uint64
 	tap    Tap
@@ -51,12 +62,15 @@ type Stack struct {
 
 // New creates a stack. The seed must differ between boots, so that old packets do not match new connections.
 func New(env Env, addr netip.Addr, seed uint64) *Stack {
-	return &Stack{env: env, addr: addr, serial: seed, bound: map[uint16][]*Socket{}, flows: map[flow]*Socket{}}
+	return &Stack{
+		env: env, addr: addr, serial: seed, traits: drawTraits(env),
+		bound: map[uint16][]*Socket{}, flows: map[flow]*Socket{},
+	}
 }
 
 // IsLocal reports whether an address belongs to this host.
 func (n *Stack) IsLocal(a netip.Addr) bool {
-	return a == n.addr || a == loopback || a == netip.IPv6Loopback()
+	return a == n.addr || isLoopback(a)
 }
 
 // Listening returns the TCP ports that have a listener, in order.
@@ -84,14 +98,66 @@ func (n *Stack) Deliver(p *Packet) {
 		}
 	}
 	if p.flags == flagSYN {
-		for _, s := range n.bound[p.To.Port()] {
-			if s.Listening() && s.covers(p.To.Addr()) {
-				s.receiveSYN(p)
-				return
-			}
+		if s := n.receiver(flow{p.To, p.From}, false); s != nil {
+			s.receiveSYN(p)
+			return
 		}
 	}
 	n.refuse(p)
+}
+
+// receiver returns the TCP listener or UDP socket for a flow, or nil. The most specific binding wins, and the peer's
+// port chooses among sockets that share it with SO_REUSEPORT.
+func (n *Stack) receiver(f flow, udp bool) *Socket {
+	var best []*Socket
+	bestRank := 1
+	for _, s := range n.bound[f.local.Port()] {
+		rank := 0
+		if s.udp == udp && (udp || s.Listening()) {
+			rank = s.rank(f)
+		}
+		if rank > bestRank {
+			best, bestRank = nil, rank
+		}
+		if rank == bestRank {
+			best = append(best, s)
+		}
+	}
+	if len(best) == 0 {
+		return nil
+	}
+	return best[int(f.remote.Port())%len(best)]
+}
+
+// rank rates how specifically the socket's addresses match a flow. 0 is no match.
+func (s *Socket) rank(f flow) int {
+	own := s.local.Addr()
+	switch {
+	case s.Connected() && s.flow == f:
+		return 4
+	case s.Connected():
+		return 0
+	case own == f.local.Addr():
+		return 3
+	case s.covers(f.local.Addr()):
+		return 2
+	case s.stack.Forward != nil && f.local.Addr() == s.stack.addr && isLoopback(own):
+		return 1
+	}
+	return 0
+}
+
+func isLoopback(a netip.Addr) bool { return a == loopback || a == netip.IPv6Loopback() }
+
+// forward returns the address that stands in for a destination.
+func (n *Stack) forward(to netip.AddrPort, udp bool) netip.AddrPort {
+	if n.Forward == nil || !isLoopback(to.Addr()) || n.receiver(flow{local: to}, udp) != nil {
+		return to
+	}
+	if host, ok := n.Forward(to.Port()); ok {
+		return netip.AddrPortFrom(host, to.Port())
+	}
+	return to
 }
 
 func (n *Stack) refuse(p *Packet) {

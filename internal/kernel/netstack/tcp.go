@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"slices"
 	"syscall"
+	"time"
 )
 
 const maxSegment = 64 << 10
@@ -20,6 +21,10 @@ type stream struct {
 	acked, sent, limit int64
 	writeClosed        bool
 	finSent            bool
+	closedFirst        bool
+	sendGrowth         int64 // bytes acknowledged while the send buffer was full
+	smallEnd           int64 // of the latest segment that was not full
+	cutNext            bool  // the next large segment may be cut
 
 	in          bytes.Buffer // ends at received
 	received    int64
@@ -28,6 +33,9 @@ type stream struct {
 	early       []*Packet // out of order, sorted by seq
 	readClosed  bool
 	finReceived bool
+	// interactive is set while the owner answers within the delay of an acknowledgement, which can then wait for data.
+	interactive bool
+	answerBy    time.Duration
 
 	timers
 }
@@ -44,7 +52,7 @@ func (s *Socket) Read(n int, peek bool) ([]byte, error) {
 		if s.tap != nil {
 			s.tap.Read(s.outgoing().Reverse(), s.taken)
 		}
-		if s.Connected() && s.window()-s.advertised >= BufferSize/2 {
+		if s.Connected() && s.window()-s.advertised >= int64(s.receiveCapacity()/2) {
 			s.send(flagACK, s.sent, nil)
 		}
 		return data, nil
@@ -65,10 +73,12 @@ func (s *Socket) Write(data []byte) (int, error) {
 		return 0, s.TakeError()
 	case s.writeClosed || s.state <= listening:
 		return 0, syscall.EPIPE
-	case s.state == synSent || s.out.Len() == BufferSize:
+	case s.state == synSent || s.space() == 0:
 		return 0, syscall.EAGAIN
 	}
-	data = data[:min(len(data), BufferSize-s.out.Len())]
+	data = data[:min(len(data), s.space())]
+	s.cutNext = s.stack.traits.segments && !s.stack.IsLocal(s.remote.Addr())
+	s.interactive = s.interactive || s.stack.env.Now() < s.answerBy
 	s.out.Write(data)
 	if s.tap != nil && len(data) > 0 {
 		s.tap.Wrote(s.outgoing(), data)
@@ -77,23 +87,23 @@ func (s *Socket) Write(data []byte) (int, error) {
 	return len(data), nil
 }
 
-func (s *Socket) window() int64 { return s.received + int64(BufferSize-s.in.Len()) }
-
 func (s *Socket) send(f flags, seq int64, data []byte) {
 	s.ackTimer.stop()
 	s.advertised = s.window()
 	s.stack.env.Send(&Packet{
 		From: s.local, To: s.remote, Data: slices.Clone(data),
-		flags: f, conn: s.conn, dialed: s.listener == nil, seq: seq, ack: s.received, limit: s.advertised,
+		flags: f, conn: s.conn, dialed: s.listener == nil, awaitsAck: s.usesNagle(),
+		seq: seq, ack: s.received, limit: s.advertised,
 	})
 }
 
-// sendFrom sends one segment, if the peer's window admits any, and returns the offset after it.
-func (s *Socket) sendFrom(seq int64) int64 {
+// sendFrom sends at most size bytes, if the peer's window admits any, and returns the offset after them.
+func (s *Socket) sendFrom(seq, size int64) int64 {
 	last := s.acked + int64(s.out.Len())
-	end := max(seq, min(last, s.limit, seq+maxSegment))
+	end := max(seq, min(last, s.limit, seq+size))
 	data := s.out.Bytes()[seq-s.acked : end-s.acked]
 	if s.writeClosed && end == last {
+		s.closedFirst = s.closedFirst || !s.finSent && !s.finReceived
 		s.finSent = true
 		s.send(flagACK|flagFIN, seq, data)
 		return end + 1
@@ -106,9 +116,12 @@ func (s *Socket) sendFrom(seq int64) int64 {
 
 func (s *Socket) transmit() {
 	for !s.finSent {
-		next := s.sendFrom(s.sent)
+		next := s.sendFrom(s.sent, s.nextSegment())
 		if next == s.sent {
 			break
+		}
+		if next-s.sent < SegmentSize {
+			s.smallEnd = next
 		}
 		s.sent = next
 		if s.timedSeq == 0 {
@@ -138,7 +151,7 @@ func (s *Socket) resend() {
 	case s.sent == s.acked:
 		s.send(flagACK|flagProbe, s.sent, nil)
 	default:
-		s.sent = max(s.sent, s.sendFrom(s.acked))
+		s.sent = max(s.sent, s.sendFrom(s.acked, maxSegment))
 	}
 }
 
@@ -182,6 +195,7 @@ func (s *Socket) receive(p *Packet) {
 func (s *Socket) receiveReset() {
 	switch {
 	case s.state == synSent:
+		s.stack.env.Refused(s.remote)
 		s.finish(syscall.ECONNREFUSED)
 	case s.finReceived && s.finSent:
 		s.finish(nil)
@@ -209,7 +223,9 @@ func (s *Socket) establish() {
 
 func (s *Socket) receiveAck(p *Packet) {
 	if s.sent == s.acked {
-		s.waitingSince = s.heard // a peer that answers window probes is alive
+		if s.options.UserTimeout == 0 { // which also bounds the time that a window may stay closed
+			s.waitingSince = s.heard // a peer that answers window probes is alive
+		}
 		if p.limit > s.limit {
 			s.retryTimer.stop()
 		}
@@ -217,7 +233,8 @@ func (s *Socket) receiveAck(p *Packet) {
 	s.limit = max(s.limit, p.limit)
 	advanced := p.ack > s.acked && p.ack <= s.sent
 	if advanced {
-		if s.out.Len() == BufferSize {
+		if s.space() == 0 {
+			s.sendGrowth += p.ack - s.acked
 			defer s.notify(Writable)
 		}
 		s.out.Next(int(p.ack - s.acked))
@@ -246,7 +263,8 @@ func (s *Socket) receiveData(p *Packet) {
 	if len(p.Data) == 0 && !p.has(flagFIN|flagSYN|flagProbe) {
 		return
 	}
-	routine := p.flags == flagACK && p.seq == s.received && len(s.early) == 0 && len(p.Data) < 1460
+	routine := p.flags == flagACK && p.seq == s.received && len(s.early) == 0 && len(p.Data) < SegmentSize &&
+		(s.interactive || !p.awaitsAck)
 	i, _ := slices.BinarySearchFunc(s.early, p.seq, func(q *Packet, seq int64) int { return cmp.Compare(q.seq, seq) })
 	s.early = slices.Insert(s.early, i, p)
 	used := 0
@@ -260,7 +278,10 @@ func (s *Socket) receiveData(p *Packet) {
 	case !routine:
 		s.send(flagACK, s.sent, nil)
 	case !s.ackTimer.armed():
-		s.ackTimer.set(s.stack.env, ackDelay, func() { s.send(flagACK, s.sent, nil) })
+		s.ackTimer.set(s.stack.env, ackDelay, func() {
+			s.interactive = false
+			s.send(flagACK, s.sent, nil)
+		})
 	}
 }
 
@@ -268,7 +289,7 @@ func (s *Socket) receiveData(p *Packet) {
 func (s *Socket) consume(p *Packet) {
 	if end := p.seq + int64(len(p.Data)); end > s.received {
 		s.in.Write(p.Data[s.received-p.seq:])
-		s.received = end
+		s.received, s.answerBy = end, s.heard+ackDelay
 		if s.tap != nil {
 			s.tap.Delivered(s.outgoing().Reverse(), end)
 		}
@@ -290,6 +311,9 @@ func (s *Socket) settle() {
 	if s.finReceived {
 		s.state = finished
 		s.unbind()
+	}
+	if s.orphan {
+		s.notify(Writable) // the owner may linger
 	}
 	s.keepTimer.stop()
 	if !s.retryTimer.armed() {

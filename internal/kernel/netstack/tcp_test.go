@@ -21,6 +21,7 @@ type network struct {
 	now    time.Duration
 	events []*event
 	stacks map[netip.Addr]*Stack
+	draws  map[string]uint64
 	// delays returns one delay for each copy of a packet that arrives.
 	delays func(*Packet) []time.Duration
 }
@@ -38,11 +39,19 @@ var (
 func healthy(*Packet) []time.Duration     { return []time.Duration{time.Millisecond} }
 func partitioned(*Packet) []time.Duration { return nil }
 
-func newNetwork(t *testing.T) *network {
-	n := &network{T: t, delays: healthy}
+// newNetwork returns a network in which the named draws give 1, and all others 0.
+func newNetwork(t *testing.T, draws ...string) *network {
+	n := &network{T: t, delays: healthy, draws: map[string]uint64{}}
+	for _, purpose := range draws {
+		n.draws[purpose] = 1
+	}
 	n.stacks = map[netip.Addr]*Stack{clientAddr: New(n, clientAddr, 1)}
 	return n
 }
+
+func (n *network) Draw(purpose string, bound uint64) uint64 { return min(n.draws[purpose], bound-1) }
+func (*network) Resolve([]byte) []byte                      { return nil }
+func (*network) Refused(netip.AddrPort)                     {}
 
 func (n *network) Now() time.Duration { return n.now }
 

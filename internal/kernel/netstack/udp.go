@@ -7,7 +7,7 @@ import (
 	"syscall"
 )
 
-const maxDatagram = 65507
+const maxDatagram, dnsPort = 65507, 53
 
 // SendTo sends a datagram. An invalid address selects the connected peer.
 func (s *Socket) SendTo(data []byte, to netip.AddrPort) error {
@@ -44,19 +44,19 @@ func (s *Socket) Disconnect() { s.state, s.flow = idle, flow{local: s.boundTo} }
 
 // deliverDatagram treats a reset as ICMP's "port unreachable".
 func (n *Stack) deliverDatagram(p *Packet) {
-	for _, s := range n.bound[p.To.Port()] {
-		switch {
-		case !s.udp || !s.covers(p.To.Addr()) || s.Connected() && s.remote != p.From:
-			continue
-		case p.has(flagRST) && s.Connected():
-			s.err = syscall.ECONNREFUSED
-			s.notify(Readable | Writable)
-		case !p.has(flagRST) && s.datagramBytes < BufferSize:
-			s.datagrams = append(s.datagrams, p)
-			s.datagramBytes += p.Size()
-			s.notify(Readable)
+	switch s := n.receiver(flow{p.To, p.From}, true); {
+	case s == nil && !p.has(flagRST) && p.To == netip.AddrPortFrom(loopback, dnsPort):
+		if reply := n.env.Resolve(p.Data); reply != nil {
+			n.env.Send(&Packet{From: p.To, To: p.From, Data: reply, flags: flagUDP})
 		}
-		return
+	case s == nil:
+		n.refuse(p)
+	case p.has(flagRST) && s.Connected():
+		s.err = syscall.ECONNREFUSED
+		s.notify(Readable | Writable)
+	case !p.has(flagRST) && s.datagramBytes < cmp.Or(s.options.ReceiveBuffer, BufferSize):
+		s.datagrams = append(s.datagrams, p)
+		s.datagramBytes += p.Size()
+		s.notify(Readable)
 	}
-	n.refuse(p)
 }

@@ -34,11 +34,14 @@ type simulation struct {
 	hosts map[raft.NodeID]*Host
 }
 
+// The work that a node may do without requests from clients.
+const callLimit, callRate = 1_000_000, 10_000
+
 func simulationOf(env Env) (*simulation, error) {
 	if s, ok := env.World().Resource().(*simulation); ok {
 		return s, nil
 	}
-	machine, err := kernel.NewMachine(kernel.Options{})
+	machine, err := kernel.NewMachine(kernel.Options{CallLimit: callLimit, CallRate: callRate})
 	if err != nil {
 		return nil, err
 	}
