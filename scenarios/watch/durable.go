@@ -1,10 +1,10 @@
 package watch
 
 import (
-	"fmt"
 	"slices"
 	"time"
 
+	"raftsim/internal/failure"
 	"raftsim/raft"
 )
 
@@ -17,7 +17,7 @@ type lastAppend struct {
 // verifyDurable compares the durable index that the built-in Raft reports with the simulated disk. The invariants trust
 // that index, so without this check a wrong one would show only if the node crashed before its next sync.
 func (w *Watch) verifyDurable(n *Node) {
-	const property = "durable-promises"
+	kind := failure.DurableWithoutSync
 	last := &n.lastAppend
 	switch {
 	case n.fresh:
@@ -28,9 +28,8 @@ func (w *Watch) verifyDurable(n *Node) {
 	if last.index <= n.Seen.Base || last.index > n.Seen.DurableIndex {
 		return
 	}
-	if w.world.SyncedAt(n.ID) < last.at && (w.Invariants == nil || slices.Contains(w.Invariants, property)) {
-		detail := fmt.Sprintf("%v counts entry %d as durable, but no sync has covered it", n.ID, last.index)
-		w.Violated(property, detail, n.ID)
+	if w.world.SyncedAt(n.ID) < last.at && (w.Invariants == nil || slices.Contains(w.Invariants, kind.Check)) {
+		w.Fail(kind, failure.Fields{Node: n.ID, Index: last.index})
 	}
 	*last = lastAppend{}
 }

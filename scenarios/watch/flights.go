@@ -3,6 +3,7 @@ package watch
 import (
 	"slices"
 
+	"raftsim/internal/failure"
 	"raftsim/raft"
 )
 
@@ -25,9 +26,11 @@ func (f *flights) clear() { f.list, f.bytes = f.list[:0], 0 }
 
 // sends judges a message with entries that leaves a leader.
 func (p *promises) sends(from *Node, to raft.NodeID, m *raft.Message) {
+	if !p.exact {
+		return
+	}
 	if last := m.Append.Entries[len(m.Append.Entries)-1].Index; last > m.Append.Commit && p.learner(from, to) {
-		p.broken(from.ID, "%v sends the learner %v entries up to %d, but the commit index is %d",
-			from.ID, to, last, m.Append.Commit)
+		p.w.Fail(uncommittedToLearner, failure.Fields{Node: from.ID, Peer: to, Index: last, Commit: m.Append.Commit})
 	}
 	if p.sizes {
 		p.fits(from, to, m)
@@ -51,7 +54,7 @@ func (p *promises) fits(from *Node, to raft.NodeID, m *raft.Message) {
 		size += entries[k].Size()
 	}
 	if n := len(entries); n > 1 && (c.MaxEntries > 0 && n > c.MaxEntries || c.MaxAppendBytes > 0 && size > c.MaxAppendBytes) {
-		p.broken(from.ID, "%v sends %v %d entries of %d bytes in one message, which exceeds the limit", from.ID, to, n, size)
+		p.w.Fail(appendTooLarge, failure.Fields{Node: from.ID, Peer: to, Count: uint64(n), Bytes: uint64(size)})
 	}
 	if !p.inflight {
 		return
@@ -61,8 +64,7 @@ func (p *promises) fits(from *Node, to raft.NodeID, m *raft.Message) {
 		f.clear()
 	}
 	if c.MaxInflight > 0 && len(f.list) >= c.MaxInflight || c.MaxInflightBytes > 0 && len(f.list) > 0 && f.bytes >= c.MaxInflightBytes {
-		p.broken(from.ID, "%v sends %v more entries while %d messages of %d bytes are in flight, which is the limit",
-			from.ID, to, len(f.list), f.bytes)
+		p.w.Fail(windowExceeded, failure.Fields{Node: from.ID, Peer: to, Count: uint64(len(f.list)), Bytes: uint64(f.bytes)})
 	}
 	f.list, f.bytes = append(f.list, flight{entries[len(entries)-1].Index, size}), f.bytes+size
 }

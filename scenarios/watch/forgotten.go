@@ -3,6 +3,7 @@ package watch
 import (
 	"slices"
 
+	"raftsim/internal/failure"
 	"raftsim/raft"
 	"raftsim/scenarios/script"
 )
@@ -70,6 +71,6 @@ func (p *promises) counted(n *Node) {
 	f := &n.forgot
 	if leader := &p.w.nodes[f.to].Seen; f.index != 0 && n.Up && n.Boot == f.boot && n.Seen.LastIndex >= f.index && n.Seen.Base < f.index &&
 		p.w.nodes[f.to].Up && leader.Role == raft.Leader && leader.Term == f.term {
-		p.broken(n.ID, "%v had acknowledged entry %d to %v and lost it, but the leader did not notice", n.ID, f.index, f.to)
+		p.w.Fail(rollbackUnnoticed, failure.Fields{Node: n.ID, Index: f.index, Peer: f.to})
 	}
 }

@@ -20,8 +20,7 @@ func (w *Watch) configured(config *raft.Configuration, index raft.Index) {
 	}
 	was := w.Members.Configuration
 	w.Members = Members{config, index}
-	w.promises.members(was, config)
-	w.guarantees.checkMembers(was, config)
+	w.promises.checkMembers(was, config)
 	w.states.membersChanged(was)
 	if w.MembersChanged != nil {
 		w.MembersChanged()

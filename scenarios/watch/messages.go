@@ -78,18 +78,12 @@ func (s *said) take(to raft.NodeID, m *raft.Message, last raft.Index) {
 func (w *Watch) received() func(to, from raft.NodeID, m sim.Message) {
 	return func(to, from raft.NodeID, m sim.Message) {
 		rm := subject.MeaningOf(m)
-		if w.guarantees.on {
-			w.guarantees.received(to, from, rm)
+		if w.promises.hears {
+			w.promises.received(&w.nodes[to], from, rm)
 		}
 		if rm == nil {
 			w.check.ReceivedUnexplained(w.moment(), to)
 			return
-		}
-		if w.promises.hears {
-			w.promises.received(to, rm)
-		}
-		if rm.Kind == raft.MsgPreVoteReply {
-			w.nodes[to].support.hears(rm)
 		}
 		if !w.check.Knows(rm) {
 			w.states.told(to, rm)
@@ -104,12 +98,6 @@ func (w *Watch) received() func(to, from raft.NodeID, m sim.Message) {
 func (w *Watch) sent() func(from, to raft.NodeID, m sim.Message) {
 	return func(from, to raft.NodeID, m sim.Message) {
 		rm := subject.MeaningOf(m)
-		if rm != nil && w.promises.quorum && rm.Kind == raft.MsgAppendEntries {
-			w.promises.leads(&w.nodes[from], rm.Term)
-		}
-		if rm != nil && w.promises.asks && rm.Kind == raft.MsgPreVoteReply && rm.PreVoteReply.Granted {
-			w.promises.encourages(&w.nodes[from], to)
-		}
 		switch {
 		case rm == nil:
 			w.hidden.meaningless = true
@@ -135,8 +123,8 @@ func (w *Watch) judgeSent(n *Node, to raft.NodeID, rm *raft.Message) {
 		w.broken(v)
 	}
 	w.states.sent(from, to, rm)
-	if w.guarantees.on {
-		w.guarantees.sent(n, to, rm)
+	if rm.Kind != raft.MsgAppendEntries && rm.Kind != raft.MsgAppendReply {
+		w.promises.sent(n, to, rm)
 	}
 	switch {
 	case rm.Kind == raft.MsgAppendEntries: // most are
@@ -144,16 +132,7 @@ func (w *Watch) judgeSent(n *Node, to raft.NodeID, rm *raft.Message) {
 		if rm.AppendReply.Success {
 			w.promised(at, from, rm, checker.EntryPromise, to, rm.AppendReply.Match)
 		}
-	case rm.Kind == raft.MsgRequestPreVote:
-		n.support.asksFor(rm)
-	case rm.Kind == raft.MsgInstallSnapshot:
-		w.promises.ships(n, to, rm)
-	case rm.Kind == raft.MsgTimeoutNow:
-		w.promises.handsOver(n, to)
 	case rm.Kind == raft.MsgRequestVote:
-		if w.promises.asks {
-			w.promises.stands(n, rm)
-		}
 		w.promised(at, from, rm, checker.VotePromise, from, 0) // a candidate votes for itself
 	case rm.Kind == raft.MsgVoteReply && rm.VoteReply.Granted:
 		w.promised(at, from, rm, checker.VotePromise, to, 0)
@@ -182,8 +161,7 @@ func (w *Watch) requested(to raft.NodeID, c sim.ClientID, q *kv.Request) {
 	if w.Hidden() {
 		w.hidden.asked(to, c, q, w.world.Now())
 	}
-	w.nodes[to].asked = uint64(w.world.Event())
-	w.guarantees.requested(q)
+	w.promises.requested(&w.nodes[to], q)
 	if q.Op == kv.Get {
 		w.begins(script.Gets)
 		w.check.AskedToRead(w.moment(), to, q.Session, q.Seq)
@@ -203,7 +181,6 @@ func (w *Watch) answered(from raft.NodeID, c sim.ClientID, a *sim.Response) {
 	case kv.OK:
 		w.check.Answered(from, a.Session, a.Seq)
 	case kv.NotLeader, kv.Busy:
-		w.guarantees.rejected(a)
-		w.promises.declines(&w.nodes[from], a)
+		w.promises.rejected(&w.nodes[from], a)
 	}
 }

@@ -41,14 +41,13 @@ type Node struct {
 	// lacking is the event after which it counted more as applied than its state machine was given, 0 for none.
 	lacking uint64
 	// shown is what the checker was shown last.
-	shown   checker.Observation
-	said    said
-	past    past
-	led     led
-	classes classes
-	office  office
-	hears   hears
-	support support
+	shown    checker.Observation
+	said     said
+	past     past
+	led      led
+	classes  classes
+	tenure   tenure
+	election election
 	// shipping is the snapshot that it is being sent.
 	shipping shipping
 	// acked is what it has told its leader that it has, forgot what of that an older copy of its disk may lack.

@@ -16,9 +16,8 @@ func (w *Watch) booted(id raft.NodeID) {
 		n.incarnation = n.View.Incarnation()
 	}
 	w.states.booted(n)
-	w.guarantees.booted(id)
+	w.promises.booted(n)
 	n.Seen, n.said = raft.Status{ID: id}, said{}
-	n.took, n.gap, n.lacking = 0, 0, 0
 	n.shown = checker.Observation{Node: id, Boot: n.Boot}
 	w.hidden.sees(n.View)
 }
@@ -83,11 +82,8 @@ func (w *Watch) look(n *Node) {
 			w.configured(v.ConfirmedMembers())
 		}
 	}
-	if w.promises.on && n.took != n.Seen.Applied || n.gap != 0 {
-		w.promises.complete(n)
-	}
-	if w.guarantees.on {
-		w.guarantees.observed(n)
+	if w.promises.on {
+		w.promises.observed(n)
 	}
 	n.fresh = false
 }
@@ -157,9 +153,6 @@ func (w *Watch) progressed(n *Node, last raft.Index) {
 	if s.Commit > w.Commit {
 		w.states.committed()
 		w.Commit = s.Commit
-		if s.Role == raft.Leader && s.ConfigurationIndex != 0 {
-			w.promises.resigns(n)
-		}
 	}
 	if o.Changed != 0 && o.Changed <= last && s.Base <= last {
 		w.states.reach(stateConflictTruncated)

@@ -1,6 +1,9 @@
 package watch
 
-import "raftsim/raft"
+import (
+	"raftsim/internal/failure"
+	"raftsim/raft"
+)
 
 // shipping is the snapshot that a node is being sent.
 type shipping struct {
@@ -14,13 +17,10 @@ type shipping struct {
 // ships judges a part of a snapshot that leaves a leader: it finishes what it has begun to send, though there be a later one by then. If it
 // did not, a node that needs long for a snapshot would never have a whole one.
 func (p *promises) ships(from *Node, to raft.NodeID, m *raft.Message) {
-	if !p.on || int(to) >= len(p.w.nodes) {
-		return
-	}
 	n := &p.w.nodes[to]
 	n.flights.clear() // what it is sent next begins anew
 	if most, size := p.w.Scenario.Cluster.SnapshotChunk, len(m.Install.Data); most > 0 && size > most {
-		p.broken(from.ID, "%v sends %v %d bytes of a snapshot in one message, but the limit is %d", from.ID, to, size, most)
+		p.w.Fail(chunkTooLarge, failure.Fields{Node: from.ID, Peer: to, Bytes: uint64(size), ByteLimit: uint64(most)})
 	}
 	was, now := n.shipping, shipping{by: from.ID, term: m.Term, changed: from.Seen.ConfigurationIndex, boot: n.Boot, index: m.Install.Index}
 	if now.by == was.by && now.term == was.term && now.index == was.index {
@@ -31,8 +31,7 @@ func (p *promises) ships(from *Node, to raft.NodeID, m *raft.Message) {
 	begun := was.index
 	keep := raft.Index(p.w.Scenario.Cluster.SnapshotKeep)
 	if was.index = now.index; now == was && !n.Wiped && !n.PutBack && n.Seen.LastIndex+keep < begun { // who has another disk starts anew
-		p.broken(from.ID, "%v begins to send %v the snapshot of entry %d before finishing the snapshot of entry %d",
-			from.ID, to, now.index, begun)
+		p.w.Fail(snapshotAbandoned, failure.Fields{Node: from.ID, Peer: to, Index: now.index, OtherIndex: begun})
 	}
 }
 
@@ -47,9 +46,7 @@ func (p *promises) compacts(n *Node) {
 	}
 	latest, keep := r.LatestSnapshot(), raft.Index(p.w.Scenario.Cluster.SnapshotKeep)
 	if latest <= n.Seen.Applied && n.Seen.Base+keep < latest {
-		p.broken(n.ID,
-			"%v has a snapshot of entry %d, and its log still begins after entry %d: it should keep %d entries", n.ID,
-			latest, n.Seen.Base, keep)
+		p.w.Fail(logNotCompacted, failure.Fields{Node: n.ID, Index: latest, OtherIndex: n.Seen.Base, Limit: uint64(keep)})
 	}
 }
 
@@ -57,7 +54,7 @@ func (p *promises) compacts(n *Node) {
 // boot would take the log for one that has lost its end.
 func (p *promises) precedes(n *Node) {
 	r, ok := p.w.world.Process(n.ID).(snapshotted)
-	if !p.on || !ok {
+	if !p.exact || !ok {
 		return
 	}
 	s, latest := &n.Seen, r.LatestSnapshot()
@@ -70,7 +67,6 @@ func (p *promises) precedes(n *Node) {
 		term = e[0].Term
 	}
 	if latest >= s.Base && term > s.DurableHard.Term {
-		p.broken(n.ID, "%v has a snapshot of entry %d of term %d on its disk, but its persisted term is %d",
-			n.ID, latest, term, s.DurableHard.Term)
+		p.w.Fail(snapshotBeforeTerm, failure.Fields{Node: n.ID, Index: latest, EntryTerm: term, Term: s.DurableHard.Term})
 	}
 }

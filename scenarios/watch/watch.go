@@ -69,7 +69,6 @@ type Watch struct {
 	finding    *Finding
 	applied    raft.Index
 	promises   promises
-	guarantees guarantees
 	splitVotes uint64
 	// underWay counts what began, by metric from Candidacies on; begun is when it did last.
 	underWay [script.Gets - script.Candidacies + 1]uint64
@@ -104,7 +103,6 @@ func New(c Config) (*Watch, error) {
 	w.hidden.shown = subject.ShowsNothing
 	w.states.w = w
 	w.promises.init(w)
-	w.guarantees.init(w)
 	w.abstract.init(w)
 	return w, nil
 }
@@ -186,9 +184,6 @@ func (w *Watch) Applied(id raft.NodeID, a replica.Applied) bool {
 	}
 	w.applied = a.Entry.Index
 	w.promises.applied(id, &a)
-	if w.guarantees.on {
-		w.guarantees.applied(id, &a)
-	}
 	return true
 }
 

@@ -4,11 +4,12 @@ import (
 	"cmp"
 	"slices"
 
+	"raftsim/scenarios/internal/engine/capability"
 	"raftsim/scenarios/script"
 	"raftsim/scenarios/subject"
 )
 
-// part is one of the [guarantees].
+// part is one of the [promises] that any Raft can keep.
 type part int
 
 const (
@@ -34,38 +35,35 @@ var partNames = [partCount]string{
 	partTransfer:      "promises/transfer",
 }
 
-const (
-	notGuaranteed = "the subject does not guarantee it"
-	builtInOnly   = "promises/built-in: size limits, session expiry, snapshot handling, learner catch-up, " +
-		"refusals of membership changes and rollback detection are specific to the built-in Raft"
-)
+const builtInOnly = "promises/built-in: size limits, session expiry, snapshot handling, learner catch-up, " +
+	"refusals of membership changes and rollback detection are specific to the built-in Raft"
 
 // SkippedPromises returns the parts of the promises check that did not apply to [Config].Subject in this run, each as
 // "name: reason". It omits the parts for features that the run does not use.
 func (w *Watch) SkippedPromises() []string {
-	g := &w.guarantees
-	if !g.on {
+	p := &w.promises
+	if !p.on || p.exact {
 		return nil
 	}
-	if reason := g.allExcluded(); reason != "" {
+	if reason := p.allExcluded(); reason != "" {
 		return []string{script.Promises + ": " + reason}
 	}
 	var skipped []string
-	for p := range partCount {
-		if reason := cmp.Or(g.excluded(p), g.unobservable(p)); reason != "" && g.relevant(p) {
-			skipped = append(skipped, partNames[p]+": "+reason)
+	for pt := range partCount {
+		if reason := cmp.Or(p.excluded(pt), p.unobservable(pt)); reason != "" && p.relevant(pt) {
+			skipped = append(skipped, partNames[pt]+": "+reason)
 		}
 	}
 	return append(skipped, builtInOnly)
 }
 
 // applies reports whether a part is enabled and the nodes have shown enough for it.
-func (g *guarantees) applies(p part) bool { return g.checks[p] && g.unobservable(p) == "" }
+func (p *promises) applies(pt part) bool { return p.checks[pt] && p.unobservable(pt) == "" }
 
 // relevant reports whether the run uses the feature that a part checks.
-func (g *guarantees) relevant(p part) bool {
-	s, under := g.w.Scenario, g.w.Subject
-	switch p {
+func (p *promises) relevant(pt part) bool {
+	s, under := p.w.Scenario, p.w.Subject
+	switch pt {
 	case partMembership:
 		return under.Has(subject.Membership)
 	case partRemovedLeader:
@@ -75,7 +73,7 @@ func (g *guarantees) relevant(p part) bool {
 	case partPreVote:
 		return s.Cluster.PreVote && under.Has(subject.PreVote)
 	case partStickiness:
-		return g.relevant(partPreVote) && g.relevant(partCheckQuorum)
+		return p.relevant(partPreVote) && (p.exact || p.relevant(partCheckQuorum))
 	case partTransfer:
 		return under.Has(subject.Transfer) && uses[script.Transfer](s)
 	}
@@ -83,49 +81,46 @@ func (g *guarantees) relevant(p part) bool {
 }
 
 // allExcluded returns the reason why no part applies to the subject, or "".
-func (g *guarantees) allExcluded() string {
-	switch under := g.w.Subject; {
-	case under.Server:
-		return "nodes do not report their logs"
-	case slices.Contains(under.Unjudged, script.Promises):
-		return notGuaranteed
-	}
-	return ""
+func (p *promises) allExcluded() string {
+	return p.w.Subject.Capabilities().Check(script.Promises).Reason
 }
 
 // excluded returns the reason why the subject or the scenario rules a part out, or "".
-func (g *guarantees) excluded(p part) string {
-	s, under := g.w.Scenario, g.w.Subject
-	timed := p == partRemovedLeader || p == partCheckQuorum || p == partStickiness
+func (p *promises) excluded(pt part) string {
+	s, under := p.w.Scenario, p.w.Subject.Capabilities()
+	timed := pt == partRemovedLeader || pt == partCheckQuorum || pt == partStickiness
 	switch {
-	case slices.Contains(under.Unjudged, partNames[p]):
-		return notGuaranteed
-	case (p == partApplyOrder || p == partRejection) && !under.Ticks():
-		return "raftsim does not run the subject's state machine"
+	case p.exact && (pt != partCheckQuorum && pt != partStickiness || steady(s)):
+		return ""
+	case under.Waives(partNames[pt]):
+		return under.Check(partNames[pt]).Reason
+	case (pt == partApplyOrder || pt == partRejection) && !under.Has(capability.StateMachine):
+		return under.Need(capability.StateMachine).Reason
 	case timed && (!steady(s) || slices.ContainsFunc(s.Timeline, slowsDisk)):
 		return "the scenario pauses nodes or changes the pace of their clocks, timers or disks"
-	case p == partCheckQuorum && uses[script.Transfer](s):
+	case pt == partCheckQuorum && uses[script.Transfer](s):
 		return "a leadership transfer may restart the leader's timer"
-	case (p == partPreVote || p == partStickiness) && uses[script.FireTimeout](s):
+	case (pt == partPreVote || pt == partStickiness) && uses[script.FireTimeout](s):
 		return "a forced election may bypass PreVote"
-	case p == partTransfer && slices.ContainsFunc(s.Timeline, losesSyncedData):
+	case pt == partTransfer && slices.ContainsFunc(s.Timeline, losesSyncedData):
 		return "a disk may lose acknowledged entries"
 	}
-	return g.allExcluded()
+	return p.allExcluded()
 }
 
 // unobservable returns the information that a part needs and the nodes have not shown so far, or "".
-func (g *guarantees) unobservable(p part) string {
-	h := &g.w.hidden
-	preVote := p == partPreVote || p == partStickiness
+func (p *promises) unobservable(pt part) string {
+	h := &p.w.hidden
+	preVote := pt == partPreVote || pt == partStickiness
 	switch {
+	case p.exact:
 	case h.shown == subject.ShowsNothing:
 		return "nodes do not report their state"
-	case h.shown == subject.ShowsRoles && (p != partCheckQuorum || g.relevant(partRemovedLeader)):
+	case h.shown == subject.ShowsRoles && (pt != partCheckQuorum || p.relevant(partRemovedLeader)):
 		return "nodes do not report their logs"
-	case preVote && h.meaningless, p == partTransfer && h.meaningless && !h.meaningful:
+	case preVote && h.meaningless, pt == partTransfer && h.meaningless && !h.meaningful:
 		return "messages do not identify their RPC"
-	case preVote && !g.preVoted:
+	case preVote && !p.preVoted:
 		return "no node sent a PreVote request"
 	}
 	return ""
@@ -139,6 +134,12 @@ func uses[A script.Action](s *script.Scenario) bool {
 		}
 	}
 	return false
+}
+
+// steady reports whether all nodes keep the cluster's time: none is paused, and no clock or timer is altered.
+func steady(s *script.Scenario) bool {
+	return !uses[script.SetTimers](s) && !uses[script.SetTimeouts](s) && !uses[script.Pause](s) &&
+		!slices.ContainsFunc(s.Timeline, func(e script.Entry) bool { return e.AltersClocks() })
 }
 
 func slowsDisk(e script.Entry) bool {
