@@ -32,12 +32,3 @@ func (n *node) Abort(err error, log string) {
 
 // Wipes returns how often the node's disk was erased.
 func (n *node) Wipes() int { return n.wipes }
-
-// DiskContents returns the node's files without syncing them. The caller must not modify the bytes.
-func (n *node) DiskContents() map[string][]byte {
-	files := make(map[string][]byte, len(n.disk.names))
-	for _, entry := range n.disk.names {
-		files[entry.name] = entry.file.data
-	}
-	return files
-}

@@ -69,7 +69,7 @@ func (d *Drive) Allocate(blocks int64) int64 {
 
 // fail marks the covered writes as failed, except in pages that have been written again since the sync began.
 func (f *File) fail(covered func(stamp) bool) {
-	rewritten := map[int64]bool{}
+	rewritten, before := map[int64]bool{}, f.failed
 	for i := len(f.changes) - 1; i >= 0; i-- {
 		switch c := &f.changes[i]; {
 		case c.data == nil || c.failed:
@@ -79,6 +79,9 @@ func (f *File) fail(covered func(stamp) bool) {
 			c.failed = true
 			f.failed++
 		}
+	}
+	if f.failed > before {
+		f.SyncErrors++
 	}
 }
 

@@ -55,6 +55,8 @@ type File struct {
 	// ModTime and Reserved are kept by every crash. ModTime is in Unix nanoseconds.
 	ModTime  int64
 	Reserved Extents
+	// SyncErrors counts the failed syncs that left writes to the file unsaved.
+	SyncErrors int
 
 	// The durable state.
 	mode    uint32

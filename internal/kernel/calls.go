@@ -218,7 +218,7 @@ var calls = [...]struct {
 	unix.SYS_SENDMMSG:    {"sendmmsg", batched(unix.POLLOUT, (*thread).sendmsg)},
 	unix.SYS_RECVMMSG:    {"recvmmsg", batched(unix.POLLIN, (*thread).recvmsg)},
 
-	// File contents. sync_file_range guarantees no durability, so it does nothing.
+	// File contents.
 	unix.SYS_OPEN:            {"open", legacy(sysOpenat, 3, 0)},
 	unix.SYS_OPENAT:          {"openat", sysOpenat},
 	unix.SYS_CREAT:           {"creat", sysCreat},
@@ -230,9 +230,9 @@ var calls = [...]struct {
 	unix.SYS_FDATASYNC:       {"fdatasync", sysFsync},
 	unix.SYS_SYNC:            {"sync", sysSync},
 	unix.SYS_SYNCFS:          {"syncfs", sysSync},
-	unix.SYS_SYNC_FILE_RANGE: {"sync_file_range", returns(0)},
-	unix.SYS_FADVISE64:       {"fadvise64", returns(0)},
-	unix.SYS_READAHEAD:       {"readahead", returns(0)},
+	unix.SYS_SYNC_FILE_RANGE: {"sync_file_range", sysSyncFileRange},
+	unix.SYS_FADVISE64:       {"fadvise64", sysFadvise},
+	unix.SYS_READAHEAD:       {"readahead", sysReadahead},
 	unix.SYS_FLOCK:           {"flock", sysFlock},
 
 	// Names and metadata.
@@ -275,7 +275,19 @@ var calls = [...]struct {
 	unix.SYS_FCHOWN:     {"fchown", sysFchown},
 	unix.SYS_FCHOWNAT:   {"fchownat", sysFchownat},
 	unix.SYS_UTIMES:     {"utimes", legacy(sysUtimensat, 2, 0)},
+	unix.SYS_FUTIMESAT:  {"futimesat", sysUtimensat},
 	unix.SYS_UTIMENSAT:  {"utimensat", sysUtimensat},
+
+	// Asynchronous I/O and change notification.
+	unix.SYS_IO_SETUP:          {"io_setup", sysIOSetup},
+	unix.SYS_IO_DESTROY:        {"io_destroy", sysIODestroy},
+	unix.SYS_IO_SUBMIT:         {"io_submit", sysIOSubmit},
+	unix.SYS_IO_CANCEL:         {"io_cancel", sysIOCancel},
+	unix.SYS_IO_GETEVENTS:      {"io_getevents", sysIOGetevents},
+	unix.SYS_INOTIFY_INIT:      {"inotify_init", legacy(sysInotifyInit, 0)},
+	unix.SYS_INOTIFY_INIT1:     {"inotify_init1", sysInotifyInit},
+	unix.SYS_INOTIFY_ADD_WATCH: {"inotify_add_watch", sysInotifyAddWatch},
+	unix.SYS_INOTIFY_RM_WATCH:  {"inotify_rm_watch", sysInotifyRmWatch},
 
 	// Features that a real file system may lack too, so programs have a fallback.
 	unix.SYS_SPLICE:          {"splice", returns(errno(unix.EINVAL))},
@@ -294,9 +306,6 @@ var calls = [...]struct {
 	unix.SYS_FLISTXATTR:      {"flistxattr", returns(errno(unix.EOPNOTSUPP))},
 
 	// Not implemented, but named in reports.
-	unix.SYS_INOTIFY_INIT:  {"inotify_init", nil},
-	unix.SYS_INOTIFY_INIT1: {"inotify_init1", nil},
-	unix.SYS_IO_SETUP:      {"io_setup", nil},
 	unix.SYS_SEMGET:        {"semget", nil},
 	unix.SYS_MSGGET:        {"msgget", nil},
 	unix.SYS_MQ_OPEN:       {"mq_open", nil},

@@ -15,6 +15,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
 
+	"raftsim/internal/drive"
 	"raftsim/internal/kernel"
 )
 
@@ -27,7 +28,7 @@ func (n *node) reboot() {
 
 func (n *node) losePower() {
 	require.NoError(n.world, n.Close())
-	n.Crash(func(int) int { return 0 }, func([]byte) []byte { return nil })
+	n.drive.Crash(drive.Lost)
 	n.boot()
 }
 
@@ -58,10 +59,11 @@ func TestOnlySyncedChangesSurvivePowerFailure(t *testing.T) {
 	}
 }
 
-func TestSyncCreates(t *testing.T) {
+func TestSyncOfNewFileKeepsItsNameUnlessPOSIX(t *testing.T) {
 	w := newWorld(t, 1, kernel.Options{})
-	for on, want := range map[bool]string{false: "", true: "file\n"} {
-		n := w.add(kernel.Config{SyncCreates: on})
+	for posix, want := range map[bool]string{true: "", false: "file\n"} {
+		n := w.add(kernel.Config{})
+		n.drive.POSIX = posix
 		n.run(guest(t, "save")...)
 		n.losePower()
 		assert.Equal(t, want, n.run("/bin/ls"))
@@ -70,10 +72,11 @@ func TestSyncCreates(t *testing.T) {
 
 func TestDiskErrorsReachTheGuest(t *testing.T) {
 	n := newNode(t)
-	n.syncErr = errors.New("bad sector")
-	assert.Equal(t, "ok\nInput/output error\n", n.run(guest(t, "save")...))
-	n.syncErr, n.Full = nil, true
+	n.run("/bin/sh", "-c", ": > file")
+	n.drive.Full = true
 	assert.Equal(t, "No space left on device\nok\n", n.run(guest(t, "save")...))
+	n.syncErr, n.drive.Full = errors.New("bad sector"), false
+	assert.Equal(t, "ok\nInput/output error\n", n.run(guest(t, "save")...))
 	n.reboot()
 	assert.Equal(t, "x", n.run("/bin/cat", "file"))
 }

@@ -5,6 +5,7 @@ package kernel
 import (
 	"fmt"
 	"io"
+	"strings"
 	"unsafe"
 
 	"golang.org/x/sys/unix"
@@ -19,9 +20,26 @@ type openFile struct {
 	inode    *vfs.Inode
 	position int64
 	listing  []string // a directory's names when it was last read from the start
+	// closeEvent is the inotify event of closing the file. syncErrors counts the failed syncs that were reported.
+	closeEvent uint32
+	syncErrors int
 }
 
-func (f *openFile) close()         { f.host.fail(f.inode.Release()) }
+// directAlignment is the logical block size, to which O_DIRECT transfers must be aligned.
+const directAlignment = 512
+
+func (f *openFile) close() {
+	f.host.reportUse(f.inode, f.closeEvent)
+	f.host.fail(f.inode.Release())
+	f.host.reportIfGone(f.inode)
+}
+
+// fileAt returns the open file or directory that an argument refers to. A descriptor opened with O_PATH is not one.
+func (t *thread) fileAt(i int, otherwise unix.Errno) *openFile {
+	ensure(t.fd(i).flags&unix.O_PATH == 0, unix.EBADF)
+	return objectAt[*openFile](t, i, otherwise)
+}
+
 func (f *openFile) available() int { return int(max(0, f.inode.Size()-f.position)) }
 
 func (d *description) seekable() bool {
@@ -39,7 +57,8 @@ func sysOpenat(t *thread) int64 {
 	n := at.Inode
 	if n == nil || exclusive {
 		ensure(flags&unix.O_CREAT != 0, unix.ENOENT)
-		return t.openInode(must(t.host.fs.Create(at, vfs.TypeRegular|t.permissions(3), "")), flags)
+		ensure(!strings.HasSuffix(t.readString(t.args[1]), "/"), unix.EISDIR)
+		return t.openInode(t.create(at, vfs.TypeRegular|t.permissions(3), ""), flags)
 	}
 	ensure(flags&unix.O_DIRECTORY == 0 || n.Is(vfs.TypeDir), unix.ENOTDIR)
 	if flags&unix.O_PATH != 0 {
@@ -49,15 +68,21 @@ func sysOpenat(t *thread) int64 {
 	if !n.Is(vfs.TypeRegular) && !n.Is(vfs.TypeDir) {
 		return t.openSpecial(n, flags)
 	}
+	ensure(flags&(unix.O_ACCMODE|unix.O_TRUNC|unix.O_CREAT) == 0 || !n.Is(vfs.TypeDir), unix.EISDIR)
 	if flags&(unix.O_ACCMODE|unix.O_TRUNC) != 0 {
-		ensure(!n.Is(vfs.TypeDir), unix.EISDIR)
+		if n.Volume == vfs.ReadOnly {
+			return status(t.host.fs.Refuse(n.Path()))
+		}
 		checkAccess(n, unix.W_OK)
 	}
 	if flags&unix.O_WRONLY == 0 {
 		checkAccess(n, unix.R_OK)
 	}
 	if flags&unix.O_TRUNC != 0 {
-		check(n.Truncate(0))
+		check(t.resize(n, 0))
+	}
+	if flags&unix.O_ACCMODE != 0 {
+		check(n.Own())
 	}
 	if generate, ok := n.Tag.(generator); ok {
 		n = t.host.fs.NewInode(vfs.ReadOnly, n.Mode)
@@ -68,7 +93,15 @@ func sysOpenat(t *thread) int64 {
 
 func (t *thread) openInode(n *vfs.Inode, flags int) int64 {
 	check(t.host.noteShortage(n.Open()))
-	return t.allocate(0, t.host.describeAt(n, &openFile{inode: n}, flags), flags)
+	f := &openFile{inode: n, syncErrors: n.SyncErrors()}
+	if flags&unix.O_PATH == 0 {
+		f.closeEvent = unix.IN_CLOSE_NOWRITE
+		if flags&unix.O_ACCMODE != 0 {
+			f.closeEvent = unix.IN_CLOSE_WRITE
+		}
+		t.host.reportUse(n, unix.IN_OPEN)
+	}
+	return t.allocate(0, t.host.describeAt(n, f, flags), flags)
 }
 
 func (t *thread) openSpecial(n *vfs.Inode, flags int) int64 {
@@ -103,20 +136,84 @@ func (f *openFile) readAt(n int, at int64) []byte {
 	return b[:must(f.inode.Read(b, at))]
 }
 
-// writeFile advances *at past the data.
-func (t *thread) writeFile(f *openFile, data []byte, at *int64, flags int) int64 {
-	h, size := t.host, int64(len(data))
-	if flags&unix.O_APPEND != 0 {
-		*at = f.inode.Size()
+// checkAlignment enforces the rules of O_DIRECT.
+func checkAlignment(v buffers, at int64, flags int) {
+	if flags&unix.O_DIRECT == 0 || v.size() == 0 {
+		return
 	}
-	check(f.inode.Write(data, *at))
-	*at += size
+	for _, part := range v {
+		ensure((part.base|part.size|uint64(at))%directAlignment == 0 || part.size == 0, unix.EINVAL)
+	}
+}
+
+// readFile advances *at past the data.
+func (t *thread) readFile(f *openFile, v buffers, at *int64, flags int) int64 {
+	data := f.readAt(v.size(), *at)
+	if len(data) > 0 {
+		checkAlignment(v, *at, flags)
+		v.transfer(0, data, t.tracee.Write)
+		t.host.reportUse(f.inode, unix.IN_ACCESS)
+	}
+	*at += int64(len(data))
+	return int64(len(data))
+}
+
+// writeBuffers is like writeFile, for data in guest memory.
+func (t *thread) writeBuffers(f *openFile, v buffers, at *int64, flags int) int64 {
+	checkAlignment(v, f.writeOffset(*at, flags), flags)
+	data := t.host.scratch(v.size())
+	v.transfer(0, data, t.tracee.Read)
+	return t.writeFile(f, data, at, flags)
+}
+
+func (f *openFile) writeOffset(at int64, flags int) int64 {
+	if flags&unix.O_APPEND != 0 {
+		return f.inode.Size()
+	}
+	return at
+}
+
+// writeFile advances *at past the data. The count is short at the limit on file sizes, and when the disk fills up.
+func (t *thread) writeFile(f *openFile, data []byte, at *int64, flags int) int64 {
+	if len(data) == 0 {
+		return 0
+	}
+	h, start := t.host, f.writeOffset(*at, flags)
+	t.checkFileSize(uint64(start) + 1)
+	data = data[:min(uint64(len(data)), t.limits[unix.RLIMIT_FSIZE].Cur-uint64(start))]
+	data = data[:must(f.inode.WriteSome(data, start))]
+	*at = start + int64(len(data))
 	h.observe(data)
 	h.checkFileMemory()
-	if flags&unix.O_DSYNC != 0 {
-		return t.syncRanges(size, fileRange{f.inode, *at - size, *at})
+	h.reportUse(f.inode, unix.IN_MODIFY)
+	return int64(len(data))
+}
+
+// finishWrite returns the count of a write that ended at an offset, after the sync that the flags may ask for.
+func (t *thread) finishWrite(f *openFile, count, end int64, flags int) int64 {
+	if flags&unix.O_DSYNC == 0 || count == 0 {
+		return count
 	}
-	return size
+	return t.syncFile(f, end-count, end, count)
+}
+
+// checkFileSize enforces RLIMIT_FSIZE.
+func (t *thread) checkFileSize(size uint64) {
+	if size > t.limits[unix.RLIMIT_FSIZE].Cur {
+		t.signal(t, t.siginfo(int(unix.SIGXFSZ), codeUser))
+		panic(abort(unix.EFBIG))
+	}
+}
+
+func (t *thread) resize(n *vfs.Inode, size int64) error {
+	if size > n.Size() {
+		t.checkFileSize(uint64(size))
+	}
+	err := n.Truncate(size)
+	if err == nil {
+		t.host.reportUse(n, unix.IN_MODIFY)
+	}
+	return err
 }
 
 func (h *Host) checkFileMemory() {
@@ -135,10 +232,10 @@ func sysLseek(t *thread) int64 {
 	if t.fd(0).inode.Is(vfs.TypeDevice) {
 		return 0
 	}
-	f, to := objectAt[*openFile](t, 0, unix.ESPIPE), int64(t.args[1])
+	f, to := t.fileAt(0, unix.ESPIPE), int64(t.args[1])
 	switch whence := t.arg(2); whence {
 	case unix.SEEK_DATA, unix.SEEK_HOLE:
-		if ensure(to < f.inode.Size(), unix.ENXIO); whence == unix.SEEK_HOLE {
+		if ensure(uint64(to) < uint64(f.inode.Size()), unix.ENXIO); whence == unix.SEEK_HOLE {
 			to = f.inode.Size()
 		}
 	default:
@@ -152,7 +249,7 @@ func sysLseek(t *thread) int64 {
 func sysFtruncate(t *thread) int64 {
 	d := t.fd(0)
 	ensure(d.writable() && d.inode.Is(vfs.TypeRegular), unix.EINVAL)
-	return status(d.inode.Truncate(t.offset(1)))
+	return status(t.resize(d.inode, t.offset(1)))
 }
 
 func sysTruncate(t *thread) int64 {
@@ -160,26 +257,42 @@ func sysTruncate(t *thread) int64 {
 	ensure(!n.Is(vfs.TypeDir), unix.EISDIR)
 	ensure(n.Is(vfs.TypeRegular), unix.EINVAL)
 	checkAccess(n, unix.W_OK)
-	return status(n.Truncate(t.offset(2)))
+	return status(t.resize(n, t.offset(2)))
 }
 
 func sysFallocate(t *thread) int64 {
 	n, end := objectAt[*openFile](t, 0, unix.ESPIPE).inode, t.offset(2)+t.offset(3)
 	ensure(t.fd(0).writable(), unix.EBADF)
 	ensure(end > t.offset(2), unix.EINVAL)
-	if t.arg(1) == unix.FALLOC_FL_KEEP_SIZE {
-		return 0
+	ensure(t.arg(1)&^unix.FALLOC_FL_KEEP_SIZE == 0, unix.EOPNOTSUPP)
+	check(n.Reserve(t.offset(2), end))
+	if t.arg(1) == 0 && end > n.Size() {
+		check(t.resize(n, end))
 	}
-	ensure(t.arg(1) == 0, unix.EOPNOTSUPP)
-	return status(n.Truncate(max(n.Size(), end)))
+	return 0
+}
+
+// sysFadvise only checks its arguments, because advice may be ignored.
+func sysFadvise(t *thread) int64 {
+	ensure(!t.fd(0).inode.Is(vfs.TypeFIFO), unix.ESPIPE)
+	ensure(t.offset(2) >= 0 && uint(t.arg(3)) <= unix.FADV_NOREUSE, unix.EINVAL)
+	return 0
+}
+
+func sysReadahead(t *thread) int64 {
+	ensure(t.fd(0).readable(), unix.EBADF)
+	ensure(t.fd(0).inode.Is(vfs.TypeRegular), unix.EINVAL)
+	return 0
 }
 
 func sysGetdents(t *thread) int64 {
 	const nameOffset = int(unsafe.Offsetof(unix.Dirent{}.Name))
-	f := objectAt[*openFile](t, 0, unix.ENOTDIR)
+	f := t.fileAt(0, unix.ENOTDIR)
 	ensure(f.inode.Is(vfs.TypeDir), unix.ENOTDIR)
+	ensure(f.inode.Links > 0, unix.ENOENT)
+	t.host.reportUse(f.inode, unix.IN_ACCESS)
 	if f.position == 0 || f.listing == nil {
-		names, err := f.inode.Names()
+		names, err := f.inode.Listing()
 		check(t.host.noteShortage(err))
 		f.listing = append([]string{".", ".."}, names...)
 	}

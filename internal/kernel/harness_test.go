@@ -18,8 +18,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"raftsim/internal/drive"
 	"raftsim/internal/kernel"
-	"raftsim/internal/kernel/disktest"
 )
 
 // world is a minimal event loop. A packet takes 0.2 to 1 ms and a sync 0.5 to 2 ms.
@@ -40,7 +40,7 @@ type event struct {
 // node is a host's environment, which outlives its boots.
 type node struct {
 	*kernel.Host
-	*disktest.Disk
+	drive   *drive.Drive
 	world   *world
 	config  kernel.Config
 	jump    time.Duration
@@ -109,16 +109,8 @@ func (w *world) sleep(d time.Duration) { w.runUntil(d, func() bool { return fals
 func (w *world) add(config kernel.Config) *node {
 	n := &node{world: w, config: config}
 	w.nodes = append(w.nodes, n)
-	n.Disk = disktest.New(func(ticket uint64, persist func()) {
-		host := n.Host
-		w.at(w.between(500*time.Microsecond, 2*time.Millisecond), func() {
-			if host == n.Host && n.syncErr == nil {
-				persist()
-			}
-			host.Synced(ticket, n.syncErr)
-		})
-	})
-	n.config.Disk, n.config.Name = n.Disk, fmt.Sprint("n", len(w.nodes))
+	n.drive = drive.New(n)
+	n.config.Disk, n.config.Name = n, fmt.Sprint("n", len(w.nodes))
 	n.config.Addr = netip.AddrFrom4([4]byte{127, 0, 1, byte(len(w.nodes))})
 	n.boot()
 	return n
@@ -133,6 +125,19 @@ func (n *node) boot() {
 func (n *node) port(p uint16) netip.AddrPort       { return netip.AddrPortFrom(n.config.Addr, p) }
 func (n *node) Now() time.Duration                 { return n.world.now + n.jump }
 func (n *node) Draw(_ string, bound uint64) uint64 { return n.world.random.Uint64N(bound) }
+
+func (n *node) Drive() *drive.Drive { return n.drive }
+func (*node) Refused()              {}
+
+func (n *node) StartSync(ticket uint64, finish func(bool)) {
+	host, w := n.Host, n.world
+	w.at(w.between(500*time.Microsecond, 2*time.Millisecond), func() {
+		if host == n.Host {
+			finish(n.syncErr == nil)
+		}
+		host.Synced(ticket, n.syncErr)
+	})
+}
 
 func (n *node) SetTimer(at time.Duration) {
 	w := n.world

@@ -44,11 +44,16 @@ type Host struct {
 	lastID    int
 	futexes   []*futexWaiter
 
-	fs         *vfs.FS
-	dataDir    *vfs.Inode
-	locks      []fileLock
-	syncs      map[uint64]*syncGroup
-	lastTicket uint64
+	fs          *vfs.FS
+	dataDir     *vfs.Inode
+	locks       []fileLock
+	syncs       map[uint64]*syncGroup
+	lastTicket  uint64
+	dataDirs    []*vfs.Inode
+	mappedTimer *timer
+	aio         map[aioID]*aioContext
+	watches     []*watch
+	lastCookie  uint32
 
 	net             *netstack.Stack
 	abstractSockets map[string]*unixSocket
@@ -99,9 +104,6 @@ func (h *Host) Unsupported() []string { return slices.Clone(h.unsupported) }
 
 // Digest returns a hash of the host's packets, output and file writes so far, with their times.
 func (h *Host) Digest() uint64 { return h.digest }
-
-// Export copies [DataDir], as guests see it now, into a real directory. It does not replace existing files.
-func (h *Host) Export(dir string) error { return h.dataDir.Export(dir) }
 
 // Kill ends all processes as SIGKILL does: peers see their connections close, and unsynced writes are kept.
 func (h *Host) Kill() {

@@ -125,11 +125,7 @@ func sysRead(t *thread) int64 {
 	v, at := t.transferArgs()
 	ensure(d.readable(), unix.EBADF)
 	if f, ok := d.object.(*openFile); ok {
-		at = cmp.Or(at, &f.position)
-		data := f.readAt(v.size(), *at)
-		v.transfer(0, data, t.tracee.Write)
-		*at += int64(len(data))
-		return int64(len(data))
+		return t.readFile(f, v, cmp.Or(at, &f.position), d.flags)
 	}
 	if v.size() == 0 {
 		return 0
@@ -147,12 +143,19 @@ func sysWrite(t *thread) int64 {
 	ensure(d.writable(), unix.EBADF)
 	flags := d.flags
 	if t.call == unix.SYS_PWRITEV2 {
-		flags |= int(flagIf(t.arg(5)&(unix.RWF_DSYNC|unix.RWF_SYNC) != 0, unix.O_DSYNC))
-		flags |= int(flagIf(t.arg(5)&unix.RWF_APPEND != 0, unix.O_APPEND))
+		flags = withRWFlags(flags, t.arg(5))
 	}
-	data := t.host.scratch(v.size())
-	v.transfer(0, data, t.tracee.Read)
-	return t.writeFile(f, data, cmp.Or(at, &f.position), flags)
+	at = cmp.Or(at, &f.position)
+	count := t.writeBuffers(f, v, at, flags)
+	return t.finishWrite(f, count, *at, flags)
+}
+
+// withRWFlags adds the RWF_* flags of one transfer to a description's flags.
+func withRWFlags(flags, rwFlags int) int {
+	const known = unix.RWF_HIPRI | unix.RWF_DSYNC | unix.RWF_SYNC | unix.RWF_NOWAIT | unix.RWF_APPEND
+	ensure(rwFlags&^known == 0, unix.EOPNOTSUPP)
+	flags |= int(flagIf(rwFlags&(unix.RWF_DSYNC|unix.RWF_SYNC) != 0, unix.O_DSYNC))
+	return flags | int(flagIf(rwFlags&unix.RWF_APPEND != 0, unix.O_APPEND))
 }
 
 func sysSendfile(t *thread) int64 {
@@ -169,9 +172,10 @@ func sysSendfile(t *thread) int64 {
 		store(t, t.args[2], *at)
 	}
 	if f, ok := out.object.(*openFile); ok {
-		result := t.writeFile(f, in.readAt(size, *at), &f.position, out.flags)
-		advance(size)
-		return result
+		ensure(out.flags&unix.O_APPEND == 0, unix.EINVAL)
+		count := t.writeFile(f, in.readAt(size, *at), &f.position, out.flags)
+		advance(int(count))
+		return t.finishWrite(f, count, f.position, out.flags)
 	}
 	done := 0
 	return t.retry(out, unix.POLLOUT, 0, &done, func() int64 {

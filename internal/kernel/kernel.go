@@ -85,14 +85,14 @@ type Config struct {
 	// that stands in for a loopback port on which nothing listens here; the guest sees that address as its peer. Sockets
 	// bound to a loopback address then also accept packets for Addr.
 	Forward func(port uint16) (netip.Addr, bool)
-	// Disk stores [DataDir]. If it is nil, the directory starts empty and syncs complete at once.
+	// Disk stores [DataDir] and DataDirs. If it is nil, they start empty.
 	Disk Disk
-	// SyncCreates makes the first fsync of a new file persist its directory entry too, as ext4 and XFS do.
-	SyncCreates bool
+	// DataDirs holds the absolute guest paths of further writable directories. Their parents need not exist.
+	DataDirs []string
 	// Mounts maps absolute guest paths to real files or directories, read-only. A mount keeps a run independent of
 	// the real location. Other real files are readable at their own paths.
 	Mounts map[string]string
-	// Files maps absolute guest paths outside [DataDir] to the contents of additional files.
+	// Files maps absolute guest paths to the contents of additional read-only files.
 	Files map[string][]byte
 	// Stalls configures thread stalls.
 	Stalls Stalls

@@ -60,7 +60,7 @@ func TestBusyWaitTakesFewCalls(t *testing.T) {
 func TestUnknownCallsAreListed(t *testing.T) {
 	n := newNode(t)
 	assert.Equal(t, strings.Repeat("Function not implemented\n", 3), n.run(guest(t, "unknown")...))
-	assert.Equal(t, []string{"inotify_init1", "system call 999"}, n.Unsupported())
+	assert.Equal(t, []string{"mq_open", "system call 999"}, n.Unsupported())
 }
 
 func TestStart(t *testing.T) {
@@ -87,8 +87,9 @@ func TestStart(t *testing.T) {
 }
 
 func TestGuestCannotChangeTheRealMachine(t *testing.T) {
-	n, dir := newNode(t), t.TempDir()
-	args := guest(t, "stray", dir)
+	dir := t.TempDir()
+	n := newWorld(t, 1, kernel.Options{}).add(kernel.Config{Mounts: map[string]string{"/app": dir}})
+	args := guest(t, "stray", "/app")
 	n.run("/bin/true") // skips without ptrace
 	t.Chdir(dir)       // keeps the socket's path short
 	require.NoError(t, os.WriteFile("file", []byte("intact"), 0o644))

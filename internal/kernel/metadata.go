@@ -3,6 +3,7 @@
 package kernel
 
 import (
+	"math"
 	"time"
 
 	"golang.org/x/sys/unix"
@@ -11,10 +12,10 @@ import (
 )
 
 func stat(n *vfs.Inode) unix.Stat_t {
-	modified := unix.NsecToTimespec(n.ModTime)
 	return unix.Stat_t{
 		Dev: uint64(n.Volume), Ino: n.Number, Nlink: uint64(n.Links), Mode: n.Mode, Uid: guestUser, Gid: guestUser,
-		Size: n.Size(), Blksize: pageSize, Blocks: (n.Size() + 511) / 512, Atim: modified, Mtim: modified, Ctim: modified,
+		Size: n.Size(), Blksize: pageSize, Blocks: n.Allocated() / 512, Atim: unix.NsecToTimespec(n.AccessTime),
+		Mtim: unix.NsecToTimespec(n.ModTime), Ctim: unix.NsecToTimespec(n.ChangeTime),
 	}
 }
 
@@ -31,34 +32,44 @@ func sysFstatat(t *thread) int64 {
 
 func sysStatx(t *thread) int64 {
 	s := stat(t.inodeAt(0, t.arg(2)))
-	modified := unix.StatxTimestamp{Sec: s.Mtim.Sec, Nsec: uint32(s.Mtim.Nsec)}
+	stamp := func(t unix.Timespec) unix.StatxTimestamp {
+		return unix.StatxTimestamp{Sec: t.Sec, Nsec: uint32(t.Nsec)}
+	}
 	store(t, t.args[4], unix.Statx_t{
 		Mask: unix.STATX_BASIC_STATS, Dev_minor: uint32(s.Dev), Ino: s.Ino, Nlink: uint32(s.Nlink), Mode: uint16(s.Mode),
 		Uid: s.Uid, Gid: s.Gid, Size: uint64(s.Size), Blksize: pageSize, Blocks: uint64(s.Blocks),
-		Atime: modified, Mtime: modified, Ctime: modified,
+		Atime: stamp(s.Atim), Mtime: stamp(s.Mtim), Ctime: stamp(s.Ctim),
 	})
 	return 0
 }
 
-var volumeInfo = unix.Statfs_t{
-	Type: unix.EXT4_SUPER_MAGIC, Bsize: pageSize, Frsize: pageSize, Namelen: 255,
-	Blocks: 1 << 24, Bfree: 1 << 23, Bavail: 1 << 23, Files: 1 << 22, Ffree: 1 << 21,
+func volumeInfo(n *vfs.Inode) unix.Statfs_t {
+	const blocks = vfs.Capacity / pageSize
+	free := uint64(flagIf(!n.Full(), blocks/2))
+	return unix.Statfs_t{
+		Type: unix.EXT4_SUPER_MAGIC, Bsize: pageSize, Frsize: pageSize, Namelen: 255,
+		Blocks: blocks, Bfree: free, Bavail: free, Files: 1 << 22, Ffree: 1 << 21,
+	}
 }
 
 func sysStatfs(t *thread) int64 {
-	t.inodeAt(0, 0)
-	store(t, t.args[2], volumeInfo)
+	store(t, t.args[2], volumeInfo(t.inodeAt(0, 0)))
 	return 0
 }
 
 func sysFstatfs(t *thread) int64 {
-	t.fd(0)
-	store(t, t.args[1], volumeInfo)
+	store(t, t.args[1], volumeInfo(t.fd(0).inode))
 	return 0
 }
 
-func sysFchmod(t *thread) int64   { return status(t.fd(0).inode.Chmod(uint32(t.args[1]))) }
-func sysFchmodat(t *thread) int64 { return status(t.inodeAt(0, 0).Chmod(uint32(t.args[2]))) }
+func sysFchmod(t *thread) int64   { return t.chmod(t.fd(0).inode, t.args[1]) }
+func sysFchmodat(t *thread) int64 { return t.chmod(t.inodeAt(0, 0), t.args[2]) }
+
+func (t *thread) chmod(n *vfs.Inode, permissions uint64) int64 {
+	check(n.Chmod(uint32(permissions)))
+	t.host.reportUse(n, unix.IN_ATTRIB)
+	return 0
+}
 
 func sysFchown(t *thread) int64 {
 	t.fd(0)
@@ -70,23 +81,32 @@ func sysFchownat(t *thread) int64 {
 	return keepUser(t.args[2:4])
 }
 
-// sysUtimensat also implements utimes. Access times are not kept.
+// sysUtimensat also implements utimes and futimesat, whose fractions are microseconds.
 func sysUtimensat(t *thread) int64 {
-	n := t.inodeAt(0, t.arg(3)|int(flagIf(t.args[1] == 0, unix.AT_EMPTY_PATH)))
+	unit, flags := int64(time.Microsecond), 0
+	if t.call == unix.SYS_UTIMENSAT {
+		unit, flags = 1, t.arg(3)
+	}
+	n := t.inodeAt(0, flags|int(flagIf(t.args[1] == 0, unix.AT_EMPTY_PATH)))
 	ensure(n.Volume != vfs.ReadOnly, unix.EROFS)
-	modified, unit := timeValue{fraction: unix.UTIME_NOW}, time.Nanosecond
+	now := int64(t.host.wallTime())
+	times := [2]int64{now, now}
 	if t.args[2] != 0 {
-		modified = load[[2]timeValue](t, t.args[2])[1]
+		old := [2]int64{n.AccessTime, n.ModTime}
+		for i, v := range load[[2]timeValue](t, t.args[2]) {
+			switch {
+			case unit == 1 && v.fraction == unix.UTIME_NOW:
+			case unit == 1 && v.fraction == unix.UTIME_OMIT:
+				times[i] = old[i]
+			default:
+				ensure(uint64(v.fraction) < uint64(int64(time.Second)/unit), unix.EINVAL)
+				const limit = math.MaxInt64/int64(time.Second) - 1
+				times[i] = max(-limit, min(v.seconds, limit))*int64(time.Second) + v.fraction*unit
+			}
+		}
 	}
-	if t.call == unix.SYS_UTIMES {
-		unit = time.Microsecond
-	}
-	switch modified.fraction {
-	case unix.UTIME_OMIT:
-	case unix.UTIME_NOW:
-		n.ModTime = int64(t.host.wallTime())
-	default:
-		n.ModTime = modified.seconds*int64(time.Second) + modified.fraction*int64(unit)
-	}
+	n.AccessTime = times[0]
+	n.SetModTime(times[1])
+	t.host.reportUse(n, unix.IN_ATTRIB)
 	return 0
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"net/netip"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -18,22 +19,27 @@ import (
 // generator is the tag of a file whose text is produced when a thread opens it.
 type generator func(*thread) string
 
-// device is a character device that discards writes.
+// device is a character device that discards writes, or refuses them if it is full.
 type device struct {
 	base
 	produce func(n int) []byte
+	full    bool
 }
 
 func (d *device) read(n int, _ bool) (message, error) { return message{data: d.produce(n)}, nil }
-func (*device) write(m *message) (int, error)         { return len(m.data), nil }
+
+func (d *device) write(m *message) (int, error) {
+	if d.full {
+		return 0, unix.ENOSPC
+	}
+	return len(m.data), nil
+}
 
 // mountAll builds the file tree. It replaces everything that would reveal the real machine's state.
-func (h *Host) mountAll() (err error) {
-	h.fs = vfs.New(func() int64 { return int64(h.wallTime()) })
-	if h.dataDir, err = h.fs.Load(h.config.Disk); err != nil {
-		return fmt.Errorf("loading the disk: %w", err)
-	}
-	h.fs.Attach(DataDir, h.dataDir)
+func (h *Host) mountAll() error {
+	h.fs = vfs.New(vfs.ReadOnly, "/", func() int64 { return int64(h.wallTime()) })
+	h.fs.Order, h.fs.Mapped = h.env.Draw("directory order", 1<<32), h.watchMappings
+	h.aio = map[aioID]*aioContext{}
 	for _, name := range []string{"/proc", "/sys", "/dev", "/etc/localtime", "/etc/machine-id", "/.dockerenv"} {
 		h.fs.Attach(name, nil)
 	}
@@ -49,6 +55,10 @@ func (h *Host) mountAll() (err error) {
 			return err
 		}
 	}
+	// A directory sorts before those inside it.
+	paths := slices.Compact(slices.Sorted(slices.Values(append([]string{DataDir}, h.config.DataDirs...))))
+	h.dataDirs = h.fs.Load(h.config.Disk, paths...)
+	h.dataDir = h.dataDirs[slices.Index(paths, DataDir)]
 	files := h.systemFiles()
 	for name, text := range h.config.Files {
 		files[name] = string(text)
@@ -62,6 +72,21 @@ func (h *Host) mountAll() (err error) {
 	}
 	return nil
 }
+
+// Export copies [DataDir], as guests see it now, into a real directory, and [Config.DataDirs] to their paths below
+// that. It does not replace existing files.
+func (h *Host) Export(dir string) error {
+	err := h.dataDir.Export(dir)
+	for _, n := range h.dataDirs {
+		if name := n.Path(); err == nil && !strings.HasPrefix(name+"/", DataDir+"/") {
+			err = n.Export(filepath.Join(dir, name))
+		}
+	}
+	return err
+}
+
+// ReadOnlyPaths returns the first few paths that guests could not create or write because they are read-only.
+func (h *Host) ReadOnlyPaths() []string { return h.fs.Refused() }
 
 func (h *Host) systemFiles() map[string]string {
 	hosts := map[string]netip.Addr{}
@@ -112,7 +137,9 @@ func (h *Host) symlink(target string, jump *vfs.Inode) *vfs.Inode {
 func (h *Host) mountDevices() {
 	const mode = vfs.TypeDevice | 0o666
 	h.attachTagged("/dev/null", mode, &device{produce: func(int) []byte { return nil }})
-	h.attachTagged("/dev/zero", mode, &device{produce: func(n int) []byte { return make([]byte, n) }})
+	zeros := func(n int) []byte { return make([]byte, n) }
+	h.attachTagged("/dev/zero", mode, &device{produce: zeros})
+	h.attachTagged("/dev/full", mode, &device{produce: zeros, full: true})
 	h.attachTagged("/dev/random", mode, &device{produce: h.randomBytes})
 	h.attachTagged("/dev/urandom", mode, &device{produce: h.randomBytes})
 	h.fs.Attach("/dev/fd", h.symlink("/proc/self/fd", nil))

@@ -65,32 +65,47 @@ func sysFaccessat(t *thread) int64 {
 	return 0
 }
 
+func (t *thread) create(at vfs.Location, mode uint32, target string) *vfs.Inode {
+	n := must(t.host.fs.Create(at, mode, target))
+	t.host.report(at.Dir, at.Name, unix.IN_CREATE|kindFlag(n), 0)
+	return n
+}
+
 func sysMkdirat(t *thread) int64 {
-	must(t.host.fs.Create(t.locate(0, false), vfs.TypeDir|t.permissions(2), ""))
+	t.create(t.locate(0, false), vfs.TypeDir|t.permissions(2), "")
 	return 0
 }
 
 func sysMknodat(t *thread) int64 {
 	kind := cmp.Or(uint32(t.args[2])&vfs.TypeMask, vfs.TypeRegular)
 	ensure(kind == vfs.TypeRegular || kind == vfs.TypeFIFO || kind == vfs.TypeSocket, unix.EPERM)
-	must(t.host.fs.Create(t.locate(0, false), kind|t.permissions(2), ""))
+	t.create(t.locate(0, false), kind|t.permissions(2), "")
 	return 0
 }
 
 func sysSymlinkat(t *thread) int64 {
 	target := t.readString(t.args[0])
 	ensure(target != "", unix.ENOENT)
-	must(t.host.fs.Create(t.locate(1, false), vfs.TypeSymlink|0o777, target))
+	t.create(t.locate(1, false), vfs.TypeSymlink|0o777, target)
 	return 0
 }
 
 func sysLinkat(t *thread) int64 {
 	n := t.inodeAt(0, t.arg(4)|int(flagIf(t.arg(4)&unix.AT_SYMLINK_FOLLOW == 0, unix.AT_SYMLINK_NOFOLLOW)))
-	return status(t.host.fs.Link(t.locate(2, false), n))
+	at := t.locate(2, false)
+	check(t.host.fs.Link(at, n))
+	t.host.report(n, "", unix.IN_ATTRIB, 0)
+	t.host.report(at.Dir, at.Name, unix.IN_CREATE, 0)
+	return 0
 }
 
 func sysUnlinkat(t *thread) int64 {
-	return status(t.host.fs.Remove(t.locate(0, false), t.call == unix.SYS_RMDIR || t.arg(2)&unix.AT_REMOVEDIR != 0))
+	ensure(t.arg(2)&^unix.AT_REMOVEDIR == 0, unix.EINVAL)
+	at := t.locate(0, false)
+	check(t.host.fs.Remove(at, t.call == unix.SYS_RMDIR || t.arg(2) != 0))
+	t.host.reportUnlinked(at.Inode)
+	t.host.report(at.Dir, at.Name, unix.IN_DELETE|kindFlag(at.Inode), 0)
+	return 0
 }
 
 func sysRenameat(t *thread) int64 {
@@ -99,7 +114,10 @@ func sysRenameat(t *thread) int64 {
 	}
 	from, to := t.locate(0, false), t.locate(2, false)
 	ensure(t.arg(4) == 0 || to.Inode == nil, unix.EEXIST)
-	return status(t.host.fs.Rename(from, to))
+	if check(t.host.fs.Rename(from, to)); from.Inode != to.Inode {
+		t.host.reportRename(from, to)
+	}
+	return 0
 }
 
 func sysReadlinkat(t *thread) int64 {
@@ -123,6 +141,7 @@ func sysFchdir(t *thread) int64 { return t.chdir(t.fd(0).inode) }
 
 func (t *thread) chdir(n *vfs.Inode) int64 {
 	ensure(n.Is(vfs.TypeDir), unix.ENOTDIR)
+	checkAccess(n, unix.X_OK)
 	t.cwd = n
 	return 0
 }

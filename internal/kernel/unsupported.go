@@ -74,6 +74,9 @@ func (*Host) Digest() uint64 { return 0 }
 // Export copies [DataDir] to a real directory.
 func (*Host) Export(string) error { return ErrUnavailable }
 
+// ReadOnlyPaths returns the paths that guests could not write.
+func (*Host) ReadOnlyPaths() []string { return nil }
+
 // Kill ends all processes as SIGKILL does.
 func (*Host) Kill() {}
 

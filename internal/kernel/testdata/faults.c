@@ -132,7 +132,7 @@ static void watch(void) {
 
 static void unknown(void) {
     show(syscall(SYS_io_uring_setup, 0, NULL));
-    show(syscall(SYS_inotify_init1, 0));
+    show(syscall(SYS_mq_open, "q", 0));
     show(syscall(999));
 }
 

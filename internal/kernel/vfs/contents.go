@@ -1,40 +1,55 @@
 package vfs
 
 import (
-	"bytes"
 	"errors"
 	"os"
 	"slices"
 	"syscall"
+
+	"raftsim/internal/drive"
 )
 
-const pageSize, maxSize = 4096, 1 << 44
+const (
+	pageSize = drive.PageSize
+	maxSize  = 1 << 44
+	// Capacity is the size that a volume reports, and the most that a file can reserve.
+	Capacity = 1 << 36
+)
 
 // contents holds a regular file's bytes.
 //
-//  1. Missing pages, and all bytes past size, are zero.
-//  2. A backing file receives every write, and so equals pages unless shared is set.
-//  3. If shared is set, guests also change the backing file through mappings. pages then holds the state that the disk
+//  1. A real file has only a size in pages. Its bytes come from backing, until Own copies them.
+//  2. Any other backing file receives every write, and so equals pages unless shared is set.
+//  3. If shared is set, guests also change the backing file through mappings. pages then holds the state that the drive
 //     has been told about.
 type contents struct {
-	size    int64
-	pages   map[int64]*[pageSize]byte
-	backing *os.File
-	shared  bool
-	opens   int
+	pages    drive.Pages
+	reserved drive.Extents
+	backing  *os.File
+	shared   bool
+	opens    int
 }
 
 // Size returns the length of a file or symbolic link.
-func (n *Inode) Size() int64 { return n.size + int64(len(n.Target)) }
+func (n *Inode) Size() int64 { return n.pages.Size() + int64(len(n.Target)) }
+
+// Allocated returns the bytes that the file occupies, which excludes its holes.
+func (n *Inode) Allocated() int64 {
+	if n.real != "" || n.shared {
+		return pagesIn(n.pages.Size()) * pageSize
+	}
+	if len(n.reserved) == 0 {
+		return int64(n.pages.Len()) * pageSize
+	}
+	return (int64(len(slices.DeleteFunc(n.pages.Indexes(), n.reserved.Has))) + n.reserved.Len()) * pageSize
+}
+
+func pagesIn(size int64) int64 { return (size + pageSize - 1) / pageSize }
 
 // Open keeps a file's contents available until the matching Release.
 func (n *Inode) Open() error {
-	if n.real != "" && n.Is(TypeRegular) && n.backing == nil {
-		file, err := os.Open(n.real)
-		if err != nil {
-			return err
-		}
-		n.setBacking(file)
+	if err := n.openReal(); err != nil {
+		return err
 	}
 	n.opens++
 	return nil
@@ -50,199 +65,133 @@ func (n *Inode) reclaim() error {
 	if n.opens > 0 || n.Links > 0 && n.real == "" {
 		return nil
 	}
-	n.fs.used -= int64(len(n.pages)) * pageSize
-	file := n.backing
-	n.contents = contents{size: n.size}
-	if file == nil {
-		return nil
-	}
-	n.fs.backed = slices.DeleteFunc(n.fs.backed, func(other *Inode) bool { return other == n })
-	return file.Close()
-}
-
-func (n *Inode) setBacking(file *os.File) {
-	n.backing = file
-	n.fs.backed = append(n.fs.backed, n)
-}
-
-// Backing returns a real file with the contents of an open inode, for mapping or executing. If there is none yet, it
-// fills the empty file that create returns.
-func (n *Inode) Backing(create func() (*os.File, error)) (*os.File, error) {
-	if n.backing != nil {
-		return n.backing, nil
-	}
-	file, err := create()
-	if err != nil {
-		return nil, err
-	}
-	n.setBacking(file)
-	return file, n.copyTo(file)
-}
-
-// Share records that guests may write to the backing file.
-func (n *Inode) Share() { n.shared = n.backing != nil && n.Volume != ReadOnly }
-
-func (n *Inode) copyTo(file *os.File) error {
-	for index, page := range n.pages {
-		if _, err := file.WriteAt(page[:], index*pageSize); err != nil {
-			return err
-		}
-	}
-	return file.Truncate(n.size)
+	size := n.pages.Size()
+	n.fs.pages -= n.pages.Len()
+	n.pages = drive.Pages{}
+	n.pages.Resize(size)
+	return n.closeBacking()
 }
 
 // Read fills p from an offset, and returns fewer bytes only at the end of the file.
 func (n *Inode) Read(p []byte, at int64) (int, error) {
-	p = p[:max(0, min(int64(len(p)), n.size-at))]
-	if n.real != "" || n.shared {
-		return n.backing.ReadAt(p, at)
+	p = p[:max(0, min(int64(len(p)), n.pages.Size()-at))]
+	if n.real == "" && !n.shared {
+		n.pages.Read(p, at)
+		return len(p), nil
 	}
-	n.readPages(p, at)
-	return len(p), nil
+	if err := n.openReal(); err != nil {
+		return 0, err
+	}
+	return n.backing.ReadAt(p, at)
 }
 
-func (n *Inode) readPages(p []byte, at int64) {
-	for len(p) > 0 {
-		part := p[:min(int64(len(p)), pageSize-at%pageSize)]
-		if page := n.pages[at/pageSize]; page != nil {
-			copy(part, page[at%pageSize:])
-		} else {
-			clear(part)
-		}
-		p, at = p[len(part):], at+int64(len(part))
-	}
-}
-
-func (n *Inode) writePages(p []byte, at int64) {
-	if n.pages == nil {
-		n.pages = map[int64]*[pageSize]byte{}
-	}
-	for len(p) > 0 {
-		page := n.pages[at/pageSize]
-		if page == nil {
-			page = new([pageSize]byte)
-			n.pages[at/pageSize] = page
-			n.fs.used += pageSize
-		}
-		count := copy(page[at%pageSize:], p)
-		p, at = p[count:], at+int64(count)
-	}
-	n.size = max(n.size, at)
-}
-
-func (n *Inode) resizePages(size int64) {
-	if size < n.size {
-		for index, page := range n.pages {
-			if keep := size - index*pageSize; keep <= 0 {
-				delete(n.pages, index)
-				n.fs.used -= pageSize
-			} else if keep < pageSize {
-				clear(page[keep:])
-			}
-		}
-	}
-	n.size = size
-}
-
-// Write stores all of p at an offset, or nothing.
+// Write stores all of p at an offset. A full disk may store only a prefix; use [Inode.WriteSome] to learn its length.
 func (n *Inode) Write(p []byte, at int64) error {
-	if len(p) == 0 {
-		return nil
+	count, err := n.WriteSome(p, at)
+	if err == nil && count < len(p) {
+		return syscall.ENOSPC
 	}
-	if at > maxSize {
-		return syscall.EFBIG
-	}
-	if err := n.collect(at, at+int64(len(p))); err != nil {
-		return err
-	}
-	n.ModTime = n.fs.now()
-	earlier := len(n.pending)
-	n.recordWrite(p, at)
-	if err := n.flush(); err != nil {
-		n.pending = n.pending[:earlier]
-		return err
-	}
-	n.writePages(p, at)
-	if n.backing == nil {
-		return nil
-	}
-	_, err := n.backing.WriteAt(p, at)
 	return err
 }
 
-// Truncate sets the file's length. Shrinking succeeds on a full disk.
+// WriteSome stores p at an offset. The count is short if the disk runs out of blocks after the first byte.
+func (n *Inode) WriteSome(p []byte, at int64) (int, error) {
+	if len(p) == 0 {
+		return 0, nil
+	}
+	if at > maxSize {
+		return 0, syscall.EFBIG
+	}
+	if p = p[:n.allocate(at, at+int64(len(p)))-at]; len(p) == 0 {
+		return 0, syscall.ENOSPC
+	}
+	if err := errors.Join(n.Own(), n.collect(at, at+int64(len(p)))); err != nil {
+		return 0, err
+	}
+	n.Touch()
+	n.store(p, at)
+	if n.backing == nil {
+		return len(p), nil
+	}
+	return n.backing.WriteAt(p, at)
+}
+
+func (n *Inode) store(p []byte, at int64) {
+	if n.Stored() && n.Links > 0 {
+		n.fs.drive.Write(n.stored, p, at)
+	}
+	n.fs.pages -= n.pages.Len()
+	n.pages.Write(p, at)
+	n.fs.pages += n.pages.Len()
+}
+
+// allocate returns the end of the part of a range for which the disk has blocks.
+func (n *Inode) allocate(from, to int64) int64 {
+	if !n.Full() {
+		return to
+	}
+	var missing []int64
+	for index := from / pageSize; index < pagesIn(to); index++ {
+		if !n.pages.Has(index) && !n.reserved.Has(index) {
+			missing = append(missing, index)
+		}
+	}
+	if got := n.fs.drive.Allocate(int64(len(missing))); got < int64(len(missing)) {
+		return max(from, missing[got]*pageSize)
+	}
+	return to
+}
+
+// Reserve allocates a range, so that writes to it succeed on a full disk. It does not change the file's length.
+func (n *Inode) Reserve(from, to int64) error {
+	switch {
+	case to > maxSize:
+		return syscall.EFBIG
+	case to-from > Capacity || n.allocate(from, to) < to:
+		return syscall.ENOSPC
+	}
+	n.setReserved(n.reserved.With(from/pageSize, pagesIn(to)))
+	return nil
+}
+
+func (n *Inode) setReserved(pages drive.Extents) {
+	if n.reserved = pages; n.Stored() {
+		n.stored.Reserved = pages
+	}
+}
+
+// Truncate sets the file's length. It needs no free space, because growing leaves a hole.
 func (n *Inode) Truncate(size int64) error {
 	if size > maxSize {
 		return syscall.EFBIG
 	}
-	if n.ModTime = n.fs.now(); size == n.size {
+	if size <= n.pages.Size() {
+		n.setReserved(n.reserved.Below(pagesIn(size)))
+	}
+	if n.Touch(); size == n.pages.Size() {
 		return nil
 	}
-	earlier := len(n.pending)
-	n.record(recordResize, size, nil)
-	if err := n.flush(); err != nil && size > n.size {
-		n.pending = n.pending[:earlier]
+	if n.Stored() && n.Links > 0 {
+		n.fs.drive.Resize(n.stored, size)
+	}
+	if err := n.copyReal(min(size, n.pages.Size())); err != nil {
 		return err
 	}
-	n.resizePages(size)
+	n.fs.pages -= n.pages.Len()
+	n.pages.Resize(size)
+	n.fs.pages += n.pages.Len()
 	if n.backing == nil {
 		return nil
 	}
 	return n.backing.Truncate(size)
 }
 
-// collect turns the changes that guests made to a range through mappings into writes.
-func (n *Inode) collect(from, to int64) error {
-	if !n.shared || n.log == "" {
-		return nil
-	}
-	return n.scanBacking(from, to, func(at int64, data []byte) error {
-		n.recordWrite(data, at)
-		n.writePages(data, at)
-		return nil
-	})
-}
+// Touch records that the contents have just changed.
+func (n *Inode) Touch() { n.SetModTime(n.fs.now()) }
 
-// scanBacking visits the sectors of a range in which the backing file differs from pages.
-func (n *Inode) scanBacking(from, to int64, visit func(at int64, data []byte) error) error {
-	const seekData = 3
-	var known [sectorSize]byte
-	to = min((to+sectorSize-1)/sectorSize*sectorSize, n.size)
-	buffer := make([]byte, 16*pageSize)
-	for at := from / sectorSize * sectorSize; at < to; {
-		next, err := n.backing.Seek(at, seekData)
-		if errors.Is(err, syscall.ENXIO) || next >= to {
-			return nil
-		} else if err != nil {
-			return err
-		}
-		at = next
-		chunk := buffer[:min(int64(len(buffer)), to-at)]
-		if _, err := n.backing.ReadAt(chunk, at); err != nil {
-			return err
-		}
-		for sector := range slices.Chunk(chunk, sectorSize) {
-			if n.readPages(known[:], at); !bytes.Equal(sector, known[:len(sector)]) {
-				if err := visit(at, sector); err != nil {
-					return err
-				}
-			}
-			at += int64(len(sector))
-		}
+// SetModTime sets the modification time.
+func (n *Inode) SetModTime(t int64) {
+	if n.ModTime, n.ChangeTime = t, n.fs.now(); n.Stored() {
+		n.stored.ModTime = t
 	}
-	return nil
-}
-
-// Close hands dirty mapped pages to the disk as unsynced writes, and closes all real files.
-func (f *FS) Close() error {
-	var errs []error
-	for _, n := range f.backed {
-		errs = append(errs, n.collect(0, n.size), n.backing.Close())
-		if err := n.flush(); !errors.Is(err, syscall.ENOSPC) { // a full disk loses the pages
-			errs = append(errs, err)
-		}
-		n.backing, n.shared = nil, false
-	}
-	f.backed = nil
-	return errors.Join(errs...)
 }

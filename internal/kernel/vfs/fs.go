@@ -1,16 +1,20 @@
-// Package vfs models one host's file tree. The tree combines three kinds of files: a read-only view of the real file
-// system, files in memory, and files in memory whose changes are also recorded on a [Disk].
+// Package vfs models the file tree of a WASI or native program during one boot. The tree combines three kinds of files:
+// a view of the real file system, which is never changed, files in memory, and files in memory whose changes are also
+// recorded on a [Disk].
 //
 // Errors are [syscall.Errno] values, as Linux returns them.
 package vfs
 
 import (
+	"cmp"
 	"maps"
 	"os"
 	"path"
 	"slices"
 	"strings"
 	"syscall"
+
+	"raftsim/internal/drive"
 )
 
 // File types, as in st_mode.
@@ -42,60 +46,76 @@ type Inode struct {
 	Number uint64
 	Mode   uint32
 	Links  int
-	// ModTime is in Unix nanoseconds.
-	ModTime int64
+	// The times are in Unix nanoseconds. Reads do not advance AccessTime, as with the mount option noatime.
+	AccessTime, ModTime, ChangeTime int64
 	// Target is a symbolic link's text. If Jump is set, the link leads there instead, as those in /proc do.
 	Target string
 	Jump   *Inode
 	// Generate, if set, returns a directory's current entries.
 	Generate func() map[string]*Inode
+	// Fill, if set, is called before a directory is searched or listed, and may add entries.
+	Fill func() error
 	// Tag belongs to the caller.
 	Tag any
 
 	fs *FS
 	// real is the path of the real file, or of the real directory whose entries show through.
 	real     string
-	mounted  bool              // the root of a mount
+	mounted  bool // the root of a mount
+	unlisted bool // the real entries are not listed
+	stored   *drive.File
 	children map[string]*entry // nil values hide real entries
 	entries  []*entry          // the names of this inode
 	contents
-	journal
 }
 
 // entry is a name in a directory.
 type entry struct {
 	dir, inode *Inode
 	name       string
-	stored     string // the name of its record on the disk
+	attached   bool // by Attach, so the drive does not know of it
 }
 
 // FS is a file tree.
 type FS struct {
 	Root *Inode
 
+	// Order selects the order in which writable directories are listed. 0 sorts them by name.
+	Order uint64
+	// Mapped, if set, is called when a stored file is mapped for writing.
+	Mapped func()
+
 	now     func() int64
 	disk    Disk
+	drive   *drive.Drive
 	numbers [Durable + 1]uint64
-	serial  uint64 // of the newest entry record
-	used    int64
+	pages   int      // in all files
 	backed  []*Inode // inodes that hold a real descriptor
+	refused []string
 }
 
-// New returns a read-only view of the real file system. now returns the time in Unix nanoseconds.
-func New(now func() int64) *FS {
+// New returns a tree on the given volume that shows the real directory realRoot, or is empty if that is "". On the
+// Memory volume, real files appear writable. now returns the time in Unix nanoseconds.
+func New(v Volume, realRoot string, now func() int64) *FS {
 	f := &FS{now: now}
-	f.Root = f.NewInode(ReadOnly, TypeDir|0o755)
-	f.Root.real, f.Root.Links = "/", 1
+	f.Root = f.NewInode(v, TypeDir|0o755)
+	f.Root.real, f.Root.Links = realRoot, 1
 	return f
 }
 
-// Used returns the bytes of memory that file contents and their records on the disk occupy.
-func (f *FS) Used() int64 { return f.used }
+// Used returns the bytes of memory that file contents and unsynced writes occupy.
+func (f *FS) Used() int64 {
+	if f.drive == nil {
+		return int64(f.pages) * pageSize
+	}
+	return int64(f.pages)*pageSize + f.drive.UnsyncedBytes()
+}
 
 // NewInode returns an inode without a name.
 func (f *FS) NewInode(v Volume, mode uint32) *Inode {
 	f.numbers[v]++
-	n := &Inode{fs: f, Volume: v, Number: f.numbers[v], Mode: mode, ModTime: f.now()}
+	now := f.now()
+	n := &Inode{fs: f, Volume: v, Number: f.numbers[v], Mode: mode, AccessTime: now, ModTime: now, ChangeTime: now}
 	if n.Is(TypeDir) {
 		n.children = map[string]*entry{}
 	}
@@ -112,6 +132,17 @@ func (n *Inode) Path() string {
 	}
 	return path.Join(n.parent().Path(), n.entries[0].name)
 }
+
+// Location returns the inode's first name, and reports whether it has one.
+func (n *Inode) Location() (Location, bool) {
+	if len(n.entries) == 0 {
+		return Location{}, false
+	}
+	return Location{n.entries[0].dir, n.entries[0].name, n}, true
+}
+
+// Gone reports whether the inode has neither a name nor is open.
+func (n *Inode) Gone() bool { return n.Links == 0 && n.opens == 0 }
 
 func (n *Inode) parent() *Inode {
 	if len(n.entries) == 0 {
@@ -139,13 +170,49 @@ func (n *Inode) Child(name string) *Inode {
 	return nil
 }
 
-// Names returns a directory's entries in order.
-func (n *Inode) Names() ([]string, error) {
-	names := slices.Collect(maps.Keys(n.children))
-	if n.Generate != nil {
-		names = slices.AppendSeq(names, maps.Keys(n.Generate()))
+// Known returns the sorted names in a directory that were looked up or created. It does not consult the real directory.
+func (n *Inode) Known() []string {
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(n.children)), func(name string) bool {
+		return n.children[name] == nil
+	})
+}
+
+// Listing returns a directory's entries in the order that a program sees. As on ext4, that of a writable directory
+// follows a hash of the names. The order of real directories is fixed, because they are the input of a run.
+func (n *Inode) Listing() ([]string, error) {
+	names, err := n.Names()
+	if order := n.fs.Order; order != 0 && n.real == "" && n.Volume != ReadOnly {
+		slices.SortStableFunc(names, func(a, b string) int { return cmp.Compare(hash(a, order), hash(b, order)) })
 	}
-	if n.real != "" && n.Volume == ReadOnly {
+	return names, err
+}
+
+func hash(name string, seed uint64) uint64 {
+	h := seed
+	for _, c := range []byte(name) {
+		h = (h ^ uint64(c)) * 0x9e3779b97f4a7c15
+		h ^= h >> 29
+	}
+	return h
+}
+
+func (n *Inode) fill() error {
+	if n.Fill == nil {
+		return nil
+	}
+	return n.Fill()
+}
+
+// Names returns a directory's sorted entries.
+func (n *Inode) Names() ([]string, error) {
+	if err := n.fill(); err != nil {
+		return nil, err
+	}
+	names := n.Known()
+	if n.Generate != nil {
+		names = append(names, slices.Sorted(maps.Keys(n.Generate()))...)
+	}
+	if n.real != "" && !n.unlisted {
 		list, err := os.ReadDir(n.real)
 		if err != nil {
 			return nil, err
@@ -187,6 +254,11 @@ func (f *FS) resolve(dir *Inode, name string, follow bool, symlinks *int) (Locat
 			return at, syscall.ENOTDIR
 		case len(part) > maxName:
 			return at, syscall.ENAMETOOLONG
+		case at.Inode.Mode&0o100 == 0:
+			return at, syscall.EACCES
+		}
+		if err := at.Inode.fill(); err != nil {
+			return at, err
 		}
 		at = Location{at.Inode, part, at.Inode.Child(part)}
 		if at.Inode == nil || !at.Inode.Is(TypeSymlink) || i == len(parts)-1 && !follow && !wantDir {
@@ -210,16 +282,27 @@ func (f *FS) resolve(dir *Inode, name string, follow bool, symlinks *int) (Locat
 
 // Attach places an inode at an absolute path, creating directories as needed. A nil inode hides the path.
 func (f *FS) Attach(name string, n *Inode) {
-	name = path.Clean(name)
+	if name = path.Clean(name); name == "/" {
+		f.Root, n.Links = n, 1
+		return
+	}
 	at, err := f.Resolve(f.Root, path.Dir(name)+"/", true)
 	dir := at.Inode
 	if err != nil || dir == nil {
 		dir = f.NewInode(ReadOnly, TypeDir|0o755)
 		f.Attach(path.Dir(name), dir)
 	}
-	dir.children[path.Base(name)] = nil
-	if n != nil {
-		(&entry{dir: dir, name: path.Base(name), inode: n}).insert()
+	dir.Put(path.Base(name), n)
+}
+
+// Put sets a directory's entry without recording it on the disk. A nil inode hides the name.
+func (n *Inode) Put(name string, child *Inode) {
+	if old := n.children[name]; old != nil {
+		old.detach()
+	}
+	n.children[name] = nil
+	if child != nil {
+		(&entry{dir: n, name: name, inode: child, attached: true}).insert()
 	}
 }
 
@@ -230,8 +313,9 @@ func (e *entry) insert() {
 }
 
 func (e *entry) detach() {
-	if e.dir.children[e.name] == e {
-		delete(e.dir.children, e.name)
+	delete(e.dir.children, e.name)
+	if e.dir.real != "" {
+		e.dir.children[e.name] = nil
 	}
 	e.inode.entries = slices.DeleteFunc(e.inode.entries, func(other *entry) bool { return other == e })
 	e.inode.Links--

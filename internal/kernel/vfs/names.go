@@ -1,17 +1,52 @@
 package vfs
 
-import "syscall"
+import (
+	"slices"
+	"syscall"
 
-func (at Location) vacant() error {
+	"raftsim/internal/drive"
+)
+
+// maxRefused bounds the result of [FS.Refused].
+const maxRefused = 8
+
+// Refused returns the first paths that could not be created or opened for writing because they are read-only.
+func (f *FS) Refused() []string { return slices.Clone(f.refused) }
+
+// Refuse adds a path to [FS.Refused] and returns EROFS.
+func (f *FS) Refuse(path string) error {
+	if len(f.refused) < maxRefused && !slices.Contains(f.refused, path) {
+		f.refused = append(f.refused, path)
+	}
+	return syscall.EROFS
+}
+
+// CanCreate returns the error, other than a lack of space, with which creating the entry would fail.
+func (at Location) CanCreate() error {
 	switch {
 	case at.Inode != nil:
 		return syscall.EEXIST
 	case at.Dir.Volume == ReadOnly:
-		return syscall.EROFS
+		return at.Dir.fs.Refuse(at.path())
 	case at.Dir.Links == 0:
 		return syscall.ENOENT
 	case at.Dir.Mode&0o200 == 0:
 		return syscall.EACCES
+	}
+	return nil
+}
+
+// CanLink returns the error with which [FS.Link] would fail.
+func (at Location) CanLink(n *Inode) error {
+	switch err := at.CanCreate(); {
+	case err != nil:
+		return err
+	case n.Volume != at.Dir.Volume:
+		return syscall.EXDEV
+	case n.Is(TypeDir):
+		return syscall.EPERM
+	case n.Links == 0:
+		return syscall.ENOENT
 	}
 	return nil
 }
@@ -26,11 +61,14 @@ func (at Location) movable() error {
 		return syscall.EROFS
 	case at.Dir.Mode&0o200 == 0:
 		return syscall.EACCES
+	case at.Dir.children[at.Name].attached && at.Dir.Stored():
+		return syscall.EBUSY
 	}
 	return nil
 }
 
-func (at Location) removable(asDir bool) error {
+// CanRemove returns the error with which [FS.Remove] would fail.
+func (at Location) CanRemove(asDir bool) error {
 	switch err := at.movable(); {
 	case err != nil:
 		return err
@@ -38,110 +76,112 @@ func (at Location) removable(asDir bool) error {
 		return syscall.ENOTDIR
 	case !asDir && at.Inode.Is(TypeDir):
 		return syscall.EISDIR
-	case len(at.Inode.children) > 0:
+	case !asDir:
+		return nil
+	}
+	names, err := at.Inode.Names()
+	if len(names) > 0 {
 		return syscall.ENOTEMPTY
 	}
-	return nil
+	return err
+}
+
+// CanRename returns the error with which [FS.Rename] would fail.
+func (at Location) CanRename(to Location) error {
+	if at.Inode != nil && at.Dir.Volume != to.Dir.Volume && at.Dir.Volume != ReadOnly {
+		return syscall.EXDEV
+	}
+	if err := at.movable(); err != nil || at.Inode == to.Inode {
+		return err
+	}
+	for dir := to.Dir; dir != dir.parent(); dir = dir.parent() {
+		if dir == at.Inode {
+			return syscall.EINVAL
+		}
+	}
+	if to.Inode != nil {
+		return to.CanRemove(at.Inode.Is(TypeDir))
+	}
+	return to.CanCreate()
 }
 
 // Create adds an inode. target is the text of a symbolic link.
 func (f *FS) Create(at Location, mode uint32, target string) (*Inode, error) {
-	if err := at.vacant(); err != nil {
-		return nil, err
-	}
 	n := f.NewInode(at.Dir.Volume, mode)
 	n.Target = target
-	if n.stored() && n.Is(TypeRegular) {
-		n.log, n.fresh = logName(n.Number), true
-		if err := f.disk.Create(n.log); err != nil {
-			return nil, DiskError(err)
-		}
+	return n, f.Add(at, n)
+}
+
+// Add gives a new inode its first name.
+func (f *FS) Add(at Location, n *Inode) error {
+	if err := at.CanCreate(); err != nil {
+		return err
 	}
-	return n, f.link(at, n, nil)
+	if at.Dir.Stored() {
+		if n.stored = f.drive.Create(at.stored(), n.Mode, n.Target); n.stored == nil {
+			return syscall.ENOSPC
+		}
+		n.Number, n.stored.ModTime = n.stored.Number, n.ModTime
+	}
+	at.link(n)
+	return nil
 }
 
 // Link adds a name to a file.
 func (f *FS) Link(at Location, n *Inode) error {
-	switch err := at.vacant(); {
-	case err != nil:
+	if err := at.CanLink(n); err != nil {
 		return err
-	case n.Volume != at.Dir.Volume:
-		return syscall.EXDEV
-	case n.Is(TypeDir):
-		return syscall.EPERM
-	case n.Links == 0:
-		return syscall.ENOENT
 	}
-	return f.link(at, n, nil)
+	if n.Stored() {
+		f.drive.Link(n.stored, at.stored())
+	}
+	at.link(n)
+	return nil
 }
 
-// link adds an entry and, in the same step on the disk, removes old unless it is nil.
-func (f *FS) link(at Location, n *Inode, old *entry) error {
-	e := &entry{dir: at.Dir, name: at.Name, inode: n}
-	if err := f.storeEntry(e, old); err != nil {
-		return err
-	}
-	if old != nil {
-		old.detach()
-		old.dir.ModTime = f.now()
-	}
-	e.insert()
-	e.dir.ModTime = f.now()
-	return nil
+func (at Location) link(n *Inode) {
+	(&entry{dir: at.Dir, name: at.Name, inode: n}).insert()
+	at.Dir.Touch()
+	n.ChangeTime = at.Dir.ModTime
+}
+
+func (at Location) unlink() {
+	at.Dir.children[at.Name].detach()
+	at.Dir.Touch()
+	at.Inode.ChangeTime = at.Dir.ModTime
 }
 
 // Remove deletes a file's name or, if dir is set, an empty directory.
 func (f *FS) Remove(at Location, dir bool) error {
-	if err := at.removable(dir); err != nil {
+	if err := at.CanRemove(dir); err != nil {
 		return err
 	}
-	return f.unlink(at.Dir.children[at.Name])
-}
-
-func (f *FS) unlink(e *entry) error {
-	n := e.inode
-	if n.stored() {
-		if err := f.disk.Remove(e.stored); err != nil {
-			return DiskError(err)
-		}
+	if at.Inode.Stored() {
+		f.drive.Remove(at.Inode.stored, at.stored())
 	}
-	e.detach()
-	e.dir.ModTime = f.now()
-	if n.Links == 0 && n.log != "" {
-		if err := f.disk.Remove(n.log); err != nil {
-			return DiskError(err)
-		}
-		f.used -= n.logSize
-		n.journal = journal{}
-	}
-	return n.reclaim()
+	at.unlink()
+	return at.Inode.reclaim()
 }
 
 // Rename moves an entry, atomically replacing the destination.
 func (f *FS) Rename(from, to Location) error {
-	if err := from.movable(); err != nil || from.Inode == to.Inode {
+	if err := from.CanRename(to); err != nil || from.Inode == to.Inode {
 		return err
 	}
-	if from.Dir.Volume != to.Dir.Volume {
-		return syscall.EXDEV
-	}
-	for dir := to.Dir; dir != dir.parent(); dir = dir.parent() {
-		if dir == from.Inode {
-			return syscall.EINVAL
-		}
-	}
-	err := to.vacant()
+	var replaced *drive.File
 	if to.Inode != nil {
-		err = to.removable(from.Inode.Is(TypeDir))
+		replaced = to.Inode.stored
+		to.unlink()
 	}
-	if err != nil {
-		return err
+	if from.Inode.Stored() {
+		f.drive.Rename(from.Inode.stored, from.stored(), to.stored(), replaced)
 	}
-	replaced := to.Dir.children[to.Name]
-	if err := f.link(to, from.Inode, from.Dir.children[from.Name]); err != nil || replaced == nil {
-		return err
+	from.unlink()
+	to.link(from.Inode)
+	if to.Inode == nil {
+		return nil
 	}
-	return f.unlink(replaced)
+	return to.Inode.reclaim()
 }
 
 // Chmod sets the permission bits.
@@ -149,11 +189,9 @@ func (n *Inode) Chmod(permissions uint32) error {
 	if n.Volume == ReadOnly {
 		return syscall.EROFS
 	}
-	n.Mode = n.Mode&TypeMask | permissions&0o7777
-	for _, e := range n.entries {
-		if err := n.fs.storeEntry(e, e); err != nil {
-			return err
-		}
+	n.Mode, n.ChangeTime = n.Mode&TypeMask|permissions&0o7777, n.fs.now()
+	if n.Stored() && n.Links > 0 {
+		n.fs.drive.Chmod(n.stored, n.Path(), n.Mode)
 	}
 	return nil
 }

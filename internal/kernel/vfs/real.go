@@ -4,11 +4,13 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"maps"
 	"os"
 	"path/filepath"
-	"slices"
+	"syscall"
 )
+
+// maxCopy bounds the size of a real file that a guest can change.
+const maxCopy = 1 << 30
 
 // Mount makes a real file or directory visible, read-only, at an absolute path. In a mounted directory, ".." leads to
 // the real parent, so that relative paths keep working.
@@ -17,7 +19,7 @@ func (f *FS) Mount(name, realPath string) error {
 	if err != nil {
 		return err
 	}
-	n := f.realInode(realPath, info)
+	n := f.realInode(ReadOnly, realPath, info)
 	if n == nil {
 		return fmt.Errorf("%s is neither a regular file nor a directory", realPath)
 	}
@@ -26,10 +28,11 @@ func (f *FS) Mount(name, realPath string) error {
 	return nil
 }
 
-// Overlay places a writable directory in memory over a real one. The real entries remain readable but are not listed.
+// Overlay places a directory in memory over a real one, whose entries can be used but are not listed. Changes to them
+// stay in memory too.
 func (f *FS) Overlay(name string) {
 	n := f.NewInode(Memory, TypeDir|0o1777)
-	n.real = name
+	n.real, n.unlisted = name, true
 	f.Attach(name, n)
 }
 
@@ -47,7 +50,7 @@ func (n *Inode) realChild(name string) *Inode {
 	if err != nil {
 		return nil
 	}
-	child := n.fs.realInode(realPath, info)
+	child := n.fs.realInode(n.Volume, realPath, info)
 	if child != nil {
 		(&entry{dir: n, name: name, inode: child}).insert()
 	}
@@ -55,26 +58,64 @@ func (n *Inode) realChild(name string) *Inode {
 }
 
 // realInode returns nil for devices, sockets and pipes, which would connect a guest to the outside.
-func (f *FS) realInode(realPath string, info fs.FileInfo) *Inode {
+func (f *FS) realInode(v Volume, realPath string, info fs.FileInfo) *Inode {
 	var n *Inode
 	switch info.Mode().Type() {
 	case fs.ModeDir:
-		n = f.NewInode(ReadOnly, TypeDir|0o755)
+		n = f.NewInode(v, TypeDir|0o755)
 	case fs.ModeSymlink:
 		target, err := os.Readlink(realPath)
 		if err != nil {
 			return nil
 		}
-		n = f.NewInode(ReadOnly, TypeSymlink|0o777)
-		n.Target = target
+		n = f.NewInode(v, TypeSymlink|0o777)
+		n.Target = GuestPath(target)
 	case 0:
-		n = f.NewInode(ReadOnly, TypeRegular|uint32(info.Mode().Perm()))
-		n.size, n.ModTime = info.Size(), info.ModTime().UnixNano() // Python validates cached bytecode by these
+		n = f.NewInode(v, TypeRegular|uint32(info.Mode().Perm()))
+		n.pages.Resize(info.Size())
+		n.ModTime = info.ModTime().UnixNano() // Python validates cached bytecode by the size and time
 	default:
 		return nil
 	}
 	n.real = realPath
 	return n
+}
+
+// GuestPath converts a real path to a guest's, which has no volume name and uses slashes.
+func GuestPath(name string) string { return filepath.ToSlash(name[len(filepath.VolumeName(name)):]) }
+
+// Real reports whether the inode shows a real file or directory. A file stops doing so when it is changed.
+func (n *Inode) Real() bool { return n.real != "" }
+
+func (n *Inode) openReal() error {
+	if n.real == "" || !n.Is(TypeRegular) || n.backing != nil {
+		return nil
+	}
+	file, err := os.Open(n.real)
+	if err == nil {
+		n.setBacking(file)
+	}
+	return err
+}
+
+// Own copies a real file into memory. It must precede any access that can change the file.
+func (n *Inode) Own() error { return n.copyReal(n.pages.Size()) }
+
+// copyReal is like Own, but keeps only a prefix.
+func (n *Inode) copyReal(size int64) error {
+	if n.real == "" || !n.Is(TypeRegular) {
+		return nil
+	}
+	if size > maxCopy {
+		return syscall.EFBIG
+	}
+	data := make([]byte, size)
+	if _, err := n.Read(data, 0); err != nil {
+		return err
+	}
+	n.real = ""
+	n.store(data, 0)
+	return n.closeBacking()
 }
 
 // Export copies the directories, regular files and symbolic links under a directory to a real directory. It does not
@@ -83,10 +124,10 @@ func (n *Inode) Export(to string) error {
 	if err := os.MkdirAll(to, 0o755); err != nil {
 		return err
 	}
-	for _, name := range slices.Sorted(maps.Keys(n.children)) {
+	for _, name := range n.Known() {
 		var err error
 		switch child, target := n.Child(name), filepath.Join(to, name); {
-		case child == nil || child.Volume != n.Volume:
+		case child.Volume != n.Volume:
 		case child.Is(TypeDir):
 			// Mkdir fails on an existing symbolic link, which could lead anywhere.
 			if err = os.Mkdir(target, fs.FileMode(child.Mode).Perm()|0o700); err == nil {
@@ -110,7 +151,7 @@ func (n *Inode) exportFile(to string) error {
 		return err
 	}
 	if err = n.copyTo(file); err == nil && n.shared {
-		err = n.scanBacking(0, n.size, func(at int64, data []byte) error {
+		err = n.scanBacking(0, n.Size(), func(at int64, data []byte) error {
 			_, err := file.WriteAt(data, at)
 			return err
 		})

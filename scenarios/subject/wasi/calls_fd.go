@@ -8,22 +8,24 @@ import (
 )
 
 func (i *instance) fdClose(a []uint64) Errno {
-	if i.descriptor(a[0]) == nil {
+	d := i.descriptor(a[0])
+	if d == nil {
 		return BadFile
 	}
 	i.open[uint32(a[0])] = nil
-	return Success
+	return d.close()
 }
 
 func (i *instance) fdRenumber(a []uint64) Errno {
-	d := i.descriptor(a[0])
-	if d == nil || i.descriptor(a[1]) == nil {
+	d, replaced := i.descriptor(a[0]), i.descriptor(a[1])
+	switch {
+	case d == nil || replaced == nil:
 		return BadFile
+	case d == replaced:
+		return Success
 	}
-	if uint32(a[0]) != uint32(a[1]) {
-		i.open[uint32(a[1])], i.open[uint32(a[0])] = d, nil
-	}
-	return Success
+	i.open[uint32(a[1])], i.open[uint32(a[0])] = d, nil
+	return replaced.close()
 }
 
 // Types of files, as WASI numbers them.
@@ -238,12 +240,9 @@ func (i *instance) fdWrite(a []uint64) Errno {
 			}
 			d.at = size
 		}
-		e := i.start.Files.WriteAt(d.file, p, d.at)
-		if e != Success {
-			return 0, e
-		}
-		d.at += int64(len(p))
-		return len(p), Success
+		n, e := i.start.Files.write(d.file, p, d.at)
+		d.at += int64(n)
+		return n, e
 	})
 	return i.written(d, e)
 }
@@ -260,12 +259,9 @@ func (i *instance) fdPwrite(a []uint64) Errno {
 		return Invalid
 	}
 	e = i.parts(a[1], a[2], a[4], func(p []byte) (int, Errno) {
-		e := i.start.Files.WriteAt(d.file, p, at)
-		if e != Success {
-			return 0, e
-		}
-		at += int64(len(p))
-		return len(p), Success
+		n, e := i.start.Files.write(d.file, p, at)
+		at += int64(n)
+		return n, e
 	})
 	return i.written(d, e)
 }
@@ -327,6 +323,9 @@ func (i *instance) fdAllocate(a []uint64) Errno {
 	}
 	if a[1] > mostBytes || a[2] > mostBytes {
 		return TooBig
+	}
+	if err := d.file.inode.Reserve(int64(a[1]), int64(a[1]+a[2])); err != nil {
+		return errnoOf(err)
 	}
 	size, e := i.start.Files.Size(d.file)
 	if end := int64(a[1] + a[2]); e == Success && end > size {
@@ -401,9 +400,9 @@ func (i *instance) putStat(address uint64, f *File) Errno {
 	}
 	clear(p)
 	binary.LittleEndian.PutUint64(p, 1)
-	binary.LittleEndian.PutUint64(p[8:], f.id)
+	binary.LittleEndian.PutUint64(p[8:], f.inode.Number)
 	p[16] = f.wasiType()
-	binary.LittleEndian.PutUint64(p[24:], 1+f.extraLinks)
+	binary.LittleEndian.PutUint64(p[24:], uint64(f.inode.Links))
 	binary.LittleEndian.PutUint64(p[32:], uint64(size))
 	for at := 40; at < 64; at += 8 {
 		binary.LittleEndian.PutUint64(p[at:], uint64(f.Modified))
@@ -426,18 +425,18 @@ func (i *instance) fdReaddir(a []uint64) Errno {
 		return Fault
 	}
 	if from == 0 || d.listing == nil {
-		list, e := i.start.Files.List(d.file)
-		if e != Success {
-			return e
+		names, err := d.file.inode.Listing()
+		if err != nil {
+			return errnoOf(err)
 		}
-		d.listing = append([]Entry{{".", d.file}, {"..", i.start.Files.above(d.file)}}, list...)
+		d.listing = d.file.entries(append([]string{".", ".."}, names...))
 	}
 	used := 0
 	for k := from; k < uint64(len(d.listing)) && used < len(room); k++ {
 		entry := &d.listing[k]
 		var head [24]byte
 		binary.LittleEndian.PutUint64(head[:], k+1)
-		binary.LittleEndian.PutUint64(head[8:], entry.File.id)
+		binary.LittleEndian.PutUint64(head[8:], entry.File.inode.Number)
 		binary.LittleEndian.PutUint32(head[16:], uint32(len(entry.Name)))
 		head[20] = entry.File.wasiType()
 		used += copy(room[used:], head[:])

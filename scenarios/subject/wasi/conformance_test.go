@@ -1,6 +1,7 @@
 package wasi
 
 import (
+	"fmt"
 	"testing"
 	"time"
 
@@ -71,4 +72,46 @@ func TestWorkingDirectoryIsPreopenedFirst(t *testing.T) {
 	}
 	require.Equal(t, []string{".", "/etc/app", "/etc"}, names)
 	require.Same(t, files.Find("/etc/app"), i.open[3].file)
+}
+
+// refusingStore records the writes that it sees, and refuses to truncate.
+type refusingStore struct {
+	Store
+	writes []string
+}
+
+func (s *refusingStore) Write(_ *File, p []byte, at int64) Errno {
+	s.writes = append(s.writes, fmt.Sprintf("%q at %d", p, at))
+	return Success
+}
+
+func (*refusingStore) Cut(*File, int64) Errno { return Access }
+
+func TestTreeLoadsLazilyAndNotifiesItsStore(t *testing.T) {
+	tree, store, initial := NewTree(4), &refusingStore{}, []byte("abc")
+	tree.Store = store
+	tree.Root.Put("link", tree.Link("dir/file"))
+	tree.Root.Put("dir", tree.Folder(func(dir *File) Errno {
+		dir.Put("file", tree.Regular(3, func(f *File) Errno {
+			f.Share(initial)
+			return Success
+		}))
+		return Success
+	}))
+	require.Empty(t, tree.Find("/dir").Entries())
+	f := tree.Find("/link")
+	require.Equal(t, []Entry{{"file", f}}, tree.Find("/dir").Entries())
+	size, _ := tree.Size(f)
+	require.EqualValues(t, 3, size)
+	require.Empty(t, f.Bytes())
+
+	require.Equal(t, Success, tree.WriteAt(f, []byte("z"), 4))
+	require.Equal(t, Success, tree.WriteAt(f, []byte("x"), 0))
+	require.Equal(t, NoSpace, tree.WriteAt(f, []byte("123"), 5))
+	require.Equal(t, Access, tree.Resize(f, 1))
+	require.Equal(t, "xbc\x00z", string(f.Bytes()))
+	require.Equal(t, "abc", string(initial))
+	require.Equal(t, []string{`"\x00z" at 3`, `"x" at 0`}, store.writes)
+	require.True(t, f.Changed())
+	require.EqualValues(t, 2, tree.Room)
 }

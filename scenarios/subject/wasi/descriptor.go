@@ -1,5 +1,7 @@
 package wasi
 
+import "slices"
+
 // descriptor is an open file, by the number that the program knows it by.
 type descriptor struct {
 	kind  kind
@@ -55,7 +57,8 @@ func (i *instance) openFirst(builtByGo bool) {
 	// with the longest matching name. So "." catches relative paths, and each top-level directory absolute ones.
 	i.preopen(".", dir)
 	i.preopen(i.start.Dir, dir)
-	for _, e := range files.Root.entries {
+	entries, _ := files.List(files.Root) // an unreadable root offers no directories
+	for _, e := range entries {
 		if top := files.Find(e.Name); top != nil && top.IsDir() && files.Find(i.start.Dir+"/"+e.Name) == nil {
 			i.preopen("/"+e.Name, top)
 		}
@@ -88,15 +91,23 @@ func (i *instance) fileAt(fd uint64) (*descriptor, Errno) {
 
 // add gives an open file the lowest number that is free.
 func (i *instance) add(d *descriptor) (uint32, Errno) {
-	for fd := range i.open {
-		if i.open[fd] == nil {
-			i.open[fd] = d
-			return uint32(fd), Success
-		}
-	}
-	if len(i.open) == mostOpen {
+	fd := slices.Index(i.open, nil)
+	if fd < 0 && len(i.open) == mostOpen {
 		return 0, 33 // too many open files
 	}
-	i.open = append(i.open, d)
-	return uint32(len(i.open) - 1), Success
+	if err := d.file.inode.Open(); err != nil {
+		return 0, errnoOf(err)
+	}
+	if fd < 0 {
+		fd, i.open = len(i.open), append(i.open, nil)
+	}
+	i.open[fd] = d
+	return uint32(fd), Success
+}
+
+func (d *descriptor) close() Errno {
+	if d.kind != ofTree || d.preopened != "" {
+		return Success
+	}
+	return errnoOf(d.file.inode.Release())
 }

@@ -19,12 +19,12 @@ import (
 // Env is the simulator's environment of a node, with its extensions for native programs.
 type Env interface {
 	replica.Env
+	kernel.Disk
 	World() *sim.World
 	SetResource(io.Closer)
 	Abort(err error, log string)
 	Shared(key any, create func() any) any
 	Wipes() int
-	DiskContents() map[string][]byte
 }
 
 // simulation is the state that all native nodes of one run share. The world closes it.
@@ -68,7 +68,8 @@ func (s *simulation) export(h *Host, dir string) error {
 	if !h.closed {
 		return h.Kernel.Export(dir)
 	}
-	reader, err := s.machine.Boot(newLoneEnv(0), kernel.Config{Addr: Addr(h.ID), Disk: frozenDisk(h.Env.DiskContents())})
+	config := kernel.Config{Addr: Addr(h.ID), Disk: frozenDisk{h.Env.Drive().Backup()}, DataDirs: h.dataDirs}
+	reader, err := s.machine.Boot(newLoneEnv(0), config)
 	if err != nil {
 		return err
 	}

@@ -71,12 +71,14 @@ type Outcome struct {
 func (c *Command) Run(seed uint64, out, err io.Writer) Outcome {
 	patience := cmp.Or(c.Patience, patience)
 	w := &world{clock: newClock(seed), mostCalls: patience / callPatience, random: sim.NewStream(seed, "random numbers"), in: c.In, out: out, err: err}
-	files := c.Files.tree(room)
-	files.Store = &disk{&w.clock}
-	files.Root.Put(strings.TrimPrefix(scratch, "/"), files.Folder(nil))
+	view, files := c.Files.open(&w.clock)
+	if seed != 0 {
+		view.Order = sim.NewStream(seed, "directory order").Below(1 << 32)
+	}
 	// To collect garbage seldom saves a tenth of the time. Of two variables of one name the first counts: a GOGC of the user's own.
 	env := slices.Concat([]string{"PWD=" + c.Dir, "TMPDIR=" + scratch}, c.Env, []string{"GOGC=400"})
 	exit := c.Program.Run(w, wasi.Start{Args: c.Args, Env: env, Files: files, Dir: c.Dir, Patience: patience})
+	_ = view.Close() // the real files were only read
 	return Outcome{
 		Exit: exit, Stuck: w.stuck, Endless: w.written > mostWritten, Beyond: w.beyond, Lasted: w.clock.now - begin,
 		files: files, keep: c.Keep, threads: w.threads,

@@ -51,12 +51,10 @@ type node struct {
 	failed error
 
 	clock clock
-	disk  disk
 
 	// reading is set while the program waits for input, and woken when its deadline has ended the wait.
 	reading, woken bool
 
-	scratch []byte
 	// calls counts host calls since the program last waited.
 	calls time.Duration
 	// ticket identifies the latest sync, and synced holds the results that the program has not collected.
@@ -74,8 +72,7 @@ func boot(program *wasi.Program, args []string, c protocol.Config) (protocol.Pro
 	n := &node{env: c.Env, synced: map[wal.SyncTicket]error{}}
 	n.clock.env = c.Env
 	n.clock.skew = time.Duration(c.Env.Draw("wall clock skew", uint64(time.Millisecond)))
-	n.disk.node = n
-	files, err := n.disk.load(c.Env.FS())
+	files, err := n.loadFiles()
 	if err != nil {
 		return nil, err
 	}
