@@ -19,6 +19,8 @@ type Profile struct {
 	Timing subject.Timing
 	// InMemory states that the program keeps nothing on disk, which takes crashes out of its fault model.
 	InMemory bool
+	// POSIXDisk lets every crash do to the files whatever POSIX allows, as cluster.disk does in one scenario.
+	POSIXDisk bool
 	// ZeroBased names the nodes n0, n1, ... in messages. Scenarios and reports still count from n1.
 	ZeroBased bool
 }

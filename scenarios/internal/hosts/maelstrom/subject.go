@@ -3,6 +3,7 @@ package maelstrom
 import (
 	"slices"
 
+	"raftsim/internal/kernel/vfs"
 	"raftsim/raft"
 	"raftsim/raft/kv"
 	"raftsim/raft/replica"
@@ -42,6 +43,9 @@ func Subject(name, version string, profile Profile, start Start) *subject.Subjec
 	s.Boot = func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
 		if o.Voters == nil && !profile.has(subject.Membership) {
 			return nonMember{&profile}, nil
+		}
+		if disk, ok := env.(vfs.Disk); ok && profile.POSIXDisk {
+			disk.Drive().POSIX = true
 		}
 		return start(Config{ID: id, Env: env, Options: o, Profile: profile})
 	}

@@ -69,7 +69,7 @@ func open() {
 	}
 	log.Truncate(whole)
 	log.Seek(whole, 0)
-	if how != "saves-unsynced" {
+	if how != "saves-unsynced" && how != "no-directory-sync" {
 		dir, _ := os.Open(".")
 		dir.Sync()
 	}
