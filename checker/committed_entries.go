@@ -83,8 +83,8 @@ func (c *Checker) commitBacked(s *step) *Violation {
 	if backed {
 		return nil
 	}
-	return s.outvoted(failure.CommittedByMinority, failure.CommittedByOneSide, facts{Index: i, EntryTerm: term, Text: side},
-		short, who)
+	return s.outvoted(failure.CommittedByMinority, failure.CommittedByOneSide,
+		facts{Index: i, EntryTerm: term, Text: side}, short, who)
 }
 
 // backedPlainly is the case of nearly every commit, at less cost: of a leader whose configuration did not change, and is not joint.

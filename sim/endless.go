@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"time"
 
+	"raftsim/internal/failure"
 	"raftsim/raft"
 )
 
@@ -43,22 +44,22 @@ type patience struct {
 // It does not affect the run.
 func (w *World) OnProgress(report func()) { w.patience.progress = report }
 
-// storm describes a message storm, in which messages only cause further messages. It returns "" if there is none.
-func (w *World) storm() string {
+// storm describes a message storm, in which messages only cause further messages. Its Count is 0 if there is none.
+func (w *World) storm() failure.Fields {
 	p := &w.patience
 	delivered := w.counters.Delivered - p.delivered
 	if delivered < stormMessages {
-		return ""
+		return failure.Fields{}
 	}
 	stimuli := w.counters.Timers + w.counters.Requests - p.stimuli
 	if stimuli*stormRatio < delivered {
-		return fmt.Sprintf("message storm: nodes exchanged %d messages within %v%s",
-			delivered, (w.now - p.windowStart).Round(time.Millisecond), w.busiestSender())
+		elapsed := (w.now - p.windowStart).Round(time.Millisecond)
+		return failure.Fields{Count: delivered, Duration: elapsed, Text: w.busiestSender()}
 	}
 	p.delivered += delivered
 	p.stimuli += stimuli
 	p.windowStart = w.now
-	return ""
+	return failure.Fields{}
 }
 
 // busiestSender names the most common sender and type among the messages in flight.
@@ -106,16 +107,17 @@ func (w *World) look() {
 	if w.now >= p.at+leastAdvance {
 		p.since, p.at = w.event, w.now
 	}
-	var why string
+	var kind *failure.Kind
+	var f failure.Fields
 	switch flying := len(w.packets.items) - len(w.packets.free); {
 	case w.event-p.since >= p.atOnce:
-		why = fmt.Sprintf("%d events happened within %v, so virtual time does not advance", w.event-p.since, leastAdvance)
+		kind, f = failure.TimeStands, failure.Fields{Count: uint64(w.event - p.since), Bound: leastAdvance}
 	case flying >= p.underWay:
-		why = fmt.Sprintf("%d messages are in flight, and the number keeps growing", flying)
+		kind, f = failure.MessageFlood, failure.Fields{Count: uint64(flying)}
 	default:
-		if why = w.storm(); why == "" {
+		if kind, f = failure.MessageStorm, w.storm(); f.Count == 0 {
 			return
 		}
 	}
-	w.fail(Failure{Kind: FailureEndless, Value: why})
+	w.fail(Failure{Kind: FailureEndless, Value: kind.Message(f), Code: kind.Code, Fields: f})
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"time"
 
+	"raftsim/internal/failure"
 	"raftsim/raft"
 )
 
@@ -52,6 +53,9 @@ type Failure struct {
 	At    time.Duration
 	// Value is the panic value, or a description of the unbounded activity.
 	Value any
+	// Code and Fields describe unbounded activity as a violation of the property progress.
+	Code   string
+	Fields failure.Fields
 	// Err is the error of a halt or a boot.
 	Err error
 	// Stack is the panic's stack trace. It varies between machines.

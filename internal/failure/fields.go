@@ -61,15 +61,17 @@ type Fields struct {
 	// Events are earlier events that prove the failure. The explanation shows them.
 	Events []uint64 `json:"events,omitempty"`
 
-	// Key is a key of the store, and Name a metric, message type or action.
+	// Key is a key of the store, and Name a role, message type or operator.
 	Key  string `json:"key,omitzero"`
 	Name string `json:"name,omitzero"`
 	// Text and OtherText are values or clauses for the message only.
 	Text      string `json:"text,omitzero"`
 	OtherText string `json:"other_text,omitzero"`
-	// Reason is text from the subject, such as a panic's message. It tells bugs apart, so it is part of a failure's
-	// group.
-	Reason string `json:"reason,omitzero"`
+	// Reason is text from the subject or the scenario that tells failures with one code apart, such as a panic's message
+	// or a metric. Outside lists the injected faults that the subject does not claim to survive. Both are part of a
+	// failure's group.
+	Reason  string `json:"reason,omitzero"`
+	Outside string `json:"outside,omitzero"`
 }
 
 // Expand fills in a template.
@@ -160,4 +162,10 @@ func (f *Fields) Involved(nodes []raft.NodeID) []raft.NodeID {
 // Without returns the nodes of a list that are not in another.
 func Without(list, others []raft.NodeID) []raft.NodeID {
 	return slices.DeleteFunc(slices.Clone(list), func(id raft.NodeID) bool { return slices.Contains(others, id) })
+}
+
+// Indexes returns the log positions that the failure names, the most relevant first.
+func (f *Fields) Indexes() []raft.Index {
+	all := []raft.Index{f.Index, f.OtherIndex, f.Commit, f.Applied, f.Last, f.OtherLast}
+	return slices.DeleteFunc(all, func(i raft.Index) bool { return i == 0 })
 }

@@ -11,6 +11,7 @@ import (
 	"sync"
 
 	"raftsim/checker"
+	"raftsim/internal/failure"
 	"raftsim/scenarios"
 	"raftsim/scenarios/internal/engine/worker"
 	"raftsim/scenarios/script"
@@ -97,6 +98,7 @@ func (p *Players) fatal(exit *worker.ExitError, q *question) scenarios.Result {
 	r := scenarios.Result{
 		File: q.Path, Seed: q.Seed, Verdict: scenarios.Violation, Property: script.NoPanic, Fatal: true, History: &checker.History{},
 		Detail: p.under.Lost(exit.Status), Stack: exit.Crash,
+		Code: failure.ProcessExit.Code, Fields: failure.Fields{Reason: exit.Status, Text: p.under.Lost(exit.Status)},
 	}
 	if f, err := q.file(); err == nil {
 		r.Scenario = f.With(q.Seed).Name

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"raftsim/checker"
+	"raftsim/internal/failure"
 	"raftsim/scenarios"
 	"raftsim/scenarios/judge"
 	"raftsim/scenarios/script"
@@ -78,6 +79,7 @@ func (s *server) run(q question) (answer, error) {
 			Scenario: f.With(q.Seed).Name, File: f.Path, Seed: q.Seed,
 			Verdict: scenarios.Violation, Property: script.NoPanic, Fatal: true,
 			Detail: under.Stuck(stuck.took), At: stuck.at, Event: stuck.event, Stack: stuck.stack,
+			Code: failure.Hang.Code, Fields: failure.Fields{Duration: stuck.took, Text: under.Stuck(stuck.took)},
 		}
 	}
 	err = a.packHistory()

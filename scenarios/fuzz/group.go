@@ -8,20 +8,25 @@ import (
 	"raftsim/scenarios/internal/engine/triage"
 )
 
-// Group is a set of failures with the same cause: the same verdict, property, panic site and normalized message.
+// Group is a set of failures with the same cause: the same verdict, property, code, reason and panic site.
+// Failures without a code are grouped by their normalized message.
 type Group struct {
 	Verdict, Property string
+	// Code names the way in which the property failed.
+	Code string
 	// Roles are the sorted roles of the nodes involved in the shortest run.
 	Roles []string
 	// Count is the number of failures. Failures holds up to five of them, the run with the fewest events first.
 	Count    uint64
 	Failures []Failure
-	// Site is the location of a panic. Message is the failure message with placeholders for nodes and numbers.
+	// Site is the location of a panic. Message is the shortest run's message with placeholders for nodes and numbers.
 	// Scenario is set if the property is an expectation of one scenario. Once a report has 1,000 groups, further
-	// causes are grouped by property alone, with these three fields empty.
+	// causes are grouped by property alone, with Code and these fields empty.
 	Site, Message, Scenario string
 	// Known is the result of the report's Known function for these failures.
 	Known int
+
+	cause triage.Cause
 }
 
 const (
@@ -44,6 +49,9 @@ func (r *Report) Add(f *Failure) {
 	})
 	g.Failures = g.Failures[:min(len(g.Failures), mostOfAKind)]
 	g.Roles = slices.Sorted(slices.Values(g.Failures[0].Roles))
+	if g.cause != (triage.Cause{}) {
+		g.Message = g.Failures[0].symptom().Message()
+	}
 	slices.SortStableFunc(r.Groups, func(a, b Group) int {
 		return cmp.Or(cmp.Compare(a.Known, b.Known), cmp.Compare(rank(a.Verdict), rank(b.Verdict)),
 			cmp.Compare(a.Count, b.Count), cmp.Compare(a.Failures[0].Events, b.Failures[0].Events), compareKeys(&a, &b))
@@ -76,23 +84,28 @@ func (r *Report) keyOf(f *Failure, byCause bool) Group {
 		g.Known = r.Known(f)
 	}
 	if byCause {
-		c := triage.Symptom{Check: f.Property, Site: f.Site, Line: f.Line, Scenario: f.Name}.Cause()
-		g.Site, g.Message, g.Scenario = c.Site, c.Message, c.Scenario
+		g.cause = f.symptom().Cause()
+		g.Code, g.Site, g.Scenario = g.cause.Code, g.cause.Site, g.cause.Scenario
 	}
 	return g
 }
 
 func compareKeys(a, b *Group) int {
 	return cmp.Or(cmp.Compare(a.Known, b.Known), cmp.Compare(a.Verdict, b.Verdict), cmp.Compare(a.Property, b.Property),
-		cmp.Compare(a.Site, b.Site), cmp.Compare(a.Message, b.Message), cmp.Compare(a.Scenario, b.Scenario))
+		cmp.Compare(a.Code, b.Code), cmp.Compare(a.Site, b.Site), cmp.Compare(a.Scenario, b.Scenario),
+		cmp.Compare(a.cause.Reason, b.cause.Reason), cmp.Compare(a.cause.Outside, b.cause.Outside),
+		cmp.Compare(a.cause.Message, b.cause.Message))
 }
 
 // rank orders verdicts by severity.
 func rank(verdict string) int { return strings.Index("violation error inconclusive", verdict) }
 
-// Title names the group, such as "election-safety" or "no-panic at raft.commitTo (log.go:324)".
+// Title names the group, such as "election-safety (two-leaders)" or "no-panic (panic) at raft.commitTo (log.go:324)".
 func (g *Group) Title() string {
 	title := cmp.Or(g.Property, g.Verdict)
+	if g.Code != "" {
+		title += " (" + g.Code + ")"
+	}
 	if g.Verdict != "violation" && g.Property != "" {
 		title += ", " + g.Verdict
 	}

@@ -12,6 +12,7 @@ import (
 	"os"
 	"time"
 
+	"raftsim/internal/failure"
 	"raftsim/scenarios"
 	"raftsim/scenarios/internal/engine/triage"
 	"raftsim/scenarios/script"
@@ -61,9 +62,13 @@ type Failure struct {
 
 	// The remaining fields are absent from files of earlier releases.
 
+	// Code and Fields come from the [scenarios.Result]. For an earlier release they are recovered from Line, if it
+	// determines them.
+	Code   string         `json:"code,omitempty"`
+	Fields failure.Fields `json:"fields,omitzero"`
 	// Site is the location of a panic and its caller.
 	Site string `json:"site,omitempty"`
-	// Faults are the kinds of fault that took effect.
+	// Faults are the kinds of fault that took effect or were requested.
 	Faults []string `json:"faults,omitempty"`
 	// Reads is the scenario's read mode.
 	Reads string `json:"reads,omitempty"`
@@ -81,6 +86,10 @@ type Failure struct {
 	// Path is the results file that the failure was read from, if any, and Mutant is the mutant in its header.
 	Path   string `json:"-"`
 	Mutant string `json:"-"`
+}
+
+func (f *Failure) symptom() triage.Symptom {
+	return triage.Symptom{Check: f.Property, Code: f.Code, Fields: f.Fields, Site: f.Site, Line: f.Line, Scenario: f.Name}
 }
 
 // Totals holds a campaign's cumulative counts, including runs from before a resume.
@@ -250,7 +259,7 @@ func NewFailure(p *Played, replay, shrink string) *Failure {
 	s := triage.SymptomOf(r)
 	f := &Failure{
 		Place: p.Place, Seed: r.Seed, Verdict: string(r.Verdict), Property: r.Property, Roles: []string{}, Line: r.Line(),
-		Events: r.Events, Replay: replay, Shrink: shrink, Reads: s.Reads,
+		Events: r.Events, Replay: replay, Shrink: shrink, Reads: s.Reads, Code: r.Code, Fields: r.Fields,
 		Site: s.Site, Faults: s.Faults, Name: s.Scenario, Fingerprint: fmt.Sprintf("%016x", r.Fingerprint), Stack: r.Stack,
 	}
 	if p.File.Scenario != nil {
@@ -388,6 +397,9 @@ func read(path string, from io.Reader, each func(*Failure)) (*recorded, error) {
 			return nil, fmt.Errorf("%s:%d: corrupt line: %w", path, n, err)
 		case l.Failure != nil:
 			l.Failure.Path, l.Failure.Mutant = path, r.header.Mutant
+			if f := l.Failure; f.Code == "" {
+				f.Code, f.Fields = f.symptom().Recognize()
+			}
 			l.Failure.Source = cmp.Or(l.Failure.Source, r.header.Source)
 			if since = append(since, *l.Failure); len(since) > mostSince {
 				return nil, fmt.Errorf("%s:%d: corrupt file: %d failures without totals", path, n, len(since))

@@ -4,10 +4,10 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"raftsim/checker"
+	"raftsim/internal/failure"
 	"raftsim/raft"
 	"raftsim/scenarios/script"
 	"raftsim/scenarios/watch"
@@ -163,16 +163,9 @@ func (r *Run) judgeEnd() {
 func (r *Run) judgeHistory() {
 	out := checker.Linearizable(r.play.History(), r.opts.HistoryBudget)
 	r.history = &out
-	f := watch.Finding{Property: script.Linearizability, Detail: out.String(), At: r.Now()}
-	switch {
-	case out.Fault != "":
-		f.Kind, f.Property = watch.Faulty, ""
-	case out.Verdict == checker.VerdictLinearizable:
-		return
-	case out.Verdict == checker.VerdictInconclusive:
-		f.Kind = watch.Unsettled
+	if out.Fault != "" || out.Verdict != checker.VerdictLinearizable {
+		r.watch.Found(r.historyFinding(&out))
 	}
-	r.watch.Found(f)
 }
 
 // lag judges how many committed entries the members that run have not applied.
@@ -184,18 +177,28 @@ func (x *expectations) lag(want script.Comparison) {
 	}
 	for _, n := range w.Running() {
 		if behind := uint64(w.Commit - min(n.Seen.Applied, w.Commit)); !want.Holds(behind) {
-			x.r.unmet(script.CountsHold, fmt.Sprintf("%v has not applied %d of %d committed entries, expected a lag %v %d",
-				n.ID, behind, w.Commit, want.Op, want.Value), n.ID)
+			x.r.miss(failure.Lag, failure.Fields{
+				Node: n.ID, Count: behind, Commit: w.Commit, Name: want.Op.String(), Limit: want.Value,
+			})
 			return
 		}
 	}
 }
 
-// members judges whether the members are the nodes named.
+// members checks that the voters are exactly the named nodes, and that no change is in progress.
 func (x *expectations) members(want []raft.NodeID) {
 	config := x.r.watch.Members.Configuration
-	if config.Joint() || len(config.Learners) > 0 || !slices.EqualFunc(config.Voters, want, func(m raft.Member, id raft.NodeID) bool { return m.ID == id }) {
-		x.r.unmet(script.MembersAgree, fmt.Sprintf("the members are %v, expected %s", config, strings.Trim(fmt.Sprint(want), "[]")))
+	ids := func(members []raft.Member) (all []raft.NodeID) {
+		for _, m := range members {
+			all = append(all, m.ID)
+		}
+		return all
+	}
+	if voters := ids(config.Voters); config.Joint() || len(config.Learners) > 0 || !slices.Equal(voters, want) {
+		x.r.miss(failure.WrongMembers, failure.Fields{
+			Text: config.String(), Voters: want, Group: ids(config.Learners),
+			Added: failure.Without(voters, want), Removed: failure.Without(want, voters),
+		})
 	}
 }
 
@@ -225,7 +228,7 @@ func (x *expectations) counts(want *script.Counts) {
 				count -= before[i]
 			}
 			if !c.Holds(count) {
-				x.r.unmet(script.CountsHold, fmt.Sprintf("%d %v %s, expected %v", count, c.Metric, span(want), c))
+				x.miscounted(want, c, count)
 				return
 			}
 		}
@@ -244,11 +247,15 @@ func (x *expectations) counts(want *script.Counts) {
 	x.timed = append(x.timed, judgement{want.To, judge})
 }
 
-func span(c *script.Counts) string {
-	if c.To == 0 {
-		return "in the run"
+func (x *expectations) miscounted(window *script.Counts, c script.Comparison, count uint64) {
+	f := failure.Fields{
+		Count: count, Reason: c.Metric.String(), Name: c.Op.String(), Limit: c.Value,
+		From: window.From, To: window.To, OtherText: "in the run",
 	}
-	return fmt.Sprintf("from %v to %v", c.From, c.To)
+	if window.To != 0 {
+		f.OtherText = f.Expand("from {from} to {to}")
+	}
+	x.r.miss(failure.Miscount(&f), f)
 }
 
 // replicasIdentical judges whether the replicas that run hold the same, having applied the same. Where liveness has found no quorum that
@@ -277,15 +284,22 @@ func (r *Run) sameReplicas(nodes []*watch.Node) {
 		}
 		switch {
 		case n.Seen.Applied != first.Seen.Applied:
-			r.unmet(script.ReplicasAgree, fmt.Sprintf("%v has applied entries up to %d, %v up to %d",
-				first.ID, first.Seen.Applied, n.ID, n.Seen.Applied), first.ID, n.ID)
+			r.replicaBehind(first, n)
 			return
 		case !watch.SameStore(first, n):
 			// No missing feature excuses replicas that have diverged.
-			r.watch.Violated(script.ReplicasAgree,
-				fmt.Sprintf("%v and %v have different state after applying the same %d entries",
-					first.ID, n.ID, n.Seen.Applied), first.ID, n.ID)
+			r.watch.Fail(failure.ReplicasDiffer,
+				failure.Fields{Node: first.ID, Peer: n.ID, Count: uint64(n.Seen.Applied)}, first.ID, n.ID)
 			return
 		}
 	}
+}
+
+// replicaBehind records that two replicas have applied different numbers of entries.
+func (r *Run) replicaBehind(ahead, behind *watch.Node) {
+	if ahead.Seen.Applied < behind.Seen.Applied {
+		ahead, behind = behind, ahead
+	}
+	f := failure.Fields{Node: behind.ID, Applied: behind.Seen.Applied, Peer: ahead.ID, Index: ahead.Seen.Applied}
+	r.miss(failure.ReplicaBehind, f, ahead.ID, behind.ID)
 }

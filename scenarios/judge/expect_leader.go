@@ -1,9 +1,9 @@
 package judge
 
 import (
-	"fmt"
 	"time"
 
+	"raftsim/internal/failure"
 	"raftsim/raft"
 	"raftsim/scenarios/script"
 )
@@ -23,11 +23,11 @@ func (x *expectations) leaderElected() {
 	}
 	switch leader := r.watch.Leader(); {
 	case leader != raft.None:
-		r.unmet(script.LeaderPresent, fmt.Sprintf("%v leads term %d, but no majority follows it", leader, r.watch.Node(leader).Seen.Term), leader)
+		r.miss(failure.LeaderIgnored, failure.Fields{Node: leader, Term: r.watch.Node(leader).Seen.Term})
 	case ever:
-		r.unmet(script.LeaderPresent, fmt.Sprintf("there has been no leader since %v", until))
+		r.miss(failure.LeaderLost, failure.Fields{From: until})
 	default:
-		r.unmet(script.LeaderPresent, "no leader was ever elected")
+		r.miss(failure.NeverLed, failure.Fields{})
 	}
 }
 
@@ -39,7 +39,7 @@ func (x *expectations) leaderServes(lately time.Duration) {
 	case waiting && since < recently && !r.watch.AllAskedSince(recently):
 		r.cannotTell(script.LeaderPresent, "its nodes do not report their roles, and clients did not try them all")
 	case waiting && since < recently:
-		r.unmet(script.LeaderPresent, fmt.Sprintf("there is no leader: no write has succeeded since %v", since))
+		r.miss(failure.NoWrite, failure.Fields{From: since})
 	case r.watch.Leader() == raft.None:
 		r.cannotTell(script.LeaderPresent, "its nodes do not report their roles, and no write identified a leader")
 	}
@@ -76,8 +76,8 @@ func (x *expectations) leaderless() {
 	for _, none := range x.none {
 		if none.From <= now && now < none.To && w.Led() {
 			leader := w.Leader()
-			x.r.unmet(script.LeaderPresent, fmt.Sprintf("%v leads term %d and a majority follows it, expected no leader from %v to %v",
-				leader, w.Node(leader).Seen.Term, none.From, none.To), leader)
+			x.r.miss(failure.UnwantedLeader,
+				failure.Fields{Node: leader, Term: w.Node(leader).Seen.Term, From: none.From, To: none.To})
 			return
 		}
 	}
@@ -109,7 +109,6 @@ func (x *expectations) leaderWithin(l *leaderWithin) {
 	if !l.happened || l.met || r.watch.Led() && l.within(r) {
 		return
 	}
-	r.unmet(script.LeaderPresent, fmt.Sprintf(
-		"no leader within %d terms of the last %s at %v, when the term was %d; now it is %d",
-		l.Terms, l.Of, l.at, l.base, r.watch.Term))
+	r.miss(failure.TooManyTerms,
+		failure.Fields{Limit: l.Terms, Reason: l.Of, From: l.at, OtherTerm: l.base, Term: r.watch.Term})
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"time"
 
+	"raftsim/internal/failure"
 	"raftsim/raft"
 	"raftsim/scenarios/internal/engine/measure"
 	"raftsim/scenarios/script"
@@ -32,10 +33,10 @@ func (x *expectations) leaderIs(want raft.NodeID) {
 	case r.watch.Hidden():
 		r.cannotTell(script.LeaderPresent, noRoles)
 	case leader == raft.None:
-		r.unmet(script.LeaderPresent, fmt.Sprintf("no leader has a majority, expected %v to lead", want), want)
+		r.miss(failure.NamedLeaderMissing, failure.Fields{Node: want})
 	case leader != want:
 		term := r.watch.Node(leader).Seen.Term
-		r.unmet(script.LeaderPresent, fmt.Sprintf("%v leads term %d, expected %v to lead", leader, term, want), leader)
+		r.miss(failure.OtherLeader, failure.Fields{Node: leader, Term: term, Peer: want})
 	}
 }
 
@@ -66,36 +67,42 @@ func (x *expectations) checkTiming(want *script.Timing, w *measure.Window) {
 	m := r.measure()
 	endless := want.To == 0 && x.liveness == nil && m.NoLeader &&
 		(!byClients || want.Measure == script.Downtime && m.Down)
-	switch detail := exceeded(want, w); {
+	switch kind, fields := exceeded(want, w); {
 	case !byClients && r.watch.Hidden():
 		r.cannotTell(script.TimingHolds, noRoles)
 	case endless:
-		r.unmet(script.TimingHolds,
-			fmt.Sprintf("the run ended without a leader, expected %s %v", want.Measure, want.Limits[0]))
-	case detail != "":
-		r.unmet(script.TimingHolds, detail)
+		r.miss(failure.EndsLeaderless, failure.Fields{Name: string(want.Measure), Text: want.Limits[0].String()})
+	case kind != nil:
+		r.miss(kind, fields)
 	case byClients && w.Requests == 0:
 		r.cannotTell(script.TimingHolds, fmt.Sprintf("no client request to measure %s with", want.Measure))
 	}
 }
 
-// exceeded describes the first limit that a window exceeds, or returns "".
-func exceeded(want *script.Timing, w *measure.Window) string {
-	round := func(d time.Duration) time.Duration { return d.Round(time.Microsecond) }
-	period := func(p measure.Period) string { return fmt.Sprintf("%v from t=%s", round(p.Length), seconds(p.Start)) }
+// exceeded describes the first limit that a window exceeds. The kind is nil if there is none.
+func exceeded(want *script.Timing, w *measure.Window) (*failure.Kind, failure.Fields) {
 	for i, l := range want.Limits {
+		during := func(p measure.Period) failure.Fields {
+			length := p.Length.Round(time.Microsecond)
+			return failure.Fields{
+				From: p.Start, To: p.Start + p.Length, Duration: length, Bound: l.Value, Text: l.String(),
+				OtherText: fmt.Sprintf("%v from t=%s", length, seconds(p.Start)),
+			}
+		}
 		switch m := want.Measure; {
 		case m == script.Leaderless && w.Leaderless > l.Longest():
-			return fmt.Sprintf("no leader for %v in total (longest: %s), expected leaderless %v",
-				round(w.Leaderless), period(w.Failover), l)
+			f := during(w.Failover)
+			f.Duration = w.Leaderless.Round(time.Microsecond)
+			return failure.Leaderless, f
 		case m == script.Failover && w.Failover.Length > l.Longest():
-			return fmt.Sprintf("no leader for %s, expected failover %v", period(w.Failover), l)
+			return failure.Failover, during(w.Failover)
 		case m == script.Downtime && w.Downtime.Length > l.Longest():
-			return fmt.Sprintf("no write was acknowledged for %s, expected downtime %v", period(w.Downtime), l)
+			return failure.Downtime, during(w.Downtime)
 		case m == script.Latency && w.Requests-w.Over[i] < w.Rank(uint32(l.Quantile)):
-			return fmt.Sprintf("%d of %d requests were slow or unanswered (longest wait: %s), expected %s latency %v",
-				w.Over[i], w.Requests, period(w.Slowest), l.Percentile(), l)
+			f := during(w.Slowest)
+			f.Count, f.Limit, f.Name = w.Over[i], w.Requests, l.Percentile()
+			return failure.Latency, f
 		}
 	}
-	return ""
+	return nil, failure.Fields{}
 }

@@ -5,7 +5,6 @@ import (
 
 	"raftsim/checker"
 	"raftsim/scenarios/script"
-	"raftsim/scenarios/watch"
 )
 
 // availability lists the properties that can fail without any wrong answer to a client.
@@ -26,6 +25,7 @@ func (r *Run) checkHistorySoFar() {
 	out := checker.Linearizable(r.play.History(), r.opts.HistoryBudget)
 	if out.Fault == "" && out.Verdict == checker.VerdictNotLinearizable {
 		r.history = &out
-		r.graver = &watch.Finding{Property: script.Linearizability, Detail: out.String(), At: r.Now()}
+		found := r.historyFinding(&out)
+		r.graver = &found
 	}
 }

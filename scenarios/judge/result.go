@@ -56,6 +56,9 @@ type Result struct {
 	// holds the nodes, terms and indexes that Detail is rendered from.
 	Code   string
 	Fields failure.Fields
+	// Finding is the failure as its check reported it, or nil. It differs from the fields above if the scenario expects
+	// another violation, or if Detail has a label.
+	Finding *watch.Finding
 	// Nodes lists the nodes involved, and Roles their last known roles. Event and At locate the failure; Event is 0 for
 	// checks made after the run.
 	Nodes []raft.NodeID
@@ -93,6 +96,9 @@ type Result struct {
 	States watch.StateSet
 	// Faults counts the injected faults by kind, in file order.
 	Faults []play.Fault
+	// Requested lists the kinds of request to the cluster, such as join, that a failed run made. Faults counts them only
+	// once they complete, which the failure may have prevented.
+	Requested []string
 	// Meetings lists the faults that overlapped a protocol activity.
 	Meetings []play.Meeting
 	// Measurements are the run's timing figures, such as the time without a leader.
@@ -190,6 +196,7 @@ func (r *Run) result() Result {
 	if f := found; f != nil {
 		res.Verdict, res.Property, res.Detail, res.Nodes = verdicts[f.Kind], f.Property, f.Detail, f.Nodes
 		res.Code, res.Fields, res.Event, res.At, res.Stack = f.Code, f.Fields, f.Event, f.At, f.Stack
+		res.Finding, res.Requested = f, r.requested()
 		for _, id := range f.Nodes {
 			role := raft.Follower // of a node that does not exist
 			if int(id) <= len(r.watch.Nodes()) {
@@ -241,9 +248,10 @@ func (r *Run) turn(res *Result) {
 		}
 	case res.Verdict == Violation:
 		res.Detail = fmt.Sprintf("expected a violation of %s, but got %s: %s", want, res.Property, res.Detail)
-		res.Property = ExpectedViolation
+		res.Property, res.Code = ExpectedViolation, res.Property+"/"+res.Code
 	case res.Verdict == Pass:
 		res.Verdict, res.Property, res.At = Violation, ExpectedViolation, res.Virtual
-		res.Detail = "expected a violation of " + want + ", but the run passed"
+		res.Code, res.Fields = failure.NotReproduced.Code, failure.Fields{Name: want}
+		res.Detail = failure.NotReproduced.Message(res.Fields)
 	}
 }

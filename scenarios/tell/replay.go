@@ -3,8 +3,6 @@ package tell
 import (
 	"fmt"
 	"io"
-	"regexp"
-	"strconv"
 	"strings"
 	"time"
 
@@ -150,6 +148,9 @@ func (p *Replay) Explain() Explanation {
 		Parted: p.parted, Instead: p.instead, Patience: p.patience,
 	}
 	v.Property, v.Detail = r.Violation()
+	if v.Code, v.Fields = r.Code, r.Fields; r.Finding != nil {
+		v.Code = r.Finding.Code
+	}
 	if len(v.Contradicting) > 0 {
 		v.Before, v.After = p.around(v.Contradicting)
 		if c := r.Linearizability.Culprit(); c != nil {
@@ -182,11 +183,14 @@ func (p *Replay) WriteReport(w io.Writer, sc *script.Scenario, source []byte, co
 		source = script.Format(sc)
 	}
 	page := &report.Page{
-		Title: r.Scenario, About: sc.About, Seed: r.Seed, Headline: words.Ending(r.Property, r.Detail),
+		Title: r.Scenario, About: sc.About, Seed: r.Seed, Headline: words.Ending(r.Property, ""),
 		Failed: p.Violated(), Verdict: string(r.Verdict), Line: r.Line(),
 		Passed: p.passedChecks(sc), NotChecked: r.NotJudged, NotExercised: r.NotExercised,
-		Property: r.Property, Detail: r.Detail, Event: r.Event, Index: indexOf(r.Detail), Events: r.Events, Virtual: r.Virtual,
+		Property: r.Property, Detail: r.Detail, Event: r.Event, Events: r.Events, Virtual: r.Virtual,
 		Operations: r.History.Operations(), Contradicting: p.contradicting(), Source: string(source), Commands: commands,
+	}
+	if indexes := r.Fields.Indexes(); len(indexes) > 0 {
+		page.Index = uint64(indexes[0])
 	}
 	if p.odds != nil {
 		page.Odds, page.Futures, page.Chances = p.odds.String(), p.odds.Futures, p.odds.Chances
@@ -203,16 +207,4 @@ func (p *Replay) WriteReport(w io.Writer, sc *script.Scenario, source []byte, co
 		page.Headline = "The run could not be completed"
 	}
 	return report.Write(w, p.recording(), page)
-}
-
-var someIndex = regexp.MustCompile(`\bindex (\d+)`)
-
-// indexOf is the first index that a text names, 0 for none.
-func indexOf(text string) uint64 {
-	m := someIndex.FindStringSubmatch(text)
-	if m == nil {
-		return 0
-	}
-	i, _ := strconv.ParseUint(m[1], 10, 64) // one beyond all numbers is of no entry
-	return i
 }

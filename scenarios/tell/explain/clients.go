@@ -99,7 +99,7 @@ func (f *finder) waiting(id raft.NodeID, at int) (replaced string) {
 			continue
 		}
 		settled[e.Client] = true
-		if asks && strings.Contains(f.Texts.Text(e.Text), " to read ") {
+		if asks && e.Request.Op == kv.Get {
 			f.add(i, cause)
 			few--
 			if text := f.replaced(id, i, at); text != "" {

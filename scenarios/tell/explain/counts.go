@@ -3,34 +3,30 @@ package explain
 import (
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
 	"time"
 
+	"raftsim/internal/failure"
 	"raftsim/raft"
 	"raftsim/scenarios/script"
 	"raftsim/scenarios/tell/recording"
 	"raftsim/scenarios/tell/words"
 )
 
-var counted = regexp.MustCompile(`^\d+ (\S+) (?:from (\S+) to (\S+)|in the run), expected `)
-
 // occurrences has told every event that was counted, where a count is wrong of which an explanation can hold them all: each is a line. Where nodes stood
 // for election too early, it says so, and what Raft asks for.
 func (f *finder) occurrences(v *Violation, end int) (why, right string) {
-	m := counted.FindStringSubmatch(v.Detail)
-	if m == nil {
+	if !v.is(failure.TooLittleProgress, failure.TooFew, failure.TooMany) {
 		return "", ""
 	}
-	// Where there is no window the whole run counts. What was written by [time.Duration.String] can be read.
-	from, _ := time.ParseDuration(m[2])
-	if m[1] == script.SplitVotes.String() {
+	metric, from := v.Fields.Reason, v.Fields.From
+	if metric == script.SplitVotes.String() {
 		d := f.splitVotes(f.until(max(from, 1), end), end)
 		return d.why, d.rule
 	}
 	var found []int
 	for i := 0; i <= end; i++ {
-		if (f.Events[i].At > from || from == 0) && f.counts(m[1], i) {
+		if (f.Events[i].At > from || from == 0) && f.counts(metric, i) {
 			found = append(found, i)
 		}
 	}

@@ -3,11 +3,10 @@ package explain
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 
+	"raftsim/internal/failure"
 	"raftsim/raft"
 	"raftsim/scenarios/subject"
 	"raftsim/scenarios/tell/recording"
@@ -293,17 +292,11 @@ func (f *finder) noWinner(since, at int) diagnosis {
 	return diagnosis{cause: NoWinner, why: words.List(tried) + " campaigned but did not receive enough votes in time"}
 }
 
-var electedTwice = regexp.MustCompile(`^(n\d+) was elected twice in term (\d+)`)
-
 // reelection adds the first of a node's two elections in one term, and the restart between them.
-func (f *finder) reelection(detail string, at int) {
-	m := electedTwice.FindStringSubmatch(detail)
-	if m == nil {
-		return
-	}
-	t := &f.Nodes[node(m[1])-1]
+func (f *finder) reelection(v *failure.Fields, at int) {
+	t := &f.Nodes[v.Node-1]
 	for _, s := range t.States {
-		if s.Event < at && s.Role == raft.Leader && strconv.FormatUint(uint64(s.Term), 10) == m[2] {
+		if s.Event < at && s.Role == raft.Leader && s.Term == v.Term {
 			f.elected(t.ID, s.Event, cause)
 			f.add(s.Event, itself)
 			if f.restarted(t.ID, s.Event, at) {

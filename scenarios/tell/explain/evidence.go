@@ -1,43 +1,51 @@
 package explain
 
 import (
-	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
-	"strconv"
-	"strings"
 	"time"
 
+	"raftsim/internal/failure"
 	"raftsim/raft"
 	"raftsim/scenarios/script"
+	"raftsim/scenarios/subject"
 	"raftsim/scenarios/tell/recording"
 	"raftsim/scenarios/tell/words"
 )
 
-// findings have told what is known of a violation beyond the events that caused it. They return a sentence that says better what happened, and what Raft asks
-// for, "" for either where there is none.
+// findings adds the evidence that is specific to a violation's kind. It returns a more exact summary and the broken
+// rule, or "" for either.
 func (f *finder) findings(v *Violation, at int) (summary, right string) {
-	f.promise(v.Detail, at)
-	f.reelection(v.Detail, at)
-	f.lease(v, at)
-	f.uncounted(v.Detail, at)
-	f.misread(v.Detail, at)
-	if text := f.overwrites(v.Detail, at); text != "" {
-		return text, words.AppendOnly
+	switch fields := &v.Fields; v.kind {
+	case failure.CampaignDuringLease, failure.VoteDuringLease:
+		f.promise(fields.Node, fields.Other, at)
+	case failure.ElectedTwice:
+		f.reelection(fields, at)
+	case failure.LeaseReadDeposed, failure.LeaseReadUngranted:
+		f.lease(fields.Node, at)
+	case failure.CommittedByMinority, failure.CommittedByOneSide, failure.CommitsByMinority, failure.CommitsByOneSide:
+		f.uncounted(fields, at)
+	case failure.EntriesDiffer:
+		f.misread(fields, at)
+	case failure.ConfirmsUnsentRound:
+		return f.round(fields, at), ""
+	case failure.SendsOtherEntry:
+		if text := f.overwrites(fields, at); text != "" {
+			return text, words.AppendOnly
+		}
+	case failure.VoteUnrequested:
+		if text := f.kept(fields, at); text != "" {
+			summary, right = text, words.NewVote
+		}
+	case failure.AppliedTwice:
+		summary, right = f.twice(fields, at)
+	case failure.ConfigOutdated, failure.ConfigNotInLog:
+		summary = f.members(fields, at)
 	}
 	if text := f.obeys(v, at); text != "" {
 		return text, words.OlderTerm
 	}
-	if text := f.kept(v.Detail, at); text != "" {
-		return text, words.NewVote
-	}
-	if text, expired := f.twice(v.Detail, at); expired {
-		return text, words.Expired
-	} else if text != "" {
-		return text, ""
-	}
-	return cmp.Or(f.members(v.Detail, at), f.round(v.Detail, at)), ""
+	return summary, right
 }
 
 // journey says of a message what does not show in it: that it arrives a second time, that its sender has restarted since, or that later ones were
@@ -93,20 +101,13 @@ func (f *finder) journey(i int) (right string) {
 	return right
 }
 
-// late is the term of a vote that comes when its candidate is in a later one, 0 for any other message.
+// late returns the term of a vote that arrives when its candidate is in a later term, and 0 for any other event.
 func (f *finder) late(i int) raft.Term {
-	e := &f.Events[i]
-	m := ofTerm.FindStringSubmatch(f.Texts.Text(e.Text))
-	if e.Kind != recording.Vote || m == nil {
-		return 0
-	}
-	if term, _ := strconv.ParseUint(m[1], 10, 64); raft.Term(term) < f.Nodes[e.Node-1].At(i-1).Term {
-		return raft.Term(term)
+	if e := &f.Events[i]; e.Kind == recording.Vote && e.RPC == raft.MsgVoteReply && e.Term < f.Nodes[e.Node-1].At(i-1).Term {
+		return e.Term
 	}
 	return 0
 }
-
-var ofTerm = regexp.MustCompile(` in term (\d+)$`)
 
 // restart has a node's start told, and when it went down before.
 func (f *finder) restart(boot int) {
@@ -131,18 +132,8 @@ func (f *finder) restarted(id raft.NodeID, after, at int) bool {
 	return false
 }
 
-var (
-	promised  = regexp.MustCompile(`^(n\d+) .* is bound by a lease for another \S+: .* of (n\d+)`)
-	confirmed = regexp.MustCompile(`^(n\d+) confirms round (\d+) of (n\d+) in term (\d+), `)
-)
-
-// promise has told when a node promised a leader to elect nobody else, and what it forgot that by, where the violation is that it did.
-func (f *finder) promise(detail string, at int) {
-	m := promised.FindStringSubmatch(detail)
-	if m == nil {
-		return
-	}
-	id, leader := node(m[1]), node(m[2])
+// promise adds the reply with which a node granted a leader a lease, and any restart that made it forget the lease.
+func (f *finder) promise(id, leader raft.NodeID, at int) {
 	for i := at; i >= 0; i-- {
 		if e := &f.Events[i]; e.Node == id && e.From == leader && (e.Kind == recording.Heartbeat || e.Kind == recording.Entries) {
 			f.add(i, cause)
@@ -155,14 +146,9 @@ func (f *finder) promise(detail string, at int) {
 	}
 }
 
-// round says of which question the round is that a node confirms, where the violation is that nobody asked it in this term.
-func (f *finder) round(detail string, at int) string {
-	m := confirmed.FindStringSubmatch(detail)
-	if m == nil {
-		return ""
-	}
-	id, leader := node(m[1]), node(m[3])
-	number, _ := strconv.ParseUint(m[2], 10, 64)
+// round finds the earlier term whose heartbeat round a node echoes.
+func (f *finder) round(v *failure.Fields, at int) string {
+	id, leader, number := v.Node, v.Peer, v.Request
 	for i := at; i >= 0; i-- {
 		e := &f.Events[i]
 		if e.Node != id || e.From != leader || e.Number != number || e.Kind != recording.Heartbeat && e.Kind != recording.Entries {
@@ -174,17 +160,11 @@ func (f *finder) round(detail string, at int) string {
 			then = f.Nodes[leader-1].At(sent).Term
 		}
 		f.restarted(leader, max(f.CausedBy(i), 0), at)
-		return fmt.Sprintf("%v answers a message that %v sent in term %d with term %s and echoes its round %d, "+
+		return fmt.Sprintf("%v answers a message that %v sent in term %d with term %d and echoes its round %d, "+
 			"which %[2]v may mistake for a current confirmation (dissertation §6.4)",
-			id, leader, then, m[4], number)
+			id, leader, then, v.Term, number)
 	}
 	return ""
-}
-
-// node is the one of a name like n3.
-func node(name string) raft.NodeID {
-	n, _ := strconv.ParseUint(strings.TrimPrefix(name, "n"), 10, 32)
-	return raft.NodeID(n)
 }
 
 // replaced has told of a client whose request a node took as an entry of its log that has become another one, and is now answered with that. It says
@@ -207,27 +187,22 @@ func (f *finder) replaced(id raft.NodeID, request, at int) string {
 		"but that entry was overwritten after %[1]v was deposed", id, client, i)
 }
 
-// follow is what is said of entries that a leader sends: the place that they follow on.
-var follow = regexp.MustCompile(` after index (\d+) of term (\d+) from n\d+, leader of term \d+$`)
-
-// misfit says of entries that do not follow on the log of who receives them what that has in the place before them. It returns whether they do not.
+// misfit reports whether entries fail the consistency check on arrival, and notes what the receiver has instead.
 func (f *finder) misfit(i int) bool {
 	e := &f.Events[i]
-	m := follow.FindStringSubmatch(f.Texts.Text(e.Text))
-	if e.Kind != recording.Entries || m == nil || int(e.Node) > len(f.Nodes) {
+	index, term := e.PrevIndex, e.PrevTerm
+	if e.Kind != recording.Entries || index == 0 || int(e.Node) > len(f.Nodes) {
 		return false
 	}
-	index, _ := strconv.ParseUint(m[1], 10, 64)
-	term, _ := strconv.ParseUint(m[2], 10, 64)
 	t := &f.Nodes[e.Node-1]
 	was := t.At(i - 1)
-	switch has := t.Term(raft.Index(index), i-1); {
+	switch has := t.Term(index, i-1); {
 	case was.LastIndex == 0 && index > 0:
-		f.note(i, fmt.Sprintf("on arrival %v's log is empty and lacks %s", e.Node, words.Entries(1, raft.Index(index))))
-	case was.LastIndex < raft.Index(index):
+		f.note(i, fmt.Sprintf("on arrival %v's log is empty and lacks %s", e.Node, words.Entries(1, index)))
+	case was.LastIndex < index:
 		f.note(i, fmt.Sprintf("on arrival %v's log ends at index %d and lacks %s",
-			e.Node, was.LastIndex, words.Entries(was.LastIndex+1, raft.Index(index))))
-	case has != 0 && has != raft.Term(term) && was.Base < raft.Index(index):
+			e.Node, was.LastIndex, words.Entries(was.LastIndex+1, index)))
+	case has != 0 && has != term && was.Base < index:
 		f.note(i, fmt.Sprintf("on arrival %v has an entry of term %d at index %d", e.Node, has, index))
 	default:
 		return false
@@ -235,15 +210,8 @@ func (f *finder) misfit(i int) bool {
 	return true
 }
 
-var byLease = regexp.MustCompile(`^(n\d+) .* by its lease as leader of term \d+`)
-
-// lease says when a majority last answered a leader that serves a read without asking, and what clocks had to do with it.
-func (f *finder) lease(v *Violation, at int) {
-	m := byLease.FindStringSubmatch(v.Detail)
-	if m == nil {
-		return
-	}
-	id := node(m[1])
+// lease adds the last message of a leader that a majority acknowledged, and the clock faults in force.
+func (f *finder) lease(id raft.NodeID, at int) {
 	asked := map[raft.NodeID]bool{} // whose last answer was found
 	first, there := at, 0           // first is when the leader asked the earliest of these
 	for n := range f.Nodes {
@@ -288,21 +256,14 @@ func (f *finder) clocks(id raft.NodeID, at int) {
 	}
 }
 
-var goesBy = regexp.MustCompile(`^(n\d+) uses .*(?:by index|is at index) (\d+)$`)
-
-// members has told where a node has its members from that are not those of its log.
-func (f *finder) members(detail string, at int) string {
-	m := goesBy.FindStringSubmatch(detail)
-	if m == nil {
-		return ""
-	}
-	t := &f.Nodes[node(m[1])-1]
-	index, _ := strconv.ParseUint(m[2], 10, 64)
+// members finds the overwritten entry whose configuration a node still uses.
+func (f *finder) members(v *failure.Fields, at int) string {
+	t, index := &f.Nodes[v.Node-1], v.Index
 	from := t.At(at).ConfigurationIndex
-	if from <= raft.Index(index) {
+	if from <= index {
 		from = t.At(at - 1).ConfigurationIndex
 	}
-	if from <= raft.Index(index) {
+	if from <= index {
 		return ""
 	}
 	for k := f.last(t, at); k >= 0; k-- {
@@ -315,100 +276,65 @@ func (f *finder) members(detail string, at int) string {
 		"the latest configuration in its log is entry %d (dissertation §4.1)", t.ID, from, index)
 }
 
-var counts = regexp.MustCompile(`^(n\d+)(?:, leader of term \d+,)? (?:commits|committed) index (\d+) .*(?:copies of|have on disk)`)
-
-// uncounted says of a leader that commits an entry which its own disk does not hold that this is so.
-func (f *finder) uncounted(detail string, at int) {
-	m := counts.FindStringSubmatch(detail)
-	if m == nil {
-		return
-	}
-	now := f.Nodes[node(m[1])-1].At(at)
-	if i, _ := strconv.ParseUint(m[2], 10, 64); now.DurableIndex < raft.Index(i) {
+// uncounted finds out whether a leader counts a copy of its own that does not count.
+func (f *finder) uncounted(v *failure.Fields, at int) {
+	if now := f.Nodes[v.Node-1].At(at); now.Shows == subject.ShowsAll && now.DurableIndex < v.Index {
 		f.because = fmt.Sprintf("%v counts itself, but has synced its log only up to index %d", now.ID, now.DurableIndex)
-	} else if of := among.FindStringSubmatch(detail); of != nil && !slices.Contains(strings.Fields(of[1]), m[1]) {
+	} else if len(v.Voters) > 0 && !slices.Contains(v.Voters, v.Node) {
 		f.because = fmt.Sprintf("%v counts itself although it is no longer a voter", now.ID)
 	}
 }
 
-// among are the voters of whom too few have an entry.
-var among = regexp.MustCompile(`(?:\] of|voters) \[(.*?)\]`)
-
-var unasked = regexp.MustCompile(`^(n\d+) votes for (n\d+) in term (\d+) without a vote request`)
-
-// kept says that a node has taken its vote along from an earlier term, "" where that is not what happened.
-func (f *finder) kept(detail string, at int) string {
-	m := unasked.FindStringSubmatch(detail)
-	if m == nil {
+// kept describes a node that carries its vote over from an earlier term, or returns "".
+func (f *finder) kept(v *failure.Fields, at int) string {
+	was := f.Nodes[v.Node-1].At(at - 1)
+	if was.Vote != v.Peer || was.Term >= v.Term {
 		return ""
 	}
-	was := f.Nodes[node(m[1])-1].At(at - 1)
-	if term, _ := strconv.ParseUint(m[3], 10, 64); was.Vote != node(m[2]) || was.Term >= raft.Term(term) {
-		return ""
-	}
-	return fmt.Sprintf("%s carries its vote for %s from term %d over into term %s (paper §5.2)",
-		m[1], m[2], was.Term, m[3])
+	return fmt.Sprintf("%v carries its vote for %v from term %d over into term %d (paper §5.2)",
+		v.Node, v.Peer, was.Term, v.Term)
 }
 
-// led is what is said of a message that only a leader sends.
-var led = regexp.MustCompile(` (n\d+), leader of term (\d+)`)
-
-// obeys says that a node does what a leader of an earlier term than its own asks for, "" where that is not what happened.
+// obeys describes a node that accepts a message from the leader of an earlier term, or returns "".
 func (f *finder) obeys(v *Violation, at int) string {
 	e := &f.Events[at]
-	m := led.FindStringSubmatch(f.Texts.Text(e.Text))
-	if m == nil || e.Kind != recording.Entries && e.Kind != recording.Heartbeat || v.Event != e.ID || confirmed.MatchString(v.Detail) || v.Property == script.NoPanic {
+	if e.Kind != recording.Entries && e.Kind != recording.Heartbeat || v.Event != e.ID || v.Property == script.NoPanic {
 		return ""
 	}
-	term, _ := strconv.ParseUint(m[2], 10, 64)
 	now, is := f.Nodes[e.Node-1].At(at-1), "is in"
-	if raft.Term(term) >= now.Term {
+	if e.Term == 0 || e.Term >= now.Term {
 		return ""
 	}
 	if now.Role == raft.Leader {
 		is = "leads"
 	}
-	if said := acknowledged.FindStringSubmatch(v.Detail); said != nil {
-		f.because = fmt.Sprintf("it acknowledges the entries up to %s", said[1])
+	if v.is(failure.AcksUnverified) {
+		f.because = fmt.Sprintf("it acknowledges the entries up to %d", v.Fields.Index)
 	}
-	return fmt.Sprintf("%v %s term %d but accepts a message from %s, leader of term %d (paper §5.1)",
-		e.Node, is, now.Term, m[1], term)
+	return fmt.Sprintf("%v %s term %d but accepts a message from %v, leader of term %d (paper §5.1)",
+		e.Node, is, now.Term, e.From, e.Term)
 }
 
-var acknowledged = regexp.MustCompile(`^n\d+ acknowledges index (\d+)`)
-
-var sendsOther = regexp.MustCompile(`^(n\d+) sends n\d+ an entry of term (\d+) at index (\d+) in term (\d+), and has one of term (\d+) there`)
-
-// overwrites says of a leader that sends another entry than it had that it has replaced it, "" where that is not what happened.
-func (f *finder) overwrites(detail string, at int) string {
-	m := sendsOther.FindStringSubmatch(detail)
-	if m == nil || m[2] != m[4] {
+// overwrites describes a leader that sends a different entry because it has just replaced its own, or returns "".
+func (f *finder) overwrites(v *failure.Fields, at int) string {
+	was, now := f.Nodes[v.Node-1].At(at-1), f.Nodes[v.Node-1].At(at)
+	if v.EntryTerm != v.Term || now.Event != at || now.Role != raft.Leader || was.LastIndex < v.Index {
 		return ""
 	}
-	t := &f.Nodes[node(m[1])-1]
-	i, _ := strconv.ParseUint(m[3], 10, 64)
-	was, now := t.At(at-1), t.At(at)
-	if now.Event != at || now.Role != raft.Leader || was.LastIndex < raft.Index(i) {
-		return ""
-	}
-	return fmt.Sprintf("%s, leader of term %s, overwrites its own entry %d of term %s (paper §5.3, Leader Append-Only)",
-		m[1], m[4], i, m[5])
+	return v.Prose("{node}, leader of term {term}, overwrites its own entry {index} of term {other_entry_term} " +
+		"(paper §5.3, Leader Append-Only)")
 }
 
-var differ = regexp.MustCompile(`^n\d+ and n\d+ hold an entry of term (\d+) at index (\d+), but their logs differ there`)
-
-// misread finds out whether a node came by an entry that is another than it should be when it started from its disk: it had the right one before.
-func (f *finder) misread(detail string, at int) {
-	m, e := differ.FindStringSubmatch(detail), &f.Events[at]
-	if m == nil || e.Kind != recording.Boot {
+// misread finds out whether a node had the correct entry before a crash, and read a different one from disk.
+func (f *finder) misread(v *failure.Fields, at int) {
+	e := &f.Events[at]
+	if e.Kind != recording.Boot {
 		return
 	}
-	term, _ := strconv.ParseUint(m[1], 10, 64)
-	i, _ := strconv.ParseUint(m[2], 10, 64)
 	t := &f.Nodes[e.Node-1]
 	for _, was := range slices.Backward(t.States) {
 		if was.Event < at && was.Up {
-			if was.LastIndex >= raft.Index(i) && t.Term(raft.Index(i), was.Event) == raft.Term(term) {
+			if was.LastIndex >= v.Index && t.Term(v.Index, was.Event) == v.EntryTerm {
 				f.because = fmt.Sprintf("%v had the correct entry before it crashed and read a different one from disk", e.Node)
 			}
 			return
@@ -416,40 +342,23 @@ func (f *finder) misread(detail string, at int) {
 	}
 }
 
-var effects = regexp.MustCompile(`^request \d+ of session \d+ took effect at index (\d+) and, on n\d+, again at index (\d+)`)
-
-// request is what is said of a client that asks for something.
-var request = regexp.MustCompile(`^(client \d+) asks n\d+ (?:again )?to (.*)$`)
-
-// twice says which request of which client took effect twice, "" where that is not what happened, and whether sessions had expired in between.
-func (f *finder) twice(detail string, at int) (said string, expired bool) {
-	m := effects.FindStringSubmatch(detail)
-	if m == nil {
-		return "", false
+// twice names the client request that took effect twice. It returns a rule if sessions expired in between.
+func (f *finder) twice(v *failure.Fields, at int) (summary, right string) {
+	first, last := f.RequestOf(v.OtherIndex, at), f.RequestOf(v.Index, at)
+	if max(first, last) < 0 {
+		return "", ""
 	}
-	first, last := -1, -1
-	for _, index := range m[1:] {
-		i, _ := strconv.ParseUint(index, 10, 64)
-		k := f.RequestOf(raft.Index(i), at)
-		if k < 0 {
-			continue
-		}
-		if asks := request.FindStringSubmatch(f.Texts.Text(f.Events[k].Text)); asks != nil {
-			said = fmt.Sprintf("The request of %s to %s was applied twice: as entry %s and as entry %s (paper §8)",
-				asks[1], asks[2], m[1], m[2])
-			if first, last = last, k; first < 0 {
-				first = k
-			}
-		}
-	}
-	for k := last; k > first; k-- {
-		if strings.Contains(f.Texts.Text(f.Events[k].Text), recording.SessionsExpire) {
+	e := &f.Events[max(first, last)]
+	summary = fmt.Sprintf("The request of client %d to %s was applied twice: as entry %d and as entry %d (paper §8)",
+		e.Client, words.Operation(e.Request.Op, e.Request.Key, e.Request.Value, e.Request.Expect), v.OtherIndex, v.Index)
+	for k := last; k > first && first >= 0; k-- {
+		if f.Events[k].Expires {
 			f.add(k, cause)
 			f.because = "sessions had expired in between"
-			return said, said != ""
+			return summary, words.Expired
 		}
 	}
-	return said, false
+	return summary, ""
 }
 
 // unsaved says that entries got lost which a node had counted as saved.

@@ -14,6 +14,8 @@ import (
 
 // happens is an event of a run that is made up. Its id is its place from 1 on, and it is a millisecond after the one before.
 type happens struct {
+	// message holds the data of a message.
+	message    recording.Event
 	kind       recording.Kind
 	node, from raft.NodeID
 	cause      uint64
@@ -40,7 +42,8 @@ func recorded(events ...happens) *recording.Run {
 	for i, e := range events {
 		r.Events = append(r.Events, recording.Event{
 			ID: uint64(i + 1), Cause: e.cause, At: time.Duration(i+1) * time.Millisecond, Kind: e.kind, Node: e.node, From: e.from, Number: e.number,
-			Text: r.Texts.Phrase(e.text),
+			Text: r.Texts.Phrase(e.text), RPC: e.message.RPC, Term: e.message.Term,
+			PrevIndex: e.message.PrevIndex, PrevTerm: e.message.PrevTerm, Entries: e.message.Entries,
 		})
 		for _, s := range e.now {
 			state(i, true, s)
@@ -69,6 +72,7 @@ func TestASummaryHasWhatMadeTheDifference(t *testing.T) {
 	}
 	asks := happens{kind: recording.AskVote, node: 2, from: 1, cause: 2, text: "n1 asks n2 for its vote in term 2, with a log that ends at index 5 of term 1"}
 	vote := happens{kind: recording.Vote, node: 1, from: 2, cause: 3, text: "n1 gets the vote of n2 in term 2"}
+	vote.message = recording.Event{RPC: raft.MsgVoteReply, Term: 2}
 	wins := func(h happens, term raft.Term) happens {
 		h.now = []raft.Status{as(raft.Leader, follower(1, term, 6, term))}
 		return h
@@ -77,6 +81,7 @@ func TestASummaryHasWhatMadeTheDifference(t *testing.T) {
 		return happens{kind: recording.Heartbeat, node: 2, from: 1, cause: 2, number: number, text: fmt.Sprintf("n2 gets a heartbeat of n1, leader of term %d: committed up to 5", term)}
 	}
 	entries := happens{kind: recording.Entries, node: 2, from: 1, cause: 1, text: "n2 receives entry 9 after index 8 of term 1 from n1, leader of term 1"}
+	entries.message = recording.Event{Term: 1, PrevIndex: 8, PrevTerm: 1, Entries: 1}
 	for _, x := range []struct {
 		property, detail string
 		run              *recording.Run
@@ -162,8 +167,10 @@ func TestAStandstillIsExplained(t *testing.T) {
 	events = []happens{leads}
 	for range 10 {
 		events = append(events,
-			happens{kind: recording.Lost, node: 2, from: 1, cause: 1, text: "entry 9 from n1 does not reach n2: the network lost it"},
-			happens{kind: recording.Heartbeat, node: 2, from: 1, cause: 1, text: "n2 gets a heartbeat of n1, leader of term 2: committed up to 3"})
+			happens{kind: recording.Lost, node: 2, from: 1, cause: 1, message: recording.Event{Entries: 1}},
+			happens{
+				message: recording.Event{Term: 2},
+				kind:    recording.Heartbeat, node: 2, from: 1, cause: 1, text: "n2 gets a heartbeat of n1, leader of term 2: committed up to 3"})
 	}
 	x = explain.Explain(recorded(events...), &explain.Violation{Property: "counts", Detail: "0 commits from 1s to 2s, expected commits >= 1"})
 	require.Equal(t, "There were 0 commits from 1s to 2s instead of at least 1, "+
@@ -178,7 +185,7 @@ func TestAStandstillIsExplained(t *testing.T) {
 
 func TestMessageStormIsACauseOfItsOwn(t *testing.T) {
 	start := happens{kind: recording.Boot, node: 1, text: "n1 starts", now: []raft.Status{follower(1, 1, 5, 1)}}
-	x := explain.Explain(recorded(start), &explain.Violation{Property: "progress", Detail: "message storm: 9 messages"})
+	x := explain.Explain(recorded(start), &explain.Violation{Property: "progress", Code: "message-storm"})
 	require.Equal(t, explain.MessageStorm, x.Cause)
 	require.Contains(t, x.Summary, "message storm")
 }

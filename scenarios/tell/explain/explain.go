@@ -4,13 +4,12 @@ package explain
 import (
 	"cmp"
 	"maps"
-	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
 	"raftsim/checker"
+	"raftsim/internal/failure"
 	"raftsim/raft"
 	"raftsim/scenarios/script"
 	"raftsim/scenarios/subject"
@@ -21,6 +20,9 @@ import (
 // Violation describes the failure to explain.
 type Violation struct {
 	Property, Detail string
+	// Code and Fields are the failure as data. If Code is empty, they are recovered from Detail.
+	Code   string
+	Fields failure.Fields
 	// Nodes lists the nodes involved. Event is where the violation was detected, or 0 if that was after the run.
 	Nodes []raft.NodeID
 	Event uint64
@@ -40,7 +42,26 @@ type Violation struct {
 	Instead string
 	// Patience is the minimum election timeout, or 0 if unknown.
 	Patience time.Duration
+
+	kind *failure.Kind
 }
+
+// resolved returns a copy with its kind, which is never nil.
+func (v Violation) resolved() *Violation {
+	if v.kind = failure.Lookup(v.Property, v.Code); v.Code == "" {
+		v.kind, v.Fields, _ = failure.Recognize(v.Property, v.Detail)
+	}
+	if v.kind == nil {
+		v.kind = &failure.Kind{Detail: "{text}"}
+		v.Fields.Text = words.Ending(v.Property, v.Detail)
+	}
+	return &v
+}
+
+// is reports whether the violation is of one of the kinds.
+func (v *Violation) is(kinds ...*failure.Kind) bool { return slices.Contains(kinds, v.kind) }
+
+func (v *Violation) about(t failure.Topic) bool { return v.kind.About&t != 0 }
 
 // Explanation summarizes a violation and lists the events that led to it.
 type Explanation struct {
@@ -120,17 +141,11 @@ type finder struct {
 	ballots bool
 }
 
-// aboutVotes are summaries for which it matters who voted for whom.
-var aboutVotes = regexp.MustCompile(`\b(votes?|voted|elected|both lead|campaigns|becomes leader)\b`)
-
 // lasting are the properties that are judged over a time, or at the end of one: what happens at that moment is not to blame.
 var lasting = []string{
 	script.LeaderPresent, script.CountsHold, script.TimingHolds, script.Progress, script.MembersAgree,
 	script.ReplicasAgree,
 }
-
-// aboutMemory are summaries for which it matters what a restart has lost.
-var aboutMemory = regexp.MustCompile(`\b(restart|disks?|lost|loses|without committed|different (state|data))\b`)
 
 func newFinder(r *recording.Run) *finder {
 	return &finder{Run: r, steps: map[int]weight{}, notes: map[int][]string{}}
@@ -140,8 +155,9 @@ func newFinder(r *recording.Run) *finder {
 // [recording.Check] record to r, once, to mark the time at which the check failed.
 func Explain(r *recording.Run, v *Violation) Explanation {
 	f := newFinder(r)
-	x := Explanation{Summary: summary(v), Rule: words.Right(v.Detail)}
-	f.ballots, f.memory = aboutVotes.MatchString(x.Summary), aboutMemory.MatchString(x.Summary)
+	v = v.resolved()
+	x := Explanation{Summary: summary(v), Rule: v.kind.Rule}
+	f.ballots, f.memory = v.about(failure.Votes), v.about(failure.Disk)
 	if len(r.Events) == 0 {
 		x.Rule = words.Sentence(x.Rule)
 		return x
@@ -160,6 +176,9 @@ func Explain(r *recording.Run, v *Violation) Explanation {
 			x.Rule = cmp.Or(x.Rule, f.journey(i))
 		}
 		f.invariant(v, &x, end)
+	}
+	for _, id := range v.Fields.Events {
+		f.follow(r.Place(id), itself)
 	}
 	if f.because != "" {
 		x.Summary = words.Insert(x.Summary, "; "+f.because)
@@ -180,10 +199,10 @@ func Explain(r *recording.Run, v *Violation) Explanation {
 // invariant explains a violation that occurred in the event at.
 func (f *finder) invariant(v *Violation, x *Explanation, at int) {
 	for _, id := range v.Nodes {
-		f.accused(id, at, indexesIn(v.Detail))
+		f.accused(id, at, v.Fields.Indexes())
 	}
-	f.addLossesOf(v.Detail, at)
-	if len(v.Nodes) == 1 && strings.Contains(v.Detail, " serves a read ") {
+	f.addLossesOf(v.Fields.Indexes(), at)
+	if len(v.Nodes) == 1 && v.about(failure.Read) {
 		if text := f.waiting(v.Nodes[0], at); text != "" {
 			x.Summary, x.Rule = text, words.Replaced
 		}
@@ -203,7 +222,7 @@ func (f *finder) expectation(v *Violation, x *Explanation) int {
 	f.add(len(f.Events)-1, itself)
 	end := len(f.Events) - 2
 	var d diagnosis
-	if Unavailable(v.Property, v.Detail) {
+	if v.unavailable() {
 		since, at := f.stall(v, end)
 		d = f.diagnose(v, since, at)
 		x.Cause, x.Waiting, x.Repeats = d.cause, f.waits(at), f.repeats(since, at)
@@ -238,23 +257,7 @@ func summary(v *Violation) string {
 	if text, _, _ := contradiction(v); text != "" {
 		return text
 	}
-	if text, ok := words.Rule(v.Detail); ok {
-		return text
-	}
-	return words.Ending(v.Property, v.Detail)
-}
-
-var indexes = regexp.MustCompile(`\b(?:index|entry) (\d+)`)
-
-// indexesIn are the places in the log that a text names.
-func indexesIn(detail string) []raft.Index {
-	var all []raft.Index
-	for _, m := range indexes.FindAllStringSubmatch(detail, -1) {
-		if i, err := strconv.ParseUint(m[1], 10, 64); err == nil {
-			all = append(all, raft.Index(i))
-		}
-	}
-	return all
+	return words.Rounded(v.kind.Headline(v.Fields))
 }
 
 // add has an event told.
@@ -328,9 +331,9 @@ func (f *finder) handedOver(i int) int {
 	if e.RPC != raft.MsgTimeoutNow {
 		return -1
 	}
-	for k := i - 1; k >= 0; k-- {
-		if s := &f.Events[k]; s.Kind == recording.Script && strings.Contains(f.Texts.Text(s.Text), words.HandOver) {
-			return k
+	for _, a := range slices.Backward(f.actionsUpTo(i - 1)) {
+		if _, ok := a.Entry.Action.(script.Transfer); ok {
+			return a.From
 		}
 	}
 	return -1

@@ -145,9 +145,9 @@ func (f *finder) addCrashes(after, before int) {
 }
 
 // addLossesOf adds every restart before an event in which a node lost one of the given entries.
-func (f *finder) addLossesOf(detail string, at int) {
+func (f *finder) addLossesOf(about []raft.Index, at int) {
 	for n := range f.Nodes {
-		if about := indexesIn(detail); len(about) > 0 {
+		if len(about) > 0 {
 			f.losses(&f.Nodes[n], at, about)
 		}
 	}

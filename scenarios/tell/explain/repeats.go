@@ -75,9 +75,6 @@ func (f *finder) ongoing(first, last, at int) bool {
 	return f.Events[at].At-f.Events[last].At <= f.Events[last].At-f.Events[first].At
 }
 
-// segment matches the ordinary packets of real servers.
-var segment = regexp.MustCompile(` (DATA|ACK|UDP) `)
-
 // notable reports whether the repetition of an event would be a symptom.
 func (f *finder) notable(i int) bool {
 	switch e := &f.Events[i]; e.Kind {
@@ -85,7 +82,7 @@ func (f *finder) notable(i int) bool {
 		recording.Boot, recording.Crash:
 		return true
 	case recording.Message:
-		return !segment.MatchString(f.Texts.Patterns[e.Text.Pattern])
+		return !e.Segment
 	case recording.Entries:
 		return f.Nodes[e.Node-1].At(i).Event != i
 	case recording.Timer:
@@ -108,8 +105,7 @@ func (f *finder) startsSnapshot(i int) bool {
 	if e.Kind == recording.Snapshot {
 		return e.RPC == raft.MsgInstallSnapshot && e.Number == 0
 	}
-	text := f.Texts.Patterns[e.Text.Pattern]
-	return e.Kind == recording.Message && snapshotName.MatchString(text) && !replyName.MatchString(text)
+	return e.Kind == recording.Message && snapshotName.MatchString(e.Name) && !replyName.MatchString(e.Name)
 }
 
 // snapshotLoop diagnoses a node that is still being sent snapshots at the end of a stall, without catching up.

@@ -3,12 +3,10 @@ package explain
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
-	"strconv"
-	"strings"
 	"time"
 
+	"raftsim/internal/failure"
 	"raftsim/raft"
 	"raftsim/scenarios/script"
 	"raftsim/scenarios/subject"
@@ -42,65 +40,27 @@ type diagnosis struct {
 	why, rule string
 }
 
-var (
-	wrongLeader = regexp.MustCompile(`leads term \d+, expected n`)
-	countBound  = regexp.MustCompile(`(\d+) (?:commits|elections) .*, expected \S+ \S+ (\d+)`)
-	outage      = regexp.MustCompile(`(\S+) from t=([\d.]+s)`)
-	// instant matches the checks that can fail in the event that makes them false.
-	instant    = regexp.MustCompile(`expected (n\d+ to lead|a lag )`)
-	sinceFault = regexp.MustCompile(`^no leader within \d+ terms of the last \S+ at (\S+),`)
-)
-
 // Unavailable reports whether a violation is an availability failure.
 func Unavailable(property, detail string) bool {
-	switch property {
-	case script.Progress, script.MembersAgree, script.TimingHolds:
-		return true
-	case script.LeaderPresent:
-		return !strings.Contains(detail, "expected no leader") && !wrongLeader.MatchString(detail)
-	case script.ReplicasAgree:
-		return strings.Contains(detail, " has applied entries up to ")
-	case script.CountsHold:
-		if m := countBound.FindStringSubmatch(detail); m != nil {
-			return strings.Contains(detail, " > ") || number(m[1]) < number(m[2])
-		}
-		return strings.Contains(detail, " has not applied ")
-	}
-	return false
+	return Violation{Property: property, Detail: detail}.resolved().unavailable()
 }
 
-// number parses digits that a pattern matched. It returns 0 on overflow.
-func number(digits string) uint64 {
-	n, err := strconv.ParseUint(digits, 10, 64)
-	if err != nil {
-		return 0
-	}
-	return n
-}
-
-// duration parses a duration that a pattern matched. It returns 0 for other text.
-func duration(text string) time.Duration {
-	d, err := time.ParseDuration(text)
-	if err != nil {
-		return 0
-	}
-	return d
+func (v *Violation) unavailable() bool {
+	return v.about(failure.Stall) || v.Property == script.Progress
 }
 
 // stall returns the events between which the cluster was stuck, for a check that failed after the event end.
 func (f *finder) stall(v *Violation, end int) (since, at int) {
 	// A fault that ends at the deadline was in force for the whole time that the check covers.
 	at = f.until(v.At, end)
-	if instant.MatchString(v.Detail) {
+	switch {
+	case v.is(failure.Lag, failure.NamedLeaderMissing): // these can fail in the event that makes them false
 		at = end
-	}
-	if m := outage.FindStringSubmatch(v.Detail); m != nil {
-		from := duration(m[2])
-		at = f.until(from+duration(m[1])-time.Microsecond, end) // the length is rounded to microseconds
-		return f.until(max(from, 1), at), at
-	}
-	if m := sinceFault.FindStringSubmatch(v.Detail); m != nil {
-		return f.until(max(duration(m[1]), 1), at), at
+	case v.Property == script.TimingHolds && v.Fields.To > 0:
+		at = f.until(v.Fields.To, end)
+		fallthrough
+	case v.is(failure.TooManyTerms):
+		return f.until(max(v.Fields.From, 1), at), at
 	}
 	if behind := f.laggard(v, at); behind != raft.None {
 		return f.advanced(behind, behind, at), at
@@ -128,7 +88,7 @@ func (f *finder) lastProgress(at int) int {
 		return committed
 	}
 	for i := at; i >= 0; i-- {
-		if e := &f.Events[i]; e.Kind == recording.Answer && strings.HasSuffix(f.Texts.Text(e.Text), ": done") {
+		if e := &f.Events[i]; e.Written {
 			return i
 		}
 	}
@@ -143,7 +103,7 @@ func (f *finder) laggard(v *Violation, at int) raft.NodeID {
 	}
 	behind, applied := raft.None, f.Nodes[leader-1].At(at).Commit
 	for _, id := range v.Nodes {
-		if s := f.Nodes[id-1].At(at); s.Applied < applied || strings.HasPrefix(v.Detail, id.String()+" has not applied") {
+		if s := f.Nodes[id-1].At(at); s.Applied < applied || v.is(failure.Lag) {
 			behind, applied = id, s.Applied
 		}
 	}
@@ -153,7 +113,7 @@ func (f *finder) laggard(v *Violation, at int) raft.NodeID {
 // diagnose finds why the cluster was stuck between two events, and adds the evidence to the steps.
 func (f *finder) diagnose(v *Violation, since, at int) diagnosis {
 	f.addConditions(at)
-	if strings.HasPrefix(v.Detail, "message storm") {
+	if v.is(failure.MessageStorm) {
 		f.cluster(at)
 		return diagnosis{cause: MessageStorm, why: "its nodes are caught in a message storm"}
 	}
@@ -235,7 +195,7 @@ func (f *finder) underLeader(v *Violation, leader raft.NodeID, since, at int) di
 	// The election explains the stall only if it took most of it.
 	elected := t.States[k].Event
 	late := f.Events[at].At-f.Events[elected].At < f.Events[elected].At-f.Events[since].At
-	if behind == raft.None && (late || sinceFault.MatchString(v.Detail)) {
+	if behind == raft.None && (late || v.is(failure.TooManyTerms)) {
 		if d := f.splitVotes(since, elected); d.cause != "" {
 			return d
 		}

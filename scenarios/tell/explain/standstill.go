@@ -3,7 +3,6 @@ package explain
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"raftsim/raft"
 	"raftsim/scenarios/subject"
@@ -31,7 +30,7 @@ func (f *finder) standstill(at int, behind raft.NodeID) (why, right string) {
 	for i := since + 1; i <= at; i++ {
 		switch e := &f.Events[i]; {
 		case behind != raft.None && e.Node != behind && e.From != behind:
-		case e.Kind == recording.Lost && e.From == leader && strings.HasPrefix(f.Texts.Text(e.Text), "entr") &&
+		case e.Kind == recording.Lost && e.From == leader && e.Entries > 0 &&
 			slices.Contains(f.reachable(leader, i), e.Node):
 			lost = append(lost, i)
 		case e.Kind == recording.Entries && e.From == leader:

@@ -3,17 +3,13 @@ package explain
 import (
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
-	"strings"
-	"time"
 
 	"raftsim/raft"
+	"raftsim/scenarios/script"
 	"raftsim/scenarios/tell/recording"
 	"raftsim/scenarios/tell/words"
 )
-
-var healed = regexp.MustCompile(`^the quorum .* was healed but did not recover within (\S+): there is no leader`)
 
 // often is how many times something has to happen to be why nobody is elected.
 const often = 3
@@ -21,16 +17,14 @@ const often = 3
 // unled diagnoses a healed majority that elects no leader because its timers have no effect, or because other nodes
 // disrupt it with higher terms.
 func (f *finder) unled(v *Violation, at int) diagnosis {
-	m := healed.FindStringSubmatch(v.Detail)
-	if m == nil {
+	if v.Property != script.Progress || len(v.Fields.Voters) == 0 {
 		return diagnosis{}
 	}
-	within, _ := time.ParseDuration(m[1])
 	stood := map[raft.Term][]int{}
 	var silent, deposed []int
-	for i := at; i >= 0 && f.Events[i].At > v.At-within; i-- {
+	for i := at; i >= 0 && f.Events[i].At > v.Fields.From; i-- {
 		e := &f.Events[i]
-		if !slices.Contains(v.Nodes, e.Node) {
+		if !slices.Contains(v.Fields.Voters, e.Node) {
 			continue
 		}
 		now, was := f.Nodes[e.Node-1].At(i), f.Nodes[e.Node-1].At(i-1)
@@ -39,7 +33,7 @@ func (f *finder) unled(v *Violation, at int) diagnosis {
 			stood[now.Term] = append(stood[now.Term], i)
 		case e.Kind == recording.ElectionTimer && now.Event != i && now.Role == raft.Follower:
 			silent = append(silent, i)
-		case now.Event == i && now.Term > was.Term && e.From != raft.None && !slices.Contains(v.Nodes, e.From):
+		case now.Event == i && now.Term > was.Term && e.From != raft.None && !slices.Contains(v.Fields.Voters, e.From):
 			deposed = append(deposed, i)
 		}
 	}
@@ -55,7 +49,7 @@ func (f *finder) unled(v *Violation, at int) diagnosis {
 		f.add(first, cause)
 		f.note(first, fmt.Sprintf("no election starts; this is the first of %d such timeouts", len(silent)))
 		set := ""
-		for _, id := range v.Nodes {
+		for _, id := range v.Fields.Voters {
 			if f.jumps(id, at) {
 				set = " after a clock jump"
 			}
@@ -71,12 +65,11 @@ func (f *finder) unled(v *Violation, at int) diagnosis {
 	return diagnosis{}
 }
 
-// jumps has told when a node's clock was last set, and returns whether it was.
+// jumps adds the last jump of a node's clock, and reports whether there was one.
 func (f *finder) jumps(id raft.NodeID, at int) bool {
-	for i := at; i >= 0; i-- {
-		e := &f.Events[i]
-		if e.Kind == recording.Script && strings.Contains(f.Texts.Text(e.Text), id.String()+"'s clock jumps") {
-			f.add(i, cause)
+	for _, a := range slices.Backward(f.actionsUpTo(at)) {
+		if c, ok := a.Entry.Action.(script.SetClock); ok && c.Jump != 0 && slices.Contains(a.Nodes, id) {
+			f.add(a.From, cause)
 			return true
 		}
 	}

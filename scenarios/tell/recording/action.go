@@ -18,6 +18,8 @@ type Action struct {
 	// From and To are the indexes of the events that started and ended it. To is -1 if it did not end.
 	From, To int
 	Text     string
+	// Nodes are the nodes that its selector picked.
+	Nodes []raft.NodeID
 	// Groups are the sides of a partition, or the senders and receivers of an action on links.
 	Groups [][]raft.NodeID
 }
@@ -85,7 +87,7 @@ func (r *Recorder) resolveActions() {
 		case !ends && len(pending[key]) > 0:
 			s := pending[key][0]
 			pending[key] = pending[key][1:]
-			a := Action{Entry: &timeline[s.Entry], From: m.event, To: -1, Groups: s.Groups}
+			a := Action{Entry: &timeline[s.Entry], From: m.event, To: -1, Nodes: s.Nodes, Groups: s.Groups}
 			a.Text = words.Action(a.Entry, &s)
 			if a.Entry.Trigger.Ends() {
 				open[m.line] = append(open[m.line], len(r.Actions))

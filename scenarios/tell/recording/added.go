@@ -25,6 +25,7 @@ func (r *Recorder) adds(n *watch.Node, from raft.Index) {
 			what = fmt.Sprintf("entry %d sets the membership to %v", entry.Index, n.Configuration())
 		case entry.Kind == raft.EntryCommand:
 			if c, err := kv.Decode(entry.Data); err == nil && c.Request.Op == kv.Expire {
+				e.Expires = true
 				what = fmt.Sprintf("with entry %d, %s", entry.Index, SessionsExpire)
 			}
 		}

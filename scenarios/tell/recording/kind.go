@@ -1,6 +1,8 @@
 package recording
 
 import (
+	"strings"
+
 	"raftsim/raft"
 	"raftsim/raft/replica"
 	"raftsim/scenarios/subject"
@@ -100,23 +102,27 @@ func kindOfMessage(sent sim.Message) Kind {
 	return Message
 }
 
-// numberOf is the number of a message, by which an answer is told from others.
-func numberOf(sent sim.Message) uint64 {
+// describe sets the fields that come from a message.
+func (e *Event) describe(sent sim.Message) {
+	e.Name = sent.Name()
 	m := subject.MeaningOf(sent)
 	if m == nil {
-		return 0
+		flag, _, _ := strings.Cut(e.Name, " ")
+		e.Segment = flag == "DATA" || flag == "ACK" || flag == "UDP"
+		return
 	}
+	e.RPC, e.Term = m.Kind, m.Term
 	switch m.Kind {
 	case raft.MsgAppendEntries:
-		return m.Append.Round
+		a := &m.Append
+		e.Number, e.PrevIndex, e.PrevTerm, e.Entries = a.Round, a.PrevIndex, a.PrevTerm, len(a.Entries)
 	case raft.MsgAppendReply:
-		return m.AppendReply.Round
+		e.Number = m.AppendReply.Round
 	case raft.MsgInstallSnapshot:
-		return uint64(m.Install.Offset)
+		e.Number = uint64(m.Install.Offset)
 	case raft.MsgReadIndex, raft.MsgReadIndexReply:
-		return m.Read.ID
+		e.Number = m.Read.ID
 	}
-	return 0
 }
 
 func votes(granted bool) Kind {

@@ -10,7 +10,6 @@ import (
 	"raftsim/raft/kv"
 	"raftsim/raft/replica"
 	"raftsim/scenarios/judge"
-	"raftsim/scenarios/subject"
 	"raftsim/scenarios/tell/words"
 	"raftsim/sim"
 )
@@ -164,18 +163,21 @@ func (r *Recorder) add(e *sim.Event) {
 	} else if r.external && e.Kind == sim.EventTimer && e.Timer == replica.TimerHeartbeat {
 		text = e.Node.String() + "'s timer fires" // programs use this timer for all of theirs
 	}
-	number := uint64(0)
-	if e.Message != nil {
-		number = numberOf(e.Message)
+	added := Event{
+		ID: uint64(e.ID), Cause: uint64(e.Cause), At: e.At, Kind: kindOf(e), Node: e.Node, From: e.From,
+		Client: uint16(e.Client), Text: r.Texts.Phrase(text),
 	}
-	r.Events = append(r.Events, Event{
-		ID: uint64(e.ID), Cause: uint64(e.Cause), At: e.At, Kind: kindOf(e), Node: e.Node, From: e.From, Client: uint16(e.Client),
-		Text: r.Texts.Phrase(text), Number: number,
-	})
-	if m := subject.MeaningOf(e.Message); m != nil {
-		added := &r.Events[len(r.Events)-1]
-		added.RPC, added.Term = m.Kind, m.Term
+	switch {
+	case e.Message != nil:
+		added.describe(e.Message)
+	case e.Request != nil:
+		request := *e.Request
+		added.Request = &request
+	case e.Kind == sim.EventAnswer && e.Response != nil:
+		op := r.asked[e.Client].op
+		added.Written = e.Response.Status == kv.OK && op != kv.Get && op != kv.Open
 	}
+	r.Events = append(r.Events, added)
 }
 
 // part takes in what happens during the event under way.

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"raftsim/raft"
+	"raftsim/raft/kv"
 	"raftsim/scenarios/script"
 	"raftsim/scenarios/tell/words"
 )
@@ -47,6 +48,18 @@ type Event struct {
 	// RPC and Term describe a message whose meaning is known, and are 0 otherwise.
 	RPC  raft.MessageKind
 	Term raft.Term
+	// PrevIndex and PrevTerm identify the entry before those of an AppendEntries, and Entries counts them.
+	PrevIndex raft.Index
+	PrevTerm  raft.Term
+	Entries   int
+	// Name is a message's name. Segment reports that it is an ordinary TCP or UDP packet.
+	Name    string
+	Segment bool
+	// Request is a copy of a client's request. Written reports that an answer acknowledges a write.
+	Request *kv.Request
+	Written bool
+	// Expires reports that a leader appended an entry that expires sessions.
+	Expires bool
 }
 
 // membership holds the cluster's voter sets from an event on.

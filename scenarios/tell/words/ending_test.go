@@ -22,8 +22,6 @@ func TestAnEndingSaysWhatWasExpected(t *testing.T) {
 		{"election-safety", "n1 was elected twice in term 2", "n1 was elected twice in term 2 (paper §5.2, Election Safety)"},
 		{"no-panic", `n3 halted: the core broke the contract of subject.Core, "Every node that it names exists, wherever it names one.": it follows node 7`,
 			"n3 violated the subject.Core contract: it follows node 7"},
-		{"promises", "n1 has 3 snapshots on its disk but needs only the newest",
-			"n1 keeps 3 snapshots on disk but needs only the newest"},
 		{"election-safety", "n1 and n2 both lead term 3", "n1 and n2 both lead the cluster in term 3 (paper §5.2, Election Safety)"},
 		{"committed-entries", "n3, leader of term 31, committed index 179, whose entry is of term 29, without one of its own term",
 			"n3 commits an entry of an earlier term by counting replicas: entry 179 is of term 29, and n3 leads term 31 (paper §5.4.2)"},

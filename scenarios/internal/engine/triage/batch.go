@@ -78,7 +78,7 @@ func (b *Batch) Report(logf func(format string, args ...any), fail func(example 
 		text := fmt.Sprintf("%d of %d runs failed with this cause", g.Count, b.unchecked.runs)
 		if e := g.Known; e != nil {
 			logf("known (%s:%d): %s: %s; %s, such as seed %d",
-				b.Known.Path, e.Line, e.Check, cmp.Or(e.Note, e.Message), text, g.Example.Seed)
+				b.Known.Path, e.Line, e.Check, e.Title(), text, g.Example.Seed)
 			continue
 		}
 		if why := b.Known.NearMiss(SymptomOf(&g.Example)); why != "" {

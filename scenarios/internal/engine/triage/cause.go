@@ -5,9 +5,8 @@ package triage
 import (
 	"regexp"
 	"slices"
-	"strings"
 
-	"raftsim/checker"
+	"raftsim/internal/failure"
 	"raftsim/scenarios"
 	"raftsim/scenarios/judge"
 	"raftsim/scenarios/script"
@@ -18,9 +17,11 @@ type Cause struct {
 	Verdict scenarios.Verdict
 	// Check is the property that failed. It is empty if the run could not be executed.
 	Check string
+	// Code names the way in which it failed. Reason and Outside refine it; see [failure.Fields].
+	Code, Reason, Outside string
 	// Site locates a crash; see [Site].
 	Site string
-	// Message is the normalized failure message.
+	// Message is the normalized message of a failure without a code.
 	Message string
 	// Scenario is set for expectations such as counts, which mean something different in every scenario.
 	Scenario string
@@ -30,10 +31,11 @@ type Cause struct {
 type Symptom struct {
 	Verdict scenarios.Verdict
 	// Line is the run's [scenarios.Result.Line].
-	Check, Site, Line string
+	Check, Code, Site, Line string
+	Fields                  failure.Fields
 	// Scenario is the scenario's name, without the seed if the scenario is generated.
 	Scenario string
-	// Faults are the kinds of fault that took effect.
+	// Faults are the kinds of fault that took effect or were requested.
 	Faults []string
 	// Reads is the scenario's read mode, or "" if it is unknown.
 	Reads string
@@ -44,32 +46,38 @@ var generatedName = regexp.MustCompile(`^((?:fuzz|guided|swarm|priority|timeouts
 // SymptomOf extracts the symptom of a failed run.
 func SymptomOf(r *scenarios.Result) Symptom {
 	s := Symptom{
-		Verdict: r.Verdict, Check: r.Property, Site: Site(r.Stack, r.Fatal), Line: r.Line(),
-		Scenario: generatedName.ReplaceAllString(r.Scenario, "$1"), Reads: r.Reads,
+		Verdict: r.Verdict, Check: r.Property, Code: r.Code, Fields: r.Fields, Site: Site(r.Stack, r.Fatal),
+		Line: r.Line(), Scenario: generatedName.ReplaceAllString(r.Scenario, "$1"), Reads: r.Reads,
 	}
 	for _, f := range r.Faults {
 		if f.Fired > 0 {
 			s.Faults = append(s.Faults, f.Kind)
 		}
 	}
+	for _, kind := range r.Requested {
+		if !slices.Contains(s.Faults, kind) {
+			s.Faults = append(s.Faults, kind)
+		}
+	}
 	return s
 }
 
-var moment = regexp.MustCompile(` \(t=[\d.]+s(, event \d+)?\)$`)
-
 // Cause returns the group that the symptom belongs to.
 func (s Symptom) Cause() Cause {
-	if s.Check == judge.Determinism { // the event that differs is arbitrary
-		return Cause{Verdict: s.Verdict, Check: s.Check, Message: runsDiffer}
+	c := Cause{
+		Verdict: s.Verdict, Check: s.Check, Code: s.Code, Reason: Normalize(s.Fields.Reason), Outside: s.Fields.Outside,
+		Site: s.Site,
 	}
-	detail := moment.ReplaceAllString(strings.TrimPrefix(s.Line, s.Check+": "), "")
-	c := Cause{Verdict: s.Verdict, Check: s.Check, Site: s.Site, Message: Normalize(detail)}
-	if !slices.Contains(universalChecks, s.Check) {
+	if s.Code == "" {
+		c.Message = s.Message()
+	}
+	if slices.Contains(scenarioChecks, s.Check) {
 		c.Scenario = s.Scenario
 	}
 	return c
 }
 
-// universalChecks mean the same in every scenario.
-var universalChecks = append(checker.Properties(), "", script.Linearizability, script.ReplicasAgree, script.Progress,
-	script.NoPanic, script.Promises, script.Contradiction)
+// scenarioChecks mean something different in every scenario.
+var scenarioChecks = []string{
+	script.LeaderPresent, script.MembersAgree, script.CountsHold, script.TimingHolds, judge.ExpectedViolation,
+}

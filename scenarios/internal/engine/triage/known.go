@@ -1,8 +1,10 @@
 package triage
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"raftsim/scenarios"
 )
@@ -15,9 +17,10 @@ type Known struct {
 
 // Entry is one known failure. There are no wildcards, so that an entry cannot hide a failure with another cause.
 type Entry struct {
-	// Cause must equal the failure's, except that an empty Scenario matches any, and Site may omit line numbers.
+	// Cause must equal the failure's, except that an empty Scenario matches any, and Site may omit line numbers. An
+	// entry has a Code, a Message or both.
 	Cause
-	// Faults must all have taken effect in the run.
+	// Faults must all have taken effect or been requested in the run.
 	Faults []string
 	// Reads, if set, must be the scenario's read mode.
 	Reads string
@@ -31,35 +34,52 @@ func (k *Known) Match(s Symptom) *Entry {
 	if k == nil {
 		return nil
 	}
-	c := s.Cause()
 	for _, e := range k.Entries {
-		if e.sameMessage(c) && e.mismatch(s) == "" {
+		if e.describes(s) && e.mismatch(s) == "" {
 			return e
 		}
 	}
 	return nil
 }
 
-// NearMiss explains why an entry with the failure's check and message does not match. It returns "" if there is none.
+// NearMiss explains why an entry with the failure's check and its code or message does not match. It returns "" if there is none.
 func (k *Known) NearMiss(s Symptom) string {
 	if k == nil {
 		return ""
 	}
-	c := s.Cause()
 	for _, e := range k.Entries {
-		if why := e.mismatch(s); e.sameMessage(c) && why != "" {
-			return fmt.Sprintf("%s:%d has the same message but %s", k.Path, e.Line, why)
+		if why := e.mismatch(s); e.describes(s) && why != "" {
+			return fmt.Sprintf("%s:%d has the same %s but %s", k.Path, e.Line, e.key(), why)
 		}
 	}
 	return ""
 }
 
-func (e *Entry) sameMessage(c Cause) bool {
-	return e.Verdict == c.Verdict && e.Check == c.Check && (e.Message == c.Message || Normalize(e.Message) == c.Message)
+func (e *Entry) describes(s Symptom) bool {
+	return e.Verdict == s.Verdict && e.Check == s.Check && (e.Code == "" || e.Code == s.Code) &&
+		(e.Message == "" || s.says(e.Message))
 }
 
-// mismatch returns the condition of the entry, other than its message, that a failure does not meet.
+func (e *Entry) key() string {
+	if e.Code != "" {
+		return "code"
+	}
+	return "message"
+}
+
+// Title names the entry in a report.
+func (e *Entry) Title() string { return strings.TrimSpace(cmp.Or(e.Note, e.Message, e.Code)) }
+
+// mismatch returns the condition of the entry, other than its code and message, that a failure does not meet.
 func (e *Entry) mismatch(s Symptom) string {
+	if e.Message == "" { // a message includes both
+		if reason := Normalize(s.Fields.Reason); e.Reason != reason && Normalize(e.Reason) != reason {
+			return "a different reason"
+		}
+		if e.Outside != s.Fields.Outside {
+			return "different faults outside the fault model"
+		}
+	}
 	if e.Site != s.Site && e.Site != withoutLines(s.Site) {
 		if withoutLines(e.Site) == withoutLines(s.Site) {
 			return "different line numbers; update it if the code has moved"
@@ -83,15 +103,19 @@ func (e *Entry) mismatch(s Symptom) string {
 // Entry formats the cause as an entry of a known-failures file. It returns "" for a run that could not be executed:
 // such a run tested nothing, so it cannot be accepted.
 func (c Cause) Entry() string {
-	if c.Verdict == scenarios.Error || c.Check == "" || c.Message == "" {
+	if c.Verdict == scenarios.Error || c.Check == "" || c.Code+c.Message == "" {
 		return ""
 	}
-	text := fmt.Sprintf("- check: %s\n  message: %q\n", c.Check, c.Message)
-	if c.Site != "" {
-		text += fmt.Sprintf("  site: %q\n", c.Site)
+	text := "- check: " + c.Check + "\n"
+	if c.Code != "" {
+		text += "  code: " + c.Code + "\n"
 	}
-	if c.Scenario != "" {
-		text += fmt.Sprintf("  scenario: %q\n", c.Scenario)
+	for _, field := range [][2]string{
+		{"message", c.Message}, {"reason", c.Reason}, {"outside", c.Outside}, {"site", c.Site}, {"scenario", c.Scenario},
+	} {
+		if field[1] != "" {
+			text += fmt.Sprintf("  %s: %q\n", field[0], field[1])
+		}
 	}
 	if c.Verdict != scenarios.Violation {
 		text += fmt.Sprintf("  verdict: %s\n", c.Verdict)

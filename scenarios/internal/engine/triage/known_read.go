@@ -7,17 +7,23 @@ import (
 	"io"
 	"maps"
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 
 	"go.yaml.in/yaml/v4"
 
+	"raftsim/internal/failure"
 	"raftsim/scenarios"
 	"raftsim/scenarios/judge"
 	"raftsim/scenarios/script"
 )
 
 const maxKnownSize = 4 << 20
+
+// misplacedSpace matches a no-break space where YAML needs a space: in the indentation, or after a dash or a key.
+var misplacedSpace = regexp.MustCompile(
+	`(?m)^[ -]*((check|code|reason|outside|message|site|scenario|verdict|faults|reads|note): *)?\x{a0}`)
 
 // LoadKnown reads a known-failures file. It returns nil for an empty path.
 func LoadKnown(path string) (*Known, error) {
@@ -40,7 +46,12 @@ func LoadKnown(path string) (*Known, error) {
 
 // ParseKnown parses a known-failures file: a YAML list, which may be empty. Errors begin with the path and line.
 func ParseKnown(path string, text []byte) (*Known, error) {
-	list, err := parseDocument(script.UTF8(text))
+	text = script.UTF8(text)
+	if at := misplacedSpace.FindIndex(text); at != nil {
+		line := 1 + bytes.Count(text[:at[1]], []byte("\n"))
+		return nil, fmt.Errorf("%s:%d: YAML: a no-break space, as copied from a page; type a space", path, line)
+	}
+	list, err := parseDocument(text)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", path, err)
 	}
@@ -90,11 +101,12 @@ func parseDocument(text []byte) (root *yaml.Node, err error) {
 // parseEntry returns errors that begin with a line number.
 func parseEntry(node *yaml.Node) (*Entry, error) {
 	if node.Kind != yaml.MappingNode {
-		return nil, fmt.Errorf("%d: want an entry with the keys check and message", node.Line)
+		return nil, fmt.Errorf("%d: want an entry with the keys check and code", node.Line)
 	}
 	e := &Entry{Line: node.Line, Cause: Cause{Verdict: scenarios.Violation}}
 	fields := map[string]any{
-		"check": &e.Check, "message": &e.Message, "site": &e.Site, "scenario": &e.Scenario,
+		"check": &e.Check, "code": &e.Code, "reason": &e.Reason, "outside": &e.Outside,
+		"message": &e.Message, "site": &e.Site, "scenario": &e.Scenario,
 		"verdict": &e.Verdict, "faults": &e.Faults, "reads": &e.Reads, "note": &e.Note,
 	}
 	seen := map[string]bool{}
@@ -117,16 +129,31 @@ func parseEntry(node *yaml.Node) (*Entry, error) {
 		}
 	}
 	checks := append(script.Properties(), judge.ExpectedViolation, judge.Determinism)
+	codes := codesOf(e.Check)
 	modes := []string{script.ReadsLog.String(), script.ReadsIndex.String(), script.ReadsLease.String()}
 	switch {
-	case e.Check == "" || e.Message == "":
-		return nil, fmt.Errorf("%d: an entry needs both check and message; copy it from the failure report", e.Line)
+	case e.Check == "" || e.Code+e.Message == "":
+		return nil, fmt.Errorf("%d: an entry needs a check, and a code or message; copy it from the failure report", e.Line)
 	case !slices.Contains(checks, e.Check):
 		return nil, fmt.Errorf("%d: unknown check %q; want one of %s", e.Line, e.Check, strings.Join(checks, ", "))
+	case e.Message != "" && e.Reason+e.Outside != "":
+		return nil, fmt.Errorf("%d: reason and outside go with code; remove them or message", e.Line)
+	case e.Code != "" && len(codes) > 0 && !slices.Contains(codes, e.Code):
+		return nil, fmt.Errorf("%d: unknown code %q; want one of %s", e.Line, e.Code, strings.Join(codes, ", "))
 	case e.Reads != "" && !slices.Contains(modes, e.Reads):
 		return nil, fmt.Errorf("%d: reads is %q; want one of %s", e.Line, e.Reads, strings.Join(modes, ", "))
 	case e.Verdict != scenarios.Violation && e.Verdict != scenarios.Inconclusive:
 		return nil, fmt.Errorf("%d: verdict is %q; want violation or inconclusive", e.Line, e.Verdict)
 	}
 	return e, nil
+}
+
+// codesOf returns the codes of a check, or nil if they are not a fixed list.
+func codesOf(check string) (codes []string) {
+	for _, k := range failure.Kinds() {
+		if k.Check == check && check != judge.ExpectedViolation {
+			codes = append(codes, k.Code)
+		}
+	}
+	return codes
 }

@@ -1,11 +1,13 @@
 package triage
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
+	"raftsim/internal/failure"
 	"raftsim/scenarios"
 	"raftsim/scenarios/script"
 )
@@ -61,8 +63,12 @@ func TestParseKnown(t *testing.T) {
 	for text, want := range map[string]string{
 		"check: progress":           "known.yaml:1: want a list",
 		"- progress":                "known.yaml:1: want an entry",
-		"- check: progress":         "known.yaml:1: an entry needs both check and message",
+		"- check: progress":         "known.yaml:1: an entry needs a check, and a code or message",
 		"- {check: x, message: x}":  `known.yaml:1: unknown check "x"`,
+		"- check:\u00a0progress":    "known.yaml:1: YAML: a no-break space",
+		valid + "\u00a0 note: x":    "known.yaml:3: YAML: a no-break space",
+		valid + "  code: typo":      `unknown code "typo"`,
+		valid + "  reason: x":       "reason and outside go with code",
 		valid + "  sight: x":        `known.yaml:3: unknown key "sight"`,
 		valid + "  check: counts":   `known.yaml:3: duplicate key "check"`,
 		valid + "  faults: crash":   "known.yaml:3: faults must be a list",
@@ -90,4 +96,64 @@ func FuzzKnown(f *testing.F) {
 		s.Line, s.Site = "failed "+text, Site(text, false)
 		require.NotNil(t, parse(t, s.Cause().Entry()).Match(s))
 	})
+}
+
+var reworded = failure.Define(failure.Kind{
+	Check: "progress", Code: "test-reworded", Detail: "{node} is stuck at {index}", Was: []string{"{node} stalls"},
+})
+
+func stuck(label string) Symptom {
+	f := failure.Fields{Node: 2, Index: 7}
+	return Symptom{
+		Verdict: scenarios.Violation, Check: reworded.Check, Code: reworded.Code, Fields: f,
+		Line: "progress: " + label + reworded.Message(f) + " (t=1.000s)",
+	}
+}
+
+func TestKnownCode(t *testing.T) {
+	s := stuck("")
+	require.Equal(t, "- check: progress\n  code: test-reworded\n", s.Cause().Entry())
+	k := parse(t, s.Cause().Entry())
+	s.Line = "progress: any other wording"
+	require.NotNil(t, k.Match(s))
+	for name, change := range map[string]func(*Symptom){
+		"code":    func(s *Symptom) { s.Code = "message-storm" },
+		"reason":  func(s *Symptom) { s.Fields.Reason = "index 5 is lost" },
+		"outside": func(s *Symptom) { s.Fields.Outside = "corruption" },
+	} {
+		other := s
+		change(&other)
+		require.Nil(t, k.Match(other), name)
+		require.NotEqual(t, s.Cause(), other.Cause(), name)
+		require.NotNil(t, parse(t, other.Cause().Entry()).Match(other), name)
+	}
+}
+
+func TestKnownMessageSurvivesRewording(t *testing.T) {
+	entry := func(message string) *Known { return parse(t, fmt.Sprintf("- {check: progress, message: %q}", message)) }
+	for _, message := range []string{"<node> stalls", "<node> is stuck at <n>", "<node> stalls" + releasedAdvice} {
+		require.NotNil(t, entry(message).Match(stuck("")), message)
+		require.Nil(t, entry(message).Match(stuck("label: ")), message)
+		require.NotNil(t, entry("label: "+message).Match(stuck("label: ")), message)
+	}
+	require.Nil(t, entry("<node> stalls again").Match(stuck("")))
+}
+
+func TestRecognizeReleasedLine(t *testing.T) {
+	code, f := Symptom{Check: "election-safety", Line: "election-safety: n2 and n4 both lead term 7 (t=1.000s)"}.Recognize()
+	require.Equal(t, "two-leaders", code)
+	require.Equal(t, failure.Fields{Node: 2, Peer: 4, Term: 7}, f)
+	code, _ = Symptom{Check: "linearizability", Line: "linearizability: client 2 read 1, expected 2"}.Recognize()
+	require.Empty(t, code, "the line does not determine the code")
+}
+
+func TestKnownFaultMatchesUnfinishedJoin(t *testing.T) {
+	f, err := scenarios.Parse("join.yaml", []byte("name: join\nduration: 2s\ncluster: {nodes: 3}\n"+
+		"timeline: [{at: 1s, partition: [n1, n2, n3]}, {at: 1.1s, join: n4}, {at: 1.9s, remove: n1}]\n"+
+		"expect: {by: 1.8s, members: [n1, n2, n3, n4]}"))
+	require.NoError(t, err)
+	r := f.Run(1, scenarios.Options{})
+	s := SymptomOf(&r)
+	require.NotNil(t, parse(t, s.Cause().Entry()+"  faults: [join]").Match(s), r.Line())
+	require.Nil(t, parse(t, s.Cause().Entry()+"  faults: [remove]").Match(s), "it was never requested")
 }

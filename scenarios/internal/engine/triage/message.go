@@ -2,7 +2,11 @@ package triage
 
 import (
 	"regexp"
+	"slices"
 	"strings"
+
+	"raftsim/internal/failure"
+	"raftsim/scenarios/judge"
 )
 
 // variables matches the parts of a message that vary between runs. Each group is replaced by its name in angle
@@ -53,3 +57,53 @@ func Normalize(message string) string {
 	}
 	return message
 }
+
+var moment = regexp.MustCompile(` \(t=[\d.]+s(, event \d+)?\)$`)
+
+// detail returns the symptom's line without its check and time. Results files store only the line.
+func (s Symptom) detail() string {
+	if s.Check == judge.Determinism { // the event that differs is arbitrary
+		return runsDiffer
+	}
+	return moment.ReplaceAllString(strings.TrimPrefix(s.Line, s.Check+": "), "")
+}
+
+// Message returns the normalized message.
+func (s Symptom) Message() string { return Normalize(s.detail()) }
+
+// says reports whether this or an earlier release describes the failure with a message, after normalization.
+func (s Symptom) says(message string) bool {
+	messages := []string{s.detail()}
+	check, code, wrapped := strings.Cut(s.Code, "/")
+	if !wrapped || s.Check != judge.ExpectedViolation {
+		check, code = s.Check, s.Code
+	}
+	if k := failure.Lookup(check, code); k != nil {
+		// The line may have a label before the check's message, and advice after it.
+		if label, _, ok := strings.Cut(messages[0], k.Message(s.Fields)); ok {
+			for _, template := range k.Wordings() {
+				messages = append(messages, label+s.Fields.Expand(template))
+			}
+		}
+	}
+	bare := strings.TrimSuffix(Normalize(message), releasedAdvice)
+	return slices.ContainsFunc(messages, func(m string) bool { m = Normalize(m); return m == message || m == bare })
+}
+
+// releasedAdvice followed the message in earlier releases if a program that writes no files had restarted.
+const releasedAdvice = "; the program never writes to disk, so a crash lost a node's data; " +
+	"persist its state, or leave crashes out with --node-in-memory or fuzz --skip-faults crash"
+
+// Recognize returns the code and fields of a failure that an earlier release recorded, if its line determines them.
+func (s Symptom) Recognize() (string, failure.Fields) {
+	if s.Check == judge.Determinism {
+		return runsDifferCode, failure.Fields{}
+	}
+	if k, fields, certain := failure.Recognize(s.Check, s.detail()); certain && s.Check != "" {
+		return k.Code, fields
+	}
+	return "", failure.Fields{}
+}
+
+// runsDifferCode is the code of the property determinism.
+const runsDifferCode = "runs-differ"

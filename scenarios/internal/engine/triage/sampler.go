@@ -7,6 +7,7 @@ import (
 	"strings"
 	"sync"
 
+	"raftsim/internal/failure"
 	"raftsim/scenarios"
 	"raftsim/scenarios/judge"
 )
@@ -106,7 +107,7 @@ func (s *Sampler) difference(f scenarios.File, first, second *scenarios.Result) 
 		r.Verdict = scenarios.Inconclusive
 	}
 	r.Nodes, r.Roles, r.Stack = nil, nil, ""
-	r.Event, r.At = 0, 0
+	r.Code, r.Fields, r.Finding, r.Event, r.At = runsDifferCode, failure.Fields{}, nil, 0, 0
 	r.Detail = fmt.Sprintf("%s: %s versus %s", runsDiffer, outcome(first), outcome(second))
 	for range traceAttempts {
 		if d := f.CheckDeterminism(r.Seed, s.Options); d != nil && d.Event != 0 {

@@ -1,0 +1,143 @@
+package failure
+
+import (
+	"strings"
+
+	"raftsim/raft"
+)
+
+const (
+	elected     = "leader-elected"
+	noLeaderYet = "The cluster had no leader at the deadline"
+	miscount    = "{count} {reason} {other_text}, expected {reason} {name} {limit}"
+)
+
+// Unmet expectations of a scenario.
+var (
+	NeverLed      = define(elected, "never-elected", Stall, "", "no leader was ever elected", noLeaderYet)
+	LeaderLost    = define(elected, "leader-lost", Stall, "", "there has been no leader since {from}", noLeaderYet)
+	NoWrite       = define(elected, "no-write", Stall, "", "there is no leader: no write has succeeded since {from}", noLeaderYet)
+	LeaderIgnored = define(elected, "not-followed", Stall, "",
+		"{node} leads term {term}, but no majority follows it",
+		"No majority followed the leader {node} at the deadline")
+	UnwantedLeader = define(elected, "unexpected-leader", 0, "",
+		"{node} leads term {term} and a majority follows it, expected no leader from {from} to {to}",
+		"{node} leads the cluster, but no leader was expected from {from} to {to}")
+	OtherLeader = define(elected, "other-leader", 0, "",
+		"{node} leads term {term}, expected {peer} to lead", "{node} leads term {term} instead of {peer}")
+	NamedLeaderMissing = define(elected, "named-leader-missing", Stall, "",
+		"no leader has a majority, expected {node} to lead", "No leader has a majority when {node} should lead")
+	TooManyTerms = define(elected, "too-many-terms", Stall, "",
+		"no leader within {limit} terms of the last {reason} at {from}, when the term was {other_term}; now it is {term}",
+		"The cluster needed more than {limit} terms to elect a leader after the {reason} at {from}")
+
+	// For counts, Reason is the metric and Name the comparison operator.
+
+	TooLittleProgress = define("counts", "too-little-progress", Stall, "", miscount, "").summarizedBy(counted)
+	TooFew            = define("counts", "too-few", 0, "", miscount, "").summarizedBy(counted)
+	TooMany           = define("counts", "too-many", 0, "", miscount, "").summarizedBy(counted)
+	Lag               = define("counts", "lag", Stall, "",
+		"{node} has not applied {count} of {commit} committed entries, expected a lag {name} {limit}",
+		"{node} has not applied {count} of {commit} committed entries")
+
+	// For timing, From and To delimit the longest period, which OtherText describes. Text is the limit.
+
+	Leaderless = define("timing", "leaderless", Stall, "",
+		"no leader for {duration} in total (longest: {other_text}), expected leaderless {text}",
+		"The cluster had no leader for {duration} in total (longest: {other_text})")
+	Failover = define("timing", "failover", Stall, "",
+		"no leader for {other_text}, expected failover {text}", "The cluster had no leader for {other_text}")
+	Downtime = define("timing", "downtime", Stall, "",
+		"no write was acknowledged for {other_text}, expected downtime {text}",
+		"No write was acknowledged for {other_text}")
+	Latency = define("timing", "latency", Stall, "",
+		"{count} of {limit} requests were slow or unanswered (longest wait: {other_text}), expected {name} latency {text}",
+		"{count} of {limit} requests were slow or unanswered (longest wait: {other_text})")
+	EndsLeaderless = define("timing", "ends-without-leader", Stall, "",
+		"the run ended without a leader, expected {name} {text}", "An outage or a request lasted longer than expected")
+
+	// WrongMembers has the unexpected voters in Added, the missing ones in Removed and the learners in Group.
+	WrongMembers = define("members", "wrong-members", Stall|Votes, "",
+		"the members are {text}, expected {voters}", "The last membership change is incomplete").summarizedBy(misplaced)
+	ReplicaBehind = define("replicas-identical", "behind", Stall, "",
+		"{peer} has applied entries up to {index}, {node} up to {applied}", "").summarizedBy(noneApplied)
+	ReplicasDiffer = define("replicas-identical", "different-state", Disk, RuleSameCommands,
+		"{node} and {peer} have different state after applying the same {count} entries",
+		"{node} and {peer} hold different data after applying the same {count} entries")
+	NotReproduced = define("expected-violation", "not-reproduced", 0, "",
+		"expected a violation of {name}, but the run passed", "The violation that the scenario expects did not occur")
+)
+
+const notLinearizable = "The client history is not linearizable"
+
+// Results of the linearizability check. Text is the checker's description of the conflict.
+var (
+	WrongRead     = define("linearizability", "wrong-read", 0, "", "{text}", notLinearizable)
+	WrongCAS      = define("linearizability", "wrong-cas", 0, "", "{text}", notLinearizable)
+	NoValidOrder  = define("linearizability", "no-valid-order", 0, "", "{text}", notLinearizable)
+	SearchTooLong = define("linearizability", "budget-exhausted", 0, "", "{text}", "")
+)
+
+// Failures of a node or of the simulation.
+var (
+	Panic  = define("no-panic", "panic", 0, "", "{node} panicked: {reason}{text}", "")
+	Halt   = define("no-panic", "halt", 0, "", "{node} halted: {reason}", "{node} stopped: {reason}")
+	NoBoot = define("no-panic", "boot-refused", Disk, "",
+		"{node} refused to boot: {reason}", "{node} cannot restart: {reason}")
+	Breach = define("no-panic", "contract-violated", 0, "",
+		"{node} halted: the core broke the contract of subject.Core, {text:q}: {reason}",
+		"{node} violated the subject.Core contract: {reason}")
+	Hang        = define("no-panic", "hang", 0, "", "{text}", "")
+	ProcessExit = define("no-panic", "process-exit", 0, "", "{text}", "")
+
+	TimeStands = define("progress", "time-stands-still", Stall, "",
+		"{count} events happened within {bound}, so virtual time does not advance", noProgress)
+	MessageFlood = define("progress", "message-flood", Stall, "",
+		"{count} messages are in flight, and the number keeps growing", noProgress)
+	MessageStorm = define("progress", "message-storm", Stall, "",
+		"message storm: nodes exchanged {count} messages within {duration}{text}", noProgress)
+)
+
+const noProgress = "The cluster stopped making progress"
+
+// Miscount returns the kind of a count that fails its comparison.
+func Miscount(f *Fields) *Kind {
+	switch {
+	case f.Count > f.Limit || f.Count == f.Limit && f.Name != ">":
+		return TooMany
+	case f.Reason == "commits" || f.Reason == "elections":
+		return TooLittleProgress
+	}
+	return TooFew
+}
+
+func counted(f *Fields) string {
+	bound := map[string]string{
+		"<": "fewer than", "<=": "at most", "==": "exactly", "!=": "any number but", ">=": "at least", ">": "more than",
+	}[f.Name]
+	were := "There were {count} {reason}"
+	if f.Count == 1 {
+		were = "There was 1 " + strings.TrimSuffix(f.Reason, "s")
+	}
+	return were + " {other_text} instead of " + bound + " {limit}"
+}
+
+func noneApplied(f *Fields) string {
+	return when(f.Applied == 0, "{node} has applied none of the {index} entries that {peer} has applied")
+}
+
+func misplaced(f *Fields) string {
+	var parts []string
+	say := func(list []raft.NodeID, one, several string) {
+		if len(list) == 1 {
+			parts = append(parts, List(list)+" "+one)
+		} else if len(list) > 1 {
+			parts = append(parts, List(list)+" "+several)
+		}
+	}
+	absent := Without(f.Removed, f.Group)
+	say(Without(f.Removed, absent), "is still a learner and should be a voter", "are still learners and should be voters")
+	say(absent, "has not joined", "have not joined")
+	say(f.Added, "is still a voter and should have left", "are still voters and should have left")
+	return strings.Join(parts, ", and ")
+}

@@ -1,0 +1,97 @@
+package judge
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+
+	"raftsim/checker"
+	"raftsim/internal/failure"
+	"raftsim/raft"
+	"raftsim/raft/kv"
+	"raftsim/scenarios/script"
+	"raftsim/scenarios/subject"
+	"raftsim/scenarios/watch"
+	"raftsim/sim"
+)
+
+// stopped records the failure that ended the simulation.
+func (r *Run) stopped(f *sim.Failure) {
+	var kind *failure.Kind
+	fields := failure.Fields{Node: f.Node, Reason: fmt.Sprint(f.Err)}
+	switch f.Kind {
+	case sim.FailurePanic:
+		kind, fields.Reason = failure.Panic, fmt.Sprint(f.Value)
+		if r.opts.Boot == nil {
+			fields.Text = r.opts.Subject.Panicked()
+		}
+	case sim.FailureHalt:
+		kind = failure.Halt
+		if breach := (*subject.Breach)(nil); errors.As(f.Err, &breach) {
+			kind, fields.Text, fields.Reason = failure.Breach, breach.Sentence, breach.Detail
+		}
+	case sim.FailureBoot:
+		kind = failure.NoBoot
+	case sim.FailureEndless:
+		kind, fields = failure.Lookup(script.Progress, f.Code), f.Fields
+	}
+	found := watch.Finding{Kind: watch.Faulty, Detail: fmt.Sprintf("the testbed panicked: %v", f.Value)}
+	if kind != nil {
+		found = finding(kind, fields)
+	} else if f.Err != nil {
+		found.Detail = f.Err.Error()
+	}
+	found.Nodes, found.Event, found.At, found.Stack = fields.Involved(nil), uint64(f.Event), f.At, f.Stack
+	if crash, ok := f.Err.(interface{ Stack() string }); ok {
+		found.Stack = crash.Stack()
+	}
+	r.watch.Found(found)
+}
+
+func finding(k *failure.Kind, f failure.Fields) watch.Finding {
+	return watch.Finding{Property: k.Check, Code: k.Code, Fields: f, Detail: k.Message(f)}
+}
+
+// miss records an unmet expectation. It is a violation unless the scenario needs a feature that the subject lacks.
+func (r *Run) miss(k *failure.Kind, f failure.Fields, nodes ...raft.NodeID) {
+	if why := r.beyond(); why != "" {
+		r.cannotTell(k.Check, why)
+		return
+	}
+	r.watch.Fail(k, f, nodes...)
+}
+
+// historyFinding describes a history that is not known to be linearizable. From and To delimit the impossible
+// operation, or else the conflict.
+func (r *Run) historyFinding(out *checker.Outcome) watch.Finding {
+	kind, fields := failure.NoValidOrder, failure.Fields{Key: out.Key, Text: out.String(), From: out.From, To: out.To}
+	if c := out.Culprit(); c != nil {
+		kind, fields.From, fields.To = failure.WrongCAS, c.Operation.Call, c.Operation.Return
+		if c.Operation.Op == kv.Get {
+			kind = failure.WrongRead
+		}
+	}
+	f := finding(kind, fields)
+	switch {
+	case out.Fault != "":
+		f = watch.Finding{Kind: watch.Faulty, Detail: out.String()}
+	case out.Verdict == checker.VerdictInconclusive:
+		f.Kind, f.Code = watch.Unsettled, failure.SearchTooLong.Code
+	}
+	f.At = r.Now()
+	return f
+}
+
+// requested returns the verbs of the started actions that the subject must carry out.
+func (r *Run) requested() (verbs []string) {
+	if r.play == nil {
+		return nil
+	}
+	for _, s := range r.play.Started() {
+		switch a := r.scenario.Timeline[s.Entry].Action; a.(type) {
+		case script.Join, script.Remove, script.Transfer, script.Snapshot:
+			verbs = append(verbs, a.Verb())
+		}
+	}
+	return slices.Compact(slices.Sorted(slices.Values(verbs)))
+}
