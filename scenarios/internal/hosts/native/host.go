@@ -31,9 +31,7 @@ type Host struct {
 	// Label, if set, wraps each outgoing packet. The receiving process must unwrap it for [Host.Receive].
 	Label func(*kernel.Packet) replica.Message
 
-	disk *disk
-	// keeping is set while the disk keeps unsynced writes. When that ends, they are written back.
-	keeping bool
+	dataDirs []string
 	// output holds the latest lines of all programs on the host.
 	output            Tail
 	closed, contacted bool
@@ -56,7 +54,6 @@ func NewHost(id raft.NodeID, nodeEnv replica.Env) (*Host, error) {
 		return nil, errors.New("native programs run only in the simulator")
 	}
 	h := &Host{ID: id, Env: env, earlierFaults: env.World().DiskFaults(id)}
-	h.disk = &disk{fs: env.FS(), open: map[string]wal.File{}}
 	var err error
 	if h.simulation, err = simulationOf(env); err != nil {
 		h.Abort(err)
@@ -73,13 +70,12 @@ func (h *Host) PowerOn(programs *Programs, configure func(*kernel.Config)) (err 
 	}
 	config := kernel.Config{
 		Name: h.ID.String(), Addr: Addr(h.ID), Hosts: names, Mounts: programs.mounts, Stalls: stalls(),
-		Disk: h.disk, SyncCreates: true,
+		Disk: h.Env,
 	}
 	configure(&config)
+	h.dataDirs = config.DataDirs
 	if h.Kernel, err = h.simulation.machine.Boot(kernelEnv{h.Env, h}, config); err != nil {
-		if !h.diskFailed() {
-			h.Abort(err)
-		}
+		h.Abort(err)
 		return err
 	}
 	h.simulation.hosts[h.ID] = h
@@ -139,24 +135,13 @@ func (*Host) TimerName() string { return "kernel timer" }
 
 // Synced implements [replica.Process].
 func (h *Host) Synced(ticket wal.SyncTicket, err error) {
-	if ticket >= writebackTickets {
-		if err != nil { // no guest would learn that its data is lost
-			h.Env.Halt(err)
-		}
-		return
-	}
-	h.Kernel.Synced(uint64(ticket), guestError(err))
+	h.Kernel.Synced(uint64(ticket), err)
 	h.afterRun()
 }
 
 // afterRun adds the guests' output to the fingerprint, so that two runs differ from the first differing byte on.
 func (h *Host) afterRun() {
 	h.Env.World().Mix(h.Kernel.Digest())
-	keeping := h.Env.World().Disk(h.ID).Unsynced == sim.FateKept
-	if h.keeping && !keeping {
-		h.disk.writeBack()
-	}
-	h.keeping = keeping
 	if err := h.Kernel.Err(); err != nil {
 		h.Abort(err)
 	}
