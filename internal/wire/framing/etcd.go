@@ -172,6 +172,7 @@ var (
 		{1, "type", record.Int, nil}, {4, "term", record.Int, nil}, {5, "logTerm", record.Int, nil},
 		{6, "index", record.Int, nil}, {7, "entries", record.List, etcdEntry}, {8, "commit", record.Int, nil},
 		{9, "snapshot", record.Object, etcdSnapshot}, {10, "reject", record.Int, nil},
+		{11, "rejectHint", record.Int, nil},
 	}
 	errEtcdMessage = errors.New("a message of etcd's peer protocol is not a valid raftpb.Message")
 )

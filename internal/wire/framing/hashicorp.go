@@ -12,6 +12,9 @@ import (
 // hashicorpMethods names the RPCs by their first byte.
 var hashicorpMethods = [...]string{"AppendEntries", "RequestVote", "InstallSnapshot", "TimeoutNow", "RequestPreVote"}
 
+// hashicorpConfiguration is the type of the entries whose data is msgpack too.
+const hashicorpConfiguration = 5
+
 // hashicorp decodes hashicorp/raft's NetworkTransport. A request is a type byte and a msgpack map. A reply is an error
 // string and a map. Requests may be pipelined, and are answered in order.
 type hashicorp struct {
@@ -76,10 +79,28 @@ func (h *hashicorp) request(d *msgpackDecoder) (record.Record, error) {
 	}
 	if method == "InstallSnapshot" {
 		h.snapshot = body.Get("Size").Int
+		openMsgpack(body, "Configuration")
+	}
+	for _, entry := range body.Get("Entries").Fields {
+		if entry.Get("Type").Int == hashicorpConfiguration {
+			openMsgpack(entry.Value, "Data")
+		}
 	}
 	h.requests++
 	h.unanswered = append(h.unanswered, method)
 	return record.Record{Method: method, Call: h.requests, Body: body}, nil
+}
+
+// openMsgpack decodes the named field, which holds msgpack of its own.
+func openMsgpack(object record.Value, name string) {
+	for i, f := range object.Fields {
+		if f.Name == name {
+			d := msgpackDecoder{rest: []byte(f.Text)}
+			if inner, err := d.value(0); err == nil {
+				object.Fields[i].Value = inner
+			}
+		}
+	}
 }
 
 // reply decodes a reply. One with an error gets a null body, because the caller ignores the body too.

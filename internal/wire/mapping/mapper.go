@@ -1,0 +1,127 @@
+// Package mapping turns records with named fields into Raft's messages.
+//
+// A wrong guess would become a false alarm, so a field whose meaning is not certain stays unknown. Numbers are passed
+// on as they appear on the wire; a [wire.Dialect] converts them. The package depends on no protocol library.
+package mapping
+
+import (
+	"fmt"
+
+	"raftsim/internal/wire"
+	"raftsim/internal/wire/record"
+	"raftsim/raft"
+)
+
+// Options configure a [Mapper].
+type Options struct {
+	// Fields is wire.fields: the implementation's names for the keys of [FieldNames].
+	Fields map[string]string
+	// FirstIndex is wire.first_index, the index of the first entry. If it is nil, it is learned.
+	FirstIndex *int64
+	// Node returns the node with a name or an address as messages give it, such as n2 or 127.0.1.2:7000, or
+	// [raft.None]. It resolves the members of a configuration, and senders that the connection does not identify. It
+	// may be nil.
+	Node func(name string) raft.NodeID
+}
+
+// Link says where a record was seen.
+type Link struct {
+	// Conn identifies the connection within a run.
+	Conn uint64
+	// From wrote the record. If it is [raft.None], the message's ID field names the sender.
+	From, To raft.NodeID
+}
+
+// Mapper maps the records of one run, in the order in which they are written.
+type Mapper struct {
+	options Options
+	names   *[roles][]string
+	seen    observed
+	calls   calls
+	// sample is nil once the habits have been learned.
+	sample *sample
+	habits habits
+	// folded and kinds cache the results of fold and kindOfName.
+	folded  map[string]string
+	kinds   map[string]wire.Kind
+	scratch fields
+}
+
+// New returns a mapper for a fault-free run, from which it learns a [Vocabulary].
+// The fields must have passed [ValidateFields].
+func New(options Options) *Mapper {
+	return &Mapper{
+		options: options, names: synonyms(options.Fields), sample: &sample{},
+		folded: map[string]string{}, kinds: map[string]wire.Kind{},
+	}
+}
+
+// Map returns the Raft messages in a record; other traffic has none. An error means that a Raft message may have been
+// missed, so that the checks must stop.
+func (m *Mapper) Map(link Link, r *record.Record) ([]*wire.Message, error) {
+	if r.Problem != "" {
+		return nil, m.undecoded(link, r)
+	}
+	var messages []*wire.Message
+	var message *wire.Message
+	switch r.Protocol {
+	case record.Raftd:
+		messages = raftdMessages(r.Body)
+	case record.Etcd:
+		message = etcdMessage(r.Body)
+	case record.Hashicorp:
+		message = m.hashicorpMessage(link, r)
+	default:
+		// etcd and raftd also exchange JSON and gRPC messages that are not Raft's.
+		if !m.seen.builtIn() {
+			message = m.namedMessage(&link, r)
+		}
+	}
+	if message != nil {
+		messages = []*wire.Message{message}
+	}
+	if len(messages) > 0 && (link.From == raft.None || link.To == raft.None) {
+		return nil, fmt.Errorf("neither the connection nor an ID field identifies the nodes of a %v", messages[0].Kind)
+	}
+	for _, message := range messages {
+		message.From, message.To = link.From, link.To
+		m.seen.message(r.Protocol, message)
+		if m.habits.apply(message); m.sample != nil {
+			m.sample.add(message)
+		}
+	}
+	return messages, nil
+}
+
+// MapJSON maps a line of Maelstrom's protocol.
+func (m *Mapper) MapJSON(from, to raft.NodeID, line []byte) ([]*wire.Message, error) {
+	envelope, err := record.ParseJSON(line)
+	if err != nil {
+		return nil, fmt.Errorf("cannot decode a message from %v: %w", from, err)
+	}
+	return m.Map(Link{From: from, To: to}, &record.Record{Protocol: record.Maelstrom, Body: envelope.Get("body")})
+}
+
+// Forget releases the state of a connection that has ended. Without it, the state is evicted later.
+func (m *Mapper) Forget(conn uint64) { m.calls.forget(conn) }
+
+// undecoded handles a record without a body. It returns an error if that may have been a Raft message.
+func (m *Mapper) undecoded(link Link, r *record.Record) error {
+	err := fmt.Errorf("cannot decode a message of %s: %s", r.Method, r.Problem)
+	answered := r.Reply && m.calls.answer(link, r) != nil
+	if answered || m.kindOfName(r.Method) != 0 || r.Protocol == record.Raftd || m.seen.hasMethod(r.Method) {
+		m.seen.problem = err.Error()
+		return err
+	}
+	if m.seen.problem == "" {
+		m.seen.problem = err.Error()
+	}
+	return nil
+}
+
+func (m *Mapper) node(name string) raft.NodeID {
+	if m.options.Node == nil {
+		return raft.None
+	}
+	return m.options.Node(name)
+}

@@ -1,0 +1,256 @@
+package mapping
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"raftsim/internal/printable"
+	"raftsim/internal/wire"
+	"raftsim/internal/wire/record"
+)
+
+// observed summarizes the messages that a mapper has seen. A copy shares nothing that changes.
+type observed struct {
+	protocol record.Protocol
+	kinds    [wire.Kinds]observedKind
+	// others describes the first messages that were not recognized.
+	others [4]string
+	// problem is the reason why a record could not be decoded.
+	problem string
+	// hasEntries is set by the first entry, and hiddenMembers by a configuration without members.
+	hasEntries, hiddenMembers bool
+}
+
+type observedKind struct {
+	seen, paired bool
+	label        string
+	// fields holds the name of the field for each role, and candidates the fields that might fill a missing role.
+	fields     [roles]string
+	candidates [roles][]string
+}
+
+// expected lists the roles that the checks can use in each kind of message.
+var expected = [wire.Kinds][]role{
+	wire.Vote:        {term, lastLogIndex, lastLogTerm},
+	wire.VoteReply:   {term, voteGranted},
+	wire.Append:      {term, prevLogIndex, prevLogTerm, entries, leaderCommit, entryTerm, entryIndex},
+	wire.AppendReply: {term, success, matchIndex},
+	wire.Heartbeat:   {term, leaderCommit},
+	wire.Snapshot:    {term, lastIncludedIndex, lastIncludedTerm},
+}
+
+func (o *observed) builtIn() bool {
+	return o.protocol == record.Etcd || o.protocol == record.Raftd || o.protocol == record.Hashicorp
+}
+
+func (o *observed) hasMethod(method string) bool {
+	return method != "" && slices.ContainsFunc(o.kinds[:], func(k observedKind) bool { return k.label == method })
+}
+
+func (o *observed) message(protocol record.Protocol, m *wire.Message) {
+	o.protocol = protocol
+	k := &o.kinds[m.Kind]
+	k.seen, k.paired = true, k.paired || m.Request != nil
+	for _, e := range m.Entries {
+		o.hasEntries = true
+		o.hiddenMembers = o.hiddenMembers || e.Configuration && e.Members == nil
+	}
+}
+
+func (o *observed) extracted(label string, x *extraction) {
+	k := &o.kinds[x.kind]
+	if k.label == "" {
+		k.label = strings.Clone(label)
+	}
+	for r, name := range x.used {
+		if k.fields[r] == "" {
+			k.fields[r] = strings.Clone(name)
+		}
+	}
+	for _, r := range expected[x.kind] {
+		if k.fields[r] == "" && k.candidates[r] == nil && (!k.seen || len(x.spare) > 0) {
+			k.candidates[r] = x.candidates(r)
+		}
+	}
+}
+
+// candidates returns the unused fields whose type suits the role.
+func (x *extraction) candidates(r role) []string {
+	if r == entryTerm || r == entryIndex {
+		return slices.Clone(x.spare)
+	}
+	suits := isInteger
+	switch r {
+	case voteGranted, success:
+		suits = isTruth
+	case entries:
+		suits = isList
+	}
+	identifiers := slices.Concat(x.mapper.names[candidateID], x.mapper.names[leaderID], senderNames, callIDNames,
+		replyToNames, typeNames)
+	var names []string
+	for _, f := range x.fields {
+		if suits(f.value) && !slices.Contains(x.used[:], f.name) && !slices.Contains(identifiers, f.key) {
+			names = append(names, f.name)
+		}
+	}
+	return names
+}
+
+// skipped notes a message that was not recognized. Those with a term displace the others.
+func (o *observed) skipped(label string, x *extraction) {
+	_, hasTerm := x.number(term)
+	slot := slices.Index(o.others[:], "")
+	if x.kind != 0 || hasTerm {
+		slot = slices.IndexFunc(o.others[:], func(text string) bool { return !strings.Contains(text, "wire.fields") })
+	}
+	prefix := strings.TrimSpace(label + " {")
+	if slot < 0 || slices.ContainsFunc(o.others[:], func(text string) bool { return strings.HasPrefix(text, prefix) }) {
+		return
+	}
+	var names []string
+	for _, f := range x.fields[:min(len(x.fields), 12)] {
+		names = append(names, f.name)
+	}
+	text := prefix + strings.Join(names, ", ") + "}"
+	switch {
+	case x.kind != 0:
+		text += " has no term; " + advice(roleNames[term].key, x.candidates(term))
+	case hasTerm && x.mapper.kindOfName(label) == wire.Heartbeat:
+		text += " names no leader; if only leaders send it, " + advice(roleNames[leaderID].key, nil)
+	case hasTerm && label != "":
+		text += fmt.Sprintf("; if it is Raft's, add a line such as `wire.fields: {%s: %q}`", o.missingKind(), label)
+	}
+	o.others[slot] = text
+}
+
+// missingKind returns the key of the first essential kind of message that has not been seen.
+func (o *observed) missingKind() string {
+	for _, kind := range []wire.Kind{wire.Vote, wire.VoteReply, wire.Append} {
+		if !o.kinds[kind].seen {
+			return kindKeys[kind]
+		}
+	}
+	return kindKeys[wire.AppendReply]
+}
+
+// advice gives the line of wire.fields that supplies a role.
+func advice(key string, candidates []string) string {
+	if len(candidates) == 1 {
+		return fmt.Sprintf("if that is %s, add `wire.fields: {%s: %s}`", candidates[0], key, candidates[0])
+	}
+	line := fmt.Sprintf("add `wire.fields: {%s: NAME}`", key)
+	if len(candidates) > 1 {
+		line += " with one of " + strings.Join(candidates, ", ")
+	}
+	return line
+}
+
+// Vocabulary is what a mapper has understood of an implementation's messages. It is immutable.
+type Vocabulary struct {
+	options Options
+	seen    observed
+	habits  habits
+}
+
+// Vocabulary returns what the mapper has understood so far. The error says why the messages cannot be checked.
+func (m *Mapper) Vocabulary() (*Vocabulary, error) {
+	v := &Vocabulary{options: m.options, seen: m.seen, habits: m.habits}
+	if m.sample != nil {
+		v.habits = learn(m.sample, &m.seen, m.options.FirstIndex)
+	}
+	if k := &m.seen.kinds; k[wire.Vote].seen || k[wire.Append].seen || k[wire.Heartbeat].seen {
+		return v, nil
+	}
+	reasons := v.others()
+	if m.seen.problem != "" {
+		reasons = append(reasons, printable.Line(m.seen.problem))
+	}
+	reasons = slices.Insert(reasons, 0, "no RequestVote or AppendEntries was recognized")
+	return nil, errors.New(strings.Join(reasons, "; "))
+}
+
+// NewMapper returns a mapper for another run of the implementation.
+func (v *Vocabulary) NewMapper() *Mapper {
+	m := New(v.options)
+	m.seen, m.habits, m.sample = v.seen, v.habits, nil
+	return m
+}
+
+// Protocol returns the protocol of the Raft messages.
+func (v *Vocabulary) Protocol() record.Protocol { return v.seen.protocol }
+
+// Dialect returns a copy of the implementation's dialect.
+func (v *Vocabulary) Dialect() *wire.Dialect {
+	d := v.habits.dialect
+	return &d
+}
+
+// Describe returns lines that name the protocol, the messages and their fields, and say how to supply what is missing.
+func (v *Vocabulary) Describe() []string {
+	lines := []string{"protocol: " + string(v.seen.protocol)}
+	if v.seen.builtIn() {
+		return lines
+	}
+	complete := true
+	for kind, roles := range expected {
+		switch k := &v.seen.kinds[kind]; {
+		case k.seen && len(roles) > 0:
+			lines = append(lines, v.describeKind(wire.Kind(kind))...)
+		case wire.Kind(kind) != wire.Snapshot && kindKeys[kind] != "":
+			complete = false
+			lines = append(lines, fmt.Sprintf("%v: not seen", wire.Kind(kind)))
+		}
+	}
+	if !complete {
+		lines = append(lines, v.others()...)
+	}
+	lines = append(lines, fmt.Sprintf("the first entry has index %d", v.habits.dialect.FirstIndex()))
+	return append(lines, v.habits.notes...)
+}
+
+func (v *Vocabulary) describeKind(kind wire.Kind) []string {
+	k := &v.seen.kinds[kind]
+	var found, missing []string
+	for _, r := range expected[kind] {
+		key, name := roleNames[r].key, k.fields[r]
+		switch {
+		case r == matchIndex && k.paired, r == entryTerm && !v.seen.hasEntries, r == entryIndex && name == "":
+		case fold(name) == fold(key):
+			found = append(found, name)
+		case name != "":
+			found = append(found, name+" as "+key)
+		case len(k.candidates[r]) > 0 && v.options.Fields[key] != none:
+			missing = append(missing, fmt.Sprintf("%v has no %s; %s", kind, key, advice(key, k.candidates[r])))
+		default:
+			missing = append(missing, fmt.Sprintf("%v has no %s", kind, key))
+		}
+		if own := v.options.Fields[key]; own != "" && own != none && name == "" && r != entryTerm && r != entryIndex {
+			missing = append(missing, fmt.Sprintf("%v has no suitable field %s, which wire.fields names", kind, own))
+		}
+	}
+	title := kind.String()
+	if kind.IsReply() && !k.paired {
+		title += ", sent separately"
+	}
+	if k.label != "" && !k.paired {
+		title += " (" + k.label + ")"
+	}
+	lines := append([]string{title + ": " + strings.Join(found, ", ")}, missing...)
+	for i, line := range lines {
+		lines[i] = printable.Line(line)
+	}
+	return lines
+}
+
+func (v *Vocabulary) others() []string {
+	var lines []string
+	for _, text := range v.seen.others {
+		if text != "" {
+			lines = append(lines, "unrecognized message "+printable.Line(text))
+		}
+	}
+	return lines
+}
