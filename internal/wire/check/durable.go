@@ -1,0 +1,107 @@
+package check
+
+import (
+	"slices"
+
+	"raftsim/internal/failure"
+	"raftsim/internal/wire"
+	"raftsim/raft"
+)
+
+// This file checks that a node keeps the entries that it has acknowledged (Raft paper §5.3, Figure 2).
+
+var (
+	entryForgotten = failure.Define(failure.Kind{
+		Check: durablePromises, Code: "entry-forgotten", About: failure.Disk, Rule: failure.RuleSyncFirst,
+		Detail:  "{node} acknowledged index {index} in term {term}, restarted, and sent {name} without that entry",
+		Summary: "{node} loses entry {index} in a restart, after acknowledging it (paper Figure 2)",
+	})
+	entryDeleted = failure.Define(failure.Kind{
+		Check: durablePromises, Code: "entry-deleted", Rule: failure.RuleKeepMatching,
+		Detail:  "{node} held index {index} in term {term}, and later sent {name} without that entry",
+		Summary: "{node} deletes entry {index}, although no leader has replaced it (paper §5.3)",
+	})
+)
+
+// checkCandidateKeepsLog compares the end of a candidate's log with its holdings from earlier terms.
+func (c *Checker) checkCandidateKeepsLog(n *node, t *term, last position) {
+	if h, held, ok := c.ahead(n, last, t.number, unbounded); ok {
+		c.reportLost(n, h, held.index, wire.Vote)
+	}
+}
+
+// checkReplyKeepsLog checks a reply that shows where its sender's log ends.
+func (c *Checker) checkReplyKeepsLog(n *node, m *wire.Message) {
+	if m.Kind != wire.AppendReply {
+		return
+	}
+	number, ok := answeredTerm(m)
+	t := c.terms.find(number)
+	if !ok || t == nil || t.disputed || t.leader != m.To || m.Term > number {
+		return
+	}
+	prev, hasPrev := m.Index, failed(m) && m.Has.All(wire.HasIndex)
+	if q := m.Request; q != nil {
+		prev, hasPrev = q.Index, q.Has.All(wire.HasIndex)
+	}
+	// lacks is an index at which the reply denies having the leader's entry.
+	var lacks int64
+	switch {
+	case !failed(m) || !hasPrev || m.Request == nil && n.inbox.firstTerm[m.To] < number:
+		return // an unpaired rejection may answer an append of an earlier term
+	case m.Has.All(wire.HasLastIndex) && m.LastIndex < prev:
+		lacks = m.LastIndex + 1
+	case !m.Has.All(wire.HasLastIndex) && c.rejectionProvesLoss(n, m, number, prev):
+		lacks = prev
+	default:
+		return
+	}
+	for _, h := range slices.Backward(n.holdings) {
+		ordered := h.boot < n.boot
+		if m.Has.All(wire.HasLastIndex) {
+			ordered = n.precedes(h.mark, m) || m.Request == nil && h.term < number
+		}
+		if !ordered || h.index < lacks || h.term > number || lacks <= c.Dialect.Bootstrap {
+			continue
+		}
+		if c.retained(n, h, unbounded).index >= lacks {
+			c.reportLost(n, h, lacks, m.Kind)
+			return
+		}
+	}
+}
+
+// rejectionProvesLoss reports whether a node can have no reason to reject an append other than lacking the entry at
+// prev. Correct implementations also reject the first append of a term, every empty append, entries that they cannot
+// write, and an append whose previous entry they have compacted.
+func (c *Checker) rejectionProvesLoss(n *node, m *wire.Message, term, prev int64) bool {
+	in, q := &n.inbox, m.Request
+	compactable := in.compactable()
+	if q != nil && q.Arrival == in.latest || q == nil && in.appends == 1 {
+		compactable = in.compactableBefore
+	}
+	if n.led > 0 {
+		compactable = max(compactable, c.committableBy(n))
+	}
+	empty := q != nil && len(q.Entries) == 0
+	return prev > 0 && prev >= compactable && n.promised.term >= term &&
+		(empty && n.acceptsEmpty || !empty && !c.FaultyDisks)
+}
+
+// committableBy returns the highest index that a node may have committed as a leader.
+func (c *Checker) committableBy(n *node) int64 {
+	if t := c.terms.find(n.led); t != nil && !c.membersVary() {
+		return t.justified
+	}
+	return unbounded
+}
+
+func (c *Checker) reportLost(n *node, h holding, index int64, in wire.Kind) {
+	kind, events := entryDeleted, []uint64{h.event}
+	if h.boot < n.boot {
+		kind, events = entryForgotten, append(events, n.restarted)
+	}
+	c.report(kind, failure.Fields{
+		Node: n.id, Term: raft.Term(h.term), Index: raft.Index(index), Name: in.String(), Events: events,
+	})
+}

@@ -1,0 +1,119 @@
+package check
+
+import (
+	"slices"
+
+	"raftsim/internal/failure"
+	"raftsim/internal/wire"
+	"raftsim/raft"
+)
+
+// This file checks that a term has one leader, elected by a majority (Raft paper §5.2).
+
+// campaign is a node's request for votes in one term.
+type campaign struct {
+	mark
+	// last is the end of the candidate's log. It is known if every request of the term gave the same one.
+	last  position
+	known bool
+}
+
+func lastOf(request *wire.Message) (last position, known bool) {
+	return position{request.Index, request.LogTerm}, request.Has.All(wire.HasIndex)
+}
+
+// campaigns checks a vote request.
+func (c *Checker) campaigns(n *node, m *wire.Message) {
+	n.campaigned = max(n.campaigned, m.Term)
+	t := c.terms.get(m.Term)
+	if t == nil {
+		return
+	}
+	p := t.peer(n.id)
+	last, known := lastOf(m)
+	switch old := p.campaign; {
+	case old == nil:
+		p.campaign = &campaign{mark: c.mark(n, t.number), last: last, known: known}
+	case old.last != last:
+		old.known = false
+	case old.boot == n.boot:
+		return
+	}
+	c.checkVote(n, t, n.id, false)
+	if known {
+		c.checkCandidateKeepsLog(n, t, last)
+	}
+}
+
+// countVote credits a candidate with a delivered reply that may be a vote.
+func (c *Checker) countVote(m *wire.Message) {
+	number, ok := answeredTerm(m)
+	t := c.terms.find(number)
+	if !ok || t == nil || t.peer(m.To).campaign == nil {
+		t = c.terms.find(c.node(m.To).campaigned)
+	}
+	if t == nil {
+		return
+	}
+	if p := t.peer(m.To); !slices.Contains(p.supporters, m.From) {
+		p.supporters = append(p.supporters, m.From)
+	}
+}
+
+// checkLeader checks a node that acts as the leader of t, and reports whether it is the only one.
+func (c *Checker) checkLeader(n *node, t *term) bool {
+	switch {
+	case t.disputed || t.leader == n.id:
+		return !t.disputed
+	case t.leader != raft.None:
+		t.disputed = true
+		events := slices.Concat([]uint64{t.elected}, c.election(t, t.leader), c.election(t, n.id))
+		c.report(failure.TwoLeaders, failure.Fields{
+			Node: t.leader, Peer: n.id, Term: raft.Term(t.number), Events: events,
+		}, t.leader, n.id)
+		return false
+	}
+	t.leader, t.elected = n.id, c.event
+	if won := t.peer(n.id).campaign; won != nil && won.known && won.boot == n.boot {
+		t.campaign = won
+		if last := won.last; last.index > 0 && last.term > 0 && !c.Dialect.LastIndexInexact {
+			c.learnSent(t, span{last.term, last.index, last.index, won.event})
+		}
+	}
+	c.checkMajority(t)
+	c.checkVote(n, t, n.id, true)
+	c.checkElectedWithCommitted(t)
+	return true
+}
+
+func (c *Checker) checkMajority(t *term) {
+	if !c.QuorumsChecked() || !c.Dialect.Fields[wire.Vote].All(wire.HasTerm) {
+		return
+	}
+	var last int64
+	if t.campaign != nil && !c.Dialect.LastIndexInexact {
+		last = t.campaign.last.index
+	}
+	supporters := t.peer(t.leader).supporters
+	voted := func(id raft.NodeID) bool { return id == t.leader || slices.Contains(supporters, id) }
+	if voters, ok := c.quorum(t, last, voted); !ok {
+		group := those(voters, voted)
+		c.report(failure.MinorityLeader, failure.Fields{
+			Node: t.leader, Term: raft.Term(t.number), Voters: voters, Group: group,
+			Count: uint64(len(group)), Limit: uint64(len(voters)), Events: c.election(t, t.leader),
+		})
+	}
+}
+
+// election returns the events in which a candidate asked for votes and in which its supporters granted them.
+func (c *Checker) election(t *term, candidate raft.NodeID) []uint64 {
+	var events []uint64
+	p := t.peer(candidate)
+	if p.campaign != nil {
+		events = append(events, p.campaign.event)
+	}
+	for _, id := range p.supporters {
+		events = append(events, t.peer(id).vote.events...)
+	}
+	return events
+}

@@ -1,0 +1,120 @@
+package check
+
+import (
+	"slices"
+
+	"raftsim/internal/wire"
+	"raftsim/raft"
+)
+
+// maxConfigurations bounds the configurations that are remembered.
+const maxConfigurations = 256
+
+// configuration is a membership that took effect at or before an entry. The initial one has the zero position.
+type configuration struct {
+	position
+	wire.Members
+}
+
+// members tracks the configurations that a leader may be using.
+type members struct {
+	// seen starts with the initial configuration.
+	seen []configuration
+	// changing is set once a change may have begun, and hidden once a configuration is unknown.
+	changing, hidden bool
+}
+
+func newMembers(voters int) members {
+	var initial configuration
+	for id := range raft.NodeID(voters) {
+		initial.Voters = append(initial.Voters, id+1)
+	}
+	return members{seen: []configuration{initial}}
+}
+
+// MembersChanging records that a membership change has been requested. A leader can use a configuration before any
+// message shows it, so the call must precede the request.
+func (c *Checker) MembersChanging() { c.members.changing = true }
+
+// QuorumsChecked reports whether the rules that count votes and acknowledgements still apply. They end at a membership
+// change that the messages do not show.
+func (c *Checker) QuorumsChecked() bool {
+	return !c.members.hidden && (c.Dialect.ShowsMembers || !c.membersVary())
+}
+
+func (c *Checker) membersVary() bool { return c.members.changing || c.Dialect.Joins }
+
+// noteMembers records the configurations in a leader's message.
+func (c *Checker) noteMembers(m *wire.Message) {
+	if m.Members != nil && m.Index > 0 && c.membersVary() {
+		c.members.add(position{m.Index, m.LogTerm}, m.Members)
+	}
+	for i := range m.Entries {
+		e := &m.Entries[i]
+		if !e.Configuration || e.Index > 0 && e.Index <= c.Dialect.Bootstrap && !c.Dialect.Joins {
+			continue
+		}
+		c.members.changing = true
+		c.members.add(position{e.Index, e.Term}, e.Members)
+	}
+}
+
+func (ms *members) add(at position, m *wire.Members) {
+	switch {
+	case slices.ContainsFunc(ms.seen, func(g configuration) bool { return g.position == at && at.term > 0 }):
+	case m == nil || len(m.Voters) == 0 || at.index == 0 || at.term == 0 || len(ms.seen) == maxConfigurations:
+		ms.hidden = true
+	default:
+		ms.seen = append(ms.seen, configuration{at, *m})
+	}
+}
+
+// quorum reports whether the nodes for which counts is true may be a quorum for the leader of t, while its log reaches
+// at least index. Otherwise it also returns the voters of which they are not a majority.
+//
+// The leader uses the latest configuration in its log. That is one of those seen, or follows a committed one and has
+// not been sent yet. Such a change adds or removes one voter, or enters or leaves a joint configuration, so its quorum
+// still includes half of the voters before it.
+func (c *Checker) quorum(t *term, index int64, counts func(raft.NodeID) bool) (voters []raft.NodeID, ok bool) {
+	var latest int64
+	for _, g := range c.members.seen[1:] {
+		if g.index <= index && t.log.termAt(g.index) == g.term {
+			latest = max(latest, g.index)
+		}
+	}
+	if latest == 0 && c.Dialect.Joins {
+		return nil, true
+	}
+	for _, g := range c.members.seen {
+		if term := t.log.termAt(g.index); g.index < latest || term != 0 && term != g.term {
+			continue
+		}
+		yes := count(g.Voters, counts)
+		mayBeReplaced := c.membersVary() && g.index <= max(c.terms.justified(), c.Dialect.Bootstrap)
+		switch {
+		case mayBeReplaced && 2*yes >= len(g.Voters):
+			return nil, true
+		case 2*yes <= len(g.Voters):
+			voters = g.Voters
+		case len(g.Outgoing) > 0 && 2*count(g.Outgoing, counts) <= len(g.Outgoing):
+			voters = g.Outgoing
+		default:
+			return nil, true
+		}
+	}
+	return voters, false
+}
+
+func count(ids []raft.NodeID, counts func(raft.NodeID) bool) int {
+	yes := 0
+	for _, id := range ids {
+		if counts(id) {
+			yes++
+		}
+	}
+	return yes
+}
+
+func those(ids []raft.NodeID, counts func(raft.NodeID) bool) []raft.NodeID {
+	return slices.DeleteFunc(slices.Clone(ids), func(id raft.NodeID) bool { return !counts(id) })
+}

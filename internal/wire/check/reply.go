@@ -1,0 +1,62 @@
+package check
+
+import (
+	"math"
+	"slices"
+
+	"raftsim/internal/wire"
+)
+
+// unbounded stands for an index that the messages do not limit.
+const unbounded = math.MaxInt64
+
+// succeeded and failed are both false for a reply that does not state its outcome.
+func succeeded(m *wire.Message) bool { return m.Has.All(wire.HasOK) && m.OK }
+func failed(m *wire.Message) bool    { return m.Has.All(wire.HasOK) && !m.OK }
+
+// answeredTerm returns the term in which a successful reply takes effect. The request's term comes first, because many
+// implementations reply with the term that they had before the request.
+func answeredTerm(m *wire.Message) (term int64, ok bool) {
+	if m.Request != nil {
+		return m.Request.Term, m.Request.Has.All(wire.HasTerm)
+	}
+	return m.Term, m.Has.All(wire.HasTerm)
+}
+
+// extent returns the highest index that an append or snapshot can verify in its receiver's log.
+func (c *Checker) extent(m *wire.Message) int64 {
+	switch {
+	case m.Kind == wire.Heartbeat:
+		return 0
+	case m.Kind == wire.Append && !(m.Has | c.Dialect.Fields[wire.Append]).All(wire.HasEntries):
+		return unbounded
+	case m.Has.All(wire.HasIndex):
+		return m.End()
+	case m.Kind == wire.Append && len(m.Entries) == 0:
+		return 0
+	}
+	return unbounded
+}
+
+// Acknowledged returns the index up to which a successful reply states that its sender has the leader's log, or 0.
+// Many implementations accept an empty append without looking at their log, so that alone states nothing.
+func Acknowledged(m *wire.Message) int64 {
+	q := m.Request
+	switch {
+	case !succeeded(m) || m.Kind != wire.AppendReply && m.Kind != wire.SnapshotReply:
+		return 0
+	case q == nil:
+		return m.Index
+	case !q.Has.All(wire.HasIndex) || q.Partial || q.Kind == wire.Append && len(q.Entries) == 0:
+		return 0
+	case m.Has.All(wire.HasIndex):
+		return min(m.Index, q.End())
+	}
+	return q.End()
+}
+
+// evidence sorts events, and removes duplicates and zeros.
+func evidence(events []uint64) []uint64 {
+	slices.Sort(events)
+	return slices.DeleteFunc(slices.Compact(events), func(e uint64) bool { return e == 0 })
+}

@@ -1,0 +1,59 @@
+package check
+
+import (
+	"slices"
+
+	"raftsim/internal/failure"
+	"raftsim/raft"
+)
+
+// This file checks that a node votes only for a candidate whose log is as up to date as its own (Raft paper §5.4.1).
+
+var (
+	staleCandidate = failure.Define(failure.Kind{
+		Check: leaderCompleteness, Code: "vote-for-stale-log", About: failure.Votes, Rule: failure.RuleUpToDate,
+		Detail: "{node} voted in term {term} for {peer}, whose log ends at index {last} of term {other_entry_term}, " +
+			"but holds index {index} of term {entry_term}",
+		Summary: "{node} votes for {peer} in term {term}, although the log of {peer} is behind its own (paper §5.4.1)",
+	})
+	staleCandidateAfterRestart = failure.Define(failure.Kind{
+		Check: leaderCompleteness, Code: "vote-for-stale-log-after-restart", About: failure.Votes | failure.Disk,
+		Rule: failure.RuleUpToDate,
+		Detail: "{node} voted in term {term} for {peer}, whose log ends at index {last} of term {other_entry_term}, " +
+			"but acknowledged index {index} of term {entry_term} before it restarted",
+		Summary: "{node} votes for {peer} in term {term}, although the log of {peer} is behind entry {index}, which " +
+			"{node} acknowledged before its restart (paper §5.4.1)",
+	})
+)
+
+// checkUpToDate checks a vote in t for a candidate whose log ends at last. The voter's holdings of earlier terms
+// precede the vote, whenever they were sent.
+func (c *Checker) checkUpToDate(n *node, t *term, candidate raft.NodeID, last position) {
+	h, held, ok := c.ahead(n, last, t.number, t.number)
+	if !ok {
+		return
+	}
+	kind, events := staleCandidate, []uint64{h.event, t.peer(candidate).campaign.event}
+	if h.boot < n.boot {
+		kind, events = staleCandidateAfterRestart, append(events, n.restarted)
+	}
+	c.report(kind, failure.Fields{
+		Node: n.id, Peer: candidate, Term: raft.Term(t.number), Events: events,
+		Index: raft.Index(held.index), EntryTerm: raft.Term(held.term),
+		Last: raft.Index(last.index), OtherEntryTerm: raft.Term(last.term),
+	}, n.id, candidate)
+}
+
+// ahead finds a holding from before a term that puts the node ahead of a log that ends at last, whatever the leaders
+// up to lastTerm have replaced.
+func (c *Checker) ahead(n *node, last position, before, lastTerm int64) (holding, position, bool) {
+	for _, h := range slices.Backward(n.holdings) {
+		if h.term >= before {
+			continue
+		}
+		if held := c.retained(n, h, lastTerm); held.index > c.Dialect.Bootstrap && last.behind(held) {
+			return h, held, true
+		}
+	}
+	return holding{}, position{}, false
+}

@@ -1,0 +1,68 @@
+package check
+
+import (
+	"slices"
+
+	"raftsim/internal/failure"
+	"raftsim/internal/wire"
+	"raftsim/raft"
+)
+
+// This file checks that a node votes once per term, also across a restart (Raft paper §5.2, Figure 2).
+
+var voteForgotten = failure.Define(failure.Kind{
+	Check: durablePromises, Code: "two-votes-across-restart", About: failure.Votes | failure.Disk,
+	Rule:    failure.RulePersistVote,
+	Detail:  "{node} voted for {peer} in term {term}, restarted, and voted for {other} in the same term",
+	Summary: "{node} forgets its vote for {peer} in a restart, and votes for {other} in term {term} too (paper Figure 2)",
+})
+
+// vote is a node's latest vote in a term.
+type vote struct {
+	candidate  raft.NodeID
+	boot, disk int
+	// durable is false for a candidate's own vote until it leads: a request may leave before that vote is written.
+	durable bool
+	// events has the first event for each candidate that the node voted for.
+	events []uint64
+}
+
+// grants checks a granted vote.
+func (c *Checker) grants(n *node, m *wire.Message) {
+	number, ok := answeredTerm(m)
+	t := c.terms.find(number)
+	if !ok || t == nil || t.peer(m.To).campaign == nil {
+		return
+	}
+	c.checkVote(n, t, m.To, true)
+	asked := t.peer(m.To).campaign
+	last, known := asked.last, asked.known
+	if m.Request != nil {
+		last, known = lastOf(m.Request)
+	}
+	if known {
+		c.checkUpToDate(n, t, m.To, last)
+	}
+}
+
+func (c *Checker) checkVote(n *node, t *term, candidate raft.NodeID, durable bool) {
+	v := &t.peer(n.id).vote
+	binding := v.candidate != raft.None && v.disk == n.disk && (v.durable || v.boot == n.boot)
+	if binding && v.candidate == candidate {
+		v.durable = v.durable || durable
+		return
+	}
+	if binding {
+		kind, events := failure.TwoVotes, slices.Concat(v.events, c.election(t, v.candidate), c.election(t, candidate))
+		if v.boot < n.boot {
+			kind, events = voteForgotten, append(events, n.restarted)
+		}
+		c.report(kind, failure.Fields{
+			Node: n.id, Peer: v.candidate, Other: candidate, Term: raft.Term(t.number), Events: events,
+		}, n.id, v.candidate, candidate)
+	}
+	if len(v.events) < maxHistory {
+		v.events = append(v.events, c.event)
+	}
+	v.candidate, v.boot, v.disk, v.durable = candidate, n.boot, n.disk, durable
+}
