@@ -44,7 +44,7 @@ func (h *Host) attachments(s *segment) (n uint64) {
 	return n
 }
 
-// findSegment returns the first segment that matches, or nil. It first frees removed segments that are no longer mapped.
+// findSegment returns the first segment that matches, or nil. It first frees unused, removed segments.
 func (h *Host) findSegment(match func(*segment) bool) *segment {
 	h.segments = slices.DeleteFunc(h.segments, func(s *segment) bool {
 		unused := s.removed && h.attachments(s) == 0

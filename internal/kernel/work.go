@@ -23,14 +23,14 @@ const (
 	// spinCalls is the work that finding a spin loop counts for, beyond one call per instruction.
 	spinCalls = 20
 
-	// loopCalls is the number of repeated queries at which a process counts as stuck.
-	loopCalls = 100_000
+	// A process counts as stuck once its repeated queries reach 1/loopShare of the call limit, or maxLoopCalls.
+	loopShare, maxLoopCalls = 32, 200_000
 	// loopRefund is the number of repeated queries that a new one, or a transfer of data, makes up for.
 	loopRefund = 100
 	// loopInterval is the average time between queries from which on a loop counts as polling rather than stuck.
 	loopInterval = 200 * time.Microsecond
-	// loopDelay slows a loop down, so that the event for which it waits has about two seconds to occur.
-	loopDelay = 20 * time.Microsecond
+	// loopDelay slows a loop down, so that the event for which it waits has a few seconds to occur.
+	loopDelay = 50 * time.Microsecond
 )
 
 // debt is an amount of work that time pays off.
@@ -173,7 +173,8 @@ func (t *thread) detectLoop(result int64) {
 		d.add(-loopRefund, h.now, loopInterval)
 		return
 	}
-	if d.add(1, h.now, loopInterval); d.amount > loopCalls/100 {
+	loopCalls := min(h.machine.options.CallLimit/loopShare, maxLoopCalls)
+	if d.add(1, h.now, loopInterval); d.amount > loopCalls/16 {
 		h.now += loopDelay
 	}
 	if d.amount < loopCalls {

@@ -1,0 +1,31 @@
+// Goroutines wait for each other without a system call, and allocate while the GC runs on several Ps.
+package main
+
+import (
+	"fmt"
+	"runtime"
+	"sync"
+	"sync/atomic"
+	"time"
+)
+
+var garbage [2][]byte
+
+func main() {
+	runtime.GOMAXPROCS(4)
+	var turn atomic.Int32
+	var group sync.WaitGroup
+	for player := range int32(2) {
+		group.Go(func() {
+			for round := range int32(2) {
+				for turn.Load() != 2*round+player {
+				}
+				time.Sleep(time.Millisecond)
+				garbage[player] = make([]byte, 4<<20)
+				turn.Add(1)
+			}
+		})
+	}
+	group.Wait()
+	fmt.Println("turns:", turn.Load())
+}
