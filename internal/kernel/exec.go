@@ -111,5 +111,7 @@ func (p *process) execPath(name string, argv, env []string, mask sigset, depth i
 func sysExecveat(t *thread) int64 {
 	n := t.inodeAt(0, t.arg(4))
 	name := cmp.Or(t.readString(t.args[1]), n.Path())
-	return status(t.exec(n, name, t.readStrings(t.args[2]), t.readStrings(t.args[3]), t.mask, 0))
+	check(t.exec(n, name, t.readStrings(t.args[2]), t.readStrings(t.args[3]), t.mask, 0))
+	t.threads[0].priority, t.undumpable = t.priority, false
+	return 0
 }

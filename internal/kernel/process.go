@@ -18,15 +18,16 @@ const maxProcesses, maxThreads = 256, 4096
 
 // inherited is the state that fork copies.
 type inherited struct {
-	host      *Host
-	pgid, sid int
-	cwd       *vfs.Inode
-	umask     uint32
-	limits    [16]unix.Rlimit
-	actions   [maxSignal + 1]tracer.Action
-	exe       *vfs.Inode
-	exePath   string
-	argv      []string
+	host       *Host
+	pgid, sid  int
+	cwd        *vfs.Inode
+	umask      uint32
+	limits     [16]unix.Rlimit
+	actions    [maxSignal + 1]tracer.Action
+	exe        *vfs.Inode
+	exePath    string
+	argv       []string
+	undumpable bool
 }
 
 type process struct {
@@ -128,6 +129,7 @@ func sysClone(t *thread) int64 {
 		p := t.fork(tracee.Process, flags)
 		child = p.addThread(tracee, p.pid, t.mask)
 	}
+	child.priority = t.priority
 	if flags&unix.CLONE_PARENT_SETTID != 0 {
 		store(t, t.args[2], int32(child.tid))
 	}

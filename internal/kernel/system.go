@@ -77,12 +77,6 @@ func sysSysinfo(t *thread) int64 {
 	return 0
 }
 
-func sysGetaffinity(t *thread) int64 {
-	ensure(t.arg(1) >= 8, unix.EINVAL)
-	store(t, t.args[2], uint64(1))
-	return 8
-}
-
 func sysCapget(t *thread) int64 {
 	if load[uint32](t, t.args[0]) == unix.LINUX_CAPABILITY_VERSION_1 {
 		store(t, t.args[1], unix.CapUserData{})
@@ -102,8 +96,14 @@ func sysPrctl(t *thread) int64 {
 		store(t, t.args[1], t.name)
 	case unix.PR_SET_PDEATHSIG:
 		t.deathSignal = t.siginfo(t.arg(1), 0).Signal
-	case unix.PR_SET_DUMPABLE, unix.PR_GET_DUMPABLE, unix.PR_SET_NO_NEW_PRIVS, unix.PR_SET_TIMERSLACK,
-		unix.PR_SET_THP_DISABLE:
+	case unix.PR_GET_PDEATHSIG:
+		store(t, t.args[1], t.deathSignal)
+	case unix.PR_SET_DUMPABLE:
+		ensure(t.args[1] <= 1, unix.EINVAL)
+		t.undumpable = t.args[1] == 0
+	case unix.PR_GET_DUMPABLE:
+		return int64(flagIf(!t.undumpable, 1))
+	case unix.PR_SET_NO_NEW_PRIVS, unix.PR_SET_TIMERSLACK, unix.PR_SET_THP_DISABLE:
 	default:
 		return errno(unix.EINVAL)
 	}

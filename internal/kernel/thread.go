@@ -29,9 +29,10 @@ const freePolls = 64
 // thread is next picked.
 type thread struct {
 	*process
-	tracee *tracer.Thread
-	tid    int
-	name   [16]byte
+	tracee   *tracer.Thread
+	tid      int
+	name     [16]byte
+	priority priority
 
 	call   uint64
 	args   [6]uint64

@@ -20,9 +20,12 @@ func TestThreadsThatSpinOnEachOtherProgress(t *testing.T) {
 	out := t.TempDir()
 	config := kernel.Config{Mounts: map[string]string{"/src": "testdata", "/out": out}}
 	for name, c := range map[string]struct{ build, run []string }{
-		"c":      {nil, []string{compile(t, "work"), "spin"}},
-		"go":     {[]string{"go", "build", "-o", out + "/go", "testdata/spin.go"}, []string{"/out/go"}},
-		"java":   {[]string{"javac", "-d", out, "testdata/Spin.java"}, []string{"java", "-cp", "/out", "Spin"}},
+		"c":  {nil, []string{compile(t, "work"), "spin"}},
+		"go": {[]string{"go", "build", "-o", out + "/go", "testdata/spin.go"}, []string{"/out/go"}},
+		"java": {
+			[]string{"javac", "-d", out, "testdata/Spin.java"},
+			[]string{"java", "-Xbatch", "-cp", "/out", "Spin"}, // only optimized code does not count its turns
+		},
 		"erlang": {nil, []string{"escript", "/src/spin.escript"}},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -101,7 +104,7 @@ func TestKilledChildIsReported(t *testing.T) {
 	assert.Equal(t, []int{int(unix.SIGSEGV)}, signals)
 }
 
-func TestSharedMemoryAndSocketStatesMatchTheRealKernel(t *testing.T) {
+func TestSharedMemorySocketStatesAndPrioritiesMatchTheRealKernel(t *testing.T) {
 	program := compile(t, "ipc")
 	want, err := exec.Command(program).CombinedOutput()
 	require.NoError(t, err)

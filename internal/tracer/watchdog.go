@@ -34,7 +34,8 @@ func (t *Thread) checkLimits(busy time.Duration) {
 	limits := t.tracer.limits
 	if busy > limits.Spin {
 		t.fail(fmt.Errorf("a thread used %v of CPU time without a system call, at address %#x; "+
-			"if it waits for another thread and counts its turns, it must sleep or yield", limits.Spin, t.regs.Rip))
+			"a spin loop that counts its turns must sleep or yield (in Java, all do without -Xbatch)",
+			limits.Spin, t.regs.Rip))
 	}
 	var size, resident int64
 	statm, err := os.ReadFile(fmt.Sprintf("/proc/%d/statm", t.pid))

@@ -3,9 +3,11 @@
 #include <arpa/inet.h>
 #include <errno.h>
 #include <netinet/tcp.h>
+#include <sched.h>
 #include <semaphore.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/resource.h>
 #include <sys/shm.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -72,9 +74,20 @@ static void status(void) {
         if (!strncmp(line, "Threads:", 8) || !strncmp(line, "State:", 6)) fputs(line, stdout);
 }
 
+static void priorities(void) {
+    S(setpriority(PRIO_PROCESS, 0, 30));
+    S(sched_setscheduler(0, SCHED_BATCH, &(struct sched_param){0}));
+    S(sched_setparam(0, &(struct sched_param){1}));
+    S(sched_get_priority_max(SCHED_FIFO));
+    S(sched_setaffinity(0, sizeof(cpu_set_t), &(cpu_set_t){0}));
+    if (!fork()) S(getpriority(PRIO_PROCESS, 0)), S(sched_getscheduler(0)), _exit(0);
+    wait(NULL);
+}
+
 int main(void) {
     setlinebuf(stdout);
     memory();
     sockets();
     status();
+    priorities();
 }
