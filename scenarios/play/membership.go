@@ -63,6 +63,7 @@ func (m *membership) ask() {
 	if leader := m.p.Watch.Leader(); leader != raft.None {
 		for _, w := range m.wanted {
 			m.identify(leader, &w.change)
+			m.p.Watch.MembersChanging()
 			m.p.World.Reconfigure(leader, &w.change)
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"raftsim/checker"
 	"raftsim/raft"
 	"raftsim/raft/kv"
+	"raftsim/scenarios/internal/engine/capability"
 	"raftsim/scenarios/script"
 	"raftsim/scenarios/subject"
 	"raftsim/sim"
@@ -33,8 +34,11 @@ type hidden struct {
 // Meaningful reports whether any message so far mapped to a Raft RPC.
 func (w *Watch) Meaningful() bool { return w.hidden.meaningful }
 
-// Hidden reports whether no node has exposed its role. The leader is then inferred from acknowledged writes.
-func (w *Watch) Hidden() bool { return w.hidden.shown == subject.ShowsNothing }
+// Hidden reports whether neither a node nor the wire shows roles. The leader is then inferred from acknowledged writes.
+func (w *Watch) Hidden() bool { return w.hidden.shown == subject.ShowsNothing && !w.wireShows() }
+
+// rolesFromWire reports whether roles and terms come from decoded messages.
+func (w *Watch) rolesFromWire() bool { return w.hidden.shown == subject.ShowsNothing && w.wireShows() }
 
 // sees takes in what a node shows after it has booted or been looked at.
 func (h *hidden) sees(v subject.View) {
@@ -100,7 +104,9 @@ func (w *Watch) Unjudged(properties []string) []string {
 	h := &w.hidden
 	var all []string
 	for _, name := range properties {
-		if why := h.lacks(name); why != "" {
+		if w.narrowToWire(w.Capabilities()).ByWire(name) {
+			all = append(all, w.wireUnjudged(name)...)
+		} else if why := h.lacks(name); why != "" {
 			all = append(all, name+": "+why)
 		}
 	}
@@ -135,7 +141,9 @@ func (w *Watch) Tells(m script.Metric) bool {
 		return true
 	case script.Bytes:
 		return !w.hidden.unsized
-	case script.Commits, script.LogEntries:
+	case script.Commits:
+		return w.hidden.shown == subject.ShowsAll || w.narrowToWire(w.Capabilities()).Has(capability.WireCommits)
+	case script.LogEntries:
 		return w.hidden.shown == subject.ShowsAll
 	}
 	return !w.Hidden()

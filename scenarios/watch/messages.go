@@ -77,6 +77,9 @@ func (s *said) take(to raft.NodeID, m *raft.Message, last raft.Index) {
 //go:noinline
 func (w *Watch) received() func(to, from raft.NodeID, m sim.Message) {
 	return func(to, from raft.NodeID, m sim.Message) {
+		if w.Mirror != nil {
+			w.Mirror.Received(to, from, m)
+		}
 		rm := subject.MeaningOf(m)
 		if w.promises.hears {
 			w.promises.received(&w.nodes[to], from, rm)
@@ -97,6 +100,9 @@ func (w *Watch) received() func(to, from raft.NodeID, m sim.Message) {
 //go:noinline
 func (w *Watch) sent() func(from, to raft.NodeID, m sim.Message) {
 	return func(from, to raft.NodeID, m sim.Message) {
+		if w.Mirror != nil {
+			w.Mirror.Sent(from, to, m)
+		}
 		rm := subject.MeaningOf(m)
 		switch {
 		case rm == nil:
@@ -158,7 +164,7 @@ func (w *Watch) promised(at checker.Moment, from raft.NodeID, m *raft.Message, k
 
 // requested tells the checker of a read that a client asks for.
 func (w *Watch) requested(to raft.NodeID, c sim.ClientID, q *kv.Request) {
-	if w.Hidden() {
+	if w.hidden.shown == subject.ShowsNothing {
 		w.hidden.asked(to, c, q, w.world.Now())
 	}
 	w.promises.requested(&w.nodes[to], q)
@@ -170,7 +176,7 @@ func (w *Watch) requested(to raft.NodeID, c sim.ClientID, q *kv.Request) {
 
 // answered tells the checker that a request was carried out.
 func (w *Watch) answered(from raft.NodeID, c sim.ClientID, a *sim.Response) {
-	if w.Hidden() && (a.Status == kv.OK || a.Status == kv.Refused) {
+	if w.hidden.shown == subject.ShowsNothing && (a.Status == kv.OK || a.Status == kv.Refused) {
 		leader := from
 		if a.Leader != raft.None && int(a.Leader) < len(w.nodes) {
 			leader = a.Leader // the reply was relayed

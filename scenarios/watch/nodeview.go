@@ -28,13 +28,15 @@ type NodeView struct {
 
 	// stateHidden is set if the node reports nothing, and logHidden if it reports only its role and term.
 	stateHidden, logHidden bool
+	// fromWire is set if the vote, the log and the commit index are those that the node's messages show.
+	fromWire bool
 }
 
 // Views shows every node as it is now, n1 first.
 func (w *Watch) Views() []NodeView {
 	views := make([]NodeView, 0, len(w.all))
 	for _, n := range w.all {
-		v := NodeView{ID: n.ID, Up: n.Up, Paused: w.world.Paused(n.ID), Boots: n.Boot, Status: n.Seen}
+		v := NodeView{ID: n.ID, Up: n.Up, Paused: w.world.Paused(n.ID), Boots: n.Boot, Status: w.Status(n)}
 		v.stateHidden, v.logHidden = w.Hidden(), w.Subject != nil && w.Subject.Server
 		if n.View != nil {
 			if g := n.View.Configuration(); g != nil {
@@ -43,6 +45,9 @@ func (w *Watch) Views() []NodeView {
 			from := v.LastIndex - min(v.LastIndex-v.Base, tailEntries) + 1
 			v.Tail = slices.Clone(subject.Join(n.View, from, v.LastIndex))
 			v.Digest, _ = n.View.Store()
+		}
+		if v.fromWire = w.wireShows() && w.hidden.shown != subject.ShowsAll; v.fromWire && n.Up {
+			v.Tail = w.wireTail(n.ID)
 		}
 		views = append(views, v)
 	}
@@ -67,6 +72,9 @@ func (v NodeView) String() string {
 	switch {
 	case v.stateHidden:
 		return fmt.Sprintf("%v  %s  boot %d", v.ID, strings.TrimSuffix(state, ", was up"), v.Boots)
+	case v.fromWire:
+		return fmt.Sprintf("%v  %s  term %d  vote %v  leader %v  boot %d\n    on the wire: log to %d (term %d)  commit %d",
+			v.ID, state, v.Term, v.Vote, v.Leader, v.Boots, v.LastIndex, v.LastTerm, v.Commit)
 	case v.logHidden:
 		return fmt.Sprintf("%v  %s  term %d  boot %d", v.ID, state, v.Term, v.Boots)
 	}

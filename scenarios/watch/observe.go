@@ -20,6 +20,7 @@ func (w *Watch) booted(id raft.NodeID) {
 	n.Seen, n.said = raft.Status{ID: id}, said{}
 	n.shown = checker.Observation{Node: id, Boot: n.Boot}
 	w.hidden.sees(n.View)
+	w.tapWire(id)
 }
 
 // stopped takes in that a node crashed or halted.
@@ -28,6 +29,12 @@ func (w *Watch) stopped(id raft.NodeID) {
 	if why := w.world.GaveUp(id); why != nil {
 		w.Note("%v gives up because of its disk: %v", id, why)
 		w.states.gaveUp(n)
+	}
+	if w.Mirror != nil {
+		w.Mirror.Stopped(id)
+	}
+	if w.wire != nil {
+		w.wire.Restarted(id)
 	}
 	if !n.Up {
 		w.check.Down(w.moment(), id) // a node that failed during boot may already have applied entries
@@ -50,6 +57,9 @@ func (w *Watch) touched() func(id raft.NodeID) {
 	return func(id raft.NodeID) {
 		if n := &w.nodes[id]; n.View != nil {
 			w.look(n)
+		}
+		if w.wire != nil {
+			w.lookAtWire(&w.nodes[id])
 		}
 		if w.After != nil {
 			w.After()
@@ -76,6 +86,9 @@ func (w *Watch) look(n *Node) {
 		n.incarnation = n.View.Incarnation()
 		if w.hidden.shown != subject.ShowsAll {
 			w.hidden.sees(n.View)
+		}
+		if w.rolesFromWire() {
+			w.wire.nodes[n.ID].showRole(&n.Seen)
 		}
 		w.judge(n, &was)
 		if v, ok := n.View.(administered); ok {
@@ -113,16 +126,21 @@ func (w *Watch) judge(n *Node, was *raft.Status) {
 	}
 	w.progressed(n, was.LastIndex)
 	if s.Role != was.Role || s.Term != was.Term {
-		if s.Role == raft.Leader && w.member(n) {
-			w.Elections++
-		}
-		w.states.roleChanged(n, was)
-		w.UpdateRoles()
+		w.roleChanged(n, was)
 	}
 	w.states.advanced(n)
 	if w.Abstract != nil {
 		w.abstract.changed()
 	}
+}
+
+// roleChanged records that a node has a new role or term.
+func (w *Watch) roleChanged(n *Node, was *raft.Status) {
+	if n.Seen.Role == raft.Leader && w.member(n) {
+		w.Elections++
+	}
+	w.states.roleChanged(n, was)
+	w.UpdateRoles()
 }
 
 // judgeProgress is judge for a node that is as it was but for how far its log has come, which ended at last.

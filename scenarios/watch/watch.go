@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"raftsim/checker"
+	"raftsim/internal/wire"
 	"raftsim/raft"
 	"raftsim/raft/replica"
 	"raftsim/scenarios/script"
@@ -55,6 +56,10 @@ type Watch struct {
 	LongestLog uint64
 	// After is called after every event that touched a node, unless it is nil.
 	After func()
+	// OnWire, if not nil, receives each decoded message within the event that sends or delivers it.
+	OnWire func(m *wire.Message, delivered bool)
+	// Mirror, if not nil, receives the run's messages and faults.
+	Mirror Mirror
 
 	world *sim.World
 	check *checker.Checker
@@ -69,6 +74,7 @@ type Watch struct {
 	finding    *Finding
 	applied    raft.Index
 	promises   promises
+	wire       *wireWatch
 	splitVotes uint64
 	// underWay counts what began, by metric from Candidacies on; begun is when it did last.
 	underWay [script.Gets - script.Candidacies + 1]uint64
@@ -192,6 +198,7 @@ func (w *Watch) Wiped(id raft.NodeID) {
 	n := &w.nodes[id]
 	n.Wiped, n.Blank = true, true
 	w.check.Wiped(w.moment(), id)
+	w.erased(id)
 }
 
 // PutBack records that a node's disk was rolled back, so it may lack acknowledged state.
@@ -199,6 +206,7 @@ func (w *Watch) PutBack(id raft.NodeID) {
 	w.nodes[id].PutBack = true
 	w.promises.forgets(&w.nodes[id])
 	w.check.PutBack(w.moment(), id)
+	w.erased(id)
 }
 
 // ClockSet records a clock jump, which may end the node's lease early.

@@ -110,3 +110,9 @@ func Coverage(d *wire.Dialect) []Rule {
 	add(monotonic, staleTerm.Code, "requests of an earlier term are rejected", leaderTerms|pairs, false)
 	return rules
 }
+
+// ShowsIndexes reports whether a dialect shows how far leaders and followers have come, and whether it shows the
+// commit index.
+func ShowsIndexes(d *wire.Dialect) (logs, commit bool) {
+	return len(missingFields(d, positions|matches)) == 0, len(missingFields(d, commits)) == 0
+}
