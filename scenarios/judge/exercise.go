@@ -30,15 +30,7 @@ func (r *Run) notExercised() []string {
 	if strangers := r.watch.Strangers(); len(strangers) > 0 && (r.expect.replicas || r.expect.membership) {
 		say("%s: wiped and never added again, so its state was not checked", listed(strangers))
 	}
-	clients, answered := &r.scenario.Clients, r.play.Answered()
-	ops, _ := r.play.History().Len()
-	switch {
-	case clients.Count > 0 && clients.Every > 0 && ops == 0:
-		say("clients: no operation was started")
-	case ops > 0 && answered == 0:
-		say("clients: none of %d operations was answered", ops)
-	}
-	if r.expect.history && answered == 0 {
+	if r.expect.history && r.play.Answered() == 0 {
 		say("history: no operation completed, so it is trivially linearizable")
 	}
 	c, n := r.play.World.Counters(), &r.scenario.Network

@@ -135,7 +135,7 @@ func (t *timeline) act(e *entry) {
 		}
 		t.p.Watch.Note("line %d: transfer from %v to %v", e.Position.Line, leader, to)
 	case script.Burst:
-		e.burst = t.p.clients.burst(a.Requests, a.Within)
+		e.burst = t.p.clients.Burst(a.Requests, a.Within)
 		e.effects = a.Requests
 		t.p.Watch.Note("line %d: burst of %d requests", e.Position.Line, a.Requests)
 	}
@@ -306,7 +306,7 @@ func (t *timeline) apply(e *entry) int {
 		}
 	}
 	if len(e.nodes) == len(t.p.Watch.Nodes()) {
-		w.SetClientLink(t.p.clients.link(t.p.Link(raft.None, raft.None)))
+		w.SetClientLink(t.p.clientLink(t.p.Link(raft.None, raft.None)))
 	}
 	return set
 }

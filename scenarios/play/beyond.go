@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"raftsim/scenarios/internal/engine/capability"
 	"raftsim/scenarios/internal/engine/faultmodel"
 	"raftsim/scenarios/script"
 	"raftsim/scenarios/subject"
@@ -13,7 +14,7 @@ import (
 // an action are reported as skipped.
 func (p *Play) Beyond() string {
 	// A program with this feature uses the names of the RPCs as its message types.
-	declared := p.clients.plain && p.subject != nil && p.subject.Has(subject.NamedRPCs)
+	declared := !p.caps.Has(capability.Sessions) && p.caps.Features.Has(subject.NamedRPCs)
 	if !declared && !p.Watch.Meaningful() && p.names() {
 		return "its messages do not identify their RPC"
 	}
@@ -56,9 +57,11 @@ func (t *timeline) ask(e *entry) {
 		}
 	}
 	// A fault that selects messages by name is still injected, because the subject's own message names may match.
-	feature := faultmodel.Feature(e.Action)
-	if e.beyond == "" && feature != "" && feature != subject.NamedRPCs && !t.p.subject.Has(feature) {
-		e.beyond = "the subject lacks the feature " + feature
+	if feature := faultmodel.Feature(e.Action); feature != subject.NamedRPCs {
+		e.beyond = cmp.Or(e.beyond, t.p.caps.Feature(feature).Reason)
+	}
+	if _, ok := e.Action.(script.Burst); ok {
+		e.beyond = t.p.caps.Need(capability.Writes).Reason
 	}
 	t.beyond = cmp.Or(t.beyond, e.beyond)
 }

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"raftsim/raft"
-	"raftsim/raft/kv"
+	"raftsim/scenarios/internal/engine/capability"
 	"raftsim/sim"
 )
 
@@ -25,14 +25,12 @@ type contact struct{ first, last time.Duration }
 // heartbeat interval since the last membership change.
 func (p *Play) Unsettled(id raft.NodeID) bool {
 	c := p.contacts.spans[id]
-	return p.runsServers() && (p.Changing() || c.last-c.first < p.Scenario.Cluster.Heartbeat)
+	return p.caps.Has(capability.Founders) && (p.Changing() || c.last-c.first < p.Scenario.Cluster.Heartbeat)
 }
 
-func (p *Play) runsServers() bool { return p.subject != nil && p.subject.Server }
-
 // noteContacts records the servers that are in contact with a node that has just answered a client.
-func (p *Play) noteContacts(answering raft.NodeID, op kv.Op) {
-	if !p.runsServers() || p.contacts.reconfigured && op == kv.Get {
+func (p *Play) noteContacts(answering raft.NodeID, write bool) {
+	if !p.caps.Has(capability.Founders) || p.contacts.reconfigured && !write {
 		return
 	}
 	for _, n := range p.Watch.Nodes() {

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"raftsim/raft"
+	"raftsim/scenarios/internal/engine/capability"
 	"raftsim/scenarios/script"
 )
 
@@ -18,19 +19,14 @@ const Unchanged = "the membership change was not committed"
 // during an entry.
 func (p *Play) Untried(quiet func(*script.Entry) bool) []string {
 	var missing []string
-	if what := p.clients.unasked(); what != "" {
-		missing = append(missing, what)
-	}
-	if pr := p.clients.prober; pr != nil && !pr.exercised && p.timeline.closed {
-		missing = append(missing, "clients: probe_stale found no node to probe")
-	}
+	idle := p.Scenario.Clients.Count == 0 || !p.caps.Has(capability.Writes)
 	for i := range p.timeline.entries {
 		e := &p.timeline.entries[i]
-		if what := p.lack(e, p.clients.spec.Count == 0 || quiet(e.Entry)); what != "" {
+		if what := p.lack(e, idle || quiet(e.Entry)); what != "" {
 			missing = append(missing, fmt.Sprintf("line %d%s: %s: %s", e.Position.Line, round(e), e.Action.Verb(), what))
 		}
 	}
-	return missing
+	return append(missing, p.clients.Untried()...)
 }
 
 // Fault counts how often one kind of fault was requested and how often it took effect. For per-message network faults,
@@ -102,7 +98,7 @@ func (e *entry) lack(quiet bool) string {
 		return "no message was held"
 	case quiet:
 		return ""
-	case e.burst != nil && e.burst.answered == 0:
+	case e.burst != nil && e.burst.Answered == 0:
 		return "none of its requests was answered"
 	}
 	if _, ok := e.Action.(script.Partition); ok && e.Trigger.Ends() && e.phase == done && e.acknowledged == 0 {

@@ -50,22 +50,8 @@ func (p *Play) measureLeader() { p.meter.Leader(p.World.Now(), p.ReachableLeader
 // acted is called after a timeline entry has started or ended.
 func (p *Play) acted() {
 	p.measureLeader()
-	if p.clients.prober != nil {
-		p.clients.prober.survey()
-	}
+	p.clients.FaultsChanged()
 	if p.afterEvent != nil {
 		p.afterEvent()
-	}
-}
-
-func (c *client) measureBegin(write bool) {
-	if !c.task.active() {
-		c.w.p.meter.Begin(c.w.p.World.Now(), int(c.host), write)
-	}
-}
-
-func (c *client) measureEnd(answered bool) {
-	if !c.task.active() {
-		c.w.p.meter.End(c.w.p.World.Now(), int(c.host), answered)
 	}
 }

@@ -7,7 +7,9 @@ import (
 
 	"raftsim/raft"
 	"raftsim/raft/replica"
+	"raftsim/scenarios/internal/engine/capability"
 	"raftsim/scenarios/internal/engine/measure"
+	"raftsim/scenarios/internal/engine/workload"
 	"raftsim/scenarios/script"
 	"raftsim/scenarios/subject"
 	"raftsim/scenarios/watch"
@@ -32,6 +34,8 @@ type Config struct {
 	Memory *sim.Memory
 	// Subject decides which actions are supported. It is nil for the built-in Raft.
 	Subject *subject.Subject
+	// Workload, if not nil, replaces the workload that the subject's capabilities select.
+	Workload func(workload.Env) workload.Workload
 }
 
 // Play is a scenario being executed.
@@ -42,9 +46,10 @@ type Play struct {
 
 	boot       func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error)
 	subject    *subject.Subject
+	caps       capability.Set
 	happened   func(verb string)
 	timeline   timeline
-	clients    workload
+	clients    workload.Workload
 	memory     *sim.Memory
 	membership membership
 	meter      measure.Recorder
@@ -56,7 +61,10 @@ type Play struct {
 // New sets up a scenario's simulation at time 0.
 func New(c Config) (*Play, error) {
 	p := &Play{Scenario: c.Scenario, boot: c.Boot, subject: c.Subject, happened: c.Happened, memory: c.Memory}
-	p.clients.plain = c.Plain
+	p.caps, p.clients = c.Subject.Capabilities(), workload.None{}
+	if c.Plain {
+		p.caps = p.caps.Without(capability.Sessions)
+	}
 	if p.happened == nil {
 		p.happened = func(string) {}
 	}
@@ -65,9 +73,7 @@ func New(c Config) (*Play, error) {
 	o.Scenario = c.Scenario
 	o.RolesChanged = func() {
 		p.timeline.wake()
-		if p.clients.prober != nil {
-			p.clients.prober.rolesChanged()
-		}
+		p.clients.RolesChanged()
 		p.measureLeader()
 	}
 	o.MembersChanged = func() {
@@ -89,7 +95,10 @@ func New(c Config) (*Play, error) {
 		hooks.Log = func(id raft.NodeID, line string) { c.Watch.Log(p.World.Now(), id, line) }
 	}
 	link := BaseLink(c.Scenario.Network)
-	p.World = sim.New(sim.Config{Seed: c.Seed, Link: link, ClientLink: p.clients.link(link), Disk: BaseDisk(), Hooks: hooks, Name: name, Memory: c.Memory})
+	p.World = sim.New(sim.Config{
+		Seed: c.Seed, Link: link, ClientLink: p.clientLink(link), Disk: BaseDisk(), Hooks: hooks, Name: name,
+		Memory: c.Memory,
+	})
 	p.Watch.Attach(p.World)
 	p.timeline.init(p)
 	for _, n := range p.Watch.Nodes() {
@@ -100,14 +109,14 @@ func New(c Config) (*Play, error) {
 		}
 	}
 	p.setTopology()
-	p.clients.init(p)
+	p.startWorkload(c.Workload)
 	p.timeline.schedule()
 	return p, nil
 }
 
 // Close stops new client requests and cancels timeline entries that have not started. Work in progress continues.
 func (p *Play) Close() {
-	p.clients.stop()
+	p.clients.Stop()
 	p.timeline.close()
 	p.endSlowApply()
 	p.meter.Close(p.World.Now())
@@ -151,8 +160,8 @@ func (p *Play) options() replica.Options {
 
 // applied is told of every entry that a node's state machine takes in.
 func (p *Play) applied(id raft.NodeID, a replica.Applied) {
-	if p.Watch.Applied(id, a) && a.Session != 0 {
-		p.clients.tookEffect(a.Session, a.Seq, a.Entry.Index)
+	if p.Watch.Applied(id, a) {
+		p.clients.Applied(a)
 	}
 }
 

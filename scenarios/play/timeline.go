@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"raftsim/raft"
+	"raftsim/scenarios/internal/engine/workload"
 	"raftsim/scenarios/script"
 	"raftsim/sim"
 )
@@ -62,7 +63,7 @@ type entry struct {
 	beyond string
 	// writes is how many writes had been acknowledged when it started, acknowledged how many were while it lasted.
 	writes, acknowledged uint64
-	burst                *burst
+	burst                *workload.Burst
 	// faults is what the disks had failed when it started; once it is undone, what they failed while it lasted.
 	faults int
 	// held is how many messages had been held when it started; once it is undone, how many were while it lasted.
@@ -198,7 +199,7 @@ func (t *timeline) start(i int) {
 		t.p.Watch.Note("line %d: %s starts late, now that a node matches its selector", e.Position.Line, e.Action.Verb())
 	}
 	e.phase, e.started = active, t.p.World.Now()
-	e.writes = t.p.clients.written
+	e.writes = t.p.clients.Counts().Written
 	t.p.happened(e.Action.Verb())
 	for m := script.Candidacies; m <= script.Gets; m++ {
 		if t.p.Watch.JustBegan(m) {
@@ -230,7 +231,7 @@ func (t *timeline) end(i int) {
 	if e.phase == active {
 		t.undo(e)
 		t.p.acted()
-		e.acknowledged = t.p.clients.written - e.writes
+		e.acknowledged = t.p.clients.Counts().Written - e.writes
 		e.phase = done
 	}
 }

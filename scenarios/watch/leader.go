@@ -15,6 +15,11 @@ type leadership struct {
 // Led reports whether a majority follows a leader.
 func (w *Watch) Led() bool { return w.leadership.now }
 
+// LedSince reports whether a node has been a leader without interruption since a time.
+func (w *Watch) LedSince(id raft.NodeID, since time.Duration) bool {
+	return w.nodes[id].led.always(since)
+}
+
 // LastLed is when a majority last followed a leader; ok is false when none ever did.
 func (w *Watch) LastLed() (at time.Duration, ok bool) {
 	if w.leadership.now {

@@ -97,6 +97,8 @@ type Set struct {
 	Hints []Hint
 	// Waived lists the checks, or parts such as "promises/pre-vote", that the subject does not guarantee.
 	Waived []string
+	// MaxVoters, unless it is 0, limits how many members vote. The subject chooses which.
+	MaxVoters int
 	// Features reports the optional features of the Raft. The subject fills it in.
 	Features interface{ Has(feature string) bool }
 }

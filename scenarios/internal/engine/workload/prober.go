@@ -1,4 +1,4 @@
-package play
+package workload
 
 import (
 	"slices"
@@ -23,7 +23,7 @@ const (
 // each suspect node. It writes only a key of its own, because overwriting another could hide a lost write. Probes are
 // part of the history, but not of the measurements.
 type prober struct {
-	w     *workload
+	w     *KeyValue
 	nodes []probedNode // by node ID
 	idle  []*client
 	// leader is the most recent leader, and term its term.
@@ -54,16 +54,16 @@ type probeTask struct {
 
 func (t probeTask) active() bool { return t.node != raft.None }
 
-func newProber(w *workload) *prober {
+func newProber(w *KeyValue) *prober {
 	w.keys = append(w.keys, "")
 	w.seen = append(w.seen, "")
-	pr := &prober{w: w, nodes: make([]probedNode, len(w.p.Watch.Nodes())+1)}
-	w.p.World.At(pr.interval(), pr.tick)
+	pr := &prober{w: w, nodes: make([]probedNode, len(w.Watch.Nodes())+1)}
+	w.World.At(pr.interval(), pr.tick)
 	return pr
 }
 
-func (pr *prober) now() time.Duration      { return pr.w.p.World.Now() }
-func (pr *prober) election() time.Duration { return pr.w.p.Scenario.Cluster.ElectionTimeout.Max }
+func (pr *prober) now() time.Duration      { return pr.w.World.Now() }
+func (pr *prober) election() time.Duration { return pr.w.Scenario.Cluster.ElectionTimeout.Max }
 func (pr *prober) interval() time.Duration { return pr.election() / 3 }
 
 func (pr *prober) ownKey() uint64 { return uint64(pr.w.spec.Keys) }
@@ -72,23 +72,23 @@ func (pr *prober) suspect(id raft.NodeID) bool { return pr.now() < pr.nodes[id].
 
 // disturbed reports whether a node may be missing writes right now.
 func (pr *prober) disturbed(n *watch.Node) bool {
-	p := pr.w.p
-	if !n.Up || p.World.Paused(n.ID) {
+	w := pr.w
+	if !n.Up || w.World.Paused(n.ID) {
 		return n.Boot > 0
 	}
-	if n.Seen.Role == raft.Leader && n.ID != p.Watch.Leader() {
+	if n.Seen.Role == raft.Leader && n.ID != w.Watch.Leader() {
 		return true
 	}
-	return !p.Watch.Members.Quorum(func(v raft.Member) bool {
-		return v.ID == n.ID || p.delivers(v.ID, n.ID) && p.delivers(n.ID, v.ID)
+	return !w.Watch.Members.Quorum(func(v raft.Member) bool {
+		return v.ID == n.ID || w.Delivers(v.ID, n.ID) && w.Delivers(n.ID, v.ID)
 	})
 }
 
 // survey updates the suspects and reports whether one of them is up.
 func (pr *prober) survey() bool {
 	found := false
-	for _, n := range pr.w.p.Watch.Nodes() {
-		if pr.disturbed(n) || pr.w.p.applyTime(n.ID).Max > 0 {
+	for _, n := range pr.w.Watch.Nodes() {
+		if pr.disturbed(n) || pr.w.AppliesSlowly(n.ID) {
 			pr.nodes[n.ID].suspectUntil = pr.now() + pr.election()
 		}
 		found = found || n.Up && pr.suspect(n.ID)
@@ -103,24 +103,24 @@ func (pr *prober) tick() {
 	if pr.survey() && pr.writers == 0 {
 		pr.write()
 	}
-	pr.w.p.World.At(pr.now()+pr.interval(), pr.tick)
+	pr.w.World.At(pr.now()+pr.interval(), pr.tick)
 }
 
 // rolesChanged probes a new leader at once: it may have lost the last write or not applied it yet, and its predecessor
 // is most likely to serve a stale read right after its first write.
 func (pr *prober) rolesChanged() {
 	pr.survey()
-	leader, previous := pr.w.p.Watch.Leader(), pr.leader
-	if leader == raft.None || leader == previous && pr.w.p.Watch.Node(leader).Seen.Term == pr.term {
+	leader, previous := pr.w.Watch.Leader(), pr.leader
+	if leader == raft.None || leader == previous && pr.w.Watch.Node(leader).Seen.Term == pr.term {
 		return
 	}
 	pr.leader = leader
-	pr.term = pr.w.p.Watch.Node(leader).Seen.Term
+	pr.term = pr.w.Watch.Node(leader).Seen.Term
 	if previous == raft.None {
 		return
 	}
 	pr.nodes[previous].suspectUntil = pr.now() + pr.election()
-	pr.w.p.World.At(pr.now(), func() {
+	pr.w.World.At(pr.now(), func() {
 		pr.read(leader, pr.clientKey)
 		pr.write()
 	})
@@ -129,7 +129,7 @@ func (pr *prober) rolesChanged() {
 // healthy returns the first undisturbed node from id on, or [raft.None]. Writes avoid the others, because some Rafts
 // serve stale reads only while they have no pending write.
 func (pr *prober) healthy(id raft.NodeID) raft.NodeID {
-	nodes := pr.w.p.Watch.Nodes()
+	nodes := pr.w.Watch.Nodes()
 	for i := range nodes {
 		if n := nodes[(int(id)-1+i)%len(nodes)]; n.Up && !pr.disturbed(n) {
 			return n.ID
@@ -140,7 +140,7 @@ func (pr *prober) healthy(id raft.NodeID) raft.NodeID {
 
 func (pr *prober) write() {
 	target := pr.healthy(max(pr.leader, 1))
-	if target != pr.leader && !pr.w.p.Watch.Hidden() {
+	if target != pr.leader && !pr.w.Watch.Hidden() {
 		return // a follower would forward the write to the disturbed leader
 	}
 	if target != raft.None && pr.writers < maxProbes && pr.start(probeTask{target, kv.Put, pr.ownKey()}) {
@@ -153,7 +153,7 @@ func (pr *prober) acknowledged(key uint64) {
 	if key != pr.ownKey() {
 		pr.clientKey = key
 	}
-	for _, n := range pr.w.p.Watch.Nodes() {
+	for _, n := range pr.w.Watch.Nodes() {
 		probed := &pr.nodes[n.ID]
 		due := probed.lastLeader != pr.leader || pr.now()-probed.lastRead >= pr.interval()/2
 		if due && n.Up && pr.suspect(n.ID) {
@@ -187,7 +187,7 @@ func (pr *prober) start(task probeTask) bool {
 	c.task = task
 	c.target = task.node
 	// Operations whose times touch count as concurrent, so a read must begin strictly after the write has returned.
-	pr.w.p.World.At(pr.now()+time.Microsecond, c.begin)
+	pr.w.World.At(pr.now()+time.Microsecond, c.begin)
 	return true
 }
 

@@ -1,4 +1,4 @@
-package play
+package workload
 
 import (
 	"strconv"
@@ -7,6 +7,7 @@ import (
 
 	"raftsim/raft"
 	"raftsim/raft/kv"
+	"raftsim/scenarios/script"
 	"raftsim/sim"
 )
 
@@ -17,7 +18,7 @@ import (
 // The rate is what a client asks at most: where an operation takes longer than the interval, the next begins when it is over,
 // and what was missed is not made up for.
 type client struct {
-	w       *workload
+	w       *KeyValue
 	host    sim.ClientID
 	session kv.SessionID
 	seq     uint64
@@ -29,7 +30,7 @@ type client struct {
 	due time.Duration
 	// oneShot clients have no rate of their own: they work for bursts, and burst is the one they work for now.
 	oneShot bool
-	burst   *burst
+	burst   *Burst
 	// task is set for the prober's clients.
 	task probeTask
 
@@ -72,11 +73,10 @@ func (c *client) Wake() {
 	case c.resting:
 		c.send()
 	default:
-		if c.tries++; c.tries == mostTries || !c.mayAskAgain() || c.pinned() {
+		if c.tries++; c.tries == mostTries || !c.mayRetry() || c.pinned() {
 			c.giveUp()
 			return
 		}
-		c.w.retried++
 		c.silent = c.target
 		c.next()
 		c.send()
@@ -93,34 +93,27 @@ func (c *client) begin() {
 	c.seq++
 	c.choose()
 	c.measureBegin(c.request.Op != kv.Get)
-	c.asked = c.w.p.World.Now()
+	c.asked = c.w.World.Now()
 	c.handle = c.w.history.Call(uint64(c.host), &c.request, c.asked)
-	c.w.began(c.session, sessionAt{c.seq, c.handle})
+	c.w.began(&c.request, c.handle)
 	c.busy, c.tries = true, 0
 	if c.w.spec.ReadsAnywhere && c.request.Op == kv.Get {
-		c.target = c.after(1 + raft.NodeID(c.w.p.World.HostDraw(c.host, "read at", uint64(len(c.w.p.Watch.Nodes())))))
+		c.target = c.after(1 + raft.NodeID(c.w.World.HostDraw(c.host, "read at", uint64(len(c.w.Watch.Nodes())))))
 	}
 	c.send()
 }
 
 // choose draws what to do.
 func (c *client) choose() {
-	p, mix := c.w.p, &c.w.spec.Mix
-	c.key = p.World.HostDraw(c.host, "key", uint64(c.w.spec.Keys))
+	c.key = c.w.World.HostDraw(c.host, "key", uint64(c.w.spec.Keys))
 	q := kv.Request{Session: c.session, Seq: c.seq, Key: c.w.key(c.key)}
-	share := p.World.HostDraw(c.host, "operation", 1_000_000)
-	for _, op := range [...]struct {
-		kv.Op
-		share uint64
-	}{
-		{kv.Get, uint64(mix.Get)}, {kv.Put, uint64(mix.Put)}, {kv.Append, uint64(mix.Append)},
-		{kv.CAS, uint64(mix.CAS)}, {kv.Delete, uint64(mix.Delete)},
-	} {
-		if share < op.share {
-			q.Op = op.Op
+	draw := script.PPM(c.w.World.HostDraw(c.host, "operation", 1_000_000))
+	for _, s := range c.w.shares() {
+		if draw < s.share {
+			q.Op = s.op
 			break
 		}
-		share -= op.share
+		draw -= s.share
 	}
 	if c.task.active() {
 		c.key = c.task.key
@@ -134,7 +127,7 @@ func (c *client) choose() {
 		c.values++
 		q.Value = c.value()
 	}
-	c.plainly(&q)
+	c.substitute(&q)
 	c.request = q
 }
 
@@ -152,19 +145,19 @@ func (c *client) value() string {
 // send asks the target, and waits.
 func (c *client) send() {
 	c.resting = false
-	now, timeout := c.w.p.World.Now(), c.w.spec.Timeout
+	now, timeout := c.w.World.Now(), c.w.spec.Timeout
 	if c.task.active() {
 		timeout = c.aim()
 	}
-	c.w.p.World.Request(c.host, c.target, &c.request)
-	c.w.p.World.WakeAt(c.host, now+timeout)
+	c.w.World.Request(c.host, c.target, &c.request)
+	c.w.World.WakeAt(c.host, now+timeout)
 }
 
 // rest waits a little before it asks again, so that a cluster without a leader is not run down.
 func (c *client) rest() {
 	c.resting, c.hops = true, 0
 	pause := c.w.spec.Timeout / 16
-	c.w.p.World.WakeAt(c.host, c.w.p.World.Now()+pause/2+c.draw("rest", pause))
+	c.w.World.WakeAt(c.host, c.w.World.Now()+pause/2+c.draw("rest", pause))
 }
 
 // next turns to another node.
@@ -178,8 +171,8 @@ func (c *client) next() {
 
 // after is the node that comes after another when going round those there are. Who is to join one day is not there.
 func (c *client) after(id raft.NodeID) raft.NodeID {
-	nodes := raft.NodeID(len(c.w.p.Watch.Nodes()) + 1 - 1)
-	for id = id%nodes + 1; int(id) > c.w.p.Scenario.Cluster.Nodes && c.w.p.World.Boots(id) == 0; {
+	nodes := raft.NodeID(len(c.w.Watch.Nodes()) + 1 - 1)
+	for id = id%nodes + 1; int(id) > c.w.Scenario.Cluster.Nodes && c.w.World.Boots(id) == 0; {
 		id = id%nodes + 1
 	}
 	return id
@@ -190,7 +183,7 @@ func (c *client) draw(purpose string, n time.Duration) time.Duration {
 	if n <= 0 {
 		return 0
 	}
-	return time.Duration(c.w.p.World.HostDraw(c.host, purpose, uint64(n)+1))
+	return time.Duration(c.w.World.HostDraw(c.host, purpose, uint64(n)+1))
 }
 
 // Answered implements [sim.Host].
@@ -204,58 +197,60 @@ func (c *client) Answered(from raft.NodeID, a *sim.Response) {
 		if c.opening {
 			c.opened(a.Opened)
 		} else {
-			if c.request.Op == kv.Get {
-				c.w.p.Watch.ReadServed(from, c.asked)
-			}
 			c.finish(a.Result)
 		}
 	case kv.Refused:
 		c.target, c.hops, c.silent = from, 0, raft.None
 		c.refused()
 	case kv.Expired:
-		c.w.p.Watch.SessionExpired()
+		c.w.Watch.SessionExpired()
 		c.expired()
 	case kv.Busy:
-		c.w.p.Watch.TurnedAway()
+		c.w.Watch.TurnedAway()
 		if c.resting || c.w.stopped || from != c.target {
 			return // an answer to an earlier try
 		}
-		c.w.retried++
 		c.rest() // nothing was done, and nobody else could do it
 	case kv.NotLeader, kv.Unknown:
 		// In Maelstrom's protocol, the node that a request was forwarded to may reply.
-		if c.resting || c.w.stopped || from != c.target && !c.w.plain {
+		if c.resting || c.w.stopped || from != c.target && c.w.sessions() {
 			return // an answer to an earlier try
 		}
-		if a.Status == kv.Unknown && !c.mayAskAgain() || c.readOverdue() || c.pinned() {
+		if a.Status == kv.Unknown && !c.mayRetry() || c.readOverdue() || c.pinned() {
 			c.giveUp()
 			return
 		}
-		c.w.p.Watch.ReadRefused(c.request.Op)
-		c.w.retried++
-		known := a.Leader != raft.None && a.Leader != from && a.Leader != c.silent && int(a.Leader) < len(c.w.p.Watch.Nodes())+1
+		c.w.Watch.ReadRefused(c.request.Op)
+		known := a.Leader != raft.None && a.Leader != from && a.Leader != c.silent && int(a.Leader) < len(c.w.Watch.Nodes())+1
 		if known {
 			c.target = a.Leader
 		} else {
 			c.next()
 		}
-		if c.hops++; known && c.hops < len(c.w.p.Watch.Nodes())+1 {
+		if c.hops++; known && c.hops < len(c.w.Watch.Nodes())+1 {
 			c.send()
 		} else {
 			c.rest()
 		}
 	default:
-		c.w.p.Watch.Fault("a node rejected a request as invalid: " + c.request.Op.String() + " " + c.request.Key)
+		c.w.rejectedAsInvalid(&c.request)
 	}
 }
 
 // finish ends an operation that was answered.
 func (c *client) finish(seen kv.Result) {
 	w := c.w
-	w.history.Return(c.handle, seen, w.p.World.Now())
-	w.answered++
+	if c.request.Op == kv.Get && w.mayBeStale(c.target, c.asked) {
+		w.history.Discard(c.handle)
+		w.checkStale(c.target, c.request.Key, seen.Value)
+	}
+	w.history.Return(c.handle, seen, w.World.Now())
+	service := &w.services[c.request.Op]
+	service.served = service.served || c.request.Op != kv.CAS || seen.Swapped
+	service.answeredAt, service.outage = w.World.Now(), Outage{}
 	switch c.request.Op {
 	case kv.Get:
+		w.Watch.ReadServed(c.target, c.asked)
 		w.seen[c.key] = seen.Value
 	case kv.Put:
 		w.seen[c.key] = c.request.Value
@@ -265,10 +260,12 @@ func (c *client) finish(seen kv.Result) {
 		w.seen[c.key] = seen.Value
 		if seen.Swapped {
 			w.seen[c.key] = c.request.Value
+		} else {
+			w.checkRefused(&c.request)
 		}
 	}
 	if c.request.Op != kv.Get {
-		w.written++
+		w.counts.Written++
 		if w.prober != nil {
 			w.prober.acknowledged(c.key)
 		}
@@ -279,21 +276,25 @@ func (c *client) finish(seen kv.Result) {
 // refused ends an operation that wrote nothing. A failed compare-and-set stays in the history, because it claims that
 // the key did not hold the expected value.
 func (c *client) refused() {
-	if c.request.Op == kv.CAS {
-		c.w.history.Refused(c.handle, c.w.p.World.Now())
+	if service := &c.w.services[c.request.Op]; c.request.Op == kv.CAS {
+		c.w.history.Refused(c.handle, c.w.World.Now())
+		service.answeredAt, service.outage = c.w.World.Now(), Outage{}
 	} else {
 		c.w.history.Discard(c.handle)
+		service.asked--
+		service.failed(c.request.Op, c.asked)
 	}
-	c.w.answered++
+	c.w.checkRefused(&c.request)
 	c.answered()
 }
 
 // answered goes on after an answer.
 func (c *client) answered() {
 	c.measureEnd(true)
-	c.w.p.noteContacts(c.target, c.request.Op)
+	c.w.counts.Answered++
+	c.w.Served(c.target, c.request.Op != kv.Get)
 	if c.burst != nil {
-		c.burst.answered++
+		c.burst.Answered++
 	}
 	c.over()
 }
@@ -307,7 +308,10 @@ func (c *client) giveUp() {
 	}
 	c.w.history.Lost(c.handle)
 	c.measureEnd(false)
-	c.session, c.seq = c.w.newSession(), 0
+	if !c.task.active() {
+		c.w.services[c.request.Op].failed(c.request.Op, c.asked)
+	}
+	c.session, c.seq = c.w.NewSession(), 0
 	c.over()
 }
 
@@ -352,8 +356,20 @@ func (c *client) over() {
 		return
 	}
 	every := c.w.spec.Every
-	c.due = max(c.due+every/2+c.draw("interval", every), c.w.p.World.Now())
+	c.due = max(c.due+every/2+c.draw("interval", every), c.w.World.Now())
 	if !c.w.stopped {
-		c.w.p.World.WakeAt(c.host, c.due)
+		c.w.World.WakeAt(c.host, c.due)
+	}
+}
+
+func (c *client) measureBegin(write bool) {
+	if !c.task.active() {
+		c.w.Meter.Begin(c.w.World.Now(), int(c.host), write)
+	}
+}
+
+func (c *client) measureEnd(answered bool) {
+	if !c.task.active() {
+		c.w.Meter.End(c.w.World.Now(), int(c.host), answered)
 	}
 }

@@ -1,0 +1,62 @@
+package workload
+
+import (
+	"time"
+
+	"raftsim/raft/kv"
+)
+
+// service records how one kind of operation has fared. A history without completed operations is linearizable, so only
+// this record shows a subject that rejects every request.
+type service struct {
+	// asked counts the operations, except writes that were refused.
+	asked uint64
+	// served is set once an operation has had its full effect, which for a cas means that it swapped.
+	served bool
+	// answeredAt is the time of the last answer.
+	answeredAt time.Duration
+	// outage covers the operations that started after answeredAt and failed. Its Op is "" if there are none.
+	outage Outage
+}
+
+// trackedOps is the order in which outages are reported.
+var trackedOps = [...]kv.Op{kv.Put, kv.Get, kv.CAS, kv.Append, kv.Delete}
+
+// failed records an operation that was abandoned, refused or is overdue.
+func (s *service) failed(op kv.Op, started time.Duration) {
+	switch {
+	case started < s.answeredAt:
+	case s.outage.Op == "":
+		s.outage = Outage{Op: op.String(), First: started, Latest: started}
+	default:
+		s.outage.First, s.outage.Latest = min(s.outage.First, started), max(s.outage.Latest, started)
+	}
+}
+
+// neverServed reports whether a subject without sessions, which may show nothing but its replies, was asked for an
+// operation and never performed one.
+func (w *KeyValue) neverServed(op kv.Op) bool {
+	return !w.sessions() && w.services[op].asked > 0 && !w.services[op].served
+}
+
+// Unserved implements [Workload].
+func (w *KeyValue) Unserved() (Outage, bool) {
+	for _, op := range trackedOps {
+		if w.neverServed(op) {
+			return Outage{Op: op.String(), Never: true}, true
+		}
+	}
+	// A client retries a rejected request indefinitely, so one in flight counts once it is overdue.
+	services := w.services
+	for _, c := range w.clients {
+		if c.busy && !c.opening && !c.task.active() && min(w.World.Now(), w.Scenario.Duration)-c.asked > w.spec.Timeout {
+			services[c.request.Op].failed(c.request.Op, c.asked)
+		}
+	}
+	for _, op := range trackedOps {
+		if outage := services[op].outage; outage.Op != "" {
+			return outage, true
+		}
+	}
+	return Outage{}, false
+}
