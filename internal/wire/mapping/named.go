@@ -100,8 +100,8 @@ type extraction struct {
 	spare []string
 }
 
-// message returns the message, or nil if the record is not Raft's. Every request has a term, and a reply has a term or
-// an outcome.
+// message returns the message, or nil if the record is not Raft's. Only a reply with a field as specific as
+// vote_granted may lack a term: {"ok": true} may merely confirm the receipt of a one-way message.
 func (x *extraction) message() *wire.Message {
 	if x.kind == 0 {
 		return nil
@@ -147,7 +147,7 @@ func (x *extraction) message() *wire.Message {
 	case wire.SnapshotReply:
 		outcome(success)
 	}
-	if x.kind.IsReply() && m.Has != 0 || m.Has.All(wire.HasTerm) {
+	if m.Has.All(wire.HasTerm) || x.kind == wire.VoteReply && x.mapper.shapeOf(x.fields).granted {
 		return m
 	}
 	return nil
