@@ -8,10 +8,10 @@ COMPOSE ?= docker-compose
 TRIM ?= -trimpath
 
 # ./... skips the tools in .ci.
-ALL = ./... ./.ci/determinism ./.ci/dist ./.ci/long ./.ci/module ./.ci/realbugs
+ALL = ./... $(sort $(dir $(wildcard ./.ci/*/*.go)))
 
 # Without PGO and vet (lint runs vet), no package is compiled twice. Tests that build programs inherit these flags.
-test sweep mutation crash-live: export GOFLAGS += -pgo=off -vet=off
+test sweep servers mutation crash-live: export GOFLAGS += -pgo=off -vet=off
 
 # The race detector is slow, so it covers only packages that start goroutines.
 RACED = ./scenarios/fuzz ./scenarios/live ./raft/server/...
@@ -26,7 +26,7 @@ SEEDS ?= 50
 OUT ?= bin/module
 
 .PHONY: help build test sweep others race race-tests lint bench bench-live crash-live profile generate image up down module dist ci
-.PHONY: mutation bench-compare real-bugs
+.PHONY: servers mutation bench-compare real-bugs
 
 help: ## list the targets
 	@sed -n 's/^\([a-z-]*\):.*## /  make \1\t/p' $(MAKEFILE_LIST) | expand -t 20
@@ -40,6 +40,10 @@ test: ## run the short tests, in about three minutes
 sweep: ## run the long tests: 50 seeds per scenario (SEEDS=200 for all), mutants, the commands in the docs
 	$(GO) test $(PATIENT) ./scenarios -run '^TestScenarios$$' -most $(SEEDS)
 	$(GO) test $(PATIENT) $$($(GO) run ./.ci/long ./...) -skip '^TestScenarios$$'
+
+servers: ## run the tests of native programs (Linux x86-64); a test is skipped if its program is not installed
+	$(GO) test $(PATIENT) -count=1 ./internal/tracer/... ./internal/kernel/...
+	$(GO) test $(PATIENT) -count=1 $$($(GO) run ./.ci/long -native ./...)
 
 mutation: ## prove that each top-level and regression scenario catches its mutant
 	$(GO) test $(PATIENT) ./scenarios/mutants -run 'TestEveryHeadIsProven|Regression' -every
@@ -79,7 +83,7 @@ crash-live: ## 2,000 SIGKILLs and 500 power failures of real nodes under load, a
 	$(GO) run ./cmd/raftsim run cmd/raftd/testdata/power-cuts.yaml
 
 profile: ## profile the benchmarks and update default.pgo
-	$(GO) test ./scenarios/bench -run '^$$' -bench 'Workloads/(idle|load|lockstep|chaos|swarm)' -benchtime 2x -cpuprofile cmd/raftsim/default.pgo -o /dev/null
+	$(GO) test -trimpath ./scenarios/bench -run '^$$' -bench 'Workloads/(idle|load|lockstep|chaos|swarm)' -benchtime 2x -cpuprofile cmd/raftsim/default.pgo -o /dev/null
 
 generate: ## regenerate generated files
 	$(GO) generate ./...

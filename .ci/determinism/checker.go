@@ -182,7 +182,7 @@ func (c *checker) imports() {
 		first, _, _ := strings.Cut(path, "/")
 		switch {
 		case own:
-			if !c.scope.about(folder + "/any.go").inside {
+			if !c.scope.about(folder + "/any.go").inside && !c.scope.allowed(name, path) {
 				c.report(spec.Pos(), ruleImport, "import of %s, which is not checked", path)
 			}
 		case strings.Contains(first, ".") && !c.scope.allowed(name, path):
@@ -193,7 +193,7 @@ func (c *checker) imports() {
 
 // constraints objects to files that are part of some builds only.
 func (c *checker) constraints() {
-	if expr, at := buildConstraint(c.file.syntax); expr != "" {
+	if expr, at := buildConstraint(c.file.syntax); expr != "" && !c.about.platform {
 		c.report(at, ruleBuild, "build constraint %q", expr)
 	}
 }
@@ -213,7 +213,7 @@ func buildConstraint(f *ast.File) (string, token.Pos) {
 func ignoredFiles(root string, s scope, p *pkg) []finding {
 	var all []finding
 	for _, name := range p.ignored {
-		if !s.about(relative(root, name)).inside {
+		if about := s.about(relative(root, name)); !about.inside || about.platform {
 			continue
 		}
 		f, err := parser.ParseFile(p.fset, name, nil, parser.ParseComments|parser.PackageClauseOnly)

@@ -16,6 +16,8 @@ type folder struct {
 	path string
 	// sealed folders reach nothing outside of the process, neither files nor the environment.
 	sealed bool
+	// platform folders may have build constraints, because their code refuses to run on other platforms.
+	platform bool
 }
 
 // exemption is a file, or a folder with all below it (its path ends in a slash), that is not judged.
@@ -23,11 +25,11 @@ type exemption struct{ path, why string }
 
 func (e exemption) folder() bool { return strings.HasSuffix(e.path, "/") }
 
-// third is a package of another module that judged files in a folder may import.
+// third is an unchecked package, usually of another module, that judged files in a folder may import.
 type third struct{ path, folder string }
 
 // about is what the scope says of one file.
-type about struct{ inside, sealed bool }
+type about struct{ inside, sealed, platform bool }
 
 // about judges a path relative to the module's root.
 func (s scope) about(name string) about {
@@ -38,7 +40,7 @@ func (s scope) about(name string) about {
 	}
 	for _, f := range s.folders {
 		if strings.HasPrefix(name, f.path+"/") {
-			return about{inside: true, sealed: f.sealed}
+			return about{inside: true, sealed: f.sealed, platform: f.platform}
 		}
 	}
 	return about{}
@@ -67,6 +69,8 @@ var product = scope{
 		{path: "internal/pages"},
 		{path: "internal/collector"},
 		{path: "internal/memory"},
+		{path: "internal/drive", sealed: true},
+		{path: "internal/kernel", platform: true},
 		{path: "scenarios"},
 	},
 	exempt: []exemption{
@@ -106,6 +110,12 @@ var product = scope{
 		{"scenarios/script/schema.go", "makes the schema for editors, which no run reads"},
 	},
 	third: []third{
+		// The tracer controls real processes and hides real time from its caller. Repeated runs check that.
+		{"raftsim/internal/tracer", "internal/kernel"},
+		// Constants and structures of Linux, and the real memory behind mapped files.
+		{"golang.org/x/sys/unix", "internal/kernel"},
+		// A codec without state.
+		{"golang.org/x/net/dns/dnsmessage", "internal/kernel"},
 		{"golang.org/x/exp/rand", "sim"},
 		// Its goroutines search for the same answer, and the budget that ends the search counts steps of the model.
 		{"github.com/anishathalye/porcupine", "checker"},

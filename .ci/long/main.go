@@ -1,5 +1,5 @@
-// Long prints the arguments with which `go test` runs the tests that leave something out with -short, and no others. The rest is what
-// `make test` has run already.
+// Long prints the arguments with which `go test` runs the tests that -short skips or shortens, and no others. With
+// -native it selects the tests that run native programs, and without it the rest.
 //
 //	go test $(go run ./.ci/long ./...)
 package main
@@ -8,6 +8,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"errors"
+	"flag"
 	"fmt"
 	"go/ast"
 	"go/parser"
@@ -21,13 +22,15 @@ import (
 )
 
 func main() {
-	if err := run(os.Args[1:]); err != nil {
+	native := flag.Bool("native", false, "select the tests that run native programs")
+	flag.Parse()
+	if err := run(flag.Args(), *native); err != nil {
 		fmt.Fprintln(os.Stderr, "long:", err)
 		os.Exit(1)
 	}
 }
 
-func run(patterns []string) error {
+func run(patterns []string, native bool) error {
 	cmd := exec.Command("go", append([]string{"list", "-json=ImportPath,Dir,TestGoFiles,XTestGoFiles"}, patterns...)...)
 	cmd.Stderr = os.Stderr
 	out, err := cmd.Output()
@@ -53,7 +56,7 @@ func run(patterns []string) error {
 			}
 			files = append(files, f)
 		}
-		if found := long(files); len(found) > 0 {
+		if found := long(files, native); len(found) > 0 {
 			packages, tests = append(packages, p.ImportPath), append(tests, found...)
 		}
 	}
@@ -65,8 +68,17 @@ func run(patterns []string) error {
 	return nil
 }
 
-// long returns the tests in these files that ask for testing.Short, themselves or by what they call.
-func long(files []*ast.File) []string {
+// long returns the native tests in these files, or the other tests that depend on -short.
+func long(files []*ast.File, native bool) []string {
+	natives := callers(files, "nativetest.Require")
+	if native {
+		return natives
+	}
+	return slices.DeleteFunc(callers(files, "testing.Short"), func(t string) bool { return slices.Contains(natives, t) })
+}
+
+// callers returns the tests that call a function of another package, directly or through helpers in these files.
+func callers(files []*ast.File, target string) []string {
 	names := map[string][]string{} // what each function names
 	for _, f := range files {
 		for _, d := range f.Decls {
@@ -77,8 +89,8 @@ func long(files []*ast.File) []string {
 			ast.Inspect(fn.Body, func(n ast.Node) bool {
 				switch n := n.(type) {
 				case *ast.SelectorExpr:
-					if x, ok := n.X.(*ast.Ident); ok && x.Name == "testing" {
-						names[fn.Name.Name] = append(names[fn.Name.Name], "testing."+n.Sel.Name)
+					if x, ok := n.X.(*ast.Ident); ok {
+						names[fn.Name.Name] = append(names[fn.Name.Name], x.Name+"."+n.Sel.Name)
 					}
 				case *ast.Ident:
 					names[fn.Name.Name] = append(names[fn.Name.Name], n.Name)
@@ -87,7 +99,7 @@ func long(files []*ast.File) []string {
 			})
 		}
 	}
-	found := map[string]bool{"testing.Short": true}
+	found := map[string]bool{target: true}
 	for more := true; more; {
 		more = false
 		for fn, named := range names {
@@ -98,7 +110,7 @@ func long(files []*ast.File) []string {
 	}
 	var tests []string
 	for fn := range found {
-		if strings.HasPrefix(fn, "Test") && fn != "TestMain" {
+		if (strings.HasPrefix(fn, "Test") || strings.HasPrefix(fn, "Fuzz")) && fn != "TestMain" {
 			tests = append(tests, fn)
 		}
 	}

@@ -26,6 +26,10 @@ func TestSkipped(t *testing.T) {
 
 func TestFewer(t *testing.T) { t.Run("seeds", some) }
 
+func TestServer(t *testing.T) { start(t); seeds() }
+
+func start(t *testing.T) { nativetest.Require(t) }
+
 func some(t *testing.T) { _ = seeds() }
 
 func seeds() int {
@@ -36,5 +40,6 @@ func seeds() int {
 }
 `, parser.SkipObjectResolution)
 	require.NoError(t, err)
-	require.Equal(t, []string{"TestFewer", "TestSkipped"}, long([]*ast.File{f}))
+	require.Equal(t, []string{"TestFewer", "TestSkipped"}, long([]*ast.File{f}, false))
+	require.Equal(t, []string{"TestServer"}, long([]*ast.File{f}, true))
 }
