@@ -4,6 +4,7 @@ package command
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -39,11 +40,36 @@ func openServer(ctx context.Context, s commands.Streams, value string, o startup
 	if _, err := os.Stat(value); err == nil || len(words) == 0 {
 		words = []string{value}
 	}
-	defer s.Busy("checking that " + words[0] + " works without faults")()
-	begun := time.Now()
-	under, err := server.Open(words[0], words[1:]...)
+	if o.limit > 0 {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeoutCause(ctx, o.limit, fmt.Errorf("it takes longer than --time %v", o.limit))
+		defer cancel()
+	}
+	begun, done := time.Now(), s.Busy("checking that "+words[0]+" works without faults")
+	under, summary, err := server.OpenContext(ctx, words[0], words[1:]...)
+	done()
 	s.Subject, s.SubjectFiles, s.Startup = under, serverFiles(words[0]), time.Since(begun)
-	return s, err
+	for _, line := range summary {
+		s.Sayf("%s\n", line)
+	}
+	return s, startupError(ctx, s, err, o.log)
+}
+
+// startupError prints the log of a failed start-up check, or says how to see it.
+func startupError(ctx context.Context, s commands.Streams, err error, printLog bool) error {
+	var failed interface{ Log() string }
+	hasLog := errors.As(err, &failed) && failed.Log() != ""
+	if hasLog && printLog {
+		s.Printf("%s\n", strings.TrimSuffix(failed.Log(), "\n"))
+	}
+	switch {
+	case err != nil && ctx.Err() != nil:
+		s.Sayf("raftsim: %v\n", err)
+		return commands.Exit(commands.ExitInconclusive)
+	case hasLog && !printLog:
+		return fmt.Errorf("%w\nadd --log to see the nodes' whole log", err)
+	}
+	return err
 }
 
 // serverFiles returns a server file and every word in it as a path beside it, which covers the scripts that it names.

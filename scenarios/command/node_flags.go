@@ -30,6 +30,7 @@ func (n *nodeFlags) declare(f *pflag.FlagSet) {
 	f.DurationVar(&p.Timing.Heartbeat, "node-heartbeat", 0, "the program's fixed heartbeat `time`")
 	f.StringSliceVar(&p.Features, "node-features", nil, "`list` of the program's features, like pre_vote,check_quorum")
 	f.BoolVar(&p.InMemory, "node-in-memory", false, "the program has no disk, so do not crash it")
+	f.BoolVar(&p.POSIXDisk, "node-posix-disk", false, "let crashes do to the program's files all that POSIX allows")
 	f.BoolVar(&p.ZeroBased, "node-zero-based", false, "name the nodes n0, n1, ... in the program's messages")
 }
 

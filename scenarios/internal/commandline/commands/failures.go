@@ -1,7 +1,6 @@
 package commands
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -51,7 +50,7 @@ func newFailures(path string) (*failures, error) {
 func symptomOf(f *fuzz.Failure) triage.Symptom {
 	return triage.Symptom{
 		Verdict: scenarios.Verdict(f.Verdict), Check: f.Property, Site: f.Site, Line: f.Line,
-		Scenario: f.Name, Faults: f.Faults, Reads: f.Reads,
+		Scenario: f.Name, Faults: f.Faults, Reads: f.Reads, Code: f.Code, Fields: f.Fields,
 	}
 }
 
@@ -180,7 +179,7 @@ func (all *failures) printKnown(s Streams) {
 			continue
 		}
 		s.Printf("known (%s:%d), %s: %s: %s\n  replay: %s\n", all.known.Path, e.Line, Count(count, "run"),
-			e.Check, strings.TrimSpace(cmp.Or(e.Note, e.Message)), s.here(replay))
+			e.Check, e.Title(), s.here(replay))
 	}
 	if len(unseen) > 0 {
 		s.Printf("known but not seen: %s:%s\n", all.known.Path, strings.Join(unseen, ", "))

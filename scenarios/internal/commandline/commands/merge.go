@@ -142,6 +142,7 @@ type finding struct {
 	Fastest []fuzz.Failure `json:"fastest"`
 	Message string         `json:"message"`
 	Site    string         `json:"site,omitempty"`
+	Code    string         `json:"code,omitempty"`
 	Known   bool           `json:"known,omitempty"`
 }
 
@@ -152,7 +153,7 @@ func writeFindings(w io.Writer, r *fuzz.Report) error {
 		g := &r.Groups[i]
 		group := finding{
 			Verdict: g.Verdict, Property: g.Property, Roles: append([]string{}, g.Roles...), Count: g.Count,
-			Fastest: g.Failures, Message: g.Message, Site: g.Site, Known: g.Known != 0,
+			Fastest: g.Failures, Message: g.Message, Site: g.Site, Known: g.Known != 0, Code: g.Code,
 		}
 		if err := to.Encode(group); err != nil {
 			return err

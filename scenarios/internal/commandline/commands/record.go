@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 
+	"raftsim/internal/failure"
 	"raftsim/internal/printable"
 	"raftsim/scenarios"
 	"raftsim/scenarios/internal/commandline/sweep"
@@ -34,6 +35,11 @@ type Record struct {
 	// NotExercised lists the faults and actions that had no effect. NotChecked lists skipped checks, with reasons.
 	NotExercised []string `json:"not_exercised,omitempty"`
 	NotChecked   []string `json:"not_checked,omitempty"`
+	// Code identifies the kind of failure within its property, and Fields holds its data.
+	Code   string         `json:"code,omitempty"`
+	Fields failure.Fields `json:"fields,omitzero"`
+	// Exemptions names the exemptions from the progress check that took effect.
+	Exemptions []string `json:"exemptions,omitempty"`
 	// Site is the location of a panic.
 	Site string `json:"site,omitempty"`
 	// Known marks a failure that is listed in the --known file.
@@ -59,6 +65,7 @@ func (s Streams) NewRecord(r *scenarios.Result, replay string) Record {
 		Fingerprint: fmt.Sprintf("%016x", r.Fingerprint),
 		Replay:      s.forOthers(replay), Subject: subjectName(s.Subject),
 		NotExercised: r.NotExercised, NotChecked: r.NotJudged, Site: triage.Site(r.Stack, r.Fatal),
+		Code: r.Code, Fields: r.Fields, Exemptions: r.Exemptions,
 		RunJSON: sweep.NewRunJSON(&r.Measurements),
 	}
 }
