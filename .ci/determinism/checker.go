@@ -182,7 +182,7 @@ func (c *checker) imports() {
 		first, _, _ := strings.Cut(path, "/")
 		switch {
 		case own:
-			if !c.scope.about(folder + "/any.go").inside && !c.scope.allowed(name, path) {
+			if !c.scope.about(folder+"/any.go").inside && !c.scope.allowed(name, path) {
 				c.report(spec.Pos(), ruleImport, "import of %s, which is not checked", path)
 			}
 		case strings.Contains(first, ".") && !c.scope.allowed(name, path):

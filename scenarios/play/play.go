@@ -97,7 +97,7 @@ func New(c Config) (*Play, error) {
 	link := BaseLink(c.Scenario.Network)
 	p.World = sim.New(sim.Config{
 		Seed: c.Seed, Link: link, ClientLink: p.clientLink(link), Disk: BaseDisk(), Hooks: hooks, Name: name,
-		Memory: c.Memory,
+		Memory: c.Memory, POSIXDisks: c.Scenario.Cluster.POSIXDisks,
 	})
 	p.Watch.Attach(p.World)
 	p.timeline.init(p)
