@@ -14,9 +14,10 @@ const (
 
 // Unmet expectations of a scenario.
 var (
-	NeverLed      = define(elected, "never-elected", Stall, "", "no leader was ever elected", noLeaderYet)
-	LeaderLost    = define(elected, "leader-lost", Stall, "", "there has been no leader since {from}", noLeaderYet)
-	NoWrite       = define(elected, "no-write", Stall, "", "there is no leader: no write has succeeded since {from}", noLeaderYet)
+	NeverLed   = define(elected, "never-elected", Stall, "", "no leader was ever elected", noLeaderYet)
+	LeaderLost = define(elected, "leader-lost", Stall, "", "there has been no leader since {from}", noLeaderYet)
+	NoWrite    = define(elected, "no-write", Stall, "",
+		"there is no leader: no write has succeeded since {from}", noLeaderYet)
 	LeaderIgnored = define(elected, "not-followed", Stall, "",
 		"{node} leads term {term}, but no majority follows it",
 		"No majority followed the leader {node} at the deadline")

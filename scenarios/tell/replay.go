@@ -17,9 +17,12 @@ import (
 
 // Replay repeats a run once to produce its explanation and report.
 type Replay struct {
-	run    func(judge.Options) judge.Result
-	o      judge.Options
-	result *judge.Result
+	run      func(judge.Options) judge.Result
+	o        judge.Options
+	result   *judge.Result
+	scenario *script.Scenario
+	// killed caches the result of killedOnly.
+	killed string
 	// timeout is the longest election timeout of the scenario.
 	timeout time.Duration
 	// patience is the shortest.
@@ -40,7 +43,8 @@ type Replay struct {
 // Again returns a replay of a finished run, which run executes. Options in o that affect the run are kept; its
 // callbacks are not called.
 func Again(sc *script.Scenario, o judge.Options, run func(judge.Options) judge.Result, r *judge.Result) *Replay {
-	return &Replay{run: run, o: quiet(o), result: r, timeout: sc.Cluster.ElectionTimeout.Max, patience: sc.Cluster.ElectionTimeout.Min}
+	timeout := sc.Cluster.ElectionTimeout
+	return &Replay{run: run, o: quiet(o), result: r, scenario: sc, timeout: timeout.Max, patience: timeout.Min}
 }
 
 // quiet drops the callbacks of options that only listen.
@@ -161,6 +165,12 @@ func (p *Replay) Explain() Explanation {
 	events := map[uint64]bool{} // a check may fail at one that has a line of its own
 	for i := range told.Steps {
 		events[told.Steps[i].Event] = true
+	}
+	if len(told.Lost) > 0 {
+		told.Lost = append(told.Lost, p.killedOnly())
+	}
+	if s := p.o.Subject; told.StaleRead && s != nil && s.Server && p.onlyReadsFail() {
+		told.Advice = append(told.Advice, staleReadAdvice)
 	}
 	if p.same {
 		told.Rule = strings.TrimSpace(told.Rule + " " + words.SameWithout)

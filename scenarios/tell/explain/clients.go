@@ -8,6 +8,7 @@ import (
 	"raftsim/checker"
 	"raftsim/raft"
 	"raftsim/raft/kv"
+	"raftsim/scenarios/subject"
 	"raftsim/scenarios/tell/recording"
 	"raftsim/scenarios/tell/words"
 )
@@ -268,4 +269,33 @@ func stale(r *checker.Operation, old string, ops []checker.Operation) (text stri
 		}
 	}
 	return text, newer
+}
+
+// staleRead notes the role of the node that answered an out-of-date read. It reports whether there is such a read and
+// no restart between the write and the read could have lost the write.
+func (f *finder) staleRead(v *Violation) bool {
+	_, read, newer := contradiction(v)
+	if newer == nil {
+		return false
+	}
+	answer := f.When(read.Client, read.Return, recording.Answer)
+	if e := &f.Events[answer]; e.Kind == recording.Answer && e.From != raft.None {
+		at := max(f.CausedBy(answer), 0)
+		s := f.Nodes[e.From-1].At(at)
+		text := fmt.Sprintf("%v answered as a %v in term %d", e.From, s.Role, s.Term)
+		switch leader := f.leader(at); {
+		case s.Shows == subject.ShowsNothing && !s.Decoded:
+			text = fmt.Sprintf("%v answered, and its role is unknown", e.From)
+		case leader != raft.None && leader != e.From:
+			text += fmt.Sprintf(" while %v led term %d", leader, f.Nodes[leader-1].At(at).Term)
+		}
+		if s.Shows == subject.ShowsAll {
+			f.note(answer, text)
+		} else { // the steps say little about such a node
+			f.because = text
+		}
+	}
+	written := min(f.When(newer.Client, newer.Return, recording.Answer), answer)
+	restarts := func(e recording.Event) bool { return e.Kind == recording.Boot }
+	return read.Op == kv.Get && !slices.ContainsFunc(f.Events[written:answer], restarts)
 }

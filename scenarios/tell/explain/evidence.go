@@ -103,7 +103,8 @@ func (f *finder) journey(i int) (right string) {
 
 // late returns the term of a vote that arrives when its candidate is in a later term, and 0 for any other event.
 func (f *finder) late(i int) raft.Term {
-	if e := &f.Events[i]; e.Kind == recording.Vote && e.RPC == raft.MsgVoteReply && e.Term < f.Nodes[e.Node-1].At(i-1).Term {
+	e := &f.Events[i]
+	if e.Kind == recording.Vote && e.RPC == raft.MsgVoteReply && e.Term < f.Nodes[e.Node-1].At(i-1).Term {
 		return e.Term
 	}
 	return 0

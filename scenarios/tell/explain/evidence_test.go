@@ -78,7 +78,9 @@ func TestASummaryHasWhatMadeTheDifference(t *testing.T) {
 		return h
 	}
 	heartbeat := func(term, number uint64) happens {
-		return happens{kind: recording.Heartbeat, node: 2, from: 1, cause: 2, number: number, text: fmt.Sprintf("n2 gets a heartbeat of n1, leader of term %d: committed up to 5", term)}
+		h := happens{kind: recording.Heartbeat, node: 2, from: 1, cause: 2, number: number, text: fmt.Sprintf("n2 gets a heartbeat of n1, leader of term %d: committed up to 5", term)}
+		h.message.Term = raft.Term(term)
+		return h
 	}
 	entries := happens{kind: recording.Entries, node: 2, from: 1, cause: 1, text: "n2 receives entry 9 after index 8 of term 1 from n1, leader of term 1"}
 	entries.message = recording.Event{Term: 1, PrevIndex: 8, PrevTerm: 1, Entries: 1}
@@ -168,9 +170,7 @@ func TestAStandstillIsExplained(t *testing.T) {
 	for range 10 {
 		events = append(events,
 			happens{kind: recording.Lost, node: 2, from: 1, cause: 1, message: recording.Event{Entries: 1}},
-			happens{
-				message: recording.Event{Term: 2},
-				kind:    recording.Heartbeat, node: 2, from: 1, cause: 1, text: "n2 gets a heartbeat of n1, leader of term 2: committed up to 3"})
+			happens{kind: recording.Heartbeat, node: 2, from: 1, cause: 1, message: recording.Event{Term: 2}})
 	}
 	x = explain.Explain(recorded(events...), &explain.Violation{Property: "counts", Detail: "0 commits from 1s to 2s, expected commits >= 1"})
 	require.Equal(t, "There were 0 commits from 1s to 2s instead of at least 1, "+

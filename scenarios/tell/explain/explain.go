@@ -78,6 +78,11 @@ type Explanation struct {
 type Context struct {
 	// Faults lists the faults injected before the failure that are not among the steps.
 	Faults []string
+	// Lost lists the changes to files that power failures undid before the failure.
+	Lost []string
+	// Advice lists settings that may apply. StaleRead reports that a read missed a write with no crash in between.
+	Advice    []string
+	StaleRead bool
 	// Cause classifies an availability failure. It and the following fields are empty for other failures.
 	Cause Cause
 	// Waiting says what each node and the clients were waiting for at the time WaitingAt.
@@ -98,7 +103,9 @@ func (c *Context) Sections() []Section {
 	return slices.DeleteFunc([]Section{
 		{"state at " + words.Duration(c.WaitingAt), c.Waiting},
 		{"what repeats", c.Repeats},
+		{"lost in power failures", c.Lost},
 		{"other faults and actions before the failure", c.Faults},
+		{"advice", c.Advice},
 	}, func(s Section) bool { return len(s.Lines) == 0 })
 }
 
@@ -166,7 +173,7 @@ func Explain(r *recording.Run, v *Violation) Explanation {
 	switch {
 	case len(v.Contradicting) > 0:
 		end = f.operations(v)
-		x.Rule = cmp.Or(x.Rule, f.lostWrite(v))
+		x.Rule, x.StaleRead = cmp.Or(x.Rule, f.lostWrite(v)), f.staleRead(v)
 	case slices.Contains(lasting, v.Property):
 		end = f.expectation(v, &x)
 	default:
@@ -187,6 +194,7 @@ func Explain(r *recording.Run, v *Violation) Explanation {
 		f.add(i, itself)
 		f.note(i, cmp.Or(v.Instead, words.Faultless))
 	}
+	x.Lost = f.lostChanges(end)
 	f.addActions(end)
 	chosen := f.choose()
 	for _, i := range chosen {

@@ -217,3 +217,27 @@ func (f *finder) held(id raft.NodeID, at int) []raft.NodeID {
 	}
 	return slices.DeleteFunc(peers, func(peer raft.NodeID) bool { return peer == id })
 }
+
+// lostChanges lists, by node and file, the changes that power failures undid up to an event. The most recent crashes
+// become steps.
+func (f *finder) lostChanges(end int) (lines []string) {
+	const mostCrashes, mostLines = 5, 20
+	crashes := 0
+	for _, p := range slices.Backward(f.PowerFailures) {
+		if uint64(p.Event) > f.Events[end].ID {
+			continue
+		}
+		if crashes++; crashes <= mostCrashes {
+			f.add(f.Place(uint64(p.Event)), fault)
+		}
+		for _, l := range p.Lost {
+			lines = append(lines, fmt.Sprintf("at %s, %v lost %v, made at %s",
+				words.Duration(p.At), p.Node, l, words.Duration(l.At)))
+		}
+	}
+	if more := len(lines) - mostLines; more > 0 {
+		lines = append(lines[:mostLines], "earlier: "+words.Count(more, "change"))
+	}
+	slices.Reverse(lines)
+	return lines
+}

@@ -234,7 +234,7 @@ func (f *finder) unsynced(leader raft.NodeID, at int) string {
 func (f *finder) hidden(at int) bool {
 	return !slices.ContainsFunc(f.Nodes, func(t recording.Track) bool {
 		s := t.At(at)
-		return s.Up && s.Shows != subject.ShowsNothing
+		return s.Up && (s.Shows != subject.ShowsNothing || s.Decoded)
 	})
 }
 

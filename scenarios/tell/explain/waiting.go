@@ -41,7 +41,7 @@ func (f *finder) activity(s *recording.State, at int) string {
 		return "is down"
 	case s.Paused:
 		return "is paused"
-	case s.Shows == subject.ShowsNothing:
+	case s.Shows == subject.ShowsNothing && !s.Decoded:
 		return "is running and does not report its Raft state"
 	}
 	text := fmt.Sprintf("is a %v in term %d", s.Role, s.Term)

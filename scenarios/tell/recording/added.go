@@ -1,11 +1,14 @@
 package recording
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
+	"raftsim/internal/drive"
 	"raftsim/raft"
 	"raftsim/raft/kv"
+	"raftsim/scenarios/tell/words"
 	"raftsim/scenarios/watch"
 )
 
@@ -33,4 +36,38 @@ func (r *Recorder) adds(n *watch.Node, from raft.Index) {
 			e.Text = r.Texts.Phrase(r.Texts.Text(e.Text) + "; " + what)
 		}
 	}
+}
+
+// powerFailures adds to the text of each crash the changes to files that it lost.
+func (r *Recorder) powerFailures() {
+	for _, p := range r.run.World().PowerFailures() {
+		if p.Lost = significant(p.Lost); len(p.Lost) == 0 {
+			continue
+		}
+		r.PowerFailures = append(r.PowerFailures, p)
+		if i := r.Place(uint64(p.Event)); i >= 0 {
+			lost := p.Lost[0].String()
+			if len(p.Lost) > 1 {
+				lost += " and " + words.Count(len(p.Lost)-1, "other change")
+			}
+			e := &r.Events[i]
+			e.Text = r.Texts.Phrase(fmt.Sprintf("%s; %v loses %s", r.Texts.Text(e.Text), p.Node, lost))
+		}
+	}
+}
+
+// significant returns the losses, newest first, without those of temporary files whose creation and later removal were
+// both lost.
+func significant(lost []drive.Loss) []drive.Loss {
+	temporary := map[string]bool{}
+	for _, l := range lost {
+		if _, created := temporary[l.Path]; l.Kind == drive.Create || created && l.Kind == drive.Remove {
+			temporary[l.Path] = l.Kind == drive.Remove
+		}
+	}
+	lost = slices.DeleteFunc(slices.Clone(lost), func(l drive.Loss) bool {
+		return temporary[l.Path] && l.Kind != drive.Rename
+	})
+	slices.SortStableFunc(lost, func(a, b drive.Loss) int { return cmp.Compare(b.At, a.At) })
+	return lost
 }

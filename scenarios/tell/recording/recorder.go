@@ -6,11 +6,13 @@ import (
 	"strings"
 	"time"
 
+	"raftsim/internal/wire"
 	"raftsim/raft"
 	"raftsim/raft/kv"
 	"raftsim/raft/replica"
 	"raftsim/scenarios/judge"
 	"raftsim/scenarios/tell/words"
+	"raftsim/scenarios/watch"
 	"raftsim/sim"
 )
 
@@ -43,6 +45,10 @@ type Recorder struct {
 	// now is the time of the current event.
 	now      time.Duration
 	mentions []mention
+	// wired holds the event that caused each decoded message in flight, and then the event that delivered it.
+	wired map[*wire.Message]uint64
+	// decodes is set once a message has been decoded.
+	decodes bool
 }
 
 // asked is what tells which request an answer is to, and what it asked for.
@@ -59,7 +65,9 @@ type Keep struct{ From, To uint64 }
 
 // NewRecorder makes a recorder for one run.
 func NewRecorder(k Keep) *Recorder {
-	return &Recorder{keep: k, asked: map[sim.ClientID]asked{}, Run: Run{Texts: NewTexts()}}
+	return &Recorder{
+		keep: k, asked: map[sim.ClientID]asked{}, wired: map[*wire.Message]uint64{}, Run: Run{Texts: NewTexts()},
+	}
 }
 
 // Listen returns options that attach the recorder to a run.
@@ -70,6 +78,7 @@ func (r *Recorder) Listen(o judge.Options) judge.Options {
 		r.begin(run)
 		r.settle()
 		r.resolveActions()
+		r.powerFailures()
 	}
 	return o
 }
@@ -79,6 +88,7 @@ func (r *Recorder) begin(run *judge.Run) {
 	if r.run == nil {
 		r.run, r.Scenario = run, run.Scenario()
 		r.voters()
+		r.listenToWire(run.Watch())
 		for _, n := range run.Watch().Nodes() {
 			r.Nodes = append(r.Nodes, newTrack(n.ID))
 		}
@@ -286,10 +296,14 @@ func (r *Recorder) look() {
 		r.timeouts()
 	}
 	r.linked, r.members = false, members
+	var decoding *watch.Watch
+	if r.decodes {
+		decoding = r.run.Watch()
+	}
 	for i, n := range r.run.Watch().Nodes() {
 		t := &r.Nodes[i]
 		ran, had := t.Now.Runs(), t.Now.LastIndex
-		t.look(n, r.run.World().Paused(n.ID), r.main)
+		t.look(n, decoding, r.run.World().Paused(n.ID), r.main)
 		if t.Now.Role == raft.Leader && t.Now.LastIndex > had && ran {
 			r.adds(n, had+1)
 		}

@@ -11,6 +11,7 @@ import (
 	"raftsim/raft/kv"
 	"raftsim/scenarios/script"
 	"raftsim/scenarios/tell/words"
+	"raftsim/sim"
 )
 
 // Run is a recorded run. References to events are indexes into Events.
@@ -29,6 +30,9 @@ type Run struct {
 	// only repeat the events.
 	Output       []Line
 	OmittedLines int
+
+	// PowerFailures lists the crashes that lost changes to a program's files.
+	PowerFailures []sim.PowerFailure
 
 	memberships []membership
 	places      map[uint64]int

@@ -28,6 +28,8 @@ type State struct {
 	Paused bool
 	// Shows is how much of its state the node reports. Fields that it does not report are zero.
 	Shows subject.Shown
+	// Decoded reports that its messages supply the role, term, vote, log and commit index that it does not report.
+	Decoded bool
 	raft.Status
 }
 
@@ -85,18 +87,21 @@ func newTrack(id raft.NodeID) Track {
 	return Track{ID: id, Now: State{Event: -1, Status: raft.Status{ID: id}}}
 }
 
-// look takes in what the node is after an event.
-func (t *Track) look(n *watch.Node, paused bool, event int) {
+// look records the state of the node after an event. decoding is nil unless its messages are decoded.
+func (t *Track) look(n *watch.Node, decoding *watch.Watch, paused bool, event int) {
 	next := t.Now
 	next.Up, next.Paused, next.Status = n.Up, paused, n.Seen
-	next.ID = t.ID
 	if n.Up {
 		next.Shows = n.Shows()
 	}
+	if decoding != nil && next.Shows != subject.ShowsAll {
+		t.lookAtWire(decoding, n, &next, event)
+	}
+	next.ID = t.ID
 	if next == t.Now {
 		return
 	}
-	if n.View != nil {
+	if n.View != nil && !next.Decoded {
 		t.lookAtLog(n.View, &next.Status, event)
 	}
 	next.Event = event

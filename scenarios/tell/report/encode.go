@@ -173,10 +173,10 @@ func fieldsOf(s *recording.State) [11]int64 {
 	if s.Paused {
 		flags |= 2
 	}
-	if s.Shows != subject.ShowsAll {
+	if s.Shows != subject.ShowsAll && !s.Decoded {
 		flags |= 4
 	}
-	if s.Shows == subject.ShowsNothing {
+	if s.Shows == subject.ShowsNothing && !s.Decoded {
 		flags |= 8
 	}
 	return [...]int64{

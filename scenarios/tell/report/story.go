@@ -2,7 +2,6 @@ package report
 
 import (
 	"slices"
-	"strings"
 
 	"raftsim/raft"
 	"raftsim/scenarios/tell/explain"
@@ -69,7 +68,7 @@ func election(r *recording.Run, leads int, why map[int]bool) {
 // firstWrite marks the way of the first write that a client was told is done: from its request to the answer.
 func firstWrite(r *recording.Run, after int, why map[int]bool) {
 	for i := after; i < len(r.Events); i++ {
-		if e := &r.Events[i]; e.Kind != recording.Answer || !strings.HasSuffix(r.Texts.Patterns[e.Text.Pattern], ": done") {
+		if e := &r.Events[i]; !e.Written {
 			continue
 		}
 		var way []int

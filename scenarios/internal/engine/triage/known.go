@@ -42,7 +42,7 @@ func (k *Known) Match(s Symptom) *Entry {
 	return nil
 }
 
-// NearMiss explains why an entry with the failure's check and its code or message does not match. It returns "" if there is none.
+// NearMiss explains why an entry with the failure's check and its code or message does not match, or returns "".
 func (k *Known) NearMiss(s Symptom) string {
 	if k == nil {
 		return ""

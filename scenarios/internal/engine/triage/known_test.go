@@ -140,7 +140,8 @@ func TestKnownMessageSurvivesRewording(t *testing.T) {
 }
 
 func TestRecognizeReleasedLine(t *testing.T) {
-	code, f := Symptom{Check: "election-safety", Line: "election-safety: n2 and n4 both lead term 7 (t=1.000s)"}.Recognize()
+	const line = "election-safety: n2 and n4 both lead term 7 (t=1.000s)"
+	code, f := Symptom{Check: "election-safety", Line: line}.Recognize()
 	require.Equal(t, "two-leaders", code)
 	require.Equal(t, failure.Fields{Node: 2, Peer: 4, Term: 7}, f)
 	code, _ = Symptom{Check: "linearizability", Line: "linearizability: client 2 read 1, expected 2"}.Recognize()

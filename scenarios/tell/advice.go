@@ -1,0 +1,68 @@
+package tell
+
+import (
+	"slices"
+
+	"raftsim/checker"
+	"raftsim/raft/kv"
+	"raftsim/scenarios/judge"
+	"raftsim/scenarios/script"
+	"raftsim/scenarios/watch"
+)
+
+// killedOnly repeats the run with crashes that keep unsynced changes, and says whether it still fails.
+func (p *Replay) killedOnly() string {
+	if p.killed != "" {
+		return p.killed
+	}
+	sc := *p.scenario
+	sc.Timeline = slices.Clone(sc.Timeline)
+	for i := range sc.Timeline {
+		if d, ok := sc.Timeline[i].Action.(script.SetDisk); ok && d.Unsynced != script.FateDrawn {
+			d.Unsynced = script.FateKept
+			sc.Timeline[i].Action = d
+		}
+	}
+	// The entry goes last, because the position of an entry names its random draws.
+	sc.Timeline = append(sc.Timeline, script.Entry{
+		Trigger: script.Trigger{Kind: script.At}, On: script.Selector{Kind: script.SelAll},
+		Action: script.SetDisk{Unsynced: script.FateKept},
+	})
+	again := judge.Scenario(p.result.File, &sc, p.result.Seed, p.o, nil)
+	was, _ := p.result.Violation()
+	p.killed = "if the processes are only killed, so that no write is lost, this seed "
+	switch f := again.Finding; {
+	case f == nil:
+		p.killed += "does not fail: the failure needs the lost changes"
+	case f.Kind != watch.Violated:
+		p.killed += "reaches no verdict: " + f.Detail
+	case f.Property == was:
+		p.killed += "still fails " + was + ": the lost changes are not the cause"
+	default:
+		p.killed += "fails " + f.Property + " instead"
+	}
+	return p.killed
+}
+
+const staleReadAdvice = "only reads are wrong. If this server may answer reads from its local state, set " +
+	"`reads: leader` (fresh only at the leader) or `reads: stale` under `client` in the server file"
+
+// onlyReadsFail reports whether the history is linearizable without its reads.
+func (p *Replay) onlyReadsFail() bool {
+	var writes checker.History
+	for _, o := range p.result.History.Operations() {
+		if o.Op == kv.Get {
+			continue
+		}
+		handle := writes.Call(o.Client, &kv.Request{Op: o.Op, Key: o.Key, Value: o.Value, Expect: o.Expect}, o.Call)
+		switch {
+		case o.Unknown:
+			writes.Lost(handle)
+		case o.Untold:
+			writes.Refused(handle, o.Return)
+		default:
+			writes.Return(handle, o.Result, o.Return)
+		}
+	}
+	return checker.Linearizable(&writes, p.o.HistoryBudget).Verdict == checker.VerdictLinearizable
+}
