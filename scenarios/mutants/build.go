@@ -1,6 +1,7 @@
 package mutants
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
@@ -20,6 +21,8 @@ const (
 	command = "./cmd/raftsim"
 	tag     = "mutated"
 )
+
+func (c *Checkout) main() string { return cmp.Or(c.program, command) }
 
 // mostKept is how many builds of one mutant stay in the cache: those used last.
 const mostKept = 3
@@ -102,7 +105,7 @@ func (c *Checkout) key(ctx context.Context, m *Mutant, mutated map[string][]byte
 	if err != nil {
 		return "", err
 	}
-	listed, err := c.goOutput(ctx, "list", "-tags", tag, "-deps", "-f", sourceFiles, command)
+	listed, err := c.goOutput(ctx, "list", "-tags", tag, "-deps", "-f", sourceFiles, c.main())
 	if err != nil {
 		return "", err
 	}

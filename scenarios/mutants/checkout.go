@@ -34,6 +34,8 @@ type Checkout struct {
 	Sound string
 
 	goTool string
+	// program is the package that is built with a mutant; "" means raftsim.
+	program string
 }
 
 // ErrNoSources is returned if no raftsim source tree is found.

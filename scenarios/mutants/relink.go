@@ -28,7 +28,7 @@ func (w *workshop) relink(ctx context.Context, made string) error {
 	if err := w.usual(ctx); err != nil {
 		return err
 	}
-	packages, err := w.compiled(ctx, "-deps", command)
+	packages, err := w.compiled(ctx, "-deps", w.main())
 	if err != nil {
 		return err
 	}
@@ -47,7 +47,7 @@ func (w *workshop) relink(ctx context.Context, made string) error {
 	for _, a := range altered {
 		k := slices.IndexFunc(packages, func(p compiled) bool { return p.ImportPath == a.ImportPath })
 		if k < 0 {
-			return fmt.Errorf("%s is not a dependency of %s", a.ImportPath, command)
+			return fmt.Errorf("%s is not a dependency of %s", a.ImportPath, w.main())
 		}
 		packages[k].Export = a.Export
 	}

@@ -30,7 +30,7 @@ func (w *workshop) whole(ctx context.Context, made string) error {
 		return err
 	}
 	_, err = w.goOutput(ctx, "build", "-tags", tag, "-pgo=off", "-overlay", overlay, "-buildvcs=false", "-o", made,
-		"-ldflags", "-s -w -X "+w.named(), command)
+		"-ldflags", "-s -w -X "+w.named(), w.main())
 	return err
 }
 

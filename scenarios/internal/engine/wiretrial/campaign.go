@@ -1,0 +1,36 @@
+package wiretrial
+
+import (
+	"fmt"
+	"strings"
+)
+
+// Summary is the result of a range of seeds.
+type Summary struct {
+	Runs, Messages int
+	// Violations has a line for each run with a violation.
+	Violations []string
+}
+
+// Campaign runs the seeds from first on. It stops after the given number of runs, or of violations.
+func (t Trial) Campaign(first uint64, runs, violations int) (Summary, error) {
+	var s Summary
+	for seed := first; s.Runs < runs && len(s.Violations) < violations; seed++ {
+		o, err := t.Run(seed)
+		if err != nil {
+			return s, err
+		}
+		s.Runs++
+		s.Messages += o.Messages
+		if o.Violation != "" {
+			s.Violations = append(s.Violations, fmt.Sprintf("seed %d: %s; %s", seed, o.Violation, o.Style))
+		}
+	}
+	return s, nil
+}
+
+// String lists the violations, and ends with a line of totals.
+func (s Summary) String() string {
+	totals := fmt.Sprintf("%d runs, %d messages, %d violations", s.Runs, s.Messages, len(s.Violations))
+	return strings.TrimSpace(strings.Join(s.Violations, "\n") + "\n" + totals)
+}

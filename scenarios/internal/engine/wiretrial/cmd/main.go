@@ -1,0 +1,28 @@
+// Command cmd runs the wire checks alone on the built-in Raft. The mutation tests link it with each mutant.
+package main
+
+import (
+	"flag"
+	"fmt"
+	"log"
+	"os"
+
+	"raftsim/scenarios/internal/engine/wiretrial"
+)
+
+func main() {
+	var trial wiretrial.Trial
+	first := flag.Uint64("from", 1, "the first seed")
+	runs := flag.Int("runs", 1000, "the number of runs")
+	violations := flag.Int("violations", 1, "stop after this many violations")
+	flag.BoolVar(&trial.Complete, "complete", false, "remove no fields from the messages")
+	flag.Parse()
+	summary, err := trial.Campaign(*first, *runs, *violations)
+	fmt.Println(summary)
+	if err != nil {
+		log.Fatal(err)
+	}
+	if len(summary.Violations) > 0 {
+		os.Exit(1)
+	}
+}

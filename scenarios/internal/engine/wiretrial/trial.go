@@ -1,0 +1,64 @@
+// Package wiretrial tests the wire checks with Rafts whose messages raftsim already understands. It runs generated
+// scenarios, and presents each run's messages to the checks as an observer of the network would see them.
+package wiretrial
+
+import (
+	"fmt"
+
+	"raftsim/scenarios/draw"
+	"raftsim/scenarios/judge"
+	"raftsim/scenarios/script"
+	"raftsim/scenarios/subject"
+	"raftsim/sim"
+)
+
+// Trial selects the subject and the way in which its messages are presented.
+type Trial struct {
+	// Subject is nil for the built-in Raft.
+	Subject *subject.Subject
+	// Complete keeps every field. Otherwise half of the runs lose a random set of fields, as in poorer dialects.
+	Complete bool
+}
+
+// Outcome is the result of one run.
+type Outcome struct {
+	// Violation is the first violation that the wire checks reported, as "check/code: message", or "".
+	Violation string
+	// Style describes how the messages were presented, and Messages counts them.
+	Style    string
+	Messages int
+}
+
+// Scenario returns the generated scenario for a seed. The seeds take turns among the generators.
+func (t Trial) Scenario(seed uint64) *script.Scenario {
+	var s *script.Scenario
+	switch seed % 4 {
+	case 0:
+		s = draw.World(seed)
+	case 1:
+		s = draw.Swarm(seed, 0)
+	case 2:
+		s = draw.Aimed(seed, 0)
+	default:
+		s = draw.Priority(seed)
+	}
+	return draw.Fit(s, seed, t.Subject, draw.Selection{})
+}
+
+// Run runs the scenario of a seed with no checks but those on the wire.
+func (t Trial) Run(seed uint64) (Outcome, error) {
+	scenario := t.Scenario(seed)
+	var o *observer
+	options := judge.Options{Subject: t.Subject, Blind: true}
+	options.Each = func(r *judge.Run, _ *sim.Event) {
+		if o == nil {
+			o = newObserver(r.World(), scenario, t)
+			r.Watch().Mirror = o
+		}
+	}
+	result := judge.Scenario("generated", scenario, seed, options, nil)
+	if o == nil || o.outcome.Violation == "" && result.Verdict == judge.Error {
+		return Outcome{}, fmt.Errorf("seed %d: %s\n%s", seed, result.Detail, result.Stack)
+	}
+	return o.outcome, nil
+}

@@ -1,0 +1,49 @@
+package mutants
+
+import (
+	"flag"
+	"os/exec"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"raftsim/checker"
+	"raftsim/scenarios/script"
+)
+
+var wireRuns = flag.Int("wire-runs", 0, "run each safety mutant this often under the wire checks alone")
+
+// TestWireChecksAlone measures which safety mutants the wire checks catch; docs/wire-checks.md has the result.
+func TestWireChecksAlone(t *testing.T) {
+	if *wireRuns == 0 {
+		t.Skip("a measurement: set -wire-runs")
+	}
+	c, err := Open(".")
+	require.NoError(t, err)
+	c.program = "./scenarios/internal/engine/wiretrial/cmd"
+	all, err := c.Shipped()
+	require.NoError(t, err)
+	caught, total := 0, 0
+	for _, m := range all {
+		if m.Property != script.Linearizability && !slices.Contains(checker.Properties(), m.Property) {
+			continue
+		}
+		t.Run(m.Name, func(t *testing.T) {
+			program, err := c.Build(t.Context(), m)
+			require.NoError(t, err)
+			out, err := exec.CommandContext(t.Context(), program, "-complete", "-runs", strconv.Itoa(*wireRuns)).Output()
+			total++
+			if strings.HasPrefix(string(out), "seed ") {
+				caught++
+			} else {
+				require.NoError(t, err)
+			}
+			t.Logf("meant for %s: %s", m.Property, out)
+		})
+	}
+	t.Logf("caught %d of %d", caught, total)
+	require.NotZero(t, caught)
+}
