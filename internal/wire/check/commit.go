@@ -31,7 +31,7 @@ func (c *Checker) countAck(m *wire.Message) {
 	p, index := t.peer(m.From), m.Index
 	switch {
 	case m.Request != nil:
-		index = max(index, c.extent(m.Request))
+		index = max(index, c.verifiable(m.Request))
 	case !m.Has.All(wire.HasIndex):
 		index = p.offered
 	}
@@ -93,7 +93,7 @@ func (c *Checker) announces(t *term, index int64) {
 	if index <= max(t.commit.index, c.Dialect.Bootstrap) {
 		return
 	}
-	if c.QuorumsChecked() && len(missingFields(c.Dialect, needsAcks)) == 0 {
+	if c.QuorumsChecked() && has(c.Dialect, needsAcks|previousIndexes) {
 		c.checkCommit(t, index)
 	}
 	c.raiseJustified(t, index)

@@ -39,6 +39,7 @@ const (
 	appendOutcomes
 	candidateLogs
 	positions
+	previousIndexes
 	contents
 	entryTerms
 	commits
@@ -64,6 +65,7 @@ func missingFields(d *wire.Dialect, needs need) []string {
 		{candidateLogs, d.Fields[wire.Vote].All(wire.HasIndex), "last_log_index"},
 		{candidateLogs, d.Fields[wire.Vote].All(wire.HasLogTerm), "last_log_term"},
 		{positions, (appends | d.EntryFields).All(wire.HasIndex) || d.WholeLog, "prev_log_index"},
+		{previousIndexes, appends.All(wire.HasIndex) || d.WholeLog, "prev_log_index"},
 		{positions | contents, appends.All(wire.HasEntries), "entries"},
 		{entryTerms, appends.All(wire.HasLogTerm) || d.EntryFields.All(wire.HasTerm), "prev_log_term"},
 		{commits, (appends | d.Fields[wire.Heartbeat]).All(wire.HasCommit), "leader_commit"},
@@ -76,6 +78,8 @@ func missingFields(d *wire.Dialect, needs need) []string {
 	}
 	return missing
 }
+
+func has(d *wire.Dialect, needs need) bool { return len(missingFields(d, needs)) == 0 }
 
 // Coverage lists every rule, with the fields that it misses in a dialect. An invariant is checked if any of its rules
 // applies. The rules about restarts are absent for a volatile dialect.
@@ -98,9 +102,9 @@ func Coverage(d *wire.Dialect) []Rule {
 	add(leaderCompleteness, electedShort.Code, "a leader has all committed entries",
 		voteTerms|leaderTerms|candidateLogs|commits, false)
 	add(committedEntries, commitUnacknowledged.Code, "a commit has a majority's acknowledgements",
-		needsAcks|appendOutcomes|commits, true)
+		needsAcks|previousIndexes|appendOutcomes|commits, true)
 	add(committedEntries, "earlier-term", "only the current term commits by counting",
-		needsAcks|appendOutcomes|commits|entryTerms, true)
+		needsAcks|previousIndexes|appendOutcomes|commits|entryTerms, true)
 	add(committedEntries, committedReplaced.Code, "no committed entry is replaced", needsAcks|commits, false)
 	add(durablePromises, "two-votes", "one vote per term", votes, false)
 	if !d.Volatile {
@@ -114,5 +118,5 @@ func Coverage(d *wire.Dialect) []Rule {
 // ShowsIndexes reports whether a dialect shows how far leaders and followers have come, and whether it shows the
 // commit index.
 func ShowsIndexes(d *wire.Dialect) (logs, commit bool) {
-	return len(missingFields(d, positions|matches)) == 0, len(missingFields(d, commits)) == 0
+	return has(d, positions|matches), has(d, commits)
 }

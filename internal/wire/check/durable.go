@@ -30,10 +30,10 @@ func (c *Checker) checkCandidateKeepsLog(n *node, t *term, last position) {
 	}
 }
 
-// checkReplyKeepsLog checks a reply that shows where its sender's log ends.
+// checkReplyKeepsLog checks a rejection that shows where its sender's log ends.
 func (c *Checker) checkReplyKeepsLog(n *node, m *wire.Message) {
-	if m.Kind != wire.AppendReply {
-		return
+	if m.Kind != wire.AppendReply || !m.Has.All(wire.HasTerm) {
+		return // without a term, a rejection may be due to the leader's term
 	}
 	number, ok := answeredTerm(m)
 	t := c.terms.find(number)

@@ -105,6 +105,6 @@ func (c *Checker) receives(n *node, m *wire.Message) {
 	}
 	if t := c.terms.get(m.Term); t != nil {
 		p := t.peer(n.id)
-		p.reached, p.offered = true, max(p.offered, extent)
+		p.reached, p.offered = true, max(p.offered, c.verifiable(m))
 	}
 }

@@ -23,7 +23,16 @@ func answeredTerm(m *wire.Message) (term int64, ok bool) {
 	return m.Term, m.Has.All(wire.HasTerm)
 }
 
-// extent returns the highest index that an append or snapshot can verify in its receiver's log.
+// verifiable returns the highest index that a success can confirm to the sender of an append or snapshot. Where appends
+// show no previous index, it may be in a field that is not understood.
+func (c *Checker) verifiable(m *wire.Message) int64 {
+	if m.Kind == wire.Append && !m.Has.All(wire.HasIndex) && !has(c.Dialect, previousIndexes) {
+		return unbounded
+	}
+	return c.extent(m)
+}
+
+// extent returns the highest index that an append or snapshot covers.
 func (c *Checker) extent(m *wire.Message) int64 {
 	switch {
 	case m.Kind == wire.Heartbeat:
