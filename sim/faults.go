@@ -160,6 +160,15 @@ func (w *World) CutClients(from, to raft.NodeID) CutID {
 	return w.sever(cut{from: from, to: to, clients: true})
 }
 
+// Impeded reports whether a partition, cut or hold affects any message from one node to another. [raft.None] stands
+// for the clients.
+func (w *World) Impeded(from, to raft.NodeID) bool {
+	if from == raft.None || to == raft.None {
+		return w.cutsClients(from, to)
+	}
+	return slices.ContainsFunc(w.cuts, func(c cut) bool { return c.parts(from, to) })
+}
+
 // cutsClients says whether a cut keeps apart the clients, which are raft.None, and a node.
 func (w *World) cutsClients(from, to raft.NodeID) bool {
 	return w.clientCuts != 0 && slices.ContainsFunc(w.cuts, func(c cut) bool { return c.clients && c.from == from && c.to == to })

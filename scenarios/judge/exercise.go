@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"raftsim/checker"
+	"raftsim/internal/failure"
 	"raftsim/raft"
 	"raftsim/scenarios/script"
 	"raftsim/scenarios/subject"
@@ -21,14 +22,9 @@ func (r *Run) notExercised() []string {
 			say("leader within %d terms: there was no %s to count from", l.Terms, l.Of)
 		}
 	}
-	if l := &r.liveness; l.lack != "" {
-		say("liveness: %s", l.lack)
-	}
-	if r.liveness.widened {
-		say("liveness: all nodes were healed, because one may have an empty log or have missed a membership change")
-	}
+	missing = append(missing, r.progress.notExercised()...)
 	if strangers := r.watch.Strangers(); len(strangers) > 0 && (r.expect.replicas || r.expect.membership) {
-		say("%s: wiped and never added again, so its state was not checked", listed(strangers))
+		say("%s: wiped and never added again, so its state was not checked", failure.List(strangers))
 	}
 	if r.expect.history && r.play.Answered() == 0 {
 		say("history: no operation completed, so it is trivially linearizable")

@@ -145,9 +145,6 @@ func namedInvariants(sc *script.Scenario) []string {
 
 // judgeEnd judges what is expected of a run that has come to its end.
 func (r *Run) judgeEnd() {
-	if r.expect.liveness == nil {
-		r.judgeProgress()
-	}
 	for _, judge := range r.expect.end {
 		if r.watch.Finding() != nil {
 			return
@@ -262,7 +259,7 @@ func (x *expectations) miscounted(window *script.Counts, c script.Comparison, co
 // has its data, and indeed no leader gets on, who is behind stays behind, and only those are compared that have applied the same.
 func (x *expectations) replicasIdentical() {
 	nodes := x.r.watch.Running()
-	if !x.r.liveness.hopeless || x.r.getsOn() {
+	if !x.r.progress.hopeless || x.r.progress.led() {
 		x.r.sameReplicas(nodes)
 		return
 	}

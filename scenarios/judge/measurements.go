@@ -33,7 +33,7 @@ type Measurements struct {
 	Down bool
 }
 
-// freezeMeasurements keeps the liveness check, which repairs and cuts off nodes, out of the measurements.
+// freezeMeasurements keeps the progress check, which repairs and cuts off nodes, out of the measurements.
 func (r *Run) freezeMeasurements() {
 	m := r.measure()
 	r.measured = &m
@@ -43,7 +43,9 @@ func (r *Run) freezeMeasurements() {
 // measure returns the measurements up to now.
 func (r *Run) measure() Measurements {
 	if r.measured != nil {
-		return *r.measured
+		m := *r.measured
+		m.Down = m.Down && !r.progress.serving
+		return m
 	}
 	meter, clients := r.play.Meter(), &r.scenario.Clients
 	w := meter.Run(r.Now())

@@ -216,7 +216,7 @@ func (r *Run) sumUp(res *Result) {
 	res.Commits, res.Elections, res.Term = uint64(w.Commit), w.Elections, uint64(w.Term)
 	res.CommitsUnknown, res.ElectionsUnknown = !w.Tells(script.Commits), !w.Tells(script.Elections)
 	res.Virtual, res.Events, res.Fingerprint = r.Now(), uint64(r.Event()), r.play.World.Fingerprint()
-	res.Measurements = r.measure()
+	res.Measurements, res.Exemptions = r.measure(), r.progress.exemptions
 	res.RPCs, res.Bytes = counters.Messages, counters.Bytes
 	res.History, res.Linearizability = r.play.History(), r.history
 	ops, unknown := res.History.Len()

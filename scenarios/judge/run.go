@@ -92,7 +92,7 @@ type Run struct {
 	play     *play.Play
 	watch    *watch.Watch
 	expect   expectations
-	liveness liveness
+	progress progress
 
 	// fault is what kept the testbed from judging, nil for nothing.
 	fault *watch.Finding
@@ -177,6 +177,7 @@ func (r *Run) build() error {
 		return err
 	}
 	r.watch = r.play.Watch
+	r.progress.r = r
 	r.expect.init(r)
 	if o.Canceled != nil {
 		r.play.World.OnProgress(r.pollCanceled)
@@ -235,13 +236,12 @@ func (r *Run) toEnd() {
 		r.play.Close()
 		switch want := r.expect.liveness; {
 		case want != nil:
-			r.freezeMeasurements()
-			ok = r.liveness.await(r, want)
+			ok = r.progress.checkLiveness(want)
 		case r.expect.early && !r.expect.replicas:
 			// The violation is expected within the duration, unless the scenario also asks for the replicas to settle.
 			r.ended, ok = true, false
 		default:
-			ok = r.settle()
+			ok = r.progress.settle()
 		}
 	}
 	if r.opts.Observe != nil && r.play.World.Event() > 0 {
@@ -249,8 +249,9 @@ func (r *Run) toEnd() {
 	}
 	if ok {
 		r.watch.Ended()
+		r.progress.checkLeader()
 		r.judgeEnd()
-		r.checkServed()
+		r.progress.checkRunning()
 		r.ended = !r.brokenOff
 	}
 	r.checkHistorySoFar()
