@@ -165,6 +165,7 @@ expect: {liveness: %s}`
 	for _, r := range healed(t, 6, fmt.Sprintf(text, "core"), scenarios.Options{}) {
 		require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
 		if r.Virtual > 30*time.Second { // without a backlog, the run would fail at 23.6s
+			require.Contains(t, r.Exemptions, "backlog")
 			slow++
 		}
 	}
@@ -262,6 +263,7 @@ expect:
 `).Run(1000115442, scenarios.Options{})
 	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
 	require.Greater(t, r.Virtual, 17*time.Second)
+	require.Contains(t, r.Exemptions, "no-pre-vote")
 }
 
 // Where it can be proven that no core could get on, nobody is accused, and the run says that liveness was not tried.

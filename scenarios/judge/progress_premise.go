@@ -101,7 +101,10 @@ func lossy(l sim.Link) bool { return max(l.Loss, l.Reorder, l.Some.Loss, l.Some.
 func (p *progress) timely(from, to raft.NodeID) bool {
 	run := p.r.play
 	t, link, sync := run.Timeouts(from), run.World.Link(from, to), run.Disk(from).SyncLatency.Max
-	latency := link.Latency.Max + link.Tail.Delay.Max
+	latency := link.Latency.Max
+	if link.Loss+link.Tail.Chance > maxLoss { // otherwise a late message is no worse than a lost one
+		latency += link.Tail.Delay.Max
+	}
 	// A candidate may sync its own vote before it asks for others, so a slow disk counts like latency.
 	spread, announce := t.ElectionMax-t.ElectionMin, latency+max(sync-play.SyncMax, 0)
 	return t.Heartbeat+2*latency+2*sync+run.Timers(from).Late.Max < t.ElectionMin && spread > 0 && spread >= 2*announce
