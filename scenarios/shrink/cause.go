@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"raftsim/internal/failure"
 	"raftsim/scenarios"
 	"raftsim/scenarios/script"
 	"raftsim/scenarios/tell/explain"
@@ -24,9 +25,15 @@ type guard struct {
 // minNodes is the size of the smallest cluster that tolerates a fault.
 const minNodes = 3
 
+// availability lists the properties that a correct Raft can fail.
+var availability = []string{
+	script.Progress, script.LeaderPresent, script.CountsHold, script.MembersAgree, script.TimingHolds,
+}
+
 // newGuard returns the guard for the current failure, or nil if it is not an availability failure.
 func (s *shrinker) newGuard() *guard {
-	if !explain.Unavailable(s.result.Violation()) {
+	kind := failure.Lookup(s.want.property, s.want.code)
+	if !slices.Contains(availability, s.want.property) && (kind == nil || kind.About&failure.Stall == 0) {
 		return nil
 	}
 	g := &guard{cause: s.causeOf(s.now, &s.result), cluster: s.now.Scenario.Cluster, led: s.ledInTime(s.now, &s.result)}
@@ -104,7 +111,10 @@ func (g *guard) describe() []string {
 	if g == nil {
 		return nil
 	}
-	sentences := []string{"Cause, as in the original run: " + string(g.cause) + "."}
+	var sentences []string
+	if g.cause != "" {
+		sentences = append(sentences, "Cause, as in the original run: "+string(g.cause)+".")
+	}
 	if g.faultless != nil {
 		sentences = append(sentences, "It passes without its faults.")
 	}

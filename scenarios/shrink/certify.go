@@ -186,7 +186,7 @@ func (m *Minimum) head() string {
 	case m.entries > 0:
 		sentences = append(sentences, "Every timeline entry is necessary for this failure.")
 	}
-	sentences = append(sentences, m.guard.describe()...)
+	sentences = append(sentences, m.cause...)
 	sound := "The unmutated Raft passes it"
 	if m.Scenario.Subject != "" {
 		sound = "raftsim's own Raft passes it"

@@ -3,8 +3,8 @@
 //	m, err := shrink.Shrink(file, 173, shrink.Options{})
 //	os.WriteFile("minimal.yaml", m.Format(), 0o666)
 //
-// A change is kept if the same property fails for nodes in the same roles. An availability failure must also keep its
-// cause, and must not occur without the scenario's faults. The passes, in order:
+// A change is kept if the run fails with the same code, for nodes in the same roles. A missed expectation must also
+// keep the kinds of fault that caused it, and must not occur without any one of them. The passes, in order:
 //
 //  1. Replace selectors and random times with the values that the run chose.
 //  2. Remove timeline entries, expectations, nodes, clients and options.
@@ -73,8 +73,8 @@ type Minimum struct {
 	mutant string
 	// scene says that without some entry every core fails.
 	scene bool
-	// guard describes the cause that was preserved, if any.
-	guard *guard
+	// cause holds the header's sentences about the cause that was preserved.
+	cause []string
 	// entries is how many the timeline has.
 	entries int
 	text    []byte
@@ -98,8 +98,13 @@ func Shrink(f scenarios.File, seed uint64, o Options) (*Minimum, error) {
 	if err := s.begin(f); err != nil {
 		return nil, err
 	}
+	s.findCauses()
 	s.scaleDown()
 	s.bind()
+	if !s.immediate && len(s.causes) == 0 {
+		s.dropEntries()
+		s.findCauses()
+	}
 	s.whileBetter(s.cutOff, s.dropEntries, s.simplify, s.dropNodes)
 	s.searchWider()
 	s.makeExplicit()
@@ -113,7 +118,8 @@ func Shrink(f scenarios.File, seed uint64, o Options) (*Minimum, error) {
 	if err != nil {
 		return nil, err
 	}
-	m.Sound, m.guard = s.o.Sound != nil, s.guard
+	m.Sound = s.o.Sound != nil
+	m.cause = append(s.guard.describe(), describeCauses(s.causes)...)
 	m.from, m.seed, m.mutant = f.Path, seed, o.Mutant
 	return m, m.write(s.now)
 }
@@ -144,6 +150,7 @@ func (s *shrinker) begin(f scenarios.File) error {
 	}
 	s.want = signOf(&res)
 	early := s.want.property == script.NoPanic || slices.Contains(checker.Properties(), s.want.property)
+	s.immediate = early || s.want.property == script.Promises || s.want.property == script.Contradiction
 	s.atEnd = res.Event == 0 || !early && res.At > sc.Duration
 	if early || !s.sound(s.now, s.seed) {
 		s.o.Sound = nil // there is nothing to hold on to

@@ -60,7 +60,8 @@ func certified(t *testing.T, m *shrink.Minimum, o scenarios.Options) scenarios.F
 	require.Equal(t, m.Seeds, f.Scenario.Seeds)
 	same := func(f scenarios.File, seed uint64) bool {
 		res := f.Run(seed, o)
-		return res.Verdict == scenarios.Pass && res.Property == m.Result.Property && slices.Equal(sorted(res.Roles), sorted(m.Result.Roles))
+		return res.Verdict == scenarios.Pass && res.Property == m.Result.Property && res.Code == m.Result.Code &&
+			slices.Equal(sorted(res.Roles), sorted(m.Result.Roles))
 	}
 	for seed := range f.Scenario.Seeds.All() {
 		require.True(t, same(f, seed), "seed %d\n%s", seed, m.Format())

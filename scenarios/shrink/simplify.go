@@ -108,6 +108,7 @@ func (s *shrinker) plainCluster() {
 		func(c *script.Cluster) { c.SnapshotWrite = 0 },
 		func(c *script.Cluster) { c.MaxAppended = 0 },
 		func(c *script.Cluster) { c.BatchDelay = 0 },
+		func(c *script.Cluster) { c.POSIXDisks = false },
 	} {
 		c := s.changed()
 		was := c.Cluster

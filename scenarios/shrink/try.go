@@ -2,7 +2,6 @@ package shrink
 
 import (
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -16,66 +15,26 @@ import (
 // shrunkPath is what the scenario is called while it is shrunk.
 const shrunkPath = "shrunk.yaml"
 
-// refinement is the property of the executable specification, which stands for one for each of its actions.
-const refinement = "refinement"
-
 // electionTimer is the timer that makes a candidate.
 const electionTimer = replica.TimerElection
 
-// sign is what has to stay: the property, and who was concerned.
+// sign is what identifies a failure while it is shrunk.
 type sign struct {
-	property string
-	// roles are those of the nodes concerned, sorted.
+	property, code string
+	// roles are those of the nodes involved, sorted.
 	roles string
-	// kind tells apart what one property stands for: which action was not enabled, how a process panicked.
-	kind string
+	// reason tells apart failures with one code, such as two panics or the counts of two metrics.
+	reason string
 }
 
 func signOf(r *scenarios.Result) sign {
-	s := sign{property: r.Property}
 	roles := make([]string, len(r.Roles))
 	for i, role := range r.Roles {
 		roles[i] = role.String()
 	}
 	slices.Sort(roles)
-	s.roles = strings.Join(roles, " ")
-	_, detail := r.Violation()
-	switch r.Property {
-	case script.NoPanic:
-		s.kind = withoutNumbers(detail)
-	case refinement:
-		s.kind = withoutNumbers(detail[strings.LastIndex(detail, ": ")+1:])
-	case script.CountsHold:
-		s.kind = miscount(detail)
-	case script.TimingHolds:
-		_, s.kind, _ = strings.Cut(detail, "expected ")
-	case script.LeaderPresent, script.ReplicasAgree:
-		// These properties cover several checks, and "never elected" is not the same failure as "lost its leader".
-		s.kind = leadingWords(withoutNumbers(detail))
-	}
-	return s
+	return sign{r.Property, r.Code, strings.Join(roles, " "), withoutNumbers(r.Fields.Reason)}
 }
-
-// leadingWords returns the first three words of a text.
-func leadingWords(text string) string {
-	fields := strings.Fields(text)
-	return strings.Join(fields[:min(len(fields), 3)], " ")
-}
-
-// miscount says which count is wrong and in which direction, from what is said of it: "3 elections from 0s to 4s, expected elections == 1".
-func miscount(detail string) string {
-	counted, wanted, _ := strings.Cut(detail, "expected ")
-	is, _, _ := strings.Cut(counted, " ")
-	n, _ := strconv.ParseUint(is, 10, 64)
-	bound, _ := strconv.ParseUint(wanted[strings.LastIndexByte(wanted, ' ')+1:], 10, 64)
-	if n < bound {
-		return wanted + fewer
-	}
-	return wanted + ", and are more"
-}
-
-// fewer is how the kind of a count ends that is too low.
-const fewer = ", and are fewer"
 
 // withoutNumbers takes away what differs between runs that fail alike.
 func withoutNumbers(text string) string {
@@ -93,6 +52,8 @@ type shrinker struct {
 	want sign
 	// atEnd says that the violation shows only once the run has ended and settled.
 	atEnd bool
+	// immediate reports whether the violated property is checked after every event.
+	immediate bool
 
 	// now is the smallest scenario so far that fails, seed one that it fails with, and result how.
 	now    scenarios.File
@@ -104,8 +65,10 @@ type shrinker struct {
 	// every are the seeds with which a change has to fail, once there is more than one.
 	every []uint64
 
-	// guard preserves the cause of an availability failure, and is nil for other failures.
+	// guard preserves the circumstances of a missed expectation, and is nil for a safety violation.
 	guard *guard
+	// causes are the kinds of fault that every candidate must need.
+	causes []string
 
 	runs, events uint64
 	tried        map[string]bool
@@ -139,7 +102,7 @@ func (s *shrinker) run(f scenarios.File, seed uint64, watch func(*scenarios.Opti
 // fails says whether a run fails like the original.
 func (s *shrinker) fails(f scenarios.File, seed uint64) (scenarios.Result, bool) {
 	res := s.run(f, seed, nil)
-	return res, s.same(&res) && s.keepsCause(f, &res)
+	return res, s.same(&res) && s.keepsCause(f, &res) && s.needsCauses(f, seed)
 }
 
 // same says whether a run of a file that expects the violation failed like the original.
@@ -149,7 +112,7 @@ func (s *shrinker) same(res *scenarios.Result) bool {
 
 // try keeps a changed scenario if it can be written, read again, and fails like the original.
 func (s *shrinker) try(sc *script.Scenario) bool {
-	if s.spent() || !s.guard.allows(sc) {
+	if s.spent() || !s.guard.allows(sc) || !s.hasCauses(sc) {
 		return false
 	}
 	sc.Cluster.Names = 0 // it is found by reading
