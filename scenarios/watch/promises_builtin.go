@@ -177,7 +177,8 @@ func (p *promises) settled() {
 func (p *promises) takes(n *Node) {
 	s, most := &n.Seen, p.w.Scenario.Cluster.MaxUncommittedBytes
 	suffix := n.shown.Suffix
-	if !p.backlog || s.Role != raft.Leader || len(suffix) == 0 || suffix[len(suffix)-1].Kind != raft.EntryCommand || s.LastIndex-s.Commit < 2 {
+	if !p.backlog || s.Role != raft.Leader || len(suffix) == 0 ||
+		suffix[len(suffix)-1].Kind != raft.EntryCommand || s.LastIndex-s.Commit < 2 {
 		return
 	}
 	size := 0
@@ -197,12 +198,15 @@ func (p *promises) takes(n *Node) {
 }
 
 // refusals are why a change of members that means something may not be made: now, or by this node.
-var refusals = []error{raft.ErrNotLeader, raft.ErrTransferring, raft.ErrTooEarly, raft.ErrChangeInFlight, raft.ErrNoVoters}
+var refusals = []error{
+	raft.ErrNotLeader, raft.ErrTransferring, raft.ErrTooEarly, raft.ErrChangeInFlight, raft.ErrNoVoters,
+}
 
 // refuses judges a node that does not make a change it was asked for.
 func (p *promises) refuses(id raft.NodeID, change *replica.Change, err error) {
 	var nonsense *raft.ChangeError
-	if p.exact && !errors.As(err, &nonsense) && !slices.ContainsFunc(refusals, func(e error) bool { return errors.Is(err, e) }) {
+	valid := slices.ContainsFunc(refusals, func(e error) bool { return errors.Is(err, e) })
+	if p.exact && !valid && !errors.As(err, &nonsense) {
 		p.w.Fail(changeRefused, failure.Fields{Node: id, Text: change.String(), Reason: err.Error()})
 	}
 }
