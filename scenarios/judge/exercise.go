@@ -7,7 +7,6 @@ import (
 
 	"raftsim/checker"
 	"raftsim/internal/failure"
-	"raftsim/raft"
 	"raftsim/scenarios/script"
 	"raftsim/scenarios/subject"
 )
@@ -79,16 +78,6 @@ func (r *Run) notJudged() []string {
 	missing = append(missing, r.watch.SkippedPromises()...)
 	missing = append(missing, r.expect.others...)
 	return append(missing, r.untold...)
-}
-
-// unmet notes that something expected did not come about: a violation, unless the Raft under test could not do what the scenario has asked for
-// before.
-func (r *Run) unmet(property, detail string, nodes ...raft.NodeID) {
-	if why := r.beyond(); why != "" {
-		r.cannotTell(property, why)
-		return
-	}
-	r.watch.Violated(property, detail, nodes...)
 }
 
 // beyond says what the scenario has asked for that the Raft under test does not have, and "" for nothing.

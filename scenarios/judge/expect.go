@@ -298,5 +298,6 @@ func (r *Run) replicaBehind(ahead, behind *watch.Node) {
 		ahead, behind = behind, ahead
 	}
 	f := failure.Fields{Node: behind.ID, Applied: behind.Seen.Applied, Peer: ahead.ID, Index: ahead.Seen.Applied}
-	r.miss(failure.ReplicaBehind, f, ahead.ID, behind.ID)
+	f.Last = behind.Seen.LastIndex
+	r.miss(cmp.Or(lateReplicas[whyBehind(behind, ahead)], failure.ReplicaBehind), f, ahead.ID, behind.ID)
 }

@@ -36,7 +36,7 @@ func (p *progress) checkHealed(all bool, limit time.Duration) bool {
 	if ok := p.checkService(limit); !ok || p.lack != "" {
 		return ok
 	}
-	r.watch.Note("liveness: %v recovered within %v", p.nodes, r.Now()-p.begun)
+	r.watch.Note("liveness: %s recovered within %v", failure.List(p.nodes), r.Now()-p.begun)
 	var members []*watch.Node
 	for _, id := range p.nodes {
 		if leader := p.leader(); leader != nil && !left(id, leader) {
@@ -116,7 +116,7 @@ func (p *progress) link() sim.Link {
 // heal makes the chosen nodes and the links between them healthy, and nothing else.
 func (p *progress) heal() {
 	r, w, link := p.r, p.r.play.World, p.link()
-	r.watch.Note("liveness: only %v are healed", p.nodes)
+	r.watch.Note("liveness: only %s are healed, and any other nodes are isolated", failure.List(p.nodes))
 	r.play.ForgetChanges() // a membership change in progress is for the quorum to finish
 	p.healed = true
 	p.isolate()

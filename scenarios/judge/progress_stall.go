@@ -45,7 +45,18 @@ func stuck(code, why, rule string) *failure.Kind {
 	})
 }
 
-const ruleCatchUp = "in Raft, a leader backs up until a follower accepts its entries, or sends it a snapshot"
+// lateReplicas maps the kinds of a follower's stall to those for a replica that has applied too little for that reason.
+var lateReplicas = map[*failure.Kind]*failure.Kind{}
+
+// stuckFollower defines the stall of a follower whose log does not catch up.
+func stuckFollower(code, why string) *failure.Kind {
+	kind := stuck(code, why, "in Raft, a leader backs up until a follower accepts its entries, or sends it a snapshot")
+	late := *failure.ReplicaBehind
+	late.Code, late.Was, late.Detail = code, []string{late.Detail}, late.Detail+"; "+why
+	// determinism: the map changes only while the package is initialized
+	lateReplicas[kind] = failure.Define(late)
+	return kind
+}
 
 var (
 	stuckDown = stuck("node-down", "", "")
@@ -66,12 +77,12 @@ var (
 
 	stuckNotFollowing = stuck("not-following", "", "")
 	stuckNotApplied   = stuck("follower-not-applying", "", "")
-	stuckBehind       = stuck("follower-behind", "the log of {node} stays at entry {last}", ruleCatchUp)
-	stuckConflict     = stuck("follower-conflicts", "{node} keeps entries that conflict with those of {peer}", ruleCatchUp)
-	stuckNoSnapshot   = stuck("follower-needs-snapshot", "{node} needs entries that {peer} has compacted", ruleCatchUp)
-	stuckAtSnapshot   = stuck("follower-stuck-at-snapshot", "{node} takes no entry after its snapshot", ruleCatchUp)
-	stuckPastSnapshot = stuck("follower-stuck-past-snapshot",
-		"{node} has a snapshot and later entries, and takes no others", ruleCatchUp)
+	stuckBehind       = stuckFollower("follower-behind", "the log of {node} stays at entry {last}")
+	stuckConflict     = stuckFollower("follower-conflicts", "{node} keeps entries that conflict with those of {peer}")
+	stuckNoSnapshot   = stuckFollower("follower-needs-snapshot", "{node} needs entries that {peer} has compacted")
+	stuckAtSnapshot   = stuckFollower("follower-stuck-at-snapshot", "{node} takes no entry after its snapshot")
+	stuckPastSnapshot = stuckFollower("follower-stuck-past-snapshot",
+		"{node} has a snapshot and later entries, and takes no others")
 )
 
 // clientStalls has, for each step of the new client, its symptom and the kinds for silence and for rejections.
@@ -213,10 +224,10 @@ func (p *progress) laggard(leader *watch.Node) (first stall) {
 // whyBehind compares the log of a node that does not catch up with that of a node ahead of it.
 func whyBehind(n, ahead *watch.Node) *failure.Kind {
 	s, to := &n.Seen, &ahead.Seen
-	same := ahead.View.Entries(s.LastIndex, s.LastIndex)
-	switch {
-	case compareLogs(n, ahead) == 0:
+	if compareLogs(n, ahead) == 0 || ahead.View == nil {
 		return stuckNotApplied
+	}
+	switch same := ahead.View.Entries(s.LastIndex, s.LastIndex); {
 	case s.LastIndex < to.Base:
 		return stuckNoSnapshot
 	case s.Base > 0 && s.LastIndex == s.Base:
@@ -237,7 +248,7 @@ func (p *progress) whyNoLeader() stall {
 	if w.Elections > p.elections {
 		// CheckQuorum deposes a leader whose follower takes no entries.
 		for _, n := range p.followers(best) {
-			if best.Up && compareLogs(n, best) < 0 {
+			if compareLogs(n, best) < 0 {
 				return stall{kind: whyBehind(n, best), fields: failure.Fields{Node: n.ID, Peer: best.ID, Last: n.Seen.LastIndex}}
 			}
 		}

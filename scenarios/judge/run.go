@@ -305,44 +305,13 @@ func (r *Run) pollCanceled() {
 // over says whether something ended the run.
 func (r *Run) over() bool {
 	if f := r.play.World.Failure(); f != nil && r.watch.Finding() == nil {
-		r.failed(f)
+		r.stopped(f)
 		return true
 	}
 	if r.watch.Finding() != nil || r.brokenOff {
 		return true
 	}
 	return r.opts.StopAtEvent != 0 && uint64(r.play.World.Event()) >= r.opts.StopAtEvent
-}
-
-// failed takes in what ended the world.
-func (r *Run) failed(f *sim.Failure) {
-	found := watch.Finding{Property: script.NoPanic, Event: uint64(f.Event), At: f.At, Stack: f.Stack}
-	if f.Node != raft.None {
-		found.Nodes = []raft.NodeID{f.Node}
-	}
-	switch f.Kind {
-	case sim.FailurePanic:
-		found.Detail = fmt.Sprintf("%v panicked: %v", f.Node, f.Value)
-		if r.opts.Boot == nil {
-			found.Detail += r.opts.Subject.Panicked()
-		}
-	case sim.FailureHalt:
-		found.Detail = fmt.Sprintf("%v halted: %v", f.Node, f.Err)
-	case sim.FailureBoot:
-		found.Detail = fmt.Sprintf("%v refused to boot: %v", f.Node, f.Err)
-	case sim.FailureEndless:
-		found.Property, found.Detail = script.Progress, fmt.Sprint(f.Value)
-	default:
-		found.Kind, found.Property = watch.Faulty, ""
-		found.Detail = fmt.Sprintf("the testbed panicked: %v", f.Value)
-		if f.Err != nil {
-			found.Detail = f.Err.Error()
-		}
-	}
-	if crash, ok := f.Err.(interface{ Stack() string }); ok {
-		found.Stack = crash.Stack()
-	}
-	r.watch.Found(found)
 }
 
 // invariants returns the invariants to watch; nil is all of them.
