@@ -206,6 +206,7 @@ func (r *Run) result() Result {
 		}
 	}
 	r.warnDiskless(&res)
+	r.notePOSIX(&res)
 	r.turn(&res)
 	return res
 }
