@@ -2,6 +2,7 @@ package judge
 
 import (
 	"fmt"
+	"math"
 	"slices"
 	"time"
 
@@ -38,6 +39,8 @@ type progress struct {
 	// term and elections are the run's totals when the second half of the wait began.
 	term      raft.Term
 	elections uint64
+	// target is the entry that followers must acknowledge, if the evidence is from the wire.
+	target target
 
 	// cuts keep the other nodes from a healed quorum while it is checked.
 	cuts []sim.CutID
@@ -203,13 +206,13 @@ func (p *progress) checkService(limit time.Duration) bool {
 	} else if !p.preVote() {
 		factor = noPreVoteFactor
 	}
-	p.begun = r.Now()
+	p.begun, p.target = r.Now(), target{}
 	delay := max(r.play.World.HeldUp(p.nodes)-p.begun, 0) + r.startup()
 	p.within = delay + factor*bound
 	if p.probe = r.play.Workload().Probe(p.nodes); p.probe == nil {
 		p.exempt(exemptNoClient)
 	}
-	if !r.watch.Capabilities().HasAny(capability.Logs | capability.WireLogs) {
+	if !r.watch.Capabilities().Has(capability.Logs) && !(p.onWire() && p.wire(p.nodes[0]).IndexesKnown) {
 		p.exempt(exemptHidden)
 	}
 	ok := p.await(perEntry, maxExtensions*factor*bound)
@@ -292,11 +295,14 @@ func (p *progress) round(nodes []raft.NodeID, latency time.Duration) time.Durati
 // shortestLog returns the lowest last index among the nodes that are still members.
 func (p *progress) shortestLog() raft.Index {
 	leader := p.leader()
-	shortest := p.mostUpToDate(p.nodes).Seen.LastIndex
+	shortest := raft.Index(math.MaxUint64)
 	for _, id := range p.nodes {
 		if leader == nil || !left(id, leader) {
-			shortest = min(shortest, p.r.watch.Node(id).Seen.LastIndex)
+			shortest = min(shortest, p.lastIndex(id))
 		}
+	}
+	if shortest == math.MaxUint64 { // all have been removed
+		return 0
 	}
 	return shortest
 }

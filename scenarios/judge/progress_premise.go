@@ -150,7 +150,12 @@ func compareLogs(a, b *watch.Node) int {
 // cannot tell whether it has lost data, and may need every other node. Or it may have missed a membership change.
 func (p *progress) unsettled() bool {
 	r := p.r
-	return r.play.Workload().Counts().Started > 0 && slices.ContainsFunc(p.nodes, func(id raft.NodeID) bool {
-		return r.play.Unsettled(id) && r.watch.Node(id).Shows() != subject.ShowsAll
+	clients := r.play.Workload().Counts().Started > 0
+	return slices.ContainsFunc(p.nodes, func(id raft.NodeID) bool {
+		if !r.play.Unsettled(id) || r.watch.Node(id).Shows() == subject.ShowsAll {
+			return false
+		}
+		s, onWire := r.watch.Wire(id)
+		return clients || onWire && (!s.Settled || r.play.Changing())
 	})
 }

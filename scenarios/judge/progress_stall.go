@@ -20,8 +20,10 @@ type stall struct {
 }
 
 const (
-	noLeader = "there is no leader"
-	noAnswer = "a new client got no answer: "
+	noLeader     = "there is no leader"
+	noAnswer     = "a new client got no answer: "
+	notFollowing = "{node} does not follow {peer}, which leads term {term}"
+	uncommitted  = "{peer} leads term {term} and has committed {other_index} of {other_last} entries"
 )
 
 // stuck defines a violation of the rule. why, which may be "", adds its cause to the symptom in {text}.
@@ -76,6 +78,7 @@ var (
 	stuckJoint       = stuck("joint-configuration", "", "")
 
 	stuckNotFollowing = stuck("not-following", "", "")
+	stuckRejecting    = stuck("follower-rejects", "", "")
 	stuckNotApplied   = stuck("follower-not-applying", "", "")
 	stuckBehind       = stuckFollower("follower-behind", "the log of {node} stays at entry {last}")
 	stuckConflict     = stuckFollower("follower-conflicts", "{node} keeps entries that conflict with those of {peer}")
@@ -128,7 +131,9 @@ func (p *progress) stall() stall {
 		shows = shows || n.Shows() != subject.ShowsNothing
 	}
 	var s stall
-	if shows {
+	if p.onWire() {
+		s = p.wireStall()
+	} else if shows {
 		s = p.stateStall()
 	}
 	if s.kind != nil || p.probe == nil || p.probe.Done() {
@@ -188,7 +193,7 @@ func (p *progress) stateStall() stall {
 		if s.kind == nil || s.kind == stuckNotApplied {
 			s = stall{kind: stuckUncommitted}
 		}
-		s.symptom = "{peer} leads term {term} and has committed {other_index} of {other_last} entries"
+		s.symptom = uncommitted
 	case c != nil && c.Joint() && leader.Shows() == subject.ShowsAll:
 		s = stall{kind: stuckJoint, symptom: "{peer} leads term {term} and its configuration is still joint"}
 	}
@@ -209,7 +214,7 @@ func (p *progress) laggard(leader *watch.Node) (first stall) {
 		found := stall{fields: failure.Fields{Node: n.ID, Last: s.LastIndex, Commit: s.Commit, Applied: s.Applied}}
 		switch _, named := n.View.Leader(); {
 		case s.Term != to.Term || named && s.Leader != leader.ID:
-			found.kind, found.symptom = stuckNotFollowing, "{node} does not follow {peer}, which leads term {term}"
+			found.kind, found.symptom = stuckNotFollowing, notFollowing
 		case s.LastIndex != to.LastIndex || s.Commit != to.LastIndex || s.Applied != to.LastIndex:
 			found.kind, found.symptom = whyBehind(n, leader), "{node} has {last} of the {other_last} entries of leader "+
 				"{peer}, with commit index {commit} and applied index {applied}"
