@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"hash/crc32"
+	// determinism: only a PCG that is seeded from Env.Draw
 	"math/rand/v2"
 	"net/netip"
 	"slices"

@@ -60,8 +60,8 @@ func (h *Host) mountAll() error {
 	h.dataDirs = h.fs.Load(h.config.Disk, paths...)
 	h.dataDir = h.dataDirs[slices.Index(paths, DataDir)]
 	files := h.systemFiles()
-	for name, text := range h.config.Files {
-		files[name] = string(text)
+	for _, name := range slices.Sorted(maps.Keys(h.config.Files)) {
+		files[name] = string(h.config.Files[name])
 	}
 	for _, name := range slices.Sorted(maps.Keys(files)) {
 		n := h.fs.NewInode(vfs.ReadOnly, vfs.TypeRegular|0o555)

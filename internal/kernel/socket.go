@@ -181,6 +181,11 @@ func (t *thread) sendmsg(addr uint64, flags int) int64 {
 		m.address = t.readAddress(header.name, int(header.nameSize))
 	}
 	for _, control := range must(unix.ParseSocketControlMessage(t.read(header.control, int(header.controlSize)))) {
+		if control.Header.Level == unix.SOL_SOCKET && control.Header.Type == unix.SCM_CREDENTIALS {
+			ensure(len(control.Data) == unix.SizeofUcred, unix.EINVAL)
+			claimed := must(unix.ParseUnixCredentials(&control))
+			ensure(*claimed == unix.Ucred{Pid: int32(t.pid), Uid: guestUser, Gid: guestUser}, unix.EPERM)
+		}
 		if control.Header.Level == unix.SOL_SOCKET && control.Header.Type == unix.SCM_RIGHTS {
 			for b := control.Data; len(b) >= 4; b = b[4:] {
 				d := t.descriptor(int(le.Uint32(b)))

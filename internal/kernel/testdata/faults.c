@@ -62,6 +62,7 @@ static void save(void) {
 static void echo(void) {
     struct sockaddr_in any = inet("0.0.0.0", 7000);
     int l = socket(AF_INET, SOCK_STREAM, 0);
+    setsockopt(l, SOL_SOCKET, SO_REUSEADDR, &(int){1}, sizeof(int));
     bind(l, &any, sizeof any);
     listen(l, 1);
     puts("listening");
@@ -113,7 +114,7 @@ static void spin(void) {
     sigfillset(&all);
     sigprocmask(SIG_BLOCK, &all, NULL);
     if (fork()) pause();
-    for (;;) {}
+    for (volatile long turns = 0;; turns++) {}
 }
 
 static void hog(void) {

@@ -68,6 +68,17 @@ static void sockets(void) {
     S(bind(socket(AF_INET, SOCK_STREAM, 0), &at, sizeof at)); // the end that closed first is in TIME_WAIT
 }
 
+static void credentials(void) {
+    int pair[2];
+    socketpair(AF_UNIX, SOCK_STREAM, 0, pair);
+    struct { struct cmsghdr header; struct ucred user; } control = {
+        {CMSG_LEN(sizeof(struct ucred)), SOL_SOCKET, SCM_CREDENTIALS}, {getpid(), getuid(), getgid()}};
+    struct msghdr m = {NULL, 0, &(struct iovec){"x", 1}, 1, &control, sizeof control};
+    S(sendmsg(pair[0], &m, 0));
+    control.user.pid = -1;
+    S(sendmsg(pair[0], &m, 0) < 0);
+}
+
 static void status(void) {
     char line[4096];
     for (FILE *f = fopen("/proc/self/status", "r"); fgets(line, sizeof line, f);)
@@ -88,6 +99,7 @@ int main(void) {
     setlinebuf(stdout);
     memory();
     sockets();
+    credentials();
     status();
     priorities();
 }
