@@ -3,12 +3,21 @@ package judge
 import (
 	"slices"
 
+	"raftsim/scenarios/play"
+	"raftsim/scenarios/script"
 	"raftsim/scenarios/subject"
 	"raftsim/scenarios/watch"
 )
 
-const disklessAdvice = "the program never writes to disk, so a crash lost a node's data; " +
-	"persist its state, or leave crashes out with --node-in-memory or fuzz --skip-faults crash"
+// disklessAdvice names only the flags that apply to the subject.
+func disklessAdvice(s *subject.Subject) string {
+	flags := "fuzz --skip-faults crash"
+	if !s.Server {
+		flags = "--node-in-memory or " + flags
+	}
+	return "the program never writes to disk, so a crash lost a node's data; " +
+		"persist its state, or leave crashes out with " + flags
+}
 
 // warnDiskless explains a run in which a node restarted although no node has a file. Whether the lost state matters is
 // left to the checks, because the node may have been a stateless proxy.
@@ -24,9 +33,15 @@ func (r *Run) warnDiskless(res *Result) {
 	if wrote || !slices.ContainsFunc(r.watch.Nodes(), restarted) {
 		return
 	}
-	if res.Verdict == Violation {
-		res.Detail += "; " + disklessAdvice
+	// A history is checked after the run, so its impossible operation may have returned before any crash.
+	early := res.Property == script.Linearizability && res.Fields.To > 0 &&
+		!slices.ContainsFunc(r.play.Started(), func(e play.Started) bool {
+			_, crash := r.scenario.Timeline[e.Entry].Action.(script.Crash)
+			return crash && e.At < res.Fields.To
+		})
+	if res.Verdict == Violation && !early {
+		res.Detail += "; " + disklessAdvice(s)
 	} else {
-		res.NotExercised = append(res.NotExercised, "recovery: "+disklessAdvice)
+		res.NotExercised = append(res.NotExercised, "recovery: "+disklessAdvice(s))
 	}
 }

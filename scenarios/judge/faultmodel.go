@@ -21,6 +21,7 @@ func (r *Run) labelOutsideModel(res *Result) {
 		return r.opts.Subject.Survives(f) || r.opts.Subject == nil && f == subject.FaultCorruption
 	})
 	res.Detail = faultmodel.Label(res.Detail, faults)
+	res.Fields.Outside = faultmodel.Join(slices.Compact(slices.Sorted(slices.Values(faults))), ", ")
 }
 
 // startup is how long the subject's nodes need after a restart.
