@@ -14,6 +14,8 @@ type Started struct {
 	At    time.Duration
 	// EndedEarly is the time at which `until` ended the entry, or 0.
 	EndedEarly time.Duration
+	// Event and EndEvent are the events that executed the action and undid it, or 0.
+	Event, EndEvent uint64
 	// Nodes lists the selected nodes. Groups holds a partition's groups or the two ends of a cut.
 	Nodes  []raft.NodeID
 	Groups [][]raft.NodeID
@@ -28,6 +30,7 @@ func (p *Play) Started() []Started {
 			continue
 		}
 		s := Started{Entry: i, At: e.started, EndedEarly: e.endedEarly, Nodes: slices.Clone(e.nodes)}
+		s.Event, s.EndEvent = uint64(e.actedIn), uint64(e.undoneIn)
 		for _, g := range e.groups {
 			s.Groups = append(s.Groups, slices.Clone(g))
 		}

@@ -47,8 +47,10 @@ const (
 // entry is an entry of the timeline, and what it did.
 type entry struct {
 	*script.Entry
-	place int
-	phase phase
+	// actedIn and undoneIn are the events that executed and undid the action, or 0.
+	actedIn, undoneIn sim.EventID
+	place             int
+	phase             phase
 	// started is when it did.
 	started time.Duration
 	// endedEarly is when `until` ended it, or 0.
@@ -212,6 +214,7 @@ func (t *timeline) start(i int) {
 		e.phase = done
 		return
 	}
+	e.actedIn = t.p.World.Event()
 	t.act(e)
 	t.p.acted()
 	switch {
@@ -229,6 +232,7 @@ func (t *timeline) end(i int) {
 		t.waiting = slices.DeleteFunc(t.waiting, func(w int) bool { return w == i })
 	}
 	if e.phase == active {
+		e.undoneIn = t.p.World.Event()
 		t.undo(e)
 		t.p.acted()
 		e.acknowledged = t.p.clients.Counts().Written - e.writes

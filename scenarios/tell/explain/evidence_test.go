@@ -78,7 +78,7 @@ func TestASummaryHasWhatMadeTheDifference(t *testing.T) {
 		return h
 	}
 	heartbeat := func(term, number uint64) happens {
-		h := happens{kind: recording.Heartbeat, node: 2, from: 1, cause: 2, number: number, text: fmt.Sprintf("n2 gets a heartbeat of n1, leader of term %d: committed up to 5", term)}
+		h := happens{kind: recording.Heartbeat, node: 2, from: 1, cause: 2, number: number}
 		h.message.Term = raft.Term(term)
 		return h
 	}

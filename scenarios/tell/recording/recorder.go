@@ -43,8 +43,7 @@ type Recorder struct {
 	// external is true for subjects other than the built-in Raft, and tuned once a node has accepted new timeouts.
 	external, tuned bool
 	// now is the time of the current event.
-	now      time.Duration
-	mentions []mention
+	now time.Duration
 	// wired holds the event that caused each decoded message in flight, and then the event that delivered it.
 	wired map[*wire.Message]uint64
 	// decodes is set once a message has been decoded.
@@ -270,10 +269,7 @@ func (r *Recorder) settle() {
 		if e.Kind != Script {
 			said = r.Texts.Text(e.Text) + "; " + said
 		}
-		e.Text = r.Texts.Phrase(said)
-	}
-	for _, note := range r.notes {
-		r.mention(note)
+		e.Text, e.effects = r.Texts.Phrase(said), len(r.parts) > 0
 	}
 	r.parts, r.notes = r.parts[:0], r.notes[:0]
 	if !r.open {

@@ -64,6 +64,9 @@ type Event struct {
 	Written bool
 	// Expires reports that a leader appended an entry that expires sessions.
 	Expires bool
+
+	// effects reports that Text lists the effects of the event, such as the nodes that crashed.
+	effects bool
 }
 
 // membership holds the cluster's voter sets from an event on.
