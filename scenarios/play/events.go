@@ -15,6 +15,8 @@ type detector struct {
 	inner sim.Hooks
 	// last is each node's state after its previous event. It has no ID until the node is first seen after a boot.
 	last []raft.Status
+	// snapshots counts the decoded snapshot messages that have been reported for each node.
+	snapshots [sim.MaxNodes + 1]uint64
 	// writing records whether each client's latest request is a write.
 	writing map[sim.ClientID]bool
 }
@@ -49,7 +51,7 @@ func (d *detector) touched(id raft.NodeID) {
 	node := d.p.Watch.Node(id)
 	truncations := node.Truncations
 	d.inner.Touched(id)
-	was, now := &d.last[id], node.Seen
+	was, now := &d.last[id], d.p.Watch.Status(node)
 	now.ID = id
 	now.Role = d.p.Watch.Role(node)
 	if d.armed() && was.ID == id {
@@ -65,6 +67,10 @@ func (d *detector) touched(id raft.NodeID) {
 		d.report(script.EventReconfigure, id, now.ConfigurationIndex > max(was.ConfigurationIndex, now.Base))
 	}
 	*was = now
+	if seen := &d.snapshots[id]; *seen != node.SnapshotsDelivered {
+		*seen = node.SnapshotsDelivered
+		d.report(script.EventSnapshotReceived, id, true)
+	}
 }
 
 func (d *detector) sent(from, to raft.NodeID, m sim.Message) {

@@ -23,5 +23,5 @@ func (w *Watch) Capabilities() capability.Set {
 	if h.unsized {
 		c.Have &^= capability.Sizes
 	}
-	return c
+	return w.narrowToWire(c)
 }

@@ -104,7 +104,7 @@ func (w *Watch) Unjudged(properties []string) []string {
 	h := &w.hidden
 	var all []string
 	for _, name := range properties {
-		if w.narrowToWire(w.Capabilities()).ByWire(name) {
+		if w.Capabilities().ByWire(name) {
 			all = append(all, w.wireUnjudged(name)...)
 		} else if why := h.lacks(name); why != "" {
 			all = append(all, name+": "+why)
@@ -142,7 +142,7 @@ func (w *Watch) Tells(m script.Metric) bool {
 	case script.Bytes:
 		return !w.hidden.unsized
 	case script.Commits:
-		return w.hidden.shown == subject.ShowsAll || w.narrowToWire(w.Capabilities()).Has(capability.WireCommits)
+		return w.hidden.shown == subject.ShowsAll || w.Capabilities().Has(capability.WireCommits)
 	case script.LogEntries:
 		return w.hidden.shown == subject.ShowsAll
 	}

@@ -18,6 +18,8 @@ type Node struct {
 	Wiped, Blank bool
 	// Truncations counts how often conflicting entries were removed from the log.
 	Truncations uint64
+	// SnapshotsDelivered counts the decoded snapshot messages that have reached the node.
+	SnapshotsDelivered uint64
 	// PutBack reports whether the disk was ever rolled back.
 	PutBack bool
 	// Seen is the state after the last event that touched the node. After a crash it stays as it was.

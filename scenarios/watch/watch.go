@@ -91,7 +91,7 @@ func New(c Config) (*Watch, error) {
 		w.all = append(w.all, n)
 	}
 	var err error
-	if w.check, err = checker.New(cluster.Nodes, c.Invariants); err != nil {
+	if w.check, err = checker.New(cluster.Nodes, c.stateInvariants()); err != nil {
 		return nil, err
 	}
 	if cluster.Reads == script.ReadsLease {

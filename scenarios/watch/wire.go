@@ -84,6 +84,9 @@ func (ww *wireWatch) Delivered(m *wire.Message) {
 	if w.OnWire != nil {
 		w.OnWire(m, true)
 	}
+	if m.Kind == wire.Snapshot {
+		w.nodes[m.To].SnapshotsDelivered++
+	}
 	ww.check.Delivered(uint64(w.world.Event()), m)
 	ww.noteDelivered(&ww.nodes[m.To], m)
 }
