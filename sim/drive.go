@@ -77,6 +77,3 @@ func (d *disk) crashDrive() {
 		w.powerFailures = append(w.powerFailures, PowerFailure{d.node.id, w.event, w.now, lost})
 	}
 }
-
-func (d *disk) Drive() *drive.Drive                        { return d.node.Drive() }
-func (d *disk) StartSync(ticket uint64, finish func(bool)) { d.node.StartSync(ticket, finish) }
