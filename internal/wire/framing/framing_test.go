@@ -46,7 +46,8 @@ func describe(records []record.Record) []string {
 	var lines []string
 	for _, r := range records {
 		arrow := map[bool]string{false: ">", true: "<"}[r.Reply]
-		lines = append(lines, strings.TrimSpace(fmt.Sprintf("%s%d %s %s %s", arrow, r.Call, r.Method, show(r.Body), r.Problem)))
+		line := fmt.Sprintf("%s%d %s %s %s", arrow, r.Call, r.Method, show(r.Body), r.Problem)
+		lines = append(lines, strings.TrimSpace(line))
 	}
 	return lines
 }
@@ -191,7 +192,8 @@ func exchanges(t testing.TB) []exchange {
 		"\x01" + pack(t, map[string]any{"Entries": []any{nil, true, uint64(1 << 40), []byte("x")}})
 	replies := pack(t, "") + pack(t, map[string]any{"Success": true}) + pack(t, "failed") + pack(t, nil)
 	pipelined := []string{
-		">1 AppendEntries {Term:300}", ">2 InstallSnapshot {Size:3}", ">3 RequestVote {Entries:[null true 1099511627776 'x']}",
+		">1 AppendEntries {Term:300}", ">2 InstallSnapshot {Size:3}",
+		">3 RequestVote {Entries:[null true 1099511627776 'x']}",
 		"<1 AppendEntries {Success:true}", "<2 InstallSnapshot null",
 	}
 	return []exchange{

@@ -144,8 +144,9 @@ func TestNumbering(t *testing.T) {
 		// want is the last line in the paper's numbering.
 		want string
 	}{
-		"from 1":      {[]string{vote(0), add(0, 0, 0, "a"), add(1, 1, 1, "b")}, want},
-		"from 0":      {[]string{vote(-1), add(0, 0, -1), add(-404, -404, -404), add(-1, -1, -1, "a"), add(0, 1, 0, "b")}, want},
+		"from 1": {[]string{vote(0), add(0, 0, 0, "a"), add(1, 1, 1, "b")}, want},
+		"from 0": {
+			[]string{vote(-1), add(0, 0, -1), add(-404, -404, -404), add(-1, -1, -1, "a"), add(0, 1, 0, "b")}, want},
 		"dummy entry": {[]string{vote(1), add(1, 0, 0, "a"), add(2, 1, 2, "b")}, want},
 		"commit is a length": {
 			[]string{vote(0), add(-1, 0, 0, "a", "b"), add(1, 1, 2), add(0, 1, 1, "b")}, want},
@@ -154,7 +155,8 @@ func TestNumbering(t *testing.T) {
 		"whole log": {
 			[]string{vote(0), add(0, 0, 0), add(1, 1, 0, "a"), add(2, 1, 1, "a", "b")},
 			"AppendEntries term 1 prev 0:t0 2 entries commit 1"},
-		"positions without meaning": {[]string{vote(0), add(0, 0, 0, "a"), add(0, 0, 1, "b")}, "AppendEntries term 1 1 entry"},
+		"positions without meaning": {
+			[]string{vote(0), add(0, 0, 0, "a"), add(0, 0, 1, "b")}, "AppendEntries term 1 1 entry"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			m := New(Options{})
