@@ -3,6 +3,7 @@ package draw
 import (
 	"slices"
 
+	"raftsim/scenarios/internal/engine/capability"
 	"raftsim/scenarios/internal/engine/faultmodel"
 	"raftsim/scenarios/script"
 	"raftsim/scenarios/subject"
@@ -24,7 +25,7 @@ func Fit(s *script.Scenario, seed uint64, under *subject.Subject, faults Selecti
 	f.fitNetwork()
 	f.fitTimeline()
 	f.addStorageFaults()
-	if under == nil || !under.Server {
+	if !under.Capabilities().Has(capability.Native) {
 		return finish(faultmodel.Stretch(f.s, under))
 	}
 	f.fitServer()
@@ -47,7 +48,7 @@ func (f *fitter) forbids(fault subject.Fault) bool { return !f.faults.Allows(f.u
 
 func (f *fitter) fitCluster() {
 	c := &f.s.Cluster
-	if f.under != nil && f.under.Server && !f.under.Has(subject.Membership) {
+	if f.under.Capabilities().Has(capability.Founders) && !f.under.Has(subject.Membership) {
 		c.Nodes = min(c.Nodes, maxReplicas)
 	}
 	c.PreVote = c.PreVote && f.under.Has(subject.PreVote)

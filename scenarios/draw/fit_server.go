@@ -38,22 +38,18 @@ func (f *fitter) fitServer() {
 	}
 }
 
-// guessHiddenEvents shortens the awaits for events that no server exposes. After the full time limit, the operation
-// that the next fault should interrupt would long be over.
+// guessHiddenEvents shortens the awaits for events that the subject does not expose. After the full time limit, the
+// operation that the next fault should interrupt would long be over.
 func (f *fitter) guessHiddenEvents() {
-	d := f.roll("hidden events")
+	d, capabilities := f.roll("hidden events"), f.under.Capabilities()
 	for i := range f.s.Timeline {
 		await, ok := f.s.Timeline[i].Action.(script.Await)
-		if !ok || await.Within == 0 {
+		if !ok || await.Within == 0 || !capabilities.Event(await.Event).Open() {
 			continue
 		}
-		switch await.Event {
-		case script.EventVote, script.EventCommit, script.EventTruncate, script.EventCompact, script.EventReconfigure,
-			script.EventSnapshotReceived:
-			soon := min(await.Within, 4*f.s.Network.Latency.Max+10*time.Millisecond)
-			await.Within = d.within(time.Microsecond, one(d, soon, soon, await.Within))
-			f.s.Timeline[i].Action = await
-		}
+		soon := min(await.Within, 4*f.s.Network.Latency.Max+10*time.Millisecond)
+		await.Within = d.within(time.Microsecond, one(d, soon, soon, await.Within))
+		f.s.Timeline[i].Action = await
 	}
 }
 

@@ -90,7 +90,7 @@ func TestEtcd(t *testing.T) {
 		requirePass(t, kit.Parse(t, forgottenRemoval).Run(seed, o))
 	}
 	r := kit.Play(t, recentWritesLost, open(t, "etcd", "--unsafe-no-fsync"))
-	require.Equal(t, script.Linearizability, r.Property, r.Line())
+	require.Equal(t, "durable-promises", r.Property, "the wire shows the loss before a client does: %s", r.Line())
 }
 
 func TestRaftd(t *testing.T) {

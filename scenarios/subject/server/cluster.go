@@ -3,6 +3,7 @@ package server
 import (
 	"slices"
 
+	"raftsim/internal/wire"
 	"raftsim/raft"
 	"raftsim/scenarios/internal/hosts/native"
 	"raftsim/scenarios/internal/hosts/serverfile"
@@ -53,6 +54,7 @@ type cluster struct {
 	// confirmed excludes the pending change, and proposed includes it. changes counts the versions of confirmed.
 	confirmed, proposed *raft.Configuration
 	changes             raft.Index
+	hadSoleVoter        bool
 
 	// latestTerm is the highest term for which a node has logged that it leads, and latestLeader is that node.
 	latestTerm   raft.Term
@@ -65,8 +67,13 @@ type cluster struct {
 	lastSender sim.ClientID
 	// lastNumber is the latest value of {number}.
 	lastNumber int64
-	// lastWriter is the node that acknowledged the latest write.
-	lastWriter raft.NodeID
+
+	// decoder and tap are nil unless messages are decoded. The start-up check has no tap.
+	decoder *decoder
+	tap     *wire.Tap
+	// nodes holds the latest boot of each node, and listeners the node that last listened on a port.
+	nodes     [sim.MaxNodes + 1]*node
+	listeners map[uint16]raft.NodeID
 }
 
 func (c *cluster) elected(id raft.NodeID, term raft.Term) {
@@ -81,7 +88,7 @@ func (c *cluster) number() int64 {
 }
 
 func newCluster() *cluster {
-	c := &cluster{matched: map[raft.Role]bool{}}
+	c := &cluster{matched: map[raft.Role]bool{}, listeners: map[uint16]raft.NodeID{}}
 	for i := range c.members {
 		c.members[i] = member{id: raft.NodeID(i + 1), disk: raft.FirstIncarnation}
 	}
@@ -89,9 +96,16 @@ func newCluster() *cluster {
 	return c
 }
 
-func clusterOf(env native.Env) *cluster {
+// decoderSource returns the decoder of a run that starts with the given number of nodes, and its tap.
+type decoderSource func(nodes int) (*decoder, *wire.Tap)
+
+func clusterOf(env native.Env, nodes int, source decoderSource) *cluster {
 	type key struct{}
-	return env.Shared(key{}, func() any { return newCluster() }).(*cluster)
+	return env.Shared(key{}, func() any {
+		c := newCluster()
+		c.decoder, c.tap = source(nodes)
+		return c
+	}).(*cluster)
 }
 
 func (c *cluster) member(id raft.NodeID) *member { return &c.members[id-1] }
@@ -170,6 +184,7 @@ func (c *cluster) updateConfigurations() {
 		m.addTo(c.confirmed, m.settled)
 		m.addTo(c.proposed, m.status.target())
 	}
+	c.hadSoleVoter = c.hadSoleVoter || len(c.proposed.Voters) == 1
 }
 
 func (m *member) addTo(config *raft.Configuration, as status) {

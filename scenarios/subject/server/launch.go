@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"net/netip"
+	"path"
 	"slices"
 	"strconv"
 	"strings"
@@ -29,6 +30,40 @@ func (n *node) configure(c *kernel.Config) {
 	n.names = maps.Clone(c.Hosts)
 	n.names["localhost"] = netip.AddrFrom4([4]byte{127, 0, 0, 1})
 	c.ChildKilled = n.childKilled
+	c.DataDirs = serverfile.ExpandAll(n.server.Data, vars)
+	c.Files = n.generateFiles()
+	if n.server.SharesLocalhost() {
+		c.Forward = n.cluster.listener
+	}
+	if d := n.cluster.decoder; d != nil {
+		c.Tap, n.Label = d, d.label
+	}
+}
+
+// generateFiles returns the node's configuration files by path.
+func (n *node) generateFiles() map[string][]byte {
+	files, vars := map[string][]byte{}, n.vars()
+	for _, g := range n.server.Files {
+		name := g.Path.Expand(vars)
+		if !path.IsAbs(name) {
+			name = path.Join(n.workdir(), name)
+		}
+		files[name] = []byte(g.Text.Expand(vars))
+	}
+	return files
+}
+
+// listener returns the node that a port of localhost leads to. A node that is down keeps the ports at which it has
+// been reached, so that connections to it behave as they do for any other address.
+func (c *cluster) listener(port uint16) (netip.Addr, bool) {
+	for _, n := range c.nodes {
+		if n != nil && !n.down && slices.Contains(n.Kernel.Listening(), port) {
+			c.listeners[port] = n.ID
+			break
+		}
+	}
+	id, ok := c.listeners[port]
+	return native.Addr(id), ok
 }
 
 // commandLine returns the server's program and arguments.
@@ -125,6 +160,6 @@ func crashSignals() map[int]string {
 // childKilled reports the crash of a child process. That is no violation, because the server may restart its children.
 func (n *node) childKilled(program string, signal int) {
 	if name, ok := crashSignals()[signal]; ok {
-		n.warn(fmt.Sprintf("a child process, %s, died of %s", program[strings.LastIndex(program, "/")+1:], name))
+		n.Warn(fmt.Sprintf("a child process, %s, died of %s", program[strings.LastIndex(program, "/")+1:], name))
 	}
 }

@@ -39,6 +39,10 @@ func load(name string, args []string) (*server, error) {
 		}
 	}
 	s.programs.Hash(fmt.Appendf(src, "%q", args))
+	s.timing, s.operations = s.Timing(), declaredOperations(&s.Client)
+	if err := s.loadSchema(name, dir); err != nil {
+		return nil, err
+	}
 	for _, g := range s.Files {
 		if g.From != nil {
 			s.programs.Hash([]byte(g.Text.Text))

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"raftsim/internal/kernel"
+	"raftsim/internal/wire"
 	"raftsim/raft"
 	"raftsim/raft/replica"
 	"raftsim/scenarios/internal/hosts/native"
@@ -36,6 +37,7 @@ type node struct {
 	// process is nil while the server is not running. retiming is set while it is being killed for new timeouts.
 	process  *kernel.Process
 	retiming bool
+	down     bool
 
 	transport *serverclient.Transport
 	client    serverclient.Client
@@ -61,23 +63,28 @@ type node struct {
 }
 
 func (s *server) boot(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
-	n, err := s.bootNode(id, env, o)
+	n, err := s.bootNode(id, env, o, s.newDecoder)
 	if err != nil {
 		return nil, err
 	}
 	return n, nil
 }
 
-func (s *server) bootNode(id raft.NodeID, env replica.Env, o replica.Options) (*node, error) {
+func (s *server) bootNode(id raft.NodeID, env replica.Env, o replica.Options, source decoderSource) (*node, error) {
 	host, err := native.NewHost(id, env)
 	if err != nil {
 		return nil, err
 	}
-	n := &node{Host: host, server: s, options: o, cluster: clusterOf(host.Env), logged: state{role: raft.Follower}}
+	n := &node{Host: host, server: s, options: o, logged: state{role: raft.Follower}}
+	n.cluster = clusterOf(host.Env, len(o.Voters), source)
+	if s.Disk.Text == "posix" {
+		host.Env.Drive().POSIX = true
+	}
 	n.cluster.booted(id, n.Incarnation(), o.Voters)
 	if err := host.PowerOn(s.programs, n.configure); err != nil {
 		return nil, err
 	}
+	n.cluster.nodes[id] = n
 	n.transport = &serverclient.Transport{Host: clientHost{host.Kernel}, Names: n.names}
 	if n.Pristine() && !n.joins() {
 		n.Kernel.After(time.Duration(id-1)*min(o.Timeouts.ElectionMin/5, maxStagger), n.scheduleStart)
@@ -119,6 +126,10 @@ func (n *node) startServer() {
 
 func (n *node) serverExited(err *native.ExitError) {
 	n.logged.role, n.process = raft.Follower, nil
+	if d := n.cluster.decoder; d != nil {
+		d.states[n.ID] = state{}
+		n.cluster.tap.Restarted(n.ID)
+	}
 	switch status, restart := n.cluster.member(n.ID).status, n.server.Log.Restart; {
 	case n.retiming:
 		n.retiming = false
@@ -138,7 +149,15 @@ func (n *node) serverExited(err *native.ExitError) {
 	}
 }
 
-// warn adds a line to the node's log and to the result of the run.
-func (n *node) warn(text string) {
-	n.Log("raftsim: " + text)
+// WireTap implements [wire.Source].
+func (n *node) WireTap() *wire.Tap { return n.cluster.tap }
+
+// Close is a crash.
+func (n *node) Close() error {
+	n.down = true
+	if d := n.cluster.decoder; d != nil {
+		d.powerless = n.Env.World().Disk(n.ID).Unsynced != sim.FateKept
+		defer func() { d.powerless, d.states[n.ID] = false, state{} }()
+	}
+	return n.Host.Close()
 }

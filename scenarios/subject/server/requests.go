@@ -1,19 +1,16 @@
 package server
 
 import (
-	"errors"
 	"fmt"
 	"net/netip"
 	"strings"
 
 	"raftsim/internal/kernel"
 	"raftsim/internal/printable"
-	"raftsim/raft"
 	"raftsim/raft/kv"
 	"raftsim/raft/replica"
 	"raftsim/scenarios/internal/hosts/serverclient"
 	"raftsim/scenarios/internal/hosts/serverfile"
-	"raftsim/scenarios/subject"
 )
 
 // Request implements [replica.Process]. The request has already crossed the simulated network, so a client on the
@@ -31,44 +28,13 @@ func (n *node) send(from replica.ClientID, q kv.Request) {
 	if n.client == nil {
 		n.client = n.newClient()
 	}
-	answer := func(reply serverclient.Reply) {
+	n.client.Do(q, func(reply serverclient.Reply) {
+		n.logResponse(&q, reply.Raw)
 		n.lastError = reply.Err
 		n.served = n.served || reply.Err == nil
 		reply.Session, reply.Seq = q.Session, q.Seq
 		n.Env.Answer(from, &reply.Response)
-	}
-	needsLeader := q.Op == kv.Get && n.server.Client.Reads.Text == serverfile.ReadsLeader
-	if needsLeader && !n.leads() {
-		answer(n.redirect())
-		return
-	}
-	term := n.state().term
-	n.client.Do(q, func(reply serverclient.Reply) {
-		n.logResponse(&q, reply.Raw)
-		if needsLeader && (!n.leads() || n.state().term != term) { // a follower may have answered
-			reply = n.redirect()
-		}
-		if q.Op != kv.Get && reply.Status == kv.OK {
-			n.cluster.lastWriter = n.ID
-		}
-		answer(reply)
 	})
-}
-
-// leads reports whether the node believes that it is the leader. If roles are hidden, the node that acknowledged the
-// latest write does.
-func (n *node) leads() bool {
-	if n.Shows() == subject.ShowsNothing {
-		return n.cluster.lastWriter == n.ID && n.served
-	}
-	return n.state().role == raft.Leader
-}
-
-var errNotLeader = errors.New("client.reads is leader, and the node is not known to be the leader")
-
-// redirect refuses a read on behalf of a node whose reads may be stale.
-func (n *node) redirect() serverclient.Reply {
-	return serverclient.Reply{Response: replica.Response{Status: kv.NotLeader}, Err: errNotLeader}
 }
 
 // logResponse bypasses [native.Host.Log], whose latest lines are quoted as the server's own output.
@@ -81,7 +47,9 @@ func (n *node) logResponse(q *kv.Request, r *serverclient.Response) {
 
 func (n *node) newClient() serverclient.Client {
 	spec, host := &n.server.Client, n.transport.Host
-	interpreter := serverclient.Interpreter{Spec: spec, Vars: n.vars(), Missing: n.server.missing, Number: n.cluster.number}
+	interpreter := serverclient.Interpreter{
+		Spec: spec, Vars: n.vars(), Missing: n.server.missing, Number: n.cluster.number,
+	}
 	switch {
 	case spec.HTTP != nil:
 		return &serverclient.HTTP{Interpreter: interpreter, Transport: n.transport}

@@ -53,12 +53,14 @@ func (n *node) matchRole(line string) {
 
 // News implements [subject.View].
 func (n *node) News(*raft.Status, *checker.Observation) subject.News {
-	if n.observed == nil || *n.observed != n.state() || n.observedChanges != n.cluster.changes {
+	shown := n.Shows() != subject.ShowsNothing
+	if n.observed == nil || shown && *n.observed != n.logged || n.observedChanges != n.cluster.changes {
 		return subject.Anything
 	}
 	if n.superseded() {
-		n.logged = state{raft.Follower, n.cluster.latestTerm}
-		return n.News(nil, nil)
+		if n.logged = (state{raft.Follower, n.cluster.latestTerm}); shown {
+			return subject.Anything
+		}
 	}
 	return subject.Nothing
 }
@@ -76,12 +78,26 @@ func (n *node) superseded() bool {
 	return n.logged.term < latest
 }
 
-func (n *node) state() state { return n.logged }
+// state returns the node's role and term, from its messages if they are decoded and otherwise from its log.
+func (n *node) state() state {
+	if n.cluster.rolesOnWire() {
+		return n.cluster.decoder.states[n.ID]
+	}
+	return n.logged
+}
+
+// rolesOnWire reports whether messages show the roles. A sole voter leads without sending any.
+func (c *cluster) rolesOnWire() bool {
+	return c.decoder != nil && !c.decoder.off && !c.hadSoleVoter
+}
 
 // Show implements [subject.View].
 func (n *node) Show(_ subject.News, s *raft.Status, o *checker.Observation) {
-	now := n.state()
-	*s = raft.Status{ID: n.ID, Role: now.role, Term: now.term}
+	now := state{role: raft.Follower}
+	if n.Shows() != subject.ShowsNothing { // otherwise the engine fills in the status from the wire
+		now = n.logged
+		*s = raft.Status{ID: n.ID, Role: now.role, Term: now.term}
+	}
 	*o = checker.Observation{Node: o.Node, Boot: o.Boot, Role: now.role, Term: now.term}
 	if n.observed == nil {
 		o.Changed = 1
@@ -93,9 +109,9 @@ func (n *node) Show(_ subject.News, s *raft.Status, o *checker.Observation) {
 	n.observed, n.observedChanges = &now, n.cluster.changes
 }
 
-// Shows implements [subject.View].
+// Shows implements [subject.View]. Log patterns are the fallback for runs whose messages do not show the roles.
 func (n *node) Shows() subject.Shown {
-	if n.server.Log.Leader == nil {
+	if n.server.Log.Leader == nil || n.cluster.rolesOnWire() {
 		return subject.ShowsNothing
 	}
 	return subject.ShowsRoles

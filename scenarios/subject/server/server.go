@@ -15,10 +15,10 @@ package server
 import (
 	"context"
 	"fmt"
-	"slices"
 
-	"raftsim/checker"
 	"raftsim/internal/kernel"
+	"raftsim/internal/wire/framing"
+	"raftsim/scenarios/internal/engine/capability"
 	"raftsim/scenarios/internal/hosts/native"
 	"raftsim/scenarios/internal/hosts/serverclient"
 	"raftsim/scenarios/internal/hosts/serverfile"
@@ -34,14 +34,22 @@ type server struct {
 	programs *native.Programs
 	// args are appended to the command line as they are.
 	args []string
+	// schema holds the gRPC descriptors, and protoProblem the first error in a .proto file that the file does not name.
+	schema       *framing.Schema
+	protoProblem error
 	// methods are those of the gRPC client.
 	methods serverclient.Methods
 
 	// checked is set once the start-up check has passed. The check fills in the following fields.
-	checked       bool
-	noRead, noCAS bool
+	checked bool
+	// operations are those that the client supports.
+	operations capability.Capability
 	// missing is [serverclient.Interpreter.Missing].
 	missing string
+	timing  subject.Timing
+	// protocol is nil if messages are not decoded, and wireOff then gives the reason.
+	protocol *protocol
+	wireOff  error
 	// summary describes the check's findings to the user.
 	summary []string
 }
@@ -79,21 +87,17 @@ func OpenContext(ctx context.Context, name string, args ...string) (*subject.Sub
 func (s *server) subject() *subject.Subject {
 	under := &subject.Subject{
 		Name: s.Name.Text, Version: s.programs.Version(), Boot: s.boot, Plain: s.Client.Raftd == nil,
-		// Log lines say nothing about what is durable, which even the check that terms only grow would need.
-		Unjudged: checker.Properties(),
-		Lacks:    []string{subject.LeaseReads, subject.Snapshots, subject.NamedRPCs},
-		Timing:   s.Timing(), Server: true, NoCAS: s.noCAS,
+		Lacks:  []string{subject.LeaseReads, subject.Snapshots},
+		Timing: s.timing, Server: true, NoCAS: s.operations&capability.CAS == 0, Declared: s.capabilities(),
 	}
 	for _, fault := range s.SkipFaults {
 		under.Excludes = append(under.Excludes, subject.Fault(fault.Text))
-	}
-	if s.Log.HasTerms() {
-		under.Unjudged = slices.DeleteFunc(under.Unjudged, func(name string) bool { return name == "election-safety" })
 	}
 	for _, feature := range []struct {
 		name    string
 		present bool
 	}{
+		{subject.NamedRPCs, s.protocol != nil},
 		{subject.Learners, s.Members.Promote != nil},
 		{subject.SetTimeouts, under.Survives(subject.FaultCrash)},
 		{subject.Membership, s.Members.Add != nil},

@@ -56,22 +56,22 @@ func requirePass(t *testing.T, r scenarios.Result) {
 	require.Greater(t, r.Ops, 2*r.OpsUnknown, "most requests are answered")
 }
 
-// buildStore builds the test server. The returned function puts it and a server file into a new directory.
-func buildStore(t *testing.T) func(text string) string {
+// build builds a server in testdata. The returned function puts it and a server file into a new directory.
+func build(t *testing.T, name string) func(text string) string {
 	t.Helper()
 	nativetest.Require(t)
-	binary := filepath.Join(t.TempDir(), "store")
-	nativetest.Go(t, "build", "-o", binary, "./testdata/store")
+	binary := filepath.Join(t.TempDir(), name)
+	nativetest.Go(t, "build", "-o", binary, "./testdata/"+name)
 	return func(text string) string {
 		dir := t.TempDir()
-		require.NoError(t, os.Link(binary, filepath.Join(dir, "store")))
-		require.NoError(t, os.WriteFile(filepath.Join(dir, "store.yaml"), []byte(text), 0o600))
-		return filepath.Join(dir, "store.yaml")
+		require.NoError(t, os.Link(binary, filepath.Join(dir, name)))
+		require.NoError(t, os.WriteFile(filepath.Join(dir, name+".yaml"), []byte(text), 0o600))
+		return filepath.Join(dir, name+".yaml")
 	}
 }
 
 func TestVerdicts(t *testing.T) {
-	file := buildStore(t)
+	file := build(t, "store")
 	t.Run("a correct server passes alike in any directory", func(t *testing.T) {
 		r := kit.Play(t, powerFailure, open(t, file(httpStore)))
 		requirePass(t, r)
@@ -185,7 +185,7 @@ expect: [{history: linearizable}]
 }
 
 func TestOpenExplainsMistakes(t *testing.T) {
-	file := buildStore(t)
+	file := build(t, "store")
 	for _, c := range []struct{ old, new, want string }{
 		{"./store", "no-such-store", `store.yaml:2: cannot find the program "no-such-store" on PATH`},
 		{"-name=", "-nmae=", "exited with code 2: flag provided but not defined: -nmae.*the program is /.*/store"},

@@ -5,12 +5,17 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/netip"
 	"slices"
 	"strings"
 	"time"
 
+	"raftsim/internal/printable"
+	"raftsim/internal/wire"
 	"raftsim/raft"
 	"raftsim/raft/replica"
+	"raftsim/scenarios/internal/engine/workload"
+	"raftsim/scenarios/internal/hosts/native"
 	"raftsim/scenarios/internal/hosts/serverclient"
 	"raftsim/sim"
 )
@@ -27,13 +32,11 @@ const (
 // violation, or like a pass in which nothing was checked.
 type startup struct {
 	*server
-	ctx   context.Context
-	world *sim.World
-	// client is nil if the file has none.
-	client *smokeClient
-	// nodes holds the latest boot of each node.
-	nodes [startupNodes + 1]*node
-	log   startupLog
+	ctx context.Context
+	listener
+	trial   *workload.Trial
+	cluster *cluster
+	log     startupLog
 }
 
 // check runs the start-up check, and records what it learns in s.
@@ -44,6 +47,7 @@ func (s *server) check(ctx context.Context) error {
 	timing := s.Timing()
 	deadline := 30*time.Second + timing.Startup + 4*timing.ElectionMax
 	for u.runFor(startupPoll) {
+		u.learnMissing()
 		n := u.suspect()
 		problem := u.diagnose(n)
 		if problem == nil {
@@ -63,22 +67,24 @@ func (u *startup) begin() {
 		Seed: 1, Link: link, ClientLink: link, Disk: sim.Disk{SyncLatency: latency},
 		Hooks: sim.Hooks{Log: func(_ raft.NodeID, line string) { u.log.add(u.world.Now(), line) }},
 	})
+	u.listen()
+	source := func(int) (*decoder, *wire.Tap) { return u.decoder, nil }
 	options := replica.Options{
 		Timeouts: raft.Timeouts{ElectionMin: time.Second / 2, ElectionMax: time.Second, Heartbeat: time.Second / 10},
 	}
 	for range startupNodes {
 		options.Voters = append(options.Voters, u.world.AddNode(func(id raft.NodeID, env sim.Env) (sim.Process, error) {
-			n, err := u.bootNode(id, env, options)
+			n, err := u.bootNode(id, env, options, source)
 			if err != nil {
 				return nil, err
 			}
-			u.nodes[id] = n
+			u.cluster = n.cluster
 			return n, nil
 		}))
 	}
-	if u.Client.Present() {
-		u.client = newSmokeClient(u)
-	}
+	u.trial = workload.StartTrial(u.world, startupNodes, u.operations, func(id raft.NodeID) error {
+		return u.cluster.nodes[id].lastError
+	})
 }
 
 // runFor advances the simulation, and reports whether the check can go on.
@@ -94,39 +100,122 @@ func (u *startup) runFor(d time.Duration) bool {
 	return false
 }
 
-func (u *startup) cluster() *cluster { return u.nodes[1].cluster }
-
 // suspect returns the node whose output most likely explains a failure.
 func (u *startup) suspect() *node {
-	if u.client != nil && u.client.culprit != raft.None {
-		return u.nodes[u.client.culprit]
+	return u.cluster.nodes[cmp.Or(u.trial.Problem.Node, 1)]
+}
+
+// learnMissing accepts an error in a successful response as the server's way of reporting a missing key, if it came
+// from a node that had just served a write and a read.
+func (u *startup) learnMissing() {
+	var response *serverclient.ResponseError
+	p := u.trial.Problem
+	if u.missing != "" || p.Step != workload.ReadOfMissingKey || !errors.As(p.Err, &response) || response.Reason == "" {
+		return
 	}
-	return u.nodes[1]
+	u.missing = response.Reason
+	for _, n := range u.cluster.nodes[1 : startupNodes+1] {
+		n.client = nil
+	}
+}
+
+// trialProblem explains why the trial has not finished.
+func (u *startup) trialProblem(ports []uint16) error {
+	p := u.trial.Problem
+	err := fmt.Errorf("a %s still fails: %w", p.Step, p.Err)
+	switch {
+	case len(ports) == 0:
+		return errors.New("the server is not listening on any TCP port")
+	case p.Err == nil:
+		return errors.New("no request was answered")
+	case errors.Is(err, serverclient.ErrNotSent):
+		return fmt.Errorf("%w; the server listens on ports %v", err, ports)
+	case p.Step != workload.ReadOfMissingKey || !errors.As(err, new(*serverclient.ResponseError)):
+		return err
+	case u.Client.GRPC != nil:
+		return fmt.Errorf("%w; if that is the normal response, set client.grpc.read.missing", err)
+	}
+	return fmt.Errorf("%w; if that is the normal response, set client.http.read.missing", err)
 }
 
 // diagnose returns the reason why the check has not passed yet.
 func (u *startup) diagnose(n *node) error {
-	waiting := u.client != nil && !u.client.done()
-	switch ports := n.Kernel.Listening(); {
-	case waiting && len(ports) == 0:
-		return errors.New("the server is not listening on any TCP port")
-	case waiting && errors.Is(u.client.problem, serverclient.ErrNotSent):
-		return fmt.Errorf("%w; the server listens on ports %v", u.client.problem, ports)
-	case waiting:
-		return cmp.Or(u.client.problem, errors.New("no request was answered"))
+	switch {
+	case !u.trial.Done():
+		return u.trialProblem(n.Kernel.Listening())
 	case u.Log.Leader != nil && !n.cluster.matched[raft.Leader]:
 		return fmt.Errorf("no output matches log.leader (line %d)", u.Log.Leader.Line)
+	case !u.Client.Present() && u.Log.Leader == nil && u.undecoded() != nil:
+		return fmt.Errorf("there is nothing to check: the file has no client and no log.leader, and %w", u.undecoded())
+	case !u.Client.Present() && u.undecoded() == nil && !u.stopwatch.followed(0):
+		return errors.New("no leader has reached both other nodes")
 	}
 	return nil
 }
 
 // finish completes a check that has passed.
 func (u *startup) finish() error {
+	u.operations = u.trial.Have
 	// Some servers log a role only when they lose another, which takes a fault.
-	if p := u.Log.Follower; p != nil && !u.cluster().matched[raft.Follower] {
+	if p := u.Log.Follower; p != nil && !u.cluster.matched[raft.Follower] {
 		u.notef("log.follower (line %d) matched no output without faults", p.Line)
 	}
+	if err := u.learn(); err != nil {
+		return err
+	}
+	if u.ctx.Err() != nil {
+		return u.interrupted()
+	}
+	// A crash during the measurements followed a fault, so it is left for the scenarios to find.
 	return nil
+}
+
+func (u *startup) interrupted() error {
+	return fmt.Errorf("the start-up check of %s was interrupted: %w", u.Name.Text, context.Cause(u.ctx))
+}
+
+// obstacles names what the nodes have tried in vain, with the key of the server file that may help.
+func (u *startup) obstacles() string {
+	var refused, unresolved, readOnly []string
+	remedy := "check the ports"
+	for id := raft.NodeID(1); u.cluster != nil && id <= startupNodes; id++ {
+		n := u.cluster.nodes[id]
+		if n == nil {
+			continue
+		}
+		for _, address := range n.Kernel.Refused() {
+			if u.listens(n, address) {
+				continue // it had not started yet
+			}
+			refused = append(refused, address.String())
+			if native.NodeAt(address.Addr()) == raft.None && !u.SharesLocalhost() {
+				remedy = "if those are other nodes, set localhost: shared"
+			}
+		}
+		unresolved = append(unresolved, n.Kernel.Unresolved()...)
+		readOnly = append(readOnly, n.Kernel.ReadOnlyPaths()...)
+	}
+	readOnly = slices.DeleteFunc(readOnly, func(path string) bool { return strings.Contains(path, "__pycache__") })
+	return obstacle("refused connections", refused, remedy) +
+		obstacle("unresolved names", unresolved, "see hostnames") + obstacle("read-only paths", readOnly, "see data")
+}
+
+// listens reports whether an address, as a node sees it, has a listener.
+func (u *startup) listens(from *node, address netip.AddrPort) bool {
+	to := native.NodeAt(address.Addr())
+	return slices.ContainsFunc(u.cluster.nodes[:], func(n *node) bool {
+		meant := n != nil && (n.ID == to || to == raft.None && (n == from || u.SharesLocalhost()))
+		return meant && slices.Contains(n.Kernel.Listening(), address.Port())
+	})
+}
+
+func obstacle(kind string, items []string, remedy string) string {
+	const shown = 6
+	items = slices.Compact(slices.Sorted(slices.Values(items)))
+	if len(items) == 0 {
+		return ""
+	}
+	return fmt.Sprintf("\n%s: %s (%s)", kind, printable.Text(strings.Join(items[:min(len(items), shown)], ", ")), remedy)
 }
 
 // startupError is the failure of a start-up check.
@@ -143,7 +232,7 @@ func (e *startupError) Log() string { return e.log }
 func (u *startup) failure() error {
 	f := u.world.Failure()
 	if f == nil {
-		return fmt.Errorf("the start-up check of %s was interrupted: %w", u.Name.Text, context.Cause(u.ctx))
+		return u.interrupted()
 	}
 	cause, output := cmp.Or(f.Err, error(f)), f.Stack
 	if crash, ok := f.Err.(interface{ Stack() string }); ok {
@@ -152,7 +241,7 @@ func (u *startup) failure() error {
 	if output != "" {
 		output = fmt.Sprintf("\nlast output of %v:\n    %s", f.Node, strings.ReplaceAll(output, "\n", "\n    "))
 	}
-	err := fmt.Errorf("%s does not work without faults: %w%s", u.Name.Text, cause, output)
+	err := fmt.Errorf("%s does not work without faults: %w%s%s", u.Name.Text, cause, u.obstacles(), output)
 	return &startupError{err, u.log.String()}
 }
 

@@ -58,6 +58,9 @@ func (n *node) Timer(t replica.TimerID) {
 
 // Receive implements [replica.Process].
 func (n *node) Receive(from raft.NodeID, packet replica.Message) {
+	if l, ok := packet.(*labelled); ok {
+		packet = l.Packet
+	}
 	n.checkStorm(from, packet)
 	if from == n.cluster.latestLeader {
 		n.heardTerm = n.cluster.latestTerm

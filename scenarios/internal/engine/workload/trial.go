@@ -31,6 +31,9 @@ type trialStep struct {
 }
 
 var trialSteps = []trialStep{
+	// Several entries show how a server numbers and sends its log.
+	{"write", capability.Writes, kv.Request{Op: kv.Put, Key: "k3", Value: "c1-5"}, kv.Result{}},
+	{"write", capability.Writes, kv.Request{Op: kv.Put, Key: "k3", Value: "c1-6"}, kv.Result{}},
 	{"write", capability.Writes, kv.Request{Op: kv.Put, Key: "k1", Value: "c1-1"}, kv.Result{}},
 	{"read", capability.Reads, kv.Request{Op: kv.Get, Key: "k1"}, kv.Result{Value: "c1-1"}},
 	{ReadOfMissingKey, capability.Reads, kv.Request{Op: kv.Get, Key: "k2"}, kv.Result{}},
@@ -44,7 +47,7 @@ var trialSteps = []trialStep{
 // Trial verifies, in a simulation without faults, that a subject serves each operation that it declares. It sends all
 // steps to one node, and after any error starts over with the next node.
 type Trial struct {
-	// Have is the declared capabilities. The trial removes CAS if the subject does not support it.
+	// Have is the declared capabilities. The trial removes CAS and Reads if the subject does not support them.
 	Have capability.Capability
 	// Problem ended the attempt that got furthest. It is the zero value until an attempt has failed.
 	Problem Problem
@@ -106,8 +109,8 @@ func (t *Trial) Answered(from raft.NodeID, r *sim.Response) {
 	t.waiting = false
 	t.world.WakeAt(t.host, t.world.Now()+trialPause)
 	switch step, err := t.steps[t.step], t.reason(from); {
-	case step.request.Op == kv.CAS && errors.Is(err, errors.ErrUnsupported):
-		t.Have, t.step = t.Have&^capability.CAS, len(t.steps)
+	case step.request.Op != kv.Put && errors.Is(err, errors.ErrUnsupported):
+		t.Have, t.step = t.Have&^(step.needs|capability.CAS), len(t.steps)
 	case r.Status != kv.OK && (r.Status != kv.Refused || step.request.Op != kv.CAS):
 		t.startOver(cmp.Or(err, errors.New(r.Status.String())))
 	case r.Result.Swapped != step.want.Swapped:

@@ -3,7 +3,9 @@ package native
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"net/netip"
+	"slices"
 	"strings"
 	"time"
 
@@ -17,7 +19,10 @@ import (
 // wakeTimer drives the kernel. Timer 0 stays free, because scenarios fire it to force an election.
 const wakeTimer replica.TimerID = 1
 
-const restartDelay = 10 * time.Millisecond
+const (
+	restartDelay = 10 * time.Millisecond
+	maxWarnings  = 8
+)
 
 // stalls delays a thread now and then, briefly enough for every scenario's deadlines.
 func stalls() kernel.Stalls { return kernel.Stalls{OneIn: 500, Max: 2 * time.Millisecond} }
@@ -32,6 +37,8 @@ type Host struct {
 	Label func(*kernel.Packet) replica.Message
 
 	dataDirs []string
+	// warnings are those of this and earlier boots.
+	warnings []string
 	// output holds the latest lines of all programs on the host.
 	output            Tail
 	closed, contacted bool
@@ -77,6 +84,9 @@ func (h *Host) PowerOn(programs *Programs, configure func(*kernel.Config)) (err 
 	if h.Kernel, err = h.simulation.machine.Boot(kernelEnv{h.Env, h}, config); err != nil {
 		h.Abort(err)
 		return err
+	}
+	if earlier := h.simulation.hosts[h.ID]; earlier != nil {
+		h.warnings = earlier.warnings
 	}
 	h.simulation.hosts[h.ID] = h
 	return nil
@@ -163,6 +173,23 @@ func (h *Host) Log(line string) {
 	if h.Env.Logging() {
 		h.Env.Log(h.ID.String() + " " + line)
 	}
+}
+
+// Warn adds a line to the node's log, and once to the result of the run.
+func (h *Host) Warn(text string) {
+	h.Log("raftsim: " + text)
+	if text = h.ID.String() + ": " + text; !slices.Contains(h.warnings, text) && len(h.warnings) < maxWarnings {
+		h.warnings = append(h.warnings, text)
+	}
+}
+
+// Warnings returns the lines that the nodes have passed to [Host.Warn].
+func (s *simulation) Warnings() []string {
+	var all []string
+	for _, id := range slices.Sorted(maps.Keys(s.hosts)) {
+		all = append(all, s.hosts[id].warnings...)
+	}
+	return all
 }
 
 // Abort ends the run with an error instead of a violation.

@@ -6,6 +6,7 @@ package serverclient
 
 import (
 	"errors"
+	"fmt"
 	"net/netip"
 	"time"
 
@@ -49,7 +50,7 @@ type Reply struct {
 var ErrNotSent = errors.New("cannot connect")
 
 // ErrUnsupported marks an operation that the client does not implement.
-var ErrUnsupported = errors.New("the client does not support this operation")
+var ErrUnsupported = fmt.Errorf("the client: %w", errors.ErrUnsupported)
 
 // maxResponse bounds the bytes that are buffered for one response.
 const maxResponse = 16 << 20

@@ -50,11 +50,13 @@ func grpcResponse(t *testing.T, message *raftpb.Response, status string) string 
 	if message != nil {
 		data, err := proto.Marshal(message)
 		require.NoError(t, err)
-		require.NoError(t, framer.WriteData(1, false, append(binary.BigEndian.AppendUint32([]byte{0}, uint32(len(data))), data...)))
+		prefix := binary.BigEndian.AppendUint32([]byte{0}, uint32(len(data)))
+		require.NoError(t, framer.WriteData(1, false, append(prefix, data...)))
 	}
 	require.NoError(t, encoder.WriteField(hpack.HeaderField{Name: "grpc-status", Value: status}))
 	require.NoError(t, encoder.WriteField(hpack.HeaderField{Name: "grpc-message", Value: "100%25 busy"}))
-	require.NoError(t, framer.WriteHeaders(http2.HeadersFrameParam{StreamID: 1, BlockFragment: block.Next(3), EndStream: true}))
+	first := http2.HeadersFrameParam{StreamID: 1, BlockFragment: block.Next(3), EndStream: true}
+	require.NoError(t, framer.WriteHeaders(first))
 	require.NoError(t, framer.WriteContinuation(1, true, block.Bytes()))
 	return out.String()
 }

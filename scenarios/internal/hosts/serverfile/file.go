@@ -27,9 +27,10 @@ type File struct {
 	Members Members             `key:"members" doc:"Administrative operations. They run on the leader's host."`
 
 	Nodes     map[string]*Override `key:"nodes" doc:"Changes for single nodes, by name: n1, n2 and so on."`
-	Hostnames []Template           `key:"hostnames" doc:"Further names of each node, such as node{id}. The first is its host name."`
-	Localhost Text                 `key:"localhost" doc:"shared if nodes reach each other at localhost:PORT, otherwise private."`
+	Hostnames []Template           `key:"hostnames" doc:"Names of each node, such as node{id}."`
+	Localhost Text                 `key:"localhost" doc:"shared if nodes reach each other at localhost:PORT."`
 	Data      []Template           `key:"data" doc:"Directories besides {dir} that are on the node's disk."`
+	Disk      Text                 `key:"disk" doc:"What a power failure keeps: linux (default) or posix."`
 	Workdir   *Template            `key:"workdir" doc:"Working directory. Default: {dir}."`
 	Files     []Generated          `key:"files" doc:"Configuration files to generate for each node."`
 
@@ -85,6 +86,18 @@ type Wire struct {
 	None   bool
 	Proto  Paths           `key:"proto" doc:".proto files. Default: those beside the server file."`
 	Fields map[string]Text `key:"fields" doc:"The server's names for fields that are not recognized."`
+
+	FirstIndex Text  `key:"first_index" doc:"Index of the first log entry: 0 or 1."`
+	WholeLog   *bool `key:"whole_log" doc:"Whether each append carries the log from its first entry."`
+}
+
+// FieldNames returns the value of wire.fields.
+func (w *Wire) FieldNames() map[string]string {
+	names := map[string]string{}
+	for _, key := range slices.Sorted(maps.Keys(w.Fields)) {
+		names[key] = w.Fields[key].Text
+	}
+	return names
 }
 
 // Paths lists files, relative to the server file. A single path needs no brackets.

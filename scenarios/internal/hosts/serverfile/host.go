@@ -80,6 +80,9 @@ func (v validator) host(f *File) {
 			v.errorf(f.Workdir.Position, `expected an absolute directory, such as "{here}"`)
 		}
 	}
+	if f.Disk.Line > 0 {
+		v.words("kind of disk", []Text{f.Disk}, []string{"linux", "posix"})
+	}
 	if f.Localhost.Line > 0 {
 		v.words("kind of localhost", []Text{f.Localhost}, []string{"private", "shared"})
 	}

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"raftsim/internal/kernel"
+	"raftsim/internal/wire/mapping"
 	"raftsim/scenarios/subject"
 )
 
@@ -48,6 +49,7 @@ func (d *decoder) validate(f *File) {
 		v.client(&f.Client)
 	}
 	v.host(f)
+	v.wire(&f.Wire)
 	v.log(&f.Log)
 	v.members(&f.Members)
 	var faults []string
@@ -108,6 +110,17 @@ func SampleVars() Vars {
 	vars["ip"], vars["member_ip"] = "127.0.1.1", "127.0.1.2"
 	vars["dir"], vars["here"] = kernel.DataDir, "/app"
 	return vars
+}
+
+func (v validator) wire(w *Wire) {
+	for _, key := range slices.Sorted(maps.Keys(w.Fields)) {
+		if err := mapping.ValidateFields(map[string]string{key: w.Fields[key].Text}); err != nil {
+			v.errorf(w.Fields[key].Position, "%v", err)
+		}
+	}
+	if first := w.FirstIndex; first.Line > 0 && first.Text != "0" && first.Text != "1" {
+		v.errorf(first.Position, "first_index must be 0 or 1")
+	}
 }
 
 func (v validator) log(l *Log) {

@@ -17,6 +17,7 @@ command:
 env:
   RAFTD_ENDPOINTS: "{ip}:7100"
 peer: "{name}={ip}:7100"
+disk: posix                                # raftd relies on nothing beyond POSIX
 features: [pre_vote, check_quorum]
 
 client:

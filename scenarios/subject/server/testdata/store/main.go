@@ -49,6 +49,15 @@ func misbehave(s *store) {
 	case "deaf":
 		log.Print("still warming up")
 		time.Sleep(time.Hour)
+	case "silent":
+		if *name != "n1" {
+			log.Print("candidate in 1")
+		}
+	case "console":
+		go func() {
+			_, err := os.Stdin.Read(make([]byte, 1))
+			log.Fatal(err)
+		}()
 	case "syscall":
 		if len(s.values) > 0 {
 			_, _, errno := syscall.Syscall(syscall.SYS_MQ_GETSETATTR, ^uintptr(0), 0, 0)
@@ -85,6 +94,12 @@ func open() *store {
 }
 
 func (s *store) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	if *name != "n1" && *bug == "refuse-200" {
+		if _, err := io.WriteString(w, `{"success": false}`); err != nil {
+			log.Print(err)
+		}
+		return
+	}
 	if *name != "n1" {
 		http.Redirect(w, r, primary+r.RequestURI, http.StatusTemporaryRedirect)
 		return

@@ -1,0 +1,156 @@
+package server
+
+import (
+	"slices"
+	"time"
+
+	"raftsim/internal/wire"
+	"raftsim/raft"
+	"raftsim/scenarios/subject"
+)
+
+const (
+	heartbeatSamples = 8
+	electionSamples  = 8
+	// minElectionSamples is the least number from which a range is estimated.
+	minElectionSamples = 3
+	// measureLimit bounds each wait, in virtual time.
+	measureLimit = 30 * time.Second
+	measurePoll  = 10 * time.Millisecond
+)
+
+// stopwatch times the messages of the start-up check.
+type stopwatch struct {
+	leader raft.NodeID
+	// heard is when each node last received a leader's message, and campaigned when it last asked for a vote.
+	heard, campaigned [startupNodes + 1]time.Duration
+	// lastCampaign is when any node last asked for a vote.
+	lastCampaign time.Duration
+	// beat is when the leader last sent each node a message, and gaps holds the intervals.
+	beat [startupNodes + 1]time.Duration
+	gaps []time.Duration
+	// silence is the time from each node's last message of a leader to its next campaign.
+	silence [startupNodes + 1]time.Duration
+}
+
+func (w *stopwatch) sent(m *wire.Message, now time.Duration) {
+	switch {
+	case m.Kind == wire.Vote || m.Kind == wire.PreVote:
+		if w.campaigned[m.From] < w.heard[m.From] {
+			w.silence[m.From] = now - w.heard[m.From]
+		}
+		w.campaigned[m.From], w.lastCampaign = now, now
+	case m.Kind.FromLeader():
+		if w.leader == m.From && w.beat[m.To] > 0 && now > w.beat[m.To] {
+			w.gaps = append(w.gaps, now-w.beat[m.To])
+		}
+		w.leader, w.beat[m.To] = m.From, now
+	}
+}
+
+func (w *stopwatch) delivered(m *wire.Message, now time.Duration) {
+	if m.Kind.FromLeader() {
+		w.heard[m.To] = now
+	}
+}
+
+// await runs the simulation until the condition holds, and reports whether it does.
+func (u *startup) await(condition func() bool) bool {
+	for end := u.world.Now() + measureLimit; !condition(); {
+		if u.world.Now() >= end || u.trouble != "" || !u.runFor(measurePoll) {
+			return false
+		}
+	}
+	return true
+}
+
+// measureHeartbeat returns the median interval between the messages of an idle leader, or 0.
+func (u *startup) measureHeartbeat() time.Duration {
+	w := &u.stopwatch
+	w.gaps, w.beat = nil, [startupNodes + 1]time.Duration{}
+	if !u.await(func() bool { return len(w.gaps) >= heartbeatSamples }) {
+		return 0
+	}
+	return rounded(slices.Sorted(slices.Values(w.gaps))[len(w.gaps)/2])
+}
+
+// measureElections cuts followers off from the leader, one at a time, and returns how long each waited before it
+// campaigned.
+func (u *startup) measureElections(count int) []time.Duration {
+	var samples []time.Duration
+	w := &u.stopwatch
+	for follower := raft.NodeID(1); len(samples) < count; follower = follower%startupNodes + 1 {
+		healed := u.world.Now()
+		if !u.await(func() bool { return w.followed(max(healed, w.lastCampaign)) }) {
+			break
+		}
+		if follower == w.leader {
+			continue
+		}
+		cut, start := u.world.Cut(w.leader, follower), u.world.Now()
+		campaigned := u.await(func() bool { return w.campaigned[follower] > start })
+		u.world.Undo(cut)
+		if !campaigned {
+			break
+		}
+		samples = append(samples, w.silence[follower])
+	}
+	return samples
+}
+
+// followed reports whether all followers have heard from a leader after the given time.
+func (w *stopwatch) followed(after time.Duration) bool {
+	for id := raft.NodeID(1); id <= startupNodes; id++ {
+		if id != w.leader && w.heard[id] <= after {
+			return false
+		}
+	}
+	return true
+}
+
+// measureTiming replaces the timeouts that the file does not give by measured ones.
+func (u *startup) measureTiming() {
+	if u.TakesTimeouts() && u.ElectionTimeout == nil {
+		u.measureElections(1) // shows the vote request of a node that has entries
+		return
+	}
+	heartbeat := u.measureHeartbeat()
+	if u.ElectionTimeout != nil {
+		u.measureElections(1)
+	} else if samples := u.measureElections(electionSamples); len(samples) >= minElectionSamples {
+		u.timing = estimate(u.timing, samples)
+		u.notef("measured election timeout: %v..%v", u.timing.ElectionMin, u.timing.ElectionMax)
+	} else {
+		u.noteAssumedTimeout()
+	}
+	if heartbeat > 0 && heartbeat < u.timing.ElectionMin {
+		u.timing.Heartbeat = heartbeat
+		u.notef("measured heartbeat: %v", heartbeat)
+	}
+}
+
+func (u *startup) noteAssumedTimeout() {
+	if !u.TakesTimeouts() && u.ElectionTimeout == nil {
+		u.notef("assuming an election timeout of %v..%v; set election_timeout if it differs",
+			u.timing.ElectionMin, u.timing.ElectionMax)
+	}
+}
+
+// estimate returns a range for the timeouts. Samples rarely reach its ends, so it extends past them by their mean
+// spacing.
+func estimate(t subject.Timing, samples []time.Duration) subject.Timing {
+	low, high := slices.Min(samples), slices.Max(samples)
+	margin := max((high-low)/time.Duration(len(samples)-1), low/10)
+	t.ElectionMin = rounded(max(low-margin, low/2))
+	t.ElectionMax = max(rounded(high+margin), t.ElectionMin+time.Millisecond)
+	return t
+}
+
+// rounded keeps two significant digits, and at least a millisecond.
+func rounded(d time.Duration) time.Duration {
+	unit := time.Millisecond
+	for d >= 100*unit {
+		unit *= 10
+	}
+	return max(d.Round(unit), time.Millisecond)
+}
