@@ -24,7 +24,7 @@ const (
 	spinCalls = 20
 
 	// A process counts as stuck once its repeated queries reach 1/loopShare of the call limit, or maxLoopCalls.
-	loopShare, maxLoopCalls = 32, 200_000
+	loopShare, maxLoopCalls = 64, 200_000
 	// loopRefund is the number of repeated queries that a new one, or a transfer of data, makes up for.
 	loopRefund = 100
 	// loopInterval is the average time between queries from which on a loop counts as polling rather than stuck.

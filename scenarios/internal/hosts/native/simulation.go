@@ -34,8 +34,8 @@ type simulation struct {
 	hosts map[raft.NodeID]*Host
 }
 
-// The work that a node may do without requests from clients.
-const callLimit, callRate = 1_000_000, 10_000
+// The work that a node may do without requests from clients. RabbitMQ makes about 730,000 calls to start.
+const callLimit, callRate = 2_000_000, 10_000
 
 func simulationOf(env Env) (*simulation, error) {
 	if s, ok := env.World().Resource().(*simulation); ok {
