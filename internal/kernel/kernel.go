@@ -89,8 +89,6 @@ type Config struct {
 	Disk Disk
 	// DataDirs holds the absolute guest paths of further writable directories. Their parents need not exist.
 	DataDirs []string
-	// SyncCreates has no effect.
-	SyncCreates bool
 	// Mounts maps absolute guest paths to real files or directories, read-only. A mount keeps a run independent of
 	// the real location. Other real files are readable at their own paths.
 	Mounts map[string]string

@@ -68,7 +68,7 @@ func (s *simulation) export(h *Host, dir string) error {
 	if !h.closed {
 		return h.Kernel.Export(dir)
 	}
-	config := kernel.Config{Addr: Addr(h.ID), Disk: frozenDisk{h.Env.Drive().Backup()}}
+	config := kernel.Config{Addr: Addr(h.ID), Disk: frozenDisk{h.Env.Drive().Backup()}, DataDirs: h.dataDirs}
 	reader, err := s.machine.Boot(newLoneEnv(0), config)
 	if err != nil {
 		return err
