@@ -154,7 +154,7 @@ func TestScoreboardOfTheDocs(t *testing.T) {
 	}
 	require.Contains(t, string(text), fmt.Sprintf("Of %d mutants, %d were caught in every trial", len(board), always))
 	require.True(t, slices.IsSorted(board))
-	_, newer, _ := strings.Cut(string(text), "\nNot in the table yet: ")
+	_, newer, _ := strings.Cut(string(text), "\nThe table omits ")
 	newer, _, _ = strings.Cut(newer, ".\n")
 	for _, name := range regexp.MustCompile("`([a-z0-9-]+)`").FindAllStringSubmatch(newer, -1) {
 		board = append(board, name[1])
