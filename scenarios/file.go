@@ -54,6 +54,8 @@ type File struct {
 	// generated is true if the scenario is fitted to each subject, using the selection in faults.
 	generated bool
 	faults    draw.Selection
+	// own is set for a file of the user. A run that cannot check one of its expectations is inconclusive.
+	own bool
 	// around is the scenario that a [FuzzAround] generator varies.
 	around *File
 	// original is set by [File.Set].
@@ -127,7 +129,9 @@ func load(name string) (File, error) {
 		return File{}, fmt.Errorf("%s: this is a trace, not a scenario; use raftsim replay or raftsim shrink", name)
 	}
 	if err == nil {
-		return Parse(name, source)
+		f, err := Parse(name, source)
+		f.own = err == nil && f.writtenByUser()
+		return f, err
 	}
 	if !errors.Is(err, fs.ErrNotExist) {
 		return File{}, err

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"raftsim/scenarios/draw"
+	"raftsim/scenarios/internal/engine/capability"
 	"raftsim/scenarios/internal/engine/faultmodel"
 	"raftsim/scenarios/script"
 	"raftsim/scenarios/subject"
@@ -25,13 +26,14 @@ func (f File) For(under *subject.Subject, seed uint64) *script.Scenario {
 	if f.Draw != nil {
 		s = f.Draw(seed)
 	}
-	if under != nil && under.Plain && !f.generated && f.builtIn() {
+	caps := under.Capabilities()
+	if !caps.Has(capability.Sessions) && !f.generated && f.builtIn() {
 		s = faultmodel.PortableCounts(s)
 	}
 	switch {
 	case f.generated:
 		return draw.Fit(s, seed, under, f.faults)
-	case under != nil && (under.Timing != (subject.Timing{}) || under.Server) && f.builtIn():
+	case faultmodel.OwnTiming(under) && f.builtIn():
 		return faultmodel.Stretch(s, under)
 	}
 	return s
@@ -41,7 +43,7 @@ func (f File) For(under *subject.Subject, seed uint64) *script.Scenario {
 // listed under `needs`. A built-in scenario also needs the features that its timeline uses, and is skipped if it
 // injects a fault outside the subject's model.
 func (f File) Skip(under *subject.Subject) string {
-	if under == nil || under.Boot == nil {
+	if under.Capabilities().Has(capability.Internals) {
 		return ""
 	}
 	needs := slices.Clone(f.Scenario.Needs)
@@ -67,7 +69,7 @@ func (f File) Skip(under *subject.Subject) string {
 // seconds, so they get only a few seeds of a built-in scenario.
 func (f File) SeedsFor(under *subject.Subject) script.Seeds {
 	const serverSeeds = 3
-	if under != nil && under.Server && (f.generated || f.builtIn()) {
+	if under.Capabilities().Has(capability.Costly) && (f.generated || f.builtIn()) {
 		return f.Scenario.Seeds.First(serverSeeds)
 	}
 	return nil

@@ -92,6 +92,9 @@ func (f File) Run(seed uint64, o Options) Result {
 		res = judge.Scenario(f.Path, f.For(o.Subject, seed), seed, o, memory)
 		reuse(memory, &res)
 	}
+	if f.own {
+		requireChecks(&res)
+	}
 	res.Wall = elapsed()
 	return res
 }

@@ -8,6 +8,8 @@ import (
 	// determinism: runs share nothing, and what becomes of them is put into order before anyone sees it.
 	"sync"
 
+	"raftsim/scenarios/internal/engine/capability"
+	"raftsim/scenarios/judge"
 	"raftsim/scenarios/script"
 	"raftsim/scenarios/subject"
 )
@@ -65,6 +67,7 @@ func Sweep(ctx context.Context, jobs []Job, o SweepOptions, each func(Result)) S
 	}
 	s := &sweep{each: each, summary: Summary{Verdicts: map[Verdict]uint64{}, States: map[string]uint64{}, Reached: map[string]map[string]uint64{}}}
 	o.Run.Canceled = ctx.Err
+	s.runs, s.unchecked = map[string]uint64{}, map[string]map[string]uint64{}
 	s.todo = newQueue(jobs, o.Turns)
 	s.room = sync.NewCond(&s.mu)
 	var done sync.WaitGroup
@@ -122,6 +125,9 @@ type sweep struct {
 	stopped, empty   bool
 	each             func(Result)
 	summary          Summary
+	// runs counts the runs of each file, and unchecked those that could not make a check.
+	runs      map[string]uint64
+	unchecked map[string]map[string]uint64
 }
 
 // ahead is how many runs, for each worker, may be done before one that takes long.
@@ -197,7 +203,11 @@ func (s *sweep) count(r *Result) {
 	reached := s.summary.Reached[r.File]
 	if reached == nil {
 		reached = map[string]uint64{}
-		s.summary.Reached[r.File] = reached
+		s.summary.Reached[r.File], s.unchecked[r.File] = reached, map[string]uint64{}
+	}
+	s.runs[r.File]++
+	for _, u := range r.Unchecked {
+		s.unchecked[r.File][u.Check]++
 	}
 	for _, name := range r.Reached {
 		reached[name]++
@@ -218,10 +228,11 @@ func (s *sweep) finished() bool {
 }
 
 // judgeStates checks `sometimes` for the files that ran with all their own seeds. The states listed in a built-in
-// scenario describe the built-in Raft. Another Raft may never reach them, or never report them.
+// scenario describe the built-in Raft. Another Raft may never reach them, or never report them. A state that
+// no run could have shown is not checked.
 func (s *sweep) judgeStates(jobs []Job, under *subject.Subject) {
 	for _, j := range jobs {
-		if under != nil && under.Boot != nil && j.File.builtIn() {
+		if !under.Capabilities().Has(capability.Internals) && j.File.builtIn() {
 			continue
 		}
 		if j.Seeds != nil && j.Seeds.String() != j.File.Scenario.Seeds.String() {
@@ -236,7 +247,8 @@ func (s *sweep) judgeStates(jobs []Job, under *subject.Subject) {
 				continue
 			}
 			for _, name := range some.States {
-				if s.summary.Reached[j.File.Path][name] == 0 {
+				hidden := s.unchecked[j.File.Path][judge.SometimesCheck+name] == s.runs[j.File.Path]
+				if s.summary.Reached[j.File.Path][name] == 0 && !hidden {
 					s.summary.Unreached = append(s.summary.Unreached, Unreached{j.File, name})
 				}
 			}

@@ -2,10 +2,7 @@ package judge
 
 import (
 	"fmt"
-	"slices"
-	"strings"
 
-	"raftsim/checker"
 	"raftsim/internal/failure"
 	"raftsim/scenarios/script"
 	"raftsim/scenarios/subject"
@@ -58,43 +55,13 @@ func (r *Run) wantsNoCommits(e *script.Entry) bool {
 	return false
 }
 
-// notJudged names the properties that the scenario asks for and that could not be judged, each with the reason.
-func (r *Run) notJudged() []string {
-	asked := namedInvariants(r.scenario)
-	if asked == nil {
-		asked = checker.Properties()
-	}
-	if r.expect.replicas {
-		asked = append(slices.Clone(asked), script.ReplicasAgree)
-	}
-	missing := r.watch.Unjudged(asked)
-	if s := r.opts.Subject; s != nil {
-		for _, name := range asked {
-			if slices.Contains(s.Unjudged, name) && !slices.ContainsFunc(missing, func(line string) bool { return strings.HasPrefix(line, name+":") }) {
-				missing = append(missing, name+": the subject does not guarantee it")
-			}
-		}
-	}
-	missing = append(missing, r.watch.SkippedPromises()...)
-	missing = append(missing, r.expect.others...)
-	return append(missing, r.untold...)
-}
-
 // beyond says what the scenario has asked for that the Raft under test does not have, and "" for nothing.
 func (r *Run) beyond() string {
-	if s, c := r.opts.Subject, &r.scenario.Cluster; s != nil {
-		for _, key := range s.Lacks {
-			if key == subject.PreVote && c.PreVote || key == subject.CheckQuorum && c.CheckQuorum {
-				return "it has no " + key
-			}
-		}
+	switch s, c := r.opts.Subject, &r.scenario.Cluster; {
+	case c.PreVote && !s.Has(subject.PreVote):
+		return "it has no " + subject.PreVote
+	case c.CheckQuorum && !s.Has(subject.CheckQuorum):
+		return "it has no " + subject.CheckQuorum
 	}
 	return r.play.Beyond()
-}
-
-// cannotTell notes that an expectation could not be judged, since the nodes do not show what it is about.
-func (r *Run) cannotTell(property, why string) {
-	if line := property + ": " + why; !slices.Contains(r.untold, line) {
-		r.untold = append(r.untold, line)
-	}
 }

@@ -9,6 +9,7 @@ import (
 	"raftsim/checker"
 	"raftsim/internal/failure"
 	"raftsim/raft"
+	"raftsim/scenarios/internal/engine/capability"
 	"raftsim/scenarios/script"
 	"raftsim/scenarios/watch"
 )
@@ -168,8 +169,8 @@ func (r *Run) judgeHistory() {
 // lag judges how many committed entries the members that run have not applied.
 func (x *expectations) lag(want script.Comparison) {
 	w := x.r.watch
-	if !w.Tells(script.Commits) {
-		x.r.cannotTell(script.CountsHold, "its nodes do not report their applied index")
+	if gap := w.Capabilities().Need(capability.Indexes | capability.Logs); gap.Open() {
+		x.r.cannotCheck(script.CountsHold, gap)
 		return
 	}
 	for _, n := range w.Running() {
@@ -205,10 +206,13 @@ func (x *expectations) counts(want *script.Counts) {
 	judge := func() {
 		for i, c := range want.Comparisons {
 			if !x.r.watch.Tells(c.Metric) {
-				x.r.cannotTell(script.CountsHold, "its nodes do not report "+c.Metric.String())
+				gap := x.r.watch.Capabilities().Metric(c.Metric)
+				gap.Reason = "its nodes do not report " + c.Metric.String()
+				x.r.cannotCheck(script.CountsHold, gap)
 				continue
 			}
-			if s := x.r.opts.Subject; s != nil && s.Plain && c.Metric == script.Bytes && x.r.scenario.Clients.ValueSize > 0 {
+			sessions := x.r.opts.Subject.Capabilities().Has(capability.Sessions)
+			if !sessions && c.Metric == script.Bytes && x.r.scenario.Clients.ValueSize > 0 {
 				x.r.cannotTell(script.CountsHold, "its clients ignore value_size")
 				continue
 			}

@@ -35,6 +35,6 @@ func (r *Run) startup() time.Duration {
 // dependsOnTiming reports whether an expected count assumes timeouts that the subject does not use.
 func (r *Run) dependsOnTiming(m script.Metric) bool {
 	s := r.opts.Subject
-	return s != nil && (s.Timing != (subject.Timing{}) || s.Server) && r.scenario.Subject == "" &&
+	return faultmodel.OwnTiming(s) && r.scenario.Subject == "" &&
 		(m == script.RPCs || m == script.Bytes)
 }

@@ -88,7 +88,12 @@ type Result struct {
 	NotExercised []string
 	// NotJudged lists the checks skipped because the subject does not support them, with reasons.
 	NotJudged []string
-	// Exemptions names the exemptions from the progress check that took effect in this run.
+	// Checked names the checks that the run made, and Unchecked describes those that it could not make.
+	Checked   []string
+	Unchecked []Unchecked
+	// Warnings describe suspicious events that violate no check, such as a child process that died of a signal.
+	Warnings []string
+	// Exemptions names the exemptions that weakened a check in this run.
 	Exemptions []string
 	// Reached lists the file's `sometimes` states that this run reached, in file order.
 	Reached []string
@@ -190,7 +195,8 @@ func (r *Run) result() Result {
 		if found == nil && !r.ended {
 			res.Verdict = Stopped
 		} else if found == nil || found.Kind != watch.Faulty {
-			res.NotExercised, res.NotJudged = r.notExercised(), r.notJudged()
+			res.NotExercised = r.notExercised()
+			r.reportCoverage(&res)
 		}
 	}
 	if f := found; f != nil {

@@ -97,7 +97,7 @@ type Run struct {
 	// fault is what kept the testbed from judging, nil for nothing.
 	fault *watch.Finding
 	// untold names expectations that could not be judged: see cannotTell.
-	untold []string
+	untold []Unchecked
 	// history is what the check of the clients' history came to.
 	history *checker.Outcome
 	// graver replaces the finding that ended the run; see checkHistorySoFar.
@@ -166,8 +166,8 @@ func (r *Run) build() error {
 	}
 	var err error
 	r.play, err = play.New(play.Config{
-		Scenario: sc, Seed: r.seed, Boot: r.boot(), Plain: o.Subject != nil && o.Subject.Plain, Trace: trace, Happened: r.expect.happened, Memory: r.memory,
-		Subject: o.Subject,
+		Scenario: sc, Seed: r.seed, Boot: r.boot(), Trace: trace, Happened: r.expect.happened,
+		Memory: r.memory, Subject: o.Subject,
 		Watch: watch.Config{
 			Invariants: r.invariants(), Without: o.Without, Blind: o.Blind, Log: o.Log, Abstract: o.Abstract, Thorough: o.Thorough, Followed: r.expect.led,
 			Promises: o.Subject == nil && o.Boot == nil && o.Advance == nil, Subject: r.otherRaft(),
@@ -317,10 +317,7 @@ func (r *Run) over() bool {
 // invariants returns the invariants to watch; nil is all of them.
 func (r *Run) invariants() []string {
 	names := namedInvariants(r.scenario)
-	unwatched := r.opts.Unwatched
-	if s := r.opts.Subject; s != nil {
-		unwatched = slices.Concat(unwatched, s.Unjudged)
-	}
+	unwatched := slices.Concat(r.opts.Unwatched, r.opts.Subject.Capabilities().Waived)
 	if r.opts.Without != "" {
 		unwatched = append(slices.Clone(unwatched), r.opts.Without)
 	}

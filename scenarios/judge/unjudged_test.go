@@ -41,7 +41,7 @@ func TestWhatIsNotShownIsNotJudged(t *testing.T) {
 	const crash = "duration: 6s\ntimeline: [{during: 2s..4s, crash: leader}]\nexpect: [{always: safety}, {history: linearizable}, {by: 2s, leader: elected}, {by: 4s, leader: elected}, {replicas: identical}]"
 	r := kit.Play(t, crash+kit.Writers, o)
 	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
-	require.Contains(t, r.NotJudged, "election-safety: nodes do not report their state")
+	require.Contains(t, r.NotJudged, "election-safety: nodes do not report their roles")
 	require.Contains(t, r.NotJudged, "replicas-identical: nodes do not report their stored data")
 	require.Empty(t, r.NotExercised, "the leader is known by the clients that it answers")
 

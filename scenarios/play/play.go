@@ -54,8 +54,9 @@ type Play struct {
 	membership membership
 	meter      measure.Recorder
 	// afterEvent is called after every event of a node, unless it is nil.
-	afterEvent func()
-	contacts   contacts
+	afterEvent    func()
+	contacts      contacts
+	guessedLeader bool
 }
 
 // New sets up a scenario's simulation at time 0.

@@ -63,6 +63,7 @@ func (b *binding) pick(group []raft.NodeID, s *script.Selector) ([]raft.NodeID, 
 		return group, false
 	case script.SelLeader:
 		if id := b.p.Watch.Leader(); id != raft.None && !b.picked[id] {
+			b.p.guessedLeader = b.p.guessedLeader || b.p.Watch.Hidden()
 			return b.take(group, id), true
 		}
 		return group, false
@@ -153,3 +154,6 @@ func (b *binding) learners() []raft.NodeID {
 	}
 	return ids
 }
+
+// GuessedLeader reports whether a `leader` selector picked the node that last acknowledged a write, for want of roles.
+func (p *Play) GuessedLeader() bool { return p.guessedLeader }

@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	"raftsim/scenarios"
+	"raftsim/scenarios/internal/engine/capability"
 	"raftsim/scenarios/internal/engine/faultmodel"
 	"raftsim/scenarios/internal/engine/triage"
 	"raftsim/scenarios/judge"
@@ -56,7 +57,7 @@ func Run(t *testing.T, under *subject.Subject, folders ...string) {
 	}
 	known := loadKnown(t)
 	for _, f := range files {
-		if under != nil && under.Server && !slices.Contains(faultmodel.BasicScenarios(), f.Short()) {
+		if under.Capabilities().Has(capability.Costly) && !slices.Contains(faultmodel.BasicScenarios(), f.Short()) {
 			continue
 		}
 		count := cmp.Or(f.SeedsFor(under).Len(), usualSeeds)

@@ -27,7 +27,7 @@ func (p *Replay) passedChecks(sc *script.Scenario) []string {
 				invariants = checker.Properties()
 			}
 		default:
-			if !p.skipped(propertyOf(want)) && !p.skipped(want.Key()) {
+			if !p.skipped(judge.PropertyOf(want)) && !p.skipped(want.Key()) {
 				expectations = append(expectations, expectationText(sc, e))
 			}
 		}
@@ -41,25 +41,6 @@ func (p *Replay) skipped(name string) bool {
 	about := func(line string) bool { return strings.HasPrefix(line, name+":") || strings.HasPrefix(line, name+" ") }
 	return name == p.o.Without || slices.Contains(p.o.Unwatched, name) ||
 		slices.ContainsFunc(p.result.NotJudged, about) || slices.ContainsFunc(p.result.NotExercised, about)
-}
-
-// propertyOf returns the property under which an unmet expectation is reported.
-func propertyOf(want script.Want) string {
-	switch want.(type) {
-	case script.Linearizable:
-		return script.Linearizability
-	case script.LeaderElected, script.LeaderWithin, script.LeaderIs, script.NoLeader:
-		return script.LeaderPresent
-	case script.Liveness:
-		return script.Progress
-	case script.Members:
-		return script.MembersAgree
-	case script.ReplicasIdentical:
-		return script.ReplicasAgree
-	case script.Timing:
-		return script.TimingHolds
-	}
-	return script.CountsHold
 }
 
 // expectationText formats an expectation on one line, in the scenario's syntax.

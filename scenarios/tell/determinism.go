@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"raftsim/raft"
+	"raftsim/scenarios/internal/engine/capability"
 	"raftsim/scenarios/judge"
 	"raftsim/sim"
 )
@@ -41,7 +42,7 @@ func orEnded(event string) string {
 func CheckDeterminism(o judge.Options, run func(judge.Options) judge.Result) *Difference {
 	var first bytes.Buffer
 	var output eventOutput
-	if o.Subject != nil && o.Subject.Server && o.Log == nil {
+	if o.Subject.Capabilities().Has(capability.Sandboxed) && o.Log == nil {
 		o.Log = output.add // a server's events are opaque, but its log often shows the value that differs
 	}
 	o.Each = func(r *judge.Run, e *sim.Event) {

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"raftsim/scenarios/internal/engine/capability"
 	"raftsim/scenarios/judge"
 	"raftsim/scenarios/script"
 	"raftsim/scenarios/tell/explain"
@@ -169,7 +170,7 @@ func (p *Replay) Explain() Explanation {
 	if len(told.Lost) > 0 {
 		told.Lost = append(told.Lost, p.killedOnly())
 	}
-	if s := p.o.Subject; told.StaleRead && s != nil && s.Server && p.onlyReadsFail() {
+	if told.StaleRead && p.o.Subject.Capabilities().Has(capability.Sandboxed) && p.onlyReadsFail() {
 		told.Advice = append(told.Advice, staleReadAdvice)
 	}
 	if p.same {

@@ -4,10 +4,8 @@ import (
 	"slices"
 	"time"
 
-	"raftsim/checker"
 	"raftsim/raft"
 	"raftsim/raft/kv"
-	"raftsim/scenarios/internal/engine/capability"
 	"raftsim/scenarios/script"
 	"raftsim/scenarios/subject"
 	"raftsim/sim"
@@ -99,55 +97,25 @@ func (w *Watch) hiddenLeader() raft.NodeID {
 	return raft.None
 }
 
-// Unjudged returns those of the given properties that the nodes expose too little state for, each as "name: reason".
+// Unjudged returns those of the given properties that the run cannot check, wholly or in part, each as "name: reason".
 func (w *Watch) Unjudged(properties []string) []string {
-	h := &w.hidden
+	caps := w.Capabilities()
 	var all []string
 	for _, name := range properties {
-		if w.Capabilities().ByWire(name) {
+		switch gap := caps.Check(name); {
+		case gap.Open():
+			all = append(all, name+": "+gap.Reason)
+		case caps.ByWire(name):
 			all = append(all, w.wireUnjudged(name)...)
-		} else if why := h.lacks(name); why != "" {
-			all = append(all, name+": "+why)
+		case name == "refinement" && w.hidden.meaningless:
+			all = append(all, name+": in part, because some messages do not identify their RPC")
 		}
 	}
 	return all
 }
 
-// byRoles are the invariants that can be judged of nodes which show their roles alone.
-var byRoles = []string{"election-safety", "monotonic"}
-
-// lacks says what a property would need that no node shows, "" for nothing.
-func (h *hidden) lacks(property string) string {
-	invariant := slices.Contains(checker.Properties(), property)
-	switch {
-	case invariant && h.shown == subject.ShowsNothing:
-		return "nodes do not report their state"
-	case invariant && h.shown == subject.ShowsRoles && !slices.Contains(byRoles, property):
-		return "nodes do not report their logs"
-	case property == "refinement" && h.meaningless && !h.meaningful:
-		return "messages do not identify their RPC"
-	case property == "refinement" && h.meaningless:
-		return "in part, because some messages do not identify their RPC"
-	case property == script.ReplicasAgree && !h.stored:
-		return "nodes do not report their stored data"
-	}
-	return ""
-}
-
-// Tells reports whether the nodes expose the state that a metric needs.
-func (w *Watch) Tells(m script.Metric) bool {
-	switch m {
-	case script.RPCs:
-		return true
-	case script.Bytes:
-		return !w.hidden.unsized
-	case script.Commits:
-		return w.hidden.shown == subject.ShowsAll || w.Capabilities().Has(capability.WireCommits)
-	case script.LogEntries:
-		return w.hidden.shown == subject.ShowsAll
-	}
-	return !w.Hidden()
-}
+// Tells reports whether the run provides the evidence that a metric needs.
+func (w *Watch) Tells(m script.Metric) bool { return !w.Capabilities().Metric(m).Open() }
 
 // Role returns a node's role. If roles are not exposed, it infers leader or follower.
 func (w *Watch) Role(n *Node) raft.Role {

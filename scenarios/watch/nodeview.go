@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"raftsim/raft"
+	"raftsim/scenarios/internal/engine/capability"
 	"raftsim/scenarios/subject"
 )
 
@@ -37,7 +38,7 @@ func (w *Watch) Views() []NodeView {
 	views := make([]NodeView, 0, len(w.all))
 	for _, n := range w.all {
 		v := NodeView{ID: n.ID, Up: n.Up, Paused: w.world.Paused(n.ID), Boots: n.Boot, Status: w.Status(n)}
-		v.stateHidden, v.logHidden = w.Hidden(), w.Subject != nil && w.Subject.Server
+		v.stateHidden, v.logHidden = w.Hidden(), !w.Subject.Capabilities().Has(capability.Logs)
 		if n.View != nil {
 			if g := n.View.Configuration(); g != nil {
 				v.Members = g.String()

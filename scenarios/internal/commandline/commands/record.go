@@ -38,8 +38,12 @@ type Record struct {
 	// Code identifies the kind of failure within its property, and Fields holds its data.
 	Code   string         `json:"code,omitempty"`
 	Fields failure.Fields `json:"fields,omitzero"`
-	// Exemptions names the exemptions from the progress check that took effect.
+	// Exemptions names the exemptions that weakened a check.
 	Exemptions []string `json:"exemptions,omitempty"`
+	// Checked lists the checks that the run made, if it skipped any.
+	Checked []string `json:"checked,omitempty"`
+	// Warnings describe suspicious events that violate no check.
+	Warnings []string `json:"warnings,omitempty"`
 	// Site is the location of a panic.
 	Site string `json:"site,omitempty"`
 	// Known marks a failure that is listed in the --known file.
@@ -57,6 +61,10 @@ func subjectName(under *subject.Subject) string {
 
 // NewRecord makes the record of a run that the command replay plays again.
 func (s Streams) NewRecord(r *scenarios.Result, replay string) Record {
+	var checked []string
+	if len(r.NotJudged) > 0 {
+		checked = r.Checked
+	}
 	return Record{
 		Scenario: r.Scenario, Seed: r.Seed, Verdict: string(r.Verdict), Property: r.Property, Detail: r.Detail,
 		VirtualS: r.Virtual.Seconds(), WallS: r.Wall.Seconds(),
@@ -65,7 +73,7 @@ func (s Streams) NewRecord(r *scenarios.Result, replay string) Record {
 		Fingerprint: fmt.Sprintf("%016x", r.Fingerprint),
 		Replay:      s.forOthers(replay), Subject: subjectName(s.Subject),
 		NotExercised: r.NotExercised, NotChecked: r.NotJudged, Site: triage.Site(r.Stack, r.Fatal),
-		Code: r.Code, Fields: r.Fields, Exemptions: r.Exemptions,
+		Code: r.Code, Fields: r.Fields, Exemptions: r.Exemptions, Checked: checked, Warnings: r.Warnings,
 		RunJSON: sweep.NewRunJSON(&r.Measurements),
 	}
 }

@@ -14,6 +14,7 @@ import (
 	"raftsim/raft"
 	"raftsim/scenarios"
 	"raftsim/scenarios/internal/commandline/outline"
+	"raftsim/scenarios/internal/engine/capability"
 	"raftsim/scenarios/internal/engine/triage"
 	"raftsim/scenarios/script"
 	"raftsim/sim"
@@ -91,7 +92,7 @@ each branch N times with different random choices, and counts the reruns that fa
 	cmd.Flags().BoolVar(&f.json, "json", false, "print the run as one JSON object")
 	AddFile(cmd, &f.history, "history", "write the client history to this file, for raftsim check")
 	AddFile(cmd, &f.picture, "picture", "write an HTML view of a linearizability violation to this file")
-	if s.Extension.AddSubjectFlags != nil || s.Subject != nil && s.Subject.Server {
+	if s.Extension.AddSubjectFlags != nil || s.Subject.Capabilities().Has(capability.Sandboxed) {
 		AddFile(cmd, &f.data, "save-data", "copy native nodes' data to this `directory`, as of --at, --event or the end")
 	}
 	f.report.add(cmd)

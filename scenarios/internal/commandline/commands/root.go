@@ -63,7 +63,8 @@ Exit codes: 0 all passed, 1 a failure was found, 2 invalid command line or scena
 		},
 	}
 	cobra.EnableCommandSorting = false // those that people use most come first
-	root.AddCommand(runCommand(s), listCommand(s), replayCommand(s), shrinkCommand(s), fuzzCommand(s), sweepCommand(s))
+	root.AddCommand(withUnchecked(s, runCommand), listCommand(s), withUnchecked(s, replayCommand), shrinkCommand(s))
+	root.AddCommand(withUnchecked(s, fuzzCommand), withUnchecked(s, sweepCommand))
 	root.AddCommand(mergeCommand(s), checkCommand(s))
 	if s.Subject == nil && s.Extension.Commands != nil {
 		root.AddCommand(s.Extension.Commands(s)...)
@@ -80,6 +81,14 @@ Exit codes: 0 all passed, 1 a failure was found, 2 invalid command line or scena
 	root.SetErr(s.Err)
 	describeCommands(root, s)
 	return root
+}
+
+// withUnchecked builds a command that has the flag --unchecked.
+func withUnchecked(s Streams, build func(Streams) *cobra.Command) *cobra.Command {
+	s.listUnchecked = new(bool)
+	cmd := build(s)
+	cmd.Flags().BoolVar(s.listUnchecked, "unchecked", false, "list the checks that were skipped, with the reasons")
+	return cmd
 }
 
 // whose says which Raft the clusters run.

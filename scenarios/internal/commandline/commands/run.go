@@ -13,6 +13,7 @@ import (
 
 	"raftsim/scenarios"
 	"raftsim/scenarios/fuzz"
+	"raftsim/scenarios/internal/engine/capability"
 	"raftsim/scenarios/internal/engine/faultmodel"
 	"raftsim/scenarios/internal/engine/triage"
 	"raftsim/scenarios/script"
@@ -67,7 +68,7 @@ run, compares the two event by event, and checks nothing else.`,
   raftsim run --all --known known.yaml     run all built-in scenarios; fail only on new failures`,
 		ValidArgsFunction: completeFiles,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if len(args) == 0 && !f.all && s.Subject != nil && s.Subject.Server {
+			if len(args) == 0 && !f.all && s.Subject.Capabilities().Has(capability.Costly) {
 				args = faultmodel.BasicScenarios()
 			}
 			if len(args) == 0 && cmd.Flags().NFlag() == 0 {

@@ -22,6 +22,8 @@ type Streams struct {
 	color, colorErr, live bool
 	// Still shows no progress: what there is of it depends on the machine, and tests read all that is printed.
 	Still bool
+	// listUnchecked is the value of --unchecked, for the commands that have it.
+	listUnchecked *bool
 }
 
 func terminal(in, out, err *os.File) Streams {

@@ -196,8 +196,21 @@ func (t *Table) PrintUntold(s Streams) {
 	printUnchecked(s, &t.unchecked)
 }
 
+// printUnchecked names the checks that were made if others were skipped, and counts the exemptions.
 func printUnchecked(s Streams, checks *triage.SkippedChecks) {
-	if line := checks.String(); line != "" {
+	switch summary := checks.Summary(); {
+	case summary == "":
+	case s.listUnchecked != nil && *s.listUnchecked:
+		s.Printf("%s\n%s\n", summary, indented(strings.Join(checks.Skipped(), "\n")))
+	case s.listUnchecked != nil:
+		s.Printf("%s (--unchecked lists them)\n", summary)
+	default:
+		s.Printf("%s\n", summary)
+	}
+	for _, line := range checks.Warnings() {
+		s.Printf("%s\n", line)
+	}
+	if line := checks.Exemptions(); line != "" {
 		s.Printf("%s\n", line)
 	}
 }

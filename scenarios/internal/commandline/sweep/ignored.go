@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"raftsim/scenarios/internal/engine/capability"
 	"raftsim/scenarios/script"
 	"raftsim/scenarios/subject"
 )
@@ -11,7 +12,7 @@ import (
 // Ignored warns about varied settings that a subject does not follow, which would otherwise look as if they made no
 // difference, and about a scenario that is stretched for it. under is nil for the built-in core.
 func (s *Sweep) Ignored(under *subject.Subject) []string {
-	if under == nil || under.Boot == nil {
+	if under.Capabilities().Has(capability.Internals) {
 		return nil
 	}
 	var warnings []string

@@ -5,6 +5,7 @@ import (
 	"reflect"
 	"time"
 
+	"raftsim/scenarios/internal/engine/capability"
 	"raftsim/scenarios/script"
 	"raftsim/scenarios/subject"
 )
@@ -28,11 +29,16 @@ func WithTimeouts(s *script.Scenario, under *subject.Subject) *script.Scenario {
 	return &out
 }
 
+// OwnTiming reports whether a subject needs slower scenarios than the built-in Raft; see [Stretch].
+func OwnTiming(under *subject.Subject) bool {
+	return under != nil && under.Timing != (subject.Timing{}) || under.Capabilities().Has(capability.Streams)
+}
+
 // Stretch slows a scenario down by the smallest whole factor that gives the subject as many elections as the scenario
 // was written for. Clients slow down too, so the number of operations stays the same. The base network does not: a long
 // election timeout says nothing about how long a node waits for a reply. Stretch does not modify s.
 func Stretch(s *script.Scenario, under *subject.Subject) *script.Scenario {
-	if under != nil && under.Server && !under.Timing.Fixed() {
+	if under.Capabilities().Has(capability.Streams) && !under.Timing.Fixed() {
 		s = slowed(s, min(serverSlowdown, maxDuration/s.Duration))
 	}
 	if under == nil || under.Timing == (subject.Timing{}) {

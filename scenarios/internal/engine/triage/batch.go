@@ -67,11 +67,11 @@ func (b *Batch) Add(r scenarios.Result) {
 // Report logs the skipped checks and known failures. It calls fail for each other group, rarest first, with the
 // group's example and a text that gives its size and its known-failure entry.
 func (b *Batch) Report(logf func(format string, args ...any), fail func(example *scenarios.Result, text string)) {
-	if line := b.unchecked.String(); line != "" {
-		logf("%s", line)
-	}
-	for _, line := range b.vacuous.Lines() {
-		logf("%s", line)
+	summary := []string{b.unchecked.Summary(), b.unchecked.Exemptions()}
+	for _, line := range slices.Concat(summary, b.unchecked.Skipped(), b.unchecked.Warnings(), b.vacuous.Lines()) {
+		if line != "" {
+			logf("%s", line)
+		}
 	}
 	slices.SortStableFunc(b.groups, func(x, y *Group) int { return x.Count - y.Count })
 	for _, g := range b.groups {

@@ -85,12 +85,19 @@ KeyError: 3`, false))
 	require.Empty(t, Site("segmentation fault", true))
 }
 
-func TestSkippedChecksTakeOneLine(t *testing.T) {
+func TestSummaryNamesTheChecksAndCountsTheRest(t *testing.T) {
 	var c SkippedChecks
-	require.Empty(t, c.String())
-	c.Add(&scenarios.Result{NotJudged: []string{"log-matching: no log", "refinement: no log"}})
-	require.Equal(t, "not checked: log-matching, refinement (no log)", c.String())
-	c.Add(&scenarios.Result{NotJudged: []string{"refinement: no log", "counts: no terms", "counts: no bytes"}})
-	require.Equal(t,
-		"not checked: refinement; not checked in some runs: log-matching, counts (run --json gives the reasons)", c.String())
+	c.Add(&scenarios.Result{Checked: []string{"progress"}})
+	require.Empty(t, c.Summary())
+	require.Empty(t, c.Exemptions())
+	c.Add(&scenarios.Result{
+		Checked: []string{"election-safety", "progress"}, NotJudged: []string{"refinement: no log", "counts: no terms"},
+		Exemptions: []string{"all-healed"},
+	})
+	c.Add(&scenarios.Result{NotJudged: []string{"refinement: no log"}})
+	require.Equal(t, "checked: progress, election-safety; not checked: 2 more", c.Summary())
+	require.Equal(t, []string{
+		"not checked in 1 of 3 runs: counts: no terms", "not checked in 2 of 3 runs: refinement: no log",
+	}, c.Skipped())
+	require.Equal(t, "exemptions, of 3 runs: all-healed in 1", c.Exemptions())
 }

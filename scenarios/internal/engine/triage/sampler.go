@@ -9,6 +9,7 @@ import (
 
 	"raftsim/internal/failure"
 	"raftsim/scenarios"
+	"raftsim/scenarios/internal/engine/capability"
 	"raftsim/scenarios/judge"
 )
 
@@ -36,14 +37,14 @@ type Sampler struct {
 
 // Verify calls [Sampler.Repeat] if the run with the given index belongs to the sample. It is safe for concurrent use.
 func (s *Sampler) Verify(ctx context.Context, index uint64, f scenarios.File, r *scenarios.Result) {
-	if s.firstOfCause(r) || index%sampleInterval == 1 || s.server() && Failed(r) {
+	if s.firstOfCause(r) || index%sampleInterval == 1 || s.sandboxed() && Failed(r) {
 		s.Repeat(ctx, f, r)
 	}
 }
 
-// server reports whether the subject is a real server. Its determinism is raftsim's job, so every failure is repeated,
-// and a difference is not the subject's bug.
-func (s *Sampler) server() bool { return s.Options.Subject != nil && s.Options.Subject.Server }
+// sandboxed reports whether raftsim itself makes the subject deterministic. Every failure is then repeated, and a
+// difference is not the subject's bug.
+func (s *Sampler) sandboxed() bool { return s.Options.Subject.Capabilities().Has(capability.Sandboxed) }
 
 // Repeat executes a run again. If the two runs differ, it turns r into a violation of [judge.Determinism].
 func (s *Sampler) Repeat(ctx context.Context, f scenarios.File, r *scenarios.Result) {
@@ -103,7 +104,7 @@ func outcome(r *scenarios.Result) string {
 func (s *Sampler) difference(f scenarios.File, first, second *scenarios.Result) scenarios.Result {
 	r := *first
 	r.Verdict, r.Property = scenarios.Violation, judge.Determinism
-	if s.server() {
+	if s.sandboxed() {
 		r.Verdict = scenarios.Inconclusive
 	}
 	r.Nodes, r.Roles, r.Stack = nil, nil, ""

@@ -1,69 +1,93 @@
 package triage
 
 import (
+	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
 	"raftsim/scenarios"
 )
 
-// SkippedChecks collects the checks that runs could not perform.
+// SkippedChecks collects the checks that runs made, skipped and weakened.
 type SkippedChecks struct {
 	runs int
-	// names are in order of appearance; skipped counts the runs that skipped each.
-	names   []string
-	skipped map[string]int
-	// reasons holds the first two distinct reasons: only a single one is printed.
-	reasons []string
+	// checked is in order of appearance.
+	checked []string
+	// skipped counts the runs by line of [scenarios.Result].NotJudged, exempt by exemption and warned by warning.
+	skipped, exempt, warned map[string]int
 }
 
-// Add records the skipped checks of a run.
+// Add records a run.
 func (c *SkippedChecks) Add(r *scenarios.Result) {
 	if c.skipped == nil {
-		c.skipped = map[string]int{}
+		c.skipped, c.exempt, c.warned = map[string]int{}, map[string]int{}, map[string]int{}
 	}
 	c.runs++
-	var counted []string
+	if !slices.Equal(c.checked, r.Checked) {
+		for _, name := range r.Checked {
+			if !slices.Contains(c.checked, name) {
+				c.checked = append(c.checked, name)
+			}
+		}
+	}
 	for _, line := range r.NotJudged {
-		name, reason, _ := strings.Cut(line, ": ")
-		if strings.HasPrefix(name, "line ") {
-			name = "expectations for other subjects"
-		}
-		if len(c.reasons) < 2 && !slices.Contains(c.reasons, reason) {
-			c.reasons = append(c.reasons, reason)
-		}
-		if slices.Contains(counted, name) {
-			continue
-		}
-		counted = append(counted, name)
-		if c.skipped[name] == 0 {
-			c.names = append(c.names, name)
-		}
-		c.skipped[name]++
+		c.skipped[line]++
+	}
+	for _, line := range slices.Compact(slices.Sorted(slices.Values(r.Warnings))) {
+		c.warned[line]++
+	}
+	for _, name := range r.Exemptions {
+		c.exempt[name]++
 	}
 }
 
-// String names the skipped checks in one line. It returns "" if there are none.
-func (c *SkippedChecks) String() string {
-	var always, sometimes, parts []string
-	for _, name := range c.names {
-		if c.skipped[name] == c.runs {
-			always = append(always, name)
+// Summary names the checks that were made and counts the rest. It returns "" if nothing was skipped.
+func (c *SkippedChecks) Summary() string {
+	if len(c.skipped) == 0 {
+		return ""
+	}
+	checked := "nothing"
+	if len(c.checked) > 0 {
+		checked = strings.Join(c.checked, ", ")
+	}
+	return fmt.Sprintf("checked: %s; not checked: %d more", checked, len(c.skipped))
+}
+
+// Skipped lists the skipped checks with their reasons.
+func (c *SkippedChecks) Skipped() (lines []string) {
+	for _, line := range slices.Sorted(maps.Keys(c.skipped)) {
+		if n := c.skipped[line]; n < c.runs {
+			lines = append(lines, fmt.Sprintf("not checked in %d of %d runs: %s", n, c.runs, line))
 		} else {
-			sometimes = append(sometimes, name)
+			lines = append(lines, "not checked: "+line)
 		}
 	}
-	if len(always) > 0 {
-		parts = append(parts, "not checked: "+strings.Join(always, ", "))
+	return lines
+}
+
+// Exemptions counts the runs in which each exemption weakened a check. It returns "" if none did.
+func (c *SkippedChecks) Exemptions() string {
+	var parts []string
+	for _, name := range slices.Sorted(maps.Keys(c.exempt)) {
+		if c.runs > 1 {
+			name = fmt.Sprintf("%s in %d", name, c.exempt[name])
+		}
+		parts = append(parts, name)
 	}
-	if len(sometimes) > 0 {
-		parts = append(parts, "not checked in some runs: "+strings.Join(sometimes, ", "))
-	}
-	switch len(c.reasons) {
-	case 0:
+	switch {
+	case len(parts) == 0:
 		return ""
-	case 1:
-		return strings.Join(parts, "; ") + " (" + c.reasons[0] + ")"
+	case c.runs == 1:
+		return "exemptions: " + strings.Join(parts, ", ")
 	}
-	return strings.Join(parts, "; ") + " (run --json gives the reasons)"
+	return fmt.Sprintf("exemptions, of %d runs: %s", c.runs, strings.Join(parts, ", "))
+}
+
+// Warnings lists the warnings, each with the number of runs that gave it.
+func (c *SkippedChecks) Warnings() (lines []string) {
+	for _, line := range slices.Sorted(maps.Keys(c.warned)) {
+		lines = append(lines, fmt.Sprintf("warning in %d of %d runs: %s", c.warned[line], c.runs, line))
+	}
+	return lines
 }

@@ -11,12 +11,11 @@ import (
 	"raftsim/sim"
 )
 
-// client is one client's program. It has one operation under way at most, sends it again when no answer comes, under the
-// same session and seq and to another node, and gives it up after some tries. What it gives up may still take
-// effect, so it goes on in a new session.
+// client has at most one operation in flight. Without an answer, it retries on another node with the same session and
+// sequence number, and gives up after some tries. An abandoned operation may still take effect, so the client continues
+// in a new session.
 //
-// The rate is what a client asks at most: where an operation takes longer than the interval, the next begins when it is over,
-// and what was missed is not made up for.
+// The rate is an upper bound: a slow operation delays the next, and missed operations are not made up for.
 type client struct {
 	w       *KeyValue
 	host    sim.ClientID
@@ -315,7 +314,7 @@ func (c *client) giveUp() {
 	c.over()
 }
 
-// expired ends an operation whose session is no more. Whether an earlier try took effect before the session went, nobody can tell.
+// expired ends an operation whose session has expired. An earlier try may have taken effect.
 func (c *client) expired() {
 	c.w.history.Lost(c.handle)
 	c.measureEnd(false)

@@ -1,0 +1,71 @@
+package commands
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"raftsim/raft"
+	"raftsim/raft/replica"
+	"raftsim/scenarios/subject"
+)
+
+// opaque is the built-in Raft behind a process that shows no state.
+func opaque() *subject.Subject {
+	boot := func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+		p, err := replica.New(o)(id, env)
+		return struct{ replica.Process }{p}, err
+	}
+	return &subject.Subject{Name: "opaque", Boot: boot}
+}
+
+const busyCluster = "duration: 3s\nseeds: 1..2\ncluster: {nodes: 3}\nclients: {count: 2, rate: 20/s}\n"
+
+func TestUncheckableExpectationIsInconclusive(t *testing.T) {
+	for expectation, check := range map[string]string{
+		`{always: [log-matching]}`:       "log-matching",
+		`{commits: ">= 1000000"}`:        "counts",
+		`{by: end, replicas: identical}`: "replicas-identical",
+		`{during: 1s..2s, lag: "< 1"}`:   "counts",
+	} {
+		inFolder(t, map[string]string{"x.yaml": "name: x\n" + busyCluster + "expect: [" + expectation + "]"})
+		for _, name := range []string{"x.yaml", "x.yaml@cluster.nodes=5"} {
+			got := mysim(t, opaque(), "run", name)
+			require.Equal(t, ExitInconclusive, got.code, expectation+got.out+got.err)
+			require.Regexp(t, `cannot check `+check+`: .* \(report it from the adapter`, got.out)
+		}
+	}
+}
+
+func TestSkippedChecksThatNoUserNamedPass(t *testing.T) {
+	inFolder(t, map[string]string{
+		"x.yaml":     "name: x\n" + busyCluster + "expect: [{always: safety}, {sometimes: [split-vote]}]",
+		"saved.yaml": "name: fuzz-7\n" + busyCluster + "expect: [{by: end, replicas: identical}]",
+	})
+	for _, name := range []string{"x.yaml", "saved.yaml"} {
+		got := mysim(t, opaque(), "run", name)
+		require.Zero(t, got.code, got.out+got.err)
+		require.Regexp(t, `checked: progress, no-panic; not checked: \d+ more \(--unchecked lists them\)`, got.out)
+	}
+	require.Contains(t, mysim(t, opaque(), "run", "x.yaml", "--unchecked").out, "not checked: sometimes/split-vote: ")
+	require.Zero(t, mysim(t, opaque(), "run", "leader-failure", "--seed", "1").code)
+}
+
+func TestHistoryWithoutAnAnswerIsInconclusive(t *testing.T) {
+	inFolder(t, map[string]string{"x.yaml": `name: x
+duration: 3s
+seeds: 1..2
+network: {latency: 40ms}
+clients: {count: 2, rate: 5/s, timeout: 1ms}
+expect: [{history: linearizable}]
+`})
+	got := raftsim(t, "run", "x.yaml")
+	require.Equal(t, ExitInconclusive, got.code, got.out)
+	require.Contains(t, got.out, "cannot check linearizability: no operation was answered")
+}
+
+func TestGuessedLeaderIsReported(t *testing.T) {
+	inFolder(t, map[string]string{"x.yaml": "name: x\n" + busyCluster + "timeline: [{during: 1s..2s, crash: leader}]"})
+	require.Contains(t, mysim(t, opaque(), "run", "x.yaml").out, "leader-guessed in 2")
+	require.NotContains(t, raftsim(t, "run", "x.yaml").out, "leader-guessed")
+}
