@@ -45,7 +45,8 @@ func TestKnownFailureHidesNoOther(t *testing.T) {
 			writeKnown(t)
 			got := mysim(t, twoBugs(), args...)
 			require.Equal(t, ExitViolation, got.code, got.err)
-			require.Regexp(t, `(?s)^no-panic at [^\n]*: \d runs\n.*\nno-panic at [^\n]*: \d\d runs\n`, got.out, "rarest first")
+			const title = `no-panic \(panic\) at [^\n]*`
+			require.Regexp(t, `(?s)^`+title+`: \d runs\n.*\n`+title+`: \d\d runs\n`, got.out, "rarest first")
 			entries := knownEntry.FindAllString(got.out, -1)
 			require.Len(t, entries, 2)
 
@@ -60,7 +61,7 @@ func TestKnownFailureHidesNoOther(t *testing.T) {
 			got = mysim(t, twoBugs(), args...)
 			require.Zero(t, got.code, got.out)
 			require.NotContains(t, got.out, "all passed")
-			require.Contains(t, got.out, "known but not seen: known.yaml:7\n")
+			require.Contains(t, got.out, "known but not seen: known.yaml:9\n")
 			require.Zero(t, readJUnit(t, "r.xml").Failures)
 		})
 	}
@@ -93,7 +94,8 @@ func TestNondeterminismIsReported(t *testing.T) {
 	for _, line := range []string{"run calm.yaml", "fuzz --count 2", "run failing.yaml --seed 1"} {
 		got := mysim(t, flaky(), strings.Fields(line)...)
 		require.Equal(t, ExitViolation, got.code, line)
-		require.Regexp(t, `^determinism: 1 run\n.* differ at event \d+: .* versus .*\n.* --check-determinism\n`, got.out)
+		require.Regexp(t,
+			`^determinism \(runs-differ\): 1 run\n.* differ at event \d+: .* versus .*\n.* --check-determinism\n`, got.out)
 		writeKnown(t, knownEntry.FindString(got.out))
 	}
 	require.Zero(t, mysim(t, flaky(), "run", "calm.yaml", "--known", "known.yaml").code)

@@ -21,7 +21,7 @@ func TestRun(t *testing.T) {
 	inFolder(t, map[string]string{"calm.yaml": calm, "impatient.yaml": impatient})
 	got := raftsim(t, "run", "calm.yaml", "impatient.yaml", "--seeds", "1..5")
 	require.Equal(t, 1, got.code)
-	require.Regexp(t, `^leader-elected in impatient: 2 runs
+	require.Regexp(t, `^leader-elected \(never-elected\) in impatient: 2 runs
   no leader was ever elected \(t=0\.300s, event \d+\)
   replay: raftsim replay impatient\.yaml --seed 3
   shrink: raftsim shrink impatient\.yaml --seed 3
@@ -29,7 +29,7 @@ func TestRun(t *testing.T) {
 
 # To accept a failure as known, add its entry to a file and pass that to --known:
 - check: leader-elected
-  message: "no leader was ever elected"
+  code: never-elected
   scenario: "impatient"
 
   scenario   seeds  pass  violation  inconclusive  error  virtual time  events  commits
