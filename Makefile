@@ -73,7 +73,7 @@ bench-compare: ## print the table in docs/speed.md: raftsim beside go.etcd.io/ra
 	$(GO) build -o bin/ ./cmd/raftsim
 	$(GO) -C scenarios/bench/peer run . -raftsim "$(CURDIR)/bin/raftsim"
 
-real-bugs: ## print the table in docs/real-bugs.md: CPU time until fuzz reports each bug (Linux; ARGS=-h lists options)
+real-bugs: ## print the table in docs/found.md: CPU time until fuzz reports each bug (Linux; ARGS=-h lists options)
 	$(GO) run ./.ci/realbugs $(ARGS)
 
 bench-live: ## compare three raftd nodes with three etcd nodes (apt-get install etcd-server), with fsync on

@@ -25,17 +25,18 @@ var layers = []layer{
 	{"campaigns", []string{
 		"scenarios/suite", "scenarios/fuzz", "scenarios/shrink", "scenarios/mutants", "scenarios/live", "scenarios/bench",
 		"scenarios/apart", "scenarios/internal/engine/triage", "scenarios/internal/engine/worker",
-		"scenarios/internal/engine/kit",
+		"scenarios/internal/engine/kit", "scenarios/internal/engine/wiretrial",
 	}, []string{"API", "raftd"}},
 	{"API", []string{"scenarios"}, []string{"explanations", "generators"}},
 	{"explanations", []string{"scenarios/tell"}, []string{"verdict"}},
 	{"generators", []string{"scenarios/draw"}, []string{"subjects"}},
 	{"verdict", []string{"scenarios/judge"}, []string{"timeline"}},
-	{"timeline", []string{"scenarios/play"}, []string{"observation"}},
-	{"observation", []string{"scenarios/watch"}, []string{"subjects"}},
+	{"timeline", []string{"scenarios/play"}, []string{"workload"}},
 	{"hosts", []string{
 		"scenarios/internal/hosts", "scenarios/subject/server", "scenarios/subject/wasi",
-	}, []string{"subjects", "kernel", "raftd"}},
+	}, []string{"workload", "kernel", "raftd"}},
+	{"workload", []string{"scenarios/internal/engine/workload"}, []string{"observation"}},
+	{"observation", []string{"scenarios/watch"}, []string{"subjects"}},
 	{"subjects", []string{
 		"scenarios/subject", "scenarios/script", "scenarios/internal/engine",
 	}, []string{"simulator", "checks"}},
