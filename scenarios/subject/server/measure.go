@@ -21,7 +21,9 @@ const (
 
 // stopwatch times the messages of the start-up check.
 type stopwatch struct {
+	// leader leads term, the highest that has had a leader.
 	leader raft.NodeID
+	term   int64
 	// heard is when each node last received a leader's message, and campaigned when it last asked for a vote.
 	heard, campaigned [startupNodes + 1]time.Duration
 	// lastCampaign is when any node last asked for a vote.
@@ -40,16 +42,16 @@ func (w *stopwatch) sent(m *wire.Message, now time.Duration) {
 			w.silence[m.From] = now - w.heard[m.From]
 		}
 		w.campaigned[m.From], w.lastCampaign = now, now
-	case m.Kind.FromLeader():
+	case m.Kind.FromLeader() && m.Term >= w.term:
 		if w.leader == m.From && w.beat[m.To] > 0 && now > w.beat[m.To] {
 			w.gaps = append(w.gaps, now-w.beat[m.To])
 		}
-		w.leader, w.beat[m.To] = m.From, now
+		w.leader, w.term, w.beat[m.To] = m.From, m.Term, now
 	}
 }
 
 func (w *stopwatch) delivered(m *wire.Message, now time.Duration) {
-	if m.Kind.FromLeader() {
+	if m.Kind.FromLeader() && m.Term == w.term {
 		w.heard[m.To] = now
 	}
 }

@@ -102,7 +102,16 @@ func (u *startup) runFor(d time.Duration) bool {
 
 // suspect returns the node whose output most likely explains a failure.
 func (u *startup) suspect() *node {
-	return u.cluster.nodes[cmp.Or(u.trial.Problem.Node, 1)]
+	return u.cluster.nodes[cmp.Or(u.problem().Node, 1)]
+}
+
+// problem returns the trial's most telling problem. Followers may refuse requests by design, so that is the leader's,
+// unless another node got further.
+func (u *startup) problem() workload.Problem {
+	if p := u.trial.Latest[u.stopwatch.leader]; p.Step == u.trial.Problem.Step {
+		return p
+	}
+	return u.trial.Problem
 }
 
 // learnMissing accepts an error in a successful response as the server's way of reporting a missing key, if it came
@@ -121,7 +130,7 @@ func (u *startup) learnMissing() {
 
 // trialProblem explains why the trial has not finished.
 func (u *startup) trialProblem(ports []uint16) error {
-	p := u.trial.Problem
+	p := u.problem()
 	err := fmt.Errorf("a %s still fails: %w", p.Step, p.Err)
 	switch {
 	case len(ports) == 0:

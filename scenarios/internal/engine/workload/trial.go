@@ -51,6 +51,8 @@ type Trial struct {
 	Have capability.Capability
 	// Problem ended the attempt that got furthest. It is the zero value until an attempt has failed.
 	Problem Problem
+	// Latest holds the problem that ended the latest attempt on each node.
+	Latest [sim.MaxNodes + 1]Problem
 
 	world  *sim.World
 	host   sim.ClientID
@@ -123,8 +125,9 @@ func (t *Trial) Answered(from raft.NodeID, r *sim.Response) {
 }
 
 func (t *Trial) startOver(err error) {
+	t.Latest[t.target] = Problem{t.steps[t.step].name, t.target, err}
 	if t.step >= t.furthest {
-		t.furthest, t.Problem = t.step, Problem{t.steps[t.step].name, t.target, err}
+		t.furthest, t.Problem = t.step, t.Latest[t.target]
 	}
 	t.step, t.target = 0, t.target%raft.NodeID(t.nodes)+1
 }
