@@ -3,6 +3,7 @@ package judge
 import (
 	"slices"
 
+	"raftsim/scenarios/internal/engine/capability"
 	"raftsim/scenarios/play"
 	"raftsim/scenarios/script"
 	"raftsim/scenarios/subject"
@@ -12,7 +13,7 @@ import (
 // disklessAdvice names only the flags that apply to the subject.
 func disklessAdvice(s *subject.Subject) string {
 	flags := "fuzz --skip-faults crash"
-	if !s.Server {
+	if !s.Capabilities().Has(capability.Streams) { // only Maelstrom nodes take the --node flags
 		flags = "--node-in-memory or " + flags
 	}
 	return "the program never writes to disk, so a crash lost a node's data; " +
@@ -23,7 +24,7 @@ func disklessAdvice(s *subject.Subject) string {
 // left to the checks, because the node may have been a stateless proxy.
 func (r *Run) warnDiskless(res *Result) {
 	s := r.opts.Subject
-	if s == nil || !s.Plain || !s.Survives(subject.FaultCrash) || r.watch == nil {
+	if s.Capabilities().Has(capability.Sessions) || !s.Survives(subject.FaultCrash) || r.watch == nil {
 		return
 	}
 	restarted := func(n *watch.Node) bool { return n.Boot > 1 }

@@ -161,7 +161,7 @@ func run(ctx context.Context, s Streams, paths []string, f runFlags) error {
 	o := scenarios.SweepOptions{Workers: f.workers.Value, Turns: f.turns, Run: f.options, Verify: sampler.Verify}
 	sum := scenarios.Sweep(sweeping, jobs, o, func(r scenarios.Result) {
 		if found {
-			return // this run was already in progress when --first ended the sweep
+			return // this run was already in progress when the sweep was ended
 		}
 		var known, first bool
 		var failure *fuzz.Failure
@@ -181,6 +181,10 @@ func run(ctx context.Context, s Streams, paths []string, f runFlags) error {
 		}
 		if f.first && r.Verdict == scenarios.Violation {
 			found = true
+			enough()
+		}
+		if r.Verdict == scenarios.Error && len(t.verdicts) == 0 && s.Subject.Capabilities().Has(capability.Costly) {
+			found = true // the other seeds would spend minutes on the same error
 			enough()
 		}
 		p.step(r.Scenario, triage.Failed(&r))

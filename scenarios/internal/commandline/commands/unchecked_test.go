@@ -1,12 +1,14 @@
 package commands
 
 import (
+	"errors"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
 	"raftsim/raft"
 	"raftsim/raft/replica"
+	"raftsim/scenarios/internal/engine/capability"
 	"raftsim/scenarios/subject"
 )
 
@@ -68,4 +70,17 @@ func TestGuessedLeaderIsReported(t *testing.T) {
 	inFolder(t, map[string]string{"x.yaml": "name: x\n" + busyCluster + "timeline: [{during: 1s..2s, crash: leader}]"})
 	require.Contains(t, mysim(t, opaque(), "run", "x.yaml").out, "leader-guessed in 2")
 	require.NotContains(t, raftsim(t, "run", "x.yaml").out, "leader-guessed")
+}
+
+func TestCostlyRunsStopIfTheFirstCannotRun(t *testing.T) {
+	inFolder(t, map[string]string{"x.yaml": calm})
+	boot := func(_ raft.NodeID, env replica.Env, _ replica.Options) (replica.Process, error) {
+		err := errors.New("endless loop")
+		env.(interface{ Abort(error, string) }).Abort(err, "")
+		return nil, err
+	}
+	costly := &subject.Subject{Name: "costly", Boot: boot, Declared: &capability.Set{Have: capability.Costly}}
+	got := mysim(t, costly, "run", "x.yaml")
+	require.Equal(t, ExitUsage, got.code)
+	require.Contains(t, got.out, ": 1 could not be run\n")
 }
