@@ -21,6 +21,7 @@ func TestMissingDirectorySyncHasOneVerdictAsWASIAndNatively(t *testing.T) {
 	binary := filepath.Join(dir, "node")
 	nativetest.Go(t, "build", "-o", binary, "./testdata/node")
 	program := guest.Open(t, "testdata/node", maelstrom.Memory)
+	strict := maelstrom.Profile{POSIXDisk: true}
 
 	for _, c := range []struct {
 		name, mode, rules string
@@ -29,7 +30,7 @@ func TestMissingDirectorySyncHasOneVerdictAsWASIAndNatively(t *testing.T) {
 	}{
 		{name: "linux", mode: "no-directory-sync", rules: "linux"},
 		{name: "posix", mode: "no-directory-sync", rules: "posix", fails: true},
-		{name: "profile", mode: "no-directory-sync", rules: "linux", profile: maelstrom.Profile{POSIXDisk: true}, fails: true},
+		{name: "profile", mode: "no-directory-sync", rules: "linux", profile: strict, fails: true},
 		{name: "correct node", mode: "saves", rules: "posix"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
