@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"sync"
+	"syscall"
 
 	"raftsim/raft"
 	"raftsim/raft/replica"
@@ -57,7 +58,28 @@ func openFolder(dir string, id raft.NodeID, cluster string) (*folder, error) {
 		f.close()
 		return nil, err
 	}
+	if f.fresh {
+		if err := syncAncestors(dir); err != nil {
+			f.close()
+			return nil, fmt.Errorf("cannot make the data directory durable: %w", err)
+		}
+	}
 	return f, nil
+}
+
+// syncAncestors makes the path to a directory durable. This start, or an interrupted one, may have created any part of
+// it. An ancestor that cannot be opened or does not support syncs was not changed by either.
+func syncAncestors(dir string) error {
+	dir, err := filepath.Abs(dir)
+	for err == nil && dir != filepath.Dir(dir) {
+		dir = filepath.Dir(dir)
+		err = syncFolder(dir)
+		if errors.Is(err, fs.ErrPermission) || errors.Is(err, syscall.EINVAL) || errors.Is(err, syscall.EROFS) ||
+			errors.Is(err, errors.ErrUnsupported) {
+			err = nil
+		}
+	}
+	return err
 }
 
 // identify makes sure that the folder is the node's own.
