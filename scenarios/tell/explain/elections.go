@@ -306,3 +306,15 @@ func (f *finder) reelection(v *failure.Fields, at int) {
 		}
 	}
 }
+
+// decodedVotes adds the vote requests and votes of a term that were decoded from the wire. Such a node is seen to lead
+// only when it sends entries, so the votes are not among the causes of that event.
+func (f *finder) decodedVotes(term raft.Term, at int) {
+	for i := at; i >= 0; i-- {
+		e := &f.Events[i]
+		ballot := e.RPC == raft.MsgRequestVote || e.RPC == raft.MsgVoteReply
+		if ballot && e.Kind.Sent() && e.Term == term && f.Nodes[e.Node-1].At(i).Decoded {
+			f.follow(i, cause)
+		}
+	}
+}

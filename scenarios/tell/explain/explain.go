@@ -210,6 +210,9 @@ func (f *finder) invariant(v *Violation, x *Explanation, at int) {
 		f.accused(id, at, v.Fields.Indexes())
 	}
 	f.addLossesOf(v.Fields.Indexes(), at)
+	if v.about(failure.Votes) {
+		f.decodedVotes(v.Fields.Term, at)
+	}
 	if len(v.Nodes) == 1 && v.about(failure.Read) {
 		if text := f.waiting(v.Nodes[0], at); text != "" {
 			x.Summary, x.Rule = text, words.Replaced
@@ -374,6 +377,9 @@ func (f *finder) matters(i int) bool {
 	case recording.Wake, recording.Gap, recording.Lost:
 		return false
 	default:
+		if e.Entries > 0 && f.Nodes[e.Node-1].At(i).Decoded { // the effect shows only in the reply
+			return true
+		}
 		for n := range f.Nodes {
 			t := &f.Nodes[n]
 			now, was := t.At(i), t.At(i-1)

@@ -2,9 +2,12 @@ package recording
 
 import (
 	"cmp"
+	"fmt"
+	"slices"
 
 	"raftsim/internal/wire"
 	"raftsim/raft"
+	"raftsim/scenarios/tell/words"
 	"raftsim/scenarios/watch"
 	"raftsim/sim"
 )
@@ -74,6 +77,7 @@ func (r *Recorder) wire(w *wire.Message, delivered bool) {
 	if !delivered {
 		r.wired[w] = cmp.Or(r.wired[w.Request], r.current)
 		r.decodes = true
+		r.written(w)
 		return
 	}
 	cause := r.wired[w]
@@ -118,5 +122,27 @@ func (t *Track) lookAtWire(w *watch.Watch, n *watch.Node, next *State, event int
 	}
 	if len(runs) > 0 {
 		t.replace(runs[0].First, runs, event)
+	}
+}
+
+// written adds a message to the event in which a node writes it. A node's state shows only in its messages, so the
+// change appears at that event, which may be a timer or a sync. A reply makes its request the event's cause.
+func (r *Recorder) written(w *wire.Message) {
+	d := decode(w)
+	if d == nil || !r.open {
+		return
+	}
+	text := fmt.Sprintf("%v sends %s", w.From, words.Message(d))
+	if w.Kind.IsReply() {
+		text += " to " + w.To.String()
+	}
+	if w.Kind == wire.AppendReply && !w.OK {
+		text = fmt.Sprintf("%v rejects entries from %v", w.From, w.To)
+	}
+	if !slices.Contains(r.parts, text) {
+		r.parts = append(r.parts, text)
+	}
+	if e, asked := &r.Events[r.main], r.wired[w.Request]; !e.Kind.Sent() && asked != 0 && asked < e.ID {
+		e.Cause = asked
 	}
 }

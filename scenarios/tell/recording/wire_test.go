@@ -22,12 +22,15 @@ func TestWireMessagesReadLikeRaftMessages(t *testing.T) {
 	r.wire(request, false)
 	event(2)
 	r.wire(request, true)
-	event(2) // the reply waits for a sync
+	event(2)
+	r.Events[2].Kind = Sync // the reply waits for the disk
 	r.wire(reply, false)
 	event(1)
 	r.wire(reply, true)
 
 	require.Len(t, r.Events, 4)
+	require.Equal(t, []string{"n1 sends entries 1 to 2", "n2 sends an acknowledgement to n1"}, r.parts)
+	require.Equal(t, 1, r.CausedBy(2), "the reply is written because of the request")
 	require.Equal(t, "n2 receives entries 1 to 2 from n1, leader of term 3", r.Texts.Text(r.Events[1].Text))
 	require.Equal(t, "n1 receives an acknowledgement from n2 up to index 2", r.Texts.Text(r.Events[3].Text))
 	require.Equal(t, []int{0, 1}, []int{r.CausedBy(1), r.CausedBy(3)})
