@@ -170,6 +170,15 @@ func TestNumbering(t *testing.T) {
 	}
 }
 
+func TestKnownProtocolHasVotesWithoutAnElection(t *testing.T) {
+	m := New(Options{})
+	feed(t, m, record.Hashicorp, `> AppendEntries {"Term":2,"PrevLogEntry":2,"PrevLogTerm":2}`)
+	v, err := m.Vocabulary()
+	require.NoError(t, err)
+	require.True(t, v.Dialect().Fields[wire.VoteReply].All(wire.HasTerm|wire.HasOK))
+	require.True(t, v.Dialect().Joins)
+}
+
 func TestDescribeGivesTheLineToAdd(t *testing.T) {
 	m := New(Options{})
 	feed(t, m, record.GRPC, `> /R/Vote {"term":1,"id":1,"tail":0,"lastTerm":0}`, `< /R/Vote {"term":1,"yea":true}`,
