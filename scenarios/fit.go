@@ -27,7 +27,7 @@ func (f File) For(under *subject.Subject, seed uint64) *script.Scenario {
 		s = f.Draw(seed)
 	}
 	caps := under.Capabilities()
-	if !caps.Has(capability.Sessions) && !f.generated && f.builtIn() {
+	if (!caps.Has(capability.Sessions) || caps.Has(capability.Streams)) && !f.generated && f.builtIn() {
 		s = faultmodel.PortableCounts(s)
 	}
 	switch {

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"raftsim/internal/failure"
+	"raftsim/scenarios/internal/engine/capability"
 	"raftsim/scenarios/script"
 	"raftsim/scenarios/subject"
 )
@@ -22,7 +23,7 @@ func (r *Run) notExercised() []string {
 	if strangers := r.watch.Strangers(); len(strangers) > 0 && (r.expect.replicas || r.expect.membership) {
 		say("%s: wiped and never added again, so its state was not checked", failure.List(strangers))
 	}
-	if r.expect.history && r.play.Answered() == 0 {
+	if r.expect.history && r.play.Answered() == 0 && r.watch.Capabilities().Has(capability.Writes) {
 		say("history: no operation completed, so it is trivially linearizable")
 	}
 	c, n := r.play.World.Counters(), &r.scenario.Network

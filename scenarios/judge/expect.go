@@ -228,6 +228,11 @@ func (x *expectations) counts(want *script.Counts) {
 			if c.Metric != script.LogEntries { // which is a height, and not counted
 				count -= before[i]
 			}
+			if gap := x.r.watch.Capabilities().Need(capability.Writes); gap.Open() && c.Metric == script.Commits &&
+				!c.Holds(count) && c.Holds(max(c.Value, count)+1) {
+				x.r.cannotCheck(script.CountsHold, gap) // too few commits, but nothing could be written
+				continue
+			}
 			if !c.Holds(count) {
 				x.miscounted(want, c, count)
 				return

@@ -2,8 +2,8 @@ package faultmodel
 
 import "raftsim/scenarios/script"
 
-// PortableCounts fits a built-in scenario to a program without client sessions. Expected numbers of commits, RPCs and
-// bytes assume that clients retry writes, that each leader adds exactly one entry, and that heartbeats follow the
+// PortableCounts fits a built-in scenario to a server, or a program without sessions. Expected numbers of commits, RPCs
+// and bytes assume that clients retry writes, that each leader adds exactly one entry, and that heartbeats follow the
 // scenario. They are restricted to the built-in Raft, so that the run reports them as not checked. The expectations
 // that nothing commits, or that something does, still apply.
 func PortableCounts(s *script.Scenario) *script.Scenario {
