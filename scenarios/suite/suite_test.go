@@ -103,7 +103,7 @@ func TestKnownFailures(t *testing.T) {
 	files := map[string]string{Folder + "/mine.yaml": own}
 	out, err := inTest(t, "broken", files, "-test.run=TestExample/testdata")
 	require.Error(t, err)
-	entry := regexp.MustCompile(`(?m)^ *- check: .*\n.*message: .*\n.*site: .*\n`).FindString(out)
+	entry := regexp.MustCompile(`(?m)^ *- check: .*\n.*code: .*\n.*reason: .*\n.*site: .*\n`).FindString(out)
 	require.NotEmpty(t, entry, out)
 
 	files["testdata/known.yaml"] = entry
