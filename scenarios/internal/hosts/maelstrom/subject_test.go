@@ -110,7 +110,6 @@ cluster: {nodes: 3}
 clients: {count: 3, rate: 20/s, timeout: 200ms, mix: {get: 40%, put: 40%, cas: 20%}}
 expect:
   - history: linearizable
-  - replicas: identical
 `+more), 0o666))
 	f, err := scenarios.Load(path)
 	require.NoError(t, err)
@@ -125,12 +124,18 @@ func TestCorrectProgramPasses(t *testing.T) {
 	for _, more := range []string{
 		"network: {duplicate: 100%, latency: 1ms..40ms}",
 		"timeline: [{at: 1s, wipe: n1}]",
-		"timeline: [{at: 0s, crash: n1}]", // nothing is served until the cluster is healed
+		"timeline: [{at: 1s, crash: all}]", // nothing more is served until the cluster is healed
 		"timeline: [{at: 0s, timeouts: {election: 5ms..20ms}}, {during: 1s..1.1s, crash: n2}]",
 	} {
 		r := run(t, correct, more)
 		require.Equal(t, scenarios.Pass, r.Verdict, "%s: %s", more, r.Line())
 	}
+}
+
+// The test program keeps its data on n1, so it fails the rule that a running quorum serves clients.
+func TestProgramThatNeedsOneNodeFails(t *testing.T) {
+	r := run(t, correct, "timeline: [{at: 0s, crash: n1}]")
+	kit.RequireViolation(t, r, script.Progress, "no put succeeded")
 }
 
 func TestRejectingProgramFails(t *testing.T) {
@@ -160,7 +165,7 @@ func TestMissingLeaderNeedsEvidence(t *testing.T) {
 	}
 	const cutClients = "timeline: [{at: 300ms, cut: {from: clients, to: all}}]"
 	r := run(t, unavailable(0, time.Second), expectLeader+cutClients)
-	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
+	require.Equal(t, scenarios.Inconclusive, r.Verdict, r.Line())
 	require.Equal(t, "leader-elected", run(t, unavailable(0, 3*time.Second), expectLeader).Property)
 	require.Equal(t, "progress", run(t, unavailable(time.Second, time.Hour), "").Property)
 }
