@@ -69,8 +69,8 @@ func (c *Checker) judge(s *step) *Violation {
 			return v
 		}
 	}
-	for i := range invariants {
-		if p := &invariants[i]; p.check != nil && c.checks(1<<i) && (p.needed == nil || p.needed(s)) {
+	for i, p := range invariants {
+		if p.check != nil && c.checks(1<<i) && (p.needed == nil || p.needed(s)) {
 			if v := p.check(c, s); v != nil {
 				return v
 			}
