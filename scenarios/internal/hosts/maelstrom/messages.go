@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"raftsim/internal/wire"
 	"raftsim/raft"
 	"raftsim/raft/kv"
 	"raftsim/raft/replica"
@@ -28,6 +29,8 @@ type message struct {
 	delivered  bool
 	// hops is how often a client request has been forwarded, and 0 for other messages.
 	hops int
+	// decoded holds the Raft messages in the line.
+	decoded []*wire.Message
 }
 
 var _ replica.Message = (*message)(nil)
@@ -108,6 +111,7 @@ func (n *Node) send(to raft.NodeID, m *message) error {
 		m.hops = n.hops + 1
 	}
 	if m.hops <= maxHops {
+		n.config.decoder.sent(n.config.ID, to, m)
 		n.config.Env.Send(to, m)
 	} else if n.config.Env.Logging() {
 		n.config.Env.Log(fmt.Sprintf("%v: dropped a %s that was forwarded %d times", n.config.ID, m.Name(), maxHops))

@@ -33,6 +33,9 @@ type Config struct {
 	Wake func()
 	// BeforeSend, if set, is called before each output line is routed. It may suspend the program.
 	BeforeSend func()
+
+	// decoder is nil if the program's messages are not decoded.
+	decoder *decoder
 }
 
 // Node is the protocol side of one running program. A host embeds it in its [replica.Process], adds Timer and Synced,
@@ -133,6 +136,7 @@ func (n *Node) Receive(from raft.NodeID, received replica.Message) {
 		return
 	}
 	m.delivered = true
+	n.config.decoder.delivered(m)
 	if m.hops > 0 {
 		n.hops = m.hops
 	}

@@ -40,6 +40,8 @@ func Subject(name, version string, profile Profile, start Start) *subject.Subjec
 	if profile.InMemory {
 		s.Excludes = append(s.Excludes, subject.FaultCrash, subject.FaultDiskError)
 	}
+	protocol := learnProtocol(profile, start)
+	protocol.declare(s)
 	s.Boot = func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
 		if o.Voters == nil && !profile.has(subject.Membership) {
 			return nonMember{&profile}, nil
@@ -47,7 +49,7 @@ func Subject(name, version string, profile Profile, start Start) *subject.Subjec
 		if disk, ok := env.(vfs.Disk); ok && profile.POSIXDisk {
 			disk.Drive().POSIX = true
 		}
-		return start(Config{ID: id, Env: env, Options: o, Profile: profile})
+		return start(Config{ID: id, Env: env, Options: o, Profile: profile, decoder: protocol.decoderFor(env)})
 	}
 	return s
 }
