@@ -42,6 +42,7 @@ func (c *Checker) campaigns(n *node, m *wire.Message) {
 	c.checkVote(n, t, n.id, false)
 	if known {
 		c.checkCandidateKeepsLog(n, t, last)
+		c.checkClaim(n, t, last)
 	}
 }
 

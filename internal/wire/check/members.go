@@ -76,17 +76,21 @@ func (ms *members) add(at position, m *wire.Members) {
 // not been sent yet. Such a change adds or removes one voter, or enters or leaves a joint configuration, so its quorum
 // still includes half of the voters before it.
 func (c *Checker) quorum(t *term, index int64, counts func(raft.NodeID) bool) (voters []raft.NodeID, ok bool) {
-	var latest int64
+	// The leader cannot have left a joint configuration of its own before it has committed that.
+	latest, limit := int64(0), int64(unbounded)
 	for _, g := range c.members.seen[1:] {
 		if g.index <= index && t.log.termAt(g.index) == g.term {
 			latest = max(latest, g.index)
+			if len(g.Outgoing) > 1 && g.term == t.number && g.index > t.justified {
+				limit = index
+			}
 		}
 	}
 	if latest == 0 && c.Dialect.Joins {
 		return nil, true
 	}
 	for _, g := range c.members.seen {
-		if term := t.log.termAt(g.index); g.index < latest || term != 0 && term != g.term {
+		if term := t.log.termAt(g.index); g.index < latest || g.index > limit || term != 0 && term != g.term {
 			continue
 		}
 		yes := count(g.Voters, counts)

@@ -10,6 +10,11 @@ import (
 // This file checks that a node votes only for a candidate whose log is as up to date as its own (Raft paper §5.4.1).
 
 var (
+	claimedUnreceived = failure.Define(failure.Kind{
+		Check: leaderCompleteness, Code: "claimed-unreceived-entry", About: failure.Votes, Rule: failure.RuleUpToDate,
+		Detail: "{node} campaigns in term {term} with a log that ends at index {last} of term {entry_term}, but never " +
+			"received that entry",
+	})
 	staleCandidate = failure.Define(failure.Kind{
 		Check: leaderCompleteness, Code: "vote-for-stale-log", About: failure.Votes, Rule: failure.RuleUpToDate,
 		Detail: "{node} voted in term {term} for {peer}, whose log ends at index {last} of term {other_entry_term}, " +
@@ -42,6 +47,19 @@ func (c *Checker) checkUpToDate(n *node, t *term, candidate raft.NodeID, last po
 		Index: raft.Index(held.index), EntryTerm: raft.Term(held.term),
 		Last: raft.Index(last.index), OtherEntryTerm: raft.Term(last.term),
 	}, n.id, candidate)
+}
+
+// checkClaim checks that a candidate can have the last entry that it names.
+func (c *Checker) checkClaim(n *node, t *term, last position) {
+	if c.Dialect.LastIndexInexact || last.term == 0 || last.index <= c.Dialect.Bootstrap || c.mayHaveLed(n, last.term) {
+		return
+	}
+	if n.inbox.missing(span{term: last.term, lo: last.index, hi: last.index}) != 0 {
+		c.report(claimedUnreceived, failure.Fields{
+			Node: n.id, Term: raft.Term(t.number), Last: raft.Index(last.index), EntryTerm: raft.Term(last.term),
+			Events: []uint64{n.inbox.event},
+		})
+	}
 }
 
 // ahead finds a holding from before a term that puts the node ahead of a log that ends at last, whatever the leaders
