@@ -6,12 +6,19 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"raftsim/scenarios/internal/engine/capability"
 	"raftsim/scenarios/script"
 	"raftsim/scenarios/subject"
 )
 
+// serverSubject is a native server that logs its roles.
+func serverSubject(lacks ...string) *subject.Subject {
+	declared := &capability.Set{Have: capability.Native | capability.Roles | capability.KeyValue}
+	return &subject.Subject{Name: "server", Server: true, Lacks: lacks, Declared: declared}
+}
+
 func TestScenariosForServers(t *testing.T) {
-	under := &subject.Subject{Name: "server", Server: true, Lacks: []string{subject.Membership}}
+	under := serverSubject(subject.Membership)
 	for seed := range uint64(200) {
 		s := Fit(World(seed), seed, under, Selection{})
 		_, err := script.Read("generated", script.Format(s))
@@ -41,14 +48,20 @@ timeline:
   - {after: visible, await: {name: hidden, event: commit, within: 1s}}
 `))
 	require.NoError(t, err)
-	for seed := range uint64(20) {
-		var limits []time.Duration
-		for _, e := range Fit(base, seed, &subject.Subject{Name: "server", Server: true}, Selection{}).Timeline {
+	limits := func(under *subject.Subject, seed uint64) (within []time.Duration) {
+		for _, e := range Fit(base, seed, under, Selection{}).Timeline {
 			if await, ok := e.Action.(script.Await); ok {
-				limits = append(limits, await.Within)
+				within = append(within, await.Within)
 			}
 		}
-		require.Equal(t, 5*time.Second, limits[0])
-		require.Less(t, limits[1], limits[0])
+		return within
+	}
+	decoded := serverSubject()
+	decoded.Declared.Have |= capability.Wire
+	for seed := range uint64(20) {
+		hidden := limits(serverSubject(), seed)
+		require.Equal(t, 5*time.Second, hidden[0])
+		require.Less(t, hidden[1], hidden[0])
+		require.Equal(t, []time.Duration{5 * time.Second, 5 * time.Second}, limits(decoded, seed))
 	}
 }

@@ -82,7 +82,7 @@ func describeChecks(d *wire.Dialect) []string {
 	var checked, skipped []string
 	for _, rule := range check.Coverage(d) {
 		if len(rule.Missing) > 0 {
-			skipped = append(skipped, fmt.Sprintf("not checked without %s: %s", strings.Join(rule.Missing, ", "), rule.Text))
+			skipped = append(skipped, "not checked without "+strings.Join(rule.Missing, ", ")+": "+rule.Text)
 		} else if !slices.Contains(checked, rule.Check) {
 			checked = append(checked, rule.Check)
 		}

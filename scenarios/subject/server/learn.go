@@ -64,7 +64,8 @@ func (u *startup) listen() {
 		options.FirstIndex = new(int64(first[0] - '0'))
 	}
 	u.decoder = &decoder{
-		schema: u.schema, mapper: mapping.New(options), observer: &u.listener, connections: map[kernel.Stream]*connection{},
+		schema: u.schema, mapper: mapping.New(options), observer: &u.listener,
+		connections: map[kernel.Stream]*connection{},
 		foreign: func(port uint16, err error) bool {
 			u.foreign[port] = err
 			return true

@@ -40,14 +40,16 @@ func FindMethods(spec *serverfile.GRPC, find func(string) (protoreflect.MethodDe
 			return nil, fmt.Errorf("%d: %w", u.Method.Line, err)
 		}
 		if method.IsStreamingClient() || method.IsStreamingServer() {
-			return nil, fmt.Errorf("%d: %s is a streaming method; use a command client", u.Method.Line, method.FullName())
+			return nil, fmt.Errorf("%d: %s is a streaming method; use a command client",
+				u.Method.Line, method.FullName())
 		}
 		if _, err := encodeRequest(method, &u.Request, serverfile.SampleVars()); err != nil {
 			return nil, fmt.Errorf("%d: %w", u.Request.Line, err)
 		}
 		if steps := pathSteps(u.value.Text); len(steps) > 0 {
 			if out := method.Output(); out.Fields().ByTextName(steps[0]) == nil {
-				return nil, fmt.Errorf("%d: %s has no field %q, only %v", u.value.Line, out.Name(), steps[0], fieldNames(out))
+				return nil, fmt.Errorf("%d: %s has no field %q, only %v",
+					u.value.Line, out.Name(), steps[0], fieldNames(out))
 			}
 		}
 		methods[u.Method.Text] = method

@@ -181,7 +181,9 @@ func (d *decoder) toJSON(n *yaml.Node, name string) string {
 	var parts []string
 	switch {
 	case n.Kind == yaml.MappingNode:
-		d.eachPair(n, func(key, value *yaml.Node) { parts = append(parts, `"`+key.Value+`":`+d.toJSON(value, key.Value)) })
+		d.eachPair(n, func(key, value *yaml.Node) {
+			parts = append(parts, `"`+key.Value+`":`+d.toJSON(value, key.Value))
+		})
 		return "{" + strings.Join(parts, ",") + "}"
 	case n.Kind == yaml.SequenceNode:
 		for _, item := range n.Content {

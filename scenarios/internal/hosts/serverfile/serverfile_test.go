@@ -111,7 +111,9 @@ func TestExpandOffsetsAndLists(t *testing.T) {
 	vars.SetList("peers", []string{"a,1", "b 2"})
 	vars.SetList("others", nil)
 	var templates []Template
-	for _, text := range []string{"{id-1} {id+8000} ${x-1}", "{peers}", "{peers|lines}", "{peers|args}", "{others|args}"} {
+	for _, text := range []string{
+		"{id-1} {id+8000} ${x-1}", "{peers}", "{peers|lines}", "{peers|args}", "{others|args}",
+	} {
 		templates = append(templates, Template{Text: text})
 	}
 	require.Equal(t, []string{"0 8001 ${x-1}", "a,1,b 2", "a,1\nb 2", "a,1", "b 2"}, ExpandAll(templates, vars))
