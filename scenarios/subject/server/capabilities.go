@@ -1,7 +1,6 @@
 package server
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
@@ -44,37 +43,12 @@ func (s *server) capabilities() *capability.Set {
 		{For: capability.Candidates, Gap: capability.Gap{Remedy: "set log.candidate in the server file"}},
 		{For: capability.Terms, Gap: capability.Gap{Remedy: `capture (?P<term>\d+) in the server file's log patterns`}},
 	}
-	if s.protocol == nil {
-		gap := capability.Gap{Reason: "messages are not decoded: " + s.wireOff.Error()}
-		c.Hints = append(c.Hints, capability.Hint{For: capability.Wire, Gap: gap})
-		c.WireChecks = wireChecks(&wire.Dialect{})
-		return c
+	if s.protocol != nil {
+		return new(c.WithWire(s.protocol.dialect))
 	}
-	d := s.protocol.dialect
-	appends := d.Fields[wire.Append]
-	grant(capability.WireElections, (appends | d.Fields[wire.Heartbeat]).All(wire.HasTerm))
-	positions := (appends | d.EntryFields).All(wire.HasIndex) || d.WholeLog
-	grant(capability.WireLogs, appends.All(wire.HasEntries) && positions)
-	grant(capability.WireCommits, (appends | d.Fields[wire.Heartbeat]).All(wire.HasCommit))
-	grant(capability.WireSnapshots, d.Fields[wire.Snapshot] != 0)
-	c.WireChecks = wireChecks(d)
-	return c
-}
-
-// wireChecks returns the gap of each invariant that messages can verify. One rule that applies closes the gap.
-func wireChecks(d *wire.Dialect) map[string]capability.Gap {
-	gaps := map[string]capability.Gap{}
-	for _, rule := range check.Coverage(d) {
-		if _, seen := gaps[rule.Check]; len(rule.Missing) == 0 {
-			gaps[rule.Check] = capability.Gap{}
-		} else if !seen {
-			gaps[rule.Check] = capability.Gap{
-				Reason: "the messages have no " + strings.Join(rule.Missing, " or "),
-				Remedy: fmt.Sprintf("if it has another name, add `wire.fields: {%s: NAME}`", rule.Missing[0]),
-			}
-		}
-	}
-	return gaps
+	gap := capability.Gap{Reason: "messages are not decoded: " + s.wireOff.Error()}
+	c.Hints = append(c.Hints, capability.Hint{For: capability.Wire, Gap: gap})
+	return new(c.WithWire(&wire.Dialect{}))
 }
 
 // describeChecks lists the invariants that follow from a dialect, and the rules that do not.
