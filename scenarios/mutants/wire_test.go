@@ -34,7 +34,8 @@ func TestWireChecksAlone(t *testing.T) {
 		t.Run(m.Name, func(t *testing.T) {
 			program, err := c.Build(t.Context(), m)
 			require.NoError(t, err)
-			out, err := exec.CommandContext(t.Context(), program, "-complete", "-runs", strconv.Itoa(*wireRuns)).Output()
+			runs := strconv.Itoa(*wireRuns)
+			out, err := exec.CommandContext(t.Context(), program, "-complete", "-runs", runs).Output()
 			total++
 			if strings.HasPrefix(string(out), "seed ") {
 				caught++

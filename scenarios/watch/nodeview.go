@@ -74,7 +74,8 @@ func (v NodeView) String() string {
 	case v.stateHidden:
 		return fmt.Sprintf("%v  %s  boot %d", v.ID, strings.TrimSuffix(state, ", was up"), v.Boots)
 	case v.fromWire:
-		return fmt.Sprintf("%v  %s  term %d  vote %v  leader %v  boot %d\n    on the wire: log to %d (term %d)  commit %d",
+		return fmt.Sprintf("%v  %s  term %d  vote %v  leader %v  boot %d\n"+
+			"    on the wire: log to %d (term %d)  commit %d",
 			v.ID, state, v.Term, v.Vote, v.Leader, v.Boots, v.LastIndex, v.LastTerm, v.Commit)
 	case v.logHidden:
 		return fmt.Sprintf("%v  %s  term %d  boot %d", v.ID, state, v.Term, v.Boots)

@@ -112,7 +112,8 @@ func (c *Checker) checkCommit(t *term, index int64) {
 		c.noteOwnCopy(t, index)
 		return
 	}
-	f := failure.Fields{Node: t.leader, Term: raft.Term(t.number), Index: raft.Index(index), Events: []uint64{t.elected}}
+	f := failure.Fields{Node: t.leader, Term: raft.Term(t.number), Index: raft.Index(index)}
+	f.Events = []uint64{t.elected}
 	voters, ok := c.quorum(t, index, holds)
 	if ok {
 		voters = c.members.seen[len(c.members.seen)-1].Voters

@@ -17,7 +17,8 @@ var (
 		Summary: "{node} was elected in term {term} without committed entry {index} (paper §5.4, Leader Completeness)",
 	})
 	committedReplaced = failure.Define(failure.Kind{
-		Check: committedEntries, Code: "replaced", About: failure.Votes | failure.Disk, Rule: failure.RuleCommittedStays,
+		Check: committedEntries, Code: "replaced", About: failure.Votes | failure.Disk,
+		Rule: failure.RuleCommittedStays,
 		Detail: "{node}, leader of term {term}, has index {index} of term {entry_term}, but index {other_index} was " +
 			"committed with term {other_entry_term}",
 		Summary: "{node}, leader of term {term}, replaces committed entry {other_index} (paper §5.4)",

@@ -13,10 +13,10 @@ import (
 var (
 	logChanged = failure.Define(failure.Kind{
 		Check: leaderAppendOnly, Code: "sent-two-logs", Rule: failure.RuleAppendOnly,
-		Detail: "{node}, leader of term {term}, sent index {other_index} with term {other_entry_term} and index {index} " +
-			"with term {entry_term}, which cannot be in one log",
-		Summary: "{node}, leader of term {term}, contradicts its own earlier message about entry {index} (paper §5.3, " +
-			"Leader Append-Only)",
+		Detail: "{node}, leader of term {term}, sent index {other_index} with term {other_entry_term} and " +
+			"index {index} with term {entry_term}, which cannot be in one log",
+		Summary: "{node}, leader of term {term}, contradicts its own earlier message about entry {index} " +
+			"(paper §5.3, Leader Append-Only)",
 	})
 	commandChanged = failure.Define(failure.Kind{
 		Check: leaderAppendOnly, Code: "sent-two-commands", Rule: failure.RuleSendOwnLog,

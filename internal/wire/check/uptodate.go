@@ -12,8 +12,8 @@ import (
 var (
 	claimedUnreceived = failure.Define(failure.Kind{
 		Check: leaderCompleteness, Code: "claimed-unreceived-entry", About: failure.Votes, Rule: failure.RuleUpToDate,
-		Detail: "{node} campaigns in term {term} with a log that ends at index {last} of term {entry_term}, but never " +
-			"received that entry",
+		Detail: "{node} campaigns in term {term} with a log that ends at index {last} of term {entry_term}, but " +
+			"never received that entry",
 	})
 	staleCandidate = failure.Define(failure.Kind{
 		Check: leaderCompleteness, Code: "vote-for-stale-log", About: failure.Votes, Rule: failure.RuleUpToDate,

@@ -12,9 +12,10 @@ import (
 
 var voteForgotten = failure.Define(failure.Kind{
 	Check: durablePromises, Code: "two-votes-across-restart", About: failure.Votes | failure.Disk,
-	Rule:    failure.RulePersistVote,
-	Detail:  "{node} voted for {peer} in term {term}, restarted, and voted for {other} in the same term",
-	Summary: "{node} forgets its vote for {peer} in a restart, and votes for {other} in term {term} too (paper Figure 2)",
+	Rule:   failure.RulePersistVote,
+	Detail: "{node} voted for {peer} in term {term}, restarted, and voted for {other} in the same term",
+	Summary: "{node} forgets its vote for {peer} in a restart, and votes for {other} in term {term} too " +
+		"(paper Figure 2)",
 })
 
 // vote is a node's latest vote in a term.

@@ -31,7 +31,8 @@ func convert(m *raft.Message, showsMembers bool) (wire.Message, bool) {
 	case raft.MsgAppendEntries:
 		a := &m.Append
 		position(wire.Append, a.PrevIndex, a.PrevTerm)
-		w.Commit, w.Entries, w.Has = int64(a.Commit), entries(a.Entries, showsMembers), w.Has|wire.HasCommit|wire.HasEntries
+		w.Commit, w.Entries = int64(a.Commit), entries(a.Entries, showsMembers)
+		w.Has |= wire.HasCommit | wire.HasEntries
 		if a.PrevIndex == 0 && len(a.Entries) == 0 { // the form that adapters give to a separate heartbeat
 			w.Kind, w.Has = wire.Heartbeat, wire.HasTerm|wire.HasCommit
 		}
