@@ -41,6 +41,6 @@ func requireChecks(r *Result) {
 	if len(lines) > 0 {
 		r.Fields = failure.Fields{Reason: strings.Join(slices.Compact(names), ", "), Text: strings.Join(lines, "; ")}
 		r.Verdict, r.Property, r.Code, r.At = Inconclusive, cannotCheck.Check, cannotCheck.Code, r.Virtual
-		r.Detail = cannotCheck.Message(r.Fields)
+		r.Detail = r.Fields.Expand(cannotCheck.Detail)
 	}
 }

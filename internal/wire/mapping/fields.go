@@ -77,6 +77,7 @@ func open(v record.Value) record.Value {
 		data = []byte(v.Text)
 	case strings.HasPrefix(v.Text, "eyJ"):
 		var err error
+		// determinism: an encoding is never modified
 		if data, err = base64.StdEncoding.DecodeString(v.Text); err != nil {
 			return v
 		}

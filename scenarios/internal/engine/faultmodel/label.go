@@ -2,7 +2,6 @@ package faultmodel
 
 import (
 	"slices"
-	"strings"
 
 	"raftsim/scenarios/subject"
 )
@@ -19,12 +18,4 @@ func Label(detail string, faults []subject.Fault) string {
 	}
 	faults = slices.Compact(slices.Sorted(slices.Values(faults)))
 	return labelStart + Join(faults, ", ") + labelEnd + detail
-}
-
-// Unlabel returns a message without the prefix that [Label] added.
-func Unlabel(detail string) string {
-	if _, rest, ok := strings.Cut(detail, labelEnd); ok && strings.HasPrefix(detail, labelStart) {
-		return rest
-	}
-	return detail
 }
