@@ -83,7 +83,7 @@ func TestWrongCommandLines(t *testing.T) {
 		"fuzz --shard 9/8":                 "--shard 9/8: shard 9 is out of range: the last of 8 shards is 8",
 		"fuzz --shard 1/8 --shard-total 8": "--shard already includes the total",
 		"fuzz --shard-total 8":             "the environment has no shard index",
-		"fuzz --out a --resume a":          "--out cannot be combined with --resume",
+		"fuzz --out a --resume b":          "--out cannot be combined with --resume",
 		"fuzz --time 20":                   "--time 20: missing unit; write 20s",
 		"fuzz --resume calm.yaml":          "calm.yaml: not a results file of raftsim fuzz",
 		"merge":                            "merge requires at least one results file",

@@ -13,13 +13,13 @@ func (s *Subject) Capabilities() capability.Set {
 		return capability.Set{Have: builtIn, Features: s}
 	case s.Declared != nil:
 		c = *s.Declared
+	case s.Server:
+		c.Have = capability.Roles | capability.Candidates | capability.Terms | capability.Sizes | capability.KeyValue |
+			capability.Native
 	case s.Boot == nil:
 		c.Have = builtIn
 	case s.stepped:
 		c.Have |= capability.StateMachine
-	case s.Server:
-		c.Have = capability.Roles | capability.Candidates | capability.Terms | capability.Sizes | capability.KeyValue |
-			capability.Native
 	}
 	if s.Plain {
 		c.Have &^= capability.Sessions

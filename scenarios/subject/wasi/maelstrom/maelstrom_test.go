@@ -151,7 +151,7 @@ func shows(t *testing.T, s stage) {
 		"saves": {"counts: its nodes do not report commits", "counts: its nodes do not report terms"},
 	} {
 		r = s.play(t, how, "expect: [{commits: '>= 10'}, {terms: '<= 1'}, {by: 3s, leader: elected}]", 1)
-		require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
+		require.Equal(t, scenarios.Inconclusive, r.Verdict, r.Line())
 		require.Subset(t, r.NotJudged, unseen)
 		require.Equal(t, len(unseen), strings.Count(strings.Join(r.NotJudged, "\n"), "counts: "))
 	}
@@ -163,7 +163,7 @@ func shows(t *testing.T, s stage) {
 timeline: [{at: 1s, transfer: n2}, {at: 2s, timeout: n3}, {at: 2s, join: n4}]
 expect: [{terms: ">= 2"}, {by: 4s, members: [n1, n2, n3, n4]}]
 `, 1)
-	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
+	require.Equal(t, scenarios.Inconclusive, r.Verdict, r.Line())
 	const reason = "the program does not declare the feature transfer"
 	require.Subset(t, r.NotJudged, []string{"counts: " + reason, "members: " + reason})
 	for _, action := range []string{"transfer", "timeout", "join"} {
