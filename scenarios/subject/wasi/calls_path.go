@@ -56,7 +56,7 @@ func (i *instance) change(invalid error, notify func(Store) Errno, apply func() 
 	}
 	e := errnoOf(apply())
 	for _, dir := range dirs {
-		i.touch(e, i.fileOf(dir))
+		e = i.touch(e, i.fileOf(dir))
 	}
 	return e
 }
