@@ -8,13 +8,8 @@ import (
 	"raftsim/internal/failure"
 )
 
-var cannotCheck = failure.Define(failure.Kind{Check: unchecked, Code: "cannot-check", Detail: "{text}"})
-
-// unchecked is the property of a run that is inconclusive because an expectation could not be checked.
-const unchecked = "unchecked"
-
 // generatedName matches the names that generators give their scenarios, which stay when one is saved to a file.
-var generatedName = regexp.MustCompile(`^(fuzz|guided)\b.*-\d+$`)
+var generatedName = regexp.MustCompile(`^(fuzz(-aimed|-around|-priority|-timeouts|-faults)?|guided)-\d+$`)
 
 // writtenByUser reports whether a file that was read from disk is neither built in nor a saved generated scenario.
 // Those serve every subject, so they expect more than some can show.
@@ -40,7 +35,7 @@ func requireChecks(r *Result) {
 	}
 	if len(lines) > 0 {
 		r.Fields = failure.Fields{Reason: strings.Join(slices.Compact(names), ", "), Text: strings.Join(lines, "; ")}
-		r.Verdict, r.Property, r.Code, r.At = Inconclusive, cannotCheck.Check, cannotCheck.Code, r.Virtual
-		r.Detail = r.Fields.Expand(cannotCheck.Detail)
+		r.Verdict, r.Property, r.Code = Inconclusive, failure.CannotCheck.Check, failure.CannotCheck.Code
+		r.Detail, r.At = r.Fields.Expand(failure.CannotCheck.Detail), r.Virtual
 	}
 }

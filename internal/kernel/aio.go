@@ -27,7 +27,7 @@ type iocb struct {
 	data           uint64
 	key, rwFlags   uint32
 	opcode         uint16
-	priority       int16
+	_              int16
 	fd             int32
 	buffer, size   uint64
 	offset         int64

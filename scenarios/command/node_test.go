@@ -71,10 +71,10 @@ func TestEveryLineNamesTheNode(t *testing.T) {
 	require.Contains(t, got.out, "shrink: raftsim shrink --node 'a node.wasm' crashing.yaml --seed 1\n")
 	got = raftsim(t, "replay", "--node=a node.wasm", "crashing.yaml", "--seed", "1")
 	require.Equal(t, commands.ExitViolation, got.code, got.err)
-	require.Regexp(t, `client \d .* after client \d's write of \S+ was acknowledged
+	require.Regexp(t, `client \d .* after client \d's write of \S+ was acknowledged; n1 answered.*
 what led to it:
 (.*\n)+ .* n1 answers client \d: .*
- .* n1 crashes
+ .* n1 crashes; n1 loses .*
 (.*\n)* .* client \d asks n1 to read k\d
 `, got.out, "a node that shows nothing is explained by what clients saw")
 	got = raftsim(t, "run", "--node", "a node.wasm", "crashing.yaml", "--seeds", "1..2", "--json")

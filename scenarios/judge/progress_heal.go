@@ -7,7 +7,9 @@ import (
 
 	"raftsim/internal/failure"
 	"raftsim/raft"
+	"raftsim/scenarios/internal/engine/capability"
 	"raftsim/scenarios/play"
+	"raftsim/scenarios/script"
 	"raftsim/scenarios/subject"
 	"raftsim/scenarios/watch"
 	"raftsim/sim"
@@ -54,6 +56,9 @@ func (p *progress) choose(all bool) bool {
 		p.giveUp(exemptTimeouts, fmt.Sprintf(
 			"election timeouts of %v to %v with heartbeats every %v leave no time for a round trip",
 			c.ElectionTimeout.Min, c.ElectionTimeout.Max, c.Heartbeat))
+		r.cannotCheck(script.Progress, capability.Gap{
+			Reason: "the timeouts leave no time for a round trip", Remedy: "widen election_timeout",
+		})
 		return false
 	}
 	var able, lost []raft.NodeID

@@ -259,6 +259,6 @@ func (r *Run) turn(res *Result) {
 	case res.Verdict == Pass:
 		res.Verdict, res.Property, res.At = Violation, ExpectedViolation, res.Virtual
 		res.Code, res.Fields = failure.NotReproduced.Code, failure.Fields{Name: want}
-		res.Detail = failure.NotReproduced.Message(res.Fields)
+		res.Detail = res.Fields.Expand(failure.NotReproduced.Detail)
 	}
 }

@@ -49,6 +49,9 @@ func (r *Run) reportCoverage(res *Result) {
 	if host, ok := r.play.World.Resource().(interface{ Warnings() []string }); ok {
 		res.Warnings = host.Warnings()
 	}
+	if r.play.Workload().Counts().StaleReads > 0 {
+		res.Exemptions = append(slices.Clip(res.Exemptions), "stale-reads")
+	}
 	if r.play.GuessedLeader() {
 		res.Exemptions = append(slices.Clip(res.Exemptions), "leader-guessed")
 	}
@@ -94,7 +97,12 @@ func (r *Run) coverage() (checked []string, unchecked []Unchecked) {
 		if name == script.Linearizability && !gap.Open() && r.play.Answered() == 0 {
 			gap = capability.Gap{Reason: "no operation was answered", Remedy: "add clients, or raise their timeout"}
 		}
+		leaderOnly := caps.Has(capability.LeaderReads) && !caps.Has(capability.FollowerReads)
+		if name == script.Linearizability && !gap.Open() && leaderOnly && r.watch.Hidden() {
+			gap = caps.Leader() // without roles, no read is known to be the leader's
+		}
 		switch {
+		case name == script.Progress && r.progress.hopeless: // no quorum was left; the exemptions say why
 		case name == r.opts.Without || slices.Contains(r.opts.Unwatched, name):
 		case slices.ContainsFunc(unchecked, func(u Unchecked) bool { return u.Check == name }):
 		case gap.Open():

@@ -115,11 +115,11 @@ func (u *startup) problem() workload.Problem {
 }
 
 // learnMissing accepts an error in a successful response as the server's way of reporting a missing key, if it came
-// from a node that had just served a write and a read.
+// from a node that had just served a write and a read. A bare `"success": false` could mean anything, so it is not.
 func (u *startup) learnMissing() {
 	var response *serverclient.ResponseError
 	p := u.trial.Problem
-	if u.missing != "" || p.Step != workload.ReadOfMissingKey || !errors.As(p.Err, &response) || response.Reason == "" {
+	if u.missing != "" || p.Step != workload.ReadOfMissingKey || !errors.As(p.Err, &response) || !response.Explained() {
 		return
 	}
 	u.missing = response.Reason

@@ -198,6 +198,9 @@ func (f *finder) misfit(i int) bool {
 	t := &f.Nodes[e.Node-1]
 	was := t.At(i - 1)
 	switch has := t.Term(index, i-1); {
+	case was.Decoded && was.LastIndex < index: // a deposed leader may hold entries that it never sent
+		f.note(i, fmt.Sprintf("%v's messages show its log only up to index %d, not entry %d of term %d",
+			e.Node, was.LastIndex, index, term))
 	case was.LastIndex == 0 && index > 0:
 		f.note(i, fmt.Sprintf("on arrival %v's log is empty and lacks %s", e.Node, words.Entries(1, index)))
 	case was.LastIndex < index:

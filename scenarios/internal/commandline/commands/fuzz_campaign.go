@@ -93,6 +93,8 @@ func (c *campaign) unordered(p *fuzz.Played) {
 	switch r := &p.Result; {
 	case r.Verdict == scenarios.Stopped && p.Scenario == nil:
 		c.abandoned = append(c.abandoned, c.s.again(c.f.mutant.replay(r)))
+	case r.Verdict == scenarios.Stopped: // no command generates its scenario
+		c.abandoned = append(c.abandoned, fmt.Sprintf("seed %d", r.Seed))
 	case triage.Failed(r):
 		if c.unsaved == nil {
 			c.unsaved = map[scenarios.Verdict]uint64{}

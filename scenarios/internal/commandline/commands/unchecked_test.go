@@ -30,7 +30,8 @@ func TestUncheckableExpectationIsInconclusive(t *testing.T) {
 		`{by: end, replicas: identical}`: "replicas-identical",
 		`{during: 1s..2s, lag: "< 1"}`:   "counts",
 	} {
-		inFolder(t, map[string]string{"x.yaml": "name: x\n" + busyCluster + "expect: [" + expectation + "]"})
+		text := "name: fuzz-regression-1\n" + busyCluster + "expect: [" + expectation + "]"
+		inFolder(t, map[string]string{"x.yaml": text})
 		for _, name := range []string{"x.yaml", "x.yaml@cluster.nodes=5"} {
 			got := mysim(t, opaque(), "run", name)
 			require.Equal(t, ExitInconclusive, got.code, expectation+got.out+got.err)
@@ -64,6 +65,27 @@ expect: [{history: linearizable}]
 	got := raftsim(t, "run", "x.yaml")
 	require.Equal(t, ExitInconclusive, got.code, got.out)
 	require.Contains(t, got.out, "cannot check linearizability: no operation was answered")
+	writeKnown(t, knownEntry.FindString(got.out))
+	require.Zero(t, raftsim(t, "run", "x.yaml", "--known", "known.yaml").code)
+}
+
+func TestLivenessWithoutRoomInTheTimeoutsIsInconclusive(t *testing.T) {
+	inFolder(t, map[string]string{"x.yaml": `name: x
+duration: 1s
+seeds: 1
+cluster: {nodes: 3, election_timeout: 150ms..151ms, heartbeat: 50ms}
+expect: [{liveness: core}]
+`})
+	require.Contains(t, raftsim(t, "run", "x.yaml").out, "cannot check progress: the timeouts leave no time")
+}
+
+func TestLeaderReadsWithoutRolesAreInconclusive(t *testing.T) {
+	inFolder(t, map[string]string{"x.yaml": "name: x\n" + busyCluster + "expect: [{history: linearizable}]"})
+	under := opaque()
+	under.Declared = &capability.Set{Have: capability.KeyValue &^ capability.FollowerReads}
+	got := mysim(t, under, "run", "x.yaml")
+	require.Contains(t, got.out, "cannot check linearizability: nodes do not report their roles")
+	require.Contains(t, got.out, "stale-reads in 2")
 }
 
 func TestGuessedLeaderIsReported(t *testing.T) {

@@ -128,7 +128,7 @@ func parseEntry(node *yaml.Node) (*Entry, error) {
 			return nil, fmt.Errorf("%d: %s: %w", line, key, err)
 		}
 	}
-	checks := append(script.Properties(), judge.ExpectedViolation, judge.Determinism)
+	checks := append(script.Properties(), judge.ExpectedViolation, judge.Determinism, failure.CannotCheck.Check)
 	codes := codesOf(e.Check)
 	modes := []string{script.ReadsLog.String(), script.ReadsIndex.String(), script.ReadsLease.String()}
 	switch {

@@ -200,3 +200,14 @@ func FuzzResponse(f *testing.F) {
 		}
 	})
 }
+
+func TestOnlyAnExplainedErrorCanMeanAMissingKey(t *testing.T) {
+	for body, want := range map[string]bool{
+		`{"value": "v"}`:                       false,
+		`{"success": false}`:                   false,
+		`{"status": "error", "message": ""}`:   false,
+		`{"success": false, "error": "no k1"}`: true,
+	} {
+		require.Equal(t, want, (&ResponseError{Reason: errorInBody([]byte(body), "k1")}).Explained(), body)
+	}
+}

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -191,3 +192,9 @@ func lookup(document any, path string) string {
 	}
 	return fmt.Sprint(document)
 }
+
+// bareError matches the reasons of errorInBody that consist only of flags.
+var bareError = regexp.MustCompile(`^(\w+: (false|true|error|fail|failed|failure|<nil>|)(, |$))*$`)
+
+// Explained reports whether the body of a successful response reports an error and says which.
+func (e *ResponseError) Explained() bool { return !bareError.MatchString(e.Reason) }
