@@ -119,5 +119,5 @@ func (w *World) look() {
 			return
 		}
 	}
-	w.fail(Failure{Kind: FailureEndless, Value: kind.Message(f), Code: kind.Code, Fields: f})
+	w.fail(Failure{Kind: FailureEndless, Value: kind.Message(f), Code: kind.Code, Fields: &f})
 }

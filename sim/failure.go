@@ -53,9 +53,10 @@ type Failure struct {
 	At    time.Duration
 	// Value is the panic value, or a description of the unbounded activity.
 	Value any
-	// Code and Fields describe unbounded activity as a violation of the property progress.
+	// Code and Fields describe unbounded activity as a violation of the property progress. Fields is a pointer,
+	// so that Failure stays comparable.
 	Code   string
-	Fields failure.Fields
+	Fields *failure.Fields
 	// Err is the error of a halt or a boot.
 	Err error
 	// Stack is the panic's stack trace. It varies between machines.

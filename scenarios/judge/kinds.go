@@ -33,7 +33,7 @@ func (r *Run) stopped(f *sim.Failure) {
 	case sim.FailureBoot:
 		kind = failure.NoBoot
 	case sim.FailureEndless:
-		kind, fields = failure.Lookup(script.Progress, f.Code), f.Fields
+		kind, fields = failure.Lookup(script.Progress, f.Code), *f.Fields
 	}
 	found := watch.Finding{Kind: watch.Faulty, Detail: fmt.Sprintf("the testbed panicked: %v", f.Value)}
 	if kind != nil {
