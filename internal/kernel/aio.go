@@ -25,7 +25,7 @@ const (
 
 type iocb struct {
 	data           uint64
-	key, rwFlags   uint32
+	_, rwFlags     uint32
 	opcode         uint16
 	_              int16
 	fd             int32
