@@ -46,7 +46,7 @@ servers: ## run the tests of native programs (Linux x86-64); a test is skipped i
 	$(GO) test $(PATIENT) -count=1 $$($(GO) run ./.ci/long -native ./...)
 
 mutation: ## prove that each top-level and regression scenario catches its mutant
-	$(GO) test $(PATIENT) ./scenarios/mutants -every \
+	$(GO) test -timeout 70m ./scenarios/mutants -every \
 		-run 'TestEveryHeadIsProven|Regression|TestExplanationsHaveWhatWentWrong|TestReadsAreSeenByRefinement'
 
 others: ## test go.etcd.io/raft with 20 seeds of every scenario
