@@ -11,7 +11,7 @@ TRIM ?= -trimpath
 ALL = ./... $(sort $(dir $(wildcard ./.ci/*/*.go)))
 
 # Without PGO and vet (lint runs vet), no package is compiled twice. Tests that build programs inherit these flags.
-test sweep servers mutation crash-live: export GOFLAGS += -pgo=off -vet=off
+test sweep servers mutation explanations crash-live: export GOFLAGS += -pgo=off -vet=off
 
 # The race detector is slow, so it covers only packages that start goroutines.
 RACED = ./scenarios/fuzz ./scenarios/live ./raft/server/...
@@ -26,7 +26,7 @@ SEEDS ?= 50
 OUT ?= bin/module
 
 .PHONY: help build test sweep others race race-tests lint bench bench-live crash-live profile generate image up down module dist ci
-.PHONY: servers mutation bench-compare real-bugs
+.PHONY: explanations servers mutation bench-compare real-bugs
 
 help: ## list the targets
 	@sed -n 's/^\([a-z-]*\):.*## /  make \1\t/p' $(MAKEFILE_LIST) | expand -t 20
@@ -47,7 +47,10 @@ servers: ## run the tests of native programs (Linux x86-64); a test is skipped i
 
 mutation: ## prove that each top-level and regression scenario catches its mutant
 	$(GO) test -timeout 70m ./scenarios/mutants -every \
-		-run 'TestEveryHeadIsProven|Regression|TestExplanationsHaveWhatWentWrong|TestReadsAreSeenByRefinement'
+		-run 'TestEveryHeadIsProven|Regression|TestReadsAreSeenByRefinement'
+
+explanations: ## test the explanation of every mutant, in about 15 CPU minutes; CI covers ten of them
+	$(GO) test -timeout 70m ./scenarios/mutants -every -run TestExplanationsHaveWhatWentWrong
 
 others: ## test go.etcd.io/raft with 20 seeds of every scenario
 	$(GO) -C scenarios/subjects/etcd test $(PATIENT) . -count 1 -seeds 20

@@ -175,7 +175,8 @@ func (p *promises) checkMembers(was, now *raft.Configuration) {
 		join, learn, remove := p.joins[id], p.learners[id], p.removals[id]
 		// A node that crashes before its first sync also comes back with a new identity.
 		old := cmp.Or(MemberOf(was.Voters, id), MemberOf(was.Outgoing, id), MemberOf(was.Learners, id))
-		newDisk := n.Wiped || n.PutBack || old != nil && !n.Keeps(*old)
+		// The built-in Raft records each member's disk, so an earlier wipe does not count once the node has rejoined.
+		newDisk := old != nil && !n.Keeps(*old) || !p.exact && (n.Wiped || n.PutBack)
 		replaced := (join || learn) && newDisk
 		mayVote := join || learn && !p.w.Subject.Has(subject.Learners)
 		mayLeave := remove || replaced && !p.exact
