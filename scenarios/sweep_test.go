@@ -71,7 +71,7 @@ func TestSometimes(t *testing.T) {
 	require.EqualValues(t, 2, s.Reached["test.yaml"]["leader-elected"])
 }
 
-// An interrupted sweep says so, and has delivered a gapless beginning.
+// An interrupted sweep says so, and delivers the finished runs in order. Each worker may abandon one run.
 func TestSweepInterrupted(t *testing.T) {
 	f := kit.Parse(t, "duration: 1s\nseeds: 1..1000000")
 	ctx, cancel := context.WithCancel(t.Context())
@@ -84,9 +84,9 @@ func TestSweepInterrupted(t *testing.T) {
 	require.True(t, s.Interrupted)
 	require.GreaterOrEqual(t, len(seeds), 5)
 	require.Less(t, len(seeds), 300, "three workers are 64 runs ahead of the slowest at most")
-	for i, seed := range seeds {
-		require.EqualValues(t, i+1, seed)
-	}
+	require.Equal(t, []uint64{1, 2, 3, 4, 5}, seeds[:5])
+	require.IsIncreasing(t, seeds)
+	require.LessOrEqual(t, int(seeds[len(seeds)-1]), len(seeds)+3)
 	require.EqualValues(t, len(seeds), s.Runs)
 }
 
