@@ -94,6 +94,9 @@ type Config struct {
 	Mounts map[string]string
 	// Files maps absolute guest paths to the contents of additional read-only files.
 	Files map[string][]byte
+	// Consulted, if set, is called before a real path is examined, or listed as a directory. These paths are the only
+	// real files on which the run depends.
+	Consulted func(realPath string, listed bool)
 	// Stalls configures thread stalls.
 	Stalls Stalls
 	// Tap, if set, observes the host's connections, including those of [Host.Dial]. It does not affect the run. When a

@@ -39,6 +39,7 @@ func (d *device) write(m *message) (int, error) {
 func (h *Host) mountAll() error {
 	h.fs = vfs.New(vfs.ReadOnly, "/", func() int64 { return int64(h.wallTime()) })
 	h.fs.Order, h.fs.Mapped = h.env.Draw("directory order", 1<<32), h.watchMappings
+	h.fs.Consulted = h.config.Consulted
 	h.aio = map[aioID]*aioContext{}
 	for _, name := range []string{"/proc", "/sys", "/dev", "/etc/localtime", "/etc/machine-id", "/.dockerenv"} {
 		h.fs.Attach(name, nil)

@@ -84,6 +84,8 @@ type FS struct {
 	Order uint64
 	// Mapped, if set, is called when a stored file is mapped for writing.
 	Mapped func()
+	// Consulted, if set, is called before a real path is examined, or listed as a directory.
+	Consulted func(realPath string, listed bool)
 
 	now     func() int64
 	disk    Disk
@@ -213,6 +215,7 @@ func (n *Inode) Names() ([]string, error) {
 		names = append(names, slices.Sorted(maps.Keys(n.Generate()))...)
 	}
 	if n.real != "" && !n.unlisted {
+		n.fs.consult(n.real, true)
 		list, err := os.ReadDir(n.real)
 		if err != nil {
 			return nil, err

@@ -12,9 +12,17 @@ import (
 // maxCopy bounds the size of a real file that a guest can change.
 const maxCopy = 1 << 30
 
+// consult must precede every access to a real path on which a guest's view depends.
+func (f *FS) consult(realPath string, listed bool) {
+	if f.Consulted != nil {
+		f.Consulted(realPath, listed)
+	}
+}
+
 // Mount makes a real file or directory visible, read-only, at an absolute path. In a mounted directory, ".." leads to
 // the real parent, so that relative paths keep working.
 func (f *FS) Mount(name, realPath string) error {
+	f.consult(realPath, false)
 	info, err := os.Stat(realPath)
 	if err != nil {
 		return err
@@ -46,6 +54,7 @@ func (n *Inode) realParent() *Inode {
 
 func (n *Inode) realChild(name string) *Inode {
 	realPath := filepath.Join(n.real, name)
+	n.fs.consult(realPath, false)
 	info, err := os.Lstat(realPath)
 	if err != nil {
 		return nil

@@ -173,11 +173,7 @@ func (m *Mapper) Vocabulary() (*Vocabulary, error) {
 }
 
 // NewMapper returns a mapper for another run of the implementation.
-func (v *Vocabulary) NewMapper() *Mapper {
-	m := New(v.options)
-	m.seen, m.habits, m.sample = v.seen, v.habits, nil
-	return m
-}
+func (v *Vocabulary) NewMapper() *Mapper { return v.Learned().NewMapper(v.options) }
 
 // Protocol returns the protocol of the Raft messages.
 func (v *Vocabulary) Protocol() record.Protocol { return v.seen.protocol }

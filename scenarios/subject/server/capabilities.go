@@ -23,7 +23,7 @@ func declaredOperations(c *serverfile.Client) capability.Capability {
 
 // capabilities returns what the server file and the start-up check have shown to be possible.
 func (s *server) capabilities() *capability.Set {
-	c := &capability.Set{Have: capability.Native | capability.Sizes | s.operations, MaxVoters: s.Voters}
+	c := &capability.Set{Have: capability.Native | capability.Sizes | s.found.Operations, MaxVoters: s.Voters}
 	grant := func(have capability.Capability, condition bool) {
 		if condition {
 			c.Have |= have
@@ -43,10 +43,10 @@ func (s *server) capabilities() *capability.Set {
 		{For: capability.Candidates, Gap: capability.Gap{Remedy: "set log.candidate in the server file"}},
 		{For: capability.Terms, Gap: capability.Gap{Remedy: `capture (?P<term>\d+) in the server file's log patterns`}},
 	}
-	if s.protocol != nil {
-		return new(c.WithWire(s.protocol.dialect))
+	if s.found.Protocol != nil {
+		return new(c.WithWire(s.found.Protocol.Dialect))
 	}
-	gap := capability.Gap{Reason: "messages are not decoded: " + s.wireOff.Error()}
+	gap := capability.Gap{Reason: "messages are not decoded: " + s.found.WireOff}
 	c.Hints = append(c.Hints, capability.Hint{For: capability.Wire, Gap: gap})
 	return new(c.WithWire(&wire.Dialect{}))
 }

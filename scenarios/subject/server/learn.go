@@ -20,28 +20,37 @@ import (
 
 // protocol is what the start-up check has learned about the messages between nodes.
 type protocol struct {
-	vocabulary *mapping.Vocabulary
-	dialect    *wire.Dialect
-	// foreign holds the ports on which nodes speak something that is not decoded, such as gossip.
-	foreign map[uint16]error
+	Learned mapping.Learned
+	Dialect *wire.Dialect
+	// Foreign holds the ports on which nodes speak something that is not decoded, such as gossip.
+	Foreign []uint16
 }
 
 // newDecoder returns the decoder of a run, and the tap to which it reports. Both are nil if nothing is decoded.
 func (s *server) newDecoder(nodes int) (*decoder, *wire.Tap) {
-	p := s.protocol
+	p := s.found.Protocol
 	if p == nil {
 		return nil, nil
 	}
-	dialect := *p.dialect
+	dialect := *p.Dialect
 	if dialect.Bootstrap >= startupNodes { // one entry per founding member, as in etcd
 		dialect.Bootstrap += int64(nodes - startupNodes)
 	}
 	dialect.Joins = dialect.Joins || s.Voters > 0 && nodes > s.Voters // the initial voters are then unknown, too
 	tap := wire.NewTap(&dialect)
 	return &decoder{
-		schema: s.schema, mapper: p.vocabulary.NewMapper(), observer: tap, connections: map[kernel.Stream]*connection{},
-		foreign: func(port uint16, _ error) bool { return p.foreign[port] != nil },
+		schema: s.schema, mapper: p.Learned.NewMapper(s.mappingOptions()), observer: tap,
+		connections: map[kernel.Stream]*connection{},
+		foreign:     func(port uint16, _ error) bool { return slices.Contains(p.Foreign, port) },
 	}, tap
+}
+
+func (s *server) mappingOptions() mapping.Options {
+	options := mapping.Options{Fields: s.Wire.FieldNames(), Node: s.nodeNamed}
+	if first := s.Wire.FirstIndex.Text; first != "" {
+		options.FirstIndex = new(int64(first[0] - '0'))
+	}
+	return options
 }
 
 // listener observes the messages of the start-up check. It implements [wire.Observer].
@@ -59,12 +68,8 @@ func (u *startup) listen() {
 	if u.Wire.None {
 		return
 	}
-	options := mapping.Options{Fields: u.Wire.FieldNames(), Node: u.nodeNamed}
-	if first := u.Wire.FirstIndex.Text; first != "" {
-		options.FirstIndex = new(int64(first[0] - '0'))
-	}
 	u.decoder = &decoder{
-		schema: u.schema, mapper: mapping.New(options), observer: &u.listener,
+		schema: u.schema, mapper: mapping.New(u.mappingOptions()), observer: &u.listener,
 		connections: map[kernel.Stream]*connection{},
 		foreign: func(port uint16, err error) bool {
 			u.foreign[port] = err
@@ -124,9 +129,10 @@ func (u *startup) learn() error {
 	} else {
 		u.noteAssumedTimeout()
 	}
-	if u.wireOff = u.undecoded(); u.wireOff != nil {
+	if err := u.undecoded(); err != nil {
+		u.found.WireOff = err.Error()
 		if !u.Wire.None {
-			u.notef("messages are not checked: %v", u.wireOff)
+			u.notef("messages are not checked: %v", err)
 		}
 		return nil
 	}
@@ -136,8 +142,8 @@ func (u *startup) learn() error {
 	}
 	dialect := vocabulary.Dialect()
 	u.override(dialect)
-	u.protocol = &protocol{vocabulary, dialect, u.foreign}
-	u.summary = slices.Concat(vocabulary.Describe(), u.summary, describeChecks(dialect))
+	u.found.Protocol = &protocol{vocabulary.Learned(), dialect, slices.Sorted(maps.Keys(u.foreign))}
+	u.found.Summary = slices.Concat(vocabulary.Describe(), u.found.Summary, describeChecks(dialect))
 	return nil
 }
 

@@ -39,7 +39,7 @@ func load(name string, args []string) (*server, error) {
 		}
 	}
 	s.programs.Hash(fmt.Appendf(src, "%q", args))
-	s.timing, s.operations = s.Timing(), declaredOperations(&s.Client)
+	s.found.Timing, s.found.Operations = s.Timing(), declaredOperations(&s.Client)
 	if err := s.loadSchema(name, dir); err != nil {
 		return nil, err
 	}

@@ -120,13 +120,13 @@ func (u *startup) measureTiming() {
 	if u.ElectionTimeout != nil {
 		u.measureElections(1)
 	} else if samples := u.measureElections(electionSamples); len(samples) >= minElectionSamples {
-		u.timing = estimate(u.timing, samples)
-		u.notef("measured election timeout: %v..%v", u.timing.ElectionMin, u.timing.ElectionMax)
+		u.found.Timing = estimate(u.found.Timing, samples)
+		u.notef("measured election timeout: %v..%v", u.found.Timing.ElectionMin, u.found.Timing.ElectionMax)
 	} else {
 		u.noteAssumedTimeout()
 	}
-	if heartbeat > 0 && heartbeat < u.timing.ElectionMin {
-		u.timing.Heartbeat = heartbeat
+	if heartbeat > 0 && heartbeat < u.found.Timing.ElectionMin {
+		u.found.Timing.Heartbeat = heartbeat
 		u.notef("measured heartbeat: %v", heartbeat)
 	}
 }
@@ -134,7 +134,7 @@ func (u *startup) measureTiming() {
 func (u *startup) noteAssumedTimeout() {
 	if !u.TakesTimeouts() && u.ElectionTimeout == nil {
 		u.notef("assuming an election timeout of %v..%v; set election_timeout if it differs",
-			u.timing.ElectionMin, u.timing.ElectionMax)
+			u.found.Timing.ElectionMin, u.found.Timing.ElectionMax)
 	}
 }
 

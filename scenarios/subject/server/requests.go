@@ -48,7 +48,7 @@ func (n *node) logResponse(q *kv.Request, r *serverclient.Response) {
 func (n *node) newClient() serverclient.Client {
 	spec, host := &n.server.Client, n.transport.Host
 	interpreter := serverclient.Interpreter{
-		Spec: spec, Vars: n.vars(), Missing: n.server.missing, Number: n.cluster.number,
+		Spec: spec, Vars: n.vars(), Missing: n.server.found.Missing, Number: n.cluster.number,
 	}
 	switch {
 	case spec.HTTP != nil:

@@ -14,7 +14,6 @@ package server
 
 import (
 	"context"
-	"fmt"
 
 	"raftsim/internal/kernel"
 	"raftsim/internal/wire/framing"
@@ -40,28 +39,16 @@ type server struct {
 	// methods are those of the gRPC client.
 	methods serverclient.Methods
 
-	// checked is set once the start-up check has passed. The check fills in the following fields.
+	// checked is set once the start-up check has passed, and found holds its results.
 	checked bool
-	// operations are those that the client supports.
-	operations capability.Capability
-	// missing is [serverclient.Interpreter.Missing].
-	missing string
-	timing  subject.Timing
-	// protocol is nil if messages are not decoded, and wireOff then gives the reason.
-	protocol *protocol
-	wireOff  error
-	// summary describes the check's findings to the user.
-	summary []string
-}
-
-func (s *server) notef(format string, args ...any) {
-	s.summary = append(s.summary, fmt.Sprintf(format, args...))
+	found   findings
 }
 
 // Open returns the subject for a built-in server ("etcd", "nats" or "raftd") or for the path of a server file. The
 // arguments are appended to the server's command line.
 //
-// Open first runs three nodes without faults, and returns an error unless they work as the file describes.
+// Open first runs three nodes without faults, and returns an error unless they work as the file describes. A check
+// that has passed is not repeated until one of its inputs changes.
 func Open(name string, args ...string) (*subject.Subject, error) {
 	under, _, err := OpenContext(context.Background(), name, args...)
 	return under, err
@@ -76,19 +63,19 @@ func OpenContext(ctx context.Context, name string, args ...string) (*subject.Sub
 	if err != nil {
 		return nil, nil, err
 	}
-	if err := s.check(ctx); err != nil {
+	if err := s.checkOnce(ctx); err != nil {
 		return nil, nil, err
 	}
 	s.checked = true
 	under := s.subject()
-	return under, s.summary, under.Check()
+	return under, s.found.Summary, under.Check()
 }
 
 func (s *server) subject() *subject.Subject {
 	under := &subject.Subject{
 		Name: s.Name.Text, Version: s.programs.Version(), Boot: s.boot, Plain: s.Client.Raftd == nil,
 		Lacks:  []string{subject.LeaseReads, subject.Snapshots},
-		Timing: s.timing, Server: true, NoCAS: s.operations&capability.CAS == 0, Declared: s.capabilities(),
+		Timing: s.found.Timing, Server: true, NoCAS: s.found.Operations&capability.CAS == 0, Declared: s.capabilities(),
 	}
 	for _, fault := range s.SkipFaults {
 		under.Excludes = append(under.Excludes, subject.Fault(fault.Text))
@@ -97,7 +84,7 @@ func (s *server) subject() *subject.Subject {
 		name    string
 		present bool
 	}{
-		{subject.NamedRPCs, s.protocol != nil},
+		{subject.NamedRPCs, s.found.Protocol != nil},
 		{subject.Learners, s.Members.Promote != nil},
 		{subject.SetTimeouts, under.Survives(subject.FaultCrash)},
 		{subject.Membership, s.Members.Add != nil},

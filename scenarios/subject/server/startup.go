@@ -82,7 +82,7 @@ func (u *startup) begin() {
 			return n, nil
 		}))
 	}
-	u.trial = workload.StartTrial(u.world, startupNodes, u.operations, func(id raft.NodeID) error {
+	u.trial = workload.StartTrial(u.world, startupNodes, u.found.Operations, func(id raft.NodeID) error {
 		return u.cluster.nodes[id].lastError
 	})
 }
@@ -119,10 +119,11 @@ func (u *startup) problem() workload.Problem {
 func (u *startup) learnMissing() {
 	var response *serverclient.ResponseError
 	p := u.trial.Problem
-	if u.missing != "" || p.Step != workload.ReadOfMissingKey || !errors.As(p.Err, &response) || !response.Explained() {
+	if u.found.Missing != "" || p.Step != workload.ReadOfMissingKey || !errors.As(p.Err, &response) ||
+		!response.Explained() {
 		return
 	}
-	u.missing = response.Reason
+	u.found.Missing = response.Reason
 	for _, n := range u.cluster.nodes[1 : startupNodes+1] {
 		n.client = nil
 	}
@@ -164,7 +165,7 @@ func (u *startup) diagnose(n *node) error {
 
 // finish completes a check that has passed.
 func (u *startup) finish() error {
-	u.operations = u.trial.Have
+	u.found.Operations = u.trial.Have
 	// Some servers log a role only when they lose another, which takes a fault.
 	if p := u.Log.Follower; p != nil && !u.cluster.matched[raft.Follower] {
 		u.notef("log.follower (line %d) matched no output without faults", p.Line)
@@ -176,6 +177,7 @@ func (u *startup) finish() error {
 		return u.interrupted()
 	}
 	// A crash during the measurements followed a fault, so it is left for the scenarios to find.
+	u.found.CutShort = u.world.Stopped()
 	return nil
 }
 

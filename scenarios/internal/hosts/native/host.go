@@ -77,7 +77,7 @@ func (h *Host) PowerOn(programs *Programs, configure func(*kernel.Config)) (err 
 	}
 	config := kernel.Config{
 		Name: h.ID.String(), Addr: Addr(h.ID), Hosts: names, Mounts: programs.mounts, Stalls: stalls(),
-		Disk: h.Env,
+		Disk: h.Env, Consulted: programs.Consulted,
 	}
 	configure(&config)
 	h.dataDirs = config.DataDirs

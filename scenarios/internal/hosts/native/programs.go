@@ -22,6 +22,9 @@ const (
 
 // Programs locates the programs of a subject before any run, and hashes them.
 type Programs struct {
+	// Consulted is the [kernel.Config.Consulted] of the hosts that boot from now on.
+	Consulted func(realPath string, listed bool)
+
 	dir    string
 	mounts map[string]string
 	main   string
@@ -59,6 +62,9 @@ func (p *Programs) Version() string {
 	}
 	return version
 }
+
+// Identity describes the inputs in full, with their real locations.
+func (p *Programs) Identity() string { return fmt.Sprintf("%x %q", p.hashes, p.mounts) }
 
 // Resolve returns a command line as the guest needs it: the program and every argument that names a file in the
 // directory become guest paths, and "#!/usr/bin/env" is resolved with the user's PATH.

@@ -1,0 +1,135 @@
+// Package runcache stores the results of deterministic runs of native programs, in the user's cache directory.
+//
+// An entry is found by a key, to which the package adds the running executable and the machine. The entry also records
+// the state of every real path that the run consulted, including those that did not exist, and is used only while all
+// of them are unchanged. RAFTSIM_CACHE=off disables the cache.
+package runcache
+
+import (
+	"bytes"
+	"crypto/sha256"
+	"encoding/gob"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"reflect"
+	"slices"
+	"time"
+)
+
+// maxEntries bounds the entries of one kind. Every build of raftsim starts afresh, so old ones would pile up.
+const maxEntries = 100
+
+// Entry is the place of one result. T must survive a round trip through JSON.
+type Entry[T any] struct {
+	// path is empty if there is no cache.
+	path   string
+	inputs map[input]state
+}
+
+// contents is the file of an entry, which ends with its SHA-256.
+type contents struct {
+	Inputs map[input]state
+	Value  []byte
+}
+
+// Open returns the entry for a key. kind names a subdirectory of the cache.
+func Open[T any](kind string, key ...string) *Entry[T] {
+	e := &Entry[T]{inputs: map[input]state{}}
+	dir, err := os.UserCacheDir()
+	if err != nil || os.Getenv("RAFTSIM_CACHE") == "off" {
+		return e
+	}
+	if machine, err := describeMachine(); err == nil {
+		name := fmt.Sprintf("%x", sha256.Sum256(fmt.Appendf(nil, "%q %q", machine, key)))
+		e.path = filepath.Join(dir, "raftsim", kind, name)
+	}
+	return e
+}
+
+// Load returns the stored result. It reports false if there is none, if it is damaged, or if an input has changed.
+func (e *Entry[T]) Load() (value T, ok bool) {
+	data, err := os.ReadFile(e.path)
+	end := len(data) - sha256.Size
+	if err != nil || end < 0 || sha256.Sum256(data[:end]) != [sha256.Size]byte(data[end:]) {
+		return value, false
+	}
+	var c contents
+	if gob.NewDecoder(bytes.NewReader(data)).Decode(&c) != nil || !unchanged(c.Inputs) {
+		return value, false
+	}
+	err = json.Unmarshal(c.Value, &value)
+	return value, err == nil
+}
+
+// Consult records the state of a real path. The run must call it before it examines the path, or lists it.
+func (e *Entry[T]) Consult(path string, listed bool) {
+	in := input{path, listed}
+	if _, known := e.inputs[in]; !known && e.path != "" {
+		e.inputs[in] = in.observe()
+	}
+}
+
+// Store saves the result, unless an input changed during the run. A cache directory that is missing or read-only is no
+// error, because containers often have none.
+func (e *Entry[T]) Store(value T) error {
+	if e.path == "" || !unchanged(e.inputs) {
+		return nil
+	}
+	encoded, err := json.Marshal(&value)
+	if err != nil {
+		return err
+	}
+	var decoded T
+	if err := json.Unmarshal(encoded, &decoded); err != nil || !reflect.DeepEqual(decoded, value) {
+		return errors.Join(errors.New("the result does not survive encoding"), err)
+	}
+	var data bytes.Buffer
+	if err := gob.NewEncoder(&data).Encode(contents{e.inputs, encoded}); err != nil {
+		return err
+	}
+	sum := sha256.Sum256(data.Bytes())
+	file, ok := createBeside(e.path)
+	if !ok {
+		return nil
+	}
+	_, err = file.Write(append(data.Bytes(), sum[:]...))
+	if err = errors.Join(err, file.Close()); err != nil {
+		return errors.Join(err, os.Remove(file.Name()))
+	}
+	return errors.Join(os.Rename(file.Name(), e.path), prune(filepath.Dir(e.path)))
+}
+
+// createBeside creates a temporary file in the directory of a path.
+func createBeside(path string) (file *os.File, ok bool) {
+	dir := filepath.Dir(path)
+	if os.MkdirAll(dir, 0o700) != nil {
+		return nil, false
+	}
+	file, err := os.CreateTemp(dir, "new-")
+	return file, err == nil
+}
+
+// prune removes the oldest files of a directory. Other processes may be doing the same.
+func prune(dir string) error {
+	files, err := os.ReadDir(dir)
+	if err != nil || len(files) <= maxEntries {
+		return err
+	}
+	written := map[string]time.Time{}
+	for _, file := range files {
+		if info, err := file.Info(); err == nil {
+			written[file.Name()] = info.ModTime()
+		}
+	}
+	slices.SortFunc(files, func(a, b fs.DirEntry) int { return written[b.Name()].Compare(written[a.Name()]) })
+	for _, file := range files[maxEntries:] {
+		if err := os.Remove(filepath.Join(dir, file.Name())); err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return err
+		}
+	}
+	return nil
+}
