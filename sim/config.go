@@ -3,6 +3,7 @@ package sim
 import (
 	"time"
 
+	"raftsim/internal/failure"
 	"raftsim/raft"
 	"raftsim/raft/kv"
 	"raftsim/raft/replica"
@@ -141,6 +142,11 @@ type Hooks struct {
 	Booted func(id raft.NodeID)
 	// Stopped is called after a node crashes or halts.
 	Stopped func(id raft.NodeID)
+	// Exited is called when a process halts or refuses to boot without a disk fault. If it returns true, the node is
+	// down and the simulation continues.
+	Exited func(f *Failure) bool
+	// Reported receives the failures passed to [World.Report].
+	Reported func(k *failure.Kind, f failure.Fields)
 	// Trace is called before each event is handled. The Event value is reused.
 	Trace func(e *Event)
 	// Log receives the nodes' log lines. If it is nil, [Env].Logging returns false.

@@ -139,11 +139,11 @@ func (w *World) boot(n *node) {
 	switch {
 	case err != nil && w.gaveUp(n, err, n.disk.rotten()):
 	case halted:
-		w.fail(Failure{Kind: FailureHalt, Node: n.id, Err: n.reason})
+		w.exited(Failure{Kind: FailureHalt, Node: n.id, Err: n.reason})
 	case err == nil && p == nil:
 		w.fail(Failure{Kind: FailureBoot, Node: n.id, Err: errors.New("Boot returned neither a process nor an error")})
 	case err != nil:
-		w.fail(Failure{Kind: FailureBoot, Node: n.id, Err: err})
+		w.exited(Failure{Kind: FailureBoot, Node: n.id, Err: err})
 	default:
 		n.process = p
 		if w.hooks.Booted != nil {
@@ -159,7 +159,7 @@ func (w *World) boot(n *node) {
 func (w *World) after(n *node) {
 	if n.halted {
 		if !w.gaveUp(n, n.reason, false) {
-			w.fail(Failure{Kind: FailureHalt, Node: n.id, Err: n.reason})
+			w.exited(Failure{Kind: FailureHalt, Node: n.id, Err: n.reason})
 		} else if w.hooks.Touched != nil && n.process != nil {
 			// A part of what it did may be on the disk, and come back with the next boot: whoever watches is to see it.
 			w.hooks.Touched(n.id)

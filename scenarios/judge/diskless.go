@@ -20,29 +20,39 @@ func disklessAdvice(s *subject.Subject) string {
 		"persist its state, or leave crashes out with " + flags
 }
 
-// warnDiskless explains a run in which a node restarted although no node has a file. Whether the lost state matters is
+// restartedDiskless reports whether a node has restarted although no node has a file. Whether the lost state matters is
 // left to the checks, because the node may have been a stateless proxy.
-func (r *Run) warnDiskless(res *Result) {
+func (r *Run) restartedDiskless() bool {
 	s := r.opts.Subject
 	if s.Capabilities().Has(capability.Sessions) || !s.Survives(subject.FaultCrash) || r.watch == nil {
-		return
+		return false
 	}
 	restarted := func(n *watch.Node) bool { return n.Boot > 1 }
 	hasFiles := func(n *watch.Node) bool { return len(r.play.World.Files(n.ID)) > 0 }
 	counters := r.play.World.Counters()
 	wrote := counters.Syncs+counters.LostNames > 0 || slices.ContainsFunc(r.watch.Nodes(), hasFiles)
-	if wrote || !slices.ContainsFunc(r.watch.Nodes(), restarted) {
-		return
-	}
-	// A history is checked after the run, so its impossible operation may have returned before any crash.
-	early := res.Property == script.Linearizability && res.Fields.To > 0 &&
+	return !wrote && slices.ContainsFunc(r.watch.Nodes(), restarted)
+}
+
+// precedesCrashes reports whether a history's impossible operation returned before any crash.
+func (r *Run) precedesCrashes(f *watch.Finding) bool {
+	return f.Property == script.Linearizability && f.Fields.To > 0 &&
 		!slices.ContainsFunc(r.play.Started(), func(e play.Started) bool {
 			_, crash := r.scenario.Timeline[e.Entry].Action.(script.Crash)
-			return crash && e.At < res.Fields.To
+			return crash && e.At < f.Fields.To
 		})
-	if res.Verdict == Violation && !early {
-		res.Detail += "; " + disklessAdvice(s)
-	} else {
-		res.NotExercised = append(res.NotExercised, "recovery: "+disklessAdvice(s))
+}
+
+// adviseDiskless adds the advice to a violation that the lost state may have caused.
+func (r *Run) adviseDiskless(f *Failure) {
+	if r.restartedDiskless() && !r.precedesCrashes(f.Finding) {
+		f.Detail += "; " + disklessAdvice(r.opts.Subject)
+	}
+}
+
+// warnDiskless adds the advice to a result whose violation, if any, does not have it.
+func (r *Run) warnDiskless(res *Result) {
+	if r.restartedDiskless() && (res.Verdict != Violation || r.precedesCrashes(res.Finding)) {
+		res.NotExercised = append(res.NotExercised, "recovery: "+disklessAdvice(r.opts.Subject))
 	}
 }

@@ -17,6 +17,12 @@ import (
 
 // stopped records the failure that ended the simulation.
 func (r *Run) stopped(f *sim.Failure) {
+	found := r.findingOf(f)
+	found.Origin = failure.FromAbort
+	r.watch.Found(found)
+}
+
+func (r *Run) findingOf(f *sim.Failure) watch.Finding {
 	var kind *failure.Kind
 	fields := failure.Fields{Node: f.Node, Reason: fmt.Sprint(f.Err)}
 	switch f.Kind {
@@ -45,7 +51,7 @@ func (r *Run) stopped(f *sim.Failure) {
 	if crash, ok := f.Err.(interface{ Stack() string }); ok {
 		found.Stack = crash.Stack()
 	}
-	r.watch.Found(found)
+	return found
 }
 
 func finding(k *failure.Kind, f failure.Fields) watch.Finding {

@@ -5,6 +5,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/scenarios/script"
+	"raftsim/scenarios/watch"
 )
 
 // availability lists the properties that can fail without any wrong answer to a client.
@@ -12,11 +13,25 @@ var availability = []string{
 	script.Progress, script.LeaderPresent, script.CountsHold, script.MembersAgree, script.TimingHolds,
 }
 
-// checkHistorySoFar checks the history of a run that an availability failure has ended. Otherwise a stall that is
-// accepted as known would hide every stale read and lost write before it.
+// checkHistorySoFar checks the history of a run that an availability failure or a known failure has ended. Otherwise
+// that failure would hide every stale read and lost write before it.
 func (r *Run) checkHistorySoFar() {
-	f := r.watch.Finding()
-	if f == nil || !slices.Contains(availability, f.Property) || r.scenario.Violates() == f.Property {
+	f, c := r.watch.Finding(), &r.continuation
+	switch {
+	case f == nil:
+		if r.ended || len(c.passed) == 0 || r.play.World.Failure() == nil {
+			return
+		}
+	case f.Kind != watch.Violated, f.Property == script.Linearizability, f.Property == r.scenario.Violates():
+		return
+	case c.selection != "":
+		if !c.tolerates(f) {
+			return
+		}
+	case slices.Contains(availability, f.Property):
+	case c.tolerates(f):
+		c.optional = true
+	default:
 		return
 	}
 	if r.history != nil || !r.expect.history || !r.watch.Judges(script.Linearizability) {

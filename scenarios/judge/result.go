@@ -70,6 +70,13 @@ type Result struct {
 	// Fatal reports that the run crashed or hung its process, so it cannot be replayed in this process for an
 	// explanation.
 	Fatal bool
+	// ID names the failure within its run, such as "election-safety/two-leaders". Selector is the [Options].Failure
+	// that makes a run describe this failure, or "" if a run without options does.
+	ID, Selector string
+	// After lists the IDs of the run's earlier failures. This failure may be their consequence.
+	After []string
+	// Others lists the run's other distinct failures; see [Result.Split].
+	Others []Failure
 
 	// Virtual is the simulated duration, and Wall the real time taken.
 	Virtual, Wall time.Duration
@@ -119,7 +126,7 @@ func (r *Result) Replay() string {
 	if r.Property == Determinism {
 		return "raftsim run " + shellQuote(r.File) + " --seed " + strconv.FormatUint(r.Seed, 10) + " --check-determinism"
 	}
-	return "raftsim replay " + shellQuote(r.File) + " --seed " + strconv.FormatUint(r.Seed, 10)
+	return "raftsim replay " + r.arguments()
 }
 
 // Shrink returns the command that shrinks the violation, or "" if there is nothing to shrink.
@@ -127,7 +134,16 @@ func (r *Result) Shrink() string {
 	if r.Verdict != Violation || r.Property == ExpectedViolation || r.Property == Determinism || r.Fatal {
 		return ""
 	}
-	return "raftsim shrink " + shellQuote(r.File) + " --seed " + strconv.FormatUint(r.Seed, 10)
+	return "raftsim shrink " + r.arguments()
+}
+
+// arguments returns the command-line arguments that identify the run and its failure.
+func (r *Result) arguments() string {
+	text := shellQuote(r.File) + " --seed " + strconv.FormatUint(r.Seed, 10)
+	if r.Selector != "" {
+		text += " --failure " + shellQuote(r.Selector)
+	}
+	return text
 }
 
 // Line describes the failure in one line, or returns the verdict if there is none.
@@ -179,40 +195,28 @@ func shellQuote(s string) string {
 	return string(append(quoted, '\''))
 }
 
-// verdicts are what findings lead to.
-var verdicts = [...]Verdict{watch.Violated: Violation, watch.Unsettled: Inconclusive, watch.Faulty: Error}
-
 // result sums a run up, wherever it ended.
 func (r *Run) result() Result {
 	res := Result{Scenario: r.scenario.Name, File: r.path, Seed: r.seed, Verdict: Pass, History: &checker.History{}}
 	res.Reads = r.scenario.Cluster.Reads.String()
-	found := cmp.Or(r.fault, r.graver)
+	found := r.failures()
+	if r.canceled && r.fault == nil && r.watch.Finding() == nil {
+		found = nil // the rest of the run could have other failures, so it must be repeated
+	}
 	if r.watch != nil {
 		r.sumUp(&res)
-		if found == nil {
-			found = r.watch.Finding()
-		}
-		if found == nil && !r.ended {
+		if len(found) == 0 && !r.ended {
 			res.Verdict = Stopped
-		} else if found == nil || found.Kind != watch.Faulty {
+		} else if len(found) == 0 || found[0].Verdict != Error {
 			res.NotExercised = r.notExercised()
 			r.reportCoverage(&res)
 		}
 	}
-	if f := found; f != nil {
-		res.Verdict, res.Property, res.Detail, res.Nodes = verdicts[f.Kind], f.Property, f.Detail, f.Nodes
-		res.Code, res.Fields, res.Event, res.At, res.Stack = f.Code, f.Fields, f.Event, f.At, f.Stack
-		res.Finding, res.Requested = f, r.requested()
-		for _, id := range f.Nodes {
-			role := raft.Follower // of a node that does not exist
-			if int(id) <= len(r.watch.Nodes()) {
-				role = r.watch.Node(id).Seen.Role
-			}
-			res.Roles = append(res.Roles, role)
-		}
+	if len(found) > 0 {
+		res.describe(&found[0])
+		res.Others = append(res.Others, found[1:]...)
 	}
 	r.warnDiskless(&res)
-	r.notePOSIX(&res)
 	r.turn(&res)
 	return res
 }
@@ -240,13 +244,26 @@ func (r *Run) sumUp(res *Result) {
 	}
 }
 
-// turn judges a file that expects a violation: it passes if, and only if, that property is violated.
+// turn checks a scenario that expects a violation. It passes if that property, and no other, is violated. A scenario
+// that also names the code passes if it has that failure, and its other failures become warnings.
 func (r *Run) turn(res *Result) {
-	want := r.scenario.Violates()
-	switch {
-	case want == "":
-	case res.Verdict == Violation && res.Property == want:
-		res.Verdict = Pass
+	want, id := r.scenario.Violates(), expectedFailure(r.scenario)
+	if want == "" {
+		return
+	}
+	if id == "" && r.opts.Failure == "" {
+		all := res.Split()
+		if i := slices.IndexFunc(all, func(one Result) bool { return one.Property != want }); i >= 0 {
+			*res = all[i]
+		}
+		res.Others = slices.DeleteFunc(res.Others, func(f Failure) bool { return f.Property == want })
+	}
+	switch expected := cmp.Or(id, want); {
+	case res.Verdict == Violation && (res.ID == expected || res.Property == expected):
+		for i := range res.Others {
+			res.Warnings = append(res.Warnings, "the run also fails "+res.Others[i].ID)
+		}
+		res.Verdict, res.Others = Pass, nil
 	case r.opts.Subject != nil && r.scenario.Subject == "":
 		// The file says what the Raft that ships does. Another one may do better.
 		if res.Verdict == Pass {
@@ -254,11 +271,11 @@ func (r *Run) turn(res *Result) {
 				fmt.Sprintf("violates %s: expected of the built-in Raft, but not seen with %v", want, r.opts.Subject))
 		}
 	case res.Verdict == Violation:
-		res.Detail = fmt.Sprintf("expected a violation of %s, but got %s: %s", want, res.Property, res.Detail)
+		res.Detail = fmt.Sprintf("expected a violation of %s, but got %s: %s", expected, res.Property, res.Detail)
 		res.Property, res.Code = ExpectedViolation, res.Property+"/"+res.Code
 	case res.Verdict == Pass:
 		res.Verdict, res.Property, res.At = Violation, ExpectedViolation, res.Virtual
-		res.Code, res.Fields = failure.NotReproduced.Code, failure.Fields{Name: want}
+		res.Code, res.Fields = failure.NotReproduced.Code, failure.Fields{Name: expected}
 		res.Detail = res.Fields.Expand(failure.NotReproduced.Detail)
 	}
 }

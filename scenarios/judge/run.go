@@ -47,6 +47,12 @@ type Options struct {
 	Without string
 	// Blind disables all checks, so that a run continues past a violation.
 	Blind bool
+	// Continue lists failures that do not end the run, each as "check" or "check/code". The result reports them and
+	// any later failures. Checks that a failure invalidates end there, and appear in [Result].NotJudged.
+	Continue []string
+	// Failure selects one failure, by its [Result].ID or its check. The run continues after other failures and ends at
+	// this one, which the result then describes.
+	Failure string
 	// Subject is the Raft under test; nil means the built-in Raft.
 	Subject *subject.Subject
 	// Boot overrides the subject's Boot function; see [subject.Subject].
@@ -63,7 +69,8 @@ type Options struct {
 	Unwatched []string
 
 	// Elsewhere, if not nil, executes runs without callbacks in another process. source is the scenario text, or nil if
-	// path is a name that [raftsim/scenarios.Load] resolves. It honors Without, Unwatched, HistoryBudget and Abstract.
+	// path is a name that [raftsim/scenarios.Load] resolves. It honors Without, Unwatched, HistoryBudget, Abstract,
+	// Continue and Failure.
 	Elsewhere func(path string, source []byte, seed uint64, o Options) Result
 
 	// Each is like Trace, and also receives the Run.
@@ -94,18 +101,22 @@ type Run struct {
 	expect   expectations
 	progress progress
 
+	continuation continuation
+
 	// fault is what kept the testbed from judging, nil for nothing.
 	fault *watch.Finding
 	// untold names expectations that could not be judged: see cannotTell.
 	untold []Unchecked
 	// history is what the check of the clients' history came to.
 	history *checker.Outcome
-	// graver replaces the finding that ended the run; see checkHistorySoFar.
+	// graver is a violation in the history of a run that another failure has ended; see checkHistorySoFar.
 	graver *watch.Finding
 	// measured is set once the measurements are final.
 	measured *Measurements
 	// ended says that the run came to its own end, brokenOff that it was to end before.
 	ended, brokenOff bool
+	// canceled is set once [Options].Canceled has ended the run.
+	canceled bool
 }
 
 // Scenario runs a scenario with a seed. path is the file name used in the Result, and memory may be nil. A panic in the
@@ -128,9 +139,7 @@ func Scenario(path string, sc *script.Scenario, seed uint64, o Options, memory *
 	if o.AtEnd != nil {
 		o.AtEnd(r)
 	}
-	res = r.result()
-	r.labelOutsideModel(&res)
-	return res
+	return r.result()
 }
 
 // Now returns the virtual time of the last event, or the time at which the run stopped.
@@ -164,6 +173,7 @@ func (r *Run) build() error {
 	if o.Trace != nil || o.Each != nil || o.Observe != nil || o.StopAtEvent != 0 {
 		trace = r.trace
 	}
+	r.continuation.init(r)
 	var err error
 	r.play, err = play.New(play.Config{
 		Scenario: sc, Seed: r.seed, Boot: r.boot(), Trace: trace, Happened: r.expect.happened,
@@ -171,6 +181,7 @@ func (r *Run) build() error {
 		Watch: watch.Config{
 			Invariants: r.invariants(), Without: o.Without, Blind: o.Blind, Log: o.Log, Abstract: o.Abstract, Thorough: o.Thorough, Followed: r.expect.led,
 			Promises: o.Subject == nil && o.Boot == nil && o.Advance == nil, Subject: r.otherRaft(),
+			Continues: r.continuation.continues, Exited: r.continuation.exited,
 		},
 	})
 	if err != nil {
@@ -297,7 +308,7 @@ func (r *Run) advance(t time.Duration) {
 
 func (r *Run) pollCanceled() {
 	if r.opts.Canceled() != nil {
-		r.brokenOff = true
+		r.brokenOff, r.canceled = true, true
 		r.play.World.Stop()
 	}
 }

@@ -45,7 +45,8 @@ func (r *Run) reportCoverage(res *Result) {
 		res.NotJudged = append(res.NotJudged, u.Check+": "+u.Reason)
 	}
 	partly := r.watch.Unjudged(res.Checked)
-	res.NotJudged = slices.Concat(res.NotJudged, partly, r.watch.SkippedPromises(), r.expect.others)
+	res.NotJudged = slices.Concat(res.NotJudged, partly, r.watch.SkippedPromises(), r.expect.others,
+		r.continuation.incomplete(res.Checked))
 	if host, ok := r.play.World.Resource().(interface{ Warnings() []string }); ok {
 		res.Warnings = host.Warnings()
 	}

@@ -120,8 +120,7 @@ func (r *reader) expectation(n *node) (Expectation, bool) {
 		names, sound := r.names(want.value, "state", "states", stateNames())
 		e.Want, ok = Sometimes{names}, sound
 	case "violates":
-		name, sound := r.word(want.value, "property", Properties())
-		e.Want, ok = Violates{name}, sound
+		e.Want, ok = r.violates(want.value)
 	default:
 		e.Want, ok = r.counts(f, counts)
 	}

@@ -442,7 +442,7 @@ func (w *writer) expectation(want Want) {
 	case Sometimes:
 		w.line(2, "- sometimes: ["+strings.Join(want.States, ", ")+"]")
 	case Violates:
-		w.key(2, "- violates", want.Property)
+		w.key(2, "- violates", want.text())
 	}
 }
 

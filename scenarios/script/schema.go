@@ -545,8 +545,9 @@ func expectationSchema() *jsonschema.Schema {
 	add(s, comparisonsSchema(matching(comparisonFormat))...)
 	add(s,
 		property{"sometimes", "States that at least one of the file's seeds reaches.", oneOrMore(stateNames())},
-		property{"violates", "Records a known failure: the run passes only if it violates this property.",
-			oneWord(Properties()...)},
+		property{"violates", "Records a known failure: the run passes only if it violates this property. " +
+			"With a slash and a code, the run must have that failure and may have others.",
+			anyOf(oneWord(Properties()...), matching(`^(`+strings.Join(Properties(), "|")+`)/.`))},
 		property{"within", "With leader: elected, a limit on the terms that the election may take.", within},
 		property{"of", "The action whose last occurrence starts the count for within.", oneWord(verbKeys...)},
 		property{"subject", "Restricts the expectation to one Raft implementation, such as raftsim.",

@@ -453,7 +453,8 @@ type (
 	// Sometimes: a sweep of the file's seeds reaches each of these states, of [States], at least once.
 	Sometimes struct{ States []string }
 	// Violates: the run must violate this property, one of [Properties]. Such a file records a known failure.
-	Violates struct{ Property string }
+	// If Code is set, the run must have that failure, and continues after any other.
+	Violates struct{ Property, Code string }
 )
 
 // Deadline is a time, or the end of the run after it has settled.

@@ -36,17 +36,23 @@ type Finding struct {
 	At    time.Duration
 	// Stack is the stack trace of a panic.
 	Stack string
+	// Origin is the kind of check that found the failure.
+	Origin failure.Origin
 }
 
-// Finding returns the first failure, or nil.
+// Finding returns the failure that has ended the run, or nil.
 func (w *Watch) Finding() *Finding { return w.finding }
 
-// Found records a finding and stops the simulation, unless one is already recorded or its property is disabled.
+// Found records a finding and stops the simulation, unless one is already recorded, its property is disabled or
+// [Config].Continues accepts it.
 func (w *Watch) Found(f Finding) {
 	if f.Property != "" && !w.Judges(f.Property) {
 		return
 	}
 	if w.finding == nil {
+		if w.Continues != nil && w.Continues(&f) {
+			return
+		}
 		w.finding = &f
 	}
 	if w.world != nil {
@@ -59,9 +65,18 @@ func (w *Watch) Judges(property string) bool { return !w.Blind && property != w.
 
 // Fail records a violation at the current event and stops the simulation. The nodes involved default to f.Node.
 func (w *Watch) Fail(k *failure.Kind, f failure.Fields, nodes ...raft.NodeID) {
+	w.fail(failure.FromOutcome, k, f, nodes)
+}
+
+// Report records a violation on which no other check depends, such as a failed assertion, and lets the run continue.
+// The kind need not be registered. Of the violations with one code and reason, numbers aside, the first is kept.
+func (w *Watch) Report(k *failure.Kind, f failure.Fields) { w.fail(failure.FromReport, k, f, nil) }
+
+func (w *Watch) fail(origin failure.Origin, k *failure.Kind, f failure.Fields, nodes []raft.NodeID) {
 	m := w.moment()
 	w.Found(Finding{
 		Property: k.Check, Code: k.Code, Fields: f, Detail: k.Message(f), Nodes: f.Involved(nodes), Event: m.Event, At: m.At,
+		Origin: origin,
 	})
 }
 
@@ -77,9 +92,10 @@ func (w *Watch) Fault(detail string) {
 	w.Found(Finding{Kind: Faulty, Detail: detail, Event: m.Event, At: m.At})
 }
 
-// broken takes in a violation that the checker has seen.
+// broken records a violation of an invariant over node state.
 func (w *Watch) broken(v *checker.Violation) {
 	w.Found(Finding{
 		Property: v.Property, Code: v.Code, Fields: v.Fields, Detail: v.Detail, Nodes: v.Nodes, Event: v.Event, At: v.At,
+		Origin: failure.FromState,
 	})
 }

@@ -38,6 +38,10 @@ type Config struct {
 	// RolesChanged is called after a node has changed its role or term, went down, or came back; Followed when a majority comes to
 	// follow a leader; MembersChanged when another configuration is committed.
 	RolesChanged, Followed, MembersChanged func()
+	// Continues reports whether the run continues after a finding. The Watch then does not record it. Exited is
+	// [sim.Hooks].Exited.
+	Continues func(*Finding) bool
+	Exited    func(*sim.Failure) bool
 	// Joining reports whether a join is pending. Calm reports whether no network or clock fault is active.
 	Joining, Calm func() bool
 }
@@ -129,6 +133,7 @@ func (w *Watch) Hooks() sim.Hooks {
 	return sim.Hooks{
 		Touched: w.touched(), Sent: w.sent(), Received: w.received(), Booted: w.booted, Stopped: w.stopped,
 		Requested: w.requested, Answered: w.answered, Refused: w.promises.refuses,
+		Exited: w.Exited, Reported: w.Report,
 	}
 }
 

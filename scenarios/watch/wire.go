@@ -51,7 +51,7 @@ func (w *Watch) tapWire(id raft.NodeID) {
 func (ww *wireWatch) report(k *failure.Kind, f failure.Fields, nodes ...raft.NodeID) {
 	w := ww.w
 	if (w.Invariants == nil || slices.Contains(w.Invariants, k.Check)) && !w.Subject.Capabilities().Waives(k.Check) {
-		w.Fail(k, f, nodes...)
+		w.fail(failure.FromWire, k, f, nodes)
 	}
 }
 

@@ -81,7 +81,8 @@ func (w *KeyValue) checkRefused(q *kv.Request) {
 // failRead reports a violation if the scenario expects a linearizable history.
 func (w *KeyValue) failRead(k *failure.Kind, node raft.NodeID, key, value string) {
 	for _, e := range w.Scenario.Expect {
-		if _, ok := e.Want.(script.Linearizable); ok || e.Want == (script.Violates{Property: script.Linearizability}) {
+		v, _ := e.Want.(script.Violates)
+		if _, ok := e.Want.(script.Linearizable); ok || v.Property == script.Linearizability {
 			w.Watch.Fail(k, failure.Fields{Node: node, Key: key, Text: value})
 		}
 	}

@@ -1,0 +1,19 @@
+package failure
+
+// Origin is the kind of check that found a failure. It decides which other checks remain valid afterwards.
+type Origin uint8
+
+const (
+	// FromOutcome is an expectation, a guarantee of the subject, the progress rule or the client history.
+	FromOutcome Origin = iota
+	// FromState is an invariant over the state of the nodes.
+	FromState
+	// FromWire is a rule over the messages between the nodes.
+	FromWire
+	// FromExit is a node that stopped by itself or refused to boot. The other nodes can keep running.
+	FromExit
+	// FromReport is an assertion, or another check on which no other check depends. It never ends a run.
+	FromReport
+	// FromAbort is a failure after which the simulation cannot continue, such as a panic in the middle of an event.
+	FromAbort
+)
