@@ -1,6 +1,8 @@
 package script
 
 import (
+	"regexp"
+	"strconv"
 	"strings"
 	"time"
 )
@@ -26,10 +28,34 @@ const (
 	EventWriteAck         Event = "write-ack"
 )
 
+// The events inside a real server, which [Await].Match can narrow.
+const (
+	EventLog       Event = "log"
+	EventAssertion Event = "assertion"
+	// EventFile is any of the following operations on the node's disk.
+	EventFile       Event = "file"
+	EventFileCreate Event = "file-create"
+	EventFileWrite  Event = "file-write"
+	EventFileSync   Event = "file-sync"
+	EventFileRename Event = "file-rename"
+	EventFileRemove Event = "file-remove"
+)
+
+// OnFiles reports whether the event is an operation on a file.
+func (e Event) OnFiles() bool { return strings.HasPrefix(string(e), string(EventFile)) }
+
+// Inside reports whether the event happens inside a real server.
+func (e Event) Inside() bool { return e == EventLog || e == EventAssertion || e.OnFiles() }
+
+// mostOccurrences bounds the count of an await.
+const mostOccurrences = 1_000_000
+
 var eventNames = []string{
 	string(EventCampaign), string(EventVote), string(EventElected), string(EventStepDown), string(EventCommit),
 	string(EventTruncate), string(EventCompact), string(EventReconfigure), string(EventSnapshotReceived),
 	string(EventUnsyncedSend), string(EventBoot), string(EventRead), string(EventWrite), string(EventWriteAck),
+	string(EventLog), string(EventAssertion), string(EventFile), string(EventFileCreate), string(EventFileWrite),
+	string(EventFileSync), string(EventFileRename), string(EventFileRemove),
 }
 
 // Await waits for the next event at one of the nodes. Other entries refer to its moment with [Trigger].After and
@@ -41,6 +67,11 @@ type Await struct {
 	Nodes Selector
 	// Within, if not 0, limits the wait. The timeline then continues with a random one of the nodes.
 	Within time.Duration
+	// Match, if set, is a pattern of paths for an event on files. For a log line or the message of an assertion, it is
+	// a regular expression.
+	Match string
+	// Count, if not 0, is how often the event has to happen at one node.
+	Count int
 }
 
 // Verb returns "await".
@@ -50,6 +81,12 @@ func (a Await) format() string {
 	keys := []string{"name: " + word(a.Name)}
 	if a.Event != "" {
 		keys = append(keys, "event: "+string(a.Event))
+	}
+	if a.Match != "" {
+		keys = append(keys, "match: "+strconv.Quote(a.Match))
+	}
+	if a.Count > 0 {
+		keys = append(keys, "count: "+strconv.Itoa(a.Count))
 	}
 	if a.Nodes.Kind != SelAll {
 		keys = append(keys, "nodes: "+a.Nodes.String())
@@ -72,7 +109,7 @@ type awaitUse struct {
 	at   *node
 }
 
-var awaitKeys = []string{"name", "event", "nodes", "within"}
+var awaitKeys = []string{"name", "event", "match", "count", "nodes", "within"}
 
 func (r *reader) await(n *node) (Action, bool) {
 	f, ok := r.mapping(n, "await", awaitKeys)
@@ -98,11 +135,35 @@ func (r *reader) await(n *node) (Action, bool) {
 	}
 	if within := f.get("within"); within != nil {
 		a.Within, _ = r.time(within, "ms", time.Microsecond)
+	}
+	if match := f.get("match"); match != nil && a.Event != "" {
+		a.Match = r.match(match, a.Event)
+	}
+	if count := f.get("count"); count != nil {
+		a.Count, _ = r.integer(count, 1, mostOccurrences)
+	}
+	for _, p := range f.among([]string{"match", "count", "within"}) {
 		if !has(n, "event") {
-			r.on(within, "there is nothing to wait for; add an event or leave out within")
+			r.on(p.value, "there is nothing to wait for; add an event or leave out %s", p.key)
 		}
 	}
 	return a, !f.odd && len(r.errs)+r.more == errors
+}
+
+func (r *reader) match(n *node, event Event) string {
+	if event.OnFiles() {
+		pattern, _ := r.filePattern(n)
+		return pattern
+	}
+	pattern, ok := r.scalar(n, "a regular expression")
+	switch _, err := regexp.Compile(pattern); {
+	case !ok:
+	case !event.Inside():
+		r.on(n, "the event %s has no text to match; only log, assertion and the events on files do", event)
+	case err != nil:
+		r.on(n, "%s is not a regular expression: %s", quote(pattern), visible(err.Error()))
+	}
+	return pattern
 }
 
 func (r *reader) defineAwait(n *node) string {

@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"raftsim/internal/glob"
 )
 
 // Fate selects how a crash treats unsynced data.
@@ -36,6 +38,18 @@ var (
 	rotWords = []string{"log", "snapshot"}
 )
 
+// patternCharacters distinguish a pattern of files from a misspelled word.
+const patternCharacters = "*?[/."
+
+func (r *reader) filePattern(n *node) (string, bool) {
+	pattern, ok := r.scalar(n, `a pattern of files like "*.snap"`)
+	if err := glob.Check(pattern); ok && err != nil {
+		r.on(n, "%s is not a pattern of files: %v", quote(pattern), err)
+		ok = false
+	}
+	return pattern, ok
+}
+
 // disk reads what disks do: full, or a mapping of what is changed.
 func (r *reader) disk(n *node) (Action, bool) {
 	if n.kind == scalar {
@@ -57,6 +71,10 @@ func (r *reader) disk(n *node) (Action, bool) {
 		if len(n.pairs) > 1 && !f.odd {
 			r.at(rot[0].pos, "rot cannot be combined with other disk settings; write two entries")
 			return nil, false
+		}
+		if value := rot[0].value; strings.ContainsAny(value.text, patternCharacters) {
+			pattern, ok := r.filePattern(value)
+			return RotDisk{Files: pattern}, ok && !f.odd
 		}
 		word, ok := r.word(rot[0].value, "kind of file", rotWords)
 		return RotDisk{Snapshot: word == "snapshot"}, ok && !f.odd
@@ -122,6 +140,9 @@ func (d SetDisk) parts() string {
 }
 
 func (d RotDisk) parts() string {
+	if d.Files != "" {
+		return "{rot: " + strconv.Quote(d.Files) + "}"
+	}
 	if d.Snapshot {
 		return "{rot: snapshot}"
 	}

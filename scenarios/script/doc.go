@@ -80,7 +80,7 @@
 //	    cut: {from: clients, to: leader}     # drops requests; the reverse drops responses
 //	  - during: 9s..10s
 //	    network: {latency: 50ms..100ms, loss: 20%}
-//	    on: follower               # default all; for network, timeouts, timers, clock, disk and apply
+//	    on: follower               # default all; for network, timeouts, timers, clock, disk, apply and run
 //	  - during: 10s..12s
 //	    timeouts: {election: 5ms..20ms, heartbeat: 2ms}
 //	  - during: 11s..12s
@@ -144,6 +144,18 @@
 //	  - at: 15.8s
 //	    disk: {rot: log}           # or snapshot; flips a bit, which the node reads at its next boot
 //	    on: n5
+//	  - at: 15.8s                  # this entry and the next four need a real server
+//	    disk: {rot: "snap/*.db"}   # a pattern of files
+//	    on: n5
+//	  - at: 15.8s
+//	    run: defrag                # an action from the server file
+//	    on: leader
+//	  - during: 15.8s..15.9s       # SIGTERM, and SIGKILL after a grace period
+//	    stop: n2                   # or {nodes: n2, grace: 1s}
+//	  - at: 15.9s
+//	    upgrade: n2                # stop, and start with the server file's upgrade command
+//	  - at: 15.9s                  # or log, assertion, file, file-create, file-write, file-sync, file-remove
+//	    await: {name: renamed, event: file-rename, match: "*.snap", count: 2}
 //	  - repeat: 10                 # 16s, 16.2s, 16.4s, ...
 //	    every: 200ms               # default: the time that the entries span
 //	    timeline:
@@ -188,8 +200,8 @@
 // # Triggers and actions
 //
 // An entry has one trigger (at, during or when) and one action. `during` and `for` require an action that can be
-// undone: crash, pause, wipe, partition, cut, hold, network, timeouts, timers, clock, disk or apply. A hold must have
-// an end.
+// undone: crash, pause, wipe, partition, cut, hold, network, timeouts, timers, clock, disk, apply, stop or upgrade. A
+// hold must have an end.
 //
 // A join may name a new node, such as n6 in a cluster of five, or one that was wiped or removed. A later join or remove
 // of the same node replaces a change that is still pending. Repeating a pending join keeps its instead_of.

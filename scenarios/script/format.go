@@ -281,7 +281,7 @@ func GoesWithOn(a Action) bool {
 	switch a := a.(type) {
 	case SetNetwork:
 		return a.From == nil
-	case SetApply, SetTimeouts, SetTimers, SetClock, SetDisk, RotDisk:
+	case SetApply, SetTimeouts, SetTimers, SetClock, SetDisk, RotDisk, Run:
 		return true
 	}
 	return false
@@ -335,6 +335,12 @@ func action(a Action) (verb, what string) {
 		what = "{" + strings.Join(keys, ", ") + "}"
 	case Await:
 		what = a.format()
+	case Run:
+		what = word(a.Name)
+	case Stop:
+		what = a.format()
+	case Upgrade:
+		what = Stop(a).format()
 	case Heal:
 		what = "all"
 	case SetNetwork:

@@ -139,6 +139,8 @@ var forms = map[string]string{
 	namePattern:        "name",
 	mutantPattern:      "name or file",
 	nodePattern:        "node",
+	actionNamePattern:  "name",
+	filesPattern:       "pattern",
 	comparisonFormat:   "comparison",
 	milestoneFormat:    "`\">= N\"`, `\"> N\"`",
 	lagFormat:          "`\"< N\"`, `\"<= N\"`",
@@ -189,7 +191,7 @@ func values(s *jsonschema.Schema) []string {
 		add("`{" + strings.Join(s.PropertyOrder, ", ") + "}`")
 	case s.Type == "object":
 		add("mapping")
-	case s.Type == "string":
+	case s.Type == "string" || slices.Contains(s.Types, "string"):
 		add("text")
 	}
 	for _, of := range s.AnyOf {

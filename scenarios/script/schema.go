@@ -45,6 +45,7 @@ const (
 	namePattern      = `^[a-z][a-z0-9]*(-[a-z0-9]+)*$`
 	mutantPattern    = `^([a-z][a-z0-9]*(-[a-z0-9]+)*|.*[a-z0-9]\.mutant)$`
 	subjectPattern   = `^[A-Za-z0-9][A-Za-z0-9.-]*( [^\s\x00-\x1f]([^\x00-\x1f]*[^\s\x00-\x1f])?)?$`
+	filesPattern     = `[*?\[/.]`
 	nodePattern      = `^n[1-9][0-9]?$`
 	seedPattern      = wholePattern + `(\.\.` + wholePattern + `)?`
 	comparisonFormat = `^(<|<=|==|!=|>=|>) *` + wholePattern + ` *$`
@@ -370,8 +371,9 @@ func actionSchema() *jsonschema.Schema {
 			"When the window ends, rolls the disks back to its start and restarts the nodes. This is outside Raft's " +
 				"fault model.", oneWord("as-begun")},
 		property{"rot",
-			"Flips a bit in a log or snapshot file, which the node reads at its next boot. Cannot be undone or combined " +
-				"with other keys.", oneWord(rotWords...)})
+			"Flips a bit in a log or snapshot file, or in a server's file that matches a pattern. The node reads it at " +
+				"its next boot. Cannot be undone or combined with other keys.",
+			anyOf(oneWord(rotWords...), matching(filesPattern))})
 	disk.MinProperties = &least
 	disk.DependentSchemas = map[string]*jsonschema.Schema{"rot": {MaxProperties: &least}}
 	joining := object("",
@@ -428,7 +430,10 @@ func actionSchema() *jsonschema.Schema {
 		property{"burst", "Sends this many additional client requests.",
 			&jsonschema.Schema{AnyOf: []*jsonschema.Schema{whole(1, mostRequests), burst}}},
 		property{"await", "Waits for an event, and names its moment and its node for other entries.", awaitSchema()},
-		property{"on", "The nodes that network, timeouts, timers, clock, disk and apply affect.",
+		property{"run", "Runs one of the server file's actions on nodes.", matching(actionNamePattern)},
+		property{"stop", "Shuts servers down gracefully. With during they restart at its end.", stopSchema()},
+		property{"upgrade", "Stops servers and starts them with the server file's upgrade command.", stopSchema()},
+		property{"on", "The nodes that network, timeouts, timers, clock, disk, apply and run affect.",
 			with(ref("selector"), "all")},
 	)
 	final := []string{}
@@ -449,14 +454,25 @@ func actionSchema() *jsonschema.Schema {
 	return s
 }
 
+func stopSchema() *jsonschema.Schema {
+	s := object("",
+		property{"nodes", "The servers to stop.", ref("selector")},
+		property{"grace", "The time after which they are killed. By default, the server file's, or else 10s.", aTime()})
+	s.Required = []string{"nodes"}
+	return anyOf(ref("selector"), s)
+}
+
 func awaitSchema() *jsonschema.Schema {
 	s := object("",
 		property{"name", "The name for after, until and node(NAME).", matching(namePattern)},
 		property{"event", "The event to wait for. Without one, a node is named immediately.", oneWord(eventNames...)},
+		property{"match", "A regular expression for a log line or an assertion's message, or a pattern of files.",
+			&jsonschema.Schema{Types: []string{"string", "number", "boolean"}}},
+		property{"count", "How often the event has to happen at one node.", with(whole(1, mostOccurrences), 1)},
 		property{"nodes", "The nodes to observe.", with(ref("selector"), "all")},
 		property{"within", "The longest wait. The timeline then continues with a random one of the nodes.", aTime()})
 	s.Required = []string{"name"}
-	s.DependentRequired = map[string][]string{"within": {"event"}}
+	s.DependentRequired = map[string][]string{"within": {"event"}, "match": {"event"}, "count": {"event"}}
 	return s
 }
 

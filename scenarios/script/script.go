@@ -291,8 +291,12 @@ type (
 		// Copied rolls the disks back, when the action ends, to their state at its start.
 		Copied bool
 	}
-	// RotDisk flips one bit in the log or snapshot of each node in Entry.On.
-	RotDisk struct{ Snapshot bool }
+	// RotDisk flips one bit in the log or snapshot of each node in Entry.On. Files, if set, selects a server's files by
+	// a pattern instead.
+	RotDisk struct {
+		Snapshot bool
+		Files    string
+	}
 	// Burst sends Requests extra requests, spread over Within, or all at once if Within is 0.
 	Burst struct {
 		Requests int

@@ -10,7 +10,7 @@ var (
 	triggerKeys = []string{"at", "during", "when", "after"}
 	verbKeys    = []string{
 		"crash", "restart", "pause", "wipe", "partition", "cut", "hold", "heal", "network", "timeouts", "timeout", "timers", "clock", "disk",
-		"join", "remove", "transfer", "snapshot", "burst", "apply", "await",
+		"join", "remove", "transfer", "snapshot", "burst", "apply", "await", "run", "stop", "upgrade",
 	}
 	entryKeys = slices.Concat(triggerKeys, verbKeys, []string{"for", "delay", "until", "on", "repeat"})
 )
@@ -204,10 +204,11 @@ func (r *reader) lasts(t *Trigger, p pair, trigger, verb string) (ok bool) {
 // undoable are the actions that `during` can take back at its end.
 var undoable = []string{
 	"crash", "pause", "wipe", "partition", "cut", "hold", "network", "timeouts", "timers", "clock", "disk", "apply",
+	"stop", "upgrade",
 }
 
 // onVerbs are the actions that `on` says whom they are for.
-var onVerbs = []string{"network", "timeouts", "timers", "clock", "disk", "apply"}
+var onVerbs = []string{"network", "timeouts", "timers", "clock", "disk", "apply", "run"}
 
 func (r *reader) trigger(p pair, depth int) (Trigger, bool) {
 	switch p.key {
@@ -260,6 +261,13 @@ func (r *reader) action(verb pair) (Action, bool) {
 		return Remove{s}, ok
 	case "await":
 		return r.await(n)
+	case "run":
+		return r.run(n)
+	case "stop":
+		return r.stop(n, verb.key)
+	case "upgrade":
+		s, ok := r.stop(n, verb.key)
+		return Upgrade(s), ok
 	case "join":
 		return r.join(n)
 	case "clock":
