@@ -68,12 +68,8 @@ func (c *cluster) listener(port uint16) (netip.Addr, bool) {
 
 // commandLine returns the server's program and arguments.
 func (n *node) commandLine() []string {
-	command, extra := n.server.Command, []serverfile.Template(nil)
-	if o := n.server.Nodes[n.ID.String()]; o != nil {
-		if extra = o.Args; o.Command != nil {
-			command = o.Command
-		}
-	}
+	host := n.server.Layout.Main(n.ID)
+	command, extra := host.Command, host.Args
 	if n.joins() {
 		extra = slices.Concat(extra, n.server.Members.JoinArgs)
 	}

@@ -30,7 +30,11 @@ func load(name string, args []string) (*server, error) {
 	if s.programs, err = native.NewPrograms(dir); err != nil {
 		return nil, err
 	}
-	for _, command := range s.Commands() {
+	var commands []*[]serverfile.Template
+	for _, p := range s.Layout.Descriptions() {
+		commands = append(commands, p.Commands()...)
+	}
+	for _, command := range append(commands, s.Commands()...) {
 		if err := s.resolve(command); err != nil {
 			if dir == "" {
 				return nil, err

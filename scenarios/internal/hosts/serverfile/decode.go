@@ -156,6 +156,8 @@ func (d *decoder) decode(n *yaml.Node, v reflect.Value, name string) {
 		v.Set(reflect.ValueOf(Wire{Position: position(n), None: true}))
 	case v.Type() == reflect.TypeFor[Paths]() && n.Kind == yaml.ScalarNode:
 		v.Set(reflect.ValueOf(Paths{{position(n), n.Value}}))
+	case v.Type() == reflect.TypeFor[Addresses]() && n.Kind == yaml.ScalarNode:
+		v.Set(reflect.ValueOf(Addresses{{position(n), n.Value}}))
 	case scalarTypes(v.Type()) != nil:
 		if err := decodeScalar(n, v.Addr().Interface()); err != nil {
 			d.errorf(position(n), "%s: %v", name, err)
@@ -286,13 +288,13 @@ func scalarTypes(t reflect.Type) []string {
 	switch reflect.Zero(t).Interface().(type) {
 	case Text, Template:
 		return []string{"string", "number", "boolean"}
-	case Pattern, Range, time.Duration:
+	case Pattern, Range, Restart, time.Duration:
 		return []string{"string"}
 	case JSON:
 		return []string{"object", "string"}
 	case int:
 		return []string{"integer"}
-	case Match:
+	case Match, Signal:
 		return []string{"string", "integer"}
 	case bool:
 		return []string{"boolean"}
@@ -322,6 +324,10 @@ func decodeScalar(n *yaml.Node, target any) (err error) {
 		if target.Code = number(n.Value); target.Code == 0 && n.Value != "0" {
 			target.Pattern, err = compile(n.Value)
 		}
+	case *Restart:
+		*target, err = parseRestart(n.Value)
+	case *Signal:
+		*target, err = ParseSignal(n.Value)
 	case *Range:
 		*target, err = parseRange(n.Value)
 	case *time.Duration:

@@ -16,23 +16,23 @@ import (
 
 // File is a validated server file.
 type File struct {
-	script.Position
-	Name    Text                `key:"name,required" doc:"Name in results: letters, digits, dots and dashes."`
-	Command []Template          `key:"command,required" doc:"Program and arguments that start one node."`
-	Env     map[string]Template `key:"env" doc:"Environment of the server, the client and member commands."`
-	Peer    *Template           `key:"peer" doc:"One element of {peers} and {others}."`
-	Client  Client              `key:"client" doc:"How to write and read keys."`
-	Wire    Wire                `key:"wire" doc:"How to decode the messages between nodes, or none."`
-	Log     Log                 `key:"log" doc:"Regular expressions for lines of standard output and standard error."`
-	Members Members             `key:"members" doc:"Administrative operations. They run on the leader's host."`
+	Name Text `key:"name,required" doc:"Name in results: letters, digits, dots and dashes."`
+	// Node describes every node, before the overrides in Nodes. [File.Layout] has the result.
+	Node
+	Peer    *Template `key:"peer" doc:"One element of {peers} and {others}."`
+	Client  Client    `key:"client" doc:"How to write and read keys."`
+	Wire    Wire      `key:"wire" doc:"How to decode the messages between nodes, or none."`
+	Log     Log       `key:"log" doc:"Regular expressions for lines of standard output and standard error."`
+	Members Members   `key:"members" doc:"Administrative operations. They run on the leader's host."`
 
-	Nodes     map[string]*Override `key:"nodes" doc:"Changes for single nodes, by name: n1, n2 and so on."`
-	Hostnames []Template           `key:"hostnames" doc:"Names of each node, such as node{id}."`
-	Localhost Text                 `key:"localhost" doc:"shared if nodes reach each other at localhost:PORT."`
-	Data      []Template           `key:"data" doc:"Directories besides {dir} that are on the node's disk."`
-	Disk      Text                 `key:"disk" doc:"What a power failure keeps: linux (default) or posix."`
-	Workdir   *Template            `key:"workdir" doc:"Working directory. Default: {dir}."`
-	Files     []Generated          `key:"files" doc:"Configuration files to generate for each node."`
+	Size      int              `key:"size" doc:"The number of nodes, if it is fixed."`
+	Nodes     map[string]*Node `key:"nodes" doc:"Changes for single nodes, by name: n1, n2 and so on."`
+	Services  map[string]*Host `key:"services" doc:"Hosts that are no node, such as clients and proxies, by name."`
+	Subnet    Text             `key:"subnet" doc:"Range of the hosts' addresses, such as 10.5.0.0/24."`
+	Localhost Text             `key:"localhost" doc:"shared if nodes reach each other at localhost:PORT."`
+	Disk      Text             `key:"disk" doc:"What a power failure keeps: linux (default) or posix."`
+	// Layout is derived from the other fields.
+	Layout *Layout
 
 	Voters          int           `key:"voters" doc:"The most nodes that vote, if the server chooses them itself."`
 	ElectionTimeout *Range        `key:"election_timeout" doc:"The server's own election timeout, if it is fixed."`
@@ -65,12 +65,9 @@ func (f *File) Timing() subject.Timing {
 	return timing
 }
 
-// Commands returns every command line in the file, starting with the server's.
+// Commands returns the command lines that belong to no host description. They run on a node's main host.
 func (f *File) Commands() []*[]Template {
-	commands := []*[]Template{&f.Command, &f.Client.Command}
-	for _, name := range slices.Sorted(maps.Keys(f.Nodes)) {
-		commands = append(commands, &f.Nodes[name].Command)
-	}
+	commands := []*[]Template{&f.Client.Command}
 	for _, steps := range f.Members.operations() {
 		for i := range steps {
 			commands = append(commands, &steps[i].Command)

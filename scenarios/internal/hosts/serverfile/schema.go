@@ -18,7 +18,7 @@ func schemaOf(t reflect.Type) map[string]any {
 	switch t {
 	case reflect.TypeFor[Wire]():
 		return map[string]any{"anyOf": []any{map[string]any{"const": "none"}, longFormOf(t)}}
-	case reflect.TypeFor[Paths]():
+	case reflect.TypeFor[Paths](), reflect.TypeFor[Addresses]():
 		return map[string]any{"anyOf": []any{map[string]any{"type": "string"}, longFormOf(t)}}
 	}
 	return longFormOf(t)

@@ -172,7 +172,11 @@ func FuzzParse(f *testing.F) {
 			require.Contains(t, err.Error(), "s.yaml")
 			return
 		}
-		for _, command := range file.Commands() {
+		commands := file.Commands()
+		for _, p := range file.Layout.Descriptions() {
+			commands = append(commands, p.Commands()...)
+		}
+		for _, command := range commands {
 			require.NotEmpty(t, ExpandAll(*command, SampleVars()))
 		}
 	})

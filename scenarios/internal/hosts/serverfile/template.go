@@ -20,6 +20,22 @@ type Vars map[string]string
 
 var placeholder = regexp.MustCompile(`\{\{[a-z_]+\}\}|\{([a-z_]+)([|/]\w*)?\}|\{(id|member_id)([+-]\d{1,5})\}`)
 
+// HereDir is the value of {here}: the path at which guests see the directory of the server file.
+const HereDir = "/app"
+
+// openBrace stands for "{" where doubled braces do not, as before a filter.
+const openBrace = "{open_brace}"
+
+// Escape returns a template that expands to the text.
+func Escape(text string) string {
+	return placeholder.ReplaceAllStringFunc(text, func(match string) string {
+		if strings.ContainsAny(match, "|/+-") {
+			return openBrace + match[1:]
+		}
+		return "{" + match + "}"
+	})
+}
+
 // nameAndFilter splits a match of placeholder. The name is empty for a literal.
 func nameAndFilter(match []string) (name, filter string) {
 	return match[1] + match[3], match[2] + match[4]
@@ -48,6 +64,9 @@ func (t *Template) ExpandEscaped(vars Vars, escape func(string) string) string {
 		inner := match[1 : len(match)-1]
 		if inner[0] == '{' {
 			return inner
+		}
+		if match == openBrace {
+			return "{"
 		}
 		if name, ok := strings.CutSuffix(inner, "|base64"); ok {
 			return escape(base64.StdEncoding.EncodeToString([]byte(vars[name])))

@@ -14,9 +14,10 @@ import (
 // Placeholders, by the part of the file in which they are available.
 const (
 	numberingVars = "name id"
-	peerVars      = numberingVars + " ip"
+	peerVars      = numberingVars + " ip service"
 	numberVars    = "nodes election_ms election_max_ms heartbeat_ms snapshot_every"
 	nodeVars      = peerVars + " dir here peers others pre_vote " + numberVars
+	serviceVars   = "name service ip dir here peers pre_vote " + numberVars
 	memberVars    = nodeVars + " member member_id member_ip"
 )
 
@@ -33,22 +34,17 @@ func (d *decoder) validate(f *File) {
 	if !validName.MatchString(f.Name.Text) || f.Name.Text == subject.Shipped {
 		d.errorf(f.Name.Position, "name must consist of letters, digits, dots and dashes, and differ from raftsim")
 	}
-	for i := range f.Files {
-		v.generated(&f.Files[i])
-	}
 	for _, command := range f.Commands() {
-		if program := (*command)[0]; strings.HasSuffix(program.Text, argsFilter+"}") {
-			v.errorf(program.Position, "a command starts with a program")
-		}
+		v.startsWithProgram(*command)
 	}
-	v.templates(nodeVars, slices.Concat(f.launchTemplates(), f.Client.Command)...)
+	v.templates(nodeVars, slices.Concat(f.Members.JoinArgs, f.Client.Command)...)
 	if f.Peer != nil {
 		v.templates(peerVars, *f.Peer)
 	}
 	if f.Client.Present() {
 		v.client(&f.Client)
 	}
-	v.host(f)
+	v.hosts(f)
 	v.wire(&f.Wire)
 	v.log(&f.Log)
 	v.members(&f.Members)
@@ -68,21 +64,13 @@ func (v validator) words(kind string, words []Text, known []string) {
 	}
 }
 
-func sortedValues(m map[string]Template) []Template {
-	var values []Template
-	for _, key := range slices.Sorted(maps.Keys(m)) {
-		values = append(values, m[key])
-	}
-	return values
-}
-
 // templates checks that the templates use only the available placeholders, which spaces separate.
 func (v validator) templates(available string, templates ...Template) {
 	known := strings.Fields(available)
 	for _, t := range templates {
 		for _, match := range placeholder.FindAllStringSubmatch(t.Text, -1) {
 			switch name, filter := nameAndFilter(match); {
-			case name == "":
+			case name == "" || match[0] == openBrace:
 			case !slices.Contains(known, name):
 				v.errorf(t.Position, "placeholder {%s} is not available here; %s", name, suggest(name, known))
 			case (name == "peers" || name == "others") && v.file.Peer == nil:
@@ -108,7 +96,7 @@ func SampleVars() Vars {
 		vars[name] = "1"
 	}
 	vars["ip"], vars["member_ip"] = "127.0.1.1", "127.0.1.2"
-	vars["dir"], vars["here"] = kernel.DataDir, "/app"
+	vars["dir"], vars["here"] = kernel.DataDir, HereDir
 	return vars
 }
 
@@ -177,7 +165,8 @@ func (v validator) step(s *Step, available string) []string {
 		return nil
 	}
 	for _, name := range pattern.SubexpNames() {
-		if slices.Contains(strings.Fields(memberVars), name) {
+		// Files that are older than {service} may capture a group of that name, which then hides it.
+		if slices.Contains(strings.Fields(memberVars), name) && name != "service" {
 			v.errorf(s.Capture.Position, "capture: {%s} is a built-in placeholder; rename the group", name)
 		}
 	}

@@ -1,0 +1,56 @@
+package serverfile
+
+import (
+	"maps"
+	"reflect"
+	"slices"
+)
+
+// merged returns a description with the changes of an override. Either may be nil. The result has its own copy of
+// everything that holds a command line, so that the caller can replace those.
+func merged(base, override *Host) *Host {
+	h := &Host{}
+	for _, layer := range []*Host{base, override} {
+		if layer != nil {
+			overlay(reflect.ValueOf(h).Elem(), reflect.ValueOf(layer).Elem())
+			h.Position = layer.Position
+		}
+	}
+	h.Init = slices.Clone(h.Init)
+	if h.Healthcheck != nil {
+		h.Healthcheck = new(h.Healthcheck.WithDefaults())
+	}
+	for _, name := range slices.Sorted(maps.Keys(h.Processes)) {
+		p := h.Program // a process inherits the settings of the main one
+		p.Command, p.Args, p.Position = nil, nil, h.Processes[name].Position
+		for _, layer := range []*Host{base, override} {
+			if layer != nil && layer.Processes[name] != nil {
+				overlay(reflect.ValueOf(&p).Elem(), reflect.ValueOf(layer.Processes[name]).Elem())
+			}
+		}
+		h.Processes[name] = &p
+	}
+	return h
+}
+
+// overlay applies the keys that are set in one struct to another. It modifies no map or list in place.
+func overlay(to, from reflect.Value) {
+	for _, f := range fieldsOf(to.Type()) {
+		old, value := to.FieldByIndex(f.Index), from.FieldByIndex(f.Index)
+		switch {
+		case value.IsZero():
+		case f.Type.Kind() == reflect.Map:
+			union := reflect.MakeMap(f.Type)
+			for _, m := range []reflect.Value{old, value} {
+				for entry := m.MapRange(); entry.Next(); {
+					union.SetMapIndex(entry.Key(), entry.Value())
+				}
+			}
+			old.Set(union)
+		case f.Tag.Get("merge") == "append":
+			old.Set(reflect.AppendSlice(reflect.AppendSlice(reflect.Zero(f.Type), old), value))
+		default:
+			old.Set(value)
+		}
+	}
+}
