@@ -33,6 +33,13 @@ const (
 	FaultReusedID   Fault = "reused-id"  // a removed node is added again under its old ID
 )
 
+// An operator's work on a real server. It is within the fault model of a server whose file describes it.
+const (
+	FaultAction  Fault = "action"  // one of the server file's actions runs
+	FaultStop    Fault = "stop"    // a server shuts down gracefully and restarts
+	FaultUpgrade Fault = "upgrade" // a server restarts with another version
+)
+
 // DefaultFaults returns Raft's fault model.
 func DefaultFaults() []Fault {
 	return []Fault{
@@ -44,7 +51,8 @@ func DefaultFaults() []Fault {
 
 // AllFaults returns every kind of fault, starting with [DefaultFaults].
 func AllFaults() []Fault {
-	return append(DefaultFaults(), FaultRollback, FaultLyingSync, FaultCorruption, FaultReusedID)
+	return append(DefaultFaults(), FaultRollback, FaultLyingSync, FaultCorruption, FaultReusedID,
+		FaultAction, FaultStop, FaultUpgrade)
 }
 
 // Survives reports whether a fault is within the subject's fault model.

@@ -24,6 +24,7 @@ type File struct {
 	Wire    Wire      `key:"wire" doc:"How to decode the messages between nodes, or none."`
 	Log     Log       `key:"log" doc:"Regular expressions for lines of standard output and standard error."`
 	Members Members   `key:"members" doc:"Administrative operations. They run on the leader's host."`
+	Operator
 
 	Size      int              `key:"size" doc:"The number of nodes, if it is fixed."`
 	Nodes     map[string]*Node `key:"nodes" doc:"Changes for single nodes, by name: n1, n2 and so on."`
@@ -73,6 +74,7 @@ func (f *File) Commands() []*[]Template {
 			commands = append(commands, &steps[i].Command)
 		}
 	}
+	commands = append(commands, f.Operator.commands()...)
 	return slices.DeleteFunc(commands, func(c *[]Template) bool { return *c == nil })
 }
 
@@ -129,7 +131,7 @@ type Step struct {
 	Request
 	Command []Template `key:"command" doc:"Program and arguments. Exit code 0 means success."`
 	Accept  *Match     `key:"accept" doc:"An error that also means success, such as 'already a member'."`
-	Capture *Template  `key:"capture" doc:"Regular expression whose named groups become placeholders for this member."`
+	Capture *Template  `key:"capture" doc:"Regular expression whose named groups become placeholders for later steps."`
 }
 
 // Text is a string and its position in the file.

@@ -48,8 +48,9 @@ func (d *decoder) validate(f *File) {
 	v.wire(&f.Wire)
 	v.log(&f.Log)
 	v.members(&f.Members)
+	v.operator(&f.Operator)
 	var faults []string
-	for _, fault := range subject.DefaultFaults() {
+	for _, fault := range append(subject.DefaultFaults(), subject.FaultAction, subject.FaultStop, subject.FaultUpgrade) {
 		faults = append(faults, string(fault))
 	}
 	v.words("fault", f.SkipFaults, faults)
