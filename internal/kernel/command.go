@@ -42,7 +42,7 @@ func (h *Host) Start(c Command) (*Process, error) {
 	if p.cwd, err = p.lookup(cmp.Or(c.Dir, DataDir) + "/"); err != nil {
 		return nil, fmt.Errorf("working directory %s: %w", c.Dir, err)
 	}
-	if err := p.execPath(c.Path, c.Args, mergeEnv(c.Env), 0, 0); err != nil {
+	if err := p.execPath(c.Path, c.Args, mergeEnv(slices.Concat(c.Env, h.capture.env)), 0, 0); err != nil {
 		return nil, fmt.Errorf("cannot start %s: %w", c.Path, err)
 	}
 	h.processes = append(h.processes, p)

@@ -23,12 +23,15 @@ type openFile struct {
 	// closeEvent is the inotify event of closing the file. syncErrors counts the failed syncs that were reported.
 	closeEvent uint32
 	syncErrors int
+	// capture, if set, receives a copy of each write; see [Host.Capture].
+	capture io.WriteCloser
 }
 
 // directAlignment is the logical block size, to which O_DIRECT transfers must be aligned.
 const directAlignment = 512
 
 func (f *openFile) close() {
+	f.endCapture()
 	f.host.reportUse(f.inode, f.closeEvent)
 	f.host.fail(f.inode.Release())
 	f.host.reportIfGone(f.inode)
@@ -100,6 +103,7 @@ func (t *thread) openInode(n *vfs.Inode, flags int) int64 {
 			f.closeEvent = unix.IN_CLOSE_WRITE
 		}
 		t.host.reportUse(n, unix.IN_OPEN)
+		t.host.startCapture(f, flags)
 	}
 	return t.allocate(0, t.host.describeAt(n, f, flags), flags)
 }
@@ -184,6 +188,7 @@ func (t *thread) writeFile(f *openFile, data []byte, at *int64, flags int) int64
 	data = data[:must(f.inode.WriteSome(data, start))]
 	*at = start + int64(len(data))
 	h.observe(data)
+	f.captureWrite(data)
 	h.checkFileMemory()
 	h.reportUse(f.inode, unix.IN_MODIFY)
 	return int64(len(data))

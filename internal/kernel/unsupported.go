@@ -4,6 +4,7 @@ package kernel
 
 import (
 	"fmt"
+	"io"
 	"net/netip"
 	"runtime"
 	"time"
@@ -31,6 +32,9 @@ type Host struct{}
 
 // Start loads a program, which begins to run at the next Wake.
 func (*Host) Start(Command) (*Process, error) { return nil, ErrUnavailable }
+
+// Capture copies the writes to a file to Go code.
+func (*Host) Capture(string, []string, func() io.WriteCloser) {}
 
 // Wake runs the timers and threads that are due.
 func (*Host) Wake() {}

@@ -10,6 +10,7 @@ import (
 	"raftsim/checker"
 	"raftsim/internal/failure"
 	"raftsim/raft"
+	"raftsim/scenarios/internal/engine/assertion"
 	"raftsim/scenarios/play"
 	"raftsim/scenarios/script"
 	"raftsim/scenarios/watch"
@@ -102,6 +103,8 @@ type Result struct {
 	Warnings []string
 	// Exemptions names the exemptions that weakened a check in this run.
 	Exemptions []string
+	// Assertions holds the outcomes of the assertions that programs reported, and of the workload's commands.
+	Assertions assertion.Summary
 	// Reached lists the file's `sometimes` states that this run reached, in file order.
 	Reached []string
 	// States is the set of all states reached.
@@ -228,6 +231,7 @@ func (r *Run) sumUp(res *Result) {
 	res.CommitsUnknown, res.ElectionsUnknown = !w.Tells(script.Commits), !w.Tells(script.Elections)
 	res.Virtual, res.Events, res.Fingerprint = r.Now(), uint64(r.Event()), r.play.World.Fingerprint()
 	res.Measurements, res.Exemptions = r.measure(), r.progress.exemptions
+	res.Assertions = r.play.AssertionSummary()
 	res.RPCs, res.Bytes = counters.Messages, counters.Bytes
 	res.History, res.Linearizability = r.play.History(), r.history
 	ops, unknown := res.History.Len()

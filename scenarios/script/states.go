@@ -188,6 +188,10 @@ const (
 	Promises = "promises"
 	// Contradiction: no process reports an inconsistent state.
 	Contradiction = checker.Malformed
+	// Assertion: no program reports a failed assertion. The code of a failure is the assertion's message.
+	Assertion = "assertion"
+	// Workload: every command of a server's workload ends with exit code 0.
+	Workload = "workload"
 )
 
 // Properties returns every property that `violates` accepts: [checker.Properties], then the whole-run properties. The
@@ -195,5 +199,5 @@ const (
 func Properties() []string {
 	return append(checker.Properties(),
 		Linearizability, ReplicasAgree, LeaderPresent, MembersAgree, CountsHold, Progress, NoPanic, Promises,
-		Contradiction, TimingHolds)
+		Contradiction, TimingHolds, Assertion, Workload)
 }

@@ -30,6 +30,8 @@ var broken = map[string]string{
 	script.NoPanic:          "A node panicked or exited",
 	"progress":              "The cluster stopped making progress",
 	script.TimingHolds:      "An outage or a request lasted longer than expected",
+	script.Assertion:        "An assertion failed",
+	script.Workload:         "A workload command failed",
 	"counts":                "A count was outside its expected range",
 	"members":               "The cluster did not end up with the expected members",
 	"expected-violation":    "The violation that the scenario expects did not occur",

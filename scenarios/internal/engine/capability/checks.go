@@ -27,6 +27,8 @@ var runNeeds = map[string][]Capability{
 	script.MembersAgree:    nil,
 	script.CountsHold:      nil,
 	script.NoPanic:         nil,
+	script.Assertion:       {Sandboxed},
+	script.Workload:        {Sandboxed},
 }
 
 // Check returns the gap of one of [script.Properties]. An invariant applies if node state or the wire verifies it.

@@ -43,6 +43,7 @@ var general = []Hint{
 	{LeaderReads | FollowerReads, Gap{"the subject's reads may be stale", "configure linearizable reads"}},
 	{CAS, Gap{"the subject's client has no compare-and-swap", "add a cas to the client"}},
 	{Sessions, Gap{"the subject has no client sessions", "test the Raft through an adapter"}},
+	{Sandboxed, Gap{"the subject is not a server", "describe it in a server file"}},
 }
 
 // Need returns the gap unless the subject has every capability of at least one alternative. The first alternative

@@ -13,6 +13,8 @@ import (
 	"time"
 
 	"raftsim/internal/kernel"
+	"raftsim/raft"
+	"raftsim/scenarios/internal/engine/assertion"
 	"raftsim/sim"
 )
 
@@ -65,6 +67,11 @@ type Outcome struct {
 	Digest uint64
 	// Files holds the files that the program left in [kernel.DataDir], by relative path.
 	Files map[string][]byte
+	// Assertions holds the outcomes of all assertions, and Failed the first evaluation of each that failed.
+	Assertions assertion.Summary
+	Failed     []assertion.Event
+	// Warning, if set, describes output that was ignored.
+	Warning string
 }
 
 // Run runs the command. An error is a limit of the simulator and says nothing about the program's correctness.
@@ -81,7 +88,14 @@ func (c *Command) run(
 	}
 	defer func() { err = errors.Join(err, machine.Close()) }()
 	env := newLoneEnv(seed)
-	host, err := machine.Boot(env, kernel.Config{Name: "n1", Addr: Addr(1), Mounts: c.programs.mounts, Stalls: stalls()})
+	var ledger assertion.Ledger
+	ledger.Listen(func(e *assertion.Event) {
+		if e.Failed() && !slices.ContainsFunc(o.Failed, func(f assertion.Event) bool { return f.Message == e.Message }) {
+			o.Failed = append(o.Failed, *e)
+		}
+	})
+	config := kernel.Config{Name: "n1", Addr: Addr(1), Mounts: c.programs.mounts, Stalls: stalls()}
+	host, err := bootReporting(machine, env, config, &ledger, raft.None, func(text string) { o.Warning = text })
 	if err != nil {
 		return o, err
 	}
@@ -96,6 +110,7 @@ func (c *Command) run(
 		host.Wake()
 		err = errors.Join(host.Err(), output.err, ctx.Err())
 	}
+	o.Assertions = ledger.Summary()
 	o.Deadlocked = !exited && err == nil
 	o.Unsupported, o.Lasted, o.Digest = host.Unsupported(), env.now, host.Digest()
 	if err == nil && c.KeepFiles {

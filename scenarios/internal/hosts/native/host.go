@@ -81,7 +81,8 @@ func (h *Host) PowerOn(programs *Programs, configure func(*kernel.Config)) (err 
 	}
 	configure(&config)
 	h.dataDirs = config.DataDirs
-	if h.Kernel, err = h.simulation.machine.Boot(kernelEnv{h.Env, h}, config); err != nil {
+	h.Kernel, err = bootReporting(h.simulation.machine, kernelEnv{h.Env, h}, config, &h.simulation.assertions, h.ID, h.Warn)
+	if err != nil {
 		h.Abort(err)
 		return err
 	}

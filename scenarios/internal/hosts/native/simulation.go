@@ -13,6 +13,7 @@ import (
 	"raftsim/internal/kernel"
 	"raftsim/raft"
 	"raftsim/raft/replica"
+	"raftsim/scenarios/internal/engine/assertion"
 	"raftsim/sim"
 )
 
@@ -31,7 +32,8 @@ type Env interface {
 type simulation struct {
 	machine *kernel.Machine
 	// hosts holds the latest boot of each node.
-	hosts map[raft.NodeID]*Host
+	hosts      map[raft.NodeID]*Host
+	assertions assertion.Ledger
 }
 
 // The work that a node may do without requests from clients. RabbitMQ makes about 730,000 calls to start.
@@ -46,6 +48,7 @@ func simulationOf(env Env) (*simulation, error) {
 		return nil, err
 	}
 	s := &simulation{machine: machine, hosts: map[raft.NodeID]*Host{}}
+	s.reportAssertions(env.World())
 	env.SetResource(s)
 	return s, nil
 }
