@@ -11,10 +11,14 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/checker"
+	"raftsim/scenarios/internal/engine/wiretrial"
 	"raftsim/scenarios/script"
 )
 
-var wireRuns = flag.Int("wire-runs", 0, "run each safety mutant this often under the wire checks alone")
+var wireRuns = flag.Int("wire-runs", 0, "generated scenarios per safety mutant under the wire checks alone")
+
+// wireSeeds is the number of seeds of each built-in scenario.
+const wireSeeds = 3
 
 // TestWireChecksAlone measures which safety mutants the wire checks catch; docs/wire-checks.md has the result.
 func TestWireChecksAlone(t *testing.T) {
@@ -26,6 +30,8 @@ func TestWireChecksAlone(t *testing.T) {
 	c.program = "./scenarios/internal/engine/wiretrial/cmd"
 	all, err := c.Shipped()
 	require.NoError(t, err)
+	builtIn, err := wiretrial.BuiltIn()
+	require.NoError(t, err)
 	caught, total := 0, 0
 	for _, m := range all {
 		if m.Property != script.Linearizability && !slices.Contains(checker.Properties(), m.Property) {
@@ -34,8 +40,14 @@ func TestWireChecksAlone(t *testing.T) {
 		t.Run(m.Name, func(t *testing.T) {
 			program, err := c.Build(t.Context(), m)
 			require.NoError(t, err)
-			runs := strconv.Itoa(*wireRuns)
-			out, err := exec.CommandContext(t.Context(), program, "-complete", "-runs", runs).Output()
+			run := func(runs int, flags ...string) ([]byte, error) {
+				flags = append(flags, "-complete", "-runs", strconv.Itoa(runs))
+				return exec.CommandContext(t.Context(), program, flags...).Output()
+			}
+			out, err := run(wireSeeds*len(builtIn), "-built-in")
+			if err == nil {
+				out, err = run(*wireRuns)
+			}
 			total++
 			if strings.HasPrefix(string(out), "seed ") {
 				caught++

@@ -23,7 +23,8 @@ func (t Trial) Campaign(first uint64, runs, violations int) (Summary, error) {
 		s.Runs++
 		s.Messages += o.Messages
 		if o.Violation != "" {
-			s.Violations = append(s.Violations, fmt.Sprintf("seed %d: %s; %s", seed, o.Violation, o.Style))
+			line := fmt.Sprintf("seed %d (%s): %s; %s", seed, t.Scenario(seed).Name, o.Violation, o.Style)
+			s.Violations = append(s.Violations, line)
 		}
 	}
 	return s, nil

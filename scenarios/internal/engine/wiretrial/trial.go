@@ -5,6 +5,7 @@ package wiretrial
 import (
 	"fmt"
 
+	"raftsim/scenarios"
 	"raftsim/scenarios/draw"
 	"raftsim/scenarios/judge"
 	"raftsim/scenarios/script"
@@ -18,6 +19,20 @@ type Trial struct {
 	Subject *subject.Subject
 	// Complete keeps every field. Otherwise half of the runs lose a random set of fields, as in poorer dialects.
 	Complete bool
+	// Scenarios, if set, replace the generators.
+	Scenarios []*script.Scenario
+}
+
+// BuiltIn returns the built-in scenarios that a correct Raft passes.
+func BuiltIn() ([]*script.Scenario, error) {
+	files, err := scenarios.Shipped()
+	var all []*script.Scenario
+	for _, f := range files {
+		if f.Scenario.Violates() == "" {
+			all = append(all, f.Scenario)
+		}
+	}
+	return all, err
 }
 
 // Outcome is the result of one run.
@@ -29,8 +44,11 @@ type Outcome struct {
 	Messages int
 }
 
-// Scenario returns the generated scenario for a seed. The seeds take turns among the generators.
+// Scenario returns the scenario for a seed. The seeds take turns among the scenarios, or among the generators.
 func (t Trial) Scenario(seed uint64) *script.Scenario {
+	if n := uint64(len(t.Scenarios)); n > 0 {
+		return t.Scenarios[seed%n]
+	}
 	var s *script.Scenario
 	switch seed % 4 {
 	case 0:

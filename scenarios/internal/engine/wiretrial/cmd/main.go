@@ -16,7 +16,14 @@ func main() {
 	runs := flag.Int("runs", 1000, "the number of runs")
 	violations := flag.Int("violations", 1, "stop after this many violations")
 	flag.BoolVar(&trial.Complete, "complete", false, "remove no fields from the messages")
+	builtIn := flag.Bool("built-in", false, "run the built-in scenarios instead of generated ones")
 	flag.Parse()
+	if *builtIn {
+		var err error
+		if trial.Scenarios, err = wiretrial.BuiltIn(); err != nil {
+			log.Fatal(err)
+		}
+	}
 	summary, err := trial.Campaign(*first, *runs, *violations)
 	fmt.Println(summary)
 	if err != nil {
