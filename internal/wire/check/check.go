@@ -118,7 +118,7 @@ func (c *Checker) leads(n *node, m *wire.Message) {
 	n.led = max(n.led, m.Term)
 	c.noteMembers(m)
 	t := c.terms.get(m.Term)
-	if t == nil || !c.checkLeader(n, t) {
+	if t == nil || !c.checkLeader(n, t) || !c.checkEntryTerms(m) {
 		return
 	}
 	c.learnLog(t, m)

@@ -254,6 +254,14 @@ func TestRules(t *testing.T) {
 			c.restart(2)
 			c.send(ask(2, 3, pick(bug, 1, 6), 0, 0))
 		}},
+		{"old term with a new entry", "sent-entry-from-later-term", func(c *cluster, bug bool) {
+			c.replicated()
+			c.send(appends(1, 3, 1, 2, 1, 0, pick(bug, 2, 1)))
+		}},
+		{"old term with a new previous entry", "sent-entry-from-later-term", func(c *cluster, bug bool) {
+			c.replicated()
+			c.send(appends(1, 3, 1, 3, pick(bug, 2, 1), 0))
+		}},
 		{"earlier term accepted", "answered-in-earlier-term", func(c *cluster, bug bool) {
 			c.replicated()
 			late := appends(1, 2, 1, 2, 1, 0, 1)

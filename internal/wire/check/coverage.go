@@ -112,6 +112,7 @@ func Coverage(d *wire.Dialect) []Rule {
 		add(durablePromises, entryForgotten.Code, "acknowledged entries survive a restart", acks, false)
 	}
 	add(monotonic, staleTerm.Code, "requests of an earlier term are rejected", leaderTerms|pairs, false)
+	add(monotonic, laterEntry.Code, "a leader sends no entry of a later term", needsAcks|entryTerms, false)
 	return rules
 }
 

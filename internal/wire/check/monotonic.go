@@ -21,6 +21,12 @@ var (
 		Detail:  "{node} sent {name} to {peer} in term {term}, but was in term {other_term} before the request arrived",
 		Summary: "{node} answers {peer} in term {term} after it has reached term {other_term} (paper §5.1)",
 	})
+	laterEntry = failure.Define(failure.Kind{
+		Check: monotonic, Code: "sent-entry-from-later-term",
+		Rule:    "in Raft, a leader that learns of a later term stops sending in its own",
+		Detail:  "{node} sent {name} to {peer} as leader of term {term}, with index {index} of term {entry_term}",
+		Summary: "{node} still acts as leader of term {term}, although it has entries of term {entry_term} (paper §5.1)",
+	})
 )
 
 // SenderTerm returns the term that a message proves its sender to have been in. Pre-votes carry a term that no node
@@ -37,6 +43,28 @@ func SenderTerm(m *wire.Message) (term int64, ok bool) {
 		return 0, false
 	}
 	return m.Term, m.Term > 0
+}
+
+// checkEntryTerms reports whether a leader's message mentions no entry of a later term than its own. A message that
+// does was built from two states of its sender, so it shows nothing about the leader's log or commit index.
+func (c *Checker) checkEntryTerms(m *wire.Message) bool {
+	latest := position{m.Index, m.LogTerm}
+	if !m.Has.All(wire.HasLogTerm) {
+		latest.term = 0
+	}
+	for _, e := range m.Entries {
+		if e.Has.All(wire.HasTerm) && e.Term > latest.term {
+			latest = position{e.Index, e.Term}
+		}
+	}
+	if latest.term <= m.Term || latest.index <= c.Dialect.Bootstrap {
+		return true
+	}
+	c.report(laterEntry, failure.Fields{
+		Node: m.From, Peer: m.To, Term: raft.Term(m.Term), Name: m.Kind.String(),
+		Index: raft.Index(latest.index), EntryTerm: raft.Term(latest.term),
+	}, m.From)
+	return false
 }
 
 func (c *Checker) checkTerm(n *node, m *wire.Message) {
