@@ -75,7 +75,6 @@ func expectKnownBug(t *testing.T, f scenarios.File, under *subject.Subject, r sc
 		listed = listed || s.Cluster.Nodes == 1 // known.yaml cannot select a cluster size
 	case script.Progress:
 		explained = causedByMembershipChange(f, under, r)
-		listed = true // known.yaml cannot select a membership change that never completed
 	}
 	if !explained || !listed {
 		t.Errorf("seed %d: %s\n%s\n%s", r.Seed, r.Line(), r.Stack, script.Format(&s))

@@ -1,28 +1,11 @@
-# Documented bugs of go.etcd.io/raft, for --known. See docs/found.md.
+# Documented bugs of go.etcd.io/raft, for --known. Each note names a section of docs/found.md.
 # The rare stale read at a sole voter has no entry, because that would also hide stale reads in larger clusters.
-- check: linearizability
-  message: "key <value>: client <n> read <value> (at <time>), expected <value>"
-  reads: lease
-  note: stale read with ReadOnlyLeaseBased; TestFuzz also verifies that it disappears without leases
-- check: linearizability
-  message: "key <value>: client <n>'s cas from <value> to <value> succeeded (at <time>), but the value was <value>"
-  reads: lease
-  note: the same, when concurrent writes could explain the stale read but not a later operation
-- check: linearizability
-  message: >-
-    key <value>: client <n>'s cas from <value> to <value> failed and returned <value> (at <time>),
-    but the value was <value>
-  reads: lease
-  note: the same
-- check: linearizability
-  message: "key <value>: client <n> read <value> (at <time>), which no order of the operations allows"
-  reads: lease
-  note: the same
-- check: progress
-  message: "the quorum <node> was healed but did not recover within <time>: there is no leader"
-  faults: [remove]
-  note: a removed leader blocks elections; TestFuzz also verifies that the final state shows this
-- check: progress
-  message: "the quorum <node> was healed but did not recover within <time>: there is no leader"
-  faults: [join]
-  note: the same when a joining node replaces the leader, or a promoted learner or an ignored newcomer blocks elections
+
+# Concurrent writes can explain a stale read, in which case a later operation is blamed.
+- {check: linearizability, code: wrong-read, reads: lease, note: Stale lease reads}
+- {check: linearizability, code: wrong-cas, reads: lease, note: Stale lease reads}
+- {check: linearizability, code: no-valid-order, reads: lease, note: Stale lease reads}
+
+- {check: progress, code: best-log-removed, note: A removed leader blocks elections}
+- {check: progress, code: best-log-learner, note: A promoted learner blocks elections}
+- {check: progress, code: candidate-unknown, note: A newcomer's vote requests are ignored}
