@@ -49,7 +49,7 @@ mutation: ## prove that each top-level and regression scenario catches its mutan
 	$(GO) test -timeout 70m ./scenarios/mutants -every \
 		-run 'TestEveryHeadIsProven|Regression|TestReadsAreSeenByRefinement'
 
-explanations: ## test the explanation of every mutant, in about 15 CPU minutes; CI covers ten of them
+explanations: ## test that every mutant is caught, and that its explanation shows the first wrong step
 	$(GO) test -timeout 70m ./scenarios/mutants -every -run TestExplanationsHaveWhatWentWrong
 
 others: ## test go.etcd.io/raft with 20 seeds of every scenario

@@ -8,6 +8,7 @@ import (
 	"regexp"
 	"slices"
 	"strconv"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -57,11 +58,11 @@ func TestExplanationsHaveWhatWentWrong(t *testing.T) {
 			if !*every && !slices.Contains(explainedByDefault, m.Name) {
 				t.Skip("builds a raftsim; all are with -every")
 			}
-			worlds := worlds
-			if own, err := scenarios.Load(filepath.Join(c.Root, mutants.Folder, "testdata", m.Name+".yaml")); err == nil { // which few others show
-				worlds = append(slices.Clip(worlds), own)
+			h := mutants.Hunter{Checkout: c, Worlds: worlds, Hunts: 1, Seeds: 30, Drawn: random, DrawnSeeds: 10_000}
+			// A mutant that few scenarios expose has its own, which saves a long search.
+			if own, err := scenarios.Load(filepath.Join(c.Root, mutants.Folder, "testdata", m.Name+".yaml")); err == nil {
+				h.Worlds, h.Seeds = []scenarios.File{own}, mutants.SeedsPerHunt
 			}
-			h := mutants.Hunter{Checkout: c, Worlds: worlds, Hunts: 1, Seeds: 30, Drawn: random, DrawnSeeds: 2000}
 			var catch mutants.Catch
 			h.Each = func(_ *mutants.Mutant, _ int, c *mutants.Catch) { catch = *c }
 			_, err := h.Hunt(t.Context(), m)
@@ -89,7 +90,9 @@ func TestExplanationsHaveWhatWentWrong(t *testing.T) {
 			same := func(event string) bool { return replay(broken, "--event", event) == replay(shipped, "--event", event) }
 			require.True(t, event == 1 || same(strconv.FormatUint(event-1, 10)), "the two cores part before event %d:\n%s", event, text)
 			last := ends.FindAllStringSubmatch(text, -1)
-			require.False(t, same(last[len(last)-1][1]), text)
+			if !strings.Contains(m[0], "different files on disk") { // --event prints no files
+				require.False(t, same(last[len(last)-1][1]), text)
+			}
 			t.Logf("%s: %s", catch.Detail, m[0])
 		})
 	}

@@ -158,7 +158,7 @@ func TestOverstatedDurableIndexIsCaught(t *testing.T) {
 	if testing.Short() {
 		t.Skip("builds a mutant")
 	}
-	f, err := scenarios.Load("testdata/snapshot-over-pending-write.yaml")
+	f, err := scenarios.Load("testdata/old-write-after-snapshot-bounded.yaml")
 	require.NoError(t, err)
 	hunter := mutants.Hunter{Checkout: open(t), Worlds: []scenarios.File{f}}
 	caught(t, "old-write-after-snapshot-bounded", "durable-promises", hunter)

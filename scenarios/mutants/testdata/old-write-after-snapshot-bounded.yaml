@@ -1,5 +1,5 @@
 # A snapshot replaces an old leader's long log while elections keep a log write in flight.
-name: snapshot-over-pending-write
+name: old-write-after-snapshot-bounded
 duration: 1800ms
 cluster: {snapshot_every: 3}
 clients: {count: 2, rate: 10/s, timeout: 1s}
