@@ -391,3 +391,27 @@ func TestArbitraryMessagesDoNotPanic(t *testing.T) {
 	}
 	require.NotZero(t, violations)
 }
+
+// A leader of four voters removes one, and commits with the remaining majority before any message shows the change.
+// A snapshot of the committed entries repeats the old configuration, which must not make that look uncommitted.
+func TestSnapshotDoesNotRenewItsConfiguration(t *testing.T) {
+	c := newCluster()
+	c.members, c.Dialect.ShowsMembers = newMembers(4), true
+	c.granted(ask(1, 2, 1, 0, 0))
+	c.granted(ask(1, 3, 1, 0, 0))
+	c.MembersChanging()
+	c.send(appends(1, 2, 1, 0, 0, 0, 1, 1))
+	snapshot := func(index int64) *wire.Message {
+		return &wire.Message{
+			Kind: wire.Snapshot, From: 1, To: 3, Has: located, Term: 1, Index: index, LogTerm: 1,
+			Members: &wire.Members{Voters: []raft.NodeID{1, 2, 3, 4}},
+		}
+	}
+	c.noteMembers(snapshot(2))
+	c.granted(appends(1, 2, 1, 0, 0, 0, 1, 1))
+	c.send(snapshot(2))
+	require.Empty(t, c.codes)
+
+	c.send(appends(1, 2, 1, 2, 1, 3, 1))
+	require.Equal(t, []string{"not-acknowledged"}, c.codes)
+}

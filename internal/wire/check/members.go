@@ -14,7 +14,12 @@ const maxConfigurations = 256
 type configuration struct {
 	position
 	wire.Members
+	// inSnapshot means that the position is a snapshot's, so the configuration's own entry may be any earlier one.
+	inSnapshot bool
 }
+
+// within reports whether the configuration's entry may be at or below an index.
+func (g *configuration) within(index int64) bool { return g.inSnapshot || g.index <= index }
 
 // members tracks the configurations that a leader may be using.
 type members struct {
@@ -47,7 +52,7 @@ func (c *Checker) membersVary() bool { return c.members.changing || c.Dialect.Jo
 // noteMembers records the configurations in a leader's message.
 func (c *Checker) noteMembers(m *wire.Message) {
 	if m.Members != nil && m.Index > 0 && c.membersVary() {
-		c.members.add(position{m.Index, m.LogTerm}, m.Members)
+		c.members.add(position{m.Index, m.LogTerm}, m.Members, true)
 	}
 	for i := range m.Entries {
 		e := &m.Entries[i]
@@ -55,17 +60,17 @@ func (c *Checker) noteMembers(m *wire.Message) {
 			continue
 		}
 		c.members.changing = true
-		c.members.add(position{e.Index, e.Term}, e.Members)
+		c.members.add(position{e.Index, e.Term}, e.Members, false)
 	}
 }
 
-func (ms *members) add(at position, m *wire.Members) {
+func (ms *members) add(at position, m *wire.Members, inSnapshot bool) {
 	switch {
 	case slices.ContainsFunc(ms.seen, func(g configuration) bool { return g.position == at && at.term > 0 }):
 	case m == nil || len(m.Voters) == 0 || at.index == 0 || at.term == 0 || len(ms.seen) == maxConfigurations:
 		ms.hidden = true
 	default:
-		ms.seen = append(ms.seen, configuration{at, *m})
+		ms.seen = append(ms.seen, configuration{at, *m, inSnapshot})
 	}
 }
 
@@ -81,7 +86,7 @@ func (c *Checker) quorum(t *term, index int64, counts func(raft.NodeID) bool) (v
 	for _, g := range c.members.seen[1:] {
 		if g.index <= index && t.log.termAt(g.index) == g.term {
 			latest = max(latest, g.index)
-			if len(g.Outgoing) > 1 && g.term == t.number && g.index > t.justified {
+			if len(g.Outgoing) > 1 && g.term == t.number && !g.within(t.justified) {
 				limit = index
 			}
 		}
@@ -94,7 +99,7 @@ func (c *Checker) quorum(t *term, index int64, counts func(raft.NodeID) bool) (v
 			continue
 		}
 		yes := count(g.Voters, counts)
-		mayBeReplaced := c.membersVary() && g.index <= max(c.terms.justified(), c.Dialect.Bootstrap)
+		mayBeReplaced := c.membersVary() && g.within(max(c.terms.justified(), c.Dialect.Bootstrap))
 		switch {
 		case mayBeReplaced && 2*yes >= len(g.Voters):
 			return nil, true
