@@ -49,7 +49,7 @@ func (p *process) exec(n *vfs.Inode, name string, argv, env []string, mask sigse
 		return err
 	}
 	tracee, err := h.machine.tracer.Start(tracer.Program{
-		File: file, Args: argv, Env: env, Random: [16]byte(h.randomBytes(16)), User: guestUser,
+		File: file, Args: argv, Env: env, Random: [16]byte(h.randomBytes(16)), User: guestUser, Group: guestUser,
 	})
 	if errors.Is(err, tracer.ErrRefused) {
 		err = fmt.Errorf("%w: %w", ErrUnavailable, err)

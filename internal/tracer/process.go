@@ -3,6 +3,7 @@
 package tracer
 
 import (
+	"cmp"
 	"debug/elf"
 	"errors"
 	"fmt"
@@ -22,11 +23,13 @@ var ErrRefused = errors.New("tracing was refused")
 // Program describes a process to start.
 type Program struct {
 	// File is an ELF executable.
-	File      *os.File
+	File *os.File
+	// Loader, if set, replaces the dynamic loader that File names; see [LoaderPath].
+	Loader    *os.File
 	Args, Env []string
-	// Random and User replace the random bytes and the user and group IDs in the auxiliary vector.
-	Random [16]byte
-	User   uint64
+	// Random, User and Group replace the random bytes and the IDs in the auxiliary vector.
+	Random      [16]byte
+	User, Group uint64
 }
 
 // Process is a traced child of this process, and the only member of its process group.
@@ -41,16 +44,20 @@ type Process struct {
 
 // Start executes a program and holds it before its first instruction.
 func (tr *Tracer) Start(program Program) (*Thread, error) {
-	image, err := elf.NewFile(program.File)
-	if err != nil || image.Machine != elf.EM_X86_64 || image.Class != elf.ELFCLASS64 {
-		return nil, unix.ENOEXEC
+	image, err := parseProgram(program.File)
+	var loader *elf.File
+	if err == nil && program.Loader != nil {
+		loader, err = parseLoader(program.Loader)
+	}
+	if err != nil {
+		return nil, err
 	}
 	restore, _ := disableASLR()
 	// The path is copied to the stack, so it must not depend on where the program is installed.
 	pid, err := syscall.ForkExec("/proc/self/fd/1", program.Args, &syscall.ProcAttr{
 		Dir:   "/",
 		Env:   program.Env,
-		Files: []uintptr{tr.file.Fd(), program.File.Fd()},
+		Files: []uintptr{tr.file.Fd(), cmp.Or(program.Loader, program.File).Fd()},
 		Sys:   &syscall.SysProcAttr{Ptrace: true, Setpgid: true, Pdeathsig: unix.SIGKILL},
 	})
 	p := &Process{tracer: tr, pid: pid, err: restore()}
@@ -68,6 +75,12 @@ func (tr *Tracer) Start(program Program) (*Thread, error) {
 	entry := t.patchAuxv(&program)
 	t.enclose()
 	t.Inject(unix.SYS_PRCTL, unix.PR_SET_NAME, tr.scratch([]byte("raftsim-guest\x00"))) // for ps and top
+	if loader != nil {
+		var ok bool
+		if entry, ok = t.loadProgram(&program, image, loader, entry); !ok && p.err == nil {
+			return nil, errors.Join(unix.ENOEXEC, p.Kill())
+		}
+	}
 	t.trapProgram(program.File, image, entry)
 	t.trapInstructions(!t.patchGo(image, entry))
 	if p.err != nil {
@@ -79,21 +92,30 @@ func (tr *Tracer) Start(program Program) (*Thread, error) {
 // patchAuxv returns the program's entry point.
 func (t *Thread) patchAuxv(program *Program) (entry uint64) {
 	const atEntry, atUID, atEUID, atGID, atEGID, atRandom, atVDSO = 9, 11, 12, 13, 14, 25, 33
+	t.eachAuxv(program, func(at, key, value uint64) {
+		switch key {
+		case atEntry:
+			entry = value
+		case atRandom:
+			t.poke(value, program.Random[:])
+		case atUID, atEUID:
+			t.poke(at, Bytes(&program.User))
+		case atGID, atEGID:
+			t.poke(at, Bytes(&program.Group))
+		case atVDSO:
+			t.poke(at, Bytes(new(uint64(regionAddress))))
+		}
+	})
+	return entry
+}
+
+// eachAuxv visits the auxiliary vector of a process that has not run yet. at is the address of the value.
+func (t *Thread) eachAuxv(program *Program, visit func(at, key, value uint64)) {
 	var pair struct{ key, value uint64 }
 	at := t.regs.Rsp + 8*uint64(len(program.Args)+len(program.Env)+3)
 	for ; t.Read(at, Bytes(&pair)) && pair.key != 0; at += 16 {
-		switch pair.key {
-		case atEntry:
-			entry = pair.value
-		case atRandom:
-			t.poke(pair.value, program.Random[:])
-		case atUID, atEUID, atGID, atEGID:
-			t.poke(at+8, Bytes(&program.User))
-		case atVDSO:
-			t.poke(at+8, Bytes(new(uint64(regionAddress))))
-		}
+		visit(at+8, pair.key, pair.value)
 	}
-	return entry
 }
 
 // enclose maps the shared region and installs the filter.
