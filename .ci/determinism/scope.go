@@ -73,6 +73,7 @@ var product = scope{
 		{path: "internal/collector"},
 		{path: "internal/memory"},
 		{path: "internal/drive", sealed: true},
+		{path: "internal/rootfs", sealed: true},
 		{path: "internal/kernel", platform: true},
 		{path: "scenarios"},
 	},
