@@ -34,6 +34,19 @@ func (f *File) Contents() Pages {
 	return pages
 }
 
+// Size returns the length of [File.Contents].
+func (f *File) Size() int64 {
+	size := f.pages.Size()
+	for i := range f.changes {
+		if c := &f.changes[i]; c.data == nil {
+			size = c.offset
+		} else {
+			size = max(size, c.end())
+		}
+	}
+	return size
+}
+
 // Write records a write. It does not retain p.
 func (d *Drive) Write(f *File, p []byte, at int64) {
 	s := d.stamp()

@@ -24,6 +24,7 @@ func (p *progress) checkHealed(all bool, limit time.Duration) bool {
 		if !p.choose(all) {
 			return true
 		}
+		r.watch.Note("liveness: only %s are healed, and any other nodes are isolated", failure.List(p.nodes))
 		if p.heal(); !r.playUntil(r.Now()) {
 			return false
 		}
@@ -113,7 +114,7 @@ func (p *progress) link() sim.Link {
 	link.Loss, link.Reorder = min(link.Loss, maxLoss), min(link.Reorder, maxLoss)
 	link.Some.Loss, link.Some.Reorder = min(link.Some.Loss, maxLoss), min(link.Some.Reorder, maxLoss)
 	link.Tail = sim.Tail{}
-	link.Latency.Max = min(link.Latency.Max, p.maxLatency())
+	link.Latency.Max = min(link.Latency.Max, max(p.maxLatency(), 1))
 	link.Latency.Min = min(link.Latency.Min, link.Latency.Max)
 	return link
 }
@@ -121,7 +122,6 @@ func (p *progress) link() sim.Link {
 // heal makes the chosen nodes and the links between them healthy, and nothing else.
 func (p *progress) heal() {
 	r, w, link := p.r, p.r.play.World, p.link()
-	r.watch.Note("liveness: only %s are healed, and any other nodes are isolated", failure.List(p.nodes))
 	r.play.ForgetChanges() // a membership change in progress is for the quorum to finish
 	p.healed = true
 	p.isolate()

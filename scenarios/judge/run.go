@@ -12,6 +12,7 @@ import (
 	"raftsim/raft"
 	"raftsim/raft/replica"
 	"raftsim/scenarios/internal/engine/faultmodel"
+	"raftsim/scenarios/internal/engine/template"
 	"raftsim/scenarios/play"
 	"raftsim/scenarios/script"
 	"raftsim/scenarios/subject"
@@ -162,6 +163,9 @@ func (r *Run) Watch() *watch.Watch { return r.watch }
 
 // build makes the world as it is at time 0.
 func (r *Run) build() error {
+	if r.opts.Subject.Capabilities().Commands != nil {
+		r.scenario = template.Unshare(r.scenario)
+	}
 	sc, o := r.scenario, &r.opts
 	if want := script.MutantName(sc.Mutant); want != "" && want != o.Mutant {
 		return fmt.Errorf("the scenario needs a build with mutant %s: raftsim run and replay build it", want)
@@ -189,7 +193,9 @@ func (r *Run) build() error {
 	}
 	r.watch = r.play.Watch
 	r.progress.r = r
-	r.expect.init(r)
+	if r.expect.r = r; r.play.Commands() == nil { // or else the set-up decides the times first
+		r.expect.init(r)
+	}
 	if o.Canceled != nil {
 		r.play.World.OnProgress(r.pollCanceled)
 	}
@@ -242,7 +248,7 @@ func (r *Run) trace(e *sim.Event) {
 
 // toEnd runs the world to its end: the scenario's duration, then until it has settled.
 func (r *Run) toEnd() {
-	ok := r.playUntil(r.scenario.Duration)
+	ok := r.playScenario()
 	if ok {
 		r.play.Close()
 		switch want := r.expect.liveness; {
@@ -258,12 +264,12 @@ func (r *Run) toEnd() {
 	if r.opts.Observe != nil && r.play.World.Event() > 0 {
 		r.opts.Observe(r)
 	}
-	if ok {
+	if ok && r.quiesce() {
 		r.watch.Ended()
 		r.progress.checkLeader()
 		r.judgeEnd()
 		r.progress.checkRunning()
-		r.ended = !r.brokenOff
+		r.ended = r.finishCommands() && !r.brokenOff
 	}
 	r.checkHistorySoFar()
 }

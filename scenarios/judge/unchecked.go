@@ -41,6 +41,7 @@ func (r *Run) cannotCheck(property string, gap capability.Gap) {
 // reportCoverage fills in the checks that the run made, skipped and weakened.
 func (r *Run) reportCoverage(res *Result) {
 	res.Checked, res.Unchecked = r.coverage()
+	r.coverCommands(res)
 	for _, u := range res.Unchecked {
 		res.NotJudged = append(res.NotJudged, u.Check+": "+u.Reason)
 	}

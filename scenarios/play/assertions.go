@@ -11,10 +11,14 @@ func (p *Play) Assertions() *assertion.Ledger {
 	return nil
 }
 
-// AssertionSummary returns the outcomes of the assertions so far.
+// AssertionSummary returns the outcomes of the assertions and workload commands so far.
 func (p *Play) AssertionSummary() (s assertion.Summary) {
-	if l := p.Assertions(); l != nil {
-		s = l.Summary()
+	ledger := p.Assertions()
+	if ledger != nil {
+		s = ledger.Summary()
+	}
+	if p.commands != nil {
+		s.Add(p.commands.Summary(ledger))
 	}
 	return s
 }

@@ -9,6 +9,7 @@ import (
 	"raftsim/raft/replica"
 	"raftsim/scenarios/internal/engine/capability"
 	"raftsim/scenarios/internal/engine/measure"
+	"raftsim/scenarios/internal/engine/template"
 	"raftsim/scenarios/internal/engine/workload"
 	"raftsim/scenarios/script"
 	"raftsim/scenarios/subject"
@@ -50,6 +51,7 @@ type Play struct {
 	happened   func(verb string)
 	timeline   timeline
 	clients    workload.Workload
+	commands   *template.Runner
 	memory     *sim.Memory
 	membership membership
 	meter      measure.Recorder
@@ -111,7 +113,7 @@ func New(c Config) (*Play, error) {
 	}
 	p.setTopology()
 	p.startWorkload(c.Workload)
-	p.timeline.schedule()
+	p.startTimeline()
 	return p, nil
 }
 

@@ -28,6 +28,8 @@ type contents struct {
 	backing  *os.File
 	shared   bool
 	opens    int
+	// mirrored, if set, is the file on another drive that fills pages; see [FS.Mirror].
+	mirrored *drive.File
 }
 
 // Size returns the length of a file or symbolic link.
@@ -35,7 +37,7 @@ func (n *Inode) Size() int64 { return n.pages.Size() + int64(len(n.Target)) }
 
 // Allocated returns the bytes that the file occupies, which excludes its holes.
 func (n *Inode) Allocated() int64 {
-	if n.real != "" || n.shared {
+	if n.real != "" || n.shared || n.mirrored != nil {
 		return pagesIn(n.pages.Size()) * pageSize
 	}
 	if len(n.reserved) == 0 {
@@ -51,6 +53,7 @@ func (n *Inode) Open() error {
 	if err := n.openReal(); err != nil {
 		return err
 	}
+	n.openMirrored()
 	n.opens++
 	return nil
 }
@@ -62,7 +65,7 @@ func (n *Inode) Release() error {
 }
 
 func (n *Inode) reclaim() error {
-	if n.opens > 0 || n.Links > 0 && n.real == "" {
+	if n.opens > 0 || n.Links > 0 && n.real == "" && n.mirrored == nil {
 		return nil
 	}
 	size := n.pages.Size()

@@ -5,7 +5,11 @@
 // declares the most that it can offer of each. A run may find less, because a program need not send state reports.
 package capability
 
-import "slices"
+import (
+	"slices"
+
+	"raftsim/scenarios/internal/engine/template"
+)
 
 // Capability is a set of flags.
 type Capability uint32
@@ -99,6 +103,8 @@ type Set struct {
 	Waived []string
 	// MaxVoters, unless it is 0, limits how many members vote. The subject chooses which.
 	MaxVoters int
+	// Commands is the workload of executables that runs beside the clients, or nil.
+	Commands *template.Plan
 	// Features reports the optional features of the Raft. The subject fills it in.
 	Features interface{ Has(feature string) bool }
 }
