@@ -98,6 +98,20 @@ func (p *Process) Signal(signal int) {
 	}
 }
 
+// KillSession sends SIGKILL to the process and to its descendants that have not started a session of their own. It may
+// be called after the process has ended.
+func (p *Process) KillSession() {
+	h := p.process.host
+	defer h.enter()()
+	h.at(h.now, func() {
+		for _, member := range slices.Clone(h.processes) {
+			if member.sid == p.process.pid {
+				member.end(exitBy(unix.SIGKILL))
+			}
+		}
+	})
+}
+
 // console is a standard stream that connects to Go code. It looks like a pipe that is always ready.
 type console struct {
 	base

@@ -3,6 +3,8 @@
 package kernel
 
 import (
+	"cmp"
+	"fmt"
 	"net/netip"
 	"slices"
 	"unsafe"
@@ -24,8 +26,11 @@ type networkInterface struct {
 func (h *Host) interfaces() []networkInterface {
 	const up = unix.IFF_UP | unix.IFF_RUNNING
 	list := []networkInterface{{1, "lo", up | unix.IFF_LOOPBACK, netip.MustParsePrefix("127.0.0.1/8")}}
-	if h.config.Addr.Is4() {
-		list = append(list, networkInterface{2, "eth0", up, netip.PrefixFrom(h.config.Addr, 8)})
+	for i, addr := range append([]netip.Addr{h.config.Addr}, h.config.ExtraAddrs...) {
+		if addr.Is4() {
+			prefix := netip.PrefixFrom(addr, cmp.Or(h.config.PrefixBits, 8))
+			list = append(list, networkInterface{int32(2 + i), fmt.Sprint("eth", i), up, prefix})
+		}
 	}
 	return list
 }
@@ -104,7 +109,8 @@ func (i networkInterface) answer(request int) (r ifreq) {
 	case unix.SIOCGIFADDR:
 		copy(r.value[:], encodeAddress(unix.AF_INET, netip.AddrPortFrom(i.prefix.Addr(), 0)))
 	case unix.SIOCGIFNETMASK:
-		copy(r.value[:], encodeAddress(unix.AF_INET, netip.MustParseAddrPort("255.0.0.0:0")))
+		mask := netip.PrefixFrom(netip.AddrFrom4([4]byte{255, 255, 255, 255}), i.prefix.Bits()).Masked().Addr()
+		copy(r.value[:], encodeAddress(unix.AF_INET, netip.AddrPortFrom(mask, 0)))
 	case unix.SIOCGIFHWADDR:
 		copy(r.value[:], append(le.AppendUint16(nil, unix.ARPHRD_ETHER), i.hardwareAddress()...))
 	case unix.SIOCGIFFLAGS:

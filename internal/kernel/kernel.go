@@ -79,8 +79,17 @@ type Config struct {
 	Name string
 	// Addr is the host's IPv4 address. 127.0.0.1 and ::1 always refer to the host itself.
 	Addr netip.Addr
+	// ExtraAddrs are further addresses at which the host receives packets.
+	ExtraAddrs []netip.Addr
+	// PrefixBits is the length of the network prefix that guests see. The default is 8.
+	PrefixBits int
 	// Hosts lists the entries of /etc/hosts, which the name server knows too.
 	Hosts map[string]netip.Addr
+	// Aliases lists names that only the name server knows. Each may have several addresses.
+	Aliases map[string][]netip.Addr
+	// Redirect, if set, replaces the destination of a connection or datagram, as port forwarding does. The guest sees the
+	// new address as its peer.
+	Redirect func(netip.AddrPort) netip.AddrPort
 	// Forward, if set, lets programs that expect all nodes on one machine run on several hosts. It returns the host
 	// that stands in for a loopback port on which nothing listens here; the guest sees that address as its peer. Sockets
 	// bound to a loopback address then also accept packets for Addr.
@@ -89,6 +98,10 @@ type Config struct {
 	Disk Disk
 	// DataDirs holds the absolute guest paths of further writable directories. Their parents need not exist.
 	DataDirs []string
+	// DiskPrefix precedes the paths under which directories are stored, so that several hosts can share a disk.
+	DiskPrefix string
+	// Tmpfs holds the absolute guest paths of writable directories that start empty.
+	Tmpfs []string
 	// Mounts maps absolute guest paths to real files or directories, read-only. A mount keeps a run independent of
 	// the real location. Other real files are readable at their own paths.
 	Mounts map[string]string

@@ -53,7 +53,7 @@ func (m *Machine) Boot(env Env, config Config) (*Host, error) {
 	h.entropy.Seed(env.Draw("kernel entropy", 1<<62), h.digest+uint64(h.bootTime))
 	h.net = netstack.New(networkEnv{h}, config.Addr, h.entropy.Uint64())
 	h.net.SetTap(config.Tap)
-	h.net.Forward = config.Forward
+	h.net.Forward, h.net.Redirect, h.net.ExtraAddrs = config.Forward, config.Redirect, config.ExtraAddrs
 	if err := h.mountAll(); err != nil {
 		return nil, err
 	}

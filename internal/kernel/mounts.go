@@ -58,8 +58,11 @@ func (h *Host) mountAll() error {
 	}
 	// A directory sorts before those inside it.
 	paths := slices.Compact(slices.Sorted(slices.Values(append([]string{DataDir}, h.config.DataDirs...))))
+	h.fs.DiskPrefix = h.config.DiskPrefix
+	h.mountTmpfs(paths, false)
 	h.dataDirs = h.fs.Load(h.config.Disk, paths...)
 	h.dataDir = h.dataDirs[slices.Index(paths, DataDir)]
+	h.mountTmpfs(paths, true)
 	files := h.systemFiles()
 	for _, name := range slices.Sorted(maps.Keys(h.config.Files)) {
 		files[name] = string(h.config.Files[name])
@@ -72,6 +75,21 @@ func (h *Host) mountAll() error {
 		h.fs.Attach(name, n)
 	}
 	return nil
+}
+
+// mountTmpfs attaches the directories of [Config.Tmpfs] that lie inside a data directory, or those that do not.
+func (h *Host) mountTmpfs(dataDirs []string, inside bool) {
+	for _, name := range slices.Sorted(slices.Values(h.config.Tmpfs)) {
+		if inside == slices.ContainsFunc(dataDirs, func(dir string) bool { return strings.HasPrefix(name, dir+"/") }) {
+			h.fs.Attach(name, h.fs.NewInode(vfs.Memory, vfs.TypeDir|0o1777))
+		}
+	}
+}
+
+// Exists reports whether guests would find a file at an absolute path.
+func (h *Host) Exists(name string) bool {
+	at, err := h.fs.Resolve(h.fs.Root, name, true)
+	return err == nil && at.Inode != nil
 }
 
 // Export copies [DataDir], as guests see it now, into a real directory, and [Config.DataDirs] to their paths below

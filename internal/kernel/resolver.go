@@ -20,26 +20,38 @@ func (h *Host) Unresolved() []string { return slices.Clone(h.unresolved) }
 // Refused lists the first addresses that refused a connection from this host.
 func (h *Host) Refused() []netip.AddrPort { return slices.Clone(h.refused) }
 
+// Accepts reports whether a TCP listener would take a connection from another host to the address.
+func (h *Host) Accepts(to netip.AddrPort) bool { return h.net.Accepts(to) }
+
 func remember[T comparable](list *[]T, item T) {
 	if len(*list) < maxReported && !slices.Contains(*list, item) {
 		*list = append(*list, item)
 	}
 }
 
-func (h *Host) lookupHost(name string) (netip.Addr, bool) {
+// lookupHost returns the addresses of a name, or nil if it is unknown.
+func (h *Host) lookupHost(name string) []netip.Addr {
 	for _, known := range slices.Sorted(maps.Keys(h.config.Hosts)) {
 		if strings.EqualFold(known, name) {
-			return h.config.Hosts[known], true
+			return []netip.Addr{h.config.Hosts[known]}
 		}
 	}
-	if strings.EqualFold(name, "localhost") {
-		return netip.AddrFrom4([4]byte{127, 0, 0, 1}), true
+	for _, known := range slices.Sorted(maps.Keys(h.config.Aliases)) {
+		if strings.EqualFold(known, name) {
+			return h.config.Aliases[known]
+		}
 	}
-	return h.config.Addr, strings.EqualFold(name, h.config.Name) && h.config.Addr.IsValid()
+	switch {
+	case strings.EqualFold(name, "localhost"):
+		return []netip.Addr{netip.AddrFrom4([4]byte{127, 0, 0, 1})}
+	case strings.EqualFold(name, h.config.Name) && h.config.Addr.IsValid():
+		return []netip.Addr{h.config.Addr}
+	}
+	return nil
 }
 
-// Resolve is the name server of /etc/resolv.conf, which knows the names in /etc/hosts. Resolvers that bypass that file,
-// or ask for other records as gRPC does, would otherwise wait for a timeout.
+// Resolve is the name server of /etc/resolv.conf, which knows the aliases and the names in /etc/hosts. Resolvers that
+// bypass that file, or ask for other records as gRPC does, would otherwise wait for a timeout.
 func (e networkEnv) Resolve(query []byte) []byte {
 	var parser dnsmessage.Parser
 	header, err := parser.Start(query)
@@ -58,18 +70,20 @@ func (e networkEnv) Resolve(query []byte) []byte {
 		Questions: []dnsmessage.Question{question},
 	}
 	name := strings.TrimSuffix(question.Name.String(), ".")
-	addr, known := e.h.lookupHost(name)
-	switch wantsAddress := question.Type == dnsmessage.TypeA; {
-	case !known:
+	addrs, wantsAddress := e.h.lookupHost(name), question.Type == dnsmessage.TypeA
+	if addrs == nil {
 		reply.RCode = dnsmessage.RCodeNameError
 		if wantsAddress {
 			remember(&e.h.unresolved, name)
 		}
-	case wantsAddress && addr.Is4():
-		reply.Answers = []dnsmessage.Resource{{
-			Header: dnsmessage.ResourceHeader{Name: question.Name, Class: dnsmessage.ClassINET, TTL: 60},
-			Body:   &dnsmessage.AResource{A: addr.As4()},
-		}}
+	}
+	for _, addr := range addrs {
+		if wantsAddress && addr.Is4() {
+			reply.Answers = append(reply.Answers, dnsmessage.Resource{
+				Header: dnsmessage.ResourceHeader{Name: question.Name, Class: dnsmessage.ClassINET, TTL: 60},
+				Body:   &dnsmessage.AResource{A: addr.As4()},
+			})
+		}
 	}
 	packed, err := reply.Pack()
 	if err != nil {

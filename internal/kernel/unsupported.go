@@ -54,6 +54,9 @@ func (*Host) Dial(netip.AddrPort, func()) *Conn { return nil }
 // Listening returns the TCP ports that have a listener.
 func (*Host) Listening() []uint16 { return nil }
 
+// Accepts reports whether a TCP listener covers an address.
+func (*Host) Accepts(netip.AddrPort) bool { return false }
+
 // SetStalls replaces [Config.Stalls].
 func (*Host) SetStalls(Stalls) {}
 
@@ -78,6 +81,9 @@ func (*Host) Digest() uint64 { return 0 }
 // Export copies [DataDir] to a real directory.
 func (*Host) Export(string) error { return ErrUnavailable }
 
+// Exists reports whether guests would find a file at an absolute path.
+func (*Host) Exists(string) bool { return false }
+
 // ReadOnlyPaths returns the paths that guests could not write.
 func (*Host) ReadOnlyPaths() []string { return nil }
 
@@ -98,6 +104,9 @@ func (*Process) CloseStdin() {}
 
 // Signal sends a signal to the process.
 func (*Process) Signal(int) {}
+
+// KillSession ends the process and its descendants.
+func (*Process) KillSession() {}
 
 // Conn is a non-blocking TCP connection for Go code.
 type Conn struct{}

@@ -229,9 +229,10 @@ func (s *Socket) route(to netip.AddrPort) (flow, error) {
 		return flow{}, err
 	}
 	from, to := s.local.Addr(), s.stack.forward(to, s.udp)
-	if !s.stack.IsLocal(to.Addr()) {
+	switch local := s.stack.IsLocal(to.Addr()); {
+	case !local && !slices.Contains(s.stack.ExtraAddrs, from):
 		from = s.stack.addr
-	} else if from.IsUnspecified() {
+	case local && from.IsUnspecified():
 		from = to.Addr()
 	}
 	return flow{netip.AddrPortFrom(from, s.local.Port()), to}, nil

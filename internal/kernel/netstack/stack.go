@@ -49,6 +49,10 @@ type Stack struct {
 	// Forward, if set, returns the host that stands in for a loopback port on which no socket listens here. Sockets
 	// that are bound to a loopback address then also receive packets for the host's address.
 	Forward func(port uint16) (netip.Addr, bool)
+	// Redirect, if set, replaces the destination of a new connection or a datagram.
+	Redirect func(netip.AddrPort) netip.AddrPort
+	// ExtraAddrs are further addresses of the host.
+	ExtraAddrs []netip.Addr
 
 	traits traits
 	env    Env
@@ -70,7 +74,7 @@ func New(env Env, addr netip.Addr, seed uint64) *Stack {
 
 // IsLocal reports whether an address belongs to this host.
 func (n *Stack) IsLocal(a netip.Addr) bool {
-	return a == n.addr || isLoopback(a)
+	return a == n.addr || isLoopback(a) || slices.Contains(n.ExtraAddrs, a)
 }
 
 // Listening returns the TCP ports that have a listener, in order.
@@ -79,6 +83,9 @@ func (n *Stack) Listening() []uint16 {
 		return !slices.ContainsFunc(n.bound[port], (*Socket).Listening)
 	})
 }
+
+// Accepts reports whether a TCP listener covers a local address.
+func (n *Stack) Accepts(to netip.AddrPort) bool { return n.receiver(flow{local: to}, false) != nil }
 
 // Deliver handles an incoming packet.
 func (n *Stack) Deliver(p *Packet) {
@@ -151,6 +158,9 @@ func isLoopback(a netip.Addr) bool { return a == loopback || a == netip.IPv6Loop
 
 // forward returns the address that stands in for a destination.
 func (n *Stack) forward(to netip.AddrPort, udp bool) netip.AddrPort {
+	if n.Redirect != nil {
+		to = n.Redirect(to)
+	}
 	if n.Forward == nil || !isLoopback(to.Addr()) || n.receiver(flow{local: to}, udp) != nil {
 		return to
 	}

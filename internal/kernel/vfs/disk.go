@@ -33,7 +33,7 @@ func (f *FS) Load(disk Disk, paths ...string) (roots []*Inode) {
 	}
 	l := loader{f, f.drive.View(), map[*drive.File]*Inode{}}
 	for _, name := range paths {
-		roots = append(roots, l.load(f.drive.Root(name)))
+		roots = append(roots, l.load(f.drive.Root(f.DiskPrefix+name)))
 		f.Attach(name, roots[len(roots)-1])
 	}
 	return roots

@@ -82,6 +82,8 @@ type FS struct {
 
 	// Order selects the order in which writable directories are listed. 0 sorts them by name.
 	Order uint64
+	// DiskPrefix precedes the names of the drive's roots, so that several trees can share it.
+	DiskPrefix string
 	// Mapped, if set, is called when a stored file is mapped for writing.
 	Mapped func()
 	// Consulted, if set, is called before a real path is examined, or listed as a directory.

@@ -12,7 +12,6 @@ import (
 	"raftsim/internal/kernel"
 	"raftsim/raft"
 	"raftsim/raft/replica"
-	"raftsim/scenarios/internal/hosts/native"
 	"raftsim/scenarios/internal/hosts/serverclient"
 	"raftsim/scenarios/internal/hosts/serverfile"
 )
@@ -85,7 +84,7 @@ func (n *node) runSteps(steps []serverfile.Step, m *member, done func(error)) {
 	step, vars := &steps[0], n.vars()
 	maps.Copy(vars, m.captured)
 	vars["member"], vars["member_id"] = m.id.String(), strconv.Itoa(int(m.id))
-	vars["member_ip"] = native.Addr(m.id).String()
+	vars["member_ip"] = n.server.Layout.Main(m.id).Addr.String()
 	finished := func(ok bool, code int, output []byte) {
 		if !ok && !step.Accept.Matches(code, output) {
 			done(fmt.Errorf("failed with code %d: %.200q", code, bytes.TrimSpace(output)))

@@ -1,10 +1,12 @@
 package server
 
 import (
+	"net/netip"
 	"slices"
 
 	"raftsim/internal/wire"
 	"raftsim/raft"
+	"raftsim/raft/replica"
 	"raftsim/scenarios/internal/hosts/native"
 	"raftsim/scenarios/internal/hosts/serverfile"
 	"raftsim/sim"
@@ -45,6 +47,8 @@ type member struct {
 	joinedAs, disk raft.Incarnation
 	// captured outlives an attempt, because a repeated removal can no longer look the member up.
 	captured serverfile.Vars
+	// participated is set once the node has run Raft in any boot.
+	participated bool
 }
 
 // cluster is the state that the nodes of one run share. At most one membership change is pending at a time.
@@ -71,9 +75,12 @@ type cluster struct {
 	// decoder and tap are nil unless messages are decoded. The start-up check has no tap.
 	decoder *decoder
 	tap     *wire.Tap
-	// nodes holds the latest boot of each node, and listeners the node that last listened on a port.
+	// nodes holds the latest boot of each node, and listeners the address of the host that last listened on a port.
 	nodes     [sim.MaxNodes + 1]*node
-	listeners map[uint16]raft.NodeID
+	listeners map[uint16]netip.Addr
+	records   map[*serverfile.Placement]*hostRecord
+	// firstOptions are those of the first node that booted.
+	firstOptions replica.Options
 }
 
 func (c *cluster) elected(id raft.NodeID, term raft.Term) {
@@ -88,7 +95,9 @@ func (c *cluster) number() int64 {
 }
 
 func newCluster() *cluster {
-	c := &cluster{matched: map[raft.Role]bool{}, listeners: map[uint16]raft.NodeID{}}
+	c := &cluster{
+		matched: map[raft.Role]bool{}, listeners: map[uint16]netip.Addr{}, records: map[*serverfile.Placement]*hostRecord{},
+	}
 	for i := range c.members {
 		c.members[i] = member{id: raft.NodeID(i + 1), disk: raft.FirstIncarnation}
 	}
@@ -99,11 +108,12 @@ func newCluster() *cluster {
 // decoderSource returns the decoder of a run that starts with the given number of nodes, and its tap.
 type decoderSource func(nodes int) (*decoder, *wire.Tap)
 
-func clusterOf(env native.Env, nodes int, source decoderSource) *cluster {
+func clusterOf(env native.Env, o replica.Options, source decoderSource) *cluster {
 	type key struct{}
 	return env.Shared(key{}, func() any {
 		c := newCluster()
-		c.decoder, c.tap = source(nodes)
+		c.firstOptions = o
+		c.decoder, c.tap = source(len(o.Voters))
 		return c
 	}).(*cluster)
 }

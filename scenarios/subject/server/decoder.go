@@ -12,12 +12,13 @@ import (
 	"raftsim/internal/wire/record"
 	"raftsim/raft"
 	"raftsim/raft/replica"
-	"raftsim/scenarios/internal/hosts/native"
+	"raftsim/scenarios/internal/hosts/serverfile"
 	"raftsim/sim"
 )
 
 // decoder turns the TCP streams between the nodes of one run into Raft's messages. It implements [kernel.Tap].
 type decoder struct {
+	layout   *serverfile.Layout
 	schema   *framing.Schema
 	mapper   *mapping.Mapper
 	observer wire.Observer
@@ -69,9 +70,10 @@ func dialed(s kernel.Stream) kernel.Stream {
 	return s.Reverse()
 }
 
-// Opened implements [kernel.Tap].
+// Opened implements [kernel.Tap]. Connections with a service, or between the hosts of one node, are not decoded.
 func (d *decoder) Opened(out kernel.Stream) {
-	if out.Dialed && !d.off {
+	from, to := d.layout.NodeAt(out.From.Addr()), d.layout.NodeAt(out.To.Addr())
+	if out.Dialed && !d.off && from != to && to != raft.None {
 		d.lastID++
 		d.connections[out] = &connection{id: d.lastID, framer: framing.NewConn(d.schema)}
 	}
@@ -105,7 +107,7 @@ func (d *decoder) Closed(out kernel.Stream) {
 func (d *decoder) report(out kernel.Stream, records []record.Record, err error) {
 	c, dir := d.lookup(out)
 	s := &c.streams[dir]
-	link := mapping.Link{Conn: c.id, From: native.NodeAt(out.From.Addr()), To: native.NodeAt(out.To.Addr())}
+	link := mapping.Link{Conn: c.id, From: d.layout.NodeAt(out.From.Addr()), To: d.layout.NodeAt(out.To.Addr())}
 	for i := range records {
 		r := &records[i]
 		messages, err := d.mapper.Map(link, r)

@@ -42,7 +42,7 @@ func (s *server) checkOnce(ctx context.Context) error {
 		return err
 	}
 	key := []string{s.programs.Identity(), restrictions}
-	for _, command := range s.Commands() {
+	for _, command := range s.allCommands() {
 		for _, word := range *command {
 			key = append(key, word.Text)
 		}

@@ -12,7 +12,6 @@ import (
 	"raftsim/internal/wire"
 	"raftsim/internal/wire/mapping"
 	"raftsim/raft"
-	"raftsim/scenarios/internal/hosts/native"
 	"raftsim/scenarios/internal/hosts/serverfile"
 	"raftsim/scenarios/subject"
 	"raftsim/sim"
@@ -33,13 +32,13 @@ func (s *server) newDecoder(nodes int) (*decoder, *wire.Tap) {
 		return nil, nil
 	}
 	dialect := *p.Dialect
-	if dialect.Bootstrap >= startupNodes { // one entry per founding member, as in etcd
-		dialect.Bootstrap += int64(nodes - startupNodes)
+	if tried := s.StartupNodes(); dialect.Bootstrap >= int64(tried) { // one entry per founding member, as in etcd
+		dialect.Bootstrap += int64(nodes - tried)
 	}
 	dialect.Joins = dialect.Joins || s.Voters > 0 && nodes > s.Voters // the initial voters are then unknown, too
 	tap := wire.NewTap(&dialect)
 	return &decoder{
-		schema: s.schema, mapper: p.Learned.NewMapper(s.mappingOptions()), observer: tap,
+		layout: s.Layout, schema: s.schema, mapper: p.Learned.NewMapper(s.mappingOptions()), observer: tap,
 		connections: map[kernel.Stream]*connection{},
 		foreign:     func(port uint16, _ error) bool { return slices.Contains(p.Foreign, port) },
 	}, tap
@@ -69,7 +68,7 @@ func (u *startup) listen() {
 		return
 	}
 	u.decoder = &decoder{
-		schema: u.schema, mapper: mapping.New(u.mappingOptions()), observer: &u.listener,
+		layout: u.Layout, schema: u.schema, mapper: mapping.New(u.mappingOptions()), observer: &u.listener,
 		connections: map[kernel.Stream]*connection{},
 		foreign: func(port uint16, err error) bool {
 			u.foreign[port] = err
@@ -85,14 +84,15 @@ func (l *listener) Off(reason string)         { l.trouble = reason }
 
 // nodeNamed returns the node that a message means by a name or an address, or [raft.None].
 func (s *server) nodeNamed(name string) raft.NodeID {
-	if address, err := netip.ParseAddrPort(name); err == nil && native.NodeAt(address.Addr()) != raft.None {
-		return native.NodeAt(address.Addr())
-	}
 	host, _, _ := strings.Cut(name, ":")
-	for id := raft.NodeID(1); id <= sim.MaxNodes; id++ {
-		vars := identity(id)
-		if host == vars["name"] || host == vars["ip"] || s.Peer != nil && s.Peer.Expand(vars) == name ||
-			slices.Contains(serverfile.ExpandAll(s.Hostnames, vars), host) {
+	if addr, err := netip.ParseAddr(host); err == nil && s.Layout.NodeAt(addr) != raft.None {
+		return s.Layout.NodeAt(addr)
+	}
+	if p := s.Layout.Named(host); p != nil {
+		return p.Node
+	}
+	for id := raft.NodeID(1); s.Peer != nil && int(id) <= s.Layout.MaxNodes(); id++ {
+		if s.Peer.Expand(s.identity(id)) == name {
 			return id
 		}
 	}

@@ -20,6 +20,12 @@ func load(name string, args []string) (*server, error) {
 	if err != nil {
 		return nil, err
 	}
+	return loadText(name, src, dir, args)
+}
+
+// loadText is like load for a server file that has been read or generated. name appears in errors, and the paths in
+// from start at its directory. All other relative paths start at dir, which may be empty.
+func loadText(name string, src []byte, dir string, args []string) (_ *server, err error) {
 	s := &server{args: slices.Clone(args)}
 	if s.File, err = serverfile.Parse(name, src); err != nil {
 		return nil, err
@@ -30,11 +36,7 @@ func load(name string, args []string) (*server, error) {
 	if s.programs, err = native.NewPrograms(dir); err != nil {
 		return nil, err
 	}
-	var commands []*[]serverfile.Template
-	for _, p := range s.Layout.Descriptions() {
-		commands = append(commands, p.Commands()...)
-	}
-	for _, command := range append(commands, s.Commands()...) {
+	for _, command := range s.allCommands() {
 		if err := s.resolve(command); err != nil {
 			if dir == "" {
 				return nil, err
@@ -47,12 +49,23 @@ func load(name string, args []string) (*server, error) {
 	if err := s.loadSchema(name, dir); err != nil {
 		return nil, err
 	}
-	for _, g := range s.Files {
-		if g.From != nil {
-			s.programs.Hash([]byte(g.Text.Text))
+	for _, p := range s.Layout.Descriptions() {
+		for _, g := range p.Files {
+			if g.From != nil {
+				s.programs.Hash([]byte(g.Text.Text))
+			}
 		}
 	}
 	return s, nil
+}
+
+// allCommands returns every command line that may run, starting with that of n1.
+func (s *server) allCommands() []*[]serverfile.Template {
+	var commands []*[]serverfile.Template
+	for _, p := range s.Layout.Descriptions() {
+		commands = append(commands, p.Commands()...)
+	}
+	return append(commands, s.Commands()...)
 }
 
 // source returns the text of a server file and its directory, which is empty for a built-in file.

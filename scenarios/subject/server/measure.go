@@ -7,6 +7,7 @@ import (
 	"raftsim/internal/wire"
 	"raftsim/raft"
 	"raftsim/scenarios/subject"
+	"raftsim/sim"
 )
 
 const (
@@ -21,18 +22,19 @@ const (
 
 // stopwatch times the messages of the start-up check.
 type stopwatch struct {
+	nodes raft.NodeID
 	// leader leads term, the highest that has had a leader.
 	leader raft.NodeID
 	term   int64
 	// heard is when each node last received a leader's message, and campaigned when it last asked for a vote.
-	heard, campaigned [startupNodes + 1]time.Duration
+	heard, campaigned [sim.MaxNodes + 1]time.Duration
 	// lastCampaign is when any node last asked for a vote.
 	lastCampaign time.Duration
 	// beat is when the leader last sent each node a message, and gaps holds the intervals.
-	beat [startupNodes + 1]time.Duration
+	beat [sim.MaxNodes + 1]time.Duration
 	gaps []time.Duration
 	// silence is the time from each node's last message of a leader to its next campaign.
-	silence [startupNodes + 1]time.Duration
+	silence [sim.MaxNodes + 1]time.Duration
 }
 
 func (w *stopwatch) sent(m *wire.Message, now time.Duration) {
@@ -69,7 +71,7 @@ func (u *startup) await(condition func() bool) bool {
 // measureHeartbeat returns the median interval between the messages of an idle leader, or 0.
 func (u *startup) measureHeartbeat() time.Duration {
 	w := &u.stopwatch
-	w.gaps, w.beat = nil, [startupNodes + 1]time.Duration{}
+	w.gaps, w.beat = nil, [sim.MaxNodes + 1]time.Duration{}
 	if !u.await(func() bool { return len(w.gaps) >= heartbeatSamples }) {
 		return 0
 	}
@@ -81,7 +83,7 @@ func (u *startup) measureHeartbeat() time.Duration {
 func (u *startup) measureElections(count int) []time.Duration {
 	var samples []time.Duration
 	w := &u.stopwatch
-	for follower := raft.NodeID(1); len(samples) < count; follower = follower%startupNodes + 1 {
+	for follower := raft.NodeID(1); len(samples) < count; follower = follower%w.nodes + 1 {
 		healed := u.world.Now()
 		if !u.await(func() bool { return w.followed(max(healed, w.lastCampaign)) }) {
 			break
@@ -102,7 +104,7 @@ func (u *startup) measureElections(count int) []time.Duration {
 
 // followed reports whether all followers have heard from a leader after the given time.
 func (w *stopwatch) followed(after time.Duration) bool {
-	for id := raft.NodeID(1); id <= startupNodes; id++ {
+	for id := raft.NodeID(1); id <= w.nodes; id++ {
 		if id != w.leader && w.heard[id] <= after {
 			return false
 		}

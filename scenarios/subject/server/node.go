@@ -2,10 +2,8 @@ package server
 
 import (
 	"fmt"
-	"net/netip"
 	"time"
 
-	"raftsim/internal/kernel"
 	"raftsim/internal/wire"
 	"raftsim/raft"
 	"raftsim/raft/replica"
@@ -21,21 +19,16 @@ const (
 	maxStagger = 200 * time.Millisecond
 	// joinPoll is how often a node that is not a member checks whether it has been added.
 	joinPoll = 20 * time.Millisecond
-	// restartDelay passes between an exit by design and the next start.
-	restartDelay = 250 * time.Millisecond
 )
 
-// node is one boot of a host, with the server and its client.
+// node is one boot of a node's hosts, with its client.
 type node struct {
-	*native.Host
-	server  *server
-	cluster *cluster
+	// host is the main host, and the first of hosts.
+	*host
+	hosts   []*host
 	options replica.Options
-	// names resolves host names for the client.
-	names map[string]netip.Addr
 
-	// process is nil while the server is not running. retiming is set while it is being killed for new timeouts.
-	process  *kernel.Process
+	// retiming is set while the daemons are being killed for new timeouts.
 	retiming bool
 	down     bool
 
@@ -43,8 +36,8 @@ type node struct {
 	client    serverclient.Client
 	// lastError is the reason for the latest failed request.
 	lastError error
-	// served is set once a request has succeeded.
-	served bool
+	// served is set once a request has succeeded. An exit of a daemon clears only servedSinceStart.
+	served, servedSinceStart bool
 
 	// logged is the state according to the server's log, and observed the state that the checker has seen.
 	logged          state
@@ -71,81 +64,76 @@ func (s *server) boot(id raft.NodeID, env replica.Env, o replica.Options) (repli
 }
 
 func (s *server) bootNode(id raft.NodeID, env replica.Env, o replica.Options, source decoderSource) (*node, error) {
-	host, err := native.NewHost(id, env)
+	machine, err := native.NewHost(id, env)
 	if err != nil {
 		return nil, err
 	}
-	n := &node{Host: host, server: s, options: o, logged: state{role: raft.Follower}}
-	n.cluster = clusterOf(host.Env, len(o.Voters), source)
-	if s.Disk.Text == "posix" {
-		host.Env.Drive().POSIX = true
-	}
-	n.cluster.booted(id, n.Incarnation(), o.Voters)
-	if err := host.PowerOn(s.programs, n.configure); err != nil {
+	if limit := s.Layout.MaxNodes(); int(id) > limit {
+		err := fmt.Errorf("%s has addresses and commands for only %d nodes; use a smaller cluster", s.Name.Text, limit)
+		machine.Abort(err)
 		return nil, err
 	}
-	n.cluster.nodes[id] = n
-	n.transport = &serverclient.Transport{Host: clientHost{host.Kernel}, Names: n.names}
+	n := &node{options: o, logged: state{role: raft.Follower}}
+	c := clusterOf(machine.Env, o, source)
+	if s.Disk.Text == "posix" {
+		machine.Env.Drive().POSIX = true
+	}
+	c.booted(id, raft.FirstIncarnation+raft.Incarnation(machine.Env.Wipes()), o.Voters)
+	for _, spec := range s.Layout.Hosts(id) {
+		if !spec.IsMain() {
+			machine = n.AddHost(spec.Name)
+		}
+		h, err := c.powerOn(s, machine, spec, n)
+		if err != nil {
+			return nil, err
+		}
+		n.hosts = append(n.hosts, h)
+	}
+	c.nodes[id] = n
+	n.transport = &serverclient.Transport{Host: clientHost{n.Kernel}, Names: n.names}
 	if n.Pristine() && !n.joins() {
-		n.Kernel.After(time.Duration(id-1)*min(o.Timeouts.ElectionMin/5, maxStagger), n.scheduleStart)
+		n.after(time.Duration(id-1)*min(o.Timeouts.ElectionMin/5, maxStagger), n.scheduleStart)
 	} else {
 		n.scheduleStart()
 	}
-	return n, nil
+	return n, n.bootServices()
 }
 
+// bootServices boots the hosts that are no node, with the first node of a run.
+func (n *node) bootServices() error {
+	for _, spec := range n.server.Layout.Services {
+		if n.cluster.host(spec) != nil {
+			continue
+		}
+		h, err := n.cluster.powerOn(n.server, n.NewService(spec.Name), spec, nil)
+		if err != nil {
+			return err
+		}
+		h.after(1+h.startDelay(), h.launch) // after the boots of all nodes at this instant
+	}
+	return nil
+}
+
+func (h *host) startDelay() time.Duration {
+	return time.Duration(h.Env.Draw("server start", uint64(maxStartDelay)))
+}
+
+// scheduleStart starts the daemons of all the node's hosts after a short delay.
 func (n *node) scheduleStart() {
-	n.Kernel.After(time.Duration(n.Env.Draw("server start", uint64(maxStartDelay))), n.startServer)
+	for _, h := range n.hosts {
+		h.after(h.startDelay(), func() { n.whenAdmitted(h, h.launch) })
+	}
 }
 
 // joins reports whether the node joins a running cluster instead of founding one.
 func (n *node) joins() bool { return n.options.Voters == nil }
 
-func (n *node) startServer() {
-	if !n.admitted() {
-		n.Kernel.After(joinPoll, n.startServer)
-		return
-	}
-	output := &native.Tail{}
-	line := func(line string) {
-		output.Add(line)
-		n.Log(line)
-		n.matchRole(line)
-	}
-	stdout, stderr := &native.Lines{Each: line}, &native.Lines{Each: line}
-	n.process = n.start(kernel.Command{
-		// A console loop would spin at the end of its input, so standard input stays open.
-		Args: n.commandLine(), Stdin: true, Stdout: stdout.Add, Stderr: stderr.Add,
-		Exited: func(exit kernel.Exit) {
-			stdout.Flush()
-			stderr.Flush()
-			n.serverExited(&native.ExitError{Program: n.server.Name.Text, Exit: exit, Output: output})
-		},
-	})
-}
-
-func (n *node) serverExited(err *native.ExitError) {
-	n.logged.role, n.process = raft.Follower, nil
-	if d := n.cluster.decoder; d != nil {
-		d.states[n.ID] = state{}
-		n.cluster.tap.Restarted(n.ID)
-	}
-	switch status, restart := n.cluster.member(n.ID).status, n.server.Log.Restart; {
-	case n.retiming:
-		n.retiming = false
-		n.scheduleStart()
-	case status == absent || status == removing:
-		n.Log("raftsim: the removed server has exited")
-	case restart != nil && err.Output.Contains(restart.Regexp):
-		n.Log("raftsim: restarting the server")
-		n.Kernel.After(restartDelay, n.startServer)
-	case err.Exit.Code == 0 && n.Env.World().Boots(n.ID) == 1 && !n.served && (n.Pristine() || !n.server.checked):
-		n.Abort(fmt.Errorf("%w; the server must stay in the foreground, so a script should start it with exec", err))
-	case n.Pristine() && !n.served:
-		hint := "check the command line and the scenario's timeouts"
-		n.Abort(fmt.Errorf("%w; %s (the program is %s)", err, hint, n.server.programs.Main()))
-	default:
-		n.Crashed(err)
+// whenAdmitted calls start on one of the node's hosts once the node is a member.
+func (n *node) whenAdmitted(h *host, start func()) {
+	if n.admitted() {
+		start()
+	} else {
+		h.after(joinPoll, func() { n.whenAdmitted(h, start) })
 	}
 }
 
@@ -154,6 +142,7 @@ func (n *node) WireTap() *wire.Tap { return n.cluster.tap }
 
 // Close is a crash.
 func (n *node) Close() error {
+	n.noteParticipation()
 	n.down = true
 	if d := n.cluster.decoder; d != nil {
 		d.powerless = n.Env.World().Disk(n.ID).Unsynced != sim.FateKept

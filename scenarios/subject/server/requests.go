@@ -31,7 +31,9 @@ func (n *node) send(from replica.ClientID, q kv.Request) {
 	n.client.Do(q, func(reply serverclient.Reply) {
 		n.logResponse(&q, reply.Raw)
 		n.lastError = reply.Err
-		n.served = n.served || reply.Err == nil
+		if reply.Err == nil {
+			n.served, n.servedSinceStart = true, true
+		}
 		reply.Session, reply.Seq = q.Session, q.Seq
 		n.Env.Answer(from, &reply.Response)
 	})
@@ -66,7 +68,7 @@ func (n *node) newClient() serverclient.Client {
 }
 
 func (n *node) address(template *serverfile.Template) netip.AddrPort {
-	address, err := n.transport.Resolve(template.Expand(identity(n.ID)))
+	address, err := n.transport.Resolve(template.Expand(n.spec.Identity()))
 	if err != nil {
 		n.Abort(fmt.Errorf("line %d of the server file: %w", template.Line, err))
 	}

@@ -39,6 +39,8 @@ type server struct {
 	// methods are those of the gRPC client.
 	methods serverclient.Methods
 
+	// surveying is set during a trial run in which any host may exit.
+	surveying bool
 	// checked is set once the start-up check has passed, and found holds its results.
 	checked bool
 	found   findings

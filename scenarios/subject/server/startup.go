@@ -5,23 +5,19 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net/netip"
 	"slices"
 	"strings"
 	"time"
 
-	"raftsim/internal/printable"
 	"raftsim/internal/wire"
 	"raftsim/raft"
 	"raftsim/raft/replica"
 	"raftsim/scenarios/internal/engine/workload"
-	"raftsim/scenarios/internal/hosts/native"
 	"raftsim/scenarios/internal/hosts/serverclient"
 	"raftsim/sim"
 )
 
 const (
-	startupNodes = 3
 	// startupPoll is how often the start-up check looks at the cluster.
 	startupPoll = 200 * time.Millisecond
 	// maxStartupLog bounds the lines that are kept from the beginning of the log, and again from its end.
@@ -50,11 +46,16 @@ func (s *server) check(ctx context.Context) error {
 		u.learnMissing()
 		n := u.suspect()
 		problem := u.diagnose(n)
+		if waiting := u.waitingHost(); waiting != nil {
+			n, problem = waiting.node, u.explainWait(waiting)
+		} else if silent := u.silentNode(); problem != nil && silent != nil {
+			n, problem = silent, errSilent(silent.spec)
+		}
 		if problem == nil {
 			return u.finish()
 		}
-		if u.world.Now() >= deadline {
-			n.Abort(fmt.Errorf("after %v, %w", deadline, problem))
+		if u.world.Now() >= deadline+u.orderAllowance() {
+			n.Abort(fmt.Errorf("after %v, %w", u.world.Now().Round(time.Second), problem))
 		}
 	}
 	return u.failure()
@@ -67,12 +68,13 @@ func (u *startup) begin() {
 		Seed: 1, Link: link, ClientLink: link, Disk: sim.Disk{SyncLatency: latency},
 		Hooks: sim.Hooks{Log: func(_ raft.NodeID, line string) { u.log.add(u.world.Now(), line) }},
 	})
+	u.stopwatch.nodes = raft.NodeID(u.StartupNodes())
 	u.listen()
 	source := func(int) (*decoder, *wire.Tap) { return u.decoder, nil }
 	options := replica.Options{
 		Timeouts: raft.Timeouts{ElectionMin: time.Second / 2, ElectionMax: time.Second, Heartbeat: time.Second / 10},
 	}
-	for range startupNodes {
+	for range u.StartupNodes() {
 		options.Voters = append(options.Voters, u.world.AddNode(func(id raft.NodeID, env sim.Env) (sim.Process, error) {
 			n, err := u.bootNode(id, env, options, source)
 			if err != nil {
@@ -82,7 +84,7 @@ func (u *startup) begin() {
 			return n, nil
 		}))
 	}
-	u.trial = workload.StartTrial(u.world, startupNodes, u.found.Operations, func(id raft.NodeID) error {
+	u.trial = workload.StartTrial(u.world, u.StartupNodes(), u.found.Operations, func(id raft.NodeID) error {
 		return u.cluster.nodes[id].lastError
 	})
 }
@@ -124,7 +126,7 @@ func (u *startup) learnMissing() {
 		return
 	}
 	u.found.Missing = response.Reason
-	for _, n := range u.cluster.nodes[1 : startupNodes+1] {
+	for _, n := range u.cluster.nodes[1 : u.StartupNodes()+1] {
 		n.client = nil
 	}
 }
@@ -134,8 +136,6 @@ func (u *startup) trialProblem(ports []uint16) error {
 	p := u.problem()
 	err := fmt.Errorf("a %s still fails: %w", p.Step, p.Err)
 	switch {
-	case len(ports) == 0:
-		return errors.New("the server is not listening on any TCP port")
 	case p.Err == nil:
 		return errors.New("no request was answered")
 	case errors.Is(err, serverclient.ErrNotSent):
@@ -152,13 +152,13 @@ func (u *startup) trialProblem(ports []uint16) error {
 func (u *startup) diagnose(n *node) error {
 	switch {
 	case !u.trial.Done():
-		return u.trialProblem(n.Kernel.Listening())
+		return u.trialProblem(n.listening())
 	case u.Log.Leader != nil && !n.cluster.matched[raft.Leader]:
 		return fmt.Errorf("no output matches log.leader (line %d)", u.Log.Leader.Line)
 	case !u.Client.Present() && u.Log.Leader == nil && u.undecoded() != nil:
 		return fmt.Errorf("there is nothing to check: the file has no client and no log.leader, and %w", u.undecoded())
 	case !u.Client.Present() && u.undecoded() == nil && !u.stopwatch.followed(0):
-		return errors.New("no leader has reached both other nodes")
+		return errors.New("no leader has reached all other nodes")
 	}
 	return nil
 }
@@ -166,6 +166,7 @@ func (u *startup) diagnose(n *node) error {
 // finish completes a check that has passed.
 func (u *startup) finish() error {
 	u.found.Operations = u.trial.Have
+	u.noteHosts()
 	// Some servers log a role only when they lose another, which takes a fault.
 	if p := u.Log.Follower; p != nil && !u.cluster.matched[raft.Follower] {
 		u.notef("log.follower (line %d) matched no output without faults", p.Line)
@@ -183,50 +184,6 @@ func (u *startup) finish() error {
 
 func (u *startup) interrupted() error {
 	return fmt.Errorf("the start-up check of %s was interrupted: %w", u.Name.Text, context.Cause(u.ctx))
-}
-
-// obstacles names what the nodes have tried in vain, with the key of the server file that may help.
-func (u *startup) obstacles() string {
-	var refused, unresolved, readOnly []string
-	remedy := "check the ports"
-	for id := raft.NodeID(1); u.cluster != nil && id <= startupNodes; id++ {
-		n := u.cluster.nodes[id]
-		if n == nil {
-			continue
-		}
-		for _, address := range n.Kernel.Refused() {
-			if u.listens(n, address) {
-				continue // it had not started yet
-			}
-			refused = append(refused, address.String())
-			if native.NodeAt(address.Addr()) == raft.None && !u.SharesLocalhost() {
-				remedy = "if those are other nodes, set localhost: shared"
-			}
-		}
-		unresolved = append(unresolved, n.Kernel.Unresolved()...)
-		readOnly = append(readOnly, n.Kernel.ReadOnlyPaths()...)
-	}
-	readOnly = slices.DeleteFunc(readOnly, func(path string) bool { return strings.Contains(path, "__pycache__") })
-	return obstacle("refused connections", refused, remedy) +
-		obstacle("unresolved names", unresolved, "see hostnames") + obstacle("read-only paths", readOnly, "see data")
-}
-
-// listens reports whether an address, as a node sees it, has a listener.
-func (u *startup) listens(from *node, address netip.AddrPort) bool {
-	to := native.NodeAt(address.Addr())
-	return slices.ContainsFunc(u.cluster.nodes[:], func(n *node) bool {
-		meant := n != nil && (n.ID == to || to == raft.None && (n == from || u.SharesLocalhost()))
-		return meant && slices.Contains(n.Kernel.Listening(), address.Port())
-	})
-}
-
-func obstacle(kind string, items []string, remedy string) string {
-	const shown = 6
-	items = slices.Compact(slices.Sorted(slices.Values(items)))
-	if len(items) == 0 {
-		return ""
-	}
-	return fmt.Sprintf("\n%s: %s (%s)", kind, printable.Text(strings.Join(items[:min(len(items), shown)], ", ")), remedy)
 }
 
 // startupError is the failure of a start-up check.
@@ -250,7 +207,11 @@ func (u *startup) failure() error {
 		cause, output = fmt.Errorf("%v: %w", f.Node, f.Err), crash.Stack()
 	}
 	if output != "" {
-		output = fmt.Sprintf("\nlast output of %v:\n    %s", f.Node, strings.ReplaceAll(output, "\n", "\n    "))
+		source := "the service"
+		if f.Node != raft.None {
+			source = f.Node.String()
+		}
+		output = fmt.Sprintf("\nlast output of %s:\n    %s", source, strings.ReplaceAll(output, "\n", "\n    "))
 	}
 	err := fmt.Errorf("%s does not work without faults: %w%s%s", u.Name.Text, cause, u.obstacles(), output)
 	return &startupError{err, u.log.String()}

@@ -2,11 +2,11 @@ package server
 
 import (
 	"cmp"
-	"syscall"
 	"time"
 
 	"raftsim/raft"
 	"raftsim/raft/replica"
+	"raftsim/scenarios/internal/hosts/native"
 )
 
 // raftsim cannot reach into a server's timers. This file produces the same effects from outside.
@@ -29,10 +29,13 @@ func (n *node) SetTimeouts(t replica.Timeouts) {
 		ElectionMin: cmp.Or(t.ElectionMin, old.ElectionMin), ElectionMax: cmp.Or(t.ElectionMax, old.ElectionMax),
 		Heartbeat: cmp.Or(t.Heartbeat, old.Heartbeat),
 	}
-	if n.process != nil && n.options.Timeouts != old {
+	if n.running() && !n.retiming && n.options.Timeouts != old {
 		n.Log("raftsim: restarting the server with new timeouts")
 		n.retiming = true
-		n.process.Signal(int(syscall.SIGKILL))
+		n.stop(false, func([]*native.ExitError) {
+			n.retiming = false
+			n.scheduleStart()
+		})
 	}
 }
 

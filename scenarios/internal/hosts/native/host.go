@@ -27,22 +27,33 @@ const (
 // stalls delays a thread now and then, briefly enough for every scenario's deadlines.
 func stalls() kernel.Stalls { return kernel.Stalls{OneIn: 500, Max: 2 * time.Millisecond} }
 
-// Host is one boot of a node. A subject embeds it and adds Request to obtain a [replica.Process].
+// Host is one boot of a simulated computer. A subject embeds a node's main host, and adds Request to obtain a
+// [replica.Process]. [Host.AddHost] and [Host.NewService] create the other kinds.
 type Host struct {
-	ID         raft.NodeID
+	// ID is [raft.None] for a service.
+	ID raft.NodeID
+	// Name is empty for a node's main host.
+	Name       string
 	Env        Env
 	Kernel     *kernel.Host
 	simulation *simulation
-	// Label, if set, wraps each outgoing packet. The receiving process must unwrap it for [Host.Receive].
+	// Label, if set, wraps each packet for another node. The receiving process must unwrap it for [Host.Receive].
 	Label func(*kernel.Packet) replica.Message
+	// Locate, if set, replaces [NodeAt].
+	Locate func(netip.Addr) raft.NodeID
+
+	// index is the host's place in its group, and number that of a service among all services.
+	group         *group
+	index, number int
+	wakeAt        time.Duration
+	addrs         []netip.Addr
+	unreachable   []netip.AddrPort
 
 	dataDirs []string
-	// warnings are those of this and earlier boots.
-	warnings []string
 	// output holds the latest lines of all programs on the host.
-	output            Tail
-	closed, contacted bool
-	earlierFaults     uint64
+	output        Tail
+	closed        bool
+	earlierFaults uint64
 }
 
 // Boot powers a node on and loads its disk.
@@ -61,6 +72,7 @@ func NewHost(id raft.NodeID, nodeEnv replica.Env) (*Host, error) {
 		return nil, errors.New("native programs run only in the simulator")
 	}
 	h := &Host{ID: id, Env: env, earlierFaults: env.World().DiskFaults(id)}
+	(&group{env: env}).add(h)
 	var err error
 	if h.simulation, err = simulationOf(env); err != nil {
 		h.Abort(err)
@@ -77,78 +89,65 @@ func (h *Host) PowerOn(programs *Programs, configure func(*kernel.Config)) (err 
 	}
 	config := kernel.Config{
 		Name: h.ID.String(), Addr: Addr(h.ID), Hosts: names, Mounts: programs.mounts, Stalls: stalls(),
-		Disk: h.Env, Consulted: programs.Consulted,
+		Consulted: programs.Consulted,
+	}
+	env := kernelEnv{h.Env, h}
+	if !h.IsService() {
+		config.Disk, config.DiskPrefix = env, h.diskPrefix()
 	}
 	configure(&config)
-	h.dataDirs = config.DataDirs
-	h.Kernel, err = bootReporting(h.simulation.machine, kernelEnv{h.Env, h}, config, &h.simulation.assertions, h.ID, h.Warn)
-	if err != nil {
+	h.dataDirs, h.addrs = config.DataDirs, append([]netip.Addr{config.Addr}, config.ExtraAddrs...)
+	if h.Kernel, err = bootReporting(h.simulation.machine, env, config, &h.simulation.assertions, h.ID, h.Warn); err != nil {
 		h.Abort(err)
 		return err
 	}
-	if earlier := h.simulation.hosts[h.ID]; earlier != nil {
-		h.warnings = earlier.warnings
+	if h.Name == "" {
+		h.simulation.hosts[h.ID] = h
 	}
-	h.simulation.hosts[h.ID] = h
 	return nil
 }
 
-// kernelEnv adapts a node's environment to [kernel.Env].
-type kernelEnv struct {
-	Env
-	host *Host
+// diskPrefix separates the host's directories from those of the node's other hosts.
+func (h *Host) diskPrefix() string {
+	if h.Name == "" {
+		return ""
+	}
+	return "/" + h.Name + ":"
 }
 
-func (e kernelEnv) SetTimer(at time.Duration) { e.Env.SetTimer(wakeTimer, at) }
-
-func (e kernelEnv) Send(p *kernel.Packet) {
-	switch to := NodeAt(p.To.Addr()); {
-	case to == raft.None || int(to) > e.World().Nodes():
-	case e.host.Label != nil:
-		e.Env.Send(to, e.host.Label(p))
-	default:
-		e.Env.Send(to, p)
+// String returns the host's name in logs and errors: n1, "n1 NAME" for a further host, or the name of a service.
+func (h *Host) String() string {
+	switch {
+	case h.IsService():
+		return h.Name
+	case h.Name == "":
+		return h.ID.String()
 	}
-}
-
-// NodeAt is the inverse of [Addr]. It returns [raft.None] for any other address.
-func NodeAt(addr netip.Addr) raft.NodeID {
-	if id := raft.NodeID(addr.As16()[15]); addr == Addr(id) {
-		return id
-	}
-	return raft.None
+	return h.ID.String() + " " + h.Name
 }
 
 // Receive implements [replica.Process].
 func (h *Host) Receive(_ raft.NodeID, m replica.Message) {
 	if p, ok := m.(*kernel.Packet); ok {
-		h.contacted = h.contacted || len(p.Data) > 0
-		h.Kernel.Deliver(p)
-		h.afterRun()
+		h.group.deliver(p)
 	}
 }
 
-// Pristine reports whether the node has seen neither a crash, nor a disk error, nor data from another host. A program
-// that exits in this state was started wrongly.
+// Pristine reports whether the node has seen neither a crash, nor a disk error, nor data from outside. A program that
+// exits in this state was started wrongly.
 func (h *Host) Pristine() bool {
 	w := h.Env.World()
-	return w.Boots(h.ID) == 1 && w.DiskFaults(h.ID) == 0 && !h.contacted
+	return w.Boots(h.ID) == 1 && w.DiskFaults(h.ID) == 0 && !h.group.contacted
 }
 
 // Timer implements [replica.Process].
-func (h *Host) Timer(replica.TimerID) {
-	h.Kernel.Wake()
-	h.afterRun()
-}
+func (h *Host) Timer(replica.TimerID) { h.group.wake() }
 
 // TimerName names the host's only timer in traces. It serves all threads and TCP connections.
 func (*Host) TimerName() string { return "kernel timer" }
 
 // Synced implements [replica.Process].
-func (h *Host) Synced(ticket wal.SyncTicket, err error) {
-	h.Kernel.Synced(uint64(ticket), err)
-	h.afterRun()
-}
+func (h *Host) Synced(ticket wal.SyncTicket, err error) { h.group.synced(ticket, err) }
 
 // afterRun adds the guests' output to the fingerprint, so that two runs differ from the first differing byte on.
 func (h *Host) afterRun() {
@@ -160,35 +159,44 @@ func (h *Host) afterRun() {
 
 // Close is a crash. If the disk keeps unsynced writes, only the processes die and their peers see connections close.
 // Otherwise the power fails, and the peers hear nothing.
-func (h *Host) Close() error {
-	if w := h.Env.World(); !h.closed && !w.Stopped() && w.Disk(h.ID).Unsynced == sim.FateKept {
-		h.Kernel.Kill()
+func (h *Host) Close() (err error) {
+	w := h.Env.World()
+	for _, member := range h.group.running() {
+		if !member.closed && !w.Stopped() && w.Disk(h.ID).Unsynced == sim.FateKept {
+			member.Kernel.Kill()
+		}
+		member.closed = true
+		err = errors.Join(err, member.Kernel.Close())
 	}
-	h.closed = true
-	return h.Kernel.Close()
+	return err
 }
 
-// Log adds a line to the node's log.
+// Log adds a line to the log of the run.
 func (h *Host) Log(line string) {
 	h.output.Add(line)
-	if h.Env.Logging() {
-		h.Env.Log(h.ID.String() + " " + line)
+	switch {
+	case !h.Env.Logging():
+	case h.Name == "":
+		h.Env.Log(h.String() + " " + line)
+	default:
+		h.Env.Log(h.String() + ": " + line)
 	}
 }
 
-// Warn adds a line to the node's log, and once to the result of the run.
+// Warn adds a line to the log, and once to the result of the run.
 func (h *Host) Warn(text string) {
 	h.Log("raftsim: " + text)
-	if text = h.ID.String() + ": " + text; !slices.Contains(h.warnings, text) && len(h.warnings) < maxWarnings {
-		h.warnings = append(h.warnings, text)
+	warnings := h.simulation.warnings[h.ID]
+	if text = h.String() + ": " + text; !slices.Contains(warnings, text) && len(warnings) < maxWarnings {
+		h.simulation.warnings[h.ID] = append(warnings, text)
 	}
 }
 
-// Warnings returns the lines that the nodes have passed to [Host.Warn].
+// Warnings returns the lines that have been passed to [Host.Warn].
 func (s *simulation) Warnings() []string {
 	var all []string
-	for _, id := range slices.Sorted(maps.Keys(s.hosts)) {
-		all = append(all, s.hosts[id].warnings...)
+	for _, id := range slices.Sorted(maps.Keys(s.warnings)) {
+		all = append(all, s.warnings[id]...)
 	}
 	return all
 }
@@ -199,7 +207,7 @@ func (h *Host) Abort(err error) {
 		err = fmt.Errorf("%w (it tried system calls that raftsim does not support: %s)",
 			err, strings.Join(h.Kernel.Unsupported(), ", "))
 	}
-	h.Env.Abort(fmt.Errorf("%v: %w", h.ID, err), h.output.String())
+	h.Env.Abort(fmt.Errorf("%v: %w", h, err), h.output.String())
 }
 
 // Crashed reports that the program under test ended by itself. That is a violation, unless the disk has failed or an

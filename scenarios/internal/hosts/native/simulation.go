@@ -2,6 +2,7 @@
 package native
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -9,6 +10,7 @@ import (
 	"net/netip"
 	"path/filepath"
 	"slices"
+	"time"
 
 	"raftsim/internal/kernel"
 	"raftsim/raft"
@@ -26,13 +28,18 @@ type Env interface {
 	Abort(err error, log string)
 	Shared(key any, create func() any) any
 	Wipes() int
+	Outsider(number int) sim.Env
+	CarryOutside(number int, from, to raft.NodeID, size int) []time.Duration
 }
 
 // simulation is the state that all native nodes of one run share. The world closes it.
 type simulation struct {
 	machine *kernel.Machine
-	// hosts holds the latest boot of each node.
-	hosts      map[raft.NodeID]*Host
+	// hosts holds the latest boot of each node's main host.
+	hosts    map[raft.NodeID]*Host
+	services []*Host
+	// warnings holds those of each node's boots, and under [raft.None] those of the services.
+	warnings   map[raft.NodeID][]string
 	assertions assertion.Ledger
 }
 
@@ -47,7 +54,7 @@ func simulationOf(env Env) (*simulation, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &simulation{machine: machine, hosts: map[raft.NodeID]*Host{}}
+	s := &simulation{machine: machine, hosts: map[raft.NodeID]*Host{}, warnings: map[raft.NodeID][]string{}}
 	s.reportAssertions(env.World())
 	env.SetResource(s)
 	return s, nil
@@ -57,11 +64,13 @@ func simulationOf(env Env) (*simulation, error) {
 func (s *simulation) Close() error { return s.machine.Close() }
 
 // SaveData copies the data directory of every node to dir/n1, dir/n2 and so on. For a node that is down, that is what
-// its next boot would find.
+// its next boot would find. A further host's directory is named after it.
 func (s *simulation) SaveData(dir string) error {
 	for _, id := range slices.Sorted(maps.Keys(s.hosts)) {
-		if err := s.export(s.hosts[id], filepath.Join(dir, id.String())); err != nil {
-			return fmt.Errorf("cannot save the data of %v: %w", id, err)
+		for _, h := range s.hosts[id].group.running() {
+			if err := s.export(h, filepath.Join(dir, cmp.Or(h.Name, id.String()))); err != nil {
+				return fmt.Errorf("cannot save the data of %v: %w", h, err)
+			}
 		}
 	}
 	return nil
@@ -71,7 +80,9 @@ func (s *simulation) export(h *Host, dir string) error {
 	if !h.closed {
 		return h.Kernel.Export(dir)
 	}
-	config := kernel.Config{Addr: Addr(h.ID), Disk: frozenDisk{h.Env.Drive().Backup()}, DataDirs: h.dataDirs}
+	config := kernel.Config{
+		Addr: Addr(h.ID), Disk: frozenDisk{h.Env.Drive().Backup()}, DataDirs: h.dataDirs, DiskPrefix: h.diskPrefix(),
+	}
 	reader, err := s.machine.Boot(newLoneEnv(0), config)
 	if err != nil {
 		return err
@@ -79,7 +90,7 @@ func (s *simulation) export(h *Host, dir string) error {
 	return errors.Join(reader.Export(dir), reader.Close())
 }
 
-// Addr returns the address of a node: 127.0.1.1 for n1, and so on.
+// Addr returns the default address of a node: 127.0.1.1 for n1, and so on.
 func Addr(id raft.NodeID) netip.Addr { return netip.AddrFrom4([4]byte{127, 0, 1, byte(id)}) }
 
 // Probe checks that native programs can run here. The notice, if any, describes a restriction of this machine.

@@ -107,13 +107,23 @@ func (l *Layout) fix(p *Placement) (Template, string) {
 func (l *Layout) allocate(p *Placement) (ok bool) {
 	p.Addr = netip.AddrFrom4([4]byte{127, 0, 1, byte(p.Node)})
 	if !p.IsMain() || l.Subnet != loopbackSubnet() || l.byAddr[p.Addr] != nil {
-		if p.Addr, ok = l.SpareAddr(0); !ok {
+		if p.Addr, ok = l.spareAddr(); !ok {
 			return false
 		}
 		l.spare = p.Addr
 	}
 	l.byAddr[p.Addr] = p
 	return true
+}
+
+// spareAddr returns the next address that no host has, and reports whether there is one.
+func (l *Layout) spareAddr() (netip.Addr, bool) {
+	for addr := l.spare; l.Subnet.Contains(addr.Next()); addr = addr.Next() { // the last address is for broadcasts
+		if l.byAddr[addr] == nil && addr != l.Gateway {
+			return addr, true
+		}
+	}
+	return netip.Addr{}, false
 }
 
 // truncate keeps only the first nodes.

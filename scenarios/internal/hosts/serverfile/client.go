@@ -249,7 +249,9 @@ func (v validator) address(t *Template) {
 	}
 }
 
+// validAddress reports whether text is an IPv4 address or a host name, and a port.
 func validAddress(text string) bool {
-	address, err := netip.ParseAddrPort(strings.Replace(text, "localhost:", "127.0.0.1:", 1))
-	return err == nil && address.Addr().Is4() && address.Addr().IsLoopback()
+	host, port, _ := strings.Cut(text, ":")
+	_, err := netip.ParseAddrPort("127.0.0.1:" + port)
+	return err == nil && validHostname.MatchString(host)
 }

@@ -168,7 +168,11 @@ func (d *decoder) decode(n *yaml.Node, v reflect.Value, name string) {
 		d.errorf(position(n), "%s must be a mapping of keys to values", name)
 	case v.Kind() == reflect.Map:
 		v.Set(reflect.MakeMap(v.Type()))
-		d.eachPair(n, func(key, value *yaml.Node) {
+		valid := validKey
+		if name == "env" {
+			valid = validVariable
+		}
+		d.eachValidPair(n, valid, func(key, value *yaml.Node) {
 			element := reflect.New(v.Type().Elem()).Elem()
 			d.decode(value, element, key.Value)
 			v.SetMapIndex(reflect.ValueOf(key.Value), element)
@@ -215,14 +219,22 @@ func (d *decoder) decodeList(n *yaml.Node, v reflect.Value, name string) {
 	}
 }
 
-var validKey = regexp.MustCompile(`^[\w.-]+$`)
+var (
+	validKey = regexp.MustCompile(`^[\w.-]+$`)
+	// validVariable allows names such as Logging:Level and peers[0].
+	validVariable = regexp.MustCompile(`^[^=\s\x00]+$`)
+)
 
 // eachPair visits the entries of a mapping and returns their keys.
 func (d *decoder) eachPair(n *yaml.Node, visit func(key, value *yaml.Node)) map[string]bool {
+	return d.eachValidPair(n, validKey, visit)
+}
+
+func (d *decoder) eachValidPair(n *yaml.Node, valid *regexp.Regexp, visit func(key, value *yaml.Node)) map[string]bool {
 	seen := map[string]bool{}
 	for pair := range slices.Chunk(n.Content, 2) {
 		switch key := pair[0]; {
-		case key.Kind != yaml.ScalarNode || !validKey.MatchString(key.Value):
+		case key.Kind != yaml.ScalarNode || !valid.MatchString(key.Value):
 			d.errorf(position(key), "a key consists of letters, digits, dots, dashes and underscores")
 		case seen[key.Value]:
 			d.errorf(position(key), "%s is given twice", key.Value)

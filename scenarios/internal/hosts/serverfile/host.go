@@ -39,6 +39,7 @@ type Host struct {
 	Aliases    []Template          `key:"aliases" merge:"append" doc:"Further names, which several hosts may share."`
 	ExtraHosts map[string]Template `key:"extra_hosts" doc:"Entries of /etc/hosts: an IP address or host-gateway."`
 	IP         Addresses           `key:"ip" doc:"Fixed IPv4 address, such as 10.5.0.{id+10}, or a list of them."`
+	Port       *Template           `key:"port" doc:"Value of {port}, for nodes that listen on different ports."`
 	Ports      []Template          `key:"ports" merge:"append" doc:"Ports of host.docker.internal, as 8001:7000."`
 
 	Data  []Template  `key:"data" merge:"append" doc:"Directories besides {dir} that are on the disk."`
@@ -47,6 +48,9 @@ type Host struct {
 
 	DependsOn   map[string]Text `key:"depends_on" doc:"Hosts to wait for, each with started, healthy or completed."`
 	Healthcheck *Healthcheck    `key:"healthcheck" doc:"How to tell that the host is healthy."`
+
+	// Idle allows a host without a command. raftsim sets it for the services that it adds to a file.
+	Idle bool
 }
 
 // Node describes hosts that fail together. The embedded Host is the main one, on which clients and member commands run.

@@ -39,6 +39,9 @@ func (p *Placement) Identity() Vars {
 	if p.Node != raft.None {
 		vars["name"], vars["id"] = p.Node.String(), strconv.Itoa(int(p.Node))
 	}
+	if p.Port != nil {
+		vars["port"] = p.Port.Expand(vars)
+	}
 	return vars
 }
 
@@ -121,19 +124,6 @@ func (l *Layout) Descriptions() []*Placement {
 		}
 	}
 	return distinct
-}
-
-// SpareAddr returns the i-th address, from 0 on, that no host of the file has. It reports false if there are too few.
-func (l *Layout) SpareAddr(i int) (netip.Addr, bool) {
-	for addr := l.spare; l.Subnet.Contains(addr.Next()); addr = addr.Next() { // the last address is for broadcasts
-		if l.byAddr[addr] != nil || addr == l.Gateway {
-			continue
-		}
-		if i--; i < 0 {
-			return addr, true
-		}
-	}
-	return netip.Addr{}, false
 }
 
 // place applies the overrides, and names the hosts. It assigns no addresses.

@@ -13,7 +13,7 @@ func merged(base, override *Host) *Host {
 	for _, layer := range []*Host{base, override} {
 		if layer != nil {
 			overlay(reflect.ValueOf(h).Elem(), reflect.ValueOf(layer).Elem())
-			h.Position = layer.Position
+			h.Position, h.Idle = layer.Position, layer.Idle
 		}
 	}
 	h.Init = slices.Clone(h.Init)

@@ -14,10 +14,10 @@ import (
 // Placeholders, by the part of the file in which they are available.
 const (
 	numberingVars = "name id"
-	peerVars      = numberingVars + " ip service"
+	peerVars      = numberingVars + " ip service port"
 	numberVars    = "nodes election_ms election_max_ms heartbeat_ms snapshot_every"
 	nodeVars      = peerVars + " dir here peers others pre_vote " + numberVars
-	serviceVars   = "name service ip dir here peers pre_vote " + numberVars
+	serviceVars   = "name service port ip dir here peers pre_vote " + numberVars
 	memberVars    = nodeVars + " member member_id member_ip"
 )
 
@@ -27,10 +27,12 @@ var validName = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9.-]*$`)
 type validator struct {
 	*decoder
 	file *File
+	// inHost is set within a host description, whose own port is checked once the overrides are applied.
+	inHost bool
 }
 
 func (d *decoder) validate(f *File) {
-	v := validator{d, f}
+	v := validator{decoder: d, file: f}
 	if !validName.MatchString(f.Name.Text) || f.Name.Text == subject.Shipped {
 		d.errorf(f.Name.Position, "name must consist of letters, digits, dots and dashes, and differ from raftsim")
 	}
@@ -76,6 +78,8 @@ func (v validator) templates(available string, templates ...Template) {
 				v.errorf(t.Position, "placeholder {%s} is not available here; %s", name, suggest(name, known))
 			case (name == "peers" || name == "others") && v.file.Peer == nil:
 				v.errorf(t.Position, `{%s} needs the key peer, such as peer: "{name}={ip}:7000"`, name)
+			case name == "port" && !v.inHost && !v.file.setsPort() && !captured(known, name):
+				v.errorf(t.Position, "{port} needs the key port")
 			case filter == "" || filter == "|base64" || match[0] == "{pre_vote|onoff}":
 			case filter[0] == '+' || filter[0] == '-':
 			case (name == "peers" || name == "others") && slices.Contains(listFilters(), filter):
@@ -88,6 +92,11 @@ func (v validator) templates(available string, templates ...Template) {
 			}
 		}
 	}
+}
+
+// captured reports whether a step has added a built-in placeholder to the known ones a second time.
+func captured(known []string, name string) bool {
+	return slices.Contains(known[slices.Index(known, name)+1:], name)
 }
 
 // SampleVars returns plausible values, for checking the syntax of expanded templates.
@@ -166,8 +175,8 @@ func (v validator) step(s *Step, available string) []string {
 		return nil
 	}
 	for _, name := range pattern.SubexpNames() {
-		// Files that are older than {service} may capture a group of that name, which then hides it.
-		if slices.Contains(strings.Fields(memberVars), name) && name != "service" {
+		// Files that are older than {service} and {port} may capture a group of such a name, which then hides it.
+		if slices.Contains(strings.Fields(memberVars), name) && name != "service" && name != "port" {
 			v.errorf(s.Capture.Position, "capture: {%s} is a built-in placeholder; rename the group", name)
 		}
 	}

@@ -3,6 +3,7 @@ package serverfile
 import (
 	"cmp"
 	"maps"
+	"math"
 	"path"
 	"regexp"
 	"slices"
@@ -68,11 +69,12 @@ func (v validator) hosts(f *File) {
 
 // host checks one description as it is written.
 func (v validator) host(h *Host, ofNode bool) {
+	v.inHost = true
 	naming, launch := "name", serviceVars
 	if ofNode {
 		naming, launch = numberingVars, nodeVars
 	}
-	located := naming + " service ip"
+	located := naming + " service ip port"
 	for i := range h.Files {
 		v.generated(&h.Files[i], located+" dir here")
 	}
@@ -83,7 +85,10 @@ func (v validator) host(h *Host, ofNode bool) {
 	if h.Service != nil {
 		v.templates(naming, *h.Service)
 	}
-	v.templates(naming+" service", slices.Concat(h.Hostnames, h.Aliases, h.IP, h.Ports)...)
+	if h.Port != nil {
+		v.templates(naming, *h.Port)
+	}
+	v.templates(naming+" service port", slices.Concat(h.Hostnames, h.Aliases, h.IP, h.Ports)...)
 	v.templates(located, sortedValues(h.ExtraHosts)...)
 	for _, t := range slices.Concat(h.Data, h.Tmpfs) {
 		v.templates(located+" here", t)
@@ -135,7 +140,7 @@ func (v validator) generated(g *Generated, available string) {
 }
 
 // runnable reports whether a description says what its main process runs.
-func (h *Host) runnable() bool { return h.Command != nil }
+func (h *Host) runnable() bool { return h.Command != nil || h.Idle }
 
 func (v validator) requireCommands(l *Layout) {
 	for _, p := range l.Descriptions() {
@@ -186,10 +191,22 @@ func (v validator) assignNames(l *Layout) {
 	}
 }
 
-// network checks the aliases, extra hosts and published ports.
+// setsPort reports whether the main host of any node has a port.
+func (f *File) setsPort() bool {
+	return f.Port != nil || slices.ContainsFunc(sortedValues(f.Nodes), func(n *Node) bool { return n.Port != nil })
+}
+
+// network checks the ports, aliases and extra hosts.
 func (v validator) network(l *Layout) {
 	publishers := map[uint16]*Placement{}
 	for _, p := range l.All(v.file.requiredNodes()) {
+		if port := number(p.Identity()["port"]); p.Port != nil && (port < 1 || port > math.MaxUint16) {
+			v.errorf(p.Port.Position, `expected a port, such as 7000 or "{id+7000}"`)
+		} else if p.Port == nil && p.IsMain() && v.file.setsPort() {
+			v.errorf(p.Position, "port is missing for %s; set it for all nodes or for none", p.Name)
+		} else if p.Port == nil && slices.ContainsFunc(p.launchTemplates(), func(t Template) bool { return t.Uses("port") }) {
+			v.errorf(p.Position, "port is missing for %s, which uses {port}", p.Name)
+		}
 		for _, t := range p.Aliases {
 			if name := t.Expand(p.Identity()); !validHostname.MatchString(name) {
 				v.errorf(t.Position, "%q is no host name; use letters, digits, dots, dashes and underscores", name)

@@ -1,0 +1,46 @@
+package sim
+
+import (
+	"time"
+
+	"raftsim/raft"
+)
+
+// This file supports native hosts that are no node, such as proxies. As in native.go, callers reach the methods through
+// an interface assertion.
+
+// outsiderOwner numbers the random streams of such a host apart from those of the clients.
+func outsiderOwner(number int) uint64 { return MaxHosts + 1 + uint64(number) }
+
+// Outsider returns the environment of a host that is no node. Its clock is the true time, and it has random streams of
+// its own. It has no disk, timers or links, so the caller must not use those.
+func (n *node) Outsider(number int) Env {
+	w := n.world
+	o := &node{world: w, streams: streams{seed: w.config.Seed, owner: ofHost.of(outsiderOwner(number), 0)}}
+	o.clock.plain = true
+	return o
+}
+
+// outsiderRoute identifies one direction between an outsider and a node, or between it and the other outsiders.
+type outsiderRoute struct {
+	number   int
+	from, to raft.NodeID
+}
+
+// CarryOutside returns the times at which the copies of a packet arrive, which a client link carries between the
+// numbered outsider and a node. [raft.None] stands for the outsider's end. It ignores cuts.
+func (n *node) CarryOutside(number int, from, to raft.NodeID, size int) []time.Duration {
+	w := n.world
+	l := n.Shared(outsiderRoute{number, from, to}, func() any {
+		o := ofRequests.of(outsiderOwner(number), uint64(to))
+		if from != raft.None {
+			o = ofAnswers.of(uint64(from), outsiderOwner(number))
+		}
+		return new(w.linkDraws.link(o, w.manner(w.config.ClientLink)))
+	}).(*link)
+	if l.spec != w.config.ClientLink {
+		l.renew(w.manner(w.config.ClientLink), w.now)
+	}
+	copies, at, again := l.carry(w, size, nil)
+	return []time.Duration{at, again}[:copies]
+}
