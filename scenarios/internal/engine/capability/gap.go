@@ -17,7 +17,7 @@ type Gap struct {
 func (g Gap) Open() bool { return g.Reason != "" }
 
 const (
-	observe = "report it from the adapter or in state reports"
+	observe = "expose that state through an adapter or state reports"
 	decode  = "use a peer protocol that raftsim decodes"
 )
 
@@ -53,6 +53,12 @@ func (s Set) Need(alternatives ...Capability) Gap {
 		return Gap{}
 	}
 	missing := alternatives[0] &^ s.Have
+	// A hint's remedy is useless while something else is missing, so that comes first.
+	unhinted := missing
+	for _, h := range s.Hints {
+		unhinted &^= h.For
+	}
+	missing = cmp.Or(unhinted, missing)
 	missing &= -missing // the lowest flag is the most basic
 	usual := explain(general, missing)
 	own := explain(s.Hints, missing)
