@@ -66,6 +66,26 @@ timeline: [{during: 0s..3s, hold: {from: all, to: all, messages: RequestVoteRepl
 expect: [{always: safety}, {during: 0s..3s, elections: "== 0"}, {by: end, leader: elected}]
 `, correct))
 	})
+	t.Run("faults can be aimed at events on the wire", func(t *testing.T) {
+		for _, event := range []string{"campaign", "vote", "elected"} {
+			r := kit.Play(t, `
+duration: 5s
+cluster: {nodes: 3}
+timeline:
+  - {at: 0s, await: {name: it, event: `+event+`}}
+  - {after: it, for: 1s, crash: node(it)}
+expect: [{always: safety}, {by: end, leader: elected}]
+`, correct)
+			requireVerdict(t, scenarios.Pass, r)
+			require.Contains(t, r.Faults, scenarios.Fault{Kind: "crash", Asked: 1, Fired: 1}, event)
+		}
+	})
+	t.Run("bytes that do not decode end the checks without a violation", func(t *testing.T) {
+		outage := strings.Replace(leaderCrash, "2s..4s, crash: leader", "2s..2100ms, crash: all", 1)
+		r := kit.Play(t, outage, open(t, file(electorFile), "-bug=garble"))
+		require.NotEqual(t, scenarios.Violation, r.Verdict, r.Line())
+		require.Contains(t, strings.Join(r.NotJudged, "\n"), "do not decode")
+	})
 	t.Run("a leader without a majority", func(t *testing.T) {
 		r := kit.Play(t, strings.Replace(leaderCrash, "during: 2s..4s, crash: leader", "at: 0s, crash: [n3, n4, n5]", 1),
 			open(t, file(electorFile), "-bug=minority"))

@@ -93,6 +93,29 @@ func TestGRPCOutcomes(t *testing.T) {
 	}
 }
 
+func TestGRPCCompareAndSwap(t *testing.T) {
+	const cas = `    cas:
+      method: Do
+      request: {op: OP_CAS, key: "{key|base64}", expect: "{expect|base64}", value: "{value|base64}"}
+      mismatch: '"swapped":false'
+      value: value
+      base64: true
+`
+	for _, swapped := range []bool{true, false} {
+		h := &fakeHost{}
+		client, err := newGRPC(t, h, grpcFile+cas)
+		require.NoError(t, err)
+		client.Do(kv.Request{Op: kv.CAS, Key: "k", Expect: "the old value", Value: "the new value"}, h.done)
+		require.Contains(t, h.sent, "the old value")
+		require.Contains(t, h.sent, "the new value")
+		h.respond(grpcResponse(t, &raftpb.Response{Swapped: swapped, Value: []byte("other")}, "0"))
+		require.Len(t, h.replies, 1)
+		require.Equal(t, kv.OK, h.replies[0].Status)
+		require.Equal(t, swapped, h.replies[0].Result.Swapped)
+		require.Equal(t, !swapped, h.replies[0].Result.Value == "other")
+	}
+}
+
 func TestGRPCCallsAreCheckedAgainstTheDescriptors(t *testing.T) {
 	for _, c := range []struct{ old, new, want string }{
 		{"method: Do", "method: Put", "7: no such method"},

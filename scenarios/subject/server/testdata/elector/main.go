@@ -40,6 +40,7 @@ type elector struct {
 	peers    []string
 	votes    int
 	leads    bool
+	garbles  bool // after a restart, replies claim a compression that the peers ignore
 	deadline time.Time
 }
 
@@ -57,6 +58,7 @@ func main() {
 	e := &elector{self: addresses[0], peers: addresses[1:]}
 	if saved, err := os.ReadFile(stateFile); err == nil && *bug != "forget" {
 		check(json.Unmarshal(saved, e))
+		e.garbles = *bug == "garble"
 	}
 	e.save()
 	e.resetTimer()
@@ -152,6 +154,9 @@ func (e *elector) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	body, err := json.Marshal(reply)
 	check(err)
+	if e.garbles {
+		w.Header().Set("Content-Encoding", "br")
+	}
 	if _, err := w.Write(body); err != nil {
 		log.Print(err)
 	}
