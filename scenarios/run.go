@@ -1,6 +1,7 @@
 package scenarios
 
 import (
+	"cmp"
 	"io"
 
 	"raftsim/raft"
@@ -115,8 +116,14 @@ func (f File) Explain(seed uint64, o Options) Explanation {
 	return f.Again(&r, o).Explain()
 }
 
-// Again returns a replay of a finished run, given the options that it ran with.
+// Again returns a replay of a finished run, given the options that it ran with. If the run continued after a known
+// failure, or r describes a later failure, it is repeated up to the failure that r describes.
 func (f File) Again(r *Result, o Options) *Replay {
+	if r.Property != "" && (r.Selector != "" && o.Failure == "" || o.Continue != nil) {
+		o.Log, o.Trace, o.Observe, o.AtEnd, o.Abstract, o.Each = nil, nil, nil, nil, nil, nil
+		o.Failure, o.Continue, o.Elsewhere = cmp.Or(o.Failure, r.Selector), nil, nil
+		r = new(f.Run(r.Seed, o))
+	}
 	return &Replay{f, o.Subject, tell.Again(f.For(o.Subject, r.Seed), o, f.with(r.Seed), r)}
 }
 

@@ -24,6 +24,7 @@ func (f File) TraceHeadOf(seed uint64, o Options, by string) string {
 		text = script.Format(f.For(o.Subject, seed))
 	}
 	head := tell.TraceHead{Source: f.Path, Text: text, Seed: seed, Mutant: o.Mutant, By: by}
+	head.Failure, head.Continue = o.Failure, o.Continue
 	if o.Subject != nil {
 		head.Subject = o.Subject.String()
 	}
@@ -46,6 +47,9 @@ type Trace struct {
 	Subject string
 	// By is the raftsim version that wrote the trace, and Source the scenario's original path.
 	By, Source string
+	// Failure and Continue are the recorded run's [Options] of those names.
+	Failure  string
+	Continue []string
 
 	trace *tell.Trace
 }
@@ -63,7 +67,10 @@ func OpenTrace(path string) (*Trace, error) {
 		return nil, fmt.Errorf("cannot read the scenario in this trace from raftsim %s:\n%w", t.By, err)
 	}
 	f.Path = path
-	return &Trace{File: f, Seed: t.Seed, Mutant: t.Mutant, Subject: t.Subject, By: t.By, Source: t.Source, trace: t}, nil
+	return &Trace{
+		File: f, Seed: t.Seed, Mutant: t.Mutant, Subject: t.Subject, By: t.By, Source: t.Source, Failure: t.Failure,
+		Continue: t.Continue, trace: t,
+	}, nil
 }
 
 // Close closes the file.

@@ -52,6 +52,8 @@ type question struct {
 	Unwatched []string
 	Budget    int
 	States    bool
+	Continue  []string
+	Failure   string
 }
 
 // answer is what came of it.
@@ -66,6 +68,7 @@ type answer struct {
 // Play implements [scenarios.Options].Elsewhere.
 func (p *Players) Play(path string, source []byte, seed uint64, o scenarios.Options) scenarios.Result {
 	q := question{Path: path, Source: source, Seed: seed, Without: o.Without, Unwatched: o.Unwatched, Budget: o.HistoryBudget, States: o.Abstract != nil}
+	q.Continue, q.Failure = o.Continue, o.Failure
 	w := p.take()
 	defer p.give(w)
 	a, err := w.Call(q)

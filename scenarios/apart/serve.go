@@ -58,7 +58,7 @@ func (s *server) run(q question) (answer, error) {
 		return answer{Result: r}, nil
 	}
 	o := scenarios.Options{Subject: under, Without: q.Without, Unwatched: q.Unwatched, HistoryBudget: q.Budget,
-		Advance: guard.advance}
+		Continue: q.Continue, Failure: q.Failure, Advance: guard.advance}
 	var a answer
 	if q.States {
 		o.Abstract = func(s uint64) { a.States = append(a.States, s) }

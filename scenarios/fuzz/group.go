@@ -35,8 +35,41 @@ const (
 	mostOfAKind = 5
 )
 
-// Add puts a failure into its group.
+// Add puts each failure of a run into its group.
 func (r *Report) Add(f *Failure) {
+	outcome := knownOutcome
+	for _, one := range f.Split() {
+		r.addOne(&one)
+		isNew := r.Known == nil || r.Known(&one) == 0
+		if isNew && (outcome == knownOutcome || rank(one.Verdict) < rank(outcome)) {
+			outcome = one.Verdict
+		}
+	}
+	if outcome != f.Verdict {
+		if r.corrections == nil {
+			r.corrections = map[string]int64{}
+		}
+		r.corrections[f.Verdict]--
+		r.corrections[outcome]++
+	}
+}
+
+const knownOutcome = "known"
+
+// Outcomes counts the runs by verdict. A run counts once, by its most severe failure that is not known, or as "known"
+// if it has no other failures.
+func (r *Report) Outcomes() map[string]uint64 {
+	n := map[string]uint64{
+		"pass": r.Runs - r.Violations - r.Errors - r.Inconclusive, "violation": r.Violations, "error": r.Errors,
+		"inconclusive": r.Inconclusive,
+	}
+	for outcome, change := range r.corrections {
+		n[outcome] += uint64(change)
+	}
+	return n
+}
+
+func (r *Report) addOne(f *Failure) {
 	g := r.GroupOf(f)
 	if g == nil {
 		r.Groups = append(r.Groups, r.keyOf(f, len(r.Groups) < mostGroups))

@@ -23,6 +23,9 @@ type Report struct {
 	Subject string
 	// Known, if not nil, returns the number of the known-failure entry that matches a failure, or 0 if none does.
 	Known func(*Failure) int
+
+	// corrections is the difference between Outcomes and Totals, which counts runs by their main failure.
+	corrections map[string]int64
 }
 
 // Merge combines results files into one report. It rejects other files, unsupported format versions, and files whose

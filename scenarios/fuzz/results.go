@@ -81,11 +81,28 @@ type Failure struct {
 	Checkpoints []byte `json:"checkpoints,omitempty"`
 	// Source identifies the build that found the failure. It defaults to the header's.
 	Source string `json:"source,omitempty"`
+	// After lists the IDs of the run's earlier failures, and Continue is the run's [scenarios.Options].Continue.
+	After    []string `json:"after,omitempty"`
+	Continue []string `json:"continue,omitempty"`
+	// Others holds the run's failures with other causes, without the fields that describe the whole run; see
+	// [Failure.Split].
+	Others []Failure `json:"others,omitempty"`
 	// Stack is the stack trace of a panic. It is not saved.
 	Stack string `json:"-"`
 	// Path is the results file that the failure was read from, if any, and Mutant is the mutant in its header.
 	Path   string `json:"-"`
 	Mutant string `json:"-"`
+}
+
+// Split returns every failure of the run, starting with f. Each is complete and has no Others.
+func (f *Failure) Split() []Failure {
+	all := append([]Failure{*f}, f.Others...)
+	for i := range all {
+		one := &all[i]
+		one.Scenario, one.Checkpoints, one.Continue, one.Others = f.Scenario, f.Checkpoints, f.Continue, nil
+		one.Source, one.Path, one.Mutant = f.Source, f.Path, f.Mutant
+	}
+	return all
 }
 
 func (f *Failure) symptom() triage.Symptom {
@@ -253,17 +270,29 @@ func (l *Log) Record(p *Played, f *Failure) error {
 	return l.err
 }
 
-// NewFailure describes a run that did not pass.
+// NewFailure describes a run that did not pass. The commands are for its main failure. Any others get the commands of
+// their [scenarios.Result].
 func NewFailure(p *Played, replay, shrink string) *Failure {
 	r := &p.Result
-	s := triage.SymptomOf(r)
-	f := &Failure{
-		Place: p.Place, Seed: r.Seed, Verdict: string(r.Verdict), Property: r.Property, Roles: []string{}, Line: r.Line(),
-		Events: r.Events, Replay: replay, Shrink: shrink, Reads: s.Reads, Code: r.Code, Fields: r.Fields,
-		Site: s.Site, Faults: s.Faults, Name: s.Scenario, Fingerprint: fmt.Sprintf("%016x", r.Fingerprint), Stack: r.Stack,
-	}
+	f := newFailure(p.Place, r, replay, shrink)
 	if p.File.Scenario != nil {
 		f.Scenario = string(script.Format(p.File.For(p.Subject, r.Seed)))
+	}
+	for i, other := range triage.Failures(r) {
+		if i > 0 {
+			f.Others = append(f.Others, *newFailure(p.Place, &other, other.Replay(), other.Shrink()))
+		}
+	}
+	return f
+}
+
+func newFailure(place uint64, r *scenarios.Result, replay, shrink string) *Failure {
+	s := triage.SymptomOf(r)
+	f := &Failure{
+		Place: place, Seed: r.Seed, Verdict: string(r.Verdict), Property: r.Property, Roles: []string{}, Line: r.Line(),
+		Events: r.Events, Replay: replay, Shrink: shrink, Reads: s.Reads, Code: r.Code, Fields: r.Fields,
+		Site: s.Site, Faults: s.Faults, Name: s.Scenario, Fingerprint: fmt.Sprintf("%016x", r.Fingerprint), Stack: r.Stack,
+		After: r.After,
 	}
 	for _, role := range r.Roles {
 		f.Roles = append(f.Roles, role.String())

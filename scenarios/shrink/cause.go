@@ -92,7 +92,7 @@ func (s *shrinker) passesAfter(edit func(*script.Scenario), f scenarios.File, se
 		return false
 	}
 	res := s.run(edited, seed, nil)
-	return passes(&res)
+	return s.passes(&res)
 }
 
 // ledInTime reports whether a leader was elected before the first window in which the scenario counts something.

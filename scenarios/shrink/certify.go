@@ -143,7 +143,7 @@ func (s *shrinker) allPass(c *script.Scenario, seeds []uint64) bool {
 		return false
 	}
 	for _, seed := range seeds {
-		if res, _ := s.fails(f, seed); !passes(&res) {
+		if res, _ := s.fails(f, seed); !s.passes(&res) {
 			return false
 		}
 	}

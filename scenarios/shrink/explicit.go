@@ -176,7 +176,7 @@ func (s *shrinker) anySeed() {
 	s.result, _ = s.fails(s.now, s.seed)
 }
 
-// passes says whether a run showed nothing wrong: neither the failure nor another one.
-func passes(r *scenarios.Result) bool {
-	return r.NotReproduced()
+// passes reports whether a run violated nothing. If the scenario names a code, other failures are tolerated.
+func (s *shrinker) passes(r *scenarios.Result) bool {
+	return r.NotReproduced() || s.violates.Code != "" && r.Property == scenarios.ExpectedViolation
 }

@@ -19,9 +19,11 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"raftsim/checker"
+	"raftsim/internal/failure"
 	"raftsim/scenarios"
 	"raftsim/scenarios/script"
 )
@@ -34,7 +36,7 @@ const (
 
 // Options configures shrinking. The zero value uses the built-in Raft and the default budget.
 type Options struct {
-	// Run is passed to every run. Callbacks other than Boot are not called.
+	// Run is passed to every run. Callbacks other than Boot are not called. Its Failure selects the failure to shrink.
 	Run scenarios.Options
 	// Runs and Events limit the total work; 0 means [DefaultRuns] and [DefaultEvents]. When either runs out, the
 	// smallest scenario so far is returned.
@@ -93,7 +95,7 @@ func Shrink(f scenarios.File, seed uint64, o Options) (*Minimum, error) {
 		o.Events = DefaultEvents
 	}
 	o.Run = scenarios.Options{Subject: o.Run.Subject, Boot: o.Run.Boot, HistoryBudget: o.Run.HistoryBudget, Mutant: o.Run.Mutant,
-		Unwatched: o.Run.Unwatched, Without: o.Run.Without}
+		Unwatched: o.Run.Unwatched, Without: o.Run.Without, Failure: o.Run.Failure, Continue: o.Run.Continue}
 	s := &shrinker{o: o, seed: seed, tried: map[string]bool{}, others: fewOthers}
 	if err := s.begin(f); err != nil {
 		return nil, err
@@ -128,6 +130,11 @@ func Shrink(f scenarios.File, seed uint64, o Options) (*Minimum, error) {
 func (s *shrinker) begin(f scenarios.File) error {
 	sc := clone(f.For(s.o.Run.Subject, s.seed))
 	sc.About = "" // it would not be true of what is left
+	for _, e := range sc.Expect {
+		if v, ok := e.Want.(script.Violates); ok && v.Code != "" && s.o.Run.Failure == "" {
+			s.o.Run.Failure = v.Property + "/" + v.Code
+		}
+	}
 	sc.Expect = plain(sc.Expect)
 	sc.Seeds = oneSeed(s.seed)
 	if s.o.Mutant != "" {
@@ -148,7 +155,8 @@ func (s *shrinker) begin(f scenarios.File) error {
 	default:
 		return fmt.Errorf("only a violation can be shrunk, but the run ended with: %s", res.Line())
 	}
-	s.want = signOf(&res)
+	s.want, s.violates = signOf(&res), expectationOf(&res)
+	s.o.Run.Failure, s.o.Run.Continue = "", nil // from here on, the scenario selects the failure
 	early := s.want.property == script.NoPanic || slices.Contains(checker.Properties(), s.want.property)
 	s.immediate = early || s.want.property == script.Promises || s.want.property == script.Contradiction
 	s.atEnd = res.Event == 0 || !early && res.At > sc.Duration
@@ -166,6 +174,16 @@ func (s *shrinker) begin(f scenarios.File) error {
 	}
 	return fmt.Errorf("the run violates %s, but not when it is repeated; "+
 		"look for nondeterminism with raftsim run --check-determinism", s.want.property)
+}
+
+// expectationOf returns the expectation of a result's failure. It names the code if the run has other failures or would
+// continue after this one, because only that form lets a run continue until the failure and end there.
+func expectationOf(res *scenarios.Result) script.Violates {
+	v := script.Violates{Property: res.Property}
+	if res.Code != "" && (res.Selector != "" || res.Finding != nil && res.Finding.Origin == failure.FromReport) {
+		v.Code = strings.TrimPrefix(res.ID, res.Property+"/")
+	}
+	return v
 }
 
 // restatements returns variants of a scenario that expect its violation, simplest first.
@@ -237,7 +255,7 @@ func (s *shrinker) expecting(expect []script.Expectation) [][]script.Expectation
 			named = append(named, script.Expectation{Want: script.Always{Properties: names}})
 		}
 	}
-	violates := script.Expectation{Want: script.Violates{Property: s.want.property}}
+	violates := script.Expectation{Want: s.violates}
 	ways := [][]script.Expectation{{violates}, append(clip(others), violates), append(append(clip(others), named...), violates)}
 	for _, name := range checker.Properties() {
 		if name != s.want.property {

@@ -50,6 +50,8 @@ func withoutNumbers(text string) string {
 type shrinker struct {
 	o    Options
 	want sign
+	// violates is the expectation that every candidate has.
+	violates script.Violates
 	// atEnd says that the violation shows only once the run has ended and settled.
 	atEnd bool
 	// immediate reports whether the violated property is checked after every event.
@@ -189,7 +191,7 @@ func Sound(text []byte, seed uint64) (bool, error) {
 		return false, err
 	}
 	res := f.Run(seed, scenarios.Options{})
-	return res.Verdict == scenarios.Pass && res.Property == "" || passes(&res), nil
+	return res.Verdict == scenarios.Pass && res.Property == "" || res.NotReproduced(), nil
 }
 
 // whileBetter does the passes again and again, until none of them changes anything.

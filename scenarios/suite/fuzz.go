@@ -66,8 +66,8 @@ func FuzzSchedules(f *testing.F, kind string, o scenarios.Options) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		r := file.Run(1, o)
 		batch := triage.NewBatch(o, known)
+		r := file.Run(1, batch.Options)
 		if !*unguided { // only corpus entries and suspected failures get here, so repeat them all
 			batch.Repeat(t.Context(), file, &r)
 		}

@@ -6,6 +6,7 @@ import (
 	"flag"
 	"os/exec"
 	"strings"
+	"slices"
 
 	"raftsim/internal/collector"
 	"raftsim/scenarios"
@@ -29,6 +30,7 @@ type answer struct {
 // servePlayer runs the schedules that the parent sends, and then exits the process.
 func servePlayer(ctx context.Context, kind string, o scenarios.Options, known *triage.Known) {
 	collector.Seldom()
+	o.Continue = slices.Concat(o.Continue, known.Continue())
 	sampler := triage.Sampler{Options: o, Known: known}
 	var novelty seen.Judge
 	watching := o.Abstract
@@ -47,7 +49,8 @@ func servePlayer(ctx context.Context, kind string, o scenarios.Options, known *t
 		r := file.Run(1, o)
 		sampler.Verify(ctx, runs, file, &r)
 		runs++
-		a := answer{Failed: failed(&r) && known.Match(triage.SymptomOf(&r)) == nil}
+		decisive, accepted := known.Decisive(&r)
+		a := answer{Failed: failed(&decisive) && !accepted}
 		a.State, a.Shown = novelty.End(r.Events)
 		return a, nil
 	})

@@ -180,6 +180,7 @@ func play(t *testing.T, f scenarios.File, under *subject.Subject, known *triage.
 // report fails the test with what a person needs: what was wrong, what led to it, how to play it again, and where the trace is.
 func report(t *testing.T, f scenarios.File, r *scenarios.Result, o scenarios.Options) {
 	t.Helper()
+	o.Failure = r.Selector
 	text := r.Line() + "\n" + again(t, r)
 	if r.Property == judge.Determinism { // another run would not show the same events
 		t.Error(text)

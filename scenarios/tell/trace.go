@@ -23,6 +23,7 @@ import (
 //	seed: 3
 //	mutant: figure-8             where the core has a fault
 //	subject: etcd v3.7.0         where it is not the Raft that ships
+//	failure: "no-panic/halt"     where the run continued until this failure; likewise "continue"
 //	by: (devel)                  what names the raftsim that wrote it
 //	| name: impatient            the scenario's text
 //	#1 0s n1 boots               a line for each event; see [TraceLine]
@@ -65,6 +66,9 @@ type TraceHead struct {
 	// Mutant names the mutant, if any. Subject is the Raft under test, or "" for the built-in Raft. By is the raftsim
 	// version that wrote the trace.
 	Mutant, Subject, By string
+	// Failure and Continue are the run's [judge.Options] of those names.
+	Failure  string
+	Continue []string
 }
 
 // String formats the trace header.
@@ -76,6 +80,12 @@ func (h TraceHead) String() string {
 	}
 	if h.Subject != "" {
 		fmt.Fprintf(&b, "subject: %s\n", h.Subject)
+	}
+	if h.Failure != "" {
+		fmt.Fprintf(&b, "failure: %q\n", h.Failure)
+	}
+	for _, name := range h.Continue {
+		fmt.Fprintf(&b, "continue: %q\n", name)
 	}
 	fmt.Fprintf(&b, "by: %s\n", h.By)
 	for line := range strings.Lines(string(h.Text)) {
@@ -177,6 +187,16 @@ func (t *Trace) readHead() error {
 			t.Subject = value
 		case "by":
 			t.By = value
+		case "failure", "continue":
+			name, err := strconv.Unquote(value)
+			if err != nil {
+				return fmt.Errorf("%s:%d: corrupt header: want a quoted name after %q", t.path, t.line, key)
+			}
+			if key == "failure" {
+				t.Failure = name
+			} else {
+				t.Continue = append(t.Continue, name)
+			}
 		}
 	}
 	if err := t.broken(); err != nil {
@@ -205,6 +225,7 @@ func (t *Trace) Verify(o judge.Options, by string, run func(judge.Options) judge
 	line, more := t.lines.Text(), true // of the first event
 	var parted error
 	last, beyond := uint64(0), ""
+	o.Failure, o.Continue = t.Failure, t.Continue
 	o.Each = func(r *judge.Run, e *sim.Event) {
 		if parted != nil || beyond != "" {
 			return

@@ -56,40 +56,43 @@ func symptomOf(f *fuzz.Failure) triage.Symptom {
 
 // newFailure describes a failed run, with commands that also work on other machines.
 func newFailure(s Streams, p *fuzz.Played, m *mutantFlag) *fuzz.Failure {
-	shrink := p.Result.Shrink()
-	if shrink != "" {
-		shrink = s.forOthers(m.with(shrink))
-	}
 	p.Subject = s.Subject
-	return fuzz.NewFailure(p, s.forOthers(m.replay(&p.Result)), shrink)
+	f := fuzz.NewFailure(p, p.Result.Replay(), p.Result.Shrink())
+	complete := func(f *fuzz.Failure) {
+		if f.Replay = s.forOthers(m.with(f.Replay)); f.Shrink != "" {
+			f.Shrink = s.forOthers(m.with(f.Shrink))
+		}
+	}
+	complete(f)
+	for i := range f.Others {
+		complete(&f.Others[i])
+	}
+	return f
 }
 
-// add records a failure. It reports whether the failure is known, and whether it is the first of its group.
-func (all *failures) add(f *fuzz.Failure) (known, first bool) {
-	groups := len(all.Groups)
+// add records a failed run. It reports whether all its failures are known, and returns the others that start a group.
+func (all *failures) add(f *fuzz.Failure) (known bool, first []fuzz.Failure) {
+	unknown := slices.DeleteFunc(f.Split(), func(one fuzz.Failure) bool { return all.Known(&one) != 0 })
+	known = len(unknown) == 0
+	first = slices.DeleteFunc(unknown, func(one fuzz.Failure) bool { return all.GroupOf(&one) != nil })
 	all.Add(f)
-	return all.Known(f) != 0, len(all.Groups) > groups
+	return known, first
 }
 
-// announce prints a failure at once, for commands whose final report may be hours away.
-func announce(s Streams, f *fuzz.Failure) {
-	replay := s.here(f.Replay)
-	s.program = program{} // the command already names this program
-	s.Sayf("%s\n  replay: %s\n", f.Line, replay)
+// announce prints failures at once, for commands whose final report may be hours away.
+func announce(s Streams, failures []fuzz.Failure) {
+	verbatim := s
+	verbatim.program = program{} // the commands already name this program
+	for i := range failures {
+		verbatim.Sayf("%s\n  replay: %s\n", failures[i].Line, s.here(failures[i].Replay))
+	}
 }
 
 // verdicts counts the runs of the report's totals by verdict.
 func (all *failures) verdicts() map[scenarios.Verdict]uint64 {
-	t := &all.Totals
-	n := map[scenarios.Verdict]uint64{
-		scenarios.Violation: t.Violations, scenarios.Error: t.Errors, scenarios.Inconclusive: t.Inconclusive,
-		scenarios.Pass: t.Runs - t.Violations - t.Errors - t.Inconclusive,
-	}
-	for _, g := range all.Groups {
-		if g.Known != 0 {
-			n[scenarios.Verdict(g.Verdict)] -= g.Count
-			n[knownFailure] += g.Count
-		}
+	n := map[scenarios.Verdict]uint64{}
+	for outcome, runs := range all.Outcomes() {
+		n[scenarios.Verdict(outcome)] = runs
 	}
 	return n
 }
@@ -125,6 +128,9 @@ func (all *failures) printGroup(s Streams, g *fuzz.Group) {
 	s.Printf("  %s\n", strings.TrimPrefix(example.Line, g.Property+": "))
 	if example.Stack != "" {
 		s.Printf("%s\n", indented(indented(triage.ShortStack(example.Stack))))
+	}
+	if note := mayFollowFrom(example.After); note != "" {
+		s.Printf("  %s\n", note)
 	}
 	s.Printf("  replay: %s\n", s.here(example.Replay))
 	if example.Shrink != "" && g.Verdict == string(scenarios.Violation) {
@@ -186,17 +192,24 @@ func (all *failures) printKnown(s Streams) {
 	}
 }
 
-// writePage writes the HTML report of a failure if --reports asks for one. Each cause has its own quota.
-func writePage(
-	s Streams, reports *reportsFlag, file scenarios.File, r *scenarios.Result, o scenarios.Options, m *mutantFlag,
-) error {
+// writePages writes the HTML reports of a run's failures if --reports asks for them. Each cause has its own quota.
+// Failures that skip lists get no report.
+func writePages(s Streams, reports *reportsFlag, file scenarios.File, r *scenarios.Result, o scenarios.Options,
+	m *mutantFlag, skip *triage.Known) error {
 	if !reports.folder.Given || r.Property == judge.Determinism {
 		return nil
 	}
-	return reports.write(s, file, r, fmt.Sprint(triage.SymptomOf(r).Cause()), o, m)
+	for _, one := range triage.Failures(r) {
+		if symptom := triage.SymptomOf(&one); skip.Match(symptom) == nil {
+			if err := reports.write(s, file, &one, fmt.Sprint(symptom.Cause()), o, m); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
 }
 
-// excuseUnreached drops the unreached `sometimes` states of scenarios in which known failures ended runs early.
+// excuseUnreached drops the unreached `sometimes` states of scenarios in which known failures may have ended runs early.
 func (t *Table) excuseUnreached(s Streams, unreached []scenarios.Unreached) []scenarios.Unreached {
 	var remaining []scenarios.Unreached
 	for _, u := range unreached {

@@ -179,6 +179,8 @@ func fuzzWorlds(ctx context.Context, s Streams, f fuzzFlags) error {
 	if err != nil {
 		return err
 	}
+	f.options.Continue = failed.known.Continue()
+	o.Run.Continue = f.options.Continue
 	log, err := f.open(&o)
 	if err != nil {
 		return err

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"time"
 
 	"raftsim/scenarios"
@@ -108,8 +109,11 @@ func (c *campaign) unordered(p *fuzz.Played) {
 func (c *campaign) recordFailure(p *fuzz.Played) error {
 	f, r := c.f, &p.Result
 	failure := newFailure(c.s, p, &f.mutant)
-	group := c.failed.GroupOf(failure)
-	isExample := group == nil || failure.Events < group.Failures[0].Events
+	failure.Continue = f.options.Continue
+	isExample := slices.ContainsFunc(failure.Split(), func(one fuzz.Failure) bool {
+		group := c.failed.GroupOf(&one)
+		return group == nil || one.Events < group.Failures[0].Events
+	})
 	if isExample && (f.out.Given || f.resume.Given) && r.Shrink() != "" {
 		failure.Checkpoints = triage.Checkpoints(p.File, r.Seed, f.options, r.Events)
 	}
@@ -127,18 +131,19 @@ func (c *campaign) report(p *fuzz.Played, failure *fuzz.Failure) (err error) {
 		})
 	}
 	if err == nil && f.json {
-		c.Aside(func() { err = c.s.printRecord(r, &f.mutant, known) })
+		c.Aside(func() { err = c.s.PrintJSON(c.s.recordOf(r, &f.mutant, c.failed.known)) })
 	}
 	if err != nil || known {
 		return err
 	}
-	c.found = f.first && r.Verdict == scenarios.Violation
+	decisive, _ := c.failed.known.Decisive(r)
+	c.found = f.first && decisive.Verdict == scenarios.Violation
 	c.Aside(func() {
 		c.newFailures++
-		if first && !f.json && !c.found && f.now().Sub(c.begun) >= plainEvery {
-			announce(c.s, failure)
+		if !f.json && !c.found && f.now().Sub(c.begun) >= plainEvery {
+			announce(c.s, first)
 		}
-		err = writePage(c.s, &f.reports, p.File, r, f.options, &f.mutant)
+		err = writePages(c.s, &f.reports, p.File, r, f.options, &f.mutant, c.failed.known)
 	})
 	return err
 }

@@ -5,6 +5,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -20,12 +22,15 @@ const maxSearch = 100_000_000
 type selectionFlags struct {
 	seed   Optional[uint64]
 	search Optional[int]
+	// failure is the ID or the check of one of the run's failures.
+	failure string
 }
 
 func (f *selectionFlags) add(cmd *cobra.Command) {
 	AddOptional(cmd, &f.seed, "seed", "seed", readSeed, "seed of the run (default: the file's only seed)")
 	AddOptional(cmd, &f.search, "search", "n", ReadCount(maxSearch),
 		"search seeds 1 to n for the failure that FILE records")
+	cmd.Flags().StringVar(&f.failure, "failure", "", "continue after other failures until this one: `check[/code]`")
 }
 
 // oneRun is a selected run.
@@ -34,6 +39,28 @@ type oneRun struct {
 	seed uint64
 	// stale is set if the run comes from a trace that it no longer matches.
 	stale *tell.Divergence
+	// failure and tolerated are the run's [scenarios.Options].Failure and Continue.
+	failure   string
+	tolerated []string
+}
+
+// with returns options that reach the selected failure.
+func (r *oneRun) with(o scenarios.Options) scenarios.Options {
+	o.Failure, o.Continue = r.failure, r.tolerated
+	return o
+}
+
+// lacksFailure reports whether a complete run does not have the selected failure, and says so.
+func (r *oneRun) lacksFailure(s Streams, res *scenarios.Result) bool {
+	if isSelected(res, r.failure) || res.Verdict == scenarios.Stopped {
+		return false
+	}
+	var ids []string
+	for _, one := range res.Split() {
+		ids = append(ids, one.ID)
+	}
+	s.Sayf("seed %d does not fail %s; its failures: %s\n", r.seed, r.failure, cmp.Or(strings.Join(ids, ", "), "none"))
+	return true
 }
 
 // resolve selects a run from a scenario or a trace. If the file names a mutant, it switches to that build.
@@ -42,7 +69,11 @@ func (f *selectionFlags) resolve(ctx context.Context, s Streams, path string, m 
 	if f.seed.Given && f.search.Given {
 		return oneRun{}, errors.New("--seed and --search both select the seed; use only one")
 	}
-	o.Mutant = Mutated
+	check, _, _ := strings.Cut(f.failure, "/")
+	if known := script.Properties(); f.failure != "" && check != string(scenarios.Error) && !slices.Contains(known, check) {
+		return oneRun{}, fmt.Errorf("--failure %s: unknown check; want one of %s", Quoted(check), strings.Join(known, ", "))
+	}
+	o.Mutant, o.Failure = Mutated, f.failure
 	trace, err := scenarios.OpenTrace(path)
 	if err == nil {
 		defer trace.Close()
@@ -63,7 +94,7 @@ func (f *selectionFlags) resolve(ctx context.Context, s Streams, path string, m 
 		return oneRun{}, err
 	}
 	LeaveSignals()
-	run := oneRun{file: file, seed: seeds[0].First}
+	run := oneRun{file: file, seed: seeds[0].First, failure: f.failure}
 	switch {
 	case f.seed.Given:
 		run.seed = f.seed.Value
@@ -86,7 +117,7 @@ func (r *oneRun) find(s Streams, seeds script.Seeds, property string, o scenario
 		res := r.file.Run(seed, o)
 		switch {
 		case res.Verdict == scenarios.Error:
-		case shows(&res, property):
+		case shows(&res, property) && isSelected(&res, o.Failure):
 			done()
 			s.Sayf("%s: seed %d is the first of %v that violates %s\n", r.file.Path, seed, seeds, res.Property)
 		default:
@@ -106,12 +137,12 @@ func shows(r *scenarios.Result, property string) bool {
 // searchSeeds implements --search.
 func (f *selectionFlags) searchSeeds(s Streams, file scenarios.File, property string, o scenarios.Options) (oneRun,
 	error) {
-	run, seeds := oneRun{file: file}, script.Seeds{{First: 1, Last: uint64(f.search.Value)}}
+	run, seeds := oneRun{file: file, failure: o.Failure}, script.Seeds{{First: 1, Last: uint64(f.search.Value)}}
 	if run.find(s, seeds, property, o) {
 		return run, nil
 	}
 	s.Sayf("%s: no seed of %v violates %s; the failure is fixed, or needs a longer --search\n",
-		file.Path, seeds, cmp.Or(property, "any property"))
+		file.Path, seeds, cmp.Or(o.Failure, property, "any property"))
 	return run, Exit(ExitInconclusive)
 }
 
@@ -119,7 +150,8 @@ func (f *selectionFlags) searchSeeds(s Streams, file scenarios.File, property st
 func (f *selectionFlags) fromTrace(
 	ctx context.Context, s Streams, t *scenarios.Trace, m *mutantFlag, o scenarios.Options,
 ) (oneRun, error) {
-	run := oneRun{file: t.File, seed: t.Seed}
+	run := oneRun{file: t.File, seed: t.Seed, failure: cmp.Or(f.failure, t.Failure), tolerated: t.Continue}
+	o = run.with(o)
 	if m.argument != "" && script.MutantName(m.argument) != script.MutantName(t.Mutant) {
 		return run, fmt.Errorf("%s is a trace of %s, not of %s", t.File.Path, coreOf(t.Mutant), coreOf(m.argument))
 	}

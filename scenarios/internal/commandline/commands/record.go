@@ -46,8 +46,10 @@ type Record struct {
 	Warnings []string `json:"warnings,omitempty"`
 	// Site is the location of a panic.
 	Site string `json:"site,omitempty"`
-	// Known marks a failure that is listed in the --known file.
+	// Known marks a run whose failures are all listed in the --known file.
 	Known bool `json:"known,omitempty"`
+	// Failures lists all failures of a run that has several. The other fields describe the one that decides its outcome.
+	Failures []failureRecord `json:"failures,omitempty"`
 	sweep.RunJSON
 }
 
@@ -76,13 +78,6 @@ func (s Streams) NewRecord(r *scenarios.Result, replay string) Record {
 		Code: r.Code, Fields: r.Fields, Exemptions: r.Exemptions, Checked: checked, Warnings: r.Warnings,
 		RunJSON: sweep.NewRunJSON(&r.Measurements),
 	}
-}
-
-// printRecord prints a run as JSON.
-func (s Streams) printRecord(r *scenarios.Result, m *mutantFlag, known bool) error {
-	record := s.NewRecord(r, m.replay(r))
-	record.Known = known
-	return s.PrintJSON(record)
 }
 
 // PrintJSON prints one object on a line of its own.

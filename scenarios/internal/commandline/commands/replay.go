@@ -56,6 +56,9 @@ FILE may be a trace from --trace, which contains the scenario and the seed. If t
 from the trace, replay names the first different event and continues. If a trace or minimal file no
 longer shows its failure, --search N tries seeds 1 to N for a violation of the same property.
 
+A run continues after a failed assertion, so it can have several failures. replay lists them and
+explains the first. --failure selects another one, also one that follows a known failure.
+
 --report writes a self-contained HTML page with each node's role, term and log, the messages and
 the faults. --open shows it in a browser.
 
@@ -116,6 +119,7 @@ func replay(ctx context.Context, s Streams, path string, f replayFlags) error {
 		return err
 	}
 	file, seed := run.file, run.seed
+	f.options = run.with(f.options)
 	f.options.Mutant = Mutated
 	if f.options.Elsewhere != nil {
 		if r := file.Run(seed, f.options); r.Fatal {
@@ -137,7 +141,8 @@ func replay(ctx context.Context, s Streams, path string, f replayFlags) error {
 		o.Log = log.line
 	}
 	if f.trace {
-		s.Printf("%s", file.TraceHeadOf(seed, scenarios.Options{Mutant: f.mutant.argument, Subject: s.Subject}, Source()))
+		head := run.with(scenarios.Options{Mutant: f.mutant.argument, Subject: s.Subject})
+		s.Printf("%s", file.TraceHeadOf(seed, head, Source()))
 		o.Trace = func(e *sim.Event) { s.Printf("%s\n", scenarios.TraceLine(e)) }
 	}
 	played := func() {}
@@ -189,7 +194,7 @@ func replay(ctx context.Context, s Streams, path string, f replayFlags) error {
 	if err := f.report.write(s, again, &res, &f.mutant); err != nil {
 		return err
 	}
-	if run.lostFailure(s, &res, &f.mutant) && res.Verdict == scenarios.Pass {
+	if (run.lacksFailure(s, &res) || run.lostFailure(s, &res, &f.mutant)) && res.Verdict == scenarios.Pass {
 		return Exit(ExitInconclusive) // a different run that passes says nothing about the recorded failure
 	}
 	return End(CodeFor(map[scenarios.Verdict]uint64{res.Verdict: 1}))
@@ -206,7 +211,7 @@ func (f *replayFlags) print(s Streams, r *scenarios.Result, again *scenarios.Rep
 		return s.PrintJSON(struct {
 			Record
 			Odds *oddsRecord `json:"odds,omitempty"`
-		}{s.NewRecord(r, f.mutant.replay(r)), newOddsRecord(findOdds(s, again, f.odds))})
+		}{s.recordOf(r, &f.mutant, nil), newOddsRecord(findOdds(s, again, f.odds))})
 	}
 	if f.trace {
 		s.Printf("%s\n", scenarios.TraceEnd(r))
@@ -283,6 +288,7 @@ func describe(s Streams, r *scenarios.Result) {
 		if r.Stack != "" {
 			s.Printf("%s\n", indented(r.Stack))
 		}
+		describeOthers(s, r)
 	} else if r.Property != "" {
 		s.Printf("as expected, %s\n", r.Line())
 	}

@@ -54,7 +54,11 @@ func (f *reportFlag) write(s Streams, again *scenarios.Replay, r *scenarios.Resu
 // reportName is the name of the file that a run's page is written to where none is given.
 func reportName(r *scenarios.Result) string {
 	seed := fmt.Sprintf("-%d", r.Seed) // which the names of drawn worlds end in
-	return strings.TrimSuffix(safeName(r.Scenario), seed) + seed + ".html"
+	name := strings.TrimSuffix(safeName(r.Scenario), seed) + seed
+	if len(r.After) > 0 {
+		name += fmt.Sprintf("-failure%d", len(r.After)+1)
+	}
+	return name + ".html"
 }
 
 // reportsFlag is --reports, which run and fuzz take.

@@ -130,6 +130,7 @@ func run(ctx context.Context, s Streams, paths []string, f runFlags) error {
 	if err != nil {
 		return err
 	}
+	f.options.Continue = failed.known.Continue()
 	total := uint64(0)
 	jobs := make([]scenarios.Job, len(files))
 	for i, file := range files {
@@ -163,19 +164,18 @@ func run(ctx context.Context, s Streams, paths []string, f runFlags) error {
 		if found {
 			return // this run was already in progress when the sweep was ended
 		}
-		var known, first bool
-		var failure *fuzz.Failure
+		var first []fuzz.Failure
 		if triage.Failed(&r) {
-			failure = newFailure(s, &fuzz.Played{Result: r}, &f.mutant)
-			known, first = failed.add(failure)
+			_, first = failed.add(newFailure(s, &fuzz.Played{Result: r}, &f.mutant))
 		}
 		if f.json {
 			p.Aside(func() {
-				if s.printRecord(&r, &f.mutant, known) != nil {
+				if s.PrintJSON(s.recordOf(&r, &f.mutant, failed.known)) != nil {
 					enough() // Execute reports the error
 				}
 			})
 		}
+		r, known := failed.known.Decisive(&r)
 		if known {
 			r.Verdict = knownFailure
 		}
@@ -189,13 +189,14 @@ func run(ctx context.Context, s Streams, paths []string, f runFlags) error {
 		}
 		p.step(r.Scenario, triage.Failed(&r))
 		t.Add(&r)
-		t.keep(s, &r, &f.mutant)
+		t.keep(s, &r, &f.mutant, failed.known)
 		if triage.Failed(&r) {
 			p.Aside(func() {
-				if first && !f.json && !found && !s.Still && time.Since(p.begun) >= plainEvery {
-					announce(s, failure)
+				if !f.json && !found && !s.Still && time.Since(p.begun) >= plainEvery {
+					announce(s, first)
 				}
-				unwritten = errors.Join(unwritten, writePage(s, &f.reports, byPath[r.File], &r, f.options, &f.mutant))
+				err := writePages(s, &f.reports, byPath[r.File], &r, f.options, &f.mutant, failed.known)
+				unwritten = errors.Join(unwritten, err)
 			})
 		}
 	})

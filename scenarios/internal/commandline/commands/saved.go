@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -118,14 +119,18 @@ func repeatSaved(f *fuzz.Failure, o scenarios.Options) string {
 		first, _, _ := strings.Cut(err.Error(), "\n")
 		return "cannot load its scenario: " + first
 	}
+	o.Continue = f.Continue
 	r := file.Run(f.Seed, o)
+	recurs := slices.ContainsFunc(r.Split(), func(one scenarios.Result) bool {
+		return string(one.Verdict) == f.Verdict && one.Property == f.Property
+	})
 	sameRun := r.Events == f.Events && (f.Fingerprint == "" || f.Fingerprint == fmt.Sprintf("%016x", r.Fingerprint))
 	outcome := "passes"
 	if triage.Failed(&r) {
 		outcome = "fails with " + r.Line()
 	}
 	switch {
-	case sameRun && string(r.Verdict) == f.Verdict && r.Property == f.Property:
+	case sameRun && recurs:
 		return ""
 	case f.Scenario == "":
 		return "it saved only the seed, which now " + outcome
@@ -143,6 +148,6 @@ var seedFlag = regexp.MustCompile(` --seed \d+`)
 
 // searchHint returns the command that looks for a saved failure with other seeds.
 func searchHint(s Streams, f *fuzz.Failure) string {
-	command := strings.Replace(s.here(f.Replay), " replay ", " run ", 1)
+	command := strings.Replace(failureArgument.ReplaceAllString(s.here(f.Replay), ""), " replay ", " run ", 1)
 	return "search other seeds: " + seedFlag.ReplaceAllLiteralString(command, " --seeds 1..2000")
 }

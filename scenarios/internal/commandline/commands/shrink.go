@@ -47,7 +47,8 @@ The result expects the violation, so raftsim run passes on it while the bug exis
 where it came from and often names a small change that makes it pass.
 
 FILE is a scenario, a trace from raftsim replay --trace, a name printed by a fuzzer (such as
-fuzz-timeouts:0101640f) or a file under testdata/fuzz. --seed and --search work as in replay.`,
+fuzz-timeouts:0101640f) or a file under testdata/fuzz. --seed, --search and --failure work as in
+replay.`,
 		Example: `  raftsim shrink my.yaml --seed 173                   print the scenario
   raftsim shrink my.yaml --seed 173 -o minimal.yaml   write it to a file
   raftsim shrink trace.txt -o minimal.yaml`,
@@ -109,11 +110,15 @@ func shrinkRun(ctx context.Context, s Streams, path string, f shrinkFlags) error
 		return err
 	}
 	file, seed := run.file, run.seed
+	f.options = run.with(f.options)
 	f.options.Mutant = Mutated
 	original := file.Run(seed, f.options)
 	if original.Fatal {
 		return fmt.Errorf("cannot shrink %s with seed %d, because it crashes or hangs the process: %s",
 			file.Path, seed, original.Detail)
+	}
+	if run.lacksFailure(s, &original) {
+		return Exit(ExitNothingRan)
 	}
 	run.lostFailure(s, &original, &f.mutant)
 	sound, end, err := askSound()

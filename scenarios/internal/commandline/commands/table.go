@@ -29,6 +29,7 @@ type row struct {
 	virtual  time.Duration
 	// failures are those told, with their commands; worst is the worst verdict, and wall how long the runs took.
 	failures    []string
+	causes      []triage.Cause
 	worst       scenarios.Verdict
 	wall        time.Duration
 	unexercised unexercised
@@ -82,18 +83,25 @@ func graver(a, b scenarios.Verdict) bool {
 	return slices.Index(order, a) > slices.Index(order, b)
 }
 
-// keep keeps the first failures of a file for a report.
-func (t *Table) keep(s Streams, r *scenarios.Result, m *mutantFlag) {
+// keep stores a scenario's first new failures for the JUnit report. A cause that is not stored yet always is.
+func (t *Table) keep(s Streams, r *scenarios.Result, m *mutantFlag, known *triage.Known) {
 	w := t.index[r.File]
-	if !triage.Failed(r) || len(w.failures) == tellMost {
-		return
+	for _, one := range triage.Failures(r) {
+		symptom := triage.SymptomOf(&one)
+		repeated := slices.Contains(w.causes, symptom.Cause())
+		if known.Match(symptom) != nil || len(w.failures) >= tellMost && repeated || len(w.failures) == maxKept {
+			continue
+		}
+		text := one.Line() + "\n  replay: " + s.forOthers(m.replay(&one)) + "\n"
+		if shrink := one.Shrink(); shrink != "" {
+			text += "  shrink: " + s.forOthers(m.with(shrink)) + "\n"
+		}
+		w.failures, w.causes = append(w.failures, text), append(w.causes, symptom.Cause())
 	}
-	text := r.Line() + "\n  replay: " + s.forOthers(m.replay(r)) + "\n"
-	if shrink := r.Shrink(); shrink != "" {
-		text += "  shrink: " + s.forOthers(m.with(shrink)) + "\n"
-	}
-	w.failures = append(w.failures, text)
 }
+
+// maxKept bounds the failures that keep stores for one scenario.
+const maxKept = 100
 
 // Print prints the table, names to the left and figures to the right.
 func (t *Table) Print(s Streams) {

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io/fs"
 	"slices"
+	"strings"
 
 	"raftsim/scenarios"
 )
@@ -29,8 +30,10 @@ type Batch struct {
 	groups    []*Group
 }
 
-// NewBatch returns an empty batch for runs with the given options. Known may be nil.
+// NewBatch returns an empty batch. Its Options are the given ones, changed to continue after known failures. Known may
+// be nil.
 func NewBatch(o scenarios.Options, known *Known) *Batch {
+	o.Continue = slices.Concat(o.Continue, known.Continue())
 	return &Batch{Sampler: Sampler{Options: o, Known: known}}
 }
 
@@ -47,9 +50,12 @@ func (b *Batch) Sweep(ctx context.Context, job scenarios.Job) scenarios.Summary 
 func (b *Batch) Add(r scenarios.Result) {
 	b.unchecked.Add(&r)
 	b.vacuous.Add(&r)
-	if !Failed(&r) {
-		return
+	for _, one := range Failures(&r) {
+		b.addFailure(one)
 	}
+}
+
+func (b *Batch) addFailure(r scenarios.Result) {
 	symptom := SymptomOf(&r)
 	cause, known := symptom.Cause(), b.Known.Match(symptom)
 	i := slices.IndexFunc(b.groups, func(g *Group) bool { return g.Cause == cause && g.Known == known })
@@ -80,6 +86,9 @@ func (b *Batch) Report(logf func(format string, args ...any), fail func(example 
 			logf("known (%s:%d): %s: %s; %s, such as seed %d",
 				b.Known.Path, e.Line, e.Check, e.Title(), text, g.Example.Seed)
 			continue
+		}
+		if earlier := g.Example.After; len(earlier) > 0 {
+			text += "; earlier in this run, and possibly the cause: " + strings.Join(earlier, ", ")
 		}
 		if why := b.Known.NearMiss(SymptomOf(&g.Example)); why != "" {
 			text += "; " + why

@@ -77,11 +77,16 @@ func Failed(r *scenarios.Result) bool {
 	return r.Verdict == scenarios.Violation || r.Verdict == scenarios.Error || r.Verdict == scenarios.Inconclusive
 }
 
-func (s *Sampler) firstOfCause(r *scenarios.Result) bool {
-	if !Failed(r) {
-		return false
+// firstOfCause reports whether one of a run's failures has a cause that no earlier run had.
+func (s *Sampler) firstOfCause(r *scenarios.Result) (first bool) {
+	for _, one := range Failures(r) {
+		first = s.remember(SymptomOf(&one).Cause()) || first
 	}
-	cause := SymptomOf(r).Cause()
+	return first
+}
+
+// remember records a cause and reports whether it is new.
+func (s *Sampler) remember(cause Cause) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.seen[cause] || len(s.seen) >= maxCauses {
@@ -97,6 +102,9 @@ func (s *Sampler) firstOfCause(r *scenarios.Result) bool {
 // outcome summarizes what two runs must agree on. It omits the message, which may contain addresses.
 func outcome(r *scenarios.Result) string {
 	verdict := strings.TrimSpace(r.Property + " " + string(r.Verdict))
+	for i := range r.Others {
+		verdict += " and " + r.Others[i].ID
+	}
 	return fmt.Sprintf("%s after %d events, fingerprint %016x", verdict, r.Events, r.Fingerprint)
 }
 
@@ -108,6 +116,7 @@ func (s *Sampler) difference(f scenarios.File, first, second *scenarios.Result) 
 		r.Verdict = scenarios.Inconclusive
 	}
 	r.Nodes, r.Roles, r.Stack = nil, nil, ""
+	r.ID, r.Selector, r.After, r.Others = judge.Determinism+"/"+runsDifferCode, "", nil, nil
 	r.Code, r.Fields, r.Finding, r.Event, r.At = runsDifferCode, failure.Fields{}, nil, 0, 0
 	r.Detail = fmt.Sprintf("%s: %s versus %s", runsDiffer, outcome(first), outcome(second))
 	for range traceAttempts {

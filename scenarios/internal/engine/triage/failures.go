@@ -1,0 +1,57 @@
+package triage
+
+import (
+	"cmp"
+	"slices"
+
+	"raftsim/scenarios"
+)
+
+// Failures returns one result for each cause with which a run has failed, the main failure first.
+func Failures(r *scenarios.Result) []scenarios.Result {
+	if !Failed(r) {
+		return nil
+	}
+	var causes []Cause
+	return slices.DeleteFunc(r.Split(), func(one scenarios.Result) bool {
+		cause := SymptomOf(&one).Cause()
+		repeated := slices.Contains(causes, cause)
+		causes = append(causes, cause)
+		return repeated
+	})
+}
+
+// Severity orders verdicts by their effect on the exit code, from 0 for a pass to the highest for a violation.
+func Severity(v scenarios.Verdict) int {
+	return 1 + slices.Index([]scenarios.Verdict{scenarios.Inconclusive, scenarios.Error, scenarios.Violation}, v)
+}
+
+// Decisive returns the failure that decides a failed run's outcome: the most severe one that is not known, or the
+// main failure if all are known.
+func (k *Known) Decisive(r *scenarios.Result) (decisive scenarios.Result, known bool) {
+	unknown := slices.DeleteFunc(Failures(r), func(one scenarios.Result) bool { return k.Match(SymptomOf(&one)) != nil })
+	if len(unknown) == 0 {
+		return *r, Failed(r)
+	}
+	return slices.MaxFunc(unknown, func(a, b scenarios.Result) int {
+		return cmp.Compare(Severity(a.Verdict), Severity(b.Verdict))
+	}), false
+}
+
+// Continue returns the value of [scenarios.Options].Continue with which no known failure ends a run. It ignores the
+// entries' other conditions: a failure that does not meet them is still reported as new.
+func (k *Known) Continue() []string {
+	if k == nil {
+		return nil
+	}
+	var names []string
+	for _, e := range k.Entries {
+		name := e.Check
+		if e.Code != "" {
+			name += "/" + e.Code
+		}
+		names = append(names, name)
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
+}

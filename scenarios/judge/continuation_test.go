@@ -1,0 +1,118 @@
+package judge_test
+
+import (
+	"errors"
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/failure"
+	"raftsim/raft"
+	"raftsim/raft/replica"
+	"raftsim/scenarios"
+	"raftsim/scenarios/internal/engine/kit"
+	"raftsim/scenarios/script"
+	"raftsim/sim"
+)
+
+const withHistory = "duration: 3s\ncluster: {nodes: 3}" + kit.Clients + "expect: [history: linearizable]\n"
+
+func failureIDs(r scenarios.Result) (ids []string) {
+	for _, one := range r.Split() {
+		ids = append(ids, one.ID)
+	}
+	return ids
+}
+
+// reporting returns options under which each code is reported once, 10 ms apart.
+func reporting(codes ...string) scenarios.Options {
+	return scenarios.Options{Start: func(w *sim.World) {
+		for i, code := range codes {
+			w.At(time.Duration(i+1)*10*time.Millisecond, func() {
+				w.Report(&failure.Kind{Check: script.Promises, Code: code, Detail: "failed"}, failure.Fields{})
+			})
+		}
+	}}
+}
+
+func TestReportedFailuresDoNotEndTheRun(t *testing.T) {
+	r := kit.Play(t, withHistory, reporting("a", "b", "a"))
+	require.Equal(t, []string{"promises/a", "promises/b"}, failureIDs(r))
+	require.Equal(t, 10*time.Millisecond, r.At)
+	require.GreaterOrEqual(t, r.Virtual, 3*time.Second)
+	require.NotNil(t, r.Linearizability)
+
+	o := reporting("a", "b", "c")
+	o.Failure = "promises/b"
+	r = kit.Play(t, withHistory, o)
+	require.Equal(t, []string{"promises/b", "promises/a"}, failureIDs(r))
+	require.Equal(t, 20*time.Millisecond, r.Virtual)
+}
+
+func TestTooManyDistinctFailuresEndTheRun(t *testing.T) {
+	var codes []string
+	for i := range 200 {
+		codes = append(codes, fmt.Sprint("code-", i))
+	}
+	require.Len(t, failureIDs(kit.Play(t, withHistory, reporting(codes...))), 101)
+}
+
+func TestExpectedViolationHidesNoOtherFailure(t *testing.T) {
+	const text = "duration: 1s\ncluster: {nodes: 3}\nexpect: [{commits: '> 1000'}, violates: promises]"
+	r := kit.Play(t, text, reporting("a", "b"))
+	kit.RequireViolation(t, r, scenarios.ExpectedViolation, "but got counts")
+	require.Equal(t, scenarios.Pass, kit.Play(t, "duration: 1s\nexpect: [violates: promises]", reporting("a", "b")).Verdict)
+	r = kit.Play(t, "duration: 1s\nexpect: [violates: promises/c]", reporting("a"))
+	kit.RequireViolation(t, r, scenarios.ExpectedViolation, "expected a violation of promises/c")
+}
+
+// lyingEnv answers reads with values that no client wrote.
+type lyingEnv struct{ replica.Env }
+
+func (l lyingEnv) Answer(client replica.ClientID, r *replica.Response) {
+	if r.Result.Value != "" {
+		r.Result.Value += "?"
+	}
+	l.Env.Answer(client, r)
+}
+
+func TestRunContinuesAfterAKnownExit(t *testing.T) {
+	boots := 0
+	o := scenarios.Options{Boot: func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+		if id == 1 {
+			boots++
+			return nil, errors.New("bad file")
+		}
+		return replica.New(o)(id, lyingEnv{env})
+	}}
+	require.Equal(t, []string{"no-panic/boot-refused"}, failureIDs(kit.Play(t, withHistory, o)))
+
+	boots, o.Continue = 0, []string{"no-panic/boot-refused"}
+	r := kit.Play(t, withHistory, o)
+	require.Equal(t, []string{"no-panic/boot-refused", "linearizability/wrong-read"}, failureIDs(r))
+	require.Equal(t, 4, boots, "the node is restarted three times")
+	require.Contains(t, r.NotJudged, "progress: availability after the failure no-panic/boot-refused")
+}
+
+func TestKnownStallInvalidatesOnlyAvailability(t *testing.T) {
+	const text = "duration: 2s\ncluster: {nodes: 3}" + kit.Clients + "expect: [{commits: '> 5'}]"
+	o := kit.Deaf
+	stall := kit.Play(t, text, o)
+	require.Equal(t, script.Progress, stall.Property)
+	o.Continue = []string{script.Progress}
+	require.Equal(t, []string{stall.ID}, failureIDs(kit.Play(t, text, o)), "the missing commits follow from the stall")
+}
+
+func TestKnownPanicStillChecksTheHistorySoFar(t *testing.T) {
+	o := scenarios.Options{Boot: func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+		if env.(interface{ World() *sim.World }).World().Boots(id) > 1 {
+			panic("restarted")
+		}
+		return replica.New(o)(id, lyingEnv{env})
+	}}
+	o.Continue = []string{"no-panic/panic"}
+	r := kit.Play(t, withHistory+"timeline: [{during: 2s..2500ms, crash: n1}]", o)
+	require.ElementsMatch(t, []string{"no-panic/panic", "linearizability/wrong-read"}, failureIDs(r))
+}
