@@ -31,7 +31,7 @@ func reporting(codes ...string) scenarios.Options {
 	return scenarios.Options{Start: func(w *sim.World) {
 		for i, code := range codes {
 			w.At(time.Duration(i+1)*10*time.Millisecond, func() {
-				w.Report(&failure.Kind{Check: script.Promises, Code: code, Detail: "failed"}, failure.Fields{})
+				w.Report(&failure.Kind{Check: script.Assertion, Code: code, Detail: "failed"}, failure.Fields{})
 			})
 		}
 	}}
@@ -39,15 +39,15 @@ func reporting(codes ...string) scenarios.Options {
 
 func TestReportedFailuresDoNotEndTheRun(t *testing.T) {
 	r := kit.Play(t, withHistory, reporting("a", "b", "a"))
-	require.Equal(t, []string{"promises/a", "promises/b"}, failureIDs(r))
+	require.Equal(t, []string{"assertion/a", "assertion/b"}, failureIDs(r))
 	require.Equal(t, 10*time.Millisecond, r.At)
 	require.GreaterOrEqual(t, r.Virtual, 3*time.Second)
 	require.NotNil(t, r.Linearizability)
 
 	o := reporting("a", "b", "c")
-	o.Failure = "promises/b"
+	o.Failure = "assertion/b"
 	r = kit.Play(t, withHistory, o)
-	require.Equal(t, []string{"promises/b", "promises/a"}, failureIDs(r))
+	require.Equal(t, []string{"assertion/b", "assertion/a"}, failureIDs(r))
 	require.Equal(t, 20*time.Millisecond, r.Virtual)
 }
 
@@ -60,12 +60,12 @@ func TestTooManyDistinctFailuresEndTheRun(t *testing.T) {
 }
 
 func TestExpectedViolationHidesNoOtherFailure(t *testing.T) {
-	const text = "duration: 1s\ncluster: {nodes: 3}\nexpect: [{commits: '> 1000'}, violates: promises]"
+	const text = "duration: 1s\ncluster: {nodes: 3}\nexpect: [{by: 100ms, leader: elected}, violates: assertion]"
 	r := kit.Play(t, text, reporting("a", "b"))
-	kit.RequireViolation(t, r, scenarios.ExpectedViolation, "but got counts")
-	require.Equal(t, scenarios.Pass, kit.Play(t, "duration: 1s\nexpect: [violates: promises]", reporting("a", "b")).Verdict)
-	r = kit.Play(t, "duration: 1s\nexpect: [violates: promises/c]", reporting("a"))
-	kit.RequireViolation(t, r, scenarios.ExpectedViolation, "expected a violation of promises/c")
+	kit.RequireViolation(t, r, scenarios.ExpectedViolation, "but got leader-elected")
+	require.Equal(t, scenarios.Pass, kit.Play(t, "duration: 1s\nexpect: [violates: assertion]", reporting("a", "b")).Verdict)
+	r = kit.Play(t, "duration: 1s\nexpect: [violates: assertion/c]", reporting("a"))
+	kit.RequireViolation(t, r, scenarios.ExpectedViolation, "expected a violation of assertion/c")
 }
 
 // lyingEnv answers reads with values that no client wrote.

@@ -5,8 +5,8 @@ import (
 	"context"
 	"flag"
 	"os/exec"
-	"strings"
 	"slices"
+	"strings"
 
 	"raftsim/internal/collector"
 	"raftsim/scenarios"

@@ -217,7 +217,8 @@ func (t *Table) excuseUnreached(s Streams, unreached []scenarios.Unreached) []sc
 			remaining = append(remaining, u)
 			continue
 		}
-		s.Printf("%s: not exercised: no seed reached %q, and known failures ended runs early\n", u.File.Path, u.State)
+		s.Printf("%s: not exercised: no seed reached %q, and known failures may have ended runs early\n",
+			u.File.Path, u.State)
 	}
 	return remaining
 }

@@ -16,8 +16,8 @@ import (
 )
 
 const (
-	bootAssertion    = "promises/it's #1: a boot"
-	restartAssertion = "promises/a restart"
+	bootAssertion    = "assertion/it's #1: a boot"
+	restartAssertion = "assertion/a restart"
 )
 
 const restarts = `name: restarts
@@ -35,7 +35,7 @@ func asserting() *subject.Subject {
 	boot := func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
 		world := env.(interface{ World() *sim.World }).World()
 		report := func(id string) {
-			kind := &failure.Kind{Check: script.Promises, Code: strings.TrimPrefix(id, "promises/"), Detail: "{text}"}
+			kind := &failure.Kind{Check: script.Assertion, Code: strings.TrimPrefix(id, "assertion/"), Detail: "{text}"}
 			world.Report(kind, failure.Fields{Node: 1, Text: id})
 		}
 		if report(bootAssertion); world.Boots(id) > 1 {
@@ -50,7 +50,7 @@ func TestEveryFailureOfARunIsReported(t *testing.T) {
 	inFolder(t, map[string]string{"r.yaml": restarts})
 	got := mysim(t, asserting(), "run", "r.yaml", "--seeds", "1..2", "--junit", "r.xml", "--reports", "pages")
 	require.Equal(t, ExitViolation, got.code, got.err)
-	require.Contains(t, got.out, "replay r.yaml --seed 1 --failure 'promises/a restart'\n")
+	require.Contains(t, got.out, "replay r.yaml --seed 1 --failure 'assertion/a restart'\n")
 	require.Contains(t, got.out, "possibly the cause: "+bootAssertion+", "+restartAssertion+"\n")
 	require.Contains(t, got.out, ": 2 failed\n")
 	pages, err := os.ReadDir("pages")
@@ -70,7 +70,7 @@ func TestEveryFailureOfARunIsReported(t *testing.T) {
 	got = mysim(t, asserting(), "replay", "r.yaml", "--seed", "1")
 	require.Contains(t, got.out, "--failure linearizability/wrong-read explains it")
 	got = mysim(t, asserting(), "replay", "r.yaml", "--seed", "1", "--failure", "linearizability")
-	require.Contains(t, got.out, "The client history is not linearizable")
+	require.Contains(t, got.out, "violation\nlinearizability: ")
 	got = mysim(t, asserting(), "replay", "r.yaml", "--seed", "1", "--failure", "progress")
 	require.Contains(t, got.err, "seed 1 does not fail progress; its failures: "+bootAssertion)
 	require.Equal(t, ExitUsage, mysim(t, asserting(), "replay", "r.yaml", "--seed", "1", "--failure", "porgress").code)
@@ -78,14 +78,15 @@ func TestEveryFailureOfARunIsReported(t *testing.T) {
 
 func TestKnownFailureInEveryRunHidesNoLaterOne(t *testing.T) {
 	inFolder(t, map[string]string{"r.yaml": restarts})
-	for _, line := range []string{"run r.yaml --seeds 1..2", "fuzz --around r.yaml --count 2 --resume r.jsonl", "merge r.jsonl"} {
+	lines := []string{"run r.yaml --seeds 1..2", "fuzz r.yaml --count 2 --resume r.jsonl", "merge r.jsonl"}
+	for _, line := range lines {
 		args := strings.Fields(line + " --known known.yaml --junit r.xml")
-		writeKnown(t, `- {check: promises, code: "it's #1: a boot"}`+"\n", "- {check: promises, code: a restart}\n")
+		writeKnown(t, `- {check: assertion, code: "it's #1: a boot"}`+"\n", "- {check: assertion, code: a restart}\n")
 		got := mysim(t, asserting(), args...)
 		require.Equal(t, ExitViolation, got.code, line+got.err)
 		require.Contains(t, got.out, ": 2 failed\n", line)
 		require.Contains(t, got.out, "known (known.yaml:1), 2 runs", line)
-		require.NotContains(t, got.out, "- check: promises", line)
+		require.NotContains(t, got.out, "- check: assertion", line)
 		require.NotZero(t, readJUnit(t, "r.xml").Failures, line)
 
 		known, err := os.ReadFile("known.yaml")
@@ -114,5 +115,5 @@ func TestShrinkAndTraceFollowTheSelectedFailure(t *testing.T) {
 	require.NoError(t, os.WriteFile("trace.txt", []byte(trace.out), 0o666))
 	got = mysim(t, asserting(), "replay", "trace.txt")
 	require.Empty(t, got.err)
-	require.Contains(t, got.out, "violation\npromises: "+restartAssertion)
+	require.Contains(t, got.out, "violation\nassertion: "+restartAssertion)
 }

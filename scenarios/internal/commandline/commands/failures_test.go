@@ -106,9 +106,9 @@ func TestNondeterminismIsReported(t *testing.T) {
 
 func TestKnownFailureExcusesStatesThatItCutsOff(t *testing.T) {
 	inFolder(t, map[string]string{"late.yaml": "name: late\nduration: 1s\nseeds: 1..2\n" +
-		"expect: [{by: 1ms, leader: elected}, {sometimes: [leader-elected]}]\n"})
+		"expect: [{by: 1ms, leader: elected}, {sometimes: [snapshot-installed]}]\n"})
 	writeKnown(t, knownEntry.FindString(raftsim(t, "run", "late.yaml").out))
 	got := raftsim(t, "run", "late.yaml", "--known", "known.yaml")
 	require.Zero(t, got.code, got.out+got.err)
-	require.Contains(t, got.out, "known failures ended runs early")
+	require.Contains(t, got.out, "known failures may have ended runs early")
 }
