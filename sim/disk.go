@@ -54,6 +54,8 @@ type disk struct {
 	syncedAt time.Duration
 	// drive holds the files of a program, if the node runs one. copiedDrive is its counterpart of copied.
 	drive, copiedDrive *drive.Drive
+	// damagedFrom is the first boot that finds a flipped bit on the drive, or 0.
+	damagedFrom uint32
 }
 
 var (
@@ -389,6 +391,7 @@ func (d *disk) wipe() {
 	clear(d.durable)
 	d.names, d.durable, d.ops = d.names[:0], d.durable[:0], d.ops[:0]
 	d.noted, d.lied, d.drive = 0, false, nil
+	d.damagedFrom = 0
 }
 
 func (d *disk) change(op nameOp) {

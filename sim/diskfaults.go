@@ -233,7 +233,7 @@ func (d *disk) failed(op, name string, err error) error {
 // gaveUp says whether the disk has given the process cause to end, and takes that in: what failed since it booted, the rot
 // that it may have met, or a lie at any time. A process that ends without cause has failed.
 func (w *World) gaveUp(n *node, why error, rotten bool) bool {
-	if !n.disk.failing && !n.disk.lied && !rotten {
+	if !n.disk.failing && !n.disk.lied && !rotten && !w.Damaged(n.id) {
 		return false
 	}
 	n.gaveUp = why

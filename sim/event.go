@@ -36,7 +36,7 @@ const (
 	EventTimeouts
 	// EventDrop: a message, request or answer of From (or Client) to Node (or Client) does not arrive; see Drop.
 	EventDrop
-	// EventCrash: Node crashes, or ends after a halt.
+	// EventCrash: Node crashes, or ends after a halt. Orderly is set if it has shut down on request instead.
 	EventCrash
 	// EventPause and EventResume: Node stops and resumes handling events.
 	EventPause
@@ -120,6 +120,7 @@ type Event struct {
 	Client  ClientID
 	Timer   TimerID
 	Forced  bool
+	Orderly bool
 	Drop    Drop
 	Ticket  wal.SyncTicket
 	Message Message
@@ -204,6 +205,9 @@ func (e *Event) what() string {
 	case EventDrop:
 		return e.dropText()
 	case EventCrash:
+		if e.Orderly {
+			return fmt.Sprintf("%v has stopped", e.Node)
+		}
 		return fmt.Sprintf("%v crashes", e.Node)
 	case EventPause:
 		return fmt.Sprintf("%v pauses", e.Node)

@@ -177,6 +177,10 @@ func (w *World) after(n *node) {
 func (w *World) end(n *node, leave func(*disk)) {
 	w.mark(Event{Kind: EventCrash, Node: n.id})
 	w.counters.Crashes++
+	w.takeDown(n, leave)
+}
+
+func (w *World) takeDown(n *node, leave func(*disk)) {
 	giveBack(n.process)
 	n.process = nil
 	n.booting, n.paused = false, false

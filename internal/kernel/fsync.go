@@ -23,6 +23,7 @@ type syncGroup struct {
 	host    *Host
 	pending int
 	err     error
+	files   []*vfs.Inode
 	// done, if set, is called when the last sync has ended.
 	done func()
 }
@@ -45,6 +46,7 @@ func (g *syncGroup) start(begin func(ticket uint64) error) {
 // add syncs a file. Beside a disk, the other volumes are tmpfs, whose syncs do nothing.
 func (g *syncGroup) add(r fileRange) {
 	if r.inode.Stored() || g.host.config.Disk == nil {
+		g.files = append(g.files, r.inode)
 		g.start(func(ticket uint64) error { return r.inode.Sync(r.from, r.to, ticket) })
 	}
 }
@@ -58,8 +60,10 @@ func (h *Host) finishSync(ticket uint64, err error) {
 	if err != nil {
 		g.err = unix.EIO
 	}
-	if g.pending--; g.pending == 0 && g.done != nil {
-		g.done()
+	if g.pending--; g.pending == 0 {
+		if h.watchSyncs(g); g.done != nil {
+			g.done()
+		}
 	}
 	h.stirred = true
 }

@@ -55,6 +55,7 @@ type Host struct {
 	aio         map[aioID]*aioContext
 	watches     []*watch
 	lastCookie  uint32
+	fileWatcher func(FileEvent)
 	capture     capture
 
 	net             *netstack.Stack

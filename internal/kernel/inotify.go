@@ -109,6 +109,7 @@ func (h *Host) dropWatch(w *watch) {
 
 // report sends an event to the watches of an inode. name is the entry that it concerns, if any.
 func (h *Host) report(watched *vfs.Inode, name string, event, cookie uint32) {
+	h.watchChange(watched, name, event)
 	for _, w := range slices.Clone(h.watches) {
 		if w.inode != watched {
 			continue
@@ -148,6 +149,7 @@ func (h *Host) reportIfGone(n *vfs.Inode) {
 }
 
 func (h *Host) reportRename(from, to vfs.Location) {
+	h.watchRename(from, to)
 	h.lastCookie++
 	h.report(from.Dir, from.Name, unix.IN_MOVED_FROM|kindFlag(from.Inode), h.lastCookie)
 	h.report(to.Dir, to.Name, unix.IN_MOVED_TO|kindFlag(from.Inode), h.lastCookie)

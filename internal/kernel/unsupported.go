@@ -87,6 +87,12 @@ func (*Host) Exists(string) bool { return false }
 // ReadOnlyPaths returns the paths that guests could not write.
 func (*Host) ReadOnlyPaths() []string { return nil }
 
+// WatchFiles reports each operation on the host's disk.
+func (*Host) WatchFiles(func(FileEvent)) {}
+
+// Yield returns control to the event loop.
+func (*Host) Yield() {}
+
 // Kill ends all processes as SIGKILL does.
 func (*Host) Kill() {}
 

@@ -112,7 +112,7 @@ func (w *world) retime(d dice) {
 		switch a := s.Timeline[i].Action.(type) {
 		case script.Burst:
 			t.From = min(t.From, max(s.Duration-a.Within, 0))
-		case script.Crash, script.Pause, script.Partition, script.Cut, script.Hold:
+		case script.Crash, script.Pause, script.Partition, script.Cut, script.Hold, script.Stop:
 			if reorder && t.Kind == script.During {
 				*t = moved(d, *t, s.Duration, reach)
 			}

@@ -141,7 +141,7 @@ func (f *fitter) supports(action script.Action) bool {
 	if feature := faultmodel.Feature(action); feature != "" && !f.under.Has(feature) {
 		return false
 	}
-	if slices.ContainsFunc(faultmodel.Faults(action), f.forbids) {
+	if slices.ContainsFunc(faultmodel.Faults(action), f.forbids) || f.under.Capabilities().Action(action).Open() {
 		return false
 	}
 	switch a := action.(type) {
@@ -194,7 +194,7 @@ func (f *fitter) damage(d dice, fault subject.Fault) {
 	case subject.FaultLyingSync:
 		f.add(window, script.SetDisk{Lies: true}, node)
 	default:
-		f.add(script.Trigger{Kind: script.At, From: middle}, script.RotDisk{Snapshot: d.chance(30)}, node)
+		f.add(script.Trigger{Kind: script.At, From: middle}, f.corruption(d), node)
 	}
 	// The damage only matters once the node reads its disk again.
 	f.add(script.Trigger{Kind: script.During, From: middle, To: window.To}, script.Crash{Nodes: node})

@@ -30,6 +30,7 @@ func (f *fitter) fitServer() {
 		return retimes
 	})
 	f.guessHiddenEvents()
+	f.addOperations()
 	// Many servers need every founding member to form a cluster, so faults wait for that.
 	f.delayTimeline(outagePhase + f.s.Cluster.ElectionTimeout.Max)
 	frozen := slices.ContainsFunc(f.s.Timeline, freezes)

@@ -35,6 +35,8 @@ type expectations struct {
 	membership bool
 	// replicas says that those that run are to hold the same at the end.
 	replicas bool
+	// digests is set once the replicas are due to be compared by their digests, which is the last check of a run.
+	digests bool
 	// liveness is what is expected of a core that alone is healed, nil for nothing.
 	liveness *script.Liveness
 }
@@ -267,6 +269,7 @@ func (x *expectations) miscounted(window *script.Counts, c script.Comparison, co
 // replicasIdentical judges whether the replicas that run hold the same, having applied the same. Where liveness has found no quorum that
 // has its data, and indeed no leader gets on, who is behind stays behind, and only those are compared that have applied the same.
 func (x *expectations) replicasIdentical() {
+	x.digests = x.r.watch.Capabilities().Has(capability.Digests)
 	nodes := x.r.watch.Running()
 	if !x.r.progress.hopeless || x.r.progress.led() {
 		x.r.sameReplicas(nodes)

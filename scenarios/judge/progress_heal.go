@@ -28,10 +28,11 @@ func (p *progress) checkHealed(all bool, limit time.Duration) bool {
 		if p.heal(); !r.playUntil(r.Now()) {
 			return false
 		}
-		// A node that does not boot from a healthy disk has lost its data, so another one has to take its place.
+		// A node that does not boot from a healthy disk has lost its data, so another one has to take its place. A server
+		// may take any time to notice a damaged file.
 		booted = true
 		for _, id := range p.nodes {
-			if r.play.World.GaveUp(id) != nil {
+			if r.play.World.GaveUp(id) != nil || r.play.World.Damaged(id) {
 				p.damaged[id], booted = true, false
 			}
 		}

@@ -19,10 +19,13 @@ func (p *progress) selectRunning() {
 	w := p.r.watch
 	p.nodes, p.in = nil, make([]bool, len(w.Nodes())+1)
 	for _, n := range w.Running() {
+		if p.r.play.World.Damaged(n.ID) {
+			continue // it may refuse to serve, or exit at any time
+		}
 		p.nodes, p.in[n.ID] = append(p.nodes, n.ID), true
 		if c := n.Configuration(); c != nil {
 			for _, v := range slices.Concat(c.Voters, c.Outgoing) {
-				p.in[v.ID] = p.in[v.ID] || w.Runs(v)
+				p.in[v.ID] = p.in[v.ID] || w.Runs(v) && !p.r.play.World.Damaged(v.ID)
 			}
 		}
 	}

@@ -251,6 +251,9 @@ func (r *Run) toEnd() {
 	ok := r.playScenario()
 	if ok {
 		r.play.Close()
+		ok = r.finishStops()
+	}
+	if ok {
 		switch want := r.expect.liveness; {
 		case want != nil:
 			ok = r.progress.checkLiveness(want)
@@ -269,9 +272,20 @@ func (r *Run) toEnd() {
 		r.progress.checkLeader()
 		r.judgeEnd()
 		r.progress.checkRunning()
+		r.compareDigests()
 		r.ended = r.finishCommands() && !r.brokenOff
 	}
 	r.checkHistorySoFar()
+}
+
+// finishStops runs until no server is shutting down. It returns false if the run is over.
+func (r *Run) finishStops() bool {
+	for r.play.Stopping() {
+		if !r.playUntil(r.Now() + r.progress.interval()) {
+			return false
+		}
+	}
+	return true
 }
 
 // playUntil runs up to a time, and judges the expectations that come before. It returns false when

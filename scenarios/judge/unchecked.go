@@ -7,6 +7,7 @@ import (
 	"raftsim/checker"
 	"raftsim/scenarios/internal/engine/capability"
 	"raftsim/scenarios/script"
+	"raftsim/scenarios/watch"
 )
 
 // Unchecked is a check that a run could not make.
@@ -53,6 +54,9 @@ func (r *Run) reportCoverage(res *Result) {
 	}
 	if r.play.Workload().Counts().StaleReads > 0 {
 		res.Exemptions = append(slices.Clip(res.Exemptions), "stale-reads")
+	}
+	if slices.ContainsFunc(r.watch.Nodes(), func(n *watch.Node) bool { return r.play.World.Damaged(n.ID) }) {
+		res.Exemptions = append(slices.Clip(res.Exemptions), "damaged-files")
 	}
 	if r.play.GuessedLeader() {
 		res.Exemptions = append(slices.Clip(res.Exemptions), "leader-guessed")

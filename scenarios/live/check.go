@@ -61,6 +61,11 @@ func impossible(a script.Action) string {
 		if a.Event == script.EventUnsyncedSend {
 			return "await: raftsim cannot observe the unsynced writes of a real disk"
 		}
+		if a.Event.Inside() {
+			return "await: raftsim cannot look inside a real node; use run --server raftd"
+		}
+	case script.Run, script.Stop, script.Upgrade:
+		return a.Verb() + ": this action needs a simulated server; use run --server raftd"
 	case script.SetApply:
 		return "apply: the state machine of a real node cannot be slowed down"
 	case script.SetTimers:

@@ -8,6 +8,7 @@ import (
 
 	"raftsim/raft"
 	"raftsim/raft/replica"
+	"raftsim/scenarios/internal/engine/capability"
 	"raftsim/scenarios/script"
 	"raftsim/sim"
 )
@@ -26,7 +27,7 @@ func (t *timeline) act(e *entry) {
 		t.p.Watch.Note("line %d: crash %v", e.Position.Line, e.nodes)
 	case script.Restart:
 		for _, id := range e.nodes {
-			if w.Restart(id) {
+			if t.restart(id) {
 				t.crashedBy[id] = 0
 				e.effects++
 			}
@@ -53,7 +54,17 @@ func (t *timeline) act(e *entry) {
 	case script.Remove:
 		t.p.Watch.Note("line %d: remove %v", e.Position.Line, e.nodes)
 		t.p.membership.want(e, replica.Change{Remove: e.nodes})
+	case script.Run:
+		t.run(e, a.Name)
+	case script.Stop:
+		t.stop(e, a)
+	case script.Upgrade:
+		t.upgrade(e, a)
 	case script.Snapshot:
+		if t.p.caps.Has(capability.Operated) {
+			t.run(e, t.p.caps.Operator.Snapshot)
+			return
+		}
 		for _, id := range e.nodes {
 			if w.Compact(id) {
 				e.effects++
@@ -69,6 +80,10 @@ func (t *timeline) act(e *entry) {
 		e.effects, e.faults = t.setDisks(e), t.diskFaults(e)
 		t.p.Watch.Note("line %d: disk of %v", e.Position.Line, e.nodes)
 	case script.RotDisk:
+		if t.p.caps.Has(capability.Operated) {
+			t.rotServer(e, a)
+			return
+		}
 		t.rot(e, a)
 		t.p.Watch.Note("line %d: corrupt the disk of %v", e.Position.Line, e.nodes)
 	case script.Pause:
@@ -146,11 +161,11 @@ func (t *timeline) act(e *entry) {
 func (t *timeline) undo(e *entry) {
 	w := t.p.World
 	switch a := e.Action.(type) {
-	case script.Crash, script.Wipe:
+	case script.Crash, script.Wipe, script.Stop, script.Upgrade:
 		for _, id := range e.nodes {
 			if t.crashedBy[id] == e.place+1 {
 				t.crashedBy[id] = 0
-				w.Restart(id)
+				t.restart(id)
 			}
 		}
 		t.p.Watch.Note("line %d: %v restart", e.Position.Line, e.nodes)

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"raftsim/raft"
+	"raftsim/scenarios/internal/engine/operator"
 	"raftsim/scenarios/script"
 )
 
@@ -13,6 +14,8 @@ type awaits struct {
 	armed []*entry
 	// nodes maps the name of each completed await to its node.
 	nodes map[string]raft.NodeID
+	// listening is set once assertions are being reported.
+	listening bool
 }
 
 func isAwait(e script.Entry) bool {
@@ -25,26 +28,29 @@ func (e *entry) selfLink() bool {
 	return e.Trigger.After != "" && len(e.groups) == 2 && len(e.groups[0]) == 1 && slices.Equal(e.groups[0], e.groups[1])
 }
 
+// randomNode picks one of the nodes of an await.
+func (t *timeline) randomNode(e *entry) raft.NodeID {
+	nodes := t.p.bind(e.site(), anyNode).born(slices.Clone(e.nodes))
+	if len(nodes) == 0 {
+		nodes = e.nodes
+	}
+	return nodes[t.p.World.Draw(e.site()+", await", uint64(len(nodes)))]
+}
+
 // arm starts an await.
 func (t *timeline) arm(e *entry, a script.Await) {
-	randomNode := func() raft.NodeID {
-		nodes := t.p.bind(e.site(), anyNode).born(slices.Clone(e.nodes))
-		if len(nodes) == 0 {
-			nodes = e.nodes
-		}
-		return nodes[t.p.World.Draw(e.site()+", await", uint64(len(nodes)))]
-	}
 	if a.Event == "" {
 		e.effects++
-		t.complete(e, randomNode())
+		t.complete(e, t.randomNode(e))
 		return
 	}
+	e.awaited, e.occurred = matcher(a), make([]int, len(t.p.Watch.Nodes())+1)
 	t.awaits.armed = append(t.awaits.armed, e)
 	if a.Within > 0 {
 		t.p.World.At(t.p.World.Now()+a.Within, func() {
 			if k := slices.Index(t.awaits.armed, e); k >= 0 {
 				t.awaits.armed = slices.Delete(t.awaits.armed, k, k+1)
-				t.complete(e, randomNode())
+				t.complete(e, t.randomNode(e))
 			}
 		})
 	}
@@ -52,14 +58,36 @@ func (t *timeline) arm(e *entry, a script.Await) {
 
 // observe completes the awaits that match an event.
 func (t *timeline) observe(event script.Event, id raft.NodeID) {
-	t.awaits.armed = slices.DeleteFunc(t.awaits.armed, func(e *entry) bool {
-		if e.Action.(script.Await).Event != event || !slices.Contains(e.nodes, id) {
-			return false
+	t.observeOccurrence(operator.Occurrence{Event: event}, id)
+}
+
+// observeOccurrence completes the awaits that match an event, and reports whether there were any.
+func (t *timeline) observeOccurrence(o operator.Occurrence, id raft.NodeID) (completed bool) {
+	for i := 0; i < len(t.awaits.armed); i++ {
+		if e := t.awaits.armed[i]; slices.Contains(e.nodes, id) && e.awaited(o) && e.counts(id) {
+			t.reach(e, o, id)
+			completed = true
+			i--
 		}
-		e.effects++
-		t.complete(e, id)
-		return true
-	})
+	}
+	return completed
+}
+
+// counts counts an awaited event at a node, and reports whether it has now happened often enough.
+func (e *entry) counts(id raft.NodeID) bool {
+	e.occurred[id]++
+	return e.occurred[id] >= e.Action.(script.Await).Count
+}
+
+// reach completes an await whose event has happened.
+func (t *timeline) reach(e *entry, o operator.Occurrence, id raft.NodeID) {
+	t.awaits.armed = slices.DeleteFunc(t.awaits.armed, func(other *entry) bool { return other == e })
+	if o.Event.Inside() {
+		e.occurrence = o.String()
+		t.p.Watch.Note("line %d: %v %s", e.Position.Line, id, e.occurrence)
+	}
+	e.effects++
+	t.complete(e, id)
 }
 
 // complete schedules everything that depends on an await. Nothing runs immediately, because the node may be in the
@@ -67,6 +95,10 @@ func (t *timeline) observe(event script.Event, id raft.NodeID) {
 func (t *timeline) complete(await *entry, id raft.NodeID) {
 	name, w := await.Action.(script.Await).Name, t.p.World
 	t.awaits.nodes[name] = id
+	moment := ""
+	if await.occurrence != "" {
+		moment = id.String() + " " + await.occurrence
+	}
 	for i := range t.entries {
 		e := &t.entries[i]
 		if e.Trigger.Until == name && (e.phase == active || e.phase == waiting) {
@@ -74,6 +106,7 @@ func (t *timeline) complete(await *entry, id raft.NodeID) {
 			w.At(w.Now(), func() { t.end(i) })
 		}
 		if e.Trigger.After == name {
+			e.aimedAt = moment
 			w.At(w.Now()+e.Trigger.Delay, func() { t.start(i) })
 		}
 	}

@@ -51,8 +51,10 @@ func (p *Play) names() bool {
 
 // ask notes whether the nodes that are up can do what an action asks for.
 func (t *timeline) ask(e *entry) {
+	_, snapshot := e.Action.(script.Snapshot)
+	byAction := snapshot && t.p.caps.Has(capability.Operated) // the server file's action stands in for the process
 	for _, n := range t.p.Watch.Nodes() {
-		if p := t.p.World.Process(n.ID); p != nil && e.beyond == "" {
+		if p := t.p.World.Process(n.ID); p != nil && e.beyond == "" && !byAction {
 			e.beyond = cmp.Or(cannotPace(p, e.Action), subject.Cannot(p, e.Action.Verb()))
 		}
 	}
@@ -60,6 +62,7 @@ func (t *timeline) ask(e *entry) {
 	if feature := faultmodel.Feature(e.Action); feature != subject.NamedRPCs {
 		e.beyond = cmp.Or(e.beyond, t.p.caps.Feature(feature).Reason)
 	}
+	e.beyond = cmp.Or(e.beyond, t.p.caps.Action(e.Action).Reason)
 	if _, ok := e.Action.(script.Burst); ok {
 		e.beyond = t.p.caps.Need(capability.Writes).Reason
 	}

@@ -1,6 +1,7 @@
 package play
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -41,10 +42,10 @@ func (p *Play) Faults() []Fault {
 	var faults []Fault
 	for i := range p.timeline.entries {
 		e := &p.timeline.entries[i]
-		if isAwait(*e.Entry) {
+		if isAwait(*e.Entry) && !awaitsInside(*e.Entry) {
 			continue
 		}
-		kind := e.Action.Verb()
+		kind := countedAs(e.Action)
 		k := slices.IndexFunc(faults, func(f Fault) bool { return f.Kind == kind })
 		if k < 0 {
 			k = len(faults)
@@ -64,11 +65,29 @@ func (p *Play) Faults() []Fault {
 	return faults
 }
 
+// countedAs returns the name of an action in the fault counts.
+func countedAs(action script.Action) string {
+	switch a := action.(type) {
+	case script.Run:
+		return "run " + a.Name
+	case script.Await:
+		return "await " + string(a.Event)
+	case script.RotDisk:
+		if a.Files != "" {
+			return "rot"
+		}
+	}
+	return action.Verb()
+}
+
 // lack says what was missing for an entry to have tried anything, "" when it has. Quiet is that it need not
 // have led to an answer.
 func (p *Play) lack(e *entry, quiet bool) string {
 	if after := e.Trigger.After; after != "" && p.timeline.closed && p.timeline.awaits.nodes[after] == raft.None {
 		return fmt.Sprintf("the await %s did not complete", after)
+	}
+	if a, ok := e.Action.(script.Await); ok && a.Event.Inside() && p.caps.Event(a.Event).Open() {
+		return p.caps.Event(a.Event).Reason
 	}
 	what := e.lack(quiet)
 	if a, ok := e.Action.(script.SetDisk); ok && what == "" && (a.Full || a.FailSyncs) && !p.timeline.metFaults(e) {
@@ -93,7 +112,7 @@ func (e *entry) lack(quiet bool) string {
 	case e.effects == 0 && isAwait(*e.Entry):
 		return "the event was not observed"
 	case e.effects == 0:
-		return "it had no effect"
+		return cmp.Or(e.futile, "it had no effect")
 	case e.Action.Verb() == "hold" && e.phase == done && e.held == 0:
 		return "no message was held"
 	case quiet:

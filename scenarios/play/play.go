@@ -133,6 +133,9 @@ func (p *Play) start(id raft.NodeID, env replica.Env) (replica.Process, error) {
 		o.Voters = nil
 	}
 	process, err := p.boot(id, env, o)
+	if err == nil && p.caps.Has(capability.Operated) {
+		p.timeline.prepareServer(id, process)
+	}
 	if err == nil && p.applyTime(id).Max > 0 {
 		p.paceApply(id, process)
 	}

@@ -19,6 +19,10 @@ type Started struct {
 	// Nodes lists the selected nodes. Groups holds a partition's groups or the two ends of a cut.
 	Nodes  []raft.NodeID
 	Groups [][]raft.NodeID
+	// Files lists the paths of a server's files in which the entry has flipped a bit.
+	Files []string
+	// After describes the event inside a server that the entry has followed, as in "n1 syncs /node/wal", or is "".
+	After string
 }
 
 // Started returns a copy of the entries that have started, in timeline order. It omits awaits, which change nothing.
@@ -31,6 +35,7 @@ func (p *Play) Started() []Started {
 		}
 		s := Started{Entry: i, At: e.started, EndedEarly: e.endedEarly, Nodes: slices.Clone(e.nodes)}
 		s.Event, s.EndEvent = uint64(e.actedIn), uint64(e.undoneIn)
+		s.Files, s.After = slices.Clone(e.files), e.aimedAt
 		for _, g := range e.groups {
 			s.Groups = append(s.Groups, slices.Clone(g))
 		}

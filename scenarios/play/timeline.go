@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"raftsim/raft"
+	"raftsim/scenarios/internal/engine/capability"
+	"raftsim/scenarios/internal/engine/operator"
 	"raftsim/scenarios/internal/engine/workload"
 	"raftsim/scenarios/script"
 	"raftsim/sim"
@@ -32,6 +34,8 @@ type timeline struct {
 	// beyond is why the nodes cannot do something that was asked of them, "" for nothing; see [Play.Beyond].
 	beyond string
 	awaits awaits
+	// servers is indexed by node ID. It is empty unless the subject has the capability Operated.
+	servers []operated
 }
 
 // phase is how far an entry has come.
@@ -72,6 +76,16 @@ type entry struct {
 	held uint64
 	// met says what was under way when it started, a bit for each metric from Candidacies on.
 	met uint8
+	// futile, if set, is the reason why the entry may have had no effect.
+	futile string
+	// awaited tests the events for an armed await, and occurred counts the matches by node ID.
+	awaited  func(operator.Occurrence) bool
+	occurred []int
+	// occurrence describes the event inside a server that has completed an await. aimedAt is the same, with the node,
+	// for an entry that follows such an await.
+	occurrence, aimedAt string
+	// files lists the files in which a rot has flipped a bit.
+	files []string
 }
 
 func (t *timeline) init(p *Play) {
@@ -83,6 +97,9 @@ func (t *timeline) init(p *Play) {
 	}
 	t.crashedBy = make([]int, len(p.Watch.Nodes())+1)
 	t.pausedBy = make([]int, len(p.Watch.Nodes())+1)
+	if p.caps.Has(capability.Operated) {
+		t.servers = make([]operated, len(p.Watch.Nodes())+1)
+	}
 	t.healed = make([]bool, len(p.Watch.Nodes())+1)
 }
 
@@ -251,6 +268,12 @@ func (t *timeline) bind(e *entry) bool {
 		e.nodes, ok = t.p.bind(e.site(), upNode).group(&a.Nodes)
 	case script.Pause:
 		e.nodes, ok = t.p.bind(e.site(), upNode).group(&a.Nodes)
+	case script.Stop:
+		e.nodes, ok = t.p.bind(e.site(), upNode).group(&a.Nodes)
+	case script.Upgrade:
+		e.nodes, ok = t.p.bind(e.site(), bornNode).group(&a.Nodes)
+	case script.Run:
+		e.nodes, ok = t.p.bind(e.site(), upNode).group(&e.On)
 	case script.Wipe, script.Snapshot, script.Remove, script.Join:
 		return t.bindMembers(e)
 	case script.Await:

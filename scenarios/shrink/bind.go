@@ -202,6 +202,12 @@ func withNodes(a script.Action, ids []raft.NodeID) script.Action {
 	case script.Snapshot:
 		a.Nodes = nodes(ids)
 		return a
+	case script.Stop:
+		a.Nodes = nodes(ids)
+		return a
+	case script.Upgrade:
+		a.Nodes = nodes(ids)
+		return a
 	}
 	return a
 }
@@ -227,6 +233,10 @@ func nodesOf(a script.Action) []raft.NodeID {
 	case script.Remove:
 		sel = a.Nodes
 	case script.Snapshot:
+		sel = a.Nodes
+	case script.Stop:
+		sel = a.Nodes
+	case script.Upgrade:
 		sel = a.Nodes
 	}
 	ids, _ := named(sel)

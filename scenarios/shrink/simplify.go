@@ -257,6 +257,21 @@ func (s *shrinker) plainEntry(i int) {
 			_ = change(func(e *script.Entry) { e.Action = script.SetTimeouts{Election: a.Election} }) ||
 				change(func(e *script.Entry) { e.Action = script.SetTimeouts{Heartbeat: a.Heartbeat} })
 		}
+	case script.Stop:
+		if a.Grace != 0 {
+			change(func(e *script.Entry) { e.Action = script.Stop{Nodes: a.Nodes} })
+		}
+	case script.Upgrade:
+		if a.Grace != 0 {
+			change(func(e *script.Entry) { e.Action = script.Upgrade{Nodes: a.Nodes} })
+		}
+	case script.Await:
+		for count := 0; count < a.Count; count = max(2, 2*count) {
+			fewer := a
+			if fewer.Count = count; change(func(e *script.Entry) { e.Action = fewer }) {
+				break
+			}
+		}
 	case script.SetApply:
 		a.Time.Min = a.Time.Max
 		change(func(e *script.Entry) { e.Action = a })

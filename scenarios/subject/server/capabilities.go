@@ -29,6 +29,8 @@ func (s *server) capabilities() *capability.Set {
 			c.Have |= have
 		}
 	}
+	c.Have, c.Operator = c.Have|capability.Operated, s.operatorCapabilities()
+	grant(capability.Digests, s.found.Digests)
 	grant(capability.Roles, s.Log.Leader != nil)
 	grant(capability.Candidates, s.Log.Candidate != nil)
 	grant(capability.Terms, s.Log.HasTerms())
@@ -39,6 +41,7 @@ func (s *server) capabilities() *capability.Set {
 	grant(capability.Sessions, client.Raftd != nil)
 
 	c.Hints = []capability.Hint{
+		{For: capability.Digests, Gap: capability.Gap{Remedy: "set digest in the server file"}},
 		{For: capability.Roles, Gap: capability.Gap{Remedy: "set log.leader in the server file"}},
 		{For: capability.Candidates, Gap: capability.Gap{Remedy: "set log.candidate in the server file"}},
 		{For: capability.Terms, Gap: capability.Gap{Remedy: `capture (?P<term>\d+) in the server file's log patterns`}},

@@ -114,6 +114,9 @@ func (d *daemon) commandLine() []string {
 	if !d.isServer() {
 		return serverfile.ExpandAll(command, h.vars())
 	}
+	if h.node.upgraded {
+		command = slices.Concat(h.server.Upgrade, d.program.Args)
+	}
 	if h.node.joins() {
 		command = append(command, h.server.Members.JoinArgs...)
 	}
@@ -132,6 +135,7 @@ func (d *daemon) exec(args []string, stdin bool, exited func(*native.ExitError))
 		}
 		if h.node != nil {
 			h.node.matchRole(line)
+			h.node.observeLine(line)
 		}
 	}
 	stdout, stderr := &native.Lines{Each: line}, &native.Lines{Each: line}

@@ -21,6 +21,9 @@ type findings struct {
 	// Protocol is nil if messages are not decoded, and WireOff then gives the reason.
 	Protocol *protocol
 	WireOff  string
+	// Digests is set if replicas can be compared.
+	Digests   bool
+	Landmarks []capability.Landmark
 	// Summary describes the findings to the user.
 	Summary []string
 	// CutShort is set if the simulation stopped during the measurements. The cause may be a passing shortage on the real

@@ -44,6 +44,9 @@ func loadText(name string, src []byte, dir string, args []string) (_ *server, er
 			return nil, fmt.Errorf("%s:%d: %w", name, (*command)[0].Line, err)
 		}
 	}
+	if err := s.borrowDigest(); err != nil {
+		return nil, err
+	}
 	s.programs.Hash(fmt.Appendf(src, "%q", args))
 	s.found.Timing, s.found.Operations = s.Timing(), declaredOperations(&s.Client)
 	if err := s.loadSchema(name, dir); err != nil {

@@ -53,6 +53,7 @@ type node struct {
 	traffic     [sim.MaxNodes + 1]traffic // by sender
 	// changing is set while a membership command is in progress.
 	changing bool
+	operated
 }
 
 func (s *server) boot(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {

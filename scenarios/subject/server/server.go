@@ -38,6 +38,8 @@ type server struct {
 	protoProblem error
 	// methods are those of the gRPC client.
 	methods serverclient.Methods
+	// digestFrom names the built-in server whose digest is used, if the file has none of its own.
+	digestFrom string
 
 	// surveying is set during a trial run in which any host may exit.
 	surveying bool
@@ -76,7 +78,7 @@ func OpenContext(ctx context.Context, name string, args ...string) (*subject.Sub
 func (s *server) subject() *subject.Subject {
 	under := &subject.Subject{
 		Name: s.Name.Text, Version: s.programs.Version(), Boot: s.boot, Plain: s.Client.Raftd == nil,
-		Lacks:  []string{subject.LeaseReads, subject.Snapshots},
+		Lacks: []string{subject.LeaseReads}, Tolerates: s.operatorFaults(),
 		Timing: s.found.Timing, Server: true, NoCAS: s.found.Operations&capability.CAS == 0, Declared: s.capabilities(),
 	}
 	for _, fault := range s.SkipFaults {
@@ -86,6 +88,7 @@ func (s *server) subject() *subject.Subject {
 		name    string
 		present bool
 	}{
+		{subject.Snapshots, under.Declared.Operator.Snapshot != ""},
 		{subject.NamedRPCs, s.found.Protocol != nil},
 		{subject.Learners, s.Members.Promote != nil},
 		{subject.SetTimeouts, under.Survives(subject.FaultCrash)},

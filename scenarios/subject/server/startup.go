@@ -33,6 +33,9 @@ type startup struct {
 	trial   *workload.Trial
 	cluster *cluster
 	log     startupLog
+	// options are those of the next boot. booted, if set, is called for each boot.
+	options replica.Options
+	booted  func(*node)
 }
 
 // check runs the start-up check, and records what it learns in s.
@@ -71,16 +74,18 @@ func (u *startup) begin() {
 	u.stopwatch.nodes = raft.NodeID(u.StartupNodes())
 	u.listen()
 	source := func(int) (*decoder, *wire.Tap) { return u.decoder, nil }
-	options := replica.Options{
+	u.options = replica.Options{
 		Timeouts: raft.Timeouts{ElectionMin: time.Second / 2, ElectionMax: time.Second, Heartbeat: time.Second / 10},
 	}
 	for range u.StartupNodes() {
-		options.Voters = append(options.Voters, u.world.AddNode(func(id raft.NodeID, env sim.Env) (sim.Process, error) {
-			n, err := u.bootNode(id, env, options, source)
+		u.options.Voters = append(u.options.Voters, u.world.AddNode(func(id raft.NodeID, env sim.Env) (sim.Process, error) {
+			n, err := u.bootNode(id, env, u.options, source)
 			if err != nil {
 				return nil, err
 			}
-			u.cluster = n.cluster
+			if u.cluster = n.cluster; u.booted != nil {
+				u.booted(n)
+			}
 			return n, nil
 		}))
 	}
@@ -174,11 +179,16 @@ func (u *startup) finish() error {
 	if err := u.learn(); err != nil {
 		return err
 	}
+	// A crash during the measurements followed a fault, so it is left for the scenarios to find.
+	u.found.CutShort, u.found.Digests = u.world.Stopped(), u.Digest != nil && u.digestFrom == ""
+	if !u.found.CutShort {
+		if err := u.rehearse(); err != nil {
+			return err
+		}
+	}
 	if u.ctx.Err() != nil {
 		return u.interrupted()
 	}
-	// A crash during the measurements followed a fault, so it is left for the scenarios to find.
-	u.found.CutShort = u.world.Stopped()
 	return nil
 }
 

@@ -28,11 +28,11 @@ func (r *Recorder) resolveActions() {
 	started := slices.DeleteFunc(r.run.Started(), func(s play.Started) bool { return s.Event == 0 })
 	slices.SortStableFunc(started, func(a, b play.Started) int { return cmp.Compare(a.Event, b.Event) })
 	rewritten := map[int]bool{}
-	describe := func(i int, entry *script.Entry, text string) {
+	describe := func(i int, entry *script.Entry, s *play.Started, text string) {
 		e := &r.Events[i]
 		if rewritten[i] {
 			e.Text = r.Texts.Phrase(r.Texts.Text(e.Text) + "; " + text)
-		} else if !e.effects || !selfDescribing(entry.Action) {
+		} else if !e.effects || !selfDescribing(entry.Action) || len(s.Files) > 0 || s.After != "" {
 			e.Text = r.Texts.Phrase(text)
 		}
 		rewritten[i] = true
@@ -40,10 +40,10 @@ func (r *Recorder) resolveActions() {
 	for _, s := range started {
 		a := Action{Entry: &r.Scenario.Timeline[s.Entry], From: r.recordOf(s.Event), To: -1, Nodes: s.Nodes, Groups: s.Groups}
 		a.Text = words.Action(a.Entry, &s)
-		describe(a.From, a.Entry, a.Text)
+		describe(a.From, a.Entry, &s, a.Text)
 		if s.EndEvent != 0 {
 			a.To = r.recordOf(s.EndEvent)
-			describe(a.To, a.Entry, words.ActionEnd(a.Entry, &s))
+			describe(a.To, a.Entry, &s, words.ActionEnd(a.Entry, &s))
 		}
 		r.Actions = append(r.Actions, a)
 		r.Spells = append(r.Spells, Spell{Kind: ByScenario, From: a.From, To: a.To, Text: a.Text})

@@ -13,6 +13,16 @@ import (
 
 // Action describes a timeline entry that has started, naming the nodes that its selectors picked.
 func Action(e *script.Entry, s *play.Started) string {
+	switch {
+	case s.After == "":
+		return action(e, s)
+	case e.Trigger.Delay == 0:
+		return action(e, s) + " just after " + s.After
+	}
+	return action(e, s) + ", " + Duration(e.Trigger.Delay) + " after " + s.After
+}
+
+func action(e *script.Entry, s *play.Started) string {
 	nodes := endpoints(s.Nodes...)
 	switch a := e.Action.(type) {
 	case script.Crash:
@@ -21,6 +31,16 @@ func Action(e *script.Entry, s *play.Started) string {
 		return "the scenario restarts " + nodes
 	case script.Pause:
 		return "the scenario pauses " + nodes
+	case script.Run:
+		return "the scenario runs " + a.Name + " on " + nodes
+	case script.Stop:
+		return "the scenario asks " + nodes + " to shut down"
+	case script.Upgrade:
+		return "the scenario stops " + nodes + " for an upgrade"
+	case script.RotDisk:
+		if len(s.Files) > 0 {
+			return "a bit flips in " + strings.Join(s.Files, " and ") + " on " + nodes
+		}
 	case script.Wipe:
 		return "the scenario wipes the disk of " + nodes
 	case script.FireTimeout:
@@ -63,7 +83,7 @@ func Action(e *script.Entry, s *play.Started) string {
 func ActionEnd(e *script.Entry, s *play.Started) string {
 	what := e.Action.Verb() + " fault"
 	switch e.Action.(type) {
-	case script.Crash, script.Wipe:
+	case script.Crash, script.Wipe, script.Stop, script.Upgrade:
 		what = "outage of " + endpoints(s.Nodes...)
 	case script.Partition, script.Cut, script.Pause:
 		what = e.Action.Verb()

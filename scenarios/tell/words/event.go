@@ -36,6 +36,9 @@ func Event(e *sim.Event) string {
 	case sim.EventDrop:
 		return dropped(e)
 	case sim.EventCrash:
+		if e.Orderly {
+			return fmt.Sprintf("%v has stopped", e.Node)
+		}
 		return fmt.Sprintf("%v crashes", e.Node)
 	case sim.EventPause:
 		return fmt.Sprintf("%v pauses", e.Node)

@@ -96,7 +96,9 @@ func (t *Outline) end(r *judge.Run) {
 		e := &r.Scenario().Timeline[s.Entry]
 		switch e.Action.(type) {
 		case script.Crash, script.Restart, script.Pause, script.Wipe, script.SetClock:
-			continue // already recorded as events
+			if s.After == "" {
+				continue // already recorded as events
+			}
 		}
 		actions = append(actions, Line{s.At, words.Action(e, &s)})
 		end := cmp.Or(s.EndedEarly, e.Trigger.To, min(s.At+e.Trigger.For, r.Scenario().Duration))

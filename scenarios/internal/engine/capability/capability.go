@@ -75,6 +75,10 @@ const (
 	Costly
 	// Sandboxed: raftsim's kernel makes the nodes deterministic, so two runs that differ are not the subject's bug.
 	Sandboxed
+	// Operated: raftsim can stop the nodes, run commands on them, and see their log lines and files; see [Set].Operator.
+	Operated
+	// Digests: a command reports a hash of a node's data on request.
+	Digests
 )
 
 // Groups of capabilities.
@@ -105,6 +109,8 @@ type Set struct {
 	MaxVoters int
 	// Commands is the workload of executables that runs beside the clients, or nil.
 	Commands *template.Plan
+	// Operator is set if the subject has the capability Operated.
+	Operator *Operator
 	// Features reports the optional features of the Raft. The subject fills it in.
 	Features interface{ Has(feature string) bool }
 }

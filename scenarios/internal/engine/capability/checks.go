@@ -18,7 +18,7 @@ var stateNeeds = map[string]Capability{
 // runNeeds lists the alternatives for the checks of a whole run. Those without an alternative apply to every subject.
 var runNeeds = map[string][]Capability{
 	script.Linearizability: {Writes | Reads},
-	script.ReplicasAgree:   {Store},
+	script.ReplicasAgree:   {Store, Digests},
 	script.LeaderPresent:   {Roles, WireElections, Writes},
 	script.Progress:        {Roles, WireElections, Writes},
 	script.TimingHolds:     {Roles, WireElections, Writes},

@@ -33,7 +33,12 @@ var eventNeeds = map[script.Event][]Capability{
 }
 
 // Event returns the gap of an event that a timeline awaits.
-func (s Set) Event(e script.Event) Gap { return s.Need(eventNeeds[e]...) }
+func (s Set) Event(e script.Event) Gap {
+	if e.Inside() {
+		return s.Operable()
+	}
+	return s.Need(eventNeeds[e]...)
+}
 
 var metricNeeds = map[script.Metric][]Capability{
 	script.Commits:        commits,

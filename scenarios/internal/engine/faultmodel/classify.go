@@ -28,6 +28,9 @@ var faultOfVerb = map[string]subject.Fault{
 	"remove":    subject.FaultMembership,
 	"transfer":  subject.FaultTransfer,
 	"snapshot":  subject.FaultSnapshot,
+	"run":       subject.FaultAction,
+	"stop":      subject.FaultStop,
+	"upgrade":   subject.FaultUpgrade,
 }
 
 // Faults returns the kinds of fault that an action injects.

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"raftsim/scenarios/internal/engine/capability"
 	"raftsim/scenarios/script"
 	"raftsim/scenarios/subject"
 )
@@ -51,6 +52,9 @@ func (s Selection) Check(under *subject.Subject) error {
 			return fmt.Errorf("fault %s is both selected and skipped", f)
 		case needed && !under.Has(feature):
 			return fmt.Errorf("cannot inject %s: %v lacks the feature %s", f, under, feature)
+		case operatorGap(under, f).Open():
+			gap := operatorGap(under, f)
+			return fmt.Errorf("cannot inject %s: %s", f, gap.Reason)
 		case f == subject.FaultReusedID && !under.Survives(f):
 			return fmt.Errorf("cannot inject %s: %v does not list it in Tolerates", f, under)
 		case f == subject.FaultReusedID && s.Rejects(subject.FaultMembership):
@@ -60,6 +64,19 @@ func (s Selection) Check(under *subject.Subject) error {
 		}
 	}
 	return nil
+}
+
+// operatorGap returns the reason why an operator cannot inject a fault into a subject, if it takes an operator.
+func operatorGap(under *subject.Subject, f subject.Fault) capability.Gap {
+	switch caps := under.Capabilities(); {
+	case f == subject.FaultUpgrade:
+		return caps.Action(script.Upgrade{})
+	case f == subject.FaultAction && caps.Has(capability.Operated) && len(caps.Operator.Actions) == 0:
+		return capability.Gap{Reason: "the server file has no actions"}
+	case f == subject.FaultAction, f == subject.FaultStop:
+		return caps.Operable()
+	}
+	return capability.Gap{}
 }
 
 // Suffix encodes the selection for the name of a generator, as in "fuzz:skip=crash", so that replay commands carry it.

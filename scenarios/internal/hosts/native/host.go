@@ -213,7 +213,7 @@ func (h *Host) Abort(err error) {
 // Crashed reports that the program under test ended by itself. That is a violation, unless the disk has failed or an
 // unsupported system call may be the cause.
 func (h *Host) Crashed(err *ExitError) {
-	if len(h.Kernel.Unsupported()) > 0 && !h.diskFailed() {
+	if len(h.Kernel.Unsupported()) > 0 && !h.diskFailed() && !h.Env.World().Damaged(h.ID) {
 		h.Abort(err)
 		return
 	}

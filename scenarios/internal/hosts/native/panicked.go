@@ -1,0 +1,14 @@
+package native
+
+import (
+	"regexp"
+	"slices"
+)
+
+var panicLine = regexp.MustCompile(`^(panic: |fatal error: |thread '.* panicked at)`)
+
+// Panicked reports whether a panic of Go or Rust has ended the program.
+func (e *ExitError) Panicked() bool {
+	const goPanic, rustPanic = 2, 101
+	return (e.Exit.Code == goPanic || e.Exit.Code == rustPanic) && slices.ContainsFunc(e.Output.lines, panicLine.MatchString)
+}
