@@ -15,6 +15,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"raftsim/scenarios/internal/commandline/commands"
+	"raftsim/scenarios/internal/engine/assertion"
 	"raftsim/scenarios/script"
 )
 
@@ -39,6 +40,8 @@ The first failing run is printed in full, followed by a replay command for each 
 The program can read the host's files and environment. It changes no real file, except for the
 profiles and artifacts that go test asks for. A native program may use threads, local sockets and
 child processes. A WASI program may not, but runs on any host.
+
+A failed assertion of an Antithesis SDK fails the run, whatever the program's exit code.
 
 A seed depends on the environment. To replay it on another machine, set RAFTSIM_ENV to the names
 of the variables to pass on, such as RAFTSIM_ENV=PATH,DEBUG, or to nothing to pass none.`,
@@ -76,6 +79,11 @@ type outcome struct {
 	lasted time.Duration
 	// keep writes the files that go test asked for. verify, if set, checks that the run repeats.
 	keep, verify func() error
+	// assertions holds the outcomes of the program's assertions, and failedAssertions the messages of the failed ones.
+	assertions       assertion.Summary
+	failedAssertions []string
+	// warning describes assertion output that was ignored.
+	warning string
 }
 
 // played is the result of one seed.
@@ -103,9 +111,11 @@ func play(ctx context.Context, s commands.Streams, seeds script.Seeds, args []st
 		commands.LeaveSignals()
 		p := played{seed: seeds[0].First}
 		p.outcome = run(p.seed, s.Out, s.Err)
+		printAssertions(s, &p.outcome.assertions)
 		return concludeExec(s, args, &p, []*played{&p}, 1)
 	}
-	failed, shown, finished := playAll(ctx, run, seeds)
+	var assertions assertion.Summary
+	failed, shown, finished := playAll(ctx, run, seeds, &assertions)
 	if finished < seeds.Len() {
 		s.Sayf("raftsim: interrupted after %d of %d seeds\n", finished, seeds.Len())
 		if len(failed) == 0 {
@@ -115,13 +125,20 @@ func play(ctx context.Context, s commands.Streams, seeds script.Seeds, args []st
 	if err := shown.output.replay(s.Out, s.Err); err != nil {
 		return err
 	}
+	printAssertions(s, &assertions)
 	return concludeExec(s, args, shown, failed, finished)
 }
 
+func printAssertions(s commands.Streams, all *assertion.Summary) {
+	for _, line := range all.Lines() {
+		s.Sayf("%s\n", line)
+	}
+}
+
 // playAll runs the seeds in parallel until ctx is canceled. It returns the failed runs in seed order, the run to print
-// (the first failure, or else the first run), and the number of finished runs.
+// (the first failure, or else the first run), and the number of finished runs. It adds their assertions to a summary.
 func playAll(
-	ctx context.Context, run runner, seeds script.Seeds,
+	ctx context.Context, run runner, seeds script.Seeds, assertions *assertion.Summary,
 ) (failed []*played, shown *played, finished uint64) {
 	var (
 		mu    sync.Mutex
@@ -138,6 +155,7 @@ func playAll(
 				}
 				mu.Lock()
 				finished++
+				assertions.Add(p.outcome.assertions)
 				switch bad := p.outcome.why != ""; {
 				case bad:
 					failed = append(failed, p)
@@ -170,6 +188,9 @@ func concludeExec(s commands.Streams, args []string, shown *played, runs []*play
 	seeds uint64) error {
 	if err := shown.outcome.keep(); err != nil {
 		return err
+	}
+	if warning := shown.outcome.warning; warning != "" {
+		s.Sayf("raftsim: warning: %s\n", warning)
 	}
 	if shown.outcome.why == "" {
 		return nil

@@ -37,6 +37,7 @@ func nativeRunner(ctx context.Context, s commands.Streams, dir string, args []st
 		result := outcome{code: o.Code, lasted: o.Lasted, keep: func() error { return outputs.save(o.Files) }}
 		switch {
 		case err != nil:
+			result.addAssertions(o.Assertions, o.Failed)
 			result.why, result.limit = err.Error(), true
 			return result
 		case o.Deadlocked:
@@ -51,6 +52,8 @@ func nativeRunner(ctx context.Context, s commands.Streams, dir string, args []st
 			result.limit = true
 			result.hint = "The program tried system calls that raftsim does not support: " + strings.Join(o.Unsupported, ", ")
 		}
+		result.addAssertions(o.Assertions, o.Failed)
+		result.warning = o.Warning
 		result.verify = func() error { return c.Verify(ctx, seed, o) }
 		return result
 	}, nil

@@ -74,7 +74,10 @@ func byTest(runs []*played) []failure {
 		for _, t := range tests {
 			add(string(t[1]), r.seed)
 		}
-		if len(tests) == 0 {
+		for _, message := range r.outcome.failedAssertions {
+			add("The assertion "+strconv.Quote(message), r.seed)
+		}
+		if len(tests) == 0 && r.outcome.why != assertionFailed {
 			why, _, _ := strings.Cut(r.outcome.why, ":")
 			add("The program ("+why+")", r.seed)
 		}

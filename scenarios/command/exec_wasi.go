@@ -12,6 +12,12 @@ import (
 // execMemory is the memory limit of a program: WebAssembly's whole address space.
 const execMemory = 4 << 30
 
+// wasiTemp is a program's temporary directory, and wasiAssertions the file in it to which the Antithesis SDKs write.
+const (
+	wasiTemp       = "/tmp.raftsim"
+	wasiAssertions = wasiTemp + "/sdk.jsonl"
+)
+
 func wasiRunner(s commands.Streams, dir string, args []string) (runner, error) {
 	program, err := wasi.Open(args[0], execMemory)
 	if err != nil {
@@ -21,8 +27,10 @@ func wasiRunner(s commands.Streams, dir string, args []string) (runner, error) {
 }
 
 func programRunner(s commands.Streams, program *wasi.Program, dir string, args []string) runner {
+	// The first value of a variable counts.
+	env := append([]string{"ANTITHESIS_OUTPUT_DIR=" + wasiTemp, "ANTITHESIS_SDK_LOCAL_OUTPUT=" + wasiAssertions}, guestEnv(nil)...)
 	c := &exec.Command{
-		Program: program, Args: append([]string{filepath.Base(args[0])}, args[1:]...), Env: guestEnv(nil),
+		Program: program, Args: append([]string{filepath.Base(args[0])}, args[1:]...), Env: env,
 		Dir: exec.GuestPath(dir), Files: exec.NewFiles(), In: exec.NewInput(s.In), Keep: keptFiles(dir, args[1:]),
 	}
 	return func(seed uint64, stdout, stderr io.Writer) outcome {
@@ -31,6 +39,7 @@ func programRunner(s commands.Streams, program *wasi.Program, dir string, args [
 		if o.Beyond {
 			result.hint = "A WASI program cannot start or connect to other processes; only in-process connections work."
 		}
+		result.readAssertions(o.ReadFile(wasiAssertions))
 		return result
 	}
 }

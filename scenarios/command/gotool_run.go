@@ -16,6 +16,7 @@ import (
 
 	"raftsim/internal/preempt"
 	"raftsim/scenarios/internal/commandline/commands"
+	"raftsim/scenarios/internal/engine/assertion"
 	"raftsim/scenarios/script"
 	"raftsim/scenarios/subject/wasi"
 )
@@ -135,7 +136,9 @@ func (b *testBinary) sweep(ctx context.Context, test testProcess) error {
 	if err != nil {
 		return err
 	}
-	failed, shown, finished := playAll(ctx, run, b.seeds)
+	var assertions assertion.Summary
+	failed, shown, finished := playAll(ctx, run, b.seeds, &assertions)
+	printAssertions(b.Streams, &assertions)
 	if finished < b.seeds.Len() && len(failed) == 0 {
 		b.Sayf("raftsim: interrupted in %s after %d of %d seeds\n", test.name, finished, b.seeds.Len())
 		return commands.Exit(commands.ExitInconclusive)

@@ -24,7 +24,7 @@ const (
 
 // Origin is the host on which a program runs.
 type Origin struct {
-	// Host is its name. Node is [raft.None] if it belongs to no node.
+	// Host is its name, or "" if there is only one. Node is [raft.None] if it belongs to no node.
 	Host string
 	Node raft.NodeID
 }
@@ -41,7 +41,10 @@ func (e *Event) String() string {
 	if e.Type == Reachable || e.Type == Unreachable {
 		outcome = "was reached"
 	}
-	text := fmt.Sprintf("%s %q %s on %s", e.Type, e.Message, outcome, e.Host)
+	text := fmt.Sprintf("%s %q %s", e.Type, e.Message, outcome)
+	if e.Host != "" {
+		text += " on " + e.Host
+	}
 	if e.Location != "" {
 		text += " at " + e.Location
 	}
@@ -65,6 +68,7 @@ func (e *Event) Failure() (*failure.Kind, failure.Fields) {
 type Ledger struct {
 	tallies   map[key]*Tally
 	listeners []func(*Event)
+	failures  []Event
 	// evaluatedOn holds the hosts on which an assertion was evaluated.
 	evaluatedOn   map[string]bool
 	setupComplete bool
@@ -83,6 +87,9 @@ func (l *Ledger) SetupComplete() bool { return l.setupComplete }
 
 // EvaluatedOn reports whether a program on a host has evaluated an assertion.
 func (l *Ledger) EvaluatedOn(host string) bool { return l.evaluatedOn[host] }
+
+// Failures returns the first evaluation of each assertion that failed, in order.
+func (l *Ledger) Failures() []Event { return l.failures }
 
 // Summary returns the outcomes so far.
 func (l *Ledger) Summary() Summary { return Summary{Tallies: sorted(l.tallies)} }
@@ -111,8 +118,8 @@ func (l *Ledger) add(e *Event) error {
 	if e.Condition {
 		t.True = 1
 	}
-	if e.Failed() {
-		t.Failed = 1
+	if e.Failed() && t.Failed == 0 {
+		t.Failed, l.failures = 1, append(l.failures, *e)
 	}
 	for _, listen := range l.listeners {
 		listen(e)

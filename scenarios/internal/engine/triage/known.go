@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"raftsim/scenarios"
+	"raftsim/scenarios/script"
 )
 
 // Known is a file of failures that are counted but do not fail a run. A nil *Known lists none.
@@ -107,7 +108,9 @@ func (c Cause) Entry() string {
 		return ""
 	}
 	text := "- check: " + c.Check + "\n"
-	if c.Code != "" {
+	if c.Check == script.Assertion || strings.HasPrefix(c.Code, script.Assertion+"/") { // the code is arbitrary text
+		text += fmt.Sprintf("  code: %q\n", c.Code)
+	} else if c.Code != "" {
 		text += "  code: " + c.Code + "\n"
 	}
 	for _, field := range [][2]string{

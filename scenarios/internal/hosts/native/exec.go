@@ -89,11 +89,6 @@ func (c *Command) run(
 	defer func() { err = errors.Join(err, machine.Close()) }()
 	env := newLoneEnv(seed)
 	var ledger assertion.Ledger
-	ledger.Listen(func(e *assertion.Event) {
-		if e.Failed() && !slices.ContainsFunc(o.Failed, func(f assertion.Event) bool { return f.Message == e.Message }) {
-			o.Failed = append(o.Failed, *e)
-		}
-	})
 	config := kernel.Config{Name: "n1", Addr: Addr(1), Mounts: c.programs.mounts, Stalls: stalls()}
 	host, err := bootReporting(machine, env, config, &ledger, raft.None, func(text string) { o.Warning = text })
 	if err != nil {
@@ -110,7 +105,7 @@ func (c *Command) run(
 		host.Wake()
 		err = errors.Join(host.Err(), output.err, ctx.Err())
 	}
-	o.Assertions = ledger.Summary()
+	o.Assertions, o.Failed = ledger.Summary(), ledger.Failures()
 	o.Deadlocked = !exited && err == nil
 	o.Unsupported, o.Lasted, o.Digest = host.Unsupported(), env.now, host.Digest()
 	if err == nil && c.KeepFiles {

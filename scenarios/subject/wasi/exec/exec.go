@@ -107,6 +107,14 @@ func (o *Outcome) Why() string {
 	return ""
 }
 
+// ReadFile returns the contents of a file that the program has written, or nil.
+func (o *Outcome) ReadFile(name string) []byte {
+	if f := o.files.Find(name); f != nil && !f.IsDir() && f.Changed() {
+		return f.Bytes()
+	}
+	return nil
+}
+
 // Keep copies the paths in Command.Keep to the host.
 func (o *Outcome) Keep() error {
 	for _, name := range o.keep {
