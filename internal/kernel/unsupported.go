@@ -8,6 +8,8 @@ import (
 	"net/netip"
 	"runtime"
 	"time"
+
+	"raftsim/internal/kernel/vfs"
 )
 
 // Machine owns the real processes of one simulation. It cannot be created on this platform.
@@ -35,6 +37,9 @@ func (*Host) Start(Command) (*Process, error) { return nil, ErrUnavailable }
 
 // Capture copies the writes to a file to Go code.
 func (*Host) Capture(string, []string, func() io.WriteCloser) {}
+
+// Mirror shows a directory of another host's drive.
+func (*Host) Mirror(string, vfs.Source) {}
 
 // Wake runs the timers and threads that are due.
 func (*Host) Wake() {}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"raftsim/scenarios/internal/engine/assertion"
 	"raftsim/scenarios/subject"
 )
 
@@ -17,6 +18,8 @@ type Report struct {
 	Sources []string
 	// Groups are the failures by cause: new before known, violations first, and then the rarest first.
 	Groups []Group
+	// Assertions holds the outcomes of the assertions that programs reported, and of workload commands.
+	Assertions assertion.Summary
 	// Missing lists the shards without a results file, by campaign, and Unfinished the shards that did not complete.
 	Missing, Unfinished []string
 	// Subject is the name and version of the Raft under test, or "" for the built-in Raft.
@@ -76,6 +79,7 @@ func (r *Report) Read(paths []string) error {
 		r.Files++
 		r.Sources = append(r.Sources, h.Source, cmp.Or(one.totals.Source, h.Source))
 		r.sum(&one.totals)
+		r.Assertions.Add(one.assertions)
 	}
 	slices.Sort(r.Sources)
 	r.Sources = slices.Compact(r.Sources)

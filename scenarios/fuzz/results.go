@@ -14,6 +14,7 @@ import (
 
 	"raftsim/internal/failure"
 	"raftsim/scenarios"
+	"raftsim/scenarios/internal/engine/assertion"
 	"raftsim/scenarios/internal/engine/triage"
 	"raftsim/scenarios/script"
 	"raftsim/scenarios/subject"
@@ -137,6 +138,8 @@ const (
 type line struct {
 	Failure *Failure `json:"failure,omitempty"`
 	Totals  *Totals  `json:"totals,omitempty"`
+	// Assertions are the outcomes of one run.
+	Assertions assertion.Summary `json:"assertions,omitzero"`
 }
 
 // Log writes a results file.
@@ -145,7 +148,9 @@ type Log struct {
 	w      *bufio.Writer
 	header Header
 	totals Totals
-	err    error
+	// assertions covers the same runs as totals.
+	assertions assertion.Summary
+	err        error
 }
 
 // Create creates a results file. It fails if the file exists.
@@ -184,7 +189,7 @@ func Resume(path string, h Header) (*Log, error) {
 		return nil, err
 	}
 	l := newLog(f, h)
-	l.totals = r.totals
+	l.totals, l.assertions = r.totals, r.assertions
 	l.totals.Ended, l.totals.Source = "", ""
 	if r.header.Source != h.Source {
 		l.totals.Source = h.Source
@@ -251,6 +256,9 @@ func (h Header) same(path string, now Header) error {
 // Totals returns the cumulative counts.
 func (l *Log) Totals() Totals { return l.totals }
 
+// Assertions returns the cumulative outcomes of the assertions that programs reported.
+func (l *Log) Assertions() assertion.Summary { return l.assertions }
+
 // Add counts a run. If the run failed, it also writes it with its replay and shrink commands.
 func (l *Log) Add(p *Played, replay, shrink string) (*Failure, error) {
 	var f *Failure
@@ -263,6 +271,10 @@ func (l *Log) Add(p *Played, replay, shrink string) (*Failure, error) {
 // Record counts a run and writes its failure, which is nil for a run that passed.
 func (l *Log) Record(p *Played, f *Failure) error {
 	l.totals.add(p)
+	if news := l.assertions.News(p.Result.Assertions); !news.IsZero() {
+		l.assertions.Add(news)
+		l.put(line{Assertions: news})
+	}
 	if f != nil {
 		f.Source = l.totals.Source
 		l.put(line{Failure: f})
@@ -375,8 +387,9 @@ var errTooLong = errors.New("line too long")
 
 // recorded is what a file holds.
 type recorded struct {
-	header Header
-	totals Totals
+	header     Header
+	totals     Totals
+	assertions assertion.Summary
 	// sound is where the last line of totals ends.
 	sound int64
 }
@@ -394,6 +407,7 @@ func read(path string, from io.Reader, each func(*Failure)) (*recorded, error) {
 	in := bufio.NewReader(from)
 	var at int64
 	var since []Failure
+	var assertions assertion.Summary
 	for n := 1; ; n++ {
 		text, err := readLine(in)
 		if n == 1 && err == errTooLong {
@@ -433,7 +447,11 @@ func read(path string, from io.Reader, each func(*Failure)) (*recorded, error) {
 			if since = append(since, *l.Failure); len(since) > mostSince {
 				return nil, fmt.Errorf("%s:%d: corrupt file: %d failures without totals", path, n, len(since))
 			}
+		case !l.Assertions.IsZero():
+			assertions.Add(l.Assertions)
 		case l.Totals != nil:
+			r.assertions.Add(assertions)
+			assertions = assertion.Summary{}
 			for i := range since {
 				each(&since[i])
 			}

@@ -48,6 +48,9 @@ func loadText(name string, src []byte, dir string, args []string) (_ *server, er
 		return nil, err
 	}
 	s.programs.Hash(fmt.Appendf(src, "%q", args))
+	if err := s.loadWorkload(name, dir); err != nil {
+		return nil, err
+	}
 	s.found.Timing, s.found.Operations = s.Timing(), declaredOperations(&s.Client)
 	if err := s.loadSchema(name, dir); err != nil {
 		return nil, err

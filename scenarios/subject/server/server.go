@@ -14,10 +14,12 @@ package server
 
 import (
 	"context"
+	"slices"
 
 	"raftsim/internal/kernel"
 	"raftsim/internal/wire/framing"
 	"raftsim/scenarios/internal/engine/capability"
+	"raftsim/scenarios/internal/engine/template"
 	"raftsim/scenarios/internal/hosts/native"
 	"raftsim/scenarios/internal/hosts/serverclient"
 	"raftsim/scenarios/internal/hosts/serverfile"
@@ -36,6 +38,9 @@ type server struct {
 	// schema holds the gRPC descriptors, and protoProblem the first error in a .proto file that the file does not name.
 	schema       *framing.Schema
 	protoProblem error
+	// plan is the workload of commands, or nil. workloadNotes describe it to the user.
+	plan          *template.Plan
+	workloadNotes []string
 	// methods are those of the gRPC client.
 	methods serverclient.Methods
 	// digestFrom names the built-in server whose digest is used, if the file has none of its own.
@@ -72,7 +77,7 @@ func OpenContext(ctx context.Context, name string, args ...string) (*subject.Sub
 	}
 	s.checked = true
 	under := s.subject()
-	return under, s.found.Summary, under.Check()
+	return under, slices.Concat(s.found.Summary, s.workloadNotes), under.Check()
 }
 
 func (s *server) subject() *subject.Subject {

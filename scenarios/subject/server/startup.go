@@ -20,6 +20,8 @@ import (
 const (
 	// startupPoll is how often the start-up check looks at the cluster.
 	startupPoll = 200 * time.Millisecond
+	// workloadAloneAfter is how long the check waits for Raft messages if a workload can do without them.
+	workloadAloneAfter = 20 * time.Second
 	// maxStartupLog bounds the lines that are kept from the beginning of the log, and again from its end.
 	maxStartupLog = 20_000
 )
@@ -160,8 +162,10 @@ func (u *startup) diagnose(n *node) error {
 		return u.trialProblem(n.listening())
 	case u.Log.Leader != nil && !n.cluster.matched[raft.Leader]:
 		return fmt.Errorf("no output matches log.leader (line %d)", u.Log.Leader.Line)
-	case !u.Client.Present() && u.Log.Leader == nil && u.undecoded() != nil:
-		return fmt.Errorf("there is nothing to check: the file has no client and no log.leader, and %w", u.undecoded())
+	case !u.Client.Present() && u.Log.Leader == nil && u.undecoded() != nil && u.plan == nil:
+		return fmt.Errorf("there is nothing to check: the file has no client, workload or log.leader, and %w", u.undecoded())
+	case !u.Client.Present() && u.undecoded() != nil && u.plan != nil && u.world.Now() < u.Startup+workloadAloneAfter:
+		return u.undecoded() // messages may still begin
 	case !u.Client.Present() && u.undecoded() == nil && !u.stopwatch.followed(0):
 		return errors.New("no leader has reached all other nodes")
 	}

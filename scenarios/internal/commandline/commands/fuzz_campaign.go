@@ -101,6 +101,7 @@ func (c *campaign) unordered(p *fuzz.Played) {
 			c.unsaved = map[scenarios.Verdict]uint64{}
 		}
 		c.unsaved[r.Verdict]++
+		c.failed.Assertions.Add(r.Assertions)
 		c.Update(func() { c.runs++ })
 		c.err = cmp.Or(c.err, c.report(p, newFailure(c.s, p, &c.f.mutant)))
 	}
@@ -177,6 +178,7 @@ func (c *campaign) end(ctx context.Context, seedsRemain bool) error {
 	totals.Inconclusive += c.unsaved[scenarios.Inconclusive]
 	totals.Errors += c.unsaved[scenarios.Error]
 	c.failed.Totals = totals
+	c.failed.Assertions.Add(c.log.Assertions())
 	interrupted := seedsRemain && (ctx.Err() != nil && !c.found || c.err != nil)
 	ended := fuzz.Done
 	// merge --known may accept the failure that --first stopped at.
@@ -223,6 +225,7 @@ func (c *campaign) end(ctx context.Context, seedsRemain bool) error {
 
 // conclude prints the totals of a campaign and returns its exit code.
 func (all *failures) conclude(s Streams, runs string, unfinished bool) Exit {
+	printAssertions(s, &all.Assertions)
 	verdicts := all.verdicts()
 	printOutcome(s, runs, time.Duration(all.VirtualS*float64(time.Second)), verdicts, unfinished)
 	return campaignCode(verdicts, unfinished)

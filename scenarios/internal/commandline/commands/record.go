@@ -9,6 +9,7 @@ import (
 	"raftsim/internal/printable"
 	"raftsim/scenarios"
 	"raftsim/scenarios/internal/commandline/sweep"
+	"raftsim/scenarios/internal/engine/assertion"
 	"raftsim/scenarios/internal/engine/triage"
 	"raftsim/scenarios/subject"
 )
@@ -44,6 +45,8 @@ type Record struct {
 	Checked []string `json:"checked,omitempty"`
 	// Warnings describe suspicious events that violate no check.
 	Warnings []string `json:"warnings,omitempty"`
+	// Assertions holds the outcomes of the assertions that programs reported, and of workload commands.
+	Assertions assertion.Summary `json:"assertions,omitzero"`
 	// Site is the location of a panic.
 	Site string `json:"site,omitempty"`
 	// Known marks a run whose failures are all listed in the --known file.
@@ -76,7 +79,7 @@ func (s Streams) NewRecord(r *scenarios.Result, replay string) Record {
 		Replay:      s.forOthers(replay), Subject: subjectName(s.Subject),
 		NotExercised: r.NotExercised, NotChecked: r.NotJudged, Site: triage.Site(r.Stack, r.Fatal),
 		Code: r.Code, Fields: r.Fields, Exemptions: r.Exemptions, Checked: checked, Warnings: r.Warnings,
-		RunJSON: sweep.NewRunJSON(&r.Measurements),
+		RunJSON: sweep.NewRunJSON(&r.Measurements), Assertions: r.Assertions,
 	}
 }
 

@@ -312,6 +312,7 @@ func describe(s Streams, r *scenarios.Result) {
 	var skipped triage.SkippedChecks
 	skipped.Add(r)
 	printUnchecked(s, &skipped)
+	printAssertions(s, &r.Assertions)
 	if early > 0 {
 		s.Printf("  the run ended with %s of the timeline still to come\n", EntriesOf(early))
 	}

@@ -8,14 +8,16 @@ import (
 	"unicode/utf8"
 
 	"raftsim/scenarios"
+	"raftsim/scenarios/internal/engine/assertion"
 	"raftsim/scenarios/internal/engine/triage"
 )
 
 // Table collects a sweep, a row for each file.
 type Table struct {
-	rows      []*row
-	index     map[string]*row // by path
-	unchecked triage.SkippedChecks
+	rows       []*row
+	index      map[string]*row // by path
+	unchecked  triage.SkippedChecks
+	assertions assertion.Summary
 	// verdicts counts the runs of all rows.
 	verdicts map[scenarios.Verdict]uint64
 }
@@ -75,6 +77,7 @@ func (t *Table) Add(r *scenarios.Result) {
 	}
 	w.unexercised.add(r)
 	t.unchecked.Add(r)
+	t.assertions.Add(r.Assertions)
 }
 
 // graver says whether a verdict is worse than another.
@@ -202,6 +205,14 @@ func (t *Table) PrintUntold(s Streams) {
 	}
 	t.printLacks(s)
 	printUnchecked(s, &t.unchecked)
+	printAssertions(s, &t.assertions)
+}
+
+// printAssertions lists the outcome of every assertion and workload command.
+func printAssertions(s Streams, all *assertion.Summary) {
+	for _, line := range all.Lines() {
+		s.Printf("%s\n", line)
+	}
 }
 
 // printUnchecked names the checks that were made if others were skipped, and counts the exemptions.

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"raftsim/scenarios"
+	"raftsim/scenarios/internal/engine/assertion"
 )
 
 // Group is the failures of one cause in a [Batch].
@@ -25,9 +26,10 @@ type Group struct {
 // Batch triages the runs of one test. Unlike a fuzz report, it keeps whole results, for explanations and artifacts.
 type Batch struct {
 	Sampler
-	unchecked SkippedChecks
-	vacuous   VacuousChecks
-	groups    []*Group
+	unchecked  SkippedChecks
+	vacuous    VacuousChecks
+	assertions assertion.Summary
+	groups     []*Group
 }
 
 // NewBatch returns an empty batch. Its Options are the given ones, changed to continue after known failures. Known may
@@ -50,6 +52,7 @@ func (b *Batch) Sweep(ctx context.Context, job scenarios.Job) scenarios.Summary 
 func (b *Batch) Add(r scenarios.Result) {
 	b.unchecked.Add(&r)
 	b.vacuous.Add(&r)
+	b.assertions.Add(r.Assertions)
 	for _, one := range Failures(&r) {
 		b.addFailure(one)
 	}
@@ -74,7 +77,8 @@ func (b *Batch) addFailure(r scenarios.Result) {
 // group's example and a text that gives its size and its known-failure entry.
 func (b *Batch) Report(logf func(format string, args ...any), fail func(example *scenarios.Result, text string)) {
 	summary := []string{b.unchecked.Summary(), b.unchecked.Exemptions()}
-	for _, line := range slices.Concat(summary, b.unchecked.Skipped(), b.unchecked.Warnings(), b.vacuous.Lines()) {
+	details := slices.Concat(b.unchecked.Skipped(), b.unchecked.Warnings(), b.vacuous.Lines(), b.assertions.Lines())
+	for _, line := range slices.Concat(summary, details) {
 		if line != "" {
 			logf("%s", line)
 		}

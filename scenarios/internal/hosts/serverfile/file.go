@@ -25,6 +25,7 @@ type File struct {
 	Log     Log       `key:"log" doc:"Regular expressions for lines of standard output and standard error."`
 	Members Members   `key:"members" doc:"Administrative operations. They run on the leader's host."`
 	Operator
+	Workload *Workload `key:"workload" doc:"Executables that drive and check the cluster from a host of their own."`
 
 	Size      int              `key:"size" doc:"The number of nodes, if it is fixed."`
 	Nodes     map[string]*Node `key:"nodes" doc:"Changes for single nodes, by name: n1, n2 and so on."`

@@ -42,9 +42,10 @@ type Host struct {
 	Port       *Template           `key:"port" doc:"Value of {port}, for nodes that listen on different ports."`
 	Ports      []Template          `key:"ports" merge:"append" doc:"Ports of host.docker.internal, as 8001:7000."`
 
-	Data  []Template  `key:"data" merge:"append" doc:"Directories besides {dir} that are on the disk."`
-	Tmpfs []Template  `key:"tmpfs" merge:"append" doc:"Writable directories that are empty at each boot."`
-	Files []Generated `key:"files" merge:"append" doc:"Configuration files to generate."`
+	Data  []Template      `key:"data" merge:"append" doc:"Directories besides {dir} that are on the disk."`
+	Tmpfs []Template      `key:"tmpfs" merge:"append" doc:"Writable directories that are empty at each boot."`
+	Files []Generated     `key:"files" merge:"append" doc:"Configuration files to generate."`
+	Views map[string]Text `key:"views" doc:"Read-only views of the nodes' data, such as {/mnt/n1: \"n1:/node\"}."`
 
 	DependsOn   map[string]Text `key:"depends_on" doc:"Hosts to wait for, each with started, healthy or completed."`
 	Healthcheck *Healthcheck    `key:"healthcheck" doc:"How to tell that the host is healthy."`

@@ -46,6 +46,7 @@ func (d *decoder) validate(f *File) {
 	if f.Client.Present() {
 		v.client(&f.Client)
 	}
+	v.workload(f)
 	v.hosts(f)
 	v.wire(&f.Wire)
 	v.log(&f.Log)

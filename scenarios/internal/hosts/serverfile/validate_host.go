@@ -59,7 +59,9 @@ func (v validator) hosts(f *File) {
 		v.words("kind of localhost", []Text{f.Localhost}, []string{"private", "shared"})
 	}
 	l := f.place()
-	for _, step := range []func(*Layout){v.requireCommands, v.assignAddresses, v.assignNames, v.network, v.dependencies} {
+	for _, step := range []func(*Layout){
+		v.requireCommands, v.assignAddresses, v.assignNames, v.network, v.dependencies, v.views,
+	} {
 		if len(v.errs) == 0 {
 			step(l)
 		}

@@ -1,0 +1,90 @@
+package serverfile
+
+import (
+	"maps"
+	"path"
+	"reflect"
+	"slices"
+	"strings"
+	"time"
+
+	"raftsim/scenarios/script"
+)
+
+// WorkloadHost names the host that runs the commands of workload.commands.
+const WorkloadHost = "workload"
+
+// Values of workload.ready.
+const (
+	ReadyCluster = "cluster"
+	ReadySignal  = "signal"
+)
+
+const (
+	maxParallel                  = 64
+	minInterval, longestWorkload = 10 * time.Millisecond, 24 * time.Hour
+)
+
+// Workload describes executables that drive and check the cluster. The embedded Host is the one on which they run.
+type Workload struct {
+	Host
+	Directory Text          `key:"commands" doc:"Directory of executables named first_*, parallel_driver_* and so on."`
+	Template  Text          `key:"template" doc:"The only template to run, if there are several."`
+	Ready     Text          `key:"ready" doc:"When the set-up is complete: cluster (it has a leader) or signal."`
+	Parallel  int           `key:"parallel" doc:"The most parallel drivers that run at once. Default: 4."`
+	Interval  time.Duration `key:"interval" doc:"Average time between rounds of drivers. Default: 2s."`
+	Timeout   time.Duration `key:"timeout" doc:"Time that a command may need without faults. Default: 10m."`
+}
+
+// workload checks the key workload, and adds its host to the services.
+func (v validator) workload(f *File) {
+	w := f.Workload
+	if w == nil {
+		return
+	}
+	if w.Ready.Line > 0 {
+		v.words("value of ready", []Text{w.Ready}, []string{ReadyCluster, ReadySignal})
+	}
+	if w.Parallel > maxParallel {
+		v.errorf(w.Position, "workload.parallel must be at most %d", maxParallel)
+	}
+	if w.Interval != 0 && w.Interval < minInterval || max(w.Interval, w.Timeout) > longestWorkload {
+		v.errorf(w.Position, "workload.interval must be at least %v, and it and workload.timeout at most 24h", minInterval)
+	}
+	host := w.Host
+	host.Position = script.Position{}
+	if w.Directory.Line == 0 && reflect.ValueOf(host).IsZero() {
+		return // it only tunes the templates in the images of other hosts
+	}
+	if other := f.Services[WorkloadHost]; other != nil {
+		v.errorf(other.Position, "the name %s belongs to the host of the key workload; choose another", WorkloadHost)
+		return
+	}
+	if f.Services == nil {
+		f.Services = map[string]*Host{}
+	}
+	w.Idle, f.Services[WorkloadHost] = true, &w.Host
+}
+
+// View returns the host and the directory that an entry of views shows. The host is nil if the entry is invalid.
+func (l *Layout) View(of *Placement, name string) (*Placement, string) {
+	source := of.Views[name]
+	host, dir, _ := strings.Cut(source.Text, ":")
+	if p := l.Named(host); p != nil && p.Node != 0 && path.IsAbs(dir) {
+		return p, path.Clean(dir)
+	}
+	return nil, ""
+}
+
+func (v validator) views(l *Layout) {
+	for _, p := range l.Descriptions() {
+		for _, name := range slices.Sorted(maps.Keys(p.Views)) {
+			at := p.Views[name].Position
+			if !path.IsAbs(name) || path.Clean(name) == "/" {
+				v.errorf(at, "views: %q must be an absolute directory, such as /mnt/n1", name)
+			} else if source, _ := l.View(p, name); source == nil {
+				v.errorf(at, "views: expected a node's host and a directory on its disk, such as n1:/node")
+			}
+		}
+	}
+}
