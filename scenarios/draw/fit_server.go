@@ -31,6 +31,7 @@ func (f *fitter) fitServer() {
 	})
 	f.guessHiddenEvents()
 	f.addOperations()
+	f.chooseActivities()
 	// Many servers need every founding member to form a cluster, so faults wait for that.
 	f.delayTimeline(outagePhase + f.s.Cluster.ElectionTimeout.Max)
 	frozen := slices.ContainsFunc(f.s.Timeline, freezes)

@@ -13,6 +13,7 @@ import (
 	"raftsim/raft/replica"
 	"raftsim/scenarios/internal/engine/faultmodel"
 	"raftsim/scenarios/internal/engine/template"
+	"raftsim/scenarios/internal/engine/workload"
 	"raftsim/scenarios/play"
 	"raftsim/scenarios/script"
 	"raftsim/scenarios/subject"
@@ -110,6 +111,8 @@ type Run struct {
 	untold []Unchecked
 	// history is what the check of the clients' history came to.
 	history *checker.Outcome
+	// api is the outcome of the subject's own workload, or nil if that was not checked.
+	api *workload.APIResult
 	// graver is a violation in the history of a run that another failure has ended; see checkHistorySoFar.
 	graver *watch.Finding
 	// measured is set once the measurements are final.
@@ -267,7 +270,7 @@ func (r *Run) toEnd() {
 	if r.opts.Observe != nil && r.play.World.Event() > 0 {
 		r.opts.Observe(r)
 	}
-	if ok && r.quiesce() {
+	if r.checkAPI(ok) && r.quiesce() {
 		r.watch.Ended()
 		r.progress.checkLeader()
 		r.judgeEnd()

@@ -43,6 +43,7 @@ func (r *Run) cannotCheck(property string, gap capability.Gap) {
 func (r *Run) reportCoverage(res *Result) {
 	res.Checked, res.Unchecked = r.coverage()
 	r.coverCommands(res)
+	r.coverAPI(res)
 	for _, u := range res.Unchecked {
 		res.NotJudged = append(res.NotJudged, u.Check+": "+u.Reason)
 	}

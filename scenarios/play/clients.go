@@ -13,11 +13,19 @@ func (p *Play) startWorkload(start func(workload.Env) workload.Workload) {
 	if start == nil {
 		start = workload.New
 	}
-	p.clients = start(workload.Env{
+	p.clients = start(p.workloadEnv())
+	var err error
+	if p.own.activities, err = workload.Activities(&p.Scenario.Clients, p.caps.Activities); err != nil {
+		p.Watch.Fault(err.Error())
+	}
+}
+
+func (p *Play) workloadEnv() workload.Env {
+	return workload.Env{
 		Scenario: p.Scenario, Capabilities: p.caps, World: p.World, Watch: p.Watch, Meter: &p.meter,
 		Delivers: p.delivers, Served: p.noteContacts,
 		AppliesSlowly: func(id raft.NodeID) bool { return p.applyTime(id).Max > 0 },
-	})
+	}
 }
 
 // clientLink adapts a link for clients. Without sessions, a duplicated write would be applied twice.

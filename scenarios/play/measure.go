@@ -51,6 +51,7 @@ func (p *Play) measureLeader() { p.meter.Leader(p.World.Now(), p.ReachableLeader
 func (p *Play) acted() {
 	p.measureLeader()
 	p.clients.FaultsChanged()
+	p.own.disturbed()
 	if p.afterEvent != nil {
 		p.afterEvent()
 	}

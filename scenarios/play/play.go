@@ -51,6 +51,7 @@ type Play struct {
 	happened   func(verb string)
 	timeline   timeline
 	clients    workload.Workload
+	own        ownClients
 	commands   *template.Runner
 	memory     *sim.Memory
 	membership membership
@@ -77,6 +78,7 @@ func New(c Config) (*Play, error) {
 	o.RolesChanged = func() {
 		p.timeline.wake()
 		p.clients.RolesChanged()
+		p.own.disturbed()
 		p.measureLeader()
 	}
 	o.MembersChanged = func() {
@@ -120,6 +122,7 @@ func New(c Config) (*Play, error) {
 // Close stops new client requests and cancels timeline entries that have not started. Work in progress continues.
 func (p *Play) Close() {
 	p.clients.Stop()
+	p.own.stop()
 	p.timeline.close()
 	p.endSlowApply()
 	p.meter.Close(p.World.Now())
@@ -138,6 +141,9 @@ func (p *Play) start(id raft.NodeID, env replica.Env) (replica.Process, error) {
 	}
 	if err == nil && p.applyTime(id).Max > 0 {
 		p.paceApply(id, process)
+	}
+	if err == nil {
+		p.joinAPI(process)
 	}
 	return process, err
 }

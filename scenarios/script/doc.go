@@ -68,6 +68,7 @@
 //	  timeout: 500ms               # default; the time until a retry
 //	  reads_anywhere: true         # default false; send each read to a random node
 //	  probe_stale: true            # default false; read fresh writes at paused, isolated and deposed nodes
+//	  api: [watches, leases]       # default: the server's own choice; activities of its own workload, or none
 //
 //	timeline:
 //	  - during: 2s..4s             # undone at the end of the window

@@ -216,6 +216,9 @@ func (w *writer) clients(c *Clients) {
 	if c.ProbeStale {
 		keys = append(keys, "probe_stale: true")
 	}
+	if c.API != "" {
+		keys = append(keys, formatAPI(c))
+	}
 	w.section("clients", keys)
 }
 

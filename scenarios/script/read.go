@@ -318,8 +318,10 @@ func (r *reader) networkChange(f fields) NetworkChange {
 }
 
 var (
-	clientKeys = []string{"count", "rate", "keys", "mix", "value_size", "timeout", "reads_anywhere", "probe_stale"}
-	mixKeys    = []string{"get", "put", "append", "cas", "delete"}
+	clientKeys = []string{
+		"count", "rate", "keys", "mix", "value_size", "timeout", "reads_anywhere", "probe_stale", "api",
+	}
+	mixKeys = []string{"get", "put", "append", "cas", "delete"}
 )
 
 func (r *reader) clients(n *node) {
@@ -370,6 +372,9 @@ func (r *reader) clients(n *node) {
 	}
 	if n := f.get("probe_stale"); n != nil {
 		c.ProbeStale = r.yes(n)
+	}
+	if n := f.get("api"); n != nil {
+		r.api(n)
 	}
 }
 

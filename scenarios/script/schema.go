@@ -304,6 +304,7 @@ func clientsSchema() *jsonschema.Schema {
 		property{"probe_stale",
 			"Adds clients that read freshly written keys at paused, isolated, deposed and restarted nodes.",
 			with(yes(), false)},
+		property{"api", "Activities of a server's own workload, such as etcd's watches and leases, or none.", apiSchema()},
 	)
 }
 

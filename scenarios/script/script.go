@@ -154,6 +154,9 @@ type Clients struct {
 	ReadsAnywhere bool
 	// ProbeStale adds clients that read freshly written keys at paused, isolated, deposed and restarted nodes.
 	ProbeStale bool
+	// API lists the activities of the workload that a subject brings for its own API, separated by spaces. It is empty
+	// for the subject's defaults, or [NoAPI].
+	API string
 }
 
 // Mix is the share of each operation; the shares add up to 1,000,000.

@@ -192,6 +192,8 @@ const (
 	Assertion = "assertion"
 	// Workload: every command of a server's workload ends with exit code 0.
 	Workload = "workload"
+	// API: a server keeps the documented guarantees of its own API, such as those of etcd's watches and leases.
+	API = "api"
 )
 
 // Properties returns every property that `violates` accepts: [checker.Properties], then the whole-run properties. The
@@ -199,5 +201,5 @@ const (
 func Properties() []string {
 	return append(checker.Properties(),
 		Linearizability, ReplicasAgree, LeaderPresent, MembersAgree, CountsHold, Progress, NoPanic, Promises,
-		Contradiction, TimingHolds, Assertion, Workload)
+		Contradiction, TimingHolds, Assertion, Workload, API)
 }

@@ -41,12 +41,29 @@ func (s *shrinker) dropExpectations() {
 // mixes are the workloads from the simplest on.
 var mixes = []script.Mix{{Put: 1_000_000}, {Append: 1_000_000}, {Get: 1_000_000}, {Get: 500_000, Put: 500_000}}
 
+// fewerActivities reduces the workload that a subject brings for its own API.
+func (s *shrinker) fewerActivities() {
+	names := s.now.Scenario.Clients.Activities()
+	if len(names) == 0 || s.edit(func(c *script.Scenario) { c.Clients.SetActivities(nil) }) {
+		return
+	}
+	for _, name := range names {
+		s.edit(func(c *script.Scenario) {
+			c.Clients.SetActivities(slices.DeleteFunc(c.Clients.Activities(), func(other string) bool { return other == name }))
+		})
+	}
+}
+
 func (s *shrinker) plainClients() {
 	now := func() *script.Clients { return &s.now.Scenario.Clients }
 	if now().ProbeStale {
 		s.edit(func(c *script.Scenario) { c.Clients.ProbeStale = false })
 	}
+	s.fewerActivities()
 	if now().Count == 0 {
+		return
+	}
+	if now().API != "" && now().API != script.NoAPI && s.edit(func(c *script.Scenario) { c.Clients.Count = 0 }) {
 		return
 	}
 	bursts := slices.ContainsFunc(s.now.Scenario.Timeline, func(e script.Entry) bool { return e.Action.Verb() == script.Burst{}.Verb() })

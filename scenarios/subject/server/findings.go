@@ -24,6 +24,8 @@ type findings struct {
 	// Digests is set if replicas can be compared.
 	Digests   bool
 	Landmarks []capability.Landmark
+	// UnknownSettings lists the environment variables that etcd has said it does not know.
+	UnknownSettings []string
 	// Summary describes the findings to the user.
 	Summary []string
 	// CutShort is set if the simulation stopped during the measurements. The cause may be a passing shortage on the real

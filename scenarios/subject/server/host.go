@@ -96,6 +96,9 @@ func (h *host) command(p *serverfile.Program, c kernel.Command) kernel.Command {
 	c.Path, c.Dir = c.Args[0], h.workdir(p)
 	// Without PYTHONUNBUFFERED, log lines would wait in a buffer.
 	c.Env = slices.Concat([]string{"PYTHONUNBUFFERED=1"}, h.environment(p.Env), c.Env)
+	if h.server.Client.Etcd != nil {
+		c.Env = h.server.etcdSettings(c.Env, c.Args)
+	}
 	return c
 }
 

@@ -20,6 +20,7 @@ var _ subject.View = (*node)(nil)
 
 // matchRole updates the node's state from a log line.
 func (n *node) matchRole(line string) {
+	n.server.noteUnknownSetting(line)
 	log := &n.server.Log
 	for _, p := range []struct {
 		role raft.Role

@@ -86,6 +86,7 @@ func (s *server) subject() *subject.Subject {
 		Lacks: []string{subject.LeaseReads}, Tolerates: s.operatorFaults(),
 		Timing: s.found.Timing, Server: true, NoCAS: s.found.Operations&capability.CAS == 0, Declared: s.capabilities(),
 	}
+	s.offerActivities(under.Declared)
 	for _, fault := range s.SkipFaults {
 		under.Excludes = append(under.Excludes, subject.Fault(fault.Text))
 	}

@@ -32,6 +32,7 @@ var broken = map[string]string{
 	script.TimingHolds:      "An outage or a request lasted longer than expected",
 	script.Assertion:        "An assertion failed",
 	script.Workload:         "A workload command failed",
+	script.API:              "A server broke a guarantee of its API",
 	"counts":                "A count was outside its expected range",
 	"members":               "The cluster did not end up with the expected members",
 	"expected-violation":    "The violation that the scenario expects did not occur",

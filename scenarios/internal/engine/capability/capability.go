@@ -111,6 +111,8 @@ type Set struct {
 	Commands *template.Plan
 	// Operator is set if the subject has the capability Operated.
 	Operator *Operator
+	// Activities are the parts of the workload that the subject brings for its own API, if it has one.
+	Activities []Activity
 	// Features reports the optional features of the Raft. The subject fills it in.
 	Features interface{ Has(feature string) bool }
 }

@@ -36,6 +36,9 @@ func (s Set) Check(name string) Gap {
 	if s.Waives(name) {
 		return waived
 	}
+	if name == script.API {
+		return s.api()
+	}
 	if alternatives, ok := runNeeds[name]; ok {
 		return s.Need(alternatives...)
 	}

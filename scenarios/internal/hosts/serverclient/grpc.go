@@ -71,7 +71,7 @@ type GRPC struct {
 	Host    Host
 	Address netip.AddrPort
 	Methods Methods
-	conn    *grpcConn
+	conn    *GRPCConn
 }
 
 // Do implements [Client].
@@ -92,14 +92,14 @@ func (c *GRPC) Do(q kv.Request, done func(Reply)) {
 	method := c.Methods[call.Method.Text]
 	message, err := encodeRequest(method, &call.Request, op.vars)
 	if err == nil && (c.conn == nil || c.conn.dead) {
-		c.conn, err = dialGRPC(c.Host, c.Address)
+		c.conn, err = DialGRPC(c.Host, c.Address)
 	}
 	if err != nil {
 		done(rejected(err))
 		return
 	}
 	finish := c.finish(op, done)
-	c.conn.call(fmt.Sprintf("/%s/%s", method.Parent().FullName(), method.Name()), message, func(m []byte, err error) {
+	c.conn.Call(fmt.Sprintf("/%s/%s", method.Parent().FullName(), method.Name()), message, func(m []byte, err error) {
 		var status *statusError
 		switch {
 		case errors.As(err, &status):

@@ -26,9 +26,9 @@ const (
 	headerTableSize = 4096
 )
 
-// grpcConn makes unary gRPC calls over cleartext HTTP/2. The gRPC library cannot run in the event loop, because it
+// GRPCConn makes gRPC calls over cleartext HTTP/2. The gRPC library cannot run in the event loop, because it
 // needs goroutines and the wall clock.
-type grpcConn struct {
+type GRPCConn struct {
 	conn          Conn
 	authority     string
 	dead          bool
@@ -36,6 +36,8 @@ type grpcConn struct {
 	framer        *http2.Framer
 	nextStream    uint32
 	calls         map[uint32]*grpcCall
+	// sending lists the streams that have unsent data.
+	sending []uint32
 	// window is the connection's send window, and streamWindow the initial send window of each stream.
 	window, streamWindow int
 
@@ -67,10 +69,16 @@ type grpcCall struct {
 	// credit is the stream's send window, relative to the initial one.
 	credit int
 	done   func(message []byte, err error)
+	// received is nil for a unary call. consumed counts a stream's bytes that the server has no new credit for.
+	received func(message []byte)
+	consumed int
 }
 
-func dialGRPC(host Host, address netip.AddrPort) (*grpcConn, error) {
-	c := &grpcConn{
+var errCompressed = errors.New("the gRPC response is compressed, although the client did not offer that")
+
+// DialGRPC opens a connection. Calls may be made at once.
+func DialGRPC(host Host, address netip.AddrPort) (*GRPCConn, error) {
+	c := &GRPCConn{
 		authority: address.String(), nextStream: 1, calls: map[uint32]*grpcCall{},
 		window: initialWindow, streamWindow: initialWindow, decoder: hpack.NewDecoder(headerTableSize, nil),
 	}
@@ -86,17 +94,41 @@ func dialGRPC(host Host, address netip.AddrPort) (*grpcConn, error) {
 	return c, nil
 }
 
-func (c *grpcConn) call(method string, message []byte, done func([]byte, error)) {
-	stream := c.nextStream
+// Call makes a unary call on a connection that is not dead. done is called at most once.
+func (c *GRPCConn) Call(method string, message []byte, done func([]byte, error)) {
+	call := &grpcCall{done: done}
+	if stream := c.start(method, call); !c.dead {
+		c.queue(stream, call, message)
+	}
+}
+
+// start opens a stream. Its headers are sent with its first message.
+func (c *GRPCConn) start(method string, call *grpcCall) (stream uint32) {
+	stream = c.nextStream
 	c.nextStream += 2
-	prefix := binary.BigEndian.AppendUint32([]byte{0}, uint32(len(message)))
-	c.calls[stream] = &grpcCall{unsent: append(prefix, message...), done: done}
-	if err := errors.Join(c.writeHeaders(stream, method), c.flush()); err != nil {
+	c.calls[stream] = call
+	if err := c.writeHeaders(stream, method); err != nil {
+		c.closed(err)
+	}
+	return stream
+}
+
+func (c *GRPCConn) queue(stream uint32, call *grpcCall, message []byte) {
+	if len(call.unsent) == 0 {
+		c.sending = append(c.sending, stream)
+	}
+	call.unsent = append(binary.BigEndian.AppendUint32(append(call.unsent, 0), uint32(len(message))), message...)
+	c.flushAfter(nil)
+}
+
+// flushAfter sends what is queued, or ends the connection if writing a frame has failed.
+func (c *GRPCConn) flushAfter(err error) {
+	if err = errors.Join(err, c.flush()); err != nil {
 		c.closed(err)
 	}
 }
 
-func (c *grpcConn) writeHeaders(stream uint32, method string) error {
+func (c *GRPCConn) writeHeaders(stream uint32, method string) error {
 	var block bytes.Buffer
 	encoder := hpack.NewEncoder(&block)
 	for _, field := range []hpack.HeaderField{
@@ -112,14 +144,15 @@ func (c *grpcConn) writeHeaders(stream uint32, method string) error {
 }
 
 // flush sends the queued frames and as much request data as flow control allows.
-func (c *grpcConn) flush() error {
-	for _, stream := range slices.Sorted(maps.Keys(c.calls)) {
-		for call := c.calls[stream]; ; {
+func (c *GRPCConn) flush() error {
+	for _, stream := range c.sending {
+		for call := c.calls[stream]; call != nil; {
 			n := min(len(call.unsent), maxFrameSize, c.window, c.streamWindow+call.credit)
 			if n <= 0 {
 				break
 			}
-			if err := c.framer.WriteData(stream, n == len(call.unsent), call.unsent[:n]); err != nil {
+			last := n == len(call.unsent) && call.received == nil
+			if err := c.framer.WriteData(stream, last, call.unsent[:n]); err != nil {
 				return err
 			}
 			call.unsent = call.unsent[n:]
@@ -127,22 +160,25 @@ func (c *grpcConn) flush() error {
 			c.window -= n
 		}
 	}
-	if c.output.Len() > 0 {
+	c.sending = slices.DeleteFunc(c.sending, func(stream uint32) bool {
+		return c.calls[stream] == nil || len(c.calls[stream].unsent) == 0
+	})
+	if c.output.Len() > 0 && !c.dead {
 		c.conn.Send(c.output.Bytes())
 		c.output.Reset()
 	}
 	return nil
 }
 
-func (c *grpcConn) received(data []byte) {
+func (c *GRPCConn) received(data []byte) {
 	c.input.Write(data)
 	if err := c.readFrames(); err != nil {
 		c.closed(err)
 	}
 }
 
-func (c *grpcConn) readFrames() error {
-	for c.input.Len() >= frameHeaderSize {
+func (c *GRPCConn) readFrames() error {
+	for c.input.Len() >= frameHeaderSize && !c.dead {
 		if size := int(binary.BigEndian.Uint32(c.input.Bytes()) >> 8); c.input.Len() < frameHeaderSize+size {
 			break
 		}
@@ -157,7 +193,7 @@ func (c *grpcConn) readFrames() error {
 	return c.flush()
 }
 
-func (c *grpcConn) handle(frame http2.Frame) error {
+func (c *GRPCConn) handle(frame http2.Frame) error {
 	call := c.calls[frame.Header().StreamID]
 	switch f := frame.(type) {
 	case *http2.SettingsFrame:
@@ -181,7 +217,9 @@ func (c *grpcConn) handle(frame http2.Frame) error {
 		}
 	case *http2.DataFrame:
 		if call != nil {
-			call.response = append(call.response, f.Data()...)
+			if call.response = append(call.response, f.Data()...); call.received != nil {
+				return c.deliver(f.StreamID, call)
+			}
 		}
 	case *http2.HeadersFrame:
 		c.endsStream = f.StreamEnded()
@@ -195,7 +233,7 @@ func (c *grpcConn) handle(frame http2.Frame) error {
 }
 
 // addHeaders handles a fragment of a header block. Every block is decoded, because each updates the HPACK table.
-func (c *grpcConn) addHeaders(stream uint32, fragment []byte, complete bool) error {
+func (c *GRPCConn) addHeaders(stream uint32, fragment []byte, complete bool) error {
 	if c.headers = append(c.headers, fragment...); len(c.headers) > maxResponse {
 		return errors.New("oversized gRPC headers")
 	}
@@ -233,7 +271,7 @@ func trailerError(trailers []hpack.HeaderField) error {
 }
 
 // finish ends a call with its response, or with err if that is a status or no complete response has arrived.
-func (c *grpcConn) finish(stream uint32, err error) {
+func (c *GRPCConn) finish(stream uint32, err error) {
 	call := c.calls[stream]
 	if call == nil {
 		return
@@ -244,13 +282,13 @@ func (c *grpcConn) finish(stream uint32, err error) {
 	case errors.As(err, new(*statusError)) || size < 0 || size != int(binary.BigEndian.Uint32(call.response[1:])):
 		call.done(nil, err)
 	case call.response[0] != 0:
-		call.done(nil, errors.New("the gRPC response is compressed, although the client did not offer that"))
+		call.done(nil, errCompressed)
 	default:
 		call.done(call.response[grpcPrefixSize:], nil)
 	}
 }
 
-func (c *grpcConn) closed(err error) {
+func (c *GRPCConn) closed(err error) {
 	c.dead = true
 	c.conn.Close()
 	for _, stream := range slices.Sorted(maps.Keys(c.calls)) {

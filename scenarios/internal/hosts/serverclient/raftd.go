@@ -16,7 +16,7 @@ import (
 type Raftd struct {
 	Host    Host
 	Address netip.AddrPort
-	conn    *grpcConn
+	conn    *GRPCConn
 }
 
 // Do implements [Client].
@@ -26,13 +26,13 @@ func (c *Raftd) Do(q kv.Request, done func(Reply)) {
 		Key: []byte(q.Key), Value: []byte(q.Value), Expect: []byte(q.Expect),
 	})
 	if err == nil && (c.conn == nil || c.conn.dead) {
-		c.conn, err = dialGRPC(c.Host, c.Address)
+		c.conn, err = DialGRPC(c.Host, c.Address)
 	}
 	if err != nil {
 		done(rejected(err))
 		return
 	}
-	c.conn.call(raftpb.KV_Do_FullMethodName, message, func(message []byte, err error) {
+	c.conn.Call(raftpb.KV_Do_FullMethodName, message, func(message []byte, err error) {
 		if err != nil {
 			done(failed(err))
 			return

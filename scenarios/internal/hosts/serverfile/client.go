@@ -26,6 +26,8 @@ type Client struct {
 	NATS    *Template  `key:"nats" doc:"Address of a NATS server with JetStream, as IP:port."`
 	Raftd   *Template  `key:"raftd" doc:"Address of raftd's gRPC service, as IP:port."`
 
+	Etcd *Template `key:"etcd" doc:"Address of etcd's gRPC API, as IP:port. Adds the workload that checks that API."`
+
 	Definite []Match `key:"definite" doc:"Errors that guarantee that the operation had no effect."`
 	Unknown  []Match `key:"unknown" doc:"Responses that look successful but leave the outcome unknown."`
 	Reads    Text    `key:"reads" doc:"linearizable (default), leader (fresh only at the leader) or stale."`
@@ -139,6 +141,9 @@ func (v validator) client(c *Client) {
 		if c.Definite != nil || c.Unknown != nil {
 			v.errorf(c.Position, "definite and unknown apply only to http, grpc and command clients")
 		}
+	}
+	if c.Etcd != nil {
+		v.address(c.Etcd)
 	}
 	if c.Command != nil {
 		kinds++

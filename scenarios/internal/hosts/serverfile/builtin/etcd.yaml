@@ -1,4 +1,4 @@
-# etcd, through the JSON gateway of its v3 API. Debian package: etcd-server.
+# etcd 3.4 or later, through its v3 API. Debian package: etcd-server.
 name: etcd
 command:
   - etcd
@@ -14,10 +14,18 @@ command:
   - --pre-vote={pre_vote}
   - --snapshot-count={snapshot_every}
   - --strict-reconfig-check=false          # otherwise members change only after 5s without a fault
+# A flag on the command line replaces its variable. Releases before 3.6 also get the names with EXPERIMENTAL_.
+env:
+  # etcd 3.4 lacks this setting and keeps 5,000 entries, which the activity backlog exceeds.
+  ETCD_SNAPSHOT_CATCHUP_ENTRIES: "10"
+  # A short history is compacted in several steps too, between which a member can crash.
+  ETCD_COMPACTION_BATCH_LIMIT: "4"
+  ETCD_WATCH_PROGRESS_NOTIFY_INTERVAL: 1s
 peer: "{name}=http://{ip}:2380"
 features: [pre_vote, check_quorum]
 
 client:
+  etcd: "{ip}:2379"   # transactions, watches, leases and compaction over gRPC; see docs/etcd.md
   http:
     write:
       url: http://{ip}:2379/v3/kv/put
@@ -59,3 +67,17 @@ members:
   transfer:
     - {method: POST, url: "http://{ip}:2379/v3/cluster/member/list", capture: '"ID":"(?P<uid>\d+)"[^}]*/{member_ip}:'}
     - {url: "http://{ip}:2379/v3/maintenance/transfer-leadership", body: '{"targetID": "{uid}"}'}
+
+actions:
+  compact:
+    - {url: "http://{ip}:2379/v3/kv/range", body: '{"key": "AA=="}', capture: '"revision":\s*"(?P<revision>\d+)"'}
+    - {url: "http://{ip}:2379/v3/kv/compaction", body: '{"revision": "{revision}"}', accept: has been compacted}
+  defrag:
+    - {method: POST, url: "http://{ip}:2379/v3/maintenance/defragment"}
+
+# The store's revision and all its keys. The gateway of etcd 3.4 has no path for HashKV.
+digest:
+  - {method: POST, url: "http://{ip}:2379/v3/maintenance/status", capture: '"raftAppliedIndex":\s*"(?P<index>\d+)"'}
+  - url: http://{ip}:2379/v3/kv/range
+    body: '{"key": "AA==", "range_end": "AA==", "serializable": true}'
+    capture: '(?s)(?P<hash>"revision":.*)'

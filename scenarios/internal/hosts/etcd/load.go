@@ -1,0 +1,156 @@
+package etcd
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"raftsim/raft"
+	"raftsim/scenarios/internal/engine/workload"
+	"raftsim/scenarios/internal/hosts/etcd/api"
+	"raftsim/scenarios/internal/hosts/etcd/check"
+	"raftsim/scenarios/script"
+	"raftsim/sim"
+)
+
+// Requests per election timeout, over all members. A scenario that lists its activities gets the higher rate.
+const defaultRate, listedRate = 2, 10
+
+// Load is the workload of one run.
+type Load struct {
+	env        workload.Env
+	activities []string
+	// unit is the shortest election timeout, and interval the mean time between one client's requests.
+	unit, interval time.Duration
+	history        check.History
+	moments        int
+	// clients holds each member's latest client.
+	clients [sim.MaxNodes + 1]*client
+
+	// revision, term and compacted are the highest that any response has shown.
+	revision, compacted int64
+	term                uint64
+	// seen holds the latest version of each key that a response has shown. Comparisons are built from it.
+	seen map[string]api.KeyValue
+	// recorded is the last revision that each member's watch of all keys has received.
+	recorded [sim.MaxNodes + 1]int64
+	// values counts the values written, and leaseIDs the leases requested.
+	values, leaseIDs int64
+	leases           []*lease
+	// broken lists the watches that wait to be resumed.
+	broken []api.Watch
+	// lullUntil is the end of a period without writes.
+	lullUntil time.Duration
+	backlog   backlogState
+
+	stopped bool
+	// auditing lists the clients whose final requests have not ended.
+	auditing []*client
+}
+
+// NewLoad returns the workload with the given activities. It sends nothing until a member is attached.
+func NewLoad(env workload.Env, activities []string) *Load {
+	sc := env.Scenario
+	l := &Load{env: env, activities: activities, unit: sc.Cluster.ElectionTimeout.Min, seen: map[string]api.KeyValue{}}
+	rate := time.Duration(listedRate)
+	if sc.Clients.API == "" {
+		rate = defaultRate
+	}
+	// Very short timeouts do not raise the rate further, because each request costs real time.
+	l.unit = max(l.unit, 500*time.Millisecond)
+	l.interval = l.unit * time.Duration(sc.Cluster.Nodes) / rate
+	l.history.ElectionTimeout = sc.Cluster.ElectionTimeout.Max
+	for i := range sc.Timeline {
+		switch a := sc.Timeline[i].Action.(type) {
+		case script.SetClock:
+			l.history.SkewedClocks = true
+		case script.SetTimeouts:
+			if a.Election != nil {
+				l.history.ElectionTimeout = max(l.history.ElectionTimeout, a.Election.Max)
+			}
+		}
+	}
+	return l
+}
+
+func (l *Load) has(any ...activity) bool {
+	return slices.ContainsFunc(any, func(a activity) bool { return slices.Contains(l.activities, string(a)) })
+}
+
+func (l *Load) now() time.Duration { return l.env.World.Now() }
+
+func (l *Load) moment() check.Moment {
+	l.moments++
+	return check.Moment{Seq: l.moments, At: l.now()}
+}
+
+// dice draws from the stream of one decision site.
+type dice struct {
+	world   *sim.World
+	purpose string
+}
+
+func (l *Load) dice(purpose string) dice { return dice{l.env.World, "etcd " + purpose} }
+
+func (d dice) below(n int64) int64 { return int64(d.world.Draw(d.purpose, uint64(max(n, 1)))) }
+
+func (d dice) chance(percent int64) bool { return d.below(100) >= 100-percent }
+
+// around returns a time between a half and one and a half of the mean.
+func (d dice) around(mean time.Duration) time.Duration {
+	return mean/2 + time.Duration(d.below(int64(mean)))
+}
+
+func one[T any](d dice, of ...T) T { return of[d.below(int64(len(of)))] }
+
+// learn keeps what a response shows about the store.
+func (l *Load) learn(o *check.Op) {
+	r := &o.Response
+	l.revision, l.term = max(l.revision, r.Revision), max(l.term, r.Term)
+	if leader := l.env.Watch.Leader(); leader != raft.None {
+		l.term = max(l.term, uint64(l.env.Watch.Node(leader).Seen.Term))
+	}
+	o.Outdated = r.Term < l.term
+	if q, ok := o.Request.(*api.Compact); ok {
+		l.compacted = max(l.compacted, q.Revision)
+	}
+}
+
+// Stop implements [workload.APIClients].
+func (l *Load) Stop() { l.stopped = true }
+
+// Disturbed implements [workload.APIClients].
+func (l *Load) Disturbed() { l.history.Disturbances = append(l.history.Disturbances, l.now()) }
+
+// Audit implements [workload.APIClients].
+func (l *Load) Audit() (done func() bool) {
+	for _, c := range l.clients {
+		if c != nil && c.running() && !l.env.World.Paused(c.Node) {
+			l.auditing = append(l.auditing, c)
+			c.enter(func() { c.audit(auditRounds) })
+		}
+	}
+	return func() bool { return !slices.ContainsFunc(l.auditing, (*client).running) }
+}
+
+// Check implements [workload.APIClients].
+func (l *Load) Check() workload.APIResult {
+	checked := check.Run(&l.history)
+	result := workload.APIResult{Verified: checked.Verified}
+	for _, v := range checked.Violations {
+		result.Violations = append(result.Violations, workload.APIViolation(v))
+	}
+	if l.history.SkewedClocks && l.leaseIDs > 0 {
+		result.Exemptions = append(result.Exemptions, "lease-clocks")
+	}
+	if checked.Skipped > 0 {
+		result.Exemptions = append(result.Exemptions, "unseen-revisions")
+	}
+	if l.has(backlog) && l.backlog.completed == 0 {
+		result.Untried = append(result.Untried, fmt.Sprintf("clients: no member missed a %s of %d entries", backlog,
+			backlogEntries))
+	}
+	l.env.Watch.Note("etcd: %d requests and %d watches; %d responses verified, %d skipped for unseen revisions",
+		len(l.history.Ops), len(l.history.Watches), checked.Verified, checked.Skipped)
+	return result
+}
