@@ -117,7 +117,7 @@ func Coverage(d *wire.Dialect) []Rule {
 }
 
 // ShowsIndexes reports whether a dialect shows how far leaders and followers have come, and whether it shows the
-// commit index.
+// commit index. A reply without an outcome acknowledges nothing, so it does not show a follower's position.
 func ShowsIndexes(d *wire.Dialect) (logs, commit bool) {
-	return has(d, positions|matches), has(d, commits)
+	return has(d, positions|matches|appendOutcomes), has(d, commits)
 }
