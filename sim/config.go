@@ -149,6 +149,7 @@ type Hooks struct {
 	Reported func(k *failure.Kind, f failure.Fields)
 	// Trace is called before each event is handled. The Event value is reused.
 	Trace func(e *Event)
-	// Log receives the nodes' log lines. If it is nil, [Env].Logging returns false.
+	// Log receives the nodes' log lines. If it is nil, [Env].Logging returns false. The lines of a native host
+	// that is no node have an ID above [MaxNodes].
 	Log func(id raft.NodeID, line string)
 }

@@ -18,7 +18,16 @@ func (n *node) Outsider(number int) Env {
 	w := n.world
 	o := &node{world: w, streams: streams{seed: w.config.Seed, owner: ofHost.of(outsiderOwner(number), 0)}}
 	o.clock.plain = true
-	return o
+	return outsider{o}
+}
+
+type outsider struct{ *node }
+
+// Log reports the line under an ID that no node has. [raft.None] would mark it as a note of the scenario.
+func (o outsider) Log(line string) {
+	if log := o.world.hooks.Log; log != nil {
+		log(MaxNodes+1, line)
+	}
 }
 
 // outsiderRoute identifies one direction between an outsider and a node, or between it and the other outsiders.

@@ -59,7 +59,7 @@ func (f *finder) repeats(since, at int) []string {
 		report(len(g), g[0], g[len(g)-1], f.Sentence(g[len(g)-1]))
 	}
 	for _, g := range recurring(0, len(f.Output)-1, func(i int) string {
-		if l := &f.Output[i]; l.Event > since && l.Event <= at {
+		if l := &f.Output[i]; l.Event > since && l.Event <= at && l.Node != raft.None {
 			return l.Node.String() + digits.ReplaceAllString(l.Text, "")
 		}
 		return ""

@@ -5,14 +5,16 @@ import (
 	"strings"
 
 	"raftsim/raft"
+	"raftsim/sim"
 )
 
 // Line is a line that a node logged.
 type Line struct {
 	// Event is the index of the event during which the node logged it.
 	Event int
-	Node  raft.NodeID
-	Text  string
+	// Node is [raft.None] for a host that is no node. Text then starts with its name.
+	Node raft.NodeID
+	Text string
 }
 
 // Limits on the recorded output. The oldest lines are dropped first.
@@ -32,6 +34,9 @@ func (r *Recorder) output(id raft.NodeID, text string) {
 		r.OmittedLines += maxLines / 4
 	}
 	text = strings.TrimPrefix(text, id.String()+" ")
+	if id > sim.MaxNodes {
+		id = raft.None
+	}
 	if len(text) > maxLineBytes {
 		text = strings.ToValidUTF8(text[:maxLineBytes], "") + "…"
 	}

@@ -18,7 +18,8 @@ class Logs {
       const row = make('button');
       row.type = 'button';
       row.className = line.event === event ? 'current' : line.event > event ? 'later' : '';
-      row.append(make('time', clock(run.time[line.event])), make('b', 'n' + line.node), make('span', line.text));
+      const source = line.node ? 'n' + line.node : ''; // a service's lines start with its name
+      row.append(make('time', clock(run.time[line.event])), make('b', source), make('span', line.text));
       row.onclick = () => this.go(line.event);
       return row;
     }));
