@@ -9,6 +9,8 @@ import (
 	"maps"
 	"slices"
 	"time"
+
+	"raftsim/internal/rootfs"
 )
 
 const (
@@ -52,8 +54,12 @@ type File struct {
 	Number uint64
 	// Target is the text of a symbolic link.
 	Target string
-	// ModTime and Reserved are kept by every crash. ModTime is in Unix nanoseconds.
+	// Origin, if set, is the file that this one started as. It holds a regular file's contents until [File.CopyUp], and
+	// the entries of a directory that have not been adopted.
+	Origin *rootfs.File
+	// ModTime, the owner and Reserved are kept by every crash. ModTime is in Unix nanoseconds.
 	ModTime  int64
+	UID, GID uint32
 	Reserved Extents
 	// SyncErrors counts the failed syncs that left writes to the file unsaved.
 	SyncErrors int
@@ -62,6 +68,7 @@ type File struct {
 	mode    uint32
 	links   int
 	entries map[string]*File
+	adopted map[string]bool // the names that [Drive.Adopt] has added
 	pages   Pages
 
 	// changes holds the writes and resizes that are not durable, oldest first. failed counts those marked as failed.
@@ -170,7 +177,7 @@ func (d *Drive) Unsynced() bool {
 // UnsyncedBytes returns the size of the writes that are not durable.
 func (d *Drive) UnsyncedBytes() int64 { return d.unsyncedBytes }
 
-// Paths returns the sorted paths of all files and directories, as a program would find them now.
+// Paths returns the sorted paths of the files and directories that programs have created or written.
 func (d *Drive) Paths() []string {
 	var paths []string
 	d.View().walk(func(path string, _ *File) { paths = append(paths, path) })
@@ -189,6 +196,7 @@ func (d *Drive) Backup() *Drive {
 			entries := view.Entries(f)
 			copies[f] = &File{
 				Number: f.Number, Target: f.Target, ModTime: f.ModTime, Reserved: slices.Clone(f.Reserved),
+				Origin: f.Origin, UID: f.UID, GID: f.GID, adopted: maps.Clone(f.adopted),
 				mode: view.Mode(f), pages: f.Contents(), entries: map[string]*File{},
 			}
 			for _, name := range slices.Sorted(maps.Keys(entries)) {

@@ -4,6 +4,8 @@ import (
 	"maps"
 	"path"
 	"slices"
+
+	"raftsim/internal/rootfs"
 )
 
 // Name is a directory entry. Path is its absolute path, for reports.
@@ -58,8 +60,7 @@ func (d *Drive) addName(c nameChange) {
 func (c *nameChange) in(dir *File) bool { return c.from.Dir == dir || c.to.Dir == dir }
 
 func (c *nameChange) movesDirectory() bool {
-	const typeMask = 0o170000
-	return c.kind == Rename && c.file.mode&typeMask == rootMode&typeMask
+	return c.kind == Rename && c.file.mode&rootfs.TypeMask == rootfs.TypeDir
 }
 
 // syncNames persists the name changes that a sync of f implies. POSIX promises only a directory's entries and a file's
@@ -195,17 +196,23 @@ func (v View) Mode(f *File) uint32 {
 	return f.mode
 }
 
-// walk visits everything below the roots, in a fixed order.
+// walk visits the files that programs have created or written, in a fixed order. It leaves out the root directories.
 func (v View) walk(visit func(path string, f *File)) {
 	var descend func(string, *File)
 	descend = func(parent string, dir *File) {
 		entries := v.Entries(dir)
 		for _, name := range slices.Sorted(maps.Keys(entries)) {
-			visit(path.Join(parent, name), entries[name])
+			if entries[name].Origin == nil {
+				visit(path.Join(parent, name), entries[name])
+			}
 			descend(path.Join(parent, name), entries[name])
 		}
 	}
-	for _, root := range slices.Sorted(maps.Keys(v.roots)) {
-		descend(root, v.roots[root])
+	for _, name := range slices.Sorted(maps.Keys(v.roots)) {
+		root := v.roots[name]
+		if root.Origin == nil && root.mode&rootfs.TypeMask == rootfs.TypeRegular {
+			visit(name, root)
+		}
+		descend(name, root)
 	}
 }

@@ -15,13 +15,16 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"raftsim/internal/rootfs"
 	"raftsim/internal/tracer"
 )
 
+// hideRDRAND hides rdrand and rdseed from OpenSSL where cpuid cannot be trapped.
+const hideRDRAND = "OPENSSL_ia32cap=~0x4000000000000000:~0x40000"
+
 var defaultEnv = []string{
-	"HOME=" + DataDir, "LANG=C.UTF-8", "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin",
-	"TMPDIR=/tmp", "TZ=UTC", "USER=guest",
-	"OPENSSL_ia32cap=~0x4000000000000000:~0x40000", // hides rdrand and rdseed where cpuid cannot be trapped
+	"HOME=" + DataDir, "LANG=C.UTF-8", "PATH=" + rootfs.DefaultPath,
+	"TMPDIR=/tmp", "TZ=UTC", "USER=guest", hideRDRAND,
 }
 
 // Process is a program started by [Host.Start].
@@ -36,13 +39,17 @@ func (h *Host) Start(c Command) (*Process, error) {
 		return nil, cmp.Or(h.err, os.ErrClosed)
 	}
 	defer h.enter()()
-	p := h.newProcess(inherited{host: h, cwd: h.dataDir, umask: 0o022, limits: defaultLimits()})
+	p := h.newProcess(inherited{host: h, cwd: h.fs.Root, umask: 0o022, limits: defaultLimits()})
 	p.pgid, p.sid, p.exited = p.pid, p.pid, c.Exited
-	var err error
-	if p.cwd, err = p.lookup(cmp.Or(c.Dir, DataDir) + "/"); err != nil {
-		return nil, fmt.Errorf("working directory %s: %w", c.Dir, err)
+	env, err := p.prepare(&c)
+	if err != nil {
+		return nil, err
 	}
-	if err := p.execPath(c.Path, c.Args, mergeEnv(slices.Concat(c.Env, h.capture.env)), 0, 0); err != nil {
+	program, err := p.findProgram(c.Path, env)
+	if err == nil {
+		err = p.execPath(program, c.Args, env, 0, 0)
+	}
+	if err != nil {
 		return nil, fmt.Errorf("cannot start %s: %w", c.Path, err)
 	}
 	h.processes = append(h.processes, p)
@@ -62,8 +69,8 @@ func (h *Host) Start(c Command) (*Process, error) {
 }
 
 // mergeEnv adds settings to the defaults. The last value of a variable wins.
-func mergeEnv(settings []string) []string {
-	env := slices.Clone(defaultEnv)
+func mergeEnv(defaults, settings []string) []string {
+	env := slices.Clone(defaults)
 	for _, setting := range settings {
 		name, _, _ := strings.Cut(setting, "=")
 		env = append(slices.DeleteFunc(env, func(s string) bool { return strings.HasPrefix(s, name+"=") }), setting)

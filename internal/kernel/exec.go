@@ -44,12 +44,9 @@ func (p *process) exec(n *vfs.Inode, name string, argv, env []string, mask sigse
 		}
 		return nil
 	}
-	file, err := n.Backing(newMemoryFile)
-	if err != nil {
-		return err
-	}
-	tracee, err := h.machine.tracer.Start(tracer.Program{
-		File: file, Args: argv, Env: env, Random: [16]byte(h.randomBytes(16)), User: guestUser, Group: guestUser,
+	user := p.afterExec(n)
+	tracee, err := p.startProgram(n, tracer.Program{
+		Args: argv, Env: env, User: uint64(user.uid.effective), Group: uint64(user.gid.effective),
 	})
 	if errors.Is(err, tracer.ErrRefused) {
 		err = fmt.Errorf("%w: %w", ErrUnavailable, err)
@@ -62,7 +59,7 @@ func (p *process) exec(n *vfs.Inode, name string, argv, env []string, mask sigse
 		p.dropImage()
 	}
 	p.real, p.memory = tracee.Process, &addressSpace{}
-	p.exe, p.exePath, p.argv = n, n.Path(), argv
+	p.exe, p.exePath, p.argv, p.credentials = n, n.Path(), argv, user
 	for s, action := range p.actions {
 		if action.Handler != handlerIgnore {
 			p.actions[s] = tracer.Action{}
@@ -75,6 +72,26 @@ func (p *process) exec(n *vfs.Inode, name string, argv, env []string, mask sigse
 	}
 	p.addThread(tracee, p.pid, mask)
 	return nil
+}
+
+// startProgram starts a real process for an open ELF file.
+func (p *process) startProgram(n *vfs.Inode, program tracer.Program) (_ *tracer.Thread, err error) {
+	h := p.host
+	if program.File, err = executableFile(n); err != nil {
+		return nil, err
+	}
+	loader, err := p.openLoader(program.File)
+	if err != nil {
+		return nil, err
+	}
+	if loader != nil {
+		defer func() { h.fail(loader.Release()) }()
+		if program.Loader, err = executableFile(loader); err != nil {
+			return nil, err
+		}
+	}
+	program.Random = [16]byte(h.randomBytes(16))
+	return h.machine.tracer.Start(program)
 }
 
 // noteShortage stops the host if a real operation failed for lack of resources. A guest that saw such an error would

@@ -50,7 +50,6 @@ type Host struct {
 	locks       []fileLock
 	syncs       map[uint64]*syncGroup
 	lastTicket  uint64
-	dataDirs    []*vfs.Inode
 	mappedTimer *timer
 	aio         map[aioID]*aioContext
 	watches     []*watch

@@ -21,6 +21,7 @@ import (
 
 	"raftsim/internal/kernel/netstack"
 	"raftsim/internal/kernel/vfs"
+	"raftsim/internal/rootfs"
 )
 
 // DataDir is the guest's path of the directory that is stored on the host's [Disk].
@@ -94,7 +95,13 @@ type Config struct {
 	// that stands in for a loopback port on which nothing listens here; the guest sees that address as its peer. Sockets
 	// bound to a loopback address then also accept packets for Addr.
 	Forward func(port uint16) (netip.Addr, bool)
-	// Disk stores [DataDir] and DataDirs. If it is nil, they start empty.
+	// Root, if set, is the tree of an image. Guests then see it instead of this machine's files, and their changes to
+	// it are stored on the Disk, unless ReadOnlyRoot is set. DataDirs start with the image's contents.
+	Root         *rootfs.File
+	ReadOnlyRoot bool
+	// Binds makes real files visible, copy-on-write.
+	Binds []Bind
+	// Disk stores [DataDir], DataDirs, and the changes to Root and Binds. If it is nil, they are lost at Close.
 	Disk Disk
 	// DataDirs holds the absolute guest paths of further writable directories. Their parents need not exist.
 	DataDirs []string
@@ -103,7 +110,7 @@ type Config struct {
 	// Tmpfs holds the absolute guest paths of writable directories that start empty.
 	Tmpfs []string
 	// Mounts maps absolute guest paths to real files or directories, read-only. A mount keeps a run independent of
-	// the real location. Other real files are readable at their own paths.
+	// the real location. Without Root, other real files are readable at their own paths.
 	Mounts map[string]string
 	// Files maps absolute guest paths to the contents of additional read-only files.
 	Files map[string][]byte
@@ -120,6 +127,13 @@ type Config struct {
 	ChildKilled func(program string, signal int)
 }
 
+// Bind is a bind mount. Changes are stored on the host's [Disk], and never reach the real files.
+type Bind struct {
+	// Path is the guest's absolute path, and Source the real file or directory. A missing one is an empty directory.
+	Path, Source string
+	ReadOnly     bool
+}
+
 // Stalls is a fault that delays single threads, as a busy machine does. The zero value disables it.
 type Stalls struct {
 	// OneIn is the average number of thread switches per stall.
@@ -131,14 +145,18 @@ type Stalls struct {
 // Command describes a program to start. Its callbacks may call any method of the host except Wake, Deliver, Synced,
 // Kill and Close.
 type Command struct {
-	// Path is the guest's path of an ELF executable or a #! script.
+	// Path is the guest's path of an ELF executable or a #! script. In an image, a name without a slash is
+	// looked up on PATH.
 	Path string
 	// Args holds the arguments, starting with the program name.
 	Args []string
 	// Env holds NAME=value pairs that extend or override the defaults for HOME, LANG, PATH, TMPDIR, TZ and USER.
+	// In an image, the defaults are HOME, HOSTNAME and PATH.
 	Env []string
-	// Dir is the working directory. The default is [DataDir].
+	// Dir is the working directory. The default is [DataDir]. In an image it is /, and a missing one is created.
 	Dir string
+	// User is "user" or "user:group", by name or number. The default is root in an image, and otherwise guest.
+	User string
 	// Stdin keeps standard input open for [Process.WriteStdin]. Otherwise the program reads end of file.
 	Stdin bool
 	// Input, if set, replaces standard input. It always polls as readable, and the whole simulation waits while a

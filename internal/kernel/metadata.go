@@ -13,7 +13,7 @@ import (
 
 func stat(n *vfs.Inode) unix.Stat_t {
 	return unix.Stat_t{
-		Dev: uint64(n.Volume), Ino: n.Number, Nlink: uint64(n.Links), Mode: n.Mode, Uid: guestUser, Gid: guestUser,
+		Dev: uint64(n.Volume), Ino: n.Number, Nlink: uint64(n.Links), Mode: n.Mode, Uid: n.UID, Gid: n.GID,
 		Size: n.Size(), Blksize: pageSize, Blocks: n.Allocated() / 512, Atim: unix.NsecToTimespec(n.AccessTime),
 		Mtim: unix.NsecToTimespec(n.ModTime), Ctim: unix.NsecToTimespec(n.ChangeTime),
 	}
@@ -72,13 +72,12 @@ func (t *thread) chmod(n *vfs.Inode, permissions uint64) int64 {
 }
 
 func sysFchown(t *thread) int64 {
-	t.fd(0)
-	return keepUser(t.args[1:3])
+	return t.chown(t.fd(0).inode, uint32(t.args[1]), uint32(t.args[2]))
 }
 
 func sysFchownat(t *thread) int64 {
-	t.inodeAt(0, t.arg(4)|int(flagIf(t.call == unix.SYS_LCHOWN, unix.AT_SYMLINK_NOFOLLOW)))
-	return keepUser(t.args[2:4])
+	n := t.inodeAt(0, t.arg(4)|int(flagIf(t.call == unix.SYS_LCHOWN, unix.AT_SYMLINK_NOFOLLOW)))
+	return t.chown(n, uint32(t.args[2]), uint32(t.args[3]))
 }
 
 // sysUtimensat also implements utimes and futimesat, whose fractions are microseconds.

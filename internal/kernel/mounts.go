@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"net/netip"
-	"path/filepath"
+	"path"
 	"slices"
 	"strconv"
 	"strings"
@@ -39,8 +39,26 @@ func (d *device) write(m *message) (int, error) {
 func (h *Host) mountAll() error {
 	h.fs = vfs.New(vfs.ReadOnly, "/", func() int64 { return int64(h.wallTime()) })
 	h.fs.Order, h.fs.Mapped = h.env.Draw("directory order", 1<<32), h.watchMappings
-	h.fs.Consulted = h.config.Consulted
+	h.fs.Consulted, h.fs.DiskPrefix, h.fs.User = h.config.Consulted, h.config.DiskPrefix, h.currentUser
 	h.aio = map[aioID]*aioContext{}
+	if h.config.Root == nil {
+		h.mountMachine()
+	} else if err := h.mountImage(); err != nil {
+		return err
+	}
+	h.mountDevices()
+	h.mountProc()
+	for _, m := range h.configuredMounts() {
+		if err := m.attach(); err != nil {
+			return fmt.Errorf("cannot mount %s: %w", m.path, err)
+		}
+	}
+	return h.mountFiles()
+}
+
+// mountMachine shows this machine's files, read-only.
+func (h *Host) mountMachine() {
+	h.fs.Root.UID, h.fs.Root.GID = h.currentUser()
 	for _, name := range []string{"/proc", "/sys", "/dev", "/etc/localtime", "/etc/machine-id", "/.dockerenv"} {
 		h.fs.Attach(name, nil)
 	}
@@ -49,41 +67,94 @@ func (h *Host) mountAll() error {
 	}
 	h.fs.Overlay("/tmp")
 	h.fs.Overlay("/var/tmp")
-	h.mountDevices()
-	h.mountProc()
+}
+
+type mount struct {
+	path   string
+	attach func() error
+}
+
+// configuredMounts returns the mounts in an order in which each precedes those inside it. Of several at one path, a
+// bind wins over a tmpfs, and that over a data directory.
+func (h *Host) configuredMounts() []mount {
+	attach := map[string]func() error{}
 	for _, name := range slices.Sorted(maps.Keys(h.config.Mounts)) {
-		if err := h.fs.Mount(name, h.config.Mounts[name]); err != nil {
+		attach[path.Clean(name)] = func() error { return h.mountReal(name, h.config.Mounts[name]) }
+	}
+	dataDirs := h.config.DataDirs
+	if root := h.config.Root; root == nil || root.Lookup(DataDir) == nil {
+		dataDirs = append([]string{DataDir}, dataDirs...)
+	}
+	for _, name := range dataDirs {
+		attach[path.Clean(name)] = func() error { return h.mountData(name) }
+	}
+	for _, name := range h.config.Tmpfs {
+		attach[path.Clean(name)] = func() error { return h.attach(name, h.fs.NewInode(vfs.Memory, vfs.TypeDir|0o1777)) }
+	}
+	for _, b := range h.config.Binds {
+		attach[path.Clean(b.Path)] = func() error { return h.mountBind(b) }
+	}
+	var mounts []mount
+	for _, name := range slices.Sorted(maps.Keys(attach)) {
+		mounts = append(mounts, mount{name, attach[name]})
+	}
+	return mounts
+}
+
+// attach places an inode at a path. In an image, it follows a container runtime's rules.
+func (h *Host) attach(name string, n *vfs.Inode) error {
+	if h.config.Root != nil {
+		return h.fs.Graft(name, n)
+	}
+	h.fs.Attach(name, n)
+	return nil
+}
+
+func (h *Host) mountReal(name, realPath string) error {
+	if h.config.Root != nil {
+		if _, err := h.fs.MakeDirs(path.Dir(name)); err != nil {
 			return err
 		}
 	}
-	// A directory sorts before those inside it.
-	paths := slices.Compact(slices.Sorted(slices.Values(append([]string{DataDir}, h.config.DataDirs...))))
-	h.fs.DiskPrefix = h.config.DiskPrefix
-	h.mountTmpfs(paths, false)
-	h.dataDirs = h.fs.Load(h.config.Disk, paths...)
-	h.dataDir = h.dataDirs[slices.Index(paths, DataDir)]
-	h.mountTmpfs(paths, true)
-	files := h.systemFiles()
-	for _, name := range slices.Sorted(maps.Keys(h.config.Files)) {
-		files[name] = string(h.config.Files[name])
+	return h.fs.Mount(name, realPath)
+}
+
+func (h *Host) mountData(name string) error {
+	if h.config.Root != nil {
+		return h.attach(name, h.fs.Layer(h.config.Disk, name, h.volumeOrigin(name)))
 	}
-	for _, name := range slices.Sorted(maps.Keys(files)) {
-		n := h.fs.NewInode(vfs.ReadOnly, vfs.TypeRegular|0o555)
-		if err := n.Write([]byte(files[name]), 0); err != nil {
-			return err
-		}
-		h.fs.Attach(name, n)
+	if dir := h.fs.Load(h.config.Disk, name); name == DataDir {
+		h.dataDir = dir
 	}
 	return nil
 }
 
-// mountTmpfs attaches the directories of [Config.Tmpfs] that lie inside a data directory, or those that do not.
-func (h *Host) mountTmpfs(dataDirs []string, inside bool) {
-	for _, name := range slices.Sorted(slices.Values(h.config.Tmpfs)) {
-		if inside == slices.ContainsFunc(dataDirs, func(dir string) bool { return strings.HasPrefix(name, dir+"/") }) {
-			h.fs.Attach(name, h.fs.NewInode(vfs.Memory, vfs.TypeDir|0o1777))
+// mountFiles adds the system's generated files and [Config.Files].
+func (h *Host) mountFiles() error {
+	files := h.systemFiles()
+	if h.config.Root != nil {
+		adaptSystemFiles(files)
+	}
+	for _, b := range h.config.Binds {
+		delete(files, b.Path)
+	}
+	for _, name := range slices.Sorted(maps.Keys(h.config.Files)) {
+		files[name] = string(h.config.Files[name])
+	}
+	for _, name := range slices.Sorted(maps.Keys(files)) {
+		volume, mode := vfs.ReadOnly, uint32(0o555)
+		if h.config.Root != nil && slices.Contains(containerFiles, name) {
+			volume, mode = vfs.Memory, 0o644
+		}
+		n := h.fs.NewInode(volume, vfs.TypeRegular|mode)
+		if err := n.Write([]byte(files[name]), 0); err != nil {
+			return err
+		}
+		if err := h.attach(name, n); err != nil {
+			return fmt.Errorf("cannot create %s: %w", name, err)
 		}
 	}
+	return nil
 }
 
 // Exists reports whether guests would find a file at an absolute path.
@@ -92,16 +163,15 @@ func (h *Host) Exists(name string) bool {
 	return err == nil && at.Inode != nil
 }
 
-// Export copies [DataDir], as guests see it now, into a real directory, and [Config.DataDirs] to their paths below
-// that. It does not replace existing files.
+// Export copies the stored files that guests have created or written, as they see them now, to their paths below a real
+// directory. Without an image, the contents of [DataDir] go to the top. It does not replace existing files.
 func (h *Host) Export(dir string) error {
-	err := h.dataDir.Export(dir)
-	for _, n := range h.dataDirs {
-		if name := n.Path(); err == nil && !strings.HasPrefix(name+"/", DataDir+"/") {
-			err = n.Export(filepath.Join(dir, name))
+	if h.dataDir != nil {
+		if err := h.dataDir.Export(dir, nil); err != nil {
+			return err
 		}
 	}
-	return err
+	return h.fs.Root.Export(dir, h.dataDir)
 }
 
 // ReadOnlyPaths returns the first few paths that guests could not create or write because they are read-only.

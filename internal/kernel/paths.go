@@ -54,10 +54,10 @@ func (t *thread) inodeAt(i, flags int) *vfs.Inode {
 
 func (t *thread) permissions(i int) uint32 { return uint32(t.args[i]) & 0o7777 &^ t.umask }
 
-// checkAccess treats the guest as the owner of every file.
+// checkAccess ends the call unless the current user has the given rwx bits.
 func checkAccess(n *vfs.Inode, access uint32) {
 	ensure(access&unix.W_OK == 0 || n.Volume != vfs.ReadOnly || n.Is(vfs.TypeDevice), unix.EROFS)
-	ensure(n.Mode>>6&access == access, unix.EACCES)
+	ensure(n.Permits(access), unix.EACCES)
 }
 
 func sysFaccessat(t *thread) int64 {

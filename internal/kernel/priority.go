@@ -40,7 +40,7 @@ func (t *thread) niceTargets() (threads []*thread) {
 	ensure(which == unix.PRIO_PGRP || which == unix.PRIO_USER, unix.EINVAL)
 	for _, p := range t.host.processes {
 		if which == unix.PRIO_PGRP && p.pgid == cmp.Or(who, t.pgid) ||
-			which == unix.PRIO_USER && cmp.Or(who, guestUser) == guestUser {
+			which == unix.PRIO_USER && cmp.Or(uint32(who), t.uid.real) == p.uid.real {
 			threads = append(threads, p.threads...)
 		}
 	}

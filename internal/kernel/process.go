@@ -18,6 +18,7 @@ const maxProcesses, maxThreads = 256, 4096
 
 // inherited is the state that fork copies.
 type inherited struct {
+	credentials
 	host       *Host
 	pgid, sid  int
 	cwd        *vfs.Inode
@@ -252,7 +253,7 @@ func (p *process) report(code int32, value int) {
 	}
 	p.host.stirred = true
 	p.change = &tracer.Siginfo{
-		Signal: int32(unix.SIGCHLD), Code: code, PID: int32(p.pid), UID: guestUser, Value: uint64(value),
+		Signal: int32(unix.SIGCHLD), Code: code, PID: int32(p.pid), UID: int32(p.uid.real), Value: uint64(value),
 	}
 	action := parent.actions[unix.SIGCHLD]
 	if p.dead && (action.Handler == handlerIgnore || action.Flags&tracer.ActionNoChildWait != 0) {

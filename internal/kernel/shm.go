@@ -92,8 +92,9 @@ func sysShmget(t *thread) int64 {
 	check(err)
 	h.fail(memory.Truncate(int64(wholePages(size))))
 	s := &segment{id: h.newID(), memory: memory, inode: h.fs.NewInode(vfs.Memory, vfs.TypeRegular)}
+	uid, gid := h.currentUser()
 	s.status = unix.SysvShmDesc{Segsz: size, Ctime: h.seconds(), Cpid: int32(t.pid), Perm: unix.SysvIpcPerm{
-		Key: key, Uid: guestUser, Gid: guestUser, Cuid: guestUser, Cgid: guestUser, Mode: uint32(flags & 0o777),
+		Key: key, Uid: uid, Gid: gid, Cuid: uid, Cgid: gid, Mode: uint32(flags & 0o777),
 	}}
 	h.segments = append(h.segments, s)
 	return int64(s.id)

@@ -260,7 +260,7 @@ func sysSigtimedwait(t *thread) int64 {
 
 func (t *thread) siginfo(signal int, code int32) *tracer.Siginfo {
 	ensure(signal >= 0 && signal <= maxSignal, unix.EINVAL)
-	return &tracer.Siginfo{Signal: int32(signal), Code: code, PID: int32(t.pid), UID: guestUser}
+	return &tracer.Siginfo{Signal: int32(signal), Code: code, PID: int32(t.pid), UID: int32(t.uid.real)}
 }
 
 // sysKill sees only the processes of the same host: IDs are virtual, and never reach the real kernel.

@@ -184,7 +184,7 @@ func (t *thread) sendmsg(addr uint64, flags int) int64 {
 		if control.Header.Level == unix.SOL_SOCKET && control.Header.Type == unix.SCM_CREDENTIALS {
 			ensure(len(control.Data) == unix.SizeofUcred, unix.EINVAL)
 			claimed := must(unix.ParseUnixCredentials(&control))
-			ensure(*claimed == unix.Ucred{Pid: int32(t.pid), Uid: guestUser, Gid: guestUser}, unix.EPERM)
+			ensure(claimed.Pid == int32(t.pid) && t.uid.has(claimed.Uid) && t.gid.has(claimed.Gid), unix.EPERM)
 		}
 		if control.Header.Level == unix.SOL_SOCKET && control.Header.Type == unix.SCM_RIGHTS {
 			for b := control.Data; len(b) >= 4; b = b[4:] {

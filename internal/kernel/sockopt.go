@@ -116,7 +116,7 @@ func defaultOption(s socket, option socketOption) []byte {
 	case socketOption{unix.SOL_SOCKET, unix.SO_PEERCRED}:
 		local, ok := s.(*unixSocket)
 		ensure(ok && local.peer != nil, unix.ENOTCONN)
-		return tracer.Bytes(&unix.Ucred{Pid: int32(local.peer.pid), Uid: guestUser, Gid: guestUser})
+		return tracer.Bytes(local.host.peerCredentials(local.peer.pid))
 	case socketOption{unix.IPPROTO_TCP, unix.TCP_INFO}:
 		inet, ok := s.(*inetSocket)
 		ensure(ok && !inet.datagram(), unix.EOPNOTSUPP)

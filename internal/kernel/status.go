@@ -32,10 +32,10 @@ func processStatus(t *thread) string {
 	line("Pid", "%d", t.pid)
 	line("PPid", "%d", sysGetppid(t))
 	line("TracerPid", "0")
-	line("Uid", "%d\t%[1]d\t%[1]d\t%[1]d", guestUser)
-	line("Gid", "%d\t%[1]d\t%[1]d\t%[1]d", guestUser)
+	line("Uid", "%d\t%d\t%d\t%[2]d", t.uid.real, t.uid.effective, t.uid.saved)
+	line("Gid", "%d\t%d\t%d\t%[2]d", t.gid.real, t.gid.effective, t.gid.saved)
 	line("FDSize", "%d", (len(t.fds)+63)&^63)
-	line("Groups", "")
+	line("Groups", "%s", strings.Trim(fmt.Sprint(t.groups), "[]"))
 	for _, name := range []string{"VmPeak", "VmSize", "VmHWM", "VmRSS", "RssAnon", "VmData"} {
 		line(name, "%8d kB", residentSize>>10)
 	}
@@ -56,8 +56,9 @@ func processStatus(t *thread) string {
 	line("SigBlk", "%016x", first.mask)
 	line("SigIgn", "%016x", ignored)
 	line("SigCgt", "%016x", caught)
-	for _, name := range []string{"CapInh", "CapPrm", "CapEff"} {
-		line(name, "%016x", 0)
+	line("CapInh", "%016x", 0)
+	for _, name := range []string{"CapPrm", "CapEff"} {
+		line(name, "%016x", t.capabilities())
 	}
 	line("Cpus_allowed", "1")
 	line("Cpus_allowed_list", "0")

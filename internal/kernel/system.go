@@ -44,16 +44,6 @@ func sysGetrlimit(t *thread) int64 { return t.rlimit(t.process, t.arg(0), 0, t.a
 func sysSetrlimit(t *thread) int64 { return t.rlimit(t.process, t.arg(0), t.args[1], 0) }
 func sysPrlimit(t *thread) int64   { return t.rlimit(t.processAt(0), t.arg(1), t.args[2], t.args[3]) }
 
-// keepUser accepts only user and group IDs that change nothing.
-func keepUser(ids []uint64) int64 {
-	for _, id := range ids {
-		ensure(int32(id) == -1 || int32(id) == guestUser, unix.EPERM)
-	}
-	return 0
-}
-
-func setsIDs(count int) handler { return func(t *thread) int64 { return keepUser(t.args[:count]) } }
-
 func sysGetrandom(t *thread) int64 {
 	n := min(t.args[1], maxTransfer)
 	t.write(t.args[0], t.host.randomBytes(int(n)))
@@ -77,16 +67,6 @@ func sysSysinfo(t *thread) int64 {
 	return 0
 }
 
-func sysCapget(t *thread) int64 {
-	if load[uint32](t, t.args[0]) == unix.LINUX_CAPABILITY_VERSION_1 {
-		store(t, t.args[1], unix.CapUserData{})
-	} else {
-		store(t, t.args[0], uint32(unix.LINUX_CAPABILITY_VERSION_3))
-		store(t, t.args[1], [2]unix.CapUserData{})
-	}
-	return 0
-}
-
 func sysPrctl(t *thread) int64 {
 	switch t.arg(0) {
 	case unix.PR_SET_NAME:
@@ -105,7 +85,7 @@ func sysPrctl(t *thread) int64 {
 		return int64(flagIf(!t.undumpable, 1))
 	case unix.PR_SET_NO_NEW_PRIVS, unix.PR_SET_TIMERSLACK, unix.PR_SET_THP_DISABLE:
 	default:
-		return errno(unix.EINVAL)
+		return t.prctlCredentials()
 	}
 	return 0
 }

@@ -174,6 +174,11 @@ func (n *Inode) Truncate(size int64) error {
 	if n.Touch(); size == n.pages.Size() {
 		return nil
 	}
+	if n.origin != nil && n.Stored() { // a crash may undo the truncation, so the disk needs all of the contents
+		if err := n.Own(); err != nil {
+			return err
+		}
+	}
 	if n.Stored() && n.Links > 0 {
 		n.fs.drive.Resize(n.stored, size)
 	}

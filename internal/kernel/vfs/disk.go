@@ -16,27 +16,32 @@ type Disk interface {
 	StartSync(ticket uint64, finish func(ok bool))
 }
 
-// Load places the disk's directories at absolute paths, and returns them. Without a disk they start empty. It may be
-// called once.
-func (f *FS) Load(disk Disk, paths ...string) (roots []*Inode) {
+// Load places a directory of the disk at an absolute path, and returns it. Without a disk it starts empty.
+func (f *FS) Load(disk Disk, name string) *Inode {
+	var root *Inode
 	if disk == nil {
-		for _, name := range paths {
-			roots = append(roots, f.NewInode(Durable, TypeDir|0o700))
-			f.Attach(name, roots[len(roots)-1])
+		root = f.NewInode(Durable, TypeDir|0o700)
+	} else {
+		l := f.newLoader(disk)
+		stored := f.drive.Root(f.DiskPrefix + name)
+		if f.User != nil {
+			stored.UID, stored.GID = f.User()
 		}
-		return roots
+		root = l.load(stored)
 	}
-	f.disk, f.drive = disk, disk.Drive()
-	if !f.drive.POSIX {
-		// The page cache outlives a process, but few programs sync what they find there. Linux may write it back.
-		f.drive.Flush()
+	f.Attach(name, root)
+	return root
+}
+
+// newLoader connects the tree to its disk, which must be the same in all calls.
+func (f *FS) newLoader(disk Disk) loader {
+	if f.disk == nil {
+		if f.disk, f.drive = disk, disk.Drive(); !f.drive.POSIX {
+			// The page cache outlives a process, but few programs sync what they find there. Linux may write it back.
+			f.drive.Flush()
+		}
 	}
-	l := loader{f, f.drive.View(), map[*drive.File]*Inode{}}
-	for _, name := range paths {
-		roots = append(roots, l.load(f.drive.Root(f.DiskPrefix+name)))
-		f.Attach(name, roots[len(roots)-1])
-	}
-	return roots
+	return loader{f, f.drive.View(), map[*drive.File]*Inode{}}
 }
 
 type loader struct {
@@ -52,6 +57,8 @@ func (l loader) load(stored *drive.File) *Inode {
 	n := l.fs.NewInode(Durable, l.view.Mode(stored))
 	n.stored, n.Number, n.Target, n.ModTime = stored, stored.Number, stored.Target, stored.ModTime
 	n.pages, n.reserved = stored.Contents(), stored.Reserved
+	n.UID, n.GID = stored.UID, stored.GID
+	n.setOrigin(stored.Origin)
 	l.fs.pages += n.pages.Len()
 	l.inodes[stored] = n
 	entries := l.view.Entries(stored)

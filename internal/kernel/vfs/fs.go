@@ -1,6 +1,6 @@
 // Package vfs models the file tree of a WASI or native program during one boot. The tree combines three kinds of files:
-// a view of the real file system, which is never changed, files in memory, and files in memory whose changes are also
-// recorded on a [Disk].
+// a view of real files or of an image, which are never changed, files in memory, and files in memory whose changes are
+// also recorded on a [Disk].
 //
 // Errors are [syscall.Errno] values, as Linux returns them.
 package vfs
@@ -8,13 +8,13 @@ package vfs
 import (
 	"cmp"
 	"maps"
-	"os"
 	"path"
 	"slices"
 	"strings"
 	"syscall"
 
 	"raftsim/internal/drive"
+	"raftsim/internal/rootfs"
 )
 
 // File types, as in st_mode.
@@ -46,6 +46,8 @@ type Inode struct {
 	Number uint64
 	Mode   uint32
 	Links  int
+	// UID and GID are the owner. They do not affect permissions; see [Inode.Permits].
+	UID, GID uint32
 	// The times are in Unix nanoseconds. Reads do not advance AccessTime, as with the mount option noatime.
 	AccessTime, ModTime, ChangeTime int64
 	// Target is a symbolic link's text. If Jump is set, the link leads there instead, as those in /proc do.
@@ -61,8 +63,9 @@ type Inode struct {
 	fs *FS
 	// real is the path of the real file, or of the real directory whose entries show through.
 	real     string
-	mounted  bool // the root of a mount
-	unlisted bool // the real entries are not listed
+	mounted  bool         // the root of a mount
+	unlisted bool         // the real entries are not listed
+	origin   *rootfs.File // see [drive.File.Origin]
 	stored   *drive.File
 	children map[string]*entry // nil values hide real entries
 	entries  []*entry          // the names of this inode
@@ -84,6 +87,8 @@ type FS struct {
 	Order uint64
 	// DiskPrefix precedes the names of the drive's roots, so that several trees can share it.
 	DiskPrefix string
+	// User, if set, returns the IDs of the current process, which owns the inodes that it creates.
+	User func() (uid, gid uint32)
 	// Mapped, if set, is called when a stored file is mapped for writing.
 	Mapped func()
 	// Consulted, if set, is called before a real path is examined, or listed as a directory.
@@ -120,6 +125,9 @@ func (f *FS) NewInode(v Volume, mode uint32) *Inode {
 	f.numbers[v]++
 	now := f.now()
 	n := &Inode{fs: f, Volume: v, Number: f.numbers[v], Mode: mode, AccessTime: now, ModTime: now, ChangeTime: now}
+	if f.User != nil {
+		n.UID, n.GID = f.User()
+	}
 	if n.Is(TypeDir) {
 		n.children = map[string]*entry{}
 	}
@@ -168,6 +176,8 @@ func (n *Inode) Child(name string) *Inode {
 		return e.inode
 	case n.Generate != nil:
 		return n.Generate()[name]
+	case !known && n.origin != nil:
+		return n.originChild(name)
 	case !known && n.real != "":
 		return n.realChild(name)
 	}
@@ -182,10 +192,11 @@ func (n *Inode) Known() []string {
 }
 
 // Listing returns a directory's entries in the order that a program sees. As on ext4, that of a writable directory
-// follows a hash of the names. The order of real directories is fixed, because they are the input of a run.
+// follows a hash of the names. The order is fixed if real files or an image provide entries, because those are the
+// input of a run.
 func (n *Inode) Listing() ([]string, error) {
-	names, err := n.Names()
-	if order := n.fs.Order; order != 0 && n.real == "" && n.Volume != ReadOnly {
+	names, inherited, err := n.names()
+	if order := n.fs.Order; order != 0 && n.real == "" && !inherited && n.Volume != ReadOnly {
 		slices.SortStableFunc(names, func(a, b string) int { return cmp.Compare(hash(a, order), hash(b, order)) })
 	}
 	return names, err
@@ -209,25 +220,30 @@ func (n *Inode) fill() error {
 
 // Names returns a directory's sorted entries.
 func (n *Inode) Names() ([]string, error) {
+	names, _, err := n.names()
+	return names, err
+}
+
+// names also reports whether the directory started with any entries.
+func (n *Inode) names() (names []string, inherited bool, err error) {
 	if err := n.fill(); err != nil {
-		return nil, err
+		return nil, false, err
 	}
-	names := n.Known()
+	if n.real != "" && !n.unlisted {
+		names, err = n.fs.realNames(n.real)
+	} else {
+		names, err = n.originNames()
+	}
+	if err != nil {
+		return nil, false, err
+	}
+	inherited, names = len(names) > 0, append(names, n.Known()...)
 	if n.Generate != nil {
 		names = append(names, slices.Sorted(maps.Keys(n.Generate()))...)
 	}
-	if n.real != "" && !n.unlisted {
-		n.fs.consult(n.real, true)
-		list, err := os.ReadDir(n.real)
-		if err != nil {
-			return nil, err
-		}
-		for _, e := range list {
-			names = append(names, e.Name())
-		}
-	}
 	slices.Sort(names)
-	return slices.DeleteFunc(slices.Compact(names), func(name string) bool { return n.Child(name) == nil }), nil
+	names = slices.DeleteFunc(slices.Compact(names), func(name string) bool { return n.Child(name) == nil })
+	return names, inherited, nil
 }
 
 // Location is a resolved path. Inode is nil if Dir has no entry called Name.
@@ -259,7 +275,7 @@ func (f *FS) resolve(dir *Inode, name string, follow bool, symlinks *int) (Locat
 			return at, syscall.ENOTDIR
 		case len(part) > maxName:
 			return at, syscall.ENAMETOOLONG
-		case at.Inode.Mode&0o100 == 0:
+		case !at.Inode.Permits(0o1):
 			return at, syscall.EACCES
 		}
 		if err := at.Inode.fill(); err != nil {
@@ -319,7 +335,7 @@ func (e *entry) insert() {
 
 func (e *entry) detach() {
 	delete(e.dir.children, e.name)
-	if e.dir.real != "" {
+	if e.dir.real != "" || e.dir.origin != nil {
 		e.dir.children[e.name] = nil
 	}
 	e.inode.entries = slices.DeleteFunc(e.inode.entries, func(other *entry) bool { return other == e })

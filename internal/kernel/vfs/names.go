@@ -30,7 +30,7 @@ func (at Location) CanCreate() error {
 		return at.Dir.fs.Refuse(at.path())
 	case at.Dir.Links == 0:
 		return syscall.ENOENT
-	case at.Dir.Mode&0o200 == 0:
+	case !at.Dir.Permits(0o2):
 		return syscall.EACCES
 	}
 	return nil
@@ -59,7 +59,7 @@ func (at Location) movable() error {
 		return syscall.EINVAL
 	case at.Dir.Volume == ReadOnly || at.Inode.Volume != at.Dir.Volume:
 		return syscall.EROFS
-	case at.Dir.Mode&0o200 == 0:
+	case !at.Dir.Permits(0o2):
 		return syscall.EACCES
 	case at.Dir.children[at.Name].attached && at.Dir.Stored():
 		return syscall.EBUSY
@@ -121,7 +121,7 @@ func (f *FS) Add(at Location, n *Inode) error {
 		if n.stored = f.drive.Create(at.stored(), n.Mode, n.Target); n.stored == nil {
 			return syscall.ENOSPC
 		}
-		n.Number, n.stored.ModTime = n.stored.Number, n.ModTime
+		n.Number, n.stored.ModTime, n.stored.UID, n.stored.GID = n.stored.Number, n.ModTime, n.UID, n.GID
 	}
 	at.link(n)
 	return nil

@@ -20,7 +20,7 @@ func (f *FS) consult(realPath string, listed bool) {
 }
 
 // Mount makes a real file or directory visible, read-only, at an absolute path. In a mounted directory, ".." leads to
-// the real parent, so that relative paths keep working.
+// the real parent, so that relative paths keep working, unless the root is an image.
 func (f *FS) Mount(name, realPath string) error {
 	f.consult(realPath, false)
 	info, err := os.Stat(realPath)
@@ -31,7 +31,7 @@ func (f *FS) Mount(name, realPath string) error {
 	if n == nil {
 		return fmt.Errorf("%s is neither a regular file nor a directory", realPath)
 	}
-	n.mounted = filepath.IsAbs(realPath)
+	n.mounted = filepath.IsAbs(realPath) && f.Root.origin == nil
 	f.Attach(name, n)
 	return nil
 }
@@ -50,6 +50,15 @@ func (n *Inode) realParent() *Inode {
 		return at.Inode.parent()
 	}
 	return n.parent()
+}
+
+func (f *FS) realNames(dir string) (names []string, _ error) {
+	f.consult(dir, true)
+	list, err := os.ReadDir(dir)
+	for _, e := range list {
+		names = append(names, e.Name())
+	}
+	return names, err
 }
 
 func (n *Inode) realChild(name string) *Inode {
@@ -123,24 +132,28 @@ func (n *Inode) copyReal(size int64) error {
 		return err
 	}
 	n.real = ""
-	n.store(data, 0)
+	if n.origin != nil {
+		n.copyUp(data)
+	} else {
+		n.store(data, 0)
+	}
 	return n.closeBacking()
 }
 
-// Export copies the directories, regular files and symbolic links under a directory to a real directory. It does not
-// replace existing files, and has no effect on the simulation.
-func (n *Inode) Export(to string) error {
+// Export copies the directories, regular files and symbolic links that guests have created or written on the [Durable]
+// volume below a directory, except those in skip, to a real directory. It does not replace existing files, and has no
+// effect on the simulation.
+func (n *Inode) Export(to string, skip *Inode) error {
 	if err := os.MkdirAll(to, 0o755); err != nil {
 		return err
 	}
 	for _, name := range n.Known() {
 		var err error
 		switch child, target := n.Child(name), filepath.Join(to, name); {
-		case child.Volume != n.Volume:
+		case child == skip || !child.changed():
 		case child.Is(TypeDir):
-			// Mkdir fails on an existing symbolic link, which could lead anywhere.
-			if err = os.Mkdir(target, fs.FileMode(child.Mode).Perm()|0o700); err == nil {
-				err = child.Export(target)
+			if err = makeRealDir(target, fs.FileMode(child.Mode).Perm()|0o700); err == nil {
+				err = child.Export(target, skip)
 			}
 		case child.Is(TypeSymlink):
 			err = os.Symlink(child.Target, target)
@@ -152,6 +165,14 @@ func (n *Inode) Export(to string) error {
 		}
 	}
 	return nil
+}
+
+// makeRealDir accepts an existing directory, but not a symbolic link, which could lead anywhere.
+func makeRealDir(name string, mode fs.FileMode) error {
+	if info, err := os.Lstat(name); err == nil && info.IsDir() {
+		return nil
+	}
+	return os.Mkdir(name, mode)
 }
 
 func (n *Inode) exportFile(to string) error {
