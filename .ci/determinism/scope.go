@@ -87,6 +87,7 @@ var product = scope{
 		{"scenarios/internal/commandline/commands/", "the command line: reads flags and files, and starts simulations"},
 		{"scenarios/command/", "the command line: reads flags and files, and runs worlds"},
 		{"scenarios/subjects/small/cmd/", "a command line, too"},
+		{"scenarios/internal/hosts/compose/", "translates compose files before any run"},
 		{"scenarios/internal/hosts/native/", "runs real programs; their determinism is checked by repeating runs"},
 		{"scenarios/internal/hosts/serverclient/", "uses the codecs of net/http and gRPC, without their I/O"},
 		{"scenarios/internal/hosts/serverfile/", "reads server files before any run"},

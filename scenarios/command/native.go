@@ -33,22 +33,33 @@ func checkNative(s commands.Streams) error {
 
 // openServer opens the value of --server: a name or a file, optionally followed by arguments for the server.
 func openServer(ctx context.Context, s commands.Streams, value string, o startupOptions) (commands.Streams, error) {
-	if err := checkNative(s); err != nil {
-		return s, err
-	}
 	words := strings.Fields(value)
 	if _, err := os.Stat(value); err == nil || len(words) == 0 {
 		words = []string{value}
+	}
+	s.SubjectFiles = serverFiles(words[0])
+	return openChecked(ctx, s, o, func(ctx context.Context) (*subject.Subject, []string, error) {
+		defer s.Busy("checking that " + words[0] + " works without faults")()
+		return server.OpenContext(ctx, words[0], words[1:]...)
+	})
+}
+
+// openChecked opens a subject that has a start-up check, and prints the check's findings.
+func openChecked(
+	ctx context.Context, s commands.Streams, o startupOptions,
+	open func(context.Context) (*subject.Subject, []string, error),
+) (commands.Streams, error) {
+	if err := checkNative(s); err != nil {
+		return s, err
 	}
 	if o.limit > 0 {
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeoutCause(ctx, o.limit, fmt.Errorf("it takes longer than --time %v", o.limit))
 		defer cancel()
 	}
-	begun, done := time.Now(), s.Busy("checking that "+words[0]+" works without faults")
-	under, summary, err := server.OpenContext(ctx, words[0], words[1:]...)
-	done()
-	s.Subject, s.SubjectFiles, s.Startup = under, serverFiles(words[0]), time.Since(begun)
+	begun := time.Now()
+	under, summary, err := open(ctx)
+	s.Subject, s.Startup = under, time.Since(begun)
 	for _, line := range summary {
 		s.Sayf("%s\n", line)
 	}
@@ -97,18 +108,30 @@ func openNativeNode(s commands.Streams, path string, profile maelstrom.Profile) 
 
 func serverCommand(s commands.Streams) *cobra.Command {
 	names := append(serverfile.BuiltinNames(), "schema")
-	return &cobra.Command{
-		Use:   "server " + strings.Join(names, "|"),
-		Short: "Print a built-in server file, or the schema of server files",
-		Long: `Print a built-in server file to adapt, or the JSON Schema of server files for an editor.
+	var project composeFlags
+	var printLog bool
+	cmd := &cobra.Command{
+		Use:   "server " + strings.Join(names, "|") + " | --compose file",
+		Short: "Print a built-in or derived server file, or the schema of server files",
+		Long: `Print a built-in server file to adapt, the server file that a compose project becomes, or the
+JSON Schema of server files for an editor.
 
 A server file tells --server how to start a real server and how to read and write its keys.
-See docs/servers.md.`,
+See docs/servers.md and docs/compose.md.`,
 		Example: `  raftsim server etcd > my-etcd.yaml
-  raftsim run leader-failure --server my-etcd.yaml --seeds 1..3`,
+  raftsim run leader-failure --server my-etcd.yaml --seeds 1..3
+  raftsim server --compose compose.yaml`,
 		ValidArgs:             names,
 		DisableFlagsInUseLine: true,
-		RunE: func(_ *cobra.Command, args []string) (err error) {
+		RunE: func(cmd *cobra.Command, args []string) (err error) {
+			switch err := project.check(); {
+			case err != nil:
+				return err
+			case project.files != nil && len(args) > 0:
+				return errors.New("server takes either a name or --compose")
+			case project.files != nil:
+				return printDerived(cmd.Context(), s, &project, printLog)
+			}
 			name := strings.Join(args, " ")
 			text, ok := serverfile.Builtin(name)
 			if name == "schema" {
@@ -122,4 +145,7 @@ See docs/servers.md.`,
 			return err
 		},
 	}
+	project.declare(cmd.Flags())
+	cmd.Flags().BoolVar(&printLog, "log", false, "with --compose, print the services' output if no nodes are found")
+	return cmd
 }

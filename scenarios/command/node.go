@@ -32,6 +32,9 @@ func takeNode(ctx context.Context, s commands.Streams, args []string) (commands.
 	if err == nil && flags.server != "" {
 		s, err = openServer(ctx, s, flags.server, startupOptionsOf(rest))
 	}
+	if err == nil && flags.compose.files != nil {
+		s, err = openCompose(ctx, s, &flags.compose, startupOptionsOf(rest))
+	}
 	if err != nil || flags.path == "" {
 		return s, rest, err
 	}

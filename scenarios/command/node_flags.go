@@ -13,11 +13,12 @@ import (
 	"raftsim/scenarios/internal/hosts/maelstrom"
 )
 
-// nodeFlags are --server, --node and the flags that describe a node program.
+// nodeFlags are the flags that select a subject: a server, a compose project or a node program.
 type nodeFlags struct {
 	server                string
 	path, electionTimeout string
 	profile               maelstrom.Profile
+	compose               composeFlags
 	// typed repeats the flags for replay commands, quoted for a shell.
 	typed []string
 }
@@ -25,6 +26,7 @@ type nodeFlags struct {
 func (n *nodeFlags) declare(f *pflag.FlagSet) {
 	p := &n.profile
 	f.StringVar(&n.server, "server", "", "run a real `server` as every node: etcd, nats, raftd or a server file")
+	n.compose.declare(f)
 	f.StringVar(&n.path, "node", "", "run this `program` as every node; it must speak Maelstrom's protocol")
 	f.StringVar(&n.electionTimeout, "node-election", "", "the program's fixed election timeout, a `range` like 2s..4s")
 	f.DurationVar(&p.Timing.Heartbeat, "node-heartbeat", 0, "the program's fixed heartbeat `time`")
@@ -49,13 +51,15 @@ func (n *nodeFlags) take(args []string) (rest []string, err error) {
 		case flag == nil || !strings.HasPrefix(name, "--"):
 			rest = append(rest, args[i])
 			continue
-		case flag.Changed:
+		case flag.Changed && !slices.Contains([]string{"compose", "profile", "skip-services"}, flag.Name):
 			return nil, fmt.Errorf("%s is given twice; all nodes are instances of one program", name)
 		case flag.NoOptDefVal != "":
 			if !hasValue {
 				value = flag.NoOptDefVal
 			}
-			n.typed = append(n.typed, args[i])
+			if flag.Name != buildFlag {
+				n.typed = append(n.typed, args[i])
+			}
 		case !hasValue && i+1 == len(args):
 			return nil, fmt.Errorf("%s needs a value", name)
 		default:
@@ -73,6 +77,15 @@ func (n *nodeFlags) take(args []string) (rest []string, err error) {
 }
 
 func (n *nodeFlags) check() error {
+	if err := n.compose.check(); err != nil {
+		return err
+	}
+	if n.compose.files != nil {
+		if slices.ContainsFunc(n.typed, func(w string) bool { return w == "--server" || strings.HasPrefix(w, "--node") }) {
+			return errors.New("--compose cannot be combined with --server or the --node flags")
+		}
+		return nil
+	}
 	if slices.Contains(n.typed, "--server") {
 		if n.server == "" || len(n.typed) > 2 {
 			return errors.New("--server needs a name or a file, and cannot be combined with the --node flags")

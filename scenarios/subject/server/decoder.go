@@ -3,6 +3,8 @@ package server
 import (
 	"errors"
 	"fmt"
+	"maps"
+	"net/netip"
 	"slices"
 
 	"raftsim/internal/kernel"
@@ -24,6 +26,10 @@ type decoder struct {
 	observer wire.Observer
 	// foreign reports whether a connection to the port may be ignored, although its protocol is unknown.
 	foreign func(port uint16, err error) bool
+	// opened, if set, is called for each connection that is decoded.
+	opened func(from, to raft.NodeID, address netip.AddrPort)
+	// lenient makes bytes that do not decode end only their own connection. No rule may be checked then.
+	lenient bool
 
 	// connections is keyed by the stream of the side that dialed.
 	connections map[kernel.Stream]*connection
@@ -76,6 +82,9 @@ func (d *decoder) Opened(out kernel.Stream) {
 	if out.Dialed && !d.off && from != to && to != raft.None {
 		d.lastID++
 		d.connections[out] = &connection{id: d.lastID, framer: framing.NewConn(d.schema)}
+		if d.opened != nil {
+			d.opened(from, to, out.To)
+		}
 	}
 }
 
@@ -150,6 +159,10 @@ func (d *decoder) deliver(s *stream) {
 }
 
 func (d *decoder) turnOff(link mapping.Link, err error) {
+	if d.lenient {
+		maps.DeleteFunc(d.connections, func(_ kernel.Stream, c *connection) bool { return c.id == link.Conn })
+		return
+	}
 	d.off = true
 	clear(d.connections)
 	d.observer.Off(fmt.Sprintf("the bytes from %v to %v do not decode: %v", link.From, link.To, err))

@@ -22,8 +22,9 @@ func (s *server) offerActivities(c *capability.Set) {
 func (n *node) JoinAPI(env workload.Env, activities []string) workload.APIClients {
 	type key struct{}
 	load := n.Env.Shared(key{}, func() any { return etcd.NewLoad(env, activities) }).(*etcd.Load)
+	address := n.address(n.server.Client.Etcd, n.spec.Identity())
 	member := etcd.Member{
-		Node: n.ID, Host: n.transport.Host, Address: n.address(n.server.Client.Etcd), Abort: n.Abort,
+		Node: n.ID, Host: n.transport.Host, Address: address, Abort: n.Abort,
 		Sent: func() { n.cluster.requests++ },
 	}
 	if n.Env.Logging() {

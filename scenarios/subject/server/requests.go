@@ -47,28 +47,30 @@ func (n *node) logResponse(q *kv.Request, r *serverclient.Response) {
 	}
 }
 
-func (n *node) newClient() serverclient.Client {
-	spec, host := &n.server.Client, n.transport.Host
-	interpreter := serverclient.Interpreter{
-		Spec: spec, Vars: n.vars(), Missing: n.server.found.Missing, Number: n.cluster.number,
-	}
+func (n *node) newClient() serverclient.Client { return n.clientFor(n.server, n.vars()) }
+
+// clientFor returns the client that a server file describes, on the node's main host.
+func (n *node) clientFor(s *server, vars serverfile.Vars) serverclient.Client {
+	spec, host := &s.Client, n.transport.Host
+	interpreter := serverclient.Interpreter{Spec: spec, Vars: vars, Missing: s.found.Missing, Number: n.cluster.number}
 	switch {
 	case spec.HTTP != nil:
 		return &serverclient.HTTP{Interpreter: interpreter, Transport: n.transport}
 	case spec.GRPC != nil:
-		address := n.address(&spec.GRPC.Address)
-		return &serverclient.GRPC{Interpreter: interpreter, Host: host, Address: address, Methods: n.server.methods}
+		address := n.address(&spec.GRPC.Address, vars)
+		return &serverclient.GRPC{Interpreter: interpreter, Host: host, Address: address, Methods: s.methods}
 	case spec.NATS != nil:
 		inbox := fmt.Sprintf("%v.%d", n.ID, n.Env.World().Boots(n.ID))
-		return &serverclient.NATS{Host: host, Address: n.address(spec.NATS), Inbox: inbox, Nodes: n.cluster.founders}
+		address := n.address(spec.NATS, vars)
+		return &serverclient.NATS{Host: host, Address: address, Inbox: inbox, Nodes: n.cluster.founders}
 	case spec.Raftd != nil:
-		return &serverclient.Raftd{Host: host, Address: n.address(spec.Raftd)}
+		return &serverclient.Raftd{Host: host, Address: n.address(spec.Raftd, vars)}
 	}
 	return &commandClient{node: n}
 }
 
-func (n *node) address(template *serverfile.Template) netip.AddrPort {
-	address, err := n.transport.Resolve(template.Expand(n.spec.Identity()))
+func (n *node) address(template *serverfile.Template, vars serverfile.Vars) netip.AddrPort {
+	address, err := n.transport.Resolve(template.Expand(vars))
 	if err != nil {
 		n.Abort(fmt.Errorf("line %d of the server file: %w", template.Line, err))
 	}

@@ -14,6 +14,7 @@ package server
 
 import (
 	"context"
+	"fmt"
 	"slices"
 
 	"raftsim/internal/kernel"
@@ -54,7 +55,7 @@ type server struct {
 }
 
 // Open returns the subject for a built-in server ("etcd", "nats" or "raftd") or for the path of a server file. The
-// arguments are appended to the server's command line.
+// arguments are appended to the server's command line. The path may also be that of a compose file; see [Compose].
 //
 // Open first runs three nodes without faults, and returns an error unless they work as the file describes. A check
 // that has passed is not repeated until one of its inputs changes.
@@ -68,10 +69,21 @@ func Open(name string, args ...string) (*subject.Subject, error) {
 //
 // If that run fails, the error has a method Log() string, which returns the output of all nodes.
 func OpenContext(ctx context.Context, name string, args ...string) (*subject.Subject, []string, error) {
+	if isComposeProject(name) {
+		if len(args) > 0 {
+			return nil, nil, fmt.Errorf("%s is a compose project, so its arguments belong under x-raftsim", name)
+		}
+		return Compose{Files: []string{name}}.Open(ctx)
+	}
 	s, err := load(name, args)
 	if err != nil {
 		return nil, nil, err
 	}
+	return s.open(ctx)
+}
+
+// open runs the start-up check, and returns the subject and the lines for the user.
+func (s *server) open(ctx context.Context) (*subject.Subject, []string, error) {
 	if err := s.checkOnce(ctx); err != nil {
 		return nil, nil, err
 	}

@@ -183,6 +183,9 @@ func (h *Host) Log(line string) {
 	}
 }
 
+// Output returns the latest lines of the host's log.
+func (h *Host) Output() string { return h.output.String() }
+
 // Warn adds a line to the log, and once to the result of the run.
 func (h *Host) Warn(text string) {
 	h.Log("raftsim: " + text)
