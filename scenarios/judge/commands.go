@@ -126,6 +126,7 @@ func (r *Run) endFaults() bool {
 	exemptions := slices.Clone(p.exemptions) // no check is weakened
 	p.heal()
 	p.exemptions = exemptions
+	r.play.FaultFreeLinks()
 	return r.playUntil(r.Now())
 }
 
@@ -154,7 +155,7 @@ func (r *Run) finishCommands() bool {
 	if commands.HasLast() && (!r.awaitCluster(commands) || !r.runAlone(commands, commands.StartLast)) {
 		return false
 	}
-	if !commands.Finished() && r.play.AssertionSummary().Silent > 0 {
+	if s := r.play.AssertionSummary(); !commands.Finished() && s.Silent == s.Workloads {
 		f := finding(failure.CannotCheck, failure.Fields{
 			Reason: script.Workload, Text: "no workload command ran to its end, and none evaluated an assertion",
 		})

@@ -1,9 +1,13 @@
 package play
 
 import (
+	"time"
+
 	"raftsim/internal/failure"
+	"raftsim/raft"
 	"raftsim/scenarios/internal/engine/template"
 	"raftsim/scenarios/watch"
+	"raftsim/sim"
 )
 
 // startTimeline schedules the timeline, unless the subject has workload commands. Their set-up then comes first, and
@@ -15,6 +19,28 @@ func (p *Play) startTimeline() {
 		return
 	}
 	p.commands = template.NewRunner(plan, template.Env{World: p.World, Note: p.Watch.Note, Fail: p.commandFailed})
+	p.FaultFreeLinks()
+}
+
+// FaultFreeLinks makes all links those of a local network. Commands that run without faults may rely on short timeouts,
+// so even the scenario's base latency and loss are faults to them.
+func (p *Play) FaultFreeLinks() {
+	longest := min(p.Scenario.Network.Latency.Max, localLatency)
+	link := sim.Link{Latency: sim.Range{Min: min(p.Scenario.Network.Latency.Min, longest/2), Max: longest}}
+	p.setLinks(func(_, _ raft.NodeID) sim.Link { return link })
+}
+
+const localLatency = time.Millisecond
+
+func (p *Play) setLinks(link func(from, to raft.NodeID) sim.Link) {
+	for _, from := range p.Watch.Nodes() {
+		for _, to := range p.Watch.Nodes() {
+			if l := link(from.ID, to.ID); from != to && l != p.World.Link(from.ID, to.ID) {
+				p.World.SetLink(from.ID, to.ID, l)
+			}
+		}
+	}
+	p.World.SetClientLink(p.clientLink(link(raft.None, raft.None)))
 }
 
 // Commands returns the runner of the subject's workload commands, or nil if it has none.
@@ -26,6 +52,7 @@ func (p *Play) BeginFaults() {
 	if delay := template.Postpone(p.Scenario, p.World.Now()); delay > 0 {
 		p.Watch.Note("workload: the set-up postpones all times of the scenario by %v", delay)
 	}
+	p.setLinks(p.Link)
 	p.timeline.schedule()
 	p.commands.StartDrivers()
 }

@@ -71,7 +71,7 @@ func (t *Tally) Status() Status {
 type Summary struct {
 	// Tallies are sorted by message and type.
 	Tallies []Tally `json:"tallies,omitempty"`
-	// Workloads counts the runs that had workload commands, and Silent those of them that evaluated no assertion.
+	// Workloads counts the runs that started a workload command, and Silent those of them that evaluated no assertion.
 	Workloads uint64 `json:"workloads,omitzero"`
 	Silent    uint64 `json:"silent,omitzero"`
 	// Truncated reports that Tallies lacks some assertions.

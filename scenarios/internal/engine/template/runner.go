@@ -273,8 +273,12 @@ func (r *Runner) HasLast() bool {
 	return r.last != nil && !r.abandoned
 }
 
-// StartLast starts the last command. It reports false if its host is not running.
-func (r *Runner) StartLast() bool { return r.start(r.last) }
+// StartLast starts the last command. It reports false if no host that has it is running.
+func (r *Runner) StartLast() bool {
+	return slices.ContainsFunc(r.find(r.template, r.last.Kind), func(c *Command) bool {
+		return c.Name == r.last.Name && r.start(c)
+	})
+}
 
 // Finished reports whether any command has run to its end.
 func (r *Runner) Finished() bool {
@@ -283,7 +287,19 @@ func (r *Runner) Finished() bool {
 
 // Summary returns the outcomes of the commands. ledger, which may be nil, has the assertions of the run.
 func (r *Runner) Summary(ledger *assertion.Ledger) assertion.Summary {
-	s := assertion.Summary{Tallies: r.tallies, Workloads: 1}
+	var s assertion.Summary
+	for _, t := range r.tallies { // several hosts may have the same command
+		if last := len(s.Tallies) - 1; last >= 0 && s.Tallies[last].Message == t.Message {
+			same := &s.Tallies[last]
+			same.Reached, same.True, same.Failed = same.Reached|t.Reached, same.True|t.True, same.Failed|t.Failed
+		} else {
+			s.Tallies = append(s.Tallies, t)
+		}
+		s.Workloads |= t.Reached
+	}
+	if s.Workloads == 0 {
+		return s
+	}
 	if ledger == nil || !slices.ContainsFunc(r.Commands, func(c Command) bool { return ledger.EvaluatedOn(c.Host) }) {
 		s.Silent = 1
 	}
