@@ -67,6 +67,9 @@ func (h *host) after(delay time.Duration, f func()) {
 
 // launch starts the host's daemons once its dependencies are ready and its init commands have run.
 func (h *host) launch() {
+	if h.daemons[0].process != nil {
+		return
+	}
 	if !h.dependenciesReady() {
 		h.after(dependencyPoll, h.launch)
 		return
@@ -103,7 +106,6 @@ func (d *daemon) initialize(steps []serverfile.Init, done func()) {
 // run starts the daemon's own command, unless it is running or has none.
 func (d *daemon) run() {
 	if args := d.commandLine(); len(args) > 0 && d.process == nil {
-		// A console loop would spin at the end of its input, so standard input stays open.
 		d.exec(args, true, d.exited)
 	}
 }
@@ -123,8 +125,9 @@ func (d *daemon) commandLine() []string {
 	return append(serverfile.ExpandAll(command, h.vars()), h.server.args...)
 }
 
-// exec starts the daemon's process. exited is not called for an exit that [node.stop] has asked for.
-func (d *daemon) exec(args []string, stdin bool, exited func(*native.ExitError)) {
+// exec starts the daemon's command if main is set, and else an init command. exited
+// is not called for an exit that [node.stop] has asked for.
+func (d *daemon) exec(args []string, main bool, exited func(*native.ExitError)) {
 	h, output := d.host, &native.Tail{}
 	line := func(line string) {
 		output.Add(line)
@@ -141,12 +144,13 @@ func (d *daemon) exec(args []string, stdin bool, exited func(*native.ExitError))
 	stdout, stderr := &native.Lines{Each: line}, &native.Lines{Each: line}
 	d.startedAt = h.Env.World().Now()
 	d.process = h.startAs(d.program, kernel.Command{
-		Args: args, Stdin: stdin, Stdout: stdout.Add, Stderr: stderr.Add,
+		// A console loop would spin at the end of its input, so standard input stays open.
+		Args: args, Stdin: main, Stdout: stdout.Add, Stderr: stderr.Add,
 		Exited: func(exit kernel.Exit) {
 			stdout.Flush()
 			stderr.Flush()
-			if d.program.Restart != nil && stdin {
-				d.process.KillSession() // as when a container ends; orphans would keep the ports
+			if main {
+				d.process.KillSession() // as when a container ends; the child of a script would go on serving
 			}
 			handle := exited
 			if d.stopped != nil {
@@ -170,7 +174,9 @@ func (d *daemon) restart() {
 // exited handles an exit that raftsim has not asked for.
 func (d *daemon) exited(err *native.ExitError) {
 	h := d.host
-	d.host.cluster.record(h.spec).noteExit(err)
+	r := h.cluster.record(h.spec)
+	r.exits, r.lastExit = r.exits+1, err
+	r.completed = r.completed || d.name == "" && err.Exit.Code == 0
 	switch {
 	case h.node != nil && !h.server.surveying && !d.completes(err):
 		h.node.daemonExited(d, err)
@@ -178,7 +184,7 @@ func (d *daemon) exited(err *native.ExitError) {
 		d.restartByPolicy(err)
 	default:
 		if d.name == "" {
-			h.cluster.record(h.spec).final = err
+			r.final = err
 		}
 		if err.Exit.Code == 0 {
 			h.Log("raftsim: " + d.title() + " has completed")

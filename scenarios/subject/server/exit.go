@@ -30,9 +30,11 @@ func (n *node) daemonExited(d *daemon, err *native.ExitError) {
 		d.restartByPolicy(err)
 	case err.Exit.Code == 0 && n.Env.World().Boots(n.ID) == 1 && !n.served && (n.Pristine() || !n.server.checked):
 		h.Abort(fmt.Errorf("%w; %s", err, d.foregroundHint()))
-	case n.Pristine() && !n.served && d.isServer() && n.server.Nodes == nil:
+	case n.Pristine() && !n.served && d.isServer() && n.server.Nodes == nil && d.program.Restart == nil:
 		hint := "check the command line and the scenario's timeouts"
 		h.Abort(fmt.Errorf("%w; %s (the program is %s)", err, hint, n.server.programs.Main()))
+	case n.Pristine() && !n.served && d.program.Restart != nil:
+		h.Abort(fmt.Errorf("%w; its restart policy does not cover that, so check its command line", err))
 	case n.Pristine() && !n.served:
 		h.Abort(fmt.Errorf("%w; check its command line, or set restart: on-failure if it needs its peers to be up", err))
 	default:

@@ -95,6 +95,7 @@ func TestHosts(t *testing.T) {
 		"processes, init commands and tmpfs":           testProcesses,
 		"depends_on orders the first start":            testStartOrder,
 		"a restart policy covers only failed starts":   testRestartPolicy,
+		"a script's child ends with the script":        testOrphans,
 		"every node can have its own command and port": testFixedSize,
 		"a failed start-up says what to do":            testStartupMessages,
 	} {
@@ -270,6 +271,15 @@ func testRestartPolicy(t *testing.T, file func(string) string) {
 	requireVerdict(t, scenarios.Pass, r)
 	require.Greater(t, log.during(1, 9, "^n1 starts is"), 5, "a peer that is down accounts for the crash loop")
 	require.Equal(t, 1, log.during(9, 16, "^n1 I am"))
+}
+
+func testOrphans(t *testing.T, file func(string) string) {
+	o := open(t, file(strings.Replace(agentFile, `[./agent, "serve=:7000", "say=I am {name}"]`,
+		`[/bin/sh, -c, "/app/agent serve=:7000 'say=I am {name}' poll=http://n3:7000; true"]`, 1)))
+	r, log := runLogged(t, o, "3s", "{during: 1s..2s, stop: n2}")
+	requireVerdict(t, scenarios.Pass, r)
+	require.Zero(t, log.during(1.1, 2, "^n2 got"))
+	require.Positive(t, log.during(2, 3, "^n2 got"))
 }
 
 func testFixedSize(t *testing.T, file func(string) string) {

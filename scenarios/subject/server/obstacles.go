@@ -85,6 +85,10 @@ func (u *startup) noteHosts() {
 	if delay := u.lastDelayedStart(); delay > 0 {
 		u.found.Timing.Startup += rounded(delay)
 	}
+	relays := slices.ContainsFunc(u.hosts(), func(h *host) bool { return h.node == nil && len(h.Kernel.Listening()) > 0 })
+	if relays && u.decoder != nil && u.decoder.lastID == 0 && u.StartupNodes() > 1 {
+		u.notef("the nodes do not connect to each other; if they talk through a service, partitions do not separate them")
+	}
 	for _, h := range u.hosts() {
 		if r := u.cluster.record(h.spec); r.lastExit != nil && r.lastExit.Exit.Code != 0 {
 			u.notef("without faults, %s", describeExits(h, r))

@@ -25,8 +25,8 @@ type hostRecord struct {
 	// host is the latest boot, or nil.
 	host *host
 	// started is set once the command has been started, at the time startedAt.
-	started, healthy bool
-	startedAt        time.Duration
+	started, healthy, completed bool
+	startedAt                   time.Duration
 	// unhealthy is the outcome of the latest health check that failed.
 	unhealthy *native.ExitError
 	// exits counts the exits that raftsim has not asked for, and lastExit is the latest.
@@ -34,11 +34,6 @@ type hostRecord struct {
 	lastExit *native.ExitError
 	// final is the exit of a command that is not started again.
 	final *native.ExitError
-}
-
-func (r *hostRecord) noteExit(err *native.ExitError) {
-	r.exits++
-	r.lastExit = err
 }
 
 func (c *cluster) record(p *serverfile.Placement) *hostRecord {
@@ -76,7 +71,7 @@ func (h *host) dependenciesReady() bool {
 		case p == h.spec || r.host == nil || !r.host.up() || r.host.node != nil && !r.host.node.admitted():
 		case condition == serverfile.Started && r.started:
 		case condition == serverfile.Healthy && r.healthy:
-		case condition == serverfile.Completed && r.final != nil && r.final.Exit.Code == 0:
+		case condition == serverfile.Completed && r.completed:
 		default:
 			h.waitingFor = p
 			if r.final != nil && h.node != nil && !h.server.surveying {
