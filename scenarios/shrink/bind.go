@@ -214,7 +214,12 @@ func withNodes(a script.Action, ids []raft.NodeID) script.Action {
 
 // nodesOf are the nodes that an action names for itself, nil where it is not for one group of named nodes.
 func nodesOf(a script.Action) []raft.NodeID {
-	var sel script.Selector
+	ids, _ := named(selectorOf(a))
+	return ids
+}
+
+// selectorOf returns the selector of an action that is for one group of nodes, or else the zero value.
+func selectorOf(a script.Action) (sel script.Selector) {
 	switch a := a.(type) {
 	case script.Crash:
 		sel = a.Nodes
@@ -239,8 +244,7 @@ func nodesOf(a script.Action) []raft.NodeID {
 	case script.Upgrade:
 		sel = a.Nodes
 	}
-	ids, _ := named(sel)
-	return ids
+	return sel
 }
 
 // sortTimeline puts entries into the order in which a file is read.

@@ -94,7 +94,7 @@ func after(n, id raft.NodeID) raft.NodeID {
 func selectorWithout(sel script.Selector, id raft.NodeID) (left script.Selector, gone, ok bool) {
 	ids, ok := named(sel)
 	if !ok {
-		return sel, false, false
+		return sel, false, sel.Kind == script.SelAwaited
 	}
 	rest := renumber(ids, id)
 	if len(rest) == 0 {
@@ -127,6 +127,15 @@ func actionWithout(a script.Action, id raft.NodeID) (left script.Action, gone, o
 		same := from.String() == to.String() && from.Kind == script.SelNode
 		return withEnds(a, from, to), noneFrom || noneTo || same, okFrom && okTo
 	case script.Heal, script.Burst:
+		return a, false, true
+	case script.Await:
+		if a.Nodes.Kind == script.SelAll {
+			return a, false, true
+		}
+		a.Nodes, gone, ok = selectorWithout(a.Nodes, id)
+		return a, false, ok && !gone // other entries depend on it
+	}
+	if selectorOf(a).Kind == script.SelAwaited {
 		return a, false, true
 	}
 	ids := nodesOf(a)
