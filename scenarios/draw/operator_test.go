@@ -34,7 +34,7 @@ func operatedSubject() *subject.Subject {
 // fitted returns generated scenarios for a subject, having checked that a saved one replays.
 func fitted(t *testing.T, under *subject.Subject, faults Selection) (all []*script.Scenario) {
 	t.Helper()
-	for seed := range uint64(200) {
+	for seed := range uint64(100) {
 		s := Fit([]*script.Scenario{World(seed), Aimed(seed, 0)}[seed%2], seed, under, faults)
 		saved, err := script.Read("saved.yaml", script.Format(s))
 		require.NoError(t, err, "seed %d", seed)

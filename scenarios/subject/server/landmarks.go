@@ -78,7 +78,7 @@ var (
 // filePattern returns a pattern for the files of the same kind: the name and its directory, without generated words.
 func filePattern(name string) string {
 	dir, file := path.Split(name)
-	return word.ReplaceAllStringFunc(glob.Quote(strings.TrimPrefix(path.Base(dir)+"/"+file, "/")), func(w string) string {
+	return word.ReplaceAllStringFunc(glob.Quote(strings.TrimLeft(path.Base(dir)+"/"+file, "/")), func(w string) string {
 		if generatedWord.MatchString(w) {
 			return "*"
 		}

@@ -31,6 +31,7 @@ type replayFlags struct {
 	json    bool
 	history Optional[string]
 	data    Optional[string]
+	exec    []string
 	picture Optional[string]
 	report  reportFlag
 	odds    Optional[int]
@@ -97,6 +98,7 @@ each branch N times with different random choices, and counts the reruns that fa
 	AddFile(cmd, &f.picture, "picture", "write an HTML view of a linearizability violation to this file")
 	if s.Extension.AddSubjectFlags != nil || s.Subject.Capabilities().Has(capability.Sandboxed) {
 		AddFile(cmd, &f.data, "save-data", "copy native nodes' data to this `directory`, as of --at, --event or the end")
+		cmd.Flags().StringArrayVar(&f.exec, "exec", nil, "run a shell `command` on a server at --at, as in 'n1: ls -l'")
 	}
 	f.report.add(cmd)
 	addOdds(cmd, &f.odds)
@@ -113,6 +115,10 @@ func replay(ctx context.Context, s Streams, path string, f replayFlags) error {
 		return errors.New("--json cannot be combined with --log, --trace, --at or --event")
 	case f.step && (f.odds.Given || f.json || !f.summarizes() || f.history.Given || f.picture.Given || f.report.wanted()):
 		return errors.New("--step is interactive and cannot be combined with other output flags")
+	}
+	commands, err := f.execRequests(s)
+	if err != nil {
+		return err
 	}
 	run, err := f.resolve(ctx, s, path, &f.mutant, f.options)
 	if err != nil {
@@ -132,6 +138,9 @@ func replay(ctx context.Context, s Streams, path string, f replayFlags) error {
 		if err := f.saveData(s, file, seed); err != nil {
 			return err
 		}
+	}
+	if commands != nil {
+		return f.execAt(s, file, seed, commands)
 	}
 	if f.step {
 		return step(s, file, seed, o)
