@@ -24,6 +24,9 @@ func (d *Drive) fileFrom(origin *rootfs.File) *File {
 	return f
 }
 
+// Root returns the file that programs see at an absolute path, or nil if there has been none.
+func (v View) Root(path string) *File { return v.roots[path] }
+
 // Adopt adds an entry that a directory has had from the start. It returns nil if the name has been used before, so
 // that a removed file stays removed.
 func (d *Drive) Adopt(dir *File, name string, origin *rootfs.File) *File {

@@ -52,7 +52,7 @@ type Image struct {
 
 // Open is [Options.Open] with the options of the environment.
 func Open(ctx context.Context, ref string) (*Image, error) {
-	o, err := FromEnvironment()
+	o, err := FromEnvironment(ctx)
 	if err != nil {
 		return nil, err
 	}

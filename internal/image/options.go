@@ -1,6 +1,7 @@
 package image
 
 import (
+	"context"
 	"fmt"
 	"math"
 	"os"
@@ -34,10 +35,20 @@ type Options struct {
 	CacheSize int64
 }
 
-// FromEnvironment returns the options that the environment variables set.
-func FromEnvironment() (Options, error) {
+type sourcesKey struct{}
+
+// WithSources returns a context in which sources, unless they are nil, replace those of the environment.
+func WithSources(ctx context.Context, sources []string) context.Context {
+	return context.WithValue(ctx, sourcesKey{}, sources)
+}
+
+// FromEnvironment returns the options that the environment variables and [WithSources] set.
+func FromEnvironment(ctx context.Context) (Options, error) {
 	o := Options{CacheDir: os.Getenv(CacheVariable)}
 	o.Sources = slices.DeleteFunc(filepath.SplitList(os.Getenv(SourcesVariable)), func(s string) bool { return s == "" })
+	if sources, _ := ctx.Value(sourcesKey{}).([]string); sources != nil {
+		o.Sources = sources
+	}
 	if text := os.Getenv(CacheSizeVariable); text != "" {
 		var ok bool
 		if o.CacheSize, ok = parseSize(text); !ok {

@@ -49,6 +49,9 @@ func (h *Host) Start(c Command) (*Process, error) {
 	if err == nil {
 		err = p.execPath(program, c.Args, env, 0, 0)
 	}
+	if errors.Is(err, unix.ENOEXEC) {
+		err = fmt.Errorf("%w; expected a script with a #! line, or a program that is built for Linux on x86-64", err)
+	}
 	if err != nil {
 		return nil, fmt.Errorf("cannot start %s: %w", c.Path, err)
 	}

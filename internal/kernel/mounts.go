@@ -81,11 +81,7 @@ func (h *Host) configuredMounts() []mount {
 	for _, name := range slices.Sorted(maps.Keys(h.config.Mounts)) {
 		attach[path.Clean(name)] = func() error { return h.mountReal(name, h.config.Mounts[name]) }
 	}
-	dataDirs := h.config.DataDirs
-	if root := h.config.Root; root == nil || root.Lookup(DataDir) == nil {
-		dataDirs = append([]string{DataDir}, dataDirs...)
-	}
-	for _, name := range dataDirs {
+	for _, name := range h.dataDirs() {
 		attach[path.Clean(name)] = func() error { return h.mountData(name) }
 	}
 	for _, name := range h.config.Tmpfs {
@@ -172,6 +168,36 @@ func (h *Host) Export(dir string) error {
 		}
 	}
 	return h.fs.Root.Export(dir, h.dataDir)
+}
+
+// Storage returns the part of the host's configuration with which another boot finds the same files on a disk.
+func (h *Host) Storage() Config {
+	c := &h.config
+	return Config{
+		Root: c.Root, ReadOnlyRoot: c.ReadOnlyRoot, Binds: c.Binds, DataDirs: c.DataDirs, DiskPrefix: c.DiskPrefix,
+	}
+}
+
+// StoredRoots returns the paths under which the host stores files on its [Disk].
+func (h *Host) StoredRoots() []string {
+	roots := h.dataDirs()
+	if h.config.Root != nil && !h.config.ReadOnlyRoot {
+		roots = append(roots, "/")
+	}
+	for _, b := range h.config.Binds {
+		if !b.ReadOnly {
+			roots = append(roots, b.Path)
+		}
+	}
+	return roots
+}
+
+// dataDirs includes [DataDir], unless it would hide a file of the image.
+func (h *Host) dataDirs() []string {
+	if root := h.config.Root; root != nil && root.Lookup(DataDir) != nil {
+		return slices.Clone(h.config.DataDirs)
+	}
+	return append([]string{DataDir}, h.config.DataDirs...)
 }
 
 // ReadOnlyPaths returns the first few paths that guests could not create or write because they are read-only.

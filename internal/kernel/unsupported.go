@@ -41,6 +41,12 @@ func (*Host) Capture(string, []string, func() io.WriteCloser) {}
 // Mirror shows a directory of another host's drive.
 func (*Host) Mirror(string, vfs.Source) {}
 
+// Storage returns the configuration of the host's stored files.
+func (*Host) Storage() Config { return Config{} }
+
+// StoredRoots returns the paths under which the host stores files.
+func (*Host) StoredRoots() []string { return nil }
+
 // Wake runs the timers and threads that are due.
 func (*Host) Wake() {}
 

@@ -14,6 +14,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"raftsim/internal/image"
 	"raftsim/scenarios/internal/commandline/commands"
 	"raftsim/scenarios/internal/hosts/maelstrom"
 	"raftsim/scenarios/internal/hosts/native"
@@ -130,7 +131,7 @@ See docs/servers.md and docs/compose.md.`,
 			case project.files != nil && len(args) > 0:
 				return errors.New("server takes either a name or --compose")
 			case project.files != nil:
-				return printDerived(cmd.Context(), s, &project, printLog)
+				return printDerived(image.WithSources(cmd.Context(), project.images), s, &project, printLog)
 			}
 			name := strings.Join(args, " ")
 			text, ok := serverfile.Builtin(name)

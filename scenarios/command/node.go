@@ -14,6 +14,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"raftsim/internal/image"
 	"raftsim/scenarios/internal/commandline/commands"
 	"raftsim/scenarios/subject"
 	"raftsim/scenarios/subject/wasi"
@@ -29,6 +30,7 @@ func takeNode(ctx context.Context, s commands.Streams, args []string) (commands.
 	var flags nodeFlags
 	rest, err := flags.take(args)
 	s.SubjectFlags = strings.Join(flags.typed, " ")
+	ctx = image.WithSources(ctx, flags.compose.images)
 	if err == nil && flags.server != "" {
 		s, err = openServer(ctx, s, flags.server, startupOptionsOf(rest))
 	}

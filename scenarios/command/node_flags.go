@@ -51,7 +51,7 @@ func (n *nodeFlags) take(args []string) (rest []string, err error) {
 		case flag == nil || !strings.HasPrefix(name, "--"):
 			rest = append(rest, args[i])
 			continue
-		case flag.Changed && !slices.Contains([]string{"compose", "profile", "skip-services"}, flag.Name):
+		case flag.Changed && !slices.Contains([]string{"compose", "profile", "skip-services", "images"}, flag.Name):
 			return nil, fmt.Errorf("%s is given twice; all nodes are instances of one program", name)
 		case flag.NoOptDefVal != "":
 			if !hasValue {
@@ -87,10 +87,13 @@ func (n *nodeFlags) check() error {
 		return nil
 	}
 	if slices.Contains(n.typed, "--server") {
-		if n.server == "" || len(n.typed) > 2 {
+		if n.server == "" || len(n.typed) > 2+2*len(n.compose.images) {
 			return errors.New("--server needs a name or a file, and cannot be combined with the --node flags")
 		}
 		return nil
+	}
+	if n.compose.images != nil {
+		return errors.New("--images needs --compose or --server")
 	}
 	if n.path == "" && len(n.typed) > 0 {
 		return errors.New("--node needs the path of a program, and the --node-* flags need --node")

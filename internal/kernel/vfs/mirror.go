@@ -65,8 +65,10 @@ func (m *mirror) inode(stored *drive.File, mode uint32) *Inode {
 		n.Target = stored.Target
 	case TypeRegular:
 		n = m.fs.NewInode(ReadOnly, mode|0o444)
-		n.pages.Resize(stored.Size())
-		n.mirrored = stored
+		if n.setOrigin(stored.Origin); stored.Origin == nil {
+			n.pages.Resize(stored.Size())
+			n.mirrored = stored
+		}
 	default:
 		return nil
 	}

@@ -77,14 +77,18 @@ func (c Compose) derive(ctx context.Context) (*derivation, error) {
 	if _, err := native.Probe(); err != nil {
 		return nil, err
 	}
+	options, err := image.FromEnvironment(ctx)
+	if err != nil {
+		return nil, err
+	}
 	if c.Build != nil {
+		if len(options.Sources) > 0 {
+			return nil, fmt.Errorf("--build leaves its images in Docker, which is not asked with --images or %s; "+
+				"leave one of them out", image.SourcesVariable)
+		}
 		if err := p.Build(ctx, c.Build); err != nil {
 			return nil, err
 		}
-	}
-	options, err := image.FromEnvironment()
-	if err != nil {
-		return nil, err
 	}
 	d := &derivation{project: p}
 	if err = p.OpenImages(ctx, options); err == nil {
@@ -111,7 +115,7 @@ func (d *derivation) survey(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	s, err := d.load(text)
+	s, err := d.load(ctx, text)
 	if err != nil {
 		return err
 	}
@@ -153,8 +157,8 @@ func (d *derivation) serverFile() ([]byte, error) {
 	return d.project.ServerFile(plan)
 }
 
-func (d *derivation) load(text []byte) (*server, error) {
-	s, err := loadText(d.project.Path(), text, d.project.Dir(), nil)
+func (d *derivation) load(ctx context.Context, text []byte) (*server, error) {
+	s, err := loadText(ctx, d.project.Path(), text, d.project.Dir(), nil)
 	return s, d.project.Relocate(err)
 }
 
@@ -163,7 +167,7 @@ func (d *derivation) open(ctx context.Context) (*subject.Subject, []string, erro
 	if err != nil {
 		return nil, nil, err
 	}
-	s, err := d.load(text)
+	s, err := d.load(ctx, text)
 	if err != nil {
 		return nil, nil, err
 	}

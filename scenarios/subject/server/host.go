@@ -60,6 +60,7 @@ func (h *host) configure(c *kernel.Config) {
 	c.DataDirs = serverfile.ExpandAll(h.spec.Data, vars)
 	c.Tmpfs = serverfile.ExpandAll(h.spec.Tmpfs, vars)
 	c.Files = h.generateFiles()
+	h.configureFiles(c)
 	if d := h.cluster.decoder; d != nil && h.node != nil {
 		c.Tap, h.Label = d, d.label
 	}
@@ -83,11 +84,13 @@ func (h *host) absolute(t *serverfile.Template) string {
 	return path.Join(h.workdir(&h.spec.Program), name)
 }
 
-func (h *host) workdir(p *serverfile.Program) string {
+func (h *host) workdir(p *serverfile.Program) string { return workdirOf(h.spec, p) }
+
+func workdirOf(host *serverfile.Placement, p *serverfile.Program) string {
 	if p.Workdir != nil {
-		return p.Workdir.Expand(h.spec.Identity())
+		return p.Workdir.Expand(host.Identity())
 	}
-	return kernel.DataDir
+	return host.DefaultWorkdir()
 }
 
 // command completes a command that has its arguments with the settings of a program. Variables that the command
@@ -96,6 +99,7 @@ func (h *host) command(p *serverfile.Program, c kernel.Command) kernel.Command {
 	c.Path, c.Dir = c.Args[0], h.workdir(p)
 	// Without PYTHONUNBUFFERED, log lines would wait in a buffer.
 	c.Env = slices.Concat([]string{"PYTHONUNBUFFERED=1"}, h.environment(p.Env), c.Env)
+	h.containerSettings(p, &c)
 	if h.server.Client.Etcd != nil {
 		c.Env = h.server.etcdSettings(c.Env, c.Args)
 	}
@@ -115,8 +119,12 @@ func (h *host) startAs(p *serverfile.Program, c kernel.Command) *kernel.Process 
 }
 
 func (h *host) environment(templates map[string]serverfile.Template) []string {
+	return settings(templates, h.vars())
+}
+
+// settings returns sorted NAME=value pairs.
+func settings(templates map[string]serverfile.Template, vars serverfile.Vars) []string {
 	var env []string
-	vars := h.vars()
 	for _, name := range slices.Sorted(maps.Keys(templates)) {
 		value := templates[name]
 		env = append(env, name+"="+value.Expand(vars))

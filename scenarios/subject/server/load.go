@@ -1,6 +1,8 @@
 package server
 
 import (
+	"bytes"
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -15,17 +17,17 @@ import (
 )
 
 // load reads a server file, and locates its programs.
-func load(name string, args []string) (*server, error) {
+func load(ctx context.Context, name string, args []string) (*server, error) {
 	src, dir, err := source(name)
 	if err != nil {
 		return nil, err
 	}
-	return loadText(name, src, dir, args)
+	return loadText(ctx, name, src, dir, args)
 }
 
 // loadText is like load for a server file that has been read or generated. name appears in errors, and the paths in
 // from start at its directory. All other relative paths start at dir, which may be empty.
-func loadText(name string, src []byte, dir string, args []string) (_ *server, err error) {
+func loadText(ctx context.Context, name string, src []byte, dir string, args []string) (_ *server, err error) {
 	s := &server{args: slices.Clone(args)}
 	if s.File, err = serverfile.Parse(name, src); err != nil {
 		return nil, err
@@ -36,13 +38,15 @@ func loadText(name string, src []byte, dir string, args []string) (_ *server, er
 	if s.programs, err = native.NewPrograms(dir); err != nil {
 		return nil, err
 	}
-	for _, command := range s.allCommands() {
-		if err := s.resolve(command); err != nil {
-			if dir == "" {
-				return nil, err
-			}
-			return nil, fmt.Errorf("%s:%d: %w", name, (*command)[0].Line, err)
-		}
+	s.usesHere = bytes.Contains(src, []byte("{here}"))
+	if err := s.openImages(ctx, name); err != nil {
+		return nil, err
+	}
+	if err := s.locatePrograms(name, dir); err != nil {
+		return nil, err
+	}
+	if err := s.checkMounts(name); err != nil {
+		return nil, err
 	}
 	if err := s.borrowDigest(); err != nil {
 		return nil, err
@@ -63,6 +67,32 @@ func loadText(name string, src []byte, dir string, args []string) (_ *server, er
 		}
 	}
 	return s, nil
+}
+
+// locatePrograms prepares every command line for the host on which it runs.
+func (s *server) locatePrograms(name, dir string) error {
+	locate := func(p *serverfile.Placement, commands []*[]serverfile.Template) error {
+		for _, command := range commands {
+			var err error
+			if p.Root != nil {
+				err = s.noteImageCommand(p, *command)
+			} else {
+				err = s.resolve(command)
+			}
+			if err != nil && dir != "" {
+				return fmt.Errorf("%s:%d: %w", name, (*command)[0].Line, err)
+			} else if err != nil {
+				return err
+			}
+		}
+		return nil
+	}
+	for _, p := range s.Layout.Descriptions() {
+		if err := locate(p, p.Commands()); err != nil {
+			return err
+		}
+	}
+	return locate(s.Layout.Main(1), s.Commands())
 }
 
 // allCommands returns every command line that may run, starting with that of n1.

@@ -62,11 +62,13 @@ func (s *server) addProto(path string) error {
 
 // discoverSchema adds the descriptors in the program, which cannot be out of date, and then those of nearby files.
 func (s *server) discoverSchema(dir string) error {
-	embedded, err := framing.LoadBinary(s.programs.Main())
-	if err != nil {
-		return err
+	if program := s.programs.Main(); program != "" {
+		embedded, err := framing.LoadBinary(program)
+		if err != nil {
+			return err
+		}
+		s.schema = s.schema.Merge(embedded)
 	}
-	s.schema = s.schema.Merge(embedded)
 	if s.Wire.Proto != nil {
 		return nil
 	}

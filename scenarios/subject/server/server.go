@@ -42,6 +42,10 @@ type server struct {
 	// plan is the workload of commands, or nil. workloadNotes describe it to the user.
 	plan          *template.Plan
 	workloadNotes []string
+	// notes describe the images and mounts to the user.
+	notes []string
+	// usesHere is set if hosts with an image need the directory of the server file.
+	usesHere bool
 	// methods are those of the gRPC client.
 	methods serverclient.Methods
 	// digestFrom names the built-in server whose digest is used, if the file has none of its own.
@@ -75,7 +79,7 @@ func OpenContext(ctx context.Context, name string, args ...string) (*subject.Sub
 		}
 		return Compose{Files: []string{name}}.Open(ctx)
 	}
-	s, err := load(name, args)
+	s, err := load(ctx, name, args)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -89,7 +93,7 @@ func (s *server) open(ctx context.Context) (*subject.Subject, []string, error) {
 	}
 	s.checked = true
 	under := s.subject()
-	return under, slices.Concat(s.found.Summary, s.workloadNotes), under.Check()
+	return under, slices.Concat(s.notes, s.found.Summary, s.workloadNotes), under.Check()
 }
 
 func (s *server) subject() *subject.Subject {

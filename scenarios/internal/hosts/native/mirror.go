@@ -18,16 +18,16 @@ func (h *Host) DataDirs() []string { return append([]string{kernel.DataDir}, h.d
 // exist now. ok is false if the path is not on the disk at all.
 func (h *Host) Stored(name string) (view drive.View, dir *drive.File, ok bool) {
 	root := ""
-	for _, candidate := range h.DataDirs() {
-		if strings.HasPrefix(name+"/", candidate+"/") && len(candidate) > len(root) {
+	for _, candidate := range h.Kernel.StoredRoots() {
+		if strings.HasPrefix(name+"/", strings.TrimSuffix(candidate, "/")+"/") && len(candidate) > len(root) {
 			root = candidate
 		}
 	}
 	if root == "" {
 		return view, nil, false
 	}
-	d := h.Env.Drive()
-	view, dir = d.View(), d.Root(h.diskPrefix()+root)
+	view = h.Env.Drive().View()
+	dir = view.Root(h.diskPrefix() + root)
 	for part := range strings.SplitSeq(name[len(root):], "/") {
 		if part != "" && dir != nil {
 			dir = view.Entries(dir)[part]

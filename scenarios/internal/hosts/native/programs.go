@@ -30,6 +30,8 @@ type Programs struct {
 	main   string
 	// hashes holds the SHA-256 of each input, the main program's first.
 	hashes [][sha256.Size]byte
+	// images holds the short IDs of the container images.
+	images []string
 }
 
 // NewPrograms returns a set whose relative paths start at dir, which guests see as [AppDir]. dir may be empty.
@@ -47,6 +49,25 @@ func NewPrograms(dir string) (*Programs, error) {
 // Main returns the real path of the first program that was located.
 func (p *Programs) Main() string { return p.main }
 
+// SetMain sets the result of [Programs.Main], unless a program has been located before.
+func (p *Programs) SetMain(realPath string) { p.main = cmp.Or(p.main, realPath) }
+
+// RealPath returns the absolute path of a file, which may be relative to the directory.
+func (p *Programs) RealPath(name string) string {
+	if filepath.IsAbs(name) {
+		return name
+	}
+	return filepath.Join(p.dir, name)
+}
+
+// AddImage includes an image in the version, by its digest.
+func (p *Programs) AddImage(digest string) {
+	p.Hash([]byte(digest))
+	if id := fmt.Sprintf("%.12s", strings.TrimPrefix(digest, "sha256:")); !slices.Contains(p.images, id) {
+		p.images = append(p.images, id)
+	}
+}
+
 // Hash includes data in the version.
 func (p *Programs) Hash(data []byte) {
 	if sum := sha256.Sum256(data); !slices.Contains(p.hashes, sum) {
@@ -54,8 +75,12 @@ func (p *Programs) Hash(data []byte) {
 	}
 }
 
-// Version returns a prefix of the main program's SHA-256, followed by a hash of any other inputs.
+// Version returns a prefix of the main program's SHA-256, or else the IDs of the images as Docker abbreviates them,
+// followed by a hash of any other inputs.
 func (p *Programs) Version() string {
+	if p.images != nil {
+		return fmt.Sprintf("image:%s+%.3x", strings.Join(p.images, ","), sha256.Sum256(fmt.Appendf(nil, "%x", p.hashes)))
+	}
 	version := fmt.Sprintf("%.6x", p.hashes[0])
 	if len(p.hashes) > 1 {
 		version += fmt.Sprintf("+%.3x", sha256.Sum256(fmt.Appendf(nil, "%x", p.hashes[1:])))

@@ -80,9 +80,8 @@ func (s *simulation) export(h *Host, dir string) error {
 	if !h.closed {
 		return h.Kernel.Export(dir)
 	}
-	config := kernel.Config{
-		Addr: Addr(h.ID), Disk: frozenDisk{h.Env.Drive().Backup()}, DataDirs: h.dataDirs, DiskPrefix: h.diskPrefix(),
-	}
+	config := h.Kernel.Storage()
+	config.Addr, config.Disk = Addr(h.ID), frozenDisk{h.Env.Drive().Backup()}
 	reader, err := s.machine.Boot(newLoneEnv(0), config)
 	if err != nil {
 		return err

@@ -17,7 +17,7 @@ func loopbackSubnet() netip.Prefix { return netip.MustParsePrefix("127.0.0.0/8")
 func containerSubnet() netip.Prefix { return netip.MustParsePrefix("172.18.0.0/16") }
 
 // needsOrdinaryAddress reports whether a host's programs expect to be in a container.
-func (h *Host) needsOrdinaryAddress() bool { return h.Ports != nil }
+func (h *Host) needsOrdinaryAddress() bool { return h.Ports != nil || h.Image != nil }
 
 // subnet returns the range of the addresses that the file does not fix.
 func (v validator) subnet(l *Layout) netip.Prefix {

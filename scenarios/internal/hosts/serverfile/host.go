@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"raftsim/internal/image"
 	"raftsim/scenarios/script"
 )
 
@@ -19,7 +20,7 @@ type Program struct {
 	Command []Template          `key:"command" doc:"Program and arguments."`
 	Args    []Template          `key:"args" merge:"append" doc:"Arguments that are appended to the command."`
 	Env     map[string]Template `key:"env" doc:"Environment variables."`
-	Workdir *Template           `key:"workdir" doc:"Working directory. Default: {dir}."`
+	Workdir *Template           `key:"workdir" doc:"Working directory. Default: the image's, or {dir}."`
 	User    *Text               `key:"user" doc:"User, or user:group, by name or number."`
 
 	Restart    *Restart       `key:"restart" doc:"no (default), always, unless-stopped, on-failure or on-failure:N."`
@@ -41,6 +42,12 @@ type Host struct {
 	IP         Addresses           `key:"ip" doc:"Fixed IPv4 address, such as 10.5.0.{id+10}, or a list of them."`
 	Port       *Template           `key:"port" doc:"Value of {port}, for nodes that listen on different ports."`
 	Ports      []Template          `key:"ports" merge:"append" doc:"Ports of host.docker.internal, as 8001:7000."`
+
+	Image    *Text      `key:"image" doc:"Container image that is the host's root, and gives the default command."`
+	Mounts   []Template `key:"mounts" merge:"append" doc:"Real files to show copy-on-write, as ./src:/app or ./a:/a:ro."`
+	ReadOnly bool       `key:"read_only" doc:"true if the image's files cannot be changed."`
+	// Root is the opened Image; see [Host.UseImage].
+	Root *image.Image
 
 	Data  []Template      `key:"data" merge:"append" doc:"Directories besides {dir} that are on the disk."`
 	Tmpfs []Template      `key:"tmpfs" merge:"append" doc:"Writable directories that are empty at each boot."`

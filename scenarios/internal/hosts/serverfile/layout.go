@@ -35,7 +35,7 @@ func (p *Placement) IsMain() bool { return p.Node != raft.None && p.Key == "" }
 
 // Identity returns the placeholders that do not depend on the scenario.
 func (p *Placement) Identity() Vars {
-	vars := Vars{"name": p.Name, "service": p.Name, "ip": p.Addr.String(), "dir": kernel.DataDir, "here": HereDir}
+	vars := Vars{"name": p.Name, "service": p.Name, "ip": p.Addr.String(), "dir": kernel.DataDir, "here": p.here()}
 	if p.Node != raft.None {
 		vars["name"], vars["id"] = p.Node.String(), strconv.Itoa(int(p.Node))
 	}

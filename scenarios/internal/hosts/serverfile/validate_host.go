@@ -99,6 +99,7 @@ func (v validator) host(h *Host, ofNode bool) {
 			v.errorf(t.Position, "expected an absolute directory outside %s, such as /app/data", kernel.DataDir)
 		}
 	}
+	v.filesystem(h, located+" here")
 	for _, step := range h.Init {
 		if step.Creates != nil {
 			v.templates(located+" dir here", *step.Creates)
@@ -142,7 +143,7 @@ func (v validator) generated(g *Generated, available string) {
 }
 
 // runnable reports whether a description says what its main process runs.
-func (h *Host) runnable() bool { return h.Command != nil || h.Idle }
+func (h *Host) runnable() bool { return h.Command != nil || h.Idle || h.Image != nil }
 
 func (v validator) requireCommands(l *Layout) {
 	for _, p := range l.Descriptions() {
@@ -154,6 +155,9 @@ func (v validator) requireCommands(l *Layout) {
 			v.errorf(p.Position, "command is missing for %s; give one for all nodes, or fix their number with size", p.Name)
 		default:
 			v.errorf(p.Position, "command is missing for %s", p.Name)
+		}
+		if p.ReadOnly && p.Image == nil {
+			v.errorf(p.Position, "read_only needs an image, and %s has none", p.Name)
 		}
 		for _, name := range slices.Sorted(maps.Keys(p.Processes)) {
 			if process := p.Processes[name]; process.Command == nil {
@@ -247,7 +251,7 @@ func (v validator) dependencies(l *Layout) {
 			case len(v.errs) > 0 || other == p:
 			case other == nil:
 				v.errorf(condition.Position, "depends_on: there is no host %q; %s", key, suggest(key, v.hostNames(l)))
-			case condition.Text == Healthy && other.Healthcheck == nil:
+			case condition.Text == Healthy && other.Healthcheck == nil && other.Image == nil:
 				v.errorf(condition.Position, "depends_on: %s has no healthcheck; add one, or wait for started", key)
 			case condition.Text == Completed && other.IsMain():
 				v.errorf(condition.Position, "depends_on: %s is a node, which never completes", key)
