@@ -29,6 +29,8 @@ const (
 	digestAttempts = 7
 )
 
+var errDigestsDiffer = errors.New("differs in an idle cluster")
+
 // rehearsal is the last part of the start-up check. It tries the operator's keys of the server file, where a mistake
 // would otherwise mean that nothing is exercised. It also collects the landmarks at which generated faults aim.
 type rehearsal struct {
@@ -60,14 +62,14 @@ func (u *startup) rehearse() error {
 		r.observe(u.cluster.nodes[id])
 	}
 	r.observeAssertions()
+	if err := r.tryDigest(); err != nil {
+		return r.failed(err)
+	}
 	r.serve()
 	for _, name := range u.ActionNames() {
 		if err := r.tryAction(name); err != nil {
 			return r.failed(err)
 		}
-	}
-	if err := r.tryDigest(); err != nil {
-		return r.failed(err)
 	}
 	if err := r.tryRestart(); err != nil {
 		return r.failed(err)
@@ -176,9 +178,8 @@ func (r *rehearsal) tryDigest() error {
 	if r.Digest == nil {
 		return nil
 	}
-	err := r.compareDigests()
-	switch {
-	case err == nil && r.digestFrom != "":
+	switch err := r.compareDigests(); {
+	case r.digestFrom != "" && (err == nil || errors.Is(err, errDigestsDiffer)): // it is known to be valid
 		r.notef("replicas are compared with the digest of the built-in %s", r.digestFrom)
 	case r.digestFrom != "":
 		return nil
@@ -206,8 +207,8 @@ func (r *rehearsal) compareDigests() (err error) {
 			}
 		}
 		if i := slices.IndexFunc(digests, func(d operator.Digest) bool { return d != digests[0] }); err == nil && i >= 0 {
-			err = fmt.Errorf("differs in an idle cluster, where n1 has %v and n%d has %v; "+
-				"it must cover only replicated data", digests[0], i+1, digests[i])
+			err = fmt.Errorf("%w, where n1 has %v and n%d has %v; either it covers more than replicated data, "+
+				"or the replicas have diverged", errDigestsDiffer, digests[0], i+1, digests[i])
 		}
 		if err == nil || !r.runFor(startupPoll<<attempt) {
 			return err
@@ -253,7 +254,7 @@ func (r *rehearsal) tryRestart() error {
 	if !works || !r.write() || r.world.Stopped() {
 		return fmt.Errorf("%v does not come back with the upgrade command", id)
 	}
-	if r.found.Digests {
+	if r.found.Digests && r.digestFrom == "" {
 		if err := r.compareDigests(); err != nil {
 			return fmt.Errorf("after the upgrade of %v, the digest %w", id, err)
 		}
