@@ -9,8 +9,8 @@ import (
 type (
 	// Run runs one of the server file's named actions on the nodes of Entry.On. It does not wait for the result.
 	Run struct{ Name string }
-	// Stop asks servers to shut down, and kills those that still run after Grace. 0 selects the server file's grace
-	// period. With `during`, they start again at the end, or as soon as they have exited.
+	// Stop asks servers to shut down, and kills those that still run after their grace period, which Grace
+	// shortens unless it is 0. With `during`, they start again at the end, or as soon as they have exited.
 	Stop struct {
 		Nodes Selector
 		Grace time.Duration

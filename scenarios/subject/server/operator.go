@@ -1,6 +1,7 @@
 package server
 
 import (
+	"crypto/sha256"
 	"fmt"
 	"os"
 	"path"
@@ -19,8 +20,12 @@ import (
 	"raftsim/scenarios/subject"
 )
 
-// shutdownLinger keeps a node up after its programs have exited, so that clients see their connections close.
-const shutdownLinger = time.Millisecond
+const (
+	// shutdownLinger keeps a node up after its programs have exited, so that clients see their connections close.
+	shutdownLinger = time.Millisecond
+	// maxHashLength is the longest hash that is reported as it is. A digest may capture all of a node's data instead.
+	maxHashLength = 64
+)
 
 var _ operator.Server = (*node)(nil)
 
@@ -97,6 +102,9 @@ func (n *node) Digest(done func(operator.Digest, error)) {
 			n.Log(fmt.Sprintf("raftsim: digest: %v", err))
 		} else {
 			n.Log(fmt.Sprintf("raftsim: digest: %v", digest))
+		}
+		if len(digest.Hash) > maxHashLength {
+			digest.Hash = fmt.Sprintf("%.8x", sha256.Sum256([]byte(digest.Hash)))
 		}
 		done(digest, err)
 	})

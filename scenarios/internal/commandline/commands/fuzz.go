@@ -80,8 +80,9 @@ deadlines and counts are not.
 
 By default, only faults that the Raft under test should survive are injected: loss, duplicate,
 reorder, delay, partition, crash, pause, clock, timeout, slow-disk, slow-apply, disk-error, wipe,
-membership, transfer and snapshot. --skip-faults leaves some out. --faults replaces the list, and
-also accepts rollback, lying-sync, corruption and reused-id, which are outside Raft's fault model.
+membership, transfer and snapshot, and for a server also action, stop and upgrade. --skip-faults
+leaves some out. --faults replaces the list, and also accepts rollback, lying-sync, corruption and
+reused-id, which are outside Raft's fault model.
 
 --out writes results, including the failing scenarios, to a JSON Lines file as they arrive.
 --resume continues such a file after an interruption.

@@ -66,7 +66,7 @@ type Digest struct {
 
 func (d Digest) String() string {
 	if !d.Indexed {
-		return fmt.Sprintf("%.200q", d.Hash)
+		return fmt.Sprintf("%.8000q", d.Hash)
 	}
-	return fmt.Sprintf("%.200q at index %d", d.Hash, d.Index)
+	return fmt.Sprintf("%.8000q at index %d", d.Hash, d.Index)
 }
