@@ -67,8 +67,8 @@ func (c *client) forgetEnded(l *lease, o *check.Op) {
 	case *api.Revoke:
 		ended = true
 	case *api.KeepAlive, *api.TimeToLive:
-		ended = ended || o.Outcome == check.Succeeded && o.Response.TTL < 0 ||
-			o.Outcome == check.Succeeded && o.Response.TTL == 0 && o.Response.GrantedTTL == 0
+		// In its last second, a lease has a remaining TTL of 0.
+		ended = ended || o.Outcome == check.Succeeded && o.Response.TTL <= 0 && o.Response.GrantedTTL == 0
 	}
 	if ended {
 		c.leases = slices.DeleteFunc(slices.Clone(c.leases), func(other *lease) bool { return other == l })

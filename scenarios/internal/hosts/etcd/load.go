@@ -73,8 +73,8 @@ func NewLoad(env workload.Env, activities []string) *Load {
 	return l
 }
 
-func (l *Load) has(any ...activity) bool {
-	return slices.ContainsFunc(any, func(a activity) bool { return slices.Contains(l.activities, string(a)) })
+func (l *Load) has(oneOf ...activity) bool {
+	return slices.ContainsFunc(oneOf, func(a activity) bool { return slices.Contains(l.activities, string(a)) })
 }
 
 func (l *Load) now() time.Duration { return l.env.World.Now() }

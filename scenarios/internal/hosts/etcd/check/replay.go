@@ -39,7 +39,7 @@ func (c *checker) replay() *finding {
 	for _, number := range slices.Sorted(maps.Keys(readers)) {
 		r := c.log.byNumber[number]
 		if number > last+1 || number > last && r == nil {
-			c.store.forget(last + 1)
+			c.store.forget(Keys(), last+1)
 		}
 		if last = max(last, number); r != nil {
 			if f := p.apply(r); f != nil {
@@ -71,7 +71,7 @@ func (p *replayer) apply(r *revision) *finding {
 		return f
 	}
 	if !r.exact {
-		p.store.forget(r.number)
+		p.forgetWritten(r)
 	}
 	for i := range r.changes {
 		e := &r.changes[i]
@@ -81,6 +81,22 @@ func (p *replayer) apply(r *revision) *finding {
 		}
 	}
 	return nil
+}
+
+// forgetWritten makes the keys unknown that a revision may have changed.
+func (p *replayer) forgetWritten(r *revision) {
+	if r.acknowledged == nil {
+		p.store.forget(Keys(), r.number)
+		return
+	}
+	for step := range executedSteps(r.acknowledged.op.Request, &r.acknowledged.op.Response) {
+		switch q := step.(type) {
+		case *api.Put:
+			p.store.forget(api.Span{Key: q.Key}, r.number)
+		case *api.Delete:
+			p.store.forget(q.Span, r.number)
+		}
+	}
 }
 
 func (p *replayer) applyAcknowledged(r *revision) *finding {

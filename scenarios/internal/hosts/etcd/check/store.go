@@ -51,10 +51,12 @@ func (s *store) set(kv api.KeyValue, revision int64) {
 	s.versions[kv.Key] = append(s.versions[kv.Key], version{from: revision, kv: kv})
 }
 
-// forget makes all keys unknown from a revision on.
-func (s *store) forget(revision int64) {
+// forget makes the keys of a span unknown from a revision on.
+func (s *store) forget(span api.Span, revision int64) {
 	for _, key := range s.keys {
-		s.versions[key] = append(s.versions[key], version{from: revision, kv: api.KeyValue{Key: key}, unknown: true})
+		if span.Contains(key) {
+			s.versions[key] = append(s.versions[key], version{from: revision, kv: api.KeyValue{Key: key}, unknown: true})
+		}
 	}
 }
 

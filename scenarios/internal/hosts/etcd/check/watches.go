@@ -3,6 +3,7 @@ package check
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"slices"
 
 	"raftsim/internal/failure"
@@ -153,23 +154,32 @@ func (c *watchChecker) checkGaps() *finding {
 		kind, at, next = watchStalls, c.w.DueAt, c.w.Due+1
 		evidence = fmt.Sprintf("at %v it was still waiting, long after %v had reached revision %d", at, c.w.Node, c.w.Due)
 	}
-	// A watch that skips a compacted range may happen to begin at an earlier compaction, but it misses more.
+	// A watch that skips a compacted range may happen to miss the compaction's own revision first, but it misses more.
 	alone := !slices.ContainsFunc(missing, func(other *api.Event) bool { return other.Mod != e.Mod && other.Mod < next })
 	var compaction int64
 	for _, candidate := range c.compacted.candidates {
-		if candidate.revision >= e.Mod && candidate.at.before(at) && (compaction != e.Mod || !alone) {
-			if compaction = max(compaction, candidate.revision); candidate.revision == e.Mod && alone {
-				compaction = e.Mod
-			}
+		if !candidate.at.before(at) {
+			continue
+		}
+		if alone && candidate.revision == e.Mod {
+			kind, compaction = watchMissesAtWindow, e.Mod
+			break
+		}
+		// A watch that began behind a compaction must be canceled, wherever its first event lies.
+		if candidate.revision >= e.Mod || candidate.revision > c.first && c.firstReceived() >= e.Mod {
+			kind, compaction = watchSkipsCompacted, max(compaction, candidate.revision)
 		}
 	}
 	if compaction > 0 {
-		if kind = watchSkipsCompacted; compaction == e.Mod {
-			kind = watchMissesAtWindow
-		}
 		evidence += fmt.Sprintf(", and the store had been compacted at revision %d", compaction)
 	}
 	return c.because(c.found(kind, at, e.Mod, "never received %v", e), "%s", evidence)
+}
+
+// firstReceived returns the revision of the watch's first event. Without one, that lies beyond all revisions.
+func (c *watchChecker) firstReceived() int64 {
+	first, _ := c.passing(0)
+	return cmp.Or(first, math.MaxInt64)
 }
 
 // passing returns the first revision from a given one on that the watch received, and when. It is 0 if there is none.

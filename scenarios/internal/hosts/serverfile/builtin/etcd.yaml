@@ -75,9 +75,9 @@ actions:
   defrag:
     - {method: POST, url: "http://{ip}:2379/v3/maintenance/defragment"}
 
-# The store's revision and all its keys. The gateway of etcd 3.4 has no path for HashKV.
+# All keys, with their values, revisions and leases. The gateway of etcd 3.4 has no path for HashKV.
 digest:
   - {method: POST, url: "http://{ip}:2379/v3/maintenance/status", capture: '"raftAppliedIndex":\s*"(?P<index>\d+)"'}
   - url: http://{ip}:2379/v3/kv/range
     body: '{"key": "AA==", "range_end": "AA==", "serializable": true}'
-    capture: '(?s)(?P<hash>"revision":.*)'
+    capture: '(?s)"header".*?}(?P<hash>.+)'
