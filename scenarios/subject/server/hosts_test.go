@@ -275,11 +275,10 @@ func testRestartPolicy(t *testing.T, file func(string) string) {
 
 func testOrphans(t *testing.T, file func(string) string) {
 	o := open(t, file(strings.Replace(agentFile, `[./agent, "serve=:7000", "say=I am {name}"]`,
-		`[/bin/sh, -c, "/app/agent serve=:7000 'say=I am {name}' poll=http://n3:7000; true"]`, 1)))
-	r, log := runLogged(t, o, "3s", "{during: 1s..2s, stop: n2}")
+		`[/bin/sh, -c, "/app/agent serve=:7000 'say=I am {name}' & /app/agent sleep=1s exit=0"]`, 1)+"restart: always"))
+	r, log := runLogged(t, o, "2s", "")
 	requireVerdict(t, scenarios.Pass, r)
-	require.Zero(t, log.during(1.1, 2, "^n2 got"))
-	require.Positive(t, log.during(2, 3, "^n2 got"))
+	require.Equal(t, 1, log.during(1, 2, "^n1 I am"), "the port is free again")
 }
 
 func testFixedSize(t *testing.T, file func(string) string) {
