@@ -17,8 +17,8 @@ const (
 	dockerManifest, ociIndex = "manifest.json", "index.json"
 
 	maxJSONSize = 16 << 20
-	// maxManifests bounds the walk through nested indexes.
-	maxManifests = 10_000
+	// maxManifests and maxNesting bound the walk through nested indexes.
+	maxManifests, maxNesting = 10_000, 8
 )
 
 // listing is an image as its source describes it.
@@ -119,8 +119,8 @@ func blobName(d v1.Descriptor) string { return path.Join("blobs", d.Digest.Algor
 
 // visit lists the images below an OCI descriptor. It skips artifacts such as attestations.
 func (l *lister) visit(d v1.Descriptor, image listing) error {
-	if l.visited++; l.visited > maxManifests {
-		return fmt.Errorf("%s leads to more than %d manifests", ociIndex, maxManifests)
+	if l.visited++; l.visited > maxManifests || len(image.Manifests) > maxNesting {
+		return fmt.Errorf("%s leads to too many manifests", ociIndex)
 	}
 	image.Manifests = append(slices.Clip(image.Manifests), d.Digest.String())
 	if p := d.Platform; p != nil && !runnable(p.OS, p.Architecture) {
