@@ -7,6 +7,7 @@ import (
 
 	"raftsim/scenarios/draw"
 	"raftsim/scenarios/script"
+	"raftsim/scenarios/subject"
 )
 
 // FuzzAround is a prefix for the name of a scenario. [Load] then returns a generator of variations of that scenario;
@@ -15,7 +16,7 @@ const FuzzAround = "fuzz-around:"
 
 // loadDerived loads a name that refers to another scenario: FuzzAround+NAME, or NAME@KEY=VALUE. It reports false for
 // any other name, and for the name of an existing file.
-func loadDerived(name string) (f File, ok bool, err error) {
+func loadDerived(under *subject.Subject, name string) (f File, ok bool, err error) {
 	inner, around := strings.CutPrefix(name, FuzzAround)
 	var settings []script.Setting
 	if !around {
@@ -27,11 +28,11 @@ func loadDerived(name string) (f File, ok bool, err error) {
 	if _, err := os.Stat(name); err == nil {
 		return File{}, false, nil
 	}
-	base, err := load(inner)
+	base, err := load(under, inner)
 	switch {
 	case err != nil:
 	case around:
-		f, err = base.variations()
+		f, err = base.orCase(under).variations()
 	default:
 		f, err = base.Set(settings...)
 	}
@@ -39,13 +40,13 @@ func loadDerived(name string) (f File, ok bool, err error) {
 }
 
 func (f File) variations() (File, error) {
-	if f.Draw != nil {
+	if f.Draw != nil && f.basic == nil {
 		return File{}, fmt.Errorf("%s is a generator and not a scenario; select a generator with --strategy", f.Path)
 	}
 	all := draw.All(strings.TrimSuffix(FuzzAround, ":"))
 	all.Duration, all.Mutant, all.Subject = f.Scenario.Duration, f.Scenario.Mutant, f.Scenario.Subject
 	return File{
 		Path: FuzzAround + f.Path, Scenario: all, around: &f,
-		Draw: func(seed uint64) *script.Scenario { return draw.Around(f.Scenario, seed, nil, draw.Selection{}) },
+		Draw: func(seed uint64) *script.Scenario { return draw.Around(f.With(seed), seed, nil, draw.Selection{}) },
 	}, nil
 }

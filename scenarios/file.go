@@ -11,8 +11,11 @@ import (
 	"slices"
 	"strings"
 
+	"raftsim/raft"
 	"raftsim/scenarios/draw"
+	"raftsim/scenarios/internal/engine/cases"
 	"raftsim/scenarios/script"
+	"raftsim/scenarios/subject"
 	"raftsim/scenarios/tell"
 )
 
@@ -56,6 +59,10 @@ type File struct {
 	faults    draw.Selection
 	// own is set for a file of the user. A run that cannot check one of its expectations is inconclusive.
 	own bool
+	// sized, if not nil, is Draw for a given cluster size.
+	sized func(seed uint64, nodes int) *script.Scenario
+	// basic is set for one of the five cases, which are written for each subject.
+	basic *cases.Case
 	// around is the scenario that a [FuzzAround] generator varies.
 	around *File
 	// original is set by [File.Set].
@@ -98,24 +105,37 @@ func Shipped() ([]File, error) {
 //
 // The name of a generator may end in a selection of faults: "fuzz:only=partition,pause" or "fuzz:skip=crash".
 // The name of a scenario may start with [FuzzAround], and may end in settings; see [File.Set].
-func Load(name string) (File, error) { return loadSelecting(name) }
+//
+// "cases/election", "cases/leader-failure", "cases/rapid-timeouts", "cases/late-joiner" and "cases/log-inconsistency"
+// generate a scenario for each subject.
+func Load(name string) (File, error) { return LoadFor(nil, name) }
 
-func load(name string) (File, error) {
+// LoadFor is like [Load], for a subject that may fix its cluster. A file may then name nodes by their services, and
+// has the subject's size unless it gives one. A basic built-in scenario that does not fit is replaced by its case.
+func LoadFor(under *subject.Subject, name string) (File, error) {
+	f, err := loadSelecting(under, name)
+	return f.orCase(under), err
+}
+
+func load(under *subject.Subject, name string) (File, error) {
+	if c := cases.At(name); c != nil {
+		return caseFile(c), nil
+	}
 	switch name {
 	case Fuzz:
 		swarm := func(seed uint64) *script.Scenario { return draw.Swarm(seed, 0) }
-		return File{Path: name, Scenario: draw.All(name), Draw: swarm}, nil
+		return File{Path: name, Scenario: draw.All(name), Draw: swarm, sized: draw.Swarm}, nil
 	case FuzzRandom:
-		return File{Path: name, Scenario: draw.All(name), Draw: draw.World}, nil
+		return File{Path: name, Scenario: draw.All(name), Draw: draw.World, sized: draw.WorldOf}, nil
 	case FuzzPriority:
 		return File{Path: name, Scenario: draw.All(name), Draw: draw.Priority}, nil
 	case FuzzAimed:
 		aimed := func(seed uint64) *script.Scenario { return draw.Aimed(seed, 0) }
-		return File{Path: name, Scenario: draw.All(name), Draw: aimed}, nil
+		return File{Path: name, Scenario: draw.All(name), Draw: aimed, sized: draw.Aimed}, nil
 	case FuzzTimeouts:
 		return File{Path: name, Scenario: draw.All(name), Draw: draw.SeededTimeouts}, nil
 	}
-	if f, ok, err := loadDerived(name); ok {
+	if f, ok, err := loadDerived(under, name); ok {
 		return f, err
 	}
 	if f, ok, err := loadSchedule(name); ok {
@@ -129,7 +149,7 @@ func load(name string) (File, error) {
 		return File{}, fmt.Errorf("%s: this is a trace, not a scenario; use raftsim replay or raftsim shrink", name)
 	}
 	if err == nil {
-		f, err := Parse(name, source)
+		f, err := parseFor(under, name, source)
 		f.own = err == nil && f.writtenByUser()
 		return f, err
 	}
@@ -221,6 +241,28 @@ func Parse(name string, source []byte) (File, error) {
 		return File{}, err
 	}
 	return File{Path: name, Scenario: sc, Source: source}, nil
+}
+
+// parseFor is like [Parse], for a subject. If the text depends on the subject's roster, Source is an equivalent text
+// that does not, because traces and workers parse it alone.
+func parseFor(under *subject.Subject, name string, source []byte) (File, error) {
+	cluster := under.Capabilities().Cluster
+	plain, plainErr := Parse(name, source)
+	if cluster.Size == 0 && len(cluster.Services) == 0 {
+		return plain, plainErr
+	}
+	roster := script.Roster{Size: cluster.Size, Services: map[string]raft.NodeID{}}
+	for _, service := range cluster.Services {
+		roster.Services[service.Name] = service.Node
+	}
+	sc, err := roster.Read(name, script.UTF8(source), nil)
+	switch {
+	case err != nil:
+		return File{}, err
+	case plainErr == nil && plain.Scenario.Cluster.Nodes == sc.Cluster.Nodes:
+		return plain, nil
+	}
+	return File{Path: name, Scenario: sc, Source: script.Format(sc)}, nil
 }
 
 // readFile reads a file, but not one without end: a byte more than a scenario may have is

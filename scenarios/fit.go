@@ -22,11 +22,15 @@ func (f File) For(under *subject.Subject, seed uint64) *script.Scenario {
 	if f.around != nil {
 		return draw.Around(f.around.For(under, seed), seed, under, f.faults)
 	}
-	s := f.Scenario
-	if f.Draw != nil {
+	if f.basic != nil {
+		return f.basic.Scenario(under, seed, f.faults)
+	}
+	s, caps := f.Scenario, under.Capabilities()
+	if f.sized != nil && caps.Cluster.Size > 0 {
+		s = f.sized(seed, caps.Cluster.Size)
+	} else if f.Draw != nil {
 		s = f.Draw(seed)
 	}
-	caps := under.Capabilities()
 	if (!caps.Has(capability.Sessions) || caps.Has(capability.Streams)) && !f.generated && f.builtIn() {
 		s = faultmodel.PortableCounts(s)
 	}
@@ -45,6 +49,10 @@ func (f File) For(under *subject.Subject, seed uint64) *script.Scenario {
 func (f File) Skip(under *subject.Subject) string {
 	if under.Capabilities().Has(capability.Internals) {
 		return ""
+	}
+	if size, c := under.Capabilities().Cluster.Size, &f.Scenario.Cluster; size > 0 && f.builtIn() &&
+		(c.Nodes != size || c.Names > size) {
+		return fmt.Sprintf("%s has a fixed size of %d nodes", under.Name, size)
 	}
 	needs := slices.Clone(f.Scenario.Needs)
 	var faults []subject.Fault
@@ -82,12 +90,12 @@ func (f File) builtIn() bool {
 }
 
 // loadSelecting loads a name that may end in a selection of faults, such as "fuzz:skip=crash".
-func loadSelecting(name string) (File, error) {
+func loadSelecting(under *subject.Subject, name string) (File, error) {
 	base, faults, err := faultmodel.CutSuffix(name)
 	if err != nil {
 		return File{}, fmt.Errorf("%s: %w", name, err)
 	}
-	f, err := load(base)
+	f, err := load(under, base)
 	switch {
 	case err != nil:
 		return File{}, err

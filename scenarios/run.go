@@ -96,6 +96,9 @@ func (f File) Run(seed uint64, o Options) Result {
 	if f.own {
 		requireChecks(&res)
 	}
+	if f.basic != nil {
+		checkHappened(&res, f.For(o.Subject, seed), o.Subject)
+	}
 	res.Wall = elapsed()
 	return res
 }

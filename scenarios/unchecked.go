@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"raftsim/internal/failure"
+	"raftsim/scenarios/internal/engine/cases"
 )
 
 // generatedName matches the names that generators give their scenarios, which stay when one is saved to a file.
@@ -14,7 +15,7 @@ var generatedName = regexp.MustCompile(`^(fuzz(-aimed|-around|-priority|-timeout
 // writtenByUser reports whether a file that was read from disk is neither built in nor a saved generated scenario.
 // Those serve every subject, so they expect more than some can show.
 func (f File) writtenByUser() bool {
-	return !f.builtIn() && !generatedName.MatchString(f.Scenario.Name)
+	return !f.builtIn() && !generatedName.MatchString(f.Scenario.Name) && cases.Of(f.Scenario) == nil
 }
 
 // requireChecks makes a pass inconclusive if the run could not check something that the scenario names.

@@ -169,3 +169,9 @@ func (f *Fields) Indexes() []raft.Index {
 	all := []raft.Index{f.Index, f.OtherIndex, f.Commit, f.Applied, f.Last, f.OtherLast}
 	return slices.DeleteFunc(all, func(i raft.Index) bool { return i == 0 })
 }
+
+// Named returns the nodes that the failure names, in order.
+func (f *Fields) Named() []raft.NodeID {
+	all := slices.Concat([]raft.NodeID{f.Node, f.Peer, f.Other}, f.Voters, f.Group, f.Added, f.Removed)
+	return slices.Compact(slices.Sorted(slices.Values(Without(all, []raft.NodeID{raft.None}))))
+}

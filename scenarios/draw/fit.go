@@ -29,7 +29,9 @@ func Fit(s *script.Scenario, seed uint64, under *subject.Subject, faults Selecti
 		return finish(faultmodel.Stretch(f.s, under))
 	}
 	f.fitServer()
-	return finish(limitCrashLoops(faultmodel.Stretch(f.s, under)))
+	f.s = limitCrashLoops(faultmodel.Stretch(f.s, under))
+	f.delayTimeline(under.Capabilities().Cluster.Warmup)
+	return finish(f.s)
 }
 
 // rollsBack reports whether an entry is a disk rollback, which a corpus from an earlier release may contain.
@@ -50,6 +52,9 @@ func (f *fitter) fitCluster() {
 	c := &f.s.Cluster
 	if f.under.Capabilities().Has(capability.Founders) && !f.under.Has(subject.Membership) {
 		c.Nodes = min(c.Nodes, maxReplicas)
+	}
+	if size := f.under.Capabilities().Cluster.Size; size > 0 {
+		f.resize(size)
 	}
 	c.PreVote = c.PreVote && f.under.Has(subject.PreVote)
 	c.CheckQuorum = c.CheckQuorum && f.under.Has(subject.CheckQuorum)

@@ -1,6 +1,7 @@
 package draw
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -23,7 +24,7 @@ const (
 
 // fitServer adapts a scenario to real servers.
 func (f *fitter) fitServer() {
-	f.s.Cluster.Nodes = max(f.s.Cluster.Nodes, minServers)
+	f.s.Cluster.Nodes = cmp.Or(f.under.Capabilities().Cluster.Size, max(f.s.Cluster.Nodes, minServers))
 	// A server restarts to change its timeouts, which would add crashes that were not selected.
 	f.s.Timeline = slices.DeleteFunc(f.s.Timeline, func(e script.Entry) bool {
 		_, retimes := e.Action.(script.SetTimeouts)

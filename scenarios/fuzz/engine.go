@@ -285,6 +285,9 @@ func newStrategy(o *Options) (strategy, error) {
 	if err := o.Faults.Check(o.Run.Subject); err != nil {
 		return nil, err
 	}
+	if size := o.Run.Subject.Capabilities().Cluster.Size; size > 0 && o.Nodes > 0 && o.Nodes != size {
+		return nil, fmt.Errorf("%s has a fixed size of %d nodes; remove --nodes", o.Run.Subject.Name, size)
+	}
 	if o.Shard.Total == 0 {
 		o.Shard = Shard{0, 1}
 	}
@@ -298,7 +301,7 @@ func newStrategy(o *Options) (strategy, error) {
 		return newGuided(o)
 	}
 	if name == Around {
-		f, err := scenarios.Load(scenarios.FuzzAround + o.Scenario + o.Faults.Suffix())
+		f, err := scenarios.LoadFor(o.Run.Subject, scenarios.FuzzAround+o.Scenario+o.Faults.Suffix())
 		return &consecutive{file: f, from: o.From, shard: o.Shard}, err
 	}
 	f, err := fileOf(name)

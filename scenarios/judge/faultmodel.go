@@ -30,7 +30,7 @@ func (r *Run) startup() time.Duration {
 	if r.opts.Subject == nil {
 		return 0
 	}
-	return r.opts.Subject.Timing.Startup
+	return r.opts.Subject.Timing.Startup + r.opts.Subject.Capabilities().Cluster.Warmup
 }
 
 // dependsOnTiming reports whether an expected count assumes timeouts that the subject does not use.

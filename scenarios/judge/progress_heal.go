@@ -106,7 +106,8 @@ func (p *progress) suffices() bool {
 func (p *progress) maxLatency() time.Duration {
 	c := &p.r.scenario.Cluster
 	spread := c.ElectionTimeout.Max - c.ElectionTimeout.Min
-	return min(c.ElectionTimeout.Min-c.Heartbeat-2*play.SyncMax, spread-4*play.SyncMax) / 4
+	cluster := p.r.opts.Subject.Capabilities().Cluster
+	return cluster.FitLatency(min(c.ElectionTimeout.Min-c.Heartbeat-2*play.SyncMax, spread-4*play.SyncMax) / 4)
 }
 
 // link returns a healed link: the scenario's network, within the limits of a healthy one.

@@ -108,6 +108,9 @@ func (p *progress) timely(from, to raft.NodeID) bool {
 	if link.Loss+link.Tail.Chance > maxLoss { // otherwise a late message is no worse than a lost one
 		latency += link.Tail.Delay.Max
 	}
+	if cluster := p.r.opts.Subject.Capabilities().Cluster; cluster.FitLatency(latency) < latency {
+		return false // its RPCs may time out
+	}
 	// A candidate may sync its own vote before it asks for others, so a slow disk counts like latency.
 	spread, announce := t.ElectionMax-t.ElectionMin, latency+max(sync-play.SyncMax, 0)
 	return t.Heartbeat+2*latency+2*sync+run.Timers(from).Late.Max < t.ElectionMin && spread > 0 && spread >= 2*announce

@@ -6,6 +6,7 @@ import (
 
 	"raftsim/internal/failure"
 	"raftsim/raft"
+	"raftsim/scenarios/internal/engine/capability"
 	"raftsim/scenarios/script"
 	"raftsim/scenarios/subject"
 	"raftsim/scenarios/watch"
@@ -117,7 +118,33 @@ func (p *progress) fail(s stall) {
 		f.Duration = r.Now() - r.scenario.Duration
 		f.OtherText = f.Expand("{duration} after the last fault ended, ")
 	}
+	if missing := p.neverWorked(); missing != "" {
+		s.kind, f.OtherText = neverWorked, missing
+	}
 	r.watch.Fail(s.kind, f, f.Voters...)
+}
+
+var neverWorked = failure.Define(failure.Kind{
+	Check: script.Progress, Code: "never-worked", About: failure.Stall,
+	Detail:  "the cluster never worked in this run: {other_text}; at the end, {text}",
+	Summary: "The cluster never worked in this run: {other_text}",
+})
+
+// neverWorked returns what a cluster of programs has not achieved once in the run, or "". Such a run shows a problem
+// with starting up or with the scenario's network, and says nothing about recovery. The other subjects are known to
+// start, so the reason for their stall is the better description.
+func (p *progress) neverWorked() string {
+	r := p.r
+	if !r.opts.Subject.Capabilities().Has(capability.Sandboxed) || r.play.Answered() > 0 || r.watch.Commit > 0 {
+		return ""
+	}
+	if _, led := r.watch.LastLed(); !led && !r.watch.Hidden() {
+		return "no leader was ever elected"
+	}
+	if r.play.Workload().Counts().Started > 0 {
+		return "no request was ever served"
+	}
+	return ""
 }
 
 // stall returns the first part of the rule's outcome that is missing, by the best evidence that the nodes offer.

@@ -46,6 +46,8 @@ type Result struct {
 	Scenario string
 	File     string
 	Seed     uint64
+	// Services names the services of n1, n2 and so on. It is nil unless the subject has such names.
+	Services []string
 	// Reads is the scenario's read mode: "log", "index" or "lease".
 	Reads string
 
@@ -94,6 +96,10 @@ type Result struct {
 
 	// NotExercised lists the faults and workloads that had no effect in this run, one per line.
 	NotExercised []string
+	// Observed names the timeline's awaits whose events occurred.
+	Observed []string
+	// Missed is set if the scenario is one of the five cases, and the run passed without that case taking place.
+	Missed *Unchecked
 	// NotJudged lists the checks skipped because the subject does not support them, with reasons.
 	NotJudged []string
 	// Checked names the checks that the run made, and Unchecked describes those that it could not make.
@@ -202,6 +208,7 @@ func shellQuote(s string) string {
 func (r *Run) result() Result {
 	res := Result{Scenario: r.scenario.Name, File: r.path, Seed: r.seed, Verdict: Pass, History: &checker.History{}}
 	res.Reads = r.scenario.Cluster.Reads.String()
+	res.Services = r.services()
 	found := r.failures()
 	if r.canceled && r.fault == nil && r.watch.Finding() == nil {
 		found = nil // the rest of the run could have other failures, so it must be repeated
@@ -232,6 +239,7 @@ func (r *Run) sumUp(res *Result) {
 	res.Virtual, res.Events, res.Fingerprint = r.Now(), uint64(r.Event()), r.play.World.Fingerprint()
 	res.Measurements, res.Exemptions = r.measure(), r.progress.exemptions
 	res.Assertions = r.play.AssertionSummary()
+	res.Observed = r.play.Observed()
 	res.RPCs, res.Bytes = counters.Messages, counters.Bytes
 	res.History, res.Linearizability = r.play.History(), r.history
 	ops, unknown := res.History.Len()

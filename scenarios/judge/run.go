@@ -176,6 +176,9 @@ func (r *Run) build() error {
 	if _, err := o.Subject.Plays(sc.Subject); sc.Subject != "" && err != nil {
 		return err
 	}
+	if err := r.checkSize(); err != nil {
+		return err
+	}
 	var trace func(*sim.Event)
 	if o.Trace != nil || o.Each != nil || o.Observe != nil || o.StopAtEvent != 0 {
 		trace = r.trace

@@ -53,6 +53,7 @@ func (r *Run) reportCoverage(res *Result) {
 	if host, ok := r.play.World.Resource().(interface{ Warnings() []string }); ok {
 		res.Warnings = host.Warnings()
 	}
+	res.Warnings = append(slices.Clip(res.Warnings), r.latencyWarnings()...)
 	if r.play.Workload().Counts().StaleReads > 0 {
 		res.Exemptions = append(slices.Clip(res.Exemptions), "stale-reads")
 	}

@@ -112,3 +112,14 @@ func (t *timeline) complete(await *entry, id raft.NodeID) {
 	}
 	t.wake()
 }
+
+// Observed returns the names of the awaits whose events have occurred, in timeline order.
+func (p *Play) Observed() (names []string) {
+	for i := range p.timeline.entries {
+		e := &p.timeline.entries[i]
+		if a, ok := e.Action.(script.Await); ok && e.effects > 0 {
+			names = append(names, a.Name)
+		}
+	}
+	return names
+}

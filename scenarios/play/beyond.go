@@ -74,6 +74,9 @@ func (p *Play) Injected() []subject.Fault {
 	var faults []subject.Fault
 	for i := range p.timeline.entries {
 		e := &p.timeline.entries[i]
+		if _, restarts := e.Action.(script.Restart); restarts && p.Scenario.Cluster.Late > 0 {
+			continue // it is a first start, or follows a crash that counts by itself
+		}
 		for _, f := range faultmodel.Faults(e.Action) {
 			// A rollback happens at the end of its window.
 			if e.effects > 0 && (f != subject.FaultRollback || e.phase == done) {

@@ -107,7 +107,7 @@ func New(c Config) (*Play, error) {
 	p.Watch.Attach(p.World)
 	p.timeline.init(p)
 	for _, n := range p.Watch.Nodes() {
-		if int(n.ID) <= c.Scenario.Cluster.Nodes {
+		if int(n.ID) <= c.Scenario.Cluster.Nodes-c.Scenario.Cluster.Late {
 			p.World.AddNode(p.start)
 		} else {
 			p.World.AddAbsent(p.start)

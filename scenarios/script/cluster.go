@@ -11,7 +11,7 @@ var (
 		"snapshot_every", "snapshot_keep", "snapshot_chunk",
 		"max_inflight", "max_inflight_bytes", "max_uncommitted_bytes", "session_ttl", "segment_bytes",
 		"max_append_bytes", "max_entries", "max_apply", "max_reads", "max_sessions", "snapshot_write", "max_appended",
-		"batch_delay", "disk",
+		"batch_delay", "disk", "late",
 	}
 	readsWords = []string{"log", "index", "lease"}
 	diskWords  = []string{"linux", "posix"}
@@ -23,7 +23,7 @@ const normalDrift PPM = 1000
 func (r *reader) cluster(n *node) {
 	c := &r.to.Cluster
 	*c = Cluster{
-		Nodes:           3,
+		Nodes:           cmp.Or(r.roster.Size, 3),
 		ElectionTimeout: DurationRange{150 * time.Millisecond, 300 * time.Millisecond},
 		Heartbeat:       50 * time.Millisecond,
 	}
@@ -41,6 +41,9 @@ func (r *reader) cluster(n *node) {
 		} else {
 			c.Nodes = mostNodes
 		}
+	}
+	if n := f.get("late"); n != nil {
+		c.Late, _ = r.integer(n, 0, c.Nodes-1)
 	}
 	if n := f.get("pre_vote"); n != nil {
 		c.PreVote = r.yes(n)

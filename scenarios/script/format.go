@@ -127,6 +127,7 @@ func (w *writer) cluster(c *Cluster) {
 	add(c.CheckQuorum, "check_quorum: %v", true)
 	add(c.Reads != ReadsLog, "reads: %v", c.Reads)
 	add(c.Lease != 0, "lease: %v", c.Lease)
+	add(c.Late > 0, "late: %d", c.Late)
 	add(c.Reads == ReadsLease, "clock_drift: %v", c.ClockDrift)
 	add(c.SnapshotEvery != 0, "snapshot_every: %d", c.SnapshotEvery)
 	add(c.SnapshotKeep != 0, "snapshot_keep: %d", c.SnapshotKeep)

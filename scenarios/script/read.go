@@ -36,6 +36,11 @@ func Read(name string, src []byte) (*Scenario, error) { return ReadWith(name, sr
 
 // ReadWith is like [Read], but applies settings to the file before it is validated.
 func ReadWith(name string, src []byte, settings []Setting) (*Scenario, error) {
+	return Roster{}.Read(name, src, settings)
+}
+
+// Read is like [ReadWith], for a subject with this roster.
+func (roster Roster) Read(name string, src []byte, settings []Setting) (*Scenario, error) {
 	r := &reports{file: name}
 	r.door(src)
 	if err := r.err(); err != nil {
@@ -52,7 +57,7 @@ func ReadWith(name string, src []byte, settings []Setting) (*Scenario, error) {
 		}
 	}
 	s := &Scenario{}
-	(&reader{reports: r, to: s}).file(root)
+	(&reader{reports: r, to: s, roster: roster}).file(root)
 	if err := r.err(); err != nil {
 		return nil, err
 	}
@@ -118,7 +123,8 @@ func (r *reports) door(src []byte) {
 // reader turns nodes into a scenario.
 type reader struct {
 	*reports
-	to *Scenario
+	to     *Scenario
+	roster Roster
 	// verbs are the actions of the timeline.
 	verbs map[string]bool
 	// joining are the nodes beyond the first that the timeline has join.

@@ -183,6 +183,8 @@ func fileSchema() *jsonschema.Schema {
 func clusterSchema() *jsonschema.Schema {
 	s := object("",
 		property{"nodes", "How many nodes the cluster starts with.", with(whole(1, mostNodes), 3)},
+		property{"late", "How many of them, counted from the last, are configured but stay down until a restart " +
+			"names them.", with(whole(0, mostNodes-1), 0)},
 		property{"election_timeout", "The range of the randomized election timeout. It must exceed heartbeat.",
 			with(times(), "150ms..300ms")},
 		property{"heartbeat", "How often a leader sends heartbeats.", with(aTime(), "50ms")},

@@ -68,6 +68,8 @@ func (r Reads) String() string { return readsWords[r] }
 
 // Cluster is the cluster a run starts with: n1 ... nN.
 type Cluster struct {
+	// Late is the number of members, counted from the last, that stay down until a restart starts them.
+	Late int
 	// PreVote, CheckQuorum and Reads are features of the Raft under test.
 	PreVote     bool
 	CheckQuorum bool

@@ -136,22 +136,22 @@ func (r *reader) oneSelector(n *node) (Selector, bool) {
 		r.on(n, "clients can only be one end of a cut, as in cut: {from: clients, to: leader}")
 		return Selector{}, false
 	}
-	r.on(n, "unknown selector %s; %s", quote(s), insteadOfSelector(s))
+	r.on(n, "unknown selector %s; %s", quote(s), r.insteadOfSelector(s))
 	return Selector{}, false
 }
 
-func insteadOfSelector(s string) string {
-	if near := Nearest(s, selectorWords); near != "" {
+func (r *reader) insteadOfSelector(s string) string {
+	if near := Nearest(s, append(r.serviceNames(), selectorWords...)); near != "" {
 		return "did you mean " + quote(near) + "?"
 	}
 	return "want one of " + selectorForms
 }
 
-// node reads a node's name. isNode is false when s does not look like one.
+// node reads the name of a node or of its service. isNode is false when s does not look like one.
 func (r *reader) node(n *node, s string) (id raft.NodeID, ok, isNode bool) {
 	digits, named := strings.CutPrefix(s, "n")
 	if !named || !decimal(digits) {
-		return 0, false, false
+		return r.service(n, s)
 	}
 	if id, ok = nodeNumber(s); !ok || !r.knows(id) {
 		r.on(n, "there is no node %s; the cluster has %s", quote(s), r.size())

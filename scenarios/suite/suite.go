@@ -8,13 +8,12 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 
 	"raftsim/scenarios"
 	"raftsim/scenarios/internal/engine/capability"
-	"raftsim/scenarios/internal/engine/faultmodel"
+	"raftsim/scenarios/internal/engine/cases"
 	"raftsim/scenarios/internal/engine/triage"
 	"raftsim/scenarios/judge"
 	"raftsim/scenarios/script"
@@ -41,7 +40,7 @@ const (
 // played with 20 of their seeds and yours with all, or with those of the flag -raftsim.seeds; with -short it is 3 of either. A nil subject is
 // the Raft that ships.
 //
-// A real server runs only the five basic built-in scenarios, with 3 seeds each.
+// A real server runs only the five cases, with 3 seeds each. A case that took place in no run is skipped.
 func Run(t *testing.T, under *subject.Subject, folders ...string) {
 	t.Helper()
 	if err := under.Check(); err != nil {
@@ -57,11 +56,18 @@ func Run(t *testing.T, under *subject.Subject, folders ...string) {
 	}
 	known := loadKnown(t)
 	for _, f := range files {
-		if under.Capabilities().Has(capability.Costly) && !slices.Contains(faultmodel.BasicScenarios(), f.Short()) {
-			continue
+		name := f.Short()
+		if under.Capabilities().Has(capability.Costly) {
+			c := cases.Replacing(name)
+			if c == nil {
+				continue
+			}
+			if f, err = scenarios.Load(c.Path()); err != nil {
+				t.Fatal(err)
+			}
 		}
 		count := cmp.Or(f.SeedsFor(under).Len(), usualSeeds)
-		t.Run(f.Short(), func(t *testing.T) { play(t, f, under, known, seedsOf(f, asked, count)) })
+		t.Run(name, func(t *testing.T) { play(t, f, under, known, seedsOf(f, asked, count)) })
 	}
 	own, err := owned(folders)
 	if err != nil {
@@ -69,7 +75,7 @@ func Run(t *testing.T, under *subject.Subject, folders ...string) {
 	}
 	for _, path := range own {
 		t.Run(strings.TrimSuffix(filepath.ToSlash(path), filepath.Ext(path)), func(t *testing.T) {
-			f, err := scenarios.Load(path)
+			f, err := scenarios.LoadFor(under, path)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -174,6 +180,9 @@ func play(t *testing.T, f scenarios.File, under *subject.Subject, known *triage.
 	})
 	for _, u := range summary.Unreached {
 		t.Errorf("%s: no seed reached %q, which the scenario lists under sometimes", u.File.Path, u.State)
+	}
+	if reason := batch.Untested(); reason != "" && !t.Failed() {
+		t.Skip("not tested: " + reason)
 	}
 }
 

@@ -196,7 +196,8 @@ func (p *Replay) WriteReport(w io.Writer, sc *script.Scenario, source []byte, co
 	page := &report.Page{
 		Title: r.Scenario, About: sc.About, Seed: r.Seed, Headline: words.Ending(r.Property, ""),
 		Failed: p.Violated(), Verdict: string(r.Verdict), Line: r.Line(),
-		Passed: p.passedChecks(sc), NotChecked: r.NotJudged, NotExercised: r.NotExercised,
+		Services: r.Services,
+		Passed:   p.passedChecks(sc), NotChecked: r.NotJudged, NotExercised: r.NotExercised,
 		Property: r.Property, Detail: r.Detail, Event: r.Event, Events: r.Events, Virtual: r.Virtual,
 		Operations: r.History.Operations(), Contradicting: p.contradicting(), Source: string(source), Commands: commands,
 	}

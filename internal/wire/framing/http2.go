@@ -42,6 +42,7 @@ type h2Side struct {
 // h2Headers holds the relevant fields of the header block in progress.
 type h2Headers struct {
 	path, contentType, encoding string
+	timeout                     string
 	endsStream                  bool
 }
 
@@ -67,6 +68,8 @@ func (h *h2Headers) add(f hpack.HeaderField) {
 	switch f.Name {
 	case ":path":
 		h.path = f.Value
+	case "grpc-timeout":
+		h.timeout = f.Value
 	case "content-type":
 		h.contentType = f.Value
 	case "grpc-encoding", "content-encoding":
@@ -130,6 +133,7 @@ func (h *h2) headerFragment(dir Direction, id uint32, fragment []byte, last bool
 		path, query, _ := strings.Cut(stream.path, "?")
 		template := record.Record{Protocol: record.HTTP, Method: path, Call: uint64(id), Reply: dir == FromServer}
 		if strings.HasPrefix(s.headers.contentType, "application/grpc") {
+			template.Timeout = parseTimeout(s.headers.timeout)
 			b.decoder = newGRPCBody(h.conn, template, s.headers.encoding)
 		} else {
 			b.decoder = &jsonBody{conn: h.conn, template: template, encoding: s.headers.encoding, query: query}

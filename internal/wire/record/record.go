@@ -2,6 +2,8 @@
 // with package mapping, which must not depend on framing's protocol libraries.
 package record
 
+import "time"
+
 // Protocol names a protocol as the start-up check prints it.
 type Protocol string
 
@@ -29,6 +31,8 @@ type Record struct {
 	// Call identifies the RPC or stream within its connection. It is 0 if the connection is a single stream.
 	Call uint64
 	Body Value
+	// Timeout is how long the caller of a request will wait for the reply, or 0 if the request does not say.
+	Timeout time.Duration
 	// Problem says why the body could not be decoded. The connection's later records are unaffected.
 	Problem string
 	// End is the offset in the sender's byte stream from which the receiver can decode the record.

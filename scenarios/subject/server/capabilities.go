@@ -25,6 +25,7 @@ func declaredOperations(c *serverfile.Client) capability.Capability {
 func (s *server) capabilities() *capability.Set {
 	c := &capability.Set{Have: capability.Native | capability.Sizes | s.found.Operations, MaxVoters: s.Voters}
 	c.Commands = s.plan
+	c.Cluster = s.shape()
 	grant := func(have capability.Capability, condition bool) {
 		if condition {
 			c.Have |= have

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"net/netip"
 	"slices"
+	"time"
 
 	"raftsim/internal/kernel"
 	"raftsim/internal/wire"
@@ -40,6 +41,8 @@ type decoder struct {
 	states [sim.MaxNodes + 1]state
 	// powerless is set while a host without power is being closed. Its peers see no end of its streams.
 	powerless bool
+	// deadlines holds the deadline of each method that carries Raft's messages, if its calls state one.
+	deadlines map[string]time.Duration
 }
 
 type connection struct {
@@ -123,6 +126,9 @@ func (d *decoder) report(out kernel.Stream, records []record.Record, err error) 
 		if err != nil {
 			d.turnOff(link, err)
 			return
+		}
+		if r.Timeout > 0 && len(messages) > 0 {
+			d.noteDeadline(r.Method, r.Timeout)
 		}
 		for _, m := range messages {
 			s.inFlight = append(s.inFlight, span{s.decoded, r.End, m})

@@ -3,6 +3,7 @@ package server
 import (
 	"context"
 	"fmt"
+	"time"
 
 	"raftsim/scenarios/internal/engine/capability"
 	"raftsim/scenarios/internal/hosts/native"
@@ -26,6 +27,8 @@ type findings struct {
 	Landmarks []capability.Landmark
 	// UnknownSettings lists the environment variables that etcd has said it does not know.
 	UnknownSettings []string
+	// Ready is when the cluster first worked, and MaxLatency is [capability.Cluster].MaxLatency.
+	Ready, MaxLatency time.Duration
 	// Summary describes the findings to the user.
 	Summary []string
 	// CutShort is set if the simulation stopped during the measurements. The cause may be a passing shortage on the real

@@ -174,7 +174,7 @@ func (u *startup) diagnose(n *node) error {
 
 // finish completes a check that has passed.
 func (u *startup) finish() error {
-	u.found.Operations = u.trial.Have
+	u.found.Operations, u.found.Ready = u.trial.Have, u.world.Now()
 	u.noteHosts()
 	// Some servers log a role only when they lose another, which takes a fault.
 	if p := u.Log.Follower; p != nil && !u.cluster.matched[raft.Follower] {
@@ -189,6 +189,7 @@ func (u *startup) finish() error {
 		if err := u.rehearse(); err != nil {
 			return err
 		}
+		u.measureLatency()
 	}
 	if u.ctx.Err() != nil {
 		return u.interrupted()

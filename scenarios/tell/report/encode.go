@@ -18,6 +18,7 @@ import (
 // data is what the page's program reads: columns of numbers, each as the difference from the one before where that is shorter.
 // page/model.js reads it.
 type data struct {
+	Services []string `json:"services,omitempty"`
 	// Patterns are sentences with holes for numbers; Numbers has those of all events, then of operations.
 	Patterns []string `json:"patterns"`
 	Numbers  []int64  `json:"numbers"`
@@ -91,7 +92,7 @@ type jsStep struct {
 type jsOperation [5]int
 
 func encode(r *recording.Run, p *Page, told []step) ([]byte, error) {
-	d := data{Failed: p.Failed, Events: p.Events, End: p.Virtual.Microseconds(), Index: p.Index}
+	d := data{Failed: p.Failed, Events: p.Events, End: p.Virtual.Microseconds(), Index: p.Index, Services: p.Services}
 	lastID, lastTime := uint64(0), int64(0)
 	for i := range r.Events {
 		e := &r.Events[i]

@@ -21,6 +21,8 @@ type Page struct {
 	// Title names the run, and About is the scenario's description.
 	Title, About string
 	Seed         uint64
+	// Services names the services of n1, n2 and so on, or is nil.
+	Services []string
 	// Headline states the outcome; a trailing parenthesis is set in smaller type. Failed reports a violation, even an
 	// expected one.
 	Headline string

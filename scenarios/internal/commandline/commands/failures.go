@@ -129,6 +129,10 @@ func (all *failures) printGroup(s Streams, g *fuzz.Group) {
 	if example.Stack != "" {
 		s.Printf("%s\n", indented(indented(triage.ShortStack(example.Stack))))
 	}
+	cluster := s.Subject.Capabilities().Cluster
+	if legend := cluster.Legend(example.Fields.Named()); legend != "" {
+		s.Printf("  %s\n", legend)
+	}
 	if note := mayFollowFrom(example.After); note != "" {
 		s.Printf("  %s\n", note)
 	}

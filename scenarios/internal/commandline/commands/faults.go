@@ -47,7 +47,7 @@ func (f *faultFlags) applicable(s Streams, files []scenarios.File) ([]scenarios.
 		}
 		if suffix := selection.Suffix(); file.Draw != nil && suffix != "" {
 			var err error
-			if file, err = scenarios.Load(file.Path + suffix); err != nil {
+			if file, err = scenarios.LoadFor(s.Subject, file.Path+suffix); err != nil {
 				return nil, nil, err
 			}
 		}

@@ -31,7 +31,7 @@ func (f *fuzzFlags) takeScenario(ctx context.Context, s Streams, args []string, 
 	if reason := skipReason(file, s.Subject, f.faults.selection()); reason != "" {
 		return fmt.Errorf("cannot fuzz %s: %s", file.Path, reason)
 	}
-	if _, err := scenarios.Load(scenarios.FuzzAround + file.Path); err != nil {
+	if _, err := scenarios.LoadFor(s.Subject, scenarios.FuzzAround+file.Path); err != nil {
 		return err
 	}
 	f.strategy, f.scenario = fuzz.Around, &file
@@ -50,7 +50,7 @@ func (f *fuzzFlags) scenarioID() string {
 
 // printVariation prints the variation of the scenario that --seed selects.
 func (f *fuzzFlags) printVariation(s Streams) error {
-	file, err := scenarios.Load(scenarios.FuzzAround + f.scenario.Path + f.faults.selection().Suffix())
+	file, err := scenarios.LoadFor(s.Subject, scenarios.FuzzAround+f.scenario.Path+f.faults.selection().Suffix())
 	if err != nil {
 		return err
 	}

@@ -153,6 +153,8 @@ func (t *Table) junit(s Streams, unreached []scenarios.Unreached) *junitSuite {
 			c.fault(r.worst, &junitFault{Message: message, Text: text})
 		} else if known := r.verdicts[knownFailure]; known > 0 {
 			c.fault(knownFailure, &junitFault{Message: Count(known, "known failure") + " in " + Count(r.runs, "run")})
+		} else if reason := r.untested(); reason != "" {
+			c.Skipped = &junitFault{Message: "not tested: " + reason}
 		}
 		u.Cases = append(u.Cases, c)
 	}

@@ -25,7 +25,7 @@ func load(s Streams, paths []string) ([]scenarios.File, error) {
 	var files []scenarios.File
 	seen := map[string]bool{}
 	bad := false
-	for _, path := range paths {
+	for _, path := range expandCases(paths) {
 		several, ok := loadNamed(s, path)
 		bad = bad || !ok
 		for _, file := range several {
@@ -67,7 +67,7 @@ func (s Streams) plays(path, of string) error {
 func loadNamed(s Streams, path string) ([]scenarios.File, bool) {
 	file, saved, err := loadSaved(path)
 	if !saved {
-		file, err = scenarios.Load(path)
+		file, err = scenarios.LoadFor(s.Subject, path)
 	}
 	if err == nil {
 		return []scenarios.File{file}, true
@@ -116,7 +116,7 @@ func loadFolder(s Streams, path string) (files []scenarios.File, ok bool) {
 		}
 		var file scenarios.File
 		if err == nil {
-			file, err = scenarios.Load(name)
+			file, err = scenarios.LoadFor(s.Subject, name)
 		}
 		if err != nil {
 			sayBadScenario(s, err)

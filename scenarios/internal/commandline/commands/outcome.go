@@ -16,6 +16,7 @@ func printOutcome(s Streams, runs string, virtual time.Duration, n map[scenarios
 		color, label string
 	}{
 		{scenarios.Pass, green, "passed"},
+		{untestedCase, yellow, "passed without testing their case"},
 		{scenarios.Violation, red, "failed"},
 		{knownFailure, yellow, "failed with a known cause"},
 		{scenarios.Inconclusive, yellow, "inconclusive"},

@@ -47,6 +47,8 @@ type Record struct {
 	Warnings []string `json:"warnings,omitempty"`
 	// Assertions holds the outcomes of the assertions that programs reported, and of workload commands.
 	Assertions assertion.Summary `json:"assertions,omitzero"`
+	// Services names the services of n1, n2 and so on, if the subject has such names.
+	Services []string `json:"services,omitempty"`
 	// Site is the location of a panic.
 	Site string `json:"site,omitempty"`
 	// Known marks a run whose failures are all listed in the --known file.
@@ -79,7 +81,8 @@ func (s Streams) NewRecord(r *scenarios.Result, replay string) Record {
 		Replay:      s.forOthers(replay), Subject: subjectName(s.Subject),
 		NotExercised: r.NotExercised, NotChecked: r.NotJudged, Site: triage.Site(r.Stack, r.Fatal),
 		Code: r.Code, Fields: r.Fields, Exemptions: r.Exemptions, Checked: checked, Warnings: r.Warnings,
-		RunJSON: sweep.NewRunJSON(&r.Measurements), Assertions: r.Assertions,
+		Services: r.Services,
+		RunJSON:  sweep.NewRunJSON(&r.Measurements), Assertions: r.Assertions,
 	}
 }
 

@@ -14,7 +14,7 @@ import (
 	"raftsim/scenarios"
 	"raftsim/scenarios/fuzz"
 	"raftsim/scenarios/internal/engine/capability"
-	"raftsim/scenarios/internal/engine/faultmodel"
+	"raftsim/scenarios/internal/engine/cases"
 	"raftsim/scenarios/internal/engine/triage"
 	"raftsim/scenarios/script"
 )
@@ -51,7 +51,8 @@ func runCommand(s Streams) *cobra.Command {
 
 Without arguments or flags, run takes a short tour of the built-in scenarios. A directory selects
 its .yaml and .yml files. Select a built-in scenario by name, such as "leader-failure", or a whole
-group, such as "mit-6.5840".
+group, such as "mit-6.5840". The group "cases" has five scenarios that adapt to any Raft: election,
+leader failure, rapid timeouts, late joiner and log inconsistency. It is the default for a server.
 
 Failures are grouped by cause, rarest first. Each group has one example, with the commands that
 replay and shrink it, and the entry that accepts it in a --known file. Faults that never took
@@ -69,7 +70,7 @@ run, compares the two event by event, and checks nothing else.`,
 		ValidArgsFunction: completeFiles,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if len(args) == 0 && !f.all && s.Subject.Capabilities().Has(capability.Costly) {
-				args = faultmodel.BasicScenarios()
+				args = cases.Paths()
 			}
 			if len(args) == 0 && cmd.Flags().NFlag() == 0 {
 				return tour(cmd.Context(), s, &f)
@@ -207,15 +208,23 @@ func run(ctx context.Context, s Streams, paths []string, f runFlags) error {
 	if !f.json {
 		failed.listSeeds = true
 		failed.print(out)
-		t.Print(out)
+		if t.onlyCases() {
+			t.printCases(out)
+		} else {
+			t.Print(out)
+		}
+		printLegend(out, "", s.Subject.Capabilities().Cluster.Size)
 	}
 	t.PrintUntold(out)
 	sum.Unreached = t.excuseUnreached(out, sum.Unreached)
-	printOutcome(out, p.took(interrupted), t.virtual(), t.verdicts, sum.Interrupted)
+	printOutcome(out, p.took(interrupted), t.virtual(), t.outcomes(), sum.Interrupted)
 	if f.coverage {
 		printCoverage(out, &sum)
 	} else if sum.Runs > 0 {
 		out.Printf("%s; --coverage gives details\n", whatWentWrong(sum.Faults))
+	}
+	if t.onlyCases() && !f.json && !interrupted {
+		t.printNextSteps(out, &f.mutant)
 	}
 	if f.junit.Given {
 		suite := t.junit(s, sum.Unreached)

@@ -9,6 +9,7 @@ import (
 
 	"raftsim/scenarios"
 	"raftsim/scenarios/internal/engine/assertion"
+	"raftsim/scenarios/internal/engine/cases"
 	"raftsim/scenarios/internal/engine/triage"
 )
 
@@ -37,6 +38,8 @@ type row struct {
 	unexercised unexercised
 
 	commitsUnknown bool
+	// basic is set if the row is one of the five cases.
+	basic *caseTally
 }
 
 // tellMost is how many failures of one file are printed; more of them say little.
@@ -55,6 +58,9 @@ func NewTable(files []scenarios.File) *Table {
 			name += " (" + f.Path + ")"
 		}
 		r := &row{name: name, verdicts: map[scenarios.Verdict]uint64{}}
+		if c := cases.At(f.Path); c != nil && f.Draw != nil {
+			r.basic = &caseTally{Case: c}
+		}
 		t.rows = append(t.rows, r)
 		t.index[f.Path] = r
 	}
@@ -74,6 +80,9 @@ func (t *Table) Add(r *scenarios.Result) {
 	w.wall += r.Wall
 	if graver(r.Verdict, w.worst) {
 		w.worst = r.Verdict
+	}
+	if w.basic != nil {
+		w.basic.add(r)
 	}
 	w.unexercised.add(r)
 	t.unchecked.Add(r)
@@ -201,7 +210,9 @@ func ToTheLeft(names []string) func(string) string {
 // PrintUntold prints what the runs did not exercise or check.
 func (t *Table) PrintUntold(s Streams) {
 	for _, r := range t.rows {
-		r.unexercised.print(s, r.name)
+		if !t.onlyCases() { // their lines say what matters
+			r.unexercised.print(s, r.name)
+		}
 	}
 	t.printLacks(s)
 	printUnchecked(s, &t.unchecked)

@@ -113,6 +113,8 @@ type Set struct {
 	Operator *Operator
 	// Activities are the parts of the workload that the subject brings for its own API, if it has one.
 	Activities []Activity
+	// Cluster holds the size, names and pace that the subject fixes.
+	Cluster Cluster
 	// Features reports the optional features of the Raft. The subject fills it in.
 	Features interface{ Has(feature string) bool }
 }

@@ -36,8 +36,19 @@ func OwnTiming(under *subject.Subject) bool {
 
 // Stretch slows a scenario down by the smallest whole factor that gives the subject as many elections as the scenario
 // was written for. Clients slow down too, so the number of operations stays the same. The base network does not: a long
-// election timeout says nothing about how long a node waits for a reply. Stretch does not modify s.
+// election timeout says nothing about how long a node waits for a reply. It is made faster if the subject's RPC
+// deadlines require that. Stretch does not modify s.
 func Stretch(s *script.Scenario, under *subject.Subject) *script.Scenario {
+	s = stretch(s, under)
+	cluster, latency := under.Capabilities().Cluster, s.Network.Latency
+	if limit := cluster.FitLatency(latency.Max); limit < latency.Max {
+		s = new(*s)
+		s.Network.Latency = script.DurationRange{Min: min(latency.Min, limit/2), Max: limit}
+	}
+	return s
+}
+
+func stretch(s *script.Scenario, under *subject.Subject) *script.Scenario {
 	if under.Capabilities().Has(capability.Streams) && !under.Timing.Fixed() {
 		s = slowed(s, min(serverSlowdown, maxDuration/s.Duration))
 	}

@@ -30,6 +30,9 @@ type Batch struct {
 	vacuous    VacuousChecks
 	assertions assertion.Summary
 	groups     []*Group
+	// missed is the reason why a passing run was no instance of its case, and happened is set once one was.
+	missed   string
+	happened bool
 }
 
 // NewBatch returns an empty batch. Its Options are the given ones, changed to continue after known failures. Known may
@@ -53,9 +56,22 @@ func (b *Batch) Add(r scenarios.Result) {
 	b.unchecked.Add(&r)
 	b.vacuous.Add(&r)
 	b.assertions.Add(r.Assertions)
+	if r.Missed != nil {
+		b.missed = r.Missed.Reason
+	} else if r.Verdict == scenarios.Pass {
+		b.happened = true
+	}
 	for _, one := range Failures(&r) {
 		b.addFailure(one)
 	}
+}
+
+// Untested returns the reason why the runs are of a case that took place in none of them, or "".
+func (b *Batch) Untested() string {
+	if b.happened {
+		return ""
+	}
+	return b.missed
 }
 
 func (b *Batch) addFailure(r scenarios.Result) {

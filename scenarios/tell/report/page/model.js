@@ -17,6 +17,7 @@ class Run {
   constructor(d) {
     this.size = d.id.length;
     this.failed = d.failed;
+    this.services = d.services || [];
     this.focus = d.focus;
     this.index = d.index; // of the entry that the violation is about, 0 for none
     this.end = d.end;

@@ -121,6 +121,8 @@ class Names {
       const look = s ? node.look(s) : 'not started', role = make('span', look);
       role.className = 'role ' + (s ? look : 'down');
       lane.append(role);
+      const service = this.run.services[node.id - 1];
+      if (service) lane.append(Object.assign(make('small', service), { className: 'service', title: service }));
       if (!s || s.flags & NO_ROLE) return;
       const end = make('small', `term ${s.term}` + (s.vote ? `, voted for n${s.vote}` : ''));
       lane.append(end);

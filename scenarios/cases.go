@@ -1,0 +1,52 @@
+package scenarios
+
+import (
+	"slices"
+
+	"raftsim/scenarios/draw"
+	"raftsim/scenarios/internal/engine/capability"
+	"raftsim/scenarios/internal/engine/cases"
+	"raftsim/scenarios/judge"
+	"raftsim/scenarios/script"
+	"raftsim/scenarios/subject"
+)
+
+// caseFile returns the generator of one of the five cases.
+func caseFile(c *cases.Case) File {
+	return File{
+		Path: c.Path(), Scenario: draw.All(c.ScenarioName()), basic: c,
+		Draw: func(seed uint64) *script.Scenario { return c.Scenario(nil, seed, draw.Selection{}) },
+	}
+}
+
+// orCase replaces one of the five basic built-in scenarios by its case, if the subject cannot run it as written.
+func (f File) orCase(under *subject.Subject) File {
+	c, caps := cases.Replacing(f.Short()), under.Capabilities()
+	if c == nil || !f.builtIn() || !caps.Has(capability.Native) || caps.Cluster.Size == 0 && f.Skip(under) == "" {
+		return f
+	}
+	f = caseFile(c)
+	f.generated = true
+	return f
+}
+
+// checkHappened records in a passing run of a case whether the case took place.
+func checkHappened(r *Result, sc *script.Scenario, under *subject.Subject) {
+	c := cases.Of(sc)
+	if c == nil || r.Verdict != Pass || r.Property != "" {
+		return
+	}
+	e := &cases.Evidence{
+		Capabilities: under.Capabilities(), Scenario: sc, Observed: r.Observed, Reached: r.States.Has, Commits: r.Commits,
+		Answered: r.Ops - r.OpsUnknown, RolesHidden: r.ElectionsUnknown, Excused: r.Excused(),
+	}
+	for _, fault := range r.Faults {
+		if fault.Fired > 0 {
+			e.Fired = append(e.Fired, fault.Kind)
+		}
+	}
+	if gap := c.Missing(e); gap.Open() {
+		r.Missed = &judge.Unchecked{Check: c.Title, Reason: gap.Reason, Remedy: gap.Remedy}
+		r.NotExercised = append(slices.Clip(r.NotExercised), c.Title+": "+gap.Reason)
+	}
+}

@@ -1,0 +1,57 @@
+package capability
+
+import (
+	"fmt"
+	"strings"
+	"time"
+
+	"raftsim/raft"
+)
+
+// Cluster describes the surroundings that a subject fixes for itself. The zero value fixes nothing.
+type Cluster struct {
+	// Size is the number of nodes, or 0 if a scenario may choose it.
+	Size int
+	// Services lists the names that the subject's own files give to the hosts of its nodes, ordered by node.
+	Services []Service
+	// MaxLatency is the longest one-way latency that the subject's RPC deadlines allow for, or 0 if none is known.
+	MaxLatency time.Duration
+	// Warmup is how much longer than an election the cluster took to start working without faults.
+	Warmup time.Duration
+}
+
+// Service is a named host of a node.
+type Service struct {
+	Name string
+	Node raft.NodeID
+}
+
+// FitLatency returns a latency, lowered to MaxLatency if necessary.
+func (c *Cluster) FitLatency(d time.Duration) time.Duration {
+	if c.MaxLatency > 0 {
+		return min(d, c.MaxLatency)
+	}
+	return d
+}
+
+// Name returns the names of a node's services, joined by "+", or "" if it has none.
+func (c *Cluster) Name(id raft.NodeID) string {
+	var names []string
+	for _, s := range c.Services {
+		if s.Node == id {
+			names = append(names, s.Name)
+		}
+	}
+	return strings.Join(names, "+")
+}
+
+// Legend relates nodes to their services, as in "n1 is db-a, n3 is db-c". It is "" if none of them has a name.
+func (c *Cluster) Legend(nodes []raft.NodeID) string {
+	var parts []string
+	for _, id := range nodes {
+		if name := c.Name(id); name != "" {
+			parts = append(parts, fmt.Sprintf("%v is %s", id, name))
+		}
+	}
+	return strings.Join(parts, ", ")
+}
