@@ -2,7 +2,6 @@ package server
 
 import (
 	"fmt"
-	"maps"
 	"path"
 	"slices"
 	"strings"
@@ -16,9 +15,10 @@ const nodesDir = "/nodes"
 
 // mountViews applies the key views.
 func (h *host) mountViews() {
-	for _, name := range slices.Sorted(maps.Keys(h.spec.Views)) {
-		source, dir := h.server.Layout.View(h.spec, name)
-		h.mountView(name, source, dir)
+	for _, entry := range h.spec.Views {
+		if v, ok := h.server.Layout.View(entry); ok {
+			h.mountView(v.Path, v.Source, v.Dir)
+		}
 	}
 }
 

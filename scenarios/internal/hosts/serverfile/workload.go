@@ -1,13 +1,12 @@
 package serverfile
 
 import (
-	"maps"
 	"path"
 	"reflect"
-	"slices"
 	"strings"
 	"time"
 
+	"raftsim/raft"
 	"raftsim/scenarios/script"
 )
 
@@ -66,24 +65,27 @@ func (v validator) workload(f *File) {
 	w.Idle, f.Services[WorkloadHost] = true, &w.Host
 }
 
-// View returns the host and the directory that an entry of views shows. The host is nil if the entry is invalid.
-func (l *Layout) View(of *Placement, name string) (*Placement, string) {
-	source := of.Views[name]
-	host, dir, _ := strings.Cut(source.Text, ":")
-	if p := l.Named(host); p != nil && p.Node != 0 && path.IsAbs(dir) {
-		return p, path.Clean(dir)
+// View is an entry of the key views: a directory of a node's host that another host sees at Path.
+type View struct {
+	Source    *Placement
+	Dir, Path string
+}
+
+// View parses an entry of views, and reports whether it is valid.
+func (l *Layout) View(entry Text) (View, bool) {
+	parts := strings.Split(entry.Text, ":")
+	if len(parts) != 3 || !path.IsAbs(parts[1]) || !path.IsAbs(parts[2]) {
+		return View{}, false
 	}
-	return nil, ""
+	v := View{l.Named(parts[0]), path.Clean(parts[1]), path.Clean(parts[2])}
+	return v, v.Source != nil && v.Source.Node != raft.None && v.Path != "/"
 }
 
 func (v validator) views(l *Layout) {
 	for _, p := range l.Descriptions() {
-		for _, name := range slices.Sorted(maps.Keys(p.Views)) {
-			at := p.Views[name].Position
-			if !path.IsAbs(name) || path.Clean(name) == "/" {
-				v.errorf(at, "views: %q must be an absolute directory, such as /mnt/n1", name)
-			} else if source, _ := l.View(p, name); source == nil {
-				v.errorf(at, "views: expected a node's host and a directory on its disk, such as n1:/node")
+		for _, entry := range p.Views {
+			if _, ok := l.View(entry); !ok {
+				v.errorf(entry.Position, "expected a node's host, its directory and a path here, such as n1:/node:/mnt/n1")
 			}
 		}
 	}
