@@ -47,6 +47,9 @@ func (*Host) Storage() Config { return Config{} }
 // StoredRoots returns the paths under which the host stores files.
 func (*Host) StoredRoots() []string { return nil }
 
+// CreditRequest allows for the work that a request causes.
+func (*Host) CreditRequest() {}
+
 // Wake runs the timers and threads that are due.
 func (*Host) Wake() {}
 

@@ -66,6 +66,9 @@ func (h *Host) addWork(work int64) {
 	h.work.add(work, h.now, interval)
 }
 
+// CreditRequest is for requests that arrive as packets, which the host cannot tell from other traffic.
+func (h *Host) CreditRequest() { h.creditRequest() }
+
 // creditRequest allows for the work that a request from outside causes, on this host and on its peers.
 func (h *Host) creditRequest() {
 	for _, host := range h.machine.hosts {

@@ -2,20 +2,26 @@ package vfs
 
 import (
 	"maps"
+	"path"
 	"slices"
 
 	"raftsim/internal/drive"
 )
 
-// Source returns a directory on another host's drive, with the drive's current names. The directory is nil while it
-// does not exist.
-type Source func() (drive.View, *drive.File)
+// StoredFile is an entry of a directory on another host's drive. A directory needs no File.
+type StoredFile struct {
+	Mode uint32
+	File *drive.File
+}
 
-// Mirror places a read-only view of a directory on another drive at an absolute path. It shows what a program there
-// would find now, also while that host is down. An open file keeps the contents that it had when it was opened.
+// Source returns the current entries of a directory, given its path relative to the top of a mirror.
+type Source func(dir string) map[string]StoredFile
+
+// Mirror places a read-only view of files on another drive at an absolute path. It shows what a program there would
+// find now, also while that host is down. An open file keeps the contents that it had when it was opened.
 func (f *FS) Mirror(name string, source Source) {
 	m := &mirror{fs: f, source: source, numbers: map[*drive.File]uint64{}}
-	f.Attach(name, m.directory(nil))
+	f.Attach(name, m.directory("."))
 }
 
 type mirror struct {
@@ -25,57 +31,40 @@ type mirror struct {
 	numbers map[*drive.File]uint64
 }
 
-// directory mirrors a stored directory, or the source's own if that is nil. Each search renews its entries.
-func (m *mirror) directory(stored *drive.File) *Inode {
+// directory returns a directory whose every search renews its entries.
+func (m *mirror) directory(at string) *Inode {
 	dir := m.fs.NewInode(ReadOnly, TypeDir|0o755)
-	shown := map[string]*drive.File{}
 	dir.Fill = func() error {
-		view, source := m.source()
-		if stored != nil {
-			source = stored
-		}
-		var entries map[string]*drive.File
-		if source != nil {
-			entries = view.Entries(source)
-		}
+		entries := m.source(at)
 		for _, name := range dir.Known() {
-			if old := dir.Child(name); entries[name] != shown[name] || !old.Is(TypeDir) {
+			if !dir.Child(name).Is(TypeDir) || entries[name].Mode&TypeMask != TypeDir {
 				dir.Put(name, nil)
 			}
 		}
 		for _, name := range slices.Sorted(maps.Keys(entries)) {
-			if dir.Child(name) == nil {
-				dir.Put(name, m.inode(entries[name], view.Mode(entries[name])))
+			switch e := entries[name]; {
+			case dir.Child(name) != nil:
+			case e.Mode&TypeMask == TypeDir:
+				dir.Put(name, m.directory(path.Join(at, name)))
+			case e.Mode&TypeMask == TypeRegular || e.Mode&TypeMask == TypeSymlink: // sockets and pipes do not cross hosts
+				dir.Put(name, m.file(e))
 			}
 		}
-		shown = maps.Clone(entries)
 		return nil
 	}
 	return dir
 }
 
-// inode returns nil for sockets and pipes, which do not work across hosts.
-func (m *mirror) inode(stored *drive.File, mode uint32) *Inode {
-	var n *Inode
-	switch mode & TypeMask {
-	case TypeDir:
-		n = m.directory(stored)
-	case TypeSymlink:
-		n = m.fs.NewInode(ReadOnly, mode)
-		n.Target = stored.Target
-	case TypeRegular:
-		n = m.fs.NewInode(ReadOnly, mode|0o444)
-		if n.setOrigin(stored.Origin); stored.Origin == nil {
-			n.pages.Resize(stored.Size())
-			n.mirrored = stored
-		}
-	default:
-		return nil
+func (m *mirror) file(e StoredFile) *Inode {
+	n := m.fs.NewInode(ReadOnly, e.Mode|0o444)
+	if m.numbers[e.File] == 0 {
+		m.numbers[e.File] = n.Number
 	}
-	if m.numbers[stored] == 0 {
-		m.numbers[stored] = n.Number
+	n.Number, n.ModTime, n.Target = m.numbers[e.File], e.File.ModTime, e.File.Target
+	if n.Is(TypeRegular) {
+		n.pages.Resize(e.File.Size())
+		n.mirrored = e.File
 	}
-	n.Number, n.ModTime = m.numbers[stored], stored.ModTime
 	return n
 }
 

@@ -47,6 +47,7 @@ func (c *cluster) powerOn(s *server, machine *native.Host, spec *serverfile.Plac
 	if err := h.PowerOn(s.programs, h.configure); err != nil {
 		return nil, err
 	}
+	h.mountViews()
 	h.addDaemons()
 	c.record(spec).host = h
 	return h, nil

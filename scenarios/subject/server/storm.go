@@ -52,7 +52,8 @@ func (n *node) checkStorm(from raft.NodeID, m replica.Message) {
 	if p, ok := m.(*kernel.Packet); !ok || len(p.Data) == 0 || len(p.Data) >= stormPacketSize {
 		return
 	}
-	if err := n.traffic[from].add(n.Env.World().Now(), n.cluster.requests, n.options.Timeouts); err != nil {
+	requests := n.cluster.requests + n.ServiceRequests()
+	if err := n.traffic[from].add(n.Env.World().Now(), requests, n.options.Timeouts); err != nil {
 		n.Abort(fmt.Errorf("%v sent %w; it seems to retry in a tight loop, which is too slow to simulate", from, err))
 	}
 }

@@ -82,7 +82,7 @@ func (s *server) runSurvey(ctx context.Context, p *compose.Project, names []stri
 	if v.firstLeader > slowStart {
 		result.Startup = min(rounded(v.firstLeader), 10*time.Minute)
 	}
-	if !p.Sets("client") && v.firstLeader > 0 {
+	if !p.Sets("client") && !p.HasWorkload() && v.firstLeader > 0 {
 		v.findWrite(&result)
 	}
 	if ctx.Err() != nil {
@@ -180,7 +180,7 @@ func (v *survey) settled() bool {
 
 // hasOtherEvidence reports whether a cluster can be checked although its messages are not decoded.
 func (v *survey) hasOtherEvidence() bool {
-	return v.project.HasClient() || v.project.Sets("log") || v.project.Sets("workload")
+	return v.project.HasClient() || v.project.Sets("log") || v.project.HasWorkload()
 }
 
 // recognize returns the containers of each node.

@@ -7,6 +7,8 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
+	"os/exec"
+	"path"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -30,7 +32,7 @@ func (s *server) loadWorkload(name, dir string) error {
 	w := cmp.Or(s.Workload, &serverfile.Workload{})
 	plan := &template.Plan{
 		Parallel: cmp.Or(w.Parallel, defaultParallel), Interval: cmp.Or(w.Interval, defaultInterval),
-		Timeout: cmp.Or(w.Timeout, defaultTimeout), Hosts: s.commandHosts,
+		Timeout: cmp.Or(w.Timeout, defaultTimeout), Hosts: s.commandHosts, AwaitSignal: true,
 	}
 	var err error
 	if w.Directory.Line > 0 {
@@ -38,13 +40,13 @@ func (s *server) loadWorkload(name, dir string) error {
 			return fmt.Errorf("%s:%d: workload.commands: %w", name, w.Directory.Line, err)
 		}
 		plan.AwaitSignal = w.Command != nil
-	} else {
-		plan.Commands, plan.AwaitSignal = s.imageCommands(), true
+	} else if plan.Commands, err = s.imageCommands(); err != nil {
+		return err
 	}
 	if plan.Commands == nil {
 		if s.Workload != nil {
 			return fmt.Errorf("%s:%d: workload needs commands, because no image has a template in %s",
-				name, w.Line, imageTemplates)
+				name, w.Line, template.ImageDir)
 		}
 		return nil
 	}
@@ -151,7 +153,7 @@ func (s *server) localTemplate(dir string) (commands []template.Command, _ error
 			bytes.HasSuffix(line, []byte("\r")) && !bytes.Contains(line, []byte("env ")) {
 			return nil, fmt.Errorf("the #! line of %s ends in CRLF, which Linux cannot run; save it with LF", file)
 		}
-		args, err := s.programs.Resolve([]string{file})
+		args, err := s.commandLine(file)
 		if err != nil {
 			return nil, err
 		}
@@ -163,9 +165,25 @@ func (s *server) localTemplate(dir string) (commands []template.Command, _ error
 	return commands, nil
 }
 
+// commandLine returns the arguments with which the workload's host runs a real file.
+func (s *server) commandLine(file string) ([]string, error) {
+	if s.workloadHost().Root == nil {
+		return s.programs.Resolve([]string{file})
+	}
+	rel, err := filepath.Rel(s.programs.RealPath("."), file)
+	if err != nil || !filepath.IsLocal(rel) {
+		return nil, fmt.Errorf("%s is outside the server file's directory, so a host with an image cannot see it", file)
+	}
+	if _, err := exec.LookPath(file); err != nil {
+		return nil, fmt.Errorf("%s is not an executable file; see chmod +x", file)
+	}
+	s.usesHere = true
+	return []string{path.Join(serverfile.ImageHereDir, filepath.ToSlash(rel))}, s.hashFile(file)
+}
+
 func (s *server) workloadHost() *serverfile.Placement {
-	services := s.Layout.Services
-	return services[slices.IndexFunc(services, func(p *serverfile.Placement) bool { return p.Key == serverfile.WorkloadHost })]
+	i := slices.IndexFunc(s.Layout.Services, func(p *serverfile.Placement) bool { return p.Key == serverfile.WorkloadHost })
+	return s.Layout.Services[i]
 }
 
 func isProgram(file string, info fs.FileInfo) bool {

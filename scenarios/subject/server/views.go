@@ -3,53 +3,43 @@ package server
 import (
 	"fmt"
 	"path"
-	"slices"
-	"strings"
 
-	"raftsim/internal/drive"
+	"raftsim/internal/kernel/vfs"
+	"raftsim/raft"
 	"raftsim/scenarios/internal/hosts/serverfile"
 )
 
-// nodesDir is where workload commands find the data directories of each node's hosts.
+// nodesDir is where workload commands find the stored files of each node's hosts, as /nodes/n1/node and so on.
 const nodesDir = "/nodes"
 
-// mountViews applies the key views.
+// mountViews applies the key views, and fills nodesDir if the host runs workload commands.
 func (h *host) mountViews() {
 	for _, entry := range h.spec.Views {
 		if v, ok := h.server.Layout.View(entry); ok {
-			h.mountView(v.Path, v.Source, v.Dir)
+			h.mountView(v)
+		}
+	}
+	if plan := h.server.plan; plan == nil || !plan.RunsOn(h.spec.Names()[0]) {
+		return
+	}
+	for _, p := range h.placements() {
+		if p.Node != raft.None {
+			h.mountView(serverfile.View{Source: p, Dir: "/", Path: path.Join(nodesDir, p.Name)})
 		}
 	}
 }
 
 // mountView shows a directory of a node's host, which is empty until that host has booted.
-func (h *host) mountView(name string, source *serverfile.Placement, dir string) {
-	h.Kernel.Mirror(name, func() (drive.View, *drive.File) {
-		other := h.cluster.host(source)
+func (h *host) mountView(v serverfile.View) {
+	h.Kernel.Mirror(v.Path, func(dir string) map[string]vfs.StoredFile {
+		other := h.cluster.host(v.Source)
 		if other == nil {
-			return drive.View{}, nil
+			return nil
 		}
-		view, stored, ok := other.Stored(dir)
+		entries, ok := other.Stored(path.Join(v.Dir, dir))
 		if !ok {
-			h.Abort(fmt.Errorf("views: %s is not on the disk of %s; list it under data", dir, source.Name))
+			h.Abort(fmt.Errorf("views: %s is not on the disk of %s; list it under data", v.Dir, v.Source.Name))
 		}
-		return view, stored
+		return entries
 	})
-}
-
-// mountNodes shows the data directories of the hosts that have booted since the last call, as /nodes/n1/node and so on.
-func (h *host) mountNodes() {
-	for _, p := range h.placements() {
-		other := h.cluster.host(p)
-		if other == nil || other.node == nil || h.Kernel.Exists(path.Join(nodesDir, p.Name)) {
-			continue
-		}
-		dirs := other.DataDirs()
-		for _, dir := range dirs {
-			// A view cannot contain another one.
-			if !slices.ContainsFunc(dirs, func(outer string) bool { return strings.HasPrefix(dir, outer+"/") }) {
-				h.mountView(path.Join(nodesDir, p.Name, dir), p, dir)
-			}
-		}
-	}
 }

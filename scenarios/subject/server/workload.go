@@ -36,7 +36,6 @@ func (c commandHosts) Start(command *template.Command, exited func(template.Exit
 	if h == nil || !h.up() || !c.cluster.record(h.spec).started {
 		return nil
 	}
-	h.mountNodes()
 	p := &commandProcess{host: h}
 	line := func(line string) {
 		p.output.Add(line)

@@ -11,6 +11,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"raftsim/internal/image"
+	"raftsim/internal/image/imagetest"
 	"raftsim/raft"
 	"raftsim/scenarios"
 	"raftsim/scenarios/internal/engine/assertion"
@@ -70,11 +72,11 @@ func failureIDs(r scenarios.Result) (ids []string) {
 
 func TestWorkloadCommands(t *testing.T) {
 	file := build(t, "store")
-	with := func(text string, commands map[string]string) scenarios.Options {
+	with := func(t *testing.T, text string, commands map[string]string) scenarios.Options {
 		return open(t, addCommands(t, file(text), commands))
 	}
 	t.Run("faults fall between the first and the last command", func(t *testing.T) {
-		o := with(httpStore+withWorkload, map[string]string{
+		o := with(t, httpStore+withWorkload, map[string]string{
 			"first_a": "sleep 4; always 'first sees no crash' reaches n2; echo $RAFTSIM_NODES > shared",
 			"singleton_driver_a": `sleep 1; always 'the crash happens' eval '! timeout 0.3 bash -c ": < /dev/tcp/n2/7000"'
 				always 'a partition spares the client' reaches n3
@@ -98,7 +100,7 @@ expect: [{always: safety}, {history: linearizable}]
 		require.Equal(t, r.Fingerprint, kit.Play(t, text, o).Fingerprint)
 	})
 	t.Run("a run reports every failure", func(t *testing.T) {
-		o := with(storeHead+withWorkload, map[string]string{
+		o := with(t, storeHead+withWorkload, map[string]string{
 			"singleton_driver_a": "always 'one: #1' false; always two false; always 'one: #1' false; echo boom; exit 7",
 			"finally_a":          "sleep 1000",
 		})
@@ -111,7 +113,7 @@ expect: [{always: safety}, {history: linearizable}]
 		require.Equal(t, scenarios.Pass, expected.Verdict, expected.Line())
 	})
 	t.Run("an eventually command kills the drivers and their children", func(t *testing.T) {
-		o := with(storeHead+withWorkload, map[string]string{
+		o := with(t, storeHead+withWorkload, map[string]string{
 			"parallel_driver_a": "(while sleep 0.5; do echo >> ticks; done) & wait",
 			"eventually_a":      `rm ticks && sleep 1 && always 'nothing else runs' test ! -e ticks`,
 		})
@@ -123,7 +125,7 @@ expect: [{always: safety}, {history: linearizable}]
 	})
 	t.Run("a workload without assertions is flagged", func(t *testing.T) {
 		const alone = "name: store\ncommand: [./store, \"-name={name}\"]\n"
-		r := kit.Play(t, calmRun, with(alone+withWorkload, map[string]string{"serial_driver_a": "reaches n1"}))
+		r := kit.Play(t, calmRun, with(t, alone+withWorkload, map[string]string{"serial_driver_a": "reaches n1"}))
 		require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
 		require.EqualValues(t, 1, r.Assertions.Silent)
 		require.Contains(t, r.NotJudged, "assertion: no program evaluated one")
@@ -132,14 +134,14 @@ expect: [{always: safety}, {history: linearizable}]
 		const signal = `echo '{"antithesis_setup": {"status": "complete"}}' > $ANTITHESIS_SDK_LOCAL_OUTPUT`
 		const text = storeHead + "workload: {commands: tests, command: [tests/helper_start], timeout: 20s}\n"
 		driver := "always 'set up' test -e done"
-		o := with(text, map[string]string{"helper_start": "sleep 9; touch done; " + signal, "singleton_driver_a": driver})
+		o := with(t, text, map[string]string{"helper_start": "sleep 9; touch done; " + signal, "singleton_driver_a": driver})
 		requireAllHeld(t, kit.Play(t, calmRun, o), 2)
-		r := kit.Play(t, calmRun, with(text, map[string]string{"helper_start": "", "singleton_driver_a": driver}))
+		r := kit.Play(t, calmRun, with(t, text, map[string]string{"helper_start": "", "singleton_driver_a": driver}))
 		require.Equal(t, scenarios.Error, r.Verdict)
 		require.Contains(t, r.Detail, "no program has reported setup_complete after 20s")
 	})
 	t.Run("a malformed line is an error", func(t *testing.T) {
-		o := with(storeHead+withWorkload, map[string]string{"anytime_a": "echo ok >> $ANTITHESIS_SDK_LOCAL_OUTPUT"})
+		o := with(t, storeHead+withWorkload, map[string]string{"anytime_a": "echo ok >> $ANTITHESIS_SDK_LOCAL_OUTPUT"})
 		r := kit.Play(t, calmRun, o)
 		require.Equal(t, scenarios.Error, r.Verdict)
 		require.Contains(t, r.Detail, "workload: malformed assertion output")
@@ -150,7 +152,7 @@ command: [tests/helper_server, "-name={name}"]
 log: {leader: 'leader of term (?P<term>\d+)'}
 workload: {commands: tests, views: ["n1:/node/sub:/mnt/one"]}
 `
-		o := with(text, map[string]string{
+		o := with(t, text, map[string]string{
 			"helper_server": `(sleep 3; mkdir -p sub/d; echo a > sub/d/f; sleep 2; echo b >> sub/d/f; mv sub/d sub/e) &
 				exec /app/store "$@"`,
 			"singleton_driver_a": `always empty test -z "$(ls /mnt/one)"
@@ -162,7 +164,7 @@ workload: {commands: tests, views: ["n1:/node/sub:/mnt/one"]}
 	})
 	t.Run("a server asserts, and a power failure loses nothing", func(t *testing.T) {
 		text := strings.Replace(httpStore, "./store", "tests/helper_server", 1)
-		o := with(text, map[string]string{
+		o := with(t, text, map[string]string{
 			"helper_server": `always 'first boot' test ! -e journal; rm $ANTITHESIS_SDK_LOCAL_OUTPUT
 				always 'recreated' true; exec /app/store "$@"`,
 		})
@@ -230,4 +232,38 @@ expect: [{always: safety}]
 	requireAllHeld(t, run(program), 3)
 	broken := run(strings.Replace(program, "    if got:", "    if True:", 1))
 	kit.RequireViolation(t, broken, script.Assertion, "one holder at a time")
+}
+
+func TestTemplatesInComposeImages(t *testing.T) {
+	nativetest.Require(t)
+	binary := filepath.Join(t.TempDir(), "store")
+	nativetest.Go(t, "build", "-o", binary, "./testdata/store")
+	const dir, script = "opt/antithesis/test/v1/main/", "#!/bin/bash\n"
+	shell := strings.TrimPrefix(prelude, script)
+	base := imagetest.Tar(t, imagetest.Programs(t, "bash", "sleep")...)
+	storeLayer := imagetest.Tar(t, imagetest.Copy(t, "store", binary), imagetest.Dir("data"),
+		imagetest.File(dir+"anytime_on_node", script+shell+"always 'runs in the node' test -e /store"))
+	testLayer := imagetest.Tar(t,
+		imagetest.File("start", script+`sleep 2; echo '{"antithesis_setup": {"status": "complete"}}' >> `+
+			"$ANTITHESIS_OUTPUT_DIR/sdk.jsonl; exec sleep 1000"),
+		imagetest.File(dir+"singleton_driver_a", script+shell+"sleep 5; always 'has the environment' reaches $TARGET"),
+		imagetest.File(dir+"finally_a", script+shell+"always 'sees the volume' test -f /seen/journal -a -f /nodes/b/data/journal"),
+		imagetest.File(dir+"helper_a", script), imagetest.File(dir+"check", script))
+	t.Setenv(image.SourcesVariable, imagetest.Save(t,
+		imagetest.Image{Tags: []string{"store:latest"}, Layers: [][]byte{base, storeLayer}},
+		imagetest.Image{Tags: []string{"tests:latest"}, Layers: [][]byte{base, testLayer}}))
+	t.Setenv("XDG_CACHE_HOME", t.TempDir())
+	file := filepath.Join(t.TempDir(), "compose.yaml")
+	require.NoError(t, os.WriteFile(file, []byte(`services:
+  a: {image: store, command: [/store, -name=n1], working_dir: /data, volumes: ["one:/data"]}
+  b: {image: store, command: [/store, -name=n2], working_dir: /data}
+  c: {image: store, command: [/store, -name=n3], working_dir: /data}
+  tests: {image: tests, command: [/start], environment: {TARGET: b}, volumes: ["one:/seen"]}
+volumes: {one: {}}
+x-raftsim: {nodes: [a, b, c], client: none, log: {leader: 'leader of term (?P<term>\d+)'}}
+`), 0o600))
+	under, notes, err := server.OpenContext(t.Context(), file)
+	require.NoError(t, err)
+	require.Contains(t, notes, "workload: /"+dir+"check is not run, because its name has no known prefix")
+	requireAllHeld(t, kit.Play(t, calmRun, scenarios.Options{Subject: under}), 6)
 }

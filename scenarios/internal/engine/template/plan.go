@@ -33,6 +33,9 @@ const (
 	Finally Kind = "finally_"
 )
 
+// ImageDir is the directory of a container image that holds its templates.
+const ImageDir = "/opt/antithesis/test/v1"
+
 // HelperPrefix marks the files of a template that are not commands.
 const HelperPrefix = "helper_"
 
@@ -103,6 +106,11 @@ func (p *Plan) Title(c *Command) string {
 		return c.Name
 	}
 	return c.Template + "/" + c.Name
+}
+
+// RunsOn reports whether a host has commands.
+func (p *Plan) RunsOn(host string) bool {
+	return slices.ContainsFunc(p.Commands, func(c Command) bool { return c.Host == host })
 }
 
 func (p *Plan) find(template string, kinds ...Kind) (found []*Command) {

@@ -128,18 +128,22 @@ func (p *Project) subnet() string {
 	return ""
 }
 
+func (p *Project) volume(v types.ServiceVolumeConfig, h mapping) {
+	target := path.Join("/", v.Target)
+	_, err := os.Stat(v.Source)
+	switch {
+	case v.Type == types.VolumeTypeTmpfs:
+		set(h, "tmpfs", []string{target})
+	case v.Type == types.VolumeTypeVolume || errors.Is(err, fs.ErrNotExist): // Docker creates an empty directory
+		set(h, "data", []string{target})
+	default:
+		set(h, "mounts", []string{p.mount(v.Source, target, v.ReadOnly)})
+	}
+}
+
 func (p *Project) storage(c container, h mapping) {
 	for _, v := range p.volumesOf(c.ServiceConfig) {
-		target := path.Join("/", v.Target)
-		_, err := os.Stat(v.Source)
-		switch {
-		case v.Type == types.VolumeTypeTmpfs:
-			set(h, "tmpfs", []string{target})
-		case v.Type == types.VolumeTypeVolume || errors.Is(err, fs.ErrNotExist): // Docker creates an empty directory
-			set(h, "data", []string{target})
-		default:
-			set(h, "mounts", []string{p.mount(v.Source, target, v.ReadOnly)})
-		}
+		p.volume(v, h)
 	}
 	for _, entry := range c.Tmpfs {
 		target, _, _ := strings.Cut(entry, ":")

@@ -177,7 +177,7 @@ func (c *keyChecker) sharing(s *types.ServiceConfig, key string, v types.Service
 		writes := slices.ContainsFunc(c.volumesOf(other), func(w types.ServiceVolumeConfig) bool {
 			return v.Source != "" && w.Source == v.Source && !w.ReadOnly
 		})
-		note := "each service has its own copy of the volume " + c.relative(v.Source)
+		note := c.copiesNote(v)
 		switch {
 		case !writes || other.Name == s.Name && s.GetScale() == 1:
 		case s.DependsOn[other.Name].Condition == types.ServiceConditionCompletedSuccessfully:

@@ -130,6 +130,7 @@ func (p *Project) translate(plan Plan) (file mapping, origins map[string]string)
 	for _, name := range slices.Clone(rest) {
 		h := host(name, "services", name)
 		delete(h, "service")
+		p.addViews(p.container(name), h, slices.Concat(plan.Nodes...))
 		services[name] = h
 	}
 	file = mapping{"name": p.subjectName(), "size": len(plan.Nodes), "nodes": nodes}
@@ -159,7 +160,7 @@ func (p *Project) subjectName() string {
 
 // appends reports whether a node's list extends the one at the top level, instead of replacing it.
 func appends(key string) bool {
-	return slices.Contains([]string{"args", "aliases", "ports", "data", "tmpfs", "files", "mounts"}, key)
+	return slices.Contains([]string{"args", "aliases", "ports", "data", "tmpfs", "files", "mounts", "views"}, key)
 }
 
 // yield removes the settings of the nodes that would hide those at the top level of x-raftsim.

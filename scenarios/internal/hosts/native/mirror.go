@@ -1,37 +1,48 @@
 package native
 
 import (
+	"maps"
+	"slices"
 	"strings"
 
-	"raftsim/internal/drive"
-	"raftsim/internal/kernel"
+	"raftsim/internal/kernel/vfs"
 	"raftsim/sim"
 )
 
 // EnvOf returns the environment of the first node, which must have booted. It gives access to [Env].Shared.
 func EnvOf(w *sim.World) Env { return w.Resource().(*simulation).hosts[1].Env }
 
-// DataDirs returns the directories of a node's host that are on its disk.
-func (h *Host) DataDirs() []string { return append([]string{kernel.DataDir}, h.dataDirs...) }
-
-// Stored returns the directory at a path of a node's host, which may be down. The directory is nil if it does not
-// exist now. ok is false if the path is not on the disk at all.
-func (h *Host) Stored(name string) (view drive.View, dir *drive.File, ok bool) {
-	root := ""
+// Stored lists the part of a directory that is on the disk of a node's host, which may be down. It reports false if
+// nothing in or below that directory can be on the disk.
+func (h *Host) Stored(name string) (entries map[string]vfs.StoredFile, ok bool) {
+	name = strings.TrimSuffix(name, "/") + "/"
+	root, below := "", []string(nil)
 	for _, candidate := range h.Kernel.StoredRoots() {
-		if strings.HasPrefix(name+"/", strings.TrimSuffix(candidate, "/")+"/") && len(candidate) > len(root) {
-			root = candidate
+		if prefix := strings.TrimSuffix(candidate, "/") + "/"; strings.HasPrefix(name, prefix) {
+			root = max(root, candidate) // the longer of two prefixes
+		} else if rest, ok := strings.CutPrefix(candidate, name); ok {
+			child, _, _ := strings.Cut(rest, "/")
+			below = append(below, child)
 		}
 	}
-	if root == "" {
-		return view, nil, false
-	}
-	view = h.Env.Drive().View()
-	dir = view.Root(h.diskPrefix() + root)
-	for part := range strings.SplitSeq(name[len(root):], "/") {
-		if part != "" && dir != nil {
-			dir = view.Entries(dir)[part]
+	entries = map[string]vfs.StoredFile{}
+	if root != "" {
+		view := h.Env.Drive().View()
+		dir := view.Root(h.diskPrefix() + root)
+		for part := range strings.SplitSeq(name[len(root):], "/") {
+			if part != "" && dir != nil {
+				dir = view.Entries(dir)[part]
+			}
+		}
+		if dir != nil {
+			files := view.Entries(dir)
+			for _, child := range slices.Sorted(maps.Keys(files)) {
+				entries[child] = vfs.StoredFile{Mode: view.Mode(files[child]), File: files[child]}
+			}
 		}
 	}
-	return view, dir, true
+	for _, child := range below {
+		entries[child] = vfs.StoredFile{Mode: vfs.TypeDir}
+	}
+	return entries, root != "" || below != nil
 }

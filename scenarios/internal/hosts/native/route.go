@@ -25,6 +25,9 @@ func (h *Host) NewService(name string) *Host {
 // IsService reports whether the host belongs to no node.
 func (h *Host) IsService() bool { return h.ID == raft.None }
 
+// ServiceRequests counts the packets with data that the services of the simulation have sent to its nodes.
+func (h *Host) ServiceRequests() int64 { return h.simulation.serviceRequests }
+
 // Unreachable lists the first addresses that the host has sent to, although no host of the simulation has them.
 func (h *Host) Unreachable() []netip.AddrPort { return slices.Clone(h.unreachable) }
 
@@ -86,6 +89,10 @@ func (h *Host) carry(p *kernel.Packet, number int, to raft.NodeID, receiver func
 			case r.IsService():
 				r.group.deliver(p)
 			default:
+				if len(p.Data) > 0 { // most likely a request, which accounts for the work that follows
+					h.simulation.serviceRequests++
+					r.Kernel.CreditRequest()
+				}
 				r.group.post(p)
 			}
 		})

@@ -38,6 +38,8 @@ type simulation struct {
 	// hosts holds the latest boot of each node's main host.
 	hosts    map[raft.NodeID]*Host
 	services []*Host
+	// serviceRequests counts the packets with data that services have sent to nodes.
+	serviceRequests int64
 	// warnings holds those of each node's boots, and under [raft.None] those of the services.
 	warnings   map[raft.NodeID][]string
 	assertions assertion.Ledger

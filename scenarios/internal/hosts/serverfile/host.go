@@ -49,10 +49,10 @@ type Host struct {
 	// Root is the opened Image; see [Host.UseImage].
 	Root *image.Image
 
-	Data  []Template      `key:"data" merge:"append" doc:"Directories besides {dir} that are on the disk."`
-	Tmpfs []Template      `key:"tmpfs" merge:"append" doc:"Writable directories that are empty at each boot."`
-	Files []Generated     `key:"files" merge:"append" doc:"Configuration files to generate."`
-	Views []Text `key:"views" merge:"append" doc:"Read-only views of the data of nodes, such as n1:/node:/mnt/n1."`
+	Data  []Template  `key:"data" merge:"append" doc:"Directories besides {dir} that are on the disk."`
+	Tmpfs []Template  `key:"tmpfs" merge:"append" doc:"Writable directories that are empty at each boot."`
+	Files []Generated `key:"files" merge:"append" doc:"Configuration files to generate."`
+	Views []Text      `key:"views" merge:"append" doc:"Read-only views of the data of nodes, such as n1:/node:/mnt/n1."`
 
 	DependsOn   map[string]Text `key:"depends_on" doc:"Hosts to wait for, each with started, healthy or completed."`
 	Healthcheck *Healthcheck    `key:"healthcheck" doc:"How to tell that the host is healthy."`
