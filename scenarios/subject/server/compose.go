@@ -13,6 +13,7 @@ import (
 
 	"raftsim/internal/image"
 	"raftsim/internal/wire/framing"
+	"raftsim/raft"
 	"raftsim/scenarios/internal/hosts/compose"
 	"raftsim/scenarios/internal/hosts/native"
 	"raftsim/scenarios/internal/hosts/runcache"
@@ -158,8 +159,11 @@ func (d *derivation) serverFile() ([]byte, error) {
 }
 
 func (d *derivation) load(ctx context.Context, text []byte) (*server, error) {
-	s, err := loadText(ctx, d.project.Path(), text, d.project.Dir(), nil)
-	return s, d.project.Relocate(err)
+	file, name, err := d.project.Parse(text)
+	if err != nil {
+		return nil, err
+	}
+	return prepare(ctx, name, file, text, d.project.Dir(), nil)
 }
 
 func (d *derivation) open(ctx context.Context) (*subject.Subject, []string, error) {
@@ -197,7 +201,11 @@ func (d *derivation) distantProtos() []any {
 func (d *derivation) summary() []string {
 	var nodes []string
 	for i, containers := range d.found.Nodes {
-		nodes = append(nodes, fmt.Sprintf("%s (n%d)", strings.Join(containers, " + "), i+1))
+		name, id := strings.Join(containers, " + "), raft.NodeID(i+1).String()
+		if name != id {
+			name += " (" + id + ")"
+		}
+		nodes = append(nodes, name)
 	}
 	lines := []string{"nodes: " + strings.Join(nodes, ", ")}
 	members := slices.Concat(d.found.Nodes...)
@@ -205,7 +213,7 @@ func (d *derivation) summary() []string {
 	if len(others) > 0 {
 		lines = append(lines, "other services, which are not crashed: "+strings.Join(others, ", "))
 	}
-	if !d.project.Sets("client") && !d.project.Sets("workload") {
+	if !d.project.Sets("client") && !d.project.HasWorkload() {
 		lines = append(lines, d.found.describeClient())
 	}
 	return slices.Concat(lines, d.project.Notes, d.found.Notes)

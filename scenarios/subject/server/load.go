@@ -22,16 +22,19 @@ func load(ctx context.Context, name string, args []string) (*server, error) {
 	if err != nil {
 		return nil, err
 	}
-	return loadText(ctx, name, src, dir, args)
-}
-
-// loadText is like load for a server file that has been read or generated. name appears in errors, and the paths in
-// from start at its directory. All other relative paths start at dir, which may be empty.
-func loadText(ctx context.Context, name string, src []byte, dir string, args []string) (_ *server, err error) {
-	s := &server{args: slices.Clone(args)}
-	if s.File, err = serverfile.Parse(name, src); err != nil {
+	file, err := serverfile.Parse(name, src)
+	if err != nil {
 		return nil, err
 	}
+	return prepare(ctx, name, file, src, dir, args)
+}
+
+// prepare locates the programs and images of a server file, whose text is src. name appears in errors. Relative paths
+// start at dir, which may be empty.
+func prepare(
+	ctx context.Context, name string, file *serverfile.File, src []byte, dir string, args []string,
+) (_ *server, err error) {
+	s := &server{File: file, args: slices.Clone(args)}
 	if _, err := native.Probe(); err != nil {
 		return nil, err
 	}

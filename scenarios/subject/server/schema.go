@@ -3,7 +3,6 @@ package server
 import (
 	"errors"
 	"fmt"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"strings"
@@ -60,7 +59,8 @@ func (s *server) addProto(path string) error {
 	return err
 }
 
-// discoverSchema adds the descriptors in the program, which cannot be out of date, and then those of nearby files.
+// discoverSchema adds the descriptors in the programs and images, which cannot be out of date, and then those of
+// nearby files.
 func (s *server) discoverSchema(dir string) error {
 	if program := s.programs.Main(); program != "" {
 		embedded, err := framing.LoadBinary(program)
@@ -69,15 +69,20 @@ func (s *server) discoverSchema(dir string) error {
 		}
 		s.schema = s.schema.Merge(embedded)
 	}
-	if s.Wire.Proto != nil {
-		return nil
+	if err := s.discoverInImages(); err != nil || s.Wire.Proto != nil {
+		return err
 	}
 	for _, path := range findProtos(dir) {
-		if err := s.addProto(path); err != nil && s.protoProblem == nil {
-			s.protoProblem = err // it matters only if a method stays unknown
-		}
+		s.addDiscovered(path)
 	}
 	return nil
+}
+
+// addDiscovered adds a .proto file that the server file does not name.
+func (s *server) addDiscovered(path string) {
+	if err := s.addProto(path); err != nil && s.protoProblem == nil {
+		s.protoProblem = err // it matters only if a method stays unknown
+	}
 }
 
 // findProtos returns the .proto files in and below a directory, the nearest first.
@@ -92,7 +97,7 @@ func findProtos(root string) []string {
 				continue
 			}
 			for _, e := range entries {
-				if path := filepath.Join(dir, e.Name()); isSourceDir(e) {
+				if path := filepath.Join(dir, e.Name()); e.IsDir() && isSourceName(e.Name()) {
 					next = append(next, path)
 				} else if filepath.Ext(path) == ".proto" && e.Type().IsRegular() && len(found) < maxProtoFiles {
 					found = append(found, path)
@@ -104,11 +109,11 @@ func findProtos(root string) []string {
 	return found
 }
 
-// isSourceDir reports whether an entry is a directory that may hold the project's own files.
-func isSourceDir(e fs.DirEntry) bool {
-	switch e.Name() {
+// isSourceName reports whether a directory with this name may hold the project's own files.
+func isSourceName(name string) bool {
+	switch name {
 	case "node_modules", "vendor", "third_party", "venv", "site-packages", "target", "build":
 		return false
 	}
-	return e.IsDir() && !strings.HasPrefix(e.Name(), ".")
+	return !strings.HasPrefix(name, ".")
 }

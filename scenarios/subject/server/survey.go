@@ -23,8 +23,9 @@ const (
 	// surveyQuiet passes without a new link before the survey ends, and surveyPatience if a listening container is
 	// still unaccounted for.
 	surveyQuiet, surveyPatience = time.Second, 15 * time.Second
-	// slowStart is the time to the first leader from which the server file gets the key startup.
-	slowStart = 5 * time.Second
+	// slowStart is the time to the first leader beyond which the start-up check needs the key startup. That key makes
+	// every scenario longer.
+	slowStart = 30 * time.Second
 )
 
 // survey is a fault-free run of a compose project in which every container is a node of its own. It shows which of them
@@ -70,7 +71,7 @@ func (s *server) runSurvey(ctx context.Context, p *compose.Project, names []stri
 	v.decoder.observer, v.decoder.opened, v.decoder.lenient = v, v.opened, true
 	for !v.settled() {
 		if !v.runFor(startupPoll) {
-			return surveyResult{}, v.failure()
+			return surveyResult{}, v.stopped()
 		}
 	}
 	var result surveyResult
@@ -80,7 +81,7 @@ func (s *server) runSurvey(ctx context.Context, p *compose.Project, names []stri
 	}
 	result.Notes = v.describe(result.Nodes)
 	if v.firstLeader > slowStart {
-		result.Startup = min(rounded(v.firstLeader), 10*time.Minute)
+		result.Startup = min(rounded(v.firstLeader-slowStart+time.Second), 10*time.Minute)
 	}
 	if !p.Sets("client") && !p.HasWorkload() && v.firstLeader > 0 {
 		v.findWrite(&result)
@@ -241,7 +242,8 @@ func (v *survey) explainSilence(n *node) error {
 		return fmt.Errorf("%w, after system calls that raftsim does not support: %s",
 			r.lastExit, strings.Join(n.Kernel.Unsupported(), ", "))
 	case r.lastExit != nil:
-		return fmt.Errorf("%w; check its command and environment, as with docker compose up %s", r.lastExit, n.spec.Name)
+		return fmt.Errorf("%w; check its command and environment, as with docker compose up %s", r.lastExit,
+			v.project.ServiceOf(n.spec.Name))
 	}
 	return fmt.Errorf("%s listens on no TCP port after %v; check its command and environment (UDP is not simulated)",
 		n.spec.Name, v.world.Now().Round(time.Second))
@@ -287,6 +289,17 @@ func (v *survey) explainNoRaft() error {
 			"; otherwise, " + advice
 	}
 	return fmt.Errorf("%w within %v: %s\n%s", compose.ErrNoRaft, v.world.Now().Round(time.Second), reason, advice)
+}
+
+// stopped returns the error of a survey that has ended early. The numbers of its nodes mean nothing to the user.
+func (v *survey) stopped() error {
+	f := v.world.Failure()
+	if f == nil || v.cluster == nil || f.Node == raft.None || errors.Unwrap(f.Err) == nil {
+		return v.failure()
+	}
+	name := v.names[f.Node-1]
+	advice := "if the cluster works without it, add --skip-services " + v.project.ServiceOf(name)
+	return v.fail(fmt.Errorf("%s: %w\n%s", name, errors.Unwrap(f.Err), advice), v.nodeCalled(name))
 }
 
 // fail returns the error of the survey, with the last output of a container unless that is nil.

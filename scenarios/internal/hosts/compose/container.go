@@ -48,6 +48,9 @@ func (p *Project) container(name string) container {
 	return p.containers()[slices.Index(p.Containers(), name)]
 }
 
+// ServiceOf returns the service of a container.
+func (p *Project) ServiceOf(name string) string { return p.container(name).Name }
+
 // IsJob reports whether another service waits for the container to complete.
 func (p *Project) IsJob(name string) bool {
 	service := p.container(name).Name

@@ -142,6 +142,9 @@ func (p *Project) volume(v types.ServiceVolumeConfig, h mapping) {
 }
 
 func (p *Project) storage(c container, h mapping) {
+	if c.ReadOnly {
+		h["read_only"] = true
+	}
 	for _, v := range p.volumesOf(c.ServiceConfig) {
 		p.volume(v, h)
 	}
@@ -191,19 +194,23 @@ func (p *Project) lifecycle(c container, h mapping) {
 		}
 	}
 	set(h, "depends_on", dependencies)
-	// Docker acts on a container's health only if another waits for it.
-	if slices.ContainsFunc(p.services(), func(s *types.ServiceConfig) bool {
-		return s.DependsOn[c.Name].Condition == types.ServiceConditionHealthy
-	}) {
+	if p.awaitsHealth(c.Name) {
 		set(h, "healthcheck", p.healthcheck(c))
 	}
 	if policy := restartPolicy(c); policy != types.RestartPolicyNo {
 		set(h, "restart", policy)
 	}
-	set(h, "stop_signal", cmp.Or(c.StopSignal, p.images[c.Name].Config.StopSignal))
+	set(h, "stop_signal", c.StopSignal)
 	if c.StopGracePeriod != nil {
 		h["stop_grace_period"] = c.StopGracePeriod.String()
 	}
+}
+
+// awaitsHealth reports whether a service waits for the named one to be healthy. Docker acts on health in no other way.
+func (p *Project) awaitsHealth(name string) bool {
+	return slices.ContainsFunc(p.services(), func(s *types.ServiceConfig) bool {
+		return s.DependsOn[name].Condition == types.ServiceConditionHealthy
+	})
 }
 
 func conditions() map[string]string {

@@ -14,6 +14,7 @@ import (
 	"github.com/compose-spec/compose-go/v2/types"
 
 	"raftsim/internal/image"
+	"raftsim/scenarios/script"
 )
 
 // OpenImages finds the image of every service. It pulls and builds nothing: the error gives the command that does.
@@ -33,6 +34,9 @@ func (p *Project) OpenImages(ctx context.Context, options image.Options) error {
 		}
 		switch {
 		case p.images[s.Name] != nil:
+			if err := p.checkImage(s); err != nil {
+				return err
+			}
 		case errors.Is(err, image.ErrNotFound):
 			missing = append(missing, s)
 		case errors.Is(err, image.ErrNoDaemon):
@@ -47,8 +51,19 @@ func (p *Project) OpenImages(ctx context.Context, options image.Options) error {
 	return nil
 }
 
-// Image returns the image of a container, once [Project.OpenImages] has succeeded.
-func (p *Project) Image(name string) *image.Image { return p.images[p.container(name).Name] }
+// checkImage checks that a service and its image together say what to run, and how to tell that it is healthy.
+func (p *Project) checkImage(s *types.ServiceConfig) error {
+	path := []string{"services", s.Name}
+	if len(p.images[s.Name].Command(s.Entrypoint, s.Command)) == 0 && !p.Sets("command") &&
+		!has(s.Extensions[extensionKey], []string{"command"}) {
+		return script.Errors{p.errorf(path, "neither %s nor its image has a command; add the key command", s.Name)}
+	}
+	if p.awaitsHealth(s.Name) && p.healthcheck(container{ServiceConfig: s}) == nil {
+		return script.Errors{p.errorf(path, "a service waits for %s to be healthy, but neither it nor its image "+
+			"has a healthcheck; add one", s.Name)}
+	}
+	return nil
+}
 
 // Close releases the images.
 func (p *Project) Close() error {
@@ -74,11 +89,11 @@ func (p *Project) imageNames(s *types.ServiceConfig) []string {
 
 // missingImages returns one error for all services without an image.
 func (p *Project) missingImages(services []*types.ServiceConfig, sources []string) error {
-	var names, pulled, pulledServices []string
+	var names, pulled, skipped []string
 	built := false
 	for _, s := range services {
 		name := p.imageNames(s)[0]
-		if !slices.Contains(names, name) {
+		if skipped = append(skipped, s.Name); !slices.Contains(names, name) {
 			names = append(names, name)
 		}
 		if slices.ContainsFunc(p.services(), func(o *types.ServiceConfig) bool {
@@ -87,7 +102,7 @@ func (p *Project) missingImages(services []*types.ServiceConfig, sources []strin
 			built = true
 			continue
 		}
-		if pulledServices = append(pulledServices, s.Name); !slices.Contains(pulled, name) {
+		if !slices.Contains(pulled, name) {
 			pulled = append(pulled, name)
 		}
 	}
@@ -104,11 +119,13 @@ func (p *Project) missingImages(services []*types.ServiceConfig, sources []strin
 		text += "\nadd --build, or run:\n    " + shellLine(p.buildCommand(composeProgram()))
 	}
 	if pulled != nil {
-		text += fmt.Sprintf("\nraftsim pulls nothing; add --skip-services %s if the cluster works without, or run:",
-			strings.Join(pulledServices, ","))
+		text += "\nraftsim pulls nothing; run:"
 		for _, name := range pulled {
 			text += "\n    docker pull --platform linux/amd64 " + name
 		}
+	}
+	if len(services) < len(p.services()) {
+		text += "\nif the cluster works without those services, add --skip-services " + strings.Join(skipped, ",")
 	}
 	return errors.New(text)
 }

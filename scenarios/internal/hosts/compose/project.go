@@ -57,8 +57,9 @@ type Project struct {
 	extension mapping
 	nodes     [][]string
 	// images is keyed by service.
-	images   map[string]*image.Image
-	rendered rendering
+	images map[string]*image.Image
+	// origins holds the service of each host in the latest server file, by a path such as nodes/n1.
+	origins map[string]string
 }
 
 // Load reads a project. It takes variables from the environment and from the .env file, as Docker Compose does.

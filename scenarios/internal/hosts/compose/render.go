@@ -15,7 +15,6 @@ import (
 	"go.yaml.in/yaml/v4"
 
 	"raftsim/scenarios/internal/hosts/serverfile"
-	"raftsim/scenarios/script"
 )
 
 // Plan holds what a compose file cannot say about a cluster.
@@ -88,9 +87,9 @@ func (p *Project) render(plan Plan, extension mapping) ([]byte, error) {
 	if err := errors.Join(encoder.Encode(toNode(file, true)), encoder.Close()); err != nil {
 		return nil, err
 	}
-	p.rendered = rendering{text.Bytes(), origins}
+	p.origins = origins
 	if _, err := serverfile.Parse(p.Path(), text.Bytes()); err != nil {
-		return nil, p.Relocate(err)
+		return nil, p.relocate(err, text.Bytes())
 	}
 	return text.Bytes(), nil
 }
@@ -263,7 +262,9 @@ func toNode(value any, top bool) *yaml.Node {
 		return n
 	case string:
 		n := &yaml.Node{Kind: yaml.ScalarNode, Tag: "!!str", Value: strings.ToValidUTF8(v, "\ufffd")}
-		if !plain.MatchString(v) {
+		if strings.ContainsAny(v, `"\`) {
+			n.Style = yaml.SingleQuotedStyle // the encoder uses double quotes if it has to
+		} else if !plain.MatchString(v) {
 			n.Style = yaml.DoubleQuotedStyle
 		}
 		return n
@@ -275,61 +276,3 @@ func toNode(value any, top bool) *yaml.Node {
 
 // plain matches text that needs no quotes, unless the encoder would take it for another type.
 var plain = regexp.MustCompile(`^[\w./-][\w./=-]*$`)
-
-// rendering is the latest server file, with the service at each path of a host in it.
-type rendering struct {
-	text    []byte
-	origins map[string]string
-}
-
-// Relocate moves the positions of an error from the latest server file to the compose files.
-func (p *Project) Relocate(err error) error {
-	var errs script.Errors
-	root, parseErr := parseYAML(p.rendered.text)
-	if !errors.As(err, &errs) || root == nil || parseErr != nil {
-		return err
-	}
-	var moved script.Errors
-	for _, e := range errs {
-		m := p.errorf(p.origin(pathAt(root, e.Line, e.Column)), "%s", e.What)
-		if !slices.ContainsFunc(moved, func(other *script.Error) bool { return *other == *m }) {
-			moved = append(moved, m)
-		}
-	}
-	return moved
-}
-
-// origin returns the path in the compose files from which a path of the server file was derived.
-func (p *Project) origin(path []string) []string {
-	if has(p.extension, path) {
-		return append([]string{extensionKey}, path...)
-	}
-	service, rest := p.rendered.origins["nodes/n1"], path // a hoisted key is the same for all nodes
-	for i := range path {
-		if name, ok := p.rendered.origins[strings.Join(path[:i+1], "/")]; ok {
-			service, rest = name, path[i+1:]
-		}
-	}
-	if has(p.model.Services[service].Extensions[extensionKey], rest) {
-		return slices.Concat([]string{"services", service, extensionKey}, rest)
-	}
-	if len(rest) == 0 {
-		return []string{"services", service}
-	}
-	composeKeys := map[string]string{
-		"env": "environment", "workdir": "working_dir", "hostnames": "hostname", "ip": "networks",
-		"aliases": "networks", "data": "volumes", "mounts": "volumes",
-	}
-	return []string{"services", service, cmp.Or(composeKeys[rest[0]], rest[0])}
-}
-
-// has reports whether a value has an entry at the path, or a list or scalar on the way there.
-func has(value any, path []string) bool {
-	m, ok := value.(mapping)
-	if !ok || len(path) == 0 {
-		return false
-	}
-	next, found := m[path[0]]
-	_, deeper := next.(mapping)
-	return found && (len(path) == 1 || !deeper || has(next, path[1:]))
-}

@@ -26,9 +26,16 @@ const MaxSize = 64 << 10
 
 // Parse reads and validates a server file. The error is a [script.Errors] whose positions refer to path.
 func Parse(path string, src []byte) (*File, error) {
+	return ParseDerived(path, src, func(*yaml.Node) {})
+}
+
+// ParseDerived is like [Parse] for text that was generated from another file. relocate may change the positions in the
+// document to those in that file.
+func ParseDerived(path string, src []byte, relocate func(root *yaml.Node)) (*File, error) {
 	d := &decoder{path: path}
 	f := &File{}
 	if root := d.document(src); root != nil {
+		relocate(root)
 		d.decode(root, reflect.ValueOf(f).Elem(), "the server file")
 	}
 	if len(d.errs) == 0 {
