@@ -308,6 +308,11 @@ var calls = [...]struct {
 	unix.SYS_LLISTXATTR:      {"llistxattr", returns(errno(unix.EOPNOTSUPP))},
 	unix.SYS_FLISTXATTR:      {"flistxattr", returns(errno(unix.EOPNOTSUPP))},
 
+	// Docker refuses these too, so programs do without them.
+	unix.SYS_KEYCTL:      {"keyctl", returns(errno(unix.EPERM))},
+	unix.SYS_ADD_KEY:     {"add_key", returns(errno(unix.EPERM))},
+	unix.SYS_REQUEST_KEY: {"request_key", returns(errno(unix.EPERM))},
+
 	// Not implemented, but named in reports.
 	unix.SYS_SEMGET:        {"semget", nil},
 	unix.SYS_MSGGET:        {"msgget", nil},

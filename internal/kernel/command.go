@@ -40,7 +40,7 @@ func (h *Host) Start(c Command) (*Process, error) {
 	}
 	defer h.enter()()
 	p := h.newProcess(inherited{host: h, cwd: h.fs.Root, umask: 0o022, limits: defaultLimits()})
-	p.pgid, p.sid, p.exited = p.pid, p.pid, c.Exited
+	p.pgid, p.sid, p.ancestor, p.exited = p.pid, p.pid, p.pid, c.Exited
 	env, err := p.prepare(&c)
 	if err != nil {
 		return nil, err
@@ -108,14 +108,14 @@ func (p *Process) Signal(signal int) {
 	}
 }
 
-// KillSession sends SIGKILL to the process and to its descendants that have not started a session of their own. It may
-// be called after the process has ended.
+// KillSession sends SIGKILL to the process and to its descendants that have not started a session of their own. In an
+// image it also ends those, as the end of a container does. It may be called after the process has ended.
 func (p *Process) KillSession() {
 	h := p.process.host
 	defer h.enter()()
 	h.at(h.now, func() {
 		for _, member := range slices.Clone(h.processes) {
-			if member.sid == p.process.pid {
+			if member.sid == p.process.pid || h.config.Root != nil && member.ancestor == p.process.pid {
 				member.end(exitBy(unix.SIGKILL))
 			}
 		}

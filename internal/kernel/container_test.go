@@ -22,6 +22,9 @@ import (
 // shellImage returns an image with a shell, a few tools and some data.
 func shellImage(t *testing.T, extra ...imagetest.Entry) *rootfs.File {
 	t.Helper()
+	if testing.Short() {
+		t.Skip("starts many programs")
+	}
 	entries := imagetest.Programs(t, "sh", "cat", "ls", "mkdir", "mv", "rm", "sync", "id", "chown", "chmod", "stat", "env")
 	entries = append(entries,
 		imagetest.File("etc/passwd", "root:x:0:0::/root:/bin/sh\napp:x:70:71::/home/app:/bin/sh\n"),
@@ -185,6 +188,19 @@ func TestBoundProgramCanBeMadeExecutable(t *testing.T) {
 	n := newContainer(t, kernel.Config{Root: shellImage(t), Binds: []kernel.Bind{{Path: "/app", Source: dir}}})
 	n.sh("! /app/main 2> /dev/null")
 	n.sh("chmod +x /app/main; /app/main")
+}
+
+func TestEndOfAContainerKillsEverySession(t *testing.T) {
+	n := newContainer(t, kernel.Config{Root: shellImage(t, imagetest.Programs(t, "sleep", tool(t, "setsid"))...)})
+	ticker := func(name string) *kernel.Process {
+		return n.start(kernel.Command{Args: []string{"sh", "-c", "setsid sh -c 'sleep 2; echo " + name + "' &"}})
+	}
+	ticker("other")
+	ended := ticker("ended")
+	n.world.sleep(time.Second)
+	ended.KillSession()
+	n.world.sleep(2 * time.Second)
+	assert.Equal(t, "other\n", n.output.String())
 }
 
 func TestImageUsers(t *testing.T) {

@@ -168,7 +168,7 @@ func sysCapset(t *thread) int64 {
 	return 0
 }
 
-// prctlCredentials implements the options of prctl that programs use to drop their privileges.
+// prctlCredentials implements the options of prctl that entrypoints use to drop their privileges, and to supervise.
 func (t *thread) prctlCredentials() int64 {
 	switch t.arg(0) {
 	case unix.PR_SET_KEEPCAPS:
@@ -180,6 +180,7 @@ func (t *thread) prctlCredentials() int64 {
 		return int64(containerCaps) >> t.args[1] & 1
 	case unix.PR_CAPBSET_DROP:
 		ensure(t.privileged(), unix.EPERM)
+	case unix.PR_SET_CHILD_SUBREAPER: // orphans are reaped anyway
 	default:
 		return errno(unix.EINVAL)
 	}

@@ -21,6 +21,7 @@ type inherited struct {
 	credentials
 	host       *Host
 	pgid, sid  int
+	ancestor   int // the process that [Host.Start] started
 	cwd        *vfs.Inode
 	umask      uint32
 	limits     [16]unix.Rlimit

@@ -39,7 +39,7 @@ func (s *server) openImages(ctx context.Context, name string) error {
 			return fmt.Errorf("%s:%d: %w", name, p.Image.Line, err)
 		}
 	}
-	for _, p := range s.Layout.Descriptions() {
+	for _, p := range s.Layout.All(s.Layout.MaxNodes()) {
 		for _, key := range slices.Sorted(maps.Keys(p.DependsOn)) {
 			condition, other := p.DependsOn[key], s.Layout.Dependency(p, key)
 			if condition.Text == serverfile.Healthy && other != p && other.Healthcheck == nil {
