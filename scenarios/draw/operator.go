@@ -105,7 +105,7 @@ func (o *operator) aimInside() {
 		if !o.supports(script.Crash{}) && !o.supports(script.Pause{}) {
 			return
 		}
-		start := o.await(script.Trigger{Kind: script.At, From: o.d.time(0, o.s.Duration*2/3)}, script.Await{Nodes: o.anyNode()})
+		start := o.await(o.d.moment(o.s.Duration*2/3), script.Await{Nodes: o.anyNode()})
 		step := o.provoke(start)
 		if o.d.chance(30) { // any of the following operations, which the start-up check may not have seen
 			step = o.await(after(step), script.Await{

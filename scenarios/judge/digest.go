@@ -173,7 +173,9 @@ func (c *digestCheck) conclude() {
 		r.miss(failure.NoDigest, failure.Fields{Node: a.id, Peer: b.id, Text: problem}, a.id)
 		return
 	}
-	r.cannotCheck(script.ReplicasAgree, capability.Gap{
-		Reason: "the digests kept changing or failing", Remedy: "replay with --log to see them",
-	})
+	gap := capability.Gap{Reason: "the digests kept changing or failing", Remedy: "replay with --log to see them"}
+	if !slices.ContainsFunc(required, func(d *digested) bool { return len(d.seen) > 0 }) {
+		gap.Reason = "the digest failed on every node"
+	}
+	r.cannotCheck(script.ReplicasAgree, gap)
 }

@@ -460,7 +460,7 @@ func actionSchema() *jsonschema.Schema {
 func stopSchema() *jsonschema.Schema {
 	s := object("",
 		property{"nodes", "The servers to stop.", ref("selector")},
-		property{"grace", "The time after which they are killed. By default, the server file's, or else 10s.", aTime()})
+		property{"grace", "Kills them after this time, if the server file's grace period is longer.", aTime()})
 	s.Required = []string{"nodes"}
 	return anyOf(ref("selector"), s)
 }

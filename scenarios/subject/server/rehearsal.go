@@ -228,7 +228,7 @@ func (r *rehearsal) tryRestart() error {
 		id--
 	}
 	old, stopped := r.cluster.nodes[id], false
-	ports := len(old.listening())
+	ports := min(len(old.listening()), 1)
 	r.enter(capability.PhaseStop, "", id)
 	grace := old.Stop(func() { stopped = true })
 	if r.wait(grace+time.Second, func() bool { return stopped }); r.world.Stopped() {
@@ -243,8 +243,8 @@ func (r *rehearsal) tryRestart() error {
 	}
 	r.enter(capability.PhaseRecover, "", id)
 	r.world.Restart(id)
-	listens := func() bool { return r.cluster.nodes[id] != old && len(r.cluster.nodes[id].listening()) > 0 }
-	works := r.wait(r.patience(), listens) && r.runFor(actionAftermath) || ports == 0 && !r.world.Stopped()
+	listens := func() bool { return r.cluster.nodes[id] != old && len(r.cluster.nodes[id].listening()) >= ports }
+	works := r.wait(r.patience(), listens) && r.runFor(actionAftermath)
 	for range 3 {
 		r.serve()
 	}

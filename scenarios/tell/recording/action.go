@@ -30,10 +30,13 @@ func (r *Recorder) resolveActions() {
 	rewritten := map[int]bool{}
 	describe := func(i int, entry *script.Entry, s *play.Started, text string) {
 		e := &r.Events[i]
-		if rewritten[i] {
+		switch {
+		case rewritten[i]:
 			e.Text = r.Texts.Phrase(r.Texts.Text(e.Text) + "; " + text)
-		} else if !e.effects || !selfDescribing(entry.Action) || len(s.Files) > 0 || s.After != "" {
+		case !e.effects || !selfDescribing(entry.Action) || len(s.Files) > 0:
 			e.Text = r.Texts.Phrase(text)
+		case s.After != "" && s.Event == e.ID: // the effects include the writes that a crash has lost
+			e.Text = r.Texts.Phrase(words.Moment(entry, s) + ", " + r.Texts.Text(e.Text))
 		}
 		rewritten[i] = true
 	}

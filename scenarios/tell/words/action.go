@@ -13,13 +13,18 @@ import (
 
 // Action describes a timeline entry that has started, naming the nodes that its selectors picked.
 func Action(e *script.Entry, s *play.Started) string {
-	switch {
-	case s.After == "":
+	if s.After == "" {
 		return action(e, s)
-	case e.Trigger.Delay == 0:
-		return action(e, s) + " just after " + s.After
 	}
-	return action(e, s) + ", " + Duration(e.Trigger.Delay) + " after " + s.After
+	return Moment(e, s) + ", " + action(e, s)
+}
+
+// Moment describes when an entry started that follows an event inside a server: "just after n1 syncs /node/wal".
+func Moment(e *script.Entry, s *play.Started) string {
+	if e.Trigger.Delay == 0 {
+		return "just after " + s.After
+	}
+	return Duration(e.Trigger.Delay) + " after " + s.After
 }
 
 func action(e *script.Entry, s *play.Started) string {

@@ -44,9 +44,13 @@ var wentWrong = []struct{ kind, one, several string }{
 	{"crash", "crash", "crashes"},
 	{"wipe", "wiped disk", "wiped disks"},
 	{"disk", "disk fault", "disk faults"},
+	{"rot", "damaged file", "damaged files"},
+	{"upgrade", "upgrade", "upgrades"},
+	{"stop", "graceful stop", "graceful stops"},
 	{"partition", "partition", "partitions"},
 	{"cut", "cut link", "cut links"},
 	{"pause", "pause", "pauses"},
+	{"run", "operator action", "operator actions"},
 	{"clock", "clock fault", "clock faults"},
 	{"message lost", "lost message", "lost messages"},
 	{"message repeated", "duplicated message", "duplicated messages"},
@@ -70,6 +74,9 @@ func whatWentWrong(faults []scenarios.Fault) string {
 func faultWords(faults []scenarios.Fault, most int) string {
 	fired := map[string]uint64{}
 	for _, f := range faults {
+		if strings.HasPrefix(f.Kind, "run ") { // followed by the action's name
+			f.Kind = "run"
+		}
 		fired[f.Kind] += f.Fired
 	}
 	var words []string

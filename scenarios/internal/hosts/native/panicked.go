@@ -10,5 +10,6 @@ var panicLine = regexp.MustCompile(`^(panic: |fatal error: |thread '.* panicked 
 // Panicked reports whether a panic of Go or Rust has ended the program.
 func (e *ExitError) Panicked() bool {
 	const goPanic, rustPanic = 2, 101
-	return (e.Exit.Code == goPanic || e.Exit.Code == rustPanic) && slices.ContainsFunc(e.Output.lines, panicLine.MatchString)
+	code := e.Exit.Code
+	return (code == goPanic || code == rustPanic) && slices.ContainsFunc(e.Output.lines, panicLine.MatchString)
 }

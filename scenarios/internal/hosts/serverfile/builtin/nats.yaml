@@ -12,6 +12,7 @@ command:
   - --http_port=8222        # for the digest
 peer: nats://{ip}:6222
 election_timeout: 4s..9s
+voters: 5                   # the most replicas that a stream can have
 skip_faults: [disk-error]   # JetStream turns itself off until an operator steps in
 
 client:
