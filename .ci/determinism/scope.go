@@ -68,6 +68,7 @@ var product = scope{
 		{path: "internal/printable"},
 		{path: "internal/arena", sealed: true},
 		{path: "internal/spelling", sealed: true},
+		{path: "internal/glob", sealed: true},
 		{path: "internal/deepcopy"},
 		{path: "internal/pages"},
 		{path: "internal/collector"},

@@ -139,11 +139,22 @@ func (n *node) Exec(command string, stdout, stderr func([]byte), exited func(cod
 // server. A root file system without a shell gets the words as they are.
 func (n *node) shell(command string) []string {
 	const sh = "/bin/sh"
-	if !n.Kernel.Exists(sh) {
-		return strings.Fields(command)
+	search := path.Dir(n.server.programs.Main()) + ":" + os.Getenv("PATH")
+	if n.Kernel.Exists(sh) {
+		return []string{sh, "-c", `PATH="$PATH:$1"; shift; ` + command, "sh", search}
 	}
-	search := path.Dir(n.server.programs.Main()) + ":" + os.Getenv("PATH") // determinism: the run ends with the command
-	return []string{sh, "-c", `PATH="$PATH:$1"; shift; ` + command, "sh", search}
+	args := strings.Fields(command)
+	for _, setting := range n.command(&n.spec.Program, kernel.Command{Args: args}).Env {
+		if dirs, ok := strings.CutPrefix(setting, "PATH="); ok {
+			search = dirs + ":" + search
+		}
+	}
+	for dir := range strings.SplitSeq(search, ":") {
+		if program := path.Join(dir, args[0]); !strings.Contains(args[0], "/") && n.Kernel.Exists(program) {
+			args[0] = program
+		}
+	}
+	return args
 }
 
 // Stop implements [operator.Server].
