@@ -39,6 +39,7 @@ func checkHappened(r *Result, sc *script.Scenario, under *subject.Subject) {
 	e := &cases.Evidence{
 		Capabilities: under.Capabilities(), Scenario: sc, Observed: r.Observed, Reached: r.States.Has, Commits: r.Commits,
 		Answered: r.Ops - r.OpsUnknown, RolesHidden: r.ElectionsUnknown, Excused: r.Excused(),
+		CommitsHidden: r.CommitsUnknown,
 	}
 	for _, fault := range r.Faults {
 		if fault.Fired > 0 {

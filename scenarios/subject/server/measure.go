@@ -13,11 +13,13 @@ import (
 const (
 	heartbeatSamples = 8
 	electionSamples  = 8
-	// minElectionSamples is the least number from which a range is estimated.
+	// minElectionSamples is the least number whose spread says something about the range.
 	minElectionSamples = 3
-	// measureLimit bounds each wait, in virtual time.
-	measureLimit = 30 * time.Second
-	measurePoll  = 10 * time.Millisecond
+	// measureLimit bounds each wait, in virtual time. Once a timeout has been seen, the bound follows from it, down to
+	// minMeasureLimit, which allows for the reconnection delays of RPC libraries.
+	measureLimit    = 30 * time.Second
+	minMeasureLimit = 8 * time.Second
+	measurePoll     = 10 * time.Millisecond
 )
 
 // stopwatch times the messages of the start-up check.
@@ -60,7 +62,11 @@ func (w *stopwatch) delivered(m *wire.Message, now time.Duration) {
 
 // await runs the simulation until the condition holds, and reports whether it does.
 func (u *startup) await(condition func() bool) bool {
-	for end := u.world.Now() + measureLimit; !condition(); {
+	limit := measureLimit
+	if longest := slices.Max(u.stopwatch.silence[:]); longest > 0 {
+		limit = min(limit, max(probeRounds*longest, minMeasureLimit))
+	}
+	for end := u.world.Now() + limit; !condition(); {
 		if u.world.Now() >= end || u.trouble != "" || !u.runFor(measurePoll) {
 			return false
 		}
@@ -80,10 +86,11 @@ func (u *startup) measureHeartbeat() time.Duration {
 
 // measureElections cuts followers off from the leader, one at a time, and returns how long each waited before it
 // campaigned.
-func (u *startup) measureElections(count int) []time.Duration {
+func (u *startup) measureElections(count int, heartbeat time.Duration) []time.Duration {
 	var samples []time.Duration
 	w := &u.stopwatch
-	for follower := raft.NodeID(1); len(samples) < count; follower = follower%w.nodes + 1 {
+	attempts := 0
+	for follower := raft.NodeID(1); attempts < count; follower = follower%w.nodes + 1 {
 		healed := u.world.Now()
 		if !u.await(func() bool { return w.followed(max(healed, w.lastCampaign)) }) {
 			break
@@ -97,7 +104,11 @@ func (u *startup) measureElections(count int) []time.Duration {
 		if !campaigned {
 			break
 		}
-		samples = append(samples, w.silence[follower])
+		// A node that campaigns between two heartbeats was not waiting for this leader.
+		if silence := w.silence[follower]; silence > heartbeat {
+			samples = append(samples, silence)
+		}
+		attempts++
 	}
 	return samples
 }
@@ -115,14 +126,17 @@ func (w *stopwatch) followed(after time.Duration) bool {
 // measureTiming replaces the timeouts that the file does not give by measured ones.
 func (u *startup) measureTiming() {
 	if u.TakesTimeouts() && u.ElectionTimeout == nil {
-		u.measureElections(1) // shows the vote request of a node that has entries
+		u.measureElections(1, 0) // shows the vote request of a node that has entries
 		return
 	}
 	heartbeat := u.measureHeartbeat()
 	if u.ElectionTimeout != nil {
-		u.measureElections(1)
-	} else if samples := u.measureElections(electionSamples); len(samples) >= minElectionSamples {
+		u.measureElections(1, 0)
+	} else if samples := u.measureElections(electionSamples, heartbeat); len(samples) > 0 {
 		u.found.Timing = estimate(u.found.Timing, samples)
+		if t := &u.found.Timing; t.ElectionMin <= heartbeat { // the margin has reached below what a stable leader allows
+			t.ElectionMin = rounded((heartbeat + slices.Min(samples)) / 2)
+		}
 		u.notef("measured election timeout: %v..%v", u.found.Timing.ElectionMin, u.found.Timing.ElectionMax)
 	} else {
 		u.noteAssumedTimeout()
@@ -144,7 +158,10 @@ func (u *startup) noteAssumedTimeout() {
 // spacing.
 func estimate(t subject.Timing, samples []time.Duration) subject.Timing {
 	low, high := slices.Min(samples), slices.Max(samples)
-	margin := max((high-low)/time.Duration(len(samples)-1), low/10)
+	margin := high // the usual range is from one timeout to two, and a single sample may be at either end
+	if len(samples) >= minElectionSamples {
+		margin = max((high-low)/time.Duration(len(samples)-1), low/10)
+	}
 	t.ElectionMin = rounded(max(low-margin, low/2))
 	t.ElectionMax = max(rounded(high+margin), t.ElectionMin+time.Millisecond)
 	return t

@@ -310,6 +310,7 @@ func describe(s Streams, r *scenarios.Result) {
 	}
 	s.Printf("  %v of virtual time, %s\n", r.Virtual, counts)
 	s.Printf("  %s, %d with unknown outcome, fingerprint %016x\n", Count(r.Ops, "operation"), r.OpsUnknown, r.Fingerprint)
+	printLegend(s, "  ", len(r.Services))
 	early := 0
 	for _, line := range r.NotExercised {
 		if r.Verdict != scenarios.Pass && strings.HasSuffix(line, scenarios.NotComeTo) {

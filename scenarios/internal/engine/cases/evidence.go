@@ -17,13 +17,15 @@ type Evidence struct {
 	Reached func(state string) bool
 	// Commits counts the entries that were seen to commit, and Answered the operations with a known outcome.
 	Commits, Answered uint64
+	// CommitsHidden is set if neither the nodes nor their messages show commits.
+	CommitsHidden bool
 	// RolesHidden is set if neither the nodes nor their messages showed who leads.
 	RolesHidden bool
 	// Excused names the exemption under which the cluster was not required to recover, or is "".
 	Excused string
 }
 
-const addClient = "describe a write under client (raftsim docs servers)"
+const addClient = "describe a write under client, in the server file or in x-raftsim"
 
 // Missing returns why a passing run was not an instance of the case, or the zero Gap if it was.
 func (c *Case) Missing(e *Evidence) capability.Gap {
@@ -78,10 +80,21 @@ func (e *Evidence) lateJoiner() capability.Gap {
 	if gap := e.unseen(awaitFirst, "no leader was elected until the last node had started"); gap.Open() {
 		return gap
 	}
-	if e.Commits+e.Answered == 0 {
-		return e.noEntries("the node followed the leader, but there were no entries to catch up on")
+	return e.emptyLogs("the late node had nothing to catch up on")
+}
+
+// emptyLogs returns a gap if the run shows no entry. An answer to a client counts only if commits cannot be seen.
+func (e *Evidence) emptyLogs(consequence string) capability.Gap {
+	switch {
+	case e.Commits > 0, e.CommitsHidden && e.Answered > 0:
+		return capability.Gap{}
+	case e.Answered > 0:
+		return capability.Gap{
+			Reason: "writes succeeded, but no entry was committed, so " + consequence,
+			Remedy: "check that the client's write appends an entry, and that the leader replicates it",
+		}
 	}
-	return capability.Gap{}
+	return e.noEntries("no entry was committed, so " + consequence)
 }
 
 func (e *Evidence) logInconsistency() capability.Gap {
@@ -92,9 +105,11 @@ func (e *Evidence) logInconsistency() capability.Gap {
 		return gapTooSmall
 	case !e.fired("partition"):
 		return capability.Gap{Reason: "no leader was isolated"}
-	case e.Commits+e.Answered == 0:
-		return e.noEntries("the logs stayed empty, so they could not diverge")
-	case e.Capabilities.State("conflict-truncated").Open():
+	}
+	if gap := e.emptyLogs("the logs could not diverge"); gap.Open() {
+		return gap
+	}
+	if e.Capabilities.State("conflict-truncated").Open() {
 		return capability.Gap{Reason: "leaders were isolated, but the logs cannot be seen"}
 	}
 	return e.noEntries("leaders were isolated, but no entry was seen to be replaced")
