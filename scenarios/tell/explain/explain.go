@@ -173,6 +173,8 @@ func Explain(r *recording.Run, v *Violation) Explanation {
 	case len(v.Contradicting) > 0:
 		end = f.operations(v)
 		x.Rule, x.StaleRead = cmp.Or(x.Rule, f.lostWrite(v)), f.staleRead(v)
+	case v.Property == script.API:
+		end = f.apiViolation(v)
 	case slices.Contains(lasting, v.Property):
 		end = f.expectation(v, &x)
 	default:

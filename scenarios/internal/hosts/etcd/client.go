@@ -63,6 +63,9 @@ func (l *Load) Attach(m Member) {
 	if l.has(keepAlives) {
 		c.every("keep-alive", l.unit, c.renewLeases)
 	}
+	if l.has(eagerCompaction) {
+		c.compactBeforeCrashes()
+	}
 	if l.has(backlog) {
 		c.every("backlog", l.unit/4, c.buildBacklog)
 	}

@@ -41,7 +41,9 @@ type Load struct {
 	broken []api.Watch
 	// lullUntil is the end of a period without writes.
 	lullUntil time.Duration
-	backlog   backlogState
+	// crashes lists the times of the timeline's crashes at which no compaction has been aimed yet.
+	crashes []time.Duration
+	backlog backlogState
 
 	stopped bool
 	// auditing lists the clients whose final requests have not ended.
@@ -62,6 +64,10 @@ func NewLoad(env workload.Env, activities []string) *Load {
 	l.history.ElectionTimeout = sc.Cluster.ElectionTimeout.Max
 	for i := range sc.Timeline {
 		switch a := sc.Timeline[i].Action.(type) {
+		case script.Crash:
+			if t := &sc.Timeline[i].Trigger; t.Kind == script.At || t.Kind == script.During {
+				l.crashes = append(l.crashes, t.From)
+			}
 		case script.SetClock:
 			l.history.SkewedClocks = true
 		case script.SetTimeouts:
@@ -81,7 +87,7 @@ func (l *Load) now() time.Duration { return l.env.World.Now() }
 
 func (l *Load) moment() check.Moment {
 	l.moments++
-	return check.Moment{Seq: l.moments, At: l.now()}
+	return check.Moment{Seq: l.moments, At: l.now(), Event: uint64(l.env.World.Event())}
 }
 
 // dice draws from the stream of one decision site.

@@ -15,7 +15,7 @@ const (
 	maxWatches = 6
 	// maxBroken bounds the watches that wait to be resumed.
 	maxBroken = 8
-	// A slow stream has up to maxCrowd watches, which is more than the 128 responses that etcd queues for a stream.
+	// A slow stream begins with up to maxCrowd watches, which is more than the 128 responses that etcd queues for a stream.
 	maxCrowd = 200
 	// farFuture is further ahead than any run gets.
 	farFuture = 1_000_000
@@ -200,7 +200,11 @@ func (s *stream) tend(d dice) {
 			w.canceled = true // etcd may drop the events that it has queued for the watch
 			s.grpc.Send(api.EncodeCancel(w.ID))
 		}
-	case (len(s.watches) < maxWatches || s.own != nil) && d.chance(25):
+	case s.own != nil:
+		for range d.below(maxWatches) {
+			s.create(c.randomWatch(d))
+		}
+	case len(s.watches) < maxWatches && d.chance(25):
 		s.create(c.randomWatch(d))
 	}
 	s.askProgress(d)
@@ -256,8 +260,14 @@ func (c *client) openSlowStream(d dice) {
 	}
 	s := c.newStream(conn)
 	s.own, c.streams = conn, append(c.streams, s)
+	// The watches of a cache that reconnects all resume at one revision.
+	start, together := c.pastRevision(d), c.has(pastWatches) && d.chance(30)
 	for range one(d, maxCrowd/8, maxCrowd/3, maxCrowd) {
-		s.create(c.randomWatch(d))
+		w := c.randomWatch(d)
+		if together {
+			w.Start = start
+		}
+		s.create(w)
 	}
 	s.throttle(d.chance(70))
 }

@@ -22,7 +22,7 @@ type recording struct {
 }
 
 func (r *recording) tick() Moment {
-	r.now = Moment{r.now.Seq + 1, r.now.At + time.Millisecond}
+	r.now = Moment{Seq: r.now.Seq + 1, At: r.now.At + time.Millisecond}
 	return r.now
 }
 
@@ -423,8 +423,10 @@ func TestEachGuarantee(t *testing.T) {
 
 func TestDivergenceKeepsEarlierViolationsAndHidesItsEffects(t *testing.T) {
 	var r recording
-	w := r.threePuts(2)
-	r.deliver(w, put(a2), put(a2))
+	r.put(a2)
+	r.deliver(r.watch(1, api.Watch{Span: spanA}), put(a2), put(a2))
+	r.put(a3)
+	r.put(a4)
 	r.put(updated(a4, "v", 5))
 	r.get(api.Range{Span: spanA}, 4, a4) // stale only because n2 has lost revision 5
 	r.answer(2, &api.Put{Key: keyB, Value: "w"}, 5, api.Response{})

@@ -25,6 +25,8 @@ func Keys() api.Span { return api.Span{Key: "api/", End: "api0"} }
 type Moment struct {
 	Seq int
 	At  time.Duration
+	// Event is the ID of the simulation's event.
+	Event uint64
 }
 
 func (m Moment) before(other Moment) bool { return m.Seq < other.Seq }

@@ -91,11 +91,11 @@ func (l *revisionLog) highestBefore(m Moment) sighting {
 	return sighting{}
 }
 
-// intactUntil returns a moment before which a broken revision cannot have affected any response. A member that has lost
-// a revision serves the one before it, so the moment is when the broken one was first seen anywhere.
+// intactUntil returns a moment before which a broken revision cannot have affected any response. If a member has lost
+// a revision, the conflict may show only at the next one, so the moment is when the one before it was first seen.
 func (l *revisionLog) intactUntil(broken *finding) Moment {
 	for _, s := range l.sightings {
-		if s.revision >= int64(broken.Fields.Count) && s.at.before(broken.at) {
+		if s.revision >= int64(broken.Fields.Count)-1 && s.at.before(broken.at) {
 			return s.at
 		}
 	}
