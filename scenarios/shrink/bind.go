@@ -40,6 +40,10 @@ func (s *shrinker) bind() {
 	}
 }
 
+// aimTolerance delays an entry that followed an event inside a server, when it is given a time. If the failure needs
+// the exact moment, the entry thus keeps its await, which says what the moment is.
+const aimTolerance = 10 * time.Millisecond
+
 // bound is an entry as it happened. It returns false for one that did nothing.
 func bound(sc *script.Scenario, e *script.Entry, st *scenarios.Started) (script.Entry, bool) {
 	b := *e
@@ -47,6 +51,9 @@ func bound(sc *script.Scenario, e *script.Entry, st *scenarios.Started) (script.
 	case e.Trigger.Kind == script.When:
 		// A milestone starts its entries after the events of its time, an `at` before them.
 		b.Trigger = script.Trigger{Kind: script.At, From: st.At + time.Nanosecond}
+		if st.After != "" {
+			b.Trigger.From = min(st.At+aimTolerance, sc.Duration)
+		}
 		if end := min(b.Trigger.From+e.Trigger.For, sc.Duration); e.Trigger.For > 0 && end > b.Trigger.From {
 			b.Trigger.Kind, b.Trigger.To = script.During, end
 		}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"raftsim/scenarios"
+	"raftsim/scenarios/internal/engine/capability"
 	"raftsim/scenarios/script"
 )
 
@@ -168,6 +169,12 @@ func (m *Minimum) write(now scenarios.File) error {
 // modified.
 func (m *Minimum) Format() []byte { return m.text }
 
+// needsServer reports whether only a real server can carry out an entry.
+func needsServer(e script.Entry) bool {
+	await, _ := e.Action.(script.Await)
+	return await.Event.Inside() || capability.Set{}.Action(e.Action).Open()
+}
+
 // head is the comment that the file begins with.
 func (m *Minimum) head() string {
 	from := fmt.Sprintf("Shrunk from %s with seed %d", m.from, m.seed)
@@ -192,6 +199,7 @@ func (m *Minimum) head() string {
 		sound = "raftsim's own Raft passes it"
 	}
 	switch {
+	case slices.ContainsFunc(m.Scenario.Timeline, needsServer): // the built-in Raft passes by skipping the entry
 	case m.scene:
 		sentences = append(sentences, sound+"; some entries are needed only for that.")
 	case m.Sound:
