@@ -7,7 +7,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"raftsim/internal/tracer"
+	"raftsim/internal/tracer/inproc"
 )
 
 const (
@@ -83,7 +83,7 @@ func (t *thread) deadline(timeout time.Duration) time.Duration {
 		return t.host.now
 	}
 	t.polls = 0
-	return later(t.host.now+tracer.TimerSlack, timeout)
+	return later(t.host.now+inproc.TimerSlack, timeout)
 }
 
 func sysClockGettime(t *thread) int64 {
@@ -110,21 +110,29 @@ func sysTimes(t *thread) int64 {
 
 func sysNanosleep(t *thread) int64 {
 	ensure(t.args[0] != 0, unix.EFAULT)
-	return t.sleep(t.timeout(t.args[0], time.Nanosecond), t.args[1])
+	return t.sleepUntil(t.deadline(max(t.timeout(t.args[0], time.Nanosecond), 1)), t.args[1])
 }
 
 func sysClockNanosleep(t *thread) int64 {
 	ensure(t.args[2] != 0, unix.EFAULT)
+	d := t.timeout(t.args[2], time.Nanosecond)
 	if t.args[1]&unix.TIMER_ABSTIME != 0 {
-		return t.sleep(t.timeUntil(t.args[2], t.arg(0)), 0)
+		d = t.host.until(d, t.arg(0))
 	}
-	return t.sleep(t.timeout(t.args[2], time.Nanosecond), t.args[3])
+	return t.sleepUntil(t.deadline(max(d, 1)), t.remainderArg())
 }
 
-func (t *thread) sleep(d time.Duration, remaining uint64) int64 {
-	end := t.deadline(max(d, 1))
-	return t.await(&wait{deadline: end, finish: succeed, interrupt: func() int64 {
-		store(t, remaining, toTimeValue(end-tracer.TimerSlack-t.host.now, time.Nanosecond))
+// remainderArg returns the address at which an interrupted clock_nanosleep stores the time left, or 0.
+func (t *thread) remainderArg() uint64 {
+	if t.args[1]&unix.TIMER_ABSTIME != 0 {
+		return 0
+	}
+	return t.args[3]
+}
+
+func (t *thread) sleepUntil(end time.Duration, remaining uint64) int64 {
+	return t.await(&wait{deadline: end, endsWithZero: true, finish: succeed, interrupt: func() int64 {
+		store(t, remaining, toTimeValue(end-inproc.TimerSlack-t.host.now, time.Nanosecond))
 		return interrupted()
 	}})
 }

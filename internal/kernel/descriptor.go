@@ -64,6 +64,8 @@ type description struct {
 	inode *vfs.Inode
 	flags int
 	refs  int
+	// loan is the serial number of the latest loan that included the description.
+	loan uint64
 }
 
 type slot struct {

@@ -116,10 +116,15 @@ func sysEpollWait(t *thread) int64 {
 		timeout = t.timeout(t.args[3], time.Nanosecond)
 	}
 	t.maskDuringCall(t.args[4])
+	return t.awaitEpoll(e, t.deadline(timeout))
+}
+
+func (t *thread) awaitEpoll(e *epoll, deadline time.Duration) int64 {
 	return t.await(&wait{
-		deadline:  t.deadline(timeout),
-		ready:     func() bool { return e.poll() != 0 },
-		interrupt: interrupted,
+		deadline:     deadline,
+		endsWithZero: true,
+		ready:        func() bool { return e.poll() != 0 },
+		interrupt:    interrupted,
 		finish: func() int64 {
 			events := e.collect(t.arg(2))
 			t.write(t.args[1], sliceBytes(events))

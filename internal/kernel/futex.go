@@ -34,6 +34,8 @@ type futexWaiter struct {
 	key    futexKey
 	bits   uint32
 	woken  bool
+	// ticket grows with the position in [Host.futexes].
+	ticket uint64
 }
 
 func (t *thread) futexKey(addr uint64, private bool) futexKey {
@@ -62,7 +64,7 @@ func sysFutex(t *thread) int64 {
 		}
 		ensure(set != 0, unix.EINVAL)
 		ensure(load[uint32](t, addr) == uint32(t.args[2]), unix.EAGAIN)
-		return t.waitFutex(key, set, timeout, true)
+		return t.waitFutex(key, set, t.deadline(timeout), true)
 	case futexWake:
 		return h.wakeFutex(key, max(t.arg(2), 1), anyBits)
 	case futexWakeBits:
@@ -86,7 +88,7 @@ func sysFutex(t *thread) int64 {
 		ensure(int(word&futexOwner) != t.tid, unix.EDEADLK)
 		ensure(op != futexTrylockPI, unix.EAGAIN)
 		store(t, addr, word|futexWaiters)
-		return t.waitFutex(key, anyBits, t.timeUntil(t.args[3], clock), false)
+		return t.waitFutex(key, anyBits, t.deadline(t.timeUntil(t.args[3], clock)), false)
 	case futexUnlockPI:
 		ensure(int(load[uint32](t, addr)&futexOwner) == t.tid, unix.EPERM)
 		store(t, addr, h.nextOwner(key))
@@ -96,10 +98,12 @@ func sysFutex(t *thread) int64 {
 	return t.unsupported(unix.ENOSYS, "futex operation %d", op)
 }
 
-func (t *thread) waitFutex(key futexKey, set uint32, timeout time.Duration, interruptible bool) int64 {
-	h, f := t.host, &futexWaiter{thread: t, key: key, bits: set}
+func (t *thread) waitFutex(key futexKey, set uint32, deadline time.Duration, interruptible bool) int64 {
+	h, shared := t.host, t.host.machine.tracer.Shared
+	shared.Tickets++
+	f := &futexWaiter{thread: t, key: key, bits: set, ticket: shared.Tickets}
 	h.futexes = append(h.futexes, f)
-	w := &wait{deadline: t.deadline(timeout), ready: func() bool { return f.woken }}
+	w := &wait{deadline: deadline, ready: func() bool { return f.woken }, futex: f}
 	w.finish = func() int64 {
 		h.futexes = without(h.futexes, f)
 		switch {
@@ -107,7 +111,7 @@ func (t *thread) waitFutex(key futexKey, set uint32, timeout time.Duration, inte
 			return 0
 		case h.now >= w.deadline:
 			return errno(unix.ETIMEDOUT)
-		case timeout == never:
+		case deadline == never:
 			return restartable
 		}
 		return interrupted()

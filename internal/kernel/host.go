@@ -42,8 +42,12 @@ type Host struct {
 	stirred   bool // a waiting thread may have become ready
 	busyCalls int  // since the host was last idle
 	work      workMeter
+	answered  uint32 // see chargeAnswered
 	lastID    int
 	futexes   []*futexWaiter
+	// schedule is the state of the generator with which a running process picks its threads.
+	schedule uint64
+	loan     loan
 
 	fs          *vfs.FS
 	dataDir     *vfs.Inode

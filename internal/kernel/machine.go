@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"raftsim/internal/kernel/netstack"
+	"raftsim/internal/kernel/vfs"
 	"raftsim/internal/tracer"
 )
 
@@ -20,6 +21,8 @@ type Machine struct {
 	tracer  *tracer.Tracer
 	hosts   []*Host
 	closed  bool
+	// window is the file that [inproc.Shared.Window] shows, or nil.
+	window *vfs.Inode
 }
 
 // NewMachine creates a machine, and locks the calling goroutine to its thread until [Machine.Close].
@@ -31,6 +34,7 @@ func NewMachine(o Options) (*Machine, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrUnavailable, err)
 	}
+	copy(tracer.Bytes(&tr.Shared.System), tracer.Bytes(new(systemInfo(0))))
 	return &Machine{options: o, tracer: tr}, nil
 }
 
@@ -51,6 +55,7 @@ func (m *Machine) Boot(env Env, config Config) (*Host, error) {
 	// The name and the boot time keep identifiers unique even if every draw is 0.
 	h.observe([]byte(config.Name))
 	h.entropy.Seed(env.Draw("kernel entropy", 1<<62), h.digest+uint64(h.bootTime))
+	h.schedule = env.Draw("thread schedule", 1<<62)
 	h.net = netstack.New(networkEnv{h}, config.Addr, h.entropy.Uint64())
 	h.net.SetTap(config.Tap)
 	h.net.Forward, h.net.Redirect, h.net.ExtraAddrs = config.Forward, config.Redirect, config.ExtraAddrs

@@ -4,20 +4,20 @@ package kernel
 
 import (
 	"container/heap"
-	"math"
 	"time"
+
+	"raftsim/internal/tracer/inproc"
 )
 
 const (
-	never = time.Duration(math.MaxInt64)
+	never = inproc.Never
 
 	// quantum is how far ahead of the event loop a host may still execute calls. It saves an event per call.
 	quantum = 100 * time.Microsecond
-	// lookahead is how far ahead of the event loop a thread may get through short sleeps that do not stop. The host
-	// then waits for the event loop, so it reacts to input up to this much later, but never acts early.
-	lookahead = time.Millisecond
-	// switchOneIn is the average number of calls after which a running thread may be preempted.
-	switchOneIn = 8
+	// lookahead is how far ahead of the event loop a process may get through short waits that do not stop. The host
+	// then waits for the event loop, so it reacts to input up to this much later, but never acts early. It covers a wait of
+	// one millisecond, with which runtimes that poll in whole milliseconds end most timers.
+	lookahead = 1500 * time.Microsecond
 	// slowdownCalls is the number of calls without idle time after which each takes one CallCost longer. An endless loop
 	// of calls then reaches the end of a scenario in bounded CPU time.
 	slowdownCalls = 20_000
@@ -36,6 +36,8 @@ type timer struct {
 	serial uint64
 	index  int // in the heap, or -1
 	fire   func()
+	// loan is the serial number of the latest loan that included the timer.
+	loan uint64
 }
 
 type timerHeap []*timer
@@ -139,17 +141,30 @@ func (h *Host) run(event func()) {
 // pick usually stays with the thread that ran last. The thread it returns may just have been stalled.
 func (h *Host) pick() *thread {
 	n := uint64(len(h.runnable))
-	if t := h.current; t != nil && t.runnable && (n == 1 || h.env.Draw("thread switch", switchOneIn) != 1) {
+	if t := h.current; t != nil && t.runnable && (n == 1 || h.env.Draw("thread switch", inproc.SwitchOneIn) != 1) {
 		return t
 	}
 	h.current = h.runnable[0]
 	if n > 1 {
 		h.current = h.runnable[h.env.Draw("next thread", n)]
 	}
-	if s := h.config.Stalls; s.OneIn > 0 && s.Max > 0 && h.env.Draw("thread stall", max(s.OneIn, 2)) == 1 {
-		h.current.stall(1 + time.Duration(h.env.Draw("stall length", uint64(s.Max))))
+	if oneIn := h.config.Stalls.oneIn(); oneIn > 0 && h.env.Draw("thread stall", oneIn) == 1 {
+		h.current.stallAtRandom()
 	}
 	return h.current
+}
+
+// oneIn returns the average number of thread switches per stall, or 0 if there are no stalls.
+func (s Stalls) oneIn() uint64 {
+	if s.OneIn == 0 || s.Max <= 0 {
+		return 0
+	}
+	return max(s.OneIn, 2)
+}
+
+func (t *thread) stallAtRandom() {
+	h := t.host
+	t.stall(1 + time.Duration(h.env.Draw("stall length", uint64(max(h.config.Stalls.Max, 1)))))
 }
 
 func (h *Host) wakeReady() {

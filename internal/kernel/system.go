@@ -61,9 +61,14 @@ func sysUname(t *thread) int64 {
 	return 0
 }
 
+func systemInfo(uptime time.Duration) unix.Sysinfo_t {
+	return unix.Sysinfo_t{
+		Uptime: int64(uptime / time.Second), Totalram: totalMemory, Freeram: freeMemory, Procs: 1, Unit: 1,
+	}
+}
+
 func sysSysinfo(t *thread) int64 {
-	uptime := int64((t.host.now + uptimeStart) / time.Second)
-	store(t, t.args[0], unix.Sysinfo_t{Uptime: uptime, Totalram: totalMemory, Freeram: freeMemory, Procs: 1, Unit: 1})
+	store(t, t.args[0], systemInfo(t.host.now+uptimeStart))
 	return 0
 }
 

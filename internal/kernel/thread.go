@@ -13,6 +13,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"raftsim/internal/tracer"
+	"raftsim/internal/tracer/inproc"
 )
 
 // Values that a handler may return in place of a result.
@@ -25,8 +26,8 @@ const (
 // freePolls is the number of fruitless calls in a row after which a thread counts as busy-waiting.
 const freePolls = 64
 
-// A thread that is not running is stopped at the start of a call, or in a spin loop. The call takes effect when the
-// thread is next picked.
+// A thread that is not running is stopped at the start or the end of a call, or in a spin loop. A call takes effect when
+// the thread is next picked.
 type thread struct {
 	*process
 	tracee   *tracer.Thread
@@ -61,6 +62,10 @@ type wait struct {
 	finish func() int64
 	// interrupt completes the call when a signal arrives. If it is nil, signals wait.
 	interrupt func() int64
+	// futex is set for the wait of a futex call. endsWithZero means that, at the deadline, the call only returns 0. The
+	// running process can end such waits itself.
+	futex        *futexWaiter
+	endsWithZero bool
 }
 
 func (w *wait) done(now time.Duration) bool { return now >= w.deadline || w.ready != nil && w.ready() }
@@ -125,7 +130,7 @@ func (t *thread) await(w *wait) int64 {
 // step finishes the thread's call, if possible, and runs the thread to its next one.
 func (t *thread) step() {
 	if t.inCall {
-		result := t.execute()
+		result := runCall(t.dispatch)
 		if result == blocked || t.gone {
 			return
 		}
@@ -140,7 +145,8 @@ func (t *thread) step() {
 	}
 }
 
-func (t *thread) execute() (result int64) {
+// runCall executes a call, which may abort.
+func runCall(call func() int64) (result int64) {
 	defer func() {
 		switch r := recover().(type) {
 		case nil:
@@ -150,6 +156,11 @@ func (t *thread) execute() (result int64) {
 			panic(r)
 		}
 	}()
+	return call()
+}
+
+// dispatch starts the thread's call, or continues its wait.
+func (t *thread) dispatch() int64 {
 	if t.wait != nil {
 		return t.await(t.wait)
 	}
@@ -173,6 +184,7 @@ func (t *thread) complete(result int64) {
 		t.traceCall(result)
 	}
 	t.detectLoop(result)
+	t.moveWindow(result)
 	if t.polls++; !t.fruitless(result) {
 		t.polls = 0
 	}
@@ -215,29 +227,34 @@ func (t *thread) fruitless(result int64) bool {
 	return result == errno(unix.EAGAIN)
 }
 
+// resume runs the process, starting with this thread, until it stops.
 func (t *thread) resume() {
 	h := t.host
 	shared := h.machine.tracer.Shared
-	offered := t.publish(shared)
+	t.publish(shared)
 	stop, err := t.tracee.Run()
 	if err != nil {
 		h.fail(fmt.Errorf("%s: %w", path.Base(t.exePath), err))
+		t.absorbDescriptors(shared) // its last output may explain the error
 		return
 	}
-	t.absorb(shared, offered)
+	last := t.absorb(shared, stop)
 	h.busyCalls++
-	h.now += tracer.CallCost * (1 + time.Duration(h.busyCalls/slowdownCalls))
-	if stop.Loop > 0 {
-		t.preempt(stop.Loop)
-		return
+	h.now += inproc.CallCost * (1 + time.Duration(h.busyCalls/slowdownCalls))
+	switch {
+	case last.gone:
+	case stop.Loop > 0:
+		last.preempt(stop.Loop)
+	case stop.Fault != nil:
+		last.charge(spinning, 1)
+		last.deliverFault(stop.Fault)
+	case shared.Stall && !last.stalled:
+		last.stallAtRandom()
 	}
-	if stop.Fault != nil {
-		t.charge(spinning, 1)
-		t.deliverFault(stop.Fault)
-		return
-	}
-	t.call, t.args = t.tracee.Call()
-	t.inCall, t.spins = true, 0
+}
+
+// arrive accounts for a call that the model has to execute.
+func (t *thread) arrive() {
 	t.charge(t.call, 1)
 	if t.polls > freePolls {
 		// Busy-waiting for a virtual second would otherwise take a million stops.

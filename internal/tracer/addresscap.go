@@ -34,25 +34,9 @@ func addressCap() (string, error) {
 	return description, nil
 }
 
-// allocates reports whether the call at which the thread has stopped can run into the cap. If brk fails, allocators
-// fall back to mmap.
-func (t *Thread) allocates() bool {
-	call := t.regs.Orig_rax
-	return t.tracer.addressCap != "" && (call == unix.SYS_MMAP || call == unix.SYS_MREMAP || call == unix.SYS_MPROTECT)
-}
-
-// hiddenStop reports whether the thread has stopped at a call that the filter allows when there is no cap.
-func (t *Thread) hiddenStop() bool {
-	return t.regs.Orig_rax == unix.SYS_MMAP && t.regs.R10&mapKind == unix.MAP_ANONYMOUS
-}
-
-// runAllocation lets the real kernel execute the pending call.
-func (t *Thread) runAllocation() {
-	call, args := t.Call()
-	t.resumeUntil(unix.PTRACE_SYSCALL, stopCallEnd)
-	t.loadRegs(&t.regs)
-	t.checkAllocation(call, args, int64(t.regs.Rax))
-	t.regs.Orig_rax = noCall
+// allocates reports whether a call can run into the cap. If brk fails, allocators fall back to mmap.
+func (tr *Tracer) allocates(call uint64) bool {
+	return tr.addressCap != "" && (call == unix.SYS_MMAP || call == unix.SYS_MREMAP || call == unix.SYS_MPROTECT)
 }
 
 // checkAllocation fails the process if the cap may be why a call returned ENOMEM.

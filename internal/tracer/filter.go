@@ -6,10 +6,12 @@ import (
 	"slices"
 
 	"golang.org/x/sys/unix"
+
+	"raftsim/internal/tracer/inproc"
 )
 
 // unobserved calls affect only the caller's own memory or registers, and cannot block.
-var unobserved = []uint32{unix.SYS_MUNMAP, unix.SYS_MADVISE, unix.SYS_BRK, unix.SYS_SIGALTSTACK, unix.SYS_ARCH_PRCTL}
+var unobserved = []uint32{unix.SYS_MUNMAP, unix.SYS_MADVISE, unix.SYS_BRK}
 
 // absent calls fail with ENOSYS, which makes runtimes fall back to older ones. They do not stop, so that a run is the
 // same inside a container whose own filter refuses them first.
@@ -19,6 +21,18 @@ var absent = []uint32{
 	unix.SYS_GET_MEMPOLICY, unix.SYS_SET_MEMPOLICY, unix.SYS_MBIND, unix.SYS_USERFAULTFD, unix.SYS_PERF_EVENT_OPEN,
 	unix.SYS_PIDFD_SEND_SIGNAL,
 }
+
+// direct marks the calls that package inproc sends back to their own SYSCALL instruction, because the filter decides
+// them or because they act on the real thread.
+var direct = func() (table [inproc.Calls]bool) {
+	others := []uint32{
+		unix.SYS_MMAP, unix.SYS_MPROTECT, unix.SYS_MREMAP, unix.SYS_RT_SIGRETURN, unix.SYS_SIGALTSTACK, unix.SYS_ARCH_PRCTL,
+	}
+	for _, call := range slices.Concat(unobserved, absent, others) {
+		table[call] = true
+	}
+	return table
+}()
 
 // mapKind selects the flags of mmap that must equal MAP_ANONYMOUS for the call to be unobserved.
 const mapKind = unix.MAP_ANONYMOUS | unix.MAP_SHARED | unix.MAP_FIXED
@@ -44,6 +58,8 @@ func seccompFilter(capped bool) []byte {
 	rules := [][]byte{
 		load(ipLow),
 		ifEqual(regionAddress+injectOffset+2, load(ipHigh), ifEqual(0, ret(allow))),
+		load(ipLow),
+		ifEqual(inproc.SetBaseReturn, load(ipHigh), ifEqual(0, ret(allow))),
 		load(number),
 		ifEqual(unix.SYS_MMAP, load(arg3), and(mapKind), ifEqual(unix.MAP_ANONYMOUS, allocate), ret(stop)),
 		ifEqual(unix.SYS_MPROTECT, load(arg2), and(unix.PROT_WRITE), ifEqual(0, ret(allow)), ret(stop)),

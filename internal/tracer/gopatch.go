@@ -6,13 +6,13 @@ import (
 	"bytes"
 	"debug/elf"
 	"encoding/binary"
-	"math"
+
+	"raftsim/internal/tracer/inproc"
 )
 
-// callSites are the Go runtime's frequent system calls. In each, the instructions just before SYSCALL move to a thunk
-// that continues in guestFastCall. Calling the thunk is safe because Go code has no red zone. A site that is not
-// found stops like any other call.
-var callSites = []struct{ before, moved string }{
+// goSites are the Go runtime's frequent system calls. Its code has no unwind table, so each is recognized by the
+// instructions before it. A site that is not found stops like any other call.
+var goSites = []struct{ before, lead string }{
 	{"\x48\x89\xe7\xbe\x00\x00\x00\x00", "\xb8\x23\x00\x00\x00"},                 // usleep
 	{"\x4c\x8b\x44\x24\x20\x44\x8b\x4c\x24\x28", "\xb8\xca\x00\x00\x00"},         // futex
 	{"\x44\x8b\x54\x24\x1c\x49\xc7\xc0\x00\x00\x00\x00", "\xb8\x19\x01\x00\x00"}, // epollwait, up to Go 1.19
@@ -23,24 +23,6 @@ var callSites = []struct{ before, moved string }{
 const cputicks = "\x0f\x01\xf9\x48\xc1\xe2\x20\x48\x01\xd0" + // rdtscp; shl rdx, 32; add rax, rdx
 	"\x48\x89\x44\x24\x08\xc3" + // mov [rsp+8], rax; ret
 	"\x0f\xae\xf0\x0f\xae\xe8\x0f\x31" // mfence; lfence; rdtsc
-
-const (
-	thunkSize             = 16
-	opCall, opJump, opNop = 0xe8, 0xe9, 0x90
-)
-
-// appendBranch adds a relative call or jump to code that starts at the given address.
-func appendBranch(code []byte, start uint64, op byte, target uint64) []byte {
-	end := start + uint64(len(code)) + 5
-	return binary.LittleEndian.AppendUint32(append(code, op), uint32(target-end))
-}
-
-func writeThunks(region []byte) {
-	for i, site := range callSites {
-		at := uint64(thunkOffset + i*thunkSize)
-		copy(region[at:], appendBranch([]byte(site.moved), at, opJump, fastCallOffset))
-	}
-}
 
 // patchGo rewrites a Go program's runtime in memory, and reports whether it no longer uses rdtsc.
 func (t *Thread) patchGo(program *elf.File, entry uint64) bool {
@@ -53,11 +35,9 @@ func (t *Thread) patchGo(program *elf.File, entry uint64) bool {
 	if !t.Read(base, text) {
 		return false
 	}
-	for i, site := range callSites {
-		found := bytes.Index(text, []byte(site.before+site.moved+"\x0f\x05"))
-		if at := base + uint64(found+len(site.before)); found >= 0 && at < math.MaxInt32 {
-			padding := bytes.Repeat([]byte{opNop}, len(site.moved)-5)
-			t.poke(at, appendBranch(padding, at, opCall, uint64(regionAddress+thunkOffset+i*thunkSize)))
+	for _, site := range goSites {
+		if found := bytes.Index(text, []byte(site.before+site.lead+codeSyscall)); found >= 0 {
+			t.redirect(callSite{site.lead, len(site.lead)}, base+uint64(found+len(site.before+site.lead)))
 		}
 	}
 	found := bytes.Index(text, []byte(cputicks))
@@ -65,7 +45,7 @@ func (t *Thread) patchGo(program *elf.File, entry uint64) bool {
 		return false
 	}
 	at := base + uint64(found)
-	t.poke(at, binary.LittleEndian.AppendUint64([]byte{0x48, 0xa1}, sharedAddress)) // mov rax, [Shared.Now]
-	t.poke(at+16, []byte{0xeb, 0xee})                                               // jmp to that mov
+	t.poke(at, binary.LittleEndian.AppendUint64([]byte{0x48, 0xa1}, inproc.SharedAddress)) // mov rax, [Shared.Now]
+	t.poke(at+16, []byte{0xeb, 0xee})                                                      // jmp to that mov
 	return true
 }

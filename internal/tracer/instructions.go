@@ -2,9 +2,13 @@
 
 package tracer
 
-import "golang.org/x/sys/unix"
+import (
+	"golang.org/x/sys/unix"
 
-// trapCost is the share of [Shared.Budget] that an emulated rdtsc takes.
+	"raftsim/internal/tracer/inproc"
+)
+
+// trapCost is the share of [inproc.Shared.Budget] that an emulated rdtsc takes.
 const trapCost = 16
 
 func cpuid(leaf, subleaf uint32) (a, b, c, d uint32)
@@ -39,14 +43,14 @@ func (t *Thread) emulateInstruction() bool {
 		fallthrough
 	case string(code[:2]) == codeRDTSC:
 		shared := t.tracer.Shared
-		shared.Now += ClockCost
+		shared.Now += inproc.ClockCost
 		shared.Budget -= trapCost
 		r.Rax, r.Rdx = uint64(uint32(shared.Now)), uint64(shared.Now>>32)
 	default:
 		return false
 	}
 	r.Rip += 2
-	t.dirty = true
+	t.setRegs(r)
 	return true
 }
 

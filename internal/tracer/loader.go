@@ -72,7 +72,7 @@ func (t *Thread) loadProgram(program *Program, image, loader *elf.File, loaderEn
 	for _, segment := range image.Progs {
 		switch {
 		case segment.Type == elf.PT_GNU_STACK && segment.Flags&elf.PF_X != 0:
-			t.Inject(unix.SYS_MPROTECT, t.regs.Rsp&^(pageSize-1), pageSize, protection(segment)|unix.PROT_GROWSDOWN)
+			t.Inject(unix.SYS_MPROTECT, t.saved.Rsp&^(pageSize-1), pageSize, protection(segment)|unix.PROT_GROWSDOWN)
 		case segment.Type != elf.PT_LOAD || segment.Memsz == 0:
 		case !t.mapSegment(segment, base, uint64(fd)):
 			return 0, false
@@ -108,7 +108,7 @@ func (t *Thread) mapSegment(segment *elf.Prog, base, fd uint64) bool {
 	start, prot := base+segment.Vaddr, protection(segment)
 	page, dataEnd, end := start&^(pageSize-1), start+segment.Filesz, roundUp(start+segment.Memsz)
 	if segment.Filesz > segment.Memsz || segment.Vaddr > limit || segment.Memsz > limit ||
-		page < regionAddress+uint64(regionSize) {
+		page < regionEnd {
 		return false
 	}
 	if segment.Filesz > 0 {

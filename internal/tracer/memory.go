@@ -72,7 +72,7 @@ func (p *Process) closeMemory() error {
 
 // poke writes regardless of page protection.
 func (t *Thread) poke(addr uint64, b []byte) {
-	_, err := unix.PtracePokeText(t.tid, uintptr(addr), b)
+	_, err := unix.PtracePokeText(t.pid, uintptr(addr), b)
 	t.check("patching the program", err)
 }
 

@@ -12,6 +12,8 @@ import (
 	"unsafe"
 
 	"golang.org/x/sys/unix"
+
+	"raftsim/internal/tracer/inproc"
 )
 
 // StackSize is the stack limit of a process's first thread.
@@ -32,14 +34,36 @@ type Program struct {
 	User, Group uint64
 }
 
-// Process is a traced child of this process, and the only member of its process group.
+// position says where the real thread has stopped.
+type position uint8
+
+const (
+	// elsewhere means that it needs new registers before it is resumed.
+	elsewhere position = iota
+	// parked means in the switch routine of package inproc, with all contexts saved.
+	parked
+	// atCall means at the unanswered system call of the live thread.
+	atCall
+)
+
+// Process is a traced child of this process. It has one real thread.
 type Process struct {
 	tracer *Tracer
 	pid    int
 	reaped bool
-	early  int // a new child whose first stop was collected while waiting for its parent
 	err    error
 	memory *os.File // see transferByFile
+
+	// live is the thread whose vector registers and segment bases are in the CPU. It is nil if that thread has exited.
+	live     *Thread
+	position position
+	// regs holds the real thread's registers while [Thread.Run] examines a stop.
+	regs unix.PtraceRegs
+	// contexts is the address at which the process maps the contexts.
+	contexts  uint64
+	redirects *redirects
+	// realStack is the alternate signal stack that the real kernel knows, or nil if that is uncertain.
+	realStack *signalStack
 }
 
 // Start executes a program and holds it before its first instruction.
@@ -66,11 +90,14 @@ func (tr *Tracer) Start(program Program) (*Thread, error) {
 	} else if err != nil {
 		return nil, err
 	}
-	t := &Thread{Process: p, tid: pid}
+	t := p.newThread()
+	if p.live = t; t == nil {
+		return nil, errors.Join(p.err, p.Kill())
+	}
 	t.wait()
 	p.check("ptrace", unix.PtraceSetOptions(pid, unix.PTRACE_O_EXITKILL|unix.PTRACE_O_TRACESECCOMP|
 		unix.PTRACE_O_TRACECLONE|unix.PTRACE_O_TRACEFORK|unix.PTRACE_O_TRACESYSGOOD))
-	t.loadRegs(&t.regs)
+	t.loadRegs(t.saved)
 	t.Return(0)
 	entry := t.patchAuxv(&program)
 	t.enclose()
@@ -112,7 +139,7 @@ func (t *Thread) patchAuxv(program *Program) (entry uint64) {
 // eachAuxv visits the auxiliary vector of a process that has not run yet. at is the address of the value.
 func (t *Thread) eachAuxv(program *Program, visit func(at, key, value uint64)) {
 	var pair struct{ key, value uint64 }
-	at := t.regs.Rsp + 8*uint64(len(program.Args)+len(program.Env)+3)
+	at := t.saved.Rsp + 8*uint64(len(program.Args)+len(program.Env)+3)
 	for ; t.Read(at, Bytes(&pair)) && pair.key != 0; at += 16 {
 		visit(at+8, pair.key, pair.value)
 	}
@@ -120,18 +147,29 @@ func (t *Thread) eachAuxv(program *Program, visit func(at, key, value uint64)) {
 
 // enclose maps the shared region and installs the filter.
 func (t *Thread) enclose() {
-	const flags = unix.MAP_SHARED | unix.MAP_FIXED_NOREPLACE
+	const flags, private = unix.MAP_SHARED | unix.MAP_FIXED_NOREPLACE, unix.MAP_PRIVATE | unix.MAP_ANONYMOUS
+	const code, data = unix.PROT_READ | unix.PROT_EXEC, unix.PROT_READ | unix.PROT_WRITE
 	t.ptrace(unix.PTRACE_SETSIGMASK, 8, unsafe.Pointer(new(uint64)))
 	// The first call borrows the entry point, because the region's own code is not mapped yet.
 	original := make([]byte, len(injectCode))
-	if !t.Read(t.regs.Rip, original) {
+	if !t.Read(t.saved.Rip, original) {
 		t.check("reading the program's memory", unix.EPERM)
 	}
-	t.poke(t.regs.Rip, injectCode)
-	t.require("mmap", t.injectAt(t.regs.Rip, unix.SYS_MMAP, regionAddress, pageSize, unix.PROT_READ|unix.PROT_EXEC, flags))
-	t.poke(t.regs.Rip, original)
-	t.require("mmap", t.Inject(unix.SYS_MMAP, regionAddress+pageSize, uint64(regionSize-pageSize),
-		unix.PROT_READ|unix.PROT_WRITE, flags, 0, pageSize))
+	t.poke(t.saved.Rip, injectCode)
+	t.require("mmap", t.injectAt(t.saved.Rip, unix.SYS_MMAP, regionAddress, scratchOffset, code, flags))
+	t.poke(t.saved.Rip, original)
+	mmap := func(args ...uint64) uint64 {
+		address := t.Inject(unix.SYS_MMAP, args...)
+		t.require("mmap", address)
+		return uint64(address)
+	}
+	mmap(inproc.DataAddress, uint64(regionSize-scratchOffset), data, flags, 0, scratchOffset)
+	t.contexts = mmap(0, contextsSize, data, unix.MAP_SHARED, 0, uint64(regionSize))
+	low := mmap(regionEnd-thunkAreaSize, thunkAreaSize, code, private|unix.MAP_FIXED_NOREPLACE)
+	high := mmap(0, thunkAreaSize, code, private)
+	t.redirects = &redirects{
+		areas: [...]thunkArea{{low, low + thunkAreaSize}, {high, high + thunkAreaSize}}, stops: map[uint64]int{},
+	}
 	t.require("prctl", t.Inject(unix.SYS_PRCTL, unix.PR_SET_NO_NEW_PRIVS, 1))
 	t.require("seccomp", t.Inject(unix.SYS_SECCOMP, unix.SECCOMP_SET_MODE_FILTER, unix.SECCOMP_FILTER_FLAG_SPEC_ALLOW,
 		regionAddress+filterOffset))
@@ -160,8 +198,15 @@ func (p *Process) fail(err error) {
 // Err returns the first error that occurred while controlling the process.
 func (p *Process) Err() error { return p.err }
 
-// Kill ends the process and waits until all its threads are gone.
-func (p *Process) Kill() error { return errors.Join(p.reap(), p.closeMemory()) }
+// Kill ends the process and waits until it is gone.
+func (p *Process) Kill() error {
+	for _, t := range p.tracer.threads {
+		if t != nil && t.Process == p {
+			t.Exit()
+		}
+	}
+	return errors.Join(p.reap(), p.closeMemory())
+}
 
 func (p *Process) reap() error {
 	p.fail(os.ErrProcessDone)
@@ -173,7 +218,7 @@ func (p *Process) reap() error {
 	}
 	for !p.reaped {
 		var status unix.WaitStatus
-		id, err := unix.Wait4(-p.pid, &status, unix.WALL, nil)
+		id, err := unix.Wait4(p.pid, &status, unix.WALL, nil)
 		if err != nil && !errors.Is(err, unix.EINTR) {
 			return os.NewSyscallError("wait4", err)
 		}
@@ -185,44 +230,46 @@ func (p *Process) reap() error {
 // Clone creates a thread or, without CLONE_THREAD, a process. The child is held at the return from the current call.
 // Only the flags that concern memory are applied. It returns nil on failure; see [Process.Err].
 func (t *Thread) Clone(flags, stack, tls uint64) *Thread {
-	flags &= unix.CLONE_VM | unix.CLONE_THREAD | unix.CLONE_SETTLS
-	sameProcess := flags&unix.CLONE_THREAD != 0
-	if sameProcess {
-		flags |= unix.CLONE_SIGHAND | unix.CLONE_FILES | unix.CLONE_FS
-	} else {
-		flags |= unix.CLONE_PARENT | uint64(unix.SIGCHLD)
+	var child *Thread
+	if flags&unix.CLONE_THREAD == 0 {
+		child = t.fork(flags & unix.CLONE_VM)
+	} else if child = t.newThread(); child != nil {
+		*child.saved = *t.saved
+		child.inheritVectors(t)
 	}
-	id := t.Inject(unix.SYS_CLONE, flags, stack, 0, 0, tls)
-	if t.require("clone", id); t.err != nil {
+	if child == nil {
 		return nil
 	}
-	child := &Thread{Process: t.Process, tid: int(id), regs: t.regs}
-	if t.early != child.tid {
-		child.wait()
-	}
-	t.early = 0
 	child.Return(0)
 	if stack != 0 {
-		child.regs.Rsp = stack
+		child.saved.Rsp = stack
 	}
 	if flags&unix.CLONE_SETTLS != 0 {
-		child.regs.Fs_base = tls
+		child.saved.Fs_base = tls
 	}
-	if !sameProcess {
-		child.require("setpgid", child.Inject(unix.SYS_SETPGID))
-		child.Process = &Process{tracer: t.tracer, pid: child.tid, err: t.err}
-		child.startWatchdog()
+	if flags&(unix.CLONE_VM|unix.CLONE_VFORK) != unix.CLONE_VM {
+		child.altStack = t.altStack
 	}
 	return child
 }
 
-// Exit ends a thread. The first thread only stays stopped, since Linux would report its exit after all others.
-func (t *Thread) Exit() {
-	if t.tid == t.pid {
-		return
+// fork returns the thread of a new process, with the registers of t.
+func (t *Thread) fork(flags uint64) *Thread {
+	t.activate()
+	pid := t.Inject(unix.SYS_CLONE, flags|unix.CLONE_PARENT|uint64(unix.SIGCHLD))
+	if t.require("clone", pid); t.err != nil {
+		return nil
 	}
-	t.exiting = true
-	t.regs.Orig_rax, t.dirty = unix.SYS_EXIT, true
-	t.flush()
-	t.resume(unix.PTRACE_CONT, 0)
+	p := &Process{tracer: t.tracer, pid: int(pid), contexts: t.contexts, redirects: t.redirects}
+	if flags&unix.CLONE_VM == 0 {
+		p.redirects = t.redirects.clone()
+	}
+	if p.live = p.newThread(); p.live == nil {
+		t.fail(errors.Join(p.err, p.Kill()))
+		return nil
+	}
+	*p.live.saved = *t.saved
+	p.live.wait()
+	p.live.startWatchdog()
+	return p.live
 }

@@ -10,7 +10,7 @@ const (
 	carrier         = unix.SIGUSR1
 	altStackCarrier = unix.SIGUSR2
 
-	contextMaskOffset = 296 // of uc_sigmask in ucontext_t
+	contextStackOffset, contextMaskOffset = 16, 296 // of uc_stack and uc_sigmask in ucontext_t
 )
 
 // Flags of an [Action].
@@ -54,14 +54,19 @@ func (t *Thread) EnterHandler(a Action, info *Siginfo, mask uint64) bool {
 	if a.Flags&ActionOnStack != 0 {
 		signal = altStackCarrier
 	}
-	t.flush()
-	t.check("tgkill", unix.Tgkill(t.pid, t.tid, signal))
+	t.installAltStack()
+	t.load()
+	t.loop = 0
+	t.check("tgkill", unix.Tgkill(t.pid, t.pid, signal))
 	t.resumeUntil(unix.PTRACE_CONT, stop(signal))
 	// A step into a handler stops before its first instruction.
 	if t.resume(unix.PTRACE_SINGLESTEP, signal) != stopTrap {
 		return t.err != nil
 	}
-	r := &t.regs
+	if t.altStack.Flags&stackAutoDisarm != 0 {
+		t.altStack, t.realStack = signalStack{Flags: stackDisabled}, nil
+	}
+	r := t.saved
 	t.loadRegs(r)
 	t.Return(0)
 	r.Rip, r.Rdi = a.Handler, uint64(info.Signal)
@@ -71,11 +76,22 @@ func (t *Thread) EnterHandler(a Action, info *Siginfo, mask uint64) bool {
 
 // LeaveHandler executes the current rt_sigreturn call. It returns the frame's mask, and whether the frame is valid.
 func (t *Thread) LeaveHandler() (mask uint64, ok bool) {
-	at := t.regs.Rsp + contextMaskOffset
-	if !t.Read(at, Bytes(&mask)) || !t.Write(at, make([]byte, 8)) {
+	var stack signalStack
+	at := t.saved.Rsp + contextMaskOffset
+	if !t.Read(at, Bytes(&mask)) || !t.Write(at, make([]byte, 8)) ||
+		!t.Read(t.saved.Rsp+contextStackOffset, Bytes(&stack)) {
 		return 0, false
 	}
+	if t.position != atCall || t.live != t { // the process has run other threads since
+		t.Restart()
+		t.load()
+		t.resumeUntil(unix.PTRACE_CONT, stopCall)
+	}
 	t.resumeUntil(unix.PTRACE_SYSCALL, stopCallEnd)
-	t.loadRegs(&t.regs)
+	t.loadRegs(t.saved)
+	t.position = elsewhere
+	if t.setAltStack(stack); t.realStack != nil && (*t.realStack != t.altStack || stack.Base != t.altStack.Base) {
+		t.realStack = nil
+	}
 	return mask, true
 }

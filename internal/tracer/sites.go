@@ -108,12 +108,19 @@ func (u *unwindTable) function(addr uint64) (start uint64, ok bool) {
 	return 0, false
 }
 
-// findSites returns the file offsets of the instructions to trap. The same bytes also occur inside other instructions
-// and in tables, so a match counts only if it is an instruction of a function that the unwind table lists.
-func findSites(file io.ReaderAt) (sites []uint64) {
+// fileSites holds the instructions of a file that the tracer patches, by their offsets.
+type fileSites struct {
+	traps []uint64
+	calls map[uint64]callSite
+}
+
+// findSites searches a file. The same bytes also occur inside other instructions and in tables, so a match counts only
+// if it is an instruction of a function that the unwind table lists.
+func findSites(file io.ReaderAt) *fileSites {
+	sites := &fileSites{calls: map[uint64]callSite{}}
 	image, err := elf.NewFile(file)
 	if err != nil {
-		return nil
+		return sites
 	}
 	table := readUnwindTable(image)
 	for _, segment := range image.Progs {
@@ -121,7 +128,7 @@ func findSites(file io.ReaderAt) (sites []uint64) {
 			continue
 		}
 		text := readSegment(segment)
-		for _, code := range []string{codeRDTSC, codeRDTSCP, codeCPUID} {
+		for _, code := range []string{codeRDTSC, codeRDTSCP, codeCPUID, codeSyscall} {
 			for at := 0; ; at++ {
 				next := bytes.Index(text[at:], []byte(code))
 				if next < 0 {
@@ -129,8 +136,14 @@ func findSites(file io.ReaderAt) (sites []uint64) {
 				}
 				at += next
 				start, ok := table.function(segment.Vaddr + uint64(at))
-				if start -= segment.Vaddr; ok && start <= uint64(at) && startsInstruction(text[start:], at-int(start)) {
-					sites = append(sites, segment.Off+uint64(at))
+				switch start -= segment.Vaddr; {
+				case !ok || start > uint64(at):
+				case code == codeSyscall:
+					if site, ok := leadOf(text[start:at]); ok {
+						sites.calls[segment.Off+uint64(at)] = site
+					}
+				case startsInstruction(text[start:], at-int(start)):
+					sites.traps = append(sites.traps, segment.Off+uint64(at))
 				}
 			}
 		}
@@ -147,12 +160,12 @@ type fileVersion struct {
 // siteCache maps a fileVersion to the result of findSites, for all simulations.
 var siteCache sync.Map
 
-func (t *Thread) sitesOf(file *os.File) []uint64 {
+func (t *Thread) sitesOf(file *os.File) *fileSites {
 	var stat unix.Stat_t
 	t.check("fstat", unix.Fstat(int(file.Fd()), &stat))
 	version := fileVersion{stat.Dev, stat.Ino, stat.Size, stat.Ctim}
 	if sites, ok := siteCache.Load(version); ok {
-		return sites.([]uint64)
+		return sites.(*fileSites)
 	}
 	sites := findSites(file)
 	if stat.Nlink > 0 { // a file in memory is never seen again
@@ -162,8 +175,9 @@ func (t *Thread) sitesOf(file *os.File) []uint64 {
 }
 
 // trapSites patches a private mapping of size bytes, which starts at an offset of the file.
-func (t *Thread) trapSites(sites []uint64, addr, offset, size uint64) {
-	for _, site := range sites {
+func (t *Thread) trapSites(sites *fileSites, addr, offset, size uint64) {
+	t.redirects.noteCode(codeMapping{addr, offset, size, sites})
+	for _, site := range sites.traps {
 		if site-offset < size {
 			t.poke(addr+site-offset, []byte{opCLI})
 		}

@@ -32,13 +32,13 @@ func TestOnlyRealInstructionsAreTrapped(t *testing.T) {
 	const lookalike = "\xf3\x0f\x1e\xfa\x83\xe0\x0f\x31\xd2" // endbr64; and eax, 15; xor edx, edx
 	const at = uint64(textOffset + len(lookalike))
 	file := library(lookalike+codeRDTSC+codeCPUID+"\xc3", codeRDTSC)
-	assert.Equal(t, []uint64{at, at + 2}, findSites(bytes.NewReader(file)))
+	assert.Equal(t, []uint64{at, at + 2}, findSites(bytes.NewReader(file)).traps)
 }
 
 func FuzzFindSites(f *testing.F) {
 	f.Add(library("\xc5\xf8\x77"+codeRDTSCP, codeCPUID))
 	f.Fuzz(func(t *testing.T, file []byte) {
-		for _, site := range findSites(bytes.NewReader(file)) {
+		for _, site := range findSites(bytes.NewReader(file)).traps {
 			assert.EqualValues(t, 0x0f, file[site])
 		}
 	})

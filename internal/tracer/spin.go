@@ -33,10 +33,11 @@ func (t *Thread) preemptSpin(limit int) int {
 	if anchor < 0 {
 		return 0
 	}
+	t.noteLive()
 	// The point varies, because the loop may hold a lock in part of each turn, or be unable to take a signal there.
-	t.preemptions++
+	t.live.preemptions++
 	const goldenRatio = 0x9e3779b9
-	shift := int(uint64(t.preemptions*goldenRatio) * uint64(len(states)) >> 32)
+	shift := int(uint64(t.live.preemptions*goldenRatio) * uint64(len(states)) >> 32)
 	for range (anchor + shift) % len(states) {
 		if !t.step() {
 			return 0

@@ -12,6 +12,8 @@ import (
 	"unsafe"
 
 	"golang.org/x/sys/unix"
+
+	"raftsim/internal/tracer/inproc"
 )
 
 // Limits bound the real resources of each process.
@@ -26,12 +28,15 @@ type Limits struct {
 // because Linux accepts ptrace requests from one thread only.
 type Tracer struct {
 	// Shared is mapped into every process.
-	Shared *Shared
+	Shared *inproc.Shared
 
 	limits Limits
 	file   *os.File
 	region []byte
 	aslr   bool
+	// threads holds the owner of each context, or nil.
+	threads      []*Thread
+	freeContexts []int
 	// addressCap describes the inherited limits on virtual memory, if any.
 	addressCap string
 	// procMemory is set once process_vm_readv has turned out to be unavailable.
@@ -47,7 +52,7 @@ func New(limits Limits) (*Tracer, error) {
 	if err != nil {
 		return nil, err
 	}
-	tr := &Tracer{limits: limits, addressCap: capped}
+	tr := &Tracer{limits: limits, addressCap: capped, threads: make([]*Thread, spareContext+1)}
 	if err := tr.mapRegion(); err != nil {
 		return nil, fmt.Errorf("creating shared memory: %w", err)
 	}

@@ -15,9 +15,9 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
-)
 
-const syscallCode = "\x0f\x05"
+	"raftsim/internal/tracer/inproc"
+)
 
 // start runs machine code in place of a program's entry point.
 func start(t *testing.T, code string) *Thread {
@@ -32,7 +32,7 @@ func start(t *testing.T, code string) *Thread {
 	}
 	require.NoError(t, err)
 	t.Cleanup(func() { assert.NoError(t, thread.Kill()) })
-	thread.poke(thread.regs.Rip, []byte(code))
+	thread.poke(thread.saved.Rip, []byte(code))
 	return thread
 }
 
@@ -46,7 +46,7 @@ func nextCall(t *testing.T, thread *Thread) uint64 {
 }
 
 func TestCallerDecidesResults(t *testing.T) {
-	thread := start(t, syscallCode+syscallCode+"\x0f\x0b") // each result is the next call's number; then ud2
+	thread := start(t, codeSyscall+codeSyscall+"\x0f\x0b") // each result is the next call's number; then ud2
 	thread.Return(1000)
 	assert.EqualValues(t, 1000, nextCall(t, thread))
 	assert.EqualValues(t, thread.pid, thread.Inject(unix.SYS_GETPID))
@@ -60,12 +60,12 @@ func TestCallerDecidesResults(t *testing.T) {
 }
 
 func TestMemoryAccessObeysProtection(t *testing.T) {
-	thread, b := start(t, syscallCode), make([]byte, 2)
-	assert.True(t, thread.Read(thread.regs.Rip, b))
-	assert.Equal(t, syscallCode, string(b))
-	assert.True(t, thread.Write(thread.regs.Rsp, b))
-	assert.Equal(t, thread.tracer.procMemory, thread.Write(thread.regs.Rip, b))
-	assert.False(t, thread.Read(uint64(regionAddress+regionSize-1), b))
+	thread, b := start(t, codeSyscall), make([]byte, 2)
+	assert.True(t, thread.Read(thread.saved.Rip, b))
+	assert.Equal(t, codeSyscall, string(b))
+	assert.True(t, thread.Write(thread.saved.Rsp, b))
+	assert.Equal(t, thread.tracer.procMemory, thread.Write(thread.saved.Rip, b))
+	assert.False(t, thread.Read(regionEnd-1, b))
 }
 
 func TestMemoryAccessWithoutProcessVM(t *testing.T) {
@@ -77,21 +77,21 @@ func TestMemoryAccessWithoutProcessVM(t *testing.T) {
 		{Code: unix.BPF_RET, K: unix.SECCOMP_RET_ERRNO | uint32(unix.EPERM)},
 		{Code: unix.BPF_RET, K: unix.SECCOMP_RET_ALLOW},
 	}
-	thread, b := start(t, syscallCode), make([]byte, 2)
+	thread, b := start(t, codeSyscall), make([]byte, 2)
 	require.NoError(t, unix.Prctl(unix.PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0))
 	program := unix.SockFprog{Len: uint16(len(filter)), Filter: &filter[0]}
 	_, _, e := unix.RawSyscall(unix.SYS_SECCOMP, unix.SECCOMP_SET_MODE_FILTER, 0, uintptr(unsafe.Pointer(&program)))
 	require.Zero(t, e)
-	assert.True(t, thread.Write(thread.regs.Rsp, []byte("ok")))
-	assert.True(t, thread.Read(thread.regs.Rsp, b))
+	assert.True(t, thread.Write(thread.saved.Rsp, []byte("ok")))
+	assert.True(t, thread.Read(thread.saved.Rsp, b))
 	assert.Equal(t, "ok", string(b))
-	assert.False(t, thread.Read(uint64(regionAddress+regionSize-1), b))
+	assert.False(t, thread.Read(regionEnd-1, b))
 }
 
 // Not every CPU can trap these instructions, so the test sends the fault itself.
 func TestTrappedInstructionsAreEmulated(t *testing.T) {
 	run := func(code string) unix.PtraceRegs {
-		thread := start(t, code+"\x48\x89\xcf\x48\x89\xc6\x31\xc0"+syscallCode) // mov rdi, rcx; mov rsi, rax; xor eax, eax
+		thread := start(t, code+"\x48\x89\xcf\x48\x89\xc6\x31\xc0"+codeSyscall) // mov rdi, rcx; mov rsi, rax; xor eax, eax
 		thread.tracer.Shared.Now = 5<<32 + 7
 		const siKernel = 0x80
 		mask, info := ^uint64(0), thread.tracer.scratch(Bytes(&Siginfo{Code: siKernel}))
@@ -100,11 +100,11 @@ func TestTrappedInstructionsAreEmulated(t *testing.T) {
 		thread.ptrace(unix.PTRACE_SETSIGMASK, 8, unsafe.Pointer(new(uint64)))
 		thread.Return(1)
 		nextCall(t, thread)
-		return thread.regs
+		return *thread.saved
 	}
 	for _, code := range []string{"\x0f\x31", "\x0f\x01\xf9"} {
 		r := run(code)
-		assert.Equal(t, []uint64{5, 7 + uint64(ClockCost)}, []uint64{r.Rdx, r.Rsi})
+		assert.Equal(t, []uint64{5, 7 + uint64(inproc.ClockCost)}, []uint64{r.Rdx, r.Rsi})
 	}
 	r := run("\x0f\xa2")
 	model, _, _, _ := cpuid(1, 0)
@@ -121,8 +121,8 @@ func TestCurrentGoRuntimeIsRecognized(t *testing.T) {
 	require.NoError(t, errors.Join(err, program.Close()))
 	assert.True(t, bytes.Contains(text, []byte(cputicks)))
 	found := 0
-	for _, site := range callSites {
-		found += min(1, bytes.Count(text, []byte(site.before+site.moved+syscallCode)))
+	for _, site := range goSites {
+		found += min(1, bytes.Count(text, []byte(site.before+site.lead+codeSyscall)))
 	}
-	assert.Equal(t, len(callSites)-1, found, "only epollwait has no site of its own")
+	assert.Equal(t, len(goSites)-1, found, "only epollwait has no site of its own")
 }

@@ -40,6 +40,9 @@ func (n *Inode) Backing(create func() (*os.File, error)) (*os.File, error) {
 	return file, n.copyTo(file)
 }
 
+// Backed reports whether the file has a backing file, through which a guest may have mapped it.
+func (n *Inode) Backed() bool { return n.backing != nil }
+
 // Share records that guests may write to the backing file.
 func (n *Inode) Share() {
 	n.shared = n.backing != nil && n.real == "" && n.Volume != ReadOnly

@@ -1,0 +1,172 @@
+//go:build linux
+
+#include "go_asm.h"
+#include "textflag.h"
+
+// These routines never run in place. Install copies each to its address in the region.
+
+#define SYS_getpid 39
+#define SYS_arch_prctl 158
+#define SYS_clock_gettime 228
+#define ARCH_SET_GS 0x1001
+#define ARCH_SET_FS 0x1002
+
+#define STACK_TOP (const_SharedAddress+Shared_stack+const_stackSize)
+
+#define EACH_XMM(op) \
+	op(X0, 0); op(X1, 1); op(X2, 2); op(X3, 3); op(X4, 4); op(X5, 5); op(X6, 6); op(X7, 7); \
+	op(X8, 8); op(X9, 9); op(X10, 10); op(X11, 11); op(X12, 12); op(X13, 13); op(X14, 14); op(X15, 15)
+#define SAVE_XMM(r, i) MOVUPS r, (Shared_xmm+16*i)(AX)
+#define LOAD_XMM(r, i) MOVUPS (Shared_xmm+16*i)(AX), r
+
+// EACH_GENERAL leaves out R11, which points to the context.
+#define EACH_GENERAL(op) \
+	op(AX, Context_AX); op(BX, Context_BX); op(CX, Context_CX); op(DX, Context_DX); op(SI, Context_SI); \
+	op(DI, Context_DI); op(BP, Context_BP); op(R8, Context_R8); op(R9, Context_R9); op(R10, Context_R10); \
+	op(R12, Context_R12); op(R13, Context_R13); op(R14, Context_R14); op(R15, Context_R15); op(SP, Context_SP)
+#define SAVE(r, offset) MOVQ r, offset(R11)
+#define LOAD(r, offset) MOVQ offset(R11), r
+
+// guestClock is the vDSO's clock_gettime. The budget makes a loop that only watches the clock stop eventually.
+TEXT guestClock<>(SB), NOSPLIT|NOFRAME, $0-0
+	MOVQ $const_SharedAddress, R8
+	CMPL DI, $7
+	JHI  slow
+	DECQ Shared_Budget(R8)
+	JMI  slow
+	ADDQ $const_ClockCost, Shared_Now(R8)
+	MOVQ Shared_Now(R8), AX
+	MOVL DI, DI
+	ADDQ Shared_Offsets(R8)(DI*8), AX
+	XORL DX, DX
+	MOVL $1000000000, CX
+	DIVQ CX
+	MOVQ AX, 0(SI)
+	MOVQ DX, 8(SI)
+	XORL AX, AX
+	RET
+
+slow:
+	MOVL $SYS_clock_gettime, AX
+	SYSCALL
+	RET
+
+// guestEntry replaces a SYSCALL instruction. CX holds the address after that instruction. Like SYSCALL, it overwrites
+// only CX and R11, and does not use the thread's stack.
+TEXT guestEntry<>(SB), NOSPLIT|NOFRAME, $0-0
+	MOVQ $const_SharedAddress, R11
+	MOVQ Shared_Live(R11), R11
+	EACH_GENERAL(SAVE)
+	MOVQ AX, Context_Call(R11)
+	MOVQ CX, Context_IP(R11)
+	MOVQ $STACK_TOP, SP
+	PUSHFQ
+	POPQ BX
+	CLD
+	MOVQ BX, Context_Flags(R11)
+	MOVQ BX, Context_R11(R11)
+	MOVQ $const_SharedAddress, AX
+	CMPB Shared_HasBaseInstructions(AX), $0
+	JEQ  schedule
+	RDFSBASEQ BX
+	MOVQ BX, Context_FSBase(R11)
+	RDGSBASEQ BX
+	MOVQ BX, Context_GSBase(R11)
+
+schedule:
+	// Compiled Go uses no vector state but the lower halves of these registers.
+	EACH_XMM(SAVE_XMM)
+	XORPS X15, X15
+	LEAQ  Shared_goroutine(AX), R14
+	MOVQ  $(STACK_TOP-64), SP       // the callee may spill its argument
+	MOVQ  $const_ScheduleAddress, BX
+	CALL  BX
+	MOVQ  $const_RecoverAddress, BX
+	JMP   BX
+
+// guestRecover follows Schedule, also if that has faulted on a bad argument.
+TEXT guestRecover<>(SB), NOSPLIT|NOFRAME, $0-0
+	MOVQ $const_SharedAddress, AX
+	EACH_XMM(LOAD_XMM)
+	MOVQ $const_SwitchAddress, BX
+	JMP  BX
+
+// guestSwitch makes Shared.Next the live context. It then continues that thread, or stops the process.
+TEXT guestSwitch<>(SB), NOSPLIT|NOFRAME, $0-0
+again:
+	MOVQ $STACK_TOP, SP
+	MOVQ $const_SharedAddress, BX
+	MOVQ Shared_Live(BX), R12
+	MOVQ Shared_Next(BX), R13
+	CMPQ R12, R13
+	JEQ  switched
+	MOVQ R13, Shared_Live(BX)
+	XORL DX, DX
+	MOVL Shared_VectorMask(BX), AX
+	TESTL AX, AX
+	JEQ  legacy
+	XSAVE64 Context_Vector(R12)
+	XRSTOR64 Context_Vector(R13)
+	JMP  bases
+
+legacy:
+	FXSAVE64 Context_Vector(R12)
+	FXRSTOR64 Context_Vector(R13)
+
+bases:
+	MOVQ $const_setBaseAddress, R14
+	MOVQ Context_GSBase(R13), SI
+	CMPQ SI, Context_GSBase(R12)
+	JEQ  fs
+	MOVL $SYS_arch_prctl, AX
+	MOVL $ARCH_SET_GS, DI
+	CALL R14
+
+fs:
+	MOVQ Context_FSBase(R13), SI
+	CMPB Shared_HasBaseInstructions(BX), $0
+	JEQ  fsByCall
+	WRFSBASEQ SI
+	JMP  switched
+
+fsByCall:
+	MOVL $SYS_arch_prctl, AX
+	MOVL $ARCH_SET_FS, DI
+	CALL R14
+
+switched:
+	CMPB Shared_Stop(BX), $0
+	JEQ  continue
+	MOVB $1, Shared_Parked(BX)
+	MOVL $SYS_getpid, AX // any harmless call that the filter stops
+	SYSCALL
+	JMP  again
+
+continue:
+	MOVQ  R13, R11
+	MOVQ  Context_IP(R11), AX
+	MOVQ  AX, Shared_jump(BX)
+	PUSHQ Context_Flags(R11)
+	POPFQ
+	EACH_GENERAL(LOAD)
+	MOVQ  Context_R11(R11), R11
+
+	// The assembler has no syntax for a jump through an absolute address.
+	BYTE $0xff; BYTE $0x24; BYTE $0x25; LONG $(const_SharedAddress+Shared_jump)
+
+TEXT guestSetBase<>(SB), NOSPLIT|NOFRAME, $0-0
+	SYSCALL
+	RET
+
+TEXT ·routines(SB), NOSPLIT, $0-40
+	LEAQ guestClock<>(SB), AX
+	MOVQ AX, clock+0(FP)
+	LEAQ guestEntry<>(SB), AX
+	MOVQ AX, entry+8(FP)
+	LEAQ guestRecover<>(SB), AX
+	MOVQ AX, recovery+16(FP)
+	LEAQ guestSwitch<>(SB), AX
+	MOVQ AX, switcher+24(FP)
+	LEAQ guestSetBase<>(SB), AX
+	MOVQ AX, setBase+32(FP)
+	RET
