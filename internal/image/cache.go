@@ -177,6 +177,7 @@ func loadEntry(entry string) (img *Image, err error) {
 	if d := gob.NewDecoder(bufio.NewReader(index)); d.Decode(new(int64)) != nil || d.Decode(&img.Root) != nil {
 		return nil, errAbsent
 	}
+	var sample string
 	err = walk(img.Root, img.Dir, func(file *rootfs.File, real string) error {
 		if !file.Is(rootfs.TypeRegular) {
 			return nil
@@ -184,11 +185,15 @@ func loadEntry(entry string) (img *Image, err error) {
 		if info, err := os.Lstat(real); err != nil || !info.Mode().IsRegular() || info.Size() != file.Size {
 			return errAbsent
 		}
-		file.Real = real
+		file.Real, sample = real, real
 		return nil
 	})
 	if err != nil {
 		return nil, err
+	}
+	if sample != "" && !executable(sample) {
+		return nil, fmt.Errorf("the image cache is on a file system that cannot execute programs; set %s to another "+
+			"directory", CacheVariable)
 	}
 	return img, unlessReadOnly(os.Chtimes(name, time.Time{}, time.Now()))
 }

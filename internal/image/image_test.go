@@ -94,7 +94,8 @@ func TestLayers(t *testing.T) {
 	}{
 		"file replaced":         {[]Entry{File("./b", "new")}, map[string]string{"b": "new"}},
 		"directory listed":      {[]Entry{Dir("a/"), Dir("./")}, nil},
-		"whiteout":              {[]Entry{File(".wh.b", ""), File("a/.wh.sub", "")}, map[string]string{"b": "", "a/sub/y": ""}},
+		"whiteout":              {[]Entry{File(".wh.b", "")}, map[string]string{"b": ""}},
+		"whiteout of directory": {[]Entry{File("a/.wh.sub", "")}, map[string]string{"a/sub/y": ""}},
 		"whiteout of nothing":   {[]Entry{File("c/.wh.d", ""), File("a/.wh...", ""), File("a/.wh.", "")}, nil},
 		"whiteout of own file":  {[]Entry{File("b", "new"), File(".wh.b", "")}, map[string]string{"b": "new"}},
 		"file over directory":   {[]Entry{File("a", "f")}, map[string]string{"a": "f", "a/x": "", "a/sub/y": ""}},

@@ -35,6 +35,12 @@ func owned(info fs.FileInfo) bool {
 	return ok && int(stat.Uid) == os.Getuid()
 }
 
+// executable reports whether a file can be executed, which its file system may forbid.
+func executable(name string) bool {
+	const execute = 1
+	return syscall.Access(name, execute) == nil
+}
+
 // unlessReadOnly drops the error of a change to a cache that this user can only read.
 func unlessReadOnly(err error) error {
 	if errors.Is(err, fs.ErrPermission) || errors.Is(err, syscall.EROFS) {

@@ -171,8 +171,8 @@ esac`, dir, save))
 
 func inspection(t *testing.T, img Image, id, store string) string {
 	t.Helper()
-	return fmt.Sprintf(`[{"Id": %q, "Os": "linux", "Architecture": "amd64", "Config": %s, "RootFS": {"Layers": [%q]}, %s}]`,
-		id, JSON(t, img.Config), Hash(img.Layers[0]), store)
+	const format = `[{"Id": %q, "Os": "linux", "Architecture": "amd64", "Config": %s, "RootFS": {"Layers": [%q]}, %s}]`
+	return fmt.Sprintf(format, id, JSON(t, img.Config), Hash(img.Layers[0]), store)
 }
 
 func TestDaemon(t *testing.T) {

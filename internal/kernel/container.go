@@ -68,6 +68,11 @@ func (h *Host) mountBind(b Bind) error {
 	return h.attach(b.Path, h.fs.Layer(h.config.Disk, b.Path, origin))
 }
 
+// Written returns the contents of the stored files that guests have written, and whose paths match.
+func (h *Host) Written(match func(path string) bool) (map[string][]byte, error) {
+	return h.fs.Root.Written(match)
+}
+
 // prepare gives a new process the user and working directory of a command, and returns its environment.
 func (p *process) prepare(c *Command) (env []string, err error) {
 	h := p.host

@@ -123,6 +123,19 @@ func TestImageChangesFollowTheCrashRules(t *testing.T) {
 	assert.Equal(t, before, n.world.add(kernel.Config{Root: root}).sh(show), "another host has its own copy")
 }
 
+func TestAddedFilesBehaveLikeThoseOfTheImage(t *testing.T) {
+	root := shellImage(t)
+	added := map[string][]byte{"/app/new/a": []byte("a\n"), "/app/new/b": []byte("b\n"), "/link/c": nil}
+	n := newContainer(t, kernel.Config{Root: root.With(added)})
+	assert.Nil(t, root.Lookup("/app/new"))
+	n.sh("cd /app/new; echo 2 >> a; sync; : > b")
+	written, err := n.Written(func(name string) bool { return name != "/app/new/b" })
+	require.NoError(t, err)
+	assert.Equal(t, map[string][]byte{"/app/new/a": []byte("a\n2\n")}, written)
+	n.powerFailure(drive.Lost)
+	assert.Equal(t, "a\n2\nb\noriginal\n", n.sh("cat /app/new/a /app/new/b /link"))
+}
+
 func TestVolumesStartWithTheImagesContents(t *testing.T) {
 	n := newContainer(t, kernel.Config{
 		Root: shellImage(t), ReadOnlyRoot: true, DataDirs: []string{"/data", "/var/lib/new"}, Tmpfs: []string{"/tmp"},

@@ -50,6 +50,9 @@ func (*Host) StoredRoots() []string { return nil }
 // CreditRequest allows for the work that a request causes.
 func (*Host) CreditRequest() {}
 
+// Written returns the contents of stored files.
+func (*Host) Written(func(string) bool) (map[string][]byte, error) { return nil, ErrUnavailable }
+
 // Wake runs the timers and threads that are due.
 func (*Host) Wake() {}
 

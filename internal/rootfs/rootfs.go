@@ -3,6 +3,8 @@
 package rootfs
 
 import (
+	"cmp"
+	"maps"
 	"path"
 	"slices"
 	"strings"
@@ -33,8 +35,9 @@ type File struct {
 	ModTime int64
 	// Target is the text of a symbolic link.
 	Target string
-	// Real is the real path that holds a regular file's contents.
+	// Real is the real path that holds a regular file's contents. If it is empty, Data holds them.
 	Real string
+	Data []byte
 	// Entries holds a directory's files by name.
 	Entries map[string]*File
 }
@@ -86,6 +89,36 @@ func (f *File) Resolve(name string, missing func(dir *File, name string) *File) 
 		}
 	}
 	return files[len(files)-1], path.Join(names...)
+}
+
+// With returns a tree that also has the given regular files, by absolute path, and their directories. It shares all
+// other files with f, and leaves out a path that leads through anything but directories.
+func (f *File) With(files map[string][]byte) *File {
+	copies := map[*File]bool{}
+	own := func(dir *File) *File {
+		if !copies[dir] {
+			dir = new(*dir)
+			entries := map[string]*File{}
+			maps.Copy(entries, dir.Entries)
+			dir.Entries, copies[dir] = entries, true
+		}
+		return dir
+	}
+	root := own(f)
+	for _, name := range slices.Sorted(maps.Keys(files)) {
+		dir, parts := root, strings.Split(strings.TrimPrefix(path.Clean(name), "/"), "/")
+		for ; len(parts) > 1 && dir.Is(TypeDir); parts = parts[1:] {
+			child := cmp.Or(dir.Entries[parts[0]], NewDir())
+			if child.Is(TypeDir) {
+				child = own(child)
+			}
+			dir.Entries[parts[0]], dir = child, child
+		}
+		if dir.Is(TypeDir) {
+			dir.Entries[parts[0]] = &File{Mode: TypeRegular | 0o644, Size: int64(len(files[name])), Data: files[name]}
+		}
+	}
+	return root
 }
 
 // Candidates returns the paths at which execvp looks for a program, in order. env holds NAME=value pairs, of which the

@@ -71,6 +71,7 @@ func (f *FS) inodeFrom(v Volume, origin *rootfs.File) *Inode {
 	n := f.NewInode(v, origin.Mode)
 	n.Target, n.ModTime, n.UID, n.GID = origin.Target, origin.ModTime, origin.UID, origin.GID
 	n.setOrigin(origin)
+	f.pages += n.pages.Len()
 	return n
 }
 
@@ -78,6 +79,9 @@ func (n *Inode) setOrigin(origin *rootfs.File) {
 	if n.origin = origin; origin.Is(TypeRegular) {
 		n.real = origin.Real
 		n.pages.Resize(origin.Size)
+		if origin.Data != nil {
+			n.pages.Write(origin.Data, 0)
+		}
 	}
 }
 
@@ -123,11 +127,15 @@ func (n *Inode) originNames() ([]string, error) {
 	return slices.Sorted(maps.Keys(n.origin.Entries)), nil
 }
 
+// inherited reports whether a regular file still has the contents of a real file or of its origin.
+func (n *Inode) inherited() bool { return n.Is(TypeRegular) && (n.real != "" || n.origin != nil) }
+
 // copyUp gives a regular file its own copy of its origin's contents.
 func (n *Inode) copyUp(contents []byte) {
 	if n.origin = nil; n.Stored() {
 		n.stored.CopyUp(contents)
 	}
+	n.fs.pages -= n.pages.Len()
 	n.pages.Write(contents, 0)
 	n.fs.pages += n.pages.Len()
 }
@@ -136,6 +144,26 @@ func (n *Inode) copyUp(contents []byte) {
 func (n *Inode) changed() bool {
 	return n.Volume == Durable && n.origin == nil ||
 		slices.ContainsFunc(n.Known(), func(name string) bool { return n.Child(name).changed() })
+}
+
+// Written returns the contents of the regular files below a directory that guests have written on the [Durable]
+// volume, and whose paths match.
+func (n *Inode) Written(match func(path string) bool) (map[string][]byte, error) {
+	files := map[string][]byte{}
+	var err error
+	var visit func(*Inode)
+	visit = func(n *Inode) {
+		if n.Is(TypeRegular) && n.changed() && match(n.Path()) {
+			data := make([]byte, n.Size())
+			_, problem := n.Read(data, 0)
+			files[n.Path()], err = data, errors.Join(err, problem)
+		}
+		for _, name := range n.Known() {
+			visit(n.Child(name))
+		}
+	}
+	visit(n)
+	return files, err
 }
 
 // MakeDirs returns the directory at an absolute path. Missing directories are added as if they had always existed, as

@@ -121,7 +121,7 @@ func (n *Inode) Own() error { return n.copyReal(n.pages.Size()) }
 
 // copyReal is like Own, but keeps only a prefix.
 func (n *Inode) copyReal(size int64) error {
-	if n.real == "" || !n.Is(TypeRegular) {
+	if !n.inherited() {
 		return nil
 	}
 	if size > maxCopy {

@@ -29,6 +29,7 @@ type findings struct {
 	UnknownSettings []string
 	// Ready is when the cluster first worked, and MaxLatency is [capability.Cluster].MaxLatency.
 	Ready, MaxLatency time.Duration
+	Bytecode          bytecode
 	// Summary describes the findings to the user.
 	Summary []string
 	// CutShort is set if the simulation stopped during the measurements. The cause may be a passing shortage on the real

@@ -1,6 +1,7 @@
 package server
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -159,7 +160,7 @@ func (h *host) configureFiles(c *kernel.Config) {
 	if img == nil {
 		return
 	}
-	c.Root, c.ReadOnlyRoot, c.Mounts = img.Root, h.spec.ReadOnly, nil
+	c.Root, c.ReadOnlyRoot, c.Mounts = cmp.Or(h.server.compiled[img.Digest], img.Root), h.spec.ReadOnly, nil
 	if h.server.usesHere {
 		c.Mounts = map[string]string{serverfile.ImageHereDir: h.server.programs.RealPath(".")}
 	}
@@ -174,8 +175,7 @@ func (h *host) configureFiles(c *kernel.Config) {
 func (h *host) containerSettings(p *serverfile.Program, c *kernel.Command) {
 	var env []string
 	img := h.spec.Root
-	if img != nil || h.spec.Mounts != nil {
-		// A power failure could tear cached bytecode, and Python then fails to start, which is no bug of the server.
+	if (img != nil || h.spec.Mounts != nil) && !h.compiling() {
 		env = []string{"PYTHONDONTWRITEBYTECODE=1"}
 	}
 	if img != nil {

@@ -62,6 +62,26 @@ func TestServerInAnImage(t *testing.T) {
 	})
 }
 
+// The script stands in for Python, whose header for a source of 3 bytes from 1970 it writes.
+func TestBytecodeOfTheStartupCheckIsKept(t *testing.T) {
+	file := build(t, "agent")
+	const script = `cd /lib; [ -d __pycache__ ] && echo found __pycache__/*
+if [ -z "$PYTHONDONTWRITEBYTECODE" ]; then
+	echo compiling; mkdir -p __pycache__
+	for name in same other; do printf 'MAGI\0\0\0\0\0\0\0\0\3\0\0\0code' > __pycache__/$name.cpython-311.pyc; done
+fi
+exec agent serve=:7000 "say=I am $HOSTNAME"`
+	files := append(imagetest.Programs(t, "sh", "mkdir"),
+		imagetest.File("lib/same.py", "x=1"), imagetest.File("lib/other.py", "longer=1"))
+	useImages(t, imagetest.Image{
+		Tags: []string{"agent:latest"}, Layers: [][]byte{programLayer(t, file(""), files...)},
+		Config: image.Config{Cmd: []string{"sh", "-c", script}},
+	})
+	_, log := runLogged(t, open(t, file("name: agent\nimage: agent\nlog: {leader: I am n1}\nwire: none\n")), "2s", "")
+	assert.Len(t, log.when("found __pycache__/same.cpython-311.pyc$"), 3)
+	assert.Empty(t, log.when("compiling"))
+}
+
 func TestImageDefaultsAndMounts(t *testing.T) {
 	file := build(t, "agent")
 	agent := imagetest.Image{

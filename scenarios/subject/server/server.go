@@ -18,6 +18,7 @@ import (
 	"slices"
 
 	"raftsim/internal/kernel"
+	"raftsim/internal/rootfs"
 	"raftsim/internal/wire/framing"
 	"raftsim/scenarios/internal/engine/capability"
 	"raftsim/scenarios/internal/engine/template"
@@ -44,6 +45,8 @@ type server struct {
 	workloadNotes []string
 	// notes describe the images and mounts to the user.
 	notes []string
+	// compiled holds the root of each image, by digest, with the bytecode of the start-up check.
+	compiled map[string]*rootfs.File
 	// usesHere is set if hosts with an image need the directory of the server file.
 	usesHere bool
 	// methods are those of the gRPC client.
@@ -92,6 +95,7 @@ func (s *server) open(ctx context.Context) (*subject.Subject, []string, error) {
 		return nil, nil, err
 	}
 	s.checked = true
+	s.addBytecode()
 	under := s.subject()
 	return under, slices.Concat(s.notes, s.found.Summary, s.workloadNotes), under.Check()
 }

@@ -176,6 +176,9 @@ func (u *startup) diagnose(n *node) error {
 func (u *startup) finish() error {
 	u.found.Operations, u.found.Ready = u.trial.Have, u.world.Now()
 	u.noteHosts()
+	if err := u.collectBytecode(); err != nil {
+		return err
+	}
 	// Some servers log a role only when they lose another, which takes a fault.
 	if p := u.Log.Follower; p != nil && !u.cluster.matched[raft.Follower] {
 		u.notef("log.follower (line %d) matched no output without faults", p.Line)
