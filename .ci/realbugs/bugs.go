@@ -42,7 +42,7 @@ func (s subject) output(ctx context.Context, args ...string) (string, error) {
 	return string(out), nil
 }
 
-// bug is a row of the table. The fuzzer knows nothing of these.
+// bug is a row of the table. The fuzzer has no code for any one of them.
 type bug struct {
 	name    string
 	goal    time.Duration
@@ -51,6 +51,10 @@ type bug struct {
 	needs string
 	// symptom matches the "property: detail" of failures that this bug can cause.
 	symptom string
+	// shared bugs of one subject are measured together, in the same campaigns, because its runs are costly.
+	shared bool
+	// code, if set, matches the code of those failures.
+	code string
 	// confirm reports whether such a failure shows the bug's mechanism or disappears with its fix. It is nil if the
 	// symptom has no other possible cause.
 	confirm func(ctx context.Context, f *failure) (bool, error)
@@ -90,17 +94,56 @@ var bugs = []bug{
 		name: "etcd server 20418: stale read after a pause", goal: 2 * time.Hour, subject: etcdServer, needs: "etcd",
 		symptom: `^linearizability`, confirm: logShows(retriedReadIndex),
 	},
+	etcdAPI("15220: a progress notification overtakes events", "progress-too-early", "", nil),
+	etcdAPI("15247: a stuck leader revokes live leases", "lease-expires-early", "", logShows(leaderReplaced)),
+	etcdAPI("15271: a watch goes back after a snapshot", "watch-repeats-event", "", logShows(snapshotInstalled)),
+	etcdAPI("17529: a starved watch skips events", "watch-skips-compacted-events", "", logShows(streamStarved)),
+	etcdAPI("17780: a crash in a compaction lowers the revision", "revisions-diverge|revision-reused", "",
+		logShows(compactionResumed)),
+	etcdAPI("18089: a compaction drops a delete event", "watch-misses-event-at-compaction", "the deletion of", nil),
+	etcdAPI("18667: a transaction fails on one member only", "rejected-write-applied", "has been compacted", nil),
+	etcdAPI("20221: a watch of a future revision gets old events", "watch-before-start", "", logShows(snapshotInstalled)),
+}
+
+// etcdAPI returns the row of a bug that etcd's own workload finds in 3.4.23.
+func etcdAPI(name, code, detail string, confirm func(context.Context, *failure) (bool, error)) bug {
+	return bug{
+		name: "etcd API " + name, goal: 30 * time.Minute, subject: etcdServer, needs: "etcd", shared: true,
+		symptom: "^api: .*" + detail, code: code, confirm: confirm,
+	}
+}
+
+func (b *bug) matches(f *failure) bool {
+	return regexp.MustCompile(b.symptom).MatchString(f.Property+": "+f.Detail) &&
+		(b.code == "" || regexp.MustCompile("^("+b.code+")$").MatchString(f.Code))
 }
 
 // failure is a record of fuzz --json.
 type failure struct {
-	Seed                     uint64
-	Property, Detail, Replay string
-	VirtualS                 float64 `json:"virtual_s"`
+	Seed                           uint64
+	Property, Code, Detail, Replay string
+	VirtualS                       float64 `json:"virtual_s"`
+	Fields                         struct {
+		Node int
+		To   time.Duration `json:"to_ns"`
+	}
+	// Failures lists all failures of a run that has several.
+	Failures []*failure
 
 	subject subject
 	// cpu is the campaign's CPU time when the failure was reported.
 	cpu time.Duration
+}
+
+// split returns each failure of a record's run.
+func (f *failure) split() []*failure {
+	for _, one := range f.Failures {
+		one.Seed, one.VirtualS, one.subject, one.cpu = f.Seed, f.VirtualS, f.subject, f.cpu
+	}
+	if len(f.Failures) == 0 {
+		return []*failure{f}
+	}
+	return f.Failures
 }
 
 func (f *failure) seed() string { return strconv.FormatUint(f.Seed, 10) }
@@ -228,4 +271,32 @@ func retriedReadIndex(_ *failure, log string) bool {
 		}
 	}
 	return false
+}
+
+// loggedBefore returns the nodes that logged a text before a client saw the failure.
+func (f *failure) loggedBefore(log, text string) (nodes []string) {
+	for node, times := range logged(log, text) {
+		if times[0] <= f.Fields.To.Seconds() {
+			nodes = append(nodes, node)
+		}
+	}
+	return nodes
+}
+
+func (f *failure) node() string { return "n" + strconv.Itoa(f.Fields.Node) }
+
+func leaderReplaced(f *failure, log string) bool {
+	return len(f.loggedBefore(log, "became leader at term")) > 1
+}
+
+func snapshotInstalled(f *failure, log string) bool {
+	return slices.Contains(f.loggedBefore(log, "restored snapshot"), f.node())
+}
+
+func streamStarved(f *failure, log string) bool {
+	return slices.Contains(f.loggedBefore(log, "raftsim: opened a slow stream"), f.node())
+}
+
+func compactionResumed(f *failure, log string) bool {
+	return len(f.loggedBefore(log, "resume scheduled compaction")) > 0
 }

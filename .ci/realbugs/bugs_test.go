@@ -1,6 +1,7 @@
 package main
 
 import (
+	"encoding/json"
 	"fmt"
 	"strings"
 	"testing"
@@ -43,4 +44,34 @@ func TestRetriedReadIndexNeedsTwoAnswersFromOneTerm(t *testing.T) {
 	require.True(t, retriedReadIndex(nil, retry+answer(2)+answer(2)))
 	require.False(t, retriedReadIndex(nil, retry+answer(2)+answer(3)))
 	require.False(t, retriedReadIndex(nil, answer(2)+answer(2)))
+}
+
+func TestOneCampaignFindsSeveralBugs(t *testing.T) {
+	all := groups(bugs)
+	group := all[len(all)-1]
+	require.Len(t, group, 8)
+	require.Len(t, all[len(all)-2], 1)
+
+	var record failure
+	require.NoError(t, json.Unmarshal([]byte(`{"seed": 7, "property": "no-panic", "failures": [
+		{"property": "no-panic"}, {"property": "api", "code": "progress-too-early-2"},
+		{"property": "api", "code": "watch-misses-event-at-compaction", "detail": "never received the deletion of k"}
+	]}`), &record))
+	failures := make(chan *failure, 3)
+	for _, f := range record.split() {
+		failures <- f
+	}
+	close(failures)
+	found, err := firstConfirmed(t.Context(), group, failures)
+	require.NoError(t, err)
+	for i, b := range group {
+		require.Equal(t, strings.Contains(b.name, "18089"), found[i] != nil && found[i].Seed == 7, b.name)
+	}
+}
+
+func TestSnapshotMustPrecedeTheFailureOnItsNode(t *testing.T) {
+	f := &failure{}
+	f.Fields.Node, f.Fields.To = 2, 5*time.Second
+	require.True(t, snapshotInstalled(f, "4.0s n2 restored snapshot\n"))
+	require.False(t, snapshotInstalled(f, "6.0s n2 restored snapshot\n4.0s n1 restored snapshot\n"))
 }

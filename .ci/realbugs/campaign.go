@@ -8,7 +8,7 @@ import (
 	"log"
 	"os"
 	"path/filepath"
-	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -28,17 +28,18 @@ func (r result) String() string {
 	return seconds(r.cpu)
 }
 
-// campaign fuzzes until a failure is confirmed as the bug, or until the CPU limit.
-func campaign(parent context.Context, b bug, o options, seed uint64) (result, error) {
+// campaign fuzzes until each bug has a confirmed failure, or until the CPU limit. The bugs have one subject and goal.
+func campaign(parent context.Context, group []bug, o options, seed uint64) ([]result, error) {
+	b := group[0]
 	limit := cmp.Or(o.limit, max(b.goal, 5*time.Minute))
 	// A WebAssembly program is compiled on its first run. That is not part of the search.
 	if _, err := b.subject.output(parent, "run", "basic-election", "--seed", "1"); err != nil {
-		return result{}, err
+		return nil, err
 	}
 	// The results file keeps the campaign's other failures for raftsim merge.
 	first := strconv.FormatUint(seed, 10)
 	if err := os.RemoveAll(first + ".jsonl"); err != nil {
-		return result{}, err
+		return nil, err
 	}
 	args := []string{"fuzz", "--json", "--workers", "1", "--seed", first, "--out", first + ".jsonl"}
 	if o.strategy != "" {
@@ -51,24 +52,25 @@ func campaign(parent context.Context, b bug, o options, seed uint64) (result, er
 	cmd.Stderr = &stderr
 	stdout, err := cmd.StdoutPipe()
 	if err != nil {
-		return result{}, err
+		return nil, err
 	}
 	if err := cmd.Start(); err != nil {
-		return result{}, err
+		return nil, err
 	}
 	// The buffer lets the reader record CPU times promptly while an earlier failure is being confirmed.
 	failures := make(chan *failure, 10_000)
 	go func() {
 		defer close(failures)
-		symptom := regexp.MustCompile(b.symptom)
 		for records := json.NewDecoder(stdout); ; {
 			f := &failure{subject: b.subject}
 			if records.Decode(f) != nil {
 				return
 			}
-			if symptom.MatchString(f.Property + ": " + f.Detail) {
-				f.cpu = treeCPU(cmd.Process.Pid)
-				failures <- f
+			f.cpu = treeCPU(cmd.Process.Pid)
+			for _, one := range f.split() {
+				if slices.ContainsFunc(group, func(b bug) bool { return b.matches(one) }) {
+					failures <- one
+				}
 			}
 		}
 	}()
@@ -78,36 +80,51 @@ func campaign(parent context.Context, b bug, o options, seed uint64) (result, er
 		}
 		cancel()
 	}()
-	f, err := firstConfirmed(parent, b, failures)
-	stoppedEarly := f == nil && ctx.Err() == nil
+	found, err := firstConfirmed(parent, group, failures)
+	stoppedEarly := slices.Contains(found, nil) && ctx.Err() == nil
 	cancel()
 	exit := cmd.Wait() // the interrupt always causes an error
 	switch {
 	case err != nil || parent.Err() != nil:
-		return result{}, cmp.Or(parent.Err(), err)
+		return nil, cmp.Or(parent.Err(), err)
 	case stoppedEarly:
-		return result{}, fmt.Errorf("the campaign ended early: %w: %s", exit, &stderr)
-	case f == nil || f.cpu >= limit:
-		return result{cpu: limit}, nil
+		return nil, fmt.Errorf("the campaign ended early: %w: %s", exit, &stderr)
 	}
-	log.Printf("found after %s: %s", seconds(f.cpu), f.Replay)
-	r := result{found: true, cpu: f.cpu}
-	if o.strategy != "guided" {
-		r.runs = f.Seed - seed + 1
+	results := make([]result, len(group))
+	for i, f := range found {
+		if results[i].cpu = limit; f == nil || f.cpu >= limit {
+			continue
+		}
+		if results[i] = (result{found: true, cpu: f.cpu}); o.strategy != "guided" {
+			results[i].runs = f.Seed - seed + 1
+		}
 	}
-	return r, nil
+	return results, nil
 }
 
-func firstConfirmed(ctx context.Context, b bug, failures <-chan *failure) (*failure, error) {
+// firstConfirmed returns the first confirmed failure of each bug, or nil for a bug without one.
+func firstConfirmed(ctx context.Context, group []bug, failures <-chan *failure) ([]*failure, error) {
+	found := make([]*failure, len(group))
 	for f := range failures {
-		if b.confirm == nil {
-			return f, nil
+		for i, b := range group {
+			if found[i] != nil || !b.matches(f) {
+				continue
+			}
+			if b.confirm != nil {
+				if ok, err := b.confirm(ctx, f); err != nil {
+					return nil, err
+				} else if !ok {
+					continue
+				}
+			}
+			found[i] = f
+			log.Printf("%s: found after %s: %s", b.name, seconds(f.cpu), f.Replay)
 		}
-		if ok, err := b.confirm(ctx, f); ok || err != nil {
-			return f, err
+		if !slices.Contains(found, nil) {
+			break
 		}
 	}
-	return nil, nil
+	return found, nil
 }
 
 // treeCPU returns the CPU time of a process and all its descendants, running or finished.

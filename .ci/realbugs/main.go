@@ -52,7 +52,7 @@ func run(o options) error {
 	if err != nil {
 		return err
 	}
-	if err := build(ctx, dir); err != nil {
+	if err := build(ctx, dir, selected); err != nil {
 		return err
 	}
 	// Subjects are started from this directory, where the guided strategy also saves its failures.
@@ -60,26 +60,45 @@ func run(o options) error {
 		return err
 	}
 	fmt.Printf("First seed: %d\n\n| bug | goal | median | campaigns (CPU time, runs) |\n|---|---|---|---|\n", o.seed)
-	for _, b := range selected {
-		if _, err := exec.LookPath(b.needs); b.needs != "" && err != nil {
-			fmt.Printf("| %s | %s | not run | %s is not installed |\n", b.name, seconds(b.goal), b.needs)
+	for _, group := range groups(selected) {
+		if _, err := exec.LookPath(group[0].needs); group[0].needs != "" && err != nil {
+			for _, b := range group {
+				fmt.Printf("| %s | %s | not run | %s is not installed |\n", b.name, seconds(b.goal), b.needs)
+			}
 			continue
 		}
-		var results []result
+		byBug := make([][]result, len(group))
 		for range o.campaigns {
-			r, err := campaign(ctx, b, o, o.seed)
+			results, err := campaign(ctx, group, o, o.seed)
 			o.seed += seedsPerCampaign
 			if err != nil {
-				return fmt.Errorf("%s: %w", b.name, err)
+				return fmt.Errorf("%s: %w", group[0].name, err)
 			}
-			results = append(results, r)
+			for i, r := range results {
+				byBug[i] = append(byBug[i], r)
+			}
 		}
-		fmt.Println(row(b, results))
+		for i, b := range group {
+			fmt.Println(row(b, byBug[i]))
+		}
 	}
 	return nil
 }
 
-func build(ctx context.Context, dir string) error {
+// groups returns the bugs by the campaigns that measure them.
+func groups(selected []bug) (all [][]bug) {
+	for i, b := range selected {
+		if i > 0 && b.shared && selected[i-1].shared && slices.Equal(b.subject, selected[i-1].subject) {
+			all[len(all)-1] = append(all[len(all)-1], b)
+		} else {
+			all = append(all, []bug{b})
+		}
+	}
+	return all
+}
+
+func build(ctx context.Context, dir string, selected []bug) error {
+	adapters := slices.ContainsFunc(selected, func(b bug) bool { return !slices.Equal(b.subject, etcdServer) })
 	out := dir + string(filepath.Separator)
 	for _, step := range []struct {
 		module    string
@@ -90,6 +109,9 @@ func build(ctx context.Context, dir string) error {
 		{"scenarios/subjects/etcd36", []string{out, "./cmd/raftsim-etcd36"}, nil},
 		{"scenarios/subjects/hashicorp", []string{out + "hashicorp.wasm", "./node"}, []string{"GOOS=wasip1", "GOARCH=wasm"}},
 	} {
+		if step.module != "." && !adapters {
+			continue
+		}
 		cmd := exec.CommandContext(ctx, "go", append([]string{"build", "-trimpath", "-o"}, step.args...)...)
 		cmd.Dir = step.module
 		cmd.Env = append(os.Environ(), step.env...)

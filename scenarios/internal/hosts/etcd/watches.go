@@ -269,6 +269,7 @@ func (c *client) openSlowStream(d dice) {
 		}
 		s.create(w)
 	}
+	c.logf("opened a slow stream of %d watches", len(s.watches))
 	s.throttle(d.chance(70))
 }
 
