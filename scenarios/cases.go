@@ -6,6 +6,7 @@ import (
 	"raftsim/scenarios/draw"
 	"raftsim/scenarios/internal/engine/capability"
 	"raftsim/scenarios/internal/engine/cases"
+	"raftsim/scenarios/internal/engine/omission"
 	"raftsim/scenarios/judge"
 	"raftsim/scenarios/script"
 	"raftsim/scenarios/subject"
@@ -48,6 +49,7 @@ func checkHappened(r *Result, sc *script.Scenario, under *subject.Subject) {
 	}
 	if gap := c.Missing(e); gap.Open() {
 		r.Missed = &judge.Unchecked{Check: c.Title, Reason: gap.Reason, Remedy: gap.Remedy}
-		r.NotExercised = append(slices.Clip(r.NotExercised), c.Title+": "+gap.Reason)
+		r.Omissions = append(slices.Clip(r.Omissions), omission.Note{Topic: c.Title, Reason: gap.Reason})
+		r.NotExercised = omission.Lines(r.Omissions)
 	}
 }

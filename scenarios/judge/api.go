@@ -6,6 +6,7 @@ import (
 
 	"raftsim/internal/failure"
 	"raftsim/scenarios/internal/engine/capability"
+	"raftsim/scenarios/internal/engine/omission"
 	"raftsim/scenarios/script"
 	"raftsim/scenarios/watch"
 )
@@ -52,7 +53,7 @@ func (r *Run) coverAPI(res *Result) {
 	switch {
 	case gap.Open():
 		if len(r.scenario.Clients.Activities()) > 0 {
-			res.NotExercised = append(res.NotExercised, "clients: api is ignored, because "+gap.Reason)
+			res.omit(omission.Note{Topic: omission.Clients, Reason: "api is ignored, because " + gap.Reason})
 		}
 		return
 	case r.api == nil:
@@ -65,7 +66,7 @@ func (r *Run) coverAPI(res *Result) {
 	if !gap.Open() {
 		res.Checked = append(res.Checked, script.API)
 		res.Exemptions = slices.Concat(res.Exemptions, r.api.Exemptions)
-		res.NotExercised = slices.Concat(res.NotExercised, r.api.Untried)
+		res.omit(omission.About(omission.Clients, r.api.Untried...)...)
 	} else if expected || r.api != nil {
 		res.Unchecked = append(res.Unchecked, Unchecked{script.API, gap.Reason, gap.Remedy, expected})
 	}

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"raftsim/scenarios/internal/engine/capability"
+	"raftsim/scenarios/internal/engine/omission"
 	"raftsim/scenarios/play"
 	"raftsim/scenarios/script"
 	"raftsim/scenarios/subject"
@@ -53,6 +54,6 @@ func (r *Run) adviseDiskless(f *Failure) {
 // warnDiskless adds the advice to a result whose violation, if any, does not have it.
 func (r *Run) warnDiskless(res *Result) {
 	if r.restartedDiskless() && (res.Verdict != Violation || r.precedesCrashes(res.Finding)) {
-		res.NotExercised = append(res.NotExercised, "recovery: "+disklessAdvice(r.opts.Subject))
+		res.omit(omission.Note{Topic: omission.Recovery, Reason: disklessAdvice(r.opts.Subject)})
 	}
 }

@@ -5,38 +5,51 @@ import (
 
 	"raftsim/internal/failure"
 	"raftsim/scenarios/internal/engine/capability"
+	"raftsim/scenarios/internal/engine/omission"
 	"raftsim/scenarios/script"
 	"raftsim/scenarios/subject"
 )
 
-// notExercised says what the scenario wanted to try and this run did not, so that a vacuous pass shows as one.
-func (r *Run) notExercised() []string {
-	// Where nothing is to be committed, that nothing was is no lack.
-	missing := r.play.Untried(r.wantsNoCommits)
-	say := func(format string, args ...any) { missing = append(missing, fmt.Sprintf(format, args...)) }
+// omit adds notes to the result, as data and as text.
+func (r *Result) omit(notes ...omission.Note) {
+	r.Omissions, r.NotExercised = append(r.Omissions, notes...), append(r.NotExercised, omission.Lines(notes)...)
+}
+
+// omissions returns the faults, loads and expectations of the scenario that had no effect in this run.
+func (r *Run) omissions() []omission.Note {
+	notes := r.play.Omissions(r.wantsNoCommits)
+	add := func(topic, detail, reason string) {
+		notes = append(notes, omission.Note{Topic: topic, Detail: detail, Reason: reason})
+	}
 	for _, l := range r.expect.within {
 		if !l.happened {
-			say("leader within %d terms: there was no %s to count from", l.Terms, l.Of)
+			add("leader", fmt.Sprintf(" within %d terms", l.Terms), fmt.Sprintf("there was no %s to count from", l.Of))
 		}
 	}
-	missing = append(missing, r.progress.notExercised()...)
-	if strangers := r.watch.Strangers(); len(strangers) > 0 && (r.expect.replicas || r.expect.membership) {
-		say("%s: wiped and never added again, so its state was not checked", failure.List(strangers))
+	if reason := r.progress.shortfall(); reason != "" {
+		add(omission.Liveness, "", reason)
+	}
+	if wiped := r.watch.Strangers(); len(wiped) > 0 && (r.expect.replicas || r.expect.membership) {
+		add(failure.List(wiped), "", "wiped and never added again, so its state was not checked")
 	}
 	if r.expect.history && r.play.Answered() == 0 && r.watch.Capabilities().Has(capability.Writes) {
-		say("history: no operation completed, so it is trivially linearizable")
+		add(omission.History, "", "no operation completed, so it is trivially linearizable")
 	}
 	c, n := r.play.World.Counters(), &r.scenario.Network
 	for _, fault := range []struct {
-		set   script.PPM
-		count uint64
-		what  string
-	}{{n.Loss, c.Lost, "loss: no message was lost"}, {n.Duplicate, c.Duplicated, "duplicate: no message was duplicated"}, {n.Reorder, c.Reordered, "reorder: no message was reordered"}} {
+		set         script.PPM
+		count       uint64
+		key, effect string
+	}{
+		{n.Loss, c.Lost, "loss", "lost"},
+		{n.Duplicate, c.Duplicated, "duplicate", "duplicated"},
+		{n.Reorder, c.Reordered, "reorder", "reordered"},
+	} {
 		if fault.set > 0 && fault.count == 0 {
-			say("network: %s", fault.what)
+			add("network", ": "+fault.key, "no message was "+fault.effect)
 		}
 	}
-	return missing
+	return notes
 }
 
 // wantsNoCommits says whether the file expects that nothing is committed while an entry lasts, or

@@ -102,18 +102,16 @@ func (p *progress) exempt(e exemption) {
 	}
 }
 
-// notExercised describes how `liveness` fell short of checking a bare quorum.
-func (p *progress) notExercised() []string {
+// shortfall says how `liveness` fell short of checking a bare quorum, or returns "".
+func (p *progress) shortfall() string {
 	switch {
 	case p.r.expect.liveness == nil:
 	case p.lack != "":
-		return []string{"liveness: " + p.lack}
+		return p.lack
 	case slices.Contains(p.exemptions, string(exemptAllHealed)):
-		return []string{
-			"liveness: all nodes were healed, because one may have an empty log or have missed a membership change",
-		}
+		return "all nodes were healed, because one may have an empty log or have missed a membership change"
 	}
-	return nil
+	return ""
 }
 
 // checkLiveness applies the rule to a random quorum. If the replicas are to be compared, the other nodes then hear the

@@ -11,6 +11,7 @@ import (
 	"raftsim/internal/failure"
 	"raftsim/raft"
 	"raftsim/scenarios/internal/engine/assertion"
+	"raftsim/scenarios/internal/engine/omission"
 	"raftsim/scenarios/play"
 	"raftsim/scenarios/script"
 	"raftsim/scenarios/watch"
@@ -94,8 +95,10 @@ type Result struct {
 	Ops, OpsUnknown uint64
 	Fingerprint     uint64
 
-	// NotExercised lists the faults and workloads that had no effect in this run, one per line.
+	// NotExercised lists the faults and workloads that had no effect in this run, one per line. Omissions has the same
+	// as data.
 	NotExercised []string
+	Omissions    []omission.Note
 	// Observed names the timeline's awaits whose events occurred.
 	Observed []string
 	// Missed is set if the scenario is one of the five cases, and the run passed without that case taking place.
@@ -218,7 +221,7 @@ func (r *Run) result() Result {
 		if len(found) == 0 && !r.ended {
 			res.Verdict = Stopped
 		} else if len(found) == 0 || found[0].Verdict != Error {
-			res.NotExercised = r.notExercised()
+			res.omit(r.omissions()...)
 			r.reportCoverage(&res)
 		}
 	}
@@ -279,8 +282,8 @@ func (r *Run) turn(res *Result) {
 	case r.opts.Subject != nil && r.scenario.Subject == "":
 		// The file says what the Raft that ships does. Another one may do better.
 		if res.Verdict == Pass {
-			res.NotExercised = append(res.NotExercised,
-				fmt.Sprintf("violates %s: expected of the built-in Raft, but not seen with %v", want, r.opts.Subject))
+			reason := fmt.Sprintf("expected of the built-in Raft, but not seen with %v", r.opts.Subject)
+			res.omit(omission.Note{Topic: "violates", Detail: " " + want, Reason: reason})
 		}
 	case res.Verdict == Violation:
 		res.Detail = fmt.Sprintf("expected a violation of %s, but got %s: %s", expected, res.Property, res.Detail)

@@ -7,6 +7,7 @@ import (
 
 	"raftsim/raft"
 	"raftsim/scenarios/internal/engine/capability"
+	"raftsim/scenarios/internal/engine/omission"
 	"raftsim/scenarios/script"
 )
 
@@ -19,15 +20,21 @@ const Unchanged = "the membership change was not committed"
 // Untried describes each timeline entry that had no effect. quiet reports whether the scenario expects no responses
 // during an entry.
 func (p *Play) Untried(quiet func(*script.Entry) bool) []string {
-	var missing []string
+	return omission.Lines(p.Omissions(quiet))
+}
+
+// Omissions is [Play.Untried] as data.
+func (p *Play) Omissions(quiet func(*script.Entry) bool) []omission.Note {
+	var notes []omission.Note
 	idle := p.Scenario.Clients.Count == 0 || !p.caps.Has(capability.Writes)
 	for i := range p.timeline.entries {
 		e := &p.timeline.entries[i]
-		if what := p.lack(e, idle || quiet(e.Entry)); what != "" {
-			missing = append(missing, fmt.Sprintf("line %d%s: %s: %s", e.Position.Line, round(e), e.Action.Verb(), what))
+		if why := p.lack(e, idle || quiet(e.Entry)); why != "" {
+			note := omission.Note{Line: e.Position.Line, Round: e.Round, Topic: e.Action.Verb(), Reason: why}
+			notes = append(notes, note)
 		}
 	}
-	return append(missing, p.clients.Untried()...)
+	return append(notes, omission.About(omission.Clients, p.clients.Untried()...)...)
 }
 
 // Fault counts how often one kind of fault was requested and how often it took effect. For per-message network faults,
@@ -124,11 +131,4 @@ func (e *entry) lack(quiet bool) string {
 		return "no write was acknowledged during the partition"
 	}
 	return ""
-}
-
-func round(e *entry) string {
-	if e.Round == 0 {
-		return ""
-	}
-	return fmt.Sprintf(", round %d", e.Round+1)
 }

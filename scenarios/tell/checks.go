@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"raftsim/checker"
+	"raftsim/scenarios/internal/engine/omission"
 	"raftsim/scenarios/judge"
 	"raftsim/scenarios/script"
 )
@@ -39,8 +40,9 @@ func (p *Replay) passedChecks(sc *script.Scenario) []string {
 // skipped reports whether a property or expectation was disabled, not checked or not exercised.
 func (p *Replay) skipped(name string) bool {
 	about := func(line string) bool { return strings.HasPrefix(line, name+":") || strings.HasPrefix(line, name+" ") }
+	omitted := func(n omission.Note) bool { return n.Line == 0 && n.Topic == name }
 	return name == p.o.Without || slices.Contains(p.o.Unwatched, name) ||
-		slices.ContainsFunc(p.result.NotJudged, about) || slices.ContainsFunc(p.result.NotExercised, about)
+		slices.ContainsFunc(p.result.NotJudged, about) || slices.ContainsFunc(p.result.Omissions, omitted)
 }
 
 // expectationText formats an expectation on one line, in the scenario's syntax.

@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/scenarios"
+	"raftsim/scenarios/internal/engine/omission"
 	"raftsim/scenarios/subject"
 	"raftsim/sim"
 )
@@ -209,9 +210,15 @@ expect:
 }
 
 func TestUnexercised(t *testing.T) {
-	passed := func(lines ...string) *scenarios.Result {
-		return &scenarios.Result{Verdict: scenarios.Pass, NotExercised: lines}
+	passed := func(notes ...omission.Note) *scenarios.Result {
+		return &scenarios.Result{Verdict: scenarios.Pass, Omissions: notes}
 	}
+	crash := func(line, round int, reason string) omission.Note {
+		return omission.Note{Line: line, Round: round, Topic: "crash", Reason: reason}
+	}
+	loss := omission.Note{Topic: "network", Detail: ": loss", Reason: "none"}
+	reorder := omission.Note{Topic: "network", Detail: ": reorder", Reason: "none"}
+	join := omission.Note{Line: 7, Topic: "join", Reason: "the membership change was not committed"}
 	say := func(results ...*scenarios.Result) string {
 		var u unexercised
 		for _, r := range results {
@@ -230,23 +237,28 @@ func TestUnexercised(t *testing.T) {
 	require.Empty(t, say())
 	require.Empty(t, say(many(10, passed())...))
 	require.Equal(t, "x: not exercised in any of the 4 runs that passed: line 5: crash: no node matched the selector\n",
-		say(append(many(3, passed("line 5: crash: no node matched the selector")),
-			passed("line 5: crash: the run ended before it was due"))...),
+		say(append(many(3, passed(crash(5, 0, "no node matched the selector"))),
+			passed(crash(5, 0, "the run ended before it was due")))...),
 		"for whatever reasons")
-	require.Equal(t, "x: exercised in only 1 of the 20 runs that passed: loss\n",
-		say(append(many(19, passed("loss")), passed())...))
-	require.Empty(t, say(append(many(18, passed("loss")), passed(), passed())...), "one in ten is not hardly any")
+	require.Equal(t, "x: exercised in only 1 of the 20 runs that passed: network: loss: none\n",
+		say(append(many(19, passed(loss)), passed())...))
+	require.Empty(t, say(append(many(18, passed(loss)), passed(), passed())...), "one in ten is not hardly any")
 	require.Equal(t, "x: line 7: join: the membership change was not committed in 3 of the 10 runs that passed\n",
-		say(append(many(3, passed("line 7: join: the membership change was not committed")), many(7, passed())...)...),
+		say(append(many(3, passed(join)), many(7, passed())...)...),
 		"a pass may rest on members that never came")
-	require.Empty(t, say(append(many(9, passed("network: loss: none")), many(9, passed("network: reorder: none"))...)...),
+	require.Empty(t, say(append(many(9, passed(loss)), many(9, passed(reorder))...)...),
 		"these are two things")
-	require.Empty(t, say(&scenarios.Result{Verdict: scenarios.Violation, NotExercised: []string{"loss"}}),
+	require.Empty(t, say(&scenarios.Result{Verdict: scenarios.Violation, Omissions: []omission.Note{loss}}),
 		"a run that was cut short tried what it could")
-	require.Empty(t, say(passed("a: b: c", "a: b: d"), passed()), "a run counts once")
-	require.Contains(t, say(passed("a", "b", "c", "d", "e", "f", "g")), "x: 2 more actions were rarely or never exercised")
+	require.Empty(t, say(passed(crash(5, 0, "c"), crash(5, 0, "d")), passed()), "a run counts once")
+	var seven []omission.Note
+	for line := range 7 {
+		seven = append(seven, crash(line+1, 0, "nobody"))
+	}
+	require.Contains(t, say(passed(seven...)), "x: 2 more actions were rarely or never exercised")
 	require.Equal(t, "x: not exercised: line 5, rounds 2 and 4: crash: nobody\nx: not exercised: line 6, round 2: crash: nobody\n",
-		say(passed("line 5, round 2: crash: nobody", "line 6, round 2: crash: nobody", "line 5, round 4: crash: nobody")), "rounds of an entry go together")
+		say(passed(crash(5, 1, "nobody"), crash(6, 1, "nobody"), crash(5, 3, "nobody"))),
+		"rounds of an entry go together")
 }
 
 // What a core has no method for is one line for each method, however many scenarios ask for it.
@@ -255,9 +267,11 @@ func TestMissingMethodsAreToldOnce(t *testing.T) {
 	for range 2 {
 		r := &row{}
 		for range 2 {
-			r.unexercised.add(&scenarios.Result{Verdict: scenarios.Pass, NotExercised: []string{
-				"line 5: join: its core has no ChangeMembers", "line 7, round 2: join: its core has no ChangeMembers",
-				"line 8: remove: its core has no ChangeMembers", "line 9: transfer: its core has no TransferLeader",
+			r.unexercised.add(&scenarios.Result{Verdict: scenarios.Pass, Omissions: []omission.Note{
+				{Line: 5, Topic: "join", Reason: "its core has no ChangeMembers"},
+				{Line: 7, Round: 1, Topic: "join", Reason: "its core has no ChangeMembers"},
+				{Line: 8, Topic: "remove", Reason: "its core has no ChangeMembers"},
+				{Line: 9, Topic: "transfer", Reason: "its core has no TransferLeader"},
 			}})
 		}
 		table.rows = append(table.rows, r)

@@ -35,7 +35,7 @@ func TestUncheckableExpectationIsInconclusive(t *testing.T) {
 		for _, name := range []string{"x.yaml", "x.yaml@cluster.nodes=5"} {
 			got := mysim(t, opaque(), "run", name)
 			require.Equal(t, ExitInconclusive, got.code, expectation+got.out+got.err)
-			require.Regexp(t, `cannot check `+check+`: .* \(report it from the adapter`, got.out)
+			require.Regexp(t, `cannot check `+check+`: .* \(expose that state through an adapter`, got.out)
 		}
 	}
 }

@@ -3,11 +3,12 @@ package commands
 import (
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"raftsim/scenarios"
+	"raftsim/scenarios/internal/engine/omission"
 	timeline "raftsim/scenarios/play"
 	"raftsim/scenarios/subject"
 )
@@ -22,13 +23,11 @@ type unexercised struct {
 	lacks map[string][]string
 }
 
-// topic is one thing the scenario wanted to try.
+// topic counts the runs that omitted one thing. Its note is that of the first such run.
 type topic struct {
-	name string
-	// why is what the first run that did not try it said.
-	why    string
+	omission.Note
 	missed uint64
-	last   uint64 // the run that missed it last, so that a run counts once
+	last   uint64 // the latest such run, so that a run counts once
 }
 
 const (
@@ -46,16 +45,17 @@ func (u *unexercised) add(r *scenarios.Result) {
 		return
 	}
 	u.runs++
-	for _, line := range r.NotExercised {
-		name, why := splitTopic(line)
-		if strings.HasPrefix(why, subject.NoMethod) {
-			u.lack(why, name[strings.LastIndex(name, " ")+1:])
+	for _, n := range r.Omissions {
+		if strings.HasPrefix(n.Reason, subject.NoMethod) {
+			u.lack(n.Reason, n.Topic)
 			continue
 		}
-		i := slices.IndexFunc(u.topics, func(t *topic) bool { return t.name == name })
+		i := slices.IndexFunc(u.topics, func(t *topic) bool {
+			return t.Line == n.Line && t.Round == n.Round && t.Topic == n.Topic && t.Detail == n.Detail
+		})
 		if i < 0 {
 			i = len(u.topics)
-			u.topics = append(u.topics, &topic{name: name, why: why})
+			u.topics = append(u.topics, &topic{Note: n})
 		}
 		if t := u.topics[i]; t.last != u.runs {
 			t.missed++
@@ -89,62 +89,44 @@ func (t *Table) printLacks(s Streams) {
 	}
 }
 
-// splitTopic parts what was to be tried from why it was not, which differs between runs: "line 5: crash" and
-// "no node matched the selector".
-func splitTopic(line string) (name, why string) {
-	parts := strings.SplitN(line, ": ", 3)
-	if len(parts) == 1 {
-		return line, ""
-	}
-	last := len(parts) - 1
-	return strings.Join(parts[:last], ": "), parts[last]
-}
-
-// print says what was tried in no run, or hardly any. Rounds of an entry that repeats go into one line.
+// print lists what no run, or hardly any, has exercised. Rounds of an entry that fared alike share a line.
 func (u *unexercised) print(s Streams, name string) {
-	var lines []string
-	rounds := map[string][]string{} // by line, with roundsOf in the place of their numbers
+	var groups []topic
+	rounds := map[topic][]string{}
 	for _, t := range u.topics {
-		tried := u.runs - t.missed
-		late := t.why == timeline.Unchanged && t.missed*often >= u.runs
-		if tried*rarely > u.runs && !late {
+		late := t.Reason == timeline.Unchanged && t.missed*often >= u.runs
+		if (u.runs-t.missed)*rarely > u.runs && !late {
 			continue
 		}
-		what := t.name
-		if t.why != "" {
-			what += ": " + t.why
+		group := topic{Note: t.Note, missed: t.missed}
+		group.Round = min(group.Round, 1)
+		if !slices.Contains(groups, group) {
+			groups = append(groups, group)
 		}
-		line := ""
-		switch {
-		case u.runs == 1:
-			line = fmt.Sprintf("not exercised: %s", what)
-		case tried == 0:
-			line = fmt.Sprintf("not exercised in any of the %d runs that passed: %s", u.runs, what)
-		case tried*rarely > u.runs:
-			line = fmt.Sprintf("%s in %d of the %d runs that passed", what, t.missed, u.runs)
-		default:
-			line = fmt.Sprintf("exercised in only %d of the %d runs that passed: %s", tried, u.runs, what)
-		}
-		if m := roundOf.FindStringSubmatch(t.name); m != nil {
-			line = strings.Replace(line, m[0], roundsOf, 1)
-			rounds[line] = append(rounds[line], m[1])
-		}
-		if !slices.Contains(lines, line) {
-			lines = append(lines, line)
+		if t.Round > 0 {
+			rounds[group] = append(rounds[group], strconv.Itoa(t.Round+1))
 		}
 	}
-	for _, line := range lines[:min(len(lines), mostTopics)] {
-		s.Sayf("%s: %s\n", name, strings.Replace(line, roundsOf, listRounds(rounds[line]), 1))
+	for _, g := range groups[:min(len(groups), mostTopics)] {
+		s.Sayf("%s: %s\n", name, u.describe(g.Subject(listRounds(rounds[g]))+": "+g.Reason, g.missed))
 	}
-	if more := len(lines) - mostTopics; more > 0 {
+	if more := len(groups) - mostTopics; more > 0 {
 		s.Sayf("%s: %d more actions were rarely or never exercised; --json lists them\n", name, more)
 	}
 }
 
-// roundOf finds which round of an entry a topic is about; roundsOf stands for that where several are told together.
-var roundOf = regexp.MustCompile(`, round (\d+)`)
-
-const roundsOf = ", \x00"
+func (u *unexercised) describe(what string, missed uint64) string {
+	switch tried := u.runs - missed; {
+	case u.runs == 1:
+		return "not exercised: " + what
+	case tried == 0:
+		return fmt.Sprintf("not exercised in any of the %d runs that passed: %s", u.runs, what)
+	case tried*rarely > u.runs:
+		return fmt.Sprintf("%s in %d of the %d runs that passed", what, missed, u.runs)
+	default:
+		return fmt.Sprintf("exercised in only %d of the %d runs that passed: %s", tried, u.runs, what)
+	}
+}
 
 func listRounds(numbers []string) string {
 	const most = 5

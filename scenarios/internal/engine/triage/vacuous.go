@@ -2,17 +2,17 @@ package triage
 
 import (
 	"fmt"
-	"strings"
 
 	"raftsim/scenarios"
+	"raftsim/scenarios/internal/engine/omission"
 )
 
-// vacuousKinds are the lines of [scenarios.Result].NotExercised that mean that a whole check had nothing to examine.
+// vacuousKinds are the topics of omissions which mean that a whole check had nothing to examine.
 var vacuousKinds = [...]struct {
-	prefix string
+	topic string
 	// occasional is set if generated scenarios cause this now and then, whatever the subject.
 	occasional bool
-}{{"liveness: ", true}, {"history: ", true}, {"recovery: ", false}}
+}{{omission.Liveness, true}, {omission.History, true}, {omission.Recovery, false}}
 
 // VacuousChecks counts the runs that passed a check only because it had nothing to examine.
 type VacuousChecks struct {
@@ -27,11 +27,11 @@ func (c *VacuousChecks) Add(r *scenarios.Result) {
 		return
 	}
 	c.passed++
-	for _, line := range r.NotExercised {
+	for _, note := range r.Omissions {
 		for i, kind := range vacuousKinds {
-			if strings.HasPrefix(line, kind.prefix) {
+			if note.Topic == kind.topic {
 				c.counts[i]++
-				c.examples[i] = line
+				c.examples[i] = note.String()
 			}
 		}
 	}

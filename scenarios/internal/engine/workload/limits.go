@@ -55,20 +55,20 @@ func (w *KeyValue) Untried() []string {
 		}
 	}
 	if len(missing) > 0 {
-		untried = append(untried, fmt.Sprintf("clients: the Raft under test has no %s, so put was used instead",
+		untried = append(untried, fmt.Sprintf("the Raft under test has no %s, so put was used instead",
 			strings.Join(missing, " and no ")))
 	}
 	switch {
 	case w.spec.ProbeStale && w.prober == nil:
-		untried = append(untried, "clients: probe_stale needs reads that are fresh at the leader")
+		untried = append(untried, "probe_stale needs reads that are fresh at the leader")
 	case w.prober != nil && !w.prober.exercised && w.stopped:
-		untried = append(untried, "clients: probe_stale found no node to probe")
+		untried = append(untried, "probe_stale found no node to probe")
 	}
 	switch {
 	case w.spec.Count > 0 && w.spec.Every > 0 && w.counts.Started == 0:
-		untried = append(untried, "clients: no operation was started")
+		untried = append(untried, "no operation was started")
 	case w.counts.Started > 0 && w.counts.Answered == 0:
-		untried = append(untried, fmt.Sprintf("clients: none of %d operations was answered", w.counts.Started))
+		untried = append(untried, fmt.Sprintf("none of %d operations was answered", w.counts.Started))
 	}
 	return untried
 }

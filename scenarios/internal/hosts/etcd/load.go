@@ -153,7 +153,7 @@ func (l *Load) Check() workload.APIResult {
 		result.Exemptions = append(result.Exemptions, "unseen-revisions")
 	}
 	if l.has(backlog) && l.backlog.completed == 0 {
-		result.Untried = append(result.Untried, fmt.Sprintf("clients: no member missed a %s of %d entries", backlog,
+		result.Untried = append(result.Untried, fmt.Sprintf("no member missed a %s of %d entries", backlog,
 			backlogEntries))
 	}
 	l.env.Watch.Note("etcd: %d requests and %d watches; %d responses verified, %d skipped for unseen revisions",
