@@ -78,7 +78,9 @@ func (c *cache) survey() (*space, error) {
 	s := &space{cache: c}
 	for _, entry := range entries {
 		u, err := readUsage(entry)
-		if err != nil { // without its index, the entry is of no use
+		if err != nil && !errors.Is(err, errAbsent) {
+			return nil, cacheError(err)
+		} else if err != nil {
 			if err := c.remove(entry); err != nil {
 				return nil, cacheError(err)
 			}
@@ -92,7 +94,9 @@ func (c *cache) survey() (*space, error) {
 
 func readUsage(entry string) (u usage, err error) {
 	index, err := os.Open(filepath.Join(entry, indexFile))
-	if err != nil {
+	if errors.Is(err, fs.ErrNotExist) {
+		return u, errAbsent
+	} else if err != nil {
 		return u, err
 	}
 	defer func() { err = errors.Join(err, index.Close()) }()
@@ -101,8 +105,10 @@ func readUsage(entry string) (u usage, err error) {
 		return u, err
 	}
 	u.entry, u.used = entry, info.ModTime()
-	err = gob.NewDecoder(index).Decode(&u.size)
-	return u, err
+	if gob.NewDecoder(index).Decode(&u.size) != nil {
+		return u, errAbsent
+	}
+	return u, nil
 }
 
 // reserve evicts entries until the new image can grow by a number of bytes.

@@ -32,7 +32,7 @@ func (n *node) daemonExited(d *daemon, err *native.ExitError) {
 		h.Abort(fmt.Errorf("%w; %s", err, d.foregroundHint()))
 	case n.Pristine() && !n.served && d.isServer() && n.server.Nodes == nil && d.program.Restart == nil:
 		hint := "check the command line and the scenario's timeouts"
-		h.Abort(fmt.Errorf("%w; %s (the program is %s)", err, hint, n.server.programs.Main()))
+		h.Abort(fmt.Errorf("%w; %s (%s)", err, hint, h.origin()))
 	case n.Pristine() && !n.served && d.program.Restart != nil:
 		h.Abort(fmt.Errorf("%w; its restart policy does not cover that, so check its command line", err))
 	case n.Pristine() && !n.served:

@@ -58,7 +58,9 @@ func (s *server) openImage(ctx context.Context, ref string) (*image.Image, error
 		location = s.programs.RealPath(ref)
 	}
 	img, err := image.Open(ctx, location)
-	if err != nil {
+	if err != nil && ctx.Err() != nil {
+		return nil, fmt.Errorf("unpacking the image %s was interrupted: %w", ref, context.Cause(ctx))
+	} else if err != nil {
 		return nil, err
 	}
 	s.programs.AddImage(img.Digest)
@@ -151,6 +153,14 @@ func (s *server) noteImageCommand(p *serverfile.Placement, command []serverfile.
 		}
 	}
 	return nil
+}
+
+// origin says where the server's program comes from, in case it is not the one that the user meant.
+func (h *host) origin() string {
+	if h.spec.Root != nil {
+		return "the image is " + h.spec.Image.Text
+	}
+	return "the program is " + h.server.programs.Main()
 }
 
 // configureFiles applies the keys image, mounts and read_only.
