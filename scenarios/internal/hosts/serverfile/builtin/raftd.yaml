@@ -38,3 +38,11 @@ members:
     - {command: [raftd, member, remove, "{member}"], accept: 3}
   transfer:
     - command: [raftd, transfer, "{member}"]
+
+actions:
+  snapshot: [{command: [raftd, snapshot]}]
+
+digest:
+  - command: [raftd, status, --json]
+    accept: '"digest"'                     # the exit code also reports problems of other members
+    capture: '"id":"{name}"[^}]*"applied":(?P<index>\d+)[^}]*"digest":"(?P<hash>\w+)"'
