@@ -121,8 +121,11 @@ var product = scope{
 		{"raftsim/internal/tracer", "internal/kernel"},
 		// Constants and structures of Linux, and the real memory behind mapped files.
 		{"golang.org/x/sys/unix", "internal/kernel"},
-		// A codec without state.
+		// Codecs without state.
 		{"golang.org/x/net/dns/dnsmessage", "internal/kernel"},
+		{"google.golang.org/protobuf/encoding/protowire", "scenarios/internal/hosts/etcd"},
+		// Its connections run in the event loop, and only frame the bytes that they are given.
+		{"raftsim/scenarios/internal/hosts/serverclient", "scenarios/internal/hosts/etcd"},
 		{"golang.org/x/exp/rand", "sim"},
 		// Its goroutines search for the same answer, and the budget that ends the search counts steps of the model.
 		{"github.com/anishathalye/porcupine", "checker"},

@@ -102,7 +102,8 @@ var bugs = []bug{
 		logShows(compactionResumed)),
 	etcdAPI("18089: a compaction drops a delete event", "watch-misses-event-at-compaction", "the deletion of", nil),
 	etcdAPI("18667: a transaction fails on one member only", "rejected-write-applied", "has been compacted", nil),
-	etcdAPI("20221: a watch of a future revision gets old events", "watch-before-start", "", logShows(snapshotInstalled)),
+	etcdAPI("20221: a watch of a future revision gets old events", "watch-before-start", "",
+		logShows(snapshotInstalled)),
 }
 
 // etcdAPI returns the row of a bug that etcd's own workload finds in 3.4.23.

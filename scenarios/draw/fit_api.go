@@ -34,8 +34,8 @@ func (f *fitter) addLag(d dice) bool {
 	node := one(d, script.Selector{Kind: script.SelFollower}, script.Selector{Kind: script.SelFollower},
 		script.Selector{Kind: script.SelLeader})
 	isolate := script.Partition{Groups: []script.Selector{node, {Kind: script.SelRest}}}
-	actions := slices.DeleteFunc([]script.Action{isolate, isolate, script.Pause{Nodes: node}, script.Crash{Nodes: node}},
-		func(a script.Action) bool { return !f.supports(a) })
+	actions := []script.Action{isolate, isolate, script.Pause{Nodes: node}, script.Crash{Nodes: node}}
+	actions = slices.DeleteFunc(actions, func(a script.Action) bool { return !f.supports(a) })
 	if len(actions) == 0 {
 		return false
 	}

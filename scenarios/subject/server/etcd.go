@@ -42,7 +42,8 @@ func (s *server) noteUnknownSetting(line string) {
 	if s.checked || s.Client.Etcd == nil {
 		return
 	}
-	if match := unknownSetting.FindStringSubmatch(line); match != nil && !slices.Contains(s.found.UnknownSettings, match[1]) {
+	match := unknownSetting.FindStringSubmatch(line)
+	if match != nil && !slices.Contains(s.found.UnknownSettings, match[1]) {
 		s.found.UnknownSettings = append(s.found.UnknownSettings, match[1])
 	}
 }

@@ -201,30 +201,31 @@ func (c *client) inspect(then func(read *check.Op)) {
 }
 
 // audit makes the final requests: it reads the member's state, and gives its watches time to deliver that state.
-func (c *client) audit(rounds int) {
+func (c *client) audit() {
 	c.record()
 	for _, s := range c.streams {
 		s.throttle(false)
 	}
-	c.inspect(func(read *check.Op) { c.awaitWatches(read, read.Response.Revision, rounds) })
+	c.inspect(func(read *check.Op) { c.awaitWatches(read, read, auditRounds) })
 }
 
-func (c *client) awaitWatches(read *check.Op, revision int64, rounds int) {
+// awaitWatches repeats a read while watches may lack events up to the revision of the first one.
+func (c *client) awaitWatches(first, read *check.Op, rounds int) {
 	streams := append([]*stream{c.recorder}, c.streams...)
-	behind := func(s *stream) bool { return s != nil && s.behind(revision) }
+	behind := func(s *stream) bool { return s != nil && s.behind(first.Response.Revision) }
 	switch {
 	case read.Outcome != check.Succeeded:
 	case rounds > 0 && slices.ContainsFunc(streams, behind):
 		c.Host.After(auditPause, func() {
 			c.send(&api.Range{Span: api.Span{Key: keys()[0]}}, func(next *check.Op) {
-				c.awaitWatches(next, revision, rounds-1)
+				c.awaitWatches(first, next, rounds-1)
 			})
 		})
 		return
 	default:
 		for _, s := range streams {
 			if s != nil {
-				s.markDue(revision)
+				s.markDue(first)
 			}
 		}
 	}

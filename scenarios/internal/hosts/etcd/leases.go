@@ -24,9 +24,14 @@ func (c *client) useLease() {
 		return
 	}
 	l := one(d, c.leases...)
-	request := one[api.Request](d, &api.TimeToLive{ID: l.id}, &api.Put{Key: one(d, keys()...), Value: c.value(), Lease: l.id})
-	if d.chance(20) {
+	var request api.Request
+	switch {
+	case d.chance(20):
 		request = &api.Revoke{ID: l.id}
+	case c.has(keepAlives) && d.chance(50):
+		request = &api.TimeToLive{ID: l.id}
+	default:
+		request = &api.Put{Key: one(d, keys()...), Value: c.value(), Lease: l.id}
 	}
 	c.send(request, func(o *check.Op) { c.forgetEnded(l, o) })
 }

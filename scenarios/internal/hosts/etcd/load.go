@@ -116,7 +116,7 @@ func (l *Load) learn(o *check.Op) {
 	if leader := l.env.Watch.Leader(); leader != raft.None {
 		l.term = max(l.term, uint64(l.env.Watch.Node(leader).Seen.Term))
 	}
-	o.Outdated = r.Term < l.term
+	o.Outdated, o.ByLeader = r.Term < l.term, l.env.Watch.Leader() == o.Node
 	if q, ok := o.Request.(*api.Compact); ok {
 		l.compacted = max(l.compacted, q.Revision)
 	}
@@ -133,7 +133,7 @@ func (l *Load) Audit() (done func() bool) {
 	for _, c := range l.clients {
 		if c != nil && c.running() && !l.env.World.Paused(c.Node) {
 			l.auditing = append(l.auditing, c)
-			c.enter(func() { c.audit(auditRounds) })
+			c.enter(c.audit)
 		}
 	}
 	return func() bool { return !slices.ContainsFunc(l.auditing, (*client).running) }

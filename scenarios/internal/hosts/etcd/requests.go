@@ -134,7 +134,8 @@ type footprint struct {
 }
 
 func (f *footprint) mayPut(key string) bool {
-	return !slices.Contains(f.puts, key) && !slices.ContainsFunc(f.deletes, func(s api.Span) bool { return s.Contains(key) })
+	deleted := slices.ContainsFunc(f.deletes, func(s api.Span) bool { return s.Contains(key) })
+	return !deleted && !slices.Contains(f.puts, key)
 }
 
 // txn returns a transaction. The branches of a nested one share the footprint of the branch around it.

@@ -15,7 +15,7 @@ const (
 	maxWatches = 6
 	// maxBroken bounds the watches that wait to be resumed.
 	maxBroken = 8
-	// A slow stream begins with up to maxCrowd watches, which is more than the 128 responses that etcd queues for a stream.
+	// A slow stream begins with up to maxCrowd watches. etcd queues only 128 responses for a stream.
 	maxCrowd = 200
 	// farFuture is further ahead than any run gets.
 	farFuture = 1_000_000
@@ -163,11 +163,11 @@ func (s *stream) behind(revision int64) bool {
 	return !s.ended && slices.ContainsFunc(s.watches, func(w *watch) bool { return !w.canceled && w.next <= revision })
 }
 
-// markDue records that the open watches must have received a revision by now.
-func (s *stream) markDue(revision int64) {
+// markDue records that the watches that were open during a read must have received its revision by now.
+func (s *stream) markDue(read *check.Op) {
 	for _, w := range s.watches {
-		if w.active() && !s.ended {
-			w.Due, w.DueAt = revision, s.c.moment()
+		if w.active() && !s.ended && w.Messages[0].Seq < read.Return.Seq {
+			w.Due, w.DueAt = read.Response.Revision, s.c.moment()
 		}
 	}
 }

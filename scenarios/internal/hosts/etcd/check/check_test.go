@@ -38,7 +38,7 @@ func (r *recording) lose(node raft.NodeID, request api.Request) *Op {
 func (r *recording) answer(node raft.NodeID, request api.Request, revision int64, response api.Response) *Op {
 	o := r.lose(node, request)
 	response.Header = api.Header{Revision: revision, Term: 2}
-	o.Outcome, o.Response, o.Return = Succeeded, response, r.tick()
+	o.Outcome, o.Response, o.Return, o.ByLeader = Succeeded, response, r.tick(), node == 1
 	return o
 }
 

@@ -54,6 +54,8 @@ type Op struct {
 	Rejection    api.Rejection
 	// Outdated is set if a leader of a later term than the response's had been elected when it arrived.
 	Outdated bool
+	// ByLeader is set if the member was the leader then.
+	ByLeader bool
 	// Barrier, for HashKV, is the call of a linearizable read that the same process has answered before.
 	Barrier Moment
 }

@@ -54,8 +54,9 @@ func (p *replayer) attributeToLease(r *revision) *finding {
 			return nil
 		}
 		if kv.Lease == 0 || id != 0 && kv.Lease != id {
-			return found(unrequestedDelete, w.node, w.at, r.number, "%v deleted %s at revision %d, which neither a request "+
-				"nor one lease accounts for", w.node, e.Key, r.number).because("%v, and the store had %v", w, kv)
+			return found(unrequestedDelete, w.node, w.at, r.number,
+				"%v deleted %s at revision %d, which neither a request nor one lease accounts for",
+				w.node, e.Key, r.number).because("%v, and the store had %v", w, kv)
 		}
 		id, deleted = kv.Lease, append(deleted, e.Key)
 	}
@@ -65,7 +66,8 @@ func (p *replayer) attributeToLease(r *revision) *finding {
 				"delete %s", w.node, id, r.number, key).because("%v", w)
 		}
 	}
-	p.lease(id).ended(sighting{r.number, w.node, r.seen}, "revision %d deleted %s", r.number, strings.Join(deleted, ", "))
+	p.lease(id).ended(sighting{r.number, w.node, r.seen}, "revision %d deleted %s", r.number,
+		strings.Join(deleted, ", "))
 	return nil
 }
 
@@ -73,8 +75,9 @@ func (p *replayer) attributeToLease(r *revision) *finding {
 func (p *replayer) noteRevocation(id int64, o *Op) {
 	number := o.Response.Revision
 	if keys := p.store.attached(id, number); len(keys) > 0 {
-		p.report(found(leaseKeepsKeys, o.Node, o.Return, number, "%v revoked lease %d, but %s was still attached to it at "+
-			"revision %d", o.Node, id, keys[0], number).because("the request was %v", o))
+		p.report(found(leaseKeepsKeys, o.Node, o.Return, number,
+			"%v revoked lease %d, but %s was still attached to it at revision %d",
+			o.Node, id, keys[0], number).because("the request was %v", o))
 	}
 	p.lease(id).ended(sighting{number, o.Node, o.Return}, "%v acknowledged its revocation", o.Node)
 }
@@ -86,8 +89,9 @@ func (p *replayer) noteAttachment(e *api.Event, r *revision) {
 		if a == nil {
 			a = r.acknowledged
 		}
-		p.report(found(leaseRevived, a.node, a.at, r.number, "%v attached %s to lease %d at revision %d, after the lease "+
-			"had ended", a.node, e.Key, l.id, r.number).because("%s by revision %d", l.sign, l.lastRevision))
+		p.report(found(leaseRevived, a.node, a.at, r.number,
+			"%v attached %s to lease %d at revision %d, after the lease had ended",
+			a.node, e.Key, l.id, r.number).because("%s by revision %d", l.sign, l.lastRevision))
 	}
 }
 
@@ -126,7 +130,8 @@ func (c *checker) checkLeases() {
 			missing := o.Rejection == api.LeaseNotFound && len(ids) == 1 && o.linearizable() ||
 				renews && o.Outcome == Succeeded && o.Response.TTL <= 0 && !o.Outdated
 			if missing && l.grant != nil && l.grant.Return.before(o.Call) {
-				l.ended(sighting{node: o.Node, at: o.Return}, "%v answered %v as if the lease did not exist", o.Node, o.Request)
+				l.ended(sighting{node: o.Node, at: o.Return}, "%v answered %v as if the lease did not exist",
+					o.Node, o.Request)
 			}
 		}
 	}
@@ -157,12 +162,14 @@ func (c *checker) checkRenewals(l *lease) {
 		switch {
 		case o.Outcome != Succeeded || o.Outdated || got.TTL <= 0:
 		case renewed(o) && l.end.at.Seq > 0 && l.end.at.before(o.Call):
-			c.report(found(leaseRevived, o.Node, o.Return, got.Revision, "%v renewed lease %d after it had ended", o.Node,
+			c.report(found(leaseRevived, o.Node, o.Return, got.Revision,
+				"%v renewed lease %d after it had ended", o.Node,
 				l.id).because("at %v %s, and the request was %v", l.end.at, l.sign, o))
 		case renewed(o) && got.TTL != ttl, asks && got.GrantedTTL != ttl,
 			asks && got.TTL > ttl+int64(c.ElectionTimeout/time.Second)+1:
-			c.report(found(leaseWrongTTL, o.Node, o.Return, got.Revision, "%v reported a TTL of %ds for lease %d, which was "+
-				"granted for %ds", o.Node, got.TTL, l.id, ttl).because("the request was %v", o))
+			c.report(found(leaseWrongTTL, o.Node, o.Return, got.Revision,
+				"%v reported a TTL of %ds for lease %d, which was granted for %ds",
+				o.Node, got.TTL, l.id, ttl).because("the request was %v", o))
 		}
 	}
 }
@@ -191,9 +198,10 @@ func (c *checker) checkEarlyExpiry(l *lease) {
 		last, kind = lastCurrent, leaseEndsEarly
 	}
 	if lived := end.At - last.Call.At; lived < ttl {
-		c.report(found(kind, l.end.node, later(end, last.Return), l.end.revision, "lease %d has a TTL of %v, but expired %v "+
-			"after it was granted or renewed", l.id, ttl, lived.Truncate(time.Millisecond)).because("%v, was acknowledged in "+
-			"term %d, and at %v %s", last, last.Response.Term, end, l.sign))
+		c.report(found(kind, l.end.node, later(end, last.Return), l.end.revision,
+			"lease %d has a TTL of %v, but expired %v after it was granted or renewed",
+			l.id, ttl, lived.Truncate(time.Millisecond)).
+			because("%v, was acknowledged in term %d, and at %v %s", last, last.Response.Term, end, l.sign))
 	}
 }
 
@@ -209,26 +217,26 @@ func (c *checker) checkLateExpiry(l *lease) {
 		}
 	}
 	ttl := seconds(l.grant.Response.TTL) + c.ElectionTimeout
-	// A term's first acknowledged write follows the leader's extension of all leases.
-	var firstOfTerm, witness *Op
+	// The leader has applied the grant, and extended the lease for its election, by the time it acknowledges start.
+	var start, witness *Op
 	for _, o := range c.Ops {
-		if !o.wrote() {
+		if !o.ByLeader || !o.wrote() || o.Call.At < deadline {
 			continue
 		}
-		if firstOfTerm == nil || o.Response.Term != firstOfTerm.Response.Term {
-			firstOfTerm, witness = o, nil
+		if start == nil || o.Response.Term != start.Response.Term {
+			start, witness = o, nil
 		}
 		disturbed := func(at time.Duration) bool { return at >= witness.Call.At && at <= o.Return.At }
 		switch {
-		case o.Call.At < max(deadline, firstOfTerm.Return.At)+ttl:
+		case o.Call.At < start.Return.At+ttl:
 		case witness == nil || slices.ContainsFunc(c.Disturbances, disturbed):
 			witness = o
 		case o.Call.At > witness.Return.At+expiryDelay:
-			number := o.Response.Revision
-			if keys := c.store.attached(l.id, number); len(keys) > 0 {
-				c.report(found(leaseOverdue, o.Node, o.Return, number, "lease %d has a TTL of %ds, but still held %s after %v "+
-					"without a keep-alive", l.id, l.grant.Response.TTL, keys[0], (o.Call.At-deadline).Truncate(time.Second)).
-					because("the leader of term %d served writes from %v to %v", o.Response.Term, witness.Call, o.Return))
+			if keys := c.store.attached(l.id, o.Response.Revision); len(keys) > 0 {
+				c.report(found(leaseOverdue, o.Node, o.Return, o.Response.Revision,
+					"lease %d has a TTL of %ds, but still held %s after %v without a keep-alive",
+					l.id, l.grant.Response.TTL, keys[0], (o.Call.At-deadline).Truncate(time.Second)).
+					because("%v led term %d and served writes from %v on", o.Node, o.Response.Term, start.Call))
 			}
 			return
 		}

@@ -110,8 +110,9 @@ func (p *replayer) applyAcknowledged(r *revision) *finding {
 		return f
 	}
 	if w := r.watched; w != nil && !isSubsequence(w.events, x.changes) {
-		return found(wrongChanges, w.node, later(w.at, o.Return), r.number, "on %v, revision %d differs from the write "+
-			"that created it", w.node, r.number).because("the request was %v, which makes %s, but %v", o,
+		return found(wrongChanges, w.node, later(w.at, o.Return), r.number,
+			"on %v, revision %d differs from the write that created it",
+			w.node, r.number).because("the request was %v, which makes %s, but %v", o,
 			describeEvents(x.changes), w)
 	}
 	r.changes, r.exact = x.changes, true
@@ -154,7 +155,8 @@ func (p *replayer) attribute(r *revision) *finding {
 	}
 	for _, put := range puts {
 		if first := p.placed[put]; first != 0 {
-			return found(appliedTwice, w.node, w.at, r.number, "%v applied the write of revision %d again as revision %d",
+			return found(appliedTwice, w.node, w.at, r.number,
+				"%v applied the write of revision %d again as revision %d",
 				w.node, first, r.number).because("%v", w)
 		}
 	}
@@ -210,7 +212,8 @@ func (p *replayer) compare(o *Op, x *execution) *finding {
 	p.Verified++
 	number := o.Response.Revision
 	if x.rejection != "" {
-		return found(wrongResult, o.Node, o.Return, number, "%v executed a request at revision %d that must fail with %q",
+		return found(wrongResult, o.Node, o.Return, number,
+			"%v executed a request at revision %d that must fail with %q",
 			o.Node, number, x.rejection).because("the request was %v", o)
 	}
 	kind, step, got, want := difference(o.Request, &o.Response, &x.response)

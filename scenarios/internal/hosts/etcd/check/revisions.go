@@ -145,7 +145,7 @@ func (c *checker) collectRevisions() *finding {
 	return nil
 }
 
-// accounts groups a watch's events by revision. It leaves out those that repeat or go back, which another check reports.
+// accounts groups a watch's events by revision. It leaves out those that repeat or go back.
 func (w *Watch) accounts() (all []*account) {
 	var last *account
 	for _, m := range w.Messages {
@@ -272,8 +272,9 @@ func disagreement(number int64, first, second *account, accounts map[int64][]*ac
 		f = found(membersDiffer, second.node, second.at, number,
 			"%v and %v differ in the result of the write at revision %d", first.node, second.node, number)
 	case other != 0:
-		f = found(revisionsDiverge, second.node, second.at, number, "%v and %v disagree about revision %d, because one "+
-			"write has both that revision and %d", first.node, second.node, number, other)
+		f = found(revisionsDiverge, second.node, second.at, number,
+			"%v and %v disagree about revision %d, because one write has both that revision and %d",
+			first.node, second.node, number, other)
 	default:
 		f = found(revisionReused, second.node, second.at, number,
 			"%v gave revision %d to another write than %v had", second.node, number, first.node)
@@ -285,9 +286,10 @@ func disagreement(number int64, first, second *account, accounts map[int64][]*ac
 // otherRevision returns a later revision under which a member has reported one of two writes, or 0.
 func otherRevision(number int64, accounts map[int64][]*account, first, second *account) int64 {
 	puts := slices.Concat(first.puts(), second.puts())
+	either := func(p api.Put) bool { return slices.Contains(puts, p) }
 	for _, other := range slices.Sorted(maps.Keys(accounts)) {
 		for _, a := range accounts[other] {
-			if other > number && slices.ContainsFunc(a.puts(), func(p api.Put) bool { return slices.Contains(puts, p) }) {
+			if other > number && slices.ContainsFunc(a.puts(), either) {
 				return other
 			}
 		}

@@ -55,7 +55,8 @@ func (s *store) set(kv api.KeyValue, revision int64) {
 func (s *store) forget(span api.Span, revision int64) {
 	for _, key := range s.keys {
 		if span.Contains(key) {
-			s.versions[key] = append(s.versions[key], version{from: revision, kv: api.KeyValue{Key: key}, unknown: true})
+			unknown := version{from: revision, kv: api.KeyValue{Key: key}, unknown: true}
+			s.versions[key] = append(s.versions[key], unknown)
 		}
 	}
 }
@@ -133,7 +134,8 @@ func (x *execution) step(request api.Request) (r api.Response) {
 	case *api.Delete:
 		kvs := x.existing(q.Span, current)
 		for _, kv := range kvs {
-			x.changes = append(x.changes, api.Event{KeyValue: api.KeyValue{Key: kv.Key, Mod: x.base + 1}, Deleted: true})
+			tombstone := api.KeyValue{Key: kv.Key, Mod: x.base + 1}
+			x.changes = append(x.changes, api.Event{KeyValue: tombstone, Deleted: true})
 		}
 		if r.Count = int64(len(kvs)); q.PrevKV {
 			r.KVs = kvs
@@ -240,7 +242,8 @@ func sameRange(q *api.Range, got, want *api.Response) bool {
 	for i, kv := range got.KVs {
 		sameKey := func(other api.KeyValue) bool { return other.Key == kv.Key }
 		k := slices.IndexFunc(want.KVs, sameKey)
-		if k < 0 || slices.ContainsFunc(got.KVs[:i], sameKey) || compareField(q.SortBy, &want.KVs[k], &want.KVs[i]) != 0 {
+		if k < 0 || slices.ContainsFunc(got.KVs[:i], sameKey) ||
+			compareField(q.SortBy, &want.KVs[k], &want.KVs[i]) != 0 {
 			return false
 		}
 		expected := want.KVs[k]

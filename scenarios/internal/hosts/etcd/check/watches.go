@@ -84,10 +84,12 @@ func (c *watchChecker) misplaced(m Message, i int) *finding {
 		return c.because(c.found(watchRepeats, m.Moment, e.Mod, "received %v twice", e),
 			"the event arrived at %v, and again at %v, after revision %d", earlier, m.Moment, c.last)
 	case e.Mod < c.w.Start:
-		return c.because(c.found(watchEarlyEvent, m.Moment, e.Mod, "starts at revision %d, but received %v", c.w.Start, e),
+		return c.because(c.found(watchEarlyEvent, m.Moment, e.Mod,
+			"starts at revision %d, but received %v", c.w.Start, e),
 			"the event arrived at %v", m.Moment)
 	case e.Mod < c.last:
-		return c.because(c.found(watchDisordered, m.Moment, e.Mod, "received revision %d after revision %d", e.Mod, c.last),
+		return c.because(c.found(watchDisordered, m.Moment, e.Mod,
+			"received revision %d after revision %d", e.Mod, c.last),
 			"%v arrived at %v", e, m.Moment)
 	case e.Mod == c.last && i == 0:
 		return c.because(c.found(watchSplits, m.Moment, e.Mod, "received revision %d in two responses", e.Mod),
@@ -152,10 +154,10 @@ func (c *watchChecker) checkGaps() *finding {
 	kind, evidence := watchMisses, fmt.Sprintf("at %v it received revision %d", at, next)
 	if next == 0 {
 		kind, at, next = watchStalls, c.w.DueAt, c.w.Due+1
-		evidence = fmt.Sprintf("at %v it was still waiting, long after %v had reached revision %d", at, c.w.Node, c.w.Due)
+		evidence = fmt.Sprintf("at %v it still waited, long after %v had reached revision %d", at, c.w.Node, c.w.Due)
 	}
 	// A watch that skips a compacted range may happen to miss the compaction's own revision first, but it misses more.
-	alone := !slices.ContainsFunc(missing, func(other *api.Event) bool { return other.Mod != e.Mod && other.Mod < next })
+	alone := !slices.ContainsFunc(missing, func(m *api.Event) bool { return m.Mod != e.Mod && m.Mod < next })
 	var compaction int64
 	for _, candidate := range c.compacted.candidates {
 		if !candidate.at.before(at) {
@@ -206,14 +208,17 @@ func (c *watchChecker) checkProgress() {
 		var f *finding
 		switch pending := c.undelivered(i); {
 		case m.Revision < c.w.Start-1:
-			f = c.because(c.found(progressBeforeStart, m.Moment, m.Revision, "starts at revision %d, but was notified of "+
-				"progress to revision %d", c.w.Start, m.Revision), "the notification arrived at %v", m.Moment)
+			f = c.because(c.found(progressBeforeStart, m.Moment, m.Revision,
+				"starts at revision %d, but was notified of progress to revision %d",
+				c.w.Start, m.Revision), "the notification arrived at %v", m.Moment)
 		case pending != nil:
-			f = c.because(c.found(progressEarly, m.Moment, m.Revision, "was notified of progress to revision %d before "+
-				"it received %v", m.Revision, pending), "the notification arrived at %v", m.Moment)
+			f = c.because(c.found(progressEarly, m.Moment, m.Revision,
+				"was notified of progress to revision %d before it received %v",
+				m.Revision, pending), "the notification arrived at %v", m.Moment)
 		case m.Revision < reached:
-			f = c.because(c.found(progressGoesBack, m.Moment, m.Revision, "was notified of progress to revision %d after "+
-				"revision %d", m.Revision, reached), "the notification arrived at %v", m.Moment)
+			f = c.because(c.found(progressGoesBack, m.Moment, m.Revision,
+				"was notified of progress to revision %d after revision %d",
+				m.Revision, reached), "the notification arrived at %v", m.Moment)
 		default:
 			reached = m.Revision
 			continue

@@ -1,0 +1,15 @@
+# The bugs of etcd 3.4.23's API that fuzz finds, for --known. docs/found.md describes them.
+- {check: api, code: progress-too-early}                 # issue 15220
+- {check: api, code: progress-goes-back}                 # issue 15220
+- {check: api, code: lease-expires-early}                # issue 15247
+- {check: api, code: watch-repeats-event}                # issue 15271
+- {check: api, code: watch-canceled-needlessly}          # issue 15271
+- {check: api, code: watch-skips-compacted-events}       # issue 17529
+- {check: api, code: revisions-diverge}                  # issue 17780
+- {check: api, code: watch-misses-event-at-compaction}   # issue 18089
+- {check: api, code: rejected-write-applied}             # issue 18667
+- {check: api, code: watch-before-start}                 # issue 20221
+- {check: api, code: progress-before-start}              # issue 20221
+- {check: api, code: lease-wrong-ttl}
+# Issues 17780 and 18667 also leave the members with different data.
+- {check: replicas-identical, code: different-digest}
