@@ -116,6 +116,11 @@ func (h *habits) learnNumbering(s *sample, firstIndex *int64) {
 		// One more or less than the previous index is either another numbering, or a special value for an empty log.
 		switch votes[0].Index - empty {
 		case 0:
+			if h.votesMissTheirLogs(s) {
+				h.dialect.LastIndexInexact = true
+				h.dialect.Shift.Last++
+				h.notes = append(h.notes, "last_log_index is taken to be exact or one too low: it did not fit prev_log_index")
+			}
 		case 1:
 			h.dialect.LastIndexInexact = true
 		case -1:
@@ -126,6 +131,26 @@ func (h *habits) learnNumbering(s *sample, firstIndex *int64) {
 			h.dropped[wire.PreVote] |= wire.HasIndex
 		}
 	}
+}
+
+// votesMissTheirLogs reports whether candidates with entries were seen, and none named the end of the appends that it
+// had sent or been sent. An empty log hides that habit, as in max(len(log)-1, 0) beside a previous index that counts.
+func (h *habits) votesMissTheirLogs(s *sample) bool {
+	ends := map[raft.NodeID]int64{}
+	missed := false
+	for i := range s.messages {
+		switch m := &s.messages[i]; {
+		case m.Kind == wire.Append && len(m.Entries) > 0:
+			ends[m.From], ends[m.To] = max(ends[m.From], h.end(m)), max(ends[m.To], h.end(m))
+		case m.Kind == wire.Vote && m.Has.All(wire.HasIndex) && m.LogTerm > 0:
+			if end, known := ends[m.From]; known && m.Index == end {
+				return false
+			} else if known {
+				missed = true
+			}
+		}
+	}
+	return missed && !h.dropped[wire.Append].All(wire.HasIndex)
 }
 
 // emptyIndex returns the index before the first entry: -1, 0, or 1 after a dummy entry in a log that starts at 1.

@@ -131,6 +131,9 @@ func TestNumbering(t *testing.T) {
 	vote := func(last int) string {
 		return fmt.Sprintf(`> vote {"term":1,"last_log_index":%d,"last_log_term":0}`, last)
 	}
+	laterVote := func(last int) string {
+		return fmt.Sprintf(`> vote {"term":2,"last_log_index":%d,"last_log_term":1}`, last)
+	}
 	add := func(prev, prevTerm, commit int, commands ...string) string {
 		for i, c := range commands {
 			commands[i] = fmt.Sprintf(`{"term":1,"command":%q}`, c)
@@ -148,6 +151,10 @@ func TestNumbering(t *testing.T) {
 		"from 0": {
 			[]string{vote(-1), add(0, 0, -1), add(-404, -404, -404), add(-1, -1, -1, "a"), add(0, 1, 0, "b")}, want},
 		"dummy entry": {[]string{vote(1), add(1, 0, 0, "a"), add(2, 1, 2, "b")}, want},
+		"last index counts": {
+			[]string{vote(0), add(0, 0, 0, "a", "b"), laterVote(2)}, "RequestVote term 2 last 2:t1"},
+		"last index is from 0, but 0 for an empty log": {
+			[]string{vote(0), add(0, 0, 0, "a", "b"), laterVote(1)}, "RequestVote term 2 last 2:t1"},
 		"commit is a length": {
 			[]string{vote(0), add(-1, 0, 0, "a", "b"), add(1, 1, 2), add(0, 1, 1, "b")}, want},
 		"commit is unclear": {
