@@ -14,6 +14,7 @@ import (
 	"raftsim/internal/image"
 	"raftsim/internal/wire/framing"
 	"raftsim/raft"
+	"raftsim/scenarios/internal/engine/capability"
 	"raftsim/scenarios/internal/hosts/compose"
 	"raftsim/scenarios/internal/hosts/native"
 	"raftsim/scenarios/internal/hosts/runcache"
@@ -41,12 +42,13 @@ func (c Compose) Open(ctx context.Context) (*subject.Subject, []string, error) {
 		return nil, nil, err
 	}
 	under, summary, err := d.open(ctx)
-	if err != nil && d.found.Client != "" && ctx.Err() == nil {
-		// The user did not write the client, so it must not be the reason for an error.
+	if d.found.Client != "" && ctx.Err() == nil && (err != nil || !under.Capabilities().Has(capability.Wire)) {
+		// The user did not write the client, so it must be neither the reason for an error nor the only evidence.
 		d.found.Client, d.found.Ports = "", nil
 		under, summary, err = d.open(ctx)
 	}
-	return under, slices.Concat(d.summary(), summary), errors.Join(err, d.project.Close())
+	summary = slices.Concat(d.summary(), summary)
+	return under, summary, errors.Join(err, d.project.Close())
 }
 
 // ServerFile returns the server file that the project becomes. Its relative paths start at the first compose file's
@@ -56,11 +58,11 @@ func (c Compose) ServerFile(ctx context.Context) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
+	lines := append([]string{"Derived from " + d.project.Path() + ". Save it in the same directory."}, d.summary()...)
 	text, err := d.serverFile()
 	if err = errors.Join(err, d.project.Close()); err != nil {
 		return nil, err
 	}
-	lines := append([]string{"Derived from " + d.project.Path() + ". Save it in the same directory."}, d.summary()...)
 	return append([]byte("# "+strings.ReplaceAll(strings.Join(lines, "\n"), "\n", "\n# ")+"\n"), text...), nil
 }
 

@@ -64,7 +64,13 @@ func (s *server) openImage(ctx context.Context, ref string) (*image.Image, error
 		return nil, err
 	}
 	s.programs.AddImage(img.Digest)
-	s.notes = append(s.notes, fmt.Sprintf("image %s: %s", ref, img.Digest))
+	// Compose gives each service a name of its own for the same image.
+	suffix := ": " + img.Digest
+	if i := slices.IndexFunc(s.notes, func(note string) bool { return strings.HasSuffix(note, suffix) }); i >= 0 {
+		s.notes[i] = strings.TrimSuffix(s.notes[i], suffix) + ", " + ref + suffix
+	} else {
+		s.notes = append(s.notes, "image "+ref+suffix)
+	}
 	return img, nil
 }
 

@@ -49,7 +49,7 @@ func (c *Cluster) Name(id raft.NodeID) string {
 func (c *Cluster) Legend(nodes []raft.NodeID) string {
 	var parts []string
 	for _, id := range nodes {
-		if name := c.Name(id); name != "" {
+		if name := c.Name(id); name != "" && name != id.String() {
 			parts = append(parts, fmt.Sprintf("%v is %s", id, name))
 		}
 	}

@@ -73,6 +73,9 @@ func (t *Tail) String() string {
 var fatalLine = regexp.MustCompile(`^(panic: |fatal error: |flag provided but not defined|invalid value .* for flag|` +
 	`Error: unknown flag|thread '.* panicked at|Exception in thread "main")`)
 
+// nodeError matches the message of an uncaught exception in Node.js, whose last line is only its version.
+var nodeError = regexp.MustCompile(`^\[?\w*Error\b`)
+
 // excerpt returns the line that most likely explains an exit, and the lines around it.
 func (t *Tail) excerpt() (cause string, lines []string) {
 	if i := slices.IndexFunc(t.lines, fatalLine.MatchString); i >= 0 {
@@ -81,7 +84,12 @@ func (t *Tail) excerpt() (cause string, lines []string) {
 	if len(t.lines) == 0 {
 		return "", nil
 	}
-	return t.lines[len(t.lines)-1], t.lines[max(0, len(t.lines)-shownLines):]
+	lines = t.lines[max(0, len(t.lines)-shownLines):]
+	cause = lines[len(lines)-1]
+	if i := slices.IndexFunc(lines, nodeError.MatchString); i >= 0 && strings.HasPrefix(cause, "Node.js v") {
+		cause = lines[i]
+	}
+	return cause, lines
 }
 
 // ExitError reports that a program ended when it should have kept running.

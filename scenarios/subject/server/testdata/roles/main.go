@@ -1,0 +1,115 @@
+// Roles plays the parts of a compose project that raftsim has to tell apart. As a Raft it only works without faults:
+// the container with PEERS is elected once, and leads for good.
+package main
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"log"
+	"net/http"
+	"net/http/httputil"
+	"net/url"
+	"os"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+)
+
+type object = map[string]any
+
+var (
+	mu      sync.Mutex
+	elected atomic.Bool
+	entries = []object{}
+	peers   = strings.Fields(os.Getenv("PEERS"))
+)
+
+func main() {
+	switch role := os.Args[1]; role {
+	case "node", "votes", "log":
+		serveRaft(role)
+	case "tester": // sends Raft's messages without being a node
+		time.Sleep(time.Second)
+		broadcast("request_vote", object{"term": 0, "candidate_id": "tester"})
+		return
+	case "proxy":
+		http.Handle("/", &httputil.ReverseProxy{Rewrite: func(r *httputil.ProxyRequest) {
+			to, rest, _ := strings.Cut(r.In.URL.Path[1:], "/")
+			r.Out.URL = &url.URL{Scheme: "http", Host: to, Path: "/" + rest}
+		}})
+	case "web":
+		go broadcast("hello", object{})
+	case "idle":
+		time.Sleep(time.Hour)
+	default:
+		log.Fatalf("unknown role %s", role)
+	}
+	log.Fatal(http.ListenAndServe(":"+os.Getenv("PORT"), nil))
+}
+
+func serveRaft(role string) {
+	reply := func(text string) http.HandlerFunc {
+		return func(w http.ResponseWriter, _ *http.Request) { respond(w, text) }
+	}
+	http.Handle("POST /request_vote", reply(`{"term": 1, "vote_granted": true}`))
+	http.Handle("POST /append_entries", reply(`{"term": 1, "success": true}`))
+	http.Handle("POST /set", reply(`{"success": true}`)) // looks like a write, but appends nothing
+	if role != "votes" {
+		http.HandleFunc("POST /command", command)
+	}
+	go func() {
+		time.Sleep(time.Second)
+		if role != "log" {
+			broadcast("request_vote", object{"term": 1, "candidate_id": "leader"})
+		}
+		elected.Store(true)
+		for ; role != "votes"; time.Sleep(100 * time.Millisecond) {
+			mu.Lock()
+			sent := entries
+			mu.Unlock()
+			broadcast("append_entries", object{
+				"term": 1, "leader_id": "leader", "prev_log_index": 0, "prev_log_term": 0, "entries": sent,
+				"leader_commit": 0,
+			})
+		}
+	}()
+}
+
+func command(w http.ResponseWriter, r *http.Request) {
+	text, err := io.ReadAll(r.Body)
+	if err != nil || len(peers) == 0 || !elected.Load() {
+		respond(w, `{"result": "ask node 1"}`)
+		return
+	}
+	mu.Lock()
+	defer mu.Unlock()
+	entries = append(entries, object{"term": 1, "command": string(text)})
+	respond(w, `{"result": "done"}`)
+}
+
+func respond(w io.Writer, text string) {
+	if _, err := fmt.Fprint(w, text); err != nil {
+		log.Print(err)
+	}
+}
+
+func broadcast(rpc string, request object) {
+	body, err := json.Marshal(request)
+	if err != nil {
+		log.Fatal(err)
+	}
+	for _, peer := range peers {
+		response, err := http.Post("http://"+peer+"/"+rpc, "application/json", bytes.NewReader(body))
+		if err == nil {
+			_, err = io.Copy(io.Discard, response.Body)
+			err = errors.Join(err, response.Body.Close())
+		}
+		if err != nil {
+			log.Print(err)
+		}
+	}
+}
