@@ -70,10 +70,7 @@ func (f *finder) outcome(i int) []int {
 	return events
 }
 
-// maxOtherFaults bounds the list of faults that are not among the steps.
-const maxOtherFaults = 12
-
-// otherFaults lists the latest faults before an event that are not among the steps. A repeated entry gets one line.
+// otherFaults lists the faults before an event that are not among the steps. A repeated entry gets one line.
 func (f *finder) otherFaults(end int, steps []int) []string {
 	var lines []string
 	if text := f.background(); text != "" {
@@ -93,9 +90,6 @@ func (f *finder) otherFaults(end int, steps []int) []string {
 		rounds[k] = append(rounds[k], a)
 	}
 	slices.SortStableFunc(rounds, func(a, b []recording.Action) int { return a[len(a)-1].From - b[len(b)-1].From })
-	if omitted := len(rounds) - maxOtherFaults; omitted > 1 {
-		lines, rounds = append(lines, fmt.Sprintf("%d earlier ones omitted", omitted)), rounds[omitted:]
-	}
 	for _, r := range rounds {
 		a := r[len(r)-1]
 		when := "at " + f.timeOf(a.From)
