@@ -115,8 +115,8 @@ func (n *node) running() bool {
 	})
 }
 
-// stop ends the daemons on all the node's hosts and cancels their pending starts. If graceful is set, each gets its stop
-// signal, and SIGKILL after its grace period. done receives the exits. [node.scheduleStart] starts them again.
+// stop ends the daemons on all the node's hosts and cancels their pending starts. If graceful is set, each gets its
+// stop signal, and SIGKILL after its grace period. done receives the exits. [node.scheduleStart] starts them again.
 func (n *node) stop(graceful bool, done func(exits []*native.ExitError)) {
 	var exits []*native.ExitError
 	running := 0

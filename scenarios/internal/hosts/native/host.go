@@ -97,7 +97,8 @@ func (h *Host) PowerOn(programs *Programs, configure func(*kernel.Config)) (err 
 	}
 	configure(&config)
 	h.dataDirs, h.addrs = config.DataDirs, append([]netip.Addr{config.Addr}, config.ExtraAddrs...)
-	if h.Kernel, err = bootReporting(h.simulation.machine, env, config, &h.simulation.assertions, h.ID, h.Warn); err != nil {
+	h.Kernel, err = bootReporting(h.simulation.machine, env, config, &h.simulation.assertions, h.ID, h.Warn)
+	if err != nil {
 		h.Abort(err)
 		return err
 	}
