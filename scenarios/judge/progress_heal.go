@@ -82,6 +82,11 @@ func (p *progress) choose(all bool) bool {
 		if !p.suffices() {
 			continue
 		}
+		if k == len(able)-1 && p.unsettled() && slices.ContainsFunc(lost, r.play.World.Damaged) {
+			p.giveUp(exemptDataLost, fmt.Sprintf("a server with an empty log may need every other node, "+
+				"and the disk of %s is damaged", failure.List(lost)))
+			return false
+		}
 		if k == len(able)-1 || !all && !p.unsettled() {
 			slices.Sort(p.nodes)
 			return true

@@ -136,6 +136,21 @@ func TestOperator(t *testing.T) {
 		r, _ = operate(t, correct, "{at: 2s, disk: {rot: snapshot}, on: n2}", "{at: 2s, disk: {rot: log}, on: n3}")
 		require.Equal(t, []string{"line 4: disk: no such file had any data"}, r.NotExercised)
 	})
+	t.Run("servers that have never served need not do without a damaged node", func(t *testing.T) {
+		const text = `
+duration: 2s
+clients: {count: 1, rate: 20/s}
+timeline:
+  - {at: %s, crash: [n2, n3]}
+  - {at: 1500ms, disk: {rot: "log-*"}, on: n1}
+  - {during: 1500ms..1600ms, crash: n1}
+expect: [{liveness: core}]
+`
+		r := kit.Play(t, fmt.Sprintf(text, "0s"), correct)
+		require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
+		require.Contains(t, r.Exemptions, "data-lost")
+		require.Equal(t, script.Progress, kit.Play(t, fmt.Sprintf(text, "1s"), correct).Property, "only n1 ever leads")
+	})
 	t.Run("a crash lands between two file operations", func(t *testing.T) {
 		o := with("remove-first")
 		for await, lost := range map[string]bool{

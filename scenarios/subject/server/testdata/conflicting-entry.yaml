@@ -1,5 +1,5 @@
 # A NATS 2.9.10 leader is cut off with one uncommitted entry, and keeps it in place of its successor's first.
-# Clients notice with about one seed in ten, when that node leads again.
+# The digests differ with most seeds. Clients notice with about one in ten, when that node leads again.
 name: conflicting-entry
 duration: 55s
 cluster: {nodes: 3, election_timeout: 4s..9s}
@@ -12,3 +12,4 @@ timeline:
   - {after: acknowledged, delay: 20ms, for: 10s, pause: leader}
 expect:
   - history: linearizable
+  - replicas: identical
