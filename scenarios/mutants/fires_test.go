@@ -131,7 +131,9 @@ func TestEveryExpectationFires(t *testing.T) {
 		script.Contradiction:   {mutant: "write-of-the-log-that-was", world: "testdata/write-of-the-log-that-was.yaml"},
 	}
 	for _, property := range script.Properties() {
-		if slices.Contains(checker.Properties(), property) {
+		// The built-in Raft has no programs and no API of its own. The tests of package server make those checks fire.
+		ofServers := []string{script.Assertion, script.Workload, script.API}
+		if slices.Contains(checker.Properties(), property) || slices.Contains(ofServers, property) {
 			continue
 		}
 		t.Run(property, func(t *testing.T) {

@@ -206,5 +206,5 @@ expect: [{during: 2s..4s, elections: "<= 2"}, {by: 6s, leader: elected}, {commit
 
 	require.Equal(t, 4*time.Second, Postpone(read("duration: 2s\nexpect: [{always: safety}]"), 5*time.Second))
 	require.False(t, MayEndEarly(s))
-	require.True(t, MayEndEarly(read("expect: [{always: safety}, {liveness: core}]")))
+	require.True(t, MayEndEarly(read("duration: 2s\nexpect: [{always: safety}, {liveness: core}]")))
 }
