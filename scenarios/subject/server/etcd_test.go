@@ -53,6 +53,7 @@ func TestEtcdBugs(t *testing.T) {
 	for name, codes := range map[string][]string{
 		"early-progress":          {"progress-too-early"},
 		"snapshot-repeats-events": {"watch-repeats-event", "watch-before-start"},
+		"idle-after-snapshot":     {"applied-index-behind"},
 		"compacted-watches":       {"watch-skips-compacted-events", "watch-misses-event-at-compaction"},
 		"compacted-read-in-txn":   {"rejected-write-applied"},
 		"stuck-leader-revokes":    {"lease-expires-early"},

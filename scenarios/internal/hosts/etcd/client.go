@@ -185,17 +185,22 @@ func (c *client) failed(o *check.Op, err error) {
 	c.logf("%v, sent at %v: %v", o.Request, o.Call, err)
 }
 
-// inspect reads all keys, and then the hash if the read succeeded. then gets the read.
+// inspect reads all keys, and then the member's status and hash if the read succeeded. then gets the read.
 func (c *client) inspect(then func(read *check.Op)) {
-	c.send(&api.Range{Span: check.Keys()}, func(read *check.Op) {
-		// Without a live key, the hash depends on how far a compaction has got.
-		if read.Outcome != check.Succeeded || len(read.Response.KVs) == 0 {
-			then(read)
-			return
-		}
-		c.send(&api.HashKV{}, func(hash *check.Op) {
-			hash.Barrier = read.Call
-			then(read)
+	c.send(&api.Status{}, func(*check.Op) {
+		c.send(&api.Range{Span: check.Keys()}, func(read *check.Op) {
+			if read.Outcome != check.Succeeded {
+				then(read)
+				return
+			}
+			// Without a live key, the hash depends on how far a compaction has got.
+			if len(read.Response.KVs) > 0 {
+				c.send(&api.HashKV{}, func(hash *check.Op) { hash.Barrier = read.Call })
+			}
+			c.send(&api.Status{}, func(status *check.Op) {
+				status.Barrier = read.Call
+				then(read)
+			})
 		})
 	})
 }

@@ -48,7 +48,7 @@ func FuzzDecode(f *testing.F) {
 	f.Add(unhex(f, "0a02 1809 10ffffffffffffffffff01 5a07 0801 1203 0a0161"))
 	steps := []Request{&Range{}, &Put{}, &Delete{}, &Txn{Then: []Request{&Range{}}}}
 	f.Fuzz(func(t *testing.T, data []byte) {
-		for _, request := range append(steps, &Txn{Then: steps, Else: steps}, &TimeToLive{}, &HashKV{}) {
+		for _, request := range append(steps, &Txn{Then: steps, Else: steps}, &TimeToLive{}, &HashKV{}, &Status{}) {
 			if r, err := Decode(request, data); err == nil {
 				require.NotEmpty(t, r.Describe(request))
 			}

@@ -85,6 +85,13 @@ func (d *decoder) response(request Request, data []byte) (r Response) {
 			case 4:
 				r.GrantedTTL = f.number
 			}
+		case *Status:
+			switch f.id {
+			case 5:
+				r.Committed = f.number
+			case 7:
+				r.Applied = f.number
+			}
 		case *HashKV:
 			switch f.id {
 			case 2:

@@ -100,6 +100,7 @@ func (r *Revoke) encode() message     { return message{}.number(1, r.ID) }
 func (k *KeepAlive) encode() message  { return message{}.number(1, k.ID) }
 func (t *TimeToLive) encode() message { return message{}.number(1, t.ID) }
 func (*HashKV) encode() message       { return nil }
+func (*Status) encode() message       { return nil }
 func (*Defragment) encode() message   { return nil }
 
 // EncodeWatch returns the stream message that creates a watch.

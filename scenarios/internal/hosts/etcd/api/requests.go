@@ -143,6 +143,9 @@ type TimeToLive struct{ ID int64 }
 // HashKV asks a member for the hash of its history up to its current revision.
 type HashKV struct{}
 
+// Status asks a member for its Raft indexes.
+type Status struct{}
+
 // Defragment rewrites a member's database file.
 type Defragment struct{}
 
@@ -156,6 +159,7 @@ func (*Revoke) Method() string     { return "/etcdserverpb.Lease/LeaseRevoke" }
 func (*KeepAlive) Method() string  { return "/etcdserverpb.Lease/LeaseKeepAlive" }
 func (*TimeToLive) Method() string { return "/etcdserverpb.Lease/LeaseTimeToLive" }
 func (*HashKV) Method() string     { return "/etcdserverpb.Maintenance/HashKV" }
+func (*Status) Method() string     { return "/etcdserverpb.Maintenance/Status" }
 func (*Defragment) Method() string { return "/etcdserverpb.Maintenance/Defragment" }
 
 // WatchMethod is the path of the stream that carries watches.
@@ -241,6 +245,7 @@ func (r *Revoke) String() string     { return fmt.Sprintf("revoke lease %d", r.I
 func (k *KeepAlive) String() string  { return fmt.Sprintf("keep lease %d alive", k.ID) }
 func (t *TimeToLive) String() string { return fmt.Sprintf("time to live of lease %d", t.ID) }
 func (*HashKV) String() string       { return "hashkv" }
+func (*Status) String() string       { return "status" }
 func (*Defragment) String() string   { return "defragment" }
 
 func (w *Watch) String() string {

@@ -54,6 +54,8 @@ type Response struct {
 	// Hash and CompactRevision are the response to [HashKV].
 	Hash            uint32
 	CompactRevision int64
+	// Committed and Applied are the Raft indexes in the response to [Status].
+	Committed, Applied int64
 }
 
 // Branch returns the steps that a transaction has executed according to its response.
@@ -82,6 +84,8 @@ func (r *Response) Describe(request Request) string {
 		return fmt.Sprintf("succeeded=%t {%s}", r.Succeeded, strings.Join(texts, "; "))
 	case *Grant, *KeepAlive, *TimeToLive:
 		return fmt.Sprintf("TTL %d", r.TTL)
+	case *Status:
+		return fmt.Sprintf("raftIndex %d, raftAppliedIndex %d", r.Committed, r.Applied)
 	case *HashKV:
 		return fmt.Sprintf("hash %d, compact_revision %d", r.Hash, r.CompactRevision)
 	}

@@ -51,6 +51,7 @@ func Run(h *History) Result {
 	c.checkWatches()
 	c.checkCompactions()
 	c.checkHashes()
+	c.checkStatuses()
 	c.checkLeases()
 	return c.Result
 }

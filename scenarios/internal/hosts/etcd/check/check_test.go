@@ -175,6 +175,11 @@ var cases = []struct {
 		r.answer(1, &api.HashKV{}, 5, api.Response{Hash: 1, CompactRevision: 3})
 		r.answer(2, &api.HashKV{}, 5, api.Response{Hash: 2, CompactRevision: pick[int64](faulty, 3, 4)})
 	}},
+	{appliedBehind, func(r *recording, faulty bool) {
+		r.answer(1, &api.Status{}, 5, api.Response{Committed: 9, Applied: 7})
+		barrier := r.tick()
+		r.answer(2, &api.Status{}, 5, api.Response{Committed: 10, Applied: pick[int64](faulty, 8, 9)}).Barrier = barrier
+	}},
 	{staleRead, func(r *recording, faulty bool) {
 		r.put(a2)
 		r.put(a3)

@@ -56,7 +56,7 @@ type Op struct {
 	Outdated bool
 	// ByLeader is set if the member was the leader then.
 	ByLeader bool
-	// Barrier, for HashKV, is the call of a linearizable read that the same process has answered before.
+	// Barrier, for HashKV and Status, is the call of a linearizable read that the same process has answered before.
 	Barrier Moment
 }
 

@@ -22,8 +22,10 @@ var (
 		"in etcd, a completed write is durable, and no other write gets its revision")
 	membersDiffer = define("members-differ",
 		"in etcd, a key has the same version, creation revision and lease on every member")
-	hashesDiffer = define("hashes-differ", "in etcd, members at the same revision hold the same history")
-	staleRead    = define("stale-read",
+	hashesDiffer  = define("hashes-differ", "in etcd, members at the same revision hold the same history")
+	appliedBehind = define("applied-index-behind",
+		"in etcd, a member that has answered a linearizable read has applied all that was committed before")
+	staleRead = define("stale-read",
 		"in etcd, a linearizable request sees every revision that existed when it was sent")
 	revisionGoesBack = define("revision-goes-back",
 		"in etcd, a write gets a higher revision than all that existed when it was sent")

@@ -339,22 +339,3 @@ func revisionsNamed(request api.Request) (oldest, newest int64) {
 	}
 	return oldest, newest
 }
-
-// checkHashes compares the members that hashed the same part of the history.
-func (c *checker) checkHashes() {
-	first := map[[2]int64]*Op{}
-	for _, o := range c.Ops {
-		if _, ok := o.Request.(*api.HashKV); !ok || o.Outcome != Succeeded {
-			continue
-		}
-		r := &o.Response
-		part := [2]int64{r.CompactRevision, r.Revision}
-		if other := first[part]; other == nil {
-			first[part] = o
-		} else if other.Response.Hash != r.Hash {
-			c.report(found(hashesDiffer, o.Node, o.Return, r.Revision, "%v and %v have different hashes at revision %d",
-				other.Node, o.Node, r.Revision).because("HashKV returned %d at %v and %d at %v, both with "+
-				"compact_revision %d", other.Response.Hash, other.Return, r.Hash, o.Return, r.CompactRevision))
-		}
-	}
-}

@@ -76,8 +76,9 @@ actions:
     - {method: POST, url: "http://{ip}:2379/v3/maintenance/defragment"}
 
 # All keys, with their values, revisions and leases. The gateway of etcd 3.4 has no path for HashKV.
+# The index is the committed one, because raftAppliedIndex ignores snapshots.
 digest:
-  - {method: POST, url: "http://{ip}:2379/v3/maintenance/status", capture: '"raftAppliedIndex":\s*"(?P<index>\d+)"'}
+  - {method: POST, url: "http://{ip}:2379/v3/maintenance/status", capture: '"raftIndex":\s*"(?P<index>\d+)"'}
   - url: http://{ip}:2379/v3/kv/range
     body: '{"key": "AA==", "range_end": "AA==", "serializable": true}'
     capture: '(?s)"header".*?}(?P<hash>.+)'
