@@ -177,7 +177,8 @@ func (p *Replay) Explain() Explanation {
 		told.Rule = strings.TrimSpace(told.Rule + " " + words.SameWithout)
 	}
 	leftOut := p.recording().Last - uint64(len(events))
-	return Explanation{Summary: told.Summary, Rule: told.Rule, Lines: told.Steps, LeftOut: leftOut, Context: told.Context}
+	summary := withServices(told.Summary, r.Services)
+	return Explanation{Summary: summary, Rule: told.Rule, Lines: told.Steps, LeftOut: leftOut, Context: told.Context}
 }
 
 // Violated reports whether the run violated a property, whether or not the scenario expects that.

@@ -120,7 +120,9 @@ func pb(pairs ...any) string {
 func grpcSide(t testing.TB, path, encoding, data string) string {
 	var out, block bytes.Buffer
 	encoder := hpack.NewEncoder(&block)
-	for _, f := range [][2]string{{":path", path}, {"content-type", "application/grpc"}, {"grpc-encoding", encoding}} {
+	for _, f := range [][2]string{
+		{":path", path}, {"content-type", "application/grpc"}, {"grpc-encoding", encoding}, {"grpc-timeout", "250m"},
+	} {
 		require.NoError(t, encoder.WriteField(hpack.HeaderField{Name: f[0], Value: f[1]}))
 	}
 	if path != "" {

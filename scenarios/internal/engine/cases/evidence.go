@@ -1,6 +1,7 @@
 package cases
 
 import (
+	"cmp"
 	"slices"
 
 	"raftsim/scenarios/internal/engine/capability"
@@ -78,6 +79,7 @@ func (e *Evidence) lateJoiner() capability.Gap {
 		return capability.Gap{Reason: "no node arrived late"}
 	}
 	if gap := e.unseen(awaitFirst, "no leader was elected until the last node had started"); gap.Open() {
+		gap.Remedy = cmp.Or(gap.Remedy, "let the cluster start as soon as a majority of its nodes is up")
 		return gap
 	}
 	return e.emptyLogs("the late node had nothing to catch up on")
@@ -110,7 +112,10 @@ func (e *Evidence) logInconsistency() capability.Gap {
 		return gap
 	}
 	if e.Capabilities.State("conflict-truncated").Open() {
-		return capability.Gap{Reason: "leaders were isolated, but the logs cannot be seen"}
+		return capability.Gap{
+			Reason: "leaders were isolated, but the logs cannot be seen",
+			Remedy: "make the entries and their terms visible; see docs/wire.md",
+		}
 	}
 	return e.noEntries("leaders were isolated, but no entry was seen to be replaced")
 }

@@ -52,6 +52,9 @@ func check(err error) {
 
 func main() {
 	flag.Parse()
+	if *bug == "sleepy" {
+		time.Sleep(15 * time.Second)
+	}
 	text, err := os.ReadFile("peers.conf")
 	check(err)
 	addresses := strings.Fields(string(text))
@@ -99,6 +102,9 @@ func (e *elector) broadcast(rpc string, request message) {
 	body, err := json.Marshal(request)
 	check(err)
 	client := &http.Client{Timeout: election}
+	if *bug == "impatient" {
+		client.Timeout = 35 * time.Millisecond
+	}
 	for _, peer := range e.peers {
 		go func() {
 			response, err := client.Post("http://"+peer+"/"+rpc, "application/json", bytes.NewReader(body))
@@ -118,7 +124,10 @@ func (e *elector) replied(request, reply message) {
 	defer e.mu.Unlock()
 	e.adopt(reply.Term)
 	if reply.VoteGranted != nil && *reply.VoteGranted && request.Term == e.Term && !e.leads {
-		if e.votes++; 2*e.votes > len(e.peers)+1 || *bug == "minority" { // two votes are a majority of three only
+		if e.votes++; *bug == "unanimous" && e.votes <= len(e.peers) {
+			return
+		}
+		if 2*e.votes > len(e.peers)+1 || *bug == "minority" { // two votes are a majority of three only
 			e.leads, e.deadline = true, time.Now()
 		}
 	}
