@@ -1,5 +1,5 @@
-# Most targets need only Go. `race` also needs a C compiler, `image`, `up` and `down` need Docker, and `bench-live`
-# needs etcd.
+# Most targets need only Go. `race` also needs a C compiler, the images, `up` and `down` need Docker, and
+# `bench-live` needs etcd.
 
 GO ?= go
 # Debian's package has docker-compose; docker compose is the same.
@@ -26,7 +26,7 @@ SEEDS ?= 50
 OUT ?= bin/module
 
 .PHONY: help build test sweep others race race-tests lint bench bench-live crash-live profile generate image up down module dist ci
-.PHONY: explanations servers mutation bench-compare real-bugs
+.PHONY: explanations servers mutation bench-compare real-bugs raftsim-image
 
 help: ## list the targets
 	@sed -n 's/^\([a-z-]*\):.*## /  make \1\t/p' $(MAKEFILE_LIST) | expand -t 20
@@ -96,6 +96,11 @@ image: ## build the raftd container image
 	mkdir -p bin/image/data
 	CGO_ENABLED=0 GOOS=linux $(GO) build $(TRIM) -ldflags '-s -w' -o bin/image/raftd ./cmd/raftd
 	docker build -q -t raftsim/raftd .
+
+raftsim-image: ## build the raftsim container image, for fuzzing on many machines
+	mkdir -p bin/image/tmp
+	CGO_ENABLED=0 GOOS=linux GOARCH=amd64 $(GO) build $(TRIM) -ldflags '-s -w' -o bin/image/raftsim ./cmd/raftsim
+	docker build -q -t raftsim/raftsim -f scenarios/fuzz/Dockerfile .
 
 up: image ## start five nodes in containers
 	$(COMPOSE) up -d

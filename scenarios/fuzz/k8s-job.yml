@@ -1,6 +1,7 @@
 # An Indexed Job that fuzzes on 16 Pods. See docs/fuzzing.md.
 #
 # Set the image, whose entry point must be raftsim, and the volume that all Pods write their results to.
+# `make raftsim-image` builds raftsim/raftsim. To fuzz your own compose project, see docs/tutorial.md.
 # Keep JOB_COMPLETIONS equal to completions. When the Job has finished, run:
 #
 #   raftsim merge /results
@@ -42,6 +43,8 @@ spec:
   template:
     spec:
       restartPolicy: Never
+      securityContext:
+        fsGroup: 65532 # lets the image's user write to the volume
       containers:
         - name: raftsim
           image: raftsim/raftsim
@@ -51,6 +54,9 @@ spec:
             - fuzz
             - --count=100000
             - --resume=/results/part-$(JOB_COMPLETION_INDEX).jsonl
+            # For an image that contains a compose project. Raise the memory request to what one cluster needs.
+            # - --compose=compose.yaml
+            # - --images=images.tar
           env:
             - name: JOB_COMPLETIONS
               value: "16"
