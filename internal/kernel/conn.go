@@ -19,6 +19,7 @@ import (
 type Conn struct {
 	host   *Host
 	socket *netstack.Socket
+	local  netip.AddrPort
 	unsent []byte
 	err    error
 
@@ -52,6 +53,8 @@ func (h *Host) Dial(to netip.AddrPort, notify func()) *Conn {
 		c.err = err
 		c.socket.Notify(netstack.Readable)
 	}
+	c.local = c.socket.Local()
+	h.dialed = append(h.dialed, c.local)
 	return c
 }
 
@@ -95,6 +98,7 @@ func (c *Conn) Close() {
 	defer c.host.enter()()
 	if !c.closed {
 		c.closed, c.err, c.unsent = true, os.ErrClosed, nil
+		c.host.dialed = without(c.host.dialed, c.local)
 		c.socket.Close()
 	}
 }

@@ -33,6 +33,7 @@ func (p *process) exec(n *vfs.Inode, name string, argv, env []string, mask sigse
 		return err
 	}
 	defer func() { h.fail(n.Release()) }()
+	h.closeWritable(n)
 	head := make([]byte, 256)
 	size, err := n.Read(head, 0)
 	if err != nil {

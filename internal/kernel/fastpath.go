@@ -33,6 +33,7 @@ func (t *thread) publish(s *inproc.Shared) {
 	h.loan.serial++
 	s.Now, s.Budget, s.Prompt, s.Horizon = h.now, inproc.MaxBudget, h.outer+quantum, 0
 	s.Idle, s.CallCount, s.LogUsed, s.DescriptorCount, s.Stall = 0, 0, 0, 0, false
+	t.publishStats(s)
 	s.Random, s.StallOneIn = h.schedule, h.config.Stalls.oneIn()
 	for id := range s.Offsets {
 		s.Offsets[id] = h.clockOffset(id)
@@ -75,7 +76,8 @@ func (t *thread) publishThreads(s *inproc.Shared) bool {
 	s.NextDeadline, s.NoSignals = never, len(t.undirected) == 0
 	add := func(member *thread, state inproc.State) {
 		d := &s.Threads[len(lent)]
-		*d = inproc.Thread{Context: member.tracee.Context(), Mask: uint64(member.mask), ID: int32(member.tid), State: state}
+		*d = inproc.Thread{Context: member.tracee.Context(), ID: int32(member.tid), State: state}
+		d.Mask, d.RobustList = uint64(member.mask), member.robust
 		lent = append(lent, member)
 		if state >= inproc.Ready {
 			runnable++
@@ -179,6 +181,7 @@ func (t *thread) absorbState(d *inproc.Thread) {
 	}
 	t.endWait()
 	t.setMask(sigset(d.Mask))
+	t.robust = d.RobustList
 	t.setRunnable(true)
 	t.call, t.args = t.tracee.Call()
 	t.inCall, t.spins = d.State != inproc.Ready, 0

@@ -48,6 +48,10 @@ type Host struct {
 	// schedule is the state of the generator with which a running process picks its threads.
 	schedule uint64
 	loan     loan
+	// treeEpoch counts the calls that may have changed where a path leads.
+	treeEpoch uint64
+	// dialed holds the local addresses of the open connections of Go code.
+	dialed []netip.AddrPort
 
 	fs          *vfs.FS
 	dataDir     *vfs.Inode

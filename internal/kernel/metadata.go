@@ -26,7 +26,11 @@ func sysFstat(t *thread) int64 {
 
 func sysFstatat(t *thread) int64 {
 	flags := t.arg(3) | int(flagIf(t.call == unix.SYS_LSTAT, unix.AT_SYMLINK_NOFOLLOW))
-	store(t, t.args[2], stat(t.inodeAt(0, flags)))
+	n := t.inodeAt(0, flags)
+	store(t, t.args[2], stat(n))
+	if flags == 0 && n.Real() {
+		t.noteStat(t.readString(t.args[1]), n)
+	}
 	return 0
 }
 

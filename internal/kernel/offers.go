@@ -6,6 +6,7 @@ import (
 	"bytes"
 	"fmt"
 	"math"
+	"slices"
 	"time"
 
 	"golang.org/x/sys/unix"
@@ -63,7 +64,7 @@ func (s *inetSocket) offer(offer *inproc.Descriptor, inputs []byte, nonblocking 
 	if nonblocking {
 		offer.Can |= inproc.Nonblocking
 	}
-	if s.host.net.IsLocal(s.Remote().Addr()) {
+	if peer := s.Remote(); s.host.net.IsLocal(peer.Addr()) && !slices.Contains(s.host.dialed, peer) {
 		offer.Can |= inproc.Local
 	}
 	if len(unread) > min(maxOfferedInput, cap(inputs)-len(inputs)) {
@@ -80,17 +81,26 @@ func (p *process) offerFile(s *inproc.Shared, offer *inproc.Descriptor, f *openF
 		return
 	}
 	offer.Can, offer.Position = inproc.File|inproc.Positioned, f.position
+	if f == p.described {
+		status := stat(n)
+		copy(tracer.Bytes(&s.Status), tracer.Bytes(&status))
+		offer.Can, s.WroteFile = offer.Can|inproc.Described, false
+	}
 	switch {
 	case len(p.host.watches) > 0 || d.flags&(unix.O_DIRECT|unix.O_DSYNC) != 0:
 	case n.Real() && !d.writable():
 		offer.Can |= inproc.Fixed
 		if n == p.host.machine.window {
 			offer.Can |= inproc.Windowed
-			copy(tracer.Bytes(&s.Window.Status), tracer.Bytes(new(stat(n))))
 		}
-	// A write must be certain to succeed, and the process must not be able to see it late through a mapping.
-	case d.writable() && !n.Full() && !n.Backed() && f.position < vfs.Capacity &&
-		n.Size() < vfs.Capacity && p.limits[unix.RLIMIT_FSIZE].Cur == unix.RLIM_INFINITY:
+	case d.writable() && !n.Full() && f.position < vfs.Capacity && n.Size() < vfs.Capacity &&
+		p.limits[unix.RLIMIT_FSIZE].Cur == unix.RLIM_INFINITY: // a write is certain to succeed
+		if backing, shared := n.Backed(); backing != nil { // a mapping must show the write at once
+			fd, ok := p.real.Descriptor(backing, true)
+			if offer.Mirror = uint16(fd); !ok || shared || d.flags&unix.O_APPEND != 0 {
+				return
+			}
+		}
 		offer.Can, offer.Space = offer.Can|inproc.Writable, math.MaxUint32
 		if d.flags&unix.O_APPEND != 0 {
 			offer.Can |= inproc.Appending
@@ -98,21 +108,44 @@ func (p *process) offerFile(s *inproc.Shared, offer *inproc.Descriptor, f *openF
 	}
 }
 
-// moveWindow anticipates the calls that follow the opening or reading of a real file. The window shows all of a small
-// file, and else the bytes that a sequential reader needs next.
-func (t *thread) moveWindow(result int64) {
-	fd, from := int(result), int64(0)
-	switch t.call {
-	case unix.SYS_OPEN, unix.SYS_OPENAT:
-	case unix.SYS_READ:
-		fd, from = t.arg(0), -1
-	case unix.SYS_PREAD64:
-		fd, from = t.arg(0), int64(t.args[3])+result
-	default:
+// anticipate prepares the process to answer the calls that usually follow one that has succeeded.
+func (t *thread) anticipate(result int64) {
+	if result < 0 {
 		return
 	}
+	switch t.call {
+	case unix.SYS_OPEN, unix.SYS_OPENAT:
+		t.moveWindow(int(result), 0)
+		t.describeFile(int(result))
+	case unix.SYS_FSTAT, unix.SYS_NEWFSTATAT:
+		t.describeFile(t.arg(0))
+	case unix.SYS_READ:
+		t.moveWindow(t.arg(0), -1)
+	case unix.SYS_PREAD64:
+		t.moveWindow(t.arg(0), int64(t.args[3])+result)
+	case unix.SYS_PWRITE64:
+		if d := t.descriptor(t.arg(0)); d != nil {
+			if backing, shared := d.inode.Backed(); backing != nil && !shared {
+				t.tracee.Open(backing, true)
+			}
+		}
+	}
+}
+
+// describeFile selects the file whose status the process is given, unless counting its blocks at each stop is costly.
+func (p *process) describeFile(fd int) {
+	if d := p.descriptor(fd); d != nil {
+		if _, shared := d.inode.Backed(); shared || d.inode.Real() {
+			p.described, _ = d.object.(*openFile)
+		}
+	}
+}
+
+// moveWindow shows a real file to the process: all of a small one, and else the bytes from an offset on. -1 stands for
+// the descriptor's position.
+func (t *thread) moveWindow(fd int, from int64) {
 	d := t.descriptor(fd)
-	if result < 0 || d == nil || !d.inode.Real() || d.flags&unix.O_PATH != 0 {
+	if d == nil || !d.inode.Real() || !d.inode.Is(vfs.TypeRegular) || d.flags&unix.O_PATH != 0 {
 		return
 	}
 	f, ok := d.object.(*openFile)
@@ -121,10 +154,7 @@ func (t *thread) moveWindow(result int64) {
 	}
 	m, n := t.host.machine, f.inode
 	w := &m.tracer.Shared.Window
-	m.window, w.Size, w.Start, w.End = n, -1, 0, 0
-	if !n.Is(vfs.TypeRegular) {
-		return
-	}
+	m.window = nil
 	data := w.Data[:readAhead]
 	if n.Size() <= int64(len(w.Data)) && from == 0 {
 		data = w.Data[:]
@@ -132,7 +162,7 @@ func (t *thread) moveWindow(result int64) {
 		from = f.position
 	}
 	if count, err := n.Read(data, from); err == nil { // otherwise the guest's own read reports the error
-		w.Size, w.Start, w.End = n.Size(), from, from+int64(count)
+		m.window, w.Size, w.Start, w.End = n, n.Size(), from, from+int64(count)
 	}
 }
 
@@ -200,3 +230,13 @@ func (t *thread) applyWrite(d *description, offset int64, data []byte) int64 {
 
 // noteTransfer records that the process has moved data, and so is not stuck in a loop of queries.
 func (p *process) noteTransfer() { p.loops.add(-loopRefund, p.host.now, loopInterval) }
+
+// closeWritable closes the real descriptors with which guests write to a file, because Linux would refuse to execute it.
+func (h *Host) closeWritable(n *vfs.Inode) {
+	backing, _ := n.Backed()
+	for _, p := range h.processes {
+		if backing != nil && len(p.threads) > 0 {
+			p.threads[0].tracee.CloseWritable(backing)
+		}
+	}
+}

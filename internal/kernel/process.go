@@ -41,6 +41,9 @@ type process struct {
 	fds     []slot
 	memory  *addressSpace
 	loops   loopDetector
+	stats   statCache
+	// described is the open file whose status the process is given, or nil.
+	described *openFile
 
 	undirected  signalQueue
 	itimers     [3]intervalTimer

@@ -164,6 +164,9 @@ func (t *thread) dispatch() int64 {
 	if t.wait != nil {
 		return t.await(t.wait)
 	}
+	if !t.keepsTree() {
+		t.host.treeEpoch++
+	}
 	if t.call >= uint64(len(calls)) || calls[t.call].handle == nil {
 		return t.unsupported(unix.ENOSYS, "%s", callName(t.call))
 	}
@@ -184,7 +187,7 @@ func (t *thread) complete(result int64) {
 		t.traceCall(result)
 	}
 	t.detectLoop(result)
-	t.moveWindow(result)
+	t.anticipate(result)
 	if t.polls++; !t.fruitless(result) {
 		t.polls = 0
 	}

@@ -59,7 +59,7 @@ func seccompFilter(capped bool) []byte {
 		load(ipLow),
 		ifEqual(regionAddress+injectOffset+2, load(ipHigh), ifEqual(0, ret(allow))),
 		load(ipLow),
-		ifEqual(inproc.SetBaseReturn, load(ipHigh), ifEqual(0, ret(allow))),
+		ifEqual(inproc.RealCallReturn, load(ipHigh), ifEqual(0, ret(allow))),
 		load(number),
 		ifEqual(unix.SYS_MMAP, load(arg3), and(mapKind), ifEqual(unix.MAP_ANONYMOUS, allocate), ret(stop)),
 		ifEqual(unix.SYS_MPROTECT, load(arg2), and(unix.PROT_WRITE), ifEqual(0, ret(allow)), ret(stop)),

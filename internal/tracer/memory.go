@@ -76,24 +76,6 @@ func (t *Thread) poke(addr uint64, b []byte) {
 	t.check("patching the program", err)
 }
 
-// Map makes an mmap call with the given arguments, but on f in place of the descriptor among them.
-func (t *Thread) Map(f *os.File, writable bool, args [6]uint64) int64 {
-	mode := uint64(unix.O_RDONLY)
-	if writable {
-		mode = unix.O_RDWR
-	}
-	name := fmt.Appendf(nil, "/proc/%d/fd/%d\x00", os.Getpid(), f.Fd())
-	fd := t.Inject(unix.SYS_OPEN, t.tracer.scratch(name), mode)
-	t.require("opening a file to map", fd)
-	args[4] = uint64(fd)
-	result := t.Inject(unix.SYS_MMAP, args[:]...)
-	t.require("close", t.Inject(unix.SYS_CLOSE, uint64(fd)))
-	if result >= 0 && args[2]&unix.PROT_EXEC != 0 && args[3]&unix.MAP_SHARED == 0 {
-		t.trapSites(t.sitesOf(f), uint64(result), args[5], args[1])
-	}
-	return result
-}
-
 // StackMapping returns the line of /proc/PID/maps that describes the first thread's stack.
 func (p *Process) StackMapping() string {
 	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/maps", p.pid))

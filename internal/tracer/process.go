@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"slices"
 	"syscall"
 	"unsafe"
 
@@ -62,6 +63,7 @@ type Process struct {
 	// contexts is the address at which the process maps the contexts.
 	contexts  uint64
 	redirects *redirects
+	files     []openFile
 	// realStack is the alternate signal stack that the real kernel knows, or nil if that is uncertain.
 	realStack *signalStack
 }
@@ -261,6 +263,7 @@ func (t *Thread) fork(flags uint64) *Thread {
 		return nil
 	}
 	p := &Process{tracer: t.tracer, pid: int(pid), contexts: t.contexts, redirects: t.redirects}
+	p.files = slices.Clone(t.files)
 	if flags&unix.CLONE_VM == 0 {
 		p.redirects = t.redirects.clone()
 	}

@@ -8,6 +8,7 @@ import (
 	"debug/elf"
 	"encoding/binary"
 	"io"
+	"iter"
 	"os"
 	"slices"
 	"sync"
@@ -108,6 +109,9 @@ func (u *unwindTable) function(addr uint64) (start uint64, ok bool) {
 	return 0, false
 }
 
+// scanSize is the part of a file that is searched at once. maxFunctionSize guards against a damaged unwind table.
+const scanSize, maxFunctionSize = 128 << 10, 16 << 20
+
 // fileSites holds the instructions of a file that the tracer patches, by their offsets.
 type fileSites struct {
 	traps []uint64
@@ -127,28 +131,56 @@ func findSites(file io.ReaderAt) *fileSites {
 		if table == nil || segment.Type != elf.PT_LOAD || segment.Flags&elf.PF_X == 0 {
 			continue
 		}
-		text := readSegment(segment)
+		// Reading in chunks spares the page faults of a copy of the whole code.
+		chunk := make([]byte, scanSize+len(codeRDTSCP)-1)
+		for offset := uint64(0); ; offset += scanSize {
+			size, _ := segment.ReadAt(chunk, int64(offset)) // a damaged file just ends early
+			for code, at := range matches(chunk[:size]) {
+				sites.add(table, segment, code, offset+uint64(at))
+			}
+			if size < len(chunk) {
+				break
+			}
+		}
+	}
+	slices.Sort(sites.traps)
+	return sites
+}
+
+// matches iterates over the byte sequences of interest that start within scanSize.
+func matches(chunk []byte) iter.Seq2[string, int] {
+	return func(yield func(string, int) bool) {
 		for _, code := range []string{codeRDTSC, codeRDTSCP, codeCPUID, codeSyscall} {
 			for at := 0; ; at++ {
-				next := bytes.Index(text[at:], []byte(code))
-				if next < 0 {
+				next := bytes.Index(chunk[at:], []byte(code))
+				if at += next; next < 0 || at >= scanSize {
 					break
 				}
-				at += next
-				start, ok := table.function(segment.Vaddr + uint64(at))
-				switch start -= segment.Vaddr; {
-				case !ok || start > uint64(at):
-				case code == codeSyscall:
-					if site, ok := leadOf(text[start:at]); ok {
-						sites.calls[segment.Off+uint64(at)] = site
-					}
-				case startsInstruction(text[start:], at-int(start)):
-					sites.traps = append(sites.traps, segment.Off+uint64(at))
+				if !yield(code, at) {
+					return
 				}
 			}
 		}
 	}
-	return sites
+}
+
+// add examines a match at an offset of a segment.
+func (s *fileSites) add(table *unwindTable, segment *elf.Prog, code string, at uint64) {
+	start, ok := table.function(segment.Vaddr + at)
+	if start -= segment.Vaddr; !ok || start > at || at-start > maxFunctionSize {
+		return
+	}
+	before := make([]byte, at-start)
+	if _, err := io.ReadFull(io.NewSectionReader(segment, int64(start), int64(len(before))), before); err != nil {
+		return
+	}
+	if code != codeSyscall {
+		if startsInstruction(before, len(before)) {
+			s.traps = append(s.traps, segment.Off+at)
+		}
+	} else if site, ok := leadOf(before); ok {
+		s.calls[segment.Off+at] = site
+	}
 }
 
 type fileVersion struct {

@@ -40,8 +40,8 @@ func (n *Inode) Backing(create func() (*os.File, error)) (*os.File, error) {
 	return file, n.copyTo(file)
 }
 
-// Backed reports whether the file has a backing file, through which a guest may have mapped it.
-func (n *Inode) Backed() bool { return n.backing != nil }
+// Backed returns the backing file, if there is one, and reports whether guests may write to it through mappings.
+func (n *Inode) Backed() (file *os.File, shared bool) { return n.backing, n.shared }
 
 // Share records that guests may write to the backing file.
 func (n *Inode) Share() {

@@ -50,7 +50,15 @@ func (s *Shared) answer(t *Thread, c *Context) int64 {
 		return s.clockGettime(uint32(c.DI), c.SI)
 	case syscall.SYS_SYSINFO:
 		return s.sysinfo(c.DI)
+	case syscall.SYS_SET_ROBUST_LIST:
+		t.RobustList = c.DI
+		return 0
+	case syscall.SYS_STAT:
+		return s.stat(c.DI, c.SI)
 	default:
+		if c.Call == syscall.SYS_NEWFSTATAT && uint32(c.R10) == 0 {
+			return s.stat(c.SI, c.DX)
+		}
 		if fd := uint32(c.DI); fd < min(s.DescriptorCount, MaxDescriptors) {
 			return s.answerFor(t, c, fd)
 		}
@@ -207,6 +215,29 @@ func (s *Shared) clockGettime(clock uint32, result uint64) int64 {
 	v := at[[2]time.Duration](result)
 	v[0], v[1] = now/time.Second, now%time.Second
 	return 0
+}
+
+func (s *Shared) stat(name, result uint64) int64 {
+	paths := s.Paths[:min(s.PathCount, MaxPaths)]
+	for i := range paths {
+		if paths[i].is(name) && result != 0 {
+			*at[Status](result) = paths[i].Status
+			return 0
+		}
+	}
+	return unanswered
+}
+
+// is reports whether the string at an address is the path's name.
+func (p *Path) is(name uint64) bool {
+	for i := range p.Name {
+		if b := p.Name[i]; b != *at[byte](name + uint64(i)) {
+			break
+		} else if b == 0 {
+			return true
+		}
+	}
+	return false
 }
 
 func (s *Shared) sysinfo(result uint64) int64 {

@@ -170,6 +170,9 @@ func (s *Shared) send(fd uint32, buffers []iovec, offset int64) int64 {
 	if d.Can&Writable == 0 || size == 0 || size > uint64(d.Space) || end > logSize || d.Can&File != 0 && s.Now > s.Prompt {
 		return unanswered
 	}
+	if d.Mirror != 0 && offset < 0 {
+		return unanswered
+	}
 	header := addressOf(&s.Log[s.LogUsed])
 	next := header + uint64(writeHeader)
 	for i := range buffers {
@@ -179,6 +182,11 @@ func (s *Shared) send(fd uint32, buffers []iovec, offset int64) int64 {
 	w := at[Write](header)
 	w.At, w.Offset, w.FD, w.Size = s.Now, offset, fd, uint32(size)
 	s.LogUsed, d.Space = uint32(end), d.Space-uint32(size)
+	if d.Mirror != 0 {
+		m := &s.mirrored
+		m[0], m[1], m[2], m[3] = uint64(d.Mirror), header+uint64(writeHeader), size, uint64(offset)
+	}
+	s.WroteFile = s.WroteFile || d.Can&File != 0
 	if d.Can&Local != 0 {
 		s.Horizon = 0
 	}
@@ -204,10 +212,10 @@ func (d *Descriptor) seek(offset int64, whence uint32) int64 {
 }
 
 func (s *Shared) status(d *Descriptor, result uint64) int64 {
-	if d.Can&Windowed == 0 || result == 0 {
+	if d.Can&Described == 0 || s.WroteFile || result == 0 {
 		return unanswered
 	}
-	*at[[len(s.Window.Status)]uint64](result) = s.Window.Status
+	*at[Status](result) = s.Status
 	return 0
 }
 
@@ -221,7 +229,7 @@ func (s *Shared) readFile(d *Descriptor, buffer, size uint64) int64 {
 
 func (s *Shared) readWindow(d *Descriptor, buffer, size uint64, offset int64) int64 {
 	w := &s.Window
-	if d.Can&Windowed == 0 || w.Size < 0 || offset < 0 {
+	if d.Can&Windowed == 0 || offset < 0 {
 		return unanswered
 	}
 	size = min(size, uint64(max(0, w.Size-offset)))

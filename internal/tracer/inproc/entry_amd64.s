@@ -5,6 +5,7 @@
 
 // These routines never run in place. Install copies each to its address in the region.
 
+#define SYS_pwrite64 18
 #define SYS_getpid 39
 #define SYS_arch_prctl 158
 #define SYS_clock_gettime 228
@@ -88,6 +89,18 @@ schedule:
 TEXT guestRecover<>(SB), NOSPLIT|NOFRAME, $0-0
 	MOVQ $const_SharedAddress, AX
 	EACH_XMM(LOAD_XMM)
+	MOVQ Shared_mirrored(AX), DI
+	TESTQ DI, DI
+	JEQ  done
+	MOVQ $0, Shared_mirrored(AX)
+	MOVQ (Shared_mirrored+8)(AX), SI
+	MOVQ (Shared_mirrored+16)(AX), DX
+	MOVQ (Shared_mirrored+24)(AX), R10
+	MOVL $SYS_pwrite64, AX // the kernel model repeats the write, and reports any error
+	MOVQ $const_realCallAddress, BX
+	CALL BX
+
+done:
 	MOVQ $const_SwitchAddress, BX
 	JMP  BX
 
@@ -114,7 +127,7 @@ legacy:
 	FXRSTOR64 Context_Vector(R13)
 
 bases:
-	MOVQ $const_setBaseAddress, R14
+	MOVQ $const_realCallAddress, R14
 	MOVQ Context_GSBase(R13), SI
 	CMPQ SI, Context_GSBase(R12)
 	JEQ  fs
@@ -154,7 +167,7 @@ continue:
 	// The assembler has no syntax for a jump through an absolute address.
 	BYTE $0xff; BYTE $0x24; BYTE $0x25; LONG $(const_SharedAddress+Shared_jump)
 
-TEXT guestSetBase<>(SB), NOSPLIT|NOFRAME, $0-0
+TEXT guestRealCall<>(SB), NOSPLIT|NOFRAME, $0-0
 	SYSCALL
 	RET
 
@@ -167,6 +180,6 @@ TEXT ·routines(SB), NOSPLIT, $0-40
 	MOVQ AX, recovery+16(FP)
 	LEAQ guestSwitch<>(SB), AX
 	MOVQ AX, switcher+24(FP)
-	LEAQ guestSetBase<>(SB), AX
-	MOVQ AX, setBase+32(FP)
+	LEAQ guestRealCall<>(SB), AX
+	MOVQ AX, realCall+32(FP)
 	RET

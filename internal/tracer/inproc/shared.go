@@ -16,10 +16,10 @@ const (
 	EntryAddress    = ClockAddress + routineSize
 	RecoverAddress  = EntryAddress + routineSize
 	SwitchAddress   = RecoverAddress + routineSize
-	setBaseAddress  = SwitchAddress + routineSize
-	ScheduleAddress = setBaseAddress + routineSize
-	// SetBaseReturn follows the system call that sets a segment base. The seccomp filter must allow that call.
-	SetBaseReturn = setBaseAddress + 2
+	realCallAddress = SwitchAddress + routineSize
+	ScheduleAddress = realCallAddress + routineSize
+	// RealCallReturn follows the routines' own system calls, which the seccomp filter must allow.
+	RealCallReturn = realCallAddress + 2
 
 	// DataAddress is the end of the code. The tracer may use the bytes from there to SharedAddress.
 	DataAddress   = RegionAddress + 0x6000
@@ -47,6 +47,8 @@ const (
 	MaxBudget = 1000
 	// MaxThreads and MaxDescriptors bound the tables. Further threads and descriptors are left to the kernel model.
 	MaxThreads, MaxDescriptors = 256, 256
+	// MaxPaths bounds the paths whose status is known, and MaxPath their length.
+	MaxPaths, MaxPath = 8, 112
 	// Calls is above the number of every system call.
 	Calls = 512
 	// NoCall in [Context.Call] means that the thread is not in a system call.
@@ -99,10 +101,12 @@ type Thread struct {
 	// Futex and Bits say which wake-ups end the state OnFutex. The waiter with the lowest Ticket is woken first.
 	Futex, Ticket uint64
 	// Mask holds the blocked signals.
-	Mask  uint64
-	Bits  uint32
-	ID    int32
-	State State
+	Mask uint64
+	// RobustList is the argument of set_robust_list.
+	RobustList uint64
+	Bits       uint32
+	ID         int32
+	State      State
 	// Changed is set once the thread has left the wait or call in which it was described. Progressed is set once it has
 	// made a call that is not part of a busy-wait loop.
 	Changed, Progressed bool
@@ -134,6 +138,8 @@ const (
 	Fixed
 	// Windowed is the file that [Shared.Window] describes.
 	Windowed
+	// Described is the file whose status is [Shared.Status].
+	Described
 )
 
 // Descriptor describes an open file of the running process.
@@ -142,18 +148,28 @@ type Descriptor struct {
 	// Input and InputEnd delimit the unread bytes in [Shared.Inputs]. Taken counts those that have been read.
 	Input, InputEnd, Taken uint32
 	Space                  uint32
-	Can                    Abilities
+	// Mirror, unless zero, is the real descriptor of the file's backing file, which the process may have mapped. A write
+	// goes there too.
+	Mirror uint16
+	Can    Abilities
 	// Used is set once Position or Taken has changed, or the descriptor has been closed.
 	Used, Closed bool
 }
 
-// Window holds the status of one Fixed file, and a part of its contents.
+// Window holds a part of one Fixed file.
 type Window struct {
-	// Status is a struct stat.
-	Status [18]uint64
-	// Size is the length of the file, or -1 if it cannot be read. Data holds its bytes from Start to End.
+	// Size is the length of the file. Data holds its bytes from Start to End.
 	Size, Start, End int64
 	Data             [windowSize]byte
+}
+
+// Status is a struct stat.
+type Status [18]uint64
+
+// Path holds the status of a file by its name, which ends with a zero byte.
+type Path struct {
+	Name   [MaxPath]byte
+	Status Status
 }
 
 // Write is the header of an entry in the log of writes. The data follows, padded to 8 bytes.
@@ -193,7 +209,7 @@ type Shared struct {
 	// Tickets is the latest [Thread.Ticket].
 	Tickets uint64
 	// Current indexes the thread that runs, or that caused the stop.
-	Current, ThreadCount, DescriptorCount uint32
+	Current, ThreadCount, DescriptorCount, PathCount uint32
 	// CallCount and LogUsed are the used lengths of Journal and Log.
 	CallCount, LogUsed uint32
 
@@ -206,8 +222,10 @@ type Shared struct {
 	// HasBaseInstructions reports whether WRFSBASE may be used. VectorMask is the operand of XSAVE, or 0 for FXSAVE.
 	HasBaseInstructions bool
 	VectorMask          uint32
-	jump                uint64
-	xmm                 [16][2]uint64
+	// mirrored holds the arguments of a pwrite that the routines make after [Schedule], unless the descriptor is zero.
+	mirrored [4]uint64
+	jump     uint64
+	xmm      [16][2]uint64
 	// goroutine stands in for the runtime's g, so that every stack check passes.
 	goroutine [4]uint64
 	stack     [stackSize]byte
@@ -216,10 +234,14 @@ type Shared struct {
 	Direct [Calls]bool
 	// System is the result of sysinfo, except for the uptime in its first word.
 	System [14]uint64
+	// Status describes one open file. It is out of date once the process has written to a file.
+	Status    Status
+	WroteFile bool
 	// Journal holds the numbers of the calls that were answered.
 	Journal     [MaxBudget]uint16
 	Threads     [MaxThreads]Thread
 	Descriptors [MaxDescriptors]Descriptor
+	Paths       [MaxPaths]Path
 	Inputs      [inputSize]byte
 	Log         [logSize]byte
 	Window      Window
@@ -244,12 +266,12 @@ func Writes(log []byte) func(yield func(Write, []byte) bool) {
 
 // Install copies the guest's code into the tracer's view of the region.
 func Install(region []byte) {
-	clock, entry, recovery, switcher, setBase := routines()
-	for i, code := range [...]*[routineSize]byte{clock, entry, recovery, switcher, setBase} {
+	clock, entry, recovery, switcher, realCall := routines()
+	for i, code := range [...]*[routineSize]byte{clock, entry, recovery, switcher, realCall} {
 		copy(region[ClockAddress-RegionAddress+i*routineSize:], code[:])
 	}
 	copy(region[ScheduleAddress-RegionAddress:DataAddress-RegionAddress], code)
 }
 
 // routines returns the code of entry_amd64.s, which refers only to absolute addresses in the region.
-func routines() (clock, entry, recovery, switcher, setBase *[routineSize]byte)
+func routines() (clock, entry, recovery, switcher, realCall *[routineSize]byte)

@@ -5,7 +5,9 @@ import (
 	"cmp"
 	"crypto/sha256"
 	"debug/elf"
+	"errors"
 	"fmt"
+	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -69,8 +71,10 @@ func (p *Programs) AddImage(digest string) {
 }
 
 // Hash includes data in the version.
-func (p *Programs) Hash(data []byte) {
-	if sum := sha256.Sum256(data); !slices.Contains(p.hashes, sum) {
+func (p *Programs) Hash(data []byte) { p.addHash(sha256.Sum256(data)) }
+
+func (p *Programs) addHash(sum [sha256.Size]byte) {
+	if !slices.Contains(p.hashes, sum) {
 		p.hashes = append(p.hashes, sum)
 	}
 }
@@ -120,14 +124,28 @@ func (p *Programs) program(name string, followEnv bool) ([]string, error) {
 	if err != nil {
 		return nil, err
 	}
-	data, err := os.ReadFile(file)
+	f, err := os.Open(file)
 	if err != nil {
 		return nil, err
 	}
-	p.Hash(data)
+	command, err := p.openedProgram(name, f, followEnv)
+	return command, errors.Join(err, f.Close())
+}
+
+// openedProgram hashes a program, which may be too large to copy, and returns the words that start it.
+func (p *Programs) openedProgram(name string, f *os.File, followEnv bool) ([]string, error) {
+	file, hash, head := f.Name(), sha256.New(), make([]byte, 1024)
+	size, err := f.Read(head)
+	if err == nil {
+		_, err = io.Copy(hash, io.MultiReader(bytes.NewReader(head[:size]), f))
+	}
+	if err != nil && !errors.Is(err, io.EOF) {
+		return nil, err
+	}
+	p.addHash([sha256.Size]byte(hash.Sum(nil)))
 	p.main = cmp.Or(p.main, file)
 	guest := p.guestPath(file)
-	if script, ok := bytes.CutPrefix(data, []byte("#!")); ok {
+	if script, ok := bytes.CutPrefix(head[:size], []byte("#!")); ok {
 		line, _, _ := bytes.Cut(script, []byte("\n"))
 		words := strings.Fields(string(line))
 		if !followEnv || len(words) != 2 || filepath.Base(words[0]) != "env" {
@@ -139,7 +157,7 @@ func (p *Programs) program(name string, followEnv bool) ([]string, error) {
 		}
 		return append(interpreter, guest), nil
 	}
-	binary, err := elf.NewFile(bytes.NewReader(data))
+	binary, err := elf.NewFile(f)
 	if err != nil || binary.Machine != elf.EM_X86_64 {
 		return nil, fmt.Errorf("%s is neither a Linux x86-64 executable nor a script with a #! line", name)
 	}
