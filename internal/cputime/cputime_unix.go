@@ -16,3 +16,12 @@ func Used() time.Duration {
 	}
 	return time.Duration(r.Utime.Nano() + r.Stime.Nano())
 }
+
+// Children returns the CPU time of the child processes that have ended and been waited for.
+func Children() Split {
+	var r syscall.Rusage
+	if err := syscall.Getrusage(syscall.RUSAGE_CHILDREN, &r); err != nil {
+		return Split{}
+	}
+	return Split{time.Duration(r.Utime.Nano()), time.Duration(r.Stime.Nano())}
+}

@@ -23,3 +23,6 @@ func Used() time.Duration {
 func span(f syscall.Filetime) time.Duration {
 	return time.Duration(int64(f.HighDateTime)<<32|int64(f.LowDateTime)) * 100
 }
+
+// Children returns zero, because Windows does not add up the CPU time of child processes.
+func Children() Split { return Split{} }

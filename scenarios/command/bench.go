@@ -2,7 +2,9 @@ package command
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"io"
 	"slices"
 	"strings"
 	"text/tabwriter"
@@ -13,24 +15,67 @@ import (
 	"raftsim/scenarios/internal/commandline/commands"
 )
 
+// benchmark is one row of a table of figures.
+type benchmark struct {
+	name, about string
+	// heading holds the table's column names, and row the figures, separated by tabs.
+	heading string
+	run     func(context.Context) (figures any, row string, err error)
+	// missing, if set, returns the reason why the benchmark cannot run here, or nil.
+	missing func() error
+}
+
+func benchmarks() (all []benchmark) {
+	const heading = "workload\tns/event\tvirtual s/CPU s\tcommits/s\tallocs/event\tallocs/commit\t" +
+		"seeds/CPU s\tMB/seed\tevents/run"
+	for _, w := range bench.Workloads() {
+		all = append(all, benchmark{
+			name: w.Name, about: w.About, heading: heading,
+			run: func(context.Context) (any, string, error) {
+				f, err := w.Run()
+				return f, fmt.Sprintf("%s\t%s\t%s\t%.2f\t%.2f\t%s\t%s\t%s", number(f.NsPerEvent),
+					number(f.VirtualSPerCPUS), number(f.CommitsPerS), f.AllocsPerEvent, f.AllocsPerCommit,
+					number(f.SeedsPerCPUS), megabytes(f.MBPerSeed), number(f.EventsPerRun)), err
+			},
+		})
+	}
+	return append(all, serverBenchmarks()...)
+}
+
+// selectBenchmarks returns the named benchmarks or, without names, all that can run here.
+func selectBenchmarks(s commands.Streams, names []string) []benchmark {
+	return slices.DeleteFunc(benchmarks(), func(b benchmark) bool {
+		if len(names) > 0 || b.missing == nil {
+			return len(names) > 0 && !slices.Contains(names, b.name)
+		}
+		err := b.missing()
+		if err != nil {
+			s.Sayf("skipping %s: %v\n", b.name, err)
+		}
+		return err != nil
+	})
+}
+
 func benchCommand(s commands.Streams) *cobra.Command {
 	var asJSON bool
 	names := make([]string, 0, 8)
 	about := &strings.Builder{}
-	for _, w := range bench.Workloads() {
-		names = append(names, w.Name)
-		fmt.Fprintf(about, "  %-20s %s\n", w.Name, w.About)
+	for _, w := range benchmarks() {
+		names = append(names, w.name)
+		fmt.Fprintf(about, "  %-20s %s\n", w.name, w.about)
 	}
 	cmd := &cobra.Command{
 		Use:   "bench [WORKLOAD…]",
 		Short: "Benchmark the simulator",
 		Long: `Run benchmark workloads in turn, each on one CPU, and report rates per CPU second. The
 simulated workloads include the durable log, all invariant checks and the fingerprint.
-Run it on an idle machine.
+The real servers run 30 virtual seconds with a partition, a crash and a pause, and their CPU time
+counts too. Unless you name a server, it is skipped if it is not installed. Use an idle machine.
 
 ` + strings.TrimRight(about.String(), "\n"),
 		Example: `  raftsim bench
-  raftsim bench idle-3 load-3 --json`,
+  raftsim bench idle-3 load-3 --json
+  raftsim bench etcd`,
 		Args: func(_ *cobra.Command, args []string) error {
 			for _, name := range args {
 				if !slices.Contains(names, name) {
@@ -52,32 +97,29 @@ Run it on an idle machine.
 }
 
 func runBench(ctx context.Context, s commands.Streams, names []string, asJSON bool) error {
-	var loads []bench.Workload
-	for _, load := range bench.Workloads() {
-		if len(names) == 0 || slices.Contains(names, load.Name) {
-			loads = append(loads, load)
-		}
-	}
-	var measured []bench.Figures
+	loads := selectBenchmarks(s, names)
+	var measured []string
 	var failed error
 	for _, load := range loads {
 		if ctx.Err() != nil {
 			break
 		}
-		done := s.Busy(load.Name)
-		f, err := load.Run()
+		done := s.Busy(load.name)
+		f, row, err := load.run(ctx)
 		done()
 		if err != nil {
-			failed = err
+			if ctx.Err() == nil {
+				failed = err
+			}
 			break
 		}
-		measured = append(measured, f)
+		measured = append(measured, row)
 		if asJSON && s.PrintJSON(f) != nil {
 			break
 		}
 	}
 	if !asJSON {
-		printFigures(s, measured)
+		failed = errors.Join(failed, printFigures(s, loads[:len(measured)], measured))
 	}
 	switch {
 	case failed != nil:
@@ -92,21 +134,24 @@ func runBench(ctx context.Context, s commands.Streams, names []string, asJSON bo
 	return nil
 }
 
-func printFigures(s commands.Streams, all []bench.Figures) {
+// printFigures prints a table for each run of benchmarks with the same heading.
+func printFigures(s commands.Streams, loads []benchmark, rows []string) error {
 	names := []string{"workload"}
-	for _, f := range all {
-		names = append(names, f.Workload)
+	for _, load := range loads {
+		names = append(names, load.name)
 	}
 	left := commands.ToTheLeft(names)
-	w := tabwriter.NewWriter(s.Out, 0, 0, 2, ' ', tabwriter.AlignRight)
-	fmt.Fprint(w, left("workload"), "\tns/event\tvirtual s/CPU s\tcommits/s\tallocs/event\tallocs/commit\t")
-	fmt.Fprintln(w, "seeds/CPU s\tMB/seed\tevents/run\t")
-	for _, f := range all {
-		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%.2f\t%.2f\t%s\t%s\t%s\t\n", left(f.Workload), number(f.NsPerEvent),
-			number(f.VirtualSPerCPUS), number(f.CommitsPerS), f.AllocsPerEvent, f.AllocsPerCommit,
-			number(f.SeedsPerCPUS), megabytes(f.MBPerSeed), number(f.EventsPerRun))
+	var text strings.Builder
+	for i, load := range loads {
+		if i == 0 || load.heading != loads[i-1].heading {
+			first, rest, _ := strings.Cut(load.heading, "\t")
+			text.WriteString("\n" + left(first) + "\t" + rest + "\t\n")
+		}
+		text.WriteString(left(load.name) + "\t" + rows[i] + "\t\n")
 	}
-	w.Flush()
+	w := tabwriter.NewWriter(s.Out, 0, 0, 2, ' ', tabwriter.AlignRight)
+	_, err := io.WriteString(w, strings.TrimPrefix(text.String(), "\n"))
+	return errors.Join(err, w.Flush())
 }
 
 // number leaves blank what a workload has no figure for.

@@ -35,3 +35,5 @@ func nativeRunner(context.Context, commands.Streams, string, []string) (runner, 
 func serverCommand(commands.Streams) *cobra.Command {
 	return &cobra.Command{Use: "server", Hidden: true}
 }
+
+func serverBenchmarks() []benchmark { return nil }

@@ -36,6 +36,12 @@ func compare(raftsim string, runs int, selected []string) error {
 	if runs < 1 {
 		return fmt.Errorf("-runs must be at least 1, got %d", runs)
 	}
+	if len(selected) == 0 { // leaves out the real servers
+		selected = []string{
+			"idle-3", "idle-5", "load-3", "load-3-unbatched", "load-5", "load-5-unbatched", "lockstep-3",
+			"lockstep-3-batch64", "chaos-5", "chaos-5-full", "swarm",
+		}
+	}
 	var names []string
 	ours := map[string][]figures{}
 	theirs := map[string][]figures{}
