@@ -42,7 +42,7 @@ func (c Compose) Open(ctx context.Context) (*subject.Subject, []string, error) {
 		return nil, nil, err
 	}
 	under, summary, err := d.open(ctx)
-	if d.found.Client != "" && ctx.Err() == nil && (err != nil || !under.Capabilities().Has(capability.Wire)) {
+	if d.found.Client != "" && ctx.Err() == nil && (err != nil || !under.Capabilities().Has(capability.WireElections)) {
 		// The user did not write the client, so it must be neither the reason for an error nor the only evidence.
 		d.found.Client, d.found.Ports = "", nil
 		under, summary, err = d.open(ctx)

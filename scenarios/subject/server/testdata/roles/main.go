@@ -67,14 +67,15 @@ func serveRaft(role string) {
 			broadcast("request_vote", object{"term": 1, "candidate_id": "leader"})
 		}
 		elected.Store(true)
-		for ; role != "votes"; time.Sleep(100 * time.Millisecond) {
+		for committed := 0; role != "votes"; time.Sleep(100 * time.Millisecond) {
 			mu.Lock()
 			sent := entries
 			mu.Unlock()
 			broadcast("append_entries", object{
 				"term": 1, "leader_id": "leader", "prev_log_index": 0, "prev_log_term": 0, "entries": sent,
-				"leader_commit": 0,
+				"leader_commit": committed,
 			})
+			committed = len(sent)
 		}
 	}()
 }
