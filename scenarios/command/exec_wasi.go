@@ -28,7 +28,8 @@ func wasiRunner(s commands.Streams, dir string, args []string) (runner, error) {
 
 func programRunner(s commands.Streams, program *wasi.Program, dir string, args []string) runner {
 	// The first value of a variable counts.
-	env := append([]string{"ANTITHESIS_OUTPUT_DIR=" + wasiTemp, "ANTITHESIS_SDK_LOCAL_OUTPUT=" + wasiAssertions}, guestEnv(nil)...)
+	env := []string{"ANTITHESIS_OUTPUT_DIR=" + wasiTemp, "ANTITHESIS_SDK_LOCAL_OUTPUT=" + wasiAssertions}
+	env = append(env, guestEnv(nil)...)
 	c := &exec.Command{
 		Program: program, Args: append([]string{filepath.Base(args[0])}, args[1:]...), Env: env,
 		Dir: exec.GuestPath(dir), Files: exec.NewFiles(), In: exec.NewInput(s.In), Keep: keptFiles(dir, args[1:]),

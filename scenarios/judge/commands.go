@@ -95,7 +95,7 @@ func (r *Run) runAlone(commands *template.Runner, start func() bool) bool {
 	if met, ok := r.waitFor(commands.Timeout, start); !ok {
 		return false
 	} else if !met {
-		r.watch.Fault(fmt.Sprintf("the host of a workload command is not running after %v without faults", commands.Timeout))
+		r.watch.Fault(fmt.Sprintf("the host of a workload command has not started within %v", commands.Timeout))
 		return false
 	}
 	return r.awaitIdle(commands)
@@ -133,7 +133,8 @@ func (r *Run) endFaults() bool {
 // quiesce lets the drivers end before the replicas are compared, because they would keep changing them.
 func (r *Run) quiesce() bool {
 	commands := r.play.Commands()
-	if commands == nil || commands.Idle() || !r.expect.replicas || r.watch.Capabilities().Check(script.ReplicasAgree).Open() {
+	if commands == nil || commands.Idle() || !r.expect.replicas ||
+		r.watch.Capabilities().Check(script.ReplicasAgree).Open() {
 		return true
 	}
 	return r.endFaults() && r.awaitIdle(commands) && r.progress.settle()

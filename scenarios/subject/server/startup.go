@@ -163,7 +163,8 @@ func (u *startup) diagnose(n *node) error {
 	case u.Log.Leader != nil && !n.cluster.matched[raft.Leader]:
 		return fmt.Errorf("no output matches log.leader (line %d)", u.Log.Leader.Line)
 	case !u.Client.Present() && u.Log.Leader == nil && u.undecoded() != nil && u.plan == nil:
-		return fmt.Errorf("there is nothing to check: the file has no client, workload or log.leader, and %w", u.undecoded())
+		return fmt.Errorf("there is nothing to check: the file has no client, workload or log.leader, and %w",
+			u.undecoded())
 	case !u.Client.Present() && u.undecoded() != nil && u.plan != nil && u.world.Now() < u.Startup+workloadAloneAfter:
 		return u.undecoded() // messages may still begin
 	case !u.Client.Present() && u.undecoded() == nil && !u.stopwatch.followed(0):

@@ -182,8 +182,8 @@ func (s *server) commandLine(file string) ([]string, error) {
 }
 
 func (s *server) workloadHost() *serverfile.Placement {
-	i := slices.IndexFunc(s.Layout.Services, func(p *serverfile.Placement) bool { return p.Key == serverfile.WorkloadHost })
-	return s.Layout.Services[i]
+	isWorkload := func(p *serverfile.Placement) bool { return p.Key == serverfile.WorkloadHost }
+	return s.Layout.Services[slices.IndexFunc(s.Layout.Services, isWorkload)]
 }
 
 func isProgram(file string, info fs.FileInfo) bool {

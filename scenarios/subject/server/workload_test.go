@@ -134,7 +134,8 @@ expect: [{always: safety}, {history: linearizable}]
 		const signal = `echo '{"antithesis_setup": {"status": "complete"}}' > $ANTITHESIS_SDK_LOCAL_OUTPUT`
 		const text = storeHead + "workload: {commands: tests, command: [tests/helper_start], timeout: 20s}\n"
 		driver := "always 'set up' test -e done"
-		o := with(t, text, map[string]string{"helper_start": "sleep 9; touch done; " + signal, "singleton_driver_a": driver})
+		start := "sleep 9; touch done; " + signal
+		o := with(t, text, map[string]string{"helper_start": start, "singleton_driver_a": driver})
 		requireAllHeld(t, kit.Play(t, calmRun, o), 2)
 		r := kit.Play(t, calmRun, with(t, text, map[string]string{"helper_start": "", "singleton_driver_a": driver}))
 		require.Equal(t, scenarios.Error, r.Verdict)
@@ -247,7 +248,8 @@ func TestTemplatesInComposeImages(t *testing.T) {
 		imagetest.File("start", script+`sleep 2; echo '{"antithesis_setup": {"status": "complete"}}' >> `+
 			"$ANTITHESIS_OUTPUT_DIR/sdk.jsonl; exec sleep 1000"),
 		imagetest.File(dir+"singleton_driver_a", script+shell+"sleep 5; always 'has the environment' reaches $TARGET"),
-		imagetest.File(dir+"finally_a", script+shell+"always 'sees the volume' test -f /seen/journal -a -f /nodes/b/data/journal"),
+		imagetest.File(dir+"finally_a",
+			script+shell+"always 'sees the volume' test -f /seen/journal -a -f /nodes/b/data/journal"),
 		imagetest.File(dir+"helper_a", script), imagetest.File(dir+"check", script))
 	t.Setenv(image.SourcesVariable, imagetest.Save(t,
 		imagetest.Image{Tags: []string{"store:latest"}, Layers: [][]byte{base, storeLayer}},

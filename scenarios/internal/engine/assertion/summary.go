@@ -130,7 +130,7 @@ func (s *Summary) Lines() []string {
 	}
 	lines := slices.Concat(list("workload commands", commands), list("assertions", assertions))
 	if s.Truncated {
-		lines = append(lines, fmt.Sprintf("  only %d assertions are listed; put values in details, not in messages", maxListed))
+		lines = append(lines, fmt.Sprintf("  only %d are listed; put values in details, not in messages", maxListed))
 	}
 	const silent = "the workload evaluated no assertion%s, so only the exit codes of its commands were checked"
 	switch {
@@ -169,7 +169,9 @@ func (t *Tally) labelOf(status Status) string {
 	if t.Type != Command {
 		return string(status)
 	}
-	return map[Status]string{Failed: "failed", NeverTrue: "always killed", NeverReached: "never ran", Held: "succeeded"}[status]
+	return map[Status]string{
+		Failed: "failed", NeverTrue: "always killed", NeverReached: "never ran", Held: "succeeded",
+	}[status]
 }
 
 func (t *Tally) describe() string {

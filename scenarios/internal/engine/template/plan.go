@@ -126,8 +126,8 @@ func (p *Plan) find(template string, kinds ...Kind) (found []*Command) {
 func (p *Plan) Check() error {
 	for _, name := range p.Templates() {
 		if p.find(name, Parallel, Serial, Singleton, Anytime) == nil {
-			return fmt.Errorf("%s has nothing to run during the faults; add a command whose name begins with %s, %s, %s or %s",
-				name, Parallel, Serial, Singleton, Anytime)
+			return fmt.Errorf("%s has nothing to run during the faults; "+
+				"add a command whose name begins with %s, %s, %s or %s", name, Parallel, Serial, Singleton, Anytime)
 		}
 	}
 	return nil

@@ -17,7 +17,8 @@ var (
 		Summary: "The workload command {reason} failed",
 	})
 	commandHung = failure.Define(failure.Kind{
-		Check: script.Workload, Code: "command-hung", Detail: "the command {reason} has not ended after {bound} without faults",
+		Check: script.Workload, Code: "command-hung",
+		Detail:  "the command {reason} has not ended after {bound} without faults",
 		Summary: "The workload command {reason} did not end",
 	})
 )

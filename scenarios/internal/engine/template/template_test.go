@@ -78,9 +78,10 @@ func run(seed uint64, names ...string) *fakeHosts {
 		group, name, _ := strings.Cut(name, "/")
 		plan.Commands = append(plan.Commands, Command{Template: group, Name: name, Kind: KindOf(name)})
 	}
-	r := NewRunner(plan, Env{World: w, Note: func(string, ...any) {}, Fail: func(k *failure.Kind, f failure.Fields, _ string) {
+	fail := func(k *failure.Kind, f failure.Fields, _ string) {
 		h.failures = append(h.failures, k.Code+" "+f.Reason)
-	}})
+	}
+	r := NewRunner(plan, Env{World: w, Note: func(string, ...any) {}, Fail: fail})
 	wait := func() {
 		if w.RunUntil(w.Now() + plan.Timeout); !r.Idle() {
 			r.TimeOut()

@@ -33,7 +33,8 @@ func (p *Project) addViews(c container, h mapping, nodes []string) {
 	tests := p.hasTemplates(c)
 	for _, v := range p.volumesOf(c.ServiceConfig) {
 		// A view shows only the node's disk, so the volume must start empty.
-		if v.Source == "" || !tests && !v.ReadOnly || p.IsJob(c.name) || v.Type == types.VolumeTypeBind && !empty(v.Source) {
+		if v.Source == "" || !tests && !v.ReadOnly || p.IsJob(c.name) ||
+			v.Type == types.VolumeTypeBind && !empty(v.Source) {
 			continue
 		}
 		var sources []string
