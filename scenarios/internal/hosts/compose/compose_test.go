@@ -380,7 +380,8 @@ func TestMissingImages(t *testing.T) {
 add --build, or run:
     docker compose -f 'my compose.yaml' build Web a
 raftsim pulls nothing; run:
-    docker pull --platform linux/amd64 postgres:15`)
+    docker pull --platform linux/amd64 postgres:15
+if the nodes are in a profile, add --profile with one of extra`)
 	require.ErrorContains(t, p.missingImages(p.services()[:1], []string{"old.tar"}),
 		"in old.tar; save all of the project's images:\n    docker save -o images.tar postgres:15 shop-web store")
 	require.ErrorContains(t, p.missingImages(p.services()[3:], nil), "add --skip-services db")

@@ -40,7 +40,7 @@ func (p *Project) OpenImages(ctx context.Context, options image.Options) error {
 		case errors.Is(err, image.ErrNotFound):
 			missing = append(missing, s)
 		case errors.Is(err, image.ErrNoDaemon):
-			return fmt.Errorf("%w; or pass an archive of docker save, or an OCI directory, to --images", err)
+			return err
 		default:
 			return fmt.Errorf("the image of the service %s: %w", s.Name, err)
 		}
@@ -126,6 +126,9 @@ func (p *Project) missingImages(services []*types.ServiceConfig, sources []strin
 	}
 	if len(services) < len(p.services()) {
 		text += "\nif the cluster works without those services, add --skip-services " + strings.Join(skipped, ",")
+	}
+	if profiles := p.OtherProfiles(); profiles != nil && p.options.Profiles == nil {
+		text += "\nif the nodes are in a profile, add --profile with one of " + strings.Join(profiles, ", ")
 	}
 	return errors.New(text)
 }
