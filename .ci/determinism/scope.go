@@ -97,6 +97,7 @@ var product = scope{
 		{"scenarios/suite/", "plays scenarios in go test, around worlds"},
 		{"scenarios/bench/", "measures worlds from outside, in CPU time"},
 		{"scenarios/mutants/", "builds broken cores and runs them as programs of their own"},
+		{"scenarios/shrink/memo.go", "makes runs early on other CPUs, which changes no result"},
 		{"scenarios/live/", "plays with real nodes, which no seed decides"},
 		{"scenarios/fuzz/", "plays many worlds, around them and on all processors"},
 		{"scenarios/internal/commandline/sweep/", "computes statistics and plots from finished runs"},
@@ -119,6 +120,7 @@ var product = scope{
 	third: []third{
 		// The tracer controls real processes and hides real time from its caller. Repeated runs check that.
 		{"raftsim/internal/tracer", "internal/kernel"},
+		{"raftsim/internal/tracer/inproc", "internal/kernel"},
 		// Constants and structures of Linux, and the real memory behind mapped files.
 		{"golang.org/x/sys/unix", "internal/kernel"},
 		// Codecs without state.

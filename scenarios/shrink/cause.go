@@ -78,20 +78,20 @@ func (s *shrinker) keepsCause(f scenarios.File, res *scenarios.Result) bool {
 }
 
 func (s *shrinker) causeOf(f scenarios.File, res *scenarios.Result) explain.Cause {
-	s.runs++
-	s.events += res.Events
-	return f.Again(res, s.o.Run).Explain().Cause
+	q := about(askCause, f, res.Seed)
+	s.count(q, res.Events)
+	return remembered(s, q, func() explain.Cause { return f.Again(res, s.o.Run).Explain().Cause })
 }
 
 // passesAfter reports whether a scenario violates nothing after an edit.
 func (s *shrinker) passesAfter(edit func(*script.Scenario), f scenarios.File, seed uint64) bool {
 	c := clone(f.Scenario)
 	edit(c)
-	edited, err := scenarios.Parse(shrunkPath, script.Format(c))
+	edited, err := s.parse(script.Format(c))
 	if err != nil {
 		return false
 	}
-	res := s.run(edited, seed, nil)
+	res := s.run(edited, seed)
 	return s.passes(&res)
 }
 
@@ -100,7 +100,11 @@ func (s *shrinker) passesAfter(edit func(*script.Scenario), f scenarios.File, se
 func (s *shrinker) ledInTime(f scenarios.File, res *scenarios.Result) bool {
 	for _, e := range f.Scenario.Expect {
 		if c, ok := e.Want.(script.Counts); ok && c.From > 0 && res.Property == script.CountsHold {
-			return s.run(f, res.Seed, func(o *scenarios.Options) { o.StopAt = c.From - 1 }).Elections > 0
+			q, o := about(askLed, f, res.Seed), s.o.Run
+			o.StopAt = c.From - 1
+			before := remembered(s, q, func() scenarios.Result { return f.Run(res.Seed, o) })
+			s.count(q, before.Events)
+			return before.Elections > 0
 		}
 	}
 	return res.Elections > 0 || res.Property == script.Progress

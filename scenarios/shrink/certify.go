@@ -23,11 +23,19 @@ func (s *shrinker) certify() (*Minimum, error) {
 	const times = 3
 	for k := range times {
 		res, ok := s.fails(s.now, s.seed)
+		if s.memo != nil && k == times-1 { // the others came from the memo
+			q := about(askRepeat, s.now, s.seed)
+			res = remembered(s, q, func() scenarios.Result { return s.now.Run(s.seed, s.o.Run) })
+			s.count(q, res.Events)
+		}
 		if !ok || k > 0 && (res.Fingerprint != s.result.Fingerprint || res.Detail != s.result.Detail) {
 			return nil, fmt.Errorf("the minimal scenario is not deterministic with seed %d; "+
 				"investigate with raftsim run --check-determinism", s.seed)
 		}
 		s.result = res
+	}
+	if s.brief && !s.needsCauses(s.now, s.seed) { // the candidates were not tested for that
+		s.causes = nil
 	}
 	if !s.spent() {
 		m.Neighbour = s.neighbour(seeds)
@@ -59,7 +67,7 @@ func (s *shrinker) needed(m *Minimum) ([]uint64, error) {
 		}
 		c := s.changed()
 		c.Timeline = slices.Delete(c.Timeline, i, i+1)
-		f, err := scenarios.Parse(shrunkPath, script.Format(c))
+		f, err := s.parse(script.Format(c))
 		if err != nil {
 			continue // what is left is no scenario
 		}
@@ -103,10 +111,14 @@ func ranges(seeds []uint64) script.Seeds {
 // neighbour looks for the least change of a time that makes the failure go away, or else for an entry without which it does.
 func (s *shrinker) neighbour(seeds []uint64) string {
 	entries := s.now.Scenario.Timeline
-	for _, by := range []time.Duration{
+	shifts := []time.Duration{
 		time.Millisecond, 2 * time.Millisecond, 5 * time.Millisecond, 10 * time.Millisecond, 20 * time.Millisecond,
 		50 * time.Millisecond, 100 * time.Millisecond, 200 * time.Millisecond,
-	} {
+	}
+	if s.brief {
+		shifts = nil
+	}
+	for _, by := range shifts {
 		for i := len(entries) - 1; i >= 0; i-- {
 			for _, change := range []func(*script.Trigger){
 				func(t *script.Trigger) { t.From += by },
@@ -139,7 +151,7 @@ func (s *shrinker) neighbour(seeds []uint64) string {
 
 // allPass says whether a changed scenario shows nothing wrong, with each of the seeds.
 func (s *shrinker) allPass(c *script.Scenario, seeds []uint64) bool {
-	f, err := scenarios.Parse(shrunkPath, script.Format(c))
+	f, err := s.parse(script.Format(c))
 	if err != nil || s.spent() {
 		return false
 	}

@@ -45,7 +45,7 @@ func withoutKind(sc *script.Scenario, kind string) (f scenarios.File, ok bool) {
 
 // recurs reports whether a scenario has the original's failure with a seed, whatever its cause.
 func (s *shrinker) recurs(f scenarios.File, seed uint64) bool {
-	res := s.run(f, seed, nil)
+	res := s.run(f, seed)
 	return s.same(&res)
 }
 
@@ -68,7 +68,7 @@ func (s *shrinker) findCauses() {
 		}
 		withThisSeed = append(withThisSeed, kind)
 		recurs := false
-		for seed := range min(causeSeeds, s.o.Runs/100) {
+		for seed := range s.causeSeeds() {
 			recurs = recurs || !s.spent() && s.recurs(f, s.seed+seed+1)
 		}
 		if !recurs {
@@ -78,6 +78,13 @@ func (s *shrinker) findCauses() {
 	if s.causes = withAnySeed; len(withAnySeed) == 0 {
 		s.causes = withThisSeed
 	}
+}
+
+func (s *shrinker) causeSeeds() uint64 {
+	if s.brief {
+		return 0
+	}
+	return min(causeSeeds, s.o.Runs/100)
 }
 
 // hasCauses reports whether a scenario still has every kind of fault that caused the original failure.

@@ -18,6 +18,7 @@ package shrink
 import (
 	"errors"
 	"fmt"
+	"runtime"
 	"slices"
 	"strings"
 	"time"
@@ -25,6 +26,7 @@ import (
 	"raftsim/checker"
 	"raftsim/internal/failure"
 	"raftsim/scenarios"
+	"raftsim/scenarios/internal/engine/capability"
 	"raftsim/scenarios/script"
 )
 
@@ -39,7 +41,7 @@ type Options struct {
 	// Run is passed to every run. Callbacks other than Boot are not called. Its Failure selects the failure to shrink.
 	Run scenarios.Options
 	// Runs and Events limit the total work; 0 means [DefaultRuns] and [DefaultEvents]. When either runs out, the
-	// smallest scenario so far is returned.
+	// smallest scenario so far is returned. If Runs is 0, a real server gets a brief search of a few dozen runs.
 	Runs, Events uint64
 	// Mutant is the --mutant argument to record in the minimal file. If it is "", the file's own setting is kept.
 	Mutant string
@@ -88,6 +90,15 @@ var ErrPasses = errors.New("the run passes, so there is nothing to shrink")
 // Shrink minimizes the failure of a scenario with a seed. It returns [ErrPasses] if the run passes, and also rejects
 // inconclusive runs and internal errors.
 func Shrink(f scenarios.File, seed uint64, o Options) (*Minimum, error) {
+	if o.Run.Subject.Capabilities().Has(capability.Costly) {
+		return shrinkWith(f, seed, o, newMemo(runtime.GOMAXPROCS(0)))
+	}
+	return shrinkWith(f, seed, o, nil)
+}
+
+// shrinkWith takes a memo if runs are costly.
+func shrinkWith(f scenarios.File, seed uint64, o Options, known *memo) (*Minimum, error) {
+	brief := known != nil && o.Runs == 0
 	if o.Runs == 0 {
 		o.Runs = DefaultRuns
 	}
@@ -96,10 +107,39 @@ func Shrink(f scenarios.File, seed uint64, o Options) (*Minimum, error) {
 	}
 	o.Run = scenarios.Options{Subject: o.Run.Subject, Boot: o.Run.Boot, HistoryBudget: o.Run.HistoryBudget, Mutant: o.Run.Mutant,
 		Unwatched: o.Run.Unwatched, Without: o.Run.Without, Failure: o.Run.Failure, Continue: o.Run.Continue}
-	s := &shrinker{o: o, seed: seed, tried: map[string]bool{}, others: fewOthers}
+	s := &shrinker{o: o, seed: seed, tried: map[string]bool{}, others: fewOthers, brief: brief}
+	if known != nil {
+		s.memo, s.asked = known, map[question]bool{}
+		defer s.memo.close()
+		start := *s
+		s.memo.scout = func(runs int) []job { return start.lookAhead(f, runs) }
+	}
+	m, err := s.search(f)
+	if err != nil {
+		return nil, err
+	}
+	m.Sound = s.o.Sound != nil
+	m.cause = append(s.guard.describe(), describeCauses(s.causes)...)
+	m.from, m.seed, m.mutant = f.Path, seed, o.Mutant
+	return m, m.write(s.now)
+}
+
+func (s *shrinker) search(f scenarios.File) (*Minimum, error) {
 	if err := s.begin(f); err != nil {
 		return nil, err
 	}
+	if s.brief {
+		s.reduceBriefly()
+	} else {
+		s.reduce()
+	}
+	if s.broken != nil {
+		return nil, s.broken
+	}
+	return s.certify()
+}
+
+func (s *shrinker) reduce() {
 	s.findCauses()
 	s.scaleDown()
 	s.bind()
@@ -113,17 +153,6 @@ func Shrink(f scenarios.File, seed uint64, o Options) (*Minimum, error) {
 	s.whileBetter(s.cutOff, s.dropEntries, s.simplify, s.dropNodes, s.shorten)
 	s.round()
 	s.whileBetter(s.dropEntries, s.cutOff)
-	if s.broken != nil {
-		return nil, s.broken
-	}
-	m, err := s.certify()
-	if err != nil {
-		return nil, err
-	}
-	m.Sound = s.o.Sound != nil
-	m.cause = append(s.guard.describe(), describeCauses(s.causes)...)
-	m.from, m.seed, m.mutant = f.Path, seed, o.Mutant
-	return m, m.write(s.now)
 }
 
 // begin plays the run that is to be shrunk, and takes in what it violates.
@@ -147,7 +176,7 @@ func (s *shrinker) begin(f scenarios.File) error {
 	if s.now, err = scenarios.Parse(shrunkPath, script.Format(sc)); err != nil {
 		return fmt.Errorf("the scenario cannot be written as a file: %w", err)
 	}
-	res := s.run(s.now, s.seed, nil)
+	res := s.run(s.now, s.seed)
 	switch res.Verdict {
 	case scenarios.Pass:
 		return ErrPasses

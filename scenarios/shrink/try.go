@@ -72,6 +72,14 @@ type shrinker struct {
 	// causes are the kinds of fault that every candidate must need.
 	causes []string
 
+	// memo is nil unless runs are costly. asked then holds the questions that have been counted, and scouting is set in a
+	// search that only looks ahead.
+	memo     *memo
+	asked    map[question]bool
+	scouting *scouting
+	// brief selects [shrinker.reduceBriefly].
+	brief bool
+
 	runs, events uint64
 	tried        map[string]bool
 	// broken says why the sound core could not be asked.
@@ -89,22 +97,40 @@ func (s *shrinker) expired() bool { return s.better > 0 && s.o.Stop != nil && s.
 // late reports whether the failure appears only after the scenario's duration, while the cluster settles.
 func (s *shrinker) late() bool { return s.atEnd || s.result.At > s.now.Scenario.Duration }
 
-// run plays a scenario, as far as can matter.
-func (s *shrinker) run(f scenarios.File, seed uint64, watch func(*scenarios.Options)) scenarios.Result {
-	o := s.o.Run
-	if watch != nil {
-		watch(&o)
+// run executes a scenario, or finds its result in the memo.
+func (s *shrinker) run(f scenarios.File, seed uint64) (res scenarios.Result) {
+	if s.memo == nil {
+		res = f.Run(seed, s.o.Run)
+		s.count(question{}, res.Events)
+		return res
 	}
-	res := f.Run(seed, o)
-	s.runs++
-	s.events += res.Events
+	j := job{about(askRun, f, seed), f, s.o.Run}
+	if _, known := s.memo.answers[j.question]; !known && s.scouting != nil {
+		res = s.scouting.guess(j)
+	} else {
+		res = s.memo.await(j)
+	}
+	s.count(j.question, res.Events)
 	return res
+}
+
+// parse reads the text of a candidate.
+func (s *shrinker) parse(text []byte) (scenarios.File, error) {
+	type parsed struct {
+		file scenarios.File
+		err  error
+	}
+	p := remembered(s, question{kind: askParse, text: string(text)}, func() (p parsed) {
+		p.file, p.err = scenarios.Parse(shrunkPath, text)
+		return p
+	})
+	return p.file, p.err
 }
 
 // fails says whether a run fails like the original.
 func (s *shrinker) fails(f scenarios.File, seed uint64) (scenarios.Result, bool) {
-	res := s.run(f, seed, nil)
-	return res, s.same(&res) && s.keepsCause(f, &res) && s.needsCauses(f, seed)
+	res := s.run(f, seed)
+	return res, s.same(&res) && s.keepsCause(f, &res) && (s.brief || s.needsCauses(f, seed))
 }
 
 // same says whether a run of a file that expects the violation failed like the original.
@@ -123,7 +149,7 @@ func (s *shrinker) try(sc *script.Scenario) bool {
 		return false
 	}
 	s.tried[string(text)] = true
-	f, err := scenarios.Parse(shrunkPath, text)
+	f, err := s.parse(text)
 	if err != nil {
 		return false
 	}
@@ -155,8 +181,8 @@ func (s *shrinker) failing(f scenarios.File) (uint64, scenarios.Result, bool) {
 		return s.every[0], first, true
 	}
 	res, ok := s.fails(f, s.seed)
-	if ok {
-		return s.seed, res, true
+	if ok || s.brief {
+		return s.seed, res, ok
 	}
 	for seed := uint64(1); seed <= uint64(s.spare) && !s.spent(); seed++ {
 		if seed == s.seed {
@@ -176,11 +202,18 @@ func (s *shrinker) sound(f scenarios.File, seed uint64) bool {
 	}
 	sc := clone(f.Scenario)
 	sc.Mutant, sc.Subject = "", ""
-	ok, err := s.o.Sound(script.Format(sc), seed)
-	if err != nil {
-		s.o.Sound, s.broken = nil, err
+	type verdict struct {
+		ok  bool
+		err error
 	}
-	return ok && err == nil
+	v := remembered(s, about(askSound, f, seed), func() (v verdict) {
+		v.ok, v.err = s.o.Sound(script.Format(sc), seed)
+		return v
+	})
+	if v.err != nil {
+		s.o.Sound, s.broken = nil, v.err
+	}
+	return v.ok && v.err == nil
 }
 
 // Sound runs a scenario from its text and reports whether every property holds, including one that the file expects to
@@ -243,8 +276,9 @@ type loss struct {
 
 // watch plays the scenario so far again and notes what it did.
 func (s *shrinker) watch() watched {
-	var w watched
-	w.result = s.run(s.now, s.seed, func(o *scenarios.Options) {
+	q := about(askWatch, s.now, s.seed)
+	w := remembered(s, q, func() (w watched) {
+		o := s.o.Run
 		o.Trace = func(e *sim.Event) {
 			switch {
 			case e.Kind == sim.EventTimer && e.Timer == electionTimer && !e.Forced:
@@ -254,6 +288,9 @@ func (s *shrinker) watch() watched {
 			}
 		}
 		o.AtEnd = func(r *scenarios.Run) { w.started = r.Started() }
+		w.result = s.now.Run(s.seed, o)
+		return w
 	})
+	s.count(q, w.result.Events)
 	return w
 }
