@@ -49,7 +49,8 @@ func TestEtcdBugs(t *testing.T) {
 	if !strings.Contains(string(version), "Version: 3.4.23") {
 		t.Skip("these bugs are those of etcd 3.4.23")
 	}
-	o := open(t, "etcd")
+	// Every step of a compaction is then committed separately. The flag replaces a variable of the built-in file.
+	o := open(t, "etcd", "--experimental-compaction-batch-limit=1")
 	for name, codes := range map[string][]string{
 		"early-progress":          {"progress-too-early"},
 		"snapshot-repeats-events": {"watch-repeats-event", "watch-before-start"},

@@ -121,7 +121,9 @@ func (c *client) tick() {
 	if c.connection() == nil {
 		return
 	}
-	c.record()
+	if !c.light || c.dice("catch up").chance(50) {
+		c.record()
+	}
 	if c.serving {
 		c.tendWatches()
 	}

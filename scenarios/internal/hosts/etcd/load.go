@@ -13,13 +13,16 @@ import (
 	"raftsim/sim"
 )
 
-// Requests per election timeout, over all members. A scenario that lists its activities gets the higher rate.
-const defaultRate, listedRate = 2, 10
+// Requests per election timeout, over all members.
+const lightRate, fullRate = 1, 10
 
 // Load is the workload of one run.
 type Load struct {
 	env        workload.Env
 	activities []string
+	// light is set for a scenario that does not list its activities. Its clients send fewer requests, and catch up on
+	// all keys now and then instead of watching them all the time.
+	light bool
 	// unit is the shortest election timeout, and interval the mean time between one client's requests.
 	unit, interval time.Duration
 	history        check.History
@@ -54,9 +57,9 @@ type Load struct {
 func NewLoad(env workload.Env, activities []string) *Load {
 	sc := env.Scenario
 	l := &Load{env: env, activities: activities, unit: sc.Cluster.ElectionTimeout.Min, seen: map[string]api.KeyValue{}}
-	rate := time.Duration(listedRate)
-	if sc.Clients.API == "" {
-		rate = defaultRate
+	rate := time.Duration(fullRate)
+	if l.light = sc.Clients.API == ""; l.light {
+		rate = lightRate
 	}
 	// Very short timeouts do not raise the rate further, because each request costs real time.
 	l.unit = max(l.unit, 500*time.Millisecond)

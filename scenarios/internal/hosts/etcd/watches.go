@@ -122,6 +122,8 @@ func (s *stream) deliver(w *watch, m check.Message) {
 	if w.canceled {
 		s.close()
 		c.record()
+	} else if c.light && !c.stopped && len(m.Events) > 0 {
+		s.close()
 	}
 }
 

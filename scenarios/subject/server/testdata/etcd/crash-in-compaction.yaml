@@ -1,5 +1,6 @@
 # etcd 3.4.23, issue 17780. The latest revision is a deletion, and a compaction removes it. A member that crashes before
-# it has recorded the end of the compaction restarts at a lower revision.
+# it has recorded the end of the compaction restarts at a lower revision. Most seeds show that with
+# --server 'etcd --experimental-compaction-batch-limit=1', and about one in ten without the flag.
 name: crash-in-compaction
 duration: 8s
 cluster: {nodes: 3, election_timeout: 500ms..1s}

@@ -10,7 +10,7 @@
 - {check: api, code: rejected-write-applied}             # issue 18667
 - {check: api, code: watch-before-start}                 # issue 20221
 - {check: api, code: progress-before-start}              # issue 20221
-- {check: api, code: lease-wrong-ttl}
+- {check: api, code: lease-wrong-ttl}                    # pull request 17705
 - {check: api, code: applied-index-behind}               # also in 3.7.4
 # Issues 17780 and 18667 also leave the members with different data.
 - {check: replicas-identical, code: different-digest}
