@@ -17,6 +17,8 @@ type tenure struct {
 	removed time.Duration
 	// due is the earliest time at which the leader can have been without a majority for too long.
 	due time.Duration
+	// votes is set once the leader is known to be a voter for the whole tenure.
+	votes bool
 }
 
 const (
@@ -48,7 +50,7 @@ func (p *promises) checkTenure(n *Node) {
 	if t.term != s.Term || t.config != s.ConfigurationIndex {
 		*t = tenure{term: s.Term, config: s.ConfigurationIndex, due: now + p.stepDownLimit()}
 	}
-	if s.Commit >= s.ConfigurationIndex && p.checks[partRemovedLeader] && p.overstays(n) {
+	if !t.votes && s.Commit >= s.ConfigurationIndex && p.checks[partRemovedLeader] && p.overstays(n) {
 		p.w.Fail(removedLeaderStays, failure.Fields{Node: n.ID, Term: s.Term, Index: s.ConfigurationIndex})
 	}
 	if now <= t.due || !p.applies(partCheckQuorum) {
@@ -82,6 +84,7 @@ func (p *promises) overstays(n *Node) bool {
 	s, t, now := &n.Seen, &n.tenure, p.w.world.Now()
 	switch config := p.configuration(n); {
 	case config.Voter(n.ID):
+		t.votes = p.exact // otherwise the configuration may change without a new index
 		return false
 	case p.exact:
 		e := n.View.Entries(s.Commit, s.Commit)
