@@ -90,6 +90,7 @@ var product = scope{
 		{"scenarios/subjects/small/cmd/", "a command line, too"},
 		{"scenarios/internal/hosts/compose/", "translates compose files before any run"},
 		{"scenarios/internal/hosts/native/", "runs real programs; their determinism is checked by repeating runs"},
+		{"scenarios/internal/hosts/runcache/", "reads and writes the cache, before and after a run"},
 		{"scenarios/internal/hosts/serverclient/", "uses the codecs of net/http and gRPC, without their I/O"},
 		{"scenarios/internal/hosts/serverfile/", "reads server files before any run"},
 		{"scenarios/subject/server/", "runs real servers; their determinism is checked by repeating runs"},
