@@ -44,6 +44,8 @@ func (c Compose) Open(ctx context.Context) (*subject.Subject, []string, error) {
 	under, summary, err := d.open(ctx)
 	if d.found.Client != "" && ctx.Err() == nil && (err != nil || !under.Capabilities().Has(capability.WireElections)) {
 		// The user did not write the client, so it must be neither the reason for an error nor the only evidence.
+		reason, _, _ := strings.Cut(cmp.Or(err, errors.New("no Raft message is decoded")).Error(), "\n")
+		d.found.Notes = append(d.found.Notes, "a request that seemed to append entries is not used: "+reason)
 		d.found.Client, d.found.Ports = "", nil
 		under, summary, err = d.open(ctx)
 	}

@@ -24,7 +24,7 @@ func (s *server) discoverInImages() error {
 		if p.Root == nil || p.Node == raft.None {
 			continue
 		}
-		programs = append(programs, s.programsOf(p)...)
+		programs = append(programs, programsOf(p)...)
 		if s.Wire.Proto == nil {
 			protos = append(protos, imageProtos(p.Root.Root, workdirOf(p, &p.Program))...)
 		}
@@ -49,7 +49,7 @@ func (s *server) discoverInImages() error {
 
 // programsOf returns the real paths of the executables that a host's command names. A server is often started by a
 // shell, so these include the words of its arguments, and of a script that it runs.
-func (s *server) programsOf(p *serverfile.Placement) []string {
+func programsOf(p *serverfile.Placement) []string {
 	vars, dir := p.Identity(), workdirOf(p, &p.Program)
 	split := func(text string) []string {
 		return strings.FieldsFunc(text, func(c rune) bool { return strings.ContainsRune(" \t\r\n;&|\"'()", c) })
