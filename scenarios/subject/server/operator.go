@@ -87,9 +87,6 @@ func (n *node) Run(action string, done func(error)) {
 	})
 }
 
-// maxDigest is the longest hash that a message shows. A step may capture the data itself, which raftsim then hashes.
-const maxDigest = 128
-
 // Digest implements [operator.Server].
 func (n *node) Digest(done func(operator.Digest, error)) {
 	n.runOwnSteps(n.server.Operator.Digest, func(captured serverfile.Vars, err error) {
@@ -101,16 +98,13 @@ func (n *node) Digest(done func(operator.Digest, error)) {
 			}
 		}
 		digest.Hash = strings.Join(strings.Fields(digest.Hash), " ")
-		if len(digest.Hash) > maxDigest {
+		if len(digest.Hash) > maxHashLength {
 			digest.Hash = fmt.Sprintf("sha256:%.8x", sha256.Sum256([]byte(digest.Hash)))
 		}
 		if err != nil {
 			n.Log(fmt.Sprintf("raftsim: digest: %v", err))
 		} else {
 			n.Log(fmt.Sprintf("raftsim: digest: %v", digest))
-		}
-		if len(digest.Hash) > maxHashLength {
-			digest.Hash = fmt.Sprintf("%.8x", sha256.Sum256([]byte(digest.Hash)))
 		}
 		done(digest, err)
 	})
