@@ -8,7 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/scenarios"
-	"raftsim/scenarios/internal/engine/triage"
+	"raftsim/scenarios/internal/engine/signature"
 	"raftsim/scenarios/script"
 	"raftsim/scenarios/subject"
 	"raftsim/scenarios/subjects/small"
@@ -102,7 +102,7 @@ func TestFatalRuns(t *testing.T) {
 				if fault != "exits" {
 					require.Contains(t, r.Stack, "apart.")
 					site := map[string]string{"loops": "apart.(*faulty).Tick", "recurses": "apart.recurse"}[fault]
-					require.Equal(t, site, triage.Site(r.Stack, r.Fatal), r.Stack)
+					require.Equal(t, site, signature.Site(r.Stack, r.Fatal), r.Stack)
 				}
 			}
 		})

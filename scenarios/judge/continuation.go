@@ -3,13 +3,13 @@ package judge
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 
 	"raftsim/checker"
 	"raftsim/internal/failure"
 	wirecheck "raftsim/internal/wire/check"
 	"raftsim/raft"
+	"raftsim/scenarios/internal/engine/signature"
 	"raftsim/scenarios/script"
 	"raftsim/scenarios/watch"
 	"raftsim/sim"
@@ -41,13 +41,11 @@ type continuation struct {
 	restarts                  [sim.MaxNodes + 1]uint8
 }
 
-// failureKey tells the distinct failures of one run apart.
-type failureKey struct{ property, code, reason string }
-
-var number = regexp.MustCompile(`[[:xdigit:]]*\d[[:xdigit:]]*`)
+// failureKey tells the distinct failures of one run apart, as a file of known failures does.
+type failureKey struct{ property, code, reason, site string }
 
 func keyOf(f *watch.Finding) failureKey {
-	return failureKey{f.Property, f.Code, number.ReplaceAllString(f.Fields.Reason, "0")}
+	return failureKey{f.Property, f.Code, signature.Reason(f.Property, f.Fields.Reason), signature.Site(f.Stack, false)}
 }
 
 // failureID returns "check/code", followed by "#2" and so on if earlier failures have the same check and code.

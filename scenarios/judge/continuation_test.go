@@ -96,6 +96,38 @@ func TestRunContinuesAfterAKnownExit(t *testing.T) {
 	require.Contains(t, r.NotJudged, "progress: availability after the failure no-panic/boot-refused")
 }
 
+// crash is the exit of a program that has printed a stack trace.
+type crash struct{ message, stack string }
+
+func (c crash) Error() string { return c.message }
+func (c crash) Stack() string { return c.stack }
+
+func TestKnownExitHidesNoOtherExit(t *testing.T) {
+	at := func(line int) string { return fmt.Sprintf(`File "raft.py", line %d, in load`, line) }
+	for name, c := range map[string]struct {
+		first, later crash
+		failures     int
+	}{
+		"same cause":    {crash{"KeyError: 3", at(7)}, crash{"KeyError: 4", at(7)}, 1},
+		"other site":    {crash{"KeyError: 3", at(7)}, crash{"KeyError: 3", at(9)}, 2},
+		"other line":    {crash{"raft.go:12: corrupt", ""}, crash{"raft.go:80: corrupt", ""}, 2},
+		"other signal":  {crash{"killed by signal 6", ""}, crash{"killed by signal 11", ""}, 2},
+		"other message": {crash{"no snapshot", ""}, crash{"no log", ""}, 2},
+	} {
+		next := c.first
+		o := scenarios.Options{Continue: []string{script.NoPanic}}
+		o.Boot = func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+			if id != 1 {
+				return replica.New(o)(id, env)
+			}
+			err := next
+			next = c.later
+			return nil, err
+		}
+		require.Len(t, failureIDs(kit.Play(t, withHistory, o)), c.failures, name)
+	}
+}
+
 func TestKnownStallInvalidatesOnlyAvailability(t *testing.T) {
 	const text = "duration: 2s\ncluster: {nodes: 3}" + kit.Clients + "expect: [{commits: '> 5'}]"
 	o := kit.Deaf

@@ -69,7 +69,7 @@ func (w *Watch) Fail(k *failure.Kind, f failure.Fields, nodes ...raft.NodeID) {
 }
 
 // Report records a violation on which no other check depends, such as a failed assertion, and lets the run continue.
-// The kind need not be registered. Of the violations with one code and reason, numbers aside, the first is kept.
+// The kind need not be registered. Of the violations with one cause, the first is kept.
 func (w *Watch) Report(k *failure.Kind, f failure.Fields) { w.fail(failure.FromReport, k, f, nil) }
 
 func (w *Watch) fail(origin failure.Origin, k *failure.Kind, f failure.Fields, nodes []raft.NodeID) {

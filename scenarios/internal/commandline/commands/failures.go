@@ -10,6 +10,7 @@ import (
 
 	"raftsim/scenarios"
 	"raftsim/scenarios/fuzz"
+	"raftsim/scenarios/internal/engine/signature"
 	"raftsim/scenarios/internal/engine/triage"
 	"raftsim/scenarios/judge"
 )
@@ -127,7 +128,7 @@ func (all *failures) printGroup(s Streams, g *fuzz.Group) {
 	s.Printf("%s: %s\n", s.paint(verdictColor(scenarios.Verdict(g.Verdict)), g.Title()), Count(g.Count, "run"))
 	s.Printf("  %s\n", strings.TrimPrefix(example.Line, g.Property+": "))
 	if example.Stack != "" {
-		s.Printf("%s\n", indented(indented(triage.ShortStack(example.Stack))))
+		s.Printf("%s\n", indented(indented(signature.ShortStack(example.Stack))))
 	}
 	cluster := s.Subject.Capabilities().Cluster
 	if legend := cluster.Legend(example.Fields.Named()); legend != "" {

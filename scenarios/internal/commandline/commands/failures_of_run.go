@@ -6,6 +6,7 @@ import (
 
 	"raftsim/internal/failure"
 	"raftsim/scenarios"
+	"raftsim/scenarios/internal/engine/signature"
 	"raftsim/scenarios/internal/engine/triage"
 )
 
@@ -43,7 +44,7 @@ func (s Streams) recordOf(r *scenarios.Result, m *mutantFlag, known *triage.Know
 	for _, f := range r.Split() {
 		record.Failures = append(record.Failures, failureRecord{
 			ID: f.ID, Verdict: string(f.Verdict), Property: f.Property, Code: f.Code, Detail: f.Detail, Fields: f.Fields,
-			Site: triage.Site(f.Stack, f.Fatal), Event: f.Event, AtS: f.At.Seconds(), After: f.After,
+			Site: signature.Site(f.Stack, f.Fatal), Event: f.Event, AtS: f.At.Seconds(), After: f.After,
 			Known: known.Match(triage.SymptomOf(&f)) != nil, Replay: s.forOthers(m.replay(&f)),
 		})
 	}

@@ -10,7 +10,7 @@ import (
 	"raftsim/scenarios"
 	"raftsim/scenarios/internal/commandline/sweep"
 	"raftsim/scenarios/internal/engine/assertion"
-	"raftsim/scenarios/internal/engine/triage"
+	"raftsim/scenarios/internal/engine/signature"
 	"raftsim/scenarios/subject"
 )
 
@@ -79,7 +79,7 @@ func (s Streams) NewRecord(r *scenarios.Result, replay string) Record {
 		Ops: r.Ops, OpsUnknown: r.OpsUnknown,
 		Fingerprint: fmt.Sprintf("%016x", r.Fingerprint),
 		Replay:      s.forOthers(replay), Subject: subjectName(s.Subject),
-		NotExercised: r.NotExercised, NotChecked: r.NotJudged, Site: triage.Site(r.Stack, r.Fatal),
+		NotExercised: r.NotExercised, NotChecked: r.NotJudged, Site: signature.Site(r.Stack, r.Fatal),
 		Code: r.Code, Fields: r.Fields, Exemptions: r.Exemptions, Checked: checked, Warnings: r.Warnings,
 		Services: r.Services,
 		RunJSON:  sweep.NewRunJSON(&r.Measurements), Assertions: r.Assertions,

@@ -8,6 +8,7 @@ import (
 
 	"raftsim/internal/failure"
 	"raftsim/scenarios"
+	"raftsim/scenarios/internal/engine/signature"
 	"raftsim/scenarios/judge"
 	"raftsim/scenarios/script"
 )
@@ -19,7 +20,7 @@ type Cause struct {
 	Check string
 	// Code names the way in which it failed. Reason and Outside refine it; see [failure.Fields].
 	Code, Reason, Outside string
-	// Site locates a crash; see [Site].
+	// Site locates a crash; see [signature.Site].
 	Site string
 	// Message is the normalized message of a failure without a code.
 	Message string
@@ -46,7 +47,7 @@ var generatedName = regexp.MustCompile(`^((?:fuzz|guided|swarm|priority|timeouts
 // SymptomOf extracts the symptom of a failed run.
 func SymptomOf(r *scenarios.Result) Symptom {
 	s := Symptom{
-		Verdict: r.Verdict, Check: r.Property, Code: r.Code, Fields: r.Fields, Site: Site(r.Stack, r.Fatal),
+		Verdict: r.Verdict, Check: r.Property, Code: r.Code, Fields: r.Fields, Site: signature.Site(r.Stack, r.Fatal),
 		Line: r.Line(), Scenario: generatedName.ReplaceAllString(r.Scenario, "$1"), Reads: r.Reads,
 	}
 	for _, f := range r.Faults {
@@ -65,8 +66,8 @@ func SymptomOf(r *scenarios.Result) Symptom {
 // Cause returns the group that the symptom belongs to.
 func (s Symptom) Cause() Cause {
 	c := Cause{
-		Verdict: s.Verdict, Check: s.Check, Code: s.Code, Reason: Normalize(s.Fields.Reason), Outside: s.Fields.Outside,
-		Site: s.Site,
+		Verdict: s.Verdict, Check: s.Check, Code: s.Code, Reason: signature.Reason(s.Check, s.Fields.Reason),
+		Outside: s.Fields.Outside, Site: s.Site,
 	}
 	if s.Code == "" {
 		c.Message = s.Message()

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"raftsim/scenarios"
+	"raftsim/scenarios/internal/engine/signature"
 	"raftsim/scenarios/script"
 )
 
@@ -74,15 +75,16 @@ func (e *Entry) Title() string { return strings.TrimSpace(cmp.Or(e.Note, e.Messa
 // mismatch returns the condition of the entry, other than its code and message, that a failure does not meet.
 func (e *Entry) mismatch(s Symptom) string {
 	if e.Message == "" { // a message includes both
-		if reason := Normalize(s.Fields.Reason); e.Reason != reason && Normalize(e.Reason) != reason {
+		reason := signature.Reason(s.Check, s.Fields.Reason)
+		if e.Reason != reason && signature.Reason(s.Check, e.Reason) != reason {
 			return "a different reason"
 		}
 		if e.Outside != s.Fields.Outside {
 			return "different faults outside the fault model"
 		}
 	}
-	if e.Site != s.Site && e.Site != withoutLines(s.Site) {
-		if withoutLines(e.Site) == withoutLines(s.Site) {
+	if e.Site != s.Site && e.Site != signature.WithoutLines(s.Site) {
+		if signature.WithoutLines(e.Site) == signature.WithoutLines(s.Site) {
 			return "different line numbers; update it if the code has moved"
 		}
 		return "a different site"

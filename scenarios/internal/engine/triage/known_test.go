@@ -2,6 +2,7 @@ package triage
 
 import (
 	"fmt"
+	"runtime/debug"
 	"strings"
 	"testing"
 
@@ -9,6 +10,7 @@ import (
 
 	"raftsim/internal/failure"
 	"raftsim/scenarios"
+	"raftsim/scenarios/internal/engine/signature"
 	"raftsim/scenarios/script"
 )
 
@@ -85,7 +87,7 @@ func TestParseKnown(t *testing.T) {
 
 // No input makes a parser panic, and the entry printed for any message matches that message.
 func FuzzKnown(f *testing.F) {
-	for _, text := range []string{crash.Cause().Entry(), stackOf(func() { commit(0) }), "a: \"b\" #\\ \x00\xff\u2028é"} {
+	for _, text := range []string{crash.Cause().Entry(), string(debug.Stack()), "a: \"b\" #\\ \x00\xff\u2028é"} {
 		f.Add(text)
 	}
 	f.Fuzz(func(t *testing.T, text string) {
@@ -93,7 +95,7 @@ func FuzzKnown(f *testing.F) {
 			require.ErrorContains(t, err, "known.yaml:")
 		}
 		s := crash
-		s.Line, s.Site = "failed "+text, Site(text, false)
+		s.Line, s.Site = "failed "+text, signature.Site(text, false)
 		require.NotNil(t, parse(t, s.Cause().Entry()).Match(s))
 	})
 }

@@ -1,4 +1,4 @@
-package triage
+package signature
 
 import (
 	"fmt"
@@ -128,5 +128,5 @@ func recursing(frames []frame) string {
 
 var sourceLine = regexp.MustCompile(` \([^()]+:\d+\)`)
 
-// withoutLines removes the files and line numbers from a site.
-func withoutLines(site string) string { return sourceLine.ReplaceAllString(site, "") }
+// WithoutLines removes the files and line numbers from a site.
+func WithoutLines(site string) string { return sourceLine.ReplaceAllString(site, "") }
