@@ -250,10 +250,25 @@ func (t *thread) resume() {
 		last.preempt(stop.Loop)
 	case stop.Fault != nil:
 		last.charge(spinning, 1)
-		last.deliverFault(stop.Fault)
+		last.raiseFault(*stop.Fault)
 	case shared.Stall && !last.stalled:
 		last.stallAtRandom()
 	}
+}
+
+// raiseFault delivers a fault once the event loop has caught up with the process, and before any thread runs. A fatal
+// fault would otherwise overtake the writes that the process has answered itself.
+func (t *thread) raiseFault(info tracer.Siginfo) {
+	h := t.host
+	if h.now <= h.outer+quantum {
+		t.deliverFault(&info)
+		return
+	}
+	h.at(h.now, func() {
+		if !t.gone {
+			t.deliverFault(&info)
+		}
+	})
 }
 
 // arrive accounts for a call that the model has to execute.
