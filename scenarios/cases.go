@@ -40,7 +40,7 @@ func checkHappened(r *Result, sc *script.Scenario, under *subject.Subject) {
 	e := &cases.Evidence{
 		Capabilities: under.Capabilities(), Scenario: sc, Observed: r.Observed, Reached: r.States.Has, Commits: r.Commits,
 		Answered: r.Ops - r.OpsUnknown, RolesHidden: r.ElectionsUnknown, Excused: r.Excused(),
-		CommitsHidden: r.CommitsUnknown,
+		CommitsHidden: r.CommitsUnknown, Elections: r.Elections,
 	}
 	for _, fault := range r.Faults {
 		if fault.Fired > 0 {

@@ -18,6 +18,8 @@ type Evidence struct {
 	Reached func(state string) bool
 	// Commits counts the entries that were seen to commit, and Answered the operations with a known outcome.
 	Commits, Answered uint64
+	// Elections counts the leaders that were seen.
+	Elections uint64
 	// CommitsHidden is set if neither the nodes nor their messages show commits.
 	CommitsHidden bool
 	// RolesHidden is set if neither the nodes nor their messages showed who leads.
@@ -40,6 +42,9 @@ func (c *Case) Missing(e *Evidence) capability.Gap {
 func (e *Evidence) unseen(await, reason string) capability.Gap {
 	switch {
 	case slices.Contains(e.Observed, await):
+		return capability.Gap{}
+	case await == awaitFirst && e.Capabilities.Commands != nil && e.Elections > 0:
+		// The timeline of a run with workload commands begins once the cluster works.
 		return capability.Gap{}
 	case e.RolesHidden:
 		return capability.Gap{Reason: "elections cannot be seen", Remedy: e.Capabilities.Need(capability.Roles).Remedy}
