@@ -38,9 +38,9 @@ func checkHappened(r *Result, sc *script.Scenario, under *subject.Subject) {
 		return
 	}
 	e := &cases.Evidence{
-		Capabilities: under.Capabilities(), Scenario: sc, Observed: r.Observed, Reached: r.States.Has, Commits: r.Commits,
+		Capabilities: under.Capabilities(), Scenario: sc, Observed: r.Observed, Reached: r.States.Has,
 		Answered: r.Ops - r.OpsUnknown, RolesHidden: r.ElectionsUnknown, Excused: r.Excused(),
-		CommitsHidden: r.CommitsUnknown, Elections: r.Elections,
+		CommitsHidden: r.CommitsUnknown, Elections: r.Elections, Commits: r.Commits,
 	}
 	for _, fault := range r.Faults {
 		if fault.Fired > 0 {

@@ -52,13 +52,14 @@ func TestLateNodeBootsOnlyWhenRestarted(t *testing.T) {
 	f, err := scenarios.Load("cases/late-joiner:skip=membership")
 	require.NoError(t, err)
 	var booted time.Duration
-	r := f.Run(1, scenarios.Options{Boot: func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+	boot := func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
 		if id == 3 && booted == 0 {
 			booted = max(env.Now(), 1)
 			require.Len(t, o.Voters, 3)
 		}
 		return replica.New(o)(id, env)
-	}})
+	}
+	r := f.Run(1, scenarios.Options{Boot: boot})
 	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
 	require.Nil(t, r.Missed)
 	require.Greater(t, booted, time.Second)

@@ -26,8 +26,9 @@ func (n *node) campaign() {
 	n.state.VotedFor, n.role = n.name, candidate
 	n.persist()
 	n.resetTimer()
+	last := n.lastIndex()
 	request := &VoteRequest{
-		Term: n.state.Term, CandidateId: n.name, LastLogIndex: n.lastIndex(), LastLogTerm: n.state.Log[n.lastIndex()].Term,
+		Term: n.state.Term, CandidateId: n.name, LastLogIndex: last, LastLogTerm: n.state.Log[last].Term,
 	}
 	votes := 1
 	for _, p := range n.peers {
@@ -65,8 +66,9 @@ func (n *node) RequestVote(_ context.Context, request *VoteRequest) (*VoteReply,
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	n.observe(request.Term)
-	lastTerm := n.state.Log[n.lastIndex()].Term
-	upToDate := request.LastLogTerm > lastTerm || request.LastLogTerm == lastTerm && request.LastLogIndex >= n.lastIndex()
+	last := n.lastIndex()
+	lastTerm := n.state.Log[last].Term
+	upToDate := request.LastLogTerm > lastTerm || request.LastLogTerm == lastTerm && request.LastLogIndex >= last
 	free := n.state.VotedFor == "" || n.state.VotedFor == request.CandidateId
 	granted := request.Term == n.state.Term && free && upToDate
 	if granted {

@@ -14,7 +14,8 @@ func (r *Run) checkSize() error {
 	switch size := under.Capabilities().Cluster.Size; {
 	case size == 0:
 	case c.Names > size && c.Nodes <= size:
-		return fmt.Errorf("%s has %d nodes, so n%d cannot join; to start a node late, use cluster.late", under.Name, size, c.Names)
+		return fmt.Errorf("%s has %d nodes, so n%d cannot join; to start a node late, use cluster.late",
+			under.Name, size, c.Names)
 	case c.Nodes > size || c.Nodes < size && !under.Has(subject.Membership):
 		return fmt.Errorf("%s has %d nodes, but the scenario has %d; remove cluster.nodes", under.Name, size, c.Nodes)
 	}

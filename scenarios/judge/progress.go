@@ -227,7 +227,7 @@ func (p *progress) checkService(limit time.Duration) bool {
 func (p *progress) await(perEntry, limit time.Duration) bool {
 	r := p.r
 	limit += p.within
-	shortest := p.shortestLog()
+	shortest, slow := p.shortestLog(), p.newSlowBacklog()
 	for t := r.Now(); t < p.begun+p.within; {
 		p.noteHalfway(p.begun + p.within)
 		if t = min(t+p.interval(), p.begun+p.within); !r.playUntil(t) {
@@ -240,6 +240,7 @@ func (p *progress) await(perEntry, limit time.Duration) bool {
 			p.within = min(p.within+time.Duration(now-shortest)*perEntry, limit)
 			shortest = now
 		}
+		slow.extend()
 	}
 	if e, why := p.missingQuorum(); e != "" {
 		p.giveUp(e, why)

@@ -1,6 +1,8 @@
 package judge
 
 import (
+	"time"
+
 	"raftsim/internal/failure"
 	"raftsim/raft"
 	"raftsim/scenarios/internal/engine/capability"
@@ -78,4 +80,37 @@ func (p *progress) wireStall() stall {
 		return stall{stuckUncommitted, uncommitted, f}
 	}
 	return stall{}
+}
+
+// slowBacklogRounds is how long a cluster may take for each step through a backlog, in rounds.
+const slowBacklogRounds = 4
+
+// slowBacklog extends a wait while the messages show that a backlog is shrinking. Some servers replicate or commit one
+// entry per tick of a timer that is unrelated to their heartbeat, which is slow but no stall.
+type slowBacklog struct {
+	p *progress
+	// done is the sum of the commit index and the shortest log's end, and limit the longest wait.
+	done  raft.Index
+	limit time.Duration
+}
+
+func (p *progress) newSlowBacklog() slowBacklog {
+	return slowBacklog{p: p, done: p.r.watch.Commit + p.shortestLog(), limit: (1 + maxExtensions) * p.within}
+}
+
+func (b *slowBacklog) extend() {
+	p, r := b.p, b.p.r
+	if want := r.expect.liveness; want != nil && want.Within != 0 || !p.onWire() {
+		return
+	}
+	done := r.watch.Commit + p.shortestLog()
+	if done <= b.done {
+		return
+	}
+	b.done = done
+	needed := min(r.Now()-p.begun+slowBacklogRounds*p.round(p.nodes, p.latency(p.nodes)), b.limit)
+	if kind := p.stall().kind; needed > p.within && (kind == stuckUncommitted || kind == stuckBehind) {
+		p.within = needed
+		p.exempt(exemptBacklog)
+	}
 }

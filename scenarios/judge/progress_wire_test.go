@@ -2,6 +2,7 @@ package judge_test
 
 import (
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -30,6 +31,8 @@ type decoded struct {
 type tappedEnv struct {
 	replica.Env
 	tap *wire.Tap
+	// announce, if not nil, returns the commit index that the wire shows.
+	announce func(now time.Duration, commit int64) int64
 }
 
 func (p tapped) WireTap() *wire.Tap { return p.tap }
@@ -57,6 +60,9 @@ func (e tappedEnv) Send(to raft.NodeID, message replica.Message) {
 	case raft.MsgAppendReply:
 		w.Kind, w.OK, w.Index = wire.AppendReply, m.AppendReply.Success, int64(m.AppendReply.Match)
 	}
+	if e.announce != nil {
+		w.Commit = e.announce(e.Now(), w.Commit)
+	}
 	w.Has = e.tap.Dialect().Fields[w.Kind]
 	e.tap.Sent(w)
 	e.Env.Send(to, decoded{message, w})
@@ -64,13 +70,17 @@ func (e tappedEnv) Send(to raft.NodeID, message replica.Message) {
 
 // onTheWire returns the options for one run of tapped nodes, which ignore some messages.
 func onTheWire(ignore func(*raft.Message) bool) scenarios.Options {
+	return announcing(ignore, nil)
+}
+
+func announcing(ignore func(*raft.Message) bool, announce func(time.Duration, int64) int64) scenarios.Options {
 	const position = wire.HasTerm | wire.HasIndex | wire.HasLogTerm
 	tap := wire.NewTap(&wire.Dialect{EntryFields: wire.HasTerm, Fields: [wire.Kinds]wire.Fields{
 		wire.Vote: position, wire.VoteReply: wire.HasTerm | wire.HasOK,
 		wire.Append: position | wire.HasCommit | wire.HasEntries, wire.AppendReply: wire.HasTerm | wire.HasOK | wire.HasIndex,
 	}})
 	boot := func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
-		p, err := replica.New(o)(id, tappedEnv{env, tap})
+		p, err := replica.New(o)(id, tappedEnv{env, tap, announce})
 		r, _ := p.(*replica.Replica)
 		return tapped{closed{r}, tap, ignore}, err
 	}
@@ -113,4 +123,20 @@ timeline: [{during: 500ms..1s, crash: leader}, {during: 1500ms..2500ms, partitio
 			t.Run(code, func(t *testing.T) { requireStall(t, kit.Play(t, text+expect, onTheWire(ignore)), code) })
 		}
 	}
+}
+
+func TestSlowCommitsAreABacklog(t *testing.T) {
+	// Each election adds an entry. The wire shows one commit per second, up to a limit.
+	const text = `
+duration: 4s
+timeline: [{repeat: 30, every: 100ms, timeline: [{at: 500ms, timeout: follower}]}]
+`
+	run := func(limit int64) scenarios.Result {
+		return kit.Play(t, text, announcing(func(*raft.Message) bool { return false },
+			func(now time.Duration, commit int64) int64 { return min(commit, int64(now/time.Second), limit) }))
+	}
+	r := run(1000)
+	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
+	require.Contains(t, r.Exemptions, "backlog")
+	requireStall(t, run(22), "not-committed")
 }

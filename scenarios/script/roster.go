@@ -12,8 +12,8 @@ import (
 type Roster struct {
 	// Size replaces the default number of nodes, unless it is 0.
 	Size int
-	// Services maps further names to nodes. A file may write each as it is, or as service(NAME) if it is also a selector
-	// or has the form n1.
+	// Services maps further names to nodes. A file may write each as it is, or as service(NAME) if it is also a
+	// selector or has the form n1.
 	Services map[string]raft.NodeID
 }
 

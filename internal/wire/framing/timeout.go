@@ -10,7 +10,8 @@ import (
 const maxTimeoutDigits = 8
 
 var timeoutUnits = map[byte]time.Duration{
-	'H': time.Hour, 'M': time.Minute, 'S': time.Second, 'm': time.Millisecond, 'u': time.Microsecond, 'n': time.Nanosecond,
+	'H': time.Hour, 'M': time.Minute, 'S': time.Second,
+	'm': time.Millisecond, 'u': time.Microsecond, 'n': time.Nanosecond,
 }
 
 // parseTimeout returns the value of a grpc-timeout header, or 0 if it is malformed or too long to represent.

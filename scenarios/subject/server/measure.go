@@ -134,7 +134,7 @@ func (u *startup) measureTiming() {
 		u.measureElections(1, 0)
 	} else if samples := u.measureElections(electionSamples, heartbeat); len(samples) > 0 {
 		u.found.Timing = estimate(u.found.Timing, samples)
-		if t := &u.found.Timing; t.ElectionMin <= heartbeat { // the margin has reached below what a stable leader allows
+		if t := &u.found.Timing; t.ElectionMin <= heartbeat { // no leader would last with such a timeout
 			t.ElectionMin = rounded((heartbeat + slices.Min(samples)) / 2)
 		}
 		u.notef("measured election timeout: %v..%v", u.found.Timing.ElectionMin, u.found.Timing.ElectionMax)

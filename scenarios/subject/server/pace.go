@@ -60,7 +60,8 @@ func (u *startup) measureLatency() {
 		elected, ok := u.electsWith(latency)
 		if elected && latency < slowLatency {
 			u.found.MaxLatency = rounded(latency / 2)
-			u.notef("elections fail on slow links, so generated scenarios have at most %v of latency", u.found.MaxLatency)
+			u.notef("elections fail on slow links, so generated scenarios have at most %v of latency",
+				u.found.MaxLatency)
 		}
 		if elected || !ok {
 			return

@@ -70,8 +70,10 @@ func (f *selectionFlags) resolve(ctx context.Context, s Streams, path string, m 
 		return oneRun{}, errors.New("--seed and --search both select the seed; use only one")
 	}
 	check, _, _ := strings.Cut(f.failure, "/")
-	if known := script.Properties(); f.failure != "" && check != string(scenarios.Error) && !slices.Contains(known, check) {
-		return oneRun{}, fmt.Errorf("--failure %s: unknown check; want one of %s", Quoted(check), strings.Join(known, ", "))
+	known := append(script.Properties(), string(scenarios.Error))
+	if f.failure != "" && !slices.Contains(known, check) {
+		return oneRun{}, fmt.Errorf("--failure %s: unknown check; want one of %s",
+			Quoted(check), strings.Join(known, ", "))
 	}
 	o.Mutant, o.Failure = Mutated, f.failure
 	trace, err := scenarios.OpenTrace(path)

@@ -19,8 +19,8 @@ const (
 	// minStreamStart covers the first reconnection delays of RPC libraries. Until a leader has connected to a node that
 	// started after it, that node campaigns.
 	minStreamStart = 3 * time.Second
-	// rapidCampaigns is the number of campaigns that count as rapid timeouts, and rapidElections the number of elections
-	// if campaigns cannot be seen.
+	// rapidCampaigns is the number of campaigns that count as rapid timeouts, and rapidElections the number of
+	// elections if campaigns cannot be seen.
 	rapidCampaigns, rapidElections = 6, 3
 )
 
@@ -61,8 +61,8 @@ func (c *Case) Scenario(under *subject.Subject, seed uint64, faults faultmodel.S
 }
 
 func newWriter(under *subject.Subject, seed uint64, faults faultmodel.Selection) *writer {
-	w := &writer{under: under, caps: under.Capabilities(), faults: faults, random: sim.NewStream(seed, "case"), clients: 2}
-	w.nodes = cmp.Or(w.caps.Cluster.Size, 3)
+	w := &writer{under: under, caps: under.Capabilities(), faults: faults, random: sim.NewStream(seed, "case")}
+	w.nodes, w.clients = cmp.Or(w.caps.Cluster.Size, 3), 2
 	if w.caps.Cluster.Size == 0 && !w.caps.Has(capability.Costly) && seed%2 == 0 {
 		w.nodes = 5
 	}
@@ -112,17 +112,22 @@ func (w *writer) text(c *Case) string {
 		latency.Max = 5 * time.Millisecond
 	}
 	var b strings.Builder
-	fmt.Fprintf(&b, "name: %s\nabout: %q\nduration: %v\nnetwork: {latency: %v}\n", c.ScenarioName(), c.about, w.end, latency)
-	fmt.Fprintf(&b, "cluster: {nodes: %d, late: %d, election_timeout: %v, heartbeat: %v, pre_vote: %t, check_quorum: %t}\n",
-		w.nodes, w.late, w.election, w.heartbeat, w.declares(subject.PreVote), w.declares(subject.CheckQuorum))
+	fmt.Fprintf(&b, "name: %s\nabout: %q\nduration: %v\n", c.ScenarioName(), c.about, w.end)
+	fmt.Fprintf(&b, "network: {latency: %v}\n", latency)
+	fmt.Fprintf(&b, "cluster: {nodes: %d, late: %d, election_timeout: %v, heartbeat: %v, ",
+		w.nodes, w.late, w.election, w.heartbeat)
+	fmt.Fprintf(&b, "pre_vote: %t, check_quorum: %t}\n", w.declares(subject.PreVote), w.declares(subject.CheckQuorum))
 	// Each client sends two requests per unit. Some Rafts replicate only one entry per heartbeat.
 	rate := max(2000*time.Second/w.unit, 1)
-	fmt.Fprintf(&b, "clients: {count: %d, rate: %d.%03d/s, keys: 4, timeout: %v, mix: {get: 40%%, put: 50%%, cas: 10%%}}\n",
-		w.clients, rate/1000, rate%1000, 2*w.unit)
+	fmt.Fprintf(&b, "clients: {count: %d, rate: %d.%03d/s, keys: 4, timeout: %v, mix: %s}\n",
+		w.clients, rate/1000, rate%1000, 2*w.unit, "{get: 40%, put: 50%, cas: 10%}")
 	if len(w.timeline) > 0 {
 		fmt.Fprintf(&b, "timeline: [{%s}]\n", strings.Join(w.timeline, "}, {"))
 	}
 	expect := append([]string{"always: safety", "history: linearizable", "replicas: identical"}, w.expect...)
+	if w.caps.Commands != nil && w.nodes > 2 { // with this expectation, the run does not end when the commands do
+		expect = append(expect, "leader: elected")
+	}
 	fmt.Fprintf(&b, "expect: [{%s}]\n", strings.Join(expect, "}, {"))
 	return b.String()
 }
@@ -171,7 +176,7 @@ func (w *writer) leaderFailure() {
 
 func (w *writer) rapidTimeouts() {
 	step := 1
-	if w.under.Has(subject.SetTimeouts) && (w.under == nil || !w.under.Timing.Fixed()) && w.allows(subject.FaultTimeout) {
+	if w.under.Has(subject.SetTimeouts) && w.allows(subject.FaultTimeout) {
 		step = w.shortenTimeouts(step)
 	} else if w.allows(subject.FaultClock) {
 		step = w.hurryClocks(step)

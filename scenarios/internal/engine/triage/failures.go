@@ -29,7 +29,8 @@ func Severity(v scenarios.Verdict) int {
 // Decisive returns the failure that decides a failed run's outcome: the most severe one that is not known, or the
 // main failure if all are known.
 func (k *Known) Decisive(r *scenarios.Result) (decisive scenarios.Result, known bool) {
-	unknown := slices.DeleteFunc(Failures(r), func(one scenarios.Result) bool { return k.Match(SymptomOf(&one)) != nil })
+	listed := func(one scenarios.Result) bool { return k.Match(SymptomOf(&one)) != nil }
+	unknown := slices.DeleteFunc(Failures(r), listed)
 	if len(unknown) == 0 {
 		return *r, Failed(r)
 	}
