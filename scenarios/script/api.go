@@ -4,8 +4,6 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-
-	"github.com/google/jsonschema-go/jsonschema"
 )
 
 // NoAPI as [Clients].API turns the subject's own workload off.
@@ -56,10 +54,4 @@ func formatAPI(c *Clients) string {
 		return "api: " + NoAPI
 	}
 	return "api: [" + strings.Join(c.Activities(), ", ") + "]"
-}
-
-func apiSchema() *jsonschema.Schema {
-	return &jsonschema.Schema{AnyOf: []*jsonschema.Schema{
-		matching(activityPattern), {Type: "array", Items: matching(activityPattern), UniqueItems: true},
-	}}
 }

@@ -310,6 +310,12 @@ func clientsSchema() *jsonschema.Schema {
 	)
 }
 
+func apiSchema() *jsonschema.Schema {
+	return &jsonschema.Schema{AnyOf: []*jsonschema.Schema{
+		matching(activityPattern), {Type: "array", Items: matching(activityPattern), UniqueItems: true},
+	}}
+}
+
 func selectorSchema() *jsonschema.Schema {
 	return &jsonschema.Schema{
 		Description: "Nodes, chosen when the entry starts.",
