@@ -231,7 +231,8 @@ func (t *thread) applyWrite(d *description, offset int64, data []byte) int64 {
 // noteTransfer records that the process has moved data, and so is not stuck in a loop of queries.
 func (p *process) noteTransfer() { p.loops.add(-loopRefund, p.host.now, loopInterval) }
 
-// closeWritable closes the real descriptors with which guests write to a file, because Linux would refuse to execute it.
+// closeWritable closes the real descriptors with which guests write to a file, because Linux would refuse to execute
+// it.
 func (h *Host) closeWritable(n *vfs.Inode) {
 	backing, _ := n.Backed()
 	for _, p := range h.processes {

@@ -15,8 +15,8 @@ const (
 	// quantum is how far ahead of the event loop a host may still execute calls. It saves an event per call.
 	quantum = 100 * time.Microsecond
 	// lookahead is how far ahead of the event loop a process may get through short waits that do not stop. The host
-	// then waits for the event loop, so it reacts to input up to this much later, but never acts early. It covers a wait of
-	// one millisecond, with which runtimes that poll in whole milliseconds end most timers.
+	// then waits for the event loop, so it reacts to input up to this much later, but never acts early. It covers a
+	// wait of one millisecond, with which runtimes that poll in whole milliseconds end most timers.
 	lookahead = 1500 * time.Microsecond
 	// slowdownCalls is the number of calls without idle time after which each takes one CallCost longer. An endless loop
 	// of calls then reaches the end of a scenario in bounded CPU time.

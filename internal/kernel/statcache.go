@@ -13,8 +13,8 @@ import (
 	"raftsim/internal/tracer/inproc"
 )
 
-// Interpreters ask for the status of their library directories at every import, and C libraries for that of the time zone
-// file at every log line. A process answers such calls itself, for a few absolute paths of real files.
+// Interpreters ask for the status of their library directories at every import, and C libraries for that of the time
+// zone file at every log line. A process answers such calls itself, for a few absolute paths of real files.
 
 const (
 	// statsBeforeCaching is the number of calls for one path after which it is cached.

@@ -20,7 +20,8 @@ const (
 	// spareContext receives the vector registers of a thread that has exited.
 	spareContext = 0
 
-	// An XSAVE area starts with the x87 and SSE state. Its header lists the components that are not in their initial state.
+	// An XSAVE area starts with the x87 and SSE state. Its header lists the components that are not in their initial
+	// state.
 	legacySize, headerSize, legacyComponents = 512, 64, 0b11
 )
 

@@ -26,7 +26,8 @@ var absent = []uint32{
 // them or because they act on the real thread.
 var direct = func() (table [inproc.Calls]bool) {
 	others := []uint32{
-		unix.SYS_MMAP, unix.SYS_MPROTECT, unix.SYS_MREMAP, unix.SYS_RT_SIGRETURN, unix.SYS_SIGALTSTACK, unix.SYS_ARCH_PRCTL,
+		unix.SYS_MMAP, unix.SYS_MPROTECT, unix.SYS_MREMAP, unix.SYS_RT_SIGRETURN, unix.SYS_SIGALTSTACK,
+		unix.SYS_ARCH_PRCTL,
 	}
 	for _, call := range slices.Concat(unobserved, absent, others) {
 		table[call] = true

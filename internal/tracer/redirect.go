@@ -6,7 +6,6 @@ import (
 	"bytes"
 	"encoding/binary"
 	"maps"
-	"math"
 	"slices"
 
 	"golang.org/x/arch/x86/x86asm"
@@ -25,8 +24,8 @@ const (
 
 	// redirectAfter is the number of stops at one SYSCALL after which it is redirected.
 	redirectAfter = 3
-	// thunkAreaSize is the size of each of a process's two thunk areas: one behind the region, within reach of a program at
-	// a fixed address, and one among the libraries.
+	// thunkAreaSize is the size of each of a process's two thunk areas: one behind the region, within reach of a
+	// program at a fixed address, and one among the libraries.
 	thunkAreaSize = 16 << 10
 )
 
@@ -74,7 +73,7 @@ func movable(inst x86asm.Inst, firstByte byte) bool {
 // appendDistance adds the 32-bit distance to a target, for code at an address. It reports false if that is too far.
 func appendDistance(code []byte, address, target uint64) ([]byte, bool) {
 	distance := int64(target - (address + uint64(len(code)) + 4))
-	return binary.LittleEndian.AppendUint32(code, uint32(distance)), distance >= math.MinInt32 && distance <= math.MaxInt32
+	return binary.LittleEndian.AppendUint32(code, uint32(distance)), distance == int64(int32(distance))
 }
 
 // thunk returns the code to place at an address, for a lead that starts at from.

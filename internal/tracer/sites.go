@@ -134,11 +134,11 @@ func findSites(file io.ReaderAt) *fileSites {
 		// Reading in chunks spares the page faults of a copy of the whole code.
 		chunk := make([]byte, scanSize+len(codeRDTSCP)-1)
 		for offset := uint64(0); ; offset += scanSize {
-			size, _ := segment.ReadAt(chunk, int64(offset)) // a damaged file just ends early
+			size, err := segment.ReadAt(chunk, int64(offset))
 			for code, at := range matches(chunk[:size]) {
 				sites.add(table, segment, code, offset+uint64(at))
 			}
-			if size < len(chunk) {
+			if err != nil { // usually the end of the segment
 				break
 			}
 		}

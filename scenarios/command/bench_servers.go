@@ -16,7 +16,8 @@ func serverBenchmarks() (all []benchmark) {
 			name: w.Name, about: w.About, heading: heading, missing: w.Missing,
 			run: func(ctx context.Context) (any, string, error) {
 				f, err := w.Run(ctx)
-				row := fmt.Sprintf("%.2f\t%.0f\t%.0f%%\t%.0f", f.CPUSPerRun, f.VirtualSPerCPUS, f.GuestPercent, f.EventsPerRun)
+				row := fmt.Sprintf("%.2f\t%.0f\t%.0f%%\t%.0f",
+					f.CPUSPerRun, f.VirtualSPerCPUS, f.GuestPercent, f.EventsPerRun)
 				return f, row, err
 			},
 		})

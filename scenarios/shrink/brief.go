@@ -6,9 +6,9 @@ import (
 	"raftsim/scenarios/script"
 )
 
-// reduceBriefly is the default search for subjects whose runs take seconds. It tries each change once and with one seed,
-// starting with those that make later runs cheaper. It makes no attempt to free the failure from its seed, because the
-// threads of a real server are scheduled by that seed whatever the scenario says.
+// reduceBriefly is the default search for subjects whose runs take seconds. It tries each change once and with one
+// seed, starting with those that make later runs cheaper. It makes no attempt to free the failure from its seed,
+// because the threads of a real server are scheduled by that seed whatever the scenario says.
 func (s *shrinker) reduceBriefly() {
 	s.cutOff()
 	s.fewerActivities()

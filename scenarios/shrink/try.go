@@ -72,8 +72,8 @@ type shrinker struct {
 	// causes are the kinds of fault that every candidate must need.
 	causes []string
 
-	// memo is nil unless runs are costly. asked then holds the questions that have been counted, and scouting is set in a
-	// search that only looks ahead.
+	// memo is nil unless runs are costly. asked then holds the questions that have been counted, and scouting is set in
+	// a search that only looks ahead.
 	memo     *memo
 	asked    map[question]bool
 	scouting *scouting

@@ -171,7 +171,8 @@ func (s *Shared) wake(address uint64, bits uint32, limit int32) (woken int64) {
 		var oldest *Thread
 		for i := range threads {
 			t := &threads[i]
-			if t.State == OnFutex && t.Futex == address && t.Bits&bits != 0 && (oldest == nil || t.Ticket < oldest.Ticket) {
+			matches := t.State == OnFutex && t.Futex == address && t.Bits&bits != 0
+			if matches && (oldest == nil || t.Ticket < oldest.Ticket) {
 				oldest = t
 			}
 		}

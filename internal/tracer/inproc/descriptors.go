@@ -167,10 +167,10 @@ func (s *Shared) receiveMessage(t *Thread, d *Descriptor, m *msghdr, flags uint6
 func (s *Shared) send(fd uint32, buffers []iovec, offset int64) int64 {
 	d, size := &s.Descriptors[fd], sizeOf(buffers)
 	end := uint64(s.LogUsed+writeHeader) + (size+7)&^7
-	if d.Can&Writable == 0 || size == 0 || size > uint64(d.Space) || end > logSize || d.Can&File != 0 && s.Now > s.Prompt {
+	if d.Can&Writable == 0 || size == 0 || size > uint64(d.Space) || end > logSize {
 		return unanswered
 	}
-	if d.Mirror != 0 && offset < 0 {
+	if d.Can&File != 0 && s.Now > s.Prompt || d.Mirror != 0 && offset < 0 {
 		return unanswered
 	}
 	header := addressOf(&s.Log[s.LogUsed])

@@ -12,13 +12,13 @@
 #define ARCH_SET_GS 0x1001
 #define ARCH_SET_FS 0x1002
 
-#define STACK_TOP (const_SharedAddress+Shared_stack+const_stackSize)
+#define STACK_TOP (const_SharedAddress+Shared_Stack+const_stackSize)
 
 #define EACH_XMM(op) \
 	op(X0, 0); op(X1, 1); op(X2, 2); op(X3, 3); op(X4, 4); op(X5, 5); op(X6, 6); op(X7, 7); \
 	op(X8, 8); op(X9, 9); op(X10, 10); op(X11, 11); op(X12, 12); op(X13, 13); op(X14, 14); op(X15, 15)
-#define SAVE_XMM(r, i) MOVUPS r, (Shared_xmm+16*i)(AX)
-#define LOAD_XMM(r, i) MOVUPS (Shared_xmm+16*i)(AX), r
+#define SAVE_XMM(r, i) MOVUPS r, (Shared_XMM+16*i)(AX)
+#define LOAD_XMM(r, i) MOVUPS (Shared_XMM+16*i)(AX), r
 
 // EACH_GENERAL leaves out R11, which points to the context.
 #define EACH_GENERAL(op) \
@@ -78,7 +78,7 @@ schedule:
 	// Compiled Go uses no vector state but the lower halves of these registers.
 	EACH_XMM(SAVE_XMM)
 	XORPS X15, X15
-	LEAQ  Shared_goroutine(AX), R14
+	LEAQ  Shared_Goroutine(AX), R14
 	MOVQ  $(STACK_TOP-64), SP       // the callee may spill its argument
 	MOVQ  $const_ScheduleAddress, BX
 	CALL  BX
@@ -158,14 +158,14 @@ switched:
 continue:
 	MOVQ  R13, R11
 	MOVQ  Context_IP(R11), AX
-	MOVQ  AX, Shared_jump(BX)
+	MOVQ  AX, Shared_Jump(BX)
 	PUSHQ Context_Flags(R11)
 	POPFQ
 	EACH_GENERAL(LOAD)
 	MOVQ  Context_R11(R11), R11
 
 	// The assembler has no syntax for a jump through an absolute address.
-	BYTE $0xff; BYTE $0x24; BYTE $0x25; LONG $(const_SharedAddress+Shared_jump)
+	BYTE $0xff; BYTE $0x24; BYTE $0x25; LONG $(const_SharedAddress+Shared_Jump)
 
 TEXT guestRealCall<>(SB), NOSPLIT|NOFRAME, $0-0
 	SYSCALL

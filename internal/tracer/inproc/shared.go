@@ -148,8 +148,8 @@ type Descriptor struct {
 	// Input and InputEnd delimit the unread bytes in [Shared.Inputs]. Taken counts those that have been read.
 	Input, InputEnd, Taken uint32
 	Space                  uint32
-	// Mirror, unless zero, is the real descriptor of the file's backing file, which the process may have mapped. A write
-	// goes there too.
+	// Mirror, unless zero, is the real descriptor of the file's backing file, which the process may have mapped. A
+	// write goes there too.
 	Mirror uint16
 	Can    Abilities
 	// Used is set once Position or Taken has changed, or the descriptor has been closed.
@@ -199,7 +199,8 @@ type Shared struct {
 
 	// Random is the state of the generator that picks threads. If it is 0, threads run in turn until they wait.
 	Random uint64
-	// StallOneIn, unless zero, is the average number of thread switches per stall. The process then stops with Stall set.
+	// StallOneIn, unless zero, is the average number of thread switches per stall. The process then stops with Stall
+	// set.
 	StallOneIn uint64
 	Stall      bool
 	// AllWaiters means that Threads holds every thread that waits for one of the process's private futexes.
@@ -224,11 +225,11 @@ type Shared struct {
 	VectorMask          uint32
 	// mirrored holds the arguments of a pwrite that the routines make after [Schedule], unless the descriptor is zero.
 	mirrored [4]uint64
-	jump     uint64
-	xmm      [16][2]uint64
-	// goroutine stands in for the runtime's g, so that every stack check passes.
-	goroutine [4]uint64
-	stack     [stackSize]byte
+	Jump     uint64
+	XMM      [16][2]uint64
+	// Goroutine stands in for the runtime's g, so that every stack check passes.
+	Goroutine [4]uint64
+	Stack     [stackSize]byte
 
 	// Direct marks the calls that must be made at their own SYSCALL instruction.
 	Direct [Calls]bool
