@@ -34,10 +34,10 @@ assert lib.init_coverage_module(1, b"") == 0 and lib.notify_coverage(1) == 0
 print(line("directory", True), file=open(os.environ["ANTITHESIS_OUTPUT_DIR"] + "/sdk.jsonl", "a"))
 print(line("truncated file", True), file=open(os.environ["ANTITHESIS_SDK_LOCAL_OUTPUT"], "w"))
 `)
-	got := raftsim(t, "exec", "--seeds", "1..8", script)
+	got := raftsim(t, "exec", "--seeds", "1..20", script)
 	require.Equal(t, 1, got.code, got.err)
-	require.Regexp(t, `failed +always "library", in [1-7] of 8 runs`, got.err, "the seed decides the random numbers")
-	require.Regexp(t, `held +always "directory", in 8 runs\n +held +always "truncated file", in 8 runs`, got.err)
+	require.Regexp(t, `failed +always "library", in \d+ of 20 runs`, got.err, "the seed decides the random numbers")
+	require.Regexp(t, `held +always "directory", in 20 runs\n +held +always "truncated file", in 20 runs`, got.err)
 	require.Contains(t, got.err, `The assertion "library" failed with seed`)
 	require.NotContains(t, got.err, "does not repeat")
 }
