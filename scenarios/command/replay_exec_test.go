@@ -16,6 +16,7 @@ func TestReplayExec(t *testing.T) {
 	nativetest.Go(t, "build", "-o", binary, "../subject/server/testdata/journal")
 	inFolder(t, map[string]string{
 		"server.yaml": "name: journal\ncommand: [" + binary + `, "-name={name}"]
+service: "db{id}"
 client: {http: {write: {url: "http://{ip}:7000/{key}?set={value}"}}}`,
 		"s.yaml": "name: s\nduration: 3s\nclients: {rate: 0/s}\n" +
 			"timeline: [{at: 1s, burst: 1}, {during: 2s..2500ms, crash: n2}]",
@@ -25,8 +26,9 @@ client: {http: {write: {url: "http://{ip}:7000/{key}?set={value}"}}}`,
 	}
 	const count = "all: echo {name} $(wc -l < log-7) | awk '{print}'"
 	require.Equal(t, "n1 0\nn2 0\nn3 0\n", raftsim(t, replay("--at", "900ms", "--exec", count)...).out)
-	got := raftsim(t, replay("--at", "2200ms", "--exec", count, "--exec", "n3: echo oops >&2; exit 7")...)
+	got := raftsim(t, replay("--at", "2200ms", "--exec", count, "--exec", "db3: echo oops >&2; exit 7")...)
 	require.Equal(t, "n1 1\nn3 1\n", got.out)
+	require.Regexp(t, `n3 at \S+ echo oops`, got.err, "a service names its node")
 	require.Contains(t, got.err, "oops\nthe command exited with code 7")
 	require.Equal(t, commands.ExitViolation, got.code)
 

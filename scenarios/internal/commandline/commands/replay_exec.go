@@ -91,12 +91,18 @@ func execAll(s Streams, r *scenarios.Run, requests []execRequest) error {
 	return nil
 }
 
-// execTargets returns the nodes that a name, leader or all stands for.
+// execTargets returns the nodes that a name, leader or all stands for. A node with one service also has its name.
 func execTargets(r *scenarios.Run, target string) ([]raft.NodeID, error) {
 	var nodes []raft.NodeID
 	for _, n := range r.Watch().Nodes() {
 		if target == n.ID.String() || target == "leader" && n.ID == r.Watch().Leader() ||
 			target == "all" && n.Up && !r.World().Paused(n.ID) {
+			nodes = append(nodes, n.ID)
+		}
+	}
+	cluster := r.Watch().Capabilities().Cluster
+	for _, n := range r.Watch().Nodes() {
+		if nodes == nil && cluster.Name(n.ID) == target && target != "leader" && target != "all" {
 			nodes = append(nodes, n.ID)
 		}
 	}
