@@ -34,11 +34,11 @@ func (c *Cluster) FitLatency(d time.Duration) time.Duration {
 	return d
 }
 
-// Name returns the names of a node's services, joined by "+", or "" if it has none.
+// Name returns the names of a node's services, joined by "+", or "" if it has none besides its own.
 func (c *Cluster) Name(id raft.NodeID) string {
 	var names []string
 	for _, s := range c.Services {
-		if s.Node == id {
+		if s.Node == id && s.Name != id.String() {
 			names = append(names, s.Name)
 		}
 	}
