@@ -37,6 +37,7 @@ func (k key) compare(other key) int {
 }
 
 func sorted(tallies map[key]*Tally) (list []Tally) {
+	// determinism: compare orders all keys
 	for _, k := range slices.SortedFunc(maps.Keys(tallies), key.compare) {
 		list = append(list, *tallies[k])
 	}
