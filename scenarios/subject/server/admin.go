@@ -112,7 +112,8 @@ func (n *node) runCommand(args []string, finished func(ok bool, code int, output
 		output  []byte
 		process *kernel.Process
 	)
-	collect := func(p []byte) { output = append(output, p[:min(len(p), maxCommandOutput-len(output))]...) }
+	// One more byte shows that the output was cut.
+	collect := func(p []byte) { output = append(output, p[:min(len(p), maxCommandOutput+1-len(output))]...) }
 	cancel := n.Kernel.After(commandTimeout, func() { process.Signal(int(syscall.SIGKILL)) })
 	process = n.start(kernel.Command{Args: args, Stdout: collect, Stderr: collect, Exited: func(exit kernel.Exit) {
 		cancel()
@@ -128,6 +129,10 @@ func (m *member) capture(step *serverfile.Step, vars serverfile.Vars, output []b
 	pattern, err := step.CapturePattern(vars)
 	if err != nil {
 		return err
+	}
+	// Replicas that differ only in the lost part would seem to agree.
+	if step.Command != nil && len(output) > maxCommandOutput && pattern.SubexpIndex(serverfile.DigestHash) >= 0 {
+		return fmt.Errorf("the output is longer than %d MiB; pipe it through sha256sum", maxCommandOutput>>20)
 	}
 	if m.captured == nil {
 		m.captured = serverfile.Vars{}

@@ -184,6 +184,11 @@ expect: [{liveness: core}]
 		}
 		t.Fatal("no generated scenario lost the journal")
 	})
+	t.Run("a digest is never taken from truncated output", func(t *testing.T) {
+		const digest = `digest: [{command: [/bin/sh, -c, "printf %1100000s {id}"], capture: '(?P<hash>.*)'}]`
+		_, err := server.Open(file(journalHead + digest))
+		require.ErrorContains(t, err, "the output is longer than 1 MiB")
+	})
 	t.Run("the start-up check tries each key", func(t *testing.T) {
 		for text, want := range map[string]string{
 			"actions: {a: [{command: [/bin/false]}]}":                          "the action a (line 11) fails on every node",
