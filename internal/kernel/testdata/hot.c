@@ -48,6 +48,9 @@ static void *keepState(void *argument) {
     REPEAT {
         pthread_sigmask(SIG_SETMASK, &mask, NULL);
         pthread_barrier_wait(&barrier);
+        // These calls share a redirected site with gettid, but only the real kernel and the tracer can execute them.
+        for (int j = 0; j < 4; j++) CHECK(syscall(SYS_madvise, 0, 0, MADV_NORMAL) == 0);
+        if (i % 10 == 0) CHECK(syscall(SYS_sigaltstack, NULL, &seen) == 0 && seen.ss_sp == stack.ss_sp);
         CHECK(sleepHolding(id + i) == id + i);
         CHECK(identity == id && syscall(SYS_gettid) == tid && _MM_GET_ROUNDING_MODE() == id << 13);
         pthread_sigmask(SIG_BLOCK, NULL, &mask);

@@ -22,6 +22,13 @@ func (t *Thread) context() *Context { return at[Context](t.Context) }
 // then sets Next and clears Stop, or until the kernel model is needed.
 func Schedule(s *Shared) {
 	t := s.current()
+	if c := t.context(); c.Call < Calls && s.Direct[c.Call] {
+		// This precedes every reason to stop or to switch, because the kernel model cannot execute most such calls.
+		c.IP -= 2
+		t.finish(int64(c.Call))
+		s.Stop, s.Next = false, t.Context
+		return
+	}
 	t.State, t.Changed = Calling, true
 	s.Stop = true
 	if s.Budget--; s.Budget < 0 {
@@ -177,11 +184,6 @@ func (s *Shared) execute(t *Thread) bool {
 	call := c.Call
 	if call >= Calls || s.CallCount >= MaxBudget {
 		return false
-	}
-	if s.Direct[call] {
-		c.IP -= 2
-		t.finish(int64(call))
-		return true
 	}
 	switch result := s.answer(t, c); result {
 	case unanswered:
