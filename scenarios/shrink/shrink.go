@@ -91,6 +91,7 @@ var ErrPasses = errors.New("the run passes, so there is nothing to shrink")
 // inconclusive runs and internal errors.
 func Shrink(f scenarios.File, seed uint64, o Options) (*Minimum, error) {
 	if o.Run.Subject.Capabilities().Has(capability.Costly) {
+		// determinism: the number of early runs changes no result
 		return shrinkWith(f, seed, o, newMemo(runtime.GOMAXPROCS(0)))
 	}
 	return shrinkWith(f, seed, o, nil)
