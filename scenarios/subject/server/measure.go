@@ -17,7 +17,7 @@ const (
 	minElectionSamples = 3
 	// measureLimit bounds each wait, in virtual time. Once a timeout has been seen, the bound follows from it, down to
 	// minMeasureLimit, which allows for the reconnection delays of RPC libraries.
-	measureLimit    = 30 * time.Second
+	measureLimit    = time.Minute
 	minMeasureLimit = 8 * time.Second
 	measurePoll     = 10 * time.Millisecond
 )
@@ -84,8 +84,8 @@ func (u *startup) measureHeartbeat() time.Duration {
 	return rounded(slices.Sorted(slices.Values(w.gaps))[len(w.gaps)/2])
 }
 
-// measureElections cuts followers off from the leader, one at a time, and returns how long each waited before it
-// campaigned.
+// measureElections cuts followers off from the leader, one at a time, and returns how long each candidate had
+// gone without hearing from it.
 func (u *startup) measureElections(count int, heartbeat time.Duration) []time.Duration {
 	var samples []time.Duration
 	w := &u.stopwatch
@@ -98,14 +98,17 @@ func (u *startup) measureElections(count int, heartbeat time.Duration) []time.Du
 		if follower == w.leader {
 			continue
 		}
-		cut, start := u.world.Cut(w.leader, follower), u.world.Now()
-		campaigned := u.await(func() bool { return w.campaigned[follower] > start })
+		// Another follower may campaign first, because a leader that sends in turn blocks on the cut link. And an
+		// election that was already decided may still replace the leader.
+		cut, start, leader := u.world.Cut(w.leader, follower), u.world.Now(), w.leader
+		changed := u.await(func() bool { return w.lastCampaign > start || w.leader != leader })
 		u.world.Undo(cut)
-		if !campaigned {
+		if !changed {
 			break
 		}
 		// A node that campaigns between two heartbeats was not waiting for this leader.
-		if silence := w.silence[follower]; silence > heartbeat {
+		candidate := slices.Index(w.campaigned[:], w.lastCampaign)
+		if silence := w.silence[candidate]; w.lastCampaign > start && silence > heartbeat {
 			samples = append(samples, silence)
 		}
 		attempts++

@@ -48,6 +48,11 @@ func TestWire(t *testing.T) {
 		require.InDelta(t, 600*time.Millisecond, under.Timing.ElectionMax, float64(120*time.Millisecond))
 		require.InDelta(t, 70*time.Millisecond, under.Timing.Heartbeat, float64(8*time.Millisecond))
 	})
+	t.Run("the timeouts are measured if one cut link silences the leader", func(t *testing.T) {
+		timing := open(t, file(electorFile), "-bug=blocking").Subject.Timing
+		require.InDelta(t, 300*time.Millisecond, timing.ElectionMin, float64(150*time.Millisecond))
+		require.Less(t, timing.ElectionMax, 800*time.Millisecond)
+	})
 	t.Run("messages give roles and name packets", func(t *testing.T) {
 		o, names := correct, map[string]bool{}
 		o.Each = func(_ *scenarios.Run, e *sim.Event) {

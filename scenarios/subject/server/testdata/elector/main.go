@@ -39,6 +39,7 @@ type elector struct {
 	self     string
 	peers    []string
 	votes    int
+	inFlight int
 	leads    bool
 	garbles  bool // after a restart, replies claim a compression that the peers ignore
 	deadline time.Time
@@ -87,7 +88,9 @@ func (e *elector) run() {
 		case time.Now().Before(e.deadline):
 		case e.leads:
 			e.deadline = time.Now().Add(heartbeat)
-			e.broadcast("append_entries", message{Term: e.Term, LeaderID: e.self})
+			if e.inFlight == 0 || *bug != "blocking" {
+				e.broadcast("append_entries", message{Term: e.Term, LeaderID: e.self})
+			}
 		default:
 			e.Term, e.Vote, e.votes = e.Term+1, e.self, 1
 			e.save()
@@ -105,8 +108,17 @@ func (e *elector) broadcast(rpc string, request message) {
 	if *bug == "impatient" {
 		client.Timeout = 35 * time.Millisecond
 	}
+	if *bug == "blocking" {
+		client.Timeout = 3 * election
+	}
+	e.inFlight += len(e.peers)
 	for _, peer := range e.peers {
 		go func() {
+			defer func() {
+				e.mu.Lock()
+				defer e.mu.Unlock()
+				e.inFlight--
+			}()
 			response, err := client.Post("http://"+peer+"/"+rpc, "application/json", bytes.NewReader(body))
 			if err != nil {
 				return
