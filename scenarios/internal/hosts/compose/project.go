@@ -160,7 +160,7 @@ func (p *Project) load(ctx context.Context) (err error) {
 		o.SkipResolveEnvironment, o.SkipResolveLabels = true, true // a skipped service may lack its files
 	})
 	if err != nil {
-		return p.loadError(err)
+		return cmp.Or(p.unknownKeys(), p.loadError(err))
 	}
 	if err := p.selectServices(); err != nil {
 		return err
