@@ -163,8 +163,23 @@ func (c *campaign) reached() string {
 // text returns the progress line.
 func (c *campaign) text() string {
 	rate := float64(c.runs-c.before.Runs) / max(c.f.now().Sub(c.begun).Seconds(), 1e-9)
-	return fmt.Sprintf("fuzz %s: %s, %s%s, %.0f runs/s",
-		c.f.strategy, Count(c.runs, "run"), Count(c.newFailures, "failure"), c.reached(), rate)
+	return fmt.Sprintf("fuzz %s: %s, %s%s%s",
+		c.f.strategy, Count(c.runs, "run"), Count(c.newFailures, "failure"), c.reached(), rateClause(rate))
+}
+
+// rateClause formats runs per second in a unit in which they do not round to zero. It is empty before the first run.
+func rateClause(rate float64) string {
+	switch {
+	case rate == 0:
+		return ""
+	case rate >= 10:
+		return fmt.Sprintf(", %.0f runs/s", rate)
+	case rate >= 1:
+		return fmt.Sprintf(", %.1f runs/s", rate)
+	case rate*60 >= 1:
+		return fmt.Sprintf(", %.1f runs/min", rate*60)
+	}
+	return fmt.Sprintf(", %.1f runs/h", rate*3600)
 }
 
 // end closes the results file and prints the report. Only an interrupt cancels ctx: a campaign that reaches --time
