@@ -34,7 +34,13 @@ func (f File) orCase(under *subject.Subject) File {
 // checkHappened records in a passing run of a case whether the case took place.
 func checkHappened(r *Result, sc *script.Scenario, under *subject.Subject) {
 	c := cases.Of(sc)
-	if c == nil || r.Verdict != Pass || r.Property != "" {
+	if c == nil {
+		return
+	}
+	// A case aims its bursts at an isolated leader, which cannot answer. The evidence shows whether they had an effect.
+	r.Omissions = slices.DeleteFunc(r.Omissions, func(n omission.Note) bool { return n.Reason == omission.Unanswered })
+	r.NotExercised = omission.Lines(r.Omissions)
+	if r.Verdict != Pass || r.Property != "" {
 		return
 	}
 	e := &cases.Evidence{

@@ -1,6 +1,7 @@
 package scenarios
 
 import (
+	"cmp"
 	"embed"
 	"errors"
 	"fmt"
@@ -150,6 +151,9 @@ func load(under *subject.Subject, name string) (File, error) {
 	}
 	if err == nil {
 		f, err := parseFor(under, name, source)
+		if err != nil {
+			err = cmp.Or(otherFormat(name, source), err)
+		}
 		f.own = err == nil && f.writtenByUser()
 		return f, err
 	}

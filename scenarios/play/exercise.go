@@ -125,7 +125,7 @@ func (e *entry) lack(quiet bool) string {
 	case quiet:
 		return ""
 	case e.burst != nil && e.burst.Answered == 0:
-		return "none of its requests was answered"
+		return omission.Unanswered
 	}
 	if _, ok := e.Action.(script.Partition); ok && e.Trigger.Ends() && e.phase == done && e.acknowledged == 0 {
 		return "no write was acknowledged during the partition"

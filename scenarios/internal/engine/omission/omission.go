@@ -11,6 +11,9 @@ const (
 	Recovery = "recovery"
 )
 
+// Unanswered is the reason for a burst that got no reply.
+const Unanswered = "none of its requests was answered"
+
 // Note is one thing that a run did not exercise.
 type Note struct {
 	// Line is the line of the timeline entry, if any. Round counts its repetitions from 0.
