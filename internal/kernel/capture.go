@@ -14,24 +14,24 @@ import (
 // capture is the file whose writes are copied to Go code.
 type capture struct {
 	path string
-	open func() io.WriteCloser
+	open func(Job) io.WriteCloser
 	env  []string
 }
 
 // Capture creates a file in a new directory in memory. Each time a guest opens the file for writing, it calls open,
 // and copies that descriptor's writes to the result, so truncating or recreating the file loses nothing. An error of
 // the writer stops the host. The writer must not call into the host. env holds NAME=value pairs that tell programs
-// about the file; they override those of every [Command].
-func (h *Host) Capture(name string, env []string, open func() io.WriteCloser) {
+// about the file; they override those of every [Command]. open receives the guest's [Job], which may be nil.
+func (h *Host) Capture(name string, env []string, open func(Job) io.WriteCloser) {
 	h.capture = capture{name, open, env}
 	h.fs.Attach(path.Dir(name), h.fs.NewInode(vfs.Memory, vfs.TypeDir|0o777))
 	h.fs.Attach(name, h.fs.NewInode(vfs.Memory, vfs.TypeRegular|0o666))
 }
 
-func (h *Host) startCapture(f *openFile, flags int) {
+func (h *Host) startCapture(f *openFile, flags int, job Job) {
 	c := &h.capture
 	if c.open != nil && flags&unix.O_ACCMODE != 0 && f.inode.Volume == vfs.Memory && f.inode.Path() == c.path {
-		f.capture = c.open()
+		f.capture = c.open(job)
 	}
 }
 

@@ -39,7 +39,7 @@ func (h *Host) Start(c Command) (*Process, error) {
 		return nil, cmp.Or(h.err, os.ErrClosed)
 	}
 	defer h.enter()()
-	p := h.newProcess(inherited{host: h, cwd: h.fs.Root, umask: 0o022, limits: defaultLimits()})
+	p := h.newProcess(inherited{host: h, job: c.Job, cwd: h.fs.Root, umask: 0o022, limits: defaultLimits()})
 	p.pgid, p.sid, p.ancestor, p.exited = p.pid, p.pid, p.pid, c.Exited
 	env, err := p.prepare(&c)
 	if err != nil {

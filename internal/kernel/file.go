@@ -103,7 +103,7 @@ func (t *thread) openInode(n *vfs.Inode, flags int) int64 {
 			f.closeEvent = unix.IN_CLOSE_WRITE
 		}
 		t.host.reportUse(n, unix.IN_OPEN)
-		t.host.startCapture(f, flags)
+		t.host.startCapture(f, flags, t.job)
 	}
 	return t.allocate(0, t.host.describeAt(n, f, flags), flags)
 }

@@ -166,6 +166,15 @@ type Command struct {
 	Stdout, Stderr func(p []byte)
 	// Exited, if set, is called when the process ends, unless [Host.Kill] or [Host.Close] ended it.
 	Exited func(Exit)
+	// Job, if set, stands for the process and its descendants in [Host.Capture].
+	Job Job
+}
+
+// Job is the caller's view of a command that it has started.
+type Job interface {
+	Name() string
+	// Output returns the last lines that the command has printed.
+	Output() string
 }
 
 // Exit describes how a process ended.

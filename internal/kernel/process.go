@@ -22,6 +22,7 @@ type inherited struct {
 	host       *Host
 	pgid, sid  int
 	ancestor   int // the process that [Host.Start] started
+	job        Job
 	cwd        *vfs.Inode
 	umask      uint32
 	limits     [16]unix.Rlimit

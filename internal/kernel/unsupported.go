@@ -36,7 +36,7 @@ type Host struct{}
 func (*Host) Start(Command) (*Process, error) { return nil, ErrUnavailable }
 
 // Capture copies the writes to a file to Go code.
-func (*Host) Capture(string, []string, func() io.WriteCloser) {}
+func (*Host) Capture(string, []string, func(Job) io.WriteCloser) {}
 
 // Mirror shows a directory of another host's drive.
 func (*Host) Mirror(string, vfs.Source) {}

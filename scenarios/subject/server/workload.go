@@ -36,7 +36,7 @@ func (c commandHosts) Start(command *template.Command, exited func(template.Exit
 	if h == nil || !h.up() || !c.cluster.record(h.spec).started {
 		return nil
 	}
-	p := &commandProcess{host: h}
+	p := &commandProcess{host: h, name: command.Name}
 	line := func(line string) {
 		p.output.Add(line)
 		h.Log(command.Name + ": " + line)
@@ -48,7 +48,7 @@ func (c commandHosts) Start(command *template.Command, exited func(template.Exit
 	}
 	p.process = h.start(kernel.Command{
 		Args: command.Args, Env: []string{"RAFTSIM_NODES=" + strings.Join(members, ",")},
-		Stdout: stdout.Add, Stderr: stderr.Add,
+		Stdout: stdout.Add, Stderr: stderr.Add, Job: p,
 		Exited: func(exit kernel.Exit) {
 			stdout.Flush()
 			stderr.Flush()
@@ -71,14 +71,16 @@ func (c commandHosts) Start(command *template.Command, exited func(template.Exit
 	return p
 }
 
-// commandProcess implements [template.Process].
+// commandProcess implements [template.Process] and [kernel.Job].
 type commandProcess struct {
 	host          *host
+	name          string
 	process       *kernel.Process
 	output        native.Tail
 	ended, killed bool
 }
 
+func (p *commandProcess) Name() string   { return p.name }
 func (p *commandProcess) Lost() bool     { return !p.ended && !p.host.up() }
 func (p *commandProcess) Output() string { return p.output.String() }
 

@@ -112,6 +112,21 @@ expect: [{always: safety}, {history: linearizable}]
 		expected := kit.Play(t, strings.Replace(calmRun, "always: safety", `violates: "assertion/one: #1"`, 1), o)
 		require.Equal(t, scenarios.Pass, expected.Verdict, expected.Line())
 	})
+	t.Run("an explanation shows the command that failed an assertion", func(t *testing.T) {
+		o := with(t, storeHead+withWorkload, map[string]string{
+			"anytime_a":          "while sleep 0.3; do echo bystander; (( ++n < 5 )) || break; done",
+			"singleton_driver_a": "sleep 1; echo took job 7; (always once false); echo later",
+		})
+		file := kit.Parse(t, calmRun)
+		r := file.Run(1, o)
+		kit.RequireViolation(t, r, script.Assertion, `always "once" is false on workload in singleton_driver_a`)
+		x := file.Again(&r, o).Explain()
+		require.Contains(t, x.Text(), "on workload in singleton_driver_a")
+		require.Contains(t, x.Text(), "last output of the command:\n  took job 7\n")
+		require.Contains(t, x.Text(), "--log")
+		require.NotContains(t, x.Text(), "later")
+		require.NotContains(t, x.Text(), "bystander")
+	})
 	t.Run("an eventually command kills the drivers and their children", func(t *testing.T) {
 		o := with(t, storeHead+withWorkload, map[string]string{
 			"parallel_driver_a": "(while sleep 0.5; do echo >> ticks; done) & wait",

@@ -89,6 +89,9 @@ type Context struct {
 	WaitingAt time.Duration
 	// Repeats lists the events that recurred while the cluster was stuck.
 	Repeats []string
+
+	// output holds the last lines that a workload command printed before its assertion failed.
+	output []string
 }
 
 // Section is a titled list of sentences.
@@ -100,6 +103,7 @@ type Section struct {
 // Sections returns the lists that are not empty, in reading order.
 func (c *Context) Sections() []Section {
 	return slices.DeleteFunc([]Section{
+		{"last output of the command", c.output},
 		{"state at " + words.Duration(c.WaitingAt), c.Waiting},
 		{"what repeats", c.Repeats},
 		{"lost in power failures", c.Lost},
@@ -175,6 +179,8 @@ func Explain(r *recording.Run, v *Violation) Explanation {
 		x.Rule, x.StaleRead = cmp.Or(x.Rule, f.lostWrite(v)), f.staleRead(v)
 	case v.Property == script.API:
 		end = f.apiViolation(v)
+	case v.Property == script.Assertion:
+		end = f.assertion(v, &x)
 	case slices.Contains(lasting, v.Property):
 		end = f.expectation(v, &x)
 	default:

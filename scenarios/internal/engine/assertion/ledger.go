@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"strings"
 
 	"raftsim/internal/failure"
 	"raftsim/raft"
@@ -27,6 +28,15 @@ type Origin struct {
 	// Host is its name, or "" if there is only one. Node is [raft.None] if it belongs to no node.
 	Host string
 	Node raft.NodeID
+	// Command is the workload command to which the program belongs, or nil.
+	Command Job
+}
+
+// Job is a running workload command.
+type Job interface {
+	Name() string
+	// Output returns the last lines that the command has printed.
+	Output() string
 }
 
 // Event is the evaluation of an assertion.
@@ -45,6 +55,9 @@ func (e *Event) String() string {
 	if e.Host != "" {
 		text += " on " + e.Host
 	}
+	if e.Command != nil {
+		text += " in " + e.Command.Name()
+	}
 	if e.Location != "" {
 		text += " at " + e.Location
 	}
@@ -58,10 +71,28 @@ func (e *Event) String() string {
 	return text
 }
 
-// Failure describes an evaluation that has failed. Its code is the assertion's message.
+// Failure describes an evaluation that has failed. Its code is the assertion's message. OtherText is the output of
+// its command so far, so call it within the event of the evaluation.
 func (e *Event) Failure() (*failure.Kind, failure.Fields) {
 	kind := &failure.Kind{Check: script.Assertion, Code: e.Message, Detail: "{text}"}
-	return kind, failure.Fields{Node: e.Node, Name: string(e.Type), Text: e.String()}
+	fields := failure.Fields{Node: e.Node, Name: string(e.Type), Text: e.String()}
+	if e.Command != nil {
+		fields.OtherText = excerpt(e.Command.Output())
+	}
+	return kind, fields
+}
+
+// excerpt shortens a command's output, because a result keeps it for every failed assertion.
+func excerpt(output string) string {
+	const maxLines, maxWidth = 10, 200
+	lines := strings.Split(output, "\n")
+	lines = lines[max(0, len(lines)-maxLines):]
+	for i, line := range lines {
+		if short := fmt.Sprintf("%.*s", maxWidth, line); len(short) < len(line) {
+			lines[i] = short + "…"
+		}
+	}
+	return strings.Join(lines, "\n")
 }
 
 // Ledger collects the assertions of all programs in one run. The zero value is empty.

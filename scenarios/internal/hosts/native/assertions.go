@@ -34,8 +34,8 @@ func bootReporting(
 		return nil, err
 	}
 	variables := []string{"ANTITHESIS_OUTPUT_DIR=" + assertionDir, "ANTITHESIS_SDK_LOCAL_OUTPUT=" + assertionFile}
-	host.Capture(assertionFile, variables, func() io.WriteCloser {
-		return assertionStream{l.Open(assertion.Origin{Host: c.Name, Node: node}), warn}
+	host.Capture(assertionFile, variables, func(job kernel.Job) io.WriteCloser {
+		return assertionStream{l.Open(assertion.Origin{Host: c.Name, Node: node, Command: job}), warn}
 	})
 	return host, nil
 }
