@@ -14,6 +14,10 @@ import (
 // only [Host.Yield] and [Host.After].
 func (h *Host) WatchFiles(report func(FileEvent)) { h.fileWatcher = report }
 
+// watched reports whether the caller may yield after a write to a file or a console. A process must then stop at each
+// such write, or it would make further calls first.
+func (h *Host) watched() bool { return h.fileWatcher != nil }
+
 // Yield returns control to the event loop before any guest's next system call. The host loses at most a quantum.
 func (h *Host) Yield() {
 	defer h.enter()()

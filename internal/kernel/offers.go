@@ -43,7 +43,7 @@ func (p *process) publishDescriptors(s *inproc.Shared) {
 				offer.Can = inproc.IdleEpoll
 			}
 		case *console:
-			if slot.writable() {
+			if slot.writable() && !h.watched() {
 				offer.Can, offer.Space = inproc.Writable, math.MaxUint32
 			}
 		case *openFile:
@@ -93,6 +93,7 @@ func (p *process) offerFile(s *inproc.Shared, offer *inproc.Descriptor, f *openF
 		if n == p.host.machine.window {
 			offer.Can |= inproc.Windowed
 		}
+	case p.host.watched():
 	case d.writable() && !n.Full() && f.position < vfs.Capacity && n.Size() < vfs.Capacity &&
 		p.limits[unix.RLIMIT_FSIZE].Cur == unix.RLIM_INFINITY: // a write is certain to succeed
 		if backing, shared := n.Backed(); backing != nil { // a mapping must show the write at once
