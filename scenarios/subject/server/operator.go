@@ -2,6 +2,7 @@ package server
 
 import (
 	"crypto/sha256"
+	"errors"
 	"fmt"
 	"os"
 	"path"
@@ -98,6 +99,10 @@ func (n *node) Digest(done func(operator.Digest, error)) {
 			}
 		}
 		digest.Hash = strings.Join(strings.Fields(digest.Hash), " ")
+		if digest.Hash == "" && err == nil { // empty hashes would agree, whatever the data
+			err = errors.New("the captured hash is empty; make the group (?P<hash>...) match a hash of the node's " +
+				"data, and pipe data that may be empty through sha256sum")
+		}
 		if len(digest.Hash) > maxHashLength {
 			digest.Hash = fmt.Sprintf("sha256:%.8x", sha256.Sum256([]byte(digest.Hash)))
 		}

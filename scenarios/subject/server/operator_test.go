@@ -189,6 +189,12 @@ expect: [{liveness: core}]
 		_, err := server.Open(file(journalHead + digest))
 		require.ErrorContains(t, err, "the output is longer than 1 MiB")
 	})
+	t.Run("an empty hash is an error", func(t *testing.T) {
+		for _, pattern := range []string{`(?P<hash>\d*)`, `(?P<hash>\s+)`, `(?P<hash>\d)?`} {
+			_, err := server.Open(file(journalHead + "digest: [{command: [/bin/echo], capture: '" + pattern + "'}]"))
+			require.ErrorContains(t, err, "the digest (line 11) fails on n1: the captured hash is empty; make", pattern)
+		}
+	})
 	t.Run("the start-up check tries each key", func(t *testing.T) {
 		for text, want := range map[string]string{
 			"actions: {a: [{command: [/bin/false]}]}":                          "the action a (line 11) fails on every node",
