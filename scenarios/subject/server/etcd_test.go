@@ -33,6 +33,7 @@ func TestEtcdAPI(t *testing.T) {
 	r := kit.Play(t, everydayUse, o)
 	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
 	require.Subset(t, r.Checked, []string{script.API, script.ReplicasAgree})
+	require.NotContains(t, r.Exemptions, "api-after-broken-revision")
 	require.Equal(t, r.Fingerprint, kit.Play(t, everydayUse, o).Fingerprint)
 
 	const short = "duration: 2s\ncluster: {nodes: 3, election_timeout: 500ms..1s}\nclients: "
@@ -72,6 +73,9 @@ func TestEtcdBugs(t *testing.T) {
 				r := f.Run(seed, o)
 				for _, one := range r.Split() {
 					codes = slices.DeleteFunc(codes, func(code string) bool { return code == one.Code })
+					if one.Code == "revisions-diverge" {
+						require.Contains(t, r.Exemptions, "api-after-broken-revision")
+					}
 				}
 			}
 		})

@@ -155,6 +155,9 @@ func (l *Load) Check() workload.APIResult {
 	if checked.Skipped > 0 {
 		result.Exemptions = append(result.Exemptions, "unseen-revisions")
 	}
+	if checked.Truncated {
+		result.Exemptions = append(result.Exemptions, "api-after-broken-revision")
+	}
 	if l.has(backlog) && l.backlog.completed == 0 {
 		result.Untried = append(result.Untried, fmt.Sprintf("no member missed a %s of %d entries", backlog,
 			backlogEntries))

@@ -21,6 +21,8 @@ type Result struct {
 	Violations []Violation
 	// Verified counts the responses that were compared with the model, and Skipped those that depend on unknown keys.
 	Verified, Skipped int
+	// Truncated is set if a broken revision has left the rest of the history unchecked.
+	Truncated bool
 }
 
 // checker holds the state of one pass over a history.
@@ -44,6 +46,7 @@ func Run(h *History) Result {
 	if broken != nil {
 		r := Run(h.until(c.log.intactUntil(broken)))
 		r.add(broken.Violation)
+		r.Truncated = true
 		return r
 	}
 	c.checkRealTime()
