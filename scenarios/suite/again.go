@@ -11,13 +11,15 @@ import (
 	"testing"
 
 	"raftsim/scenarios"
+	"raftsim/scenarios/internal/engine/capability"
+	"raftsim/scenarios/subject"
 )
 
-// again are the commands that play a run again and shrink it: those of the module's program for its subject, where there is one; otherwise
-// that of go test.
-func again(t *testing.T, r *scenarios.Result) string {
+// again returns the commands that replay and shrink a run with the module's program. It returns a go test command if
+// there is no such program, or if the subject is a server, which that program would not run without further flags.
+func again(t *testing.T, r *scenarios.Result, under *subject.Subject) string {
 	root, program := programHere()
-	if program == "" {
+	if program == "" || under.Capabilities().Has(capability.Costly) {
 		return "  again: " + testAgain(t.Name(), r.Seed)
 	}
 	at := *r

@@ -71,7 +71,7 @@ func FuzzSchedules(f *testing.F, kind string, o scenarios.Options) {
 		if !*unguided { // only corpus entries and suspected failures get here, so repeat them all
 			batch.Repeat(t.Context(), file, &r)
 		}
-		if failed(&r) {
+		if failed(known, &r) {
 			batch.Add(r)
 			batch.Report(t.Logf, func(r *scenarios.Result, text string) {
 				report(t, file, r, o)
@@ -105,9 +105,10 @@ var schedulesToBeginWith = map[string][]string{
 	},
 }
 
-// failed says that a run is one that a fuzz test reports.
-func failed(r *scenarios.Result) bool {
-	return r.Verdict != scenarios.Pass && r.Verdict != scenarios.Inconclusive
+// failed reports whether a fuzz test reports a run. It ignores a run whose decisive failure is inconclusive.
+func failed(known *triage.Known, r *scenarios.Result) bool {
+	decisive, _ := known.Decisive(r)
+	return decisive.Verdict != scenarios.Pass && decisive.Verdict != scenarios.Inconclusive
 }
 
 // doNotMinimize has go test keep inputs as they are, unless it was told for how long to minimize them. It spends up to a minute on making

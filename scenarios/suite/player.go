@@ -49,8 +49,8 @@ func servePlayer(ctx context.Context, kind string, o scenarios.Options, known *t
 		r := file.Run(1, o)
 		sampler.Verify(ctx, runs, file, &r)
 		runs++
-		decisive, accepted := known.Decisive(&r)
-		a := answer{Failed: failed(&decisive) && !accepted}
+		_, accepted := known.Decisive(&r)
+		a := answer{Failed: failed(known, &r) && !accepted}
 		a.State, a.Shown = novelty.End(r.Events)
 		return a, nil
 	})

@@ -40,7 +40,8 @@ const (
 // played with 20 of their seeds and yours with all, or with those of the flag -raftsim.seeds; with -short it is 3 of either. A nil subject is
 // the Raft that ships.
 //
-// A real server runs only the five cases, with 3 seeds each. A case that took place in no run is skipped.
+// A real server runs only the five cases, with 3 seeds each. A case that took place in no run is skipped, and the
+// test fails if all cases are.
 func Run(t *testing.T, under *subject.Subject, folders ...string) {
 	t.Helper()
 	if err := under.Check(); err != nil {
@@ -55,9 +56,11 @@ func Run(t *testing.T, under *subject.Subject, folders ...string) {
 		t.Fatal(err)
 	}
 	known := loadKnown(t)
+	onlyCases := under.Capabilities().Has(capability.Costly)
+	started, skipped := 0, 0 // -run may leave subtests out
 	for _, f := range files {
 		name := f.Short()
-		if under.Capabilities().Has(capability.Costly) {
+		if onlyCases {
 			c := cases.Replacing(name)
 			if c == nil {
 				continue
@@ -67,7 +70,18 @@ func Run(t *testing.T, under *subject.Subject, folders ...string) {
 			}
 		}
 		count := cmp.Or(f.SeedsFor(under).Len(), usualSeeds)
-		t.Run(name, func(t *testing.T) { play(t, f, under, known, seedsOf(f, asked, count)) })
+		t.Run(name, func(t *testing.T) {
+			started++
+			defer func() {
+				if t.Skipped() {
+					skipped++
+				}
+			}()
+			play(t, f, under, known, seedsOf(f, asked, count))
+		})
+	}
+	if onlyCases && started > 0 && skipped == started {
+		t.Error("inconclusive: no case was tested; go test -v shows the reason for each")
 	}
 	own, err := owned(folders)
 	if err != nil {
@@ -190,7 +204,7 @@ func play(t *testing.T, f scenarios.File, under *subject.Subject, known *triage.
 func report(t *testing.T, f scenarios.File, r *scenarios.Result, o scenarios.Options) {
 	t.Helper()
 	o.Failure = r.Selector
-	text := r.Line() + "\n" + again(t, r)
+	text := r.Line() + "\n" + again(t, r, o.Subject)
 	if r.Property == judge.Determinism { // another run would not show the same events
 		t.Error(text)
 		return

@@ -10,10 +10,16 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"raftsim/internal/failure"
 	"raftsim/raft"
 	"raftsim/raft/replica"
+	"raftsim/scenarios"
+	"raftsim/scenarios/internal/engine/capability"
 	"raftsim/scenarios/internal/engine/worker"
+	"raftsim/scenarios/judge"
+	"raftsim/scenarios/script"
 	"raftsim/scenarios/subject"
+	"raftsim/sim"
 )
 
 // example makes this test binary run a suite, as the test of somebody else would, and says of what.
@@ -28,6 +34,20 @@ func examples() *subject.Subject {
 		s.Boot = func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
 			p, err := replica.New(o)(id, env)
 			return impatient{p}, err
+		}
+	}
+	switch os.Getenv(example) {
+	case "opaque":
+		s.Declared = &capability.Set{Have: capability.Costly}
+		s.Boot = func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+			p, err := replica.New(o)(id, env)
+			return struct{ replica.Process }{p}, err
+		}
+	case "asserting":
+		s.Boot = func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+			kind := &failure.Kind{Check: script.Assertion, Code: id.String(), Detail: "{node} has booted"}
+			env.(interface{ World() *sim.World }).World().Report(kind, failure.Fields{Node: id})
+			return replica.New(o)(id, env)
 		}
 	}
 	return s
@@ -174,4 +194,46 @@ func TestAPlayerThatDoesNotCome(t *testing.T) {
 	p := newPlayer("TestOnlyProgram")
 	_, err := p.play([]byte{1})
 	require.ErrorIs(t, err, worker.ErrNotServing)
+}
+
+func TestSuiteFailsIfNoCaseWasTested(t *testing.T) {
+	out, err := inTest(t, "opaque", nil, "-test.run=TestExample", "-test.v", "-raftsim.seeds=1")
+	require.Error(t, err, out)
+	require.Equal(t, 5, strings.Count(out, "--- SKIP: TestExample/"), out)
+	require.Contains(t, out, "no case was tested")
+
+	out, err = inTest(t, "opaque", map[string]string{Folder + "/mine.yaml": own}, "-test.run=TestExample/testdata")
+	require.NoError(t, err, out)
+}
+
+func TestEveryFailureOfARunIsReported(t *testing.T) {
+	files := map[string]string{
+		Folder + "/mine.yaml": own + "cluster: {nodes: 3}\n", "testdata/known.yaml": "- {check: assertion, code: n1}\n",
+	}
+	for _, test := range []string{"TestExample/testdata", "FuzzExample/seed#0"} {
+		out, err := inTest(t, "asserting", files, "-test.run="+test)
+		require.Error(t, err, out)
+		require.Contains(t, out, "known (testdata/known.yaml:1)")
+		require.Contains(t, out, "assertion: n2 has booted")
+		require.Contains(t, out, "assertion: n3 has booted")
+		require.Contains(t, out, "possibly the cause: assertion/n1, assertion/n2")
+		require.NotContains(t, out, "assertion: n1 has booted")
+	}
+}
+
+func TestFuzzReportsAViolationAfterAnInconclusiveCheck(t *testing.T) {
+	r := scenarios.Result{Verdict: scenarios.Inconclusive, Property: script.Linearizability}
+	require.False(t, failed(nil, &r))
+	r.Others = []judge.Failure{{Verdict: scenarios.Violation, Property: script.ReplicasAgree}}
+	require.True(t, failed(nil, &r))
+}
+
+func TestServerFailureIsRepeatedWithGoTest(t *testing.T) {
+	find := programHere
+	t.Cleanup(func() { programHere = find })
+	programHere = func() (root, program string) { return ".", "go run ./cmd/mysim" }
+	r := &scenarios.Result{File: "cases/election", Seed: 2}
+	require.Contains(t, again(t, r, nil), "go run ./cmd/mysim replay cases/election")
+	server := &subject.Subject{Declared: &capability.Set{Have: capability.Costly}}
+	require.Contains(t, again(t, r, server), "again: go test -run ")
 }

@@ -44,6 +44,13 @@ func (r *row) untested() string {
 	return ""
 }
 
+// noCaseTested reports whether the table has cases, and none of them took place.
+func (t *Table) noCaseTested() bool {
+	isCase := func(r *row) bool { return r.basic != nil }
+	tested := func(r *row) bool { return isCase(r) && r.untested() == "" }
+	return slices.ContainsFunc(t.rows, isCase) && !slices.ContainsFunc(t.rows, tested)
+}
+
 // outcome returns the verdict of a case's row, its color and a clause that backs it.
 func (r *row) outcome() (verdict, color, text string) {
 	c := r.basic

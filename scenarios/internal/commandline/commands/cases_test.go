@@ -1,12 +1,14 @@
 package commands
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
 	"raftsim/raft"
 	"raftsim/raft/replica"
+	"raftsim/scenarios/internal/engine/capability"
 	"raftsim/scenarios/subject"
 	"raftsim/sim"
 )
@@ -38,4 +40,18 @@ func TestFailedCaseSaysWhatToTryNext(t *testing.T) {
 	require.Equal(t, ExitViolation, got.code)
 	require.Regexp(t, `  election +pass .*\n  leader failure +FAIL  1 of 1 run: no-panic/panic\n`, got.out)
 	require.Contains(t, got.out, "see what happened: go run ./cmd/mysim replay cases/leader-failure --seed 1 --open\n")
+}
+
+func TestRunThatTestsNoCaseIsInconclusive(t *testing.T) {
+	inFolder(t, nil)
+	silent := opaque()
+	silent.Declared = &capability.Set{Have: capability.Costly} // a server without a client
+	got := mysim(t, silent, "run", "--junit", "r.xml")
+	require.Equal(t, 5, strings.Count(got.out, "  not tested  "), got.out+got.err)
+	require.Equal(t, ExitInconclusive, got.code, got.out+got.err)
+	require.Contains(t, got.out, "inconclusive: no case was tested\n")
+	require.Equal(t, 1, readJUnit(t, "r.xml").Errors)
+
+	got = raftsim(t, "run", "cases/log-inconsistency", "--seed", "1", "--skip-faults", "partition", "--json")
+	require.Equal(t, ExitInconclusive, got.code, got.out+got.err)
 }

@@ -218,6 +218,10 @@ func run(ctx context.Context, s Streams, paths []string, f runFlags) error {
 	t.PrintUntold(out)
 	sum.Unreached = t.excuseUnreached(out, sum.Unreached)
 	printOutcome(out, p.took(interrupted), t.virtual(), t.outcomes(), sum.Interrupted)
+	untested := t.noCaseTested() && CodeFor(sum.Verdicts) == ExitPass
+	if untested {
+		out.Printf("inconclusive: no case was tested\n")
+	}
 	if f.coverage {
 		printCoverage(out, &sum)
 	} else if sum.Runs > 0 {
@@ -231,10 +235,12 @@ func run(ctx context.Context, s Streams, paths []string, f runFlags) error {
 		suite.addSkipped(skipped)
 		if interrupted {
 			suite.addUnfinished(p.took(true))
+		} else if untested {
+			suite.addUnfinished("no case was tested")
 		}
 		unwritten = errors.Join(unwritten, suite.write(f.junit.Value))
 	}
-	return cmp.Or(unwritten, conclude(out, sum, interrupted))
+	return cmp.Or(unwritten, conclude(out, sum, interrupted || untested))
 }
 
 // indented sets a text of several lines in by two blanks.
@@ -242,11 +248,11 @@ func indented(text string) string {
 	return "  " + strings.ReplaceAll(strings.TrimRight(text, "\n"), "\n", "\n  ")
 }
 
-// conclude says what there is to say about the sweep as a whole, and picks the exit code. A sweep that was
-// interrupted has not passed: whatever it found counts, and when that is nothing it is inconclusive.
-func conclude(s Streams, sum scenarios.Summary, interrupted bool) error {
+// conclude reports unreached states and picks the exit code. An incomplete sweep, which was interrupted or tested none
+// of its cases, cannot pass: without a failure, it is inconclusive.
+func conclude(s Streams, sum scenarios.Summary, incomplete bool) error {
 	code := CodeFor(sum.Verdicts)
-	if interrupted && code == ExitPass {
+	if incomplete && code == ExitPass {
 		code = ExitInconclusive
 	}
 	for _, u := range sum.Unreached {
