@@ -94,7 +94,7 @@ func (f File) Run(seed uint64, o Options) Result {
 		reuse(memory, &res)
 	}
 	if f.own {
-		requireChecks(&res)
+		requireChecks(&res, o)
 	}
 	if f.basic != nil {
 		checkHappened(&res, f.For(o.Subject, seed), o.Subject)

@@ -1,12 +1,14 @@
 package scenarios
 
 import (
+	"fmt"
 	"regexp"
 	"slices"
 	"strings"
 
 	"raftsim/internal/failure"
 	"raftsim/scenarios/internal/engine/cases"
+	"raftsim/scenarios/judge"
 )
 
 // generatedName matches the names that generators give their scenarios, which stay when one is saved to a file.
@@ -18,11 +20,48 @@ func (f File) writtenByUser() bool {
 	return !f.builtIn() && !generatedName.MatchString(f.Scenario.Name) && cases.Of(f.Scenario) == nil
 }
 
-// requireChecks makes a pass inconclusive if the run could not check something that the scenario names.
-func requireChecks(r *Result) {
-	if r.Verdict != Pass || r.Property != "" {
-		return
+// requireChecks makes a pass inconclusive if the run could not check something that the scenario names. If the run has
+// only failures that may be accepted as known, it gets a further, inconclusive one.
+func requireChecks(r *Result, o Options) {
+	f, missing := missingChecks(r)
+	switch {
+	case !missing, r.Verdict == Error:
+	case r.Verdict == Pass && r.Property == "":
+		r.ID, r.Verdict, r.Property, r.Code = f.ID, f.Verdict, f.Property, f.Code
+		r.Fields, r.Detail, r.At = f.Fields, f.Detail, f.At
+	case r.Verdict != Pass:
+		addMissingChecks(r, f, o)
 	}
+}
+
+// addMissingChecks adds f to a failed run, unless another failure may have ended the run before the checks were due.
+func addMissingChecks(r *Result, f judge.Failure, o Options) {
+	tolerated, number := true, 1
+	for _, one := range r.Split() {
+		listed := slices.Contains(o.Continue, one.Property) || slices.Contains(o.Continue, one.Property+"/"+one.Code)
+		aborted := one.Finding != nil && one.Finding.Origin == failure.FromAbort
+		tolerated = tolerated && listed && !aborted
+		f.After = append(f.After, one.ID)
+		if one.Property == f.Property {
+			number++
+		}
+	}
+	if number > 1 {
+		f.ID = fmt.Sprintf("%s#%d", f.ID, number)
+	}
+	f.Selector, f.Faults, f.Requested = f.ID, r.Faults, r.Requested
+	selected := o.Failure == f.ID || o.Failure == f.Property && number == 1
+	if tolerated || selected {
+		r.Others = append(slices.Clip(r.Others), f)
+	}
+	if selected {
+		*r = r.Split()[len(r.Others)]
+	}
+}
+
+// missingChecks describes the checks that the scenario names and the run could not make, and reports whether there are
+// any.
+func missingChecks(r *Result) (judge.Failure, bool) {
 	var names, lines []string
 	for _, u := range r.Unchecked {
 		if !u.Expected {
@@ -34,9 +73,13 @@ func requireChecks(r *Result) {
 		}
 		names, lines = append(names, u.Check), append(lines, line)
 	}
-	if len(lines) > 0 {
-		r.Fields = failure.Fields{Reason: strings.Join(slices.Compact(names), ", "), Text: strings.Join(lines, "; ")}
-		r.Verdict, r.Property, r.Code = Inconclusive, failure.CannotCheck.Check, failure.CannotCheck.Code
-		r.Detail, r.At = r.Fields.Expand(failure.CannotCheck.Detail), r.Virtual
+	if len(lines) == 0 {
+		return judge.Failure{}, false
 	}
+	kind := failure.CannotCheck
+	fields := failure.Fields{Reason: strings.Join(slices.Compact(names), ", "), Text: strings.Join(lines, "; ")}
+	return judge.Failure{
+		ID: kind.Check + "/" + kind.Code, Verdict: Inconclusive, Property: kind.Check, Code: kind.Code,
+		Fields: fields, Detail: fields.Expand(kind.Detail), At: r.Virtual,
+	}, true
 }

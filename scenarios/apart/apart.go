@@ -14,6 +14,7 @@ import (
 	"raftsim/internal/failure"
 	"raftsim/scenarios"
 	"raftsim/scenarios/internal/engine/worker"
+	"raftsim/scenarios/judge"
 	"raftsim/scenarios/script"
 	"raftsim/scenarios/subject"
 )
@@ -54,6 +55,9 @@ type question struct {
 	States    bool
 	Continue  []string
 	Failure   string
+	// Limit, if positive, makes the worker abandon the run once it has continued after that many failures. The answer
+	// then has only Result.Others.
+	Limit int
 }
 
 // answer is what came of it.
@@ -74,7 +78,11 @@ func (p *Players) Play(path string, source []byte, seed uint64, o scenarios.Opti
 	a, err := w.Call(q)
 	var exit *worker.ExitError
 	if errors.As(err, &exit) {
-		return p.fatal(exit, &q)
+		r := p.fatal(exit, &q)
+		if len(q.Continue) > 0 { // the exit may be known, and must not hide the failures before it
+			addEarlier(&r, earlierFailures(w, q))
+		}
+		return r
 	}
 	if err != nil {
 		detail := "cannot run it in a worker process: " + err.Error()
@@ -94,6 +102,27 @@ func (p *Players) Play(path string, source []byte, seed uint64, o scenarios.Opti
 		w.Close()
 	}
 	return *r
+}
+
+// earlierFailures returns the failures of a run that kills its worker. It repeats the run up to each of them in turn.
+func earlierFailures(w *player, q question) (found []judge.Failure) {
+	for q.Limit = 1; ; q.Limit++ {
+		a, err := w.Call(q)
+		w.Close()
+		if err != nil || len(a.Result.Others) != q.Limit {
+			return found
+		}
+		found = a.Result.Others
+	}
+}
+
+// addEarlier adds the failures that preceded a hang or an exit to its result.
+func addEarlier(r *scenarios.Result, earlier []judge.Failure) {
+	r.ID = r.Property + "/" + r.Code
+	for _, f := range earlier {
+		f.Selector = f.ID
+		r.After, r.Others = append(r.After, f.ID), append(r.Others, f)
+	}
 }
 
 // fatal returns the result of a run that killed its worker.

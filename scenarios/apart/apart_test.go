@@ -2,22 +2,27 @@ package apart
 
 import (
 	"os"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
+	"raftsim/internal/failure"
+	"raftsim/raft"
+	"raftsim/raft/replica"
 	"raftsim/scenarios"
 	"raftsim/scenarios/internal/engine/signature"
 	"raftsim/scenarios/script"
 	"raftsim/scenarios/subject"
 	"raftsim/scenarios/subjects/small"
+	"raftsim/sim"
 )
 
 func TestMain(m *testing.M) {
 	if Wanted() {
 		patience := time.Minute // of processor time: a stack takes some to overflow
-		if os.Getenv("FAULT") == "loops" {
+		if strings.HasSuffix(os.Getenv("FAULT"), "loops") {
 			patience = time.Second
 		}
 		serveProcess(under(os.Getenv("FAULT")), patience)
@@ -57,6 +62,9 @@ func recurse() {
 
 // under is the small Raft with a fault on n2, for odd seeds only.
 func under(fault string) *subject.Subject {
+	if fault, ok := strings.CutPrefix(fault, "asserts, "); ok {
+		return asserting(faults[fault])
+	}
 	return subject.Stepped[*small.Message]{Name: "small", New: func(h *subject.Host) (subject.Core[*small.Message], error) {
 		core, err := small.New(h)
 		f := &faulty{Raft: core.(*small.Raft)}
@@ -133,5 +141,52 @@ func TestPlayedElsewhere(t *testing.T) {
 		}
 		want.History, want.Linearizability, want.Wall = got.History, nil, got.Wall
 		require.Equal(t, want, got)
+	}
+}
+
+// asserting fails an assertion as n1 and n2 boot, and calls fault, if it is set, 100 ms into the run.
+func asserting(fault func()) *subject.Subject {
+	boot := func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+		world := env.(interface{ World() *sim.World }).World()
+		if id < 3 {
+			kind := &failure.Kind{Check: script.Assertion, Code: id.String(), Detail: "{node} has booted"}
+			world.Report(kind, failure.Fields{Node: id})
+		} else if fault != nil {
+			world.At(100*time.Millisecond, fault)
+		}
+		return replica.New(o)(id, env)
+	}
+	return &subject.Subject{Name: "asserting", Boot: boot}
+}
+
+func TestWorkerReturnsEveryFailure(t *testing.T) {
+	file, err := scenarios.Parse("x.yaml", []byte("name: x\nduration: 1s\ncluster: {nodes: 3}\n"))
+	require.NoError(t, err)
+	t.Run("of a run that ends", func(t *testing.T) {
+		const fault = "asserts, ends"
+		for selection, others := range map[string]int{"": 1, "assertion/n1": 0, "assertion/n2": 1} {
+			o := scenarios.Options{Subject: under(fault), Failure: selection}
+			want := file.Run(1, o)
+			require.Len(t, want.Others, others)
+			o.Elsewhere = players(t, fault).Play
+			got := file.Run(1, o)
+			want.History, want.Linearizability, want.Wall = got.History, nil, got.Wall
+			require.Equal(t, want, got)
+		}
+	})
+	for _, fault := range []string{"asserts, exits", "asserts, loops"} {
+		t.Run(fault, func(t *testing.T) {
+			o := scenarios.Options{Subject: under(fault), Continue: []string{script.NoPanic}}
+			o.Elsewhere = players(t, fault).Play
+			r := file.Run(1, o)
+			require.True(t, r.Fatal, r.Line())
+			require.Equal(t, []string{"assertion/n1", "assertion/n2"}, r.After)
+			require.Len(t, r.Others, 2)
+
+			o.Failure = r.Others[1].Selector
+			r = file.Run(1, o)
+			require.False(t, r.Fatal)
+			require.Equal(t, "n2 has booted", r.Detail)
+		})
 	}
 }

@@ -63,6 +63,14 @@ func (s *server) run(q question) (answer, error) {
 	if q.States {
 		o.Abstract = func(s uint64) { a.States = append(a.States, s) }
 	}
+	continued := make(chan judge.Failure)
+	count := 0
+	o.Continued = func(f judge.Failure) {
+		continued <- f
+		if count++; count == q.Limit {
+			select {} // the rest of the run would kill the process before it has answered
+		}
+	}
 	done := make(chan scenarios.Result, 1)
 	s.jobs <- func() {
 		s.memory.Reset() // the previous result has been sent
@@ -71,19 +79,28 @@ func (s *server) run(q question) (answer, error) {
 		result.Wall = time.Since(start)
 		done <- result
 	}
-	select {
-	case a.Result = <-done:
-	case stuck := <-guard.stuck:
-		a.Last = true
-		a.Result = scenarios.Result{
-			Scenario: f.With(q.Seed).Name, File: f.Path, Seed: q.Seed,
-			Verdict: scenarios.Violation, Property: script.NoPanic, Fatal: true,
-			Detail: under.Stuck(stuck.took), At: stuck.at, Event: stuck.event, Stack: stuck.stack,
-			Code: failure.Hang.Code, Fields: failure.Fields{Duration: stuck.took, Text: under.Stuck(stuck.took)},
+	var earlier []judge.Failure
+	for {
+		select {
+		case one := <-continued:
+			if earlier = append(earlier, one); len(earlier) == q.Limit {
+				return answer{Result: scenarios.Result{Others: earlier}, Last: true}, nil
+			}
+			continue
+		case a.Result = <-done:
+		case stuck := <-guard.stuck:
+			a.Last = true
+			a.Result = scenarios.Result{
+				Scenario: f.With(q.Seed).Name, File: f.Path, Seed: q.Seed,
+				Verdict: scenarios.Violation, Property: script.NoPanic, Fatal: true,
+				Detail: under.Stuck(stuck.took), At: stuck.at, Event: stuck.event, Stack: stuck.stack,
+				Code: failure.Hang.Code, Fields: failure.Fields{Duration: stuck.took, Text: under.Stuck(stuck.took)},
+			}
+			addEarlier(&a.Result, earlier)
 		}
+		err = a.packHistory()
+		return a, err
 	}
-	err = a.packHistory()
-	return a, err
 }
 
 // packHistory replaces the history, which JSON cannot encode, by its text. Only failed runs keep it.

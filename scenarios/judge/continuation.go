@@ -113,6 +113,9 @@ func (c *continuation) continues(f *watch.Finding) bool {
 	one := c.r.newFailure(f, c.passed)
 	c.passed, c.keys = append(c.passed, one), append(c.keys, keyOf(f))
 	c.invalidate(f, one.ID)
+	if notify := c.r.opts.Continued; notify != nil {
+		notify(one)
+	}
 	c.r.watch.Note("the run continues after %s: %s", f.Property, f.Detail)
 	return true
 }

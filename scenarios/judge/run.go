@@ -52,6 +52,8 @@ type Options struct {
 	// Continue lists failures that do not end the run, each as "check" or "check/code". The result reports them and
 	// any later failures. Checks that a failure invalidates end there, and appear in [Result].NotJudged.
 	Continue []string
+	// Continued, if set, receives each distinct failure after which a run in this process continues.
+	Continued func(Failure)
 	// Failure selects one failure, by its [Result].ID or its check. The run continues after other failures and ends at
 	// this one, which the result then describes.
 	Failure string
@@ -84,7 +86,7 @@ type Options struct {
 // Heard reports whether any option observes or controls the run while it executes.
 func (o *Options) Heard() bool {
 	return o.Log != nil || o.Trace != nil || o.Start != nil || o.Observe != nil || o.AtEnd != nil || o.StopAtEvent != 0 || o.StopAt != 0 ||
-		o.Boot != nil || o.Advance != nil || o.Each != nil || o.Thorough || o.Blind
+		o.Boot != nil || o.Advance != nil || o.Each != nil || o.Thorough || o.Blind || o.Continued != nil
 }
 
 // Run is a run in progress.

@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"raftsim/internal/failure"
 	"raftsim/scenarios"
 	"raftsim/scenarios/script"
 	"raftsim/scenarios/tell"
@@ -70,7 +71,7 @@ func (f *selectionFlags) resolve(ctx context.Context, s Streams, path string, m 
 		return oneRun{}, errors.New("--seed and --search both select the seed; use only one")
 	}
 	check, _, _ := strings.Cut(f.failure, "/")
-	known := append(script.Properties(), string(scenarios.Error))
+	known := append(script.Properties(), string(scenarios.Error), failure.CannotCheck.Check)
 	if f.failure != "" && !slices.Contains(known, check) {
 		return oneRun{}, fmt.Errorf("--failure %s: unknown check; want one of %s",
 			Quoted(check), strings.Join(known, ", "))

@@ -106,3 +106,26 @@ func TestCostlyRunsStopIfTheFirstCannotRun(t *testing.T) {
 	require.Equal(t, ExitUsage, got.code)
 	require.Contains(t, got.out, ": 1 could not be run\n")
 }
+
+func TestKnownFailureHidesNoUncheckableExpectation(t *testing.T) {
+	inFolder(t, map[string]string{"x.yaml": "name: x\n" + busyCluster + "expect: [{always: [log-matching]}]"})
+	under := asserting()
+	boot := under.Boot
+	under.Boot = func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+		p, err := boot(id, env, o)
+		return struct{ replica.Process }{p}, err
+	}
+	const known = "- {check: assertion, code: \"it's #1: a boot\"}\n"
+	writeKnown(t, known)
+	got := mysim(t, under, "run", "x.yaml", "--known", "known.yaml")
+	require.Equal(t, ExitInconclusive, got.code, got.out+got.err)
+	require.Regexp(t, `replay x.yaml --seed \d --failure unchecked/cannot-check\n`, got.out)
+
+	writeKnown(t, knownEntry.FindString(got.out), known)
+	got = mysim(t, under, "run", "x.yaml", "--known", "known.yaml")
+	require.Zero(t, got.code, got.out+got.err)
+
+	got = mysim(t, under, "replay", "x.yaml", "--seed", "1", "--failure", "unchecked/cannot-check")
+	require.Equal(t, ExitInconclusive, got.code, got.out+got.err)
+	require.Contains(t, got.out, "cannot check log-matching")
+}
