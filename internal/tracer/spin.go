@@ -87,10 +87,14 @@ func (t *Thread) state() unix.PtraceRegs {
 
 // vectorRegisters returns the x87, SSE and AVX state.
 func (t *Thread) vectorRegisters() []byte {
-	const noteXState, capacity = 0x202, 16 << 10
+	const capacity = 16 << 10
+	set := uintptr(unix.NT_X86_XSTATE)
+	if vectorMask() == 0 { // without XSAVE, the kernel has only the x87 and SSE set
+		set = unix.NT_PRFPREG
+	}
 	state := make([]byte, capacity)
 	buffer := unix.Iovec{Base: &state[0], Len: capacity}
-	t.ptrace(unix.PTRACE_GETREGSET, noteXState, unsafe.Pointer(&buffer))
+	t.ptrace(unix.PTRACE_GETREGSET, set, unsafe.Pointer(&buffer))
 	return state[:buffer.Len]
 }
 
