@@ -64,8 +64,8 @@ func (r *Run) compareDigests() {
 	c := digestCheck{r: r, round: p.round(p.nodes, p.latency(p.nodes))}
 	for _, n := range r.watch.Running() {
 		if server, ok := w.Process(n.ID).(operator.Server); ok {
-			// A learner may refuse the requests of the digest.
-			required := healthy && !n.PutBack && r.watch.Members.Voter(n.ID)
+			// A learner may refuse the requests of the digest, and an unconfirmed removal may have taken effect.
+			required := healthy && !n.PutBack && r.watch.Members.Voter(n.ID) && n.Configuration().Voter(n.ID)
 			c.replicas = append(c.replicas, &digested{id: n.ID, server: server, required: required})
 		}
 	}
