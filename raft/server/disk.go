@@ -51,6 +51,9 @@ func openDisk(dir string, synced func(wal.SyncTicket, error), took func(time.Dur
 		return nil, err
 	}
 	d := &disk{dir: dir, synced: synced, took: took, names: make(map[string]int64)}
+	if err := d.removeCopy(); err != nil {
+		return nil, err
+	}
 	list, err := os.ReadDir(dir)
 	if err != nil {
 		return nil, err
@@ -137,27 +140,6 @@ func (d *disk) newest() string {
 		}
 	}
 	return last
-}
-
-// Rewrite implements [wal.Rewriter].
-func (d *disk) Rewrite(name string, from int64) error {
-	f, err := os.OpenFile(d.path(name), os.O_RDWR, 0)
-	if err != nil {
-		return err
-	}
-	defer f.Close()
-	buf := make([]byte, 1<<20)
-	for end := d.names[name]; from < end; {
-		n, err := f.ReadAt(buf[:min(int64(len(buf)), end-from)], from)
-		if n == 0 {
-			return err
-		}
-		if _, err := f.WriteAt(buf[:n], from); err != nil {
-			return err
-		}
-		from += int64(n)
-	}
-	return f.Sync()
 }
 
 // Create implements [wal.FS].

@@ -2,6 +2,8 @@ package server_test
 
 import (
 	"os"
+	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -10,6 +12,7 @@ import (
 	"raftsim/scenarios"
 	"raftsim/scenarios/internal/engine/kit"
 	"raftsim/scenarios/internal/hosts/native/nativetest"
+	"raftsim/scenarios/internal/hosts/serverfile"
 	"raftsim/scenarios/script"
 )
 
@@ -103,7 +106,40 @@ func TestRaftd(t *testing.T) {
 	requireBuiltinPass(t, "basic-election", o)
 	// These values exceed HTTP/2's frame size and initial window.
 	requirePass(t, kit.Play(t, strings.Replace(powerFailure, "10/s", "2/s, value_size: 64KiB", 1), o))
+	for seed := uint64(1); seed <= 8; seed++ {
+		requirePass(t, kit.Parse(t, tornRecovery).Run(seed, o))
+	}
+
+	text, _ := serverfile.Builtin("raftd")
+	unconfirmed := regexp.MustCompile(`(?m)^  remove:\n.*\n`).ReplaceAll(text, []byte("$0    - command: [/bin/false]\n"))
+	require.NotEqual(t, text, unconfirmed)
+	file := filepath.Join(t.TempDir(), "raftd.yaml")
+	require.NoError(t, os.WriteFile(file, unconfirmed, 0o600))
+	requirePass(t, kit.Play(t, removal, open(t, file)))
 }
+
+// tornRecovery cuts the power again in the first write to the log after a restart.
+const tornRecovery = `
+duration: 5s
+cluster: {nodes: 3, election_timeout: 500ms..1s}
+clients: {count: 1, rate: 2/s}
+timeline:
+  - {at: 2s, disk: {unsynced: lost}}
+  - {during: 2s..2100ms, crash: all}
+  - {at: 2050ms, disk: {unsynced: torn}}
+  - {at: 2100ms, await: {name: recovery, event: file-write, match: "log/*"}}
+  - {after: recovery, for: 100ms, crash: node(recovery)}
+expect: [{always: safety}, {history: linearizable}]
+`
+
+// removal leaves n2 behind. Its removal takes effect even if the command that requested it fails.
+const removal = `
+duration: 5s
+cluster: {nodes: 3, election_timeout: 500ms..1s, pre_vote: true}
+clients: {count: 1, rate: 5/s, timeout: 200ms, mix: {put: 100%}}
+timeline: [{at: 0s, timeout: n1}, {at: 3s, remove: n2}]
+expect: [{replicas: identical}]
+`
 
 func TestNATS(t *testing.T) {
 	nativetest.Require(t, "/usr/sbin/nats-server", "--version")

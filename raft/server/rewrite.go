@@ -1,0 +1,49 @@
+package server
+
+import (
+	"errors"
+	"io/fs"
+	"os"
+)
+
+// copyName is the file in which [disk.Rewrite] builds the replacement of a segment.
+const copyName = "rewrite.tmp"
+
+// Rewrite implements [wal.Rewriter]. It replaces the file by a synced copy, because the data may have been acknowledged
+// and POSIX lets a power failure garble an overwrite, even one with the same bytes.
+//
+// A node must also start on a full disk, so if no copy can be written, it overwrites the file in place.
+func (d *disk) Rewrite(name string, from int64) error {
+	// Not io.Copy, which may clone the blocks on the disk instead of reading those in memory.
+	data, err := os.ReadFile(d.path(name))
+	end := min(d.names[name], int64(len(data)))
+	if err != nil || from >= end {
+		return err
+	}
+	if writeAndSync(d.path(copyName), os.O_CREATE|os.O_EXCL, data, 0) != nil {
+		return errors.Join(d.removeCopy(), writeAndSync(d.path(name), 0, data[from:end], from))
+	}
+	if err := os.Rename(d.path(copyName), d.path(name)); err != nil {
+		return err
+	}
+	return syncFolder(d.dir)
+}
+
+// removeCopy deletes the copy of a rewrite that did not finish.
+func (d *disk) removeCopy() error {
+	if err := os.Remove(d.path(copyName)); !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	return nil
+}
+
+func writeAndSync(path string, flags int, data []byte, offset int64) error {
+	f, err := os.OpenFile(path, os.O_WRONLY|flags, 0o600)
+	if err != nil {
+		return err
+	}
+	if _, err = f.WriteAt(data, offset); err == nil {
+		err = f.Sync()
+	}
+	return errors.Join(err, f.Close())
+}
