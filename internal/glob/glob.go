@@ -24,7 +24,7 @@ func Check(pattern string) error {
 		case element == "":
 			return errors.New("a part of the path is empty; for all files in a directory, end with /**")
 		case element == "." || element == "..":
-			return errors.New("a pattern matches the end of a path, so leave out . and ..")
+			return errors.New("a pattern matches the end of a path, so leave out any . or .. part")
 		}
 	}
 	return nil

@@ -26,8 +26,8 @@ const (
 // freePolls is the number of fruitless calls in a row after which a thread counts as busy-waiting.
 const freePolls = 64
 
-// A thread that is not running is stopped at the start or the end of a call, or in a spin loop. A call takes effect when
-// the thread is next picked.
+// A thread that is not running is stopped at the start or the end of a call, or in a spin loop. A call takes effect
+// when the thread is next picked.
 type thread struct {
 	*process
 	tracee   *tracer.Thread

@@ -63,7 +63,8 @@ func TestExpectedViolationHidesNoOtherFailure(t *testing.T) {
 	const text = "duration: 1s\ncluster: {nodes: 3}\nexpect: [{by: 100ms, leader: elected}, violates: assertion]"
 	r := kit.Play(t, text, reporting("a", "b"))
 	kit.RequireViolation(t, r, scenarios.ExpectedViolation, "but got leader-elected")
-	require.Equal(t, scenarios.Pass, kit.Play(t, "duration: 1s\nexpect: [violates: assertion]", reporting("a", "b")).Verdict)
+	r = kit.Play(t, "duration: 1s\nexpect: [violates: assertion]", reporting("a", "b"))
+	require.Equal(t, scenarios.Pass, r.Verdict)
 	r = kit.Play(t, "duration: 1s\nexpect: [violates: assertion/c]", reporting("a"))
 	kit.RequireViolation(t, r, scenarios.ExpectedViolation, "expected a violation of assertion/c")
 }

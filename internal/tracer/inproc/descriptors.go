@@ -14,10 +14,10 @@ const maxVector = 64
 type iovec struct{ base, size uint64 }
 
 type msghdr struct {
-	name, nameSize       uint64
-	vector, count        uint64
-	control, controlSize uint64
-	flags                uint32
+	name, _        uint64
+	vector, count  uint64
+	_, controlSize uint64
+	flags          uint32
 }
 
 // answerFor executes a call whose first argument is a described descriptor.

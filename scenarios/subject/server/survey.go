@@ -268,7 +268,7 @@ func (v *survey) explainNoRaft() error {
 	for _, name := range v.names {
 		n := v.nodeCalled(name)
 		if v.relayAt(n.ID).isProxy() {
-			return fmt.Errorf("Raft's messages pass through %s, which hides their senders; "+
+			return fmt.Errorf("the Raft messages pass through %s, which hides their senders; "+
 				"let the nodes connect directly, or add a client and %s", name, compose.NameTheNodes)
 		}
 		listening += min(1, len(n.listening()))

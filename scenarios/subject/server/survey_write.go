@@ -44,7 +44,8 @@ func (v *survey) findWrite(result *surveyResult) {
 		return
 	}
 	w := &writeSearch{survey: v, patience: 2*v.measureHeartbeat() + startupPoll}
-	if w.appends(func() {}) && w.appends(func() {}) {
+	grew := w.appends(func() {}) // once may be a new leader's no-op
+	if grew && w.appends(func() {}) {
 		result.Notes = append(result.Notes, "the log grows without a client of raftsim's")
 		return
 	}

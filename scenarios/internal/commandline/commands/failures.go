@@ -214,7 +214,7 @@ func writePages(s Streams, reports *reportsFlag, file scenarios.File, r *scenari
 	return nil
 }
 
-// excuseUnreached drops the unreached `sometimes` states of scenarios in which known failures may have ended runs early.
+// excuseUnreached drops the unreached `sometimes` states of scenarios whose runs known failures may have cut short.
 func (t *Table) excuseUnreached(s Streams, unreached []scenarios.Unreached) []scenarios.Unreached {
 	var remaining []scenarios.Unreached
 	for _, u := range unreached {

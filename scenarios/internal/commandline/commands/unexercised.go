@@ -73,7 +73,7 @@ func (u *unexercised) lack(why, action string) {
 	}
 }
 
-// printLacks says in a line for each method that the Raft under test does not have what was not exercised for want of it.
+// printLacks prints, for each method that the subject lacks, the actions that needed it.
 func (t *Table) printLacks(s Streams) {
 	actions, files := map[string][]string{}, map[string]uint64{}
 	for _, r := range t.rows {
