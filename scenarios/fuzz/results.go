@@ -148,8 +148,8 @@ type Log struct {
 	w      *bufio.Writer
 	header Header
 	totals Totals
-	// assertions covers the same runs as totals.
-	assertions assertion.Summary
+	// assertions covers the same runs as totals. It is a pointer so that Log stays comparable.
+	assertions *assertion.Summary
 	err        error
 }
 
@@ -189,7 +189,7 @@ func Resume(path string, h Header) (*Log, error) {
 		return nil, err
 	}
 	l := newLog(f, h)
-	l.totals, l.assertions = r.totals, r.assertions
+	l.totals, l.assertions = r.totals, &r.assertions
 	l.totals.Ended, l.totals.Source = "", ""
 	if r.header.Source != h.Source {
 		l.totals.Source = h.Source
@@ -230,7 +230,7 @@ func (nowhere) Close() error                { return nil }
 
 func newLog(f io.WriteCloser, h Header) *Log {
 	h.Ends = true
-	return &Log{file: f, w: bufio.NewWriter(f), header: h}
+	return &Log{assertions: &assertion.Summary{}, file: f, w: bufio.NewWriter(f), header: h}
 }
 
 // same refuses to go on with a file that was begun otherwise.
@@ -257,7 +257,7 @@ func (h Header) same(path string, now Header) error {
 func (l *Log) Totals() Totals { return l.totals }
 
 // Assertions returns the cumulative outcomes of the assertions that programs reported.
-func (l *Log) Assertions() assertion.Summary { return l.assertions }
+func (l *Log) Assertions() assertion.Summary { return *l.assertions }
 
 // Add counts a run. If the run failed, it also writes it with its replay and shrink commands.
 func (l *Log) Add(p *Played, replay, shrink string) (*Failure, error) {
