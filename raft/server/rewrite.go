@@ -4,6 +4,7 @@ import (
 	"errors"
 	"io/fs"
 	"os"
+	"syscall"
 )
 
 // copyName is the file in which [disk.Rewrite] builds the replacement of a segment.
@@ -20,13 +21,22 @@ func (d *disk) Rewrite(name string, from int64) error {
 	if err != nil || from >= end {
 		return err
 	}
-	if writeAndSync(d.path(copyName), os.O_CREATE|os.O_EXCL, data, 0) != nil {
+	if err := writeAndSync(d.path(copyName), os.O_CREATE|os.O_EXCL, data, 0); isFailedSync(err) {
+		return errors.Join(err, d.removeCopy())
+	} else if err != nil {
 		return errors.Join(d.removeCopy(), writeAndSync(d.path(name), 0, data[from:end], from))
 	}
 	if err := os.Rename(d.path(copyName), d.path(name)); err != nil {
 		return err
 	}
 	return syncFolder(d.dir)
+}
+
+// isFailedSync reports whether a sync failed for another reason than a full disk. Such a disk would also leave an
+// overwrite unsynced, and so expose acknowledged data to the next crash.
+func isFailedSync(err error) bool {
+	var pathErr *fs.PathError
+	return errors.As(err, &pathErr) && pathErr.Op == "sync" && !errors.Is(err, syscall.ENOSPC)
 }
 
 // removeCopy deletes the copy of a rewrite that did not finish.

@@ -1,8 +1,11 @@
 package server
 
 import (
+	"errors"
+	"io/fs"
 	"os"
 	"path/filepath"
+	"syscall"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -34,4 +37,11 @@ func TestRewriteLeavesTheOriginalUntouched(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, []string{name}, names)
 	require.NoFileExists(t, filepath.Join(dir, copyName))
+}
+
+func TestOnlyLackOfSpaceAllowsAnOverwrite(t *testing.T) {
+	require.True(t, isFailedSync(errors.Join(&fs.PathError{Op: "sync", Err: syscall.EIO})))
+	require.False(t, isFailedSync(&fs.PathError{Op: "sync", Err: syscall.ENOSPC}))
+	require.False(t, isFailedSync(&fs.PathError{Op: "write", Err: syscall.ENOSPC}))
+	require.False(t, isFailedSync(nil))
 }
