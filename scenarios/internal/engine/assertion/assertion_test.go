@@ -66,6 +66,23 @@ func TestFailureText(t *testing.T) {
 	require.Equal(t, `always "a\\x1b{key}" is false on n1 at main.go:7: {"got":1}`, kind.Message(fields))
 }
 
+func TestNonFiniteNumbers(t *testing.T) {
+	l, err := read(`{"antithesis_guidance": {"guidance_data": {"left":inf}}}`+"\n",
+		line(`"message": "nan \" inf", "condition": false, "details": [NaN, -Infinity, -nan, inf, 1]`))
+	require.NoError(t, err)
+	require.Equal(t, `nan " inf`, l.Failures()[0].Message)
+	require.Equal(t, `["NaN","-Infinity","-nan","inf",1]`, l.Failures()[0].Details)
+	_, err = read(`{"event": "cut short at nan`)
+	require.ErrorIs(t, err, ErrCutShort)
+}
+
+func TestLocationWithoutALine(t *testing.T) {
+	for location, want := range map[string]string{`{"file": "a.sh"}`: "a.sh", `{"file": "file", "begin_line": 0}`: ""} {
+		s := summaryOf(t, line(`"message": "m", "condition": true, "location": `+location))
+		require.Equal(t, want, s.Tallies[0].Location)
+	}
+}
+
 func TestFraming(t *testing.T) {
 	failed := line(`"message": "m", "condition": false, "details": {"a": {}}`)
 	bare := strings.TrimSpace(failed)

@@ -197,7 +197,7 @@ func (s *Stream) Close() error { return s.flush() }
 func (s *Stream) flush() error {
 	line := bytes.TrimPrefix(s.pending, []byte("\ufeff"))
 	s.pending = s.pending[:0]
-	for decoder := json.NewDecoder(bytes.NewReader(line)); ; {
+	for decoder := json.NewDecoder(bytes.NewReader(quoteNonFinite(line))); ; {
 		var value json.RawMessage
 		switch err := decoder.Decode(&value); {
 		case errors.Is(err, io.EOF):

@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"maps"
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -55,7 +56,7 @@ type Record struct {
 	Type    Type
 	// Evaluated is false if the record only declares that the assertion exists.
 	Evaluated, Condition bool
-	// Location is "file:line", or "". Details is compact JSON, or "".
+	// Location is "file:line", "file" or "". Details is compact JSON, or "".
 	Location, Details string
 }
 
@@ -78,6 +79,23 @@ type sdkAssertion struct {
 		Line int    `json:"begin_line"`
 	} `json:"location"`
 	Details json.RawMessage `json:"details"`
+}
+
+// stringOrNonFinite matches a JSON string, which may be cut short, or a number that is not finite.
+var stringOrNonFinite = regexp.MustCompile(`"(?:[^"\\]|\\.)*"?|-?\b(?:NaN|nan|Infinity|inf)\b`)
+
+// quoteNonFinite turns NaN and the infinities into strings. JSON lacks them, but the SDKs for Python and C++ print them
+// in details and guidance.
+func quoteNonFinite(line []byte) []byte {
+	if json.Valid(line) {
+		return line
+	}
+	return stringOrNonFinite.ReplaceAllFunc(line, func(token []byte) []byte {
+		if token[0] == '"' {
+			return token
+		}
+		return fmt.Appendf(nil, "%q", token)
+	})
 }
 
 // parse decodes a JSON value. It returns no record for custom events, guidance and version notices.
@@ -159,12 +177,22 @@ func parseAssertion(value []byte) (Record, error) {
 	case r.Evaluated && a.Condition == nil && a.Type != "reachability":
 		return r, errors.New("the assertion has no condition")
 	}
-	if file := a.Location.File; file != "" {
-		r.Location = fmt.Sprintf("%.100s:%d", printable.Line(path.Base(file)), a.Location.Line)
-	}
+	r.Location = location(a.Location.File, a.Location.Line)
 	var details bytes.Buffer
 	if json.Compact(&details, a.Details) == nil && details.String() != "null" && details.String() != "{}" {
 		r.Details = printable.Line(details.String())
 	}
 	return r, nil
+}
+
+// location formats a position in the source. Without a catalog, the Java SDK reports line 0 of "file".
+func location(file string, line int) string {
+	name := fmt.Sprintf("%.100s", printable.Line(path.Base(file)))
+	switch {
+	case file == "", file == "file" && line == 0:
+		return ""
+	case line <= 0:
+		return name
+	}
+	return fmt.Sprintf("%s:%d", name, line)
 }
