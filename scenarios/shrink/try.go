@@ -8,6 +8,7 @@ import (
 	"raftsim/raft"
 	"raftsim/raft/replica"
 	"raftsim/scenarios"
+	"raftsim/scenarios/internal/engine/signature"
 	"raftsim/scenarios/script"
 	"raftsim/sim"
 )
@@ -23,8 +24,9 @@ type sign struct {
 	property, code string
 	// roles are those of the nodes involved, sorted.
 	roles string
-	// reason tells apart failures with one code, such as two panics or the counts of two metrics.
-	reason string
+	// reason and site tell apart failures with one code, such as two panics or the counts of two metrics, as a
+	// campaign's groups do.
+	reason, site string
 }
 
 func signOf(r *scenarios.Result) sign {
@@ -33,17 +35,10 @@ func signOf(r *scenarios.Result) sign {
 		roles[i] = role.String()
 	}
 	slices.Sort(roles)
-	return sign{r.Property, r.Code, strings.Join(roles, " "), withoutNumbers(r.Fields.Reason)}
-}
-
-// withoutNumbers takes away what differs between runs that fail alike.
-func withoutNumbers(text string) string {
-	return strings.Map(func(c rune) rune {
-		if c >= '0' && c <= '9' {
-			return -1
-		}
-		return c
-	}, text)
+	return sign{
+		property: r.Property, code: r.Code, roles: strings.Join(roles, " "),
+		reason: signature.Reason(r.Property, r.Fields.Reason), site: signature.Site(r.Stack, r.Fatal),
+	}
 }
 
 // shrinker is a failure on its way to its minimum.
