@@ -18,10 +18,10 @@ import (
 // Parse parses the latest server file. Its positions refer to the compose file with the returned name, which is the one
 // with x-raftsim if there is one.
 func (p *Project) Parse(text []byte) (file *serverfile.File, name string, err error) {
-	name = p.errorf([]string{extensionKey}, "").File
+	name = p.errorIn(p.sources, []string{extensionKey}, "").File
 	var relocate func(n *yaml.Node, path []string)
 	relocate = func(n *yaml.Node, path []string) {
-		at := p.errorf(p.origin(path), "")
+		at := p.errorIn(p.sources, p.origin(path), "")
 		n.Line, n.Column = max(at.Line, 1), at.Column // line 0 would mean that the key is absent
 		for i, c := range n.Content {
 			step := strconv.Itoa(i)

@@ -6,7 +6,6 @@
 package compose
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -50,7 +49,9 @@ type Project struct {
 
 	options Options
 	sources []source
-	model   *types.Project
+	// referenced holds the files behind include and extends.
+	referenced references
+	model      *types.Project
 	// envFiles are the files from which variables were read.
 	envFiles []string
 	// extension is the top-level x-raftsim, and nodes its list of nodes, if it has one.
@@ -77,6 +78,7 @@ func Load(ctx context.Context, o Options) (*Project, error) {
 	if p.Notes, err = captureWarnings(func() error { return p.load(ctx) }); err != nil {
 		return nil, err
 	}
+	p.Notes = append(p.Notes, p.referenced.notes...)
 	if err := p.checkKeys(); err != nil {
 		return nil, err
 	}
@@ -95,11 +97,16 @@ func (p *Project) Dir() string { return p.model.WorkingDir }
 // Inputs returns the compose files and the env files.
 func (p *Project) Inputs() []string {
 	files := slices.Clone(p.envFiles)
-	for _, s := range p.sources {
-		files = append(files, s.path)
+	for _, s := range p.allSources() {
+		if !slices.Contains(files, s.path) {
+			files = append(files, s.path)
+		}
 	}
 	return files
 }
+
+// allSources returns the referenced parts of other files, followed by the files that override them.
+func (p *Project) allSources() []source { return slices.Concat(p.referenced.parts, p.sources) }
 
 // read adds a compose file, or the default files of a directory.
 func (p *Project) read(name string) error {
@@ -121,14 +128,8 @@ func (p *Project) read(name string) error {
 			return errors.Join(p.read(file), p.read(override))
 		}
 		return p.read(file)
-	case !info.Mode().IsRegular() || info.Size() > maxFileSize:
-		return fmt.Errorf("%s is not a compose file: expected a regular file of at most %d KiB", name, maxFileSize>>10)
 	}
-	text, err := os.ReadFile(name)
-	if err != nil {
-		return err
-	}
-	s, err := parseSource(name, bytes.TrimPrefix(script.UTF8(text), []byte("\ufeff")))
+	s, err := readSource(name)
 	p.sources = append(p.sources, s)
 	return err
 }
@@ -152,6 +153,7 @@ func (p *Project) load(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
+	p.referenced = findReferences(p.sources, details.Environment)
 	p.model, err = loader.LoadWithContext(ctx, details, func(o *loader.Options) {
 		name := details.Environment[consts.ComposeProjectName]
 		o.SetProjectName(cmp.Or(name, loader.NormalizeProjectName(filepath.Base(details.WorkingDir)), "default"),
@@ -159,6 +161,9 @@ func (p *Project) load(ctx context.Context) (err error) {
 		o.Profiles = p.profiles(details.Environment)
 		o.SkipResolveEnvironment, o.SkipResolveLabels = true, true // a skipped service may lack its files
 	})
+	if err != nil && len(p.referenced.syntax) > 0 {
+		return p.referenced.syntax
+	}
 	if err != nil {
 		return cmp.Or(p.unknownKeys(), p.loadError(err))
 	}

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
+	"os"
 	"slices"
 	"strconv"
 	"strings"
@@ -19,6 +20,22 @@ type source struct {
 	path string
 	text []byte
 	root *yaml.Node
+}
+
+func readSource(path string) (source, error) {
+	info, err := os.Stat(path)
+	if err != nil {
+		return source{}, err
+	}
+	if !info.Mode().IsRegular() || info.Size() > maxFileSize {
+		return source{}, fmt.Errorf("%s is not a compose file: expected a regular file of at most %d KiB",
+			path, maxFileSize>>10)
+	}
+	text, err := os.ReadFile(path)
+	if err != nil {
+		return source{}, err
+	}
+	return parseSource(path, bytes.TrimPrefix(script.UTF8(text), []byte("\ufeff")))
 }
 
 func parseSource(path string, text []byte) (source, error) {
@@ -132,13 +149,16 @@ func childWithin(n *yaml.Node, name string, depth int) (key, value *yaml.Node) {
 	return childWithin(merged, name, depth-1)
 }
 
-// errorf returns an error at a key, such as services, node1, devices. If no file has the whole path, for instance
-// because it comes from an include, the position is that of its longest prefix.
+// errorf returns an error at a key, such as services, node1, devices. If no file has the whole path, the position is
+// that of its longest prefix.
 func (p *Project) errorf(path []string, format string, args ...any) *script.Error {
-	what := fmt.Sprintf(format, args...)
+	return p.errorIn(p.allSources(), path, fmt.Sprintf(format, args...))
+}
+
+func (p *Project) errorIn(sources []source, path []string, what string) *script.Error {
 	best, longest := &script.Error{File: p.Path(), What: what}, 1
-	for i := range p.sources {
-		s := &p.sources[i]
+	for i := range sources {
+		s := &sources[i]
 		n := s.root
 		for depth, name := range path {
 			var key *yaml.Node

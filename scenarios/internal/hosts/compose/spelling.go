@@ -35,8 +35,8 @@ func (p *Project) unknownKeys() error {
 		return fmt.Errorf("reading the Compose schema: %w", err)
 	}
 	c := speller{definitions: root.Definitions, seen: map[*yaml.Node]bool{}}
-	for i := range p.sources {
-		c.source = &p.sources[i]
+	for _, s := range p.allSources() {
+		c.source = &s
 		c.check(c.source.root, []*shape{&root})
 	}
 	if len(c.errors) == 0 {
