@@ -1,6 +1,7 @@
 package faultmodel
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -108,6 +109,9 @@ func CutSuffix(name string) (base string, s Selection, err error) {
 	return base, s, nil
 }
 
+// faultOfKey holds the faults that scenarios and server files call by another name.
+var faultOfKey = map[string]string{"rot": string(subject.FaultCorruption), "run": string(subject.FaultAction)}
+
 // Parse reads a comma-separated list of faults. The result is sorted and has no duplicates.
 func Parse(list string) ([]subject.Fault, error) {
 	var faults []subject.Fault
@@ -118,7 +122,7 @@ func Parse(list string) ([]subject.Fault, error) {
 			faults = append(faults, subject.Fault(name))
 			continue
 		}
-		if near := script.Nearest(name, known); name != "" && near != "" {
+		if near := cmp.Or(faultOfKey[name], script.Nearest(name, known)); name != "" && near != "" {
 			return nil, fmt.Errorf("unknown fault %q; did you mean %s?", name, near)
 		}
 		return nil, fmt.Errorf("unknown fault %q; want any of %s", name, strings.Join(known, ", "))

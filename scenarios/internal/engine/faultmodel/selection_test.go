@@ -28,6 +28,8 @@ func TestInvalidSelections(t *testing.T) {
 	under := &subject.Subject{Name: "x", Lacks: []string{subject.Membership}}
 	for suffix, want := range map[string]string{
 		":only=partiton":         "did you mean partition?",
+		":only=rot":              "did you mean corruption?",
+		":skip=run":              "did you mean action?",
 		":skip=crash,":           `unknown fault ""`,
 		":only=crash:skip=crash": "both selected and skipped",
 		":only=wipe":             "x lacks the feature membership",
