@@ -447,3 +447,13 @@ func TestKeysThatTieMayComeInAnyOrder(t *testing.T) {
 		require.Equal(t, kvs[0] == kvs[1], slices.Contains(codes(Run(&r.History)), wrongRange.Code), kvs)
 	}
 }
+
+func TestQueuedProgressPredatesWatchDespiteALaterRequest(t *testing.T) {
+	for createdAt, want := range map[int64]*failure.Kind{3: progressEarly, 4: progressForNewWatch} {
+		var r recording
+		w := r.threePuts(2)
+		w.Messages[0].Revision = createdAt
+		r.progress(w, 3)
+		require.Equal(t, []string{want.Code}, codes(Run(&r.History)))
+	}
+}

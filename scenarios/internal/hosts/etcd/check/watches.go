@@ -223,13 +223,20 @@ func (c *watchChecker) checkProgress() {
 			reached = m.Revision
 			continue
 		}
-		if asked := c.w.ProgressAsked; m.ID == api.AllWatches && (asked.Seq == 0 || m.before(asked)) {
+		if c.predatesWatch(m) {
 			f.Kind = progressForNewWatch
 			f.Fields.OtherText += ", and answers a request that preceded the watch"
 		}
 		c.report(f)
 		return
 	}
+}
+
+// predatesWatch reports whether a notification answers a request that etcd handled before it created the watch. A
+// stream's requests are handled in order, so the answer to a later one cannot have an older revision than the creation.
+func (c *watchChecker) predatesWatch(m Message) bool {
+	asked := c.w.ProgressAsked
+	return m.ID == api.AllWatches && (asked.Seq == 0 || m.before(asked) || m.Revision < c.w.Messages[0].Revision)
 }
 
 // undelivered returns an event that a progress notification covers, but that had not arrived before it, or nil.
