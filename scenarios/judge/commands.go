@@ -74,18 +74,21 @@ func (r *Run) setUp(commands *template.Runner) bool {
 // awaitCluster waits until the servers listen and, as far as that can be seen, have a leader. It gives up silently
 // after the bound of the progress check, which is responsible for a cluster that stays down.
 func (r *Run) awaitCluster(commands *template.Runner) bool {
-	caps := r.watch.Capabilities()
-	showsLeader := caps.HasAny(capability.Roles | capability.WireElections)
+	caps := r.opts.Subject.Capabilities()
+	// The watch counts the wire as evidence only from the first message on, and a single node sends none.
+	awaitsMessages := caps.Has(capability.WireElections) && r.scenario.Cluster.Nodes > 1
 	writes := caps.Has(capability.Writes) && r.scenario.Clients.Count > 0 && r.scenario.Clients.Mix.Get < 1_000_000
 	bound := r.startup() + progressRounds*r.progress.round(nil, r.scenario.Network.Latency.Max)
 	_, ok := r.waitFor(bound, func() bool {
 		switch {
 		case !commands.Listening():
 			return false
-		case showsLeader:
+		case r.watch.Capabilities().HasAny(capability.Roles | capability.WireElections):
 			return r.watch.Led()
+		case writes:
+			return r.play.Workload().Counts().Written > 0
 		}
-		return !writes || r.play.Workload().Counts().Written > 0
+		return !awaitsMessages
 	})
 	return ok
 }

@@ -284,3 +284,12 @@ x-raftsim: {nodes: [a, b, c], client: none, log: {leader: 'leader of term (?P<te
 	require.Contains(t, notes, "workload: /"+dir+"check is not run, because its name has no known prefix")
 	requireAllHeld(t, kit.Play(t, calmRun, scenarios.Options{Subject: under}), 6)
 }
+
+func TestSetUpAwaitsALeaderThatOnlyMessagesShow(t *testing.T) {
+	o := open(t, addCommands(t, build(t, "elector")(electorFile+"election_timeout: 300ms..600ms\n"+withWorkload),
+		map[string]string{
+			"first_a":            `always 'a vote was cast' grep -q '"Vote":"node' /nodes/*/app/data/state`,
+			"singleton_driver_a": "",
+		}))
+	requireAllHeld(t, kit.Play(t, calmRun, o), 3)
+}
