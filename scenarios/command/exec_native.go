@@ -23,7 +23,7 @@ func nativeRunner(ctx context.Context, s commands.Streams, dir string, args []st
 		return nil, err
 	}
 	args, outputs := redirectOutputs(dir, args)
-	if _, err := os.Stat(args[0]); err == nil && !strings.Contains(args[0], "/") {
+	if isFile(args[0]) && !strings.Contains(args[0], "/") {
 		args[0] = "./" + args[0]
 	}
 	c, err := native.NewCommand(dir, args)

@@ -65,14 +65,23 @@ func openNode(s commands.Streams, path string, profile maelstrom.Profile) (*subj
 
 // isNative reports whether a program is an ELF file, a script, or a command on PATH.
 func isNative(path string) bool {
+	if !isFile(path) {
+		_, err := exec.LookPath(path)
+		return err == nil
+	}
 	f, err := os.Open(path)
 	if err != nil {
-		_, err = exec.LookPath(path)
-		return err == nil
+		return false
 	}
 	var magic [4]byte
 	_, err = io.ReadFull(f, magic[:])
 	return errors.Join(err, f.Close()) == nil && (string(magic[:]) == "\x7fELF" || string(magic[:2]) == "#!")
+}
+
+// isFile reports whether a path exists and is no directory.
+func isFile(path string) bool {
+	info, err := os.Stat(path)
+	return err == nil && !info.IsDir()
 }
 
 // addNode declares the flags for help and completion.
