@@ -37,6 +37,8 @@ func (p *Project) OpenImages(ctx context.Context, options image.Options) error {
 			if err := p.checkImage(s); err != nil {
 				return err
 			}
+		case ctx.Err() != nil:
+			return fmt.Errorf("unpacking the image of the service %s was interrupted: %w", s.Name, context.Cause(ctx))
 		case errors.Is(err, image.ErrNotFound):
 			missing = append(missing, s)
 		case errors.Is(err, image.ErrNoDaemon):
