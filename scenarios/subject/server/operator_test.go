@@ -195,6 +195,12 @@ expect: [{liveness: core}]
 			require.ErrorContains(t, err, "the digest (line 11) fails on n1: the captured hash is empty; make", pattern)
 		}
 	})
+	t.Run("the start-up check names a rot pattern that matches nothing", func(t *testing.T) {
+		_, summary, err := server.OpenContext(t.Context(), file(journalHead+`rot: ["log-*", "wall/*"]`))
+		require.NoError(t, err)
+		require.Contains(t, strings.Join(summary, "\n"), `the rot pattern "wall/*" (line 11) matches no file`)
+		require.NotContains(t, strings.Join(summary, "\n"), "log-*")
+	})
 	t.Run("the start-up check tries each key", func(t *testing.T) {
 		for text, want := range map[string]string{
 			"actions: {a: [{command: [/bin/false]}]}":                          "the action a (line 11) fails on every node",

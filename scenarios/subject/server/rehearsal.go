@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"raftsim/internal/glob"
 	"raftsim/raft"
 	"raftsim/scenarios/internal/engine/assertion"
 	"raftsim/scenarios/internal/engine/capability"
@@ -74,6 +75,7 @@ func (u *startup) rehearse() error {
 	if err := r.tryRestart(); err != nil {
 		return r.failed(err)
 	}
+	r.noteUnmatchedRot()
 	r.addUnreachedAssertions()
 	u.found.Landmarks = r.marks
 	if f := u.world.Failure(); f != nil && f.Kind == sim.FailureTestbed {
@@ -120,6 +122,24 @@ func (r *rehearsal) addUnreachedAssertions() {
 	for _, tally := range r.ledger().Summary().Tallies {
 		if tally.Reached == 0 && tally.Type != assertion.Unreachable {
 			r.add(1, operator.Occurrence{Event: script.EventAssertion, Text: tally.Message})
+		}
+	}
+}
+
+// noteUnmatchedRot names the patterns of rot that may be misspelled. That is no error, because some files, such as
+// snapshots, appear only in longer runs.
+func (r *rehearsal) noteUnmatchedRot() {
+	for _, pattern := range r.Rot {
+		matched := false
+		for id := raft.NodeID(1); int(id) <= r.StartupNodes(); id++ {
+			r.world.RotFile(id, func(name string) bool {
+				matched = matched || glob.Match(pattern.Text, name)
+				return false // damage nothing
+			})
+		}
+		if !matched {
+			r.notef("the rot pattern %q (line %d) matches no file in the start-up check, so it may damage nothing",
+				pattern.Text, pattern.Line)
 		}
 	}
 }
