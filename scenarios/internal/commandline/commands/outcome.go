@@ -64,10 +64,14 @@ var wentWrong = []struct{ kind, one, several string }{
 
 // whatWentWrong says in one line what the runs of a sweep had to cope with.
 func whatWentWrong(faults []scenarios.Fault) string {
-	if text := faultWords(faults, 4); text != "" {
-		return "injected " + text
+	text := faultWords(faults, 4)
+	switch {
+	case text == "":
+		return "no faults were injected"
+	case text != faultWords(faults, len(wentWrong)):
+		return "injected " + text + ", among other faults"
 	}
-	return "no faults were injected"
+	return "injected " + text
 }
 
 // faultWords lists so many kinds of faults at most in plain words: "12 crashes, 3 partitions and 815 lost messages".
