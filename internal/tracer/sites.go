@@ -32,10 +32,26 @@ func decode(code []byte) (inst x86asm.Inst, ok bool) {
 	if bytes.HasPrefix(code, []byte(endbr64)) {
 		return x86asm.Inst{Op: x86asm.NOP, Len: len(endbr64)}, true
 	}
+	if size := vzeroSize(code); size > 0 {
+		return x86asm.Inst{Op: x86asm.VZEROUPPER, Len: size}, true
+	}
 	var padded [32]byte // the decoder does not check the bounds of every encoding
 	n := copy(padded[:], code)
 	inst, err := x86asm.Decode(padded[:], 64)
 	return inst, err == nil && inst.Op != 0 && inst.Len <= n
+}
+
+// vzeroSize returns the length of a vzeroupper or vzeroall at the start of code, or 0. The decoder would take the next
+// bytes for their operands.
+func vzeroSize(code []byte) int {
+	const shortVEX, longVEX, opcode = 0xc5, 0xc4, 0x77
+	switch {
+	case len(code) >= 3 && code[0] == shortVEX && code[2] == opcode:
+		return 3
+	case len(code) >= 4 && code[0] == longVEX && code[1]&0x1f == 1 && code[3] == opcode:
+		return 4
+	}
+	return 0
 }
 
 // startsInstruction reports whether decoding a function from its start arrives at an offset.

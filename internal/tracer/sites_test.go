@@ -35,6 +35,14 @@ func TestOnlyRealInstructionsAreTrapped(t *testing.T) {
 	assert.Equal(t, []uint64{at, at + 2}, findSites(bytes.NewReader(file)).traps)
 }
 
+func TestInstructionsAfterVZEROUPPERAreFound(t *testing.T) {
+	for _, vzero := range []string{"\xc5\xf8\x77", "\xc5\xfc\x77", "\xc4\xe1\x78\x77"} {
+		before := vzero + "\xb8\x0f\x31\x00\x00" + vzero // mov eax, 0x310f holds the bytes of rdtsc
+		file := library(before+codeCPUID+"\xc3", "")
+		assert.Equal(t, []uint64{uint64(textOffset + len(before))}, findSites(bytes.NewReader(file)).traps, "%x", vzero)
+	}
+}
+
 func FuzzFindSites(f *testing.F) {
 	f.Add(library("\xc5\xf8\x77"+codeRDTSCP, codeCPUID))
 	f.Fuzz(func(t *testing.T, file []byte) {
