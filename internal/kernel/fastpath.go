@@ -39,7 +39,7 @@ func (t *thread) publish(s *inproc.Shared) {
 		s.Offsets[id] = h.clockOffset(id)
 	}
 	alone := t.publishThreads(s)
-	if h.timers.next() <= h.now { // a loopback packet may be about to arrive
+	if s.InFlight = h.timers.next() <= h.now; s.InFlight {
 		return
 	}
 	if alone {

@@ -50,6 +50,7 @@ func TestEndlessLoopsAreNamed(t *testing.T) {
 	}{
 		"forever":  {kernel.Options{CallLimit: 2000}, "work: a thread has been in a spin loop at address"},
 		"counting": {kernel.Options{SpinLimit: 200 * time.Millisecond}, "200ms of CPU time without a system call"},
+		"vectors":  {kernel.Options{SpinLimit: 200 * time.Millisecond, CallLimit: 2000}, "200ms of CPU time without"},
 		"waitfile": {kernel.Options{CallLimit: 32_000}, `work is stuck in a loop: it repeated access("ready") = ENOENT`},
 		"retry":    {kernel.Options{CallLimit: 2000, CallRate: 1000}, "mostly write, clock_nanosleep"},
 	} {
@@ -64,6 +65,15 @@ func TestEndlessLoopsAreNamed(t *testing.T) {
 
 func TestWorkWithinTheCallRateIsUnlimited(t *testing.T) {
 	newWorld(t, 1, kernel.Options{CallLimit: 500, CallRate: 1000}).add(kernel.Config{}).run(compile(t, "work"), "polling")
+}
+
+func TestCallsAnsweredInProcessRestartTheSpinLimit(t *testing.T) {
+	n := newWorld(t, 1, kernel.Options{SpinLimit: 60 * time.Millisecond}).add(kernel.Config{})
+	n.run(compile(t, "work"), "computing")
+}
+
+func TestLoopbackWriteArrivesBeforeTheNextCall(t *testing.T) {
+	assert.Equal(t, "recv 0, epoll_wait 0, select 0\n", newNode(t).run(compile(t, "work"), "loopback"))
 }
 
 func TestMemoryCapOfTheMachineIsNamed(t *testing.T) {

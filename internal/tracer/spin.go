@@ -123,27 +123,35 @@ func (t *Thread) recordOperands(memory footprint) bool {
 	case x86asm.SYSCALL, x86asm.SYSENTER, x86asm.INT, x86asm.ICEBP, x86asm.PUSHF, x86asm.PUSHFQ, x86asm.POPF,
 		x86asm.POPFQ, x86asm.CPUID, x86asm.RDTSC, x86asm.RDTSCP, x86asm.RDRAND:
 		return false
-	case x86asm.LEA, x86asm.NOP:
+	case x86asm.LEA, x86asm.NOP, x86asm.PREFETCHNTA, x86asm.PREFETCHT0, x86asm.PREFETCHT1, x86asm.PREFETCHT2,
+		x86asm.PREFETCHW:
 		return true
 	case x86asm.PUSH, x86asm.CALL:
-		t.record(memory, t.regs.Rsp-8, 8)
+		ok = ok && t.record(memory, t.regs.Rsp-8, 8)
 	}
 	for _, arg := range inst.Args {
 		if operand, isMemory := arg.(x86asm.Mem); isMemory {
+			if isAVX(code[0]) && operand.Base == 0 && operand.Index == 0 { // the decoder leaves this base out
+				operand.Base = x86asm.RIP
+			}
 			addr, known := t.address(operand, inst.Len)
-			ok = ok && known
-			t.record(memory, addr, max(inst.MemBytes, 8))
+			ok = ok && known && t.record(memory, addr, max(inst.MemBytes, 8))
 		}
 	}
 	return ok
 }
 
-// record adds the readable bytes of a range.
-func (t *Thread) record(memory footprint, addr uint64, size int) {
-	for end := addr + uint64(size); addr < end; {
+// isAVX reports whether an instruction's first byte is a VEX or EVEX prefix.
+func isAVX(first byte) bool { return first == 0xc4 || first == 0xc5 || first == 0x62 }
+
+// record adds the readable bytes of a range, and reports whether there are any. If not, the instruction either faults
+// or has an operand that was misunderstood.
+func (t *Thread) record(memory footprint, start uint64, size int) bool {
+	addr := start
+	for end := start + uint64(size); addr < end; {
 		part := make([]byte, min(end-addr, pageSize-addr%pageSize))
 		if !t.Read(addr, part) {
-			return
+			break
 		}
 		for _, b := range part {
 			if _, seen := memory[addr]; !seen {
@@ -152,6 +160,7 @@ func (t *Thread) record(memory footprint, addr uint64, size int) {
 			addr++
 		}
 	}
+	return addr > start
 }
 
 // matches reports whether all recorded bytes have their first values again.

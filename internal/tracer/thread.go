@@ -90,7 +90,7 @@ func (t *Thread) Run() (Stop, error) {
 	} else {
 		t.prepareRun()
 	}
-	for ticks := 0; t.err == nil; {
+	for ticks, budget := 0, t.tracer.Shared.Budget; t.err == nil; {
 		s := t.resume(unix.PTRACE_CONT, 0)
 		if s == stopCall && t.tracer.Shared.Parked {
 			t.noteLive()
@@ -106,6 +106,9 @@ func (t *Thread) Run() (Stop, error) {
 				return Stop{}, t.err
 			}
 		case stopTick:
+			if left := t.tracer.Shared.Budget; left != budget { // the process has answered a call since the last tick
+				ticks, budget = 0, left
+			}
 			ticks++
 			t.checkLimits(time.Duration(ticks) * tickInterval)
 			// Stepping is slow, so its share of a long computation is kept small.

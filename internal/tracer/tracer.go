@@ -18,7 +18,7 @@ import (
 
 // Limits bound the real resources of each process.
 type Limits struct {
-	// Spin is the CPU time that a thread may use in one [Thread.Run].
+	// Spin is the CPU time that a thread may use between two system calls or clock reads.
 	Spin time.Duration
 	// Memory is the resident size in bytes.
 	Memory int64

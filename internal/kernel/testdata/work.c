@@ -3,10 +3,12 @@
 #include <cpuid.h>
 #include <fcntl.h>
 #include <netdb.h>
+#include <netinet/tcp.h>
 #include <pthread.h>
 #include <resolv.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/epoll.h>
 #include <sys/mman.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -44,6 +46,22 @@ static void counting(void) {
     __asm__ volatile("1: incq %0; xor %%eax, %%eax; jmp 1b" : "+m"(count) : : "eax");
 }
 
+// The same with AVX instructions, whose operands the decoder describes differently.
+static void vectors(void) {
+    if (!__builtin_cpu_supports("avx")) counting();
+    __asm__ volatile("vpcmpeqd %%xmm1, %%xmm1, %%xmm1; 1: vmovq %0, %%xmm0; vpsubq %%xmm1, %%xmm0, %%xmm0;"
+                     "vmovq %%xmm0, %0; vpxor %%xmm0, %%xmm0, %%xmm0; .rept 40; pause; .endr; jmp 1b"
+                     : "+m"(count) : : "xmm0", "xmm1");
+}
+
+// Computes for a few tenths of a second in all, between calls that the process answers itself.
+static void computing(void) {
+    for (int i = 0; i < 200; i++) {
+        for (unsigned long j = 0, x = 1; j < 300000; j++) count = x = x * x % 1000003;
+        gettid();
+    }
+}
+
 static void waitfile(void) {
     while (access("ready", F_OK)) {}
 }
@@ -57,6 +75,32 @@ static void polling(void) {
 
 static void retry(void) {
     for (int fd = open("/dev/null", O_WRONLY);; usleep(100)) write(fd, "x", 1);
+}
+
+// Prints how often a write over loopback had not arrived when it returned.
+static void loopback(void) {
+    struct sockaddr_in address = {AF_INET, 0, {htonl(INADDR_LOOPBACK)}};
+    int listener = socket(AF_INET, SOCK_STREAM, 0), a = socket(AF_INET, SOCK_STREAM, 0), ep = epoll_create1(0);
+    bind(listener, &address, sizeof address);
+    listen(listener, 1);
+    getsockname(listener, &address, &(socklen_t){sizeof address});
+    setsockopt(a, IPPROTO_TCP, TCP_NODELAY, &(int){1}, sizeof(int));
+    connect(a, &address, sizeof address);
+    int b = accept(listener, NULL, NULL), late[3] = {0};
+    struct epoll_event event = {EPOLLIN};
+    epoll_ctl(ep, EPOLL_CTL_ADD, b, &event);
+    for (int i = 0; i < 90; i++) {
+        char byte;
+        fd_set set = {0};
+        FD_SET(b, &set);
+        getppid(); // stops, so that the process learns that the socket is empty
+        write(a, "x", 1);
+        if (i % 3 == 0) late[0] += recv(b, &byte, 1, MSG_DONTWAIT) != 1 && read(b, &byte, 1);
+        if (i % 3 == 1) late[1] += epoll_wait(ep, &event, 1, 0) != 1;
+        if (i % 3 == 2) late[2] += select(b + 1, &set, NULL, NULL, &(struct timeval){0}) != 1;
+        if (i % 3 != 0) read(b, &byte, 1);
+    }
+    printf("recv %d, epoll_wait %d, select %d\n", late[0], late[1], late[2]);
 }
 
 static void instructions(void) {
@@ -87,9 +131,12 @@ int main(int argc, char **argv) {
     GUEST(spin);
     GUEST(forever);
     GUEST(counting);
+    GUEST(vectors);
+    GUEST(computing);
     GUEST(waitfile);
     GUEST(polling);
     GUEST(retry);
+    GUEST(loopback);
     GUEST(instructions);
     GUEST(allocate);
     GUEST(names);

@@ -115,10 +115,9 @@ func (s *Shared) epollWait(t *Thread, c *Context) int64 {
 		return unanswered
 	case c.Call == syscall.SYS_EPOLL_PWAIT && c.R8 != 0: // a signal mask
 		return unanswered
+	case timeout == 0 && (s.InFlight || s.Descriptors[fd].Can&IdleEpoll == 0):
+		return unanswered
 	case s.Descriptors[fd].Can&IdleEpoll == 0:
-		if timeout == 0 {
-			return unanswered
-		}
 		return s.postpone(t) // a read may have consumed the event
 	case timeout == 0:
 		return 0

@@ -134,7 +134,7 @@ func move(to, from, size uint64) {
 
 func (s *Shared) receive(t *Thread, d *Descriptor, buffers []iovec, flags uint64) int64 {
 	switch {
-	case d.Can&Readable == 0 || sizeOf(buffers) == 0:
+	case d.Can&Readable == 0 || sizeOf(buffers) == 0 || s.InFlight && d.Can&Local != 0:
 		return unanswered
 	case d.Input < d.InputEnd:
 	case d.Can&Nonblocking != 0 || flags&syscall.MSG_DONTWAIT != 0:
@@ -188,7 +188,7 @@ func (s *Shared) send(fd uint32, buffers []iovec, offset int64) int64 {
 	}
 	s.WroteFile = s.WroteFile || d.Can&File != 0
 	if d.Can&Local != 0 {
-		s.Horizon = 0
+		s.Horizon, s.InFlight = 0, true
 	}
 	if d.Can&Appending != 0 {
 		d.Can &^= Positioned

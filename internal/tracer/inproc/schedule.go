@@ -165,7 +165,7 @@ func (s *Shared) wait(t *Thread, state State, timeout time.Duration) int64 {
 // postpone lets the other threads run before the kernel model sees a call that will probably block, so that one stop
 // serves them all. Time must not pass meanwhile, because the call may return at once.
 func (s *Shared) postpone(t *Thread) int64 {
-	if !s.NoSignals || s.draw(SwitchOneIn) == 1 {
+	if !s.NoSignals || s.InFlight || s.draw(SwitchOneIn) == 1 {
 		return unanswered
 	}
 	t.State, s.Horizon = Deferred, 0

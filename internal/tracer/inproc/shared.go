@@ -207,6 +207,9 @@ type Shared struct {
 	AllWaiters bool
 	// NoSignals means that no signal is pending.
 	NoSignals bool
+	// InFlight means that a loopback packet may not have been delivered yet. Linux delivers it before the write returns,
+	// so a call that could observe the packet must stop the process.
+	InFlight bool
 	// Tickets is the latest [Thread.Ticket].
 	Tickets uint64
 	// Current indexes the thread that runs, or that caused the stop.
