@@ -89,26 +89,12 @@ func sysIOCancel(t *thread) int64 {
 func sysIOSubmit(t *thread) int64 {
 	c, count := t.aioContext(), t.offset(1)
 	for i := range count {
-		result := attempt(func() int64 { return t.submit(c, load[uint64](t, t.args[2]+8*uint64(i))) })
+		result := runCall(func() int64 { return t.submit(c, load[uint64](t, t.args[2]+8*uint64(i))) })
 		if result < 0 {
 			return cmp.Or(i, result)
 		}
 	}
 	return count
-}
-
-// attempt returns the error of a step that aborts, so that the call can go on.
-func attempt(step func() int64) (result int64) {
-	defer func() {
-		switch r := recover().(type) {
-		case nil:
-		case abort:
-			result = errno(unix.Errno(r))
-		default:
-			panic(r)
-		}
-	}()
-	return step()
 }
 
 func (t *thread) submit(c *aioContext, address uint64) int64 {
@@ -167,10 +153,10 @@ func (t *thread) perform(b *iocb, d *description, f *openFile) (result int64, sy
 	ensure(b.offset >= 0, unix.EINVAL)
 	if b.opcode == aioRead || b.opcode == aioReadv {
 		ensure(d.readable(), unix.EBADF)
-		return attempt(func() int64 { return t.readFile(f, v, &b.offset, flags) }), false
+		return runCall(func() int64 { return t.readFile(f, v, &b.offset, flags) }), false
 	}
 	ensure(d.writable(), unix.EBADF)
-	result = attempt(func() int64 { return t.writeBuffers(f, v, &b.offset, flags) })
+	result = runCall(func() int64 { return t.writeBuffers(f, v, &b.offset, flags) })
 	return result, result > 0 && flags&unix.O_DSYNC != 0
 }
 

@@ -24,7 +24,7 @@ const (
 )
 
 // abort is a panic value that fails the current system call. Nearly every step of a handler can fail on a bad
-// pointer, descriptor or path; thread.execute recovers the panic and returns the error to the guest.
+// pointer, descriptor or path; runCall recovers the panic and returns the error to the guest.
 type abort unix.Errno
 
 // ensure aborts the call unless the condition holds.
@@ -145,14 +145,18 @@ func (v buffers) size() int {
 	return int(min(n, maxTransfer))
 }
 
-// transfer applies move to the guest ranges that correspond to b, which starts skip bytes into the buffers.
-func (v buffers) transfer(skip int, b []byte, move func(uint64, []byte) bool) {
+// transfer applies move to the guest ranges that correspond to b, which starts skip bytes into the buffers. It
+// reports whether all of them were accessible.
+func (v buffers) transfer(skip int, b []byte, move func(uint64, []byte) bool) bool {
 	for _, part := range v {
 		skipped := min(uint64(skip), part.size)
 		n := min(part.size-skipped, uint64(len(b)))
-		ensure(move(part.base+skipped, b[:n]), unix.EFAULT)
+		if !move(part.base+skipped, b[:n]) {
+			return false
+		}
 		skip, b = skip-int(skipped), b[n:]
 	}
+	return true
 }
 
 func flagIf(on bool, flag uint32) uint32 {

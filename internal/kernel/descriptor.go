@@ -64,6 +64,8 @@ type description struct {
 	inode *vfs.Inode
 	flags int
 	refs  int
+	// allowsExec means that the file can be executed although the description is writable, as after memfd_create.
+	allowsExec bool
 	// loan is the serial number of the latest loan that included the description.
 	loan uint64
 }

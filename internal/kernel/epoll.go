@@ -58,8 +58,8 @@ func (e *epoll) reaches(other *epoll) bool {
 	})
 }
 
-// collect returns up to limit events. If that leaves items unvisited, the next call starts with them.
-func (e *epoll) collect(limit int) (events []unix.EpollEvent) {
+// collect returns up to limit events, and their items. If that leaves items unvisited, the next call starts with them.
+func (e *epoll) collect(limit int) (events []unix.EpollEvent, items []*epollItem) {
 	for i, it := range e.items {
 		if len(events) == limit {
 			e.items = slices.Concat(e.items[i:], e.items[:i])
@@ -70,10 +70,10 @@ func (e *epoll) collect(limit int) (events []unix.EpollEvent) {
 		it.reported = it.wakeups()
 		if event.Events != 0 {
 			it.disabled = it.event.Events&unix.EPOLLONESHOT != 0
-			events = append(events, event)
+			events, items = append(events, event), append(items, it)
 		}
 	}
-	return events
+	return events, items
 }
 
 func sysEpollCreate(t *thread) int64 { return t.open(&epoll{}, unix.O_RDWR|t.arg(0)) }
@@ -126,9 +126,14 @@ func (t *thread) awaitEpoll(e *epoll, deadline time.Duration) int64 {
 		ready:        func() bool { return e.poll() != 0 },
 		interrupt:    interrupted,
 		finish: func() int64 {
-			events := e.collect(t.arg(2))
-			t.write(t.args[1], sliceBytes(events))
-			return int64(len(events))
+			events, items := e.collect(t.arg(2))
+			if t.tracee.Write(t.args[1], sliceBytes(events)) {
+				return int64(len(events))
+			}
+			for _, it := range items { // the events stay pending
+				it.reported, it.disabled = 0, false
+			}
+			return errno(unix.EFAULT)
 		},
 	})
 }

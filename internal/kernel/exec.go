@@ -26,6 +26,8 @@ func (p *process) exec(n *vfs.Inode, name string, argv, env []string, mask sigse
 		return unix.ELOOP
 	case !n.Is(vfs.TypeRegular) || n.Mode&0o111 == 0:
 		return unix.EACCES
+	case h.writes(n):
+		return unix.ETXTBSY
 	case len(argv) == 0:
 		argv = []string{name}
 	}
@@ -87,6 +89,7 @@ func (p *process) startProgram(n *vfs.Inode, program tracer.Program) (_ *tracer.
 	}
 	if loader != nil {
 		defer func() { h.fail(loader.Release()) }()
+		h.closeWritable(loader)
 		if program.Loader, err = executableFile(loader); err != nil {
 			return nil, err
 		}

@@ -56,11 +56,16 @@ func sysOpenat(t *thread) int64 {
 	}
 	ensure(flags&unix.O_TMPFILE != unix.O_TMPFILE, unix.EOPNOTSUPP)
 	exclusive := flags&unix.O_CREAT != 0 && flags&unix.O_EXCL != 0
-	at := t.locate(0, flags&unix.O_NOFOLLOW == 0 && !exclusive)
+	dir, name := t.pathAt(0)
+	if flags&unix.O_CREAT != 0 && strings.HasSuffix(name, "/") {
+		must(t.host.fs.ResolveEntry(dir, name))
+		return errno(unix.EISDIR)
+	}
+	at := must(t.host.fs.Resolve(dir, name, flags&unix.O_NOFOLLOW == 0 && !exclusive))
 	n := at.Inode
 	if n == nil || exclusive {
 		ensure(flags&unix.O_CREAT != 0, unix.ENOENT)
-		ensure(!strings.HasSuffix(t.readString(t.args[1]), "/"), unix.EISDIR)
+		ensure(!at.Slash, unix.EISDIR) // from the target of a symbolic link
 		return t.openInode(t.create(at, vfs.TypeRegular|t.permissions(3), ""), flags)
 	}
 	ensure(flags&unix.O_DIRECTORY == 0 || n.Is(vfs.TypeDir), unix.ENOTDIR)
@@ -77,6 +82,7 @@ func sysOpenat(t *thread) int64 {
 			return status(t.host.fs.Refuse(n.Path()))
 		}
 		checkAccess(n, unix.W_OK)
+		ensure(!t.host.executes(n), unix.ETXTBSY)
 	}
 	if flags&unix.O_WRONLY == 0 {
 		checkAccess(n, unix.R_OK)
@@ -131,7 +137,9 @@ func sysCreat(t *thread) int64 {
 
 func sysMemfdCreate(t *thread) int64 {
 	flags := unix.O_RDWR | flagIf(t.arg(1)&unix.MFD_CLOEXEC != 0, unix.O_CLOEXEC)
-	return t.openInode(t.host.fs.NewInode(vfs.Memory, vfs.TypeRegular|0o777), int(flags))
+	fd := t.openInode(t.host.fs.NewInode(vfs.Memory, vfs.TypeRegular|0o777), int(flags))
+	t.descriptor(int(fd)).allowsExec = true
+	return fd
 }
 
 func (f *openFile) readAt(n int, at int64) []byte {
@@ -155,7 +163,7 @@ func (t *thread) readFile(f *openFile, v buffers, at *int64, flags int) int64 {
 	data := f.readAt(v.size(), *at)
 	if len(data) > 0 {
 		checkAlignment(v, *at, flags)
-		v.transfer(0, data, t.tracee.Write)
+		ensure(v.transfer(0, data, t.tracee.Write), unix.EFAULT)
 		t.host.reportUse(f.inode, unix.IN_ACCESS)
 	}
 	*at += int64(len(data))
@@ -166,7 +174,7 @@ func (t *thread) readFile(f *openFile, v buffers, at *int64, flags int) int64 {
 func (t *thread) writeBuffers(f *openFile, v buffers, at *int64, flags int) int64 {
 	checkAlignment(v, f.writeOffset(*at, flags), flags)
 	data := t.host.scratch(v.size())
-	v.transfer(0, data, t.tracee.Read)
+	ensure(v.transfer(0, data, t.tracee.Read), unix.EFAULT)
 	return t.writeFile(f, data, at, flags)
 }
 
@@ -262,6 +270,7 @@ func sysTruncate(t *thread) int64 {
 	ensure(!n.Is(vfs.TypeDir), unix.EISDIR)
 	ensure(n.Is(vfs.TypeRegular), unix.EINVAL)
 	checkAccess(n, unix.W_OK)
+	ensure(!t.host.executes(n), unix.ETXTBSY)
 	return status(t.resize(n, t.offset(2)))
 }
 
@@ -302,8 +311,9 @@ func sysGetdents(t *thread) int64 {
 		f.listing = append([]string{".", ".."}, names...)
 	}
 	var out []byte
-	for ; f.position < int64(len(f.listing)); f.position++ {
-		name := f.listing[f.position]
+	next := f.position
+	for ; next < int64(len(f.listing)); next++ {
+		name := f.listing[next]
 		n, size := f.inode.Child(name), (nameOffset+len(name)+8)&^7
 		if n == nil {
 			continue
@@ -312,10 +322,11 @@ func sysGetdents(t *thread) int64 {
 			ensure(len(out) > 0, unix.EINVAL)
 			break
 		}
-		b := tracer.Bytes(&unix.Dirent{Ino: n.Number, Off: f.position + 1, Reclen: uint16(size), Type: uint8(n.Mode >> 12)})
+		b := tracer.Bytes(&unix.Dirent{Ino: n.Number, Off: next + 1, Reclen: uint16(size), Type: uint8(n.Mode >> 12)})
 		copy(b[nameOffset:], name)
 		out = append(out, b[:size]...)
 	}
 	t.write(t.args[1], out)
+	f.position = next
 	return int64(len(out))
 }

@@ -49,20 +49,30 @@ func (t *thread) receive(d *description, v buffers, flags int, extras func(*mess
 	ensure(d.readable(), unix.EBADF)
 	size, done := v.size(), 0
 	s, isSocket := d.object.(socket)
-	waitAll := flags&(unix.MSG_WAITALL|unix.MSG_PEEK) == unix.MSG_WAITALL && isSocket && s.info().kind == unix.SOCK_STREAM
+	_, isPipe := d.object.(*pipeEnd)
+	stream, peek := isPipe || isSocket && s.info().kind == unix.SOCK_STREAM, flags&unix.MSG_PEEK != 0
+	waitAll := stream && !peek && flags&unix.MSG_WAITALL != 0
+	discard := stream && flags&unix.MSG_TRUNC != 0 && s.info().family != unix.AF_UNIX // TCP leaves the buffer alone
 	return t.retry(d, unix.POLLIN, flags, &done, func() int64 {
 		for {
-			m, err := d.read(size-done, flags&unix.MSG_PEEK != 0)
+			// A stream keeps its bytes if the buffer is bad, so it is consumed only after the copy.
+			m, err := d.read(size-done, peek || stream)
 			if err != nil {
 				return status(err)
 			}
 			n := min(len(m.data), size-done)
-			v.transfer(done, m.data[:n], t.tracee.Write)
+			if !discard && !v.transfer(done, m.data[:n], t.tracee.Write) {
+				releaseAll(m.rights)
+				return errno(unix.EFAULT)
+			}
+			if stream && !peek {
+				m = must(d.read(size-done, false))
+			}
 			if extras != nil {
 				extras(&m)
 			}
 			releaseAll(m.rights)
-			if flags&unix.MSG_TRUNC != 0 {
+			if flags&unix.MSG_TRUNC != 0 && !stream {
 				return int64(len(m.data))
 			}
 			if done += n; !waitAll || n == 0 || done == size {
@@ -79,7 +89,9 @@ func (t *thread) send(d *description, v buffers, flags int, m message) int64 {
 	return t.retry(d, unix.POLLOUT, flags, &done, func() int64 {
 		for {
 			m.data = t.host.scratch(min(size-done, unixCapacity+1)) // enough to recognize an oversized datagram
-			v.transfer(done, m.data, t.tracee.Read)
+			if !v.transfer(done, m.data, t.tracee.Read) {
+				return errno(unix.EFAULT)
+			}
 			n, err := t.writeObject(d, &m, flags)
 			if err != nil {
 				return status(err)

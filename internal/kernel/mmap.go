@@ -72,7 +72,9 @@ func sysMmap(t *thread) (result int64) {
 		file, err := n.Backing(newMemoryFile)
 		t.host.fail(err)
 		check(err)
-		result = t.tracee.Map(file, d.writable(), t.args)
+		if result = t.tracee.Map(file, shared && d.writable(), t.args); result == errno(unix.ETXTBSY) {
+			return t.unsupported(unix.ETXTBSY, "a shared mapping of a running program through a writable descriptor")
+		}
 	}
 	if result < 0 {
 		return result

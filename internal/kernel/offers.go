@@ -127,7 +127,7 @@ func (t *thread) anticipate(result int64) {
 	case unix.SYS_PWRITE64:
 		if d := t.descriptor(t.arg(0)); d != nil {
 			if backing, shared := d.inode.Backed(); backing != nil && !shared {
-				t.tracee.Open(backing, true)
+				t.tracee.Open(backing, true) // if the file is running, the model executes its writes
 			}
 		}
 	}
@@ -231,14 +231,3 @@ func (t *thread) applyWrite(d *description, offset int64, data []byte) int64 {
 
 // noteTransfer records that the process has moved data, and so is not stuck in a loop of queries.
 func (p *process) noteTransfer() { p.loops.add(-loopRefund, p.host.now, loopInterval) }
-
-// closeWritable closes the real descriptors with which guests write to a file, because Linux would refuse to execute
-// it.
-func (h *Host) closeWritable(n *vfs.Inode) {
-	backing, _ := n.Backed()
-	for _, p := range h.processes {
-		if backing != nil && len(p.threads) > 0 {
-			p.threads[0].tracee.CloseWritable(backing)
-		}
-	}
-}

@@ -29,9 +29,9 @@ func (t *thread) directory(i int) *vfs.Inode {
 	return t.fd(i).inode
 }
 
-// locate resolves the directory descriptor in argument i and the path after it.
-func (t *thread) locate(i int, follow bool) vfs.Location {
-	name, dir := t.readString(t.args[i+1]), t.cwd
+// pathAt reads the directory descriptor in argument i and the path after it.
+func (t *thread) pathAt(i int) (dir *vfs.Inode, name string) {
+	dir, name = t.cwd, t.readString(t.args[i+1])
 	ensure(len(name) < unix.PathMax, unix.ENAMETOOLONG)
 	if t.host.tracing() {
 		t.host.trace("thread %d path %q", t.tid, name)
@@ -39,8 +39,17 @@ func (t *thread) locate(i int, follow bool) vfs.Location {
 	if !path.IsAbs(name) {
 		dir = t.directory(i)
 	}
+	return dir, name
+}
+
+// locate resolves the directory descriptor in argument i and the path after it.
+func (t *thread) locate(i int, follow bool) vfs.Location {
+	dir, name := t.pathAt(i)
 	return must(t.host.fs.Resolve(dir, name, follow))
 }
+
+// entryAt is like locate for an entry that is to be created, removed or renamed.
+func (t *thread) entryAt(i int) vfs.Location { return must(t.host.fs.ResolveEntry(t.pathAt(i))) }
 
 // inodeAt is like locate for a file that must exist. It obeys AT_EMPTY_PATH and AT_SYMLINK_NOFOLLOW.
 func (t *thread) inodeAt(i, flags int) *vfs.Inode {
@@ -61,7 +70,10 @@ func checkAccess(n *vfs.Inode, access uint32) {
 }
 
 func sysFaccessat(t *thread) int64 {
-	checkAccess(t.inodeAt(0, t.arg(3)), uint32(t.args[2])&7)
+	const modes = unix.R_OK | unix.W_OK | unix.X_OK
+	const flags = unix.AT_EACCESS | unix.AT_SYMLINK_NOFOLLOW | unix.AT_EMPTY_PATH
+	ensure(t.arg(2)&^modes == 0 && t.arg(3)&^flags == 0, unix.EINVAL)
+	checkAccess(t.inodeAt(0, t.arg(3)), uint32(t.args[2]))
 	return 0
 }
 
@@ -72,27 +84,27 @@ func (t *thread) create(at vfs.Location, mode uint32, target string) *vfs.Inode 
 }
 
 func sysMkdirat(t *thread) int64 {
-	t.create(t.locate(0, false), vfs.TypeDir|t.permissions(2), "")
+	t.create(t.entryAt(0), vfs.TypeDir|t.permissions(2), "")
 	return 0
 }
 
 func sysMknodat(t *thread) int64 {
 	kind := cmp.Or(uint32(t.args[2])&vfs.TypeMask, vfs.TypeRegular)
 	ensure(kind == vfs.TypeRegular || kind == vfs.TypeFIFO || kind == vfs.TypeSocket, unix.EPERM)
-	t.create(t.locate(0, false), kind|t.permissions(2), "")
+	t.create(t.entryAt(0), kind|t.permissions(2), "")
 	return 0
 }
 
 func sysSymlinkat(t *thread) int64 {
 	target := t.readString(t.args[0])
 	ensure(target != "", unix.ENOENT)
-	t.create(t.locate(1, false), vfs.TypeSymlink|0o777, target)
+	t.create(t.entryAt(1), vfs.TypeSymlink|0o777, target)
 	return 0
 }
 
 func sysLinkat(t *thread) int64 {
 	n := t.inodeAt(0, t.arg(4)|int(flagIf(t.arg(4)&unix.AT_SYMLINK_FOLLOW == 0, unix.AT_SYMLINK_NOFOLLOW)))
-	at := t.locate(2, false)
+	at := t.entryAt(2)
 	check(t.host.fs.Link(at, n))
 	t.host.report(n, "", unix.IN_ATTRIB, 0)
 	t.host.report(at.Dir, at.Name, unix.IN_CREATE, 0)
@@ -101,7 +113,7 @@ func sysLinkat(t *thread) int64 {
 
 func sysUnlinkat(t *thread) int64 {
 	ensure(t.arg(2)&^unix.AT_REMOVEDIR == 0, unix.EINVAL)
-	at := t.locate(0, false)
+	at := t.entryAt(0)
 	check(t.host.fs.Remove(at, t.call == unix.SYS_RMDIR || t.arg(2) != 0))
 	t.host.reportUnlinked(at.Inode)
 	t.host.report(at.Dir, at.Name, unix.IN_DELETE|kindFlag(at.Inode), 0)
@@ -112,7 +124,7 @@ func sysRenameat(t *thread) int64 {
 	if t.arg(4)&^unix.RENAME_NOREPLACE != 0 {
 		return t.unsupported(unix.EINVAL, "renameat2 with flags %#x", t.arg(4))
 	}
-	from, to := t.locate(0, false), t.locate(2, false)
+	from, to := t.entryAt(0), t.entryAt(2)
 	ensure(t.arg(4) == 0 || to.Inode == nil, unix.EEXIST)
 	if check(t.host.fs.Rename(from, to)); from.Inode != to.Inode {
 		t.host.reportRename(from, to)

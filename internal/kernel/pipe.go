@@ -65,9 +65,12 @@ func (e *pipeEnd) poll() uint32 {
 		flagIf(e.writes && e.broken(), unix.POLLERR)
 }
 
-func (e *pipeEnd) read(n int, _ bool) (message, error) {
+func (e *pipeEnd) read(n int, peek bool) (message, error) {
 	if e.available() == 0 && !e.broken() {
 		return message{}, unix.EAGAIN
+	}
+	if peek {
+		return message{data: e.pipe.data.Bytes()[:min(n, e.available())]}, nil
 	}
 	if e.available()+pipeAtomic > pipeCapacity {
 		e.pipe.notify(unix.POLLOUT)

@@ -71,7 +71,28 @@ func (p *process) queue(t *thread) *signalQueue {
 
 func (p *process) ignores(signal int32) bool {
 	handler := p.actions[signal].Handler
-	return handler == handlerIgnore || handler == handlerDefault && (ignoredByDefault|stopSignals).has(signal)
+	return handler == handlerIgnore || handler == handlerDefault && ignoredByDefault.has(signal)
+}
+
+func (p *process) stopsAt(signal int32) bool {
+	return stopSignals.has(signal) && p.actions[signal].Handler == handlerDefault
+}
+
+// blocks reports whether a thread or, for nil, every thread blocks a signal.
+func (p *process) blocks(target *thread, signal int32) bool {
+	if target != nil {
+		return target.mask.has(signal)
+	}
+	return !slices.ContainsFunc(p.threads, func(t *thread) bool { return !t.mask.has(signal) })
+}
+
+// discard removes pending signals from the process and all its threads.
+func (p *process) discard(set sigset) {
+	for _, t := range p.threads {
+		for t.pending()&set != 0 {
+			t.takeSignal((t.pending() & set).first())
+		}
+	}
 }
 
 // signal sends a signal to one thread or, if target is nil, to the process. A handler runs when the thread's current
@@ -81,13 +102,15 @@ func (p *process) signal(target *thread, info *tracer.Siginfo) {
 	if s == 0 || p.dead {
 		return
 	}
-	if s == int32(unix.SIGCONT) && p.stopped {
-		p.setStopped(false, s)
+	if s == int32(unix.SIGCONT) {
+		if p.discard(stopSignals); p.stopped {
+			p.setStopped(false, s)
+		}
 	}
 	switch {
 	case s == int32(unix.SIGKILL):
 		p.die(unix.SIGKILL)
-	case stopSignals.has(s) && p.actions[s].Handler == handlerDefault:
+	case p.stopsAt(s) && !p.blocks(target, s):
 		p.setStopped(true, s)
 	case p.ignores(s) && !cmp.Or(target, p.threads[0]).mask.has(s):
 	case s >= firstRealtime || !q.set().has(s):
@@ -156,7 +179,7 @@ func (t *thread) maskDuringCall(addr uint64) {
 }
 
 func (t *thread) deliverSignals() {
-	for s := t.nextSignal(); s != 0; s = t.nextSignal() {
+	for s := t.nextSignal(); s != 0 && !t.stopped; s = t.nextSignal() {
 		t.deliver(t.takeSignal(s))
 	}
 }
@@ -175,6 +198,11 @@ func (t *thread) deliver(info *tracer.Siginfo) {
 	t.savedMask = nil
 	if t.host.tracing() {
 		t.host.trace("thread %d receives signal %d", t.tid, s)
+	}
+	if t.stopsAt(s) {
+		t.setMask(restore)
+		t.setStopped(true, s)
+		return
 	}
 	if action.Handler == handlerDefault {
 		t.die(unix.Signal(s))
@@ -209,10 +237,8 @@ func sysSigaction(t *thread) int64 {
 	if t.args[1] != 0 {
 		ensure(!unblockable.has(s), unix.EINVAL)
 		t.actions[s] = load[tracer.Action](t, t.args[1])
-		for _, other := range t.threads {
-			for t.ignores(s) && other.pending().has(s) {
-				other.takeSignal(s)
-			}
+		if t.ignores(s) {
+			t.discard(only(s))
 		}
 	}
 	store(t, t.args[2], old)

@@ -214,6 +214,7 @@ func (t *thread) recvmsg(addr uint64, flags int) int64 {
 			t.write(header.control, control[:header.controlSize])
 		}
 		header.flags = flagIf(len(m.data) > v.size(), unix.MSG_TRUNC) | flagIf(len(fds) < len(m.rights), unix.MSG_CTRUNC)
+		header.flags |= uint32(flags & unix.MSG_CMSG_CLOEXEC)
 		store(t, addr, header)
 		t.writeAddress(header.name, addr+uint64(unsafe.Offsetof(header.nameSize)), m.address)
 	})

@@ -140,7 +140,7 @@ func (t *thread) step() {
 	if pending, _ := t.tracee.Call(); int64(pending) < 0 {
 		t.deliverSignals()
 	}
-	if !t.gone {
+	if !t.gone && !t.stopped {
 		t.resume()
 	}
 }

@@ -66,7 +66,7 @@ func (s *unixSocket) bind(address []byte) error {
 		ensure(h.abstractSockets[name] == nil || h.abstractSockets[name].closed, unix.EADDRINUSE)
 		h.abstractSockets[name] = s
 	} else {
-		at := must(h.fs.Resolve(h.current.cwd, name, false))
+		at := must(h.fs.ResolveEntry(h.current.cwd, name))
 		ensure(at.Inode == nil, unix.EADDRINUSE)
 		must(h.fs.Create(at, vfs.TypeSocket|0o777&^h.current.umask, "")).Tag = s
 	}

@@ -31,9 +31,10 @@ func (p *Process) Descriptor(f *os.File, writable bool) (fd uint64, ok bool) {
 }
 
 // Open gives the process a real descriptor for a file. It stays open until several other files have been opened.
-func (t *Thread) Open(f *os.File, writable bool) uint64 {
+// The result is the negated ETXTBSY if the file is being executed, and so cannot be written.
+func (t *Thread) Open(f *os.File, writable bool) int64 {
 	if fd, ok := t.Descriptor(f, writable); ok {
-		return fd
+		return int64(fd)
 	}
 	if len(t.files) == maxOpenFiles {
 		t.require("close", t.Inject(unix.SYS_CLOSE, t.files[0].fd))
@@ -45,9 +46,12 @@ func (t *Thread) Open(f *os.File, writable bool) uint64 {
 	}
 	name := fmt.Appendf(nil, "/proc/%d/fd/%d\x00", os.Getpid(), f.Fd())
 	fd := t.Inject(unix.SYS_OPEN, t.tracer.scratch(name), mode)
-	t.require("opening a file to map", fd)
-	t.files = append(t.files, openFile{f, writable, uint64(fd)})
-	return uint64(fd)
+	if fd >= 0 {
+		t.files = append(t.files, openFile{f, writable, uint64(fd)})
+	} else if fd != -int64(unix.ETXTBSY) {
+		t.require("opening a file to map", fd)
+	}
+	return fd
 }
 
 // CloseWritable closes the process's writable descriptor for a file, which would keep the file from being executed.
@@ -60,7 +64,11 @@ func (t *Thread) CloseWritable(f *os.File) {
 
 // Map makes an mmap call with the given arguments, but on f in place of the descriptor among them.
 func (t *Thread) Map(f *os.File, writable bool, args [6]uint64) int64 {
-	args[4] = t.Open(f, writable)
+	fd := t.Open(f, writable)
+	if fd < 0 {
+		return fd
+	}
+	args[4] = uint64(fd)
 	result := t.Inject(unix.SYS_MMAP, args[:]...)
 	if result >= 0 && args[2]&unix.PROT_EXEC != 0 && args[3]&unix.MAP_SHARED == 0 {
 		t.trapSites(t.sitesOf(f), uint64(result), args[5], args[1])

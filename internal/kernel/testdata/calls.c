@@ -153,6 +153,40 @@ static void names(void) {
     for (int i = 0, n = scandir(".", &list, NULL, alphasort); i < n; i++) puts(list[i]->d_name);
 }
 
+// A trailing slash asks for a directory. Calls that change an entry do not follow a symbolic link because of it.
+static void slashes(void) {
+    close(create("f"));
+    mkdir("d", 0777);
+    symlink("d", "todir");
+    symlink("f", "tofile");
+    symlink("absent", "dangling");
+    symlink("absent/", "slashed");
+    const char *paths[] = {"f/", "d/", "new/", "todir/", "tofile/", "dangling/", "slashed", "slashed/"};
+    for (int i = 0; i < sizeof paths / sizeof *paths; i++) {
+        const char *path = paths[i];
+        struct sockaddr_un name = {AF_UNIX};
+        strcpy(name.sun_path, path);
+        puts(path);
+        S(info(path).st_mode & S_IFMT);
+        S(create(path));
+        S(open(path, O_CREAT | O_EXCL, 0600));
+        S(link("f", path));
+        S(symlink("f", path));
+        S(mkfifo(path, 0600));
+        S(bind(socket(AF_UNIX, SOCK_STREAM, 0), &name, sizeof name));
+        if (!strchr(path, '/')) continue;
+        S(rename("f", path));
+        if (!S(rename(path, "moved"))) S(rename("moved", path));
+        S(unlink(path));
+        if (!S(rmdir(path))) S(mkdir(path, 0777));
+        if (!S(mkdir(path, 0777))) S(rmdir(path));
+        if (!S(rename("d", path))) S(rename(path, "d"));
+    }
+    S(access("absent", F_OK));
+    S(access("f", 8));
+    S(syscall(SYS_faccessat2, AT_FDCWD, "f", R_OK, 2) == -1);
+}
+
 static void mappings(void) {
     int f = create("f");
     S(write(f, "hello", 5));
@@ -393,6 +427,47 @@ static void local(void) {
     S(send(s, "x", 1, MSG_NOSIGNAL));
 }
 
+// A stream keeps the bytes that did not fit into a bad buffer. A datagram is lost.
+static void buffers(void) {
+    int pairs[4][2], l = bound(SOCK_STREAM);
+    listen(l, 1);
+    pairs[0][1] = dial(SOCK_STREAM);
+    pairs[0][0] = accept(l, NULL, NULL);
+    pipe(pairs[1]);
+    socketpair(AF_UNIX, SOCK_STREAM, 0, pairs[2]);
+    socketpair(AF_UNIX, SOCK_DGRAM, 0, pairs[3]);
+    for (int i = 0; i < 4; i++) {
+        int in = pairs[i][0], out = pairs[i][1];
+        fcntl(in, F_SETFL, O_NONBLOCK);
+        S(write(out, "abc", 3));
+        events(in, POLLIN);
+        S(read(in, (void *)8, 3));
+        R(read(in, buf, 9));
+    }
+    S(write(pairs[0][1], "abc", 3));
+    S(recv(pairs[0][0], NULL, 2, MSG_TRUNC));
+    R(read(pairs[0][0], buf, 9));
+
+    // A transfer that faults after some progress returns the count.
+    char *area = mmap(NULL, 2 << 20, PROT_READ, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+    munmap(area + (1 << 20), 1 << 20);
+    pid_t child = CHILD(close(pairs[1][1]), fcntl(pairs[1][0], F_SETFL, 0), drain(pairs[1][0]));
+    S(write(pairs[1][1], area, 2 << 20) > 0);
+    close(pairs[1][1]);
+    reap(child, 0);
+
+    int ep = epoll_create1(0), dir = open(".", O_DIRECTORY);
+    struct epoll_event event = {EPOLLOUT | EPOLLET | EPOLLONESHOT};
+    epoll_ctl(ep, EPOLL_CTL_ADD, pairs[2][1], &event);
+    S(epoll_wait(ep, (void *)8, 1, 0));
+    S(epoll_wait(ep, &event, 1, 0));
+    S(getdents64(dir, (void *)8, sizeof buf));
+    S(getdents64(dir, buf, sizeof buf));
+    struct msghdr m = {NULL, 0, &(struct iovec){buf, 1}, 1};
+    write(pairs[2][1], "x", 1);
+    S((recvmsg(pairs[2][0], &m, MSG_CMSG_CLOEXEC), m.msg_flags));
+}
+
 static long blocked(void) {
     sigset_t set;
     sigprocmask(SIG_BLOCK, NULL, &set);
@@ -453,6 +528,12 @@ static void signals(void) {
     S(read(fd, buf, sizeof buf));
     S(((struct signalfd_siginfo *)buf)[1].ssi_int);
     S(signal(SIGKILL, SIG_IGN));
+    S(reap(CHILD(block(SIGTSTP), raise(SIGTSTP), S(sigtimedwait(set, NULL, &ms))), WUNTRACED));
+    pid_t child = CHILD(setpgid(0, 0), block(SIGTSTP), raise(SIGTSTP), puts("pending"),
+                        sigprocmask(SIG_UNBLOCK, set, NULL), puts("continued"));
+    S(reap(child, WUNTRACED));
+    kill(child, SIGCONT);
+    S(reap(child, 0));
 }
 
 static int ticks, wakeup = -1;
@@ -517,6 +598,48 @@ static void processes(void) {
     dup3(1, 9, O_CLOEXEC);
     signal(SIGUSR1, SIG_IGN);
     S(execle("script", "x", "argument", NULL, (char *[]){"X=variable", NULL}));
+}
+
+// copyCat writes a program that runs until its input ends.
+static int copyCat(int fd) {
+    sendfile(fd, open("/bin/cat", O_RDONLY), NULL, sizeof big);
+    return fd;
+}
+
+// startCat returns once the program runs, and stores the pipe that keeps it running.
+static pid_t startCat(const char *name, int *input) {
+    int in[2], out[2];
+    pipe2(in, O_CLOEXEC);
+    pipe2(out, O_CLOEXEC);
+    pid_t child = CHILD(dup2(in[0], 0), dup2(out[1], 1), execl(name, "cat", NULL));
+    close(out[1]);
+    write(*input = in[1], "x", 1);
+    R(read(out[0], buf, 1));
+    return child;
+}
+
+static void running(void) {
+    int input, f = copyCat(open("cat", O_CREAT | O_WRONLY, 0755));
+    S(reap(CHILD(close(0), S(execl("cat", "cat", "/dev/null", NULL))), 0));
+    close(f);
+    pid_t child = startCat("cat", &input);
+    f = S(open("cat", O_RDWR));
+    S(pwrite(f, "\177", 1, 0));
+    S(open("cat", O_RDONLY | O_TRUNC));
+    S(truncate("cat", 0));
+    close(input);
+    S(reap(child, 0));
+    S(pwrite(open("cat", O_WRONLY), "\177", 1, 0));
+
+    // The descriptor from memfd_create does not count as a writer.
+    f = copyCat(memfd_create("cat", 0));
+    char name[32];
+    sprintf(name, "/proc/self/fd/%d", f);
+    child = startCat(name, &input);
+    S(pwrite(f, "\177", 1, 0));
+    S(*(char *)mmap(NULL, 1, PROT_READ | PROT_WRITE, MAP_PRIVATE, f, 0));
+    close(input);
+    S(reap(child, 0));
 }
 
 static pthread_mutex_t mutex;
@@ -584,6 +707,7 @@ int main(int argc, char **argv) {
     for (int fd = 3; fd < 64; fd++) close(fd);
     GROUP(files);
     GROUP(names);
+    GROUP(slashes);
     GROUP(mappings);
     GROUP(locks);
     GROUP(pipes);
@@ -591,8 +715,10 @@ int main(int argc, char **argv) {
     GROUP(tcp);
     GROUP(udp);
     GROUP(local);
+    GROUP(buffers);
     GROUP(signals);
     GROUP(timers);
     GROUP(processes);
+    GROUP(running);
     GROUP(threads);
 }

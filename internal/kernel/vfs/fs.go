@@ -150,7 +150,7 @@ func (n *Inode) Location() (Location, bool) {
 	if len(n.entries) == 0 {
 		return Location{}, false
 	}
-	return Location{n.entries[0].dir, n.entries[0].name, n}, true
+	return Location{Dir: n.entries[0].dir, Name: n.entries[0].name, Inode: n}, true
 }
 
 // Gone reports whether the inode has neither a name nor is open.
@@ -251,11 +251,22 @@ type Location struct {
 	Dir   *Inode
 	Name  string
 	Inode *Inode
+	// Slash is set if the path ended with a slash, and so must name a directory.
+	Slash bool
 }
 
 // Resolve looks a path up, starting at dir if it is relative. follow applies to a symbolic link at its end.
 func (f *FS) Resolve(dir *Inode, name string, follow bool) (Location, error) {
 	return f.resolve(dir, name, follow, new(int))
+}
+
+// ResolveEntry looks up an entry that is to be created, removed or renamed. Unlike Resolve, it does not follow a
+// symbolic link that only slashes come after.
+func (f *FS) ResolveEntry(dir *Inode, name string) (Location, error) {
+	trimmed := strings.TrimRight(name, "/")
+	at, err := f.Resolve(dir, cmp.Or(trimmed, name), false)
+	at.Slash = trimmed != name
+	return at, err
 }
 
 func (f *FS) resolve(dir *Inode, name string, follow bool, symlinks *int) (Location, error) {
@@ -265,7 +276,7 @@ func (f *FS) resolve(dir *Inode, name string, follow bool, symlinks *int) (Locat
 	if name[0] == '/' {
 		dir = f.Root
 	}
-	at, wantDir := Location{dir, ".", dir}, strings.HasSuffix(name, "/")
+	at, wantDir := Location{Dir: dir, Name: ".", Inode: dir}, strings.HasSuffix(name, "/")
 	parts := strings.FieldsFunc(name, func(r rune) bool { return r == '/' })
 	for i, part := range parts {
 		switch {
@@ -281,7 +292,7 @@ func (f *FS) resolve(dir *Inode, name string, follow bool, symlinks *int) (Locat
 		if err := at.Inode.fill(); err != nil {
 			return at, err
 		}
-		at = Location{at.Inode, part, at.Inode.Child(part)}
+		at = Location{Dir: at.Inode, Name: part, Inode: at.Inode.Child(part)}
 		if at.Inode == nil || !at.Inode.Is(TypeSymlink) || i == len(parts)-1 && !follow && !wantDir {
 			continue
 		}
@@ -298,6 +309,7 @@ func (f *FS) resolve(dir *Inode, name string, follow bool, symlinks *int) (Locat
 	if wantDir && at.Inode != nil && !at.Inode.Is(TypeDir) {
 		return at, syscall.ENOTDIR
 	}
+	at.Slash = at.Slash || wantDir
 	return at, nil
 }
 

@@ -36,9 +36,17 @@ func (at Location) CanCreate() error {
 	return nil
 }
 
+// CanCreateFile is like CanCreate, for anything but a directory.
+func (at Location) CanCreateFile() error {
+	if at.Inode == nil && at.Slash {
+		return syscall.ENOENT
+	}
+	return at.CanCreate()
+}
+
 // CanLink returns the error with which [FS.Link] would fail.
 func (at Location) CanLink(n *Inode) error {
-	switch err := at.CanCreate(); {
+	switch err := at.CanCreateFile(); {
 	case err != nil:
 		return err
 	case n.Volume != at.Dir.Volume:
@@ -72,7 +80,7 @@ func (at Location) CanRemove(asDir bool) error {
 	switch err := at.movable(); {
 	case err != nil:
 		return err
-	case asDir && !at.Inode.Is(TypeDir):
+	case (asDir || at.Slash) && !at.Inode.Is(TypeDir):
 		return syscall.ENOTDIR
 	case !asDir && at.Inode.Is(TypeDir):
 		return syscall.EISDIR
@@ -91,6 +99,9 @@ func (at Location) CanRename(to Location) error {
 	if at.Inode != nil && at.Dir.Volume != to.Dir.Volume && at.Dir.Volume != ReadOnly {
 		return syscall.EXDEV
 	}
+	if at.Inode != nil && !at.Inode.Is(TypeDir) && (at.Slash || to.Slash) {
+		return syscall.ENOTDIR
+	}
 	if err := at.movable(); err != nil || at.Inode == to.Inode {
 		return err
 	}
@@ -107,6 +118,11 @@ func (at Location) CanRename(to Location) error {
 
 // Create adds an inode. target is the text of a symbolic link.
 func (f *FS) Create(at Location, mode uint32, target string) (*Inode, error) {
+	if mode&TypeMask != TypeDir {
+		if err := at.CanCreateFile(); err != nil {
+			return nil, err
+		}
+	}
 	n := f.NewInode(at.Dir.Volume, mode)
 	n.Target = target
 	return n, f.Add(at, n)
