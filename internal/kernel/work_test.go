@@ -24,7 +24,7 @@ func TestThreadsThatSpinOnEachOtherProgress(t *testing.T) {
 		"go": {[]string{"go", "build", "-o", out + "/go", "testdata/spin.go"}, []string{"/out/go"}},
 		"java": {
 			[]string{"javac", "-d", out, "testdata/Spin.java"},
-			[]string{"java", "-Xbatch", "-cp", "/out", "Spin"}, // only optimized code does not count its turns
+			[]string{"java", "-Xint", "-cp", "/out", "Spin"}, // with a compiler, the JVM counts a loop's turns
 		},
 		"erlang": {nil, []string{"escript", "/src/spin.escript"}},
 	} {

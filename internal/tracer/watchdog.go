@@ -34,7 +34,7 @@ func (t *Thread) checkLimits(busy time.Duration) {
 	limits := t.tracer.limits
 	if busy > limits.Spin {
 		t.fail(fmt.Errorf("a thread used %v of CPU time without a system call, at address %#x; "+
-			"a spin loop that counts its turns must sleep or yield (in Java, all do without -Xbatch)",
+			"a spin loop that counts its turns must sleep or yield (in Java, they do without -Xint)",
 			limits.Spin, t.regs.Rip))
 	}
 	var size, resident int64
