@@ -199,7 +199,7 @@ func (s *sweep) count(r *Result) {
 	for _, name := range r.States.Names() {
 		s.summary.States[name]++
 	}
-	s.summary.Faults = AddFaults(s.summary.Faults, r.Faults)
+	s.summary.Faults = AddFaults(s.summary.Faults, r.AllFaults)
 	reached := s.summary.Reached[r.File]
 	if reached == nil {
 		reached = map[string]uint64{}

@@ -118,8 +118,9 @@ type Result struct {
 	Reached []string
 	// States is the set of all states reached.
 	States watch.StateSet
-	// Faults counts the injected faults by kind, in file order.
-	Faults []play.Fault
+	// Faults counts the injected faults by kind, in file order, up to the failure if there is one. AllFaults also
+	// counts those after a failure that did not end the run.
+	Faults, AllFaults []play.Fault
 	// Requested lists the kinds of request to the cluster, such as join, that a failed run made. Faults counts them only
 	// once they complete, which the failure may have prevented.
 	Requested []string
@@ -248,6 +249,7 @@ func (r *Run) sumUp(res *Result) {
 	ops, unknown := res.History.Len()
 	res.Ops, res.OpsUnknown = uint64(ops), uint64(unknown)
 	res.States, res.Faults, res.Meetings = w.States(), r.play.Faults(), r.play.Meetings()
+	res.AllFaults = res.Faults
 	for _, e := range r.scenario.Expect {
 		if s, ok := e.Want.(script.Sometimes); ok {
 			for _, name := range s.States {

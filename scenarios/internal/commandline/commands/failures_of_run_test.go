@@ -117,3 +117,10 @@ func TestShrinkAndTraceFollowTheSelectedFailure(t *testing.T) {
 	require.Empty(t, got.err)
 	require.Contains(t, got.out, "violation\nassertion: "+restartAssertion)
 }
+
+func TestFaultsAfterAFailureAreCounted(t *testing.T) {
+	inFolder(t, map[string]string{"r.yaml": restarts})
+	for _, line := range []string{"run r.yaml --seed 1", "fuzz r.yaml --count 1"} {
+		require.Contains(t, mysim(t, asserting(), strings.Fields(line)...).out, "injected 1 crash", line)
+	}
+}

@@ -72,7 +72,7 @@ func (c *campaign) start(s Streams) error {
 // each records a run and reports whether the campaign should continue.
 func (c *campaign) each(p *fuzz.Played) bool {
 	c.met.add(p.Result.Meetings)
-	c.faults = scenarios.AddFaults(c.faults, p.Result.Faults)
+	c.faults = scenarios.AddFaults(c.faults, p.Result.AllFaults)
 	c.unchecked.Add(&p.Result)
 	c.vacuous.Add(&p.Result)
 	failed := triage.Failed(&p.Result)
