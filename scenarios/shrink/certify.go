@@ -212,6 +212,7 @@ func (m *Minimum) head() string {
 	}
 	switch {
 	case slices.ContainsFunc(m.Scenario.Timeline, needsServer): // the built-in Raft passes by skipping the entry
+	case m.Result.Property == script.Assertion, m.Result.Property == script.Workload: // it runs no such program
 	case m.scene:
 		sentences = append(sentences, sound+"; some entries are needed only for that.")
 	case m.Sound:
