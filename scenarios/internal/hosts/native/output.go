@@ -71,7 +71,8 @@ func (t *Tail) String() string {
 
 // fatalLine matches messages that a long stack dump or usage text follows.
 var fatalLine = regexp.MustCompile(`^(panic: |fatal error: |flag provided but not defined|invalid value .* for flag|` +
-	`Error: unknown flag|thread '.* panicked at|Exception in thread "main")`)
+	`Error: unknown flag|thread '.* panicked at|Exception in thread "main"|` +
+	`SIG(ABRT|BUS|FPE|ILL|SEGV): |.*:\d+: .*: Assertion .* failed\.$)`)
 
 // nodeError matches the message of an uncaught exception in Node.js, whose last line is only its version.
 var nodeError = regexp.MustCompile(`^\[?\w*Error\b`)
@@ -84,12 +85,60 @@ func (t *Tail) excerpt() (cause string, lines []string) {
 	if len(t.lines) == 0 {
 		return "", nil
 	}
+	if i := errorBeforeUsage(t.lines); i >= 0 {
+		return t.lines[i], t.lines[i:min(i+shownLines, len(t.lines))]
+	}
 	lines = t.lines[max(0, len(t.lines)-shownLines):]
 	cause = lines[len(lines)-1]
 	if i := slices.IndexFunc(lines, nodeError.MatchString); i >= 0 && strings.HasPrefix(cause, "Node.js v") {
 		cause = lines[i]
 	}
+	// A JVM server logs its fatal exception, and often ends with lines that are the same for every exception.
+	if exception, following := rootException(t.lines); exception != "" && following == 0 {
+		cause = exception
+	} else if exception != "" {
+		cause += ", after " + exception
+	}
 	return cause, lines
+}
+
+// usageLine matches the lines of Cobra's usage text: headings, their indented entries and a final hint.
+var usageLine = regexp.MustCompile(`^(\s|[A-Z][\w ]*:$|Use ".*" for more information)`)
+
+// errorBeforeUsage returns the index of an error that only a usage text follows, or -1. By default, Cobra prints that
+// text after any error of a command.
+func errorBeforeUsage(lines []string) int {
+	start := len(lines)
+	for start > 0 && usageLine.MatchString(lines[start-1]) {
+		start--
+	}
+	if start > 0 && start < len(lines) && lines[start] == "Usage:" && strings.HasPrefix(lines[start-1], "Error: ") {
+		return start - 1
+	}
+	return -1
+}
+
+var (
+	jvmFrame     = regexp.MustCompile(`^\s+(at [\w$./@<>-]+\(.*\)|\.\.\. \d+ (more|common frames omitted))`)
+	jvmException = regexp.MustCompile(`^(?:Caused by: |Exception in thread ".*?" )?((?:\w+\.)+[A-Z][\w$]*(?:: .*)?)$`)
+)
+
+// rootException returns the innermost cause of a JVM stack trace at the end of a log, or "" if there is none. It also
+// returns the number of lines that follow the trace.
+func rootException(lines []string) (exception string, following int) {
+	const maxFollowing = 3
+	for ; following <= maxFollowing && following < len(lines); following++ {
+		end := len(lines) - 1 - following
+		if !jvmFrame.MatchString(lines[end]) {
+			continue
+		}
+		for _, line := range slices.Backward(lines[:end]) {
+			if m := jvmException.FindStringSubmatch(line); m != nil {
+				return m[1], following
+			}
+		}
+	}
+	return "", 0
 }
 
 // ExitError reports that a program ended when it should have kept running.
