@@ -312,6 +312,7 @@ var calls = [...]struct {
 	unix.SYS_KEYCTL:      {"keyctl", returns(errno(unix.EPERM))},
 	unix.SYS_ADD_KEY:     {"add_key", returns(errno(unix.EPERM))},
 	unix.SYS_REQUEST_KEY: {"request_key", returns(errno(unix.EPERM))},
+	unix.SYS_SETHOSTNAME: {"sethostname", returns(errno(unix.EPERM))},
 
 	// Not implemented, but named in reports.
 	unix.SYS_SEMGET:        {"semget", nil},
