@@ -85,10 +85,12 @@ func (t *Tail) excerpt() (cause string, lines []string) {
 	if len(t.lines) == 0 {
 		return "", nil
 	}
+	start := max(0, len(t.lines)-shownLines)
 	if i := errorBeforeUsage(t.lines); i >= 0 {
-		return t.lines[i], t.lines[i:min(i+shownLines, len(t.lines))]
+		start = min(start, i)
+		return t.lines[i], t.lines[start:min(start+shownLines, len(t.lines))]
 	}
-	lines = t.lines[max(0, len(t.lines)-shownLines):]
+	lines = t.lines[start:]
 	cause = lines[len(lines)-1]
 	if i := slices.IndexFunc(lines, nodeError.MatchString); i >= 0 && strings.HasPrefix(cause, "Node.js v") {
 		cause = lines[i]

@@ -1,6 +1,7 @@
 package native
 
 import (
+	"regexp"
 	"strings"
 	"testing"
 
@@ -45,5 +46,14 @@ func TestExitErrorNamesTheRootCauseOfJVMException(t *testing.T) {
 		lines := Lines{Each: tail.Add}
 		lines.Add([]byte(output + "\n"))
 		require.EqualError(t, &ExitError{"store", kernel.Exit{Code: 1}, tail}, "store exited with code 1: "+want)
+	}
+}
+
+func TestTailShowsTheLinesBeforeUsageText(t *testing.T) {
+	for flags, want := range map[int]string{1: "no peer", 2 * shownLines: "cannot join"} {
+		tail := &Tail{}
+		lines := Lines{Each: tail.Add}
+		lines.Add([]byte("no peer\nError: cannot join\nUsage:\n" + strings.Repeat("  --flag\n", flags)))
+		require.True(t, tail.Contains(regexp.MustCompile(want)), want)
 	}
 }
