@@ -35,6 +35,9 @@ func (r *Run) omissions() []omission.Note {
 	if r.expect.history && r.play.Answered() == 0 && r.watch.Capabilities().Has(capability.Writes) {
 		add(omission.History, "", "no operation completed, so it is trivially linearizable")
 	}
+	if r.replication.missing(r) {
+		add(omission.Replication, "", "writes were acknowledged, but no append carried an entry, so no log was checked")
+	}
 	c, n := r.play.World.Counters(), &r.scenario.Network
 	for _, fault := range []struct {
 		set         script.PPM

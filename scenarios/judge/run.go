@@ -105,6 +105,8 @@ type Run struct {
 	expect   expectations
 	progress progress
 
+	replication replication
+
 	continuation continuation
 
 	// fault is what kept the testbed from judging, nil for nothing.
@@ -201,6 +203,7 @@ func (r *Run) build() error {
 	}
 	r.watch = r.play.Watch
 	r.progress.r = r
+	r.replication.init(r)
 	if r.expect.r = r; r.play.Commands() == nil { // or else the set-up decides the times first
 		r.expect.init(r)
 	}

@@ -203,6 +203,9 @@ func (v *Vocabulary) Describe() []string {
 	if !complete {
 		lines = append(lines, v.others()...)
 	}
+	if v.seen.kinds[wire.Append].fields[entries] != "" && !v.seen.hasEntries {
+		lines = append(lines, "no append carried an entry: the checks of logs need writes that the leader replicates")
+	}
 	lines = append(lines, fmt.Sprintf("the first entry has index %d", v.habits.dialect.FirstIndex()))
 	return append(lines, v.habits.notes...)
 }

@@ -5,10 +5,11 @@ import "fmt"
 
 // Topics that do not come from a timeline entry.
 const (
-	Clients  = "clients"
-	History  = "history"
-	Liveness = "liveness"
-	Recovery = "recovery"
+	Clients     = "clients"
+	History     = "history"
+	Liveness    = "liveness"
+	Recovery    = "recovery"
+	Replication = "replication"
 )
 
 // Unanswered is the reason for a burst that got no reply.

@@ -12,7 +12,7 @@ var vacuousKinds = [...]struct {
 	topic string
 	// occasional is set if generated scenarios cause this now and then, whatever the subject.
 	occasional bool
-}{{omission.Liveness, true}, {omission.History, true}, {omission.Recovery, false}}
+}{{omission.Liveness, true}, {omission.History, true}, {omission.Recovery, false}, {omission.Replication, true}}
 
 // VacuousChecks counts the runs that passed a check only because it had nothing to examine.
 type VacuousChecks struct {

@@ -1,0 +1,36 @@
+package judge_test
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/wire"
+	"raftsim/raft"
+	"raftsim/scenarios"
+	"raftsim/scenarios/internal/engine/capability"
+	"raftsim/scenarios/internal/engine/kit"
+	"raftsim/scenarios/internal/engine/omission"
+	"raftsim/sim"
+)
+
+func TestWritesThatNoAppendCarriesAreReported(t *testing.T) {
+	for _, hidden := range []bool{false, true} {
+		o, wrapped := onTheWire(func(*raft.Message) bool { return false }), false
+		o.Subject.Declared.Have |= capability.KeyValue
+		o.Each = func(r *scenarios.Run, _ *sim.Event) {
+			if observe := r.Watch().OnWire; hidden && !wrapped {
+				wrapped, r.Watch().OnWire = true, func(m *wire.Message, delivered bool) {
+					empty := *m
+					empty.Entries = nil
+					observe(&empty, delivered)
+				}
+			}
+		}
+		r := kit.Play(t, "duration: 2s\ncluster: {nodes: 3}\nclients: {count: 1, rate: 10/s, mix: {put: 100%}}", o)
+		require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
+		reported := slices.ContainsFunc(r.Omissions, func(n omission.Note) bool { return n.Topic == omission.Replication })
+		require.Equal(t, hidden, reported, r.NotExercised)
+	}
+}
