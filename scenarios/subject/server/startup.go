@@ -12,6 +12,7 @@ import (
 	"raftsim/internal/wire"
 	"raftsim/raft"
 	"raftsim/raft/replica"
+	"raftsim/scenarios/internal/engine/capability"
 	"raftsim/scenarios/internal/engine/workload"
 	"raftsim/scenarios/internal/hosts/serverclient"
 	"raftsim/sim"
@@ -38,6 +39,8 @@ type startup struct {
 	// options are those of the next boot. booted, if set, is called for each boot.
 	options replica.Options
 	booted  func(*node)
+	// earlyWrites is set if a client that only writes was served before the nodes had connected to each other.
+	earlyWrites bool
 }
 
 // check runs the start-up check, and records what it learns in s.
@@ -56,14 +59,25 @@ func (s *server) check(ctx context.Context) error {
 		} else if silent := u.silentNode(); problem != nil && silent != nil {
 			n, problem = silent, errSilent(silent.spec)
 		}
-		if problem == nil {
+		if problem == nil && !u.awaitsElection() {
 			return u.finish()
 		}
-		if u.world.Now() >= deadline+u.orderAllowance() {
+		if problem != nil && u.world.Now() >= deadline+u.orderAllowance() {
 			n.Abort(fmt.Errorf("after %v, %w", u.world.Now().Round(time.Second), problem))
 		}
 	}
 	return u.failure()
+}
+
+// awaitsElection reports whether the check should go on although the client works. A server that acknowledges writes
+// without a leader has shown none of its messages by then.
+func (u *startup) awaitsElection() bool {
+	if u.decoder == nil || !u.Client.Present() || u.trial.Have&capability.Reads != 0 {
+		return false
+	}
+	u.earlyWrites = u.earlyWrites || u.decoder.lastID == 0
+	timing := u.Timing()
+	return u.earlyWrites && !u.stopwatch.followed(0) && u.world.Now() < timing.Startup+4*timing.ElectionMax
 }
 
 func (u *startup) begin() {
@@ -202,7 +216,8 @@ func (u *startup) finish() error {
 }
 
 func (u *startup) interrupted() error {
-	return fmt.Errorf("the start-up check of %s was interrupted: %w", u.Name.Text, context.Cause(u.ctx))
+	err := fmt.Errorf("the start-up check of %s was interrupted: %w", u.Name.Text, context.Cause(u.ctx))
+	return &startupError{err, u.log.String()}
 }
 
 // startupError is the failure of a start-up check.
