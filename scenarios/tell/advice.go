@@ -29,19 +29,25 @@ func (p *Replay) killedOnly() string {
 		Action: script.SetDisk{Unsynced: script.FateKept},
 	})
 	again := judge.Scenario(p.result.File, &sc, p.result.Seed, p.o, nil)
-	was, _ := p.result.Violation()
-	p.killed = "if the processes are only killed, so that no write is lost, this seed "
-	switch f := again.Finding; {
-	case f == nil:
-		p.killed += "does not fail: the failure needs the lost changes"
-	case f.Kind != watch.Violated:
-		p.killed += "reaches no verdict: " + f.Detail
-	case f.Property == was:
-		p.killed += "still fails " + was + ": the lost changes are not the cause"
-	default:
-		p.killed += "fails " + f.Property + " instead"
-	}
+	p.killed = "if the processes are only killed, so that no write is lost, this seed " +
+		compareOutcome(p.result, again.Finding)
 	return p.killed
+}
+
+// compareOutcome describes the finding of a run without lost changes, or nil, in relation to the original failure.
+func compareOutcome(original *judge.Result, f *watch.Finding) string {
+	was, _ := original.Violation()
+	switch {
+	case f == nil:
+		return "does not fail: the lost changes are the cause, or have changed the timing"
+	case f.Kind != watch.Violated:
+		return "reaches no verdict: " + f.Detail
+	case f.Property != was:
+		return "fails " + f.Property + " instead"
+	case original.Finding != nil && f.Code != original.Finding.Code:
+		return "fails " + was + " in another way: " + f.Code
+	}
+	return "still fails " + was + ": the lost changes are not the cause"
 }
 
 const staleReadAdvice = "only reads are wrong. If this server may answer reads from its local state, set " +

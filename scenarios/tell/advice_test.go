@@ -9,6 +9,7 @@ import (
 	"raftsim/raft/kv"
 	"raftsim/scenarios/judge"
 	"raftsim/scenarios/script"
+	"raftsim/scenarios/watch"
 )
 
 func TestKilledOnly(t *testing.T) {
@@ -24,6 +25,15 @@ func TestKilledOnly(t *testing.T) {
 		require.Equal(t, judge.Violation, r.Verdict, timeline)
 		require.Contains(t, Again(sc, judge.Options{}, nil, &r).killedOnly(), want)
 	}
+}
+
+func TestAnotherCodeDoesNotClearTheLostChanges(t *testing.T) {
+	finding := func(code string) *watch.Finding {
+		return &watch.Finding{Kind: watch.Violated, Property: "durable-promises", Code: code}
+	}
+	original := &judge.Result{Verdict: judge.Violation, Property: "durable-promises", Finding: finding("term-forgotten")}
+	require.Equal(t, "fails durable-promises in another way: entry-forgotten",
+		compareOutcome(original, finding("entry-forgotten")))
 }
 
 func TestOnlyReadsFail(t *testing.T) {

@@ -1,11 +1,14 @@
 package tell
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"strings"
 	"time"
 
+	"raftsim/internal/failure"
+	"raftsim/raft"
 	"raftsim/scenarios/internal/engine/capability"
 	"raftsim/scenarios/judge"
 	"raftsim/scenarios/script"
@@ -187,6 +190,14 @@ func (p *Replay) Violated() bool {
 	return r.Property != "" && r.Verdict != judge.Error && r.Verdict != judge.Inconclusive && !r.NotReproduced()
 }
 
+// headlineIndex returns the entry that a failure's headline is about, or 0. kind may be nil.
+func headlineIndex(kind *failure.Kind, f *failure.Fields) raft.Index {
+	if kind != nil && strings.Contains(kind.Summary, "{other_index}") && !strings.Contains(kind.Summary, "{index}") {
+		return f.OtherIndex
+	}
+	return cmp.Or(f.Indexes()...)
+}
+
 // WriteReport writes the run's HTML report. source is the scenario text, or nil if it was generated, and commands are
 // suggested follow-up commands.
 func (p *Replay) WriteReport(w io.Writer, sc *script.Scenario, source []byte, commands []report.Command) error {
@@ -202,9 +213,7 @@ func (p *Replay) WriteReport(w io.Writer, sc *script.Scenario, source []byte, co
 		Property: r.Property, Detail: r.Detail, Event: r.Event, Events: r.Events, Virtual: r.Virtual,
 		Operations: r.History.Operations(), Contradicting: p.contradicting(), Source: string(source), Commands: commands,
 	}
-	if indexes := r.Fields.Indexes(); len(indexes) > 0 {
-		page.Index = uint64(indexes[0])
-	}
+	page.Index = uint64(headlineIndex(failure.Lookup(r.Property, r.Code), &r.Fields))
 	if p.odds != nil {
 		page.Odds, page.Futures, page.Chances = p.odds.String(), p.odds.Futures, p.odds.Chances
 	}

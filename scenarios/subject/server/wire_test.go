@@ -11,6 +11,7 @@ import (
 	"raftsim/scenarios"
 	"raftsim/scenarios/internal/engine/kit"
 	"raftsim/scenarios/subject/server"
+	"raftsim/scenarios/tell/recording"
 	"raftsim/sim"
 )
 
@@ -53,6 +54,16 @@ func TestWire(t *testing.T) {
 		require.InDelta(t, 300*time.Millisecond, timing.ElectionMin, float64(150*time.Millisecond))
 		require.Less(t, timing.ElectionMax, 800*time.Millisecond)
 	})
+	t.Run("writes that succeed before the first election do not end the start-up check", func(t *testing.T) {
+		const eager = `client:
+  command: [sed, -unE, -e, '/"init"/d',
+    -e, 's/"src"/"to"/; s/"dest"/"src"/; s/"to"/"dest"/; s/"msg_id"/"in_reply_to"/',
+    -e, 's/"write"/"write_ok"/; s/"(read|cas)"/"error","code":10/; p']
+`
+		_, summary, err := server.OpenContext(t.Context(), file(electorFile+eager))
+		require.NoError(t, err)
+		require.Contains(t, strings.Join(summary, "\n"), "checked on the wire: election-safety")
+	})
 	t.Run("messages give roles and name packets", func(t *testing.T) {
 		o, names := correct, map[string]bool{}
 		o.Each = func(_ *scenarios.Run, e *sim.Event) {
@@ -62,6 +73,13 @@ func TestWire(t *testing.T) {
 		}
 		requireVerdict(t, scenarios.Pass, kit.Play(t, leaderCrash, o))
 		require.True(t, names["RequestVote"] && names["RequestVoteReply"] && names["AppendEntries"], names)
+	})
+	t.Run("explanations name messages, not packets", func(t *testing.T) {
+		recorder := recording.NewRecorder(recording.Keep{})
+		kit.Play(t, leaderCrash, recorder.Listen(correct))
+		for i := range recorder.Events {
+			require.NotRegexp(t, `receives (DATA|SYN|ACK|FIN).* sends |timer fires; .* to n\d`, recorder.Sentence(i))
+		}
 	})
 	t.Run("held votes prevent an election", func(t *testing.T) {
 		requireVerdict(t, scenarios.Pass, kit.Play(t, `

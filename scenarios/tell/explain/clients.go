@@ -1,6 +1,7 @@
 package explain
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -272,13 +273,19 @@ func stale(r *checker.Operation, old string, ops []checker.Operation) (text stri
 }
 
 // staleRead notes the role of the node that answered an out-of-date read. It reports whether there is such a read and
-// no restart between the write and the read could have lost the write.
+// neither a restart between the write and the read nor an overwritten entry can account for it.
 func (f *finder) staleRead(v *Violation) bool {
 	_, read, newer := contradiction(v)
 	if newer == nil {
 		return false
 	}
 	answer := f.When(read.Client, read.Return, recording.Answer)
+	written := min(f.When(newer.Client, newer.Return, recording.Answer), answer)
+	overwritten := cmp.Or(f.answeredAfterOverwrite(answer, "read"), f.answeredAfterOverwrite(written, "earlier request"))
+	if overwritten != "" {
+		f.because = overwritten
+		return false
+	}
 	if e := &f.Events[answer]; e.Kind == recording.Answer && e.From != raft.None {
 		at := max(f.CausedBy(answer), 0)
 		s := f.Nodes[e.From-1].At(at)
@@ -295,7 +302,6 @@ func (f *finder) staleRead(v *Violation) bool {
 			f.because = text
 		}
 	}
-	written := min(f.When(newer.Client, newer.Return, recording.Answer), answer)
 	restarts := func(e recording.Event) bool { return e.Kind == recording.Boot }
 	return read.Op == kv.Get && !slices.ContainsFunc(f.Events[written:answer], restarts)
 }

@@ -194,6 +194,9 @@ func (f *finder) noteBallot(i int) {
 		f.note(i, fmt.Sprintf("%v has already voted for itself", e.Node))
 	case voted:
 		f.note(i, fmt.Sprintf("%v has already voted for %v", e.Node, voter.Vote))
+	case f.outdated(i) && voter.Decoded: // it may have lost entries since
+		f.note(i, fmt.Sprintf("%v's messages have shown a newer log, up to %s",
+			e.Node, words.Place(voter.LastIndex, voter.LastTerm)))
 	case f.outdated(i):
 		f.note(i, fmt.Sprintf("%v's log is newer: it ends at %s", e.Node, words.Place(voter.LastIndex, voter.LastTerm)))
 	}
@@ -288,6 +291,9 @@ func (f *finder) noWinner(since, at int) diagnosis {
 		if f.Events[at+1].At-f.Events[c.Event].At < f.Events[c.Event].At-f.Events[since].At {
 			return diagnosis{NoCampaign, why, words.Stands}
 		}
+	}
+	if why := f.passiveRejecters(connected, since, at); why != "" {
+		return diagnosis{NoWinner, why, words.Stands}
 	}
 	return diagnosis{cause: NoWinner, why: words.List(tried) + " campaigned but did not receive enough votes in time"}
 }

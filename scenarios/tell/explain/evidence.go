@@ -201,6 +201,9 @@ func (f *finder) misfit(i int) bool {
 	case was.Decoded && was.LastIndex < index: // a deposed leader may hold entries that it never sent
 		f.note(i, fmt.Sprintf("%v's messages show its log only up to index %d, not entry %d of term %d",
 			e.Node, was.LastIndex, index, term))
+		if led := f.lastLed(t, term, i); led != 0 {
+			f.note(i, fmt.Sprintf("as leader of term %d it may have appended an entry of its own at that index", led))
+		}
 	case was.LastIndex == 0 && index > 0:
 		f.note(i, fmt.Sprintf("on arrival %v's log is empty and lacks %s", e.Node, words.Entries(1, index)))
 	case was.LastIndex < index:

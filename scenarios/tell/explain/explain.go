@@ -220,6 +220,17 @@ func (f *finder) invariant(v *Violation, x *Explanation, at int) {
 	if v.about(failure.Votes) {
 		f.decodedVotes(v.Fields.Term, at)
 	}
+	known := func(id raft.NodeID) bool { return id != raft.None && int(id) <= len(f.Nodes) }
+	switch fields := &v.Fields; {
+	case v.is(failure.MinorityLeader) && known(fields.Node):
+		f.unearnedLeadership(fields.Node, fields.Term, at)
+	case v.is(failure.TwoLeaders) && known(fields.Peer):
+		f.ledWithoutAsking(fields.Peer, fields.Term, at)
+	case v.is(failure.TwoVotes) && known(fields.Node):
+		f.betweenVotes(fields, at)
+	case v.Property == script.NoPanic && len(v.Nodes) == 1 && known(v.Nodes[0]):
+		f.lastRestart(v.Nodes[0], at)
+	}
 	if len(v.Nodes) == 1 && v.about(failure.Read) {
 		if text := f.waiting(v.Nodes[0], at); text != "" {
 			x.Summary, x.Rule = text, words.Replaced

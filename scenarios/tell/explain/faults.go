@@ -5,7 +5,9 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 
+	"raftsim/internal/drive"
 	"raftsim/raft"
 	"raftsim/scenarios/script"
 	"raftsim/scenarios/subject"
@@ -219,6 +221,27 @@ func (f *finder) held(id raft.NodeID, at int) []raft.NodeID {
 	return slices.DeleteFunc(peers, func(peer raft.NodeID) bool { return peer == id })
 }
 
+// describeLosses describes each change once, with the times at which it was made. The latest changes come first.
+func describeLosses(lost []drive.Loss) []string {
+	var changes []string
+	times := map[string][]time.Duration{}
+	for _, l := range lost {
+		change := l.String()
+		if times[change] == nil {
+			changes = append(changes, change)
+		}
+		times[change] = append(times[change], l.At)
+	}
+	for i, change := range changes {
+		at := times[change]
+		if changes[i] += ", made at " + words.Duration(at[0]); len(at) > 1 {
+			changes[i] = fmt.Sprintf("%s, made %d times from %s to %s",
+				change, len(at), words.Duration(slices.Min(at)), words.Duration(slices.Max(at)))
+		}
+	}
+	return changes
+}
+
 // lostChanges lists, by node and file, the changes that power failures undid up to an event. The most recent crashes
 // become steps.
 func (f *finder) lostChanges(end int) (lines []string) {
@@ -231,9 +254,8 @@ func (f *finder) lostChanges(end int) (lines []string) {
 		if crashes++; crashes <= mostCrashes {
 			f.add(f.Place(uint64(p.Event)), fault)
 		}
-		for _, l := range p.Lost {
-			lines = append(lines, fmt.Sprintf("at %s, %v lost %v, made at %s",
-				words.Duration(p.At), p.Node, l, words.Duration(l.At)))
+		for _, text := range describeLosses(p.Lost) {
+			lines = append(lines, fmt.Sprintf("at %s, %v lost %s", words.Duration(p.At), p.Node, text))
 		}
 	}
 	if more := len(lines) - mostLines; more > 0 {

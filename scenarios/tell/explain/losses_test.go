@@ -12,6 +12,16 @@ import (
 	"raftsim/sim"
 )
 
+func TestRepeatedLossesShareALine(t *testing.T) {
+	r := recorded(happens{kind: recording.Crash, node: 1}, happens{kind: recording.Boot, node: 1})
+	lost := []drive.Loss{
+		{Kind: drive.Create, Path: "/a", At: 3 * time.Millisecond}, {Kind: drive.Create, Path: "/a", At: time.Millisecond},
+	}
+	r.PowerFailures = []sim.PowerFailure{{Node: 1, Event: 1, At: time.Second, Lost: lost}}
+	x := explain.Explain(r, &explain.Violation{Property: "no-panic", Code: "halt", Event: 2})
+	require.Equal(t, []string{"at 1s, n1 lost the creation of /a, made 2 times from 1ms to 3ms"}, x.Lost)
+}
+
 func TestLostChangesBeforeTheFailureAreListed(t *testing.T) {
 	r := recorded(
 		happens{kind: recording.Crash, node: 1, text: "n1 crashes"},

@@ -82,7 +82,7 @@ func (f *finder) notable(i int) bool {
 		recording.Boot, recording.Crash:
 		return true
 	case recording.Message:
-		return !e.Segment
+		return !e.Routine()
 	case recording.Entries:
 		return f.Nodes[e.Node-1].At(i).Event != i
 	case recording.Timer:

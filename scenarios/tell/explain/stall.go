@@ -172,6 +172,9 @@ func (f *finder) withMajority(v *Violation, since, at int) diagnosis {
 	if d := f.staleCandidates(since, at); d.cause != "" {
 		return d
 	}
+	if why := f.rareElections(v.Patience, since, at); why != "" {
+		return diagnosis{NoCampaign, why, words.Stands}
+	}
 	if d := f.splitVotes(since, at); d.cause != "" {
 		return d
 	}

@@ -53,6 +53,9 @@ func (f *finder) activity(s *recording.State, at int) string {
 		return text + " and waits for a majority of votes"
 	case s.Role == raft.PreCandidate:
 		return text + " and waits for a majority of pre-votes"
+	case s.Role == raft.Leader && s.Commit < s.LastIndex && 0 < s.LastTerm && s.LastTerm < s.Term:
+		return text + " and has no entry of that term, without which it cannot commit " +
+			words.Entries(s.Commit+1, s.LastIndex)
 	case s.Role == raft.Leader && s.Commit < s.LastIndex:
 		return text + " and waits for a majority to acknowledge " + words.Entries(s.Commit+1, s.LastIndex)
 	case s.Role != raft.Leader && (leader == raft.None || f.Nodes[leader-1].At(at).Term < s.Term):

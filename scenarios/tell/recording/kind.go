@@ -125,6 +125,12 @@ func (e *Event) describe(sent sim.Message) {
 	}
 }
 
+// packet reports whether the event delivers a TCP or UDP packet that completes no decoded message.
+func (e *Event) packet() bool {
+	flag, _, _ := strings.Cut(e.Name, " ")
+	return e.Kind == Message && (e.Segment || flag == "SYN" || flag == "FIN" || flag == "RST")
+}
+
 func votes(granted bool) Kind {
 	if granted {
 		return Vote

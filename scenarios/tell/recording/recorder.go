@@ -48,6 +48,8 @@ type Recorder struct {
 	wired map[*wire.Message]uint64
 	// decodes is set once a message has been decoded.
 	decodes bool
+	// incidental reports that the current event only happens to be the one in which a node writes a decoded message.
+	incidental bool
 }
 
 // asked is what tells which request an answer is to, and what it asked for.
@@ -266,12 +268,12 @@ func (r *Recorder) settle() {
 			}
 		}
 		said := strings.Join(text, "; ")
-		if e.Kind != Script {
+		if e.Kind != Script && !(r.incidental && (e.Kind == Timer || e.packet())) {
 			said = r.Texts.Text(e.Text) + "; " + said
 		}
 		e.Text, e.effects = r.Texts.Phrase(said), len(r.parts) > 0
 	}
-	r.parts, r.notes = r.parts[:0], r.notes[:0]
+	r.parts, r.notes, r.incidental = r.parts[:0], r.notes[:0], false
 	if !r.open {
 		return // what it did shows with the next event that is written down
 	}

@@ -3,6 +3,7 @@ package recording
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -67,7 +68,13 @@ type Event struct {
 
 	// effects reports that Text lists the effects of the event, such as the nodes that crashed.
 	effects bool
+	// spelled reports that the event delivers a decoded message for which the built-in Raft has no equivalent.
+	spelled bool
 }
+
+// Routine reports whether a message is part of normal operation although its kind is not known: a TCP segment, or a
+// decoded acknowledgement.
+func (e *Event) Routine() bool { return e.Segment || e.spelled && e.Kind == Message }
 
 // membership holds the cluster's voter sets from an event on.
 type membership struct {
@@ -157,11 +164,24 @@ func (r *Run) Sentence(i int) string {
 			continue
 		}
 		if was := t.Before(k); t.States[k].Up && was.Up {
-			changes = append(changes, words.Changes(&was.Status, &t.States[k].Status, about)...)
+			changes = append(changes, describeChanges(was, &t.States[k], about)...)
 		}
 	}
 	if len(changes) > 0 {
 		text = words.Standing(text, changes[0]) + ": " + strings.Join(changes, ", ")
 	}
 	return text
+}
+
+// describeChanges describes how a running node's state has changed. Messages show some changes only later.
+func describeChanges(was State, is *State, about raft.NodeID) []string {
+	switch {
+	case is.Decoded && is.Term == 0 && was.Term > 0:
+		return []string{is.ID.String() + "'s process ends"}
+	case is.Decoded && is.Role == raft.Candidate && is.LastIndex < was.LastIndex:
+		was.LastIndex, was.LastTerm = is.LastIndex, is.LastTerm
+		shorter := fmt.Sprintf("its log now ends at index %d", is.LastIndex)
+		return append(words.Changes(&was.Status, &is.Status, about), shorter)
+	}
+	return words.Changes(&was.Status, &is.Status, about)
 }

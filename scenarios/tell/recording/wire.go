@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"raftsim/internal/wire"
 	"raftsim/raft"
@@ -20,8 +21,22 @@ func (d *decoded) Name() string           { return d.m.Name() }
 func (d *decoded) Size() int              { return 0 }
 func (d *decoded) Release()               {}
 
-// decode translates a wire message. It returns nil for one that lacks the fields that its description needs.
-func decode(w *wire.Message) *decoded {
+// spelled presents a decoded message by its fields, where the built-in Raft has no equivalent.
+type spelled struct{ m *wire.Message }
+
+func (s spelled) Name() string { return s.m.Kind.String() + s.details() }
+func (s spelled) Size() int    { return 0 }
+func (s spelled) Release()     {}
+
+func (s spelled) details() string {
+	if _, fields, ok := strings.Cut(s.m.String(), " "); ok {
+		return " (" + fields + ")"
+	}
+	return ""
+}
+
+// decode translates a wire message.
+func decode(w *wire.Message) sim.Message {
 	m := raft.Message{From: w.From, To: w.To, Term: raft.Term(w.Term)}
 	index, logTerm := raft.Index(w.Index), raft.Term(w.LogTerm)
 	asked := cmp.Or(w.Request, &wire.Message{})
@@ -49,14 +64,14 @@ func decode(w *wire.Message) *decoded {
 		if w.Request != nil {
 			m.AppendReply.Match, m.AppendReply.PrevIndex = raft.Index(asked.End()), raft.Index(asked.Index)
 		} else if !w.Has.All(wire.HasIndex) {
-			return nil
+			return spelled{w}
 		}
 	case wire.Snapshot:
 		m.Kind, m.Install.Index = raft.MsgInstallSnapshot, index
 	case wire.TimeoutNow:
 		m.Kind = raft.MsgTimeoutNow
 	default:
-		return nil
+		return spelled{w}
 	}
 	return &decoded{m}
 }
@@ -85,13 +100,9 @@ func (r *Recorder) wire(w *wire.Message, delivered bool) {
 		delete(r.wired, w)
 		delete(r.wired, w.Request)
 	}
-	d := decode(w)
-	if d == nil {
-		return
-	}
 	e := &sim.Event{
 		ID: sim.EventID(r.current), Cause: sim.EventID(cause), At: r.now, Kind: sim.EventMessage, Node: w.To, From: w.From,
-		Message: d,
+		Message: decode(w),
 	}
 	if !r.open {
 		if r.open = kindOf(e).Election(); r.open { // elections are recorded even where other events are omitted
@@ -103,7 +114,12 @@ func (r *Recorder) wire(w *wire.Message, delivered bool) {
 		return
 	}
 	r.add(e)
-	if main, last := &r.Events[r.main], len(r.Events)-1; main.Kind == Message && main.Node == w.To {
+	last := len(r.Events) - 1
+	r.Events[last].spelled = r.Events[last].Kind == Message
+	if r.Events[last].spelled && w.Kind == wire.AppendReply && w.Has.All(wire.HasOK) && !w.OK {
+		r.Events[last].Kind = Refusal
+	}
+	if main := &r.Events[r.main]; main.Kind == Message && main.Node == w.To && !main.spelled {
 		*main, r.Events = r.Events[last], r.Events[:last]
 	}
 }
@@ -121,18 +137,28 @@ func (t *Track) lookAtWire(w *watch.Watch, n *watch.Node, next *State, event int
 		}
 	}
 	if len(runs) > 0 {
+		runs = withUnknownTerms(t.Now.LastIndex, runs)
 		t.replace(runs[0].First, runs, event)
 	}
+}
+
+// withUnknownTerms marks the entries between the old end of a log and the first run, whose terms no message has shown.
+func withUnknownTerms(last raft.Index, runs []Terms) []Terms {
+	if runs[0].First <= last+1 {
+		return runs
+	}
+	return slices.Insert(runs, 0, Terms{First: last + 1})
 }
 
 // written adds a message to the event in which a node writes it. A node's state shows only in its messages, so the
 // change appears at that event, which may be a timer or a sync. A reply makes its request the event's cause.
 func (r *Recorder) written(w *wire.Message) {
-	d := decode(w)
-	if d == nil || !r.open {
+	if !r.open {
 		return
 	}
-	text := fmt.Sprintf("%v sends %s", w.From, words.Message(d))
+	// A packet that completes no message explains nothing, and neither does the timer after which a reply leaves.
+	r.incidental = r.incidental || w.Kind.IsReply() || r.Events[r.main].packet()
+	text := fmt.Sprintf("%v sends %s", w.From, words.Message(decode(w)))
 	if w.Kind.IsReply() {
 		text += " to " + w.To.String()
 	}

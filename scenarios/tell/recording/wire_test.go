@@ -36,6 +36,21 @@ func TestWireMessagesReadLikeRaftMessages(t *testing.T) {
 	require.Equal(t, []int{0, 1}, []int{r.CausedBy(1), r.CausedBy(3)})
 }
 
+func TestRepliesWithoutAnEquivalentAreSpelledOut(t *testing.T) {
+	r := NewRecorder(Keep{})
+	r.current, r.open, r.Events = 1, true, []Event{{ID: 1, Kind: Message, Node: 1, Name: "DATA", Segment: true}}
+	r.wire(&wire.Message{Kind: wire.AppendReply, From: 2, To: 1, Term: 3, Has: wire.HasTerm | wire.HasOK}, true)
+	require.Equal(t, "n1 receives AppendEntriesReply (term 3 rejected) from n2", r.Texts.Text(r.Events[0].Text))
+	require.Equal(t, Refusal, r.Events[0].Kind)
+}
+
+func TestEntriesThatNoMessageShowedHaveNoTerm(t *testing.T) {
+	track := newTrack(1)
+	track.replace(1, withUnknownTerms(0, []Terms{{1, 1}}), 0)
+	track.replace(3, withUnknownTerms(2, []Terms{{4, 2}}), 1)
+	require.Equal(t, []raft.Term{1, 0, 2}, []raft.Term{track.Term(2, 1), track.Term(3, 1), track.Term(4, 1)})
+}
+
 func TestLossesOfTemporaryFilesAreOmitted(t *testing.T) {
 	lost := []drive.Loss{
 		{Kind: drive.Remove, Path: "/a", At: 1}, {Kind: drive.Create, Path: "/a", At: 2},

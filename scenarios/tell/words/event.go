@@ -299,10 +299,13 @@ func Value(v string) string {
 	return strings.ToValidUTF8(v[:most], "") + "…"
 }
 
-// Place formats an entry's index and term.
+// Place formats an entry's index and term. A term of 0 is unknown.
 func Place(i raft.Index, t raft.Term) string {
-	if i == 0 {
+	switch {
+	case i == 0:
 		return "nothing"
+	case t == 0:
+		return fmt.Sprintf("index %d", i)
 	}
 	return fmt.Sprintf("index %d of term %d", i, t)
 }

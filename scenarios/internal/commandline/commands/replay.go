@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"time"
 
@@ -186,7 +187,7 @@ func replay(ctx context.Context, s Streams, path string, f replayFlags) error {
 	if !f.json && f.summarizes() || f.report.wanted() {
 		compare(again, file, seed)
 	}
-	if err := f.print(s, &res, again, &timeline); err != nil {
+	if err := f.print(s, file, &res, again, &timeline); err != nil {
 		return err
 	}
 	if f.history.Given {
@@ -215,7 +216,8 @@ func (f *replayFlags) summarizes() bool {
 }
 
 // print prints the outcome of a run.
-func (f *replayFlags) print(s Streams, r *scenarios.Result, again *scenarios.Replay, timeline *outline.Outline) error {
+func (f *replayFlags) print(s Streams, file scenarios.File, r *scenarios.Result, again *scenarios.Replay,
+	timeline *outline.Outline) error {
 	if f.json {
 		return s.PrintJSON(struct {
 			Record
@@ -225,7 +227,7 @@ func (f *replayFlags) print(s Streams, r *scenarios.Result, again *scenarios.Rep
 	if f.trace {
 		s.Printf("%s\n", scenarios.TraceEnd(r))
 	}
-	describe(s, r)
+	describe(s, file, r)
 	switch {
 	case !f.summarizes() || r.Verdict == scenarios.Error:
 	case again.Violated():
@@ -245,7 +247,7 @@ func (f *replayFlags) replayFatal(s Streams, file scenarios.File, r *scenarios.R
 		_ = s.PrintJSON(s.NewRecord(r, f.mutant.replay(r)))
 		return Exit(ExitViolation)
 	}
-	describe(s, r)
+	describe(s, file, r)
 	s.Printf("%s\n", indented(r.Stack))
 	if !f.log.wanted() && !f.trace {
 		return Exit(ExitViolation)
@@ -286,7 +288,7 @@ func logLine(id raft.NodeID, line string) string {
 func clock(t time.Duration) string { return fmt.Sprintf("%12.6fs", t.Seconds()) }
 
 // describe tells a person how one run ended.
-func describe(s Streams, r *scenarios.Result) {
+func describe(s Streams, file scenarios.File, r *scenarios.Result) {
 	s.Printf("%s  seed %d  %s\n", r.Scenario, r.Seed, s.paint(verdictColor(r.Verdict), string(r.Verdict)))
 	if r.Verdict != scenarios.Pass && r.Verdict != scenarios.Stopped {
 		line := r.Line()
@@ -312,12 +314,20 @@ func describe(s Streams, r *scenarios.Result) {
 	s.Printf("  %s, %d with unknown outcome, fingerprint %016x\n", Count(r.Ops, "operation"), r.OpsUnknown, r.Fingerprint)
 	printLegend(s, "  ", len(r.Services))
 	early := 0
-	for _, line := range r.NotExercised {
-		if r.Verdict != scenarios.Pass && strings.HasSuffix(line, scenarios.NotComeTo) {
+	var generated []string
+	for i, line := range r.NotExercised {
+		switch {
+		case r.Verdict != scenarios.Pass && strings.HasSuffix(line, scenarios.NotComeTo):
 			early++
-			continue
+		case file.Source == nil && i < len(r.Omissions) && r.Omissions[i].Line > 0: // the user has not seen these lines
+			generated = append(generated, r.Omissions[i].Topic)
+		default:
+			s.Printf("  not exercised: %s\n", line)
 		}
-		s.Printf("  not exercised: %s\n", line)
+	}
+	if n := uint64(len(generated)); n > 0 {
+		slices.Sort(generated)
+		s.Printf("  not exercised: %s (%s)\n", Count(n, "generated action"), strings.Join(slices.Compact(generated), ", "))
 	}
 	var skipped triage.SkippedChecks
 	skipped.Add(r)

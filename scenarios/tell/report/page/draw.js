@@ -353,7 +353,7 @@ class Drawing {
           pen.strokeRect(at, y, wide, BOX);
         }
         pen.fillStyle = e.kept ? c.paper : c.ink;
-        pen.fillText(e.term > 99 ? '…' : e.term, at + wide / 2, y + BOX / 2 + 0.5);
+        pen.fillText(e.term > 99 ? '…' : e.term || '?', at + wide / 2, y + BOX / 2 + 0.5);
         at += wide + 1;
       }
       const last = tail.at(-1).index;

@@ -156,7 +156,8 @@ class Node {
   place(event) { return after(this.event, event) - 1; }
   state(event) { return this.nth(this.place(event)); }
 
-  // term is that of an entry of its log after an event, 0 where that is not known.
+  // term is that of an entry of its log after an event: 0 if no message has shown it, and null if the log
+  // has no record that far back.
   term(index, event) {
     for (let k = this.logs.length - 1; k >= 0; k--) {
       const c = this.logs[k];
@@ -165,7 +166,7 @@ class Node {
       for (let j = c.runs.length - 1; j >= 0; j--) if (c.runs[j][0] <= index) return c.runs[j][1];
       index = c.from - 1; // it went on in the term before
     }
-    return 0;
+    return null;
   }
 
   // tail is the end of its log: index, term and whether it is committed, of so many entries at most.
@@ -174,7 +175,7 @@ class Node {
     if (!s || s.flags & NO_LOG) return [];
     const found = [];
     for (let i = s.last; i > s.base && found.length < most; i--) {
-      found.unshift({ index: i, term: this.term(i, event) || s.lastTerm, kept: i <= s.commit });
+      found.unshift({ index: i, term: this.term(i, event) ?? s.lastTerm, kept: i <= s.commit });
     }
     return found;
   }

@@ -130,9 +130,9 @@ class Names {
       const log = make('div');
       log.className = 'log';
       for (const e of node.tail(event, 6)) {
-        const b = make('span', e.term);
+        const b = make('span', e.term || '?');
         b.className = 'box' + (e.kept ? ' kept' : '') + (e.index === this.run.index ? ' wrong' : '');
-        b.title = `entry ${e.index} of term ${e.term}` + (e.kept ? ', committed' : '');
+        b.title = `entry ${e.index} of term ${e.term || 'unknown'}` + (e.kept ? ', committed' : '');
         log.append(b);
       }
       log.append(s.last ? ` to ${s.last}` : 'empty log');
