@@ -39,7 +39,7 @@ type startup struct {
 	// options are those of the next boot. booted, if set, is called for each boot.
 	options replica.Options
 	booted  func(*node)
-	// earlyWrites is set if a client that only writes was served before the nodes had connected to each other.
+	// earlyWrites is set if a client that only writes was served before the nodes had sent a Raft message.
 	earlyWrites bool
 }
 
@@ -75,7 +75,7 @@ func (u *startup) awaitsElection() bool {
 	if u.decoder == nil || !u.Client.Present() || u.trial.Have&capability.Reads != 0 {
 		return false
 	}
-	u.earlyWrites = u.earlyWrites || u.decoder.lastID == 0
+	u.earlyWrites = u.earlyWrites || u.trouble == "" && len(u.foreign) == 0 && u.undecoded() != nil
 	timing := u.Timing()
 	return u.earlyWrites && !u.stopwatch.followed(0) && u.world.Now() < timing.Startup+4*timing.ElectionMax
 }

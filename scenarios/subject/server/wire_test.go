@@ -60,7 +60,8 @@ func TestWire(t *testing.T) {
     -e, 's/"src"/"to"/; s/"dest"/"src"/; s/"to"/"dest"/; s/"msg_id"/"in_reply_to"/',
     -e, 's/"write"/"write_ok"/; s/"(read|cas)"/"error","code":10/; p']
 `
-		_, summary, err := server.OpenContext(t.Context(), file(electorFile+eager))
+		late := strings.Replace(electorFile, "[./elector]", `[/bin/sh, -c, "sleep 3; exec {here}/elector"]`, 1)
+		_, summary, err := server.OpenContext(t.Context(), file(late+eager))
 		require.NoError(t, err)
 		require.Contains(t, strings.Join(summary, "\n"), "checked on the wire: election-safety")
 	})
