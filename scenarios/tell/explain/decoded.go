@@ -62,12 +62,31 @@ func (f *finder) rareElections(timeout time.Duration, since, at int) string {
 	if n == 0 || timeout == 0 || !f.Nodes[0].At(at).Decoded || stall/time.Duration(n) < timeoutsPerElection*timeout {
 		return ""
 	}
-	for _, c := range elections[n-1].candidates {
+	last := &elections[n-1]
+	for _, c := range last.candidates {
 		f.follow(c.Event, cause)
+	}
+	if id := f.repeatsRequest(last.term, since, at); id != raft.None {
+		return fmt.Sprintf("%v keeps asking for votes in term %d instead of starting a new term", id, last.term)
 	}
 	return fmt.Sprintf("only %s began in %s, although the election timeout starts at %s; "+
 		"a node may be blocked, such as in a call to an unreachable peer",
 		words.Count(n, "election"), words.Duration(stall), words.Duration(timeout))
+}
+
+// repeatsRequest returns a candidate that has asked one voter many times in a term, or [raft.None].
+func (f *finder) repeatsRequest(term raft.Term, since, at int) raft.NodeID {
+	const many = 10
+	requests := map[[2]raft.NodeID]int{}
+	for i := since + 1; i <= at; i++ {
+		if e := &f.Events[i]; e.Kind == recording.AskVote && e.RPC == raft.MsgRequestVote && e.Term == term {
+			link := [2]raft.NodeID{e.From, e.Node}
+			if requests[link]++; requests[link] == many {
+				return e.From
+			}
+		}
+	}
+	return raft.None
 }
 
 // lastRestart adds a program's latest restart, if it has had one. A program that halts often does so in recovery.
@@ -115,7 +134,8 @@ func (f *finder) passiveRejecters(connected []raft.NodeID, since, at int) string
 			if led := f.lastLed(t, now.Term, at); led != 0 {
 				name += fmt.Sprintf(", the former leader of term %d,", led)
 			}
-			clauses = append(clauses, fmt.Sprintf("%s rejected %d vote requests but never campaigned", name, rejections[id]))
+			clauses = append(clauses,
+				fmt.Sprintf("%s rejected %d vote requests but never campaigned", name, rejections[id]))
 		}
 	}
 	return strings.Join(clauses, ", and ")

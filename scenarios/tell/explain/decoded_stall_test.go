@@ -1,6 +1,7 @@
 package explain
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -31,4 +32,9 @@ func TestRareElectionsAreNamed(t *testing.T) {
 	}}
 	require.Contains(t, newFinder(r).rareElections(time.Second, 0, 2), "only 1 election began in 60s")
 	require.Empty(t, newFinder(r).rareElections(10*time.Second, 0, 2))
+
+	retry := recording.Event{At: time.Minute, Kind: recording.AskVote, RPC: raft.MsgRequestVote, From: 1, Term: 1}
+	r.Events = append(r.Events, slices.Repeat([]recording.Event{retry}, 10)...)
+	require.Equal(t, "n1 keeps asking for votes in term 1 instead of starting a new term",
+		newFinder(r).rareElections(time.Second, 0, 12))
 }

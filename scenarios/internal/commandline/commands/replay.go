@@ -327,7 +327,8 @@ func describe(s Streams, file scenarios.File, r *scenarios.Result) {
 	}
 	if n := uint64(len(generated)); n > 0 {
 		slices.Sort(generated)
-		s.Printf("  not exercised: %s (%s)\n", Count(n, "generated action"), strings.Join(slices.Compact(generated), ", "))
+		actions := strings.Join(slices.Compact(generated), ", ")
+		s.Printf("  not exercised: %s (%s)\n", Count(n, "generated action"), actions)
 	}
 	var skipped triage.SkippedChecks
 	skipped.Add(r)
