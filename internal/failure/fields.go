@@ -72,6 +72,8 @@ type Fields struct {
 	// failure's group.
 	Reason  string `json:"reason,omitzero"`
 	Outside string `json:"outside,omitzero"`
+	// ReasonWas is the Reason that earlier releases gave, if it differs. Known-failure entries may still quote it.
+	ReasonWas string `json:"reason_was,omitzero"`
 }
 
 // Expand fills in a template.

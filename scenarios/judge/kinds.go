@@ -33,6 +33,9 @@ func (r *Run) findingOf(f *sim.Failure) watch.Finding {
 		}
 	case sim.FailureHalt:
 		kind = failure.Halt
+		if exit, ok := f.Err.(interface{ ReleasedError() string }); ok && exit.ReleasedError() != fields.Reason {
+			fields.ReasonWas = exit.ReleasedError()
+		}
 		if breach := (*subject.Breach)(nil); errors.As(f.Err, &breach) {
 			kind, fields.Text, fields.Reason = failure.Breach, breach.Sentence, breach.Detail
 		}

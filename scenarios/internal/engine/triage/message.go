@@ -1,6 +1,7 @@
 package triage
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 	"strings"
@@ -33,8 +34,10 @@ func (s Symptom) says(message string) bool {
 	if k := failure.Lookup(check, code); k != nil {
 		// The line may have a label before the check's message, and advice after it.
 		if label, _, ok := strings.Cut(messages[0], k.Message(s.Fields)); ok {
+			released := s.Fields
+			released.Reason = cmp.Or(released.ReasonWas, released.Reason)
 			for _, template := range k.Wordings() {
-				messages = append(messages, label+s.Fields.Expand(template))
+				messages = append(messages, label+released.Expand(template))
 			}
 		}
 	}
