@@ -40,13 +40,16 @@ func (f *finder) unearnedLeadership(id raft.NodeID, term raft.Term, at int) {
 	}
 }
 
-// ledWithoutAsking reports whether a node acts as the leader of a term before any vote request, and notes it.
+// ledWithoutAsking reports whether a node acts as the leader of a term without a visible candidacy, and notes it.
 func (f *finder) ledWithoutAsking(id raft.NodeID, term raft.Term, at int) bool {
 	t := &f.Nodes[id-1]
 	if !t.At(at).Decoded || f.stood(id, term, at) >= 0 {
 		return false
 	}
 	f.because = fmt.Sprintf("%v had sent no RequestVote in that term", id)
+	if t.At(at).Vote == id { // the request left in the same event
+		f.because = fmt.Sprintf("%v did not wait for any vote", id)
+	}
 	if led := f.lastLed(t, term, at); led != 0 {
 		f.because += fmt.Sprintf(", and last led term %d", led)
 	}

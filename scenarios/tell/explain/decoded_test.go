@@ -33,11 +33,14 @@ func TestMinorityLeaderOnTheWire(t *testing.T) {
 	vote := happens{kind: recording.Vote, node: 1, from: 2, message: recording.Event{RPC: raft.MsgVoteReply, Term: 2}}
 	asks := func(term raft.Term) happens { return n1Becomes(raft.Candidate, term, 1) }
 	leads := func(term raft.Term) happens { return n1Becomes(raft.Leader, term, 1) }
+	atOnce := leads(3)
+	atOnce.now[0].Vote = 1
 	for _, c := range []struct {
 		want   string
 		events []happens
 	}{
 		{"majority; it may have counted n2's vote from term 2 (", []happens{asks(2), asks(3), vote, leads(3)}},
+		{"majority; n1 did not wait for any vote (", []happens{asks(2), atOnce}},
 		{"majority (", []happens{asks(2), vote, leads(2), asks(3), leads(3)}},
 		{"majority; n1 had sent no RequestVote in that term, and last led term 2 (", []happens{asks(2), leads(2), leads(3)}},
 	} {
