@@ -42,6 +42,7 @@ type Host struct {
 	stirred   bool // a waiting thread may have become ready
 	busyCalls int  // since the host was last idle
 	work      workMeter
+	cpu       debt
 	answered  uint32 // see chargeAnswered
 	lastID    int
 	futexes   []*futexWaiter

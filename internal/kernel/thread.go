@@ -242,6 +242,7 @@ func (t *thread) resume() {
 		return
 	}
 	last := t.absorb(shared, stop)
+	t.chargeCPU(h.machine.tracer.TakeBusy())
 	h.busyCalls++
 	h.now += inproc.CallCost * (1 + time.Duration(h.busyCalls/slowdownCalls))
 	switch {

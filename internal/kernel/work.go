@@ -99,6 +99,25 @@ func (t *thread) charge(call uint64, work int64) {
 		path.Base(t.exePath), ErrCallLimit, m.total, elapsed, m.commonCalls()))
 }
 
+// cpuBurst is the CPU time, in multiples of [Options.SpinLimit], by which a host may exceed its steady allowance.
+const cpuBurst = 6
+
+// chargeCPU stops a host that computes without end while virtual time hardly advances. A loop that allocates escapes
+// the spin limit through the system calls of its GC, and would take hours to reach the call limit. The allowance is one
+// spin limit per virtual second. Only hosts with a call rate have it, because a batch job may compute for any time.
+func (t *thread) chargeCPU(busy time.Duration) {
+	h, o := t.host, &t.host.machine.options
+	if busy == 0 || o.CallRate == 0 {
+		return
+	}
+	limit := max(o.SpinLimit.Milliseconds(), 1)
+	h.cpu.add(busy.Milliseconds(), h.now, max(time.Second/time.Duration(limit), 1))
+	if h.cpu.amount > cpuBurst*limit {
+		h.fail(fmt.Errorf("%s used over %v of CPU time while virtual time hardly advanced; "+
+			"it seems to be in an endless loop", path.Base(t.exePath), cpuBurst*o.SpinLimit))
+	}
+}
+
 // commonCalls names the calls that account for most of the work.
 func (m *workMeter) commonCalls() string {
 	var numbers []uint64

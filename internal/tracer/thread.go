@@ -110,6 +110,7 @@ func (t *Thread) Run() (Stop, error) {
 				ticks, budget = 0, left
 			}
 			ticks++
+			t.tracer.busy += tickInterval
 			t.checkLimits(time.Duration(ticks) * tickInterval)
 			// Stepping is slow, so its share of a long computation is kept small.
 			if ticks > 1 && ticks&(ticks-1) == 0 && t.preempted(min(64*ticks, maxLoop)) {

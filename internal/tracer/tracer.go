@@ -41,6 +41,8 @@ type Tracer struct {
 	addressCap string
 	// procMemory is set once process_vm_readv has turned out to be unavailable.
 	procMemory bool
+	// busy is the CPU time that watchdog ticks have counted since the last call of TakeBusy.
+	busy time.Duration
 }
 
 // New creates a tracer. It locks the calling goroutine to its thread, and the thread to one CPU, until Close.

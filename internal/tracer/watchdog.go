@@ -30,6 +30,13 @@ func (t *Thread) startWatchdog() {
 	t.require("timer_settime", t.Inject(unix.SYS_TIMER_SETTIME, uint64(id), 0, addr))
 }
 
+// TakeBusy returns the approximate CPU time that threads have run for since the previous call.
+func (tr *Tracer) TakeBusy() time.Duration {
+	busy := tr.busy
+	tr.busy = 0
+	return busy
+}
+
 func (t *Thread) checkLimits(busy time.Duration) {
 	limits := t.tracer.limits
 	if busy > limits.Spin {
