@@ -12,6 +12,7 @@ import (
 
 	"raftsim/internal/failure"
 	"raftsim/scenarios"
+	"raftsim/scenarios/internal/engine/cases"
 	"raftsim/scenarios/script"
 	"raftsim/scenarios/tell"
 )
@@ -38,11 +39,21 @@ func (f *selectionFlags) add(cmd *cobra.Command) {
 type oneRun struct {
 	file scenarios.File
 	seed uint64
+	// origin is the scenario's original path if the run comes from a trace.
+	origin string
 	// stale is set if the run comes from a trace that it no longer matches.
 	stale *tell.Divergence
 	// failure and tolerated are the run's [scenarios.Options].Failure and Continue.
 	failure   string
 	tolerated []string
+}
+
+// generated reports whether the scenario comes from a generator, so that the user has never seen its lines.
+func (r *oneRun) generated() bool {
+	if r.origin == "" {
+		return r.file.Source == nil
+	}
+	return !isYAML(r.origin) && (strings.HasPrefix(r.origin, scenarios.Fuzz) || cases.At(r.origin) != nil)
 }
 
 // with returns options that reach the selected failure.
@@ -153,7 +164,9 @@ func (f *selectionFlags) searchSeeds(s Streams, file scenarios.File, property st
 func (f *selectionFlags) fromTrace(
 	ctx context.Context, s Streams, t *scenarios.Trace, m *mutantFlag, o scenarios.Options,
 ) (oneRun, error) {
-	run := oneRun{file: t.File, seed: t.Seed, failure: cmp.Or(f.failure, t.Failure), tolerated: t.Continue}
+	run := oneRun{
+		file: t.File, seed: t.Seed, origin: t.Source, failure: cmp.Or(f.failure, t.Failure), tolerated: t.Continue,
+	}
 	o = run.with(o)
 	if m.argument != "" && script.MutantName(m.argument) != script.MutantName(t.Mutant) {
 		return run, fmt.Errorf("%s is a trace of %s, not of %s", t.File.Path, coreOf(t.Mutant), coreOf(m.argument))

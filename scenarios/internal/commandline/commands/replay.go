@@ -130,7 +130,7 @@ func replay(ctx context.Context, s Streams, path string, f replayFlags) error {
 	f.options.Mutant = Mutated
 	if f.options.Elsewhere != nil {
 		if r := file.Run(seed, f.options); r.Fatal {
-			return f.replayFatal(s, file, &r)
+			return f.replayFatal(s, &run, &r)
 		}
 		f.options.Elsewhere = nil
 	}
@@ -187,7 +187,7 @@ func replay(ctx context.Context, s Streams, path string, f replayFlags) error {
 	if !f.json && f.summarizes() || f.report.wanted() {
 		compare(again, file, seed)
 	}
-	if err := f.print(s, file, &res, again, &timeline); err != nil {
+	if err := f.print(s, &run, &res, again, &timeline); err != nil {
 		return err
 	}
 	if f.history.Given {
@@ -216,7 +216,7 @@ func (f *replayFlags) summarizes() bool {
 }
 
 // print prints the outcome of a run.
-func (f *replayFlags) print(s Streams, file scenarios.File, r *scenarios.Result, again *scenarios.Replay,
+func (f *replayFlags) print(s Streams, run *oneRun, r *scenarios.Result, again *scenarios.Replay,
 	timeline *outline.Outline) error {
 	if f.json {
 		return s.PrintJSON(struct {
@@ -227,7 +227,7 @@ func (f *replayFlags) print(s Streams, file scenarios.File, r *scenarios.Result,
 	if f.trace {
 		s.Printf("%s\n", scenarios.TraceEnd(r))
 	}
-	describe(s, file, r)
+	describe(s, run, r)
 	switch {
 	case !f.summarizes() || r.Verdict == scenarios.Error:
 	case again.Violated():
@@ -242,12 +242,12 @@ func (f *replayFlags) print(s Streams, file scenarios.File, r *scenarios.Result,
 }
 
 // replayFatal tells of a run that ends its process. Its log and trace can be had up to a moment before.
-func (f *replayFlags) replayFatal(s Streams, file scenarios.File, r *scenarios.Result) error {
+func (f *replayFlags) replayFatal(s Streams, run *oneRun, r *scenarios.Result) error {
 	if f.json {
 		_ = s.PrintJSON(s.NewRecord(r, f.mutant.replay(r)))
 		return Exit(ExitViolation)
 	}
-	describe(s, file, r)
+	describe(s, run, r)
 	s.Printf("%s\n", indented(r.Stack))
 	if !f.log.wanted() && !f.trace {
 		return Exit(ExitViolation)
@@ -264,7 +264,7 @@ func (f *replayFlags) replayFatal(s Streams, file scenarios.File, r *scenarios.R
 	if f.trace {
 		o.Trace = func(e *sim.Event) { s.Printf("%s\n", scenarios.TraceLine(e)) }
 	}
-	file.Run(r.Seed, o)
+	run.file.Run(r.Seed, o)
 	return Exit(ExitViolation)
 }
 
@@ -288,7 +288,7 @@ func logLine(id raft.NodeID, line string) string {
 func clock(t time.Duration) string { return fmt.Sprintf("%12.6fs", t.Seconds()) }
 
 // describe tells a person how one run ended.
-func describe(s Streams, file scenarios.File, r *scenarios.Result) {
+func describe(s Streams, run *oneRun, r *scenarios.Result) {
 	s.Printf("%s  seed %d  %s\n", r.Scenario, r.Seed, s.paint(verdictColor(r.Verdict), string(r.Verdict)))
 	if r.Verdict != scenarios.Pass && r.Verdict != scenarios.Stopped {
 		line := r.Line()
@@ -319,7 +319,7 @@ func describe(s Streams, file scenarios.File, r *scenarios.Result) {
 		switch {
 		case r.Verdict != scenarios.Pass && strings.HasSuffix(line, scenarios.NotComeTo):
 			early++
-		case file.Source == nil && i < len(r.Omissions) && r.Omissions[i].Line > 0: // the user has not seen these lines
+		case run.generated() && i < len(r.Omissions) && r.Omissions[i].Line > 0:
 			generated = append(generated, r.Omissions[i].Topic)
 		default:
 			s.Printf("  not exercised: %s\n", line)
