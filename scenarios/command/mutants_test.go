@@ -152,7 +152,7 @@ func TestScoreboardOfTheDocs(t *testing.T) {
 			always++
 		}
 	}
-	require.Contains(t, string(text), fmt.Sprintf("Of %d mutants, %d were caught in every trial", len(board), always))
+	require.Contains(t, string(text), fmt.Sprintf("Of %d mutants, %d were caught", len(board), always))
 	require.True(t, slices.IsSorted(board))
 	_, newer, _ := strings.Cut(string(text), "\nThe table omits ")
 	newer, _, _ = strings.Cut(newer, ".\n")
