@@ -22,9 +22,13 @@ import (
 // hideRDRAND hides rdrand and rdseed from OpenSSL where cpuid cannot be trapped.
 const hideRDRAND = "OPENSSL_ia32cap=~0x4000000000000000:~0x40000"
 
+// oneArena makes glibc serve all threads from the brk area, which has huge pages. Further arenas would have small ones,
+// and only help threads that run in parallel.
+const oneArena = "MALLOC_ARENA_MAX=1"
+
 var defaultEnv = []string{
 	"HOME=" + DataDir, "LANG=C.UTF-8", "PATH=" + rootfs.DefaultPath,
-	"TMPDIR=/tmp", "TZ=UTC", "USER=guest", hideRDRAND,
+	"TMPDIR=/tmp", "TZ=UTC", "USER=guest", hideRDRAND, oneArena,
 }
 
 // Process is a program started by [Host.Start].

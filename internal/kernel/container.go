@@ -85,7 +85,9 @@ func (p *process) prepare(c *Command) (env []string, err error) {
 		}
 		p.uid, p.gid, p.groups = sameIDs(user.UID), sameIDs(user.GID), user.Groups
 		if h.config.Root != nil {
-			env = []string{"PATH=" + rootfs.DefaultPath, "HOSTNAME=" + h.config.Name, "HOME=" + user.Home, hideRDRAND}
+			env = []string{
+				"PATH=" + rootfs.DefaultPath, "HOSTNAME=" + h.config.Name, "HOME=" + user.Home, hideRDRAND, oneArena,
+			}
 		}
 	}
 	if h.config.Root != nil {

@@ -10,6 +10,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"raftsim/internal/kernel/vfs"
+	"raftsim/internal/tracer"
 )
 
 // addressSpace tracks shared mappings, for msync and for futexes between processes. munmap does not stop, so an entry
@@ -50,19 +51,21 @@ func newMemoryFile() (*os.File, error) {
 	return os.NewFile(uintptr(fd), "mapped file"), nil
 }
 
-// goHeapChunk is the unit by which the Go runtime grows its heap, with MAP_FIXED.
-const goHeapChunk = 4 << 20
+// maxPopulated bounds the size of a private mapping of a file whose pages are copied in advance.
+const maxPopulated = 16 << 20
 
 func sysMmap(t *thread) (result int64) {
 	var n *vfs.Inode
-	shared := t.args[3]&unix.MAP_SHARED != 0
+	shared, writable := t.args[3]&unix.MAP_SHARED != 0, t.args[2]&unix.PROT_WRITE != 0
 	if t.args[3]&unix.MAP_ANONYMOUS != 0 || t.fd(4).inode.Is(vfs.TypeDevice) {
+		huge := !shared && writable && t.args[1] >= tracer.HugePageSize // such as a part of Go's or Java's heap
+		if t.args[3]&unix.MAP_ANONYMOUS != 0 && !shared && !huge && t.memory.overlapping(t.args[0], t.args[1]) == nil {
+			return unchanged
+		}
 		t.args[3] |= unix.MAP_ANONYMOUS
 		n = t.host.fs.NewInode(vfs.Memory, vfs.TypeRegular) // identifies the memory in futex keys
-		result = t.tracee.Inject(unix.SYS_MMAP, t.args[:]...)
-		if result >= 0 && !shared && t.args[1]%goHeapChunk == 0 && t.args[2]&unix.PROT_WRITE != 0 {
-			// Page faults dominate the cost of a boot. A refusal only costs speed.
-			t.tracee.Inject(unix.SYS_MADVISE, uint64(result), t.args[1], unix.MADV_HUGEPAGE)
+		if result = t.tracee.Inject(unix.SYS_MMAP, t.args[:]...); result >= 0 && huge {
+			t.tracee.AdviseHugePages(uint64(result), t.args[1])
 		}
 	} else {
 		d := t.fd(4)
@@ -72,6 +75,9 @@ func sysMmap(t *thread) (result int64) {
 		file, err := n.Backing(newMemoryFile)
 		t.host.fail(err)
 		check(err)
+		if !shared && writable && n.Real() && t.args[1] <= maxPopulated {
+			t.args[3] |= unix.MAP_POPULATE // relocation writes to most pages of a library's data
+		}
 		if result = t.tracee.Map(file, shared && d.writable(), t.args); result == errno(unix.ETXTBSY) {
 			return t.unsupported(unix.ETXTBSY, "a shared mapping of a running program through a writable descriptor")
 		}
@@ -81,7 +87,7 @@ func sysMmap(t *thread) (result int64) {
 	}
 	if !shared {
 		n = nil
-	} else if t.args[2]&unix.PROT_WRITE != 0 {
+	} else if writable {
 		n.Share()
 	}
 	t.memory.replace(uint64(result), t.args[1], t.args[5], n)

@@ -11,7 +11,7 @@ import (
 )
 
 // unobserved calls affect only the caller's own memory or registers, and cannot block.
-var unobserved = []uint32{unix.SYS_MUNMAP, unix.SYS_MADVISE, unix.SYS_BRK}
+var unobserved = []uint32{unix.SYS_MUNMAP, unix.SYS_MADVISE}
 
 // absent calls fail with ENOSYS, which makes runtimes fall back to older ones. They do not stop, so that a run is the
 // same inside a container whose own filter refuses them first.
@@ -27,7 +27,7 @@ var absent = []uint32{
 var direct = func() (table [inproc.Calls]bool) {
 	others := []uint32{
 		unix.SYS_MMAP, unix.SYS_MPROTECT, unix.SYS_MREMAP, unix.SYS_RT_SIGRETURN, unix.SYS_SIGALTSTACK,
-		unix.SYS_ARCH_PRCTL,
+		unix.SYS_ARCH_PRCTL, unix.SYS_BRK,
 	}
 	for _, call := range slices.Concat(unobserved, absent, others) {
 		table[call] = true
@@ -38,21 +38,25 @@ var direct = func() (table [inproc.Calls]bool) {
 // mapKind selects the flags of mmap that must equal MAP_ANONYMOUS for the call to be unobserved.
 const mapKind = unix.MAP_ANONYMOUS | unix.MAP_SHARED | unix.MAP_FIXED
 
-// seccompFilter returns a BPF program that stops all other calls, and every mmap if capped is set.
+// seccompFilter returns a BPF program that stops all other calls. It also stops an unobserved mmap whose size suits the
+// pool, and every mmap if capped is set.
 func seccompFilter(capped bool) []byte {
-	const number, arch, ipLow, ipHigh, arg2, arg3 = 0, 4, 8, 12, 32, 40 // offsets in struct seccomp_data
+	const number, arch, ipLow, ipHigh, arg1, arg2, arg3 = 0, 4, 8, 12, 24, 32, 40 // offsets in struct seccomp_data
 	const allow, stop = unix.SECCOMP_RET_ALLOW, unix.SECCOMP_RET_TRACE
 	const refuse = unix.SECCOMP_RET_ERRNO | uint32(unix.ENOSYS)
 	op := func(code uint16, k uint32) []byte { return Bytes(&unix.SockFilter{Code: code, K: k}) }
 	load := func(offset uint32) []byte { return op(unix.BPF_LD|unix.BPF_W|unix.BPF_ABS, offset) }
 	and := func(mask uint32) []byte { return op(unix.BPF_ALU|unix.BPF_AND, mask) }
 	ret := func(action uint32) []byte { return op(unix.BPF_RET, action) }
-	ifEqual := func(k uint32, then ...[]byte) []byte {
+	branch := func(test uint16, k uint32, then ...[]byte) []byte {
 		body := slices.Concat(then...)
-		jump := unix.SockFilter{Code: unix.BPF_JMP | unix.BPF_JEQ, K: k, Jf: uint8(len(body) / 8)}
+		jump := unix.SockFilter{Code: unix.BPF_JMP | test, K: k, Jf: uint8(len(body) / 8)}
 		return append(Bytes(&jump), body...)
 	}
-	allocate := ret(allow)
+	ifEqual := func(k uint32, then ...[]byte) []byte { return branch(unix.BPF_JEQ, k, then...) }
+	allocate := slices.Concat(
+		load(arg1), branch(unix.BPF_JGT, maxPooled, ret(allow)),
+		branch(unix.BPF_JGE, minPooled, load(arg3), ifEqual(pooledFlags, ret(stop))), ret(allow))
 	if capped {
 		allocate = ret(stop)
 	}

@@ -104,9 +104,8 @@ func protection(segment *elf.Prog) (prot uint64) {
 // mapSegment reports whether it has mapped a segment, with zeros after the part that is in the file.
 func (t *Thread) mapSegment(segment *elf.Prog, base, fd uint64) bool {
 	const flags, limit = unix.MAP_PRIVATE | unix.MAP_FIXED, 1 << 40
-	roundUp := func(addr uint64) uint64 { return (addr + pageSize - 1) &^ (pageSize - 1) }
 	start, prot := base+segment.Vaddr, protection(segment)
-	page, dataEnd, end := start&^(pageSize-1), start+segment.Filesz, roundUp(start+segment.Memsz)
+	page, dataEnd, end := start&^(pageSize-1), start+segment.Filesz, roundUp(start+segment.Memsz, pageSize)
 	if segment.Filesz > segment.Memsz || segment.Vaddr > limit || segment.Memsz > limit ||
 		page < regionEnd {
 		return false
@@ -115,7 +114,7 @@ func (t *Thread) mapSegment(segment *elf.Prog, base, fd uint64) bool {
 		if t.Inject(unix.SYS_MMAP, page, dataEnd-page, prot, flags, fd, segment.Off-(start-page)) < 0 {
 			return false
 		}
-		page = roundUp(dataEnd)
+		page = roundUp(dataEnd, pageSize)
 		if segment.Memsz > segment.Filesz && prot&unix.PROT_WRITE != 0 && !t.Write(dataEnd, make([]byte, page-dataEnd)) {
 			return false
 		}

@@ -63,6 +63,7 @@ type Process struct {
 	// contexts is the address at which the process maps the contexts.
 	contexts  uint64
 	redirects *redirects
+	heap      *heap
 	files     []openFile
 	// realStack is the alternate signal stack that the real kernel knows, or nil if that is uncertain.
 	realStack *signalStack
@@ -86,7 +87,7 @@ func (tr *Tracer) Start(program Program) (*Thread, error) {
 		Files: []uintptr{tr.file.Fd(), cmp.Or(program.Loader, program.File).Fd()},
 		Sys:   &syscall.SysProcAttr{Ptrace: true, Setpgid: true, Pdeathsig: unix.SIGKILL},
 	})
-	p := &Process{tracer: tr, pid: pid, err: restore()}
+	p := &Process{tracer: tr, pid: pid, heap: &heap{}, err: restore()}
 	if errors.Is(err, unix.EPERM) || errors.Is(err, unix.ENOSYS) {
 		return nil, fmt.Errorf("%w: ptrace: %w", ErrRefused, err)
 	} else if err != nil {
@@ -262,10 +263,10 @@ func (t *Thread) fork(flags uint64) *Thread {
 	if t.require("clone", pid); t.err != nil {
 		return nil
 	}
-	p := &Process{tracer: t.tracer, pid: int(pid), contexts: t.contexts, redirects: t.redirects}
+	p := &Process{tracer: t.tracer, pid: int(pid), contexts: t.contexts, redirects: t.redirects, heap: t.heap}
 	p.files = slices.Clone(t.files)
 	if flags&unix.CLONE_VM == 0 {
-		p.redirects = t.redirects.clone()
+		p.redirects, p.heap = t.redirects.clone(), new(*t.heap)
 	}
 	if p.live = p.newThread(); p.live == nil {
 		t.fail(errors.Join(p.err, p.Kill()))

@@ -178,8 +178,10 @@ func (t *Thread) answerHidden() bool {
 		t.Return(t.archPrctl(args))
 	case call == unix.SYS_SIGALTSTACK:
 		t.Return(t.sigaltstack(args[0], args[1]))
-	case call == unix.SYS_MMAP && args[3]&mapKind == unix.MAP_ANONYMOUS: // stops only if memory is capped
-		t.Return(t.Inject(call, args[:]...))
+	case call == unix.SYS_BRK:
+		t.Return(int64(t.brk(args[0])))
+	case call == unix.SYS_MMAP && args[3]&mapKind == unix.MAP_ANONYMOUS:
+		t.Return(t.mapAnonymous(args))
 	default:
 		return false
 	}
