@@ -108,6 +108,14 @@ func sliceBytes[T any](list []T) []byte {
 	return unsafe.Slice((*byte)(unsafe.Pointer(unsafe.SliceData(list))), len(list)*int(unsafe.Sizeof(list[0])))
 }
 
+// readPath is readString for a path, which several steps of one call need.
+func (t *thread) readPath(addr uint64) string {
+	if addr == 0 || addr != t.pathAddress {
+		t.path, t.pathAddress = t.readString(addr), addr
+	}
+	return t.path
+}
+
 func (t *thread) readString(addr uint64) string {
 	const chunk, limit = 256, 128 << 10
 	var text []byte

@@ -12,6 +12,8 @@ import (
 type epoll struct {
 	base
 	items []*epollItem
+	// listed reports whether the latest process to run with the instance was given its items.
+	listed bool
 }
 
 type epollItem struct {
@@ -76,6 +78,10 @@ func (e *epoll) collect(limit int) (events []unix.EpollEvent, items []*epollItem
 	return events, items
 }
 
+func (e *epoll) dropClosed() {
+	e.items = slices.DeleteFunc(e.items, func(it *epollItem) bool { return it.target.refs == 0 })
+}
+
 func sysEpollCreate(t *thread) int64 { return t.open(&epoll{}, unix.O_RDWR|t.arg(0)) }
 
 func sysEpollCtl(t *thread) int64 {
@@ -90,7 +96,7 @@ func sysEpollCtl(t *thread) int64 {
 	if op != unix.EPOLL_CTL_DEL {
 		item.event = load[unix.EpollEvent](t, t.args[3])
 	}
-	e.items = slices.DeleteFunc(e.items, func(it *epollItem) bool { return it.target.refs == 0 })
+	e.dropClosed()
 	i := slices.IndexFunc(e.items, func(it *epollItem) bool { return it.fd == item.fd && it.target == target })
 	switch op {
 	case unix.EPOLL_CTL_ADD:
@@ -123,6 +129,7 @@ func (t *thread) awaitEpoll(e *epoll, deadline time.Duration) int64 {
 	return t.await(&wait{
 		deadline:     deadline,
 		endsWithZero: true,
+		epoll:        e,
 		ready:        func() bool { return e.poll() != 0 },
 		interrupt:    interrupted,
 		finish: func() int64 {

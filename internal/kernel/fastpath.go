@@ -24,6 +24,13 @@ type loan struct {
 	threads []*thread
 	// changed is scratch space for indexes into threads.
 	changed []int
+	// watches is parallel to [inproc.Shared.Watches].
+	watches []*epollItem
+	// linked holds the descriptors that are [inproc.Linked]. epolls and loopback are scratch space for descriptors.
+	linked, epolls, loopback []int
+	// While delivering is set, packets are queued in packets, for delivery without a timer.
+	delivering bool
+	packets    []*Packet
 }
 
 // publish describes the process, which is about to run this thread.
@@ -32,27 +39,54 @@ func (t *thread) publish(s *inproc.Shared) {
 	t.settleWoken()
 	h.loan.serial++
 	s.Now, s.Budget, s.Prompt, s.Horizon = h.now, inproc.MaxBudget, h.outer+quantum, 0
-	s.Idle, s.CallCount, s.LogUsed, s.DescriptorCount, s.Stall = 0, 0, 0, 0, false
+	s.Idle, s.CallCount, s.LogUsed, s.Shortfall, s.Stall, s.Signaled = 0, 0, 0, 0, false, false
+	s.DescriptorCount, s.WatchCount, s.InputsUsed, s.Alone = 0, 0, 0, true
+	h.loan.watches, h.loan.linked = h.loan.watches[:0], h.loan.linked[:0]
 	t.publishStats(s)
+	if s.HasActions, s.SetActions = t.settingActions, false; s.HasActions {
+		s.Actions, t.settingActions = t.actions, false
+	}
 	s.Random, s.StallOneIn = h.schedule, h.config.Stalls.oneIn()
 	for id := range s.Offsets {
 		s.Offsets[id] = h.clockOffset(id)
 	}
-	alone := t.publishThreads(s)
-	if s.InFlight = h.timers.next() <= h.now; s.InFlight {
-		return
+	if s.InFlight = h.timers.next() <= h.now; !s.InFlight {
+		t.publishDescriptors(s)
 	}
-	if alone {
+	if t.publishThreads(s) && !s.InFlight {
 		s.Horizon = h.horizon(0, h.outer+lookahead)
 	}
-	t.publishDescriptors(s)
+	for _, p := range h.processes {
+		s.Alone = s.Alone && (p == t.process || !slices.ContainsFunc(p.threads, (*thread).awaitsObject))
+	}
+}
+
+// awaitsObject reports whether the thread's wait could end because of a call on a descriptor.
+func (t *thread) awaitsObject() bool {
+	return t.wait != nil && t.wait.ready != nil && t.wait.futex == nil
+}
+
+// awaitsListed reports whether the thread waits for an epoll instance whose events its process can probably collect.
+func (t *thread) awaitsListed() bool {
+	if t.wait == nil || t.wait.epoll == nil || !t.wait.epoll.listed || t.call == unix.SYS_EPOLL_PWAIT2 {
+		return false
+	}
+	d := t.descriptor(t.arg(0))
+	return d != nil && d.object == t.wait.epoll && t.savedMask == nil
+}
+
+// collectsEvents reports whether a runnable thread is left to collect its epoll events itself, which spares the model a
+// copy into its memory.
+func (t *thread) collectsEvents() bool {
+	h := t.host
+	return t.awaitsListed() && t.pending() == 0 && h.now < min(t.wait.deadline, h.timers.next())
 }
 
 // settleWoken completes the calls of the process's threads whose waits are over, so that it can switch to them.
 func (p *process) settleWoken() {
 	p.host.wakeReady()
 	for i := 0; i < len(p.threads); i++ {
-		if t := p.threads[i]; t.runnable && t.wait != nil && t.pending() == 0 {
+		if t := p.threads[i]; t.runnable && t.wait != nil && t.pending() == 0 && !t.collectsEvents() {
 			t.settle(t.dispatch)
 		}
 	}
@@ -80,8 +114,9 @@ func (t *thread) publishThreads(s *inproc.Shared) bool {
 		d.Mask, d.RobustList = uint64(member.mask), member.robust
 		lent = append(lent, member)
 		if state >= inproc.Ready {
-			runnable++
-			return
+			if runnable++; state != inproc.Woken {
+				return
+			}
 		}
 		w := member.wait
 		d.Deadline, s.NextDeadline = w.deadline, min(s.NextDeadline, w.deadline)
@@ -93,12 +128,22 @@ func (t *thread) publishThreads(s *inproc.Shared) bool {
 			waiters++
 		}
 	}
-	add(t, inproc.Ready)
+	if t.wait != nil {
+		add(t, inproc.Woken)
+	} else {
+		add(t, inproc.Ready)
+	}
 	for _, other := range t.threads {
-		s.NoSignals = s.NoSignals && len(other.directed) == 0
-		if state := other.state(); other != t && state != inproc.Absent && len(lent) < inproc.MaxThreads {
-			add(other, state)
+		if s.NoSignals = s.NoSignals && len(other.directed) == 0; other == t {
+			continue
 		}
+		state := other.state(s)
+		if state != inproc.Absent && len(lent) < inproc.MaxThreads {
+			add(other, state)
+		} else {
+			state = inproc.Absent
+		}
+		s.Alone = s.Alone && (state >= inproc.OnEpoll || !other.awaitsObject())
 	}
 	for _, f := range h.futexes {
 		if !f.woken && f.key.space == t.memory {
@@ -110,9 +155,11 @@ func (t *thread) publishThreads(s *inproc.Shared) bool {
 }
 
 // state returns what the process may do with a thread that is not running.
-func (t *thread) state() inproc.State {
+func (t *thread) state(s *inproc.Shared) inproc.State {
 	w := t.wait
 	switch {
+	case t.runnable && t.collectsEvents():
+		return inproc.Woken
 	case t.runnable && (w != nil || t.savedMask != nil || t.tracee.Spinning() || t.nextSignal() != 0):
 		return inproc.Held
 	case t.runnable && t.inCall:
@@ -123,6 +170,8 @@ func (t *thread) state() inproc.State {
 		return inproc.Absent
 	case w.futex != nil && w.futex.key.space == t.memory && w.interrupt != nil:
 		return inproc.OnFutex
+	case t.awaitsListed() && s.Can(uint32(t.args[0]), inproc.Listed):
+		return inproc.OnEpoll
 	case w.endsWithZero:
 		return inproc.Waiting
 	}
@@ -157,6 +206,9 @@ func (p *process) absorb(s *inproc.Shared, stop tracer.Stop) *thread {
 	}
 	h.current.chargeAnswered(s.Journal[:min(s.CallCount, inproc.MaxBudget)])
 	h.current.absorbDescriptors(s)
+	if s.HasActions && s.SetActions {
+		p.actions = s.Actions
+	}
 	for i := range lent {
 		if s.Threads[i].Changed {
 			changed = append(changed, i)
@@ -195,7 +247,7 @@ func (t *thread) absorbState(d *inproc.Thread) {
 		if t.arrive(); t.runnable {
 			t.settle(t.dispatch)
 		}
-	case inproc.Waiting:
+	case inproc.Waiting, inproc.OnEpoll, inproc.Woken:
 		t.settle(func() int64 { return t.resumeWait(d.Deadline) })
 	case inproc.OnFutex:
 		t.settle(func() int64 { return t.waitFutex(futexKey{t.memory, d.Futex}, d.Bits, d.Deadline, true) })

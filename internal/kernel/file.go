@@ -23,6 +23,8 @@ type openFile struct {
 	// closeEvent is the inotify event of closing the file. syncErrors counts the failed syncs that were reported.
 	closeEvent uint32
 	syncErrors int
+	// reads counts the reads that the process could not answer itself.
+	reads int
 	// capture, if set, receives a copy of each write; see [Host.Capture].
 	capture io.WriteCloser
 }

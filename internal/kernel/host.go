@@ -200,9 +200,12 @@ func (e networkEnv) Send(p *Packet) {
 		return
 	}
 	h.observe(p.Data)
-	if h.net.IsLocal(p.To.Addr()) {
+	switch {
+	case h.loan.delivering:
+		h.loan.packets = append(h.loan.packets, p)
+	case h.net.IsLocal(p.To.Addr()):
 		h.at(h.now, func() { h.net.Deliver(p) })
-	} else {
+	default:
 		h.env.Send(p)
 	}
 }

@@ -18,10 +18,12 @@ import (
 type inetSocket struct {
 	socketBase
 	*netstack.Socket
+	// connection is set by describeConnection.
+	connection *connection
 }
 
 func newInetSocket(b socketBase, inner *netstack.Socket) *inetSocket {
-	s := &inetSocket{b, inner}
+	s := &inetSocket{socketBase: b, Socket: inner}
 	inner.Notify = func(c netstack.Change) {
 		s.notify(flagIf(c&netstack.Readable != 0, unix.POLLIN) | flagIf(c&netstack.Writable != 0, unix.POLLOUT))
 	}
@@ -60,6 +62,7 @@ func (s *inetSocket) connect(address []byte) error {
 		s.Disconnect()
 		return nil
 	}
+	s.connection = nil
 	return s.Connect(s.decode(address))
 }
 
@@ -114,7 +117,7 @@ func sysCloseLingering(t *thread) int64 {
 	d := t.fd(0)
 	result := sysClose(t)
 	s, ok := d.object.(*inetSocket)
-	if !ok || d.refs > 0 || s.Options().Linger == 0 {
+	if !ok || d.refs > 0 || !s.Lingers() {
 		return result
 	}
 	s.Notify = func(netstack.Change) { s.notify(unix.POLLOUT) }

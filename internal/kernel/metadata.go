@@ -29,7 +29,7 @@ func sysFstatat(t *thread) int64 {
 	n := t.inodeAt(0, flags)
 	store(t, t.args[2], stat(n))
 	if flags == 0 && n.Real() {
-		t.noteStat(t.readString(t.args[1]), n)
+		t.noteStat(t.readPath(t.args[1]), n)
 	}
 	return 0
 }

@@ -51,18 +51,19 @@ func newMemoryFile() (*os.File, error) {
 	return os.NewFile(uintptr(fd), "mapped file"), nil
 }
 
-// maxPopulated bounds the size of a private mapping of a file whose pages are copied in advance.
-const maxPopulated = 16 << 20
+// Filling a mapping in one call costs about half as much as its page faults. That pays for the small steps by which a
+// runtime commits reserved memory, and for the data of a library, most of which relocation writes to.
+const maxCommit, maxLibraryData = 64 << 10, 16 << 20
 
 func sysMmap(t *thread) (result int64) {
 	var n *vfs.Inode
 	shared, writable := t.args[3]&unix.MAP_SHARED != 0, t.args[2]&unix.PROT_WRITE != 0
 	if t.args[3]&unix.MAP_ANONYMOUS != 0 || t.fd(4).inode.Is(vfs.TypeDevice) {
 		huge := !shared && writable && t.args[1] >= tracer.HugePageSize // such as a part of Go's or Java's heap
-		if t.args[3]&unix.MAP_ANONYMOUS != 0 && !shared && !huge && t.memory.overlapping(t.args[0], t.args[1]) == nil {
-			return unchanged
-		}
 		t.args[3] |= unix.MAP_ANONYMOUS
+		if !shared && writable && t.args[1] <= maxCommit {
+			t.args[3] |= unix.MAP_POPULATE
+		}
 		n = t.host.fs.NewInode(vfs.Memory, vfs.TypeRegular) // identifies the memory in futex keys
 		if result = t.tracee.Inject(unix.SYS_MMAP, t.args[:]...); result >= 0 && huge {
 			t.tracee.AdviseHugePages(uint64(result), t.args[1])
@@ -75,8 +76,8 @@ func sysMmap(t *thread) (result int64) {
 		file, err := n.Backing(newMemoryFile)
 		t.host.fail(err)
 		check(err)
-		if !shared && writable && n.Real() && t.args[1] <= maxPopulated {
-			t.args[3] |= unix.MAP_POPULATE // relocation writes to most pages of a library's data
+		if !shared && writable && n.Real() && t.args[1] <= maxLibraryData {
+			t.args[3] |= unix.MAP_POPULATE
 		}
 		if result = t.tracee.Map(file, shared && d.writable(), t.args); result == errno(unix.ETXTBSY) {
 			return t.unsupported(unix.ETXTBSY, "a shared mapping of a running program through a writable descriptor")

@@ -3,11 +3,8 @@
 package kernel
 
 import (
-	"bytes"
-	"fmt"
 	"math"
 	"slices"
-	"time"
 
 	"golang.org/x/sys/unix"
 
@@ -16,96 +13,202 @@ import (
 	"raftsim/internal/tracer/inproc"
 )
 
-// This file tells a running process which calls on its descriptors it may answer itself, and applies them afterwards.
+// This file tells a running process which calls on its descriptors it may answer itself.
 
 const (
 	// maxOfferedInput bounds the unread bytes of a socket that are copied for the process at each stop.
 	maxOfferedInput = 4 << 10
-	// readAhead is the part of a large file that follows a read into the window.
-	readAhead = 16 << 10
+	// maxLinked bounds the loopback sockets among which the two ends of a connection are looked for.
+	maxLinked = 16
 )
 
 func (p *process) publishDescriptors(s *inproc.Shared) {
-	h, inputs := p.host, s.Inputs[:0]
+	l := &p.host.loan
 	fds := p.fds[:min(len(p.fds), inproc.MaxDescriptors)]
 	s.DescriptorCount = uint32(len(fds))
+	l.epolls, l.loopback = l.epolls[:0], l.loopback[:0]
 	for fd, slot := range fds {
 		offer := &s.Descriptors[fd]
 		*offer = inproc.Descriptor{}
-		// A second offer for a duplicate would have its own copy of the input, the space and the position.
-		if slot.description == nil || slot.loan == h.loan.serial {
+		if slot.description == nil || slot.flags&unix.O_PATH != 0 {
 			continue
 		}
-		slot.loan = h.loan.serial
-		switch o := slot.object.(type) {
-		case *epoll:
-			if o.poll() == 0 {
-				offer.Can = inproc.IdleEpoll
+		if f, ok := slot.object.(*openFile); ok && f == p.described {
+			status := stat(f.inode)
+			copy(tracer.Bytes(&s.Status), tracer.Bytes(&status))
+			offer.Can, s.WroteFile = inproc.Described, false
+		}
+		// A second offer for a duplicate would have its own copy of the input, the space and the position.
+		if slot.loan != l.serial {
+			slot.loan = l.serial
+			p.offer(s, fd, slot.description)
+		}
+	}
+	p.linkSockets(s)
+	for _, fd := range l.epolls {
+		p.offerEpoll(s, fd)
+	}
+}
+
+func (p *process) offer(s *inproc.Shared, fd int, d *description) {
+	h, offer := p.host, &s.Descriptors[fd]
+	offer.Can, offer.Flags = offer.Can|inproc.Flagged, uint32(d.flags)
+	switch o := d.object.(type) {
+	case *epoll:
+		h.loan.epolls = append(h.loan.epolls, fd)
+		return
+	case *openFile:
+		p.offerFile(offer, o, d)
+		return
+	case *console:
+		if d.writable() && !h.watched() {
+			offer.Can, offer.Space = offer.Can|inproc.Writable, math.MaxUint32
+		}
+	case *eventfd:
+		if !o.semaphore {
+			offer.Can, offer.Position = offer.Can|inproc.Counter, int64(o.count)
+		}
+	case *inetSocket:
+		if o.offer(s, fd, d.refs == 1); offer.Can&inproc.Pollable != 0 {
+			return
+		}
+	}
+	if !d.seekable() {
+		offer.Can, offer.Ready = offer.Can|inproc.Pollable, uint16(d.events(math.MaxUint16))
+	}
+}
+
+// offer describes a TCP socket. last reports whether the descriptor is its only reference.
+func (s *inetSocket) offer(shared *inproc.Shared, fd int, last bool) {
+	if s.datagram() {
+		return
+	}
+	h, offer := s.host, &shared.Descriptors[fd]
+	offer.Can |= inproc.TCP
+	if last && !s.Lingers() {
+		offer.Can |= inproc.Closable
+	}
+	unread, space, ok := s.Buffers()
+	if !ok {
+		if s.Listening() {
+			offer.Can |= inproc.Listening
+		}
+		if peer := s.Remote(); !peer.IsValid() || h.net.IsLocal(peer.Addr()) {
+			offer.Can |= inproc.Local
+		}
+		return
+	}
+	c := s.describeConnection()
+	offer.Can, offer.Space, shared.Names[fd] = offer.Can|inproc.Connected|inproc.Writable, uint32(space), c.names
+	if c.local {
+		offer.Can |= inproc.Local
+	}
+	ready := flagIf(len(unread) > 0, inproc.InputEvents) | flagIf(space > 0, inproc.OutputEvents)
+	offer.Can, offer.Ready = offer.Can|inproc.Pollable, uint16(ready)
+	free := shared.Inputs[shared.InputsUsed:]
+	if len(unread) > min(maxOfferedInput, len(free)) {
+		return
+	}
+	offer.Can, offer.Input = offer.Can|inproc.Readable, shared.InputsUsed
+	shared.InputsUsed += uint32(copy(free, unread))
+	offer.InputEnd = shared.InputsUsed
+	if c.local && len(h.loan.loopback) < maxLinked {
+		h.loan.loopback = append(h.loan.loopback, fd)
+	}
+}
+
+// connection holds the facts that do not change while a socket is connected.
+type connection struct {
+	names inproc.Names
+	// local reports whether a guest of this host holds the other end.
+	local bool
+}
+
+func (s *inetSocket) describeConnection() *connection {
+	if s.connection == nil {
+		c, remote := &connection{}, s.Remote()
+		local, peer := s.names()
+		c.names.Local.Size = uint32(copy(c.names.Local.Bytes[:], local))
+		c.names.Peer.Size = uint32(copy(c.names.Peer.Bytes[:], peer))
+		c.local = s.host.net.IsLocal(remote.Addr()) && !slices.Contains(s.host.dialed, remote)
+		s.connection = c
+	}
+	return s.connection
+}
+
+// linkSockets finds the connections both of whose ends the process holds, as etcd's HTTP gateway does.
+func (p *process) linkSockets(s *inproc.Shared) {
+	l := &p.host.loan
+	l.linked = l.linked[:0]
+	link := func(fd, peer, space int) {
+		offer := &s.Descriptors[fd]
+		offer.Can = offer.Can&^(inproc.Local|inproc.Closable) | inproc.Linked
+		offer.Peer, offer.Space = uint16(peer), uint32(space)
+		l.linked = append(l.linked, fd)
+	}
+	for i, first := range l.loopback {
+		for _, second := range l.loopback[:i] {
+			a, b := p.fds[first].object.(*inetSocket), p.fds[second].object.(*inetSocket)
+			if out, back := a.Prompt(b.Socket), b.Prompt(a.Socket); out > 0 && back > 0 {
+				link(first, second, out)
+				link(second, first, back)
 			}
-		case *console:
-			if slot.writable() && !h.watched() {
-				offer.Can, offer.Space = inproc.Writable, math.MaxUint32
-			}
-		case *openFile:
-			p.offerFile(s, offer, o, slot.description)
-		case *inetSocket:
-			inputs = o.offer(offer, inputs, slot.nonblocking())
 		}
 	}
 }
 
-// offer describes a connected stream. It appends the unread bytes to inputs, if they fit its capacity.
-func (s *inetSocket) offer(offer *inproc.Descriptor, inputs []byte, nonblocking bool) []byte {
-	unread, space, ok := s.Buffers()
-	if !ok {
-		return inputs
+// offerEpoll lists the registrations of an instance, if the process can evaluate them all.
+func (p *process) offerEpoll(s *inproc.Shared, fd int) {
+	l, e, offer := &p.host.loan, p.fds[fd].object.(*epoll), &s.Descriptors[fd]
+	first := len(l.watches)
+	e.listed = true
+	for _, it := range e.items {
+		if it.target.refs == 0 {
+			continue
+		}
+		e.listed = uint32(it.fd) < s.DescriptorCount && s.Descriptors[it.fd].Can&inproc.Pollable != 0 &&
+			p.fds[it.fd].description == it.target && it.event.Events&^inproc.PlainEvents == 0 &&
+			len(l.watches) < inproc.MaxWatches
+		if !e.listed {
+			break
+		}
+		s.Watches[len(l.watches)] = inproc.Watch{
+			Data: uint64(uint32(it.event.Pad))<<32 | uint64(uint32(it.event.Fd)), Events: it.event.Events,
+			Epoll: uint16(fd), FD: uint16(it.fd), Fresh: it.wakeups() != it.reported,
+		}
+		l.watches = append(l.watches, it)
 	}
-	offer.Can, offer.Space = inproc.Socket|inproc.Writable, uint32(space)
-	if nonblocking {
-		offer.Can |= inproc.Nonblocking
+	if e.listed {
+		offer.Can |= inproc.Listed
+	} else if l.watches, s.Alone = l.watches[:first], false; e.poll() == 0 {
+		offer.Can |= inproc.IdleEpoll
 	}
-	if peer := s.Remote(); s.host.net.IsLocal(peer.Addr()) && !slices.Contains(s.host.dialed, peer) {
-		offer.Can |= inproc.Local
-	}
-	if len(unread) > min(maxOfferedInput, cap(inputs)-len(inputs)) {
-		return inputs
-	}
-	offer.Can |= inproc.Readable
-	offer.Input, offer.InputEnd = uint32(len(inputs)), uint32(len(inputs)+len(unread))
-	return append(inputs, unread...)
+	s.WatchCount = uint32(len(l.watches))
 }
 
-func (p *process) offerFile(s *inproc.Shared, offer *inproc.Descriptor, f *openFile, d *description) {
+func (p *process) offerFile(offer *inproc.Descriptor, f *openFile, d *description) {
 	n := f.inode
-	if d.flags&unix.O_PATH != 0 {
-		return
-	}
-	offer.Can, offer.Position = inproc.File|inproc.Positioned, f.position
-	if f == p.described {
-		status := stat(n)
-		copy(tracer.Bytes(&s.Status), tracer.Bytes(&status))
-		offer.Can, s.WroteFile = offer.Can|inproc.Described, false
-	}
+	offer.Can, offer.Position = offer.Can|inproc.File|inproc.Positioned, f.position
+	backing, shared := n.Backed()
 	switch {
 	case len(p.host.watches) > 0 || d.flags&(unix.O_DIRECT|unix.O_DSYNC) != 0:
 	case n.Real() && !d.writable():
-		offer.Can |= inproc.Fixed
+		offer.Can, offer.Size = offer.Can|inproc.Fixed|inproc.Closable, n.Size()
 		if n == p.host.machine.window {
 			offer.Can |= inproc.Windowed
+		} else if fd, ok := p.real.Descriptor(backing, false); ok {
+			offer.Mirror = uint16(fd)
 		}
 	case p.host.watched():
 	case d.writable() && !n.Full() && f.position < vfs.Capacity && n.Size() < vfs.Capacity &&
 		p.limits[unix.RLIMIT_FSIZE].Cur == unix.RLIM_INFINITY: // a write is certain to succeed
-		if backing, shared := n.Backed(); backing != nil { // a mapping must show the write at once
+		if backing != nil { // a mapping must show the write at once
 			fd, ok := p.real.Descriptor(backing, true)
 			if offer.Mirror = uint16(fd); !ok || shared || d.flags&unix.O_APPEND != 0 {
 				return
 			}
 		}
-		offer.Can, offer.Space = offer.Can|inproc.Writable, math.MaxUint32
-		if d.flags&unix.O_APPEND != 0 {
-			offer.Can |= inproc.Appending
-		}
+		offer.Can, offer.Space = offer.Can|inproc.Writable|inproc.Closable, math.MaxUint32
 	}
 }
 
@@ -116,118 +219,64 @@ func (t *thread) anticipate(result int64) {
 	}
 	switch t.call {
 	case unix.SYS_OPEN, unix.SYS_OPENAT:
-		t.moveWindow(int(result), 0)
+		t.fillWindow(int(result))
 		t.describeFile(int(result))
 	case unix.SYS_FSTAT, unix.SYS_NEWFSTATAT:
 		t.describeFile(t.arg(0))
-	case unix.SYS_READ:
-		t.moveWindow(t.arg(0), -1)
-	case unix.SYS_PREAD64:
-		t.moveWindow(t.arg(0), int64(t.args[3])+result)
+	case unix.SYS_READ, unix.SYS_PREAD64:
+		t.openForReading(t.arg(0))
 	case unix.SYS_PWRITE64:
 		if d := t.descriptor(t.arg(0)); d != nil {
 			if backing, shared := d.inode.Backed(); backing != nil && !shared {
 				t.tracee.Open(backing, true) // if the file is running, the model executes its writes
 			}
 		}
+	case unix.SYS_RT_SIGACTION:
+		t.settingActions = true
 	}
 }
 
 // describeFile selects the file whose status the process is given, unless counting its blocks at each stop is costly.
 func (p *process) describeFile(fd int) {
-	if d := p.descriptor(fd); d != nil {
-		if _, shared := d.inode.Backed(); shared || d.inode.Real() {
-			p.described, _ = d.object.(*openFile)
-		}
+	if d := p.descriptor(fd); d != nil && !d.inode.HasReservations() {
+		p.described, _ = d.object.(*openFile)
 	}
 }
 
-// moveWindow shows a real file to the process: all of a small one, and else the bytes from an offset on. -1 stands for
-// the descriptor's position.
-func (t *thread) moveWindow(fd int, from int64) {
-	d := t.descriptor(fd)
+// realFile returns the open regular file of a descriptor, if it shows a real one.
+func (p *process) realFile(fd int) *openFile {
+	d := p.descriptor(fd)
 	if d == nil || !d.inode.Real() || !d.inode.Is(vfs.TypeRegular) || d.flags&unix.O_PATH != 0 {
+		return nil
+	}
+	f, _ := d.object.(*openFile)
+	return f
+}
+
+// fillWindow shows a small real file to the process.
+func (p *process) fillWindow(fd int) {
+	m, f := p.host.machine, p.realFile(fd)
+	window := m.tracer.Shared.Window[:]
+	if f == nil || f.inode.Size() > int64(len(window)) {
 		return
 	}
-	f, ok := d.object.(*openFile)
-	if !ok {
-		return
-	}
-	m, n := t.host.machine, f.inode
-	w := &m.tracer.Shared.Window
 	m.window = nil
-	data := w.Data[:readAhead]
-	if n.Size() <= int64(len(w.Data)) && from == 0 {
-		data = w.Data[:]
-	} else if from < 0 {
-		from = f.position
-	}
-	if count, err := n.Read(data, from); err == nil { // otherwise the guest's own read reports the error
-		m.window, w.Size, w.Start, w.End = n, n.Size(), from, from+int64(count)
+	if _, err := f.inode.Read(window, 0); err == nil { // otherwise the guest's own read reports the error
+		m.window = f.inode
 	}
 }
 
-// absorbDescriptors applies the reads, seeks and closes of the process, and then its writes.
-func (t *thread) absorbDescriptors(s *inproc.Shared) {
-	h := t.host
-	for fd := range min(int(s.DescriptorCount), len(t.fds), inproc.MaxDescriptors) {
-		offer, d := &s.Descriptors[fd], t.descriptor(fd)
-		if !offer.Used || d == nil {
-			continue
-		}
-		t.noteTransfer()
-		switch o := d.object.(type) {
-		case *inetSocket:
-			_, err := o.Read(int(offer.Taken), false)
-			h.fail(err)
-		case *openFile:
-			if o.position = max(0, offer.Position); offer.Closed {
-				t.closeFD(fd)
-			}
-		}
+// readsBeforeOpening is the number of stops for one real file that justify the cost of a real descriptor.
+const readsBeforeOpening = 4
+
+// openForReading lets the process read a real file through a real descriptor.
+func (t *thread) openForReading(fd int) {
+	f := t.realFile(fd)
+	if f == nil {
+		return
 	}
-	log := s.Log[:min(int(s.LogUsed), len(s.Log))]
-	prompt := h.outer + quantum
-	if first := t.applyWrites(log, -1, prompt); first != never {
-		// The process was ahead of the event loop. None of the host's threads runs before this timer.
-		log = bytes.Clone(log)
-		h.at(min(first, h.now), func() { t.applyWrites(log, prompt, never) })
+	if f.reads++; f.reads%readsBeforeOpening == 0 {
+		backing, _ := f.inode.Backed()
+		t.tracee.Open(backing, false)
 	}
 }
-
-// applyWrites executes the logged writes of a span of time, and returns the time of the first one after it.
-func (t *thread) applyWrites(log []byte, after, until time.Duration) (next time.Duration) {
-	for w, data := range inproc.Writes(log) {
-		if w.At > until {
-			return w.At
-		}
-		d := t.descriptor(int(w.FD))
-		if w.At <= after || d == nil { // the process may have been killed since
-			continue
-		}
-		t.noteTransfer()
-		if result := runCall(func() int64 { return t.applyWrite(d, w.Offset, data) }); result != int64(len(data)) {
-			t.host.fail(fmt.Errorf("a write of %d bytes that had been acknowledged ended with %s",
-				len(data), describeResult(result)))
-		}
-	}
-	return never
-}
-
-func (t *thread) applyWrite(d *description, offset int64, data []byte) int64 {
-	switch o := d.object.(type) {
-	case *openFile:
-		if offset < 0 {
-			return t.writeFile(o, data, &o.position, d.flags)
-		}
-		return t.writeFile(o, data, &offset, d.flags)
-	case *inetSocket:
-		if !o.Connected() { // the data is lost to a reset, which the next call reports
-			return int64(len(data))
-		}
-	}
-	return int64(must(d.write(&message{data: data})))
-}
-
-// noteTransfer records that the process has moved data, and so is not stuck in a loop of queries.
-func (p *process) noteTransfer() { p.loops.add(-loopRefund, p.host.now, loopInterval) }

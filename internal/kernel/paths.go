@@ -31,7 +31,7 @@ func (t *thread) directory(i int) *vfs.Inode {
 
 // pathAt reads the directory descriptor in argument i and the path after it.
 func (t *thread) pathAt(i int) (dir *vfs.Inode, name string) {
-	dir, name = t.cwd, t.readString(t.args[i+1])
+	dir, name = t.cwd, t.readPath(t.args[i+1])
 	ensure(len(name) < unix.PathMax, unix.ENAMETOOLONG)
 	if t.host.tracing() {
 		t.host.trace("thread %d path %q", t.tid, name)

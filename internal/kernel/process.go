@@ -45,6 +45,8 @@ type process struct {
 	stats   statCache
 	// described is the open file whose status the process is given, or nil.
 	described *openFile
+	// settingActions means that the process has just set a signal action, and will probably set more.
+	settingActions bool
 
 	undirected  signalQueue
 	itimers     [3]intervalTimer

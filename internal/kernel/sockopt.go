@@ -29,6 +29,13 @@ func sysSetsockopt(t *thread) int64 {
 	case socketOption{unix.IPPROTO_IP, unix.IP_ADD_MEMBERSHIP}, socketOption{unix.IPPROTO_IPV6, unix.IPV6_JOIN_GROUP}:
 		return t.unsupported(unix.ENODEV, "multicast")
 	}
+	setOption(s, option, value)
+	return 0
+}
+
+// setOption stores a value, which it retains, and applies it to the model.
+func setOption(s socket, option socketOption, value []byte) {
+	b := s.info()
 	if least := leastBuffer(option); least > 0 { // Linux doubles the size, to allow for bookkeeping
 		value = le.AppendUint32(nil, max(2*min(le.Uint32(value), unixCapacity), least))
 	}
@@ -39,7 +46,6 @@ func sysSetsockopt(t *thread) int64 {
 		b.options = map[socketOption][]byte{}
 	}
 	b.options[option] = value
-	return 0
 }
 
 // leastBuffer returns the least value of an option that sets the size of a buffer, and 0 for other options.

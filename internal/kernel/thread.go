@@ -42,7 +42,10 @@ type thread struct {
 	timer  *timer       // for the deadline of wait
 	held   *description // kept open while the call blocks on it
 	polls  int
-	spins  int // preemptions since the last call
+	// path is the string at pathAddress, as the current call has read it.
+	path        string
+	pathAddress uint64
+	spins       int // preemptions since the last call
 
 	runnable, stalled, gone bool
 
@@ -62,9 +65,10 @@ type wait struct {
 	finish func() int64
 	// interrupt completes the call when a signal arrives. If it is nil, signals wait.
 	interrupt func() int64
-	// futex is set for the wait of a futex call. endsWithZero means that, at the deadline, the call only returns 0. The
-	// running process can end such waits itself.
+	// futex and epoll are set for the waits of those calls. endsWithZero means that, at the deadline, the call only
+	// returns 0. The running process can end such waits itself.
 	futex        *futexWaiter
+	epoll        *epoll
 	endsWithZero bool
 }
 
@@ -129,7 +133,7 @@ func (t *thread) await(w *wait) int64 {
 
 // step finishes the thread's call, if possible, and runs the thread to its next one.
 func (t *thread) step() {
-	if t.inCall {
+	if t.inCall && !t.collectsEvents() {
 		result := runCall(t.dispatch)
 		if result == blocked || t.gone {
 			return
@@ -164,6 +168,7 @@ func (t *thread) dispatch() int64 {
 	if t.wait != nil {
 		return t.await(t.wait)
 	}
+	t.pathAddress = 0
 	if !t.keepsTree() {
 		t.host.treeEpoch++
 	}

@@ -162,11 +162,10 @@ func (t *thread) query(result int64) (name string, ok bool) {
 		return "", false
 	}
 	// By now, legacy has moved the path of an older call to its successor's position.
-	text := make([]byte, min(256, pageSize-t.args[1]%pageSize))
-	if !t.tracee.Read(t.args[1], text) {
+	if t.pathAddress != t.args[1] || t.pathAddress == 0 {
 		return "", true
 	}
-	return unix.ByteSliceToString(text), true
+	return t.path[:min(len(t.path), 256)], true
 }
 
 func transfersData(call uint64) bool {

@@ -11,7 +11,7 @@ import (
 )
 
 // maxOpenFiles bounds the real files that a process keeps open.
-const maxOpenFiles = 6
+const maxOpenFiles = 16
 
 // openFile is a real descriptor in a process. The guest cannot use it, because the filter stops its calls.
 type openFile struct {

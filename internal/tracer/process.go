@@ -79,6 +79,11 @@ func (tr *Tracer) Start(program Program) (*Thread, error) {
 	if err != nil {
 		return nil, err
 	}
+	sites, err := sitesOf(program.File)
+	if err != nil {
+		return nil, err
+	}
+	program.File = hugeCopy(program.File, image)
 	restore, _ := disableASLR()
 	// The path is copied to the stack, so it must not depend on where the program is installed.
 	pid, err := syscall.ForkExec("/proc/self/fd/1", program.Args, &syscall.ProcAttr{
@@ -111,8 +116,11 @@ func (tr *Tracer) Start(program Program) (*Thread, error) {
 			return nil, errors.Join(unix.ENOEXEC, p.Kill())
 		}
 	}
-	t.trapProgram(program.File, image, entry)
-	t.trapInstructions(!t.patchGo(image, entry))
+	t.trapProgram(sites, image, entry)
+	if sites.cputicks != 0 {
+		t.patchCputicks(sites.cputicks + entry - image.Entry)
+	}
+	t.trapInstructions(sites.cputicks == 0)
 	if p.err != nil {
 		return nil, errors.Join(fmt.Errorf("%w: %w", ErrRefused, p.err), p.Kill())
 	}

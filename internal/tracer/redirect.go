@@ -64,7 +64,8 @@ func isShortBranch(opcode byte) bool { return opcode&0xf0 == 0x70 }
 func movable(inst x86asm.Inst, firstByte byte) bool {
 	switch inst.Op {
 	case x86asm.MOV, x86asm.MOVSXD, x86asm.MOVZX, x86asm.MOVSX, x86asm.LEA, x86asm.NOP, x86asm.XOR, x86asm.AND,
-		x86asm.OR, x86asm.ADD, x86asm.SUB, x86asm.CMP, x86asm.TEST, x86asm.NOT, x86asm.NEG, x86asm.SHL, x86asm.SHR:
+		x86asm.OR, x86asm.ADD, x86asm.SUB, x86asm.CMP, x86asm.TEST, x86asm.NOT, x86asm.NEG, x86asm.SHL, x86asm.SHR,
+		x86asm.CMOVA, x86asm.CMOVBE:
 		return true
 	}
 	return isShortBranch(firstByte)
@@ -127,9 +128,7 @@ func (r *redirects) noteCode(m codeMapping) {
 	r.mappings = slices.DeleteFunc(r.mappings, func(old codeMapping) bool {
 		return old.address < m.address+m.size && m.address < old.address+old.size
 	})
-	if len(m.sites.calls) > 0 {
-		r.mappings = append(r.mappings, m)
-	}
+	r.mappings = append(r.mappings, m)
 }
 
 // countStop redirects the SYSCALL at which the thread has stopped, once that has happened often enough.
@@ -142,16 +141,29 @@ func (t *Thread) countStop() {
 		return
 	}
 	for _, m := range r.mappings {
-		site, ok := m.sites.calls[address-m.address+m.offset]
-		if !ok || address-m.address >= m.size {
+		if address-m.address >= m.size {
 			continue
 		}
-		code := make([]byte, len(site.lead))
-		if t.Read(address-uint64(len(code)), code) && string(code) == site.lead {
+		site, known := m.sites.calls[address-m.address+m.offset]
+		if !known {
+			site = numberSite(t.saved.Orig_rax)
+		}
+		code := make([]byte, 1+len(site.lead))
+		if t.Read(address-uint64(len(code)), code) && string(code[1:]) == site.lead && (known || !isREX(code[0])) {
 			t.redirect(site, address)
 		}
 	}
 }
+
+// numberSite returns the site whose lead only loads the number of its call. It serves code without an unwind table,
+// such as Go's runtime. The match is reliable because it includes that number, unless a REX prefix makes the
+// instruction load another register.
+func numberSite(call uint64) callSite {
+	const opLoadEAX = 0xb8
+	return callSite{string(binary.LittleEndian.AppendUint32([]byte{opLoadEAX}, uint32(call))), jumpSize}
+}
+
+func isREX(b byte) bool { return b&0xf0 == 0x40 }
 
 // redirect patches the site of the SYSCALL at an address. A site without a thunk area in reach stops as before.
 func (t *Thread) redirect(site callSite, address uint64) {

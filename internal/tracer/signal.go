@@ -2,7 +2,11 @@
 
 package tracer
 
-import "golang.org/x/sys/unix"
+import (
+	"golang.org/x/sys/unix"
+
+	"raftsim/internal/tracer/inproc"
+)
 
 // A program's signal actions and masks never reach the real kernel. To run a handler, the tracer sends one of two
 // carrier signals, lets the kernel build the frame, and then rewrites the frame and the registers.
@@ -26,7 +30,7 @@ const (
 )
 
 // Action is the kernel's struct sigaction.
-type Action struct{ Handler, Flags, Restorer, Mask uint64 }
+type Action = inproc.Action
 
 // Siginfo is the kernel's siginfo_t. In a fault, PID and UID together hold the address.
 type Siginfo struct {

@@ -54,17 +54,29 @@ func vzeroSize(code []byte) int {
 	return 0
 }
 
-// startsInstruction reports whether decoding a function from its start arrives at an offset.
-func startsInstruction(function []byte, offset int) bool {
-	at := 0
-	for at < offset {
-		inst, ok := decode(function[at:])
-		if !ok {
-			return false
+// function is the part of a function that has been decoded. Large ones hold many matches, and are decoded only once.
+type function struct {
+	code []byte
+	// starts holds the offsets of the instructions, and then the offset at which decoding goes on.
+	starts []int
+}
+
+// before returns the whole instructions among the maxLeadSize bytes before an offset. ok reports whether an instruction
+// starts there.
+func (f *function) before(offset int) (code []byte, ok bool) {
+	for at := f.starts[len(f.starts)-1]; at < offset; {
+		inst, valid := decode(f.code[at:])
+		if !valid {
+			return nil, false
 		}
 		at += inst.Len
+		f.starts = append(f.starts, at)
 	}
-	return at == offset
+	if _, found := slices.BinarySearch(f.starts, offset); !found {
+		return nil, false
+	}
+	first, _ := slices.BinarySearch(f.starts, offset-maxLeadSize)
+	return f.code[f.starts[first]:offset], true
 }
 
 // unwindTable is the sorted index of functions in .eh_frame_hdr. Stripped files have it too.
@@ -72,6 +84,8 @@ type unwindTable struct {
 	image   *elf.File
 	address uint64
 	entries []unwindEntry
+	// decoded is keyed by the address of a function.
+	decoded map[uint64]*function
 }
 
 // unwindEntry holds the addresses of a function and its frame description, relative to the table.
@@ -96,7 +110,7 @@ func readUnwindTable(image *elf.File) *unwindTable {
 		if len(data) < headerSize || string(data[:len(header)]) != header {
 			return nil
 		}
-		table := &unwindTable{image: image, address: segment.Vaddr}
+		table := &unwindTable{image: image, address: segment.Vaddr, decoded: map[uint64]*function{}}
 		for rest := data[headerSize:]; len(rest) >= entrySize; rest = rest[entrySize:] {
 			start, frame := binary.LittleEndian.Uint32(rest), binary.LittleEndian.Uint32(rest[4:])
 			table.entries = append(table.entries, unwindEntry{int32(start), int32(frame)})
@@ -106,23 +120,24 @@ func readUnwindTable(image *elf.File) *unwindTable {
 	return nil
 }
 
-// function returns the start of the function that contains an address.
-func (u *unwindTable) function(addr uint64) (start uint64, ok bool) {
+// function returns the extent of the function that contains an address.
+func (u *unwindTable) function(addr uint64) (start, size uint64, ok bool) {
 	i, _ := slices.BinarySearchFunc(u.entries, int64(addr-u.address)+1, func(e unwindEntry, after int64) int {
 		return cmp.Compare(int64(e.Start), after)
 	})
 	if i == 0 {
-		return 0, false
+		return 0, 0, false
 	}
 	start, at := u.address+uint64(u.entries[i-1].Start), u.address+uint64(u.entries[i-1].Frame)
 	var frame struct{ length, common, start, size int32 }
 	for _, segment := range u.image.Progs {
 		if segment.Type == elf.PT_LOAD && at-segment.Vaddr < segment.Filesz {
 			_, err := segment.ReadAt(Bytes(&frame), int64(at-segment.Vaddr))
-			return start, err == nil && at+8+uint64(frame.start) == start && addr-start < uint64(frame.size)
+			size = uint64(frame.size)
+			return start, size, err == nil && at+8+uint64(frame.start) == start && addr-start < size
 		}
 	}
-	return 0, false
+	return 0, 0, false
 }
 
 // scanSize is the part of a file that is searched at once. maxFunctionSize guards against a damaged unwind table.
@@ -132,6 +147,8 @@ const scanSize, maxFunctionSize = 128 << 10, 16 << 20
 type fileSites struct {
 	traps []uint64
 	calls map[uint64]callSite
+	// cputicks is the link address of that function of Go's runtime, or 0.
+	cputicks uint64
 }
 
 // findSites searches a file. The same bytes also occur inside other instructions and in tables, so a match counts only
@@ -142,6 +159,7 @@ func findSites(file io.ReaderAt) *fileSites {
 	if err != nil {
 		return sites
 	}
+	sites.addGo(image)
 	table := readUnwindTable(image)
 	for _, segment := range image.Progs {
 		if table == nil || segment.Type != elf.PT_LOAD || segment.Flags&elf.PF_X == 0 {
@@ -182,18 +200,26 @@ func matches(chunk []byte) iter.Seq2[string, int] {
 
 // add examines a match at an offset of a segment.
 func (s *fileSites) add(table *unwindTable, segment *elf.Prog, code string, at uint64) {
-	start, ok := table.function(segment.Vaddr + at)
-	if start -= segment.Vaddr; !ok || start > at || at-start > maxFunctionSize {
+	address, size, ok := table.function(segment.Vaddr + at)
+	start := address - segment.Vaddr
+	if !ok || start > at || size > maxFunctionSize {
 		return
 	}
-	before := make([]byte, at-start)
-	if _, err := io.ReadFull(io.NewSectionReader(segment, int64(start), int64(len(before))), before); err != nil {
+	f := table.decoded[address]
+	if f == nil {
+		text, err := io.ReadAll(io.NewSectionReader(segment, int64(start), int64(size)))
+		if err != nil {
+			return
+		}
+		f = &function{text, []int{0}}
+		table.decoded[address] = f
+	}
+	before, ok := f.before(int(at - start))
+	if !ok {
 		return
 	}
 	if code != codeSyscall {
-		if startsInstruction(before, len(before)) {
-			s.traps = append(s.traps, segment.Off+at)
-		}
+		s.traps = append(s.traps, segment.Off+at)
 	} else if site, ok := leadOf(before); ok {
 		s.calls[segment.Off+at] = site
 	}
@@ -205,20 +231,34 @@ type fileVersion struct {
 	changed       unix.Timespec
 }
 
+// versionOf identifies a file's contents. lasting is false for a file in memory, which is never seen again.
+func versionOf(file *os.File) (version fileVersion, lasting bool, err error) {
+	var stat unix.Stat_t
+	err = os.NewSyscallError("fstat", unix.Fstat(int(file.Fd()), &stat))
+	return fileVersion{stat.Dev, stat.Ino, stat.Size, stat.Ctim}, stat.Nlink > 0, err
+}
+
 // siteCache maps a fileVersion to the result of findSites, for all simulations.
 var siteCache sync.Map
 
-func (t *Thread) sitesOf(file *os.File) *fileSites {
-	var stat unix.Stat_t
-	t.check("fstat", unix.Fstat(int(file.Fd()), &stat))
-	version := fileVersion{stat.Dev, stat.Ino, stat.Size, stat.Ctim}
+func sitesOf(file *os.File) (*fileSites, error) {
+	version, lasting, err := versionOf(file)
+	if err != nil {
+		return &fileSites{}, err
+	}
 	if sites, ok := siteCache.Load(version); ok {
-		return sites.(*fileSites)
+		return sites.(*fileSites), nil
 	}
 	sites := findSites(file)
-	if stat.Nlink > 0 { // a file in memory is never seen again
+	if lasting {
 		siteCache.Store(version, sites)
 	}
+	return sites, nil
+}
+
+func (t *Thread) sitesOf(file *os.File) *fileSites {
+	sites, err := sitesOf(file)
+	t.check("examining a program", err)
 	return sites
 }
 
@@ -233,8 +273,7 @@ func (t *Thread) trapSites(sites *fileSites, addr, offset, size uint64) {
 }
 
 // trapProgram patches the program, which the real kernel has mapped.
-func (t *Thread) trapProgram(file *os.File, image *elf.File, entry uint64) {
-	sites := t.sitesOf(file)
+func (t *Thread) trapProgram(sites *fileSites, image *elf.File, entry uint64) {
 	for _, segment := range image.Progs {
 		if segment.Type == elf.PT_LOAD && segment.Flags&elf.PF_X != 0 {
 			t.trapSites(sites, segment.Vaddr+entry-image.Entry, segment.Off, segment.Filesz)

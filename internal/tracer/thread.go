@@ -79,7 +79,8 @@ func (t *Thread) Address() uint64 { return t.saved.Rip }
 func (t *Thread) Spinning() bool { return t.loop > 0 }
 
 // Run resumes the process at this thread, until it needs the caller, until an instruction faults, or until a thread
-// spins. The process may switch to the other threads that the caller has described in [Tracer.Shared].
+// spins. The process may switch to the other threads that the caller has described in [Tracer.Shared]. If this thread
+// is described as [inproc.Woken], the process first completes its call.
 func (t *Thread) Run() (Stop, error) {
 	if t.loop > 0 { // most likely it still spins
 		t.prepareSteps()
@@ -87,6 +88,9 @@ func (t *Thread) Run() (Stop, error) {
 		if t.loop = 0; t.preempted(loop) {
 			return Stop{Loop: t.live.loop}, t.err
 		}
+	} else if s := t.tracer.Shared; s.Threads[0].State == inproc.Woken {
+		t.prepareSwitch(true)
+		s.Reschedule = true
 	} else {
 		t.prepareRun()
 	}

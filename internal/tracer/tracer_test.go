@@ -4,10 +4,11 @@ package tracer
 
 import (
 	"bytes"
-	"debug/elf"
 	"errors"
+	"maps"
 	"os"
 	"runtime"
+	"slices"
 	"testing"
 	"time"
 	"unsafe"
@@ -115,14 +116,12 @@ func TestTrappedInstructionsAreEmulated(t *testing.T) {
 
 // A Go release that changes this code would silently cost speed or determinism.
 func TestCurrentGoRuntimeIsRecognized(t *testing.T) {
-	program, err := elf.Open("/proc/self/exe")
+	program, err := os.ReadFile("/proc/self/exe")
 	require.NoError(t, err)
-	text, err := program.Section(".text").Data()
-	require.NoError(t, errors.Join(err, program.Close()))
-	assert.True(t, bytes.Contains(text, []byte(cputicks)))
-	found := 0
-	for _, site := range goSites {
-		found += min(1, bytes.Count(text, []byte(site.before+site.lead+codeSyscall)))
+	sites := findSites(bytes.NewReader(program))
+	assert.NotZero(t, sites.cputicks)
+	assert.Contains(t, slices.Collect(maps.Values(sites.calls)), callSite{leadOfSyscall6, len(leadOfSyscall6)})
+	for _, call := range []uint64{unix.SYS_FUTEX, unix.SYS_NANOSLEEP, unix.SYS_RT_SIGACTION} {
+		assert.True(t, bytes.Contains(program, []byte(numberSite(call).lead+codeSyscall)), "call %d", call)
 	}
-	assert.Equal(t, len(goSites)-1, found, "only epollwait has no site of its own")
 }

@@ -68,6 +68,16 @@ func (s *Socket) nextSegment() int64 {
 	return maxSegment
 }
 
+// Prompt returns the number of bytes that a write would send at once, with nothing in flight before them. It is 0
+// unless peer is the other end of the connection.
+func (s *Socket) Prompt(peer *Socket) int {
+	if s.conn != peer.conn || s.local != peer.remote || s.remote != peer.local || s.usesNagle() ||
+		s.sent != s.acked+int64(s.out.Len()) || s.sent != peer.received {
+		return 0
+	}
+	return min(s.space(), int(s.limit-s.sent))
+}
+
 // QuickAck sends a delayed acknowledgement now, and stops delaying them until the next exchange.
 func (s *Socket) QuickAck() {
 	s.interactive = false

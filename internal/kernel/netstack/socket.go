@@ -72,6 +72,9 @@ func (n *Stack) UDP() *Socket { return &Socket{stack: n, udp: true} }
 // Options returns the current options.
 func (s *Socket) Options() Options { return s.options }
 
+// Lingers reports whether the owner's close waits for acknowledgements.
+func (s *Socket) Lingers() bool { return s.options.Linger != 0 }
+
 // SetOptions replaces the options.
 func (s *Socket) SetOptions(o Options) {
 	full := s.space() == 0

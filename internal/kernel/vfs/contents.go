@@ -46,6 +46,9 @@ func (n *Inode) Allocated() int64 {
 	return (int64(len(slices.DeleteFunc(n.pages.Indexes(), n.reserved.Has))) + n.reserved.Len()) * pageSize
 }
 
+// HasReservations reports whether blocks were allocated in advance, which makes [Inode.Allocated] slow.
+func (n *Inode) HasReservations() bool { return len(n.reserved) > 0 }
+
 func pagesIn(size int64) int64 { return (size + pageSize - 1) / pageSize }
 
 // Open keeps a file's contents available until the matching Release.

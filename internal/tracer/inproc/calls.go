@@ -14,7 +14,8 @@ const (
 )
 
 const (
-	errAgain, errTimedOut, errNoTerminal = int64(syscall.EAGAIN), int64(syscall.ETIMEDOUT), int64(syscall.ENOTTY)
+	errAgain, errTimedOut          = int64(syscall.EAGAIN), int64(syscall.ETIMEDOUT)
+	errNoTerminal, errNotPermitted = int64(syscall.ENOTTY), int64(syscall.EPERM)
 
 	clockRealtime, clockMonotonic, clockProcess, clockThread = 0, 1, 2, 3
 )
@@ -31,6 +32,8 @@ func (s *Shared) answer(t *Thread, c *Context) int64 {
 		return s.clockSleep(t, c)
 	case syscall.SYS_EPOLL_WAIT, syscall.SYS_EPOLL_PWAIT:
 		return s.epollWait(t, c)
+	case syscall.SYS_EPOLL_CTL:
+		return s.epollControl(uint32(c.DI), uint32(c.SI), uint32(c.DX), c.R10)
 	case syscall.SYS_POLL:
 		if int32(c.DX) != 0 {
 			return s.postpone(t)
@@ -46,6 +49,13 @@ func (s *Shared) answer(t *Thread, c *Context) int64 {
 		return int64(t.ID)
 	case syscall.SYS_RT_SIGPROCMASK:
 		return s.sigprocmask(t, c)
+	case syscall.SYS_RT_SIGACTION:
+		return s.sigaction(uint32(c.DI), c.SI, c.DX)
+	case syscall.SYS_SCHED_GETAFFINITY:
+		if id := int32(c.DI); (id == 0 || id == t.ID) && int32(c.SI) >= 8 && c.DX != 0 {
+			*at[uint64](c.DX) = 1 // a host has one CPU
+			return 8
+		}
 	case syscall.SYS_CLOCK_GETTIME:
 		return s.clockGettime(uint32(c.DI), c.SI)
 	case syscall.SYS_SYSINFO:
@@ -106,25 +116,6 @@ func (s *Shared) clockSleep(t *Thread, c *Context) int64 {
 		return s.sleep(t, s.until(c.DX, clock))
 	}
 	return s.sleep(t, relative(c.DX))
-}
-
-func (s *Shared) epollWait(t *Thread, c *Context) int64 {
-	fd, timeout := uint32(c.DI), int32(c.R10)
-	switch {
-	case fd >= min(s.DescriptorCount, MaxDescriptors) || int32(c.DX) <= 0:
-		return unanswered
-	case c.Call == syscall.SYS_EPOLL_PWAIT && c.R8 != 0: // a signal mask
-		return unanswered
-	case timeout == 0 && (s.InFlight || s.Descriptors[fd].Can&IdleEpoll == 0):
-		return unanswered
-	case s.Descriptors[fd].Can&IdleEpoll == 0:
-		return s.postpone(t) // a read may have consumed the event
-	case timeout == 0:
-		return 0
-	case timeout < 0:
-		return s.wait(t, Waiting, Never)
-	}
-	return s.wait(t, Waiting, time.Duration(timeout)*time.Millisecond)
 }
 
 func (s *Shared) futex(t *Thread, c *Context) int64 {
@@ -204,6 +195,22 @@ func (s *Shared) sigprocmask(t *Thread, c *Context) int64 {
 		*at[uint64](c.DX) = t.Mask
 	}
 	t.Mask = mask &^ unblockable
+	return 0
+}
+
+func (s *Shared) sigaction(signal uint32, next, previous uint64) int64 {
+	if !s.HasActions || !s.NoSignals || signal == 0 || int(signal) >= len(s.Actions) ||
+		signal == uint32(syscall.SIGKILL) || signal == uint32(syscall.SIGSTOP) {
+		return unanswered
+	}
+	action := s.Actions[signal]
+	if next != 0 {
+		action = *at[Action](next)
+	}
+	if previous != 0 {
+		*at[Action](previous) = s.Actions[signal]
+	}
+	s.Actions[signal], s.SetActions = action, s.SetActions || next != 0
 	return 0
 }
 

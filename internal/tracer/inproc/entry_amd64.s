@@ -5,7 +5,6 @@
 
 // These routines never run in place. Install copies each to its address in the region.
 
-#define SYS_pwrite64 18
 #define SYS_getpid 39
 #define SYS_arch_prctl 158
 #define SYS_clock_gettime 228
@@ -63,7 +62,6 @@ TEXT guestEntry<>(SB), NOSPLIT|NOFRAME, $0-0
 	MOVQ $STACK_TOP, SP
 	PUSHFQ
 	POPQ BX
-	CLD
 	MOVQ BX, Context_Flags(R11)
 	MOVQ BX, Context_R11(R11)
 	MOVQ $const_SharedAddress, AX
@@ -75,6 +73,14 @@ TEXT guestEntry<>(SB), NOSPLIT|NOFRAME, $0-0
 	MOVQ BX, Context_GSBase(R11)
 
 schedule:
+	MOVQ $const_callerAddress, BX
+	JMP  BX
+
+// guestCaller calls Schedule. The live context must be that of the current thread.
+TEXT guestCaller<>(SB), NOSPLIT|NOFRAME, $0-0
+	CLD
+	MOVQ $const_SharedAddress, AX
+
 	// Compiled Go uses no vector state but the lower halves of these registers.
 	EACH_XMM(SAVE_XMM)
 	XORPS X15, X15
@@ -89,22 +95,25 @@ schedule:
 TEXT guestRecover<>(SB), NOSPLIT|NOFRAME, $0-0
 	MOVQ $const_SharedAddress, AX
 	EACH_XMM(LOAD_XMM)
-	MOVQ Shared_mirrored(AX), DI
-	TESTQ DI, DI
+	MOVQ AX, R12
+	MOVQ (Shared_transfer+transfer_call)(R12), AX
+	TESTQ AX, AX
 	JEQ  done
-	MOVQ $0, Shared_mirrored(AX)
-	MOVQ (Shared_mirrored+8)(AX), SI
-	MOVQ (Shared_mirrored+16)(AX), DX
-	MOVQ (Shared_mirrored+24)(AX), R10
-	MOVL $SYS_pwrite64, AX // the kernel model repeats the write, and reports any error
+	MOVQ $0, (Shared_transfer+transfer_call)(R12)
+	MOVQ (Shared_transfer+transfer_fd)(R12), DI
+	MOVQ (Shared_transfer+transfer_buffer)(R12), SI
+	MOVQ (Shared_transfer+transfer_size)(R12), DX
+	MOVQ (Shared_transfer+transfer_offset)(R12), R10
 	MOVQ $const_realCallAddress, BX
 	CALL BX
+	SUBQ AX, DX
+	ORQ  DX, Shared_Shortfall(R12)
 
 done:
 	MOVQ $const_SwitchAddress, BX
 	JMP  BX
 
-// guestSwitch makes Shared.Next the live context. It then continues that thread, or stops the process.
+// guestSwitch makes Shared.Next the live context. It then continues that thread, calls Schedule or stops the process.
 TEXT guestSwitch<>(SB), NOSPLIT|NOFRAME, $0-0
 again:
 	MOVQ $STACK_TOP, SP
@@ -148,6 +157,13 @@ fsByCall:
 	CALL R14
 
 switched:
+	CMPB Shared_Reschedule(BX), $0
+	JEQ  chosen
+	MOVB $0, Shared_Reschedule(BX)
+	MOVQ $const_callerAddress, BX
+	JMP  BX
+
+chosen:
 	CMPB Shared_Stop(BX), $0
 	JEQ  continue
 	MOVB $1, Shared_Parked(BX)
@@ -171,7 +187,7 @@ TEXT guestRealCall<>(SB), NOSPLIT|NOFRAME, $0-0
 	SYSCALL
 	RET
 
-TEXT ·routines(SB), NOSPLIT, $0-40
+TEXT ·routines(SB), NOSPLIT, $0-48
 	LEAQ guestClock<>(SB), AX
 	MOVQ AX, clock+0(FP)
 	LEAQ guestEntry<>(SB), AX
@@ -180,6 +196,8 @@ TEXT ·routines(SB), NOSPLIT, $0-40
 	MOVQ AX, recovery+16(FP)
 	LEAQ guestSwitch<>(SB), AX
 	MOVQ AX, switcher+24(FP)
+	LEAQ guestCaller<>(SB), AX
+	MOVQ AX, caller+32(FP)
 	LEAQ guestRealCall<>(SB), AX
-	MOVQ AX, realCall+32(FP)
+	MOVQ AX, realCall+40(FP)
 	RET

@@ -18,8 +18,8 @@ func (s *Shared) threads() []Thread { return s.Threads[:min(s.ThreadCount, MaxTh
 
 func (t *Thread) context() *Context { return at[Context](t.Context) }
 
-// Schedule handles the call that the current thread has just made. It runs the process until a thread can continue, and
-// then sets Next and clears Stop, or until the kernel model is needed.
+// Schedule handles the call that the current thread has just made, or from which it is [Woken]. It runs the process
+// until a thread can continue, and then sets Next and clears Stop, or until the kernel model is needed.
 func Schedule(s *Shared) {
 	t := s.current()
 	if c := t.context(); c.Call < Calls && s.Direct[c.Call] {
@@ -29,8 +29,10 @@ func Schedule(s *Shared) {
 		s.Stop, s.Next = false, t.Context
 		return
 	}
-	t.State, t.Changed = Calling, true
-	s.Stop = true
+	if t.State != Woken {
+		t.State = Calling
+	}
+	t.Changed, s.Stop = true, true
 	if s.Budget--; s.Budget < 0 {
 		return
 	}
@@ -43,7 +45,7 @@ func Schedule(s *Shared) {
 		case Ready:
 			s.Stop, s.Next = false, t.Context
 			return
-		case Calling:
+		case Calling, Woken:
 			if !s.execute(t) {
 				return
 			}
@@ -115,7 +117,7 @@ func (s *Shared) advance() bool {
 	return true
 }
 
-func (t *Thread) waits() bool { return t.State == Waiting || t.State == OnFutex }
+func (t *Thread) waits() bool { return t.State >= Waiting && t.State < Ready }
 
 func (s *Shared) findDeadline() {
 	next, threads := Never, s.threads()
@@ -136,7 +138,7 @@ func (s *Shared) expire() {
 	for i := range threads {
 		switch t := &threads[i]; {
 		case t.Deadline > s.Now:
-		case t.State == Waiting:
+		case t.State == Waiting || t.State == OnEpoll:
 			t.finish(0)
 		case t.State == OnFutex:
 			t.finish(-errTimedOut)
@@ -174,8 +176,8 @@ func (s *Shared) postpone(t *Thread) int64 {
 
 // fruitless reports whether a call that has returned at once could be part of a busy-wait loop.
 func fruitless(call uint64, result int64) bool {
-	return result == -errAgain || call == syscall.SYS_CLOCK_GETTIME || call == syscall.SYS_EPOLL_WAIT ||
-		call == syscall.SYS_EPOLL_PWAIT
+	return result == -errAgain || call == syscall.SYS_CLOCK_GETTIME ||
+		result == 0 && (call == syscall.SYS_EPOLL_WAIT || call == syscall.SYS_EPOLL_PWAIT)
 }
 
 // execute attempts the thread's call, and reports whether the process can go on.

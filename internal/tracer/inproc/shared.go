@@ -2,10 +2,7 @@
 
 package inproc
 
-import (
-	"time"
-	"unsafe"
-)
+import "time"
 
 // Addresses in the region that every guest maps. It lies below the usual load addresses.
 const (
@@ -16,7 +13,8 @@ const (
 	EntryAddress    = ClockAddress + routineSize
 	RecoverAddress  = EntryAddress + routineSize
 	SwitchAddress   = RecoverAddress + routineSize
-	realCallAddress = SwitchAddress + routineSize
+	callerAddress   = SwitchAddress + routineSize
+	realCallAddress = callerAddress + routineSize
 	ScheduleAddress = realCallAddress + routineSize
 	// RealCallReturn follows the routines' own system calls, which the seccomp filter must allow.
 	RealCallReturn = realCallAddress + 2
@@ -47,6 +45,8 @@ const (
 	MaxBudget = 1000
 	// MaxThreads and MaxDescriptors bound the tables. Further threads and descriptors are left to the kernel model.
 	MaxThreads, MaxDescriptors = 256, 256
+	// MaxWatches bounds the epoll registrations. An instance with further ones is left to the kernel model.
+	MaxWatches = 256
 	// MaxPaths bounds the paths whose status is known, and MaxPath their length.
 	MaxPaths, MaxPath = 8, 112
 	// Calls is above the number of every system call.
@@ -84,10 +84,14 @@ const (
 	Waiting
 	// OnFutex means that the thread waits for a private futex, or for its deadline.
 	OnFutex
+	// OnEpoll means that the thread waits for the events of a [Listed] epoll instance, or for its deadline.
+	OnEpoll
 	// Ready means that the thread can continue from its context. This state and the following ones are runnable.
 	Ready
 	// Calling means that the thread has made a call, which takes effect when the thread is next picked.
 	Calling
+	// Woken follows OnEpoll once there are events. The thread waits on if they are gone when it is next picked.
+	Woken
 	// Held means that only the kernel model can continue the thread.
 	Held
 )
@@ -96,7 +100,7 @@ const (
 type Thread struct {
 	// Context is the guest's address of the thread's registers.
 	Context uint64
-	// Deadline ends the states Waiting and OnFutex.
+	// Deadline ends the states Waiting, OnFutex and OnEpoll.
 	Deadline time.Duration
 	// Futex and Bits say which wake-ups end the state OnFutex. The waiter with the lowest Ticket is woken first.
 	Futex, Ticket uint64
@@ -112,56 +116,11 @@ type Thread struct {
 	Changed, Progressed bool
 }
 
-// Abilities are the calls that may be answered for a [Descriptor].
-type Abilities uint16
+// Action is a struct sigaction.
+type Action struct{ Handler, Flags, Restorer, Mask uint64 }
 
-const (
-	// Readable is a stream, all of whose unread bytes are the descriptor's input.
-	Readable Abilities = 1 << iota
-	// Writable takes up to Space bytes.
-	Writable
-	// Nonblocking is O_NONBLOCK.
-	Nonblocking
-	// Socket allows the calls of the send and receive families, and means that there is no pending error.
-	Socket
-	// Local means that a write may wake a thread of this host.
-	Local
-	// IdleEpoll is an epoll instance without events.
-	IdleEpoll
-	// File is a file or directory. Its writes must not be made ahead of the event loop.
-	File
-	// Positioned means that Position is the file's offset.
-	Positioned
-	// Appending is O_APPEND.
-	Appending
-	// Fixed is a file or directory that does not change, and whose use nothing observes.
-	Fixed
-	// Windowed is the file that [Shared.Window] describes.
-	Windowed
-	// Described is the file whose status is [Shared.Status].
-	Described
-)
-
-// Descriptor describes an open file of the running process.
-type Descriptor struct {
-	Position int64
-	// Input and InputEnd delimit the unread bytes in [Shared.Inputs]. Taken counts those that have been read.
-	Input, InputEnd, Taken uint32
-	Space                  uint32
-	// Mirror, unless zero, is the real descriptor of the file's backing file, which the process may have mapped. A
-	// write goes there too.
-	Mirror uint16
-	Can    Abilities
-	// Used is set once Position or Taken has changed, or the descriptor has been closed.
-	Used, Closed bool
-}
-
-// Window holds a part of one Fixed file.
-type Window struct {
-	// Size is the length of the file. Data holds its bytes from Start to End.
-	Size, Start, End int64
-	Data             [windowSize]byte
-}
+// transfer holds the arguments of a pread or pwrite for the real kernel.
+type transfer struct{ call, fd, buffer, size, offset uint64 }
 
 // Status is a struct stat.
 type Status [18]uint64
@@ -170,14 +129,6 @@ type Status [18]uint64
 type Path struct {
 	Name   [MaxPath]byte
 	Status Status
-}
-
-// Write is the header of an entry in the log of writes. The data follows, padded to 8 bytes.
-type Write struct {
-	At time.Duration
-	// Offset is the offset of a pwrite, or -1.
-	Offset   int64
-	FD, Size uint32
 }
 
 // Shared is the memory that the tracer shares with all its guests.
@@ -210,12 +161,18 @@ type Shared struct {
 	// InFlight means that a loopback packet may not have been delivered yet. Linux delivers it before the write returns,
 	// so a call that could observe the packet must stop the process.
 	InFlight bool
+	// Alone means that no thread outside Threads waits for anything that a call on a descriptor could change.
+	Alone bool
+	// Signaled is set once the process has made one of its own descriptors ready.
+	Signaled bool
 	// Tickets is the latest [Thread.Ticket].
 	Tickets uint64
 	// Current indexes the thread that runs, or that caused the stop.
-	Current, ThreadCount, DescriptorCount, PathCount uint32
-	// CallCount and LogUsed are the used lengths of Journal and Log.
-	CallCount, LogUsed uint32
+	Current, ThreadCount, DescriptorCount, WatchCount, PathCount uint32
+	// CallCount, InputsUsed and LogUsed are the used lengths of Journal, Inputs and Log.
+	CallCount, InputsUsed, LogUsed uint32
+	// Shortfall is not zero if a real transfer has moved fewer bytes than the process was told.
+	Shortfall int64
 
 	// The following fields belong to the tracer and the assembly routines.
 
@@ -223,11 +180,13 @@ type Shared struct {
 	Live, Next uint64
 	// Stop makes the routines stop the process instead of continuing a thread. They set Parked just before.
 	Stop, Parked bool
+	// Reschedule makes them call [Schedule] after the switch to Next.
+	Reschedule bool
 	// HasBaseInstructions reports whether WRFSBASE may be used. VectorMask is the operand of XSAVE, or 0 for FXSAVE.
 	HasBaseInstructions bool
 	VectorMask          uint32
-	// mirrored holds the arguments of a pwrite that the routines make after [Schedule], unless the descriptor is zero.
-	mirrored [4]uint64
+	// transfer is made by the routines after [Schedule], unless its call is zero.
+	transfer transfer
 	Jump     uint64
 	XMM      [16][2]uint64
 	// Goroutine stands in for the runtime's g, so that every stack check passes.
@@ -238,6 +197,9 @@ type Shared struct {
 	Direct [Calls]bool
 	// System is the result of sysinfo, except for the uptime in its first word.
 	System [14]uint64
+	// Actions holds the signal actions, if HasActions is set. The process sets SetActions when it changes one.
+	HasActions, SetActions bool
+	Actions                [65]Action
 	// Status describes one open file. It is out of date once the process has written to a file.
 	Status    Status
 	WroteFile bool
@@ -245,37 +207,22 @@ type Shared struct {
 	Journal     [MaxBudget]uint16
 	Threads     [MaxThreads]Thread
 	Descriptors [MaxDescriptors]Descriptor
+	Names       [MaxDescriptors]Names
+	Watches     [MaxWatches]Watch
 	Paths       [MaxPaths]Path
 	Inputs      [inputSize]byte
 	Log         [logSize]byte
-	Window      Window
-}
-
-const writeHeader = uint32(unsafe.Sizeof(Write{}))
-
-// Writes iterates over a log of writes. The guest can overwrite the log, so its lengths are not trusted.
-func Writes(log []byte) func(yield func(Write, []byte) bool) {
-	return func(yield func(Write, []byte) bool) {
-		for rest := log; len(rest) >= int(writeHeader); {
-			w := *(*Write)(unsafe.Pointer(&rest[0]))
-			rest = rest[writeHeader:]
-			size := min(int(w.Size), len(rest))
-			if !yield(w, rest[:size]) {
-				return
-			}
-			rest = rest[min((size+7)&^7, len(rest)):]
-		}
-	}
+	Window      [windowSize]byte
 }
 
 // Install copies the guest's code into the tracer's view of the region.
 func Install(region []byte) {
-	clock, entry, recovery, switcher, realCall := routines()
-	for i, code := range [...]*[routineSize]byte{clock, entry, recovery, switcher, realCall} {
+	clock, entry, recovery, switcher, caller, realCall := routines()
+	for i, code := range [...]*[routineSize]byte{clock, entry, recovery, switcher, caller, realCall} {
 		copy(region[ClockAddress-RegionAddress+i*routineSize:], code[:])
 	}
 	copy(region[ScheduleAddress-RegionAddress:DataAddress-RegionAddress], code)
 }
 
 // routines returns the code of entry_amd64.s, which refers only to absolute addresses in the region.
-func routines() (clock, entry, recovery, switcher, realCall *[routineSize]byte)
+func routines() (clock, entry, recovery, switcher, caller, realCall *[routineSize]byte)

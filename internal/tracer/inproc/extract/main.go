@@ -27,6 +27,11 @@ import (
 
 const output = "code.go"
 
+// sources are the files from which the code is compiled.
+var sources = []string{
+	"shared.go", "offers.go", "schedule.go", "calls.go", "descriptors.go", "transfers.go", "epoll.go", "log.go",
+}
+
 func main() {
 	if err := run(); err != nil {
 		log.Fatal(err)
@@ -56,7 +61,7 @@ func run() error {
 // sourceStamp identifies the files in dir from which the code is compiled.
 func sourceStamp(dir string) (string, error) {
 	var source []byte
-	for _, name := range []string{"shared.go", "schedule.go", "calls.go", "descriptors.go"} {
+	for _, name := range sources {
 		text, err := os.ReadFile(dir + "/" + name)
 		if err != nil {
 			return "", err
