@@ -45,7 +45,7 @@ func (t *thread) absorbDescriptors(s *inproc.Shared) {
 	}
 }
 
-// applyLinkedWrites executes and delivers the writes to linked sockets. It returns the log without them.
+// applyLinkedWrites executes and delivers the writes to linked descriptors. It returns the log without them.
 func (t *thread) applyLinkedWrites(log []byte) (rest []byte) {
 	h := t.host
 	h.loan.delivering = true
@@ -68,13 +68,19 @@ func (t *thread) absorbUse(d *description, offer *inproc.Descriptor) {
 	t.noteTransfer()
 	d.flags = d.flags&^unix.O_NONBLOCK | int(offer.Flags&unix.O_NONBLOCK)
 	switch o := d.object.(type) {
-	case *inetSocket:
+	case *inetSocket, *pipeEnd:
 		if offer.Taken == 0 {
 			return
 		}
-		data, err := o.Read(int(offer.Taken), false)
-		if t.host.fail(err); len(data) != int(offer.Taken) {
-			t.host.fail(fmt.Errorf("a process read %d bytes from a socket that had %d", offer.Taken, len(data)))
+		m, err := o.read(int(offer.Taken), false)
+		if t.host.fail(err); len(m.data) != int(offer.Taken) {
+			t.host.fail(fmt.Errorf("a process read %d bytes from a stream that had %d", offer.Taken, len(m.data)))
+		}
+	case *timerfd:
+		if offer.Wrote {
+			o.timer.stop()
+			o.count, o.timer.interval = 0, 0
+			o.timer.arm(time.Duration(offer.Position))
 		}
 	case *openFile:
 		if !d.writable() { // otherwise the logged writes advance it

@@ -26,8 +26,8 @@ type loan struct {
 	changed []int
 	// watches is parallel to [inproc.Shared.Watches].
 	watches []*epollItem
-	// linked holds the descriptors that are [inproc.Linked]. epolls and loopback are scratch space for descriptors.
-	linked, epolls, loopback []int
+	// linked holds the descriptors that are [inproc.Linked]. epolls and ends are scratch space for descriptors.
+	linked, epolls, ends []int
 	// While delivering is set, packets are queued in packets, for delivery without a timer.
 	delivering bool
 	packets    []*Packet

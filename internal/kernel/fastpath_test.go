@@ -40,8 +40,9 @@ func TestEventsAndMemoryMatchTheRealKernel(t *testing.T) {
 	// spared holds, for some calls of a group, a bound on the number that the kernel model completes.
 	for group, spared := range map[string]map[string]int{
 		"random":   {"epoll_wait": 200, "read": 200, "write": 200},
-		"wakeups":  {"write": 400},
+		"wakeups":  {"write": 900},
 		"unusual":  nil,
+		"timers":   {"timerfd_settime": 15},
 		"sockets":  {"getsockname": 15, "shutdown": 25, "fcntl": 45},
 		"settings": {"rt_sigaction": 50, "epoll_ctl": 15, "sched_getaffinity": 15},
 		"memory":   nil,

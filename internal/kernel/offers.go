@@ -16,17 +16,17 @@ import (
 // This file tells a running process which calls on its descriptors it may answer itself.
 
 const (
-	// maxOfferedInput bounds the unread bytes of a socket that are copied for the process at each stop.
+	// maxOfferedInput bounds the unread bytes of a stream that are copied for the process at each stop.
 	maxOfferedInput = 4 << 10
-	// maxLinked bounds the loopback sockets among which the two ends of a connection are looked for.
-	maxLinked = 16
+	// maxEnds bounds the descriptors among which the two ends of a pipe or connection are looked for.
+	maxEnds = 24
 )
 
 func (p *process) publishDescriptors(s *inproc.Shared) {
 	l := &p.host.loan
 	fds := p.fds[:min(len(p.fds), inproc.MaxDescriptors)]
 	s.DescriptorCount = uint32(len(fds))
-	l.epolls, l.loopback = l.epolls[:0], l.loopback[:0]
+	l.epolls, l.ends = l.epolls[:0], l.ends[:0]
 	for fd, slot := range fds {
 		offer := &s.Descriptors[fd]
 		*offer = inproc.Descriptor{}
@@ -44,7 +44,7 @@ func (p *process) publishDescriptors(s *inproc.Shared) {
 			p.offer(s, fd, slot.description)
 		}
 	}
-	p.linkSockets(s)
+	p.linkEnds(s)
 	for _, fd := range l.epolls {
 		p.offerEpoll(s, fd)
 	}
@@ -67,6 +67,12 @@ func (p *process) offer(s *inproc.Shared, fd int, d *description) {
 	case *eventfd:
 		if !o.semaphore {
 			offer.Can, offer.Position = offer.Can|inproc.Counter, int64(o.count)
+		}
+	case *timerfd:
+		offer.Can |= inproc.Timer
+	case *pipeEnd:
+		if o.reads != o.writes && !o.broken() && (o.writes || offerInput(s, offer, o.pipe.data.Bytes())) {
+			h.loan.noteEnd(fd)
 		}
 	case *inetSocket:
 		if o.offer(s, fd, d.refs == 1); offer.Can&inproc.Pollable != 0 {
@@ -105,15 +111,27 @@ func (s *inetSocket) offer(shared *inproc.Shared, fd int, last bool) {
 	}
 	ready := flagIf(len(unread) > 0, inproc.InputEvents) | flagIf(space > 0, inproc.OutputEvents)
 	offer.Can, offer.Ready = offer.Can|inproc.Pollable, uint16(ready)
-	free := shared.Inputs[shared.InputsUsed:]
-	if len(unread) > min(maxOfferedInput, len(free)) {
-		return
+	if offerInput(shared, offer, unread) && c.local {
+		h.loan.noteEnd(fd)
 	}
-	offer.Can, offer.Input = offer.Can|inproc.Readable, shared.InputsUsed
-	shared.InputsUsed += uint32(copy(free, unread))
-	offer.InputEnd = shared.InputsUsed
-	if c.local && len(h.loan.loopback) < maxLinked {
-		h.loan.loopback = append(h.loan.loopback, fd)
+}
+
+// offerInput makes a stream readable, and reports whether its unread bytes are few enough for that.
+func offerInput(s *inproc.Shared, offer *inproc.Descriptor, unread []byte) bool {
+	free := s.Inputs[s.InputsUsed:]
+	if len(unread) > min(maxOfferedInput, len(free)) {
+		return false
+	}
+	offer.Can, offer.Input = offer.Can|inproc.Readable, s.InputsUsed
+	s.InputsUsed += uint32(copy(free, unread))
+	offer.InputEnd = s.InputsUsed
+	return true
+}
+
+// noteEnd records a descriptor whose other end the process may hold too.
+func (l *loan) noteEnd(fd int) {
+	if len(l.ends) < maxEnds {
+		l.ends = append(l.ends, fd)
 	}
 }
 
@@ -136,25 +154,36 @@ func (s *inetSocket) describeConnection() *connection {
 	return s.connection
 }
 
-// linkSockets finds the connections both of whose ends the process holds, as etcd's HTTP gateway does.
-func (p *process) linkSockets(s *inproc.Shared) {
+// linkEnds finds the pipes and connections both of whose ends the process holds. Runtimes wake their own threads
+// through pipes, and etcd's HTTP gateway connects to its own server.
+func (p *process) linkEnds(s *inproc.Shared) {
 	l := &p.host.loan
-	l.linked = l.linked[:0]
-	link := func(fd, peer, space int) {
-		offer := &s.Descriptors[fd]
-		offer.Can = offer.Can&^(inproc.Local|inproc.Closable) | inproc.Linked
-		offer.Peer, offer.Space = uint16(peer), uint32(space)
-		l.linked = append(l.linked, fd)
-	}
-	for i, first := range l.loopback {
-		for _, second := range l.loopback[:i] {
-			a, b := p.fds[first].object.(*inetSocket), p.fds[second].object.(*inetSocket)
-			if out, back := a.Prompt(b.Socket), b.Prompt(a.Socket); out > 0 && back > 0 {
-				link(first, second, out)
-				link(second, first, back)
+	for _, fd := range l.ends {
+		for _, peer := range l.ends {
+			if space := promptSpace(p.fds[fd].object, p.fds[peer].object); space > 0 {
+				offer := &s.Descriptors[fd]
+				offer.Can = offer.Can&^(inproc.Local|inproc.Closable) | inproc.Linked | inproc.Writable
+				offer.Peer, offer.Space = uint16(peer), uint32(space)
+				l.linked = append(l.linked, fd)
 			}
 		}
 	}
+}
+
+// promptSpace returns the number of bytes that can be written to one object and read from the other at once, with no
+// other effect on the readiness of either.
+func promptSpace(from, to object) int {
+	switch from := from.(type) {
+	case *pipeEnd:
+		if to, ok := to.(*pipeEnd); ok && from.writes && to.reads && from.pipe == to.pipe && len(to.pipe.ends) == 2 {
+			return pipeCapacity - pipeAtomic - to.available()
+		}
+	case *inetSocket:
+		if to, ok := to.(*inetSocket); ok && to.Prompt(from.Socket) > 0 {
+			return from.Prompt(to.Socket)
+		}
+	}
+	return 0
 }
 
 // offerEpoll lists the registrations of an instance, if the process can evaluate them all.

@@ -1,5 +1,5 @@
-// Exercises the calls on epoll instances, eventfds, sockets and memory that need no stop in the kernel model. The first
-// argument names a group, and the second is a seed. The output must equal that on the real kernel.
+// Exercises calls that a process or its tracer answers without the kernel model. The arguments are a group, a seed and,
+// on the real kernel, any third word. The output must be the same on both kernels.
 #define _GNU_SOURCE
 #include <arpa/inet.h>
 #include <errno.h>
@@ -20,6 +20,7 @@
 #include <sys/mman.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
+#include <sys/timerfd.h>
 #include <sys/wait.h>
 #include <time.h>
 #include <unistd.h>
@@ -63,24 +64,26 @@ static int byData(const void *a, const void *b) {
     return (int)(((struct epoll_event *)a)->data.u64 >> 32) - (int)(((struct epoll_event *)b)->data.u64 >> 32);
 }
 
-// Makes random calls on two eventfds and two connections, which two instances watch.
+// Makes random calls on two eventfds, two connections and a pipe, which two instances watch.
 static void randomCalls(void) {
-    enum { count = 6 };
+    enum { readEnd = 6, writeEnd, count };
     int fds[count] = {eventfd(0, EFD_NONBLOCK), eventfd(0, EFD_NONBLOCK)}, epolls[] = {epoll_create(1), epoll_create(1)};
     int unread[count] = {0};
     connection(fds + 2, O_NONBLOCK);
     connection(fds + 4, O_NONBLOCK);
+    CHECK(!pipe2(fds + readEnd, O_NONBLOCK));
     for (int step = 0; step < 4000; step++) {
         int index = rand() % count, fd = fds[index], epoll = epolls[rand() % 2], size = 8 + rand() % 2 * (rand() % 90);
         uint32_t events = (uint32_t[]){EPOLLIN, EPOLLIN | EPOLLET, EPOLLOUT, EPOLLIN | EPOLLOUT | EPOLLET}[rand() % 4];
         uint64_t data[16] = {1 + step % 5, step};
         struct epoll_event found[count];
         long result;
+        if (index == writeEnd) events &= ~EPOLLET; // Linux versions differ in when they signal it
         switch (rand() % 12) {
         case 0:
         case 1:
             printf("write %d: %ld\n", index, result = outcome(write(fd, data, index < 2 ? 8 : size)));
-            if (index >= 2) unread[index ^ 1] += result, awaitDelivery(fds[index ^ 1], unread[index ^ 1]);
+            if (index >= 2 && result > 0) unread[index ^ 1] += result, awaitDelivery(fds[index ^ 1], unread[index ^ 1]);
             break;
         case 2:
         case 3:
@@ -116,9 +119,12 @@ static void randomCalls(void) {
 enum waiting { edge, level, nested, polling, blocking, ways };
 struct channel { int in, out, epoll; enum waiting waiting; };
 
-static struct channel openChannel(int socket, enum waiting waiting) {
+enum medium { counter, stream, fifo, media };
+
+static struct channel openChannel(enum medium medium, enum waiting waiting) {
     int ends[2], flags = waiting == blocking ? 0 : O_NONBLOCK, epoll = epoll_create(1);
-    if (socket) connection(ends, flags);
+    if (medium == stream) connection(ends, flags);
+    else if (medium == fifo) CHECK(!pipe2(ends, flags));
     else ends[0] = ends[1] = eventfd(0, flags);
     CHECK(!watch(epoll, EPOLL_CTL_ADD, ends[0], EPOLLIN | (waiting == edge ? EPOLLET : 0)));
     if (waiting == nested) {
@@ -154,10 +160,10 @@ static void *respond(void *unused) {
 }
 
 static void wakeups(void) {
-    for (int kind = 0; kind < 4 * ways; kind++) {
-        int socket = kind % 2, process = kind / 2 % 2, status = 0;
+    for (int kind = 0; kind < 2 * media * ways; kind++) {
+        int medium = kind % media, process = kind / media % 2, status = 0;
         pthread_t thread;
-        there = openChannel(socket, kind / 4), back = openChannel(socket, edge);
+        there = openChannel(medium, kind / media / 2), back = openChannel(medium, edge);
         fflush(stdout);
         if (!process) pthread_create(&thread, NULL, respond, NULL);
         else if (fork() == 0) respond(NULL), exit(0);
@@ -170,6 +176,8 @@ static void wakeups(void) {
         if (process) wait(&status);
         else pthread_join(thread, NULL);
         printf("%d: %d\n", kind, status);
+        for (int fd = 3; fd < 64; fd++) close(fd);
+        listener = 0;
     }
 }
 
@@ -183,7 +191,7 @@ static void *awaitTimeout(void *c) {
 
 // Events vanish before their waiter runs, exceed its buffer, or meet a bad one.
 static void unusualWaits(void) {
-    struct channel c = openChannel(0, level);
+    struct channel c = openChannel(counter, level);
     struct epoll_event event;
     int64_t value;
     for (int i = 0; i < 60; i++) {
@@ -209,6 +217,24 @@ static void unusualWaits(void) {
         CHECK(epoll_wait(c.epoll, &event, 2, 0) == 1 && epoll_wait(c.epoll, &event, 2, 0) == 0);
     }
     printf("turns: %d\n", seen);
+}
+
+static void timers(void) {
+    int epoll = epoll_create(1), timer = timerfd_create(CLOCK_MONOTONIC, TFD_NONBLOCK);
+    struct epoll_event event;
+    uint64_t count;
+    CHECK(!watch(epoll, EPOLL_CTL_ADD, timer, EPOLLIN));
+    for (int i = 0; i < 40; i++) {
+        int64_t start = now();
+        CHECK(!timerfd_settime(timer, 0, &(struct itimerspec){{0}, {0, 200000}}, NULL));
+        CHECK(epoll_wait(epoll, &event, 1, real ? 20000 : 1) == 1 && now() - start >= 200000);
+        CHECK(real || now() - start < 400000);
+        if (i % 2) CHECK(read(timer, &count, 8) == 8 && count == 1);
+        CHECK(!timerfd_settime(timer, 0, &(struct itimerspec){{0}, {0, 300000}}, NULL));
+        CHECK(!timerfd_settime(timer, 0, &(struct itimerspec){0}, NULL) && epoll_wait(epoll, &event, 1, 1) == 0);
+        CHECK(read(timer, &count, 8) == -1 && errno == EAGAIN);
+    }
+    puts("timers");
 }
 
 static void lifeOfSockets(void) {
@@ -304,7 +330,7 @@ static void memory(void) {
 int main(int argc, char **argv) {
     struct { char *name; void (*run)(void); } groups[] = {
         {"random", randomCalls}, {"wakeups", wakeups},   {"unusual", unusualWaits},
-        {"sockets", lifeOfSockets}, {"settings", settings}, {"memory", memory},
+        {"sockets", lifeOfSockets}, {"settings", settings}, {"memory", memory}, {"timers", timers},
     };
     srand(atoi(argv[2]));
     real = argc > 3;

@@ -277,9 +277,11 @@ func (f *FS) resolve(dir *Inode, name string, follow bool, symlinks *int) (Locat
 		dir = f.Root
 	}
 	at, wantDir := Location{Dir: dir, Name: ".", Inode: dir}, strings.HasSuffix(name, "/")
-	parts := strings.FieldsFunc(name, func(r rune) bool { return r == '/' })
-	for i, part := range parts {
-		switch {
+	for rest := strings.Trim(name, "/"); rest != ""; {
+		var part string
+		switch part, rest, _ = strings.Cut(rest, "/"); {
+		case part == "":
+			continue
 		case at.Inode == nil:
 			return at, syscall.ENOENT
 		case !at.Inode.Is(TypeDir):
@@ -293,7 +295,7 @@ func (f *FS) resolve(dir *Inode, name string, follow bool, symlinks *int) (Locat
 			return at, err
 		}
 		at = Location{Dir: at.Inode, Name: part, Inode: at.Inode.Child(part)}
-		if at.Inode == nil || !at.Inode.Is(TypeSymlink) || i == len(parts)-1 && !follow && !wantDir {
+		if at.Inode == nil || !at.Inode.Is(TypeSymlink) || rest == "" && !follow && !wantDir {
 			continue
 		}
 		if *symlinks++; *symlinks > maxSymlinks {

@@ -85,6 +85,10 @@ func (s *Shared) inspect(c *Context, fd uint32) int64 {
 		if d.Can&Listening != 0 && d.Ready == 0 && d.Flags&syscall.O_NONBLOCK != 0 && !s.InFlight {
 			return -errAgain
 		}
+	case syscall.SYS_TIMERFD_SETTIME:
+		if d.Can&Timer != 0 && uint32(c.SI) == 0 && c.R10 == 0 {
+			return s.setTimer(d, c.DX)
+		}
 	case syscall.SYS_SHUTDOWN:
 		return s.shutdown(fd, uint32(c.SI))
 	case syscall.SYS_FCNTL:
@@ -176,6 +180,24 @@ func (s *Shared) setOption(fd, level, name uint32, value uint64, size uint32) in
 	if name == syscall.TCP_NODELAY { // releases data that Nagle's algorithm has held back
 		s.notePacket(d)
 	}
+	return 0
+}
+
+// setTimer arms a timer to expire once, after a relative time, or disarms it. setting is a struct itimerspec.
+func (s *Shared) setTimer(d *Descriptor, setting uint64) int64 {
+	const timespecSize = 16
+	if relative(setting) != 0 {
+		return unanswered
+	}
+	value, expiry := relative(setting+timespecSize), Never
+	if value == invalid {
+		return unanswered
+	}
+	if value > 0 {
+		expiry = s.Now + value
+	}
+	d.Position, d.Ready, d.Used, d.Wrote = int64(expiry), 0, true, true
+	s.Horizon = min(s.Horizon, expiry)
 	return 0
 }
 

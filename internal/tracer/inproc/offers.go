@@ -29,6 +29,8 @@ const (
 	Linked
 	// Counter is an eventfd that is no semaphore. Position holds its value.
 	Counter
+	// Timer is a timerfd. Once it has been set, Position holds the time of its only expiration, or [Never].
+	Timer
 
 	// IdleEpoll is an epoll instance that had no events when it was described.
 	IdleEpoll
@@ -62,7 +64,7 @@ type Descriptor struct {
 	// Mirror, unless zero, is the real descriptor of the file's backing file. A Fixed file is read from there. A write
 	// goes there too, because the process may have mapped it.
 	Mirror uint16
-	// Used is set once Position, Taken or Flags has changed, and Wrote once a Counter has been increased.
+	// Used is set once Position, Taken or Flags has changed, and Wrote once a Counter has been increased or a Timer set.
 	Used, Wrote bool
 }
 
