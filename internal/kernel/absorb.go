@@ -65,13 +65,13 @@ func (t *thread) applyLinkedWrites(log []byte) (rest []byte) {
 }
 
 func (t *thread) absorbUse(d *description, offer *inproc.Descriptor) {
-	t.noteTransfer()
 	d.flags = d.flags&^unix.O_NONBLOCK | int(offer.Flags&unix.O_NONBLOCK)
 	switch o := d.object.(type) {
 	case *inetSocket, *pipeEnd:
 		if offer.Taken == 0 {
 			return
 		}
+		t.noteTransfer()
 		m, err := o.read(int(offer.Taken), false)
 		if t.host.fail(err); len(m.data) != int(offer.Taken) {
 			t.host.fail(fmt.Errorf("a process read %d bytes from a stream that had %d", offer.Taken, len(m.data)))
@@ -83,11 +83,13 @@ func (t *thread) absorbUse(d *description, offer *inproc.Descriptor) {
 			o.timer.arm(time.Duration(offer.Position))
 		}
 	case *openFile:
-		if !d.writable() { // otherwise the logged writes advance it
+		if !d.writable() && offer.Position != o.position { // the logged writes advance a writable file
+			t.noteTransfer()
 			o.position = max(0, offer.Position)
 		}
 	case *eventfd:
-		if !o.semaphore {
+		if offer.Wrote || offer.Taken > 0 {
+			t.noteTransfer()
 			o.count = uint64(offer.Position)
 			o.notify(flagIf(offer.Wrote, unix.POLLIN) | flagIf(offer.Taken > 0, unix.POLLOUT))
 		}
@@ -141,11 +143,11 @@ func (t *thread) apply(e inproc.Entry, data []byte) {
 	if d == nil { // the process may have been killed since
 		return
 	}
-	t.noteTransfer()
 	result := runCall(func() int64 {
 		s, isSocket := d.object.(*inetSocket)
 		switch {
 		case e.Call == unix.SYS_WRITE:
+			t.noteTransfer()
 			return t.applyWrite(d, e.Argument, data) - int64(len(data))
 		case e.Call == unix.SYS_CLOSE:
 			t.closeFD(int(e.FD))

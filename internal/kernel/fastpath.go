@@ -111,7 +111,7 @@ func (t *thread) publishThreads(s *inproc.Shared) bool {
 	add := func(member *thread, state inproc.State) {
 		d := &s.Threads[len(lent)]
 		*d = inproc.Thread{Context: member.tracee.Context(), ID: int32(member.tid), State: state}
-		d.Mask, d.RobustList = uint64(member.mask), member.robust
+		d.Mask, d.RobustList, d.Polls = uint64(member.mask), member.robust, member.polls
 		lent = append(lent, member)
 		if state >= inproc.Ready {
 			if runnable++; state != inproc.Woken {
@@ -236,10 +236,7 @@ func (t *thread) absorbState(d *inproc.Thread) {
 	t.robust = d.RobustList
 	t.setRunnable(true)
 	t.call, t.args = t.tracee.Call()
-	t.inCall, t.spins = d.State != inproc.Ready, 0
-	if d.Progressed {
-		t.polls = 0
-	}
+	t.inCall, t.spins, t.polls = d.State != inproc.Ready, 0, d.Polls
 	switch d.State {
 	case inproc.Calling:
 		t.arrive()

@@ -66,7 +66,7 @@ func TestEventsAndMemoryMatchTheRealKernel(t *testing.T) {
 	}
 }
 
-func TestClosedSocketHasNoEvents(t *testing.T) {
+func TestShutdownSignalsAnEdgeAndCloseEndsEvents(t *testing.T) {
 	w, python := newWorld(t, 1, kernel.Options{}), tool(t, "python3")
 	server, client := w.add(kernel.Config{}), w.add(kernel.Config{})
 	const listen = "import socket, time\ns = socket.create_server(('', 80))\nprint('ready', flush=True)\ntime.sleep(99)"
@@ -76,9 +76,10 @@ func TestClosedSocketHasNoEvents(t *testing.T) {
 e = select.epoll()
 for i in range(12):
     s = socket.create_connection((sys.argv[1], 80))
-    e.register(s, select.EPOLLOUT)
-    print(len(e.poll(0)), s.close(), len(e.poll(0)))`
-	assert.Equal(t, strings.Repeat("1 None 0\n", 12), client.run(python, "-Sc", script, server.config.Addr.String()))
+    e.register(s, select.EPOLLOUT | select.EPOLLET * (i % 2))
+    print(len(e.poll(0)), s.shutdown(socket.SHUT_WR), len(e.poll(0)), s.close(), len(e.poll(0)))`
+	output := client.run(python, "-Sc", script, server.config.Addr.String())
+	assert.Equal(t, strings.Repeat("1 None 1 None 0\n", 12), output)
 }
 
 func TestRealFileThatShrinksIsAnError(t *testing.T) {

@@ -33,7 +33,8 @@ func (p *process) publishDescriptors(s *inproc.Shared) {
 		if slot.description == nil || slot.flags&unix.O_PATH != 0 {
 			continue
 		}
-		if f, ok := slot.object.(*openFile); ok && f == p.described {
+		// Counting the blocks of a file with reservations is too slow for every stop.
+		if f, ok := slot.object.(*openFile); ok && f == p.described && !f.inode.HasReservations() {
 			status := stat(f.inode)
 			copy(tracer.Bytes(&s.Status), tracer.Bytes(&status))
 			offer.Can, s.WroteFile = inproc.Described, false
@@ -265,9 +266,9 @@ func (t *thread) anticipate(result int64) {
 	}
 }
 
-// describeFile selects the file whose status the process is given, unless counting its blocks at each stop is costly.
+// describeFile selects the file whose status the process is given.
 func (p *process) describeFile(fd int) {
-	if d := p.descriptor(fd); d != nil && !d.inode.HasReservations() {
+	if d := p.descriptor(fd); d != nil {
 		p.described, _ = d.object.(*openFile)
 	}
 }

@@ -23,9 +23,6 @@ const (
 	restartable                        // a signal arrived; SA_RESTART decides between EINTR and repeating the call
 )
 
-// freePolls is the number of fruitless calls in a row after which a thread counts as busy-waiting.
-const freePolls = 64
-
 // A thread that is not running is stopped at the start or the end of a call, or in a spin loop. A call takes effect
 // when the thread is next picked.
 type thread struct {
@@ -280,9 +277,9 @@ func (t *thread) raiseFault(info tracer.Siginfo) {
 // arrive accounts for a call that the model has to execute.
 func (t *thread) arrive() {
 	t.charge(t.call, 1)
-	if t.polls > freePolls {
+	if t.polls > inproc.FreePolls {
 		// Busy-waiting for a virtual second would otherwise take a million stops.
-		t.stall(min(time.Duration(t.polls-freePolls)*time.Microsecond, time.Millisecond))
+		t.stall(min(time.Duration(t.polls-inproc.FreePolls)*time.Microsecond, time.Millisecond))
 	}
 }
 

@@ -17,8 +17,9 @@ const (
 	minPooled, maxPooled, poolSize = 64 << 10, 4 << 20, 64 << 20
 	pooledFlags, pooledProtection  = unix.MAP_PRIVATE | unix.MAP_ANONYMOUS, unix.PROT_READ | unix.PROT_WRITE
 
-	// smallHeap is the first part of the brk area. It has small pages, which suit short-lived tools.
-	smallHeap = 256 << 10
+	// smallHeap is the first part of the brk area. It has small pages, which suit short-lived tools. hugeHeap is the
+	// next part, which has huge ones, and is bounded for the same reason as the pool.
+	smallHeap, hugeHeap = 256 << 10, 64 << 20
 )
 
 // heap is the state of an address space's brk area and pool.
@@ -52,8 +53,9 @@ func (t *Thread) brk(end uint64) uint64 {
 		if uint64(t.Inject(unix.SYS_BRK, needed)) != needed {
 			return h.end
 		}
-		if from := max(h.mapped, h.start+smallHeap); needed > from {
-			t.AdviseHugePages(from, needed-from)
+		huge := h.start + smallHeap
+		if from, to := max(h.mapped, huge), min(needed, huge+hugeHeap); from < to {
+			t.AdviseHugePages(from, to-from)
 		}
 		h.mapped = needed
 	}
@@ -67,25 +69,25 @@ func (t *Thread) brk(end uint64) uint64 {
 	return end
 }
 
-// mapAnonymous executes an mmap call for private memory at an address of the kernel's choice.
-func (t *Thread) mapAnonymous(args [6]uint64) int64 {
+// mapPooled serves an mmap call for anonymous memory from the pool, if it can.
+func (t *Thread) mapPooled(args [6]uint64) (result int64, ok bool) {
 	h, size := t.heap, roundUp(args[1], pageSize)
 	if args[0] != 0 || args[1] < minPooled || args[1] > maxPooled || args[2] != pooledProtection ||
 		uint32(args[3]) != pooledFlags || args[5] != 0 {
-		return t.Inject(unix.SYS_MMAP, args[:]...)
+		return 0, false
 	}
 	if h.limit == 0 {
 		area := t.Inject(unix.SYS_MMAP, 0, poolSize+HugePageSize, pooledProtection, pooledFlags|unix.MAP_NORESERVE)
 		if area < 0 {
-			return area
+			return area, true
 		}
 		h.next = roundUp(uint64(area), HugePageSize)
 		h.limit = h.next + poolSize
 		t.AdviseHugePages(h.next, poolSize)
 	}
 	if size > h.limit-h.next {
-		return t.Inject(unix.SYS_MMAP, args[:]...)
+		return 0, false
 	}
 	h.next += size
-	return int64(h.next - size)
+	return int64(h.next - size), true
 }

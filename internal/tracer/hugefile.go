@@ -5,6 +5,7 @@ package tracer
 import (
 	"debug/elf"
 	"errors"
+	"fmt"
 	"io"
 	"os"
 	"path/filepath"
@@ -36,7 +37,7 @@ func hugeCopy(file *os.File, image *elf.File) *os.File {
 	}
 	copies.Lock()
 	defer copies.Unlock()
-	if copies.starts[version]++; copies.starts[version] == 2 && copies.size+version.size <= maxCopies {
+	if copies.starts[version]++; copies.starts[version] == 2 && copies.size+version.size <= maxCopies && isPlain(file) {
 		if copied, err := copyToHugePages(file, version.size); err == nil { // a failure only costs speed
 			copies.files[version] = copied
 			copies.size += version.size
@@ -46,6 +47,16 @@ func hugeCopy(file *os.File, image *elf.File) *os.File {
 		return copied
 	}
 	return file
+}
+
+// isPlain reports whether a file may be executed and grants no privileges, so that a copy starts in the same way.
+func isPlain(file *os.File) bool {
+	info, err := file.Stat()
+	if err != nil || info.Mode()&(os.ModeSetuid|os.ModeSetgid) != 0 {
+		return false
+	}
+	_, err = unix.Fgetxattr(int(file.Fd()), "security.capability", nil)
+	return err != nil && unix.Access(fmt.Sprint("/proc/self/fd/", file.Fd()), unix.X_OK) == nil
 }
 
 func copyToHugePages(file *os.File, size int64) (_ *os.File, err error) {

@@ -185,11 +185,13 @@ func (t *Thread) answerHidden() bool {
 	case call == unix.SYS_BRK:
 		t.Return(int64(t.brk(args[0])))
 	case call == unix.SYS_MMAP && args[3]&mapKind == unix.MAP_ANONYMOUS:
-		t.Return(t.mapAnonymous(args))
+		if result, ok := t.mapPooled(args); ok {
+			t.Return(result)
+		}
 	default:
 		return false
 	}
-	t.prepareSwitch(false)
+	t.prepareRun()
 	return true
 }
 

@@ -6,7 +6,9 @@
 #include <netinet/tcp.h>
 #include <pthread.h>
 #include <resolv.h>
+#include <signal.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/epoll.h>
 #include <sys/mman.h>
@@ -64,6 +66,32 @@ static void computing(void) {
 
 static void waitfile(void) {
     while (access("ready", F_OK)) {}
+}
+
+static void endTurn(int signal) { turn = 1; }
+
+static void reconnect(void) {
+    struct sockaddr_in address = {AF_INET, htons(1), {htonl(INADDR_LOOPBACK)}};
+    for (int fd;; close(fd)) {
+        fd = socket(AF_INET, SOCK_STREAM, 0);
+        setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &(int){1}, sizeof(int));
+        connect(fd, &address, sizeof address);
+    }
+}
+
+// Polls a listener without a pause, for three seconds.
+static void accepting(void) {
+    int fd = socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK, 0);
+    listen(fd, 1);
+    alarm(3);
+    signal(SIGALRM, endTurn);
+    while (!turn) accept(fd, NULL, NULL);
+}
+
+// Allocates 400 MB, and touches a page of each block.
+static void sparse(void) {
+    for (int i = 0; i < 4000; i++) *(volatile char *)malloc(100 << 10) = 1;
+    for (int i = 0; i < 100000000; i++) count++; // the limit is checked periodically
 }
 
 static void polling(void) {
@@ -134,6 +162,9 @@ int main(int argc, char **argv) {
     GUEST(vectors);
     GUEST(computing);
     GUEST(waitfile);
+    GUEST(reconnect);
+    GUEST(accepting);
+    GUEST(sparse);
     GUEST(polling);
     GUEST(retry);
     GUEST(loopback);

@@ -157,7 +157,7 @@ func (s *Shared) close(fd uint32) int64 {
 
 func (s *Shared) shutdown(fd, how uint32) int64 {
 	d := &s.Descriptors[fd]
-	if d.Can&(Connected|Linked) != Connected || how != syscall.SHUT_WR || s.Now > s.Prompt ||
+	if d.Can&(Connected|Linked) != Connected || how != syscall.SHUT_WR || s.Now > s.Prompt || s.awaitsEdge(fd) ||
 		s.record(syscall.SYS_SHUTDOWN, fd, 0, nil) == 0 {
 		return unanswered
 	}

@@ -128,6 +128,17 @@ func (s *Shared) findWatch(epoll, fd uint32) *Watch {
 	return nil
 }
 
+// awaitsEdge reports whether a descriptor has an edge-triggered registration.
+func (s *Shared) awaitsEdge(fd uint32) bool {
+	watches := s.watches()
+	for i := range watches {
+		if w := &watches[i]; uint32(w.FD) == fd && w.Events&edgeTriggered != 0 && !w.Removed {
+			return true
+		}
+	}
+	return false
+}
+
 // signal wakes the threads that wait for input on a descriptor, or for output.
 func (s *Shared) signal(fd uint32, output bool) {
 	watches := s.watches()

@@ -156,7 +156,7 @@ func (t *Thread) finish(result int64) {
 
 // wait suspends the thread for at most timeout.
 func (s *Shared) wait(t *Thread, state State, timeout time.Duration) int64 {
-	t.State, t.Deadline, t.Progressed = state, Never, true
+	t.State, t.Deadline, t.Polls = state, Never, 0
 	if timeout != Never {
 		t.Deadline = s.Now + TimerSlack + timeout
 		s.NextDeadline = min(s.NextDeadline, t.Deadline)
@@ -176,15 +176,14 @@ func (s *Shared) postpone(t *Thread) int64 {
 
 // fruitless reports whether a call that has returned at once could be part of a busy-wait loop.
 func fruitless(call uint64, result int64) bool {
-	return result == -errAgain || call == syscall.SYS_CLOCK_GETTIME ||
-		result == 0 && (call == syscall.SYS_EPOLL_WAIT || call == syscall.SYS_EPOLL_PWAIT)
+	return result == -errAgain || result == 0 && (call == syscall.SYS_EPOLL_WAIT || call == syscall.SYS_EPOLL_PWAIT)
 }
 
 // execute attempts the thread's call, and reports whether the process can go on.
 func (s *Shared) execute(t *Thread) bool {
 	c := t.context()
 	call := c.Call
-	if call >= Calls || s.CallCount >= MaxBudget {
+	if call >= Calls || s.CallCount >= MaxBudget || t.Polls > FreePolls {
 		return false
 	}
 	switch result := s.answer(t, c); result {
@@ -193,7 +192,11 @@ func (s *Shared) execute(t *Thread) bool {
 	case suspended:
 	default:
 		t.finish(result)
-		t.Progressed = t.Progressed || !fruitless(call, result)
+		if fruitless(call, result) {
+			t.Polls++
+		} else if call != syscall.SYS_CLOCK_GETTIME { // the budget ends a loop that only reads the clock
+			t.Polls = 0
+		}
 	}
 	if t.Changed = true; t.State != Deferred {
 		s.Journal[s.CallCount] = uint16(call)

@@ -41,6 +41,9 @@ const (
 	Never = time.Duration(1<<63 - 1)
 	// SwitchOneIn is the average number of calls after which a running thread may be preempted.
 	SwitchOneIn = 8
+	// FreePolls is the number of fruitless calls in a row after which a thread counts as busy-waiting. The kernel model
+	// then executes its calls, and slows it down.
+	FreePolls = 64
 	// MaxBudget is the highest [Shared.Budget].
 	MaxBudget = 1000
 	// MaxThreads and MaxDescriptors bound the tables. Further threads and descriptors are left to the kernel model.
@@ -111,9 +114,10 @@ type Thread struct {
 	Bits       uint32
 	ID         int32
 	State      State
-	// Changed is set once the thread has left the wait or call in which it was described. Progressed is set once it has
-	// made a call that is not part of a busy-wait loop.
-	Changed, Progressed bool
+	// Changed is set once the thread has left the wait or call in which it was described.
+	Changed bool
+	// Polls counts the thread's fruitless calls in a row.
+	Polls int
 }
 
 // Action is a struct sigaction.
