@@ -389,6 +389,14 @@ var cases = []struct {
 		r.answer(1, &api.Revoke{ID: 7}, 1, api.Response{})
 		r.keepAlive(2).Outdated = !faulty
 	}},
+	{leaseRevived, func(r *recording, faulty bool) {
+		r.grant(2)
+		r.answer(2, &api.Revoke{ID: 7}, 1, api.Response{})
+		if faulty {
+			r.put(b3) // the leader has applied the revocation by now
+		}
+		r.keepAlive(2)
+	}},
 	{leaseWrongTTL, func(r *recording, faulty bool) {
 		r.grant(2)
 		r.answer(1, &api.TimeToLive{ID: 7}, 1, api.Response{TTL: pick[int64](faulty, 60, 2), GrantedTTL: 2})

@@ -154,6 +154,16 @@ func renewed(o *Op) bool {
 
 func seconds(n int64) time.Duration { return time.Duration(n) * time.Second }
 
+// leaderAppliedEnd reports whether a leader had applied the end of a lease before a moment. Keep-alives are not
+// linearizable: since 3.7, a leader answers them without waiting for the entries that it has yet to apply.
+func (c *checker) leaderAppliedEnd(l *lease, moment Moment) bool {
+	end := l.end.at
+	return end.Seq > 0 && end.before(moment) && slices.ContainsFunc(c.Ops, func(o *Op) bool {
+		sawEnd := o.Return == end || o.Outcome == Succeeded && o.linearizable() && end.before(o.Call)
+		return o.ByLeader && sawEnd && o.Return.before(moment)
+	})
+}
+
 func (c *checker) checkRenewals(l *lease) {
 	ttl := l.grant.Response.TTL
 	for _, o := range l.uses {
@@ -161,7 +171,7 @@ func (c *checker) checkRenewals(l *lease) {
 		got := &o.Response
 		switch {
 		case o.Outcome != Succeeded || o.Outdated || got.TTL <= 0:
-		case renewed(o) && l.end.at.Seq > 0 && l.end.at.before(o.Call):
+		case renewed(o) && c.leaderAppliedEnd(l, o.Call):
 			c.report(found(leaseRevived, o.Node, o.Return, got.Revision,
 				"%v renewed lease %d after it had ended", o.Node,
 				l.id).because("at %v %s, and the request was %v", l.end.at, l.sign, o))
