@@ -11,7 +11,7 @@ import (
 // because the threads of a real server are scheduled by that seed whatever the scenario says.
 func (s *shrinker) reduceBriefly() {
 	s.cutOff()
-	s.fewerActivities()
+	s.dropActivities()
 	s.bind()
 	s.dropEntries()
 	s.findCauses()

@@ -41,13 +41,18 @@ func (s *shrinker) dropExpectations() {
 // mixes are the workloads from the simplest on.
 var mixes = []script.Mix{{Put: 1_000_000}, {Append: 1_000_000}, {Get: 1_000_000}, {Get: 500_000, Put: 500_000}}
 
-// fewerActivities reduces the workload that a subject brings for its own API.
+// dropActivities tries to turn off the workload that a subject brings for its own API, and reports whether it is off.
+func (s *shrinker) dropActivities() bool {
+	return len(s.now.Scenario.Clients.Activities()) == 0 ||
+		s.edit(func(c *script.Scenario) { c.Clients.SetActivities(nil) })
+}
+
+// fewerActivities reduces that workload.
 func (s *shrinker) fewerActivities() {
-	names := s.now.Scenario.Clients.Activities()
-	if len(names) == 0 || s.edit(func(c *script.Scenario) { c.Clients.SetActivities(nil) }) {
+	if s.dropActivities() {
 		return
 	}
-	for _, name := range names {
+	for _, name := range s.now.Scenario.Clients.Activities() {
 		s.edit(func(c *script.Scenario) {
 			c.Clients.SetActivities(slices.DeleteFunc(c.Clients.Activities(), func(other string) bool { return other == name }))
 		})
@@ -99,6 +104,14 @@ func (s *shrinker) plainCluster() {
 		},
 		func(c *script.Cluster) {
 			*c = script.Cluster{Nodes: c.Nodes, ElectionTimeout: c.ElectionTimeout, Heartbeat: c.Heartbeat}
+		},
+		func(c *script.Cluster) {
+			if s.brief { // a real server ignores most other options, so one run tries them all
+				*c = script.Cluster{
+					Nodes: c.Nodes, ElectionTimeout: c.ElectionTimeout, Heartbeat: c.Heartbeat, PreVote: c.PreVote,
+					CheckQuorum: c.CheckQuorum, SnapshotEvery: c.SnapshotEvery, POSIXDisks: c.POSIXDisks,
+				}
+			}
 		},
 		func(c *script.Cluster) { c.ElectionTimeout, c.Heartbeat = s.usualElection(), usualHeartbeat },
 		func(c *script.Cluster) { c.PreVote = false },
