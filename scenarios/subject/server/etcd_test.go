@@ -53,13 +53,14 @@ func TestEtcdBugs(t *testing.T) {
 	// Every step of a compaction is then committed separately. The flag replaces a variable of the built-in file.
 	o := open(t, "etcd", "--experimental-compaction-batch-limit=1")
 	for name, codes := range map[string][]string{
-		"early-progress":          {"progress-too-early"},
-		"snapshot-repeats-events": {"watch-repeats-event", "watch-before-start"},
-		"idle-after-snapshot":     {"applied-index-behind"},
-		"compacted-watches":       {"watch-skips-compacted-events", "watch-misses-event-at-compaction"},
-		"compacted-read-in-txn":   {"rejected-write-applied"},
-		"stuck-leader-revokes":    {"lease-expires-early"},
-		"crash-in-compaction":     {"revisions-diverge"},
+		"early-progress":           {"progress-too-early"},
+		"snapshot-repeats-events":  {"watch-repeats-event", "watch-before-start"},
+		"idle-after-snapshot":      {"applied-index-behind"},
+		"compacted-watches":        {"watch-skips-compacted-events", "watch-misses-event-at-compaction"},
+		"compacted-read-in-txn":    {"rejected-write-applied"},
+		"stuck-leader-revokes":     {"lease-expires-early"},
+		"crash-in-compaction":      {"revisions-diverge"},
+		"truncated-entries-return": {"entry-forgotten"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			path := filepath.Join("testdata", "etcd", name+".yaml")
