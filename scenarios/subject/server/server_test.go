@@ -142,7 +142,7 @@ expect: [{liveness: core}]
 		}
 		d := kit.Parse(t, powerFailure).CheckDeterminism(1, o)
 		require.NotNil(t, d)
-		require.Regexp(t, `kernel timer.*outside: 1"`, d.First)
+		require.Regexp(t, `, output "n1 .*outside: 1"`, d.First)
 		require.Contains(t, d.Second, `outside: 2"`)
 	})
 	t.Run("the seed orders the requests that waited for a paused server", func(t *testing.T) {
