@@ -82,6 +82,28 @@ for i in range(12):
 	assert.Equal(t, strings.Repeat("1 None 1 None 0\n", 12), output)
 }
 
+func TestLaterBootsAnswerPredictedStatsInProcess(t *testing.T) {
+	var trace strings.Builder
+	w, python := newWorld(t, 1, kernel.Options{Trace: &trace}), tool(t, "python3")
+	stops := func() int {
+		trace.Reset()
+		w.add(kernel.Config{}).run(python, "-Sc", "import http.server")
+		return strings.Count(trace.String(), "stat = 0") + strings.Count(trace.String(), "statat = 0")
+	}
+	first := stops()
+	assert.Less(t, stops(), first*2/3)
+}
+
+func TestPredictedStatSeesARemovedFile(t *testing.T) {
+	const script = `import os, sys
+os.symlink(sys.executable, "/tmp/link")
+for i in range(2):
+    os.close(os.open(sys.executable, os.O_RDONLY))
+    if i: os.remove("/tmp/link")
+    print(os.path.exists("/tmp/link"))`
+	assert.Equal(t, "True\nFalse\n", newNode(t).run(tool(t, "python3"), "-Sc", script))
+}
+
 func TestRealFileThatShrinksIsAnError(t *testing.T) {
 	name := filepath.Join(t.TempDir(), "large")
 	require.NoError(t, os.WriteFile(name, make([]byte, 1<<20), 0o644))

@@ -22,7 +22,10 @@ type Machine struct {
 	hosts   []*Host
 	closed  bool
 	// window is the file that [inproc.Shared.Window] shows, or nil.
-	window *vfs.Inode
+	window    *vfs.Inode
+	realFiles *vfs.RealCache
+	// predictions holds the paths whose status a process has asked for, by the path that it had opened before.
+	predictions map[string][]string
 }
 
 // NewMachine creates a machine, and locks the calling goroutine to its thread until [Machine.Close].
@@ -35,7 +38,7 @@ func NewMachine(o Options) (*Machine, error) {
 		return nil, fmt.Errorf("%w: %w", ErrUnavailable, err)
 	}
 	copy(tracer.Bytes(&tr.Shared.System), tracer.Bytes(new(systemInfo(0))))
-	return &Machine{options: o, tracer: tr}, nil
+	return &Machine{options: o, tracer: tr, realFiles: vfs.NewRealCache(), predictions: map[string][]string{}}, nil
 }
 
 // ASLR reports whether address randomization could not be turned off. Programs whose behavior depends on addresses

@@ -251,6 +251,7 @@ func (t *thread) anticipate(result int64) {
 	case unix.SYS_OPEN, unix.SYS_OPENAT:
 		t.fillWindow(int(result))
 		t.describeFile(int(result))
+		t.predictStats(t.path)
 	case unix.SYS_FSTAT, unix.SYS_NEWFSTATAT:
 		t.describeFile(t.arg(0))
 	case unix.SYS_READ, unix.SYS_PREAD64:

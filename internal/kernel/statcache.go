@@ -14,12 +14,17 @@ import (
 )
 
 // Interpreters ask for the status of their library directories at every import, and C libraries for that of the time
-// zone file at every log line. A process answers such calls itself, for a few absolute paths of real files.
+// zone file at every log line. A process answers such calls itself, for a few absolute paths of real files. Every boot
+// of a program also asks for the same modules in the same order, so an earlier boot predicts the paths that come next.
 
 const (
 	// statsBeforeCaching is the number of calls for one path after which it is cached.
 	statsBeforeCaching = 3
 	maxCountedPaths    = 512
+	// maxPredicted is the part of [inproc.MaxPaths] that is kept for predictions.
+	maxPredicted = 4
+	// maxPredictions bounds [Machine.predictions].
+	maxPredictions = 1 << 14
 )
 
 type cachedPath struct {
@@ -28,8 +33,10 @@ type cachedPath struct {
 }
 
 type statCache struct {
-	paths  []cachedPath
-	counts map[string]int
+	paths, predicted []cachedPath
+	counts           map[string]int
+	// opened is the path that the process has opened last.
+	opened string
 	// epoch is the value of [Host.treeEpoch] at which the paths were resolved.
 	epoch uint64
 }
@@ -57,6 +64,10 @@ func (p *process) noteStat(name string, n *vfs.Inode) {
 		strings.Contains(name, "/proc/") || strings.Contains(name, "/dev/") {
 		return
 	}
+	known := p.host.machine.predictions
+	if next := known[c.opened]; len(next) < maxPredicted && len(known) < maxPredictions && !slices.Contains(next, name) {
+		known[c.opened] = append(next, name)
+	}
 	if c.counts == nil || len(c.counts) >= maxCountedPaths {
 		c.counts = map[string]int{}
 	}
@@ -65,23 +76,38 @@ func (p *process) noteStat(name string, n *vfs.Inode) {
 	}
 	delete(c.counts, name)
 	c.paths = slices.DeleteFunc(c.paths, func(old cachedPath) bool { return old.name == name })
-	c.paths = slices.Insert(c.paths[:min(len(c.paths), inproc.MaxPaths-1)], 0, cachedPath{name, n})
+	c.paths = slices.Insert(c.paths[:min(len(c.paths), inproc.MaxPaths-maxPredicted-1)], 0, cachedPath{name, n})
+}
+
+// predictStats caches the paths whose status was asked for after an earlier process had opened the same file.
+func (p *process) predictStats(opened string) {
+	c := &p.stats
+	c.opened, c.predicted = opened, c.predicted[:0]
+	for _, name := range p.host.machine.predictions[opened] {
+		if n, err := p.lookup(name); err == nil && n.Real() {
+			c.predicted = append(c.predicted, cachedPath{name, n})
+		}
+	}
 }
 
 func (p *process) publishStats(s *inproc.Shared) {
 	c := &p.stats
 	if c.epoch != p.host.treeEpoch {
 		c.epoch = p.host.treeEpoch
-		c.paths = slices.DeleteFunc(c.paths, func(cached cachedPath) bool {
+		stale := func(cached cachedPath) bool {
 			n, err := p.lookup(cached.name)
 			return err != nil || n != cached.inode || !n.Real()
-		})
+		}
+		c.paths, c.predicted = slices.DeleteFunc(c.paths, stale), slices.DeleteFunc(c.predicted, stale)
 	}
-	for i, cached := range c.paths {
-		entry := &s.Paths[i]
-		entry.Name[copy(entry.Name[:], cached.name)] = 0
-		status := stat(cached.inode)
-		copy(tracer.Bytes(&entry.Status), tracer.Bytes(&status))
+	s.PathCount = 0
+	for _, list := range [...][]cachedPath{c.paths, c.predicted} {
+		for _, cached := range list {
+			entry := &s.Paths[s.PathCount]
+			entry.Name[copy(entry.Name[:], cached.name)] = 0
+			status := stat(cached.inode)
+			copy(tracer.Bytes(&entry.Status), tracer.Bytes(&status))
+			s.PathCount++
+		}
 	}
-	s.PathCount = uint32(len(c.paths))
 }

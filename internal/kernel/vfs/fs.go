@@ -93,6 +93,8 @@ type FS struct {
 	Mapped func()
 	// Consulted, if set, is called before a real path is examined, or listed as a directory.
 	Consulted func(realPath string, listed bool)
+	// RealCache, if set, may be shared with other trees of the same simulation.
+	RealCache *RealCache
 
 	now     func() int64
 	disk    Disk

@@ -52,20 +52,16 @@ func (n *Inode) realParent() *Inode {
 	return n.parent()
 }
 
-func (f *FS) realNames(dir string) (names []string, _ error) {
+func (f *FS) realNames(dir string) ([]string, error) {
 	f.consult(dir, true)
-	list, err := os.ReadDir(dir)
-	for _, e := range list {
-		names = append(names, e.Name())
-	}
-	return names, err
+	return f.RealCache.names(dir)
 }
 
 func (n *Inode) realChild(name string) *Inode {
 	realPath := filepath.Join(n.real, name)
 	n.fs.consult(realPath, false)
-	info, err := os.Lstat(realPath)
-	if err != nil {
+	info := n.fs.RealCache.lstat(realPath)
+	if info == nil {
 		return nil
 	}
 	child := n.fs.realInode(n.Volume, realPath, info)
@@ -109,7 +105,8 @@ func (n *Inode) openReal() error {
 	if n.real == "" || !n.Is(TypeRegular) || n.backing != nil {
 		return nil
 	}
-	file, err := os.Open(n.real)
+	// The flag has no effect on a regular file, but spares package os four calls that would set and clear it.
+	file, err := os.OpenFile(n.real, os.O_RDONLY|syscall.O_NONBLOCK, 0)
 	if err == nil {
 		n.setBacking(file)
 	}

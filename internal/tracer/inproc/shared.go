@@ -51,7 +51,7 @@ const (
 	// MaxWatches bounds the epoll registrations. An instance with further ones is left to the kernel model.
 	MaxWatches = 256
 	// MaxPaths bounds the paths whose status is known, and MaxPath their length.
-	MaxPaths, MaxPath = 8, 112
+	MaxPaths, MaxPath = 12, 112
 	// Calls is above the number of every system call.
 	Calls = 512
 	// NoCall in [Context.Call] means that the thread is not in a system call.
