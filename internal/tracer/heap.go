@@ -28,6 +28,8 @@ type heap struct {
 	start, end, mapped uint64
 	// next and limit delimit the unused part of the pool. Both are 0 until it is first needed.
 	next, limit uint64
+	// reserved means that the brk area lies in the range that fixLayout has reserved.
+	reserved bool
 }
 
 func roundUp(n, unit uint64) uint64 { return (n + unit - 1) &^ (unit - 1) }
@@ -41,7 +43,9 @@ func (t *Thread) AdviseHugePages(address, size uint64) {
 func (t *Thread) brk(end uint64) uint64 {
 	h := t.heap
 	if h.start == 0 {
-		h.mapped = uint64(t.Inject(unix.SYS_BRK, 0))
+		if h.mapped = reservedStart; !h.reserved {
+			h.mapped = uint64(t.Inject(unix.SYS_BRK, 0))
+		}
 		h.start = roundUp(h.mapped+smallHeap, HugePageSize) - smallHeap
 		h.end = h.start
 	}
@@ -50,7 +54,7 @@ func (t *Thread) brk(end uint64) uint64 {
 	}
 	// One spare huge page stays mapped, because allocators often shrink the area just before they grow it again.
 	if needed := roundUp(end, HugePageSize); needed > h.mapped || needed+HugePageSize < h.mapped {
-		if uint64(t.Inject(unix.SYS_BRK, needed)) != needed {
+		if !t.moveBreak(h.mapped, needed) {
 			return h.end
 		}
 		huge := h.start + smallHeap

@@ -84,7 +84,10 @@ func (tr *Tracer) Start(program Program) (*Thread, error) {
 		return nil, err
 	}
 	program.File = hugeCopy(program.File, image)
-	restore, _ := disableASLR()
+	restore := func() error { return nil }
+	if !tr.aslr {
+		restore, _ = disableASLR()
+	}
 	// The path is copied to the stack, so it must not depend on where the program is installed.
 	pid, err := syscall.ForkExec("/proc/self/fd/1", program.Args, &syscall.ProcAttr{
 		Dir:   "/",
@@ -173,6 +176,9 @@ func (t *Thread) enclose() {
 		address := t.Inject(unix.SYS_MMAP, args...)
 		t.require("mmap", address)
 		return uint64(address)
+	}
+	if t.tracer.aslr && t.tracer.addressCap == "" { // a cap would count the reservation
+		t.fixLayout()
 	}
 	mmap(inproc.DataAddress, uint64(regionSize-scratchOffset), data, flags, 0, scratchOffset)
 	t.contexts = mmap(0, contextsSize, data, unix.MAP_SHARED, 0, uint64(regionSize))

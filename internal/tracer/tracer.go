@@ -68,7 +68,7 @@ func New(limits Limits) (*Tracer, error) {
 	return tr, nil
 }
 
-// ASLR reports whether processes run with random addresses, because the system refuses to turn that off.
+// ASLR reports whether some addresses of processes are random, because the system refuses to turn that off.
 func (tr *Tracer) ASLR() bool { return tr.aslr }
 
 // Close releases the tracer. The caller must have killed all processes.
