@@ -1,8 +1,8 @@
 # NATS 2.9.10 counts a vote from an earlier term: n1 wins at 89s, while its own requests are still held.
-# Shrunk from a fuzz run; it depends on the seed.
+# Shrunk from a fuzz run; about one seed in six fails.
 name: diverging-replicas
 duration: 3m49.119s
-seeds: 2
+seeds: 1..20
 cluster:
   nodes: 3
   election_timeout: 4s..9s
