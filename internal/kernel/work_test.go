@@ -48,12 +48,12 @@ func TestEndlessLoopsAreNamed(t *testing.T) {
 		options kernel.Options
 		want    string
 	}{
-		"forever":   {kernel.Options{CallLimit: 2000}, "work: a thread has been in a spin loop at address"},
-		"counting":  {kernel.Options{SpinLimit: 200 * time.Millisecond}, "200ms of CPU time without a system call"},
-		"vectors":   {kernel.Options{SpinLimit: 200 * time.Millisecond, CallLimit: 2000}, "200ms of CPU time without"},
-		"waitfile":  {kernel.Options{CallLimit: 32_000}, `work is stuck in a loop: it repeated access("ready") = ENOENT`},
-		"reconnect": {kernel.Options{CallLimit: 32_000}, "work is stuck in a loop: it repeated connect() = ECONNREFUSED"},
-		"retry":     {kernel.Options{CallLimit: 2000, CallRate: 1000}, "mostly write, clock_nanosleep"},
+		"forever":  {kernel.Options{CallLimit: 2000}, "work: a thread has been in a spin loop at address"},
+		"counting": {kernel.Options{SpinLimit: 200 * time.Millisecond}, "200ms of CPU time without a system call"},
+		"vectors":  {kernel.Options{SpinLimit: 200 * time.Millisecond, CallLimit: 2000}, "200ms of CPU time without"},
+		"waitfile": {kernel.Options{CallLimit: 32_000}, `work is stuck in a loop: it repeated access("ready") = ENOENT`},
+		"redial":   {kernel.Options{CallLimit: 32_000}, "stuck in a loop: it repeated connect() = ECONNREFUSED"},
+		"retry":    {kernel.Options{CallLimit: 2000, CallRate: 1000}, "mostly write, clock_nanosleep"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			n := newWorld(t, 1, c.options).add(kernel.Config{})

@@ -46,7 +46,8 @@ static void connection(int ends[2], int flags) {
     CHECK(!connect(ends[0], (void *)&listening, size) && poll(&(struct pollfd){listener, POLLIN}, 1, 5000) == 1);
     CHECK((ends[1] = accept4(listener, NULL, NULL, 0)) >= 0);
     for (int i = 0; i < 2; i++) {
-        CHECK(!setsockopt(ends[i], IPPROTO_TCP, TCP_NODELAY, &(int){1}, sizeof(int)) && !fcntl(ends[i], F_SETFL, flags));
+        CHECK(!setsockopt(ends[i], IPPROTO_TCP, TCP_NODELAY, &(int){1}, sizeof(int)));
+        CHECK(!fcntl(ends[i], F_SETFL, flags));
     }
 }
 
@@ -67,7 +68,8 @@ static int byData(const void *a, const void *b) {
 // Makes random calls on two eventfds, two connections and a pipe, which two instances watch.
 static void randomCalls(void) {
     enum { readEnd = 6, writeEnd, count };
-    int fds[count] = {eventfd(0, EFD_NONBLOCK), eventfd(0, EFD_NONBLOCK)}, epolls[] = {epoll_create(1), epoll_create(1)};
+    int fds[count] = {eventfd(0, EFD_NONBLOCK), eventfd(0, EFD_NONBLOCK)};
+    int epolls[] = {epoll_create(1), epoll_create(1)};
     int unread[count] = {0};
     connection(fds + 2, O_NONBLOCK);
     connection(fds + 4, O_NONBLOCK);

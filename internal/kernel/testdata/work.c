@@ -70,7 +70,7 @@ static void waitfile(void) {
 
 static void endTurn(int signal) { turn = 1; }
 
-static void reconnect(void) {
+static void redial(void) {
     struct sockaddr_in address = {AF_INET, htons(1), {htonl(INADDR_LOOPBACK)}};
     for (int fd;; close(fd)) {
         fd = socket(AF_INET, SOCK_STREAM, 0);
@@ -162,7 +162,7 @@ int main(int argc, char **argv) {
     GUEST(vectors);
     GUEST(computing);
     GUEST(waitfile);
-    GUEST(reconnect);
+    GUEST(redial);
     GUEST(accepting);
     GUEST(sparse);
     GUEST(polling);
