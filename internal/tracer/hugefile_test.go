@@ -27,11 +27,14 @@ func TestLargeProgramsAreCopiedFromTheirSecondStart(t *testing.T) {
 	for _, word := range []string{"first", "changed"} {
 		contents := bytes.Repeat([]byte(word), HugePageSize/2)
 		file := open(contents)
+		probe, err := copyToHugePages(file, int64(len(contents)))
+		if err != nil || !isPlain(file) {
+			t.Skip("this system cannot run programs from huge pages in memory: ", err)
+		}
+		require.NoError(t, probe.Close())
 		assert.Same(t, file, hugeCopy(file, fixed))
 		copied := hugeCopy(file, fixed)
-		if copied == file {
-			t.Skip("this system has no huge pages for files in memory")
-		}
+		require.NotSame(t, file, copied)
 		got, err := io.ReadAll(io.NewSectionReader(copied, 0, int64(len(contents))))
 		require.NoError(t, err)
 		assert.True(t, bytes.Equal(contents, got), "the copy of the %s file differs", word)
