@@ -14,7 +14,7 @@ ALL = ./... $(sort $(dir $(wildcard ./.ci/*/*.go)))
 test sweep servers mutation explanations crash-live: export GOFLAGS += -pgo=off -vet=off
 
 # The race detector is slow, so it covers only packages that start goroutines.
-RACED = ./scenarios/fuzz ./scenarios/live ./raft/server/...
+RACED = ./internal/campaign/fuzz ./internal/campaign/live ./raft/server/...
 
 # Go's default timeout of ten minutes is too short for a slow machine.
 PATIENT = -timeout 30m
@@ -42,15 +42,15 @@ sweep: ## run the long tests: 50 seeds per scenario (SEEDS=200 for all), mutants
 	$(GO) test $(PATIENT) $$($(GO) run ./.ci/long ./...) -skip '^TestScenarios$$'
 
 servers: ## run the tests of native programs (Linux x86-64); a test is skipped if its program is not installed
-	$(GO) test $(PATIENT) -count=1 ./internal/tracer/... ./internal/kernel/...
+	$(GO) test $(PATIENT) -count=1 ./internal/linux/tracer/... ./internal/linux/kernel/...
 	$(GO) test $(PATIENT) -count=1 $$($(GO) run ./.ci/long -native ./...)
 
 mutation: ## prove that each top-level and regression scenario catches its mutant
-	$(GO) test -timeout 70m ./scenarios/mutants -every \
+	$(GO) test -timeout 70m ./internal/campaign/mutation -every \
 		-run 'TestEveryHeadIsProven|Regression|TestReadsAreSeenByRefinement'
 
 explanations: ## test that every mutant is caught, and that its explanation shows the first wrong step
-	$(GO) test -timeout 70m ./scenarios/mutants -every -run TestExplanationsHaveWhatWentWrong
+	$(GO) test -timeout 70m ./internal/campaign/mutation -every -run TestExplanationsHaveWhatWentWrong
 
 others: ## test go.etcd.io/raft with 20 seeds of every scenario
 	$(GO) -C scenarios/subjects/etcd test $(PATIENT) . -count 1 -seeds 20
@@ -60,7 +60,7 @@ race: race-tests ## run the concurrent packages and one seed of every scenario u
 
 race-tests:
 	$(GO) test $(PATIENT) -race -short $(RACED)
-	$(GO) test $(PATIENT) -race -short ./scenarios/command ./scenarios/internal/commandline/commands -run 'Interrupt|Fuzz'
+	$(GO) test $(PATIENT) -race -short ./internal/cli/full ./internal/cli/commands -run 'Interrupt|Fuzz'
 
 lint: ## run gofmt, vet, staticcheck, the determinism rules, and golangci-lint on new code
 	@unformatted=$$(gofmt -l .); test -z "$$unformatted" || { echo "run gofmt -w on:"; echo "$$unformatted"; exit 1; }
@@ -87,7 +87,7 @@ crash-live: ## 2,000 SIGKILLs and 500 power failures of real nodes under load, a
 	$(GO) run ./cmd/raftsim run cmd/raftd/testdata/power-cuts.yaml
 
 profile: ## profile the benchmarks and update default.pgo
-	$(GO) test -trimpath ./scenarios/bench -run '^$$' -bench 'Workloads/(idle|load|lockstep|chaos|swarm)' -benchtime 2x -cpuprofile cmd/raftsim/default.pgo -o /dev/null
+	$(GO) test -trimpath ./internal/campaign/bench -run '^$$' -bench 'Workloads/(idle|load|lockstep|chaos|swarm)' -benchtime 2x -cpuprofile cmd/raftsim/default.pgo -o /dev/null
 
 generate: ## regenerate generated files
 	$(GO) generate ./...

@@ -1,6 +1,6 @@
 package raft
 
-import "raftsim/internal/arena"
+import "raftsim/internal/util/arena"
 
 // Memory lets many short-lived cores, as in simulations, use the same memory for their logs and messages. Use it from one goroutine. The zero value is
 // ready, and a nil Memory leaves everything to the garbage collector.

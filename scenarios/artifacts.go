@@ -6,8 +6,8 @@ import (
 	"path/filepath"
 	"time"
 
+	"raftsim/internal/engine/verdict"
 	"raftsim/raft"
-	"raftsim/scenarios/judge"
 	"raftsim/sim"
 )
 
@@ -15,8 +15,8 @@ import (
 const (
 	TraceFile   = "trace.txt"
 	ReportFile  = "run.html"
-	HistoryFile = judge.HistoryFile
-	PictureFile = judge.PictureFile
+	HistoryFile = verdict.HistoryFile
+	PictureFile = verdict.PictureFile
 )
 
 // WriteArtifacts replays a run and writes its trace ([TraceFile]), its HTML report ([ReportFile]) and the files of
@@ -24,7 +24,7 @@ const (
 func (f File) WriteArtifacts(folder string, seed uint64, o Options) (paths []string, err error) {
 	var res Result
 	path := filepath.Join(folder, TraceFile)
-	err = judge.FillFile(path, func(w *bufio.Writer) error {
+	err = verdict.FillFile(path, func(w *bufio.Writer) error {
 		fmt.Fprint(w, f.TraceHeadOf(seed, o, "go test"))
 		o.Trace = func(e *sim.Event) { fmt.Fprintln(w, TraceLine(e)) }
 		o.Log = func(_ time.Duration, id raft.NodeID, line string) { fmt.Fprintf(w, "    %s\n", line) }
@@ -46,7 +46,7 @@ func (f File) WriteArtifacts(folder string, seed uint64, o Options) (paths []str
 	paths = []string{path}
 	if res.Verdict != Error {
 		path = filepath.Join(folder, ReportFile)
-		err = judge.FillFile(path, func(w *bufio.Writer) error {
+		err = verdict.FillFile(path, func(w *bufio.Writer) error {
 			return f.Again(&res, o).WriteReport(w, ReportCommand{Does: "replay this run", Line: res.Replay()})
 		})
 		if err != nil {

@@ -3,20 +3,20 @@ package scenarios
 import (
 	"slices"
 
-	"raftsim/scenarios/draw"
-	"raftsim/scenarios/internal/engine/capability"
-	"raftsim/scenarios/internal/engine/cases"
-	"raftsim/scenarios/internal/engine/omission"
-	"raftsim/scenarios/judge"
-	"raftsim/scenarios/script"
+	"raftsim/internal/engine/verdict"
+	"raftsim/internal/generate"
+	"raftsim/internal/generate/cases"
+	"raftsim/internal/model/capability"
+	"raftsim/internal/model/noeffect"
+	"raftsim/internal/model/script"
 	"raftsim/scenarios/subject"
 )
 
 // caseFile returns the generator of one of the five cases.
 func caseFile(c *cases.Case) File {
 	return File{
-		Path: c.Path(), Scenario: draw.All(c.ScenarioName()), basic: c,
-		Draw: func(seed uint64) *script.Scenario { return c.Scenario(nil, seed, draw.Selection{}) },
+		Path: c.Path(), Scenario: generate.All(c.ScenarioName()), basic: c,
+		Draw: func(seed uint64) *script.Scenario { return c.Scenario(nil, seed, generate.Selection{}) },
 	}
 }
 
@@ -38,8 +38,8 @@ func checkHappened(r *Result, sc *script.Scenario, under *subject.Subject) {
 		return
 	}
 	// A case aims its bursts at an isolated leader, which cannot answer. The evidence shows whether they had an effect.
-	r.Omissions = slices.DeleteFunc(r.Omissions, func(n omission.Note) bool { return n.Reason == omission.Unanswered })
-	r.NotExercised = omission.Lines(r.Omissions)
+	r.Omissions = slices.DeleteFunc(r.Omissions, func(n noeffect.Note) bool { return n.Reason == noeffect.Unanswered })
+	r.NotExercised = noeffect.Lines(r.Omissions)
 	if r.Verdict != Pass || r.Property != "" {
 		return
 	}
@@ -54,8 +54,8 @@ func checkHappened(r *Result, sc *script.Scenario, under *subject.Subject) {
 		}
 	}
 	if gap := c.Missing(e); gap.Open() {
-		r.Missed = &judge.Unchecked{Check: c.Title, Reason: gap.Reason, Remedy: gap.Remedy}
-		r.Omissions = append(slices.Clip(r.Omissions), omission.Note{Topic: c.Title, Reason: gap.Reason})
-		r.NotExercised = omission.Lines(r.Omissions)
+		r.Missed = &verdict.Unchecked{Check: c.Title, Reason: gap.Reason, Remedy: gap.Remedy}
+		r.Omissions = append(slices.Clip(r.Omissions), noeffect.Note{Topic: c.Title, Reason: gap.Reason})
+		r.NotExercised = noeffect.Lines(r.Omissions)
 	}
 }

@@ -8,12 +8,12 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"raftsim/internal/generate/cases"
+	"raftsim/internal/model/capability"
+	"raftsim/internal/model/script"
 	"raftsim/raft"
 	"raftsim/raft/replica"
 	"raftsim/scenarios"
-	"raftsim/scenarios/internal/engine/capability"
-	"raftsim/scenarios/internal/engine/cases"
-	"raftsim/scenarios/script"
 	"raftsim/scenarios/subject"
 )
 

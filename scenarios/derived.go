@@ -5,13 +5,13 @@ import (
 	"os"
 	"strings"
 
-	"raftsim/scenarios/draw"
-	"raftsim/scenarios/script"
+	"raftsim/internal/generate"
+	"raftsim/internal/model/script"
 	"raftsim/scenarios/subject"
 )
 
 // FuzzAround is a prefix for the name of a scenario. [Load] then returns a generator of variations of that scenario;
-// see [draw.Around].
+// see [generate.Around].
 const FuzzAround = "fuzz-around:"
 
 // loadDerived loads a name that refers to another scenario: FuzzAround+NAME, or NAME@KEY=VALUE. It reports false for
@@ -43,10 +43,12 @@ func (f File) variations() (File, error) {
 	if f.Draw != nil && f.basic == nil {
 		return File{}, fmt.Errorf("%s is a generator and not a scenario; select a generator with --strategy", f.Path)
 	}
-	all := draw.All(strings.TrimSuffix(FuzzAround, ":"))
+	all := generate.All(strings.TrimSuffix(FuzzAround, ":"))
 	all.Duration, all.Mutant, all.Subject = f.Scenario.Duration, f.Scenario.Mutant, f.Scenario.Subject
 	return File{
 		Path: FuzzAround + f.Path, Scenario: all, around: &f,
-		Draw: func(seed uint64) *script.Scenario { return draw.Around(f.With(seed), seed, nil, draw.Selection{}) },
+		Draw: func(seed uint64) *script.Scenario {
+			return generate.Around(f.With(seed), seed, nil, generate.Selection{})
+		},
 	}, nil
 }

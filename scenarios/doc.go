@@ -20,7 +20,7 @@
 //	Observe, AtEnd       callbacks that inspect the nodes
 //	StopAt, StopAtEvent  end the run early
 //
-// For all fields, run `go doc raftsim/scenarios/judge.Options`.
+// For all fields, run `go doc raftsim/internal/engine/verdict.Options`.
 //
 // # Results
 //
@@ -36,7 +36,7 @@
 //	NotExercised, NotJudged  faults that had no effect, and skipped checks
 //	History                  the client operations
 //
-// For all fields and methods, run `go doc raftsim/scenarios/judge.Result`.
+// For all fields and methods, run `go doc raftsim/internal/engine/verdict.Result`.
 //
 // # Determinism
 //
@@ -47,5 +47,7 @@
 //
 // To test your own Raft, describe it with [raftsim/scenarios/subject], then run it with [raftsim/scenarios/suite] in go
 // test or with [raftsim/scenarios/cli] as a command. [raftsim/sim] and [raftsim/checker] also work on their own. The
-// other packages below this one implement raftsim; they stay compatible, but users rarely need them.
+// other packages below this one are aliases that keep released import paths working.
 package scenarios
+
+//go:generate go -C .. run ./.ci/aliases

@@ -6,8 +6,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"raftsim/internal/model/script"
 	"raftsim/scenarios"
-	"raftsim/scenarios/script"
 	"raftsim/sim"
 )
 

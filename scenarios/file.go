@@ -12,12 +12,12 @@ import (
 	"slices"
 	"strings"
 
+	"raftsim/internal/explain"
+	"raftsim/internal/generate"
+	"raftsim/internal/generate/cases"
+	"raftsim/internal/model/script"
 	"raftsim/raft"
-	"raftsim/scenarios/draw"
-	"raftsim/scenarios/internal/engine/cases"
-	"raftsim/scenarios/script"
 	"raftsim/scenarios/subject"
-	"raftsim/scenarios/tell"
 )
 
 // shipped holds the files that come with the product: the top level's, a folder for each source of published tests, and in
@@ -29,7 +29,7 @@ var shipped embed.FS
 // Chaos is the [Load] name of the scenario that injects every kind of fault. [Shipped] does not list it.
 const Chaos = "chaos-5"
 
-// [Load] names of the scenario generators; see [draw.Swarm], [draw.Priority], [draw.Aimed] and [draw.World].
+// [Load] names of the scenario generators; see [generate.Swarm], [generate.Priority], [generate.Aimed] and [generate.World].
 const (
 	Fuzz         = "fuzz"
 	FuzzPriority = "fuzz-priority"
@@ -57,7 +57,7 @@ type File struct {
 
 	// generated is true if the scenario is fitted to each subject, using the selection in faults.
 	generated bool
-	faults    draw.Selection
+	faults    generate.Selection
 	// own is set for a file of the user. A run that cannot check one of its expectations is inconclusive.
 	own bool
 	// sized, if not nil, is Draw for a given cluster size.
@@ -124,17 +124,17 @@ func load(under *subject.Subject, name string) (File, error) {
 	}
 	switch name {
 	case Fuzz:
-		swarm := func(seed uint64) *script.Scenario { return draw.Swarm(seed, 0) }
-		return File{Path: name, Scenario: draw.All(name), Draw: swarm, sized: draw.Swarm}, nil
+		swarm := func(seed uint64) *script.Scenario { return generate.Swarm(seed, 0) }
+		return File{Path: name, Scenario: generate.All(name), Draw: swarm, sized: generate.Swarm}, nil
 	case FuzzRandom:
-		return File{Path: name, Scenario: draw.All(name), Draw: draw.World, sized: draw.WorldOf}, nil
+		return File{Path: name, Scenario: generate.All(name), Draw: generate.World, sized: generate.WorldOf}, nil
 	case FuzzPriority:
-		return File{Path: name, Scenario: draw.All(name), Draw: draw.Priority}, nil
+		return File{Path: name, Scenario: generate.All(name), Draw: generate.Priority}, nil
 	case FuzzAimed:
-		aimed := func(seed uint64) *script.Scenario { return draw.Aimed(seed, 0) }
-		return File{Path: name, Scenario: draw.All(name), Draw: aimed, sized: draw.Aimed}, nil
+		aimed := func(seed uint64) *script.Scenario { return generate.Aimed(seed, 0) }
+		return File{Path: name, Scenario: generate.All(name), Draw: aimed, sized: generate.Aimed}, nil
 	case FuzzTimeouts:
-		return File{Path: name, Scenario: draw.All(name), Draw: draw.SeededTimeouts}, nil
+		return File{Path: name, Scenario: generate.All(name), Draw: generate.SeededTimeouts}, nil
 	}
 	if f, ok, err := loadDerived(under, name); ok {
 		return f, err
@@ -146,7 +146,7 @@ func load(under *subject.Subject, name string) (File, error) {
 	if err == nil && strings.HasPrefix(string(source[:min(len(source), len(corpusHead))]), corpusHead) {
 		return parseCorpus(name, source)
 	}
-	if err == nil && tell.IsTrace(source) {
+	if err == nil && explain.IsTrace(source) {
 		return File{}, fmt.Errorf("%s: this is a trace, not a scenario; use raftsim replay or raftsim shrink", name)
 	}
 	if err == nil {
@@ -196,10 +196,10 @@ func ShippedIn(name string) []File {
 // meant is the file, as it is embedded, that a name means among the short names of those shipped.
 func meant(name string, names []string) (string, error) {
 	short := strings.TrimSuffix(strings.TrimPrefix(path.Clean(name), folder), extension)
-	if short == Chaos || short == chaosFolder+Chaos {
-		return chaosFolder + Chaos + extension, nil
+	if short == Chaos {
+		short = chaosFolder + Chaos
 	}
-	if slices.Contains(names, short) {
+	if slices.Contains(names, short) || slices.Contains(yamlsIn(path.Clean(chaosFolder)), short) {
 		return short + extension, nil
 	}
 	var found []string

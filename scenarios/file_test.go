@@ -13,8 +13,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"raftsim/internal/model/script"
 	"raftsim/scenarios"
-	"raftsim/scenarios/script"
 )
 
 // Shipped files are found by path and by name, those of the top level first. Each has its file's name, in a folder

@@ -8,10 +8,10 @@ import (
 	"slices"
 	"strings"
 
-	"raftsim/scenarios/draw"
-	"raftsim/scenarios/internal/engine/capability"
-	"raftsim/scenarios/internal/engine/faultmodel"
-	"raftsim/scenarios/script"
+	"raftsim/internal/generate"
+	"raftsim/internal/generate/faultmodel"
+	"raftsim/internal/model/capability"
+	"raftsim/internal/model/script"
 	"raftsim/scenarios/subject"
 )
 
@@ -20,7 +20,7 @@ import (
 // caller must not modify the result.
 func (f File) For(under *subject.Subject, seed uint64) *script.Scenario {
 	if f.around != nil {
-		return draw.Around(f.around.For(under, seed), seed, under, f.faults)
+		return generate.Around(f.around.For(under, seed), seed, under, f.faults)
 	}
 	if f.basic != nil {
 		return f.basic.Scenario(under, seed, f.faults)
@@ -36,7 +36,7 @@ func (f File) For(under *subject.Subject, seed uint64) *script.Scenario {
 	}
 	switch {
 	case f.generated:
-		return draw.Fit(s, seed, under, f.faults)
+		return generate.Fit(s, seed, under, f.faults)
 	case faultmodel.OwnTiming(under) && f.builtIn():
 		return faultmodel.Stretch(s, under)
 	}

@@ -4,7 +4,7 @@ import (
 	"regexp"
 	"slices"
 
-	"raftsim/scenarios/script"
+	"raftsim/internal/model/script"
 )
 
 // topLevelKey finds keys without parsing, because other formats use parts of YAML that a scenario may not.

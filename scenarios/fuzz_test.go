@@ -5,7 +5,7 @@ import (
 	"os"
 	"testing"
 
-	"raftsim/internal/collector"
+	"raftsim/internal/util/collector"
 	"raftsim/scenarios"
 	"raftsim/scenarios/suite"
 )

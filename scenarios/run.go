@@ -4,62 +4,62 @@ import (
 	"cmp"
 	"io"
 
+	"raftsim/internal/engine/observe"
+	"raftsim/internal/engine/timeline"
+	"raftsim/internal/engine/verdict"
+	"raftsim/internal/explain"
+	"raftsim/internal/explain/report"
+	"raftsim/internal/model/script"
 	"raftsim/raft"
-	"raftsim/scenarios/judge"
-	"raftsim/scenarios/play"
-	"raftsim/scenarios/script"
 	"raftsim/scenarios/subject"
-	"raftsim/scenarios/tell"
-	"raftsim/scenarios/tell/report"
-	"raftsim/scenarios/watch"
 )
 
 // Aliases for the types of the implementing packages.
 type (
-	// Options configures a run. For its fields, run `go doc raftsim/scenarios/judge.Options`.
-	Options = judge.Options
+	// Options configures a run. For its fields, run `go doc raftsim/internal/engine/verdict.Options`.
+	Options = verdict.Options
 	// Run is a run in progress.
-	Run = judge.Run
-	// Result is the outcome of a run. For its fields, run `go doc raftsim/scenarios/judge.Result`.
-	Result = judge.Result
+	Run = verdict.Run
+	// Result is the outcome of a run. For its fields, run `go doc raftsim/internal/engine/verdict.Result`.
+	Result = verdict.Result
 	// Measurements are the outages and latencies of a run.
-	Measurements = judge.Measurements
+	Measurements = verdict.Measurements
 	// Verdict classifies a run's outcome.
-	Verdict = judge.Verdict
+	Verdict = verdict.Verdict
 	// NodeView is a printable snapshot of one node's state.
-	NodeView = watch.NodeView
+	NodeView = observe.NodeView
 	// Started records the start of a timeline entry.
-	Started = play.Started
+	Started = timeline.Started
 	// Fault counts the faults of one kind in a run.
-	Fault = play.Fault
+	Fault = timeline.Fault
 	// Meeting records one or two faults that overlapped a protocol activity.
-	Meeting = play.Meeting
+	Meeting = timeline.Meeting
 	// StateSet is a subset of [script.States].
-	StateSet = watch.StateSet
+	StateSet = observe.StateSet
 	// Observer is a process that exposes its state to the checker.
 	Observer = subject.Observer
 	// Explanation lists the events that led to a violation.
-	Explanation = tell.Explanation
+	Explanation = explain.Explanation
 	// ExplanationLine is one event in an Explanation.
-	ExplanationLine = tell.ExplanationLine
+	ExplanationLine = explain.ExplanationLine
 	// Difference is the first divergence between two runs of one seed.
-	Difference = tell.Difference
+	Difference = explain.Difference
 )
 
 // Verdicts of a run.
 const (
-	Pass         = judge.Pass
-	Violation    = judge.Violation
-	Inconclusive = judge.Inconclusive
-	Error        = judge.Error
-	Stopped      = judge.Stopped
+	Pass         = verdict.Pass
+	Violation    = verdict.Violation
+	Inconclusive = verdict.Inconclusive
+	Error        = verdict.Error
+	Stopped      = verdict.Stopped
 )
 
 const (
 	// ExpectedViolation is the property that fails when an expected violation does not occur.
-	ExpectedViolation = judge.ExpectedViolation
+	ExpectedViolation = verdict.ExpectedViolation
 	// NotComeTo is the reason given for a timeline entry that was not due before the run ended.
-	NotComeTo = play.NotComeTo
+	NotComeTo = timeline.NotComeTo
 )
 
 // Mirror is a proxy for an external process, such as a real node. Only [Observer] and Shown are required; package
@@ -90,7 +90,7 @@ func (f File) Run(seed uint64, o Options) Result {
 		res = o.Elsewhere(f.Path, source, seed, o)
 	} else {
 		memory := memoryFor(&o)
-		res = judge.Scenario(f.Path, f.For(o.Subject, seed), seed, o, memory)
+		res = verdict.Scenario(f.Path, f.For(o.Subject, seed), seed, o, memory)
 		reuse(memory, &res)
 	}
 	if f.own {
@@ -127,14 +127,14 @@ func (f File) Again(r *Result, o Options) *Replay {
 		o.Failure, o.Continue, o.Elsewhere = cmp.Or(o.Failure, r.Selector), nil, nil
 		r = new(f.Run(r.Seed, o))
 	}
-	return &Replay{f, o.Subject, tell.Again(f.For(o.Subject, r.Seed), o, f.with(r.Seed), r)}
+	return &Replay{f, o.Subject, explain.Again(f.For(o.Subject, r.Seed), o, f.with(r.Seed), r)}
 }
 
 // Replay repeats a run once to produce its explanation and report.
 type Replay struct {
 	file  File
 	under *subject.Subject
-	*tell.Replay
+	*explain.Replay
 }
 
 // ReportCommand is a command line shown in a report, with its description.
@@ -146,18 +146,20 @@ func (r *Replay) WriteReport(w io.Writer, commands ...ReportCommand) error {
 }
 
 // Step is a run's state at one event, for comparison with another core.
-type Step = tell.Step
+type Step = explain.Step
 
 // Steps runs the scenario up to an event and returns its steps.
-func (f File) Steps(seed uint64, o Options, to uint64) []Step { return tell.Steps(o, f.with(seed), to) }
+func (f File) Steps(seed uint64, o Options, to uint64) []Step {
+	return explain.Steps(o, f.with(seed), to)
+}
 
 // Effects runs the scenario and describes the effects of one event, for comparison with another core.
 func (f File) Effects(seed uint64, o Options, event uint64) []string {
-	return tell.Effects(o, f.with(seed), event)
+	return explain.Effects(o, f.with(seed), event)
 }
 
 // CheckDeterminism runs a seed twice and returns the first differing event, or nil. It keeps the text of every event in
 // memory.
 func (f File) CheckDeterminism(seed uint64, o Options) *Difference {
-	return tell.CheckDeterminism(o, f.with(seed))
+	return explain.CheckDeterminism(o, f.with(seed))
 }

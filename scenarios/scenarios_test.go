@@ -8,9 +8,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"raftsim/internal/campaign/triage"
+	"raftsim/internal/model/script"
 	"raftsim/scenarios"
-	"raftsim/scenarios/internal/engine/triage"
-	"raftsim/scenarios/script"
 )
 
 var (

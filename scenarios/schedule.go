@@ -8,11 +8,11 @@ import (
 	"strconv"
 	"strings"
 
-	"raftsim/scenarios/draw"
-	"raftsim/scenarios/script"
+	"raftsim/internal/generate"
+	"raftsim/internal/model/script"
 )
 
-// Names of the scenarios generated from byte schedules; see [draw.Timeouts] and [draw.Faults]. [Load] accepts a name
+// Names of the scenarios generated from byte schedules; see [generate.Timeouts] and [generate.Faults]. [Load] accepts a name
 // with hex bytes, such as "fuzz-timeouts:0101640f", or a Go fuzz corpus file.
 const (
 	FuzzTimeouts = "fuzz-timeouts"
@@ -24,15 +24,15 @@ var schedules = []struct {
 	name, target string
 	scenario     func([]byte) *script.Scenario
 }{
-	{FuzzTimeouts, "FuzzTimeouts", draw.Timeouts},
-	{FuzzFaults, "FuzzFaults", draw.Faults},
+	{FuzzTimeouts, "FuzzTimeouts", generate.Timeouts},
+	{FuzzFaults, "FuzzFaults", generate.Faults},
 }
 
 // Schedule returns the scenario for a byte schedule, with the bytes encoded in its name. kind is [FuzzTimeouts] or
 // [FuzzFaults]. The seed decides everything that the schedule leaves open.
 func Schedule(kind string, schedule []byte) (File, error) {
 	// What is beyond it, and calm at its end, says nothing.
-	schedule = bytes.TrimRight(schedule[:draw.Played(schedule)], "\x00")
+	schedule = bytes.TrimRight(schedule[:generate.Played(schedule)], "\x00")
 	for _, s := range schedules {
 		if s.name == kind {
 			return File{Path: kind + ":" + hex.EncodeToString(schedule), Scenario: s.scenario(schedule), generated: true}, nil

@@ -9,8 +9,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"raftsim/internal/model/script"
 	"raftsim/scenarios"
-	"raftsim/scenarios/script"
 )
 
 // A schedule has a name that is found again, and what go test writes about it means the same.

@@ -8,9 +8,9 @@ import (
 	// determinism: runs share nothing, and what becomes of them is put into order before anyone sees it.
 	"sync"
 
-	"raftsim/scenarios/internal/engine/capability"
-	"raftsim/scenarios/judge"
-	"raftsim/scenarios/script"
+	"raftsim/internal/engine/verdict"
+	"raftsim/internal/model/capability"
+	"raftsim/internal/model/script"
 	"raftsim/scenarios/subject"
 )
 
@@ -247,7 +247,7 @@ func (s *sweep) judgeStates(jobs []Job, under *subject.Subject) {
 				continue
 			}
 			for _, name := range some.States {
-				hidden := s.unchecked[j.File.Path][judge.SometimesCheck+name] == s.runs[j.File.Path]
+				hidden := s.unchecked[j.File.Path][verdict.SometimesCheck+name] == s.runs[j.File.Path]
 				if s.summary.Reached[j.File.Path][name] == 0 && !hidden {
 					s.summary.Unreached = append(s.summary.Unreached, Unreached{j.File, name})
 				}

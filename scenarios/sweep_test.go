@@ -9,12 +9,12 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"raftsim/internal/campaign/scenariotest"
+	"raftsim/internal/model/script"
 	"raftsim/raft"
 	"raftsim/raft/kv"
 	"raftsim/raft/replica"
 	"raftsim/scenarios"
-	"raftsim/scenarios/internal/engine/kit"
-	"raftsim/scenarios/script"
 )
 
 const chaotic = `
@@ -35,7 +35,7 @@ expect:
 
 // The results of a sweep come in the order of its seeds, and are the same with any number of workers.
 func TestSweepOrder(t *testing.T) {
-	f := kit.Parse(t, chaotic)
+	f := scenariotest.Parse(t, chaotic)
 	var prints [2][]uint64
 	for i, workers := range []int{1, 7} {
 		next := uint64(1)
@@ -60,7 +60,7 @@ func TestSweepOrder(t *testing.T) {
 
 // States that no seed reached are judged when the file was played with its own seeds, and only then.
 func TestSometimes(t *testing.T) {
-	f := kit.Parse(t, "duration: 1s\nseeds: 1..3\nexpect: {sometimes: [leader-elected, leader-crashed]}")
+	f := scenariotest.Parse(t, "duration: 1s\nseeds: 1..3\nexpect: {sometimes: [leader-elected, leader-crashed]}")
 	s := scenarios.Sweep(t.Context(), []scenarios.Job{{File: f}}, scenarios.SweepOptions{}, nil)
 	require.Len(t, s.Unreached, 1)
 	require.Equal(t, "leader-crashed", s.Unreached[0].State)
@@ -73,7 +73,7 @@ func TestSometimes(t *testing.T) {
 
 // An interrupted sweep says so, and delivers the finished runs in order. Each worker may abandon one run.
 func TestSweepInterrupted(t *testing.T) {
-	f := kit.Parse(t, "duration: 1s\nseeds: 1..1000000")
+	f := scenariotest.Parse(t, "duration: 1s\nseeds: 1..1000000")
 	ctx, cancel := context.WithCancel(t.Context())
 	var seeds []uint64
 	s := scenarios.Sweep(ctx, []scenarios.Job{{File: f}}, scenarios.SweepOptions{Workers: 3}, func(r scenarios.Result) {
@@ -92,7 +92,7 @@ func TestSweepInterrupted(t *testing.T) {
 
 // Two runs with one seed are the same to the last event, watched or not.
 func TestDeterminism(t *testing.T) {
-	f := kit.Parse(t, chaotic)
+	f := scenariotest.Parse(t, chaotic)
 	require.Nil(t, f.CheckDeterminism(3, scenarios.Options{}))
 	plain := f.Run(3, scenarios.Options{})
 	watched := f.Run(3, scenarios.Options{
@@ -112,7 +112,7 @@ func TestNotDeterministic(t *testing.T) {
 		}
 		return replica.New(o)(id, env)
 	}}
-	d := kit.Parse(t, "duration: 1s").CheckDeterminism(1, o)
+	d := scenariotest.Parse(t, "duration: 1s").CheckDeterminism(1, o)
 	require.NotNil(t, d)
 	require.Greater(t, d.Event, uint64(3))
 	require.NotEqual(t, d.First, d.Second)
@@ -121,13 +121,13 @@ func TestNotDeterministic(t *testing.T) {
 
 // What a failure leaves behind is a trace, a history that can be read again, and a picture where it helps.
 func TestArtifacts(t *testing.T) {
-	lying := kit.Breaking(kit.Broken{OnRequest: func(b *kit.Broken, c replica.ClientID, q *kv.Request) bool {
+	lying := scenariotest.Breaking(scenariotest.Broken{OnRequest: func(b *scenariotest.Broken, c replica.ClientID, q *kv.Request) bool {
 		if q.Op == kv.Get {
 			b.Env.Answer(c, &replica.Response{Session: q.Session, Seq: q.Seq, Status: kv.OK, Result: kv.Result{Value: "made up"}})
 		}
 		return q.Op == kv.Get
 	}})
-	f := kit.Parse(t, "duration: 1s\nexpect: [{always: [election-safety]}, {history: linearizable}]"+kit.Clients)
+	f := scenariotest.Parse(t, "duration: 1s\nexpect: [{always: [election-safety]}, {history: linearizable}]"+scenariotest.Clients)
 	folder := t.TempDir()
 	paths, err := f.WriteArtifacts(folder, 1, lying)
 	require.NoError(t, err)

@@ -3,13 +3,13 @@ package scenarios
 import (
 	"fmt"
 
-	"raftsim/scenarios/script"
-	"raftsim/scenarios/tell"
+	"raftsim/internal/explain"
+	"raftsim/internal/model/script"
 	"raftsim/sim"
 )
 
 // ErrNoTrace is returned for a file that is not a trace.
-var ErrNoTrace = tell.ErrNoTrace
+var ErrNoTrace = explain.ErrNoTrace
 
 // TraceHead returns a trace header, which holds everything needed to replay the run. mutant is "" for the unmodified
 // core, and by is the raftsim version.
@@ -23,7 +23,7 @@ func (f File) TraceHeadOf(seed uint64, o Options, by string) string {
 	if text == nil {
 		text = script.Format(f.For(o.Subject, seed))
 	}
-	head := tell.TraceHead{Source: f.Path, Text: text, Seed: seed, Mutant: o.Mutant, By: by}
+	head := explain.TraceHead{Source: f.Path, Text: text, Seed: seed, Mutant: o.Mutant, By: by}
 	head.Failure, head.Continue = o.Failure, o.Continue
 	if o.Subject != nil {
 		head.Subject = o.Subject.String()
@@ -32,10 +32,10 @@ func (f File) TraceHeadOf(seed uint64, o Options, by string) string {
 }
 
 // TraceLine formats an event for a trace.
-func TraceLine(e *sim.Event) string { return tell.TraceLine(e) }
+func TraceLine(e *sim.Event) string { return explain.TraceLine(e) }
 
 // TraceEnd returns a trace's footer.
-func TraceEnd(r *Result) string { return tell.TraceEnd(r) }
+func TraceEnd(r *Result) string { return explain.TraceEnd(r) }
 
 // Trace is an open trace file.
 type Trace struct {
@@ -51,13 +51,13 @@ type Trace struct {
 	Failure  string
 	Continue []string
 
-	trace *tell.Trace
+	trace *explain.Trace
 }
 
 // OpenTrace opens a trace and reads its header. It returns [ErrNoTrace] if the file is missing or is not a trace. The
 // caller must close the trace.
 func OpenTrace(path string) (*Trace, error) {
-	t, err := tell.OpenTrace(path)
+	t, err := explain.OpenTrace(path)
 	if err != nil {
 		return nil, err
 	}

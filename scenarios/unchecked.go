@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strings"
 
+	"raftsim/internal/engine/verdict"
 	"raftsim/internal/failure"
-	"raftsim/scenarios/internal/engine/cases"
-	"raftsim/scenarios/judge"
+	"raftsim/internal/generate/cases"
 )
 
 // generatedName matches the names that generators give their scenarios, which stay when one is saved to a file.
@@ -35,7 +35,7 @@ func requireChecks(r *Result, o Options) {
 }
 
 // addMissingChecks adds f to a failed run, unless another failure may have ended the run before the checks were due.
-func addMissingChecks(r *Result, f judge.Failure, o Options) {
+func addMissingChecks(r *Result, f verdict.Failure, o Options) {
 	tolerated, number := true, 1
 	for _, one := range r.Split() {
 		listed := slices.Contains(o.Continue, one.Property) || slices.Contains(o.Continue, one.Property+"/"+one.Code)
@@ -61,7 +61,7 @@ func addMissingChecks(r *Result, f judge.Failure, o Options) {
 
 // missingChecks describes the checks that the scenario names and the run could not make, and reports whether there are
 // any.
-func missingChecks(r *Result) (judge.Failure, bool) {
+func missingChecks(r *Result) (verdict.Failure, bool) {
 	var names, lines []string
 	for _, u := range r.Unchecked {
 		if !u.Expected {
@@ -74,11 +74,11 @@ func missingChecks(r *Result) (judge.Failure, bool) {
 		names, lines = append(names, u.Check), append(lines, line)
 	}
 	if len(lines) == 0 {
-		return judge.Failure{}, false
+		return verdict.Failure{}, false
 	}
 	kind := failure.CannotCheck
 	fields := failure.Fields{Reason: strings.Join(slices.Compact(names), ", "), Text: strings.Join(lines, "; ")}
-	return judge.Failure{
+	return verdict.Failure{
 		ID: kind.Check + "/" + kind.Code, Verdict: Inconclusive, Property: kind.Check, Code: kind.Code,
 		Fields: fields, Detail: fields.Expand(kind.Detail), At: r.Virtual,
 	}, true

@@ -5,7 +5,7 @@ import (
 	"regexp"
 	"slices"
 
-	"raftsim/scenarios/script"
+	"raftsim/internal/model/script"
 )
 
 // Set returns the scenario with some of its values replaced. The result's Path, such as

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"raftsim/internal/drive"
+	"raftsim/internal/linux/drive"
 	"raftsim/raft"
 	"raftsim/raft/wal"
 )

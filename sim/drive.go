@@ -3,7 +3,7 @@ package sim
 import (
 	"time"
 
-	"raftsim/internal/drive"
+	"raftsim/internal/linux/drive"
 	"raftsim/raft"
 	"raftsim/raft/wal"
 )

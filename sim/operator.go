@@ -1,7 +1,7 @@
 package sim
 
 import (
-	"raftsim/internal/drive"
+	"raftsim/internal/linux/drive"
 	"raftsim/raft"
 )
 

@@ -3,7 +3,7 @@ package main
 import (
 	"errors"
 
-	"raftsim/internal/clihelp"
+	"raftsim/internal/util/clihelp"
 	"raftsim/raft/server/client"
 )
 

@@ -5,7 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"raftsim/internal/clihelp"
+	"raftsim/internal/util/clihelp"
 )
 
 func usagef(format string, a ...any) error { return usageError{fmt.Errorf(format, a...)} }

@@ -10,7 +10,7 @@ import (
 
 	"golang.org/x/term"
 
-	"raftsim/internal/stopsignal"
+	"raftsim/internal/util/stopsignal"
 )
 
 func main() {

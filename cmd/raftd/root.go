@@ -7,7 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"raftsim/internal/clihelp"
+	"raftsim/internal/util/clihelp"
 )
 
 // execute runs one command line and returns the exit code.

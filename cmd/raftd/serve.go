@@ -13,7 +13,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"raftsim/internal/printable"
+	"raftsim/internal/util/printable"
 	"raftsim/raft"
 	"raftsim/raft/server"
 )

@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"raftsim/internal/clihelp"
+	"raftsim/internal/util/clihelp"
 )
 
 // prefix begins the names of the environment variables that are settings.

@@ -12,7 +12,7 @@ import (
 	"github.com/spf13/cobra"
 	"google.golang.org/grpc"
 
-	"raftsim/internal/printable"
+	"raftsim/internal/util/printable"
 	"raftsim/raft"
 	"raftsim/raft/raftpb"
 	"raftsim/raft/server/client"

@@ -38,9 +38,9 @@ func TestANodeThatIsToldToStopAtOnce(t *testing.T) {
 		defer n.mu.Unlock()
 		return n.errors.String()
 	}
-	eventually(t, "it takes signals", func() bool { return strings.Contains(said(), "init raftsim/internal/stopsignal ") })
+	eventually(t, "it takes signals", func() bool { return strings.Contains(said(), "init raftsim/internal/util/stopsignal ") })
 	n.signal(syscall.SIGTERM)
 	require.Equal(t, exitDone, n.exits(t))
-	before, _, _ := strings.Cut(said(), "init raftsim/internal/stopsignal ")
+	before, _, _ := strings.Cut(said(), "init raftsim/internal/util/stopsignal ")
 	require.NotContains(t, before, "init google.golang.org/grpc ")
 }

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"io"
 
-	"raftsim/internal/printable"
+	"raftsim/internal/util/printable"
 )
 
 // streams are where the program writes, and the environment it was started in. Results go to out, words for people to err. Whatever

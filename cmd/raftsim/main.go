@@ -2,6 +2,6 @@
 // `raftsim help`.
 package main
 
-import "raftsim/scenarios/command"
+import "raftsim/internal/cli/full"
 
-func main() { command.Main() }
+func main() { full.Main() }

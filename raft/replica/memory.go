@@ -1,7 +1,7 @@
 package replica
 
 import (
-	"raftsim/internal/arena"
+	"raftsim/internal/util/arena"
 	"raftsim/raft"
 )
 

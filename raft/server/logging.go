@@ -11,7 +11,7 @@ import (
 	"sync"
 	"time"
 
-	"raftsim/internal/printable"
+	"raftsim/internal/util/printable"
 	"raftsim/raft"
 )
 

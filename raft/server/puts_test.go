@@ -10,7 +10,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"raftsim/internal/cputime"
+	"raftsim/internal/util/cputime"
 )
 
 // BenchmarkPuts has writers put 100-byte values to three nodes, with real files and connections, all in this process: to be profiled. The

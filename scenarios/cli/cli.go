@@ -16,7 +16,7 @@
 package cli
 
 import (
-	"raftsim/scenarios/internal/commandline/commands"
+	"raftsim/internal/cli/commands"
 	"raftsim/scenarios/subject"
 )
 

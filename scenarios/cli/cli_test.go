@@ -12,7 +12,7 @@ func TestAdaptersImportNoHeavyDependencies(t *testing.T) {
 	out, err := exec.Command("go", "list", "-deps", "raftsim/scenarios/cli", "raftsim/scenarios/suite").Output()
 	require.NoError(t, err)
 	packages := strings.Fields(string(out))
-	require.Contains(t, packages, "raftsim/scenarios/fuzz")
+	require.Contains(t, packages, "raftsim/internal/campaign/fuzz")
 	for _, name := range packages {
 		require.NotRegexp(t, `grpc|protobuf|prometheus|wazero|testify|^go/types$|^net/http$`, name)
 	}

@@ -1,6 +1,6 @@
 package subject
 
-import "raftsim/scenarios/internal/engine/capability"
+import "raftsim/internal/model/capability"
 
 // Capabilities returns what raftsim can observe of the subject and ask of it. A nil Subject is the built-in Raft.
 func (s *Subject) Capabilities() capability.Set {

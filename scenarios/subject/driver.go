@@ -3,7 +3,7 @@ package subject
 import (
 	"fmt"
 
-	"raftsim/internal/deepcopy"
+	"raftsim/internal/util/deepcopy"
 	"raftsim/raft"
 	"raftsim/raft/replica"
 )

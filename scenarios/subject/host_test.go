@@ -8,9 +8,9 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"raftsim/internal/campaign/scenariotest"
 	"raftsim/raft"
 	"raftsim/scenarios"
-	"raftsim/scenarios/internal/engine/kit"
 	"raftsim/scenarios/subject"
 	"raftsim/scenarios/subjects/small"
 )
@@ -46,7 +46,7 @@ func (s scribbler) Step(m *small.Message) error {
 
 func TestMessagesShareNoMemory(t *testing.T) {
 	o := wrapped(smallStepped{}, func(r *small.Raft, _ *subject.Host) smallCore { return scribbler{silent{r, r}} })
-	r := kit.Play(t, "duration: 2s\nnetwork: {duplicate: 30%}\nexpect: {commits: '>= 50'}"+kit.Writers, o)
+	r := scenariotest.Play(t, "duration: 2s\nnetwork: {duplicate: 30%}\nexpect: {commits: '>= 50'}"+scenariotest.Writers, o)
 	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
 }
 
@@ -58,7 +58,7 @@ func TestReceiverCannotAlterTheCheckersEntries(t *testing.T) {
 	o := wrapped(smallStepped{}, func(r *small.Raft, _ *subject.Host) smallCore {
 		return explainedScribbler{scribbler{silent{r, r}}}
 	})
-	r := kit.Play(t, "duration: 1s"+kit.Writers, o)
+	r := scenariotest.Play(t, "duration: 1s"+scenariotest.Writers, o)
 	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
 }
 
@@ -110,7 +110,7 @@ func TestBlockingHost(t *testing.T) {
 		r := f.Run(seed, wrapped(smallStepped{Blocking: true, Lacks: []string{subject.PreVote}}, wrap))
 		require.Equal(t, scenarios.Pass, r.Verdict, "seed %d: %s", seed, r.Line())
 	}
-	kit.RequireViolation(t, f.Run(1, wrapped(smallStepped{}, wrap)), "no-panic", "called during a write")
+	scenariotest.RequireViolation(t, f.Run(1, wrapped(smallStepped{}, wrap)), "no-panic", "called during a write")
 }
 
 // readCounter counts the ReadIndex calls for each context, and answers none.
@@ -125,7 +125,7 @@ func TestRetryReads(t *testing.T) {
 	for _, retry := range []bool{false, true} {
 		calls := map[string]int{}
 		wrap := func(r *small.Raft, _ *subject.Host) smallCore { return readCounter{r, calls} }
-		kit.Play(t, "duration: 2s\ncluster: {reads: index}"+kit.Clients, wrapped(smallStepped{RetryReads: retry}, wrap))
+		scenariotest.Play(t, "duration: 2s\ncluster: {reads: index}"+scenariotest.Clients, wrapped(smallStepped{RetryReads: retry}, wrap))
 		most := 0
 		for _, n := range calls {
 			most = max(most, n)
@@ -151,7 +151,7 @@ func (c campaignLog) Campaign() error {
 func TestCampaignSkipsLeadersAndNonMembers(t *testing.T) {
 	var called []uint64
 	wrap := func(r *small.Raft, h *subject.Host) smallCore { return campaignLog{Raft: r, id: h.ID, called: &called} }
-	kit.Play(t, "duration: 1s\ntimeline: [{at: 0s, timeout: n1}, {at: 0s, join: n4}, {at: 500ms, timeout: [n1, n2, n4]}]",
+	scenariotest.Play(t, "duration: 1s\ntimeline: [{at: 0s, timeout: n1}, {at: 0s, join: n4}, {at: 500ms, timeout: [n1, n2, n4]}]",
 		wrapped(smallStepped{}, wrap))
 	require.Equal(t, []uint64{1, 2}, called)
 }
@@ -167,7 +167,7 @@ func (s secretive) Explain(m *small.Message, rpc *subject.RPC) {
 
 func TestUnexplainedMessagesAreNoViolation(t *testing.T) {
 	o := wrapped(smallStepped{}, func(r *small.Raft, _ *subject.Host) smallCore { return secretive{r} })
-	r := kit.Play(t, "duration: 2s\ntimeline: [{at: 1s, crash: leader}]", o)
+	r := scenariotest.Play(t, "duration: 2s\ntimeline: [{at: 1s, crash: leader}]", o)
 	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
 	require.Contains(t, r.NotJudged, "refinement: in part, because some messages do not identify their RPC")
 }
@@ -205,7 +205,7 @@ func TestRetainedEntriesSurviveCrashes(t *testing.T) {
 		assert.Nil(t, h.Found.Snapshot, "the log on disk must not be replaced")
 		return retaining{silent{r, r}, h, snapshots, &taken}
 	})
-	r := kit.Play(t, "duration: 3s\ntimeline: [{during: 1s..2s, crash: follower}]"+kit.Writers, o)
+	r := scenariotest.Play(t, "duration: 3s\ntimeline: [{during: 1s..2s, crash: follower}]"+scenariotest.Writers, o)
 	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
 	require.Positive(t, taken)
 }
@@ -243,8 +243,8 @@ func (a *advancing) Compact(to raft.Index) error {
 func TestCompactionWaitsForTheCore(t *testing.T) {
 	compactions := 0
 	wrap := func(r *small.Raft, _ *subject.Host) smallCore { return &advancing{Raft: r, compactions: &compactions} }
-	r := kit.Play(t, "duration: 10s\ncluster: {snapshot_every: 20}\n"+
-		"timeline: [{during: 1s..9s, disk: {sync: 0s..60ms, order: any}}]"+kit.Writers, wrapped(smallStepped{}, wrap))
+	r := scenariotest.Play(t, "duration: 10s\ncluster: {snapshot_every: 20}\n"+
+		"timeline: [{during: 1s..9s, disk: {sync: 0s..60ms, order: any}}]"+scenariotest.Writers, wrapped(smallStepped{}, wrap))
 	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
 	require.Positive(t, compactions)
 }

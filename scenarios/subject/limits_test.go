@@ -5,8 +5,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"raftsim/internal/campaign/scenariotest"
 	"raftsim/scenarios"
-	"raftsim/scenarios/internal/engine/kit"
 	"raftsim/scenarios/subject"
 	"raftsim/scenarios/subjects/small"
 )
@@ -23,24 +23,24 @@ func TestWhatACoreCannotDoIsNotJudged(t *testing.T) {
 			"members: its core has no ChangeMembers"},
 		{loud, "duration: 3s\ntimeline: [{at: 1s, transfer: n2}, {at: 1s, transfer: n3}]\nexpect: {during: 1s..2s, elections: '>= 1'}",
 			"counts: its core has no TransferLeader"},
-		{loud, "duration: 3s\ncluster: {snapshot_every: 10}\nexpect: {log_entries: <= 20}" + kit.Writers, "counts: its nodes take no snapshots"},
+		{loud, "duration: 3s\ncluster: {snapshot_every: 10}\nexpect: {log_entries: <= 20}" + scenariotest.Writers, "counts: its nodes take no snapshots"},
 		{mute, "duration: 3s\ntimeline: [{during: 0s..3s, network: {loss: 100%, messages: [RequestVote]}}]\nexpect: {during: 0s..3s, leader: none}",
 			"leader-elected: its messages do not identify their RPC"},
-		{mute, "duration: 3s\nexpect: {bytes: '>= 1000000'}" + kit.Writers, "counts: its nodes do not report bytes"},
+		{mute, "duration: 3s\nexpect: {bytes: '>= 1000000'}" + scenariotest.Writers, "counts: its nodes do not report bytes"},
 	} {
-		r := kit.Play(t, c.file, scenarios.Options{Subject: c.under})
+		r := scenariotest.Play(t, c.file, scenarios.Options{Subject: c.under})
 		require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
 		require.Contains(t, r.NotJudged, c.why)
 	}
 	// A node that was cut off comes back with a higher term, and the leader steps down.
 	const rejoins = "duration: 4s\ncluster: {pre_vote: true}\ntimeline: [{during: 1s..3s, partition: [[follower], rest]}]\nexpect: {during: 2s..4s, terms: == 0}"
 	loud.Lacks = []string{subject.PreVote}
-	r := kit.Play(t, rejoins, scenarios.Options{Subject: loud})
+	r := scenariotest.Play(t, rejoins, scenarios.Options{Subject: loud})
 	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
 	require.Contains(t, r.NotJudged, "counts: it has no pre_vote")
 	loud.Lacks = nil
-	require.Equal(t, scenarios.Violation, kit.Play(t, rejoins, scenarios.Options{Subject: loud}).Verdict)
+	require.Equal(t, scenarios.Violation, scenariotest.Play(t, rejoins, scenarios.Options{Subject: loud}).Verdict)
 
-	r = kit.Play(t, "duration: 3s\ntimeline: [{at: 2s, join: n4}]\nexpect: {during: 0s..1s, commits: == 0}"+kit.Writers, scenarios.Options{Subject: loud})
+	r = scenariotest.Play(t, "duration: 3s\ntimeline: [{at: 2s, join: n4}]\nexpect: {during: 0s..1s, commits: == 0}"+scenariotest.Writers, scenarios.Options{Subject: loud})
 	require.Equal(t, scenarios.Violation, r.Verdict, "the members were not to change yet")
 }

@@ -8,12 +8,12 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"raftsim/internal/campaign/scenariotest"
+	"raftsim/internal/generate/faultmodel"
+	"raftsim/internal/model/script"
 	"raftsim/raft"
 	"raftsim/raft/replica"
 	"raftsim/scenarios"
-	"raftsim/scenarios/internal/engine/faultmodel"
-	"raftsim/scenarios/internal/engine/kit"
-	"raftsim/scenarios/script"
 	"raftsim/scenarios/subject"
 	"raftsim/scenarios/subjects/small"
 )
@@ -82,7 +82,7 @@ func TestFixedTiming(t *testing.T) {
 	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
 	require.Equal(t, load(t, "3a-re-election"), f, "stretching must not modify the file")
 
-	own := kit.Parse(t, "duration: 3s")
+	own := scenariotest.Parse(t, "duration: 3s")
 	require.Equal(t, 3*time.Second, own.For(under, 1).Duration, "a user's file runs as written")
 
 	under.Timing = subject.Timing{}
@@ -102,13 +102,13 @@ func TestSkip(t *testing.T) {
 	}
 	require.Contains(t, load(t, "promise-of-an-earlier-attempt").Skip(slowSubject()), subject.Campaign)
 
-	all := kit.Parse(t, "duration: 1s\nneeds: ["+strings.Join(subject.Features(), ", ")+"]")
+	all := scenariotest.Parse(t, "duration: 1s\nneeds: ["+strings.Join(subject.Features(), ", ")+"]")
 	require.Equal(t, subject.Features(), all.Scenario.Needs)
 	require.NotEmpty(t, all.Skip(under))
 }
 
 func TestUnsupportedActionIsNotExecuted(t *testing.T) {
-	r := kit.Play(t, "duration: 3s\ntimeline: [{at: 1s, wipe: all}]", scenarios.Options{
+	r := scenariotest.Play(t, "duration: 3s\ntimeline: [{at: 1s, wipe: all}]", scenarios.Options{
 		Subject: slowSubject(),
 		AtEnd:   func(run *scenarios.Run) { require.Zero(t, run.World().Counters().Crashes) },
 	})
@@ -118,7 +118,7 @@ func TestUnsupportedActionIsNotExecuted(t *testing.T) {
 func TestFailureOutsideModelIsLabelled(t *testing.T) {
 	const label = "outside the fault model (rollback): "
 	detail := func(window string, under *subject.Subject) string {
-		r := kit.Play(t, "duration: 3s\ntimeline: [{during: 1s..2s, disk: {end: as-begun}, on: follower}]\n"+
+		r := scenariotest.Play(t, "duration: 3s\ntimeline: [{during: 1s..2s, disk: {end: as-begun}, on: follower}]\n"+
 			"expect: {during: "+window+", commits: '>= 1000'}", scenarios.Options{Subject: under})
 		require.Equal(t, scenarios.Violation, r.Verdict)
 		return r.Detail
@@ -137,5 +137,5 @@ func TestBuiltInStatesAreNotRequiredOfOtherSubjects(t *testing.T) {
 		return scenarios.Sweep(t.Context(), []scenarios.Job{{File: f}}, o, func(scenarios.Result) {}).Unreached
 	}
 	require.Empty(t, unreached(load(t, "3a-initial-election")))
-	require.Len(t, unreached(kit.Parse(t, "duration: 1s")), 1)
+	require.Len(t, unreached(scenariotest.Parse(t, "duration: 1s")), 1)
 }

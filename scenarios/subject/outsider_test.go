@@ -7,8 +7,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"raftsim/internal/campaign/scenariotest"
 	"raftsim/scenarios"
-	"raftsim/scenarios/internal/engine/kit"
 	"raftsim/scenarios/subject"
 	"raftsim/scenarios/subjects/small"
 )
@@ -21,7 +21,7 @@ func TestACoreWhoseMembersCannotChangeIsNotStartedOutside(t *testing.T) {
 		}
 		return small.New(h)
 	}}.Subject()
-	f := kit.Parse(t, `
+	f := scenariotest.Parse(t, `
 duration: 4s
 timeline:
   - at: 1s
@@ -36,7 +36,7 @@ expect:
   - always: safety
   - history: linearizable
   - during: 3s..4s
-    commits: ">= 10"`+kit.Writers)
+    commits: ">= 10"`+scenariotest.Writers)
 	for seed := range uint64(3) {
 		r := f.Run(seed, scenarios.Options{Subject: under})
 		require.Equal(t, scenarios.Pass, r.Verdict, "seed %d: %s", seed, r.Line())

@@ -6,9 +6,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"raftsim/internal/campaign/scenariotest"
 	"raftsim/raft"
 	"raftsim/scenarios"
-	"raftsim/scenarios/internal/engine/kit"
 	"raftsim/scenarios/subject"
 	"raftsim/scenarios/subjects/small"
 )
@@ -53,7 +53,7 @@ expect:
   - always: safety
   - history: linearizable`
 	for seed := range uint64(5) {
-		r := kit.Parse(t, file+kit.Writers).Run(seed, scenarios.Options{Subject: under})
+		r := scenariotest.Parse(t, file+scenariotest.Writers).Run(seed, scenarios.Options{Subject: under})
 		require.Equal(t, scenarios.Pass, r.Verdict, "seed %d: %s", seed, r.Line())
 	}
 }

@@ -14,9 +14,9 @@ package subject
 
 import (
 	"raftsim/checker"
+	"raftsim/internal/model/capability"
 	"raftsim/raft"
 	"raftsim/raft/replica"
-	"raftsim/scenarios/internal/engine/capability"
 )
 
 // Subject is a Raft under test.

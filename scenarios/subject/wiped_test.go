@@ -6,9 +6,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"raftsim/internal/campaign/scenariotest"
 	"raftsim/raft"
 	"raftsim/scenarios"
-	"raftsim/scenarios/internal/engine/kit"
 	"raftsim/scenarios/subject"
 	"raftsim/scenarios/subjects/small"
 )
@@ -33,7 +33,7 @@ func (fixed) Match(uint64) raft.Index                    { return 0 }
 // n2 has saved an entry and said so, and loses its disk while the answer is on its way. The leader counts that answer, as it has to, and nobody
 // is accused: neither the leader, who commits what one disk has, nor the next node called n2, which does not know what was promised.
 func TestAWipedNodeAccusesNobody(t *testing.T) {
-	f := kit.Parse(t, `
+	f := scenariotest.Parse(t, `
 duration: 800ms
 cluster: {nodes: 3, election_timeout: 2s, heartbeat: 50ms}
 network: {latency: 1ms}

@@ -10,8 +10,8 @@ import (
 	"sync"
 	"testing"
 
+	"raftsim/internal/model/capability"
 	"raftsim/scenarios"
-	"raftsim/scenarios/internal/engine/capability"
 	"raftsim/scenarios/subject"
 )
 

@@ -5,10 +5,10 @@ import (
 	"flag"
 	"testing"
 
+	"raftsim/internal/campaign/fuzz/coverage"
+	"raftsim/internal/campaign/triage"
+	"raftsim/internal/generate"
 	"raftsim/scenarios"
-	"raftsim/scenarios/draw"
-	"raftsim/scenarios/fuzz/seen"
-	"raftsim/scenarios/internal/engine/triage"
 	"raftsim/scenarios/subject"
 )
 
@@ -49,14 +49,14 @@ func FuzzSchedules(f *testing.F, kind string, o scenarios.Options) {
 	}
 	f.Fuzz(func(t *testing.T, schedule []byte) {
 		if elsewhere != nil || *unguided {
-			if draw.Played(schedule) < len(schedule) {
+			if generate.Played(schedule) < len(schedule) {
 				return // it is the same as a shorter one, and what came of it would have bytes that nothing depends on
 			}
 		}
 		if elsewhere != nil {
 			if a, err := elsewhere.play(schedule); err == nil && !a.Failed {
 				if a.Shown {
-					seen.Show(a.State)
+					coverage.Show(a.State)
 				}
 				return
 			}

@@ -8,11 +8,11 @@ import (
 	"slices"
 	"strings"
 
-	"raftsim/internal/collector"
+	"raftsim/internal/campaign/fuzz/coverage"
+	"raftsim/internal/campaign/triage"
+	"raftsim/internal/campaign/worker"
+	"raftsim/internal/util/collector"
 	"raftsim/scenarios"
-	"raftsim/scenarios/fuzz/seen"
-	"raftsim/scenarios/internal/engine/triage"
-	"raftsim/scenarios/internal/engine/worker"
 )
 
 // Under go test -fuzz, schedules run in a subprocess. In the fuzzer's own process every branch of the simulator counts
@@ -32,7 +32,7 @@ func servePlayer(ctx context.Context, kind string, o scenarios.Options, known *t
 	collector.Seldom()
 	o.Continue = slices.Concat(o.Continue, known.Continue())
 	sampler := triage.Sampler{Options: o, Known: known}
-	var novelty seen.Judge
+	var novelty coverage.Judge
 	watching := o.Abstract
 	o.Abstract = func(state uint64) {
 		novelty.State(state)

@@ -11,12 +11,12 @@ import (
 	"strings"
 	"testing"
 
+	"raftsim/internal/campaign/triage"
+	"raftsim/internal/engine/verdict"
+	"raftsim/internal/generate/cases"
+	"raftsim/internal/model/capability"
+	"raftsim/internal/model/script"
 	"raftsim/scenarios"
-	"raftsim/scenarios/internal/engine/capability"
-	"raftsim/scenarios/internal/engine/cases"
-	"raftsim/scenarios/internal/engine/triage"
-	"raftsim/scenarios/judge"
-	"raftsim/scenarios/script"
 	"raftsim/scenarios/subject"
 )
 
@@ -205,7 +205,7 @@ func report(t *testing.T, f scenarios.File, r *scenarios.Result, o scenarios.Opt
 	t.Helper()
 	o.Failure = r.Selector
 	text := r.Line() + "\n" + again(t, r, o.Subject)
-	if r.Property == judge.Determinism { // another run would not show the same events
+	if r.Property == verdict.Determinism { // another run would not show the same events
 		t.Error(text)
 		return
 	}

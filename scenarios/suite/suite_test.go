@@ -10,14 +10,14 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"raftsim/internal/campaign/worker"
+	"raftsim/internal/engine/verdict"
 	"raftsim/internal/failure"
+	"raftsim/internal/model/capability"
+	"raftsim/internal/model/script"
 	"raftsim/raft"
 	"raftsim/raft/replica"
 	"raftsim/scenarios"
-	"raftsim/scenarios/internal/engine/capability"
-	"raftsim/scenarios/internal/engine/worker"
-	"raftsim/scenarios/judge"
-	"raftsim/scenarios/script"
 	"raftsim/scenarios/subject"
 	"raftsim/sim"
 )
@@ -224,7 +224,7 @@ func TestEveryFailureOfARunIsReported(t *testing.T) {
 func TestFuzzReportsAViolationAfterAnInconclusiveCheck(t *testing.T) {
 	r := scenarios.Result{Verdict: scenarios.Inconclusive, Property: script.Linearizability}
 	require.False(t, failed(nil, &r))
-	r.Others = []judge.Failure{{Verdict: scenarios.Violation, Property: script.ReplicasAgree}}
+	r.Others = []verdict.Failure{{Verdict: scenarios.Violation, Property: script.ReplicasAgree}}
 	require.True(t, failed(nil, &r))
 }
 

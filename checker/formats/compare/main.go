@@ -21,7 +21,7 @@ import (
 
 	"raftsim/checker"
 	"raftsim/checker/formats"
-	"raftsim/internal/cputime"
+	"raftsim/internal/util/cputime"
 	"raftsim/raft/kv"
 )
 

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"unicode"
 
-	"raftsim/internal/spelling"
+	"raftsim/internal/util/spelling"
 	"raftsim/internal/wire"
 )
 

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"raftsim/internal/printable"
+	"raftsim/internal/util/printable"
 	"raftsim/internal/wire"
 	"raftsim/internal/wire/record"
 )

@@ -4,7 +4,7 @@ import (
 	"runtime"
 	"time"
 
-	"raftsim/internal/cputime"
+	"raftsim/internal/util/cputime"
 )
 
 // figures is the part of a `raftsim bench --json` record that the table shows.

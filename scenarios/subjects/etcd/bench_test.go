@@ -3,7 +3,7 @@ package etcd
 import (
 	"testing"
 
-	"raftsim/internal/collector"
+	"raftsim/internal/util/collector"
 	"raftsim/scenarios"
 )
 

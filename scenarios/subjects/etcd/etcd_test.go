@@ -8,12 +8,12 @@ import (
 	"strings"
 	"testing"
 
+	"raftsim/internal/campaign/fuzz"
+	"raftsim/internal/campaign/triage"
+	"raftsim/internal/engine/observe"
 	"raftsim/scenarios"
-	"raftsim/scenarios/fuzz"
-	"raftsim/scenarios/internal/engine/triage"
 	"raftsim/scenarios/script"
 	"raftsim/scenarios/subject"
-	"raftsim/scenarios/watch"
 )
 
 var (
@@ -105,7 +105,7 @@ func causedByLocalReads(s script.Scenario, under *subject.Subject, seed uint64) 
 func causedByMembershipChange(f scenarios.File, under *subject.Subject, r scenarios.Result) bool {
 	found := false
 	f.Run(r.Seed, scenarios.Options{Subject: under, AtEnd: func(run *scenarios.Run) {
-		var quorum []*watch.Node
+		var quorum []*observe.Node
 		for _, id := range r.Nodes {
 			n := run.Watch().Node(id)
 			if !n.Up {
@@ -115,7 +115,7 @@ func causedByMembershipChange(f scenarios.File, under *subject.Subject, r scenar
 		}
 		best := slices.MaxFunc(quorum, compareLogs)
 		campaigns, preVote := best.Configuration().Voter(best.ID), f.For(under, r.Seed).Cluster.PreVote
-		found = slices.ContainsFunc(quorum, func(n *watch.Node) bool {
+		found = slices.ContainsFunc(quorum, func(n *observe.Node) bool {
 			if n.Configuration().Voter(best.ID) {
 				return !campaigns && compareLogs(n, best) < 0
 			}
@@ -125,7 +125,7 @@ func causedByMembershipChange(f scenarios.File, under *subject.Subject, r scenar
 	return found
 }
 
-func compareLogs(a, b *watch.Node) int {
+func compareLogs(a, b *observe.Node) int {
 	return cmp.Or(cmp.Compare(a.Seen.LastTerm, b.Seen.LastTerm), cmp.Compare(a.Seen.LastIndex, b.Seen.LastIndex))
 }
 

@@ -4,8 +4,8 @@ import (
 	"regexp"
 	"testing"
 
+	"raftsim/internal/campaign/shrink"
 	"raftsim/scenarios"
-	"raftsim/scenarios/shrink"
 )
 
 // The second election happens after the scenario's duration, during the liveness check.

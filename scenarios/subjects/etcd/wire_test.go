@@ -4,7 +4,7 @@ import (
 	"flag"
 	"testing"
 
-	"raftsim/scenarios/internal/engine/wiretrial"
+	"raftsim/internal/campaign/mutation/wiretrial"
 	"raftsim/scenarios/subject"
 )
 

@@ -1,0 +1,103 @@
+package fuzz
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"raftsim/internal/model/assertion"
+	"raftsim/scenarios/subject"
+)
+
+// Report summarizes one or more campaigns.
+type Report struct {
+	Totals
+	// Files counts the results files, and Sources lists the program versions that wrote them, sorted.
+	Files   int
+	Sources []string
+	// Groups are the failures by cause: new before known, violations first, and then the rarest first.
+	Groups []Group
+	// Assertions holds the outcomes of the assertions that programs reported, and of workload commands.
+	Assertions assertion.Summary
+	// Missing lists the shards without a results file, by campaign, and Unfinished the shards that did not complete.
+	Missing, Unfinished []string
+	// Subject is the name and version of the Raft under test, or "" for the built-in Raft.
+	Subject string
+	// Known, if not nil, returns the number of the known-failure entry that matches a failure, or 0 if none does.
+	Known func(*Failure) int
+
+	// corrections is the difference between Outcomes and Totals, which counts runs by their main failure.
+	corrections map[string]int64
+}
+
+// Merge combines results files into one report. It rejects other files, unsupported format versions, and files whose
+// runs overlap.
+func Merge(paths []string) (*Report, error) {
+	r := &Report{}
+	if err := r.Read(paths); err != nil {
+		return nil, err
+	}
+	return r, nil
+}
+
+// Read is like [Merge], but fills an empty report, whose Known field may be set.
+func (r *Report) Read(paths []string) error {
+	work := map[Header]string{}
+	first := ""
+	var parts []part
+	for _, path := range paths {
+		one, err := readFile(path, r.Add)
+		if err != nil {
+			return err
+		}
+		h := &one.header
+		if r.Files == 0 {
+			first, r.Subject = path, h.Subject
+		}
+		if nameOf(h.Subject) != nameOf(r.Subject) {
+			return fmt.Errorf("%s tests %s, but %s tests %s; merge them separately",
+				first, cmp.Or(r.Subject, subject.Shipped), path, cmp.Or(h.Subject, subject.Shipped))
+		}
+		key := *h
+		key.Ends = false
+		if other, twice := work[key]; twice {
+			return fmt.Errorf("%s and %s cover the same work (%s, shard %s), so its runs would count twice",
+				other, path, h.Strategy, h.Shard)
+		}
+		work[key] = path
+		p, err := newPart(path, one)
+		if err != nil {
+			return err
+		}
+		for _, o := range parts {
+			if seed, both := p.shared(&o); both {
+				return fmt.Errorf("%s and %s both contain seed %d, so its run would count twice", o.path, path, seed)
+			}
+		}
+		parts = append(parts, p)
+		r.Files++
+		r.Sources = append(r.Sources, h.Source, cmp.Or(one.totals.Source, h.Source))
+		r.sum(&one.totals)
+		r.Assertions.Add(one.assertions)
+	}
+	slices.Sort(r.Sources)
+	r.Sources = slices.Compact(r.Sources)
+	r.Missing, r.Unfinished = missing(parts), unfinished(parts)
+	return nil
+}
+
+func (r *Report) sum(t *Totals) {
+	r.Runs += t.Runs
+	r.Violations += t.Violations
+	r.Inconclusive += t.Inconclusive
+	r.Errors += t.Errors
+	r.Events += t.Events
+	r.VirtualS += t.VirtualS
+	r.RunS += t.RunS
+}
+
+func nameOf(subject string) string {
+	name, _, _ := strings.Cut(subject, " ")
+	return name
+}

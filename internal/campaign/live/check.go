@@ -1,0 +1,92 @@
+package live
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"raftsim/internal/model/script"
+	"raftsim/scenarios"
+)
+
+// Unwatched lists the invariants that are skipped for real nodes.
+func Unwatched() []string { return []string{"refinement"} }
+
+// Check returns a [script.Errors] that locates every part of the scenario that real nodes do not support.
+func Check(f scenarios.File, seed uint64) error {
+	lines := strings.Split(string(f.Source), "\n")
+	var errs script.Errors
+	say := func(at script.Position, what string) {
+		e := &script.Error{File: f.Path, Line: at.Line, Column: at.Column, What: what}
+		if at.Line > 0 && at.Line <= len(lines) {
+			e.Text = strings.TrimSuffix(lines[at.Line-1], "\r")
+		}
+		if !slices.ContainsFunc(errs, func(o *script.Error) bool { return *o == *e }) { // rounds of a repeat
+			errs = append(errs, e)
+		}
+	}
+	sc := f.With(seed)
+	if sc.Mutant != "" {
+		say(script.Position{},
+			fmt.Sprintf("mutant: %s exists only in the simulator; real nodes run the unmutated core", sc.Mutant))
+	}
+	for i := range sc.Timeline {
+		if why := impossible(sc.Timeline[i].Action); why != "" {
+			say(sc.Timeline[i].Position, why)
+		}
+	}
+	for _, x := range sc.Expect {
+		switch want := x.Want.(type) {
+		case script.Violates:
+			say(x.Position, "violates: real nodes are not deterministic, so a violation cannot be expected")
+		case script.Always:
+			unseen := func(p string) bool { return slices.Contains(Unwatched(), p) }
+			if len(want.Properties) > 0 && !slices.ContainsFunc(want.Properties, func(p string) bool { return !unseen(p) }) {
+				say(x.Position, fmt.Sprintf("always: %s cannot be checked with real nodes", strings.Join(want.Properties, ", ")))
+			}
+		}
+	}
+	if len(errs) == 0 {
+		return nil
+	}
+	return errs
+}
+
+// impossible says why an action cannot be done to a real node, "" when it can.
+func impossible(a script.Action) string {
+	switch a := a.(type) {
+	case script.SetClock:
+		return "clock: real nodes share the machine's clock, which raftsim does not change"
+	case script.Await:
+		if a.Event == script.EventUnsyncedSend {
+			return "await: raftsim cannot observe the unsynced writes of a real disk"
+		}
+		if a.Event.Inside() {
+			return "await: raftsim cannot look inside a real node; use run --server raftd"
+		}
+	case script.Run, script.Stop, script.Upgrade:
+		return a.Verb() + ": this action needs a simulated server; use run --server raftd"
+	case script.SetApply:
+		return "apply: the state machine of a real node cannot be slowed down"
+	case script.SetTimers:
+		return "timers: raftsim cannot control the timers of a real node"
+	case script.SetDisk:
+		what := "slow"
+		switch {
+		case a.Full:
+			what = "full"
+		case a.FailSyncs:
+			what = "failing"
+		case a.Copied:
+			return "disk: raftsim does not modify the disks of real nodes"
+		case a.Crashes > 0:
+			return "disk: raftsim cannot observe when a write to a real disk starts or ends"
+		case a.Unsynced != script.FateDrawn:
+			what = "lossy"
+		}
+		return "disk: raftsim cannot make a real disk " + what
+	case script.RotDisk:
+		return "disk: raftsim cannot corrupt a real disk"
+	}
+	return ""
+}

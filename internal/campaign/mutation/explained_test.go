@@ -1,0 +1,105 @@
+package mutation_test
+
+import (
+	"errors"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/campaign/mutation"
+	"raftsim/scenarios"
+)
+
+// explainedByDefault are the mutants whose explanations are tested without -every. They cover elections, replication,
+// commits, durability, sessions, membership and reads.
+var explainedByDefault = []string{
+	canary, "vote-without-log-check", "prev-term-unchecked", "figure-8", "ack-before-fsync", "vote-not-restored",
+	"session-not-deduplicated", "change-before-term-entry", "read-unconfirmed", "lease-promise-forgotten",
+}
+
+// The explanation of what a mutant did wrong has the event at which it went wrong: the first after which the shipped core, given the same run, is
+// another, or has sent something else.
+func TestExplanationsHaveWhatWentWrong(t *testing.T) {
+	if testing.Short() {
+		t.Skip("builds raftsims")
+	}
+	c := open(t)
+	all, err := c.Shipped()
+	require.NoError(t, err)
+	for _, name := range explainedByDefault {
+		_, err := c.Find(name)
+		require.NoError(t, err)
+	}
+	worlds, err := mutation.Worlds()
+	require.NoError(t, err)
+	mended, err := filepath.Glob(filepath.Join(c.Root, "scenarios", regressions, "*.yaml")) // which some can hardly be seen without
+	require.NoError(t, err)
+	for _, path := range mended {
+		file, err := scenarios.Load(path)
+		require.NoError(t, err)
+		worlds = append(worlds, file)
+	}
+	random, err := mutation.Drawn()
+	require.NoError(t, err)
+	shipped := filepath.Join(t.TempDir(), "raftsim")
+	build := exec.CommandContext(t.Context(), "go", "build", "-o", shipped, "./cmd/raftsim")
+	build.Dir = c.Root
+	require.NoError(t, build.Run())
+	for _, m := range all {
+		t.Run(m.Name, func(t *testing.T) {
+			t.Parallel()
+			if !*every && !slices.Contains(explainedByDefault, m.Name) {
+				t.Skip("builds a raftsim; all are with -every")
+			}
+			h := mutation.Hunter{Checkout: c, Worlds: worlds, Hunts: 1, Seeds: 30, Drawn: random, DrawnSeeds: 10_000}
+			// A mutant that few scenarios expose has its own, which saves a long search.
+			if own, err := scenarios.Load(filepath.Join("testdata", m.Name+".yaml")); err == nil {
+				h.Worlds, h.Seeds = []scenarios.File{own}, mutation.SeedsPerHunt
+			}
+			var catch mutation.Catch
+			h.Each = func(_ *mutation.Mutant, _ int, c *mutation.Catch) { catch = *c }
+			_, err := h.Hunt(t.Context(), m)
+			require.NoError(t, err)
+			require.True(t, catch.Caught)
+			broken, err := c.Build(t.Context(), m)
+			require.NoError(t, err)
+
+			replay := func(raftsim string, more ...string) string {
+				args := append([]string{"replay", catch.File, "--seed", strconv.FormatUint(catch.Seed, 10)}, more...)
+				play := exec.CommandContext(t.Context(), raftsim, args...)
+				play.Dir, play.Env = c.Root, append(os.Environ(), mutation.SoundVariable+"="+shipped)
+				out, err := play.Output()
+				if failed := (*exec.ExitError)(nil); !errors.As(err, &failed) {
+					require.NoError(t, err)
+				}
+				return print.ReplaceAllString(string(out), "") // which differs as soon as a file is longer, and shows nobody why
+			}
+			text := replay(broken)
+			m := parts.FindStringSubmatch(text)
+			require.NotNil(t, m, "the explanation does not say where the shipped core goes another way:\n%s", text)
+			event, err := strconv.ParseUint(m[1], 10, 64)
+			require.NoError(t, err)
+			// Before it nothing can be seen to differ, and by the end something can.
+			same := func(event string) bool { return replay(broken, "--event", event) == replay(shipped, "--event", event) }
+			require.True(t, event == 1 || same(strconv.FormatUint(event-1, 10)), "the two cores part before event %d:\n%s", event, text)
+			last := ends.FindAllStringSubmatch(text, -1)
+			if !strings.Contains(m[0], "different files on disk") { // --event prints no files
+				require.False(t, same(last[len(last)-1][1]), text)
+			}
+			t.Logf("%s: %s", catch.Detail, m[0])
+		})
+	}
+}
+
+var (
+	parts = regexp.MustCompile(`(?m)^ +[\d.]+s  #(\d+) .* without the bug, .*$`)
+	print = regexp.MustCompile(`, fingerprint [0-9a-f]+`)
+	ends  = regexp.MustCompile(`(?m)^ +[\d.]+s  #(\d+) `)
+)

@@ -1,0 +1,35 @@
+// Command cmd runs the wire checks alone on the built-in Raft. The mutation tests link it with each mutant.
+package main
+
+import (
+	"flag"
+	"fmt"
+	"log"
+	"os"
+
+	"raftsim/internal/campaign/mutation/wiretrial"
+)
+
+func main() {
+	var trial wiretrial.Trial
+	first := flag.Uint64("from", 1, "the first seed")
+	runs := flag.Int("runs", 1000, "the number of runs")
+	violations := flag.Int("violations", 1, "stop after this many violations")
+	flag.BoolVar(&trial.Complete, "complete", false, "remove no fields from the messages")
+	builtIn := flag.Bool("built-in", false, "run the built-in scenarios instead of generated ones")
+	flag.Parse()
+	if *builtIn {
+		var err error
+		if trial.Scenarios, err = wiretrial.BuiltIn(); err != nil {
+			log.Fatal(err)
+		}
+	}
+	summary, err := trial.Campaign(*first, *runs, *violations)
+	fmt.Println(summary)
+	if err != nil {
+		log.Fatal(err)
+	}
+	if len(summary.Violations) > 0 {
+		os.Exit(1)
+	}
+}

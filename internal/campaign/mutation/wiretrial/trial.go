@@ -1,0 +1,82 @@
+// Package wiretrial tests the wire checks with Rafts whose messages raftsim already understands. It runs generated
+// scenarios, and presents each run's messages to the checks as an observer of the network would see them.
+package wiretrial
+
+import (
+	"fmt"
+
+	"raftsim/internal/engine/verdict"
+	"raftsim/internal/generate"
+	"raftsim/internal/model/script"
+	"raftsim/scenarios"
+	"raftsim/scenarios/subject"
+	"raftsim/sim"
+)
+
+// Trial selects the subject and the way in which its messages are presented.
+type Trial struct {
+	// Subject is nil for the built-in Raft.
+	Subject *subject.Subject
+	// Complete keeps every field. Otherwise half of the runs lose a random set of fields, as in poorer dialects.
+	Complete bool
+	// Scenarios, if set, replace the generators.
+	Scenarios []*script.Scenario
+}
+
+// BuiltIn returns the built-in scenarios that a correct Raft passes.
+func BuiltIn() ([]*script.Scenario, error) {
+	files, err := scenarios.Shipped()
+	var all []*script.Scenario
+	for _, f := range files {
+		if f.Scenario.Violates() == "" {
+			all = append(all, f.Scenario)
+		}
+	}
+	return all, err
+}
+
+// Outcome is the result of one run.
+type Outcome struct {
+	// Violation is the first violation that the wire checks reported, as "check/code: message", or "".
+	Violation string
+	// Style describes how the messages were presented, and Messages counts them.
+	Style    string
+	Messages int
+}
+
+// Scenario returns the scenario for a seed. The seeds take turns among the scenarios, or among the generators.
+func (t Trial) Scenario(seed uint64) *script.Scenario {
+	if n := uint64(len(t.Scenarios)); n > 0 {
+		return t.Scenarios[seed%n]
+	}
+	var s *script.Scenario
+	switch seed % 4 {
+	case 0:
+		s = generate.World(seed)
+	case 1:
+		s = generate.Swarm(seed, 0)
+	case 2:
+		s = generate.Aimed(seed, 0)
+	default:
+		s = generate.Priority(seed)
+	}
+	return generate.Fit(s, seed, t.Subject, generate.Selection{})
+}
+
+// Run runs the scenario of a seed with no checks but those on the wire.
+func (t Trial) Run(seed uint64) (Outcome, error) {
+	scenario := t.Scenario(seed)
+	var o *observer
+	options := verdict.Options{Subject: t.Subject, Blind: true}
+	options.Each = func(r *verdict.Run, _ *sim.Event) {
+		if o == nil {
+			o = newObserver(r.World(), scenario, t)
+			r.Watch().Mirror = o
+		}
+	}
+	result := verdict.Scenario("generated", scenario, seed, options, nil)
+	if o == nil || o.outcome.Violation == "" && result.Verdict == verdict.Error {
+		return Outcome{}, fmt.Errorf("seed %d: %s\n%s", seed, result.Detail, result.Stack)
+	}
+	return o.outcome, nil
+}

@@ -1,0 +1,152 @@
+package shrink
+
+import (
+	"slices"
+	"time"
+
+	"raftsim/internal/explain/narrative"
+	"raftsim/internal/failure"
+	"raftsim/internal/model/script"
+	"raftsim/scenarios"
+)
+
+// guard keeps an availability failure from turning into a different one. Removing things can cause such a failure by
+// itself: a cluster of one crashed node has no leader, and a cluster without clients commits nothing.
+type guard struct {
+	cause narrative.Cause
+	// cluster is the original's configuration.
+	cluster script.Cluster
+	// led is true if the original had elected a leader before the window that it checks.
+	led bool
+	// faultless removes the faults from a scenario. It is nil if the original fails even without them.
+	faultless func(*script.Scenario)
+}
+
+// minNodes is the size of the smallest cluster that tolerates a fault.
+const minNodes = 3
+
+// availability lists the properties that a correct Raft can fail.
+var availability = []string{
+	script.Progress, script.LeaderPresent, script.CountsHold, script.MembersAgree, script.TimingHolds,
+}
+
+// newGuard returns the guard for the current failure, or nil if it is not an availability failure.
+func (s *shrinker) newGuard() *guard {
+	kind := failure.Lookup(s.want.property, s.want.code)
+	if !slices.Contains(availability, s.want.property) && (kind == nil || kind.About&failure.Stall == 0) {
+		return nil
+	}
+	g := &guard{cause: s.causeOf(s.now, &s.result), cluster: s.now.Scenario.Cluster, led: s.ledInTime(s.now, &s.result)}
+	// Some scenarios meet their expectation only with their operator actions, or only on a reliable network.
+	workload := []string{"burst"}
+	operations := []string{"burst", "timeout", "transfer", "join", "remove", "snapshot"}
+	for _, faultless := range []func(*script.Scenario){
+		func(c *script.Scenario) { keepOnly(c, workload) },
+		func(c *script.Scenario) { keepOnly(c, operations) },
+		func(c *script.Scenario) {
+			keepOnly(c, operations)
+			c.Network = script.Network{Latency: c.Network.Latency}
+		},
+	} {
+		if s.passesAfter(faultless, s.now, s.seed) {
+			g.faultless = faultless
+			break
+		}
+	}
+	return g
+}
+
+// keepOnly removes all timeline entries except those with the given verbs.
+func keepOnly(c *script.Scenario, verbs []string) {
+	c.Timeline = slices.DeleteFunc(c.Timeline, func(e script.Entry) bool {
+		return !slices.Contains(verbs, e.Action.Verb())
+	})
+}
+
+// allows reports whether a candidate is worth running. Deadlines are meaningful only relative to the timeouts.
+func (g *guard) allows(sc *script.Scenario) bool {
+	c := &sc.Cluster
+	return g == nil || c.Nodes >= min(minNodes, g.cluster.Nodes) &&
+		c.ElectionTimeout == g.cluster.ElectionTimeout && c.Heartbeat == g.cluster.Heartbeat
+}
+
+// keepsCause reports whether a run that violates the right property does so for the original's reason.
+func (s *shrinker) keepsCause(f scenarios.File, res *scenarios.Result) bool {
+	g := s.guard
+	return g == nil || (!g.led || s.ledInTime(f, res)) &&
+		(g.faultless == nil || s.passesAfter(g.faultless, f, res.Seed)) && s.causeOf(f, res) == g.cause
+}
+
+func (s *shrinker) causeOf(f scenarios.File, res *scenarios.Result) narrative.Cause {
+	q := about(askCause, f, res.Seed)
+	s.count(q, res.Events)
+	return remembered(s, q, func() narrative.Cause { return f.Again(res, s.o.Run).Explain().Cause })
+}
+
+// passesAfter reports whether a scenario violates nothing after an edit.
+func (s *shrinker) passesAfter(edit func(*script.Scenario), f scenarios.File, seed uint64) bool {
+	c := clone(f.Scenario)
+	edit(c)
+	edited, err := s.parse(script.Format(c))
+	if err != nil {
+		return false
+	}
+	res := s.run(edited, seed)
+	return s.passes(&res)
+}
+
+// ledInTime reports whether a leader was elected before the first window in which the scenario counts something.
+// Without a window, the time of the failure counts. Otherwise a failover could shrink to a slow start.
+func (s *shrinker) ledInTime(f scenarios.File, res *scenarios.Result) bool {
+	for _, e := range f.Scenario.Expect {
+		if c, ok := e.Want.(script.Counts); ok && c.From > 0 && res.Property == script.CountsHold {
+			q, o := about(askLed, f, res.Seed), s.o.Run
+			o.StopAt = c.From - 1
+			before := remembered(s, q, func() scenarios.Result { return f.Run(res.Seed, o) })
+			s.count(q, before.Events)
+			return before.Elections > 0
+		}
+	}
+	return res.Elections > 0 || res.Property == script.Progress
+}
+
+// describe returns the sentences about the cause for a minimal file's header.
+func (g *guard) describe() []string {
+	if g == nil {
+		return nil
+	}
+	var sentences []string
+	if g.cause != "" {
+		sentences = append(sentences, "Cause, as in the original run: "+string(g.cause)+".")
+	}
+	if g.faultless != nil {
+		sentences = append(sentences, "It passes without its faults.")
+	}
+	return sentences
+}
+
+// scaleDownSeeds is the number of seeds with which scaleDown tries each change.
+const scaleDownSeeds = 60
+
+// scaleDown shortens the warm-up and reduces the cluster and the load of an availability failure. Such a failure often
+// needs a coincidence, such as a split vote, that any change destroys and another seed brings back. Finding that seed
+// is much cheaper while selectors like `leader` still adapt to each run, so this pass comes before bind.
+func (s *shrinker) scaleDown() {
+	if s.guard == nil || len(s.now.Scenario.Timeline) > mostEntries {
+		return
+	}
+	s.cutOff()
+	before := s.spare
+	s.spare = min(scaleDownSeeds, int(s.o.Runs/20))
+	warmUp := roundUp(s.guard.cluster.ElectionTimeout.Max*3/2, 100*time.Millisecond)
+	if points := s.points(); len(points) > 0 && points[0] > warmUp {
+		s.try(s.advanced(points[0], points[0]-warmUp))
+	}
+	if s.now.Scenario.Clients.Count > 1 {
+		s.edit(func(c *script.Scenario) { c.Clients.Count = 1 })
+	}
+	if s.now.Scenario.Cluster.Nodes > minNodes {
+		s.edit(func(c *script.Scenario) { c.Cluster.Nodes = minNodes })
+	}
+	s.spare = before
+}

@@ -1,0 +1,110 @@
+package shrink
+
+import (
+	"slices"
+	"strings"
+
+	"raftsim/internal/model/script"
+	"raftsim/scenarios"
+)
+
+// A kind of fault is named by the verb of its action. The scenario's own lossy network counts as networkKind.
+const networkKind = "network"
+
+// notFaults are the verbs that add load, end a fault or only wait.
+var notFaults = []string{"burst", "heal", "restart", "await"}
+
+// causeSeeds is the most seeds that are tried to see whether a failure can do without a kind of fault.
+const causeSeeds = 30
+
+// faultKinds returns the kinds of fault in a scenario, sorted.
+func faultKinds(sc *script.Scenario) []string {
+	var kinds []string
+	if sc.Network != (script.Network{Latency: sc.Network.Latency}) {
+		kinds = append(kinds, networkKind)
+	}
+	for _, e := range sc.Timeline {
+		if verb := e.Action.Verb(); !slices.Contains(notFaults, verb) {
+			kinds = append(kinds, verb)
+		}
+	}
+	slices.Sort(kinds)
+	return slices.Compact(kinds)
+}
+
+// withoutKind returns a scenario without one kind of fault. ok is false if the rest is not a valid scenario.
+func withoutKind(sc *script.Scenario, kind string) (f scenarios.File, ok bool) {
+	c := clone(sc)
+	c.Timeline = slices.DeleteFunc(c.Timeline, func(e script.Entry) bool { return e.Action.Verb() == kind })
+	if kind == networkKind {
+		c.Network = script.Network{Latency: c.Network.Latency}
+	}
+	f, err := scenarios.Parse(shrunkPath, script.Format(c))
+	return f, err == nil
+}
+
+// recurs reports whether a scenario has the original's failure with a seed, whatever its cause.
+func (s *shrinker) recurs(f scenarios.File, seed uint64) bool {
+	res := s.run(f, seed)
+	return s.same(&res)
+}
+
+// findCauses records the kinds of fault without which the current run does not fail. It finds none while each of two
+// kinds is enough alone, so it is called again after entries have been removed.
+//
+// A violation that is seen in the event of the bug has no such cause: its code names the bug, and any fault that leads
+// there reproduces it.
+func (s *shrinker) findCauses() {
+	if s.immediate || len(s.causes) > 0 {
+		return
+	}
+	// Removing any fault can upset a coincidence. The failure then recurs with another seed, which it does not without
+	// its real cause.
+	var withThisSeed, withAnySeed []string
+	for _, kind := range faultKinds(s.now.Scenario) {
+		f, ok := withoutKind(s.now.Scenario, kind)
+		if !ok || s.spent() || s.recurs(f, s.seed) {
+			continue
+		}
+		withThisSeed = append(withThisSeed, kind)
+		recurs := false
+		for seed := range s.causeSeeds() {
+			recurs = recurs || !s.spent() && s.recurs(f, s.seed+seed+1)
+		}
+		if !recurs {
+			withAnySeed = append(withAnySeed, kind)
+		}
+	}
+	if s.causes = withAnySeed; len(withAnySeed) == 0 {
+		s.causes = withThisSeed
+	}
+}
+
+func (s *shrinker) causeSeeds() uint64 {
+	if s.brief {
+		return 0
+	}
+	return min(causeSeeds, s.o.Runs/100)
+}
+
+// hasCauses reports whether a scenario still has every kind of fault that caused the original failure.
+func (s *shrinker) hasCauses(sc *script.Scenario) bool {
+	kinds := faultKinds(sc)
+	return !slices.ContainsFunc(s.causes, func(kind string) bool { return !slices.Contains(kinds, kind) })
+}
+
+// needsCauses reports whether a failing run stops failing without any one of those kinds.
+func (s *shrinker) needsCauses(f scenarios.File, seed uint64) bool {
+	return !slices.ContainsFunc(s.causes, func(kind string) bool {
+		less, ok := withoutKind(f.Scenario, kind)
+		return !ok || s.recurs(less, seed)
+	})
+}
+
+// describeCauses returns the sentence about the kinds of fault for a minimal file's header, if there are any.
+func describeCauses(kinds []string) []string {
+	if len(kinds) == 0 {
+		return nil
+	}
+	return []string{"As in the original run, the failure needs: " + strings.Join(kinds, ", ") + "."}
+}

@@ -1,0 +1,137 @@
+package triage
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"slices"
+	"strings"
+
+	"raftsim/internal/model/assertion"
+	"raftsim/scenarios"
+)
+
+// Group is the failures of one cause in a [Batch].
+type Group struct {
+	Cause
+	// Known is the entry that accepts these failures, or nil.
+	Known *Entry
+	Count int
+	// Example is the run with the fewest events.
+	Example scenarios.Result
+}
+
+// Batch triages the runs of one test. Unlike a fuzz report, it keeps whole results, for explanations and artifacts.
+type Batch struct {
+	Sampler
+	unchecked  SkippedChecks
+	vacuous    VacuousChecks
+	assertions assertion.Summary
+	groups     []*Group
+	// missed is the reason why a passing run was no instance of its case, and happened is set once one was.
+	missed   string
+	happened bool
+}
+
+// NewBatch returns an empty batch. Its Options are the given ones, changed to continue after known failures. Known may
+// be nil.
+func NewBatch(o scenarios.Options, known *Known) *Batch {
+	o.Continue = slices.Concat(o.Continue, known.Continue())
+	return &Batch{Sampler: Sampler{Options: o, Known: known}}
+}
+
+// Sweep runs a job and adds its results. If known failures ended runs early, it reports no unreached states.
+func (b *Batch) Sweep(ctx context.Context, job scenarios.Job) scenarios.Summary {
+	sum := scenarios.Sweep(ctx, []scenarios.Job{job}, scenarios.SweepOptions{Run: b.Options, Verify: b.Verify}, b.Add)
+	if slices.ContainsFunc(b.groups, func(g *Group) bool { return g.Known != nil }) {
+		sum.Unreached = nil
+	}
+	return sum
+}
+
+// Add records a run.
+func (b *Batch) Add(r scenarios.Result) {
+	b.unchecked.Add(&r)
+	b.vacuous.Add(&r)
+	b.assertions.Add(r.Assertions)
+	if r.Missed != nil {
+		b.missed = r.Missed.Reason
+	} else if r.Verdict == scenarios.Pass {
+		b.happened = true
+	}
+	for _, one := range Failures(&r) {
+		b.addFailure(one)
+	}
+}
+
+// Untested returns the reason why the runs are of a case that took place in none of them, or "".
+func (b *Batch) Untested() string {
+	if b.happened {
+		return ""
+	}
+	return b.missed
+}
+
+func (b *Batch) addFailure(r scenarios.Result) {
+	symptom := SymptomOf(&r)
+	cause, known := symptom.Cause(), b.Known.Match(symptom)
+	i := slices.IndexFunc(b.groups, func(g *Group) bool { return g.Cause == cause && g.Known == known })
+	if i < 0 {
+		i = len(b.groups)
+		b.groups = append(b.groups, &Group{Cause: cause, Known: known, Example: r})
+	}
+	g := b.groups[i]
+	g.Count++
+	if r.Events < g.Example.Events {
+		g.Example = r
+	}
+}
+
+// Report logs the skipped checks and known failures. It calls fail for each other group, rarest first, with the
+// group's example and a text that gives its size and its known-failure entry.
+func (b *Batch) Report(logf func(format string, args ...any), fail func(example *scenarios.Result, text string)) {
+	summary := []string{b.unchecked.Summary(), b.unchecked.Exemptions()}
+	details := slices.Concat(b.unchecked.Skipped(), b.unchecked.Warnings(), b.vacuous.Lines(), b.assertions.Lines())
+	for _, line := range slices.Concat(summary, details) {
+		if line != "" {
+			logf("%s", line)
+		}
+	}
+	slices.SortStableFunc(b.groups, func(x, y *Group) int { return x.Count - y.Count })
+	for _, g := range b.groups {
+		text := fmt.Sprintf("%d of %d runs failed with this cause", g.Count, b.unchecked.runs)
+		if e := g.Known; e != nil {
+			logf("known (%s:%d): %s: %s; %s, such as seed %d",
+				b.Known.Path, e.Line, e.Check, e.Title(), text, g.Example.Seed)
+			continue
+		}
+		if earlier := g.Example.After; len(earlier) > 0 {
+			text += "; earlier in this run, and possibly the cause: " + strings.Join(earlier, ", ")
+		}
+		if why := b.Known.NearMiss(SymptomOf(&g.Example)); why != "" {
+			text += "; " + why
+		}
+		if entry := g.Entry(); entry != "" {
+			file := TestKnownFile
+			if b.Known != nil {
+				file = b.Known.Path
+			}
+			text += "\nto accept it as known, add this entry to " + file + ":\n" + entry
+		}
+		fail(&g.Example, text)
+	}
+}
+
+// TestKnownFile is where tests look for known failures by default, relative to their package.
+const TestKnownFile = "testdata/known.yaml"
+
+// LoadTestKnown loads the file that a test's flag names, or else [TestKnownFile] if it exists.
+func LoadTestKnown(path string) (*Known, error) {
+	known, err := LoadKnown(cmp.Or(path, TestKnownFile))
+	if path == "" && errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	}
+	return known, err
+}

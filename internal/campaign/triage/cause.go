@@ -1,0 +1,84 @@
+// Package triage identifies failures by cause, matches them against a file of known failures, and detects
+// nondeterministic subjects by repeating a sample of runs.
+package triage
+
+import (
+	"regexp"
+	"slices"
+
+	"raftsim/internal/engine/verdict"
+	"raftsim/internal/failure"
+	"raftsim/internal/model/script"
+	"raftsim/internal/model/signature"
+	"raftsim/scenarios"
+)
+
+// Cause identifies a group of failures. It omits everything that varies between runs that hit the same bug.
+type Cause struct {
+	Verdict scenarios.Verdict
+	// Check is the property that failed. It is empty if the run could not be executed.
+	Check string
+	// Code names the way in which it failed. Reason and Outside refine it; see [failure.Fields].
+	Code, Reason, Outside string
+	// Site locates a crash; see [signature.Site].
+	Site string
+	// Message is the normalized message of a failure without a code.
+	Message string
+	// Scenario is set for expectations such as counts, which mean something different in every scenario.
+	Scenario string
+}
+
+// Symptom is the part of a failed run that triage examines.
+type Symptom struct {
+	Verdict scenarios.Verdict
+	// Line is the run's [scenarios.Result.Line].
+	Check, Code, Site, Line string
+	Fields                  failure.Fields
+	// Scenario is the scenario's name, without the seed if the scenario is generated.
+	Scenario string
+	// Faults are the kinds of fault that took effect or were requested.
+	Faults []string
+	// Reads is the scenario's read mode, or "" if it is unknown.
+	Reads string
+}
+
+var generatedName = regexp.MustCompile(`^((?:fuzz|guided|swarm|priority|timeouts)\b.*?)-\d+$`)
+
+// SymptomOf extracts the symptom of a failed run.
+func SymptomOf(r *scenarios.Result) Symptom {
+	s := Symptom{
+		Verdict: r.Verdict, Check: r.Property, Code: r.Code, Fields: r.Fields, Site: signature.Site(r.Stack, r.Fatal),
+		Line: r.Line(), Scenario: generatedName.ReplaceAllString(r.Scenario, "$1"), Reads: r.Reads,
+	}
+	for _, f := range r.Faults {
+		if f.Fired > 0 {
+			s.Faults = append(s.Faults, f.Kind)
+		}
+	}
+	for _, kind := range r.Requested {
+		if !slices.Contains(s.Faults, kind) {
+			s.Faults = append(s.Faults, kind)
+		}
+	}
+	return s
+}
+
+// Cause returns the group that the symptom belongs to.
+func (s Symptom) Cause() Cause {
+	c := Cause{
+		Verdict: s.Verdict, Check: s.Check, Code: s.Code, Reason: signature.Reason(s.Check, s.Fields.Reason),
+		Outside: s.Fields.Outside, Site: s.Site,
+	}
+	if s.Code == "" {
+		c.Message = s.Message()
+	}
+	if slices.Contains(scenarioChecks, s.Check) {
+		c.Scenario = s.Scenario
+	}
+	return c
+}
+
+// scenarioChecks mean something different in every scenario.
+var scenarioChecks = []string{
+	script.LeaderPresent, script.MembersAgree, script.CountsHold, script.TimingHolds, verdict.ExpectedViolation,
+}

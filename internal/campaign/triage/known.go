@@ -1,0 +1,129 @@
+package triage
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"raftsim/internal/model/script"
+	"raftsim/internal/model/signature"
+	"raftsim/scenarios"
+)
+
+// Known is a file of failures that are counted but do not fail a run. A nil *Known lists none.
+type Known struct {
+	Path    string
+	Entries []*Entry
+}
+
+// Entry is one known failure. There are no wildcards, so that an entry cannot hide a failure with another cause.
+type Entry struct {
+	// Cause must equal the failure's, except that an empty Scenario matches any, and Site may omit line numbers. An
+	// entry has a Code, a Message or both.
+	Cause
+	// Faults must all have taken effect or been requested in the run.
+	Faults []string
+	// Reads, if set, must be the scenario's read mode.
+	Reads string
+	Note  string
+	// Line is the entry's line in the file.
+	Line int
+}
+
+// Match returns the first entry that matches a failure, or nil.
+func (k *Known) Match(s Symptom) *Entry {
+	if k == nil {
+		return nil
+	}
+	for _, e := range k.Entries {
+		if e.describes(s) && e.mismatch(s) == "" {
+			return e
+		}
+	}
+	return nil
+}
+
+// NearMiss explains why an entry with the failure's check and its code or message does not match, or returns "".
+func (k *Known) NearMiss(s Symptom) string {
+	if k == nil {
+		return ""
+	}
+	for _, e := range k.Entries {
+		if why := e.mismatch(s); e.describes(s) && why != "" {
+			return fmt.Sprintf("%s:%d has the same %s but %s", k.Path, e.Line, e.key(), why)
+		}
+	}
+	return ""
+}
+
+func (e *Entry) describes(s Symptom) bool {
+	return e.Verdict == s.Verdict && e.Check == s.Check && (e.Code == "" || e.Code == s.Code) &&
+		(e.Message == "" || s.says(e.Message))
+}
+
+func (e *Entry) key() string {
+	if e.Code != "" {
+		return "code"
+	}
+	return "message"
+}
+
+// Title names the entry in a report.
+func (e *Entry) Title() string { return strings.TrimSpace(cmp.Or(e.Note, e.Message, e.Code)) }
+
+// mismatch returns the condition of the entry, other than its code and message, that a failure does not meet.
+func (e *Entry) mismatch(s Symptom) string {
+	if e.Message == "" { // a message includes both
+		reason := signature.Reason(s.Check, s.Fields.Reason)
+		if e.Reason != reason && signature.Reason(s.Check, e.Reason) != reason {
+			return "a different reason"
+		}
+		if e.Outside != s.Fields.Outside {
+			return "different faults outside the fault model"
+		}
+	}
+	if e.Site != s.Site && e.Site != signature.WithoutLines(s.Site) {
+		if signature.WithoutLines(e.Site) == signature.WithoutLines(s.Site) {
+			return "different line numbers; update it if the code has moved"
+		}
+		return "a different site"
+	}
+	if e.Scenario != "" && e.Scenario != s.Scenario {
+		return "is limited to scenario " + e.Scenario
+	}
+	if e.Reads != "" && e.Reads != s.Reads {
+		return "is limited to reads: " + e.Reads
+	}
+	for _, fault := range e.Faults {
+		if !slices.Contains(s.Faults, fault) {
+			return fmt.Sprintf("requires the fault %q", fault)
+		}
+	}
+	return ""
+}
+
+// Entry formats the cause as an entry of a known-failures file. It returns "" for a run that could not be executed:
+// such a run tested nothing, so it cannot be accepted.
+func (c Cause) Entry() string {
+	if c.Verdict == scenarios.Error || c.Check == "" || c.Code+c.Message == "" {
+		return ""
+	}
+	text := "- check: " + c.Check + "\n"
+	if c.Check == script.Assertion || strings.HasPrefix(c.Code, script.Assertion+"/") { // the code is arbitrary text
+		text += fmt.Sprintf("  code: %q\n", c.Code)
+	} else if c.Code != "" {
+		text += "  code: " + c.Code + "\n"
+	}
+	for _, field := range [][2]string{
+		{"message", c.Message}, {"reason", c.Reason}, {"outside", c.Outside}, {"site", c.Site}, {"scenario", c.Scenario},
+	} {
+		if field[1] != "" {
+			text += fmt.Sprintf("  %s: %q\n", field[0], field[1])
+		}
+	}
+	if c.Verdict != scenarios.Violation {
+		text += fmt.Sprintf("  verdict: %s\n", c.Verdict)
+	}
+	return text
+}

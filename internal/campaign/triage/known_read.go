@@ -1,0 +1,159 @@
+package triage
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+
+	"go.yaml.in/yaml/v4"
+
+	"raftsim/internal/engine/verdict"
+	"raftsim/internal/failure"
+	"raftsim/internal/model/script"
+	"raftsim/scenarios"
+)
+
+const maxKnownSize = 4 << 20
+
+// misplacedSpace matches a no-break space where YAML needs a space: in the indentation, or after a dash or a key.
+var misplacedSpace = regexp.MustCompile(
+	`(?m)^[ -]*((check|code|reason|outside|message|site|scenario|verdict|faults|reads|note): *)?\x{a0}`)
+
+// LoadKnown reads a known-failures file. It returns nil for an empty path.
+func LoadKnown(path string) (*Known, error) {
+	if path == "" {
+		return nil, nil
+	}
+	f, err := os.Open(path)
+	if err != nil {
+		return nil, fmt.Errorf("cannot read known failures: %w", err)
+	}
+	text, err := io.ReadAll(io.LimitReader(f, maxKnownSize+1))
+	if err = errors.Join(err, f.Close()); err != nil {
+		return nil, fmt.Errorf("cannot read known failures: %w", err)
+	}
+	if len(text) > maxKnownSize {
+		return nil, fmt.Errorf("%s: a known-failures file may have at most %d MiB", path, maxKnownSize>>20)
+	}
+	return ParseKnown(path, text)
+}
+
+// ParseKnown parses a known-failures file: a YAML list, which may be empty. Errors begin with the path and line.
+func ParseKnown(path string, text []byte) (*Known, error) {
+	text = script.UTF8(text)
+	if at := misplacedSpace.FindIndex(text); at != nil {
+		line := 1 + bytes.Count(text[:at[1]], []byte("\n"))
+		return nil, fmt.Errorf("%s:%d: YAML: a no-break space, as copied from a page; type a space", path, line)
+	}
+	list, err := parseDocument(text)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", path, err)
+	}
+	k := &Known{Path: path}
+	if list == nil || list.ShortTag() == "!!null" {
+		return k, nil
+	}
+	if list.Kind != yaml.SequenceNode {
+		return nil, fmt.Errorf(`%s:%d: want a list of entries that each begin with "- check:"`, path, list.Line)
+	}
+	for _, node := range list.Content {
+		e, err := parseEntry(node)
+		if err != nil {
+			return nil, fmt.Errorf("%s:%w", path, err)
+		}
+		k.Entries = append(k.Entries, e)
+	}
+	return k, nil
+}
+
+// parseDocument returns the root of the only YAML document in text, or nil if there is none.
+func parseDocument(text []byte) (root *yaml.Node, err error) {
+	defer func() { // the library panics on some malformed input
+		if cause := recover(); cause != nil {
+			err = fmt.Errorf("invalid YAML: %v", cause)
+		}
+	}()
+	loader, err := yaml.NewLoader(bytes.NewReader(text))
+	if err != nil {
+		return nil, err
+	}
+	for {
+		var document yaml.Node
+		switch err := loader.Load(&document); {
+		case errors.Is(err, io.EOF):
+			return root, nil
+		case err != nil:
+			return nil, err
+		case root != nil:
+			return nil, fmt.Errorf("line %d starts a second YAML document; use a single list", document.Line)
+		case len(document.Content) > 0:
+			root = document.Content[0]
+		}
+	}
+}
+
+// parseEntry returns errors that begin with a line number.
+func parseEntry(node *yaml.Node) (*Entry, error) {
+	if node.Kind != yaml.MappingNode {
+		return nil, fmt.Errorf("%d: want an entry with the keys check and code", node.Line)
+	}
+	e := &Entry{Line: node.Line, Cause: Cause{Verdict: scenarios.Violation}}
+	fields := map[string]any{
+		"check": &e.Check, "code": &e.Code, "reason": &e.Reason, "outside": &e.Outside,
+		"message": &e.Message, "site": &e.Site, "scenario": &e.Scenario,
+		"verdict": &e.Verdict, "faults": &e.Faults, "reads": &e.Reads, "note": &e.Note,
+	}
+	seen := map[string]bool{}
+	for pair := range slices.Chunk(node.Content, 2) {
+		key, line := pair[0].Value, pair[0].Line
+		switch {
+		case fields[key] == nil:
+			keys := strings.Join(slices.Sorted(maps.Keys(fields)), ", ")
+			return nil, fmt.Errorf("%d: unknown key %q; want one of %s", line, key, keys)
+		case seen[key]:
+			return nil, fmt.Errorf(`%d: duplicate key %q; begin each entry with "- "`, line, key)
+		case key == "faults" && pair[1].Kind != yaml.SequenceNode:
+			return nil, fmt.Errorf("%d: faults must be a list, such as [crash, partition]", line)
+		case key != "faults" && pair[1].Kind != yaml.ScalarNode:
+			return nil, fmt.Errorf("%d: %s must be a string; put it in quotes", line, key)
+		}
+		seen[key] = true
+		if err := pair[1].Decode(fields[key]); err != nil {
+			return nil, fmt.Errorf("%d: %s: %w", line, key, err)
+		}
+	}
+	checks := append(script.Properties(), verdict.ExpectedViolation, verdict.Determinism, failure.CannotCheck.Check)
+	codes := codesOf(e.Check)
+	modes := []string{script.ReadsLog.String(), script.ReadsIndex.String(), script.ReadsLease.String()}
+	switch {
+	case e.Check == "" || e.Code+e.Message == "":
+		return nil, fmt.Errorf("%d: an entry needs a check, and a code or message; copy it from the failure report", e.Line)
+	case !slices.Contains(checks, e.Check):
+		return nil, fmt.Errorf("%d: unknown check %q; want one of %s", e.Line, e.Check, strings.Join(checks, ", "))
+	case e.Message != "" && e.Reason+e.Outside != "":
+		return nil, fmt.Errorf("%d: reason and outside go with code; remove them or message", e.Line)
+	case e.Code != "" && len(codes) > 0 && !slices.Contains(codes, e.Code):
+		return nil, fmt.Errorf("%d: unknown code %q; want one of %s", e.Line, e.Code, strings.Join(codes, ", "))
+	case e.Reads != "" && !slices.Contains(modes, e.Reads):
+		return nil, fmt.Errorf("%d: reads is %q; want one of %s", e.Line, e.Reads, strings.Join(modes, ", "))
+	case e.Verdict != scenarios.Violation && e.Verdict != scenarios.Inconclusive:
+		return nil, fmt.Errorf("%d: verdict is %q; want violation or inconclusive", e.Line, e.Verdict)
+	}
+	return e, nil
+}
+
+// codesOf returns the codes of a check, or nil if they are not a fixed list.
+func codesOf(check string) (codes []string) {
+	for _, k := range failure.Kinds() {
+		if k.Check == check && check != verdict.ExpectedViolation {
+			codes = append(codes, k.Code)
+		}
+	}
+	return codes
+}

@@ -1,0 +1,67 @@
+package triage
+
+import (
+	"cmp"
+	"regexp"
+	"slices"
+	"strings"
+
+	"raftsim/internal/engine/verdict"
+	"raftsim/internal/failure"
+	"raftsim/internal/model/signature"
+)
+
+var moment = regexp.MustCompile(` \(t=[\d.]+s(, event \d+)?\)$`)
+
+// detail returns the symptom's line without its check and time. Results files store only the line.
+func (s Symptom) detail() string {
+	if s.Check == verdict.Determinism { // the event that differs is arbitrary
+		return runsDiffer
+	}
+	return moment.ReplaceAllString(strings.TrimPrefix(s.Line, s.Check+": "), "")
+}
+
+// Message returns the normalized message.
+func (s Symptom) Message() string { return signature.Normalize(s.detail()) }
+
+// says reports whether this or an earlier release describes the failure with a message, after normalization.
+func (s Symptom) says(message string) bool {
+	messages := []string{s.detail()}
+	check, code, wrapped := strings.Cut(s.Code, "/")
+	if !wrapped || s.Check != verdict.ExpectedViolation {
+		check, code = s.Check, s.Code
+	}
+	if k := failure.Lookup(check, code); k != nil {
+		// The line may have a label before the check's message, and advice after it.
+		if label, _, ok := strings.Cut(messages[0], k.Message(s.Fields)); ok {
+			released := s.Fields
+			released.Reason = cmp.Or(released.ReasonWas, released.Reason)
+			for _, template := range k.Wordings() {
+				messages = append(messages, label+released.Expand(template))
+			}
+		}
+	}
+	bare := strings.TrimSuffix(signature.Normalize(message), releasedAdvice)
+	return slices.ContainsFunc(messages, func(m string) bool {
+		m = signature.Normalize(m)
+		return m == message || m == bare
+	})
+}
+
+// releasedAdvice followed the message in earlier releases if a program that writes no files had restarted.
+const releasedAdvice = "; the program never writes to disk, so a crash lost a node's data; " +
+	"persist its state, or leave crashes out with --node-in-memory or fuzz --skip-faults crash"
+
+// Recognize returns the code and fields of a failure that an earlier release recorded, if its line determines them.
+func (s Symptom) Recognize() (string, failure.Fields) {
+	if s.Check == verdict.Determinism {
+		return runsDifferCode, failure.Fields{}
+	}
+	if k, fields, certain := failure.Recognize(s.Check, s.detail()); certain && s.Check != "" {
+		return k.Code, fields
+	}
+	return "", failure.Fields{}
+}
+
+// runsDifferCode is the code of the property determinism.
+const runsDifferCode = "runs-differ"

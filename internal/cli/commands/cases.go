@@ -1,0 +1,170 @@
+package commands
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"os"
+	"slices"
+	"strings"
+
+	"raftsim/internal/campaign/triage"
+	"raftsim/internal/engine/verdict"
+	"raftsim/internal/generate/cases"
+	"raftsim/raft"
+	"raftsim/scenarios"
+)
+
+// caseTally collects the runs of one of the five cases.
+type caseTally struct {
+	*cases.Case
+	// happened counts the passing runs in which the case took place, and missed is the reason of the first other one.
+	happened uint64
+	missed   *verdict.Unchecked
+	// example is the first run with the most severe new failure.
+	example *scenarios.Result
+}
+
+func (c *caseTally) add(r *scenarios.Result) {
+	switch {
+	case r.Verdict == scenarios.Pass && r.Missed == nil:
+		c.happened++
+	case r.Verdict == scenarios.Pass:
+		c.missed = cmp.Or(c.missed, r.Missed)
+	case triage.Failed(r) && (c.example == nil || triage.Severity(r.Verdict) > triage.Severity(c.example.Verdict)):
+		c.example = new(*r)
+	}
+}
+
+// untested returns the reason why a row is a case that took place in none of its passing runs, or "".
+func (r *row) untested() string {
+	if c := r.basic; c != nil && c.happened == 0 && c.missed != nil {
+		return c.missed.Reason
+	}
+	return ""
+}
+
+// noCaseTested reports whether the table has cases, and none of them took place.
+func (t *Table) noCaseTested() bool {
+	isCase := func(r *row) bool { return r.basic != nil }
+	tested := func(r *row) bool { return isCase(r) && r.untested() == "" }
+	return slices.ContainsFunc(t.rows, isCase) && !slices.ContainsFunc(t.rows, tested)
+}
+
+// outcome returns the verdict of a case's row, its color and a clause that backs it.
+func (r *row) outcome() (verdict, color, text string) {
+	c := r.basic
+	of := func(n uint64) string { return fmt.Sprintf("%d of %s", n, Count(r.runs, "run")) }
+	switch {
+	case r.runs == 0:
+		return "not run", yellow, "interrupted"
+	case c.example != nil:
+		v := c.example.Verdict
+		verdict, text = string(v), cmp.Or(c.example.ID, c.example.Property, c.example.Detail)
+		if v == scenarios.Violation {
+			verdict = "FAIL"
+		} else if v == scenarios.Error {
+			text = c.example.Detail
+		}
+		return verdict, verdictColor(v), of(r.verdicts[v]) + ": " + text
+	case r.verdicts[knownFailure] > 0:
+		return "known", yellow, of(r.verdicts[knownFailure]) + " failed with a known cause"
+	case r.untested() != "":
+		return "not tested", yellow, r.untested()
+	}
+	return "pass", green, of(c.happened) + ": " + c.Happened
+}
+
+// onlyCases reports whether every row is one of the five cases.
+func (t *Table) onlyCases() bool {
+	return !slices.ContainsFunc(t.rows, func(r *row) bool { return r.basic == nil })
+}
+
+// printCases prints one line for each case.
+func (t *Table) printCases(s Streams) {
+	var titles, verdicts []string
+	for _, r := range t.rows {
+		verdict, _, _ := r.outcome()
+		titles, verdicts = append(titles, r.basic.Title), append(verdicts, verdict)
+	}
+	title, padded := ToTheLeft(titles), ToTheLeft(verdicts)
+	for _, r := range t.rows {
+		verdict, color, text := r.outcome()
+		s.Printf("  %s  %s  %s\n", title(r.basic.Title), s.paint(color, padded(verdict)), text)
+	}
+	s.Printf("\n")
+}
+
+// untestedCase replaces the verdict of the passing runs of a case that never took place, in the totals.
+const untestedCase scenarios.Verdict = "untested"
+
+// outcomes counts the runs by verdict for the line of totals.
+func (t *Table) outcomes() map[scenarios.Verdict]uint64 {
+	n := maps.Clone(t.verdicts)
+	for _, r := range t.rows {
+		if r.untested() != "" {
+			n[scenarios.Pass] -= r.verdicts[scenarios.Pass]
+			n[untestedCase] += r.verdicts[scenarios.Pass]
+		}
+	}
+	return n
+}
+
+// printNextSteps says how to look into a failed case, how to make a case take place, or else how to search further.
+func (t *Table) printNextSteps(s Streams, m *mutantFlag) {
+	var steps [][2]string
+	failed := slices.IndexFunc(t.rows, func(r *row) bool { return r.basic.example != nil })
+	if failed >= 0 {
+		r := t.rows[failed].basic.example
+		steps = append(steps, [2]string{"see what happened", m.replay(r) + " --open"})
+		if shrink := r.Shrink(); shrink != "" {
+			steps = append(steps, [2]string{"reduce it", m.with(shrink)})
+		}
+	}
+	for _, r := range t.rows {
+		if r.untested() != "" && r.basic.example == nil {
+			more := m.with("raftsim run " + r.basic.Path() + " --seeds 1..20")
+			steps = append(steps, [2]string{"test " + r.basic.Title, cmp.Or(r.basic.missed.Remedy, more)})
+		}
+	}
+	if failed < 0 {
+		steps = append(steps, [2]string{"try random faults", m.with("raftsim fuzz --time 5m")})
+	}
+	var labels []string
+	for _, step := range steps {
+		labels = append(labels, step[0]+":")
+	}
+	s.Printf("\nnext:\n")
+	for i, step := range steps {
+		s.Sayf("  %s %s\n", ToTheLeft(labels)(labels[i]), step[1])
+	}
+}
+
+// printLegend relates the first nodes to their services, if the subject names any.
+func printLegend(s Streams, indent string, count int) {
+	var nodes []raft.NodeID
+	for id := range raft.NodeID(count) {
+		nodes = append(nodes, id+1)
+	}
+	cluster := s.Subject.Capabilities().Cluster
+	if legend := cluster.Legend(nodes); legend != "" {
+		s.Printf("%s%s\n", indent, legend)
+	}
+}
+
+// expandCases replaces the name of the group of cases by its members, unless a file has that name.
+func expandCases(paths []string) (expanded []string) {
+	for _, path := range paths {
+		if strings.TrimSuffix(path, "/") == cases.Group && !exists(path) {
+			expanded = append(expanded, cases.Paths()...)
+		} else {
+			expanded = append(expanded, path)
+		}
+	}
+	return expanded
+}
+
+func exists(path string) bool {
+	_, err := os.Lstat(path)
+	return err == nil
+}

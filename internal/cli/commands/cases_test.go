@@ -1,0 +1,57 @@
+package commands
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/model/capability"
+	"raftsim/raft"
+	"raftsim/raft/replica"
+	"raftsim/scenarios/subject"
+	"raftsim/sim"
+)
+
+func TestRunPrintsOneLinePerCase(t *testing.T) {
+	inFolder(t, nil)
+	got := raftsim(t, "run", "cases", "--seeds", "1..3")
+	require.Zero(t, got.code, got.err)
+	require.Regexp(t, `^  election +pass .*\n  leader failure +pass .*\n  rapid timeouts +pass .*\n`+
+		`  late joiner +pass .*\n  log inconsistency +pass .*\n`, got.out)
+	require.Contains(t, got.out, "next:\n  try random faults: raftsim fuzz --time 5m\n")
+
+	got = raftsim(t, "run", "cases", "--seeds", "1..3", "--skip-faults", "partition", "--junit", "r.xml")
+	require.Zero(t, got.code, got.err)
+	require.Contains(t, got.out, "  log inconsistency  not tested  no leader was isolated\n")
+	require.Contains(t, got.out, "12 passed, 3 passed without testing their case")
+	require.Equal(t, 1, readJUnit(t, "r.xml").Skipped)
+}
+
+func TestFailedCaseSaysWhatToTryNext(t *testing.T) {
+	inFolder(t, nil)
+	boot := func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+		if env.(interface{ World() *sim.World }).World().Boots(id) > 1 {
+			panic("cannot restart")
+		}
+		return replica.New(o)(id, env)
+	}
+	got := mysim(t, &subject.Subject{Name: "fragile", Boot: boot}, "run", "cases", "--seed", "1")
+	require.Equal(t, ExitViolation, got.code)
+	require.Regexp(t, `  election +pass .*\n  leader failure +FAIL  1 of 1 run: no-panic/panic\n`, got.out)
+	require.Contains(t, got.out, "see what happened: go run ./cmd/mysim replay cases/leader-failure --seed 1 --open\n")
+}
+
+func TestRunThatTestsNoCaseIsInconclusive(t *testing.T) {
+	inFolder(t, nil)
+	silent := opaque()
+	silent.Declared = &capability.Set{Have: capability.Costly} // a server without a client
+	got := mysim(t, silent, "run", "--junit", "r.xml")
+	require.Equal(t, 5, strings.Count(got.out, "  not tested  "), got.out+got.err)
+	require.Equal(t, ExitInconclusive, got.code, got.out+got.err)
+	require.Contains(t, got.out, "inconclusive: no case was tested\n")
+	require.Equal(t, 1, readJUnit(t, "r.xml").Errors)
+
+	got = raftsim(t, "run", "cases/log-inconsistency", "--seed", "1", "--skip-faults", "partition", "--json")
+	require.Equal(t, ExitInconclusive, got.code, got.out+got.err)
+}

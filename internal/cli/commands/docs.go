@@ -1,0 +1,205 @@
+package commands
+
+import (
+	"encoding/json"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"raftsim/internal/model/script"
+)
+
+func docsCommand(s Streams) *cobra.Command {
+	return &cobra.Command{
+		Use:   "docs [WORD]",
+		Short: "Show the scenario language reference",
+		Long: `Print the reference entry for a key, action, selector, property or "sometimes" state. Without an
+argument, print the whole reference.`,
+		Example: `  raftsim docs partition
+  raftsim docs election_timeout
+  raftsim docs | less`,
+		Args: func(_ *cobra.Command, args []string) error {
+			if len(args) > 1 {
+				return fmt.Errorf("docs looks up one word, not %d", len(args))
+			}
+			return nil
+		},
+		ValidArgsFunction: func(_ *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
+			if len(args) > 0 {
+				return nil, cobra.ShellCompDirectiveNoFileComp
+			}
+			return newDictionary().words(), cobra.ShellCompDirectiveNoFileComp
+		},
+		DisableFlagsInUseLine: true,
+		RunE: func(_ *cobra.Command, args []string) error {
+			if len(args) == 0 {
+				s.Printf("%s", script.Reference())
+				return nil
+			}
+			return lookUp(s, args[0])
+		},
+	}
+}
+
+// lookUp prints what there is about a word.
+func lookUp(s Streams, word string) error {
+	d := newDictionary()
+	word = strings.TrimSuffix(strings.TrimSpace(word), ":")
+	about := d.meanings[word]
+	examples, paragraphs := d.examples(word), d.paragraphs(word)
+	if len(about)+len(examples)+len(paragraphs) == 0 {
+		if near := script.Nearest(word, d.words()); near != "" {
+			return fmt.Errorf("the scenario reference has no entry for %q; did you mean raftsim docs %s?", word, near)
+		}
+		return fmt.Errorf("the scenario reference has no entry for %q; raftsim docs prints the whole reference", word)
+	}
+	var parts []string
+	for _, lines := range [][]string{about, examples} {
+		if len(lines) > 0 {
+			parts = append(parts, strings.Join(lines, "\n"))
+		}
+	}
+	s.Printf("%s\n", strings.Join(append(parts, paragraphs...), "\n\n"))
+	return nil
+}
+
+// dictionary is what the schema and the reference say, by word.
+type dictionary struct {
+	meanings map[string][]string
+	// example is the annotated scenario of the reference, prose its paragraphs.
+	example []string
+	prose   []string
+}
+
+func newDictionary() *dictionary {
+	d := &dictionary{meanings: map[string][]string{}}
+	var schema map[string]any
+	if err := json.Unmarshal(script.Schema(), &schema); err == nil { // a test reads it
+		d.keys(schema)
+	}
+	for _, state := range script.States() {
+		d.add(state.Name, "A state for \"sometimes\": "+state.Meaning+".")
+	}
+	for _, property := range script.Properties() {
+		d.add(property, "A property for \"always\" and \"violates\".")
+	}
+	for part := range strings.SplitSeq(script.Reference(), "\n\n") {
+		if strings.HasPrefix(part, "\t") {
+			d.example = append(d.example, strings.Split(strings.ReplaceAll(part, "\t", ""), "\n")...)
+		} else if len(d.example) > 0 && !strings.HasPrefix(part, "#") { // what comes before is about the package
+			d.prose = append(d.prose, strings.TrimSpace(part))
+		}
+	}
+	return d
+}
+
+// keys takes in every key of a schema, with its description.
+func (d *dictionary) keys(schema any) {
+	switch schema := schema.(type) {
+	case []any:
+		for _, one := range schema {
+			d.keys(one)
+		}
+	case map[string]any:
+		properties, _ := schema["properties"].(map[string]any)
+		for _, key := range sortedKeys(properties) {
+			if about, ok := properties[key].(map[string]any); ok {
+				if text, ok := about["description"].(string); ok {
+					if usual, ok := about["default"]; ok {
+						text += fmt.Sprintf(" Default: %v.", usual)
+					}
+					d.add(key, text)
+				}
+			}
+		}
+		for _, key := range sortedKeys(schema) {
+			d.keys(schema[key])
+		}
+	}
+}
+
+func sortedKeys(m map[string]any) []string {
+	keys := make([]string, 0, len(m))
+	for key := range m {
+		keys = append(keys, key)
+	}
+	slices.Sort(keys)
+	return keys
+}
+
+// add takes in a meaning, unless it is known; one that says more takes the place of another.
+func (d *dictionary) add(word, text string) {
+	for i, known := range d.meanings[word] {
+		if strings.HasPrefix(known, text) {
+			return
+		}
+		if strings.HasPrefix(text, known) {
+			d.meanings[word][i] = text
+			return
+		}
+	}
+	d.meanings[word] = append(d.meanings[word], text)
+}
+
+func (d *dictionary) words() []string {
+	words := make([]string, 0, len(d.meanings))
+	for word := range d.meanings {
+		words = append(words, word)
+	}
+	slices.Sort(words)
+	return words
+}
+
+// whole finds a word that is not part of another.
+func whole(word string) *regexp.Regexp {
+	return regexp.MustCompile(`(^|[^\w-])` + regexp.QuoteMeta(word) + `($|[^\w-])`)
+}
+
+// examples are the parts of the annotated scenario that have a word, each below the keys that it belongs to.
+func (d *dictionary) examples(word string) (found []string) {
+	is := whole(word)
+	has := func(line string) bool {
+		line, _, _ = strings.Cut(line, " #") // what is said beside it is about others as well
+		return is.MatchString(line)
+	}
+	var path []string // the keys above a line, by their indentation
+	for i := 0; i < len(d.example); {
+		item := []string{d.example[i]}
+		depth := indentation(item[0])
+		if depth == 0 {
+			path = []string{item[0]}
+			i++
+			if has(item[0]) && !strings.HasSuffix(strings.TrimSpace(strings.Split(item[0], "#")[0]), ":") {
+				found = append(found, item[0])
+			}
+			continue
+		}
+		for i++; i < len(d.example) && strings.HasPrefix(strings.TrimSpace(item[0]), "- ") && indentation(d.example[i]) > depth; i++ {
+			item = append(item, d.example[i])
+		}
+		if slices.ContainsFunc(item, has) {
+			for _, line := range append(path, item...) {
+				if !slices.Contains(found, line) || slices.Contains(item, line) {
+					found = append(found, line)
+				}
+			}
+		}
+	}
+	return found
+}
+
+func indentation(line string) int { return len(line) - len(strings.TrimLeft(line, " ")) }
+
+// paragraphs are those of the reference that have a word.
+func (d *dictionary) paragraphs(word string) (found []string) {
+	is := whole(word)
+	for _, p := range d.prose {
+		if is.MatchString(p) {
+			found = append(found, p)
+		}
+	}
+	return found
+}

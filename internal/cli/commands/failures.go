@@ -1,0 +1,229 @@
+package commands
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"raftsim/internal/campaign/fuzz"
+	"raftsim/internal/campaign/triage"
+	"raftsim/internal/engine/verdict"
+	"raftsim/internal/model/signature"
+	"raftsim/scenarios"
+)
+
+// knownFailure replaces the verdict of a known failure in tables and totals. It does not affect the exit code.
+const knownFailure scenarios.Verdict = "known"
+
+func addKnownFlag(cmd *cobra.Command, path *Optional[string]) {
+	AddInputFile(cmd, path, "known", "count the failures listed in this YAML file, and fail only on others")
+}
+
+// failures groups the failed runs of run, fuzz and merge by cause, and separates known failures from new ones.
+type failures struct {
+	fuzz.Report
+	known *triage.Known
+	// listSeeds adds a few more failing seeds to each group's example.
+	listSeeds bool
+	// notes are printed below a group's example.
+	notes map[*fuzz.Group][]string
+}
+
+// newFailures loads the known failures at path, which may be empty.
+func newFailures(path string) (*failures, error) {
+	known, err := triage.LoadKnown(path)
+	if err != nil {
+		return nil, err
+	}
+	all := &failures{known: known, notes: map[*fuzz.Group][]string{}}
+	all.Known = func(f *fuzz.Failure) int {
+		if e := known.Match(symptomOf(f)); e != nil {
+			return slices.Index(known.Entries, e) + 1
+		}
+		return 0
+	}
+	return all, nil
+}
+
+func symptomOf(f *fuzz.Failure) triage.Symptom {
+	return triage.Symptom{
+		Verdict: scenarios.Verdict(f.Verdict), Check: f.Property, Site: f.Site, Line: f.Line,
+		Scenario: f.Name, Faults: f.Faults, Reads: f.Reads, Code: f.Code, Fields: f.Fields,
+	}
+}
+
+// newFailure describes a failed run, with commands that also work on other machines.
+func newFailure(s Streams, p *fuzz.Played, m *mutantFlag) *fuzz.Failure {
+	p.Subject = s.Subject
+	f := fuzz.NewFailure(p, p.Result.Replay(), p.Result.Shrink())
+	complete := func(f *fuzz.Failure) {
+		if f.Replay = s.forOthers(m.with(f.Replay)); f.Shrink != "" {
+			f.Shrink = s.forOthers(m.with(f.Shrink))
+		}
+	}
+	complete(f)
+	for i := range f.Others {
+		complete(&f.Others[i])
+	}
+	return f
+}
+
+// add records a failed run. It reports whether all its failures are known, and returns the others that start a group.
+func (all *failures) add(f *fuzz.Failure) (known bool, first []fuzz.Failure) {
+	unknown := slices.DeleteFunc(f.Split(), func(one fuzz.Failure) bool { return all.Known(&one) != 0 })
+	known = len(unknown) == 0
+	first = slices.DeleteFunc(unknown, func(one fuzz.Failure) bool { return all.GroupOf(&one) != nil })
+	all.Add(f)
+	return known, first
+}
+
+// announce prints failures at once, for commands whose final report may be hours away.
+func announce(s Streams, failures []fuzz.Failure) {
+	verbatim := s
+	verbatim.program = program{} // the commands already name this program
+	for i := range failures {
+		verbatim.Sayf("%s\n  replay: %s\n", failures[i].Line, s.here(failures[i].Replay))
+	}
+}
+
+// verdicts counts the runs of the report's totals by verdict.
+func (all *failures) verdicts() map[scenarios.Verdict]uint64 {
+	n := map[scenarios.Verdict]uint64{}
+	for outcome, runs := range all.Outcomes() {
+		n[scenarios.Verdict(outcome)] = runs
+	}
+	return n
+}
+
+// print prints one example of each new group, the entries that would accept them, and the known failures.
+func (all *failures) print(s Streams) {
+	var entries []string
+	for i := range all.Groups {
+		g := &all.Groups[i]
+		if g.Known != 0 {
+			continue
+		}
+		all.printGroup(s, g)
+		if entry := symptomOf(&g.Failures[0]).Cause().Entry(); entry != "" {
+			entries = append(entries, entry)
+		}
+	}
+	if len(entries) > 0 {
+		file := "a file and pass that to --known"
+		if all.known != nil {
+			file = all.known.Path
+		}
+		s.Printf("# To accept a failure as known, add its entry to %s:\n%s\n", file, strings.Join(entries, ""))
+	}
+	if all.known != nil {
+		all.printKnown(s)
+	}
+}
+
+func (all *failures) printGroup(s Streams, g *fuzz.Group) {
+	example := &g.Failures[0]
+	s.Printf("%s: %s\n", s.paint(verdictColor(scenarios.Verdict(g.Verdict)), g.Title()), Count(g.Count, "run"))
+	s.Printf("  %s\n", strings.TrimPrefix(example.Line, g.Property+": "))
+	if example.Stack != "" {
+		s.Printf("%s\n", indented(indented(signature.ShortStack(example.Stack))))
+	}
+	cluster := s.Subject.Capabilities().Cluster
+	if legend := cluster.Legend(example.Fields.Named()); legend != "" {
+		s.Printf("  %s\n", legend)
+	}
+	if note := mayFollowFrom(example.After); note != "" {
+		s.Printf("  %s\n", note)
+	}
+	s.Printf("  replay: %s\n", s.here(example.Replay))
+	if example.Shrink != "" && g.Verdict == string(scenarios.Violation) {
+		s.Printf("  shrink: %s\n", s.here(example.Shrink))
+	}
+	if g.Property == scenarios.ExpectedViolation {
+		s.Printf("  the expected violation no longer shows with this seed; other seeds may show it\n")
+		s.Printf("  search: %s\n", s.here(searchCommand(example.Replay)))
+	}
+	if all.listSeeds && g.Count > 1 {
+		s.Printf("  other seeds: %s\n", otherSeeds(g))
+	}
+	if why := all.known.NearMiss(symptomOf(example)); why != "" {
+		s.Printf("  not known: %s\n", why)
+	}
+	for _, note := range all.notes[g] {
+		s.Printf("  %s\n", note)
+	}
+	s.Printf("\n")
+}
+
+func otherSeeds(g *fuzz.Group) string {
+	var seeds []string
+	for _, f := range g.Failures[1:] {
+		seed := strconv.FormatUint(f.Seed, 10)
+		if f.Name != g.Failures[0].Name {
+			seed += " (" + f.Name + ")"
+		}
+		seeds = append(seeds, seed)
+	}
+	text := strings.Join(seeds, ", ")
+	if more := g.Count - uint64(len(g.Failures)); more > 0 {
+		text += fmt.Sprintf(" and %d more; --json lists all", more)
+	}
+	return text
+}
+
+// printKnown prints how often each entry matched, so that both a surge and a fixed bug are visible.
+func (all *failures) printKnown(s Streams) {
+	var unseen []string
+	for i, e := range all.known.Entries {
+		var count uint64
+		var replay string
+		for _, g := range all.Groups {
+			if g.Known == i+1 {
+				count += g.Count
+				replay = g.Failures[0].Replay
+			}
+		}
+		if count == 0 {
+			unseen = append(unseen, strconv.Itoa(e.Line))
+			continue
+		}
+		s.Printf("known (%s:%d), %s: %s: %s\n  replay: %s\n", all.known.Path, e.Line, Count(count, "run"),
+			e.Check, e.Title(), s.here(replay))
+	}
+	if len(unseen) > 0 {
+		s.Printf("known but not seen: %s:%s\n", all.known.Path, strings.Join(unseen, ", "))
+	}
+}
+
+// writePages writes the HTML reports of a run's failures if --reports asks for them. Each cause has its own quota.
+// Failures that skip lists get no report.
+func writePages(s Streams, reports *reportsFlag, file scenarios.File, r *scenarios.Result, o scenarios.Options,
+	m *mutantFlag, skip *triage.Known) error {
+	if !reports.folder.Given || r.Property == verdict.Determinism {
+		return nil
+	}
+	for _, one := range triage.Failures(r) {
+		if symptom := triage.SymptomOf(&one); skip.Match(symptom) == nil {
+			if err := reports.write(s, file, &one, fmt.Sprint(symptom.Cause()), o, m); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// excuseUnreached drops the unreached `sometimes` states of scenarios whose runs known failures may have cut short.
+func (t *Table) excuseUnreached(s Streams, unreached []scenarios.Unreached) []scenarios.Unreached {
+	var remaining []scenarios.Unreached
+	for _, u := range unreached {
+		if t.index[u.File.Path].verdicts[knownFailure] == 0 {
+			remaining = append(remaining, u)
+			continue
+		}
+		s.Printf("%s: not exercised: no seed reached %q, and known failures may have ended runs early\n",
+			u.File.Path, u.State)
+	}
+	return remaining
+}

@@ -1,0 +1,76 @@
+package commands
+
+import (
+	"regexp"
+	"strings"
+
+	"raftsim/internal/campaign/triage"
+	"raftsim/internal/failure"
+	"raftsim/internal/model/signature"
+	"raftsim/scenarios"
+)
+
+// This file prints the runs that have more than one failure.
+
+// failureRecord is one of a run's failures in the output of --json.
+type failureRecord struct {
+	// ID is the argument of --failure.
+	ID       string         `json:"id"`
+	Verdict  string         `json:"verdict"`
+	Property string         `json:"property"`
+	Code     string         `json:"code,omitempty"`
+	Detail   string         `json:"detail"`
+	Fields   failure.Fields `json:"fields,omitzero"`
+	Site     string         `json:"site,omitempty"`
+	Event    uint64         `json:"event"`
+	AtS      float64        `json:"at_s"`
+	// After lists the IDs of the earlier failures.
+	After  []string `json:"after,omitempty"`
+	Known  bool     `json:"known,omitempty"`
+	Replay string   `json:"replay"`
+}
+
+// recordOf returns the record of a run, with all its failures. known may be nil.
+func (s Streams) recordOf(r *scenarios.Result, m *mutantFlag, known *triage.Known) Record {
+	decisive, accepted := *r, false
+	if known != nil {
+		decisive, accepted = known.Decisive(r)
+	}
+	record := s.NewRecord(&decisive, m.replay(&decisive))
+	record.Known = accepted
+	if len(r.Others) == 0 {
+		return record
+	}
+	for _, f := range r.Split() {
+		record.Failures = append(record.Failures, failureRecord{
+			ID: f.ID, Verdict: string(f.Verdict), Property: f.Property, Code: f.Code, Detail: f.Detail, Fields: f.Fields,
+			Site: signature.Site(f.Stack, f.Fatal), Event: f.Event, AtS: f.At.Seconds(), After: f.After,
+			Known: known.Match(triage.SymptomOf(&f)) != nil, Replay: s.forOthers(m.replay(&f)),
+		})
+	}
+	return record
+}
+
+// describeOthers lists the failures that a replay does not explain.
+func describeOthers(s Streams, r *scenarios.Result) {
+	for _, other := range r.Split()[1:] {
+		s.Printf("  also: %s\n", other.Line())
+		s.Printf("    --failure %s explains it\n", ShellWord(other.ID))
+	}
+}
+
+// mayFollowFrom returns a note about the failures that came before another in its run, or "".
+func mayFollowFrom(earlier []string) string {
+	if len(earlier) == 0 {
+		return ""
+	}
+	return "earlier in this run, and possibly the cause: " + strings.Join(earlier, ", ")
+}
+
+// isSelected reports whether a result describes the failure that --failure names, if it names one.
+func isSelected(r *scenarios.Result, name string) bool {
+	return name == "" || r.ID == name || r.Property == name
+}
+
+// failureArgument matches --failure and its value in a replay or shrink command.
+var failureArgument = regexp.MustCompile(` --failure (?:'[^']*'|\\'|[^\s'])+`)

@@ -1,0 +1,259 @@
+package commands
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"os"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"raftsim/internal/campaign/fuzz"
+	"raftsim/internal/campaign/triage"
+	"raftsim/internal/generate"
+	"raftsim/internal/model/script"
+	"raftsim/scenarios"
+)
+
+// fuzzFlags are those of `raftsim fuzz`.
+type fuzzFlags struct {
+	strategy string
+	from     Optional[uint64]
+	time     Optional[time.Duration]
+	count    Optional[int]
+	first    bool
+	print    bool
+	shard    Optional[fuzz.Shard]
+	total    Optional[int]
+	out      Optional[string]
+	resume   Optional[string]
+	workers  Optional[int]
+	nodes    Optional[int]
+	corpus   Optional[string]
+	states   bool
+	coverage bool
+	json     bool
+	known    Optional[string]
+	junit    Optional[string]
+	faults   faultFlags
+	mutant   mutantFlag
+	reports  reportsFlag
+	// scenario is the scenario to fuzz around, or nil.
+	scenario *scenarios.File
+	// options are given to every run.
+	options scenarios.Options
+	now     func() time.Time
+}
+
+// mostFuzzNodes bounds --nodes.
+const mostFuzzNodes = 9
+
+// mostFuzzed bounds --count.
+const mostFuzzed = 1_000_000_000
+
+func fuzzCommand(s Streams) *cobra.Command {
+	f := fuzzFlags{now: time.Now}
+	f.options.Subject, f.options.Elsewhere = s.Subject, s.elsewhere
+	cmd := &cobra.Command{
+		Use:   "fuzz [SCENARIO]",
+		Short: "Search for failures in randomly generated scenarios",
+		Long: `Search for failures in randomly generated scenarios.
+
+Each seed generates a cluster, a network, clients and a schedule of faults. The campaign runs until
+--time, --count or --first ends it, or until Ctrl-C. Failures are grouped by cause, rarest first.
+Each group shows its shortest run, with the commands that replay and shrink it, and the entry that
+accepts it in a --known file.
+
+--strategy selects the generator. The default, swarm, mixes aimed and random. aimed injects faults
+right after events such as a vote, a read or an acknowledgement, and reads at nodes that may be
+stale. random enables a random subset of the faults in each run, to reach rare combinations.
+priority forces a few delays in otherwise fault-free runs. guided mutates scenarios that reached new
+states, and saves failing ones in --corpus or the current directory. timeouts fires election timers
+early, late and together, and delays messages between them.
+
+With SCENARIO, each run keeps that scenario's cluster and faults, and varies their timing, the
+timers and message delays. Safety, linearizability and liveness are checked; the scenario's own
+deadlines and counts are not.
+
+By default, only faults that the Raft under test should survive are injected: loss, duplicate,
+reorder, delay, partition, crash, pause, clock, timeout, slow-disk, slow-apply, disk-error, wipe,
+membership, transfer and snapshot, and for a server also action, stop and upgrade. --skip-faults
+leaves some out. --faults replaces the list, and also accepts rollback, lying-sync, corruption and
+reused-id, which are outside Raft's fault model.
+
+--out writes results, including the failing scenarios, to a JSON Lines file as they arrive.
+--resume continues such a file after an interruption.
+
+--shard 2/8 runs the second of eight shards. Without it, the shard is read from the environment of
+Kubernetes, Bazel, GitLab and other CI systems. raftsim merge combines the results of all shards.`,
+		Example: `  raftsim fuzz --time 10m                      fuzz for ten minutes
+  raftsim fuzz --count 10000 --first           stop at the first failure
+  raftsim fuzz --time 10m --known known.yaml   fail only on new failures
+  raftsim fuzz --strategy timeouts --time 1m   fuzz timeout schedules
+  raftsim fuzz rapid-timeouts --time 1m        fuzz around a scenario
+  raftsim fuzz --seed 173 --print              print one generated scenario
+  raftsim fuzz --time 8h --resume night.jsonl  run a campaign that survives interruptions`,
+		ValidArgsFunction: CompleteOneFile,
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if err := f.mutant.become(cmd.Context(), s); err != nil {
+				return err
+			}
+			if err := f.takeScenario(cmd.Context(), s, args, cmd.Flags().Changed("strategy")); err != nil {
+				return err
+			}
+			return fuzzWorlds(cmd.Context(), s, f)
+		},
+	}
+	cmd.Flags().StringVar(&f.strategy, "strategy", fuzz.Swarm,
+		"scenario generator: "+strings.Join(fuzz.Strategies(), ", "))
+	_ = cmd.RegisterFlagCompletionFunc("strategy",
+		cobra.FixedCompletions(fuzz.Strategies(), cobra.ShellCompDirectiveNoFileComp))
+	AddOptional(cmd, &f.from, "seed", "seed", readSeed, "first seed (default 1)")
+	AddOptional(cmd, &f.time, "time", "time", readTime, "stop after this time, such as 20s or 8h")
+	AddOptional(cmd, &f.count, "count", "n", ReadCount(mostFuzzed), "stop after this many runs (per shard)")
+	cmd.Flags().BoolVar(&f.first, "first", false, "stop at the first violation that is not known")
+	addKnownFlag(cmd, &f.known)
+	cmd.Flags().BoolVar(&f.print, "print", false, "print the scenario for --seed instead of running it")
+	AddOptional(cmd, &f.shard, "shard", "k/n", fuzz.ParseShard, "run only this shard, such as 2/8")
+	AddOptional(cmd, &f.total, "shard-total", "n", ReadCount(mostFuzzed),
+		"total number of shards, if the environment gives only the index")
+	AddFile(cmd, &f.out, "out", "write results to this new file")
+	AddFile(cmd, &f.resume, "resume", "continue this results file, or create it")
+	AddOptional(cmd, &f.nodes, "nodes", "n", ReadCount(mostFuzzNodes), "initial cluster size (default: random)")
+	AddFile(cmd, &f.corpus, "corpus", "corpus directory for --strategy guided")
+	f.corpus.Kind = "dir"
+	cmd.Flags().BoolVar(&f.states, "states", false, "count the abstract states reached (always on for guided)")
+	cmd.Flags().BoolVar(&f.coverage, "coverage", false,
+		"list the faults that never overlapped an election, transfer or snapshot")
+	AddOptional(cmd, &f.workers, "workers", "n", ReadCount(mostWorkers), "number of parallel runs (default: one per CPU)")
+	AddFile(cmd, &f.junit, "junit", "write a JUnit XML report to this file")
+	cmd.Flags().BoolVar(&f.json, "json", false, "print one JSON object per failed run instead of the report")
+	f.faults.add(cmd)
+	f.mutant.add(cmd, s)
+	f.reports.add(cmd)
+	addSubjectFlags(cmd, s)
+	return cmd
+}
+
+func fuzzWorlds(ctx context.Context, s Streams, f fuzzFlags) error {
+	o := fuzz.Options{Strategy: f.strategy, From: 1, Count: uint64(f.count.Value), Workers: f.workers.Value,
+		Run: f.options, Nodes: f.nodes.Value, Corpus: f.corpus.Value, States: f.states, Faults: f.faults.selection()}
+	if err := o.Faults.Check(o.Run.Subject); err != nil {
+		return err
+	}
+	if f.from.Given {
+		o.From = f.from.Value
+	}
+	if f.scenario != nil {
+		o.Scenario = f.scenario.Path
+	} else if err := fuzz.Check(f.strategy); err != nil {
+		return err
+	}
+	switch guided := f.strategy == fuzz.Guided; {
+	case f.print && !f.from.Given:
+		return errors.New("--print requires --seed")
+	case f.corpus.Given && !guided:
+		return errors.New("--corpus requires --strategy guided")
+	case f.resume.Given && guided && !f.corpus.Given:
+		return errors.New("--resume with --strategy guided requires --corpus")
+	case f.nodes.Given && !slices.Contains([]string{fuzz.Swarm, fuzz.Aimed, fuzz.Random, fuzz.Guided}, f.strategy):
+		return errors.New("--nodes requires --strategy swarm, aimed, random or guided")
+	case f.print && f.scenario != nil:
+		return f.printVariation(s)
+	case f.print:
+		return printWorld(s, &f)
+	}
+	if f.out.Given && f.resume.Given {
+		return errors.New("--out cannot be combined with --resume, which creates the file if necessary")
+	}
+	if err := f.checkFaults(s); err != nil {
+		return err
+	}
+	by, err := f.findShard(&o)
+	if err != nil {
+		return err
+	}
+	failed, err := newFailures(f.known.Value)
+	if err != nil {
+		return err
+	}
+	f.options.Continue = failed.known.Continue()
+	o.Run.Continue = f.options.Continue
+	log, err := f.open(&o)
+	if err != nil {
+		return err
+	}
+	limit := &timeLimit{now: time.Now}
+	if f.time.Given {
+		limit.deadline = time.Now().Add(f.time.Value - s.Startup)
+	}
+	starting, running, release := limit.contexts(ctx)
+	defer release()
+	if o.Shard.Total > 1 {
+		s.Sayf("running shard %v, selected by %s\n", o.Shard, by)
+	}
+	c := &campaign{f: &f, log: log, failed: failed, met: meetings{}}
+	if err := c.start(s); err != nil {
+		return errors.Join(err, log.Close())
+	}
+	defer c.Stop()
+	sampler := &triage.Sampler{Options: o.Run, Known: failed.known}
+	o.Verify = func(_ context.Context, index uint64, file scenarios.File, r *scenarios.Result) {
+		limit.finished(r.Wall)
+		sampler.Verify(running, index, file, r)
+	}
+	o.Run.Canceled, o.Unordered = running.Err, c.unordered
+	err = fuzz.Run(starting, o, c.each)
+	if err != nil && log.Totals().Runs == c.before.Runs {
+		return errors.Join(err, log.Close())
+	}
+	c.err = cmp.Or(err, c.err)
+	return c.end(ctx, o.Count == 0 || log.Totals().Next < o.Count)
+}
+
+// findShard finds out which part of the worlds is played here, and returns who says so.
+func (f *fuzzFlags) findShard(o *fuzz.Options) (by string, err error) {
+	if f.shard.Given && f.total.Given {
+		return "", errors.New("--shard already includes the total; remove --shard-total")
+	}
+	if o.Shard, by = f.shard.Value, "--shard"; !f.shard.Given {
+		if o.Shard, by, err = fuzz.FindShard(os.Getenv, uint64(f.total.Value)); err != nil {
+			return "", err
+		}
+	}
+	return by, fuzz.Acknowledge(os.Getenv)
+}
+
+// printWorld prints the scenario of a seed.
+func printWorld(s Streams, f *fuzzFlags) error {
+	world, err := fuzz.World(f.strategy, f.from.Value, f.nodes.Value)
+	if err != nil {
+		return err
+	}
+	s.Printf("%s", script.Format(generate.Fit(world, f.from.Value, f.options.Subject, f.faults.selection())))
+	return nil
+}
+
+// open opens the file of results, if there is to be one, and has the hunt go on after what is in it.
+func (f *fuzzFlags) open(o *fuzz.Options) (*fuzz.Log, error) {
+	h := fuzz.Header{
+		Format: fuzz.Format, Strategy: o.Strategy, From: o.From, Shard: o.Shard.String(), Mutant: f.mutant.argument,
+		Nodes: o.Nodes, Subject: subjectName(f.options.Subject), Source: Source(), Scenario: f.scenarioID(),
+		Faults: strings.TrimPrefix(o.Faults.Suffix(), ":"),
+	}
+	switch {
+	case f.resume.Given:
+		log, err := fuzz.Resume(f.resume.Value, h)
+		if err != nil {
+			return nil, err
+		}
+		o.Start = log.Totals().Next
+		return log, nil
+	case f.out.Given:
+		return fuzz.Create(f.out.Value, h)
+	}
+	return fuzz.Discard(h), nil
+}

@@ -1,0 +1,59 @@
+package commands
+
+import (
+	"context"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+
+	"raftsim/internal/campaign/fuzz"
+	"raftsim/internal/model/script"
+	"raftsim/scenarios"
+)
+
+// takeScenario handles the argument of `raftsim fuzz SCENARIO`.
+func (f *fuzzFlags) takeScenario(ctx context.Context, s Streams, args []string, strategyGiven bool) error {
+	switch {
+	case len(args) == 0:
+		return nil
+	case len(args) > 1:
+		return errors.New("fuzz takes at most one scenario")
+	case strategyGiven:
+		return errors.New("--strategy generates its own scenarios; give either a scenario or --strategy")
+	case f.nodes.Given:
+		return fmt.Errorf("the scenario sets the cluster size; to change it, fuzz %s",
+			ShellWord(fmt.Sprintf("%s@cluster.nodes=%d", args[0], f.nodes.Value)))
+	}
+	file, err := LoadOne(s, args[0])
+	if err != nil {
+		return err
+	}
+	if reason := skipReason(file, s.Subject, f.faults.selection()); reason != "" {
+		return fmt.Errorf("cannot fuzz %s: %s", file.Path, reason)
+	}
+	if _, err := scenarios.LoadFor(s.Subject, scenarios.FuzzAround+file.Path); err != nil {
+		return err
+	}
+	f.strategy, f.scenario = fuzz.Around, &file
+	f.options.Mutant = Mutated
+	return f.mutant.asFilesSay(ctx, s, []scenarios.File{file})
+}
+
+// scenarioID identifies the fuzzed scenario in a results file, so that an edited scenario is a different campaign.
+// Comments and the file's location do not matter.
+func (f *fuzzFlags) scenarioID() string {
+	if f.scenario == nil {
+		return ""
+	}
+	return fmt.Sprintf("%s %.6x", f.scenario.Scenario.Name, sha256.Sum256(script.Format(f.scenario.Scenario)))
+}
+
+// printVariation prints the variation of the scenario that --seed selects.
+func (f *fuzzFlags) printVariation(s Streams) error {
+	file, err := scenarios.LoadFor(s.Subject, scenarios.FuzzAround+f.scenario.Path+f.faults.selection().Suffix())
+	if err != nil {
+		return err
+	}
+	s.Printf("%s", script.Format(file.For(s.Subject, f.from.Value)))
+	return nil
+}

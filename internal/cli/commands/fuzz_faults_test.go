@@ -1,0 +1,30 @@
+package commands
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/generate/faultmodel"
+	"raftsim/scenarios/subject"
+)
+
+func TestFuzzRefusesFaultsThatTheStrategyLacks(t *testing.T) {
+	got := raftsim(t, "fuzz", "--count", "1", "--strategy", "timeouts", "--faults", "crash")
+	require.Equal(t, ExitUsage, got.code)
+	require.Contains(t, got.err, "--strategy timeouts does not inject crash")
+
+	got = raftsim(t, "fuzz", "--count", "1", "--strategy", "timeouts", "--faults", "crash,timeout")
+	require.Zero(t, got.code)
+	require.Contains(t, got.err, "warning: --strategy timeouts does not inject crash\n")
+
+	all := faultmodel.Join(subject.AllFaults(), ",")
+	require.Contains(t, raftsim(t, "fuzz", "--count", "1", "--skip-faults", all).err, "excludes every fault")
+}
+
+func TestDefaultStrategyInjectsEveryDefaultFault(t *testing.T) {
+	for _, fault := range subject.DefaultFaults() {
+		got := raftsim(t, "fuzz", "--count", "1", "--faults", string(fault))
+		require.NotContains(t, got.err, "does not inject", fault)
+	}
+}

@@ -1,0 +1,112 @@
+package commands
+
+import (
+	"context"
+	"errors"
+	"os"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/campaign/fuzz"
+	"raftsim/raft"
+	"raftsim/raft/replica"
+	"raftsim/scenarios"
+)
+
+func TestFuzzPlaysSoManyWorlds(t *testing.T) {
+	inFolder(t, nil)
+	got := raftsim(t, "fuzz", "--count", "6", "--out", "r.jsonl")
+	require.Zero(t, got.code, got.err)
+	require.Contains(t, got.out, "6 runs in ")
+
+	got = raftsim(t, "fuzz", "--count", "9", "--resume", "r.jsonl")
+	require.Zero(t, got.code, got.err)
+	require.Contains(t, got.out, "9 runs in ")
+
+	got = raftsim(t, "merge", "r.jsonl")
+	require.Zero(t, got.code)
+	require.Contains(t, got.out, "1 file: 9 runs, ")
+}
+
+// --print shows the scenario that run and replay play with that seed.
+func TestFuzzPrintsAWorld(t *testing.T) {
+	inFolder(t, nil)
+	got := raftsim(t, "fuzz", "--seed", "7", "--print")
+	require.Zero(t, got.code)
+	require.NoError(t, os.WriteFile("seven.yaml", []byte(got.out), 0o666))
+	written := records(t, raftsim(t, "run", "seven.yaml", "--seed", "7", "--json").out)
+	drawn := records(t, raftsim(t, "run", "fuzz", "--seed", "7", "--json").out)
+	require.Equal(t, written[0].Fingerprint, drawn[0].Fingerprint)
+}
+
+// What fails is grouped, and each failure has the commands that replay and shrink it.
+func TestFuzzTellsFailuresByKind(t *testing.T) {
+	inFolder(t, nil)
+	refuse := func(raft.NodeID, replica.Env, replica.Options) (replica.Process, error) { return nil, errors.New("no") }
+	f := fuzzFlags{strategy: fuzz.Swarm, now: time.Now, options: scenarios.Options{Boot: refuse}}
+	f.count.Value, f.out.Value, f.out.Given = 8, "r.jsonl", true
+	got := running(t.Context(), func(ctx context.Context, s Streams) error { return fuzzWorlds(ctx, s, f) })
+	require.Equal(t, 1, got.code)
+	require.Equal(t, 1, strings.Count(got.out, ": 8 runs\n"), got.out)
+	require.Contains(t, got.out, "  replay: raftsim replay fuzz --seed ")
+	require.Contains(t, got.out, "  shrink: raftsim shrink fuzz --seed ")
+	require.Equal(t, 1, strings.Count(got.out, "replay: "))
+	groups, _, _ := strings.Cut(raftsim(t, "merge", "r.jsonl").out, "1 file: ")
+	require.Contains(t, groups, "replay: ")
+	require.Contains(t, got.out, groups)
+
+	require.NotContains(t, got.err, "replay: ")
+
+	f.out.Given = false
+	hours := time.Now()
+	f.now = func() time.Time { hours = hours.Add(time.Hour); return hours }
+	got = running(t.Context(), func(ctx context.Context, s Streams) error { return fuzzWorlds(ctx, s, f) })
+	require.Equal(t, 1, strings.Count(got.err, "\n  replay: raftsim replay fuzz --seed "), "a long hunt tells at once of what is new")
+
+	f.first = true
+	got = running(t.Context(), func(ctx context.Context, s Streams) error { return fuzzWorlds(ctx, s, f) })
+	require.Regexp(t, `(?m)^1 run in [\d.]+s, \d+ seconds? of cluster time: 1 failed\n.*injected`, got.out)
+}
+
+// With --nodes it is the scenario with so many nodes that is printed: the one that is played.
+func TestFuzzPrintsAWorldOfSoManyNodes(t *testing.T) {
+	inFolder(t, nil)
+	got := raftsim(t, "fuzz", "--seed", "7", "--nodes", "7", "--print")
+	require.Zero(t, got.code)
+	require.Contains(t, got.out, "\n  nodes: 7\n")
+	got = raftsim(t, "fuzz", "--strategy", "priority", "--seed", "7", "--nodes", "7", "--print")
+	require.Equal(t, 2, got.code)
+	require.Contains(t, got.err, "--nodes requires --strategy swarm, aimed, random or guided")
+}
+
+// A command line that is wrong leaves no file in the way of the one that is right.
+func TestFuzzBeginsNoFileForNothing(t *testing.T) {
+	inFolder(t, nil)
+	require.Equal(t, 2, raftsim(t, "fuzz", "--strategy", "magic", "--out", "r.jsonl").code)
+	got := raftsim(t, "fuzz", "--count", "1", "--out", "r.jsonl")
+	require.Zero(t, got.code, got.err)
+}
+
+// What was found is told even where the hunt cannot go on.
+func TestFuzzTellsWhatItFoundBeforeItFailed(t *testing.T) {
+	inFolder(t, map[string]string{"corpus/kept-0003.yaml.part/x": ""}) // a folder where a file is to be
+	twice := func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+		if names, err := env.FS().List(); err != nil || len(names) > 0 {
+			return nil, errors.New("once is enough")
+		}
+		return replica.New(o)(id, env)
+	}
+	f := fuzzFlags{strategy: fuzz.Guided, now: time.Now, options: scenarios.Options{Boot: twice}}
+	f.count.Value, f.corpus.Value, f.corpus.Given = 40, "corpus", true
+	var failure error
+	got := running(t.Context(), func(ctx context.Context, s Streams) error {
+		failure = fuzzWorlds(ctx, s, f)
+		return failure
+	})
+	require.ErrorContains(t, failure, "kept-0003.yaml.part")
+	require.Equal(t, 2, got.code)
+	require.Contains(t, got.out, "once is enough")
+}

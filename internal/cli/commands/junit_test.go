@@ -1,0 +1,99 @@
+package commands
+
+import (
+	"context"
+	"encoding/xml"
+	"os"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/campaign/fuzz"
+	"raftsim/scenarios"
+)
+
+func readJUnit(t *testing.T, path string) junitSuite {
+	t.Helper()
+	text, err := os.ReadFile(path)
+	require.NoError(t, err)
+	require.True(t, strings.HasPrefix(string(text), `<?xml version="1.0" encoding="UTF-8"?>`))
+	var r junitReport
+	require.NoError(t, xml.Unmarshal(text, &r))
+	require.Len(t, r.Suites, 1)
+	return r.Suites[0]
+}
+
+// CI systems are told of each scenario, and of each failure how to play it again.
+func TestRunJUnit(t *testing.T) {
+	inFolder(t, map[string]string{"calm.yaml": calm, "impatient.yaml": impatient, "some.yaml": strings.Replace(calm, "name: calm", "name: some", 1) + "  - sometimes: [leader-crashed]\n"})
+	got := raftsim(t, "run", "calm.yaml", "impatient.yaml", "some.yaml", "--junit", "r.xml")
+	require.Equal(t, 1, got.code)
+	u := readJUnit(t, "r.xml")
+	require.Equal(t, "raftsim run", u.Name)
+	require.Equal(t, []int{3, 2, 0, 0}, []int{u.Tests, u.Failures, u.Errors, u.Skipped})
+	require.Equal(t, "calm", u.Cases[0].Name)
+	require.Nil(t, u.Cases[0].Failure)
+	failed := u.Cases[1].Failure
+	require.Regexp(t, `^\d+ of 200 runs failed: leader-elected: no leader was ever elected`, failed.Message)
+	require.Contains(t, failed.Text, "\n  replay: raftsim replay impatient.yaml --seed 3\n  shrink: raftsim shrink impatient.yaml --seed 3\n")
+	require.Equal(t, tellMost, strings.Count(failed.Text, "replay: "))
+	require.Contains(t, u.Cases[2].Failure.Text, `no seed reached "leader-crashed"`)
+}
+
+// A fleet's results are one report: for people, for programs and for CI systems.
+func TestMergeWritesFindings(t *testing.T) {
+	inFolder(t, map[string]string{"empty/x": ""})
+	for _, part := range []string{"1/2", "2/2"} {
+		f := fuzzFlags{strategy: fuzz.Swarm, now: time.Now, options: panicking()}
+		f.count.Value = 3
+		var err error
+		f.shard.Given = true
+		f.shard.Value, err = fuzz.ParseShard(part)
+		require.NoError(t, err)
+		f.out.Given, f.out.Value = true, "parts/"+part[:1]+".jsonl"
+		require.NoError(t, os.MkdirAll("parts", 0o777))
+		got := running(t.Context(), func(ctx context.Context, s Streams) error { return fuzzWorlds(ctx, s, f) })
+		require.Equal(t, ExitViolation, got.code)
+		require.Contains(t, got.err, "running shard "+part+", selected by --shard\n")
+	}
+	got := raftsim(t, "merge", "parts", "--out", "found.jsonl", "--junit", "found.xml")
+	require.Equal(t, ExitViolation, got.code)
+	require.Contains(t, got.out, "2 files: 6 runs, ")
+	text, err := os.ReadFile("found.jsonl")
+	require.NoError(t, err)
+	require.Contains(t, string(text), `{"verdict":"violation","property":"no-panic","roles":["follower"],"count":`)
+	require.Contains(t, string(text), `"replay":"raftsim replay fuzz --seed `)
+	u := readJUnit(t, "found.xml")
+	require.Equal(t, "raftsim fuzz", u.Name)
+	require.Positive(t, u.Failures)
+	require.Contains(t, u.Cases[1].Failure.Text, "  replay: raftsim replay fuzz --seed ")
+	require.Equal(t, said{ExitUsage, "", "raftsim: directory empty has no .jsonl files\n"}, raftsim(t, "merge", "empty"))
+}
+
+// A hunt that was interrupted before it had played its part ends with a code of its own, and so does a report of which parts lack.
+func TestAnInterruptedHuntIsNotDone(t *testing.T) {
+	inFolder(t, nil)
+	ctx, interrupt := context.WithCancel(t.Context())
+	interrupt()
+	f := fuzzFlags{strategy: fuzz.Swarm, now: time.Now}
+	f.count.Value, f.out.Value, f.out.Given = 1000, "r.jsonl", true
+	got := running(ctx, func(ctx context.Context, s Streams) error { return fuzzWorlds(ctx, s, f) })
+	require.Equal(t, ExitUnfinished, got.code, got.err)
+	got = raftsim(t, "merge", "r.jsonl")
+	require.Equal(t, ExitUnfinished, got.code)
+	require.Contains(t, got.out, "unfinished: shard 1/1 after 0 runs (r.jsonl); continue it with raftsim fuzz --resume\n")
+
+	require.Zero(t, raftsim(t, "fuzz", "--count", "2", "--resume", "r.jsonl").code)
+	require.Zero(t, raftsim(t, "merge", "r.jsonl").code)
+
+	require.Zero(t, raftsim(t, "fuzz", "--count", "2", "--shard", "1/2", "--out", "half.jsonl").code)
+	require.Equal(t, ExitUnfinished, raftsim(t, "merge", "half.jsonl").code, "the other half is missing")
+
+	broken := map[scenarios.Verdict]uint64{scenarios.Pass: 2, scenarios.Violation: 1}
+	unsettled := map[scenarios.Verdict]uint64{scenarios.Pass: 2, scenarios.Inconclusive: 1}
+	require.EqualValues(t, ExitViolation, campaignCode(broken, true), "what was found is not to be looked for again")
+	require.EqualValues(t, ExitUnfinished, campaignCode(unsettled, true))
+	require.EqualValues(t, ExitInconclusive, campaignCode(unsettled, false))
+}

@@ -1,0 +1,64 @@
+// Package commands implements the commands that work with any subject, and the output, flag and exit-code helpers
+// that all commands share. Results go to stdout; progress and diagnostics go to stderr.
+//
+// Every adapter compiles this package, so it must not import gRPC, Prometheus, a WebAssembly runtime or go/types.
+// Commands that need them are in raftsim/internal/cli/full, which adds them through an [Extension].
+package commands
+
+import (
+	"context"
+	"errors"
+	"os"
+	"os/signal"
+	"syscall"
+
+	"raftsim/internal/campaign/worker/subprocess"
+	"raftsim/internal/util/collector"
+	"raftsim/scenarios/subject"
+)
+
+// Main runs the process's command line and exits. Without a subject it tests the built-in Raft.
+func Main(ext Extension, under ...*subject.Subject) {
+	collector.Seldom()
+	if len(under) == 1 && under[0] != nil && subprocess.Wanted() {
+		subprocess.Serve(under[0])
+	}
+	if unmutatedRole.Wanted() {
+		unmutatedRole.Serve(answerUnmutated)
+	}
+	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
+	// After the first Ctrl-C what was found so far is printed; a second one ends the program at once.
+	context.AfterFunc(ctx, stop)
+	s := terminal(os.Stdin, os.Stdout, os.Stderr)
+	var err error
+	if s.program, err = programFor(under); err != nil {
+		s.Sayf("raftsim: %v\n", err)
+		os.Exit(ExitUsage)
+	}
+	if s.Subject != nil {
+		s.elsewhere = subprocess.New(s.Subject, nil).Play // the players end with this process
+	}
+	s.Extension = ext
+	code := Execute(ctx, os.Args[1:], s)
+	stop()
+	os.Exit(code)
+}
+
+// programFor is this program, which tests one subject or the Raft that ships.
+func programFor(under []*subject.Subject) (program, error) {
+	switch len(under) {
+	case 0:
+		return thisProgram(shippedName), nil
+	case 1:
+		if under[0] == nil {
+			return programFor(nil)
+		}
+		p := thisProgram("")
+		p.Subject = under[0]
+		return p, p.Subject.Check()
+	}
+	return thisProgram(""), errors.New("command.Main takes one subject; write a separate program for each")
+}
+
+// LeaveSignals gives Ctrl-C back its usual meaning, for a command that has nothing to show halfway.
+func LeaveSignals() { signal.Reset(os.Interrupt, syscall.SIGTERM) }

@@ -1,0 +1,163 @@
+package commands
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"raftsim/internal/campaign/fuzz"
+	"raftsim/scenarios"
+)
+
+// mergeFlags are those of `raftsim merge`.
+type mergeFlags struct {
+	out   Optional[string]
+	known Optional[string]
+	junit Optional[string]
+}
+
+func mergeCommand(s Streams) *cobra.Command {
+	var f mergeFlags
+	cmd := &cobra.Command{
+		Use:   "merge FILE…",
+		Short: "Combine fuzz results into one report",
+		Long: `Combine the results files that raftsim fuzz wrote with --out or --resume into one report.
+
+Failures are grouped by cause, rarest first, with the commands that replay and shrink them.
+A directory selects its .jsonl files. --known applies to all saved failures, whether or not the
+campaign used it. If another build found a failure, merge repeats the run and reports any change.
+
+Missing and unfinished shards are listed, and make the exit code 5 unless a run failed. Otherwise
+the exit code is the same as for raftsim fuzz.`,
+		Example: `  raftsim merge part-*.jsonl
+  raftsim merge results/ --out findings.jsonl --junit report.xml`,
+		Args: func(_ *cobra.Command, args []string) error {
+			if len(args) == 0 {
+				return errors.New("merge requires at least one results file")
+			}
+			return nil
+		},
+		RunE: func(cmd *cobra.Command, args []string) error { return merge(cmd.Context(), s, args, &f) },
+	}
+	AddFile(cmd, &f.out, "out", "write one JSON object per group of failures to this file")
+	addKnownFlag(cmd, &f.known)
+	AddFile(cmd, &f.junit, "junit", "write a JUnit XML report to this file")
+	return cmd
+}
+
+func merge(ctx context.Context, s Streams, args []string, f *mergeFlags) error {
+	paths, err := resultFiles(args)
+	if err != nil {
+		return err
+	}
+	all, err := newFailures(f.known.Value)
+	if err != nil {
+		return err
+	}
+	reading := s.Busy("reading " + Count(uint64(len(paths)), "file"))
+	err = all.Read(paths)
+	reading()
+	if err != nil {
+		return err
+	}
+	// raftsim itself merges the results of any subject, because it also produces them, with --node for example.
+	if _, err := s.Subject.Plays(all.Subject); err != nil && s.Subject != nil {
+		return fmt.Errorf("cannot merge %s: %w", paths[0], err)
+	}
+	all.revisit(ctx, s, scenarios.Options{Subject: s.Subject, Elsewhere: s.elsewhere})
+	out := s.ForReport(false)
+	all.print(out)
+	unfinished := len(all.Missing)+len(all.Unfinished) > 0
+	code := all.conclude(out, Count(uint64(all.Files), "file")+": "+Count(all.Runs, "run"), unfinished)
+	printGaps(out, &all.Report)
+	if f.out.Given {
+		err = writeFile(f.out.Value, func(w io.Writer) error { return writeFindings(w, &all.Report) })
+	}
+	if f.junit.Given && err == nil {
+		err = writeJUnit(f.junit.Value, s, "fuzz", &all.Report, unfinished)
+	}
+	return cmp.Or(err, End(code))
+}
+
+// printGaps lists the shards that are missing or unfinished, and warns of mixed builds.
+func printGaps(s Streams, r *fuzz.Report) {
+	for _, shards := range r.Missing {
+		s.Sayf("missing: shard %s\n", shards)
+	}
+	for i, shard := range r.Unfinished {
+		if i == mostUnfinished {
+			s.Sayf("and %d more unfinished shards\n", len(r.Unfinished)-i)
+			break
+		}
+		s.Sayf("unfinished: %s; continue it with raftsim fuzz --resume\n", shard)
+	}
+	if len(r.Sources) > 1 {
+		s.Sayf("these results come from several builds: %s\n", strings.Join(r.Sources, ", "))
+	}
+}
+
+// mostUnfinished is how many parts are named that were not played to their end.
+const mostUnfinished = 5
+
+// resultFiles are the files named, and those of folders, which end in .jsonl.
+func resultFiles(args []string) (paths []string, err error) {
+	for _, arg := range args {
+		info, err := os.Stat(arg)
+		if err != nil || !info.IsDir() {
+			paths = append(paths, arg) // what is wrong with it the reading tells
+			continue
+		}
+		entries, err := os.ReadDir(arg)
+		if err != nil {
+			return nil, err
+		}
+		before := len(paths)
+		for _, e := range entries {
+			if !e.IsDir() && filepath.Ext(e.Name()) == ".jsonl" {
+				paths = append(paths, filepath.Join(arg, e.Name()))
+			}
+		}
+		if len(paths) == before {
+			return nil, fmt.Errorf("directory %s has no .jsonl files", arg)
+		}
+	}
+	return paths, nil
+}
+
+// finding is a kind of failure as merge --out writes it.
+type finding struct {
+	Verdict  string   `json:"verdict"`
+	Property string   `json:"property"`
+	Roles    []string `json:"roles"`
+	// Count is how many worlds failed so, Fastest those with the fewest events.
+	Count   uint64         `json:"count"`
+	Fastest []fuzz.Failure `json:"fastest"`
+	Message string         `json:"message"`
+	Site    string         `json:"site,omitempty"`
+	Code    string         `json:"code,omitempty"`
+	Known   bool           `json:"known,omitempty"`
+}
+
+func writeFindings(w io.Writer, r *fuzz.Report) error {
+	to := json.NewEncoder(w)
+	to.SetEscapeHTML(false)
+	for i := range r.Groups {
+		g := &r.Groups[i]
+		group := finding{
+			Verdict: g.Verdict, Property: g.Property, Roles: append([]string{}, g.Roles...), Count: g.Count,
+			Fastest: g.Failures, Message: g.Message, Site: g.Site, Known: g.Known != 0, Code: g.Code,
+		}
+		if err := to.Encode(group); err != nil {
+			return err
+		}
+	}
+	return nil
+}

@@ -1,0 +1,122 @@
+package commands
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"runtime"
+	"syscall"
+
+	"github.com/spf13/cobra"
+
+	"raftsim/internal/model/script"
+	"raftsim/scenarios"
+)
+
+// Mutated is the name of the mutant that this raftsim is, set by the linker where one is built; "" in every other.
+var Mutated string
+
+// unmutatedVariable gives a mutant the path of the raftsim that built it. It equals mutants.SoundVariable.
+const unmutatedVariable = "RAFTSIM_SOUND"
+
+// mutantFlag is --mutant, which run and replay take.
+type mutantFlag struct {
+	argument string
+	// inFile says that the scenario names the mutant itself, so that commands need not.
+	inFile bool
+}
+
+// add gives a command the flag, where there are mutants: of the Raft that ships.
+func (f *mutantFlag) add(cmd *cobra.Command, s Streams) {
+	if s.Subject != nil {
+		return
+	}
+	cmd.Flags().StringVar(&f.argument, "mutant", "",
+		"run a deliberately broken Raft: a mutant's `name` or file (needs Go and the source)")
+	if complete := s.Extension.CompleteMutants; complete != nil {
+		_ = cmd.RegisterFlagCompletionFunc("mutant", complete)
+	}
+}
+
+// become turns this process into the raftsim with the fault in, unless it is that or none is wanted. It returns
+// only then, or with an error. Nothing may have been printed to stdout before.
+func (f *mutantFlag) become(ctx context.Context, s Streams) error {
+	if f.argument == "" {
+		f.argument = Mutated
+		return nil
+	}
+	if Mutated != "" {
+		if name := script.MutantName(f.argument); name != Mutated {
+			return fmt.Errorf("this raftsim was built with mutant %s; use an unmutated one for %s", Mutated, name)
+		}
+		return nil
+	}
+	if s.Subject != nil {
+		return fmt.Errorf("mutant %s applies to the built-in Raft, but this program tests %v", f.argument, s.Subject)
+	}
+	if runtime.GOOS == "windows" { // where no process can become another
+		return fmt.Errorf("cannot run mutant %s on Windows; use WSL or a container", f.argument)
+	}
+	if s.Extension.BuildMutant == nil {
+		return fmt.Errorf("this program cannot build mutant %s; use the raftsim command", f.argument)
+	}
+	raftsim, err := s.Extension.BuildMutant(ctx, s, f.argument)
+	if err != nil {
+		return err
+	}
+	me, err := os.Executable()
+	if err != nil {
+		return err
+	}
+	env := append(os.Environ(), unmutatedVariable+"="+me)
+	if s.typed != "" {
+		env = append(env, typedVariable+"="+s.typed)
+	}
+	if err := syscall.Exec(raftsim, os.Args, env); err != nil {
+		return fmt.Errorf("cannot run mutant %s: %w", f.argument, err)
+	}
+	return nil
+}
+
+// asFilesSay is become for the mutant that the files are for, if they are for one. What a flag says has to be the same.
+func (f *mutantFlag) asFilesSay(ctx context.Context, s Streams, files []scenarios.File) error {
+	want := ""
+	for i, file := range files {
+		m := file.Scenario.Mutant
+		if i > 0 && m != want {
+			return fmt.Errorf("%s is for %s, but %s is for %s; run them separately",
+				files[0].Path, coreOf(want), file.Path, coreOf(m))
+		}
+		want = m
+	}
+	if want == "" {
+		return nil
+	}
+	if f.argument != "" && script.MutantName(f.argument) != script.MutantName(want) {
+		return fmt.Errorf("%s is for %s, not %s", files[0].Path, coreOf(want), coreOf(f.argument))
+	}
+	f.inFile = true
+	if Mutated != "" {
+		return nil
+	}
+	f.argument = want
+	return f.become(ctx, s)
+}
+
+func coreOf(mutant string) string {
+	if mutant == "" {
+		return "the unmutated core"
+	}
+	return "mutant " + mutant
+}
+
+// replay is the command that plays a run again, with the mutant it was found in.
+func (f *mutantFlag) replay(r *scenarios.Result) string { return f.with(r.Replay()) }
+
+// with is a command that is to run with the mutant.
+func (f *mutantFlag) with(command string) string {
+	if f.argument == "" || f.inFile {
+		return command
+	}
+	return command + " --mutant " + ShellWord(f.argument)
+}

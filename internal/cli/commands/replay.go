@@ -1,0 +1,350 @@
+package commands
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"raftsim/checker"
+	"raftsim/internal/campaign/triage"
+	"raftsim/internal/cli/outline"
+	"raftsim/internal/model/capability"
+	"raftsim/internal/model/script"
+	"raftsim/raft"
+	"raftsim/scenarios"
+	"raftsim/sim"
+)
+
+// replayFlags are those of `raftsim replay`.
+type replayFlags struct {
+	selectionFlags
+	log     logFlag
+	trace   bool
+	step    bool
+	at      Optional[time.Duration]
+	event   Optional[uint64]
+	json    bool
+	history Optional[string]
+	data    Optional[string]
+	exec    []string
+	picture Optional[string]
+	report  reportFlag
+	odds    Optional[int]
+
+	mutant mutantFlag
+	// options are given to the run.
+	options scenarios.Options
+}
+
+func replayCommand(s Streams) *cobra.Command {
+	var f replayFlags
+	f.options.Subject, f.options.Elsewhere = s.Subject, s.elsewhere
+	cmd := &cobra.Command{
+		Use:   "replay FILE [--seed N]",
+		Short: "Replay one run and explain it",
+		Long: `Replay one run of a scenario. If it fails, print the cause and the events that led to it. If it
+passes, print a short timeline of faults, elections and membership changes.
+
+The same file, seed and raftsim version give the same run on any machine. --seed is optional if the
+file has only one seed. If the file expects a violation, the default is the first seed that shows it.
+
+FILE may be a trace from --trace, which contains the scenario and the seed. If the run now differs
+from the trace, replay names the first different event and continues. If a trace or minimal file no
+longer shows its failure, --search N tries seeds 1 to N for a violation of the same property.
+
+A run continues after a failed assertion, so it can have several failures. replay lists them and
+explains the first. --failure selects another one, also one that follows a known failure.
+
+--report writes a self-contained HTML page with each node's role, term and log, the messages and
+the faults. --open shows it in a browser.
+
+--odds N finds when the failure became inevitable. It branches the run at several points, continues
+each branch N times with different random choices, and counts the reruns that fail.`,
+		Example: `  raftsim replay my.yaml --seed 173                      explain the failure
+  raftsim replay my.yaml --seed 173 --open               show the run in a browser
+  raftsim replay my.yaml --seed 173 --log                print the nodes' logs
+  raftsim replay my.yaml --seed 173 --at 3.2s            print every node's state at that time
+  raftsim replay my.yaml --seed 173 --step               step through the events
+  raftsim replay my.yaml --seed 173 --trace > trace.txt  save the run
+  raftsim replay trace.txt                               replay a saved run
+  raftsim replay trace.txt --search 1000                 find its failure again after an upgrade`,
+		Args: func(_ *cobra.Command, args []string) error {
+			if len(args) != 1 {
+				return fmt.Errorf("replay takes one scenario file, not %d", len(args))
+			}
+			return nil
+		},
+		ValidArgsFunction: CompleteOneFile,
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if err := f.mutant.become(cmd.Context(), s); err != nil {
+				return err
+			}
+			return replay(cmd.Context(), s, args[0], f)
+		},
+	}
+	f.selectionFlags.add(cmd)
+	f.log.add(cmd)
+	cmd.Flags().BoolVar(&f.trace, "trace", false, "print every event and its cause")
+	cmd.Flags().BoolVar(&f.step, "step", false, "step through the events interactively")
+	AddOptional(cmd, &f.at, "at", "time", readTime, "stop at this virtual time and print every node's state")
+	AddOptional(cmd, &f.event, "event", "id", readEvent, "stop after this event and print every node's state")
+	cmd.Flags().BoolVar(&f.json, "json", false, "print the run as one JSON object")
+	AddFile(cmd, &f.history, "history", "write the client history to this file, for raftsim check")
+	AddFile(cmd, &f.picture, "picture", "write an HTML view of a linearizability violation to this file")
+	if s.Extension.AddSubjectFlags != nil || s.Subject.Capabilities().Has(capability.Sandboxed) {
+		AddFile(cmd, &f.data, "save-data", "copy native nodes' data to this `directory`, as of --at, --event or the end")
+		cmd.Flags().StringArrayVar(&f.exec, "exec", nil, "run a shell `command` on a server at --at, as in 'n1: ls -l'")
+	}
+	f.report.add(cmd)
+	addOdds(cmd, &f.odds)
+	f.mutant.add(cmd, s)
+	addSubjectFlags(cmd, s)
+	return cmd
+}
+
+func replay(ctx context.Context, s Streams, path string, f replayFlags) error {
+	switch {
+	case f.at.Given && f.event.Given:
+		return errors.New("--at and --event both set the stopping point; use only one")
+	case f.json && !f.summarizes():
+		return errors.New("--json cannot be combined with --log, --trace, --at or --event")
+	case f.step && (f.odds.Given || f.json || !f.summarizes() || f.history.Given || f.picture.Given || f.report.wanted()):
+		return errors.New("--step is interactive and cannot be combined with other output flags")
+	}
+	commands, err := f.execRequests(s)
+	if err != nil {
+		return err
+	}
+	run, err := f.resolve(ctx, s, path, &f.mutant, f.options)
+	if err != nil {
+		return err
+	}
+	file, seed := run.file, run.seed
+	f.options = run.with(f.options)
+	f.options.Mutant = Mutated
+	if f.options.Elsewhere != nil {
+		if r := file.Run(seed, f.options); r.Fatal {
+			return f.replayFatal(s, &run, &r)
+		}
+		f.options.Elsewhere = nil
+	}
+	o := f.options
+	if f.data.Given {
+		if err := f.saveData(s, file, seed); err != nil {
+			return err
+		}
+	}
+	if commands != nil {
+		return f.execAt(s, file, seed, commands)
+	}
+	if f.step {
+		return step(s, file, seed, o)
+	}
+	log := logger{s: s, all: f.log.all}
+	if f.log.wanted() {
+		o.Log = log.line
+	}
+	if f.trace {
+		head := run.with(scenarios.Options{Mutant: f.mutant.argument, Subject: s.Subject})
+		s.Printf("%s", file.TraceHeadOf(seed, head, Source()))
+		o.Trace = func(e *sim.Event) { s.Printf("%s\n", scenarios.TraceLine(e)) }
+	}
+	played := func() {}
+	if !f.log.wanted() && !f.trace {
+		played = s.Busy(fmt.Sprintf("running %s with seed %d", file.Scenario.Name, seed))
+	}
+	if f.at.Given || f.event.Given {
+		// At 0 the nodes boot, so that is the first moment at which there is something to see.
+		o.StopAt, o.StopAtEvent = f.at.Value, f.event.Value
+		if f.at.Given {
+			o.StopAt = max(o.StopAt, time.Nanosecond)
+		}
+		o.AtEnd = func(r *scenarios.Run) {
+			played()
+			s.Printf("at %v, after event %d\n", r.Now(), r.Event())
+			for _, v := range r.Nodes() {
+				s.Printf("%v\n", v)
+			}
+			if r.Now() < f.at.Value || uint64(r.Event()) < f.event.Value {
+				s.Sayf("the run ended before %s\n", f.where())
+			}
+		}
+	}
+	var timeline outline.Outline
+	if f.summarizes() && !f.json {
+		o = timeline.Listen(o)
+	}
+	res := file.Run(seed, o)
+	played()
+	log.fold()
+	again := file.Again(&res, f.options)
+	if !f.json && f.summarizes() || f.report.wanted() {
+		compare(again, file, seed)
+	}
+	if err := f.print(s, &run, &res, again, &timeline); err != nil {
+		return err
+	}
+	if f.history.Given {
+		err := writeFile(f.history.Value, func(w io.Writer) error { return checker.WriteHistory(w, res.History) })
+		if err != nil {
+			return err
+		}
+	}
+	if f.picture.Given || res.Property == script.Linearizability {
+		if err := drawHistory(s, f.picture.Value, res.Linearizability); err != nil {
+			return err
+		}
+	}
+	if err := f.report.write(s, again, &res, &f.mutant); err != nil {
+		return err
+	}
+	if (run.lacksFailure(s, &res) || run.lostFailure(s, &res, &f.mutant)) && res.Verdict == scenarios.Pass {
+		return Exit(ExitInconclusive) // a different run that passes says nothing about the recorded failure
+	}
+	return End(CodeFor(map[scenarios.Verdict]uint64{res.Verdict: 1}))
+}
+
+// summarizes reports whether no flag asks for a detailed view in place of the explanation or timeline.
+func (f *replayFlags) summarizes() bool {
+	return !f.log.wanted() && !f.trace && !f.at.Given && !f.event.Given
+}
+
+// print prints the outcome of a run.
+func (f *replayFlags) print(s Streams, run *oneRun, r *scenarios.Result, again *scenarios.Replay,
+	timeline *outline.Outline) error {
+	if f.json {
+		return s.PrintJSON(struct {
+			Record
+			Odds *oddsRecord `json:"odds,omitempty"`
+		}{s.recordOf(r, &f.mutant, nil), newOddsRecord(findOdds(s, again, f.odds))})
+	}
+	if f.trace {
+		s.Printf("%s\n", scenarios.TraceEnd(r))
+	}
+	describe(s, run, r)
+	switch {
+	case !f.summarizes() || r.Verdict == scenarios.Error:
+	case again.Violated():
+		explain(s, again)
+	default:
+		printTimeline(s, timeline)
+	}
+	if odds := findOdds(s, again, f.odds); odds != nil {
+		s.Printf("%s\n", odds)
+	}
+	return nil
+}
+
+// replayFatal tells of a run that ends its process. Its log and trace can be had up to a moment before.
+func (f *replayFlags) replayFatal(s Streams, run *oneRun, r *scenarios.Result) error {
+	if f.json {
+		_ = s.PrintJSON(s.NewRecord(r, f.mutant.replay(r)))
+		return Exit(ExitViolation)
+	}
+	describe(s, run, r)
+	s.Printf("%s\n", indented(r.Stack))
+	if !f.log.wanted() && !f.trace {
+		return Exit(ExitViolation)
+	}
+	o := f.options
+	if o.StopAt = r.At; r.At == 0 {
+		s.Sayf("this process will crash at the end of the following output\n")
+	}
+	if f.log.wanted() {
+		log := logger{s: s, all: f.log.all}
+		defer log.fold()
+		o.Log = log.line
+	}
+	if f.trace {
+		o.Trace = func(e *sim.Event) { s.Printf("%s\n", scenarios.TraceLine(e)) }
+	}
+	run.file.Run(r.Seed, o)
+	return Exit(ExitViolation)
+}
+
+// where is where the run was to be stopped.
+func (f *replayFlags) where() string {
+	if f.at.Given {
+		return f.at.Value.String()
+	}
+	return fmt.Sprintf("event %d", f.event.Value)
+}
+
+// logLine tells lines of the scenario itself from those of nodes, which are printed as they were logged.
+func logLine(id raft.NodeID, line string) string {
+	if id == raft.None {
+		return "scenario: " + line
+	}
+	return line
+}
+
+// clock writes virtual time so that columns stay in line.
+func clock(t time.Duration) string { return fmt.Sprintf("%12.6fs", t.Seconds()) }
+
+// describe tells a person how one run ended.
+func describe(s Streams, run *oneRun, r *scenarios.Result) {
+	s.Printf("%s  seed %d  %s\n", r.Scenario, r.Seed, s.paint(verdictColor(r.Verdict), string(r.Verdict)))
+	if r.Verdict != scenarios.Pass && r.Verdict != scenarios.Stopped {
+		line := r.Line()
+		if rest, ok := strings.CutPrefix(line, r.Property+": "); ok && r.Property != "" {
+			line = s.paint(verdictColor(r.Verdict), r.Property) + ": " + rest
+		}
+		s.Printf("%s\n", line)
+		if r.Stack != "" {
+			s.Printf("%s\n", indented(r.Stack))
+		}
+		describeOthers(s, r)
+	} else if r.Property != "" {
+		s.Printf("as expected, %s\n", r.Line())
+	}
+	counts := Count(r.Events, "event")
+	if !r.CommitsUnknown {
+		counts += ", " + Count(r.Commits, "commit")
+	}
+	if !r.ElectionsUnknown {
+		counts += fmt.Sprintf(", %s, term %d", Count(r.Elections, "election"), r.Term)
+	}
+	s.Printf("  %v of virtual time, %s\n", r.Virtual, counts)
+	s.Printf("  %s, %d with unknown outcome, fingerprint %016x\n", Count(r.Ops, "operation"), r.OpsUnknown, r.Fingerprint)
+	printLegend(s, "  ", len(r.Services))
+	early := 0
+	var generated []string
+	for i, line := range r.NotExercised {
+		switch {
+		case r.Verdict != scenarios.Pass && strings.HasSuffix(line, scenarios.NotComeTo):
+			early++
+		case run.generated() && i < len(r.Omissions) && r.Omissions[i].Line > 0:
+			generated = append(generated, r.Omissions[i].Topic)
+		default:
+			s.Printf("  not exercised: %s\n", line)
+		}
+	}
+	if n := uint64(len(generated)); n > 0 {
+		slices.Sort(generated)
+		actions := strings.Join(slices.Compact(generated), ", ")
+		s.Printf("  not exercised: %s (%s)\n", Count(n, "generated action"), actions)
+	}
+	var skipped triage.SkippedChecks
+	skipped.Add(r)
+	printUnchecked(s, &skipped)
+	printAssertions(s, &r.Assertions)
+	if early > 0 {
+		s.Printf("  the run ended with %s of the timeline still to come\n", EntriesOf(early))
+	}
+}
+
+func verdictColor(v scenarios.Verdict) string {
+	switch v {
+	case scenarios.Pass, scenarios.Stopped:
+		return green
+	case scenarios.Inconclusive:
+		return yellow
+	}
+	return red
+}

@@ -1,0 +1,286 @@
+package commands
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"raftsim/internal/campaign/fuzz"
+	"raftsim/internal/campaign/triage"
+	"raftsim/internal/generate/cases"
+	"raftsim/internal/model/capability"
+	"raftsim/internal/model/script"
+	"raftsim/scenarios"
+)
+
+// runFlags are those of `raftsim run`.
+type runFlags struct {
+	seeds       SeedFlags
+	json        bool
+	workers     Optional[int]
+	determinism bool
+	first       bool
+	turns       bool
+	all         bool
+	coverage    bool
+	known       Optional[string]
+	junit       Optional[string]
+	faults      faultFlags
+	mutant      mutantFlag
+	reports     reportsFlag
+	// options are given to every run.
+	options scenarios.Options
+}
+
+// mostWorkers bounds --workers: more than any machine has processors.
+const mostWorkers = 1024
+
+func runCommand(s Streams) *cobra.Command {
+	var f runFlags
+	f.options.Subject, f.options.Elsewhere = s.Subject, s.elsewhere
+	cmd := &cobra.Command{
+		Use:   "run [FILE…]",
+		Short: "Run scenarios with many seeds and report the failures",
+		Long: `Run scenarios with many seeds, on all CPUs, and print a table of the results.
+
+Without arguments or flags, run takes a short tour of the built-in scenarios. A directory selects
+its .yaml and .yml files. Select a built-in scenario by name, such as "leader-failure", or a whole
+group, such as "mit-6.5840". The group "cases" has five scenarios that adapt to any Raft: election,
+leader failure, rapid timeouts, late joiner and log inconsistency. It is the default for a server.
+
+Failures are grouped by cause, rarest first. Each group has one example, with the commands that
+replay and shrink it, and the entry that accepts it in a --known file. Faults that never took
+effect are listed as not exercised. Ctrl-C prints the results so far.
+
+A scenario is skipped if it needs a feature that the Raft under test lacks, or injects a fault that
+--faults or --skip-faults rules out.
+
+A sample of runs is repeated to detect a nondeterministic Raft. --check-determinism repeats every
+run, compares the two event by event, and checks nothing else.`,
+		Example: `  raftsim run my.yaml                      use the seeds listed in the file
+  raftsim run my.yaml --seeds 1..2000      use these seeds instead
+  raftsim run leader-failure my-dir        run a built-in scenario and a directory
+  raftsim run --all --known known.yaml     run all built-in scenarios; fail only on new failures`,
+		ValidArgsFunction: completeFiles,
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if len(args) == 0 && !f.all && s.Subject.Capabilities().Has(capability.Costly) {
+				args = cases.Paths()
+			}
+			if len(args) == 0 && cmd.Flags().NFlag() == 0 {
+				return tour(cmd.Context(), s, &f)
+			}
+			if f.all && len(args) > 0 {
+				return fmt.Errorf("--all runs every built-in scenario; remove either %s or --all", args[0])
+			}
+			if err := f.mutant.become(cmd.Context(), s); err != nil {
+				return err
+			}
+			return run(cmd.Context(), s, args, f)
+		},
+	}
+	cmd.Flags().BoolVar(&f.all, "all", false, "run every built-in scenario")
+	f.seeds.Add(cmd)
+	cmd.Flags().BoolVar(&f.json, "json", false, "print one JSON object per run instead of the report")
+	AddOptional(cmd, &f.workers, "workers", "n", ReadCount(mostWorkers), "number of parallel runs (default: one per CPU)")
+	cmd.Flags().BoolVar(&f.first, "first", false, "stop at the first violation that is not known")
+	addKnownFlag(cmd, &f.known)
+	cmd.Flags().BoolVar(&f.coverage, "coverage", false, "list the faults injected and the cluster states reached")
+	AddFile(cmd, &f.junit, "junit", "write a JUnit XML report to this file")
+	cmd.Flags().BoolVar(&f.turns, "turns", false, "interleave the scenarios, one seed at a time")
+	f.faults.add(cmd)
+	f.mutant.add(cmd, s)
+	f.reports.add(cmd)
+	addSubjectFlags(cmd, s)
+	cmd.Flags().StringVar(&f.options.Without, "without", "", "do not check this `property`")
+	_ = cmd.Flags().MarkHidden("without") // the replay lines do not carry it: it is for raftsim mutants
+	cmd.Flags().BoolVar(&f.determinism, "check-determinism", false, "repeat every run and stop at the first difference")
+	return cmd
+}
+
+func run(ctx context.Context, s Streams, paths []string, f runFlags) error {
+	if f.determinism && f.json {
+		return errors.New("--check-determinism cannot be combined with --json")
+	}
+	if known := script.Properties(); f.options.Without != "" && !slices.Contains(known, f.options.Without) {
+		return fmt.Errorf("--without %s: unknown property; want one of %s",
+			Quoted(f.options.Without), strings.Join(known, ", "))
+	}
+	seeds, err := f.seeds.Pick(nil)
+	if err != nil {
+		return err
+	}
+	files, err := load(s, paths)
+	if err != nil {
+		return err
+	}
+	files, skipped, err := f.faults.applicable(s.ForReport(f.json), files)
+	if err != nil {
+		return err
+	}
+	if err := f.mutant.asFilesSay(ctx, s, files); err != nil {
+		return err
+	}
+	f.options.Mutant = Mutated
+	failed, err := newFailures(f.known.Value)
+	if err != nil {
+		return err
+	}
+	f.options.Continue = failed.known.Continue()
+	total := uint64(0)
+	jobs := make([]scenarios.Job, len(files))
+	for i, file := range files {
+		jobs[i] = scenarios.Job{File: file, Seeds: seeds}
+		if seeds == nil {
+			jobs[i].Seeds = file.SeedsFor(s.Subject)
+		}
+		if jobs[i].Seeds == nil {
+			total += file.Scenario.Seeds.Len()
+		} else {
+			total += jobs[i].Seeds.Len()
+		}
+	}
+	if f.determinism {
+		return checkDeterminism(ctx, s, jobs, total, &f)
+	}
+
+	t := NewTable(files)
+	p := newProgress(s, total)
+	sweeping, enough := context.WithCancel(ctx)
+	defer enough()
+	found := false
+	var unwritten error
+	byPath := map[string]scenarios.File{}
+	for _, file := range files {
+		byPath[file.Path] = file
+	}
+	sampler := &triage.Sampler{Options: f.options, Known: failed.known}
+	o := scenarios.SweepOptions{Workers: f.workers.Value, Turns: f.turns, Run: f.options, Verify: sampler.Verify}
+	sum := scenarios.Sweep(sweeping, jobs, o, func(r scenarios.Result) {
+		if found {
+			return // this run was already in progress when the sweep was ended
+		}
+		var first []fuzz.Failure
+		if triage.Failed(&r) {
+			_, first = failed.add(newFailure(s, &fuzz.Played{Result: r}, &f.mutant))
+		}
+		if f.json {
+			p.Aside(func() {
+				if s.PrintJSON(s.recordOf(&r, &f.mutant, failed.known)) != nil {
+					enough() // Execute reports the error
+				}
+			})
+		}
+		r, known := failed.known.Decisive(&r)
+		if known {
+			r.Verdict = knownFailure
+		}
+		if f.first && r.Verdict == scenarios.Violation {
+			found = true
+			enough()
+		}
+		if r.Verdict == scenarios.Error && len(t.verdicts) == 0 && s.Subject.Capabilities().Has(capability.Costly) {
+			found = true // the other seeds would spend minutes on the same error
+			enough()
+		}
+		p.step(r.Scenario, triage.Failed(&r))
+		t.Add(&r)
+		t.keep(s, &r, &f.mutant, failed.known)
+		if triage.Failed(&r) {
+			p.Aside(func() {
+				if !f.json && !found && !s.Still && time.Since(p.begun) >= plainEvery {
+					announce(s, first)
+				}
+				err := writePages(s, &f.reports, byPath[r.File], &r, f.options, &f.mutant, failed.known)
+				unwritten = errors.Join(unwritten, err)
+			})
+		}
+	})
+	p.Stop()
+	interrupted := ctx.Err() != nil && sum.Interrupted
+	sum.Verdicts = t.verdicts
+	out := s.ForReport(f.json)
+	if !f.json {
+		failed.listSeeds = true
+		failed.print(out)
+		if t.onlyCases() {
+			t.printCases(out)
+		} else {
+			t.Print(out)
+		}
+		printLegend(out, "", s.Subject.Capabilities().Cluster.Size)
+	}
+	t.PrintUntold(out)
+	sum.Unreached = t.excuseUnreached(out, sum.Unreached)
+	printOutcome(out, p.took(interrupted), t.virtual(), t.outcomes(), sum.Interrupted)
+	untested := t.noCaseTested() && CodeFor(sum.Verdicts) == ExitPass
+	if untested {
+		out.Printf("inconclusive: no case was tested\n")
+	}
+	if f.coverage {
+		printCoverage(out, &sum)
+	} else if sum.Runs > 0 {
+		out.Printf("%s; --coverage gives details\n", whatWentWrong(sum.Faults))
+	}
+	if t.onlyCases() && !f.json && !interrupted {
+		t.printNextSteps(out, &f.mutant)
+	}
+	if f.junit.Given {
+		suite := t.junit(s, sum.Unreached)
+		suite.addSkipped(skipped)
+		if interrupted {
+			suite.addUnfinished(p.took(true))
+		} else if untested {
+			suite.addUnfinished("no case was tested")
+		}
+		unwritten = errors.Join(unwritten, suite.write(f.junit.Value))
+	}
+	return cmp.Or(unwritten, conclude(out, sum, interrupted || untested))
+}
+
+// indented sets a text of several lines in by two blanks.
+func indented(text string) string {
+	return "  " + strings.ReplaceAll(strings.TrimRight(text, "\n"), "\n", "\n  ")
+}
+
+// conclude reports unreached states and picks the exit code. An incomplete sweep, which was interrupted or tested none
+// of its cases, cannot pass: without a failure, it is inconclusive.
+func conclude(s Streams, sum scenarios.Summary, incomplete bool) error {
+	code := CodeFor(sum.Verdicts)
+	if incomplete && code == ExitPass {
+		code = ExitInconclusive
+	}
+	for _, u := range sum.Unreached {
+		s.Sayf("%s: no seed reached %q, which the scenario lists under sometimes\n", u.File.Path, u.State)
+		code = ExitViolation
+	}
+	return End(code)
+}
+
+// completeFiles offers the shipped scenarios and lets the shell offer files.
+func completeFiles(_ *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
+	files, err := scenarios.Shipped()
+	if err != nil {
+		return nil, cobra.ShellCompDirectiveError
+	}
+	var names []string
+	for _, f := range files {
+		if !slices.Contains(args, f.Short()) {
+			names = append(names, f.Short())
+		}
+	}
+	return names, cobra.ShellCompDirectiveDefault
+}
+
+// CompleteOneFile is completeFiles for commands that take one.
+func CompleteOneFile(cmd *cobra.Command, args []string, word string) ([]string, cobra.ShellCompDirective) {
+	if len(args) > 0 {
+		return nil, cobra.ShellCompDirectiveNoFileComp
+	}
+	return completeFiles(cmd, args, word)
+}

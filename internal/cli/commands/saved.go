@@ -1,0 +1,153 @@
+package commands
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"raftsim/internal/campaign/fuzz"
+	"raftsim/internal/campaign/triage"
+	"raftsim/internal/engine/verdict"
+	"raftsim/internal/model/script"
+	"raftsim/scenarios"
+)
+
+// savedName matches the name of a scenario saved in a results file: the file and the run's index, "night.jsonl:172".
+var savedName = regexp.MustCompile(`^(.+):(\d+)$`)
+
+// loadSaved loads the scenario of a failure from a results file. It reports false if name does not have that form.
+func loadSaved(name string) (scenarios.File, bool, error) {
+	m := savedName.FindStringSubmatch(name)
+	if m == nil || isRegularFile(name) || !isRegularFile(m[1]) {
+		return scenarios.File{}, false, nil
+	}
+	var saved fuzz.Failure
+	_, err := fuzz.ReadFailures(m[1], func(f *fuzz.Failure) {
+		if strconv.FormatUint(f.Place, 10) == m[2] {
+			saved = *f
+		}
+	})
+	switch {
+	case err != nil:
+	case saved.Verdict == "":
+		err = fmt.Errorf("%s has no failure with index %s; raftsim merge %s lists its failures", m[1], m[2], ShellWord(m[1]))
+	case saved.Scenario == "":
+		useSaved(&saved)
+		err = fmt.Errorf("%s was saved by a release that kept only the seed; try %s", name, saved.Replay)
+	}
+	if err != nil {
+		return scenarios.File{}, true, err
+	}
+	file, err := scenarios.Parse(name, []byte(saved.Scenario))
+	return file, true, err
+}
+
+func isRegularFile(path string) bool {
+	info, err := os.Stat(path)
+	return err == nil && info.Mode().IsRegular()
+}
+
+// scenarioArgument matches the scenario in a replay or shrink command.
+var scenarioArgument = regexp.MustCompile(`((?:'[^']*'|\\'|[^\s'])+) --seed `)
+
+// scenarioIn returns the unquoted scenario argument of a command, or "".
+func scenarioIn(command string) string {
+	if m := scenarioArgument.FindStringSubmatch(command); m != nil {
+		return strings.Trim(m[1], "'")
+	}
+	return ""
+}
+
+// useSaved points a failure's commands at its saved scenario, unless they would load that same scenario anyway.
+func useSaved(f *fuzz.Failure) {
+	if f.Path == "" {
+		return
+	}
+	if f.Scenario == "" {
+		// The releases that saved only the seed had one generator behind this name, which is now called fuzz-random.
+		if scenarioIn(f.Replay) == scenarios.Fuzz {
+			setScenario(f, scenarios.FuzzRandom)
+		}
+		return
+	}
+	if name := scenarioIn(f.Replay); f.Source == Source() && !isYAML(name) {
+		return // this build generates it from the seed
+	}
+	setScenario(f, fmt.Sprintf("%s:%d", ShellWord(f.Path), f.Place))
+}
+
+// setScenario replaces the scenario argument in a failure's commands.
+func setScenario(f *fuzz.Failure, word string) {
+	f.Replay = scenarioArgument.ReplaceAllLiteralString(f.Replay, word+" --seed ")
+	f.Shrink = scenarioArgument.ReplaceAllLiteralString(f.Shrink, word+" --seed ")
+}
+
+// revisit prepares failures that were read from results files for printing. It repeats each example that another build
+// found, and notes if the run now differs.
+func (all *failures) revisit(ctx context.Context, s Streams, o scenarios.Options) {
+	_, otherSubject := s.Subject.Plays(all.Subject)
+	for i := range all.Groups {
+		g := &all.Groups[i]
+		for k := range g.Failures {
+			useSaved(&g.Failures[k])
+		}
+		switch f := &g.Failures[0]; {
+		case f.Path == "" || f.Source == Source() || g.Known != 0 || f.Property == verdict.Determinism:
+		case otherSubject != nil || script.MutantName(f.Mutant) != Mutated || ctx.Err() != nil:
+			all.notes[g] = []string{"found by another build, " + f.Source + "; the run may differ now", searchHint(s, f)}
+		default:
+			done := s.Busy("repeating a run that another build saved")
+			if change := repeatSaved(f, o); change != "" {
+				all.notes[g] = []string{"found by another build, " + f.Source + "; " + change, searchHint(s, f)}
+			}
+			done()
+		}
+	}
+}
+
+// repeatSaved runs a saved failure again and describes how the run differs, or returns "" if it does not.
+func repeatSaved(f *fuzz.Failure, o scenarios.Options) string {
+	file, err := scenarios.Parse(f.Path, []byte(f.Scenario))
+	if f.Scenario == "" {
+		file, err = scenarios.Load(scenarioIn(f.Replay))
+	}
+	if err != nil {
+		first, _, _ := strings.Cut(err.Error(), "\n")
+		return "cannot load its scenario: " + first
+	}
+	o.Continue = f.Continue
+	r := file.Run(f.Seed, o)
+	recurs := slices.ContainsFunc(r.Split(), func(one scenarios.Result) bool {
+		return string(one.Verdict) == f.Verdict && one.Property == f.Property
+	})
+	sameRun := r.Events == f.Events && (f.Fingerprint == "" || f.Fingerprint == fmt.Sprintf("%016x", r.Fingerprint))
+	outcome := "passes"
+	if triage.Failed(&r) {
+		outcome = "fails with " + r.Line()
+	}
+	switch {
+	case sameRun && recurs:
+		return ""
+	case f.Scenario == "":
+		return "it saved only the seed, which now " + outcome
+	case sameRun || f.Checkpoints == nil || r.Fatal:
+		return "the run now " + outcome
+	}
+	first, last := triage.Divergence(f.Checkpoints, triage.Checkpoints(file, f.Seed, o, f.Events), f.Events)
+	if first == last {
+		return fmt.Sprintf("the run now differs from event %d on, and %s", first, outcome)
+	}
+	return fmt.Sprintf("the run now diverges between events %d and %d, and %s", first, last, outcome)
+}
+
+var seedFlag = regexp.MustCompile(` --seed \d+`)
+
+// searchHint returns the command that looks for a saved failure with other seeds.
+func searchHint(s Streams, f *fuzz.Failure) string {
+	command := strings.Replace(failureArgument.ReplaceAllString(s.here(f.Replay), ""), " replay ", " run ", 1)
+	return "search other seeds: " + seedFlag.ReplaceAllLiteralString(command, " --seeds 1..2000")
+}

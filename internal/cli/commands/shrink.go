@@ -1,0 +1,174 @@
+package commands
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"raftsim/internal/campaign/shrink"
+	"raftsim/scenarios"
+)
+
+// shrinkFlags are those of `raftsim shrink`.
+type shrinkFlags struct {
+	selectionFlags
+	time   Optional[time.Duration]
+	out    Optional[string]
+	runs   Optional[int]
+	force  bool
+	mutant mutantFlag
+	// options are given to every run.
+	options scenarios.Options
+}
+
+// mostShrinkRuns bounds --runs.
+const mostShrinkRuns = 10_000_000
+
+func shrinkCommand(s Streams) *cobra.Command {
+	var f shrinkFlags
+	f.options.Subject, f.options.Elsewhere = s.Subject, s.elsewhere
+	cmd := &cobra.Command{
+		Use:   "shrink FILE [--seed N]",
+		Short: "Reduce a failing run to a minimal scenario",
+		Long: `Reduce a failing run to a small scenario that fails for the same reason.
+
+shrink removes faults, nodes, clients and options for as long as the same property fails for nodes
+in the same roles. Where possible it replaces random choices with scripted events, so that the
+result fails with every seed. An availability failure also keeps its cause: a connected majority
+stays connected, and if the original passes without its faults, so does the result. If raftsim's
+own Raft meets an expectation that yours misses, it still meets it in the result.
+
+The result expects the violation, so raftsim run passes on it while the bug exists. Its header says
+where it came from and often names a small change that makes it pass.
+
+FILE is a scenario, a trace from raftsim replay --trace, a name printed by a fuzzer (such as
+fuzz-timeouts:0101640f) or a file under testdata/fuzz. --seed, --search and --failure work as in
+replay.`,
+		Example: `  raftsim shrink my.yaml --seed 173                   print the scenario
+  raftsim shrink my.yaml --seed 173 -o minimal.yaml   write it to a file
+  raftsim shrink trace.txt -o minimal.yaml`,
+		Args: func(_ *cobra.Command, args []string) error {
+			if len(args) != 1 {
+				return fmt.Errorf("shrink takes one scenario file, not %d", len(args))
+			}
+			return nil
+		},
+		ValidArgsFunction: CompleteOneFile,
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if err := f.spare(); err != nil {
+				return err
+			}
+			if err := f.mutant.become(cmd.Context(), s); err != nil {
+				return err
+			}
+			return shrinkRun(cmd.Context(), s, args[0], f)
+		},
+	}
+	f.selectionFlags.add(cmd)
+	addPath(cmd, &f.out, writesFile, "out", "o", "write the scenario to this file instead of stdout")
+	AddOptional(cmd, &f.runs, "runs", "n", ReadCount(mostShrinkRuns),
+		fmt.Sprintf("stop after about this many runs (default %d)", shrink.DefaultRuns))
+	AddOptional(cmd, &f.time, "time", "time", readTime, "stop after about this time; 0 for no limit (default 10m)")
+	cmd.Flags().BoolVar(&f.force, "force", false, "overwrite the --out file if it exists")
+	f.mutant.add(cmd, s)
+	addSubjectFlags(cmd, s)
+	return cmd
+}
+
+// defaultShrinkTime bounds shrinking for subjects whose runs take seconds each, such as real servers.
+const defaultShrinkTime = 10 * time.Minute
+
+// deadline returns a function that reports whether --time has passed.
+func (f *shrinkFlags) deadline() func() bool {
+	start, limit := time.Now(), defaultShrinkTime
+	if f.time.Given {
+		limit = f.time.Value
+	}
+	return func() bool { return limit > 0 && time.Since(start) >= limit }
+}
+
+// spare refuses to overwrite a non-empty file. Even an earlier result may have been edited.
+func (f *shrinkFlags) spare() error {
+	if !f.out.Given || f.force {
+		return nil
+	}
+	about, err := os.Stat(f.out.Value)
+	if err != nil || !about.Mode().IsRegular() || about.Size() == 0 {
+		return nil // what is wrong with it the writing tells
+	}
+	return fmt.Errorf("%s exists; use --force to overwrite it", f.out.Value)
+}
+
+func shrinkRun(ctx context.Context, s Streams, path string, f shrinkFlags) error {
+	run, err := f.resolve(ctx, s, path, &f.mutant, f.options)
+	if err != nil {
+		return err
+	}
+	file, seed := run.file, run.seed
+	f.options = run.with(f.options)
+	f.options.Mutant = Mutated
+	original := file.Run(seed, f.options)
+	if original.Fatal {
+		return fmt.Errorf("cannot shrink %s with seed %d, because it crashes or hangs the process: %s",
+			file.Path, seed, original.Detail)
+	}
+	if run.lacksFailure(s, &original) {
+		return Exit(ExitNothingRan)
+	}
+	run.lostFailure(s, &original, &f.mutant)
+	sound, end, err := askSound()
+	if err != nil {
+		return err
+	}
+	defer end()
+	if sound == nil && f.options.Subject != nil {
+		sound = shrink.Sound // by the Raft that ships
+	}
+	o := shrink.Options{Sound: sound, Run: f.options, Runs: uint64(f.runs.Value), Mutant: f.mutant.argument}
+	o.Stop = f.deadline()
+	text := "shrinking " + file.Scenario.Name
+	p := s.Pulse(func() string { return text })
+	o.Each = func(runs uint64, entries int) {
+		p.Update(func() {
+			text = fmt.Sprintf("shrinking %s: %s, %s left", file.Scenario.Name, Count(runs, "run"), EntriesOf(entries))
+		})
+	}
+	m, err := shrink.Shrink(file, seed, o)
+	p.Stop()
+	if errors.Is(err, shrink.ErrPasses) {
+		s.Sayf("%s with seed %d: %v\n", file.Path, seed, err)
+		return Exit(ExitNothingRan)
+	}
+	if err != nil {
+		return err
+	}
+	if !f.out.Given {
+		s.Printf("%s", m.Format())
+	} else if err := writeFile(f.out.Value, func(w io.Writer) error {
+		_,
+			err := w.Write(m.Format())
+		return err
+	}); err != nil {
+		s.Printf("%s", m.Format()) // it took long
+		return err
+	}
+	s.Sayf("%s, %s, after %s: %s\n", EntriesOf(len(m.Scenario.Timeline)), Count(uint64(m.Scenario.Cluster.Nodes), "node"),
+		Count(m.Runs, "run"), m.Result.Line())
+	if f.out.Given {
+		m.Result.File = f.out.Value
+		s.Sayf("  replay: %s\n", m.Result.Replay()) // the file says which mutant it is for
+	}
+	return nil
+}
+
+func EntriesOf(n int) string {
+	if n == 1 {
+		return "1 entry"
+	}
+	return fmt.Sprintf("%d entries", n)
+}

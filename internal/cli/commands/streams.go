@@ -1,0 +1,132 @@
+package commands
+
+import (
+	"crypto/rand"
+	"fmt"
+	"io"
+	"os"
+	"strings"
+
+	"raftsim/internal/util/printable"
+)
+
+// Streams are where the program reads and writes. Results go to out, words for people
+// to err. On a terminal there is colour, unless NO_COLOR is set (no-color.org), and a progress line that rewrites
+// itself; a terminal that calls itself dumb gets neither.
+type Streams struct {
+	program
+	Extension Extension
+	In        io.Reader
+	Out, Err  io.Writer
+	// color is for out; colorErr and live are for err.
+	color, colorErr, live bool
+	// Still shows no progress: what there is of it depends on the machine, and tests read all that is printed.
+	Still bool
+	// listUnchecked is the value of --unchecked, for the commands that have it.
+	listUnchecked *bool
+}
+
+func terminal(in, out, err *os.File) Streams {
+	dumb := os.Getenv("TERM") == "dumb"
+	colors := !dumb && os.Getenv("NO_COLOR") == ""
+	return Streams{In: in, Out: out, Err: err,
+		color:    isTerminal(out) && colors,
+		colorErr: isTerminal(err) && colors,
+		live:     isTerminal(err) && !dumb,
+	}
+}
+
+func isTerminal(f *os.File) bool {
+	st, err := f.Stat()
+	if err != nil || st.Mode()&os.ModeCharDevice == 0 {
+		return false
+	}
+	null, err := os.Stat(os.DevNull)
+	return err != nil || !os.SameFile(st, null)
+}
+
+const (
+	red     = "\x1b[31m"
+	green   = "\x1b[32m"
+	yellow  = "\x1b[33m"
+	magenta = "\x1b[35m"
+	plain   = "\x1b[0m"
+)
+
+// paint colours text for out, where colour is wanted.
+func (s Streams) paint(color, text string) string { return paint(s.color, color, text) }
+
+func paint(wanted bool, color, text string) string {
+	if !wanted || color == "" {
+		return text
+	}
+	return genuine + color + text + genuine + plain
+}
+
+// genuine stands before a colour of this program until the text is shown. What comes from elsewhere cannot know it.
+var genuine = "\x1b" + rand.Text()
+
+// passing shows on a terminal, and nowhere else, how far something is, in place of what it showed before.
+func (s Streams) passing(format string, a ...any) {
+	if s.live {
+		fmt.Fprint(s.Err, "\r\x1b[K"+shown(fmt.Sprintf(format, a...)))
+	}
+}
+
+// passed takes that away, so that something else can be said.
+func (s Streams) passed() { s.passing("") }
+
+func (s Streams) Printf(format string, a ...any) { fmt.Fprint(s.Out, shown(fmt.Sprintf(format, a...))) }
+
+// shown is text as a terminal is to show it: names of files, and what they say, may hold control characters, which are written out. Only
+// what [paint] made is coloured.
+func shown(text string) string {
+	parts := strings.Split(text, genuine)
+	for k, part := range parts {
+		color := 0
+		if k > 0 {
+			color = strings.IndexByte(part, 'm') + 1
+		}
+		parts[k] = part[:color] + printable.Text(part[color:])
+	}
+	return strings.Join(parts, "")
+}
+
+// Sayf says something to the user. It is written as for raftsim, and names this program instead: in the commands that
+// it tells to type,
+// and before what went wrong ("raftsim: no such file").
+func (s Streams) Sayf(format string, a ...any) {
+	text := fmt.Sprintf(format, a...)
+	if complaint, ok := strings.CutPrefix(text, shippedName+": "); ok {
+		text = s.Called() + ": " + complaint
+	}
+	fmt.Fprint(s.Err, shown(s.again(text)))
+}
+
+// ForReport returns streams on which both Printf and Sayf write the final report: to stdout, or to stderr if stdout
+// is reserved for JSON.
+func (s Streams) ForReport(json bool) Streams {
+	if json {
+		s.Out, s.color = s.Err, s.colorErr
+	} else {
+		s.Err, s.colorErr = s.Out, s.color
+	}
+	s.live = false
+	return s
+}
+
+// results is an out that remembers its first error, so that a full disk is told once, at the end,
+// and no command ends well whose results went nowhere.
+type results struct {
+	to  io.Writer
+	err error
+}
+
+func (r *results) Write(p []byte) (int, error) {
+	if r.err != nil {
+		return 0, r.err
+	}
+	n, err := r.to.Write(p)
+	r.err = err
+	return n, err
+}

@@ -1,0 +1,230 @@
+package commands
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+
+	"github.com/spf13/cobra"
+
+	"raftsim/internal/cli/sweep"
+	"raftsim/scenarios"
+)
+
+// sweepFlags are the flags of `raftsim sweep`.
+type sweepFlags struct {
+	vary          []string
+	seeds         SeedFlags
+	json, csv     bool
+	report, plots Optional[string]
+	workers       Optional[int]
+	mutant        mutantFlag
+}
+
+func sweepCommand(s Streams) *cobra.Command {
+	var f sweepFlags
+	cmd := &cobra.Command{
+		Use:   "sweep FILE",
+		Short: "Measure outages and latency for different settings",
+		Long: `Run a scenario for every combination of the --vary values. For each, print the pass rate, the
+distributions of failover time, downtime, client latency and elections, and the command that
+replays the worst seed.
+
+A key is a path into the scenario: cluster.heartbeat, network.latency, timeline.0.at. List items
+count from 0. Join keys, and their values, with + to change them together.
+
+A run that never recovers ranks above all others; statistics that depend on it are lower bounds
+and start with ">". The exit code is 1 if any run fails. See docs/timeouts.md.`,
+		Example: `  raftsim sweep one-datacenter --vary cluster.election_timeout=50ms..100ms,150ms..300ms
+  raftsim sweep my.yaml --vary cluster.nodes=3,5 --vary network.loss=0%,5% --report my.html
+  raftsim sweep my.yaml --vary cluster.pre_vote+cluster.check_quorum=false+false,true+true`,
+		ValidArgsFunction: CompleteOneFile,
+		RunE: func(cmd *cobra.Command, args []string) error {
+			switch {
+			case f.json && f.csv:
+				return errors.New("--json and --csv both print to stdout; give one of them")
+			case len(args) > 1 && (f.json || f.csv):
+				return errors.New("sweep takes one scenario; --json and --csv print to stdout, so redirect with > FILE")
+			case len(args) != 1:
+				return errors.New("sweep takes one scenario: a file, or a name from raftsim list")
+			}
+			plan, err := f.plan(cmd.Context(), s, args[0])
+			if err != nil {
+				return err
+			}
+			return f.run(cmd.Context(), s, plan)
+		},
+	}
+	cmd.Flags().StringArrayVar(&f.vary, "vary", nil, "try these values of a setting, as `KEY=A,B,C`; may be repeated")
+	f.seeds.Add(cmd)
+	cmd.Flags().BoolVar(&f.json, "json", false, "print one JSON object per combination")
+	cmd.Flags().BoolVar(&f.csv, "csv", false, "print one CSV row per combination")
+	AddFile(cmd, &f.report, "report", "write an HTML page with plots to this file")
+	AddFile(cmd, &f.plots, "plots", "write the plots as SVG files to this directory")
+	f.plots.Kind = "dir"
+	AddOptional(cmd, &f.workers, "workers", "n", ReadCount(mostWorkers), "parallel runs (default: one per CPU)")
+	f.mutant.add(cmd, s)
+	addSubjectFlags(cmd, s)
+	return cmd
+}
+
+// plan validates the command line and every combination.
+func (f *sweepFlags) plan(ctx context.Context, s Streams, path string) (*sweep.Sweep, error) {
+	var axes []sweep.Axis
+	for _, text := range f.vary {
+		axis, err := sweep.ParseAxis(text)
+		if err != nil {
+			return nil, fmt.Errorf("--vary %s: %w", Quoted(text), err)
+		}
+		axes = append(axes, axis)
+	}
+	seeds, err := f.seeds.Pick(nil)
+	if err != nil {
+		return nil, err
+	}
+	file, err := LoadOne(s, path)
+	if err != nil {
+		return nil, err
+	}
+	if reason := file.Skip(s.Subject); reason != "" {
+		return nil, fmt.Errorf("cannot sweep %s: %s", file.Path, reason)
+	}
+	if seeds == nil {
+		seeds = file.SeedsFor(s.Subject)
+	}
+	plan, err := sweep.New(file, axes, seeds)
+	if err != nil {
+		return nil, err
+	}
+	if err := f.mutant.become(ctx, s); err != nil {
+		return nil, err
+	}
+	if err := f.mutant.asFilesSay(ctx, s, []scenarios.File{file}); err != nil {
+		return nil, err
+	}
+	return plan, f.createOutputs()
+}
+
+// createOutputs finds an unwritable destination before the runs and not after them.
+func (f *sweepFlags) createOutputs() error {
+	if f.plots.Given {
+		if err := os.MkdirAll(f.plots.Value, 0o777); err != nil {
+			return fmt.Errorf("--plots: %w", err)
+		}
+	}
+	if !f.report.Given {
+		return nil
+	}
+	file, err := os.OpenFile(f.report.Value, os.O_WRONLY|os.O_CREATE, 0o666)
+	if err != nil {
+		return fmt.Errorf("--report: %w", err)
+	}
+	return file.Close()
+}
+
+func (f *sweepFlags) run(ctx context.Context, s Streams, plan *sweep.Sweep) error {
+	for _, warning := range plan.Ignored(s.Subject) {
+		s.Sayf("warning: %s\n", warning)
+	}
+	options := scenarios.SweepOptions{
+		Workers: f.workers.Value, Run: scenarios.Options{Subject: s.Subject, Elsewhere: s.elsewhere, Mutant: Mutated},
+	}
+	program := sweep.Program{
+		Subject: subjectName(s.Subject), Command: func(line string) string { return s.forOthers(f.mutant.with(line)) },
+	}
+	// The combinations share a row, so that skipped checks and unexercised faults are listed once.
+	gaps := NewTable([]scenarios.File{plan.Base})
+	counts := map[scenarios.Verdict]uint64{}
+	p := newProgress(s, plan.Total())
+	var err error
+	for _, c := range plan.Combinations {
+		label := plan.Label(c)
+		c.Run(ctx, options, func(r scenarios.Result) {
+			p.step(label, r.Verdict != scenarios.Pass)
+			counts[r.Verdict]++
+			r.File = plan.Base.Path
+			gaps.Add(&r)
+		})
+		if c.Runs > 0 {
+			p.Aside(func() { err = f.print(s, c, program) })
+		}
+		if err != nil || !c.Complete() {
+			break
+		}
+	}
+	p.Stop()
+	if err := errors.Join(err, f.export(s, plan, program)); err != nil {
+		return err
+	}
+	gaps.PrintUntold(s.ForReport(f.json || f.csv))
+	interrupted := p.done < p.total
+	s.Sayf("%s\n", p.took(interrupted))
+	code := CodeFor(counts)
+	if interrupted && code == ExitPass {
+		code = ExitInconclusive
+	}
+	return End(code)
+}
+
+// print prints the results of one combination.
+func (f *sweepFlags) print(s Streams, c *sweep.Combination, program sweep.Program) error {
+	if f.json {
+		return s.PrintJSON(c.JSON(program))
+	}
+	if f.csv {
+		return nil
+	}
+	s.Printf("%s: %s\n", c.Title(), c.Outcome())
+	if len(c.Distributions) == 0 {
+		s.Printf("  nothing was measured: the nodes do not report their roles, and no client sent a request\n")
+	} else {
+		printRows(s, c.Table())
+		s.Printf("  worst: %s\n", s.again(f.mutant.with(c.Replay(c.WorstSeed()))))
+	}
+	if c.Failure != nil {
+		s.Printf("  %s %s\n", s.paint(red, "failed:"), c.Failure.Line())
+		s.Printf("  replay: %s\n", s.again(f.mutant.replay(c.Failure)))
+	}
+	s.Printf("\n")
+	return nil
+}
+
+func printRows(s Streams, rows [][]string) {
+	cells := make([][]Cell, len(rows))
+	for i, row := range rows {
+		cells[i] = PlainCells(row...)
+	}
+	PrintCells(s, cells)
+}
+
+// export writes the outputs that cover all combinations.
+func (f *sweepFlags) export(s Streams, plan *sweep.Sweep, program sweep.Program) error {
+	if f.csv {
+		if err := plan.WriteCSV(s.Out, program); err != nil {
+			return err
+		}
+	} else if !f.json && len(plan.Started()) > 1 {
+		printRows(s, plan.Overview())
+	}
+	if f.report.Given {
+		if err := writeFile(f.report.Value, func(w io.Writer) error { return plan.WriteReport(w, program) }); err != nil {
+			return err
+		}
+		s.Sayf("report: %s\n", f.report.Value)
+	}
+	if !f.plots.Given {
+		return nil
+	}
+	for _, section := range plan.Plots(program) {
+		for _, plot := range section.Plots {
+			if err := os.WriteFile(filepath.Join(f.plots.Value, plot.Name+".svg"), []byte(plot.SVG), 0o666); err != nil {
+				return err
+			}
+		}
+	}
+	s.Sayf("plots: %s\n", f.plots.Value)
+	return nil
+}

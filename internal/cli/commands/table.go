@@ -1,0 +1,246 @@
+package commands
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+	"unicode/utf8"
+
+	"raftsim/internal/campaign/triage"
+	"raftsim/internal/generate/cases"
+	"raftsim/internal/model/assertion"
+	"raftsim/scenarios"
+)
+
+// Table collects a sweep, a row for each file.
+type Table struct {
+	rows       []*row
+	index      map[string]*row // by path
+	unchecked  triage.SkippedChecks
+	assertions assertion.Summary
+	// verdicts counts the runs of all rows.
+	verdicts map[scenarios.Verdict]uint64
+}
+
+type row struct {
+	name     string
+	verdicts map[scenarios.Verdict]uint64
+	runs     uint64
+	events   uint64
+	commits  uint64
+	virtual  time.Duration
+	// failures are those told, with their commands; worst is the worst verdict, and wall how long the runs took.
+	failures    []string
+	causes      []triage.Cause
+	worst       scenarios.Verdict
+	wall        time.Duration
+	unexercised unexercised
+
+	commitsUnknown bool
+	// basic is set if the row is one of the five cases.
+	basic *caseTally
+}
+
+// tellMost is how many failures of one file are printed; more of them say little.
+const tellMost = 5
+
+// NewTable returns an empty table for the files.
+func NewTable(files []scenarios.File) *Table {
+	t := &Table{index: map[string]*row{}, verdicts: map[scenarios.Verdict]uint64{}}
+	named := map[string]int{}
+	for _, f := range files {
+		named[f.Scenario.Name]++
+	}
+	for _, f := range files {
+		name := f.Scenario.Name
+		if named[name] > 1 {
+			name += " (" + f.Path + ")"
+		}
+		r := &row{name: name, verdicts: map[scenarios.Verdict]uint64{}}
+		if c := cases.At(f.Path); c != nil && f.Draw != nil {
+			r.basic = &caseTally{Case: c}
+		}
+		t.rows = append(t.rows, r)
+		t.index[f.Path] = r
+	}
+	return t
+}
+
+// Add counts a run.
+func (t *Table) Add(r *scenarios.Result) {
+	w := t.index[r.File]
+	w.verdicts[r.Verdict]++
+	t.verdicts[r.Verdict]++
+	w.runs++
+	w.events += r.Events
+	w.commits += r.Commits
+	w.commitsUnknown = w.commitsUnknown || r.CommitsUnknown
+	w.virtual += r.Virtual
+	w.wall += r.Wall
+	if graver(r.Verdict, w.worst) {
+		w.worst = r.Verdict
+	}
+	if w.basic != nil {
+		w.basic.add(r)
+	}
+	w.unexercised.add(r)
+	t.unchecked.Add(r)
+	t.assertions.Add(r.Assertions)
+}
+
+// graver says whether a verdict is worse than another.
+func graver(a, b scenarios.Verdict) bool {
+	order := []scenarios.Verdict{"", scenarios.Pass, scenarios.Inconclusive, scenarios.Error, scenarios.Violation}
+	return slices.Index(order, a) > slices.Index(order, b)
+}
+
+// keep stores a scenario's first new failures for the JUnit report. A cause that is not stored yet always is.
+func (t *Table) keep(s Streams, r *scenarios.Result, m *mutantFlag, known *triage.Known) {
+	w := t.index[r.File]
+	for _, one := range triage.Failures(r) {
+		symptom := triage.SymptomOf(&one)
+		repeated := slices.Contains(w.causes, symptom.Cause())
+		if known.Match(symptom) != nil || len(w.failures) >= tellMost && repeated || len(w.failures) == maxKept {
+			continue
+		}
+		text := one.Line() + "\n  replay: " + s.forOthers(m.replay(&one)) + "\n"
+		if shrink := one.Shrink(); shrink != "" {
+			text += "  shrink: " + s.forOthers(m.with(shrink)) + "\n"
+		}
+		w.failures, w.causes = append(w.failures, text), append(w.causes, symptom.Cause())
+	}
+}
+
+// maxKept bounds the failures that keep stores for one scenario.
+const maxKept = 100
+
+// Print prints the table, names to the left and figures to the right.
+func (t *Table) Print(s Streams) {
+	columns := []scenarios.Verdict{scenarios.Pass, scenarios.Violation, scenarios.Inconclusive, scenarios.Error}
+	if t.verdicts[knownFailure] > 0 {
+		columns = append(columns, knownFailure)
+	}
+	header := PlainCells("scenario", "seeds")
+	for _, v := range columns {
+		header = append(header, Cell{Text: string(v)})
+	}
+	rows := [][]Cell{append(header, PlainCells("virtual time", "events", "commits")...)}
+	unplayed := 0
+	for _, r := range t.rows {
+		if r.runs == 0 {
+			unplayed++ // the sweep was interrupted
+			continue
+		}
+		cells := PlainCells(r.name, fmt.Sprint(r.runs))
+		for _, v := range columns {
+			c := Cell{Text: fmt.Sprint(r.verdicts[v])}
+			if r.verdicts[v] > 0 {
+				c.color = verdictColor(v)
+			}
+			cells = append(cells, c)
+		}
+		commits := fmt.Sprint(r.commits)
+		if r.commitsUnknown && r.commits == 0 {
+			commits = "-"
+		}
+		totals := PlainCells(r.virtual.Round(time.Second).String(), fmt.Sprint(r.events), commits)
+		rows = append(rows, append(cells, totals...))
+	}
+	PrintCells(s, rows)
+	if unplayed > 0 {
+		s.Sayf("%s of %d did not start\n", Count(uint64(unplayed), "scenario"), len(t.rows))
+	}
+}
+
+// Cell is what stands in a column of a row, with the colour it has on a terminal, "" for none.
+type Cell struct{ Text, color string }
+
+// PlainCells returns cells without colour.
+func PlainCells(texts ...string) []Cell {
+	cells := make([]Cell, len(texts))
+	for i, text := range texts {
+		cells[i].Text = text
+	}
+	return cells
+}
+
+// PrintCells prints rows, the first column to the left and the others, which are figures, to the right.
+func PrintCells(s Streams, rows [][]Cell) {
+	var widest []int
+	for _, row := range rows {
+		for i, c := range row {
+			if i == len(widest) {
+				widest = append(widest, 0)
+			}
+			widest[i] = max(widest[i], utf8.RuneCountInString(c.Text))
+		}
+	}
+	for _, row := range rows {
+		line := ""
+		for i, c := range row {
+			blanks := strings.Repeat(" ", widest[i]-utf8.RuneCountInString(c.Text))
+			if i == 0 {
+				line += "  " + s.paint(c.color, c.Text) + blanks
+			} else {
+				line += "  " + blanks + s.paint(c.color, c.Text)
+			}
+		}
+		s.Printf("%s\n", line)
+	}
+}
+
+// virtual is the time that passed in all runs together.
+func (t *Table) virtual() (sum time.Duration) {
+	for _, r := range t.rows {
+		sum += r.virtual
+	}
+	return sum
+}
+
+// ToTheLeft returns how to write the names of a column so that they stand to its left where figures stand to the right.
+func ToTheLeft(names []string) func(string) string {
+	widest := 0
+	for _, n := range names {
+		widest = max(widest, utf8.RuneCountInString(n))
+	}
+	return func(n string) string { return n + strings.Repeat(" ", widest-utf8.RuneCountInString(n)) }
+}
+
+// PrintUntold prints what the runs did not exercise or check.
+func (t *Table) PrintUntold(s Streams) {
+	for _, r := range t.rows {
+		if !t.onlyCases() { // their lines say what matters
+			r.unexercised.print(s, r.name)
+		}
+	}
+	t.printLacks(s)
+	printUnchecked(s, &t.unchecked)
+	printAssertions(s, &t.assertions)
+}
+
+// printAssertions lists the outcome of every assertion and workload command.
+func printAssertions(s Streams, all *assertion.Summary) {
+	for _, line := range all.Lines() {
+		s.Printf("%s\n", line)
+	}
+}
+
+// printUnchecked names the checks that were made if others were skipped, and counts the exemptions.
+func printUnchecked(s Streams, checks *triage.SkippedChecks) {
+	switch summary := checks.Summary(); {
+	case summary == "":
+	case s.listUnchecked != nil && *s.listUnchecked:
+		s.Printf("%s\n%s\n", summary, indented(strings.Join(checks.Skipped(), "\n")))
+	case s.listUnchecked != nil:
+		s.Printf("%s (--unchecked lists them)\n", summary)
+	default:
+		s.Printf("%s\n", summary)
+	}
+	for _, line := range checks.Warnings() {
+		s.Printf("%s\n", line)
+	}
+	if line := checks.Exemptions(); line != "" {
+		s.Printf("%s\n", line)
+	}
+}

@@ -1,0 +1,131 @@
+package commands
+
+import (
+	"errors"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/model/capability"
+	"raftsim/raft"
+	"raftsim/raft/replica"
+	"raftsim/scenarios/subject"
+)
+
+// opaque is the built-in Raft behind a process that shows no state.
+func opaque() *subject.Subject {
+	boot := func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+		p, err := replica.New(o)(id, env)
+		return struct{ replica.Process }{p}, err
+	}
+	return &subject.Subject{Name: "opaque", Boot: boot}
+}
+
+const busyCluster = "duration: 3s\nseeds: 1..2\ncluster: {nodes: 3}\nclients: {count: 2, rate: 20/s}\n"
+
+func TestUncheckableExpectationIsInconclusive(t *testing.T) {
+	for expectation, check := range map[string]string{
+		`{always: [log-matching]}`:       "log-matching",
+		`{commits: ">= 1000000"}`:        "counts",
+		`{by: end, replicas: identical}`: "replicas-identical",
+		`{during: 1s..2s, lag: "< 1"}`:   "counts",
+	} {
+		text := "name: fuzz-regression-1\n" + busyCluster + "expect: [" + expectation + "]"
+		inFolder(t, map[string]string{"x.yaml": text})
+		for _, name := range []string{"x.yaml", "x.yaml@cluster.nodes=5"} {
+			got := mysim(t, opaque(), "run", name)
+			require.Equal(t, ExitInconclusive, got.code, expectation+got.out+got.err)
+			require.Regexp(t, `cannot check `+check+`: .* \(expose that state through an adapter`, got.out)
+		}
+	}
+}
+
+func TestSkippedChecksThatNoUserNamedPass(t *testing.T) {
+	inFolder(t, map[string]string{
+		"x.yaml":     "name: x\n" + busyCluster + "expect: [{always: safety}, {sometimes: [split-vote]}]",
+		"saved.yaml": "name: fuzz-7\n" + busyCluster + "expect: [{by: end, replicas: identical}]",
+	})
+	for _, name := range []string{"x.yaml", "saved.yaml"} {
+		got := mysim(t, opaque(), "run", name)
+		require.Zero(t, got.code, got.out+got.err)
+		require.Regexp(t, `checked: progress, no-panic; not checked: \d+ more \(--unchecked lists them\)`, got.out)
+	}
+	require.Contains(t, mysim(t, opaque(), "run", "x.yaml", "--unchecked").out, "not checked: sometimes/split-vote: ")
+	require.Zero(t, mysim(t, opaque(), "run", "leader-failure", "--seed", "1").code)
+}
+
+func TestHistoryWithoutAnAnswerIsInconclusive(t *testing.T) {
+	inFolder(t, map[string]string{"x.yaml": `name: x
+duration: 3s
+seeds: 1..2
+network: {latency: 40ms}
+clients: {count: 2, rate: 5/s, timeout: 1ms}
+expect: [{history: linearizable}]
+`})
+	got := raftsim(t, "run", "x.yaml")
+	require.Equal(t, ExitInconclusive, got.code, got.out)
+	require.Contains(t, got.out, "cannot check linearizability: no operation was answered")
+	writeKnown(t, knownEntry.FindString(got.out))
+	require.Zero(t, raftsim(t, "run", "x.yaml", "--known", "known.yaml").code)
+}
+
+func TestLivenessWithoutRoomInTheTimeoutsIsInconclusive(t *testing.T) {
+	inFolder(t, map[string]string{"x.yaml": `name: x
+duration: 1s
+seeds: 1
+cluster: {nodes: 3, election_timeout: 150ms..151ms, heartbeat: 50ms}
+expect: [{liveness: core}]
+`})
+	require.Contains(t, raftsim(t, "run", "x.yaml").out, "cannot check progress: the timeouts leave no time")
+}
+
+func TestLeaderReadsWithoutRolesAreInconclusive(t *testing.T) {
+	inFolder(t, map[string]string{"x.yaml": "name: x\n" + busyCluster + "expect: [{history: linearizable}]"})
+	under := opaque()
+	under.Declared = &capability.Set{Have: capability.KeyValue &^ capability.FollowerReads}
+	got := mysim(t, under, "run", "x.yaml")
+	require.Contains(t, got.out, "cannot check linearizability: nodes do not report their roles")
+	require.Contains(t, got.out, "stale-reads in 2")
+}
+
+func TestGuessedLeaderIsReported(t *testing.T) {
+	inFolder(t, map[string]string{"x.yaml": "name: x\n" + busyCluster + "timeline: [{during: 1s..2s, crash: leader}]"})
+	require.Contains(t, mysim(t, opaque(), "run", "x.yaml").out, "leader-guessed in 2")
+	require.NotContains(t, raftsim(t, "run", "x.yaml").out, "leader-guessed")
+}
+
+func TestCostlyRunsStopIfTheFirstCannotRun(t *testing.T) {
+	inFolder(t, map[string]string{"x.yaml": calm})
+	boot := func(_ raft.NodeID, env replica.Env, _ replica.Options) (replica.Process, error) {
+		err := errors.New("endless loop")
+		env.(interface{ Abort(error, string) }).Abort(err, "")
+		return nil, err
+	}
+	costly := &subject.Subject{Name: "costly", Boot: boot, Declared: &capability.Set{Have: capability.Costly}}
+	got := mysim(t, costly, "run", "x.yaml")
+	require.Equal(t, ExitUsage, got.code)
+	require.Contains(t, got.out, ": 1 could not be run\n")
+}
+
+func TestKnownFailureHidesNoUncheckableExpectation(t *testing.T) {
+	inFolder(t, map[string]string{"x.yaml": "name: x\n" + busyCluster + "expect: [{always: [log-matching]}]"})
+	under := asserting()
+	boot := under.Boot
+	under.Boot = func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+		p, err := boot(id, env, o)
+		return struct{ replica.Process }{p}, err
+	}
+	const known = "- {check: assertion, code: \"it's #1: a boot\"}\n"
+	writeKnown(t, known)
+	got := mysim(t, under, "run", "x.yaml", "--known", "known.yaml")
+	require.Equal(t, ExitInconclusive, got.code, got.out+got.err)
+	require.Regexp(t, `replay x.yaml --seed \d --failure unchecked/cannot-check\n`, got.out)
+
+	writeKnown(t, knownEntry.FindString(got.out), known)
+	got = mysim(t, under, "run", "x.yaml", "--known", "known.yaml")
+	require.Zero(t, got.code, got.out+got.err)
+
+	got = mysim(t, under, "replay", "x.yaml", "--seed", "1", "--failure", "unchecked/cannot-check")
+	require.Equal(t, ExitInconclusive, got.code, got.out+got.err)
+	require.Contains(t, got.out, "cannot check log-matching")
+}

@@ -1,0 +1,63 @@
+//go:build !mutated
+
+package full
+
+import (
+	"context"
+
+	"raftsim/internal/cli/commands"
+	"raftsim/internal/hosts/compose"
+	"raftsim/internal/hosts/server"
+	"raftsim/scenarios/subject"
+)
+
+// project returns the project that the flags select. Its build writes to standard error.
+func (c *composeFlags) project(s commands.Streams) server.Compose {
+	project := server.Compose{Files: c.files, Profiles: c.profiles, SkipServices: c.skip}
+	if c.build {
+		project.Build = s.Err
+	}
+	return project
+}
+
+// busy shows progress, unless a build shows its own.
+func (c *composeFlags) busy(s commands.Streams, text string) (done func()) {
+	if c.build {
+		return func() {}
+	}
+	return s.Busy(text)
+}
+
+// openCompose makes a compose project the subject.
+func openCompose(ctx context.Context, s commands.Streams, c *composeFlags, o startupOptions) (commands.Streams, error) {
+	s.SubjectFiles = c.inputs(ctx)
+	return openChecked(ctx, s, o, func(ctx context.Context) (*subject.Subject, []string, error) {
+		defer c.busy(s, "recognizing the nodes of "+c.files[0]+", and checking that they work without faults")()
+		return c.project(s).Open(ctx)
+	})
+}
+
+// inputs returns the files of the project that no output may overwrite.
+func (c *composeFlags) inputs(ctx context.Context) []string {
+	p, err := compose.Load(ctx, compose.Options{Files: c.files, Profiles: c.profiles, Skip: c.skip})
+	if err != nil {
+		return c.files // opening the project reports the error
+	}
+	return p.Inputs()
+}
+
+// printDerived prints the server file that a compose project becomes.
+func printDerived(ctx context.Context, s commands.Streams, c *composeFlags, printLog bool) error {
+	if err := checkNative(s); err != nil {
+		return err
+	}
+	done := c.busy(s, "recognizing the nodes of "+c.files[0])
+	text, err := c.project(s).ServerFile(ctx)
+	done()
+	if err != nil {
+		s.Out = s.Err // standard output is meant for the file
+		return startupError(ctx, s, err, printLog)
+	}
+	_, err = s.Out.Write(text)
+	return err
+}

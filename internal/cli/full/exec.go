@@ -1,0 +1,221 @@
+package full
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"io"
+	"os"
+	"path/filepath"
+	"runtime"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"raftsim/internal/cli/commands"
+	"raftsim/internal/model/assertion"
+	"raftsim/internal/model/script"
+)
+
+// maxExitCode is the highest exit code without a special meaning to shells.
+const maxExitCode = 125
+
+func execCommand(s commands.Streams) *cobra.Command {
+	var seeds commands.SeedFlags
+	cmd := &cobra.Command{
+		Use:   "exec PROGRAM [ARG…]",
+		Short: "Run a program or test deterministically in virtual time",
+		Long: `Run a program in virtual time: sleeping takes no real time, and the same seed gives the same run.
+The seed determines random numbers, thread order and delays, and in Go also select choices and map
+order. The program is a Linux x86-64 executable or script, or is compiled for WASI preview 1.
+
+Use it with go test to run a package's tests under many seeds:
+
+  go test -exec 'raftsim exec --seeds 1..100' ./...
+  GOOS=wasip1 GOARCH=wasm go test -exec 'raftsim exec --seeds 1..100' ./...
+
+The first failing run is printed in full, followed by a replay command for each failing test.
+The program can read the host's files and environment. It changes no real file, except for the
+profiles and artifacts that go test asks for. A native program may use threads, local sockets and
+child processes. A WASI program may not, but runs on any host.
+
+A failed assertion of an Antithesis SDK fails the run, whatever the program's exit code.
+
+A seed depends on the environment. To replay it on another machine, set RAFTSIM_ENV to the names
+of the variables to pass on, such as RAFTSIM_ENV=PATH,DEBUG, or to nothing to pass none.`,
+		Example: `  raftsim exec --seed 7 program.wasm`,
+		Args: func(_ *cobra.Command, args []string) error {
+			if len(args) == 0 {
+				return errors.New("exec takes a program: raftsim exec PROGRAM")
+			}
+			return nil
+		},
+		RunE: func(cmd *cobra.Command, args []string) error {
+			chosen, err := seeds.Pick(script.Seeds{{First: 1, Last: 1}})
+			if err != nil {
+				return err
+			}
+			return play(cmd.Context(), s, chosen, args)
+		},
+	}
+	seeds.Add(cmd)
+	cmd.Flags().Lookup("seeds").Usage = "several seeds: 1..500, or 3,9 (default: seed 1)"
+	cmd.Flags().SetInterspersed(false) // what follows the program belongs to it
+	return cmd
+}
+
+// runner runs a program with one seed. It is safe for concurrent use.
+type runner func(seed uint64, stdout, stderr io.Writer) outcome
+
+// outcome describes how a program ended.
+type outcome struct {
+	// why is empty if the program succeeded. hint may explain a failure.
+	why, hint string
+	// limit is set if a failure may be due to a limit of raftsim.
+	limit  bool
+	code   int
+	lasted time.Duration
+	// keep writes the files that go test asked for. verify, if set, checks that the run repeats.
+	keep, verify func() error
+	// assertions holds the outcomes of the program's assertions, and failedAssertions the messages of the failed ones.
+	assertions       assertion.Summary
+	failedAssertions []string
+	// warning describes assertion output that was ignored.
+	warning string
+}
+
+// played is the result of one seed.
+type played struct {
+	seed    uint64
+	outcome outcome
+	output  transcript
+}
+
+func play(ctx context.Context, s commands.Streams, seeds script.Seeds, args []string) error {
+	dir, err := os.Getwd()
+	if err != nil {
+		return err
+	}
+	var run runner
+	if isNative(args[0]) {
+		run, err = nativeRunner(ctx, s, dir, args)
+	} else {
+		run, err = wasiRunner(s, dir, args)
+	}
+	if err != nil {
+		return err
+	}
+	if seeds.Len() == 1 {
+		commands.LeaveSignals()
+		p := played{seed: seeds[0].First}
+		p.outcome = run(p.seed, s.Out, s.Err)
+		printAssertions(s, &p.outcome.assertions)
+		return concludeExec(s, args, &p, []*played{&p}, 1)
+	}
+	var assertions assertion.Summary
+	failed, shown, finished := playAll(ctx, run, seeds, &assertions)
+	if finished < seeds.Len() {
+		s.Sayf("raftsim: interrupted after %d of %d seeds\n", finished, seeds.Len())
+		if len(failed) == 0 {
+			return commands.Exit(commands.ExitInconclusive) // without the output, which would say PASS
+		}
+	}
+	if err := shown.output.replay(s.Out, s.Err); err != nil {
+		return err
+	}
+	printAssertions(s, &assertions)
+	return concludeExec(s, args, shown, failed, finished)
+}
+
+func printAssertions(s commands.Streams, all *assertion.Summary) {
+	for _, line := range all.Lines() {
+		s.Sayf("%s\n", line)
+	}
+}
+
+// playAll runs the seeds in parallel until ctx is canceled. It returns the failed runs in seed order, the run to print
+// (the first failure, or else the first run), and the number of finished runs. It adds their assertions to a summary.
+func playAll(
+	ctx context.Context, run runner, seeds script.Seeds, assertions *assertion.Summary,
+) (failed []*played, shown *played, finished uint64) {
+	var (
+		mu    sync.Mutex
+		work  = make(chan uint64)
+		group sync.WaitGroup
+	)
+	for range runtime.GOMAXPROCS(0) {
+		group.Go(func() {
+			for seed := range work {
+				p := &played{seed: seed}
+				p.outcome = run(seed, p.output.stdout(), p.output.stderr())
+				if p.outcome.limit && ctx.Err() != nil {
+					continue // interrupted
+				}
+				mu.Lock()
+				finished++
+				assertions.Add(p.outcome.assertions)
+				switch bad := p.outcome.why != ""; {
+				case bad:
+					failed = append(failed, p)
+				case shown == nil || p.seed < shown.seed:
+					shown = p
+				}
+				mu.Unlock()
+			}
+		})
+	}
+	for seed := range seeds.All() {
+		select {
+		case work <- seed:
+			continue
+		case <-ctx.Done():
+		}
+		break
+	}
+	close(work)
+	group.Wait()
+	slices.SortFunc(failed, func(a, b *played) int { return cmp.Compare(a.seed, b.seed) })
+	if len(failed) > 0 {
+		shown = failed[0]
+	}
+	return failed, shown, finished
+}
+
+// concludeExec says what failed and how to have it again, and passes on the exit code.
+func concludeExec(s commands.Streams, args []string, shown *played, runs []*played,
+	seeds uint64) error {
+	if err := shown.outcome.keep(); err != nil {
+		return err
+	}
+	if warning := shown.outcome.warning; warning != "" {
+		s.Sayf("raftsim: warning: %s\n", warning)
+	}
+	if shown.outcome.why == "" {
+		return nil
+	}
+	if why := shown.outcome.why; shown.outcome.code == 0 {
+		s.Sayf("raftsim: %s failed after %v: %s\n", filepath.Base(args[0]), shown.outcome.lasted.Round(time.Millisecond), why)
+	}
+	if hint := shown.outcome.hint; hint != "" {
+		s.Sayf("%s\n", hint)
+	}
+	if verify := shown.outcome.verify; verify != nil {
+		if err := verify(); err != nil && !errors.Is(err, context.Canceled) {
+			s.Sayf("raftsim: %v\n", err)
+		}
+	}
+	if seeds > 1 {
+		s.Sayf("%d of %d seeds failed; the output above is from seed %d\n", len(runs), seeds, shown.seed)
+		for _, f := range byTest(runs) {
+			s.Sayf("%s failed with seed %s\n  replay: %s\n", f.test, listed(f.seeds), againLine(args, f.seeds[0]))
+		}
+	} else {
+		s.Sayf("  replay: %s\n", againLine(args, shown.seed))
+	}
+	if shown.outcome.limit {
+		return commands.Exit(commands.ExitInconclusive)
+	}
+	return commands.Exit(max(1, min(shown.outcome.code, maxExitCode)))
+}

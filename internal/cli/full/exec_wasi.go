@@ -1,0 +1,46 @@
+package full
+
+import (
+	"io"
+	"path/filepath"
+
+	"raftsim/internal/cli/commands"
+	"raftsim/internal/hosts/wasi"
+	"raftsim/internal/hosts/wasi/exec"
+)
+
+// execMemory is the memory limit of a program: WebAssembly's whole address space.
+const execMemory = 4 << 30
+
+// wasiTemp is a program's temporary directory, and wasiAssertions the file in it to which the Antithesis SDKs write.
+const (
+	wasiTemp       = "/tmp.raftsim"
+	wasiAssertions = wasiTemp + "/sdk.jsonl"
+)
+
+func wasiRunner(s commands.Streams, dir string, args []string) (runner, error) {
+	program, err := wasi.Open(args[0], execMemory)
+	if err != nil {
+		return nil, err
+	}
+	return programRunner(s, program, dir, args), nil
+}
+
+func programRunner(s commands.Streams, program *wasi.Program, dir string, args []string) runner {
+	// The first value of a variable counts.
+	env := []string{"ANTITHESIS_OUTPUT_DIR=" + wasiTemp, "ANTITHESIS_SDK_LOCAL_OUTPUT=" + wasiAssertions}
+	env = append(env, guestEnv(nil)...)
+	c := &exec.Command{
+		Program: program, Args: append([]string{filepath.Base(args[0])}, args[1:]...), Env: env,
+		Dir: exec.GuestPath(dir), Files: exec.NewFiles(), In: exec.NewInput(s.In), Keep: keptFiles(dir, args[1:]),
+	}
+	return func(seed uint64, stdout, stderr io.Writer) outcome {
+		o := c.Run(seed, stdout, stderr)
+		result := outcome{why: o.Why(), code: int(min(o.Code, maxExitCode)), lasted: o.Lasted, keep: o.Keep}
+		if o.Beyond {
+			result.hint = "A WASI program cannot start or connect to other processes; only in-process connections work."
+		}
+		result.readAssertions(o.ReadFile(wasiAssertions))
+		return result
+	}
+}

@@ -1,0 +1,139 @@
+package full
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/url"
+	"os"
+	"os/exec"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"raftsim/internal/cli/commands"
+	"raftsim/internal/linux/preempt"
+)
+
+func goCommand(s commands.Streams) *cobra.Command {
+	cmd := &cobra.Command{
+		Use:   "go COMMAND",
+		Short: "Test or build Go code with seeded goroutine preemption",
+		Long: `Run go test or go build so that goroutines can be preempted or stalled at locks, atomics, channel
+operations, I/O and function calls. The seed chooses the points. No source file is changed.
+See docs/preemption.md.`,
+		Example: `  raftsim go test --seeds 1..100 ./...
+  raftsim go build -o node .`,
+	}
+	test := &cobra.Command{
+		Use:   "test [GO FLAGS] [PACKAGES]",
+		Short: "Run tests in virtual time under many goroutine schedules",
+		Long: `Build tests with preemption points and run them as raftsim exec does. Each top-level test runs in
+its own process, so a failing seed also fails with -v or -run. Other flags are passed to go test.`,
+		Example: `  raftsim go test --seeds 1..100 ./...
+  GOOS=wasip1 GOARCH=wasm raftsim go test --seed 7 -v -run TestElection`,
+	}
+	build := &cobra.Command{
+		Use:   "build [GO FLAGS] [PACKAGES]",
+		Short: "Build a program with preemption points for exec, --node or --server",
+		Long: `Build a program with preemption points. Use it only in the simulator, with exec, --node or --server.
+Other flags are passed to go build.`,
+		Example: `  raftsim go build -o node .
+  raftsim fuzz --node ./node`,
+	}
+	cmd.AddCommand(wrapGo(s, test), wrapGo(s, build), toolexecCommand(s), testexecCommand(s))
+	return cmd
+}
+
+// wrapGo makes cmd run the go subcommand of the same name.
+func wrapGo(s commands.Streams, cmd *cobra.Command) *cobra.Command {
+	var line goLine
+	line.declare(cmd)
+	cmd.DisableFlagParsing = true
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		if err := line.parse(cmd.Flags(), args); err != nil {
+			return err
+		}
+		if line.help {
+			return cmd.Help()
+		}
+		return runGo(cmd.Context(), s, cmd.Name(), &line)
+	}
+	return cmd
+}
+
+func runGo(ctx context.Context, s commands.Streams, verb string, line *goLine) error {
+	if err := checkGo(ctx, line.chdir); err != nil {
+		return err
+	}
+	self, err := os.Executable()
+	if err != nil {
+		return err
+	}
+	quote := "'" // the go command knows quotes, but no escapes
+	if strings.Contains(self, quote) {
+		quote = `"`
+	}
+	self = quote + self + quote
+	args := slices.Concat([]string{verb}, line.chdir)
+	args = append(args, fmt.Sprintf("-toolexec=%s go toolexec %v", self, line.maxStall))
+	if verb == "test" {
+		replay := line.replay()
+		args = append(args, fmt.Sprintf("-exec=%s go testexec '%v' '%s' '%s'",
+			self, line.seeds, url.QueryEscape(replay.head), url.QueryEscape(replay.tail)))
+	}
+	cmd := exec.CommandContext(ctx, "go", slices.Concat(args, line.goArgs, line.testArgs)...)
+	cmd.Cancel = func() error { return cmd.Process.Signal(os.Interrupt) }
+	cmd.Stdout, cmd.Stderr = s.Out, s.Err
+	err = cmd.Run()
+	if ctx.Err() != nil {
+		return commands.Exit(commands.ExitInconclusive)
+	}
+	return forwardExit(err)
+}
+
+// checkGo fails unless the go command's version, target and GOFLAGS allow preemption.
+func checkGo(ctx context.Context, chdir []string) error {
+	args := slices.Concat([]string{"env"}, chdir, []string{"-json", "GOVERSION", "GOOS", "GOARCH", "GOFLAGS"})
+	out, err := exec.CommandContext(ctx, "go", args...).Output()
+	if exit, ok := errors.AsType[*exec.ExitError](err); ok {
+		return fmt.Errorf("go env failed: %s", strings.TrimSpace(string(exit.Stderr)))
+	} else if err != nil {
+		return fmt.Errorf("this command needs Go on PATH: %w", err)
+	}
+	var env struct{ GOVERSION, GOOS, GOARCH, GOFLAGS string }
+	if err := json.Unmarshal(out, &env); err != nil {
+		return fmt.Errorf("go env: %w", err)
+	}
+	for flag := range strings.FieldsSeq(env.GOFLAGS) {
+		if err := checkGoFlag(flag); err != nil {
+			return fmt.Errorf("GOFLAGS: %w", err)
+		}
+	}
+	return preempt.CheckToolchain(env.GOVERSION, env.GOOS, env.GOARCH)
+}
+
+// forwardExit passes on the exit code of a child process, which has already printed its error.
+func forwardExit(err error) error {
+	if exit, ok := errors.AsType[*exec.ExitError](err); ok && exit.ExitCode() > 0 {
+		return commands.Exit(exit.ExitCode())
+	}
+	return err
+}
+
+// toolexecCommand is the value of the go command's -toolexec flag.
+func toolexecCommand(s commands.Streams) *cobra.Command {
+	return &cobra.Command{
+		Use: "toolexec MAX-STALL TOOL [ARG…]", Hidden: true, DisableFlagParsing: true, Args: cobra.MinimumNArgs(2),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			maxStall, err := time.ParseDuration(args[0])
+			if err != nil {
+				return err
+			}
+			return forwardExit(preempt.RunTool(cmd.Context(), args[1], args[2:], maxStall, s.Out, s.Err))
+		},
+	}
+}

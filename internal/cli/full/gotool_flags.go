@@ -1,0 +1,129 @@
+package full
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"raftsim/internal/cli/commands"
+	"raftsim/internal/model/script"
+)
+
+// defaultMaxStall is well below common timeouts, so that stalls alone do not fail correct programs.
+const defaultMaxStall = 20 * time.Millisecond
+
+// goLine is the command line of raftsim go test or raftsim go build.
+type goLine struct {
+	seedFlags commands.SeedFlags
+	seeds     script.Seeds
+	maxStall  time.Duration
+	help      bool
+	// chdir is -C, which the go command accepts only first, and testArgs is -args with all that follows it.
+	chdir, goArgs, testArgs []string
+}
+
+func (l *goLine) declare(cmd *cobra.Command) {
+	if cmd.Name() == "test" {
+		l.seedFlags.Add(cmd)
+		cmd.Flags().Lookup("seeds").Usage = "several seeds: 1..500, or 3,9 (default: seed 1)"
+	}
+	cmd.Flags().DurationVar(&l.maxStall, "max-stall", defaultMaxStall, "total stall `time` per second; 0 only reorders")
+}
+
+// parse takes raftsim's flags from anywhere before -args. They need two dashes, because tests often define -seed.
+func (l *goLine) parse(own *pflag.FlagSet, args []string) (err error) {
+	if i := slices.IndexFunc(args, func(arg string) bool { return goFlagName(arg) == "args" || arg == "--" }); i >= 0 {
+		args, l.testArgs = args[:i], args[i:]
+	}
+	for i := 0; i < len(args); i++ {
+		name := goFlagName(args[i])
+		flag, value, hasValue := strings.Cut(args[i], "=")
+		switch {
+		case name == "h" || name == "help":
+			l.help = true
+			return nil
+		case name != "C" && (own.Lookup(name) == nil || flag != "--"+name):
+			if err := checkGoFlag(args[i]); err != nil {
+				return err
+			}
+			l.goArgs = append(l.goArgs, args[i])
+			continue
+		case !hasValue && i+1 == len(args):
+			return fmt.Errorf("%s requires a value", flag)
+		case !hasValue:
+			i++
+			value = args[i]
+		}
+		if name == "C" {
+			l.chdir = []string{"-C", value}
+		} else if err := own.Set(name, value); err != nil {
+			return err
+		}
+	}
+	if l.maxStall < 0 {
+		return errors.New("--max-stall must not be negative")
+	}
+	l.seeds, err = l.seedFlags.Pick(script.Seeds{{First: 1, Last: 1}})
+	return err
+}
+
+// goFlagName returns the name of a flag with one or two dashes, or "" for another argument.
+func goFlagName(arg string) string {
+	if !strings.HasPrefix(arg, "-") {
+		return ""
+	}
+	name, _, _ := strings.Cut(strings.TrimLeft(arg, "-"), "=")
+	return name
+}
+
+func checkGoFlag(arg string) error {
+	name := goFlagName(arg)
+	unsupported := []string{"toolexec", "exec", "race", "msan", "asan", "fuzz"}
+	if slices.Contains(unsupported, name) && !strings.HasSuffix(arg, "=false") {
+		return fmt.Errorf("-%s cannot be combined with preemption; use it with the go command itself", name)
+	}
+	return nil
+}
+
+// goReplay is a shell command with a gap for the seed and the test.
+type goReplay struct{ head, tail string }
+
+func (l *goLine) replay() (r goReplay) {
+	for _, name := range []string{"GOOS", "GOARCH", "GOFLAGS", "GOEXPERIMENT", "GODEBUG", "CGO_ENABLED"} {
+		if value := os.Getenv(name); value != "" {
+			r.head += name + "=" + commands.ShellWord(value) + " "
+		}
+	}
+	r.head += "raftsim go test"
+	for _, arg := range slices.Concat(l.chdir, l.goArgs) {
+		r.head += " " + goWord(arg)
+	}
+	if l.maxStall != defaultMaxStall {
+		r.head += " --max-stall " + l.maxStall.String()
+	}
+	for _, arg := range l.testArgs {
+		r.tail += " " + goWord(arg)
+	}
+	return r
+}
+
+// command fills the gap. A pattern overrides any earlier -run.
+func (r goReplay) command(seed uint64, pattern string) string {
+	line := fmt.Sprintf("%s --seed %d", r.head, seed)
+	if run := " -run " + commands.ShellWord(pattern); pattern != "" && !strings.Contains(line, run+" ") {
+		line += run
+	}
+	return envPrefix() + line + r.tail
+}
+
+// goWord quotes an argument for a shell, and leaves a flag's dashes outside the quotes.
+func goWord(arg string) string {
+	rest := strings.TrimLeft(arg, "-")
+	return strings.TrimSuffix(arg, rest) + commands.ShellWord(rest)
+}

@@ -1,0 +1,140 @@
+package full
+
+import (
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/spf13/cobra"
+	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/hosts/native/nativetest"
+)
+
+func TestGoRejectsBadFlags(t *testing.T) {
+	for line, want := range map[string]string{
+		"go test -race":                "-race cannot be combined",
+		"go build -toolexec=x":         "-toolexec cannot be combined",
+		"go test . --seeds":            "--seeds requires a value",
+		"go test --seeds 9..3":         "ends before it starts",
+		"go test --seed=1 --seeds 2,3": "--seed cannot be combined",
+		"go build --max-stall -1s":     "must not be negative",
+		"go tset":                      "did you mean raftsim go test?",
+	} {
+		got := raftsim(t, strings.Fields(line)...)
+		require.Equal(t, 2, got.code, line)
+		require.Contains(t, got.err, want)
+	}
+}
+
+func TestGoReplayKeepsFlags(t *testing.T) {
+	t.Setenv("GOOS", "wasip1")
+	var line goLine
+	cmd := &cobra.Command{Use: "test"}
+	line.declare(cmd)
+	args := strings.Fields("--seeds 1..9 -C sub -tags x ./... --max-stall=1s -seed 4 -args --seeds 2")
+	require.NoError(t, line.parse(cmd.Flags(), args))
+	got := line.replay().command(7, "^TestA$")
+	require.Contains(t, got, "GOOS=wasip1 ")
+	require.Contains(t, got, "go test -C sub -tags x ./... -seed 4 --max-stall 1s --seed 7 -run '^TestA$' -args --seeds 2")
+}
+
+func TestRunPatternIsNarrowedToOneTest(t *testing.T) {
+	for run, want := range map[string]string{
+		"":            "^TestA$",
+		"B":           "",
+		"B/A":         "",
+		"Test|A":      "^TestA$",
+		"(B|A)/x/y":   "^TestA$/x/y",
+		"A/x|B/y|/z":  "^TestA$/x|^TestA$/z",
+		`[(/|A]/x\|y`: `^TestA$/x\|y`,
+	} {
+		got, err := (&testFlags{run: run}).patternFor("TestA")
+		require.NoError(t, err)
+		require.Equal(t, want, got, run)
+	}
+}
+
+func TestPreemption(t *testing.T) {
+	if testing.Short() {
+		t.Skip("compiles the standard library with preemption points")
+	}
+	t.Setenv(asCommand, "1") // the go command calls this test binary as raftsim
+	t.Chdir("testdata/preempt")
+	for _, target := range []struct{ os, arch string }{{"wasip1", "wasm"}, {"linux", "amd64"}} {
+		t.Run(target.os, func(t *testing.T) {
+			if target.os == "linux" {
+				nativetest.Require(t)
+			}
+			t.Setenv("GOOS", target.os)
+			t.Setenv("GOARCH", target.arch)
+			t.Run("races", testRacesAreFoundAndReplayed)
+			t.Run("correct", testCorrectCodePasses)
+			t.Run("node", testNodeRaceIsFound)
+			if target.os == "linux" {
+				t.Run("server", testServerRaceIsFound)
+			}
+		})
+	}
+}
+
+func testRacesAreFoundAndReplayed(t *testing.T) {
+	all := raftsim(t, "go", "test", "--seeds=1..20", "-skip=Atomic|Closed", "./races")
+	require.Equal(t, 1, all.code, all)
+	require.Equal(t, 4, strings.Count(all.out, "replay: "), all)
+
+	// The final count identifies the schedule.
+	failure := regexp.MustCompile(`(races_test.go:75: \d+\n)--- FAIL.*\n.* seeds: (\d+)`).FindStringSubmatch(all.out)
+	require.NotNil(t, failure, all)
+	one := raftsim(t, "go", "test", "--seed", failure[2], "-skip=Atomic|Closed", "-v", "-run=Lost", "./races")
+	require.Contains(t, one.out, "=== RUN   TestLostUpdate\n    "+failure[1])
+	require.NotContains(t, one.out, "TestVotesTwice")
+
+	narrow := raftsim(t, "go", "test", "--seeds=1..250", "-json", "-run=Atomic|Closed", "./races")
+	for _, name := range []string{"TestAtomicFunctions", "TestAtomicMethods", "TestClosedTwice"} {
+		require.Regexp(t, `"Action":"fail".*"Test":"`+name, narrow.out)
+	}
+}
+
+func testCorrectCodePasses(t *testing.T) {
+	got := raftsim(t, "go", "test", "--seeds=1..20", "-v", "./correct")
+	require.Zero(t, got.code, got)
+	require.Contains(t, got.out, "--- PASS: Example")
+	require.Equal(t, 1, strings.Count(got.out, "\nPASS\n"), got)
+}
+
+func testNodeRaceIsFound(t *testing.T) {
+	for code, bug := range []string{"none", "unlock"} {
+		node := filepath.Join(t.TempDir(), "node")
+		got := raftsim(t, "go", "build", "-ldflags=-X main.bug="+bug, "-o", node, "./node")
+		require.Zero(t, got.code, got)
+		got = raftsim(t, "run", "node/busy.yaml", "--seeds=1..50", "--node", node, "--node-election=150ms..300ms")
+		require.Equal(t, code, got.code, got)
+		require.Equal(t, code != 0, strings.Contains(got.out, "linearizability (wrong-read): "), got)
+	}
+}
+
+const storeFile = `
+name: store
+command: [./store, "-name={name}"]
+client:
+  http:
+    write: {url: "http://{ip}:7000/{key}?set={value}"}
+    read: {url: "http://{ip}:7000/{key}", missing: 404}
+`
+
+func testServerRaceIsFound(t *testing.T) {
+	const source = "../../../../hosts/server/testdata/store"
+	dir := t.TempDir()
+	file := filepath.Join(dir, "store.yaml")
+	require.NoError(t, os.WriteFile(file, []byte(storeFile), 0o600))
+	got := raftsim(t, "go", "build", "-o", filepath.Join(dir, "store"), source)
+	require.Zero(t, got.code, got)
+	for code, bug := range []string{"none", "unlock"} {
+		got = raftsim(t, "run", "server.yaml", "--server", file+" -bug="+bug)
+		require.Equal(t, code, got.code, got)
+		require.Equal(t, code != 0, strings.Contains(got.out, "linearizability (wrong-read): "), got)
+	}
+}

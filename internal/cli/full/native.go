@@ -1,0 +1,152 @@
+//go:build !mutated
+
+package full
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"time"
+	"unicode"
+
+	"github.com/spf13/cobra"
+
+	"raftsim/internal/cli/commands"
+	"raftsim/internal/hosts/maelstrom"
+	"raftsim/internal/hosts/native"
+	"raftsim/internal/hosts/server"
+	"raftsim/internal/hosts/serverfile"
+	"raftsim/internal/linux/image"
+	"raftsim/scenarios/subject"
+)
+
+// checkNative fails where native programs cannot run, and prints any restriction of this machine.
+func checkNative(s commands.Streams) error {
+	notice, err := native.Probe()
+	if notice != "" {
+		s.Sayf("raftsim: %s\n", notice)
+	}
+	return err
+}
+
+// openServer opens the value of --server: a name or a file, optionally followed by arguments for the server.
+func openServer(ctx context.Context, s commands.Streams, value string, o startupOptions) (commands.Streams, error) {
+	words := strings.Fields(value)
+	if _, err := os.Stat(value); err == nil || len(words) == 0 {
+		words = []string{value}
+	}
+	s.SubjectFiles = serverFiles(words[0])
+	return openChecked(ctx, s, o, func(ctx context.Context) (*subject.Subject, []string, error) {
+		defer s.Busy("checking that " + words[0] + " works without faults")()
+		return server.OpenContext(ctx, words[0], words[1:]...)
+	})
+}
+
+// openChecked opens a subject that has a start-up check, and prints the check's findings.
+func openChecked(
+	ctx context.Context, s commands.Streams, o startupOptions,
+	open func(context.Context) (*subject.Subject, []string, error),
+) (commands.Streams, error) {
+	if err := checkNative(s); err != nil {
+		return s, err
+	}
+	if o.limit > 0 {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeoutCause(ctx, o.limit, fmt.Errorf("it takes longer than --time %v", o.limit))
+		defer cancel()
+	}
+	begun := time.Now()
+	under, summary, err := open(ctx)
+	s.Subject, s.Startup = under, time.Since(begun)
+	for _, line := range summary {
+		s.Sayf("%s\n", line)
+	}
+	return s, startupError(ctx, s, err, o.log)
+}
+
+// startupError prints the log of a failed start-up check, or says how to see it.
+func startupError(ctx context.Context, s commands.Streams, err error, printLog bool) error {
+	var failed interface{ Log() string }
+	hasLog := errors.As(err, &failed) && failed.Log() != ""
+	if hasLog && printLog {
+		s.Printf("%s\n", strings.TrimSuffix(failed.Log(), "\n"))
+	}
+	switch {
+	case err != nil && ctx.Err() != nil:
+		s.Sayf("raftsim: %v\n", err)
+		return commands.Exit(commands.ExitInconclusive)
+	case hasLog && !printLog:
+		return fmt.Errorf("%w\nadd --log to see the nodes' whole log", err)
+	}
+	return err
+}
+
+// serverFiles returns a server file and every word in it as a path beside it, which covers the scripts that it names.
+func serverFiles(path string) []string {
+	text, err := os.ReadFile(path)
+	if err != nil {
+		return nil // a built-in server
+	}
+	files := []string{path}
+	for _, word := range strings.FieldsFunc(string(text), func(c rune) bool {
+		return unicode.IsSpace(c) || strings.ContainsRune(`[]{},"'=`, c)
+	}) {
+		files = append(files, word, filepath.Join(filepath.Dir(path), word))
+	}
+	return files
+}
+
+func openNativeNode(s commands.Streams, path string, profile maelstrom.Profile) (*subject.Subject, error) {
+	if err := checkNative(s); err != nil {
+		return nil, err
+	}
+	defer s.Busy("starting " + path)()
+	return native.NodeSubject(nameOf(path), path, profile)
+}
+
+func serverCommand(s commands.Streams) *cobra.Command {
+	names := append(serverfile.BuiltinNames(), "schema")
+	var project composeFlags
+	var printLog bool
+	cmd := &cobra.Command{
+		Use:   "server " + strings.Join(names, "|") + " | --compose file",
+		Short: "Print a built-in or derived server file, or the schema of server files",
+		Long: `Print a built-in server file to adapt, the server file that a compose project becomes, or the
+JSON Schema of server files for an editor.
+
+A server file tells --server how to start a real server and how to read and write its keys.
+See docs/servers.md and docs/compose.md.`,
+		Example: `  raftsim server etcd > my-etcd.yaml
+  raftsim run leader-failure --server my-etcd.yaml --seeds 1..3
+  raftsim server --compose compose.yaml`,
+		ValidArgs:             names,
+		DisableFlagsInUseLine: true,
+		RunE: func(cmd *cobra.Command, args []string) (err error) {
+			switch err := project.check(); {
+			case err != nil:
+				return err
+			case project.files != nil && len(args) > 0:
+				return errors.New("server takes either a name or --compose")
+			case project.files != nil:
+				return printDerived(image.WithSources(cmd.Context(), project.images), s, &project, printLog)
+			}
+			name := strings.Join(args, " ")
+			text, ok := serverfile.Builtin(name)
+			if name == "schema" {
+				text, err = serverfile.Schema()
+			} else if !ok {
+				err = fmt.Errorf("server takes one of %s", strings.Join(names, ", "))
+			}
+			if err == nil {
+				_, err = s.Out.Write(text)
+			}
+			return err
+		},
+	}
+	project.declare(cmd.Flags())
+	cmd.Flags().BoolVar(&printLog, "log", false, "with --compose, print the services' output if no nodes are found")
+	return cmd
+}

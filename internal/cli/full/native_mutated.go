@@ -1,0 +1,39 @@
+//go:build mutated
+
+package full
+
+import (
+	"context"
+	"errors"
+
+	"github.com/spf13/cobra"
+
+	"raftsim/internal/cli/commands"
+	"raftsim/internal/hosts/maelstrom"
+	"raftsim/scenarios/subject"
+)
+
+// Mutant builds leave native programs out, because they are linked often and test only the built-in Raft.
+var errMutantBuild = errors.New("a build with a mutant cannot run native programs")
+
+func openServer(_ context.Context, s commands.Streams, _ string, _ startupOptions) (commands.Streams, error) {
+	return s, errMutantBuild
+}
+
+func openCompose(_ context.Context, s commands.Streams, _ *composeFlags, _ startupOptions) (commands.Streams, error) {
+	return s, errMutantBuild
+}
+
+func openNativeNode(commands.Streams, string, maelstrom.Profile) (*subject.Subject, error) {
+	return nil, errMutantBuild
+}
+
+func nativeRunner(context.Context, commands.Streams, string, []string) (runner, error) {
+	return nil, errMutantBuild
+}
+
+func serverCommand(commands.Streams) *cobra.Command {
+	return &cobra.Command{Use: "server", Hidden: true}
+}
+
+func serverBenchmarks() []benchmark { return nil }

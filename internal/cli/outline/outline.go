@@ -1,0 +1,113 @@
+// Package outline summarizes a run as a short timeline of faults, elections and membership changes. Unlike a
+// recording, it is cheap enough to collect during a run of any length.
+package outline
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"raftsim/internal/engine/verdict"
+	"raftsim/internal/explain/words"
+	"raftsim/internal/model/script"
+	"raftsim/raft"
+	"raftsim/sim"
+)
+
+// maxLines is the length of a timeline.
+const maxLines = 24
+
+// Line is one entry of a timeline.
+type Line struct {
+	At   time.Duration
+	Text string
+}
+
+// Outline collects the timeline of one run. The zero value is ready to use.
+type Outline struct {
+	// Lines are the first entries of the timeline, and Omitted counts the rest. Both are set when the run ends.
+	Lines   []Line
+	Omitted int
+
+	now     time.Duration
+	terms   map[raft.NodeID]raft.Term // the last term that each node led
+	members *raft.Configuration
+}
+
+// Listen returns options that collect the timeline. It replaces Each and AtEnd.
+func (t *Outline) Listen(o verdict.Options) verdict.Options {
+	t.terms = map[raft.NodeID]raft.Term{}
+	o.Each, o.AtEnd = t.event, t.end
+	return o
+}
+
+func (t *Outline) addf(format string, args ...any) {
+	if len(t.Lines) == maxLines {
+		t.Omitted++
+		return
+	}
+	t.Lines = append(t.Lines, Line{t.now, fmt.Sprintf(format, args...)})
+}
+
+func (t *Outline) event(r *verdict.Run, e *sim.Event) {
+	t.observe(r)
+	t.now = e.At
+	switch e.Kind {
+	case sim.EventCrash, sim.EventHalt, sim.EventPause, sim.EventResume, sim.EventWipe, sim.EventClock:
+		t.addf("%s", words.Event(e))
+	case sim.EventBoot:
+		if e.At > 0 {
+			t.addf("%s", words.Event(e))
+		}
+	}
+}
+
+// observe records the elections and membership changes of the previous event.
+func (t *Outline) observe(r *verdict.Run) {
+	for _, n := range r.Watch().Nodes() {
+		if n.Seen.Role == raft.Leader && n.Seen.Term != t.terms[n.ID] {
+			t.terms[n.ID] = n.Seen.Term
+			t.addf("%v becomes leader of term %d", n.ID, n.Seen.Term)
+		}
+	}
+	was, now := t.members, r.Watch().Members.Configuration
+	t.members = now
+	if was == nil || was == now {
+		return
+	}
+	for _, n := range r.Watch().Nodes() {
+		switch id := n.ID; {
+		case now.Voter(id) && !was.Voter(id):
+			t.addf("%v joins as a voter", id)
+		case now.Member(id) && !was.Member(id):
+			t.addf("%v joins as a learner", id)
+		case !now.Member(id) && was.Member(id):
+			t.addf("%v leaves the cluster", id)
+		}
+	}
+}
+
+// end merges the scenario's actions with the events.
+func (t *Outline) end(r *verdict.Run) {
+	t.observe(r)
+	var actions []Line
+	for _, s := range r.Started() {
+		e := &r.Scenario().Timeline[s.Entry]
+		switch e.Action.(type) {
+		case script.Crash, script.Restart, script.Pause, script.Wipe, script.SetClock:
+			if s.After == "" {
+				continue // already recorded as events
+			}
+		}
+		actions = append(actions, Line{s.At, words.Action(e, &s)})
+		end := cmp.Or(s.EndedEarly, e.Trigger.To, min(s.At+e.Trigger.For, r.Scenario().Duration))
+		if e.Trigger.Ends() && end <= r.Now() {
+			actions = append(actions, Line{end, words.ActionEnd(e, &s)})
+		}
+	}
+	t.Lines = append(actions, t.Lines...)
+	slices.SortStableFunc(t.Lines, func(a, b Line) int { return cmp.Compare(a.At, b.At) })
+	t.Omitted += max(0, len(t.Lines)-maxLines)
+	t.Lines = t.Lines[:min(len(t.Lines), maxLines)]
+}

@@ -1,0 +1,180 @@
+// Package sweep runs a scenario for every combination of some settings, and summarizes the measurements as tables,
+// JSON, CSV and plots.
+package sweep
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"raftsim/internal/model/script"
+	"raftsim/scenarios"
+)
+
+const (
+	maxCombinations = 1000
+	// maxRuns keeps the samples, which are all held in memory, under about a gigabyte.
+	maxRuns = 2_000_000
+)
+
+// Sweep is a scenario with the combinations of settings to run.
+type Sweep struct {
+	Base scenarios.File
+	Axes []Axis
+	// Combinations are in order, with the last axis changing fastest.
+	Combinations []*Combination
+}
+
+// Combination is one value for each axis, and the results of its runs.
+type Combination struct {
+	Settings []script.Setting
+	// Steps holds the index of the value on each axis.
+	Steps []int
+	File  scenarios.File
+	Seeds script.Seeds
+
+	Runs     uint64
+	Verdicts map[scenarios.Verdict]uint64
+	// Unrecovered counts the runs that ended during an outage, or before the scenario's duration.
+	Unrecovered uint64
+	// Failure is the first run that did not pass, or nil. A safety violation takes precedence over a missed deadline.
+	Failure *scenarios.Result
+	// Distributions has an element for each metric that the runs measured.
+	Distributions []Distribution
+}
+
+// New validates every combination. If seeds is nil, the scenario's own seeds are used.
+func New(base scenarios.File, axes []Axis, seeds script.Seeds) (*Sweep, error) {
+	if base.Draw != nil {
+		return nil, fmt.Errorf("%s is generated from the seed; sweep needs a scenario file", base.Path)
+	}
+	if err := checkOverlap(axes); err != nil {
+		return nil, err
+	}
+	s := &Sweep{Base: base, Axes: axes, Combinations: []*Combination{{}}}
+	for _, a := range axes {
+		if len(s.Combinations)*len(a.Steps) > maxCombinations {
+			return nil, fmt.Errorf("more than %d combinations; vary fewer values", maxCombinations)
+		}
+		var next []*Combination
+		for _, c := range s.Combinations {
+			for step := range a.Steps {
+				next = append(next, &Combination{
+					Settings: slices.Concat(c.Settings, a.settings(step)), Steps: slices.Concat(c.Steps, []int{step}),
+				})
+			}
+		}
+		s.Combinations = next
+	}
+	for _, c := range s.Combinations {
+		var err error
+		if c.File, err = base.Set(c.Settings...); err != nil {
+			return nil, fmt.Errorf("with %s:\n%w", c.Title(), err)
+		}
+		if c.Seeds = seeds; seeds == nil {
+			c.Seeds = c.File.Scenario.Seeds
+		}
+	}
+	if total := s.Total(); total > maxRuns {
+		return nil, fmt.Errorf("%d runs exceed the limit of %d; use fewer seeds or values", total, maxRuns)
+	}
+	return s, nil
+}
+
+// Total returns the number of planned runs.
+func (s *Sweep) Total() (runs uint64) {
+	for _, c := range s.Combinations {
+		runs += c.Seeds.Len()
+	}
+	return runs
+}
+
+// Started returns the combinations that have results.
+func (s *Sweep) Started() []*Combination {
+	return slices.DeleteFunc(slices.Clone(s.Combinations), func(c *Combination) bool { return c.Runs == 0 })
+}
+
+// Label returns the values of a combination without their keys.
+func (s *Sweep) Label(c *Combination) string {
+	if len(s.Axes) == 0 {
+		return c.Title()
+	}
+	labels := make([]string, len(s.Axes))
+	for i, a := range s.Axes {
+		labels[i] = a.Label(c.Steps[i])
+	}
+	return strings.Join(labels, ", ")
+}
+
+// Title returns the settings, or the scenario's name if there are none.
+func (c *Combination) Title() string {
+	if len(c.Settings) == 0 {
+		return c.File.Scenario.Name
+	}
+	return strings.TrimSuffix(fmt.Sprint(c.Settings)[1:], "]")
+}
+
+// Complete reports whether every seed has run.
+func (c *Combination) Complete() bool { return c.Runs == c.Seeds.Len() }
+
+// PassRate returns the share of the runs that passed.
+func (c *Combination) PassRate() float64 {
+	return float64(c.Verdicts[scenarios.Pass]) / float64(c.Runs)
+}
+
+// Passed formats the pass rate. It rounds down, so that 100% means every run.
+func (c *Combination) Passed() string {
+	return script.PPM(c.Verdicts[scenarios.Pass] * 1000 / c.Runs * 1000).String()
+}
+
+// Replay returns the command that replays a seed with the combination's settings.
+func (c *Combination) Replay(seed uint64) string {
+	r := scenarios.Result{File: c.File.Path, Seed: seed}
+	return r.Replay()
+}
+
+// Run runs the combination's seeds until ctx ends, and passes each result to each.
+func (c *Combination) Run(ctx context.Context, o scenarios.SweepOptions, each func(scenarios.Result)) {
+	var runs []run
+	relaxed := scenarios.File{Path: c.File.Path, Scenario: withoutDeadlines(*c.File.For(o.Run.Subject, 0))}
+	jobs := []scenarios.Job{{File: c.File, Seeds: c.Seeds}}
+	summary := scenarios.Sweep(ctx, jobs, o, func(r scenarios.Result) {
+		each(r)
+		c.noteFailure(r)
+		if missedDeadline(&r) && r.Virtual <= relaxed.Scenario.Duration {
+			// The expectation ended the run, which would cut off exactly the longest outages.
+			r = relaxed.Run(r.Seed, o.Run)
+		}
+		one := run{Measurements: r.Measurements, seed: r.Seed, cutShort: r.Virtual < relaxed.Scenario.Duration}
+		if one.cutShort || one.NoLeader || one.Down {
+			c.Unrecovered++
+		}
+		runs = append(runs, one)
+	})
+	c.Runs, c.Verdicts, c.Distributions = summary.Runs, summary.Verdicts, distributions(runs)
+}
+
+func (c *Combination) noteFailure(r scenarios.Result) {
+	if r.Verdict != scenarios.Pass && (c.Failure == nil || missedDeadline(c.Failure) && !missedDeadline(&r)) {
+		r.History, r.Linearizability = nil, nil
+		c.Failure = &r
+	}
+}
+
+func missedDeadline(r *scenarios.Result) bool {
+	deadlines := []string{script.LeaderPresent, script.CountsHold, script.MembersAgree, script.TimingHolds}
+	return slices.Contains(deadlines, r.Property)
+}
+
+// withoutDeadlines returns a scenario that has the same events, and no expectations about time or counts.
+func withoutDeadlines(sc script.Scenario) *script.Scenario {
+	sc.Expect = slices.DeleteFunc(slices.Clone(sc.Expect), func(e script.Expectation) bool {
+		switch e.Want.(type) {
+		case script.Always, script.Liveness:
+			return false
+		}
+		return true
+	})
+	return &sc
+}

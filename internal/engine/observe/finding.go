@@ -1,0 +1,101 @@
+package observe
+
+import (
+	"time"
+
+	"raftsim/checker"
+	"raftsim/internal/failure"
+	"raftsim/raft"
+)
+
+// Kind classifies a finding.
+type Kind uint8
+
+const (
+	// Violated: a property did not hold.
+	Violated Kind = iota
+	// Unsettled: a check gave up within its budget.
+	Unsettled
+	// Faulty: the scenario cannot be run, or the testbed failed.
+	Faulty
+)
+
+// Finding describes a run's failure.
+type Finding struct {
+	Kind Kind
+	// Property is the one that did not hold, "" where there is none.
+	Property string
+	// Code and Fields describe a violation as data; see [checker.Violation].
+	Code   string
+	Fields failure.Fields
+	// Detail is a one-line description, and Nodes lists the nodes involved.
+	Detail string
+	Nodes  []raft.NodeID
+	// Event is 0 if the failure was detected after the run.
+	Event uint64
+	At    time.Duration
+	// Stack is the stack trace of a panic.
+	Stack string
+	// Origin is the kind of check that found the failure.
+	Origin failure.Origin
+}
+
+// Finding returns the failure that has ended the run, or nil.
+func (w *Watch) Finding() *Finding { return w.finding }
+
+// Found records a finding and stops the simulation, unless one is already recorded, its property is disabled or
+// [Config].Continues accepts it.
+func (w *Watch) Found(f Finding) {
+	if f.Property != "" && !w.Judges(f.Property) {
+		return
+	}
+	if w.finding == nil {
+		if w.Continues != nil && w.Continues(&f) {
+			return
+		}
+		w.finding = &f
+	}
+	if w.world != nil {
+		w.world.Stop()
+	}
+}
+
+// Judges reports whether a property is enabled.
+func (w *Watch) Judges(property string) bool { return !w.Blind && property != w.Without }
+
+// Fail records a violation at the current event and stops the simulation. The nodes involved default to f.Node.
+func (w *Watch) Fail(k *failure.Kind, f failure.Fields, nodes ...raft.NodeID) {
+	w.fail(failure.FromOutcome, k, f, nodes)
+}
+
+// Report records a violation on which no other check depends, such as a failed assertion, and lets the run continue.
+// The kind need not be registered. Of the violations with one cause, the first is kept.
+func (w *Watch) Report(k *failure.Kind, f failure.Fields) { w.fail(failure.FromReport, k, f, nil) }
+
+func (w *Watch) fail(origin failure.Origin, k *failure.Kind, f failure.Fields, nodes []raft.NodeID) {
+	m := w.moment()
+	w.Found(Finding{
+		Property: k.Check, Code: k.Code, Fields: f, Detail: k.Message(f), Nodes: f.Involved(nodes), Event: m.Event, At: m.At,
+		Origin: origin,
+	})
+}
+
+// Violated records a violation without a code at the current event and stops the simulation.
+func (w *Watch) Violated(property, detail string, nodes ...raft.NodeID) {
+	m := w.moment()
+	w.Found(Finding{Property: property, Detail: detail, Nodes: nodes, Event: m.Event, At: m.At})
+}
+
+// Fault records an internal error and stops the simulation.
+func (w *Watch) Fault(detail string) {
+	m := w.moment()
+	w.Found(Finding{Kind: Faulty, Detail: detail, Event: m.Event, At: m.At})
+}
+
+// broken records a violation of an invariant over node state.
+func (w *Watch) broken(v *checker.Violation) {
+	w.Found(Finding{
+		Property: v.Property, Code: v.Code, Fields: v.Fields, Detail: v.Detail, Nodes: v.Nodes, Event: v.Event, At: v.At,
+		Origin: failure.FromState,
+	})
+}

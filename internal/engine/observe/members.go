@@ -1,0 +1,130 @@
+package observe
+
+import (
+	"slices"
+
+	"raftsim/raft"
+)
+
+// Members is the committed cluster membership.
+type Members struct {
+	// Configuration is the latest committed configuration, and Index the index of its entry.
+	Configuration *raft.Configuration
+	Index         raft.Index
+}
+
+// configured takes in the configuration of a node that has it committed.
+func (w *Watch) configured(config *raft.Configuration, index raft.Index) {
+	if index <= w.Members.Index || !config.Known() {
+		return
+	}
+	was := w.Members.Configuration
+	w.Members = Members{config, index}
+	w.promises.checkMembers(was, config)
+	w.states.membersChanged(was)
+	if w.MembersChanged != nil {
+		w.MembersChanged()
+	}
+	w.UpdateRoles()
+}
+
+// Quorum reports whether the nodes for which have returns true form a majority, of both voter sets if the configuration
+// is joint.
+func (m *Members) Quorum(have func(raft.Member) bool) bool { return QuorumOf(m.Configuration, have) }
+
+// QuorumOf is [Members.Quorum] for any configuration.
+func QuorumOf(c *raft.Configuration, have func(raft.Member) bool) bool {
+	for _, voters := range [...][]raft.Member{c.Voters, c.Outgoing} {
+		yes := 0
+		for _, v := range voters {
+			if have(v) {
+				yes++
+			}
+		}
+		if len(voters) > 0 && yes < len(voters)/2+1 {
+			return false
+		}
+	}
+	return true
+}
+
+// Majority returns the quorum size.
+func (m *Members) Majority() int { return len(m.Configuration.Voters)/2 + 1 }
+
+// Voter reports whether the ID belongs to a voter.
+func (m *Members) Voter(id raft.NodeID) bool { return m.Configuration.Voter(id) }
+
+// Voters returns those of the nodes that are voters.
+func (m *Members) Voters(ids []raft.NodeID) []raft.NodeID {
+	var list []raft.NodeID
+	for _, id := range ids {
+		if m.Voter(id) {
+			list = append(list, id)
+		}
+	}
+	return list
+}
+
+// Find returns the member of that name, nil when there is none.
+func (m *Members) Find(id raft.NodeID) *raft.Member {
+	for _, list := range [...][]raft.Member{m.Configuration.Voters, m.Configuration.Outgoing, m.Configuration.Learners} {
+		if v := MemberOf(list, id); v != nil {
+			return v
+		}
+	}
+	return nil
+}
+
+// MemberOf returns the member of that name in a list, nil when there is none.
+func MemberOf(list []raft.Member, id raft.NodeID) *raft.Member {
+	if k := slices.IndexFunc(list, func(m raft.Member) bool { return m.ID == id }); k >= 0 {
+		return &list[k]
+	}
+	return nil
+}
+
+// Runs reports whether a member is up, is not paused and has the member's incarnation.
+func (w *Watch) Runs(v raft.Member) bool {
+	n := &w.nodes[v.ID]
+	return n.Up && !w.world.Paused(v.ID) && n.Is(v)
+}
+
+// member says whether a node is a member: by what is committed, or by a change that it goes by already.
+func (w *Watch) member(n *Node) bool {
+	if v := w.Members.Find(n.ID); v != nil {
+		return n.Is(*v)
+	}
+	g := n.Configuration()
+	return g != nil && n.Seen.ConfigurationIndex > w.Members.Index && g.Member(n.ID)
+}
+
+// Strangers returns the members that were wiped and restarted, but have not rejoined.
+func (w *Watch) Strangers() []raft.NodeID {
+	var list []raft.NodeID
+	for _, v := range w.Members.Configuration.Voters {
+		if n := &w.nodes[v.ID]; n.Up && !n.Is(v) {
+			list = append(list, v.ID)
+		}
+	}
+	return list
+}
+
+// Running returns the members that run, learners included, in order.
+func (w *Watch) Running() []*Node {
+	var list []*Node
+	for _, n := range w.all {
+		if v := w.Members.Find(n.ID); v != nil && w.Runs(*v) {
+			list = append(list, n)
+		}
+	}
+	return list
+}
+
+// Quorate reports whether some running voter is connected to a running majority.
+func (w *Watch) Quorate() bool {
+	return slices.ContainsFunc(w.Members.Configuration.Voters, func(v raft.Member) bool {
+		return w.Runs(v) && w.Members.Quorum(func(o raft.Member) bool {
+			return w.Runs(o) && (v.ID == o.ID || w.world.Connected(v.ID, o.ID) && w.world.Connected(o.ID, v.ID))
+		})
+	})
+}

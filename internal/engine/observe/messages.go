@@ -1,0 +1,192 @@
+package observe
+
+import (
+	"raftsim/checker"
+	"raftsim/internal/model/script"
+	"raftsim/raft"
+	"raftsim/raft/kv"
+	"raftsim/scenarios/subject"
+	"raftsim/sim"
+)
+
+// said is the last message that a node sent, if it is of a kind that comes again and again: a heartbeat from the end of the log, the answer to
+// one, or entries, which often go to every follower. A message that says the same was judged already, when the node was what it still is. The zero
+// value is like no message.
+type said struct {
+	kind        raft.MessageKind
+	to          raft.NodeID // of an answer
+	term        raft.Term
+	incarnation raft.Incarnation
+	index       raft.Index
+	logTerm     raft.Term
+	commit      raft.Index
+	round       uint64
+	// end and endTerm are of the last of so many entries.
+	entries int
+	end     raft.Index
+	endTerm raft.Term
+}
+
+// again says whether a message says nothing but what was said.
+func (s *said) again(to raft.NodeID, m *raft.Message) bool {
+	if m.Kind != s.kind || m.Term != s.term || m.Incarnation != s.incarnation {
+		return false
+	}
+	if m.Kind == raft.MsgAppendReply {
+		r := &m.AppendReply
+		return r.Success && r.Match == s.index && to == s.to && r.Round == s.round
+	}
+	p := &m.Append
+	if len(p.Entries) != s.entries || p.PrevIndex != s.index || p.PrevTerm != s.logTerm || p.Commit != s.commit || p.Round != s.round {
+		return false
+	}
+	if len(p.Entries) == 0 {
+		return true
+	}
+	e := &p.Entries[len(p.Entries)-1]
+	return e.Index == s.end && e.Term == s.endTerm
+}
+
+// forget makes it like none.
+func (s *said) forget() {
+	if s.kind != 0 { // nearly always it is already
+		*s = said{}
+	}
+}
+
+// take notes a message that was found good, if its like can come often: what again looks at of its kind.
+func (s *said) take(to raft.NodeID, m *raft.Message, last raft.Index) {
+	p, r := &m.Append, &m.AppendReply
+	switch {
+	case m.Kind == raft.MsgAppendReply && r.Success:
+		s.kind, s.to, s.term, s.incarnation, s.index, s.round, s.entries = m.Kind, to, m.Term, m.Incarnation, r.Match, r.Round, 0
+	case m.Kind == raft.MsgAppendEntries && (len(p.Entries) > 0 || p.PrevIndex == last):
+		s.kind, s.term, s.incarnation, s.index = m.Kind, m.Term, m.Incarnation, p.PrevIndex
+		s.logTerm, s.commit, s.round = p.PrevTerm, p.Commit, p.Round
+		if s.entries = len(p.Entries); s.entries > 0 {
+			e := &p.Entries[s.entries-1]
+			s.end, s.endTerm = e.Index, e.Term
+		}
+	default:
+		s.forget()
+	}
+}
+
+// received tells the checker of a message that a node is about to handle, unless it is no news.
+//
+//go:noinline
+func (w *Watch) received() func(to, from raft.NodeID, m sim.Message) {
+	return func(to, from raft.NodeID, m sim.Message) {
+		if w.Mirror != nil {
+			w.Mirror.Received(to, from, m)
+		}
+		rm := subject.MeaningOf(m)
+		if w.promises.hears {
+			w.promises.received(&w.nodes[to], from, rm)
+		}
+		if rm == nil {
+			w.check.ReceivedUnexplained(w.moment(), to)
+			return
+		}
+		if !w.check.Knows(rm) {
+			w.states.told(to, rm)
+			w.check.ReceivedNews(w.moment(), rm)
+		}
+	}
+}
+
+// sent tells the checker of messages that leave a node, and of what they promise, unless the last one said the same.
+//
+//go:noinline
+func (w *Watch) sent() func(from, to raft.NodeID, m sim.Message) {
+	return func(from, to raft.NodeID, m sim.Message) {
+		if w.Mirror != nil {
+			w.Mirror.Sent(from, to, m)
+		}
+		rm := subject.MeaningOf(m)
+		switch {
+		case rm == nil:
+			w.hidden.meaningless = true
+			if s, ok := m.(subject.Sized); ok && !s.Sized() {
+				w.hidden.unsized = true
+			}
+		case !w.nodes[from].said.again(to, rm) || w.Thorough:
+			w.judgeSent(&w.nodes[from], to, rm)
+		case w.nodes[from].said.entries > 0:
+			w.states.sent(from, to, rm) // mostly to somebody else
+		}
+	}
+}
+
+// judgeSent has a message judged that leaves a node.
+func (w *Watch) judgeSent(n *Node, to raft.NodeID, rm *raft.Message) {
+	w.hidden.meaningful = true
+	if n.Shows() == subject.ShowsNothing {
+		return // what it shows nothing of cannot be held against it
+	}
+	from, at := n.ID, w.moment()
+	if v := w.check.Sent(at, rm); v != nil {
+		w.broken(v)
+	}
+	w.states.sent(from, to, rm)
+	if rm.Kind != raft.MsgAppendEntries && rm.Kind != raft.MsgAppendReply {
+		w.promises.sent(n, to, rm)
+	}
+	switch {
+	case rm.Kind == raft.MsgAppendEntries: // most are
+	case rm.Kind == raft.MsgAppendReply:
+		if rm.AppendReply.Success {
+			w.promised(at, from, rm, checker.EntryPromise, to, rm.AppendReply.Match)
+		}
+	case rm.Kind == raft.MsgRequestVote:
+		w.promised(at, from, rm, checker.VotePromise, from, 0) // a candidate votes for itself
+	case rm.Kind == raft.MsgVoteReply && rm.VoteReply.Granted:
+		w.promised(at, from, rm, checker.VotePromise, to, 0)
+	case rm.Kind == raft.MsgInstallReply && rm.InstallReply.Done:
+		w.promised(at, from, rm, checker.EntryPromise, to, rm.InstallReply.Index)
+	}
+	n.said.take(to, rm, n.Seen.LastIndex)
+	if rm.Kind != raft.MsgAppendEntries && w.check.Owes(from) {
+		n.said = said{} // the next look at the node has to see to that first
+	}
+}
+
+// promised tells the checker of what a message promises.
+func (w *Watch) promised(at checker.Moment, from raft.NodeID, m *raft.Message, kind checker.PromiseKind, to raft.NodeID, i raft.Index) {
+	if kind == checker.EntryPromise && w.nodes[from].Seen.Term > m.Term {
+		return // the message comes late: in a later term what it promised may rightly be gone
+	}
+	p := checker.Promise{Kind: kind, Node: from, To: to, Term: m.Term, Incarnation: m.Incarnation, Index: i}
+	if v := w.check.Promised(at, p); v != nil {
+		w.broken(v)
+	}
+}
+
+// requested tells the checker of a read that a client asks for.
+func (w *Watch) requested(to raft.NodeID, c sim.ClientID, q *kv.Request) {
+	if w.hidden.shown == subject.ShowsNothing {
+		w.hidden.asked(to, c, q, w.world.Now())
+	}
+	w.promises.requested(&w.nodes[to], q)
+	if q.Op == kv.Get {
+		w.begins(script.Gets)
+		w.check.AskedToRead(w.moment(), to, q.Session, q.Seq)
+	}
+}
+
+// answered tells the checker that a request was carried out.
+func (w *Watch) answered(from raft.NodeID, c sim.ClientID, a *sim.Response) {
+	if w.hidden.shown == subject.ShowsNothing && (a.Status == kv.OK || a.Status == kv.Refused) {
+		leader := from
+		if a.Leader != raft.None && int(a.Leader) < len(w.nodes) {
+			leader = a.Leader // the reply was relayed
+		}
+		w.serving(leader, c)
+	}
+	switch a.Status {
+	case kv.OK:
+		w.check.Answered(from, a.Session, a.Seq)
+	case kv.NotLeader, kv.Busy:
+		w.promises.rejected(&w.nodes[from], a)
+	}
+}

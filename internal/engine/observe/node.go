@@ -1,0 +1,104 @@
+package observe
+
+import (
+	"raftsim/checker"
+	"raftsim/raft"
+	"raftsim/scenarios/subject"
+)
+
+// Node is the observed state of a node.
+type Node struct {
+	ID raft.NodeID
+	// View observes the process. It is nil if the node is down or exposes no state.
+	View subject.View
+	Up   bool
+	// Boot counts the node's boots.
+	Boot uint32
+	// Wiped reports whether the disk was ever erased, and Blank whether the node has not booted since.
+	Wiped, Blank bool
+	// Truncations counts how often conflicting entries were removed from the log.
+	Truncations uint64
+	// SnapshotsDelivered counts the decoded snapshot messages that have reached the node.
+	SnapshotsDelivered uint64
+	// PutBack reports whether the disk was ever rolled back.
+	PutBack bool
+	// Seen is the state after the last event that touched the node. After a crash it stays as it was.
+	Seen raft.Status
+
+	// incarnation is that of the latest boot, 0 where the process does not tell.
+	incarnation raft.Incarnation
+	// fresh says that the process has not been looked at since it booted.
+	fresh bool
+	// writing says that its log was not all on its disk before the last event that changed the node.
+	writing bool
+	// took is the last entry that its state machine was given since it booted, gap one before which something was missing; flights is what is on
+	// its way to it.
+	took, gap raft.Index
+	flights   flights
+	// tookIn is the event in which it was given the last, tookThen how many it was given then.
+	tookIn   uint64
+	tookThen int
+	// asked is the event in which a client's request reached it last.
+	asked uint64
+	// lacking is the event after which it counted more as applied than its state machine was given, 0 for none.
+	lacking uint64
+	// shown is what the checker was shown last.
+	shown    checker.Observation
+	said     said
+	past     past
+	led      led
+	classes  classes
+	tenure   tenure
+	election election
+	// shipping is the snapshot that it is being sent.
+	shipping shipping
+	// acked is what it has told its leader that it has, forgot what of that an older copy of its disk may lack.
+	acked, forgot acked
+	lastAppend    lastAppend
+}
+
+// Shows returns the amount of state that the node currently exposes.
+func (n *Node) Shows() subject.Shown {
+	if n.View == nil {
+		return subject.ShowsNothing
+	}
+	return n.View.Shows()
+}
+
+// Configuration returns the node's active configuration, or nil if it is down or does not report one.
+func (n *Node) Configuration() *raft.Configuration {
+	if n.View == nil {
+		return nil
+	}
+	return n.View.Configuration()
+}
+
+// Is reports whether the running node has the member's incarnation.
+func (n *Node) Is(v raft.Member) bool {
+	return n.View == nil || v.Incarnation == 0 || n.View.Incarnation() == 0 || n.View.Incarnation() == v.Incarnation
+}
+
+// Keeps reports whether the node, up or down, still has the disk with which it became that member.
+func (n *Node) Keeps(v raft.Member) bool {
+	switch {
+	case n.Boot == 0 || n.Blank || n.PutBack:
+		return false
+	case n.incarnation == 0:
+		return !n.Wiped // the process does not tell
+	}
+	return v.Incarnation == 0 || v.Incarnation == n.incarnation
+}
+
+// SameStore compares two nodes' stores by hash and, if available, byte for byte. A store that is not exposed counts as
+// equal.
+func SameStore(a, b *Node) bool {
+	if a.View == nil || b.View == nil {
+		return true
+	}
+	digestA, bytesA := a.View.Store()
+	digestB, bytesB := b.View.Store()
+	if digestA == 0 || digestB == 0 {
+		return true
+	}
+	return digestA == digestB && (bytesA == nil || bytesB == nil || string(bytesA()) == string(bytesB()))
+}

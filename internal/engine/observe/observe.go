@@ -1,0 +1,193 @@
+package observe
+
+import (
+	"raftsim/checker"
+	"raftsim/internal/model/script"
+	"raftsim/raft"
+	"raftsim/scenarios/subject"
+)
+
+// booted looks at the process that just started.
+func (w *Watch) booted(id raft.NodeID) {
+	n := &w.nodes[id]
+	n.View = subject.Look(w.world.Process(id))
+	n.Up, n.Boot, n.fresh, n.Blank = true, w.world.Boots(id), true, false
+	if n.View != nil {
+		n.incarnation = n.View.Incarnation()
+	}
+	w.states.booted(n)
+	w.promises.booted(n)
+	n.Seen, n.said = raft.Status{ID: id}, said{}
+	n.shown = checker.Observation{Node: id, Boot: n.Boot}
+	w.hidden.sees(n.View)
+	w.tapWire(id)
+}
+
+// stopped takes in that a node crashed or halted.
+func (w *Watch) stopped(id raft.NodeID) {
+	n := &w.nodes[id]
+	if why := w.world.GaveUp(id); why != nil {
+		w.Note("%v gives up because of its disk: %v", id, why)
+		w.states.gaveUp(n)
+	}
+	if w.Mirror != nil {
+		w.Mirror.Stopped(id)
+	}
+	if w.wire != nil {
+		w.wire.Restarted(id)
+	}
+	if !n.Up {
+		w.check.Down(w.moment(), id) // a node that failed during boot may already have applied entries
+		return
+	}
+	w.states.stopped(n)
+	n.said = said{}
+	n.Up, n.View = false, nil
+	w.check.Down(w.moment(), id)
+	w.UpdateRoles()
+}
+
+// The hooks that come with nearly every event are function literals, since a method value would be called by way of another function. What
+// makes them is not inlined, so that the literals keep the names by which the compiler's profile knows them.
+
+// touched shows a node to the checker after every event that may have changed it.
+//
+//go:noinline
+func (w *Watch) touched() func(id raft.NodeID) {
+	return func(id raft.NodeID) {
+		if n := &w.nodes[id]; n.View != nil {
+			w.look(n)
+		}
+		if w.wire != nil {
+			w.lookAtWire(&w.nodes[id])
+		}
+		if w.After != nil {
+			w.After()
+		}
+	}
+}
+
+// look has the checker judge what is new of a node, if anything is. Nearly always that is how far its log has come.
+func (w *Watch) look(n *Node) {
+	news := n.View.News(&n.Seen, &n.shown)
+	n.writing = n.Seen.DurableIndex < n.Seen.LastIndex
+	switch {
+	case news == subject.Nothing && !w.check.Owes(n.ID):
+	case news == subject.Nothing:
+		n.shown.Changed, n.shown.Suffix = 0, nil
+		w.judgeProgress(n, n.Seen.LastIndex)
+	case news == subject.Progress && !w.Thorough:
+		last := n.Seen.LastIndex
+		n.View.Show(news, &n.Seen, &n.shown)
+		w.judgeProgress(n, last)
+	default:
+		was := n.Seen
+		n.View.Show(news, &n.Seen, &n.shown)
+		n.incarnation = n.View.Incarnation()
+		if w.hidden.shown != subject.ShowsAll {
+			w.hidden.sees(n.View)
+		}
+		if w.rolesFromWire() {
+			w.wire.nodes[n.ID].showRole(&n.Seen)
+		}
+		w.judge(n, &was)
+		if v, ok := n.View.(administered); ok {
+			w.configured(v.ConfirmedMembers())
+		}
+	}
+	if w.promises.on {
+		w.promises.observed(n)
+	}
+	n.fresh = false
+}
+
+// judge has the checker judge n.shown, and takes in what it means for the run.
+func (w *Watch) judge(n *Node, was *raft.Status) {
+	s := &n.Seen
+	n.said.forget()
+	if n.forgot.index != 0 && n.fresh {
+		w.promises.comesBack(n)
+	}
+	if v := w.check.Observe(w.moment(), &n.shown); v != nil {
+		w.broken(v)
+	}
+	if s.Term > w.Term {
+		w.states.termBegins()
+		w.Term = s.Term
+	}
+	if s.Base != was.Base && !n.fresh {
+		w.promises.precedes(n)
+	}
+	if s.Base != was.Base || s.ConfigurationIndex != was.ConfigurationIndex {
+		w.states.logMoved(n, was)
+	}
+	if s.Term > w.MembersTerm && w.member(n) {
+		w.MembersTerm = s.Term
+	}
+	w.progressed(n, was.LastIndex)
+	if s.Role != was.Role || s.Term != was.Term {
+		w.roleChanged(n, was)
+	}
+	w.states.advanced(n)
+	if w.Abstract != nil {
+		w.abstract.changed()
+	}
+}
+
+// roleChanged records that a node has a new role or term.
+func (w *Watch) roleChanged(n *Node, was *raft.Status) {
+	if n.Seen.Role == raft.Leader && w.member(n) {
+		w.Elections++
+	}
+	w.states.roleChanged(n, was)
+	w.UpdateRoles()
+}
+
+// judgeProgress is judge for a node that is as it was but for how far its log has come, which ended at last.
+func (w *Watch) judgeProgress(n *Node, last raft.Index) {
+	n.said.forget()
+	if v := w.check.ObserveProgress(w.moment(), &n.shown); v != nil {
+		w.broken(v)
+	}
+	w.progressed(n, last)
+	w.states.advanced(n)
+	if w.Abstract != nil {
+		w.abstract.changed()
+	}
+}
+
+// progressed takes in how far a node's log has come, which ended at last.
+func (w *Watch) progressed(n *Node, last raft.Index) {
+	s, o := &n.Seen, &n.shown
+	if w.Abstract != nil {
+		w.abstract.logChanged(n)
+	}
+	if w.Promises {
+		w.verifyDurable(n)
+	}
+	if w.promises.backlog {
+		w.promises.takes(n)
+	}
+	if s.Commit > w.Commit {
+		w.states.committed()
+		w.Commit = s.Commit
+	}
+	if o.Changed != 0 && o.Changed <= last && s.Base <= last {
+		w.states.reach(stateConflictTruncated)
+		n.Truncations++
+		if n.writing {
+			w.begins(script.Overwrites)
+		}
+	}
+	w.LongestLog = max(w.LongestLog, uint64(s.LastIndex-s.Base))
+	if s.ConfigurationIndex > w.Members.Index && s.ConfigurationIndex <= s.Commit {
+		if g := n.View.Configuration(); g != nil {
+			w.configured(g, s.ConfigurationIndex)
+		}
+	}
+}
+
+// administered is a view without a log, which knows the members from the commands that changed them.
+type administered interface {
+	ConfirmedMembers() (members *raft.Configuration, changes raft.Index)
+}

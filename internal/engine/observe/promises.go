@@ -1,0 +1,200 @@
+package observe
+
+import (
+	"cmp"
+
+	"raftsim/internal/failure"
+	"raftsim/internal/model/script"
+	"raftsim/raft"
+	"raftsim/raft/kv"
+	"raftsim/raft/replica"
+	"raftsim/scenarios/subject"
+)
+
+// promises checks the guarantees of a Raft beyond safety. Each [part] has one implementation for all subjects.
+type promises struct {
+	w *Watch
+	// on reports whether the check runs, and checks which of its parts are enabled in this run.
+	on     bool
+	checks [partCount]bool
+	// exact is set for the built-in Raft, whose policies are known and whose state is seen in the event that changes
+	// it. Another Raft is held only to the paper and the dissertation, and may report or send a write later.
+	exact bool
+	// hears reports whether a part needs the messages that nodes receive, and leads whether one follows leaders.
+	hears, leads bool
+	limits
+
+	// joins, learners and removals hold the nodes for which such a membership change was requested.
+	joins, learners, removals map[raft.NodeID]bool
+	// accepted counts the deliveries of each write, less the rejections. It is nil if writes are not tracked.
+	accepted map[requestID]int
+	// preVoted reports whether any node has sent a PreVote request.
+	preVoted bool
+}
+
+type requestID struct {
+	session kv.SessionID
+	seq     uint64
+}
+
+func (p *promises) init(w *Watch) {
+	p.w, p.on = w, (w.Promises || w.Subject != nil) && w.Judges(script.Promises)
+	p.joins, p.learners, p.removals = map[raft.NodeID]bool{}, map[raft.NodeID]bool{}, map[raft.NodeID]bool{}
+	if !p.on {
+		return
+	}
+	p.exact = w.Promises
+	for part := range partCount {
+		p.checks[part] = p.relevant(part) && p.excluded(part) == ""
+	}
+	if p.exact {
+		p.limits.init(w.Scenario)
+	} else if p.checks[partRejection] {
+		p.accepted = map[requestID]int{}
+	}
+	p.leads = p.checks[partCheckQuorum] || p.checks[partRemovedLeader]
+	p.hears = p.checks[partCheckQuorum] || p.checks[partPreVote] || p.checks[partStickiness] || p.inflight || p.copies
+}
+
+// booted forgets the node's previous boot.
+func (p *promises) booted(n *Node) {
+	n.took, n.gap, n.lacking = 0, 0, 0
+	if p.hears || p.leads {
+		n.tenure, n.election = tenure{}, election{peers: make([]peer, len(p.w.nodes))}
+	}
+}
+
+// observed is called after every event on a node.
+func (p *promises) observed(n *Node) {
+	if p.exact && n.took != n.Seen.Applied || n.gap != 0 {
+		p.complete(n)
+	}
+	if p.leads && n.Seen.Role == raft.Leader {
+		p.checkTenure(n)
+	}
+	if !p.exact && p.checks[partPreVote] {
+		n.election.noteConfiguration(n.Configuration())
+	}
+}
+
+// received is called before a node handles a message. m is nil if the message maps to no RPC.
+func (p *promises) received(n *Node, from raft.NodeID, m *raft.Message) {
+	// Any message may count as contact, but the built-in Raft counts only replies of its term.
+	if !p.exact || m.Term == n.Seen.Term && (m.Kind == raft.MsgAppendReply || m.Kind == raft.MsgInstallReply) {
+		n.election.peers[from].heard = p.w.world.Now()
+	}
+	if m == nil {
+		return
+	}
+	if p.checks[partPreVote] || p.checks[partStickiness] {
+		p.noteElectionMessage(n, from, m)
+	}
+	if p.inflight {
+		p.answered(m)
+	}
+	if p.copies {
+		p.acknowledges(n.ID, m)
+	}
+}
+
+// sent checks a message other than an append or its reply.
+func (p *promises) sent(n *Node, to raft.NodeID, m *raft.Message) {
+	if !p.on || int(to) >= len(p.w.nodes) {
+		return
+	}
+	switch {
+	case m.Kind == raft.MsgRequestPreVote:
+		p.notePreVoteRound(n, &m.PreVote)
+	case m.Kind == raft.MsgRequestVote && p.applies(partPreVote):
+		p.checkCampaign(n, m)
+	case m.Kind == raft.MsgPreVoteReply && m.PreVoteReply.Granted && p.applies(partStickiness):
+		p.checkGrant(n, to)
+	case m.Kind == raft.MsgTimeoutNow && p.applies(partTransfer):
+		p.checkTransfer(n, &p.w.nodes[to], m.Term)
+	case m.Kind == raft.MsgInstallSnapshot && p.exact:
+		p.ships(n, to, m)
+	}
+}
+
+// requested counts a delivery of a write.
+func (p *promises) requested(n *Node, q *kv.Request) {
+	n.asked = uint64(p.w.world.Event())
+	if p.accepted != nil && q.Op != kv.Get && q.Session != 0 {
+		p.accepted[requestID{q.Session, q.Seq}]++
+	}
+}
+
+// rejected handles a response which says that the request had no effect. The built-in Raft must say so in the event
+// that delivers the request, unless it has reads that leave no entry, which it can abandon at any time.
+func (p *promises) rejected(n *Node, a *replica.Response) {
+	if id := (requestID{a.Session, a.Seq}); p.accepted[id] > 0 {
+		p.accepted[id]--
+	}
+	if p.exact && p.w.Scenario.Cluster.Reads == script.ReadsLog && n.asked != uint64(p.w.world.Event()) {
+		p.w.Fail(lateRejection,
+			failure.Fields{Node: n.ID, Request: a.Seq, Session: uint64(a.Session), Text: a.Status.String()})
+	}
+}
+
+// applied is called once for each entry, when the first node applies it. Some node must have accepted its request.
+func (p *promises) applied(node raft.NodeID, a *replica.Applied) {
+	if p.sessions != nil {
+		p.checkSessions(node, a)
+	}
+	id := requestID{a.Session, a.Seq}
+	count, tracked := p.accepted[id]
+	if !tracked {
+		return
+	}
+	if count == 0 && !a.Repeat {
+		p.w.Fail(rejectedWriteApplied, failure.Fields{Node: node, Request: a.Seq, Session: uint64(a.Session)})
+	}
+	delete(p.accepted, id)
+}
+
+// Asked records a requested membership change.
+func (w *Watch) Asked(change *replica.Change) {
+	record := func(requested map[raft.NodeID]bool, ids []raft.NodeID) {
+		for _, id := range ids {
+			requested[id] = true
+		}
+	}
+	record(w.promises.joins, change.Join)
+	record(w.promises.learners, change.Learn)
+	record(w.promises.removals, change.Remove)
+}
+
+// checkMembers checks that every difference between two committed configurations was requested. Another Raft may take
+// intermediate steps: demote a voter that is removed or has a new disk, or remove such a node before adding it again.
+func (p *promises) checkMembers(was, now *raft.Configuration) {
+	if !p.applies(partMembership) {
+		return
+	}
+	for _, n := range p.w.all {
+		id := n.ID
+		join, learn, remove := p.joins[id], p.learners[id], p.removals[id]
+		// A node that crashes before its first sync also comes back with a new identity.
+		old := cmp.Or(MemberOf(was.Voters, id), MemberOf(was.Outgoing, id), MemberOf(was.Learners, id))
+		// The built-in Raft records each member's disk, so an earlier wipe does not count once the node has rejoined.
+		newDisk := old != nil && !n.Keeps(*old) || !p.exact && (n.Wiped || n.PutBack)
+		replaced := (join || learn) && newDisk
+		mayVote := join || learn && !p.w.Subject.Has(subject.Learners)
+		mayLeave := remove || replaced && !p.exact
+		mayLoseVote := learn || replaced || remove && !now.Member(id) || (remove || newDisk) && !p.exact
+		switch f := (failure.Fields{Node: id}); {
+		case hasVote(now, id) && !hasVote(was, id) && !mayVote:
+			p.w.Fail(unrequestedVoter, f)
+		case now.Member(id) && !was.Member(id) && !join && !learn:
+			p.w.Fail(unrequestedLearner, f)
+		case was.Member(id) && !now.Member(id) && !mayLeave:
+			p.w.Fail(unrequestedRemoval, f)
+		case hasVote(was, id) && !hasVote(now, id) && !mayLoseVote:
+			p.w.Fail(unrequestedDemotion, f)
+		}
+	}
+}
+
+// hasVote reports whether a node is in either voter set.
+func hasVote(c *raft.Configuration, id raft.NodeID) bool {
+	return MemberOf(c.Voters, id) != nil || MemberOf(c.Outgoing, id) != nil
+}

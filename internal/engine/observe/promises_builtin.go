@@ -1,0 +1,215 @@
+package observe
+
+import (
+	"cmp"
+	"errors"
+	"slices"
+	"strings"
+	"time"
+
+	"raftsim/internal/failure"
+	"raftsim/internal/model/script"
+	"raftsim/raft"
+	"raftsim/raft/kv"
+	"raftsim/raft/replica"
+)
+
+// limits holds the state of the promises that only the built-in Raft makes: the bounds of its options, session expiry,
+// snapshot handling, learner promotion and rollback detection.
+type limits struct {
+	// sessions is nil unless sessions can expire.
+	sessions *sessionTimes
+	// sizes, inflight and backlog report whether the cluster bounds the size of an append, the appends in flight to a
+	// follower, and the uncommitted entries.
+	sizes, inflight, backlog bool
+	// copies reports whether the scenario rolls disks back in a way that the leader can detect.
+	copies bool
+}
+
+func (l *limits) init(s *script.Scenario) {
+	c := &s.Cluster
+	if c.SessionTTL > 0 || c.MaxSessions > 0 {
+		altered := slices.ContainsFunc(s.Timeline, func(e script.Entry) bool { return e.AltersClocks() })
+		l.sessions = &sessionTimes{used: map[kv.SessionID]kv.Time{}, honest: !altered}
+	}
+	l.inflight = c.MaxInflight > 0 || c.MaxInflightBytes > 0
+	l.sizes = l.inflight || c.MaxAppendBytes > 0 || c.MaxEntries > 0
+	l.backlog = c.MaxUncommittedBytes > 0
+	l.copies = putsBack(s)
+}
+
+// took is told of every entry that a state machine takes in.
+func (p *promises) took(n *Node, a *replica.Applied) {
+	if most := p.w.Scenario.Cluster.MaxApply; p.exact && most > 0 {
+		if event := uint64(p.w.world.Event()); n.tookIn != event {
+			n.tookIn, n.tookThen = event, 0
+		}
+		if n.tookThen++; n.tookThen > most+2*p.piece() {
+			p.w.Fail(applyBatchTooLarge, failure.Fields{Node: n.ID, Count: uint64(n.tookThen), Limit: uint64(most)})
+		}
+	}
+	if p.exact && n.took != 0 && a.Entry.Index != n.took+1 {
+		n.gap = a.Entry.Index // unless a snapshot has taken the place of what is missing
+	}
+	n.took = a.Entry.Index
+}
+
+// piece is how many entries an Output has at most, by which a bound on what is applied may be passed.
+func (p *promises) piece() int { return cmp.Or(p.w.Scenario.Cluster.MaxEntries, 1024) }
+
+// complete judges after an event that changed a node whether its state machine was given all that counts as applied.
+func (p *promises) complete(n *Node) {
+	s := &n.Seen
+	switch {
+	case n.gap != 0 && s.Base+1 < n.gap:
+		p.w.Fail(entrySkipped, failure.Fields{Node: n.ID, Index: n.gap})
+	case n.took < s.Applied && s.Base < s.Applied && !n.fresh:
+		// Who ends in this event, because of its disk, was on the way. Another event shows that it went on.
+		if event := uint64(p.w.world.Event()); n.lacking == 0 || n.lacking == event {
+			n.lacking = event
+			return
+		}
+		p.w.Fail(appliedIndexAhead, failure.Fields{Node: n.ID, Applied: s.Applied, Index: n.took})
+	}
+	n.gap, n.took, n.lacking = 0, s.Applied, 0
+}
+
+// Awaited returns a caught-up learner that is waiting for promotion, or None.
+func (w *Watch) Awaited() raft.NodeID {
+	if !w.promises.exact || !w.Led() {
+		return raft.None
+	}
+	leader := w.Node(w.Leader())
+	if g := leader.Configuration(); g != nil {
+		for _, l := range g.Learners {
+			if n := w.Node(l.ID); l.Promote && !l.Swap && n.Up && n.Is(l) && n.Seen.LastIndex == leader.Seen.LastIndex {
+				return l.ID
+			}
+		}
+	}
+	return raft.None
+}
+
+// Promotes checks that caught-up learners were promoted, once the cluster has had enough time.
+func (w *Watch) Promotes() {
+	if id := w.Awaited(); id != raft.None {
+		w.Fail(learnerNotPromoted, failure.Fields{Node: id})
+	}
+}
+
+// sessionTimes is when sessions were used, by the log's time.
+type sessionTimes struct {
+	used map[kv.SessionID]kv.Time
+	// horizon is the latest that sessions expired by; crowded says that some went because there were too many.
+	horizon kv.Time
+	crowded bool
+	// honest says that no clock is altered, so that the log's time is not ahead of true time.
+	honest bool
+}
+
+// checkSessions checks the log's clock and the expiry of sessions when an entry is first applied.
+func (p *promises) checkSessions(id raft.NodeID, a *replica.Applied) {
+	s := p.sessions
+	if a.Entry.Kind != raft.EntryCommand {
+		return
+	}
+	c, err := kv.Decode(a.Entry.Data)
+	if err != nil {
+		return // which ends the node
+	}
+	if now := kv.Time(p.w.world.Now()/time.Millisecond) + 1; s.honest && c.Time > now {
+		p.w.Fail(logTimeAhead, failure.Fields{Node: id, Index: a.Entry.Index, Count: uint64(c.Time), Limit: uint64(now)})
+	}
+	switch q := &c.Request; q.Op {
+	case kv.Open:
+		s.used[kv.FirstOpened|kv.SessionID(a.Entry.Index)] = c.Time
+	case kv.Expire:
+		p.expires(id, &c)
+	default:
+		used, known := s.used[q.Session]
+		if known && a.Session == 0 && used >= s.horizon && !s.crowded {
+			p.w.Fail(sessionExpiredEarly,
+				failure.Fields{Node: id, Session: uint64(q.Session), Count: uint64(used), Limit: uint64(s.horizon)})
+		}
+		if a.Session != 0 {
+			s.used[q.Session] = max(used, c.Time)
+		}
+	}
+}
+
+// expires judges a leader's wish that sessions expire.
+func (p *promises) expires(id raft.NodeID, c *kv.Command) {
+	s, cluster, e := p.sessions, &p.w.Scenario.Cluster, &c.Expiry
+	ttl := kv.Time(cluster.SessionTTL / time.Millisecond)
+	switch least := uint64(cluster.MaxSessions - cluster.MaxSessions/8); {
+	case e.Horizon > 0 && (ttl == 0 || e.Horizon+ttl > c.Time):
+		p.w.Fail(expiryCutoffTooRecent,
+			failure.Fields{Node: id, Count: uint64(c.Time), Limit: uint64(e.Horizon), Bound: cluster.SessionTTL})
+	case e.Keep > 0 && (cluster.MaxSessions == 0 || e.Keep < least):
+		p.w.Fail(tooFewSessionsKept, failure.Fields{Node: id, Count: e.Keep, Limit: uint64(cluster.MaxSessions)})
+	}
+	s.horizon, s.crowded = max(s.horizon, e.Horizon), s.crowded || e.Keep > 0
+}
+
+// settled judges what nodes have on their disks once the run is over.
+func (p *promises) settled() {
+	if !p.exact {
+		return
+	}
+	for _, n := range p.w.all {
+		p.counted(n)
+		if n.Up {
+			p.compacts(n)
+		}
+		snapshots := 0
+		for _, name := range p.w.world.Files(n.ID) {
+			if strings.HasSuffix(name, ".snap") {
+				snapshots++
+			}
+		}
+		if n.Up && snapshots > 2 { // the newest, and one that is about to be
+			p.w.Fail(oldSnapshotsKept, failure.Fields{Node: n.ID, Count: uint64(snapshots)})
+		}
+	}
+}
+
+// takes judges a leader that has just taken a command.
+func (p *promises) takes(n *Node) {
+	s, most := &n.Seen, p.w.Scenario.Cluster.MaxUncommittedBytes
+	suffix := n.shown.Suffix
+	if !p.backlog || s.Role != raft.Leader || len(suffix) == 0 ||
+		suffix[len(suffix)-1].Kind != raft.EntryCommand || s.LastIndex-s.Commit < 2 {
+		return
+	}
+	size := 0
+	for i := s.Commit + 1; i <= s.LastIndex; {
+		part := n.View.Entries(i, s.LastIndex)
+		if len(part) == 0 {
+			return
+		}
+		for k := range part {
+			size += part[k].Size()
+		}
+		i += raft.Index(len(part))
+	}
+	if size > most {
+		p.w.Fail(backlogTooLarge, failure.Fields{Node: n.ID, Bytes: uint64(size), ByteLimit: uint64(most)})
+	}
+}
+
+// refusals are why a change of members that means something may not be made: now, or by this node.
+var refusals = []error{
+	raft.ErrNotLeader, raft.ErrTransferring, raft.ErrTooEarly, raft.ErrChangeInFlight, raft.ErrNoVoters,
+}
+
+// refuses judges a node that does not make a change it was asked for.
+func (p *promises) refuses(id raft.NodeID, change *replica.Change, err error) {
+	var nonsense *raft.ChangeError
+	valid := slices.ContainsFunc(refusals, func(e error) bool { return errors.Is(err, e) })
+	if p.exact && !valid && !errors.As(err, &nonsense) {
+		p.w.Fail(changeRefused, failure.Fields{Node: id, Text: change.String(), Reason: err.Error()})
+	}
+}
+
+// Ended runs the end-of-run checks.
+func (w *Watch) Ended() { w.promises.settled() }

@@ -1,0 +1,72 @@
+package observe
+
+import (
+	"raftsim/internal/failure"
+	"raftsim/raft"
+)
+
+// shipping is the snapshot that a node is being sent.
+type shipping struct {
+	by      raft.NodeID
+	term    raft.Term
+	changed raft.Index // the configuration of the sender
+	boot    uint32     // of the node
+	index   raft.Index
+}
+
+// ships judges a part of a snapshot that leaves a leader: it finishes what it has begun to send, though there be a later one by then. If it
+// did not, a node that needs long for a snapshot would never have a whole one.
+func (p *promises) ships(from *Node, to raft.NodeID, m *raft.Message) {
+	n := &p.w.nodes[to]
+	n.flights.clear() // what it is sent next begins anew
+	if most, size := p.w.Scenario.Cluster.SnapshotChunk, len(m.Install.Data); most > 0 && size > most {
+		p.w.Fail(chunkTooLarge, failure.Fields{Node: from.ID, Peer: to, Bytes: uint64(size), ByteLimit: uint64(most)})
+	}
+	was, now := n.shipping, shipping{by: from.ID, term: m.Term, changed: from.Seen.ConfigurationIndex, boot: n.Boot, index: m.Install.Index}
+	if now.by == was.by && now.term == was.term && now.index == was.index {
+		n.shipping.changed = now.changed
+		return // the boot stays that in which it began: of a later one the leader may have yet to hear
+	}
+	n.shipping = now
+	begun := was.index
+	keep := raft.Index(p.w.Scenario.Cluster.SnapshotKeep)
+	if was.index = now.index; now == was && !n.Wiped && !n.PutBack && n.Seen.LastIndex+keep < begun { // who has another disk starts anew
+		p.w.Fail(snapshotAbandoned, failure.Fields{Node: from.ID, Peer: to, Index: now.index, OtherIndex: begun})
+	}
+}
+
+// snapshotted is a node that tells which snapshot is on its disk: the shipped replica.
+type snapshotted interface{ LatestSnapshot() raft.Index }
+
+// compacts judges a node once the run is over: its log holds no more of what its snapshot stands for than the cluster has it keep.
+func (p *promises) compacts(n *Node) {
+	r, ok := p.w.world.Process(n.ID).(snapshotted)
+	if !ok {
+		return
+	}
+	latest, keep := r.LatestSnapshot(), raft.Index(p.w.Scenario.Cluster.SnapshotKeep)
+	if latest <= n.Seen.Applied && n.Seen.Base+keep < latest {
+		p.w.Fail(logNotCompacted, failure.Fields{Node: n.ID, Index: latest, OtherIndex: n.Seen.Base, Limit: uint64(keep)})
+	}
+}
+
+// precedes judges a node whose log begins later, since a snapshot is on the disk. The log has known the snapshot's term before: otherwise the next
+// boot would take the log for one that has lost its end.
+func (p *promises) precedes(n *Node) {
+	r, ok := p.w.world.Process(n.ID).(snapshotted)
+	if !p.exact || !ok {
+		return
+	}
+	s, latest := &n.Seen, r.LatestSnapshot()
+	term := s.BaseTerm
+	if latest > s.Base {
+		e := n.View.Entries(latest, latest)
+		if len(e) == 0 {
+			return
+		}
+		term = e[0].Term
+	}
+	if latest >= s.Base && term > s.DurableHard.Term {
+		p.w.Fail(snapshotBeforeTerm, failure.Fields{Node: n.ID, Index: latest, EntryTerm: term, Term: s.DurableHard.Term})
+	}
+}

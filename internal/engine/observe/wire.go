@@ -1,0 +1,218 @@
+package observe
+
+import (
+	"slices"
+
+	"raftsim/internal/failure"
+	"raftsim/internal/generate/faultmodel"
+	"raftsim/internal/model/capability"
+	"raftsim/internal/model/script"
+	"raftsim/internal/wire"
+	"raftsim/internal/wire/check"
+	"raftsim/raft"
+	"raftsim/scenarios/subject"
+)
+
+// wireWatch observes a subject's decoded messages. It exists only in runs whose nodes have a [wire.Tap].
+type wireWatch struct {
+	w     *Watch
+	check *check.Checker
+	// nodes is indexed by node ID.
+	nodes []wireNode
+	// traffic is set once a message has been sent, and off is the reason why decoding has ended.
+	traffic bool
+	off     string
+	// leadsRoles is set once the wire has replaced the guess that the node which acknowledges writes is the leader.
+	leadsRoles bool
+	// commit is the highest commit index announced.
+	commit raft.Index
+}
+
+// tapWire starts observing the messages of a process that has just booted, if they are decoded.
+func (w *Watch) tapWire(id raft.NodeID) {
+	source, ok := w.world.Process(id).(wire.Source)
+	if !ok {
+		return
+	}
+	tap := source.WireTap()
+	if tap == nil {
+		return
+	}
+	if w.wire == nil {
+		w.wire = &wireWatch{w: w, nodes: make([]wireNode, len(w.nodes))}
+		w.wire.check = check.New(check.Config{
+			Voters: w.Scenario.Cluster.Nodes, Dialect: tap.Dialect(), Report: w.wire.report,
+			FaultyDisks: slices.Contains(faultmodel.Injected(w.Scenario), subject.FaultDiskError),
+		})
+	}
+	tap.Attach(w.wire)
+}
+
+func (ww *wireWatch) report(k *failure.Kind, f failure.Fields, nodes ...raft.NodeID) {
+	w := ww.w
+	if (w.Invariants == nil || slices.Contains(w.Invariants, k.Check)) && !w.Subject.Capabilities().Waives(k.Check) {
+		w.fail(failure.FromWire, k, f, nodes)
+	}
+}
+
+// observes reports whether decoding is on and the message passes between two nodes of the scenario.
+func (ww *wireWatch) observes(m *wire.Message) bool {
+	known := func(id raft.NodeID) bool { return id != raft.None && id < raft.NodeID(len(ww.nodes)) }
+	return ww.off == "" && known(m.From) && known(m.To) && m.From != m.To
+}
+
+// Sent implements [wire.Observer].
+func (ww *wireWatch) Sent(m *wire.Message) {
+	if !ww.observes(m) {
+		return
+	}
+	w := ww.w
+	ww.traffic = true
+	if w.OnWire != nil {
+		w.OnWire(m, false)
+	}
+	ww.check.Sent(uint64(w.world.Event()), m)
+	ww.noteSent(&ww.nodes[m.From], m)
+}
+
+// Delivered implements [wire.Observer].
+func (ww *wireWatch) Delivered(m *wire.Message) {
+	if !ww.observes(m) {
+		return
+	}
+	w := ww.w
+	if w.OnWire != nil {
+		w.OnWire(m, true)
+	}
+	if m.Kind == wire.Snapshot {
+		w.nodes[m.To].SnapshotsDelivered++
+	}
+	ww.check.Delivered(uint64(w.world.Event()), m)
+	ww.noteDelivered(&ww.nodes[m.To], m)
+}
+
+// Restarted implements [wire.Observer].
+func (ww *wireWatch) Restarted(id raft.NodeID) {
+	ww.check.Restarted(uint64(ww.w.world.Event()), id)
+	ww.nodes[id].restart()
+	if ww.check.Dialect.Volatile {
+		ww.nodes[id] = wireNode{}
+	}
+}
+
+// Off implements [wire.Observer].
+func (ww *wireWatch) Off(reason string) {
+	if ww.off == "" {
+		ww.off = reason
+		ww.w.Note("the wire checks end: %s", reason)
+	}
+}
+
+// erased records that a node has lost its disk, or some of its writes, through a fault that Raft does not survive.
+func (w *Watch) erased(id raft.NodeID) {
+	if w.Mirror != nil {
+		w.Mirror.Erased(id)
+	}
+	if w.wire != nil {
+		w.wire.check.Erased(id)
+		w.wire.nodes[id] = wireNode{}
+	}
+}
+
+// MembersChanging records that a membership change is about to be requested.
+func (w *Watch) MembersChanging() {
+	if w.Mirror != nil {
+		w.Mirror.MembersChanging()
+	}
+	if w.wire != nil {
+		w.wire.check.MembersChanging()
+		for i := range w.wire.nodes {
+			w.wire.nodes[i].Settled = false
+		}
+	}
+}
+
+// wireShows reports whether decoded messages are a source of node state in this run.
+func (w *Watch) wireShows() bool { return w.wire != nil && w.wire.traffic && w.wire.off == "" }
+
+// narrowToWire removes from a subject's capabilities the evidence that the wire has not given in this run.
+func (w *Watch) narrowToWire(c capability.Set) capability.Set {
+	if !c.HasAny(capability.Wire) || w.wireShows() {
+		return c
+	}
+	gap := capability.Gap{Reason: "the nodes exchanged no Raft messages", Remedy: "run more than one node"}
+	if w.wire != nil && w.wire.off != "" {
+		gap = capability.Gap{Reason: w.wire.off}
+	}
+	c.Hints = slices.Concat([]capability.Hint{{For: capability.Wire, Gap: gap}}, c.Hints)
+	return c.Without(capability.Wire)
+}
+
+// wireUnjudged lists the quorum rules of an invariant that a membership change has ended, each as "name: reason".
+func (w *Watch) wireUnjudged(invariant string) []string {
+	if !w.wireShows() || w.wire.check.QuorumsChecked() || w.hidden.shown == subject.ShowsAll {
+		return nil
+	}
+	var parts []string
+	for _, rule := range check.Coverage(w.wire.check.Dialect) {
+		if rule.Check == invariant && rule.Quorum && len(rule.Missing) == 0 {
+			parts = append(parts, invariant+"/"+rule.Code+": from a membership change that the messages do not show")
+		}
+	}
+	return parts
+}
+
+// lookAtWire passes on what the wire shows of a node, after an event on it, where the node reports nothing itself.
+func (w *Watch) lookAtWire(n *Node) {
+	ww := w.wire
+	if !w.wireShows() {
+		if ww.leadsRoles {
+			ww.leadsRoles = false
+			w.UpdateRoles()
+		}
+		return
+	}
+	state := &ww.nodes[n.ID]
+	if w.hidden.shown != subject.ShowsAll {
+		if state.truncated {
+			state.truncated = false
+			n.Truncations++
+			w.states.reach(stateConflictTruncated)
+		}
+		if ww.commit > w.Commit && !w.Capabilities().Has(capability.Indexes) {
+			w.states.committed()
+			w.Commit = ww.commit
+		}
+	}
+	if w.hidden.shown != subject.ShowsNothing {
+		return
+	}
+	ww.leadsRoles = true
+	s := &n.Seen
+	if s.Role == state.role && s.Term == state.term && s.Vote == state.vote && s.Leader == state.leader {
+		return
+	}
+	was := *s
+	state.showRole(s)
+	if s.Term > w.Term {
+		w.states.termBegins()
+		w.Term = s.Term
+	}
+	if w.member(n) {
+		w.MembersTerm = max(w.MembersTerm, s.Term)
+	}
+	if s.Role != was.Role || s.Term != was.Term {
+		w.roleChanged(n, &was)
+	}
+}
+
+// noteSnapshot counts a snapshot transfer that no other source shows.
+func (w *Watch) noteSnapshot(m *wire.Message) {
+	switch {
+	case w.hidden.shown == subject.ShowsAll:
+	case m.Kind == wire.Snapshot:
+		w.begins(script.SnapshotParts)
+	case check.Acknowledged(m) > 0:
+		w.states.reach(stateSnapshotInstalled)
+	}
+}

@@ -1,0 +1,192 @@
+package observe
+
+import (
+	"time"
+
+	"raftsim/internal/wire"
+	"raftsim/internal/wire/check"
+	"raftsim/raft"
+	"raftsim/scenarios/subject"
+)
+
+// WireState is a node's state as its messages show it. Times are virtual, and 0 means never.
+type WireState struct {
+	// Term is the highest term that the node has sent, apart from pre-votes.
+	Term raft.Term
+	// CampaignedAt is its latest request for a vote or pre-vote. LedAt is its latest message as the leader of Term, in
+	// this boot.
+	CampaignedAt, LedAt time.Duration
+	// Last is the highest index that it has shown as the leader of Term, LastTerm the term of that entry or 0, and
+	// Commit the highest commit index that it has announced.
+	Last     raft.Index
+	LastTerm raft.Term
+	Commit   raft.Index
+	// Acked is the highest index that it has acknowledged in Term, also by accepting an empty append. It survives a
+	// restart.
+	Acked raft.Index
+	// AckedAt and RejectedAt are its latest successful and unsuccessful replies to the leader of Term.
+	AckedAt, RejectedAt time.Duration
+	// Settled reports whether it has taken part in a successful append since the latest membership change or wipe.
+	Settled bool
+	// IndexesKnown reports whether the messages have the fields for Last and Acked, and CommitKnown those for Commit.
+	IndexesKnown, CommitKnown bool
+}
+
+// wireNode adds the best guess at a node's current state. Selectors and reports use the guess; checks never do.
+type wireNode struct {
+	WireState
+	role         raft.Role
+	term         raft.Term
+	vote, leader raft.NodeID
+	// The log is taken to be that of the leader of logTerm, up to last, whose term is lastTerm or unknown.
+	logTerm, lastTerm raft.Term
+	last, commit      raft.Index
+	// truncated is set when the node has replaced entries, until the watch has counted that.
+	truncated bool
+}
+
+// Wire returns what a node's messages show. ok is false if no Raft message has been decoded in this run, or if decoding
+// has been turned off.
+func (w *Watch) Wire(id raft.NodeID) (state WireState, ok bool) {
+	if !w.wireShows() {
+		return WireState{}, false
+	}
+	state = w.wire.nodes[id].WireState
+	state.IndexesKnown, state.CommitKnown = check.ShowsIndexes(w.wire.check.Dialect)
+	return state, true
+}
+
+// Status returns [Node].Seen, completed from the wire where the node does not report its vote, log or commit index.
+func (w *Watch) Status(n *Node) raft.Status {
+	s := n.Seen
+	if !w.wireShows() || w.hidden.shown == subject.ShowsAll {
+		return s
+	}
+	state := &w.wire.nodes[n.ID]
+	if s.Vote == raft.None && s.Term == state.term {
+		s.Vote = state.vote
+	}
+	if s.LastIndex == 0 {
+		s.LastIndex, s.LastTerm = state.last, state.lastTerm
+	}
+	if s.Commit == 0 {
+		s.Commit = state.commit
+	}
+	return s
+}
+
+// wireTail returns the indexes and terms of a node's last entries, as far back as the wire shows their terms.
+func (w *Watch) wireTail(id raft.NodeID) []raft.Entry {
+	state := &w.wire.nodes[id]
+	var tail []raft.Entry
+	for i := state.last - min(state.last, tailEntries) + 1; i <= state.last; i++ {
+		term := w.wire.check.EntryTerm(int64(state.logTerm), int64(i))
+		if tail = append(tail, raft.Entry{Index: i, Term: raft.Term(term), Kind: raft.EntryCommand}); term == 0 {
+			tail = tail[:0]
+		}
+	}
+	return tail
+}
+
+func (n *wireNode) showRole(s *raft.Status) {
+	s.Role, s.Term, s.Vote, s.Leader = n.role, n.term, n.vote, n.leader
+}
+
+func (n *wireNode) restart() {
+	n.role, n.term, n.vote, n.leader, n.commit = raft.Follower, 0, raft.None, raft.None, 0
+	n.LedAt = 0
+}
+
+// enter moves the node to a term, and reports whether that is its current term.
+func (n *wireNode) enter(term raft.Term) bool {
+	if term > n.term {
+		n.role, n.term, n.vote, n.leader = raft.Follower, term, raft.None, raft.None
+	}
+	return term == n.term
+}
+
+func (ww *wireWatch) noteSent(n *wireNode, m *wire.Message) {
+	now, accepted := ww.w.world.Now(), m.Kind.IsReply() && (m.OK || !m.Has.All(wire.HasOK))
+	if m.Kind == wire.Vote || m.Kind == wire.PreVote {
+		n.CampaignedAt = now
+	}
+	if m.Kind == wire.PreVote && raft.Term(m.Term) >= n.term {
+		n.role, n.leader = raft.PreCandidate, raft.None
+	}
+	if m.Kind == wire.PreVote || m.Kind == wire.PreVoteReply {
+		return
+	}
+	term := raft.Term(m.Term)
+	if q := m.Request; q != nil && (accepted || m.Kind != wire.VoteReply) {
+		term = max(term, raft.Term(q.Term))
+	}
+	if term > n.Term {
+		n.WireState = WireState{Term: term, CampaignedAt: n.CampaignedAt, Settled: n.Settled}
+	}
+	if !n.enter(term) {
+		return // the message was built earlier
+	}
+	switch {
+	case m.Kind == wire.Vote && n.role != raft.Leader && n.leader == raft.None:
+		n.role, n.vote = raft.Candidate, m.From
+		if m.Has.All(wire.HasIndex) && !ww.check.Dialect.LastIndexInexact {
+			n.last, n.lastTerm = raft.Index(m.Index), raft.Term(m.LogTerm)
+		}
+	case m.Kind == wire.VoteReply && m.OK:
+		n.vote = m.To
+	case m.Kind.FromLeader():
+		ww.noteLeading(n, m)
+	case m.Kind != wire.AppendReply && m.Kind != wire.HeartbeatReply && m.Kind != wire.SnapshotReply:
+	case m.Request != nil && raft.Term(m.Request.Term) < term:
+	case accepted:
+		ww.noteFollowing(n, m)
+	default:
+		n.RejectedAt = now
+	}
+	if m.Kind == wire.Snapshot || m.Kind == wire.SnapshotReply {
+		ww.w.noteSnapshot(m)
+	}
+}
+
+func (ww *wireWatch) noteLeading(n *wireNode, m *wire.Message) {
+	n.role, n.leader, n.logTerm, n.LedAt = raft.Leader, m.From, n.term, ww.w.world.Now()
+	if m.Kind != wire.Heartbeat && m.Has.All(wire.HasIndex) && raft.Index(m.End()) >= n.Last {
+		n.Last, n.LastTerm = raft.Index(m.End()), raft.Term(ww.check.EntryTerm(m.Term, m.End()))
+	}
+	if n.Last >= n.last {
+		n.last, n.lastTerm = n.Last, n.LastTerm
+	}
+	n.Commit = max(n.Commit, raft.Index(m.Commit))
+	n.commit, ww.commit = max(n.commit, n.Commit), max(ww.commit, n.Commit)
+}
+
+func (ww *wireWatch) noteFollowing(n *wireNode, m *wire.Message) {
+	q, index := m.Request, check.Acknowledged(m)
+	if q == nil && index == 0 && (n.role == raft.Leader || ww.nodes[m.To].Term < n.term) {
+		return // etcd tells an outdated leader about its term with an empty acknowledgement
+	}
+	n.role, n.leader, n.AckedAt = raft.Follower, m.To, ww.w.world.Now()
+	if q != nil && q.Kind == wire.Append && len(q.Entries) == 0 {
+		index = q.Index
+	}
+	n.Settled = n.Settled || m.Kind != wire.HeartbeatReply
+	if raft.Index(index) <= n.Acked {
+		return
+	}
+	n.Acked = raft.Index(index)
+	overlap := int64(min(n.last, n.Acked))
+	had, has := ww.check.EntryTerm(int64(n.logTerm), overlap), ww.check.EntryTerm(int64(n.term), overlap)
+	n.truncated = n.truncated || had != 0 && has != 0 && had != has
+	n.logTerm, n.last, n.lastTerm = n.term, n.Acked, raft.Term(ww.check.EntryTerm(int64(n.term), index))
+}
+
+func (ww *wireWatch) noteDelivered(n *wireNode, m *wire.Message) {
+	switch term := raft.Term(m.Term); {
+	case m.Kind.FromLeader() && term == n.term && n.leader == m.From:
+		n.commit = max(n.commit, min(raft.Index(m.Commit), n.Acked))
+	case m.Kind == wire.AppendReply && m.OK && term <= n.term && n.role == raft.Leader:
+		n.Settled = true
+	case m.Kind.IsReply() && m.Kind != wire.PreVoteReply && n.role == raft.Leader:
+		n.enter(term) // a deposed leader may send nothing more
+	}
+}

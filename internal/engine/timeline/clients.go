@@ -1,0 +1,54 @@
+package timeline
+
+import (
+	"raftsim/checker"
+	"raftsim/internal/engine/workload"
+	"raftsim/internal/model/capability"
+	"raftsim/raft"
+	"raftsim/raft/kv"
+	"raftsim/sim"
+)
+
+func (p *Play) startWorkload(start func(workload.Env) workload.Workload) {
+	if start == nil {
+		start = workload.New
+	}
+	p.clients = start(p.workloadEnv())
+	var err error
+	if p.own.activities, err = workload.Activities(&p.Scenario.Clients, p.caps.Activities); err != nil {
+		p.Watch.Fault(err.Error())
+	}
+}
+
+func (p *Play) workloadEnv() workload.Env {
+	return workload.Env{
+		Scenario: p.Scenario, Capabilities: p.caps, World: p.World, Watch: p.Watch, Meter: &p.meter,
+		Delivers: p.delivers, Served: p.noteContacts,
+		AppliesSlowly: func(id raft.NodeID) bool { return p.applyTime(id).Max > 0 },
+	}
+}
+
+// clientLink adapts a link for clients. Without sessions, a duplicated write would be applied twice.
+func (p *Play) clientLink(l sim.Link) sim.Link {
+	if !p.caps.Has(capability.Sessions) {
+		l.Duplicate = 0
+	}
+	return l
+}
+
+// Workload returns the run's clients.
+func (p *Play) Workload() workload.Workload { return p.clients }
+
+// History returns the client history.
+func (p *Play) History() *checker.History { return p.clients.History() }
+
+// Answered counts the operations that were answered.
+func (p *Play) Answered() uint64 { return p.clients.Counts().Answered }
+
+// NewSession chooses a session for a further key-value client, or returns 0 when one has to be opened.
+func (p *Play) NewSession() kv.SessionID {
+	if w, ok := p.clients.(*workload.KeyValue); ok {
+		return w.NewSession()
+	}
+	return 0
+}

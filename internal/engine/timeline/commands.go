@@ -1,0 +1,75 @@
+package timeline
+
+import (
+	"time"
+
+	"raftsim/internal/engine/observe"
+	"raftsim/internal/failure"
+	"raftsim/internal/model/template"
+	"raftsim/raft"
+	"raftsim/sim"
+)
+
+// startTimeline schedules the timeline, unless the subject has workload commands. Their set-up then comes first, and
+// [Play.BeginFaults] follows it.
+func (p *Play) startTimeline() {
+	plan := p.caps.Commands
+	if plan == nil {
+		p.timeline.schedule()
+		return
+	}
+	p.commands = template.NewRunner(plan, template.Env{World: p.World, Note: p.Watch.Note, Fail: p.commandFailed})
+	p.FaultFreeLinks()
+}
+
+// FaultFreeLinks makes all links those of a local network. Commands that run without faults may rely on short timeouts,
+// so even the scenario's base latency and loss are faults to them.
+func (p *Play) FaultFreeLinks() {
+	longest := min(p.Scenario.Network.Latency.Max, localLatency)
+	link := sim.Link{Latency: sim.Range{Min: min(p.Scenario.Network.Latency.Min, longest/2), Max: longest}}
+	p.setLinks(func(_, _ raft.NodeID) sim.Link { return link })
+}
+
+const localLatency = time.Millisecond
+
+func (p *Play) setLinks(link func(from, to raft.NodeID) sim.Link) {
+	for _, from := range p.Watch.Nodes() {
+		for _, to := range p.Watch.Nodes() {
+			if l := link(from.ID, to.ID); from != to && l != p.World.Link(from.ID, to.ID) {
+				p.World.SetLink(from.ID, to.ID, l)
+			}
+		}
+	}
+	p.World.SetClientLink(p.clientLink(link(raft.None, raft.None)))
+}
+
+// Commands returns the runner of the subject's workload commands, or nil if it has none.
+func (p *Play) Commands() *template.Runner { return p.commands }
+
+// BeginFaults starts the timeline and the drivers, once the workload is set up. It postpones the times of the scenario,
+// which must not be shared, as far as necessary.
+func (p *Play) BeginFaults() {
+	if delay := template.Postpone(p.Scenario, p.World.Now()); delay > 0 {
+		p.Watch.Note("workload: the set-up postpones all times of the scenario by %v", delay)
+	}
+	p.setLinks(p.Link)
+	p.timeline.schedule()
+	p.commands.StartDrivers()
+}
+
+// EndEarly makes the present the end of the scenario, and undoes the timeline entries that would end later.
+func (p *Play) EndEarly() {
+	p.Scenario.Duration, p.timeline.closed = p.World.Now(), true
+	for i := range p.timeline.entries {
+		if p.timeline.entries[i].Trigger.Ends() {
+			p.timeline.end(i)
+		}
+	}
+}
+
+func (p *Play) commandFailed(k *failure.Kind, f failure.Fields, output string) {
+	p.Watch.Found(observe.Finding{
+		Property: k.Check, Code: k.Code, Fields: f, Detail: k.Message(f), Event: uint64(p.World.Event()), At: p.World.Now(),
+		Stack: output, Origin: failure.FromReport,
+	})
+}

@@ -1,0 +1,43 @@
+package timeline
+
+import (
+	"cmp"
+	"time"
+
+	"raftsim/internal/model/capability"
+	"raftsim/raft"
+	"raftsim/sim"
+)
+
+// contacts records, by node ID, when real servers were last known to be part of a working cluster.
+type contacts struct {
+	spans [sim.MaxNodes + 1]contact
+	// reconfigured is set once the members have changed. From then on only writes count, because a node may persist
+	// its commit index, and with it the change, only together with a later entry.
+	reconfigured bool
+}
+
+// contact spans the answers to clients during which a server could reach the answering node.
+type contact struct{ first, last time.Duration }
+
+// Unsettled reports whether a node is a real server that may have an empty log, or other members than raftsim assumes.
+// A server's state is hidden, so it counts as settled once it has been in contact with a working cluster for a
+// heartbeat interval since the last membership change.
+func (p *Play) Unsettled(id raft.NodeID) bool {
+	c := p.contacts.spans[id]
+	return p.caps.Has(capability.Founders) && (p.Changing() || c.last-c.first < p.Scenario.Cluster.Heartbeat)
+}
+
+// noteContacts records the servers that are in contact with a node that has just answered a client.
+func (p *Play) noteContacts(answering raft.NodeID, write bool) {
+	if !p.caps.Has(capability.Founders) || p.contacts.reconfigured && !write {
+		return
+	}
+	for _, n := range p.Watch.Nodes() {
+		connected := n.ID == answering || p.delivers(answering, n.ID) && p.delivers(n.ID, answering)
+		if c := &p.contacts.spans[n.ID]; connected && n.Up && !p.World.Paused(n.ID) {
+			c.last = p.World.Now()
+			c.first = cmp.Or(c.first, c.last)
+		}
+	}
+}

@@ -1,0 +1,104 @@
+package timeline
+
+import (
+	"raftsim/internal/model/script"
+	"raftsim/raft"
+	"raftsim/raft/kv"
+	"raftsim/scenarios/subject"
+	"raftsim/sim"
+)
+
+// detector derives the events that a timeline can await from the simulation's hooks.
+type detector struct {
+	p *Play
+	// inner are the hooks that the detector wraps.
+	inner sim.Hooks
+	// last is each node's state after its previous event. It has no ID until the node is first seen after a boot.
+	last []raft.Status
+	// snapshots counts the decoded snapshot messages that have been reported for each node.
+	snapshots [sim.MaxNodes + 1]uint64
+	// writing records whether each client's latest request is a write.
+	writing map[sim.ClientID]bool
+}
+
+// detectEvents returns hooks that call the given ones and then report events to the timeline.
+func (p *Play) detectEvents(hooks sim.Hooks) sim.Hooks {
+	d := &detector{p: p, inner: hooks, last: make([]raft.Status, len(p.Watch.Nodes())+1), writing: map[sim.ClientID]bool{}}
+	hooks.Booted = d.booted
+	hooks.Touched = d.touched
+	hooks.Sent = d.sent
+	hooks.Received = d.received
+	hooks.Requested = d.requested
+	hooks.Answered = d.answered
+	return hooks
+}
+
+func (d *detector) armed() bool { return len(d.p.timeline.awaits.armed) > 0 }
+
+func (d *detector) report(event script.Event, id raft.NodeID, happened bool) {
+	if happened {
+		d.p.timeline.observe(event, id)
+	}
+}
+
+func (d *detector) booted(id raft.NodeID) {
+	d.inner.Booted(id)
+	d.last[id] = raft.Status{}
+	d.report(script.EventBoot, id, true)
+}
+
+func (d *detector) touched(id raft.NodeID) {
+	node := d.p.Watch.Node(id)
+	truncations := node.Truncations
+	d.inner.Touched(id)
+	was, now := &d.last[id], d.p.Watch.Status(node)
+	now.ID = id
+	now.Role = d.p.Watch.Role(node)
+	if d.armed() && was.ID == id {
+		newRole := now.Role != was.Role || now.Term != was.Term
+		newVote := now.Vote != was.Vote || now.Term != was.Term
+		d.report(script.EventCampaign, id, newRole && now.Role == raft.Candidate)
+		d.report(script.EventVote, id, newVote && now.Vote != raft.None && now.Vote != id)
+		d.report(script.EventElected, id, newRole && now.Role == raft.Leader)
+		d.report(script.EventStepDown, id, newRole && was.Role == raft.Leader)
+		d.report(script.EventCommit, id, now.Commit > was.Commit)
+		d.report(script.EventTruncate, id, node.Truncations > truncations)
+		d.report(script.EventCompact, id, now.Base > was.Base)
+		d.report(script.EventReconfigure, id, now.ConfigurationIndex > max(was.ConfigurationIndex, now.Base))
+	}
+	*was = now
+	if seen := &d.snapshots[id]; *seen != node.SnapshotsDelivered {
+		*seen = node.SnapshotsDelivered
+		d.report(script.EventSnapshotReceived, id, true)
+	}
+}
+
+func (d *detector) sent(from, to raft.NodeID, m sim.Message) {
+	d.inner.Sent(from, to, m)
+	d.report(script.EventUnsyncedSend, from, d.armed() && d.p.World.Unsynced(from))
+}
+
+func (d *detector) received(to, from raft.NodeID, m sim.Message) {
+	d.inner.Received(to, from, m)
+	if !d.armed() {
+		return
+	}
+	rpc := subject.MeaningOf(m)
+	d.report(script.EventRead, to, rpc != nil && rpc.Kind == raft.MsgReadIndex)
+	d.report(script.EventSnapshotReceived, to, name(m) == raft.MsgInstallSnapshot.String())
+}
+
+func (d *detector) requested(to raft.NodeID, from sim.ClientID, q *kv.Request) {
+	d.inner.Requested(to, from, q)
+	d.writing[from] = q.Op != kv.Get && q.Op != kv.Open
+	d.report(script.EventRead, to, q.Op == kv.Get)
+	d.report(script.EventWrite, to, d.writing[from])
+}
+
+func (d *detector) answered(from raft.NodeID, to sim.ClientID, r *sim.Response) {
+	d.inner.Answered(from, to, r)
+	if d.armed() && r.Status == kv.OK {
+		d.report(script.EventWriteAck, from, d.writing[to])
+		d.report(script.EventUnsyncedSend, from, d.p.World.Unsynced(from))
+	}
+}

@@ -1,0 +1,58 @@
+package timeline
+
+import (
+	"raftsim/internal/engine/measure"
+	"raftsim/raft"
+	"raftsim/sim"
+)
+
+// Meter returns the recorder of the run's outages and latencies.
+func (p *Play) Meter() *measure.Recorder { return &p.meter }
+
+// AfterEvent adds a function to call after every event of a node, and after every action of the timeline.
+func (p *Play) AfterEvent(f func()) {
+	if earlier := p.afterEvent; earlier != nil {
+		p.afterEvent = func() {
+			earlier()
+			f()
+		}
+	} else {
+		p.afterEvent = f
+	}
+	p.Watch.After = p.timeline.checkMilestones
+}
+
+// ReachableLeader returns the leader if a quorum is in its term and can exchange messages with it, and otherwise
+// [raft.None]. A partitioned leader stops counting at once, although no node has noticed yet.
+func (p *Play) ReachableLeader() raft.NodeID {
+	w := p.Watch
+	leader := w.Leader()
+	if !w.Led() || leader == raft.None {
+		return raft.None
+	}
+	follows := func(v raft.Member) bool {
+		return w.Runs(v) && w.Node(v.ID).Seen.Term <= w.Node(leader).Seen.Term &&
+			(v.ID == leader || p.delivers(leader, v.ID) && p.delivers(v.ID, leader))
+	}
+	if !w.Members.Quorum(follows) {
+		return raft.None
+	}
+	return leader
+}
+
+func (p *Play) delivers(from, to raft.NodeID) bool {
+	return p.World.Connected(from, to) && !p.World.Holding(from, to) && p.World.Link(from, to).Loss < sim.Certain
+}
+
+// measureLeader is called whenever the result of ReachableLeader may have changed.
+func (p *Play) measureLeader() { p.meter.Leader(p.World.Now(), p.ReachableLeader() != raft.None) }
+
+// acted is called after a timeline entry has started or ended.
+func (p *Play) acted() {
+	p.measureLeader()
+	p.clients.FaultsChanged()
+	p.own.disturbed()
+	if p.afterEvent != nil {
+		p.afterEvent()
+	}
+}

@@ -1,0 +1,156 @@
+package timeline
+
+import (
+	"slices"
+
+	"raftsim/internal/engine/observe"
+	"raftsim/internal/model/script"
+	"raftsim/raft"
+	"raftsim/raft/replica"
+)
+
+// membership asks the leader for the changes of members that the timeline wants, again and again, until they are committed.
+type membership struct {
+	p      *Play
+	wanted []*wanted
+	// asking says that the leader will be asked again.
+	asking bool
+	// admitted holds every incarnation that has been a member; see noteMembers.
+	admitted []raft.Member
+}
+
+// wanted is a change that is not committed yet.
+type wanted struct {
+	entry  *entry
+	change replica.Change
+}
+
+func (m *membership) members() *observe.Members { return &m.p.Watch.Members }
+
+// want has the leader asked for a change, until it is committed. What an earlier entry wants of the same nodes is void, and
+// nobody leaves for those who are not to join any more. To have somebody join again is no change of mind: who is to leave for it
+// still is, as it is when a leader has begun with it.
+func (m *membership) want(e *entry, change replica.Change) {
+	m.p.Watch.Asked(&change)
+	m.noteMembers()
+	for _, id := range slices.Concat(change.Join, change.Learn, change.Remove) {
+		other := func(k raft.NodeID) bool { return k == id }
+		for _, w := range m.wanted {
+			if len(w.change.Remove) > 0 && slices.Contains(w.change.Join, id) && slices.Contains(change.Join, id) {
+				continue
+			}
+			if len(w.change.Join) == 1 && w.change.Join[0] == id {
+				w.change.Remove = nil
+			}
+			w.change.Join = slices.DeleteFunc(slices.Clone(w.change.Join), other)
+			w.change.Learn = slices.DeleteFunc(slices.Clone(w.change.Learn), other)
+			w.change.Remove = slices.DeleteFunc(slices.Clone(w.change.Remove), other)
+		}
+	}
+	m.wanted = slices.DeleteFunc(m.wanted, func(w *wanted) bool { // nothing is left of it, and it came to nothing
+		return len(w.change.Join)+len(w.change.Learn)+len(w.change.Remove) == 0
+	})
+	m.wanted = append(m.wanted, &wanted{e, change})
+	m.ask() // also for what is so already: that is to change nothing
+	m.settle()
+}
+
+// ask asks the leader for all that is wanted, and again a heartbeat later: it may refuse, crash or forget.
+func (m *membership) ask() {
+	if m.asking || len(m.wanted) == 0 {
+		return
+	}
+	if leader := m.p.Watch.Leader(); leader != raft.None {
+		for _, w := range m.wanted {
+			m.identify(leader, &w.change)
+			m.p.Watch.MembersChanging()
+			m.p.World.Reconfigure(leader, &w.change)
+		}
+	}
+	m.asking = true
+	m.p.World.At(m.p.World.Now()+m.p.Scenario.Cluster.Heartbeat, func() {
+		m.asking = false
+		m.settle()
+		m.ask()
+	})
+}
+
+// settle drops what is so by now.
+func (m *membership) settle() {
+	m.noteMembers()
+	m.wanted = slices.DeleteFunc(m.wanted, func(w *wanted) bool {
+		if !m.done(&w.change) {
+			return false
+		}
+		w.entry.effects++
+		m.p.contacts = contacts{reconfigured: true}
+		return true
+	})
+}
+
+// done says whether a change is committed. Who is to join must be a member with the disk it has now.
+func (m *membership) done(change *replica.Change) bool {
+	if m.members().Configuration.Joint() {
+		return false
+	}
+	for _, id := range change.Join {
+		if v := observe.MemberOf(m.members().Configuration.Voters, id); v == nil || m.p.Watch.Node(id).Up && !m.p.Watch.Node(id).Is(*v) {
+			return false
+		}
+	}
+	for _, id := range change.Learn {
+		if observe.MemberOf(m.members().Configuration.Learners, id) == nil {
+			return false
+		}
+	}
+	return !slices.ContainsFunc(change.Remove, m.members().Configuration.Member) && !slices.ContainsFunc(change.Remove, m.coming)
+}
+
+// coming says whether the leader of the day goes by a configuration, committed or not, that has a node in it. Without a leader
+// it may be.
+func (m *membership) coming(id raft.NodeID) bool {
+	leader := m.p.Watch.Leader()
+	if leader == raft.None {
+		return true
+	}
+	g := m.p.Watch.Node(leader).Configuration()
+	return g != nil && g.Member(id)
+}
+
+// joining says whether somebody is to join and has not yet.
+func (m *membership) joining() bool {
+	return slices.ContainsFunc(m.wanted, func(w *wanted) bool { return len(w.change.Join) > 0 })
+}
+
+// join has nodes come, and become members.
+func (t *timeline) join(e *entry, a *script.Join) {
+	for _, id := range e.nodes {
+		if t.p.World.Boots(id) == 0 {
+			t.p.World.Restart(id)
+		}
+	}
+	change := replica.Change{Join: e.nodes}
+	if a.Learner {
+		change = replica.Change{Learn: e.nodes}
+	}
+	if a.InsteadOf != nil {
+		change.Remove = e.groups[0]
+	}
+	t.p.membership.want(e, change)
+}
+
+// wipe crashes a node and erases its disk. It comes back as a node that nobody knows.
+func (t *timeline) wipe(id raft.NodeID) bool {
+	if !t.p.World.Wipe(id) {
+		return false
+	}
+	t.p.Watch.Wiped(id)
+	t.p.contacts.spans[id] = contact{}
+	return true
+}
+
+// Changing reports whether a requested membership change is still uncommitted.
+func (p *Play) Changing() bool { return len(p.membership.wanted) > 0 }
+
+// ForgetChanges stops retrying membership changes. The cluster may still complete one in progress.
+func (p *Play) ForgetChanges() { p.membership.wanted = nil }

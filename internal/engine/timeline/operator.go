@@ -1,0 +1,176 @@
+package timeline
+
+import (
+	"cmp"
+	"path"
+	"slices"
+	"strings"
+	"time"
+
+	"raftsim/internal/model/operator"
+	"raftsim/internal/model/script"
+	"raftsim/internal/util/glob"
+	"raftsim/raft"
+	"raftsim/raft/replica"
+)
+
+// operated is what the timeline has done to one real server.
+type operated struct {
+	upgraded bool
+	// stopping is the boot that has been asked to shut down, or nil. restart is set if another boot is to follow.
+	stopping operator.Server
+	restart  bool
+}
+
+// server returns the process of a node that is up and is a real server, or nil.
+func (p *Play) server(id raft.NodeID) operator.Server {
+	s, _ := p.World.Process(id).(operator.Server)
+	return s
+}
+
+// prepareServer is called for each process that boots.
+func (t *timeline) prepareServer(id raft.NodeID, process replica.Process) {
+	server, ok := process.(operator.Server)
+	if !ok {
+		return
+	}
+	o, n := &t.servers[id], t.p.Watch.Node(id)
+	// An operator installs the newer version on a new machine. A cluster may also refuse the older one by now.
+	if n.Blank || n.Boot == 0 {
+		o.upgraded = slices.ContainsFunc(t.servers, func(other operated) bool { return other.upgraded })
+	}
+	if o.upgraded {
+		server.UseUpgrade()
+	}
+	if t.p.World.Damaged(id) {
+		t.p.Watch.PutBack(id) // a flipped bit near the end of a log cannot be told from a torn write
+	}
+	if slices.ContainsFunc(t.p.Scenario.Timeline, awaitsInside) {
+		server.Observe(func(o operator.Occurrence) { t.observeInside(o, id) })
+		t.listenToAssertions()
+	}
+}
+
+// run starts an action of the server file. One that a crash interrupts has had its effect, unlike one that fails.
+func (t *timeline) run(e *entry, action string) {
+	for _, id := range e.nodes {
+		server := t.p.server(id)
+		if server == nil {
+			continue
+		}
+		e.effects++
+		server.Run(action, func(err error) {
+			if err != nil {
+				e.effects--
+				e.futile = "the action " + action + " failed"
+			}
+		})
+	}
+	t.p.Watch.Note("line %d: run %s on %v", e.Position.Line, action, e.nodes)
+}
+
+func (t *timeline) stop(e *entry, a script.Stop) {
+	for _, id := range e.nodes {
+		if t.beginStop(id, a.Grace) {
+			t.crashedBy[id] = e.place + 1
+			e.effects++
+		}
+	}
+	t.p.Watch.Note("line %d: stop %v", e.Position.Line, e.nodes)
+}
+
+// upgrade leaves a node that is down to the entry that took it down.
+func (t *timeline) upgrade(e *entry, a script.Upgrade) {
+	for _, id := range e.nodes {
+		if t.servers[id].upgraded {
+			e.futile = "the node was already upgraded"
+			continue
+		}
+		t.servers[id].upgraded = true
+		e.effects++
+		if !t.stopping(id) && t.beginStop(id, a.Grace) {
+			t.crashedBy[id] = e.place + 1
+			t.servers[id].restart = !e.Trigger.Ends()
+		}
+	}
+	t.p.Watch.Note("line %d: upgrade %v", e.Position.Line, e.nodes)
+}
+
+// beginStop asks a server to shut down, and reports whether it was up. The node goes down when the server has exited.
+func (t *timeline) beginStop(id raft.NodeID, grace time.Duration) bool {
+	server, o, w := t.p.server(id), &t.servers[id], t.p.World
+	if server == nil {
+		return false
+	}
+	if o.restart = false; o.stopping == server {
+		return true
+	}
+	o.stopping = server
+	finish := func(kill bool) {
+		if t.p.server(id) != server {
+			return
+		}
+		if kill {
+			server.Kill(grace)
+		}
+		if w.ShutDown(id); o.restart {
+			w.Restart(id)
+		}
+		t.p.acted()
+	}
+	grace = cmp.Or(grace, server.Stop(func() { w.At(w.Now(), func() { finish(false) }) }))
+	w.At(w.Now()+grace, func() { finish(true) })
+	return true
+}
+
+func (t *timeline) stopping(id raft.NodeID) bool {
+	return t.servers != nil && t.servers[id].stopping != nil && t.servers[id].stopping == t.p.server(id)
+}
+
+// restart boots a node that is down, or that is shutting down once it has. It reports whether the node was either.
+func (t *timeline) restart(id raft.NodeID) bool {
+	if t.stopping(id) {
+		t.servers[id].restart = true
+		return true
+	}
+	return t.p.World.Restart(id)
+}
+
+// Stopping reports whether a server is shutting down. That ends within its grace period.
+func (p *Play) Stopping() bool {
+	for _, n := range p.Watch.Nodes() {
+		if p.timeline.stopping(n.ID) {
+			return true
+		}
+	}
+	return false
+}
+
+// rotServer flips a bit in a file of each node.
+func (t *timeline) rotServer(e *entry, a script.RotDisk) {
+	e.futile = "no such file had any data"
+	for _, id := range e.nodes {
+		flip, ok := t.p.World.RotFile(id, func(name string) bool { return selectsFile(a, name) })
+		if ok {
+			e.effects++
+			t.p.Watch.Note("line %d: bit %d of byte %d flips in %s on %v",
+				e.Position.Line, flip.Bit, flip.Offset, flip.Path, id)
+			e.files = append(e.files, flip.Path)
+		}
+	}
+}
+
+// selectsFile reports whether a rot applies to a server's file. Without a pattern, the path has to suggest its kind.
+func selectsFile(a script.RotDisk, name string) bool {
+	if a.Files != "" {
+		return glob.Match(a.Files, name)
+	}
+	dir, file := path.Split(strings.ToLower(name))
+	name = path.Base(dir) + "/" + file
+	if snapshot := strings.Contains(name, "snap"); snapshot || a.Snapshot {
+		return snapshot == a.Snapshot
+	}
+	return slices.ContainsFunc([]string{"wal", "log", "journal", "segment", "msgs/"}, func(word string) bool {
+		return strings.Contains(name, word)
+	})
+}

@@ -1,0 +1,214 @@
+// Package timeline executes a scenario's nodes, clients and timeline. Package judge computes the verdict.
+package timeline
+
+import (
+	"slices"
+	"time"
+
+	"raftsim/internal/engine/measure"
+	"raftsim/internal/engine/observe"
+	"raftsim/internal/engine/workload"
+	"raftsim/internal/model/capability"
+	"raftsim/internal/model/script"
+	"raftsim/internal/model/template"
+	"raftsim/raft"
+	"raftsim/raft/replica"
+	"raftsim/scenarios/subject"
+	"raftsim/sim"
+)
+
+// Config configures an execution. All functions except Boot may be nil.
+type Config struct {
+	Scenario *script.Scenario
+	Seed     uint64
+	// Boot starts a node from its disk.
+	Boot func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error)
+	// Plain is as in [subject.Subject].
+	Plain bool
+	// Watch configures observation. New fills in Scenario and the callbacks that Play implements.
+	Watch observe.Config
+	// Trace receives each event before it is handled.
+	Trace func(*sim.Event)
+	// Happened is called with the name of each timeline action that executes.
+	Happened func(verb string)
+	// Memory lets the nodes and their disks reuse allocations. It may be nil.
+	Memory *sim.Memory
+	// Subject decides which actions are supported. It is nil for the built-in Raft.
+	Subject *subject.Subject
+	// Workload, if not nil, replaces the workload that the subject's capabilities select.
+	Workload func(workload.Env) workload.Workload
+}
+
+// Play is a scenario being executed.
+type Play struct {
+	Scenario *script.Scenario
+	World    *sim.World
+	Watch    *observe.Watch
+
+	boot       func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error)
+	subject    *subject.Subject
+	caps       capability.Set
+	happened   func(verb string)
+	timeline   timeline
+	clients    workload.Workload
+	own        ownClients
+	commands   *template.Runner
+	memory     *sim.Memory
+	membership membership
+	meter      measure.Recorder
+	// afterEvent is called after every event of a node, unless it is nil.
+	afterEvent    func()
+	contacts      contacts
+	guessedLeader bool
+}
+
+// New sets up a scenario's simulation at time 0.
+func New(c Config) (*Play, error) {
+	p := &Play{Scenario: c.Scenario, boot: c.Boot, subject: c.Subject, happened: c.Happened, memory: c.Memory}
+	p.caps, p.clients = c.Subject.Capabilities(), workload.None{}
+	if c.Plain {
+		p.caps = p.caps.Without(capability.Sessions)
+	}
+	if p.happened == nil {
+		p.happened = func(string) {}
+	}
+	p.membership.p = p
+	o := c.Watch
+	o.Scenario = c.Scenario
+	o.RolesChanged = func() {
+		p.timeline.wake()
+		p.clients.RolesChanged()
+		p.own.disturbed()
+		p.measureLeader()
+	}
+	o.MembersChanged = func() {
+		p.membership.settle()
+		p.measureLeader()
+	}
+	o.Joining = p.membership.joining
+	o.Calm = func() bool { return len(p.timeline.changes) == 0 }
+	var err error
+	if p.Watch, err = observe.New(o); err != nil {
+		return nil, err
+	}
+	hooks := p.Watch.Hooks()
+	if slices.ContainsFunc(c.Scenario.Timeline, isAwait) {
+		hooks = p.detectEvents(hooks)
+	}
+	hooks.Trace = c.Trace
+	if c.Watch.Log != nil {
+		hooks.Log = func(id raft.NodeID, line string) { c.Watch.Log(p.World.Now(), id, line) }
+	}
+	link := BaseLink(c.Scenario.Network)
+	p.World = sim.New(sim.Config{
+		Seed: c.Seed, Link: link, ClientLink: p.clientLink(link), Disk: BaseDisk(), Hooks: hooks, Name: name,
+		Memory: c.Memory, POSIXDisks: c.Scenario.Cluster.POSIXDisks,
+	})
+	p.Watch.Attach(p.World)
+	p.timeline.init(p)
+	for _, n := range p.Watch.Nodes() {
+		if int(n.ID) <= c.Scenario.Cluster.Nodes-c.Scenario.Cluster.Late {
+			p.World.AddNode(p.start)
+		} else {
+			p.World.AddAbsent(p.start)
+		}
+	}
+	p.setTopology()
+	p.startWorkload(c.Workload)
+	p.startTimeline()
+	return p, nil
+}
+
+// Close stops new client requests and cancels timeline entries that have not started. Work in progress continues.
+func (p *Play) Close() {
+	p.clients.Stop()
+	p.own.stop()
+	p.timeline.close()
+	p.endSlowApply()
+	p.meter.Close(p.World.Now())
+}
+
+// start boots a node's process. One that joins, or whose disk was wiped, is born without knowing the cluster.
+func (p *Play) start(id raft.NodeID, env replica.Env) (replica.Process, error) {
+	o := p.options()
+	o.Timeouts = p.Timeouts(id)
+	if p.Watch.Node(id).Wiped || int(id) > p.Scenario.Cluster.Nodes {
+		o.Voters = nil
+	}
+	process, err := p.boot(id, env, o)
+	if err == nil && p.caps.Has(capability.Operated) {
+		p.timeline.prepareServer(id, process)
+	}
+	if err == nil && p.applyTime(id).Max > 0 {
+		p.paceApply(id, process)
+	}
+	if err == nil {
+		p.joinAPI(process)
+	}
+	return process, err
+}
+
+// clusterID names the cluster of every run.
+const clusterID = 1
+
+// options are what the scenario says of the cluster, for the nodes it begins with.
+func (p *Play) options() replica.Options {
+	c := &p.Scenario.Cluster
+	o := replica.Options{
+		Cluster: clusterID, Applied: p.applied, PreVote: c.PreVote, CheckQuorum: c.CheckQuorum,
+		ReadIndex: c.Reads != script.ReadsLog, Lease: c.Lease, ClockDriftPPM: uint64(c.ClockDrift),
+		SnapshotEvery: c.SnapshotEvery, SnapshotKeep: c.SnapshotKeep, MaxChunkBytes: c.SnapshotChunk,
+		MaxInflight: c.MaxInflight, MaxInflightBytes: c.MaxInflightBytes, MaxUncommittedBytes: c.MaxUncommittedBytes,
+		SessionTTL: c.SessionTTL, SegmentBytes: int64(c.SegmentBytes), BatchDelay: c.BatchDelay,
+		MaxAppendBytes: c.MaxAppendBytes, MaxEntries: c.MaxEntries, MaxApply: c.MaxApply, MaxReads: c.MaxReads,
+		MaxSessions: c.MaxSessions, SnapshotWriteBytes: c.SnapshotWrite, MaxAppended: c.MaxAppended, Memory: p.memory,
+	}
+	o.Voters = make([]raft.NodeID, 0, c.Nodes)
+	for id := raft.NodeID(1); int(id) <= c.Nodes; id++ {
+		o.Voters = append(o.Voters, id)
+	}
+	return o
+}
+
+// applied is told of every entry that a node's state machine takes in.
+func (p *Play) applied(id raft.NodeID, a replica.Applied) {
+	if p.Watch.Applied(id, a) {
+		p.clients.Applied(a)
+	}
+}
+
+// The default sync latency, typical of an SSD.
+const (
+	syncMin = 100 * time.Microsecond
+	SyncMax = 1 * time.Millisecond
+)
+
+// BaseLink returns the scenario's initial link settings.
+func BaseLink(n script.Network) sim.Link {
+	l := sim.Link{
+		Latency: sim.Range{Min: n.Latency.Min, Max: n.Latency.Max},
+		Loss:    uint32(n.Loss), Duplicate: uint32(n.Duplicate), Reorder: uint32(n.Reorder), Bandwidth: uint64(n.Bandwidth),
+		Tail: tail(n.Tail),
+	}
+	if !n.Some.All() {
+		l.Some = some(n.Some, l.Loss, l.Duplicate, l.Reorder)
+		l.Loss, l.Duplicate, l.Reorder = 0, 0, 0
+	}
+	return l
+}
+
+// some are messages with chances of their own, in the world's words.
+func some(s script.Some, loss, duplicate, reorder uint32) sim.Some {
+	return sim.Some{Above: uint32(s.Above), Names: s.Messages, Loss: loss, Duplicate: duplicate, Reorder: reorder}
+}
+
+// name is what `messages` calls a message: the RPC that it means, where it tells.
+func name(m sim.Message) string {
+	if rm := subject.MeaningOf(m); rm != nil {
+		return rm.Name()
+	}
+	return m.Name()
+}
+
+// BaseDisk returns the initial disk settings.
+func BaseDisk() sim.Disk { return sim.Disk{SyncLatency: sim.Range{Min: syncMin, Max: SyncMax}} }

@@ -1,0 +1,45 @@
+package timeline
+
+import (
+	"slices"
+	"time"
+
+	"raftsim/raft"
+)
+
+// Started records when a timeline entry started and which nodes it selected.
+type Started struct {
+	// Entry is the index into the scenario's Timeline.
+	Entry int
+	At    time.Duration
+	// EndedEarly is the time at which `until` ended the entry, or 0.
+	EndedEarly time.Duration
+	// Event and EndEvent are the events that executed the action and undid it, or 0.
+	Event, EndEvent uint64
+	// Nodes lists the selected nodes. Groups holds a partition's groups or the two ends of a cut.
+	Nodes  []raft.NodeID
+	Groups [][]raft.NodeID
+	// Files lists the paths of a server's files in which the entry has flipped a bit.
+	Files []string
+	// After describes the event inside a server that the entry has followed, as in "n1 syncs /node/wal", or is "".
+	After string
+}
+
+// Started returns a copy of the entries that have started, in timeline order. It omits awaits, which change nothing.
+func (p *Play) Started() []Started {
+	var all []Started
+	for i := range p.timeline.entries {
+		e := &p.timeline.entries[i]
+		if e.phase != active && e.phase != done || isAwait(*e.Entry) || e.selfLink() {
+			continue
+		}
+		s := Started{Entry: i, At: e.started, EndedEarly: e.endedEarly, Nodes: slices.Clone(e.nodes)}
+		s.Event, s.EndEvent = uint64(e.actedIn), uint64(e.undoneIn)
+		s.Files, s.After = slices.Clone(e.files), e.aimedAt
+		for _, g := range e.groups {
+			s.Groups = append(s.Groups, slices.Clone(g))
+		}
+		all = append(all, s)
+	}
+	return all
+}

@@ -1,0 +1,391 @@
+package timeline
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"raftsim/internal/engine/workload"
+	"raftsim/internal/model/capability"
+	"raftsim/internal/model/operator"
+	"raftsim/internal/model/script"
+	"raftsim/raft"
+	"raftsim/sim"
+)
+
+// timeline plays the entries of a scenario: each starts at its time or milestone, binds its selectors then, waits
+// when they match nobody, and is undone at its end.
+type timeline struct {
+	p       *Play
+	entries []entry
+	// milestones are the entries that wait for one, waiting those whose selectors found nobody; both by place.
+	milestones []int
+	waiting    []int
+	// woken says that the waiting will be tried again within the current event's time.
+	woken  bool
+	closed bool
+	// changes are the entries that changed links or timeouts and are in force, in the order they started.
+	changes []int
+	// crashedBy and pausedBy say which entry, counted from 1, did so last, so that its end undoes nothing else.
+	crashedBy, pausedBy []int
+	// healed are the nodes for which no change is in force any more; see [liveness].
+	healed []bool
+	// beyond is why the nodes cannot do something that was asked of them, "" for nothing; see [Play.Beyond].
+	beyond string
+	awaits awaits
+	// servers is indexed by node ID. It is empty unless the subject has the capability Operated.
+	servers []operated
+}
+
+// phase is how far an entry has come.
+type phase uint8
+
+const (
+	pending phase = iota
+	waiting
+	active
+	done
+)
+
+// entry is an entry of the timeline, and what it did.
+type entry struct {
+	*script.Entry
+	// actedIn and undoneIn are the events that executed and undid the action, or 0.
+	actedIn, undoneIn sim.EventID
+	place             int
+	phase             phase
+	// started is when it did.
+	started time.Duration
+	// endedEarly is when `until` ended it, or 0.
+	endedEarly time.Duration
+	// nodes are those it changed, or all whom it concerns where it concerns links; groups a partition's.
+	nodes  []raft.NodeID
+	groups [][]raft.NodeID
+	cuts   []sim.CutID
+	// effects counts what it did; an entry that did nothing was not exercised.
+	effects int
+	// beyond says why the Raft under test cannot do it, "" when it can.
+	beyond string
+	// writes is how many writes had been acknowledged when it started, acknowledged how many were while it lasted.
+	writes, acknowledged uint64
+	burst                *workload.Burst
+	// faults is what the disks had failed when it started; once it is undone, what they failed while it lasted.
+	faults int
+	// held is how many messages had been held when it started; once it is undone, how many were while it lasted.
+	held uint64
+	// met says what was under way when it started, a bit for each metric from Candidacies on.
+	met uint8
+	// futile, if set, is the reason why the entry may have had no effect.
+	futile string
+	// awaited tests the events for an armed await, and occurred counts the matches by node ID.
+	awaited  func(operator.Occurrence) bool
+	occurred []int
+	// occurrence describes the event inside a server that has completed an await. aimedAt is the same, with the node,
+	// for an entry that follows such an await.
+	occurrence, aimedAt string
+	// files lists the files in which a rot has flipped a bit.
+	files []string
+}
+
+func (t *timeline) init(p *Play) {
+	t.p = p
+	t.awaits.nodes = map[string]raft.NodeID{}
+	t.entries = make([]entry, len(p.Scenario.Timeline))
+	for i := range t.entries {
+		t.entries[i] = entry{Entry: &p.Scenario.Timeline[i], place: i}
+	}
+	t.crashedBy = make([]int, len(p.Watch.Nodes())+1)
+	t.pausedBy = make([]int, len(p.Watch.Nodes())+1)
+	if p.caps.Has(capability.Operated) {
+		t.servers = make([]operated, len(p.Watch.Nodes())+1)
+	}
+	t.healed = make([]bool, len(p.Watch.Nodes())+1)
+}
+
+// schedule puts every start and end into the world. Entries are in the order of their starts, so that at one time the
+// ends of those before come first, and windows that touch do not overlap.
+func (t *timeline) schedule() {
+	type turn struct {
+		at  time.Duration
+		run func()
+	}
+	var turns []turn
+	for i := range t.entries {
+		trigger := &t.entries[i].Trigger
+		switch trigger.Kind {
+		case script.When:
+			if trigger.After == "" {
+				t.milestones = append(t.milestones, i)
+			}
+		case script.During:
+			turns = append(turns, turn{trigger.From, func() { t.start(i) }}, turn{trigger.To, func() { t.end(i) }})
+		default:
+			at := trigger.From
+			if trigger.Spread > 0 {
+				at += time.Duration(t.p.World.Draw(t.entries[i].site()+", time", uint64(trigger.Spread)+1))
+			}
+			turns = append(turns, turn{at, func() { t.start(i) }})
+		}
+	}
+	slices.SortStableFunc(turns, func(a, b turn) int { return cmp.Compare(a.at, b.at) })
+	for _, turn := range turns {
+		t.p.World.At(turn.at, turn.run)
+	}
+	if len(t.milestones) > 0 {
+		t.p.Watch.After = t.checkMilestones
+	}
+}
+
+// checkMilestones starts the entries whose milestone is reached. It is called after every event of a node, as long as there are any.
+func (t *timeline) checkMilestones() {
+	for k := 0; k < len(t.milestones); k++ {
+		i := t.milestones[k]
+		if !t.p.reached(t.entries[i].Trigger.Milestone) {
+			continue
+		}
+		t.milestones = slices.Delete(t.milestones, k, k+1)
+		k--
+		t.p.World.At(t.p.World.Now(), func() { t.start(i) })
+	}
+	if t.p.afterEvent != nil {
+		t.p.afterEvent()
+	}
+	if len(t.milestones) == 0 {
+		t.p.Watch.After = t.p.afterEvent
+	}
+}
+
+func (p *Play) reached(m script.Comparisons) bool {
+	for _, c := range m {
+		if !c.Holds(p.Watch.Metric(c.Metric)) {
+			return false
+		}
+	}
+	return true
+}
+
+// wake has the waiting entries tried again, because there may be somebody for them now.
+func (t *timeline) wake() {
+	if len(t.waiting) == 0 || t.woken || t.closed {
+		return
+	}
+	t.woken = true
+	t.p.World.At(t.p.World.Now(), func() {
+		t.woken = false
+		again := t.waiting
+		t.waiting = nil
+		for _, i := range again {
+			t.start(i)
+		}
+	})
+}
+
+// close ends the timeline: what has not started does not any more, and what would be undone later is now.
+func (t *timeline) close() {
+	t.closed = true
+	t.waiting, t.milestones = nil, nil
+	t.awaits.armed = nil
+	for i := range t.entries {
+		if t.entries[i].Trigger.For > 0 {
+			t.end(i)
+		}
+	}
+}
+
+// start starts an entry, or has it wait for somebody it can be for.
+func (t *timeline) start(i int) {
+	e := &t.entries[i]
+	if t.closed || e.phase == active || e.phase == done {
+		return
+	}
+	if !t.bind(e) {
+		e.phase = waiting
+		t.waiting = append(t.waiting, i)
+		return
+	}
+	if a, ok := e.Action.(script.Await); ok {
+		e.phase, e.started = done, t.p.World.Now()
+		t.p.happened(a.Verb())
+		t.arm(e, a)
+		return
+	}
+	if e.selfLink() {
+		e.phase = done
+		return
+	}
+	if e.phase == waiting {
+		t.p.Watch.Note("line %d: %s starts late, now that a node matches its selector", e.Position.Line, e.Action.Verb())
+	}
+	e.phase, e.started = active, t.p.World.Now()
+	e.writes = t.p.clients.Counts().Written
+	t.p.happened(e.Action.Verb())
+	for m := script.Candidacies; m <= script.Gets; m++ {
+		if t.p.Watch.JustBegan(m) {
+			e.met |= 1 << (m - script.Candidacies)
+		}
+	}
+	t.ask(e)
+	if e.beyond != "" {
+		t.p.Watch.Note("line %d: %s is skipped: %s", e.Position.Line, e.Action.Verb(), e.beyond)
+		e.phase = done
+		return
+	}
+	e.actedIn = t.p.World.Event()
+	t.act(e)
+	t.p.acted()
+	switch {
+	case e.Trigger.For > 0:
+		t.p.World.At(e.started+e.Trigger.For, func() { t.end(i) })
+	case e.Trigger.Kind != script.During:
+		e.phase = done
+	}
+}
+
+// end undoes what an entry did, and nothing else.
+func (t *timeline) end(i int) {
+	e := &t.entries[i]
+	if e.phase == waiting {
+		t.waiting = slices.DeleteFunc(t.waiting, func(w int) bool { return w == i })
+	}
+	if e.phase == active {
+		e.undoneIn = t.p.World.Event()
+		t.undo(e)
+		t.p.acted()
+		e.acknowledged = t.p.clients.Counts().Written - e.writes
+		e.phase = done
+	}
+}
+
+// site names the random draws of an entry.
+func (e *entry) site() string { return fmt.Sprintf("timeline entry %d", e.place+1) }
+
+// bind picks whom the entry is for.
+func (t *timeline) bind(e *entry) bool {
+	var ok bool
+	switch a := e.Action.(type) {
+	case script.Crash:
+		e.nodes, ok = t.p.bind(e.site(), upNode).group(&a.Nodes)
+	case script.Pause:
+		e.nodes, ok = t.p.bind(e.site(), upNode).group(&a.Nodes)
+	case script.Stop:
+		e.nodes, ok = t.p.bind(e.site(), upNode).group(&a.Nodes)
+	case script.Upgrade:
+		e.nodes, ok = t.p.bind(e.site(), bornNode).group(&a.Nodes)
+	case script.Run:
+		e.nodes, ok = t.p.bind(e.site(), upNode).group(&e.On)
+	case script.Wipe, script.Snapshot, script.Remove, script.Join:
+		return t.bindMembers(e)
+	case script.Await:
+		e.nodes, ok = t.p.bind(e.site(), anyNode).group(&a.Nodes)
+	case script.Restart:
+		e.nodes, ok = t.p.bind(e.site(), downNode).group(&a.Nodes)
+	case script.FireTimeout:
+		e.nodes, ok = t.p.bind(e.site(), upNode).group(&a.Nodes)
+	case script.Transfer:
+		e.nodes, ok = t.p.bind(e.site(), upNode).group(&a.To)
+		ok = ok && t.p.Watch.Leader() != raft.None
+	case script.SetNetwork:
+		if a.From != nil {
+			return t.bindCut(e, a.From, a.To)
+		}
+		e.nodes, ok = t.p.bind(e.site(), anyNode).group(&e.On)
+	case script.SetApply, script.SetTimeouts, script.SetTimers, script.SetClock, script.SetDisk, script.RotDisk:
+		e.nodes, ok = t.p.bind(e.site(), anyNode).group(&e.On)
+	case script.Partition:
+		return t.bindPartition(e, a.Groups)
+	case script.Cut:
+		return t.bindCut(e, &a.From, &a.To)
+	case script.Hold:
+		return t.bindCut(e, &a.From, &a.To)
+	default:
+		return true
+	}
+	return ok
+}
+
+// bindMembers picks for what concerns members and disks.
+func (t *timeline) bindMembers(e *entry) bool {
+	var ok bool
+	switch a := e.Action.(type) {
+	case script.Wipe:
+		e.nodes, ok = t.p.bind(e.site(), bornNode).group(&a.Nodes)
+	case script.Snapshot:
+		e.nodes, ok = t.p.bind(e.site(), upNode).group(&a.Nodes)
+	case script.Remove:
+		e.nodes, ok = t.p.bind(e.site(), bornNode).group(&a.Nodes)
+	case script.Join:
+		return t.bindJoin(e, &a)
+	}
+	return ok
+}
+
+// bindJoin picks who joins, and who leaves for them.
+func (t *timeline) bindJoin(e *entry, a *script.Join) bool {
+	b := t.p.bind(e.site(), anyNode)
+	var ok bool
+	if e.nodes, ok = b.group(&a.Nodes); !ok || a.InsteadOf == nil {
+		return ok
+	}
+	b.from = bornNode // and none of those who join
+	leave, ok := b.group(a.InsteadOf)
+	e.groups = [][]raft.NodeID{leave}
+	return ok
+}
+
+// bindPartition picks the groups; whom none picks makes up one more.
+func (t *timeline) bindPartition(e *entry, groups []script.Selector) bool {
+	b := t.p.bind(e.site(), anyNode)
+	e.groups = e.groups[:0]
+	for i := range groups {
+		g, ok := b.group(&groups[i])
+		if !ok {
+			return false
+		}
+		if len(g) > 0 {
+			e.groups = append(e.groups, g)
+		}
+	}
+	if rest := b.free(); len(rest) > 0 {
+		e.groups = append(e.groups, rest)
+	}
+	return true
+}
+
+// bindCut picks both ends. They may share nodes, unless `to` says rest.
+func (t *timeline) bindCut(e *entry, fromWhom, toWhom *script.Selector) bool {
+	if fromWhom.Kind == script.SelClients || toWhom.Kind == script.SelClients {
+		return t.bindClientCut(e, fromWhom, toWhom)
+	}
+	b := t.p.bind(e.site(), anyNode)
+	from, ok := b.group(fromWhom)
+	if !ok {
+		return false
+	}
+	if !hasRest(toWhom) {
+		b = t.p.bind(e.site()+", to", anyNode)
+	}
+	to, ok := b.group(toWhom)
+	e.groups = [][]raft.NodeID{from, to}
+	return ok
+}
+
+// bindClientCut picks the nodes at one end; the clients at the other are [raft.None].
+func (t *timeline) bindClientCut(e *entry, fromWhom, toWhom *script.Selector) bool {
+	clients := []raft.NodeID{raft.None}
+	if fromWhom.Kind == script.SelClients {
+		to, ok := t.p.bind(e.site(), anyNode).group(toWhom)
+		e.groups = [][]raft.NodeID{clients, to}
+		return ok
+	}
+	from, ok := t.p.bind(e.site(), anyNode).group(fromWhom)
+	e.groups = [][]raft.NodeID{from, clients}
+	return ok
+}
+
+func hasRest(s *script.Selector) bool {
+	if s.Kind == script.SelRest {
+		return true
+	}
+	return slices.ContainsFunc(s.List, func(s script.Selector) bool { return hasRest(&s) })
+}

@@ -1,0 +1,199 @@
+package verdict
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"raftsim/checker"
+	"raftsim/internal/engine/observe"
+	"raftsim/internal/failure"
+	"raftsim/internal/model/script"
+	"raftsim/internal/model/signature"
+	wirecheck "raftsim/internal/wire/check"
+	"raftsim/raft"
+	"raftsim/sim"
+)
+
+const (
+	// maxFailures bounds the distinct failures of a run. The next one ends the run.
+	maxFailures = 100
+	// maxRestarts bounds how often a node is restarted after it has stopped by itself.
+	maxRestarts = 3
+)
+
+// continuation decides whether a run continues after a failure, and which checks remain valid if it does.
+//
+// A run continues after an assertion, after the failures that [Options].Continue lists, and after any failure but the
+// selected one if there is a selection. Continuing does not change the events before it, so all runs of one seed agree
+// up to where the shorter one ends.
+type continuation struct {
+	r *Run
+	// selection is [Options].Failure, or else the failure that the scenario names by its code.
+	selection string
+	// passed lists the distinct failures after which the run has continued, and keys their identities.
+	passed []Failure
+	keys   []failureKey
+	// optional is set once the run has continued after a failure that would end it without options.
+	optional bool
+	// The following fields hold the ID of the failure that has invalidated a group of checks, or "".
+	availability, state, logs string
+	restarts                  [sim.MaxNodes + 1]uint8
+}
+
+// failureKey tells the distinct failures of one run apart, as a file of known failures does.
+type failureKey struct{ property, code, reason, site string }
+
+func keyOf(f *observe.Finding) failureKey {
+	return failureKey{f.Property, f.Code, signature.Reason(f.Property, f.Fields.Reason), signature.Site(f.Stack, false)}
+}
+
+// failureID returns "check/code", followed by "#2" and so on if earlier failures have the same check and code.
+func failureID(f *observe.Finding, earlier []Failure) string {
+	id, n := cmp.Or(f.Property, string(Error)), 1
+	if f.Code != "" {
+		id += "/" + f.Code
+	}
+	for i := range earlier {
+		if earlier[i].Property == f.Property && earlier[i].Code == f.Code {
+			n++
+		}
+	}
+	if n > 1 {
+		id = fmt.Sprintf("%s#%d", id, n)
+	}
+	return id
+}
+
+func (c *continuation) init(r *Run) {
+	c.r, c.selection = r, cmp.Or(r.opts.Failure, expectedFailure(r.scenario))
+}
+
+// expectedFailure returns the ID of the failure that a scenario expects, or "" if it names no code.
+func expectedFailure(sc *script.Scenario) string {
+	for i := range sc.Expect {
+		if v, ok := sc.Expect[i].Want.(script.Violates); ok && v.Code != "" {
+			return v.Property + "/" + v.Code
+		}
+	}
+	return ""
+}
+
+func (c *continuation) selects(id, property string) bool {
+	return c.selection != "" && (c.selection == id || c.selection == property)
+}
+
+// tolerates reports whether the options ask to continue after a failure that would otherwise end the run.
+func (c *continuation) tolerates(f *observe.Finding) bool {
+	if c.selection != "" {
+		return !c.selects(failureID(f, c.passed), f.Property)
+	}
+	listed := c.r.opts.Continue
+	return f.Property != c.r.scenario.Violates() &&
+		(slices.Contains(listed, f.Property) || slices.Contains(listed, f.Property+"/"+f.Code))
+}
+
+// continues implements [observe.Config].Continues.
+func (c *continuation) continues(f *observe.Finding) bool {
+	if f.Kind == observe.Faulty || c.r.watch == nil {
+		return false
+	}
+	if c.invalidatedBy(f) != "" || slices.Contains(c.keys, keyOf(f)) {
+		return true
+	}
+	if f.Origin == failure.FromAbort || len(c.passed) == maxFailures || c.selects(failureID(f, c.passed), f.Property) {
+		return false
+	}
+	if f.Origin != failure.FromReport {
+		if !c.tolerates(f) {
+			return false
+		}
+		c.optional = true
+	}
+	one := c.r.newFailure(f, c.passed)
+	c.passed, c.keys = append(c.passed, one), append(c.keys, keyOf(f))
+	c.invalidate(f, one.ID)
+	if notify := c.r.opts.Continued; notify != nil {
+		notify(one)
+	}
+	c.r.watch.Note("the run continues after %s: %s", f.Property, f.Detail)
+	return true
+}
+
+// invalidate ends the checks whose premises a failure has disproved. A cluster that has lost a node or broken an
+// invariant may be unable to make progress, and a stall would fail most later expectations.
+func (c *continuation) invalidate(f *observe.Finding, id string) {
+	if f.Origin == failure.FromState {
+		c.state = cmp.Or(c.state, id)
+	}
+	if f.Origin == failure.FromState || f.Origin == failure.FromWire && wirecheck.BreaksLogs(f.Property, f.Code) {
+		c.logs = cmp.Or(c.logs, id)
+	}
+	if f.Origin != failure.FromReport && f.Origin != failure.FromOutcome || f.Property == script.Progress {
+		c.availability = cmp.Or(c.availability, id)
+	}
+}
+
+// invalidatedBy returns the ID of the earlier failure that has invalidated a finding's check, or "".
+func (c *continuation) invalidatedBy(f *observe.Finding) string {
+	kind := failure.Lookup(f.Property, f.Code)
+	switch {
+	case f.Origin == failure.FromReport:
+	case f.Origin == failure.FromWire:
+		if wirecheck.NeedsLogs(f.Property, f.Code) {
+			return c.logs
+		}
+	case slices.Contains(availability, f.Property), kind != nil && kind.About&failure.Stall != 0:
+		return c.availability
+	case needsState(f.Property):
+		return c.state
+	}
+	return ""
+}
+
+// needsState reports whether a check relies on the checker's model of the nodes, which ends at its first violation.
+func needsState(property string) bool {
+	return property == script.Promises || property == script.Contradiction ||
+		slices.Contains(checker.Properties(), property)
+}
+
+// incomplete lists the checks that ended early because of a failure, each as "name: reason".
+func (c *continuation) incomplete(checked []string) (lines []string) {
+	for _, name := range checked {
+		switch {
+		case c.availability != "" && (slices.Contains(availability, name) || name == script.ReplicasAgree):
+			lines = append(lines, name+": availability after the failure "+c.availability)
+		case c.state != "" && needsState(name):
+			lines = append(lines, name+": after the failure "+c.state)
+		case c.logs != "" && needsState(name):
+			lines = append(lines, name+": rules about logs after the failure "+c.logs)
+		}
+	}
+	return lines
+}
+
+// exited implements [sim.Hooks].Exited. If the run continues, the node is restarted, as a supervisor would do.
+func (c *continuation) exited(f *sim.Failure) bool {
+	r := c.r
+	found := r.findingOf(f)
+	found.Origin = failure.FromExit
+	if r.watch.Finding() != nil || !r.watch.Judges(found.Property) || !c.continues(&found) {
+		return false
+	}
+	c.restart(f.Node)
+	return true
+}
+
+func (c *continuation) restart(id raft.NodeID) {
+	if c.restarts[id] == maxRestarts {
+		return
+	}
+	c.restarts[id]++
+	w := c.r.play.World
+	boots := w.Boots(id)
+	w.At(w.Now()+c.r.scenario.Cluster.ElectionTimeout.Max, func() {
+		if w.Boots(id) == boots {
+			w.Restart(id)
+		}
+	})
+}

@@ -1,0 +1,315 @@
+package verdict
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"raftsim/checker"
+	"raftsim/internal/engine/observe"
+	"raftsim/internal/failure"
+	"raftsim/internal/model/capability"
+	"raftsim/internal/model/script"
+	"raftsim/raft"
+)
+
+// expectations are what a scenario expects of every run, beside the invariants, which the
+// checker watches. Those with a time are judged when it has come, the others when the run has settled.
+type expectations struct {
+	r *Run
+	// others are what the file expects of another Raft alone, for [Result].NotJudged.
+	others []string
+	// timed are those with a time, in its order; end those without, in the order of the file.
+	timed []judgement
+	end   []func()
+	// within are those that count from an action.
+	within []*leaderWithin
+	// none are the windows without a leader.
+	none []script.NoLeader
+	// early says that a property is to be violated that is judged after every event.
+	early bool
+	// history says that the clients' history is to be linearizable.
+	history bool
+	// membership says that certain members are expected.
+	membership bool
+	// replicas says that those that run are to hold the same at the end.
+	replicas bool
+	// digests is set once the replicas are due to be compared by their digests, which is the last check of a run.
+	digests bool
+	// liveness is what is expected of a core that alone is healed, nil for nothing.
+	liveness *script.Liveness
+}
+
+// judgement is something to judge at a time, after all events at it.
+type judgement struct {
+	at    time.Duration
+	judge func()
+}
+
+func (x *expectations) init(r *Run) {
+	x.r = r
+	for i := range r.scenario.Expect {
+		e := &r.scenario.Expect[i]
+		if e.Subject != "" {
+			if _, err := r.opts.Subject.Plays(e.Subject); err != nil {
+				x.others = append(x.others,
+					fmt.Sprintf("line %d of %s: expected only of %s", e.Position.Line, r.scenario.Name, e.Subject))
+				continue
+			}
+		}
+		x.add(e.Want)
+	}
+	slices.SortStableFunc(x.timed, func(a, b judgement) int { return cmp.Compare(a.at, b.at) })
+}
+
+func (x *expectations) add(want script.Want) {
+	switch want := want.(type) {
+	case script.Linearizable:
+		x.history = true
+	case script.LeaderElected:
+		x.by(want.By, x.leaderElected)
+	case script.NoLeader:
+		x.none = append(x.none, want)
+		x.timed = append(x.timed, judgement{want.From, x.leaderless})
+	case script.Lag:
+		x.byOrDuring(want.By, want.From, want.To, func() { x.lag(want.Lag) })
+	case script.LeaderIs:
+		x.byOrDuring(want.By, want.From, want.To, func() { x.leaderIs(want.Node) })
+	case script.Timing:
+		x.timing(&want)
+	case script.LeaderWithin:
+		l := &leaderWithin{LeaderWithin: want}
+		x.within = append(x.within, l)
+		x.end = append(x.end, func() { x.leaderWithin(l) })
+	case script.Liveness:
+		x.liveness = &want
+	case script.Members:
+		x.membership = true
+		x.by(want.By, func() { x.members(want.Nodes) })
+	case script.ReplicasIdentical:
+		x.replicas = true
+		x.end = append(x.end, x.replicasIdentical)
+	case script.Counts:
+		x.counts(&want)
+	case script.Violates:
+		// What is to be violated is judged even where the file does not list it.
+		x.history = x.history || want.Property == script.Linearizability
+		x.early = slices.Contains([]string{script.NoPanic, script.Promises, script.Contradiction}, want.Property) || slices.Contains(checker.Properties(), want.Property)
+		if want.Property == script.ReplicasAgree {
+			x.end = append(x.end, x.replicasIdentical)
+		}
+	}
+}
+
+func (x *expectations) by(d script.Deadline, judge func()) {
+	if d.End {
+		x.end = append(x.end, judge)
+	} else {
+		x.timed = append(x.timed, judgement{d.At, judge})
+	}
+}
+
+// next returns the next judgement up to a time.
+func (x *expectations) next(t time.Duration) (judgement, bool) {
+	if len(x.timed) == 0 || x.timed[0].at > t {
+		return judgement{}, false
+	}
+	return x.timed[0], true
+}
+
+// take removes the next judgement.
+func (x *expectations) take() { x.timed = x.timed[1:] }
+
+// namedInvariants are those that a scenario names; nil is all of them.
+func namedInvariants(sc *script.Scenario) []string {
+	var names []string
+	always := false
+	for _, e := range sc.Expect {
+		switch want := e.Want.(type) {
+		case script.Always:
+			if len(want.Properties) == 0 {
+				return nil
+			}
+			always = true
+			names = append(names, want.Properties...)
+		case script.Violates:
+			if slices.Contains(checker.Properties(), want.Property) {
+				names = append(names, want.Property)
+			}
+		}
+	}
+	if !always {
+		return nil
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
+}
+
+// judgeEnd judges what is expected of a run that has come to its end.
+func (r *Run) judgeEnd() {
+	for _, judge := range r.expect.end {
+		if r.watch.Finding() != nil {
+			return
+		}
+		judge()
+	}
+	if r.watch.Finding() == nil && r.expect.history && r.watch.Judges(script.Linearizability) {
+		r.judgeHistory()
+	}
+}
+
+// judgeHistory asks whether the clients' history is linearizable.
+func (r *Run) judgeHistory() {
+	out := checker.Linearizable(r.play.History(), r.opts.HistoryBudget)
+	r.history = &out
+	if out.Fault != "" || out.Verdict != checker.VerdictLinearizable {
+		r.watch.Found(r.historyFinding(&out))
+	}
+}
+
+// lag judges how many committed entries the members that run have not applied.
+func (x *expectations) lag(want script.Comparison) {
+	w := x.r.watch
+	if gap := w.Capabilities().Need(capability.Indexes | capability.Logs); gap.Open() {
+		x.r.cannotCheck(script.CountsHold, gap)
+		return
+	}
+	for _, n := range w.Running() {
+		if behind := uint64(w.Commit - min(n.Seen.Applied, w.Commit)); !want.Holds(behind) {
+			x.r.miss(failure.Lag, failure.Fields{
+				Node: n.ID, Count: behind, Commit: w.Commit, Name: want.Op.String(), Limit: want.Value,
+			})
+			return
+		}
+	}
+}
+
+// members checks that the voters are exactly the named nodes, and that no change is in progress.
+func (x *expectations) members(want []raft.NodeID) {
+	config := x.r.watch.Members.Configuration
+	ids := func(members []raft.Member) (all []raft.NodeID) {
+		for _, m := range members {
+			all = append(all, m.ID)
+		}
+		return all
+	}
+	if voters := ids(config.Voters); config.Joint() || len(config.Learners) > 0 || !slices.Equal(voters, want) {
+		x.r.miss(failure.WrongMembers, failure.Fields{
+			Text: config.String(), Voters: want, Group: ids(config.Learners),
+			Added: failure.Without(voters, want), Removed: failure.Without(want, voters),
+		})
+	}
+}
+
+// counts judges comparisons over a window, from just after the events at its start to just after those at its end.
+func (x *expectations) counts(want *script.Counts) {
+	before := make([]uint64, len(want.Comparisons))
+	judge := func() {
+		for i, c := range want.Comparisons {
+			if !x.r.watch.Tells(c.Metric) {
+				gap := x.r.watch.Capabilities().Metric(c.Metric)
+				gap.Reason = "its nodes do not report " + c.Metric.String()
+				x.r.cannotCheck(script.CountsHold, gap)
+				continue
+			}
+			sessions := x.r.opts.Subject.Capabilities().Has(capability.Sessions)
+			if !sessions && c.Metric == script.Bytes && x.r.scenario.Clients.ValueSize > 0 {
+				x.r.cannotTell(script.CountsHold, "its clients ignore value_size")
+				continue
+			}
+			if x.r.dependsOnTiming(c.Metric) {
+				x.r.cannotTell(script.CountsHold, "the subject has its own timing, which changes the amount of traffic")
+				continue
+			}
+			if c.Metric == script.LogEntries && x.r.scenario.Cluster.SnapshotEvery > 0 && x.r.play.KeepsLog() {
+				x.r.cannotTell(script.CountsHold, "its nodes take no snapshots")
+				continue
+			}
+			count := x.r.watch.Metric(c.Metric)
+			if c.Metric != script.LogEntries { // which is a height, and not counted
+				count -= before[i]
+			}
+			if gap := x.r.watch.Capabilities().Need(capability.Writes); gap.Open() && c.Metric == script.Commits &&
+				!c.Holds(count) && c.Holds(max(c.Value, count)+1) {
+				x.r.cannotCheck(script.CountsHold, gap) // too few commits, but nothing could be written
+				continue
+			}
+			if !c.Holds(count) {
+				x.miscounted(want, c, count)
+				return
+			}
+		}
+	}
+	if want.To == 0 {
+		x.end = append(x.end, judge)
+		return
+	}
+	if want.From > 0 {
+		x.timed = append(x.timed, judgement{want.From, func() {
+			for i, c := range want.Comparisons {
+				before[i] = x.r.watch.Metric(c.Metric)
+			}
+		}})
+	}
+	x.timed = append(x.timed, judgement{want.To, judge})
+}
+
+func (x *expectations) miscounted(window *script.Counts, c script.Comparison, count uint64) {
+	f := failure.Fields{
+		Count: count, Reason: c.Metric.String(), Name: c.Op.String(), Limit: c.Value,
+		From: window.From, To: window.To, OtherText: "in the run",
+	}
+	if window.To != 0 {
+		f.OtherText = f.Expand("from {from} to {to}")
+	}
+	x.r.miss(failure.Miscount(&f), f)
+}
+
+// replicasIdentical judges whether the replicas that run hold the same, having applied the same. Where liveness has found no quorum that
+// has its data, and indeed no leader gets on, who is behind stays behind, and only those are compared that have applied the same.
+func (x *expectations) replicasIdentical() {
+	x.digests = x.r.watch.Capabilities().Has(capability.Digests)
+	nodes := x.r.watch.Running()
+	if !x.r.progress.hopeless || x.r.progress.led() {
+		x.r.sameReplicas(nodes)
+		return
+	}
+	for k, n := range nodes {
+		alike := func(other *observe.Node) bool { return other.Seen.Applied == n.Seen.Applied }
+		if before := slices.IndexFunc(nodes[:k], alike); before >= 0 {
+			x.r.sameReplicas([]*observe.Node{nodes[before], n})
+		}
+	}
+}
+
+// sameReplicas judges whether replicas have applied and hold the same.
+func (r *Run) sameReplicas(nodes []*observe.Node) {
+	var first *observe.Node
+	for _, n := range nodes {
+		if first == nil {
+			first = n
+			continue
+		}
+		switch {
+		case n.Seen.Applied != first.Seen.Applied:
+			r.replicaBehind(first, n)
+			return
+		case !observe.SameStore(first, n):
+			// No missing feature excuses replicas that have diverged.
+			r.watch.Fail(failure.ReplicasDiffer,
+				failure.Fields{Node: first.ID, Peer: n.ID, Count: uint64(n.Seen.Applied)}, first.ID, n.ID)
+			return
+		}
+	}
+}
+
+// replicaBehind records that two replicas have applied different numbers of entries.
+func (r *Run) replicaBehind(ahead, behind *observe.Node) {
+	if ahead.Seen.Applied < behind.Seen.Applied {
+		ahead, behind = behind, ahead
+	}
+	f := failure.Fields{Node: behind.ID, Applied: behind.Seen.Applied, Peer: ahead.ID, Index: ahead.Seen.Applied}
+	f.Last = behind.Seen.LastIndex
+	r.miss(cmp.Or(lateReplicas[whyBehind(behind, ahead)], failure.ReplicaBehind), f, ahead.ID, behind.ID)
+}

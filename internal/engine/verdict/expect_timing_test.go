@@ -1,0 +1,103 @@
+package verdict_test
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/campaign/scenariotest"
+	"raftsim/internal/model/script"
+	"raftsim/scenarios"
+)
+
+// runTimed runs three nodes led by n1, in which a write takes four hops of 5 ms.
+func runTimed(t *testing.T, entry, expect string) scenarios.Result {
+	t.Helper()
+	f, err := scenarios.Parse("timed.yaml", fmt.Appendf(nil, `
+name: timed
+duration: 4s
+cluster: {pre_vote: true}
+network: {latency: 5ms}
+clients: {count: 2, rate: 20/s, timeout: 100ms}
+timeline: [{at: 0s, disk: {sync: 0s}}, {at: 300ms, transfer: n1}, {at: 600ms, transfer: n1}, {%s}]
+expect: {%s}
+`, entry, expect))
+	require.NoError(t, err)
+	return f.Run(1, scenarios.Options{})
+}
+
+func TestTimingExpectations(t *testing.T) {
+	const (
+		outage   = "during: 1s..2s, crash: all"
+		twice    = "repeat: 2, every: 1.5s, timeline: [{" + outage + "}]"
+		transfer = "at: 1s, transfer: n2"
+		slow     = "during: 1s..2s, apply: 1s, on: n3"
+	)
+	for _, c := range []struct{ entry, holds, fails, property, detail string }{
+		{twice, `failover: "< 1.5s"`, `leaderless: "< 2s"`, script.TimingHolds, "in total"},
+		{outage, `during: 1s..2s, failover: "<= 1s"`, `during: 1s..2s, failover: "< 1s"`,
+			script.TimingHolds, "no leader for 1s from t=1.000s"},
+		{outage, `downtime: "< 1.6s"`, `downtime: "< 1s"`, script.TimingHolds, "no write was acknowledged"},
+		{outage, `during: 3s..4s, latency: "<= 20ms"`, `during: 3s..4s, latency: "< 20ms"`,
+			script.TimingHolds, "longest wait: 20ms"},
+		{outage, `latency: {p50: "<= 20ms"}`, `latency: {p50: "<= 20ms", p99: "< 1h"}`, script.TimingHolds, "p99"},
+		{"at: 3s, crash: all", `during: 1s..3s, leaderless: "<= 0s"`, `failover: "< 1h"`,
+			script.TimingHolds, "ended without a leader"},
+		{"at: 3s, crash: all", `during: 1s..4s, downtime: "< 2s"`, `downtime: "< 2s"`,
+			script.TimingHolds, "ended without a leader"},
+		{transfer, "by: 1.2s, leader: n2", "by: 1.2s, leader: n1", script.LeaderPresent, "n2 leads"},
+		{transfer, "during: 1.2s..4s, leader: n2", "during: 0.9s..2s, leader: n1", script.LeaderPresent, "expected n1"},
+		{slow, `during: 2.1s..4s, lag: "< 10"`, `during: 0.9s..3s, lag: "< 10"`, script.CountsHold, "n3 has not applied"},
+	} {
+		t.Run(c.fails, func(t *testing.T) {
+			r := runTimed(t, c.entry, c.holds)
+			require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
+			require.Empty(t, r.NotJudged)
+			scenariotest.RequireViolation(t, runTimed(t, c.entry, c.fails), c.property, c.detail)
+		})
+	}
+}
+
+// An unreachable leader keeps its role and its term until a successor is elected.
+func TestUnreachableLeaderCountsAsNoLeader(t *testing.T) {
+	for _, fault := range []string{
+		"partition: [leader, rest]", "cut: {from: followers, to: leader}", "hold: {from: leader, to: followers}",
+		"network: {loss: 100%}, on: leader", "pause: followers",
+	} {
+		r := runTimed(t, "during: 1s..1.06s, "+fault, `during: 1s..2s, leaderless: "<= 0s"`)
+		scenariotest.RequireViolation(t, r, script.TimingHolds, "no leader for 60ms in total")
+	}
+}
+
+func TestLivenessRepairIsNotARecovery(t *testing.T) {
+	r := runTimed(t, "at: 3s, crash: all", "liveness: core")
+	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
+	require.True(t, r.Measurements.NoLeader)
+	require.True(t, r.Measurements.Down)
+	require.Equal(t, time.Second, r.Measurements.Failover)
+}
+
+func TestSplitVotesNeedSeveralCandidates(t *testing.T) {
+	for entry, want := range map[string]uint64{"{at: 1s, timeout: followers}, {at: 1s, crash: n1}": 1,
+		"{at: 1s, partition: [n3, rest]}": 0} {
+		f, err := scenarios.Parse("split.yaml", []byte("name: split\nduration: 3s\nnetwork: {latency: 1ms}\n"+
+			"timeline: [{at: 0s, timeout: n1}, "+entry+"]"))
+		require.NoError(t, err)
+		require.Equal(t, want, f.Run(1, scenarios.Options{}).Measurements.SplitVotes, entry)
+	}
+}
+
+func TestProgressIsNotExpectedWhereRaftCannotMakeIt(t *testing.T) {
+	for _, text := range []string{
+		"cluster: {election_timeout: 150ms..151ms}\nnetwork: {latency: 100us}\ntimeline: [{at: 0s, disk: {sync: 30ms}}]",
+		"network: {loss: 100%, messages: RequestVote}\nexpect: {liveness: core}",
+	} {
+		f, err := scenarios.Parse("stuck.yaml", []byte("name: stuck\nduration: 1s\n"+text))
+		require.NoError(t, err)
+		r := f.Run(1, scenarios.Options{})
+		require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
+		require.True(t, r.Measurements.NeverLed)
+	}
+}

@@ -1,0 +1,120 @@
+package verdict
+
+import (
+	"slices"
+	"time"
+
+	"raftsim/internal/engine/observe"
+	"raftsim/internal/engine/timeline"
+	"raftsim/internal/failure"
+	"raftsim/raft"
+)
+
+// Failure is one of a run's failures. Its fields have the meaning that they have in [Result].
+type Failure struct {
+	ID, Selector     string
+	Verdict          Verdict
+	Property, Detail string
+	Code             string
+	Fields           failure.Fields
+	Finding          *observe.Finding
+	Nodes            []raft.NodeID
+	Roles            []raft.Role
+	Event            uint64
+	At               time.Duration
+	Stack            string
+	After            []string
+	// Faults and Requested cover the run up to the failure.
+	Faults    []timeline.Fault
+	Requested []string
+}
+
+// Split returns one Result for each failure of the run, starting with r itself. Each lists the rest in Others.
+func (r *Result) Split() []Result {
+	all := []Result{*r}
+	for i := range r.Others {
+		one := *r
+		one.Others = slices.Concat([]Failure{r.failure()}, r.Others[:i], r.Others[i+1:])
+		one.describe(&r.Others[i])
+		all = append(all, one)
+	}
+	return all
+}
+
+func (r *Result) failure() Failure {
+	return Failure{
+		ID: r.ID, Selector: r.Selector, Verdict: r.Verdict, Property: r.Property, Detail: r.Detail, Code: r.Code,
+		Fields: r.Fields, Finding: r.Finding, Nodes: r.Nodes, Roles: r.Roles, Event: r.Event, At: r.At, Stack: r.Stack,
+		After: r.After, Faults: r.Faults, Requested: r.Requested,
+	}
+}
+
+// describe makes f the result's main failure.
+func (r *Result) describe(f *Failure) {
+	r.ID, r.Selector, r.Verdict, r.Property, r.Detail = f.ID, f.Selector, f.Verdict, f.Property, f.Detail
+	r.Code, r.Fields, r.Finding, r.Nodes, r.Roles = f.Code, f.Fields, f.Finding, f.Nodes, f.Roles
+	r.Event, r.At, r.Stack, r.After, r.Faults, r.Requested = f.Event, f.At, f.Stack, f.After, f.Faults, f.Requested
+}
+
+// verdicts maps the kinds of finding to verdicts.
+var verdicts = [...]Verdict{observe.Violated: Violation, observe.Unsettled: Inconclusive, observe.Faulty: Error}
+
+// newFailure combines a finding with the run's current state. earlier lists the failures before it.
+func (r *Run) newFailure(f *observe.Finding, earlier []Failure) Failure {
+	one := Failure{
+		ID: failureID(f, earlier), Verdict: verdicts[f.Kind], Property: f.Property, Detail: f.Detail, Code: f.Code,
+		Fields: f.Fields, Finding: f, Nodes: f.Nodes, Event: f.Event, At: f.At, Stack: f.Stack,
+	}
+	for i := range earlier {
+		one.After = append(one.After, earlier[i].ID)
+	}
+	if r.watch == nil {
+		return one
+	}
+	one.Faults, one.Requested = slices.Clone(r.play.Faults()), r.requested()
+	for _, id := range f.Nodes {
+		role := raft.Follower // of a node that does not exist
+		if int(id) <= len(r.watch.Nodes()) {
+			role = r.watch.Node(id).Seen.Role
+		}
+		one.Roles = append(one.Roles, role)
+	}
+	if one.Verdict == Violation {
+		r.adviseDiskless(&one)
+		r.notePOSIX(&one)
+		r.labelOutsideModel(&one)
+	}
+	return one
+}
+
+// failures returns the run's failures, the main one first and the rest in order. The main one is the selected failure,
+// or else an error, or else a wrong answer that a stall would hide, or else the first.
+func (r *Run) failures() []Failure {
+	all := slices.Clone(r.continuation.passed)
+	var last *observe.Finding
+	if r.watch != nil {
+		last = r.watch.Finding()
+	}
+	for _, f := range []*observe.Finding{last, r.graver, r.fault} {
+		if f != nil {
+			all = append(all, r.newFailure(f, all))
+		}
+	}
+	if len(all) < 2 {
+		return all
+	}
+	main := slices.IndexFunc(all, func(f Failure) bool { return r.continuation.selects(f.ID, f.Property) })
+	if main < 0 {
+		main = slices.IndexFunc(all, func(f Failure) bool { return f.Verdict == Error })
+	}
+	if main < 0 && r.graver != nil && len(r.continuation.passed) == 0 {
+		main = len(all) - 1
+	}
+	main = max(main, 0)
+	for i := range all {
+		if i != main || r.continuation.optional {
+			all[i].Selector = all[i].ID
+		}
+	}
+	return slices.Concat(all[main:main+1], all[:main], all[main+1:])
+}

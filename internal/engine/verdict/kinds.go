@@ -1,0 +1,106 @@
+package verdict
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+
+	"raftsim/checker"
+	"raftsim/internal/engine/observe"
+	"raftsim/internal/failure"
+	"raftsim/internal/model/script"
+	"raftsim/raft"
+	"raftsim/raft/kv"
+	"raftsim/scenarios/subject"
+	"raftsim/sim"
+)
+
+// stopped records the failure that ended the simulation.
+func (r *Run) stopped(f *sim.Failure) {
+	found := r.findingOf(f)
+	found.Origin = failure.FromAbort
+	r.watch.Found(found)
+}
+
+func (r *Run) findingOf(f *sim.Failure) observe.Finding {
+	var kind *failure.Kind
+	fields := failure.Fields{Node: f.Node, Reason: fmt.Sprint(f.Err)}
+	switch f.Kind {
+	case sim.FailurePanic:
+		kind, fields.Reason = failure.Panic, fmt.Sprint(f.Value)
+		if r.opts.Boot == nil {
+			fields.Text = r.opts.Subject.Panicked()
+		}
+	case sim.FailureHalt:
+		kind = failure.Halt
+		if exit, ok := f.Err.(interface{ ReleasedError() string }); ok && exit.ReleasedError() != fields.Reason {
+			fields.ReasonWas = exit.ReleasedError()
+		}
+		if breach := (*subject.Breach)(nil); errors.As(f.Err, &breach) {
+			kind, fields.Text, fields.Reason = failure.Breach, breach.Sentence, breach.Detail
+		}
+	case sim.FailureBoot:
+		kind = failure.NoBoot
+	case sim.FailureEndless:
+		kind, fields = failure.Lookup(script.Progress, f.Code), *f.Fields
+	}
+	found := observe.Finding{Kind: observe.Faulty, Detail: fmt.Sprintf("the testbed panicked: %v", f.Value)}
+	if kind != nil {
+		found = finding(kind, fields)
+	} else if f.Err != nil {
+		found.Detail = f.Err.Error()
+	}
+	found.Nodes, found.Event, found.At, found.Stack = fields.Involved(nil), uint64(f.Event), f.At, f.Stack
+	if crash, ok := f.Err.(interface{ Stack() string }); ok {
+		found.Stack = crash.Stack()
+	}
+	return found
+}
+
+func finding(k *failure.Kind, f failure.Fields) observe.Finding {
+	return observe.Finding{Property: k.Check, Code: k.Code, Fields: f, Detail: k.Message(f)}
+}
+
+// miss records an unmet expectation. It is a violation unless the scenario needs a feature that the subject lacks.
+func (r *Run) miss(k *failure.Kind, f failure.Fields, nodes ...raft.NodeID) {
+	if why := r.beyond(); why != "" {
+		r.cannotTell(k.Check, why)
+		return
+	}
+	r.watch.Fail(k, f, nodes...)
+}
+
+// historyFinding describes a history that is not known to be linearizable. From and To delimit the impossible
+// operation, or else the conflict.
+func (r *Run) historyFinding(out *checker.Outcome) observe.Finding {
+	kind, fields := failure.NoValidOrder, failure.Fields{Key: out.Key, Text: out.String(), From: out.From, To: out.To}
+	if c := out.Culprit(); c != nil {
+		kind, fields.From, fields.To = failure.WrongCAS, c.Operation.Call, c.Operation.Return
+		if c.Operation.Op == kv.Get {
+			kind = failure.WrongRead
+		}
+	}
+	f := finding(kind, fields)
+	switch {
+	case out.Fault != "":
+		f = observe.Finding{Kind: observe.Faulty, Detail: out.String()}
+	case out.Verdict == checker.VerdictInconclusive:
+		f.Kind, f.Code = observe.Unsettled, failure.SearchTooLong.Code
+	}
+	f.At = r.Now()
+	return f
+}
+
+// requested returns the verbs of the started actions that the subject must carry out.
+func (r *Run) requested() (verbs []string) {
+	if r.play == nil {
+		return nil
+	}
+	for _, s := range r.play.Started() {
+		switch a := r.scenario.Timeline[s.Entry].Action; a.(type) {
+		case script.Join, script.Remove, script.Transfer, script.Snapshot:
+			verbs = append(verbs, a.Verb())
+		}
+	}
+	return slices.Compact(slices.Sorted(slices.Values(verbs)))
+}

@@ -1,0 +1,70 @@
+package verdict
+
+import (
+	"time"
+
+	"raftsim/internal/model/script"
+)
+
+// Measurements are the outages and latencies of a run, in virtual time. They start with the first leader, or at time 0
+// if there never was one. The zero value means that nothing was measured.
+type Measurements struct {
+	// Roles reports whether the nodes exposed their roles. The following group of fields requires it.
+	Roles bool
+	// FirstLeader is the time until the first leader.
+	FirstLeader time.Duration
+	// Leaderless is the total time without a leader that reaches a quorum, and Failover the longest such period.
+	Leaderless, Failover time.Duration
+	// Elections counts the elections won. SplitVotes counts the terms with several candidates and no winner.
+	Elections, SplitVotes uint64
+	// NoLeader reports that the run ended without a leader, so Leaderless and Failover are lower bounds. NeverLed
+	// reports that it never had one, so FirstLeader is a lower bound too.
+	NoLeader, NeverLed bool
+
+	// Requests counts the client requests, and Abandoned those that a client gave up.
+	Requests, Abandoned uint64
+	// The latencies include retries. An unanswered request counts with the time that its client waited.
+	LatencyP50, LatencyP99, LatencyMax time.Duration
+	// Writes reports whether the clients write. Downtime requires it.
+	Writes bool
+	// Downtime is the longest period in which clients waited and no write was acknowledged.
+	Downtime time.Duration
+	// Down reports that the run ended during an outage, so Downtime and the latencies are lower bounds.
+	Down bool
+}
+
+// freezeMeasurements keeps the progress check, which repairs and cuts off nodes, out of the measurements.
+func (r *Run) freezeMeasurements() {
+	m := r.measure()
+	r.measured = &m
+	r.play.Meter().Freeze()
+}
+
+// measure returns the measurements up to now.
+func (r *Run) measure() Measurements {
+	if r.measured != nil {
+		m := *r.measured
+		m.Down = m.Down && !r.progress.serving
+		return m
+	}
+	meter, clients := r.play.Meter(), &r.scenario.Clients
+	w := meter.Run(r.Now())
+	m := Measurements{
+		Requests: w.Requests, Abandoned: w.Abandoned,
+		LatencyP50: w.Latency(500_000), LatencyP99: w.Latency(990_000), LatencyMax: w.Slowest.Length,
+		Writes: w.Requests > 0 && clients.Mix.Get < 1_000_000, Downtime: w.Downtime.Length,
+	}
+	if !r.watch.Hidden() {
+		led, ever := meter.Led()
+		m.Roles, m.NoLeader, m.NeverLed = true, !led, !ever
+		m.FirstLeader, m.Leaderless, m.Failover = w.From, w.Leaderless, w.Failover.Length
+		m.Elections, m.SplitVotes = r.watch.Elections, r.watch.Metric(script.SplitVotes)
+		if !ever {
+			m.FirstLeader = r.Now()
+		}
+	}
+	// Some request is usually in flight at the end. That is an outage only if it is overdue or cannot be served.
+	stalled := meter.Stalled(r.Now())
+	m.Down = stalled > clients.Timeout || stalled > 0 && m.NoLeader
+	return m
+}

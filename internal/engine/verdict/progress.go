@@ -1,0 +1,356 @@
+package verdict
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"time"
+
+	"raftsim/internal/engine/timeline"
+	"raftsim/internal/engine/workload"
+	"raftsim/internal/model/capability"
+	"raftsim/internal/model/script"
+	"raftsim/raft"
+	"raftsim/sim"
+)
+
+// progress checks one rule, after the clients have stopped:
+//
+//	If a quorum of the voters has its data and is healthy, then within the bound it has a leader that has committed
+//	its log, every member in it has caught up with that leader, and it serves a new client.
+//
+// Healthy means running and connected, with clocks, disks and links that let an election finish. With `liveness`, the
+// check heals a random quorum and leaves the other nodes broken. Otherwise it applies to the nodes that the scenario
+// left running. The bound is [progressRounds] rounds, counted from when no ended fault delays anything.
+//
+// Every departure from the rule is an [exemption].
+type progress struct {
+	r *Run
+	// nodes are the members that must make progress, in order. in marks, by ID, the nodes that count for their quorum.
+	nodes []raft.NodeID
+	in    []bool
+	// healed reports whether the check has healed the nodes.
+	healed bool
+	// begun is when the wait began, and within its length.
+	begun, within time.Duration
+	// probe is the new client, or nil. symptom is the outage that it was started to confirm, if any.
+	probe   workload.Probe
+	symptom string
+	// term and elections are the run's totals when the second half of the wait began.
+	term      raft.Term
+	elections uint64
+	// target is the entry that followers must acknowledge, if the evidence is from the wire.
+	target target
+
+	// cuts keep the other nodes from a healed quorum while it is checked.
+	cuts []sim.CutID
+	// damaged marks, by ID, the nodes that could not boot when they were healed.
+	damaged []bool
+
+	exemptions []string
+	// lack says why no quorum could be checked, or is "". hopeless is set if that is for lack of data or voters.
+	lack     string
+	hopeless bool
+	// serving is set if the clients' last requests were overdue, although the cluster was healthy and still served.
+	serving bool
+}
+
+// exemption names a reason why the rule was not applied in full. The names appear in [Result].Exemptions.
+type exemption string
+
+const (
+	// The premise does not hold, so nothing is required.
+
+	exemptNoQuorum exemption = "no-quorum"       // too few voters run, by some node's configuration
+	exemptDataLost exemption = "data-lost"       // too few voters have their data
+	exemptFault    exemption = "fault-in-effect" // the scenario left a link, clock or disk faulty
+	exemptTimeouts exemption = "tight-timeouts"  // the timeouts leave no time for an election
+
+	// More than a quorum's own faults was healed.
+
+	exemptAllHealed exemption = "all-healed"      // hidden logs may leave a bare quorum in doubt
+	exemptLinks     exemption = "links-improved"  // the scenario's own network was too slow or lossy
+	exemptMuted     exemption = "outsiders-muted" // Raft does not tolerate the other nodes' messages
+
+	// The quorum needed more than the bound.
+
+	exemptNoPreVote exemption = "no-pre-vote" // nodes that cannot win disrupt elections
+	exemptBacklog   exemption = "backlog"     // entries were still being replicated
+
+	// A part of the outcome cannot be seen.
+
+	exemptHidden   exemption = "logs-hidden" // neither state nor messages show whether followers catch up
+	exemptNoClient exemption = "no-client"   // there is no new client
+)
+
+const (
+	// progressRounds is the bound. A round is the longest election timeout plus a round trip.
+	progressRounds = 40
+	// noPreVoteFactor extends the bound of a bare quorum without PreVote. Nodes whose logs are too short to win then
+	// take the votes of term after term: with three of four such nodes, about one election in ten succeeds.
+	noPreVoteFactor = 4
+	// maxExtensions limits the additional time for a backlog, in bounds.
+	maxExtensions = 10
+	// maxLoss and maxDrift are the limits of a healthy link and clock, in parts per million.
+	maxLoss  = 200_000
+	maxDrift = 50_000
+)
+
+func (p *progress) exempt(e exemption) {
+	if !slices.Contains(p.exemptions, string(e)) {
+		p.exemptions = append(p.exemptions, string(e))
+	}
+}
+
+// shortfall says how `liveness` fell short of checking a bare quorum, or returns "".
+func (p *progress) shortfall() string {
+	switch {
+	case p.r.expect.liveness == nil:
+	case p.lack != "":
+		return p.lack
+	case slices.Contains(p.exemptions, string(exemptAllHealed)):
+		return "all nodes were healed, because one may have an empty log or have missed a membership change"
+	}
+	return ""
+}
+
+// checkLiveness applies the rule to a random quorum. If the replicas are to be compared, the other nodes then hear the
+// quorum again and settle. It returns false if the run is over.
+func (p *progress) checkLiveness(want *script.Liveness) bool {
+	r := p.r
+	serving := p.onlyOverdue()
+	if !p.checkHealed(false, want.Within) {
+		return false
+	}
+	p.serving = serving && p.probe != nil && p.probe.Done()
+	if p.reconnect(); p.lack == "" && !r.expect.replicas {
+		return true
+	}
+	r.watch.LinksChanged()
+	return p.settle()
+}
+
+// checkLeader applies the rule before the expectations of the end if no leader works, because that would fail most of
+// them and is their cause.
+func (p *progress) checkLeader() {
+	r := p.r
+	violates := r.scenario.Violates()
+	if r.expect.liveness == nil && (violates == "" || violates == script.Progress) && !r.watch.Hidden() && !p.led() {
+		p.checkState()
+	}
+}
+
+// led reports whether a majority follows a leader that has committed its whole log.
+func (p *progress) led() bool {
+	w := p.r.watch
+	return w.Led() && w.Node(w.Leader()).Seen.Commit == w.Node(w.Leader()).Seen.LastIndex
+}
+
+// checkState applies the rule to the running nodes, without a client. They have until the end of the time that they
+// had to settle. It returns false if the run is over.
+func (p *progress) checkState() bool {
+	if p.r.watch.Finding() != nil {
+		return false
+	}
+	if p.selectRunning(); len(p.nodes) > 0 && p.stall().kind == nil {
+		return true
+	}
+	if e := p.obstacle(); e != "" {
+		p.exempt(e)
+		return true
+	}
+	return p.await(0, 0)
+}
+
+// checkRunning applies the rule to a run without `liveness`. It must be the last check, because it may continue the
+// run. The scenario's clients stand in for the new client unless their last requests failed.
+func (p *progress) checkRunning() {
+	r := p.r
+	if r.expect.liveness != nil || !p.checkState() {
+		return
+	}
+	var never bool
+	if p.symptom, never = p.outage(); p.symptom == "" {
+		return
+	}
+	switch e := p.clientObstacle(); {
+	case e == "":
+		serving := p.onlyOverdue()
+		p.serving = p.checkService(0) && serving
+	case never || !r.watch.Capabilities().Has(capability.Logs):
+		// Nothing else would show that such a subject works at all.
+		if p.checkHealed(true, 0); p.lack != "" {
+			r.cannotTell(script.Progress, p.symptom+", and the scenario leaves no working quorum")
+		}
+	default:
+		p.exempt(e)
+	}
+}
+
+// checkService applies the rule from now on, with a new client. limit replaces the bound unless it is 0. It returns
+// false if the run is over.
+func (p *progress) checkService(limit time.Duration) bool {
+	r := p.r
+	r.freezeMeasurements()
+	latency := p.link().Latency.Max
+	if !p.healed {
+		latency = p.latency(p.nodes)
+	}
+	bound, factor := progressRounds*p.round(p.nodes, latency), time.Duration(1)
+	// For each entry of a backlog, a leader may wait for the acknowledgement and then for its next heartbeat.
+	perEntry := 2*latency + timeline.SyncMax + r.scenario.Cluster.Heartbeat
+	if limit != 0 {
+		bound, perEntry = limit, 0
+	} else if !p.preVote() {
+		factor = noPreVoteFactor
+	}
+	p.begun, p.target = r.Now(), target{}
+	delay := max(r.play.World.HeldUp(p.nodes)-p.begun, 0) + r.startup()
+	p.within = delay + factor*bound
+	if p.probe = r.play.Workload().Probe(p.nodes); p.probe == nil {
+		p.exempt(exemptNoClient)
+	}
+	if !r.watch.Capabilities().Has(capability.Logs) && !(p.onWire() && p.wire(p.nodes[0]).IndexesKnown) {
+		p.exempt(exemptHidden)
+	}
+	ok := p.await(perEntry, maxExtensions*factor*bound)
+	if took := r.Now() - p.begun - delay; ok && p.lack == "" && took > factor*bound {
+		p.exempt(exemptBacklog)
+	} else if ok && p.lack == "" && took > bound {
+		p.exempt(exemptNoPreVote)
+	}
+	return ok
+}
+
+// await runs until the nodes have made progress or their time is up. Each entry that the shortest log gains adds
+// perEntry to that time, up to a limit in all. It returns false if the run is over.
+func (p *progress) await(perEntry, limit time.Duration) bool {
+	r := p.r
+	limit += p.within
+	shortest, slow := p.shortestLog(), p.newSlowBacklog()
+	for t := r.Now(); t < p.begun+p.within; {
+		p.noteHalfway(p.begun + p.within)
+		if t = min(t+p.interval(), p.begun+p.within); !r.playUntil(t) {
+			return false
+		}
+		if (p.probe == nil || p.probe.Done()) && p.stall().kind == nil {
+			return true
+		}
+		if now := p.shortestLog(); now > shortest {
+			p.within = min(p.within+time.Duration(now-shortest)*perEntry, limit)
+			shortest = now
+		}
+		slow.extend()
+	}
+	if e, why := p.missingQuorum(); e != "" {
+		p.giveUp(e, why)
+		return true
+	}
+	p.fail(p.stall())
+	return r.watch.Finding() == nil
+}
+
+// interval is the time between two looks at the cluster.
+func (p *progress) interval() time.Duration {
+	return max(p.r.scenario.Cluster.Heartbeat, time.Millisecond)
+}
+
+// giveUp records that the premise of the rule cannot be met.
+func (p *progress) giveUp(e exemption, why string) {
+	p.exempt(e)
+	p.lack, p.hopeless = why, e != exemptTimeouts
+	p.r.watch.Note("liveness: %s", why)
+}
+
+// noteHalfway records the totals that tell, at the end of a wait, what was still happening in its second half.
+func (p *progress) noteHalfway(end time.Duration) {
+	if w := p.r.watch; p.r.Now() <= (p.begun+end)/2 {
+		p.term, p.elections = w.Term, w.Elections
+	}
+}
+
+// latency returns the longest latency that the scenario sets between some nodes.
+func (p *progress) latency(nodes []raft.NodeID) time.Duration {
+	longest := p.r.scenario.Network.Latency.Max
+	for _, from := range nodes {
+		for _, to := range nodes {
+			link := p.r.play.Link(from, to)
+			longest = max(longest, link.Latency.Max+link.Tail.Delay.Max)
+		}
+	}
+	return longest
+}
+
+// round returns the length of a round among some nodes.
+func (p *progress) round(nodes []raft.NodeID, latency time.Duration) time.Duration {
+	r := p.r
+	timeout := max(r.scenario.Cluster.ElectionTimeout.Max, r.scenario.Cluster.Lease)
+	for _, id := range nodes {
+		timeout = max(timeout, r.play.Timeouts(id).ElectionMax, r.play.Disk(id).SyncLatency.Max)
+	}
+	return timeout + 2*latency
+}
+
+// shortestLog returns the lowest last index among the nodes that are still members.
+func (p *progress) shortestLog() raft.Index {
+	leader := p.leader()
+	shortest := raft.Index(math.MaxUint64)
+	for _, id := range p.nodes {
+		if leader == nil || !left(id, leader) {
+			shortest = min(shortest, p.lastIndex(id))
+		}
+	}
+	if shortest == math.MaxUint64 { // all have been removed
+		return 0
+	}
+	return shortest
+}
+
+// outage describes the requests that the scenario's clients did not get served at the end, or returns "". never
+// reports that no request of their kind has ever succeeded. If the logs show that the cluster commits, it is excused
+// for requests that a fault accounts for or that were not overdue yet.
+func (p *progress) outage() (symptom string, never bool) {
+	r := p.r
+	o, unserved := r.play.Workload().Unserved()
+	if o.Never {
+		return fmt.Sprintf("no %s succeeded", o.Op), true
+	}
+	end, stalled := r.scenario.Duration, r.play.Meter().Stalled(r.Now())
+	if (unserved || stalled > 0) && r.watch.Capabilities().Has(capability.Logs) {
+		calm, timeout := p.calmSince(), r.scenario.Clients.Timeout
+		unserved = unserved && (o.Latest >= calm || end-calm > timeout)
+		if min(stalled, end-calm) <= timeout {
+			stalled = 0
+		}
+	}
+	switch {
+	case stalled > 0 && r.scenario.Clients.Mix.Get < 1_000_000:
+		return fmt.Sprintf("no write has succeeded since %v", end-stalled), false
+	case unserved:
+		return fmt.Sprintf("no %s has succeeded since %v", o.Op, o.First), false
+	}
+	return "", false
+}
+
+// calmSince returns when the last timeline entry started or ended.
+func (p *progress) calmSince() (last time.Duration) {
+	for _, st := range p.r.play.Started() {
+		trigger := &p.r.scenario.Timeline[st.Entry].Trigger
+		if trigger.Kind == script.During {
+			last = max(last, trigger.To)
+		}
+		last = max(last, st.At+trigger.For)
+	}
+	return last
+}
+
+// onlyOverdue reports whether the measured outage at the end of the run began without a fault in effect. If a new
+// client is served then, the last requests were merely lost.
+func (p *progress) onlyOverdue() bool {
+	r := p.r
+	if m := r.measure(); !m.Down || m.NoLeader || r.scenario.Duration-r.play.Meter().Stalled(r.Now()) < p.calmSince() {
+		return false
+	}
+	p.selectRunning()
+	return p.clientObstacle() == ""
+}

@@ -1,0 +1,222 @@
+package verdict
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"raftsim/internal/engine/observe"
+	"raftsim/internal/engine/timeline"
+	"raftsim/internal/failure"
+	"raftsim/internal/model/capability"
+	"raftsim/internal/model/script"
+	"raftsim/raft"
+	"raftsim/scenarios/subject"
+	"raftsim/sim"
+)
+
+// checkHealed heals a random quorum, or all voters, and applies the rule to them. It returns false if the run is over.
+func (p *progress) checkHealed(all bool, limit time.Duration) bool {
+	r := p.r
+	r.freezeMeasurements()
+	p.damaged = make([]bool, len(r.watch.Nodes())+1)
+	for booted := false; !booted; {
+		if !p.choose(all) {
+			return true
+		}
+		r.watch.Note("liveness: only %s are healed, and any other nodes are isolated", failure.List(p.nodes))
+		if p.heal(); !r.playUntil(r.Now()) {
+			return false
+		}
+		// A node that does not boot from a healthy disk has lost its data, so another one has to take its place. A server
+		// may take any time to notice a damaged file.
+		booted = true
+		for _, id := range p.nodes {
+			if r.play.World.GaveUp(id) != nil || r.play.World.Damaged(id) {
+				p.damaged[id], booted = true, false
+			}
+		}
+	}
+	if ok := p.checkService(limit); !ok || p.lack != "" {
+		return ok
+	}
+	r.watch.Note("liveness: %s recovered within %v", failure.List(p.nodes), r.Now()-p.begun)
+	var members []*observe.Node
+	for _, id := range p.nodes {
+		if leader := p.leader(); leader != nil && !left(id, leader) {
+			members = append(members, r.watch.Node(id))
+		}
+	}
+	r.sameReplicas(members)
+	return r.watch.Finding() == nil
+}
+
+// choose picks the voters to heal, and reports whether they are a quorum.
+func (p *progress) choose(all bool) bool {
+	r := p.r
+	if c := &r.scenario.Cluster; p.maxLatency() < 1 {
+		p.giveUp(exemptTimeouts, fmt.Sprintf(
+			"election timeouts of %v to %v with heartbeats every %v leave no time for a round trip",
+			c.ElectionTimeout.Min, c.ElectionTimeout.Max, c.Heartbeat))
+		r.cannotCheck(script.Progress, capability.Gap{
+			Reason: "the timeouts leave no time for a round trip", Remedy: "widen election_timeout",
+		})
+		return false
+	}
+	var able, lost []raft.NodeID
+	for _, n := range r.watch.Nodes() {
+		switch v := r.watch.Members.Find(n.ID); {
+		case v == nil || !r.watch.Members.Voter(n.ID):
+		case n.Keeps(*v) && !p.damaged[n.ID]:
+			able = append(able, n.ID)
+		default:
+			lost = append(lost, n.ID)
+		}
+	}
+	p.nodes, p.in = nil, make([]bool, len(r.watch.Nodes())+1)
+	for k := range able {
+		// The draw 0 takes them in order.
+		j := k + int(r.play.World.Draw("core that is healed", uint64(len(able)-k)))
+		able[k], able[j] = able[j], able[k]
+		p.nodes, p.in[able[k]] = append(p.nodes, able[k]), true
+		if !p.suffices() {
+			continue
+		}
+		if k == len(able)-1 && p.unsettled() && slices.ContainsFunc(lost, r.play.World.Damaged) {
+			p.giveUp(exemptDataLost, fmt.Sprintf("a server with an empty log may need every other node, "+
+				"and the disk of %s is damaged", failure.List(lost)))
+			return false
+		}
+		if k == len(able)-1 || !all && !p.unsettled() {
+			slices.Sort(p.nodes)
+			return true
+		}
+		p.exempt(exemptAllHealed)
+	}
+	p.giveUp(exemptDataLost, fmt.Sprintf("no quorum of %v has its data: the disk of %s was erased or is damaged",
+		r.watch.Members.Configuration, failure.List(lost)))
+	return false
+}
+
+// suffices reports whether the nodes are a quorum of the committed configuration, and of that of each running member.
+func (p *progress) suffices() bool {
+	w := p.r.watch
+	return p.quorum(w.Members.Configuration) && !slices.ContainsFunc(w.Nodes(), func(n *observe.Node) bool {
+		c := n.Configuration()
+		return c != nil && w.Members.Find(n.ID) != nil && c.Known() && !p.quorum(c)
+	})
+}
+
+// maxLatency returns the longest latency of a healed link. It is half of what [progress.timely] accepts.
+func (p *progress) maxLatency() time.Duration {
+	c := &p.r.scenario.Cluster
+	spread := c.ElectionTimeout.Max - c.ElectionTimeout.Min
+	cluster := p.r.opts.Subject.Capabilities().Cluster
+	return cluster.FitLatency(min(c.ElectionTimeout.Min-c.Heartbeat-2*timeline.SyncMax, spread-4*timeline.SyncMax) / 4)
+}
+
+// link returns a healed link: the scenario's network, within the limits of a healthy one.
+func (p *progress) link() sim.Link {
+	link := timeline.BaseLink(p.r.scenario.Network)
+	link.Loss, link.Reorder = min(link.Loss, maxLoss), min(link.Reorder, maxLoss)
+	link.Some.Loss, link.Some.Reorder = min(link.Some.Loss, maxLoss), min(link.Some.Reorder, maxLoss)
+	link.Tail = sim.Tail{}
+	link.Latency.Max = min(link.Latency.Max, max(p.maxLatency(), 1))
+	link.Latency.Min = min(link.Latency.Min, link.Latency.Max)
+	return link
+}
+
+// heal makes the chosen nodes and the links between them healthy, and nothing else.
+func (p *progress) heal() {
+	r, w, link := p.r, p.r.play.World, p.link()
+	r.play.ForgetChanges() // a membership change in progress is for the quorum to finish
+	p.healed = true
+	p.isolate()
+	if link != timeline.BaseLink(r.scenario.Network) {
+		p.exempt(exemptLinks)
+	}
+	for _, id := range p.nodes {
+		drift, timeouts := r.play.Drift(id), r.play.Timeouts(id)
+		disk, timers := r.play.Disk(id), r.play.Timers(id)
+		r.play.Healed(id)
+		if disk != timeline.BaseDisk() {
+			w.SetDisk(id, timeline.BaseDisk())
+		}
+		if timers != (sim.Timers{}) {
+			w.SetTimers(id, sim.Timers{})
+		}
+		w.Restart(id)
+		w.Resume(id) // first, because it applies the settings that changed during the pause
+		if drift != 0 {
+			w.SetClock(id, sim.Clock{})
+		}
+		w.Wake(id)
+		if now := r.play.Timeouts(id); now != timeouts {
+			w.SetTimeouts(id, now)
+		}
+		for _, other := range p.nodes {
+			if other != id && w.Link(id, other) != link {
+				w.SetLink(id, other, link)
+			}
+		}
+	}
+	if r.play.Link(raft.None, raft.None) != link {
+		w.SetClientLink(link)
+	}
+	r.watch.LinksChanged()
+	r.watch.UpdateRoles()
+}
+
+// isolate connects the chosen nodes, and keeps their messages from the others, so that those cannot help.
+func (p *progress) isolate() {
+	r, w := p.r, p.r.play.World
+	p.reconnect()
+	type link struct{ from, to raft.NodeID }
+	var severed, added []link
+	for _, a := range r.watch.Nodes() {
+		for _, b := range r.watch.Nodes() {
+			switch from, to := a.ID, b.ID; {
+			case from == to || p.in[from] && p.in[to]:
+			case !w.Connected(from, to):
+				severed = append(severed, link{from, to})
+			case p.in[from]:
+				added = append(added, link{from, to})
+			case p.in[to] && !p.tolerates(from):
+				added = append(added, link{from, to})
+				if a.Up {
+					p.exempt(exemptMuted)
+				}
+			}
+		}
+	}
+	w.Heal()
+	for _, l := range severed {
+		w.Cut(l.from, l.to)
+	}
+	for _, l := range added {
+		p.cuts = append(p.cuts, w.Cut(l.from, l.to))
+	}
+}
+
+// reconnect undoes the cuts that isolate added.
+func (p *progress) reconnect() {
+	for _, id := range p.cuts {
+		p.r.play.World.Undo(id)
+	}
+	p.cuts = nil
+}
+
+// tolerates reports whether a quorum has to tolerate the messages of an outside node that hears nothing from it. Such
+// a node deposes every leader unless it keeps time and has PreVote and CheckQuorum (Raft dissertation §4.2.3, §9.6).
+func (p *progress) tolerates(id raft.NodeID) bool {
+	r, c := p.r, &p.r.scenario.Cluster
+	drift := r.play.Drift(id)
+	latest := r.play.Timeouts(id).ElectionMax + r.play.Timers(id).Late.Max
+	return p.preVote() && c.CheckQuorum && r.opts.Subject.Has(subject.CheckQuorum) &&
+		max(drift, -drift) <= maxDrift && latest <= 2*c.ElectionTimeout.Max
+}
+
+// preVote reports whether the nodes use PreVote.
+func (p *progress) preVote() bool {
+	return p.r.scenario.Cluster.PreVote && p.r.opts.Subject.Has(subject.PreVote)
+}

@@ -1,0 +1,167 @@
+package verdict
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"raftsim/internal/engine/observe"
+	"raftsim/internal/engine/timeline"
+	"raftsim/internal/failure"
+	"raftsim/raft"
+	"raftsim/scenarios/subject"
+	"raftsim/sim"
+)
+
+// selectRunning applies the rule to the running members. A removed node counts for the quorum of those members that
+// still take it for a voter.
+func (p *progress) selectRunning() {
+	w := p.r.watch
+	p.nodes, p.in = nil, make([]bool, len(w.Nodes())+1)
+	for _, n := range w.Running() {
+		if p.r.play.World.Damaged(n.ID) {
+			continue // it may refuse to serve, or exit at any time
+		}
+		p.nodes, p.in[n.ID] = append(p.nodes, n.ID), true
+		if c := n.Configuration(); c != nil {
+			for _, v := range slices.Concat(c.Voters, c.Outgoing) {
+				p.in[v.ID] = p.in[v.ID] || w.Runs(v) && !p.r.play.World.Damaged(v.ID)
+			}
+		}
+	}
+}
+
+// healthy returns the nodes that count for the quorum.
+func (p *progress) healthy() []raft.NodeID {
+	var ids []raft.NodeID
+	for id, in := range p.in {
+		if in {
+			ids = append(ids, raft.NodeID(id))
+		}
+	}
+	return ids
+}
+
+// quorum reports whether the healthy nodes that have their data are a quorum of a configuration. If the subject lets
+// only some members vote, the missing ones must be a minority of those.
+func (p *progress) quorum(c *raft.Configuration) bool {
+	present := func(v raft.Member) bool { return p.in[v.ID] && p.r.watch.Node(v.ID).Keeps(v) }
+	if most := p.r.opts.Subject.Capabilities().MaxVoters; most > 0 && most < len(c.Voters) {
+		return len(slices.DeleteFunc(slices.Clone(c.Voters), present)) <= (most-1)/2
+	}
+	return observe.QuorumOf(c, present)
+}
+
+// obstacle returns the reason why the running nodes do not meet the premise of the rule, or "".
+func (p *progress) obstacle() exemption {
+	r, ids := p.r, p.healthy()
+	if len(p.nodes) == 0 || !p.quorum(r.watch.Members.Configuration) {
+		return exemptNoQuorum
+	}
+	if e, _ := p.missingQuorum(); e != "" {
+		return e
+	}
+	for _, a := range ids {
+		disk, drift := r.play.Disk(a), r.play.Drift(a)
+		if disk.Full || disk.FailSyncs || disk.Crashes > 0 || r.play.Timers(a).Early.Max > 0 ||
+			max(drift, -drift) > maxDrift {
+			return exemptFault
+		}
+		for _, b := range ids {
+			if a != b && (r.play.World.Impeded(a, b) || lossy(r.play.World.Link(a, b))) {
+				return exemptFault
+			}
+			if a != b && !p.timely(a, b) {
+				return exemptTimeouts
+			}
+		}
+	}
+	return ""
+}
+
+// clientObstacle is like obstacle, for a check that includes a new client.
+func (p *progress) clientObstacle() exemption {
+	r := p.r
+	cut := func(id raft.NodeID) bool {
+		return r.play.World.Impeded(raft.None, id) || r.play.World.Impeded(id, raft.None)
+	}
+	absent := func(v raft.Member) bool { return !p.in[v.ID] }
+	switch e := p.obstacle(); {
+	case e != "":
+		return e
+	case lossy(r.play.Link(raft.None, raft.None)) || slices.ContainsFunc(p.nodes, cut):
+		return exemptFault
+	case slices.ContainsFunc(r.watch.Members.Configuration.Voters, absent) && p.unsettled():
+		return exemptNoQuorum
+	}
+	return ""
+}
+
+func lossy(l sim.Link) bool { return max(l.Loss, l.Reorder, l.Some.Loss, l.Some.Reorder) > maxLoss }
+
+// timely reports whether a node's timeouts allow for its link to another: a heartbeat must be answered before the
+// election timer fires, and timers must be far enough apart for one candidate to be ahead (Raft paper §5.2).
+func (p *progress) timely(from, to raft.NodeID) bool {
+	run := p.r.play
+	t, link, sync := run.Timeouts(from), run.World.Link(from, to), run.Disk(from).SyncLatency.Max
+	latency := link.Latency.Max
+	if link.Loss+link.Tail.Chance > maxLoss { // otherwise a late message is no worse than a lost one
+		latency += link.Tail.Delay.Max
+	}
+	if cluster := p.r.opts.Subject.Capabilities().Cluster; cluster.FitLatency(latency) < latency {
+		return false // its RPCs may time out
+	}
+	// A candidate may sync its own vote before it asks for others, so a slow disk counts like latency.
+	spread, announce := t.ElectionMax-t.ElectionMin, latency+max(sync-timeline.SyncMax, 0)
+	return t.Heartbeat+2*latency+2*sync+run.Timers(from).Late.Max < t.ElectionMin && spread > 0 && spread >= 2*announce
+}
+
+// missingQuorum proves from the nodes' own state that they cannot make progress, or returns "".
+func (p *progress) missingQuorum() (exemption, string) {
+	w, names := p.r.watch, "the quorum "+failure.List(p.nodes)
+	best := p.mostUpToDate(p.nodes)
+	// A node must vote for a voter with a better log, even if it does not know it (Raft dissertation §4.1).
+	electable := best.Configuration() != nil && best.Configuration().Voter(best.ID)
+	last := raft.Index(0)
+	for _, id := range p.nodes {
+		n := w.Node(id)
+		c := n.Configuration()
+		if last = max(last, n.Seen.LastIndex); n.Up && (c == nil || n.Shows() != subject.ShowsAll) {
+			last = max(last, w.Commit) // nothing shows that it lacks an entry
+		}
+		outdated := electable && n.Seen.ConfigurationIndex < best.Seen.ConfigurationIndex
+		if c != nil && !p.quorum(c) && !outdated {
+			return exemptNoQuorum, fmt.Sprintf("entry %d of %v's log makes the members %v, of whom %s is not a quorum",
+				n.Seen.ConfigurationIndex, id, c, names)
+		}
+	}
+	if last < w.Commit {
+		return exemptDataLost, fmt.Sprintf("no quorum has its data: entry %d was committed, and the logs of %s end at %d",
+			w.Commit, names, last)
+	}
+	return "", ""
+}
+
+// mostUpToDate returns the node whose log the others have to vote for.
+func (p *progress) mostUpToDate(ids []raft.NodeID) *observe.Node {
+	w := p.r.watch
+	return w.Node(slices.MaxFunc(ids, func(a, b raft.NodeID) int { return compareLogs(w.Node(a), w.Node(b)) }))
+}
+
+func compareLogs(a, b *observe.Node) int {
+	return cmp.Or(cmp.Compare(a.Seen.LastTerm, b.Seen.LastTerm), cmp.Compare(a.Seen.LastIndex, b.Seen.LastIndex))
+}
+
+// unsettled reports whether the nodes may be no quorum for one of them that hides its log. With an empty log, a server
+// cannot tell whether it has lost data, and may need every other node. Or it may have missed a membership change.
+func (p *progress) unsettled() bool {
+	r := p.r
+	clients := r.play.Workload().Counts().Started > 0
+	return slices.ContainsFunc(p.nodes, func(id raft.NodeID) bool {
+		if !r.play.Unsettled(id) || r.watch.Node(id).Shows() == subject.ShowsAll {
+			return false
+		}
+		s, onWire := r.watch.Wire(id)
+		return clients || onWire && (!s.Settled || r.play.Changing())
+	})
+}

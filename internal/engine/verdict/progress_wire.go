@@ -1,0 +1,116 @@
+package verdict
+
+import (
+	"time"
+
+	"raftsim/internal/engine/observe"
+	"raftsim/internal/failure"
+	"raftsim/internal/model/capability"
+	"raftsim/raft"
+)
+
+// target is the end of a leader's log when it was first seen to lead during a wait. Followers must reach that entry,
+// because the end itself may keep moving.
+type target struct {
+	term      raft.Term
+	index     raft.Index
+	entryTerm raft.Term
+}
+
+// onWire reports whether messages are the best evidence of progress. A sole voter sends none.
+func (p *progress) onWire() bool {
+	w := p.r.watch
+	if len(p.nodes) < 2 || w.Capabilities().Has(capability.Logs) {
+		return false
+	}
+	_, ok := w.Wire(p.nodes[0])
+	return ok
+}
+
+func (p *progress) wire(id raft.NodeID) observe.WireState {
+	s, _ := p.r.watch.Wire(id)
+	return s
+}
+
+// lastIndex returns the end of a node's log, as far as it is known.
+func (p *progress) lastIndex(id raft.NodeID) raft.Index {
+	s := p.wire(id)
+	return max(p.r.watch.Node(id).Seen.LastIndex, s.Last, s.Acked)
+}
+
+// wireStall checks the messages since the wait began: a leader's appends must be accepted by all of its followers, up
+// to the end of its log.
+func (p *progress) wireStall() stall {
+	leader, led, kind := raft.None, observe.WireState{}, stuckNoCampaign
+	for _, id := range p.nodes {
+		s := p.wire(id)
+		if s.LedAt > p.begun && (leader == raft.None || s.Term > led.Term) {
+			leader, led = id, s
+		}
+		if s.CampaignedAt > p.begun {
+			kind = stuckNoWinner
+		}
+	}
+	if leader == raft.None {
+		if p.r.watch.Elections > p.elections {
+			kind = stuckUnstable
+		}
+		return stall{kind: kind, symptom: noLeader}
+	}
+	if p.target.term != led.Term {
+		p.target = target{led.Term, led.Last, led.LastTerm}
+	}
+	f := failure.Fields{Peer: leader, Term: led.Term, OtherIndex: led.Commit, OtherLast: p.target.index}
+	for _, n := range p.followers(p.r.watch.Node(leader)) {
+		s := p.wire(n.ID)
+		f.Node, f.Last = n.ID, s.Acked
+		switch behind := led.IndexesKnown && s.Acked < p.target.index; {
+		case n.ID == leader:
+		case s.Term != led.Term || max(s.AckedAt, s.RejectedAt) <= p.begun:
+			return stall{stuckNotFollowing, notFollowing, f}
+		case s.RejectedAt > p.begun && (behind || s.AckedAt <= p.begun):
+			return stall{stuckRejecting, "{node} rejects the appends of {peer}, which leads term {term}", f}
+		case behind:
+			return stall{stuckBehind, "{node} has acknowledged {last} of the {other_last} entries of leader {peer}", f}
+		}
+	}
+	// A leader cannot commit entries of earlier terms alone. A decoded commit index may be one too low.
+	if led.IndexesKnown && led.CommitKnown && p.target.entryTerm == led.Term && led.Commit+1 < p.target.index {
+		f.Node, f.Last = raft.None, 0
+		return stall{stuckUncommitted, uncommitted, f}
+	}
+	return stall{}
+}
+
+// slowBacklogRounds is how long a cluster may take for each step through a backlog, in rounds.
+const slowBacklogRounds = 4
+
+// slowBacklog extends a wait while the messages show that a backlog is shrinking. Some servers replicate or commit one
+// entry per tick of a timer that is unrelated to their heartbeat, which is slow but no stall.
+type slowBacklog struct {
+	p *progress
+	// done is the sum of the commit index and the shortest log's end, and limit the longest wait.
+	done  raft.Index
+	limit time.Duration
+}
+
+func (p *progress) newSlowBacklog() slowBacklog {
+	return slowBacklog{p: p, done: p.r.watch.Commit + p.shortestLog(), limit: (1 + maxExtensions) * p.within}
+}
+
+func (b *slowBacklog) extend() {
+	p, r := b.p, b.p.r
+	if want := r.expect.liveness; want != nil && want.Within != 0 || !p.onWire() {
+		return
+	}
+	done := r.watch.Commit + p.shortestLog()
+	if done <= b.done {
+		return
+	}
+	b.done = done
+	needed := min(r.Now()-p.begun+slowBacklogRounds*p.round(p.nodes, p.latency(p.nodes)), b.limit)
+	if kind := p.stall().kind; needed > p.within && (kind == stuckUncommitted || kind == stuckBehind) {
+		p.within = needed
+		p.exempt(exemptBacklog)
+	}
+}

@@ -1,0 +1,142 @@
+package verdict_test
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/campaign/scenariotest"
+	"raftsim/internal/model/capability"
+	"raftsim/internal/wire"
+	"raftsim/raft"
+	"raftsim/raft/replica"
+	"raftsim/scenarios"
+	"raftsim/scenarios/subject"
+)
+
+// tapped is the built-in Raft as a server without a client: only its decoded messages can be seen.
+type tapped struct {
+	closed
+	tap    *wire.Tap
+	ignore func(*raft.Message) bool
+}
+
+// decoded is a message together with its form on the wire.
+type decoded struct {
+	replica.Message
+	wire *wire.Message
+}
+
+type tappedEnv struct {
+	replica.Env
+	tap *wire.Tap
+	// announce, if not nil, returns the commit index that the wire shows.
+	announce func(now time.Duration, commit int64) int64
+}
+
+func (p tapped) WireTap() *wire.Tap { return p.tap }
+
+func (p tapped) Receive(from raft.NodeID, m replica.Message) {
+	if d := m.(decoded); !p.ignore(d.Message.(*raft.Message)) {
+		p.tap.Delivered(d.wire)
+		p.r.Receive(from, d.Message)
+	}
+}
+
+func (e tappedEnv) Send(to raft.NodeID, message replica.Message) {
+	m := message.(*raft.Message)
+	w := &wire.Message{From: m.From, To: to, Term: int64(m.Term)}
+	switch a := &m.Append; m.Kind {
+	case raft.MsgRequestVote:
+		w.Kind, w.Index, w.LogTerm = wire.Vote, int64(m.RequestVote.LastIndex), int64(m.RequestVote.LastTerm)
+	case raft.MsgVoteReply:
+		w.Kind, w.OK = wire.VoteReply, m.VoteReply.Granted
+	case raft.MsgAppendEntries:
+		w.Kind, w.Index, w.LogTerm, w.Commit = wire.Append, int64(a.PrevIndex), int64(a.PrevTerm), int64(a.Commit)
+		for _, entry := range a.Entries {
+			w.Entries = append(w.Entries, wire.Entry{Has: wire.HasTerm, Term: int64(entry.Term)})
+		}
+	case raft.MsgAppendReply:
+		w.Kind, w.OK, w.Index = wire.AppendReply, m.AppendReply.Success, int64(m.AppendReply.Match)
+	}
+	if e.announce != nil {
+		w.Commit = e.announce(e.Now(), w.Commit)
+	}
+	w.Has = e.tap.Dialect().Fields[w.Kind]
+	e.tap.Sent(w)
+	e.Env.Send(to, decoded{message, w})
+}
+
+// onTheWire returns the options for one run of tapped nodes, which ignore some messages.
+func onTheWire(ignore func(*raft.Message) bool) scenarios.Options {
+	return announcing(ignore, nil)
+}
+
+func announcing(ignore func(*raft.Message) bool, announce func(time.Duration, int64) int64) scenarios.Options {
+	const position = wire.HasTerm | wire.HasIndex | wire.HasLogTerm
+	tap := wire.NewTap(&wire.Dialect{EntryFields: wire.HasTerm, Fields: [wire.Kinds]wire.Fields{
+		wire.Vote: position, wire.VoteReply: wire.HasTerm | wire.HasOK,
+		wire.Append: position | wire.HasCommit | wire.HasEntries, wire.AppendReply: wire.HasTerm | wire.HasOK | wire.HasIndex,
+	}})
+	boot := func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+		p, err := replica.New(o)(id, tappedEnv{env, tap, announce})
+		r, _ := p.(*replica.Replica)
+		return tapped{closed{r}, tap, ignore}, err
+	}
+	declared := &capability.Set{Have: capability.Wire}
+	return scenarios.Options{Subject: &subject.Subject{Name: "tapped", Boot: boot, Declared: declared}}
+}
+
+func TestProgressOnTheWire(t *testing.T) {
+	const churn = `
+duration: 3s
+cluster: {nodes: 5}
+network: {loss: 5%}
+timeline: [{during: 500ms..1s, crash: leader}, {during: 1500ms..2500ms, partition: [[leader], rest]}]
+`
+	toN2 := func(m *raft.Message) bool { return m.To == 2 && m.Kind == raft.MsgAppendEntries }
+	for _, expect := range []string{"", "expect: {liveness: core}"} {
+		for seed := range uint64(20) {
+			r := scenariotest.Parse(t, churn+expect).Run(seed, onTheWire(func(*raft.Message) bool { return false }))
+			require.Equal(t, scenarios.Pass, r.Verdict, "seed %d: %s", seed, r.Line())
+			require.NotContains(t, r.Exemptions, "logs-hidden")
+		}
+		for code, ignore := range map[string]func(*raft.Message) bool{
+			"no-winner": func(m *raft.Message) bool { return m.Kind == raft.MsgVoteReply },
+			"follower-behind": func(m *raft.Message) bool {
+				if toN2(m) && m.Term > 1 {
+					m.Append = raft.AppendEntries{PrevIndex: 1, PrevTerm: 1}
+				}
+				return false
+			},
+			"not-committed": func(m *raft.Message) bool { return m.Kind == raft.MsgAppendReply },
+			"follower-rejects": func(m *raft.Message) bool {
+				if toN2(m) && m.Term > 1 {
+					m.Append.PrevIndex, m.Append.PrevTerm, m.Append.Entries = 1000, m.Term, nil
+				}
+				return false
+			},
+		} {
+			const text = "duration: 2s\ncluster: {nodes: 2}\ntimeline: [" +
+				"{at: 0s, timeout: n1}, {during: 1s..1010ms, crash: n1}, {at: 1020ms, timeout: n1}]\n"
+			t.Run(code, func(t *testing.T) { requireStall(t, scenariotest.Play(t, text+expect, onTheWire(ignore)), code) })
+		}
+	}
+}
+
+func TestSlowCommitsAreABacklog(t *testing.T) {
+	// Each election adds an entry. The wire shows one commit per second, up to a limit.
+	const text = `
+duration: 4s
+timeline: [{repeat: 30, every: 100ms, timeline: [{at: 500ms, timeout: follower}]}]
+`
+	run := func(limit int64) scenarios.Result {
+		return scenariotest.Play(t, text, announcing(func(*raft.Message) bool { return false },
+			func(now time.Duration, commit int64) int64 { return min(commit, int64(now/time.Second), limit) }))
+	}
+	r := run(1000)
+	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
+	require.Contains(t, r.Exemptions, "backlog")
+	requireStall(t, run(22), "not-committed")
+}

@@ -1,0 +1,298 @@
+package verdict
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strconv"
+	"time"
+
+	"raftsim/checker"
+	"raftsim/internal/engine/observe"
+	"raftsim/internal/engine/timeline"
+	"raftsim/internal/failure"
+	"raftsim/internal/model/assertion"
+	"raftsim/internal/model/noeffect"
+	"raftsim/internal/model/script"
+	"raftsim/raft"
+)
+
+// Verdict classifies a run's outcome.
+type Verdict string
+
+// Verdicts of a run.
+const (
+	// Pass: every expectation held.
+	Pass Verdict = "pass"
+	// Violation: a property did not hold.
+	Violation Verdict = "violation"
+	// Inconclusive: a check gave up within its budget of steps.
+	Inconclusive Verdict = "inconclusive"
+	// Error: the scenario cannot be run, or the testbed failed.
+	Error Verdict = "error"
+	// Stopped: [Options].StopAt or StopAtEvent ended the run before any failure.
+	Stopped Verdict = "stopped"
+)
+
+// ExpectedViolation is the property that fails when an expected violation does not occur. [script.Properties] lists the
+// other properties.
+const ExpectedViolation = "expected-violation"
+
+// Determinism is the property violated when two runs with the same scenario and seed differ.
+const Determinism = "determinism"
+
+// Result is the outcome of one run.
+type Result struct {
+	// Scenario is the scenario's name, File the path it was loaded from.
+	Scenario string
+	File     string
+	Seed     uint64
+	// Services names the services of n1, n2 and so on. It is nil unless the subject has such names.
+	Services []string
+	// Reads is the scenario's read mode: "log", "index" or "lease".
+	Reads string
+
+	Verdict Verdict
+	// Property names the failed or inconclusive check, or is "". Detail is a one-line description.
+	Property string
+	Detail   string
+	// Code names the way in which the property failed, such as "two-leaders". It is stable across releases. Fields
+	// holds the nodes, terms and indexes that Detail is rendered from.
+	Code   string
+	Fields failure.Fields
+	// Finding is the failure as its check reported it, or nil. It differs from the fields above if the scenario expects
+	// another violation, or if Detail has a label.
+	Finding *observe.Finding
+	// Nodes lists the nodes involved, and Roles their last known roles. Event and At locate the failure; Event is 0 for
+	// checks made after the run.
+	Nodes []raft.NodeID
+	Roles []raft.Role
+	Event uint64
+	At    time.Duration
+	// Stack is the stack trace of a panic. It varies between machines.
+	Stack string
+	// Fatal reports that the run crashed or hung its process, so it cannot be replayed in this process for an
+	// explanation.
+	Fatal bool
+	// ID names the failure within its run, such as "election-safety/two-leaders". Selector is the [Options].Failure
+	// that makes a run describe this failure, or "" if a run without options does.
+	ID, Selector string
+	// After lists the IDs of the run's earlier failures. This failure may be their consequence.
+	After []string
+	// Others lists the run's other distinct failures; see [Result.Split].
+	Others []Failure
+
+	// Virtual is the simulated duration, and Wall the real time taken.
+	Virtual, Wall time.Duration
+	// Events, Commits and Elections count events, committed entries and elected leaders. Term is the highest term of
+	// any node.
+	Events, Commits, Elections, Term uint64
+	// CommitsUnknown and ElectionsUnknown report that the nodes do not expose Commits, or Elections and Term.
+	CommitsUnknown, ElectionsUnknown bool
+	// RPCs and Bytes count the traffic between nodes.
+	RPCs, Bytes uint64
+	// Ops counts client operations, and OpsUnknown the operations with an unknown outcome.
+	Ops, OpsUnknown uint64
+	Fingerprint     uint64
+
+	// NotExercised lists the faults and workloads that had no effect in this run, one per line. Omissions has the same
+	// as data.
+	NotExercised []string
+	Omissions    []noeffect.Note
+	// Observed names the timeline's awaits whose events occurred.
+	Observed []string
+	// Missed is set if the scenario is one of the five cases, and the run passed without that case taking place.
+	Missed *Unchecked
+	// NotJudged lists the checks skipped because the subject does not support them, with reasons.
+	NotJudged []string
+	// Checked names the checks that the run made, and Unchecked describes those that it could not make.
+	Checked   []string
+	Unchecked []Unchecked
+	// Warnings describe suspicious events that violate no check, such as a child process that died of a signal.
+	Warnings []string
+	// Exemptions names the exemptions that weakened a check in this run.
+	Exemptions []string
+	// Assertions holds the outcomes of the assertions that programs reported, and of the workload's commands.
+	Assertions assertion.Summary
+	// Reached lists the file's `sometimes` states that this run reached, in file order.
+	Reached []string
+	// States is the set of all states reached.
+	States observe.StateSet
+	// Faults counts the injected faults by kind, in file order, up to the failure if there is one. AllFaults also
+	// counts those after a failure that did not end the run.
+	Faults, AllFaults []timeline.Fault
+	// Requested lists the kinds of request to the cluster, such as join, that a failed run made. Faults counts them only
+	// once they complete, which the failure may have prevented.
+	Requested []string
+	// Meetings lists the faults that overlapped a protocol activity.
+	Meetings []timeline.Meeting
+	// Measurements are the run's timing figures, such as the time without a leader.
+	Measurements Measurements
+	// History holds the client operations.
+	History *checker.History
+	// Linearizability is the outcome of the history check, or nil if it did not run.
+	Linearizability *checker.Outcome
+}
+
+// Replay returns the command that replays the run.
+func (r *Result) Replay() string {
+	if r.Property == Determinism {
+		return "raftsim run " + shellQuote(r.File) + " --seed " + strconv.FormatUint(r.Seed, 10) + " --check-determinism"
+	}
+	return "raftsim replay " + r.arguments()
+}
+
+// Shrink returns the command that shrinks the violation, or "" if there is nothing to shrink.
+func (r *Result) Shrink() string {
+	if r.Verdict != Violation || r.Property == ExpectedViolation || r.Property == Determinism || r.Fatal {
+		return ""
+	}
+	return "raftsim shrink " + r.arguments()
+}
+
+// arguments returns the command-line arguments that identify the run and its failure.
+func (r *Result) arguments() string {
+	text := shellQuote(r.File) + " --seed " + strconv.FormatUint(r.Seed, 10)
+	if r.Selector != "" {
+		text += " --failure " + shellQuote(r.Selector)
+	}
+	return text
+}
+
+// Line describes the failure in one line, or returns the verdict if there is none.
+func (r *Result) Line() string {
+	if r.Property == "" && r.Detail == "" {
+		return string(r.Verdict)
+	}
+	what := r.Detail
+	if r.Property != "" {
+		what = r.Property + ": " + r.Detail
+	}
+	if r.Property == Determinism { // the detail names the event
+		return what
+	}
+	at := "t=" + seconds(r.At)
+	if r.Event != 0 {
+		at += ", event " + strconv.FormatUint(r.Event, 10)
+	}
+	return what + " (" + at + ")"
+}
+
+// seconds writes a time as "9.412s", down to the millisecond and by integers alone.
+func seconds(t time.Duration) string {
+	ms := t.Milliseconds()
+	return fmt.Sprintf("%d.%03ds", ms/1000, ms%1000)
+}
+
+// shellQuote makes a path safe to paste into a shell.
+func shellQuote(s string) string {
+	plain := s != ""
+	for _, c := range []byte(s) {
+		switch {
+		case c >= 'a' && c <= 'z', c >= 'A' && c <= 'Z', c >= '0' && c <= '9', c == '/', c == '.', c == '-', c == '_', c == ':', c >= 0x80:
+		default:
+			plain = false
+		}
+	}
+	if plain && s[0] != '-' {
+		return s
+	}
+	quoted := []byte{'\''}
+	for _, c := range []byte(s) {
+		if c == '\'' {
+			quoted = append(quoted, `'\''`...)
+			continue
+		}
+		quoted = append(quoted, c)
+	}
+	return string(append(quoted, '\''))
+}
+
+// result sums a run up, wherever it ended.
+func (r *Run) result() Result {
+	res := Result{Scenario: r.scenario.Name, File: r.path, Seed: r.seed, Verdict: Pass, History: &checker.History{}}
+	res.Reads = r.scenario.Cluster.Reads.String()
+	res.Services = r.services()
+	found := r.failures()
+	if r.canceled && r.fault == nil && r.watch.Finding() == nil {
+		found = nil // the rest of the run could have other failures, so it must be repeated
+	}
+	if r.watch != nil {
+		r.sumUp(&res)
+		if len(found) == 0 && !r.ended {
+			res.Verdict = Stopped
+		} else if len(found) == 0 || found[0].Verdict != Error {
+			res.omit(r.omissions()...)
+			r.reportCoverage(&res)
+		}
+	}
+	if len(found) > 0 {
+		res.describe(&found[0])
+		res.Others = append(res.Others, found[1:]...)
+	}
+	r.warnDiskless(&res)
+	r.turn(&res)
+	return res
+}
+
+// sumUp sets what was counted.
+func (r *Run) sumUp(res *Result) {
+	w, counters := r.watch, r.play.World.Counters()
+	res.Commits, res.Elections, res.Term = uint64(w.Commit), w.Elections, uint64(w.Term)
+	res.CommitsUnknown, res.ElectionsUnknown = !w.Tells(script.Commits), !w.Tells(script.Elections)
+	res.Virtual, res.Events, res.Fingerprint = r.Now(), uint64(r.Event()), r.play.World.Fingerprint()
+	res.Measurements, res.Exemptions = r.measure(), r.progress.exemptions
+	res.Assertions = r.play.AssertionSummary()
+	res.Observed = r.play.Observed()
+	res.RPCs, res.Bytes = counters.Messages, counters.Bytes
+	res.History, res.Linearizability = r.play.History(), r.history
+	ops, unknown := res.History.Len()
+	res.Ops, res.OpsUnknown = uint64(ops), uint64(unknown)
+	res.States, res.Faults, res.Meetings = w.States(), r.play.Faults(), r.play.Meetings()
+	res.AllFaults = res.Faults
+	for _, e := range r.scenario.Expect {
+		if s, ok := e.Want.(script.Sometimes); ok {
+			for _, name := range s.States {
+				if res.States.Has(name) && !slices.Contains(res.Reached, name) {
+					res.Reached = append(res.Reached, name)
+				}
+			}
+		}
+	}
+}
+
+// turn checks a scenario that expects a violation. It passes if that property, and no other, is violated. A scenario
+// that also names the code passes if it has that failure, and its other failures become warnings.
+func (r *Run) turn(res *Result) {
+	want, id := r.scenario.Violates(), expectedFailure(r.scenario)
+	if want == "" {
+		return
+	}
+	if id == "" && r.opts.Failure == "" {
+		all := res.Split()
+		if i := slices.IndexFunc(all, func(one Result) bool { return one.Property != want }); i >= 0 {
+			*res = all[i]
+		}
+		res.Others = slices.DeleteFunc(res.Others, func(f Failure) bool { return f.Property == want })
+	}
+	switch expected := cmp.Or(id, want); {
+	case res.Verdict == Violation && (res.ID == expected || res.Property == expected):
+		for i := range res.Others {
+			res.Warnings = append(res.Warnings, "the run also fails "+res.Others[i].ID)
+		}
+		res.Verdict, res.Others = Pass, nil
+	case r.opts.Subject != nil && r.scenario.Subject == "":
+		// The file says what the Raft that ships does. Another one may do better.
+		if res.Verdict == Pass {
+			reason := fmt.Sprintf("expected of the built-in Raft, but not seen with %v", r.opts.Subject)
+			res.omit(noeffect.Note{Topic: "violates", Detail: " " + want, Reason: reason})
+		}
+	case res.Verdict == Violation:
+		res.Detail = fmt.Sprintf("expected a violation of %s, but got %s: %s", expected, res.Property, res.Detail)
+		res.Property, res.Code = ExpectedViolation, res.Property+"/"+res.Code
+	case res.Verdict == Pass:
+		res.Verdict, res.Property, res.At = Violation, ExpectedViolation, res.Virtual
+		res.Code, res.Fields = failure.NotReproduced.Code, failure.Fields{Name: expected}
+		res.Detail = res.Fields.Expand(failure.NotReproduced.Detail)
+	}
+}

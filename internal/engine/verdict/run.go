@@ -1,0 +1,373 @@
+// Package verdict runs a scenario to completion and computes its verdict from the invariants, the file's expectations,
+// liveness and the client history.
+package verdict
+
+import (
+	"fmt"
+	"runtime/debug"
+	"slices"
+	"time"
+
+	"raftsim/checker"
+	"raftsim/internal/engine/observe"
+	"raftsim/internal/engine/timeline"
+	"raftsim/internal/engine/workload"
+	"raftsim/internal/generate/faultmodel"
+	"raftsim/internal/model/script"
+	"raftsim/internal/model/template"
+	"raftsim/raft"
+	"raftsim/raft/replica"
+	"raftsim/scenarios/subject"
+	"raftsim/sim"
+)
+
+// Options configures a run. The zero value runs the built-in Raft without callbacks.
+type Options struct {
+	// Log receives log lines from the nodes, and from the scenario with id raft.None.
+	Log func(at time.Duration, id raft.NodeID, line string)
+	// Trace receives each event before it is handled. The Event value is reused.
+	Trace func(*sim.Event)
+	// Start is called once at time 0, for example to add custom clients. It must not advance the simulation.
+	Start func(*sim.World)
+	// Observe is called after every event. It makes a run several times slower.
+	Observe func(*Run)
+	// AtEnd is called once when the run ends, while the nodes can still be inspected.
+	AtEnd func(*Run)
+	// Canceled is polled every few events, and ends the run as [Stopped] by returning an error. Pass a context's Err.
+	Canceled func() error
+	// StopAtEvent ends the run after that event, and StopAt at that time; 0 disables either. Later expectations are not
+	// checked.
+	StopAtEvent uint64
+	StopAt      time.Duration
+	// Mutant names the mutant compiled into this build, or is "". A scenario that names a mutant runs only with that
+	// mutant.
+	Mutant string
+	// HistoryBudget limits linearizability search steps per key; 0 means [checker.DefaultBudget].
+	HistoryBudget int
+	// Without disables one of [script.Properties], to show which other checks catch the same bug. A panic still ends
+	// the run.
+	Without string
+	// Blind disables all checks, so that a run continues past a violation.
+	Blind bool
+	// Continue lists failures that do not end the run, each as "check" or "check/code". The result reports them and
+	// any later failures. Checks that a failure invalidates end there, and appear in [Result].NotJudged.
+	Continue []string
+	// Continued, if set, receives each distinct failure after which a run in this process continues.
+	Continued func(Failure)
+	// Failure selects one failure, by its [Result].ID or its check. The run continues after other failures and ends at
+	// this one, which the result then describes.
+	Failure string
+	// Subject is the Raft under test; nil means the built-in Raft.
+	Subject *subject.Subject
+	// Boot overrides the subject's Boot function; see [subject.Subject].
+	Boot func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error)
+
+	// Abstract receives a hash whenever the abstract cluster state changes. That state consists of roles and the
+	// relative order of terms, logs and commit indexes, ignoring node IDs. Hashes are stable across runs.
+	Abstract func(state uint64)
+
+	// Advance, if not nil, replaces [sim.World.RunUntil] in order to pace the run for external processes. Returning
+	// false stops the run, like StopAt.
+	Advance func(w *sim.World, t time.Duration) bool
+	// Unwatched lists invariants to skip.
+	Unwatched []string
+
+	// Elsewhere, if not nil, executes runs without callbacks in another process. source is the scenario text, or nil if
+	// path is a name that [raftsim/scenarios.Load] resolves. It honors Without, Unwatched, HistoryBudget, Abstract,
+	// Continue and Failure.
+	Elsewhere func(path string, source []byte, seed uint64, o Options) Result
+
+	// Each is like Trace, and also receives the Run.
+	Each func(*Run, *sim.Event)
+	// Thorough disables the checker's fast paths, so that tests can compare them with the full checks.
+	Thorough bool
+}
+
+// Heard reports whether any option observes or controls the run while it executes.
+func (o *Options) Heard() bool {
+	return o.Log != nil || o.Trace != nil || o.Start != nil || o.Observe != nil || o.AtEnd != nil || o.StopAtEvent != 0 || o.StopAt != 0 ||
+		o.Boot != nil || o.Advance != nil || o.Each != nil || o.Thorough || o.Blind || o.Continued != nil
+}
+
+// Run is a run in progress.
+type Run struct {
+	path     string
+	scenario *script.Scenario
+	seed     uint64
+	opts     Options
+	// memory is that of runs before it, or nil.
+	memory *sim.Memory
+	guard  memoryGuard
+
+	// play and watch are nil when the world could not be made.
+	play     *timeline.Play
+	watch    *observe.Watch
+	expect   expectations
+	progress progress
+
+	replication replication
+
+	continuation continuation
+
+	// fault is what kept the testbed from judging, nil for nothing.
+	fault *observe.Finding
+	// untold names expectations that could not be judged: see cannotTell.
+	untold []Unchecked
+	// history is what the check of the clients' history came to.
+	history *checker.Outcome
+	// api is the outcome of the subject's own workload, or nil if that was not checked.
+	api *workload.APIResult
+	// graver is a violation in the history of a run that another failure has ended; see checkHistorySoFar.
+	graver *observe.Finding
+	// measured is set once the measurements are final.
+	measured *Measurements
+	// ended says that the run came to its own end, brokenOff that it was to end before.
+	ended, brokenOff bool
+	// canceled is set once [Options].Canceled has ended the run.
+	canceled bool
+}
+
+// Scenario runs a scenario with a seed. path is the file name used in the Result, and memory may be nil. A panic in the
+// subject is reported in the Result.
+func Scenario(path string, sc *script.Scenario, seed uint64, o Options, memory *sim.Memory) (res Result) {
+	r := &Run{path: path, scenario: faultmodel.WithTimeouts(sc, o.Subject), seed: seed, opts: o, memory: memory}
+	defer func() {
+		if v := recover(); v != nil {
+			r.fault = &observe.Finding{Kind: observe.Faulty, Detail: fmt.Sprintf("the testbed panicked: %v", v), Stack: string(debug.Stack())}
+			res = r.result()
+		}
+	}()
+	if err := r.build(); err != nil {
+		r.fault = &observe.Finding{Kind: observe.Faulty, Detail: err.Error()}
+		return r.result()
+	}
+	defer r.play.World.Close()
+	defer r.guard.release()
+	r.toEnd()
+	if o.AtEnd != nil {
+		o.AtEnd(r)
+	}
+	return r.result()
+}
+
+// Now returns the virtual time of the last event, or the time at which the run stopped.
+func (r *Run) Now() time.Duration { return r.play.World.Now() }
+
+// Event is the id of the last event.
+func (r *Run) Event() sim.EventID { return r.play.World.Event() }
+
+// Nodes returns the current state of every node, starting with n1.
+func (r *Run) Nodes() []observe.NodeView { return r.watch.Views() }
+
+// Started returns a copy of the timeline entries that have started, in timeline order.
+func (r *Run) Started() []timeline.Started { return r.play.Started() }
+
+// World returns the simulation, for inspection only.
+func (r *Run) World() *sim.World { return r.play.World }
+
+// Watch returns the observed cluster state, for inspection only.
+func (r *Run) Watch() *observe.Watch { return r.watch }
+
+// build makes the world as it is at time 0.
+func (r *Run) build() error {
+	if r.opts.Subject.Capabilities().Commands != nil {
+		r.scenario = template.Unshare(r.scenario)
+	}
+	sc, o := r.scenario, &r.opts
+	if want := script.MutantName(sc.Mutant); want != "" && want != o.Mutant {
+		return fmt.Errorf("the scenario needs a build with mutant %s: raftsim run and replay build it", want)
+	}
+	if _, err := o.Subject.Plays(sc.Subject); sc.Subject != "" && err != nil {
+		return err
+	}
+	if err := r.checkSize(); err != nil {
+		return err
+	}
+	var trace func(*sim.Event)
+	if o.Trace != nil || o.Each != nil || o.Observe != nil || o.StopAtEvent != 0 {
+		trace = r.trace
+	}
+	r.continuation.init(r)
+	var err error
+	r.play, err = timeline.New(timeline.Config{
+		Scenario: sc, Seed: r.seed, Boot: r.boot(), Trace: trace, Happened: r.expect.happened,
+		Memory: r.memory, Subject: o.Subject,
+		Watch: observe.Config{
+			Invariants: r.invariants(), Without: o.Without, Blind: o.Blind, Log: o.Log, Abstract: o.Abstract, Thorough: o.Thorough, Followed: r.expect.led,
+			Promises: o.Subject == nil && o.Boot == nil && o.Advance == nil, Subject: r.otherRaft(),
+			Continues: r.continuation.continues, Exited: r.continuation.exited,
+		},
+	})
+	if err != nil {
+		return err
+	}
+	r.watch = r.play.Watch
+	r.progress.r = r
+	r.replication.init(r)
+	if r.expect.r = r; r.play.Commands() == nil { // or else the set-up decides the times first
+		r.expect.init(r)
+	}
+	if o.Canceled != nil {
+		r.play.World.OnProgress(r.pollCanceled)
+	}
+	if o.Start != nil {
+		o.Start(r.play.World)
+	}
+	return nil
+}
+
+// otherRaft returns the subject if the run boots its nodes, or else nil.
+func (r *Run) otherRaft() *subject.Subject {
+	if o := &r.opts; o.Boot == nil && o.Subject != nil && o.Subject.Boot != nil {
+		return o.Subject
+	}
+	return nil
+}
+
+// boot is how nodes of the Raft under test start.
+func (r *Run) boot() func(raft.NodeID, replica.Env, replica.Options) (replica.Process, error) {
+	switch o := &r.opts; {
+	case o.Boot != nil:
+		return o.Boot
+	case o.Subject != nil && o.Subject.Boot != nil:
+		return o.Subject.Boot
+	}
+	return func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+		return replica.New(o)(id, env)
+	}
+}
+
+// trace comes before every event.
+func (r *Run) trace(e *sim.Event) {
+	if r.play == nil {
+		return // the simulation is still being configured
+	}
+	o := &r.opts
+	if o.Observe != nil && e.ID > 1 {
+		o.Observe(r)
+	}
+	if o.Trace != nil {
+		o.Trace(e)
+	}
+	if o.Each != nil {
+		o.Each(r, e)
+	}
+	if o.StopAtEvent != 0 && uint64(e.ID) >= o.StopAtEvent {
+		r.play.World.Stop()
+	}
+}
+
+// toEnd runs the world to its end: the scenario's duration, then until it has settled.
+func (r *Run) toEnd() {
+	ok := r.playScenario()
+	if ok {
+		r.play.Close()
+		ok = r.finishStops()
+	}
+	if ok {
+		switch want := r.expect.liveness; {
+		case want != nil:
+			ok = r.progress.checkLiveness(want)
+		case r.expect.early && !r.expect.replicas:
+			// The violation is expected within the duration, unless the scenario also asks for the replicas to settle.
+			r.ended, ok = true, false
+		default:
+			ok = r.progress.settle()
+		}
+	}
+	if r.opts.Observe != nil && r.play.World.Event() > 0 {
+		r.opts.Observe(r)
+	}
+	if r.checkAPI(ok) && r.quiesce() {
+		r.watch.Ended()
+		r.progress.checkLeader()
+		r.judgeEnd()
+		r.progress.checkRunning()
+		r.compareDigests()
+		r.ended = r.finishCommands() && !r.brokenOff
+	}
+	r.checkHistorySoFar()
+}
+
+// finishStops runs until no server is shutting down. It returns false if the run is over.
+func (r *Run) finishStops() bool {
+	for r.play.Stopping() {
+		if !r.playUntil(r.Now() + r.progress.interval()) {
+			return false
+		}
+	}
+	return true
+}
+
+// playUntil runs up to a time, and judges the expectations that come before. It returns false when
+// the run is over.
+func (r *Run) playUntil(t time.Duration) bool {
+	for {
+		next, due := r.expect.next(t)
+		at := t
+		if due {
+			at = next.at
+		}
+		if stop := r.opts.StopAt; stop != 0 && stop < at {
+			r.advance(stop)
+			r.over()
+			return false
+		}
+		r.advance(at)
+		if r.over() {
+			return false
+		}
+		if !due {
+			return true
+		}
+		r.expect.take()
+		next.judge()
+		if r.over() {
+			return false
+		}
+	}
+}
+
+// advance runs the world up to a time.
+func (r *Run) advance(t time.Duration) {
+	if r.opts.Advance == nil {
+		r.runWithinMemory(t)
+	} else if !r.opts.Advance(r.play.World, t) {
+		r.brokenOff = true
+	}
+}
+
+func (r *Run) pollCanceled() {
+	if r.opts.Canceled() != nil {
+		r.brokenOff, r.canceled = true, true
+		r.play.World.Stop()
+	}
+}
+
+// over says whether something ended the run.
+func (r *Run) over() bool {
+	if f := r.play.World.Failure(); f != nil && r.watch.Finding() == nil {
+		r.stopped(f)
+		return true
+	}
+	if r.watch.Finding() != nil || r.brokenOff {
+		return true
+	}
+	return r.opts.StopAtEvent != 0 && uint64(r.play.World.Event()) >= r.opts.StopAtEvent
+}
+
+// invariants returns the invariants to watch; nil is all of them.
+func (r *Run) invariants() []string {
+	names := namedInvariants(r.scenario)
+	unwatched := slices.Concat(r.opts.Unwatched, r.opts.Subject.Capabilities().Waived)
+	if r.opts.Without != "" {
+		unwatched = append(slices.Clone(unwatched), r.opts.Without)
+	}
+	if !slices.ContainsFunc(checker.Properties(), func(name string) bool { return slices.Contains(unwatched, name) }) {
+		return names
+	}
+	if names == nil {
+		names = checker.Properties()
+	}
+	return slices.DeleteFunc(names, func(name string) bool { return slices.Contains(unwatched, name) })
+}

@@ -1,0 +1,77 @@
+package verdict_test
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/campaign/scenariotest"
+	"raftsim/raft"
+	"raftsim/raft/kv"
+	"raftsim/raft/replica"
+	"raftsim/raft/wal"
+	"raftsim/scenarios"
+	"raftsim/scenarios/subject"
+)
+
+// closed is the shipped replica as far as messages, timers, disk and clients tell: it shows nothing of itself.
+type closed struct{ r *replica.Replica }
+
+func (c closed) Receive(from raft.NodeID, m replica.Message)  { c.r.Receive(from, m.(mute).Message) }
+func (c closed) Timer(t replica.TimerID)                      { c.r.Timer(t) }
+func (c closed) Synced(t wal.SyncTicket, err error)           { c.r.Synced(t, err) }
+func (c closed) Request(from replica.ClientID, q *kv.Request) { c.r.Request(from, q) }
+
+// mute is a message that does not say what it means.
+type mute struct{ replica.Message }
+
+type muteEnv struct{ replica.Env }
+
+func (e muteEnv) Send(to raft.NodeID, m replica.Message) { e.Env.Send(to, mute{m}) }
+
+func closedBoot(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+	p, err := replica.New(o)(id, muteEnv{env})
+	r, _ := p.(*replica.Replica)
+	return closed{r}, err
+}
+
+// A Raft that shows nothing is judged by what its clients see; what could not be judged is named, and is no violation.
+func TestWhatIsNotShownIsNotJudged(t *testing.T) {
+	o := scenarios.Options{Subject: &subject.Subject{Name: "closed", Boot: closedBoot}}
+	const crash = "duration: 6s\ntimeline: [{during: 2s..4s, crash: leader}]\nexpect: [{always: safety}, {history: linearizable}, {by: 2s, leader: elected}, {by: 4s, leader: elected}, {replicas: identical}]"
+	r := scenariotest.Play(t, crash+scenariotest.Writers, o)
+	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
+	require.Contains(t, r.NotJudged, "election-safety: nodes do not report their roles")
+	require.Contains(t, r.NotJudged, "replicas-identical: nodes do not report their stored data")
+	require.Empty(t, r.NotExercised, "the leader is known by the clients that it answers")
+
+	r = scenariotest.Play(t, "duration: 2s\nexpect: {by: 1s, leader: elected}", o)
+	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
+	require.Contains(t, r.NotJudged,
+		"leader-elected: its nodes do not report their roles, and no write identified a leader")
+
+	r = scenariotest.Play(t, "duration: 6s\ntimeline: [{during: 2s..6s, crash: [n1, n2]}]\nexpect: [{by: 5s, leader: elected}, {during: 3s..4s, commits: == 0}]"+scenariotest.Writers, o)
+	require.Equal(t, scenarios.Violation, r.Verdict, r.Line())
+	require.Contains(t, r.Line(), "leader-elected: there is no leader: no write has succeeded since ")
+	require.Contains(t, r.NotJudged, "counts: its nodes do not report commits")
+
+	r = scenariotest.Play(t, crash+scenariotest.Writers, scenarios.Options{})
+	require.Empty(t, r.NotJudged)
+}
+
+// A single node sends no messages: there is nothing of them that could not be judged.
+func TestANodeAloneIsJudgedInFull(t *testing.T) {
+	require.Empty(t, scenariotest.Play(t, "duration: 2s\ncluster: {nodes: 1}"+scenariotest.Writers, scenarios.Options{}).NotJudged)
+}
+
+// A Raft that shows its messages to nobody is still held to all but the specification.
+func TestUnjudgedOfASubject(t *testing.T) {
+	o := scenarios.Options{Subject: &subject.Subject{Name: "other", Unjudged: []string{"monotonic"}, Boot: func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+		return replica.New(o)(id, env)
+	}}}
+	skipped := scenariotest.Play(t, "duration: 1s", o).NotJudged
+	require.Equal(t, "monotonic: the subject does not guarantee it", skipped[0])
+	for _, line := range skipped[1:] {
+		require.Regexp(t, "^promises/", line)
+	}
+}

@@ -1,0 +1,89 @@
+package workload
+
+import (
+	"time"
+
+	"raftsim/internal/failure"
+	"raftsim/internal/model/capability"
+	"raftsim/internal/model/script"
+	"raftsim/raft"
+	"raftsim/raft/kv"
+)
+
+var (
+	unwrittenValue = failure.Define(failure.Kind{
+		Check: script.Linearizability, Code: "read-of-unwritten-value", About: failure.Read,
+		Detail: "{node} returned {text:q} for {key}, which no client wrote to that key",
+		Rule:   "even a stale read returns a value that the key once had",
+	})
+	refusedValue = failure.Define(failure.Kind{
+		Check: script.Linearizability, Code: "read-of-refused-write", About: failure.Read,
+		Detail: "{node} returned {text:q} for {key}, although that write was refused",
+		Rule:   "even a stale read returns a value that the key once had",
+	})
+)
+
+// staleReads checks the reads that a subject allows to be stale. Such a read is left out of the history, but must
+// return the initial value or that of a write to its key that was not refused. Every written value is unique.
+type staleReads struct {
+	writes map[keyedValue]writeFate
+}
+
+type keyedValue struct{ key, value string }
+
+type writeFate struct {
+	refused bool
+	// reader is a node that has returned the value.
+	reader raft.NodeID
+}
+
+// mayBeStale reports whether the subject makes no guarantee for a read that a node has served since a time.
+func (w *KeyValue) mayBeStale(from raft.NodeID, since time.Duration) bool {
+	return w.stale != nil && !(w.Capabilities.Has(capability.LeaderReads) && w.Watch.LedSince(from, since))
+}
+
+// sent records a write.
+func (s *staleReads) sent(q *kv.Request) {
+	if s != nil && q.Op != kv.Get {
+		s.writes[keyedValue{q.Key, q.Value}] = writeFate{}
+	}
+}
+
+// checkStale checks the value of a read that may be stale.
+func (w *KeyValue) checkStale(from raft.NodeID, key, value string) {
+	w.counts.StaleReads++
+	// An append builds values that no single request contains.
+	if value == "" || w.sessions() && w.spec.Mix.Append > 0 {
+		return
+	}
+	switch fate, sent := w.stale.writes[keyedValue{key, value}]; {
+	case !sent:
+		w.failRead(unwrittenValue, from, key, value)
+	case fate.refused:
+		w.failRead(refusedValue, from, key, value)
+	default:
+		w.stale.writes[keyedValue{key, value}] = writeFate{reader: from}
+	}
+}
+
+// checkRefused records that a write had no effect, which contradicts any read of its value.
+func (w *KeyValue) checkRefused(q *kv.Request) {
+	if w.stale == nil || q.Op == kv.Get {
+		return
+	}
+	written := keyedValue{q.Key, q.Value}
+	if reader := w.stale.writes[written].reader; reader != raft.None {
+		w.failRead(refusedValue, reader, q.Key, q.Value)
+	}
+	w.stale.writes[written] = writeFate{refused: true}
+}
+
+// failRead reports a violation if the scenario expects a linearizable history.
+func (w *KeyValue) failRead(k *failure.Kind, node raft.NodeID, key, value string) {
+	for _, e := range w.Scenario.Expect {
+		v, _ := e.Want.(script.Violates)
+		if _, ok := e.Want.(script.Linearizable); ok || v.Property == script.Linearizability {
+			w.Watch.Fail(k, failure.Fields{Node: node, Key: key, Text: value})
+		}
+	}
+}

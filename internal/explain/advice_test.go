@@ -1,0 +1,46 @@
+package explain
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"raftsim/checker"
+	"raftsim/internal/engine/observe"
+	"raftsim/internal/engine/verdict"
+	"raftsim/internal/model/script"
+	"raftsim/raft/kv"
+)
+
+func TestKilledOnly(t *testing.T) {
+	const crash = "{during: 1s..1.5s, crash: all}"
+	for timeline, want := range map[string]string{
+		"{at: 0.5s, disk: {sync: lies, unsynced: lost}}, " + crash: "does not fail",
+		crash + ", {at: 2s, partition: [n1, n2, n3]}":              "still fails leader-elected",
+	} {
+		sc, err := script.Read("t.yaml", []byte("name: t\nduration: 4s\nclients: {count: 1, rate: 20/s}\n"+
+			"cluster: {check_quorum: true}\nexpect: {by: 4s, leader: elected}\ntimeline: ["+timeline+"]"))
+		require.NoError(t, err)
+		r := verdict.Scenario("t.yaml", sc, 1, verdict.Options{}, nil)
+		require.Equal(t, verdict.Violation, r.Verdict, timeline)
+		require.Contains(t, Again(sc, verdict.Options{}, nil, &r).killedOnly(), want)
+	}
+}
+
+func TestAnotherCodeDoesNotClearTheLostChanges(t *testing.T) {
+	finding := func(code string) *observe.Finding {
+		return &observe.Finding{Kind: observe.Violated, Property: "durable-promises", Code: code}
+	}
+	original := &verdict.Result{Verdict: verdict.Violation, Property: "durable-promises", Finding: finding("term-forgotten")}
+	require.Equal(t, "fails durable-promises in another way: entry-forgotten",
+		compareOutcome(original, finding("entry-forgotten")))
+}
+
+func TestOnlyReadsFail(t *testing.T) {
+	for op, want := range map[kv.Op]bool{kv.Get: true, kv.CAS: false} {
+		h := &checker.History{}
+		h.Return(h.Call(1, &kv.Request{Op: kv.Put, Key: "k", Value: "a"}, 1), kv.Result{}, 2)
+		h.Return(h.Call(2, &kv.Request{Op: op, Key: "k", Value: "b"}, 3), kv.Result{Swapped: true}, 4)
+		require.Equal(t, want, (&Replay{result: &verdict.Result{History: h}}).onlyReadsFail(), op)
+	}
+}

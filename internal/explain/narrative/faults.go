@@ -1,0 +1,266 @@
+package narrative
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"raftsim/internal/explain/recording"
+	"raftsim/internal/explain/words"
+	"raftsim/internal/linux/drive"
+	"raftsim/internal/model/script"
+	"raftsim/raft"
+	"raftsim/scenarios/subject"
+)
+
+// A fault can matter without being on a chain of causes: a partition leaves a log stale, a long timeout keeps a node
+// from campaigning. An explanation therefore accounts for every action before the failure, as a step or in a list.
+
+// fewActions is the number of actions up to which each is a step. Shrunk scenarios are usually within it.
+const fewActions = 10
+
+// actionsUpTo returns the actions that had started by an event.
+func (f *finder) actionsUpTo(end int) []recording.Action {
+	if n := slices.IndexFunc(f.Actions, func(a recording.Action) bool { return a.From > end }); n >= 0 {
+		return f.Actions[:n]
+	}
+	return f.Actions
+}
+
+// addActions makes steps of the actions before an event, if there are few. An action that is a step for any reason has
+// its end shown too, so that it does not appear to be still in force.
+func (f *finder) addActions(end int) {
+	f.addDiskFaults()
+	actions := f.actionsUpTo(end)
+	for _, a := range actions {
+		if _, shown := f.steps[a.From]; !shown && len(actions) > fewActions {
+			continue
+		}
+		events := f.outcome(a.From)
+		if a.To >= 0 && a.To <= end {
+			events = append(events, f.outcome(a.To)...)
+		}
+		for _, i := range events {
+			f.add(i, fault)
+		}
+	}
+}
+
+// outcome returns the events that best show a scenario event: the boots or forced timeouts that are its only effect,
+// or else the event itself.
+func (f *finder) outcome(i int) []int {
+	replaceable := !slices.ContainsFunc(f.Actions, func(a recording.Action) bool {
+		switch a.Entry.Action.(type) {
+		case script.FireTimeout, script.Restart:
+			return false
+		case script.Crash, script.Wipe:
+			return a.From == i
+		}
+		return a.From == i || a.To == i
+	})
+	var events []int
+	for k := i + 1; replaceable && k < len(f.Events) && f.Events[k].At == f.Events[i].At; k++ {
+		if kind := f.Events[k].Kind; f.CausedBy(k) == i && (kind == recording.Boot || kind == recording.ElectionTimer) {
+			events = append(events, k)
+		}
+	}
+	if len(events) == 0 {
+		return []int{i}
+	}
+	return events
+}
+
+// otherFaults lists the faults before an event that are not among the steps. A repeated entry gets one line.
+func (f *finder) otherFaults(end int, steps []int) []string {
+	var lines []string
+	if text := f.background(); text != "" {
+		lines = append(lines, text)
+	}
+	var rounds [][]recording.Action
+	index := map[script.Position]int{}
+	for _, a := range f.actionsUpTo(end) {
+		if slices.Contains(steps, a.From) || slices.Contains(steps, f.outcome(a.From)[0]) {
+			continue
+		}
+		k, ok := index[a.Entry.Position]
+		if !ok || a.Entry.Round == 0 {
+			k, index[a.Entry.Position] = len(rounds), len(rounds)
+			rounds = append(rounds, nil)
+		}
+		rounds[k] = append(rounds[k], a)
+	}
+	slices.SortStableFunc(rounds, func(a, b []recording.Action) int { return a[len(a)-1].From - b[len(b)-1].From })
+	for _, r := range rounds {
+		a := r[len(r)-1]
+		when := "at " + f.timeOf(a.From)
+		if a.To >= 0 && a.To <= end {
+			when = "from " + f.timeOf(a.From) + " to " + f.timeOf(a.To)
+		}
+		if len(r) > 1 {
+			when += fmt.Sprintf(" (last of %d repetitions)", len(r))
+		}
+		lines = append(lines, when+": "+a.Text)
+	}
+	return lines
+}
+
+// background describes the faults in the scenario's network section.
+func (f *finder) background() string {
+	if f.Scenario == nil {
+		return ""
+	}
+	var parts []string
+	n := &f.Scenario.Network
+	for i, share := range []script.PPM{n.Loss, n.Duplicate, n.Reorder} {
+		if share > 0 {
+			parts = append(parts, share.String()+" "+[]string{"loss", "duplication", "reordering"}[i])
+		}
+	}
+	if t := n.Tail; t.Share > 0 {
+		parts = append(parts, fmt.Sprintf("an extra delay of %v for %v of messages", t.Delay, t.Share))
+	}
+	if n.Topology != nil {
+		for _, l := range n.Topology.Links {
+			parts = append(parts, words.LinkRule(&l))
+		}
+	}
+	if n.Bandwidth > 0 {
+		parts = append(parts, fmt.Sprintf("a bandwidth of %d bytes per second", n.Bandwidth))
+	}
+	if len(parts) == 0 {
+		return ""
+	}
+	return "from the start: the network has " + strings.Join(parts, ", ")
+}
+
+func (f *finder) timeOf(i int) string { return words.Duration(f.Events[i].At) }
+
+// addCrashes adds each node's last crash between two events, and the restart that followed.
+func (f *finder) addCrashes(after, before int) {
+	for n := range f.Nodes {
+		t := &f.Nodes[n]
+		if !f.restarted(t.ID, after, before) {
+			f.fell(t.ID, before)
+		}
+	}
+}
+
+// addLossesOf adds every restart before an event in which a node lost one of the given entries.
+func (f *finder) addLossesOf(about []raft.Index, at int) {
+	for n := range f.Nodes {
+		if len(about) > 0 {
+			f.losses(&f.Nodes[n], at, about)
+		}
+	}
+}
+
+// addDiskFaults adds the disk faults of every process whose crash, according to the steps, lost state.
+func (f *finder) addDiskFaults() {
+	for _, boot := range slices.Sorted(maps.Keys(f.steps)) {
+		e := &f.Events[boot]
+		if f.noteRestart(boot); e.Kind != recording.Boot || len(f.notes[boot]) == 0 {
+			continue
+		}
+		previous := boot - 1
+		for previous > 0 && (f.Events[previous].Kind != recording.Boot || f.Events[previous].Node != e.Node) {
+			previous--
+		}
+		for _, s := range f.Spells {
+			if s.Kind == recording.BadDisk && s.Node == e.Node && s.From < boot && (s.To < 0 || s.To > previous) {
+				f.add(s.From, cause)
+			}
+		}
+	}
+}
+
+// noteRestart notes the state that a node lost, if the event is its restart.
+func (f *finder) noteRestart(i int) {
+	e := &f.Events[i]
+	if e.Kind != recording.Boot {
+		return
+	}
+	was, is := f.Nodes[e.Node-1].At(i-1), f.Nodes[e.Node-1].At(i)
+	if !is.Up || is.Shows != subject.ShowsAll {
+		return
+	}
+	if is.Term < was.Term {
+		f.note(i, fmt.Sprintf("%v was in term %d before the crash and restarts in term %d", e.Node, was.Term, is.Term))
+	}
+	if is.LastIndex < was.LastIndex {
+		f.note(i, unsaved(e.Node, &was, &is))
+	}
+}
+
+// addConditions adds the faults in force at an event that no node's state shows.
+func (f *finder) addConditions(at int) {
+	for _, a := range f.actionsUpTo(at) {
+		switch a.Entry.Action.(type) {
+		case script.SetNetwork, script.SetTimers, script.SetApply, script.Hold, script.Cut:
+			if a.To < 0 || a.To > at {
+				f.add(a.From, cause)
+			}
+		}
+	}
+}
+
+// held returns the nodes to or from which all of a node's messages are held back at an event.
+func (f *finder) held(id raft.NodeID, at int) []raft.NodeID {
+	var peers []raft.NodeID
+	for _, a := range f.actionsUpTo(at) {
+		if h, ok := a.Entry.Action.(script.Hold); !ok || len(h.Messages) > 0 || a.To >= 0 && a.To <= at {
+			continue
+		}
+		for end, group := range a.Groups {
+			if slices.Contains(group, id) {
+				peers = append(peers, a.Groups[1-end]...)
+			}
+		}
+	}
+	return slices.DeleteFunc(peers, func(peer raft.NodeID) bool { return peer == id })
+}
+
+// describeLosses describes each change once, with the times at which it was made. The latest changes come first.
+func describeLosses(lost []drive.Loss) []string {
+	var changes []string
+	times := map[string][]time.Duration{}
+	for _, l := range lost {
+		change := l.String()
+		if times[change] == nil {
+			changes = append(changes, change)
+		}
+		times[change] = append(times[change], l.At)
+	}
+	for i, change := range changes {
+		at := times[change]
+		if changes[i] += ", made at " + words.Duration(at[0]); len(at) > 1 {
+			changes[i] = fmt.Sprintf("%s, made %d times from %s to %s",
+				change, len(at), words.Duration(slices.Min(at)), words.Duration(slices.Max(at)))
+		}
+	}
+	return changes
+}
+
+// lostChanges lists, by node and file, the changes that power failures undid up to an event. The most recent crashes
+// become steps.
+func (f *finder) lostChanges(end int) (lines []string) {
+	const mostCrashes, mostLines = 5, 20
+	crashes := 0
+	for _, p := range slices.Backward(f.PowerFailures) {
+		if uint64(p.Event) > f.Events[end].ID {
+			continue
+		}
+		if crashes++; crashes <= mostCrashes {
+			f.add(f.Place(uint64(p.Event)), fault)
+		}
+		for _, text := range describeLosses(p.Lost) {
+			lines = append(lines, fmt.Sprintf("at %s, %v lost %s", words.Duration(p.At), p.Node, text))
+		}
+	}
+	if more := len(lines) - mostLines; more > 0 {
+		lines = append(lines[:mostLines], "earlier: "+words.Count(more, "change"))
+	}
+	slices.Reverse(lines)
+	return lines
+}

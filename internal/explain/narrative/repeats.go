@@ -1,0 +1,132 @@
+package narrative
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+
+	"raftsim/internal/explain/recording"
+	"raftsim/raft"
+)
+
+// maxRepeats limits the repeating events, and separately the repeating log lines, in an explanation.
+const maxRepeats = 3
+
+// recurring groups the indexes from first to last by key, and returns the groups that recur, largest first. Indexes
+// whose key is empty are ignored.
+func recurring(first, last int, key func(i int) string) [][]int {
+	var groups [][]int
+	index := map[string]int{}
+	for i := first; i <= last; i++ {
+		k := key(i)
+		if k == "" {
+			continue
+		}
+		if _, ok := index[k]; !ok {
+			index[k] = len(groups)
+			groups = append(groups, nil)
+		}
+		groups[index[k]] = append(groups[index[k]], i)
+	}
+	groups = slices.DeleteFunc(groups, func(g []int) bool { return len(g) < often })
+	slices.SortStableFunc(groups, func(a, b []int) int { return len(b) - len(a) })
+	return groups[:min(len(groups), maxRepeats)]
+}
+
+// eventKey is equal for events between the same nodes that differ only in their numbers.
+func (f *finder) eventKey(i int) string {
+	e := &f.Events[i]
+	return fmt.Sprint(e.Node, e.From, e.Text.Pattern)
+}
+
+var digits = regexp.MustCompile(`\d+`)
+
+// repeats describes the events and log lines that recur during a stall, except those of a healthy idle cluster.
+func (f *finder) repeats(since, at int) []string {
+	var lines []string
+	report := func(times, first, last int, latest string) {
+		if !f.ongoing(first, last, at) {
+			return
+		}
+		lines = append(lines, fmt.Sprintf("%d times since %s, most recently: %s", times, f.timeOf(first), latest))
+	}
+	for _, g := range recurring(since+1, at, func(i int) string {
+		if !f.notable(i) {
+			return ""
+		}
+		return f.eventKey(i)
+	}) {
+		report(len(g), g[0], g[len(g)-1], f.Sentence(g[len(g)-1]))
+	}
+	for _, g := range recurring(0, len(f.Output)-1, func(i int) string {
+		if l := &f.Output[i]; l.Event > since && l.Event <= at && l.Node != raft.None {
+			return l.Node.String() + digits.ReplaceAllString(l.Text, "")
+		}
+		return ""
+	}) {
+		l := &f.Output[g[len(g)-1]]
+		report(len(g), f.Output[g[0]].Event, l.Event, fmt.Sprintf("%v logs: %.200s", l.Node, l.Text))
+	}
+	return lines
+}
+
+// ongoing reports whether a series of events has been silent, by the event at, for no longer than it lasted.
+func (f *finder) ongoing(first, last, at int) bool {
+	return f.Events[at].At-f.Events[last].At <= f.Events[last].At-f.Events[first].At
+}
+
+// notable reports whether the repetition of an event would be a symptom.
+func (f *finder) notable(i int) bool {
+	switch e := &f.Events[i]; e.Kind {
+	case recording.ElectionTimer, recording.AskVote, recording.NoVote, recording.Refusal, recording.Snapshot,
+		recording.Boot, recording.Crash:
+		return true
+	case recording.Message:
+		return !e.Routine()
+	case recording.Entries:
+		return f.Nodes[e.Node-1].At(i).Event != i
+	case recording.Timer:
+		return f.stands(i) || f.Nodes[e.Node-1].At(i).Term > f.Nodes[e.Node-1].At(i-1).Term
+	case recording.Lost:
+		// Losses to a node that is known to be down or cut off add nothing.
+		return e.From != raft.None && slices.Contains(f.reachable(e.From, i), e.Node)
+	}
+	return false
+}
+
+var (
+	snapshotName = regexp.MustCompile(`(?i)snap`)
+	replyName    = regexp.MustCompile(`(?i)(reply|resp|_res\b|_ok\b)`)
+)
+
+// startsSnapshot reports whether an event delivers the start of a snapshot. An opaque message is recognized by name.
+func (f *finder) startsSnapshot(i int) bool {
+	e := &f.Events[i]
+	if e.Kind == recording.Snapshot {
+		return e.RPC == raft.MsgInstallSnapshot && e.Number == 0
+	}
+	return e.Kind == recording.Message && snapshotName.MatchString(e.Name) && !replyName.MatchString(e.Name)
+}
+
+// snapshotLoop diagnoses a node that is still being sent snapshots at the end of a stall, without catching up.
+func (f *finder) snapshotLoop(since, at int) diagnosis {
+	for _, g := range recurring(since+1, at, func(i int) string {
+		if !f.startsSnapshot(i) {
+			return ""
+		}
+		return f.eventKey(i)
+	}) {
+		first, last := g[0], g[len(g)-1]
+		e := &f.Events[last]
+		if len(g) <= few || !f.ongoing(first, last, at) {
+			continue
+		}
+		f.add(first, cause)
+		f.add(last, cause)
+		f.restarted(e.Node, len(f.Nodes), first)
+		why := fmt.Sprintf("%v is stuck in a snapshot loop: it has received a snapshot from %v %d times since %s",
+			e.Node, e.From, len(g), f.timeOf(first))
+		return diagnosis{cause: SnapshotLoop, why: why}
+	}
+	return diagnosis{}
+}

@@ -1,0 +1,313 @@
+package recording
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"raftsim/internal/engine/observe"
+	"raftsim/internal/engine/verdict"
+	"raftsim/internal/explain/words"
+	"raftsim/internal/wire"
+	"raftsim/raft"
+	"raftsim/raft/kv"
+	"raftsim/raft/replica"
+	"raftsim/sim"
+)
+
+// Recorder records one run without affecting it.
+type Recorder struct {
+	Run
+	keep Keep
+	run  *verdict.Run
+
+	// current is the event under way, 0 before the first. open says that it is written down, and main is the place of the last that was.
+	current uint64
+	open    bool
+	main    int
+	// skipped counts the events since the last one that was kept.
+	skipped uint64
+	parts   []string
+	notes   []string
+	// cuts are the links that were cut in the event under way: whom each node does not reach any more.
+	cuts map[raft.NodeID][]raft.NodeID
+	// linked says that the event under way changed who can talk with whom.
+	linked bool
+	// asked is the latest request of each client.
+	asked map[sim.ClientID]asked
+	// members is the index of the entry that the cluster's members are of.
+	members raft.Index
+	// ticks says that nodes have one timer for everything.
+	ticks bool
+	// external is true for subjects other than the built-in Raft, and tuned once a node has accepted new timeouts.
+	external, tuned bool
+	// now is the time of the current event.
+	now time.Duration
+	// wired holds the event that caused each decoded message in flight, and then the event that delivered it.
+	wired map[*wire.Message]uint64
+	// decodes is set once a message has been decoded.
+	decodes bool
+	// incidental reports that the current event only happens to be the one in which a node writes a decoded message.
+	incidental bool
+}
+
+// asked is what tells which request an answer is to, and what it asked for.
+type asked struct {
+	seq uint64
+	op  kv.Op
+	// again says that it was sent before.
+	again bool
+}
+
+// Keep selects the events to record: all from From to To, and elsewhere only key events such as elections and faults.
+// The zero value keeps all.
+type Keep struct{ From, To uint64 }
+
+// NewRecorder makes a recorder for one run.
+func NewRecorder(k Keep) *Recorder {
+	return &Recorder{
+		keep: k, asked: map[sim.ClientID]asked{}, wired: map[*wire.Message]uint64{}, Run: Run{Texts: NewTexts()},
+	}
+}
+
+// Listen returns options that attach the recorder to a run.
+func (r *Recorder) Listen(o verdict.Options) verdict.Options {
+	o.Each, o.Log = r.each, r.log
+	r.ticks, r.external = o.Subject.Ticks(), o.Boot != nil || o.Subject != nil && o.Subject.Boot != nil
+	o.AtEnd = func(run *verdict.Run) {
+		r.begin(run)
+		r.settle()
+		r.resolveActions()
+		r.powerFailures()
+	}
+	return o
+}
+
+// begin takes in who there is.
+func (r *Recorder) begin(run *verdict.Run) {
+	if r.run == nil {
+		r.run, r.Scenario = run, run.Scenario()
+		r.voters()
+		r.listenToWire(run.Watch())
+		for _, n := range run.Watch().Nodes() {
+			r.Nodes = append(r.Nodes, newTrack(n.ID))
+		}
+	}
+}
+
+// each takes every event before it is handled, and each part of one.
+func (r *Recorder) each(run *verdict.Run, e *sim.Event) {
+	r.begin(run)
+	if e.Kind == sim.EventRequest && e.Request != nil {
+		was := r.asked[e.Client]
+		r.asked[e.Client] = asked{e.Request.Seq, e.Request.Op, was.seq == e.Request.Seq && was.op == e.Request.Op && was.seq != 0}
+	}
+	if uint64(e.ID) != r.current {
+		r.settle()
+		r.current, r.Last, r.now = uint64(e.ID), uint64(e.ID), e.At
+		r.tuned = r.tuned || e.Kind == sim.EventTimeouts
+		r.linked = r.linked || e.Kind == sim.EventBoot // a new node may join behind a partition
+		if r.open = r.keeps(e); !r.open {
+			r.skipped++
+			return
+		}
+		r.gap(e.At)
+		r.main = len(r.Events)
+		r.add(e)
+		return
+	}
+	if e.At > r.now {
+		r.interject(e.At)
+	}
+	r.part(e)
+}
+
+// interject starts a record for something that the testbed does between events. It shares the previous event's ID.
+func (r *Recorder) interject(at time.Duration) {
+	r.settle()
+	r.gap(at)
+	r.main, r.open, r.now = len(r.Events), true, at
+	r.Events = append(r.Events, Event{ID: r.current, At: at, Kind: Script, Text: r.Texts.Phrase(words.Acts)})
+}
+
+// gap stands for the events that were not written down, and has what they did to nodes.
+func (r *Recorder) gap(at time.Duration) {
+	if r.skipped == 0 {
+		return
+	}
+	what := "1 event is omitted here"
+	if r.skipped > 1 {
+		what = strconv.FormatUint(r.skipped, 10) + " events are omitted here"
+	}
+	r.main = len(r.Events)
+	r.Events = append(r.Events, Event{ID: r.current - 1, At: at, Kind: Gap, Text: r.Texts.Phrase(what)})
+	r.skipped = 0
+	r.look()
+}
+
+// keeps says whether an event is written down.
+func (r *Recorder) keeps(e *sim.Event) bool {
+	id := uint64(e.ID)
+	if r.keep == (Keep{}) || r.keep.From <= id && id <= r.keep.To {
+		return true
+	}
+	switch e.Kind {
+	case sim.EventSync, sim.EventWake, sim.EventRequest, sim.EventAnswer:
+		return false
+	case sim.EventTimer:
+		return e.Timer == replica.TimerElection
+	case sim.EventMessage:
+		return kindOf(e).Election()
+	}
+	return true
+}
+
+func (r *Recorder) add(e *sim.Event) {
+	text := words.Event(e)
+	if q := r.asked[e.Client]; e.Kind == sim.EventAnswer && e.Response != nil && e.Response.Seq == q.seq {
+		text = words.Answer(e, q.op)
+	} else if e.Kind == sim.EventRequest && q.again {
+		text = words.Again(text)
+	} else if r.ticks && e.Kind == sim.EventTimer && e.Timer == replica.TimerHeartbeat {
+		text = words.Tick(e.Node)
+	} else if r.external && e.Kind == sim.EventTimer && e.Timer == replica.TimerHeartbeat {
+		text = e.Node.String() + "'s timer fires" // programs use this timer for all of theirs
+	}
+	added := Event{
+		ID: uint64(e.ID), Cause: uint64(e.Cause), At: e.At, Kind: kindOf(e), Node: e.Node, From: e.From,
+		Client: uint16(e.Client), Text: r.Texts.Phrase(text),
+	}
+	switch {
+	case e.Message != nil:
+		added.describe(e.Message)
+	case e.Request != nil:
+		request := *e.Request
+		added.Request = &request
+	case e.Kind == sim.EventAnswer && e.Response != nil:
+		op := r.asked[e.Client].op
+		added.Written = e.Response.Status == kv.OK && op != kv.Get && op != kv.Open
+	}
+	r.Events = append(r.Events, added)
+}
+
+// part takes in what happens during the event under way.
+func (r *Recorder) part(e *sim.Event) {
+	switch e.Kind {
+	case sim.EventDrop:
+		if r.open {
+			r.add(e)
+		}
+		return
+	case sim.EventPartition, sim.EventCut, sim.EventMend, sim.EventHeal:
+		r.linked = true
+		if e.Kind == sim.EventCut {
+			if r.cuts == nil {
+				r.cuts = map[raft.NodeID][]raft.NodeID{}
+			}
+			r.cuts[e.From] = append(r.cuts[e.From], e.Node)
+			return
+		}
+		if e.Kind == sim.EventMend && e.Node == raft.None {
+			return // the scenario says what ends
+		}
+	case sim.EventClock:
+		text := ""
+		if e.Clock.Drift != 0 {
+			text = words.Clock(e.Node, sim.Clock{Drift: e.Clock.Drift})
+		}
+		r.lasts(WrongClock, e.Node, text)
+	case sim.EventDisk:
+		text := words.Event(e)
+		if strings.HasSuffix(text, "works normally") {
+			text = ""
+		}
+		r.lasts(BadDisk, e.Node, text)
+	case sim.EventLink:
+		if text := words.Link(e.Link); !slices.Contains(r.parts, text) {
+			r.parts = append(r.parts, text)
+		}
+		return
+	case sim.EventHold, sim.EventRelease, sim.EventTimers:
+		return // there are many of them at once, and the scenario says it in one line
+	}
+	r.parts = append(r.parts, words.Event(e))
+}
+
+// livenessNote starts the lines that the liveness check logs.
+const livenessNote = "liveness: "
+
+// log receives the nodes' log lines, and the scenario's, for which id is raft.None.
+func (r *Recorder) log(at time.Duration, id raft.NodeID, line string) {
+	if id != raft.None {
+		if r.external {
+			r.output(id, line)
+		}
+		return
+	}
+	if r.current != 0 && (at > r.now || strings.HasPrefix(line, livenessNote)) {
+		r.interject(at)
+	}
+	r.notes = append(r.notes, line)
+}
+
+// settle takes in what the last event did.
+func (r *Recorder) settle() {
+	if r.current == 0 {
+		return
+	}
+	r.parts = append(r.parts, words.Cuts(r.cuts)...)
+	clear(r.cuts)
+	if r.open && (len(r.parts) > 0 || len(r.notes) > 0) {
+		e := &r.Events[r.main]
+		text := r.parts
+		if len(text) == 0 || len(r.notes) > 0 && strings.HasPrefix(r.notes[0], livenessNote) {
+			text = nil
+			for _, note := range r.notes {
+				text = append(text, words.Scenario(note))
+			}
+		}
+		said := strings.Join(text, "; ")
+		if e.Kind != Script && !(r.incidental && (e.Kind == Timer || e.packet())) {
+			said = r.Texts.Text(e.Text) + "; " + said
+		}
+		e.Text, e.effects = r.Texts.Phrase(said), len(r.parts) > 0
+	}
+	r.parts, r.notes, r.incidental = r.parts[:0], r.notes[:0], false
+	if !r.open {
+		return // what it did shows with the next event that is written down
+	}
+	r.look()
+}
+
+// look takes in what the nodes are now.
+func (r *Recorder) look() {
+	members := r.run.Watch().Members.Index
+	others := r.linked || members != r.members
+	if r.linked {
+		r.links()
+	}
+	if members != r.members {
+		r.voters()
+	}
+	if kind := r.Events[r.main].Kind; r.tuned && (kind == Script || kind == Other) {
+		r.timeouts()
+	}
+	r.linked, r.members = false, members
+	var decoding *observe.Watch
+	if r.decodes {
+		decoding = r.run.Watch()
+	}
+	for i, n := range r.run.Watch().Nodes() {
+		t := &r.Nodes[i]
+		ran, had := t.Now.Runs(), t.Now.LastIndex
+		t.look(n, decoding, r.run.World().Paused(n.ID), r.main)
+		if t.Now.Role == raft.Leader && t.Now.LastIndex > had && ran {
+			r.adds(n, had+1)
+		}
+		others = others || ran != t.Now.Runs()
+	}
+	if others {
+		r.majority()
+	}
+}

@@ -1,0 +1,187 @@
+// Package recording records a run's events, their causes and the nodes' states, for explanations and reports.
+package recording
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"raftsim/internal/explain/words"
+	"raftsim/internal/model/script"
+	"raftsim/raft"
+	"raftsim/raft/kv"
+	"raftsim/sim"
+)
+
+// Run is a recorded run. References to events are indexes into Events.
+type Run struct {
+	Events []Event
+	// Nodes holds each node's history, starting with n1.
+	Nodes  []Track
+	Spells []Spell
+	Texts  Texts
+	// Last is the id of the run's last event.
+	Last uint64
+	// Scenario is the scenario that ran, and Actions are its timeline entries in the order in which they started.
+	Scenario *script.Scenario
+	Actions  []Action
+	// Output is the merged log of all nodes, without OmittedLines. It is empty for the built-in Raft, whose log lines
+	// only repeat the events.
+	Output       []Line
+	OmittedLines int
+
+	// PowerFailures lists the crashes that lost changes to a program's files.
+	PowerFailures []sim.PowerFailure
+
+	memberships []membership
+	places      map[uint64]int
+}
+
+// Event is a recorded event.
+type Event struct {
+	ID, Cause uint64
+	At        time.Duration
+	Kind      Kind
+	Node      raft.NodeID
+	From      raft.NodeID
+	Client    uint16
+	Text      Phrase
+	// Number is a heartbeat round, a read's ID or a snapshot chunk's offset, and 0 for other events.
+	Number uint64
+	// RPC and Term describe a message whose meaning is known, and are 0 otherwise.
+	RPC  raft.MessageKind
+	Term raft.Term
+	// PrevIndex and PrevTerm identify the entry before those of an AppendEntries, and Entries counts them.
+	PrevIndex raft.Index
+	PrevTerm  raft.Term
+	Entries   int
+	// Name is a message's name. Segment reports that it is an ordinary TCP or UDP packet.
+	Name    string
+	Segment bool
+	// Request is a copy of a client's request. Written reports that an answer acknowledges a write.
+	Request *kv.Request
+	Written bool
+	// Expires reports that a leader appended an entry that expires sessions.
+	Expires bool
+
+	// effects reports that Text lists the effects of the event, such as the nodes that crashed.
+	effects bool
+	// spelled reports that the event delivers a decoded message for which the built-in Raft has no equivalent.
+	spelled bool
+}
+
+// Routine reports whether a message is part of normal operation although its kind is not known: a TCP segment, or a
+// decoded acknowledgement.
+func (e *Event) Routine() bool { return e.Segment || e.spelled && e.Kind == Message }
+
+// membership holds the cluster's voter sets from an event on.
+type membership struct {
+	event  int
+	voters [][]raft.NodeID
+}
+
+// Voters returns the cluster's voter sets after an event: two during a joint configuration, otherwise one.
+func (r *Run) Voters(event int) [][]raft.NodeID {
+	for _, m := range slices.Backward(r.memberships) {
+		if m.event <= event {
+			return m.voters
+		}
+	}
+	return nil
+}
+
+// Place returns the index of the event with an ID, or -1 if it was not recorded.
+func (r *Run) Place(id uint64) int {
+	if r.places == nil {
+		r.places = make(map[uint64]int, len(r.Events))
+		for i := range r.Events {
+			if _, ok := r.places[r.Events[i].ID]; !ok && r.Events[i].Kind != Gap {
+				r.places[r.Events[i].ID] = i
+			}
+		}
+	}
+	if i, ok := r.places[id]; ok && id != 0 {
+		return i
+	}
+	return -1
+}
+
+// CausedBy returns the index of an event's cause, or -1.
+func (r *Run) CausedBy(i int) int {
+	if c := r.Place(r.Events[i].Cause); c < i {
+		return c
+	}
+	return -1
+}
+
+// When returns the index of a client's event of the given kind and time. It falls back to any event of that client at
+// that time, then to the last earlier event.
+func (r *Run) When(client uint64, at time.Duration, k Kind) int {
+	first, _ := slices.BinarySearchFunc(r.Events, at, func(e Event, t time.Duration) int { return cmp.Compare(e.At, t) })
+	found := min(first, len(r.Events)-1)
+	for i := first; i < len(r.Events) && r.Events[i].At == at; i++ {
+		if uint64(r.Events[i].Client) != client {
+			continue
+		}
+		if found = i; r.Events[i].Kind == k {
+			break
+		}
+	}
+	return found
+}
+
+// RequestOf returns the index of the event, up to a limit, that appended a client's request to a log, or -1 if it was
+// not recorded.
+func (r *Run) RequestOf(i raft.Index, upTo int) int {
+	for k := upTo; k >= 0; k-- {
+		e := &r.Events[k]
+		if e.Kind != Request || int(e.Node) > len(r.Nodes) {
+			continue
+		}
+		now, was := r.Nodes[e.Node-1].At(k), r.Nodes[e.Node-1].At(k-1)
+		if now.Event == k && was.LastIndex < i && i <= now.LastIndex {
+			return k
+		}
+	}
+	return -1
+}
+
+// Sentence says what an event was and what it changed.
+func (r *Run) Sentence(i int) string {
+	e := &r.Events[i]
+	text := r.Texts.Text(e.Text)
+	about := raft.None
+	if rest, ok := strings.CutPrefix(text, e.Node.String()); ok && (rest == "" || rest[0] < '0' || rest[0] > '9') {
+		about = e.Node
+	}
+	var changes []string
+	for n := range r.Nodes {
+		t := &r.Nodes[n]
+		k, found := slices.BinarySearchFunc(t.States, i, func(s State, i int) int { return s.Event - i })
+		if !found {
+			continue
+		}
+		if was := t.Before(k); t.States[k].Up && was.Up {
+			changes = append(changes, describeChanges(was, &t.States[k], about)...)
+		}
+	}
+	if len(changes) > 0 {
+		text = words.Standing(text, changes[0]) + ": " + strings.Join(changes, ", ")
+	}
+	return text
+}
+
+// describeChanges describes how a running node's state has changed. Messages show some changes only later.
+func describeChanges(was State, is *State, about raft.NodeID) []string {
+	switch {
+	case is.Decoded && is.Term == 0 && was.Term > 0:
+		return []string{is.ID.String() + "'s process ends"}
+	case is.Decoded && is.Role == raft.Candidate && is.LastIndex < was.LastIndex:
+		was.LastIndex, was.LastTerm = is.LastIndex, is.LastTerm
+		shorter := fmt.Sprintf("its log now ends at index %d", is.LastIndex)
+		return append(words.Changes(&was.Status, &is.Status, about), shorter)
+	}
+	return words.Changes(&was.Status, &is.Status, about)
+}

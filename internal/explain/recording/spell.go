@@ -1,0 +1,154 @@
+package recording
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"raftsim/internal/explain/words"
+	"raftsim/raft"
+)
+
+// Spell is an interval during which a condition, such as a fault, holds.
+type Spell struct {
+	Kind SpellKind
+	// Node is the affected node, or [raft.None] for a scenario-wide condition.
+	Node raft.NodeID
+	// From and To are event indexes. To is -1 while the interval is open.
+	From, To int
+	Text     string
+	// peers are the nodes affected by a CutOff spell. The pointer keeps Spell comparable.
+	peers *[]raft.NodeID
+}
+
+// Holds reports whether the interval contains an event.
+func (s *Spell) Holds(event int) bool { return s.From <= event && (s.To < 0 || event < s.To) }
+
+// SpellKind is the type of an interval. The values must match report/page/model.js.
+type SpellKind uint8
+
+// Interval types.
+const (
+	ByScenario SpellKind = iota
+	CutOff
+	WrongClock
+	BadDisk
+	// NoMajority is an interval in which no running node can reach a quorum.
+	NoMajority
+	// Timeouts is an election timeout that differs from the cluster's.
+	Timeouts
+)
+
+// lasts ends what went on of that kind at a node, and begins something else unless text is "".
+func (r *Recorder) lasts(k SpellKind, id raft.NodeID, text string, peers ...raft.NodeID) {
+	at := r.main
+	for i := len(r.Spells) - 1; i >= 0; i-- {
+		s := &r.Spells[i]
+		if s.Kind != k || s.Node != id || s.To >= 0 {
+			continue
+		}
+		if s.Text == text {
+			return
+		}
+		s.To = at
+		break
+	}
+	if text != "" {
+		r.Spells = append(r.Spells, Spell{Kind: k, Node: id, From: at, To: -1, Text: text, peers: &peers})
+	}
+}
+
+// links takes in who can talk with whom.
+func (r *Recorder) links() {
+	w := r.run.World()
+	for i := range r.Nodes {
+		id := raft.NodeID(i + 1)
+		var cut, deaf, mute []raft.NodeID
+		for k := range r.Nodes {
+			other := raft.NodeID(k + 1)
+			if other == id || w.Boots(other) == 0 {
+				continue
+			}
+			in, out := w.Connected(other, id), w.Connected(id, other)
+			switch {
+			case !in && !out:
+				cut = append(cut, other)
+			case !in:
+				deaf = append(deaf, other)
+			case !out:
+				mute = append(mute, other)
+			}
+		}
+		var parts []string
+		if len(cut) > 0 {
+			parts = append(parts, "cut off from "+words.List(cut))
+		}
+		if len(deaf) > 0 {
+			parts = append(parts, "cannot receive from "+words.List(deaf))
+		}
+		if len(mute) > 0 {
+			parts = append(parts, "cannot send to "+words.List(mute))
+		}
+		r.lasts(CutOff, id, strings.Join(parts, ", "), slices.Concat(cut, deaf, mute)...)
+	}
+}
+
+// majority takes in whether any node can reach a majority.
+func (r *Recorder) majority() {
+	w, watch := r.run.World(), r.run.Watch()
+	config, most := watch.Members.Configuration, 0
+	for _, v := range config.Voters {
+		if !watch.Runs(v) {
+			continue
+		}
+		reached := 0
+		if watch.Members.Quorum(func(m raft.Member) bool {
+			reaches := m.ID == v.ID || watch.Runs(m) && w.Connected(v.ID, m.ID) && w.Connected(m.ID, v.ID)
+			if reaches {
+				reached++
+			}
+			return reaches
+		}) {
+			r.lasts(NoMajority, raft.None, "")
+			return
+		}
+		most = max(most, reached)
+	}
+	text := words.NoMajority
+	if len(config.Outgoing) == 0 { // else it takes two
+		text += fmt.Sprintf(" (at most %d of %d voters)", most, len(config.Voters))
+	}
+	r.lasts(NoMajority, raft.None, text)
+}
+
+// timeouts records the election timeouts that differ from the cluster's.
+func (r *Recorder) timeouts() {
+	usual := r.Scenario.Cluster.ElectionTimeout
+	for i := range r.Nodes {
+		id, text := r.Nodes[i].ID, ""
+		if t := r.run.Timeouts(id); t.ElectionMin != usual.Min || t.ElectionMax != usual.Max {
+			text = fmt.Sprintf("%v's election timeout is %s", id, words.Span(t.ElectionMin, t.ElectionMax))
+		}
+		r.lasts(Timeouts, id, text)
+	}
+}
+
+// voters records the cluster's current voter sets.
+func (r *Recorder) voters() {
+	m, config := membership{event: r.main}, r.run.Watch().Members.Configuration
+	for _, set := range [][]raft.Member{config.Voters, config.Outgoing} {
+		var ids []raft.NodeID
+		for _, v := range set {
+			ids = append(ids, v.ID)
+		}
+		if len(ids) > 0 {
+			m.voters = append(m.voters, ids)
+		}
+	}
+	r.memberships = append(r.memberships, m)
+}
+
+// Separates reports whether a [CutOff] spell cuts its node's link with a peer, in either direction.
+func (s *Spell) Separates(peer raft.NodeID) bool {
+	return s.peers != nil && slices.Contains(*s.peers, peer)
+}

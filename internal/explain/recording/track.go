@@ -1,0 +1,169 @@
+package recording
+
+import (
+	"slices"
+
+	"raftsim/internal/engine/observe"
+	"raftsim/raft"
+	"raftsim/scenarios/subject"
+)
+
+// Track is the history of one node's state.
+type Track struct {
+	ID raft.NodeID
+	// Now is the state after the last recorded event, and States lists every state change.
+	Now    State
+	States []State
+	// Runs is the current log as runs of equal terms, and Logs lists its changes.
+	Runs []Terms
+	Logs []LogChange
+}
+
+// State is a node's state from one event on.
+type State struct {
+	// Event is the event index, or -1 if the node has not booted.
+	Event int
+	Up    bool
+	// Paused reports whether the node is paused.
+	Paused bool
+	// Shows is how much of its state the node reports. Fields that it does not report are zero.
+	Shows subject.Shown
+	// Decoded reports that its messages supply the role, term, vote, log and commit index that it does not report.
+	Decoded bool
+	raft.Status
+}
+
+// Runs reports whether the node is up and not paused.
+func (s *State) Runs() bool { return s.Up && !s.Paused }
+
+// Terms is a part of a log in which all entries are of one term.
+type Terms struct {
+	First raft.Index
+	Term  raft.Term
+}
+
+// LogChange records that an event replaced the log from an index on.
+type LogChange struct {
+	Event int
+	From  raft.Index
+	Runs  []Terms
+}
+
+// Before returns the state that preceded state k.
+func (t *Track) Before(k int) State {
+	if k > 0 {
+		return t.States[k-1]
+	}
+	return State{Event: -1, Status: raft.Status{ID: t.ID}}
+}
+
+// At returns the node's state after an event.
+func (t *Track) At(event int) State {
+	k, found := slices.BinarySearchFunc(t.States, event, func(s State, event int) int { return s.Event - event })
+	if !found {
+		k--
+	}
+	return t.Before(k + 1)
+}
+
+// Term returns the term of a log entry after an event, or 0 if unknown.
+func (t *Track) Term(i raft.Index, event int) raft.Term {
+	for k := len(t.Logs) - 1; k >= 0; k-- {
+		c := &t.Logs[k]
+		if c.Event > event || c.From > i {
+			continue
+		}
+		for _, r := range slices.Backward(c.Runs) {
+			if r.First <= i {
+				return r.Term
+			}
+		}
+		i = c.From - 1 // it went on in the term before
+	}
+	return 0
+}
+
+func newTrack(id raft.NodeID) Track {
+	return Track{ID: id, Now: State{Event: -1, Status: raft.Status{ID: id}}}
+}
+
+// look records the state of the node after an event. decoding is nil unless its messages are decoded.
+func (t *Track) look(n *observe.Node, decoding *observe.Watch, paused bool, event int) {
+	next := t.Now
+	next.Up, next.Paused, next.Status = n.Up, paused, n.Seen
+	if n.Up {
+		next.Shows = n.Shows()
+	}
+	if decoding != nil && next.Shows != subject.ShowsAll {
+		t.lookAtWire(decoding, n, &next, event)
+	}
+	next.ID = t.ID
+	if next == t.Now {
+		return
+	}
+	if n.View != nil && !next.Decoded {
+		t.lookAtLog(n.View, &next.Status, event)
+	}
+	next.Event = event
+	t.Now = next
+	t.States = append(t.States, next)
+}
+
+// deep is how far below its end a log is compared, at least, with what it was.
+const deep = 64
+
+// lookAtLog takes in what the log consists of.
+func (t *Track) lookAtLog(v subject.View, s *raft.Status, event int) {
+	was := &t.Now.Status
+	if s.LastIndex == was.LastIndex && s.LastTerm == was.LastTerm && s.Base == was.Base || s.LastIndex == 0 {
+		return
+	}
+	if s.LastIndex == s.Base { // a snapshot has taken the place of the whole log: what comes next may go on in its term
+		t.replace(s.Base, []Terms{{s.Base, s.LastTerm}}, event)
+		return
+	}
+	// Entries that went on in the term of the last one need no run of their own.
+	if s.LastTerm == was.LastTerm && s.LastIndex > was.LastIndex && s.Base == was.Base && t.same(v, s, was.LastIndex+1) {
+		return
+	}
+	from := s.Base + 1
+	if s.LastIndex > deep {
+		from = max(from, min(was.LastIndex, s.LastIndex-deep))
+	}
+	var now []Terms
+	for i := from; i <= s.LastIndex; {
+		part := v.Entries(i, s.LastIndex)
+		if len(part) == 0 {
+			break
+		}
+		for k := range part {
+			if len(now) == 0 || now[len(now)-1].Term != part[k].Term {
+				now = append(now, Terms{part[k].Index, part[k].Term})
+			}
+		}
+		i += raft.Index(len(part))
+	}
+	t.replace(from, now, event)
+}
+
+// replace has the log consist of other parts from an index on.
+func (t *Track) replace(from raft.Index, now []Terms, event int) {
+	kept := slices.IndexFunc(t.Runs, func(r Terms) bool { return r.First >= from })
+	if kept < 0 {
+		kept = len(t.Runs)
+	}
+	if len(now) > 0 && kept > 0 && t.Runs[kept-1].Term == now[0].Term {
+		now = now[1:] // it goes on
+	}
+	if slices.Equal(t.Runs[kept:], now) {
+		return
+	}
+	t.Runs = append(t.Runs[:kept:kept], now...)
+	t.Logs = append(t.Logs, LogChange{event, from, now})
+}
+
+// same says whether all entries from an index on are of the log's last term.
+func (t *Track) same(v subject.View, s *raft.Status, from raft.Index) bool {
+	first := v.Entries(from, from)
+	return len(first) == 1 && first[0].Term == s.LastTerm
+}

@@ -1,0 +1,232 @@
+package explain
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"strings"
+	"time"
+
+	"raftsim/internal/engine/verdict"
+	"raftsim/internal/explain/narrative"
+	"raftsim/internal/explain/recording"
+	"raftsim/internal/explain/report"
+	"raftsim/internal/explain/words"
+	"raftsim/internal/failure"
+	"raftsim/internal/model/capability"
+	"raftsim/internal/model/script"
+	"raftsim/raft"
+	"raftsim/sim"
+)
+
+// Replay repeats a run once to produce its explanation and report.
+type Replay struct {
+	run      func(verdict.Options) verdict.Result
+	o        verdict.Options
+	result   *verdict.Result
+	scenario *script.Scenario
+	// killed caches the result of killedOnly.
+	killed string
+	// timeout is the longest election timeout of the scenario.
+	timeout time.Duration
+	// patience is the shortest.
+	patience time.Duration
+	odds     *Odds
+	// parted is the first event at which a core without a fault does something else, 0 where none is known.
+	parted uint64
+	// same says that a core without the fault does the same, and fails as well.
+	same bool
+	// follows is the first event that came of that one and does not without the fault, 0 where the difference is in the nodes.
+	follows uint64
+	// instead says what that one does there, "" where it is not known.
+	instead string
+
+	recorded *recording.Run
+}
+
+// Again returns a replay of a finished run, which run executes. Options in o that affect the run are kept; its
+// callbacks are not called.
+func Again(sc *script.Scenario, o verdict.Options, run func(verdict.Options) verdict.Result, r *verdict.Result) *Replay {
+	timeout := sc.Cluster.ElectionTimeout
+	return &Replay{run: run, o: quiet(o), result: r, scenario: sc, timeout: timeout.Max, patience: timeout.Min}
+}
+
+// quiet drops the callbacks of options that only listen.
+func quiet(o verdict.Options) verdict.Options {
+	o.Log, o.Trace, o.Observe, o.AtEnd, o.Abstract, o.Each = nil, nil, nil, nil, nil, nil
+	return o
+}
+
+// Seed returns the run's seed.
+func (p *Replay) Seed() uint64 { return p.result.Seed }
+
+const (
+	// mostRecorded is how many events of a run are recorded in full, recordedAfter how many of them come after what was wrong.
+	mostRecorded  = 120_000
+	recordedAfter = 2_000
+)
+
+// recording plays the run, at the first call.
+func (p *Replay) recording() *recording.Run {
+	if p.recorded == nil {
+		r := recording.NewRecorder(p.keep())
+		o := r.Listen(p.o)
+		if p.result.Verdict == verdict.Stopped {
+			o.StopAtEvent = p.result.Events
+		}
+		p.run(o)
+		p.recorded = &r.Run
+	}
+	return p.recorded
+}
+
+// keep says which events are recorded of a run that has too many: those around what was wrong.
+func (p *Replay) keep() recording.Keep {
+	r := p.result
+	if r.Events <= mostRecorded {
+		return recording.Keep{}
+	}
+	to := r.Events
+	if r.Property == "" {
+		to = mostRecorded - recordedAfter // the report of a passing run opens at its start
+	}
+	if r.Event != 0 {
+		to = r.Event
+	} else if ops := p.contradicting(); len(ops) > 0 {
+		last := time.Duration(0)
+		for i := range ops {
+			last = max(last, ops[i].Return)
+		}
+		to = p.eventAt(last)
+	}
+	to = min(to+recordedAfter, r.Events)
+	return recording.Keep{From: to - min(to, mostRecorded), To: to}
+}
+
+// eventAt is the id of the last event up to a time.
+func (p *Replay) eventAt(t time.Duration) (id uint64) {
+	o := p.o
+	o.StopAt = t
+	o.Trace = func(e *sim.Event) { id = uint64(e.ID) }
+	p.run(o)
+	return id
+}
+
+// Explanation summarizes a violation and lists the events that led to it.
+type Explanation struct {
+	// Summary says in a sentence what went wrong.
+	Summary string
+	// Rule states the Raft rule that was broken, or is "" if none applies.
+	Rule string
+	// Lines holds up to about a page of events, in order.
+	Lines []ExplanationLine
+	// LeftOut counts the events of the run that have no line.
+	LeftOut uint64
+	narrative.Context
+}
+
+// Text formats the explanation for a terminal, without a final newline.
+func (x *Explanation) Text() string {
+	lines := []string{x.Summary}
+	if x.Rule != "" {
+		lines = append(lines, "  "+x.Rule)
+	}
+	lines = append(lines, "what led to it:")
+	for _, l := range x.Lines {
+		micros := l.At.Round(time.Microsecond).Microseconds()
+		lines = append(lines, fmt.Sprintf("%5d.%06ds  #%-6d %s", micros/1_000_000, micros%1_000_000, l.Event, l.Text))
+	}
+	for _, s := range x.Sections() {
+		lines = append(lines, s.Title+":", "  "+strings.Join(s.Lines, "\n  "))
+	}
+	return strings.Join(lines, "\n")
+}
+
+// ExplanationLine is one event, in a plain sentence.
+type ExplanationLine = narrative.Step
+
+// Explain tells what led to the violation. It returns the zero Explanation when nothing was violated.
+func (p *Replay) Explain() Explanation {
+	r := p.result
+	if !p.Violated() {
+		return Explanation{}
+	}
+	v := narrative.Violation{
+		Nodes: r.Nodes, Event: r.Event, At: r.At, Contradicting: p.contradicting(),
+		Parted: p.parted, Instead: p.instead, Patience: p.patience,
+	}
+	v.Property, v.Detail = r.Violation()
+	if v.Code, v.Fields = r.Code, r.Fields; r.Finding != nil {
+		v.Code = r.Finding.Code
+	}
+	if len(v.Contradicting) > 0 {
+		v.Before, v.After = p.around(v.Contradicting)
+		if c := r.Linearizability.Culprit(); c != nil {
+			v.Culprit = &c.Operation
+		}
+	}
+	told := narrative.Explain(p.recording(), &v)
+	events := map[uint64]bool{} // a check may fail at one that has a line of its own
+	for i := range told.Steps {
+		events[told.Steps[i].Event] = true
+	}
+	if len(told.Lost) > 0 {
+		told.Lost = append(told.Lost, p.killedOnly())
+	}
+	if told.StaleRead && p.o.Subject.Capabilities().Has(capability.Sandboxed) && p.onlyReadsFail() {
+		told.Advice = append(told.Advice, staleReadAdvice)
+	}
+	if p.same {
+		told.Rule = strings.TrimSpace(told.Rule + " " + words.SameWithout)
+	}
+	leftOut := p.recording().Last - uint64(len(events))
+	summary := withServices(told.Summary, r.Services)
+	return Explanation{Summary: summary, Rule: told.Rule, Lines: told.Steps, LeftOut: leftOut, Context: told.Context}
+}
+
+// Violated reports whether the run violated a property, whether or not the scenario expects that.
+func (p *Replay) Violated() bool {
+	r := p.result
+	return r.Property != "" && r.Verdict != verdict.Error && r.Verdict != verdict.Inconclusive && !r.NotReproduced()
+}
+
+// headlineIndex returns the entry that a failure's headline is about, or 0. kind may be nil.
+func headlineIndex(kind *failure.Kind, f *failure.Fields) raft.Index {
+	if kind != nil && strings.Contains(kind.Summary, "{other_index}") && !strings.Contains(kind.Summary, "{index}") {
+		return f.OtherIndex
+	}
+	return cmp.Or(f.Indexes()...)
+}
+
+// WriteReport writes the run's HTML report. source is the scenario text, or nil if it was generated, and commands are
+// suggested follow-up commands.
+func (p *Replay) WriteReport(w io.Writer, sc *script.Scenario, source []byte, commands []report.Command) error {
+	r := p.result
+	if source == nil {
+		source = script.Format(sc)
+	}
+	page := &report.Page{
+		Title: r.Scenario, About: sc.About, Seed: r.Seed, Headline: words.Ending(r.Property, ""),
+		Failed: p.Violated(), Verdict: string(r.Verdict), Line: r.Line(),
+		Services: r.Services,
+		Passed:   p.passedChecks(sc), NotChecked: r.NotJudged, NotExercised: r.NotExercised,
+		Property: r.Property, Detail: r.Detail, Event: r.Event, Events: r.Events, Virtual: r.Virtual,
+		Operations: r.History.Operations(), Contradicting: p.contradicting(), Source: string(source), Commands: commands,
+	}
+	page.Index = uint64(headlineIndex(failure.Lookup(r.Property, r.Code), &r.Fields))
+	if p.odds != nil {
+		page.Odds, page.Futures, page.Chances = p.odds.String(), p.odds.Futures, p.odds.Chances
+	}
+	if x := p.Explain(); len(x.Lines) > 0 {
+		page.Headline, page.Rule, page.Steps, page.Sections = x.Summary, x.Rule, x.Lines, x.Sections()
+	}
+	switch r.Verdict {
+	case verdict.Inconclusive:
+		page.Headline = "The check " + r.Property + " reached no verdict"
+	case verdict.Stopped:
+		page.Headline = "The run was stopped before its end"
+	case verdict.Error:
+		page.Headline = "The run could not be completed"
+	}
+	return report.Write(w, p.recording(), page)
+}

@@ -1,0 +1,164 @@
+// Package report renders a recorded run as one self-contained HTML file. The browser code is in page/.
+package report
+
+import (
+	"embed"
+	"errors"
+	"html/template"
+	"io"
+	"regexp"
+	"strings"
+	"time"
+
+	"raftsim/checker"
+	"raftsim/internal/explain/narrative"
+	"raftsim/internal/explain/recording"
+	"raftsim/internal/explain/words"
+)
+
+// Page holds the report's content other than the recording.
+type Page struct {
+	// Title names the run, and About is the scenario's description.
+	Title, About string
+	Seed         uint64
+	// Services names the services of n1, n2 and so on, or is nil.
+	Services []string
+	// Headline states the outcome; a trailing parenthesis is set in smaller type. Failed reports a violation, even an
+	// expected one.
+	Headline string
+	Failed   bool
+	// Verdict and Line are the verdict and its one-line description, exactly as the terminal prints them. An empty
+	// Verdict is derived from Failed.
+	Verdict, Line string
+	// Passed, NotChecked and NotExercised say what the verdict covers.
+	Passed, NotChecked, NotExercised []string
+	// Sections are the parts of the explanation other than its steps.
+	Sections []narrative.Section
+	// Rule states the Raft rule that was broken, or is "".
+	Rule string
+	// Property and Detail are the check that failed and what it saw, "" where none did.
+	Property, Detail string
+	// Event is where the violation was detected, or 0 if that was after the run.
+	Event uint64
+	// Index is the log index involved, or 0.
+	Index uint64
+	// Events and Virtual are how many events the run had and how long it took.
+	Events  uint64
+	Virtual time.Duration
+	// Commands lists suggested follow-up commands.
+	Commands []Command
+	// Source is the scenario's text.
+	Source string
+	// Steps is the narrative. If it is empty, the report shows elections, faults and the path of one write.
+	Steps []narrative.Step
+	// Odds states when the violation became inevitable, or is "". Chances counts the failures among Futures
+	// continuations at each branch point.
+	Odds    string
+	Futures int
+	Chances []Chance
+	// Operations is the client history, and Contradicting its non-linearizable part.
+	Operations, Contradicting []checker.Operation
+}
+
+// Chance counts the failing continuations that branch after an event.
+type Chance struct {
+	Event  uint64
+	Failed int
+}
+
+// Command is a command line and what it does.
+type Command struct{ Does, Line string }
+
+//go:embed page
+var files embed.FS
+
+// scripts are the parts of the page's program, in the order in which they need each other.
+var scripts = []string{"model.js", "axis.js", "draw.js", "panel.js", "logs.js", "main.js"}
+
+// Write writes the page of a run that was recorded.
+func Write(w io.Writer, r *recording.Run, p *Page) error {
+	if len(r.Events) == 0 {
+		return errors.New("cannot write a report: the run has no events")
+	}
+	filled := *p
+	p = &filled
+	if len(p.Steps) == 0 {
+		p.Steps = milestones(r)
+	}
+	if p.Verdict == "" {
+		p.Verdict, p.Line = "pass", p.Property+": "+p.Detail
+		if p.Failed {
+			p.Verdict = "violation"
+		}
+	}
+	said := words.Unreferenced(p.Headline)
+	reference := strings.TrimSpace(p.Headline[len(said):])
+	steps := noted(p.Steps)
+	data, err := encode(r, p, steps)
+	if err != nil {
+		return err
+	}
+	var program strings.Builder
+	for _, name := range scripts {
+		program.Write(part(name))
+	}
+	page, err := template.ParseFS(files, "page/page.html")
+	if err != nil {
+		return err
+	}
+	if !aNode.MatchString(said) && said != "" {
+		said = strings.ToUpper(said[:1]) + said[1:]
+	}
+	return page.Execute(w, struct {
+		*Page
+		Style  template.CSS
+		Script template.JS
+		Data   template.JS
+		Left   uint64
+		// Said is the headline, and Reference where to read about it.
+		Said, Reference string
+		Told            []step
+		Run             *recording.Run
+	}{
+		p, template.CSS(part("page.css")), template.JS(program.String()), template.JS(data),
+		leftOut(r), said, reference, steps, r,
+	})
+}
+
+// step is a step of the story: what happened, and what there is to know about it.
+type step struct {
+	Text  string
+	Notes []string
+}
+
+// noted parts what happened from what there is to know about it.
+func noted(steps []narrative.Step) []step {
+	var all []step
+	for _, s := range steps {
+		all = append(all, step{strings.TrimSuffix(s.Text, "; "+strings.Join(s.Notes, "; ")), s.Notes})
+	}
+	return all
+}
+
+// aNode begins with the name of a node, which is written small.
+var aNode = regexp.MustCompile(`^n\d`)
+
+// leftOut is how many events of the run the page does not have.
+func leftOut(r *recording.Run) uint64 {
+	seen := uint64(0)
+	last := uint64(0)
+	for i := range r.Events {
+		if e := &r.Events[i]; e.Kind != recording.Gap && e.ID != last {
+			seen, last = seen+1, e.ID
+		}
+	}
+	return r.Last - min(seen, r.Last)
+}
+
+func part(name string) []byte {
+	text, err := files.ReadFile("page/" + name)
+	if err != nil {
+		panic(err) // it is in the program
+	}
+	return text
+}

@@ -1,0 +1,74 @@
+package report_test
+
+import (
+	"html"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/campaign/scenariotest"
+	"raftsim/raft"
+	"raftsim/raft/kv"
+	"raftsim/raft/replica"
+	"raftsim/scenarios"
+)
+
+func TestHeaderAgreesWithTheTerminal(t *testing.T) {
+	const history = "duration: 1s" + scenariotest.Clients + "expect: [{always: safety}, {history: linearizable}]"
+	// Wrong reads among many concurrent appends exhaust the smallest budget.
+	const crowd = "duration: 1s\nclients: {count: 8, rate: 500/s, keys: 1, mix: {get: 30%, append: 60%, delete: 10%}}\n" +
+		"expect: [{always: [election-safety]}, {history: linearizable}]"
+	undecided := scenariotest.Breaking(scenariotest.Broken{OnRequest: func(b *scenariotest.Broken, c replica.ClientID, q *kv.Request) bool {
+		wrong := q.Op == kv.Get && q.Seq%8 == 0
+		if wrong {
+			b.Env.Answer(c, &replica.Response{Session: q.Session, Seq: q.Seq, Status: kv.OK})
+		}
+		return wrong
+	}})
+	undecided.HistoryBudget = 1
+	for _, c := range []struct {
+		text       string
+		options    scenarios.Options
+		verdict    scenarios.Verdict
+		has, lacks string
+	}{
+		{standstill, scenarios.Options{}, scenarios.Violation, "t=2.500s", `id="passed"`},
+		{standstill + "  - violates: counts", scenarios.Options{}, scenarios.Pass, "expected violation", `id="passed"`},
+		{history, scenarios.Options{StopAtEvent: 50}, scenarios.Stopped, "stopped before its end", `id="passed"`},
+		{crowd, undecided, scenarios.Inconclusive, "reached no verdict", `id="passed"`},
+		{history, scenarios.Options{Without: "refinement"}, scenarios.Pass, "<li>history: linearizable", "refinement"},
+	} {
+		f := scenariotest.Parse(t, c.text)
+		r := f.Run(1, c.options)
+		require.Equal(t, c.verdict, r.Verdict)
+		var page strings.Builder
+		require.NoError(t, f.Again(&r, c.options).WriteReport(&page))
+		text := html.UnescapeString(page.String())
+		header := text[strings.Index(text, "<header>"):strings.Index(text, "</header>")]
+		require.Contains(t, header, ">"+string(r.Verdict)+"</span>")
+		require.Contains(t, header, r.Line())
+		require.Contains(t, header, c.has)
+		require.NotContains(t, header, c.lacks)
+	}
+}
+
+// testdata/passing.js checks the opening view, split votes, PreVote labels and node logs.
+func TestPassingPageInABrowser(t *testing.T) {
+	f := scenariotest.Parse(t, `
+duration: 3s
+cluster: {nodes: 3, pre_vote: true}
+network: {latency: 5ms}
+timeline:
+  - {at: 1s, timeouts: {election: 400ms..800ms}}
+  - {at: 1200ms, crash: leader}
+  - {at: 1500ms, timeout: followers}
+`)
+	logging := scenariotest.Breaking(scenariotest.Broken{OnReceive: func(b *scenariotest.Broken, m *raft.Message) bool {
+		b.Env.Log("<b>handling</b> " + m.Name())
+		return false
+	}})
+	r := f.Run(1, logging)
+	require.Equal(t, scenarios.Pass, r.Verdict)
+	require.Equal(t, 7, try(t, f.Again(&r, logging), "passing.js", nil))
+}

@@ -1,0 +1,181 @@
+package words
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"raftsim/internal/engine/timeline"
+	"raftsim/internal/model/script"
+	"raftsim/raft"
+)
+
+// Action describes a timeline entry that has started, naming the nodes that its selectors picked.
+func Action(e *script.Entry, s *timeline.Started) string {
+	if s.After == "" {
+		return action(e, s)
+	}
+	return Moment(e, s) + ", " + action(e, s)
+}
+
+// Moment describes when an entry started that follows an event inside a server: "just after n1 syncs /node/wal".
+func Moment(e *script.Entry, s *timeline.Started) string {
+	if e.Trigger.Delay == 0 {
+		return "just after " + s.After
+	}
+	return Duration(e.Trigger.Delay) + " after " + s.After
+}
+
+func action(e *script.Entry, s *timeline.Started) string {
+	nodes := endpoints(s.Nodes...)
+	switch a := e.Action.(type) {
+	case script.Crash:
+		return "the scenario crashes " + nodes
+	case script.Restart:
+		return "the scenario restarts " + nodes
+	case script.Pause:
+		return "the scenario pauses " + nodes
+	case script.Run:
+		return "the scenario runs " + a.Name + " on " + nodes
+	case script.Stop:
+		return "the scenario asks " + nodes + " to shut down"
+	case script.Upgrade:
+		return "the scenario stops " + nodes + " for an upgrade"
+	case script.RotDisk:
+		if len(s.Files) > 0 {
+			return "a bit flips in " + strings.Join(s.Files, " and ") + " on " + nodes
+		}
+	case script.Wipe:
+		return "the scenario wipes the disk of " + nodes
+	case script.FireTimeout:
+		return "the scenario forces an election timeout on " + nodes
+	case script.Transfer:
+		return "the leader " + HandOver + " " + nodes
+	case script.Snapshot:
+		return "a snapshot is requested on " + nodes
+	case script.Remove:
+		return "the cluster is asked to remove " + nodes
+	case script.Join:
+		return join(a, s)
+	case script.Heal:
+		return "the network heals"
+	case script.Partition:
+		return "the network is partitioned into " + Groups(s.Groups)
+	case script.Cut:
+		return traffic(a.Messages, s.Groups) + " are cut off"
+	case script.Hold:
+		return traffic(a.Messages, s.Groups) + " are held back"
+	case script.Burst:
+		return "clients send a burst of " + Count(a.Requests, "request")
+	case script.SetTimeouts:
+		return timeouts(a, nodes)
+	case script.SetApply:
+		return "applying an entry now takes " + Span(a.Time.Min, a.Time.Max) + " on " + nodes
+	case script.SetNetwork:
+		if len(s.Groups) == 2 {
+			return "the scenario sets " + setting(script.SetNetwork{Change: a.Change}) + " for " + traffic(nil, s.Groups)
+		}
+	}
+	// The remaining actions are settings, which are clearest in the scenario's own syntax.
+	if len(s.Nodes) == 0 {
+		return "the scenario sets " + setting(e.Action)
+	}
+	return "the scenario sets " + setting(e.Action) + " on " + nodes
+}
+
+// ActionEnd describes the end of a timeline entry that has a duration.
+func ActionEnd(e *script.Entry, s *timeline.Started) string {
+	what := e.Action.Verb() + " fault"
+	switch e.Action.(type) {
+	case script.Crash, script.Wipe, script.Stop, script.Upgrade:
+		what = "outage of " + endpoints(s.Nodes...)
+	case script.Partition, script.Cut, script.Pause:
+		what = e.Action.Verb()
+	case script.SetApply:
+		what = "slow apply"
+	case script.Hold:
+		what = "hold on messages"
+	case script.SetTimeouts:
+		what = "timeout change"
+	}
+	return fmt.Sprintf("the %s that began at %s ends", what, Duration(s.At))
+}
+
+func join(a script.Join, s *timeline.Started) string {
+	nodes := endpoints(s.Nodes...)
+	switch {
+	case a.InsteadOf != nil && len(s.Groups) > 0:
+		return "the cluster is asked to let " + nodes + " join in place of " + endpoints(s.Groups[0]...)
+	case a.Learner:
+		return "the cluster is asked to let " + nodes + " join without a vote"
+	}
+	return "the cluster is asked to let " + nodes + " join"
+}
+
+func traffic(rpcs []string, ends [][]raft.NodeID) string {
+	what := strings.TrimSpace(strings.Join(rpcs, ", ") + " messages")
+	return fmt.Sprintf("%s from %s to %s", what, endpoints(ends[0]...), endpoints(ends[1]...))
+}
+
+func timeouts(a script.SetTimeouts, nodes string) string {
+	var parts []string
+	if a.Election != nil {
+		parts = append(parts, "the election timeout to "+Span(a.Election.Min, a.Election.Max))
+	}
+	if a.Heartbeat != 0 {
+		parts = append(parts, "the heartbeat interval to "+Duration(a.Heartbeat))
+	}
+	return "the scenario sets " + strings.Join(parts, " and ") + " on " + nodes
+}
+
+// setting formats an action without its trigger and target: "disk {sync: 5ms}".
+func setting(a script.Action) string {
+	e := script.Entry{Trigger: script.Trigger{Kind: script.At}, Action: a, On: script.Selector{Kind: script.SelAll}}
+	_, text, _ := strings.Cut(script.FormatEntry(&e), ": ")
+	return strings.TrimSuffix(text, " on all")
+}
+
+// LinkRule describes the settings of the links between two regions.
+func LinkRule(l *script.LinkRule) string {
+	values := strings.TrimPrefix(setting(script.SetNetwork{Change: l.Change}), "network ")
+	if l.OneWay {
+		return fmt.Sprintf("%s from %s to %s", values, l.From.Name, l.To.Name)
+	}
+	return fmt.Sprintf("%s between %s and %s", values, l.From.Name, l.To.Name)
+}
+
+// endpoints lists nodes, where [raft.None] stands for the clients.
+func endpoints(ids ...raft.NodeID) string {
+	switch {
+	case len(ids) == 0:
+		return "no node"
+	case slices.Contains(ids, raft.None):
+		return "the clients"
+	}
+	return List(slices.Sorted(slices.Values(ids)))
+}
+
+// Duration formats a duration as scenarios usually write it, "100s" rather than "1m40s", to about a millisecond.
+func Duration(d time.Duration) string {
+	if d >= time.Minute && d < time.Hour && d%time.Second == 0 {
+		return fmt.Sprintf("%ds", d/time.Second)
+	}
+	return Rounded(d.String())
+}
+
+// Span formats a range of durations: "150ms..300ms".
+func Span(least, most time.Duration) string {
+	if least == most {
+		return Duration(least)
+	}
+	return Duration(least) + ".." + Duration(most)
+}
+
+// Count formats a number with a regular noun: "1 vote", "2 votes".
+func Count(n int, noun string) string {
+	if n == 1 {
+		return "1 " + noun
+	}
+	return fmt.Sprintf("%d %ss", n, noun)
+}

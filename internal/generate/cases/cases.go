@@ -1,0 +1,102 @@
+// Package cases writes the five basic scenarios for a subject: election, leader failure, rapid timeouts, a late joiner
+// and log inconsistency. Each uses only what the subject offers, at its own cluster size and pace, and says from a
+// run's evidence whether the case really happened.
+package cases
+
+import (
+	"slices"
+	"strings"
+
+	"raftsim/internal/model/capability"
+	"raftsim/internal/model/script"
+)
+
+// Group is the name of all five cases. Group, a slash and [Case].Name is the name of one.
+const Group = "cases"
+
+// Case is one of the five cases.
+type Case struct {
+	// Name is the case's name in commands, and Title in prose.
+	Name, Title string
+	// Classic is the built-in scenario that has the same theme, written for the built-in Raft.
+	Classic string
+	// Happened describes a run in which the case took place.
+	Happened string
+
+	about string
+	write func(*writer)
+	// missing returns what a passing run lacks to be an instance of the case, or the zero Gap.
+	missing func(*Evidence) capability.Gap
+}
+
+// All returns the cases, simplest first.
+func All() []Case {
+	return []Case{
+		{
+			Name: "election", Title: "election", Classic: "basic-election",
+			Happened: "a leader was elected, and it stayed",
+			about:    "The nodes start without faults, and elect a leader that stays.",
+			write:    (*writer).firstElection, missing: (*Evidence).election,
+		},
+		{
+			Name: "leader-failure", Title: "leader failure", Classic: "leader-failure",
+			Happened: "the leader was stopped, and another node took over",
+			about:    "The leader stops and returns. Then its successor stops.",
+			write:    (*writer).leaderFailure, missing: (*Evidence).leaderFailure,
+		},
+		{
+			Name: "rapid-timeouts", Title: "rapid timeouts", Classic: "rapid-timeouts",
+			Happened: "elections followed each other rapidly, and the cluster recovered",
+			about:    "Election timers expire again and again, then return to normal.",
+			write:    (*writer).rapidTimeouts, missing: (*Evidence).rapidTimeouts,
+		},
+		{
+			Name: "late-joiner", Title: "late joiner", Classic: "late-joiner",
+			Happened: "a node arrived after the election, and caught up",
+			about:    "A node arrives after the election, and is then needed for a majority.",
+			write:    (*writer).lateJoiner, missing: (*Evidence).lateJoiner,
+		},
+		{
+			Name: "log-inconsistency", Title: "log inconsistency", Classic: "log-inconsistency",
+			Happened: "logs diverged, and a new leader repaired them",
+			about:    "Isolated leaders append entries that cannot commit. A later leader must replace them.",
+			write:    (*writer).logInconsistency, missing: (*Evidence).logInconsistency,
+		},
+	}
+}
+
+// Path returns the name by which the case is loaded.
+func (c *Case) Path() string { return Group + "/" + c.Name }
+
+// ScenarioName returns the name of the case's scenarios.
+func (c *Case) ScenarioName() string { return "case-" + c.Name }
+
+// Paths returns the paths of all cases.
+func Paths() (paths []string) {
+	for _, c := range All() {
+		paths = append(paths, c.Path())
+	}
+	return paths
+}
+
+// At returns the case with a path, which may end in a selection of faults, or nil.
+func At(path string) *Case {
+	path, _, _ = strings.Cut(path, ":")
+	return find(func(c Case) bool { return c.Path() == path })
+}
+
+// Replacing returns the case that has the theme of a built-in scenario, or nil.
+func Replacing(classic string) *Case { return find(func(c Case) bool { return c.Classic == classic }) }
+
+// Of returns the case to which a scenario belongs by its name, or nil.
+func Of(s *script.Scenario) *Case {
+	return find(func(c Case) bool { return c.ScenarioName() == s.Name })
+}
+
+func find(match func(Case) bool) *Case {
+	all := All()
+	if i := slices.IndexFunc(all, match); i >= 0 {
+		return &all[i]
+	}
+	return nil
+}

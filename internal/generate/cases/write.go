@@ -1,0 +1,278 @@
+package cases
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+	"time"
+
+	"raftsim/internal/generate/faultmodel"
+	"raftsim/internal/model/capability"
+	"raftsim/internal/model/script"
+	"raftsim/scenarios/subject"
+	"raftsim/sim"
+)
+
+const (
+	// minStreamUnit leaves room for TCP's retransmission timeout of 200 ms within each step.
+	minStreamUnit = 500 * time.Millisecond
+	// minStreamStart covers the first reconnection delays of RPC libraries. Until a leader has connected to a node that
+	// started after it, that node campaigns.
+	minStreamStart = 3 * time.Second
+	// rapidCampaigns is the number of campaigns that count as rapid timeouts, and rapidElections the number of
+	// elections if campaigns cannot be seen.
+	rapidCampaigns, rapidElections = 6, 3
+)
+
+// The awaits whose events are the evidence of a case.
+const (
+	awaitFirst     = "first-leader"
+	awaitSuccessor = "successor"
+	awaitRapid     = "rapid"
+)
+
+// writer collects the text of one scenario. Times are counted in units from start, when the cluster is up.
+type writer struct {
+	under  *subject.Subject
+	caps   capability.Set
+	faults faultmodel.Selection
+	random *sim.Stream
+
+	nodes, late      int
+	election         script.DurationRange
+	heartbeat        time.Duration
+	start, unit, end time.Duration
+	clients          int
+	timeline, expect []string
+}
+
+// Scenario returns the case for a subject. It leaves out the faults that the selection does not allow.
+func (c *Case) Scenario(under *subject.Subject, seed uint64, faults faultmodel.Selection) *script.Scenario {
+	w := newWriter(under, seed, faults)
+	c.write(w)
+	s, err := script.Read(c.Path(), []byte(w.text(c)))
+	if err == nil { // positions must refer to the formatted text, which is what reports show
+		s, err = script.Read(c.Path(), script.Format(s))
+	}
+	if err != nil {
+		panic(fmt.Sprintf("the case %s is not a valid scenario: %v", c.Name, err))
+	}
+	return s
+}
+
+func newWriter(under *subject.Subject, seed uint64, faults faultmodel.Selection) *writer {
+	w := &writer{under: under, caps: under.Capabilities(), faults: faults, random: sim.NewStream(seed, "case")}
+	w.nodes, w.clients = cmp.Or(w.caps.Cluster.Size, 3), 2
+	if w.caps.Cluster.Size == 0 && !w.caps.Has(capability.Costly) && seed%2 == 0 {
+		w.nodes = 5
+	}
+	base := &script.Scenario{Duration: time.Second, Cluster: script.Cluster{
+		ElectionTimeout: script.DurationRange{Min: 150 * time.Millisecond, Max: 300 * time.Millisecond},
+		Heartbeat:       50 * time.Millisecond,
+	}}
+	paced := faultmodel.Stretch(base, under).Cluster
+	w.election, w.heartbeat = paced.ElectionTimeout, paced.Heartbeat
+	w.unit = min(w.election.Max, time.Hour/4)
+	w.start = 4 * w.unit
+	if w.caps.Has(capability.Streams) {
+		w.unit, w.start = max(w.unit, minStreamUnit), max(w.start, minStreamStart)
+	}
+	if under != nil {
+		w.start += min(under.Timing.Startup+w.caps.Cluster.Warmup, time.Hour)
+	}
+	return w
+}
+
+// at returns the time of a step.
+func (w *writer) at(units int) time.Duration { return w.start + time.Duration(units)*w.unit }
+
+// boot returns how many units a node needs to start.
+func (w *writer) boot() int {
+	if w.under == nil {
+		return 0
+	}
+	return int(min((w.under.Timing.Startup+w.caps.Cluster.Warmup+w.unit-1)/w.unit, 20))
+}
+
+// jitter returns a random time below a limit, so that seeds meet the protocol in different states.
+func (w *writer) jitter(limit time.Duration) time.Duration {
+	return time.Duration(w.random.Below(uint64(max(limit, 1)))).Truncate(time.Microsecond)
+}
+
+func (w *writer) allows(f subject.Fault) bool { return w.faults.Allows(w.under, f) }
+
+func (w *writer) add(format string, args ...any) {
+	w.timeline = append(w.timeline, fmt.Sprintf(format, args...))
+}
+
+func (w *writer) text(c *Case) string {
+	// The latency of one data center, as between containers. The start-up check of a server has passed with it.
+	latency := script.DurationRange{Min: 200 * time.Microsecond, Max: time.Millisecond}
+	if !w.caps.Has(capability.Streams) {
+		latency.Max = 5 * time.Millisecond
+	}
+	var b strings.Builder
+	fmt.Fprintf(&b, "name: %s\nabout: %q\nduration: %v\n", c.ScenarioName(), c.about, w.end)
+	fmt.Fprintf(&b, "network: {latency: %v}\n", latency)
+	fmt.Fprintf(&b, "cluster: {nodes: %d, late: %d, election_timeout: %v, heartbeat: %v, ",
+		w.nodes, w.late, w.election, w.heartbeat)
+	fmt.Fprintf(&b, "pre_vote: %t, check_quorum: %t}\n", w.declares(subject.PreVote), w.declares(subject.CheckQuorum))
+	// Each client sends two requests per unit. Some Rafts replicate only one entry per heartbeat.
+	rate := max(2000*time.Second/w.unit, 1)
+	fmt.Fprintf(&b, "clients: {count: %d, rate: %d.%03d/s, keys: 4, timeout: %v, mix: %s}\n",
+		w.clients, rate/1000, rate%1000, 2*w.unit, "{get: 40%, put: 50%, cas: 10%}")
+	if len(w.timeline) > 0 {
+		fmt.Fprintf(&b, "timeline: [{%s}]\n", strings.Join(w.timeline, "}, {"))
+	}
+	expect := append([]string{"always: safety", "history: linearizable", "replicas: identical"}, w.expect...)
+	if w.caps.Commands != nil && w.nodes > 2 { // with this expectation, the run does not end when the commands do
+		expect = append(expect, "leader: elected")
+	}
+	fmt.Fprintf(&b, "expect: [{%s}]\n", strings.Join(expect, "}, {"))
+	return b.String()
+}
+
+// declares reports whether a server says that it has a feature. Other subjects run Raft as in the paper.
+func (w *writer) declares(feature string) bool {
+	return w.caps.Has(capability.Native) && w.under.Has(feature)
+}
+
+func (w *writer) firstElection() {
+	w.end = w.at(6)
+	w.add("at: 0s, await: {name: %s, event: elected}", awaitFirst)
+	// The first election may be slow, but nothing justifies a second one.
+	w.expect = append(w.expect, fmt.Sprintf(`during: %v..%v, elections: "<= 1"`, w.at(0), w.end))
+}
+
+// stop takes nodes out for a period: by a power failure, or by a pause if the subject does not survive a restart.
+func (w *writer) stop(from, to time.Duration, nodes string) {
+	if w.allows(subject.FaultCrash) {
+		w.add("during: %v..%v, crash: %s", from, to, nodes)
+	} else if w.allows(subject.FaultPause) {
+		w.add("during: %v..%v, pause: %s", from, to, nodes)
+	}
+}
+
+// stopLeaderForGood ends the scenario with a cluster whose leader stays away, so that the other nodes must replace it.
+func (w *writer) stopLeaderForGood(step int) {
+	w.end = w.at(step + 4)
+	switch from := w.at(step) + w.jitter(w.unit); {
+	case w.nodes < 3: // no majority would be left
+	case w.allows(subject.FaultCrash):
+		w.add("at: %v, crash: leader", from) // the progress check then applies to the rest
+	case w.allows(subject.FaultPause):
+		w.end = w.at(step + 18)
+		w.add("during: %v..%v, pause: leader", from, w.at(step+16))
+		w.expect = append(w.expect, fmt.Sprintf("by: %v, leader: elected", w.at(step+16)-time.Millisecond))
+	}
+}
+
+func (w *writer) leaderFailure() {
+	from := w.at(1) + w.jitter(w.unit)
+	w.stop(from, w.at(8), "leader")
+	w.add("at: %v, await: {name: %s, event: elected, within: %v}", from, awaitSuccessor, w.at(8)-from)
+	w.stopLeaderForGood(14 + w.boot())
+}
+
+func (w *writer) rapidTimeouts() {
+	step := 1
+	if w.under.Has(subject.SetTimeouts) && w.allows(subject.FaultTimeout) {
+		step = w.shortenTimeouts(step)
+	} else if w.allows(subject.FaultClock) {
+		step = w.hurryClocks(step)
+	}
+	// Some timers count ticks and ignore a clock's jump, but all expire if no heartbeat arrives.
+	for range rapidElections {
+		if w.nodes > 1 && w.allows(subject.FaultDelay) {
+			from := w.at(step) + w.jitter(w.unit/2)
+			w.add("during: %v..%v, hold: {from: leader, to: rest}", from, from+w.election.Max*3/2)
+		}
+		step += 2
+	}
+	w.end = w.at(step + 4)
+	event, count := script.EventCampaign, rapidCampaigns
+	if w.caps.Event(event).Open() {
+		event, count = script.EventElected, rapidElections
+	}
+	trigger := fmt.Sprintf("at: %v", w.at(1))
+	for i := 1; i < count; i++ {
+		w.add("%s, await: {name: timeout-%d, event: %s}", trigger, i, event)
+		trigger = fmt.Sprintf("after: timeout-%d", i)
+	}
+	w.add("%s, await: {name: %s, event: %s}", trigger, awaitRapid, event)
+}
+
+// shortenTimeouts makes elections time out within a round trip, and returns the next step.
+func (w *writer) shortenTimeouts(step int) int {
+	from, to, t := w.at(step), w.at(step+4+w.boot()), w.election.Max
+	w.add("during: %v..%v, timeouts: {election: %v..%v}", from, to, t/60, t/15)
+	if w.allows(subject.FaultDelay) {
+		w.add("during: %v..%v, network: {latency: %v..%v}", from, to, w.caps.Cluster.FitLatency(t/60),
+			w.caps.Cluster.FitLatency(t/20))
+	}
+	return step + 6 + 2*w.boot()
+}
+
+// hurryClocks makes fixed timeouts expire early, and returns the next step. All clocks jump alike, so that leases stay
+// valid. The leader's heartbeat is due after a jump too, and is held back so that it does not reset the timers first.
+func (w *writer) hurryClocks(step int) int {
+	const rounds, perUnit = 12, 3
+	interval := w.unit / perUnit
+	for round := range time.Duration(rounds) {
+		at := w.at(step) + round*interval
+		if w.nodes > 1 && w.allows(subject.FaultDelay) {
+			w.add("during: %v..%v, hold: {from: leader, to: rest}", at, at+interval/2)
+		}
+		jump := w.election.Min + w.jitter(w.election.Max-w.election.Min)
+		w.add("at: %v, clock: {jump: %v}", at+w.jitter(interval/4), jump)
+	}
+	return step + rounds/perUnit + 1
+}
+
+// joins reports whether the late node is added by a membership change. Otherwise it is a member from the start.
+func (w *writer) joins() bool {
+	return w.caps.Cluster.Size == 0 && w.under.Has(subject.Membership) && w.allows(subject.FaultMembership)
+}
+
+func (w *writer) lateJoiner() {
+	arrival := w.at(2) + w.jitter(w.unit)
+	w.add("at: 0s, await: {name: %s, event: elected, within: %v}", awaitFirst, arrival)
+	if w.joins() {
+		w.nodes++
+		w.add("at: %v, join: n%d", arrival, w.nodes)
+		var members []string
+		for id := range w.nodes {
+			members = append(members, fmt.Sprintf("n%d", id+1))
+		}
+		w.nodes--
+		w.expect = append(w.expect, "members: ["+strings.Join(members, ", ")+"]")
+		// A server may refuse changes for some time after it has started.
+		w.end = w.at(16 + w.boot())
+		w.stop(w.at(10+w.boot()), w.at(14+w.boot()), "leader")
+		return
+	}
+	if w.nodes > 1 {
+		w.late = 1
+		w.add("at: %v, restart: n%d", arrival, w.nodes)
+	}
+	w.stopLeaderForGood(12 + w.boot())
+}
+
+func (w *writer) logInconsistency() {
+	w.clients, w.end = 4, w.at(17)
+	if w.nodes < 2 || !w.allows(subject.FaultPartition) {
+		return
+	}
+	// The second partition starts as the first ends, so that the node with the stale entries is needed for a majority.
+	first, second, minority := w.at(1)+w.jitter(w.unit), w.at(6)+w.jitter(w.unit), "leader"
+	if w.nodes >= 5 {
+		minority = "leader, follower"
+	}
+	w.add("during: %v..%v, partition: [[%s], rest]", first, second, minority)
+	w.add("during: %v..%v, partition: [[leader], rest]", second, w.at(12))
+	for _, from := range []time.Duration{first, second} {
+		if w.caps.Has(capability.Writes) { // before the isolated leader steps down or gives up on its connections
+			w.add("at: %v, burst: {requests: 6, within: %v}", from, w.election.Min/4)
+		}
+	}
+}

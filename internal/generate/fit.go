@@ -1,0 +1,244 @@
+package generate
+
+import (
+	"slices"
+
+	"raftsim/internal/generate/faultmodel"
+	"raftsim/internal/model/capability"
+	"raftsim/internal/model/script"
+	"raftsim/scenarios/subject"
+)
+
+// Selection narrows or replaces a subject's fault model: Only lists the faults to inject instead of the model's, and
+// Skip lists faults to leave out. The zero value selects the subject's model.
+type Selection = faultmodel.Selection
+
+// Fit adapts a generated scenario to a subject. It removes the faults that are not selected and the features that the
+// subject lacks, adds selected faults that lie outside Raft's model, and stretches time to the subject's timeouts. It
+// does not modify s.
+func Fit(s *script.Scenario, seed uint64, under *subject.Subject, faults Selection) *script.Scenario {
+	if under == nil && len(faults.Only)+len(faults.Skip) == 0 && !slices.ContainsFunc(s.Timeline, rollsBack) {
+		return s
+	}
+	f := fitter{world: world{seed: seed, kind: "fit", s: clone(s)}, under: under, faults: faults}
+	f.fitCluster()
+	f.fitNetwork()
+	f.fitTimeline()
+	f.addStorageFaults()
+	if !under.Capabilities().Has(capability.Native) {
+		return finish(faultmodel.Stretch(f.s, under))
+	}
+	f.fitServer()
+	f.s = limitCrashLoops(faultmodel.Stretch(f.s, under))
+	f.delayTimeline(under.Capabilities().Cluster.Warmup)
+	return finish(f.s)
+}
+
+// rollsBack reports whether an entry is a disk rollback, which a corpus from an earlier release may contain.
+func rollsBack(e script.Entry) bool {
+	disk, ok := e.Action.(script.SetDisk)
+	return ok && disk.Copied
+}
+
+type fitter struct {
+	world
+	under  *subject.Subject
+	faults Selection
+}
+
+func (f *fitter) forbids(fault subject.Fault) bool { return !f.faults.Allows(f.under, fault) }
+
+func (f *fitter) fitCluster() {
+	c := &f.s.Cluster
+	if f.under.Capabilities().Has(capability.Founders) && !f.under.Has(subject.Membership) {
+		c.Nodes = min(c.Nodes, maxReplicas)
+	}
+	if size := f.under.Capabilities().Cluster.Size; size > 0 {
+		f.resize(size)
+	}
+	c.PreVote = c.PreVote && f.under.Has(subject.PreVote)
+	c.CheckQuorum = c.CheckQuorum && f.under.Has(subject.CheckQuorum)
+	if c.Reads == script.ReadsLease && (!c.CheckQuorum || !f.under.Has(subject.LeaseReads)) {
+		c.Reads = script.ReadsIndex
+		c.Lease, c.ClockDrift = 0, 0
+	}
+}
+
+func (f *fitter) fitNetwork() {
+	n := &f.s.Network
+	if f.forbids(subject.FaultDelay) {
+		n.Tail = script.Tail{}
+	}
+	if f.forbids(subject.FaultLoss) {
+		n.Loss = 0
+	}
+	if f.forbids(subject.FaultDuplicate) {
+		n.Duplicate = 0
+	}
+	if f.forbids(subject.FaultReorder) {
+		n.Reorder = 0
+	}
+}
+
+func (f *fitter) fitTimeline() {
+	entries := f.s.Timeline
+	f.s.Timeline = nil
+	for _, e := range entries {
+		e.Action = f.weaken(e.Action)
+		if timeout, ok := e.Action.(script.FireTimeout); ok && e.Trigger.After != "" && !f.supports(timeout) {
+			e.Action = script.Transfer{To: timeout.Nodes} // the rest of the chain depends on this election
+		}
+		if f.supports(e.Action) {
+			f.s.Timeline = append(f.s.Timeline, e)
+		}
+	}
+	// Dropping a join leaves entries that name a node which no longer exists.
+	nodes := names(f.s)
+	for i := range f.s.Timeline {
+		if e := &f.s.Timeline[i]; e.Trigger.After != "" {
+			e.Action = withoutAbsent(e.Action, nodes)
+		}
+	}
+	f.s.Timeline = slices.DeleteFunc(f.s.Timeline, func(e script.Entry) bool {
+		return highestNode(append(selectors(e.Action), e.On)) > nodes
+	})
+	if len(f.s.Timeline) == 0 {
+		f.s.Timeline = nil // as when the scenario is read from a file
+	}
+}
+
+// withoutAbsent removes the nodes that never join from the groups of a chain's partition.
+func withoutAbsent(action script.Action, nodes int) script.Action {
+	partition, ok := action.(script.Partition)
+	if !ok {
+		return action
+	}
+	absent := func(s script.Selector) bool { return int(s.Node) > nodes }
+	partition.Groups = slices.Clone(partition.Groups)
+	for i := range partition.Groups {
+		if g := &partition.Groups[i]; g.Kind == script.SelList {
+			g.List = slices.DeleteFunc(slices.Clone(g.List), absent)
+		}
+	}
+	return partition
+}
+
+// weaken removes the part of an action that the subject does not support, if the rest is still useful.
+func (f *fitter) weaken(action script.Action) script.Action {
+	switch a := action.(type) {
+	case script.Hold:
+		if !f.under.Has(subject.NamedRPCs) {
+			a.Messages = nil
+		}
+		return a
+	case script.Join:
+		if !f.s.Cluster.CheckQuorum {
+			a.InsteadOf = nil
+		}
+		a.Learner = a.Learner && f.under.Has(subject.Learners)
+		return a
+	}
+	return action
+}
+
+// supports reports whether an action may follow the entries kept so far.
+func (f *fitter) supports(action script.Action) bool {
+	if feature := faultmodel.Feature(action); feature != "" && !f.under.Has(feature) {
+		return false
+	}
+	if slices.ContainsFunc(faultmodel.Faults(action), f.forbids) || f.under.Capabilities().Action(action).Open() {
+		return false
+	}
+	switch a := action.(type) {
+	case script.Remove:
+		return f.s.Cluster.CheckQuorum // otherwise a removed node disrupts the cluster (dissertation §4.2.3)
+	case script.Join:
+		return !f.forbids(subject.FaultReusedID) || f.under.RenewsIDs() || !f.mayHaveLeft(a.Nodes)
+	}
+	return true
+}
+
+// mayHaveLeft reports whether one of the entries kept so far may remove the selected node.
+func (f *fitter) mayHaveLeft(node script.Selector) bool {
+	return slices.ContainsFunc(f.s.Timeline, func(e script.Entry) bool {
+		var left *script.Selector
+		switch a := e.Action.(type) {
+		case script.Remove:
+			left = &a.Nodes
+		case script.Join:
+			left = a.InsteadOf
+		}
+		return left != nil && (left.Kind != script.SelNode || left.Node == node.Node)
+	})
+}
+
+// addStorageFaults adds the selected faults from outside Raft's model. Each damages one node of a minority.
+func (f *fitter) addStorageFaults() {
+	f.loss = (f.s.Cluster.Nodes-1)/2 - losses(f.s)
+	for _, fault := range []subject.Fault{subject.FaultRollback, subject.FaultLyingSync, subject.FaultCorruption} {
+		if f.forbids(fault) || f.loss <= 0 || changesMembers(f.s) {
+			continue
+		}
+		if d := f.roll(string(fault)); d.chance(60) {
+			f.loss--
+			f.damage(d, fault)
+		}
+	}
+}
+
+func (f *fitter) damage(d dice, fault subject.Fault) {
+	end := f.s.Duration
+	node := named(d.between(1, f.s.Cluster.Nodes))
+	window := script.Trigger{Kind: script.During, From: d.time(end/8, end/2)}
+	window.To = window.From + d.time(end/8, end/3)
+	middle := (window.From + window.To) / 2
+	switch fault {
+	case subject.FaultRollback:
+		f.add(window, script.SetDisk{Copied: true}, node)
+		return // a rollback restarts the node itself
+	case subject.FaultLyingSync:
+		f.add(window, script.SetDisk{Lies: true}, node)
+	default:
+		f.add(script.Trigger{Kind: script.At, From: middle}, f.corruption(d), node)
+	}
+	// The damage only matters once the node reads its disk again.
+	f.add(script.Trigger{Kind: script.During, From: middle, To: window.To}, script.Crash{Nodes: node})
+}
+
+// selectors returns the selectors by which a generated action can name a node that joins later.
+func selectors(action script.Action) []script.Selector {
+	switch a := action.(type) {
+	case script.Partition:
+		return slices.Clone(a.Groups)
+	case script.SetNetwork:
+		if a.From != nil && a.To != nil {
+			return []script.Selector{*a.From, *a.To}
+		}
+	case script.Cut:
+		return []script.Selector{a.From, a.To}
+	case script.Hold:
+		return []script.Selector{a.From, a.To}
+	case script.Transfer:
+		return []script.Selector{a.To}
+	case script.Crash:
+		return []script.Selector{a.Nodes}
+	case script.Pause:
+		return []script.Selector{a.Nodes}
+	case script.Wipe:
+		return []script.Selector{a.Nodes}
+	case script.FireTimeout:
+		return []script.Selector{a.Nodes}
+	case script.Snapshot:
+		return []script.Selector{a.Nodes}
+	}
+	return nil
+}
+
+// highestNode returns how many nodes must exist for the selectors to be valid.
+func highestNode(list []script.Selector) int {
+	highest := 0
+	for _, s := range list {
+		highest = max(highest, int(s.Node), s.Count, highestNode(s.List))
+	}
+	return highest
+}

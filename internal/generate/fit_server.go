@@ -1,0 +1,100 @@
+package generate
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"raftsim/internal/model/script"
+	"raftsim/scenarios/subject"
+)
+
+const (
+	// minServers is the smallest cluster that every server supports.
+	minServers = 3
+	// maxReplicas bounds a cluster whose members raftsim does not manage. In a larger one, a server such as NATS places
+	// its data on some nodes only, and a majority of the nodes is no quorum.
+	maxReplicas = 5
+	// outagePhase is long enough for an election and a few requests.
+	outagePhase  = 500 * time.Millisecond
+	outageLength = 50 * time.Millisecond
+	// maxCrashLoop allows a few dozen boots of a server that crashes during its recovery.
+	maxCrashLoop = 3 * time.Second
+)
+
+// fitServer adapts a scenario to real servers.
+func (f *fitter) fitServer() {
+	f.s.Cluster.Nodes = cmp.Or(f.under.Capabilities().Cluster.Size, max(f.s.Cluster.Nodes, minServers))
+	// A server restarts to change its timeouts, which would add crashes that were not selected.
+	f.s.Timeline = slices.DeleteFunc(f.s.Timeline, func(e script.Entry) bool {
+		_, retimes := e.Action.(script.SetTimeouts)
+		return retimes
+	})
+	f.guessHiddenEvents()
+	f.addOperations()
+	f.chooseActivities()
+	// Many servers need every founding member to form a cluster, so faults wait for that.
+	f.delayTimeline(outagePhase + f.s.Cluster.ElectionTimeout.Max)
+	frozen := slices.ContainsFunc(f.s.Timeline, freezes)
+	if d := f.roll("outage"); !frozen && !f.forbids(subject.FaultCrash) && d.chance(35) {
+		f.appendOutage(one(d, script.FateLost, script.FateLost, script.FateDrawn, script.FateKept))
+	}
+}
+
+// guessHiddenEvents shortens the awaits for events that the subject does not expose. After the full time limit, the
+// operation that the next fault should interrupt would long be over.
+func (f *fitter) guessHiddenEvents() {
+	d, capabilities := f.roll("hidden events"), f.under.Capabilities()
+	for i := range f.s.Timeline {
+		await, ok := f.s.Timeline[i].Action.(script.Await)
+		if !ok || await.Within == 0 || !capabilities.Event(await.Event).Open() {
+			continue
+		}
+		soon := min(await.Within, 4*f.s.Network.Latency.Max+10*time.Millisecond)
+		await.Within = d.within(time.Microsecond, one(d, soon, soon, await.Within))
+		f.s.Timeline[i].Action = await
+	}
+}
+
+func (f *fitter) delayTimeline(delay time.Duration) {
+	f.s.Duration += delay
+	for i := range f.s.Timeline {
+		switch t := &f.s.Timeline[i].Trigger; t.Kind {
+		case script.At:
+			t.From += delay
+		case script.During:
+			t.From += delay
+			t.To += delay
+		}
+	}
+}
+
+// appendOutage ends the scenario with a crash of all nodes. A server's disk is opaque, so a missing sync shows only
+// when a whole quorum loses a write, which ordinary crashes cause too rarely for runs this expensive.
+func (f *fitter) appendOutage(fate script.Fate) {
+	all := script.Selector{Kind: script.SelAll}
+	// Older data is written back first. A cluster that loses everything would only fail to start.
+	writeback := script.Trigger{Kind: script.During, From: f.s.Duration, To: f.s.Duration + outagePhase/2}
+	f.add(writeback, script.SetDisk{Unsynced: script.FateKept}, all)
+
+	start := writeback.To + outagePhase
+	outage := script.Trigger{Kind: script.During, From: start, To: start + outageLength}
+	if fate != script.FateDrawn {
+		f.add(outage, script.SetDisk{Unsynced: fate}, all)
+	}
+	f.add(outage, script.Crash{Nodes: all})
+	f.s.Duration = outage.To + 2*outagePhase
+}
+
+// limitCrashLoops shortens the windows in which nodes crash after every boot. Stretching a scenario does not slow the
+// restarts down, and thousands of boots would take minutes of CPU time.
+func limitCrashLoops(s *script.Scenario) *script.Scenario {
+	for i := range s.Timeline {
+		e := &s.Timeline[i]
+		if disk, ok := e.Action.(script.SetDisk); ok && disk.Crashes > 0 {
+			e.Trigger.To = min(e.Trigger.To, e.Trigger.From+maxCrashLoop)
+			e.Trigger.For = min(e.Trigger.For, maxCrashLoop)
+		}
+	}
+	return s
+}

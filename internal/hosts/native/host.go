@@ -1,0 +1,235 @@
+package native
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"net/netip"
+	"slices"
+	"strings"
+	"time"
+
+	"raftsim/internal/linux/kernel"
+	"raftsim/raft"
+	"raftsim/raft/replica"
+	"raftsim/raft/wal"
+	"raftsim/sim"
+)
+
+// wakeTimer drives the kernel. Timer 0 stays free, because scenarios fire it to force an election.
+const wakeTimer replica.TimerID = 1
+
+const (
+	restartDelay = 10 * time.Millisecond
+	maxWarnings  = 8
+)
+
+// stalls delays a thread now and then, briefly enough for every scenario's deadlines.
+func stalls() kernel.Stalls { return kernel.Stalls{OneIn: 500, Max: 2 * time.Millisecond} }
+
+// Host is one boot of a simulated computer. A subject embeds a node's main host, and adds Request to obtain a
+// [replica.Process]. [Host.AddHost] and [Host.NewService] create the other kinds.
+type Host struct {
+	// ID is [raft.None] for a service.
+	ID raft.NodeID
+	// Name is empty for a node's main host.
+	Name       string
+	Env        Env
+	Kernel     *kernel.Host
+	simulation *simulation
+	// Label, if set, wraps each packet for another node. The receiving process must unwrap it for [Host.Receive].
+	Label func(*kernel.Packet) replica.Message
+	// Locate, if set, replaces [NodeAt].
+	Locate func(netip.Addr) raft.NodeID
+
+	// index is the host's place in its group, and number that of a service among all services.
+	group         *group
+	index, number int
+	wakeAt        time.Duration
+	addrs         []netip.Addr
+	unreachable   []netip.AddrPort
+
+	dataDirs []string
+	// output holds the latest lines of all programs on the host.
+	output        Tail
+	closed        bool
+	earlierFaults uint64
+}
+
+// Boot powers a node on and loads its disk.
+func Boot(id raft.NodeID, env replica.Env, programs *Programs) (*Host, error) {
+	h, err := NewHost(id, env)
+	if err != nil {
+		return nil, err
+	}
+	return h, h.PowerOn(programs, func(*kernel.Config) {})
+}
+
+// NewHost returns a host without a kernel. [Host.PowerOn] completes it.
+func NewHost(id raft.NodeID, nodeEnv replica.Env) (*Host, error) {
+	env, ok := nodeEnv.(Env)
+	if !ok {
+		return nil, errors.New("native programs run only in the simulator")
+	}
+	h := &Host{ID: id, Env: env, earlierFaults: env.World().DiskFaults(id)}
+	(&group{env: env}).add(h)
+	var err error
+	if h.simulation, err = simulationOf(env); err != nil {
+		h.Abort(err)
+		return nil, err
+	}
+	return h, nil
+}
+
+// PowerOn boots the kernel, whose configuration configure may change, and loads the disk.
+func (h *Host) PowerOn(programs *Programs, configure func(*kernel.Config)) (err error) {
+	names := map[string]netip.Addr{}
+	for other := raft.NodeID(1); int(other) <= h.Env.World().Nodes(); other++ {
+		names[other.String()] = Addr(other)
+	}
+	config := kernel.Config{
+		Name: h.ID.String(), Addr: Addr(h.ID), Hosts: names, Mounts: programs.mounts, Stalls: stalls(),
+		Consulted: programs.Consulted,
+	}
+	env := kernelEnv{h.Env, h}
+	if !h.IsService() {
+		config.Disk, config.DiskPrefix = env, h.diskPrefix()
+	}
+	configure(&config)
+	h.dataDirs, h.addrs = config.DataDirs, append([]netip.Addr{config.Addr}, config.ExtraAddrs...)
+	h.Kernel, err = bootReporting(h.simulation.machine, env, config, &h.simulation.assertions, h.ID, h.Warn)
+	if err != nil {
+		h.Abort(err)
+		return err
+	}
+	if h.Name == "" {
+		h.simulation.hosts[h.ID] = h
+	}
+	return nil
+}
+
+// diskPrefix separates the host's directories from those of the node's other hosts.
+func (h *Host) diskPrefix() string {
+	if h.Name == "" {
+		return ""
+	}
+	return "/" + h.Name + ":"
+}
+
+// String returns the host's name in logs and errors: n1, "n1 NAME" for a further host, or the name of a service.
+func (h *Host) String() string {
+	switch {
+	case h.IsService():
+		return h.Name
+	case h.Name == "":
+		return h.ID.String()
+	}
+	return h.ID.String() + " " + h.Name
+}
+
+// Receive implements [replica.Process].
+func (h *Host) Receive(_ raft.NodeID, m replica.Message) {
+	if p, ok := m.(*kernel.Packet); ok {
+		h.group.deliver(p)
+	}
+}
+
+// Pristine reports whether the node has seen neither a crash, nor a disk error, nor data from outside. A program that
+// exits in this state was started wrongly.
+func (h *Host) Pristine() bool {
+	w := h.Env.World()
+	return w.Boots(h.ID) == 1 && w.DiskFaults(h.ID) == 0 && !h.group.contacted
+}
+
+// Timer implements [replica.Process].
+func (h *Host) Timer(replica.TimerID) { h.group.wake() }
+
+// TimerName names the host's only timer in traces. It serves all threads and TCP connections.
+func (*Host) TimerName() string { return "kernel timer" }
+
+// Synced implements [replica.Process].
+func (h *Host) Synced(ticket wal.SyncTicket, err error) { h.group.synced(ticket, err) }
+
+// afterRun adds the guests' output to the fingerprint, so that two runs differ from the first differing byte on.
+func (h *Host) afterRun() {
+	h.Env.World().Mix(h.Kernel.Digest())
+	if err := h.Kernel.Err(); err != nil {
+		h.Abort(err)
+	}
+}
+
+// Close is a crash. If the disk keeps unsynced writes, only the processes die and their peers see connections close.
+// Otherwise the power fails, and the peers hear nothing.
+func (h *Host) Close() (err error) {
+	w := h.Env.World()
+	for _, member := range h.group.running() {
+		if !member.closed && !w.Stopped() && w.Disk(h.ID).Unsynced == sim.FateKept {
+			member.Kernel.Kill()
+		}
+		member.closed = true
+		err = errors.Join(err, member.Kernel.Close())
+	}
+	return err
+}
+
+// Log adds a line to the log of the run.
+func (h *Host) Log(line string) {
+	h.output.Add(line)
+	switch {
+	case !h.Env.Logging():
+	case h.Name == "":
+		h.Env.Log(h.String() + " " + line)
+	default:
+		h.Env.Log(h.String() + ": " + line)
+	}
+}
+
+// Output returns the latest lines of the host's log.
+func (h *Host) Output() string { return h.output.String() }
+
+// Warn adds a line to the log, and once to the result of the run.
+func (h *Host) Warn(text string) {
+	h.Log("raftsim: " + text)
+	warnings := h.simulation.warnings[h.ID]
+	if text = h.String() + ": " + text; !slices.Contains(warnings, text) && len(warnings) < maxWarnings {
+		h.simulation.warnings[h.ID] = append(warnings, text)
+	}
+}
+
+// Warnings returns the lines that have been passed to [Host.Warn].
+func (s *simulation) Warnings() []string {
+	var all []string
+	for _, id := range slices.Sorted(maps.Keys(s.warnings)) {
+		all = append(all, s.warnings[id]...)
+	}
+	return all
+}
+
+// Abort ends the run with an error instead of a violation.
+func (h *Host) Abort(err error) {
+	if h.Kernel != nil && len(h.Kernel.Unsupported()) > 0 {
+		err = fmt.Errorf("%w (it tried system calls that raftsim does not support: %s)",
+			err, strings.Join(h.Kernel.Unsupported(), ", "))
+	}
+	h.Env.Abort(fmt.Errorf("%v: %w", h, err), h.output.String())
+}
+
+// Crashed reports that the program under test ended by itself. That is a violation, unless the disk has failed or an
+// unsupported system call may be the cause.
+func (h *Host) Crashed(err *ExitError) {
+	if len(h.Kernel.Unsupported()) > 0 && !h.diskFailed() && !h.Env.World().Damaged(h.ID) {
+		h.Abort(err)
+		return
+	}
+	h.Env.Halt(err)
+	// The end of a disk fault restarts the nodes that it has stopped, but a program may take longer to exit.
+	w := h.Env.World()
+	w.At(w.Now()+restartDelay, func() {
+		if d := w.Disk(h.ID); errors.Is(w.GaveUp(h.ID), err) && h.diskFailed() && !d.Full && !d.FailSyncs {
+			w.Restart(h.ID)
+		}
+	})
+}
+
+// diskFailed reports whether the disk has returned an error since this boot began.
+func (h *Host) diskFailed() bool { return h.Env.World().DiskFaults(h.ID) > h.earlierFaults }

@@ -1,0 +1,151 @@
+package server
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"maps"
+	"strconv"
+	"syscall"
+	"time"
+
+	"raftsim/internal/hosts/serverclient"
+	"raftsim/internal/hosts/serverfile"
+	"raftsim/internal/linux/kernel"
+	"raftsim/raft"
+	"raftsim/raft/replica"
+)
+
+const (
+	commandTimeout   = time.Minute
+	maxCommandOutput = 1 << 20
+)
+
+// admitted reports whether the server should be running. A node that joins as a voter starts without waiting for the
+// confirmation, because the new quorum may need it.
+func (n *node) admitted() bool {
+	m := n.cluster.member(n.ID)
+	return m.joinedAs == m.disk && m.status != absent && m.status != addingLearner
+}
+
+// Reconfigure implements [replica.Reconfigurable]. It takes one step, and the timeline calls it until all are done.
+func (n *node) Reconfigure(change *replica.Change) error {
+	if n.changing {
+		return nil
+	}
+	commands, adding := &n.server.Members, addingVoter
+	if commands.Promote != nil {
+		adding = addingLearner
+	}
+	m := n.cluster.begin(change, adding)
+	if m == nil {
+		return nil
+	}
+	name, steps := "add", commands.Add
+	switch m.status {
+	case promoting:
+		name, steps = "promote", commands.Promote
+	case removing:
+		name, steps = "remove", commands.Remove
+	}
+	n.changing = true
+	pending, changes := m.status, n.cluster.changes
+	n.runSteps(steps, m, func(err error) {
+		n.changing = false
+		n.logOutcome(name, m, err)
+		if err == nil && m.status == pending && n.cluster.changes == changes { // no later leader was faster
+			n.cluster.confirm(m)
+		}
+	})
+	return nil
+}
+
+// TransferLeadership implements [replica.Transferable].
+func (n *node) TransferLeadership(to raft.NodeID) error {
+	m := n.cluster.member(to)
+	n.runSteps(n.server.Members.Transfer, m, func(err error) { n.logOutcome("transfer to", m, err) })
+	return nil
+}
+
+func (n *node) logOutcome(operation string, m *member, err error) {
+	outcome := "done"
+	if err != nil {
+		outcome = err.Error()
+	}
+	n.Log(fmt.Sprintf("raftsim: %s %v: %s", operation, m.id, outcome))
+}
+
+// runSteps runs the steps in order, up to the first one that fails.
+func (n *node) runSteps(steps []serverfile.Step, m *member, done func(error)) {
+	if len(steps) == 0 {
+		done(nil)
+		return
+	}
+	step, vars := &steps[0], n.vars()
+	maps.Copy(vars, m.captured)
+	vars["member"], vars["member_id"] = m.id.String(), strconv.Itoa(int(m.id))
+	vars["member_ip"] = n.server.Layout.Main(m.id).Addr.String()
+	finished := func(ok bool, code int, output []byte) {
+		if !ok && !step.Accept.Matches(code, output) {
+			done(fmt.Errorf("failed with code %d: %.200q", code, bytes.TrimSpace(output)))
+		} else if err := m.capture(step, vars, output); err != nil {
+			done(err)
+		} else {
+			n.runSteps(steps[1:], m, done)
+		}
+	}
+	if step.Command != nil {
+		n.runCommand(serverfile.ExpandAll(step.Command, vars), finished)
+		return
+	}
+	n.transport.Send(&step.Request, vars, func(r serverclient.Response, err error) {
+		if err != nil {
+			done(err)
+			return
+		}
+		finished(r.OK(), r.Status, r.Body)
+	})
+}
+
+func (n *node) runCommand(args []string, finished func(ok bool, code int, output []byte)) {
+	var (
+		output  []byte
+		process *kernel.Process
+	)
+	// One more byte shows that the output was cut.
+	collect := func(p []byte) { output = append(output, p[:min(len(p), maxCommandOutput+1-len(output))]...) }
+	cancel := n.Kernel.After(commandTimeout, func() { process.Signal(int(syscall.SIGKILL)) })
+	process = n.start(kernel.Command{Args: args, Stdout: collect, Stderr: collect, Exited: func(exit kernel.Exit) {
+		cancel()
+		finished(exit.Code == 0, exit.Code, output)
+	}})
+}
+
+// capture stores the named groups of a step's capture pattern. Without a match, earlier values remain.
+func (m *member) capture(step *serverfile.Step, vars serverfile.Vars, output []byte) error {
+	if step.Capture == nil {
+		return nil
+	}
+	pattern, err := step.CapturePattern(vars)
+	if err != nil {
+		return err
+	}
+	// Replicas that differ only in the lost part would seem to agree.
+	if step.Command != nil && len(output) > maxCommandOutput && pattern.SubexpIndex(serverfile.DigestHash) >= 0 {
+		return fmt.Errorf("the output is longer than %d MiB; pipe it through sha256sum", maxCommandOutput>>20)
+	}
+	if m.captured == nil {
+		m.captured = serverfile.Vars{}
+	}
+	match := pattern.FindSubmatch(output)
+	for i, name := range pattern.SubexpNames() {
+		switch {
+		case name == "":
+		case match != nil:
+			m.captured[name] = string(match[i])
+		case m.captured[name] == "":
+			return errors.New("the output does not match " + pattern.String())
+		}
+	}
+	return nil
+}

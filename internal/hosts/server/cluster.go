@@ -1,0 +1,207 @@
+package server
+
+import (
+	"net/netip"
+	"slices"
+
+	"raftsim/internal/hosts/native"
+	"raftsim/internal/hosts/serverfile"
+	"raftsim/internal/wire"
+	"raftsim/raft"
+	"raftsim/raft/replica"
+	"raftsim/sim"
+)
+
+// status is a node's membership as an operator knows it. A command that fails may still have taken effect, so a
+// change stays pending until its command succeeds.
+type status uint8
+
+const (
+	absent status = iota
+	learner
+	voter
+	addingLearner
+	addingVoter
+	promoting
+	removing
+)
+
+// target returns the status after the pending change, if there is one.
+func (s status) target() status {
+	switch s {
+	case addingLearner:
+		return learner
+	case addingVoter, promoting:
+		return voter
+	case removing:
+		return absent
+	}
+	return s
+}
+
+type member struct {
+	id raft.NodeID
+	// status may be pending. settled is the last one that was not.
+	status, settled status
+	// joinedAs identifies the disk with which the node was added, and disk the one it has now.
+	joinedAs, disk raft.Incarnation
+	// captured outlives an attempt, because a repeated removal can no longer look the member up.
+	captured serverfile.Vars
+	// participated is set once the node has run Raft in any boot.
+	participated bool
+}
+
+// cluster is the state that the nodes of one run share. At most one membership change is pending at a time.
+type cluster struct {
+	members  [sim.MaxNodes]member
+	founders int
+	// confirmed excludes the pending change, and proposed includes it. changes counts the versions of confirmed.
+	confirmed, proposed *raft.Configuration
+	changes             raft.Index
+	hadSoleVoter        bool
+
+	// latestTerm is the highest term for which a node has logged that it leads, and latestLeader is that node.
+	latestTerm   raft.Term
+	latestLeader raft.NodeID
+	// matched records the role patterns that have matched a line.
+	matched map[raft.Role]bool
+	// requests counts the client requests that have reached a node.
+	requests int64
+	// lastSender numbers the requests to command clients.
+	lastSender sim.ClientID
+	// lastNumber is the latest value of {number}.
+	lastNumber int64
+
+	// decoder and tap are nil unless messages are decoded. The start-up check has no tap.
+	decoder *decoder
+	tap     *wire.Tap
+	// nodes holds the latest boot of each node, and listeners the address of the host that last listened on a port.
+	nodes     [sim.MaxNodes + 1]*node
+	listeners map[uint16]netip.Addr
+	records   map[*serverfile.Placement]*hostRecord
+	// firstOptions are those of the first node that booted.
+	firstOptions replica.Options
+}
+
+func (c *cluster) elected(id raft.NodeID, term raft.Term) {
+	if term >= c.latestTerm {
+		c.latestTerm, c.latestLeader = term, id
+	}
+}
+
+func (c *cluster) number() int64 {
+	c.lastNumber++
+	return c.lastNumber
+}
+
+func newCluster() *cluster {
+	c := &cluster{
+		matched: map[raft.Role]bool{}, listeners: map[uint16]netip.Addr{}, records: map[*serverfile.Placement]*hostRecord{},
+	}
+	for i := range c.members {
+		c.members[i] = member{id: raft.NodeID(i + 1), disk: raft.FirstIncarnation}
+	}
+	c.updateConfigurations()
+	return c
+}
+
+// decoderSource returns the decoder of a run that starts with the given number of nodes, and its tap.
+type decoderSource func(nodes int) (*decoder, *wire.Tap)
+
+func clusterOf(env native.Env, o replica.Options, source decoderSource) *cluster {
+	type key struct{}
+	return env.Shared(key{}, func() any {
+		c := newCluster()
+		c.firstOptions = o
+		c.decoder, c.tap = source(len(o.Voters))
+		return c
+	}).(*cluster)
+}
+
+func (c *cluster) member(id raft.NodeID) *member { return &c.members[id-1] }
+
+// booted records a boot. founders is nil for a node that joins.
+func (c *cluster) booted(id raft.NodeID, disk raft.Incarnation, founders []raft.NodeID) {
+	c.member(id).disk = disk
+	if c.founders > 0 {
+		return
+	}
+	c.founders = len(founders)
+	for _, founder := range founders {
+		m := c.member(founder)
+		m.status, m.settled, m.joinedAs = voter, voter, raft.FirstIncarnation
+	}
+	c.updateConfigurations()
+}
+
+// registered returns the members, including one that is being added.
+func (c *cluster) registered() []raft.NodeID { return c.proposed.IDs(nil) }
+
+// begin marks the next step towards a change as pending and returns its member, or nil if nothing is left to do.
+// adding is the status in which the server file's add puts a node.
+func (c *cluster) begin(change *raft.Change, adding status) *member {
+	m, next := c.nextStep(change, adding)
+	if m == nil || next == removing && m.settled == voter && len(c.confirmed.Voters) == 1 {
+		return nil
+	}
+	if m.status == absent {
+		m.joinedAs, m.captured = m.disk, nil
+	}
+	m.status = next
+	c.updateConfigurations()
+	return m
+}
+
+func (c *cluster) nextStep(change *raft.Change, adding status) (*member, status) {
+	for i := range c.members {
+		switch m := &c.members[i]; {
+		case m.status == promoting && (slices.Contains(change.Remove, m.id) || m.joinedAs != m.disk):
+			return m, removing // the learner may never catch up
+		case m.status != m.settled:
+			return m, m.status
+		}
+	}
+	for _, id := range slices.Concat(change.Join, change.Learn) {
+		switch m := c.member(id); {
+		case m.status == absent:
+			return m, adding
+		case m.joinedAs != m.disk: // a wiped node leaves, and then joins as a new member
+			return m, removing
+		case m.status == learner && slices.Contains(change.Join, id):
+			return m, promoting
+		}
+	}
+	for _, id := range change.Remove {
+		if m := c.member(id); m.status != absent {
+			return m, removing
+		}
+	}
+	return nil, absent
+}
+
+// confirm records that the pending change has taken effect.
+func (c *cluster) confirm(m *member) {
+	m.status = m.status.target()
+	m.settled = m.status
+	c.changes++
+	c.updateConfigurations()
+}
+
+func (c *cluster) updateConfigurations() {
+	c.confirmed, c.proposed = &raft.Configuration{}, &raft.Configuration{}
+	for i := range c.members {
+		m := &c.members[i]
+		m.addTo(c.confirmed, m.settled)
+		m.addTo(c.proposed, m.status.target())
+	}
+	c.hadSoleVoter = c.hadSoleVoter || len(c.proposed.Voters) == 1
+}
+
+func (m *member) addTo(config *raft.Configuration, as status) {
+	switch entry := (raft.Member{ID: m.id, Incarnation: m.joinedAs}); as {
+	case voter:
+		config.Voters = append(config.Voters, entry)
+	case learner:
+		config.Learners = append(config.Learners, entry)
+	}
+}

@@ -1,0 +1,136 @@
+package server
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"raftsim/internal/hosts/maelstrom"
+	"raftsim/internal/hosts/native"
+	"raftsim/internal/hosts/serverclient"
+	"raftsim/internal/hosts/serverfile"
+	"raftsim/internal/linux/kernel"
+	"raftsim/raft/kv"
+	"raftsim/raft/replica"
+)
+
+// Error codes of Maelstrom's protocol.
+const (
+	codeNotSupported       = 10
+	codeUnavailable        = 11
+	codeCrash              = 13
+	codeKeyDoesNotExist    = 20
+	codePreconditionFailed = 22
+)
+
+// commandClient passes lin-kv requests to the user's client program. The program starts with the first request, and
+// again with the first request after an exit.
+type commandClient struct {
+	*node
+	process *kernel.Process
+	partial []byte
+	// pending holds the unanswered requests by sender. Each request has a sender of its own.
+	pending map[replica.ClientID]func(serverclient.Reply)
+}
+
+// Do implements [serverclient.Client].
+func (c *commandClient) Do(q kv.Request, done func(serverclient.Reply)) {
+	if c.process == nil && !c.launch() {
+		return
+	}
+	c.cluster.lastSender++
+	c.pending[c.cluster.lastSender] = done
+	c.process.WriteStdin(maelstrom.SharedClients(c.Env).Request(c.cluster.lastSender, c.ID.String(), &q))
+}
+
+// launch starts the program and reports whether that succeeded.
+func (c *commandClient) launch() bool {
+	output := &native.Tail{}
+	stderr := &native.Lines{Each: func(line string) {
+		output.Add(line)
+		c.Log("client: " + line)
+	}}
+	c.pending, c.partial = map[replica.ClientID]func(serverclient.Reply){}, nil
+	c.process = c.start(kernel.Command{
+		Args: serverfile.ExpandAll(c.server.Client.Command, c.vars()), Stdin: true, Stdout: c.stdout, Stderr: stderr.Add,
+		Exited: func(exit kernel.Exit) {
+			stderr.Flush()
+			c.process = nil
+			err := &native.ExitError{Program: "the client", Exit: exit, Output: output}
+			for _, sender := range slices.Sorted(maps.Keys(c.pending)) {
+				c.pending[sender](serverclient.Reply{Response: replica.Response{Status: kv.Unknown}, Err: err})
+			}
+		},
+	})
+	if c.process == nil {
+		return false
+	}
+	var names []string
+	for _, id := range c.cluster.registered() {
+		names = append(names, `"`+id.String()+`"`)
+	}
+	const greeting = `{"src":"c0","dest":"%v","body":{"type":"init","msg_id":1,"node_id":"%[1]v","node_ids":[%s]}}` + "\n"
+	c.process.WriteStdin(fmt.Appendf(nil, greeting, c.ID, strings.Join(names, ",")))
+	return true
+}
+
+func (c *commandClient) stdout(p []byte) {
+	for part := range bytes.Lines(p) {
+		c.partial = append(c.partial, part...)
+		if part[len(part)-1] != '\n' && len(c.partial) < maxCommandOutput {
+			continue
+		}
+		if line := bytes.TrimSpace(c.partial); len(line) > 0 {
+			if err := c.reply(line); err != nil {
+				c.Abort(fmt.Errorf("the client wrote %.200q to stdout, which is for lin-kv replies only: %w", line, err))
+			}
+		}
+		c.partial = c.partial[:0]
+	}
+}
+
+func (c *commandClient) reply(line []byte) error {
+	var message struct {
+		Dest string
+		Body json.RawMessage
+	}
+	if err := json.Unmarshal(line, &message); err != nil {
+		return err
+	}
+	var sender replica.ClientID
+	if _, err := fmt.Sscanf(message.Dest, "c%d", &sender); err != nil {
+		return fmt.Errorf("dest is %q instead of the request's src", message.Dest)
+	}
+	var body struct {
+		Type, Text string
+		Code       int
+		InReplyTo  uint64 `json:"in_reply_to"`
+	}
+	if err := json.Unmarshal(message.Body, &body); err != nil {
+		return err
+	}
+	var reply serverclient.Reply
+	if body.Type == "error" && body.Code != codeKeyDoesNotExist && body.Code != codePreconditionFailed {
+		// Client libraries retry internally, so an error is definite only if the server file says so.
+		code := codeCrash
+		if spec, text := &c.server.Client, []byte(body.Text); spec.IsDefinite(body.Code, text) &&
+			!spec.IsUnknown(body.Code, text) {
+			code = codeUnavailable
+		}
+		message.Body = fmt.Appendf(nil, `{"type":"error","in_reply_to":%d,"code":%d}`, body.InReplyTo, code)
+		reply.Err = fmt.Errorf("error %d: %.200q", body.Code, body.Text)
+		if body.Code == codeNotSupported {
+			reply.Err = serverclient.ErrUnsupported
+		}
+	}
+	response, err := maelstrom.SharedClients(c.Env).Reply(sender, message.Body)
+	if done := c.pending[sender]; done != nil && response != nil {
+		delete(c.pending, sender)
+		reply.Response = *response
+		done(reply)
+	}
+	return err
+}

@@ -1,0 +1,256 @@
+package server
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"raftsim/internal/hosts/compose"
+	"raftsim/internal/hosts/native"
+	"raftsim/internal/hosts/runcache"
+	"raftsim/internal/hosts/serverfile"
+	"raftsim/internal/linux/image"
+	"raftsim/internal/model/capability"
+	"raftsim/internal/wire/framing"
+	"raftsim/raft"
+	"raftsim/scenarios/subject"
+)
+
+// Compose selects a Docker Compose project, whose images run in the simulator. For a single file with no options, it is
+// enough to pass its path to [Open]. docs/compose.md describes how a project is translated.
+type Compose struct {
+	// Files are merged in order. A directory stands for its compose file and its override file.
+	Files []string
+	// Profiles are the active profiles. The default is COMPOSE_PROFILES.
+	Profiles []string
+	// SkipServices names services that are not started.
+	SkipServices []string
+	// Build, if not nil, receives the output of the project's build, which then runs first.
+	Build io.Writer
+}
+
+// Open is [OpenContext] for the project. It runs all services once without faults, to recognize the nodes.
+func (c Compose) Open(ctx context.Context) (*subject.Subject, []string, error) {
+	d, err := c.derive(ctx)
+	if err != nil {
+		return nil, nil, err
+	}
+	under, summary, err := d.open(ctx)
+	if d.found.Client != "" && ctx.Err() == nil && (err != nil || !under.Capabilities().Has(capability.WireElections)) {
+		// The user did not write the client, so it must be neither the reason for an error nor the only evidence.
+		reason, _, _ := strings.Cut(cmp.Or(err, errors.New("no Raft message is decoded")).Error(), "\n")
+		d.found.Notes = append(d.found.Notes, "a request that seemed to append entries is not used: "+reason)
+		d.found.Client, d.found.Ports = "", nil
+		under, summary, err = d.open(ctx)
+	}
+	summary = slices.Concat(d.summary(), summary)
+	return under, summary, errors.Join(err, d.project.Close())
+}
+
+// ServerFile returns the server file that the project becomes. Its relative paths start at the first compose file's
+// directory.
+func (c Compose) ServerFile(ctx context.Context) ([]byte, error) {
+	d, err := c.derive(ctx)
+	if err != nil {
+		return nil, err
+	}
+	lines := append([]string{"Derived from " + d.project.Path() + ". Save it in the same directory."}, d.summary()...)
+	text, err := d.serverFile()
+	if err = errors.Join(err, d.project.Close()); err != nil {
+		return nil, err
+	}
+	return append([]byte("# "+strings.ReplaceAll(strings.Join(lines, "\n"), "\n", "\n# ")+"\n"), text...), nil
+}
+
+// derivation is a project whose images have been found and whose nodes are known.
+type derivation struct {
+	project *compose.Project
+	found   surveyResult
+}
+
+func (c Compose) derive(ctx context.Context) (*derivation, error) {
+	p, err := compose.Load(ctx, compose.Options{Files: c.Files, Profiles: c.Profiles, Skip: c.SkipServices})
+	if err != nil {
+		return nil, err
+	}
+	if _, err := native.Probe(); err != nil {
+		return nil, err
+	}
+	options, err := image.FromEnvironment(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if c.Build != nil {
+		if len(options.Sources) > 0 {
+			return nil, fmt.Errorf("--build leaves its images in Docker, which is not asked with --images or %s; "+
+				"leave one of them out", image.SourcesVariable)
+		}
+		if err := p.Build(ctx, c.Build); err != nil {
+			return nil, err
+		}
+	}
+	d := &derivation{project: p}
+	if err = p.OpenImages(ctx, options); err == nil {
+		err = d.survey(ctx)
+	}
+	if err != nil {
+		return nil, errors.Join(err, p.Close())
+	}
+	return d, nil
+}
+
+// survey finds the nodes and a client, unless the project names both, or the cache has them.
+func (d *derivation) survey(ctx context.Context) error {
+	p := d.project
+	if p.Nodes() != nil && p.Sets("client") {
+		d.found.Nodes = p.Nodes()
+		return nil
+	}
+	// A mistake in x-raftsim should not have to wait for the survey.
+	if err := p.CheckExtension(); err != nil {
+		return err
+	}
+	text, names, err := p.SurveyFile(d.settings())
+	if err != nil {
+		return err
+	}
+	s, err := d.load(ctx, text)
+	if err != nil {
+		return err
+	}
+	entry := runcache.Open[surveyResult]("survey", s.programs.Identity(), p.Identity())
+	if found, ok := entry.Load(); ok {
+		d.found = found
+		return nil
+	}
+	s.programs.Consulted = entry.Consult
+	if d.found, err = s.runSurvey(ctx, p, names); err != nil {
+		return err
+	}
+	if err := entry.Store(d.found); err != nil {
+		d.found.Notes = append(d.found.Notes, fmt.Sprintf("the recognized nodes cannot be cached: %v", err))
+	}
+	return nil
+}
+
+// settings returns the keys of the server file that do not depend on the survey.
+func (d *derivation) settings() map[string]any {
+	settings := map[string]any{}
+	if protos := d.distantProtos(); protos != nil {
+		settings["wire"] = map[string]any{"proto": protos}
+	}
+	return settings
+}
+
+func (d *derivation) serverFile() ([]byte, error) {
+	plan := compose.Plan{Nodes: d.found.Nodes, Ports: d.found.Ports, Settings: d.settings()}
+	if d.found.Startup > 0 {
+		plan.Settings["startup"] = d.found.Startup.String()
+	}
+	if d.found.Client != "" {
+		var err error
+		if plan.Settings["client"], err = d.found.clientSetting(); err != nil {
+			return nil, err
+		}
+	}
+	return d.project.ServerFile(plan)
+}
+
+func (d *derivation) load(ctx context.Context, text []byte) (*server, error) {
+	file, name, err := d.project.Parse(text)
+	if err != nil {
+		return nil, err
+	}
+	return prepare(ctx, name, file, text, d.project.Dir(), nil)
+}
+
+func (d *derivation) open(ctx context.Context) (*subject.Subject, []string, error) {
+	text, err := d.serverFile()
+	if err != nil {
+		return nil, nil, err
+	}
+	s, err := d.load(ctx, text)
+	if err != nil {
+		return nil, nil, err
+	}
+	return s.open(ctx)
+}
+
+// distantProtos returns the .proto files of a project whose build contexts are not all within its directory, which is
+// searched anyway. It returns nil for any other project.
+func (d *derivation) distantProtos() []any {
+	dirs := d.project.BuildContexts()
+	if !slices.ContainsFunc(dirs, func(dir string) bool { return strings.HasPrefix(dir, "..") }) {
+		return nil
+	}
+	var protos []any
+	for _, dir := range append([]string{"."}, dirs...) {
+		for _, path := range findProtos(filepath.Join(d.project.Dir(), dir)) {
+			rel, err := filepath.Rel(d.project.Dir(), path)
+			if _, invalid := framing.LoadProto(path); err == nil && invalid == nil && !slices.Contains(protos, any(rel)) {
+				protos = append(protos, rel)
+			}
+		}
+	}
+	return protos
+}
+
+// summary tells the user what the project has become.
+func (d *derivation) summary() []string {
+	var nodes []string
+	for i, containers := range d.found.Nodes {
+		name, id := strings.Join(containers, " + "), raft.NodeID(i+1).String()
+		if name != id {
+			name += " (" + id + ")"
+		}
+		nodes = append(nodes, name)
+	}
+	lines := []string{"nodes: " + strings.Join(nodes, ", ")}
+	members := slices.Concat(d.found.Nodes...)
+	others := slices.DeleteFunc(d.project.Containers(), func(name string) bool { return slices.Contains(members, name) })
+	if len(others) > 0 {
+		lines = append(lines, "other services, which are not crashed: "+strings.Join(others, ", "))
+	}
+	if !d.project.Sets("client") && !d.project.HasWorkload() {
+		lines = append(lines, d.found.describeClient())
+	}
+	return slices.Concat(lines, d.project.Notes, d.found.Notes)
+}
+
+func (r *surveyResult) describeClient() string {
+	client, err := r.clientSetting()
+	if err != nil {
+		return "no request was found that appends an entry; to test replication under load, add a client under x-raftsim"
+	}
+	if client["etcd"] != nil {
+		return "client: etcd's API"
+	}
+	for _, protocol := range []string{"grpc", "http"} {
+		if spec, ok := client[protocol].(map[string]any); ok {
+			write, _ := spec["write"].(map[string]any)
+			path := strings.TrimPrefix(fmt.Sprint(cmp.Or(write["url"], "")), "http://{ip}:{port}")
+			return fmt.Sprintf("client: %s appends an entry; to check reads too, add a client under x-raftsim",
+				strings.TrimSpace(fmt.Sprint(write["method"], " ", path)))
+		}
+	}
+	return "client: raftd's own"
+}
+
+// isComposeProject reports whether a path is a compose file, or a directory, which a server file cannot be.
+func isComposeProject(name string) bool {
+	if _, builtin := serverfile.Builtin(name); builtin {
+		return false
+	}
+	info, err := os.Stat(name)
+	if err != nil || !info.Mode().IsRegular() {
+		return err == nil && info.IsDir()
+	}
+	text, _, err := source(name)
+	return err == nil && compose.IsFile(text)
+}

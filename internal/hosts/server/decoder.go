@@ -1,0 +1,248 @@
+package server
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"net/netip"
+	"slices"
+	"time"
+
+	"raftsim/internal/hosts/serverfile"
+	"raftsim/internal/linux/kernel"
+	"raftsim/internal/wire"
+	"raftsim/internal/wire/framing"
+	"raftsim/internal/wire/mapping"
+	"raftsim/internal/wire/record"
+	"raftsim/raft"
+	"raftsim/raft/replica"
+	"raftsim/sim"
+)
+
+// decoder turns the TCP streams between the nodes of one run into Raft's messages. It implements [kernel.Tap].
+type decoder struct {
+	layout   *serverfile.Layout
+	schema   *framing.Schema
+	mapper   *mapping.Mapper
+	observer wire.Observer
+	// foreign reports whether a connection to the port may be ignored, although its protocol is unknown.
+	foreign func(port uint16, err error) bool
+	// opened, if set, is called for each connection that is decoded.
+	opened func(from, to raft.NodeID, address netip.AddrPort)
+	// lenient makes bytes that do not decode end only their own connection. No rule may be checked then.
+	lenient bool
+
+	// connections is keyed by the stream of the side that dialed.
+	connections map[kernel.Stream]*connection
+	lastID      uint64
+	// off is set once a message may have been missed.
+	off bool
+	// states holds each node's role and term, as far as its messages show them.
+	states [sim.MaxNodes + 1]state
+	// powerless is set while a host without power is being closed. Its peers see no end of its streams.
+	powerless bool
+	// deadlines holds the deadline of each method that carries Raft's messages, if its calls state one.
+	deadlines map[string]time.Duration
+}
+
+type connection struct {
+	id      uint64
+	framer  *framing.Conn
+	streams [2]stream // by direction
+	closed  int
+}
+
+// stream holds the messages that have been written but not delivered, in order.
+type stream struct {
+	inFlight           []span
+	decoded, delivered int64
+}
+
+// span is a message and its offsets in the stream.
+type span struct {
+	start, end int64
+	message    *wire.Message
+}
+
+// lookup returns a stream's connection, which is nil if it is not being decoded.
+func (d *decoder) lookup(s kernel.Stream) (*connection, framing.Direction) {
+	if s.Dialed {
+		return d.connections[s], framing.FromClient
+	}
+	return d.connections[s.Reverse()], framing.FromServer
+}
+
+func dialed(s kernel.Stream) kernel.Stream {
+	if s.Dialed {
+		return s
+	}
+	return s.Reverse()
+}
+
+// Opened implements [kernel.Tap]. Connections with a service, or between the hosts of one node, are not decoded.
+func (d *decoder) Opened(out kernel.Stream) {
+	from, to := d.layout.NodeAt(out.From.Addr()), d.layout.NodeAt(out.To.Addr())
+	if out.Dialed && !d.off && from != to && to != raft.None {
+		d.lastID++
+		d.connections[out] = &connection{id: d.lastID, framer: framing.NewConn(d.schema)}
+		if d.opened != nil {
+			d.opened(from, to, out.To)
+		}
+	}
+}
+
+// Wrote implements [kernel.Tap].
+func (d *decoder) Wrote(out kernel.Stream, data []byte) {
+	if c, dir := d.lookup(out); c != nil {
+		records, err := c.framer.Feed(dir, data)
+		d.report(out, records, err)
+	}
+}
+
+// Closed implements [kernel.Tap].
+func (d *decoder) Closed(out kernel.Stream) {
+	c, dir := d.lookup(out)
+	if c == nil {
+		return
+	}
+	if !d.powerless {
+		records, err := c.framer.Close(dir)
+		d.report(out, records, err)
+	}
+	if c.closed++; c.closed == len(c.streams) {
+		delete(d.connections, dialed(out))
+		d.mapper.Forget(c.id)
+	}
+}
+
+// report passes on the messages in the records that a write has completed.
+func (d *decoder) report(out kernel.Stream, records []record.Record, err error) {
+	c, dir := d.lookup(out)
+	s := &c.streams[dir]
+	link := mapping.Link{Conn: c.id, From: d.layout.NodeAt(out.From.Addr()), To: d.layout.NodeAt(out.To.Addr())}
+	for i := range records {
+		r := &records[i]
+		messages, err := d.mapper.Map(link, r)
+		if err != nil {
+			d.turnOff(link, err)
+			return
+		}
+		if r.Timeout > 0 && len(messages) > 0 {
+			d.noteDeadline(r.Method, r.Timeout)
+		}
+		for _, m := range messages {
+			s.inFlight = append(s.inFlight, span{s.decoded, r.End, m})
+			d.observer.Sent(m)
+			d.states[m.From].sent(m)
+		}
+		s.decoded = r.End
+	}
+	d.deliver(s) // a response that ends with its connection may have arrived already
+	if err != nil && !(errors.Is(err, framing.ErrUnknownProtocol) && d.foreign(dialed(out).To.Port(), err)) {
+		d.turnOff(link, err)
+	}
+}
+
+// Delivered implements [kernel.Tap].
+func (d *decoder) Delivered(in kernel.Stream, end int64) {
+	if c, dir := d.lookup(in); c != nil {
+		c.streams[dir].delivered = end
+		d.deliver(&c.streams[dir])
+	}
+}
+
+// Read implements [kernel.Tap]. A message counts from its delivery, which is never later.
+func (*decoder) Read(kernel.Stream, int64) {}
+
+func (d *decoder) deliver(s *stream) {
+	n := 0
+	for ; n < len(s.inFlight) && s.inFlight[n].end <= s.delivered; n++ {
+		m := s.inFlight[n].message
+		d.observer.Delivered(m)
+		d.states[m.To].received(m)
+	}
+	s.inFlight = slices.Delete(s.inFlight, 0, n)
+}
+
+func (d *decoder) turnOff(link mapping.Link, err error) {
+	if d.lenient {
+		maps.DeleteFunc(d.connections, func(_ kernel.Stream, c *connection) bool { return c.id == link.Conn })
+		return
+	}
+	d.off = true
+	clear(d.connections)
+	d.observer.Off(fmt.Sprintf("the bytes from %v to %v do not decode: %v", link.From, link.To, err))
+}
+
+// sent updates the state of a message's sender. A message may have been built long before, so terms only grow.
+func (s *state) sent(m *wire.Message) {
+	switch term := raft.Term(max(m.Term, 0)); {
+	case m.Kind == wire.PreVote && term > s.term:
+		s.role = raft.Candidate
+	case m.Kind == wire.Vote && term > s.term:
+		*s = state{raft.Candidate, term}
+	case m.Kind.FromLeader() && term >= s.term:
+		*s = state{raft.Leader, term}
+	case m.Kind.IsReply() && m.Kind != wire.PreVoteReply && term > s.term:
+		*s = state{raft.Follower, term}
+	}
+}
+
+// received updates the state of a message's receiver.
+func (s *state) received(m *wire.Message) {
+	term := raft.Term(max(m.Term, 0))
+	if deposes := m.Kind.FromLeader() || m.Kind == wire.AppendReply; deposes && term > s.term {
+		*s = state{raft.Follower, term}
+	}
+}
+
+// labelled is a packet that carries Raft's messages, or parts of them.
+type labelled struct {
+	*kernel.Packet
+	messages []*wire.Message
+}
+
+// label names a packet after its messages. Retransmissions get the same name, so a fault that holds or drops the
+// messages of that name stalls their connection.
+func (d *decoder) label(p *kernel.Packet) replica.Message {
+	out, start, end, ok := p.Span()
+	if !ok {
+		return p
+	}
+	c, dir := d.lookup(out)
+	if c == nil {
+		return p
+	}
+	inFlight := c.streams[dir].inFlight
+	i, _ := slices.BinarySearchFunc(inFlight, start, func(s span, start int64) int { return int(s.end - 1 - start) })
+	var messages []*wire.Message
+	for ; i < len(inFlight) && inFlight[i].start < end; i++ {
+		messages = append(messages, inFlight[i].message)
+	}
+	if messages == nil {
+		return p
+	}
+	return &labelled{p, messages}
+}
+
+// Name returns the RPC of the first message. Scenarios call a heartbeat AppendEntries, as the paper does.
+func (l *labelled) Name() string {
+	switch kind := l.messages[0].Kind; kind {
+	case wire.Heartbeat:
+		return wire.Append.String()
+	case wire.HeartbeatReply:
+		return wire.AppendReply.String()
+	default:
+		return kind.String()
+	}
+}
+
+// WireMessages returns the messages, which must not be modified.
+func (l *labelled) WireMessages() []*wire.Message { return l.messages }
+
+func (l *labelled) String() string {
+	if len(l.messages) > 1 {
+		return fmt.Sprintf("%v, and %d more", l.messages[0], len(l.messages)-1)
+	}
+	return l.messages[0].String()
+}

@@ -1,0 +1,142 @@
+package server
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"raftsim/internal/hosts/native"
+	"raftsim/raft"
+)
+
+const (
+	// restartDelay passes between an exit by design and the next start.
+	restartDelay = 250 * time.Millisecond
+	// maxFailedStarts is the length of a crash loop that a restart policy no longer covers.
+	maxFailedStarts = 5
+)
+
+// daemonExited decides what the exit of one of the node's daemons means.
+func (n *node) daemonExited(d *daemon, err *native.ExitError) {
+	h, covered := d.host, n.coveredByPolicy(d, err)
+	n.forgetState()
+	switch status, restart := n.cluster.member(n.ID).status, n.server.Log.Restart; {
+	case status == absent || status == removing:
+		h.Log("raftsim: the removed server has exited")
+	case restart != nil && err.Output.Contains(restart.Regexp):
+		h.Log("raftsim: restarting the server")
+		h.after(restartDelay, func() { n.whenAdmitted(h, d.restart) })
+	case covered:
+		d.restartByPolicy(err)
+	case err.Exit.Code == 0 && n.Env.World().Boots(n.ID) == 1 && !n.served && (n.Pristine() || !n.server.checked):
+		h.Abort(fmt.Errorf("%w; %s", err, d.foregroundHint()))
+	case n.Pristine() && !n.served && d.isServer() && n.server.Nodes == nil && d.program.Restart == nil:
+		hint := "check the command line and the scenario's timeouts"
+		h.Abort(fmt.Errorf("%w; %s (%s)", err, hint, h.origin()))
+	case n.Pristine() && !n.served && d.program.Restart != nil:
+		h.Abort(fmt.Errorf("%w; its restart policy does not cover that, so check its command line", err))
+	case n.Pristine() && !n.served:
+		h.Abort(fmt.Errorf("%w; check its command line, or set restart: on-failure if it needs its peers to be up", err))
+	default:
+		h.Crashed(err)
+	}
+}
+
+func (d *daemon) foregroundHint() string {
+	if d.isServer() {
+		return "the server must stay in the foreground, so a script should start it with exec"
+	}
+	return "it must stay in the foreground; a command that is meant to end belongs in init"
+}
+
+// coveredByPolicy reports whether a restart policy makes an exit acceptable. It covers an exit with code 0, and a
+// program that fails to start, as many do while a peer is unreachable. It does not cover a failure of a running server,
+// nor a server that once ran and now cannot start in an intact cluster: a supervisor would only hide those bugs.
+func (n *node) coveredByPolicy(d *daemon, err *native.ExitError) bool {
+	member := n.cluster.member(n.ID)
+	switch {
+	case !d.program.Restart.Applies(err.Exit.Code, d.restarts):
+		return false
+	case err.Exit.Code == 0:
+		return true
+	case n.participates() || d.uptime() >= stableTime:
+		return false
+	case member.participated && n.clusterIntact():
+		d.failedStarts++
+	default:
+		d.failedStarts = 0
+	}
+	return d.failedStarts < maxFailedStarts
+}
+
+// participates reports whether the node has shown a sign of running Raft since its latest start.
+func (n *node) participates() bool {
+	return n.servedSinceStart || n.state().role != raft.Follower || n.cluster.rolesOnWire() && n.state().term > 0
+}
+
+// clusterIntact reports whether all other members are listening, and no cut or hold separates them from the node.
+func (n *node) clusterIntact() bool {
+	w := n.Env.World()
+	return !slices.ContainsFunc(n.cluster.registered(), func(id raft.NodeID) bool {
+		other := n.cluster.nodes[id]
+		return id != n.ID && (other == nil || other.down || w.Paused(id) || len(other.listening()) == 0 ||
+			w.Impeded(id, n.ID) || w.Impeded(n.ID, id))
+	})
+}
+
+// listening returns the TCP ports of all the node's hosts.
+func (n *node) listening() []uint16 {
+	var ports []uint16
+	for _, h := range n.hosts {
+		ports = append(ports, h.Kernel.Listening()...)
+	}
+	return ports
+}
+
+// forgetState discards what is known about the node's volatile state, once one of its daemons has ended.
+func (n *node) forgetState() {
+	n.noteParticipation()
+	n.logged.role, n.servedSinceStart = raft.Follower, false
+	if d := n.cluster.decoder; d != nil {
+		d.states[n.ID] = state{}
+		n.cluster.tap.Restarted(n.ID)
+	}
+}
+
+func (n *node) noteParticipation() {
+	m := n.cluster.member(n.ID)
+	m.participated = m.participated || n.participates()
+}
+
+// running reports whether any of the node's daemons has a process.
+func (n *node) running() bool {
+	return slices.ContainsFunc(n.hosts, func(h *host) bool {
+		return slices.ContainsFunc(h.daemons, func(d *daemon) bool { return d.process != nil })
+	})
+}
+
+// stop ends the daemons on all the node's hosts and cancels their pending starts. If graceful is set, each gets its
+// stop signal, and SIGKILL after its grace period. done receives the exits. [node.scheduleStart] starts them again.
+func (n *node) stop(graceful bool, done func(exits []*native.ExitError)) {
+	var exits []*native.ExitError
+	running := 0
+	for _, h := range n.hosts {
+		h.generation++
+		h.checkingHealth = false
+		for _, d := range h.daemons {
+			if d.process == nil {
+				continue
+			}
+			running++
+			d.signalStop(graceful, func(err *native.ExitError) {
+				n.forgetState()
+				if exits = append(exits, err); len(exits) == running {
+					done(exits)
+				}
+			})
+		}
+	}
+	if running == 0 {
+		done(nil)
+	}
+}

@@ -1,0 +1,186 @@
+package server
+
+import (
+	"fmt"
+	"maps"
+	"net/netip"
+	"path"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"raftsim/internal/hosts/native"
+	"raftsim/internal/hosts/serverfile"
+	"raftsim/internal/linux/kernel"
+	"raftsim/raft"
+)
+
+// host is one boot of a simulated computer: one of a node's hosts, or a service.
+type host struct {
+	*native.Host
+	spec    *serverfile.Placement
+	server  *server
+	cluster *cluster
+	// node is nil for a service.
+	node *node
+	// names resolves host names for the client.
+	names map[string]netip.Addr
+
+	// daemons holds the processes that keep running, the main one first.
+	daemons []*daemon
+	// generation advances when the daemons are stopped, which cancels the starts and health checks that are waiting.
+	generation int
+	// waitingFor is the dependency that delays the start, or nil.
+	waitingFor *serverfile.Placement
+	// checkingHealth is set once the health checks of this generation have begun.
+	checkingHealth bool
+}
+
+// powerOn boots a host of the node n, or a service if n is nil. It starts no program.
+func (c *cluster) powerOn(s *server, machine *native.Host, spec *serverfile.Placement, n *node) (*host, error) {
+	h := &host{Host: machine, spec: spec, server: s, cluster: c, node: n}
+	if n != nil && n.host == nil {
+		n.host = h
+	}
+	h.Locate = s.Layout.NodeAt
+	if err := h.PowerOn(s.programs, h.configure); err != nil {
+		return nil, err
+	}
+	h.mountViews()
+	h.addDaemons()
+	c.record(spec).host = h
+	return h, nil
+}
+
+// configure applies the host's description to its kernel.
+func (h *host) configure(c *kernel.Config) {
+	vars := h.spec.Identity()
+	h.configureNetwork(c)
+	c.ChildKilled = h.childKilled
+	c.DataDirs = serverfile.ExpandAll(h.spec.Data, vars)
+	c.Tmpfs = serverfile.ExpandAll(h.spec.Tmpfs, vars)
+	c.Files = h.generateFiles()
+	h.configureFiles(c)
+	if d := h.cluster.decoder; d != nil && h.node != nil {
+		c.Tap, h.Label = d, d.label
+	}
+}
+
+// generateFiles returns the host's configuration files by path.
+func (h *host) generateFiles() map[string][]byte {
+	files, vars := map[string][]byte{}, h.vars()
+	for _, g := range h.spec.Files {
+		files[h.absolute(&g.Path)] = []byte(g.Text.Expand(vars))
+	}
+	return files
+}
+
+// absolute expands a path that may be relative to the host's working directory.
+func (h *host) absolute(t *serverfile.Template) string {
+	name := t.Expand(h.spec.Identity())
+	if path.IsAbs(name) {
+		return name
+	}
+	return path.Join(h.workdir(&h.spec.Program), name)
+}
+
+func (h *host) workdir(p *serverfile.Program) string { return workdirOf(h.spec, p) }
+
+func workdirOf(host *serverfile.Placement, p *serverfile.Program) string {
+	if p.Workdir != nil {
+		return p.Workdir.Expand(host.Identity())
+	}
+	return host.DefaultWorkdir()
+}
+
+// command completes a command that has its arguments with the settings of a program. Variables that the command
+// already has take precedence.
+func (h *host) command(p *serverfile.Program, c kernel.Command) kernel.Command {
+	c.Path, c.Dir = c.Args[0], h.workdir(p)
+	// Without PYTHONUNBUFFERED, log lines would wait in a buffer.
+	c.Env = slices.Concat([]string{"PYTHONUNBUFFERED=1"}, h.environment(p.Env), c.Env)
+	h.containerSettings(p, &c)
+	if h.server.Client.Etcd != nil {
+		c.Env = h.server.etcdSettings(c.Env, c.Args)
+	}
+	return c
+}
+
+// start runs a command with the settings of the host's main program. It returns nil after aborting the run.
+func (h *host) start(c kernel.Command) *kernel.Process { return h.startAs(&h.spec.Program, c) }
+
+func (h *host) startAs(p *serverfile.Program, c kernel.Command) *kernel.Process {
+	process, err := h.Kernel.Start(h.command(p, c))
+	if err != nil {
+		h.Abort(err)
+		return nil
+	}
+	return process
+}
+
+func (h *host) environment(templates map[string]serverfile.Template) []string {
+	return settings(templates, h.vars())
+}
+
+// settings returns sorted NAME=value pairs.
+func settings(templates map[string]serverfile.Template, vars serverfile.Vars) []string {
+	var env []string
+	for _, name := range slices.Sorted(maps.Keys(templates)) {
+		value := templates[name]
+		env = append(env, name+"="+value.Expand(vars))
+	}
+	return env
+}
+
+// identity returns the placeholders of a node's main host that do not depend on the scenario.
+func (s *server) identity(id raft.NodeID) serverfile.Vars { return s.Layout.Main(id).Identity() }
+
+// vars returns the values of the host's placeholders. A service sees the founding members and the first settings.
+func (h *host) vars() serverfile.Vars {
+	o := &h.cluster.firstOptions
+	if h.node != nil {
+		o = &h.node.options
+	}
+	members, timeouts := o.Voters, acceptable(o.Timeouts)
+	if members == nil {
+		members = h.cluster.registered()
+	}
+	var peers, others []string
+	if template := h.server.Peer; template != nil {
+		for _, id := range members {
+			if int(id) > h.server.Layout.MaxNodes() {
+				continue // its boot ends the run
+			}
+			peer := template.Expand(h.server.identity(id))
+			peers = append(peers, peer)
+			if id != h.ID {
+				others = append(others, peer)
+			}
+		}
+	}
+	vars := serverfile.Vars{
+		"nodes":       strconv.Itoa(len(members)),
+		"election_ms": milliseconds(timeouts.ElectionMin), "election_max_ms": milliseconds(timeouts.ElectionMax),
+		"heartbeat_ms": milliseconds(timeouts.Heartbeat),
+		"pre_vote":     strconv.FormatBool(o.PreVote), "snapshot_every": strconv.Itoa(o.SnapshotEvery),
+	}
+	vars.SetList("peers", peers)
+	vars.SetList("others", others)
+	maps.Copy(vars, h.spec.Identity())
+	return vars
+}
+
+func milliseconds(d time.Duration) string { return strconv.FormatInt(max(1, d.Milliseconds()), 10) }
+
+// crashSignals names the signals by which a program dies of its own bug. Programs end their children with the others.
+func crashSignals() map[int]string {
+	return map[int]string{4: "SIGILL", 5: "SIGTRAP", 6: "SIGABRT", 7: "SIGBUS", 8: "SIGFPE", 11: "SIGSEGV", 31: "SIGSYS"}
+}
+
+// childKilled reports the crash of a child process. That is no violation, because the server may restart its children.
+func (h *host) childKilled(program string, signal int) {
+	if name, ok := crashSignals()[signal]; ok {
+		h.Warn(fmt.Sprintf("a child process, %s, died of %s", program[strings.LastIndex(program, "/")+1:], name))
+	}
+}

@@ -1,0 +1,158 @@
+package server
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"net/netip"
+	"slices"
+	"strings"
+
+	"raftsim/internal/hosts/serverfile"
+	"raftsim/internal/linux/kernel"
+	"raftsim/internal/wire"
+	"raftsim/internal/wire/mapping"
+	"raftsim/raft"
+	"raftsim/scenarios/subject"
+	"raftsim/sim"
+)
+
+// protocol is what the start-up check has learned about the messages between nodes.
+type protocol struct {
+	Learned mapping.Learned
+	Dialect *wire.Dialect
+	// Foreign holds the ports on which nodes speak something that is not decoded, such as gossip.
+	Foreign []uint16
+}
+
+// newDecoder returns the decoder of a run, and the tap to which it reports. Both are nil if nothing is decoded.
+func (s *server) newDecoder(nodes int) (*decoder, *wire.Tap) {
+	p := s.found.Protocol
+	if p == nil {
+		return nil, nil
+	}
+	dialect := *p.Dialect
+	if tried := s.StartupNodes(); dialect.Bootstrap >= int64(tried) { // one entry per founding member, as in etcd
+		dialect.Bootstrap += int64(nodes - tried)
+	}
+	dialect.Joins = dialect.Joins || s.Voters > 0 && nodes > s.Voters // the initial voters are then unknown, too
+	tap := wire.NewTap(&dialect)
+	return &decoder{
+		layout: s.Layout, schema: s.schema, mapper: p.Learned.NewMapper(s.mappingOptions()), observer: tap,
+		connections: map[kernel.Stream]*connection{},
+		foreign:     func(port uint16, _ error) bool { return slices.Contains(p.Foreign, port) },
+	}, tap
+}
+
+func (s *server) mappingOptions() mapping.Options {
+	options := mapping.Options{Fields: s.Wire.FieldNames(), Node: s.nodeNamed}
+	if first := s.Wire.FirstIndex.Text; first != "" {
+		options.FirstIndex = new(int64(first[0] - '0'))
+	}
+	return options
+}
+
+// listener observes the messages of the start-up check. It implements [wire.Observer].
+type listener struct {
+	world     *sim.World
+	decoder   *decoder
+	stopwatch stopwatch
+	foreign   map[uint16]error
+	// trouble is the reason why decoding has stopped.
+	trouble string
+}
+
+func (u *startup) listen() {
+	u.foreign = map[uint16]error{}
+	if u.Wire.None {
+		return
+	}
+	u.decoder = &decoder{
+		layout: u.Layout, schema: u.schema, mapper: mapping.New(u.mappingOptions()), observer: &u.listener,
+		connections: map[kernel.Stream]*connection{},
+		foreign: func(port uint16, err error) bool {
+			u.foreign[port] = err
+			return true
+		},
+	}
+}
+
+func (l *listener) Sent(m *wire.Message)      { l.stopwatch.sent(m, l.world.Now()) }
+func (l *listener) Delivered(m *wire.Message) { l.stopwatch.delivered(m, l.world.Now()) }
+func (l *listener) Restarted(raft.NodeID)     {}
+func (l *listener) Off(reason string)         { l.trouble = reason }
+
+// nodeNamed returns the node that a message means by a name or an address, or [raft.None].
+func (s *server) nodeNamed(name string) raft.NodeID {
+	host, _, _ := strings.Cut(name, ":")
+	if addr, err := netip.ParseAddr(host); err == nil && s.Layout.NodeAt(addr) != raft.None {
+		return s.Layout.NodeAt(addr)
+	}
+	if p := s.Layout.Named(host); p != nil {
+		return p.Node
+	}
+	for id := raft.NodeID(1); s.Peer != nil && int(id) <= s.Layout.MaxNodes(); id++ {
+		if s.Peer.Expand(s.identity(id)) == name {
+			return id
+		}
+	}
+	return raft.None
+}
+
+// undecoded returns the reason why the messages so far cannot be checked, or nil if they can.
+func (u *startup) undecoded() error {
+	switch {
+	case u.decoder == nil:
+		return errors.New("the server file says wire: none")
+	case u.trouble != "":
+		return errors.New(u.trouble)
+	case u.decoder.lastID == 0:
+		return errors.New("the nodes opened no TCP connection to each other")
+	}
+	_, err := u.decoder.mapper.Vocabulary()
+	if err == nil {
+		return nil
+	}
+	if ports := slices.Sorted(maps.Keys(u.foreign)); len(ports) > 0 {
+		err = fmt.Errorf("%w; on port %d, %w", err, ports[0], u.foreign[ports[0]])
+	}
+	if u.protoProblem != nil {
+		err = fmt.Errorf("%w; %w", err, u.protoProblem)
+	}
+	return err
+}
+
+// learn measures the timeouts, and fixes the protocol for later runs.
+func (u *startup) learn() error {
+	if u.undecoded() == nil {
+		u.measureTiming()
+	} else {
+		u.noteAssumedTimeout()
+	}
+	if err := u.undecoded(); err != nil {
+		u.found.WireOff = err.Error()
+		if !u.Wire.None {
+			u.notef("messages are not checked: %v", err)
+		}
+		return nil
+	}
+	vocabulary, err := u.decoder.mapper.Vocabulary()
+	if err != nil {
+		return err
+	}
+	dialect := vocabulary.Dialect()
+	u.override(dialect)
+	u.found.Protocol = &protocol{vocabulary.Learned(), dialect, slices.Sorted(maps.Keys(u.foreign))}
+	u.found.Summary = slices.Concat(vocabulary.Describe(), u.found.Summary, describeChecks(dialect))
+	return nil
+}
+
+// override applies the server file to a learned dialect.
+func (s *server) override(d *wire.Dialect) {
+	if whole := s.Wire.WholeLog; whole != nil {
+		d.WholeLog = *whole
+	}
+	d.Volatile = slices.ContainsFunc(s.SkipFaults, func(t serverfile.Text) bool {
+		return subject.Fault(t.Text) == subject.FaultCrash
+	})
+}

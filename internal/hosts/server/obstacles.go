@@ -1,0 +1,202 @@
+package server
+
+import (
+	"fmt"
+	"net/netip"
+	"slices"
+	"strings"
+	"time"
+
+	"raftsim/internal/hosts/serverfile"
+	"raftsim/internal/util/printable"
+	"raftsim/raft"
+)
+
+// This file explains what the hosts of the start-up check have run into.
+
+// hosts returns the hosts that have booted.
+func (u *startup) hosts() []*host {
+	var hosts []*host
+	for _, p := range u.Layout.All(u.StartupNodes()) {
+		if u.cluster != nil && u.cluster.host(p) != nil {
+			hosts = append(hosts, u.cluster.host(p))
+		}
+	}
+	return hosts
+}
+
+// waitingHost returns a host of a node that depends_on has not let start yet, or nil.
+func (u *startup) waitingHost() *host {
+	for _, h := range u.hosts() {
+		if h.node != nil && h.waitingFor != nil {
+			return h
+		}
+	}
+	return nil
+}
+
+// explainWait follows the dependencies of a host to the one that holds it up.
+func (u *startup) explainWait(h *host) error {
+	cause := u.cluster.host(h.waitingFor)
+	for cause.waitingFor != nil {
+		cause = u.cluster.host(cause.waitingFor)
+	}
+	reason := "has not completed; if it is meant to keep running, wait for started or healthy"
+	switch r := u.cluster.record(cause.spec); {
+	case r.lastExit != nil:
+		reason = "does not stay up: " + r.lastExit.Error()
+	case r.unhealthy != nil:
+		reason = "is not healthy: " + r.unhealthy.Error()
+	case !r.started:
+		reason = "is still running an init command"
+	}
+	return fmt.Errorf("%s is still waiting for %s, which %s", h.spec.Name, cause.spec.Name, reason)
+}
+
+// orderAllowance returns the time that the deadline of the check is extended by, for the health checks.
+func (u *startup) orderAllowance() (total time.Duration) {
+	const limit = 10 * time.Minute
+	for _, h := range u.hosts() {
+		if r := u.cluster.record(h.spec); h.checkingHealth && !r.healthy {
+			total = max(total, r.startedAt+patience(h.spec.Healthcheck))
+		}
+	}
+	return min(max(total, u.lastDelayedStart()), limit)
+}
+
+// lastDelayedStart returns the latest time at which depends_on, init or a restart policy let a node's daemon start.
+func (u *startup) lastDelayedStart() (latest time.Duration) {
+	for _, h := range u.hosts() {
+		r := u.cluster.record(h.spec)
+		if h.node != nil && (h.spec.DependsOn != nil || h.spec.Init != nil) {
+			latest = max(latest, r.startedAt)
+		}
+		for _, d := range h.daemons {
+			if h.node != nil && d.restarts > 0 && d.process != nil && d.restarts <= maxFailedStarts {
+				latest = max(latest, d.startedAt)
+			}
+		}
+	}
+	return latest
+}
+
+// noteHosts records the time that the start order takes, and the exits during a check that has passed.
+func (u *startup) noteHosts() {
+	if delay := u.lastDelayedStart(); delay > 0 {
+		u.found.Timing.Startup += rounded(delay)
+	}
+	relays := slices.ContainsFunc(u.hosts(), func(h *host) bool { return h.node == nil && len(h.Kernel.Listening()) > 0 })
+	if relays && u.decoder != nil && u.decoder.lastID == 0 && u.StartupNodes() > 1 {
+		u.notef("the nodes do not connect to each other; if they talk through a service, partitions do not separate them")
+	}
+	for _, h := range u.hosts() {
+		if r := u.cluster.record(h.spec); r.lastExit != nil && r.lastExit.Exit.Code != 0 {
+			u.notef("without faults, %s", describeExits(h, r))
+		}
+	}
+}
+
+func describeExits(h *host, r *hostRecord) string {
+	if r.exits > 1 {
+		return fmt.Sprintf("%v has exited %d times; the last time, %v", h, r.exits, r.lastExit)
+	}
+	return fmt.Sprintf("on %v, %v", h, r.lastExit)
+}
+
+// obstacles names what the hosts have tried in vain, with the key of the server file that may help.
+func (u *startup) obstacles() string {
+	var refused, unreachable, unresolved, readOnly, exits []string
+	remedy := "check the ports"
+	for _, h := range u.hosts() {
+		for _, address := range h.Kernel.Refused() {
+			if u.listens(h, address) {
+				continue // it had not started yet
+			}
+			refused = append(refused, u.describeAddress(address))
+			if u.Layout.At(address.Addr()) == nil && !u.SharesLocalhost() {
+				remedy = "if those are other nodes, set localhost: shared"
+			}
+		}
+		for _, address := range h.Unreachable() {
+			unreachable = append(unreachable, address.String())
+		}
+		unresolved = append(unresolved, h.Kernel.Unresolved()...)
+		readOnly = append(readOnly, h.Kernel.ReadOnlyPaths()...)
+		r := u.cluster.record(h.spec)
+		if r.lastExit != nil && (r.exits > 1 || r.final != nil && r.final.Exit.Code != 0) {
+			exits = append(exits, "\n"+describeExits(h, r))
+		}
+	}
+	readOnly = slices.DeleteFunc(readOnly, func(path string) bool { return strings.Contains(path, "__pycache__") })
+	return obstacle("refused connections", refused, remedy) +
+		obstacle("addresses that no host has", unreachable, "see ip, ports and services") +
+		obstacle("unresolved names", unresolved, "see hostnames") + obstacle("read-only paths", readOnly, "see data") +
+		u.loopbackListeners() + strings.Join(exits[:min(len(exits), maxObstacles)], "")
+}
+
+// describeAddress adds the name of the host, if the file gives it one.
+func (u *startup) describeAddress(address netip.AddrPort) string {
+	if p := u.Layout.At(address.Addr()); p != nil && (p.Service != nil || !p.IsMain()) {
+		return fmt.Sprintf("%s:%d", p.Name, address.Port())
+	}
+	return address.String()
+}
+
+// listens reports whether an address, as a host sees it, has a listener that accepts the host's connections.
+func (u *startup) listens(from *host, address netip.AddrPort) bool {
+	to := u.Layout.At(address.Addr())
+	return slices.ContainsFunc(u.hosts(), func(h *host) bool {
+		if to != nil {
+			return h.spec == to && h.Kernel.Accepts(address)
+		}
+		return (h == from || u.SharesLocalhost()) && slices.Contains(h.Kernel.Listening(), address.Port())
+	})
+}
+
+// loopbackListeners names the ports that other hosts were refused at, because the program listens only on localhost.
+func (u *startup) loopbackListeners() string {
+	var addresses []string
+	for _, from := range u.hosts() {
+		for _, address := range from.Kernel.Refused() {
+			if h := u.hostAt(address.Addr()); h != nil && !h.Kernel.Accepts(address) &&
+				slices.Contains(h.Kernel.Listening(), address.Port()) {
+				addresses = append(addresses, u.describeAddress(address))
+			}
+		}
+	}
+	return obstacle("listening only on localhost", addresses, "bind to 0.0.0.0 or {ip}, or set localhost: shared")
+}
+
+func (u *startup) hostAt(addr netip.Addr) *host {
+	if p := u.Layout.At(addr); p != nil {
+		return u.cluster.host(p)
+	}
+	return nil
+}
+
+// silentNode returns a node that has started but listens on no TCP port, or nil.
+func (u *startup) silentNode() *node {
+	for id := raft.NodeID(1); int(id) <= u.StartupNodes(); id++ {
+		if n := u.cluster.nodes[id]; len(n.listening()) == 0 {
+			return n
+		}
+	}
+	return nil
+}
+
+// errSilent is the diagnosis for a node without a listener.
+func errSilent(main *serverfile.Placement) error {
+	return fmt.Errorf("the server is not listening on any TCP port; check the command and environment of %s", main.Name)
+}
+
+// maxObstacles is the most items of one kind that are shown.
+const maxObstacles = 6
+
+func obstacle(kind string, items []string, remedy string) string {
+	items = slices.Compact(slices.Sorted(slices.Values(items)))
+	if len(items) == 0 {
+		return ""
+	}
+	shown := printable.Text(strings.Join(items[:min(len(items), maxObstacles)], ", "))
+	return fmt.Sprintf("\n%s: %s (%s)", kind, shown, remedy)
+}

@@ -1,0 +1,117 @@
+package server
+
+import (
+	"cmp"
+	"time"
+
+	"raftsim/internal/model/capability"
+	"raftsim/raft"
+	"raftsim/sim"
+)
+
+// This file finds out how slow a network, and how early a fault, a server can be expected to cope with.
+
+const (
+	// deadlineShare is the ratio of an RPC's deadline to the latency that fits it. A call on a new connection takes
+	// three round trips.
+	deadlineShare = 10
+	// slowLatency is twice the longest base latency of a generated scenario.
+	slowLatency = 60 * time.Millisecond
+	// minLatency is the latency of the start-up check itself.
+	minLatency = time.Millisecond
+	// probeRounds bounds the wait for an election, in election timeouts.
+	probeRounds = 12
+	// usualStart is how many election timeouts a cluster may need to start without counting as slow.
+	usualStart = 3
+)
+
+// shape returns the surroundings that the server file and the start-up check have fixed.
+func (s *server) shape() capability.Cluster {
+	c := capability.Cluster{Size: s.Size, MaxLatency: s.found.MaxLatency}
+	usual := s.found.Timing.Startup + max(usualStart*cmp.Or(s.found.Timing.ElectionMax, time.Second), 2*time.Second)
+	c.Warmup = max(s.found.Ready-usual, 0)
+	for id := raft.NodeID(1); int(id) <= s.Layout.MaxNodes(); id++ {
+		for _, host := range s.Layout.Hosts(id) {
+			if host.Service != nil {
+				c.Services = append(c.Services, capability.Service{Name: host.Name, Node: id})
+			}
+		}
+	}
+	return c
+}
+
+// measureLatency finds the longest latency that the server's RPC deadlines allow for. gRPC states them in each call.
+// Otherwise they show only in whether an election succeeds on slow links.
+func (u *startup) measureLatency() {
+	if u.found.Protocol == nil {
+		return
+	}
+	if deadline := u.decoder.shortestDeadline(); deadline > 0 {
+		if limit := max(rounded(deadline)/deadlineShare, minLatency); limit < slowLatency/2 {
+			u.found.MaxLatency = limit
+			u.notef("RPC deadline: %v, so generated scenarios have at most %v of latency", rounded(deadline), limit)
+		}
+		return
+	}
+	if !u.found.Timing.Fixed() || u.StartupNodes() < 3 {
+		return
+	}
+	for latency := slowLatency; latency >= 2*minLatency; latency /= 3 {
+		elected, ok := u.electsWith(latency)
+		if elected && latency < slowLatency {
+			u.found.MaxLatency = rounded(latency / 2)
+			u.notef("elections fail on slow links, so generated scenarios have at most %v of latency",
+				u.found.MaxLatency)
+		}
+		if elected || !ok {
+			return
+		}
+	}
+	// It does not replace its leader on fast links either, which is for the scenarios to report.
+}
+
+// electsWith isolates the leader on links of a given latency, and reports whether another node takes over. ok is false
+// if the cluster was not working beforehand.
+func (u *startup) electsWith(latency time.Duration) (elected, ok bool) {
+	w, begun := &u.stopwatch, u.world.Now()
+	if !u.await(func() bool { return w.followed(max(begun, w.lastCampaign)) }) {
+		return false, false
+	}
+	old, usual := w.leader, u.world.Link(1, 2)
+	u.setLinks(sim.Link{Latency: sim.Range{Min: latency, Max: latency}})
+	cut := u.world.Partition([][]raft.NodeID{{old}})
+	deadline := u.world.Now() + probeRounds*u.found.Timing.ElectionMax
+	for w.leader == old && u.world.Now() < deadline && u.runFor(measurePoll) {
+	}
+	u.world.Undo(cut)
+	u.setLinks(usual)
+	return w.leader != old, !u.world.Stopped()
+}
+
+func (u *startup) setLinks(link sim.Link) {
+	for from := raft.NodeID(1); from <= u.stopwatch.nodes; from++ {
+		for to := raft.NodeID(1); to <= u.stopwatch.nodes; to++ {
+			if from != to {
+				u.world.SetLink(from, to, link)
+			}
+		}
+	}
+}
+
+// noteDeadline records the time that a call with a Raft message had left. Part of it may have been spent connecting, so
+// the longest one of a method is its deadline.
+func (d *decoder) noteDeadline(method string, left time.Duration) {
+	if d.deadlines == nil {
+		d.deadlines = map[string]time.Duration{}
+	}
+	d.deadlines[method] = max(d.deadlines[method], left)
+}
+
+// shortestDeadline returns the shortest deadline of any method, or 0 if no call had one.
+func (d *decoder) shortestDeadline() (shortest time.Duration) {
+	// determinism: the minimum does not depend on the order
+	for _, deadline := range d.deadlines {
+		shortest = min(cmp.Or(shortest, deadline), deadline)
+	}
+	return shortest
+}

@@ -1,0 +1,138 @@
+package server
+
+import (
+	"fmt"
+	"strconv"
+
+	"raftsim/checker"
+	"raftsim/internal/hosts/serverfile"
+	"raftsim/raft"
+	"raftsim/scenarios/subject"
+)
+
+// state is the part of a node's Raft state that its log reveals.
+type state struct {
+	role raft.Role
+	term raft.Term
+}
+
+var _ subject.View = (*node)(nil)
+
+// matchRole updates the node's state from a log line.
+func (n *node) matchRole(line string) {
+	n.server.noteUnknownSetting(line)
+	log := &n.server.Log
+	for _, p := range []struct {
+		role raft.Role
+		*serverfile.Pattern
+	}{{raft.Leader, log.Leader}, {raft.Follower, log.Follower}, {raft.Candidate, log.Candidate}} {
+		if p.Pattern == nil {
+			continue
+		}
+		match := p.FindStringSubmatch(line)
+		if match == nil {
+			continue
+		}
+		term := n.cluster.latestTerm
+		if group := p.SubexpIndex("term"); group >= 0 {
+			number, err := strconv.ParseUint(match[group], 10, 63)
+			if err != nil {
+				n.Abort(fmt.Errorf("line %d of the server file captured %q as the term", p.Line, match[group]))
+			}
+			term = raft.Term(number)
+		} else if p.role == raft.Leader && n.logged != (state{raft.Leader, term}) {
+			term++ // without terms in the log, elections are numbered instead
+		}
+		n.logged = state{p.role, term}
+		n.cluster.matched[p.role] = true
+		if p.role == raft.Leader {
+			n.cluster.elected(n.ID, term)
+		}
+		return
+	}
+}
+
+// News implements [subject.View].
+func (n *node) News(*raft.Status, *checker.Observation) subject.News {
+	shown := n.Shows() != subject.ShowsNothing
+	if n.observed == nil || shown && *n.observed != n.logged || n.observedChanges != n.cluster.changes {
+		return subject.Anything
+	}
+	if n.superseded() {
+		if n.logged = (state{raft.Follower, n.cluster.latestTerm}); shown {
+			return subject.Anything
+		}
+	}
+	return subject.Nothing
+}
+
+// superseded reports whether the node is assumed to follow the latest leader, although its log does not say so. Few
+// servers log every new term, or every time that they step down.
+func (n *node) superseded() bool {
+	log, latest := &n.server.Log, n.cluster.latestTerm
+	switch {
+	case n.logged.role == raft.Candidate && log.HasTerms():
+		return n.logged.term <= latest
+	case n.logged.role == raft.Leader && log.Follower != nil:
+		return n.logged.term < n.heardTerm
+	}
+	return n.logged.term < latest
+}
+
+// state returns the node's role and term, from its messages if they are decoded and otherwise from its log.
+func (n *node) state() state {
+	if n.cluster.rolesOnWire() {
+		return n.cluster.decoder.states[n.ID]
+	}
+	return n.logged
+}
+
+// rolesOnWire reports whether messages show the roles. A sole voter leads without sending any.
+func (c *cluster) rolesOnWire() bool {
+	return c.decoder != nil && !c.decoder.off && !c.hadSoleVoter
+}
+
+// Show implements [subject.View].
+func (n *node) Show(_ subject.News, s *raft.Status, o *checker.Observation) {
+	now := state{role: raft.Follower}
+	if n.Shows() != subject.ShowsNothing { // otherwise the engine fills in the status from the wire
+		now = n.logged
+		*s = raft.Status{ID: n.ID, Role: now.role, Term: now.term}
+	}
+	*o = checker.Observation{Node: o.Node, Boot: o.Boot, Role: now.role, Term: now.term}
+	if n.observed == nil {
+		o.Changed = 1
+	}
+	if len(n.Configuration().Voters) == 1 || len(n.cluster.confirmed.Voters) == 1 {
+		// A sole voter logs its victory before the term is durable, and may win the same term again after a crash.
+		o.Role = raft.Follower
+	}
+	n.observed, n.observedChanges = &now, n.cluster.changes
+}
+
+// Shows implements [subject.View]. Log patterns are the fallback for runs whose messages do not show the roles.
+func (n *node) Shows() subject.Shown {
+	if n.server.Log.Leader == nil || n.cluster.rolesOnWire() {
+		return subject.ShowsNothing
+	}
+	return subject.ShowsRoles
+}
+
+// Configuration implements [subject.View]. It includes a change that may or may not have taken effect.
+func (n *node) Configuration() *raft.Configuration { return n.cluster.proposed }
+
+// Incarnation implements [subject.View].
+func (n *node) Incarnation() raft.Incarnation {
+	return raft.FirstIncarnation + raft.Incarnation(n.Env.Wipes())
+}
+
+// ConfirmedMembers returns the members according to the successful member commands, and the number of changes.
+func (n *node) ConfirmedMembers() (*raft.Configuration, raft.Index) {
+	return n.cluster.confirmed, n.cluster.changes
+}
+
+// A server does not reveal the rest of [subject.View].
+
+func (*node) Leader() (raft.NodeID, bool)          { return raft.None, false }
+func (*node) Entries(_, _ raft.Index) []raft.Entry { return nil }
+func (*node) Store() (uint64, func() []byte)       { return 0, nil }

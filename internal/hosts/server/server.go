@@ -1,0 +1,131 @@
+// Package server puts a real, unmodified server under test. Its nodes are native processes that run in the
+// simulator's virtual time, on its network and disks. It needs Linux on x86-64.
+//
+//	func TestEtcd(t *testing.T) {
+//		etcd, err := server.Open("etcd")
+//		if err != nil {
+//			t.Fatal(err)
+//		}
+//		suite.Run(t, etcd)
+//	}
+//
+// docs/servers.md describes server files and the limits of the simulation.
+package server
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"raftsim/internal/hosts/native"
+	"raftsim/internal/hosts/serverclient"
+	"raftsim/internal/hosts/serverfile"
+	"raftsim/internal/linux/kernel"
+	"raftsim/internal/linux/rootfs"
+	"raftsim/internal/model/capability"
+	"raftsim/internal/model/template"
+	"raftsim/internal/wire/framing"
+	"raftsim/scenarios/subject"
+)
+
+// ErrUnavailable is wrapped by the error of [Open] on a platform that cannot run native programs.
+var ErrUnavailable = kernel.ErrUnavailable
+
+// server is a server file whose programs have been located. Only the start-up check modifies it; later runs share it.
+type server struct {
+	*serverfile.File
+	programs *native.Programs
+	// args are appended to the command line as they are.
+	args []string
+	// schema holds the gRPC descriptors, and protoProblem the first error in a .proto file that the file does not name.
+	schema       *framing.Schema
+	protoProblem error
+	// plan is the workload of commands, or nil. workloadNotes describe it to the user.
+	plan          *template.Plan
+	workloadNotes []string
+	// notes describe the images and mounts to the user.
+	notes []string
+	// compiled holds the root of each image, by digest, with the bytecode of the start-up check.
+	compiled map[string]*rootfs.File
+	// usesHere is set if hosts with an image need the directory of the server file.
+	usesHere bool
+	// methods are those of the gRPC client.
+	methods serverclient.Methods
+	// digestFrom names the built-in server whose digest is used, if the file has none of its own.
+	digestFrom string
+
+	// surveying is set during a trial run in which any host may exit.
+	surveying bool
+	// checked is set once the start-up check has passed, and found holds its results.
+	checked bool
+	found   findings
+}
+
+// Open returns the subject for a built-in server ("etcd", "nats" or "raftd") or for the path of a server file. The
+// arguments are appended to the server's command line. The path may also be that of a compose file; see [Compose].
+//
+// Open first runs three nodes without faults, and returns an error unless they work as the file describes. A check
+// that has passed is not repeated until one of its inputs changes.
+func Open(name string, args ...string) (*subject.Subject, error) {
+	under, _, err := OpenContext(context.Background(), name, args...)
+	return under, err
+}
+
+// OpenContext is like [Open], but stops when the context is canceled. It also returns lines to show to the user: what
+// the fault-free run has learned about the server, and which checks follow from that.
+//
+// If that run fails, the error has a method Log() string, which returns the output of all nodes.
+func OpenContext(ctx context.Context, name string, args ...string) (*subject.Subject, []string, error) {
+	if isComposeProject(name) {
+		if len(args) > 0 {
+			return nil, nil, fmt.Errorf("%s is a compose project, so its arguments belong under x-raftsim", name)
+		}
+		return Compose{Files: []string{name}}.Open(ctx)
+	}
+	s, err := load(ctx, name, args)
+	if err != nil {
+		return nil, nil, err
+	}
+	return s.open(ctx)
+}
+
+// open runs the start-up check, and returns the subject and the lines for the user.
+func (s *server) open(ctx context.Context) (*subject.Subject, []string, error) {
+	if err := s.checkOnce(ctx); err != nil {
+		return nil, nil, err
+	}
+	s.checked = true
+	s.addBytecode()
+	under := s.subject()
+	return under, slices.Concat(s.notes, s.found.Summary, s.workloadNotes), under.Check()
+}
+
+func (s *server) subject() *subject.Subject {
+	under := &subject.Subject{
+		Name: s.Name.Text, Version: s.programs.Version(), Boot: s.boot, Plain: s.Client.Raftd == nil,
+		Lacks: []string{subject.LeaseReads}, Tolerates: s.operatorFaults(),
+		Timing: s.found.Timing, Server: true, NoCAS: s.found.Operations&capability.CAS == 0, Declared: s.capabilities(),
+	}
+	s.offerActivities(under.Declared)
+	for _, fault := range s.SkipFaults {
+		under.Excludes = append(under.Excludes, subject.Fault(fault.Text))
+	}
+	for _, feature := range []struct {
+		name    string
+		present bool
+	}{
+		{subject.Snapshots, under.Declared.Operator.Snapshot != ""},
+		{subject.NamedRPCs, s.found.Protocol != nil},
+		{subject.Learners, s.Members.Promote != nil},
+		{subject.SetTimeouts, under.Survives(subject.FaultCrash)},
+		{subject.Membership, s.Members.Add != nil},
+		{subject.Transfer, s.Members.Transfer != nil},
+		{subject.PreVote, s.Has(subject.PreVote)},
+		{subject.CheckQuorum, s.Has(subject.CheckQuorum)},
+	} {
+		if !feature.present {
+			under.Lacks = append(under.Lacks, feature.name)
+		}
+	}
+	return under
+}

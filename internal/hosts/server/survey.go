@@ -1,0 +1,338 @@
+package server
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net/netip"
+	"slices"
+	"strings"
+	"time"
+
+	"raftsim/internal/hosts/compose"
+	"raftsim/internal/util/printable"
+	"raftsim/internal/wire"
+	"raftsim/raft"
+)
+
+// Durations of the survey, in virtual time.
+const (
+	// surveyLimit is the time within which a service must send a Raft message. Some elect only after half a minute.
+	surveyLimit = 90 * time.Second
+	// surveyQuiet passes without a new link before the survey ends, and surveyPatience if a listening container is
+	// still unaccounted for.
+	surveyQuiet, surveyPatience = time.Second, 15 * time.Second
+	// slowStart is the time to the first leader beyond which the start-up check needs the key startup. That key makes
+	// every scenario longer.
+	slowStart = 30 * time.Second
+)
+
+// survey is a fault-free run of a compose project in which every container is a node of its own. It shows which of them
+// really are. It implements [wire.Observer].
+type survey struct {
+	*startup
+	project *compose.Project
+	// names holds the container of each node, from n1 on.
+	names   []string
+	traffic compose.Traffic
+	// dialed holds the addresses to which containers have connected.
+	dialed map[netip.AddrPort]bool
+	// firstMessage, firstLeader and lastNews are 0 until the event. News is the first Raft message on a link.
+	firstMessage, firstLeader, lastNews time.Duration
+	relays                              map[raft.NodeID]*relay
+	// entries holds the log entries that leaders have sent.
+	entries map[wire.Entry]bool
+}
+
+// surveyResult is what a survey has found. It is cached as JSON.
+type surveyResult struct {
+	Nodes [][]string
+	// Startup is the server file's key, or 0.
+	Startup time.Duration
+	// Client is the server file's key as JSON, or "". Ports holds its port on each node.
+	Client string
+	Ports  []int
+	Notes  []string
+}
+
+// runSurvey runs the survey file of a project. names holds the container of each of its nodes.
+func (s *server) runSurvey(ctx context.Context, p *compose.Project, names []string) (surveyResult, error) {
+	s.surveying = true
+	v := &survey{
+		startup: &startup{server: s, ctx: ctx}, project: p, names: names, dialed: map[netip.AddrPort]bool{},
+		relays: map[raft.NodeID]*relay{}, entries: map[wire.Entry]bool{},
+		traffic: compose.Traffic{
+			Votes: map[compose.Link]bool{}, Appends: map[compose.Link]bool{}, Connections: map[compose.Link]bool{},
+		},
+	}
+	v.begin()
+	defer v.world.Close()
+	v.decoder.observer, v.decoder.opened, v.decoder.lenient = v, v.opened, true
+	for !v.settled() {
+		if !v.runFor(startupPoll) {
+			return surveyResult{}, v.stopped()
+		}
+	}
+	var result surveyResult
+	var err error
+	if result.Nodes, err = v.recognize(); err != nil {
+		return result, err
+	}
+	result.Notes = v.describe(result.Nodes)
+	if v.firstLeader > slowStart {
+		result.Startup = min(rounded(v.firstLeader-slowStart+time.Second), 10*time.Minute)
+	}
+	if !p.Sets("client") && !p.HasWorkload() && v.firstLeader > 0 {
+		v.findWrite(&result)
+	}
+	if ctx.Err() != nil {
+		return result, v.interrupted()
+	}
+	return result, nil
+}
+
+func (v *survey) link(from, to raft.NodeID) compose.Link {
+	return compose.Link{From: v.names[from-1], To: v.names[to-1]}
+}
+
+func (v *survey) nodeCalled(name string) *node { return v.cluster.nodes[slices.Index(v.names, name)+1] }
+
+func (v *survey) opened(from, to raft.NodeID, address netip.AddrPort) {
+	v.traffic.Connections[v.link(from, to)], v.dialed[address] = true, true
+}
+
+// Sent implements [wire.Observer].
+func (v *survey) Sent(m *wire.Message) {
+	v.listener.Sent(m)
+	now, links := v.world.Now(), v.traffic.Votes
+	switch {
+	case m.Kind.FromLeader():
+		links, v.firstLeader = v.traffic.Appends, cmp.Or(v.firstLeader, now)
+	case m.Kind != wire.Vote && m.Kind != wire.PreVote:
+		return
+	}
+	if link := v.link(m.From, m.To); !links[link] {
+		links[link], v.lastNews, v.firstMessage = true, now, cmp.Or(v.firstMessage, now)
+	}
+	v.relayAt(m.From).sent(m)
+	for i, e := range m.Entries {
+		e.Index, e.Members = m.Index+int64(i), nil
+		v.entries[e] = true
+	}
+}
+
+// Delivered implements [wire.Observer].
+func (v *survey) Delivered(m *wire.Message) {
+	v.listener.Delivered(m)
+	v.relayAt(m.To).received[m.String()] = true
+}
+
+// relay tells a proxy from a node: all its requests repeat those that it has received.
+type relay struct {
+	received                 map[string]bool
+	votes, appends, original bool
+}
+
+func (v *survey) relayAt(id raft.NodeID) *relay {
+	if v.relays[id] == nil {
+		v.relays[id] = &relay{received: map[string]bool{}}
+	}
+	return v.relays[id]
+}
+
+func (r *relay) sent(m *wire.Message) {
+	r.original = r.original || !r.received[m.String()]
+	r.votes, r.appends = r.votes || !m.Kind.FromLeader(), r.appends || m.Kind.FromLeader()
+}
+
+func (r *relay) isProxy() bool { return r.votes && r.appends && !r.original }
+
+// speaks reports whether a container has sent or received a Raft request.
+func (v *survey) speaks(name string) bool {
+	return slices.ContainsFunc(v.names, func(other string) bool {
+		out, in := compose.Link{From: name, To: other}, compose.Link{From: other, To: name}
+		return v.traffic.Votes[out] || v.traffic.Votes[in] || v.traffic.Appends[out] || v.traffic.Appends[in]
+	})
+}
+
+// settled reports whether a longer run is unlikely to show more.
+func (v *survey) settled() bool {
+	now := v.world.Now()
+	if v.cluster == nil || now == 0 {
+		return false
+	}
+	limit := surveyLimit + v.Startup + v.orderAllowance()
+	if v.firstMessage == 0 && v.hasOtherEvidence() {
+		limit -= surveyLimit - surveyPatience
+	}
+	ended, quiet := 0, surveyQuiet
+	for _, name := range v.names {
+		switch n := v.nodeCalled(name); {
+		case v.cluster.record(n.spec).final != nil:
+			ended++
+		case !v.speaks(name):
+			quiet = surveyPatience
+		}
+	}
+	return now >= limit || ended == len(v.names) ||
+		v.firstLeader > 0 && now >= max(v.lastNews, v.lastDelayedStart())+quiet && v.waitingHost() == nil
+}
+
+// hasOtherEvidence reports whether a cluster can be checked although its messages are not decoded.
+func (v *survey) hasOtherEvidence() bool {
+	return v.project.HasClient() || v.project.Sets("log") || v.project.HasWorkload()
+}
+
+// recognize returns the containers of each node.
+func (v *survey) recognize() ([][]string, error) {
+	if nodes := v.project.Nodes(); nodes != nil {
+		return nodes, nil
+	}
+	v.traffic.Outsiders = map[string]bool{}
+	for _, name := range v.names {
+		n := v.nodeCalled(name)
+		v.traffic.Outsiders[name] = len(n.listening()) == 0 || v.relayAt(n.ID).isProxy()
+	}
+	nodes, err := v.project.Recognize(&v.traffic)
+	if errors.Is(err, compose.ErrNoRaft) && v.hasOtherEvidence() {
+		if nodes = v.project.Lookalikes(&v.traffic); nodes != nil {
+			err = nil
+		}
+	}
+	if err != nil && !errors.Is(err, compose.ErrNoRaft) {
+		return nil, v.fail(err, nil)
+	}
+	// A smaller cluster than the file intends must not be tested in its place.
+	for _, name := range v.names {
+		if n := v.nodeCalled(name); len(n.listening()) == 0 && v.isWanted(name, nodes) {
+			return nil, v.fail(v.explainSilence(n), n)
+		}
+	}
+	if err != nil {
+		return nil, v.fail(v.explainNoRaft(), v.mostTelling())
+	}
+	return nodes, nil
+}
+
+// isWanted reports whether a container that does not listen is meant to be a node.
+func (v *survey) isWanted(name string, nodes [][]string) bool {
+	target := v.nodeCalled(name)
+	alike := func(other string) bool { return other != name && v.project.SameProgram(name, other) }
+	return slices.ContainsFunc(v.names, func(other string) bool {
+		link := compose.Link{From: other, To: name}
+		if v.traffic.Votes[link] || v.traffic.Appends[link] {
+			return true
+		}
+		return (nodes == nil || slices.Contains(slices.Concat(nodes...), other)) && alike(other) &&
+			slices.ContainsFunc(v.nodeCalled(other).Kernel.Refused(), func(a netip.AddrPort) bool {
+				return v.Layout.At(a.Addr()) == target.spec
+			})
+	})
+}
+
+// explainSilence says why a container does not listen.
+func (v *survey) explainSilence(n *node) error {
+	switch r := v.cluster.record(n.spec); {
+	case n.waitingFor != nil:
+		return v.explainWait(n.host)
+	case r.lastExit != nil && r.lastExit.Exit.Code == 0:
+		return fmt.Errorf("%w; a server must stay in the foreground", r.lastExit)
+	case r.lastExit != nil && len(n.Kernel.Unsupported()) > 0:
+		return fmt.Errorf("%w, after system calls that raftsim does not support: %s",
+			r.lastExit, strings.Join(n.Kernel.Unsupported(), ", "))
+	case r.lastExit != nil:
+		return fmt.Errorf("%w; check its command and environment, as with docker compose up %s", r.lastExit,
+			v.project.ServiceOf(n.spec.Name))
+	}
+	return fmt.Errorf("%s listens on no TCP port after %v; check its command and environment (UDP is not simulated)",
+		n.spec.Name, v.world.Now().Round(time.Second))
+}
+
+// mostTelling returns the container whose output most likely explains why there is no cluster.
+func (v *survey) mostTelling() *node {
+	for _, name := range v.names {
+		n := v.nodeCalled(name)
+		if exit := v.cluster.record(n.spec).lastExit; exit != nil && exit.Exit.Code != 0 {
+			return n
+		}
+	}
+	if h := v.waitingHost(); h != nil {
+		return h.node
+	}
+	return v.cluster.nodes[1]
+}
+
+func (v *survey) explainNoRaft() error {
+	listening := 0
+	for _, name := range v.names {
+		n := v.nodeCalled(name)
+		if v.relayAt(n.ID).isProxy() {
+			return fmt.Errorf("the Raft messages pass through %s, which hides their senders; "+
+				"let the nodes connect directly, or add a client and %s", name, compose.NameTheNodes)
+		}
+		listening += min(1, len(n.listening()))
+	}
+	if n := v.mostTelling(); listening == 0 || listening == 1 && len(n.listening()) == 0 {
+		return v.explainSilence(n)
+	}
+	reason, advice := "the services opened no TCP connection to each other", "check the addresses of their peers"
+	if v.decoder.lastID > 0 {
+		reason = cmp.Or(v.undecoded(), errors.New("only clients sent such messages")).Error()
+		advice = "for a protocol that raftsim does not decode, add a client or log.leader under x-raftsim"
+	}
+	if v.hasOtherEvidence() {
+		advice = compose.NameTheNodes
+	}
+	if profiles := v.project.OtherProfiles(); profiles != nil {
+		advice = "if the nodes are in a profile, add --profile with one of " + strings.Join(profiles, ", ") +
+			"; otherwise, " + advice
+	}
+	return fmt.Errorf("%w within %v: %s\n%s", compose.ErrNoRaft, v.world.Now().Round(time.Second), reason, advice)
+}
+
+// stopped returns the error of a survey that has ended early. The numbers of its nodes mean nothing to the user.
+func (v *survey) stopped() error {
+	f := v.world.Failure()
+	if f == nil || v.cluster == nil || f.Node == raft.None || errors.Unwrap(f.Err) == nil {
+		return v.failure()
+	}
+	name := v.names[f.Node-1]
+	advice := "if the cluster works without it, add --skip-services " + v.project.ServiceOf(name)
+	return v.fail(fmt.Errorf("%s: %w\n%s", name, errors.Unwrap(f.Err), advice), v.nodeCalled(name))
+}
+
+// fail returns the error of the survey, with the last output of a container unless that is nil.
+func (v *survey) fail(cause error, n *node) error {
+	output := ""
+	if n != nil && n.Output() != "" {
+		output = fmt.Sprintf("\nlast output of %s:\n    %s", n.spec.Name, strings.ReplaceAll(n.Output(), "\n", "\n    "))
+	}
+	return &startupError{fmt.Errorf("%s: %w%s%s", v.project.Path(), cause, v.obstacles(), output), v.log.String()}
+}
+
+// describe returns notes on what could make the cluster differ from the intended one.
+func (v *survey) describe(nodes [][]string) []string {
+	var notes, unresolved []string
+	members := slices.Concat(nodes...)
+	for _, name := range members {
+		if slices.Contains(v.names, name) {
+			unresolved = append(unresolved, v.nodeCalled(name).Kernel.Unresolved()...)
+		}
+	}
+	for _, name := range v.names {
+		alike := slices.ContainsFunc(members, func(member string) bool { return v.project.SameProgram(name, member) })
+		if v.project.Nodes() == nil && alike && !slices.Contains(members, name) &&
+			len(v.nodeCalled(name).listening()) > 0 {
+			notes = append(notes, name+" has a node's image, but exchanged no Raft messages; if it is a node, "+
+				compose.NameTheNodes)
+		}
+	}
+	// gRPC also looks up records for load balancers and service configurations.
+	unresolved = slices.DeleteFunc(unresolved, func(name string) bool { return strings.HasPrefix(name, "_") })
+	if unresolved = slices.Compact(slices.Sorted(slices.Values(unresolved))); len(unresolved) > 0 {
+		notes = append(notes, "the nodes look for "+printable.Line(strings.Join(unresolved, ", "))+
+			", which the project does not start; a voter among these would change the majority")
+	}
+	return notes
+}

@@ -1,0 +1,217 @@
+package server
+
+import (
+	"encoding/json"
+	"errors"
+	"net/http"
+	"net/netip"
+	"slices"
+	"strconv"
+	"time"
+
+	"raftsim/internal/hosts/serverclient"
+	"raftsim/internal/hosts/serverfile"
+	"raftsim/internal/wire/record"
+	"raftsim/raft/kv"
+)
+
+// Without a client, the log stays empty, and a pass says nothing about replication. So the survey tries likely requests
+// on the leader. It keeps one only if each repetition succeeds and makes the leader send a new entry.
+
+const (
+	// probeTimeout is the time within which the start-up check, too, needs a response.
+	probeTimeout = 3 * time.Second
+	probeRepeats = 3
+	// maxFruitless bounds the guesses that succeed without an entry, because each costs several heartbeats.
+	maxFruitless = 6
+)
+
+// writeSearch is the search for a request that appends an entry.
+type writeSearch struct {
+	*survey
+	// patience is the time within which the leader sends an entry that it has appended.
+	patience  time.Duration
+	fruitless int
+}
+
+// findWrite sets the client of a result if it finds a write. The container that takes it becomes each node's main host.
+func (v *survey) findWrite(result *surveyResult) {
+	leader := slices.IndexFunc(result.Nodes, func(node []string) bool {
+		return v.stopwatch.leader > 0 && slices.Contains(node, v.names[v.stopwatch.leader-1])
+	})
+	vocabulary, err := v.decoder.mapper.Vocabulary()
+	if leader < 0 || err != nil || len(result.Nodes) < 2 {
+		return
+	}
+	w := &writeSearch{survey: v, patience: 2*v.measureHeartbeat() + startupPoll}
+	grew := w.appends(func() {}) // once may be a new leader's no-op
+	if grew && w.appends(func() {}) {
+		result.Notes = append(result.Notes, "the log grows without a client of raftsim's")
+		return
+	}
+	for part := range result.Nodes[leader] {
+		var peers []*node
+		for _, node := range result.Nodes {
+			if part < len(node) && slices.Contains(v.names, node[part]) {
+				peers = append(peers, v.nodeCalled(node[part]))
+			}
+		}
+		if len(peers) < len(result.Nodes) {
+			continue
+		}
+		for _, port := range sortedPorts(peers[leader]) {
+			ports := correspondingPorts(peers, leader, port)
+			if ports == nil {
+				continue
+			}
+			if result.Client = w.search(peers, leader, ports, vocabulary.Protocol()); result.Client == "" {
+				continue
+			}
+			result.Ports = ports
+			for _, node := range result.Nodes {
+				node[0], node[part] = node[part], node[0]
+			}
+			return
+		}
+	}
+}
+
+func sortedPorts(n *node) []uint16 {
+	return slices.Compact(slices.Sorted(slices.Values(n.listening())))
+}
+
+// correspondingPorts returns the port of each peer that corresponds to a port of the leader: the same one if all have
+// it, and otherwise the one of the same rank. It returns nil if the peers have different numbers of ports.
+func correspondingPorts(peers []*node, leader int, port uint16) []int {
+	if !slices.ContainsFunc(peers, func(n *node) bool { return !slices.Contains(n.listening(), port) }) {
+		return slices.Repeat([]int{int(port)}, len(peers))
+	}
+	var ports []int
+	own := sortedPorts(peers[leader])
+	for _, n := range peers {
+		theirs, rank := sortedPorts(n), slices.Index(own, port)
+		if len(theirs) != len(own) || rank < 0 {
+			return nil
+		}
+		ports = append(ports, int(theirs[rank]))
+	}
+	return ports
+}
+
+// search returns the first guess that is a write at the leader's port, as the JSON of a client, or "".
+func (w *writeSearch) search(peers []*node, leader int, ports []int, protocol record.Protocol) string {
+	n, port := peers[leader], ports[leader]
+	// A follower's port shows whether the nodes use it, because they need not connect to the leader.
+	follower := (leader + 1) % len(peers)
+	ofPeers := w.dialed[netip.AddrPortFrom(peers[follower].spec.Addr, uint16(ports[follower]))]
+	for _, family := range serverclient.GuessWrites(w.schema, protocol, ofPeers) {
+		for _, route := range family {
+			guess, reply, reachable := w.tryRoute(n, port, route)
+			if !reachable {
+				break
+			}
+			if guess == nil {
+				continue
+			}
+			// A follower's refusal may look like a success.
+			var refusal serverclient.Reply
+			forwarded := w.appends(func() { refusal = w.send(peers[follower], ports[follower], guess) })
+			if !forwarded && refusal.Err == nil && !guess.Exclude(reply.Raw, refusal.Raw) {
+				continue
+			}
+			guess.ExcludeOtherOutcomes(reply.Raw)
+			return guess.JSON()
+		}
+	}
+	return ""
+}
+
+// tryRoute tries the guesses for one method or URL, and returns the one that is a write. reachable is false if the port
+// speaks another protocol, or if the search has to end.
+func (w *writeSearch) tryRoute(n *node, port int, route []*serverclient.Guess) (
+	found *serverclient.Guess, reply serverclient.Reply, reachable bool,
+) {
+	for _, guess := range route {
+		successes := 0
+		for ; successes < probeRepeats; successes++ {
+			before := len(w.entries)
+			if reply = w.send(n, port, guess); reply.Err != nil {
+				break
+			}
+			if !w.grows(before) {
+				w.fruitless++
+				break
+			}
+		}
+		switch {
+		case successes == probeRepeats:
+			return guess, reply, true
+		case reply.Err != nil && reply.Raw == nil, w.fruitless >= maxFruitless:
+			return nil, reply, false
+		case reply.Raw != nil && isNoSuchRoute(reply.Raw.Status):
+			return nil, reply, true
+		}
+	}
+	return nil, reply, true
+}
+
+func isNoSuchRoute(status int) bool {
+	const unimplemented = 12 // gRPC's code
+	return slices.Contains([]int{
+		http.StatusNotFound, http.StatusMethodNotAllowed, http.StatusNotImplemented, unimplemented,
+	}, status)
+}
+
+// appends reports whether a leader sends a new entry during an action, or soon after it.
+func (w *writeSearch) appends(action func()) bool {
+	before := len(w.entries)
+	action()
+	return w.grows(before)
+}
+
+func (w *writeSearch) grows(before int) bool {
+	return w.within(w.patience, func() bool { return len(w.entries) > before })
+}
+
+func (w *writeSearch) within(limit time.Duration, condition func() bool) bool {
+	for end := w.world.Now() + limit; !condition(); {
+		if w.world.Now() >= end || !w.runFor(measurePoll) {
+			return false
+		}
+	}
+	return true
+}
+
+// send makes one request, and waits for the reply.
+func (w *writeSearch) send(n *node, port int, guess *serverclient.Guess) serverclient.Reply {
+	const header = `{"name": "guess", "size": 1, "command": ["guess"], "port": 1, "client": `
+	f, err := serverfile.Parse("guess", []byte(header+guess.JSON()+"}"))
+	if err != nil {
+		return serverclient.Reply{Err: err}
+	}
+	s := &server{File: f}
+	if f.Client.GRPC != nil {
+		if s.methods, err = serverclient.FindMethods(f.Client.GRPC, w.schema.Method); err != nil {
+			return serverclient.Reply{Err: err}
+		}
+	}
+	vars := n.vars()
+	vars["port"] = strconv.Itoa(port)
+	var reply *serverclient.Reply
+	w.world.At(w.world.Now(), func() {
+		number := w.cluster.number()
+		q := kv.Request{Op: kv.Put, Key: "k1", Value: "c1-" + strconv.FormatInt(number, 10), Seq: 1}
+		q.Session = kv.SessionID(number)
+		n.clientFor(s, vars).Do(q, func(r serverclient.Reply) { reply = &r })
+	})
+	if !w.within(probeTimeout, func() bool { return reply != nil }) {
+		return serverclient.Reply{Err: errors.New("no response")}
+	}
+	return *reply
+}
+
+// clientSetting returns the client of a result as a value of the server file.
+func (r *surveyResult) clientSetting() (client map[string]any, err error) {
+	err = json.Unmarshal([]byte(r.Client), &client)
+	return client, err
+}

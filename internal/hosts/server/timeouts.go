@@ -1,0 +1,80 @@
+package server
+
+import (
+	"cmp"
+	"time"
+
+	"raftsim/internal/hosts/native"
+	"raftsim/raft"
+	"raftsim/raft/replica"
+)
+
+// raftsim cannot reach into a server's timers. This file produces the same effects from outside.
+
+// minElection is the shortest election timeout that a server is given.
+const minElection = 10 * time.Millisecond
+
+// acceptable adjusts timeouts that servers refuse to start with.
+func acceptable(t raft.Timeouts) raft.Timeouts {
+	t.ElectionMin = max(t.ElectionMin, minElection)
+	t.ElectionMax = max(t.ElectionMax, t.ElectionMin)
+	t.Heartbeat = min(t.Heartbeat, t.ElectionMin-time.Millisecond)
+	return t
+}
+
+// SetTimeouts implements [replica.Tunable]. It kills the server and starts it with the new timeouts.
+func (n *node) SetTimeouts(t replica.Timeouts) {
+	old := n.options.Timeouts
+	n.options.Timeouts = raft.Timeouts{
+		ElectionMin: cmp.Or(t.ElectionMin, old.ElectionMin), ElectionMax: cmp.Or(t.ElectionMax, old.ElectionMax),
+		Heartbeat: cmp.Or(t.Heartbeat, old.Heartbeat),
+	}
+	if n.running() && !n.retiming && n.options.Timeouts != old {
+		n.Log("raftsim: restarting the server with new timeouts")
+		n.retiming = true
+		n.stop(false, func([]*native.ExitError) {
+			n.retiming = false
+			n.scheduleStart()
+		})
+	}
+}
+
+// Timer implements [replica.Process]. To force an election, it delays incoming packets until the server's own timer
+// has expired.
+func (n *node) Timer(t replica.TimerID) {
+	if t == replica.TimerElection && n.delayed == nil && n.state().role != raft.Leader {
+		n.delayed = []replica.Message{}
+		n.delayOver = false
+		n.cancelDelay = n.Kernel.After(n.options.Timeouts.ElectionMax, func() { n.delayOver = true })
+	}
+	before := n.state()
+	n.Host.Timer(t)
+	n.deliverBacklog()
+	if n.delayed != nil && (n.delayOver || n.state() != before) {
+		n.cancelDelay()
+		for _, packet := range n.delayed {
+			n.Host.Receive(raft.None, packet)
+		}
+		n.delayed = nil
+	}
+}
+
+// Receive implements [replica.Process].
+func (n *node) Receive(from raft.NodeID, packet replica.Message) {
+	if l, ok := packet.(*labelled); ok {
+		packet = l.Packet
+	}
+	n.checkStorm(from, packet)
+	if from == n.cluster.latestLeader {
+		n.heardTerm = n.cluster.latestTerm
+	}
+	if n.delayed != nil {
+		n.delayed = append(n.delayed, packet)
+		return
+	}
+	if n.resuming() || n.backlog.peers != nil {
+		n.deferPacket(from, packet)
+		return
+	}
+	n.Host.Receive(from, packet)
+}

@@ -1,0 +1,288 @@
+package serverclient
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+
+	"go.yaml.in/yaml/v4"
+	"google.golang.org/protobuf/reflect/protoreflect"
+
+	"raftsim/internal/hosts/serverfile"
+	"raftsim/internal/wire/framing"
+	"raftsim/internal/wire/record"
+)
+
+type object = map[string]any
+
+// Guess is a client whose write might make a server append an entry. It reaches the server at {ip}:{port}.
+type Guess struct {
+	client  object
+	unknown []string
+	// response describes the response of a gRPC method.
+	response protoreflect.MessageDescriptor
+}
+
+// JSON returns the guess as the value of a server file's key client.
+func (g *Guess) JSON() string {
+	client := maps.Clone(g.client)
+	if g.unknown != nil {
+		client["unknown"] = g.unknown
+	}
+	var text strings.Builder
+	encoder := json.NewEncoder(&text)
+	encoder.SetEscapeHTML(false)
+	if err := encoder.Encode(client); err != nil {
+		panic(err) // the value holds only what JSON can express
+	}
+	return strings.TrimSpace(text.String())
+}
+
+// Family holds the guesses of one protocol, the likeliest first. The guesses of a route differ only in their bodies.
+type Family [][]*Guess
+
+// GuessWrites returns likely writes for a port of a server whose Raft messages have the protocol. ofPeers says that
+// other nodes connect to the port, which a request in another protocol could then upset.
+func GuessWrites(schema *framing.Schema, protocol record.Protocol, ofPeers bool) []Family {
+	switch {
+	case protocol == record.Raftd:
+		return []Family{{{{client: object{"raftd": address}}}}}
+	case protocol == record.Etcd:
+		return []Family{{{{client: etcdClient()}}}}
+	case !ofPeers:
+		return []Family{guessGRPC(schema), guessHTTP()}
+	case protocol == record.GRPC:
+		return []Family{guessGRPC(schema)}
+	case protocol == record.HTTP:
+		return []Family{guessHTTP()}
+	}
+	return nil
+}
+
+// etcdClient returns the client of the built-in server file, for any port.
+func etcdClient() object {
+	text, _ := serverfile.Builtin("etcd")
+	var file struct{ Client object }
+	if err := yaml.Unmarshal(bytes.ReplaceAll(text, []byte("{ip}:2379"), []byte(address)), &file); err != nil {
+		panic(err) // the file is embedded
+	}
+	return file.Client
+}
+
+const address = "{ip}:{port}"
+
+// commands are the usual spellings of a write for a server that takes text.
+func commands() []string { return []string{"SET {key} {value}", "PUT {key} {value}", "{key}={value}"} }
+
+func guessHTTP() Family {
+	var family Family
+	add := func(method, path string, bodies ...string) {
+		var route []*Guess
+		for _, body := range bodies {
+			write := object{"method": method, "url": "http://" + address + path}
+			if body != "" {
+				write["body"] = body
+			}
+			if strings.HasPrefix(body, `{"`) {
+				write["headers"] = object{"Content-Type": "application/json"}
+			}
+			route = append(route, &Guess{client: object{"http": object{"write": write}}})
+		}
+		family = append(family, route)
+	}
+	const pair, query = `{"key": "{key}", "value": "{value}"}`, "?key={key}&value={value}"
+	for _, prefix := range []string{"", "/kv", "/api", "/client", "/api/v1", "/v1", "/raft"} {
+		for noun := range strings.FieldsSeq("kv key keys store data") {
+			add("PUT", prefix+"/"+noun+"/{key}", `{"value": "{value}"}`, "{value}")
+			add("POST", prefix+"/"+noun+"/{key}", `{"value": "{value}"}`, "{value}")
+			add("POST", prefix+"/"+noun, pair, `{"{key}": "{value}"}`)
+			add("PUT", prefix+"/"+noun, pair)
+		}
+		for verb := range strings.FieldsSeq("set put write") {
+			add("POST", prefix+"/"+verb, pair)
+			add("PUT", prefix+"/"+verb, pair)
+			add("POST", prefix+"/"+verb+query, "")
+			add("GET", prefix+"/"+verb+query, "")
+		}
+		for verb := range strings.FieldsSeq("command submit propose execute request client_request append log") {
+			add("POST", prefix+"/"+verb, `{"command": "`+commands()[0]+`"}`,
+				`{"op": "set", "key": "{key}", "value": "{value}"}`, `{"operation": "`+commands()[0]+`"}`, commands()[0])
+		}
+	}
+	add("PUT", "/{key}", "{value}")
+	return family
+}
+
+// writeVerbs are parts of the names of methods that write, the likeliest first. Methods with one of otherWords in their
+// name change the cluster, or belong to Raft itself.
+const (
+	writeVerbs = "put set write submit propose command execute operation client request broadcast append add insert " +
+		"store create update apply send"
+	otherWords = "vote entries heartbeat snapshot timeout join leave remove member peer node server leader config " +
+		"learner shutdown stop kill crash suspend partition get read status state reset"
+)
+
+var camelWord = regexp.MustCompile(`[A-Z]+[a-z0-9]*|[a-z0-9]+`)
+
+// wordsOf splits a name in camel case or snake case into lower-case words.
+func wordsOf(name protoreflect.Name) []string {
+	return strings.Fields(strings.ToLower(strings.Join(camelWord.FindAllString(string(name), -1), " ")))
+}
+
+// hasWord returns the position of the first of the space-separated words that is in the name, or -1.
+func hasWord(name protoreflect.Name, words string) int {
+	own := wordsOf(name)
+	return slices.IndexFunc(strings.Fields(words), func(word string) bool { return slices.Contains(own, word) })
+}
+
+func guessGRPC(schema *framing.Schema) Family {
+	var methods []protoreflect.MethodDescriptor
+	for _, path := range schema.Methods() {
+		m, err := schema.Method(path)
+		if err == nil && !m.IsStreamingClient() && !m.IsStreamingServer() && m.Input().Fields().ByName("term") == nil &&
+			hasWord(m.Name(), writeVerbs) >= 0 && hasWord(m.Name(), otherWords) < 0 {
+			methods = append(methods, m)
+		}
+	}
+	slices.SortStableFunc(methods, func(a, b protoreflect.MethodDescriptor) int {
+		return cmp.Compare(hasWord(a.Name(), writeVerbs), hasWord(b.Name(), writeVerbs))
+	})
+	var family Family
+	for _, m := range methods {
+		var route []*Guess
+		for _, command := range commands() {
+			write := object{"method": framing.Path(m)[1:], "request": fill(m.Input(), command, 3)}
+			g := &Guess{client: object{"grpc": object{"address": address, "write": write}}, response: m.Output()}
+			if len(route) == 0 || route[0].JSON() != g.JSON() {
+				route = append(route, g)
+			}
+		}
+		family = append(family, route)
+	}
+	return family
+}
+
+// fill returns a request in which each field has the value that its name suggests. Other fields keep their defaults.
+func fill(message protoreflect.MessageDescriptor, command string, depth int) object {
+	request, fields := object{}, message.Fields()
+	for i := range fields.Len() {
+		if verb, _, ok := strings.Cut(command, " "); ok && hasWord(fields.Get(i).Name(), "key") >= 0 {
+			command = verb // the key and the value have fields of their own
+		}
+	}
+	for i := range fields.Len() {
+		f := fields.Get(i)
+		if f.IsList() || f.IsMap() || !chosen(f) {
+			continue
+		}
+		if value := fieldValue(f, command, depth); value != nil {
+			request[f.TextName()] = value
+		}
+	}
+	return request
+}
+
+// chosen reports whether a field is outside any oneof, or is the member that writes, or else is the first.
+func chosen(f protoreflect.FieldDescriptor) bool {
+	oneof := f.ContainingOneof()
+	if oneof == nil {
+		return true
+	}
+	for i := range oneof.Fields().Len() {
+		if member := oneof.Fields().Get(i); hasWord(member.Name(), "put set write") >= 0 {
+			return member == f
+		}
+	}
+	return oneof.Fields().Get(0) == f
+}
+
+func fieldValue(f protoreflect.FieldDescriptor, command string, depth int) any {
+	has := func(words string) bool { return hasWord(f.Name(), words) >= 0 }
+	if has("term ttl lease timeout deadline leader expected expect prev version revision forwarded hops") {
+		return nil
+	}
+	switch f.Kind() {
+	case protoreflect.MessageKind:
+		if depth > 1 && f.Message().ParentFile().Package() != "google.protobuf" {
+			return fill(f.Message(), command, depth-1)
+		}
+	case protoreflect.EnumKind:
+		for i := range f.Enum().Values().Len() {
+			if name := f.Enum().Values().Get(i).Name(); hasWord(name, "put set write") >= 0 {
+				return string(name)
+			}
+		}
+	case protoreflect.BytesKind:
+		if has("key") {
+			return "{key|base64}"
+		}
+		return "{value|base64}"
+	case protoreflect.StringKind:
+		switch {
+		case has("key"):
+			return "{key}"
+		case has("id client session"):
+			return "c{number}"
+		case has("command cmd operation op request action type"):
+			return command
+		}
+		return "{value}"
+	case protoreflect.BoolKind, protoreflect.GroupKind:
+	default:
+		return "{number}"
+	}
+	return nil
+}
+
+var number = regexp.MustCompile(`\d+`)
+
+// Exclude makes the guess treat a refusal that has the status of a success as an unknown outcome. It reports false if
+// nothing in the refusal tells it from the success.
+func (g *Guess) Exclude(success, refusal *Response) bool {
+	if success == nil || refusal == nil {
+		return false
+	}
+	general := func(text string) string { return number.ReplaceAllLiteralString(regexp.QuoteMeta(text), `\d+`) }
+	var patterns []string
+	var fields map[string]json.RawMessage
+	if json.Unmarshal(refusal.Body, &fields) != nil {
+		patterns = []string{general(strings.TrimSpace(string(refusal.Body)))}
+	}
+	for _, name := range slices.Sorted(maps.Keys(fields)) {
+		patterns = append(patterns, fmt.Sprintf(`"%s": ?%s`, regexp.QuoteMeta(name), general(string(fields[name]))))
+	}
+	before := len(g.unknown)
+	for _, text := range patterns {
+		pattern, err := regexp.Compile(text)
+		if err == nil && pattern.Match(refusal.Body) && !pattern.Match(success.Body) {
+			g.unknown = append(g.unknown, text)
+		}
+	}
+	return len(g.unknown) > before
+}
+
+// ExcludeOtherOutcomes makes the guess treat a gRPC response as an unknown outcome if one of its enums has another
+// value than in a success.
+func (g *Guess) ExcludeOtherOutcomes(success *Response) {
+	var fields object
+	if g.response == nil || json.Unmarshal(success.Body, &fields) != nil {
+		return
+	}
+	for i := range g.response.Fields().Len() {
+		f := g.response.Fields().Get(i)
+		var others []string
+		for j := 0; f.Enum() != nil && !f.IsList() && j < f.Enum().Values().Len(); j++ {
+			if name := string(f.Enum().Values().Get(j).Name()); fields[f.TextName()] != name {
+				others = append(others, name)
+			}
+		}
+		if others != nil {
+			g.unknown = append(g.unknown, fmt.Sprintf(`"%s":"(%s)"`, f.TextName(), strings.Join(others, "|")))
+		}
+	}
+}

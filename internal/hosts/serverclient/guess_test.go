@@ -1,0 +1,75 @@
+package serverclient
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/hosts/serverfile"
+	"raftsim/internal/wire/framing"
+	"raftsim/internal/wire/record"
+)
+
+func guessSchema(t *testing.T) *framing.Schema {
+	t.Helper()
+	path := filepath.Join(t.TempDir(), "kv.proto")
+	require.NoError(t, os.WriteFile(path, []byte(`syntax = "proto3";
+service KV {
+  rpc SubmitCommand(Command) returns (Reply);
+  rpc Put(Pair) returns (Reply);
+  rpc AppendEntries(Command) returns (Reply);
+  rpc AddPeer(Command) returns (Reply);
+  rpc Get(Pair) returns (Reply);
+  rpc WriteAll(stream Pair) returns (Reply);
+}
+message Command { string command = 1; int64 client_id = 2; }
+message Pair { string key = 1; bytes value = 2; int32 ttl = 3; Op op = 4; }
+enum Op { OP_GET = 0; OP_PUT = 1; }
+enum Status { OK = 0; NOT_LEADER = 1; TIMEOUT = 2; }
+message Reply { Status status = 1; }
+`), 0o600))
+	schema, err := framing.LoadProto(path)
+	require.NoError(t, err)
+	return schema
+}
+
+func TestGuessGRPC(t *testing.T) {
+	family := GuessWrites(guessSchema(t), record.GRPC, true)[0]
+	require.Len(t, family, 2, "only Put and SubmitCommand")
+	require.Contains(t, family[1][0].JSON(), `"request":{"client_id":"{number}","command":"SET {key} {value}"}`)
+	put := family[0][0]
+	put.ExcludeOtherOutcomes(&Response{Body: []byte(`{"status":"OK"}`)})
+	require.JSONEq(t, `{"unknown": ["\"status\":\"(NOT_LEADER|TIMEOUT)\""], "grpc": {"address": "{ip}:{port}", "write": {
+		"method": "KV/Put", "request": {"key": "{key}", "value": "{value|base64}", "op": "OP_PUT"}}}}`, put.JSON())
+}
+
+func TestEveryGuessIsAValidClient(t *testing.T) {
+	schema := guessSchema(t)
+	for _, protocol := range []record.Protocol{record.JSON, record.Etcd, record.Raftd} {
+		for _, family := range GuessWrites(schema, protocol, false) {
+			require.NotEmpty(t, family)
+			for _, route := range family {
+				for _, guess := range route {
+					text := "{name: g, size: 1, command: [g], port: 1, client: " + guess.JSON() + "}"
+					f, err := serverfile.Parse("guess", []byte(text))
+					require.NoError(t, err)
+					if f.Client.GRPC != nil {
+						_, err = FindMethods(f.Client.GRPC, schema.Method)
+						require.NoError(t, err)
+					}
+				}
+			}
+		}
+	}
+	require.Nil(t, GuessWrites(schema, record.JSON, true), "a port with a protocol of its own is left alone")
+}
+
+func TestExcludeRefusal(t *testing.T) {
+	body := func(text string) *Response { return &Response{Body: []byte(text)} }
+	g := &Guess{client: object{}}
+	require.False(t, g.Exclude(body(`{"node": 1}`), body(`{"node": 2}`)), "numbers tell nothing")
+	require.True(t, g.Exclude(body("stored\n"), body("ask node 2\n")))
+	require.JSONEq(t, `{"unknown": ["ask node \\d+"]}`, g.JSON())
+}

@@ -1,0 +1,200 @@
+package serverclient
+
+import (
+	"bytes"
+	"encoding/base64"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"raftsim/internal/hosts/serverfile"
+	"raftsim/raft/kv"
+	"raftsim/raft/replica"
+)
+
+// Response is a complete HTTP response, or the outcome of a gRPC call. The body of a gRPC response is its message as
+// JSON, or else the name and text of its status.
+type Response struct {
+	Status   int
+	Body     []byte
+	location string
+	grpc     bool
+}
+
+// OK reports whether the status means success.
+func (r Response) OK() bool {
+	if r.grpc {
+		return r.Status == 0
+	}
+	return r.Status/100 == 2
+}
+
+func (r Response) String() string {
+	protocol := "HTTP"
+	if r.grpc {
+		protocol = "gRPC"
+	}
+	return fmt.Sprintf("%s %d: %#.200q", protocol, r.Status, bytes.TrimSpace(r.Body))
+}
+
+// ResponseError is a response that does not mean success.
+type ResponseError struct {
+	Response
+	// Reason is set if only the body reports the error. It holds the fields that do so, without the request's key.
+	Reason string
+}
+
+func (e *ResponseError) Error() string { return e.String() }
+
+// Interpreter turns responses into replies, as a server file describes.
+type Interpreter struct {
+	Spec *serverfile.Client
+	Vars serverfile.Vars
+	// Missing is the [ResponseError.Reason] with which the server answers the read of a missing key, if any.
+	Missing string
+	// Number returns a number that no other request of the run has.
+	Number func() int64
+}
+
+// vars returns the placeholders of a request.
+func (in *Interpreter) vars(q *kv.Request) serverfile.Vars {
+	vars := maps.Clone(in.Vars)
+	vars["key"], vars["value"], vars["expect"] = q.Key, q.Value, q.Expect
+	vars["number"] = strconv.FormatInt(in.Number(), 10)
+	return vars
+}
+
+// operation is a request in flight. read or cas is set for those operations.
+type operation struct {
+	vars serverfile.Vars
+	read *serverfile.ReadResponse
+	cas  *serverfile.CASResponse
+}
+
+// finish returns the callback that ends an operation.
+func (in *Interpreter) finish(op operation, done func(Reply)) func(Response, error) {
+	return func(r Response, err error) {
+		if err != nil {
+			done(failed(err))
+			return
+		}
+		reply := in.interpret(op, r)
+		reply.Raw = &r
+		done(reply)
+	}
+}
+
+func (in *Interpreter) interpret(op operation, r Response) Reply {
+	switch {
+	case op.read != nil && op.read.Missing.Matches(r.Status, r.Body):
+		return succeeded(kv.Result{})
+	case op.cas != nil && op.cas.Mismatch.Matches(r.Status, r.Body):
+		if op.cas.Value.Text == "" {
+			return Reply{Response: replica.Response{Status: kv.Refused}}
+		}
+		return extract(&op.cas.Extract, op.vars, r.Body)
+	case in.Spec.IsUnknown(r.Status, r.Body):
+		return failed(&ResponseError{Response: r})
+	case in.Spec.IsDefinite(r.Status, r.Body):
+		return rejected(&ResponseError{Response: r})
+	case !r.OK():
+		return failed(&ResponseError{Response: r})
+	}
+	switch reason := errorInBody(r.Body, op.vars["key"]); {
+	case reason != "" && op.read != nil && reason == in.Missing:
+		return succeeded(kv.Result{})
+	case reason != "":
+		return failed(&ResponseError{r, reason})
+	case op.read != nil:
+		return extract(&op.read.Extract, op.vars, r.Body)
+	}
+	return succeeded(kv.Result{Value: op.vars["expect"], Swapped: op.cas != nil})
+}
+
+// errorInBody returns the fields by which a JSON object reports an error, with the texts that explain it, or "" if it
+// reports none.
+func errorInBody(body []byte, key string) string {
+	var object map[string]any
+	if json.Unmarshal(body, &object) != nil {
+		return ""
+	}
+	var fields []string
+	isError := false
+	for _, name := range slices.Sorted(maps.Keys(object)) {
+		value := object[name]
+		text := strings.ToLower(fmt.Sprint(value))
+		switch strings.ToLower(strings.ReplaceAll(name, "_", "")) {
+		case "success", "issuccess", "successful", "ok":
+			isError = isError || value == false
+		case "error", "err":
+			isError = isError || !slices.Contains([]string{"", "<nil>", "false", "0", "ok", "none", "map[]"}, text)
+		case "status":
+			isError = isError || value == false || slices.Contains([]string{"error", "fail", "failed", "failure"}, text)
+		case "message", "msg", "reason":
+		default:
+			continue
+		}
+		fields = append(fields, name+": "+strings.ReplaceAll(text, key, "{key}"))
+	}
+	if !isError {
+		return ""
+	}
+	return strings.Join(fields, ", ")
+}
+
+// extract returns the value in a response. An undecodable value is returned as it is, so that the history check sees
+// corrupt data.
+func extract(spec *serverfile.Extract, vars serverfile.Vars, body []byte) Reply {
+	value := string(bytes.TrimSpace(body))
+	if path := spec.Value.Expand(vars); path != "" {
+		var document any
+		decoder := json.NewDecoder(bytes.NewReader(body))
+		decoder.UseNumber()
+		if err := decoder.Decode(&document); err != nil {
+			return failed(fmt.Errorf("the response %.200q is not JSON: %w", body, err))
+		}
+		value = lookup(document, path)
+	}
+	if spec.Base64 {
+		if decoded, err := base64.StdEncoding.DecodeString(value); err == nil {
+			value = string(decoded)
+		}
+	}
+	return succeeded(kv.Result{Value: value})
+}
+
+func pathSteps(path string) []string {
+	return strings.FieldsFunc(path, func(r rune) bool { return r == '.' })
+}
+
+// lookup follows a dotted path through a JSON document. It returns "" if nothing is there.
+func lookup(document any, path string) string {
+	for _, step := range pathSteps(path) {
+		switch parent := document.(type) {
+		case map[string]any:
+			document = parent[step]
+		case []any:
+			i, err := strconv.Atoi(step)
+			if err != nil || i < 0 || i >= len(parent) {
+				return ""
+			}
+			document = parent[i]
+		default:
+			return ""
+		}
+	}
+	if document == nil {
+		return ""
+	}
+	return fmt.Sprint(document)
+}
+
+// bareError matches the reasons of errorInBody that consist only of flags.
+var bareError = regexp.MustCompile(`^(\w+: (false|true|error|fail|failed|failure|<nil>|)(, |$))*$`)
+
+// Explained reports whether the body of a successful response reports an error and says which.
+func (e *ResponseError) Explained() bool { return !bareError.MatchString(e.Reason) }

@@ -1,0 +1,262 @@
+package serverfile
+
+import (
+	"net/netip"
+	"net/url"
+	"regexp"
+	"slices"
+	"strings"
+
+	"raftsim/internal/model/script"
+)
+
+// Values of client.reads.
+const (
+	ReadsLinearizable = "linearizable"
+	ReadsLeader       = "leader"
+	ReadsStale        = "stale"
+)
+
+// Client selects exactly one way of sending requests. The zero value means that the file has no client.
+type Client struct {
+	script.Position
+	HTTP    *HTTP      `key:"http" doc:"One HTTP request per operation."`
+	GRPC    *GRPC      `key:"grpc" doc:"One unary gRPC call per operation."`
+	Command []Template `key:"command" doc:"Program that takes Maelstrom lin-kv requests on standard input."`
+	NATS    *Template  `key:"nats" doc:"Address of a NATS server with JetStream, as IP:port."`
+	Raftd   *Template  `key:"raftd" doc:"Address of raftd's gRPC service, as IP:port."`
+
+	Etcd *Template `key:"etcd" doc:"Address of etcd's gRPC API, as IP:port. Adds the workload that checks that API."`
+
+	Definite []Match `key:"definite" doc:"Errors that guarantee that the operation had no effect."`
+	Unknown  []Match `key:"unknown" doc:"Responses that look successful but leave the outcome unknown."`
+	Reads    Text    `key:"reads" doc:"linearizable (default), leader (fresh only at the leader) or stale."`
+}
+
+// Present reports whether the file has a client.
+func (c *Client) Present() bool { return c.Line > 0 }
+
+// WriteOnly reports whether the file describes a write but no read.
+func (c *Client) WriteOnly() bool {
+	return c.HTTP != nil && c.HTTP.Read == nil || c.GRPC != nil && c.GRPC.Read == nil
+}
+
+// IsDefinite reports whether the file lists an error as having had no effect.
+func (c *Client) IsDefinite(code int, text []byte) bool { return matchesAny(c.Definite, code, text) }
+
+// IsUnknown reports whether the file lists a response as leaving the outcome unknown.
+func (c *Client) IsUnknown(code int, text []byte) bool { return matchesAny(c.Unknown, code, text) }
+
+func matchesAny(matches []Match, code int, text []byte) bool {
+	return slices.ContainsFunc(matches, func(m Match) bool { return m.Matches(code, text) })
+}
+
+// HTTP maps the operations of a key-value store to requests.
+type HTTP struct {
+	Write Request `key:"write,required" doc:"Sets {key} to {value}."`
+	Read  *Read   `key:"read" doc:"Returns the value of {key}."`
+	CAS   *CAS    `key:"cas" doc:"Sets {key} to {value} if it holds {expect}."`
+}
+
+// Request is an HTTP request.
+type Request struct {
+	script.Position
+	Method  Text                `key:"method" doc:"Default: POST with a body, GET without."`
+	URL     *Template           `key:"url" doc:"For example http://{ip}:7000/kv/{key}."`
+	Headers map[string]Template `key:"headers" doc:"Request headers."`
+	Body    *Template           `key:"body" doc:"Request body."`
+}
+
+// Read is an HTTP request that returns a value.
+type Read struct {
+	Request
+	ReadResponse
+}
+
+// CAS is an HTTP request for a compare-and-swap.
+type CAS struct {
+	Request
+	CASResponse
+}
+
+// Extract locates a value in a response body.
+type Extract struct {
+	Value  Template `key:"value" doc:"Path of the key's value in a JSON or gRPC response, such as kvs.0.value."`
+	Base64 bool     `key:"base64" doc:"Whether the returned value is base64-encoded."`
+}
+
+// ReadResponse describes the response to a read.
+type ReadResponse struct {
+	Extract
+	Missing *Match `key:"missing" doc:"The response for a key that does not exist."`
+}
+
+// CASResponse describes the response to a compare-and-swap.
+type CASResponse struct {
+	Extract
+	Mismatch Match `key:"mismatch,required" doc:"The response when the key does not hold {expect}."`
+}
+
+// GRPC maps the operations of a key-value store to unary calls.
+type GRPC struct {
+	script.Position
+	Address Template  `key:"address,required" doc:"Address of the service, such as {ip}:7000."`
+	Write   Call      `key:"write,required" doc:"Sets {key} to {value}."`
+	Read    *ReadCall `key:"read" doc:"Returns the value of {key}."`
+	CAS     *CASCall  `key:"cas" doc:"Sets {key} to {value} if it holds {expect}."`
+}
+
+// Call is a unary gRPC call.
+type Call struct {
+	script.Position
+	Method  Text `key:"method,required" doc:"Put, KV/Put or package.KV/Put."`
+	Request JSON `key:"request,required" doc:"The request's fields, as in protobuf's JSON mapping."`
+}
+
+// ReadCall is a gRPC call that returns a value.
+type ReadCall struct {
+	Call
+	ReadResponse
+}
+
+// CASCall is a gRPC call for a compare-and-swap.
+type CASCall struct {
+	Call
+	CASResponse
+}
+
+// JSON is the template of a JSON object. The file gives it as a mapping or as text.
+type JSON struct{ Template }
+
+var validMethod = regexp.MustCompile(`^[A-Z]*$`)
+
+func (v validator) client(c *Client) {
+	kinds := 0
+	for _, address := range []*Template{c.NATS, c.Raftd} {
+		if address == nil {
+			continue
+		}
+		kinds++
+		v.address(address)
+		if c.Definite != nil || c.Unknown != nil {
+			v.errorf(c.Position, "definite and unknown apply only to http, grpc and command clients")
+		}
+	}
+	if c.Etcd != nil {
+		v.address(c.Etcd)
+	}
+	if c.Command != nil {
+		kinds++
+	}
+	if c.HTTP != nil {
+		kinds++
+		v.httpClient(c.HTTP)
+	}
+	if c.GRPC != nil {
+		kinds++
+		v.grpcClient(c.GRPC)
+	}
+	if kinds != 1 {
+		v.errorf(c.Position, "client needs exactly one of http, grpc, command, nats and raftd")
+	}
+	if c.Reads.Line == 0 {
+		return
+	}
+	v.words("kind of reads", []Text{c.Reads}, []string{ReadsLinearizable, ReadsLeader, ReadsStale})
+	if c.WriteOnly() {
+		v.errorf(c.Reads.Position, "reads needs a client with a read")
+	}
+}
+
+// Placeholders of the operations.
+const (
+	readVars  = nodeVars + " number key"
+	writeVars = readVars + " value"
+	casVars   = writeVars + " expect"
+)
+
+func (v validator) httpClient(h *HTTP) {
+	if h.Read == nil {
+		v.request(&h.Write, writeVars) // any request that appends an entry will do
+	} else {
+		v.request(&h.Write, writeVars, "key", "value")
+		v.request(&h.Read.Request, readVars, "key")
+		v.templates(readVars, h.Read.Value)
+	}
+	if h.CAS != nil {
+		v.request(&h.CAS.Request, casVars, "key", "value", "expect")
+		v.cas(h.CAS.Position, &h.CAS.CASResponse)
+	}
+}
+
+func (v validator) grpcClient(g *GRPC) {
+	v.address(&g.Address)
+	if g.Read == nil {
+		v.call(&g.Write, writeVars)
+	} else {
+		v.call(&g.Write, writeVars, "key", "value")
+		v.call(&g.Read.Call, readVars, "key")
+		v.templates(readVars, g.Read.Value)
+		if g.Read.Value.Text == "" {
+			v.errorf(g.Read.Position, "value is missing in read; name the field of the response that holds the value")
+		}
+	}
+	if g.CAS != nil {
+		v.call(&g.CAS.Call, casVars, "key", "value", "expect")
+		v.cas(g.CAS.Position, &g.CAS.CASResponse)
+	}
+}
+
+func (v validator) cas(at script.Position, r *CASResponse) {
+	v.templates(casVars, r.Value)
+	if v.file.Client.WriteOnly() {
+		v.errorf(at, "cas needs a read")
+	}
+}
+
+func (v validator) call(c *Call, available string, required ...string) {
+	v.templates(available, c.Request.Template)
+	for _, name := range required {
+		if !c.Request.Uses(name) {
+			v.errorf(c.Request.Position, "the request does not use {%s}", name)
+		}
+	}
+}
+
+// request checks an HTTP request, which must use each of the required placeholders.
+func (v validator) request(r *Request, available string, required ...string) {
+	if r.URL == nil {
+		v.errorf(r.Position, "url is missing")
+		return
+	}
+	parts := append(sortedValues(r.Headers), *r.URL)
+	if r.Body != nil {
+		parts = append(parts, *r.Body)
+	}
+	v.templates(available, parts...)
+	for _, name := range required {
+		if !slices.ContainsFunc(parts, func(t Template) bool { return t.Uses(name) }) {
+			v.errorf(r.Position, "the request does not use {%s} in its url, headers or body", name)
+		}
+	}
+	if u, err := url.Parse(r.URL.Expand(SampleVars())); err != nil || u.Scheme != "http" || !validAddress(u.Host) {
+		v.errorf(r.URL.Position, "expected a URL such as http://{ip}:7000/path; for TLS, use a command client")
+	}
+	if !validMethod.MatchString(r.Method.Text) {
+		v.errorf(r.Method.Position, "expected an HTTP method in upper case, such as PUT")
+	}
+}
+
+func (v validator) address(t *Template) {
+	v.templates(peerVars, *t)
+	if !validAddress(t.Expand(SampleVars())) {
+		v.errorf(t.Position, `expected an address such as "{ip}:7000"`)
+	}
+}
+
+// validAddress reports whether text is an IPv4 address or a host name, and a port.
+func validAddress(text string) bool {
+	host, port, _ := strings.Cut(text, ":")
+	_, err := netip.ParseAddrPort("127.0.0.1:" + port)
+	return err == nil && validHostname.MatchString(host)
+}

@@ -1,0 +1,380 @@
+package serverfile
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"reflect"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+	"unicode/utf8"
+
+	"go.yaml.in/yaml/v4"
+
+	"raftsim/internal/model/script"
+)
+
+// MaxSize is the size limit of a server file, in bytes.
+const MaxSize = 64 << 10
+
+// Parse reads and validates a server file. The error is a [script.Errors] whose positions refer to path.
+func Parse(path string, src []byte) (*File, error) {
+	return ParseDerived(path, src, func(*yaml.Node) {})
+}
+
+// ParseDerived is like [Parse] for text that was generated from another file. relocate may change the positions in the
+// document to those in that file.
+func ParseDerived(path string, src []byte, relocate func(root *yaml.Node)) (*File, error) {
+	d := &decoder{path: path}
+	f := &File{}
+	if root := d.document(src); root != nil {
+		relocate(root)
+		d.decode(root, reflect.ValueOf(f).Elem(), "the server file")
+	}
+	if len(d.errs) == 0 {
+		d.validate(f)
+	}
+	if len(d.errs) > 0 {
+		slices.SortStableFunc(d.errs, func(a, b *script.Error) int { return cmp.Compare(a.Line, b.Line) })
+		return nil, d.errs
+	}
+	return f, nil
+}
+
+// decoder fills in a File and collects all errors.
+type decoder struct {
+	path  string
+	lines []string
+	errs  script.Errors
+}
+
+func (d *decoder) errorf(at script.Position, format string, args ...any) {
+	e := &script.Error{File: d.path, Line: at.Line, Column: at.Column, What: fmt.Sprintf(format, args...)}
+	if at.Line >= 1 && at.Line <= len(d.lines) {
+		e.Text = strings.ToValidUTF8(strings.TrimSuffix(d.lines[at.Line-1], "\r"), "?")
+	}
+	d.errs = append(d.errs, e)
+}
+
+func position(n *yaml.Node) script.Position { return script.Position{Line: n.Line, Column: n.Column} }
+
+// document returns the root of the only YAML document, or nil after reporting an error.
+func (d *decoder) document(src []byte) *yaml.Node {
+	if len(src) > MaxSize {
+		d.errorf(script.Position{}, "larger than %d KiB; expected a server file in YAML, not the server", MaxSize>>10)
+		return nil
+	}
+	src = bytes.TrimPrefix(script.UTF8(src), []byte("\ufeff"))
+	d.lines = strings.Split(string(src), "\n")
+	docs, err := loadAll(src)
+	if d.noBreakSpace(err != nil) {
+		return nil
+	}
+	var syntax *yaml.LoadError
+	switch {
+	case errors.As(err, &syntax):
+		d.errorf(script.Position{Line: syntax.Mark.Line, Column: syntax.Mark.Column},
+			"YAML: %s (text with a {placeholder} needs quotes)", syntax.Message)
+	case err != nil:
+		d.errorf(script.Position{}, "YAML: %v", err)
+	case len(docs) == 0:
+		d.errorf(script.Position{}, "the file is empty; a server file needs name and command")
+	case len(docs) > 1:
+		d.errorf(position(docs[1]), "a second document starts here; a file describes one server")
+	default:
+		return docs[0]
+	}
+	return nil
+}
+
+// misplacedSpace matches a no-break space where YAML needs a space: in the indentation, or after a key.
+var misplacedSpace = regexp.MustCompile(`^[ -]*([\w.-]+: *)?\x{a0}`)
+
+// noBreakSpace reports the first no-break space that changes the structure of the file. If the file has a syntax error,
+// any such space outside a comment is suspect.
+func (d *decoder) noBreakSpace(broken bool) (found bool) {
+	for i, line := range d.lines {
+		before, _, has := strings.Cut(line, "\u00a0")
+		if has && (broken && !strings.Contains(before, "#") || misplacedSpace.MatchString(line)) {
+			at := script.Position{Line: i + 1, Column: utf8.RuneCountInString(before) + 1}
+			d.errorf(at, "YAML: a no-break space, as copied from a page; type a space")
+			return true
+		}
+	}
+	return false
+}
+
+// readBeside reads a file whose path is relative to the server file.
+func (d *decoder) readBeside(name string) ([]byte, error) {
+	if !filepath.IsAbs(name) {
+		name = filepath.Join(filepath.Dir(d.path), name)
+	}
+	info, err := os.Stat(name)
+	if err != nil {
+		return nil, err
+	}
+	if !info.Mode().IsRegular() || info.Size() > MaxSize {
+		return nil, fmt.Errorf("%s is not a regular file of at most %d KiB", name, MaxSize>>10)
+	}
+	return os.ReadFile(name)
+}
+
+func loadAll(src []byte) (roots []*yaml.Node, err error) {
+	defer func() {
+		if cause := recover(); cause != nil { // the library panics on some malformed input
+			err = fmt.Errorf("%v", cause)
+		}
+	}()
+	loader, err := yaml.NewLoader(bytes.NewReader(src))
+	for err == nil {
+		var doc yaml.Node
+		err = loader.Load(&doc)
+		roots = append(roots, doc.Content...)
+	}
+	if errors.Is(err, io.EOF) {
+		return roots, nil
+	}
+	return nil, err
+}
+
+// decode stores the node in v. Errors call the value by name.
+func (d *decoder) decode(n *yaml.Node, v reflect.Value, name string) {
+	switch {
+	case n.Kind == yaml.AliasNode || n.Style&yaml.TaggedStyle != 0:
+		d.errorf(position(n), "%s: aliases and tags are not supported; write the value out", name)
+	case n.Tag == "!!null":
+		d.errorf(position(n), "%s has no value", name)
+	case v.Kind() == reflect.Pointer:
+		v.Set(reflect.New(v.Type().Elem()))
+		d.decode(n, v.Elem(), name)
+	case v.Type() == reflect.TypeFor[JSON]() && n.Kind == yaml.MappingNode:
+		v.Set(reflect.ValueOf(JSON{Template{position(n), d.toJSON(n, name)}}))
+	case v.Type() == reflect.TypeFor[Wire]() && n.Kind == yaml.ScalarNode:
+		if n.Value != "none" {
+			d.errorf(position(n), "%s must be none, or a mapping with keys such as proto and fields", name)
+		}
+		v.Set(reflect.ValueOf(Wire{Position: position(n), None: true}))
+	case v.Type() == reflect.TypeFor[Paths]() && n.Kind == yaml.ScalarNode:
+		v.Set(reflect.ValueOf(Paths{{position(n), n.Value}}))
+	case v.Type() == reflect.TypeFor[Addresses]() && n.Kind == yaml.ScalarNode:
+		v.Set(reflect.ValueOf(Addresses{{position(n), n.Value}}))
+	case scalarTypes(v.Type()) != nil:
+		if err := decodeScalar(n, v.Addr().Interface()); err != nil {
+			d.errorf(position(n), "%s: %v", name, err)
+		}
+	case v.Kind() == reflect.Slice:
+		d.decodeList(n, v, name)
+	case n.Kind != yaml.MappingNode:
+		d.errorf(position(n), "%s must be a mapping of keys to values", name)
+	case v.Kind() == reflect.Map:
+		v.Set(reflect.MakeMap(v.Type()))
+		valid := validKey
+		if name == "env" {
+			valid = validVariable
+		}
+		d.eachValidPair(n, valid, func(key, value *yaml.Node) {
+			element := reflect.New(v.Type().Elem()).Elem()
+			d.decode(value, element, key.Value)
+			v.SetMapIndex(reflect.ValueOf(key.Value), element)
+		})
+	default:
+		d.decodeStruct(n, v, name)
+	}
+}
+
+// toJSON returns the JSON text of a value.
+func (d *decoder) toJSON(n *yaml.Node, name string) string {
+	var parts []string
+	switch {
+	case n.Kind == yaml.MappingNode:
+		d.eachPair(n, func(key, value *yaml.Node) {
+			parts = append(parts, `"`+key.Value+`":`+d.toJSON(value, key.Value))
+		})
+		return "{" + strings.Join(parts, ",") + "}"
+	case n.Kind == yaml.SequenceNode:
+		for _, item := range n.Content {
+			parts = append(parts, d.toJSON(item, name))
+		}
+		return "[" + strings.Join(parts, ",") + "]"
+	case n.Kind != yaml.ScalarNode || n.Tag == "!!null":
+		d.errorf(position(n), `%s needs a value; a placeholder needs quotes, as in "{key}"`, name)
+	case n.Tag != "!!str" && json.Valid([]byte(n.Value)):
+		return n.Value
+	}
+	text, err := json.Marshal(n.Value)
+	if err != nil {
+		d.errorf(position(n), "%s: %v", name, err)
+	}
+	return string(text)
+}
+
+func (d *decoder) decodeList(n *yaml.Node, v reflect.Value, name string) {
+	if n.Kind != yaml.SequenceNode || len(n.Content) == 0 {
+		d.errorf(position(n), "%s must be a list with at least one element, such as [a, b]", name)
+		return
+	}
+	v.Set(reflect.MakeSlice(v.Type(), len(n.Content), len(n.Content)))
+	for i, item := range n.Content {
+		d.decode(item, v.Index(i), name)
+	}
+}
+
+var (
+	validKey = regexp.MustCompile(`^[\w.-]+$`)
+	// validVariable allows names such as Logging:Level and peers[0].
+	validVariable = regexp.MustCompile(`^[^=\s\x00]+$`)
+)
+
+// eachPair visits the entries of a mapping and returns their keys.
+func (d *decoder) eachPair(n *yaml.Node, visit func(key, value *yaml.Node)) map[string]bool {
+	return d.eachValidPair(n, validKey, visit)
+}
+
+func (d *decoder) eachValidPair(n *yaml.Node, valid *regexp.Regexp, visit func(key, value *yaml.Node)) map[string]bool {
+	seen := map[string]bool{}
+	for pair := range slices.Chunk(n.Content, 2) {
+		switch key := pair[0]; {
+		case key.Kind != yaml.ScalarNode || !valid.MatchString(key.Value):
+			d.errorf(position(key), "a key consists of letters, digits, dots, dashes and underscores")
+		case seen[key.Value]:
+			d.errorf(position(key), "%s is given twice", key.Value)
+		default:
+			seen[key.Value] = true
+			visit(key, pair[1])
+		}
+	}
+	return seen
+}
+
+func (d *decoder) decodeStruct(n *yaml.Node, v reflect.Value, name string) {
+	if at := v.FieldByName("Position"); at.IsValid() {
+		at.Set(reflect.ValueOf(position(n)))
+	}
+	fields := fieldsOf(v.Type())
+	var keys []string
+	for _, f := range fields {
+		keys = append(keys, f.key)
+	}
+	misspelled := false
+	given := d.eachPair(n, func(key, value *yaml.Node) {
+		if i := slices.Index(keys, key.Value); i >= 0 {
+			d.decode(value, v.FieldByIndex(fields[i].Index), key.Value)
+			return
+		}
+		misspelled = true
+		d.errorf(position(key), "unknown key %q in %s; %s", key.Value, name, suggest(key.Value, keys))
+	})
+	for _, f := range fields {
+		if f.required && !given[f.key] && !misspelled {
+			d.errorf(position(n), "%s is missing in %s", f.key, name)
+		}
+	}
+}
+
+func suggest(word string, known []string) string {
+	if near := script.Nearest(word, known); near != "" {
+		return fmt.Sprintf("did you mean %q?", near)
+	}
+	return "expected one of " + strings.Join(known, ", ")
+}
+
+// field is a struct field that has a key in the file.
+type field struct {
+	reflect.StructField
+	key      string
+	required bool
+}
+
+func fieldsOf(t reflect.Type) []field {
+	var fields []field
+	for _, f := range reflect.VisibleFields(t) {
+		if key, required := strings.CutSuffix(f.Tag.Get("key"), ",required"); key != "" {
+			fields = append(fields, field{f, key, required})
+		}
+	}
+	return fields
+}
+
+// scalarTypes returns the JSON types that t accepts, or nil if t is not written as a scalar.
+func scalarTypes(t reflect.Type) []string {
+	switch reflect.Zero(t).Interface().(type) {
+	case Text, Template:
+		return []string{"string", "number", "boolean"}
+	case Pattern, Range, Restart, time.Duration:
+		return []string{"string"}
+	case JSON:
+		return []string{"object", "string"}
+	case int:
+		return []string{"integer"}
+	case Match, Signal:
+		return []string{"string", "integer"}
+	case bool:
+		return []string{"boolean"}
+	}
+	return nil
+}
+
+func decodeScalar(n *yaml.Node, target any) (err error) {
+	if n.Kind != yaml.ScalarNode {
+		return errors.New(`expected a single value; text that starts with a brace needs quotes, as in "{name}"`)
+	}
+	switch target := target.(type) {
+	case *Text:
+		*target = Text{position(n), n.Value}
+	case *Template:
+		*target = Template{position(n), n.Value}
+	case *JSON:
+		target.Template = Template{position(n), n.Value}
+	case *int:
+		if *target = number(n.Value); *target < 1 {
+			return errors.New("expected a positive integer")
+		}
+	case *Pattern:
+		target.Position = position(n)
+		target.Regexp, err = compile(n.Value)
+	case *Match:
+		if target.Code = number(n.Value); target.Code == 0 && n.Value != "0" {
+			target.Pattern, err = compile(n.Value)
+		}
+	case *Restart:
+		*target, err = parseRestart(n.Value)
+	case *Signal:
+		*target, err = ParseSignal(n.Value)
+	case *Range:
+		*target, err = parseRange(n.Value)
+	case *time.Duration:
+		if *target, err = time.ParseDuration(n.Value); err != nil || *target < 0 || *target > 10*time.Minute {
+			return errors.New("expected a duration of at most 10m, such as 5s")
+		}
+	case *bool:
+		if n.Tag != "!!bool" {
+			return errors.New("expected true or false")
+		}
+		err = n.Decode(target)
+	}
+	return err
+}
+
+func compile(pattern string) (*regexp.Regexp, error) {
+	if pattern == "" {
+		return nil, errors.New("an empty pattern matches everything; write '^$' to match empty text")
+	}
+	return regexp.Compile(pattern)
+}
+
+func parseRange(text string) (Range, error) {
+	from, to, _ := strings.Cut(text, "..")
+	low, errLow := time.ParseDuration(from)
+	high, errHigh := time.ParseDuration(to)
+	if errLow != nil || errHigh != nil || low < time.Millisecond || high <= low || high > time.Minute {
+		return Range{}, errors.New("expected an increasing range between 1ms and 1m, such as 1s..2s")
+	}
+	return Range{low, high}, nil
+}

@@ -1,0 +1,173 @@
+//go:build linux && amd64
+
+package kernel
+
+import (
+	"slices"
+	"time"
+
+	"golang.org/x/sys/unix"
+
+	"raftsim/internal/linux/tracer"
+)
+
+// intervalTimer implements setitimer, POSIX timers and timerfd.
+type intervalTimer struct {
+	host     *Host
+	clock    int
+	next     *timer
+	interval time.Duration
+	expire   func(count uint64)
+	overruns int64
+}
+
+// timerSetting is an itimerspec or an itimerval.
+type timerSetting struct{ interval, value timeValue }
+
+func (it *intervalTimer) stop() {
+	it.host.cancel(it.next)
+	it.next = nil
+}
+
+func (it *intervalTimer) arm(at time.Duration) {
+	it.next = it.host.at(at, func() {
+		it.next = nil
+		count := time.Duration(1)
+		if it.interval > 0 {
+			count += (it.host.now - at) / it.interval
+			it.arm(later(at, count*it.interval))
+		}
+		it.expire(uint64(count))
+	})
+}
+
+func (it *intervalTimer) get(unit time.Duration) (s timerSetting) {
+	if it.next != nil {
+		s = timerSetting{toTimeValue(it.interval, unit), toTimeValue(max(it.next.at-it.host.now, unit), unit)}
+	}
+	return s
+}
+
+func (it *intervalTimer) set(s timerSetting, unit time.Duration, absolute bool) (old timerSetting) {
+	old = it.get(unit)
+	value := s.value.duration(unit)
+	it.interval = s.interval.duration(unit)
+	if it.stop(); value == 0 {
+		return old
+	}
+	if absolute {
+		value = it.host.until(value, it.clock)
+	}
+	it.arm(later(it.host.now, value))
+	return old
+}
+
+// settime implements timer_settime and timerfd_settime, which take the same arguments.
+func (t *thread) settime(it *intervalTimer) int64 {
+	store(t, t.args[3], it.set(load[timerSetting](t, t.args[2]), time.Nanosecond, t.args[1]&unix.TIMER_ABSTIME != 0))
+	return 0
+}
+
+func (t *thread) gettime(it *intervalTimer, unit time.Duration) int64 {
+	store(t, t.args[1], it.get(unit))
+	return 0
+}
+
+// itimer returns the timer that the first argument selects. Computation takes no virtual time, so timers on CPU time
+// never send a signal.
+func (t *thread) itimer() *intervalTimer {
+	ensure(uint(t.arg(0)) <= unix.ITIMER_PROF, unix.EINVAL)
+	return &t.itimers[t.arg(0)]
+}
+
+func sysSetitimer(t *thread) int64 {
+	store(t, t.args[2], t.itimer().set(load[timerSetting](t, t.args[1]), time.Microsecond, false))
+	return 0
+}
+
+func sysGetitimer(t *thread) int64 { return t.gettime(t.itimer(), time.Microsecond) }
+
+func sysAlarm(t *thread) int64 {
+	setting := timerSetting{value: timeValue{seconds: int64(uint32(t.args[0]))}}
+	left := t.itimers[unix.ITIMER_REAL].set(setting, time.Nanosecond, false).value.duration(time.Nanosecond)
+	return int64(max(left.Round(time.Second)/time.Second, min(left, 1)))
+}
+
+func sysTimerCreate(t *thread) int64 {
+	const notifyNone, notifyThread = 1, 4
+	type sigevent struct {
+		value               uint64
+		signal, notify, tid int32
+	}
+	id := len(t.posixTimers)
+	event := sigevent{value: uint64(id), signal: int32(unix.SIGALRM)}
+	if t.args[1] != 0 {
+		event = load[sigevent](t, t.args[1])
+	}
+	ensure(event.notify == notifyNone || event.signal > 0 && event.signal <= maxSignal, unix.EINVAL)
+	var target *thread
+	if event.notify == notifyThread {
+		target = t.host.findThread(int(event.tid))
+		ensure(target != nil && target.process == t.process, unix.EINVAL)
+	}
+	silent := event.notify == notifyNone || isCPUClock(t.arg(0))
+	info := &tracer.Siginfo{Signal: event.signal, Code: codeTimer, PID: int32(id), Value: event.value}
+	it := &intervalTimer{host: t.host, clock: t.arg(0)}
+	it.expire = func(count uint64) {
+		if slices.Contains(*t.queue(target), info) {
+			it.overruns += int64(count)
+		} else if !silent {
+			it.overruns = int64(count - 1)
+			t.signal(target, info)
+		}
+		info.UID = int32(it.overruns) // si_overrun
+	}
+	store(t, t.args[2], int32(id))
+	t.posixTimers = append(t.posixTimers, it)
+	return 0
+}
+
+func (t *thread) posixTimer() *intervalTimer {
+	id := t.arg(0)
+	ensure(id >= 0 && id < len(t.posixTimers) && t.posixTimers[id] != nil, unix.EINVAL)
+	return t.posixTimers[id]
+}
+
+func sysTimerSettime(t *thread) int64    { return t.settime(t.posixTimer()) }
+func sysTimerGettime(t *thread) int64    { return t.gettime(t.posixTimer(), time.Nanosecond) }
+func sysTimerGetoverrun(t *thread) int64 { return t.posixTimer().overruns }
+
+func sysTimerDelete(t *thread) int64 {
+	t.posixTimer().stop()
+	t.posixTimers[t.arg(0)] = nil
+	return 0
+}
+
+type timerfd struct {
+	eventfd
+	timer intervalTimer
+}
+
+func (f *timerfd) poll() uint32              { return f.eventfd.poll() & unix.POLLIN }
+func (*timerfd) write(*message) (int, error) { return 0, unix.EINVAL }
+func (f *timerfd) close()                    { f.timer.stop() }
+
+func sysTimerfdCreate(t *thread) int64 {
+	ensure(!isCPUClock(t.arg(0)) && t.arg(0) < unix.CLOCK_TAI, unix.EINVAL)
+	f := &timerfd{}
+	f.timer = intervalTimer{host: t.host, clock: t.arg(0), expire: func(count uint64) {
+		f.count += count
+		f.notify(unix.POLLIN)
+	}}
+	return t.open(f, unix.O_RDWR|t.arg(1))
+}
+
+func sysTimerfdSettime(t *thread) int64 {
+	f := objectAt[*timerfd](t, 0, unix.EINVAL)
+	f.count = 0
+	return t.settime(&f.timer)
+}
+
+func sysTimerfdGettime(t *thread) int64 {
+	return t.gettime(&objectAt[*timerfd](t, 0, unix.EINVAL).timer, time.Nanosecond)
+}

@@ -1,0 +1,276 @@
+package script
+
+import (
+	"flag"
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/google/jsonschema-go/jsonschema"
+	"github.com/stretchr/testify/require"
+)
+
+// reference is the page that users look things up in.
+const reference = "../../../docs/scenarios.md"
+
+// The tables of docs/scenarios.md are made of the schema and of the shipped files, between marks that name them, so
+// that they list all there is. `go generate` writes them anew.
+func TestReferenceIsCurrent(t *testing.T) {
+	had, err := os.ReadFile(reference)
+	require.NoError(t, err)
+	want := string(had)
+	schema := fileSchema()
+	action, expectation := schema.Defs["entry"].AnyOf[0], schema.Defs["expectation"]
+	except := func(s *jsonschema.Schema, keys ...string) *jsonschema.Schema {
+		some := *s
+		some.PropertyOrder = slices.DeleteFunc(slices.Clone(s.PropertyOrder), func(key string) bool { return slices.Contains(keys, key) })
+		return &some
+	}
+	only := func(s *jsonschema.Schema, keys ...string) *jsonschema.Schema {
+		some := *s
+		some.PropertyOrder = keys
+		return &some
+	}
+	for name, table := range map[string]string{
+		"file":         keys(schema),
+		"cluster":      keys(schema.Properties["cluster"]),
+		"network":      keys(schema.Properties["network"]),
+		"clients":      keys(schema.Properties["clients"]),
+		"triggers":     keys(only(action, "at", "during", "when", "after", "delay", "for", "until")),
+		"actions":      keys(except(action, "at", "during", "when", "after", "delay", "for", "until")),
+		"repeat":       keys(schema.Defs["entry"].AnyOf[1]),
+		"expectations": keys(except(expectation, metricNames...)),
+		"counts":       keys(only(expectation, metricNames...)),
+		"states":       states(),
+		"shipped":      shipped(t, "../../../scenarios"),
+		"timeouts":     shipped(t, "../../../scenarios/timeouts"),
+		"mit":          shipped(t, "../../../scenarios/mit-6.5840"),
+		"reports":      reported(t, "../../../scenarios/reports"),
+	} {
+		begin, end := "<!-- generated: "+name+" -->\n", "<!-- end -->\n"
+		before, rest, ok := strings.Cut(want, begin)
+		require.True(t, ok, "%s has no mark %s", reference, begin)
+		_, after, ok := strings.Cut(rest, end)
+		require.True(t, ok, "%s: no %s follows %s", reference, end, begin)
+		want = before + begin + "\n" + table + "\n" + end + after
+	}
+	if flag.Lookup("update").Value.String() == "true" {
+		require.NoError(t, os.WriteFile(reference, []byte(want), 0o644))
+		return
+	}
+	require.True(t, want == string(had), "%s is not what the schema and the files say: run go generate ./internal/model/script", reference)
+}
+
+// What the tables do not list is explained in words.
+func TestReferenceNamesEverything(t *testing.T) {
+	page, err := os.ReadFile(reference)
+	require.NoError(t, err)
+	for _, word := range slices.Concat(selectorWords, []string{"random(2)"}, MessageNames(), Properties()) {
+		require.Contains(t, string(page), "`"+word+"`", "%s does not explain it", reference)
+	}
+}
+
+// keys is a table of a mapping's keys. Those of a mapping within stand below it, as in network.loss.
+func keys(s *jsonschema.Schema) string {
+	var b strings.Builder
+	defaults := slices.ContainsFunc(s.PropertyOrder, func(key string) bool { return s.Properties[key].Default != nil })
+	if defaults {
+		b.WriteString("| key | value | default | meaning |\n|---|---|---|---|\n")
+	} else {
+		b.WriteString("| key | value | meaning |\n|---|---|---|\n")
+	}
+	row := func(key string, p *jsonschema.Schema) {
+		about := strings.ReplaceAll(p.Description, "|", `\|`)
+		value := strings.Join(values(p), ", ")
+		if len(value) > 120 {
+			value = sections[key[strings.LastIndex(key, ".")+1:]]
+		}
+		if !defaults {
+			fmt.Fprintf(&b, "| `%s` | %s | %s |\n", key, value, about)
+			return
+		}
+		standard := ""
+		if p.Default != nil {
+			standard = "`" + strings.Trim(strings.ReplaceAll(string(p.Default), `"`, ""), "{}") + "`"
+			standard = strings.NewReplacer(":", ": ", ",", ", ").Replace(standard)
+		}
+		fmt.Fprintf(&b, "| `%s` | %s | %s | %s |\n", key, value, standard, about)
+	}
+	for _, key := range s.PropertyOrder {
+		p := s.Properties[key]
+		row(key, p)
+		if key == "cluster" || key == "network" && s.Title != "" || key == "clients" {
+			continue // these have tables of their own
+		}
+		for _, within := range append(p.AnyOf, p) {
+			for _, sub := range within.PropertyOrder {
+				if key != "when" && key != "latency" { // their keys are listed elsewhere
+					row(key+"."+sub, within.Properties[sub])
+				}
+			}
+		}
+	}
+	return b.String()
+}
+
+// sections are where the words stand that would be too many for a table.
+var sections = map[string]string{
+	"always":    "`safety`, [properties](#properties)",
+	"violates":  "a [property](#properties)",
+	"sometimes": "[states](#states)",
+	"needs":     "[features](your-raft.md)",
+	"of":        "an [action](#actions)",
+	"messages":  "[messages](#messages)",
+	"event":     "an [event](#reacting-to-events)",
+}
+
+// forms tell what a pattern means.
+var forms = map[string]string{
+	aTime().Pattern:    "time",
+	aWindow().Pattern:  "window",
+	times().Pattern:    "time or range",
+	percents().Pattern: "share",
+	sizePattern:        "size",
+	ratePattern:        "rate",
+	namePattern:        "name",
+	mutantPattern:      "name or file",
+	nodePattern:        "node",
+	actionNamePattern:  "name",
+	filesPattern:       "pattern",
+	comparisonFormat:   "comparison",
+	milestoneFormat:    "`\">= N\"`, `\"> N\"`",
+	lagFormat:          "`\"< N\"`, `\"<= N\"`",
+	timeLimitFormat:    "time limit",
+	bandwidthPattern:   "bandwidth",
+}
+
+// values says what a key may be given.
+func values(s *jsonschema.Schema) []string {
+	var all []string
+	add := func(words ...string) {
+		for _, w := range words {
+			if !slices.Contains(all, w) {
+				all = append(all, w)
+			}
+		}
+	}
+	switch {
+	case strings.HasPrefix(s.Ref, "#/$defs/"):
+		switch name := strings.TrimPrefix(s.Ref, "#/$defs/"); name {
+		case "selector":
+			add("nodes")
+		default:
+			add(name)
+		}
+	case len(s.Enum) > 0:
+		for _, w := range s.Enum {
+			add(fmt.Sprintf("`%v`", w))
+		}
+	case s.Pattern != "":
+		form := forms[s.Pattern]
+		switch {
+		case strings.HasPrefix(s.Pattern, "^-?"):
+			form = forms["^"+strings.TrimPrefix(s.Pattern, "^-?")] + ", may be negative"
+		case form == "":
+			form = "text"
+		}
+		add(form)
+	case s.Type == "boolean":
+		add("`true`", "`false`")
+	case s.Type == "integer" && s.Maximum != nil:
+		add(fmt.Sprintf("%.0f to %.0f", *s.Minimum, *s.Maximum))
+	case s.Type == "integer":
+		add("number")
+	case s.Type == "array":
+		add("list of " + plural(strings.Join(values(s.Items), ", ")))
+	case s.Type == "object" && len(s.PropertyOrder) > 0 && len(s.PropertyOrder) <= 5:
+		add("`{" + strings.Join(s.PropertyOrder, ", ") + "}`")
+	case s.Type == "object":
+		add("mapping")
+	case s.Type == "string" || slices.Contains(s.Types, "string"):
+		add("text")
+	}
+	for _, of := range s.AnyOf {
+		if of.Type != "array" || len(s.AnyOf) == 1 || of.Items.Enum == nil {
+			add(values(of)...)
+		} else {
+			add("a list of these")
+		}
+	}
+	if k := slices.Index(all, "a list of these"); k >= 0 {
+		all = append(slices.Delete(all, k, k+1), "a list of these")
+	}
+	return all
+}
+
+func plural(word string) string {
+	switch word {
+	case "entry":
+		return "entries"
+	case "nodes":
+		return "nodes"
+	}
+	return word + "s"
+}
+
+// states is a table of what `sometimes` can ask for.
+func states() string {
+	var b strings.Builder
+	b.WriteString("| group | state | reached when |\n|---|---|---|\n")
+	group := ""
+	for _, s := range States() {
+		shown := ""
+		if s.Group != group {
+			shown, group = s.Group, s.Group
+		}
+		fmt.Fprintf(&b, "| %s | `%s` | %s |\n", shown, s.Name, s.Meaning)
+	}
+	return b.String()
+}
+
+var spaces = regexp.MustCompile(`\s+`)
+
+// shipped is a table of the scenarios in a folder.
+func shipped(t *testing.T, dir string) string {
+	files, err := filepath.Glob(filepath.Join(dir, "*.yaml"))
+	require.NoError(t, err)
+	require.NotEmpty(t, files)
+	var b strings.Builder
+	b.WriteString("| scenario | description |\n|---|---|\n")
+	for _, file := range files {
+		text, err := os.ReadFile(file)
+		require.NoError(t, err)
+		s, err := Read(file, text)
+		require.NoError(t, err)
+		name := strings.TrimSuffix(filepath.Base(file), ".yaml")
+		path := strings.TrimPrefix(filepath.ToSlash(file), "../../")
+		fmt.Fprintf(&b, "| [`%s`](%s) | %s |\n", name, path, spaces.ReplaceAllString(strings.TrimSpace(s.About), " "))
+	}
+	return b.String()
+}
+
+// reported is a table of the schedules that public reports describe, each with its source.
+func reported(t *testing.T, dir string) string {
+	files, err := filepath.Glob(filepath.Join(dir, "*.yaml"))
+	require.NoError(t, err)
+	require.NotEmpty(t, files)
+	var b strings.Builder
+	b.WriteString("| scenario | expected behavior | reported as |\n|---|---|---|\n")
+	for _, file := range files {
+		text, err := os.ReadFile(file)
+		require.NoError(t, err)
+		s, err := Read(file, text)
+		require.NoError(t, err)
+		source := reportSource.FindSubmatch(text)
+		require.NotNil(t, source, "%s names no issue or pull request as its source", file)
+		name := strings.TrimSuffix(filepath.Base(file), ".yaml")
+		fmt.Fprintf(&b, "| [`%s`](../scenarios/reports/%s.yaml) | %s | [%s #%s](%s) |\n", name, name, s.About, source[2], source[3], source[1])
+	}
+	return b.String()
+}
+
+var reportSource = regexp.MustCompile(`(?m)^# Source: (https://github\.com/([^/\s]+/[^/\s]+)/(?:issues|pull)/(\d+))\.$`)

@@ -1,0 +1,132 @@
+package signature
+
+import (
+	"fmt"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// frame is one call in a stack trace.
+type frame struct{ function, file, line string }
+
+func (f frame) String() string {
+	return fmt.Sprintf("%s (%s:%s)", f.name(), path.Base(f.file), f.line)
+}
+
+// name returns the function's name without its import path. All closures of a package are called "func", because
+// their full names depend on where the compiler inlined the enclosing function.
+func (f frame) name() string {
+	name := path.Base(majorVersion.ReplaceAllString(f.function, "."))
+	if closure.MatchString(name) {
+		pkg, _, _ := strings.Cut(name, ".")
+		return pkg + ".func"
+	}
+	return name
+}
+
+var (
+	goroutineHeader = regexp.MustCompile(`(?m)^goroutine \d+ .*\]:`)
+	goFrame         = regexp.MustCompile(`(?m)^(\S+)\(.*\)\r?\n\s+(.+?):(\d+)(?: .*)?\r?$`)
+	pythonFrame     = regexp.MustCompile(`File "(.+)", line (\d+), in (\S+)`)
+	rustPanic       = regexp.MustCompile(`panicked at (?:'.*', )?(\S+?):(\d+):\d+`)
+
+	majorVersion = regexp.MustCompile(`/v\d+\.`)
+	closure      = regexp.MustCompile(`\.func\d|-range\d`)
+	// reporter matches functions that raise a panic on behalf of their caller.
+	reporter = regexp.MustCompile(`^(panic$|runtime[./]|internal/|log[./]|go\.uber\.org/zap|github\.com/sirupsen/logrus)` +
+		`|\.(?i:panic|fatal|assert|must)(f|ln)?(\[\.\.\.\])?$`)
+	// harness matches the functions of raftsim that call a subject.
+	harness = regexp.MustCompile(`^raftsim/(sim|scenarios(/subject)?|internal/engine/(timeline|verdict|observe))\.`)
+)
+
+// Site returns the location of the crash in a Go, Python or Rust stack trace, or "" if it finds none. The site
+// includes the caller, because one assertion often guards against several bugs. It does not depend on the build
+// directory. Set fatal for the stack of a process that hung or died.
+func Site(stack string, fatal bool) string {
+	frames := subjectFrames(stack)
+	switch {
+	case len(frames) == 0:
+		return ""
+	case strings.Contains(stack, "fatal error: stack overflow"):
+		return recursing(frames)
+	case fatal && strings.HasPrefix(stack, "goroutine "):
+		// A hang is sampled at an arbitrary instruction. Only the subject's entry point is stable.
+		return frames[len(frames)-1].name()
+	case len(frames) == 1:
+		return frames[0].String()
+	}
+	return frames[0].String() + " from " + frames[1].String()
+}
+
+// maxFrames bounds the frames that [ShortStack] prints.
+const maxFrames = 8
+
+// ShortStack returns the innermost frames of the subject in a Go stack trace, one per line, after any text that
+// precedes the trace. It returns other text unchanged.
+func ShortStack(stack string) string {
+	frames, start := subjectFrames(stack), goroutineHeader.FindStringIndex(stack)
+	if len(frames) == 0 || start == nil {
+		return stack
+	}
+	text, _, _ := strings.Cut(stack[:start[0]], "runtime stack:")
+	for _, f := range frames[:min(len(frames), maxFrames)] {
+		text += fmt.Sprintf("%s  %s:%s\n", f.name(), f.file, f.line)
+	}
+	return text
+}
+
+// subjectFrames returns the frames between the code that raised a panic and the simulator.
+func subjectFrames(stack string) []frame {
+	frames := parseStack(strings.ToValidUTF8(stack, "?"))
+	frames = slices.DeleteFunc(frames, func(f frame) bool { return reporter.MatchString(f.function) })
+	for i, f := range frames {
+		if i > 0 && harness.MatchString(f.function) {
+			return frames[:i]
+		}
+	}
+	return frames
+}
+
+// parseStack returns the frames of the first stack trace in text, innermost first.
+func parseStack(text string) []frame {
+	var frames []frame
+	if start := goroutineHeader.FindStringIndex(text); start != nil {
+		goroutine, _, _ := strings.Cut(text[start[0]:], "\n\n")
+		for _, m := range goFrame.FindAllStringSubmatch(goroutine, -1) {
+			if m[1] == "panic" {
+				frames = nil // the frames so far are deferred calls
+			}
+			frames = append(frames, frame{m[1], m[2], m[3]})
+		}
+		return frames
+	}
+	if m := rustPanic.FindStringSubmatch(text); m != nil {
+		return []frame{{"panic!", m[1], m[2]}}
+	}
+	for _, m := range slices.Backward(pythonFrame.FindAllStringSubmatch(text, -1)) {
+		frames = append(frames, frame{m[3], m[1], m[2]})
+	}
+	return frames
+}
+
+// recursing names an endless recursion by its alphabetically first function, wherever the stack ran out.
+func recursing(frames []frame) string {
+	var names []string
+	for _, f := range frames {
+		names = append(names, f.name())
+	}
+	slices.Sort(names)
+	for i := 1; i < len(names); i++ {
+		if names[i] == names[i-1] {
+			return names[i]
+		}
+	}
+	return ""
+}
+
+var sourceLine = regexp.MustCompile(` \([^()]+:\d+\)`)
+
+// WithoutLines removes the files and line numbers from a site.
+func WithoutLines(site string) string { return sourceLine.ReplaceAllString(site, "") }

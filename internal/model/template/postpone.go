@@ -1,0 +1,85 @@
+package template
+
+import (
+	"slices"
+	"time"
+
+	"raftsim/internal/model/script"
+)
+
+// Unshare returns a copy of a scenario that [Postpone] may modify.
+func Unshare(s *script.Scenario) *script.Scenario {
+	own := *s
+	own.Timeline, own.Expect = slices.Clone(s.Timeline), slices.Clone(s.Expect)
+	return &own
+}
+
+// Postpone adds the same delay to all times of a scenario, so that none lies before ready and at least half of the
+// duration remains. It returns the delay, which is 0 if the scenario already allows for that.
+func Postpone(s *script.Scenario, ready time.Duration) time.Duration {
+	earliest := s.Duration / 2
+	visitTimes(s, func(t *time.Duration) { earliest = min(earliest, *t) })
+	delay := max(0, ready-earliest)
+	visitTimes(s, func(t *time.Duration) { *t += delay })
+	s.Duration += delay
+	return delay
+}
+
+// visitTimes visits the points in time that a scenario names. In an expectation, 0 stands for a missing time or for the
+// start of the run, and is skipped.
+func visitTimes(s *script.Scenario, visit func(*time.Duration)) {
+	for i := range s.Timeline {
+		switch t := &s.Timeline[i].Trigger; t.Kind {
+		case script.At:
+			visit(&t.From)
+		case script.During:
+			visit(&t.From)
+			visit(&t.To)
+		}
+	}
+	each := func(times ...*time.Duration) {
+		for _, t := range times {
+			if *t != 0 {
+				visit(t)
+			}
+		}
+	}
+	for i := range s.Expect {
+		e := &s.Expect[i]
+		switch want := e.Want.(type) {
+		case script.LeaderElected:
+			each(&want.By.At)
+			e.Want = want
+		case script.Members:
+			each(&want.By.At)
+			e.Want = want
+		case script.NoLeader:
+			visit(&want.From)
+			visit(&want.To)
+			e.Want = want
+		case script.LeaderIs:
+			each(&want.By.At, &want.From, &want.To)
+			e.Want = want
+		case script.Lag:
+			each(&want.By.At, &want.From, &want.To)
+			e.Want = want
+		case script.Counts:
+			each(&want.From, &want.To)
+			e.Want = want
+		case script.Timing:
+			each(&want.From, &want.To)
+			e.Want = want
+		}
+	}
+}
+
+// MayEndEarly reports whether a scenario's expectations hold for any prefix of its timeline.
+func MayEndEarly(s *script.Scenario) bool {
+	return !slices.ContainsFunc(s.Expect, func(e script.Expectation) bool {
+		switch e.Want.(type) {
+		case script.Always, script.Linearizable, script.Liveness, script.ReplicasIdentical, script.Violates:
+			return false
+		}
+		return true
+	})
+}

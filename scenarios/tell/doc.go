@@ -1,2 +1,0 @@
-// Package tell produces explanations of violations, event traces, and comparisons of two runs.
-package tell
