@@ -1,108 +1,150 @@
 // Package layers_test enforces the import order that ARCHITECTURE.md describes.
+//
+// It parses the source files itself. Go's test cache sees those reads, but not the reads of a `go list` subprocess.
 package layers_test
 
 import (
-	"os/exec"
+	"fmt"
+	"go/parser"
+	"go/token"
+	"io/fs"
+	"os"
+	"path"
+	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
+	"testing/fstest"
 
 	"github.com/stretchr/testify/require"
 )
 
-// layer is a set of packages. Each path also stands for the packages below it, unless a longer path claims them.
-type layer struct {
-	name  string
-	paths []string
-	// uses names the layers that it may import, directly or through those.
-	uses []string
+const root = "../.."
+
+// layers lists the directories from the top down. A package belongs to the longest directory that contains it, and
+// imports only from its own directory and the ones below.
+var layers = []string{
+	"cmd",
+	"scenarios/subjects",
+	"scenarios/cli",
+	"scenarios/suite",
+	"internal/cli",
+	"internal/campaign",
+	"scenarios",
+	"internal/explain",
+	"internal/hosts",
+	"internal/engine",
+	"internal/generate",
+	"scenarios/subject",
+	"internal/model",
+	"raft/server",
+	"sim",
+	"internal/wire",
+	"checker",
+	"internal/failure",
+	"raft",
+	"internal/linux",
+	"internal/util",
 }
 
-var layers = []layer{
-	{"command line", []string{
-		"cmd", "scenarios/command", "scenarios/cli", "scenarios/internal/commandline", "scenarios/subjects",
-	}, []string{"campaigns", "hosts"}},
-	{"campaigns", []string{
-		"scenarios/suite", "scenarios/fuzz", "scenarios/shrink", "scenarios/mutants", "scenarios/live", "scenarios/bench",
-		"scenarios/apart", "scenarios/internal/engine/triage", "scenarios/internal/engine/worker",
-		"scenarios/internal/engine/kit", "scenarios/internal/engine/wiretrial",
-	}, []string{"API", "raftd"}},
-	{"API", []string{"scenarios"}, []string{"explanations", "generators"}},
-	{"explanations", []string{"scenarios/tell"}, []string{"verdict"}},
-	{"generators", []string{"scenarios/draw"}, []string{"subjects"}},
-	{"verdict", []string{"scenarios/judge"}, []string{"timeline"}},
-	{"timeline", []string{"scenarios/play"}, []string{"workload"}},
-	{"hosts", []string{
-		"scenarios/internal/hosts", "scenarios/subject/server", "scenarios/subject/wasi",
-	}, []string{"workload", "kernel", "raftd"}},
-	{"workload", []string{"scenarios/internal/engine/workload"}, []string{"observation"}},
-	{"observation", []string{"scenarios/watch"}, []string{"subjects"}},
-	{"subjects", []string{
-		"scenarios/subject", "scenarios/script", "scenarios/internal/engine",
-	}, []string{"simulator", "checks"}},
-	{"raftd", []string{"raft/server"}, []string{"checks"}},
-	{"simulator", []string{"sim"}, []string{"shared types"}},
-	{"checks", []string{"checker", "internal/wire"}, []string{"shared types"}},
-	{"shared types", []string{"internal/failure", "raft/raftpb"}, []string{"Raft"}},
-	{"Raft", []string{"raft"}, []string{"utilities"}},
-	{"kernel", []string{"internal/kernel", "internal/tracer", "internal/preempt"}, []string{"utilities"}},
-	{"utilities", []string{"internal"}, nil},
+// aliasFile is the generated file of a released import path. Only users import those packages.
+const aliasFile = "aliases.go"
+
+// layerOf returns the index of a package's layer, or -1.
+func layerOf(pkg string) int {
+	found := -1
+	for i, dir := range layers {
+		if strings.HasPrefix(pkg+"/", dir+"/") && (found < 0 || len(dir) > len(layers[found])) {
+			found = i
+		}
+	}
+	return found
 }
 
-func layerOf(pkg string) (found *layer) {
-	longest := 0
-	for i := range layers {
-		for _, path := range layers[i].paths {
-			if strings.HasPrefix(pkg+"/", "raftsim/"+path+"/") && len(path) > longest {
-				found, longest = &layers[i], len(path)
+// sourceFiles lists the module's Go files for all platforms, without tests, aliases and other modules.
+func sourceFiles(tree fs.FS) (names []string, err error) {
+	err = fs.WalkDir(tree, ".", func(name string, entry fs.DirEntry, err error) error {
+		switch {
+		case err != nil || name == ".":
+			return err
+		case entry.IsDir():
+			_, noModule := fs.Stat(tree, name+"/go.mod")
+			if noModule == nil || entry.Name() == "testdata" || name == "bin" || strings.HasPrefix(name, ".") {
+				return fs.SkipDir
+			}
+		case path.Ext(name) == ".go" && !strings.HasSuffix(name, "_test.go") && !isAlias(tree, path.Dir(name)):
+			names = append(names, name)
+		}
+		return nil
+	})
+	return names, err
+}
+
+func isAlias(tree fs.FS, pkg string) bool {
+	_, err := fs.Stat(tree, path.Join(pkg, aliasFile))
+	return err == nil && strings.HasPrefix(pkg, "scenarios/")
+}
+
+// violations describes the forbidden imports in a tree.
+func violations(t *testing.T, tree fs.FS) (found []string) {
+	names, err := sourceFiles(tree)
+	require.NoError(t, err)
+	require.NotEmpty(t, names)
+	for _, name := range names {
+		from := layerOf(path.Dir(name))
+		if from < 0 {
+			found = append(found, name+" is in no layer")
+			continue
+		}
+		source, err := fs.ReadFile(tree, name)
+		require.NoError(t, err)
+		file, err := parser.ParseFile(token.NewFileSet(), name, source, parser.ImportsOnly)
+		require.NoError(t, err)
+		for _, spec := range file.Imports {
+			imported, err := strconv.Unquote(spec.Path.Value)
+			require.NoError(t, err)
+			pkg, ours := strings.CutPrefix(imported, "raftsim/")
+			if ours && (layerOf(pkg) < from || isAlias(tree, pkg)) {
+				found = append(found, fmt.Sprintf("%s may not import %s", name, pkg))
 			}
 		}
 	}
 	return found
 }
 
-// mayImport considers only later layers, so the table cannot express a cycle.
-func mayImport(from, to *layer) bool {
-	allowed := []string{from.name}
-	for _, l := range layers {
-		if slices.Contains(allowed, l.name) {
-			if l.name == to.name {
-				return true
-			}
-			allowed = append(allowed, l.uses...)
-		}
-	}
-	return false
-}
-
 func TestImportsRunOneWay(t *testing.T) {
-	out, err := exec.Command("go", "list", "-f", `{{.ImportPath}} {{join .Imports " "}}`, "raftsim/...").Output()
-	require.NoError(t, err)
-	checked := 0
-	for line := range strings.Lines(string(out)) {
-		pkg, imports, _ := strings.Cut(line, " ")
-		from := layerOf(pkg)
-		require.NotNil(t, from, "%s is in no layer", pkg)
-		for imported := range strings.FieldsSeq(imports) {
-			if to := layerOf(imported); to != nil {
-				checked++
-				if !mayImport(from, to) {
-					t.Errorf("%s (%s) may not import %s (%s)", pkg, from.name, imported, to.name)
-				}
-			}
-		}
-	}
-	require.NotZero(t, checked)
+	require.Empty(t, violations(t, os.DirFS(root)))
 }
 
-func TestForbiddenImports(t *testing.T) {
-	for _, pair := range [][2]string{
-		{"checker", "sim"},
-		{"internal/kernel/vfs", "raft"},
-		{"scenarios/judge", "scenarios/internal/hosts/native"},
-		{"scenarios/subject/server", "scenarios/judge"},
-		{"scenarios/fuzz", "scenarios/internal/commandline/commands"},
-	} {
-		require.False(t, mayImport(layerOf("raftsim/"+pair[0]), layerOf("raftsim/"+pair[1])), pair)
+func TestForbiddenImportsAreFound(t *testing.T) {
+	importing := func(pkg string) *fstest.MapFile {
+		return &fstest.MapFile{Data: fmt.Appendf(nil, "package p\nimport %q\n", "raftsim/"+pkg)}
 	}
+	require.Equal(t, []string{
+		"checker/a_windows.go may not import sim",
+		"cmd/raftsim/a.go may not import scenarios/judge",
+		"internal/engine/verdict/a.go may not import internal/hosts/native",
+		"internal/other/a.go is in no layer",
+	}, violations(t, fstest.MapFS{
+		"checker/a_windows.go":         importing("sim"),
+		"cmd/raftsim/a.go":             importing("scenarios/judge"),
+		"internal/engine/verdict/a.go": importing("internal/hosts/native"),
+		"internal/hosts/native/a.go":   importing("internal/engine/workload"),
+		"internal/other/a.go":          importing("raft"),
+		"scenarios/judge/aliases.go":   importing("internal/engine/verdict"),
+	}))
+}
+
+func TestArchitectureListsTheLayersInOrder(t *testing.T) {
+	page, err := os.ReadFile(root + "/ARCHITECTURE.md")
+	require.NoError(t, err)
+	overview, _, _ := strings.Cut(string(page), "\n## ")
+	var listed []string
+	for _, cell := range regexp.MustCompile("(?m)^\\| `[^|]*").FindAllString(overview, -1) {
+		listed = slices.AppendSeq(listed, strings.FieldsFuncSeq(cell, func(r rune) bool {
+			return strings.ContainsRune("|`, ", r)
+		}))
+	}
+	require.Equal(t, layers, listed)
 }
