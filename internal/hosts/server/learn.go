@@ -62,16 +62,16 @@ type listener struct {
 	trouble string
 }
 
-func (u *startup) listen() {
-	u.foreign = map[uint16]error{}
-	if u.Wire.None {
+func (d *driver) listen() {
+	d.foreign = map[uint16]error{}
+	if d.Wire.None {
 		return
 	}
-	u.decoder = &decoder{
-		layout: u.Layout, schema: u.schema, mapper: mapping.New(u.mappingOptions()), observer: &u.listener,
+	d.decoder = &decoder{
+		layout: d.Layout, schema: d.schema, mapper: mapping.New(d.mappingOptions()), observer: &d.listener,
 		connections: map[kernel.Stream]*connection{},
 		foreign: func(port uint16, err error) bool {
-			u.foreign[port] = err
+			d.foreign[port] = err
 			return true
 		},
 	}
@@ -100,24 +100,24 @@ func (s *server) nodeNamed(name string) raft.NodeID {
 }
 
 // undecoded returns the reason why the messages so far cannot be checked, or nil if they can.
-func (u *startup) undecoded() error {
+func (d *driver) undecoded() error {
 	switch {
-	case u.decoder == nil:
+	case d.decoder == nil:
 		return errors.New("the server file says wire: none")
-	case u.trouble != "":
-		return errors.New(u.trouble)
-	case u.decoder.lastID == 0:
+	case d.trouble != "":
+		return errors.New(d.trouble)
+	case d.decoder.lastID == 0:
 		return errors.New("the nodes opened no TCP connection to each other")
 	}
-	_, err := u.decoder.mapper.Vocabulary()
+	_, err := d.decoder.mapper.Vocabulary()
 	if err == nil {
 		return nil
 	}
-	if ports := slices.Sorted(maps.Keys(u.foreign)); len(ports) > 0 {
-		err = fmt.Errorf("%w; on port %d, %w", err, ports[0], u.foreign[ports[0]])
+	if ports := slices.Sorted(maps.Keys(d.foreign)); len(ports) > 0 {
+		err = fmt.Errorf("%w; on port %d, %w", err, ports[0], d.foreign[ports[0]])
 	}
-	if u.protoProblem != nil {
-		err = fmt.Errorf("%w; %w", err, u.protoProblem)
+	if d.protoProblem != nil {
+		err = fmt.Errorf("%w; %w", err, d.protoProblem)
 	}
 	return err
 }

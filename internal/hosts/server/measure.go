@@ -19,7 +19,6 @@ const (
 	// minMeasureLimit, which allows for the reconnection delays of RPC libraries.
 	measureLimit    = time.Minute
 	minMeasureLimit = 8 * time.Second
-	measurePoll     = 10 * time.Millisecond
 )
 
 // stopwatch times the messages of the start-up check.
@@ -61,24 +60,19 @@ func (w *stopwatch) delivered(m *wire.Message, now time.Duration) {
 }
 
 // await runs the simulation until the condition holds, and reports whether it does.
-func (u *startup) await(condition func() bool) bool {
+func (d *driver) await(condition func() bool) bool {
 	limit := measureLimit
-	if longest := slices.Max(u.stopwatch.silence[:]); longest > 0 {
+	if longest := slices.Max(d.stopwatch.silence[:]); longest > 0 {
 		limit = min(limit, max(probeRounds*longest, minMeasureLimit))
 	}
-	for end := u.world.Now() + limit; !condition(); {
-		if u.world.Now() >= end || u.trouble != "" || !u.runFor(measurePoll) {
-			return false
-		}
-	}
-	return true
+	return d.within(limit, func() bool { return d.trouble != "" || condition() }) && condition()
 }
 
 // measureHeartbeat returns the median interval between the messages of an idle leader, or 0.
-func (u *startup) measureHeartbeat() time.Duration {
-	w := &u.stopwatch
+func (d *driver) measureHeartbeat() time.Duration {
+	w := &d.stopwatch
 	w.gaps, w.beat = nil, [sim.MaxNodes + 1]time.Duration{}
-	if !u.await(func() bool { return len(w.gaps) >= heartbeatSamples }) {
+	if !d.await(func() bool { return len(w.gaps) >= heartbeatSamples }) {
 		return 0
 	}
 	return rounded(slices.Sorted(slices.Values(w.gaps))[len(w.gaps)/2])

@@ -15,19 +15,19 @@ import (
 // This file explains what the hosts of the start-up check have run into.
 
 // hosts returns the hosts that have booted.
-func (u *startup) hosts() []*host {
+func (d *driver) hosts() []*host {
 	var hosts []*host
-	for _, p := range u.Layout.All(u.StartupNodes()) {
-		if u.cluster != nil && u.cluster.host(p) != nil {
-			hosts = append(hosts, u.cluster.host(p))
+	for _, p := range d.Layout.All(d.StartupNodes()) {
+		if d.cluster != nil && d.cluster.host(p) != nil {
+			hosts = append(hosts, d.cluster.host(p))
 		}
 	}
 	return hosts
 }
 
 // waitingHost returns a host of a node that depends_on has not let start yet, or nil.
-func (u *startup) waitingHost() *host {
-	for _, h := range u.hosts() {
+func (d *driver) waitingHost() *host {
+	for _, h := range d.hosts() {
 		if h.node != nil && h.waitingFor != nil {
 			return h
 		}
@@ -36,13 +36,13 @@ func (u *startup) waitingHost() *host {
 }
 
 // explainWait follows the dependencies of a host to the one that holds it up.
-func (u *startup) explainWait(h *host) error {
-	cause := u.cluster.host(h.waitingFor)
+func (d *driver) explainWait(h *host) error {
+	cause := d.cluster.host(h.waitingFor)
 	for cause.waitingFor != nil {
-		cause = u.cluster.host(cause.waitingFor)
+		cause = d.cluster.host(cause.waitingFor)
 	}
 	reason := "has not completed; if it is meant to keep running, wait for started or healthy"
-	switch r := u.cluster.record(cause.spec); {
+	switch r := d.cluster.record(cause.spec); {
 	case r.lastExit != nil:
 		reason = "does not stay up: " + r.lastExit.Error()
 	case r.unhealthy != nil:
@@ -54,26 +54,26 @@ func (u *startup) explainWait(h *host) error {
 }
 
 // orderAllowance returns the time that the deadline of the check is extended by, for the health checks.
-func (u *startup) orderAllowance() (total time.Duration) {
+func (d *driver) orderAllowance() (total time.Duration) {
 	const limit = 10 * time.Minute
-	for _, h := range u.hosts() {
-		if r := u.cluster.record(h.spec); h.checkingHealth && !r.healthy {
+	for _, h := range d.hosts() {
+		if r := d.cluster.record(h.spec); h.checkingHealth && !r.healthy {
 			total = max(total, r.startedAt+patience(h.spec.Healthcheck))
 		}
 	}
-	return min(max(total, u.lastDelayedStart()), limit)
+	return min(max(total, d.lastDelayedStart()), limit)
 }
 
 // lastDelayedStart returns the latest time at which depends_on, init or a restart policy let a node's daemon start.
-func (u *startup) lastDelayedStart() (latest time.Duration) {
-	for _, h := range u.hosts() {
-		r := u.cluster.record(h.spec)
+func (d *driver) lastDelayedStart() (latest time.Duration) {
+	for _, h := range d.hosts() {
+		r := d.cluster.record(h.spec)
 		if h.node != nil && (h.spec.DependsOn != nil || h.spec.Init != nil) {
 			latest = max(latest, r.startedAt)
 		}
-		for _, d := range h.daemons {
-			if h.node != nil && d.restarts > 0 && d.process != nil && d.restarts <= maxFailedStarts {
-				latest = max(latest, d.startedAt)
+		for _, p := range h.daemons {
+			if h.node != nil && p.restarts > 0 && p.process != nil && p.restarts <= maxFailedStarts {
+				latest = max(latest, p.startedAt)
 			}
 		}
 	}
@@ -81,17 +81,17 @@ func (u *startup) lastDelayedStart() (latest time.Duration) {
 }
 
 // noteHosts records the time that the start order takes, and the exits during a check that has passed.
-func (u *startup) noteHosts() {
-	if delay := u.lastDelayedStart(); delay > 0 {
-		u.found.Timing.Startup += rounded(delay)
+func (d *driver) noteHosts() {
+	if delay := d.lastDelayedStart(); delay > 0 {
+		d.found.Timing.Startup += rounded(delay)
 	}
-	relays := slices.ContainsFunc(u.hosts(), func(h *host) bool { return h.node == nil && len(h.Kernel.Listening()) > 0 })
-	if relays && u.decoder != nil && u.decoder.lastID == 0 && u.StartupNodes() > 1 {
-		u.notef("the nodes do not connect to each other; if they talk through a service, partitions do not separate them")
+	relays := slices.ContainsFunc(d.hosts(), func(h *host) bool { return h.node == nil && len(h.Kernel.Listening()) > 0 })
+	if relays && d.decoder != nil && d.decoder.lastID == 0 && d.StartupNodes() > 1 {
+		d.notef("the nodes do not connect to each other; if they talk through a service, partitions do not separate them")
 	}
-	for _, h := range u.hosts() {
-		if r := u.cluster.record(h.spec); r.lastExit != nil && r.lastExit.Exit.Code != 0 {
-			u.notef("without faults, %s", describeExits(h, r))
+	for _, h := range d.hosts() {
+		if r := d.cluster.record(h.spec); r.lastExit != nil && r.lastExit.Exit.Code != 0 {
+			d.notef("without faults, %s", describeExits(h, r))
 		}
 	}
 }
@@ -104,16 +104,16 @@ func describeExits(h *host, r *hostRecord) string {
 }
 
 // obstacles names what the hosts have tried in vain, with the key of the server file that may help.
-func (u *startup) obstacles() string {
+func (d *driver) obstacles() string {
 	var refused, unreachable, unresolved, readOnly, exits []string
 	remedy := "check the ports"
-	for _, h := range u.hosts() {
+	for _, h := range d.hosts() {
 		for _, address := range h.Kernel.Refused() {
-			if u.listens(h, address) {
+			if d.listens(h, address) {
 				continue // it had not started yet
 			}
-			refused = append(refused, u.describeAddress(address))
-			if u.Layout.At(address.Addr()) == nil && !u.SharesLocalhost() {
+			refused = append(refused, d.describeAddress(address))
+			if d.Layout.At(address.Addr()) == nil && !d.SharesLocalhost() {
 				remedy = "if those are other nodes, set localhost: shared"
 			}
 		}
@@ -122,7 +122,7 @@ func (u *startup) obstacles() string {
 		}
 		unresolved = append(unresolved, h.Kernel.Unresolved()...)
 		readOnly = append(readOnly, h.Kernel.ReadOnlyPaths()...)
-		r := u.cluster.record(h.spec)
+		r := d.cluster.record(h.spec)
 		if r.lastExit != nil && (r.exits > 1 || r.final != nil && r.final.Exit.Code != 0) {
 			exits = append(exits, "\n"+describeExits(h, r))
 		}
@@ -131,53 +131,53 @@ func (u *startup) obstacles() string {
 	return obstacle("refused connections", refused, remedy) +
 		obstacle("addresses that no host has", unreachable, "see ip, ports and services") +
 		obstacle("unresolved names", unresolved, "see hostnames") + obstacle("read-only paths", readOnly, "see data") +
-		u.loopbackListeners() + strings.Join(exits[:min(len(exits), maxObstacles)], "")
+		d.loopbackListeners() + strings.Join(exits[:min(len(exits), maxObstacles)], "")
 }
 
 // describeAddress adds the name of the host, if the file gives it one.
-func (u *startup) describeAddress(address netip.AddrPort) string {
-	if p := u.Layout.At(address.Addr()); p != nil && (p.Service != nil || !p.IsMain()) {
+func (d *driver) describeAddress(address netip.AddrPort) string {
+	if p := d.Layout.At(address.Addr()); p != nil && (p.Service != nil || !p.IsMain()) {
 		return fmt.Sprintf("%s:%d", p.Name, address.Port())
 	}
 	return address.String()
 }
 
 // listens reports whether an address, as a host sees it, has a listener that accepts the host's connections.
-func (u *startup) listens(from *host, address netip.AddrPort) bool {
-	to := u.Layout.At(address.Addr())
-	return slices.ContainsFunc(u.hosts(), func(h *host) bool {
+func (d *driver) listens(from *host, address netip.AddrPort) bool {
+	to := d.Layout.At(address.Addr())
+	return slices.ContainsFunc(d.hosts(), func(h *host) bool {
 		if to != nil {
 			return h.spec == to && h.Kernel.Accepts(address)
 		}
-		return (h == from || u.SharesLocalhost()) && slices.Contains(h.Kernel.Listening(), address.Port())
+		return (h == from || d.SharesLocalhost()) && slices.Contains(h.Kernel.Listening(), address.Port())
 	})
 }
 
 // loopbackListeners names the ports that other hosts were refused at, because the program listens only on localhost.
-func (u *startup) loopbackListeners() string {
+func (d *driver) loopbackListeners() string {
 	var addresses []string
-	for _, from := range u.hosts() {
+	for _, from := range d.hosts() {
 		for _, address := range from.Kernel.Refused() {
-			if h := u.hostAt(address.Addr()); h != nil && !h.Kernel.Accepts(address) &&
+			if h := d.hostAt(address.Addr()); h != nil && !h.Kernel.Accepts(address) &&
 				slices.Contains(h.Kernel.Listening(), address.Port()) {
-				addresses = append(addresses, u.describeAddress(address))
+				addresses = append(addresses, d.describeAddress(address))
 			}
 		}
 	}
 	return obstacle("listening only on localhost", addresses, "bind to 0.0.0.0 or {ip}, or set localhost: shared")
 }
 
-func (u *startup) hostAt(addr netip.Addr) *host {
-	if p := u.Layout.At(addr); p != nil {
-		return u.cluster.host(p)
+func (d *driver) hostAt(addr netip.Addr) *host {
+	if p := d.Layout.At(addr); p != nil {
+		return d.cluster.host(p)
 	}
 	return nil
 }
 
 // silentNode returns a node that has started but listens on no TCP port, or nil.
-func (u *startup) silentNode() *node {
-	for id := raft.NodeID(1); int(id) <= u.StartupNodes(); id++ {
-		if n := u.cluster.nodes[id]; len(n.listening()) == 0 {
+func (d *driver) silentNode() *node {
+	for id := raft.NodeID(1); int(id) <= d.StartupNodes(); id++ {
+		if n := d.cluster.nodes[id]; len(n.listening()) == 0 {
 			return n
 		}
 	}

@@ -80,9 +80,7 @@ func (u *startup) electsWith(latency time.Duration) (elected, ok bool) {
 	old, usual := w.leader, u.world.Link(1, 2)
 	u.setLinks(sim.Link{Latency: sim.Range{Min: latency, Max: latency}})
 	cut := u.world.Partition([][]raft.NodeID{{old}})
-	deadline := u.world.Now() + probeRounds*u.found.Timing.ElectionMax
-	for w.leader == old && u.world.Now() < deadline && u.runFor(measurePoll) {
-	}
+	u.within(probeRounds*u.found.Timing.ElectionMax, func() bool { return w.leader != old })
 	u.world.Undo(cut)
 	u.setLinks(usual)
 	return w.leader != old, !u.world.Stopped()

@@ -1,15 +1,12 @@
 package server
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"path/filepath"
 	"slices"
-	"strings"
 	"time"
 
-	"raftsim/internal/engine/workload"
 	"raftsim/internal/hosts/serverfile"
 	"raftsim/internal/model/assertion"
 	"raftsim/internal/model/capability"
@@ -35,7 +32,7 @@ var errDigestsDiffer = errors.New("differs in an idle cluster")
 // rehearsal is the last part of the start-up check. It tries the operator's keys of the server file, where a mistake
 // would otherwise mean that nothing is exercised. It also collects the landmarks at which generated faults aim.
 type rehearsal struct {
-	*startup
+	*driver
 	landmarks
 }
 
@@ -58,7 +55,7 @@ func (s *server) borrowDigest() error {
 
 // rehearse returns an error if one of the operator's keys does not work.
 func (u *startup) rehearse() error {
-	r := &rehearsal{startup: u}
+	r := &rehearsal{driver: u.driver}
 	for id := raft.NodeID(1); int(id) <= u.StartupNodes(); id++ {
 		r.observe(u.cluster.nodes[id])
 	}
@@ -90,14 +87,10 @@ func (r *rehearsal) failed(err error) error {
 		return r.interrupted()
 	}
 	if f := r.world.Failure(); f != nil {
-		output := f.Stack
-		if crash, ok := f.Err.(interface{ Stack() string }); ok {
-			output = crash.Stack()
-		}
-		err = fmt.Errorf("%w: %v: %w\nlast output of %[2]v:\n    %[4]s",
-			err, f.Node, cmp.Or(f.Err, error(f)), strings.ReplaceAll(output, "\n", "\n    "))
+		cause, output := explainFailure(f)
+		err = fmt.Errorf("%w: %w%s", err, cause, output)
 	}
-	return &startupError{fmt.Errorf("%s does not work without faults: %w", r.Name.Text, err), r.log.String()}
+	return r.broken(err)
 }
 
 func (r *rehearsal) observe(n *node) {
@@ -144,16 +137,6 @@ func (r *rehearsal) noteUnmatchedRot() {
 	}
 }
 
-// wait runs the simulation until the condition holds, and reports whether it does within the limit.
-func (r *rehearsal) wait(limit time.Duration, condition func() bool) bool {
-	for end := r.world.Now() + limit; !condition(); {
-		if r.world.Now() >= end || !r.runFor(measurePoll) {
-			return false
-		}
-	}
-	return true
-}
-
 // patience is how long the cluster may need to recover.
 func (r *rehearsal) patience() time.Duration {
 	timing := r.found.Timing
@@ -162,9 +145,7 @@ func (r *rehearsal) patience() time.Duration {
 
 // write sends a few requests, and reports whether they succeeded.
 func (r *rehearsal) write() bool {
-	trial := workload.StartTrial(r.world, r.StartupNodes(), r.found.Operations&capability.Writes,
-		func(id raft.NodeID) error { return r.cluster.nodes[id].lastError })
-	return r.wait(r.patience(), trial.Done)
+	return r.within(r.patience(), r.startTrial(r.found.Operations&capability.Writes).Done)
 }
 
 func (r *rehearsal) serve() {
@@ -181,7 +162,7 @@ func (r *rehearsal) tryAction(name string) error {
 		id, earlier, ended := raft.NodeID(1+attempt%r.StartupNodes()), r.landmarks, false
 		r.enter(capability.PhaseAction, name, id)
 		r.cluster.nodes[id].Run(name, func(outcome error) { err, ended = outcome, true })
-		if r.wait(time.Duration(len(r.Actions[name])+1)*commandTimeout, func() bool { return ended }) && err == nil &&
+		if r.within(time.Duration(len(r.Actions[name])+1)*commandTimeout, func() bool { return ended }) && err == nil &&
 			r.runFor(actionAftermath) {
 			r.serve() // some actions need a new write before they have work to do
 			return nil
@@ -222,7 +203,7 @@ func (r *rehearsal) compareDigests() (err error) {
 					err = fmt.Errorf("fails on %v: %w", id, failure)
 				}
 			})
-			if !r.wait(time.Duration(len(r.Digest)+1)*commandTimeout, func() bool { return ended }) {
+			if !r.within(time.Duration(len(r.Digest)+1)*commandTimeout, func() bool { return ended }) {
 				return fmt.Errorf("does not end on %v", id)
 			}
 		}
@@ -251,7 +232,7 @@ func (r *rehearsal) tryRestart() error {
 	ports := min(len(old.listening()), 1)
 	r.enter(capability.PhaseStop, "", id)
 	grace := old.Stop(func() { stopped = true })
-	if r.wait(grace+time.Second, func() bool { return stopped }); r.world.Stopped() {
+	if r.within(grace+time.Second, func() bool { return stopped }); r.world.Stopped() {
 		return nil
 	}
 	r.world.ShutDown(id)
@@ -264,7 +245,7 @@ func (r *rehearsal) tryRestart() error {
 	r.enter(capability.PhaseRecover, "", id)
 	r.world.Restart(id)
 	listens := func() bool { return r.cluster.nodes[id] != old && len(r.cluster.nodes[id].listening()) >= ports }
-	works := r.wait(r.patience(), listens) && r.runFor(actionAftermath)
+	works := r.within(r.patience(), listens) && r.runFor(actionAftermath)
 	for range 3 {
 		r.serve()
 	}

@@ -5,48 +5,28 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
-	"strings"
 	"time"
 
 	"raftsim/internal/engine/workload"
 	"raftsim/internal/hosts/serverclient"
 	"raftsim/internal/model/capability"
-	"raftsim/internal/wire"
 	"raftsim/raft"
-	"raftsim/raft/replica"
-	"raftsim/sim"
 )
 
-const (
-	// startupPoll is how often the start-up check looks at the cluster.
-	startupPoll = 200 * time.Millisecond
-	// workloadAloneAfter is how long the check waits for Raft messages if a workload can do without them.
-	workloadAloneAfter = 20 * time.Second
-	// maxStartupLog bounds the lines that are kept from the beginning of the log, and again from its end.
-	maxStartupLog = 20_000
-)
+// workloadAloneAfter is how long the check waits for Raft messages if a workload can do without them.
+const workloadAloneAfter = 20 * time.Second
 
 // startup is the fault-free run that precedes all others. A mistake in the server file would otherwise look like a
 // violation, or like a pass in which nothing was checked.
 type startup struct {
-	*server
-	ctx context.Context
-	listener
-	trial   *workload.Trial
-	cluster *cluster
-	log     startupLog
-	// options are those of the next boot. booted, if set, is called for each boot.
-	options replica.Options
-	booted  func(*node)
+	*driver
 	// earlyWrites is set if a client that only writes was served before the nodes had sent a Raft message.
 	earlyWrites bool
 }
 
 // check runs the start-up check, and records what it learns in s.
 func (s *server) check(ctx context.Context) error {
-	u := &startup{server: s, ctx: ctx}
-	u.begin()
+	u := &startup{driver: newDriver(ctx, s)}
 	defer u.world.Close()
 	timing := s.Timing()
 	deadline := 30*time.Second + timing.Startup + 4*timing.ElectionMax
@@ -78,49 +58,6 @@ func (u *startup) awaitsElection() bool {
 	u.earlyWrites = u.earlyWrites || u.trouble == "" && len(u.foreign) == 0 && u.undecoded() != nil
 	timing := u.Timing()
 	return u.earlyWrites && !u.stopwatch.followed(0) && u.world.Now() < timing.Startup+4*timing.ElectionMax
-}
-
-func (u *startup) begin() {
-	latency := sim.Range{Min: 200 * time.Microsecond, Max: time.Millisecond}
-	link := sim.Link{Latency: latency}
-	u.world = sim.New(sim.Config{
-		Seed: 1, Link: link, ClientLink: link, Disk: sim.Disk{SyncLatency: latency},
-		Hooks: sim.Hooks{Log: func(_ raft.NodeID, line string) { u.log.add(u.world.Now(), line) }},
-	})
-	u.stopwatch.nodes = raft.NodeID(u.StartupNodes())
-	u.listen()
-	source := func(int) (*decoder, *wire.Tap) { return u.decoder, nil }
-	u.options = replica.Options{
-		Timeouts: raft.Timeouts{ElectionMin: time.Second / 2, ElectionMax: time.Second, Heartbeat: time.Second / 10},
-	}
-	for range u.StartupNodes() {
-		u.options.Voters = append(u.options.Voters, u.world.AddNode(func(id raft.NodeID, env sim.Env) (sim.Process, error) {
-			n, err := u.bootNode(id, env, u.options, source)
-			if err != nil {
-				return nil, err
-			}
-			if u.cluster = n.cluster; u.booted != nil {
-				u.booted(n)
-			}
-			return n, nil
-		}))
-	}
-	u.trial = workload.StartTrial(u.world, u.StartupNodes(), u.found.Operations, func(id raft.NodeID) error {
-		return u.cluster.nodes[id].lastError
-	})
-}
-
-// runFor advances the simulation, and reports whether the check can go on.
-func (u *startup) runFor(d time.Duration) bool {
-	end := u.world.Now() + d
-	for u.ctx.Err() == nil && !u.world.Stopped() {
-		if next, ok := u.world.Next(); !ok || next > end {
-			u.world.RunUntil(end)
-			return !u.world.Stopped()
-		}
-		u.world.Step()
-	}
-	return false
 }
 
 // suspect returns the node whose output most likely explains a failure.
@@ -213,62 +150,4 @@ func (u *startup) finish() error {
 		return u.interrupted()
 	}
 	return nil
-}
-
-func (u *startup) interrupted() error {
-	err := fmt.Errorf("the start-up check of %s was interrupted: %w", u.Name.Text, context.Cause(u.ctx))
-	return &startupError{err, u.log.String()}
-}
-
-// startupError is the failure of a start-up check.
-type startupError struct {
-	error
-	log string
-}
-
-func (e *startupError) Unwrap() error { return e.error }
-
-// Log returns the output of all nodes, merged in virtual time.
-func (e *startupError) Log() string { return e.log }
-
-func (u *startup) failure() error {
-	f := u.world.Failure()
-	if f == nil {
-		return u.interrupted()
-	}
-	cause, output := cmp.Or(f.Err, error(f)), f.Stack
-	if crash, ok := f.Err.(interface{ Stack() string }); ok {
-		cause, output = fmt.Errorf("%v: %w", f.Node, f.Err), crash.Stack()
-	}
-	if output != "" {
-		source := "the service"
-		if f.Node != raft.None {
-			source = f.Node.String()
-		}
-		output = fmt.Sprintf("\nlast output of %s:\n    %s", source, strings.ReplaceAll(output, "\n", "\n    "))
-	}
-	err := fmt.Errorf("%s does not work without faults: %w%s%s", u.Name.Text, cause, u.obstacles(), output)
-	return &startupError{err, u.log.String()}
-}
-
-// startupLog keeps the beginning and the end of the nodes' output.
-type startupLog struct {
-	lines   []string
-	omitted int
-}
-
-func (l *startupLog) add(at time.Duration, line string) {
-	if len(l.lines) == 3*maxStartupLog {
-		l.lines = slices.Delete(l.lines, maxStartupLog, 2*maxStartupLog)
-		l.omitted += maxStartupLog
-	}
-	l.lines = append(l.lines, fmt.Sprintf("%12v  %.1000s\n", at.Truncate(time.Microsecond), line))
-}
-
-func (l *startupLog) String() string {
-	lines := l.lines
-	if l.omitted > 0 {
-		lines = slices.Insert(slices.Clone(lines), maxStartupLog, fmt.Sprintf("(%d lines omitted)\n", l.omitted))
-	}
-	return strings.Join(lines, "")
 }

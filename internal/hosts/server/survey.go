@@ -31,7 +31,7 @@ const (
 // survey is a fault-free run of a compose project in which every container is a node of its own. It shows which of them
 // really are. It implements [wire.Observer].
 type survey struct {
-	*startup
+	*driver
 	project *compose.Project
 	// names holds the container of each node, from n1 on.
 	names   []string
@@ -60,13 +60,12 @@ type surveyResult struct {
 func (s *server) runSurvey(ctx context.Context, p *compose.Project, names []string) (surveyResult, error) {
 	s.surveying = true
 	v := &survey{
-		startup: &startup{server: s, ctx: ctx}, project: p, names: names, dialed: map[netip.AddrPort]bool{},
+		driver: newDriver(ctx, s), project: p, names: names, dialed: map[netip.AddrPort]bool{},
 		relays: map[raft.NodeID]*relay{}, entries: map[wire.Entry]bool{},
 		traffic: compose.Traffic{
 			Votes: map[compose.Link]bool{}, Appends: map[compose.Link]bool{}, Connections: map[compose.Link]bool{},
 		},
 	}
-	v.begin()
 	defer v.world.Close()
 	v.decoder.observer, v.decoder.opened, v.decoder.lenient = v, v.opened, true
 	for !v.settled() {
@@ -305,10 +304,10 @@ func (v *survey) stopped() error {
 // fail returns the error of the survey, with the last output of a container unless that is nil.
 func (v *survey) fail(cause error, n *node) error {
 	output := ""
-	if n != nil && n.Output() != "" {
-		output = fmt.Sprintf("\nlast output of %s:\n    %s", n.spec.Name, strings.ReplaceAll(n.Output(), "\n", "\n    "))
+	if n != nil {
+		output = lastOutput(n.spec.Name, n.Output())
 	}
-	return &startupError{fmt.Errorf("%s: %w%s%s", v.project.Path(), cause, v.obstacles(), output), v.log.String()}
+	return v.errorf("%s: %w%s%s", v.project.Path(), cause, v.obstacles(), output)
 }
 
 // describe returns notes on what could make the cluster differ from the intended one.

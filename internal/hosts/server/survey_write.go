@@ -173,15 +173,6 @@ func (w *writeSearch) grows(before int) bool {
 	return w.within(w.patience, func() bool { return len(w.entries) > before })
 }
 
-func (w *writeSearch) within(limit time.Duration, condition func() bool) bool {
-	for end := w.world.Now() + limit; !condition(); {
-		if w.world.Now() >= end || !w.runFor(measurePoll) {
-			return false
-		}
-	}
-	return true
-}
-
 // send makes one request, and waits for the reply.
 func (w *writeSearch) send(n *node, port int, guess *serverclient.Guess) serverclient.Reply {
 	const header = `{"name": "guess", "size": 1, "command": ["guess"], "port": 1, "client": `

@@ -1,0 +1,96 @@
+package server
+
+import (
+	"context"
+	"time"
+
+	"raftsim/internal/engine/workload"
+	"raftsim/internal/model/capability"
+	"raftsim/internal/wire"
+	"raftsim/raft"
+	"raftsim/raft/replica"
+	"raftsim/sim"
+)
+
+const (
+	// startupPoll is how often a trial looks at a cluster that is starting, and measurePoll at one that is running.
+	startupPoll = 200 * time.Millisecond
+	measurePoll = 10 * time.Millisecond
+)
+
+// driver runs the simulation of the trials that precede all scenarios: the survey of a compose project, and the phases
+// of the start-up check. It boots the nodes, advances time, observes the messages and words the errors.
+type driver struct {
+	*server
+	ctx context.Context
+	listener
+	// trial sends each operation of the client once.
+	trial   *workload.Trial
+	cluster *cluster
+	log     startupLog
+	// options are those of the next boot. booted, if set, is called for each boot.
+	options replica.Options
+	booted  func(*node)
+}
+
+// newDriver returns a driver whose nodes boot as soon as time advances. The caller must close its world.
+func newDriver(ctx context.Context, s *server) *driver {
+	d := &driver{server: s, ctx: ctx}
+	latency := sim.Range{Min: 200 * time.Microsecond, Max: time.Millisecond}
+	link := sim.Link{Latency: latency}
+	d.world = sim.New(sim.Config{
+		Seed: 1, Link: link, ClientLink: link, Disk: sim.Disk{SyncLatency: latency},
+		Hooks: sim.Hooks{Log: func(_ raft.NodeID, line string) { d.log.add(d.world.Now(), line) }},
+	})
+	d.stopwatch.nodes = raft.NodeID(d.StartupNodes())
+	d.listen()
+	d.options = replica.Options{
+		Timeouts: raft.Timeouts{ElectionMin: time.Second / 2, ElectionMax: time.Second, Heartbeat: time.Second / 10},
+	}
+	for range d.StartupNodes() {
+		d.options.Voters = append(d.options.Voters, d.world.AddNode(d.bootTrialNode))
+	}
+	d.trial = d.startTrial(d.found.Operations)
+	return d
+}
+
+func (d *driver) bootTrialNode(id raft.NodeID, env sim.Env) (sim.Process, error) {
+	n, err := d.bootNode(id, env, d.options, func(int) (*decoder, *wire.Tap) { return d.decoder, nil })
+	if err != nil {
+		return nil, err
+	}
+	d.cluster = n.cluster
+	if d.booted != nil {
+		d.booted(n)
+	}
+	return n, nil
+}
+
+// startTrial starts a client that sends each of the operations once.
+func (d *driver) startTrial(operations capability.Capability) *workload.Trial {
+	lastError := func(id raft.NodeID) error { return d.cluster.nodes[id].lastError }
+	return workload.StartTrial(d.world, d.StartupNodes(), operations, lastError)
+}
+
+// runFor advances the simulation, and reports whether the trial can go on.
+func (d *driver) runFor(duration time.Duration) bool {
+	end := d.world.Now() + duration
+	for d.ctx.Err() == nil && !d.world.Stopped() {
+		if next, ok := d.world.Next(); !ok || next > end {
+			d.world.RunUntil(end)
+			return !d.world.Stopped()
+		}
+		d.world.Step()
+	}
+	return false
+}
+
+// within advances the simulation until the condition holds, and reports whether it does within the limit.
+func (d *driver) within(limit time.Duration, condition func() bool) bool {
+	for end := d.world.Now() + limit; !condition(); {
+		if d.world.Now() >= end || !d.runFor(measurePoll) {
+			return false
+		}
+	}
+	return true
+}

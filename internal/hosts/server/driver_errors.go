@@ -1,0 +1,93 @@
+package server
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"raftsim/raft"
+	"raftsim/sim"
+)
+
+// maxStartupLog bounds the lines that are kept from the beginning of the log, and again from its end.
+const maxStartupLog = 20_000
+
+// startupError is the failure of a trial.
+type startupError struct {
+	error
+	log string
+}
+
+func (e *startupError) Unwrap() error { return e.error }
+
+// Log returns the output of all nodes, merged in virtual time.
+func (e *startupError) Log() string { return e.log }
+
+// errorf returns an error that carries the log of the trial.
+func (d *driver) errorf(format string, args ...any) error {
+	return &startupError{fmt.Errorf(format, args...), d.log.String()}
+}
+
+// broken returns the error for a server that does not work as its file describes.
+func (d *driver) broken(cause error) error {
+	return d.errorf("%s does not work without faults: %w", d.Name.Text, cause)
+}
+
+func (d *driver) interrupted() error {
+	return d.errorf("the start-up check of %s was interrupted: %w", d.Name.Text, context.Cause(d.ctx))
+}
+
+// failure returns the reason why the trial cannot go on.
+func (d *driver) failure() error {
+	f := d.world.Failure()
+	if f == nil {
+		return d.interrupted()
+	}
+	cause, output := explainFailure(f)
+	return d.broken(fmt.Errorf("%w%s%s", cause, d.obstacles(), output))
+}
+
+// explainFailure returns the reason why a simulation has stopped, and the last output of the host concerned.
+func explainFailure(f *sim.Failure) (cause error, output string) {
+	cause, output = cmp.Or(f.Err, error(f)), f.Stack
+	if crash, ok := f.Err.(interface{ Stack() string }); ok {
+		cause, output = fmt.Errorf("%v: %w", f.Node, f.Err), crash.Stack()
+	}
+	if f.Node == raft.None {
+		return cause, lastOutput("the service", output)
+	}
+	return cause, lastOutput(f.Node.String(), output)
+}
+
+// lastOutput formats a host's output for the end of an error.
+func lastOutput(source, output string) string {
+	if output == "" {
+		return ""
+	}
+	return fmt.Sprintf("\nlast output of %s:\n    %s", source, strings.ReplaceAll(output, "\n", "\n    "))
+}
+
+// startupLog keeps the beginning and the end of the nodes' output.
+type startupLog struct {
+	lines   []string
+	omitted int
+}
+
+func (l *startupLog) add(at time.Duration, line string) {
+	if len(l.lines) == 3*maxStartupLog {
+		l.lines = slices.Delete(l.lines, maxStartupLog, 2*maxStartupLog)
+		l.omitted += maxStartupLog
+	}
+	l.lines = append(l.lines, fmt.Sprintf("%12v  %.1000s\n", at.Truncate(time.Microsecond), line))
+}
+
+func (l *startupLog) String() string {
+	lines := l.lines
+	if l.omitted > 0 {
+		lines = slices.Insert(slices.Clone(lines), maxStartupLog, fmt.Sprintf("(%d lines omitted)\n", l.omitted))
+	}
+	return strings.Join(lines, "")
+}
