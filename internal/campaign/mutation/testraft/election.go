@@ -1,0 +1,150 @@
+package main
+
+import (
+	"log"
+	"math/rand/v2"
+	"time"
+)
+
+type voteRequest struct {
+	Term         int    `json:"term"`
+	CandidateID  string `json:"candidateId"`
+	LastLogIndex int    `json:"lastLogIndex"`
+	LastLogTerm  int    `json:"lastLogTerm"`
+}
+
+type voteReply struct {
+	Term        int  `json:"term"`
+	VoteGranted bool `json:"voteGranted"`
+}
+
+func (n *node) resetTimer() {
+	timeout := n.electionMin + rand.N(n.electionMax-n.electionMin+1)
+	n.deadline = time.Now().Add(timeout)
+	n.timer.Reset(timeout)
+}
+
+// onTimeout takes the lock itself.
+func (n *node) onTimeout() {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	if n.role == leader || time.Now().Before(n.deadline) {
+		return
+	}
+	n.resetTimer()
+	if n.role == candidate && noSecondElection.on {
+		return
+	}
+	if preVote.on && len(n.peers) > 0 {
+		n.requestPreVotes()
+	} else {
+		n.campaign()
+	}
+}
+
+func (n *node) voteRequest(term int) voteRequest {
+	return voteRequest{Term: term, CandidateID: n.id, LastLogIndex: n.log.lastIndex(), LastLogTerm: n.log.lastTerm()}
+}
+
+func (n *node) requestPreVotes() {
+	request, round, granted := n.voteRequest(n.term+1), n.deadline, 1
+	for _, peer := range n.peers {
+		send(n, peer, preVotePath, request, func(reply voteReply) {
+			if !reply.VoteGranted {
+				n.observeTerm(reply.Term)
+				return
+			}
+			granted++
+			// Whatever resets the timer also ends this round.
+			if granted == n.majority() && n.role != leader && n.term+1 == request.Term && n.deadline.Equal(round) {
+				n.resetTimer()
+				n.campaign()
+			}
+		})
+	}
+}
+
+func (n *node) onPreVote(request voteRequest) voteReply {
+	hasLeader := n.role == leader || time.Since(n.leaderSeen) < n.electionMin
+	return voteReply{Term: n.term, VoteGranted: request.Term > n.term && !hasLeader && n.upToDate(request)}
+}
+
+func (n *node) campaign() {
+	n.role, n.term, n.votedFor = candidate, n.term+1, n.id
+	if ownVoteForgotten.on {
+		n.votedFor = ""
+	}
+	n.saveTerm()
+	log.Printf("campaigning in term %d", n.term)
+	n.votes, n.answered = 1, map[string]bool{}
+	n.countVotes()
+	request := n.voteRequest(n.term)
+	n.spawn(func() {
+		for n.role == candidate && n.term == request.Term {
+			for _, peer := range n.peers {
+				if !n.answered[peer] {
+					send(n, peer, votePath, request, func(reply voteReply) { n.onVoteReply(peer, request, reply) })
+				}
+			}
+			n.sleep(2 * n.heartbeat)
+		}
+	})
+}
+
+func (n *node) onVote(request voteRequest) voteReply {
+	if leaderKeepsRole.on && n.role == leader && request.Term > n.term {
+		n.adoptTerm(request.Term)
+	}
+	n.observeTerm(request.Term)
+	if request.Term < n.term && !staleVoteGranted.on {
+		return voteReply{Term: n.term}
+	}
+	if n.votedFor != "" && n.votedFor != request.CandidateID || !n.upToDate(request) {
+		return voteReply{Term: n.term}
+	}
+	n.votedFor = request.CandidateID
+	n.saveTerm()
+	n.resetTimer()
+	return voteReply{Term: n.term, VoteGranted: true}
+}
+
+// upToDate reports whether the candidate's log is at least as up to date as this node's.
+func (n *node) upToDate(request voteRequest) bool {
+	index, term := n.log.lastIndex(), n.log.lastTerm()
+	switch {
+	case noLogComparison.on:
+		return true
+	case lengthBeforeTerm.on:
+		return request.LastLogIndex > index || request.LastLogIndex == index && request.LastLogTerm >= term
+	case onlyTermCompared.on:
+		return request.LastLogTerm >= term
+	}
+	return request.LastLogTerm > term || request.LastLogTerm == term && request.LastLogIndex >= index
+}
+
+func (n *node) onVoteReply(peer string, request voteRequest, reply voteReply) {
+	if !reply.VoteGranted && !voteReplyTermIgnored.on {
+		n.observeTerm(reply.Term)
+	}
+	if n.role != candidate || request.Term != n.term && !oldVoteCounted.on {
+		return
+	}
+	if n.answered[peer] && !voteCountedTwice.on {
+		return
+	}
+	n.answered[peer] = true
+	if reply.VoteGranted {
+		n.votes++
+		n.countVotes()
+	}
+}
+
+func (n *node) countVotes() {
+	needed := n.majority()
+	if halfWins.on {
+		needed = (n.size() + 1) / 2
+	}
+	if n.votes >= needed {
+		n.becomeLeader()
+	}
+}

@@ -1,0 +1,97 @@
+package main
+
+import "time"
+
+type appendRequest struct {
+	Term         int     `json:"term"`
+	LeaderID     string  `json:"leaderId"`
+	PrevLogIndex int     `json:"prevLogIndex"`
+	PrevLogTerm  int     `json:"prevLogTerm"`
+	Entries      []entry `json:"entries"`
+	LeaderCommit int     `json:"leaderCommit"`
+}
+
+type appendReply struct {
+	Term          int  `json:"term"`
+	Success       bool `json:"success"`
+	ConflictIndex int  `json:"conflictIndex,omitempty"`
+}
+
+func (n *node) onAppend(request appendRequest) appendReply {
+	if request.Term < n.term && !staleAppendAccepted.on {
+		return appendReply{Term: n.term}
+	}
+	n.follow(request.Term)
+	if len(request.Entries) > 0 || !heartbeatNoReset.on {
+		n.resetTimer()
+	}
+	if !n.matches(request.PrevLogIndex, request.PrevLogTerm) {
+		return appendReply{Term: n.term, ConflictIndex: n.conflictIndex(request.PrevLogIndex)}
+	}
+	changed := n.merge(request.PrevLogIndex, request.Entries)
+	if changed && !entriesNotSaved.on {
+		n.saveLog()
+	}
+	checked := request.PrevLogIndex + len(request.Entries)
+	if commitUnchecked.on {
+		checked = n.log.lastIndex()
+	}
+	n.commitTo(min(request.LeaderCommit, checked))
+	return appendReply{Term: n.term, Success: true}
+}
+
+// follow accepts the sender of a request as the leader of term.
+func (n *node) follow(term int) {
+	n.observeTerm(term)
+	n.stepDown()
+	n.leaderSeen = time.Now()
+	if voteCleared.on && n.votedFor != "" {
+		n.votedFor = ""
+		n.saveTerm()
+	}
+}
+
+// matches reports whether the log has the leader's entry at index.
+func (n *node) matches(index, term int) bool {
+	switch {
+	case index < n.log.Snapshot.Index:
+		return true // compacted entries are committed
+	case index > n.log.lastIndex():
+		return prevIndexUnchecked.on
+	}
+	return n.log.term(index) == term || prevTermUnchecked.on
+}
+
+// conflictIndex returns the index at which the leader should retry after a mismatch at index, or 0 for no hint.
+func (n *node) conflictIndex(index int) int {
+	if !fastBacktrack.on {
+		return 0
+	}
+	if index > n.log.lastIndex() {
+		return n.log.lastIndex() + 1
+	}
+	for index > n.log.Snapshot.Index+1 && n.log.term(index-1) == n.log.term(index) {
+		index--
+	}
+	return index
+}
+
+// merge stores the entries that follow prev, and reports whether the log changed.
+func (n *node) merge(prev int, entries []entry) (changed bool) {
+	for i, e := range entries {
+		index := prev + 1 + i
+		if index <= n.log.Snapshot.Index {
+			continue
+		}
+		if n.log.term(index) != e.Term && !conflictKept.on {
+			n.log.truncate(index - 1)
+		}
+		if index > n.log.lastIndex() || appendDuplicates.on {
+			n.log.Entries, changed = append(n.log.Entries, e), true
+		}
+	}
+	if lateAppendTruncates.on {
+		changed = n.log.truncate(prev+len(entries)) || changed
+	}
+	return changed
+}

@@ -1,0 +1,144 @@
+package main
+
+import (
+	"log"
+	"time"
+)
+
+// progress is the leader's knowledge of one follower.
+type progress struct {
+	next, match int
+	probing     bool // after a rejection, appends carry no entries until the follower accepts one
+	heard       time.Time
+}
+
+func (n *node) becomeLeader() {
+	log.Printf("leader of term %d", n.term)
+	n.role = leader
+	for _, peer := range n.peers {
+		p := &progress{next: n.log.lastIndex() + 1, heard: time.Now()}
+		if old := n.progress[peer]; old != nil && matchNotReset.on {
+			p.match = old.match
+		}
+		n.progress[peer] = p
+	}
+	if noOp.on {
+		n.appendCommand(command{Op: "noop"})
+		n.advanceCommit()
+	}
+	term := n.term
+	n.spawn(func() { n.sendHeartbeats(term) })
+}
+
+// sendHeartbeats runs until the leadership that began in term ends.
+func (n *node) sendHeartbeats(term int) {
+	leading := func() bool { return n.role == leader && (n.term == term || leaderKeepsRole.on) }
+	if leading() {
+		n.broadcast()
+	}
+	for leading() {
+		n.sleep(n.heartbeat)
+		if checkQuorum.on && leading() && !n.majorityAnswers() {
+			n.stepDown()
+		}
+		if leading() || deposedReplicates.on {
+			n.broadcast()
+		}
+	}
+}
+
+func (n *node) majorityAnswers() bool {
+	count := 1
+	for _, p := range n.progress {
+		if time.Since(p.heard) < n.electionMax {
+			count++
+		}
+	}
+	return count >= n.majority()
+}
+
+func (n *node) appendCommand(c command) {
+	n.log.Entries = append(n.log.Entries, entry{Term: n.term, Command: c})
+	n.saveLog()
+}
+
+func (n *node) broadcast() {
+	for _, peer := range n.peers {
+		n.replicate(peer)
+	}
+}
+
+func (n *node) replicate(peer string) {
+	p := n.progress[peer]
+	prev := min(p.next-1, n.log.lastIndex())
+	if prev < n.log.Snapshot.Index {
+		n.sendSnapshot(peer)
+		return
+	}
+	request := appendRequest{
+		Term: n.term, LeaderID: n.id, PrevLogIndex: prev, PrevLogTerm: n.log.term(prev),
+		Entries: []entry{}, LeaderCommit: n.commit,
+	}
+	if !p.probing {
+		request.Entries = append(request.Entries, n.log.after(prev)...)
+	}
+	send(n, peer, appendPath, request, func(reply appendReply) { n.onAppendReply(peer, request, reply) })
+}
+
+func (n *node) onAppendReply(peer string, request appendRequest, reply appendReply) {
+	if !reply.Success && !appendReplyTermIgnored.on {
+		n.observeTerm(reply.Term)
+	}
+	if n.role != leader || request.Term != n.term && !oldReplyCounted.on {
+		return
+	}
+	p := n.progress[peer]
+	p.heard = time.Now()
+	if reply.Success {
+		end := request.PrevLogIndex + len(request.Entries)
+		if lateReplyMovesMatch.on && len(request.Entries) > 0 {
+			end = n.log.lastIndex()
+		}
+		n.acknowledge(peer, end)
+		return
+	}
+	late := request.PrevLogIndex != min(p.next-1, n.log.lastIndex())
+	if late || request.PrevLogIndex == 0 || noBacktracking.on {
+		return
+	}
+	p.next, p.probing = request.PrevLogIndex, true
+	if reply.ConflictIndex > 0 {
+		p.next = min(p.next, reply.ConflictIndex)
+	}
+	n.replicate(peer)
+}
+
+// acknowledge records that peer has the leader's log up to index.
+func (n *node) acknowledge(peer string, index int) {
+	p := n.progress[peer]
+	p.match, p.next = max(p.match, index), max(p.next, index+1)
+	n.advanceCommit()
+	if p.probing && p.next == index+1 {
+		p.probing = false
+		n.replicate(peer)
+	}
+}
+
+func (n *node) advanceCommit() {
+	needed := n.majority()
+	if commitMinority.on {
+		needed = n.size() / 2
+	}
+	for index := n.log.lastIndex(); index > n.commit; index-- {
+		copies := 1
+		for _, p := range n.progress {
+			if p.match >= index {
+				copies++
+			}
+		}
+		if copies >= needed && (n.log.term(index) == n.term || commitOldTerm.on) {
+			n.commitTo(index)
+			return
+		}
+	}
+}

@@ -1,0 +1,77 @@
+// Testraft is a small replicated key-value store with switchable bugs. It measures how many ordinary Raft bugs raftsim
+// finds in a real server, and whether it explains them correctly.
+//
+// With no switch it is correct. It is built as course projects are: one HTTP request with a JSON body per message,
+// concurrent requests with a deadline, one lock, and state in files that are replaced whole.
+//
+//	go build -o testraft . && ./testraft -bugs
+//	raftsim run --server 'server.yaml -bug vote-cleared'
+package main
+
+import (
+	"flag"
+	"fmt"
+	"log"
+	"net/http"
+	"os"
+	"strings"
+	"time"
+)
+
+// config holds the settings that do not change while a node runs.
+type config struct {
+	id            string
+	peers         []string // addresses of the other nodes
+	dir           string
+	electionMin   time.Duration
+	electionMax   time.Duration
+	heartbeat     time.Duration
+	rpcTimeout    time.Duration
+	snapshotEvery int
+}
+
+func main() {
+	log.SetFlags(0)
+	var c config
+	flag.StringVar(&c.id, "id", "n1", "name of this node")
+	flag.StringVar(&c.dir, "dir", ".", "data directory")
+	flag.DurationVar(&c.electionMin, "election-min", 500*time.Millisecond, "shortest election timeout")
+	flag.DurationVar(&c.electionMax, "election-max", time.Second, "longest election timeout")
+	flag.DurationVar(&c.heartbeat, "heartbeat", 150*time.Millisecond, "heartbeat interval")
+	flag.DurationVar(&c.rpcTimeout, "rpc-timeout", 3*time.Second, "deadline of a request to another node")
+	flag.IntVar(&c.snapshotEvery, "snapshot-every", 20, "applied entries between snapshots; 0 for no snapshots")
+	listen := flag.String("listen", "127.0.0.1:7000", "address for clients and other nodes")
+	peers := flag.String("peers", "", "addresses of the other nodes, separated by commas")
+	bugNames := flag.String("bug", os.Getenv("BUG"), "bugs to switch on, separated by commas (default $BUG)")
+	quirkNames := flag.String("quirk", os.Getenv("QUIRK"), "correct variations to switch on (default $QUIRK)")
+	listBugs := flag.Bool("bugs", false, "list the bugs and exit")
+	listQuirks := flag.Bool("quirks", false, "list the correct variations and exit")
+	flag.Parse()
+
+	switch {
+	case *listBugs:
+		fmt.Print(bugs)
+		return
+	case *listQuirks:
+		fmt.Print(quirks)
+		return
+	case c.heartbeat <= 0 || c.electionMin <= 0 || c.electionMax < c.electionMin:
+		log.Fatal("-heartbeat and -election-min must be positive, and -election-max at least -election-min")
+	}
+	if err := bugs.enable(split(*bugNames)); err != nil {
+		log.Fatalf("%v; -bugs lists the names", err)
+	}
+	if err := quirks.enable(split(*quirkNames)); err != nil {
+		log.Fatalf("%v; -quirks lists the names", err)
+	}
+	c.peers = split(*peers)
+	n, err := start(c)
+	if err != nil {
+		log.Fatal(err)
+	}
+	log.Fatal(http.ListenAndServe(*listen, n.routes()))
+}
+
+func split(list string) []string {
+	return strings.FieldsFunc(list, func(r rune) bool { return r == ',' })
+}

@@ -1,0 +1,109 @@
+package main
+
+import (
+	"log"
+	"maps"
+	"net/http"
+	"sync"
+	"time"
+)
+
+type role int
+
+const (
+	follower role = iota
+	candidate
+	leader
+)
+
+// node is one Raft server. Methods expect mu to be held, unless they are HTTP handlers or say otherwise.
+type node struct {
+	config
+	client *http.Client
+	mu     sync.Mutex
+
+	// Persistent state.
+	term     int
+	votedFor string
+	log      raftLog
+
+	role       role
+	commit     int // committed entries are applied at once, so this is also the last applied index
+	data       map[string]string
+	waiters    map[int][]waiter // by log index
+	timer      *time.Timer
+	deadline   time.Time // of the election timer
+	leaderSeen time.Time
+
+	votes    int             // granted in the current election
+	answered map[string]bool // peers that have replied in the current election
+	progress map[string]*progress
+}
+
+// start recovers a node from its directory and starts its election timer.
+func start(c config) (*node, error) {
+	n := &node{
+		config:   c,
+		client:   &http.Client{Timeout: c.rpcTimeout, Transport: &http.Transport{MaxIdleConnsPerHost: 4}},
+		waiters:  map[int][]waiter{},
+		progress: map[string]*progress{},
+	}
+	if err := n.load(); err != nil {
+		return nil, err
+	}
+	n.restoreSnapshot()
+	log.Printf("starting in term %d with last index %d", n.term, n.log.lastIndex())
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	n.timer = time.AfterFunc(c.electionMax, n.onTimeout)
+	n.resetTimer()
+	return n, nil
+}
+
+func (n *node) restoreSnapshot() {
+	n.commit, n.data = n.log.Snapshot.Index, map[string]string{}
+	maps.Copy(n.data, n.log.Snapshot.Data)
+}
+
+func (n *node) size() int     { return len(n.peers) + 1 }
+func (n *node) majority() int { return n.size()/2 + 1 }
+
+// observeTerm makes the node a follower in term, if that is higher than its own.
+func (n *node) observeTerm(term int) {
+	if term > n.term {
+		n.adoptTerm(term)
+		n.stepDown()
+	}
+}
+
+func (n *node) adoptTerm(term int) {
+	n.term = term
+	if !voteNeverCleared.on {
+		n.votedFor = ""
+	}
+	n.saveTerm()
+}
+
+func (n *node) stepDown() {
+	if n.role == leader {
+		log.Printf("stepping down in term %d", n.term)
+		n.resetTimer()
+	}
+	n.role = follower
+}
+
+// sleep releases the lock for d.
+func (n *node) sleep(d time.Duration) {
+	n.mu.Unlock()
+	time.Sleep(d)
+	n.mu.Lock()
+}
+
+// spawn runs f in a new goroutine that holds the lock.
+func (n *node) spawn(f func()) {
+	go func() {
+		n.mu.Lock()
+		defer n.mu.Unlock()
+		f()
+	}()
+}

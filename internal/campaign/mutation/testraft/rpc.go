@@ -1,0 +1,77 @@
+package main
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"io"
+	"log"
+	"net/http"
+)
+
+const (
+	preVotePath  = "/pre_vote"
+	votePath     = "/request_vote"
+	appendPath   = "/append_entries"
+	snapshotPath = "/install_snapshot"
+)
+
+func (n *node) routes() http.Handler {
+	mux := http.NewServeMux()
+	mux.Handle("POST "+preVotePath, serve(n, n.onPreVote))
+	mux.Handle("POST "+votePath, serve(n, n.onVote))
+	mux.Handle("POST "+appendPath, serve(n, n.onAppend))
+	mux.Handle("POST "+snapshotPath, serve(n, n.onSnapshot))
+	mux.HandleFunc("PUT /kv/{key}", n.put)
+	mux.HandleFunc("GET /kv/{key}", n.get)
+	return mux
+}
+
+// serve runs handle under the node's lock for each request.
+func serve[Request, Reply any](n *node, handle func(Request) Reply) http.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) {
+		var request Request
+		if err := json.NewDecoder(r.Body).Decode(&request); err != nil {
+			http.Error(w, err.Error(), http.StatusBadRequest)
+			return
+		}
+		n.mu.Lock()
+		reply := handle(request)
+		n.mu.Unlock()
+		if err := json.NewEncoder(w).Encode(reply); err != nil {
+			log.Printf("cannot reply to %s: %v", r.URL.Path, err)
+		}
+	}
+}
+
+// send posts a request in the background, and runs handle under the node's lock if a reply arrives in time.
+func send[Reply any](n *node, peer, path string, request any, handle func(Reply)) {
+	go func() {
+		var reply Reply
+		if err := post(n.client, "http://"+peer+path, request, &reply); err != nil {
+			return // the next heartbeat or election repeats the request
+		}
+		n.mu.Lock()
+		defer n.mu.Unlock()
+		handle(reply)
+	}()
+}
+
+func post(client *http.Client, url string, request, reply any) error {
+	body, err := json.Marshal(request)
+	if err != nil {
+		return err
+	}
+	response, err := client.Post(url, "application/json", bytes.NewReader(body))
+	if err != nil {
+		return err
+	}
+	body, err = io.ReadAll(response.Body)
+	if err := errors.Join(err, response.Body.Close()); err != nil {
+		return err
+	}
+	if response.StatusCode != http.StatusOK {
+		return errors.New(response.Status)
+	}
+	return json.Unmarshal(body, reply)
+}

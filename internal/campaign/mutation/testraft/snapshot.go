@@ -1,0 +1,67 @@
+package main
+
+import (
+	"log"
+	"maps"
+	"time"
+)
+
+type snapshotRequest struct {
+	Term              int               `json:"term"`
+	LeaderID          string            `json:"leaderId"`
+	LastIncludedIndex int               `json:"lastIncludedIndex"`
+	LastIncludedTerm  int               `json:"lastIncludedTerm"`
+	Data              map[string]string `json:"data"`
+}
+
+type snapshotReply struct {
+	Term int `json:"term"`
+}
+
+// compact replaces the applied entries with a snapshot, once there are enough of them.
+func (n *node) compact() {
+	if n.snapshotEvery <= 0 || n.commit-n.log.Snapshot.Index < n.snapshotEvery {
+		return
+	}
+	compacted := raftLog{Snapshot: snapshot{Index: n.commit, Term: n.log.term(n.commit), Data: maps.Clone(n.data)}}
+	if !compactionDropsSuffix.on {
+		compacted.Entries = n.log.after(n.commit)
+	}
+	n.log = compacted
+	n.saveLog()
+}
+
+func (n *node) sendSnapshot(peer string) {
+	s := n.log.Snapshot
+	request := snapshotRequest{
+		Term: n.term, LeaderID: n.id, LastIncludedIndex: s.Index, LastIncludedTerm: s.Term, Data: s.Data,
+	}
+	send(n, peer, snapshotPath, request, func(reply snapshotReply) {
+		n.observeTerm(reply.Term)
+		if n.role == leader && n.term == request.Term {
+			n.progress[peer].heard = time.Now()
+			n.acknowledge(peer, s.Index)
+		}
+	})
+}
+
+func (n *node) onSnapshot(request snapshotRequest) snapshotReply {
+	if request.Term < n.term {
+		return snapshotReply{Term: n.term}
+	}
+	n.follow(request.Term)
+	n.resetTimer()
+	s := snapshot{Index: request.LastIncludedIndex, Term: request.LastIncludedTerm, Data: request.Data}
+	if s.Index <= n.commit && !oldSnapshotInstalled.on {
+		return snapshotReply{Term: n.term}
+	}
+	installed := raftLog{Snapshot: s}
+	if n.log.term(s.Index) == s.Term && !snapshotDropsSuffix.on {
+		installed.Entries = n.log.after(s.Index)
+	}
+	n.log = installed
+	n.saveLog()
+	n.restoreSnapshot()
+	log.Printf("installed a snapshot at index %d", s.Index)
+	return snapshotReply{Term: n.term}
+}

@@ -1,0 +1,116 @@
+package main
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"log"
+	"os"
+	"path/filepath"
+)
+
+const (
+	termFile = "term.json"
+	logFile  = "log.json"
+)
+
+type termState struct {
+	Term     int    `json:"term"`
+	VotedFor string `json:"votedFor"`
+}
+
+func (n *node) load() error {
+	// A process that was killed between a rename and its sync leaves a file that is visible but not yet durable.
+	if err := syncDir(n.dir); err != nil {
+		return err
+	}
+	var state termState
+	if err := readFile(filepath.Join(n.dir, termFile), &state); err != nil {
+		return err
+	}
+	n.term, n.votedFor = state.Term, state.VotedFor
+	return readFile(filepath.Join(n.dir, logFile), &n.log)
+}
+
+func (n *node) saveTerm() {
+	n.save(termFile, func() any {
+		state := termState{Term: n.term, VotedFor: n.votedFor}
+		if termNotSaved.on {
+			state.Term = 0
+		}
+		if voteNotSaved.on {
+			state.VotedFor = ""
+		}
+		return state
+	})
+}
+
+func (n *node) saveLog() {
+	n.save(logFile, func() any { return n.log })
+}
+
+// save makes the result of state durable. A node that cannot do so exits.
+func (n *node) save(name string, state func() any) {
+	write := func() {
+		if err := replaceFile(filepath.Join(n.dir, name), state()); err != nil {
+			log.Fatalf("cannot save %s: %v", name, err)
+		}
+	}
+	if savedAfterReply.on {
+		n.spawn(func() {
+			n.sleep(n.heartbeat)
+			write()
+		})
+		return
+	}
+	write()
+}
+
+// readFile leaves value unchanged if the file is missing or empty.
+func readFile(path string, value any) error {
+	data, err := os.ReadFile(path)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	if len(data) == 0 {
+		return nil
+	}
+	if err := json.Unmarshal(data, value); err != nil {
+		return fmt.Errorf("cannot read %s: %w", path, err)
+	}
+	return nil
+}
+
+func replaceFile(path string, value any) error {
+	data, err := json.Marshal(value)
+	if err != nil {
+		return err
+	}
+	f, err := os.Create(path + ".tmp")
+	if err != nil {
+		return err
+	}
+	_, err = f.Write(data)
+	if err == nil && !noFileSync.on {
+		err = f.Sync()
+	}
+	if err := errors.Join(err, f.Close()); err != nil {
+		return err
+	}
+	if err := os.Rename(f.Name(), path); err != nil {
+		return err
+	}
+	if noDirSync.on {
+		return nil
+	}
+	return syncDir(filepath.Dir(path))
+}
+
+func syncDir(path string) error {
+	dir, err := os.Open(path)
+	if err != nil {
+		return err
+	}
+	return errors.Join(dir.Sync(), dir.Close())
+}

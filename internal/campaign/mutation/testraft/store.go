@@ -1,0 +1,113 @@
+package main
+
+import (
+	"io"
+	"log"
+	"net/http"
+	"time"
+)
+
+// result is the HTTP response to a client.
+type result struct {
+	status int
+	body   string
+}
+
+var (
+	notLeader = result{http.StatusServiceUnavailable, "not the leader"} // the request certainly had no effect
+	timedOut  = result{http.StatusGatewayTimeout, "timed out"}
+	stored    = result{http.StatusOK, "ok"}
+)
+
+// waiter is a client request whose entry was appended in term.
+type waiter struct {
+	term    int
+	command command
+	done    chan result
+}
+
+func (n *node) put(w http.ResponseWriter, r *http.Request) {
+	value, err := io.ReadAll(r.Body)
+	if err != nil {
+		http.Error(w, err.Error(), http.StatusBadRequest)
+		return
+	}
+	n.execute(w, r, command{Op: "put", Key: r.PathValue("key"), Value: string(value)})
+}
+
+// get passes the read through the log, which makes it linearizable.
+func (n *node) get(w http.ResponseWriter, r *http.Request) {
+	n.execute(w, r, command{Op: "get", Key: r.PathValue("key")})
+}
+
+func (n *node) execute(w http.ResponseWriter, r *http.Request, c command) {
+	done := make(chan result, 1)
+	n.mu.Lock()
+	n.propose(c, done)
+	n.mu.Unlock()
+	res := timedOut
+	select {
+	case res = <-done:
+	case <-time.After(10 * n.electionMax):
+	case <-r.Context().Done():
+	}
+	w.WriteHeader(res.status)
+	if _, err := io.WriteString(w, res.body); err != nil {
+		log.Printf("cannot reply to a client: %v", err)
+	}
+}
+
+// propose sends at most one result to done.
+func (n *node) propose(c command, done chan result) {
+	if n.role != leader {
+		done <- notLeader
+		return
+	}
+	if c.Op == "get" && localRead.on {
+		done <- n.resultOf(c)
+		return
+	}
+	n.appendCommand(c)
+	if c.Op == "put" && answerBeforeCommit.on {
+		done <- stored
+	} else {
+		index := n.log.lastIndex()
+		n.waiters[index] = append(n.waiters[index], waiter{term: n.term, command: c, done: done})
+	}
+	n.advanceCommit()
+	n.broadcast()
+}
+
+// commitTo applies the entries up to index and answers the clients that wait for them.
+func (n *node) commitTo(index int) {
+	index = min(index, n.log.lastIndex())
+	if index <= n.commit {
+		return
+	}
+	for n.commit < index {
+		n.commit++
+		e := n.log.at(n.commit)
+		if e.Command.Op == "put" {
+			n.data[e.Command.Key] = e.Command.Value
+		}
+		for _, w := range n.waiters[n.commit] {
+			if w.term == e.Term || answerByIndex.on {
+				w.done <- n.resultOf(w.command)
+			} else {
+				w.done <- notLeader
+			}
+		}
+		delete(n.waiters, n.commit)
+	}
+	n.compact()
+}
+
+func (n *node) resultOf(c command) result {
+	if c.Op == "put" {
+		return stored
+	}
+	if value, ok := n.data[c.Key]; ok {
+		return result{http.StatusOK, value}
+	}
+	return result{http.StatusNotFound, "no such key"}
+}

@@ -1,0 +1,120 @@
+package main
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+)
+
+// toggle is a bug or a correct variation. It is set before the node starts.
+type toggle struct {
+	name, description string
+	on                bool
+}
+
+type toggles []*toggle
+
+var bugs, quirks toggles
+
+// Elections.
+var (
+	voteCleared      = bugs.add("vote-cleared", "an append from the leader clears the vote of the current term")
+	ownVoteForgotten = bugs.add("own-vote-unrecorded", "a candidate does not record its vote for itself")
+	voteNeverCleared = bugs.add("vote-never-cleared", "the vote is kept when a higher term begins")
+	oldVoteCounted   = bugs.add("old-vote-counted", "a vote from an earlier election counts in the current one")
+	voteCountedTwice = bugs.add("vote-counted-twice", "each reply to a repeated vote request counts as a vote")
+	halfWins         = bugs.add("half-wins", "half of an even cluster elects a leader")
+	noLogComparison  = bugs.add("no-log-comparison", "a vote is granted without comparing logs")
+	lengthBeforeTerm = bugs.add("length-before-term", "logs are compared by length first, then by term")
+	onlyTermCompared = bugs.add("only-terms-compared", "logs are compared by their last term alone")
+	noSecondElection = bugs.add("no-second-election", "a candidate does not start a new election when it times out")
+	heartbeatNoReset = bugs.add("heartbeat-no-reset", "an append without entries does not reset the election timer")
+)
+
+// Terms.
+var (
+	voteReplyTermIgnored   = bugs.add("vote-reply-term-ignored", "a higher term in a vote reply is ignored")
+	appendReplyTermIgnored = bugs.add("append-reply-term-ignored", "a higher term in an append reply is ignored")
+	leaderKeepsRole        = bugs.add("leader-keeps-role", "a leader adopts a vote request's higher term and leads on")
+	staleAppendAccepted    = bugs.add("stale-append-accepted", "an append of an earlier term is accepted")
+	staleVoteGranted       = bugs.add("stale-vote-granted", "a vote request of an earlier term is granted")
+	deposedReplicates      = bugs.add("deposed-leader-replicates", "a deposed leader sends appends in the new term")
+)
+
+// Replication.
+var (
+	prevTermUnchecked   = bugs.add("prev-term-unchecked", "the term of the previous entry is not checked")
+	prevIndexUnchecked  = bugs.add("prev-index-unchecked", "an append beyond the end of the log is accepted")
+	lateAppendTruncates = bugs.add("late-append-truncates", "every append deletes the entries after its own")
+	appendDuplicates    = bugs.add("append-duplicates", "a repeated append adds its entries again")
+	conflictKept        = bugs.add("conflict-kept", "an entry that conflicts with the leader's is kept")
+	noBacktracking      = bugs.add("no-backtracking", "nextIndex is not lowered when an append is rejected")
+	lateReplyMovesMatch = bugs.add("late-reply-moves-match", "a reply moves matchIndex to the current end of the log")
+	oldReplyCounted     = bugs.add("old-reply-counted", "a reply to an append of an earlier term moves matchIndex")
+	matchNotReset       = bugs.add("match-not-reset", "matchIndex is kept from an earlier leadership")
+)
+
+// Commitment.
+var (
+	commitMinority  = bugs.add("commit-without-majority", "an entry commits with one copy less than a majority")
+	commitOldTerm   = bugs.add("commit-old-term", "an entry of an earlier term commits by counting its copies")
+	commitUnchecked = bugs.add("commit-beyond-checked", "a follower commits entries that the append did not cover")
+)
+
+// Durability.
+var (
+	termNotSaved    = bugs.add("term-not-saved", "the term is not saved")
+	voteNotSaved    = bugs.add("vote-not-saved", "the vote is not saved")
+	entriesNotSaved = bugs.add("entries-not-saved", "a follower does not save the entries that it appends")
+	savedAfterReply = bugs.add("saved-after-reply", "state is saved in the background, after the reply")
+	noFileSync      = bugs.add("no-file-sync", "a file is not synced before it is renamed")
+	noDirSync       = bugs.add("no-dir-sync", "the directory is not synced after a rename")
+)
+
+// Snapshots.
+var (
+	snapshotDropsSuffix   = bugs.add("snapshot-drops-suffix", "installing a snapshot deletes the entries after it")
+	compactionDropsSuffix = bugs.add("compaction-drops-suffix", "taking a snapshot deletes the entries after it")
+	oldSnapshotInstalled  = bugs.add("old-snapshot-installed", "a late snapshot replaces newer state")
+)
+
+// Clients.
+var (
+	answerBeforeCommit = bugs.add("answer-before-commit", "a write is acknowledged once the leader has appended it")
+	answerByIndex      = bugs.add("answer-by-index", "a request succeeds when any entry is applied at its index")
+	localRead          = bugs.add("local-read", "a node that believes it is the leader reads its own state")
+)
+
+// Correct variations.
+var (
+	preVote       = quirks.add("prevote", "a node asks for pre-votes before it raises its term")
+	noOp          = quirks.add("noop", "a new leader appends an empty entry")
+	checkQuorum   = quirks.add("checkquorum", "a leader steps down when no majority answers")
+	fastBacktrack = quirks.add("fast-backtracking", "a rejection names the index at which to retry")
+)
+
+func (ts *toggles) add(name, description string) *toggle {
+	t := &toggle{name: name, description: description}
+	*ts = append(*ts, t)
+	return t
+}
+
+func (ts toggles) enable(names []string) error {
+	for _, name := range names {
+		i := slices.IndexFunc(ts, func(t *toggle) bool { return t.name == name })
+		if i < 0 {
+			return fmt.Errorf("unknown switch %q", name)
+		}
+		ts[i].on = true
+	}
+	return nil
+}
+
+// String gives one line per toggle: its name, a tab and its description.
+func (ts toggles) String() string {
+	var lines []string
+	for _, t := range ts {
+		lines = append(lines, t.name+"\t"+t.description+"\n")
+	}
+	return strings.Join(lines, "")
+}
