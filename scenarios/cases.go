@@ -23,7 +23,7 @@ func caseFile(c *cases.Case) File {
 // orCase replaces one of the five basic built-in scenarios by its case, if the subject cannot run it as written.
 func (f File) orCase(under *subject.Subject) File {
 	c, caps := cases.Replacing(f.Short()), under.Capabilities()
-	if c == nil || !f.builtIn() || !caps.Has(capability.Native) || caps.Cluster.Size == 0 && f.Skip(under) == "" {
+	if c == nil || !f.builtIn() || !caps.Has(capability.Substitutes) || caps.Cluster.Size == 0 && f.Skip(under) == "" {
 		return f
 	}
 	f = caseFile(c)

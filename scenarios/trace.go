@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"raftsim/internal/explain"
+	"raftsim/internal/model/capability"
 	"raftsim/internal/model/script"
 	"raftsim/sim"
 )
@@ -25,7 +26,7 @@ func (f File) TraceHeadOf(seed uint64, o Options, by string) string {
 	}
 	head := explain.TraceHead{Source: f.Path, Text: text, Seed: seed, Mutant: o.Mutant, By: by}
 	head.Failure, head.Continue = o.Failure, o.Continue
-	if o.Subject != nil {
+	if !o.Subject.Capabilities().Has(capability.Reference) {
 		head.Subject = o.Subject.String()
 	}
 	return head.String()

@@ -42,7 +42,7 @@ func orEnded(event string) string {
 func CheckDeterminism(o verdict.Options, run func(verdict.Options) verdict.Result) *Difference {
 	var first bytes.Buffer
 	var output eventOutput
-	if o.Subject.Capabilities().Has(capability.Sandboxed) && o.Log == nil {
+	if o.Subject.Capabilities().Has(capability.OpaqueEvents) && o.Log == nil {
 		o.Log = output.add // a server's events are opaque, but its log often shows the value that differs
 	}
 	o.Each = func(r *verdict.Run, e *sim.Event) {

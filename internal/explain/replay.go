@@ -173,7 +173,7 @@ func (p *Replay) Explain() Explanation {
 	if len(told.Lost) > 0 {
 		told.Lost = append(told.Lost, p.killedOnly())
 	}
-	if told.StaleRead && p.o.Subject.Capabilities().Has(capability.Sandboxed) && p.onlyReadsFail() {
+	if told.StaleRead && p.o.Subject.Capabilities().Has(capability.ServerFile) && p.onlyReadsFail() {
 		told.Advice = append(told.Advice, staleReadAdvice)
 	}
 	if p.same {

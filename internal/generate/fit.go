@@ -17,7 +17,8 @@ type Selection = faultmodel.Selection
 // subject lacks, adds selected faults that lie outside Raft's model, and stretches time to the subject's timeouts. It
 // does not modify s.
 func Fit(s *script.Scenario, seed uint64, under *subject.Subject, faults Selection) *script.Scenario {
-	if under == nil && len(faults.Only)+len(faults.Skip) == 0 && !slices.ContainsFunc(s.Timeline, rollsBack) {
+	reference := under.Capabilities().Has(capability.Reference)
+	if reference && len(faults.Only)+len(faults.Skip) == 0 && !slices.ContainsFunc(s.Timeline, rollsBack) {
 		return s
 	}
 	f := fitter{world: world{seed: seed, kind: "fit", s: clone(s)}, under: under, faults: faults}
@@ -25,11 +26,11 @@ func Fit(s *script.Scenario, seed uint64, under *subject.Subject, faults Selecti
 	f.fitNetwork()
 	f.fitTimeline()
 	f.addStorageFaults()
-	if !under.Capabilities().Has(capability.Native) {
-		return finish(faultmodel.Stretch(f.s, under))
+	f.fitTraits()
+	f.s = faultmodel.Stretch(f.s, under)
+	if under.Capabilities().Has(capability.Costly) {
+		f.s = limitCrashLoops(f.s)
 	}
-	f.fitServer()
-	f.s = limitCrashLoops(faultmodel.Stretch(f.s, under))
 	f.delayTimeline(under.Capabilities().Cluster.Warmup)
 	return finish(f.s)
 }
@@ -50,7 +51,7 @@ func (f *fitter) forbids(fault subject.Fault) bool { return !f.faults.Allows(f.u
 
 func (f *fitter) fitCluster() {
 	c := &f.s.Cluster
-	if f.under.Capabilities().Has(capability.Founders) && !f.under.Has(subject.Membership) {
+	if f.under.Capabilities().Has(capability.OwnMembership) && !f.under.Has(subject.Membership) {
 		c.Nodes = min(c.Nodes, maxReplicas)
 	}
 	if size := f.under.Capabilities().Cluster.Size; size > 0 {

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"raftsim/internal/model/capability"
 	"raftsim/internal/model/script"
 	"raftsim/scenarios/subject"
 )
@@ -22,21 +23,30 @@ const (
 	maxCrashLoop = 3 * time.Second
 )
 
-// fitServer adapts a scenario to real servers.
-func (f *fitter) fitServer() {
-	f.s.Cluster.Nodes = cmp.Or(f.under.Capabilities().Cluster.Size, max(f.s.Cluster.Nodes, minServers))
-	// A server restarts to change its timeouts, which would add crashes that were not selected.
-	f.s.Timeline = slices.DeleteFunc(f.s.Timeline, func(e script.Entry) bool {
-		_, retimes := e.Action.(script.SetTimeouts)
-		return retimes
-	})
-	f.guessHiddenEvents()
+// fitTraits adapts a scenario to the way in which the subject's nodes run.
+func (f *fitter) fitTraits() {
+	caps := f.under.Capabilities()
+	if caps.Has(capability.Founders) {
+		f.s.Cluster.Nodes = cmp.Or(caps.Cluster.Size, max(f.s.Cluster.Nodes, minServers))
+	}
+	if caps.Has(capability.RestartsToRetime) { // the restarts would add crashes that were not selected
+		f.s.Timeline = slices.DeleteFunc(f.s.Timeline, func(e script.Entry) bool {
+			_, retimes := e.Action.(script.SetTimeouts)
+			return retimes
+		})
+	}
+	if caps.Has(capability.OpaqueEvents) {
+		f.guessHiddenEvents()
+	}
 	f.addOperations()
 	f.chooseActivities()
-	// Many servers need every founding member to form a cluster, so faults wait for that.
-	f.delayTimeline(outagePhase + f.s.Cluster.ElectionTimeout.Max)
-	frozen := slices.ContainsFunc(f.s.Timeline, freezes)
-	if d := f.roll("outage"); !frozen && !f.forbids(subject.FaultCrash) && d.chance(35) {
+	if caps.Has(capability.Founders) { // faults wait until the cluster has formed
+		f.delayTimeline(outagePhase + f.s.Cluster.ElectionTimeout.Max)
+	}
+	if !caps.Has(capability.OpaqueDisk) || f.forbids(subject.FaultCrash) || slices.ContainsFunc(f.s.Timeline, freezes) {
+		return
+	}
+	if d := f.roll("outage"); d.chance(35) {
 		f.appendOutage(one(d, script.FateLost, script.FateLost, script.FateDrawn, script.FateKept))
 	}
 }

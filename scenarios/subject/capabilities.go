@@ -10,7 +10,8 @@ func (s *Subject) Capabilities() capability.Set {
 	c := capability.Set{Have: process}
 	switch {
 	case s == nil:
-		return capability.Set{Have: builtIn, Features: s}
+		const shipped = builtIn | capability.Reference | capability.Mutants | capability.DetectsCorruption
+		return capability.Set{Have: shipped, Features: s}
 	case s.Declared != nil:
 		c = *s.Declared
 	case s.Server:
@@ -28,5 +29,6 @@ func (s *Subject) Capabilities() capability.Set {
 		c.Have &^= capability.CAS
 	}
 	c.Waived, c.Features = s.Unjudged, s
+	c.Startup = s.Timing.Startup + c.Cluster.Warmup
 	return c
 }

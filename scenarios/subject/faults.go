@@ -1,6 +1,10 @@
 package subject
 
-import "slices"
+import (
+	"slices"
+
+	"raftsim/internal/model/capability"
+)
 
 // Fault is a kind of injected fault. The values are the names that --faults and --skip-faults accept.
 type Fault string
@@ -60,7 +64,7 @@ func (s *Subject) Survives(f Fault) bool {
 	if s != nil && slices.Contains(s.Excludes, f) {
 		return false
 	}
-	if f == FaultReusedID && (s == nil || s.Boot == nil) {
+	if f == FaultReusedID && s.Capabilities().Has(capability.Internals) {
 		return true // the built-in Raft identifies a node by its disk as well as its ID
 	}
 	return slices.Contains(DefaultFaults(), f) || s != nil && slices.Contains(s.Tolerates, f)

@@ -1,6 +1,10 @@
 package subject
 
-import "slices"
+import (
+	"slices"
+
+	"raftsim/internal/model/capability"
+)
 
 // Optional features of a Raft implementation, as named in [Subject].Lacks and in a scenario's `needs`.
 const (
@@ -50,7 +54,7 @@ func (s *Subject) Has(feature string) bool {
 	case feature == Learners:
 		return s.Has(Membership)
 	case feature == SlowApply:
-		return s.stepped || s.Boot == nil
+		return s.Capabilities().Has(capability.StateMachine)
 	}
 	return s.unimplemented == nil || !slices.Contains(s.unimplemented(), feature)
 }

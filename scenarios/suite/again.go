@@ -19,7 +19,7 @@ import (
 // there is no such program, or if the subject is a server, which that program would not run without further flags.
 func again(t *testing.T, r *scenarios.Result, under *subject.Subject) string {
 	root, program := programHere()
-	if program == "" || under.Capabilities().Has(capability.Costly) {
+	if program == "" || under.Capabilities().Has(capability.ServerFile) {
 		return "  again: " + testAgain(t.Name(), r.Seed)
 	}
 	at := *r

@@ -234,6 +234,6 @@ func TestServerFailureIsRepeatedWithGoTest(t *testing.T) {
 	programHere = func() (root, program string) { return ".", "go run ./cmd/mysim" }
 	r := &scenarios.Result{File: "cases/election", Seed: 2}
 	require.Contains(t, again(t, r, nil), "go run ./cmd/mysim replay cases/election")
-	server := &subject.Subject{Declared: &capability.Set{Have: capability.Costly}}
+	server := &subject.Subject{Declared: &capability.Set{Have: capability.ServerFile}}
 	require.Contains(t, again(t, r, server), "again: go test -run ")
 }

@@ -170,7 +170,7 @@ func (s *shrinker) begin(f scenarios.File) error {
 	if s.o.Mutant != "" {
 		sc.Mutant = s.o.Mutant
 	}
-	if s.o.Run.Subject != nil {
+	if !s.o.Run.Subject.Capabilities().Has(capability.Reference) {
 		sc.Subject = s.o.Run.Subject.String()
 	}
 	var err error

@@ -28,7 +28,7 @@ var SubjectCommands = []string{"run", "replay", "shrink", "fuzz", "sweep"}
 
 // addSubjectFlags declares the flags that select a subject, unless the program was built with one.
 func addSubjectFlags(cmd *cobra.Command, s Streams) {
-	if s.Extension.AddSubjectFlags != nil && (s.Subject == nil || s.SubjectFlags != "") {
+	if s.Extension.AddSubjectFlags != nil && !s.HasOwnSubject() {
 		s.Extension.AddSubjectFlags(cmd)
 	}
 }

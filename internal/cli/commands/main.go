@@ -35,7 +35,7 @@ func Main(ext Extension, under ...*subject.Subject) {
 		s.Sayf("raftsim: %v\n", err)
 		os.Exit(ExitUsage)
 	}
-	if s.Subject != nil {
+	if s.HasOwnSubject() {
 		s.elsewhere = subprocess.New(s.Subject, nil).Play // the players end with this process
 	}
 	s.Extension = ext

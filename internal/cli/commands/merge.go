@@ -69,7 +69,7 @@ func merge(ctx context.Context, s Streams, args []string, f *mergeFlags) error {
 		return err
 	}
 	// raftsim itself merges the results of any subject, because it also produces them, with --node for example.
-	if _, err := s.Subject.Plays(all.Subject); err != nil && s.Subject != nil {
+	if _, err := s.Subject.Plays(all.Subject); err != nil && s.HasOwnSubject() {
 		return fmt.Errorf("cannot merge %s: %w", paths[0], err)
 	}
 	all.revisit(ctx, s, scenarios.Options{Subject: s.Subject, Elsewhere: s.elsewhere})

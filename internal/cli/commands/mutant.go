@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"raftsim/internal/model/capability"
 	"raftsim/internal/model/script"
 	"raftsim/scenarios"
 )
@@ -26,9 +27,9 @@ type mutantFlag struct {
 	inFile bool
 }
 
-// add gives a command the flag, where there are mutants: of the Raft that ships.
+// add declares the flag, if the subject has mutants.
 func (f *mutantFlag) add(cmd *cobra.Command, s Streams) {
-	if s.Subject != nil {
+	if !s.Subject.Capabilities().Has(capability.Mutants) {
 		return
 	}
 	cmd.Flags().StringVar(&f.argument, "mutant", "",
@@ -51,7 +52,7 @@ func (f *mutantFlag) become(ctx context.Context, s Streams) error {
 		}
 		return nil
 	}
-	if s.Subject != nil {
+	if !s.Subject.Capabilities().Has(capability.Mutants) {
 		return fmt.Errorf("mutant %s applies to the built-in Raft, but this program tests %v", f.argument, s.Subject)
 	}
 	if runtime.GOOS == "windows" { // where no process can become another

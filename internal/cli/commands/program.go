@@ -48,6 +48,9 @@ func (p program) Called() string {
 	return p.name
 }
 
+// HasOwnSubject reports whether the program was built for one subject, so that no flag can select another.
+func (p program) HasOwnSubject() bool { return p.Subject != nil && p.SubjectFlags == "" }
+
 // ours are the commands that texts mention: what follows the program's name there.
 var ours = regexp.MustCompile(`(^|[\s"'(` + "`" + `])raftsim ((?:bench|check|completion|docs|exec|fuzz|help|` +
 	`list|live|merge|mutants|replay|run|schema|shrink|spec|sweep)\b|COMMAND|--)`)

@@ -8,6 +8,7 @@ import (
 	"raftsim/internal/cli/sweep"
 	"raftsim/internal/failure"
 	"raftsim/internal/model/assertion"
+	"raftsim/internal/model/capability"
 	"raftsim/internal/model/signature"
 	"raftsim/internal/util/printable"
 	"raftsim/scenarios"
@@ -58,9 +59,9 @@ type Record struct {
 	sweep.RunJSON
 }
 
-// subjectName names a subject in results, "" for the Raft that ships.
+// subjectName returns the name of a subject in results, which is "" for the built-in Raft.
 func subjectName(under *subject.Subject) string {
-	if under == nil {
+	if under.Capabilities().Has(capability.Reference) {
 		return ""
 	}
 	return under.String()

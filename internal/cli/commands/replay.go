@@ -97,7 +97,7 @@ each branch N times with different random choices, and counts the reruns that fa
 	cmd.Flags().BoolVar(&f.json, "json", false, "print the run as one JSON object")
 	AddFile(cmd, &f.history, "history", "write the client history to this file, for raftsim check")
 	AddFile(cmd, &f.picture, "picture", "write an HTML view of a linearizability violation to this file")
-	if s.Extension.AddSubjectFlags != nil || s.Subject.Capabilities().Has(capability.Sandboxed) {
+	if s.Extension.AddSubjectFlags != nil || s.Subject.Capabilities().Has(capability.DataDirectory) {
 		AddFile(cmd, &f.data, "save-data", "copy native nodes' data to this `directory`, as of --at, --event or the end")
 		cmd.Flags().StringArrayVar(&f.exec, "exec", nil, "run a shell `command` on a server at --at, as in 'n1: ls -l'")
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"raftsim/internal/model/capability"
 	"raftsim/scenarios/subject"
 )
 
@@ -66,11 +67,11 @@ Exit codes: 0 all passed, 1 a failure was found, 2 invalid command line or scena
 	root.AddCommand(withUnchecked(s, runCommand), listCommand(s), withUnchecked(s, replayCommand), shrinkCommand(s))
 	root.AddCommand(withUnchecked(s, fuzzCommand), withUnchecked(s, sweepCommand))
 	root.AddCommand(mergeCommand(s), checkCommand(s))
-	if s.Subject == nil && s.Extension.Commands != nil {
+	if !s.HasOwnSubject() && s.Extension.Commands != nil {
 		root.AddCommand(s.Extension.Commands(s)...)
 	}
 	root.AddCommand(docsCommand(s), schemaCommand(s), specCommand(s))
-	if s.Subject == nil { // these are about the Raft that ships
+	if s.Subject.Capabilities().Has(capability.Reference) {
 		root.AddCommand(soundCommand(s))
 	}
 	// The sum that may be in it takes a moment, so it is made when it is asked for.

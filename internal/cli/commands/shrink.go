@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"raftsim/internal/campaign/shrink"
+	"raftsim/internal/model/capability"
 	"raftsim/scenarios"
 )
 
@@ -126,8 +127,8 @@ func shrinkRun(ctx context.Context, s Streams, path string, f shrinkFlags) error
 		return err
 	}
 	defer end()
-	if sound == nil && f.options.Subject != nil {
-		sound = shrink.Sound // by the Raft that ships
+	if sound == nil && !f.options.Subject.Capabilities().Has(capability.Reference) {
+		sound = shrink.Sound // compare with the built-in Raft
 	}
 	o := shrink.Options{Sound: sound, Run: f.options, Runs: uint64(f.runs.Value), Mutant: f.mutant.argument}
 	o.Stop = f.deadline()

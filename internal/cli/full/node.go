@@ -24,7 +24,7 @@ import (
 // takeNode removes --node and its related flags from a command line, and makes the program the subject. It runs before
 // the command is parsed, so commands treat the program like a subject that was compiled in.
 func takeNode(ctx context.Context, s commands.Streams, args []string) (commands.Streams, []string, error) {
-	if len(args) == 0 || !slices.Contains(commands.SubjectCommands, args[0]) || s.Subject != nil {
+	if len(args) == 0 || !slices.Contains(commands.SubjectCommands, args[0]) || s.HasOwnSubject() {
 		return s, args, nil
 	}
 	var flags nodeFlags

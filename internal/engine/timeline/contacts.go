@@ -25,12 +25,12 @@ type contact struct{ first, last time.Duration }
 // heartbeat interval since the last membership change.
 func (p *Play) Unsettled(id raft.NodeID) bool {
 	c := p.contacts.spans[id]
-	return p.caps.Has(capability.Founders) && (p.Changing() || c.last-c.first < p.Scenario.Cluster.Heartbeat)
+	return p.caps.Has(capability.OwnMembership) && (p.Changing() || c.last-c.first < p.Scenario.Cluster.Heartbeat)
 }
 
 // noteContacts records the servers that are in contact with a node that has just answered a client.
 func (p *Play) noteContacts(answering raft.NodeID, write bool) {
-	if !p.caps.Has(capability.Founders) || p.contacts.reconfigured && !write {
+	if !p.caps.Has(capability.OwnMembership) || p.contacts.reconfigured && !write {
 		return
 	}
 	for _, n := range p.Watch.Nodes() {

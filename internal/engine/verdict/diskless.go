@@ -14,7 +14,7 @@ import (
 // disklessAdvice names only the flags that apply to the subject.
 func disklessAdvice(s *subject.Subject) string {
 	flags := "fuzz --skip-faults crash"
-	if !s.Capabilities().Has(capability.Streams) { // only Maelstrom nodes take the --node flags
+	if !s.Capabilities().Has(capability.ServerFile) { // the --node flags do not apply to a server file
 		flags = "--node-in-memory or " + flags
 	}
 	return "the program never writes to disk, so a crash lost a node's data; " +

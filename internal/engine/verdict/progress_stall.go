@@ -135,7 +135,7 @@ var neverWorked = failure.Define(failure.Kind{
 // start, so the reason for their stall is the better description.
 func (p *progress) neverWorked() string {
 	r := p.r
-	if !r.opts.Subject.Capabilities().Has(capability.Sandboxed) || r.play.Answered() > 0 || r.watch.Commit > 0 {
+	if !r.opts.Subject.Capabilities().Has(capability.MayNotStart) || r.play.Answered() > 0 || r.watch.Commit > 0 {
 		return ""
 	}
 	if _, led := r.watch.LastLed(); !led && !r.watch.Hidden() {

@@ -12,6 +12,7 @@ import (
 	"raftsim/internal/engine/timeline"
 	"raftsim/internal/failure"
 	"raftsim/internal/model/assertion"
+	"raftsim/internal/model/capability"
 	"raftsim/internal/model/noeffect"
 	"raftsim/internal/model/script"
 	"raftsim/raft"
@@ -281,8 +282,8 @@ func (r *Run) turn(res *Result) {
 			res.Warnings = append(res.Warnings, "the run also fails "+res.Others[i].ID)
 		}
 		res.Verdict, res.Others = Pass, nil
-	case r.opts.Subject != nil && r.scenario.Subject == "":
-		// The file says what the Raft that ships does. Another one may do better.
+	case r.scenario.Subject == "" && !r.opts.Subject.Capabilities().Has(capability.Reference):
+		// The file describes the built-in Raft. Another subject may do better.
 		if res.Verdict == Pass {
 			reason := fmt.Sprintf("expected of the built-in Raft, but not seen with %v", r.opts.Subject)
 			res.omit(noeffect.Note{Topic: "violates", Detail: " " + want, Reason: reason})

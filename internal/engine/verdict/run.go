@@ -13,6 +13,7 @@ import (
 	"raftsim/internal/engine/timeline"
 	"raftsim/internal/engine/workload"
 	"raftsim/internal/generate/faultmodel"
+	"raftsim/internal/model/capability"
 	"raftsim/internal/model/script"
 	"raftsim/internal/model/template"
 	"raftsim/raft"
@@ -194,7 +195,8 @@ func (r *Run) build() error {
 		Memory: r.memory, Subject: o.Subject,
 		Watch: observe.Config{
 			Invariants: r.invariants(), Without: o.Without, Blind: o.Blind, Log: o.Log, Abstract: o.Abstract, Thorough: o.Thorough, Followed: r.expect.led,
-			Promises: o.Subject == nil && o.Boot == nil && o.Advance == nil, Subject: r.otherRaft(),
+			Promises:  o.Subject.Capabilities().Has(capability.Reference) && o.Boot == nil && o.Advance == nil,
+			Subject:   r.otherRaft(),
 			Continues: r.continuation.continues, Exited: r.continuation.exited,
 		},
 	})
@@ -218,7 +220,7 @@ func (r *Run) build() error {
 
 // otherRaft returns the subject if the run boots its nodes, or else nil.
 func (r *Run) otherRaft() *subject.Subject {
-	if o := &r.opts; o.Boot == nil && o.Subject != nil && o.Subject.Boot != nil {
+	if o := &r.opts; o.Boot == nil && !o.Subject.Capabilities().Has(capability.Internals) {
 		return o.Subject
 	}
 	return nil
@@ -229,7 +231,7 @@ func (r *Run) boot() func(raft.NodeID, replica.Env, replica.Options) (replica.Pr
 	switch o := &r.opts; {
 	case o.Boot != nil:
 		return o.Boot
-	case o.Subject != nil && o.Subject.Boot != nil:
+	case !o.Subject.Capabilities().Has(capability.Internals):
 		return o.Subject.Boot
 	}
 	return func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {

@@ -9,6 +9,7 @@ import (
 	"raftsim/internal/engine/observe"
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/explain/words"
+	"raftsim/internal/model/capability"
 	"raftsim/internal/wire"
 	"raftsim/raft"
 	"raftsim/raft/kv"
@@ -74,7 +75,8 @@ func NewRecorder(k Keep) *Recorder {
 // Listen returns options that attach the recorder to a run.
 func (r *Recorder) Listen(o verdict.Options) verdict.Options {
 	o.Each, o.Log = r.each, r.log
-	r.ticks, r.external = o.Subject.Ticks(), o.Boot != nil || o.Subject != nil && o.Subject.Boot != nil
+	r.ticks = o.Subject.Ticks()
+	r.external = o.Boot != nil || !o.Subject.Capabilities().Has(capability.Internals)
 	o.AtEnd = func(run *verdict.Run) {
 		r.begin(run)
 		r.settle()

@@ -77,9 +77,7 @@ func newWriter(under *subject.Subject, seed uint64, faults faultmodel.Selection)
 	if w.caps.Has(capability.Streams) {
 		w.unit, w.start = max(w.unit, minStreamUnit), max(w.start, minStreamStart)
 	}
-	if under != nil {
-		w.start += min(under.Timing.Startup+w.caps.Cluster.Warmup, time.Hour)
-	}
+	w.start += min(w.caps.Startup, time.Hour)
 	return w
 }
 
@@ -88,10 +86,7 @@ func (w *writer) at(units int) time.Duration { return w.start + time.Duration(un
 
 // boot returns how many units a node needs to start.
 func (w *writer) boot() int {
-	if w.under == nil {
-		return 0
-	}
-	return int(min((w.under.Timing.Startup+w.caps.Cluster.Warmup+w.unit-1)/w.unit, 20))
+	return int(min((w.caps.Startup+w.unit-1)/w.unit, 20))
 }
 
 // jitter returns a random time below a limit, so that seeds meet the protocol in different states.
@@ -134,7 +129,7 @@ func (w *writer) text(c *Case) string {
 
 // declares reports whether a server says that it has a feature. Other subjects run Raft as in the paper.
 func (w *writer) declares(feature string) bool {
-	return w.caps.Has(capability.Native) && w.under.Has(feature)
+	return w.caps.Has(capability.OwnFeatures) && w.under.Has(feature)
 }
 
 func (w *writer) firstElection() {

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"raftsim/internal/model/capability"
 	"raftsim/internal/wire"
 	"raftsim/sim"
 )
@@ -23,9 +24,10 @@ type style struct {
 func drawStyle(world *sim.World, t Trial) style {
 	draw := func(what string, n uint64) uint64 { return world.Draw("wire trial: "+what, n) }
 	delays := [...]time.Duration{0, time.Millisecond, 30 * time.Millisecond, time.Second}
-	s := style{maxDelay: delays[draw("delay", uint64(len(delays)))], rejectsAtOnce: t.Subject == nil}
+	known := t.Subject.Capabilities().Has(capability.Internals)
+	s := style{maxDelay: delays[draw("delay", uint64(len(delays)))], rejectsAtOnce: known}
 	d := &s.dialect
-	d.Paired, d.ShowsMembers = draw("paired", 2) == 1, t.Subject == nil
+	d.Paired, d.ShowsMembers = draw("paired", 2) == 1, known
 	if draw("first index", 2) == 1 {
 		d.Shift = wire.Shifts{Prev: 1, Last: 1, Commit: 1, Match: 1, Entry: 1}
 	}
