@@ -81,6 +81,10 @@ type Message struct {
 	Kind Kind
 	// From and To are the nodes at the ends of the connection, whatever IDs the message contains.
 	From, To raft.NodeID
+	// Group names the Raft group, if the messages or their ports tell groups apart. Replica is the sender's ID within
+	// the group, or 0.
+	Group   string
+	Replica uint64
 	// Has lists the fields that are present. A field that the encoding omits because it is zero is present.
 	Has Fields
 

@@ -45,7 +45,7 @@ func (s *server) newDecoder(nodes int) (*decoder, *wire.Tap) {
 }
 
 func (s *server) mappingOptions() mapping.Options {
-	options := mapping.Options{Fields: s.Wire.FieldNames(), Node: s.nodeNamed}
+	options := mapping.Options{Fields: s.Wire.FieldNames(), Values: s.Wire.FieldValues(), Node: s.nodeNamed}
 	if first := s.Wire.FirstIndex.Text; first != "" {
 		options.FirstIndex = new(int64(first[0] - '0'))
 	}

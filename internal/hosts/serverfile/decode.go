@@ -161,6 +161,8 @@ func (d *decoder) decode(n *yaml.Node, v reflect.Value, name string) {
 			d.errorf(position(n), "%s must be none, or a mapping with keys such as proto and fields", name)
 		}
 		v.Set(reflect.ValueOf(Wire{Position: position(n), None: true}))
+	case v.Type() == reflect.TypeFor[Field]() && n.Kind == yaml.ScalarNode:
+		v.Set(reflect.ValueOf(Field{Position: position(n), Name: Text{position(n), n.Value}}))
 	case v.Type() == reflect.TypeFor[Paths]() && n.Kind == yaml.ScalarNode:
 		v.Set(reflect.ValueOf(Paths{{position(n), n.Value}}))
 	case v.Type() == reflect.TypeFor[Addresses]() && n.Kind == yaml.ScalarNode:

@@ -84,8 +84,8 @@ type Wire struct {
 	script.Position
 	// None is set by "wire: none".
 	None   bool
-	Proto  Paths           `key:"proto" doc:".proto files. Default: those beside the server file."`
-	Fields map[string]Text `key:"fields" doc:"The server's names for fields that are not recognized."`
+	Proto  Paths            `key:"proto" doc:".proto files. Default: those beside the server file."`
+	Fields map[string]Field `key:"fields" doc:"The server's names or paths for fields that are not recognized."`
 
 	FirstIndex Text  `key:"first_index" doc:"Index of the first log entry: 0 or 1."`
 	WholeLog   *bool `key:"whole_log" doc:"Whether each append carries the log from its first entry."`
@@ -95,9 +95,25 @@ type Wire struct {
 func (w *Wire) FieldNames() map[string]string {
 	names := map[string]string{}
 	for _, key := range slices.Sorted(maps.Keys(w.Fields)) {
-		names[key] = w.Fields[key].Text
+		names[key] = w.Fields[key].Name.Text
 	}
 	return names
+}
+
+// FieldValues returns the values that wire.fields compares fields with.
+func (w *Wire) FieldValues() map[string]string {
+	values := map[string]string{}
+	for _, key := range slices.Sorted(maps.Keys(w.Fields)) {
+		values[key] = w.Fields[key].Is.Text
+	}
+	return values
+}
+
+// Field is a value of wire.fields. A name alone needs no braces.
+type Field struct {
+	script.Position
+	Name Text `key:"field,required" doc:"The field's name, or its path with dots."`
+	Is   Text `key:"is" doc:"The value that means yes, for success and vote_granted."`
 }
 
 // Paths lists files, relative to the server file. A single path needs no brackets.

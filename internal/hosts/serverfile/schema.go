@@ -18,6 +18,8 @@ func schemaOf(t reflect.Type) map[string]any {
 	switch t {
 	case reflect.TypeFor[Wire]():
 		return map[string]any{"anyOf": []any{map[string]any{"const": "none"}, longFormOf(t)}}
+	case reflect.TypeFor[Field]():
+		return map[string]any{"anyOf": []any{longFormOf(reflect.TypeFor[Text]()), longFormOf(t)}}
 	case reflect.TypeFor[Paths](), reflect.TypeFor[Addresses]():
 		return map[string]any{"anyOf": []any{map[string]any{"type": "string"}, longFormOf(t)}}
 	}

@@ -1,6 +1,7 @@
 package serverfile
 
 import (
+	"fmt"
 	"maps"
 	"regexp"
 	"slices"
@@ -113,8 +114,17 @@ func SampleVars() Vars {
 
 func (v validator) wire(w *Wire) {
 	for _, key := range slices.Sorted(maps.Keys(w.Fields)) {
-		if err := mapping.ValidateFields(map[string]string{key: w.Fields[key].Text}); err != nil {
-			v.errorf(w.Fields[key].Position, "%v", err)
+		f := w.Fields[key]
+		err := mapping.ValidateFields(map[string]string{key: f.Name.Text})
+		switch {
+		case err != nil || f.Is.Line == 0:
+		case f.Is.Text == "" || f.Name.Text == "none":
+			err = fmt.Errorf("%s needs a field and a value, as in {field: result, is: OK}", key)
+		default:
+			err = mapping.ValidateValue(key)
+		}
+		if err != nil {
+			v.errorf(f.Position, "%v", err)
 		}
 	}
 	if first := w.FirstIndex; first.Line > 0 && first.Text != "0" && first.Text != "1" {

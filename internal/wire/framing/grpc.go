@@ -15,6 +15,8 @@ import (
 	"raftsim/raft/raftpb"
 )
 
+var errUndescribed = errors.New("no .proto file describes it; name the file in wire.proto")
+
 // grpcBody decodes the messages in one direction of a gRPC call. Each has a compression flag and a 4-byte length.
 type grpcBody struct {
 	conn     *Conn
@@ -57,6 +59,9 @@ func (g *grpcBody) step(b []byte, at int64) (int, error) {
 	if err != nil {
 		r.Problem = err.Error()
 	}
+	if errors.Is(err, errUndescribed) {
+		r.Undescribed, r.Body = true, record.String(string(payload))
+	}
 	g.conn.emit(r)
 	return 1 + size, nil
 }
@@ -69,7 +74,7 @@ func (g *grpcBody) decode(payload []byte) (record.Value, error) {
 		return record.ParseJSON(payload)
 	}
 	if g.message == nil {
-		return record.Value{}, errors.New("no .proto file describes it; name the file in wire.proto")
+		return record.Value{}, errUndescribed
 	}
 	m := dynamicpb.NewMessage(g.message)
 	options := proto.UnmarshalOptions{AllowPartial: true, RecursionLimit: record.MaxDepth}
@@ -108,9 +113,11 @@ func (c *protoConverter) message(m protoreflect.Message) record.Value {
 	object := record.Value{Kind: record.Object, Fields: make([]record.Field, 0, fields.Len())}
 	for i := range fields.Len() {
 		f := fields.Get(i)
-		oneof := f.ContainingOneof()
-		optional := oneof != nil && !oneof.IsSynthetic() || f.Message() != nil && !f.IsList()
-		if !optional || m.Has(f) {
+		switch oneof := f.ContainingOneof(); {
+		case oneof != nil && !oneof.IsSynthetic() && !m.Has(f):
+		case f.Message() != nil && !f.IsList() && !m.Has(f):
+			object.Fields = append(object.Fields, record.Field{Name: string(f.Name())})
+		default:
 			object.Fields = append(object.Fields, record.Field{Name: string(f.Name()), Value: c.field(f, m.Get(f))})
 		}
 	}

@@ -1,6 +1,8 @@
 package mapping
 
 import (
+	"slices"
+
 	"raftsim/internal/wire"
 	"raftsim/internal/wire/record"
 	"raftsim/raft"
@@ -23,10 +25,13 @@ type streamKey struct {
 type stream struct {
 	unanswered int
 	only       *wire.Message
+	// group is the group of all those requests, or "".
+	group string
 }
 
 type idKey struct {
 	from, to raft.NodeID
+	group    string
 	id       uint64
 }
 
@@ -34,6 +39,11 @@ type idKey struct {
 func (c *calls) request(link Link, r *record.Record, request *wire.Message) {
 	key := streamKey{link.Conn, r.Call, r.Reply}
 	s := c.streams.get(key)
+	if request != nil && s.unanswered == 0 {
+		s.group = request.Group
+	} else if request != nil && request.Group != s.group {
+		s.group = ""
+	}
 	if s.unanswered++; s.unanswered > 1 {
 		request = nil
 	}
@@ -46,12 +56,17 @@ func (c *calls) peek(link Link, r *record.Record) *wire.Message {
 	return c.streams.get(streamKey{link.Conn, r.Call, !r.Reply}).only
 }
 
+// group returns the group of the requests that the record may answer, or "".
+func (c *calls) group(link Link, r *record.Record) string {
+	return c.streams.get(streamKey{link.Conn, r.Call, !r.Reply}).group
+}
+
 // answer notes a reply, and returns its request or nil.
 func (c *calls) answer(link Link, r *record.Record) *wire.Message {
 	key := streamKey{link.Conn, r.Call, !r.Reply}
 	s := c.streams.get(key)
 	if s.unanswered > 1 {
-		c.streams.put(key, stream{unanswered: s.unanswered - 1})
+		c.streams.put(key, stream{unanswered: s.unanswered - 1, group: s.group})
 	} else {
 		c.streams.delete(key)
 	}
@@ -68,16 +83,18 @@ const maxReuse = 8
 
 // requestWithID notes a request that carries an ID. It is kept after the reply, because the network may duplicate it.
 func (c *calls) requestWithID(link Link, id uint64, request *wire.Message) {
-	key := idKey{link.From, link.To, id}
-	if earlier := c.byID.get(key); len(earlier) <= maxReuse {
-		c.byID.put(key, append(earlier, request))
+	for _, group := range slices.Compact([]string{request.Group, ""}) { // the reply may not name the group
+		key := idKey{link.From, link.To, group, id}
+		if earlier := c.byID.get(key); len(earlier) <= maxReuse {
+			c.byID.put(key, append(earlier, request))
+		}
 	}
 }
 
 // answerByID returns the request with the ID, or nil. A node reuses IDs after a restart; then the request must be the
 // only one with the term of an accepting reply.
-func (c *calls) answerByID(link Link, id uint64, acceptedTerm int64) *wire.Message {
-	requests := c.byID.get(idKey{link.To, link.From, id})
+func (c *calls) answerByID(link Link, group string, id uint64, acceptedTerm int64) *wire.Message {
+	requests := c.byID.get(idKey{link.To, link.From, group, id})
 	if len(requests) == 1 {
 		return requests[0]
 	}

@@ -48,7 +48,8 @@ func (m *Mapper) label(r *record.Record, all fields) (string, wire.Kind) {
 	}
 	var wrappers []string
 	for _, f := range all {
-		if f.value.Kind == record.Object && m.kindOfName(f.name) != 0 && !slices.Contains(m.names[entries], f.key) {
+		isBody := f.value.Kind == record.Object && !f.lifted && !slices.Contains(m.names[entries], f.key)
+		if isBody && m.kindOfName(f.name) != 0 {
 			wrappers = append(wrappers, f.name)
 		}
 	}
@@ -59,8 +60,11 @@ func (m *Mapper) label(r *record.Record, all fields) (string, wire.Kind) {
 }
 
 func scalarText(v record.Value) string {
-	if v.Kind == record.Int {
+	switch v.Kind {
+	case record.Int:
 		return strconv.FormatInt(v.Int, 10)
+	case record.Bool:
+		return strconv.FormatBool(v.Int == 1)
 	}
 	return v.Text
 }

@@ -17,6 +17,8 @@ type field struct {
 	parent string
 	depth  int
 	value  record.Value
+	// lifted is set for the two numbers of a nested position, and for an object whose numbers have been lifted.
+	lifted bool
 }
 
 // fields is a flattened message, ordered by depth.
@@ -35,8 +37,9 @@ const (
 func (m *Mapper) flatten(body record.Value) fields {
 	all := m.scratch[:0]
 	add := func(object record.Value, parent string, depth int) {
-		for _, f := range object.Fields[:min(len(object.Fields), maxFields-len(all))] {
-			all = append(all, field{f.Name, m.fold(f.Name), parent, depth, open(f.Value)})
+		for _, f := range object.Fields[:min(len(object.Fields), max(maxFields-len(all), 0))] {
+			key := m.fold(f.Name)
+			all = append(all, field{name: f.Name, key: key, parent: parent, depth: depth, value: open(f.Value)})
 		}
 	}
 	if body.Kind == record.Object {
@@ -48,12 +51,26 @@ func (m *Mapper) flatten(body record.Value) fields {
 		if f.key == "params" && f.value.Kind == record.List && len(f.value.Fields) == 1 {
 			f.value = f.value.Fields[0].Value
 		}
-		if f.value.Kind == record.Object && f.depth < maxNesting && !slices.Contains(m.names[entries], f.key) {
+		if f.value.Kind != record.Object || slices.Contains(m.names[entries], f.key) {
+			continue
+		}
+		if index, term, ok := m.position(f); ok {
+			all[i].lifted, all = true, append(all, index, term)
+			if len(m.options.Fields) > 0 { // wire.fields may name the index without its path
+				index.key = "index"
+				all = append(all, index)
+			}
+			continue
+		}
+		if term, ok := m.ballot(f); ok {
+			all[i].lifted, all = true, append(all, term)
+		}
+		if f.depth < maxNesting {
 			add(f.value, f.name, f.depth+1)
 		}
 	}
-	m.scratch = all
-	return all
+	m.scratch = m.withSelected(all)
+	return m.scratch
 }
 
 func (m *Mapper) fold(name string) string {

@@ -22,7 +22,10 @@ func (l Learned) NewMapper(options Options) *Mapper {
 // The following types are stored as arrays of their fields.
 
 func (o *observed) stored() *[]any {
-	return &[]any{&o.protocol, &o.kinds, &o.others, &o.problem, &o.hasEntries, &o.hiddenMembers}
+	return &[]any{
+		&o.protocol, &o.kinds, &o.others, &o.problem, &o.hasEntries, &o.hiddenMembers,
+		&o.raftpb, &o.groupField,
+	}
 }
 
 func (k *observedKind) stored() *[]any {

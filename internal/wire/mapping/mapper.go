@@ -14,8 +14,9 @@ import (
 
 // Options configure a [Mapper].
 type Options struct {
-	// Fields is wire.fields: the implementation's names for the keys of [FieldNames].
-	Fields map[string]string
+	// Fields is wire.fields: the implementation's names or dotted paths for the keys of [FieldNames]. Values holds, for
+	// the keys that pass [ValidateValue], the value of the field that means yes.
+	Fields, Values map[string]string
 	// FirstIndex is wire.first_index, the index of the first entry. If it is nil, it is learned.
 	FirstIndex *int64
 	// Node returns the node with a name or an address as messages give it, such as n2 or 127.0.1.2:7000, or
@@ -36,8 +37,10 @@ type Link struct {
 type Mapper struct {
 	options Options
 	names   *[roles][]string
-	seen    observed
-	calls   calls
+	// selections are the paths and values in the options.
+	selections []selection
+	seen       observed
+	calls      calls
 	// sample is nil once the habits have been learned.
 	sample *sample
 	habits habits
@@ -50,8 +53,9 @@ type Mapper struct {
 // New returns a mapper for a fault-free run, from which it learns a [Vocabulary].
 // The fields must have passed [ValidateFields].
 func New(options Options) *Mapper {
+	names := synonyms(options.Fields)
 	return &Mapper{
-		options: options, names: synonyms(options.Fields), sample: &sample{},
+		options: options, names: names, selections: selections(options, names), sample: &sample{},
 		folded: map[string]string{}, kinds: map[string]wire.Kind{},
 	}
 }
@@ -59,7 +63,7 @@ func New(options Options) *Mapper {
 // Map returns the Raft messages in a record; other traffic has none. An error means that a Raft message may have been
 // missed, so that the checks must stop.
 func (m *Mapper) Map(link Link, r *record.Record) ([]*wire.Message, error) {
-	if r.Problem != "" {
+	if r.Problem != "" && !r.Undescribed {
 		return nil, m.undecoded(link, r)
 	}
 	var messages []*wire.Message
@@ -72,9 +76,14 @@ func (m *Mapper) Map(link Link, r *record.Record) ([]*wire.Message, error) {
 	case record.Hashicorp:
 		message = m.hashicorpMessage(link, r)
 	default:
-		// etcd and raftd also exchange JSON and gRPC messages that are not Raft's.
-		if !m.seen.builtIn() {
-			message = m.namedMessage(&link, r)
+		var isEnvelope bool
+		messages, isEnvelope = m.raftpbMessages(r)
+		switch {
+		case isEnvelope && m.seen.raftpb:
+		case r.Undescribed && !(m.seen.raftpb && r.Reply):
+			return nil, m.undecoded(link, r)
+		case !m.seen.builtIn(): // the known libraries' servers also exchange messages that are not Raft's
+			messages = m.namedMessages(&link, r)
 		}
 	}
 	if message != nil {

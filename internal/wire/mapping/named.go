@@ -10,17 +10,20 @@ import (
 
 // namedMessage maps a record of an unknown implementation by the names of its method and fields. It fills in a sender
 // that the link lacks.
-func (m *Mapper) namedMessage(link *Link, r *record.Record) *wire.Message {
-	all := m.flatten(r.Body)
+func (m *Mapper) namedMessage(link *Link, r *record.Record, all fields) *wire.Message {
 	label, named := m.label(r, all)
 	all = m.within(all, named)
 	if link.From == raft.None {
 		link.From = m.sender(all)
 	}
-	request, id := m.findRequest(*link, r, all)
+	groupName := m.groupIn(all)
+	request, id := m.findRequest(*link, r, all, groupName)
 	x := extraction{mapper: m, fields: all, kind: m.classify(r, all, label, named, request)}
 	message := x.message()
 	if message != nil {
+		if message.Group = groupName; groupName == "" && message.Kind.IsReply() {
+			message.Group = m.calls.group(*link, r)
+		}
 		m.seen.extracted(label, &x)
 	} else if len(all) > 0 {
 		m.seen.skipped(label, &x)
@@ -46,15 +49,19 @@ func (m *Mapper) namedMessage(link *Link, r *record.Record) *wire.Message {
 		m.calls.request(*link, r, nil)
 	}
 	if message != nil && request != nil && request.Kind+1 == message.Kind {
-		message.Request = request
+		message.Request, message.Group = request, request.Group
 		// The request shows what was acknowledged. A match index may mean the follower's last index instead.
-		message.Index, message.Has = 0, message.Has&^wire.HasIndex
+		if !x.partial || message.Index >= request.End() {
+			message.Index, message.Has = 0, message.Has&^wire.HasIndex
+		}
 	}
 	return message
 }
 
 // findRequest returns the request that the record answers if it is a reply, and the record's own ID field.
-func (m *Mapper) findRequest(link Link, r *record.Record, all fields) (request *wire.Message, id *field) {
+func (m *Mapper) findRequest(
+	link Link, r *record.Record, all fields, groupName string,
+) (request *wire.Message, id *field) {
 	if r.Protocol != record.Maelstrom {
 		request = m.calls.peek(link, r)
 	}
@@ -75,7 +82,7 @@ func (m *Mapper) findRequest(link Link, r *record.Record, all fields) (request *
 	if ok, known := x.outcome(voteGranted, success); ok && known {
 		acceptedTerm, _ = x.number(term)
 	}
-	return m.calls.answerByID(link, digest(echo.value), acceptedTerm), id
+	return m.calls.answerByID(link, groupName, digest(echo.value), acceptedTerm), id
 }
 
 func (m *Mapper) sender(all fields) raft.NodeID {
@@ -98,12 +105,14 @@ type extraction struct {
 	used [roles]string
 	// spare names the integer fields of the first entry that have no role.
 	spare []string
+	// partial is set for a reply that may accept only the first of the request's entries.
+	partial bool
 }
 
 // message returns the message, or nil if the record is not Raft's. Only a reply with a field as specific as
 // vote_granted may lack a term: {"ok": true} may merely confirm the receipt of a one-way message.
 func (x *extraction) message() *wire.Message {
-	if x.kind == 0 {
+	if x.kind == 0 || x.kind.IsReply() && x.failedCall() {
 		return nil
 	}
 	if f := x.fields.find(preVoteNames, isBool); f != nil && f.value.Int == 1 && requestOf(x.kind) == wire.Vote {
@@ -133,8 +142,11 @@ func (x *extraction) message() *wire.Message {
 		read(prevLogTerm, wire.HasLogTerm, &m.LogTerm)
 		read(leaderCommit, wire.HasCommit, &m.Commit)
 		x.entries(m)
+		x.emptyPositions(m)
 	case wire.AppendReply:
-		if outcome(success); m.OK {
+		if outcome(success); m.OK && x.partial {
+			read(lastLogIndex, wire.HasIndex, &m.Index)
+		} else if m.OK {
 			read(matchIndex, wire.HasIndex, &m.Index)
 		}
 	case wire.Heartbeat:
@@ -147,7 +159,7 @@ func (x *extraction) message() *wire.Message {
 	case wire.SnapshotReply:
 		outcome(success)
 	}
-	if m.Has.All(wire.HasTerm) || x.kind == wire.VoteReply && x.mapper.shapeOf(x.fields).granted {
+	if m.Has.All(wire.HasTerm) || x.kind == wire.VoteReply && x.mapper.shapeOf(x.fields).granted || x.partial {
 		return m
 	}
 	return nil
@@ -155,6 +167,9 @@ func (x *extraction) message() *wire.Message {
 
 func (x *extraction) number(r role) (int64, bool) {
 	f := x.fields.find(x.mapper.names[r], isInteger)
+	if f == nil && len(x.mapper.names[r]) > 0 {
+		f = x.byLayout(r)
+	}
 	if f == nil {
 		return 0, false
 	}
@@ -182,6 +197,13 @@ func (x *extraction) outcome(preferred ...role) (ok, known bool) {
 	if f := x.fields.find(rejectedNames, isBool); f != nil {
 		x.used[preferred[0]] = f.name
 		return f.value.Int == 0, true
+	}
+	if ok, known := x.objections(); known {
+		x.used[preferred[0]], x.partial = "conflict", true
+		return ok, true
+	}
+	if ok, known := x.result(preferred[0]); known {
+		return ok, true
 	}
 	// JSON encoders may omit false.
 	name := x.mapper.seen.kinds[x.kind].fields[preferred[0]]
@@ -218,7 +240,8 @@ func (x *extraction) entries(m *wire.Message) {
 		m.Entries = append(m.Entries, x.entry(open(element.Value)))
 	}
 	// Entries without a position, where other appends have one, start the log: the encoder omitted the zeros.
-	if len(list) > 0 && earlier[prevLogIndex] != "" && !x.has(earlier[prevLogIndex]) && !x.has(earlier[prevLogTerm]) {
+	if len(list) > 0 && earlier[prevLogIndex] != "" && !x.has(earlier[prevLogIndex]) && !x.has(earlier[prevLogTerm]) &&
+		!x.unsetPosition(prevLogIndex) {
 		m.Has |= wire.HasIndex | wire.HasLogTerm
 	}
 }
@@ -233,7 +256,7 @@ func (x *extraction) entry(v record.Value) wire.Entry {
 	for i, f := range v.Fields {
 		all[i] = field{name: f.Name, key: x.mapper.fold(f.Name), value: f.Value}
 	}
-	inner := extraction{mapper: x.mapper, fields: all}
+	inner := extraction{mapper: x.mapper, fields: x.mapper.withSelected(x.mapper.withEntryPosition(all))}
 	var ok bool
 	if e.Term, ok = inner.number(entryTerm); ok {
 		e.Has, x.used[entryTerm] = e.Has|wire.HasTerm, inner.used[entryTerm]

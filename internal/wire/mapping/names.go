@@ -31,6 +31,7 @@ const (
 	entryIndex
 	lastIncludedIndex
 	lastIncludedTerm
+	group
 	roles
 )
 
@@ -42,9 +43,9 @@ var roleNames = [roles]struct{ key, synonyms string }{
 	candidateID: {"candidate_id", "candidate candidatename candidateaddr candidateaddress cid"},
 	leaderID:    {"leader_id", "leader leadername leaderaddr leaderaddress leaderport"},
 	lastLogIndex: {"last_log_index", "lastindex lastentryindex llindex candidatelastlogindex loglength loglen " +
-		"cloglength candidateloglength lastloglength logsize logindex"},
+		"cloglength candidateloglength lastloglength logsize logindex candidatelastentryindex"},
 	lastLogTerm: {"last_log_term", "lastterm lastentryterm llterm candidatelastlogterm logterm clogterm " +
-		"candidatelogterm"},
+		"candidatelogterm candidatelastentryterm"},
 	prevLogIndex: {"prev_log_index", "previndex preventryindex prevlogentry plindex prelogindex preindex prefixlen " +
 		"prefixlength prevloglength prevloglen"},
 	prevLogTerm: {"prev_log_term", "prevterm preventryterm plterm prelogterm preterm prefixterm"},
@@ -60,6 +61,8 @@ var roleNames = [roles]struct{ key, synonyms string }{
 	entryIndex:        {"entry_index", "index logindex"},
 	lastIncludedIndex: {"last_included_index", "lastincludeindex snapshotindex lastsnapshotindex lastindex"},
 	lastIncludedTerm:  {"last_included_term", "lastincludeterm snapshotterm lastsnapshotterm lastterm"},
+	group: {"group", "groupid raftgroupid raftgroup groupname regionid rangeid shardid shard partitionid tabletid " +
+		"clusterid"},
 }
 
 // kindKeys are the keys in wire.fields that name a method or a message type.
@@ -78,7 +81,7 @@ var (
 	preVoteNames  = strings.Fields("prevote isprevote preelection")
 	rejectedNames = strings.Fields("reject rejected denied")
 	senderNames   = strings.Fields("from src sender senderid source nodeid voterid followerid id")
-	callIDNames   = strings.Fields("msgid messageid requestid reqid rpcid correlationid traceid")
+	callIDNames   = strings.Fields("msgid messageid requestid reqid rpcid correlationid traceid callid")
 	replyToNames  = strings.Fields("inreplyto replyto")
 	// mutableNames are fields of an entry that a node may change, or set for itself, when it stores the entry.
 	mutableNames = strings.Fields("committed iscommitted commited commit applied isapplied executed status state acks " +
@@ -110,6 +113,14 @@ func ValidateFields(fields map[string]string) error {
 		if fold(fields[key]) == "" {
 			return fmt.Errorf("%s in wire.fields is empty; give your name for it, or %s", key, none)
 		}
+	}
+	return nil
+}
+
+// ValidateValue checks that a key of wire.fields can be given as {field: NAME, is: VALUE}.
+func ValidateValue(key string) error {
+	if key != roleNames[success].key && key != roleNames[voteGranted].key {
+		return fmt.Errorf("%s takes a name or a path; only success and vote_granted compare a field with a value", key)
 	}
 	return nil
 }
@@ -152,7 +163,8 @@ func fold(name string) string {
 // fillers are the words that surround the name of an RPC in a method or a message type. Longer words come first.
 var (
 	fillers = strings.NewReplacer("request", "", "req", "", "rpc", "", "handler", "", "handle", "", "receive", "",
-		"process", "", "send", "", "raft", "", "message", "", "msg", "", "args", "", "dto", "", "type", "")
+		"process", "", "send", "", "raft", "", "message", "", "msg", "", "args", "", "dto", "", "type", "",
+		"stream", "", "batch", "")
 	replyWords = strings.NewReplacer("response", "", "result", "", "reply", "", "resp", "", "res", "", "ack", "")
 )
 

@@ -21,6 +21,12 @@ type observed struct {
 	problem string
 	// hasEntries is set by the first entry, and hiddenMembers by a configuration without members.
 	hasEntries, hiddenMembers bool
+	// raftpb is set if the protocol carries the messages of etcd's library or of raft-rs.
+	raftpb bool
+	// rankedLeaders is set if a log position names a node beside its term.
+	rankedLeaders bool
+	// groupField is the field that names a group.
+	groupField string
 }
 
 type observedKind struct {
@@ -42,7 +48,7 @@ var expected = [wire.Kinds][]role{
 }
 
 func (o *observed) builtIn() bool {
-	return o.protocol == record.Etcd || o.protocol == record.Raftd || o.protocol == record.Hashicorp
+	return o.raftpb || o.protocol == record.Etcd || o.protocol == record.Raftd || o.protocol == record.Hashicorp
 }
 
 func (o *observed) hasMethod(method string) bool {
@@ -161,6 +167,10 @@ func (m *Mapper) Vocabulary() (*Vocabulary, error) {
 	if m.sample != nil {
 		v.habits = learn(m.sample, &m.seen, m.options.FirstIndex)
 	}
+	if m.seen.rankedLeaders {
+		return nil, errors.New("log positions have a leader_id with a node_id, so a term may have several leaders by " +
+			"design; raftsim checks only the protocol with one leader per term")
+	}
 	if k := &m.seen.kinds; k[wire.Vote].seen || k[wire.Append].seen || k[wire.Heartbeat].seen {
 		return v, nil
 	}
@@ -187,6 +197,9 @@ func (v *Vocabulary) Dialect() *wire.Dialect {
 // Describe returns lines that name the protocol, the messages and their fields, and say how to supply what is missing.
 func (v *Vocabulary) Describe() []string {
 	lines := []string{"protocol: " + string(v.seen.protocol)}
+	if v.seen.raftpb {
+		lines[0] += ", carrying the messages of etcd's raft library or raft-rs"
+	}
 	if v.seen.builtIn() {
 		return lines
 	}

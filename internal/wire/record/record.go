@@ -35,6 +35,8 @@ type Record struct {
 	Timeout time.Duration
 	// Problem says why the body could not be decoded. The connection's later records are unaffected.
 	Problem string
+	// Undescribed means that the problem is a missing schema. Body is then the encoded message, as [Text].
+	Undescribed bool
 	// End is the offset in the sender's byte stream from which the receiver can decode the record.
 	End int64
 }
@@ -54,7 +56,7 @@ const (
 )
 
 // Value is a decoded value. Where a format omits zero values but has a schema, as protobuf and gob do, the scalar and
-// list fields are all present.
+// list fields are all present, and an unset object is [Null].
 type Value struct {
 	Kind Kind
 	// Int is an integer, or 1 for true. Unsigned integers of 2^63 and above wrap around.

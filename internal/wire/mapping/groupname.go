@@ -1,0 +1,48 @@
+package mapping
+
+import (
+	"encoding/hex"
+	"strings"
+
+	"raftsim/internal/wire"
+	"raftsim/internal/wire/record"
+)
+
+// groupValue returns the value that names a group. An object with one field, such as {id: ...}, stands for that field.
+func groupValue(v record.Value) record.Value {
+	if v.Kind == record.Object && len(v.Fields) == 1 {
+		return v.Fields[0].Value
+	}
+	return v
+}
+
+func isGroup(v record.Value) bool {
+	v = groupValue(v)
+	return v.Kind == record.Int || v.Text != ""
+}
+
+// groupIn returns the group that the fields name, or "". Bytes that are not printable ASCII are written in hexadecimal.
+func (m *Mapper) groupIn(all fields) string {
+	f := all.find(m.names[group], isGroup)
+	if f == nil {
+		return ""
+	}
+	if m.seen.groupField == "" {
+		m.seen.groupField = strings.Clone(f.name)
+	}
+	name := scalarText(groupValue(f.value))
+	if strings.ContainsFunc(name, func(r rune) bool { return r < ' ' || r > '~' }) {
+		return hex.EncodeToString([]byte(name))
+	}
+	return strings.Clone(name)
+}
+
+// inheritGroup puts the messages that name no group of their own into the group of their envelope.
+func (m *Mapper) inheritGroup(messages []*wire.Message, envelope fields) {
+	name := m.groupIn(envelope)
+	for _, message := range messages {
+		if message.Group == "" {
+			message.Group = name
+		}
+	}
+}
