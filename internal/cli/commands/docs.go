@@ -9,18 +9,27 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"raftsim/internal/cli/reference"
 	"raftsim/internal/model/script"
 )
 
 func docsCommand(s Streams) *cobra.Command {
+	all := topics(s)
+	list := reference.Table{Title: "Topics:"}
+	for _, topic := range all {
+		list.Rows = append(list.Rows, []string{topic.Name, topic.About})
+	}
 	return &cobra.Command{
-		Use:   "docs [WORD]",
-		Short: "Show the scenario language reference",
-		Long: `Print the reference entry for a key, action, selector, property or "sometimes" state. Without an
-argument, print the whole reference.`,
-		Example: `  raftsim docs partition
-  raftsim docs election_timeout
-  raftsim docs | less`,
+		Use:   "docs [TOPIC | WORD | CODE]",
+		Short: "Look up a key, check or failure code",
+		Long: `Print a topic of the reference, or the entry for a word: a key, action, selector, state, check,
+exemption or failure code. Without an argument, print the scenario language.
+
+` + strings.TrimSpace(list.Text()),
+		Example: `  raftsim docs partition                    a scenario's action, with an example
+  raftsim docs durable-promises/two-votes   the rule behind a failure, and its usual causes
+  raftsim docs progress                     a check and its codes
+  raftsim docs | less                       the scenario language`,
 		Args: func(_ *cobra.Command, args []string) error {
 			if len(args) > 1 {
 				return fmt.Errorf("docs looks up one word, not %d", len(args))
@@ -31,39 +40,83 @@ argument, print the whole reference.`,
 			if len(args) > 0 {
 				return nil, cobra.ShellCompDirectiveNoFileComp
 			}
-			return newDictionary().words(), cobra.ShellCompDirectiveNoFileComp
+			return allWords(newDictionary(), all), cobra.ShellCompDirectiveNoFileComp
 		},
 		DisableFlagsInUseLine: true,
 		RunE: func(_ *cobra.Command, args []string) error {
 			if len(args) == 0 {
-				s.Printf("%s", script.Reference())
+				s.Printf("%s\n# More\n\n\"raftsim docs TOPIC\" prints another part of the reference.\n%s",
+					script.Reference(), list.Text())
 				return nil
 			}
-			return lookUp(s, args[0])
+			text, err := lookUp(newDictionary(), all, args[0])
+			s.Printf("%s", text)
+			return err
 		},
 	}
 }
 
-// lookUp prints what there is about a word.
-func lookUp(s Streams, word string) error {
-	d := newDictionary()
+// lookUp returns a topic, or every entry of the reference for a word.
+func lookUp(d *dictionary, all []reference.Topic, word string) (string, error) {
 	word = strings.TrimSuffix(strings.TrimSpace(word), ":")
-	about := d.meanings[word]
-	examples, paragraphs := d.examples(word), d.paragraphs(word)
-	if len(about)+len(examples)+len(paragraphs) == 0 {
-		if near := script.Nearest(word, d.words()); near != "" {
-			return fmt.Errorf("the scenario reference has no entry for %q; did you mean raftsim docs %s?", word, near)
+	if i := slices.IndexFunc(all, func(t reference.Topic) bool { return t.Name == word }); i >= 0 {
+		var tables []string
+		for _, table := range all[i].Tables {
+			tables = append(tables, table.Text())
 		}
-		return fmt.Errorf("the scenario reference has no entry for %q; raftsim docs prints the whole reference", word)
+		return strings.Join(tables, "\n"), nil
 	}
-	var parts []string
-	for _, lines := range [][]string{about, examples} {
+	parts := append(reference.ExplainFailure(word), d.entry(word)...)
+	for _, table := range definingTables(all) {
+		if found := table.Find(word); found.Rows != nil {
+			parts = append(parts, found.Text())
+		}
+	}
+	if len(parts) > 0 {
+		return strings.Join(parts, "\n"), nil
+	}
+	if near := script.Nearest(word, allWords(d, all)); near != "" {
+		return "", fmt.Errorf("the reference has no entry for %q; did you mean raftsim docs %s?", word, near)
+	}
+	return "", fmt.Errorf("the reference has no entry for %q; raftsim docs --help lists its topics", word)
+}
+
+// definingTables omits the tables of checks and codes, whose rows [reference.ExplainFailure] explains in full.
+func definingTables(all []reference.Topic) (tables []reference.Table) {
+	for _, topic := range all {
+		if topic.Name != "checks" && topic.Name != "codes" {
+			tables = append(tables, topic.Tables...)
+		}
+	}
+	return tables
+}
+
+// allWords returns the sorted words that lookUp knows.
+func allWords(d *dictionary, all []reference.Topic) []string {
+	words := append(d.words(), reference.FailureWords()...)
+	for _, topic := range all {
+		words = append(words, topic.Name)
+	}
+	for _, table := range definingTables(all) {
+		for _, row := range table.Rows {
+			words = append(words, row[0], row[0][strings.LastIndex(row[0], ".")+1:])
+		}
+	}
+	slices.Sort(words)
+	return slices.Compact(words)
+}
+
+// entry returns the paragraphs that the scenario language has for a word.
+func (d *dictionary) entry(word string) (parts []string) {
+	for _, lines := range [][]string{d.meanings[word], d.examples(word)} {
 		if len(lines) > 0 {
-			parts = append(parts, strings.Join(lines, "\n"))
+			parts = append(parts, strings.Join(lines, "\n")+"\n")
 		}
 	}
-	s.Printf("%s\n", strings.Join(append(parts, paragraphs...), "\n\n"))
-	return nil
+	for _, paragraph := range d.paragraphs(word) {
+		parts = append(parts, paragraph+"\n")
+	}
+	return parts
 }
 
 // dictionary is what the schema and the reference say, by word.

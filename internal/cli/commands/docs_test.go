@@ -1,6 +1,7 @@
 package commands
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -12,7 +13,8 @@ import (
 func TestDocs(t *testing.T) {
 	got := raftsim(t, "docs")
 	require.Zero(t, got.code)
-	require.Equal(t, script.Reference(), got.out)
+	require.True(t, strings.HasPrefix(got.out, script.Reference()))
+	require.Contains(t, got.out, "\n  exit-codes  ")
 	require.Contains(t, got.out, "\n\tduration: 20s ")
 
 	got = raftsim(t, "docs", "reads:")
@@ -27,20 +29,38 @@ cluster:
 	require.Contains(t, raftsim(t, "docs", "split-vote").out, "a term had a candidate but ended without a leader")
 
 	require.Equal(t, said{ExitUsage, "",
-		"raftsim: the scenario reference has no entry for \"partiton\"; did you mean raftsim docs partition?\n"},
+		"raftsim: the reference has no entry for \"partiton\"; did you mean raftsim docs partition?\n"},
 		raftsim(t, "docs", "partiton"))
 	require.Equal(t, said{ExitUsage, "",
-		"raftsim: the scenario reference has no entry for \"a(b\"; raftsim docs prints the whole reference\n"},
+		"raftsim: the reference has no entry for \"a(b\"; raftsim docs --help lists its topics\n"},
 		raftsim(t, "docs", "a(b"))
 }
 
 // Every word that a file may use as a key can be looked up.
 func TestDocsKnowsEveryKey(t *testing.T) {
-	words := newDictionary().words()
+	d, all := newDictionary(), Topics()
+	words := allWords(d, all)
 	for _, word := range []string{"name", "duration", "election_timeout", "crash", "partition", "disk", "timeline", "expect", "sometimes", "liveness", "linearizability", "leader-crashed"} {
 		require.Contains(t, words, word)
 	}
 	for _, word := range words {
-		require.Zero(t, raftsim(t, "docs", word).code, word)
+		_, err := lookUp(d, all, word)
+		require.NoError(t, err)
 	}
+}
+
+func TestDocsExplainsFailures(t *testing.T) {
+	got := raftsim(t, "docs", "log-matching/accepted-without-previous")
+	require.Zero(t, got.code)
+	require.Regexp(t, `(?s)Rule: +In Raft, a follower rejects.*Source: +paper §5.3.*Usual causes: +Only the`, got.out)
+	require.Equal(t, got, raftsim(t, "docs", "accepted-without-previous"))
+	require.Equal(t, got, raftsim(t, "docs", "log-matching/accepted-without-previous#2"))
+
+	shared := raftsim(t, "docs", "term-decreased").out
+	require.Contains(t, shared, "monotonic/term-decreased\n")
+	require.Contains(t, shared, "refinement/term-decreased\n")
+	require.Regexp(t, `\n  no-winner +No candidate wins`, raftsim(t, "docs", "progress").out)
+	require.Regexp(t, `\n  no-pre-vote +Without PreVote`, raftsim(t, "docs", "no-pre-vote").out)
+	require.Regexp(t, `\n  5 +fuzz was interrupted`, raftsim(t, "docs", "exit-codes").out)
+	require.Contains(t, raftsim(t, "docs", "two-vots").err, "did you mean raftsim docs two-votes?")
 }

@@ -6,6 +6,8 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
+
+	"raftsim/internal/cli/reference"
 )
 
 // Extension adds the features that have heavy dependencies. Any field may be nil.
@@ -21,6 +23,8 @@ type Extension struct {
 	BuildMutant func(ctx context.Context, s Streams, mutant string) (string, error)
 	// CompleteMutants completes the value of --mutant.
 	CompleteMutants cobra.CompletionFunc
+	// Topics returns further parts of the reference, for the docs command.
+	Topics func() []reference.Topic
 }
 
 // SubjectCommands are the commands that accept the flags that select a subject.

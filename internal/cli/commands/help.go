@@ -1,7 +1,10 @@
 package commands
 
 import (
+	"slices"
+
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"raftsim/internal/util/clihelp"
 )
@@ -14,6 +17,8 @@ func describeCommands(root *cobra.Command, s Streams) {
 	if s.typed != "" {
 		root.Annotations = map[string]string{cobra.CommandDisplayNameAnnotation: s.typed}
 	}
+	groupCommands(root)
+	groupSubjectFlags(root, s)
 	nameProgram(root, s.program)
 	clihelp.Install(root, Exit(ExitUsage))
 }
@@ -25,3 +30,48 @@ func nameProgram(cmd *cobra.Command, p program) {
 		nameProgram(sub, p)
 	}
 }
+
+// commandGroups are the sections of the top-level help. A command that is not named here is listed last.
+var commandGroups = []struct {
+	title string
+	names []string
+}{
+	{"Test a Raft", []string{"run", "list", "replay", "shrink", "fuzz", "sweep"}},
+	{"Other inputs", []string{"merge", "check", "live", "exec", "go", "server"}},
+	{"Reference", []string{"docs", "schema"}},
+	{"Work on raftsim", []string{"mutants", "bench", "spec"}},
+}
+
+func groupCommands(root *cobra.Command) {
+	for _, group := range commandGroups {
+		root.AddGroup(&cobra.Group{ID: group.title, Title: group.title})
+		for _, cmd := range root.Commands() {
+			if slices.Contains(group.names, cmd.Name()) {
+				cmd.GroupID = group.title
+			}
+		}
+	}
+}
+
+// groupSubjectFlags gives the flags that select a subject a section of their own.
+func groupSubjectFlags(root *cobra.Command, s Streams) {
+	var declared cobra.Command
+	addSubjectFlags(&declared, s)
+	for _, cmd := range root.Commands() {
+		if !slices.Contains(SubjectCommands, cmd.Name()) {
+			continue
+		}
+		cmd.Flags().VisitAll(func(flag *pflag.Flag) {
+			if declared.Flags().Lookup(flag.Name) != nil {
+				clihelp.SetSection(flag, "Flags that select your Raft (default: the built-in one)")
+			}
+		})
+	}
+}
+
+// waysIn lists the ways to test a Raft other than the built-in one.
+const waysIn = `  raftsim run --compose compose.yaml       a compose project, in any language (Linux x86-64)
+  raftsim run --server etcd                a server: etcd, nats, raftd or a server file (Linux x86-64)
+  raftsim run cases --node PROGRAM         a Maelstrom node, native or compiled to WASI
+  go test -exec 'raftsim exec' ./...       existing tests, in virtual time
+  go doc raftsim/scenarios/subject         a Go core without threads or I/O, through an adapter`

@@ -51,8 +51,9 @@ func replayCommand(s Streams) *cobra.Command {
 		Long: `Replay one run of a scenario. If it fails, print the cause and the events that led to it. If it
 passes, print a short timeline of faults, elections and membership changes.
 
-The same file, seed and raftsim version give the same run on any machine. --seed is optional if the
-file has only one seed. If the file expects a violation, the default is the first seed that shows it.
+The same file, seed, subject and raftsim version give the same run. Native programs also depend on
+their libraries and the CPU model. --seed is optional if the file has only one seed. If the file
+expects a violation, the default is the first seed that shows it.
 
 FILE may be a trace from --trace, which contains the scenario and the seed. If the run now differs
 from the trace, replay names the first different event and continues. If a trace or minimal file no

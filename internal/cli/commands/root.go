@@ -55,6 +55,8 @@ Exit codes: 0 all passed, 1 a failure was found, 2 invalid command line or scena
   raftsim replay my.yaml --seed 173        explain one failing run
   raftsim shrink my.yaml --seed 173        reduce it to a minimal scenario
   raftsim fuzz --time 10m                  search for failures in generated scenarios
+  raftsim fuzz --strategy timeouts         search timer and message schedules
+  raftsim docs two-votes                   explain a failure code, or look up a key
   raftsim check history.jsonl              check any database's client history`,
 		Version:       version(),
 		SilenceErrors: true,
@@ -95,7 +97,7 @@ func withUnchecked(s Streams, build func(Streams) *cobra.Command) *cobra.Command
 // whose says which Raft the clusters run.
 func whose(under *subject.Subject) string {
 	if under == nil {
-		return `The clusters run raftsim's built-in Raft. See docs/your-raft.md for testing your own.`
+		return "The clusters run raftsim's built-in Raft. To test your own:\n\n" + waysIn
 	}
 	return "The clusters run " + under.String() + "."
 }

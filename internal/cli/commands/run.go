@@ -66,7 +66,8 @@ run, compares the two event by event, and checks nothing else.`,
 		Example: `  raftsim run my.yaml                      use the seeds listed in the file
   raftsim run my.yaml --seeds 1..2000      use these seeds instead
   raftsim run leader-failure my-dir        run a built-in scenario and a directory
-  raftsim run --all --known known.yaml     run all built-in scenarios; fail only on new failures`,
+  raftsim run --all --known known.yaml     run all built-in scenarios; fail only on new failures
+  raftsim run --compose compose.yaml       test your compose project; see also --server and --node`,
 		ValidArgsFunction: completeFiles,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if len(args) == 0 && !f.all && s.Subject.Capabilities().Has(capability.Costly) {

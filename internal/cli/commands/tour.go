@@ -92,6 +92,9 @@ func tour(ctx context.Context, s Streams, f *runFlags) error {
   raftsim fuzz --time 1m        search for failures in generated scenarios
   raftsim --help
 `))
+	if s.Subject == nil && s.Extension.TakeSubject != nil {
+		s.Printf("\nTo test your own Raft:\n\n%s\n", s.again(waysIn))
+	}
 	return End(CodeFor(all.Verdicts))
 }
 

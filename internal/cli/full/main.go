@@ -28,5 +28,6 @@ func extension() commands.Extension {
 		AddSubjectFlags: addNode,
 		BuildMutant:     buildMutant,
 		CompleteMutants: completeMutants,
+		Topics:          Topics,
 	}
 }

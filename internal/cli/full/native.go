@@ -118,7 +118,7 @@ func serverCommand(s commands.Streams) *cobra.Command {
 JSON Schema of server files for an editor.
 
 A server file tells --server how to start a real server and how to read and write its keys.
-See docs/servers.md and docs/compose.md.`,
+"raftsim docs server" lists its keys.`,
 		Example: `  raftsim server etcd > my-etcd.yaml
   raftsim run leader-failure --server my-etcd.yaml --seeds 1..3
   raftsim server --compose compose.yaml`,

@@ -23,17 +23,17 @@ const helpTemplate = `{{beginning .}}
 
 const usageTemplate = `Usage:
   {{.UseLine}}
-{{- if .HasAvailableSubCommands}}
+{{- range commandSections .}}
 
-Commands:
-{{- range .Commands}}{{if or .IsAvailableCommand (eq .Name "help")}}
+{{.Title}}:
+{{- range .Commands}}
   {{rpad .Name .NamePadding}} {{.Short}}
-{{- end}}{{end}}
 {{- end}}
-{{- if .HasAvailableLocalFlags}}
+{{- end}}
+{{- range flagSections .}}
 
-Flags:
-{{.LocalFlags.FlagUsages | trimTrailingWhitespaces}}
+{{.Title}}:
+{{.Flags.FlagUsages | trimTrailingWhitespaces}}
 {{- end}}
 {{- if .HasAvailableSubCommands}}
 
@@ -58,6 +58,8 @@ func remainder(cmd *cobra.Command) string {
 func Install(root *cobra.Command, missingCommand error) {
 	cobra.AddTemplateFunc("beginning", beginning)
 	cobra.AddTemplateFunc("remainder", remainder)
+	cobra.AddTemplateFunc("commandSections", commandSections)
+	cobra.AddTemplateFunc("flagSections", flagSections)
 	root.SetHelpTemplate(helpTemplate)
 	root.SetUsageTemplate(usageTemplate)
 	root.SetFlagErrorFunc(flagError)

@@ -1,0 +1,22 @@
+package full
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
+
+func TestDocsHasServerKeys(t *testing.T) {
+	require.Regexp(t, `\n  client\.reads +linearizable \(default\), leader`, raftsim(t, "docs", "reads").out)
+	require.Contains(t, raftsim(t, "docs", "healthcheck.interval").out, "Default: 30s")
+	require.Contains(t, raftsim(t, "docs", "server").out, "\n  wire.fields ")
+}
+
+func TestHelpNamesEveryWayIn(t *testing.T) {
+	for _, args := range [][]string{{"--help"}, {"run"}} {
+		out := raftsim(t, args...).out
+		for _, way := range []string{"--compose", "--server", "--node", "raftsim exec", "scenarios/subject"} {
+			require.Contains(t, out, way, args)
+		}
+	}
+}

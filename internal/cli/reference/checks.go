@@ -1,0 +1,162 @@
+package reference
+
+import (
+	"slices"
+	"strings"
+
+	"raftsim/internal/failure"
+	"raftsim/internal/model/capability"
+	"raftsim/internal/model/script"
+	"raftsim/internal/wire"
+	"raftsim/internal/wire/check"
+)
+
+// checkNote describes a check. Its source and causes serve the codes that have none of their own.
+type checkNote struct {
+	holds string
+	guide
+	// needs replaces the derived evidence, for a check that does not follow from the columns of evidence.
+	needs string
+}
+
+var checkNotes = map[string]checkNote{
+	"election-safety":      {holds: "a term has at most one leader, elected by a majority"},
+	"leader-append-only":   {holds: "a leader never overwrites or deletes its entries"},
+	"log-matching":         {holds: "logs that share an index and term are identical up to it"},
+	"leader-completeness":  {holds: "every later leader has each committed entry"},
+	"state-machine-safety": {holds: "no two nodes apply different entries at one index"},
+	"committed-entries":    {holds: "a committed entry is durable on a majority, and never lost"},
+	"durable-promises":     {holds: "a vote or entry is durable before it is acknowledged"},
+	"durable-state":        {holds: "the stored term never decreases, nor does its vote change"},
+	"monotonic":            {holds: "term, commit index and applied index never decrease"},
+	"client-once":          {holds: "a request takes effect at most once"},
+	"configuration-changes": {
+		holds: "membership changes stepwise, with overlapping majorities", guide: guide{source: "paper §6"},
+	},
+	"incarnations": {holds: "a node that lost its disk counts as a new node"},
+	"refinement":   {holds: "the Raft specification allows every state change", guide: guide{source: "paper Figure 2"}},
+
+	script.Linearizability: {holds: "the client history is linearizable", guide: guide{"paper §8",
+		"A follower or a deposed leader answers reads; a client is answered before its own entry commits; a retried " +
+			"write is applied twice; an acknowledged write is lost in a power failure."}},
+	script.ReplicasAgree: {holds: "nodes at one applied index have the same state", guide: guide{"paper §5.4.3",
+		"The state machine is not deterministic, a snapshot omits part of it, or a follower does not catch up."}},
+	script.LeaderPresent: {holds: "the cluster has the expected leader", guide: guide{"paper §5.2, §5.6",
+		"The timeout range is too narrow, the timeout is below a round trip plus two syncs, or the deadline leaves no " +
+			"time for a split vote."}},
+	script.MembersAgree: {holds: "the membership is as expected", guide: guide{"paper §6",
+		"A new node does not catch up, or a change is dropped when the leader changes."}},
+	script.CountsHold: {holds: "the expected counts and lag hold", guide: guide{"",
+		"An election takes part of the window, or the expectation assumes another implementation's batching."}},
+	script.Progress: {holds: "a healthy quorum elects a leader, catches up and serves clients",
+		guide: guide{"paper §5.2, §5.6",
+			"A lock is held across an RPC, an RPC has no deadline, a broken connection is never dialed again, or a " +
+				"timer is not restarted."}},
+	script.NoPanic: {holds: "no node panics, exits or refuses to boot", guide: guide{"",
+		"An index is outside the log after a truncation or snapshot, an RPC error is treated as fatal, or a file is " +
+			"rewritten in place and torn by a power failure."}},
+	script.Promises: {holds: "guarantees beyond safety, such as those of PreVote", guide: guide{"",
+		"The subject declares a feature that it implements only in part."}},
+	script.Contradiction: {holds: "each node reports a consistent state", guide: guide{"",
+		"The adapter or the state reports are wrong, rather than the Raft."}},
+	script.TimingHolds: {holds: "outages and latencies are within the expected limits", guide: guide{"paper §5.6",
+		"The timeouts do not suit the network; raftsim sweep compares other values."}},
+	script.Assertion: {holds: "no assertion of a program fails", needs: "native programs"},
+	script.Workload: {holds: "every workload command ends with exit code 0", needs: "workload commands",
+		guide: guide{"", "The command does not retry after a refused connection or a timeout."}},
+	script.API: {holds: "etcd keeps the guarantees of its API", needs: "client.etcd",
+		guide: guide{source: "etcd's API guarantees"}},
+
+	"expected-violation": {holds: "the failure that violates names occurs", needs: "any",
+		guide: guide{"", "The bug is fixed, or the seed gives another run; replay --search tries other seeds."}},
+	"unchecked": {holds: "every expectation can be checked", needs: "any",
+		guide: guide{"", "The subject lacks the evidence that an expectation needs; --unchecked gives the reason."}},
+	"determinism": {holds: "a repeated run is identical", needs: "any",
+		guide: guide{"", "Map iteration order, the wall clock, unseeded random numbers, goroutines or global variables."}},
+}
+
+// checkNames returns the properties of the scenario language, followed by the other checks that can fail.
+func checkNames() []string {
+	names := append(script.Properties(), "determinism")
+	for _, k := range failure.Kinds() {
+		if !slices.Contains(names, k.Check) {
+			names = append(names, k.Check)
+		}
+	}
+	return names
+}
+
+// evidence names the kinds of evidence that each suffice for a check.
+func evidence(name string) string {
+	if needs := checkNotes[name].needs; needs != "" {
+		return needs
+	}
+	const client = capability.Writes | capability.FreshReads
+	onWire := map[string]capability.Gap{}
+	for _, rule := range check.Coverage(&wire.Dialect{}) {
+		onWire[rule.Check] = capability.Gap{}
+	}
+	columns := []struct {
+		name string
+		set  capability.Set
+	}{
+		{"core", capability.Set{Have: capability.NodeState | capability.RPCs | client}},
+		{"reports", capability.Set{Have: capability.NodeState&^capability.Durability | client}},
+		{"wire", capability.Set{Have: capability.Wire, WireChecks: onWire}},
+		{"log", capability.Set{Have: capability.Roles | capability.Terms}},
+		{"client", capability.Set{Have: client}},
+	}
+	var names []string
+	for _, c := range columns {
+		if !c.set.Check(name).Open() {
+			names = append(names, c.name)
+		}
+	}
+	if len(names) == len(columns) {
+		return "any"
+	}
+	return strings.Join(names, ", ")
+}
+
+// Checks lists every check.
+func Checks() Table {
+	t := Table{
+		Name: "checks", Header: []string{"check", "holds if", "evidence"},
+		Title: "Checks. The evidence is an in-process core, state reports, the wire, log patterns or a client.",
+	}
+	for _, name := range checkNames() {
+		t.Rows = append(t.Rows, []string{name, checkNotes[name].holds, evidence(name)})
+	}
+	return t
+}
+
+// Codes lists the failure codes of every check that has any.
+func Codes() Table {
+	t := Table{Name: "codes", Header: []string{"check", "codes"}, Title: "Failure codes, by check."}
+	for _, name := range checkNames() {
+		var codes []string
+		for _, k := range kindsOf(name) {
+			codes = append(codes, k.Code)
+		}
+		if codes != nil {
+			t.Rows = append(t.Rows, []string{name, strings.Join(codes, ", ")})
+		}
+	}
+	return t
+}
+
+// Exemptions lists the named reasons for which a check is weakened.
+func Exemptions() Table {
+	t := Table{
+		Name: "exemptions", Header: []string{"exemption", "meaning"},
+		Title: "Exemptions. A result lists those that weakened one of its checks.",
+	}
+	for _, e := range failure.Exemptions() {
+		t.Rows = append(t.Rows, []string{e.Name, e.Meaning})
+	}
+	return t
+}
+
+func kindsOf(check string) []*failure.Kind {
+	return slices.DeleteFunc(failure.Kinds(), func(k *failure.Kind) bool { return k.Check != check })
+}

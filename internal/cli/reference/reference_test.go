@@ -1,0 +1,130 @@
+package reference_test
+
+import (
+	"encoding/json"
+	"io/fs"
+	"maps"
+	"os"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/cli/full"
+	"raftsim/internal/cli/reference"
+	"raftsim/internal/failure"
+	"raftsim/internal/hosts/serverfile"
+)
+
+const root = "../../.."
+
+// schemaKeys calls visit with the name and description of every property in a JSON Schema.
+func schemaKeys(schema any, visit func(key, description string)) {
+	switch schema := schema.(type) {
+	case []any:
+		for _, item := range schema {
+			schemaKeys(item, visit)
+		}
+	case map[string]any:
+		properties, _ := schema["properties"].(map[string]any)
+		for key, property := range properties {
+			description, _ := property.(map[string]any)["description"].(string)
+			visit(key, description)
+		}
+		schemaKeys(slices.Collect(maps.Values(schema)), visit)
+	}
+}
+
+func TestEveryServerKeyIsListed(t *testing.T) {
+	text, err := serverfile.Schema()
+	require.NoError(t, err)
+	var schema any
+	require.NoError(t, json.Unmarshal(text, &schema))
+	visited := 0
+	schemaKeys(schema, func(key, description string) {
+		visited++
+		var meanings []string
+		for _, table := range full.Topics()[0].Tables {
+			for _, row := range table.Find(key).Rows {
+				meanings = append(meanings, strings.TrimSuffix(row[1], " Required."))
+			}
+		}
+		require.NotEmpty(t, meanings, "the key %s is not listed", key)
+		if description != "" {
+			require.Contains(t, meanings, description, key)
+		}
+	})
+	require.Greater(t, visited, 100)
+}
+
+func TestEveryCheckIsDescribed(t *testing.T) {
+	for _, row := range reference.Checks().Rows {
+		require.NotEmpty(t, row[1], "add %s to checkNotes", row[0])
+		require.NotEmpty(t, row[2], "no evidence suffices for %s; give its note a needs", row[0])
+	}
+}
+
+func TestNotesNameExistingCodes(t *testing.T) {
+	require.Subset(t, reference.FailureWords(), reference.AnnotatedIDs())
+}
+
+func TestEveryCodeIsExplained(t *testing.T) {
+	for _, k := range failure.Kinds() {
+		parts := reference.ExplainFailure(k.Check + "/" + k.Code)
+		require.Len(t, parts, 1)
+		require.Contains(t, parts[0], "Rule:")
+		require.NotRegexp(t, `\{[a-z_]+`, parts[0], "a placeholder is left")
+	}
+}
+
+func TestCodeWithoutNotesIsExplained(t *testing.T) {
+	require.Equal(t, `new-check/new-code
+  Message:  NODE counts VOTERS twice
+  Rule:     In Raft, a vote counts once.
+  Source:   paper §5.2
+`, reference.ExplainKind(&failure.Kind{
+		Check: "new-check", Code: "new-code", Detail: "{node} counts {voters:and} twice",
+		Summary: "{node} counts twice (paper §5.2)", Rule: "in Raft, a vote counts once",
+	}))
+}
+
+// exemptionName matches a constant of the type exemption, and a literal that is appended to a list of exemptions.
+var exemptionName = regexp.MustCompile(`(?:\bexemption += |\b[eE]xempt[A-Z]\w* += |[eE]xemptions\)?, )"([a-z-]+)"`)
+
+func TestEveryExemptionIsDeclared(t *testing.T) {
+	used := map[string]bool{}
+	tree := os.DirFS(root)
+	err := fs.WalkDir(tree, "internal", func(name string, _ fs.DirEntry, err error) error {
+		if err != nil || path.Ext(name) != ".go" || strings.HasSuffix(name, "_test.go") {
+			return err
+		}
+		source, err := fs.ReadFile(tree, name)
+		if strings.Contains(string(source), "xempt") {
+			for _, m := range exemptionName.FindAllSubmatch(source, -1) {
+				used[string(m[1])] = true
+			}
+		}
+		return err
+	})
+	require.NoError(t, err)
+	var declared []string
+	for _, e := range failure.Exemptions() {
+		declared = append(declared, e.Name)
+	}
+	require.ElementsMatch(t, slices.Collect(maps.Keys(used)), declared, "list them in internal/failure/exemptions.go")
+}
+
+func TestTableFormats(t *testing.T) {
+	long := strings.Repeat("k", 35)
+	table := reference.Table{Title: "Keys.", Header: []string{"key", "meaning", "default"}, Rows: [][]string{
+		{"a.reads", "x|y", "1"}, {long, strings.Repeat("word ", 19), ""},
+	}}
+	require.Equal(t, "Keys.\n  a.reads  x|y\n           default: 1\n  "+long+"\n          "+
+		strings.Repeat(" word", 18)+"\n           word\n", table.Text())
+	require.Equal(t, "| key | meaning | default |\n|---|---|---|\n| `a.reads` | x\\|y | 1 |\n",
+		table.Find("reads").Markdown())
+	require.Empty(t, table.Find("eads").Rows)
+}

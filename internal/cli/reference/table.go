@@ -1,0 +1,104 @@
+// Package reference builds the reference tables from the declarations that they describe. `raftsim docs` prints them,
+// and `go generate` writes them into the manual.
+package reference
+
+import (
+	"strings"
+	"unicode/utf8"
+)
+
+// Topic is a group of tables that `raftsim docs NAME` prints.
+type Topic struct {
+	Name, About string
+	Tables      []Table
+}
+
+// Table is a list of definitions. The first cell of a row is the term that it defines.
+type Table struct {
+	// Name identifies the table in the manual's <!-- generated: NAME --> marks.
+	Name string
+	// Title introduces the table in a terminal.
+	Title  string
+	Header []string
+	Rows   [][]string
+}
+
+// Markdown returns the table without its title.
+func (t Table) Markdown() string {
+	var b strings.Builder
+	b.WriteString("| " + strings.Join(t.Header, " | ") + " |\n|" + strings.Repeat("---|", len(t.Header)) + "\n")
+	for _, row := range t.Rows {
+		b.WriteString("| `" + row[0] + "` |")
+		for _, cell := range row[1:] {
+			b.WriteString(" " + markdownEscapes.Replace(cell) + " |")
+		}
+		b.WriteString("\n")
+	}
+	return b.String()
+}
+
+var markdownEscapes = strings.NewReplacer("|", `\|`, "*", `\*`, "<", "&lt;")
+
+const (
+	lineWidth = 100
+	// maxTermWidth is the width above which a term gets a line of its own.
+	maxTermWidth = 34
+)
+
+// Text returns the table for a terminal. Cells after the second are labelled with their header.
+func (t Table) Text() string {
+	width := 0
+	for _, row := range t.Rows {
+		if len(row[0]) <= maxTermWidth {
+			width = max(width, len(row[0]))
+		}
+	}
+	indent := strings.Repeat(" ", width+4)
+	var b strings.Builder
+	b.WriteString(wrap("", "", t.Title))
+	for _, row := range t.Rows {
+		first := "  " + row[0]
+		if len(row[0]) > width {
+			b.WriteString(first + "\n")
+			first = ""
+		}
+		b.WriteString(wrap(first+indent[len(first):], indent, row[1]))
+		for i := 2; i < len(row); i++ {
+			if row[i] != "" {
+				b.WriteString(wrap(indent, indent, t.Header[i]+": "+row[i]))
+			}
+		}
+	}
+	return b.String()
+}
+
+// Find returns the rows that define a word, alone or as the end of a dotted key.
+func (t Table) Find(word string) Table {
+	found := t
+	found.Rows = nil
+	for _, row := range t.Rows {
+		if row[0] == word || strings.HasSuffix(row[0], "."+word) {
+			found.Rows = append(found.Rows, row)
+		}
+	}
+	return found
+}
+
+// wrap breaks text into lines. The first line starts with first, and the others with indent.
+func wrap(first, indent, text string) string {
+	var b strings.Builder
+	line, empty := first, true
+	for word := range strings.FieldsSeq(text) {
+		switch {
+		case empty:
+			line += word
+		case utf8.RuneCountInString(line+" "+word) > lineWidth:
+			b.WriteString(line + "\n")
+			line = indent + word
+		default:
+			line += " " + word
+		}
+		empty = false
+	}
+	return b.String() + strings.TrimRight(line, " ") + "\n"
+}

@@ -1,0 +1,33 @@
+package failure
+
+// Exemption is a named reason for which a check is weakened. Results list the names.
+type Exemption struct{ Name, Meaning string }
+
+// Exemptions returns every exemption. A test of the reference fails if the source uses a name that is not listed here.
+func Exemptions() []Exemption {
+	return []Exemption{
+		{"no-quorum", "Progress is not checked: too few voters run, by the committed configuration or by a node's own."},
+		{"data-lost", "Progress is not checked: too few voters have their data, or a server that may have an empty log " +
+			"lacks a peer with a damaged file."},
+		{"fault-in-effect", "Progress is not checked: a link, clock or disk is left faulty. Expect liveness to check such " +
+			"a run."},
+		{"tight-timeouts", "Progress is not checked: the timeouts leave no time for an election."},
+		{"all-healed", "More than a quorum was healed: a server may have an empty log, or have missed a membership change."},
+		{"links-improved", "The healed links are faster or less lossy than the scenario's network."},
+		{"outsiders-muted", "Nodes outside the healed quorum were cut off, because they lack PreVote or CheckQuorum, or do " +
+			"not keep time."},
+		{"no-pre-vote", "Without PreVote, the quorum has four times the bound."},
+		{"backlog", "Each replicated entry adds a round trip and a heartbeat, up to ten bounds. On the wire, the wait also " +
+			"continues while an entry is replicated or committed every four rounds."},
+		{"logs-hidden", "Nothing shows whether followers catch up."},
+		{"no-client", "The subject has no client, or the run has no free client slot."},
+		{"leader-guessed", "No roles are visible, so the leader is the node that last acknowledged a write."},
+		{"stale-reads", "Reads that the server file allows to be stale were left out of the history."},
+		{"damaged-files", "A server booted from a damaged file, so it may exit or stall."},
+		{"replica-not-compared", "A server that did not have to catch up never reported the others' digest."},
+		{"unseen-revisions", "etcd compacted a revision that no client saw. Responses that depend on it are skipped."},
+		{"api-after-broken-revision", "etcd's members disagree about a revision, or a write departs from the model. Only " +
+			"earlier revisions are checked."},
+		{"lease-clocks", "The scenario has a clock fault, so the times of etcd's leases are not checked."},
+	}
+}
