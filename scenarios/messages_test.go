@@ -18,7 +18,7 @@ duration: 2s
 clients: {count: 1, rate: 20/s}
 timeline: [{at: 0s, pause: all}, {at: 1s, burst: 5}]
 `
-	for name, reported := range map[string]bool{"case-log-inconsistency": false, "other": true} {
+	for name, reported := range map[string]bool{"x\norigin: cases/log-inconsistency": false, "other": true} {
 		f, err := Parse("x.yaml", []byte("name: "+name+text))
 		require.NoError(t, err)
 		r := f.Run(1, Options{})

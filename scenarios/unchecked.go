@@ -2,22 +2,17 @@ package scenarios
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/failure"
-	"raftsim/internal/generate/cases"
 )
-
-// generatedName matches the names that generators give their scenarios, which stay when one is saved to a file.
-var generatedName = regexp.MustCompile(`^(fuzz(-aimed|-around|-priority|-timeouts|-faults)?|guided)-\d+$`)
 
 // writtenByUser reports whether a file that was read from disk is neither built in nor a saved generated scenario.
 // Those serve every subject, so they expect more than some can show.
 func (f File) writtenByUser() bool {
-	return !f.builtIn() && !generatedName.MatchString(f.Scenario.Name) && cases.Of(f.Scenario) == nil
+	return !f.builtIn() && f.Scenario.Generator() == ""
 }
 
 // requireChecks makes a pass inconclusive if the run could not check something that the scenario names. If the run has

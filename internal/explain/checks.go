@@ -48,7 +48,7 @@ func (p *Replay) skipped(name string) bool {
 // expectationText formats an expectation on one line, in the scenario's syntax.
 func expectationText(sc *script.Scenario, e script.Expectation) string {
 	only := *sc
-	only.Timeline, only.Expect = nil, []script.Expectation{e}
+	only.Timeline, only.Expect, only.Origin = nil, []script.Expectation{e}, ""
 	_, text, _ := strings.Cut(string(script.Format(&only)), "\nexpect:\n  - ")
 	return strings.ReplaceAll(strings.TrimSpace(text), "\n    ", ", ")
 }

@@ -17,7 +17,7 @@ func Around(base *script.Scenario, seed uint64, under *subject.Subject, faults S
 	w.s = clone(base)
 	s := w.s
 	s.Name, s.Seeds, s.About, s.Notices = name, seeds, "A variation of "+base.Name+".", nil
-	s.Expect = timeless(base.Expect)
+	s.Origin, s.Expect = w.kind, timeless(base.Expect)
 	if s.Clients.Count == 0 && !s.Clients.ProbeStale { // an empty history is always linearizable
 		s.Clients = script.Clients{
 			Count: 2, Every: 100 * time.Millisecond, Keys: 2, Mix: script.Mix{Get: percent(50), Put: percent(50)},

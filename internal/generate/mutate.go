@@ -15,7 +15,7 @@ func Mutate(stream *sim.Stream, name string, of, other *script.Scenario) *script
 	d := dice{stream}
 	for range mostTries {
 		w := &world{s: clone(of)}
-		w.s.Name, w.s.About = name, "Mutated from "+of.Name+"."
+		w.s.Name, w.s.About, w.s.Origin = name, "Mutated from "+of.Name+".", "guided"
 		w.loss = max((w.s.Cluster.Nodes-1)/2-losses(w.s), 0)
 		for range d.between(1, 4) {
 			w.mutate(d, other)

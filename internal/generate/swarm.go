@@ -16,6 +16,6 @@ func Swarm(seed uint64, nodes int) *script.Scenario {
 		return WorldOf(seed, nodes)
 	}
 	s := Aimed(seed, nodes)
-	s.Name = "fuzz-" + strconv.FormatUint(seed, 10)
+	s.Name, s.Origin = "fuzz-"+strconv.FormatUint(seed, 10), "fuzz"
 	return s
 }

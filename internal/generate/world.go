@@ -65,7 +65,7 @@ func WorldOf(seed uint64, nodes int) *script.Scenario {
 // begin is a world of which nothing is drawn yet. Its streams are its own by kind.
 func begin(seed uint64, kind string) *world {
 	return &world{seed: seed, kind: kind, s: &script.Scenario{
-		Name:  fmt.Sprintf("%s-%d", kind, seed),
+		Name: fmt.Sprintf("%s-%d", kind, seed), Origin: kind,
 		About: "Generated from the seed in its name.", Seeds: script.Seeds{{First: seed, Last: seed}},
 		Expect: []script.Expectation{
 			{Want: script.Always{}}, {Want: script.Linearizable{}}, {Want: script.ReplicasIdentical{}}, {Want: script.Liveness{}},

@@ -159,7 +159,7 @@ func (s *shrinker) reduce() {
 // begin plays the run that is to be shrunk, and takes in what it violates.
 func (s *shrinker) begin(f scenarios.File) error {
 	sc := clone(f.For(s.o.Run.Subject, s.seed))
-	sc.About = "" // it would not be true of what is left
+	sc.About, sc.Origin = "", "" // neither describes the shrunk scenario
 	for _, e := range sc.Expect {
 		if v, ok := e.Want.(script.Violates); ok && v.Code != "" && s.o.Run.Failure == "" {
 			s.o.Run.Failure = v.Property + "/" + v.Code

@@ -3,8 +3,8 @@
 package triage
 
 import (
-	"regexp"
 	"slices"
+	"strings"
 
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/failure"
@@ -42,13 +42,19 @@ type Symptom struct {
 	Reads string
 }
 
-var generatedName = regexp.MustCompile(`^((?:fuzz|guided|swarm|priority|timeouts)\b.*?)-\d+$`)
+// scenarioOf returns the name of a run's scenario, without the seed that a generator appended to its own name.
+func scenarioOf(r *scenarios.Result) string {
+	if r.Generator != "" && strings.TrimRight(r.Scenario, "0123456789") == r.Generator+"-" {
+		return r.Generator
+	}
+	return r.Scenario
+}
 
 // SymptomOf extracts the symptom of a failed run.
 func SymptomOf(r *scenarios.Result) Symptom {
 	s := Symptom{
 		Verdict: r.Verdict, Check: r.Property, Code: r.Code, Fields: r.Fields, Site: signature.Site(r.Stack, r.Fatal),
-		Line: r.Line(), Scenario: generatedName.ReplaceAllString(r.Scenario, "$1"), Reads: r.Reads,
+		Line: r.Line(), Scenario: scenarioOf(r), Reads: r.Reads,
 	}
 	for _, f := range r.Faults {
 		if f.Fired > 0 {

@@ -30,7 +30,7 @@ func TestUncheckableExpectationIsInconclusive(t *testing.T) {
 		`{by: end, replicas: identical}`: "replicas-identical",
 		`{during: 1s..2s, lag: "< 1"}`:   "counts",
 	} {
-		text := "name: fuzz-regression-1\n" + busyCluster + "expect: [" + expectation + "]"
+		text := "name: fuzz-1\n" + busyCluster + "expect: [" + expectation + "]"
 		inFolder(t, map[string]string{"x.yaml": text})
 		for _, name := range []string{"x.yaml", "x.yaml@cluster.nodes=5"} {
 			got := mysim(t, opaque(), "run", name)
@@ -43,9 +43,11 @@ func TestUncheckableExpectationIsInconclusive(t *testing.T) {
 func TestSkippedChecksThatNoUserNamedPass(t *testing.T) {
 	inFolder(t, map[string]string{
 		"x.yaml":     "name: x\n" + busyCluster + "expect: [{always: safety}, {sometimes: [split-vote]}]",
-		"saved.yaml": "name: fuzz-7\n" + busyCluster + "expect: [{by: end, replicas: identical}]",
+		"saved.yaml": "name: renamed\norigin: fuzz\n" + busyCluster + "expect: [{by: end, replicas: identical}]",
+		"released.yaml": "name: fuzz-7\nabout: Generated from the seed in its name.\n" + busyCluster +
+			"expect: [{by: end, replicas: identical}]",
 	})
-	for _, name := range []string{"x.yaml", "saved.yaml"} {
+	for _, name := range []string{"x.yaml", "saved.yaml", "released.yaml"} {
 		got := mysim(t, opaque(), "run", name)
 		require.Zero(t, got.code, got.out+got.err)
 		require.Regexp(t, `checked: progress, no-panic; not checked: \d+ more \(--unchecked lists them\)`, got.out)

@@ -48,6 +48,8 @@ type Result struct {
 	Scenario string
 	File     string
 	Seed     uint64
+	// Generator names the generator that wrote the scenario, or is "".
+	Generator string
 	// Services names the services of n1, n2 and so on. It is nil unless the subject has such names.
 	Services []string
 	// Reads is the scenario's read mode: "log", "index" or "lease".
@@ -212,7 +214,7 @@ func shellQuote(s string) string {
 // result sums a run up, wherever it ended.
 func (r *Run) result() Result {
 	res := Result{Scenario: r.scenario.Name, File: r.path, Seed: r.seed, Verdict: Pass, History: &checker.History{}}
-	res.Reads = r.scenario.Cluster.Reads.String()
+	res.Generator, res.Reads = r.scenario.Generator(), r.scenario.Cluster.Reads.String()
 	res.Services = r.services()
 	found := r.failures()
 	if r.canceled && r.fault == nil && r.watch.Finding() == nil {

@@ -88,10 +88,8 @@ func At(path string) *Case {
 // Replacing returns the case that has the theme of a built-in scenario, or nil.
 func Replacing(classic string) *Case { return find(func(c Case) bool { return c.Classic == classic }) }
 
-// Of returns the case to which a scenario belongs by its name, or nil.
-func Of(s *script.Scenario) *Case {
-	return find(func(c Case) bool { return c.ScenarioName() == s.Name })
-}
+// Of returns the case that generated a scenario, or nil.
+func Of(s *script.Scenario) *Case { return At(s.Generator()) }
 
 func find(match func(Case) bool) *Case {
 	all := All()

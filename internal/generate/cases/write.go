@@ -108,6 +108,7 @@ func (w *writer) text(c *Case) string {
 	}
 	var b strings.Builder
 	fmt.Fprintf(&b, "name: %s\nabout: %q\nduration: %v\n", c.ScenarioName(), c.about, w.end)
+	fmt.Fprintf(&b, "origin: %s\n", c.Path())
 	fmt.Fprintf(&b, "network: {latency: %v}\n", latency)
 	fmt.Fprintf(&b, "cluster: {nodes: %d, late: %d, election_timeout: %v, heartbeat: %v, ",
 		w.nodes, w.late, w.election, w.heartbeat)

@@ -17,6 +17,7 @@
 //	mutant: quorum-third           # run the built-in core with this bug; requires Go and the source
 //	subject: etcd v3.7.0           # restrict the scenario to one Raft implementation
 //	needs: [check_quorum]          # skip the scenario for a Raft without these features
+//	origin: fuzz                   # the generator that wrote the file; absent from a file of your own
 //
 //	cluster:
 //	  nodes: 5                     # n1 ... n5; 1 to 99, default 3

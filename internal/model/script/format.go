@@ -46,6 +46,9 @@ func Format(s *Scenario) []byte {
 			w.key(4, "subject", words(e.Subject))
 		}
 	}
+	if s.Origin != "" { // last, so that the lines that reports cite are the same in files of earlier releases
+		w.key(0, "origin", word(s.Origin))
+	}
 	return []byte(w.text.String())
 }
 

@@ -26,7 +26,7 @@ const needs = "a scenario needs at least name and duration"
 // keys of the whole file, in the order in which they are documented.
 var fileKeys = []string{
 	"name", "about", "duration", "seeds", "mutant", "subject", "needs", "cluster", "network", "clients", "timeline",
-	"expect",
+	"expect", "origin",
 }
 
 // Read parses and validates a scenario file. name appears in error messages. The error is an [Errors] with every
@@ -185,6 +185,9 @@ func (r *reader) file(root *node) {
 	}
 	if n := f.get("needs"); n != nil {
 		r.needs(n)
+	}
+	if n := f.get("origin"); n != nil {
+		r.origin(n)
 	}
 	r.cluster(f.get("cluster"))
 	r.findJoiners(f.get("timeline"))

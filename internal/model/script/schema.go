@@ -167,6 +167,9 @@ func fileSchema() *jsonschema.Schema {
 		property{"expect", "The checks that a run must pass.", &jsonschema.Schema{
 			AnyOf: []*jsonschema.Schema{listOf(ref("expectation"), 1), ref("expectation")},
 		}},
+		property{"origin",
+			"The generator that wrote the file. With it, expectations that the subject cannot show are skipped.",
+			matching(originPattern)},
 	)
 	s.Schema = "https://json-schema.org/draft/2020-12/schema"
 	s.Title = "raftsim scenario"

@@ -27,6 +27,8 @@ type Scenario struct {
 	Notices []string
 	// Needs lists optional features. The scenario is skipped for a subject that lacks one of them.
 	Needs []string
+	// Origin names the generator that wrote the scenario, or is "". To read it, use [Scenario.Generator].
+	Origin string
 }
 
 // Violates returns the property that a scenario expects to be violated, "" where it expects none.

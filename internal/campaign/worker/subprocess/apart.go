@@ -133,7 +133,8 @@ func (p *Players) fatal(exit *worker.ExitError, q *question) scenarios.Result {
 		Code: failure.ProcessExit.Code, Fields: failure.Fields{Reason: exit.Status, Text: p.under.Lost(exit.Status)},
 	}
 	if f, err := q.file(); err == nil {
-		r.Scenario = f.With(q.Seed).Name
+		sc := f.With(q.Seed)
+		r.Scenario, r.Generator = sc.Name, sc.Generator()
 	}
 	return r
 }

@@ -1,0 +1,53 @@
+package script
+
+import "regexp"
+
+// originPattern matches the name of a generator, such as fuzz or cases/election.
+const originPattern = `^[a-z][a-z0-9-]{0,63}(/[a-z][a-z0-9-]{0,63})?$`
+
+var originName = regexp.MustCompile(originPattern)
+
+func (r *reader) origin(n *node) {
+	s, ok := r.scalar(n, "a generator like fuzz")
+	switch {
+	case !ok:
+	case !originName.MatchString(s), n.is != text && !n.quoted:
+		r.on(n, "%s is not a generator like fuzz or cases/election; remove origin from a scenario that you wrote", quote(s))
+	default:
+		r.to.Origin = s
+	}
+}
+
+// Generator returns the name of the generator that wrote the scenario, or "" if a user wrote it. A file from a release
+// without the origin key is recognized by the name and description that the release gave it.
+func (s *Scenario) Generator() string {
+	if s.Origin != "" {
+		return s.Origin
+	}
+	if c, ok := savedCases[s.Name]; ok && c.about == s.About {
+		return c.origin
+	}
+	if name := savedName.FindStringSubmatch(s.Name); name != nil && savedAbout.MatchString(s.About) {
+		return name[1]
+	}
+	return ""
+}
+
+// The headers that generators wrote up to release 763629d4. They never change.
+var (
+	savedName  = regexp.MustCompile(`^(fuzz(?:-aimed|-around|-priority|-timeouts|-faults)?|guided)-\d+$`)
+	savedAbout = regexp.MustCompile(`^(Generated from the seed in its name|Drawn from the seed of its name|` +
+		`Generated from a fuzz input|Made from the bytes of a schedule|(Mutated from|A variation of) [a-z0-9-]+)\.$`)
+	savedCases = map[string]struct{ origin, about string }{
+		"case-election":       {"cases/election", "The nodes start without faults, and elect a leader that stays."},
+		"case-leader-failure": {"cases/leader-failure", "The leader stops and returns. Then its successor stops."},
+		"case-rapid-timeouts": {"cases/rapid-timeouts", "Election timers expire again and again, then return to normal."},
+		"case-late-joiner": {
+			"cases/late-joiner", "A node arrives after the election, and is then needed for a majority.",
+		},
+		"case-log-inconsistency": {
+			"cases/log-inconsistency",
+			"Isolated leaders append entries that cannot commit. A later leader must replace them.",
+		},
+	}
+)
