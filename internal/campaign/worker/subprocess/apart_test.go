@@ -108,8 +108,8 @@ func TestFatalRuns(t *testing.T) {
 				require.Regexp(t, says, r.Line())
 				require.Empty(t, file.Explain(seed, o).Lines, "it is not played here")
 				if fault != "exits" {
-					require.Contains(t, r.Stack, "apart.")
-					site := map[string]string{"loops": "apart.(*faulty).Tick", "recurses": "apart.recurse"}[fault]
+					require.Contains(t, r.Stack, "subprocess.")
+					site := map[string]string{"loops": "subprocess.(*faulty).Tick", "recurses": "subprocess.recurse"}[fault]
 					require.Equal(t, site, signature.Site(r.Stack, r.Fatal), r.Stack)
 				}
 			}
