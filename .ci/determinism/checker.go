@@ -18,10 +18,15 @@ type checker struct {
 	about    about
 	root     string
 	findings []finding
+	// only, if not nil, is the only rule that is reported.
+	only *rule
 }
 
 // report notes a broken rule, once for each line, unless the line above excuses it.
 func (c *checker) report(at token.Pos, r rule, format string, args ...any) {
+	if c.only != nil && r != *c.only {
+		return
+	}
 	p := c.pkg.fset.Position(at)
 	for i := range c.findings {
 		if f := &c.findings[i]; f.Line == p.Line && f.rule == r {

@@ -12,6 +12,8 @@
 // harmless, the line above it says so: "//determinism: why". Those lines are printed too, so that
 // no excuse goes unseen, and one that excuses nothing is a finding.
 //
+// The rule against map order also applies to code that is exempt from the others, such as the hosts of real programs.
+//
 // It sees source, not behaviour. Pointers compared by their printed form, a package array written
 // through a slice of it, and what other modules do are beyond it; running every scenario twice and
 // comparing fingerprints, which CI does next, is not.
@@ -52,8 +54,8 @@ func run(patterns []string, out, errs io.Writer) int {
 	for _, w := range report.excused {
 		fmt.Fprintf(out, "%s:%d: excused: %s\n", relative(root, w.file), w.line, w.reason)
 	}
-	fmt.Fprintf(out, "determinism: %d files in %d packages, %d findings, %d excused\n",
-		report.files, report.packages, len(report.findings), len(report.excused))
+	fmt.Fprintf(out, "determinism: %d files in %d packages, map order in %d more, %d findings, %d excused\n",
+		report.files, report.packages, report.ordered, len(report.findings), len(report.excused))
 	if len(report.findings) > 0 {
 		return 1
 	}
@@ -65,6 +67,7 @@ type report struct {
 	findings        []finding
 	excused         []*excuse
 	files, packages int
+	ordered         int             // the further files that only the rule against map order applies to
 	seen            map[string]bool // every file there is, by its path relative to the module's root
 }
 
@@ -91,12 +94,16 @@ func check(root string, s scope, patterns ...string) (*report, error) {
 			} else {
 				c.foreignVariables()
 			}
+			if !a.inside && a.ordered {
+				r.ordered++
+				c.mapOrderOnly()
+			}
 			r.findings = append(r.findings, c.findings...)
 			for _, e := range f.excuses {
 				switch {
 				case e.used:
 					r.excused = append(r.excused, e)
-				case a.inside:
+				case a.ordered:
 					r.findings = append(r.findings, finding{Position: e.position(), rule: ruleExcuse,
 						what: "an excuse for nothing"})
 				}
@@ -115,9 +122,9 @@ func check(root string, s scope, patterns ...string) (*report, error) {
 	return r, nil
 }
 
-// stale says which exemption speaks of a file that is no longer there.
+// stale returns an error if an exemption names a file that no longer exists.
 func (r *report) stale(s scope) error {
-	for _, e := range s.exempt {
+	for _, e := range slices.Concat(s.exempt, s.unordered) {
 		if !e.folder() && !r.seen[e.path] {
 			return fmt.Errorf("scope.go exempts %s, which is not there: take it off the list", e.path)
 		}

@@ -23,7 +23,8 @@ var testScope = scope{
 		{".ci/determinism/testdata/foreign/foreign.go", "to see that it is kept from judged packages"},
 		{".ci/determinism/testdata/foreign/any.go", "to see that the package cannot be imported"},
 	},
-	third: []third{{"golang.org/x/exp/rand", ".ci/determinism/testdata"}},
+	unordered: []exemption{{".ci/determinism/testdata/exempt/exempt.go", "to see that nothing is found there"}},
+	third:     []third{{"golang.org/x/exp/rand", ".ci/determinism/testdata"}},
 }
 
 // Each package under testdata marks the lines that a rule objects to, and how its message goes:
@@ -62,6 +63,20 @@ func TestAFindingSaysWhatWhyAndWhatToDo(t *testing.T) {
 	require.Regexp(t, `/judged\.go:5:36$`, strings.SplitN(got[0].String(), ": ", 2)[0])
 }
 
+func TestMapOrderIsCheckedInExemptAndUnlistedCode(t *testing.T) {
+	root, err := moduleRoot()
+	require.NoError(t, err)
+	exempt, unlisted := testScope, testScope
+	exempt.exempt = []exemption{{".ci/determinism/testdata/", "runs real programs"}}
+	unlisted.folders = nil
+	want := slices.DeleteFunc(findings(t, root, testScope, "maps"), func(f finding) bool { return f.rule != ruleMap })
+	require.NotEmpty(t, want)
+	for _, s := range []scope{exempt, unlisted} {
+		require.Equal(t, lines(want), lines(findings(t, root, s, "maps")))
+		require.Empty(t, findings(t, root, s, "clocks"))
+	}
+}
+
 func TestUnsealedFoldersMayReadFiles(t *testing.T) {
 	root, err := moduleRoot()
 	require.NoError(t, err)
@@ -97,7 +112,7 @@ func TestWhatCannotBeReadIsAnErrorNotAPass(t *testing.T) {
 
 // Whoever writes an exemption into scope.go says why.
 func TestEveryExemptionHasAReason(t *testing.T) {
-	for _, e := range product.exempt {
+	for _, e := range slices.Concat(product.exempt, product.unordered) {
 		require.NotEmpty(t, e.why, e.path)
 	}
 }

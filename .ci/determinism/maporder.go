@@ -49,6 +49,17 @@ func (c *checker) mapOrder() {
 	})
 }
 
+// mapOrderOnly applies the rule against map order, including its use through reflection, and no other rule.
+func (c *checker) mapOrderOnly() {
+	c.only = &ruleMap
+	c.mapOrder()
+	for n := range ast.Preorder(c.file.syntax) {
+		if id, ok := n.(*ast.Ident); ok {
+			c.use(id)
+		}
+	}
+}
+
 // sortedAfter marks the loops among statements that collect a map's keys into a slice and sort it at once.
 func (c *checker) sortedAfter(list []ast.Stmt, harmless map[ast.Node]bool) {
 	for i, s := range list {

@@ -1,6 +1,9 @@
 package main
 
-import "strings"
+import (
+	"slices"
+	"strings"
+)
 
 // scope says which files decide a run. Everything below its folders does, unless it is exempt, so that new
 // code is judged from its first line. Test files are not: they run around worlds, not in them.
@@ -9,6 +12,8 @@ type scope struct {
 	folders []folder
 	exempt  []exemption
 	third   []third
+	// unordered lists the only code that may depend on map order, in or outside folders. It decides nothing in a run.
+	unordered []exemption
 }
 
 // folder is judged with all below it.
@@ -25,28 +30,36 @@ type exemption struct{ path, why string }
 
 func (e exemption) folder() bool { return strings.HasSuffix(e.path, "/") }
 
+func (e exemption) covers(name string) bool {
+	return e.path == name || e.folder() && strings.HasPrefix(name, e.path)
+}
+
 // third is an unchecked package, usually of another module, that judged files in a folder may import.
 type third struct{ path, folder string }
 
 // about is what the scope says of one file.
-type about struct{ inside, sealed, platform bool }
+type about struct {
+	// inside is set if every rule applies, and ordered if at least the rule against map order does.
+	inside, ordered  bool
+	sealed, platform bool
+}
 
 // about judges a path relative to the module's root.
 func (s scope) about(name string) about {
 	if strings.HasPrefix(name, "scenarios/") && strings.HasSuffix(name, "/aliases.go") {
 		return about{} // generated for users; no run executes it
 	}
-	for _, e := range s.exempt {
-		if e.path == name || e.folder() && strings.HasPrefix(name, e.path) {
-			return about{}
-		}
+	covers := func(e exemption) bool { return e.covers(name) }
+	outside := about{ordered: !slices.ContainsFunc(s.unordered, covers)}
+	if slices.ContainsFunc(s.exempt, covers) {
+		return outside
 	}
 	for _, f := range s.folders {
 		if strings.HasPrefix(name, f.path+"/") {
-			return about{inside: true, sealed: f.sealed, platform: f.platform}
+			return about{inside: true, ordered: true, sealed: f.sealed, platform: f.platform}
 		}
 	}
-	return about{}
+	return outside
 }
 
 // allowed says whether a judged file may import a package of another module.
@@ -127,6 +140,13 @@ var product = scope{
 		{"internal/hosts/wasi/memory_notlinux.go", "the same, where there are no large pages to ask for"},
 		{"internal/hosts/wasi/program.go", "reads and compiles programs before any world runs"},
 		{"internal/model/script/schema.go", "makes the schema for editors, which no run reads"},
+	},
+	unordered: []exemption{
+		{"cmd/raftd/", "the real server"},
+		{"raft/server/", "the real server"},
+		{"internal/campaign/live/", "runs real nodes in real time"},
+		{"internal/campaign/mutation/", "builds and scores mutants, which run in processes of their own"},
+		{"internal/cli/commands/", "starts runs and sums up their results"},
 	},
 	third: []third{
 		// The tracer controls real processes and hides real time from its caller. Repeated runs check that.

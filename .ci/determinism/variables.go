@@ -4,6 +4,8 @@ import (
 	"go/ast"
 	"go/token"
 	"go/types"
+	"path/filepath"
+	"strings"
 )
 
 // variables objects to writes to variables of a package: any package's from a judged file, outside of init.
@@ -14,7 +16,9 @@ func (c *checker) variables() { c.writes(func(*types.Var) bool { return true }) 
 // foreignVariables objects, in a file that is not judged, to writes to the variables of packages that are.
 func (c *checker) foreignVariables() {
 	c.writes(func(v *types.Var) bool {
-		return c.scope.about(relative(c.root, c.pkg.fset.Position(v.Pos()).Filename)).inside
+		// The directory comes from the import path, because export data built with -trimpath has no real one.
+		dir, own := strings.CutPrefix(v.Pkg().Path(), c.scope.module+"/")
+		return own && c.scope.about(dir+"/"+filepath.Base(c.pkg.fset.Position(v.Pos()).Filename)).inside
 	})
 }
 

@@ -63,6 +63,7 @@ func (r *Report) Outcomes() map[string]uint64 {
 		"pass": r.Runs - r.Violations - r.Errors - r.Inconclusive, "violation": r.Violations, "error": r.Errors,
 		"inconclusive": r.Inconclusive,
 	}
+	// determinism: sums do not depend on the order
 	for outcome, change := range r.corrections {
 		n[outcome] += uint64(change)
 	}

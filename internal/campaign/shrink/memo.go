@@ -69,6 +69,7 @@ func (m *memo) await(needed job) scenarios.Result {
 		if m.workers > 1 {
 			wanted = append(wanted, m.scout(m.workers)...)
 		}
+		// determinism: canceling an early run changes no result
 		for q, cancel := range m.running {
 			if !slices.ContainsFunc(wanted, func(j job) bool { return j.question == q }) {
 				cancel()
@@ -104,6 +105,7 @@ func (m *memo) collect() {
 
 // close ends the runs in progress.
 func (m *memo) close() {
+	// determinism: every run is canceled
 	for _, cancel := range m.running {
 		cancel()
 	}

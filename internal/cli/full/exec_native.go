@@ -88,6 +88,7 @@ func redirectOutputs(dir string, args []string) ([]string, testOutputs) {
 }
 
 func (o testOutputs) save(files map[string][]byte) error {
+	// determinism: each file has its own target
 	for name, data := range files {
 		first, rest, _ := strings.Cut(name, "/")
 		if strings.HasPrefix(name, "covmeta.") || strings.HasPrefix(name, "covcounters.") {

@@ -70,6 +70,7 @@ func firers(r *mutation.Score) string {
 		return "-"
 	}
 	names := []string{}
+	// determinism: the names are sorted below
 	for name := range r.Properties {
 		names = append(names, name)
 	}

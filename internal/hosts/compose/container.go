@@ -157,7 +157,9 @@ var word = regexp.MustCompile(`[\w.-]+`)
 // refers reports whether the settings of either container name the other.
 func (p *Project) refers(a, b string) bool {
 	mentions := func(from, to container) bool {
+		// determinism: the texts are only searched for a word
 		texts := slices.Concat(from.Entrypoint, from.Command, slices.Collect(maps.Keys(from.DependsOn)))
+		// determinism: the texts are only searched for a word
 		for _, value := range from.Environment {
 			texts = append(texts, *cmp.Or(value, new(string)))
 		}

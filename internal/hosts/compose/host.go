@@ -58,6 +58,7 @@ func (p *Project) host(c container) mapping {
 		set(h, "command", img.Command(c.Entrypoint, c.Command))
 	}
 	env := mapping{}
+	// determinism: it fills a map under the same keys
 	for name, value := range c.Environment {
 		if value != nil {
 			env[name] = serverfile.Escape(*value)
@@ -89,6 +90,7 @@ func (p *Project) network(c container, h mapping) {
 		}
 	}
 	extra := mapping{}
+	// determinism: it fills a map under the same keys
 	for name, addresses := range c.ExtraHosts {
 		if i := slices.IndexFunc(addresses, func(a string) bool { return !strings.Contains(a, ":") }); i >= 0 {
 			set(extra, name, addresses[i])

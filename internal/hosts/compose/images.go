@@ -71,6 +71,7 @@ func (p *Project) checkImage(s *types.ServiceConfig) error {
 func (p *Project) Close() error {
 	var closed []*image.Image
 	var errs []error
+	// determinism: every image is closed
 	for _, img := range p.images {
 		if img != nil && !slices.Contains(closed, img) {
 			closed, errs = append(closed, img), append(errs, img.Close())

@@ -245,6 +245,7 @@ func (p *Project) selectServices() error {
 // OtherProfiles returns the profiles that would start further services.
 func (p *Project) OtherProfiles() []string {
 	var profiles []string
+	// determinism: the profiles are sorted below
 	for name, service := range p.model.DisabledServices {
 		if !slices.Contains(p.options.Skip, name) {
 			profiles = append(profiles, service.Profiles...)
@@ -266,6 +267,7 @@ func suggest(word string, known []string) string {
 // services returns the services that start at least one container, ordered by name.
 func (p *Project) services() []*types.ServiceConfig {
 	var services []*types.ServiceConfig
+	// determinism: compareNames is a total order
 	for _, name := range slices.SortedFunc(maps.Keys(p.model.Services), compareNames) {
 		if service := p.model.Services[name]; service.GetScale() > 0 {
 			services = append(services, &service)

@@ -79,7 +79,11 @@ func (p *Project) Lookalikes(t *Traffic) [][]string {
 
 // between returns the links of a set that could join two nodes.
 func (t *Traffic) between(set map[Link]bool) []Link {
-	return slices.DeleteFunc(slices.Collect(maps.Keys(set)), func(l Link) bool {
+	// determinism: the order is total
+	links := slices.SortedFunc(maps.Keys(set), func(a, b Link) int {
+		return cmp.Or(strings.Compare(a.From, b.From), strings.Compare(a.To, b.To))
+	})
+	return slices.DeleteFunc(links, func(l Link) bool {
 		return t.Outsiders[l.From] || t.Outsiders[l.To] || l.From == l.To
 	})
 }

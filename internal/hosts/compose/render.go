@@ -36,6 +36,7 @@ func (p *Project) SurveyFile(settings map[string]any) ([]byte, []string, error) 
 	plan := Plan{Nodes: singles(names), Settings: settings}
 	// The other keys describe nodes, and would be wrong for a client or a proxy.
 	extension := maps.Clone(p.extension)
+	// determinism: the predicate has no state
 	maps.DeleteFunc(extension, func(key string, value any) bool {
 		return !slices.Contains([]string{"name", "wire", "env", "localhost", "subnet", "startup"}, key) ||
 			key == "wire" && !isMapping(value)
@@ -69,6 +70,7 @@ func (p *Project) ServerFile(plan Plan) ([]byte, error) { return p.render(plan, 
 
 func (p *Project) render(plan Plan, extension mapping) ([]byte, error) {
 	file, origins := p.translate(plan)
+	// determinism: it fills a map under the same keys
 	for key, value := range plan.Settings {
 		if extension[key] == nil || key == "wire" {
 			file[key] = value
@@ -164,11 +166,14 @@ func appends(key string) bool {
 
 // yield removes the settings of the nodes that would hide those at the top level of x-raftsim.
 func yield(nodes, extension mapping) {
+	// determinism: each node is edited alone
 	for _, node := range nodes {
 		node := node.(mapping)
+		// determinism: each key is edited alone
 		for key, value := range extension {
 			if entries, ok := value.(mapping); ok {
 				own, _ := node[key].(mapping)
+				// determinism: the predicate has no state
 				maps.DeleteFunc(own, func(name string, _ any) bool { return key != "hosts" && entries[name] != nil })
 			} else if !appends(key) {
 				delete(node, key)
@@ -180,6 +185,7 @@ func yield(nodes, extension mapping) {
 // hoist moves the settings that all nodes share to the top level, where one edit changes them.
 func hoist(file, nodes mapping) {
 	var hosts, envs []mapping
+	// determinism: the common settings do not depend on the order of the nodes
 	for _, node := range nodes {
 		env, _ := node.(mapping)["env"].(mapping)
 		hosts, envs = append(hosts, node.(mapping)), append(envs, env)
@@ -200,9 +206,11 @@ func hoist(file, nodes mapping) {
 func takeCommon(all []mapping) mapping {
 	common := maps.Clone(all[0])
 	for _, m := range all {
+		// determinism: the predicate has no state
 		maps.DeleteFunc(common, func(key string, value any) bool { return !reflect.DeepEqual(m[key], value) })
 	}
 	for _, m := range all {
+		// determinism: the predicate has no state
 		maps.DeleteFunc(m, func(key string, _ any) bool { return common[key] != nil })
 	}
 	return common
@@ -210,6 +218,7 @@ func takeCommon(all []mapping) mapping {
 
 // merge applies an override by the rules of server files. It shares no mapping with the override.
 func merge(base, override mapping) {
+	// determinism: each key is merged alone
 	for key, value := range override {
 		entries, isMapping := value.(mapping)
 		elements, isList := value.([]any)
@@ -245,6 +254,7 @@ func toNode(value any, top bool) *yaml.Node {
 			}
 			return slices.Index(append(first, key), key)
 		}
+		// determinism: the order is total
 		for _, key := range slices.SortedFunc(maps.Keys(v), func(a, b string) int {
 			return cmp.Or(cmp.Compare(rank(a), rank(b)), compareNames(a, b))
 		}) {

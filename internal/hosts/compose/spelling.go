@@ -106,14 +106,15 @@ func (c *speller) checkEntry(key, value *yaml.Node, shapes []*shape) {
 	var known []string
 	closed := false
 	for _, s := range c.expand(shapes) {
+		// determinism: the keys are sorted below
 		known = slices.AppendSeq(known, maps.Keys(s.Properties))
 		closed = closed || s.Additional == false || s.Unevaluated == false
 		if property := s.Properties[key.Value]; property != nil {
 			matching = append(matching, property)
 		}
-		for pattern, property := range s.Patterns {
+		for _, pattern := range slices.Sorted(maps.Keys(s.Patterns)) {
 			if matches, err := regexp.MatchString(pattern, key.Value); matches || err != nil {
-				matching = append(matching, property)
+				matching = append(matching, s.Patterns[pattern])
 			}
 		}
 	}

@@ -50,6 +50,7 @@ func (p *Project) addViews(c container, h mapping, nodes []string) {
 		}
 		own := mapping{}
 		p.volume(v, own)
+		// determinism: each key is edited alone
 		for key, entry := range own {
 			entries, _ := h[key].([]any)
 			entries = slices.DeleteFunc(entries, func(e any) bool { return e == entry.([]any)[0] })

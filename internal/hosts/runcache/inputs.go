@@ -35,6 +35,7 @@ func (in input) observe() state {
 }
 
 func unchanged(inputs map[input]state) bool {
+	// determinism: any changed input gives the same answer
 	for in, was := range inputs {
 		if metadata, _ := in.describe(); metadata != was.Metadata || was.Hash != "" && was.Hash != hashFile(in.Path) {
 			return false

@@ -34,6 +34,7 @@ func (u *startup) collectBytecode() error {
 		if err != nil {
 			return err
 		}
+		// determinism: the predicate has no state
 		maps.DeleteFunc(files, func(name string, code []byte) bool {
 			return !compiledFrom(code, pythonSource(p.Root.Root, name))
 		})

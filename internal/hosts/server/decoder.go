@@ -166,6 +166,7 @@ func (d *decoder) deliver(s *stream) {
 
 func (d *decoder) turnOff(link mapping.Link, err error) {
 	if d.lenient {
+		// determinism: the predicate has no state
 		maps.DeleteFunc(d.connections, func(_ kernel.Stream, c *connection) bool { return c.id == link.Conn })
 		return
 	}

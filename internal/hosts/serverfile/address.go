@@ -129,6 +129,7 @@ func (l *Layout) spareAddr() (netip.Addr, bool) {
 // truncate keeps only the first nodes.
 func (l *Layout) truncate(nodes int) {
 	l.nodes = l.nodes[:nodes]
+	// determinism: the predicate has no state
 	maps.DeleteFunc(l.byAddr, func(_ netip.Addr, p *Placement) bool { return p.Node > raft.NodeID(nodes) })
 }
 

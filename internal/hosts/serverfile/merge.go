@@ -42,6 +42,7 @@ func overlay(to, from reflect.Value) {
 		case f.Type.Kind() == reflect.Map:
 			union := reflect.MakeMap(f.Type)
 			for _, m := range []reflect.Value{old, value} {
+				// determinism: it fills a map under the same keys
 				for entry := m.MapRange(); entry.Next(); {
 					union.SetMapIndex(entry.Key(), entry.Value())
 				}

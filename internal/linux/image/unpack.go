@@ -8,10 +8,12 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"maps"
 	"math"
 	"os"
 	"path"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -176,6 +178,7 @@ func (u *unpacker) hide(dir *rootfs.File, name string) {
 }
 
 func (u *unpacker) hideEntries(dir *rootfs.File) {
+	// determinism: each entry is hidden alone
 	for name := range dir.Entries {
 		u.hide(dir, name)
 	}
@@ -270,8 +273,8 @@ func walk(file *rootfs.File, real string, visit func(*rootfs.File, string) error
 	if err := visit(file, real); err != nil {
 		return err
 	}
-	for name, child := range file.Entries {
-		if err := walk(child, filepath.Join(real, name), visit); err != nil {
+	for _, name := range slices.Sorted(maps.Keys(file.Entries)) {
+		if err := walk(file.Entries[name], filepath.Join(real, name), visit); err != nil {
 			return err
 		}
 	}

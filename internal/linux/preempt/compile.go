@@ -64,6 +64,7 @@ func rewriteCompile(args []string, goos string) ([]string, error) {
 			contents[position[file]] = file.render()
 		}
 	}
+	// determinism: each index has its own file
 	for i, text := range contents {
 		// Numbering from the end keeps the names, and so the binary, independent of the number of flags.
 		args[i] = filepath.Join(filepath.Dir(output), fmt.Sprintf("raftsim_%d.go", len(args)-i))

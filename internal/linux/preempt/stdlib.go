@@ -118,6 +118,7 @@ var atomicWrappers = func() map[string]string {
 			operand = strings.ToLower(suffix)
 			templates["Add"], templates["And"], templates["Or"] = update, update, update
 		}
+		// determinism: each operation has its own key
 		for op, template := range templates {
 			expand := strings.NewReplacer("$T", operand, "$P", point, "$F", op+suffix)
 			wrappers[op+suffix] = "func " + wrapperPrefix + op + suffix + expand.Replace(template)

@@ -39,6 +39,7 @@ func pin() {
 		return
 	}
 	load := map[int]int{}
+	// determinism: counts do not depend on the order
 	for _, other := range pinned {
 		load[other.cpu]++
 	}

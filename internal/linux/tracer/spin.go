@@ -167,6 +167,7 @@ func (t *Thread) record(memory footprint, start uint64, size int) bool {
 func (t *Thread) matches(memory footprint) bool {
 	type word [8]byte
 	words := map[uint64]*word{}
+	// determinism: any changed byte gives the same answer
 	for addr, want := range memory {
 		aligned := addr &^ 7
 		if words[aligned] == nil {

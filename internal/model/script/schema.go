@@ -262,6 +262,7 @@ func topologySchema() *jsonschema.Schema {
 // linkChangeSchema is at least one link setting, with the keys that select the links.
 func linkChangeSchema(ends ...property) *jsonschema.Schema {
 	s := networkSchema()
+	// determinism: every default is removed
 	for _, p := range s.Properties {
 		p.Default = nil
 	}

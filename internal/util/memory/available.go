@@ -36,6 +36,7 @@ func available(root fs.FS) uint64 {
 	if kib, ok := number(root, "proc/meminfo", "MemAvailable:"); ok {
 		free = kib << 10
 	}
+	// determinism: the minimum does not depend on the order
 	for name, usage := range map[string]string{"Max address space": "VmSize:", "Max data size": "VmData:"} {
 		if limit, ok := number(root, "proc/self/limits", name); ok {
 			kib, _ := number(root, "proc/self/status", usage)
