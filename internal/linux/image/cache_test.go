@@ -134,3 +134,30 @@ func TestCacheFallsBackToTheTemporaryDirectory(t *testing.T) {
 	_, err := image.Options{CacheDir: archive}.Open(t.Context(), archive)
 	assert.ErrorContains(t, err, "set "+image.CacheVariable)
 }
+
+// padded returns an image whose compressed layer has zeros after the end of its archive.
+func padded(t *testing.T, padding int) string {
+	t.Helper()
+	layer := append(Tar(t, File("f", "text")), make([]byte, padding)...)
+	entries := Saved(t, Image{Layers: [][]byte{layer}})
+	entries[0] = File(entries[0].Name, string(gzipped(t, layer)))
+	return writeFile(t, t.TempDir()+"/padded.tar", Tar(t, entries...))
+}
+
+func TestUnstoredBytesCountTowardTheLimit(t *testing.T) {
+	o := image.Options{CacheDir: t.TempDir(), CacheSize: 2 << 20}
+	img, err := o.Open(t.Context(), padded(t, 1<<20))
+	require.NoError(t, err)
+	require.NoError(t, img.Close())
+	_, err = o.Open(t.Context(), padded(t, 3<<20))
+	assert.ErrorContains(t, err, "after the end of its archive: the image is larger than the cache's limit")
+	_, err = o.Open(t.Context(), stack(t, []Entry{File(".wh.f", strings.Repeat("x", 3<<20))}))
+	assert.ErrorContains(t, err, "the image is larger than the cache's limit")
+}
+
+// The whole compressed layer fits in one buffer, so its input is not read again after the cancellation.
+func TestCancellationInterruptsDecompression(t *testing.T) {
+	o := image.Options{CacheDir: t.TempDir()}
+	_, err := o.Open(&cancelOncePartial{Context: context.Background(), dir: o.CacheDir}, padded(t, 1<<20))
+	assert.Equal(t, context.Canceled, err)
+}

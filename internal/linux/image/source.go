@@ -216,10 +216,19 @@ func compression(r *bufio.Reader) func() (io.ReadCloser, error) {
 // decompress returns the uncompressed bytes of r. Reading fails once the context is canceled.
 func decompress(ctx context.Context, r io.Reader) (io.ReadCloser, error) {
 	buffered := bufio.NewReaderSize(cancelable{ctx, r}, 256<<10)
-	if decoder := compression(buffered); decoder != nil {
-		return decoder()
+	decoder := compression(buffered)
+	if decoder == nil {
+		return io.NopCloser(buffered), nil
 	}
-	return io.NopCloser(buffered), nil
+	plain, err := decoder()
+	if err != nil {
+		return nil, err
+	}
+	// One buffer of input can expand to gigabytes, so the output is checked too.
+	return struct {
+		io.Reader
+		io.Closer
+	}{cancelable{ctx, plain}, plain}, nil
 }
 
 type cancelable struct {

@@ -40,6 +40,8 @@ type unpacker struct {
 	lastBlob int
 	// reserve is called before the given number of bytes is written.
 	reserve func(bytes int64) error
+	// credit is the number of reserved bytes that have not been read yet.
+	credit int64
 	// fresh holds the files that the current layer has added or passed through. Its own whiteouts do not hide them.
 	fresh  map[*rootfs.File]bool
 	buffer []byte
@@ -62,12 +64,13 @@ func (u *unpacker) applyLayer(ctx context.Context, open opener, diffID v1.Hash) 
 	}
 	defer func() { err = errors.Join(err, plain.Close()) }()
 	hash := sha256.New()
-	hashed := io.TeeReader(plain, hash)
+	// Padding after the archive's end, and the contents of whiteouts, are not stored, but take as long to read.
+	hashed := io.TeeReader(plain, io.MultiWriter(hash, meter{u}))
 	if err := u.applyTar(hashed); err != nil {
 		return err
 	}
 	if _, err := io.Copy(io.Discard, hashed); err != nil {
-		return err
+		return fmt.Errorf("after the end of its archive: %w", err)
 	}
 	if got := fmt.Sprintf("sha256:%x", hash.Sum(nil)); got != diffID.String() {
 		return fmt.Errorf("its digest is %.19s instead of %.19s; the image is damaged, so save it again", got, diffID)
@@ -141,7 +144,24 @@ func (u *unpacker) account(name string, size int64) error {
 	if len(name) > maxName || !filepath.IsLocal(name) || filepath.Base(name) != name {
 		return errors.New("invalid file name")
 	}
-	return u.reserve(min(max(size, 0), math.MaxInt64/2) + blockSize)
+	size = min(max(size, 0), math.MaxInt64/2) + blockSize
+	if err := u.reserve(size); err != nil {
+		return err
+	}
+	u.credit += size
+	return nil
+}
+
+// meter receives the uncompressed bytes of a layer, and reserves those that no entry has accounted for.
+type meter struct{ *unpacker }
+
+func (m meter) Write(p []byte) (int, error) {
+	covered := min(m.credit, int64(len(p)))
+	m.credit -= covered
+	if err := m.reserve(int64(len(p)) - covered); err != nil {
+		return 0, err
+	}
+	return len(p), nil
 }
 
 // makeDirs returns the directory at a path. Layers need not list the parents of their entries.
