@@ -255,6 +255,29 @@ func TestRefusals(t *testing.T) {
 	}
 }
 
+func TestRefusedVolumes(t *testing.T) {
+	for volumes, want := range map[string]string{
+		"one:/a, same:/b":   "mounts one at both /a and /b",
+		"./d:/a, ./d:/b:ro": "mounts ./d at both /a and /b",
+		"nfs:/a":            "driver_opts are supported only for",
+		"relative:/a":       "driver_opts are supported only for",
+		"plugin:/a":         "whose driver rexray is not supported",
+		"{type: volume, source: one, target: /a, volume: {subpath: s}}":          "has a subpath",
+		"{type: bind, source: ./d, target: /a, bind: {create_host_path: false}}": "./d, which does not exist",
+	} {
+		inProject(t, "compose.yaml", "services: {a: {image: x, volumes: ["+volumes+`]}}
+volumes:
+  one: {name: shared}
+  same: {name: shared}
+  nfs: {driver_opts: {type: nfs, o: addr=files, device: ":/export"}}
+  relative: {driver_opts: {type: none, o: bind, device: d}}
+  plugin: {driver: rexray}
+`)
+		_, err := Load(t.Context(), Options{Files: []string{"compose.yaml"}})
+		require.ErrorContains(t, err, want, volumes)
+	}
+}
+
 func TestAliasThatDependsOnTheNetworkIsRefused(t *testing.T) {
 	inProject(t, "compose.yaml", `services:
   a: {image: x, networks: [one]}

@@ -2,13 +2,9 @@ package compose
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
-	"io/fs"
 	"maps"
 	"net/netip"
-	"os"
-	"path"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -58,10 +54,12 @@ func (p *Project) host(c container) mapping {
 		set(h, "command", img.Command(c.Entrypoint, c.Command))
 	}
 	env := mapping{}
-	// determinism: it fills a map under the same keys
-	for name, value := range c.Environment {
-		if value != nil {
+	for _, name := range slices.Sorted(maps.Keys(c.Environment)) {
+		inImage := func(entry string) bool { return strings.HasPrefix(entry, name+"=") }
+		if value := c.Environment[name]; value != nil {
 			env[name] = serverfile.Escape(*value)
+		} else if slices.ContainsFunc(img.Config.Env, inImage) { // passing an unset variable through unsets it
+			set(h, "unset_env", []string{name})
 		}
 	}
 	set(h, "env", env)
@@ -130,25 +128,12 @@ func (p *Project) subnet() string {
 	return ""
 }
 
-func (p *Project) volume(v types.ServiceVolumeConfig, h mapping) {
-	target := path.Join("/", v.Target)
-	_, err := os.Stat(v.Source)
-	switch {
-	case v.Type == types.VolumeTypeTmpfs:
-		set(h, "tmpfs", []string{target})
-	case v.Type == types.VolumeTypeVolume || errors.Is(err, fs.ErrNotExist): // Docker creates an empty directory
-		set(h, "data", []string{target})
-	default:
-		set(h, "mounts", []string{p.mount(v.Source, target, v.ReadOnly)})
-	}
-}
-
 func (p *Project) storage(c container, h mapping) {
 	if c.ReadOnly {
 		h["read_only"] = true
 	}
 	for _, v := range p.volumesOf(c.ServiceConfig) {
-		p.volume(v, h)
+		p.volume(c, v, h)
 	}
 	for _, entry := range c.Tmpfs {
 		target, _, _ := strings.Cut(entry, ":")
@@ -192,7 +177,7 @@ func (p *Project) lifecycle(c container, h mapping) {
 	dependencies := mapping{}
 	for _, other := range p.containers() {
 		if d, ok := c.DependsOn[other.Name]; ok {
-			dependencies[other.name] = conditions()[d.Condition]
+			dependencies[other.name] = condition(d)
 		}
 	}
 	set(h, "depends_on", dependencies)
@@ -215,13 +200,19 @@ func (p *Project) awaitsHealth(name string) bool {
 	})
 }
 
-func conditions() map[string]string {
-	return map[string]string{
-		"":                            serverfile.Started,
-		types.ServiceConditionStarted: serverfile.Started,
-		types.ServiceConditionHealthy: serverfile.Healthy,
-		types.ServiceConditionCompletedSuccessfully: serverfile.Completed,
+// condition translates a dependency. One that is not required is awaited too, but may fail.
+func condition(d types.ServiceDependency) string {
+	switch {
+	case d.Condition == types.ServiceConditionHealthy && d.Required:
+		return serverfile.Healthy
+	case d.Condition == types.ServiceConditionHealthy:
+		return serverfile.Checked
+	case d.Condition == types.ServiceConditionCompletedSuccessfully && d.Required:
+		return serverfile.Completed
+	case d.Condition == types.ServiceConditionCompletedSuccessfully:
+		return serverfile.Ended
 	}
+	return serverfile.Started
 }
 
 // healthcheck merges the service's check into the image's, field by field. It returns nil if there is none.

@@ -2,7 +2,6 @@ package compose
 
 import (
 	"cmp"
-	"io/fs"
 	"maps"
 	"os"
 	"reflect"
@@ -138,71 +137,6 @@ func (c *keyChecker) names() {
 			return
 		}
 	}
-}
-
-func (c *keyChecker) volumes(s *types.ServiceConfig) {
-	for i, source := range s.VolumesFrom {
-		if strings.HasPrefix(source, types.ContainerPrefix) {
-			c.refuse(s, "volumes_from/"+strconv.Itoa(i), "names a container outside the project")
-		}
-	}
-	for i, v := range c.volumesOf(s) {
-		key := "volumes/" + strconv.Itoa(i)
-		declared := c.model.Volumes[v.Source]
-		switch {
-		case v.Type != types.VolumeTypeBind && v.Type != types.VolumeTypeVolume && v.Type != types.VolumeTypeTmpfs:
-			c.refuse(s, key, "has the type "+v.Type+", which is not supported")
-		case v.Type == types.VolumeTypeBind && isSpecial(v.Source):
-			c.refuse(s, key, "mounts "+v.Source+", but a simulated program cannot use a real socket or device")
-		case v.Type == types.VolumeTypeVolume && bool(declared.External):
-			c.refuse(s, key, "mounts the external volume "+v.Source+", whose contents raftsim cannot read")
-		case v.Type == types.VolumeTypeVolume && len(declared.DriverOpts) > 0:
-			c.refuse(s, key, "mounts the volume "+v.Source+", whose driver_opts are not supported")
-		default:
-			c.sharing(s, key, v)
-		}
-	}
-}
-
-// isSpecial reports whether a path is neither a regular file nor a directory, or would be so on a machine with Docker.
-func isSpecial(path string) bool {
-	info, err := os.Stat(path)
-	return err == nil && info.Mode().Type()&^fs.ModeDir != 0 || strings.HasSuffix(path, "/docker.sock")
-}
-
-// sharing examines a volume that other services mount too. Each simulated host has its own copy, which is wrong if a
-// job prepares the volume for the service, and worth a note otherwise.
-func (c *keyChecker) sharing(s *types.ServiceConfig, key string, v types.ServiceVolumeConfig) {
-	for _, other := range c.services() {
-		writes := slices.ContainsFunc(c.volumesOf(other), func(w types.ServiceVolumeConfig) bool {
-			return v.Source != "" && w.Source == v.Source && !w.ReadOnly
-		})
-		note := c.copiesNote(v)
-		switch {
-		case !writes || other.Name == s.Name && s.GetScale() == 1:
-		case s.DependsOn[other.Name].Condition == types.ServiceConditionCompletedSuccessfully:
-			c.refuse(s, key, "is written by "+other.Name+", but simulated hosts cannot share a volume")
-		case !slices.Contains(c.Notes, note):
-			c.Notes = append(c.Notes, note)
-		}
-	}
-}
-
-// volumesOf returns the volumes of a service, followed by those of its volumes_from.
-func (p *Project) volumesOf(s *types.ServiceConfig) []types.ServiceVolumeConfig {
-	volumes := slices.Clone(s.Volumes)
-	for _, source := range s.VolumesFrom {
-		name, mode, _ := strings.Cut(source, ":")
-		if other, ok := p.model.Services[name]; ok { // the library has refused cycles
-			for _, v := range p.volumesOf(&other) {
-				v.ReadOnly = v.ReadOnly || mode == "ro"
-				if !slices.ContainsFunc(volumes, func(w types.ServiceVolumeConfig) bool { return w.Target == v.Target }) {
-					volumes = append(volumes, v)
-				}
-			}
-		}
-	}
-	return volumes
 }
 
 func (c *keyChecker) files(s *types.ServiceConfig) {

@@ -34,7 +34,7 @@ const maxFileSize = 1 << 20
 
 // Options select a project and its services.
 type Options struct {
-	// Files are merged in order. A directory stands for its compose file and its override file.
+	// Files are merged in order. A directory stands for COMPOSE_FILE, or for its compose file and its override file.
 	Files []string
 	// Profiles default to COMPOSE_PROFILES.
 	Profiles []string
@@ -52,8 +52,11 @@ type Project struct {
 	// referenced holds the files behind include and extends.
 	referenced references
 	model      *types.Project
-	// envFiles are the files from which variables were read.
-	envFiles []string
+	// envFiles are the files from which variables were read. dotEnvs are those that serve for interpolation.
+	envFiles, dotEnvs []string
+	// details is the input of the library, and written its model before env_file is applied.
+	details types.ConfigDetails
+	written *types.Project
 	// extension is the top-level x-raftsim, and nodes its list of nodes, if it has one.
 	extension mapping
 	nodes     [][]string
@@ -79,6 +82,11 @@ func Load(ctx context.Context, o Options) (*Project, error) {
 		return nil, err
 	}
 	p.Notes = append(p.Notes, p.referenced.notes...)
+	names := p.details.Environment[consts.ComposeFilePath]
+	if len(o.Files) == 1 && o.Files[0] == p.Path() && names != "" && filepath.Clean(names) != filepath.Base(p.Path()) {
+		p.note(fmt.Sprintf("COMPOSE_FILE (%s) is ignored, as with docker compose -f; to use it, pass --compose %s",
+			names, filepath.Dir(p.Path())))
+	}
 	if err := p.checkKeys(); err != nil {
 		return nil, err
 	}
@@ -105,6 +113,13 @@ func (p *Project) Inputs() []string {
 	return files
 }
 
+// note adds a note, unless it is there already.
+func (p *Project) note(text string) {
+	if !slices.Contains(p.Notes, text) {
+		p.Notes = append(p.Notes, text)
+	}
+}
+
 // allSources returns the referenced parts of other files, followed by the files that override them.
 func (p *Project) allSources() []source { return slices.Concat(p.referenced.parts, p.sources) }
 
@@ -120,18 +135,61 @@ func (p *Project) read(name string) error {
 	case err != nil:
 		return err
 	case info.IsDir():
-		file := firstFile(name, cli.DefaultFileNames)
-		if file == "" {
-			return fmt.Errorf("the directory %s has none of %s", name, strings.Join(cli.DefaultFileNames, ", "))
-		}
-		if override := firstFile(name, cli.DefaultOverrideFileNames); override != "" {
-			return errors.Join(p.read(file), p.read(override))
-		}
-		return p.read(file)
+		return p.readDirectory(name)
 	}
+	return p.readFile(name)
+}
+
+func (p *Project) readFile(name string) error {
 	s, err := readSource(name)
 	p.sources = append(p.sources, s)
 	return err
+}
+
+// readDirectory adds the files that Docker Compose would read if it were run in the directory.
+func (p *Project) readDirectory(dir string) error {
+	env, files, err := environment(dir, nil)
+	if err != nil {
+		return err
+	}
+	if names := env[consts.ComposeFilePath]; names != "" {
+		p.dotEnvs = append(p.dotEnvs, files...)
+		for name := range strings.SplitSeq(names, cmp.Or(env[consts.ComposePathSeparator], string(os.PathListSeparator))) {
+			if !filepath.IsAbs(name) {
+				name = filepath.Join(dir, name)
+			}
+			if err := p.readFile(name); err != nil {
+				return fmt.Errorf("%s is %s: %w", consts.ComposeFilePath, names, err)
+			}
+		}
+		return nil
+	}
+	file := firstFile(dir, cli.DefaultFileNames)
+	if file == "" {
+		return fmt.Errorf("the directory %s has none of %s", dir, strings.Join(cli.DefaultFileNames, ", "))
+	}
+	if override := firstFile(dir, cli.DefaultOverrideFileNames); override != "" {
+		return errors.Join(p.readFile(file), p.readFile(override))
+	}
+	return p.readFile(file)
+}
+
+// environment returns the variables of the process, of the earlier env files and of a directory's .env, in that order
+// of precedence. It also returns the files that it has read.
+func environment(dir string, earlier []string) (types.Mapping, []string, error) {
+	dir, err := filepath.Abs(dir)
+	if err != nil {
+		return nil, nil, err
+	}
+	steps := []cli.ProjectOptionsFn{cli.WithWorkingDirectory(dir), cli.WithOsEnv}
+	if earlier != nil {
+		steps = append(steps, cli.WithEnvFiles(earlier...), cli.WithDotEnv)
+	}
+	o, err := cli.NewProjectOptions(nil, append(steps, cli.WithEnvFiles(), cli.WithDotEnv)...)
+	if err != nil {
+		return nil, nil, err
+	}
+	return o.Environment, slices.Compact(slices.Concat(earlier, o.EnvFiles)), nil
 }
 
 func firstFile(dir string, names []string) string {
@@ -143,17 +201,23 @@ func firstFile(dir string, names []string) string {
 	return ""
 }
 
-func (p *Project) load(ctx context.Context) (err error) {
+func (p *Project) load(ctx context.Context) error {
+	if err := p.readDetails(); err != nil {
+		return err
+	}
+	p.referenced = findReferences(p.sources, p.details.Environment)
+	return p.loadModel(ctx)
+}
+
+// loadModel has the library read the details.
+func (p *Project) loadModel(ctx context.Context) (err error) {
 	defer func() {
 		if cause := recover(); cause != nil { // the library asserts the types of some values before it checks them
 			err = fmt.Errorf("%s is not a valid compose file: %v", p.Path(), cause)
 		}
 	}()
-	details, err := p.details()
-	if err != nil {
-		return err
-	}
-	p.referenced = findReferences(p.sources, details.Environment)
+	details := p.details
+	details.Environment, details.ConfigFiles = details.Environment.Clone(), slices.Clone(details.ConfigFiles)
 	p.model, err = loader.LoadWithContext(ctx, details, func(o *loader.Options) {
 		name := details.Environment[consts.ComposeProjectName]
 		o.SetProjectName(cmp.Or(name, loader.NormalizeProjectName(filepath.Base(details.WorkingDir)), "default"),
@@ -175,7 +239,9 @@ func (p *Project) load(ctx context.Context) (err error) {
 			p.envFiles = append(p.envFiles, file.Path)
 		}
 	}
-	if p.model, err = p.model.WithServicesEnvironmentResolved(true); err != nil {
+	p.written = p.model
+	p.model, err = p.model.WithServicesEnvironmentResolved(true)
+	if err != nil {
 		return p.loadError(err)
 	}
 	if err := p.model.CheckContainerNameUnicity(); err != nil {
@@ -184,22 +250,22 @@ func (p *Project) load(ctx context.Context) (err error) {
 	return nil
 }
 
-// details returns the files and the variables for interpolation.
-func (p *Project) details() (types.ConfigDetails, error) {
+// readDetails collects the files and the variables for interpolation.
+func (p *Project) readDetails() error {
 	dir, err := filepath.Abs(filepath.Dir(p.Path()))
 	if err != nil {
-		return types.ConfigDetails{}, err
+		return err
 	}
-	o, err := cli.NewProjectOptions(nil, cli.WithWorkingDirectory(dir), cli.WithOsEnv, cli.WithEnvFiles(), cli.WithDotEnv)
+	env, dotEnvs, err := environment(dir, p.dotEnvs)
 	if err != nil {
-		return types.ConfigDetails{}, err
+		return err
 	}
-	p.envFiles = o.EnvFiles
-	details := types.ConfigDetails{WorkingDir: dir, Environment: o.Environment}
+	p.dotEnvs, p.envFiles = dotEnvs, slices.Clone(dotEnvs)
+	p.details = types.ConfigDetails{WorkingDir: dir, Environment: env}
 	for _, s := range p.sources {
-		details.ConfigFiles = append(details.ConfigFiles, types.ConfigFile{Filename: s.path, Content: s.text})
+		p.details.ConfigFiles = append(p.details.ConfigFiles, types.ConfigFile{Filename: s.path, Content: s.text})
 	}
-	return details, nil
+	return nil
 }
 
 func (p *Project) profiles(env types.Mapping) []string {

@@ -70,6 +70,11 @@ func (p *Project) ServerFile(plan Plan) ([]byte, error) { return p.render(plan, 
 
 func (p *Project) render(plan Plan, extension mapping) ([]byte, error) {
 	file, origins := p.translate(plan)
+	return p.finish(plan, file, extension, origins)
+}
+
+// finish adds the plan's settings and x-raftsim to a translation, and checks the result.
+func (p *Project) finish(plan Plan, file, extension mapping, origins map[string]string) ([]byte, error) {
 	// determinism: it fills a map under the same keys
 	for key, value := range plan.Settings {
 		if extension[key] == nil || key == "wire" {
@@ -161,7 +166,7 @@ func (p *Project) subjectName() string {
 
 // appends reports whether a node's list extends the one at the top level, instead of replacing it.
 func appends(key string) bool {
-	return slices.Contains([]string{"args", "aliases", "ports", "data", "tmpfs", "files", "mounts", "views"}, key)
+	return slices.Contains(strings.Fields("args aliases ports data tmpfs files mounts views unset_env"), key)
 }
 
 // yield removes the settings of the nodes that would hide those at the top level of x-raftsim.

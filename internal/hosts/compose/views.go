@@ -49,7 +49,7 @@ func (p *Project) addViews(c container, h mapping, nodes []string) {
 			continue
 		}
 		own := mapping{}
-		p.volume(v, own)
+		p.volume(c, v, own)
 		// determinism: each key is edited alone
 		for key, entry := range own {
 			entries, _ := h[key].([]any)

@@ -54,15 +54,19 @@ func (c Compose) Open(ctx context.Context) (*subject.Subject, []string, error) {
 }
 
 // ServerFile returns the server file that the project becomes. Its relative paths start at the first compose file's
-// directory.
+// directory. It refers to secrets and variables instead of containing their values.
 func (c Compose) ServerFile(ctx context.Context) ([]byte, error) {
 	d, err := c.derive(ctx)
 	if err != nil {
 		return nil, err
 	}
+	plan, err := d.plan()
+	if err != nil {
+		return nil, errors.Join(err, d.project.Close())
+	}
+	text, err := d.project.PrintedFile(ctx, plan)
 	lines := append([]string{"Derived from " + d.project.Path() + ". Save it in the same directory."}, d.summary()...)
-	text, err := d.serverFile()
-	if err = errors.Join(err, d.project.Close()); err != nil {
+	if err := errors.Join(err, d.project.Close()); err != nil {
 		return nil, err
 	}
 	return append([]byte("# "+strings.ReplaceAll(strings.Join(lines, "\n"), "\n", "\n# ")+"\n"), text...), nil
@@ -148,7 +152,7 @@ func (d *derivation) settings() map[string]any {
 	return settings
 }
 
-func (d *derivation) serverFile() ([]byte, error) {
+func (d *derivation) plan() (compose.Plan, error) {
 	plan := compose.Plan{Nodes: d.found.Nodes, Ports: d.found.Ports, Settings: d.settings()}
 	if d.found.Startup > 0 {
 		plan.Settings["startup"] = d.found.Startup.String()
@@ -156,10 +160,10 @@ func (d *derivation) serverFile() ([]byte, error) {
 	if d.found.Client != "" {
 		var err error
 		if plan.Settings["client"], err = d.found.clientSetting(); err != nil {
-			return nil, err
+			return plan, err
 		}
 	}
-	return d.project.ServerFile(plan)
+	return plan, nil
 }
 
 func (d *derivation) load(ctx context.Context, text []byte) (*server, error) {
@@ -171,7 +175,11 @@ func (d *derivation) load(ctx context.Context, text []byte) (*server, error) {
 }
 
 func (d *derivation) open(ctx context.Context) (*subject.Subject, []string, error) {
-	text, err := d.serverFile()
+	plan, err := d.plan()
+	if err != nil {
+		return nil, nil, err
+	}
+	text, err := d.project.ServerFile(plan)
 	if err != nil {
 		return nil, nil, err
 	}

@@ -58,7 +58,7 @@ func (h *host) configure(c *kernel.Config) {
 	vars := h.spec.Identity()
 	h.configureNetwork(c)
 	c.ChildKilled = h.childKilled
-	c.DataDirs = serverfile.ExpandAll(h.spec.Data, vars)
+	h.configureData(c)
 	c.Tmpfs = serverfile.ExpandAll(h.spec.Tmpfs, vars)
 	c.Files = h.generateFiles()
 	h.configureFiles(c)

@@ -43,7 +43,7 @@ func (s *server) openImages(ctx context.Context, name string) error {
 	for _, p := range s.Layout.All(s.Layout.MaxNodes()) {
 		for _, key := range slices.Sorted(maps.Keys(p.DependsOn)) {
 			condition, other := p.DependsOn[key], s.Layout.Dependency(p, key)
-			if condition.Text == serverfile.Healthy && other != p && other.Healthcheck == nil {
+			if serverfile.NeedsHealthcheck(condition.Text) && other != p && other.Healthcheck == nil {
 				return fmt.Errorf("%s:%d: depends_on: neither %s nor its image has a healthcheck; add one, or wait for "+
 					"started", name, condition.Line, key)
 			}
@@ -169,6 +169,15 @@ func (h *host) origin() string {
 	return "the program is " + h.server.programs.Main()
 }
 
+// configureData applies the key data.
+func (h *host) configureData(c *kernel.Config) {
+	c.DataDirs, c.DataOptions = nil, map[string]kernel.DataOptions{}
+	for _, entry := range serverfile.ExpandAll(h.spec.Data, h.spec.Identity()) {
+		dir, options := serverfile.ParseData(entry)
+		c.DataDirs, c.DataOptions[dir] = append(c.DataDirs, dir), options
+	}
+}
+
 // configureFiles applies the keys image, mounts and read_only.
 func (h *host) configureFiles(c *kernel.Config) {
 	c.Binds = h.server.binds(h.spec)
@@ -196,6 +205,9 @@ func (h *host) containerSettings(p *serverfile.Program, c *kernel.Command) {
 	}
 	if img != nil {
 		env, c.User = append(env, img.Config.Env...), img.Config.User
+		for _, name := range h.spec.UnsetEnv {
+			env = slices.DeleteFunc(env, func(entry string) bool { return strings.HasPrefix(entry, name.Text+"=") })
+		}
 	}
 	if c.Env = append(env, c.Env...); p.User != nil {
 		c.User = p.User.Text

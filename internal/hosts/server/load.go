@@ -54,7 +54,7 @@ func prepare(
 	if err := s.borrowDigest(); err != nil {
 		return nil, err
 	}
-	s.programs.Hash(fmt.Appendf(src, "%q", args))
+	s.programs.Hash(fmt.Appendf(src, "%q", slices.Concat(args, file.Variables)))
 	if err := s.loadWorkload(name, dir); err != nil {
 		return nil, err
 	}

@@ -29,6 +29,8 @@ type hostRecord struct {
 	startedAt                   time.Duration
 	// unhealthy is the outcome of the latest health check that failed.
 	unhealthy *native.ExitError
+	// checksFailed is set once Docker would have called the host unhealthy.
+	checksFailed bool
 	// exits counts the exits that raftsim has not asked for, and lastExit is the latest.
 	exits    int
 	lastExit *native.ExitError
@@ -72,6 +74,8 @@ func (h *host) dependenciesReady() bool {
 		case condition == serverfile.Started && r.started:
 		case condition == serverfile.Healthy && r.healthy:
 		case condition == serverfile.Completed && r.completed:
+		case condition == serverfile.Checked && (r.healthy || r.checksFailed || r.final != nil):
+		case condition == serverfile.Ended && (r.completed || r.final != nil):
 		default:
 			h.waitingFor = p
 			if r.final != nil && h.node != nil && !h.server.surveying {
@@ -90,7 +94,7 @@ func (h *host) started() {
 	if !r.started {
 		r.started, r.startedAt = true, h.Env.World().Now()
 	}
-	if !r.healthy && !h.checkingHealth && h.awaited(serverfile.Healthy) {
+	if !r.healthy && !h.checkingHealth && (h.awaited(serverfile.Healthy) || h.awaited(serverfile.Checked)) {
 		h.checkingHealth = true
 		h.scheduleHealthCheck()
 	}
@@ -126,9 +130,13 @@ func (h *host) checkHealth() {
 			if exit.Signal == int(syscall.SIGKILL) {
 				r.unhealthy.Program = fmt.Sprintf("the health check, after %v,", check.Timeout)
 			}
-			if waited := h.Env.World().Now() - r.startedAt; !h.server.checked && waited >= patience(check) {
+			waited := h.Env.World().Now() - r.startedAt
+			r.checksFailed = waited >= patience(check)
+			switch {
+			case r.checksFailed && !h.awaited(serverfile.Healthy):
+			case r.checksFailed && !h.server.checked:
 				h.unhealthy(waited)
-			} else if generation == h.generation {
+			case generation == h.generation:
 				h.scheduleHealthCheck()
 			}
 		},

@@ -36,6 +36,7 @@ func ParseDerived(path string, src []byte, relocate func(root *yaml.Node)) (*Fil
 	f := &File{}
 	if root := d.document(src); root != nil {
 		relocate(root)
+		f.Variables = d.substituteVariables(root)
 		d.decode(root, reflect.ValueOf(f).Elem(), "the server file")
 	}
 	if len(d.errs) == 0 {

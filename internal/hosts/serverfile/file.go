@@ -35,6 +35,8 @@ type File struct {
 	Disk      Text             `key:"disk" doc:"What a power failure keeps: linux (default) or posix."`
 	// Layout is derived from the other fields.
 	Layout *Layout
+	// Variables holds the values that references to variables have brought into the file.
+	Variables []string
 
 	Voters          int           `key:"voters" doc:"The most nodes that vote, if the server chooses them itself."`
 	ElectionTimeout *Range        `key:"election_timeout" doc:"The server's own election timeout, if it is fixed."`

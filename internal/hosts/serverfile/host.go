@@ -46,15 +46,16 @@ type Host struct {
 	Image    *Text      `key:"image" doc:"Container image that is the host's root, and gives the default command."`
 	Mounts   []Template `key:"mounts" merge:"append" doc:"Real files to show copy-on-write, as ./src:/app or ./a:/a:ro."`
 	ReadOnly bool       `key:"read_only" doc:"true if the image's files cannot be changed."`
+	UnsetEnv []Text     `key:"unset_env" merge:"append" doc:"Environment variables of the image to leave out."`
 	// Root is the opened Image; see [Host.UseImage].
 	Root *image.Image
 
-	Data  []Template  `key:"data" merge:"append" doc:"Directories besides {dir} that are on the disk."`
+	Data  []Template  `key:"data" merge:"append" doc:"Further directories on the disk, as /data or /data:ro,nocopy."`
 	Tmpfs []Template  `key:"tmpfs" merge:"append" doc:"Writable directories that are empty at each boot."`
 	Files []Generated `key:"files" merge:"append" doc:"Configuration files to generate."`
 	Views []Text      `key:"views" merge:"append" doc:"Read-only views of the data of nodes, such as n1:/node:/mnt/n1."`
 
-	DependsOn   map[string]Text `key:"depends_on" doc:"Hosts to wait for, each with started, healthy or completed."`
+	DependsOn   map[string]Text `key:"depends_on" doc:"Hosts to wait for: started, healthy, completed, checked or ended."`
 	Healthcheck *Healthcheck    `key:"healthcheck" doc:"How to tell that the host is healthy."`
 
 	// Idle allows a host without a command. raftsim sets it for the services that it adds to a file.
@@ -90,7 +91,13 @@ const (
 	Started   = "started"
 	Healthy   = "healthy"
 	Completed = "completed"
+	// Checked is like Healthy, and Ended like Completed, but they also hold once the host has failed.
+	Checked = "checked"
+	Ended   = "ended"
 )
+
+// NeedsHealthcheck reports whether a condition of depends_on waits for the result of a health check.
+func NeedsHealthcheck(condition string) bool { return condition == Healthy || condition == Checked }
 
 // Healthcheck is a command that succeeds once a host is ready for those that depend on it.
 type Healthcheck struct {

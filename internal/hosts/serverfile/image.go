@@ -32,6 +32,25 @@ func ParseMount(text string) (b kernel.Bind, ok bool) {
 	return b, b.Path != "/" && !strings.Contains(b.Path, ":")
 }
 
+// ParseData reads an element of data: a directory, optionally followed by ":ro", ":nocopy" or ":ro,nocopy".
+func ParseData(text string) (dir string, options kernel.DataOptions) {
+	i := strings.LastIndex(text, ":")
+	if i < 0 {
+		return text, options
+	}
+	for option := range strings.SplitSeq(text[i+1:], ",") {
+		switch option {
+		case "ro":
+			options.ReadOnly = true
+		case "nocopy":
+			options.NoCopy = true
+		default: // the colon is a part of the name
+			return text, kernel.DataOptions{}
+		}
+	}
+	return text[:i], options
+}
+
 // filesystem checks the keys that describe a host's root file system, as they are written.
 func (v validator) filesystem(h *Host, available string) {
 	if h.Image != nil && h.Image.Text == "" {

@@ -28,12 +28,13 @@ const openBrace = "{open_brace}"
 
 // Escape returns a template that expands to the text.
 func Escape(text string) string {
-	return placeholder.ReplaceAllStringFunc(text, func(match string) string {
+	text = placeholder.ReplaceAllStringFunc(text, func(match string) string {
 		if strings.ContainsAny(match, "|/+-") {
 			return openBrace + match[1:]
 		}
 		return "{" + match + "}"
 	})
+	return variable.ReplaceAllStringFunc(text, func(match string) string { return openBrace + match[1:] })
 }
 
 // nameAndFilter splits a match of placeholder. The name is empty for a literal.

@@ -94,7 +94,8 @@ func (v validator) host(h *Host, ofNode bool) {
 	v.templates(located, sortedValues(h.ExtraHosts)...)
 	for _, t := range slices.Concat(h.Data, h.Tmpfs) {
 		v.templates(located+" here", t)
-		dir := path.Clean(t.Expand(SampleVars()))
+		dir, _ := ParseData(t.Expand(SampleVars()))
+		dir = path.Clean(dir)
 		if !path.IsAbs(dir) || dir == "/" || strings.HasPrefix(dir+"/", kernel.DataDir+"/") {
 			v.errorf(t.Position, "expected an absolute directory outside %s, such as /app/data", kernel.DataDir)
 		}
@@ -113,7 +114,7 @@ func (v validator) host(h *Host, ofNode bool) {
 			}
 		}
 	}
-	v.words("condition", sortedValues(h.DependsOn), []string{Started, Healthy, Completed})
+	v.words("condition", sortedValues(h.DependsOn), []string{Started, Healthy, Completed, Checked, Ended})
 }
 
 func (v validator) startsWithProgram(command []Template) {
@@ -251,9 +252,9 @@ func (v validator) dependencies(l *Layout) {
 			case len(v.errs) > 0 || other == p:
 			case other == nil:
 				v.errorf(condition.Position, "depends_on: there is no host %q; %s", key, suggest(key, v.hostNames(l)))
-			case condition.Text == Healthy && other.Healthcheck == nil && other.Image == nil:
+			case NeedsHealthcheck(condition.Text) && other.Healthcheck == nil && other.Image == nil:
 				v.errorf(condition.Position, "depends_on: %s has no healthcheck; add one, or wait for started", key)
-			case condition.Text == Completed && other.IsMain():
+			case (condition.Text == Completed || condition.Text == Ended) && other.IsMain():
 				v.errorf(condition.Position, "depends_on: %s is a node, which never completes", key)
 			case slices.Contains(chain, other):
 				v.errorf(condition.Position, "depends_on: %s and %s wait for each other", p.Name, other.Name)

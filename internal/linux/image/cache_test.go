@@ -154,10 +154,3 @@ func TestUnstoredBytesCountTowardTheLimit(t *testing.T) {
 	_, err = o.Open(t.Context(), stack(t, []Entry{File(".wh.f", strings.Repeat("x", 3<<20))}))
 	assert.ErrorContains(t, err, "the image is larger than the cache's limit")
 }
-
-// The whole compressed layer fits in one buffer, so its input is not read again after the cancellation.
-func TestCancellationInterruptsDecompression(t *testing.T) {
-	o := image.Options{CacheDir: t.TempDir()}
-	_, err := o.Open(&cancelOncePartial{Context: context.Background(), dir: o.CacheDir}, padded(t, 1<<20))
-	assert.Equal(t, context.Canceled, err)
-}

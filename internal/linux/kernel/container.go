@@ -49,6 +49,9 @@ func adaptSystemFiles(files map[string]string) {
 
 // volumeOrigin returns the image's directory with which a volume starts.
 func (h *Host) volumeOrigin(name string) *rootfs.File {
+	if h.config.Root == nil || h.config.DataOptions[name].NoCopy {
+		return rootfs.NewDir()
+	}
 	if dir := h.config.Root.Lookup(name); dir.Is(rootfs.TypeDir) {
 		return dir
 	}

@@ -105,6 +105,8 @@ type Config struct {
 	Disk Disk
 	// DataDirs holds the absolute guest paths of further writable directories. Their parents need not exist.
 	DataDirs []string
+	// DataOptions holds the options of those DataDirs that have any.
+	DataOptions map[string]DataOptions
 	// DiskPrefix precedes the paths under which directories are stored, so that several hosts can share a disk.
 	DiskPrefix string
 	// Tmpfs holds the absolute guest paths of writable directories that start empty.
@@ -125,6 +127,13 @@ type Config struct {
 	// ChildKilled, if set, is called when a signal ends a process that a guest forked, except during [Host.Kill] and
 	// [Host.Close]. It must not call into the host.
 	ChildKilled func(program string, signal int)
+}
+
+// DataOptions are the mount options of a data directory.
+type DataOptions struct {
+	ReadOnly bool
+	// NoCopy makes the directory start empty instead of with the image's files.
+	NoCopy bool
 }
 
 // Bind is a bind mount. Changes are stored on the host's [Disk], and never reach the real files.

@@ -117,6 +117,9 @@ func (h *Host) mountReal(name, realPath string) error {
 }
 
 func (h *Host) mountData(name string) error {
+	if h.config.DataOptions[name].ReadOnly {
+		return h.attach(name, h.fs.ReadOnlyLayer(h.volumeOrigin(name)))
+	}
 	if h.config.Root != nil {
 		return h.attach(name, h.fs.Layer(h.config.Disk, name, h.volumeOrigin(name)))
 	}
@@ -176,6 +179,7 @@ func (h *Host) Storage() Config {
 	c := &h.config
 	return Config{
 		Root: c.Root, ReadOnlyRoot: c.ReadOnlyRoot, Binds: c.Binds, DataDirs: c.DataDirs, DiskPrefix: c.DiskPrefix,
+		DataOptions: c.DataOptions,
 	}
 }
 
