@@ -85,6 +85,7 @@ var product = scope{
 		{path: "internal/util/arena", sealed: true},
 		{path: "internal/util/spelling", sealed: true},
 		{path: "internal/util/glob", sealed: true},
+		{path: "internal/util/cmdline", sealed: true},
 		{path: "internal/util/deepcopy"},
 		{path: "internal/util/pages"},
 		{path: "internal/util/collector"},

@@ -10,6 +10,7 @@ import (
 	"sync"
 	"testing"
 
+	"raftsim/internal/engine/verdict"
 	"raftsim/internal/model/capability"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject"
@@ -24,9 +25,11 @@ func again(t *testing.T, r *scenarios.Result, under *subject.Subject) string {
 	}
 	at := *r
 	at.File = fromRoot(root, r.File)
-	text := "  replay: " + strings.Replace(at.Replay(), "raftsim", program, 1)
-	if shrink := at.Shrink(); shrink != "" {
-		text += "\n  shrink: " + strings.Replace(shrink, "raftsim", program, 1)
+	replay, shrink := verdict.ReplayCommand(&at), verdict.ShrinkCommand(&at)
+	replay.Program, shrink.Program = program, program
+	text := "  replay: " + replay.String()
+	if shrink.Verb != "" {
+		text += "\n  shrink: " + shrink.String()
 	}
 	return text
 }

@@ -11,6 +11,7 @@ import (
 	"raftsim/internal/campaign/triage"
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/generate/cases"
+	"raftsim/internal/util/cmdline"
 	"raftsim/raft"
 	"raftsim/scenarios"
 )
@@ -116,19 +117,21 @@ func (t *Table) printNextSteps(s Streams, m *mutantFlag) {
 	failed := slices.IndexFunc(t.rows, func(r *row) bool { return r.basic.example != nil })
 	if failed >= 0 {
 		r := t.rows[failed].basic.example
-		steps = append(steps, [2]string{"see what happened", m.replay(r) + " --open"})
-		if shrink := r.Shrink(); shrink != "" {
-			steps = append(steps, [2]string{"reduce it", m.with(shrink)})
+		steps = append(steps, [2]string{"see what happened", s.ForUser(m.replay(r).With("--open"))})
+		if shrink := s.ForUser(m.shrink(r)); shrink != "" {
+			steps = append(steps, [2]string{"reduce it", shrink})
 		}
 	}
 	for _, r := range t.rows {
 		if r.untested() != "" && r.basic.example == nil {
-			more := m.with("raftsim run " + r.basic.Path() + " --seeds 1..20")
-			steps = append(steps, [2]string{"test " + r.basic.Title, cmp.Or(r.basic.missed.Remedy, more)})
+			more := m.with(cmdline.Command{Verb: "run", Scenario: r.basic.Path(), Seeds: cmdline.FirstSeeds(20)})
+			step := cmp.Or(s.inProse(r.basic.missed.Remedy), s.ForUser(more))
+			steps = append(steps, [2]string{"test " + r.basic.Title, step})
 		}
 	}
 	if failed < 0 {
-		steps = append(steps, [2]string{"try random faults", m.with("raftsim fuzz --time 5m")})
+		fuzz := m.with(cmdline.Command{Verb: "fuzz"}.With("--time", "5m"))
+		steps = append(steps, [2]string{"try random faults", s.ForUser(fuzz)})
 	}
 	var labels []string
 	for _, step := range steps {
@@ -136,7 +139,7 @@ func (t *Table) printNextSteps(s Streams, m *mutantFlag) {
 	}
 	s.Printf("\nnext:\n")
 	for i, step := range steps {
-		s.Sayf("  %s %s\n", ToTheLeft(labels)(labels[i]), step[1])
+		s.SayVerbatimf("  %s %s\n", ToTheLeft(labels)(labels[i]), step[1])
 	}
 }
 

@@ -2,8 +2,6 @@ package commands
 
 import (
 	"context"
-	"regexp"
-	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -35,14 +33,4 @@ func addSubjectFlags(cmd *cobra.Command, s Streams) {
 	if s.Extension.AddSubjectFlags != nil && !s.HasOwnSubject() {
 		s.Extension.AddSubjectFlags(cmd)
 	}
-}
-
-var subjectCommand = regexp.MustCompile("(^|[\\s\"'(`])(raftsim (?:" + strings.Join(SubjectCommands, "|") + `))\b`)
-
-// withSubjectFlags adds SubjectFlags to every command in text that accepts them.
-func (p program) withSubjectFlags(text string) string {
-	if p.SubjectFlags == "" {
-		return text
-	}
-	return subjectCommand.ReplaceAllString(text, "${1}${2} "+strings.ReplaceAll(p.SubjectFlags, "$", "$$"))
 }

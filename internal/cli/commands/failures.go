@@ -58,15 +58,11 @@ func symptomOf(f *fuzz.Failure) triage.Symptom {
 // newFailure describes a failed run, with commands that also work on other machines.
 func newFailure(s Streams, p *fuzz.Played, m *mutantFlag) *fuzz.Failure {
 	p.Subject = s.Subject
-	f := fuzz.NewFailure(p, p.Result.Replay(), p.Result.Shrink())
-	complete := func(f *fuzz.Failure) {
-		if f.Replay = s.forOthers(m.with(f.Replay)); f.Shrink != "" {
-			f.Shrink = s.forOthers(m.with(f.Shrink))
-		}
-	}
-	complete(f)
+	f := fuzz.NewFailure(p, s.forOthers(m.replay(&p.Result)), s.forOthers(m.shrink(&p.Result)))
+	all := triage.Failures(&p.Result)
 	for i := range f.Others {
-		complete(&f.Others[i])
+		other := &all[i+1]
+		f.Others[i].Replay, f.Others[i].Shrink = s.forOthers(m.replay(other)), s.forOthers(m.shrink(other))
 	}
 	return f
 }
@@ -82,10 +78,8 @@ func (all *failures) add(f *fuzz.Failure) (known bool, first []fuzz.Failure) {
 
 // announce prints failures at once, for commands whose final report may be hours away.
 func announce(s Streams, failures []fuzz.Failure) {
-	verbatim := s
-	verbatim.program = program{} // the commands already name this program
 	for i := range failures {
-		verbatim.Sayf("%s\n  replay: %s\n", failures[i].Line, s.here(failures[i].Replay))
+		s.SayVerbatimf("%s\n  replay: %s\n", failures[i].Line, s.stored(failures[i].Replay))
 	}
 }
 
@@ -137,13 +131,13 @@ func (all *failures) printGroup(s Streams, g *fuzz.Group) {
 	if note := mayFollowFrom(example.After); note != "" {
 		s.Printf("  %s\n", note)
 	}
-	s.Printf("  replay: %s\n", s.here(example.Replay))
+	s.Printf("  replay: %s\n", s.stored(example.Replay))
 	if example.Shrink != "" && g.Verdict == string(scenarios.Violation) {
-		s.Printf("  shrink: %s\n", s.here(example.Shrink))
+		s.Printf("  shrink: %s\n", s.stored(example.Shrink))
 	}
 	if g.Property == scenarios.ExpectedViolation {
 		s.Printf("  the expected violation no longer shows with this seed; other seeds may show it\n")
-		s.Printf("  search: %s\n", s.here(searchCommand(example.Replay)))
+		s.Printf("  search: %s\n", searchCommand(s.stored(example.Replay)))
 	}
 	if all.listSeeds && g.Count > 1 {
 		s.Printf("  other seeds: %s\n", otherSeeds(g))
@@ -190,7 +184,7 @@ func (all *failures) printKnown(s Streams) {
 			continue
 		}
 		s.Printf("known (%s:%d), %s: %s: %s\n  replay: %s\n", all.known.Path, e.Line, Count(count, "run"),
-			e.Check, e.Title(), s.here(replay))
+			e.Check, e.Title(), s.stored(replay))
 	}
 	if len(unseen) > 0 {
 		s.Printf("known but not seen: %s:%s\n", all.known.Path, strings.Join(unseen, ", "))

@@ -1,7 +1,6 @@
 package commands
 
 import (
-	"regexp"
 	"strings"
 
 	"raftsim/internal/campaign/triage"
@@ -71,6 +70,3 @@ func mayFollowFrom(earlier []string) string {
 func isSelected(r *scenarios.Result, name string) bool {
 	return name == "" || r.ID == name || r.Property == name
 }
-
-// failureArgument matches --failure and its value in a replay or shrink command.
-var failureArgument = regexp.MustCompile(` --failure (?:'[^']*'|\\'|[^\s'])+`)

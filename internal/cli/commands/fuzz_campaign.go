@@ -93,7 +93,7 @@ func (c *campaign) each(p *fuzz.Played) bool {
 func (c *campaign) unordered(p *fuzz.Played) {
 	switch r := &p.Result; {
 	case r.Verdict == scenarios.Stopped && p.Scenario == nil:
-		c.abandoned = append(c.abandoned, c.s.again(c.f.mutant.replay(r)))
+		c.abandoned = append(c.abandoned, c.s.ForUser(c.f.mutant.replay(r)))
 	case r.Verdict == scenarios.Stopped: // no command generates its scenario
 		c.abandoned = append(c.abandoned, fmt.Sprintf("seed %d", r.Seed))
 	case triage.Failed(r):

@@ -25,7 +25,7 @@ func describeCommands(root *cobra.Command, s Streams) {
 
 // nameProgram rewrites the help of a command and its subcommands to name the program as the user types it.
 func nameProgram(cmd *cobra.Command, p program) {
-	cmd.Long, cmd.Example = p.again(cmd.Long), p.again(cmd.Example)
+	cmd.Long, cmd.Example = p.inProse(cmd.Long), p.inProse(cmd.Example)
 	for _, sub := range cmd.Commands() {
 		nameProgram(sub, p)
 	}

@@ -9,8 +9,10 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"raftsim/internal/engine/verdict"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/script"
+	"raftsim/internal/util/cmdline"
 	"raftsim/scenarios"
 )
 
@@ -111,13 +113,20 @@ func coreOf(mutant string) string {
 	return "mutant " + mutant
 }
 
-// replay is the command that plays a run again, with the mutant it was found in.
-func (f *mutantFlag) replay(r *scenarios.Result) string { return f.with(r.Replay()) }
+// replay returns the command that replays a run with the mutant in which it was found.
+func (f *mutantFlag) replay(r *scenarios.Result) cmdline.Command {
+	return f.with(verdict.ReplayCommand(r))
+}
 
-// with is a command that is to run with the mutant.
-func (f *mutantFlag) with(command string) string {
+// shrink returns the command that shrinks a run with that mutant, or no command if there is nothing to shrink.
+func (f *mutantFlag) shrink(r *scenarios.Result) cmdline.Command {
+	return f.with(verdict.ShrinkCommand(r))
+}
+
+// with adds the mutant to a command.
+func (f *mutantFlag) with(c cmdline.Command) cmdline.Command {
 	if f.argument == "" || f.inFile {
-		return command
+		return c
 	}
-	return command + " --mutant " + ShellWord(f.argument)
+	return c.With("--mutant", f.argument)
 }

@@ -18,6 +18,6 @@ func TestReplayLinesCarryTheMutant(t *testing.T) {
 		"it's.mutant":      `raftsim replay x.yaml --seed 7 --mutant 'it'\''s.mutant'`,
 	} {
 		f := mutantFlag{argument: argument}
-		require.Equal(t, want, f.replay(r))
+		require.Equal(t, want, f.replay(r).String())
 	}
 }

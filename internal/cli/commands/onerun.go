@@ -14,6 +14,7 @@ import (
 	"raftsim/internal/failure"
 	"raftsim/internal/generate/cases"
 	"raftsim/internal/model/script"
+	"raftsim/internal/util/cmdline"
 	"raftsim/scenarios"
 )
 
@@ -216,9 +217,12 @@ func (r *oneRun) lostFailure(s Streams, res *scenarios.Result, m *mutantFlag) bo
 	} else {
 		s.Sayf("the recorded violation of %s no longer shows with seed %d; other seeds may show it\n", property, r.seed)
 	}
-	s.Sayf("  search: %s\n", searchCommand(m.replay(res)))
+	s.SayVerbatimf("  search: %s\n", s.ForUser(searchCommand(m.replay(res))))
 	return true
 }
 
 // searchCommand turns a replay command into one that searches other seeds for the same failure.
-func searchCommand(replay string) string { return seedFlag.ReplaceAllString(replay, " --search 1000") }
+func searchCommand(c cmdline.Command) cmdline.Command {
+	c.Seeds = cmdline.Search(1000)
+	return c
+}

@@ -13,12 +13,13 @@ import (
 
 	"golang.org/x/mod/modfile"
 
+	"raftsim/internal/util/cmdline"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject"
 )
 
 // shippedName is what the program is called that has the shipped Raft under test.
-const shippedName = "raftsim"
+const shippedName = cmdline.DefaultProgram
 
 // program is how this program is called in what it prints. The zero value is raftsim, found in PATH.
 type program struct {
@@ -50,31 +51,6 @@ func (p program) Called() string {
 
 // HasOwnSubject reports whether the program was built for one subject, so that no flag can select another.
 func (p program) HasOwnSubject() bool { return p.Subject != nil && p.SubjectFlags == "" }
-
-// ours are the commands that texts mention: what follows the program's name there.
-var ours = regexp.MustCompile(`(^|[\s"'(` + "`" + `])raftsim ((?:bench|check|completion|docs|exec|fuzz|help|` +
-	`list|live|merge|mutants|replay|run|schema|shrink|spec|sweep)\b|COMMAND|--)`)
-
-// again writes the commands in a text, which are written for raftsim, so that the user can type them.
-func (p program) again(text string) string { return rename(p.withSubjectFlags(text), p.typed) }
-
-// forOthers is again for results that are read elsewhere.
-func (p program) forOthers(text string) string { return rename(p.withSubjectFlags(text), p.recorded) }
-
-// here is a command of results, as forOthers has written it on this machine or another, for the user to type.
-func (p program) here(command string) string {
-	if rest, ok := strings.CutPrefix(command, p.recorded+" "); ok {
-		return p.typed + " " + rest
-	}
-	return rename(command, p.typed)
-}
-
-func rename(text, as string) string {
-	if as == "" || as == shippedName {
-		return text
-	}
-	return ours.ReplaceAllString(text, "${1}"+strings.ReplaceAll(as, "$", "$$")+" ${2}")
-}
 
 // typedVariable hands what the user typed on to a program that takes the place of this one.
 const typedVariable = "RAFTSIM_TYPED"
@@ -165,14 +141,4 @@ func nearestModule(dir string) (root string, mod *modfile.File) {
 			return root, nil
 		}
 	}
-}
-
-var plainWord = regexp.MustCompile(`^[A-Za-z0-9_./][A-Za-z0-9_./-]*$`)
-
-// ShellWord quotes a word for a shell where that is needed.
-func ShellWord(word string) string {
-	if plainWord.MatchString(word) {
-		return word
-	}
-	return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
 }

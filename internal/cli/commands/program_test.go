@@ -9,15 +9,17 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/util/cmdline"
 )
 
 // What is printed to be typed again names the program as it was started; commands alone are renamed, and no other use of the word.
 func TestCommandsNameTheProgram(t *testing.T) {
 	p := program{name: "mysim", typed: "go run ./cmd/mysim", recorded: "mysim"}
 	const text = "raftsim trace 1; see raftsim run --help, 'raftsim replay x', my/raftsim run and raftsim --help"
-	require.Equal(t, "raftsim trace 1; see go run ./cmd/mysim run --help, 'go run ./cmd/mysim replay x', my/raftsim run and go run ./cmd/mysim --help", p.again(text))
-	require.Equal(t, "mysim replay x", p.forOthers("raftsim replay x"))
-	require.Equal(t, text, program{}.again(text))
+	require.Equal(t, "raftsim trace 1; see go run ./cmd/mysim run --help, 'go run ./cmd/mysim replay x', my/raftsim run and go run ./cmd/mysim --help", p.inProse(text))
+	require.Equal(t, "mysim replay x", p.forOthers(cmdline.Command{Verb: "replay", Scenario: "x"}))
+	require.Equal(t, text, program{}.inProse(text))
 
 	var err strings.Builder
 	Streams{program: p, Err: &err}.Sayf("raftsim: no such %s; see raftsim run --help\n", "file")
@@ -28,7 +30,7 @@ func TestCommandsNameTheProgram(t *testing.T) {
 func TestAllCommandsAreKnownAsSuch(t *testing.T) {
 	for _, cmd := range newRoot(Streams{}).Commands() {
 		if !cmd.Hidden {
-			require.Equal(t, "x "+cmd.Name()+" y", program{typed: "x"}.again("raftsim "+cmd.Name()+" y"))
+			require.Equal(t, "x "+cmd.Name()+" y", program{typed: "x"}.inProse("raftsim "+cmd.Name()+" y"))
 		}
 	}
 }
@@ -107,8 +109,9 @@ func TestTypedPath(t *testing.T) {
 // Results name the program so that it is found on any machine, and the report so that it is found here.
 func TestCommandsOfResults(t *testing.T) {
 	p := program{name: "mysim", typed: "./bin/mysim", recorded: "mysim"}
-	require.Equal(t, "mysim replay fuzz --seed 3", p.forOthers("raftsim replay fuzz --seed 3"))
-	require.Equal(t, "./bin/mysim replay fuzz --seed 3", p.here("mysim replay fuzz --seed 3"))
-	require.Equal(t, "othersim replay fuzz --seed 3", p.here("othersim replay fuzz --seed 3"))
-	require.Equal(t, "raftsim replay fuzz --seed 3", program{}.here("raftsim replay fuzz --seed 3"))
+	replay := cmdline.Command{Verb: "replay", Scenario: "fuzz", Seeds: cmdline.Seed(3)}
+	require.Equal(t, "mysim replay fuzz --seed 3", p.forOthers(replay))
+	require.Equal(t, "./bin/mysim replay fuzz --seed 3", p.stored("mysim replay fuzz --seed 3").String())
+	require.Equal(t, "othersim replay fuzz --seed 3", p.stored("othersim replay fuzz --seed 3").String())
+	require.Equal(t, "raftsim replay fuzz --seed 3", program{}.stored("raftsim replay fuzz --seed 3").String())
 }

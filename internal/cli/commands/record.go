@@ -10,6 +10,7 @@ import (
 	"raftsim/internal/model/assertion"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/signature"
+	"raftsim/internal/util/cmdline"
 	"raftsim/internal/util/printable"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject"
@@ -67,8 +68,8 @@ func subjectName(under *subject.Subject) string {
 	return under.String()
 }
 
-// NewRecord makes the record of a run that the command replay plays again.
-func (s Streams) NewRecord(r *scenarios.Result, replay string) Record {
+// NewRecord returns the record of a run, with the command that replays it.
+func (s Streams) NewRecord(r *scenarios.Result, replay cmdline.Command) Record {
 	var checked []string
 	if len(r.NotJudged) > 0 {
 		checked = r.Checked

@@ -39,7 +39,7 @@ func (f *reportFlag) write(s Streams, again *scenarios.Replay, r *scenarios.Resu
 	if !f.file.Given {
 		path = filepath.Join(os.TempDir(), reportName(r))
 	}
-	if err := writeFile(path, func(to io.Writer) error { return again.WriteReport(to, afterwards(r, m)...) }); err != nil {
+	if err := writeReport(s, path, again, r, m); err != nil {
 		return err
 	}
 	s.Sayf("  report: %s\n", path)
@@ -90,7 +90,7 @@ func (f *reportsFlag) write(s Streams, file scenarios.File, r *scenarios.Result,
 	path := filepath.Join(f.folder.Value, reportName(r))
 	again := file.Again(r, o)
 	compare(again, file, r.Seed)
-	if err := writeFile(path, func(w io.Writer) error { return again.WriteReport(w, afterwards(r, m)...) }); err != nil {
+	if err := writeReport(s, path, again, r, m); err != nil {
 		return err
 	}
 	s.Sayf("  report: %s\n", path)
@@ -138,15 +138,14 @@ func browse(path string) error {
 // openerFails is how long what opens a browser may take to say that there is none.
 const openerFails = 3 * time.Second
 
-// afterwards are the commands that go on from a report.
-func afterwards(r *scenarios.Result, m *mutantFlag) []scenarios.ReportCommand {
-	replay := m.replay(r)
-	all := []scenarios.ReportCommand{
-		{Does: "replay this run", Line: replay},
-		{Does: "step through its events", Line: replay + " --step"},
+// writeReport writes the page of a run, with the commands that investigate it further.
+func writeReport(s Streams, path string, again *scenarios.Replay, r *scenarios.Result, m *mutantFlag) error {
+	next := []scenarios.ReportCommand{
+		{Does: "replay this run", Line: s.forOthers(m.replay(r))},
+		{Does: "step through its events", Line: s.forOthers(m.replay(r).With("--step"))},
 	}
-	if shrink := r.Shrink(); shrink != "" {
-		all = append(all, scenarios.ReportCommand{Does: "shrink it to a minimal scenario", Line: m.with(shrink)})
+	if shrink := s.forOthers(m.shrink(r)); shrink != "" {
+		next = append(next, scenarios.ReportCommand{Does: "shrink it to a minimal scenario", Line: shrink})
 	}
-	return all
+	return writeFile(path, func(w io.Writer) error { return again.WriteReport(w, next...) })
 }

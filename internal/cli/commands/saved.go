@@ -13,6 +13,7 @@ import (
 	"raftsim/internal/campaign/triage"
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/model/script"
+	"raftsim/internal/util/cmdline"
 	"raftsim/scenarios"
 )
 
@@ -51,17 +52,6 @@ func isRegularFile(path string) bool {
 	return err == nil && info.Mode().IsRegular()
 }
 
-// scenarioArgument matches the scenario in a replay or shrink command.
-var scenarioArgument = regexp.MustCompile(`((?:'[^']*'|\\'|[^\s'])+) --seed `)
-
-// scenarioIn returns the unquoted scenario argument of a command, or "".
-func scenarioIn(command string) string {
-	if m := scenarioArgument.FindStringSubmatch(command); m != nil {
-		return strings.Trim(m[1], "'")
-	}
-	return ""
-}
-
 // useSaved points a failure's commands at its saved scenario, unless they would load that same scenario anyway.
 func useSaved(f *fuzz.Failure) {
 	if f.Path == "" {
@@ -69,21 +59,25 @@ func useSaved(f *fuzz.Failure) {
 	}
 	if f.Scenario == "" {
 		// The releases that saved only the seed had one generator behind this name, which is now called fuzz-random.
-		if scenarioIn(f.Replay) == scenarios.Fuzz {
+		if cmdline.Parse(f.Replay).Scenario == scenarios.Fuzz {
 			setScenario(f, scenarios.FuzzRandom)
 		}
 		return
 	}
-	if name := scenarioIn(f.Replay); f.Source == Source() && !isYAML(name) {
+	if name := cmdline.Parse(f.Replay).Scenario; f.Source == Source() && !isYAML(name) {
 		return // this build generates it from the seed
 	}
-	setScenario(f, fmt.Sprintf("%s:%d", ShellWord(f.Path), f.Place))
+	setScenario(f, fmt.Sprintf("%s:%d", f.Path, f.Place))
 }
 
 // setScenario replaces the scenario argument in a failure's commands.
-func setScenario(f *fuzz.Failure, word string) {
-	f.Replay = scenarioArgument.ReplaceAllLiteralString(f.Replay, word+" --seed ")
-	f.Shrink = scenarioArgument.ReplaceAllLiteralString(f.Shrink, word+" --seed ")
+func setScenario(f *fuzz.Failure, scenario string) {
+	for _, line := range []*string{&f.Replay, &f.Shrink} {
+		if c := cmdline.Parse(*line); c.Scenario != "" {
+			c.Scenario = scenario
+			*line = c.String()
+		}
+	}
 }
 
 // revisit prepares failures that were read from results files for printing. It repeats each example that another build
@@ -113,7 +107,7 @@ func (all *failures) revisit(ctx context.Context, s Streams, o scenarios.Options
 func repeatSaved(f *fuzz.Failure, o scenarios.Options) string {
 	file, err := scenarios.Parse(f.Path, []byte(f.Scenario))
 	if f.Scenario == "" {
-		file, err = scenarios.Load(scenarioIn(f.Replay))
+		file, err = scenarios.Load(cmdline.Parse(f.Replay).Scenario)
 	}
 	if err != nil {
 		first, _, _ := strings.Cut(err.Error(), "\n")
@@ -144,10 +138,9 @@ func repeatSaved(f *fuzz.Failure, o scenarios.Options) string {
 	return fmt.Sprintf("the run now diverges between events %d and %d, and %s", first, last, outcome)
 }
 
-var seedFlag = regexp.MustCompile(` --seed \d+`)
-
 // searchHint returns the command that looks for a saved failure with other seeds.
 func searchHint(s Streams, f *fuzz.Failure) string {
-	command := strings.Replace(failureArgument.ReplaceAllString(s.here(f.Replay), ""), " replay ", " run ", 1)
-	return "search other seeds: " + seedFlag.ReplaceAllLiteralString(command, " --seeds 1..2000")
+	c := s.stored(f.Replay)
+	c.Verb, c.Seeds, c.Failure = "run", cmdline.FirstSeeds(2000), ""
+	return "search other seeds: " + c.String()
 }

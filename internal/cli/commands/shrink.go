@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"raftsim/internal/campaign/shrink"
+	"raftsim/internal/engine/verdict"
 	"raftsim/internal/model/capability"
 	"raftsim/scenarios"
 )
@@ -162,7 +163,7 @@ func shrinkRun(ctx context.Context, s Streams, path string, f shrinkFlags) error
 		Count(m.Runs, "run"), m.Result.Line())
 	if f.out.Given {
 		m.Result.File = f.out.Value
-		s.Sayf("  replay: %s\n", m.Result.Replay()) // the file says which mutant it is for
+		s.SayVerbatimf("  replay: %s\n", s.ForUser(verdict.ReplayCommand(&m.Result))) // the file names its mutant
 	}
 	return nil
 }

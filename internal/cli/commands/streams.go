@@ -92,15 +92,15 @@ func shown(text string) string {
 	return strings.Join(parts, "")
 }
 
-// Sayf says something to the user. It is written as for raftsim, and names this program instead: in the commands that
-// it tells to type,
-// and before what went wrong ("raftsim: no such file").
+// Sayf prints a diagnostic that is written for raftsim. It names this program instead, in the commands that the text
+// mentions and before an error ("raftsim: no such file").
 func (s Streams) Sayf(format string, a ...any) {
-	text := fmt.Sprintf(format, a...)
-	if complaint, ok := strings.CutPrefix(text, shippedName+": "); ok {
-		text = s.Called() + ": " + complaint
-	}
-	fmt.Fprint(s.Err, shown(s.again(text)))
+	s.SayVerbatimf("%s", s.message(fmt.Sprintf(format, a...)))
+}
+
+// SayVerbatimf prints a diagnostic whose commands are already formatted for this program.
+func (s Streams) SayVerbatimf(format string, a ...any) {
+	fmt.Fprint(s.Err, shown(fmt.Sprintf(format, a...)))
 }
 
 // ForReport returns streams on which both Printf and Sayf write the final report: to stdout, or to stderr if stdout

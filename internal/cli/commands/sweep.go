@@ -133,7 +133,8 @@ func (f *sweepFlags) run(ctx context.Context, s Streams, plan *sweep.Sweep) erro
 		Workers: f.workers.Value, Run: scenarios.Options{Subject: s.Subject, Elsewhere: s.elsewhere, Mutant: Mutated},
 	}
 	program := sweep.Program{
-		Subject: subjectName(s.Subject), Command: func(line string) string { return s.forOthers(f.mutant.with(line)) },
+		Subject: subjectName(s.Subject),
+		Replay:  func(r *scenarios.Result) string { return s.forOthers(f.mutant.replay(r)) },
 	}
 	// The combinations share a row, so that skipped checks and unexercised faults are listed once.
 	gaps := NewTable([]scenarios.File{plan.Base})
@@ -182,11 +183,11 @@ func (f *sweepFlags) print(s Streams, c *sweep.Combination, program sweep.Progra
 		s.Printf("  nothing was measured: the nodes do not report their roles, and no client sent a request\n")
 	} else {
 		printRows(s, c.Table())
-		s.Printf("  worst: %s\n", s.again(f.mutant.with(c.Replay(c.WorstSeed()))))
+		s.Printf("  worst: %s\n", s.ForUser(f.mutant.replay(c.Worst())))
 	}
 	if c.Failure != nil {
 		s.Printf("  %s %s\n", s.paint(red, "failed:"), c.Failure.Line())
-		s.Printf("  replay: %s\n", s.again(f.mutant.replay(c.Failure)))
+		s.Printf("  replay: %s\n", s.ForUser(f.mutant.replay(c.Failure)))
 	}
 	s.Printf("\n")
 	return nil

@@ -105,8 +105,8 @@ func (t *Table) keep(s Streams, r *scenarios.Result, m *mutantFlag, known *triag
 			continue
 		}
 		text := one.Line() + "\n  replay: " + s.forOthers(m.replay(&one)) + "\n"
-		if shrink := one.Shrink(); shrink != "" {
-			text += "  shrink: " + s.forOthers(m.with(shrink)) + "\n"
+		if shrink := s.forOthers(m.shrink(&one)); shrink != "" {
+			text += "  shrink: " + shrink + "\n"
 		}
 		w.failures, w.causes = append(w.failures, text), append(w.causes, symptom.Cause())
 	}

@@ -8,6 +8,7 @@ import (
 	"unicode/utf8"
 
 	"raftsim/internal/model/script"
+	"raftsim/internal/util/cmdline"
 	"raftsim/scenarios"
 )
 
@@ -86,14 +87,14 @@ func tour(ctx context.Context, s Streams, f *runFlags) error {
 	if shown != nil {
 		tellFound(s, shown)
 	}
-	s.Printf("%s", s.again(`Next steps:
+	s.Printf("%s", s.inProse(`Next steps:
 
   raftsim run --all             run every built-in scenario with all its seeds
   raftsim fuzz --time 1m        search for failures in generated scenarios
   raftsim --help
 `))
 	if s.Subject == nil && s.Extension.TakeSubject != nil {
-		s.Printf("\nTo test your own Raft:\n\n%s\n", s.again(waysIn))
+		s.Printf("\nTo test your own Raft:\n\n%s\n", s.inProse(waysIn))
 	}
 	return End(CodeFor(all.Verdicts))
 }
@@ -149,5 +150,6 @@ func tellFound(s Streams, f *found) {
 		s.Printf("%s\n", f.Line())
 	}
 	name := strings.TrimPrefix(strings.TrimSuffix(f.File, ".yaml"), "scenarios/")
-	s.Printf("See what led to it:\n\n  %s\n\n", s.again(fmt.Sprintf("raftsim replay %s --seed %d", name, f.Seed)))
+	replay := cmdline.Command{Verb: "replay", Scenario: name, Seeds: cmdline.Seed(f.Seed)}
+	s.Printf("See what led to it:\n\n  %s\n\n", s.ForUser(replay))
 }

@@ -15,7 +15,9 @@ import (
 
 	"raftsim/internal/campaign/live"
 	"raftsim/internal/cli/commands"
+	"raftsim/internal/engine/verdict"
 	"raftsim/internal/model/script"
+	"raftsim/internal/util/cmdline"
 	"raftsim/scenarios"
 )
 
@@ -151,7 +153,8 @@ func playLive(ctx context.Context, s commands.Streams, path string, f liveFlags)
 		switch {
 		case r.Verdict != scenarios.Pass:
 			kept = true
-			s.ForReport(f.json).Sayf("%s\n  again: %s\n  logs and events: %s\n", r.Line(), f.again(&r.Result), o.Dir)
+			s.ForReport(f.json).SayVerbatimf("%s\n  again: %s\n  logs and events: %s\n",
+				r.Line(), s.ForUser(f.again(&r.Result)), o.Dir)
 		case !f.keep.Given:
 			os.RemoveAll(o.Dir)
 		}
@@ -183,16 +186,17 @@ func (f *liveFlags) folder() (string, error) {
 	return f.keep.Value, os.MkdirAll(f.keep.Value, 0o777)
 }
 
-// again is the command that plays a run of the same draws, which is not the same run.
-func (f *liveFlags) again(r *scenarios.Result) string {
-	command := strings.Replace(r.Replay(), "raftsim replay", "raftsim live", 1)
+// again returns the command that injects the same faults. With real nodes, that is not the same run.
+func (f *liveFlags) again(r *scenarios.Result) cmdline.Command {
+	c := verdict.ReplayCommand(r)
+	c.Verb = "live"
 	if f.compose {
-		command += " --compose"
+		c = c.With("--compose")
 	}
 	if f.slow.Given {
-		command += fmt.Sprintf(" --slow %d", f.slow.Value)
+		c = c.With("--slow", fmt.Sprint(f.slow.Value))
 	}
-	return command
+	return c
 }
 
 // sayRefused prints why a scenario cannot be played with real nodes.
@@ -202,7 +206,7 @@ func sayRefused(s commands.Streams, file scenarios.File, err error) error {
 }
 
 // newLiveRecord is the record of a run with real nodes, which has no fingerprint.
-func newLiveRecord(s commands.Streams, r *live.Result, again string) commands.Record {
+func newLiveRecord(s commands.Streams, r *live.Result, again cmdline.Command) commands.Record {
 	out := s.NewRecord(&r.Result, again)
 	out.Fingerprint = ""
 	return out

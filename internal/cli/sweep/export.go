@@ -16,8 +16,8 @@ import (
 type Program struct {
 	// Subject is the name of the Raft under test, or "" for the built-in core.
 	Subject string
-	// Command rewrites a raftsim command line for this program.
-	Command func(string) string
+	// Replay returns the command that replays a run with this program.
+	Replay func(*scenarios.Result) string
 }
 
 // RunJSON holds the measurements in the JSON record of one run. A field is absent if it was not measured.
@@ -66,14 +66,14 @@ func (c *Combination) JSON(p Program) map[string]any {
 	object := map[string]any{
 		"scenario": c.File.Scenario.Name, "settings": settings, "runs": c.Runs, "complete": c.Complete(),
 		"verdicts": c.Verdicts, "pass_rate": c.PassRate(), "unrecovered": c.Unrecovered,
-		"worst_seed": c.WorstSeed(), "replay": p.Command(c.Replay(c.WorstSeed())),
+		"worst_seed": c.WorstSeed(), "replay": p.Replay(c.Worst()),
 	}
 	if p.Subject != "" {
 		object["subject"] = p.Subject
 	}
 	if f := c.Failure; f != nil {
 		object["failure"] = map[string]any{
-			"seed": f.Seed, "property": f.Property, "detail": f.Detail, "replay": p.Command(f.Replay()),
+			"seed": f.Seed, "property": f.Property, "detail": f.Detail, "replay": p.Replay(f),
 		}
 	}
 	for _, d := range c.Distributions {
@@ -115,7 +115,7 @@ func (s *Sweep) WriteCSV(w io.Writer, p Program) error {
 			}
 			row = append(row, cells...)
 		}
-		rows = append(rows, append(row, fmt.Sprint(c.WorstSeed()), p.Command(c.Replay(c.WorstSeed()))))
+		rows = append(rows, append(row, fmt.Sprint(c.WorstSeed()), p.Replay(c.Worst())))
 	}
 	for _, row := range rows {
 		for i := range row {

@@ -12,8 +12,8 @@ var reportTemplate string
 // WriteReport writes one HTML page that needs no network.
 func (s *Sweep) WriteReport(w io.Writer, p Program) error {
 	page, err := template.New("report").Funcs(template.FuncMap{
-		"command": p.Command,
-		"svg":     func(plot Plot) template.HTML { return template.HTML(plot.SVG) }, // canvas escapes all text
+		"replay": p.Replay,
+		"svg":    func(plot Plot) template.HTML { return template.HTML(plot.SVG) }, // canvas escapes all text
 	}).Parse(reportTemplate)
 	if err != nil {
 		return err

@@ -128,10 +128,9 @@ func (c *Combination) Passed() string {
 	return script.PPM(c.Verdicts[scenarios.Pass] * 1000 / c.Runs * 1000).String()
 }
 
-// Replay returns the command that replays a seed with the combination's settings.
-func (c *Combination) Replay(seed uint64) string {
-	r := scenarios.Result{File: c.File.Path, Seed: seed}
-	return r.Replay()
+// Worst identifies the run of the worst seed, with the combination's settings.
+func (c *Combination) Worst() *scenarios.Result {
+	return &scenarios.Result{File: c.File.Path, Seed: c.WorstSeed()}
 }
 
 // Run runs the combination's seeds until ctx ends, and passes each result to each.

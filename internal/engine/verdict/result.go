@@ -138,29 +138,10 @@ type Result struct {
 }
 
 // Replay returns the command that replays the run.
-func (r *Result) Replay() string {
-	if r.Property == Determinism {
-		return "raftsim run " + shellQuote(r.File) + " --seed " + strconv.FormatUint(r.Seed, 10) + " --check-determinism"
-	}
-	return "raftsim replay " + r.arguments()
-}
+func (r *Result) Replay() string { return ReplayCommand(r).String() }
 
 // Shrink returns the command that shrinks the violation, or "" if there is nothing to shrink.
-func (r *Result) Shrink() string {
-	if r.Verdict != Violation || r.Property == ExpectedViolation || r.Property == Determinism || r.Fatal {
-		return ""
-	}
-	return "raftsim shrink " + r.arguments()
-}
-
-// arguments returns the command-line arguments that identify the run and its failure.
-func (r *Result) arguments() string {
-	text := shellQuote(r.File) + " --seed " + strconv.FormatUint(r.Seed, 10)
-	if r.Selector != "" {
-		text += " --failure " + shellQuote(r.Selector)
-	}
-	return text
-}
+func (r *Result) Shrink() string { return ShrinkCommand(r).String() }
 
 // Line describes the failure in one line, or returns the verdict if there is none.
 func (r *Result) Line() string {
@@ -185,30 +166,6 @@ func (r *Result) Line() string {
 func seconds(t time.Duration) string {
 	ms := t.Milliseconds()
 	return fmt.Sprintf("%d.%03ds", ms/1000, ms%1000)
-}
-
-// shellQuote makes a path safe to paste into a shell.
-func shellQuote(s string) string {
-	plain := s != ""
-	for _, c := range []byte(s) {
-		switch {
-		case c >= 'a' && c <= 'z', c >= 'A' && c <= 'Z', c >= '0' && c <= '9', c == '/', c == '.', c == '-', c == '_', c == ':', c >= 0x80:
-		default:
-			plain = false
-		}
-	}
-	if plain && s[0] != '-' {
-		return s
-	}
-	quoted := []byte{'\''}
-	for _, c := range []byte(s) {
-		if c == '\'' {
-			quoted = append(quoted, `'\''`...)
-			continue
-		}
-		quoted = append(quoted, c)
-	}
-	return string(append(quoted, '\''))
 }
 
 // result sums a run up, wherever it ended.
