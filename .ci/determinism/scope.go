@@ -86,6 +86,7 @@ var product = scope{
 		{path: "internal/util/spelling", sealed: true},
 		{path: "internal/util/glob", sealed: true},
 		{path: "internal/util/cmdline", sealed: true},
+		{path: "internal/util/yamlfile", sealed: true},
 		{path: "internal/util/deepcopy"},
 		{path: "internal/util/pages"},
 		{path: "internal/util/collector"},
@@ -169,6 +170,6 @@ var product = scope{
 		{"github.com/tetratelabs/wazero/experimental", "internal/hosts/wasi"},
 		{"github.com/tetratelabs/wazero/sys", "internal/hosts/wasi"},
 		{"go.yaml.in/yaml/v4", "internal/model/script"},
-		{"go.yaml.in/yaml/v4/plugin/loaderlimits", "internal/model/script"},
+		{"go.yaml.in/yaml/v4", "internal/util/yamlfile"},
 	},
 }

@@ -63,17 +63,17 @@ func TestWrongSettings(t *testing.T) {
 		"config: other.yaml":    `unknown setting "config"`,
 		"id: n1\nheartbeat: xs": "n.yaml:2:12: heartbeat: want a time",
 
-		"id: n1\n---\nid: n2":        "n.yaml: line 2: a second YAML document starts",
+		"id: n1\n---\nid: n2":        "n.yaml:2:1: a second document starts",
 		"data: ~/x":                  "n.yaml:1:7: data: ~ is only expanded by a shell: write /home/somebody/x",
 		"snapshot-every: 0100":       "snapshot-every: want a whole number without a leading 0",
 		"metrics: ~":                 "metrics: ~ is not a value: set one, or remove the line",
 		"peers: {n1: null}":          "peers: null is not a value",
 		"data: &a x\ncluster: *a":    "data: YAML anchors and tags are not",
 		"data: !!str x":              "data: YAML anchors and tags are not",
-		"data: a\x00b":               "n.yaml:1: control character 0x00",
-		"id: n1\ndata: a\xffb":       "n.yaml:2: byte 0xff is not UTF-8",
-		strings.Repeat("#", 1<<20+1): "more than 1048576 bytes",
-		"data: " + strings.Repeat("[", 99) + strings.Repeat("]", 99): "nested too deep",
+		"data: a\x00b":               "n.yaml:1:8: control character 0x00",
+		"id: n1\ndata: a\xffb":       "n.yaml:2:8: byte 0xff is not UTF-8",
+		strings.Repeat("#", 4<<20+1): "larger than 4 MiB",
+		"data: " + strings.Repeat("[", 99) + strings.Repeat("]", 99): "want a list of scalars",
 	} {
 		_, err := settledWith(t, []string{"RAFTD_CONFIG=" + write(t, "n.yaml", text)})
 		require.ErrorContains(t, err, says, text)

@@ -1,38 +1,26 @@
 package main
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"slices"
 	"strings"
 	"unicode"
-	"unicode/utf8"
 
 	"github.com/spf13/cobra"
 	"go.yaml.in/yaml/v4"
-	"go.yaml.in/yaml/v4/plugin/loaderlimits"
-	encoding "golang.org/x/text/encoding/unicode"
+
+	"raftsim/internal/util/yamlfile"
 )
 
-const (
-	// mostSettings bounds a file of settings, in bytes.
-	mostSettings = 1 << 20
-	// deepestSettings is how far its values may be nested: a mapping in a mapping.
-	deepestSettings = 8
-)
+var settingsFormat = yamlfile.Format{Name: "settings file", Refuses: unicode.IsControl}
 
 // readSettings gives flags the values of a file, but for those that are given already.
 func readSettings(cmd *cobra.Command, path string, given map[string]bool) []error {
-	text, err := readText(path)
+	root, err := parseSettings(path)
 	if err != nil {
 		return []error{err}
-	}
-	root, err := onlyDocument(text)
-	if err != nil {
-		return []error{fmt.Errorf("%s: %w", path, err)}
 	}
 	if root == nil {
 		return nil // it says nothing
@@ -74,73 +62,21 @@ func readSettings(cmd *cobra.Command, path string, given map[string]bool) []erro
 	return errs
 }
 
-// readText reads a file as people save it: in UTF-8, or with a mark that says otherwise.
-func readText(path string) ([]byte, error) {
+// parseSettings returns the document of a settings file, or nil if it has none.
+func parseSettings(path string) (*yaml.Node, error) {
 	f, err := os.Open(path)
 	if err != nil {
 		return nil, fmt.Errorf("cannot read the settings: %w", err)
 	}
-	defer f.Close()
-	text, err := io.ReadAll(io.LimitReader(f, mostSettings+1))
-	switch {
-	case err != nil:
+	text, err := yamlfile.ReadAll(f)
+	if err := errors.Join(err, f.Close()); err != nil {
 		return nil, fmt.Errorf("cannot read the settings: %w", err)
-	case len(text) > mostSettings:
-		return nil, fmt.Errorf("%s: too large for a settings file (more than %d bytes)", path, mostSettings)
 	}
-	if bytes.HasPrefix(text, []byte("\xff\xfe")) || bytes.HasPrefix(text, []byte("\xfe\xff")) {
-		if text, err = encoding.UTF16(encoding.LittleEndian, encoding.ExpectBOM).NewDecoder().Bytes(text); err != nil {
-			return nil, fmt.Errorf("%s: invalid UTF-16: %w", path, err)
-		}
+	file, invalid := settingsFormat.Parse(text)
+	if invalid != nil {
+		return nil, fmt.Errorf("%s:%w", path, invalid)
 	}
-	text = bytes.TrimPrefix(text, []byte("\ufeff"))
-	for line, rest := 1, text; len(rest) > 0; {
-		c, n := utf8.DecodeRune(rest)
-		switch {
-		case c == utf8.RuneError && n == 1:
-			return nil, fmt.Errorf("%s:%d: byte 0x%02x is not UTF-8: save the file as text", path, line, rest[0])
-		case unicode.IsControl(c) && !strings.ContainsRune("\t\r\n", c):
-			return nil, fmt.Errorf("%s:%d: control character 0x%02x: remove it", path, line, c)
-		case c == '\n':
-			line++
-		}
-		rest = rest[n:]
-	}
-	return text, nil
-}
-
-// onlyDocument is what a file holds, nil for nothing.
-func onlyDocument(text []byte) (root *yaml.Node, err error) {
-	defer func() {
-		if cause := recover(); cause != nil {
-			err = fmt.Errorf("the YAML parser failed: %v", cause)
-		}
-	}()
-	loader, err := yaml.NewLoader(bytes.NewReader(text), yaml.WithPlugin(loaderlimits.New(loaderlimits.DepthFunc(
-		func(depth int, _ *yaml.DepthContext) error {
-			if depth > deepestSettings {
-				return errors.New("values are nested too deep")
-			}
-			return nil
-		}))))
-	if err != nil {
-		return nil, err
-	}
-	var doc, second yaml.Node
-	if err := loader.Load(&doc); err == io.EOF {
-		return nil, nil
-	} else if err != nil {
-		return nil, err
-	}
-	if err := loader.Load(&second); err == nil {
-		return nil, fmt.Errorf("line %d: a second YAML document starts here; only one is allowed", second.Line)
-	} else if err != io.EOF {
-		return nil, err
-	}
-	if len(doc.Content) != 1 {
-		return nil, nil
-	}
-	return doc.Content[0], nil
+	return file.Root, nil
 }
 
 // plainValue is a value as the command line would have it: a list is joined by commas, and so is a mapping, as name=value.

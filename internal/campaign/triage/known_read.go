@@ -1,13 +1,10 @@
 package triage
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
-	"io"
 	"maps"
 	"os"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -16,14 +13,11 @@ import (
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/failure"
 	"raftsim/internal/model/script"
+	"raftsim/internal/util/yamlfile"
 	"raftsim/scenarios"
 )
 
-const maxKnownSize = 4 << 20
-
-// misplacedSpace matches a no-break space where YAML needs a space: in the indentation, or after a dash or a key.
-var misplacedSpace = regexp.MustCompile(
-	`(?m)^[ -]*((check|code|reason|outside|message|site|scenario|verdict|faults|reads|note): *)?\x{a0}`)
+var knownFormat = yamlfile.Format{Name: "known-failures file", Spaces: yamlfile.NotAsSeparator}
 
 // LoadKnown reads a known-failures file. It returns nil for an empty path.
 func LoadKnown(path string) (*Known, error) {
@@ -34,27 +28,20 @@ func LoadKnown(path string) (*Known, error) {
 	if err != nil {
 		return nil, fmt.Errorf("cannot read known failures: %w", err)
 	}
-	text, err := io.ReadAll(io.LimitReader(f, maxKnownSize+1))
+	text, err := yamlfile.ReadAll(f)
 	if err = errors.Join(err, f.Close()); err != nil {
 		return nil, fmt.Errorf("cannot read known failures: %w", err)
-	}
-	if len(text) > maxKnownSize {
-		return nil, fmt.Errorf("%s: a known-failures file may have at most %d MiB", path, maxKnownSize>>20)
 	}
 	return ParseKnown(path, text)
 }
 
 // ParseKnown parses a known-failures file: a YAML list, which may be empty. Errors begin with the path and line.
 func ParseKnown(path string, text []byte) (*Known, error) {
-	text = script.UTF8(text)
-	if at := misplacedSpace.FindIndex(text); at != nil {
-		line := 1 + bytes.Count(text[:at[1]], []byte("\n"))
-		return nil, fmt.Errorf("%s:%d: YAML: a no-break space, as copied from a page; type a space", path, line)
-	}
-	list, err := parseDocument(text)
+	file, err := knownFormat.Parse(text)
 	if err != nil {
-		return nil, fmt.Errorf("%s: %w", path, err)
+		return nil, fmt.Errorf("%s:%w", path, err)
 	}
+	list := file.Root
 	k := &Known{Path: path}
 	if list == nil || list.ShortTag() == "!!null" {
 		return k, nil
@@ -70,32 +57,6 @@ func ParseKnown(path string, text []byte) (*Known, error) {
 		k.Entries = append(k.Entries, e)
 	}
 	return k, nil
-}
-
-// parseDocument returns the root of the only YAML document in text, or nil if there is none.
-func parseDocument(text []byte) (root *yaml.Node, err error) {
-	defer func() { // the library panics on some malformed input
-		if cause := recover(); cause != nil {
-			err = fmt.Errorf("invalid YAML: %v", cause)
-		}
-	}()
-	loader, err := yaml.NewLoader(bytes.NewReader(text))
-	if err != nil {
-		return nil, err
-	}
-	for {
-		var document yaml.Node
-		switch err := loader.Load(&document); {
-		case errors.Is(err, io.EOF):
-			return root, nil
-		case err != nil:
-			return nil, err
-		case root != nil:
-			return nil, fmt.Errorf("line %d starts a second YAML document; use a single list", document.Line)
-		case len(document.Content) > 0:
-			root = document.Content[0]
-		}
-	}
 }
 
 // parseEntry returns errors that begin with a line number.

@@ -67,8 +67,8 @@ func TestParseKnown(t *testing.T) {
 		"- progress":                "known.yaml:1: want an entry",
 		"- check: progress":         "known.yaml:1: an entry needs a check, and a code or message",
 		"- {check: x, message: x}":  `known.yaml:1: unknown check "x"`,
-		"- check:\u00a0progress":    "known.yaml:1: YAML: a no-break space",
-		valid + "\u00a0 note: x":    "known.yaml:3: YAML: a no-break space",
+		"- check:\u00a0progress":    "known.yaml:1:9: YAML: a no-break space",
+		valid + "\u00a0 note: x":    "known.yaml:3:1: YAML: a no-break space",
 		valid + "  code: typo":      `unknown code "typo"`,
 		valid + "  reason: x":       "reason and outside go with code",
 		valid + "  sight: x":        `known.yaml:3: unknown key "sight"`,
@@ -77,8 +77,8 @@ func TestParseKnown(t *testing.T) {
 		valid + "  reads: leased":   `known.yaml:1: reads is "leased"`,
 		valid + "  note: [x]":       "known.yaml:3: note must be a string",
 		valid + "  verdict: error":  "want violation or inconclusive",
-		valid + "---\n" + valid:     "second YAML document",
-		valid + "  note: 'unclosed": "known.yaml: ",
+		valid + "---\n" + valid:     "known.yaml:3:1: a second document",
+		valid + "  note: 'unclosed": "known.yaml:3:18: YAML: ",
 	} {
 		_, err := ParseKnown("known.yaml", []byte(text))
 		require.ErrorContains(t, err, want, text)

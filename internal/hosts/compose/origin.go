@@ -38,8 +38,8 @@ func (p *Project) Parse(text []byte) (file *serverfile.File, name string, err er
 // relocate moves the positions of an error from the latest server file to the compose files.
 func (p *Project) relocate(err error, text []byte) error {
 	var errs script.Errors
-	root, parseErr := parseYAML(text)
-	if !errors.As(err, &errs) || root == nil || parseErr != nil {
+	root := rootOf(text)
+	if !errors.As(err, &errs) || root == nil {
 		return err
 	}
 	var moved script.Errors

@@ -29,9 +29,6 @@ import (
 	"raftsim/internal/model/script"
 )
 
-// maxFileSize is the size limit of a compose file, in bytes.
-const maxFileSize = 1 << 20
-
 // Options select a project and its services.
 type Options struct {
 	// Files are merged in order. A directory stands for COMPOSE_FILE, or for its compose file and its override file.

@@ -1,85 +1,70 @@
 package compose
 
 import (
-	"bytes"
-	"errors"
 	"fmt"
 	"os"
 	"slices"
 	"strconv"
-	"strings"
-	"unicode/utf8"
 
 	"go.yaml.in/yaml/v4"
 
 	"raftsim/internal/model/script"
+	"raftsim/internal/util/yamlfile"
 )
 
 // source is a compose file as written. The library's model has no positions, so errors look them up here.
 type source struct {
-	path string
-	text []byte
-	root *yaml.Node
+	path  string
+	text  []byte
+	lines []string
+	root  *yaml.Node
 }
+
+var fileFormat = yamlfile.Format{Name: "compose file", Stream: true, Spaces: yamlfile.NotAsIndentation}
 
 func readSource(path string) (source, error) {
 	info, err := os.Stat(path)
 	if err != nil {
 		return source{}, err
 	}
-	if !info.Mode().IsRegular() || info.Size() > maxFileSize {
-		return source{}, fmt.Errorf("%s is not a compose file: expected a regular file of at most %d KiB",
-			path, maxFileSize>>10)
+	if !info.Mode().IsRegular() || info.Size() > yamlfile.MaxSize {
+		return source{}, fmt.Errorf("%s is not a compose file: expected a regular file of at most %d MiB",
+			path, yamlfile.MaxSize>>20)
 	}
 	text, err := os.ReadFile(path)
 	if err != nil {
 		return source{}, err
 	}
-	return parseSource(path, bytes.TrimPrefix(script.UTF8(text), []byte("\ufeff")))
+	return parseSource(path, text)
 }
 
 func parseSource(path string, text []byte) (source, error) {
-	s := source{path: path, text: text}
-	root, err := parseYAML(text)
-	var syntax *yaml.LoadError
-	switch line, column := s.noBreakSpace(); {
-	case line > 0:
-		return s, script.Errors{s.errorAt(line, column, "YAML: a no-break space, as copied from a page; type a space")}
-	case errors.As(err, &syntax):
-		return s, script.Errors{s.errorAt(syntax.Mark.Line, syntax.Mark.Column, "YAML: "+syntax.Message)}
+	file, err := fileFormat.Parse(text)
+	s := source{path: path, text: file.Text, lines: file.Lines, root: file.Root}
+	switch {
 	case err != nil:
-		return s, fmt.Errorf("%s: YAML: %w", path, err)
-	case root == nil || root.Kind != yaml.MappingNode:
+		return s, script.Errors{s.errorAt(err.Line, err.Column, err.What)}
+	case s.root == nil || s.root.Kind != yaml.MappingNode:
 		return s, fmt.Errorf("%s is not a compose file: expected a mapping with the key services", path)
-	}
-	s.root = root
-	if isServerFile(root) {
+	case isServerFile(s.root):
 		return s, fmt.Errorf("%s looks like a server file; pass it to --server", path)
 	}
 	return s, nil
 }
 
-// parseYAML returns the root of the first document, or nil if there is none.
-func parseYAML(text []byte) (root *yaml.Node, err error) {
-	defer func() {
-		if cause := recover(); cause != nil { // the library panics on some malformed input
-			err = fmt.Errorf("%v", cause)
-		}
-	}()
-	var document yaml.Node
-	if err := yaml.Unmarshal(text, &document); err != nil || len(document.Content) == 0 {
-		return nil, err
+// rootOf returns the root of the first document, or nil if the text has none or is not YAML.
+func rootOf(text []byte) *yaml.Node {
+	file, err := yamlfile.Format{Stream: true}.Parse(text)
+	if err != nil {
+		return nil
 	}
-	return document.Content[0], nil
+	return file.Root
 }
 
 // IsFile reports whether the text is a compose file rather than a server file.
 func IsFile(text []byte) bool {
-	root, err := parseYAML(script.UTF8(text))
-	if err != nil || root == nil {
-		return false
-	}
-	return !isServerFile(root) && hasAny(root, "services", "include")
+	root := rootOf(text)
+	return root != nil && !isServerFile(root) && hasAny(root, "services", "include")
 }
 
 // isServerFile reports whether a document says what its nodes run. Both formats have the keys name and services.
@@ -94,20 +79,10 @@ func hasAny(root *yaml.Node, names ...string) bool {
 	})
 }
 
-// noBreakSpace returns the position of the first no-break space in an indentation, or zeros.
-func (s *source) noBreakSpace() (line, column int) {
-	for i, text := range bytes.Split(s.text, []byte("\n")) {
-		if before, _, found := bytes.Cut(text, []byte("\u00a0")); found && len(bytes.Trim(before, " -")) == 0 {
-			return i + 1, utf8.RuneCount(before) + 1
-		}
-	}
-	return 0, 0
-}
-
 func (s *source) errorAt(line, column int, what string) *script.Error {
 	e := &script.Error{File: s.path, Line: line, Column: column, What: what}
-	if lines := strings.Split(string(s.text), "\n"); line >= 1 && line <= len(lines) {
-		e.Text = strings.ToValidUTF8(strings.TrimSuffix(lines[line-1], "\r"), "?")
+	if line >= 1 && line <= len(s.lines) {
+		e.Text = s.lines[line-1]
 	}
 	return e
 }

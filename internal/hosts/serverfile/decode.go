@@ -1,12 +1,10 @@
 package serverfile
 
 import (
-	"bytes"
 	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"path/filepath"
 	"reflect"
@@ -14,15 +12,20 @@ import (
 	"slices"
 	"strings"
 	"time"
-	"unicode/utf8"
 
 	"go.yaml.in/yaml/v4"
 
 	"raftsim/internal/model/script"
+	"raftsim/internal/util/yamlfile"
 )
 
 // MaxSize is the size limit of a server file, in bytes.
-const MaxSize = 64 << 10
+const MaxSize = yamlfile.MaxSize
+
+// maxBesideSize is the size limit of a file that a server file refers to, in bytes.
+const maxBesideSize = 64 << 10
+
+var fileFormat = yamlfile.Format{Name: "server file", Spaces: yamlfile.NotAsSeparator}
 
 // Parse reads and validates a server file. The error is a [script.Errors] whose positions refer to path.
 func Parse(path string, src []byte) (*File, error) {
@@ -59,7 +62,7 @@ type decoder struct {
 func (d *decoder) errorf(at script.Position, format string, args ...any) {
 	e := &script.Error{File: d.path, Line: at.Line, Column: at.Column, What: fmt.Sprintf(format, args...)}
 	if at.Line >= 1 && at.Line <= len(d.lines) {
-		e.Text = strings.ToValidUTF8(strings.TrimSuffix(d.lines[at.Line-1], "\r"), "?")
+		e.Text = d.lines[at.Line-1]
 	}
 	d.errs = append(d.errs, e)
 }
@@ -68,48 +71,17 @@ func position(n *yaml.Node) script.Position { return script.Position{Line: n.Lin
 
 // document returns the root of the only YAML document, or nil after reporting an error.
 func (d *decoder) document(src []byte) *yaml.Node {
-	if len(src) > MaxSize {
-		d.errorf(script.Position{}, "larger than %d KiB; expected a server file in YAML, not the server", MaxSize>>10)
-		return nil
-	}
-	src = bytes.TrimPrefix(script.UTF8(src), []byte("\ufeff"))
-	d.lines = strings.Split(string(src), "\n")
-	docs, err := loadAll(src)
-	if d.noBreakSpace(err != nil) {
-		return nil
-	}
-	var syntax *yaml.LoadError
+	file, err := fileFormat.Parse(src)
+	d.lines = file.Lines
 	switch {
-	case errors.As(err, &syntax):
-		d.errorf(script.Position{Line: syntax.Mark.Line, Column: syntax.Mark.Column},
-			"YAML: %s (text with a {placeholder} needs quotes)", syntax.Message)
+	case err != nil && err.Syntax:
+		d.errorf(script.Position{Line: err.Line, Column: err.Column}, "%s (text with a {placeholder} needs quotes)", err.What)
 	case err != nil:
-		d.errorf(script.Position{}, "YAML: %v", err)
-	case len(docs) == 0:
+		d.errorf(script.Position{Line: err.Line, Column: err.Column}, "%s", err.What)
+	case file.Root == nil:
 		d.errorf(script.Position{}, "the file is empty; a server file needs name and command")
-	case len(docs) > 1:
-		d.errorf(position(docs[1]), "a second document starts here; a file describes one server")
-	default:
-		return docs[0]
 	}
-	return nil
-}
-
-// misplacedSpace matches a no-break space where YAML needs a space: in the indentation, or after a key.
-var misplacedSpace = regexp.MustCompile(`^[ -]*([\w.-]+: *)?\x{a0}`)
-
-// noBreakSpace reports the first no-break space that changes the structure of the file. If the file has a syntax error,
-// any such space outside a comment is suspect.
-func (d *decoder) noBreakSpace(broken bool) (found bool) {
-	for i, line := range d.lines {
-		before, _, has := strings.Cut(line, "\u00a0")
-		if has && (broken && !strings.Contains(before, "#") || misplacedSpace.MatchString(line)) {
-			at := script.Position{Line: i + 1, Column: utf8.RuneCountInString(before) + 1}
-			d.errorf(at, "YAML: a no-break space, as copied from a page; type a space")
-			return true
-		}
-	}
-	return false
+	return file.Root
 }
 
 // readBeside reads a file whose path is relative to the server file.
@@ -121,28 +93,10 @@ func (d *decoder) readBeside(name string) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	if !info.Mode().IsRegular() || info.Size() > MaxSize {
-		return nil, fmt.Errorf("%s is not a regular file of at most %d KiB", name, MaxSize>>10)
+	if !info.Mode().IsRegular() || info.Size() > maxBesideSize {
+		return nil, fmt.Errorf("%s is not a regular file of at most %d KiB", name, maxBesideSize>>10)
 	}
 	return os.ReadFile(name)
-}
-
-func loadAll(src []byte) (roots []*yaml.Node, err error) {
-	defer func() {
-		if cause := recover(); cause != nil { // the library panics on some malformed input
-			err = fmt.Errorf("%v", cause)
-		}
-	}()
-	loader, err := yaml.NewLoader(bytes.NewReader(src))
-	for err == nil {
-		var doc yaml.Node
-		err = loader.Load(&doc)
-		roots = append(roots, doc.Content...)
-	}
-	if errors.Is(err, io.EOF) {
-		return roots, nil
-	}
-	return nil, err
 }
 
 // decode stores the node in v. Errors call the value by name.

@@ -49,7 +49,7 @@ func TestTimingIsFixedUnlessTheServerIsTold(t *testing.T) {
 func TestParseErrors(t *testing.T) {
 	for _, c := range []struct{ old, new, want string }{
 		{example, "# nothing", "s.yaml: the file is empty"},
-		{example, strings.Repeat("x", MaxSize+1), "larger than 64 KiB"},
+		{example, strings.Repeat("x", MaxSize+1), "larger than 4 MiB"},
 		{"name: mystore\n", "", ":1:1: name is missing"},
 		{"name: mystore", "name: my store", ":1:7: name must consist"},
 		{"name: mystore", "name:", "name has no value"},
@@ -71,7 +71,7 @@ func TestParseErrors(t *testing.T) {
 		{"<term>", "<trem>", `:9:11: unknown group "trem"`},
 		{"leader:", "follower:", "need a leader pattern"},
 		{"log:", "log:\n  follower: follows", ":9:13: either all role patterns"},
-		{"log:", "---\nlog:", ":9:1: a second document"},
+		{"log:", "---\nlog:", ":8:1: a second document"},
 		{"log:", "skip_faults: [crsh]\nlog:", `:8:15: unknown fault "crsh"; did you mean "crash"?`},
 		{"log:", "election_timeout: 2s..1s\nlog:", ":8:19: election_timeout: expected an increasing range"},
 		{"name: mystore", "name:\u00a0mystore", ":1:6: YAML: a no-break space"},

@@ -1,22 +1,16 @@
 package script
 
 import (
-	"bytes"
-	"encoding/binary"
 	"fmt"
 	"math"
 	"math/bits"
 	"regexp"
 	"strings"
 	"time"
-	"unicode/utf16"
-	"unicode/utf8"
 
+	"raftsim/internal/util/yamlfile"
 	"raftsim/raft"
 )
-
-// mostBytes bounds a scenario file.
-const mostBytes = 1 << 20
 
 // Lowest timeouts: a timer that fires more often is a run that never ends.
 const lowestTimeout = 100 * time.Microsecond
@@ -42,10 +36,6 @@ func ReadWith(name string, src []byte, settings []Setting) (*Scenario, error) {
 // Read is like [ReadWith], for a subject with this roster.
 func (roster Roster) Read(name string, src []byte, settings []Setting) (*Scenario, error) {
 	r := &reports{file: name}
-	r.door(src)
-	if err := r.err(); err != nil {
-		return nil, err
-	}
 	root := parse(src, r)
 	if root == nil {
 		return nil, r.err()
@@ -65,60 +55,7 @@ func (roster Roster) Read(name string, src []byte, settings []Setting) (*Scenari
 }
 
 // UTF8 converts text with a UTF-16 byte-order mark to UTF-8, and returns other text unchanged.
-func UTF8(src []byte) []byte {
-	var order binary.ByteOrder = binary.LittleEndian
-	switch {
-	case len(src)%2 != 0:
-		return src
-	case bytes.HasPrefix(src, []byte("\xfe\xff")):
-		order = binary.BigEndian
-	case !bytes.HasPrefix(src, []byte("\xff\xfe")):
-		return src
-	}
-	out := make([]byte, 0, len(src)/2)
-	units := make([]uint16, 0, len(src)/2)
-	for at := 2; at < len(src); at += 2 {
-		units = append(units, order.Uint16(src[at:]))
-	}
-	for _, c := range utf16.Decode(units) {
-		out = utf8.AppendRune(out, c)
-	}
-	return out
-}
-
-// door refuses what is no text, and splits the rest into lines.
-func (r *reports) door(src []byte) {
-	start := Position{1, 1}
-	switch {
-	case len(src) > mostBytes:
-		r.at(start, "the file has %d bytes; the limit is %d", len(src), mostBytes)
-		return
-	case len(bytes.TrimSpace(src)) == 0:
-		r.at(start, "the file is empty; %s", needs)
-		return
-	}
-	s := strings.TrimPrefix(string(src), "\ufeff")
-	lines := strings.ReplaceAll(s, "\r\n", "\n")
-	r.lines = strings.Split(strings.ReplaceAll(lines, "\r", "\n"), "\n")
-	for i, line := range r.lines {
-		column := 0
-		for at, c := range line {
-			column++
-			pos := Position{i + 1, column}
-			switch {
-			case c == utf8.RuneError && line[at:min(at+3, len(line))] != "\ufffd":
-				r.at(pos, "byte 0x%02x is not UTF-8; a scenario is a text file", line[at])
-				return
-			case c < ' ' && c != '\t', c >= 0x7f && c < 0xa0:
-				r.at(pos, "control character 0x%02x; a scenario is a text file", c)
-				return
-			case c == '\u2028', c == '\u2029', c == '\ufeff', c == '\ufffe', c == '\uffff':
-				r.at(pos, "invisible character U+%04X; remove it", c)
-				return
-			}
-		}
-	}
-}
+func UTF8(src []byte) []byte { return yamlfile.UTF8(src) }
 
 // reader turns nodes into a scenario.
 type reader struct {

@@ -72,7 +72,7 @@ func TestReadRefusesBytes(t *testing.T) {
 		{"mark after the start", "name: x\nabout: \ufeff\n",
 			"bad.yaml:2:8: invisible character U+FEFF; remove it\n    about: \\ufeff\n           ^"},
 		{"10 MB", strings.Repeat("# padding\n", 1<<20),
-			"bad.yaml:1:1: the file has 10485760 bytes; the limit is 1048576"},
+			"bad.yaml:1:1: the file is larger than 4 MiB; expected a scenario in YAML"},
 		{"old line ends", "name: x\rduration: 5\r",
 			"bad.yaml:2:11: duration: 5 has no unit; write 5s\n    duration: 5\n              ^"},
 		{"space from a page", "name:\u00a0x\nduration: 5s\n",

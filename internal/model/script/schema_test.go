@@ -66,10 +66,6 @@ func value(n *node) any {
 // parsed reads a file's YAML, whatever it says.
 func parsed(src []byte) (any, bool) {
 	r := &reports{file: "x.yaml"}
-	r.door(src)
-	if len(r.errs) > 0 {
-		return nil, false
-	}
 	n := parse(src, r)
 	if n == nil || len(r.errs) > 0 {
 		return nil, false

@@ -31,10 +31,7 @@ func (s Setting) apply(root *node) error {
 		return errors.New("the value is missing")
 	}
 	var r reports
-	var value *node
-	if r.door([]byte(s.Value)); len(r.errs) == 0 {
-		value = parse([]byte(s.Value), &r)
-	}
+	value := parse([]byte(s.Value), &r)
 	if len(r.errs) > 0 {
 		return errors.New(r.errs[0].What)
 	}

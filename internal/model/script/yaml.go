@@ -2,122 +2,54 @@ package script
 
 import (
 	"bytes"
-	"errors"
 	"fmt"
-	"io"
 	"regexp"
-	"strings"
-	"unicode/utf8"
+	"unicode"
 
 	"go.yaml.in/yaml/v4"
-	"go.yaml.in/yaml/v4/plugin/loaderlimits"
+
+	"raftsim/internal/util/yamlfile"
 )
 
-// This file is the only one that knows the YAML library. It reads one document into nodes of
-// our own and refuses what the language has no use for: anchors, aliases, merge keys, tags,
-// several documents.
+// This file turns a YAML document into nodes of our own, and refuses what the language has no use for: anchors,
+// aliases, merge keys and tags.
 
-// deepest is how far values may be nested: more than any scenario needs, less than hurts.
-const deepest = 32
-
-const tooDeep = "values are nested deeper than 32 levels"
-
-// parse reads the document, or reports why not and returns nil. What is refused but can be read
-// over, like a key given twice, is reported too, and the rest returned.
-func parse(src []byte, r *reports) *node {
-	loader, err := yaml.NewLoader(bytes.NewReader(src),
-		yaml.WithPlugin(loaderlimits.New(loaderlimits.DepthFunc(checkDepth))))
-	if err != nil {
-		r.at(Position{1, 1}, "YAML: %v", err)
-		return nil
-	}
-	var doc, second yaml.Node
-	if err := load(loader, &doc); err == io.EOF {
-		r.at(Position{1, 1}, "the file contains only comments; %s", needs)
-		return nil
-	} else if err != nil {
-		r.syntax(err)
-		return nil
-	}
-	if err := load(loader, &second); err == nil {
-		r.at(Position{second.Line, second.Column}, "a second document starts here; a file holds one scenario")
-		return nil
-	} else if err != io.EOF {
-		r.syntax(err)
-		return nil
-	}
-	if len(doc.Content) != 1 {
-		r.at(Position{1, 1}, "the file holds no document; %s", needs)
-		return nil
-	}
-	return r.convert(doc.Content[0], "")
-}
-
-// load reads the next document. The library panics where it contradicts itself; to whoever wrote the file
-// that is one more file that cannot be read.
-func load(loader *yaml.Loader, into *yaml.Node) (err error) {
-	defer func() {
-		if cause := recover(); cause != nil {
-			err = fmt.Errorf("the YAML parser failed: %v", cause)
-		}
-	}()
-	return loader.Load(into)
-}
-
-func checkDepth(depth int, _ *yaml.DepthContext) error {
-	if depth > deepest {
-		return errors.New(tooDeep)
-	}
-	return nil
-}
+var scenarioFormat = yamlfile.Format{Name: "scenario", Refuses: func(c rune) bool {
+	return unicode.IsControl(c) || c == '\u2028' || c == '\u2029' || c == '\ufeff'
+}}
 
 // bareComparison finds `commits: >= 1`, in which YAML takes the > for the start of a block.
 var bareComparison = regexp.MustCompile(`:\s+((?:>=?|<=?|==|!=)\s*[0-9]+)\s*(?:#.*)?$`)
 
-// syntax reports what the library could not read.
-func (r *reports) syntax(err error) {
-	var e *yaml.LoadError
-	if !errors.As(err, &e) || e.Mark.Line < 1 {
-		r.at(Position{1, 1}, "YAML: %v", err)
-		return
+// parse reads the document, or reports why it cannot and returns nil. It also reports errors that it can skip, such as
+// a duplicate key, and then returns the rest.
+func parse(src []byte, r *reports) *node {
+	if len(bytes.TrimSpace(src)) == 0 {
+		r.at(Position{1, 1}, "the file is empty; %s", needs)
+		return nil
 	}
-	pos, what := Position{e.Mark.Line, max(e.Mark.Column, 1)}, e.Message
-	switch {
-	case strings.HasPrefix(what, "mapping values are not allowed"):
-		what = `unexpected ":"; quote a value that contains ": ", and indent the keys of a mapping equally`
-	case pos.Line <= len(r.lines) && strings.HasPrefix(r.lines[pos.Line-1], "```"):
-		what, e.ContextMsg = "a Markdown code fence; remove this line", ""
-	case what == tooDeep:
-		e.ContextMsg = ""
-	case strings.Contains(what, "tab character"), pos.Line <= len(r.lines) && strings.HasPrefix(r.lines[pos.Line-1][min(pos.Column-1, len(r.lines[pos.Line-1])):], "\t"):
-		what, e.ContextMsg = "a tab; indent with spaces", ""
+	file, err := scenarioFormat.Parse(src)
+	r.lines = file.Lines
+	if err != nil {
+		r.syntax(err)
+		return nil
 	}
-	if begun := (Position{e.ContextMark.Line, e.ContextMark.Column}); begun.Line > 0 && e.ContextMsg != "" {
-		what += " " + e.ContextMsg
-		if begun.Line < pos.Line {
-			what += fmt.Sprintf(" that starts at %d:%d", begun.Line, begun.Column)
-		}
-		// A key without its colon is noticed only in the line below it.
-		if e.ContextMsg == "while scanning a simple key" {
-			pos, what = begun, `a key without ":" after it`
-		}
-		if pos.Line >= len(r.lines) && begun.Line < pos.Line {
-			pos, what = begun, e.Message+" "+e.ContextMsg+" that starts here"
+	if file.Root == nil {
+		r.at(Position{1, 1}, "the file contains only comments; %s", needs)
+		return nil
+	}
+	return r.convert(file.Root, "")
+}
+
+// syntax reports why a file cannot be parsed.
+func (r *reports) syntax(err *yamlfile.Error) {
+	what := err.What
+	if err.Syntax && err.Line <= len(r.lines) {
+		if m := bareComparison.FindStringSubmatch(r.lines[err.Line-1]); m != nil {
+			what = fmt.Sprintf(`YAML: a comparison must be quoted: "%s"`, m[1])
 		}
 	}
-	// With such a space a key goes on into the line below it.
-	for line := max(pos.Line-1, 1); line <= min(pos.Line, len(r.lines)); line++ {
-		if before, _, found := strings.Cut(r.lines[line-1], ":\u00a0"); found {
-			r.at(Position{line, utf8.RuneCountInString(before) + 2}, "YAML: a no-break space, as copied from a page; type a space")
-			return
-		}
-	}
-	if pos.Line <= len(r.lines) {
-		if m := bareComparison.FindStringSubmatch(r.lines[pos.Line-1]); m != nil {
-			what = fmt.Sprintf(`a comparison must be quoted: "%s"`, m[1])
-		}
-	}
-	r.at(pos, "YAML: %s", what)
+	r.at(Position{err.Line, err.Column}, "%s", what)
 }
 
 // convert makes nodes of our own of the library's.
