@@ -158,14 +158,28 @@ func (j *jepsenHistory) unwrap(e event) event {
 		}
 		e.f, e.key, e.value = op.f, op.key, op.value
 	case j.tuples && e.key == nil:
-		if key, value, ok := pair(&e.value); ok {
-			e.key, e.value = key, *value
-		} else {
-			j.errorf(e.line, "the value of %s is %s, want [key value] as in the other operations", e.f, short(&e.value))
-		}
+		return j.unwrapTuple(e)
 	}
 	return e
 }
+
+// unwrapTuple takes the key out of [key value]. A cas is [key [expected new]], or [key expected new].
+func (j *jepsenHistory) unwrapTuple(e event) event {
+	key, value, isPair := pair(&e.value)
+	switch items := e.value.Items; {
+	case isPair:
+		e.key, e.value = key, *value
+	case swaps(e.f) && e.value.Kind == edn.Sequence && len(items) == 3:
+		e.key, e.value.Items = &items[0], items[1:]
+	case swaps(e.f):
+		j.errorf(e.line, "the value of %s is %s, want %s", e.f, short(&e.value), keyedCAS)
+	default:
+		j.errorf(e.line, "the value of %s is %s, want [key value] as in the other operations", e.f, short(&e.value))
+	}
+	return e
+}
+
+const keyedCAS = "[key [expected new]] or [key expected new], since the other operations have keys"
 
 // complete merges an :ok event into its invocation.
 func (j *jepsenHistory) complete(o *operation, ok event) {
@@ -176,6 +190,14 @@ func (j *jepsenHistory) complete(o *operation, ok event) {
 	if ok.value.Kind != edn.Nil || operationOf(ok.f) == kv.Get || operationOf(o.f) == kv.Get {
 		o.f, o.value = ok.f, ok.value
 	}
+}
+
+// keyHint names the form for a cas with a key, if a value that was refused may be meant as one.
+func keyHint(v *edn.Value) string {
+	if v.Kind == edn.Sequence && len(v.Items) == 3 {
+		return "; if the first element is a key, write [key [expected new]]"
+	}
+	return ""
 }
 
 // inferType sets the data type from the operations, and rejects those that do not fit it.
@@ -193,8 +215,11 @@ func (j *jepsenHistory) inferType() {
 			return
 		case op == 0:
 			j.errorf(o.line, "the value of txn is nil, want a list of operations")
-		case op == kv.CAS && !mutex && !isPair:
-			j.errorf(o.line, "the value of %s is %s, want [expected new]", o.f, short(&o.value))
+		case j.tuples && o.key == nil && o.value.Kind != edn.Nil: // unwrapTuple has reported it
+		case swaps(o.f) && !isPair && j.tuples:
+			j.errorf(o.line, "this %s has %s in place of two values, want %s", o.f, short(&o.value), keyedCAS)
+		case swaps(o.f) && !isPair:
+			j.errorf(o.line, "the value of %s is %s, want [expected new]%s", o.f, short(&o.value), keyHint(&o.value))
 		case j.tuples && o.key == nil && op != kv.Get:
 			j.errorf(o.line, "the value of %s is nil, want [key value] as in the other operations", o.f)
 		case op == kv.Append:

@@ -28,6 +28,9 @@ func operationOf(f string) kv.Op {
 func locks(f string) bool   { return f == "acquire" || f == "lock" }
 func unlocks(f string) bool { return f == "release" || f == "unlock" }
 
+// swaps reports whether an operation is a compare-and-swap that names its two values.
+func swaps(f string) bool { return operationOf(f) == kv.CAS && !locks(f) && !unlocks(f) }
+
 // checkWorkload returns an error for the first operation that has no model here.
 func checkWorkload(events []event) error {
 	for _, e := range events {
