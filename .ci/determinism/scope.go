@@ -86,6 +86,7 @@ var product = scope{
 		{path: "internal/util/spelling", sealed: true},
 		{path: "internal/util/glob", sealed: true},
 		{path: "internal/util/cmdline", sealed: true},
+		{path: "internal/util/etcdwatch", sealed: true},
 		{path: "internal/util/yamlfile", sealed: true},
 		{path: "internal/util/deepcopy"},
 		{path: "internal/util/pages"},

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"sort"
 	"strings"
+
+	"raftsim/internal/util/etcdwatch"
 )
 
 // etcdWatch is one watch of client-N/watch.json, with everything that it received.
@@ -74,18 +76,24 @@ func (w *etcdWatch) violation(code, format string, args ...any) *WatchViolation 
 	return &WatchViolation{code, fmt.Sprintf("the watch of %q (%s:%d) %s", w.Request.Key, w.file, w.line, what)}
 }
 
-// eventID identifies a change: a revision changes a key at most once.
-type eventID struct {
-	revision int64
-	key      string
-}
+func (e *etcdEvent) id() etcdwatch.Change { return etcdwatch.Change{Revision: e.Revision, Key: e.Key} }
 
-func (e *etcdEvent) id() eventID { return eventID{e.Revision, e.Key} }
+// delivery returns the watch as the model of etcd's guarantees sees it.
+func (w *etcdWatch) delivery() *etcdwatch.Watch {
+	responses := make([]etcdwatch.Response, len(w.Responses))
+	for i, r := range w.Responses {
+		responses[i] = etcdwatch.Response{Notifies: r.IsProgressNotify, Progress: r.Revision}
+		for _, e := range r.Events {
+			responses[i].Changes = append(responses[i].Changes, e.id())
+		}
+	}
+	return etcdwatch.New(w.Request.Revision, responses)
+}
 
 // watchChecker compares watches with the changes that an acknowledged write or any watch proves.
 type watchChecker struct {
 	*etcdIndex
-	changes map[eventID]*etcdEvent
+	changes map[etcdwatch.Change]*etcdEvent
 	// ordered holds the same changes, sorted by revision and key.
 	ordered []*etcdEvent
 	// marksCreation is set if the report has the IsCreate field, which older ones lack.
@@ -94,7 +102,7 @@ type watchChecker struct {
 
 // checkWatches returns the first violation, or nil.
 func (x *etcdIndex) checkWatches(watches []*etcdWatch) *WatchViolation {
-	c := watchChecker{etcdIndex: x, changes: map[eventID]*etcdEvent{}}
+	c := watchChecker{etcdIndex: x, changes: map[etcdwatch.Change]*etcdEvent{}}
 	for _, o := range x.ops {
 		steps, results := o.steps()
 		for i := range results {
@@ -135,34 +143,29 @@ func (c *watchChecker) record(e *etcdEvent) {
 
 // checkOrder checks the guarantees that need only the watch's own responses.
 func (w *etcdWatch) checkOrder() *WatchViolation {
-	var last, bookmark int64
-	seen := map[eventID]bool{}
-	for _, response := range w.Responses {
-		for i, e := range response.Events {
-			switch {
-			case e.Revision < last:
-				return w.violation("ordered", "received revision %d after revision %d", e.Revision, last)
-			case seen[e.id()]:
-				return w.violation("unique", "received %v twice", &e)
-			case e.Revision == last && i == 0:
-				return w.violation("atomic", "received revision %d split over two responses", last)
-			case e.Revision <= bookmark:
-				return w.violation("bookmarkable", "received %v after a progress notification for revision %d", &e, bookmark)
-			case e.Revision < w.Request.Revision:
-				return w.violation("resumable", "starts at revision %d, but received %v", w.Request.Revision, &e)
-			}
-			last, seen[e.id()] = e.Revision, true
-		}
-		if !response.IsProgressNotify {
-			continue
-		}
-		if reached := max(last, bookmark); response.Revision < reached {
-			return w.violation("bookmarkable", "received a progress notification for revision %d after revision %d",
-				response.Revision, reached)
-		}
-		bookmark = response.Revision
+	// ProgressBeforeStart is left out: a report may come from a release that does not guarantee it.
+	b, found := w.delivery().First(etcdwatch.Disordered, etcdwatch.Repeated, etcdwatch.Split, etcdwatch.Overtaken,
+		etcdwatch.BeforeStart, etcdwatch.ProgressGoesBack)
+	if !found {
+		return nil
 	}
-	return nil
+	code, response := b.Rule.Guarantee(), &w.Responses[b.Response]
+	if b.Rule == etcdwatch.ProgressGoesBack {
+		return w.violation(code, "received a progress notification for revision %d after revision %d",
+			response.Revision, max(b.Last, b.Progress))
+	}
+	switch e := &response.Events[b.Event]; b.Rule {
+	case etcdwatch.Disordered:
+		return w.violation(code, "received revision %d after revision %d", e.Revision, b.Last)
+	case etcdwatch.Repeated:
+		return w.violation(code, "received %v twice", e)
+	case etcdwatch.Split:
+		return w.violation(code, "received revision %d split over two responses", b.Last)
+	case etcdwatch.Overtaken:
+		return w.violation(code, "received %v after a progress notification for revision %d", e, b.Progress)
+	default:
+		return w.violation(code, "starts at revision %d, but received %v", w.Request.Revision, e)
+	}
 }
 
 // checkEvents checks that each event of a watch is a change that happened, and records it.
@@ -227,22 +230,22 @@ func (c *watchChecker) wrongPredecessor(e *etcdEvent) string {
 // checkComplete checks that a watch received every change between its start and the last revision that it reached.
 func (c *watchChecker) checkComplete(w *etcdWatch) *WatchViolation {
 	start, end := w.Request.Revision, int64(0)
-	received := map[eventID]bool{}
 	for _, response := range w.Responses {
 		for _, e := range response.Events {
-			start, end, received[e.id()] = cmp.Or(start, e.Revision), e.Revision, true
+			start, end = cmp.Or(start, e.Revision), e.Revision
 		}
 		if response.IsProgressNotify {
 			start, end = cmp.Or(start, response.Revision+1), response.Revision
 		}
 	}
+	delivery := w.delivery()
 	first := sort.Search(len(c.ordered), func(i int) bool { return c.ordered[i].Revision >= start })
 	for _, e := range c.ordered[first:] {
 		if e.Revision > end {
 			break
 		}
-		if w.covers(e.Key) && !received[e.id()] {
-			return w.violation("reliable", "reached revision %d without receiving %v", end, e)
+		if w.covers(e.Key) && !delivery.Delivered(e.id(), len(w.Responses)) {
+			return w.violation(etcdwatch.Missed.Guarantee(), "reached revision %d without receiving %v", end, e)
 		}
 	}
 	return nil

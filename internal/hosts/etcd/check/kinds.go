@@ -3,13 +3,14 @@ package check
 import (
 	"raftsim/internal/failure"
 	"raftsim/internal/model/script"
+	"raftsim/internal/util/etcdwatch"
 )
 
 // define registers a way to fail. Text is the one-line message, and OtherText the evidence for it. Count is the
 // revision concerned, and To the time at which a client could know.
-func define(code, rule string) *failure.Kind {
+func define[Code ~string](code Code, rule string) *failure.Kind {
 	return failure.Define(failure.Kind{
-		Check: script.API, Code: code, Rule: rule, Detail: "{text}", Summary: "{text}; {other_text}",
+		Check: script.API, Code: string(code), Rule: rule, Detail: "{text}", Summary: "{text}; {other_text}",
 	})
 }
 
@@ -50,15 +51,15 @@ var (
 
 // Watches.
 var (
-	watchRepeats    = define("watch-repeats-event", "in etcd, an event never appears on a watch twice")
-	watchDisordered = define("watch-out-of-order", "in etcd, the events of a watch are ordered by revision")
-	watchSplits     = define("watch-splits-revision", "in etcd, the events of a revision arrive in one response")
-	watchEarlyEvent = define("watch-before-start", "in etcd, a watch begins at its start revision")
+	watchRepeats    = define(etcdwatch.Repeated, "in etcd, an event never appears on a watch twice")
+	watchDisordered = define(etcdwatch.Disordered, "in etcd, the events of a watch are ordered by revision")
+	watchSplits     = define(etcdwatch.Split, "in etcd, the events of a revision arrive in one response")
+	watchEarlyEvent = define(etcdwatch.BeforeStart, "in etcd, a watch begins at its start revision")
 	watchWrongEvent = define("watch-wrong-event",
 		"in etcd, a watch receives the changes that its keys and filters select, and no others")
 	watchWrongPrevious = define("watch-wrong-previous",
 		"in etcd, prev_kv is the key before the event, unless that has been compacted")
-	watchMisses         = define("watch-misses-event", "in etcd, a watch drops no event within the history window")
+	watchMisses         = define(etcdwatch.Missed, "in etcd, a watch drops no event within the history window")
 	watchMissesAtWindow = define("watch-misses-event-at-compaction",
 		"in etcd, a compaction keeps its own revision, so a watch still receives the events of that revision")
 	watchSkipsCompacted = define("watch-skips-compacted-events",
@@ -67,13 +68,13 @@ var (
 		"in etcd, a compaction cancels only the watches that need an earlier revision")
 	watchStalls = define("watch-stalls", "in etcd, a healthy member delivers the events that it has applied")
 
-	progressEarly = define("progress-too-early",
+	progressEarly = define(etcdwatch.Overtaken,
 		"in etcd, a progress notification means that all events up to its revision have been delivered")
 	progressForNewWatch = define("progress-predates-watch",
 		"in etcd, a progress notification holds for every watch that has been created on its stream")
-	progressGoesBack = define("progress-goes-back",
+	progressGoesBack = define(etcdwatch.ProgressGoesBack,
 		"in etcd, a progress notification is not older than what the watch has received")
-	progressBeforeStart = define("progress-before-start",
+	progressBeforeStart = define(etcdwatch.ProgressBeforeStart,
 		"in etcd, a watch can be resumed after the last revision that it received, so none precedes its start")
 )
 

@@ -8,15 +8,22 @@ import (
 
 	"raftsim/internal/failure"
 	"raftsim/internal/hosts/etcd/api"
+	"raftsim/internal/util/etcdwatch"
 )
 
-// change identifies an event: a revision changes a key at most once.
-type change struct {
-	revision int64
-	key      string
-}
+func changeOf(e *api.Event) etcdwatch.Change { return etcdwatch.Change{Revision: e.Mod, Key: e.Key} }
 
-func changeOf(e *api.Event) change { return change{e.Mod, e.Key} }
+// delivery returns the watch as the model of etcd's guarantees sees it.
+func (w *Watch) delivery() *etcdwatch.Watch {
+	responses := make([]etcdwatch.Response, len(w.Messages))
+	for i, m := range w.Messages {
+		responses[i] = etcdwatch.Response{Notifies: m.IsProgress(), Progress: m.Revision}
+		for k := range m.Events {
+			responses[i].Changes = append(responses[i].Changes, changeOf(&m.Events[k].Event))
+		}
+	}
+	return etcdwatch.New(w.Start, responses)
+}
 
 // watchChecker checks one watch.
 type watchChecker struct {
@@ -24,8 +31,7 @@ type watchChecker struct {
 	w *Watch
 	// first is the lowest revision that the watch must receive, and last the highest that it has received.
 	first, last int64
-	// received has the moment at which each event first arrived.
-	received map[change]Moment
+	delivery    *etcdwatch.Watch
 }
 
 func (c *checker) checkWatches() {
@@ -34,7 +40,7 @@ func (c *checker) checkWatches() {
 			continue
 		}
 		wc := watchChecker{
-			checker: c, w: w, first: cmp.Or(w.Start, w.Messages[0].Revision+1), received: map[change]Moment{},
+			checker: c, w: w, first: cmp.Or(w.Start, w.Messages[0].Revision+1), delivery: w.delivery(),
 		}
 		// After an event out of order, a gap or an early notification would only be another view of the same bug.
 		if f := wc.checkEvents(); f != nil {
@@ -58,15 +64,19 @@ func (c *watchChecker) because(f *finding, format string, args ...any) *finding 
 
 // checkEvents returns the first event that the watch should not have received.
 func (c *watchChecker) checkEvents() *finding {
-	for _, m := range c.w.Messages {
+	b, misplaced := c.delivery.First(etcdwatch.Repeated, etcdwatch.BeforeStart, etcdwatch.Disordered, etcdwatch.Split)
+	for k, m := range c.w.Messages {
 		for i := range m.Events {
+			if misplaced && b.Response == k && b.Event == i {
+				return c.misplaced(b)
+			}
 			e := &m.Events[i]
-			if f := cmp.Or(c.misplaced(m, i), c.wrongEvent(m, e)); f != nil {
+			if f := c.wrongEvent(m, e); f != nil {
 				return f
 			}
 			c.checkPrevious(m, e)
 			// The header of the first response may be newer than the start of a watch without a start revision.
-			c.first, c.last, c.received[changeOf(&e.Event)] = min(c.first, e.Mod), e.Mod, m.Moment
+			c.first, c.last = min(c.first, e.Mod), e.Mod
 		}
 		if needed := max(c.w.Start, c.last+1); m.CompactRevision > 0 && m.CompactRevision <= needed && needed > 1 {
 			return c.because(c.found(watchCanceled, m.Moment, needed, "was canceled for the compaction at revision %d",
@@ -76,26 +86,26 @@ func (c *watchChecker) checkEvents() *finding {
 	return nil
 }
 
-func (c *watchChecker) misplaced(m Message, i int) *finding {
-	e := &m.Events[i].Event
-	earlier, repeated := c.received[changeOf(e)]
-	switch {
-	case repeated:
+// misplaced describes an event that arrived at the wrong point.
+func (c *watchChecker) misplaced(b etcdwatch.Breach) *finding {
+	m := c.w.Messages[b.Response]
+	switch e := &m.Events[b.Event].Event; b.Rule {
+	case etcdwatch.Repeated:
+		first, _ := c.delivery.Arrival(changeOf(e))
 		return c.because(c.found(watchRepeats, m.Moment, e.Mod, "received %v twice", e),
-			"the event arrived at %v, and again at %v, after revision %d", earlier, m.Moment, c.last)
-	case e.Mod < c.w.Start:
+			"the event arrived at %v, and again at %v, after revision %d", c.w.Messages[first].Moment, m.Moment, c.last)
+	case etcdwatch.BeforeStart:
 		return c.because(c.found(watchEarlyEvent, m.Moment, e.Mod,
 			"starts at revision %d, but received %v", c.w.Start, e),
 			"the event arrived at %v", m.Moment)
-	case e.Mod < c.last:
+	case etcdwatch.Disordered:
 		return c.because(c.found(watchDisordered, m.Moment, e.Mod,
 			"received revision %d after revision %d", e.Mod, c.last),
 			"%v arrived at %v", e, m.Moment)
-	case e.Mod == c.last && i == 0:
+	default:
 		return c.because(c.found(watchSplits, m.Moment, e.Mod, "received revision %d in two responses", e.Mod),
 			"the second arrived at %v with %v", m.Moment, e)
 	}
-	return nil
 }
 
 func (c *watchChecker) wrongEvent(m Message, e *api.WatchEvent) *finding {
@@ -143,8 +153,7 @@ func (c *watchChecker) expected(through int64) (events []*api.Event) {
 // checkGaps returns the first event that the watch has passed, or that is overdue.
 func (c *watchChecker) checkGaps() *finding {
 	missing := slices.DeleteFunc(c.expected(max(c.last, c.w.Due)), func(e *api.Event) bool {
-		_, ok := c.received[changeOf(e)]
-		return ok
+		return c.delivery.Delivered(changeOf(e), len(c.w.Messages))
 	})
 	if len(missing) == 0 {
 		return nil
@@ -197,17 +206,19 @@ func (c *watchChecker) passing(revision int64) (int64, Moment) {
 }
 
 func (c *watchChecker) checkProgress() {
-	var reached int64
+	b, broken := c.delivery.First(etcdwatch.ProgressBeforeStart, etcdwatch.ProgressGoesBack)
+	var overtaken *api.Event
+	if late, ok := c.delivery.First(etcdwatch.Overtaken); ok {
+		overtaken = &c.w.Messages[late.Response].Events[late.Event].Event
+	}
 	for i, m := range c.w.Messages {
-		if n := len(m.Events); n > 0 {
-			reached = max(reached, m.Events[n-1].Mod)
-		}
 		if !m.IsProgress() {
 			continue
 		}
 		var f *finding
-		switch pending := c.undelivered(i); {
-		case m.Revision < c.w.Start-1:
+		breaks := broken && b.Response == i
+		switch pending := c.undelivered(i, overtaken); {
+		case breaks && b.Rule == etcdwatch.ProgressBeforeStart:
 			f = c.because(c.found(progressBeforeStart, m.Moment, m.Revision,
 				"starts at revision %d, but was notified of progress to revision %d",
 				c.w.Start, m.Revision), "the notification arrived at %v", m.Moment)
@@ -215,12 +226,11 @@ func (c *watchChecker) checkProgress() {
 			f = c.because(c.found(progressEarly, m.Moment, m.Revision,
 				"was notified of progress to revision %d before it received %v",
 				m.Revision, pending), "the notification arrived at %v", m.Moment)
-		case m.Revision < reached:
+		case breaks:
 			f = c.because(c.found(progressGoesBack, m.Moment, m.Revision,
 				"was notified of progress to revision %d after revision %d",
-				m.Revision, reached), "the notification arrived at %v", m.Moment)
+				m.Revision, max(b.Last, b.Progress)), "the notification arrived at %v", m.Moment)
 		default:
-			reached = m.Revision
 			continue
 		}
 		if c.predatesWatch(m) {
@@ -240,19 +250,16 @@ func (c *watchChecker) predatesWatch(m Message) bool {
 }
 
 // undelivered returns an event that a progress notification covers, but that had not arrived before it, or nil.
-func (c *watchChecker) undelivered(notification int) *api.Event {
-	m := c.w.Messages[notification]
-	for _, e := range c.expected(m.Revision) {
-		if at, ok := c.received[changeOf(e)]; !ok || m.before(at) {
-			return e
-		}
+// overtaken is the first event that arrived after any notification that covers it. The log may not know that event.
+func (c *watchChecker) undelivered(notification int, overtaken *api.Event) *api.Event {
+	through := c.w.Messages[notification].Revision
+	covered := c.expected(through)
+	if overtaken != nil && overtaken.Mod <= through {
+		covered = append(covered, overtaken)
 	}
-	for _, next := range c.w.Messages[notification:] {
-		if len(next.Events) > 0 {
-			if e := &next.Events[0].Event; e.Mod <= m.Revision {
-				return e
-			}
-			break
+	for _, e := range covered {
+		if !c.delivery.Delivered(changeOf(e), notification) {
+			return e
 		}
 	}
 	return nil
