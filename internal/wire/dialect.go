@@ -27,6 +27,9 @@ type Dialect struct {
 	Joins bool
 	// Volatile declares that nodes keep nothing across a restart. It cannot be learned.
 	Volatile bool
+
+	// Untested holds the habits that were assumed without a run that tells them from a bug.
+	Untested Habits
 }
 
 // Shifts holds one offset for each index field, because implementations mix indexes and lengths.

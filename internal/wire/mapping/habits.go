@@ -1,6 +1,8 @@
 package mapping
 
 import (
+	"cmp"
+	"fmt"
 	"slices"
 
 	"raftsim/internal/wire"
@@ -8,51 +10,42 @@ import (
 	"raftsim/raft"
 )
 
-// maxSample bounds the messages and entries that are kept to learn from.
-const maxSample = 1 << 16
-
-// sample holds the first messages of a fault-free run, with their numbers as on the wire.
-type sample struct {
-	messages []wire.Message
-	size     int
-}
-
-func (s *sample) add(m *wire.Message) {
-	if s.size += 1 + len(m.Entries); s.size <= maxSample {
-		kept := *m
-		kept.Entries = slices.Clone(m.Entries)
-		s.messages = append(s.messages, kept)
-	}
-}
-
-func (s *sample) of(kind wire.Kind, has wire.Fields) []*wire.Message {
-	var found []*wire.Message
-	for i := range s.messages {
-		if m := &s.messages[i]; m.Kind == kind && m.Has.All(has) {
-			found = append(found, m)
-		}
-	}
-	return found
-}
-
-// habits is how an implementation numbers its log. A field whose numbers fit no known habit is dropped from all
-// messages, and a note says so.
+// habits is how an implementation numbers its log. What looks like a habit may be a bug, so the numbering comes from a
+// settled cluster, where all fields refer to the same entry, and not from messages whose timing is to be checked. A
+// habit without such evidence is in [wire.Dialect].Untested. A field that fits no habit is dropped from all messages.
 type habits struct {
 	dialect            wire.Dialect
 	dropped            [wire.Kinds]wire.Fields
 	droppedFromEntries wire.Fields
-	notes              []string
+	// lowestLast, if set, replaces a lower last index, which is a special value for an empty log.
+	lowestLast *int64
+	// initialCommit, if set, is the highest commit index that is dropped.
+	initialCommit *int64
+	notes         []string
 }
 
-func (h *habits) drop(kind wire.Kind, fields wire.Fields, note string) {
-	h.dropped[kind] |= fields
-	h.notes = append(h.notes, note)
+// assume adopts a habit that could be a bug.
+func (h *habits) assume(habit wire.Habits, note string) {
+	h.dialect.Untested |= habit
+	h.notes = append(h.notes, note+" (exemption "+habit.Names()[0]+")")
+}
+
+func (h *habits) drop(fields wire.Fields, kinds ...wire.Kind) {
+	for _, kind := range kinds {
+		h.dropped[kind] |= fields
+	}
 }
 
 func (h *habits) apply(m *wire.Message) {
 	m.Has &^= h.dropped[m.Kind]
 	for i := range m.Entries {
 		m.Entries[i].Has &^= h.droppedFromEntries
+	}
+	if h.lowestLast != nil && (m.Kind == wire.Vote || m.Kind == wire.PreVote) {
+		m.Index = max(m.Index, *h.lowestLast)
+	}
+	if h.initialCommit != nil && m.Commit <= *h.initialCommit {
+		m.Has &^= wire.HasCommit
 	}
 }
 
@@ -64,8 +57,9 @@ func learn(s *sample, seen *observed, firstIndex *int64) habits {
 		d.Fields[wire.Vote], d.Fields[wire.VoteReply] = hasPosition, hasOutcome
 		d.Fields[wire.Append], d.Fields[wire.AppendReply] = wholeAppend, hasOutcome
 		d.EntryFields = wire.HasTerm | wire.HasDigest
+		h.learnBootstrap(s, seen)
 	} else {
-		h.learnNumbering(s, firstIndex)
+		h.learnNumbering(s, seen, firstIndex)
 	}
 	for i := range s.messages {
 		m := &s.messages[i]
@@ -75,61 +69,90 @@ func learn(s *sample, seen *observed, firstIndex *int64) habits {
 			d.EntryFields |= e.Has &^ h.droppedFromEntries
 		}
 	}
-	h.learnBootstrap(s, seen.protocol)
 	d.ShowsMembers = (seen.protocol == record.Raftd || seen.protocol == record.Hashicorp) && !seen.hiddenMembers
 	return h
 }
 
 // learnBootstrap finds the entries that precede the first election, and whether the cluster grows from one node.
-func (h *habits) learnBootstrap(s *sample, protocol record.Protocol) {
+func (h *habits) learnBootstrap(s *sample, seen *observed) {
 	d := &h.dialect
-	votes := s.of(wire.Vote, 0)
+	votes := pick(s.messages, 0, wire.Vote)
 	switch {
-	case protocol == record.Hashicorp:
+	case seen.protocol == record.Hashicorp:
 		d.Bootstrap = 1
-	case len(votes) > 0 && (votes[0].LogTerm > 0 || protocol == record.Raftd):
+	case len(votes) > 0 && (votes[0].LogTerm > 0 || seen.protocol == record.Raftd):
 		d.Bootstrap = max(votes[0].Index+d.Shift.Last, 0)
 	}
-	campaigned := false
+	campaigned, unelected, reconfigured := false, false, false
 	for i := range s.messages {
 		m := &s.messages[i]
 		campaigned = campaigned || m.Kind == wire.Vote
-		d.Joins = d.Joins || m.Kind.FromLeader() && !campaigned
+		unelected = unelected || m.Kind.FromLeader() && !campaigned
 		for j, e := range m.Entries {
-			d.Joins = d.Joins || e.Configuration && m.Index+d.Shift.Prev+1+int64(j) > d.Bootstrap
+			index := m.Index + d.Shift.Prev + 1 + int64(j)
+			// An entry that a leader has created refutes a candidate's claim to have started with it.
+			if !seen.builtIn() && m.Has.All(wire.HasIndex) && e.Has.All(wire.HasTerm) && e.Term == m.Term {
+				d.Bootstrap = max(min(d.Bootstrap, index-1), 0)
+			}
+			reconfigured = reconfigured || e.Configuration && index > d.Bootstrap
 		}
+	}
+	d.Joins = unelected || reconfigured
+	if unelected && !reconfigured && !seen.builtIn() {
+		h.assume(wire.LeadsWithoutVotes, "majorities are not checked: the first leader asked for no votes, "+
+			"so the cluster is taken to grow from that node")
 	}
 }
 
-func (h *habits) learnNumbering(s *sample, firstIndex *int64) {
-	appends := s.of(wire.Append, 0)
+func (h *habits) learnNumbering(s *sample, seen *observed, firstIndex *int64) {
+	appends := pick(s.faultFree(), 0, wire.Append)
 	// empty is the previous index of an append that starts the log.
 	empty := emptyIndex(s, appends)
 	if firstIndex != nil {
 		empty = *firstIndex - 1
 	}
 	h.dialect.Shift = wire.Shifts{Prev: -empty, Last: -empty, Commit: -empty, Match: -empty, Entry: -empty}
-	h.learnPositions(appends, empty)
-	h.learnCommit(appends, empty)
-	h.learnMatch(s.of(wire.AppendReply, wire.HasIndex), appends)
-	if votes := s.of(wire.Vote, wire.HasIndex); len(votes) > 0 && votes[0].LogTerm <= 0 {
-		// One more or less than the previous index is either another numbering, or a special value for an empty log.
-		switch votes[0].Index - empty {
-		case 0:
-			if h.votesMissTheirLogs(s) {
-				h.dialect.LastIndexInexact = true
-				h.dialect.Shift.Last++
-				h.notes = append(h.notes, "last_log_index is taken to be exact or one too low: it did not fit prev_log_index")
-			}
-		case 1:
-			h.dialect.LastIndexInexact = true
-		case -1:
-			h.dialect.LastIndexInexact = true
-			h.dialect.Shift.Last++
-		default:
-			h.drop(wire.Vote, wire.HasIndex, "last_log_index is ignored: it does not fit the empty log of a first election")
-			h.dropped[wire.PreVote] |= wire.HasIndex
+	h.learnPositions(s, appends, empty)
+	// last is the end of the log in the settled cluster.
+	last := empty
+	for _, m := range appends {
+		if len(m.Entries) > 0 {
+			last = max(last, h.end(m))
 		}
+	}
+	h.learnLastIndex(s, empty, last)
+	h.learnBootstrap(s, seen)
+	h.learnCommit(s, empty, last)
+	h.learnMatch(s, appends, last)
+}
+
+// learnLastIndex decides how a vote request numbers the end of the log. The value for an empty log may be special, so a
+// numbering is exact only if the request of a follower with a known log confirms it.
+func (h *habits) learnLastIndex(s *sample, empty, last int64) {
+	votes := pick(s.messages, wire.HasIndex, wire.Vote)
+	if len(votes) == 0 {
+		return
+	}
+	d, first, settled := &h.dialect, votes[0].Index-empty, s.settledVote()
+	known := settled != nil && last > empty && !h.dropped[wire.Append].All(wire.HasIndex)
+	confirms := func(offset int64) bool { return known && settled.Index-last == offset }
+	const inexact = "last_log_index is taken to be exact or off by one: it does not always fit prev_log_index"
+	switch {
+	case (first == 1 || first == -1) && confirms(first):
+		d.Shift.Last -= first
+	case votes[0].LogTerm > 0:
+	case first < 0 && confirms(0):
+		h.lowestLast = &empty
+	case first == 0 && (confirms(-1) || !known && h.votesMissTheirLogs(s)), first == -1:
+		d.LastIndexInexact = true
+		d.Shift.Last++
+		h.assume(wire.InexactLastIndex, inexact)
+	case first == 1:
+		d.LastIndexInexact = true
+		h.assume(wire.InexactLastIndex, inexact)
+	case first != 0:
+		h.drop(wire.HasIndex, wire.Vote, wire.PreVote)
+		h.assume(wire.LastIndexIgnored, "last_log_index is ignored: it does not fit the empty log of a first election")
 	}
 }
 
@@ -167,7 +190,7 @@ func emptyIndex(s *sample, appends []*wire.Message) int64 {
 			firstEntries = append(firstEntries, m.Entries[0].Index-1)
 		}
 	}
-	for _, m := range s.of(wire.Vote, wire.HasIndex) {
+	for _, m := range pick(s.messages, wire.HasIndex, wire.Vote) {
 		if m.LogTerm <= 0 {
 			votes = append(votes, m.Index)
 		}
@@ -182,7 +205,8 @@ func emptyIndex(s *sample, appends []*wire.Message) int64 {
 }
 
 // learnPositions decides where an append's entries belong: after the previous index, or at the start of the log.
-func (h *habits) learnPositions(appends []*wire.Message, empty int64) {
+// Where the messages suggest a habit, the last index of a follower shows whether the followers share it.
+func (h *habits) learnPositions(s *sample, appends []*wire.Message, empty int64) {
 	appends = slices.DeleteFunc(slices.Clone(appends), func(m *wire.Message) bool { return len(m.Entries) == 0 })
 	if len(appends) == 0 {
 		return
@@ -191,18 +215,21 @@ func (h *habits) learnPositions(appends []*wire.Message, empty int64) {
 	grows := slices.ContainsFunc(appends, func(m *wire.Message) bool { return len(m.Entries) > len(first.Entries) })
 	moves := slices.ContainsFunc(appends, func(m *wire.Message) bool { return m.Index != first.Index })
 	if grows && (moves || !first.Has.All(wire.HasIndex)) && consistent(appends, func(*wire.Message) int64 { return 0 }) {
-		h.dialect.WholeLog = true
-		h.droppedFromEntries |= wire.HasIndex
-		h.notes = append(h.notes, "every append with entries carries the whole log")
+		h.learnWholeLog(s.settledVote(), appends, empty)
 		return
 	}
 	appends = slices.DeleteFunc(appends, func(m *wire.Message) bool {
 		return !m.Has.All(wire.HasIndex) || m.Index < empty
 	})
 	if !consistent(appends, func(m *wire.Message) int64 { return m.Index }) {
-		h.drop(wire.Append, wire.HasIndex|wire.HasLogTerm|wire.HasCommit,
+		// Whatever its numbering, a follower with fewer entries than writes has overwritten some.
+		if vote := s.settledVote(); vote != nil && vote.Index > empty && vote.Index-empty+1 < int64(s.writes) {
+			return
+		}
+		h.drop(wire.HasIndex|wire.HasLogTerm|wire.HasCommit, wire.Append)
+		h.drop(wire.HasCommit, wire.Heartbeat)
+		h.assume(wire.PositionsIgnored,
 			"log positions are ignored: without any fault, one leader sent different entries after the same prev_log_index")
-		h.dropped[wire.Heartbeat] |= wire.HasCommit
 		h.droppedFromEntries |= wire.HasIndex
 		return
 	}
@@ -216,6 +243,26 @@ func (h *habits) learnPositions(appends []*wire.Message, empty int64) {
 	if slices.ContainsFunc(offsets, func(n int64) bool { return n != 0 }) {
 		h.droppedFromEntries |= wire.HasIndex
 	}
+}
+
+// learnWholeLog handles appends that all begin with the first entry. vote is a follower's later request, or nil.
+func (h *habits) learnWholeLog(vote *wire.Message, appends []*wire.Message, empty int64) {
+	length := int64(0)
+	for _, m := range appends {
+		length = max(length, int64(len(m.Entries)))
+	}
+	const note = "every append with entries carries the whole log"
+	switch {
+	case vote != nil && vote.Index-empty > length+1 && appends[0].Has.All(wire.HasIndex):
+		h.notes = append(h.notes, note+", but followers add it after prev_log_index, so their logs are longer")
+		return
+	case vote != nil && vote.Index-empty >= length-1 && vote.Index-empty <= length+1:
+		h.notes = append(h.notes, note)
+	default:
+		h.assume(wire.SendsWholeLog, note+", and followers are taken to replace theirs")
+	}
+	h.dialect.WholeLog = true
+	h.droppedFromEntries |= wire.HasIndex
 }
 
 // consistent reports whether each leader sent one entry per position, if the entries follow the given index.
@@ -249,36 +296,49 @@ func (h *habits) end(m *wire.Message) int64 {
 	}
 }
 
-// learnCommit decides whether the commit index is numbered like the previous index. If their initial values differ,
-// the value at which it settles decides.
-func (h *habits) learnCommit(appends []*wire.Message, empty int64) {
+// learnCommit decides how the commit index is numbered. A value that is too high for its append may mean that the
+// leader commits early, so only the initial value and the value in the settled cluster count.
+func (h *habits) learnCommit(s *sample, empty, last int64) {
 	var commits []int64
-	last := empty
-	for _, m := range appends {
-		if m.Has.All(wire.HasCommit) && m.Commit >= -1 {
+	for _, m := range pick(s.faultFree(), wire.HasCommit, wire.Append, wire.Heartbeat) {
+		if m.Commit >= -1 {
 			commits = append(commits, m.Commit)
-		}
-		if len(m.Entries) > 0 {
-			last = max(last, h.end(m))
 		}
 	}
 	if len(commits) == 0 || h.dropped[wire.Append].All(wire.HasCommit) {
 		return
 	}
 	initial, highest := slices.Min(commits), slices.Max(commits)
+	settled := highest > initial && len(pick(s.idlePeriod(), wire.HasCommit, wire.Append, wire.Heartbeat)) > 0
+	const length = "leader_commit is taken to be a length, one above the index of the last committed entry"
+	excess := initial - empty - h.dialect.Bootstrap
 	switch {
-	case initial == empty, initial == 0 && empty == 1:
-	case initial == empty+1 && highest == last+1:
+	case initial == -1 && empty == 0 && settled && highest == last-1:
+		h.dialect.Shift.Commit++ // an index from 0 beside a previous index that is a length
+	case excess <= 0, settled && highest == last:
+	case settled && highest == last+1 && s.waitsForAcks:
 		h.dialect.Shift.Commit--
-	case initial < empty && highest == last:
+		h.notes = append(h.notes, length)
+		excess--
+	case highest == last+1 || excess == 1 && highest <= last:
+		// A commit index that is read too low causes no false alarm, but hides a leader that is one entry ahead.
+		h.dialect.Shift.Commit--
+		h.assume(wire.CommitIsLength, length)
+		excess--
 	default:
-		h.drop(wire.Append, wire.HasCommit, "leader_commit is ignored: it is not numbered like prev_log_index")
-		h.dropped[wire.Heartbeat] |= wire.HasCommit
+		h.drop(wire.HasCommit, wire.Append, wire.Heartbeat)
+		h.assume(wire.CommitIgnored, "leader_commit is ignored: it is not numbered like prev_log_index")
+		return
+	}
+	if excess > 0 {
+		h.initialCommit = &initial
+		h.assume(wire.CommitStartsHigh, fmt.Sprintf("leader_commit starts at %d, and is checked above that", initial))
 	}
 }
 
-// learnMatch verifies that the match index of each separate reply is the end of an append to that follower.
-func (h *habits) learnMatch(replies, appends []*wire.Message) {
+// learnMatch verifies that the match index of each separate reply is the end of an append to that follower. Consecutive
+// ends fit several numberings, so the one of the settled cluster is tried first.
+func (h *habits) learnMatch(s *sample, appends []*wire.Message, last int64) {
 	type end struct {
 		follower raft.NodeID
 		index    int64
@@ -287,11 +347,20 @@ func (h *habits) learnMatch(replies, appends []*wire.Message) {
 	for _, m := range appends {
 		ends[end{m.To, h.end(m)}] = true
 	}
-	for _, offset := range []int64{0, 1, -1} {
+	replies := pick(s.faultFree(), wire.HasIndex, wire.AppendReply)
+	offsets := []int64{0, 1, -1}
+	if len(replies) > 0 && s.settled > 0 {
+		highest := slices.MaxFunc(replies, func(a, b *wire.Message) int { return cmp.Compare(a.Index, b.Index) })
+		if slices.Contains(offsets, highest.Index-last) {
+			offsets = slices.Insert(offsets, 0, highest.Index-last)
+		}
+	}
+	for _, offset := range offsets {
 		if !slices.ContainsFunc(replies, func(m *wire.Message) bool { return !ends[end{m.From, m.Index - offset}] }) {
 			h.dialect.Shift.Match -= offset
 			return
 		}
 	}
-	h.drop(wire.AppendReply, wire.HasIndex, "match_index is ignored: it is not the last index of an append")
+	h.drop(wire.HasIndex, wire.AppendReply)
+	h.assume(wire.MatchIgnored, "match_index is ignored: it is not the last index of an append")
 }

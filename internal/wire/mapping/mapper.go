@@ -66,6 +66,7 @@ func (m *Mapper) Map(link Link, r *record.Record) ([]*wire.Message, error) {
 	if r.Problem != "" && !r.Undescribed {
 		return nil, m.undecoded(link, r)
 	}
+	m.sample.addRecord(link, r)
 	var messages []*wire.Message
 	var message *wire.Message
 	switch r.Protocol {

@@ -158,7 +158,7 @@ func TestNumbering(t *testing.T) {
 		"commit is a length": {
 			[]string{vote(0), add(-1, 0, 0, "a", "b"), add(1, 1, 2), add(0, 1, 1, "b")}, want},
 		"commit is unclear": {
-			[]string{vote(0), add(-1, 0, 0, "a"), add(0, 1, 1, "b")}, "AppendEntries term 1 prev 1:t1 1 entry"},
+			[]string{vote(0), add(-1, 0, 0, "a"), add(0, 1, 1, "b")}, want},
 		"whole log": {
 			[]string{vote(0), add(0, 0, 0), add(1, 1, 0, "a"), add(2, 1, 1, "a", "b")},
 			"AppendEntries term 1 prev 0:t0 2 entries commit 1"},

@@ -1,0 +1,36 @@
+package wire
+
+// Habits is a set of departures from the paper's use of the messages. The same messages could come from a bug, so a
+// habit that no experiment has told from that bug weakens the checks, and every result names it as an exemption.
+type Habits uint16
+
+const (
+	// CommitIsLength means that the commit index is taken to be one higher than the index of the last committed entry.
+	CommitIsLength Habits = 1 << iota
+	// CommitStartsHigh means that the first commit index covers entries, which are not checked.
+	CommitStartsHigh
+	// CommitIgnored, PositionsIgnored, MatchIgnored and LastIndexIgnored mean that a field fits no known numbering.
+	CommitIgnored
+	PositionsIgnored
+	MatchIgnored
+	LastIndexIgnored
+	// InexactLastIndex goes with [Dialect].LastIndexInexact, and SendsWholeLog with [Dialect].WholeLog.
+	InexactLastIndex
+	SendsWholeLog
+	// LeadsWithoutVotes means that the first leader asked for no votes, and no entry shows a membership change.
+	LeadsWithoutVotes
+)
+
+// Names returns the names of the habits as exemptions.
+func (h Habits) Names() []string {
+	var names []string
+	for bit, name := range [...]string{
+		"commit-index-as-length", "initial-commit-index", "commit-index-ignored", "log-positions-ignored",
+		"match-index-ignored", "last-index-ignored", "last-index-inexact", "whole-log-assumed", "unelected-first-leader",
+	} {
+		if h&(1<<bit) != 0 {
+			names = append(names, name)
+		}
+	}
+	return names
+}
