@@ -113,11 +113,12 @@ func (c *commandClient) reply(line []byte) error {
 		return err
 	}
 	var reply serverclient.Reply
-	if body.Type == "error" && body.Code != codeKeyDoesNotExist && body.Code != codePreconditionFailed {
+	spec, text := &c.server.Client, []byte(body.Text)
+	isResult := body.Code == codeKeyDoesNotExist || body.Code == codePreconditionFailed
+	if body.Type == "error" && (!isResult || spec.IsUnknown(body.Code, text)) {
 		// Client libraries retry internally, so an error is definite only if the server file says so.
 		code := codeCrash
-		if spec, text := &c.server.Client, []byte(body.Text); spec.IsDefinite(body.Code, text) &&
-			!spec.IsUnknown(body.Code, text) {
+		if spec.IsDefinite(body.Code, text) && !spec.IsUnknown(body.Code, text) {
 			code = codeUnavailable
 		}
 		message.Body = fmt.Appendf(nil, `{"type":"error","in_reply_to":%d,"code":%d}`, body.InReplyTo, code)

@@ -5,9 +5,11 @@ import (
 	"time"
 
 	"raftsim/internal/engine/workload"
+	"raftsim/internal/hosts/serverclient"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/wire"
 	"raftsim/raft"
+	"raftsim/raft/kv"
 	"raftsim/raft/replica"
 	"raftsim/sim"
 )
@@ -25,9 +27,11 @@ type driver struct {
 	ctx context.Context
 	listener
 	// trial sends each operation of the client once.
-	trial   *workload.Trial
-	cluster *cluster
-	log     startupLog
+	trial *workload.Trial
+	// exchanges holds the requests that have been answered.
+	exchanges []*exchange
+	cluster   *cluster
+	log       startupLog
 	// options are those of the next boot. booted, if set, is called for each boot.
 	options replica.Options
 	booted  func(*node)
@@ -60,6 +64,9 @@ func (d *driver) bootTrialNode(id raft.NodeID, env sim.Env) (sim.Process, error)
 		return nil, err
 	}
 	d.cluster = n.cluster
+	n.replied = func(q kv.Request, reply serverclient.Reply) {
+		d.exchanges = append(d.exchanges, &exchange{id, q, reply, d.stopwatch.leader == raft.None && d.decoder != nil})
+	}
 	if d.booted != nil {
 		d.booted(n)
 	}

@@ -7,6 +7,7 @@ import (
 
 	"raftsim/internal/hosts/native"
 	"raftsim/internal/hosts/runcache"
+	"raftsim/internal/hosts/serverclient"
 	"raftsim/internal/model/capability"
 	"raftsim/scenarios/subject"
 )
@@ -18,7 +19,9 @@ type findings struct {
 	Operations capability.Capability
 	// Missing is [serverclient.Interpreter.Missing].
 	Missing string
-	Timing  subject.Timing
+	// Refusals are added to client.unknown.
+	Refusals []serverclient.Refusal
+	Timing   subject.Timing
 	// Protocol is nil if messages are not decoded, and WireOff then gives the reason.
 	Protocol *protocol
 	WireOff  string
@@ -59,7 +62,7 @@ func (s *server) checkOnce(ctx context.Context) error {
 	entry := runcache.Open[findings]("start-up", key...)
 	if found, ok := entry.Load(); ok && ctx.Err() == nil {
 		s.found = found
-		return nil
+		return s.addRefusals()
 	}
 	s.programs.Consulted = entry.Consult
 	err = s.check(ctx)

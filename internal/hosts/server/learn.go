@@ -58,12 +58,14 @@ type listener struct {
 	decoder   *decoder
 	stopwatch stopwatch
 	foreign   map[uint16]error
+	// entries holds the log entries that leaders have sent.
+	entries map[wire.Entry]bool
 	// trouble is the reason why decoding has stopped.
 	trouble string
 }
 
 func (d *driver) listen() {
-	d.foreign = map[uint16]error{}
+	d.foreign, d.entries = map[uint16]error{}, map[wire.Entry]bool{}
 	if d.Wire.None {
 		return
 	}
@@ -77,7 +79,14 @@ func (d *driver) listen() {
 	}
 }
 
-func (l *listener) Sent(m *wire.Message)      { l.stopwatch.sent(m, l.world.Now()) }
+func (l *listener) Sent(m *wire.Message) {
+	l.stopwatch.sent(m, l.world.Now())
+	for i, e := range m.Entries {
+		e.Index, e.Members = m.Index+int64(i), nil
+		l.entries[e] = true
+	}
+}
+
 func (l *listener) Delivered(m *wire.Message) { l.stopwatch.delivered(m, l.world.Now()) }
 func (l *listener) Restarted(raft.NodeID)     {}
 func (l *listener) Off(reason string)         { l.trouble = reason }
@@ -122,10 +131,22 @@ func (d *driver) undecoded() error {
 	return err
 }
 
-// learn measures the timeouts, and fixes the protocol for later runs.
+// learn tests the client, measures the timeouts, and fixes the protocol for later runs.
 func (u *startup) learn() error {
+	if u.undecoded() == nil && (!u.TakesTimeouts() || u.ElectionTimeout != nil) {
+		u.heartbeat = u.measureHeartbeat()
+	} else if u.TakesTimeouts() {
+		u.heartbeat = u.options.Timeouts.Heartbeat
+	}
+	if err := u.checkWrites(); err != nil {
+		return err
+	}
+	if err := u.observeIdleCluster(); err != nil {
+		return err
+	}
 	if u.undecoded() == nil {
 		u.measureTiming()
+		u.testCommitNumbering()
 	} else {
 		u.noteAssumedTimeout()
 	}
@@ -150,7 +171,7 @@ func (u *startup) learn() error {
 // override applies the server file to a learned dialect.
 func (s *server) override(d *wire.Dialect) {
 	if whole := s.Wire.WholeLog; whole != nil {
-		d.WholeLog = *whole
+		d.WholeLog, d.Untested = *whole, d.Untested&^wire.SendsWholeLog
 	}
 	d.Volatile = slices.ContainsFunc(s.SkipFaults, func(t serverfile.Text) bool {
 		return subject.Fault(t.Text) == subject.FaultCrash

@@ -126,7 +126,7 @@ func (u *startup) measureTiming() {
 		u.measureElections(1, 0) // shows the vote request of a node that has entries
 		return
 	}
-	heartbeat := u.measureHeartbeat()
+	heartbeat := u.heartbeat
 	if u.ElectionTimeout != nil {
 		u.measureElections(1, 0)
 	} else if samples := u.measureElections(electionSamples, heartbeat); len(samples) > 0 {

@@ -8,6 +8,7 @@ import (
 	"raftsim/internal/hosts/serverclient"
 	"raftsim/internal/wire"
 	"raftsim/raft"
+	"raftsim/raft/kv"
 	"raftsim/raft/replica"
 	"raftsim/sim"
 )
@@ -34,6 +35,8 @@ type node struct {
 
 	transport *serverclient.Transport
 	client    serverclient.Client
+	// replied, if set, is called for each reply of the client.
+	replied func(kv.Request, serverclient.Reply)
 	// lastError is the reason for the latest failed request.
 	lastError error
 	// served is set once a request has succeeded. An exit of a daemon clears only servedSinceStart.

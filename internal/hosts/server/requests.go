@@ -25,6 +25,14 @@ func (n *node) Request(from replica.ClientID, q *kv.Request) {
 }
 
 func (n *node) send(from replica.ClientID, q kv.Request) {
+	n.do(q, func(reply serverclient.Reply) {
+		reply.Session, reply.Seq = q.Session, q.Seq
+		n.Env.Answer(from, &reply.Response)
+	})
+}
+
+// do passes a request to the server.
+func (n *node) do(q kv.Request, done func(serverclient.Reply)) {
 	if n.client == nil {
 		n.client = n.newClient()
 	}
@@ -34,8 +42,10 @@ func (n *node) send(from replica.ClientID, q kv.Request) {
 		if reply.Err == nil {
 			n.served, n.servedSinceStart = true, true
 		}
-		reply.Session, reply.Seq = q.Session, q.Seq
-		n.Env.Answer(from, &reply.Response)
+		if n.replied != nil {
+			n.replied(q, reply)
+		}
+		done(reply)
 	})
 }
 

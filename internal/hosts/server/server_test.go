@@ -59,9 +59,16 @@ func requirePass(t *testing.T, r scenarios.Result) {
 // build builds a server in testdata. The returned function puts it and a server file into a new directory.
 func build(t *testing.T, name string) func(text string) string {
 	t.Helper()
+	return buildFrom(t, "./testdata/"+name)
+}
+
+// buildFrom is build for the server in any directory.
+func buildFrom(t *testing.T, source string) func(text string) string {
+	t.Helper()
 	nativetest.Require(t)
+	name := filepath.Base(source)
 	binary := filepath.Join(t.TempDir(), name)
-	nativetest.Go(t, "build", "-o", binary, "./testdata/"+name)
+	nativetest.Go(t, "build", "-o", binary, source)
 	return func(text string) string {
 		dir := t.TempDir()
 		require.NoError(t, os.Link(binary, filepath.Join(dir, name)))

@@ -22,12 +22,19 @@ type startup struct {
 	*driver
 	// earlyWrites is set if a client that only writes was served before the nodes had sent a Raft message.
 	earlyWrites bool
+	// heartbeat is the leader's interval, or 0 if it is unknown.
+	heartbeat time.Duration
+	// writes counts the writes at the leader that are known to have had an effect.
+	writes int
 }
 
 // check runs the start-up check, and records what it learns in s.
 func (s *server) check(ctx context.Context) error {
 	u := &startup{driver: newDriver(ctx, s)}
 	defer u.world.Close()
+	if u.interpretsResponses() && u.decoder != nil {
+		u.writeEarly(nil)
+	}
 	timing := s.Timing()
 	deadline := 30*time.Second + timing.Startup + 4*timing.ElectionMax
 	for u.runFor(startupPoll) {

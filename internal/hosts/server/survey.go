@@ -41,8 +41,6 @@ type survey struct {
 	// firstMessage, firstLeader and lastNews are 0 until the event. News is the first Raft message on a link.
 	firstMessage, firstLeader, lastNews time.Duration
 	relays                              map[raft.NodeID]*relay
-	// entries holds the log entries that leaders have sent.
-	entries map[wire.Entry]bool
 }
 
 // surveyResult is what a survey has found. It is cached as JSON.
@@ -61,7 +59,7 @@ func (s *server) runSurvey(ctx context.Context, p *compose.Project, names []stri
 	s.surveying = true
 	v := &survey{
 		driver: newDriver(ctx, s), project: p, names: names, dialed: map[netip.AddrPort]bool{},
-		relays: map[raft.NodeID]*relay{}, entries: map[wire.Entry]bool{},
+		relays: map[raft.NodeID]*relay{},
 		traffic: compose.Traffic{
 			Votes: map[compose.Link]bool{}, Appends: map[compose.Link]bool{}, Connections: map[compose.Link]bool{},
 		},
@@ -115,10 +113,6 @@ func (v *survey) Sent(m *wire.Message) {
 		links[link], v.lastNews, v.firstMessage = true, now, cmp.Or(v.firstMessage, now)
 	}
 	v.relayAt(m.From).sent(m)
-	for i, e := range m.Entries {
-		e.Index, e.Members = m.Index+int64(i), nil
-		v.entries[e] = true
-	}
 }
 
 // Delivered implements [wire.Observer].

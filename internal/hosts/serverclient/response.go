@@ -90,6 +90,8 @@ func (in *Interpreter) finish(op operation, done func(Reply)) func(Response, err
 
 func (in *Interpreter) interpret(op operation, r Response) Reply {
 	switch {
+	case in.Spec.IsUnknown(r.Status, r.Body): // first, because a refusal may also say "swapped": false
+		return failed(&ResponseError{Response: r})
 	case op.read != nil && op.read.Missing.Matches(r.Status, r.Body):
 		return succeeded(kv.Result{})
 	case op.cas != nil && op.cas.Mismatch.Matches(r.Status, r.Body):
@@ -97,8 +99,6 @@ func (in *Interpreter) interpret(op operation, r Response) Reply {
 			return Reply{Response: replica.Response{Status: kv.Refused}}
 		}
 		return extract(&op.cas.Extract, op.vars, r.Body)
-	case in.Spec.IsUnknown(r.Status, r.Body):
-		return failed(&ResponseError{Response: r})
 	case in.Spec.IsDefinite(r.Status, r.Body):
 		return rejected(&ResponseError{Response: r})
 	case !r.OK():

@@ -36,7 +36,7 @@ func (n *node) onAppend(request appendRequest) appendReply {
 	if commitUnchecked.on {
 		checked = n.log.lastIndex()
 	}
-	n.commitTo(min(request.LeaderCommit, checked))
+	n.commitTo(min(request.LeaderCommit-n.commitOffset, checked))
 	return appendReply{Term: n.term, Success: true}
 }
 

@@ -77,7 +77,7 @@ func (n *node) replicate(peer string) {
 	}
 	request := appendRequest{
 		Term: n.term, LeaderID: n.id, PrevLogIndex: prev, PrevLogTerm: n.log.term(prev),
-		Entries: []entry{}, LeaderCommit: n.commit,
+		Entries: []entry{}, LeaderCommit: n.commit + n.commitOffset,
 	}
 	if !p.probing {
 		request.Entries = append(request.Entries, n.log.after(prev)...)

@@ -28,6 +28,8 @@ type config struct {
 	heartbeat     time.Duration
 	rpcTimeout    time.Duration
 	snapshotEvery int
+	refusalStatus int
+	commitOffset  int
 }
 
 func main() {
@@ -40,6 +42,8 @@ func main() {
 	flag.DurationVar(&c.heartbeat, "heartbeat", 150*time.Millisecond, "heartbeat interval")
 	flag.DurationVar(&c.rpcTimeout, "rpc-timeout", 3*time.Second, "deadline of a request to another node")
 	flag.IntVar(&c.snapshotEvery, "snapshot-every", 20, "applied entries between snapshots; 0 for no snapshots")
+	flag.IntVar(&c.refusalStatus, "refusal-status", notLeader.status, "HTTP status of the reply \"not the leader\"")
+	flag.IntVar(&c.commitOffset, "commit-offset", 0, "number that is added to the commit index on the wire")
 	listen := flag.String("listen", "127.0.0.1:7000", "address for clients and other nodes")
 	peers := flag.String("peers", "", "addresses of the other nodes, separated by commas")
 	bugNames := flag.String("bug", os.Getenv("BUG"), "bugs to switch on, separated by commas (default $BUG)")

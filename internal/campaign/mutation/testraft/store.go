@@ -51,6 +51,9 @@ func (n *node) execute(w http.ResponseWriter, r *http.Request, c command) {
 	case <-time.After(10 * n.electionMax):
 	case <-r.Context().Done():
 	}
+	if res == notLeader {
+		res.status = n.refusalStatus
+	}
 	w.WriteHeader(res.status)
 	if _, err := io.WriteString(w, res.body); err != nil {
 		log.Printf("cannot reply to a client: %v", err)

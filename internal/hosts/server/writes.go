@@ -1,0 +1,274 @@
+package server
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"raftsim/internal/hosts/serverclient"
+	"raftsim/internal/model/capability"
+	"raftsim/raft"
+	"raftsim/raft/kv"
+)
+
+// This file tests the client's idea of success. Many servers answer "not the leader" with status 200. Taken for an
+// acknowledgement, that makes a correct server lose writes.
+
+const (
+	// requestTimeout is the time within which a trial needs a response.
+	requestTimeout = 3 * time.Second
+	// leaderWrites is enough to show which parts of a success vary, and how a leader sends a growing log.
+	leaderWrites = 3
+	// earlyWriteInterval separates the attempts to reach a node before the first election.
+	earlyWriteInterval = 20 * time.Millisecond
+	// probeKey is written, but never read, by the driver's trial. missingKey is never written.
+	probeKey, missingKey = "k3", "k2"
+)
+
+// exchange is a request of a trial and its reply.
+type exchange struct {
+	node    raft.NodeID
+	request kv.Request
+	serverclient.Reply
+	// leaderless is set if no leader had sent a message when the reply came.
+	leaderless bool
+}
+
+// accepted reports whether the client has taken a response for a definite result.
+func (e *exchange) accepted() bool { return e.Err == nil }
+
+// request starts a request at a node. The result has an error until the node replies.
+func (d *driver) request(id raft.NodeID, q kv.Request) *exchange {
+	const firstSession = 1 << 20 // beyond those of the driver's trial
+	q.Session, q.Seq = kv.SessionID(firstSession+d.cluster.number()), 1
+	e := &exchange{node: id, request: q, Reply: serverclient.Reply{Err: errNoResponse}}
+	d.world.At(d.world.Now(), func() {
+		d.cluster.nodes[id].do(q, func(reply serverclient.Reply) { e.Reply = reply })
+	})
+	return e
+}
+
+var errNoResponse = errors.New("no response")
+
+func (e *exchange) answered() bool { return !errors.Is(e.Err, errNoResponse) }
+
+// call makes a request at a node, and waits for the reply.
+func (d *driver) call(id raft.NodeID, q kv.Request) *exchange {
+	e := d.request(id, q)
+	d.within(requestTimeout, e.answered)
+	return e
+}
+
+// newWrite returns a write of a value that no other request has.
+func (d *driver) newWrite() kv.Request {
+	return kv.Request{Op: kv.Put, Key: probeKey, Value: fmt.Sprintf("c2-%d", d.cluster.number())}
+}
+
+// interpretsResponses reports whether the server file, rather than a protocol, decides what a response means.
+func (s *server) interpretsResponses() bool { return s.Client.HTTP != nil || s.Client.GRPC != nil }
+
+// writeEarly sends n1 a write as soon as it accepts connections, unless there is a leader by then. previous is the
+// latest attempt, or nil.
+func (u *startup) writeEarly(previous *exchange) {
+	u.world.At(u.world.Now()+earlyWriteInterval, func() {
+		switch {
+		case u.stopwatch.leader != raft.None || u.trial.Done():
+		case previous != nil && previous.answered() && !errors.Is(previous.Err, serverclient.ErrNotSent):
+		case previous != nil && !previous.answered(), u.cluster == nil, len(u.cluster.nodes[1].listening()) == 0:
+			u.writeEarly(previous)
+		default:
+			u.writeEarly(u.request(1, u.newWrite()))
+		}
+	})
+}
+
+// writeCheck compares the successes that the client reports with their effects.
+type writeCheck struct {
+	*startup
+	leader raft.NodeID
+	// successes holds the leader's responses by operation.
+	successes map[kv.Op][]*serverclient.Response
+	// latest is the value that the last effective write has stored.
+	latest string
+	// doubtful holds the requests that the client has accepted, and that have had no effect.
+	doubtful []*exchange
+}
+
+// checkWrites writes at the leader and at each follower. It returns an error if the client takes a refusal for a
+// success, unless it only writes: it then learns the refusal, because no history depends on its having found them all.
+func (u *startup) checkWrites() error {
+	c := &writeCheck{startup: u, leader: u.writer(), successes: map[kv.Op][]*serverclient.Response{}}
+	if c.leader == raft.None || !c.tryLeader() || !u.interpretsResponses() {
+		return nil
+	}
+	for _, e := range u.exchanges {
+		// Without an election, the first node may have been a leader that had no follower to send to.
+		if e.leaderless && e.accepted() && e.request.Op == kv.Put && u.stopwatch.lastCampaign > 0 {
+			c.doubtful = append(c.doubtful, e)
+		}
+	}
+	for id := raft.NodeID(1); int(id) <= u.StartupNodes(); id++ {
+		if id != c.leader {
+			c.tryFollower(id)
+		}
+	}
+	if u.world.Stopped() || u.ctx.Err() != nil {
+		return nil
+	}
+	return c.conclude()
+}
+
+// writer returns the node that is known to take writes, or [raft.None].
+func (u *startup) writer() raft.NodeID {
+	switch {
+	case !u.interpretsResponses() && u.Client.Command == nil:
+		return raft.None
+	case u.undecoded() == nil:
+		return u.stopwatch.leader
+	case u.trial.Have&capability.Reads != 0:
+		return u.exchanges[len(u.exchanges)-1].node // it has completed the trial
+	}
+	return raft.None
+}
+
+// tryLeader collects responses that mean success, and reports whether each write had a visible effect.
+func (c *writeCheck) tryLeader() bool {
+	for range leaderWrites {
+		e, effective := c.change(c.leader, c.newWrite())
+		if !effective {
+			return false
+		}
+		c.writes++
+		c.keep(e)
+	}
+	if c.trial.Have&capability.Reads != 0 {
+		c.keep(c.call(c.leader, kv.Request{Op: kv.Get, Key: probeKey}))
+		c.keep(c.call(c.leader, kv.Request{Op: kv.Get, Key: missingKey}))
+	}
+	if c.trial.Have&capability.CAS != 0 {
+		for _, expect := range []string{"c2-0", c.latest} {
+			e, _ := c.change(c.leader, c.newCAS(expect))
+			c.keep(e)
+		}
+	}
+	return true
+}
+
+func (c *writeCheck) newCAS(expect string) kv.Request {
+	q := c.newWrite()
+	q.Op, q.Expect = kv.CAS, expect
+	return q
+}
+
+func (c *writeCheck) keep(e *exchange) {
+	if e.accepted() && e.Raw != nil {
+		c.successes[e.request.Op] = append(c.successes[e.request.Op], e.Raw)
+	}
+}
+
+// tryFollower sends a follower each operation. One that forwards its requests gives no cause for doubt.
+func (c *writeCheck) tryFollower(id raft.NodeID) {
+	e, effective := c.change(id, c.newWrite())
+	if e.accepted() && !effective {
+		c.doubtful = append(c.doubtful, e)
+	}
+	if c.trial.Have&capability.Reads != 0 {
+		if e := c.call(id, kv.Request{Op: kv.Get, Key: probeKey}); e.accepted() && e.Result.Value != c.latest {
+			c.doubtful = append(c.doubtful, e)
+		}
+	}
+	if c.trial.Have&capability.CAS != 0 && !effective {
+		if e, effective := c.change(id, c.newCAS(c.latest)); e.accepted() && !effective {
+			c.doubtful = append(c.doubtful, e)
+		}
+	}
+}
+
+// change sends a write or a cas, and reports whether the client has accepted the response and the request has had an
+// effect: a new entry on the wire, or a value that the leader returns. A leader may answer before either happens.
+func (c *writeCheck) change(id raft.NodeID, q kv.Request) (e *exchange, effective bool) {
+	quiet := c.awaitQuietLog()
+	before := len(c.entries)
+	e = c.call(id, q)
+	if !e.accepted() {
+		return e, false
+	}
+	effective = c.within(c.replicationTime(), func() bool { return quiet && len(c.entries) > before })
+	if !effective && c.trial.Have&capability.Reads != 0 {
+		effective = c.call(c.leader, kv.Request{Op: kv.Get, Key: q.Key}).Result.Value == q.Value
+	} else if !quiet {
+		effective = len(c.entries) > before // the entry may be another's, but that accuses no response
+	}
+	if effective && (q.Op == kv.Put || e.Result.Swapped) {
+		c.latest = q.Value
+	}
+	return e, effective
+}
+
+// conclude describes the refusals among the doubtful responses. A response that equals a success is no refusal: the
+// server claims to have done something, and the scenarios check that claim.
+func (c *writeCheck) conclude() error {
+	var items, examples []string
+	var refusals []serverclient.Refusal
+	for _, e := range c.doubtful {
+		refusal, ok := c.distinguish(e)
+		if !ok && !e.leaderless && e.request.Op == kv.Put {
+			c.notef("%s, as the leader does, but the write has no effect", e.describe())
+		}
+		if ok && !slices.Contains(refusals, refusal) {
+			refusals, items = append(refusals, refusal), append(items, refusal.String())
+			examples = append(examples, e.describe())
+		}
+	}
+	if refusals == nil {
+		return nil
+	}
+	line := "unknown: [" + strings.Join(items, ", ") + "]"
+	if !c.Client.WriteOnly() {
+		return c.errorf("the client of %s takes a refusal for a success:\n    %s\n"+
+			"The leader answers a write with %v. To treat such refusals as errors, add under client:\n    %s",
+			c.Name.Text, strings.Join(examples, "\n    "), c.successes[kv.Put][0], line)
+	}
+	c.notef("%s, which is a refusal; assuming client: {%s}", examples[0], line)
+	c.found.Refusals = refusals
+	return c.addRefusals()
+}
+
+func (c *writeCheck) distinguish(e *exchange) (serverclient.Refusal, bool) {
+	s := serverclient.Successes{}
+	for _, op := range []kv.Op{kv.Put, kv.Get, kv.CAS} {
+		s.Others = append(s.Others, c.successes[op]...)
+	}
+	if e.request.Op == kv.Put { // only writes were repeated, to show what varies
+		s.Alike = c.successes[kv.Put]
+	}
+	for _, p := range c.Layout.All(c.StartupNodes()) {
+		s.Names = append(s.Names, p.Names()...)
+	}
+	if e.Raw == nil || len(c.successes[e.request.Op]) == 0 {
+		return serverclient.Refusal{}, false
+	}
+	return s.Distinguish(e.Raw)
+}
+
+func (e *exchange) describe() string {
+	operation := map[kv.Op]string{kv.Put: "write", kv.Get: "read", kv.CAS: "cas"}[e.request.Op]
+	if e.leaderless {
+		return fmt.Sprintf("before the first election, %v answers a %s with %v", e.node, operation, e.Raw)
+	}
+	return fmt.Sprintf("%v, a follower, answers a %s with %v", e.node, operation, e.Raw)
+}
+
+// addRefusals makes the client treat the learned refusals as unknown outcomes.
+func (s *server) addRefusals() error {
+	for _, refusal := range s.found.Refusals {
+		match, err := refusal.Match()
+		if err != nil {
+			return err
+		}
+		s.Client.Unknown = append(s.Client.Unknown, match)
+	}
+	return nil
+}

@@ -1,0 +1,62 @@
+package server_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/campaign/scenariotest"
+	"raftsim/internal/hosts/server"
+	"raftsim/scenarios"
+)
+
+const (
+	writeOnlyRaft = `name: testraft
+command: [./testraft, -id, "{name}", -listen, "{ip}:7000", -peers, "{others}", -dir, "{dir}"]
+peer: "{ip}:7000"
+election_timeout: 500ms..1s
+client:
+  http:
+    write: {method: PUT, url: "http://{ip}:7000/kv/{key}", body: "{value}"}
+`
+	readWriteRaft = writeOnlyRaft + `    read: {url: "http://{ip}:7000/kv/{key}", missing: 404}
+`
+	someWrites = `
+duration: 3s
+cluster: {nodes: 3}
+clients: {count: 2, rate: 10/s, keys: 2}
+expect: [{always: safety}]
+`
+)
+
+func TestStartupTestsWhatItLearns(t *testing.T) {
+	file := buildFrom(t, "../../campaign/mutation/testraft")
+	const polite, line = "-refusal-status=200", `unknown: ['^\s*not the']`
+	t.Run("a refusal with status 200 stops a client that reads", func(t *testing.T) {
+		_, err := server.Open(file(readWriteRaft), polite)
+		require.ErrorContains(t, err, "answers a write with HTTP 200: `not the leader`")
+		require.ErrorContains(t, err, line)
+		requireVerdict(t, scenarios.Pass, scenariotest.Play(t, faultFree, open(t, file(readWriteRaft+"  "+line), polite)))
+	})
+	t.Run("a client that only writes learns the refusal, also from the cache", func(t *testing.T) {
+		path := file(writeOnlyRaft)
+		for range 2 {
+			under, summary, err := server.OpenContext(t.Context(), path, polite)
+			require.NoError(t, err)
+			require.Contains(t, strings.Join(summary, "\n"), line)
+			r := scenariotest.Play(t, someWrites, scenarios.Options{Subject: under})
+			requireVerdict(t, scenarios.Pass, r)
+			require.NotZero(t, r.OpsUnknown)
+		}
+	})
+	t.Run("a commit index that is a length is tested with held acknowledgements", func(t *testing.T) {
+		r := scenariotest.Play(t, someWrites, open(t, file(writeOnlyRaft), "-commit-offset=1"))
+		requireVerdict(t, scenarios.Pass, r)
+		require.NotContains(t, r.Exemptions, "commit-index-as-length")
+	})
+	t.Run("an early answer is no refusal, and leaves that habit untested", func(t *testing.T) {
+		o := open(t, file(readWriteRaft), "-commit-offset=1", "-bug=answer-before-commit")
+		require.Contains(t, scenariotest.Play(t, someWrites, o).Exemptions, "commit-index-as-length")
+	})
+}
