@@ -70,6 +70,7 @@ const (
 func (p *Replay) recording() *recording.Run {
 	if p.recorded == nil {
 		r := recording.NewRecorder(p.keep())
+		r.Group = p.result.Fields.RaftGroup
 		o := r.Listen(p.o)
 		if p.result.Verdict == verdict.Stopped {
 			o.StopAtEvent = p.result.Events

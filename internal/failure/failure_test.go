@@ -28,6 +28,7 @@ func sample() Fields {
 			v.Field(i).SetUint(uint64(i + 1))
 		}
 	}
+	f.RaftGroup = "" // it is in no template, and in no message of an earlier release
 	return f
 }
 

@@ -61,6 +61,8 @@ type Fields struct {
 	// Events are earlier events that prove the failure. The explanation shows them.
 	Events []uint64 `json:"events,omitempty"`
 
+	// RaftGroup names the Raft group, if the subject has several and the failure is not in the primary one.
+	RaftGroup string `json:"raft_group,omitzero"`
 	// Key is a key of the store, and Name a role, message type or operator.
 	Key  string `json:"key,omitzero"`
 	Name string `json:"name,omitzero"`

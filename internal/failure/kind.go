@@ -68,7 +68,7 @@ func Lookup(check, code string) *Kind {
 }
 
 // Message returns the one-line message of an occurrence.
-func (k *Kind) Message(f Fields) string { return f.Expand(k.Detail) }
+func (k *Kind) Message(f Fields) string { return f.inGroup(f.Expand(k.Detail)) }
 
 // Headline returns the sentence that opens the explanation of an occurrence.
 func (k *Kind) Headline(f Fields) string {
@@ -76,5 +76,12 @@ func (k *Kind) Headline(f Fields) string {
 	if k.Summarize != nil {
 		template = cmp.Or(k.Summarize(&f), template)
 	}
-	return f.Prose(template)
+	return f.inGroup(f.Prose(template))
+}
+
+func (f *Fields) inGroup(text string) string {
+	if f.RaftGroup == "" {
+		return text
+	}
+	return "in group " + f.RaftGroup + ", " + text
 }

@@ -85,6 +85,8 @@ type Message struct {
 	// the group, or 0.
 	Group   string
 	Replica uint64
+	// Secondary is set unless the group is the one to which roles, counts and selectors refer.
+	Secondary bool
 	// Has lists the fields that are present. A field that the encoding omits because it is zero is present.
 	Has Fields
 

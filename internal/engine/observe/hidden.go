@@ -107,6 +107,7 @@ func (w *Watch) Unjudged(properties []string) []string {
 			all = append(all, name+": "+gap.Reason)
 		case caps.ByWire(name):
 			all = append(all, w.wireUnjudged(name)...)
+			all = append(all, w.groupsUnjudged(name)...)
 		case name == "refinement" && w.hidden.meaningless:
 			all = append(all, name+": in part, because some messages do not identify their RPC")
 		}

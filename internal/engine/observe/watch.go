@@ -79,6 +79,7 @@ type Watch struct {
 	applied    raft.Index
 	promises   promises
 	wire       *wireWatch
+	groupView  *GroupView
 	splitVotes uint64
 	// underWay counts what began, by metric from Candidacies on; begun is when it did last.
 	underWay [script.Gets - script.Candidacies + 1]uint64

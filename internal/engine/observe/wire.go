@@ -17,6 +17,8 @@ import (
 type wireWatch struct {
 	w     *Watch
 	check *check.Checker
+	// groups checks the secondary groups.
+	groups *check.Groups
 	// nodes is indexed by node ID.
 	nodes []wireNode
 	// traffic is set once a message has been sent, and off is the reason why decoding has ended.
@@ -44,6 +46,7 @@ func (w *Watch) tapWire(id raft.NodeID) {
 			Voters: w.Scenario.Cluster.Nodes, Dialect: tap.Dialect(), Report: w.wire.report,
 			FaultyDisks: slices.Contains(faultmodel.Injected(w.Scenario), subject.FaultDiskError),
 		})
+		w.wire.groups = check.NewGroups(w.wire.check.Config)
 	}
 	tap.Attach(w.wire)
 }
@@ -94,6 +97,8 @@ func (ww *wireWatch) Delivered(m *wire.Message) {
 // Restarted implements [wire.Observer].
 func (ww *wireWatch) Restarted(id raft.NodeID) {
 	ww.check.Restarted(uint64(ww.w.world.Event()), id)
+	ww.groups.Restarted(uint64(ww.w.world.Event()), id)
+	ww.w.groupView.restarted(id)
 	ww.nodes[id].restart()
 	if ww.check.Dialect.Volatile {
 		ww.nodes[id] = wireNode{}
@@ -115,6 +120,7 @@ func (w *Watch) erased(id raft.NodeID) {
 	}
 	if w.wire != nil {
 		w.wire.check.Erased(id)
+		w.wire.groups.Erased(id)
 		w.wire.nodes[id] = wireNode{}
 	}
 }
@@ -126,6 +132,7 @@ func (w *Watch) MembersChanging() {
 	}
 	if w.wire != nil {
 		w.wire.check.MembersChanging()
+		w.wire.groups.MembersChanging()
 		for i := range w.wire.nodes {
 			w.wire.nodes[i].Settled = false
 		}

@@ -62,7 +62,7 @@ func (b *binding) pick(group []raft.NodeID, s *script.Selector) ([]raft.NodeID, 
 		}
 		return group, false
 	case script.SelLeader:
-		if id := b.p.Watch.Leader(); id != raft.None && !b.picked[id] {
+		if id := b.p.Watch.LeaderOf(s.Name); id != raft.None && !b.picked[id] {
 			b.p.guessedLeader = b.p.guessedLeader || b.p.Watch.Hidden()
 			return b.take(group, id), true
 		}

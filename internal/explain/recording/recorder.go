@@ -20,6 +20,10 @@ import (
 // Recorder records one run without affecting it.
 type Recorder struct {
 	Run
+	// Group, if set, is the secondary Raft group whose messages and roles are recorded instead of the primary group's.
+	Group     string
+	groupView *observe.GroupView
+
 	keep Keep
 	run  *verdict.Run
 
@@ -303,7 +307,11 @@ func (r *Recorder) look() {
 	for i, n := range r.run.Watch().Nodes() {
 		t := &r.Nodes[i]
 		ran, had := t.Now.Runs(), t.Now.LastIndex
-		t.look(n, decoding, r.run.World().Paused(n.ID), r.main)
+		if paused := r.run.World().Paused(n.ID); r.groupView != nil {
+			t.lookAtGroup(r.groupView, n, paused, r.main)
+		} else {
+			t.look(n, decoding, paused, r.main)
+		}
 		if t.Now.Role == raft.Leader && t.Now.LastIndex > had && ran {
 			r.adds(n, had+1)
 		}

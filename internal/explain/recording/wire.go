@@ -10,6 +10,7 @@ import (
 	"raftsim/internal/explain/words"
 	"raftsim/internal/wire"
 	"raftsim/raft"
+	"raftsim/scenarios/subject"
 	"raftsim/sim"
 )
 
@@ -77,6 +78,10 @@ func decode(w *wire.Message) sim.Message {
 }
 
 func (r *Recorder) listenToWire(w *observe.Watch) {
+	if r.Group != "" {
+		r.groupView = w.ViewGroup(r.Group, r.wire)
+		return
+	}
 	other := w.OnWire
 	w.OnWire = func(m *wire.Message, delivered bool) {
 		r.wire(m, delivered)
@@ -130,8 +135,27 @@ func (t *Track) lookAtWire(w *observe.Watch, n *observe.Node, next *State, event
 	if next.LastIndex == t.Now.LastIndex && next.LastTerm == t.Now.LastTerm {
 		return
 	}
+	t.lookAtTail(w.Views()[t.ID-1].Tail, event)
+}
+
+// lookAtGroup is [Track.look] for the node's state in a secondary Raft group.
+func (t *Track) lookAtGroup(view *observe.GroupView, n *observe.Node, paused bool, event int) {
+	next := t.Now
+	status, tail := view.State(t.ID)
+	next.Up, next.Paused, next.Decoded, next.Status, next.Shows = n.Up, paused, true, status, subject.ShowsNothing
+	if next == t.Now {
+		return
+	}
+	if next.LastIndex != t.Now.LastIndex || next.LastTerm != t.Now.LastTerm {
+		t.lookAtTail(tail, event)
+	}
+	next.Event = event
+	t.Now, t.States = next, append(t.States, next)
+}
+
+func (t *Track) lookAtTail(tail []raft.Entry, event int) {
 	var runs []Terms
-	for _, e := range w.Views()[t.ID-1].Tail {
+	for _, e := range tail {
 		if len(runs) == 0 || runs[len(runs)-1].Term != e.Term {
 			runs = append(runs, Terms{e.Index, e.Term})
 		}

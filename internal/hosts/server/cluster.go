@@ -65,6 +65,8 @@ type cluster struct {
 	latestLeader raft.NodeID
 	// matched records the role patterns that have matched a line.
 	matched map[raft.Role]bool
+	// loggedGroups holds the leaders of the secondary groups in the log.
+	loggedGroups loggedGroups
 	// requests counts the client requests that have reached a node.
 	requests int64
 	// lastSender numbers the requests to command clients.

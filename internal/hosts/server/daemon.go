@@ -137,7 +137,7 @@ func (d *daemon) exec(args []string, main bool, exited func(*native.ExitError)) 
 			h.Log(line)
 		}
 		if h.node != nil {
-			h.node.matchRole(line)
+			h.node.matchRole(d, line)
 			h.node.observeLine(line)
 		}
 	}

@@ -29,6 +29,8 @@ type decoder struct {
 	foreign func(port uint16, err error) bool
 	// opened, if set, is called for each connection that is decoded.
 	opened func(from, to raft.NodeID, address netip.AddrPort)
+	// counted, if set, receives each message with the address to which its connection was made.
+	counted func(m *wire.Message, listener raft.NodeID, port uint16)
 	// lenient makes bytes that do not decode end only their own connection. No rule may be checked then.
 	lenient bool
 
@@ -39,6 +41,8 @@ type decoder struct {
 	off bool
 	// states holds each node's role and term, as far as its messages show them.
 	states [sim.MaxNodes + 1]state
+	// leaders does the same for the secondary groups.
+	leaders groupLeaders
 	// powerless is set while a host without power is being closed. Its peers see no end of its streams.
 	powerless bool
 	// deadlines holds the deadline of each method that carries Raft's messages, if its calls state one.
@@ -120,6 +124,8 @@ func (d *decoder) report(out kernel.Stream, records []record.Record, err error) 
 	c, dir := d.lookup(out)
 	s := &c.streams[dir]
 	link := mapping.Link{Conn: c.id, From: d.layout.NodeAt(out.From.Addr()), To: d.layout.NodeAt(out.To.Addr())}
+	address := dialed(out).To
+	link.Port = address.Port()
 	for i := range records {
 		r := &records[i]
 		messages, err := d.mapper.Map(link, r)
@@ -132,8 +138,10 @@ func (d *decoder) report(out kernel.Stream, records []record.Record, err error) 
 		}
 		for _, m := range messages {
 			s.inFlight = append(s.inFlight, span{s.decoded, r.End, m})
-			d.observer.Sent(m)
-			d.states[m.From].sent(m)
+			if d.counted != nil {
+				d.counted(m, d.layout.NodeAt(address.Addr()), link.Port)
+			}
+			d.sent(m)
 		}
 		s.decoded = r.End
 	}
@@ -157,9 +165,7 @@ func (*decoder) Read(kernel.Stream, int64) {}
 func (d *decoder) deliver(s *stream) {
 	n := 0
 	for ; n < len(s.inFlight) && s.inFlight[n].end <= s.delivered; n++ {
-		m := s.inFlight[n].message
-		d.observer.Delivered(m)
-		d.states[m.To].received(m)
+		d.delivered(s.inFlight[n].message)
 	}
 	s.inFlight = slices.Delete(s.inFlight, 0, n)
 }
@@ -218,7 +224,9 @@ func (d *decoder) label(p *kernel.Packet) replica.Message {
 	i, _ := slices.BinarySearchFunc(inFlight, start, func(s span, start int64) int { return int(s.end - 1 - start) })
 	var messages []*wire.Message
 	for ; i < len(inFlight) && inFlight[i].start < end; i++ {
-		messages = append(messages, inFlight[i].message)
+		if m := inFlight[i].message; !m.Secondary {
+			messages = append(messages, m)
+		}
 	}
 	if messages == nil {
 		return p

@@ -25,6 +25,7 @@ type findings struct {
 	// Protocol is nil if messages are not decoded, and WireOff then gives the reason.
 	Protocol *protocol
 	WireOff  string
+	Groups   groupPlans
 	// Digests is set if replicas can be compared.
 	Digests   bool
 	Landmarks []capability.Landmark
@@ -65,7 +66,7 @@ func (s *server) checkOnce(ctx context.Context) error {
 		return s.addRefusals()
 	}
 	s.programs.Consulted = entry.Consult
-	err = s.check(ctx)
+	err = s.checkGroups(ctx)
 	s.programs.Consulted = nil
 	if err != nil || s.found.CutShort {
 		return err

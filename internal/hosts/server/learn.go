@@ -36,6 +36,7 @@ func (s *server) newDecoder(nodes int) (*decoder, *wire.Tap) {
 		dialect.Bootstrap += int64(nodes - tried)
 	}
 	dialect.Joins = dialect.Joins || s.Voters > 0 && nodes > s.Voters // the initial voters are then unknown, too
+	dialect.Joins = dialect.Joins || s.found.Groups.PartialPrimary
 	tap := wire.NewTap(&dialect)
 	return &decoder{
 		layout: s.Layout, schema: s.schema, mapper: p.Learned.NewMapper(s.mappingOptions()), observer: tap,
@@ -46,6 +47,7 @@ func (s *server) newDecoder(nodes int) (*decoder, *wire.Tap) {
 
 func (s *server) mappingOptions() mapping.Options {
 	options := mapping.Options{Fields: s.Wire.FieldNames(), Values: s.Wire.FieldValues(), Node: s.nodeNamed}
+	options.Route = s.groupRouter()
 	if first := s.Wire.FirstIndex.Text; first != "" {
 		options.FirstIndex = new(int64(first[0] - '0'))
 	}
@@ -72,6 +74,7 @@ func (d *driver) listen() {
 	d.decoder = &decoder{
 		layout: d.Layout, schema: d.schema, mapper: mapping.New(d.mappingOptions()), observer: &d.listener,
 		connections: map[kernel.Stream]*connection{},
+		counted:     d.countGroups(),
 		foreign: func(port uint16, err error) bool {
 			d.foreign[port] = err
 			return true

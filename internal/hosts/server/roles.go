@@ -18,8 +18,8 @@ type state struct {
 
 var _ subject.View = (*node)(nil)
 
-// matchRole updates the node's state from a log line.
-func (n *node) matchRole(line string) {
+// matchRole updates the node's state from a line that one of its daemons has printed.
+func (n *node) matchRole(d *daemon, line string) {
 	n.server.noteUnknownSetting(line)
 	log := &n.server.Log
 	for _, p := range []struct {
@@ -43,8 +43,15 @@ func (n *node) matchRole(line string) {
 		} else if p.role == raft.Leader && n.logged != (state{raft.Leader, term}) {
 			term++ // without terms in the log, elections are numbered instead
 		}
-		n.logged = state{p.role, term}
 		n.cluster.matched[p.role] = true
+		var name string
+		if i := p.SubexpIndex("group"); i >= 0 {
+			name = match[i]
+		}
+		if n.logsSecondary(d, name, state{p.role, term}) {
+			return
+		}
+		n.logged = state{p.role, term}
 		if p.role == raft.Leader {
 			n.cluster.elected(n.ID, term)
 		}
@@ -112,7 +119,7 @@ func (n *node) Show(_ subject.News, s *raft.Status, o *checker.Observation) {
 
 // Shows implements [subject.View]. Log patterns are the fallback for runs whose messages do not show the roles.
 func (n *node) Shows() subject.Shown {
-	if n.server.Log.Leader == nil || n.cluster.rolesOnWire() {
+	if n.server.Log.Leader == nil || n.cluster.rolesOnWire() || n.server.logsMixGroups() {
 		return subject.ShowsNothing
 	}
 	return subject.ShowsRoles

@@ -56,6 +56,8 @@ type server struct {
 
 	// surveying is set during a trial run in which any host may exit.
 	surveying bool
+	// groupSurvey is set during the first start-up check.
+	groupSurvey *groupSurvey
 	// checked is set once the start-up check has passed, and found holds its results.
 	checked bool
 	found   findings

@@ -38,6 +38,8 @@ type File struct {
 	// Variables holds the values that references to variables have brought into the file.
 	Variables []string
 
+	PrimaryGroup Text `key:"primary_group" doc:"The Raft group that roles, counts and the selector leader refer to."`
+
 	Voters          int           `key:"voters" doc:"The most nodes that vote, if the server chooses them itself."`
 	ElectionTimeout *Range        `key:"election_timeout" doc:"The server's own election timeout, if it is fixed."`
 	Startup         time.Duration `key:"startup" doc:"Time from the start of the server to its first election."`
@@ -121,7 +123,7 @@ type Field struct {
 // Paths lists files, relative to the server file. A single path needs no brackets.
 type Paths []Text
 
-// Log recognizes log lines. A role pattern may capture the term in a group named "term".
+// Log recognizes log lines. A role pattern may capture the term as "term", and the Raft group as "group".
 type Log struct {
 	script.Position
 	Leader    *Pattern `key:"leader" doc:"The node has become the leader."`
@@ -132,6 +134,9 @@ type Log struct {
 
 // HasTerms reports whether the role patterns capture terms.
 func (l *Log) HasTerms() bool { return l.Leader != nil && l.Leader.SubexpIndex("term") >= 0 }
+
+// HasGroups reports whether the role patterns capture the name of a Raft group.
+func (l *Log) HasGroups() bool { return l.Leader != nil && l.Leader.SubexpIndex("group") >= 0 }
 
 // Members holds the administrative operations.
 type Members struct {

@@ -138,8 +138,8 @@ func (v validator) log(l *Log) {
 			continue
 		}
 		for _, group := range p.SubexpNames() {
-			if group != "" && group != "term" {
-				v.errorf(p.Position, `unknown group %q; the only named group is (?P<term>\d+)`, group)
+			if group != "" && group != "term" && group != "group" {
+				v.errorf(p.Position, `unknown group %q; the named groups are (?P<term>\d+) and (?P<group>\w+)`, group)
 			}
 		}
 		switch {
@@ -147,6 +147,8 @@ func (v validator) log(l *Log) {
 			v.errorf(p.Position, "follower and candidate patterns need a leader pattern")
 		case l.HasTerms() != (p.SubexpIndex("term") >= 0):
 			v.errorf(p.Position, `either all role patterns capture (?P<term>\d+), or none does`)
+		case l.HasGroups() != (p.SubexpIndex("group") >= 0):
+			v.errorf(p.Position, `either all role patterns capture (?P<group>\w+), or none does`)
 		}
 	}
 }

@@ -330,6 +330,7 @@ func selectorSchema() *jsonschema.Schema {
 func oneSelectorSchema() *jsonschema.Schema {
 	return &jsonschema.Schema{AnyOf: []*jsonschema.Schema{
 		oneWord(selectorWords...),
+		matching(`^leader\(` + groupPattern + `\)$`),
 		matching(`^random\([1-9][0-9]?\)$`),
 		matching(`^(region|node)\([a-z0-9-]+\)$`),
 		matching(nodePattern),

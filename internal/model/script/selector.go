@@ -2,6 +2,7 @@ package script
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -18,6 +19,11 @@ var selectorKinds = []SelectorKind{
 	SelLeader, SelFollower, SelFollowers, SelCandidate, SelLearner, SelMajority, SelMinority, SelRest, SelAll,
 }
 
+// groupPattern matches the name of a Raft group in leader(GROUP).
+const groupPattern = `[A-Za-z0-9_./-]+`
+
+var groupName = regexp.MustCompile("^" + groupPattern + "$")
+
 // clientsWord stands for all clients, at the end of a cut.
 const clientsWord = "clients"
 
@@ -29,6 +35,10 @@ func (s Selector) String() string {
 	switch s.Kind {
 	case SelRandom:
 		return fmt.Sprintf("random(%d)", s.Count)
+	case SelLeader:
+		if s.Name != "" {
+			return "leader(" + s.Name + ")"
+		}
 	case SelNode:
 		return s.Node.String()
 	case SelAwaited:
@@ -118,6 +128,14 @@ func (r *reader) oneSelector(n *node) (Selector, bool) {
 			return Selector{}, false
 		}
 		return Selector{Kind: SelRandom, Count: count}, true
+	}
+	if name, found := strings.CutPrefix(s, "leader("); found && strings.HasSuffix(name, ")") {
+		name = strings.TrimSuffix(name, ")")
+		if !groupName.MatchString(name) {
+			r.on(n, "%s: want leader(GROUP), with a name of letters, digits and the characters _ . / -", quote(s))
+			return Selector{}, false
+		}
+		return Selector{Kind: SelLeader, Name: name}, true
 	}
 	if id, ok, isNode := r.node(n, s); isNode {
 		return Selector{Kind: SelNode, Node: id}, ok

@@ -27,9 +27,6 @@ func (m *Mapper) groupIn(all fields) string {
 	if f == nil {
 		return ""
 	}
-	if m.seen.groupField == "" {
-		m.seen.groupField = strings.Clone(f.name)
-	}
 	name := scalarText(groupValue(f.value))
 	if strings.ContainsFunc(name, func(r rune) bool { return r < ' ' || r > '~' }) {
 		return hex.EncodeToString([]byte(name))

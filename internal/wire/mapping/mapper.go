@@ -23,6 +23,8 @@ type Options struct {
 	// [raft.None]. It resolves the members of a configuration, and senders that the connection does not identify. It
 	// may be nil.
 	Node func(name string) raft.NodeID
+	// Route, if set, assigns each message to its group. Habits are learned from the primary group alone.
+	Route func(Link, *wire.Message) error
 }
 
 // Link says where a record was seen.
@@ -31,6 +33,8 @@ type Link struct {
 	Conn uint64
 	// From wrote the record. If it is [raft.None], the message's ID field names the sender.
 	From, To raft.NodeID
+	// Port is the port to which the connection was made.
+	Port uint16
 }
 
 // Mapper maps the records of one run, in the order in which they are written.
@@ -95,8 +99,13 @@ func (m *Mapper) Map(link Link, r *record.Record) ([]*wire.Message, error) {
 	}
 	for _, message := range messages {
 		message.From, message.To = link.From, link.To
+		if m.options.Route != nil {
+			if err := m.options.Route(link, message); err != nil {
+				return nil, err
+			}
+		}
 		m.seen.message(r.Protocol, message)
-		if m.habits.apply(message); m.sample != nil {
+		if m.habits.apply(message); m.sample != nil && !message.Secondary {
 			m.sample.add(message)
 		}
 	}

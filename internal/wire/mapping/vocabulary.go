@@ -25,8 +25,6 @@ type observed struct {
 	raftpb bool
 	// rankedLeaders is set if a log position names a node beside its term.
 	rankedLeaders bool
-	// groupField is the field that names a group.
-	groupField string
 }
 
 type observedKind struct {

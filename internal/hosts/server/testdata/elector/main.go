@@ -19,10 +19,13 @@ import (
 const (
 	heartbeat = 70 * time.Millisecond
 	election  = 300 * time.Millisecond // up to twice that
-	stateFile = "/app/data/state"
 )
 
-var bug = flag.String("bug", "", "deliberate misbehavior")
+var (
+	bug       = flag.String("bug", "", "deliberate misbehavior")
+	port      = flag.String("port", "7000", "replaces port 7000 in peers.conf, for a second cluster on the same hosts")
+	stateFile = "/app/data/state"
+)
 
 type message struct {
 	Term        int    `json:"term"`
@@ -58,7 +61,10 @@ func main() {
 	}
 	text, err := os.ReadFile("peers.conf")
 	check(err)
-	addresses := strings.Fields(string(text))
+	if *port != "7000" {
+		stateFile += *port
+	}
+	addresses := strings.Fields(strings.ReplaceAll(string(text), ":7000", ":"+*port))
 	e := &elector{self: addresses[0], peers: addresses[1:]}
 	if saved, err := os.ReadFile(stateFile); err == nil && *bug != "forget" {
 		check(json.Unmarshal(saved, e))

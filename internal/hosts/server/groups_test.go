@@ -1,0 +1,65 @@
+package server_test
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/campaign/scenariotest"
+	"raftsim/internal/hosts/server"
+	"raftsim/raft"
+	"raftsim/scenarios"
+)
+
+// secondLeaderCutOff isolates the leader of the group on port 7100, and splits its four followers into pairs.
+const secondLeaderCutOff = `
+duration: 6s
+cluster: {nodes: 5}
+timeline: [{during: 2s..5s, partition: ["leader(7100)", random(2), rest]}]
+expect: [{always: safety}]
+`
+
+func TestGroupsOnPorts(t *testing.T) {
+	file := build(t, "elector")
+	two := electorFile + "election_timeout: 300ms..600ms\nprocesses: {second: {command: [./elector, -port=7100]}}\n"
+	under, summary, err := server.OpenContext(t.Context(), file(two))
+	require.NoError(t, err)
+	require.Contains(t, strings.Join(summary, "\n"), "the ports show 2 Raft groups, which are checked separately: 7000")
+	requireVerdict(t, scenarios.Pass, scenariotest.Play(t, secondLeaderCutOff, scenarios.Options{Subject: under}))
+
+	broken := open(t, file(strings.Replace(two, "-port=7100", "-port=7100, -bug=minority", 1)))
+	r := scenariotest.Play(t, secondLeaderCutOff, broken)
+	require.Equal(t, "election-safety", r.Property, r.Line())
+	require.Equal(t, "7100", r.Fields.RaftGroup)
+
+	_, err = server.Open(file(two + "primary_group: 7200\n"))
+	require.ErrorContains(t, err, `is "7200", but the groups of elector are [7000, 7100]`)
+}
+
+// In loggingGroups, each group has a leader in term 1. The node ROGUE is a second leader of group b.
+const loggingGroups = `name: groups
+command: [/bin/sh, -c, 'sleep 1; case {id} in 1) echo a leads 1;; 2|ROGUE) echo b leads 1;; esac; sleep 99']
+wire: none
+log: {leader: '(?P<group>\w+) leads (?P<term>\d+)'}
+`
+
+func TestGroupsInLogs(t *testing.T) {
+	file := build(t, "elector")
+	const scenario = `
+duration: 3s
+cluster: {nodes: 4}
+timeline: [{during: 2s..2500ms, pause: leader(b)}]
+expect: [{always: election-safety}]
+`
+	var log []string
+	o := open(t, file(strings.Replace(loggingGroups, "ROGUE", "9", 1)))
+	o.Log = func(_ time.Duration, _ raft.NodeID, line string) { log = append(log, line) }
+	r := scenariotest.Play(t, scenario, o)
+	require.NotEqual(t, "election-safety", r.Property, r.Line())
+	require.Regexp(t, `pause \[n2\]`, strings.Join(log, "\n"))
+
+	r = scenariotest.Play(t, scenario, open(t, file(strings.Replace(loggingGroups, "ROGUE", "4", 1))))
+	require.Contains(t, r.Line(), "in group b, n2 and n4 both lead term 1")
+}

@@ -1,0 +1,121 @@
+package check
+
+import (
+	"fmt"
+	"strconv"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/failure"
+	"raftsim/internal/wire"
+	"raftsim/raft"
+)
+
+const (
+	groupPosition = wire.HasTerm | wire.HasIndex | wire.HasLogTerm
+	groupAppend   = groupPosition | wire.HasCommit | wire.HasEntries
+	groupOutcome  = wire.HasTerm | wire.HasOK
+)
+
+// groupTraffic delivers the messages of groups whose logs start with an entry of term 5.
+type groupTraffic struct {
+	*Groups
+	event      uint64
+	violations []string
+}
+
+func newGroupTraffic() *groupTraffic {
+	d := &wire.Dialect{EntryFields: wire.HasTerm}
+	d.Fields[wire.Vote], d.Fields[wire.VoteReply] = groupPosition, groupOutcome
+	d.Fields[wire.Append], d.Fields[wire.AppendReply] = groupAppend, groupOutcome|wire.HasIndex
+	g := &groupTraffic{}
+	g.Groups = NewGroups(Config{Dialect: d, Report: func(k *failure.Kind, f failure.Fields, _ ...raft.NodeID) {
+		g.violations = append(g.violations, f.RaftGroup+": "+k.Code)
+	}})
+	return g
+}
+
+func (g *groupTraffic) send(m wire.Message) {
+	g.event++
+	g.Sent(g.event, &m)
+	g.Delivered(g.event, &m)
+}
+
+// elect asks the voters in term 6. The first of them grants its vote.
+func (g *groupTraffic) elect(name string, start int64, leader raft.NodeID, voters ...raft.NodeID) {
+	for _, to := range voters {
+		g.send(wire.Message{
+			Kind: wire.Vote, Group: name, From: leader, To: to, Has: groupPosition, Term: 6, Index: start, LogTerm: 5,
+		})
+	}
+	g.send(wire.Message{Kind: wire.VoteReply, Group: name, From: voters[0], To: leader, Has: groupOutcome, Term: 6, OK: true})
+}
+
+// replicate commits the entry at prev, and has one follower accept the next.
+func (g *groupTraffic) replicate(name string, prev, prevTerm int64, leader, follower raft.NodeID) {
+	g.send(wire.Message{
+		Kind: wire.Append, Group: name, From: leader, To: follower, Has: groupAppend, Term: 6, Index: prev,
+		LogTerm: prevTerm, Commit: prev, Entries: []wire.Entry{{Has: wire.HasTerm, Term: 6, Index: prev + 1}},
+	})
+	g.send(wire.Message{
+		Kind: wire.AppendReply, Group: name, From: follower, To: leader, Has: groupOutcome | wire.HasIndex, Term: 6,
+		OK: true, Index: prev + 1,
+	})
+}
+
+func TestGroupsOnSubsetsOfNodes(t *testing.T) {
+	g := newGroupTraffic()
+	g.elect("a", 5, 1, 2, 3)
+	g.elect("b", 900, 5, 2, 4)
+	g.replicate("a", 5, 5, 1, 2)
+	g.replicate("b", 900, 5, 5, 4)
+	g.replicate("a", 6, 6, 1, 2)
+	g.replicate("b", 901, 6, 5, 4)
+	require.Empty(t, g.violations)
+	require.Zero(t, g.WithoutQuorums())
+
+	g.replicate("b", 903, 6, 5, 2)
+	require.Contains(t, g.violations, "b: not-acknowledged")
+}
+
+func TestGroupWithAnUnconfirmedVoter(t *testing.T) {
+	g := newGroupTraffic()
+	g.elect("a", 5, 1, 2) // n3 was unreachable
+	g.replicate("a", 5, 5, 1, 3)
+	g.replicate("a", 6, 6, 1, 3)
+	require.Empty(t, g.violations)
+	require.Equal(t, 1, g.WithoutQuorums())
+}
+
+func TestGroupsForgetOnlyReplacedReplicas(t *testing.T) {
+	for replica, want := range [][]string{{"a: term-forgotten"}, nil} {
+		g := newGroupTraffic()
+		grant := wire.Message{Kind: wire.VoteReply, Group: "a", From: 2, To: 1, Has: groupOutcome, Term: 6, OK: true}
+		grant.Replica = 10
+		g.send(grant)
+		g.Restarted(g.event, 2)
+		grant.Term, grant.Replica = 5, 10+uint64(replica)
+		g.send(grant)
+		require.Equal(t, want, g.violations)
+	}
+}
+
+// BenchmarkGroups checks one append and its reply per operation.
+func BenchmarkGroups(b *testing.B) {
+	for _, count := range []int{10, 1000} {
+		b.Run(fmt.Sprint(count), func(b *testing.B) {
+			g, names := newGroupTraffic(), make([]string, count)
+			for i := range names {
+				names[i] = strconv.Itoa(i)
+				g.elect(names[i], 5, 1, 2, 3)
+				g.replicate(names[i], 5, 5, 1, 2)
+			}
+			b.ReportAllocs()
+			for i := 0; b.Loop(); i++ {
+				g.replicate(names[i%count], 6+int64(i/count), 6, 1, 2)
+			}
+			require.Empty(b, g.violations)
+		})
+	}
+}

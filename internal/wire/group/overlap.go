@@ -1,0 +1,75 @@
+package group
+
+import (
+	"fmt"
+
+	"raftsim/internal/wire"
+	"raftsim/raft"
+)
+
+// This file recognizes several groups in messages that were taken for those of one. A bug in one group must remain a
+// violation, so two leaders or two votes are not enough: the evidence is two elections whose results both last.
+
+// minAlternations is the number of times that the messages must return from one leader's to the other's.
+const minAlternations = 4
+
+// leadership is a node's term as a candidate or a leader.
+type leadership struct {
+	node raft.NodeID
+	term int64
+}
+
+// overlap describes the evidence for several groups, or returns "".
+func overlap(messages []observation) string {
+	type link struct {
+		leadership
+		peer raft.NodeID
+	}
+	type heartbeat struct {
+		link
+		kind wire.Kind
+	}
+	type commits struct{ last, low, drops int64 }
+	campaigned, votes := map[leadership]bool{}, map[link]int{}
+	// followed holds the leadership that each node has last accepted from each other node.
+	followed, returns := map[[2]raft.NodeID]leadership{}, map[[2]leadership]int{}
+	lastOfPair, announced := map[[2]raft.NodeID]leadership{}, map[heartbeat]commits{}
+	for _, o := range messages {
+		own, answered := leadership{o.from, o.term}, leadership{o.to, o.term}
+		switch {
+		case o.kind == wire.Vote:
+			campaigned[own] = true
+		case o.kind == wire.VoteReply && o.accepted:
+			votes[link{answered, o.from}]++
+		case o.kind.FromLeader() && o.commit > 0 && votes[link{own, o.to}] > 1:
+			key := heartbeat{link{own, o.to}, o.kind}
+			c := announced[key]
+			if o.commit < c.last && o.commit != c.low {
+				c.low, c.drops = o.commit, 1
+			} else if o.commit < c.last {
+				c.drops++
+			}
+			if c.drops >= minAlternations {
+				return fmt.Sprintf("%v was elected twice in term %d, and announces two commit indexes in turn", o.from, o.term)
+			}
+			c.last = o.commit
+			announced[key] = c
+		case (o.kind == wire.AppendReply || o.kind == wire.HeartbeatReply) && o.accepted && campaigned[answered]:
+			// Either two nodes follow each other, or one node follows another in two terms.
+			pair, direction := [2]raft.NodeID{min(o.from, o.to), max(o.from, o.to)}, [2]raft.NodeID{o.from, o.to}
+			for i, previous := range [2]leadership{lastOfPair[pair], followed[direction]} {
+				if previous.node == raft.None || previous == answered || i == 0 && previous.node == answered.node {
+					continue
+				}
+				key := [2]leadership{previous, answered}
+				returns[key]++
+				if returns[key] >= minAlternations {
+					return fmt.Sprintf("%v leads term %d while %v leads term %d, and both are followed",
+						previous.node, previous.term, answered.node, answered.term)
+				}
+			}
+			lastOfPair[pair], followed[direction] = answered, answered
+		}
+	}
+	return ""
+}
