@@ -72,11 +72,11 @@ lint: ## run gofmt, vet, staticcheck, the determinism rules, and golangci-lint o
 bench: ## benchmark the simulator on one CPU
 	$(GO) run ./cmd/raftsim bench
 
-bench-compare: ## print the table in docs/speed.md: raftsim beside go.etcd.io/raft, median of five runs
+bench-compare: ## print the table in docs/evidence.md: raftsim beside go.etcd.io/raft, median of five runs
 	$(GO) build -o bin/ ./cmd/raftsim
 	$(GO) -C scenarios/bench/peer run . -raftsim "$(CURDIR)/bin/raftsim"
 
-real-bugs: ## print the table in docs/found.md: CPU time until fuzz reports each bug (Linux; ARGS=-h lists options)
+real-bugs: ## print the table in docs/evidence.md: CPU time until fuzz reports each bug (Linux; ARGS=-h lists options)
 	$(GO) run ./.ci/realbugs $(ARGS)
 
 bench-live: ## compare three raftd nodes with three etcd nodes (apt-get install etcd-server), with fsync on

@@ -88,7 +88,7 @@ func prepare() (*release, error) {
 	if err := r.identify(); err != nil {
 		return nil, err
 	}
-	for _, pattern := range []string{"*.md", "LICENSE", "docs/*", "scenarios/*.yaml", "scenarios/*/*.yaml", "scenarios/*/*.yml", "scenarios/schema.json"} {
+	for _, pattern := range shipped {
 		names, err := filepath.Glob(pattern)
 		if err != nil || len(names) == 0 {
 			return nil, fmt.Errorf("%s: no such file; call this in the folder of go.mod (%v)", pattern, err)
@@ -101,10 +101,24 @@ func prepare() (*release, error) {
 			if err != nil {
 				return nil, err
 			}
-			r.common = append(r.common, file{filepath.ToSlash(name), 0o644, text})
+			r.common = append(r.common, file{filepath.ToSlash(name), modeOf(text), text})
 		}
 	}
 	return r, r.complete()
+}
+
+// shipped matches the files that every archive and package holds besides the programs.
+var shipped = []string{
+	"*.md", "LICENSE", "docs/*", "docs/*/*.svg", "scenarios/*.yaml", "scenarios/*/*.yaml", "scenarios/*/*.yml",
+	"scenarios/schema.json", "examples/*/*.*", "examples/compose/Dockerfile",
+}
+
+// modeOf keeps a script executable.
+func modeOf(text []byte) os.FileMode {
+	if strings.HasPrefix(string(text), "#!") {
+		return 0o755
+	}
+	return 0o644
 }
 
 // identify finds the version and its time. Between two tags it is a version that sorts before the next one.

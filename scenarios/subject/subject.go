@@ -1,6 +1,6 @@
 // Package subject defines the system under test, called the subject, and how raftsim observes its nodes.
 //
-// Most users wrap a single-threaded Raft core in [Stepped]; see docs/your-raft.md. In general, a [Subject] boots nodes
+// Most users wrap a single-threaded Raft core in [Stepped]; see docs/go-core.md. In general, a [Subject] boots nodes
 // that implement [replica.Process]. Optional interfaces enable more checks:
 //
 //   - [Observer] exposes role, term, vote, log and durable state, which the invariants and coverage need. [Partial]

@@ -20,7 +20,7 @@ var wireRuns = flag.Int("wire-runs", 0, "generated scenarios per safety mutant u
 // wireSeeds is the number of seeds of each built-in scenario.
 const wireSeeds = 3
 
-// TestWireChecksAlone measures which safety mutants the wire checks catch; docs/wire-checks.md has the result.
+// TestWireChecksAlone measures which safety mutants the wire checks catch; docs/evidence.md has the result.
 func TestWireChecksAlone(t *testing.T) {
 	if *wireRuns == 0 {
 		t.Skip("a measurement: set -wire-runs")

@@ -28,7 +28,9 @@ func topics(s Streams) []reference.Topic {
 }
 
 func exitCodes() reference.Table {
-	row := func(code int, meaning, verdict string) []string { return []string{strconv.Itoa(code), meaning, verdict} }
+	row := func(code int, meaning, verdict string) []string {
+		return []string{strconv.Itoa(code), meaning, verdict}
+	}
 	return reference.Table{
 		Name: "exit-codes", Title: "Exit codes.", Header: []string{"exit code", "meaning", "verdict"},
 		Rows: [][]string{

@@ -24,7 +24,7 @@ func goCommand(s commands.Streams) *cobra.Command {
 		Short: "Test or build Go code with seeded goroutine preemption",
 		Long: `Run go test or go build so that goroutines can be preempted or stalled at locks, atomics, channel
 operations, I/O and function calls. The seed chooses the points. No source file is changed.
-See docs/preemption.md.`,
+See docs/flaky-tests.md.`,
 		Example: `  raftsim go test --seeds 1..100 ./...
   raftsim go build -o node .`,
 	}

@@ -141,7 +141,7 @@ func TestScoreboardOfTheDocs(t *testing.T) {
 	require.NoError(t, err)
 	all, err := c.Shipped()
 	require.NoError(t, err)
-	text, err := os.ReadFile(filepath.Join(c.Root, "docs", "checks.md"))
+	text, err := os.ReadFile(filepath.Join(c.Root, "scenarios", "mutants", "README.md"))
 	require.NoError(t, err)
 	var board, ships []string
 	always := 0
@@ -162,7 +162,7 @@ func TestScoreboardOfTheDocs(t *testing.T) {
 	for _, m := range all {
 		ships = append(ships, m.Name)
 	}
-	require.ElementsMatch(t, ships, board, "hunt those that are new, and put them into docs/checks.md")
+	require.ElementsMatch(t, ships, board, "hunt those that are new, and put them into scenarios/mutants/README.md")
 }
 
 // The scoreboard is a table for people and an object a mutant for programs, and a survivor is exit code 1.

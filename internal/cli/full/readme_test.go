@@ -1,79 +1,155 @@
 package full_test
 
 import (
+	"bytes"
+	"context"
 	"fmt"
 	"io/fs"
 	"os"
 	"os/exec"
+	"path"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/hosts/native/nativetest"
+	"raftsim/raft/server/port"
 )
 
-// What the documents tell a reader to type works, and shows what they say it shows: README.md, CONTRIBUTING.md,
-// ARCHITECTURE.md and every page below docs/. Each is a subtest, named after its path:
+// TestDocumentsSayWhatWorks runs the examples of every Markdown page. Each page is a subtest, named after its path:
 //
-//	go test ./internal/cli/full -run TestDocumentsSayWhatWorks/docs/replay.md
+//	go test ./internal/cli/full -run TestDocumentsSayWhatWorks/docs/fuzzing.md
 //
-// Every line of a fenced "sh" block is run, every "go" block is run as a program, and every "yaml" block
-// that has a name is a file for them. A line that ends in a backslash goes on in the next one. Comments above a block say more:
+// Every line of a fenced "sh" block is run, and every "go" block is run as a program. A line that ends in a backslash
+// continues on the next one. Comments above a block say more:
 //
-//	<!-- file: my.yaml -->     the block is this file
-//	<!-- exit: 1 -->           its last line is to end with this code; without, 0
-//	<!-- not run: why -->      it is left out
-//	<!-- written: my.yaml -->  the block is what this file holds by then, which commands above have written
-//	<!-- output -->            the block is what the block above it prints; a line "..." stands for any lines
+//	<!-- file: my.yaml -->         the block is this file
+//	<!-- exit: 1 -->               its last line must end with this code instead of 0
+//	<!-- script -->                its lines run in one shell, with free ports in place of 127.0.0.1:71NN
+//	<!-- needs: etcd --version --> TestServerExamples runs it, if that command succeeds
+//	<!-- not run: why -->          it is left out
+//	<!-- written: my.yaml -->      the block is the content of this file, which commands above have written
+//	<!-- output -->                the block is the output of the block above; a line "..." stands for any lines
 //
-// The commands raftsim and raftd are built from this checkout. Sweeps are run over a few seeds only. Commands of Go are run in the
-// checkout or, once a page has made a module of its own, there; ../raftsim is the checkout then.
+// raftsim and raftd are built from this checkout, which ../raftsim stands for. Runs without seeds get two, and a
+// campaign with --time gets two runs. Go commands run in the checkout until a page has made a module of its own.
 func TestDocumentsSayWhatWorks(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs every command of every page, which takes minutes")
 	}
+	checkDocuments(t, "raftsim/cmd/...", func(_ *testing.T, b block) bool { return !b.has("needs") })
+}
+
+// TestServerExamples runs the examples that need a real server, with one seed each.
+func TestServerExamples(t *testing.T) {
+	nativetest.Require(t)
+	checkDocuments(t, "raftsim/cmd/raftsim", func(t *testing.T, b block) bool {
+		if b.has("needs") {
+			nativetest.Require(t, strings.Fields(b.marks["needs"])...)
+		}
+		return b.has("needs") || b.has("file")
+	})
+}
+
+// checkDocuments builds the programs, and checks the selected blocks of every page.
+func checkDocuments(t *testing.T, programs string, selected func(*testing.T, block) bool) {
 	root, names := documents(t)
 	bin := t.TempDir()
-	out, err := exec.Command("go", "build", "-o", bin, "raftsim/cmd/...").CombinedOutput()
+	out, err := exec.Command("go", "build", "-o", bin, programs).CombinedOutput()
 	require.NoError(t, err, "%s", out)
-	ran := 0
+	ran, skipped := 0, false
 	for _, name := range names {
 		t.Run(name, func(t *testing.T) {
+			defer func() { skipped = skipped || t.Skipped() }()
 			text, err := os.ReadFile(filepath.Join(root, name))
 			require.NoError(t, err)
 			blocks, err := readBlocks(string(text))
 			require.NoError(t, err)
-			// The folder is within the checkout, as a reader's would be: mutants are built from it.
+			// The directory is within the checkout, because mutants are built from it.
 			dir, err := os.MkdirTemp(root, ".reader-")
 			require.NoError(t, err)
 			t.Cleanup(func() { require.NoError(t, os.RemoveAll(dir)) })
 			d := &document{name: name, root: root, bin: bin, dir: dir}
 			for _, b := range blocks {
-				d.check(t, b)
+				if selected(t, b) {
+					d.check(t, b)
+				}
 			}
 			ran += d.ran
 		})
 	}
-	if !t.Failed() {
+	if !t.Failed() && !skipped {
 		require.NotZero(t, ran, "nothing was run")
 	}
 }
 
-// documents returns the checkout's folder and the paths in it of all that TestDocumentsSayWhatWorks reads.
+// documents returns the checkout's directory and the paths of its Markdown pages.
 func documents(t *testing.T) (root string, names []string) {
+	root, names = checkoutFiles(t)
+	return root, slices.DeleteFunc(names, func(name string) bool { return path.Ext(name) != ".md" })
+}
+
+// checkoutFiles lists the checkout without its build output and hidden directories, except for .ci and .github.
+func checkoutFiles(t *testing.T) (root string, names []string) {
 	root, err := filepath.Abs("../../..")
 	require.NoError(t, err)
-	names = []string{"README.md", "CONTRIBUTING.md", "ARCHITECTURE.md"}
-	err = filepath.WalkDir(filepath.Join(root, "docs"), func(path string, _ fs.DirEntry, err error) error {
-		if err == nil && filepath.Ext(path) == ".md" {
-			name, _ := filepath.Rel(root, path)
-			names = append(names, filepath.ToSlash(name))
+	err = fs.WalkDir(os.DirFS(root), ".", func(name string, entry fs.DirEntry, err error) error {
+		switch {
+		case err != nil || name == "." || name == ".ci" || name == ".github":
+			return err
+		case entry.IsDir() && (name == "bin" || strings.HasPrefix(entry.Name(), ".")):
+			return fs.SkipDir
+		case entry.Type().IsRegular():
+			names = append(names, name)
 		}
-		return err
+		return nil
 	})
 	require.NoError(t, err)
 	return root, names
+}
+
+var pageMention = regexp.MustCompile(`(?:^|[^\w/])(docs/[\w-]+\.md)(?:#([\w-]+))?`)
+
+// TestMentionsOfPagesResolve covers help texts, messages, comments and scripts.
+func TestMentionsOfPagesResolve(t *testing.T) {
+	root, names := checkoutFiles(t)
+	mentions := 0
+	for _, name := range names {
+		if !slices.Contains([]string{".go", ".md", ".txt", ".yaml", ".yml", ""}, path.Ext(name)) {
+			continue
+		}
+		text, err := os.ReadFile(filepath.Join(root, name))
+		require.NoError(t, err)
+		if !bytes.Contains(text, []byte("docs/")) {
+			continue
+		}
+		for _, m := range pageMention.FindAllStringSubmatch(string(text), -1) {
+			mentions++
+			assertResolves(t, name, filepath.Join(root, m[1]), m[2])
+		}
+	}
+	require.Greater(t, mentions, 30)
+}
+
+// assertResolves checks that a file exists and, unless heading is "", has that anchor.
+func assertResolves(t *testing.T, from, target, heading string) {
+	if _, err := os.Stat(target); err != nil {
+		t.Errorf("%s: %v", from, err)
+		return
+	}
+	if heading == "" {
+		return
+	}
+	text, err := os.ReadFile(target)
+	require.NoError(t, err)
+	if !slices.Contains(anchors(string(text)), heading) {
+		t.Errorf("%s: %s has no heading #%s", from, target, heading)
+	}
 }
 
 var link = regexp.MustCompile(`\]\(([^)\s]+)\)`)
@@ -81,25 +157,19 @@ var link = regexp.MustCompile(`\]\(([^)\s]+)\)`)
 // A link to a file or a heading of this checkout leads somewhere.
 func TestLinksOfTheDocuments(t *testing.T) {
 	root, names := documents(t)
-	for _, name := range append(names, "CHANGELOG.md") {
+	for _, name := range names {
 		text, err := os.ReadFile(filepath.Join(root, name))
 		require.NoError(t, err)
 		for _, m := range link.FindAllStringSubmatch(string(text), -1) {
-			path, heading, _ := strings.Cut(m[1], "#")
-			if strings.Contains(path, "://") {
+			file, heading, _ := strings.Cut(m[1], "#")
+			if strings.Contains(file, "://") {
 				continue
 			}
-			target := filepath.Join(root, filepath.Dir(name), path)
-			if path == "" {
+			target := filepath.Join(root, filepath.Dir(name), file)
+			if file == "" {
 				target = filepath.Join(root, name)
 			}
-			_, err := os.Stat(target)
-			require.NoError(t, err, "%s: %s", name, m[1])
-			if heading != "" {
-				text, err := os.ReadFile(target)
-				require.NoError(t, err)
-				require.Contains(t, anchors(string(text)), heading, "%s: there is no such heading: %s", name, m[1])
-			}
+			assertResolves(t, name, target, heading)
 		}
 	}
 }
@@ -176,6 +246,10 @@ func (d *document) check(t *testing.T, b block) {
 		require.True(t, shows(b.text, d.printed), "%s: this is not what is printed, which is:\n%s", where, d.printed)
 		return
 	}
+	if b.has("script") {
+		d.script(t, where, b.text)
+		return
+	}
 	switch b.language {
 	case "sh":
 		d.printed = ""
@@ -184,6 +258,12 @@ func (d *document) check(t *testing.T, b block) {
 			code := "0"
 			if want, ok := b.marks["exit"]; ok && i == len(lines)-1 {
 				code = want
+			}
+			if b.has("needs") && seedRange.MatchString(line) {
+				// Only some seeds show a server's bug, and which ones depends on the machine.
+				line, code = seedRange.ReplaceAllString(line, "--seed 1"), "0 1"
+			} else if b.has("needs") && sweep.MatchString(line) && !strings.Contains(line, "--seed") {
+				line += " --seed 1"
 			}
 			d.command(t, where, line, code)
 		}
@@ -198,24 +278,57 @@ func (d *document) check(t *testing.T, b block) {
 // passing is what tells a waiting reader that something goes on. How much of it there is depends on the machine.
 var passing = regexp.MustCompile(`(?m)^(.* … [0-9]+m?[0-9]*s|[0-9]+ of [0-9]+ runs(, [0-9]+ failed)?(, about [0-9]+ [a-z]+ left)?(: [a-z0-9-]+)?)\n`)
 
-var sweep = regexp.MustCompile(`^raftsim run\b`)
+var (
+	sweep        = regexp.MustCompile(`^raftsim run\b`)
+	seedRange    = regexp.MustCompile(`--seeds \S+`)
+	campaignTime = regexp.MustCompile(`^(raftsim fuzz.*) --time \w+`)
+	localAddress = regexp.MustCompile(`127\.0\.0\.1:71\d\d`)
+)
 
-// command runs one line of a block and adds what it prints to what was printed.
-func (d *document) command(t *testing.T, where, line, code string) {
+// script runs a block in one shell, which stops at the first error and then ends its background jobs.
+func (d *document) script(t *testing.T, where, text string) {
+	free := map[string]string{}
+	text = localAddress.ReplaceAllStringFunc(text, func(address string) string {
+		if free[address] == "" {
+			reserved, release, err := port.Reserve()
+			require.NoError(t, err)
+			t.Cleanup(release)
+			free[address] = reserved
+		}
+		return free[address]
+	})
+	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
+	defer cancel()
+	cmd := exec.CommandContext(ctx, "bash", "-ec", "trap 'jobs -pr | xargs -r kill' EXIT\n"+text)
+	cmd.Dir, cmd.Env, cmd.WaitDelay = d.dir, append(os.Environ(), d.path()), time.Minute
+	out, err := cmd.CombinedOutput()
+	require.NoError(t, err, "%s\n%s", where, out)
+	d.printed = string(out)
+	d.ran++
+}
+
+// path returns the setting of PATH for the page's commands. Debian has nats-server in /usr/sbin.
+func (d *document) path() string {
+	return "PATH=" + strings.Join([]string{d.bin, os.Getenv("PATH"), "/usr/sbin"}, string(os.PathListSeparator))
+}
+
+// command runs one line of a block, and records its output. codes lists the acceptable exit codes.
+func (d *document) command(t *testing.T, where, line, codes string) {
 	line, _, _ = strings.Cut(line, "  #")
 	line = strings.TrimSpace(strings.TrimPrefix(line, "$ "))
 	line = strings.Replace(line, "go run ./cmd/raftsim", "raftsim", 1)
 	if line != "raftsim run" && !strings.Contains(line, "--seed") {
 		line = sweep.ReplaceAllString(line, "raftsim run --seeds 1..2")
 	}
+	line = campaignTime.ReplaceAllString(line, "$1 --count 2")
+	line = strings.Replace(line, "../raftsim", d.root, 1)
+	line = strings.Replace(line, "raftsim run internal/", "raftsim run "+d.root+"/internal/", 1)
 	cmd := exec.Command("sh", "-c", line)
 	cmd.Dir = d.dir
 	switch word, _, _ := strings.Cut(line, " "); word {
-	case "raftsim", "raftd", "cat", "grep", "gofmt", "mv", "sed", "GOOS=wasip1":
+	case "raftsim", "raftd", "cat", "cp", "grep", "gofmt", "mv", "sed", "GOOS=wasip1":
 	case "go":
 		if _, err := os.Stat(filepath.Join(d.dir, "go.mod")); err == nil || strings.HasPrefix(line, "go mod init") {
-			line = strings.Replace(line, "../raftsim", d.root, 1)
-			cmd.Args[2] = line
 			cmd.Env = append(os.Environ(), "GOFLAGS=-pgo=off") // that of CI lets nobody change go.mod
 		} else {
 			cmd.Dir = d.root
@@ -230,12 +343,14 @@ func (d *document) command(t *testing.T, where, line, code string) {
 	if cmd.Env == nil {
 		cmd.Env = os.Environ()
 	}
-	cmd.Env = append(cmd.Env, "PATH="+d.bin+string(os.PathListSeparator)+os.Getenv("PATH"), "NO_COLOR=1")
+	cmd.Env = append(cmd.Env, d.path(), "NO_COLOR=1")
 	var both strings.Builder
 	cmd.Stdout, cmd.Stderr = &both, &both
 	err := cmd.Run()
 	require.NotNil(t, cmd.ProcessState, "%s: %s: %v", where, line, err)
-	require.Equal(t, code, fmt.Sprint(cmd.ProcessState.ExitCode()), "%s: exit code of %s\n%s", where, line, both.String())
+	require.Contains(t, strings.Fields(codes), fmt.Sprint(cmd.ProcessState.ExitCode()),
+		"%s: exit code of %s\n%s", where, line, both.String())
+	t.Logf("%.1f CPU s: %s", (cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()).Seconds(), line)
 	d.printed += passing.ReplaceAllString(both.String(), "")
 	d.ran++
 }
@@ -267,6 +382,11 @@ type block struct {
 	text     string
 }
 
+func (b block) has(mark string) bool {
+	_, ok := b.marks[mark]
+	return ok
+}
+
 var mark = regexp.MustCompile(`^<!-- ([a-z ]+?)(?:: (.+))? -->$`)
 
 // readBlocks finds the fenced blocks of a Markdown text.
@@ -279,9 +399,9 @@ func readBlocks(text string) ([]block, error) {
 		line := lines[i]
 		if m := mark.FindStringSubmatch(line); m != nil {
 			switch m[1] {
-			case "generated", "end": // tables that a test of package script writes
+			case "generated", "end": // tables that go generate writes
 				continue
-			case "file", "exit", "output", "written":
+			case "file", "exit", "output", "written", "script", "needs":
 			case "not run":
 				if m[2] == "" {
 					return nil, fmt.Errorf("line %d: say why it is not run", i+1)

@@ -121,7 +121,7 @@ func (e *Evidence) logInconsistency() capability.Gap {
 	if e.Capabilities.State("conflict-truncated").Open() {
 		return capability.Gap{
 			Reason: "leaders were isolated, but the logs cannot be seen",
-			Remedy: "make the entries and their terms visible; see docs/wire.md",
+			Remedy: "make the entries and their terms visible; see docs/server-file.md",
 		}
 	}
 	return e.noEntries("leaders were isolated, but no entry was seen to be replaced")

@@ -9,7 +9,7 @@
 //		suite.Run(t, etcd)
 //	}
 //
-// docs/servers.md describes server files and the limits of the simulation.
+// docs/server-file.md describes server files, and docs/limits.md the limits of the simulation.
 package server
 
 import (

@@ -222,13 +222,12 @@ func TestBadWorkloads(t *testing.T) {
 	}
 }
 
-// TestDocumentedLock runs the example of docs/workloads.md, as it is and with the bug that the page suggests.
+// TestDocumentedLock runs the example of docs/servers.md, as it is and with the bug that the page suggests.
 func TestDocumentedLock(t *testing.T) {
 	nativetest.Require(t, "etcd", "--version")
-	page, err := os.ReadFile("../../../docs/workloads.md")
+	example, err := os.ReadFile("../../../examples/lock/parallel_driver_lock.py")
 	require.NoError(t, err)
-	_, program, _ := strings.Cut(string(page), "```python\n")
-	program, _, _ = strings.Cut(program, "```")
+	program := string(example)
 	require.LessOrEqual(t, strings.Count(program, "\n"), 30)
 	etcd, err := os.ReadFile("../serverfile/builtin/etcd.yaml")
 	require.NoError(t, err)

@@ -17,8 +17,7 @@ import (
 // reference is the page that users look things up in.
 const reference = "../../../docs/scenarios.md"
 
-// The tables of docs/scenarios.md are made of the schema and of the shipped files, between marks that name them, so
-// that they list all there is. `go generate` writes them anew.
+// TestReferenceIsCurrent compares the generated tables of docs/scenarios.md with the schema. `go generate` writes them.
 func TestReferenceIsCurrent(t *testing.T) {
 	had, err := os.ReadFile(reference)
 	require.NoError(t, err)
@@ -46,10 +45,6 @@ func TestReferenceIsCurrent(t *testing.T) {
 		"expectations": keys(except(expectation, metricNames...)),
 		"counts":       keys(only(expectation, metricNames...)),
 		"states":       states(),
-		"shipped":      shipped(t, "../../../scenarios"),
-		"timeouts":     shipped(t, "../../../scenarios/timeouts"),
-		"mit":          shipped(t, "../../../scenarios/mit-6.5840"),
-		"reports":      reported(t, "../../../scenarios/reports"),
 	} {
 		begin, end := "<!-- generated: "+name+" -->\n", "<!-- end -->\n"
 		before, rest, ok := strings.Cut(want, begin)
@@ -69,7 +64,7 @@ func TestReferenceIsCurrent(t *testing.T) {
 func TestReferenceNamesEverything(t *testing.T) {
 	page, err := os.ReadFile(reference)
 	require.NoError(t, err)
-	for _, word := range slices.Concat(selectorWords, []string{"random(2)"}, MessageNames(), Properties()) {
+	for _, word := range slices.Concat(selectorWords, []string{"random(2)"}, MessageNames()) {
 		require.Contains(t, string(page), "`"+word+"`", "%s does not explain it", reference)
 	}
 }
@@ -119,10 +114,10 @@ func keys(s *jsonschema.Schema) string {
 
 // sections are where the words stand that would be too many for a table.
 var sections = map[string]string{
-	"always":    "`safety`, [properties](#properties)",
-	"violates":  "a [property](#properties)",
+	"always":    "`safety`, [checks](checks.md)",
+	"violates":  "a [check](checks.md)",
 	"sometimes": "[states](#states)",
-	"needs":     "[features](your-raft.md)",
+	"needs":     "[features](go-core.md#what-your-raft-implements)",
 	"of":        "an [action](#actions)",
 	"messages":  "[messages](#messages)",
 	"event":     "an [event](#reacting-to-events)",
@@ -232,45 +227,15 @@ func states() string {
 	return b.String()
 }
 
-var spaces = regexp.MustCompile(`\s+`)
-
-// shipped is a table of the scenarios in a folder.
-func shipped(t *testing.T, dir string) string {
-	files, err := filepath.Glob(filepath.Join(dir, "*.yaml"))
+func TestReportsNameTheirSource(t *testing.T) {
+	files, err := filepath.Glob("../../../scenarios/reports/*.yaml")
 	require.NoError(t, err)
 	require.NotEmpty(t, files)
-	var b strings.Builder
-	b.WriteString("| scenario | description |\n|---|---|\n")
 	for _, file := range files {
 		text, err := os.ReadFile(file)
 		require.NoError(t, err)
-		s, err := Read(file, text)
-		require.NoError(t, err)
-		name := strings.TrimSuffix(filepath.Base(file), ".yaml")
-		path := strings.TrimPrefix(filepath.ToSlash(file), "../../")
-		fmt.Fprintf(&b, "| [`%s`](%s) | %s |\n", name, path, spaces.ReplaceAllString(strings.TrimSpace(s.About), " "))
+		require.Regexp(t, reportSource, string(text), "%s names no issue or pull request as its source", file)
 	}
-	return b.String()
-}
-
-// reported is a table of the schedules that public reports describe, each with its source.
-func reported(t *testing.T, dir string) string {
-	files, err := filepath.Glob(filepath.Join(dir, "*.yaml"))
-	require.NoError(t, err)
-	require.NotEmpty(t, files)
-	var b strings.Builder
-	b.WriteString("| scenario | expected behavior | reported as |\n|---|---|---|\n")
-	for _, file := range files {
-		text, err := os.ReadFile(file)
-		require.NoError(t, err)
-		s, err := Read(file, text)
-		require.NoError(t, err)
-		source := reportSource.FindSubmatch(text)
-		require.NotNil(t, source, "%s names no issue or pull request as its source", file)
-		name := strings.TrimSuffix(filepath.Base(file), ".yaml")
-		fmt.Fprintf(&b, "| [`%s`](../scenarios/reports/%s.yaml) | %s | [%s #%s](%s) |\n", name, name, s.About, source[2], source[3], source[1])
-	}
-	return b.String()
 }
 
 var reportSource = regexp.MustCompile(`(?m)^# Source: (https://github\.com/([^/\s]+/[^/\s]+)/(?:issues|pull)/(\d+))\.$`)

@@ -1,4 +1,4 @@
-# The bugs of etcd 3.4.23's API that fuzz finds, for --known. docs/found.md describes them.
+# The bugs of etcd 3.4.23's API that fuzz finds, for --known. README.md describes them.
 - {check: api, code: progress-too-early}                 # issue 15220
 - {check: api, code: progress-goes-back}                 # issue 15220
 - {check: api, code: lease-expires-early}                # issue 15247
