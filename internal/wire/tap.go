@@ -84,6 +84,22 @@ func (t *Tap) Delivered(m *Message) {
 	}
 }
 
+// ErrorObserver is an [Observer] that also receives the errors of RPCs.
+type ErrorObserver interface {
+	Failed(request *Message, text string)
+}
+
+// Failed reports that the receiver of a request has answered it with an error instead of a reply. No check depends on
+// such a report.
+func (t *Tap) Failed(request *Message, text string) {
+	if t == nil {
+		return
+	}
+	if o, ok := t.observer.(ErrorObserver); ok {
+		o.Failed(request, text)
+	}
+}
+
 // Restarted reports that a node's program has ended while its host stays up. The engine sees crashes by itself.
 func (t *Tap) Restarted(id raft.NodeID) {
 	switch {

@@ -62,6 +62,8 @@ type Watch struct {
 	After func()
 	// OnWire, if not nil, receives each decoded message within the event that sends or delivers it.
 	OnWire func(m *wire.Message, delivered bool)
+	// OnWireError, if not nil, receives each decoded request that is answered with an error, and the error's text.
+	OnWireError func(request *wire.Message, text string)
 	// Mirror, if not nil, receives the run's messages and faults.
 	Mirror Mirror
 

@@ -94,6 +94,13 @@ func (ww *wireWatch) Delivered(m *wire.Message) {
 	ww.noteDelivered(&ww.nodes[m.To], m)
 }
 
+// Failed implements [wire.ErrorObserver].
+func (ww *wireWatch) Failed(request *wire.Message, text string) {
+	if notify := ww.w.OnWireError; notify != nil && ww.observes(request) {
+		notify(request, text)
+	}
+}
+
 // Restarted implements [wire.Observer].
 func (ww *wireWatch) Restarted(id raft.NodeID) {
 	ww.check.Restarted(uint64(ww.w.world.Event()), id)

@@ -54,6 +54,7 @@ type connection struct {
 	framer  *framing.Conn
 	streams [2]stream // by direction
 	closed  int
+	calls   openCalls
 }
 
 // stream holds the messages that have been written but not delivered, in order.
@@ -136,6 +137,7 @@ func (d *decoder) report(out kernel.Stream, records []record.Record, err error) 
 		if r.Timeout > 0 && len(messages) > 0 {
 			d.noteDeadline(r.Method, r.Timeout)
 		}
+		c.calls.note(r, messages, d.observer)
 		for _, m := range messages {
 			s.inFlight = append(s.inFlight, span{s.decoded, r.End, m})
 			if d.counted != nil {

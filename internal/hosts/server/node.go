@@ -39,6 +39,8 @@ type node struct {
 	replied func(kv.Request, serverclient.Reply)
 	// lastError is the reason for the latest failed request.
 	lastError error
+	// responses is kept only in runs that are logged.
+	responses map[replica.ClientID]response
 	// served is set once a request has succeeded. An exit of a daemon clears only servedSinceStart.
 	served, servedSinceStart bool
 

@@ -26,6 +26,7 @@ func (n *node) Request(from replica.ClientID, q *kv.Request) {
 
 func (n *node) send(from replica.ClientID, q kv.Request) {
 	n.do(q, func(reply serverclient.Reply) {
+		n.keepResponse(from, q.Seq, reply.Raw)
 		reply.Session, reply.Seq = q.Session, q.Seq
 		n.Env.Answer(from, &reply.Response)
 	})
@@ -55,6 +56,30 @@ func (n *node) logResponse(q *kv.Request, r *serverclient.Response) {
 		request := strings.TrimSpace(fmt.Sprintf("%v %s %.40s", q.Op, q.Key, q.Value))
 		n.Env.Log(printable.Text(fmt.Sprintf("%v raftsim: %s: %v", n.ID, request, r)))
 	}
+}
+
+// response is a server's latest response to a client, and the number of the request.
+type response struct {
+	seq uint64
+	raw *serverclient.Response
+}
+
+func (n *node) keepResponse(client replica.ClientID, seq uint64, raw *serverclient.Response) {
+	if !n.Env.Logging() {
+		return
+	}
+	if n.responses == nil {
+		n.responses = map[replica.ClientID]response{}
+	}
+	n.responses[client] = response{seq, raw}
+}
+
+// RawResponse returns the status and body of the response to a client's latest request, or "". Explanations quote it.
+func (n *node) RawResponse(client replica.ClientID, seq uint64) string {
+	if r := n.responses[client]; r.raw != nil && r.seq == seq {
+		return printable.Line(r.raw.String())
+	}
+	return ""
 }
 
 func (n *node) newClient() serverclient.Client { return n.clientFor(n.server, n.vars()) }

@@ -196,7 +196,7 @@ func (h *http1) response(end int64) error {
 		case request.method == http.MethodHead:
 			return nil
 		case !request.etcd:
-			s.body.decoder = h.jsonBody(request, FromServer, r.Header)
+			s.body.decoder = withStatus(h.jsonBody(request, FromServer, r.Header), r.StatusCode)
 		case r.StatusCode == http.StatusOK:
 			s.body.decoder = etcdResponseBody(h.conn, request.path)
 		}

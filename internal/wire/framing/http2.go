@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"golang.org/x/net/http2"
@@ -43,6 +44,8 @@ type h2Side struct {
 type h2Headers struct {
 	path, contentType, encoding string
 	timeout                     string
+	status                      int
+	grpcStatus, grpcMessage     string
 	endsStream                  bool
 }
 
@@ -68,6 +71,12 @@ func (h *h2Headers) add(f hpack.HeaderField) {
 	switch f.Name {
 	case ":path":
 		h.path = f.Value
+	case ":status":
+		h.status, _ = strconv.Atoi(f.Value) // 0, which is no error, if it is not a number
+	case "grpc-status":
+		h.grpcStatus = f.Value
+	case "grpc-message":
+		h.grpcMessage = f.Value
 	case "grpc-timeout":
 		h.timeout = f.Value
 	case "content-type":
@@ -136,8 +145,14 @@ func (h *h2) headerFragment(dir Direction, id uint32, fragment []byte, last bool
 			template.Timeout = parseTimeout(s.headers.timeout)
 			b.decoder = newGRPCBody(h.conn, template, s.headers.encoding)
 		} else {
-			b.decoder = &jsonBody{conn: h.conn, template: template, encoding: s.headers.encoding, query: query}
+			decoder := &jsonBody{conn: h.conn, template: template, encoding: s.headers.encoding, query: query}
+			b.decoder = withStatus(decoder, s.headers.status)
 		}
+	}
+	if text := grpcError(s.headers.grpcStatus, s.headers.grpcMessage); text != "" && dir == FromServer {
+		h.conn.emit(record.Record{
+			Protocol: record.GRPC, Method: stream.path, Call: uint64(id), Reply: true, Error: text, End: end,
+		})
 	}
 	return h.data(dir, id, nil, s.headers.endsStream, end)
 }

@@ -45,8 +45,8 @@ func (g *gobStream) step(dir Direction, b []byte, at int64) (int, error) {
 	case s.header.Kind != record.Null:
 		r.Protocol, r.Method = record.NetRPC, s.header.Get("ServiceMethod").Text
 		r.Call = uint64(s.header.Get("Seq").Int) + 1
-		if s.header.Get("Error").Text != "" {
-			r.Body = record.Value{}
+		if text := s.header.Get("Error").Text; text != "" {
+			r.Body, r.Error = record.Value{}, shorten(text)
 		}
 		s.header = record.Value{}
 	case value.Get("ServiceMethod").Kind == record.Text && value.Get("Seq").Kind == record.Int:

@@ -135,6 +135,9 @@ func (x *extraction) message() *wire.Message {
 	case wire.Vote, wire.PreVote:
 		read(lastLogIndex, wire.HasIndex, &m.Index)
 		read(lastLogTerm, wire.HasLogTerm, &m.LogTerm)
+		if id := x.fields.find(x.mapper.names[candidateID], isScalar); id != nil {
+			m.CandidateID = scalarText(id.value)
+		}
 	case wire.VoteReply, wire.PreVoteReply:
 		outcome(voteGranted, success)
 	case wire.Append:

@@ -37,6 +37,8 @@ type Record struct {
 	Problem string
 	// Undescribed means that the problem is a missing schema. Body is then the encoded message, as [Text].
 	Undescribed bool
+	// Error is the error with which the RPC failed, as its reply states it. Such a record has no body.
+	Error string
 	// End is the offset in the sender's byte stream from which the receiver can decode the record.
 	End int64
 }
