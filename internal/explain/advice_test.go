@@ -8,6 +8,7 @@ import (
 	"raftsim/checker"
 	"raftsim/internal/engine/observe"
 	"raftsim/internal/engine/verdict"
+	"raftsim/internal/failure"
 	"raftsim/internal/model/script"
 	"raftsim/raft/kv"
 )
@@ -15,7 +16,7 @@ import (
 func TestKilledOnly(t *testing.T) {
 	const crash = "{during: 1s..1.5s, crash: all}"
 	for timeline, want := range map[string]string{
-		"{at: 0.5s, disk: {sync: lies, unsynced: lost}}, " + crash: "does not fail",
+		"{at: 0.5s, disk: {sync: lies, unsynced: lost}}, " + crash: "does not occur",
 		crash + ", {at: 2s, partition: [n1, n2, n3]}":              "still fails leader-elected",
 	} {
 		sc, err := script.Read("t.yaml", []byte("name: t\nduration: 4s\nclients: {count: 1, rate: 20/s}\n"+
@@ -23,17 +24,25 @@ func TestKilledOnly(t *testing.T) {
 		require.NoError(t, err)
 		r := verdict.Scenario("t.yaml", sc, 1, verdict.Options{}, nil)
 		require.Equal(t, verdict.Violation, r.Verdict, timeline)
-		require.Contains(t, Again(sc, verdict.Options{}, nil, &r).killedOnly(), want)
+		require.Contains(t, Again(sc, verdict.Options{}, nil, &r).killedOnly(true), want)
 	}
 }
 
-func TestAnotherCodeDoesNotClearTheLostChanges(t *testing.T) {
-	finding := func(code string) *observe.Finding {
-		return &observe.Finding{Kind: observe.Violated, Property: "durable-promises", Code: code}
+func TestComparisonConcludesOnlyWhatItShows(t *testing.T) {
+	atNode := &observe.Finding{Property: "durable-promises", Origin: failure.FromWire, Fields: failure.Fields{Node: 3}}
+	for _, c := range []struct {
+		comparison verdict.Comparison
+		fit        bool
+		want       string
+	}{
+		{verdict.Comparison{Same: atNode}, true, "^n3 still fails .* are not the cause$"},
+		{verdict.Comparison{Same: &observe.Finding{Property: "progress"}}, true, "still fails progress$"},
+		{verdict.Comparison{Other: atNode}, true, "are the cause. That run has another failure: durable-promises"},
+		{verdict.Comparison{}, false, "the timing differs too"},
+		{verdict.Comparison{Ended: atNode}, true, "shows nothing"},
+	} {
+		require.Regexp(t, c.want, describeComparison(c.comparison, c.fit))
 	}
-	original := &verdict.Result{Verdict: verdict.Violation, Property: "durable-promises", Finding: finding("term-forgotten")}
-	require.Equal(t, "fails durable-promises in another way: entry-forgotten",
-		compareOutcome(original, finding("entry-forgotten")))
 }
 
 func TestOnlyReadsFail(t *testing.T) {

@@ -171,8 +171,8 @@ func (p *Replay) Explain() Explanation {
 	for i := range told.Steps {
 		events[told.Steps[i].Event] = true
 	}
-	if len(told.Lost) > 0 {
-		told.Lost = append(told.Lost, p.killedOnly())
+	if len(told.Lost) > 0 && r.Finding != nil {
+		told.Lost = append(told.Lost, p.killedOnly(told.LossesFit))
 	}
 	if told.StaleRead && p.o.Subject.Capabilities().Has(capability.ServerFile) && p.onlyReadsFail() {
 		told.Advice = append(told.Advice, staleReadAdvice)

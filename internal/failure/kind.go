@@ -85,3 +85,8 @@ func (f *Fields) inGroup(text string) string {
 	}
 	return "in group " + f.RaftGroup + ", " + text
 }
+
+// Forgets reports whether the kind shows that a node's term, vote or log was not durable.
+func (k *Kind) Forgets() bool {
+	return k.About&Disk != 0 && slices.Contains([]string{RulePersistVote, RulePersistent, RuleSyncFirst}, k.Rule)
+}

@@ -39,6 +39,8 @@ const (
 	RuleSendOwnLog = "in Raft, a leader sends the entries of its own log unchanged"
 	RuleSyncFirst  = "in Raft, a node syncs its state to disk before acknowledging it, because a crash loses " +
 		"unsynced writes"
+	RuleDurable = "in Raft, a node saves its term, its vote and its log before it replies, and recovers them when " +
+		"it restarts"
 	RulePersistent  = "in Raft, the term, the vote and the log must survive a restart"
 	RuleLogMatching = "in Raft, two logs that have an entry with the same index and term are identical up to " +
 		"that entry"

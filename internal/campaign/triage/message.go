@@ -41,16 +41,16 @@ func (s Symptom) says(message string) bool {
 			}
 		}
 	}
-	bare := strings.TrimSuffix(signature.Normalize(message), releasedAdvice)
+	bare, _, _ := strings.Cut(signature.Normalize(message), releasedAdvice)
 	return slices.ContainsFunc(messages, func(m string) bool {
 		m = signature.Normalize(m)
 		return m == message || m == bare
 	})
 }
 
-// releasedAdvice followed the message in earlier releases if a program that writes no files had restarted.
-const releasedAdvice = "; the program never writes to disk, so a crash lost a node's data; " +
-	"persist its state, or leave crashes out with --node-in-memory or fuzz --skip-faults crash"
+// releasedAdvice begins the advice that followed the message in earlier releases if a program that writes no files had
+// restarted.
+const releasedAdvice = "; the program never writes to disk, so a crash lost a node's data"
 
 // Recognize returns the code and fields of a failure that an earlier release recorded, if its line determines them.
 func (s Symptom) Recognize() (string, failure.Fields) {

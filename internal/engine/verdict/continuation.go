@@ -98,6 +98,9 @@ func (c *continuation) continues(f *observe.Finding) bool {
 	if f.Kind == observe.Faulty || c.r.watch == nil {
 		return false
 	}
+	if ignore := c.r.opts.ignore; ignore != nil && ignore(f) {
+		return true
+	}
 	if c.invalidatedBy(f) != "" || slices.Contains(c.keys, keyOf(f)) {
 		return true
 	}

@@ -5,6 +5,7 @@ import (
 
 	"raftsim/internal/engine/observe"
 	"raftsim/internal/engine/timeline"
+	"raftsim/internal/failure"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/noeffect"
 	"raftsim/internal/model/script"
@@ -17,7 +18,7 @@ func disklessAdvice(s *subject.Subject) string {
 	if !s.Capabilities().Has(capability.ServerFile) { // the --node flags do not apply to a server file
 		flags = "--node-in-memory or " + flags
 	}
-	return "the program never writes to disk, so a crash lost a node's data; " +
+	return "the program never writes to disk, and a node has restarted; " +
 		"persist its state, or leave crashes out with " + flags
 }
 
@@ -35,8 +36,13 @@ func (r *Run) restartedDiskless() bool {
 	return !wrote && slices.ContainsFunc(r.watch.Nodes(), restarted)
 }
 
-// precedesCrashes reports whether a history's impossible operation returned before any crash.
-func (r *Run) precedesCrashes(f *observe.Finding) bool {
+// unrelatedToCrashes reports whether lost state cannot explain a failure: it breaks a rule that holds whatever a node
+// has forgotten, or a history's impossible operation returned before any crash.
+func (r *Run) unrelatedToCrashes(f *observe.Finding) bool {
+	if f.Origin == failure.FromWire {
+		kind := failure.Lookup(f.Property, f.Code)
+		return kind != nil && kind.About&failure.Disk == 0
+	}
 	return f.Property == script.Linearizability && f.Fields.To > 0 &&
 		!slices.ContainsFunc(r.play.Started(), func(e timeline.Started) bool {
 			_, crash := r.scenario.Timeline[e.Entry].Action.(script.Crash)
@@ -46,14 +52,14 @@ func (r *Run) precedesCrashes(f *observe.Finding) bool {
 
 // adviseDiskless adds the advice to a violation that the lost state may have caused.
 func (r *Run) adviseDiskless(f *Failure) {
-	if r.restartedDiskless() && !r.precedesCrashes(f.Finding) {
+	if r.restartedDiskless() && !r.unrelatedToCrashes(f.Finding) {
 		f.Detail += "; " + disklessAdvice(r.opts.Subject)
 	}
 }
 
 // warnDiskless adds the advice to a result whose violation, if any, does not have it.
 func (r *Run) warnDiskless(res *Result) {
-	if r.restartedDiskless() && (res.Verdict != Violation || r.precedesCrashes(res.Finding)) {
+	if r.restartedDiskless() && (res.Verdict != Violation || r.unrelatedToCrashes(res.Finding)) {
 		res.omit(noeffect.Note{Topic: noeffect.Recovery, Reason: disklessAdvice(r.opts.Subject)})
 	}
 }

@@ -27,6 +27,7 @@ type Failure struct {
 	// Faults and Requested cover the run up to the failure.
 	Faults    []timeline.Fault
 	Requested []string
+	LostFiles []string
 }
 
 // Split returns one Result for each failure of the run, starting with r itself. Each lists the rest in Others.
@@ -45,7 +46,7 @@ func (r *Result) failure() Failure {
 	return Failure{
 		ID: r.ID, Selector: r.Selector, Verdict: r.Verdict, Property: r.Property, Detail: r.Detail, Code: r.Code,
 		Fields: r.Fields, Finding: r.Finding, Nodes: r.Nodes, Roles: r.Roles, Event: r.Event, At: r.At, Stack: r.Stack,
-		After: r.After, Faults: r.Faults, Requested: r.Requested,
+		After: r.After, Faults: r.Faults, Requested: r.Requested, LostFiles: r.LostFiles,
 	}
 }
 
@@ -54,6 +55,7 @@ func (r *Result) describe(f *Failure) {
 	r.ID, r.Selector, r.Verdict, r.Property, r.Detail = f.ID, f.Selector, f.Verdict, f.Property, f.Detail
 	r.Code, r.Fields, r.Finding, r.Nodes, r.Roles = f.Code, f.Fields, f.Finding, f.Nodes, f.Roles
 	r.Event, r.At, r.Stack, r.After, r.Faults, r.Requested = f.Event, f.At, f.Stack, f.After, f.Faults, f.Requested
+	r.LostFiles, r.Losses = f.LostFiles, ""
 }
 
 // verdicts maps the kinds of finding to verdicts.
@@ -80,6 +82,7 @@ func (r *Run) newFailure(f *observe.Finding, earlier []Failure) Failure {
 		one.Roles = append(one.Roles, role)
 	}
 	if one.Verdict == Violation {
+		one.LostFiles = r.lostFiles(f)
 		r.adviseDiskless(&one)
 		r.notePOSIX(&one)
 		r.labelOutsideModel(&one)

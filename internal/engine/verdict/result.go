@@ -127,6 +127,10 @@ type Result struct {
 	// Requested lists the kinds of request to the cluster, such as join, that a failed run made. Faults counts them only
 	// once they complete, which the failure may have prevented.
 	Requested []string
+	// LostFiles lists the files whose changes, undone by power failures, may explain a violation. Losses says whether
+	// they do, if triage has tested that.
+	LostFiles []string
+	Losses    LossTest
 	// Meetings lists the faults that overlapped a protocol activity.
 	Meetings []timeline.Meeting
 	// Measurements are the run's timing figures, such as the time without a leader.

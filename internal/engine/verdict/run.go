@@ -82,6 +82,9 @@ type Options struct {
 	Each func(*Run, *sim.Event)
 	// Thorough disables the checker's fast paths, so that tests can compare them with the full checks.
 	Thorough bool
+
+	// ignore, if set, selects findings that are dropped as if they had not occurred.
+	ignore func(*observe.Finding) bool
 }
 
 // Heard reports whether any option observes or controls the run while it executes.

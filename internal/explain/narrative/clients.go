@@ -9,6 +9,7 @@ import (
 	"raftsim/checker"
 	"raftsim/internal/explain/recording"
 	"raftsim/internal/explain/words"
+	"raftsim/internal/failure"
 	"raftsim/raft"
 	"raftsim/raft/kv"
 	"raftsim/scenarios/subject"
@@ -35,6 +36,7 @@ func (f *finder) operations(v *Violation) (end int) {
 		answer := f.When(o.Client, o.Return, recording.Answer)
 		end = max(end, answer)
 		f.follow(answer, itself)
+		f.quoteResponse(answer)
 		f.add(f.asked(answer), itself)
 		if e := &f.Events[answer]; e.Kind == recording.Answer {
 			served := answer
@@ -55,28 +57,8 @@ func (f *finder) forgotten(o, read *checker.Operation) {
 	known, answer := f.When(o.Client, o.Return, recording.Answer), f.When(read.Client, read.Return, recording.Answer)
 	f.add(f.asked(known), itself)
 	f.add(known, itself)
+	f.quoteResponse(known)
 	f.addCrashes(known, answer)
-}
-
-// lostWrite points to durability if a majority restarted between an operation and a read that does not reflect it.
-func (f *finder) lostWrite(v *Violation) string {
-	_, read, newer := contradiction(v)
-	if newer == nil {
-		return ""
-	}
-	known := f.When(newer.Client, newer.Return, recording.Answer)
-	answer := f.When(read.Client, read.Return, recording.Answer)
-	restarted := map[raft.NodeID]bool{}
-	for i := known; i < answer; i++ {
-		if e := &f.Events[i]; e.Kind == recording.Boot && f.Nodes[e.Node-1].At(known).Up {
-			restarted[e.Node] = true
-		}
-	}
-	if 2*len(restarted) <= len(f.Nodes) {
-		return ""
-	}
-	return "a write is acknowledged only once a majority has synced it to disk (paper Figure 2). " +
-		"A majority restarted before this read, so the write was probably not synced, or not recovered"
 }
 
 // asked is the place of the request that an answer is to, -1 where it is not known.
@@ -274,7 +256,7 @@ func stale(r *checker.Operation, old string, ops []checker.Operation) (text stri
 
 // staleRead notes the role of the node that answered an out-of-date read. It reports whether there is such a read and
 // neither a restart between the write and the read nor an overwritten entry can account for it.
-func (f *finder) staleRead(v *Violation) bool {
+func (f *finder) staleRead(v *Violation, x *Explanation) bool {
 	_, read, newer := contradiction(v)
 	if newer == nil {
 		return false
@@ -283,7 +265,7 @@ func (f *finder) staleRead(v *Violation) bool {
 	written := min(f.When(newer.Client, newer.Return, recording.Answer), answer)
 	overwritten := cmp.Or(f.answeredAfterOverwrite(answer, "read"), f.answeredAfterOverwrite(written, "earlier request"))
 	if overwritten != "" {
-		f.because = overwritten
+		f.because, x.Rule = overwritten, words.Replaced
 		return false
 	}
 	if e := &f.Events[answer]; e.Kind == recording.Answer && e.From != raft.None {
@@ -295,6 +277,9 @@ func (f *finder) staleRead(v *Violation) bool {
 			text = fmt.Sprintf("%v answered, and its role is unknown", e.From)
 		case leader != raft.None && leader != e.From:
 			text += fmt.Sprintf(" while %v led term %d", leader, f.Nodes[leader-1].At(at).Term)
+			if s.Role == raft.Leader && read.Op == kv.Get {
+				x.Rule = cmp.Or(x.Rule, failure.RuleConfirmRead)
+			}
 		}
 		if s.Shows == subject.ShowsAll {
 			f.note(answer, text)

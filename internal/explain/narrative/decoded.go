@@ -16,8 +16,8 @@ import (
 // This file finds causes for nodes whose state shows only in their messages. Such a node reacts to a message in a later
 // event, so the message is not among the recorded causes of the reaction.
 
-// unearnedLeadership looks for the reason why a node leads a term without a majority: it held no election, or votes of
-// earlier terms reached it.
+// unearnedLeadership adds what else a node had when it led a term without a majority: no election at all, a vote of an
+// earlier term, or one vote several times.
 func (f *finder) unearnedLeadership(id raft.NodeID, term raft.Term, at int) {
 	t := &f.Nodes[id-1]
 	if !t.At(at).Decoded || f.ledWithoutAsking(id, term, at) {
@@ -29,14 +29,21 @@ func (f *finder) unearnedLeadership(id raft.NodeID, term raft.Term, at int) {
 	for previous > 0 && t.At(previous-1).Term == t.At(stood-1).Term {
 		previous--
 	}
+	copies := map[raft.NodeID]int{}
 	for i := max(previous, 0); i <= at; i++ {
 		e := &f.Events[i]
-		late := e.Kind == recording.Vote && e.RPC == raft.MsgVoteReply && e.Node == id && e.Term < term
-		if !late || i < stood && f.lastLed(t, term, at) >= e.Term {
-			continue
+		switch {
+		case e.Kind != recording.Vote || e.RPC != raft.MsgVoteReply || e.Node != id:
+		case e.Term == term:
+			copies[e.From]++
+			if n := copies[e.From]; n > 1 {
+				f.add(i, cause)
+				f.because = fmt.Sprintf("it had received %v's vote %d times", e.From, n)
+			}
+		case e.Term < term && (i >= stood || f.lastLed(t, term, at) < e.Term):
+			f.add(i, cause)
+			f.because = fmt.Sprintf("it had also received %v's vote from term %d", e.From, e.Term)
 		}
-		f.add(i, cause)
-		f.because = fmt.Sprintf("it may have counted %v's vote from term %d", e.From, e.Term)
 	}
 }
 
@@ -72,8 +79,7 @@ func (f *finder) rareElections(timeout time.Duration, since, at int) string {
 	if id := f.repeatsRequest(last.term, since, at); id != raft.None {
 		return fmt.Sprintf("%v keeps asking for votes in term %d instead of starting a new term", id, last.term)
 	}
-	return fmt.Sprintf("only %s began in %s, although the election timeout starts at %s; "+
-		"a node may be blocked, such as in a call to an unreachable peer",
+	return fmt.Sprintf("only %s began in %s, although the election timeout starts at %s",
 		words.Count(n, "election"), words.Duration(stall), words.Duration(timeout))
 }
 
@@ -100,10 +106,14 @@ func (f *finder) lastRestart(id raft.NodeID, at int) {
 	}
 }
 
-// betweenVotes adds the first append that reached a node between two votes for others in one term. Implementations
-// often clear their vote whenever they become a follower.
+// betweenVotes adds what can make a node vote twice in a term: candidates with the same ID, or an append between the
+// votes. Implementations often clear their vote whenever they become a follower.
 func (f *finder) betweenVotes(v *failure.Fields, at int) {
 	id, term, t := v.Node, v.Term, &f.Nodes[v.Node-1]
+	if shared := f.sharedID(v.Peer, v.Other, term); shared != "" {
+		f.because = fmt.Sprintf("both sent the candidate ID %.40q", shared)
+		return
+	}
 	if v.Other == id {
 		return
 	}
@@ -114,7 +124,7 @@ func (f *finder) betweenVotes(v *failure.Fields, at int) {
 		}
 		if s := t.At(i); s.Decoded && s.Term == term && s.Vote != raft.None {
 			f.add(i, cause)
-			f.note(i, fmt.Sprintf("%v may clear its vote here", id))
+			f.note(i, fmt.Sprintf("this append reaches %v between its two votes", id))
 			return
 		}
 	}
@@ -169,6 +179,6 @@ func (f *finder) answeredAfterOverwrite(answer int, what string) string {
 	if !now.Decoded || then.Role != raft.Leader || now.Role == raft.Leader || now.LastTerm <= then.Term {
 		return ""
 	}
-	return fmt.Sprintf("%v took the %s as leader of term %d and answered after it had accepted entries of term %d, "+
-		"perhaps with the result of the entry that replaced it", e.From, what, then.Term, now.LastTerm)
+	return fmt.Sprintf("%v took the %s as leader of term %d and answered after it had accepted entries of term %d",
+		e.From, what, then.Term, now.LastTerm)
 }

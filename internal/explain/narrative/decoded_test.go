@@ -33,13 +33,16 @@ func TestMinorityLeaderOnTheWire(t *testing.T) {
 	vote := happens{kind: recording.Vote, node: 1, from: 2, message: recording.Event{RPC: raft.MsgVoteReply, Term: 2}}
 	asks := func(term raft.Term) happens { return n1Becomes(raft.Candidate, term, 1) }
 	leads := func(term raft.Term) happens { return n1Becomes(raft.Leader, term, 1) }
+	again := vote
+	again.message.Term = 3
 	atOnce := leads(3)
 	atOnce.now[0].Vote = 1
 	for _, c := range []struct {
 		want   string
 		events []happens
 	}{
-		{"majority; it may have counted n2's vote from term 2 (", []happens{asks(2), asks(3), vote, leads(3)}},
+		{"majority; it had also received n2's vote from term 2 (", []happens{asks(2), asks(3), vote, leads(3)}},
+		{"majority; it had received n2's vote 2 times (", []happens{asks(3), again, again, leads(3)}},
 		{"majority; n1 did not wait for any vote (", []happens{asks(2), atOnce}},
 		{"majority (", []happens{asks(2), vote, leads(2), asks(3), leads(3)}},
 		{"majority; n1 had sent no RequestVote in that term, and last led term 2 (", []happens{asks(2), leads(2), leads(3)}},
@@ -61,7 +64,7 @@ func TestAppendBetweenTwoVotesIsAStep(t *testing.T) {
 	x := narrative.Explain(decodedRun(voted(2), heartbeat, voted(3)), &narrative.Violation{
 		Property: failure.TwoVotes.Check, Code: failure.TwoVotes.Code, Event: 3, Fields: failure.Fields{Node: 1, Term: 2},
 	})
-	require.Equal(t, []string{"n1 may clear its vote here"}, x.Steps[0].Notes)
+	require.Equal(t, []string{"this append reaches n1 between its two votes"}, x.Steps[0].Notes)
 }
 
 func TestReadAnsweredAfterItsEntryWasReplaced(t *testing.T) {

@@ -108,6 +108,25 @@ func (f *finder) heard(c *recording.State, at int) bool {
 	return false
 }
 
+// dominantSplits blames split votes only if at least half of the failed elections ended in one.
+func (f *finder) dominantSplits(since, at int) diagnosis {
+	failed, splits := 0, 0
+	all := f.elections(since, at)
+	for i := range all {
+		switch e := &all[i]; {
+		case f.split(e, at):
+			splits++
+			failed++
+		case !e.won && i < len(all)-1: // the last one may still be in progress
+			failed++
+		}
+	}
+	if 2*splits < failed {
+		return diagnosis{}
+	}
+	return f.splitVotes(since, at)
+}
+
 // splitVotes explains a stall by the split votes after an event. It shows the votes of the last one.
 func (f *finder) splitVotes(since, at int) diagnosis {
 	splits := slices.DeleteFunc(f.elections(since, at), func(e election) bool { return !f.split(&e, at) })
@@ -295,7 +314,8 @@ func (f *finder) noWinner(since, at int) diagnosis {
 	if why := f.passiveRejecters(connected, since, at); why != "" {
 		return diagnosis{NoWinner, why, words.Stands}
 	}
-	return diagnosis{cause: NoWinner, why: words.List(tried) + " campaigned but did not receive enough votes in time"}
+	why := words.List(tried) + " campaigned but did not receive enough votes in time" + f.lastTally(all, at)
+	return diagnosis{cause: NoWinner, why: why}
 }
 
 // reelection adds the first of a node's two elections in one term, and the restart between them.

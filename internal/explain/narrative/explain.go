@@ -79,6 +79,8 @@ type Context struct {
 	Faults []string
 	// Lost lists the changes to files that power failures undid before the failure.
 	Lost []string
+	// LossesFit reports that a lost change belongs to the state that the failure shows to be missing. It is not proof.
+	LossesFit bool
 	// Advice lists settings that may apply. StaleRead reports that a read missed a write with no crash in between.
 	Advice    []string
 	StaleRead bool
@@ -176,7 +178,8 @@ func Explain(r *recording.Run, v *Violation) Explanation {
 	switch {
 	case len(v.Contradicting) > 0:
 		end = f.operations(v)
-		x.Rule, x.StaleRead = cmp.Or(x.Rule, f.lostWrite(v)), f.staleRead(v)
+		f.lostWrite(v, &x)
+		x.StaleRead = f.staleRead(v, &x)
 	case v.Property == script.API:
 		end = f.apiViolation(v)
 	case v.Property == script.Assertion:
@@ -190,6 +193,7 @@ func Explain(r *recording.Run, v *Violation) Explanation {
 			x.Rule = cmp.Or(x.Rule, f.journey(i))
 		}
 		f.invariant(v, &x, end)
+		f.forgottenState(v, &x, end)
 	}
 	for _, id := range v.Fields.Events {
 		f.follow(r.Place(id), itself)
@@ -255,6 +259,9 @@ func (f *finder) expectation(v *Violation, x *Explanation) int {
 		since, at := f.stall(v, end)
 		d = f.diagnose(v, since, at)
 		x.Cause, x.Waiting, x.Repeats = d.cause, f.waits(at), f.repeats(since, at)
+		if d.why == "" {
+			x.Waiting = append(x.Waiting, f.lastResponses(since, at)...)
+		}
 		x.WaitingAt = f.Events[at+1].At
 	} else {
 		for _, id := range v.Nodes {

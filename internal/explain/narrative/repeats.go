@@ -43,7 +43,7 @@ var digits = regexp.MustCompile(`\d+`)
 
 // repeats describes the events and log lines that recur during a stall, except those of a healthy idle cluster.
 func (f *finder) repeats(since, at int) []string {
-	var lines []string
+	lines := f.failingCalls(at)
 	report := func(times, first, last int, latest string) {
 		if !f.ongoing(first, last, at) {
 			return
@@ -82,14 +82,15 @@ func (f *finder) notable(i int) bool {
 		recording.Boot, recording.Crash:
 		return true
 	case recording.Message:
-		return !e.Routine()
+		return !e.Routine() && len(f.Traffic) == 0 // beside decoded messages, packets are noise
 	case recording.Entries:
 		return f.Nodes[e.Node-1].At(i).Event != i
 	case recording.Timer:
 		return f.stands(i) || f.Nodes[e.Node-1].At(i).Term > f.Nodes[e.Node-1].At(i-1).Term
 	case recording.Lost:
 		// Losses to a node that is known to be down or cut off add nothing.
-		return e.From != raft.None && slices.Contains(f.reachable(e.From, i), e.Node)
+		return e.From != raft.None && !(len(f.Traffic) > 0 && e.Packet()) &&
+			slices.Contains(f.reachable(e.From, i), e.Node)
 	}
 	return false
 }

@@ -101,6 +101,9 @@ func (f *finder) laggard(v *Violation, at int) raft.NodeID {
 	if leader == raft.None || v.Property == script.LeaderPresent {
 		return raft.None
 	}
+	if v.Property == script.Progress && f.Nodes[leader-1].At(at).Shows != subject.ShowsAll && f.decoded(at) {
+		return v.Fields.Node // messages do not show what a node has applied
+	}
 	behind, applied := raft.None, f.Nodes[leader-1].At(at).Commit
 	for _, id := range v.Nodes {
 		if s := f.Nodes[id-1].At(at); s.Applied < applied || v.is(failure.Lag) {
@@ -163,22 +166,46 @@ func (f *finder) withMajority(v *Violation, since, at int) diagnosis {
 	if f.hidden(at) {
 		return diagnosis{cause: Unexplained}
 	}
-	if leader := f.leader(at); leader != raft.None && f.followed(leader, at) {
+	leader := f.leader(at)
+	led := leader != raft.None && f.followed(leader, at)
+	if !led {
+		if d := f.unled(v, at); d.cause != "" {
+			return d
+		}
+	}
+	if d := f.unstableLeaders(v, since, at); d.cause != "" {
+		return d
+	}
+	if led {
 		return f.underLeader(v, leader, since, at)
 	}
-	if d := f.unled(v, at); d.cause != "" {
-		return d
-	}
-	if d := f.staleCandidates(since, at); d.cause != "" {
-		return d
-	}
-	if why := f.rareElections(v.Patience, since, at); why != "" {
-		return diagnosis{NoCampaign, why, words.Stands}
-	}
-	if d := f.splitVotes(since, at); d.cause != "" {
-		return d
+	return f.withoutLeader(v, since, at)
+}
+
+// withoutLeader diagnoses a connected majority that elects no leader. Each diagnosis needs its own evidence, and the
+// more specific ones come first.
+func (f *finder) withoutLeader(v *Violation, since, at int) diagnosis {
+	for _, diagnose := range []func(since, at int) diagnosis{
+		func(since, at int) diagnosis { return f.blockedCandidates(v, since, at) },
+		f.unusedMajority,
+		f.missingVoter,
+		f.staleCandidates,
+		func(since, at int) diagnosis { return f.rareCampaigns(v, since, at) },
+		f.refusedVotes,
+		f.dominantSplits,
+	} {
+		if d := diagnose(since, at); d.cause != "" {
+			return d
+		}
 	}
 	return f.noWinner(since, at)
+}
+
+func (f *finder) rareCampaigns(v *Violation, since, at int) diagnosis {
+	if why := f.rareElections(v.Patience, since, at); why != "" {
+		return diagnosis{NoCampaign, why, words.Retries}
+	}
+	return diagnosis{}
 }
 
 // underLeader diagnoses a stall at whose end a leader can reach a majority.
@@ -186,6 +213,9 @@ func (f *finder) underLeader(v *Violation, leader raft.NodeID, since, at int) di
 	behind := f.laggard(v, at)
 	if behind != raft.None && !slices.Contains(f.reachable(leader, at), behind) {
 		return diagnosis{cause: SlowLeader, why: fmt.Sprintf("the leader %v cannot reach %v", leader, behind)}
+	}
+	if d := f.unreplicated(v, leader, behind, since, at); d.cause != "" {
+		return d
 	}
 	if why, rule := f.standstill(at, behind); why != "" {
 		return diagnosis{SlowLeader, why, rule}
@@ -199,7 +229,7 @@ func (f *finder) underLeader(v *Violation, leader raft.NodeID, since, at int) di
 	elected := t.States[k].Event
 	late := f.Events[at].At-f.Events[elected].At < f.Events[elected].At-f.Events[since].At
 	if behind == raft.None && (late || v.is(failure.TooManyTerms)) {
-		if d := f.splitVotes(since, elected); d.cause != "" {
+		if d := f.dominantSplits(since, elected); d.cause != "" {
 			return d
 		}
 		why := fmt.Sprintf("the latest leader, %v, was elected only at %s", leader, f.timeOf(elected))

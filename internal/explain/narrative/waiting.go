@@ -43,6 +43,8 @@ func (f *finder) activity(s *recording.State, at int) string {
 		return "is paused"
 	case s.Shows == subject.ShowsNothing && !s.Decoded:
 		return "is running and does not report its Raft state"
+	case s.Decoded && s.Term == 0:
+		return "has sent no Raft message since " + f.timeOf(s.Event)
 	}
 	text := fmt.Sprintf("is a %v in term %d", s.Role, s.Term)
 	leader := f.leader(at)

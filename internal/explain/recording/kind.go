@@ -125,11 +125,14 @@ func (e *Event) describe(sent sim.Message) {
 	}
 }
 
-// packet reports whether the event delivers a TCP or UDP packet that completes no decoded message.
-func (e *Event) packet() bool {
+// Packet reports whether the event delivers or drops a TCP or UDP packet that is not named after a decoded message.
+func (e *Event) Packet() bool {
 	flag, _, _ := strings.Cut(e.Name, " ")
-	return e.Kind == Message && (e.Segment || flag == "SYN" || flag == "FIN" || flag == "RST")
+	return e.Segment || flag == "SYN" || flag == "FIN" || flag == "RST"
 }
+
+// packet reports whether the event delivers a TCP or UDP packet that completes no decoded message.
+func (e *Event) packet() bool { return e.Kind == Message && e.Packet() }
 
 func votes(granted bool) Kind {
 	if granted {

@@ -192,6 +192,7 @@ func (r *Recorder) add(e *sim.Event) {
 		added.Request = &request
 	case e.Kind == sim.EventAnswer && e.Response != nil:
 		op := r.asked[e.Client].op
+		r.keepResponse(e)
 		added.Written = e.Response.Status == kv.OK && op != kv.Get && op != kv.Open
 	}
 	r.Events = append(r.Events, added)

@@ -34,6 +34,10 @@ type Run struct {
 
 	// PowerFailures lists the crashes that lost changes to a program's files.
 	PowerFailures []sim.PowerFailure
+	// Traffic lists all decoded messages and RPC errors in order, also those of events that were omitted.
+	Traffic []Transmission
+	// Responses holds a real server's status and body for the index of an [Answer].
+	Responses map[int]string
 
 	memberships []membership
 	places      map[uint64]int
@@ -78,8 +82,16 @@ func (e *Event) Routine() bool { return e.Segment || e.spelled && e.Kind == Mess
 
 // membership holds the cluster's voter sets from an event on.
 type membership struct {
-	event  int
-	voters [][]raft.NodeID
+	event    int
+	voters   [][]raft.NodeID
+	learners []raft.NodeID
+}
+
+// WasLearner reports whether a node has been a learner up to an event.
+func (r *Run) WasLearner(id raft.NodeID, event int) bool {
+	return slices.ContainsFunc(r.memberships, func(m membership) bool {
+		return m.event <= event && slices.Contains(m.learners, id)
+	})
 }
 
 // Voters returns the cluster's voter sets after an event: two during a joint configuration, otherwise one.

@@ -145,6 +145,9 @@ func (r *Recorder) voters() {
 			m.voters = append(m.voters, ids)
 		}
 	}
+	for _, l := range config.Learners {
+		m.learners = append(m.learners, l.ID)
+	}
 	r.memberships = append(r.memberships, m)
 }
 

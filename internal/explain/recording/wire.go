@@ -83,8 +83,10 @@ func (r *Recorder) listenToWire(w *observe.Watch) {
 		return
 	}
 	other := w.OnWire
+	w.OnWireError = r.callFailed
 	w.OnWire = func(m *wire.Message, delivered bool) {
 		r.wire(m, delivered)
+		r.transmitted(m, delivered)
 		if other != nil {
 			other(m, delivered)
 		}

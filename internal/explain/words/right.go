@@ -22,6 +22,13 @@ const (
 		"timeout (paper §5.2)"
 	Asks = "with pre_vote, a node increments its term only after a majority grants it a pre-vote, so " +
 		"a node that cannot win does not disrupt the cluster (dissertation §9.6)"
+	Grants = inRaft + "a node clears its vote in each new term, and grants it to the first candidate whose log is " +
+		"at least as up to date as its own (paper Figure 2)"
+	BacksUp = inRaft + "a follower answers an append that does not fit its log with a rejection, and the leader " +
+		"then lowers nextIndex and retries (paper §5.3)"
+	Wins = inRaft + "a candidate becomes leader as soon as a majority has voted for it, without waiting for the " +
+		"other replies (paper §5.2)"
+	Retries    = inRaft + "a candidate whose election times out starts a new one in the next term (paper §5.2)"
 	UpToDate   = failure.RuleUpToDate
 	OlderTerm  = failure.RuleStaleTerm
 	AppendOnly = failure.RuleAppendOnly

@@ -87,7 +87,7 @@ func TestVerdicts(t *testing.T) {
 	t.Run("a missing fsync survives a kill but not a power failure", func(t *testing.T) {
 		o := open(t, file(httpStore), "-bug=no-sync")
 		require.Equal(t, script.Linearizability, scenariotest.Play(t, powerFailure, o).Property)
-		require.Contains(t, scenariotest.Parse(t, powerFailure).Explain(1, o).Rule, "probably not synced")
+		require.Contains(t, scenariotest.Parse(t, powerFailure).Explain(1, o).Rule, "a power failure undid changes")
 		requirePass(t, scenariotest.Play(t, strings.Replace(powerFailure, "lost", "kept", 1), o))
 	})
 	t.Run("a majority must suffice only after the first answer", func(t *testing.T) {

@@ -1,0 +1,130 @@
+package verdict
+
+import (
+	"slices"
+
+	"raftsim/internal/engine/observe"
+	"raftsim/internal/failure"
+	"raftsim/internal/linux/drive"
+	"raftsim/internal/model/script"
+	"raftsim/raft"
+)
+
+// Comparison is the outcome of a failed run that was repeated with crashes that lose no writes.
+type Comparison struct {
+	// Same is the original failure, if it occurred again: the same code, at the same node.
+	Same *observe.Finding
+	// Other is the first different failure. The run continued after it, so that it cannot hide the original one.
+	Other *observe.Finding
+	// Ended is the failure that ended the run early all the same, such as an error.
+	Ended *observe.Finding
+}
+
+// Vanished reports whether the run came to its end without the original failure.
+func (c Comparison) Vanished() bool { return c.Same == nil && c.Ended == nil }
+
+// WithoutLosses repeats the run of a violation, with crashes that keep unsynced changes.
+func WithoutLosses(original *Result, sc *script.Scenario, o Options) (c Comparison) {
+	o.Failure, o.Continue = "", nil
+	o.ignore = func(f *observe.Finding) bool {
+		if sameFailure(original.Finding, f) || f.Origin == failure.FromAbort {
+			return false
+		}
+		if c.Other == nil {
+			other := *f
+			c.Other = &other
+		}
+		return true
+	}
+	again := Scenario(original.File, keepingWrites(sc), original.Seed, o, nil)
+	for _, one := range again.Split() {
+		if one.Finding != nil && sameFailure(original.Finding, one.Finding) {
+			c.Same = one.Finding
+		} else if one.Finding != nil {
+			c.Ended = one.Finding
+		}
+	}
+	if again.Verdict == Stopped {
+		c.Ended = &observe.Finding{Kind: observe.Faulty, Detail: "the run was stopped"}
+	}
+	return c
+}
+
+func sameFailure(a, b *observe.Finding) bool {
+	return a.Kind == b.Kind && a.Property == b.Property && a.Code == b.Code && Culprit(a) == Culprit(b)
+}
+
+// Culprit returns the node that did wrong, or [raft.None] if the failure is the cluster's.
+func Culprit(f *observe.Finding) raft.NodeID {
+	switch {
+	case f.Origin == failure.FromOutcome:
+		return raft.None
+	case f.Fields.Node == raft.None && len(f.Nodes) == 1:
+		return f.Nodes[0]
+	}
+	return f.Fields.Node
+}
+
+func keepingWrites(original *script.Scenario) *script.Scenario {
+	sc := *original
+	sc.Timeline = slices.Clone(sc.Timeline)
+	for i := range sc.Timeline {
+		if d, ok := sc.Timeline[i].Action.(script.SetDisk); ok && d.Unsynced != script.FateDrawn {
+			d.Unsynced = script.FateKept
+			sc.Timeline[i].Action = d
+		}
+	}
+	// The entry goes last, because the position of an entry names its random draws.
+	sc.Timeline = append(sc.Timeline, script.Entry{
+		Trigger: script.Trigger{Kind: script.At}, On: script.Selector{Kind: script.SelAll},
+		Action: script.SetDisk{Unsynced: script.FateKept},
+	})
+	return &sc
+}
+
+// lostFiles returns the files in which power failures have undone changes that may explain a failure, sorted. A broken
+// rule that holds whatever the disks contain has none.
+func (r *Run) lostFiles(f *observe.Finding) []string {
+	kind, node := failure.Lookup(f.Property, f.Code), raft.None
+	invariant := f.Origin == failure.FromWire || f.Origin == failure.FromState
+	switch {
+	case invariant && (kind == nil || kind.About&failure.Disk == 0):
+		return nil
+	case !invariant || kind.Forgets():
+		node = Culprit(f)
+	}
+	var files, renamed []string
+	for _, crash := range r.play.World.PowerFailures() {
+		for _, l := range crash.Lost {
+			if (node == raft.None || node == crash.Node) && slices.Contains(dataLosses, l.Kind) {
+				files, renamed = append(files, l.Path), append(renamed, l.From)
+			}
+		}
+	}
+	files = slices.DeleteFunc(files, func(path string) bool { return slices.Contains(renamed, path) })
+	slices.Sort(files)
+	return slices.Compact(files)
+}
+
+// dataLosses are the kinds of change that carry data. Preallocating or removing a file does not.
+var dataLosses = []drive.Kind{drive.Write, drive.Create, drive.Rename}
+
+// LossTest is the outcome of [WithoutLosses] as results record it. It is "" if no comparison was made or completed.
+type LossTest string
+
+// Outcomes of a comparison.
+const (
+	LossesNeeded     LossTest = "needed"
+	LossesIrrelevant LossTest = "irrelevant"
+)
+
+// Outcome returns the comparison as results record it.
+func (c Comparison) Outcome() LossTest {
+	switch {
+	case c.Same != nil:
+		return LossesIrrelevant
+	case c.Vanished():
+		return LossesNeeded
+	}
+	return ""
+}

@@ -1,0 +1,40 @@
+package explain
+
+import (
+	"fmt"
+
+	"raftsim/internal/engine/verdict"
+	"raftsim/raft"
+)
+
+// killedOnly repeats the run with crashes that keep unsynced changes, and says what that shows. fit is
+// [narrative.Context].LossesFit.
+func (p *Replay) killedOnly(fit bool) string {
+	if p.killed == "" {
+		c := verdict.WithoutLosses(p.result, p.scenario, p.o)
+		p.killed = "if the processes are only killed, so that no write is lost, " + describeComparison(c, fit)
+	}
+	return p.killed
+}
+
+// describeComparison draws a conclusion only where the comparison supports it. Keeping the changes also alters the
+// timing, so a failure that vanishes is put down to them only if they fit it.
+func describeComparison(c verdict.Comparison, fit bool) string {
+	switch {
+	case c.Same != nil && verdict.Culprit(c.Same) == raft.None:
+		return "this seed still fails " + c.Same.Property
+	case c.Same != nil:
+		return fmt.Sprintf("%v still fails %s in the same way: the lost changes are not the cause",
+			verdict.Culprit(c.Same), c.Same.Property)
+	case c.Ended != nil:
+		return "this seed ends early, which shows nothing: " + c.Ended.Detail
+	}
+	text := "this failure does not occur: the lost changes are the cause"
+	if !fit {
+		text = "this failure does not occur, but the timing differs too, and nothing else points to these changes"
+	}
+	if c.Other != nil {
+		text += ". That run has another failure: " + c.Other.Property + ": " + c.Other.Detail
+	}
+	return text
+}

@@ -1,0 +1,238 @@
+package narrative
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"raftsim/internal/explain/recording"
+	"raftsim/internal/explain/words"
+	"raftsim/internal/wire"
+	"raftsim/raft"
+)
+
+// This file finds RPCs that fail, go unanswered or are rejected again and again, in the decoded messages.
+
+// route is the election requests, or else the leader's requests, from one node to another.
+type route struct {
+	from, to raft.NodeID
+	election bool
+}
+
+func routeOf(t *recording.Transmission) route {
+	r := route{from: t.From, to: t.To, election: t.Kind <= wire.PreVoteReply}
+	if t.Kind.IsReply() {
+		r.from, r.to = r.to, r.from
+	}
+	return r
+}
+
+// streak is a series of like transmissions that nothing has interrupted.
+type streak struct {
+	count       int
+	first, last *recording.Transmission
+}
+
+func (s *streak) add(t *recording.Transmission) {
+	if s.count++; s.first == nil {
+		s.first = t
+	}
+	s.last = t
+}
+
+// calls holds the latest outcomes on a route.
+type calls struct {
+	route
+	// latest is the last request that was sent, and open is set if no reply or error has followed it.
+	latest *recording.Transmission
+	open   bool
+	// errors counts RPC errors since the last reply, and ignored the requests delivered since the last of either.
+	errors, ignored streak
+	// rejected counts rejections since the last success, and sameIndex the appends sent since the previous index changed.
+	rejected, sameIndex streak
+}
+
+// callsUpTo returns the state of each route at an event, in the order of their first use.
+func (f *finder) callsUpTo(at int) []*calls {
+	var all []*calls
+	byRoute, replies := map[route]*calls{}, map[bool]bool{}
+	for i := range f.trafficUpTo(at) {
+		t := &f.Traffic[i]
+		if t.Kind == wire.TimeoutNow {
+			continue
+		}
+		c := byRoute[routeOf(t)]
+		if c == nil {
+			c = &calls{route: routeOf(t)}
+			byRoute[c.route], all = c, append(all, c)
+		}
+		c.note(t)
+		replies[c.election] = replies[c.election] || t.Kind.IsReply()
+	}
+	for _, c := range all {
+		if !replies[c.election] { // the server's replies may not be decoded
+			c.open, c.ignored = false, streak{}
+		}
+	}
+	return all
+}
+
+func (f *finder) trafficUpTo(at int) []recording.Transmission {
+	n, _ := slices.BinarySearchFunc(f.Traffic, at+1, func(t recording.Transmission, i int) int { return t.Event - i })
+	return f.Traffic[:n]
+}
+
+func (c *calls) note(t *recording.Transmission) {
+	switch {
+	case !t.Kind.IsReply() && t.Delivered:
+		c.ignored.add(t)
+	case !t.Kind.IsReply():
+		c.latest, c.open = t, true
+		if t.Kind != wire.Append {
+			return
+		}
+		if c.sameIndex.last != nil && c.sameIndex.last.Index != t.Index {
+			c.sameIndex = streak{}
+		}
+		c.sameIndex.add(t)
+	case t.Delivered:
+	case t.Error != "":
+		c.open, c.ignored = false, streak{}
+		c.errors.add(t)
+	default:
+		c.open, c.ignored, c.errors = false, streak{}, streak{}
+		if t.Rejected {
+			c.rejected.add(t)
+		} else if t.Kind != wire.HeartbeatReply {
+			c.rejected = streak{}
+		}
+	}
+}
+
+// persists reports whether a streak is long, and is still going on at an event.
+func (f *finder) persists(s streak, at int) bool {
+	return s.count > few && f.Events[at].At-s.last.At <= s.last.At-s.first.At
+}
+
+// failing describes a route whose requests keep getting errors or no reply, or returns "".
+func (f *finder) failing(c *calls, at int) string {
+	receiver := f.Nodes[c.to-1].At(at)
+	switch e, i := c.errors, c.ignored; {
+	case f.persists(e, at):
+		return fmt.Sprintf("%v has answered %d %v calls from %v since %s with an error, most recently %q",
+			c.to, e.count, e.last.Kind-1, c.from, words.Duration(e.first.At), e.last.Error)
+	case f.persists(i, at) && receiver.Runs():
+		return fmt.Sprintf("%v has answered none of the %d %v calls from %v that reached it since %s",
+			c.to, i.count, i.last.Kind, c.from, words.Duration(i.first.At))
+	}
+	return ""
+}
+
+// failingCalls describes every route whose requests keep getting errors or no reply.
+func (f *finder) failingCalls(at int) (lines []string) {
+	for _, c := range f.callsUpTo(at) {
+		if text := f.failing(c, at); text != "" && len(lines) < maxRepeats {
+			lines = append(lines, text)
+		}
+	}
+	return lines
+}
+
+// blockedCaller describes a node that has sent no request for most of a stall, after a call that never returned. It
+// returns "" for any other node.
+func (f *finder) blockedCaller(id raft.NodeID, timeout time.Duration, since, at int) string {
+	const silentTimeouts = 5
+	var latest, open *recording.Transmission
+	for _, c := range f.callsUpTo(at) {
+		if c.from != id || c.latest == nil {
+			continue
+		}
+		if latest == nil || c.latest.At > latest.At {
+			latest = c.latest
+		}
+		if c.open && (open == nil || c.latest.At > open.At) {
+			open = c.latest
+		}
+	}
+	if open == nil || latest.At-open.At > timeout {
+		return ""
+	}
+	silence := f.Events[at+1].At - latest.At
+	boots := func(e recording.Event) bool { return e.Kind == recording.Boot && e.Node == id }
+	if silence < silentTimeouts*timeout || 2*silence < f.Events[at+1].At-f.Events[since].At ||
+		slices.ContainsFunc(f.Events[open.Event+1:at+1], boots) {
+		return ""
+	}
+	f.add(open.Event, cause)
+	f.note(open.Event, fmt.Sprintf("the call to %v never returns", open.To))
+	return fmt.Sprintf("%v's %v call to %v at %s never returned, and %[1]v has sent no request for %[5]s",
+		id, open.Kind, open.To, words.Duration(open.At), words.Duration(silence))
+}
+
+// blockedCandidates diagnoses a stall without a leader in which nodes wait for calls instead of campaigning.
+func (f *finder) blockedCandidates(v *Violation, since, at int) diagnosis {
+	for _, id := range f.connected(at) {
+		if why := f.blockedCaller(id, v.Patience, since, at); why != "" {
+			return diagnosis{NoCampaign, why, words.Stands}
+		}
+	}
+	return diagnosis{}
+}
+
+// unreplicated diagnoses a leader whose appends do not bring a follower forward.
+func (f *finder) unreplicated(v *Violation, leader, behind raft.NodeID, since, at int) diagnosis {
+	if why := f.blockedCaller(leader, v.Patience, since, at); why != "" {
+		return diagnosis{cause: SlowLeader, why: why}
+	}
+	for _, c := range f.callsUpTo(at) {
+		if c.election || c.from != leader || c.to != behind {
+			continue
+		}
+		if why := f.failing(c, at); why != "" {
+			return diagnosis{SlowLeader, why, words.BacksUp}
+		}
+		if f.persists(c.rejected, at) && f.persists(c.sameIndex, at) {
+			f.add(c.sameIndex.last.Event, cause)
+			f.add(c.rejected.last.Event, cause)
+			why := fmt.Sprintf("%v has sent %v %d appends in a row that follow index %d, although %[2]v rejects them",
+				leader, behind, c.sameIndex.count, c.sameIndex.last.Index)
+			return diagnosis{SlowLeader, why, words.BacksUp}
+		}
+	}
+	return diagnosis{}
+}
+
+// sharedID returns the candidate ID that two nodes have both put into their vote requests of a term, or "".
+func (f *finder) sharedID(a, b raft.NodeID, term raft.Term) string {
+	ids := map[raft.NodeID]string{}
+	for i := range f.Traffic {
+		if t := &f.Traffic[i]; t.Kind == wire.Vote && t.Term == term {
+			ids[t.From] = t.CandidateID
+		}
+	}
+	if ids[a] != ids[b] {
+		return ""
+	}
+	return ids[a]
+}
+
+// quoteResponse adds a real server's own words to the step of an answer.
+func (f *finder) quoteResponse(answer int) {
+	if text := f.Responses[answer]; text != "" {
+		f.note(answer, "the response is "+text)
+	}
+}
+
+// lastResponses quotes each node's last response to a client during a stall.
+func (f *finder) lastResponses(since, at int) (lines []string) {
+	for n := range f.Nodes {
+		id := f.Nodes[n].ID
+		for i := at; i > since; i-- {
+			if text := f.Responses[i]; text != "" && f.Events[i].From == id {
+				lines = append(lines, fmt.Sprintf("%v last answered a client at %s, with %s", id, f.timeOf(i), text))
+				break
+			}
+		}
+	}
+	return lines
+}

@@ -1,0 +1,86 @@
+package narrative
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/explain/recording"
+	"raftsim/internal/wire"
+	"raftsim/raft"
+)
+
+// withTraffic returns a run of two nodes with one event per second, in each of which each returns the messages.
+func withTraffic(seconds int, each func(second int) []recording.Transmission) *finder {
+	up := []recording.State{{Up: true, Decoded: true}}
+	r := &recording.Run{Nodes: []recording.Track{{ID: 1, States: up}, {ID: 2, States: up}}}
+	for i := range seconds + 2 {
+		at := time.Duration(i) * time.Second
+		r.Events = append(r.Events, recording.Event{At: at})
+		for _, t := range each(i) {
+			t.Event, t.At = i, at
+			r.Traffic = append(r.Traffic, t)
+		}
+	}
+	return newFinder(r)
+}
+
+// call returns a request from n1 that reaches n2, followed by n2's replies.
+func call(kind wire.Kind, replies ...recording.Transmission) []recording.Transmission {
+	all := []recording.Transmission{{Kind: kind, From: 1, To: 2}, {Kind: kind, From: 1, To: 2, Delivered: true}}
+	for _, r := range replies {
+		r.Kind, r.From, r.To = kind+1, 2, 1
+		all = append(all, r)
+	}
+	return all
+}
+
+func TestFailingCalls(t *testing.T) {
+	ok, failed := call(wire.Append, recording.Transmission{}), call(wire.Append, recording.Transmission{Error: "bad"})
+	for name, c := range map[string]struct {
+		early, late []recording.Transmission
+		want        []string
+	}{
+		"errors": {ok, failed, []string{
+			`n2 has answered 16 AppendEntries calls from n1 since 15s with an error, most recently "bad"`,
+		}},
+		"silence": {ok, call(wire.Append), []string{
+			"n2 has answered none of the 16 AppendEntries calls from n1 that reached it since 15s",
+		}},
+		"recovered":           {failed, ok, nil},
+		"long ago":            {failed, nil, nil},
+		"replies not decoded": {call(wire.Append), call(wire.Append), nil},
+	} {
+		f := withTraffic(30, func(second int) []recording.Transmission {
+			if second < 15 {
+				return c.early
+			}
+			return c.late
+		})
+		require.Equal(t, c.want, f.failingCalls(30), name)
+	}
+}
+
+func TestBlockedCallerNeedsAnOpenCall(t *testing.T) {
+	answered := call(wire.Vote, recording.Transmission{})
+	blocked := func(last []recording.Transmission) string {
+		f := withTraffic(30, func(second int) []recording.Transmission {
+			return map[int][]recording.Transmission{1: answered, 2: last}[second]
+		})
+		return f.blockedCaller(1, time.Second, 0, 30)
+	}
+	require.Equal(t, "n1's RequestVote call to n2 at 2s never returned, and n1 has sent no request for 29s",
+		blocked(call(wire.Vote)))
+	require.Empty(t, blocked(answered))
+}
+
+func TestSharedCandidateID(t *testing.T) {
+	f := withTraffic(0, func(int) (all []recording.Transmission) {
+		for i, id := range []string{"0", "0", "c"} {
+			all = append(all, recording.Transmission{Kind: wire.Vote, From: raft.NodeID(i + 1), Term: 7, CandidateID: id})
+		}
+		return all
+	})
+	require.Equal(t, []string{"0", "", ""}, []string{f.sharedID(1, 2, 7), f.sharedID(1, 3, 7), f.sharedID(1, 2, 6)})
+}

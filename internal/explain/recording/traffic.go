@@ -1,0 +1,60 @@
+package recording
+
+import (
+	"time"
+
+	"raftsim/internal/wire"
+	"raftsim/raft"
+	"raftsim/sim"
+)
+
+// Transmission is the sending or the delivery of a decoded message, or an RPC error in place of a reply.
+type Transmission struct {
+	// Event is the last recorded event at the time At.
+	Event    int
+	At       time.Duration
+	Kind     wire.Kind
+	From, To raft.NodeID
+	Term     raft.Term
+	// Index is the previous index of an append.
+	Index raft.Index
+	// Delivered is false for the sending. Rejected marks a reply that says no.
+	Delivered, Rejected bool
+	// CandidateID is the ID field of a vote request, or "".
+	CandidateID string
+	// Error is the text of an RPC error. Kind is then that of the missing reply.
+	Error string
+}
+
+func (r *Recorder) transmitted(m *wire.Message, delivered bool) {
+	r.Traffic = append(r.Traffic, Transmission{
+		Event: r.main, At: r.now, Kind: m.Kind, From: m.From, To: m.To, Term: raft.Term(m.Term),
+		Index: raft.Index(m.Index), Delivered: delivered, Rejected: m.Has.All(wire.HasOK) && !m.OK,
+		CandidateID: m.CandidateID,
+	})
+}
+
+func (r *Recorder) callFailed(request *wire.Message, text string) {
+	if request.Kind != wire.TimeoutNow {
+		r.Traffic = append(r.Traffic, Transmission{
+			Event: r.main, At: r.now, Kind: request.Kind + 1, From: request.To, To: request.From, Error: text,
+		})
+	}
+}
+
+// responder is a process that keeps a real server's responses to clients.
+type responder interface {
+	RawResponse(client sim.ClientID, seq uint64) string
+}
+
+// keepResponse records the server's own words for the answer that is about to become the next event.
+func (r *Recorder) keepResponse(e *sim.Event) {
+	server, ok := r.run.World().Process(e.From).(responder)
+	if !ok {
+		return
+	}
+	if r.Responses == nil {
+		r.Responses = map[int]string{}
+	}
+	r.Responses[len(r.Events)] = server.RawResponse(e.Client, e.Response.Seq)
+}
