@@ -26,7 +26,8 @@ type Group struct {
 	// Known is the result of the report's Known function for these failures.
 	Known int
 
-	cause triage.Cause
+	cause  triage.Cause
+	losses lossEvidence
 }
 
 const (
@@ -77,6 +78,7 @@ func (r *Report) addOne(f *Failure) {
 		g = &r.Groups[len(r.Groups)-1]
 	}
 	g.Count++
+	g.losses.add(f)
 	g.Failures = append(g.Failures, *f)
 	slices.SortStableFunc(g.Failures, func(a, b Failure) int {
 		return cmp.Or(cmp.Compare(a.Events, b.Events), cmp.Compare(a.Seed, b.Seed))

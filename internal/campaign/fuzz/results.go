@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"raftsim/internal/campaign/triage"
+	"raftsim/internal/engine/verdict"
 	"raftsim/internal/failure"
 	"raftsim/internal/model/assertion"
 	"raftsim/internal/model/script"
@@ -71,6 +72,9 @@ type Failure struct {
 	Site string `json:"site,omitempty"`
 	// Faults are the kinds of fault that took effect or were requested.
 	Faults []string `json:"faults,omitempty"`
+	// LostFiles and Losses come from the [scenarios.Result].
+	LostFiles []string         `json:"lost_files,omitempty"`
+	Losses    verdict.LossTest `json:"losses,omitempty"`
 	// Reads is the scenario's read mode.
 	Reads string `json:"reads,omitempty"`
 	// Name is the scenario's name, without the seed.
@@ -304,7 +308,7 @@ func newFailure(place uint64, r *scenarios.Result, replay, shrink string) *Failu
 		Place: place, Seed: r.Seed, Verdict: string(r.Verdict), Property: r.Property, Roles: []string{}, Line: r.Line(),
 		Events: r.Events, Replay: replay, Shrink: shrink, Reads: s.Reads, Code: r.Code, Fields: r.Fields,
 		Site: s.Site, Faults: s.Faults, Name: s.Scenario, Fingerprint: fmt.Sprintf("%016x", r.Fingerprint), Stack: r.Stack,
-		After: r.After,
+		After: r.After, LostFiles: r.LostFiles, Losses: r.Losses,
 	}
 	for _, role := range r.Roles {
 		f.Roles = append(f.Roles, role.String())

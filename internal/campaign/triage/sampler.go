@@ -33,6 +33,8 @@ type Sampler struct {
 
 	mu   sync.Mutex
 	seen map[Cause]bool
+	// compared counts the failures of each cause that were repeated without lost writes.
+	compared map[Cause]int
 }
 
 // Verify calls [Sampler.Repeat] if the run with the given index belongs to the sample. It is safe for concurrent use.
@@ -40,6 +42,7 @@ func (s *Sampler) Verify(ctx context.Context, index uint64, f scenarios.File, r 
 	if s.firstOfCause(r) || index%sampleInterval == 1 || s.sandboxed() && Failed(r) {
 		s.Repeat(ctx, f, r)
 	}
+	s.testLosses(ctx, f, r)
 }
 
 // sandboxed reports whether raftsim itself makes the subject deterministic. Every failure is then repeated, and a

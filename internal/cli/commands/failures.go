@@ -95,14 +95,12 @@ func (all *failures) verdicts() map[scenarios.Verdict]uint64 {
 // print prints one example of each new group, the entries that would accept them, and the known failures.
 func (all *failures) print(s Streams) {
 	var entries []string
-	for i := range all.Groups {
-		g := &all.Groups[i]
-		if g.Known != 0 {
-			continue
-		}
-		all.printGroup(s, g)
-		if entry := symptomOf(&g.Failures[0]).Cause().Entry(); entry != "" {
-			entries = append(entries, entry)
+	for _, bug := range all.Bugs() {
+		all.printBug(s, &bug)
+		for _, g := range bug.Groups {
+			if entry := symptomOf(&g.Failures[0]).Cause().Entry(); entry != "" {
+				entries = append(entries, entry)
+			}
 		}
 	}
 	if len(entries) > 0 {
@@ -148,7 +146,6 @@ func (all *failures) printGroup(s Streams, g *fuzz.Group) {
 	for _, note := range all.notes[g] {
 		s.Printf("  %s\n", note)
 	}
-	s.Printf("\n")
 }
 
 func otherSeeds(g *fuzz.Group) string {

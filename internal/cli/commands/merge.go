@@ -144,6 +144,9 @@ type finding struct {
 	Site    string         `json:"site,omitempty"`
 	Code    string         `json:"code,omitempty"`
 	Known   bool           `json:"known,omitempty"`
+	// Rule is the broken rule, which the groups of one bug share. LostFiles are the files whose lost changes explain them.
+	Rule      string   `json:"rule,omitempty"`
+	LostFiles []string `json:"lost_files,omitempty"`
 }
 
 func writeFindings(w io.Writer, r *fuzz.Report) error {
@@ -154,6 +157,7 @@ func writeFindings(w io.Writer, r *fuzz.Report) error {
 		group := finding{
 			Verdict: g.Verdict, Property: g.Property, Roles: append([]string{}, g.Roles...), Count: g.Count,
 			Fastest: g.Failures, Message: g.Message, Site: g.Site, Known: g.Known != 0, Code: g.Code,
+			Rule: g.Rule(), LostFiles: g.LostFiles(),
 		}
 		if err := to.Encode(group); err != nil {
 			return err

@@ -1,0 +1,106 @@
+package fuzz
+
+import (
+	"cmp"
+	"slices"
+
+	"raftsim/internal/engine/verdict"
+	"raftsim/internal/failure"
+	"raftsim/scenarios"
+)
+
+// Bug is the groups that one broken rule explains, or a single group. A missing sync, for example, shows as a forgotten
+// term, a forgotten entry, a stale read and a node that cannot boot.
+type Bug struct {
+	// Rule is the broken rule, or "" if the group names none.
+	Rule string
+	// LostFiles lists the files with lost changes in runs whose failure vanished once no change was lost.
+	LostFiles []string
+	// Groups has those that show the rule being broken before those that are its consequences. The pointers are valid
+	// until the next call of [Report.Add].
+	Groups []*Group
+	// Count is the number of failures.
+	Count uint64
+}
+
+// lossEvidence holds the outcomes of repeating a group's failures without lost writes.
+type lossEvidence struct {
+	files []string
+	// refuted is set if a failure occurred again.
+	refuted bool
+}
+
+func (e *lossEvidence) add(f *Failure) {
+	switch f.Losses {
+	case verdict.LossesIrrelevant:
+		e.refuted = true
+	case verdict.LossesNeeded:
+		e.files = union(e.files, f.LostFiles)
+	}
+}
+
+func union(a, b []string) []string {
+	return slices.Compact(slices.Sorted(slices.Values(slices.Concat(a, b))))
+}
+
+// LostFiles returns the files whose lost changes explain the group: every failure that was compared needed them.
+func (g *Group) LostFiles() []string {
+	if g.losses.refuted {
+		return nil
+	}
+	return g.losses.files
+}
+
+// Rule returns the broken rule that explains the group, or "".
+func (g *Group) Rule() string {
+	if len(g.LostFiles()) > 0 {
+		return failure.RuleDurable
+	}
+	return g.ownRule()
+}
+
+// ownRule returns the rule that the group's check verifies, or "".
+func (g *Group) ownRule() string {
+	switch kind := failure.Lookup(g.Property, g.Code); {
+	case kind == nil || g.Verdict != string(scenarios.Violation):
+		return ""
+	case kind.Forgets():
+		return failure.RuleDurable
+	default:
+		return kind.Rule
+	}
+}
+
+// Bugs combines the groups that are not known, in the order of each bug's first group. Failures that need different
+// faults outside the subject's model stay apart.
+func (r *Report) Bugs() []Bug {
+	var bugs []Bug
+	for i := range r.Groups {
+		g := &r.Groups[i]
+		if g.Known != 0 {
+			continue
+		}
+		k := slices.IndexFunc(bugs, func(b Bug) bool {
+			return b.Rule != "" && b.Rule == g.Rule() && b.Groups[0].cause.Outside == g.cause.Outside
+		})
+		if k < 0 {
+			k, bugs = len(bugs), append(bugs, Bug{Rule: g.Rule()})
+		}
+		b := &bugs[k]
+		b.Groups, b.Count, b.LostFiles = append(b.Groups, g), b.Count+g.Count, union(b.LostFiles, g.LostFiles())
+	}
+	for _, b := range bugs {
+		slices.SortStableFunc(b.Groups, func(x, y *Group) int {
+			return cmp.Or(cmp.Compare(b.distance(x), b.distance(y)), cmp.Compare(x.Failures[0].Events, y.Failures[0].Events))
+		})
+	}
+	return bugs
+}
+
+// distance is 0 for a group that shows the bug's rule being broken, and 1 for a consequence.
+func (b *Bug) distance(g *Group) int {
+	if g.ownRule() == b.Rule {
+		return 0
+	}
+	return 1
+}
