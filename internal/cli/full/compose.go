@@ -39,7 +39,7 @@ func openCompose(ctx context.Context, s commands.Streams, c *composeFlags, o sta
 
 // inputs returns the files of the project that no output may overwrite.
 func (c *composeFlags) inputs(ctx context.Context) []string {
-	p, err := compose.Load(ctx, compose.Options{Files: c.files, Profiles: c.profiles, Skip: c.skip})
+	p, err := compose.Read(ctx, compose.Options{Files: c.files, Profiles: c.profiles, Skip: c.skip})
 	if err != nil {
 		return c.files // opening the project reports the error
 	}

@@ -298,7 +298,7 @@ volumes: {logs: {}}
 `)
 	require.Equal(t, []string{
 		`The "RAFTSIM_TEST_UNSET" variable is not set. Defaulting to a blank string.`,
-		"each service has its own copy of the volume logs", "x-raftsm is ignored; did you mean x-raftsim?",
+		"x-raftsm is ignored; did you mean x-raftsim?", "each service has its own copy of the volume logs",
 	}, mustLoad(t, Options{}).Notes)
 }
 

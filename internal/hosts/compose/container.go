@@ -156,18 +156,20 @@ var word = regexp.MustCompile(`[\w.-]+`)
 
 // refers reports whether the settings of either container name the other.
 func (p *Project) refers(a, b string) bool {
-	mentions := func(from, to container) bool {
-		// determinism: the texts are only searched for a word
-		texts := slices.Concat(from.Entrypoint, from.Command, slices.Collect(maps.Keys(from.DependsOn)))
-		// determinism: the texts are only searched for a word
-		for _, value := range from.Environment {
-			texts = append(texts, *cmp.Or(value, new(string)))
-		}
-		names := p.aliases(to)
-		return slices.ContainsFunc(word.FindAllString(strings.Join(texts, " "), -1), func(w string) bool {
-			return slices.Contains(names, w)
-		})
-	}
 	x, y := p.container(a), p.container(b)
-	return mentions(x, y) || mentions(y, x)
+	return p.mentions(x, y) || p.mentions(y, x)
+}
+
+// mentions reports whether the settings of one container name another.
+func (p *Project) mentions(from, to container) bool {
+	// determinism: the texts are only searched for a word
+	texts := slices.Concat(from.Entrypoint, from.Command, slices.Collect(maps.Keys(from.DependsOn)))
+	// determinism: the texts are only searched for a word
+	for _, value := range from.Environment {
+		texts = append(texts, *cmp.Or(value, new(string)))
+	}
+	names := p.aliases(to)
+	return slices.ContainsFunc(word.FindAllString(strings.Join(texts, " "), -1), func(w string) bool {
+		return slices.Contains(names, w)
+	})
 }

@@ -24,6 +24,12 @@ func (p *Project) Sets(key string) bool { return p.extension[key] != nil }
 // HasClient reports whether x-raftsim describes a client.
 func (p *Project) HasClient() bool { return p.Sets("client") && p.extension["client"] != noClient }
 
+// Client returns the client that x-raftsim describes, or nil.
+func (p *Project) Client() map[string]any {
+	client, _ := p.extension["client"].(mapping)
+	return client
+}
+
 // Identity changes with everything that decides which nodes are recognized, besides the survey file.
 func (p *Project) Identity() string {
 	var builds []string
@@ -32,7 +38,11 @@ func (p *Project) Identity() string {
 			builds = append(builds, s.Name, p.relative(s.Build.Context), s.Build.Dockerfile, s.Build.Target)
 		}
 	}
-	return fmt.Sprint(p.nodes, p.extension, builds)
+	var ports []string
+	for _, name := range p.Containers() {
+		ports = append(ports, fmt.Sprint(p.HasPort(name), p.Exposed(name)))
+	}
+	return fmt.Sprint(p.nodes, p.extension, builds, ports)
 }
 
 // Nodes returns the containers of each node if x-raftsim lists them, and otherwise nil.

@@ -1,12 +1,14 @@
 package compose
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -17,11 +19,31 @@ import (
 	"raftsim/internal/model/script"
 )
 
-// OpenImages finds the image of every service. It pulls and builds nothing: the error gives the command that does.
+// OpenImages finds the image of every service, and checks the keys. It pulls and builds nothing: the error gives the
+// command that does. It may leave services out, so the caller must call [Project.CheckOmitted] once it knows the nodes.
 func (p *Project) OpenImages(ctx context.Context, options image.Options) error {
+	missing, err := p.openImages(ctx, options)
+	if err != nil {
+		return cmp.Or(p.checkKeys(), err)
+	}
+	if err := p.omit(missing, options.Sources); err != nil {
+		return err
+	}
+	if err := p.checkKeys(); err != nil {
+		return err
+	}
+	for _, s := range p.services() {
+		if err := p.checkImage(s); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// openImages returns the services that have no image.
+func (p *Project) openImages(ctx context.Context, options image.Options) (missing []string, _ error) {
 	p.images = map[string]*image.Image{}
 	opened := map[string]*image.Image{}
-	var missing []*types.ServiceConfig
 	for _, s := range p.services() {
 		var err error
 		for _, name := range p.imageNames(s) {
@@ -34,23 +56,17 @@ func (p *Project) OpenImages(ctx context.Context, options image.Options) error {
 		}
 		switch {
 		case p.images[s.Name] != nil:
-			if err := p.checkImage(s); err != nil {
-				return err
-			}
 		case ctx.Err() != nil:
-			return fmt.Errorf("unpacking the image of the service %s was interrupted: %w", s.Name, context.Cause(ctx))
+			return nil, fmt.Errorf("unpacking the image of the service %s was interrupted: %w", s.Name, context.Cause(ctx))
 		case errors.Is(err, image.ErrNotFound):
-			missing = append(missing, s)
+			missing = append(missing, s.Name)
 		case errors.Is(err, image.ErrNoDaemon):
-			return err
+			return nil, err
 		default:
-			return fmt.Errorf("the image of the service %s: %w", s.Name, err)
+			return nil, fmt.Errorf("the image of the service %s: %w", s.Name, err)
 		}
 	}
-	if missing != nil {
-		return p.missingImages(missing, options.Sources)
-	}
-	return nil
+	return missing, nil
 }
 
 // checkImage checks that a service and its image together say what to run, and how to tell that it is healthy.
@@ -222,4 +238,21 @@ func shellLine(command []string) string {
 		}
 	}
 	return strings.Join(words, " ")
+}
+
+// SourceDirs returns the real directories that may hold the source of the services: the build contexts, the mounted
+// directories, and the project's own.
+func (p *Project) SourceDirs() []string {
+	var dirs []string
+	for _, s := range p.services() {
+		if s.Build != nil {
+			dirs = append(dirs, s.Build.Context)
+		}
+		for _, v := range p.volumesOf(s) {
+			if v.Type == types.VolumeTypeBind && !filepath.IsAbs(p.relative(v.Source)) {
+				dirs = append(dirs, v.Source)
+			}
+		}
+	}
+	return append(dirs, p.Dir())
 }

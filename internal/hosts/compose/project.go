@@ -59,12 +59,26 @@ type Project struct {
 	nodes     [][]string
 	// images is keyed by service.
 	images map[string]*image.Image
+	// omitted describes the services that were left out without being asked for, or is nil.
+	omitted *omission
 	// origins holds the service of each host in the latest server file, by a path such as nodes/n1.
 	origins map[string]string
 }
 
 // Load reads a project. It takes variables from the environment and from the .env file, as Docker Compose does.
 func Load(ctx context.Context, o Options) (*Project, error) {
+	p, err := Read(ctx, o)
+	if err != nil {
+		return nil, err
+	}
+	if err := p.checkKeys(); err != nil {
+		return nil, err
+	}
+	return p, nil
+}
+
+// Read is like [Load], but leaves it to [Project.OpenImages] to refuse keys, because that may leave services out.
+func Read(ctx context.Context, o Options) (*Project, error) {
 	p := &Project{options: o}
 	for _, name := range o.Files {
 		if err := p.read(name); err != nil {
@@ -83,9 +97,6 @@ func Load(ctx context.Context, o Options) (*Project, error) {
 	if len(o.Files) == 1 && o.Files[0] == p.Path() && names != "" && filepath.Clean(names) != filepath.Base(p.Path()) {
 		p.note(fmt.Sprintf("COMPOSE_FILE (%s) is ignored, as with docker compose -f; to use it, pass --compose %s",
 			names, filepath.Dir(p.Path())))
-	}
-	if err := p.checkKeys(); err != nil {
-		return nil, err
 	}
 	if err := p.readExtension(); err != nil {
 		return nil, err

@@ -65,10 +65,13 @@ func (p *Project) Recognize(t *Traffic) ([][]string, error) {
 
 // Lookalikes returns, as nodes, the largest group of containers that have one image and connect to each other. It
 // serves for a protocol that is not decoded, and returns nil if there is no such group.
-func (p *Project) Lookalikes(t *Traffic) [][]string {
+func (p *Project) Lookalikes(t *Traffic) [][]string { return p.Connected(t, p.SameProgram) }
+
+// Connected returns, as nodes, the largest group of containers that are alike and connect to each other, or nil.
+func (*Project) Connected(t *Traffic, alike func(a, b string) bool) [][]string {
 	var largest []string
 	for _, group := range components(slices.DeleteFunc(t.between(t.Connections), func(l Link) bool {
-		return !p.SameProgram(l.From, l.To)
+		return !alike(l.From, l.To)
 	})) {
 		if len(group) > len(largest) {
 			largest = group

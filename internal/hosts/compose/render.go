@@ -23,7 +23,7 @@ type Plan struct {
 	Nodes [][]string
 	// Settings are keys of the server file. Those in x-raftsim replace them.
 	Settings map[string]any
-	// Ports holds the value of {port} for each node, or is nil.
+	// Ports holds the value of {port} for each node, or is nil. 0 stands for the port that the compose file implies.
 	Ports []int
 }
 
@@ -41,6 +41,12 @@ func (p *Project) SurveyFile(settings map[string]any) ([]byte, []string, error) 
 		return !slices.Contains([]string{"name", "wire", "env", "localhost", "subnet", "startup"}, key) ||
 			key == "wire" && !isMapping(value)
 	})
+	if !strings.Contains(fmt.Sprint(extension), "{port}") { // only a server file's rules demand a port then
+		plan.Ports = slices.Repeat([]int{1}, len(names))
+		for i, name := range names {
+			plan.Ports[i] = max(1, p.container(name).declaredPort())
+		}
+	}
 	text, err := p.render(plan, extension)
 	return text, names, err
 }
@@ -126,10 +132,10 @@ func (p *Project) translate(plan Plan) (file mapping, origins map[string]string)
 			partners[key] = host(name, "nodes", id, "hosts", key)
 		}
 		set(node, "hosts", partners)
-		if c := p.container(containers[0]); node["port"] == nil && plan.Ports != nil {
+		if node["port"] == nil && plan.Ports != nil && plan.Ports[i] > 0 {
 			set(node, "port", plan.Ports[i])
-		} else if node["port"] == nil && len(c.Ports) > 0 && p.usesPort() {
-			set(node, "port", int(c.Ports[0].Target))
+		} else if node["port"] == nil && p.usesPort() {
+			set(node, "port", p.container(containers[0]).declaredPort())
 		}
 		nodes[id] = node
 	}
@@ -146,11 +152,6 @@ func (p *Project) translate(plan Plan) (file mapping, origins map[string]string)
 		file["localhost"] = "shared"
 	}
 	return file, origins
-}
-
-// usesPort reports whether x-raftsim has the placeholder {port}, but does not define it.
-func (p *Project) usesPort() bool {
-	return p.extension["port"] == nil && strings.Contains(fmt.Sprint(p.extension), "{port}")
 }
 
 var unnamable = regexp.MustCompile(`[^A-Za-z0-9.-]+`)

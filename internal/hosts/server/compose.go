@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -14,6 +15,7 @@ import (
 	"raftsim/internal/hosts/compose"
 	"raftsim/internal/hosts/native"
 	"raftsim/internal/hosts/runcache"
+	"raftsim/internal/hosts/serverclient"
 	"raftsim/internal/hosts/serverfile"
 	"raftsim/internal/linux/image"
 	"raftsim/internal/model/capability"
@@ -41,16 +43,38 @@ func (c Compose) Open(ctx context.Context) (*subject.Subject, []string, error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	under, summary, err := d.open(ctx)
-	if d.found.Client != "" && ctx.Err() == nil && (err != nil || !under.Capabilities().Has(capability.WireElections)) {
-		// The user did not write the client, so it must be neither the reason for an error nor the only evidence.
-		reason, _, _ := strings.Cut(cmp.Or(err, errors.New("no Raft message is decoded")).Error(), "\n")
-		d.found.Notes = append(d.found.Notes, "a request that seemed to append entries is not used: "+reason)
-		d.found.Client, d.found.Ports = "", nil
-		under, summary, err = d.open(ctx)
+	under, summary, err := d.openTested(ctx)
+	if err != nil && ctx.Err() == nil && d.project.Nodes() != nil {
+		err = d.project.BlameOmitted(err)
 	}
 	summary = slices.Concat(d.summary(), summary)
 	return under, summary, errors.Join(err, d.project.Close())
+}
+
+// openTested opens the subject. The user wrote neither a guessed client nor the keys of a built-in server, so it does
+// without those that the start-up check disproves.
+func (d *derivation) openTested(ctx context.Context) (*subject.Subject, []string, error) {
+	under, summary, err := d.open(ctx)
+	if ctx.Err() != nil {
+		return under, summary, err
+	}
+	reason, _, _ := strings.Cut(cmp.Or(err, errors.New("no Raft message is decoded")).Error(), "\n")
+	if name := d.found.Builtin; name != "" && err != nil {
+		// The command line may hide the log, or restrict the administrative requests.
+		d.clientOnly = true
+		if under, summary, err := d.open(ctx); err == nil {
+			d.found.Notes = append(d.found.Notes, "the built-in log patterns, actions and digest are not used: "+reason)
+			return under, summary, nil
+		}
+	}
+	// A guessed client only writes, so it is no evidence by itself.
+	weak := err == nil && d.found.Builtin == "" && !under.Capabilities().Has(capability.WireElections)
+	if d.found.Client == "" || err == nil && !weak || d.found.Builtin != "" && !d.found.Decoded {
+		return under, summary, err
+	}
+	d.found.Notes = append(d.found.Notes, "a request that seemed to append entries is not used: "+reason)
+	d.found.Client, d.found.Ports = "", nil
+	return d.open(ctx)
 }
 
 // ServerFile returns the server file that the project becomes. Its relative paths start at the first compose file's
@@ -76,10 +100,12 @@ func (c Compose) ServerFile(ctx context.Context) ([]byte, error) {
 type derivation struct {
 	project *compose.Project
 	found   surveyResult
+	// clientOnly leaves out the keys of a built-in server that observe or operate it.
+	clientOnly bool
 }
 
 func (c Compose) derive(ctx context.Context) (*derivation, error) {
-	p, err := compose.Load(ctx, compose.Options{Files: c.Files, Profiles: c.Profiles, Skip: c.SkipServices})
+	p, err := compose.Read(ctx, compose.Options{Files: c.Files, Profiles: c.Profiles, Skip: c.SkipServices})
 	if err != nil {
 		return nil, err
 	}
@@ -100,26 +126,38 @@ func (c Compose) derive(ctx context.Context) (*derivation, error) {
 		}
 	}
 	d := &derivation{project: p}
-	if err = p.OpenImages(ctx, options); err == nil {
-		err = d.survey(ctx)
-	}
-	if err != nil {
+	if err := d.recognize(ctx, options); err != nil {
 		return nil, errors.Join(err, p.Close())
 	}
 	return d, nil
 }
 
-// survey finds the nodes and a client, unless the project names both, or the cache has them.
-func (d *derivation) survey(ctx context.Context) error {
+// recognize opens the images and finds the nodes.
+func (d *derivation) recognize(ctx context.Context, options image.Options) error {
 	p := d.project
-	if p.Nodes() != nil && p.Sets("client") {
+	if err := p.OpenImages(ctx, options); err != nil {
+		return err
+	}
+	if p.Nodes() != nil && p.Sets("client") && !p.LacksPorts(p.Nodes()) {
 		d.found.Nodes = p.Nodes()
-		return nil
+		return p.CheckOmitted(slices.Concat(p.Nodes()...), nil)
 	}
 	// A mistake in x-raftsim should not have to wait for the survey.
 	if err := p.CheckExtension(); err != nil {
 		return err
 	}
+	switch err := d.survey(ctx); {
+	case err != nil && ctx.Err() == nil:
+		return p.BlameOmitted(err)
+	case err != nil:
+		return err
+	}
+	return p.CheckOmitted(slices.Concat(d.found.Nodes...), d.found.Sought)
+}
+
+// survey finds the nodes and a client, unless the cache has them.
+func (d *derivation) survey(ctx context.Context) error {
+	p := d.project
 	text, names, err := p.SurveyFile(d.settings())
 	if err != nil {
 		return err
@@ -128,13 +166,21 @@ func (d *derivation) survey(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	entry := runcache.Open[surveyResult]("survey", s.programs.Identity(), p.Identity())
+	routes := &serverclient.Routes{}
+	if !p.Sets("client") {
+		routes = s.findRoutes(p)
+	}
+	entry := runcache.Open[surveyResult]("survey", s.programs.Identity(), p.Identity(), fmt.Sprint(*routes))
 	if found, ok := entry.Load(); ok {
 		d.found = found
 		return nil
 	}
 	s.programs.Consulted = entry.Consult
-	if d.found, err = s.runSurvey(ctx, p, names); err != nil {
+	err = s.untilSchemaFits(func() (err error) {
+		d.found, err = s.runSurvey(ctx, p, names, *routes)
+		return err
+	})
+	if err != nil {
 		return err
 	}
 	if err := entry.Store(d.found); err != nil {
@@ -154,6 +200,18 @@ func (d *derivation) settings() map[string]any {
 
 func (d *derivation) plan() (compose.Plan, error) {
 	plan := compose.Plan{Nodes: d.found.Nodes, Ports: d.found.Ports, Settings: d.settings()}
+	if d.found.Builtin != "" {
+		builtin := serverfile.BuiltinSettings(d.found.Builtin)
+		delete(builtin, "client")
+		if d.clientOnly {
+			delete(builtin, "log")
+		}
+		if d.clientOnly || d.found.Client == "" { // they use the client's port
+			delete(builtin, "actions")
+			delete(builtin, "digest")
+		}
+		maps.Copy(plan.Settings, builtin)
+	}
 	if d.found.Startup > 0 {
 		plan.Settings["startup"] = d.found.Startup.String()
 	}
@@ -197,13 +255,16 @@ func (d *derivation) distantProtos() []any {
 	if !slices.ContainsFunc(dirs, func(dir string) bool { return strings.HasPrefix(dir, "..") }) {
 		return nil
 	}
-	var protos []any
+	var all []string
 	for _, dir := range append([]string{"."}, dirs...) {
-		for _, path := range findProtos(filepath.Join(d.project.Dir(), dir)) {
-			rel, err := filepath.Rel(d.project.Dir(), path)
-			if _, invalid := framing.LoadProto(path); err == nil && invalid == nil && !slices.Contains(protos, any(rel)) {
-				protos = append(protos, rel)
-			}
+		all = append(all, findProtos(filepath.Join(d.project.Dir(), dir))...)
+	}
+	var protos []any
+	for _, path := range all {
+		rel, err := filepath.Rel(d.project.Dir(), path)
+		_, _, invalid := framing.CompileProto(path, func() []string { return all })
+		if err == nil && invalid == nil && !slices.Contains(protos, any(rel)) {
+			protos = append(protos, rel)
 		}
 	}
 	return protos
@@ -225,6 +286,9 @@ func (d *derivation) summary() []string {
 	if len(others) > 0 {
 		lines = append(lines, "other services, which are not crashed: "+strings.Join(others, ", "))
 	}
+	if name := d.found.Builtin; name != "" {
+		lines = append(lines, "the nodes run "+name+", so its built-in server file applies, with the project's command")
+	}
 	if !d.project.Sets("client") && !d.project.HasWorkload() {
 		lines = append(lines, d.found.describeClient())
 	}
@@ -233,11 +297,17 @@ func (d *derivation) summary() []string {
 
 func (r *surveyResult) describeClient() string {
 	client, err := r.clientSetting()
-	if err != nil {
-		return "no request was found that appends an entry; to test replication under load, add a client under x-raftsim"
-	}
-	if client["etcd"] != nil {
+	const none = "no request was found that appends an entry, so replication is not tested under load; "
+	switch {
+	case err != nil && r.Template != "":
+		return none + "complete this, and pass it as a second --compose file:\n    " +
+			strings.ReplaceAll(r.Template, "\n", "\n    ")
+	case err != nil:
+		return none + "add a client under x-raftsim"
+	case client["etcd"] != nil:
 		return "client: etcd's API"
+	case client["nats"] != nil:
+		return "client: a JetStream stream"
 	}
 	for _, protocol := range []string{"grpc", "http"} {
 		if spec, ok := client[protocol].(map[string]any); ok {

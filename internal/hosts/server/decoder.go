@@ -19,7 +19,7 @@ import (
 	"raftsim/sim"
 )
 
-// decoder turns the TCP streams between the nodes of one run into Raft's messages. It implements [kernel.Tap].
+// decoder turns the traffic between the nodes of one run into Raft's messages. It implements [kernel.Tap].
 type decoder struct {
 	layout   *serverfile.Layout
 	schema   *framing.Schema
@@ -31,12 +31,17 @@ type decoder struct {
 	opened func(from, to raft.NodeID, address netip.AddrPort)
 	// counted, if set, receives each message with the address to which its connection was made.
 	counted func(m *wire.Message, listener raft.NodeID, port uint16)
+	// outdated, if set, is called with [record.Record.Outdated], and unmapped with each record that is not Raft's.
+	outdated func(path string)
+	unmapped func(mapping.Link, *record.Record)
 	// lenient makes bytes that do not decode end only their own connection. No rule may be checked then.
 	lenient bool
 
 	// connections is keyed by the stream of the side that dialed.
 	connections map[kernel.Stream]*connection
 	lastID      uint64
+	// datagramPorts holds the UDP ports to which Raft's requests have been sent.
+	datagramPorts []uint16
 	// off is set once a message may have been missed.
 	off bool
 	// states holds each node's role and term, as far as its messages show them.
@@ -129,7 +134,13 @@ func (d *decoder) report(out kernel.Stream, records []record.Record, err error) 
 	link.Port = address.Port()
 	for i := range records {
 		r := &records[i]
+		if r.Outdated != "" && d.outdated != nil {
+			d.outdated(r.Outdated)
+		}
 		messages, err := d.mapper.Map(link, r)
+		if len(messages) == 0 && d.unmapped != nil {
+			d.unmapped(link, r)
+		}
 		if err != nil {
 			d.turnOff(link, err)
 			return
@@ -214,6 +225,9 @@ type labelled struct {
 // label names a packet after its messages. Retransmissions get the same name, so a fault that holds or drops the
 // messages of that name stalls their connection.
 func (d *decoder) label(p *kernel.Packet) replica.Message {
+	if messages, ok := p.Note().([]*wire.Message); ok && !messages[0].Secondary {
+		return &labelled{p, messages}
+	}
 	out, start, end, ok := p.Span()
 	if !ok {
 		return p

@@ -79,7 +79,7 @@ func (n *node) clusterIntact() bool {
 	w := n.Env.World()
 	return !slices.ContainsFunc(n.cluster.registered(), func(id raft.NodeID) bool {
 		other := n.cluster.nodes[id]
-		return id != n.ID && (other == nil || other.down || w.Paused(id) || len(other.listening()) == 0 ||
+		return id != n.ID && (other == nil || other.down || w.Paused(id) || !other.serves() ||
 			w.Impeded(id, n.ID) || w.Impeded(n.ID, id))
 	})
 }

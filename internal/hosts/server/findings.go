@@ -2,6 +2,7 @@ package server
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"time"
 
@@ -26,6 +27,8 @@ type findings struct {
 	Protocol *protocol
 	WireOff  string
 	Groups   groupPlans
+	// OutdatedProtos lists the .proto files that do not match the traffic, although a copy does.
+	OutdatedProtos []string
 	// Digests is set if replicas can be compared.
 	Digests   bool
 	Landmarks []capability.Landmark
@@ -63,10 +66,10 @@ func (s *server) checkOnce(ctx context.Context) error {
 	entry := runcache.Open[findings]("start-up", key...)
 	if found, ok := entry.Load(); ok && ctx.Err() == nil {
 		s.found = found
-		return s.addRefusals()
+		return errors.Join(s.addRefusals(), s.dropOutdatedProtos())
 	}
 	s.programs.Consulted = entry.Consult
-	err = s.checkGroups(ctx)
+	err = s.untilSchemaFits(func() error { return s.checkGroups(ctx) })
 	s.programs.Consulted = nil
 	if err != nil || s.found.CutShort {
 		return err

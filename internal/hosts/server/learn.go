@@ -1,6 +1,7 @@
 package server
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -79,6 +80,7 @@ func (d *driver) listen() {
 			d.foreign[port] = err
 			return true
 		},
+		outdated: func(path string) { d.outdatedProto = cmp.Or(d.outdatedProto, path) },
 	}
 }
 

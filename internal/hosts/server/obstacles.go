@@ -177,7 +177,7 @@ func (d *driver) hostAt(addr netip.Addr) *host {
 // silentNode returns a node that has started but listens on no TCP port, or nil.
 func (d *driver) silentNode() *node {
 	for id := raft.NodeID(1); int(id) <= d.StartupNodes(); id++ {
-		if n := d.cluster.nodes[id]; len(n.listening()) == 0 {
+		if n := d.cluster.nodes[id]; !n.serves() {
 			return n
 		}
 	}

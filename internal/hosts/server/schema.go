@@ -3,19 +3,13 @@ package server
 import (
 	"errors"
 	"fmt"
-	"os"
 	"path/filepath"
-	"strings"
+	"slices"
+	"sync"
 
 	"raftsim/internal/hosts/serverclient"
+	"raftsim/internal/util/sourcetree"
 	"raftsim/internal/wire/framing"
-)
-
-// The search for .proto files is bounded, because a server file may lie in a large directory.
-const (
-	maxProtoDepth   = 5
-	maxProtoEntries = 20_000
-	maxProtoFiles   = 50
 )
 
 // loadSchema collects the gRPC descriptors, and looks up the client's methods. name is the server file, and dir its
@@ -24,13 +18,18 @@ func (s *server) loadSchema(name, dir string) error {
 	if s.Wire.None && s.Client.GRPC == nil {
 		return nil
 	}
+	var named []string
 	for _, proto := range s.Wire.Proto {
 		path := proto.Text
 		if !filepath.IsAbs(path) {
 			path = filepath.Join(dir, path)
 		}
+		named = append(named, path)
+	}
+	s.importable = sync.OnceValue(func() []string { return slices.Concat(named, s.importableProtos(dir)) })
+	for i, path := range named {
 		if err := s.addProto(path); err != nil {
-			return fmt.Errorf("%s:%d: %w", name, proto.Line, err)
+			return fmt.Errorf("%s:%d: %w", name, s.Wire.Proto[i].Line, err)
 		}
 	}
 	if dir != "" { // the built-in servers' protocols need no descriptors
@@ -49,14 +48,50 @@ func (s *server) loadSchema(name, dir string) error {
 }
 
 func (s *server) addProto(path string) error {
-	schema, err := framing.LoadProto(path)
+	schema, text, err := framing.CompileProto(path, s.importable)
 	if err != nil {
 		return err
 	}
-	text, err := os.ReadFile(path)
 	s.programs.Hash(text)
 	s.schema = s.schema.Merge(schema)
+	return nil
+}
+
+// untilSchemaFits runs a trial, and repeats it whenever its traffic shows that another copy of a .proto file is the
+// right one. The trial must start from the server's state before the call.
+func (s *server) untilSchemaFits(trial func() error) error {
+	initial := s.found
+	for {
+		s.outdatedProto = ""
+		err := trial()
+		if s.outdatedProto == "" || slices.Contains(initial.OutdatedProtos, s.outdatedProto) {
+			return err
+		}
+		initial.OutdatedProtos = append(initial.OutdatedProtos, s.outdatedProto)
+		s.found = initial
+		if err := s.dropOutdatedProtos(); err != nil {
+			return err
+		}
+	}
+}
+
+// dropOutdatedProtos applies [findings.OutdatedProtos].
+func (s *server) dropOutdatedProtos() (err error) {
+	for _, path := range s.found.OutdatedProtos {
+		s.schema = s.schema.Without(path)
+	}
+	if s.found.OutdatedProtos != nil && s.Client.GRPC != nil {
+		s.methods, err = serverclient.FindMethods(s.Client.GRPC, s.schema.Method)
+	}
 	return err
+}
+
+// protoNotes tell the user about the files that were passed over.
+func (s *server) protoNotes() (notes []string) {
+	for _, path := range s.found.OutdatedProtos {
+		notes = append(notes, path+" does not match the nodes' messages, so another copy is used")
+	}
+	return notes
 }
 
 // discoverSchema adds the descriptors in the programs and images, which cannot be out of date, and then those of
@@ -85,35 +120,25 @@ func (s *server) addDiscovered(path string) {
 	}
 }
 
-// findProtos returns the .proto files in and below a directory, the nearest first.
+// maxProtoFiles bounds the .proto files of a directory or image that are compiled.
+const maxProtoFiles = 200
+
+func isProto(path string) bool { return filepath.Ext(path) == ".proto" }
+
+// findProtos returns the project's own .proto files in and below a directory, the nearest first.
 func findProtos(root string) []string {
-	var found []string
-	level, visited := []string{root}, 0
-	for range maxProtoDepth {
-		var next []string
-		for _, dir := range level {
-			entries, err := os.ReadDir(dir)
-			if visited += len(entries); err != nil || visited > maxProtoEntries {
-				continue
-			}
-			for _, e := range entries {
-				if path := filepath.Join(dir, e.Name()); e.IsDir() && isSourceName(e.Name()) {
-					next = append(next, path)
-				} else if filepath.Ext(path) == ".proto" && e.Type().IsRegular() && len(found) < maxProtoFiles {
-					found = append(found, path)
-				}
-			}
-		}
-		level = next
-	}
-	return found
+	found := sourcetree.Find(root, sourcetree.IsOwn, isProto)
+	return found[:min(len(found), maxProtoFiles)]
 }
 
-// isSourceName reports whether a directory with this name may hold the project's own files.
-func isSourceName(name string) bool {
-	switch name {
-	case "node_modules", "vendor", "third_party", "venv", "site-packages", "target", "build":
-		return false
+// importableProtos returns the .proto files that others may import, which include those of dependencies.
+func (s *server) importableProtos(dir string) []string {
+	notGit := func(name string) bool { return name != ".git" }
+	found := slices.Concat(findProtos(dir), sourcetree.Find(dir, notGit, isProto))
+	for _, p := range s.Layout.Descriptions() {
+		if p.Root != nil {
+			found = append(found, imageProtos(p.Root.Root, workdirOf(p, &p.Program))...)
+		}
 	}
-	return !strings.HasPrefix(name, ".")
+	return found
 }

@@ -10,6 +10,7 @@ import (
 
 	"raftsim/internal/hosts/serverfile"
 	"raftsim/internal/linux/rootfs"
+	"raftsim/internal/util/sourcetree"
 	"raftsim/internal/wire/framing"
 	"raftsim/raft"
 )
@@ -94,22 +95,32 @@ func isSystemDir(dir string) bool {
 
 // imageProtos returns the real paths of the project's .proto files in an image, those in the working directory first.
 func imageProtos(root *rootfs.File, workdir string) []string {
+	found := imageFiles(root, []string{workdir, "/"}, isProto)
+	return found[:min(len(found), maxProtoFiles)]
+}
+
+// imageFiles returns the real paths of the project's files in some directories of an image, if their paths match.
+func imageFiles(root *rootfs.File, dirs []string, match func(path string) bool) []string {
 	var found []string
-	var walk func(dir *rootfs.File, name string, depth int)
-	walk = func(dir *rootfs.File, name string, depth int) {
-		for _, entry := range slices.Sorted(maps.Keys(dir.Entries)) {
-			switch file, below := dir.Entries[entry], path.Join(name, entry); {
-			case file.Is(rootfs.TypeDir) && depth > 1 && isSourceName(entry) && !isSystemDir(below):
-				walk(file, below, depth-1)
-			case file.Is(rootfs.TypeRegular) && path.Ext(entry) == ".proto" && len(found) < maxProtoFiles:
-				found = append(found, file.Real)
+	seen := map[*rootfs.File]bool{}
+	var walk func(name string)
+	walk = func(name string) {
+		file, resolved := root.Resolve(name, nil)
+		switch {
+		case seen[file]:
+		case file.Is(rootfs.TypeDir) && !isSystemDir(resolved):
+			seen[file] = true
+			for _, entry := range slices.Sorted(maps.Keys(file.Entries)) {
+				if sourcetree.IsOwn(entry) {
+					walk(path.Join(resolved, entry))
+				}
 			}
+		case file.Is(rootfs.TypeRegular) && match(name):
+			seen[file], found = true, append(found, file.Real)
 		}
 	}
-	for _, start := range []string{workdir, "/"} {
-		if dir := root.Lookup(start); dir.Is(rootfs.TypeDir) {
-			walk(dir, start, maxProtoDepth+2)
-		}
+	for _, dir := range dirs {
+		walk(dir)
 	}
 	return found
 }

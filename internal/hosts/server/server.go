@@ -40,6 +40,9 @@ type server struct {
 	// schema holds the gRPC descriptors, and protoProblem the first error in a .proto file that the file does not name.
 	schema       *framing.Schema
 	protoProblem error
+	// importable returns the files that a .proto file may import. outdatedProto is one that a trial has disproved.
+	importable    func() []string
+	outdatedProto string
 	// plan is the workload of commands, or nil. workloadNotes describe it to the user.
 	plan          *template.Plan
 	workloadNotes []string
@@ -99,7 +102,7 @@ func (s *server) open(ctx context.Context) (*subject.Subject, []string, error) {
 	s.checked = true
 	s.addBytecode()
 	under := s.subject()
-	return under, slices.Concat(s.notes, s.found.Summary, s.workloadNotes), under.Check()
+	return under, slices.Concat(s.notes, s.protoNotes(), s.found.Summary, s.workloadNotes), under.Check()
 }
 
 func (s *server) subject() *subject.Subject {

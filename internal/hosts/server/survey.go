@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"raftsim/internal/hosts/compose"
+	"raftsim/internal/hosts/serverclient"
 	"raftsim/internal/util/printable"
 	"raftsim/internal/wire"
 	"raftsim/raft"
@@ -41,6 +42,11 @@ type survey struct {
 	// firstMessage, firstLeader and lastNews are 0 until the event. News is the first Raft message on a link.
 	firstMessage, firstLeader, lastNews time.Duration
 	relays                              map[raft.NodeID]*relay
+	// routes holds possible writes, of which requests were seen in the traffic.
+	routes   *serverclient.Routes
+	requests int
+	// builtins is keyed by container.
+	builtins map[string]builtinServer
 }
 
 // surveyResult is what a survey has found. It is cached as JSON.
@@ -51,11 +57,20 @@ type surveyResult struct {
 	// Client is the server file's key as JSON, or "". Ports holds its port on each node.
 	Client string
 	Ports  []int
+	// Template is a client for the user to complete, if none was found.
+	Template string
+	// Builtin names the built-in server that the nodes run, or is "". Decoded is set if Raft's messages were seen.
+	Builtin string
+	Decoded bool
+	// Sought holds the names and addresses that the nodes tried in vain to reach. It is not nil.
+	Sought []string
 	Notes  []string
 }
 
 // runSurvey runs the survey file of a project. names holds the container of each of its nodes.
-func (s *server) runSurvey(ctx context.Context, p *compose.Project, names []string) (surveyResult, error) {
+func (s *server) runSurvey(
+	ctx context.Context, p *compose.Project, names []string, routes serverclient.Routes,
+) (surveyResult, error) {
 	s.surveying = true
 	v := &survey{
 		driver: newDriver(ctx, s), project: p, names: names, dialed: map[netip.AddrPort]bool{},
@@ -65,6 +80,7 @@ func (s *server) runSurvey(ctx context.Context, p *compose.Project, names []stri
 		},
 	}
 	defer v.world.Close()
+	v.routes, v.builtins, v.decoder.unmapped = &routes, s.findBuiltins(names), v.noteRequest
 	v.decoder.observer, v.decoder.opened, v.decoder.lenient = v, v.opened, true
 	for !v.settled() {
 		if !v.runFor(startupPoll) {
@@ -76,17 +92,22 @@ func (s *server) runSurvey(ctx context.Context, p *compose.Project, names []stri
 	if result.Nodes, err = v.recognize(); err != nil {
 		return result, err
 	}
-	result.Notes = v.describe(result.Nodes)
+	v.decoder.unmapped, result.Decoded = nil, v.firstMessage > 0
+	result.Notes, result.Sought = v.describe(result.Nodes), v.sought(result.Nodes)
 	if v.firstLeader > slowStart {
 		result.Startup = min(rounded(v.firstLeader-slowStart+time.Second), 10*time.Minute)
 	}
 	if !p.Sets("client") && !p.HasWorkload() && v.firstLeader > 0 {
 		v.findWrite(&result)
 	}
+	if p.LacksPorts(result.Nodes) {
+		err = v.findPorts(&result)
+	}
+	v.applyBuiltin(&result)
 	if ctx.Err() != nil {
 		return result, v.interrupted()
 	}
-	return result, nil
+	return result, err
 }
 
 func (v *survey) link(from, to raft.NodeID) compose.Link {
@@ -156,7 +177,7 @@ func (v *survey) settled() bool {
 		return false
 	}
 	limit := surveyLimit + v.Startup + v.orderAllowance()
-	if v.firstMessage == 0 && v.hasOtherEvidence() {
+	if v.firstMessage == 0 && (v.hasOtherEvidence() || v.onlyBuiltins()) {
 		limit -= surveyLimit - surveyPatience
 	}
 	ended, quiet := 0, surveyQuiet
@@ -185,7 +206,7 @@ func (v *survey) recognize() ([][]string, error) {
 	v.traffic.Outsiders = map[string]bool{}
 	for _, name := range v.names {
 		n := v.nodeCalled(name)
-		v.traffic.Outsiders[name] = len(n.listening()) == 0 || v.relayAt(n.ID).isProxy()
+		v.traffic.Outsiders[name] = !n.serves() || v.relayAt(n.ID).isProxy()
 	}
 	nodes, err := v.project.Recognize(&v.traffic)
 	if errors.Is(err, compose.ErrNoRaft) && v.hasOtherEvidence() {
@@ -193,12 +214,15 @@ func (v *survey) recognize() ([][]string, error) {
 			err = nil
 		}
 	}
+	if cluster := v.builtinCluster(); errors.Is(err, compose.ErrNoRaft) && cluster != nil && v.onlyBuiltins() {
+		nodes, err = cluster, nil
+	}
 	if err != nil && !errors.Is(err, compose.ErrNoRaft) {
 		return nil, v.fail(err, nil)
 	}
 	// A smaller cluster than the file intends must not be tested in its place.
 	for _, name := range v.names {
-		if n := v.nodeCalled(name); len(n.listening()) == 0 && v.isWanted(name, nodes) {
+		if n := v.nodeCalled(name); !n.serves() && v.isWanted(name, nodes) {
 			return nil, v.fail(v.explainSilence(n), n)
 		}
 	}
@@ -238,7 +262,7 @@ func (v *survey) explainSilence(n *node) error {
 		return fmt.Errorf("%w; check its command and environment, as with docker compose up %s", r.lastExit,
 			v.project.ServiceOf(n.spec.Name))
 	}
-	return fmt.Errorf("%s listens on no TCP port after %v; check its command and environment (UDP is not simulated)",
+	return fmt.Errorf("%s listens on no TCP port after %v; check its command and environment",
 		n.spec.Name, v.world.Now().Round(time.Second))
 }
 
@@ -264,9 +288,11 @@ func (v *survey) explainNoRaft() error {
 			return fmt.Errorf("the Raft messages pass through %s, which hides their senders; "+
 				"let the nodes connect directly, or add a client and %s", name, compose.NameTheNodes)
 		}
-		listening += min(1, len(n.listening()))
+		if n.serves() {
+			listening++
+		}
 	}
-	if n := v.mostTelling(); listening == 0 || listening == 1 && len(n.listening()) == 0 {
+	if n := v.mostTelling(); listening == 0 || listening == 1 && !n.serves() {
 		return v.explainSilence(n)
 	}
 	reason, advice := "the services opened no TCP connection to each other", "check the addresses of their peers"
@@ -304,6 +330,22 @@ func (v *survey) fail(cause error, n *node) error {
 	return v.errorf("%s: %w%s%s", v.project.Path(), cause, v.obstacles(), output)
 }
 
+// sought returns the names and addresses that the nodes have tried in vain to reach.
+func (v *survey) sought(nodes [][]string) []string {
+	sought := []string{}
+	for _, name := range slices.Concat(nodes...) {
+		if !slices.Contains(v.names, name) {
+			continue
+		}
+		n := v.nodeCalled(name)
+		sought = append(sought, n.Kernel.Unresolved()...)
+		for _, address := range n.Unreachable() {
+			sought = append(sought, address.Addr().String())
+		}
+	}
+	return sought
+}
+
 // describe returns notes on what could make the cluster differ from the intended one.
 func (v *survey) describe(nodes [][]string) []string {
 	var notes, unresolved []string
@@ -316,7 +358,7 @@ func (v *survey) describe(nodes [][]string) []string {
 	for _, name := range v.names {
 		alike := slices.ContainsFunc(members, func(member string) bool { return v.project.SameProgram(name, member) })
 		if v.project.Nodes() == nil && alike && !slices.Contains(members, name) &&
-			len(v.nodeCalled(name).listening()) > 0 {
+			v.nodeCalled(name).serves() {
 			notes = append(notes, name+" has a node's image, but exchanged no Raft messages; if it is a node, "+
 				compose.NameTheNodes)
 		}

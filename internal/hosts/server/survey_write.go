@@ -22,8 +22,9 @@ const (
 	// probeTimeout is the time within which the start-up check, too, needs a response.
 	probeTimeout = 3 * time.Second
 	probeRepeats = 3
-	// maxFruitless bounds the guesses that succeed without an entry, because each costs several heartbeats.
-	maxFruitless = 6
+	// maxFruitless bounds the guesses of a family that succeed without an entry, or that get no response from a port
+	// that has answered others. Each costs several heartbeats.
+	maxFruitless = 24
 )
 
 // writeSearch is the search for a request that appends an entry.
@@ -32,6 +33,10 @@ type writeSearch struct {
 	// patience is the time within which the leader sends an entry that it has appended.
 	patience  time.Duration
 	fruitless int
+	// templateRank rates the port of the result's template.
+	templateRank int
+	// answered is the protocol in which the port being tried has responded, or "".
+	answered string
 }
 
 // findWrite sets the client of a result if it finds a write. The container that takes it becomes each node's main host.
@@ -64,15 +69,33 @@ func (v *survey) findWrite(result *surveyResult) {
 			if ports == nil {
 				continue
 			}
-			if result.Client = w.search(peers, leader, ports, vocabulary.Protocol()); result.Client == "" {
+			result.Client = w.search(peers, leader, ports, vocabulary.Protocol())
+			if result.Client == "" {
+				w.offerTemplate(result, peers, ports, leader)
 				continue
 			}
-			result.Ports = ports
+			result.Ports, result.Template = ports, ""
 			for _, node := range result.Nodes {
 				node[0], node[part] = node[part], node[0]
 			}
 			return
 		}
+	}
+}
+
+// offerTemplate sets the result's template for the ports that were just tried, unless it has one for likelier ones.
+func (w *writeSearch) offerTemplate(result *surveyResult, peers []*node, ports []int, leader int) {
+	var mains []string
+	for _, n := range peers {
+		mains = append(mains, w.names[n.ID-1])
+	}
+	likeliest := w.clientPorts(mains[leader], result.Nodes)
+	rank := len(likeliest) - slices.Index(likeliest, ports[leader])
+	if w.answered != "" {
+		rank += len(likeliest)
+	}
+	if rank > w.templateRank {
+		result.Template, w.templateRank = w.clientTemplate(mains, ports, w.answered), rank
 	}
 }
 
@@ -104,7 +127,9 @@ func (w *writeSearch) search(peers []*node, leader int, ports []int, protocol re
 	// A follower's port shows whether the nodes use it, because they need not connect to the leader.
 	follower := (leader + 1) % len(peers)
 	ofPeers := w.dialed[netip.AddrPortFrom(peers[follower].spec.Addr, uint16(ports[follower]))]
-	for _, family := range serverclient.GuessWrites(w.schema, protocol, ofPeers) {
+	w.answered = ""
+	for _, family := range serverclient.GuessWrites(w.schema, w.routes, protocol, ofPeers) {
+		w.fruitless = 0
 		for _, route := range family {
 			guess, reply, reachable := w.tryRoute(n, port, route)
 			if !reachable {
@@ -135,7 +160,11 @@ func (w *writeSearch) tryRoute(n *node, port int, route []*serverclient.Guess) (
 		successes := 0
 		for ; successes < probeRepeats; successes++ {
 			before := len(w.entries)
-			if reply = w.send(n, port, guess); reply.Err != nil {
+			reply = w.send(n, port, guess)
+			if reply.Raw != nil {
+				w.answered = guess.Protocol()
+			}
+			if reply.Err != nil {
 				break
 			}
 			if !w.grows(before) {
@@ -143,10 +172,14 @@ func (w *writeSearch) tryRoute(n *node, port int, route []*serverclient.Guess) (
 				break
 			}
 		}
+		silent := reply.Err != nil && reply.Raw == nil
+		if silent { // a handler may panic, or wait, on a request that it does not expect
+			w.fruitless += maxFruitless / 4
+		}
 		switch {
 		case successes == probeRepeats:
 			return guess, reply, true
-		case reply.Err != nil && reply.Raw == nil, w.fruitless >= maxFruitless:
+		case silent && (w.answered == "" || w.answered != guess.Protocol()), w.fruitless >= maxFruitless:
 			return nil, reply, false
 		case reply.Raw != nil && isNoSuchRoute(reply.Raw.Status):
 			return nil, reply, true

@@ -23,7 +23,7 @@ func (s *server) commandHosts(w *sim.World) template.Hosts {
 // Listening implements [template.Hosts].
 func (c commandHosts) Listening() bool {
 	for _, id := range c.cluster.registered() {
-		if n := c.cluster.nodes[id]; n != nil && !n.down && len(n.listening()) == 0 {
+		if n := c.cluster.nodes[id]; n != nil && !n.down && !n.serves() {
 			return false
 		}
 	}

@@ -1,7 +1,6 @@
 package serverclient
 
 import (
-	"bytes"
 	"cmp"
 	"encoding/json"
 	"fmt"
@@ -10,7 +9,6 @@ import (
 	"slices"
 	"strings"
 
-	"go.yaml.in/yaml/v4"
 	"google.golang.org/protobuf/reflect/protoreflect"
 
 	"raftsim/internal/hosts/serverfile"
@@ -48,30 +46,39 @@ type Family [][]*Guess
 
 // GuessWrites returns likely writes for a port of a server whose Raft messages have the protocol. ofPeers says that
 // other nodes connect to the port, which a request in another protocol could then upset.
-func GuessWrites(schema *framing.Schema, protocol record.Protocol, ofPeers bool) []Family {
+func GuessWrites(schema *framing.Schema, routes *Routes, protocol record.Protocol, ofPeers bool) []Family {
 	switch {
 	case protocol == record.Raftd:
-		return []Family{{{{client: object{"raftd": address}}}}}
+		return []Family{{{BuiltinClient("raftd")}}}
 	case protocol == record.Etcd:
-		return []Family{{{{client: etcdClient()}}}}
+		return []Family{{{BuiltinClient("etcd")}}}
 	case !ofPeers:
-		return []Family{guessGRPC(schema), guessHTTP()}
+		return []Family{guessGRPC(schema), guessHTTP(), routes.Family()}
 	case protocol == record.GRPC:
 		return []Family{guessGRPC(schema)}
 	case protocol == record.HTTP:
-		return []Family{guessHTTP()}
+		return []Family{guessHTTP(), routes.Family()}
 	}
 	return nil
 }
 
-// etcdClient returns the client of the built-in server file, for any port.
-func etcdClient() object {
-	text, _ := serverfile.Builtin("etcd")
-	var file struct{ Client object }
-	if err := yaml.Unmarshal(bytes.ReplaceAll(text, []byte("{ip}:2379"), []byte(address)), &file); err != nil {
-		panic(err) // the file is embedded
+// BuiltinClient returns the client of a built-in server file, for any port.
+func BuiltinClient(name string) *Guess {
+	client, _ := serverfile.BuiltinSettings(name)["client"].(object)
+	return NewGuess(client)
+}
+
+// NewGuess returns a guess with the value of a server file's key client.
+func NewGuess(client map[string]any) *Guess { return &Guess{client: client} }
+
+// Protocol returns the guess's key in client, if that is http or grpc, and otherwise "".
+func (g *Guess) Protocol() string {
+	for _, key := range []string{"http", "grpc"} {
+		if g.client[key] != nil {
+			return key
+		}
 	}
-	return file.Client
+	return ""
 }
 
 const address = "{ip}:{port}"
@@ -79,23 +86,29 @@ const address = "{ip}:{port}"
 // commands are the usual spellings of a write for a server that takes text.
 func commands() []string { return []string{"SET {key} {value}", "PUT {key} {value}", "{key}={value}"} }
 
+const pairBody, pairQuery = `{"key": "{key}", "value": "{value}"}`, "?key={key}&value={value}"
+
+// httpRoute returns a guess for each body, which may be empty.
+func httpRoute(method, path string, bodies ...string) (route []*Guess) {
+	for _, body := range bodies {
+		write := object{"method": method, "url": "http://" + address + path}
+		if body != "" {
+			write["body"] = body
+		}
+		if strings.HasPrefix(body, `{"`) {
+			write["headers"] = object{"Content-Type": "application/json"}
+		}
+		route = append(route, &Guess{client: object{"http": object{"write": write}}})
+	}
+	return route
+}
+
 func guessHTTP() Family {
 	var family Family
 	add := func(method, path string, bodies ...string) {
-		var route []*Guess
-		for _, body := range bodies {
-			write := object{"method": method, "url": "http://" + address + path}
-			if body != "" {
-				write["body"] = body
-			}
-			if strings.HasPrefix(body, `{"`) {
-				write["headers"] = object{"Content-Type": "application/json"}
-			}
-			route = append(route, &Guess{client: object{"http": object{"write": write}}})
-		}
-		family = append(family, route)
+		family = append(family, httpRoute(method, path, bodies...))
 	}
-	const pair, query = `{"key": "{key}", "value": "{value}"}`, "?key={key}&value={value}"
+	const pair, query = pairBody, pairQuery
 	for _, prefix := range []string{"", "/kv", "/api", "/client", "/api/v1", "/v1", "/raft"} {
 		for noun := range strings.FieldsSeq("kv key keys store data") {
 			add("PUT", prefix+"/"+noun+"/{key}", `{"value": "{value}"}`, "{value}")
@@ -124,18 +137,23 @@ const (
 	writeVerbs = "put set write submit propose command execute operation client request broadcast append add insert " +
 		"store create update apply send"
 	otherWords = "vote entries heartbeat snapshot timeout join leave remove member peer node server leader config " +
-		"learner shutdown stop kill crash suspend partition get read status state reset"
+		"learner get read status state health metrics info sync replicate delete clear " + disruptiveWords
+	// disruptiveWords rule a route out wherever they appear in its path.
+	disruptiveWords = "shutdown stop kill crash suspend pause partition isolate disconnect fail fault chaos reset " +
+		"restart transfer admin debug appendentries requestvote installsnapshot"
+	// optionWords mark the fields that a write does better without.
+	optionWords = "term ttl lease timeout deadline leader expected expect prev version revision forwarded hops"
 )
 
 var camelWord = regexp.MustCompile(`[A-Z]+[a-z0-9]*|[a-z0-9]+`)
 
 // wordsOf splits a name in camel case or snake case into lower-case words.
-func wordsOf(name protoreflect.Name) []string {
+func wordsOf[Name ~string](name Name) []string {
 	return strings.Fields(strings.ToLower(strings.Join(camelWord.FindAllString(string(name), -1), " ")))
 }
 
 // hasWord returns the position of the first of the space-separated words that is in the name, or -1.
-func hasWord(name protoreflect.Name, words string) int {
+func hasWord[Name ~string](name Name, words string) int {
 	own := wordsOf(name)
 	return slices.IndexFunc(strings.Fields(words), func(word string) bool { return slices.Contains(own, word) })
 }
@@ -145,12 +163,13 @@ func guessGRPC(schema *framing.Schema) Family {
 	for _, path := range schema.Methods() {
 		m, err := schema.Method(path)
 		if err == nil && !m.IsStreamingClient() && !m.IsStreamingServer() && m.Input().Fields().ByName("term") == nil &&
-			hasWord(m.Name(), writeVerbs) >= 0 && hasWord(m.Name(), otherWords) < 0 {
+			hasWord(m.Name(), otherWords) < 0 && !isToolService(m) {
 			methods = append(methods, m)
 		}
 	}
+	// A method without a verb, such as PlaceBid, has the rank -1, and so comes last.
 	slices.SortStableFunc(methods, func(a, b protoreflect.MethodDescriptor) int {
-		return cmp.Compare(hasWord(a.Name(), writeVerbs), hasWord(b.Name(), writeVerbs))
+		return cmp.Compare(uint(hasWord(a.Name(), writeVerbs)), uint(hasWord(b.Name(), writeVerbs)))
 	})
 	var family Family
 	for _, m := range methods {
@@ -165,6 +184,12 @@ func guessGRPC(schema *framing.Schema) Family {
 		family = append(family, route)
 	}
 	return family
+}
+
+// isToolService reports whether a method belongs to a library that programs link, rather than to the project.
+func isToolService(m protoreflect.MethodDescriptor) bool {
+	root, _, _ := strings.Cut(string(m.FullName()), ".")
+	return slices.Contains([]string{"grpc", "google", "opentelemetry", "envoy", "xds"}, root)
 }
 
 // fill returns a request in which each field has the value that its name suggests. Other fields keep their defaults.
@@ -203,7 +228,7 @@ func chosen(f protoreflect.FieldDescriptor) bool {
 
 func fieldValue(f protoreflect.FieldDescriptor, command string, depth int) any {
 	has := func(words string) bool { return hasWord(f.Name(), words) >= 0 }
-	if has("term ttl lease timeout deadline leader expected expect prev version revision forwarded hops") {
+	if has(optionWords) {
 		return nil
 	}
 	switch f.Kind() {
@@ -223,20 +248,25 @@ func fieldValue(f protoreflect.FieldDescriptor, command string, depth int) any {
 		}
 		return "{value|base64}"
 	case protoreflect.StringKind:
-		switch {
-		case has("key"):
-			return "{key}"
-		case has("id client session"):
-			return "c{number}"
-		case has("command cmd operation op request action type"):
-			return command
-		}
-		return "{value}"
+		return textFor(string(f.Name()), command)
 	case protoreflect.BoolKind, protoreflect.GroupKind:
 	default:
 		return "{number}"
 	}
 	return nil
+}
+
+// textFor returns the text that the name of a field suggests.
+func textFor(name, command string) string {
+	switch {
+	case hasWord(name, "key") >= 0:
+		return "{key}"
+	case hasWord(name, "id client session") >= 0:
+		return "c{number}"
+	case hasWord(name, "command cmd operation op request action type") >= 0:
+		return command
+	}
+	return "{value}"
 }
 
 var number = regexp.MustCompile(`\d+`)

@@ -18,6 +18,7 @@ func guessSchema(t *testing.T) *framing.Schema {
 	require.NoError(t, os.WriteFile(path, []byte(`syntax = "proto3";
 service KV {
   rpc SubmitCommand(Command) returns (Reply);
+  rpc PlaceBid(Command) returns (Reply);
   rpc Put(Pair) returns (Reply);
   rpc AppendEntries(Command) returns (Reply);
   rpc AddPeer(Command) returns (Reply);
@@ -36,8 +37,9 @@ message Reply { Status status = 1; }
 }
 
 func TestGuessGRPC(t *testing.T) {
-	family := GuessWrites(guessSchema(t), record.GRPC, true)[0]
-	require.Len(t, family, 2, "only Put and SubmitCommand")
+	family := GuessWrites(guessSchema(t), nil, record.GRPC, true)[0]
+	require.Len(t, family, 3, "only Put, SubmitCommand and PlaceBid")
+	require.Contains(t, family[2][0].JSON(), "KV/PlaceBid")
 	require.Contains(t, family[1][0].JSON(), `"request":{"client_id":"{number}","command":"SET {key} {value}"}`)
 	put := family[0][0]
 	put.ExcludeOtherOutcomes(&Response{Body: []byte(`{"status":"OK"}`)})
@@ -48,7 +50,7 @@ func TestGuessGRPC(t *testing.T) {
 func TestEveryGuessIsAValidClient(t *testing.T) {
 	schema := guessSchema(t)
 	for _, protocol := range []record.Protocol{record.JSON, record.Etcd, record.Raftd} {
-		for _, family := range GuessWrites(schema, protocol, false) {
+		for _, family := range GuessWrites(schema, sampleRoutes(), protocol, false) {
 			require.NotEmpty(t, family)
 			for _, route := range family {
 				for _, guess := range route {
@@ -63,7 +65,7 @@ func TestEveryGuessIsAValidClient(t *testing.T) {
 			}
 		}
 	}
-	require.Nil(t, GuessWrites(schema, record.JSON, true), "a port with a protocol of its own is left alone")
+	require.Nil(t, GuessWrites(schema, sampleRoutes(), record.JSON, true), "an unknown protocol's port is left alone")
 }
 
 func TestExcludeRefusal(t *testing.T) {

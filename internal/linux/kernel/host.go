@@ -99,6 +99,9 @@ func (h *Host) After(d time.Duration, f func()) (cancel func()) {
 // Listening returns the TCP ports that have a listener, in order.
 func (h *Host) Listening() []uint16 { return h.net.Listening() }
 
+// AwaitsDatagrams reports whether a UDP socket accepts datagrams from any sender.
+func (h *Host) AwaitsDatagrams() bool { return h.net.AwaitsDatagrams() }
+
 // SetStalls replaces [Config.Stalls].
 func (h *Host) SetStalls(s Stalls) { h.config.Stalls = s }
 

@@ -74,6 +74,9 @@ func (*Host) Listening() []uint16 { return nil }
 // Accepts reports whether a TCP listener covers an address.
 func (*Host) Accepts(netip.AddrPort) bool { return false }
 
+// AwaitsDatagrams reports whether a UDP socket accepts datagrams from any sender.
+func (*Host) AwaitsDatagrams() bool { return false }
+
 // SetStalls replaces [Config.Stalls].
 func (*Host) SetStalls(Stalls) {}
 

@@ -27,7 +27,13 @@ func LoadBinary(path string) (*Schema, error) {
 	if err != nil {
 		return nil, fmt.Errorf("cannot search for protobuf descriptors: %w", err)
 	}
-	return schemaIn(program), nil
+	s := schemaIn(program)
+	for _, method := range s.Methods() {
+		for i := range s.methods[method] {
+			s.methods[method][i].source = path
+		}
+	}
+	return s, nil
 }
 
 func schemaIn(program []byte) *Schema {
@@ -42,7 +48,7 @@ func schemaIn(program []byte) *Schema {
 			}
 		}
 	}
-	s := &Schema{methods: map[string]protoreflect.MethodDescriptor{}}
+	s := &Schema{methods: map[string][]definition{}}
 	var withServices []string
 	for _, name := range slices.Sorted(maps.Keys(l.found)) {
 		if len(l.found[name].GetService()) > 0 {
@@ -51,7 +57,7 @@ func schemaIn(program []byte) *Schema {
 	}
 	for _, name := range withServices {
 		if file := l.link(name); file != nil {
-			s.add(file)
+			s.add(file, name)
 		}
 	}
 	return s

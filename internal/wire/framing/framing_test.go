@@ -145,6 +145,7 @@ func testSchema(t testing.TB) *Schema {
 		message A { int32 term = 1; int64 prev = 2; repeated B list = 3; } message B { bool ok = 1; }`), 0o600))
 	schema, err := LoadProto(path)
 	require.NoError(t, err)
+	schema.methods["/p.R/Ask"][0].source = "r.proto" // errors give the path, which differs between runs
 	return schema
 }
 

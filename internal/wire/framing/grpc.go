@@ -22,23 +22,18 @@ type grpcBody struct {
 	conn     *Conn
 	template record.Record
 	encoding string
-	// message is nil if the schema lacks the method.
-	message protoreflect.MessageDescriptor
+	// definitions is nil if the schema lacks the method.
+	definitions []definition
 }
 
 func newGRPCBody(c *Conn, template record.Record, encoding string) *grpcBody {
 	g := &grpcBody{conn: c, template: template, encoding: encoding}
 	g.template.Protocol = record.GRPC
-	method := c.schema.byPath(template.Method)
+	g.definitions = c.schema.byPath(template.Method)
 	if template.Method == raftpb.Peer_Deliver_FullMethodName {
+		file := (&raftpb.Parcel{}).ProtoReflect().Descriptor().ParentFile()
 		g.template.Protocol = record.Raftd
-		method = (&raftpb.Parcel{}).ProtoReflect().Descriptor().ParentFile().
-			Services().ByName("Peer").Methods().ByName("Deliver")
-	}
-	if method != nil {
-		if g.message = method.Input(); template.Reply {
-			g.message = method.Output()
-		}
+		g.definitions = []definition{{file.Services().ByName("Peer").Methods().ByName("Deliver"), file.Path()}}
 	}
 	return g
 }
@@ -59,6 +54,12 @@ func (g *grpcBody) step(b []byte, at int64) (int, error) {
 	if err != nil {
 		r.Problem = err.Error()
 	}
+	if errors.Is(err, errMismatch) && slices.ContainsFunc(g.definitions[1:], func(other definition) bool {
+		_, err := g.decodeAs(other, payload)
+		return err == nil
+	}) {
+		r.Outdated = g.definitions[0].source
+	}
 	if errors.Is(err, errUndescribed) {
 		r.Undescribed, r.Body = true, record.String(string(payload))
 	}
@@ -73,27 +74,36 @@ func (g *grpcBody) decode(payload []byte) (record.Value, error) {
 	if len(payload) > 0 && payload[0] == '{' {
 		return record.ParseJSON(payload)
 	}
-	if g.message == nil {
+	if g.definitions == nil {
 		return record.Value{}, errUndescribed
 	}
-	m := dynamicpb.NewMessage(g.message)
+	return g.decodeAs(g.definitions[0], payload)
+}
+
+func (g *grpcBody) decodeAs(d definition, payload []byte) (record.Value, error) {
+	descriptor := d.Input()
+	if g.template.Reply {
+		descriptor = d.Output()
+	}
+	m, c := dynamicpb.NewMessage(descriptor), protoConverter{source: d.source}
 	options := proto.UnmarshalOptions{AllowPartial: true, RecursionLimit: record.MaxDepth}
 	if err := options.Unmarshal(payload, m); err != nil {
 		// The library varies its error texts between builds, so they are left out.
-		return record.Value{}, mismatch(g.message)
+		return record.Value{}, c.mismatch(descriptor)
 	}
-	var c protoConverter
 	v := c.message(m)
 	return v, c.err
 }
 
-func mismatch(m protoreflect.MessageDescriptor) error {
-	return fmt.Errorf("it does not match %s in %s; is that the file that the server was built from?",
-		m.FullName(), m.ParentFile().Path())
+var errMismatch = errors.New("it does not match")
+
+func (c *protoConverter) mismatch(m protoreflect.MessageDescriptor) error {
+	return fmt.Errorf("%w %s in %s; is that the file that the server was built from?", errMismatch, m.FullName(), c.source)
 }
 
 // protoConverter converts a protobuf message to a value, and keeps the first error.
 type protoConverter struct {
+	source string
 	values int
 	err    error
 }
@@ -105,7 +115,7 @@ func (c *protoConverter) message(m protoreflect.Message) record.Value {
 	}
 	// Unknown fields show an outdated schema, whose names cannot be trusted. An unresolved import has no fields at all.
 	if len(m.GetUnknown()) > 0 && !m.Descriptor().IsPlaceholder() {
-		c.err = cmp.Or(c.err, mismatch(m.Descriptor()))
+		c.err = cmp.Or(c.err, c.mismatch(m.Descriptor()))
 	}
 	if c.err != nil {
 		return record.Value{}

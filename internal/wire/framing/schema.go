@@ -1,62 +1,47 @@
 package framing
 
 import (
-	"context"
 	"fmt"
 	"maps"
-	"path/filepath"
 	"slices"
 	"strings"
 
-	"github.com/bufbuild/protocompile"
 	"google.golang.org/protobuf/reflect/protoreflect"
 )
 
 // Schema holds the descriptors of gRPC methods. It is immutable, and a nil Schema is empty.
 type Schema struct {
-	// methods is keyed by the HTTP path, /package.Service/Method.
-	methods map[string]protoreflect.MethodDescriptor
+	// methods is keyed by the HTTP path, /package.Service/Method. The first definition is used. The others come from
+	// copies of its file, and show whether that file is out of date.
+	methods map[string][]definition
+}
+
+// definition is a method, and the path of the file or program that describes it.
+type definition struct {
+	protoreflect.MethodDescriptor
+	source string
 }
 
 // LoadProto compiles .proto files. Each is compiled alone, so two files may define the same names; the first file's
 // methods win. Imports are looked up in the file's directory and its parents, and among the well-known types.
 func LoadProto(paths ...string) (*Schema, error) {
-	s := &Schema{methods: map[string]protoreflect.MethodDescriptor{}}
+	var merged *Schema
 	for _, path := range paths {
-		absolute, err := filepath.Abs(path)
+		s, _, err := CompileProto(path, nil)
 		if err != nil {
 			return nil, err
 		}
-		dirs := []string{filepath.Dir(absolute)}
-		for dir := dirs[0]; dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
-			dirs = append(dirs, filepath.Dir(dir))
-		}
-		name := filepath.Base(path)
-		own := &protocompile.SourceResolver{ImportPaths: dirs[:1]}
-		imports := &protocompile.SourceResolver{ImportPaths: dirs}
-		resolve := protocompile.ResolverFunc(func(file string) (protocompile.SearchResult, error) {
-			if file == name {
-				return own.FindFileByPath(file)
-			}
-			return imports.FindFileByPath(file)
-		})
-		compiler := protocompile.Compiler{Resolver: protocompile.WithStandardImports(resolve), MaxParallelism: 1}
-		files, err := compiler.Compile(context.Background(), name)
-		if err != nil {
-			return nil, fmt.Errorf("cannot compile %s: %w", path, err)
-		}
-		s.add(files[0])
+		merged = merged.Merge(s)
 	}
-	return s, nil
+	return merged, nil
 }
 
-func (s *Schema) add(file protoreflect.FileDescriptor) {
+func (s *Schema) add(file protoreflect.FileDescriptor, source string) {
 	for i := range file.Services().Len() {
 		methods := file.Services().Get(i).Methods()
 		for j := range methods.Len() {
-			if path := Path(methods.Get(j)); s.methods[path] == nil {
-				s.methods[path] = methods.Get(j)
-			}
+			path := Path(methods.Get(j))
+			s.methods[path] = append(s.methods[path], definition{methods.Get(j), source})
 		}
 	}
 }
@@ -68,13 +53,25 @@ func Path(m protoreflect.MethodDescriptor) string {
 
 // Merge returns the methods of both schemas. Those of s win.
 func (s *Schema) Merge(other *Schema) *Schema {
-	merged := &Schema{methods: map[string]protoreflect.MethodDescriptor{}}
-	for _, source := range []*Schema{other, s} {
-		if source != nil {
-			maps.Copy(merged.methods, source.methods)
+	merged := &Schema{methods: map[string][]definition{}}
+	for _, source := range []*Schema{s, other} {
+		for _, path := range source.Methods() {
+			merged.methods[path] = append(merged.methods[path], source.methods[path]...)
 		}
 	}
 	return merged
+}
+
+// Without returns a schema that uses the definitions of a source only for methods that have no other.
+func (s *Schema) Without(source string) *Schema {
+	rest := s.Merge(nil)
+	for _, path := range rest.Methods() {
+		others := slices.DeleteFunc(slices.Clone(rest.methods[path]), func(d definition) bool { return d.source == source })
+		if len(others) > 0 {
+			rest.methods[path] = others
+		}
+	}
+	return rest
 }
 
 // Methods returns the sorted paths of all methods.
@@ -87,8 +84,8 @@ func (s *Schema) Methods() []string {
 
 // Method finds a method by its path, or by an unambiguous end of it: pkg.KV/Put, KV/Put, KV.Put or Put.
 func (s *Schema) Method(name string) (protoreflect.MethodDescriptor, error) {
-	if m := s.byPath("/" + strings.TrimPrefix(name, "/")); m != nil {
-		return m, nil
+	if definitions := s.byPath("/" + strings.TrimPrefix(name, "/")); definitions != nil {
+		return definitions[0].MethodDescriptor, nil
 	}
 	dotted := func(path string) string { return strings.ReplaceAll(path, "/", ".") }
 	all := s.Methods()
@@ -97,7 +94,7 @@ func (s *Schema) Method(name string) (protoreflect.MethodDescriptor, error) {
 	})
 	switch {
 	case len(found) == 1:
-		return s.methods[found[0]], nil
+		return s.methods[found[0]][0].MethodDescriptor, nil
 	case len(found) > 1:
 		return nil, fmt.Errorf("the gRPC method %q is ambiguous; write one of %s", name, strings.Join(found, ", "))
 	case len(all) == 0:
@@ -106,7 +103,7 @@ func (s *Schema) Method(name string) (protoreflect.MethodDescriptor, error) {
 	return nil, fmt.Errorf("there is no gRPC method %q; the methods are %s", name, strings.Join(all, ", "))
 }
 
-func (s *Schema) byPath(path string) protoreflect.MethodDescriptor {
+func (s *Schema) byPath(path string) []definition {
 	if s == nil {
 		return nil
 	}

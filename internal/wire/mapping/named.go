@@ -29,7 +29,7 @@ func (m *Mapper) namedMessage(link *Link, r *record.Record, all fields) *wire.Me
 		m.seen.skipped(label, &x)
 	}
 
-	connected := r.Protocol != record.Maelstrom
+	connected := r.Protocol.Connected()
 	switch {
 	case message != nil && !message.Kind.IsReply():
 		if id != nil {
@@ -62,7 +62,7 @@ func (m *Mapper) namedMessage(link *Link, r *record.Record, all fields) *wire.Me
 func (m *Mapper) findRequest(
 	link Link, r *record.Record, all fields, groupName string,
 ) (request *wire.Message, id *field) {
-	if r.Protocol != record.Maelstrom {
+	if r.Protocol.Connected() {
 		request = m.calls.peek(link, r)
 	}
 	id = all.find(callIDNames, isScalar)

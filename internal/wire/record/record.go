@@ -12,6 +12,7 @@ const (
 	GRPC      Protocol = "gRPC"
 	HTTP      Protocol = "JSON over HTTP"
 	JSON      Protocol = "JSON over TCP"
+	Datagram  Protocol = "JSON over UDP"
 	NetRPC    Protocol = "net/rpc"
 	Gob       Protocol = "gob over TCP"
 	Etcd      Protocol = "etcd's peer protocol"
@@ -19,6 +20,9 @@ const (
 	Raftd     Protocol = "raftd's peer protocol"
 	Maelstrom Protocol = "Maelstrom's JSON"
 )
+
+// Connected reports whether replies follow their requests on a connection. Otherwise, only an ID can pair them.
+func (p Protocol) Connected() bool { return p != Maelstrom && p != Datagram }
 
 // Record is a request or a reply.
 type Record struct {
@@ -39,6 +43,8 @@ type Record struct {
 	Undescribed bool
 	// Error is the error with which the RPC failed, as its reply states it. Such a record has no body.
 	Error string
+	// Outdated is the path of the .proto file in use, if that is the problem and a copy of it fits the message.
+	Outdated string
 	// End is the offset in the sender's byte stream from which the receiver can decode the record.
 	End int64
 }

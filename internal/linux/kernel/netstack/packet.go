@@ -31,6 +31,8 @@ type Packet struct {
 	awaitsAck bool // the sender holds further small segments until this one is acknowledged
 	// seq, ack and limit are stream offsets: of Data, of the next byte expected, and of the receive window's end.
 	seq, ack, limit int64
+	// note is what the sender's [DatagramTap] has returned.
+	note any
 }
 
 // Name returns the kind of packet: SYN, DATA, ACK, FIN, RST or UDP.

@@ -34,6 +34,17 @@ type Tap interface {
 	Closed(out Stream)
 }
 
+// DatagramTap is a [Tap] that also observes the UDP datagrams between hosts.
+type DatagramTap interface {
+	// SentDatagram reports a datagram as the program sends it. It returns a note for [Packet.Note], or nil.
+	SentDatagram(*Packet) (note any)
+	// DeliveredDatagram reports that the program can read a datagram that has a note. The network may duplicate one.
+	DeliveredDatagram(note any)
+}
+
+// Note returns what the sender's [DatagramTap] has said of a datagram, or nil.
+func (p *Packet) Note() any { return p.note }
+
 // SetTap sets the observer of connections that are established from now on.
 func (n *Stack) SetTap(tap Tap) { n.tap = tap }
 

@@ -2,6 +2,7 @@ package netstack
 
 import (
 	"cmp"
+	"maps"
 	"net/netip"
 	"slices"
 	"syscall"
@@ -21,7 +22,11 @@ func (s *Socket) SendTo(data []byte, to netip.AddrPort) error {
 	}
 	f, err := s.route(to)
 	if err == nil {
-		s.stack.env.Send(&Packet{From: f.local, To: f.remote, Data: slices.Clone(data), flags: flagUDP})
+		p := &Packet{From: f.local, To: f.remote, Data: slices.Clone(data), flags: flagUDP}
+		if tap, ok := s.stack.tap.(DatagramTap); ok && !s.stack.IsLocal(p.To.Addr()) {
+			p.note = tap.SentDatagram(p)
+		}
+		s.stack.env.Send(p)
 	}
 	return err
 }
@@ -42,6 +47,13 @@ func (s *Socket) ReceiveFrom(peek bool) (*Packet, error) {
 // Disconnect removes a UDP socket's peer, and the source address that was chosen for it.
 func (s *Socket) Disconnect() { s.state, s.flow = idle, flow{local: s.boundTo} }
 
+// AwaitsDatagrams reports whether a UDP socket accepts datagrams from any sender.
+func (n *Stack) AwaitsDatagrams() bool {
+	return slices.ContainsFunc(slices.Sorted(maps.Keys(n.bound)), func(port uint16) bool {
+		return slices.ContainsFunc(n.bound[port], func(s *Socket) bool { return s.udp && !s.Connected() })
+	})
+}
+
 // deliverDatagram treats a reset as ICMP's "port unreachable".
 func (n *Stack) deliverDatagram(p *Packet) {
 	switch s := n.receiver(flow{p.To, p.From}, true); {
@@ -57,6 +69,9 @@ func (n *Stack) deliverDatagram(p *Packet) {
 	case !p.has(flagRST) && s.datagramBytes < cmp.Or(s.options.ReceiveBuffer, BufferSize):
 		s.datagrams = append(s.datagrams, p)
 		s.datagramBytes += p.Size()
+		if tap, ok := n.tap.(DatagramTap); ok && p.note != nil {
+			tap.DeliveredDatagram(p.note)
+		}
 		s.notify(Readable)
 	}
 }

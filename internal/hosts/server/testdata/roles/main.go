@@ -4,6 +4,7 @@ package main
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -36,6 +37,10 @@ func main() {
 		time.Sleep(time.Second)
 		broadcast("request_vote", object{"term": 0, "candidate_id": "tester"})
 		return
+	case "customer": // writes once
+		time.Sleep(1500 * time.Millisecond)
+		broadcast(os.Getenv("WRITE"), object{"key": "a", "value": "b"})
+		return
 	case "proxy":
 		http.Handle("/", &httputil.ReverseProxy{Rewrite: func(r *httputil.ProxyRequest) {
 			to, rest, _ := strings.Cut(r.In.URL.Path[1:], "/")
@@ -48,6 +53,9 @@ func main() {
 	default:
 		log.Fatalf("unknown role %s", role)
 	}
+	if port := os.Getenv("METRICS"); port != "" {
+		go func() { log.Fatal(http.ListenAndServe(":"+port, http.NotFoundHandler())) }()
+	}
 	log.Fatal(http.ListenAndServe(":"+os.Getenv("PORT"), nil))
 }
 
@@ -59,7 +67,7 @@ func serveRaft(role string) {
 	http.Handle("POST /append_entries", reply(`{"term": 1, "success": true}`))
 	http.Handle("POST /set", reply(`{"success": true}`)) // looks like a write, but appends nothing
 	if role != "votes" {
-		http.HandleFunc("POST /command", command)
+		http.HandleFunc("POST /"+cmp.Or(os.Getenv("WRITE"), "command"), command)
 	}
 	go func() {
 		time.Sleep(time.Second)

@@ -1,0 +1,45 @@
+package server
+
+import (
+	"errors"
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/hosts/native"
+	"raftsim/internal/hosts/serverfile"
+)
+
+func TestTrialIsRepeatedWithAnotherCopy(t *testing.T) {
+	dir := t.TempDir()
+	old, current := filepath.Join(dir, "raft.proto"), filepath.Join(dir, "1/2/3/4/5/6/raft.proto")
+	for path, text := range map[string]string{
+		old:     "message M { int32 old = 1; } service R { rpc Put(M) returns (M); }",
+		current: `import "lib/m.proto"; service R { rpc Put(M) returns (M); }`,
+
+		filepath.Join(dir, "third_party/lib/m.proto"): "message M { int32 current = 1; }",
+	} {
+		require.NoError(t, os.MkdirAll(filepath.Dir(path), 0o755))
+		require.NoError(t, os.WriteFile(path, []byte(`syntax = "proto3"; `+text), 0o644))
+	}
+	f, err := serverfile.Parse("s.yaml", []byte("name: s\ncommand: [s]"))
+	require.NoError(t, err)
+	s := &server{File: f}
+	s.programs, err = native.NewPrograms(dir)
+	require.NoError(t, err)
+	require.NoError(t, s.loadSchema("s.yaml", dir))
+
+	require.NoError(t, s.untilSchemaFits(func() error {
+		method, err := s.schema.Method("Put")
+		require.NoError(t, err)
+		if method.Input().Fields().ByName("current") != nil {
+			return nil
+		}
+		s.notef("learned from the wrong file")
+		s.outdatedProto = old
+		return errors.New("nothing was decoded")
+	}))
+	require.Equal(t, findings{OutdatedProtos: []string{old}}, s.found)
+}

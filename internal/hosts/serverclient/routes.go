@@ -1,0 +1,174 @@
+package serverclient
+
+import (
+	"cmp"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// A project's source shows its HTTP routes, and the fields of its requests. Patterns that hold across languages and
+// frameworks find candidates. Many are wrong, which costs little, because each is tried before it is used.
+
+const (
+	maxRoutes = 60
+	// maxBodies bounds the request types that are tried on each route.
+	maxBodies = 8
+	// handlerSize is the length of text after a route that is taken for its handler, and lineSize bounds its own line.
+	handlerSize, lineSize = 1500, 160
+)
+
+// Routes collects the possible writes in a project's source. The zero value is empty.
+type Routes struct {
+	routes []route
+	// prefixes are paths under which routers are mounted, and bodies the JSON of types that may be requests.
+	prefixes []string
+	bodies   []string
+}
+
+type route struct {
+	// method is empty if the source does not show it. body is JSON, or empty.
+	method, path, query, body string
+	// rank is lower for a likelier write.
+	rank int
+}
+
+var (
+	// pathLiteral matches "/kv/{key}", "POST /put" and `${leader}/submit`.
+	pathLiteral = regexp.MustCompile(
+		`["'\x60](?:([A-Z]{3,6}) +)?(?:\$?\{[\w.]+\}|%[sv])?(/[A-Za-z][\w/{}<>:.*-]*)["'\x60?]`)
+	// methodWord matches app.post(, @PutMapping, methods=["POST"] and http.MethodPost.
+	methodWord  = regexp.MustCompile(`(?i)(?:\b|method|map|http)(post|put|patch|get|delete)(?:\b|mapping)`)
+	routingWord = regexp.MustCompile(`(?i)handle|route|mapping|path|context|endpoint|url`)
+	prefixWord  = regexp.MustCompile(`(?i)group|prefix|\.use\(|mount|nest\(|scope\(|requestmapping|\.route\(.*func`)
+	parameter   = regexp.MustCompile(`^[:{<*]`)
+)
+
+// Scan adds the routes and request types in the text of a source file.
+func (r *Routes) Scan(text string) {
+	matches := pathLiteral.FindAllStringSubmatchIndex(text, -1)
+	for i, m := range matches {
+		before := text[max(0, m[0]-lineSize):m[0]]
+		after, _, _ := strings.Cut(text[m[1]:min(len(text), m[1]+lineSize)], "\n")
+		before = before[strings.LastIndexByte(before, '\n')+1:]
+		end := min(len(text), m[1]+handlerSize)
+		if i+1 < len(matches) {
+			end = min(end, matches[i+1][0])
+		}
+		found := route{path: text[m[4]:m[5]]}
+		if m[2] >= 0 {
+			found.method = text[m[2]:m[3]]
+		} else {
+			found.method = methodIn(before + " " + after)
+		}
+		if prefixWord.MatchString(before+after) && !slices.Contains(r.prefixes, found.path) {
+			r.prefixes = append(r.prefixes, found.path)
+		}
+		if found.method != "" || routingWord.MatchString(before) {
+			found.query, found.body = handlerFields(text[m[1]:end])
+			r.add(found)
+		}
+	}
+	for _, body := range requestTypes(text) {
+		if !slices.Contains(r.bodies, body) {
+			r.bodies = append(r.bodies, body)
+		}
+	}
+}
+
+// methodIn returns the first method on a line that may write, or else the first other one, or "".
+func methodIn(line string) (method string) {
+	for _, m := range methodWord.FindAllStringSubmatch(line, -1) {
+		word := strings.ToUpper(m[1])
+		if word != "GET" && word != "DELETE" {
+			return word
+		}
+		method = cmp.Or(method, word)
+	}
+	return method
+}
+
+// AddSetting adds an environment variable's value or an argument, if it may be a route.
+func (r *Routes) AddSetting(text string) {
+	if _, value, isFlag := strings.Cut(text, "="); isFlag {
+		text = value
+	}
+	if m := pathLiteral.FindStringSubmatch(`"` + text + `"`); m != nil && m[2] == text {
+		r.add(route{path: text, rank: 1})
+	}
+}
+
+// add keeps a route unless its name says that it reads, belongs to Raft, or would disturb the cluster.
+func (r *Routes) add(found route) {
+	segments := slices.DeleteFunc(strings.Split(found.path, "/"), func(s string) bool {
+		return s == "" || parameter.MatchString(s)
+	})
+	if len(segments) == 0 {
+		return
+	}
+	last := segments[len(segments)-1] // an earlier word may be a mere prefix, as in /node/put
+	writes := hasWord(last, writeVerbs) >= 0
+	switch {
+	case strings.Contains(last, "."), found.method == "DELETE", found.method == "GET" && !writes:
+		return
+	case hasWord(last, otherWords) >= 0, hasWord(found.path, disruptiveWords) >= 0:
+		return
+	case found.method == "":
+		found.rank += 2
+	}
+	if !writes {
+		found.rank++
+	}
+	if !slices.Contains(r.routes, found) {
+		r.routes = append(r.routes, found)
+	}
+}
+
+// Family returns the guesses for the routes, the likeliest first.
+func (r *Routes) Family() Family {
+	routes := slices.Clone(r.routes)
+	slices.SortStableFunc(routes, func(a, b route) int { return cmp.Compare(a.rank, b.rank) })
+	var family Family
+	for _, prefix := range append([]string{""}, r.prefixes[:min(len(r.prefixes), 4)]...) {
+		for _, found := range routes[:min(len(routes), maxRoutes)] {
+			bodies := slices.Concat([]string{found.body}, r.bodies[:min(len(r.bodies), maxBodies)], usualBodies())
+			bodies = slices.DeleteFunc(bodies, func(body string) bool { return body == "" })
+			if found.method == "GET" {
+				bodies, found.query = []string{""}, cmp.Or(found.query, pairQuery)
+			}
+			for _, path := range fillPath(strings.TrimSuffix(prefix, "/") + found.path) {
+				for method := range strings.FieldsSeq(cmp.Or(found.method, "POST PUT")) {
+					route := httpRoute(method, path+found.query, bodies...)
+					if found.query == "" {
+						route = append(route, httpRoute(method, path+pairQuery, "")...)
+					}
+					family = append(family, route)
+				}
+			}
+		}
+	}
+	return family
+}
+
+func usualBodies() []string {
+	return []string{pairBody, `{"command": "` + commands()[0] + `"}`, `{"data": {"value": "{value}"}}`, "{value}"}
+}
+
+// fillPath replaces the parameters of a route by placeholders. A route that ends with a slash may take a key.
+func fillPath(path string) []string {
+	segments := strings.Split(path, "/")
+	for i, s := range segments {
+		if parameter.MatchString(s) && hasWord(s, "value val") >= 0 {
+			segments[i] = "{value}"
+		} else if parameter.MatchString(s) {
+			segments[i] = "{key}"
+		} else if before, _, found := strings.Cut(s, "{"); found {
+			segments[i] = before + "{key}"
+		}
+	}
+	path = strings.Join(segments, "/")
+	if strings.HasSuffix(path, "/") {
+		return []string{path + "{key}", path}
+	}
+	return []string{path}
+}
