@@ -230,9 +230,13 @@ func (d *disk) failed(op, name string, err error) error {
 	return d.fault(op, name, err)
 }
 
-// gaveUp says whether the disk has given the process cause to end, and takes that in: what failed since it booted, the rot
-// that it may have met, or a lie at any time. A process that ends without cause has failed.
+// gaveUp reports whether the disk has given the process cause to end, and records that. The causes are an error since
+// the boot, corruption that the process may have read, and a false sync at any time. They cover only a deliberate exit.
 func (w *World) gaveUp(n *node, why error, rotten bool) bool {
+	var crash interface{ Accidental() bool }
+	if errors.As(why, &crash) && crash.Accidental() {
+		return false
+	}
 	if !n.disk.failing && !n.disk.lied && !rotten && !w.Damaged(n.id) {
 		return false
 	}

@@ -82,6 +82,7 @@ var product = scope{
 		{path: "internal/failure", sealed: true},
 		{path: "internal/wire"},
 		{path: "internal/util/printable"},
+		{path: "internal/util/accident", sealed: true},
 		{path: "internal/util/arena", sealed: true},
 		{path: "internal/util/spelling", sealed: true},
 		{path: "internal/util/glob", sealed: true},

@@ -60,6 +60,9 @@ func (r *Run) reportCoverage(res *Result) {
 	if slices.ContainsFunc(r.watch.Nodes(), func(n *observe.Node) bool { return r.play.World.Damaged(n.ID) }) {
 		res.Exemptions = append(slices.Clip(res.Exemptions), "damaged-files")
 	}
+	if r.play.World.Counters().Halts > 0 && r.watch.Capabilities().Has(capability.Operated) {
+		res.Exemptions = append(slices.Clip(res.Exemptions), "exit-after-disk-fault")
+	}
 	res.Exemptions = append(slices.Clip(res.Exemptions), r.watch.UntestedHabits()...)
 	if r.play.GuessedLeader() {
 		res.Exemptions = append(slices.Clip(res.Exemptions), "leader-guessed")

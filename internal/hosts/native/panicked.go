@@ -3,6 +3,10 @@ package native
 import (
 	"regexp"
 	"slices"
+	"strings"
+
+	"raftsim/internal/linux/kernel"
+	"raftsim/internal/util/accident"
 )
 
 var panicLine = regexp.MustCompile(`^(panic: |fatal error: |thread '.* panicked at)`)
@@ -12,4 +16,19 @@ func (e *ExitError) Panicked() bool {
 	const goPanic, rustPanic = 2, 101
 	code := e.Exit.Code
 	return (code == goPanic || code == rustPanic) && slices.ContainsFunc(e.Output.lines, panicLine.MatchString)
+}
+
+// Accidental reports whether the program has crashed, as opposed to choosing to exit. No disk fault excuses that.
+func (e *ExitError) Accidental() bool {
+	const illegalInstruction, busError, arithmeticError, segmentationFault = 4, 7, 8, 11
+	const viaShell = 128 // a shell exits with this plus the signal that has ended its command
+	faults := []int{illegalInstruction, busError, arithmeticError, segmentationFault}
+	if slices.Contains(faults, e.Exit.Signal) || slices.Contains(faults, e.Exit.Code-viaShell) {
+		return true
+	}
+	cause, lines := e.Output.excerpt()
+	if panicLine.MatchString(cause) { // Rust's message, and a panic within a panic of Go, come on the next line
+		cause = strings.Join(lines[:min(2, len(lines))], "\n")
+	}
+	return e.Exit != (kernel.Exit{}) && accident.InMessage(cause)
 }

@@ -8,6 +8,7 @@ import (
 
 	protocol "raftsim/internal/hosts/maelstrom"
 	"raftsim/internal/hosts/wasi"
+	"raftsim/internal/util/accident"
 	"raftsim/raft/replica"
 	"raftsim/raft/wal"
 )
@@ -99,7 +100,12 @@ func (n *node) run() {
 	now, running := n.next()
 	n.now = now
 	if !running {
-		n.halt(n.exitError())
+		err := n.exitError()
+		// Rust and C also trap to abort on purpose, but log the reason first.
+		if reason := n.ExitReason(); accident.InMessage(reason) || n.exit.Trap != "" && reason == "" {
+			err = accident.Mark(err)
+		}
+		n.halt(err)
 	}
 }
 
