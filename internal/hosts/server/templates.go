@@ -153,6 +153,9 @@ func (s *server) localTemplate(dir string) (commands []template.Command, _ error
 			bytes.HasSuffix(line, []byte("\r")) && !bytes.Contains(line, []byte("env ")) {
 			return nil, fmt.Errorf("the #! line of %s ends in CRLF, which Linux cannot run; save it with LF", file)
 		}
+		if err := checkLineEndings(file, file); err != nil {
+			return nil, err
+		}
 		args, err := s.commandLine(file)
 		if err != nil {
 			return nil, err
@@ -223,8 +226,9 @@ func (s *server) hashHelpers(dir string) error {
 		if err != nil || info.Size() > maxHelperSize {
 			return err
 		}
-		data, err := os.ReadFile(filepath.Join(dir, name))
+		file := filepath.Join(dir, name)
+		data, err := os.ReadFile(file)
 		s.programs.Hash(data)
-		return err
+		return cmp.Or(err, checkLineEndings(file, file))
 	})
 }

@@ -6,6 +6,7 @@ import (
 	"os"
 	"path"
 	"slices"
+	"strings"
 
 	"raftsim/internal/hosts/serverfile"
 	"raftsim/internal/linux/rootfs"
@@ -22,6 +23,9 @@ func (s *server) imageCommands() (commands []template.Command, _ error) {
 			dir := path.Join(template.ImageDir, group)
 			for _, name := range s.list(p, dir) {
 				kind, file := template.KindOf(name), path.Join(dir, name)
+				if err := s.checkImageScript(p, file); err != nil {
+					return nil, err
+				}
 				if ignored(group) || ignored(name) {
 					continue
 				}
@@ -42,6 +46,23 @@ func (s *server) imageCommands() (commands []template.Command, _ error) {
 		}
 	}
 	return commands, nil
+}
+
+// checkImageScript checks the line endings of a file in a template, if it is a command or a helper.
+func (s *server) checkImageScript(p *serverfile.Placement, name string) error {
+	base := path.Base(name)
+	runs := template.KindOf(base) != "" && !ignored(base) || strings.HasPrefix(base, template.HelperPrefix)
+	real := s.mounted(p, name)
+	if f := p.Root.Root.Lookup(name); real == "" && f.Is(rootfs.TypeRegular) {
+		real = f.Real
+	}
+	if info, err := os.Stat(real); !runs || err != nil || !info.Mode().IsRegular() {
+		return nil
+	}
+	if err := checkLineEndings(name, real); err != nil {
+		return fmt.Errorf("%s: %w", p.Name, err)
+	}
+	return nil
 }
 
 func (s *server) skipCommand(file string, kind template.Kind) {

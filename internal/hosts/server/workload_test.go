@@ -191,6 +191,31 @@ workload: {commands: tests, views: ["n1:/node/sub:/mnt/one"]}
 	})
 }
 
+func TestCRLFInAnImageIsRefused(t *testing.T) {
+	nativetest.Require(t)
+	const dir, script = "opt/antithesis/test/v1/main/", "#!/bin/sh\n"
+	t.Setenv("XDG_CACHE_HOME", t.TempDir())
+	for _, name := range []string{"anytime_b", "helper_b.sh"} {
+		layer := imagetest.Tar(t, imagetest.File("start", script), imagetest.File(dir+"anytime_a", script),
+			imagetest.File(dir+name, script+"true\r\n"))
+		saved := imagetest.Save(t, imagetest.Image{Tags: []string{"a:latest"}, Layers: [][]byte{layer}})
+		t.Setenv(image.SourcesVariable, saved)
+		file := filepath.Join(t.TempDir(), "a.yaml")
+		require.NoError(t, os.WriteFile(file, []byte("name: a\nimage: a\ncommand: [/start]\n"), 0o600))
+		_, err := server.Open(file)
+		require.ErrorContains(t, err, dir+name+":2 ends in CRLF")
+	}
+}
+
+func TestAssertionsUnderANameWithCRAreAnError(t *testing.T) {
+	nativetest.Require(t)
+	file := filepath.Join(t.TempDir(), "a.yaml")
+	text := "name: a\ncommand: [/bin/sh, -c, \"echo >> $ANTITHESIS_SDK_LOCAL_OUTPUT\\r\\nsleep 100\"]\n"
+	require.NoError(t, os.WriteFile(file, []byte(text), 0o600))
+	_, err := server.Open(file)
+	require.ErrorContains(t, err, "probably from a script with CRLF line endings")
+}
+
 func TestBadWorkloads(t *testing.T) {
 	nativetest.Require(t)
 	for _, c := range []struct {
@@ -204,6 +229,8 @@ func TestBadWorkloads(t *testing.T) {
 		{"commands: tests", "anytime_a", prelude, 0o600, "chmod +x"},
 		{"commands: tests", "anytime_a", "echo\n", 0o700, "nor a script with a #! line"},
 		{"commands: tests", "anytime_a", "#!/bin/sh\r\n", 0o700, "CRLF"},
+		{"commands: tests", "anytime_a", "#!/usr/bin/env bash\r\n", 0o700, "anytime_a:1 ends in CRLF"},
+		{"commands: tests", "anytime_a", "#!/bin/sh\ntrue\r\n", 0o700, "anytime_a:2 ends in CRLF"},
 		{"commands: tests", "anytime_a", "#!/usr/bin/env no-such-shell\n", 0o700, "no-such-shell"},
 		{"commands: tests", "paralel_driver_a", prelude, 0o700, "begin its name with parallel_driver_"},
 		{"commands: tests, template: b", "anytime_a", prelude, 0o700, `no template "b"; found tests`},

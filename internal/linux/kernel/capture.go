@@ -3,8 +3,10 @@
 package kernel
 
 import (
+	"fmt"
 	"io"
 	"path"
+	"strings"
 
 	"golang.org/x/sys/unix"
 
@@ -26,6 +28,14 @@ func (h *Host) Capture(name string, env []string, open func(Job) io.WriteCloser)
 	h.capture = capture{name, open, env}
 	h.fs.Attach(path.Dir(name), h.fs.NewInode(vfs.Memory, vfs.TypeDir|0o777))
 	h.fs.Attach(name, h.fs.NewInode(vfs.Memory, vfs.TypeRegular|0o666))
+}
+
+// checkCapturePath stops the host if a guest tries to write to the captured file under a name with a carriage return.
+// That is the work of a shell script with CRLF line endings, whose output would otherwise be lost without a trace.
+func (h *Host) checkCapturePath(name string) {
+	if strings.Contains(name, "\r") && strings.ReplaceAll(name, "\r", "") == h.capture.path {
+		h.fail(fmt.Errorf("a program writes to %q, probably from a script with CRLF line endings; save it with LF", name))
+	}
 }
 
 func (h *Host) startCapture(f *openFile, flags int, job Job) {

@@ -59,6 +59,9 @@ func sysOpenat(t *thread) int64 {
 	ensure(flags&unix.O_TMPFILE != unix.O_TMPFILE, unix.EOPNOTSUPP)
 	exclusive := flags&unix.O_CREAT != 0 && flags&unix.O_EXCL != 0
 	dir, name := t.pathAt(0)
+	if flags&unix.O_CREAT != 0 {
+		t.host.checkCapturePath(name)
+	}
 	if flags&unix.O_CREAT != 0 && strings.HasSuffix(name, "/") {
 		must(t.host.fs.ResolveEntry(dir, name))
 		return errno(unix.EISDIR)
