@@ -1,6 +1,7 @@
 package commands
 
 import (
+	"strings"
 	"sync"
 	"time"
 )
@@ -27,7 +28,7 @@ const (
 	liveEvery = 100 * time.Millisecond
 	// plainFirst and plainEvery are the same for a file or a pipe, where every line stays.
 	plainFirst = 2 * time.Second
-	plainEvery = 10 * time.Second
+	plainEvery = 8 * time.Second
 	// lineWidth is what fits into a narrow terminal: a line that wraps cannot be rewritten.
 	lineWidth = 79
 )
@@ -74,6 +75,12 @@ func (p *Pulse) beat(quit chan struct{}) {
 
 func (p *Pulse) show() {
 	line := p.line()
+	if activity := p.s.Activity.Describe(); activity != "" {
+		line = strings.TrimSpace(line + " (" + activity + ")")
+	}
+	if line == "" {
+		return
+	}
 	if !p.s.live {
 		p.s.Sayf("%s\n", line)
 		return

@@ -140,10 +140,15 @@ func run(ctx context.Context, s Streams, paths []string, f runFlags) error {
 		if seeds == nil {
 			jobs[i].Seeds = file.SeedsFor(s.Subject)
 		}
-		if jobs[i].Seeds == nil {
-			total += file.Scenario.Seeds.Len()
+	}
+	if seeds == nil {
+		fitToBudget(s, jobs)
+	}
+	for _, job := range jobs {
+		if job.Seeds == nil {
+			total += job.File.Scenario.Seeds.Len()
 		} else {
-			total += jobs[i].Seeds.Len()
+			total += job.Seeds.Len()
 		}
 	}
 	if f.determinism {

@@ -7,6 +7,7 @@ import (
 	"os"
 	"strings"
 
+	"raftsim/internal/util/activity"
 	"raftsim/internal/util/printable"
 )
 
@@ -22,6 +23,8 @@ type Streams struct {
 	color, colorErr, live bool
 	// Still shows no progress: what there is of it depends on the machine, and tests read all that is printed.
 	Still bool
+	// Activity, if set, adds the state of the running simulations to progress lines.
+	Activity *activity.Meter
 	// listUnchecked is the value of --unchecked, for the commands that have it.
 	listUnchecked *bool
 }

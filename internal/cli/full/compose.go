@@ -4,10 +4,12 @@ package full
 
 import (
 	"context"
+	"path/filepath"
 
 	"raftsim/internal/cli/commands"
 	"raftsim/internal/hosts/compose"
 	"raftsim/internal/hosts/server"
+	"raftsim/internal/util/activity"
 	"raftsim/scenarios/subject"
 )
 
@@ -20,10 +22,10 @@ func (c *composeFlags) project(s commands.Streams) server.Compose {
 	return project
 }
 
-// busy shows progress, unless a build shows its own.
+// busy shows progress. A build shows its own, so the line then stays empty until a simulation runs.
 func (c *composeFlags) busy(s commands.Streams, text string) (done func()) {
 	if c.build {
-		return func() {}
+		return s.Pulse(func() string { return "" }).Stop
 	}
 	return s.Busy(text)
 }
@@ -31,8 +33,9 @@ func (c *composeFlags) busy(s commands.Streams, text string) (done func()) {
 // openCompose makes a compose project the subject.
 func openCompose(ctx context.Context, s commands.Streams, c *composeFlags, o startupOptions) (commands.Streams, error) {
 	s.SubjectFiles = c.inputs(ctx)
+	s.Activity = new(activity.Meter)
 	return openChecked(ctx, s, o, func(ctx context.Context) (*subject.Subject, []string, error) {
-		defer c.busy(s, "recognizing the nodes of "+c.files[0]+", and checking that they work without faults")()
+		defer c.busy(s, "checking "+filepath.Base(c.files[0]))()
 		return c.project(s).Open(ctx)
 	})
 }
@@ -51,8 +54,9 @@ func printDerived(ctx context.Context, s commands.Streams, c *composeFlags, prin
 	if err := checkNative(s); err != nil {
 		return err
 	}
-	done := c.busy(s, "recognizing the nodes of "+c.files[0])
-	text, err := c.project(s).ServerFile(ctx)
+	s.Activity = new(activity.Meter)
+	done := c.busy(s, "checking "+filepath.Base(c.files[0]))
+	text, err := c.project(s).ServerFile(activity.With(ctx, s.Activity))
 	done()
 	if err != nil {
 		s.Out = s.Err // standard output is meant for the file

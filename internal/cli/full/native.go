@@ -20,6 +20,7 @@ import (
 	"raftsim/internal/hosts/server"
 	"raftsim/internal/hosts/serverfile"
 	"raftsim/internal/linux/image"
+	"raftsim/internal/util/activity"
 	"raftsim/scenarios/subject"
 )
 
@@ -39,8 +40,9 @@ func openServer(ctx context.Context, s commands.Streams, value string, o startup
 		words = []string{value}
 	}
 	s.SubjectFiles = serverFiles(words[0])
+	s.Activity = new(activity.Meter)
 	return openChecked(ctx, s, o, func(ctx context.Context) (*subject.Subject, []string, error) {
-		defer s.Busy("checking that " + words[0] + " works without faults")()
+		defer s.Busy("checking " + filepath.Base(words[0]))()
 		return server.OpenContext(ctx, words[0], words[1:]...)
 	})
 }
@@ -59,7 +61,7 @@ func openChecked(
 		defer cancel()
 	}
 	begun := time.Now()
-	under, summary, err := open(ctx)
+	under, summary, err := open(activity.With(ctx, s.Activity))
 	s.Subject, s.Startup = under, time.Since(begun)
 	for _, line := range summary {
 		s.Sayf("%s\n", line)

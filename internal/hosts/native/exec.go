@@ -1,6 +1,7 @@
 package native
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -70,7 +71,7 @@ type Outcome struct {
 	// Assertions holds the outcomes of all assertions, and Failed the first evaluation of each that failed.
 	Assertions assertion.Summary
 	Failed     []assertion.Event
-	// Warning, if set, describes output that was ignored.
+	// Warning, if set, describes output that was ignored, or a program that busy-waits.
 	Warning string
 }
 
@@ -90,6 +91,7 @@ func (c *Command) run(
 	env := newLoneEnv(seed)
 	var ledger assertion.Ledger
 	config := kernel.Config{Name: "n1", Addr: Addr(1), Mounts: c.programs.mounts, Stalls: stalls()}
+	config.Busy = func(loop kernel.BusyLoop) { o.Warning = cmp.Or(o.Warning, loop.String()) }
 	host, err := bootReporting(machine, env, config, &ledger, raft.None, func(text string) { o.Warning = text })
 	if err != nil {
 		return o, err

@@ -94,8 +94,7 @@ func (g *group) wake() {
 		h.wakeAt = never
 	}
 	for _, h := range g.running() {
-		h.Kernel.Wake()
-		h.afterRun()
+		h.run(h.Kernel.Wake)
 	}
 	for _, p := range inbox {
 		g.deliver(p)
@@ -105,8 +104,7 @@ func (g *group) wake() {
 func (g *group) deliver(p *kernel.Packet) {
 	if h := g.at(p.To.Addr()); h != nil {
 		g.contacted = g.contacted || len(p.Data) > 0 && g.at(p.From.Addr()) == nil
-		h.Kernel.Deliver(p)
-		h.afterRun()
+		h.run(func() { h.Kernel.Deliver(p) })
 	}
 }
 
@@ -115,8 +113,7 @@ const ticketBits = 48
 
 func (g *group) synced(ticket wal.SyncTicket, err error) {
 	h := g.hosts[ticket>>ticketBits]
-	h.Kernel.Synced(uint64(ticket)&(1<<ticketBits-1), err)
-	h.afterRun()
+	h.run(func() { h.Kernel.Synced(uint64(ticket)&(1<<ticketBits-1), err) })
 }
 
 // kernelEnv adapts the environment of a group to the [kernel.Env] and [kernel.Disk] of one host.

@@ -1,6 +1,7 @@
 package native
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -10,6 +11,7 @@ import (
 	"time"
 
 	"raftsim/internal/linux/kernel"
+	"raftsim/internal/util/activity"
 	"raftsim/raft"
 	"raftsim/raft/replica"
 	"raftsim/raft/wal"
@@ -41,6 +43,11 @@ type Host struct {
 	Label func(*kernel.Packet) replica.Message
 	// Locate, if set, replaces [NodeAt].
 	Locate func(netip.Addr) raft.NodeID
+	// Title names the host in progress lines. The default is the result of String.
+	Title string
+	// BusyLoop is set once a program has kept busy-waiting.
+	BusyLoop *kernel.BusyLoop
+	meter    *activity.Meter
 
 	// index is the host's place in its group, and number that of a service among all services.
 	group         *group
@@ -89,8 +96,9 @@ func (h *Host) PowerOn(programs *Programs, configure func(*kernel.Config)) (err 
 	}
 	config := kernel.Config{
 		Name: h.ID.String(), Addr: Addr(h.ID), Hosts: names, Mounts: programs.mounts, Stalls: stalls(),
-		Consulted: programs.Consulted,
+		Consulted: programs.Consulted, Busy: h.busy,
 	}
+	h.Title, h.meter = cmp.Or(h.Title, h.String()), programs.Meter
 	env := kernelEnv{h.Env, h}
 	if !h.IsService() {
 		config.Disk, config.DiskPrefix = env, h.diskPrefix()
@@ -207,17 +215,39 @@ func (s *simulation) Warnings() []string {
 
 // Abort ends the run with an error instead of a violation.
 func (h *Host) Abort(err error) {
+	h.Env.Abort(fmt.Errorf("%v: %w", h, h.Explain(err)), h.output.String())
+}
+
+// Explain adds to an error the unsupported system calls that may have caused it.
+func (h *Host) Explain(err error) error {
 	if h.Kernel != nil && len(h.Kernel.Unsupported()) > 0 {
 		err = fmt.Errorf("%w (it tried system calls that raftsim does not support: %s)",
 			err, strings.Join(h.Kernel.Unsupported(), ", "))
 	}
-	h.Env.Abort(fmt.Errorf("%v: %w", h, err), h.output.String())
+	return err
 }
 
-// Crashed reports that the program under test ended by itself. That is a violation, unless the disk has failed or an
-// unsupported system call may be the cause.
+// Work returns the work that all hosts of the run have done.
+func (h *Host) Work() kernel.Work { return h.simulation.machine.Work() }
+
+func (h *Host) busy(loop kernel.BusyLoop) {
+	h.BusyLoop = &loop
+	h.Warn(loop.String())
+}
+
+// run lets the kernel handle an event.
+func (h *Host) run(event func()) {
+	leave := h.meter.Enter(h.Title, h.Env.World().Now())
+	event()
+	leave()
+	h.afterRun()
+}
+
+// Crashed reports that the program under test ended by itself. That is a violation, unless it has chosen to exit after
+// a disk fault, or an unsupported system call may be the cause.
 func (h *Host) Crashed(err *ExitError) {
-	if len(h.Kernel.Unsupported()) > 0 && !h.diskFailed() && !h.Env.World().Damaged(h.ID) {
+	excused := (h.diskFailed() || h.Env.World().Damaged(h.ID)) && !err.Accidental()
+	if len(h.Kernel.Unsupported()) > 0 && !excused {
 		h.Abort(err)
 		return
 	}

@@ -13,6 +13,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"raftsim/internal/util/activity"
 )
 
 // Guests see the user's files at fixed paths, so that a seed does not depend on where they are.
@@ -26,6 +28,8 @@ const (
 type Programs struct {
 	// Consulted is the [kernel.Config.Consulted] of the hosts that boot from now on.
 	Consulted func(realPath string, listed bool)
+	// Meter, if set, follows the hosts of all runs.
+	Meter *activity.Meter
 
 	dir    string
 	mounts map[string]string

@@ -176,12 +176,17 @@ func (d *derivation) survey(ctx context.Context) error {
 		return nil
 	}
 	s.programs.Consulted = entry.Consult
-	err = s.untilSchemaFits(func() (err error) {
-		d.found, err = s.runSurvey(ctx, p, names, *routes)
-		return err
+	shared, err := s.withEitherLocalhost(ctx, func() error {
+		return s.untilSchemaFits(func() (err error) {
+			d.found, err = s.runSurvey(ctx, p, names, *routes)
+			return err
+		})
 	})
 	if err != nil {
 		return err
+	}
+	if shared {
+		d.found.SharedLocalhost, d.found.Notes = true, append(d.found.Notes, sharedLocalhostNote)
 	}
 	if err := entry.Store(d.found); err != nil {
 		d.found.Notes = append(d.found.Notes, fmt.Sprintf("the recognized nodes cannot be cached: %v", err))
@@ -211,6 +216,9 @@ func (d *derivation) plan() (compose.Plan, error) {
 			delete(builtin, "digest")
 		}
 		maps.Copy(plan.Settings, builtin)
+	}
+	if d.found.SharedLocalhost {
+		plan.Settings["localhost"] = "shared"
 	}
 	if d.found.Startup > 0 {
 		plan.Settings["startup"] = d.found.Startup.String()

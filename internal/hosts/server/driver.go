@@ -26,6 +26,9 @@ type driver struct {
 	*server
 	ctx context.Context
 	listener
+	watchdog
+	// phase names the current step for the progress line and for errors.
+	phase string
 	// trial sends each operation of the client once.
 	trial *workload.Trial
 	// exchanges holds the requests that have been answered.
@@ -37,14 +40,17 @@ type driver struct {
 	booted  func(*node)
 }
 
-// newDriver returns a driver whose nodes boot as soon as time advances. The caller must close its world.
+// newDriver returns a driver whose nodes boot as soon as time advances. The caller must close it.
 func newDriver(ctx context.Context, s *server) *driver {
-	d := &driver{server: s, ctx: ctx}
+	d := &driver{server: s, ctx: ctx, watchdog: watchdog{starting: true, shapes: map[lineShape]*repeatedLine{}}}
 	latency := sim.Range{Min: 200 * time.Microsecond, Max: time.Millisecond}
 	link := sim.Link{Latency: latency}
 	d.world = sim.New(sim.Config{
 		Seed: 1, Link: link, ClientLink: link, Disk: sim.Disk{SyncLatency: latency},
-		Hooks: sim.Hooks{Log: func(_ raft.NodeID, line string) { d.log.add(d.world.Now(), line) }},
+		Hooks: sim.Hooks{Log: func(id raft.NodeID, line string) {
+			d.log.add(d.world.Now(), line)
+			d.noteLine(id, line)
+		}},
 	})
 	d.stopwatch.nodes = raft.NodeID(d.StartupNodes())
 	d.listen()
@@ -56,6 +62,16 @@ func newDriver(ctx context.Context, s *server) *driver {
 	}
 	d.trial = d.startTrial(d.found.Operations)
 	return d
+}
+
+func (d *driver) close() {
+	d.world.Close()
+	d.setPhase("")
+}
+
+func (d *driver) setPhase(name string) {
+	d.phase = name
+	d.programs.Meter.SetPhase(name)
 }
 
 func (d *driver) bootTrialNode(id raft.NodeID, env sim.Env) (sim.Process, error) {
@@ -82,12 +98,18 @@ func (d *driver) startTrial(operations capability.Capability) *workload.Trial {
 // runFor advances the simulation, and reports whether the trial can go on.
 func (d *driver) runFor(duration time.Duration) bool {
 	end := d.world.Now() + duration
-	for d.ctx.Err() == nil && !d.world.Stopped() {
+	if d.starting {
+		d.noteMilestones()
+	}
+	for d.ctx.Err() == nil && !d.world.Stopped() && !d.stuck {
 		if next, ok := d.world.Next(); !ok || next > end {
 			d.world.RunUntil(end)
 			return !d.world.Stopped()
 		}
 		d.world.Step()
+		if d.starting {
+			d.watch()
+		}
 	}
 	return false
 }

@@ -19,6 +19,8 @@ const maxStartupLog = 20_000
 type startupError struct {
 	error
 	log string
+	// missesPeer is set if a host looked for another one at localhost.
+	missesPeer bool
 }
 
 func (e *startupError) Unwrap() error { return e.error }
@@ -28,7 +30,7 @@ func (e *startupError) Log() string { return e.log }
 
 // errorf returns an error that carries the log of the trial.
 func (d *driver) errorf(format string, args ...any) error {
-	return &startupError{fmt.Errorf(format, args...), d.log.String()}
+	return &startupError{fmt.Errorf(format, args...), d.log.String(), d.missesPeerAtLocalhost()}
 }
 
 // broken returns the error for a server that does not work as its file describes.
@@ -37,17 +39,28 @@ func (d *driver) broken(cause error) error {
 }
 
 func (d *driver) interrupted() error {
-	return d.errorf("the start-up check of %s was interrupted: %w", d.Name.Text, context.Cause(d.ctx))
+	return d.errorf("the start-up check of %s was interrupted at t=%v, while %s: %w%s", d.Name.Text,
+		d.world.Now().Round(time.Millisecond), d.phase, context.Cause(d.ctx), d.obstacles())
+}
+
+// giveUp returns the error for a cluster that has not started to work, for a reason that concerns one node.
+func (d *driver) giveUp(n *node, problem error) error {
+	cause := n.Explain(fmt.Errorf("%s: after %v, %w", n.spec.Name, d.world.Now().Round(10*time.Millisecond), problem))
+	obstacles, output := d.obstacles(), lastOutput(n.spec.Name, n.Output())
+	return d.broken(fmt.Errorf("%w%s%s%s", cause, obstacles, d.locateLoop(), output))
 }
 
 // failure returns the reason why the trial cannot go on.
 func (d *driver) failure() error {
 	f := d.world.Failure()
-	if f == nil {
-		return d.interrupted()
+	switch {
+	case f != nil:
+		cause, output := explainFailure(f)
+		return d.broken(fmt.Errorf("%w%s%s", cause, d.obstacles(), output))
+	case d.stuck:
+		return d.giveUp(d.busiestNode(), errStuck)
 	}
-	cause, output := explainFailure(f)
-	return d.broken(fmt.Errorf("%w%s%s", cause, d.obstacles(), output))
+	return d.interrupted()
 }
 
 // explainFailure returns the reason why a simulation has stopped, and the last output of the host concerned.
@@ -67,7 +80,8 @@ func lastOutput(source, output string) string {
 	if output == "" {
 		return ""
 	}
-	return fmt.Sprintf("\nlast output of %s:\n    %s", source, strings.ReplaceAll(output, "\n", "\n    "))
+	lines := slices.Compact(strings.Split(output, "\n"))
+	return fmt.Sprintf("\nlast output of %s:\n    %s", source, strings.Join(lines, "\n    "))
 }
 
 // startupLog keeps the beginning and the end of the nodes' output.

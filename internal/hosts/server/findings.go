@@ -36,7 +36,11 @@ type findings struct {
 	UnknownSettings []string
 	// Ready is when the cluster first worked, and MaxLatency is [capability.Cluster].MaxLatency.
 	Ready, MaxLatency time.Duration
-	Bytecode          bytecode
+	// BootCalls and CallsPerSecond are those of [capability.Cluster].
+	BootCalls, CallsPerSecond int64
+	// SharedLocalhost is set if the nodes have found each other only with localhost: shared.
+	SharedLocalhost bool
+	Bytecode        bytecode
 	// Summary describes the findings to the user.
 	Summary []string
 	// CutShort is set if the simulation stopped during the measurements. The cause may be a passing shortage on the real
@@ -57,7 +61,7 @@ func (s *server) checkOnce(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	key := []string{s.programs.Identity(), restrictions}
+	key := []string{s.programs.Identity(), restrictions, fmt.Sprint(s.protoProblem)}
 	for _, command := range s.allCommands() {
 		for _, word := range *command {
 			key = append(key, word.Text)
@@ -66,12 +70,24 @@ func (s *server) checkOnce(ctx context.Context) error {
 	entry := runcache.Open[findings]("start-up", key...)
 	if found, ok := entry.Load(); ok && ctx.Err() == nil {
 		s.found = found
+		if found.SharedLocalhost {
+			s.shareLocalhost()
+		}
 		return errors.Join(s.addRefusals(), s.dropOutdatedProtos())
 	}
 	s.programs.Consulted = entry.Consult
-	err = s.untilSchemaFits(func() error { return s.checkGroups(ctx) })
+	shared, err := s.withEitherLocalhost(ctx, func() error {
+		return s.untilSchemaFits(func() error { return s.checkGroups(ctx) })
+	})
 	s.programs.Consulted = nil
-	if err != nil || s.found.CutShort {
+	if err != nil {
+		return err
+	}
+	if shared {
+		s.found.SharedLocalhost = true
+		s.notef(sharedLocalhostNote)
+	}
+	if err := s.addRefusals(); err != nil || s.found.CutShort {
 		return err
 	}
 	if err := entry.Store(s.found); err != nil {

@@ -43,7 +43,7 @@ func (c *cluster) powerOn(s *server, machine *native.Host, spec *serverfile.Plac
 	if n != nil && n.host == nil {
 		n.host = h
 	}
-	h.Locate = s.Layout.NodeAt
+	h.Locate, h.Title = s.Layout.NodeAt, spec.Name
 	if err := h.PowerOn(s.programs, h.configure); err != nil {
 		return nil, err
 	}

@@ -138,6 +138,7 @@ func (d *driver) undecoded() error {
 
 // learn tests the client, measures the timeouts, and fixes the protocol for later runs.
 func (u *startup) learn() error {
+	u.setPhase("trying writes")
 	if u.undecoded() == nil && (!u.TakesTimeouts() || u.ElectionTimeout != nil) {
 		u.heartbeat = u.measureHeartbeat()
 	} else if u.TakesTimeouts() {
@@ -150,6 +151,7 @@ func (u *startup) learn() error {
 		return err
 	}
 	if u.undecoded() == nil {
+		u.setPhase("timing elections")
 		u.measureTiming()
 		u.testCommitNumbering()
 	} else {

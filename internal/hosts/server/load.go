@@ -14,6 +14,7 @@ import (
 
 	"raftsim/internal/hosts/native"
 	"raftsim/internal/hosts/serverfile"
+	"raftsim/internal/util/activity"
 )
 
 // load reads a server file, and locates its programs.
@@ -41,6 +42,7 @@ func prepare(
 	if s.programs, err = native.NewPrograms(dir); err != nil {
 		return nil, err
 	}
+	s.programs.Meter = activity.From(ctx)
 	s.usesHere = bytes.Contains(src, []byte("{here}"))
 	if err := s.openImages(ctx, name); err != nil {
 		return nil, err

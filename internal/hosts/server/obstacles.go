@@ -103,7 +103,8 @@ func describeExits(h *host, r *hostRecord) string {
 	return fmt.Sprintf("on %v, %v", h, r.lastExit)
 }
 
-// obstacles names what the hosts have tried in vain, with the key of the server file that may help.
+// obstacles names what the hosts have tried in vain, with the key of the server file that may help, and what they
+// keep repeating.
 func (d *driver) obstacles() string {
 	var refused, unreachable, unresolved, readOnly, exits []string
 	remedy := "check the ports"
@@ -131,7 +132,7 @@ func (d *driver) obstacles() string {
 	return obstacle("refused connections", refused, remedy) +
 		obstacle("addresses that no host has", unreachable, "see ip, ports and services") +
 		obstacle("unresolved names", unresolved, "see hostnames") + obstacle("read-only paths", readOnly, "see data") +
-		d.loopbackListeners() + strings.Join(exits[:min(len(exits), maxObstacles)], "")
+		d.loopbackListeners() + strings.Join(exits[:min(len(exits), maxObstacles)], "") + d.repetitions()
 }
 
 // describeAddress adds the name of the host, if the file gives it one.

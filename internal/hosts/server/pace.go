@@ -28,6 +28,7 @@ const (
 // shape returns the surroundings that the server file and the start-up check have fixed.
 func (s *server) shape() capability.Cluster {
 	c := capability.Cluster{Size: s.Size, MaxLatency: s.found.MaxLatency}
+	c.BootCalls, c.CallsPerSecond = s.found.BootCalls, s.found.CallsPerSecond
 	usual := s.found.Timing.Startup + max(usualStart*cmp.Or(s.found.Timing.ElectionMax, time.Second), 2*time.Second)
 	c.Warmup = max(s.found.Ready-usual, 0)
 	for id := raft.NodeID(1); int(id) <= s.Layout.MaxNodes(); id++ {

@@ -31,7 +31,10 @@ type startup struct {
 // check runs the start-up check, and records what it learns in s.
 func (s *server) check(ctx context.Context) error {
 	u := &startup{driver: newDriver(ctx, s)}
-	defer u.world.Close()
+	defer u.close()
+	declared := s.Client.Unknown
+	defer func() { s.Client.Unknown = declared }() // a repeated check must learn its refusals again
+	u.setPhase("starting the nodes")
 	if u.interpretsResponses() && u.decoder != nil {
 		u.writeEarly(nil)
 	}
@@ -50,10 +53,22 @@ func (s *server) check(ctx context.Context) error {
 			return u.finish()
 		}
 		if problem != nil && u.world.Now() >= deadline+u.orderAllowance() {
-			n.Abort(fmt.Errorf("after %v, %w", u.world.Now().Round(time.Second), problem))
+			return u.giveUp(n, problem)
 		}
+		u.setPhase(u.awaited())
 	}
 	return u.failure()
+}
+
+// awaited names the next sign of a working cluster.
+func (u *startup) awaited() string {
+	switch {
+	case u.silentNode() != nil:
+		return "waiting for a listener"
+	case u.stopwatch.leader == raft.None && u.undecoded() == nil || !u.Client.Present():
+		return "waiting for a leader"
+	}
+	return "trying the client"
 }
 
 // awaitsElection reports whether the check should go on although the client works. A server that acknowledges writes
@@ -134,6 +149,7 @@ func (u *startup) diagnose(n *node) error {
 // finish completes a check that has passed.
 func (u *startup) finish() error {
 	u.found.Operations, u.found.Ready = u.trial.Have, u.world.Now()
+	u.starting, u.found.BootCalls = false, u.work().Calls
 	u.noteHosts()
 	if err := u.collectBytecode(); err != nil {
 		return err
@@ -145,12 +161,17 @@ func (u *startup) finish() error {
 	if err := u.learn(); err != nil {
 		return err
 	}
+	if elapsed := u.world.Now() - u.found.Ready; elapsed >= time.Second {
+		u.found.CallsPerSecond = (u.work().Calls - u.found.BootCalls) * 1000 / elapsed.Milliseconds()
+	}
 	// A crash during the measurements followed a fault, so it is left for the scenarios to find.
 	u.found.CutShort, u.found.Digests = u.world.Stopped(), u.Digest != nil && u.digestFrom == ""
 	if !u.found.CutShort {
+		u.setPhase("rehearsing a restart")
 		if err := u.rehearse(); err != nil {
 			return err
 		}
+		u.setPhase("trying slow links")
 		u.measureLatency()
 	}
 	if u.ctx.Err() != nil {

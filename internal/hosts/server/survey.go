@@ -54,6 +54,8 @@ type surveyResult struct {
 	Nodes [][]string
 	// Startup is the server file's key, or 0.
 	Startup time.Duration
+	// SharedLocalhost is set if the nodes have found each other only with localhost: shared.
+	SharedLocalhost bool
 	// Client is the server file's key as JSON, or "". Ports holds its port on each node.
 	Client string
 	Ports  []int
@@ -79,14 +81,17 @@ func (s *server) runSurvey(
 			Votes: map[compose.Link]bool{}, Appends: map[compose.Link]bool{}, Connections: map[compose.Link]bool{},
 		},
 	}
-	defer v.world.Close()
+	defer v.close()
+	v.setPhase("finding the nodes")
 	v.routes, v.builtins, v.decoder.unmapped = &routes, s.findBuiltins(names), v.noteRequest
 	v.decoder.observer, v.decoder.opened, v.decoder.lenient = v, v.opened, true
 	for !v.settled() {
 		if !v.runFor(startupPoll) {
 			return surveyResult{}, v.stopped()
 		}
+		v.starting = v.firstLeader == 0
 	}
+	v.starting = false
 	var result surveyResult
 	var err error
 	if result.Nodes, err = v.recognize(); err != nil {
@@ -98,6 +103,7 @@ func (s *server) runSurvey(
 		result.Startup = min(rounded(v.firstLeader-slowStart+time.Second), 10*time.Minute)
 	}
 	if !p.Sets("client") && !p.HasWorkload() && v.firstLeader > 0 {
+		v.setPhase("looking for a write")
 		v.findWrite(&result)
 	}
 	if p.LacksPorts(result.Nodes) {
@@ -327,7 +333,7 @@ func (v *survey) fail(cause error, n *node) error {
 	if n != nil {
 		output = lastOutput(n.spec.Name, n.Output())
 	}
-	return v.errorf("%s: %w%s%s", v.project.Path(), cause, v.obstacles(), output)
+	return v.errorf("%s: %w%s%s%s", v.project.Path(), cause, v.obstacles(), v.locateLoop(), output)
 }
 
 // sought returns the names and addresses that the nodes have tried in vain to reach.

@@ -127,6 +127,21 @@ expect: [{always: safety}, {by: end, leader: elected}]
 		_, err := server.Open(file(local + "localhost: private\n"))
 		require.ErrorContains(t, err, "refused connections: 127.0.0.1:7001, 127.0.0.1:7002, 127.0.0.1:7003 (if those")
 	})
+	t.Run("localhost is shared after connections to it are refused", func(t *testing.T) {
+		// A peer at "localhost" would imply the key.
+		path := file(`name: elector
+command: [./elector]
+data: [/app/data]
+files: [{path: peers.conf, text: "localhost:{id+7000}\n{others|lines}"}]
+peer: "LOCALHOST:{id+7000}"
+`)
+		for range 2 { // the second time from the cache
+			under, summary, err := server.OpenContext(t.Context(), path)
+			require.NoError(t, err)
+			require.Contains(t, strings.Join(summary, "\n"), "localhost: shared is assumed")
+			requireVerdict(t, scenarios.Pass, scenariotest.Play(t, leaderCrash, scenarios.Options{Subject: under}))
+		}
+	})
 	t.Run("a failed start-up names the obstacle", func(t *testing.T) {
 		for _, c := range []struct{ old, new, want string }{
 			{"hostnames:", "#", "unresolved names: node"},

@@ -38,7 +38,7 @@ func (t *thread) publish(s *inproc.Shared) {
 	h := t.host
 	t.settleWoken()
 	h.loan.serial++
-	s.Now, s.Budget, s.Prompt, s.Horizon = h.now, inproc.MaxBudget, h.outer+quantum, 0
+	s.Now, s.Budget, s.Prompt, s.Horizon = h.now, t.budget(), h.outer+quantum, 0
 	s.Idle, s.CallCount, s.LogUsed, s.Shortfall, s.Stall, s.Signaled = 0, 0, 0, 0, false, false
 	s.DescriptorCount, s.WatchCount, s.InputsUsed, s.Alone = 0, 0, 0, true
 	h.loan.watches, h.loan.linked = h.loan.watches[:0], h.loan.linked[:0]

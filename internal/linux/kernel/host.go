@@ -46,6 +46,9 @@ type Host struct {
 	answered  uint32 // see chargeAnswered
 	lastID    int
 	futexes   []*futexWaiter
+	// spinner is the thread that ran last, if it was preempted in a loop of spinLoop instructions.
+	spinner  *thread
+	spinLoop int
 	// schedule is the state of the generator with which a running process picks its threads.
 	schedule uint64
 	loan     loan

@@ -127,6 +127,34 @@ type Config struct {
 	// ChildKilled, if set, is called when a signal ends a process that a guest forked, except during [Host.Kill] and
 	// [Host.Close]. It must not call into the host.
 	ChildKilled func(program string, signal int)
+	// Busy, if set, is called once for each process that keeps busy-waiting. It must not call into the host.
+	Busy func(BusyLoop)
+}
+
+// BusyLoop describes a program that waits without sleeping.
+type BusyLoop struct {
+	Program string
+	// Instructions is the length of a loop that makes no system call, or 0 for a loop that reads the clock.
+	Instructions int
+	// Interrupt sends the process SIGINT, unless it has ended.
+	Interrupt func()
+}
+
+func (b BusyLoop) String() string {
+	if b.Instructions <= 1 { // the tracer counts a loop on the time stamp counter as one instruction
+		return b.Program + " polls the clock in a loop, which raftsim slows down; a loop that waits should sleep"
+	}
+	return b.Program + " spins in a loop that makes no system call; a loop that waits should sleep"
+}
+
+// Work measures the cost of a simulation.
+type Work struct {
+	// Calls counts system calls, and other work in the equivalent number of them. It is the same in every repetition.
+	Calls int64
+	// CPU is the approximate real CPU time of the guests.
+	CPU time.Duration
+	// Files counts the different paths that guests have opened without creating them.
+	Files int
 }
 
 // DataOptions are the mount options of a data directory.

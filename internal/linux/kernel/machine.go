@@ -26,6 +26,9 @@ type Machine struct {
 	realFiles *vfs.RealCache
 	// predictions holds the paths whose status a process has asked for, by the path that it had opened before.
 	predictions map[string][]string
+	work        Work
+	// opened holds the hashes of the paths that [Work].Files counts.
+	opened map[uint32]bool
 }
 
 // NewMachine creates a machine, and locks the calling goroutine to its thread until [Machine.Close].
@@ -38,7 +41,10 @@ func NewMachine(o Options) (*Machine, error) {
 		return nil, fmt.Errorf("%w: %w", ErrUnavailable, err)
 	}
 	copy(tracer.Bytes(&tr.Shared.System), tracer.Bytes(new(systemInfo(0))))
-	return &Machine{options: o, tracer: tr, realFiles: vfs.NewRealCache(), predictions: map[string][]string{}}, nil
+	return &Machine{
+		options: o, tracer: tr, realFiles: vfs.NewRealCache(), predictions: map[string][]string{},
+		opened: map[uint32]bool{},
+	}, nil
 }
 
 // ASLR reports whether address randomization could not be turned off. Programs whose behavior depends on addresses

@@ -42,6 +42,7 @@ type process struct {
 	fds     []slot
 	memory  *addressSpace
 	loops   loopDetector
+	busy    busyWaiting
 	stats   statCache
 	// described is the open file whose status the process is given, or nil.
 	described *openFile

@@ -130,6 +130,10 @@ func (t *thread) await(w *wait) int64 {
 
 // step finishes the thread's call, if possible, and runs the thread to its next one.
 func (t *thread) step() {
+	if t.stillSpins() {
+		t.preempt(t.host.spinLoop)
+		return
+	}
 	if t.inCall && !t.collectsEvents() {
 		result := runCall(t.dispatch)
 		if result == blocked || t.gone {
@@ -189,6 +193,7 @@ func (t *thread) complete(result int64) {
 		t.traceCall(result)
 	}
 	t.detectLoop(result)
+	t.noteOpened(result)
 	t.anticipate(result)
 	if t.polls++; !t.fruitless(result) {
 		t.polls = 0
@@ -237,6 +242,8 @@ func (t *thread) resume() {
 	h := t.host
 	shared := h.machine.tracer.Shared
 	t.publish(shared)
+	budget := shared.Budget
+	h.spinner = nil
 	stop, err := t.tracee.Run()
 	if err != nil {
 		h.fail(fmt.Errorf("%s: %w", path.Base(t.exePath), err))
@@ -256,6 +263,8 @@ func (t *thread) resume() {
 		last.raiseFault(*stop.Fault)
 	case shared.Stall && !last.stalled:
 		last.stallAtRandom()
+	default:
+		last.slowClockPolling(shared, budget)
 	}
 }
 
@@ -281,15 +290,4 @@ func (t *thread) arrive() {
 		// Busy-waiting for a virtual second would otherwise take a million stops.
 		t.stall(min(time.Duration(t.polls-inproc.FreePolls)*time.Microsecond, time.Millisecond))
 	}
-}
-
-// preempt lets other threads run while this one spins in a loop of the given length. The pause grows to about 10 ms,
-// the length of a time slice.
-func (t *thread) preempt(loop int) {
-	if t.host.tracing() {
-		t.host.trace("thread %d spins in a loop of %d instructions", t.tid, loop)
-	}
-	t.charge(spinning, spinCalls+int64(loop))
-	t.stall(yieldTime << min(t.spins, 10))
-	t.spins++
 }

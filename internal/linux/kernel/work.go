@@ -81,6 +81,7 @@ func (t *thread) charge(call uint64, work int64) {
 	h := t.host
 	m, limit := &h.work, h.machine.options.CallLimit
 	h.addWork(work)
+	h.machine.work.Calls += work
 	if small := limit / 16; m.amount > small && m.amount-work <= small {
 		*m = workMeter{debt: m.debt, start: h.now}
 	}
@@ -107,6 +108,7 @@ const cpuBurst = 6
 // spin limit per virtual second. Only hosts with a call rate have it, because a batch job may compute for any time.
 func (t *thread) chargeCPU(busy time.Duration) {
 	h, o := t.host, &t.host.machine.options
+	h.machine.work.CPU += busy
 	if busy == 0 || o.CallRate == 0 {
 		return
 	}

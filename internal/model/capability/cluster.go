@@ -18,6 +18,9 @@ type Cluster struct {
 	MaxLatency time.Duration
 	// Warmup is how much longer than an election the cluster took to start working without faults.
 	Warmup time.Duration
+	// BootCalls and CallsPerSecond count the system calls of all hosts in the start-up check: until the cluster worked,
+	// and in each virtual second after that. They are 0 if they are unknown.
+	BootCalls, CallsPerSecond int64
 }
 
 // Service is a named host of a node.

@@ -109,6 +109,11 @@ func (s *store) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if value := r.FormValue("set"); value != "" {
 		_, err := fmt.Fprintf(s.journal, "%s=%s\n", r.URL.Path, value)
 		check(err)
+		if *bug == "nil" && s.journal.Sync() != nil {
+			var missing *store
+			go func() { log.Print(missing.values) }() // outside the handler, whose panics net/http recovers
+			select {}
+		}
 		if *bug != "no-sync" {
 			check(s.journal.Sync())
 		}

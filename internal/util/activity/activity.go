@@ -1,0 +1,118 @@
+// Package activity lets a progress line show what the running simulations are doing. It measures real time, and no run
+// ever reads it.
+package activity
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+)
+
+// window is the least real time over which the busiest host is chosen.
+const window = time.Second
+
+// Meter collects the activity of any number of simulations. All methods do nothing on a nil Meter.
+type Meter struct {
+	mu    sync.Mutex
+	phase string
+	// now is the virtual time of the simulation that ran last.
+	now   time.Duration
+	hosts []*host
+	// busiest was chosen at the time chosen.
+	busiest string
+	chosen  time.Time
+}
+
+// host accumulates the real time of all hosts with one name.
+type host struct {
+	name string
+	// running counts the simulations that are executing the host. used is up to date as of since.
+	running int
+	used    time.Duration
+	since   time.Time
+}
+
+func (h *host) update(now time.Time) {
+	h.used += time.Duration(h.running) * now.Sub(h.since)
+	h.since = now
+}
+
+type key struct{}
+
+// With returns a context that carries a meter.
+func With(ctx context.Context, m *Meter) context.Context { return context.WithValue(ctx, key{}, m) }
+
+// From returns the meter of a context, or nil.
+func From(ctx context.Context) *Meter {
+	m, _ := ctx.Value(key{}).(*Meter)
+	return m
+}
+
+// SetPhase names the current step, such as "waiting for a leader". An empty name ends it.
+func (m *Meter) SetPhase(name string) {
+	if m == nil {
+		return
+	}
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.phase = name
+}
+
+// Enter records that a host starts to run at a virtual time. The result must be called when it stops.
+func (m *Meter) Enter(name string, now time.Duration) (leave func()) {
+	if m == nil {
+		return func() {}
+	}
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	i := slices.IndexFunc(m.hosts, func(h *host) bool { return h.name == name })
+	if i < 0 {
+		i, m.hosts = len(m.hosts), append(m.hosts, &host{name: name})
+	}
+	h := m.hosts[i]
+	h.update(time.Now())
+	h.running++
+	m.now = now
+	return func() {
+		m.mu.Lock()
+		defer m.mu.Unlock()
+		h.update(time.Now())
+		h.running--
+	}
+}
+
+// Describe returns the phase, the virtual time and the host that has lately used the most CPU time. It returns "" if
+// nothing is going on.
+func (m *Meter) Describe() string {
+	if m == nil {
+		return ""
+	}
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if now := time.Now(); m.busiest == "" || now.Sub(m.chosen) >= window {
+		m.chooseBusiest(now)
+	}
+	var parts []string
+	if m.phase != "" {
+		parts = append(parts, m.phase)
+	}
+	if m.busiest != "" {
+		parts = append(parts, fmt.Sprintf("t=%v, busiest: %s", m.now.Truncate(10*time.Millisecond), m.busiest))
+	}
+	return strings.Join(parts, ", ")
+}
+
+func (m *Meter) chooseBusiest(now time.Time) {
+	m.busiest, m.chosen = "", now
+	var most time.Duration
+	for _, h := range m.hosts {
+		h.update(now)
+		if h.used > most {
+			m.busiest, most = h.name, h.used
+		}
+		h.used = 0
+	}
+}
