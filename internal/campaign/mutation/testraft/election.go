@@ -43,7 +43,11 @@ func (n *node) onTimeout() {
 }
 
 func (n *node) voteRequest(term int) voteRequest {
-	return voteRequest{Term: term, CandidateID: n.id, LastLogIndex: n.log.lastIndex(), LastLogTerm: n.log.lastTerm()}
+	request := voteRequest{Term: term, CandidateID: n.id, LastLogIndex: n.log.lastIndex(), LastLogTerm: n.log.lastTerm()}
+	if sameCandidateID.on {
+		request.CandidateID = "0"
+	}
+	return request
 }
 
 func (n *node) requestPreVotes() {
@@ -135,6 +139,8 @@ func (n *node) onVoteReply(peer string, request voteRequest, reply voteReply) {
 	n.answered[peer] = true
 	if reply.VoteGranted {
 		n.votes++
+	}
+	if len(n.answered) == len(n.peers) || !allVotesAwaited.on {
 		n.countVotes()
 	}
 }

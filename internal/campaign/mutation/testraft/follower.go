@@ -1,6 +1,9 @@
 package main
 
-import "time"
+import (
+	"errors"
+	"time"
+)
 
 type appendRequest struct {
 	Term         int     `json:"term"`
@@ -15,6 +18,15 @@ type appendReply struct {
 	Term          int  `json:"term"`
 	Success       bool `json:"success"`
 	ConflictIndex int  `json:"conflictIndex,omitempty"`
+
+	mismatch bool
+}
+
+func (r appendReply) rpcError() error {
+	if r.mismatch && rejectByError.on {
+		return errors.New("log does not match")
+	}
+	return nil
 }
 
 func (n *node) onAppend(request appendRequest) appendReply {
@@ -26,7 +38,7 @@ func (n *node) onAppend(request appendRequest) appendReply {
 		n.resetTimer()
 	}
 	if !n.matches(request.PrevLogIndex, request.PrevLogTerm) {
-		return appendReply{Term: n.term, ConflictIndex: n.conflictIndex(request.PrevLogIndex)}
+		return appendReply{Term: n.term, ConflictIndex: n.conflictIndex(request.PrevLogIndex), mismatch: true}
 	}
 	changed := n.merge(request.PrevLogIndex, request.Entries)
 	if changed && !entriesNotSaved.on {

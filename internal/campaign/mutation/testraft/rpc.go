@@ -38,6 +38,10 @@ func serve[Request, Reply any](n *node, handle func(Request) Reply) http.Handler
 		n.mu.Lock()
 		reply := handle(request)
 		n.mu.Unlock()
+		if failed, ok := any(reply).(interface{ rpcError() error }); ok && failed.rpcError() != nil {
+			http.Error(w, failed.rpcError().Error(), http.StatusInternalServerError)
+			return
+		}
 		if err := json.NewEncoder(w).Encode(reply); err != nil {
 			log.Printf("cannot reply to %s: %v", r.URL.Path, err)
 		}
