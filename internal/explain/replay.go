@@ -172,7 +172,7 @@ func (p *Replay) Explain() Explanation {
 		events[told.Steps[i].Event] = true
 	}
 	if len(told.Lost) > 0 && r.Finding != nil {
-		told.Lost = append(told.Lost, p.killedOnly(told.LossesFit))
+		told.Lost = append(told.Lost, p.killedOnly(told.LossesFit && len(r.LostFiles) > 0))
 	}
 	if told.StaleRead && p.o.Subject.Capabilities().Has(capability.ServerFile) && p.onlyReadsFail() {
 		told.Advice = append(told.Advice, staleReadAdvice)

@@ -6,6 +6,7 @@ import (
 
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/failure"
+	"raftsim/internal/model/script"
 	"raftsim/scenarios"
 )
 
@@ -43,20 +44,22 @@ func union(a, b []string) []string {
 	return slices.Compact(slices.Sorted(slices.Values(slices.Concat(a, b))))
 }
 
-// LostFiles returns the files whose lost changes explain the group: every failure that was compared needed them.
-func (g *Group) LostFiles() []string {
-	if g.losses.refuted {
-		return nil
-	}
-	return g.losses.files
+// explains reports whether every failure that was compared needed the lost changes.
+func (e *lossEvidence) explains() bool { return !e.refuted && len(e.files) > 0 }
+
+// showsLoss reports whether a group's own symptom is lost state: a node forgets something, or fails as it restarts.
+func (g *Group) showsLoss() bool {
+	return g.losses.explains() && (g.ownRule() == failure.RuleDurable || g.Property == script.NoPanic)
 }
 
-// Rule returns the broken rule that explains the group, or "".
-func (g *Group) Rule() string {
-	if len(g.LostFiles()) > 0 {
-		return failure.RuleDurable
+// Explain returns the broken rule that explains a group, or "", and the files whose lost changes do. Any failure may
+// vanish in a comparison run by a change of timing, so one such as a stall is put down to lost changes only if another
+// group shows lost state directly.
+func (r *Report) Explain(g *Group) (rule string, lostFiles []string) {
+	if g.losses.explains() && slices.ContainsFunc(r.Groups, func(other Group) bool { return other.showsLoss() }) {
+		return failure.RuleDurable, g.losses.files
 	}
-	return g.ownRule()
+	return g.ownRule(), nil
 }
 
 // ownRule returns the rule that the group's check verifies, or "".
@@ -80,14 +83,15 @@ func (r *Report) Bugs() []Bug {
 		if g.Known != 0 {
 			continue
 		}
+		rule, files := r.Explain(g)
 		k := slices.IndexFunc(bugs, func(b Bug) bool {
-			return b.Rule != "" && b.Rule == g.Rule() && b.Groups[0].cause.Outside == g.cause.Outside
+			return b.Rule != "" && b.Rule == rule && b.Groups[0].cause.Outside == g.cause.Outside
 		})
 		if k < 0 {
-			k, bugs = len(bugs), append(bugs, Bug{Rule: g.Rule()})
+			k, bugs = len(bugs), append(bugs, Bug{Rule: rule})
 		}
 		b := &bugs[k]
-		b.Groups, b.Count, b.LostFiles = append(b.Groups, g), b.Count+g.Count, union(b.LostFiles, g.LostFiles())
+		b.Groups, b.Count, b.LostFiles = append(b.Groups, g), b.Count+g.Count, union(b.LostFiles, files)
 	}
 	for _, b := range bugs {
 		slices.SortStableFunc(b.Groups, func(x, y *Group) int {

@@ -18,6 +18,7 @@ func TestGroupsOfOneBugAreCombined(t *testing.T) {
 		})
 	}
 	add(failure.WrongRead, 1, verdict.LossesNeeded, "/log")
+	require.Empty(t, r.Bugs()[0].Rule, "a change of timing may have removed the failure")
 	add(failure.TermLost, 3, verdict.LossesNeeded, "/term")
 	add(failure.AckLost, 2, "", "/untested")
 	add(failure.TwoVotes, 4, "")

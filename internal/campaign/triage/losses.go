@@ -10,17 +10,25 @@ import (
 // comparisonsPerCause bounds the additional runs that test whether failures need the writes that crashes lost.
 const comparisonsPerCause = 2
 
-// testLosses sets r.Losses for the first violations of each cause that follow lost writes.
+// testLosses sets Losses for the first violations of each cause that follow lost writes.
 func (s *Sampler) testLosses(ctx context.Context, f scenarios.File, r *scenarios.Result) {
-	if r.Verdict != scenarios.Violation || r.Finding == nil || len(r.LostFiles) == 0 || ctx.Err() != nil {
-		return
-	}
-	if !s.claimComparison(SymptomOf(r).Cause()) {
+	if !Failed(r) {
 		return
 	}
 	options := s.Options
 	options.Canceled = ctx.Err
-	r.Losses = verdict.WithoutLosses(r, f.For(options.Subject, r.Seed), options).Outcome()
+	for i, one := range r.Split() {
+		suspect := one.Verdict == scenarios.Violation && one.Finding != nil && len(one.LostFiles) > 0
+		if !suspect || ctx.Err() != nil || !s.claimComparison(SymptomOf(&one).Cause()) {
+			continue
+		}
+		outcome := verdict.WithoutLosses(&one, f.For(options.Subject, r.Seed), options).Outcome()
+		if i == 0 {
+			r.Losses = outcome
+		} else {
+			r.Others[i-1].Losses = outcome
+		}
+	}
 }
 
 func (s *Sampler) claimComparison(cause Cause) bool {

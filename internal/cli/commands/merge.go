@@ -157,8 +157,8 @@ func writeFindings(w io.Writer, r *fuzz.Report) error {
 		group := finding{
 			Verdict: g.Verdict, Property: g.Property, Roles: append([]string{}, g.Roles...), Count: g.Count,
 			Fastest: g.Failures, Message: g.Message, Site: g.Site, Known: g.Known != 0, Code: g.Code,
-			Rule: g.Rule(), LostFiles: g.LostFiles(),
 		}
+		group.Rule, group.LostFiles = r.Explain(g)
 		if err := to.Encode(group); err != nil {
 			return err
 		}

@@ -1,6 +1,8 @@
 package observe
 
 import (
+	"time"
+
 	"raftsim/checker"
 	"raftsim/raft"
 	"raftsim/scenarios/subject"
@@ -12,8 +14,9 @@ type Node struct {
 	// View observes the process. It is nil if the node is down or exposes no state.
 	View subject.View
 	Up   bool
-	// Boot counts the node's boots.
-	Boot uint32
+	// Boot counts the node's boots, and BootedAt is the time of the latest.
+	Boot     uint32
+	BootedAt time.Duration
 	// Wiped reports whether the disk was ever erased, and Blank whether the node has not booted since.
 	Wiped, Blank bool
 	// Truncations counts how often conflicting entries were removed from the log.

@@ -10,6 +10,7 @@ import (
 // booted looks at the process that just started.
 func (w *Watch) booted(id raft.NodeID) {
 	n := &w.nodes[id]
+	n.BootedAt = w.world.Now()
 	n.View = subject.Look(w.world.Process(id))
 	n.Up, n.Boot, n.fresh, n.Blank = true, w.world.Boots(id), true, false
 	if n.View != nil {

@@ -2,6 +2,7 @@ package verdict
 
 import (
 	"slices"
+	"time"
 
 	"raftsim/internal/engine/observe"
 	"raftsim/internal/failure"
@@ -57,7 +58,7 @@ func sameFailure(a, b *observe.Finding) bool {
 // Culprit returns the node that did wrong, or [raft.None] if the failure is the cluster's.
 func Culprit(f *observe.Finding) raft.NodeID {
 	switch {
-	case f.Origin == failure.FromOutcome:
+	case f.Origin == failure.FromOutcome && f.Property != script.NoPanic:
 		return raft.None
 	case f.Fields.Node == raft.None && len(f.Nodes) == 1:
 		return f.Nodes[0]
@@ -82,32 +83,53 @@ func keepingWrites(original *script.Scenario) *script.Scenario {
 	return &sc
 }
 
-// lostFiles returns the files in which power failures have undone changes that may explain a failure, sorted. A broken
-// rule that holds whatever the disks contain has none.
+// lostFiles returns the files in which power failures have undone changes that may explain a failure, sorted.
 func (r *Run) lostFiles(f *observe.Finding) []string {
-	kind, node := failure.Lookup(f.Property, f.Code), raft.None
-	invariant := f.Origin == failure.FromWire || f.Origin == failure.FromState
-	switch {
-	case invariant && (kind == nil || kind.About&failure.Disk == 0):
+	node, ok := r.mayHaveLostState(f)
+	if !ok {
 		return nil
-	case !invariant || kind.Forgets():
-		node = Culprit(f)
 	}
-	var files, renamed []string
+	var changed, created, renamed []string
 	for _, crash := range r.play.World.PowerFailures() {
 		for _, l := range crash.Lost {
-			if (node == raft.None || node == crash.Node) && slices.Contains(dataLosses, l.Kind) {
-				files, renamed = append(files, l.Path), append(renamed, l.From)
+			switch {
+			case node != raft.None && node != crash.Node:
+			case l.Kind == drive.Write || l.Kind == drive.Rename:
+				changed, renamed = append(changed, l.Path), append(renamed, l.From)
+			case l.Kind == drive.Create:
+				created = append(created, l.Path)
 			}
 		}
 	}
-	files = slices.DeleteFunc(files, func(path string) bool { return slices.Contains(renamed, path) })
-	slices.Sort(files)
-	return slices.Compact(files)
+	if len(changed) == 0 { // otherwise empty files, such as locks, would crowd out those with data
+		changed = created
+	}
+	changed = slices.DeleteFunc(changed, func(path string) bool { return slices.Contains(renamed, path) })
+	slices.Sort(changed)
+	return slices.Compact(changed)
 }
 
-// dataLosses are the kinds of change that carry data. Preallocating or removing a file does not.
-var dataLosses = []drive.Kind{drive.Write, drive.Create, drive.Rename}
+// mayHaveLostState reports whether lost state can explain a failure. It also returns the node that must have lost it,
+// or [raft.None] for any node.
+func (r *Run) mayHaveLostState(f *observe.Finding) (raft.NodeID, bool) {
+	switch kind := failure.Lookup(f.Property, f.Code); {
+	case f.Property == script.NoPanic:
+		id := Culprit(f)
+		known := id != raft.None && int(id) <= len(r.watch.Nodes())
+		return id, known && (kind == failure.NoBoot || r.recovering(id, f.At))
+	case kind != nil && kind.Forgets():
+		return Culprit(f), true
+	case kind != nil && kind.About&failure.Disk != 0:
+		return raft.None, true
+	}
+	return raft.None, f.Property == script.Linearizability || f.Property == script.Progress
+}
+
+// recovering reports whether a node has restarted so recently that it may still be reading its state or rejoining.
+func (r *Run) recovering(id raft.NodeID, at time.Duration) bool {
+	const timeouts = 3
+	return at-r.watch.Node(id).BootedAt <= r.startup()+timeouts*r.scenario.Cluster.ElectionTimeout.Max
+}
 
 // LossTest is the outcome of [WithoutLosses] as results record it. It is "" if no comparison was made or completed.
 type LossTest string

@@ -28,6 +28,7 @@ type Failure struct {
 	Faults    []timeline.Fault
 	Requested []string
 	LostFiles []string
+	Losses    LossTest
 }
 
 // Split returns one Result for each failure of the run, starting with r itself. Each lists the rest in Others.
@@ -46,7 +47,7 @@ func (r *Result) failure() Failure {
 	return Failure{
 		ID: r.ID, Selector: r.Selector, Verdict: r.Verdict, Property: r.Property, Detail: r.Detail, Code: r.Code,
 		Fields: r.Fields, Finding: r.Finding, Nodes: r.Nodes, Roles: r.Roles, Event: r.Event, At: r.At, Stack: r.Stack,
-		After: r.After, Faults: r.Faults, Requested: r.Requested, LostFiles: r.LostFiles,
+		After: r.After, Faults: r.Faults, Requested: r.Requested, LostFiles: r.LostFiles, Losses: r.Losses,
 	}
 }
 
@@ -55,7 +56,7 @@ func (r *Result) describe(f *Failure) {
 	r.ID, r.Selector, r.Verdict, r.Property, r.Detail = f.ID, f.Selector, f.Verdict, f.Property, f.Detail
 	r.Code, r.Fields, r.Finding, r.Nodes, r.Roles = f.Code, f.Fields, f.Finding, f.Nodes, f.Roles
 	r.Event, r.At, r.Stack, r.After, r.Faults, r.Requested = f.Event, f.At, f.Stack, f.After, f.Faults, f.Requested
-	r.LostFiles, r.Losses = f.LostFiles, ""
+	r.LostFiles, r.Losses = f.LostFiles, f.Losses
 }
 
 // verdicts maps the kinds of finding to verdicts.

@@ -138,6 +138,20 @@ func (f *finder) failingCalls(at int) (lines []string) {
 	return lines
 }
 
+// openCalls describes the calls of candidates and leaders that have had no reply for an election timeout, and have not
+// been repeated.
+func (f *finder) openCalls(timeout time.Duration, at int) (lines []string) {
+	for _, c := range f.callsUpTo(at) {
+		caller := f.Nodes[c.from-1].At(at)
+		if c.open && caller.Runs() && caller.Role != raft.Follower && c.latest.Term == caller.Term &&
+			f.Events[at+1].At-c.latest.At > timeout && len(lines) < maxRepeats {
+			lines = append(lines, fmt.Sprintf("%v's %v call to %v at %s has not returned",
+				c.from, c.latest.Kind, c.to, words.Duration(c.latest.At)))
+		}
+	}
+	return lines
+}
+
 // blockedCaller describes a node that has sent no request for most of a stall, after a call that never returned. It
 // returns "" for any other node.
 func (f *finder) blockedCaller(id raft.NodeID, timeout time.Duration, since, at int) string {

@@ -73,6 +73,13 @@ func TestBlockedCallerNeedsAnOpenCall(t *testing.T) {
 	require.Equal(t, "n1's RequestVote call to n2 at 2s never returned, and n1 has sent no request for 29s",
 		blocked(call(wire.Vote)))
 	require.Empty(t, blocked(answered))
+
+	f := withTraffic(30, func(second int) []recording.Transmission {
+		return map[int][]recording.Transmission{1: answered, 2: call(wire.Vote)}[second]
+	})
+	require.Empty(t, f.openCalls(time.Second, 30), "a follower waits for no reply")
+	f.Nodes[0].States[0].Role = raft.Candidate
+	require.Equal(t, []string{"n1's RequestVote call to n2 at 2s has not returned"}, f.openCalls(time.Second, 30))
 }
 
 func TestSharedCandidateID(t *testing.T) {

@@ -1,14 +1,18 @@
 package narrative_test
 
 import (
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
+	"raftsim/checker"
 	"raftsim/internal/explain/narrative"
 	"raftsim/internal/explain/recording"
 	"raftsim/internal/linux/drive"
+	"raftsim/raft"
+	"raftsim/raft/kv"
 	"raftsim/sim"
 )
 
@@ -34,4 +38,29 @@ func TestLostChangesBeforeTheFailureAreListed(t *testing.T) {
 	x := narrative.Explain(r, &narrative.Violation{Property: "no-panic", Code: "halt", Event: 2})
 	require.Equal(t, []string{"at 1s, n1 lost the rename of /a.tmp to /a, made at 1ms"}, x.Lost)
 	require.Equal(t, "n1 crashes", x.Steps[0].Text)
+}
+
+func TestSyncIsNamedOnlyIfAnAcknowledgedChangeWasLost(t *testing.T) {
+	const ms = time.Millisecond
+	for made, want := range map[time.Duration]bool{0: false, ms: true, 3 * ms: false} {
+		up := []raft.Status{{ID: 1}, {ID: 2}, {ID: 3}}
+		r := recorded(
+			happens{kind: recording.Timer, node: 1, now: up},
+			happens{kind: recording.Answer, from: 1},
+			happens{kind: recording.Crash, node: 1},
+			happens{kind: recording.Boot, node: 1},
+			happens{kind: recording.Boot, node: 2},
+			happens{kind: recording.Answer, from: 1})
+		r.Events[1].Client, r.Events[5].Client = 1, 1
+		if made != 0 {
+			r.PowerFailures = []sim.PowerFailure{{Node: 1, Event: 3, Lost: []drive.Loss{{Kind: drive.Write, At: made}}}}
+		}
+		x := narrative.Explain(r, &narrative.Violation{Property: "linearizability", Contradicting: []checker.Operation{
+			{Client: 1, Call: ms, Return: 2 * ms, Op: kv.Put, Key: "k", Value: "a"},
+			{Client: 1, Call: 5 * ms, Return: 6 * ms, Op: kv.Get, Key: "k"},
+		}})
+		require.Contains(t, x.Rule, "A majority restarted")
+		require.Equal(t, want, strings.Contains(x.Rule, "synced"), x.Rule)
+		require.Equal(t, want, x.LossesFit)
+	}
 }

@@ -3,6 +3,7 @@ package main_test
 import (
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -38,15 +39,15 @@ timeline:
 
 func TestStallsAreExplainedWithEvidence(t *testing.T) {
 	file := buildServer(t)
-	for want, args := range map[string][]string{
-		`because n\d has answered \d+ AppendEntries calls .* "HTTP 500: log does not match"`: {"-bug=reject-by-error"},
-		`because \d+ leaders stepped down`:                                                   {"-bug=reject-by-error", "-quirk=checkquorum"},
-		`because in \d+ of \d+ terms a candidate received a majority`:                        {"-bug=all-votes-awaited"},
+	for _, c := range []struct{ args, want string }{
+		{"-bug=reject-by-error", `because n\d has answered \d+ AppendEntries calls .* "HTTP 500: log does not match"`},
+		{"-bug=reject-by-error -quirk=checkquorum", `because \d+ leaders stepped down`},
+		{"-bug=all-votes-awaited", `because in \d+ of \d+ terms a candidate received a majority`},
 	} {
-		under, err := server.Open(file, args...)
+		under, err := server.Open(file, strings.Fields(c.args)...)
 		require.NoError(t, err)
 		x := scenariotest.Parse(t, laggingQuorum).Explain(1, scenarios.Options{Subject: under})
-		require.Regexp(t, want, x.Summary, x.Text())
+		require.Regexp(t, c.want, x.Summary, x.Text())
 		require.NotRegexp(t, "split vote|SYN|FIN", x.Text())
 	}
 }

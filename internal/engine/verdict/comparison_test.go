@@ -1,0 +1,31 @@
+package verdict
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/engine/observe"
+	"raftsim/internal/failure"
+	"raftsim/raft"
+)
+
+func onWire(k *failure.Kind, node raft.NodeID) *observe.Finding {
+	return &observe.Finding{Property: k.Check, Code: k.Code, Origin: failure.FromWire, Fields: failure.Fields{Node: node}}
+}
+
+func TestFailureAtAnotherNodeIsAnotherFailure(t *testing.T) {
+	original := onWire(failure.VoteLost, 2)
+	require.True(t, sameFailure(original, onWire(failure.VoteLost, 2)))
+	require.False(t, sameFailure(original, onWire(failure.VoteLost, 3)))
+	require.False(t, sameFailure(original, onWire(failure.TermLost, 2)))
+}
+
+func TestLostStateIsNotBlamedForOtherRules(t *testing.T) {
+	var r Run
+	for kind, related := range map[*failure.Kind]bool{failure.VoteLost: true, failure.CommittedEarlierTerm: false} {
+		require.Equal(t, !related, r.unrelatedToCrashes(onWire(kind, 1)), kind.Code)
+		_, ok := r.mayHaveLostState(onWire(kind, 1))
+		require.Equal(t, related, ok, kind.Code)
+	}
+}
