@@ -116,3 +116,15 @@ func TestRouter(t *testing.T) {
 	random := Plan{Primary: "S-R3F-aaaa", Others: []string{"metadata-group"}}
 	require.Equal(t, []string{"S-R3F-bbbb"}, primaries(random, "metadata-group", "S-R3F-bbbb", "S-R3F-cccc"))
 }
+
+func TestReelectionInALargeClusterIsOneGroup(t *testing.T) {
+	var c Census
+	for term := int64(1); term <= 2; term++ {
+		for peer := raft.NodeID(2); peer <= 7; peer++ {
+			c.Add(&wire.Message{Kind: wire.Vote, From: 1, To: peer, Term: term}, peer, 1, 0)
+			c.Add(&wire.Message{Kind: wire.AppendReply, From: peer, To: 1, Term: term, OK: true}, peer, 1, 0)
+		}
+	}
+	_, err := c.Plan()
+	require.NoError(t, err)
+}

@@ -29,10 +29,15 @@ func overlap(messages []observation) string {
 		link
 		kind wire.Kind
 	}
+	// A change is counted per pair of nodes, because one ordinary election changes the leadership of every follower.
+	type change struct {
+		pair     [2]raft.NodeID
+		from, to leadership
+	}
 	type commits struct{ last, low, drops int64 }
 	campaigned, votes := map[leadership]bool{}, map[link]int{}
 	// followed holds the leadership that each node has last accepted from each other node.
-	followed, returns := map[[2]raft.NodeID]leadership{}, map[[2]leadership]int{}
+	followed, returns := map[[2]raft.NodeID]leadership{}, map[change]int{}
 	lastOfPair, announced := map[[2]raft.NodeID]leadership{}, map[heartbeat]commits{}
 	for _, o := range messages {
 		own, answered := leadership{o.from, o.term}, leadership{o.to, o.term}
@@ -61,7 +66,7 @@ func overlap(messages []observation) string {
 				if previous.node == raft.None || previous == answered || i == 0 && previous.node == answered.node {
 					continue
 				}
-				key := [2]leadership{previous, answered}
+				key := change{pair, previous, answered}
 				returns[key]++
 				if returns[key] >= minAlternations {
 					return fmt.Sprintf("%v leads term %d while %v leads term %d, and both are followed",
