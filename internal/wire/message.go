@@ -112,6 +112,9 @@ type Message struct {
 	LastIndex int64
 	// OK means that a vote was granted, an append accepted, or a snapshot completely installed.
 	OK bool
+	// SideFed means that the sender has been sent log entries in a message that is not Raft's, such as the reply to a
+	// request for missing entries. The appends that it has received then do not bound its log.
+	SideFed bool
 	// Partial marks a Snapshot chunk that is not the last.
 	Partial bool
 	// Entries are the entries of an Append. HasEntries is set if the message has such a list, even an empty one.

@@ -52,6 +52,9 @@ func New(c Config) *Checker {
 func (c *Checker) Sent(event uint64, m *wire.Message) {
 	c.event, c.clock = event, c.clock+1
 	n := c.node(m.From)
+	if m.SideFed {
+		n.inbox.floor = unbounded
+	}
 	c.checkTerm(n, m)
 	switch {
 	case m.Kind == wire.Vote && m.Has.All(wire.HasTerm):

@@ -6,6 +6,7 @@ package mapping
 
 import (
 	"fmt"
+	"slices"
 
 	"raftsim/internal/wire"
 	"raftsim/internal/wire/record"
@@ -48,6 +49,8 @@ type Mapper struct {
 	// sample is nil once the habits have been learned.
 	sample *sample
 	habits habits
+	// sideFed lists the nodes for which [wire.Message.SideFed] holds.
+	sideFed []raft.NodeID
 	// folded and kinds cache the results of fold and kindOfName.
 	folded  map[string]string
 	kinds   map[string]wire.Kind
@@ -89,6 +92,7 @@ func (m *Mapper) Map(link Link, r *record.Record) ([]*wire.Message, error) {
 			return nil, m.undecoded(link, r)
 		case !m.seen.builtIn(): // the known libraries' servers also exchange messages that are not Raft's
 			messages = m.namedMessages(&link, r)
+			m.noteSideFeed(link, r, messages)
 		}
 	}
 	if message != nil {
@@ -98,7 +102,7 @@ func (m *Mapper) Map(link Link, r *record.Record) ([]*wire.Message, error) {
 		return nil, fmt.Errorf("neither the connection nor an ID field identifies the nodes of a %v", messages[0].Kind)
 	}
 	for _, message := range messages {
-		message.From, message.To = link.From, link.To
+		message.From, message.To, message.SideFed = link.From, link.To, slices.Contains(m.sideFed, link.From)
 		if m.options.Route != nil {
 			if err := m.options.Route(link, message); err != nil {
 				return nil, err
