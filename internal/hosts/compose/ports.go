@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/compose-spec/compose-go/v2/types"
 )
 
 // usesPort reports whether x-raftsim has the placeholder {port}, but does not define it.
@@ -35,6 +37,13 @@ func (p *Project) HasPort(name string) bool {
 // LacksPorts reports whether x-raftsim uses {port}, and only a run can show its value for one of the nodes.
 func (p *Project) LacksPorts(nodes [][]string) bool {
 	return p.usesPort() && slices.ContainsFunc(nodes, func(node []string) bool { return !p.HasPort(node[0]) })
+}
+
+// Publishes reports whether a port of a container is in its service's ports.
+func (p *Project) Publishes(name string, port int) bool {
+	return slices.ContainsFunc(p.container(name).Ports, func(c types.ServicePortConfig) bool {
+		return int(c.Target) == port
+	})
 }
 
 // Exposed returns the TCP ports that a container's service and image expose.

@@ -94,6 +94,9 @@ func (w *writeSearch) offerTemplate(result *surveyResult, peers []*node, ports [
 	if w.answered != "" {
 		rank += len(likeliest)
 	}
+	if w.project.Publishes(mains[leader], ports[leader]) { // an unpublished port that answers may serve only metrics
+		rank += 2 * len(likeliest)
+	}
 	if rank > w.templateRank {
 		result.Template, w.templateRank = w.clientTemplate(mains, ports, w.answered), rank
 	}
