@@ -12,7 +12,7 @@ import (
 	"raftsim/scenarios/subject"
 )
 
-// caseFile returns the generator of one of the five cases.
+// caseFile returns the generator of a case or a rule.
 func caseFile(c *cases.Case) File {
 	return File{
 		Path: c.Path(), Scenario: generate.All(c.ScenarioName()), basic: c,
@@ -43,6 +43,9 @@ func checkHappened(r *Result, sc *script.Scenario, under *subject.Subject) {
 	if r.Verdict != Pass || r.Property != "" {
 		return
 	}
+	if c.Rule != nil {
+		return
+	}
 	e := &cases.Evidence{
 		Capabilities: under.Capabilities(), Scenario: sc, Observed: r.Observed, Reached: r.States.Has,
 		Answered: r.Ops - r.OpsUnknown, RolesHidden: r.ElectionsUnknown, Excused: r.Excused(),
@@ -57,5 +60,21 @@ func checkHappened(r *Result, sc *script.Scenario, under *subject.Subject) {
 		r.Missed = &verdict.Unchecked{Check: c.Title, Reason: gap.Reason, Remedy: gap.Remedy}
 		r.Omissions = append(slices.Clip(r.Omissions), noeffect.Note{Topic: c.Title, Reason: gap.Reason})
 		r.NotExercised = noeffect.Lines(r.Omissions)
+	}
+}
+
+// checkProvoked records in a passing run the first rule that it was to test and did not. In a file of the user's, that
+// is an expectation that could not be checked.
+func checkProvoked(r *Result, own bool) {
+	for _, e := range r.Rules {
+		if e.Total() > 0 || r.Verdict != Pass || r.Missed != nil {
+			continue
+		}
+		r.Missed = &verdict.Unchecked{Check: "rule " + e.Rule, Reason: e.Reason, Remedy: e.Remedy, Expected: own}
+		r.Omissions = append(slices.Clip(r.Omissions), noeffect.Note{Topic: r.Missed.Check, Reason: e.Reason})
+		r.NotExercised = noeffect.Lines(r.Omissions)
+		if own {
+			r.Unchecked = append(slices.Clip(r.Unchecked), *r.Missed)
+		}
 	}
 }

@@ -108,7 +108,8 @@ func Shipped() ([]File, error) {
 // The name of a scenario may start with [FuzzAround], and may end in settings; see [File.Set].
 //
 // "cases/election", "cases/leader-failure", "cases/rapid-timeouts", "cases/late-joiner" and "cases/log-inconsistency"
-// generate a scenario for each subject.
+// generate a scenario for each subject. So does "rules/" followed by the name of one of Raft's rules, such as
+// "rules/one-vote-per-term".
 func Load(name string) (File, error) { return LoadFor(nil, name) }
 
 // LoadFor is like [Load], for a subject that may fix its cluster. A file may then name nodes by their services, and

@@ -76,7 +76,13 @@ func (f File) Skip(under *subject.Subject) string {
 // SeedsFor returns the seeds to run if the user chose none, or nil for the file's own. A run with real servers takes
 // seconds, so they get only a few seeds of a built-in scenario.
 func (f File) SeedsFor(under *subject.Subject) script.Seeds {
-	const serverSeeds = 3
+	const serverSeeds, serverRuleSeeds, ruleSeeds = 3, 2, 20
+	if f.basic != nil && f.basic.Rule != nil {
+		if under.Capabilities().Has(capability.Costly) {
+			return f.Scenario.Seeds.First(serverRuleSeeds)
+		}
+		return f.Scenario.Seeds.First(ruleSeeds)
+	}
 	if under.Capabilities().Has(capability.Costly) && (f.generated || f.builtIn()) {
 		return f.Scenario.Seeds.First(serverSeeds)
 	}

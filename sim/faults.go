@@ -20,6 +20,8 @@ type cut struct {
 	hold bool
 	// names, when not "", are those of the only messages that are kept back; blanks separate them.
 	names string
+	// match, if not nil, selects the only messages that a hold keeps back.
+	match func(Message) bool
 	// clients says that it parts clients from nodes: the end that is raft.None is all of them.
 	clients bool
 }

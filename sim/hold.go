@@ -21,6 +21,13 @@ func (w *World) HoldSome(from, to raft.NodeID, names string) CutID {
 	return w.sever(cut{from: from, to: to, hold: true, names: names})
 }
 
+// HoldIf is like [World.Hold] but affects only the messages for which match returns true. match may be called several
+// times for one message, and must give the same answer.
+func (w *World) HoldIf(from, to raft.NodeID, match func(Message) bool) CutID {
+	w.mark(Event{Kind: EventHold, From: from, Node: to})
+	return w.sever(cut{from: from, to: to, hold: true, match: match})
+}
+
 // Held returns the total number of messages held from one node to another.
 func (w *World) Held(from, to raft.NodeID) uint64 {
 	if w.node(from) == nil || w.node(to) == nil || from == to {
@@ -43,7 +50,7 @@ func (l *link) tally(c *cut) *int32 {
 // holdsBack says whether a hold keeps back a message that has come up on a link.
 func (w *World) holdsBack(from, to raft.NodeID, m Message) bool {
 	return w.between(from, to).holding != 0 && slices.ContainsFunc(w.cuts, func(c cut) bool {
-		return c.hold && c.parts(from, to) && (c.names == "" || w.named(m, c.names))
+		return c.hold && c.parts(from, to) && (c.names == "" || w.named(m, c.names)) && (c.match == nil || c.match(m))
 	})
 }
 

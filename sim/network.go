@@ -369,5 +369,7 @@ func (w *World) Connected(from, to raft.NodeID) bool {
 
 // Holding reports whether a hold keeps back all messages from one node to the other.
 func (w *World) Holding(from, to raft.NodeID) bool {
-	return slices.ContainsFunc(w.cuts, func(c cut) bool { return c.hold && c.names == "" && c.parts(from, to) })
+	return slices.ContainsFunc(w.cuts, func(c cut) bool {
+		return c.hold && c.names == "" && c.match == nil && c.parts(from, to)
+	})
 }

@@ -95,4 +95,11 @@ const (
 		"allowing for clock drift"
 	RuleRounds = "in Raft, a leader numbers its heartbeat rounds, and a reply confirms only a round from " +
 		"the same term"
+	RuleAnswerCommitted = "in Raft, a client is answered only after its own entry is committed, because any other " +
+		"entry may still be replaced"
+
+	// Terms and timers
+
+	RuleAdoptTerm  = "in Raft, a node that sees a higher term in any request or reply adopts it and becomes a follower"
+	RuleResetTimer = "in Raft, a follower restarts its election timer whenever it hears from the current leader"
 )

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"raftsim/internal/model/capability"
 	"raftsim/internal/model/script"
 	"raftsim/scenarios/subject"
 )
@@ -36,6 +37,9 @@ func Around(base *script.Scenario, seed uint64, under *subject.Subject, faults S
 		if e := w.disturbance(d, moments); f.supports(e.Action) {
 			s.Timeline = append(s.Timeline, e)
 		}
+	}
+	if under.Capabilities().Has(capability.OpaqueDisk) {
+		f.addAudit(false)
 	}
 	return finish(s)
 }

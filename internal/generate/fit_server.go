@@ -43,12 +43,28 @@ func (f *fitter) fitTraits() {
 	if caps.Has(capability.Founders) { // faults wait until the cluster has formed
 		f.delayTimeline(outagePhase + f.s.Cluster.ElectionTimeout.Max)
 	}
-	if !caps.Has(capability.OpaqueDisk) || f.forbids(subject.FaultCrash) || slices.ContainsFunc(f.s.Timeline, freezes) {
+	if !caps.Has(capability.OpaqueDisk) {
 		return
 	}
-	if d := f.roll("outage"); d.chance(35) {
+	d := f.roll("outage")
+	outage := d.chance(35) && !f.forbids(subject.FaultCrash) && !slices.ContainsFunc(f.s.Timeline, freezes)
+	if outage {
 		f.appendOutage(one(d, script.FateLost, script.FateLost, script.FateDrawn, script.FateKept))
 	}
+	f.addAudit(outage)
+}
+
+// addAudit ends the run with an audit. After an outage under load, another one would only cost more boots.
+func (f *fitter) addAudit(afterOutage bool) {
+	var audit script.Audit
+	for _, name := range script.ProvokingFaults() {
+		fault := subject.Fault(name)
+		if f.under.Survives(fault) && f.forbids(fault) || afterOutage && fault == subject.FaultCrash {
+			audit.Without = append(audit.Without, name)
+		}
+	}
+	isAudit := func(e script.Expectation) bool { return e.Want.Key() == audit.Key() }
+	f.s.Expect = append(slices.DeleteFunc(f.s.Expect, isAudit), script.Expectation{Want: audit})
 }
 
 // guessHiddenEvents shortens the awaits for events that the subject does not expose. After the full time limit, the

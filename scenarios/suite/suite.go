@@ -40,8 +40,11 @@ const (
 // played with 20 of their seeds and yours with all, or with those of the flag -raftsim.seeds; with -short it is 3 of either. A nil subject is
 // the Raft that ships.
 //
-// A real server runs only the five cases, with 3 seeds each. A case that took place in no run is skipped, and the
-// test fails if all cases are.
+// Each of Raft's rules is a subtest too, such as "rules/one-vote-per-term". It is skipped, with the reason, if its
+// situation did not arise or cannot be checked.
+//
+// A real server runs only the five cases, with 3 seeds each, and the rules, with 2. A case that took place in no run
+// is skipped, and the test fails if all cases and rules are.
 func Run(t *testing.T, under *subject.Subject, folders ...string) {
 	t.Helper()
 	if err := under.Check(); err != nil {
@@ -80,7 +83,8 @@ func Run(t *testing.T, under *subject.Subject, folders ...string) {
 			play(t, f, under, known, seedsOf(f, asked, count))
 		})
 	}
-	if onlyCases && started > 0 && skipped == started {
+	tested := runRules(t, under, known, asked)
+	if onlyCases && !tested && started > 0 && skipped == started {
 		t.Error("inconclusive: no case was tested; go test -v shows the reason for each")
 	}
 	own, err := owned(folders)
@@ -96,6 +100,21 @@ func Run(t *testing.T, under *subject.Subject, folders ...string) {
 			play(t, f, under, known, seedsOf(f, asked, 0))
 		})
 	}
+}
+
+// runRules tests Raft's rules one by one, and reports whether any of them was tested.
+func runRules(t *testing.T, under *subject.Subject, known *triage.Known, asked script.Seeds) (tested bool) {
+	for _, path := range cases.RulePaths() {
+		t.Run(path, func(t *testing.T) {
+			f, err := scenarios.LoadFor(under, path)
+			if err != nil {
+				t.Fatal(err)
+			}
+			play(t, f, under, known, seedsOf(f, asked, f.SeedsFor(under).Len()))
+			tested = true // play does not return if it skips the test
+		})
+	}
+	return tested
 }
 
 func loadKnown(tb testing.TB) *triage.Known {

@@ -199,7 +199,7 @@ func TestAPlayerThatDoesNotCome(t *testing.T) {
 func TestSuiteFailsIfNoCaseWasTested(t *testing.T) {
 	out, err := inTest(t, "opaque", nil, "-test.run=TestExample", "-test.v", "-raftsim.seeds=1")
 	require.Error(t, err, out)
-	require.Equal(t, 5, strings.Count(out, "--- SKIP: TestExample/"), out)
+	require.Equal(t, 5+18, strings.Count(out, "--- SKIP: TestExample/"), out)
 	require.Contains(t, out, "no case was tested")
 
 	out, err = inTest(t, "opaque", map[string]string{Folder + "/mine.yaml": own}, "-test.run=TestExample/testdata")

@@ -11,12 +11,13 @@ import (
 	"raftsim/internal/campaign/triage"
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/generate/cases"
+	"raftsim/internal/model/rule"
 	"raftsim/internal/util/cmdline"
 	"raftsim/raft"
 	"raftsim/scenarios"
 )
 
-// caseTally collects the runs of one of the five cases.
+// caseTally collects the runs of a case or a rule.
 type caseTally struct {
 	*cases.Case
 	// happened counts the passing runs in which the case took place, and missed is the reason of the first other one.
@@ -24,9 +25,25 @@ type caseTally struct {
 	missed   *verdict.Unchecked
 	// example is the first run with the most severe new failure.
 	example *scenarios.Result
+	// failures counts the runs with new failures.
+	failures codeCounts
+
+	// For a rule, evidence is the sum of its own runs. breaches and knownBreaches count the runs of all scenarios.
+	evidence                rule.Evidence
+	breaches, knownBreaches codeCounts
 }
 
 func (c *caseTally) add(r *scenarios.Result) {
+	for i := range r.Rules {
+		c.evidence.Add(&r.Rules[i])
+	}
+	if triage.Failed(r) && r.Verdict != scenarios.Error {
+		id := cmp.Or(r.ID, r.Property, r.Detail)
+		if r.AuditAt > 0 && r.At >= r.AuditAt {
+			id += " in the audit"
+		}
+		c.failures.add(id)
+	}
 	switch {
 	case r.Verdict == scenarios.Pass && r.Missed == nil:
 		c.happened++
@@ -45,11 +62,32 @@ func (r *row) untested() string {
 	return ""
 }
 
-// noCaseTested reports whether the table has cases, and none of them took place.
-func (t *Table) noCaseTested() bool {
-	isCase := func(r *row) bool { return r.basic != nil }
+// whyInconclusive says why runs without a failure are no pass, or returns "". A table that has scenario files too
+// passes by those.
+func (t *Table) whyInconclusive() string {
+	isCase := func(r *row) bool { return r.basic != nil && (r.basic.Rule == nil || t.onlyCases()) }
 	tested := func(r *row) bool { return isCase(r) && r.untested() == "" }
-	return slices.ContainsFunc(t.rows, isCase) && !slices.ContainsFunc(t.rows, tested)
+	switch {
+	case slices.ContainsFunc(t.rows, isCase) && !slices.ContainsFunc(t.rows, tested):
+		return "no case was tested"
+	case t.onlyCases() && slices.Contains(t.untestedAreas(), string(rule.Replication)):
+		return "replication was not tested"
+	}
+	return ""
+}
+
+// printResults prints the table of scenarios or the lines of the cases, and then the lines of the rules.
+func (t *Table) printResults(s Streams) {
+	if t.onlyCases() {
+		t.printCases(s)
+	} else {
+		t.Print(s)
+	}
+	if len(t.rules()) > 0 && !t.onlyCases() {
+		s.Printf("\n")
+	}
+	t.printRules(s)
+	printLegend(s, "", s.Subject.Capabilities().Cluster.Size)
 }
 
 // outcome returns the verdict of a case's row, its color and a clause that backs it.
@@ -61,13 +99,13 @@ func (r *row) outcome() (verdict, color, text string) {
 		return "not run", yellow, "interrupted"
 	case c.example != nil:
 		v := c.example.Verdict
-		verdict, text = string(v), cmp.Or(c.example.ID, c.example.Property, c.example.Detail)
+		verdict, text = string(v), c.failures.describe(of)
 		if v == scenarios.Violation {
 			verdict = "FAIL"
 		} else if v == scenarios.Error {
-			text = c.example.Detail
+			text = of(r.verdicts[v]) + ": " + c.example.Detail
 		}
-		return verdict, verdictColor(v), of(r.verdicts[v]) + ": " + text
+		return verdict, verdictColor(v), text
 	case r.verdicts[knownFailure] > 0:
 		return "known", yellow, of(r.verdicts[knownFailure]) + " failed with a known cause"
 	case r.untested() != "":
@@ -76,24 +114,32 @@ func (r *row) outcome() (verdict, color, text string) {
 	return "pass", green, of(c.happened) + ": " + c.Happened
 }
 
-// onlyCases reports whether every row is one of the five cases.
+// onlyCases reports whether every row is a case or a rule.
 func (t *Table) onlyCases() bool {
 	return !slices.ContainsFunc(t.rows, func(r *row) bool { return r.basic == nil })
 }
 
-// printCases prints one line for each case.
+// printCases prints one line for each of the five cases.
 func (t *Table) printCases(s Streams) {
+	isRule := func(r *row) bool { return r.basic.Rule != nil }
+	if rows := slices.DeleteFunc(slices.Clone(t.rows), isRule); len(rows) > 0 {
+		printOutcomes(s, rows, (*row).outcome)
+		s.Printf("\n")
+	}
+}
+
+// printOutcomes prints a block with one line for each row.
+func printOutcomes(s Streams, rows []*row, outcome func(*row) (verdict, color, text string)) {
 	var titles, verdicts []string
-	for _, r := range t.rows {
-		verdict, _, _ := r.outcome()
+	for _, r := range rows {
+		verdict, _, _ := outcome(r)
 		titles, verdicts = append(titles, r.basic.Title), append(verdicts, verdict)
 	}
 	title, padded := ToTheLeft(titles), ToTheLeft(verdicts)
-	for _, r := range t.rows {
-		verdict, color, text := r.outcome()
+	for _, r := range rows {
+		verdict, color, text := outcome(r)
 		s.Printf("  %s  %s  %s\n", title(r.basic.Title), s.paint(color, padded(verdict)), text)
 	}
-	s.Printf("\n")
 }
 
 // untestedCase replaces the verdict of the passing runs of a case that never took place, in the totals.
@@ -114,7 +160,7 @@ func (t *Table) outcomes() map[scenarios.Verdict]uint64 {
 // printNextSteps says how to look into a failed case, how to make a case take place, or else how to search further.
 func (t *Table) printNextSteps(s Streams, m *mutantFlag) {
 	var steps [][2]string
-	failed := slices.IndexFunc(t.rows, func(r *row) bool { return r.basic.example != nil })
+	failed := slices.IndexFunc(t.rows, func(r *row) bool { return r.basic != nil && r.basic.example != nil })
 	if failed >= 0 {
 		r := t.rows[failed].basic.example
 		steps = append(steps, [2]string{"see what happened", s.ForUser(m.replay(r).With("--open"))})
@@ -123,12 +169,13 @@ func (t *Table) printNextSteps(s Streams, m *mutantFlag) {
 		}
 	}
 	for _, r := range t.rows {
-		if r.untested() != "" && r.basic.example == nil {
+		if r.untested() != "" && r.basic.example == nil && r.basic.Rule == nil {
 			more := m.with(cmdline.Command{Verb: "run", Scenario: r.basic.Path(), Seeds: cmdline.FirstSeeds(20)})
 			step := cmp.Or(s.inProse(r.basic.missed.Remedy), s.ForUser(more))
 			steps = append(steps, [2]string{"test " + r.basic.Title, step})
 		}
 	}
+	steps = append(steps, t.ruleSteps(s, m, steps)...)
 	if failed < 0 {
 		fuzz := m.with(cmdline.Command{Verb: "fuzz"}.With("--time", "5m"))
 		steps = append(steps, [2]string{"try random faults", s.ForUser(fuzz)})
@@ -155,12 +202,15 @@ func printLegend(s Streams, indent string, count int) {
 	}
 }
 
-// expandCases replaces the name of the group of cases by its members, unless a file has that name.
+// expandCases replaces the names of the groups of cases and rules by their members, unless a file has that name.
 func expandCases(paths []string) (expanded []string) {
 	for _, path := range paths {
-		if strings.TrimSuffix(path, "/") == cases.Group && !exists(path) {
+		switch name := strings.TrimSuffix(path, "/"); {
+		case name == cases.Group && !exists(path):
 			expanded = append(expanded, cases.Paths()...)
-		} else {
+		case name == cases.RuleGroup && !exists(path):
+			expanded = append(expanded, cases.RulePaths()...)
+		default:
 			expanded = append(expanded, path)
 		}
 	}

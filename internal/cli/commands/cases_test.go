@@ -38,8 +38,9 @@ func TestFailedCaseSaysWhatToTryNext(t *testing.T) {
 	}
 	got := mysim(t, &subject.Subject{Name: "fragile", Boot: boot}, "run", "cases", "--seed", "1")
 	require.Equal(t, ExitViolation, got.code)
-	require.Regexp(t, `  election +pass .*\n  leader failure +FAIL  1 of 1 run: no-panic/panic\n`, got.out)
-	require.Contains(t, got.out, "see what happened: go run ./cmd/mysim replay cases/leader-failure --seed 1 --open\n")
+	require.Regexp(t, `  election +FAIL  1 of 1 run: no-panic/panic in the audit\n`+
+		`  leader failure +FAIL  1 of 1 run: no-panic/panic\n`, got.out)
+	require.Contains(t, got.out, "see what happened: go run ./cmd/mysim replay cases/election --seed 1 --open\n")
 }
 
 func TestRunThatTestsNoCaseIsInconclusive(t *testing.T) {
@@ -49,7 +50,8 @@ func TestRunThatTestsNoCaseIsInconclusive(t *testing.T) {
 	got := mysim(t, silent, "run", "--junit", "r.xml")
 	require.Equal(t, 5, strings.Count(got.out, "  not tested  "), got.out+got.err)
 	require.Equal(t, ExitInconclusive, got.code, got.out+got.err)
-	require.Contains(t, got.out, "inconclusive: no case was tested\n")
+	require.Regexp(t, `\ninconclusive: 0 of 18 rules held, 18 not checkable; `+
+		`replication and durability were not tested .*\n$`, got.out)
 	require.Equal(t, 1, readJUnit(t, "r.xml").Errors)
 
 	got = raftsim(t, "run", "cases/log-inconsistency", "--seed", "1", "--skip-faults", "partition", "--json")

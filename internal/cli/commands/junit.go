@@ -36,6 +36,8 @@ type junitCase struct {
 	Error   *junitFault `xml:"error"`
 	// Skipped is for what was not settled: it neither passed nor failed.
 	Skipped *junitFault `xml:"skipped"`
+	// Output is the evidence for a rule.
+	Output string `xml:"system-out,omitempty"`
 }
 
 type junitFault struct {
@@ -155,6 +157,9 @@ func (t *Table) junit(s Streams, unreached []scenarios.Unreached) *junitSuite {
 			c.fault(knownFailure, &junitFault{Message: Count(known, "known failure") + " in " + Count(r.runs, "run")})
 		} else if reason := r.untested(); reason != "" {
 			c.Skipped = &junitFault{Message: "not tested: " + reason}
+		}
+		if r.basic != nil && r.basic.Rule != nil {
+			r.describeRule(&c)
 		}
 		u.Cases = append(u.Cases, c)
 	}

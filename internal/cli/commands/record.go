@@ -57,6 +57,8 @@ type Record struct {
 	Known bool `json:"known,omitempty"`
 	// Failures lists all failures of a run that has several. The other fields describe the one that decides its outcome.
 	Failures []failureRecord `json:"failures,omitempty"`
+	// Rules lists the rules of Raft that the run has tested or broken.
+	Rules []ruleRecord `json:"rules,omitempty"`
 	sweep.RunJSON
 }
 
@@ -83,8 +85,8 @@ func (s Streams) NewRecord(r *scenarios.Result, replay cmdline.Command) Record {
 		Replay:      s.forOthers(replay), Subject: subjectName(s.Subject),
 		NotExercised: r.NotExercised, NotChecked: r.NotJudged, Site: signature.Site(r.Stack, r.Fatal),
 		Code: r.Code, Fields: r.Fields, Exemptions: r.Exemptions, Checked: checked, Warnings: r.Warnings,
-		Services: r.Services,
-		RunJSON:  sweep.NewRunJSON(&r.Measurements), Assertions: r.Assertions,
+		Services: r.Services, Rules: ruleRecords(r),
+		RunJSON: sweep.NewRunJSON(&r.Measurements), Assertions: r.Assertions,
 	}
 }
 

@@ -71,7 +71,7 @@ run, compares the two event by event, and checks nothing else.`,
 		ValidArgsFunction: completeFiles,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if len(args) == 0 && !f.all && s.Subject.Capabilities().Has(capability.Costly) {
-				args = cases.Paths()
+				args, f.turns = slices.Concat(cases.Paths(), cases.RulePaths()), true
 			}
 			if len(args) == 0 && cmd.Flags().NFlag() == 0 {
 				return tour(cmd.Context(), s, &f)
@@ -119,6 +119,13 @@ func run(ctx context.Context, s Streams, paths []string, f runFlags) error {
 	files, err := load(s, paths)
 	if err != nil {
 		return err
+	}
+	if len(paths) == 0 && !f.all && !s.Subject.Capabilities().Has(capability.Reference) {
+		rules, err := load(s, cases.RulePaths())
+		if err != nil {
+			return err
+		}
+		files = append(files, rules...)
 	}
 	files, skipped, err := f.faults.applicable(s.ForReport(f.json), files)
 	if err != nil {
@@ -214,23 +221,24 @@ func run(ctx context.Context, s Streams, paths []string, f runFlags) error {
 	if !f.json {
 		failed.listSeeds = true
 		failed.print(out)
-		if t.onlyCases() {
-			t.printCases(out)
-		} else {
-			t.Print(out)
-		}
-		printLegend(out, "", s.Subject.Capabilities().Cluster.Size)
+		t.printResults(out)
 	}
 	t.PrintUntold(out)
 	sum.Unreached = t.excuseUnreached(out, sum.Unreached)
-	printOutcome(out, p.took(interrupted), t.virtual(), t.outcomes(), sum.Interrupted)
-	untested := t.noCaseTested() && CodeFor(sum.Verdicts) == ExitPass
-	if untested {
-		out.Printf("inconclusive: no case was tested\n")
+	hasRules := len(t.rules()) > 0
+	if !hasRules {
+		printOutcome(out, p.took(interrupted), t.virtual(), t.outcomes(), sum.Interrupted)
+	}
+	untested := ""
+	if CodeFor(sum.Verdicts) == ExitPass {
+		untested = t.whyInconclusive()
+	}
+	if untested != "" && !hasRules {
+		out.Printf("inconclusive: %s\n", untested)
 	}
 	if f.coverage {
 		printCoverage(out, &sum)
-	} else if sum.Runs > 0 {
+	} else if sum.Runs > 0 && !hasRules {
 		out.Printf("%s; --coverage gives details\n", whatWentWrong(sum.Faults))
 	}
 	if t.onlyCases() && !f.json && !interrupted {
@@ -241,12 +249,16 @@ func run(ctx context.Context, s Streams, paths []string, f runFlags) error {
 		suite.addSkipped(skipped)
 		if interrupted {
 			suite.addUnfinished(p.took(true))
-		} else if untested {
-			suite.addUnfinished("no case was tested")
+		} else if untested != "" {
+			suite.addUnfinished(untested)
 		}
 		unwritten = errors.Join(unwritten, suite.write(f.junit.Value))
 	}
-	return cmp.Or(unwritten, conclude(out, sum, interrupted || untested))
+	outcome := conclude(out, sum, interrupted || untested != "")
+	if hasRules {
+		t.printRulesSummary(out, p.took(interrupted), Exit(CodeOf(outcome)))
+	}
+	return cmp.Or(unwritten, outcome)
 }
 
 // indented sets a text of several lines in by two blanks.

@@ -38,7 +38,7 @@ type row struct {
 	unexercised unexercised
 
 	commitsUnknown bool
-	// basic is set if the row is one of the five cases.
+	// basic is set if the row is a case or a rule.
 	basic *caseTally
 }
 
@@ -84,6 +84,7 @@ func (t *Table) Add(r *scenarios.Result) {
 	if w.basic != nil {
 		w.basic.add(r)
 	}
+	t.addToRules(r)
 	w.unexercised.add(r)
 	t.unchecked.Add(r)
 	t.assertions.Add(r.Assertions)
@@ -128,6 +129,9 @@ func (t *Table) Print(s Streams) {
 	rows := [][]Cell{append(header, PlainCells("virtual time", "events", "commits")...)}
 	unplayed := 0
 	for _, r := range t.rows {
+		if r.basic != nil && r.basic.Rule != nil {
+			continue // it has a line of its own
+		}
 		if r.runs == 0 {
 			unplayed++ // the sweep was interrupted
 			continue
@@ -210,12 +214,16 @@ func ToTheLeft(names []string) func(string) string {
 // PrintUntold prints what the runs did not exercise or check.
 func (t *Table) PrintUntold(s Streams) {
 	for _, r := range t.rows {
-		if !t.onlyCases() { // their lines say what matters
+		if !t.onlyCases() && (r.basic == nil || r.basic.Rule == nil) { // their lines say what matters
 			r.unexercised.print(s, r.name)
 		}
 	}
 	t.printLacks(s)
-	printUnchecked(s, &t.unchecked)
+	if len(t.rules()) == 0 || s.listUnchecked != nil && *s.listUnchecked {
+		printUnchecked(s, &t.unchecked)
+	} else {
+		printCaveats(s, &t.unchecked) // the lines of the rules say what was checked
+	}
 	printAssertions(s, &t.assertions)
 }
 
@@ -237,6 +245,11 @@ func printUnchecked(s Streams, checks *triage.SkippedChecks) {
 	default:
 		s.Printf("%s\n", summary)
 	}
+	printCaveats(s, checks)
+}
+
+// printCaveats prints the warnings, and counts the exemptions.
+func printCaveats(s Streams, checks *triage.SkippedChecks) {
 	for _, line := range checks.Warnings() {
 		s.Printf("%s\n", line)
 	}

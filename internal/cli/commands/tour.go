@@ -7,6 +7,8 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"raftsim/internal/generate/cases"
+	"raftsim/internal/model/capability"
 	"raftsim/internal/model/script"
 	"raftsim/internal/util/cmdline"
 	"raftsim/scenarios"
@@ -86,6 +88,10 @@ func tour(ctx context.Context, s Streams, f *runFlags) error {
 	s.Printf("Raft's safety properties were checked after every event, and each client history for linearizability.\n\n")
 	if shown != nil {
 		tellFound(s, shown)
+	}
+	if !s.Subject.Capabilities().Has(capability.Reference) && CodeFor(all.Verdicts) == ExitPass {
+		s.Printf("Testing Raft's rules one by one:\n\n")
+		return run(ctx, s, cases.RulePaths(), *f)
 	}
 	s.Printf("%s", s.inProse(`Next steps:
 

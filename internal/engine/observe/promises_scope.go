@@ -139,7 +139,14 @@ func uses[A script.Action](s *script.Scenario) bool {
 // steady reports whether all nodes keep the cluster's time: none is paused, and no clock or timer is altered.
 func steady(s *script.Scenario) bool {
 	return !uses[script.SetTimers](s) && !uses[script.SetTimeouts](s) && !uses[script.Pause](s) &&
+		!slices.ContainsFunc(s.Expect, provokesRule) &&
 		!slices.ContainsFunc(s.Timeline, func(e script.Entry) bool { return e.AltersClocks() })
+}
+
+// provokesRule reports whether an expectation tests a rule, which may pause nodes and change the pace of their clocks.
+func provokesRule(e script.Expectation) bool {
+	_, ok := e.Want.(script.Rule)
+	return ok
 }
 
 func slowsDisk(e script.Entry) bool {

@@ -28,6 +28,8 @@ type wireWatch struct {
 	leadsRoles bool
 	// commit is the highest commit index announced.
 	commit raft.Index
+	// preVotes is set once a pre-vote has been requested.
+	preVotes bool
 }
 
 // tapWire starts observing the messages of a process that has just booted, if they are decoded.
@@ -71,6 +73,7 @@ func (ww *wireWatch) Sent(m *wire.Message) {
 	}
 	w := ww.w
 	ww.traffic = true
+	ww.preVotes = ww.preVotes || m.Kind == wire.PreVote
 	if w.OnWire != nil {
 		w.OnWire(m, false)
 	}

@@ -82,6 +82,8 @@ func (x *expectations) add(want script.Want) {
 		l := &leaderWithin{LeaderWithin: want}
 		x.within = append(x.within, l)
 		x.end = append(x.end, func() { x.leaderWithin(l) })
+	case script.Audit, script.Rule:
+		x.r.provocation.wants = append(x.r.provocation.wants, want)
 	case script.Liveness:
 		x.liveness = &want
 	case script.Members:
@@ -153,6 +155,15 @@ func (r *Run) judgeEnd() {
 			return
 		}
 		judge()
+	}
+	r.checkOutcomes()
+}
+
+// checkOutcomes checks what the clients were told: that their writes are in the log, and that their history is
+// linearizable.
+func (r *Run) checkOutcomes() {
+	if r.watch.Finding() == nil {
+		r.watch.CheckWrites()
 	}
 	if r.watch.Finding() == nil && r.expect.history && r.watch.Judges(script.Linearizability) {
 		r.judgeHistory()

@@ -14,6 +14,7 @@ import (
 	"raftsim/internal/model/assertion"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/noeffect"
+	"raftsim/internal/model/rule"
 	"raftsim/internal/model/script"
 	"raftsim/raft"
 )
@@ -106,6 +107,10 @@ type Result struct {
 	Observed []string
 	// Missed is set if the scenario is one of the five cases, and the run passed without that case taking place.
 	Missed *Unchecked
+	// Rules holds the evidence for each rule of Raft that the scenario has provoked.
+	Rules []rule.Evidence
+	// AuditAt is when the audit began, or 0 if the run did not get to one.
+	AuditAt time.Duration
 	// NotJudged lists the checks skipped because the subject does not support them, with reasons.
 	NotJudged []string
 	// Checked names the checks that the run made, and Unchecked describes those that it could not make.
@@ -185,7 +190,7 @@ func (r *Run) result() Result {
 		r.sumUp(&res)
 		if len(found) == 0 && !r.ended {
 			res.Verdict = Stopped
-		} else if len(found) == 0 || found[0].Verdict != Error {
+		} else if !r.provocation.skipped && (len(found) == 0 || found[0].Verdict != Error) {
 			res.omit(r.omissions()...)
 			r.reportCoverage(&res)
 		}
@@ -213,6 +218,9 @@ func (r *Run) sumUp(res *Result) {
 	ops, unknown := res.History.Len()
 	res.Ops, res.OpsUnknown = uint64(ops), uint64(unknown)
 	res.States, res.Faults, res.Meetings = w.States(), r.play.Faults(), r.play.Meetings()
+	if p := &r.provocation; len(p.wants) > 0 {
+		res.Faults, res.Rules, res.AuditAt = addFaults(res.Faults, p.faults), p.evidence, p.auditAt
+	}
 	res.AllFaults = res.Faults
 	for _, e := range r.scenario.Expect {
 		if s, ok := e.Want.(script.Sometimes); ok {

@@ -112,6 +112,7 @@ type Run struct {
 	replication replication
 
 	continuation continuation
+	provocation  provocation
 
 	// fault is what kept the testbed from judging, nil for nothing.
 	fault *observe.Finding
@@ -264,6 +265,10 @@ func (r *Run) trace(e *sim.Event) {
 
 // toEnd runs the world to its end: the scenario's duration, then until it has settled.
 func (r *Run) toEnd() {
+	if r.untestable() {
+		r.ended = true
+		return
+	}
 	ok := r.playScenario()
 	if ok {
 		r.play.Close()
@@ -289,6 +294,7 @@ func (r *Run) toEnd() {
 		r.judgeEnd()
 		r.progress.checkRunning()
 		r.compareDigests()
+		r.provoke()
 		r.ended = r.finishCommands() && !r.brokenOff
 	}
 	r.checkHistorySoFar()

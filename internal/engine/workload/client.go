@@ -64,7 +64,7 @@ const mostTries = 5
 // Wake implements [sim.Host]: the next operation is due, or the answer is overdue, or the rest is over.
 func (c *client) Wake() {
 	switch {
-	case c.w.stopped:
+	case c.stopped():
 	case !c.busy:
 		if !c.oneShot {
 			c.begin()
@@ -96,7 +96,7 @@ func (c *client) begin() {
 	c.handle = c.w.history.Call(uint64(c.host), &c.request, c.asked)
 	c.w.began(&c.request, c.handle)
 	c.busy, c.tries = true, 0
-	if c.w.spec.ReadsAnywhere && c.request.Op == kv.Get {
+	if c.w.spec.ReadsAnywhere && c.request.Op == kv.Get && c.task.call == nil {
 		c.target = c.after(1 + raft.NodeID(c.w.World.HostDraw(c.host, "read at", uint64(len(c.w.Watch.Nodes())))))
 	}
 	c.send()
@@ -206,13 +206,13 @@ func (c *client) Answered(from raft.NodeID, a *sim.Response) {
 		c.expired()
 	case kv.Busy:
 		c.w.Watch.TurnedAway()
-		if c.resting || c.w.stopped || from != c.target {
+		if c.resting || c.stopped() || from != c.target {
 			return // an answer to an earlier try
 		}
 		c.rest() // nothing was done, and nobody else could do it
 	case kv.NotLeader, kv.Unknown:
 		// In Maelstrom's protocol, the node that a request was forwarded to may reply.
-		if c.resting || c.w.stopped || from != c.target && c.w.sessions() {
+		if c.resting || c.stopped() || from != c.target && c.w.sessions() {
 			return // an answer to an earlier try
 		}
 		if a.Status == kv.Unknown && !c.mayRetry() || c.readOverdue() || c.pinned() {
@@ -253,6 +253,7 @@ func (c *client) finish(seen kv.Result) {
 		w.seen[c.key] = seen.Value
 	case kv.Put:
 		w.seen[c.key] = c.request.Value
+		w.Watch.Written(c.target, c.request.Value)
 	case kv.Delete:
 		w.seen[c.key] = ""
 	case kv.CAS:
@@ -265,9 +266,12 @@ func (c *client) finish(seen kv.Result) {
 	}
 	if c.request.Op != kv.Get {
 		w.counts.Written++
-		if w.prober != nil {
+		if w.prober != nil && c.task.call == nil {
 			w.prober.acknowledged(c.key)
 		}
+	}
+	if call := c.task.call; call != nil {
+		call.OK = true
 	}
 	c.answered()
 }
@@ -301,6 +305,11 @@ func (c *client) answered() {
 // giveUp ends an operation that nobody answered. It may have taken effect, or may yet.
 func (c *client) giveUp() {
 	c.next()
+	if c.opening && c.task.call != nil {
+		c.opening = false
+		c.over()
+		return
+	}
 	if c.opening {
 		c.open()
 		return
@@ -336,7 +345,7 @@ func (c *client) open() {
 func (c *client) opened(id kv.SessionID) {
 	c.opening = false
 	c.session, c.seq = id, 0
-	if c.w.stopped {
+	if c.stopped() {
 		c.over()
 		return
 	}
@@ -346,6 +355,11 @@ func (c *client) opened(id kv.SessionID) {
 // over goes on to the next operation, at the time its rate gives it or at once when that has passed.
 func (c *client) over() {
 	c.busy, c.resting = false, false
+	if call := c.task.call; call != nil {
+		call.Done = true
+		c.w.callers = append(c.w.callers, c)
+		return
+	}
 	if c.task.active() {
 		c.w.prober.release(c)
 		return

@@ -30,6 +30,8 @@ type KeyValue struct {
 	idle    []*client
 	backlog []*Burst
 	stopped bool
+	// callers lists the clients that have finished a [Call].
+	callers []*client
 	// prober is nil unless the scenario probes for stale reads, and stale is nil if every read must be fresh.
 	prober *prober
 	stale  *staleReads
@@ -105,6 +107,9 @@ func (w *KeyValue) began(q *kv.Request, handle int) {
 	w.counts.Started++
 	w.services[q.Op].asked++
 	w.stale.sent(q)
+	if q.Op == kv.Put {
+		w.Watch.Writing(q.Value)
+	}
 	id, at := q.Session, sessionAt{q.Seq, handle}
 	if id < kv.SessionID(len(w.chosen)) {
 		w.chosen[id] = at

@@ -45,11 +45,13 @@ type probedNode struct {
 	lastLeader raft.NodeID
 }
 
-// probeTask is the operation that a client performs for the prober. The zero value marks an ordinary client.
+// probeTask is the operation that a client performs for the prober, or as a [Call]. The zero value marks an
+// ordinary client.
 type probeTask struct {
 	node raft.NodeID
 	op   kv.Op
 	key  uint64
+	call *Call
 }
 
 func (t probeTask) active() bool { return t.node != raft.None }
@@ -143,7 +145,7 @@ func (pr *prober) write() {
 	if target != pr.leader && !pr.w.Watch.Hidden() {
 		return // a follower would forward the write to the disturbed leader
 	}
-	if target != raft.None && pr.writers < maxProbes && pr.start(probeTask{target, kv.Put, pr.ownKey()}) {
+	if target != raft.None && pr.writers < maxProbes && pr.start(probeTask{node: target, op: kv.Put, key: pr.ownKey()}) {
 		pr.writers++
 	}
 }
@@ -163,7 +165,7 @@ func (pr *prober) acknowledged(key uint64) {
 }
 
 func (pr *prober) read(id raft.NodeID, key uint64) {
-	if n := &pr.nodes[id]; n.reads < maxProbes && pr.start(probeTask{id, kv.Get, key}) {
+	if n := &pr.nodes[id]; n.reads < maxProbes && pr.start(probeTask{node: id, op: kv.Get, key: key}) {
 		pr.exercised = true
 		n.reads++
 		n.lastRead = pr.now()
@@ -201,11 +203,17 @@ func (pr *prober) release(c *client) {
 	pr.idle = append(pr.idle, c)
 }
 
-// pinned reports whether the client is reading at one particular node, and so must not try another.
-func (c *client) pinned() bool { return c.task.active() && c.request.Op == kv.Get }
+// pinned reports whether the client is asking one particular node, and so must not try another.
+func (c *client) pinned() bool {
+	return c.task.call != nil || c.task.active() && c.request.Op == kv.Get
+}
 
 // aim sets the target of a probe's next request, and returns its timeout.
 func (c *client) aim() time.Duration {
+	if call := c.task.call; call != nil {
+		c.target = c.task.node
+		return call.timeout
+	}
 	pr := c.w.prober
 	if c.pinned() {
 		c.target = c.task.node

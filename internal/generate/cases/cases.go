@@ -1,6 +1,6 @@
 // Package cases writes the five basic scenarios for a subject: election, leader failure, rapid timeouts, a late joiner
 // and log inconsistency. Each uses only what the subject offers, at its own cluster size and pace, and says from a
-// run's evidence whether the case really happened.
+// run's evidence whether the case really happened. It also writes the scenario of each of Raft's rules.
 package cases
 
 import (
@@ -8,13 +8,14 @@ import (
 	"strings"
 
 	"raftsim/internal/model/capability"
+	"raftsim/internal/model/rule"
 	"raftsim/internal/model/script"
 )
 
 // Group is the name of all five cases. Group, a slash and [Case].Name is the name of one.
 const Group = "cases"
 
-// Case is one of the five cases.
+// Case is one of the five cases, or the test of a rule.
 type Case struct {
 	// Name is the case's name in commands, and Title in prose.
 	Name, Title string
@@ -22,6 +23,8 @@ type Case struct {
 	Classic string
 	// Happened describes a run in which the case took place.
 	Happened string
+	// Rule is the rule that the case tests, or nil for one of the five.
+	Rule *rule.Rule
 
 	about string
 	write func(*writer)
@@ -66,33 +69,50 @@ func All() []Case {
 }
 
 // Path returns the name by which the case is loaded.
-func (c *Case) Path() string { return Group + "/" + c.Name }
+func (c *Case) Path() string {
+	if c.Rule != nil {
+		return RuleGroup + "/" + c.Name
+	}
+	return Group + "/" + c.Name
+}
 
 // ScenarioName returns the name of the case's scenarios.
-func (c *Case) ScenarioName() string { return "case-" + c.Name }
-
-// Paths returns the paths of all cases.
-func Paths() (paths []string) {
-	for _, c := range All() {
-		paths = append(paths, c.Path())
+func (c *Case) ScenarioName() string {
+	if c.Rule != nil {
+		return "rule-" + c.Name
 	}
-	return paths
+	return "case-" + c.Name
+}
+
+// Paths returns the paths of the five cases.
+func Paths() []string { return paths(All()) }
+
+func paths(all []Case) (list []string) {
+	for _, c := range all {
+		list = append(list, c.Path())
+	}
+	return list
 }
 
 // At returns the case with a path, which may end in a selection of faults, or nil.
 func At(path string) *Case {
 	path, _, _ = strings.Cut(path, ":")
-	return find(func(c Case) bool { return c.Path() == path })
+	match := func(c Case) bool { return c.Path() == path }
+	if strings.HasPrefix(path, RuleGroup+"/") {
+		return find(Rules(), match)
+	}
+	return find(All(), match)
 }
 
 // Replacing returns the case that has the theme of a built-in scenario, or nil.
-func Replacing(classic string) *Case { return find(func(c Case) bool { return c.Classic == classic }) }
+func Replacing(classic string) *Case {
+	return find(All(), func(c Case) bool { return c.Classic == classic })
+}
 
 // Of returns the case that generated a scenario, or nil.
 func Of(s *script.Scenario) *Case { return At(s.Generator()) }
 
-func find(match func(Case) bool) *Case {
-	all := All()
+func find(all []Case, match func(Case) bool) *Case {
 	if i := slices.IndexFunc(all, match); i >= 0 {
 		return &all[i]
 	}

@@ -41,13 +41,13 @@ func (c *Case) Missing(e *Evidence) capability.Gap {
 // unseen returns the gap for an await whose event did not occur.
 func (e *Evidence) unseen(await, reason string) capability.Gap {
 	switch {
+	case e.RolesHidden: // the node that acknowledges writes may only forward them
+		return capability.Gap{Reason: "elections cannot be seen", Remedy: e.Capabilities.Need(capability.Roles).Remedy}
 	case slices.Contains(e.Observed, await):
 		return capability.Gap{}
 	case await == awaitFirst && e.Capabilities.Commands != nil && e.Elections > 0:
 		// The timeline of a run with workload commands begins once the cluster works.
 		return capability.Gap{}
-	case e.RolesHidden:
-		return capability.Gap{Reason: "elections cannot be seen", Remedy: e.Capabilities.Need(capability.Roles).Remedy}
 	}
 	return capability.Gap{Reason: reason}
 }

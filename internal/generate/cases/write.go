@@ -42,14 +42,19 @@ type writer struct {
 	election         script.DurationRange
 	heartbeat        time.Duration
 	start, unit, end time.Duration
-	clients          int
+	clients, keys    int
 	timeline, expect []string
+	// options holds further keys of the cluster, each after a comma.
+	options string
 }
 
 // Scenario returns the case for a subject. It leaves out the faults that the selection does not allow.
 func (c *Case) Scenario(under *subject.Subject, seed uint64, faults faultmodel.Selection) *script.Scenario {
 	w := newWriter(under, seed, faults)
 	c.write(w)
+	if c.Rule == nil {
+		w.expect = append(w.expect, "audit: all"+w.without())
+	}
 	s, err := script.Read(c.Path(), []byte(w.text(c)))
 	if err == nil { // positions must refer to the formatted text, which is what reports show
 		s, err = script.Read(c.Path(), script.Format(s))
@@ -62,7 +67,7 @@ func (c *Case) Scenario(under *subject.Subject, seed uint64, faults faultmodel.S
 
 func newWriter(under *subject.Subject, seed uint64, faults faultmodel.Selection) *writer {
 	w := &writer{under: under, caps: under.Capabilities(), faults: faults, random: sim.NewStream(seed, "case")}
-	w.nodes, w.clients = cmp.Or(w.caps.Cluster.Size, 3), 2
+	w.nodes, w.clients, w.keys = cmp.Or(w.caps.Cluster.Size, 3), 2, 4
 	if w.caps.Cluster.Size == 0 && !w.caps.Has(capability.Costly) && seed%2 == 0 {
 		w.nodes = 5
 	}
@@ -112,11 +117,12 @@ func (w *writer) text(c *Case) string {
 	fmt.Fprintf(&b, "network: {latency: %v}\n", latency)
 	fmt.Fprintf(&b, "cluster: {nodes: %d, late: %d, election_timeout: %v, heartbeat: %v, ",
 		w.nodes, w.late, w.election, w.heartbeat)
-	fmt.Fprintf(&b, "pre_vote: %t, check_quorum: %t}\n", w.declares(subject.PreVote), w.declares(subject.CheckQuorum))
+	fmt.Fprintf(&b, "pre_vote: %t, check_quorum: %t%s}\n",
+		w.declares(subject.PreVote), w.declares(subject.CheckQuorum), w.options)
 	// Each client sends two requests per unit. Some Rafts replicate only one entry per heartbeat.
 	rate := max(2000*time.Second/w.unit, 1)
-	fmt.Fprintf(&b, "clients: {count: %d, rate: %d.%03d/s, keys: 4, timeout: %v, mix: %s}\n",
-		w.clients, rate/1000, rate%1000, 2*w.unit, "{get: 40%, put: 50%, cas: 10%}")
+	fmt.Fprintf(&b, "clients: {count: %d, rate: %d.%03d/s, keys: %d, timeout: %v, mix: %s}\n",
+		w.clients, rate/1000, rate%1000, w.keys, 2*w.unit, "{get: 40%, put: 50%, cas: 10%}")
 	if len(w.timeline) > 0 {
 		fmt.Fprintf(&b, "timeline: [{%s}]\n", strings.Join(w.timeline, "}, {"))
 	}

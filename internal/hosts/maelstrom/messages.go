@@ -35,6 +35,9 @@ type message struct {
 
 var _ replica.Message = (*message)(nil)
 
+// WireMessages returns the Raft messages in the line, which must not be modified.
+func (m *message) WireMessages() []*wire.Message { return m.decoded }
+
 // Name implements [replica.Message]. It returns the type field of the body.
 func (m *message) Name() string {
 	if m.name == "" {

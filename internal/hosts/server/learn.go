@@ -62,13 +62,13 @@ type listener struct {
 	stopwatch stopwatch
 	foreign   map[uint16]error
 	// entries holds the log entries that leaders have sent.
-	entries map[wire.Entry]bool
+	entries map[entryID]bool
 	// trouble is the reason why decoding has stopped.
 	trouble string
 }
 
 func (d *driver) listen() {
-	d.foreign, d.entries = map[uint16]error{}, map[wire.Entry]bool{}
+	d.foreign, d.entries = map[uint16]error{}, map[entryID]bool{}
 	if d.Wire.None {
 		return
 	}
@@ -88,7 +88,7 @@ func (l *listener) Sent(m *wire.Message) {
 	l.stopwatch.sent(m, l.world.Now())
 	for i, e := range m.Entries {
 		e.Index, e.Members = m.Index+int64(i), nil
-		l.entries[e] = true
+		l.entries[entryID{e.Index, e.Term, e.Digest}] = true
 	}
 }
 
@@ -183,4 +183,10 @@ func (s *server) override(d *wire.Dialect) {
 	d.Volatile = slices.ContainsFunc(s.SkipFaults, func(t serverfile.Text) bool {
 		return subject.Fault(t.Text) == subject.FaultCrash
 	})
+}
+
+// entryID identifies an entry on the wire.
+type entryID struct {
+	index, term int64
+	digest      uint64
 }

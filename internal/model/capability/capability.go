@@ -131,6 +131,8 @@ type Set struct {
 	// WireChecks has an entry for each invariant that messages alone can verify. The Gap is zero if the fields that the
 	// check needs are understood, and otherwise names the missing field.
 	WireChecks map[string]Gap
+	// WireRules has the same for each rule of those invariants, by the code of its typical violation.
+	WireRules map[string]Gap
 	// Hints explain missing capabilities in the subject's own terms. The first match wins over the general wording.
 	Hints []Hint
 	// Waived lists the checks, or parts such as "promises/pre-vote", that the subject does not guarantee.

@@ -20,16 +20,19 @@ func (s Set) WithWire(d *wire.Dialect) Set {
 	grant(WireLogs, logs)
 	grant(WireCommits, commits)
 	grant(WireSnapshots, d.Fields[wire.Snapshot] != 0)
-	s.WireChecks = map[string]Gap{}
+	s.WireChecks, s.WireRules = map[string]Gap{}, map[string]Gap{}
 	for _, rule := range check.Coverage(d) {
-		// One rule that applies closes the gap of its invariant.
-		if _, seen := s.WireChecks[rule.Check]; len(rule.Missing) == 0 {
-			s.WireChecks[rule.Check] = Gap{}
-		} else if !seen {
-			s.WireChecks[rule.Check] = Gap{
+		var gap Gap
+		if len(rule.Missing) > 0 {
+			gap = Gap{
 				Reason: "the messages have no " + strings.Join(rule.Missing, " or "),
 				Remedy: fmt.Sprintf("if it has another name, add `wire.fields: {%s: NAME}`", rule.Missing[0]),
 			}
+		}
+		s.WireRules[rule.Code] = gap
+		// One rule that applies closes the gap of its invariant.
+		if _, seen := s.WireChecks[rule.Check]; !seen || !gap.Open() {
+			s.WireChecks[rule.Check] = gap
 		}
 	}
 	return s

@@ -11,17 +11,17 @@ import (
 var (
 	wantKeys = slices.Concat(
 		[]string{"always", "history", "leader", "liveness", "members", "replicas", "lag"},
-		measureKeys, metricNames, []string{"sometimes", "violates"})
+		measureKeys, metricNames, []string{"sometimes", "violates", "audit", "rule"})
 	deadlineKeys = []string{"leader", "members", "replicas", "lag"}
 	windowKeys   = slices.Concat([]string{"leader", "lag"}, measureKeys, metricNames)
-	expectKeys   = slices.Concat([]string{"by", "during"}, wantKeys, []string{"within", "of", "subject"})
+	expectKeys   = slices.Concat([]string{"by", "during"}, wantKeys, []string{"within", "of", "subject", "without"})
 )
 
 func (r *reader) expect(n, root *node) {
 	var items []*node
 	switch {
 	case n == nil:
-	case n.kind == mapping:
+	case n.kind == mapping || n.kind == scalar && n.text == "audit":
 		items = []*node{n}
 	default:
 		items, _ = r.list(n, "expectations")
@@ -73,6 +73,10 @@ func (r *reader) agree(root *node) {
 
 func (r *reader) expectation(n *node) (Expectation, bool) {
 	e := Expectation{Position: n.pos}
+	if n.kind == scalar && n.text == "audit" {
+		e.Want = Audit{}
+		return e, true
+	}
 	f, ok := r.mapping(n, "an expectation", expectKeys)
 	if !ok {
 		return e, false
@@ -121,6 +125,8 @@ func (r *reader) expectation(n *node) (Expectation, bool) {
 		e.Want, ok = Sometimes{names}, sound
 	case "violates":
 		e.Want, ok = r.violates(want.value)
+	case "audit", "rule":
+		e.Want, ok = r.provocation(f, want)
 	default:
 		e.Want, ok = r.counts(f, counts)
 	}
@@ -130,7 +136,7 @@ func (r *reader) expectation(n *node) (Expectation, bool) {
 // fitting checks that what goes along with an expectation belongs to it.
 func (r *reader) fitting(f fields, want string) bool {
 	ok := true
-	for _, p := range f.among([]string{"by", "during", "within", "of"}) {
+	for _, p := range f.among([]string{"by", "during", "within", "of", "without"}) {
 		whose := ""
 		switch {
 		case p.key == "by" && !slices.Contains(deadlineKeys, want):
@@ -139,6 +145,8 @@ func (r *reader) fitting(f fields, want string) bool {
 			whose = join(windowKeys)
 		case (p.key == "within" || p.key == "of") && want != "leader":
 			whose = "leader"
+		case p.key == "without" && want != "audit" && want != "rule":
+			whose = "audit or rule"
 		default:
 			continue
 		}

@@ -409,6 +409,10 @@ func (w *writer) expectation(want Want) {
 		}
 	case Linearizable:
 		w.line(2, "- history: linearizable")
+	case Audit:
+		w.provocation("audit", "all", want.Without)
+	case Rule:
+		w.provocation("rule", want.Name, want.Without)
 	case LeaderElected:
 		w.key(2, "- by", want.By.String())
 		w.line(4, "leader: elected")

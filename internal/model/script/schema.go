@@ -10,6 +10,7 @@ import (
 	"github.com/google/jsonschema-go/jsonschema"
 
 	"raftsim/checker"
+	"raftsim/internal/model/rule"
 )
 
 //go:generate go test -run "TestSchemaFile|TestReferenceIsCurrent" -update .
@@ -165,7 +166,10 @@ func fileSchema() *jsonschema.Schema {
 		property{"clients", "The client workload. Without this key there are no clients.", clientsSchema()},
 		property{"timeline", "The faults and other actions, each with a trigger.", listOf(ref("entry"), 0)},
 		property{"expect", "The checks that a run must pass.", &jsonschema.Schema{
-			AnyOf: []*jsonschema.Schema{listOf(ref("expectation"), 1), ref("expectation")},
+			AnyOf: []*jsonschema.Schema{
+				listOf(&jsonschema.Schema{AnyOf: []*jsonschema.Schema{ref("expectation"), oneWord("audit")}}, 1),
+				ref("expectation"), oneWord("audit"),
+			},
 		}},
 		property{"origin",
 			"The generator that wrote the file. With it, expectations that the subject cannot show are skipped.",
@@ -578,6 +582,11 @@ func expectationSchema() *jsonschema.Schema {
 		property{"violates", "Records a known failure: the run passes only if it violates this property. " +
 			"With a slash and a code, the run must have that failure and may have others.",
 			anyOf(oneWord(Properties()...), matching(`^(`+strings.Join(Properties(), "|")+`)/.`))},
+		property{"audit", "After the other checks, isolates the nodes, cuts their power, lets them recover and reads " +
+			"every key. The word audit alone means the same.", oneWord("all")},
+		property{"rule", "After the other checks, provokes the situations in which this rule of Raft matters.",
+			oneWord(rule.Names()...)},
+		property{"without", "With audit or rule, the faults that it must not inject.", oneOrMore(ProvokingFaults())},
 		property{"within", "With leader: elected, a limit on the terms that the election may take.", within},
 		property{"of", "The action whose last occurrence starts the count for within.", oneWord(verbKeys...)},
 		property{"subject", "Restricts the expectation to one Raft implementation, such as raftsim.",
@@ -585,9 +594,11 @@ func expectationSchema() *jsonschema.Schema {
 	)
 	s.OneOf = append(having("always", "history", "leader", "liveness", "members", "replicas", "lag", "sometimes", "violates"), needing(metricNames...))
 	s.OneOf = append(s.OneOf, having(measureKeys...)...)
+	s.OneOf = append(s.OneOf, having("audit", "rule")...)
 	s.DependentRequired = map[string][]string{"within": {"of", "leader"}, "of": {"within", "leader"}}
 	s.DependentSchemas = map[string]*jsonschema.Schema{
-		"by": {AnyOf: having(deadlineKeys...), Not: &jsonschema.Schema{Required: []string{"within"}}},
+		"by":      {AnyOf: having(deadlineKeys...), Not: &jsonschema.Schema{Required: []string{"within"}}},
+		"without": {AnyOf: having("audit", "rule")},
 		"during": {
 			AnyOf: having(windowKeys...), Not: needing("by"),
 			Properties: map[string]*jsonschema.Schema{"leader": {Not: oneWord("elected")}},

@@ -77,7 +77,8 @@ func visitTimes(s *script.Scenario, visit func(*time.Duration)) {
 func MayEndEarly(s *script.Scenario) bool {
 	return !slices.ContainsFunc(s.Expect, func(e script.Expectation) bool {
 		switch e.Want.(type) {
-		case script.Always, script.Linearizable, script.Liveness, script.ReplicasIdentical, script.Violates:
+		case script.Always, script.Linearizable, script.Liveness, script.ReplicasIdentical, script.Violates,
+			script.Audit:
 			return false
 		}
 		return true

@@ -12,6 +12,8 @@
 package check
 
 import (
+	"cmp"
+
 	"raftsim/internal/failure"
 	"raftsim/internal/wire"
 	"raftsim/raft"
@@ -41,6 +43,7 @@ type Checker struct {
 	// committed is the known part of the log that leaders have announced as committed.
 	committed log
 	members   members
+	writes    writes
 }
 
 // New returns a Checker for a cluster that has sent no messages yet.
@@ -119,7 +122,9 @@ func (c *Checker) node(id raft.NodeID) *node {
 // leads checks a message that only the leader of its term may send.
 func (c *Checker) leads(n *node, m *wire.Message) {
 	n.led = max(n.led, m.Term)
+	n.firstLed = cmp.Or(n.firstLed, m.Term)
 	c.noteMembers(m)
+	c.findWrites(m)
 	t := c.terms.get(m.Term)
 	if t == nil || !c.checkLeader(n, t) || !c.checkEntryTerms(m) {
 		return

@@ -342,7 +342,7 @@ func TestCoverageNamesMissingFields(t *testing.T) {
 	d.Fields[wire.Append] &^= wire.HasCommit
 	d.Fields[wire.Heartbeat] = 0
 	for _, rule := range Coverage(d) {
-		if rule.Check == committedEntries || rule.Code == electedShort.Code {
+		if rule.Check == committedEntries || rule.Code == electedShort.Code || rule.Code == electedWithout.Code {
 			require.Equal(t, []string{"leader_commit"}, rule.Missing)
 		} else {
 			require.Empty(t, rule.Missing)

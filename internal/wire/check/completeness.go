@@ -2,6 +2,7 @@ package check
 
 import (
 	"raftsim/internal/failure"
+	"raftsim/internal/wire"
 	"raftsim/raft"
 )
 
@@ -15,6 +16,13 @@ var (
 		Detail: "{node} leads term {term} with a log that ended at index {last}, but index {index} was committed in " +
 			"term {other_term}",
 		Summary: "{node} was elected in term {term} without committed entry {index} (paper §5.4, Leader Completeness)",
+	})
+	electedWithout = failure.Define(failure.Kind{
+		Check: leaderCompleteness, Code: "elected-without-entry", About: failure.Votes, Rule: failure.RuleUpToDate,
+		Detail: "{node} leads term {term}, but never received index {index}, which was committed in term " +
+			"{other_term}; its vote requests carry no log position",
+		Summary: "{node} was elected in term {term} without committed entry {index}, and its vote requests carry no " +
+			"log position (paper §5.4.1)",
 	})
 	committedReplaced = failure.Define(failure.Kind{
 		Check: committedEntries, Code: "replaced", About: failure.Votes | failure.Disk,
@@ -87,7 +95,25 @@ func (c *Checker) reportReplaced(t *term, s span, x clash) {
 	c.report(committedReplaced, f)
 }
 
+// checkReceivedCommitted checks a leader whose vote requests do not show its log. A node that leads for the first time
+// has only the entries that were delivered to it.
+func (c *Checker) checkReceivedCommitted(t *term) {
+	if t.leader == raft.None || t.disputed || c.membersVary() || !has(c.Dialect, needsAcks|contents) {
+		return
+	}
+	n, index := c.node(t.leader), t.inherited.index
+	if n.firstLed == t.number && n.led == t.number && index > max(n.inbox.reach, n.inbox.floor, c.Dialect.Bootstrap) {
+		c.report(electedWithout, failure.Fields{
+			Node: t.leader, Term: raft.Term(t.number), Index: raft.Index(index), OtherTerm: raft.Term(t.inherited.term),
+			Events: append(c.election(t, t.leader), t.inherited.event, t.elected),
+		})
+	}
+}
+
 func (c *Checker) checkElectedWithCommitted(t *term) {
+	if !c.Dialect.Fields[wire.Vote].All(wire.HasIndex) {
+		c.checkReceivedCommitted(t)
+	}
 	if t.campaign == nil || t.disputed || t.campaign.last.index >= t.inherited.index {
 		return
 	}

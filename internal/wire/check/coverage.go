@@ -101,6 +101,8 @@ func Coverage(d *wire.Dialect) []Rule {
 		votes|candidateLogs|acks|entryTerms, false)
 	add(leaderCompleteness, electedShort.Code, "a leader has all committed entries",
 		voteTerms|leaderTerms|candidateLogs|commits, false)
+	add(leaderCompleteness, electedWithout.Code, "a leader has received all committed entries",
+		needsAcks|contents|commits, true)
 	add(committedEntries, commitUnacknowledged.Code, "a commit has a majority's acknowledgements",
 		needsAcks|previousIndexes|appendOutcomes|commits, true)
 	add(committedEntries, "earlier-term", "only the current term commits by counting",

@@ -57,7 +57,9 @@ func (c *Checker) checkReplyKeepsLog(n *node, m *wire.Message) {
 		return
 	}
 	for _, h := range slices.Backward(n.holdings) {
-		ordered := h.boot < n.boot
+		// Without the follower's last index, a rejection in the same boot counts only for the latest acknowledgement.
+		// An append before that one is outdated, which some implementations reject.
+		ordered := h.boot < n.boot || h.term == number && h.index == prev && n.precedes(h.mark, m) && !n.holdsMore(h)
 		if m.Has.All(wire.HasLastIndex) {
 			ordered = n.precedes(h.mark, m) || m.Request == nil && h.term < number
 		}

@@ -37,7 +37,7 @@ func SenderTerm(m *wire.Message) (term int64, ok bool) {
 	case m.Kind == wire.PreVote || m.Kind == wire.PreVoteReply:
 		return 0, false
 	case q == nil || !q.Has.All(wire.HasTerm):
-	case succeeded(m) && (m.Term <= q.Term || len(q.Entries) > 0):
+	case succeeded(m) && (m.Term <= q.Term || len(q.Entries) > 0 || m.Kind == wire.VoteReply):
 		return q.Term, q.Term > 0
 	case m.Term == q.Term:
 		return 0, false

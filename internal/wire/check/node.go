@@ -33,6 +33,8 @@ type node struct {
 	restarted  uint64
 	// campaigned and led are the highest terms in which the node asked for votes and acted as leader.
 	campaigned, led int64
+	// firstLed is the term of its first message as a leader.
+	firstLed int64
 
 	// shown lists the rising terms that the node has sent in this boot, and promised is the highest term in which it
 	// granted a vote, accepted an append or led. Other messages may leave before the term is durable.
@@ -75,6 +77,11 @@ func (n *node) hold(h holding) {
 		}
 	}
 	n.holdings = slices.Delete(n.holdings, drop, drop+1)
+}
+
+// holdsMore reports whether the node has acknowledged a higher index in the term of a holding.
+func (n *node) holdsMore(h holding) bool {
+	return slices.ContainsFunc(n.holdings, func(g holding) bool { return g.term == h.term && g.index > h.index })
 }
 
 // precedes reports whether the marked message was built before m, which its sender is sending now.

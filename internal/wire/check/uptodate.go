@@ -11,7 +11,9 @@ import (
 
 var (
 	claimedUnreceived = failure.Define(failure.Kind{
-		Check: leaderCompleteness, Code: "claimed-unreceived-entry", About: failure.Votes, Rule: failure.RuleUpToDate,
+		Check: leaderCompleteness, Code: "claimed-unreceived-entry", About: failure.Votes,
+		Rule: "in Raft, a vote request gives the end of the candidate's log, in which each entry has the index that " +
+			"its leader gave it",
 		Detail: "{node} campaigns in term {term} with a log that ends at index {last} of term {entry_term}, but " +
 			"never received that entry",
 	})

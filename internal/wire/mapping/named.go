@@ -252,7 +252,7 @@ func (x *extraction) entries(m *wire.Message) {
 func (x *extraction) entry(v record.Value) wire.Entry {
 	e := wire.Entry{Has: wire.HasDigest}
 	if v.Kind != record.Object {
-		e.Digest = digest(v)
+		e.Digest, e.Command = digest(v), v
 		return e
 	}
 	all := make(fields, len(v.Fields))
@@ -279,7 +279,7 @@ func (x *extraction) entry(v record.Value) wire.Entry {
 		e.Configuration = e.Configuration || changesMembers(f)
 		command.Fields = append(command.Fields, record.Field{Name: f.name, Value: open(f.value)})
 	}
-	e.Digest = digest(command)
+	e.Digest, e.Command = digest(command), command
 	return e
 }
 

@@ -76,7 +76,7 @@ func (o *observer) flush(now func(*packet) bool) {
 }
 
 func (o *observer) Sent(from, to raft.NodeID, m sim.Message) {
-	complete, ok := convert(subject.MeaningOf(m), o.style.dialect.ShowsMembers)
+	complete, ok := wire.Convert(subject.MeaningOf(m), o.style.dialect.ShowsMembers)
 	if !ok {
 		delete(o.inFlight, m)
 		return

@@ -1,0 +1,230 @@
+package commands
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"raftsim/internal/generate/cases"
+	"raftsim/internal/model/rule"
+	"raftsim/internal/util/cmdline"
+	"raftsim/scenarios"
+)
+
+// ruleFailed is the outcome of a rule that a run has broken.
+const ruleFailed = "FAIL"
+
+// codeCounts counts runs by their failure, in the order of first occurrence.
+type codeCounts []codeCount
+
+type codeCount struct {
+	id   string
+	runs uint64
+}
+
+func (c *codeCounts) add(id string) {
+	i := slices.IndexFunc(*c, func(one codeCount) bool { return one.id == id })
+	if i < 0 {
+		i, *c = len(*c), append(*c, codeCount{id: id})
+	}
+	(*c)[i].runs++
+}
+
+// describe lists the failures, each with its count as format writes it.
+func (c codeCounts) describe(format func(runs uint64) string) string {
+	var parts []string
+	for _, one := range c {
+		parts = append(parts, format(one.runs)+": "+one.id)
+	}
+	return strings.Join(parts, "; ")
+}
+
+// testedRule returns the rule that a result's scenario tests, or nil.
+func testedRule(r *scenarios.Result) *rule.Rule {
+	if len(r.Rules) == 0 {
+		return nil
+	}
+	return rule.Named(r.Rules[len(r.Rules)-1].Rule)
+}
+
+// brokenRule returns the rule that a run's failure breaks, or nil.
+func brokenRule(r *scenarios.Result) *rule.Rule {
+	if r.Property == "" || r.Verdict != scenarios.Violation && r.Verdict != knownFailure {
+		return nil
+	}
+	return rule.Broken(r.Property, r.Code, testedRule(r))
+}
+
+// addToRules counts a failure for the rule that it breaks, whichever scenario has found it.
+func (t *Table) addToRules(r *scenarios.Result) {
+	broken := brokenRule(r)
+	if broken == nil {
+		return
+	}
+	for _, row := range t.rules() {
+		switch tally := row.basic; {
+		case tally.Name != broken.Name:
+		case r.Verdict == knownFailure:
+			tally.knownBreaches.add(r.ID)
+		default:
+			tally.breaches.add(r.ID)
+		}
+	}
+}
+
+// rules returns the rows of the rules.
+func (t *Table) rules() []*row {
+	return slices.DeleteFunc(slices.Clone(t.rows), func(r *row) bool { return r.basic == nil || r.basic.Rule == nil })
+}
+
+// ruleOutcome returns the outcome of a rule's row, its color and a clause that backs it.
+func (r *row) ruleOutcome() (outcome, color, text string) {
+	c := r.basic
+	runs := func(n uint64) string { return Count(n, "run") }
+	switch {
+	case len(c.breaches) > 0:
+		return ruleFailed, red, c.breaches.describe(runs)
+	case len(c.knownBreaches) > 0:
+		return "known", yellow, c.knownBreaches.describe(runs)
+	case r.runs == 0:
+		return "not run", yellow, "interrupted"
+	case c.evidence.Total() > 0:
+		return rule.Held, green, c.evidence.String()
+	case c.example != nil && c.example.Verdict == scenarios.Error:
+		return rule.NotProvoked, yellow, "the run ended with an error"
+	case c.example != nil:
+		return rule.NotProvoked, yellow, "the run failed first with " + cmp.Or(c.example.ID, c.example.Property)
+	case r.verdicts[knownFailure] > 0:
+		return rule.NotProvoked, yellow, "a known failure came first"
+	}
+	return c.evidence.Outcome(), yellow, c.evidence.String()
+}
+
+// printRules prints one line for each rule.
+func (t *Table) printRules(s Streams) { printOutcomes(s, t.rules(), (*row).ruleOutcome) }
+
+// tested reports whether any matching rule has held or failed.
+func (t *Table) tested(match func(*rule.Rule) bool) bool {
+	return slices.ContainsFunc(t.rules(), func(r *row) bool {
+		outcome, _, _ := r.ruleOutcome()
+		return match(r.basic.Rule) && (outcome == rule.Held || outcome == ruleFailed || outcome == "known")
+	})
+}
+
+// untestedAreas names the parts of Raft that a run of all rules has not tested.
+func (t *Table) untestedAreas() (areas []string) {
+	if len(t.rules()) < len(cases.Rules()) {
+		return nil
+	}
+	// A write that survives the replacement of its leader was replicated, even if no message shows how.
+	if !t.tested(func(r *rule.Rule) bool { return r.Area == rule.Replication || r.Name == rule.AnswerAfterCommit }) {
+		areas = append(areas, string(rule.Replication))
+	}
+	if !t.tested(func(r *rule.Rule) bool { return r.Area == rule.Durability }) {
+		areas = append(areas, string(rule.Durability))
+	}
+	return areas
+}
+
+// rulesSummary says how many rules held.
+func (t *Table) rulesSummary() string {
+	counts := map[string]uint64{}
+	for _, r := range t.rules() {
+		outcome, _, _ := r.ruleOutcome()
+		counts[outcome]++
+	}
+	text := fmt.Sprintf("%d of %s held", counts[rule.Held], Count(uint64(len(t.rules())), "rule"))
+	for _, outcome := range []string{ruleFailed, "known", rule.NotProvoked, rule.NotCheckable, "not run"} {
+		label := map[string]string{ruleFailed: "failed", "known": "failed with a known cause"}[outcome]
+		if counts[outcome] > 0 {
+			text += fmt.Sprintf(", %d %s", counts[outcome], cmp.Or(label, outcome))
+		}
+	}
+	switch areas := t.untestedAreas(); len(areas) {
+	case 1:
+		text += "; " + areas[0] + " was not tested"
+	case 2:
+		text += "; " + strings.Join(areas, " and ") + " were not tested"
+	}
+	return text
+}
+
+// printRulesSummary prints the last line of a run with rules.
+func (t *Table) printRulesSummary(s Streams, took string, code Exit) {
+	word, color := "pass", green
+	switch {
+	case code == ExitViolation:
+		word, color = ruleFailed, red
+	case t.verdicts[scenarios.Error] > 0:
+		word, color = "error", red
+	case code != ExitPass:
+		word, color = "inconclusive", yellow
+	case len(t.untestedAreas()) > 0:
+		word, color = "incomplete", yellow
+	}
+	if failed := t.verdicts[scenarios.Violation]; failed > 0 {
+		took += fmt.Sprintf(", %d failed", failed)
+	}
+	s.Printf("\n%s: %s (%s)\n", s.paint(color, word), t.rulesSummary(), took)
+}
+
+// ruleRecord is a rule's outcome in one run, as --json prints it.
+type ruleRecord struct {
+	Name string `json:"name"`
+	// Outcome is "held", "FAIL", "not provoked" or "not checkable".
+	Outcome    string `json:"outcome"`
+	Situations int    `json:"situations"`
+	// Detail lists the situations, or says why there was none.
+	Detail string `json:"detail"`
+	Remedy string `json:"remedy,omitempty"`
+}
+
+// ruleRecords returns the rules that a run has tested, and the one that it has broken.
+func ruleRecords(r *scenarios.Result) (records []ruleRecord) {
+	broken := brokenRule(r)
+	for i := range r.Rules {
+		e := &r.Rules[i]
+		record := ruleRecord{e.Rule, e.Outcome(), e.Total(), e.String(), e.Remedy}
+		if broken == nil || broken.Name != e.Rule {
+			records = append(records, record)
+		}
+	}
+	if broken != nil {
+		records = append(records, ruleRecord{Name: broken.Name, Outcome: ruleFailed, Detail: r.ID})
+	}
+	return records
+}
+
+// describeRule gives a rule's JUnit case the outcome of its line. The failures of its own runs are there already.
+func (r *row) describeRule(c *junitCase) {
+	outcome, _, text := r.ruleOutcome()
+	switch remedy := r.basic.evidence.Remedy; {
+	case c.Failure != nil || c.Error != nil || c.Skipped != nil && outcome == "known":
+	case outcome == ruleFailed:
+		c.Skipped, c.Failure = nil, &junitFault{Message: text}
+	case outcome == rule.Held:
+		c.Skipped = nil
+	case remedy != "":
+		c.Skipped = &junitFault{Message: outcome + ": " + text + "; " + remedy}
+	default:
+		c.Skipped = &junitFault{Message: outcome + ": " + text}
+	}
+	c.Output = outcome + ": " + text
+}
+
+// ruleSteps says how to test the rules that were not tested, once for each remedy that is not among the steps yet.
+func (t *Table) ruleSteps(s Streams, m *mutantFlag, steps [][2]string) (more [][2]string) {
+	for _, r := range t.rules() {
+		outcome, _, _ := r.ruleOutcome()
+		step := s.inProse(r.basic.evidence.Remedy)
+		if outcome == rule.NotProvoked && step == "" && r.basic.example == nil {
+			step = s.ForUser(m.with(cmdline.Command{Verb: "run", Scenario: cases.RuleGroup, Seeds: cmdline.FirstSeeds(10)}))
+		}
+		listed := slices.ContainsFunc(slices.Concat(steps, more), func(other [2]string) bool { return other[1] == step })
+		if (outcome == rule.NotProvoked || outcome == rule.NotCheckable) && step != "" && !listed {
+			more = append(more, [2]string{"test more rules", step})
+		}
+	}
+	return more
+}

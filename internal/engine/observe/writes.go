@@ -1,0 +1,35 @@
+package observe
+
+import "raftsim/raft"
+
+// Writing records that a client is about to put a unique value.
+func (w *Watch) Writing(value string) {
+	if w.wire != nil {
+		w.wire.check.Writing(value)
+	}
+}
+
+// Written records that a node has acknowledged a put.
+func (w *Watch) Written(node raft.NodeID, value string) {
+	if w.wireShows() {
+		w.wire.check.Written(uint64(w.world.Event()), node, value)
+	}
+}
+
+// FindsWrites reports whether acknowledged writes are being checked against the entries on the wire.
+func (w *Watch) FindsWrites() bool { return w.wireShows() && w.wire.check.FindsWrites() }
+
+// CheckWrites checks that the acknowledged writes are in the log, as far as the wire shows it.
+func (w *Watch) CheckWrites() {
+	if w.wireShows() {
+		w.wire.check.CheckWrites(uint64(w.world.Event()), true)
+	}
+}
+
+// PreVotes reports whether the nodes use PreVote, by their messages or else by the scenario.
+func (w *Watch) PreVotes() bool {
+	if w.wireShows() {
+		return w.wire.preVotes
+	}
+	return w.Scenario.Cluster.PreVote
+}

@@ -1,0 +1,172 @@
+package provoke
+
+import (
+	"slices"
+	"time"
+
+	"raftsim/internal/engine/observe"
+	"raftsim/internal/engine/timeline"
+	"raftsim/internal/engine/workload"
+	"raftsim/internal/model/capability"
+	"raftsim/internal/model/rule"
+	"raftsim/internal/model/script"
+	"raftsim/raft"
+	"raftsim/scenarios/subject"
+	"raftsim/sim"
+)
+
+// patience bounds a wait for something that a correct cluster does within a few elections, in election timeouts.
+const patience = 12
+
+// driver controls a cluster. Once the run is over, its waits fail and its faults do nothing, so a test need not check.
+type driver struct {
+	Env
+	world   *sim.World
+	watch   *observe.Watch
+	cluster *script.Cluster
+	trace   *trace
+	// clients is nil if the subject has no client.
+	clients *workload.KeyValue
+	without []string
+	over    bool
+
+	holds []*hold
+	// partition is the hold that keeps the groups of the latest split apart, or nil.
+	partition *hold
+	// favored is the node whose clock runs fast, or raft.None.
+	favored raft.NodeID
+	// nextKey is the key of the next write. Each write gets its own key, so that its loss shows in a later read.
+	nextKey int
+
+	evidence rule.Evidence
+	faults   []timeline.Fault
+}
+
+func newDriver(env Env, without []string) *driver {
+	p := env.Play
+	d := &driver{Env: env, world: p.World, watch: p.Watch, cluster: &p.Scenario.Cluster, without: without}
+	d.clients, _ = p.Workload().(*workload.KeyValue)
+	d.trace = attach(p.World, p.Watch)
+	return d
+}
+
+func allowed(under *subject.Subject, without []string, f subject.Fault) bool {
+	return under.Survives(f) && !slices.Contains(without, string(f))
+}
+
+func (d *driver) allows(f subject.Fault) bool { return allowed(d.Subject, d.without, f) }
+
+// readsMessages reports whether the trace receives the nodes' messages.
+func (d *driver) readsMessages() bool {
+	caps := d.watch.Capabilities()
+	return caps.Has(capability.WireElections) || caps.Has(capability.RPCs) && d.watch.Meaningful()
+}
+
+func (d *driver) note(format string, args ...any) {
+	if !d.over {
+		d.watch.Note(format, args...)
+	}
+}
+
+// missed records the first reason why a situation did not arise.
+func (d *driver) missed(reason string) {
+	if d.evidence.Reason == "" {
+		d.evidence.Reason = reason
+	}
+}
+
+// saw counts situations, unless a failure has ended the run before they were checked.
+func (d *driver) saw(what string, count int) {
+	if !d.over {
+		d.evidence.Saw(what, count)
+	}
+}
+
+func (d *driver) timeouts(n int) time.Duration {
+	return time.Duration(n) * d.cluster.ElectionTimeout.Max
+}
+
+// moment is long enough for a node to handle a request and for its reply to arrive.
+func (d *driver) moment() time.Duration {
+	return 4*d.Play.Scenario.Network.Latency.Max + 10*timeline.SyncMax
+}
+
+// heartbeats is long enough for n heartbeats and the last one's reply.
+func (d *driver) heartbeats(n int) time.Duration {
+	return time.Duration(n)*d.cluster.Heartbeat + d.moment()
+}
+
+// bootTime bounds how long a node takes from a restart until it takes part.
+func (d *driver) bootTime() time.Duration {
+	return d.Subject.Capabilities().Startup + d.moment()
+}
+
+func (d *driver) wait(limit time.Duration) {
+	d.over = d.over || !d.RunUntil(d.world.Now()+limit)
+}
+
+// until runs the simulation up to the first instant at which a condition holds. It reports false if the time limit has
+// passed or the run is over.
+func (d *driver) until(limit time.Duration, holds func() bool) bool {
+	end := d.world.Now() + limit
+	for !d.over {
+		if holds() {
+			return true
+		}
+		next, any := d.world.Next()
+		if !any || next > end {
+			d.wait(end - d.world.Now())
+			break
+		}
+		d.wait(max(next-d.world.Now(), 0))
+	}
+	return false
+}
+
+// await returns the first matching event from a mark on, waiting for it if necessary. It returns nil if there is none.
+func (d *driver) await(from mark, limit time.Duration, match func(*event) bool) (found *event) {
+	d.until(limit, func() bool {
+		for ; found == nil && from < d.trace.mark(); from++ {
+			if e := d.trace.events[from]; match(e) {
+				found = e
+			}
+		}
+		return found != nil
+	})
+	return found
+}
+
+// voters returns the voters in order.
+func (d *driver) voters() (ids []raft.NodeID) {
+	for _, n := range d.watch.Nodes() {
+		if d.watch.Members.Voter(n.ID) {
+			ids = append(ids, n.ID)
+		}
+	}
+	return ids
+}
+
+// running returns the voters that are up, and whose files are intact.
+func (d *driver) running() []raft.NodeID {
+	return slices.DeleteFunc(d.voters(), func(id raft.NodeID) bool { return !d.world.Up(id) || d.world.Damaged(id) })
+}
+
+func (d *driver) majority() int { return len(d.voters())/2 + 1 }
+
+// others returns the voters except some, starting at one that the seed picks.
+func (d *driver) others(except ...raft.NodeID) []raft.NodeID {
+	ids := without(d.voters(), except...)
+	if len(ids) == 0 {
+		return nil
+	}
+	first := d.world.Draw("provoked node", uint64(len(ids)))
+	return slices.Concat(ids[first:], ids[:first])
+}
+
+func without(ids []raft.NodeID, except ...raft.NodeID) []raft.NodeID {
+	return slices.DeleteFunc(slices.Clone(ids), func(id raft.NodeID) bool { return slices.Contains(except, id) })
+}
+
+func with(ids []raft.NodeID, more ...raft.NodeID) []raft.NodeID { return slices.Concat(ids, more) }
+
+func just(id raft.NodeID) []raft.NodeID { return []raft.NodeID{id} }

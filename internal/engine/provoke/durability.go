@@ -1,0 +1,210 @@
+package provoke
+
+import (
+	"raftsim/internal/engine/workload"
+	"raftsim/internal/model/capability"
+	"raftsim/internal/wire"
+	"raftsim/raft"
+)
+
+// This file provokes the rules about stable storage (Raft paper Figure 2, §7). Each crash comes in the instant of a
+// reply, because any later write to the disk may sync an earlier one by accident.
+
+// crashAfterVote cuts the power of a voter as it grants a vote, and of the winner once it leads. Another node, which
+// was down meanwhile, then asks them in the same term.
+func (d *driver) crashAfterVote() {
+	voter := d.settle()
+	if voter == raft.None {
+		return
+	}
+	followers := d.others(voter)
+	winner, late := followers[0], followers[1]
+	d.crash(late)
+	from, group := d.trace.mark(), with(followers[2:], voter, winner)
+	d.hold("appends", just(voter), d.voters(), fromLeader)
+	d.split(group)
+	d.favor(winner)
+	if d.watch.PreVotes() { // a leader refuses pre-votes
+		d.crash(voter)
+		d.restart(voter)
+	}
+	vote := d.await(from, d.timeouts(patience)+d.bootTime(), func(e *event) bool {
+		return e.sentBy(voter, wire.VoteReply) && e.OK
+	})
+	if vote == nil {
+		d.missed("no vote was granted")
+		return
+	}
+	d.crash(voter)
+	restarted := just(voter)
+	if d.await(vote.place, d.heartbeats(1), func(e *event) bool { return e.leads(winner) }) != nil {
+		d.crash(winner)
+		restarted = with(restarted, winner)
+	}
+	d.isolateAll()
+	d.favor(raft.None)
+	term := requestTerm(vote.Message)
+	d.hold("the appends so far", just(winner), d.voters(), fromLeader)
+	from = d.trace.mark()
+	d.restart(restarted...)
+	d.wait(d.bootTime())
+	d.restart(late)
+	d.favor(late)
+	d.split([]raft.NodeID{late, voter}, []raft.NodeID{late, winner})
+	d.await(from, d.timeouts(4)+d.bootTime(), func(e *event) bool { return e.deliveredTo(late, wire.VoteReply) })
+	d.wait(d.moment())
+	d.saw("second request(s) after a restart", d.trace.count(from, func(e *event) bool {
+		return e.Kind == wire.Vote && e.From == late && e.Term == term && d.trace.handled(e) &&
+			(e.To == voter || len(restarted) > 1 && e.To == winner)
+	}))
+	d.isolateAll()
+	d.favor(voter)
+	d.saw("term(s) shown after a restart", d.listen(just(voter)))
+	d.crashAfterNewTerm()
+	d.missed("no node showed its term after a restart")
+}
+
+// crashAfterNewTerm lets a node learn a term from an append alone, and cuts its power as it accepts. The term is at
+// least two ahead, so that a node which forgets it campaigns in an earlier one.
+func (d *driver) crashAfterNewTerm() {
+	d.restart(d.voters()...)
+	old := d.settle()
+	if old == raft.None {
+		return
+	}
+	term, rest := d.trace.nodes[old].term, d.others(old)
+	d.crash(old)
+	votes := d.hold("votes", rest, rest, kinds(wire.VoteReply))
+	d.await(d.trace.mark(), d.timeouts(patience/2), func(e *event) bool { return e.Kind == wire.Vote && e.Term > term+1 })
+	d.release(votes)
+	if d.leaderAmong(rest, d.timeouts(patience)) == raft.None {
+		return
+	}
+	from := d.trace.mark()
+	d.restart(old)
+	if d.await(from, d.timeouts(patience)+d.bootTime(), func(e *event) bool { return e.follows(old) }) == nil {
+		return
+	}
+	d.saw("term(s) shown after a restart", d.crashAndListen(old))
+}
+
+// crashAndListen cuts the power of nodes, restarts them in isolation, and returns how many show their state.
+func (d *driver) crashAndListen(ids ...raft.NodeID) int {
+	d.crash(ids...)
+	d.split(without(d.voters(), ids...))
+	d.restart(ids...)
+	return d.listenAfterBoot(ids)
+}
+
+// crashAfterAppend cuts the power of a follower as it acknowledges an entry. Then it cuts that of a leader as it
+// answers a client, when the write is on a bare majority, and has the nodes without it elect a leader with its vote.
+func (d *driver) crashAfterAppend() {
+	leader := d.settle()
+	if leader == raft.None {
+		return
+	}
+	from, follower, base := d.trace.mark(), d.others(leader)[0], d.trace.nodes[leader].led
+	d.put(leader)
+	acked := d.await(from, d.timeouts(2), func(e *event) bool {
+		return !e.delivered && e.From == follower && e.acknowledges() > base.index
+	})
+	if acked != nil {
+		d.saw("log(s) shown after a crash", d.crashAndListen(follower))
+	}
+
+	leader = d.settle()
+	if leader == raft.None {
+		return
+	}
+	followers := d.others(leader)
+	holders, lacking := followers[:d.majority()-1], followers[d.majority()-1:]
+	d.hold("appends", just(leader), lacking, func(m *wire.Message) bool {
+		return m.Kind.FromLeader() && m.Term <= d.trace.nodes[holders[0]].acked.term
+	})
+	if d.finish(d.timeouts(2), d.put(leader)) == 0 {
+		d.missed("no write was acknowledged")
+		return
+	}
+	d.crash(leader)
+	group := with(lacking, leader)
+	d.split(group)
+	d.restart(leader)
+	if len(group) >= d.majority() && d.commit(group, 1) != raft.None && d.checksWrites() {
+		d.saw("write(s) that only a restarted leader had", 1)
+	}
+	d.missed("no node showed its log after a restart")
+}
+
+// checksWrites reports whether the loss of an acknowledged write would be seen, by a later read or in the entries.
+func (d *driver) checksWrites() bool {
+	return d.watch.Capabilities().Has(capability.Reads|capability.LeaderReads) || d.watch.FindsWrites()
+}
+
+// outageAfterWrite cuts the power of all nodes as a write is acknowledged.
+func (d *driver) outageAfterWrite() {
+	leader := d.settle()
+	if leader == raft.None || d.commit(d.running(), 2) == raft.None {
+		d.missed("no write was acknowledged")
+		return
+	}
+	if d.readsMessages() {
+		d.saw("log(s) shown after the outage", d.crashAndListen(d.running()...))
+	} else {
+		d.crash(d.running()...)
+		d.restart(d.voters()...)
+	}
+	if d.settle() != raft.None && d.checksWrites() {
+		d.saw("restart(s) with all writes checked", 1)
+	}
+	d.missed("neither the logs nor the writes can be seen after the outage")
+}
+
+// lateSnapshot holds the first snapshot for a follower until another has arrived and the follower has gone beyond it.
+func (d *driver) lateSnapshot() {
+	const batches, batch = 10, 4
+	leader := d.settle()
+	if leader == raft.None {
+		return
+	}
+	follower := d.others(leader)[0]
+	write := func(batches int) {
+		for range batches {
+			var calls []*workload.Call
+			for range batch {
+				calls = append(calls, d.put(leader))
+			}
+			d.finish(d.timeouts(2), calls...)
+		}
+	}
+	d.crash(follower)
+	write(batches)
+	from := d.trace.mark()
+	all := d.hold("snapshots", d.voters(), just(follower), kinds(wire.Snapshot))
+	d.restart(follower)
+	first := d.await(from, d.timeouts(patience)+d.bootTime(), func(e *event) bool {
+		return e.Kind == wire.Snapshot && e.To == follower || e.From == follower && e.acknowledges() >= batches*batch
+	})
+	if first == nil || first.Kind != wire.Snapshot {
+		d.evidence.Checkable = first == nil
+		d.missed("no snapshot was sent to a follower that was 40 entries behind")
+		d.evidence.Remedy = "if the Raft takes snapshots, set its threshold below 40 entries"
+		return
+	}
+	late := d.hold("the first snapshot", d.voters(), just(follower), func(m *wire.Message) bool {
+		return m == first.Message
+	})
+	d.release(all)
+	beyond := func() bool { return d.trace.nodes[follower].acked.index > first.Index }
+	write(1)
+	d.until(d.timeouts(patience/2), beyond)
+	from = d.trace.mark()
+	d.release(late)
+	d.wait(d.moment())
+	d.isolateAll()
+	if d.listen(just(follower)) > 0 {
+		d.saw("snapshot(s) behind the follower's log", d.trace.count(from, func(e *event) bool {
+			return e.deliveredTo(follower, wire.Snapshot) && e.Index < e.acked.index && d.trace.handled(e)
+		}))
+	}
+	d.missed("no snapshot reached a follower that had later entries")
+}

@@ -1,0 +1,205 @@
+package provoke
+
+import (
+	"slices"
+	"time"
+
+	"raftsim/internal/engine/timeline"
+	"raftsim/internal/failure"
+	"raftsim/internal/wire"
+	"raftsim/raft"
+	"raftsim/scenarios/subject"
+	"raftsim/sim"
+)
+
+const (
+	// outage is how long a node stays down.
+	outage = 10 * time.Millisecond
+	// The clock of a favored node runs five times as fast as the others, so that its timer fires first even if it drew
+	// the longest timeout. The drifts are in parts per million.
+	fastClock, slowClock = 500_000, -700_000
+)
+
+// selector selects messages. It must depend on the message alone.
+type selector func(*wire.Message) bool
+
+func everything(*wire.Message) bool { return true }
+
+func kinds(wanted ...wire.Kind) selector {
+	return func(m *wire.Message) bool { return slices.Contains(wanted, m.Kind) }
+}
+
+// exceptPreVotes lets an isolated node with PreVote start real elections.
+func exceptPreVotes(m *wire.Message) bool {
+	return m.Kind != wire.PreVote && m.Kind != wire.PreVoteReply
+}
+
+// hold delays some messages until it is released. Tests hold messages instead of cutting links, because handshakes then
+// still pass, so that every request is sent and seen, and no TCP backoff follows the fault.
+type hold struct{ cuts []sim.CutID }
+
+func (d *driver) count(kind string) {
+	i := slices.IndexFunc(d.faults, func(f timeline.Fault) bool { return f.Kind == kind })
+	if i < 0 {
+		i, d.faults = len(d.faults), append(d.faults, timeline.Fault{Kind: kind})
+	}
+	d.faults[i].Asked++
+	d.faults[i].Fired++
+}
+
+// holdLinks holds the selected messages on some links. If messages cannot be read, it holds all packets.
+func (d *driver) holdLinks(links func(from, to raft.NodeID) bool, selected selector) *hold {
+	h := &hold{}
+	if d.over {
+		return h
+	}
+	opaque := !d.readsMessages()
+	for _, a := range d.watch.Nodes() {
+		for _, b := range d.watch.Nodes() {
+			from, to := a.ID, b.ID
+			if from == to || !links(from, to) {
+				continue
+			}
+			h.cuts = append(h.cuts, d.world.HoldIf(from, to, func(packet sim.Message) bool {
+				return opaque || slices.ContainsFunc(d.trace.messagesIn(from, to, packet), selected)
+			}))
+		}
+	}
+	d.count("hold")
+	d.holds = append(d.holds, h)
+	return h
+}
+
+// hold holds the selected messages from some nodes to others. what names them in the log.
+func (d *driver) hold(what string, from, to []raft.NodeID, selected selector) *hold {
+	d.note("%s from %s to %s are held", what, failure.List(from), failure.List(to))
+	links := func(a, b raft.NodeID) bool { return slices.Contains(from, a) && slices.Contains(to, b) }
+	return d.holdLinks(links, selected)
+}
+
+func (d *driver) release(holds ...*hold) {
+	for _, h := range holds {
+		if h == nil || d.over {
+			continue
+		}
+		for _, cut := range h.cuts {
+			d.world.Undo(cut)
+		}
+		h.cuts = nil
+	}
+}
+
+// split holds all messages except those within a group, in place of the previous split. A node in no group is alone.
+func (d *driver) split(groups ...[]raft.NodeID) { d.splitFor(everything, groups...) }
+
+func (d *driver) isolateAll() { d.split() }
+
+// splitFor is like split, but holds only the selected messages.
+func (d *driver) splitFor(selected selector, groups ...[]raft.NodeID) {
+	if len(groups) == 0 {
+		d.note("the messages between all nodes are held")
+	} else {
+		d.note("messages pass only within %v, and all others are held", groups)
+	}
+	apart := func(from, to raft.NodeID) bool {
+		return !slices.ContainsFunc(groups, func(g []raft.NodeID) bool {
+			return slices.Contains(g, from) && slices.Contains(g, to)
+		})
+	}
+	previous := d.partition
+	d.partition = d.holdLinks(apart, selected)
+	d.release(previous)
+}
+
+// favor makes a node's election timer fire first, if clocks may drift. raft.None returns all clocks to their pace.
+// Clocks must be even whenever clients read, because a lease depends on them.
+func (d *driver) favor(id raft.NodeID) {
+	if d.over || id == d.favored || !d.allows(subject.FaultClock) || d.cluster.Lease > 0 {
+		return
+	}
+	d.favored = id
+	for _, other := range d.voters() {
+		switch {
+		case id == raft.None:
+			d.world.SetClock(other, sim.Clock{})
+		case other == id:
+			d.world.SetClock(other, sim.Clock{Drift: fastClock})
+		default:
+			d.world.SetClock(other, sim.Clock{Drift: slowClock})
+		}
+	}
+	if id == raft.None {
+		d.note("all clocks run at their normal pace")
+		return
+	}
+	d.count("clock")
+	d.note("the clock of %v runs fast and the others slowly, so that it campaigns first", id)
+}
+
+// pause freezes a node, if that is allowed. A frozen node does not cancel its requests or start another election.
+func (d *driver) pause(id raft.NodeID) {
+	if d.over || !d.allows(subject.FaultPause) {
+		return
+	}
+	d.world.Pause(id)
+	d.count("pause")
+	d.watch.UpdateRoles()
+}
+
+func (d *driver) resume(ids ...raft.NodeID) {
+	for _, id := range ids {
+		if !d.over && d.world.Paused(id) {
+			d.world.Resume(id)
+			d.watch.UpdateRoles()
+		}
+	}
+}
+
+// crash cuts the power of nodes, which lose all writes that they have not synced.
+func (d *driver) crash(ids ...raft.NodeID) {
+	if d.over || len(ids) == 0 {
+		return
+	}
+	d.note("the power of %s fails, and unsynced writes are lost", failure.List(ids))
+	for _, id := range ids {
+		disk := d.world.Disk(id)
+		losing := disk
+		losing.Unsynced = sim.FateLost
+		d.world.SetDisk(id, losing)
+		d.world.Crash(id)
+		d.world.SetDisk(id, disk)
+	}
+	d.count("crash")
+}
+
+func (d *driver) restart(ids ...raft.NodeID) {
+	d.wait(outage)
+	for _, id := range ids {
+		if !d.over {
+			d.world.Restart(id)
+		}
+	}
+}
+
+// duplicate makes a link deliver every message twice, if that is allowed, and returns a function that undoes it.
+func (d *driver) duplicate(from, to raft.NodeID) (undo func()) {
+	if d.over || !d.allows(subject.FaultDuplicate) {
+		return func() {}
+	}
+	link := d.world.Link(from, to)
+	doubling := link
+	doubling.Duplicate = 1_000_000
+	d.world.SetLink(from, to, doubling)
+	return func() { d.world.SetLink(from, to, link) }
+}
+
+// endFaults releases all messages, evens the clocks and resumes all nodes. Crashed nodes stay down.
+func (d *driver) endFaults() {
+	if slices.ContainsFunc(d.holds, func(h *hold) bool { return len(h.cuts) > 0 }) {
+		d.note("all held messages are released")
+	}
+	d.release(d.holds...)
+	d.holds, d.partition = nil, nil
+	d.favor(raft.None)
+	d.resume(d.voters()...)
+}

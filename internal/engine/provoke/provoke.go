@@ -1,0 +1,122 @@
+// Package provoke brings a cluster into the situations in which Raft's rules matter, and makes nodes show their state.
+//
+// It acts after a scenario's timeline has ended. Each test is straight-line code that injects a fault, runs the
+// simulation until some message appears, and goes on from there. It only delays messages, pauses nodes, changes the
+// pace of clocks and cuts the power, so a correct Raft passes whatever the test achieves. The usual checks find the
+// violations. A test adds the count of situations, which it takes from the messages that it saw.
+package provoke
+
+import (
+	"cmp"
+	"fmt"
+	"time"
+
+	"raftsim/internal/engine/timeline"
+	"raftsim/internal/model/capability"
+	"raftsim/internal/model/rule"
+	"raftsim/internal/model/script"
+	"raftsim/scenarios/subject"
+)
+
+// Env is a run whose timeline has ended. Its functions return false once the run is over.
+type Env struct {
+	Play    *timeline.Play
+	Subject *subject.Subject
+	// RunUntil runs the simulation up to a time.
+	RunUntil func(time.Duration) bool
+	// Heal ends the faults of all voters that have their data, and restarts those that are down. It reports whether
+	// they are a quorum. Holds stay in effect.
+	Heal func() bool
+	// CheckProgress checks that the running nodes elect a leader and serve a new client.
+	CheckProgress func() bool
+}
+
+var tests = map[string]func(*driver){
+	rule.OneVote:           (*driver).secondVoteRequest,
+	rule.MajorityElects:    (*driver).minorityElection,
+	rule.LateVotes:         (*driver).lateVotes,
+	rule.UpToDate:          (*driver).outdatedCandidates,
+	rule.HigherTerm:        (*driver).higherTerms,
+	rule.EarlierTerm:       (*driver).earlierTerms,
+	rule.Heartbeats:        (*driver).idleLeader,
+	rule.PreviousEntry:     (*driver).mismatchedAppends,
+	rule.LateAppends:       (*driver).lateAppends,
+	rule.LateReplies:       (*driver).lateReplies,
+	rule.MajorityCommits:   (*driver).minorityEntry,
+	rule.OwnTermCommits:    (*driver).figure8,
+	rule.DurableVotes:      (*driver).crashAfterVote,
+	rule.DurableEntries:    (*driver).crashAfterAppend,
+	rule.PowerFailure:      (*driver).outageAfterWrite,
+	rule.Snapshots:         (*driver).lateSnapshot,
+	rule.AnswerAfterCommit: (*driver).replacedWrites,
+	rule.FreshReads:        (*driver).staleReads,
+}
+
+// Gap returns the reason why a subject with the given capabilities cannot be tested for a rule, or the zero Gap.
+func Gap(under *subject.Subject, caps capability.Set, want script.Rule) capability.Gap {
+	r := rule.Named(want.Name)
+	needed := []subject.Fault{subject.FaultDelay}
+	if r.Needs&rule.Crashes != 0 {
+		needed = append(needed, subject.FaultCrash)
+	}
+	for _, fault := range needed {
+		if !allowed(under, want.Without, fault) {
+			return capability.Gap{Reason: fmt.Sprintf("it needs the fault %s, which is excluded", fault)}
+		}
+	}
+	return caps.Rule(r)
+}
+
+// Rule tests a rule, and then lets the cluster recover. It returns the evidence and the faults that it injected.
+func Rule(env Env, want script.Rule) (*rule.Evidence, []timeline.Fault) {
+	if gap := Gap(env.Subject, env.Play.Watch.Capabilities(), want); gap.Open() {
+		return &rule.Evidence{Rule: want.Name, Reason: gap.Reason, Remedy: gap.Remedy}, nil
+	}
+	d := newDriver(env, want.Without)
+	defer d.trace.detach()
+	d.evidence.Rule, d.evidence.Checkable = want.Name, true
+	d.note("testing the rule %q", rule.Named(want.Name).Title)
+	healed := env.Heal()
+	switch {
+	case !healed:
+		d.missed("the scenario leaves no quorum")
+	case len(d.voters()) < 3:
+		d.missed("a cluster this small has no majority without one node")
+	default:
+		tests[want.Name](d)
+		d.recover()
+	}
+	d.evidence.Reason = cmp.Or(d.evidence.Reason, "the situation did not arise")
+	switch {
+	case d.evidence.Total() > 0:
+		d.evidence.Reason, d.evidence.Remedy = "", ""
+	case d.over:
+		d.evidence.Checkable, d.evidence.Reason, d.evidence.Remedy = true, "the run ended first", ""
+	}
+	return &d.evidence, d.faults
+}
+
+// Audit makes the nodes show their state. An isolated node campaigns, and its request gives its term and the end of
+// its log. The audit listens to those requests, cuts the power of all nodes and listens again. Then it lets the cluster
+// recover, and reads every key. It returns the faults that it injected.
+func Audit(env Env, want script.Audit) []timeline.Fault {
+	d := newDriver(env, want.Without)
+	defer d.trace.detach()
+	d.note("the audit begins")
+	listens := d.readsMessages() && d.allows(subject.FaultDelay)
+	if listens {
+		leader := d.watch.Leader() // it would not campaign
+		d.isolateAll()
+		d.listen(without(d.running(), leader))
+	}
+	if d.allows(subject.FaultCrash) && !d.over {
+		d.crash(d.running()...)
+		d.wait(outage)
+		healed := !d.over && env.Heal()
+		if healed && listens {
+			d.listenAfterBoot(d.voters())
+		}
+	}
+	d.recover()
+	return d.faults
+}

@@ -1,0 +1,225 @@
+package provoke
+
+import (
+	"slices"
+	"time"
+
+	"raftsim/internal/engine/workload"
+	"raftsim/internal/model/capability"
+	"raftsim/internal/wire"
+	"raftsim/raft"
+	"raftsim/scenarios/subject"
+)
+
+// This file has the steps that several tests share.
+
+const (
+	// maxKeys bounds the keys that are read at the end, and readers the reads in flight.
+	maxKeys, readers = 64, 4
+	// staleWrites is the number of writes that an isolated leader receives. Its log must stay longer than that of its
+	// successor, which may append an entry of its own before the write that it gets.
+	staleWrites = 4
+)
+
+// settle ends all faults, waits for a leader that all running nodes follow, and has it commit a write if there are
+// clients. It returns the leader, or raft.None.
+func (d *driver) settle() raft.NodeID {
+	d.endFaults()
+	for range 3 {
+		leader := d.commit(d.running(), 1)
+		if leader == raft.None {
+			break
+		}
+		if d.followed(leader, d.running()) && d.watch.Leader() == leader {
+			return leader
+		}
+	}
+	d.missed("no leader stayed in place long enough")
+	return raft.None
+}
+
+// followed waits until a group's nodes have accepted a leader's messages, and have its log.
+func (d *driver) followed(leader raft.NodeID, group []raft.NodeID) bool {
+	if !d.readsMessages() {
+		d.wait(d.heartbeats(2))
+		return !d.over
+	}
+	from, behind := d.trace.mark(), without(group, leader)
+	deposed := func(e *event) bool { return e.Kind.FromLeader() && e.Term > d.trace.nodes[leader].term }
+	d.await(from, d.timeouts(patience/2)+d.bootTime(), func(e *event) bool {
+		n := &d.trace.nodes[e.From]
+		if e.follows(e.From) && e.To == leader && (d.clients == nil || !d.showsLogs() || n.acked == d.trace.nodes[leader].led) {
+			behind = without(behind, e.From)
+		}
+		return len(behind) == 0 || deposed(e)
+	})
+	return len(behind) == 0
+}
+
+// showsLogs reports whether messages show how far the logs reach.
+func (d *driver) showsLogs() bool {
+	return d.watch.Capabilities().HasAny(capability.WireLogs | capability.RPCs)
+}
+
+// leaderAmong waits until the cluster's latest leader is in a group, and returns it or raft.None.
+func (d *driver) leaderAmong(group []raft.NodeID, limit time.Duration) raft.NodeID {
+	if d.until(limit, func() bool { return slices.Contains(group, d.watch.Leader()) }) {
+		return d.watch.Leader()
+	}
+	return raft.None
+}
+
+// elect makes a node the leader of a connected majority in a new term, and reports whether it succeeded.
+func (d *driver) elect(id raft.NodeID, group []raft.NodeID) bool {
+	from, term := d.trace.mark(), d.trace.nodes[id].term
+	d.favor(id)
+	if d.favored != id {
+		defer d.release(d.hold("vote requests", without(group, id), group, kinds(wire.Vote)))
+	}
+	won := d.await(from, d.timeouts(patience), func(e *event) bool {
+		return e.leads(e.From) && e.Term > term && slices.Contains(group, e.From)
+	})
+	d.favor(raft.None)
+	return won != nil && won.From == id
+}
+
+// put starts a write of a new key at a node.
+func (d *driver) put(id raft.NodeID) *workload.Call {
+	d.nextKey++
+	return d.putKey(id, d.nextKey)
+}
+
+func (d *driver) putKey(id raft.NodeID, key int) *workload.Call {
+	if d.over || d.clients == nil {
+		return &workload.Call{Done: true}
+	}
+	return d.clients.Put(id, key, d.timeouts(patience))
+}
+
+// finish waits for calls, and returns how many have succeeded.
+func (d *driver) finish(limit time.Duration, calls ...*workload.Call) (succeeded int) {
+	d.until(limit, func() bool { return !slices.ContainsFunc(calls, func(c *workload.Call) bool { return !c.Done }) })
+	for _, c := range calls {
+		if c.OK {
+			succeeded++
+		}
+	}
+	return succeeded
+}
+
+// commit has a connected group commit some writes, and returns the node that acknowledged the last one, or raft.None.
+// Without clients, it only waits for a leader.
+func (d *driver) commit(group []raft.NodeID, writes int) raft.NodeID {
+	return d.commitWith(group, writes, d.put)
+}
+
+func (d *driver) commitWith(group []raft.NodeID, writes int, put func(raft.NodeID) *workload.Call) raft.NodeID {
+	end := d.world.Now() + d.timeouts(patience) + d.bootTime()
+	if d.clients == nil {
+		return d.leaderAmong(group, end-d.world.Now())
+	}
+	for try := 0; d.world.Now() < end && !d.over && len(group) > 0; try++ {
+		target := group[try%len(group)] // if roles are hidden, only a write shows who leads
+		if !d.watch.Hidden() {
+			target = d.leaderAmong(group, end-d.world.Now())
+		}
+		if target == raft.None {
+			break
+		}
+		if d.finish(d.timeouts(2), put(target)) == 0 {
+			d.wait(d.heartbeats(1))
+			continue
+		}
+		writes--
+		if writes == 0 {
+			return target
+		}
+		try--
+	}
+	return raft.None
+}
+
+// startWrites starts writes at a leader, and waits until it has sent the first of them or a heartbeat was due. It
+// returns the calls, and the end of the leader's log before them.
+func (d *driver) startWrites(leader raft.NodeID, writes int) (calls []*workload.Call, base position) {
+	base = d.trace.nodes[leader].led
+	for range writes {
+		calls = append(calls, d.put(leader))
+	}
+	d.until(d.heartbeats(1), func() bool { return d.trace.nodes[leader].led.index > base.index })
+	return calls, base
+}
+
+// divergence is a cluster whose former leader is isolated with entries that the others have replaced.
+type divergence struct {
+	old, leader raft.NodeID
+	// rest lists all nodes but old.
+	rest []raft.NodeID
+	// base is the end of the common log, and calls are the writes that wait at old.
+	base  position
+	calls []*workload.Call
+}
+
+// diverge isolates the leader with some writes, and has the other nodes commit others. It returns nil if that fails.
+func (d *driver) diverge(old raft.NodeID, committed int) *divergence {
+	if old == raft.None {
+		return nil
+	}
+	v := &divergence{old: old, rest: d.others(old)}
+	d.split(v.rest)
+	v.calls, v.base = d.startWrites(old, staleWrites)
+	v.leader = d.commit(v.rest, committed)
+	if v.leader == raft.None || !d.followed(v.leader, v.rest) {
+		d.missed("no leader took over from the isolated one")
+		return nil
+	}
+	return v
+}
+
+// listen waits until isolated nodes have campaigned, which shows their terms and logs. It returns how many did. A node
+// whose log is visible anyway counts at once, and one that never campaigns costs a few timeouts.
+func (d *driver) listen(ids []raft.NodeID) int { return d.listenFor(ids, d.timeouts(3)) }
+
+func (d *driver) listenAfterBoot(ids []raft.NodeID) int {
+	return d.listenFor(ids, d.timeouts(3)+d.bootTime())
+}
+
+func (d *driver) listenFor(ids []raft.NodeID, limit time.Duration) int {
+	silent := slices.Clone(ids)
+	if len(silent) > 0 {
+		d.await(d.trace.mark(), limit, func(e *event) bool {
+			if e.campaigns(e.From) {
+				silent = without(silent, e.From)
+			}
+			return len(silent) == 0
+		})
+	}
+	shows := func(id raft.NodeID) bool { return d.watch.Node(id).Up && d.watch.Node(id).Shows() == subject.ShowsAll }
+	return len(ids) - len(slices.DeleteFunc(silent, shows))
+}
+
+// recover ends all faults, requires the cluster to work again, and reads every key at the leader.
+func (d *driver) recover() {
+	d.endFaults()
+	if d.over || !d.Heal() {
+		return
+	}
+	d.over = !d.CheckProgress()
+	if d.over || d.clients == nil || !d.watch.Capabilities().Has(capability.Reads|capability.LeaderReads) {
+		return
+	}
+	keys := d.clients.UsedKeys()
+	for batch := range slices.Chunk(keys[:min(len(keys), maxKeys)], readers) {
+		leader := d.watch.Leader()
+		if leader == raft.None || d.over {
+			return
+		}
+		var calls []*workload.Call
+		for _, key := range batch {
+			calls = append(calls, d.clients.Get(leader, key, d.timeouts(2)))
+		}
+		if d.finish(d.timeouts(2), calls...) == 0 {
+			return
+		}
+	}
+}

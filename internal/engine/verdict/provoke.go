@@ -1,0 +1,112 @@
+package verdict
+
+import (
+	"slices"
+	"time"
+
+	"raftsim/internal/engine/provoke"
+	"raftsim/internal/engine/timeline"
+	"raftsim/internal/model/rule"
+	"raftsim/internal/model/script"
+)
+
+// provocation holds the state of a run's audit and of its tests of rules.
+type provocation struct {
+	// wants lists the [script.Audit] and [script.Rule] expectations in file order.
+	wants    []script.Want
+	evidence []rule.Evidence
+	faults   []timeline.Fault
+	// auditAt is when the audit began, or 0.
+	auditAt time.Duration
+	// skipped is set if the run did not take place, because its rule cannot be tested.
+	skipped bool
+}
+
+// untestable reports whether the scenario exists only to test a rule that the subject cannot be tested for. It then
+// records the reason, and the run need not take place.
+func (r *Run) untestable() bool {
+	p := &r.provocation
+	if len(p.wants) != 1 || len(r.scenario.Timeline) > 0 || r.scenario.Origin == "" {
+		return false
+	}
+	want, ok := p.wants[0].(script.Rule)
+	if !ok {
+		return false
+	}
+	gap := provoke.Gap(r.opts.Subject, r.opts.Subject.Capabilities(), want)
+	if gap.Open() {
+		p.skipped = true
+		p.evidence = []rule.Evidence{{Rule: want.Name, Reason: gap.Reason, Remedy: gap.Remedy}}
+	}
+	return gap.Open()
+}
+
+// provoke runs the audit and the tests of rules. They come after the scenario's own checks, whose counts and deadlines
+// they would disturb, so the history is checked again.
+func (r *Run) provoke() {
+	p := &r.provocation
+	if len(p.wants) == 0 || r.over() {
+		return
+	}
+	r.freezeMeasurements()
+	for _, want := range p.wants {
+		if r.over() {
+			return
+		}
+		var faults []timeline.Fault
+		switch want := want.(type) {
+		case script.Audit:
+			p.auditAt = r.Now()
+			faults = provoke.Audit(r.provokeEnv(), want)
+		case script.Rule:
+			var evidence *rule.Evidence
+			evidence, faults = provoke.Rule(r.provokeEnv(), want)
+			p.evidence = append(p.evidence, *evidence)
+		}
+		p.faults = addFaults(p.faults, faults)
+	}
+	if !r.over() {
+		r.checkOutcomes()
+	}
+}
+
+func (r *Run) provokeEnv() provoke.Env {
+	// The scenario's own progress check has ended, and its outcome must stay as it is.
+	p := &progress{r: r}
+	return provoke.Env{
+		Play: r.play, Subject: r.opts.Subject, RunUntil: r.playUntil, Heal: p.healVoters,
+		CheckProgress: func() bool {
+			p.selectRunning()
+			return p.clientObstacle() != "" || p.checkService(0)
+		},
+	}
+}
+
+// healVoters heals all voters that have their data, and reports whether they are a quorum.
+func (p *progress) healVoters() bool {
+	r := p.r
+	p.damaged = make([]bool, len(r.watch.Nodes())+1)
+	for _, n := range r.watch.Nodes() {
+		p.damaged[n.ID] = r.play.World.Damaged(n.ID)
+	}
+	if !p.choose(true) {
+		return false
+	}
+	p.heal()
+	return r.playUntil(r.Now())
+}
+
+// addFaults returns the sum of two lists of counts.
+func addFaults(to, more []timeline.Fault) []timeline.Fault {
+	to = slices.Clone(to)
+	for _, f := range more {
+		i := slices.IndexFunc(to, func(other timeline.Fault) bool { return other.Kind == f.Kind })
+		if i < 0 {
+			to = append(to, f)
+			continue
+		}
+		to[i].Asked += f.Asked
+		to[i].Fired += f.Fired
+	}
+	return to
+}

@@ -1,0 +1,59 @@
+package cases
+
+import (
+	"fmt"
+	"strings"
+
+	"raftsim/internal/model/capability"
+	"raftsim/internal/model/rule"
+	"raftsim/internal/model/script"
+	"raftsim/scenarios/subject"
+)
+
+// RuleGroup is the name of all scenarios that test one rule each.
+const RuleGroup = "rules"
+
+// ruleKeys is the number of keys in a rule's scenario. Each write takes the next one, so that its loss shows.
+const ruleKeys = 24
+
+// Rules returns a case for each rule of Raft. Its cluster starts without faults, and the expectation `rule` does the
+// rest.
+func Rules() (all []Case) {
+	for _, r := range rule.All() {
+		all = append(all, Case{
+			Name: r.Name, Title: r.Title, Rule: &r, about: r.About, write: func(w *writer) { w.rule(&r) },
+		})
+	}
+	return all
+}
+
+// RulePaths returns the paths of all rules.
+func RulePaths() []string { return paths(Rules()) }
+
+func (w *writer) rule(r *rule.Rule) {
+	if w.caps.Cluster.Size == 0 {
+		w.nodes = r.Nodes
+		if most := w.caps.MaxVoters; most > 0 {
+			w.nodes = min(w.nodes, most)
+		}
+	}
+	if r.Name == rule.Snapshots && w.under.Has(subject.Snapshots) && !w.caps.Has(capability.OwnFeatures) {
+		w.options = ", snapshot_every: 8"
+	}
+	w.clients, w.keys, w.end = 0, ruleKeys, w.start
+	w.expect = append(w.expect, "rule: "+r.Name+w.without())
+}
+
+// without returns the key that keeps an audit or a rule from the faults that the selection rules out, or "".
+func (w *writer) without() string {
+	var excluded []string
+	for _, name := range script.ProvokingFaults() {
+		if f := subject.Fault(name); w.under.Survives(f) && !w.allows(f) {
+			excluded = append(excluded, name)
+		}
+	}
+	if excluded == nil {
+		return ""
+	}
+	return fmt.Sprintf(", without: [%s]", strings.Join(excluded, ", "))
+}

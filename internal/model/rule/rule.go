@@ -1,0 +1,120 @@
+// Package rule lists the rules of Raft that raftsim tests one by one, and describes what a run has shown of one.
+package rule
+
+import (
+	"slices"
+
+	"raftsim/internal/failure"
+)
+
+// Area is a part of Raft.
+type Area string
+
+// The areas, in the order of [All].
+const (
+	Elections   Area = "elections"
+	Replication Area = "replication"
+	Durability  Area = "durability"
+	Clients     Area = "clients"
+)
+
+// Need is a set of things that the test of a rule needs from the subject.
+type Need uint8
+
+// The needs of rules.
+const (
+	// Messages: Raft's messages can be identified and read.
+	Messages Need = 1 << iota
+	// Writes and Reads: clients can write, and can read without stale results.
+	Writes
+	Reads
+	// Crashes: nodes may lose power and restart.
+	Crashes
+)
+
+// The names of the rules. They are permanent, because scenario files contain them.
+const (
+	OneVote           = "one-vote-per-term"
+	MajorityElects    = "majority-elects"
+	LateVotes         = "late-votes"
+	UpToDate          = "up-to-date-logs"
+	HigherTerm        = "higher-term"
+	EarlierTerm       = "earlier-term"
+	Heartbeats        = "heartbeats"
+	PreviousEntry     = "previous-entry"
+	LateAppends       = "late-appends"
+	LateReplies       = "late-replies"
+	MajorityCommits   = "majority-commits"
+	OwnTermCommits    = "own-term-commits"
+	DurableVotes      = "durable-votes"
+	DurableEntries    = "durable-entries"
+	PowerFailure      = "power-failure"
+	Snapshots         = "snapshots"
+	AnswerAfterCommit = "answer-after-commit"
+	FreshReads        = "fresh-reads"
+)
+
+// Rule is one rule of the Raft paper.
+type Rule struct {
+	// Name is the rule's name in files and commands, and Title states it in a few words.
+	Name, Title string
+	Area        Area
+	// Section is the part of the paper that has the rule, and About describes the test.
+	Section, About string
+	// Nodes is the cluster size for the test, if the size is free.
+	Nodes int
+	Needs Need
+	// Check is the invariant that a breach violates, or "" if clients see it. Code is the code under which the wire
+	// checks report the breach.
+	Check, Code string
+	// Statements lists the values of [failure.Kind].Rule that belong to this rule.
+	Statements []string
+	// Failures lists, as "check/code", failures that belong to this rule whatever their statement.
+	Failures []string
+	// Symptoms lists further checks or failures that count as a breach if they occur in the rule's own test.
+	Symptoms []string
+}
+
+// All returns the rules by area.
+func All() []Rule {
+	return slices.Concat(electionRules(), replicationRules(), durabilityRules(), clientRules())
+}
+
+// Names returns the names of all rules.
+func Names() (names []string) {
+	for _, r := range All() {
+		names = append(names, r.Name)
+	}
+	return names
+}
+
+// Named returns the rule with a name, or nil.
+func Named(name string) *Rule { return find(func(r Rule) bool { return r.Name == name }) }
+
+// Broken returns the rule that a failure breaks, or nil if the failure does not show which. If it fits several rules,
+// the one under test comes first. tested may be nil.
+func Broken(check, code string, tested *Rule) *Rule {
+	kind, id := failure.Lookup(check, code), check+"/"+code
+	if named := find(func(r Rule) bool { return slices.Contains(r.Failures, id) }); named != nil {
+		return named
+	}
+	states := func(r Rule) bool { return kind != nil && slices.Contains(r.Statements, kind.Rule) }
+	if tested != nil && states(*tested) {
+		return tested
+	}
+	if other := find(states); other != nil {
+		return other
+	}
+	if tested != nil && (slices.Contains(tested.Symptoms, check) || slices.Contains(tested.Symptoms, id)) {
+		return tested
+	}
+	return nil
+}
+
+func find(match func(Rule) bool) *Rule {
+	all := All()
+	if i := slices.IndexFunc(all, match); i >= 0 {
+		return &all[i]
+	}
+	return nil
+}

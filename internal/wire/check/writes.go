@@ -1,0 +1,205 @@
+package check
+
+import (
+	"encoding/base64"
+	"slices"
+	"strings"
+
+	"raftsim/internal/failure"
+	"raftsim/internal/wire"
+	"raftsim/internal/wire/record"
+	"raftsim/raft"
+)
+
+// This file checks that an acknowledged write is committed, and stays so (Raft paper §5.3, §8). Every written value is
+// unique, so the entries on the wire show where it is, whether or not clients can read it back.
+
+var (
+	answeredEarly = failure.Define(failure.Kind{
+		Check: committedEntries, Code: "answered-before-commit", Rule: failure.RuleAnswerCommitted,
+		Detail:  "{node} acknowledged the write of {text:q}, but its entry at index {index} was not committed",
+		Summary: "{node} answers a client before entry {index}, which holds its write, is committed (paper §5.3)",
+	})
+	writeReplaced = failure.Define(failure.Kind{
+		Check: committedEntries, Code: "acknowledged-write-replaced", About: failure.Votes | failure.Disk,
+		Rule:   failure.RuleCommittedStays,
+		Detail: "{node} acknowledged the write of {text:q}, but another entry was committed at its index {index}",
+	})
+	writeUnreplicated = failure.Define(failure.Kind{
+		Check: committedEntries, Code: "acknowledged-write-in-no-log", Rule: failure.RuleAnswerCommitted,
+		Detail: "{node} acknowledged the write of {text:q}, but no append carried it; appends did carry {count} " +
+			"other acknowledged writes",
+	})
+)
+
+const (
+	// maxWrites bounds the writes that are tracked in a run, and maxCopies the entries per write.
+	maxWrites, maxCopies = 1 << 15, 8
+	// minVisible is the number of acknowledged writes that must be found before a missing one means anything.
+	minVisible = 3
+)
+
+// write is a client's write.
+type write struct {
+	value  string
+	copies []entryCopy
+	// node is the node that acknowledged it, in the event answered. justified was then the highest committable index.
+	node      raft.NodeID
+	answered  uint64
+	justified int64
+}
+
+// entryCopy is an entry that contains a written value. A retry can put a value into several entries.
+type entryCopy struct {
+	position
+	digest, event uint64
+}
+
+type writes struct {
+	byValue map[string]*write
+	// acknowledged lists the writes that [Checker.CheckWrites] has yet to check.
+	acknowledged []*write
+	// visible counts the acknowledged writes that were found in entries.
+	visible uint64
+}
+
+// Writing records that a client is about to write a value of the form "c1-17", which dots may follow.
+func (c *Checker) Writing(value string) {
+	if c.writes.byValue == nil {
+		c.writes.byValue = map[string]*write{}
+	}
+	if value = strings.TrimRight(value, "."); len(c.writes.byValue) < maxWrites {
+		c.writes.byValue[value] = &write{value: value}
+	}
+}
+
+// Written checks a write that a node has acknowledged during the given event.
+func (c *Checker) Written(event uint64, node raft.NodeID, value string) {
+	w := c.writes.byValue[strings.TrimRight(value, ".")]
+	if w == nil || !c.countsCopies() {
+		return
+	}
+	c.event = event
+	w.node, w.answered, w.justified = node, event, max(c.terms.justified(), c.Dialect.Bootstrap)
+	c.writes.acknowledged = append(c.writes.acknowledged, w)
+	if len(w.copies) > 0 {
+		c.checkAnswer(w)
+	}
+}
+
+// FindsWrites reports whether acknowledged writes have been found in entries, so that they are being checked.
+func (c *Checker) FindsWrites() bool { return c.writes.visible > 0 && c.countsCopies() }
+
+// countsCopies reports whether every commit needs acknowledgements that the messages show.
+func (c *Checker) countsCopies() bool {
+	return c.Voters > 1 && !c.membersVary() && has(c.Dialect, needsAcks|previousIndexes|appendOutcomes|matches)
+}
+
+// checkAnswer checks an acknowledged write as soon as one of its entries is known.
+func (c *Checker) checkAnswer(w *write) {
+	c.writes.visible++
+	committed := func(e entryCopy) bool { return e.index <= w.justified && !c.replaced(e) }
+	if !slices.ContainsFunc(w.copies, committed) {
+		c.reportWrite(answeredEarly, w)
+	}
+}
+
+// replaced reports whether another entry is known to be committed at the index of e.
+func (c *Checker) replaced(e entryCopy) bool {
+	if e.term != 0 {
+		term := c.committed.termAt(e.index)
+		return term != 0 && term != e.term
+	}
+	committed, found := c.entries.find(entryKey{index: e.index, scope: committedEntry})
+	return found && committed.digest != e.digest
+}
+
+// CheckWrites checks that the writes acknowledged so far are still in the log. complete states that the checker has
+// seen all entries that can hold a write, so that a write in none of them is lost.
+func (c *Checker) CheckWrites(event uint64, complete bool) {
+	c.event = event
+	for _, w := range c.writes.acknowledged {
+		kept := slices.ContainsFunc(w.copies, func(e entryCopy) bool { return !c.replaced(e) })
+		switch {
+		case kept || !c.countsCopies():
+		case len(w.copies) > 0:
+			c.reportWrite(writeReplaced, w)
+		case complete && c.writes.visible >= minVisible:
+			c.reportWrite(writeUnreplicated, w)
+		}
+	}
+}
+
+func (c *Checker) reportWrite(kind *failure.Kind, w *write) {
+	f := failure.Fields{Node: w.node, Text: w.value, Events: []uint64{w.answered}}
+	if len(w.copies) == 0 {
+		f.Count = c.writes.visible
+	} else {
+		f.Index, f.Events = raft.Index(w.copies[0].index), append(f.Events, w.copies[0].event)
+	}
+	c.report(kind, f)
+}
+
+// findWrites records the written values in the entries of an append.
+func (c *Checker) findWrites(m *wire.Message) {
+	if len(c.writes.byValue) == 0 || !m.Has.All(wire.HasIndex) {
+		return
+	}
+	for i := range m.Entries {
+		e := &m.Entries[i]
+		at := entryCopy{position{e.Index, e.Term}, e.Digest, c.event}
+		eachText(e.Command, func(text string) { c.findValues(text, at) })
+	}
+}
+
+// findValues records the written values in a text. In a binary encoding, the byte after a value may be a digit, so the
+// longest known value matches.
+func (c *Checker) findValues(text string, at entryCopy) {
+	for start := range len(text) {
+		if text[start] != 'c' {
+			continue
+		}
+		end := start + 1
+		for end < len(text) && end-start < maxValue && strings.IndexByte("0123456789-", text[end]) >= 0 {
+			end++
+		}
+		for ; end-start >= len("c1-1"); end-- {
+			if w := c.writes.byValue[text[start:end]]; w != nil {
+				c.addCopy(w, at)
+				break
+			}
+		}
+	}
+}
+
+// maxValue bounds the length of a value without its dots.
+const maxValue = 32
+
+func (c *Checker) addCopy(w *write, at entryCopy) {
+	if slices.ContainsFunc(w.copies, func(e entryCopy) bool { return e.position == at.position }) {
+		return
+	}
+	if len(w.copies) == maxCopies { // a forgotten copy may be the committed one
+		w.copies[0].position = position{}
+		return
+	}
+	w.copies = append(w.copies, at)
+	if len(w.copies) == 1 && w.node != raft.None && c.countsCopies() {
+		c.checkAnswer(w)
+	}
+}
+
+// eachText visits the strings in a value, and the decoded form of those in base64.
+func eachText(v record.Value, visit func(string)) {
+	for i := range v.Fields {
+		eachText(v.Fields[i].Value, visit)
+	}
+	if v.Kind != record.Text {
+		return
+	}
+	visit(v.Text)
+	// determinism: an encoding is never modified
+	if decoded, err := base64.StdEncoding.DecodeString(v.Text); err == nil {
+		visit(string(decoded))
+	}
+}
