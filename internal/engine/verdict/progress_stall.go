@@ -175,10 +175,23 @@ func (p *progress) stall() stall {
 	return s
 }
 
-// leader returns the node that leads the highest term among the nodes, or nil.
+// possibleLeaders returns the nodes, and the damaged nodes that still run among them. Nothing is required of a damaged
+// node, but while it leads, the others have no reason to elect another.
+func (p *progress) possibleLeaders() []raft.NodeID {
+	ids, w := slices.Clip(p.nodes), p.r.play.World
+	for _, n := range p.r.watch.Running() {
+		reaches := func(id raft.NodeID) bool { return !w.Impeded(n.ID, id) && !w.Impeded(id, n.ID) }
+		if !p.healed && w.Damaged(n.ID) && slices.ContainsFunc(p.nodes, reaches) {
+			ids = append(ids, n.ID)
+		}
+	}
+	return ids
+}
+
+// leader returns the node that leads the highest term among the possible leaders, or nil.
 func (p *progress) leader() *observe.Node {
 	var best *observe.Node
-	for _, id := range p.nodes {
+	for _, id := range p.possibleLeaders() {
 		n := p.r.watch.Node(id)
 		if n.Up && n.Seen.Role == raft.Leader && (best == nil || n.Seen.Term > best.Seen.Term) {
 			best = n

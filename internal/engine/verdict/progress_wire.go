@@ -42,7 +42,7 @@ func (p *progress) lastIndex(id raft.NodeID) raft.Index {
 // to the end of its log.
 func (p *progress) wireStall() stall {
 	leader, led, kind := raft.None, observe.WireState{}, stuckNoCampaign
-	for _, id := range p.nodes {
+	for _, id := range p.possibleLeaders() {
 		s := p.wire(id)
 		if s.LedAt > p.begun && (leader == raft.None || s.Term > led.Term) {
 			leader, led = id, s

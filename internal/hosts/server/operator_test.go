@@ -136,6 +136,13 @@ func TestOperator(t *testing.T) {
 		r, _ = operate(t, correct, "{at: 2s, disk: {rot: snapshot}, on: n2}", "{at: 2s, disk: {rot: log}, on: n3}")
 		require.Equal(t, []string{"line 4: disk: no such file had any data"}, r.NotExercised)
 	})
+	t.Run("a damaged node may lead", func(t *testing.T) {
+		requireVerdict(t, scenarios.Pass, scenariotest.Play(t, `
+duration: 3s
+clients: {count: 1, rate: 20/s, mix: {put: 100%}}
+timeline: [{at: 1s, disk: {rot: "log-*"}, on: n1}, {during: 1s..1500ms, stop: n1}]
+`, with("no-checksum")))
+	})
 	t.Run("servers that have never served need not do without a damaged node", func(t *testing.T) {
 		const text = `
 duration: 2s
