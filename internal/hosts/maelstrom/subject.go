@@ -41,7 +41,6 @@ func Subject(name, version string, profile Profile, start Start) *subject.Subjec
 		s.Excludes = append(s.Excludes, subject.FaultCrash, subject.FaultDiskError)
 	}
 	protocol := learnProtocol(profile, start)
-	protocol.declare(s)
 	s.Boot = func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
 		if o.Voters == nil && !profile.has(subject.Membership) {
 			return nonMember{&profile}, nil
@@ -51,6 +50,7 @@ func Subject(name, version string, profile Profile, start Start) *subject.Subjec
 		}
 		return start(Config{ID: id, Env: env, Options: o, Profile: profile, decoder: protocol.decoderFor(env)})
 	}
+	protocol.declare(s) // last, because a subject without Boot has the capabilities of the built-in Raft
 	return s
 }
 
