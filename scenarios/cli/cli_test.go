@@ -6,9 +6,12 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/util/testcache"
 )
 
 func TestAdaptersImportNoHeavyDependencies(t *testing.T) {
+	require.NoError(t, testcache.DependOnModule())
 	out, err := exec.Command("go", "list", "-deps", "raftsim/scenarios/cli", "raftsim/scenarios/suite").Output()
 	require.NoError(t, err)
 	packages := strings.Fields(string(out))

@@ -17,6 +17,7 @@ import (
 	"raftsim/internal/campaign/live"
 	"raftsim/internal/campaign/mutation"
 	"raftsim/internal/model/script"
+	"raftsim/internal/util/testcache"
 	"raftsim/scenarios"
 )
 
@@ -29,6 +30,7 @@ var (
 func build(t *testing.T, flags ...string) string {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), "raftd")
+	require.NoError(t, testcache.DependOnModule())
 	args := append([]string{"build", "-o", path}, flags...)
 	out, err := exec.Command("go", append(args, "raftsim/cmd/raftd")...).CombinedOutput()
 	require.NoError(t, err, "%s", out)
@@ -37,6 +39,9 @@ func build(t *testing.T, flags ...string) string {
 
 // raftd is the program of a node, built once.
 var raftd = sync.OnceValues(func() (string, error) {
+	if err := testcache.DependOnModule(); err != nil {
+		return "", err
+	}
 	dir, err := os.MkdirTemp("", "raftsim-live-test-")
 	if err != nil {
 		return "", err

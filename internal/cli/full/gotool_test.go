@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/hosts/native/nativetest"
+	"raftsim/internal/util/testcache"
 )
 
 func TestGoRejectsBadFlags(t *testing.T) {
@@ -61,6 +62,7 @@ func TestPreemption(t *testing.T) {
 	if testing.Short() {
 		t.Skip("compiles the standard library with preemption points")
 	}
+	require.NoError(t, testcache.DependOnModule())
 	t.Setenv(asCommand, "1") // the go command calls this test binary as raftsim
 	t.Chdir("testdata/preempt")
 	for _, target := range []struct{ os, arch string }{{"wasip1", "wasm"}, {"linux", "amd64"}} {

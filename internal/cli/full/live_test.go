@@ -13,10 +13,14 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/cli/commands"
+	"raftsim/internal/util/testcache"
 )
 
 // raftd is the program of a node, built once.
 var raftd = sync.OnceValue(func() string {
+	if err := testcache.DependOnModule(); err != nil {
+		panic(err)
+	}
 	dir, err := os.MkdirTemp("", "raftsim-command-test-")
 	if err != nil {
 		panic(err)

@@ -18,6 +18,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/hosts/native/nativetest"
+	"raftsim/internal/util/testcache"
 	"raftsim/raft/server/port"
 )
 
@@ -59,6 +60,7 @@ func TestServerExamples(t *testing.T) {
 // checkDocuments builds the programs, and checks the selected blocks of every page.
 func checkDocuments(t *testing.T, programs string, selected func(*testing.T, block) bool) {
 	root, names := documents(t)
+	require.NoError(t, testcache.DependOnModule())
 	bin := t.TempDir()
 	out, err := exec.Command("go", "build", "-o", bin, programs).CombinedOutput()
 	require.NoError(t, err, "%s", out)

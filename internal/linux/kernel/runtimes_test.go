@@ -16,10 +16,12 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/linux/kernel"
+	"raftsim/internal/util/testcache"
 )
 
 func build(t *testing.T, compiler string, args ...string) {
 	t.Helper()
+	require.NoError(t, testcache.DependOnModule())
 	if compiler != "go" { // go test puts its own toolchain first on PATH
 		compiler = tool(t, compiler)
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/hosts/native"
+	"raftsim/internal/util/testcache"
 )
 
 // Require skips a test under -short, where native programs cannot run, or if the given command fails. With
@@ -18,6 +19,7 @@ func Require(tb testing.TB, command ...string) {
 	if testing.Short() {
 		tb.Skip("runs native programs for seconds")
 	}
+	require.NoError(tb, testcache.DependOnModule())
 	_, err := native.Probe()
 	if err == nil && len(command) > 0 {
 		err = exec.Command(command[0], command[1:]...).Run()
@@ -31,6 +33,7 @@ func Require(tb testing.TB, command ...string) {
 // Go runs the go command.
 func Go(tb testing.TB, args ...string) {
 	tb.Helper()
+	require.NoError(tb, testcache.DependOnModule())
 	output, err := exec.Command("go", args...).CombinedOutput()
 	require.NoError(tb, err, "%s", output)
 }

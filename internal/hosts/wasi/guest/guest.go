@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/hosts/wasi"
+	"raftsim/internal/util/testcache"
 )
 
 // Build builds the main package in a directory and returns the binary's path.
@@ -28,6 +29,7 @@ func BuildTest(t testing.TB, dir string) string {
 
 func run(t testing.TB, dir, file string, args ...string) string {
 	t.Helper()
+	require.NoError(t, testcache.DependOnModule())
 	cmd := exec.Command("go", append(args, ".")...)
 	cmd.Dir = dir
 	cmd.Env = append(os.Environ(), "GOOS=wasip1", "GOARCH=wasm", "CGO_ENABLED=0", "GOFLAGS=-trimpath")
