@@ -77,7 +77,7 @@ func (c *Checkout) build(ctx context.Context, m *Mutant, mutated map[string][]by
 	w := &workshop{c, m, work, mutated}
 	made := filepath.Join(work, "raftsim")
 	// Whatever kept it from being made of less, a whole build may work, and knows best what is wrong if it does not.
-	if err := w.relink(ctx, made); err != nil {
+	if err := w.relinkEitherForm(ctx, made); err != nil {
 		if err := w.whole(ctx, made); err != nil {
 			return "", fmt.Errorf("mutant %s does not compile: %w", m.Name, err)
 		}
@@ -101,11 +101,11 @@ const sourceFiles = `{{if .Module}}{{if .Module.Main}}{{$d := .Dir}}` +
 
 // key stands for all that goes into a build.
 func (c *Checkout) key(ctx context.Context, m *Mutant, mutated map[string][]byte) (string, error) {
-	settings, err := c.goOutput(ctx, toolSettings...)
+	settings, err := c.query(ctx, toolSettings...)
 	if err != nil {
 		return "", err
 	}
-	listed, err := c.goOutput(ctx, "list", "-tags", tag, "-deps", "-f", sourceFiles, c.main())
+	listed, err := c.query(ctx, "list", "-tags", tag, "-deps", "-f", sourceFiles, c.main())
 	if err != nil {
 		return "", err
 	}

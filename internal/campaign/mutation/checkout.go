@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"runtime"
 	"strings"
+	"sync"
 
 	"raftsim/internal/model/script"
 )
@@ -36,6 +37,8 @@ type Checkout struct {
 	goTool string
 	// program is the package that is built with a mutant; "" means raftsim.
 	program string
+	// frozen, if not nil, holds the answers to [Checkout.query]. Only set it while no source or setting changes.
+	frozen *sync.Map
 }
 
 // ErrNoSources is returned if no raftsim source tree is found.
@@ -174,6 +177,17 @@ func instead(name string, all []*Mutant) string {
 		return fmt.Sprintf(": did you mean %s?", near)
 	}
 	return "; the mutants are\n" + script.Lines(list) + "and any file whose name ends in " + Extension
+}
+
+// query is like goOutput for a command whose output depends only on the checkout and Go's settings.
+func (c *Checkout) query(ctx context.Context, args ...string) ([]byte, error) {
+	if c.frozen == nil {
+		return c.goOutput(ctx, args...)
+	}
+	once, _ := c.frozen.LoadOrStore(strings.Join(args, "\x00"), sync.OnceValues(func() ([]byte, error) {
+		return c.goOutput(context.WithoutCancel(ctx), args...)
+	}))
+	return once.(func() ([]byte, error))()
 }
 
 // goOutput runs the Go tool in the checkout and returns what it prints.

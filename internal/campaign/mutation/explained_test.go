@@ -14,7 +14,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/campaign/mutation"
-	"raftsim/scenarios"
 )
 
 // explainedByDefault are the mutants whose explanations are tested without -every. They cover elections, replication,
@@ -37,17 +36,6 @@ func TestExplanationsHaveWhatWentWrong(t *testing.T) {
 		_, err := c.Find(name)
 		require.NoError(t, err)
 	}
-	worlds, err := mutation.Worlds()
-	require.NoError(t, err)
-	mended, err := filepath.Glob(filepath.Join(c.Root, "scenarios", regressions, "*.yaml")) // which some can hardly be seen without
-	require.NoError(t, err)
-	for _, path := range mended {
-		file, err := scenarios.Load(path)
-		require.NoError(t, err)
-		worlds = append(worlds, file)
-	}
-	random, err := mutation.Drawn()
-	require.NoError(t, err)
 	shipped := filepath.Join(t.TempDir(), "raftsim")
 	build := exec.CommandContext(t.Context(), "go", "build", "-o", shipped, "./cmd/raftsim")
 	build.Dir = c.Root
@@ -58,23 +46,14 @@ func TestExplanationsHaveWhatWentWrong(t *testing.T) {
 			if !*every && !slices.Contains(explainedByDefault, m.Name) {
 				t.Skip("builds a raftsim; all are with -every")
 			}
-			h := mutation.Hunter{Checkout: c, Worlds: worlds, Hunts: 1, Seeds: 30, Drawn: random, DrawnSeeds: 10_000}
-			// A mutant that few scenarios expose has its own, which saves a long search.
-			if own, err := scenarios.Load(filepath.Join("testdata", m.Name+".yaml")); err == nil {
-				h.Worlds, h.Seeds = []scenarios.File{own}, mutation.SeedsPerHunt
-			}
-			var catch mutation.Catch
-			h.Each = func(_ *mutation.Mutant, _ int, c *mutation.Catch) { catch = *c }
-			_, err := h.Hunt(t.Context(), m)
-			require.NoError(t, err)
-			require.True(t, catch.Caught)
 			broken, err := c.Build(t.Context(), m)
 			require.NoError(t, err)
+			catch := catchOf(t, c, m, broken)
 
 			replay := func(raftsim string, more ...string) string {
 				args := append([]string{"replay", catch.File, "--seed", strconv.FormatUint(catch.Seed, 10)}, more...)
 				play := exec.CommandContext(t.Context(), raftsim, args...)
-				play.Dir, play.Env = c.Root, append(os.Environ(), mutation.SoundVariable+"="+shipped)
+				play.Env = append(os.Environ(), mutation.SoundVariable+"="+shipped)
 				out, err := play.Output()
 				if failed := (*exec.ExitError)(nil); !errors.As(err, &failed) {
 					require.NoError(t, err)

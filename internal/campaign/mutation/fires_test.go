@@ -10,6 +10,7 @@ import (
 	"raftsim/checker"
 	"raftsim/internal/campaign/mutation"
 	"raftsim/internal/model/script"
+	"raftsim/internal/util/testcache"
 	"raftsim/scenarios"
 )
 
@@ -188,7 +189,9 @@ func caught(t *testing.T, name, property string, h mutation.Hunter) {
 // open returns the checkout that the test is in.
 func open(t *testing.T) *mutation.Checkout {
 	t.Helper()
+	require.NoError(t, testcache.DependOnModule())
 	c, err := mutation.Open(".")
 	require.NoError(t, err)
+	c.Freeze()
 	return c
 }

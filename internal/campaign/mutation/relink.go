@@ -28,7 +28,7 @@ func (w *workshop) relink(ctx context.Context, made string) error {
 	if err := w.usual(ctx); err != nil {
 		return err
 	}
-	packages, err := w.compiled(ctx, "-deps", w.main())
+	packages, err := w.compiled(ctx, w.query, "-deps", w.main())
 	if err != nil {
 		return err
 	}
@@ -40,7 +40,8 @@ func (w *workshop) relink(ctx context.Context, made string) error {
 	for file := range w.mutated {
 		dirs["./"+path.Dir(file)] = true
 	}
-	altered, err := w.compiled(ctx, append([]string{"-overlay", overlay}, slices.Sorted(maps.Keys(dirs))...)...)
+	args := append([]string{"-overlay", overlay}, slices.Sorted(maps.Keys(dirs))...)
+	altered, err := w.compiled(ctx, w.goOutput, args...)
 	if err != nil {
 		return err
 	}
@@ -64,12 +65,24 @@ func (w *workshop) relink(ctx context.Context, made string) error {
 	return err
 }
 
+// relinkEitherForm relinks the mutant as it is written, or else in the form of [workshop.withOldBodies].
+func (w *workshop) relinkEitherForm(ctx context.Context, made string) error {
+	if err := w.relink(ctx, made); err == nil || len(w.mutant.Edits) == 0 {
+		return err
+	}
+	padded, err := w.withOldBodies()
+	if err != nil {
+		return err
+	}
+	return padded.relink(ctx, made)
+}
+
 // Flags in GOFLAGS that do not alter how a program is linked.
 var harmless = []string{"mod", "modcacherw", "buildvcs", "pgo", "p", "vet"}
 
 // usual refuses surroundings in which the Go tool may link in another way than relink does.
 func (w *workshop) usual(ctx context.Context) error {
-	out, err := w.goOutput(ctx, "env", "-json", "GOOS", "GOARCH", "GOFLAGS", "GOEXPERIMENT")
+	out, err := w.query(ctx, "env", "-json", "GOOS", "GOARCH", "GOFLAGS", "GOEXPERIMENT")
 	if err != nil {
 		return err
 	}
@@ -96,9 +109,11 @@ type compiled struct {
 }
 
 // compiled has packages compiled the way a whole build does it.
-func (w *workshop) compiled(ctx context.Context, args ...string) ([]compiled, error) {
-	out, err := w.goOutput(ctx, append([]string{"list", "-tags", tag, "-pgo=off", "-buildvcs=false", "-export",
-		"-json=ImportPath,Export,DefaultGODEBUG,Standard,CgoFiles"}, args...)...)
+func (w *workshop) compiled(
+	ctx context.Context, goTool func(context.Context, ...string) ([]byte, error), args ...string,
+) ([]compiled, error) {
+	out, err := goTool(ctx, slices.Concat(
+		[]string{"list", "-export", "-json=ImportPath,Export,DefaultGODEBUG,Standard,CgoFiles"}, w.flags(), args)...)
 	if err != nil {
 		return nil, err
 	}

@@ -23,14 +23,27 @@ func (w *workshop) named() string {
 	return "raftsim/internal/cli/commands.Mutated=" + w.mutant.Name
 }
 
+// noInlining keeps the core's function bodies out of the packages that import it. A mutant that edits a small function
+// can then be relinked in seconds, instead of recompiling most of raftsim.
+const noInlining = "-gcflags=./raft/...=-l"
+
+// flags returns the go command's flags for compiling the mutant.
+func (w *workshop) flags() []string {
+	flags := []string{"-tags", tag, "-pgo=off", "-buildvcs=false"}
+	if len(w.mutant.Edits) == 0 { // a binary from [Checkout.BuildFiles] is built once and runs for a long time
+		return flags
+	}
+	return append(flags, noInlining)
+}
+
 // whole builds the mutant as any other program: what imports an altered package is compiled as well.
 func (w *workshop) whole(ctx context.Context, made string) error {
 	overlay, err := w.overlay()
 	if err != nil {
 		return err
 	}
-	_, err = w.goOutput(ctx, "build", "-tags", tag, "-pgo=off", "-overlay", overlay, "-buildvcs=false", "-o", made,
-		"-ldflags", "-s -w -X "+w.named(), w.main())
+	_, err = w.goOutput(ctx, slices.Concat([]string{"build"}, w.flags(),
+		[]string{"-overlay", overlay, "-o", made, "-ldflags", "-s -w -X " + w.named(), w.main()})...)
 	return err
 }
 
