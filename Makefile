@@ -2,8 +2,9 @@
 # `bench-live` needs etcd.
 
 GO ?= go
-# Debian's package has docker-compose; docker compose is the same.
-COMPOSE ?= docker-compose
+# .ci/run substitutes a command that also records skipped tests.
+GOTEST ?= $(GO) test
+COMPOSE ?= $(shell docker compose version >/dev/null 2>&1 && echo docker compose || echo docker-compose)
 # Keep build paths out of the node image.
 TRIM ?= -trimpath
 
@@ -11,13 +12,18 @@ TRIM ?= -trimpath
 ALL = ./... $(sort $(dir $(wildcard ./.ci/*/*.go)))
 
 # Without PGO and vet (lint runs vet), no package is compiled twice. Tests that build programs inherit these flags.
-test sweep servers mutation explanations crash-live: export GOFLAGS += -pgo=off -vet=off
+# The flags are set once, because they are part of the key under which mutants are cached.
+TEST_GOFLAGS := $(strip $(filter-out -pgo=off -vet=off,$(GOFLAGS)) -pgo=off -vet=off)
+test sweep long servers native mutation explanations catches crash-live: export GOFLAGS = $(TEST_GOFLAGS)
 
 # The race detector is slow, so it covers only packages that start goroutines.
 RACED = ./internal/campaign/fuzz ./internal/campaign/live ./raft/server/...
 
-# Go's default timeout of ten minutes is too short for a slow machine.
-PATIENT = -timeout 30m
+# Go's default timeout of ten minutes is too short for a slow machine. No result comes from Go's cache, which cannot see
+# the programs that a test starts, or the state of git.
+TEST = $(GOTEST) -timeout 70m -count=1
+
+MUTATION = ./internal/campaign/mutation
 
 # Seeds per scenario in `make sweep`.
 SEEDS ?= 50
@@ -26,7 +32,7 @@ SEEDS ?= 50
 OUT ?= bin/module
 
 .PHONY: help build test sweep others race race-tests lint bench bench-live crash-live profile generate image up down module dist ci
-.PHONY: explanations servers mutation bench-compare real-bugs raftsim-image
+.PHONY: explanations servers mutation bench-compare real-bugs raftsim-image long native catches compose-command
 
 help: ## list the targets
 	@sed -n 's/^\([a-z-]*\):.*## /  make \1\t/p' $(MAKEFILE_LIST) | expand -t 20
@@ -35,32 +41,41 @@ build: ## build the commands into bin/
 	$(GO) build -o bin/ ./cmd/...
 
 test: ## run the short tests, in about three minutes
-	$(GO) test -short $(PATIENT) $(ALL)
+	$(TEST) -short $(ALL)
 
-sweep: ## run the long tests: 50 seeds per scenario (SEEDS=200 for all), mutants, the commands in the docs
-	$(GO) test $(PATIENT) ./scenarios -run '^TestScenarios$$' -most $(SEEDS)
-	$(GO) test $(PATIENT) $$($(GO) run ./.ci/long ./...) -skip '^TestScenarios$$'
+sweep: long ## run the long tests: 50 seeds per scenario (SEEDS=200 for all), mutants, the commands in the docs
+	$(TEST) ./scenarios -run '^TestScenarios$$' -most $(SEEDS)
+	$(TEST) $(MUTATION)
 
-servers: ## run the tests of native programs (Linux x86-64); a test is skipped if its program is not installed
-	$(GO) test $(PATIENT) -count=1 ./internal/linux/tracer/... ./internal/linux/kernel/...
-	$(GO) test $(PATIENT) -count=1 $$($(GO) run ./.ci/long -native ./...)
+# The part of sweep that neither `raftsim run --all` nor `make mutation` repeats.
+long:
+	$(TEST) $$($(GO) run ./.ci/long -except $$($(GO) list $(MUTATION)) $(ALL)) -skip '^TestScenarios$$'
 
-mutation: ## prove that each top-level and regression scenario catches its mutant
-	$(GO) test -timeout 70m ./internal/campaign/mutation -every \
-		-run 'TestEveryHeadIsProven|Regression|TestReadsAreSeenByRefinement'
+servers: native ## run the tests of native programs (Linux x86-64); a test is skipped if its program is not installed
+	$(TEST) ./internal/linux/tracer/... ./internal/linux/kernel/...
+
+# The part of servers that neither `make test` nor `make long` repeats.
+native:
+	$(TEST) $$($(GO) run ./.ci/long -native ./...)
+
+mutation: ## test that every mutant is caught and explained, and that scenarios catch the bugs that they describe
+	$(TEST) $(MUTATION) -every
 
 explanations: ## test that every mutant is caught, and that its explanation shows the first wrong step
-	$(GO) test -timeout 70m ./internal/campaign/mutation -every -run TestExplanationsHaveWhatWentWrong
+	$(TEST) $(MUTATION) -every -run TestExplanationsHaveWhatWentWrong
+
+catches: ## store a scenario and seed for each mutant that its stored run no longer catches
+	$(TEST) $(MUTATION) -every -run TestExplanationsHaveWhatWentWrong -update
 
 others: ## test go.etcd.io/raft with 20 seeds of every scenario
-	$(GO) -C scenarios/subjects/etcd test $(PATIENT) . -count 1 -seeds 20
+	cd scenarios/subjects/etcd && $(TEST) . -seeds 20
 
 race: race-tests ## run the concurrent packages and one seed of every scenario under the race detector
 	$(GO) run -race ./cmd/raftsim run --seeds 2..2
 
 race-tests:
-	$(GO) test $(PATIENT) -race -short $(RACED)
-	$(GO) test $(PATIENT) -race -short ./internal/cli/full ./internal/cli/commands -run 'Interrupt|Fuzz'
+	$(TEST) -race -short $(RACED)
+	$(TEST) -race -short ./internal/cli/full ./internal/cli/commands -run 'Interrupt|Fuzz'
 
 lint: ## run gofmt, vet, staticcheck, the determinism rules, and golangci-lint on new code
 	@unformatted=$$(gofmt -l .); test -z "$$unformatted" || { echo "run gofmt -w on:"; echo "$$unformatted"; exit 1; }
@@ -107,6 +122,9 @@ up: image ## start five nodes in containers
 
 down: ## remove the containers and their data
 	$(COMPOSE) --profile join down -v
+
+compose-command:
+	@echo $(COMPOSE)
 
 module: ## copy the tree under another module path: make module MODULE=example.com/you/raftsim
 	@test -n "$(MODULE)" || { echo "MODULE is required: make module MODULE=example.com/you/raftsim"; exit 1; }

@@ -23,14 +23,15 @@ import (
 
 func main() {
 	native := flag.Bool("native", false, "select the tests that run native programs")
+	except := flag.String("except", "", "leave out the package with this import `path`")
 	flag.Parse()
-	if err := run(flag.Args(), *native); err != nil {
+	if err := run(flag.Args(), *native, *except); err != nil {
 		fmt.Fprintln(os.Stderr, "long:", err)
 		os.Exit(1)
 	}
 }
 
-func run(patterns []string, native bool) error {
+func run(patterns []string, native bool, except string) error {
 	cmd := exec.Command("go", append([]string{"list", "-json=ImportPath,Dir,TestGoFiles,XTestGoFiles"}, patterns...)...)
 	cmd.Stderr = os.Stderr
 	out, err := cmd.Output()
@@ -56,7 +57,7 @@ func run(patterns []string, native bool) error {
 			}
 			files = append(files, f)
 		}
-		if found := long(files, native); len(found) > 0 {
+		if found := long(files, native); len(found) > 0 && p.ImportPath != except {
 			packages, tests = append(packages, p.ImportPath), append(tests, found...)
 		}
 	}

@@ -20,4 +20,13 @@ jobs:
         with:
           go-version: "1.26"
           cache-dependency-path: "**/go.sum"
+      - uses: actions/cache@v4
+        with:
+          # setup-go saves Go's build cache only when go.sum changes.
+          path: |
+            ~/.cache/go-build
+            ~/.cache/raftsim
+            ~/.cache/raftsim-tools
+          key: builds-${{ github.sha }}
+          restore-keys: builds-
       - run: .ci/run

@@ -6,6 +6,7 @@ import (
 	"flag"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -32,8 +33,10 @@ func TestCompose(t *testing.T) {
 		return both.String()
 	}
 	run("make", "image")
-	t.Cleanup(func() { run("docker-compose", "--profile", "join", "down", "-v") })
-	run("docker-compose", "up", "-d")
+	composeTool := strings.Fields(run("make", "-s", "--no-print-directory", "compose-command"))
+	runCompose := func(args ...string) { run(composeTool[0], slices.Concat(composeTool[1:], args)...) }
+	t.Cleanup(func() { run("make", "down") })
+	runCompose("up", "-d")
 	endpoints := "127.0.0.1:7101,127.0.0.1:7102,127.0.0.1:7103,127.0.0.1:7104,127.0.0.1:7105"
 	nodesSay := func() map[string]nodeStatus {
 		t.Helper()
@@ -74,7 +77,7 @@ func TestCompose(t *testing.T) {
 	eventually(t, "another leads", func() bool { l := leads(); return l != "" && l != killed })
 	run("docker", "start", container(killed))
 
-	run("docker-compose", "--profile", "join", "up", "-d", "node6")
+	runCompose("--profile", "join", "up", "-d", "node6")
 	eventually(t, "the sixth is a voter", func() bool { return nodesSay()["n6"].Membership == "voter" && nodesSay()["n6"].Lag == 0 })
 	got := raftd(t, "get", "color", "--endpoints", "127.0.0.1:7106", "--timeout", "30s")
 	require.Equal(t, said{0, "green\n", ""}, got)

@@ -1,0 +1,32 @@
+package main
+
+// allowed lists the skips that do not fail CI. A test that -short skips needs no entry, because another step runs it.
+func allowed(root bool) []allowance {
+	all := []allowance{
+		{`/checker/spec Test\w+(/|$)`, `asked for by -large`, "a measurement of larger state spaces, made on request"},
+		{`/mutation TestWireChecksAlone$`, `set -wire-runs`, "a measurement for the docs, made on request"},
+		{`/scenarios/suite TestExample$`, `run by other tests`, "other tests run it in a subprocess"},
+		{
+			`/subjects/etcd TestShipped/`, `lacks the feature|is outside the fault model`,
+			"the scenario needs a feature or a fault that etcd's Raft does not support",
+		},
+		{
+			`/subjects/etcd TestShipped/.*/messages-that-overtake-each-other$`, `can take minutes`,
+			"TestReorderedAppendsAreAmplified runs the scenario instead",
+		},
+		{
+			`/campaign/live Test`, `the machine has no time for it`,
+			"real nodes cannot keep their timeouts while the machine stalls",
+		},
+		{
+			`/cli/commands Test`, `the time limit passed before the first run`,
+			"the test races a real time limit, and a busy machine loses",
+		},
+		{`/hosts/compose FuzzLoad/`, `would read other files`, "the fuzz test leaves out inputs that include other files"},
+		{`/hosts/server TestEtcdBugs$`, `those of etcd 3\.4\.23`, "the distribution decides which etcd is installed"},
+	}
+	if root {
+		return append(all, allowance{`/cli/commands TestUnreadableScenario$`, `may read everything`, "CI runs as root"})
+	}
+	return append(all, allowance{`/cmd/raftd Test`, `which takes root`, "only root can mount a file system"})
+}
