@@ -75,10 +75,15 @@ func (s *server) checkOnce(ctx context.Context) error {
 		}
 		return errors.Join(s.addRefusals(), s.dropOutdatedProtos())
 	}
-	s.programs.Consulted = entry.Consult
+	var certificates certificateFiles
+	s.programs.Consulted = func(path string, listed bool) {
+		entry.Consult(path, listed)
+		certificates.consulted(path)
+	}
 	shared, err := s.withEitherLocalhost(ctx, func() error {
 		return s.untilSchemaFits(func() error { return s.checkGroups(ctx) })
 	})
+	err = s.explainDate(err, certificates)
 	s.programs.Consulted = nil
 	if err != nil {
 		return err

@@ -57,7 +57,7 @@ func (c *cluster) powerOn(s *server, machine *native.Host, spec *serverfile.Plac
 func (h *host) configure(c *kernel.Config) {
 	vars := h.spec.Identity()
 	h.configureNetwork(c)
-	c.ChildKilled = h.childKilled
+	c.ChildKilled, c.Date = h.childKilled, time.Duration(h.server.StartDate().UnixNano())
 	h.configureData(c)
 	c.Tmpfs = serverfile.ExpandAll(h.spec.Tmpfs, vars)
 	c.Files = h.generateFiles()

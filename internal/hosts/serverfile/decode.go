@@ -264,7 +264,7 @@ func scalarTypes(t reflect.Type) []string {
 	switch reflect.Zero(t).Interface().(type) {
 	case Text, Template:
 		return []string{"string", "number", "boolean"}
-	case Pattern, Range, Restart, time.Duration:
+	case Pattern, Range, Restart, Date, time.Duration:
 		return []string{"string"}
 	case JSON:
 		return []string{"object", "string"}
@@ -300,6 +300,8 @@ func decodeScalar(n *yaml.Node, target any) (err error) {
 		if target.Code = number(n.Value); target.Code == 0 && n.Value != "0" {
 			target.Pattern, err = compile(n.Value)
 		}
+	case *Date:
+		*target, err = parseDate(n.Value)
 	case *Restart:
 		*target, err = parseRestart(n.Value)
 	case *Signal:
@@ -324,6 +326,15 @@ func compile(pattern string) (*regexp.Regexp, error) {
 		return nil, errors.New("an empty pattern matches everything; write '^$' to match empty text")
 	}
 	return regexp.Compile(pattern)
+}
+
+func parseDate(text string) (Date, error) {
+	for _, layout := range []string{time.DateOnly, time.RFC3339} {
+		if t, err := time.Parse(layout, text); err == nil && t.Year() >= 2000 && t.Year() < 2100 {
+			return Date{t}, nil
+		}
+	}
+	return Date{}, errors.New("expected a date from 2000 to 2099, such as 2026-06-01 or 2026-06-01T12:00:00Z")
 }
 
 func parseRange(text string) (Range, error) {

@@ -40,11 +40,24 @@ type File struct {
 
 	PrimaryGroup Text `key:"primary_group" doc:"The Raft group that roles, counts and the selector leader refer to."`
 
+	Date Date `key:"date" doc:"When the simulated wall clock starts. Default: 2030-01-01."`
+
 	Voters          int           `key:"voters" doc:"The most nodes that vote, if the server chooses them itself."`
 	ElectionTimeout *Range        `key:"election_timeout" doc:"The server's own election timeout, if it is fixed."`
 	Startup         time.Duration `key:"startup" doc:"Time from the start of the server to its first election."`
 	Features        []Text        `key:"features" doc:"Raft extensions that the server has: pre_vote, check_quorum."`
 	SkipFaults      []Text        `key:"skip_faults" doc:"Faults that the server does not claim to survive."`
+}
+
+// Date is a day, or a time in the format of RFC 3339.
+type Date struct{ time.Time }
+
+// StartDate returns the time at which the simulated wall clock starts.
+func (f *File) StartDate() time.Time {
+	if f.Date.IsZero() {
+		return time.Date(2030, time.January, 1, 0, 0, 0, 0, time.UTC)
+	}
+	return f.Date.UTC()
 }
 
 // Has reports whether the file lists a feature.
@@ -90,6 +103,8 @@ type Wire struct {
 	None   bool
 	Proto  Paths            `key:"proto" doc:".proto files. Default: those beside the server file."`
 	Fields map[string]Field `key:"fields" doc:"The server's names or paths for fields that are not recognized."`
+
+	Decoder Text `key:"decoder" doc:"A Starlark file that turns the bytes of a connection into records."`
 
 	FirstIndex Text  `key:"first_index" doc:"Index of the first log entry: 0 or 1."`
 	WholeLog   *bool `key:"whole_log" doc:"Whether each append carries the log from its first entry."`

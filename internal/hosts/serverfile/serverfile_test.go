@@ -83,6 +83,7 @@ func TestParseErrors(t *testing.T) {
 		{"log:", "wire: {fields: {term: {field: t, is: 1}}}\nlog:", ":8:23: term takes a name or a path"},
 		{"log:", "wire: {fields: {success: {is: OK}}}\nlog:", "field is missing in success"},
 		{"log:", "wire: {fields: {success: {field: r, is: ''}}}\nlog:", "success needs a field and a value"},
+		{"log:", "date: 1999-12-31\nlog:", ":8:7: date: expected a date from 2000 to 2099"},
 		{"log:", "wire: off\nlog:", ":8:7: wire must be none, or a mapping"},
 		{"log:", "voters: 0\nlog:", "voters: expected a positive integer"},
 		{"log:", "nodes: {first: {args: [a]}}\nlog:", `"first" in nodes is not a node`},

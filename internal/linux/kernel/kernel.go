@@ -119,6 +119,8 @@ type Config struct {
 	// Consulted, if set, is called before a real path is examined, or listed as a directory. These paths are the only
 	// real files on which the run depends.
 	Consulted func(realPath string, listed bool)
+	// Date is the wall clock at the start of the simulation, as the time since 1970. The default is 2030-01-01.
+	Date time.Duration
 	// Stalls configures thread stalls.
 	Stalls Stalls
 	// Tap, if set, observes the host's connections, including those of [Host.Dial]. It does not affect the run. When a

@@ -58,7 +58,7 @@ func (m *Machine) Boot(env Env, config Config) (*Host, error) {
 	}
 	h := &Host{
 		machine: m, env: env, config: config, lastID: 100, requested: never,
-		bootTime: env.Now(), wallOffset: wallStart + env.Now(),
+		bootTime: env.Now(), wallOffset: cmp.Or(config.Date, wallStart) + env.Now(),
 		syncs: map[uint64]*syncGroup{}, abstractSockets: map[string]*unixSocket{},
 	}
 	// The name and the boot time keep identifiers unique even if every draw is 0.
