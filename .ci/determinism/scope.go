@@ -163,6 +163,11 @@ var product = scope{
 		{"google.golang.org/protobuf/encoding/protowire", "internal/hosts/etcd"},
 		// Its connections run in the event loop, and only frame the bytes that they are given.
 		{"raftsim/internal/hosts/serverclient", "internal/hosts/etcd"},
+		// The language has no clock, randomness or I/O, and its collections keep their order.
+		{"go.starlark.net/starlark", "internal/wire/scripted"},
+		{"go.starlark.net/syntax", "internal/wire/scripted"},
+		// Only its types and limits are used.
+		{"raftsim/internal/wire/framing", "internal/wire/scripted"},
 		{"golang.org/x/exp/rand", "sim"},
 		// Its goroutines search for the same answer, and the budget that ends the search counts steps of the model.
 		{"github.com/anishathalye/porcupine", "checker"},

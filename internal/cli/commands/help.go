@@ -37,7 +37,7 @@ var commandGroups = []struct {
 	names []string
 }{
 	{"Test a Raft", []string{"run", "list", "replay", "shrink", "fuzz", "sweep"}},
-	{"Other inputs", []string{"merge", "check", "live", "exec", "go", "server"}},
+	{"Other inputs", []string{"merge", "check", "live", "exec", "go", "server", "wire"}},
 	{"Reference", []string{"docs", "schema"}},
 	{"Work on raftsim", []string{"mutants", "bench", "spec"}},
 }

@@ -22,6 +22,7 @@ func extension() commands.Extension {
 		Commands: func(s commands.Streams) []*cobra.Command {
 			return []*cobra.Command{
 				liveCommand(s), execCommand(s), goCommand(s), serverCommand(s), mutantsCommand(s), benchCommand(s),
+				wireCommand(s),
 			}
 		},
 		TakeSubject:     takeNode,

@@ -36,4 +36,8 @@ func serverCommand(commands.Streams) *cobra.Command {
 	return &cobra.Command{Use: "server", Hidden: true}
 }
 
+func wireCommand(commands.Streams) *cobra.Command {
+	return &cobra.Command{Use: "wire", Hidden: true}
+}
+
 func serverBenchmarks() []benchmark { return nil }

@@ -12,7 +12,6 @@ import (
 	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/hosts/native/nativetest"
 	"raftsim/internal/hosts/serverfile"
-	"raftsim/internal/model/script"
 	"raftsim/scenarios"
 )
 
@@ -146,7 +145,8 @@ func TestNATS(t *testing.T) {
 	o := open(t, "nats")
 	requireRepeatablePass(t, strings.Replace(slowPowerFailure(), "lost", "kept", 1), o)
 	r := scenariotest.Play(t, slowPowerFailure(), o)
-	require.Equal(t, script.Linearizability, r.Property, r.Line())
+	// NATS syncs neither its terms nor its log, so the messages show the loss before a client does.
+	require.Contains(t, []string{"durable-promises", "leader-append-only"}, r.Property, r.Line())
 }
 
 func TestPySyncObj(t *testing.T) {

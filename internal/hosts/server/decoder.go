@@ -14,6 +14,7 @@ import (
 	"raftsim/internal/wire/framing"
 	"raftsim/internal/wire/mapping"
 	"raftsim/internal/wire/record"
+	"raftsim/internal/wire/scripted"
 	"raftsim/raft"
 	"raftsim/raft/replica"
 	"raftsim/sim"
@@ -23,6 +24,7 @@ import (
 type decoder struct {
 	layout   *serverfile.Layout
 	schema   *framing.Schema
+	scripts  *scripted.Run
 	mapper   *mapping.Mapper
 	observer wire.Observer
 	// foreign reports whether a connection to the port may be ignored, although its protocol is unknown.
@@ -34,6 +36,8 @@ type decoder struct {
 	// outdated, if set, is called with [record.Record.Outdated], and unmapped with each record that is not Raft's.
 	outdated func(path string)
 	unmapped func(mapping.Link, *record.Record)
+	// capture is nil unless the traffic is being shown.
+	capture *capture
 	// lenient makes bytes that do not decode end only their own connection. No rule may be checked then.
 	lenient bool
 
@@ -95,6 +99,7 @@ func (d *decoder) Opened(out kernel.Stream) {
 	if out.Dialed && !d.off && from != to && to != raft.None {
 		d.lastID++
 		d.connections[out] = &connection{id: d.lastID, framer: framing.NewConn(d.schema)}
+		d.connections[out].framer.Offer(d.scripts.Protocols(from, to, out.To.Port()))
 		if d.opened != nil {
 			d.opened(from, to, out.To)
 		}
@@ -103,7 +108,9 @@ func (d *decoder) Opened(out kernel.Stream) {
 
 // Wrote implements [kernel.Tap].
 func (d *decoder) Wrote(out kernel.Stream, data []byte) {
-	if c, dir := d.lookup(out); c != nil {
+	c, dir := d.lookup(out)
+	d.capture.wrote(out, data, c != nil && !c.framer.Failed())
+	if c != nil {
 		records, err := c.framer.Feed(dir, data)
 		d.report(out, records, err)
 	}
@@ -141,7 +148,9 @@ func (d *decoder) report(out kernel.Stream, records []record.Record, err error) 
 		if len(messages) == 0 && d.unmapped != nil {
 			d.unmapped(link, r)
 		}
+		d.capture.decoded(out, r, messages)
 		if err != nil {
+			d.capture.failed(out, err)
 			d.turnOff(link, err)
 			return
 		}
@@ -158,6 +167,7 @@ func (d *decoder) report(out kernel.Stream, records []record.Record, err error) 
 		}
 		s.decoded = r.End
 	}
+	d.capture.failed(out, err)
 	d.deliver(s) // a response that ends with its connection may have arrived already
 	if err != nil && !(errors.Is(err, framing.ErrUnknownProtocol) && d.foreign(dialed(out).To.Port(), err)) {
 		d.turnOff(link, err)

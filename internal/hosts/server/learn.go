@@ -13,6 +13,7 @@ import (
 	"raftsim/internal/linux/kernel"
 	"raftsim/internal/wire"
 	"raftsim/internal/wire/mapping"
+	"raftsim/internal/wire/scripted"
 	"raftsim/raft"
 	"raftsim/scenarios/subject"
 	"raftsim/sim"
@@ -41,6 +42,7 @@ func (s *server) newDecoder(nodes int) (*decoder, *wire.Tap) {
 	tap := wire.NewTap(&dialect)
 	return &decoder{
 		layout: s.Layout, schema: s.schema, mapper: p.Learned.NewMapper(s.mappingOptions()), observer: tap,
+		scripts:     scripted.NewRun(s.decoders, nil),
 		connections: map[kernel.Stream]*connection{},
 		foreign:     func(port uint16, _ error) bool { return slices.Contains(p.Foreign, port) },
 	}, tap
@@ -75,6 +77,7 @@ func (d *driver) listen() {
 	d.decoder = &decoder{
 		layout: d.Layout, schema: d.schema, mapper: mapping.New(d.mappingOptions()), observer: &d.listener,
 		connections: map[kernel.Stream]*connection{},
+		scripts:     scripted.NewRun(d.decoders, nil),
 		counted:     d.countGroups(),
 		foreign: func(port uint16, err error) bool {
 			d.foreign[port] = err

@@ -64,6 +64,9 @@ func prepare(
 	if err := s.loadSchema(name, dir); err != nil {
 		return nil, err
 	}
+	if err := s.loadDecoders(name, dir); err != nil {
+		return nil, err
+	}
 	for _, p := range s.Layout.Descriptions() {
 		for _, g := range p.Files {
 			if g.From != nil {

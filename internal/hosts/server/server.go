@@ -25,6 +25,7 @@ import (
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/template"
 	"raftsim/internal/wire/framing"
+	"raftsim/internal/wire/scripted"
 	"raftsim/scenarios/subject"
 )
 
@@ -43,6 +44,8 @@ type server struct {
 	// importable returns the files that a .proto file may import. outdatedProto is one that a trial has disproved.
 	importable    func() []string
 	outdatedProto string
+	// decoders holds wire.decoder and the shipped decoders.
+	decoders []*scripted.Decoder
 	// plan is the workload of commands, or nil. workloadNotes describe it to the user.
 	plan          *template.Plan
 	workloadNotes []string

@@ -34,7 +34,7 @@ type packaged struct {
 func packagedServers() map[string]packaged {
 	return map[string]packaged{
 		"etcd":  {"etcd", 2379, "client log actions digest"},
-		"nats":  {"nats-server", 4222, "client log election_timeout voters wire skip_faults"},
+		"nats":  {"nats-server", 4222, "client log election_timeout voters skip_faults"},
 		"raftd": {"raftd", 7100, "client disk"},
 	}
 }

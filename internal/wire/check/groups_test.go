@@ -49,7 +49,9 @@ func (g *groupTraffic) elect(name string, start int64, leader raft.NodeID, voter
 			Kind: wire.Vote, Group: name, From: leader, To: to, Has: groupPosition, Term: 6, Index: start, LogTerm: 5,
 		})
 	}
-	g.send(wire.Message{Kind: wire.VoteReply, Group: name, From: voters[0], To: leader, Has: groupOutcome, Term: 6, OK: true})
+	g.send(wire.Message{
+		Kind: wire.VoteReply, Group: name, From: voters[0], To: leader, Has: groupOutcome, Term: 6, OK: true,
+	})
 }
 
 // replicate commits the entry at prev, and has one follower accept the next.

@@ -42,6 +42,7 @@ type protocol interface {
 // Conn decodes one connection.
 type Conn struct {
 	schema   *Schema
+	offered  []Custom
 	protocol protocol
 	inputs   [2]input
 	written  [2]int64
@@ -75,6 +76,9 @@ func (c *Conn) Close(dir Direction) ([]record.Record, error) {
 	}
 	return nil, nil
 }
+
+// Failed reports whether an error has ended decoding.
+func (c *Conn) Failed() bool { return c.failed }
 
 func (c *Conn) feed(dir Direction, data []byte) error {
 	c.written[dir] += int64(len(data))

@@ -20,6 +20,9 @@ const (
 //
 // The first candidate that may still match decides, so the result does not depend on how many bytes have arrived.
 func (c *Conn) detect(b []byte) (int, error) {
+	if c.detectCustom(b) != no {
+		return 0, nil
+	}
 	candidates := []struct {
 		match    match
 		preamble int
@@ -49,7 +52,8 @@ func (c *Conn) detect(b []byte) (int, error) {
 }
 
 func unknownProtocol(b []byte) error {
-	return fmt.Errorf("%w: a connection begins with %q", ErrUnknownProtocol, b[:min(len(b), 24)])
+	return fmt.Errorf("%w: a connection begins with %q; wire.decoder can teach raftsim the protocol",
+		ErrUnknownProtocol, b[:min(len(b), 24)])
 }
 
 func hasPrefix(b []byte, prefix string) match {

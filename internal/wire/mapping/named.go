@@ -19,6 +19,7 @@ func (m *Mapper) namedMessage(link *Link, r *record.Record, all fields) *wire.Me
 	groupName := m.groupIn(all)
 	request, id := m.findRequest(*link, r, all, groupName)
 	x := extraction{mapper: m, fields: all, kind: m.classify(r, all, label, named, request)}
+	x.certain = r.Scripted && named.IsReply()
 	message := x.message()
 	if message != nil {
 		if message.Group = groupName; groupName == "" && message.Kind.IsReply() {
@@ -29,7 +30,7 @@ func (m *Mapper) namedMessage(link *Link, r *record.Record, all fields) *wire.Me
 		m.seen.skipped(label, &x)
 	}
 
-	connected := r.Protocol.Connected()
+	connected := r.Protocol.Connected() && !r.OneWay
 	switch {
 	case message != nil && !message.Kind.IsReply():
 		if id != nil {
@@ -107,6 +108,8 @@ type extraction struct {
 	spare []string
 	// partial is set for a reply that may accept only the first of the request's entries.
 	partial bool
+	// certain is set for a reply that a decoder has named as one, so that it needs no term.
+	certain bool
 }
 
 // message returns the message, or nil if the record is not Raft's. Only a reply with a field as specific as
@@ -162,7 +165,7 @@ func (x *extraction) message() *wire.Message {
 	case wire.SnapshotReply:
 		outcome(success)
 	}
-	if m.Has.All(wire.HasTerm) || x.kind == wire.VoteReply && x.mapper.shapeOf(x.fields).granted || x.partial {
+	if m.Has.All(wire.HasTerm) || x.partial || x.certain || x.kind == wire.VoteReply && x.mapper.shapeOf(x.fields).granted {
 		return m
 	}
 	return nil

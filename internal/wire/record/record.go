@@ -47,6 +47,11 @@ type Record struct {
 	Outdated string
 	// End is the offset in the sender's byte stream from which the receiver can decode the record.
 	End int64
+	// Start is the offset of the record's first byte, or 0 if it is not known.
+	Start int64
+	// Scripted means that a decoder was written for the protocol, so the record is what its type says. OneWay means
+	// that the connection does not pair requests and replies.
+	Scripted, OneWay bool
 }
 
 // Kind is the type of a [Value].

@@ -13,7 +13,6 @@ command:
 peer: nats://{ip}:6222
 election_timeout: 4s..9s
 voters: 5                   # the most replicas that a stream can have
-wire: none                  # raftsim does not decode the protocol between NATS servers
 skip_faults: [disk-error]   # JetStream turns itself off until an operator steps in
 
 client:

@@ -1,0 +1,126 @@
+// Package scripted runs decoders that are written in Starlark. A decoder turns the bytes of a connection into records
+// with named fields, which package mapping then treats like those of any other protocol.
+//
+// Starlark has no clock, randomness, files or network, and its dictionaries keep their order, so a decoder is
+// deterministic. Its steps and memory are bounded; the bounds catch mistakes, and are no sandbox for hostile code.
+package scripted
+
+import (
+	"embed"
+	"errors"
+	"fmt"
+	"strings"
+
+	"go.starlark.net/starlark"
+	"go.starlark.net/syntax"
+
+	"raftsim/internal/wire/record"
+)
+
+// Decoder is a loaded file. It is immutable, so runs can share it.
+type Decoder struct {
+	file     string
+	protocol record.Protocol
+	decode   *starlark.Function
+	prefixes []string
+	// paired means that each reply follows its request on the same connection.
+	paired bool
+}
+
+// Load compiles and initializes a decoder. Errors begin with the file's name and, if there is one, the line.
+func Load(file string, source []byte) (*Decoder, error) {
+	options := &syntax.FileOptions{While: true, Set: true}
+	tree, err := options.Parse(file, source, 0)
+	if err != nil {
+		return nil, err
+	}
+	if err := meter(tree); err != nil {
+		return nil, err
+	}
+	predeclared := helpers()
+	program, err := starlark.FileProgram(tree, predeclared.Has)
+	if err != nil {
+		return nil, err
+	}
+	globals, err := program.Init(newBudget(nil).thread, predeclared)
+	if err != nil {
+		return nil, locate(file, err)
+	}
+	globals.Freeze()
+	d := &Decoder{file: file, protocol: record.Protocol("decoded by " + file)}
+	if err := d.configure(globals); err != nil {
+		return nil, fmt.Errorf("%s: %w", file, err)
+	}
+	return d, nil
+}
+
+func (d *Decoder) configure(globals starlark.StringDict) error {
+	var ok bool
+	if d.decode, ok = globals["decode"].(*starlark.Function); !ok || d.decode.NumParams() != 1 {
+		return errors.New("the file must define a function decode(stream)")
+	}
+	if v := globals["protocol"]; v != nil {
+		name, ok := text(v)
+		if !ok {
+			return errors.New("protocol must be a string")
+		}
+		d.protocol = record.Protocol(name)
+	}
+	if v := globals["paired"]; v != nil {
+		if v != starlark.True && v != starlark.False {
+			return errors.New("paired must be True or False")
+		}
+		d.paired = v == starlark.True
+	}
+	if globals["prefixes"] == nil {
+		return nil
+	}
+	list, ok := globals["prefixes"].(*starlark.List)
+	for i := 0; ok && i < list.Len(); i++ {
+		prefix, _ := text(list.Index(i))
+		d.prefixes, ok = append(d.prefixes, prefix), prefix != ""
+	}
+	if !ok || len(d.prefixes) == 0 {
+		return errors.New(`prefixes must be a list of the bytes with which a connection may begin, such as [b"\xae\x7d"]`)
+	}
+	return nil
+}
+
+// locate puts the innermost line of the decoder before an error of its code.
+func locate(file string, err error) error {
+	var failure *starlark.EvalError
+	if !errors.As(err, &failure) {
+		return fmt.Errorf("%s: %w", file, err)
+	}
+	message := strings.TrimPrefix(failure.Msg, "Starlark computation cancelled: ")
+	for i := range failure.CallStack {
+		if at := failure.CallStack.At(i).Pos; at.Filename() == file {
+			return fmt.Errorf("%s:%d: %s", file, at.Line, message)
+		}
+	}
+	return fmt.Errorf("%s: %s", file, message)
+}
+
+//go:embed shipped/*.star
+var shipped embed.FS
+
+// Shipped loads the decoders that come with raftsim. Each recognizes its connections by their first bytes.
+func Shipped() ([]*Decoder, error) {
+	entries, err := shipped.ReadDir("shipped")
+	if err != nil {
+		return nil, err
+	}
+	var all []*Decoder
+	for _, entry := range entries {
+		source, err := shipped.ReadFile("shipped/" + entry.Name())
+		if err != nil {
+			return nil, err
+		}
+		d, err := Load(entry.Name(), source)
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, d)
+	}
+	return all, nil
+}

@@ -1,0 +1,163 @@
+package scripted
+
+import (
+	"bytes"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"go.starlark.net/starlark"
+
+	"raftsim/internal/wire/framing"
+)
+
+// errIncomplete abandons a call of decode whose stream has too few bytes so far.
+var errIncomplete = errors.New("the stream has no more bytes yet")
+
+// reader reads bytes in order. They are returned as Starlark strings, which may hold any bytes.
+type reader struct {
+	data []byte
+	at   int
+	// open means that more bytes may arrive. needs is then the length at which the latest read could succeed.
+	open  bool
+	needs int
+}
+
+const readerMethods = "i16be i16le i32be i32le i64be i64le i8 read remaining u16be u16le u32be u32le u64be u64le u8 " +
+	"until uvarint varint"
+
+func (*reader) String() string        { return "<reader>" }
+func (*reader) Type() string          { return "reader" }
+func (*reader) Freeze()               {}
+func (*reader) Truth() starlark.Bool  { return true }
+func (*reader) Hash() (uint32, error) { return 0, errors.New("unhashable type: reader") }
+func (*reader) AttrNames() []string   { return strings.Fields(readerMethods) }
+
+type arguments = starlark.Tuple
+
+func (r *reader) Attr(name string) (starlark.Value, error) {
+	var method func(*starlark.Thread, string, arguments) (starlark.Value, error)
+	switch name {
+	case "read":
+		method = r.read
+	case "until":
+		method = r.until
+	case "remaining":
+		method = r.remaining
+	case "uvarint", "varint":
+		method = r.varint
+	case "u8", "u16be", "u16le", "u32be", "u32le", "u64be", "u64le",
+		"i8", "i16be", "i16le", "i32be", "i32le", "i64be", "i64le":
+		method = r.integer
+	default:
+		return nil, nil
+	}
+	return builtin(name, method), nil
+}
+
+// builtin returns a function without keyword arguments.
+func builtin(name string, f func(*starlark.Thread, string, arguments) (starlark.Value, error)) *starlark.Builtin {
+	return starlark.NewBuiltin(name,
+		func(t *starlark.Thread, _ *starlark.Builtin, args arguments, keywords []starlark.Tuple) (starlark.Value, error) {
+			if len(keywords) > 0 {
+				return nil, fmt.Errorf("%s takes no keyword arguments", name)
+			}
+			return f(t, name, args)
+		})
+}
+
+func (r *reader) take(n int) ([]byte, error) {
+	left := len(r.data) - r.at
+	switch {
+	case n < 0 || n > framing.MaxMessage:
+		return nil, fmt.Errorf("cannot read %d bytes; the limit is %d MiB, so is the length decoded correctly?",
+			n, framing.MaxMessage>>20)
+	case n <= left:
+		r.at += n
+		return r.data[r.at-n : r.at], nil
+	case r.open:
+		r.needs = r.at + n
+		return nil, errIncomplete
+	}
+	return nil, fmt.Errorf("cannot read %d bytes at offset %d: the reader has only %d left", n, r.at, left)
+}
+
+func (r *reader) takeString(t *starlark.Thread, n, drop int) (starlark.Value, error) {
+	b, err := r.take(n)
+	if err != nil {
+		return nil, err
+	}
+	return starlark.String(b[:n-drop]), budgetOf(t).spend(n)
+}
+
+func (r *reader) read(t *starlark.Thread, name string, args arguments) (starlark.Value, error) {
+	var n int
+	if err := starlark.UnpackPositionalArgs(name, args, nil, 1, &n); err != nil {
+		return nil, err
+	}
+	return r.takeString(t, n, 0)
+}
+
+func (r *reader) until(t *starlark.Thread, name string, args arguments) (starlark.Value, error) {
+	delimiter, err := textArgument(name, args)
+	if err != nil {
+		return nil, err
+	}
+	i := bytes.Index(r.data[r.at:], []byte(delimiter))
+	if i < 0 && !r.open {
+		return nil, fmt.Errorf("the reader has no %q after offset %d", delimiter, r.at)
+	} else if i < 0 {
+		i = len(r.data) - r.at + 1 - len(delimiter)
+	}
+	return r.takeString(t, i+len(delimiter), len(delimiter))
+}
+
+func (r *reader) remaining(_ *starlark.Thread, name string, args arguments) (starlark.Value, error) {
+	if r.open {
+		return nil, errors.New("a stream has no known end; read a message's bytes, and pass them to reader()")
+	}
+	return starlark.MakeInt(len(r.data) - r.at), starlark.UnpackPositionalArgs(name, args, nil, 0)
+}
+
+func (r *reader) varint(_ *starlark.Thread, name string, args arguments) (starlark.Value, error) {
+	n, size := binary.Uvarint(r.data[r.at:])
+	if size < 0 {
+		return nil, fmt.Errorf("the varint at offset %d has more than 64 bits", r.at)
+	} else if size == 0 {
+		size = len(r.data) - r.at + 1
+	}
+	if _, err := r.take(size); err != nil {
+		return nil, err
+	}
+	value := starlark.MakeUint64(n)
+	if name == "varint" { // zigzag
+		value = starlark.MakeInt64(int64(n>>1) ^ -int64(n&1))
+	}
+	return value, starlark.UnpackPositionalArgs(name, args, nil, 0)
+}
+
+// integer reads the type that a name such as u32be spells.
+func (r *reader) integer(_ *starlark.Thread, name string, args arguments) (starlark.Value, error) {
+	bits, err := strconv.Atoi(strings.Trim(name, "uible"))
+	if err != nil {
+		return nil, err
+	}
+	b, err := r.take(bits / 8)
+	if err != nil {
+		return nil, err
+	}
+	var padded [8]byte // big-endian, with the number in its high bytes
+	copy(padded[:], b)
+	if strings.HasSuffix(name, "le") {
+		slices.Reverse(padded[:len(b)])
+	}
+	n := binary.BigEndian.Uint64(padded[:])
+	value := starlark.MakeUint64(n >> (64 - bits))
+	if name[0] == 'i' {
+		value = starlark.MakeInt64(int64(n) >> (64 - bits))
+	}
+	return value, starlark.UnpackPositionalArgs(name, args, nil, 0)
+}

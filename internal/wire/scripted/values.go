@@ -1,0 +1,163 @@
+package scripted
+
+import (
+	"encoding/hex"
+	"fmt"
+	"strconv"
+
+	"go.starlark.net/starlark"
+
+	"raftsim/internal/wire/record"
+)
+
+// helpers returns the functions that a decoder has besides Starlark's own.
+func helpers() starlark.StringDict {
+	all := meteringHelpers()
+	add := func(name string, f func(data string) (starlark.Value, error)) {
+		all[name] = builtin(name, func(t *starlark.Thread, _ string, args arguments) (starlark.Value, error) {
+			data, err := textArgument(name, args)
+			if err != nil {
+				return nil, err
+			}
+			v, err := f(data)
+			if err != nil {
+				return nil, fmt.Errorf("%s: %w", name, err)
+			}
+			return v, budgetOf(t).spend(len(data))
+		})
+	}
+	add("reader", func(data string) (starlark.Value, error) { return &reader{data: []byte(data)}, nil })
+	add("hex", func(data string) (starlark.Value, error) {
+		return starlark.String(hex.EncodeToString([]byte(data))), nil
+	})
+	add("protobuf", protobuf)
+	add("json", func(data string) (starlark.Value, error) {
+		v, err := record.ParseJSON([]byte(data))
+		if err != nil {
+			return nil, err
+		}
+		return fromRecord(v)
+	})
+	return all
+}
+
+// protobuf returns a dict from each field's number to the list of its values.
+func protobuf(data string) (starlark.Value, error) {
+	message, err := record.ParseProtobuf(data)
+	if err != nil {
+		return nil, err
+	}
+	fields, lists := new(starlark.Dict), map[int]*starlark.List{}
+	for _, f := range message.Fields {
+		number, err := strconv.Atoi(f.Name)
+		if err == nil && lists[number] == nil {
+			lists[number] = new(starlark.List)
+			err = fields.SetKey(starlark.MakeInt(number), lists[number])
+		}
+		if err != nil {
+			return nil, err
+		}
+		var v starlark.Value = starlark.String(f.Text)
+		if f.Kind == record.Int {
+			v = starlark.MakeInt64(f.Int)
+		}
+		if err := lists[number].Append(v); err != nil {
+			return nil, err
+		}
+	}
+	return fields, nil
+}
+
+func text(v starlark.Value) (string, bool) {
+	if b, ok := v.(starlark.Bytes); ok {
+		return string(b), true
+	}
+	return starlark.AsString(v)
+}
+
+func textArgument(name string, args arguments) (string, error) {
+	if len(args) == 1 {
+		if s, ok := text(args[0]); ok {
+			return s, nil
+		}
+	}
+	return "", fmt.Errorf("%s takes one string", name)
+}
+
+func fromRecord(v record.Value) (starlark.Value, error) {
+	switch v.Kind {
+	case record.Null:
+		return starlark.None, nil
+	case record.Bool:
+		return starlark.Bool(v.Int == 1), nil
+	case record.Int:
+		return starlark.MakeInt64(v.Int), nil
+	case record.Text:
+		return starlark.String(v.Text), nil
+	}
+	list, dict := new(starlark.List), new(starlark.Dict)
+	for _, f := range v.Fields {
+		element, err := fromRecord(f.Value)
+		if err == nil && v.Kind == record.List {
+			err = list.Append(element)
+		} else if err == nil {
+			err = dict.SetKey(starlark.String(f.Name), element)
+		}
+		if err != nil {
+			return nil, err
+		}
+	}
+	if v.Kind == record.List {
+		return list, nil
+	}
+	return dict, nil
+}
+
+// toRecord converts a result of decode, and counts its values.
+func toRecord(v starlark.Value, depth int, values *int) (record.Value, error) {
+	*values++
+	if depth > record.MaxDepth || *values > record.MaxValues {
+		return record.Value{}, record.ErrTooComplex
+	}
+	if s, ok := text(v); ok {
+		return record.String(s), nil
+	}
+	switch v := v.(type) {
+	case starlark.NoneType:
+		return record.Value{}, nil
+	case starlark.Bool:
+		return record.Boolean(bool(v)), nil
+	case starlark.Int:
+		if n, ok := v.Int64(); ok {
+			return record.Integer(n), nil
+		} else if n, ok := v.Uint64(); ok {
+			return record.Integer(int64(n)), nil
+		}
+		return record.Value{}, fmt.Errorf("a record cannot hold %v, which has more than 64 bits", v)
+	case *starlark.Dict:
+		object := record.Value{Kind: record.Object, Fields: make([]record.Field, 0, v.Len())}
+		for _, item := range v.Items() {
+			name, ok := text(item[0])
+			if !ok {
+				name = item[0].String()
+			}
+			value, err := toRecord(item[1], depth+1, values)
+			if err != nil {
+				return value, err
+			}
+			object.Fields = append(object.Fields, record.Field{Name: name, Value: value})
+		}
+		return object, nil
+	case starlark.Indexable:
+		list := record.Value{Kind: record.List}
+		for i := range v.Len() {
+			value, err := toRecord(v.Index(i), depth+1, values)
+			if err != nil {
+				return value, err
+			}
+			list.Fields = append(list.Fields, record.Field{Value: value})
+		}
+		return list, nil
+	}
+	return record.Value{}, fmt.Errorf("a record cannot hold a value of type %s", v.Type())
+}
