@@ -52,33 +52,36 @@ func (c certificateFiles) invalidAt(date time.Time) (string, *x509.Certificate) 
 	return "", nil
 }
 
-// explainDate adds the simulated date to the error of a start-up check, if there is evidence against it. The date is
-// named as the cause only if a program has complained about a certificate's validity.
-func (s *server) explainDate(err error, files certificateFiles) error {
+// checkWithDate runs the start-up check. If that fails and a certificate is not valid at the simulated date, the error
+// says so. The date is named as the cause only if the check passes on another date.
+func (s *server) checkWithDate(check func() error, files *certificateFiles) error {
+	initial := s.found
+	err := check()
 	var failed *startupError
 	if !errors.As(err, &failed) {
 		return err
 	}
 	date := s.StartDate()
-	complaint := invalidCertificate.FindString(failed.log + err.Error())
+	today := date.Format(time.DateOnly)
 	path, cert := files.invalidAt(date)
-	if complaint == "" && cert == nil {
+	if cert == nil {
+		if complaint := invalidCertificate.FindString(failed.log); complaint != "" {
+			return &startupError{fmt.Errorf("%w\nthe output says %q, and the simulated date is %s; the key date sets it",
+				err, complaint, today), failed.log}
+		}
 		return err
 	}
-	advice := "set `date: YYYY-MM-DD` to a day on which the certificate is valid"
-	if cert != nil {
-		const day = 24 * time.Hour
-		first := cert.NotBefore.UTC().Add(day).Truncate(day).Format(time.DateOnly)
-		if cert.NotAfter.Sub(cert.NotBefore) < 2*day {
-			first = cert.NotBefore.UTC().Add(time.Minute).Format(time.RFC3339)
-		}
-		advice = fmt.Sprintf("%s is valid from %s to %s; add `date: %s` to the server file", printable.Line(path),
-			cert.NotBefore.UTC().Format(time.DateOnly), cert.NotAfter.UTC().Format(time.DateOnly), first)
+	const day = 24 * time.Hour
+	valid, layout := cert.NotBefore.UTC().Add(day).Truncate(day), time.DateOnly
+	if cert.NotAfter.Sub(cert.NotBefore) < 2*day {
+		valid, layout = cert.NotBefore.UTC(), time.RFC3339
 	}
-	if complaint == "" {
-		return &startupError{fmt.Errorf("%w\nthe simulated date is %s, but %s", err, date.Format(time.DateOnly), advice),
-			failed.log}
+	advice := fmt.Sprintf("%s is valid only from %s to %s; add `date: %s` to the server file", printable.Line(path),
+		cert.NotBefore.UTC().Format(time.DateOnly), cert.NotAfter.UTC().Format(time.DateOnly), valid.Format(layout))
+	s.found, s.Date.Time = initial, valid
+	if check() != nil {
+		return &startupError{fmt.Errorf("%w\nbesides, the simulated date is %s, and %s", err, today, advice), failed.log}
 	}
-	return &startupError{fmt.Errorf("%s rejects a certificate at the simulated date, %s (its output says %q): %s",
-		s.Name.Text, date.Format(time.DateOnly), complaint, advice), failed.log}
+	return &startupError{fmt.Errorf("%s does not work at the simulated date, %s, because %s", s.Name.Text, today, advice),
+		failed.log}
 }

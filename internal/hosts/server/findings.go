@@ -80,10 +80,13 @@ func (s *server) checkOnce(ctx context.Context) error {
 		entry.Consult(path, listed)
 		certificates.consulted(path)
 	}
-	shared, err := s.withEitherLocalhost(ctx, func() error {
-		return s.untilSchemaFits(func() error { return s.checkGroups(ctx) })
-	})
-	err = s.explainDate(err, certificates)
+	var shared bool
+	err = s.checkWithDate(func() (err error) {
+		shared, err = s.withEitherLocalhost(ctx, func() error {
+			return s.untilSchemaFits(func() error { return s.checkGroups(ctx) })
+		})
+		return err
+	}, &certificates)
 	s.programs.Consulted = nil
 	if err != nil {
 		return err
