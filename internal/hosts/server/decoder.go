@@ -36,6 +36,8 @@ type decoder struct {
 	// outdated, if set, is called with [record.Record.Outdated], and unmapped with each record that is not Raft's.
 	outdated func(path string)
 	unmapped func(mapping.Link, *record.Record)
+	// keyLog is nil if the nodes do not use TLS.
+	keyLog *keyLog
 	// capture is nil unless the traffic is being shown.
 	capture *capture
 	// lenient makes bytes that do not decode end only their own connection. No rule may be checked then.
@@ -100,6 +102,7 @@ func (d *decoder) Opened(out kernel.Stream) {
 		d.lastID++
 		d.connections[out] = &connection{id: d.lastID, framer: framing.NewConn(d.schema)}
 		d.connections[out].framer.Offer(d.scripts.Protocols(from, to, out.To.Port()))
+		d.connections[out].framer.Decrypt(d.keyLog.forConnection(out))
 		if d.opened != nil {
 			d.opened(from, to, out.To)
 		}

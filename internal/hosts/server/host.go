@@ -64,6 +64,7 @@ func (h *host) configure(c *kernel.Config) {
 	h.configureFiles(c)
 	if d := h.cluster.decoder; d != nil && h.node != nil {
 		c.Tap, h.Label = d, d.label
+		d.keyLog.attach(h, c)
 	}
 }
 

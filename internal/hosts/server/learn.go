@@ -25,6 +25,8 @@ type protocol struct {
 	Dialect *wire.Dialect
 	// Foreign holds the ports on which nodes speak something that is not decoded, such as gossip.
 	Foreign []uint16
+	// TLS is set if connections between nodes were decrypted.
+	TLS bool
 }
 
 // newDecoder returns the decoder of a run, and the tap to which it reports. Both are nil if nothing is decoded.
@@ -43,6 +45,7 @@ func (s *server) newDecoder(nodes int) (*decoder, *wire.Tap) {
 	return &decoder{
 		layout: s.Layout, schema: s.schema, mapper: p.Learned.NewMapper(s.mappingOptions()), observer: tap,
 		scripts:     scripted.NewRun(s.decoders, nil),
+		keyLog:      newKeyLog(p.TLS),
 		connections: map[kernel.Stream]*connection{},
 		foreign:     func(port uint16, _ error) bool { return slices.Contains(p.Foreign, port) },
 	}, tap
@@ -78,6 +81,7 @@ func (d *driver) listen() {
 		layout: d.Layout, schema: d.schema, mapper: mapping.New(d.mappingOptions()), observer: &d.listener,
 		connections: map[kernel.Stream]*connection{},
 		scripts:     scripted.NewRun(d.decoders, nil),
+		keyLog:      newKeyLog(true),
 		counted:     d.countGroups(),
 		foreign: func(port uint16, err error) bool {
 			d.foreign[port] = err
@@ -123,6 +127,8 @@ func (d *driver) undecoded() error {
 		return errors.New("the server file says wire: none")
 	case d.trouble != "":
 		return errors.New(d.trouble)
+	case d.decoder.keyLog.incomplete():
+		return errors.New("the secrets of some TLS connections are unknown; every node must write the file in wire.keylog")
 	case d.decoder.lastID == 0:
 		return errors.New("the nodes opened no TCP connection to each other")
 	}
@@ -173,7 +179,11 @@ func (u *startup) learn() error {
 	}
 	dialect := vocabulary.Dialect()
 	u.override(dialect)
-	u.found.Protocol = &protocol{vocabulary.Learned(), dialect, slices.Sorted(maps.Keys(u.foreign))}
+	decrypts := len(u.decoder.keyLog.known) > 0
+	u.found.Protocol = &protocol{vocabulary.Learned(), dialect, slices.Sorted(maps.Keys(u.foreign)), decrypts}
+	if decrypts {
+		u.notef("TLS between the nodes is decrypted")
+	}
 	u.found.Summary = slices.Concat(vocabulary.Describe(), u.found.Summary, describeChecks(dialect))
 	return nil
 }

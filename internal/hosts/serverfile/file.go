@@ -104,7 +104,8 @@ type Wire struct {
 	Proto  Paths            `key:"proto" doc:".proto files. Default: those beside the server file."`
 	Fields map[string]Field `key:"fields" doc:"The server's names or paths for fields that are not recognized."`
 
-	Decoder Text `key:"decoder" doc:"A Starlark file that turns the bytes of a connection into records."`
+	Decoder Text      `key:"decoder" doc:"A Starlark file that turns the bytes of a connection into records."`
+	KeyLog  *Template `key:"keylog" doc:"The file to which a node that is not written in Go logs its TLS secrets."`
 
 	FirstIndex Text  `key:"first_index" doc:"Index of the first log entry: 0 or 1."`
 	WholeLog   *bool `key:"whole_log" doc:"Whether each append carries the log from its first entry."`

@@ -127,6 +127,9 @@ func (v validator) wire(w *Wire) {
 			v.errorf(f.Position, "%v", err)
 		}
 	}
+	if w.KeyLog != nil {
+		v.templates(peerVars+" dir", *w.KeyLog)
+	}
 	if first := w.FirstIndex; first.Line > 0 && first.Text != "0" && first.Text != "1" {
 		v.errorf(first.Position, "first_index must be 0 or 1")
 	}

@@ -95,6 +95,7 @@ func (p *process) startProgram(n *vfs.Inode, program tracer.Program) (_ *tracer.
 		}
 	}
 	program.Random = [16]byte(h.randomBytes(16))
+	program.TLSSecret = h.config.TLSSecret
 	return h.machine.tracer.Start(program)
 }
 

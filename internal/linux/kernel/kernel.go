@@ -126,6 +126,9 @@ type Config struct {
 	// Tap, if set, observes the host's connections, including those of [Host.Dial]. It does not affect the run. When a
 	// thread reads and writes between two stops, the reads are reported first.
 	Tap Tap
+	// TLSSecret, if set, receives the TLS session secrets of Go programs. It does not affect the run, and must not call
+	// into the host.
+	TLSSecret func(label string, clientRandom, secret []byte)
 	// ChildKilled, if set, is called when a signal ends a process that a guest forked, except during [Host.Kill] and
 	// [Host.Close]. It must not call into the host.
 	ChildKilled func(program string, signal int)

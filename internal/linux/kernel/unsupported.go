@@ -107,6 +107,9 @@ func (*Host) Export(string) error { return ErrUnavailable }
 // Exists reports whether guests would find a file at an absolute path.
 func (*Host) Exists(string) bool { return false }
 
+// Peek returns the bytes from an offset on of a file that a guest has opened.
+func (*Host) Peek(string, int64) []byte { return nil }
+
 // ReadOnlyPaths returns the paths that guests could not write.
 func (*Host) ReadOnlyPaths() []string { return nil }
 

@@ -33,6 +33,8 @@ type Program struct {
 	// Random, User and Group replace the random bytes and the IDs in the auxiliary vector.
 	Random      [16]byte
 	User, Group uint64
+	// TLSSecret, if set, receives each session secret of a Go program, with its label in the NSS key log format.
+	TLSSecret func(label string, clientRandom, secret []byte)
 }
 
 // position says where the real thread has stopped.
@@ -67,6 +69,7 @@ type Process struct {
 	files     []openFile
 	// realStack is the alternate signal stack that the real kernel knows, or nil if that is uncertain.
 	realStack *signalStack
+	keyLog    keyLogHook
 }
 
 // Start executes a program and holds it before its first instruction.
@@ -83,6 +86,7 @@ func (tr *Tracer) Start(program Program) (*Thread, error) {
 	if err != nil {
 		return nil, err
 	}
+	original := program.File
 	program.File = hugeCopy(program.File, image)
 	restore := func() error { return nil }
 	if !tr.aslr {
@@ -123,6 +127,7 @@ func (tr *Tracer) Start(program Program) (*Thread, error) {
 	if sites.cputicks != 0 {
 		t.patchCputicks(sites.cputicks + entry - image.Entry)
 	}
+	t.hookKeyLog(&program, original, sites, entry-image.Entry)
 	t.trapInstructions(sites.cputicks == 0)
 	if p.err != nil {
 		return nil, errors.Join(fmt.Errorf("%w: %w", ErrRefused, p.err), p.Kill())
@@ -278,7 +283,7 @@ func (t *Thread) fork(flags uint64) *Thread {
 		return nil
 	}
 	p := &Process{tracer: t.tracer, pid: int(pid), contexts: t.contexts, redirects: t.redirects, heap: t.heap}
-	p.files = slices.Clone(t.files)
+	p.files, p.keyLog = slices.Clone(t.files), t.keyLog
 	if flags&unix.CLONE_VM == 0 {
 		p.redirects, p.heap = t.redirects.clone(), new(*t.heap)
 	}

@@ -206,6 +206,7 @@ func (t *Thread) handleSignal(s stop) (Stop, bool) {
 		t.setRegs(r)
 	case r.Rip >= inproc.EntryAddress && r.Rip < inproc.DataAddress:
 		t.failOverwritten()
+	case s == stop(unix.SIGSEGV) && t.emulateKeyLog():
 	case s != stop(unix.SIGSEGV) || !t.emulateInstruction():
 		t.capture(elsewhere)
 		return Stop{Fault: info}, true

@@ -43,6 +43,7 @@ type protocol interface {
 type Conn struct {
 	schema   *Schema
 	offered  []Custom
+	secrets  Secrets
 	protocol protocol
 	inputs   [2]input
 	written  [2]int64
@@ -71,8 +72,13 @@ func (c *Conn) Feed(dir Direction, data []byte) ([]record.Record, error) {
 // Close notes that one side has closed the connection in order, which ends an HTTP response that has no length. An
 // incomplete message is no error, because its receiver cannot decode it either.
 func (c *Conn) Close(dir Direction) ([]record.Record, error) {
-	if h, ok := c.protocol.(*http1); ok {
-		return c.result(h.close(dir, c.written[dir]))
+	switch p := c.protocol.(type) {
+	case *http1:
+		return c.result(p.close(dir, c.written[dir]))
+	case *tlsStream:
+		records, err := p.inner.Close(dir)
+		p.emit(records, c.written[dir])
+		return c.result(err)
 	}
 	return nil, nil
 }
@@ -84,6 +90,10 @@ func (c *Conn) feed(dir Direction, data []byte) error {
 	c.written[dir] += int64(len(data))
 	return c.inputs[dir].feed(data, c.written[dir], func(b []byte, at int64) (int, error) {
 		if c.protocol != nil {
+			return c.protocol.step(dir, b, at)
+		}
+		if dir == FromServer && c.offersAll() { // in TLS, the client would have written first
+			c.protocol = customStream{c, c.offered[0]}
 			return c.protocol.step(dir, b, at)
 		}
 		if dir == FromServer {

@@ -11,17 +11,17 @@ type Custom struct {
 }
 
 // Offer makes a new connection try the protocols, in order, before the built-in ones.
-func (c *Conn) Offer(protocols []Custom) {
-	c.offered = protocols
-	if len(protocols) > 0 && len(protocols[0].Prefixes) == 0 { // the server may write first
-		c.protocol = customStream{c, protocols[0]}
-	}
-}
+func (c *Conn) Offer(protocols []Custom) { c.offered = protocols }
+
+func (c *Conn) offersAll() bool { return len(c.offered) > 0 && len(c.offered[0].Prefixes) == 0 }
 
 // detectCustom is [Conn.detect] for the offered protocols.
 func (c *Conn) detectCustom(b []byte) match {
 	for _, custom := range c.offered {
 		best := no
+		if len(custom.Prefixes) == 0 {
+			best = yes
+		}
 		for _, prefix := range custom.Prefixes {
 			best = max(best, hasPrefix(b, prefix))
 		}

@@ -20,6 +20,15 @@ const (
 //
 // The first candidate that may still match decides, so the result does not depend on how many bytes have arrived.
 func (c *Conn) detect(b []byte) (int, error) {
+	switch found := startsTLS(b); {
+	case found == yes && c.secrets == nil:
+		return 0, errNoSecrets
+	case found == yes:
+		c.protocol = newTLS(c)
+		return 0, nil
+	case found == undecided:
+		return 0, nil
+	}
 	if c.detectCustom(b) != no {
 		return 0, nil
 	}
@@ -35,9 +44,6 @@ func (c *Conn) detect(b []byte) (int, error) {
 		{startsHashicorp(b[1:]), 1, func() protocol { return &hashicorp{conn: c} }},
 		{startsGob(b), 0, func() protocol { return &gobStream{conn: c} }},
 		{startsJSON(b), 0, func() protocol { return &jsonStream{conn: c} }},
-	}
-	if hasPrefix(b, "\x16\x03\x01") == yes || hasPrefix(b, "\x16\x03\x03") == yes {
-		return 0, fmt.Errorf("%w: the connection uses TLS; turn TLS off between the nodes", ErrUnknownProtocol)
 	}
 	for _, candidate := range candidates {
 		switch candidate.match {

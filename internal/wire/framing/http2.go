@@ -22,7 +22,7 @@ const (
 	maxResetStreams = 1024
 )
 
-// h2 decodes HTTP/2 without TLS, which carries gRPC or JSON.
+// h2 decodes HTTP/2, which carries gRPC or JSON.
 type h2 struct {
 	conn    *Conn
 	sides   [2]h2Side

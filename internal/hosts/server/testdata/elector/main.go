@@ -4,6 +4,7 @@ package main
 
 import (
 	"bytes"
+	"crypto/tls"
 	"encoding/json"
 	"errors"
 	"flag"
@@ -24,7 +25,9 @@ const (
 var (
 	bug       = flag.String("bug", "", "deliberate misbehavior")
 	port      = flag.String("port", "7000", "replaces port 7000 in peers.conf, for a second cluster on the same hosts")
+	tlsDir    = flag.String("tls", "", "the directory of cert.pem and key.pem, to use TLS")
 	stateFile = "/app/data/state"
+	scheme    = "http://"
 )
 
 type message struct {
@@ -72,6 +75,12 @@ func main() {
 	}
 	e.save()
 	e.resetTimer()
+	if *tlsDir != "" {
+		scheme, http.DefaultTransport.(*http.Transport).TLSClientConfig = "https://", &tls.Config{InsecureSkipVerify: true}
+		log.Print("listening")
+		go e.run()
+		check(http.ListenAndServeTLS(e.self, *tlsDir+"/cert.pem", *tlsDir+"/key.pem", e))
+	}
 	go e.run()
 	check(http.ListenAndServe(e.self, e))
 }
@@ -125,7 +134,7 @@ func (e *elector) broadcast(rpc string, request message) {
 				defer e.mu.Unlock()
 				e.inFlight--
 			}()
-			response, err := client.Post("http://"+peer+"/"+rpc, "application/json", bytes.NewReader(body))
+			response, err := client.Post(scheme+peer+"/"+rpc, "application/json", bytes.NewReader(body))
 			if err != nil {
 				return
 			}

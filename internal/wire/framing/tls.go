@@ -1,0 +1,176 @@
+package framing
+
+import (
+	"errors"
+	"fmt"
+
+	"raftsim/internal/wire/record"
+)
+
+// Secrets returns a session secret by its label and client random in the NSS key log format, or nil. The sender of the
+// bytes that are being decoded has derived the secret already.
+type Secrets func(sender Direction, label string, clientRandom []byte) []byte
+
+// Decrypt makes a new connection decode the protocol inside TLS 1.3, or inside an AEAD suite of TLS 1.2.
+func (c *Conn) Decrypt(secrets Secrets) { c.secrets = secrets }
+
+// Content types of records, and types of handshake messages (RFC 8446).
+const (
+	tlsChangeCipherSpec, tlsHandshake, tlsApplicationData = 20, 22, 23
+
+	tlsClientHello, tlsServerHello, tlsFinished, tlsKeyUpdate = 1, 2, 20, 24
+
+	tlsHeaderSize, tlsRandomSize = 5, 32
+)
+
+var (
+	errNoSecrets = fmt.Errorf("%w: the connection uses TLS, and its secrets are unknown; have the program write them to "+
+		"a file, as with SSLKEYLOGFILE, and name that in wire.keylog", ErrUnknownProtocol)
+	errTLSHandshake = errors.New("a TLS handshake is malformed, or uses early data")
+	errTLSRecord    = errors.New("a TLS record does not decrypt with the secrets of its session")
+)
+
+func startsTLS(b []byte) match {
+	return max(hasPrefix(b, "\x16\x03\x01"), hasPrefix(b, "\x16\x03\x03"))
+}
+
+// tlsStream passes the application data of a TLS connection to an inner [Conn].
+type tlsStream struct {
+	conn, inner *Conn
+	// randoms holds the random value of each side's hello.
+	randoms [2][]byte
+	suite   *tlsSuite
+	halves  [2]tlsHalf
+}
+
+// tlsHalf is the state of one direction.
+type tlsHalf struct {
+	// cipher is nil until a record needs it.
+	cipher *tlsCipher
+	// established is set by ChangeCipherSpec in TLS 1.2, and by Finished in TLS 1.3.
+	established bool
+	// handshake holds the decrypted part of a handshake message of TLS 1.3.
+	handshake []byte
+}
+
+func newTLS(c *Conn) *tlsStream {
+	return &tlsStream{conn: c, inner: &Conn{schema: c.schema, offered: c.offered}}
+}
+
+func (s *tlsStream) step(dir Direction, b []byte, at int64) (int, error) {
+	if len(b) < tlsHeaderSize {
+		return 0, nil
+	}
+	payload, size, err := prefixed(b[tlsHeaderSize-2:], 2)
+	if size == 0 {
+		return 0, err
+	}
+	size += tlsHeaderSize - 2
+	content, half := b[0], &s.halves[dir]
+	switch {
+	case content == tlsHandshake && s.randoms[dir] == nil:
+		return size, s.hello(dir, payload)
+	case content == tlsApplicationData && s.suite == nil:
+		return 0, errTLSHandshake
+	case s.suite == nil:
+	case s.suite.tls13 && content == tlsApplicationData, !s.suite.tls13 && half.established:
+		return size, s.decrypt(dir, b[:tlsHeaderSize], payload, at+int64(size))
+	case !s.suite.tls13 && content == tlsChangeCipherSpec:
+		half.established = true
+	}
+	return size, nil
+}
+
+// hello reads the random value and the cipher suite. After a HelloRetryRequest, the second pair of hellos has the same
+// client random and suite.
+func (s *tlsStream) hello(dir Direction, b []byte) error {
+	const randomAt = 4 + 2 // after the message's header and the version
+	if len(b) <= randomAt+tlsRandomSize || b[0] != [2]byte{tlsClientHello, tlsServerHello}[dir] {
+		return errTLSHandshake
+	}
+	s.randoms[dir], b = append([]byte(nil), b[randomAt:randomAt+tlsRandomSize]...), b[randomAt+tlsRandomSize:]
+	if dir == FromClient {
+		return nil
+	}
+	suiteAt := 1 + int(b[0]) // after the session ID
+	if len(b) < suiteAt+2 || s.randoms[FromClient] == nil {
+		return errTLSHandshake
+	}
+	id := bigEndian(b[suiteAt : suiteAt+2])
+	if s.suite = tlsSuiteByID(id); s.suite == nil {
+		return fmt.Errorf("%w: TLS uses the cipher suite %#04x; raftsim decrypts AES-GCM and ChaCha20-Poly1305",
+			ErrUnknownProtocol, id)
+	}
+	return nil
+}
+
+func (s *tlsStream) decrypt(dir Direction, header, payload []byte, end int64) (err error) {
+	half := &s.halves[dir]
+	if half.cipher == nil {
+		if half.cipher, err = s.newCipher(dir); err != nil {
+			return err
+		}
+	}
+	content, plain, ok := half.cipher.open(header, payload)
+	switch {
+	case !ok:
+		return errTLSRecord
+	case content == tlsHandshake && s.suite.tls13:
+		return half.handshakeData(plain)
+	case content != tlsApplicationData || len(plain) == 0:
+		return nil
+	}
+	records, err := s.inner.Feed(dir, plain)
+	s.emit(records, end)
+	return err
+}
+
+// emit passes on the inner records. The receiver can decode them once it has the whole TLS record.
+func (s *tlsStream) emit(records []record.Record, end int64) {
+	for _, r := range records {
+		r.Start, r.End = 0, end
+		s.conn.emit(r)
+	}
+}
+
+func (s *tlsStream) newCipher(dir Direction) (*tlsCipher, error) {
+	label := [2]string{"CLIENT", "SERVER"}[dir]
+	switch {
+	case !s.suite.tls13:
+		label = "CLIENT_RANDOM"
+	case s.halves[dir].established:
+		label += "_TRAFFIC_SECRET_0"
+	default:
+		label += "_HANDSHAKE_TRAFFIC_SECRET"
+	}
+	secret := s.conn.secrets(dir, label, s.randoms[FromClient])
+	if secret == nil {
+		return nil, errNoSecrets
+	}
+	if s.suite.tls13 {
+		return s.suite.cipher13(secret)
+	}
+	return s.suite.cipher12(secret, s.randoms, dir)
+}
+
+// handshakeData follows the messages of TLS 1.3 that change the keys.
+func (h *tlsHalf) handshakeData(data []byte) error {
+	h.handshake = append(h.handshake, data...)
+	for len(h.handshake) > 0 {
+		_, size, err := prefixed(h.handshake[1:], 3)
+		if size == 0 {
+			return err
+		}
+		switch kind := h.handshake[0]; {
+		case kind == tlsFinished && !h.established:
+			h.established, h.cipher = true, nil
+		case kind == tlsKeyUpdate && h.cipher != nil:
+			if h.cipher, err = h.cipher.updated(); err != nil {
+				return err
+			}
+		}
+		h.handshake = h.handshake[1+size:]
+	}
+	h.handshake = nil
+	return nil
+}
