@@ -66,8 +66,8 @@ func (s *server) checkWithDate(check func() error, files *certificateFiles) erro
 	path, cert := files.invalidAt(date)
 	if cert == nil {
 		if complaint := invalidCertificate.FindString(failed.log); complaint != "" {
-			return &startupError{fmt.Errorf("%w\nthe output says %q, and the simulated date is %s; the key date sets it",
-				err, complaint, today), failed.log}
+			return fmt.Errorf("%w\nthe output says %q, and the simulated date is %s; the key date sets it",
+				err, complaint, today)
 		}
 		return err
 	}
@@ -80,8 +80,8 @@ func (s *server) checkWithDate(check func() error, files *certificateFiles) erro
 		cert.NotBefore.UTC().Format(time.DateOnly), cert.NotAfter.UTC().Format(time.DateOnly), valid.Format(layout))
 	s.found, s.Date.Time = initial, valid
 	if check() != nil {
-		return &startupError{fmt.Errorf("%w\nbesides, the simulated date is %s, and %s", err, today, advice), failed.log}
+		return fmt.Errorf("%w\nbesides, the simulated date is %s, and %s", err, today, advice)
 	}
-	return &startupError{fmt.Errorf("%s does not work at the simulated date, %s, because %s", s.Name.Text, today, advice),
-		failed.log}
+	failed.error = fmt.Errorf("%s does not work at the simulated date, %s, because %s", s.Name.Text, today, advice)
+	return failed
 }

@@ -165,7 +165,8 @@ func (x *extraction) message() *wire.Message {
 	case wire.SnapshotReply:
 		outcome(success)
 	}
-	if m.Has.All(wire.HasTerm) || x.partial || x.certain || x.kind == wire.VoteReply && x.mapper.shapeOf(x.fields).granted {
+	if m.Has.All(wire.HasTerm) || x.partial || x.certain ||
+		x.kind == wire.VoteReply && x.mapper.shapeOf(x.fields).granted {
 		return m
 	}
 	return nil

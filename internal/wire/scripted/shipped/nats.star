@@ -41,10 +41,10 @@ def decode(stream):
     return append_reply(stream, r, group, inbox)
 
 def vote_request(stream, r, group, inbox):
-    term, last_term, last_index = r.u64le(), r.u64le(), r.u64le()
+    term, last_term, index = r.u64le(), r.u64le(), r.u64le()
     stream.cluster[stream.sender, inbox] = group
     stream.cluster.setdefault((stream.sender, inbox, stream.receiver), []).append(term)
-    return {"type": "RequestVote", "group": group, "term": term, "last_log_index": last_index, "last_log_term": last_term}
+    return dict(type = "RequestVote", group = group, term = term, last_log_index = index, last_log_term = last_term)
 
 def vote_reply(stream, r, group, inbox):
     term, _, flags = r.u64le(), r.read(8), r.u8()
@@ -69,7 +69,7 @@ def append(stream, r, group, inbox, catchup):
     stream.cluster[stream.sender, inbox] = group
     message = {"type": "AppendEntries", "group": group, "term": term}
 
-    # A follower catches up from stored messages, which keep the term of their first leader. Newer servers add their own.
+    # A follower catches up from stored messages, which keep their first term. Newer leaders add their own.
     if not catchup:
         stream.cluster["leads", group, stream.sender] = term
     elif len(types) == 2 and types[0] in SNAPSHOTS:
