@@ -20,6 +20,7 @@ func Exemptions() []Exemption {
 		{"backlog", "Each replicated entry adds a round trip and a heartbeat, up to ten bounds. On the wire, the wait also " +
 			"continues while an entry is replicated or committed every four rounds."},
 		{"logs-hidden", "Nothing shows whether followers catch up."},
+		{"commit-hidden", "The leader's heartbeats have no commit index, so nothing shows that its last entries commit."},
 		{"no-client", "The subject has no client, or the run has no free client slot."},
 		{"leader-guessed", "No roles are visible, so the leader is the node that last acknowledged a write."},
 		{"stale-reads", "Reads that the server file allows to be stale were left out of the history."},

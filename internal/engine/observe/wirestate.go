@@ -21,6 +21,8 @@ type WireState struct {
 	Last     raft.Index
 	LastTerm raft.Term
 	Commit   raft.Index
+	// AnnouncedAt is its latest message as a leader whose kind has a commit index. Some heartbeats have none.
+	AnnouncedAt time.Duration
 	// Acked is the highest index that it has acknowledged in Term, also by accepting an empty append. It survives a
 	// restart.
 	Acked raft.Index
@@ -155,6 +157,9 @@ func (ww *wireWatch) noteLeading(n *wireNode, m *wire.Message) {
 	}
 	if n.Last >= n.last {
 		n.last, n.lastTerm = n.Last, n.LastTerm
+	}
+	if (m.Has | ww.check.Dialect.Fields[m.Kind]).All(wire.HasCommit) {
+		n.AnnouncedAt = n.LedAt
 	}
 	n.Commit = max(n.Commit, raft.Index(m.Commit))
 	n.commit, ww.commit = max(n.commit, n.Commit), max(ww.commit, n.Commit)

@@ -81,6 +81,8 @@ const (
 
 	exemptHidden   exemption = "logs-hidden" // neither state nor messages show whether followers catch up
 	exemptNoClient exemption = "no-client"   // there is no new client
+
+	exemptCommitHidden exemption = "commit-hidden" // an idle leader's heartbeats have no commit index
 )
 
 const (

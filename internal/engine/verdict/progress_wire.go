@@ -76,6 +76,10 @@ func (p *progress) wireStall() stall {
 	}
 	// A leader cannot commit entries of earlier terms alone. A decoded commit index may be one too low.
 	if led.IndexesKnown && led.CommitKnown && p.target.entryTerm == led.Term && led.Commit+1 < p.target.index {
+		if led.LedAt-led.AnnouncedAt > p.r.scenario.Cluster.ElectionTimeout.Max {
+			p.exempt(exemptCommitHidden)
+			return stall{}
+		}
 		f.Node, f.Last = raft.None, 0
 		return stall{stuckUncommitted, uncommitted, f}
 	}

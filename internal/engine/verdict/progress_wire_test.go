@@ -31,7 +31,7 @@ type decoded struct {
 type tappedEnv struct {
 	replica.Env
 	tap *wire.Tap
-	// announce, if not nil, returns the commit index that the wire shows.
+	// announce, if not nil, returns the commit index that the wire shows. -1 turns an append into a bare heartbeat.
 	announce func(now time.Duration, commit int64) int64
 }
 
@@ -64,6 +64,10 @@ func (e tappedEnv) Send(to raft.NodeID, message replica.Message) {
 		w.Commit = e.announce(e.Now(), w.Commit)
 	}
 	w.Has = e.tap.Dialect().Fields[w.Kind]
+	if w.Commit < 0 && w.Kind == wire.Append && w.Entries == nil {
+		w = &wire.Message{Kind: wire.Heartbeat, From: w.From, To: to, Term: w.Term, Has: wire.HasTerm}
+	}
+	w.Commit = max(w.Commit, 0)
 	e.tap.Sent(w)
 	e.Env.Send(to, decoded{message, w})
 }
@@ -139,4 +143,18 @@ timeline: [{repeat: 30, every: 100ms, timeline: [{at: 500ms, timeout: follower}]
 	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
 	require.Contains(t, r.Exemptions, "backlog")
 	requireStall(t, run(22), "not-committed")
+}
+
+func TestHeartbeatsWithoutACommitIndex(t *testing.T) {
+	// Each new leader adds an entry, so the log ends two entries beyond a commit index of 0.
+	const text = "duration: 2s\ncluster: {nodes: 2}\ntimeline: [" +
+		"{at: 0s, timeout: n1}, {during: 1s..1010ms, crash: n1}, {at: 1020ms, timeout: n1}]\n"
+	run := func(commit int64) scenarios.Result {
+		announce := func(time.Duration, int64) int64 { return commit }
+		return scenariotest.Play(t, text, announcing(func(*raft.Message) bool { return false }, announce))
+	}
+	requireStall(t, run(0), "not-committed")
+	r := run(-1)
+	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
+	require.Contains(t, r.Exemptions, "commit-hidden")
 }
