@@ -1,7 +1,9 @@
 package compose
 
 import (
+	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -118,10 +120,38 @@ func (p *Project) need(c container, nodes, sought []string) string {
 			return name + " refers to " + c.name
 		}
 	}
-	if slices.ContainsFunc(sought, func(s string) bool {
+	if !p.isFrontEnd(c, nodes) && slices.ContainsFunc(sought, func(s string) bool {
 		return slices.ContainsFunc(names, func(name string) bool { return strings.EqualFold(name, s) })
 	}) {
 		return "the nodes try to reach " + c.name
 	}
 	return ""
+}
+
+// isFrontEnd reports whether a container that the nodes call is a gateway that they notify, rather than a peer: it
+// depends on all of them, and their environment names it, but never in a list with one of them.
+func (p *Project) isFrontEnd(c container, nodes []string) bool {
+	names := func(value string, target container) bool {
+		aliases := p.aliases(target)
+		return slices.ContainsFunc(word.FindAllString(value, -1), func(w string) bool { return slices.Contains(aliases, w) })
+	}
+	named := false
+	for _, name := range nodes {
+		node := p.container(name)
+		if _, depends := c.DependsOn[node.Name]; !depends {
+			return false
+		}
+		for _, key := range slices.Sorted(maps.Keys(node.Environment)) {
+			value := *cmp.Or(node.Environment[key], new(string))
+			if !names(value, c) {
+				continue
+			}
+			named = true
+			if strings.Contains(strings.ToUpper(key), "PEER") ||
+				slices.ContainsFunc(nodes, func(other string) bool { return names(value, p.container(other)) }) {
+				return false
+			}
+		}
+	}
+	return named
 }
