@@ -364,7 +364,12 @@ func (r *Run) over() bool {
 	if r.watch.Finding() != nil || r.brokenOff {
 		return true
 	}
-	return r.opts.StopAtEvent != 0 && uint64(r.play.World.Event()) >= r.opts.StopAtEvent
+	if r.opts.StopAtEvent != 0 && uint64(r.play.World.Event()) >= r.opts.StopAtEvent {
+		return true
+	}
+	// A hook may have stopped the simulation. Time then stands still, so no wait would end.
+	r.brokenOff = r.play.World.Stopped()
+	return r.brokenOff
 }
 
 // invariants returns the invariants to watch; nil is all of them.
