@@ -21,6 +21,8 @@ type Group struct {
 	Count int
 	// Example is the run with the fewest events.
 	Example scenarios.Result
+	// replaced is the known failure that the example hides, or nil.
+	replaced *Replacement
 }
 
 // Batch triages the runs of one test. Unlike a fuzz report, it keeps whole results, for explanations and artifacts.
@@ -45,6 +47,11 @@ func NewBatch(o scenarios.Options, known *Known) *Batch {
 // Sweep runs a job and adds its results. If known failures ended runs early, it reports no unreached states.
 func (b *Batch) Sweep(ctx context.Context, job scenarios.Job) scenarios.Summary {
 	sum := scenarios.Sweep(ctx, []scenarios.Job{job}, scenarios.SweepOptions{Run: b.Options, Verify: b.Verify}, b.Add)
+	for _, g := range b.groups {
+		if r := &g.Example; g.Known == nil && r.File == job.File.Path && !r.Fatal {
+			g.replaced = b.Known.Replaced(ctx, job.File, r.Seed, b.Options, SymptomOf(r), r.Events)
+		}
+	}
 	if slices.ContainsFunc(b.groups, func(g *Group) bool { return g.Known != nil }) {
 		sum.Unreached = nil
 	}
@@ -113,7 +120,11 @@ func (b *Batch) Report(logf func(format string, args ...any), fail func(example 
 		if why := b.Known.NearMiss(SymptomOf(&g.Example)); why != "" {
 			text += "; " + why
 		}
-		if entry := g.Entry(); entry != "" {
+		entry := g.Entry()
+		if g.replaced != nil {
+			text, entry = text+"; "+g.replaced.Note, strings.Join(g.replaced.Entries, "")
+		}
+		if entry != "" {
 			file := TestKnownFile
 			if b.Known != nil {
 				file = b.Known.Path

@@ -30,6 +30,8 @@ type failures struct {
 	listSeeds bool
 	// notes are printed below a group's example.
 	notes map[*fuzz.Group][]string
+	// replaced holds the known failure that a group's example hides, if there is one.
+	replaced map[*fuzz.Group]*triage.Replacement
 }
 
 // newFailures loads the known failures at path, which may be empty.
@@ -39,6 +41,7 @@ func newFailures(path string) (*failures, error) {
 		return nil, err
 	}
 	all := &failures{known: known, notes: map[*fuzz.Group][]string{}}
+	all.replaced = map[*fuzz.Group]*triage.Replacement{}
 	all.Known = func(f *fuzz.Failure) int {
 		if e := known.Match(symptomOf(f)); e != nil {
 			return slices.Index(known.Entries, e) + 1
@@ -98,8 +101,10 @@ func (all *failures) print(s Streams) {
 	for _, bug := range all.Bugs() {
 		all.printBug(s, &bug)
 		for _, g := range bug.Groups {
-			if entry := symptomOf(&g.Failures[0]).Cause().Entry(); entry != "" {
-				entries = append(entries, entry)
+			for _, entry := range all.entriesFor(g) {
+				if entry != "" && !slices.Contains(entries, entry) {
+					entries = append(entries, entry)
+				}
 			}
 		}
 	}

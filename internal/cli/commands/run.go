@@ -220,6 +220,7 @@ func run(ctx context.Context, s Streams, paths []string, f runFlags) error {
 	out := s.ForReport(f.json)
 	if !f.json {
 		failed.listSeeds = true
+		failed.findReplaced(ctx, s, f.options, byPath)
 		failed.print(out)
 		t.printResults(out)
 	}

@@ -101,6 +101,9 @@ func (all *failures) revisit(ctx context.Context, s Streams, o scenarios.Options
 			done()
 		}
 	}
+	if otherSubject == nil {
+		all.findReplaced(ctx, s, o, nil)
+	}
 }
 
 // repeatSaved runs a saved failure again and describes how the run differs, or returns "" if it does not.
