@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"strings"
 	"sync"
+	"time"
 
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/failure"
@@ -55,6 +56,7 @@ func (s *Sampler) Repeat(ctx context.Context, f scenarios.File, r *scenarios.Res
 	if r.Fatal || r.Verdict == scenarios.Error || ctx.Err() != nil {
 		return
 	}
+	began := time.Now().Add(-r.Wall)
 	options := s.Options
 	options.Canceled = ctx.Err
 	second := f.Run(r.Seed, options)
@@ -65,7 +67,7 @@ func (s *Sampler) Repeat(ctx context.Context, f scenarios.File, r *scenarios.Res
 		*r = second
 		return
 	}
-	flaky := s.difference(f, r, &second)
+	flaky := s.difference(f, r, &second, began)
 	if !Failed(r) {
 		*r = second
 	}
@@ -111,8 +113,8 @@ func outcome(r *scenarios.Result) string {
 	return fmt.Sprintf("%s after %d events, fingerprint %016x", verdict, r.Events, r.Fingerprint)
 }
 
-// difference returns the determinism violation for two runs that differ.
-func (s *Sampler) difference(f scenarios.File, first, second *scenarios.Result) scenarios.Result {
+// difference returns the determinism violation for two runs that differ. began is the real time of the first.
+func (s *Sampler) difference(f scenarios.File, first, second *scenarios.Result, began time.Time) scenarios.Result {
 	r := *first
 	r.Verdict, r.Property = scenarios.Violation, verdict.Determinism
 	if s.sandboxed() {
@@ -122,6 +124,7 @@ func (s *Sampler) difference(f scenarios.File, first, second *scenarios.Result) 
 	r.ID, r.Selector, r.After, r.Others = verdict.Determinism+"/"+runsDifferCode, "", nil, nil
 	r.Code, r.Fields, r.Finding, r.Event, r.At = runsDifferCode, failure.Fields{}, nil, 0, 0
 	r.Detail = fmt.Sprintf("%s: %s versus %s", runsDiffer, outcome(first), outcome(second))
+	changes := capability.DescribeChanges(s.Options.Subject.Capabilities().RealFiles, began)
 	for range traceAttempts {
 		if d := f.CheckDeterminism(r.Seed, s.Options); d != nil && d.Event != 0 {
 			const ended = "the end of the run"
@@ -130,6 +133,9 @@ func (s *Sampler) difference(f scenarios.File, first, second *scenarios.Result) 
 				runsDiffer, d.Event, cmp.Or(d.First, ended), cmp.Or(d.Second, ended))
 			break
 		}
+	}
+	if changes != "" {
+		r.Detail += "; " + changes
 	}
 	for _, run := range []*scenarios.Result{first, second} {
 		if Failed(run) {

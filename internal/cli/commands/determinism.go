@@ -6,7 +6,9 @@ import (
 	"iter"
 	"runtime"
 	"sync"
+	"time"
 
+	"raftsim/internal/model/capability"
 	"raftsim/scenarios"
 )
 
@@ -17,6 +19,8 @@ type twice struct {
 	diff *scenarios.Difference
 	// trial is the result of a first run in a worker process, if the subject has workers.
 	trial scenarios.Result
+	// changes names the real files that changed during runs that differ.
+	changes string
 }
 
 // compare traces both runs in this process, unless a trial run shows that the subject would hang or exit.
@@ -24,8 +28,13 @@ func (t *twice) compare(o scenarios.Options) {
 	if o.Elsewhere != nil {
 		t.trial = t.file.Run(t.seed, o)
 	}
-	if !t.trial.Fatal {
-		t.diff = t.file.CheckDeterminism(t.seed, o)
+	if t.trial.Fatal {
+		return
+	}
+	began := time.Now()
+	t.diff = t.file.CheckDeterminism(t.seed, o)
+	if t.diff != nil {
+		t.changes = capability.DescribeChanges(o.Subject.Capabilities().RealFiles, began)
 	}
 }
 
@@ -54,6 +63,9 @@ func checkDeterminism(ctx context.Context, s Streams, jobs []scenarios.Job, tota
 			if t.diff != nil {
 				p.Stop()
 				s.Printf("determinism: two runs of %s with seed %d differ: %v\n", t.file.Path, t.seed, t.diff)
+				if t.changes != "" {
+					s.Printf("  %s\n", t.changes)
+				}
 				s.Sayf("%s\n", p.took(false))
 				return Exit(ExitViolation)
 			}

@@ -99,7 +99,7 @@ func tour(ctx context.Context, s Streams, f *runFlags) error {
   raftsim fuzz --time 1m        search for failures in generated scenarios
   raftsim --help
 `))
-	if s.Subject == nil && s.Extension.TakeSubject != nil {
+	if s.Subject.Capabilities().Has(capability.Reference) && s.Extension.TakeSubject != nil {
 		s.Printf("\nTo test your own Raft:\n\n%s\n", s.inProse(waysIn))
 	}
 	return End(CodeFor(all.Verdicts))

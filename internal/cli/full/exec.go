@@ -183,7 +183,7 @@ func playAll(
 	return failed, shown, finished
 }
 
-// concludeExec says what failed and how to have it again, and passes on the exit code.
+// concludeExec prints what failed and how to repeat it, and passes on the exit code.
 func concludeExec(s commands.Streams, args []string, shown *played, runs []*played,
 	seeds uint64) error {
 	if err := shown.outcome.keep(); err != nil {
@@ -193,6 +193,10 @@ func concludeExec(s commands.Streams, args []string, shown *played, runs []*play
 		s.Sayf("raftsim: warning: %s\n", warning)
 	}
 	if shown.outcome.why == "" {
+		if isGoTest(args) {
+			s.Sayf("no failure with %s; raftsim go test also preempts goroutines, and so tries more schedules\n",
+				commands.Count(seeds, "seed"))
+		}
 		return nil
 	}
 	if why := shown.outcome.why; shown.outcome.code == 0 {
@@ -209,10 +213,10 @@ func concludeExec(s commands.Streams, args []string, shown *played, runs []*play
 	if seeds > 1 {
 		s.Sayf("%d of %d seeds failed; the output above is from seed %d\n", len(runs), seeds, shown.seed)
 		for _, f := range byTest(runs) {
-			s.Sayf("%s failed with seed %s\n  replay: %s\n", f.test, listed(f.seeds), againLine(args, f.seeds[0]))
+			s.SayVerbatimf("%s failed with seed %s\n  replay: %s\n", f.test, listed(f.seeds), execReplay(s, args, f.seeds[0]))
 		}
 	} else {
-		s.Sayf("  replay: %s\n", againLine(args, shown.seed))
+		s.SayVerbatimf("  replay: %s\n", execReplay(s, args, shown.seed))
 	}
 	if shown.outcome.limit {
 		return commands.Exit(commands.ExitInconclusive)

@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	"raftsim/internal/cli/commands"
 	"raftsim/internal/hosts/native"
@@ -33,6 +34,7 @@ func nativeRunner(ctx context.Context, s commands.Streams, dir string, args []st
 	c.Env = guestEnv(describesUser)
 	c.Input, c.KeepFiles = exec.NewInput(s.In).Reader, len(outputs) > 0
 	return func(seed uint64, stdout, stderr io.Writer) outcome {
+		began := time.Now()
 		o, err := c.Run(ctx, seed, stdout, stderr)
 		result := outcome{code: o.Code, lasted: o.Lasted, keep: func() error { return outputs.save(o.Files) }}
 		switch {
@@ -54,16 +56,13 @@ func nativeRunner(ctx context.Context, s commands.Streams, dir string, args []st
 		}
 		result.addAssertions(o.Assertions, o.Failed)
 		result.warning = o.Warning
-		result.verify = func() error { return c.Verify(ctx, seed, o) }
+		result.verify = func() error { return c.Verify(ctx, seed, o, began) }
 		return result
 	}, nil
 }
 
 // testOutputs maps names in the guest's data directory to the real paths at which go test expects them.
 type testOutputs map[string]string
-
-// coverDir stands for the coverage files, which the test names itself.
-const coverDir = "gocoverdir"
 
 // redirectOutputs points a test binary's output flags at the guest's data directory. The real paths are read-only for
 // the guest, and differ between invocations of go test.

@@ -40,6 +40,8 @@ func TestExecFindsAFlakyTestAndHasItAgain(t *testing.T) {
 	}
 	inFolder(t, map[string]string{"go.mod": "module example.com/flaky\n\ngo 1.26\n", "flaky_test.go": flaky})
 	program := guest.BuildTest(t, ".")
+	t.Setenv("GOOS", "wasip1")
+	t.Setenv("GOARCH", "wasm")
 
 	many := raftsim(t, "exec", "--seeds", "0..30", program, "-test.paniconexit0", "-test.timeout=10m0s", "-test.run=.")
 	require.Equal(t, commands.ExitViolation, many.code, many.err)
@@ -48,7 +50,7 @@ func TestExecFindsAFlakyTestAndHasItAgain(t *testing.T) {
 	require.Contains(t, many.err, "TestLate failed with seed ")
 	require.NotContains(t, many.err, "TestFine")
 	require.Regexp(t,
-		`replay: GOOS=wasip1 GOARCH=wasm go -C \S+ test -exec 'raftsim exec --seed \d+' -run=\. \.`, many.err)
+		`replay: GOOS=wasip1 GOARCH=wasm .*go -C \S+ test -exec 'raftsim exec --seed \d+' (-trimpath )?-run=\. \.`, many.err)
 
 	seed := regexp.MustCompile(`the output above is from seed (\d+)`).FindStringSubmatch(many.err)[1]
 	for range 2 {
@@ -59,4 +61,5 @@ func TestExecFindsAFlakyTestAndHasItAgain(t *testing.T) {
 	calm := raftsim(t, "exec", "--seed", "0", program, "-test.v")
 	require.Equal(t, commands.ExitPass, calm.code, calm.out)
 	require.Contains(t, calm.out, "--- PASS: TestFine")
+	require.Contains(t, calm.err, "no failure with 1 seed; raftsim go test also preempts")
 }

@@ -1,18 +1,19 @@
 package full
 
 import (
-	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
-	"raftsim/internal/cli/commands"
 	"raftsim/internal/hosts/wasi/exec"
 )
 
-// What the go tool gives a test's program, and what the tests print, is known to this file alone.
+// This file knows the output files of a Go test binary, and what it prints.
+
+// coverDir is the flag for the directory of the coverage files, which the test names itself.
+const coverDir = "gocoverdir"
 
 // outputDir returns the directory for the output files of a test binary that runs in dir.
 func outputDir(dir string, args []string) string {
@@ -99,71 +100,4 @@ func listed(seeds []uint64) string {
 		b.WriteString(" and " + strconv.Itoa(more) + " more")
 	}
 	return b.String()
-}
-
-// againLine is what to type to have a run again: all arguments have to be the same, since each may change what follows.
-func againLine(args []string, seed uint64) string {
-	dir, err := os.Getwd()
-	run := "raftsim exec --seed " + strconv.FormatUint(seed, 10)
-	if !slices.Contains(args, "-test.paniconexit0") { // which the go tool always gives
-		for _, a := range args {
-			run += " " + commands.ShellWord(a)
-		}
-		return envPrefix() + run
-	}
-	// The go tool runs a package's tests in the package's folder, wherever it was called.
-	line, rest, of := "GOOS=wasip1 GOARCH=wasm go", "", " ."
-	if isNative(args[0]) {
-		line = "go"
-	}
-	switch {
-	case err != nil:
-	case inModule(dir):
-		line += " -C " + commands.ShellWord(dir)
-	default: // it was given files
-		of = " " + commands.ShellWord(dir) + "/*.go"
-	}
-	line += " test -exec '" + run + "'"
-	for _, a := range args[1:] {
-		name, isTest := strings.CutPrefix(a, "-test.")
-		switch {
-		case name == "paniconexit0", name == "timeout=10m0s", strings.HasPrefix(name, "testlogfile="), strings.HasPrefix(name, "gocoverdir="),
-			strings.HasPrefix(name, "outputdir="), strings.HasPrefix(name, "coverprofile="):
-		case name == "v=true":
-			line += " -v"
-		case name == "v=test2json":
-			line += " -json"
-		case isTest:
-			line += " -" + flagWord(name)
-		default:
-			rest += " " + commands.ShellWord(a)
-		}
-	}
-	if rest != "" {
-		rest = " -args" + rest
-	}
-	return envPrefix() + line + of + rest
-}
-
-// inModule says whether a folder is within a Go module.
-func inModule(dir string) bool {
-	for {
-		if _, err := os.Stat(filepath.Join(dir, "go.mod")); err == nil {
-			return true
-		}
-		up := filepath.Dir(dir)
-		if up == dir {
-			return false
-		}
-		dir = up
-	}
-}
-
-// flagWord quotes the value of a flag for a shell.
-func flagWord(flag string) string {
-	name, value, ok := strings.Cut(flag, "=")
-	if !ok {
-		return name
-	}
-	return name + "=" + commands.ShellWord(value)
 }

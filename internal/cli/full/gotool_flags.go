@@ -3,7 +3,6 @@ package full
 import (
 	"errors"
 	"fmt"
-	"os"
 	"slices"
 	"strings"
 	"time"
@@ -95,12 +94,7 @@ func checkGoFlag(arg string) error {
 type goReplay struct{ head, tail string }
 
 func (l *goLine) replay() (r goReplay) {
-	for _, name := range []string{"GOOS", "GOARCH", "GOFLAGS", "GOEXPERIMENT", "GODEBUG", "CGO_ENABLED"} {
-		if value := os.Getenv(name); value != "" {
-			r.head += name + "=" + commands.ShellWord(value) + " "
-		}
-	}
-	r.head += "raftsim go test"
+	r.head = goEnvPrefix() + "raftsim go test"
 	for _, arg := range slices.Concat(l.chdir, l.goArgs) {
 		r.head += " " + goWord(arg)
 	}

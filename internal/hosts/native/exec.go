@@ -15,6 +15,7 @@ import (
 
 	"raftsim/internal/linux/kernel"
 	"raftsim/internal/model/assertion"
+	"raftsim/internal/model/capability"
 	"raftsim/raft"
 	"raftsim/sim"
 )
@@ -91,6 +92,7 @@ func (c *Command) run(
 	env := newLoneEnv(seed)
 	var ledger assertion.Ledger
 	config := kernel.Config{Name: "n1", Addr: Addr(1), Mounts: c.programs.mounts, Stalls: stalls()}
+	config.Consulted = c.programs.consult
 	config.Busy = func(loop kernel.BusyLoop) { o.Warning = cmp.Or(o.Warning, loop.String()) }
 	host, err := bootReporting(machine, env, config, &ledger, raft.None, func(text string) { o.Warning = text })
 	if err != nil {
@@ -116,11 +118,15 @@ func (c *Command) run(
 	return o, err
 }
 
-// Verify repeats a run. If the outcome differs, it returns an error with the first system call that differs.
-func (c *Command) Verify(ctx context.Context, seed uint64, first Outcome) error {
+// Verify repeats a run that began at a real time. If the outcome differs, it returns an error with the real files that
+// have changed since, or else with the first system call that differs.
+func (c *Command) Verify(ctx context.Context, seed uint64, first Outcome, began time.Time) error {
 	again, err := c.Run(ctx, seed, io.Discard, io.Discard)
 	if err != nil || again.Digest == first.Digest && again.Exit == first.Exit && again.Lasted == first.Lasted {
 		return err
+	}
+	if changes := capability.DescribeChanges(&c.programs.Files, began); changes != "" {
+		return fmt.Errorf("seed %d does not repeat: %s", seed, changes)
 	}
 	var traces [2][]string
 	for i := range traces {

@@ -22,9 +22,12 @@ func NodeSubject(name, path string, profile maelstrom.Profile, args ...string) (
 	if err != nil {
 		return nil, err
 	}
-	return maelstrom.Subject(name, programs.Version(), profile, func(c maelstrom.Config) (maelstrom.Process, error) {
+	under := maelstrom.Subject(name, programs.Version(), profile, func(c maelstrom.Config) (maelstrom.Process, error) {
 		return startNode(c, programs, args)
-	}), nil
+	})
+	declared := under.Capabilities()
+	declared.RealFiles, under.Declared = &programs.Files, &declared
+	return under, nil
 }
 
 // node connects the standard streams of a program to the protocol.

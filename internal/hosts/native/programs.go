@@ -14,6 +14,7 @@ import (
 	"slices"
 	"strings"
 
+	"raftsim/internal/hosts/runcache"
 	"raftsim/internal/util/activity"
 )
 
@@ -26,10 +27,12 @@ const (
 
 // Programs locates the programs of a subject before any run, and hashes them.
 type Programs struct {
-	// Consulted is the [kernel.Config.Consulted] of the hosts that boot from now on.
+	// Consulted is called as [kernel.Config.Consulted] is, unless it is nil.
 	Consulted func(realPath string, listed bool)
 	// Meter, if set, follows the hosts of all runs.
 	Meter *activity.Meter
+	// Files holds the real paths that any host has consulted.
+	Files runcache.Files
 
 	dir    string
 	mounts map[string]string
@@ -50,6 +53,14 @@ func NewPrograms(dir string) (*Programs, error) {
 	p.dir, err = filepath.Abs(dir)
 	p.mounts[AppDir] = p.dir
 	return p, err
+}
+
+// consult is the [kernel.Config.Consulted] of every host.
+func (p *Programs) consult(realPath string, listed bool) {
+	p.Files.Consult(realPath, listed)
+	if p.Consulted != nil {
+		p.Consulted(realPath, listed)
+	}
 }
 
 // Main returns the real path of the first program that was located.

@@ -24,7 +24,7 @@ func declaredOperations(c *serverfile.Client) capability.Capability {
 // capabilities returns what the server file and the start-up check have shown to be possible.
 func (s *server) capabilities() *capability.Set {
 	c := &capability.Set{Have: capability.Native | capability.Sizes | s.found.Operations, MaxVoters: s.Voters}
-	c.Commands = s.plan
+	c.Commands, c.RealFiles = s.plan, &s.programs.Files
 	c.Cluster = s.shape()
 	grant := func(have capability.Capability, condition bool) {
 		if condition {

@@ -147,6 +147,8 @@ type Set struct {
 	Activities []Activity
 	// Cluster holds the size, names and pace that the subject fixes.
 	Cluster Cluster
+	// RealFiles is set if runs read the files of this machine.
+	RealFiles RealFiles
 	// Startup is how long a node needs after a boot, including the cluster's warm-up. The subject fills it in.
 	Startup time.Duration
 	// Features reports the optional features of the Raft. The subject fills it in.
