@@ -22,6 +22,9 @@ func (s *Subject) Capabilities() capability.Set {
 	case s.stepped:
 		c.Have |= capability.StateMachine
 	}
+	if s.Boot != nil { // whatever was declared, the nodes are not the built-in Raft's
+		c.Have &^= capability.Internals | capability.Reference
+	}
 	if s.Plain {
 		c.Have &^= capability.Sessions
 	}

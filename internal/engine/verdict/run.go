@@ -235,7 +235,7 @@ func (r *Run) boot() func(raft.NodeID, replica.Env, replica.Options) (replica.Pr
 	switch o := &r.opts; {
 	case o.Boot != nil:
 		return o.Boot
-	case !o.Subject.Capabilities().Has(capability.Internals):
+	case o.Subject != nil && o.Subject.Boot != nil:
 		return o.Subject.Boot
 	}
 	return func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
