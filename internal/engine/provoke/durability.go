@@ -1,13 +1,12 @@
 package provoke
 
 import (
-	"raftsim/internal/engine/workload"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/wire"
 	"raftsim/raft"
 )
 
-// This file provokes the rules about stable storage (Raft paper Figure 2, §7). Each crash comes in the instant of a
+// This file provokes the rules about stable storage (Raft paper Figure 2). Each crash comes in the instant of a
 // reply, because any later write to the disk may sync an earlier one by accident.
 
 // crashAfterVote cuts the power of a voter as it grants a vote, and of the winner once it leads. Another node, which
@@ -157,54 +156,4 @@ func (d *driver) outageAfterWrite() {
 		d.saw("restart(s) with all writes checked", 1)
 	}
 	d.missed("neither the logs nor the writes can be seen after the outage")
-}
-
-// lateSnapshot holds the first snapshot for a follower until another has arrived and the follower has gone beyond it.
-func (d *driver) lateSnapshot() {
-	const batches, batch = 10, 4
-	leader := d.settle()
-	if leader == raft.None {
-		return
-	}
-	follower := d.others(leader)[0]
-	write := func(batches int) {
-		for range batches {
-			var calls []*workload.Call
-			for range batch {
-				calls = append(calls, d.put(leader))
-			}
-			d.finish(d.timeouts(2), calls...)
-		}
-	}
-	d.crash(follower)
-	write(batches)
-	from := d.trace.mark()
-	all := d.hold("snapshots", d.voters(), just(follower), kinds(wire.Snapshot))
-	d.restart(follower)
-	first := d.await(from, d.timeouts(patience)+d.bootTime(), func(e *event) bool {
-		return e.Kind == wire.Snapshot && e.To == follower || e.From == follower && e.acknowledges() >= batches*batch
-	})
-	if first == nil || first.Kind != wire.Snapshot {
-		d.evidence.Checkable = first == nil
-		d.missed("no snapshot was sent to a follower that was 40 entries behind")
-		d.evidence.Remedy = "if the Raft takes snapshots, set its threshold below 40 entries"
-		return
-	}
-	late := d.hold("the first snapshot", d.voters(), just(follower), func(m *wire.Message) bool {
-		return m == first.Message
-	})
-	d.release(all)
-	beyond := func() bool { return d.trace.nodes[follower].acked.index > first.Index }
-	write(1)
-	d.until(d.timeouts(patience/2), beyond)
-	from = d.trace.mark()
-	d.release(late)
-	d.wait(d.moment())
-	d.isolateAll()
-	if d.listen(just(follower)) > 0 {
-		d.saw("snapshot(s) behind the follower's log", d.trace.count(from, func(e *event) bool {
-			return e.deliveredTo(follower, wire.Snapshot) && e.Index < e.acked.index && d.trace.handled(e)
-		}))
-	}
-	d.missed("no snapshot reached a follower that had later entries")
 }

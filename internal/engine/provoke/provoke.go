@@ -47,7 +47,7 @@ var tests = map[string]func(*driver){
 	rule.DurableVotes:      (*driver).crashAfterVote,
 	rule.DurableEntries:    (*driver).crashAfterAppend,
 	rule.PowerFailure:      (*driver).outageAfterWrite,
-	rule.Snapshots:         (*driver).lateSnapshot,
+	rule.Snapshots:         (*driver).outdatedSnapshots,
 	rule.AnswerAfterCommit: (*driver).replacedWrites,
 	rule.FreshReads:        (*driver).staleReads,
 }

@@ -1,0 +1,116 @@
+package provoke
+
+import (
+	"fmt"
+
+	"raftsim/internal/engine/workload"
+	"raftsim/internal/wire"
+	"raftsim/raft"
+)
+
+// This file provokes the rule that a snapshot keeps the entries that follow it (Raft paper §7, Figure 13).
+
+// snapshotWrites is the number of writes within which a subject must compact its log to be tested.
+const snapshotWrites = 40
+
+// outdatedSnapshots delivers snapshots to a follower that has later entries: one that it knows to be committed, and
+// one that it does not. The follower then shows its log.
+func (d *driver) outdatedSnapshots() {
+	if d.lateSnapshot() {
+		d.snapshotBelowUncommitted()
+	}
+	d.missed("no snapshot reached a follower that had later entries")
+}
+
+// fill commits enough writes for a snapshot.
+func (d *driver) fill(leader raft.NodeID) {
+	const batch = 4
+	for range snapshotWrites / batch {
+		var calls []*workload.Call
+		for range batch {
+			calls = append(calls, d.put(leader))
+		}
+		if d.finish(d.timeouts(2), calls...) == 0 {
+			return
+		}
+	}
+}
+
+// lateSnapshot holds the first snapshot for a follower until it has caught up by another one, and has compacted its
+// own log. It reports whether the leader sent a snapshot.
+func (d *driver) lateSnapshot() bool {
+	leader := d.settle()
+	if leader == raft.None {
+		return false
+	}
+	follower, base := d.others(leader)[0], d.trace.nodes[leader].led
+	d.crash(follower)
+	d.fill(leader)
+	from, end := d.trace.mark(), d.trace.nodes[leader].led
+	all := d.hold("snapshots", d.voters(), just(follower), kinds(wire.Snapshot))
+	d.restart(follower)
+	first := d.await(from, d.timeouts(patience)+d.bootTime(), func(e *event) bool {
+		return e.Kind == wire.Snapshot && e.To == follower || e.From == follower && e.acknowledges() >= end.index
+	})
+	switch {
+	case first == nil || end.index-base.index < snapshotWrites && first.Kind != wire.Snapshot:
+		d.missed("a restarted follower neither caught up nor got a snapshot")
+		return false
+	case first.Kind != wire.Snapshot:
+		d.evidence.Checkable = false
+		d.missed(fmt.Sprintf("no snapshot was sent to a follower that was %d entries behind", snapshotWrites))
+		d.evidence.Remedy = fmt.Sprintf("if the Raft takes snapshots, set its threshold below %d entries", snapshotWrites)
+		return false
+	}
+	late := d.hold("copies of the first snapshot", d.voters(), just(follower), func(m *wire.Message) bool {
+		return m == first.Message
+	})
+	d.release(all)
+	d.finish(d.timeouts(2), d.put(leader))
+	if d.until(d.timeouts(patience/2), func() bool { return d.trace.nodes[follower].acked.index > first.Index }) {
+		d.fill(leader)
+	}
+	from = d.trace.mark()
+	d.release(late)
+	d.wait(d.moment())
+	d.countOutdatedSnapshots(from, follower, "late snapshot(s)")
+	return true
+}
+
+// snapshotBelowUncommitted gives a follower entries whose acknowledgements do not reach the leader. The other nodes
+// commit all but the last of them, and the leader, which takes the follower to be behind, sends a snapshot.
+func (d *driver) snapshotBelowUncommitted() {
+	leader := d.settle()
+	if leader == raft.None {
+		return
+	}
+	followers := d.others(leader)
+	follower := followers[0]
+	d.hold("replies", just(follower), just(leader), kinds(wire.AppendReply))
+	all := d.hold("replies", followers[1:], just(leader), kinds(wire.AppendReply))
+	_, base := d.startWrites(leader, snapshotWrites)
+	d.wait(d.heartbeats(1))
+	end := d.trace.nodes[leader].led
+	d.hold("later entries", just(leader), followers[1:], func(m *wire.Message) bool {
+		return m.Kind == wire.Append && m.End() > end.index
+	})
+	d.startWrites(leader, 1)
+	d.wait(d.moment())
+	d.hold("later commits", just(leader), just(follower), func(m *wire.Message) bool { return m.Commit > base.index })
+	from := d.trace.mark()
+	d.release(all)
+	if d.await(from, d.heartbeats(3), func(e *event) bool { return e.deliveredTo(follower, wire.Snapshot) }) != nil {
+		d.wait(d.moment())
+		d.countOutdatedSnapshots(from, follower, "snapshot(s) below uncommitted entries")
+	}
+}
+
+// countOutdatedSnapshots makes a follower show its log, and counts the snapshots that ended below it.
+func (d *driver) countOutdatedSnapshots(from mark, follower raft.NodeID, what string) {
+	d.split(without(d.voters(), follower))
+	if d.listen(just(follower)) > 0 {
+		d.saw(what, d.trace.count(from, func(e *event) bool {
+			return e.deliveredTo(follower, wire.Snapshot) && e.Index < e.acked.index && d.trace.handled(e)
+		}))
+	}
+}
