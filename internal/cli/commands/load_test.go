@@ -35,7 +35,7 @@ timeline:
 	for path, says := range map[string][]string{
 		"empty.yaml":  {"empty.yaml:1:1: the file is empty"},
 		"binary.yaml": {"binary.yaml:1:", "a scenario is a text file"},
-		"huge.yaml":   {"huge.yaml:1:1: the file has 10485760 bytes; the limit is 1048576"},
+		"huge.yaml":   {"huge.yaml:1:1: the file is larger than 4 MiB"},
 		"folder":      {"raftsim: directory folder has no .yaml or .yml files"},
 		"nope.yaml":   {"nope.yaml: no such file or built-in scenario; the built-in scenarios are\n  basic-election"},
 		"good.yaml/x": {"raftsim: open good.yaml/x: not a directory"},
