@@ -15,6 +15,10 @@ func allowed(root bool) []allowance {
 			"TestReorderedAppendsAreAmplified runs the scenario instead",
 		},
 		{
+			`/hosts/server TestSuiteRunsAComposeProject/`, `not tested: |lacks the feature|is outside the fault model`,
+			"its nodes only elect a leader; the suite fails if it can test no case and no rule",
+		},
+		{
 			`/campaign/live Test`, `the machine has no time for it`,
 			"real nodes cannot keep their timeouts while the machine stalls",
 		},
