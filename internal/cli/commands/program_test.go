@@ -17,7 +17,8 @@ import (
 func TestCommandsNameTheProgram(t *testing.T) {
 	p := program{name: "mysim", typed: "go run ./cmd/mysim", recorded: "mysim"}
 	const text = "raftsim trace 1; see raftsim run --help, 'raftsim replay x', my/raftsim run and raftsim --help"
-	require.Equal(t, "raftsim trace 1; see go run ./cmd/mysim run --help, 'go run ./cmd/mysim replay x', my/raftsim run and go run ./cmd/mysim --help", p.inProse(text))
+	require.Equal(t, "raftsim trace 1; see go run ./cmd/mysim run --help, 'go run ./cmd/mysim replay x', "+
+		"my/raftsim run and go run ./cmd/mysim --help", p.inProse(text))
 	require.Equal(t, "mysim replay x", p.forOthers(cmdline.Command{Verb: "replay", Scenario: "x"}))
 	require.Equal(t, text, program{}.inProse(text))
 

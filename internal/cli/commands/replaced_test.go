@@ -49,6 +49,11 @@ func TestNewFailureNamesTheEntryThatItReplaces(t *testing.T) {
 	require.Contains(t, updated, "  faults: [\"crash\"]\n  note: \"bug 7\"\n")
 	require.Zero(t, run("both.yaml", old+updated).code)
 
+	require.Equal(t, ExitViolation, run("both.yaml", old).code)
+	got = mysim(t, haltsAtRestarts(), "fuzz", "both.yaml", "--count", "4", "--known", "known.yaml", "--out", "r.jsonl")
+	require.Contains(t, got.out, "replaces known.yaml:1 ")
+	require.Contains(t, mysim(t, haltsAtRestarts(), "merge", "r.jsonl", "--known", "known.yaml").out, "replaces known")
+
 	got = run("early.yaml", old)
 	require.Equal(t, ExitViolation, got.code)
 	require.NotContains(t, got.out, "replaces", "the known failure does not follow in this run")
