@@ -22,8 +22,8 @@ func docsCommand(s Streams) *cobra.Command {
 	return &cobra.Command{
 		Use:   "docs [TOPIC | WORD | CODE]",
 		Short: "Look up a key, check or failure code",
-		Long: `Print a topic of the reference, or the entry for a word: a key, action, selector, state, check,
-exemption or failure code. Without an argument, print the scenario language.
+		Long: `Print a topic of the reference, or the entry for a word: a key, action, selector, state, rule,
+check, exemption or failure code. Without an argument, print the scenario language.
 
 ` + strings.TrimSpace(list.Text()),
 		Example: `  raftsim docs partition                    a scenario's action, with an example
@@ -58,7 +58,7 @@ exemption or failure code. Without an argument, print the scenario language.
 
 // lookUp returns a topic, or every entry of the reference for a word.
 func lookUp(d *dictionary, all []reference.Topic, word string) (string, error) {
-	word = strings.TrimSuffix(strings.TrimSpace(word), ":")
+	word = strings.TrimPrefix(strings.TrimSuffix(strings.TrimSpace(word), ":"), "rules/")
 	if i := slices.IndexFunc(all, func(t reference.Topic) bool { return t.Name == word }); i >= 0 {
 		var tables []string
 		for _, table := range all[i].Tables {

@@ -53,6 +53,8 @@ func TestDocsExplainsFailures(t *testing.T) {
 	got := raftsim(t, "docs", "log-matching/accepted-without-previous")
 	require.Zero(t, got.code)
 	require.Regexp(t, `(?s)Rule: +In Raft, a follower rejects.*Source: +paper §5.3.*Usual causes: +Only the`, got.out)
+	require.Contains(t, got.out, " rules/previous-entry\n")
+	require.Contains(t, raftsim(t, "docs", "rules/previous-entry").out, "the previous entry matches (§5.3)")
 	require.Equal(t, got, raftsim(t, "docs", "accepted-without-previous"))
 	require.Equal(t, got, raftsim(t, "docs", "log-matching/accepted-without-previous#2"))
 

@@ -12,6 +12,7 @@ func Topics() []reference.Topic {
 		return reference.Topic{Name: t.Name, About: about, Tables: []reference.Table{t}}
 	}
 	return []reference.Topic{
+		topic("the rules of Raft, and the scenario that tests each", reference.Rules()),
 		topic("what is checked, and the evidence that each check needs", reference.Checks()),
 		topic("the failure codes of each check", reference.Codes()),
 		topic("the reasons for which a check is weakened", reference.Exemptions()),

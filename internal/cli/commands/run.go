@@ -52,7 +52,8 @@ func runCommand(s Streams) *cobra.Command {
 Without arguments or flags, run takes a short tour of the built-in scenarios. A directory selects
 its .yaml and .yml files. Select a built-in scenario by name, such as "leader-failure", or a whole
 group, such as "mit-6.5840". The group "cases" has five scenarios that adapt to any Raft: election,
-leader failure, rapid timeouts, late joiner and log inconsistency. It is the default for a server.
+leader failure, rapid timeouts, late joiner and log inconsistency. The group "rules" tests each rule
+of Raft by itself; "raftsim docs rules" lists them. These two groups are the default for a server.
 
 Failures are grouped by cause, rarest first. Each group has one example, with the commands that
 replay and shrink it, and the entry that accepts it in a --known file. Faults that never took

@@ -6,6 +6,7 @@ import (
 
 	"raftsim/internal/failure"
 	"raftsim/internal/model/capability"
+	"raftsim/internal/model/rule"
 	"raftsim/internal/model/script"
 	"raftsim/internal/wire"
 	"raftsim/internal/wire/check"
@@ -141,6 +142,18 @@ func Codes() Table {
 		if codes != nil {
 			t.Rows = append(t.Rows, []string{name, strings.Join(codes, ", ")})
 		}
+	}
+	return t
+}
+
+// Rules lists the rules of Raft that the scenarios rules/NAME test.
+func Rules() Table {
+	t := Table{
+		Name: "rules", Header: []string{"name", "rule", "test"},
+		Title: "Rules of Raft, with their sections of the paper. raftsim run rules/NAME tests one.",
+	}
+	for _, r := range rule.All() {
+		t.Rows = append(t.Rows, []string{r.Name, r.Title + " (" + r.Section + ")", r.About})
 	}
 	return t
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"raftsim/internal/failure"
+	"raftsim/internal/model/rule"
 )
 
 // FailureWords returns every check, and every code with and without its check.
@@ -58,12 +59,17 @@ func explainKind(k *failure.Kind) string {
 	if cited := citation.FindStringSubmatch(k.Summary); cited != nil {
 		source = cited[1]
 	}
+	test := ""
+	if broken := rule.Broken(k.Check, k.Code, nil); broken != nil {
+		test, source = "rules/"+broken.Name, cmp.Or(source, "paper "+broken.Section)
+	}
 	return definitions(id(k),
 		"Message", message(k),
 		"Reported when", conditions[id(k)],
 		"Rule", cmp.Or(ruleOf(k), sentence(byCheck.holds)),
 		"Source", source,
-		"Usual causes", cmp.Or(causes[id(k)], byRule.causes, byCheck.causes))
+		"Usual causes", cmp.Or(causes[id(k)], byRule.causes, byCheck.causes),
+		"Tested by", test)
 }
 
 // definitions formats pairs of a label and a text, and omits those without a text.

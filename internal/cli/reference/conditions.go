@@ -28,6 +28,14 @@ var conditions = map[string]string{
 	"leader-completeness/elected-with-short-log": "A leader's vote request ends below an index committed in an earlier " +
 		"term.",
 
+	"leader-completeness/elected-without-entry": "Vote requests carry no log position, and a leader lacks a " +
+		"committed entry.",
+
+	"committed-entries/answered-before-commit":      "A client's write is acknowledged before its entry has committed.",
+	"committed-entries/acknowledged-write-replaced": "The entry with an acknowledged write's value is replaced.",
+	"committed-entries/acknowledged-write-in-no-log": "No entry has an acknowledged write's value, although three " +
+		"other acknowledged writes are visible.",
+
 	"committed-entries/not-acknowledged": "A leader announces a commit index that no majority has acknowledged, " +
 		"in its term or an earlier one.",
 	"committed-entries/earlier-term": "The majority has only entries of earlier terms. On the wire, an entry " +
@@ -43,11 +51,11 @@ var conditions = map[string]string{
 		"accepted an append or led.",
 	"durable-promises/entry-forgotten": "After a restart, a node's vote request or rejection shows that it " +
 		"lacks an entry that it holds.",
-	"durable-promises/entry-deleted": "Without a restart, a node's vote request or rejection shows that it " +
-		"lacks an entry that it holds.",
+	"durable-promises/entry-deleted": "Without a restart, a node's vote request or rejection shows that it lacks an " +
+		"entry that it holds. Rejecting its latest acknowledged index in the same term counts.",
 
-	"monotonic/answered-in-earlier-term": "A node answers in a term below one that it had sent before the " +
-		"request arrived.",
+	"monotonic/answered-in-earlier-term": "A node answers in a term below one that it had sent before the request " +
+		"arrived, or grants its vote to an outdated request.",
 	"monotonic/sent-entry-from-later-term": "A leader's message carries or follows an entry of a later term than " +
 		"its own.",
 

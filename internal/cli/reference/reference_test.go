@@ -17,6 +17,7 @@ import (
 	"raftsim/internal/cli/reference"
 	"raftsim/internal/failure"
 	"raftsim/internal/hosts/serverfile"
+	"raftsim/internal/wire"
 )
 
 const root = "../../.."
@@ -110,6 +111,9 @@ func TestEveryExemptionIsDeclared(t *testing.T) {
 		return err
 	})
 	require.NoError(t, err)
+	for _, name := range (^wire.Habits(0)).Names() {
+		used[name] = true
+	}
 	var declared []string
 	for _, e := range failure.Exemptions() {
 		declared = append(declared, e.Name)
