@@ -26,6 +26,7 @@ const root = "../.."
 // imports only from its own directory and the ones below.
 var layers = []string{
 	"cmd",
+	"examples",
 	"scenarios/subjects",
 	"scenarios/cli",
 	"scenarios/suite",
