@@ -154,3 +154,29 @@ func TestNATS(t *testing.T) {
 	_, err = conn.Feed(framing.FromServer, []byte("INFO {\"compression\":\"s2_fast\"}\r\n"))
 	require.ErrorContains(t, err, "the route is compressed")
 }
+
+// BenchmarkNATS decodes and maps an append and its reply.
+func BenchmarkNATS(b *testing.B) {
+	decoders, err := Shipped()
+	require.NoError(b, err)
+	conn, mapper := framing.NewConn(nil), mapping.Learned{}.NewMapper(mapping.Options{})
+	conn.Offer(NewRun(decoders, nil).Protocols(1, 2, 6222))
+	_, err = conn.Feed(framing.FromClient, []byte("CONNECT {}\r\n"))
+	require.NoError(b, err)
+	writes := [2][]byte{
+		[]byte("RMSG $SYS $NRG.AE.g $NRG.R.a 48\r\nAAAAAAAA" + le(4, 3, 1, 5) + "\x01\x00\x02\x00\x00\x00\x00a\r\n"),
+		[]byte("RMSG $SYS $NRG.R.a 25\r\n" + le(4, 6) + "AAAAAAAA\x01\r\n"),
+	}
+	b.ReportAllocs()
+	for b.Loop() {
+		for dir, data := range writes {
+			records, err := conn.Feed(framing.Direction(dir), data)
+			if err == nil {
+				_, err = mapper.Map(mapping.Link{From: raft.NodeID(1 + dir), To: raft.NodeID(2 - dir)}, &records[0])
+			}
+			if err != nil {
+				b.Fatal(err)
+			}
+		}
+	}
+}
