@@ -24,6 +24,9 @@ type PowerFailure struct {
 // is listed by the time [Hooks].Stopped is called. The caller must not modify the result.
 func (w *World) PowerFailures() []PowerFailure { return w.powerFailures }
 
+// KeepDrives makes every later crash keep the unsynced changes to a program's files, whatever its disk is set to.
+func (w *World) KeepDrives() { w.keepDrives = true }
+
 // Drive returns the storage for the files of the node's program.
 func (n *node) Drive() *drive.Drive {
 	d := &n.disk
@@ -64,7 +67,11 @@ func (d *disk) configureDrive(c Disk) {
 
 func (d *disk) crashDrive() {
 	w := d.node.world
-	lost := d.drive.Crash(drive.Fate(d.spec.Unsynced))
+	fate := d.spec.Unsynced
+	if w.keepDrives {
+		fate = FateKept
+	}
+	lost := d.drive.Crash(drive.Fate(fate))
 	for _, l := range lost {
 		w.Mix(uint64(l.At) ^ uint64(l.Bytes)<<32)
 		w.counters.LostBytes += uint64(l.Bytes - l.Torn)

@@ -24,6 +24,8 @@ type World struct {
 	// running is the node whose code runs, raft.None when none does.
 	running raft.NodeID
 	stopped bool
+	// keepDrives is set by [World.KeepDrives].
+	keepDrives bool
 	// inside is true while an event is handled.
 	inside bool
 	nodes  []*node

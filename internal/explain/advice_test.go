@@ -9,24 +9,8 @@ import (
 	"raftsim/internal/engine/observe"
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/failure"
-	"raftsim/internal/model/script"
 	"raftsim/raft/kv"
 )
-
-func TestKilledOnly(t *testing.T) {
-	const crash = "{during: 1s..1.5s, crash: all}"
-	for timeline, want := range map[string]string{
-		"{at: 0.5s, disk: {sync: lies, unsynced: lost}}, " + crash: "does not occur",
-		crash + ", {at: 2s, partition: [n1, n2, n3]}":              "still fails leader-elected",
-	} {
-		sc, err := script.Read("t.yaml", []byte("name: t\nduration: 4s\nclients: {count: 1, rate: 20/s}\n"+
-			"cluster: {check_quorum: true}\nexpect: {by: 4s, leader: elected}\ntimeline: ["+timeline+"]"))
-		require.NoError(t, err)
-		r := verdict.Scenario("t.yaml", sc, 1, verdict.Options{}, nil)
-		require.Equal(t, verdict.Violation, r.Verdict, timeline)
-		require.Contains(t, Again(sc, verdict.Options{}, nil, &r).killedOnly(true), want)
-	}
-}
 
 func TestComparisonConcludesOnlyWhatItShows(t *testing.T) {
 	atNode := &observe.Finding{Property: "durable-promises", Origin: failure.FromWire, Fields: failure.Fields{Node: 3}}

@@ -9,6 +9,7 @@ import (
 	"raftsim/internal/linux/drive"
 	"raftsim/internal/model/script"
 	"raftsim/raft"
+	"raftsim/sim"
 )
 
 // Comparison is the outcome of a failed run that was repeated with crashes that lose no writes.
@@ -24,9 +25,16 @@ type Comparison struct {
 // Vanished reports whether the run came to its end without the original failure.
 func (c Comparison) Vanished() bool { return c.Same == nil && c.Ended == nil }
 
-// WithoutLosses repeats the run of a violation, with crashes that keep unsynced changes.
+// WithoutLosses repeats the run of a violation, with crashes that keep the unsynced changes to programs' files.
 func WithoutLosses(original *Result, sc *script.Scenario, o Options) (c Comparison) {
 	o.Failure, o.Continue = "", nil
+	start := o.Start
+	o.Start = func(w *sim.World) {
+		w.KeepDrives()
+		if start != nil {
+			start(w)
+		}
+	}
 	o.ignore = func(f *observe.Finding) bool {
 		if sameFailure(original.Finding, f) || f.Origin == failure.FromAbort {
 			return false
@@ -37,7 +45,7 @@ func WithoutLosses(original *Result, sc *script.Scenario, o Options) (c Comparis
 		}
 		return true
 	}
-	again := Scenario(original.File, keepingWrites(sc), original.Seed, o, nil)
+	again := Scenario(original.File, sc, original.Seed, o, nil)
 	for _, one := range again.Split() {
 		if one.Finding != nil && sameFailure(original.Finding, one.Finding) {
 			c.Same = one.Finding
@@ -64,23 +72,6 @@ func Culprit(f *observe.Finding) raft.NodeID {
 		return f.Nodes[0]
 	}
 	return f.Fields.Node
-}
-
-func keepingWrites(original *script.Scenario) *script.Scenario {
-	sc := *original
-	sc.Timeline = slices.Clone(sc.Timeline)
-	for i := range sc.Timeline {
-		if d, ok := sc.Timeline[i].Action.(script.SetDisk); ok && d.Unsynced != script.FateDrawn {
-			d.Unsynced = script.FateKept
-			sc.Timeline[i].Action = d
-		}
-	}
-	// The entry goes last, because the position of an entry names its random draws.
-	sc.Timeline = append(sc.Timeline, script.Entry{
-		Trigger: script.Trigger{Kind: script.At}, On: script.Selector{Kind: script.SelAll},
-		Action: script.SetDisk{Unsynced: script.FateKept},
-	})
-	return &sc
 }
 
 // lostFiles returns the files in which power failures have undone changes that may explain a failure, sorted.
