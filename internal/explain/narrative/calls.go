@@ -91,7 +91,7 @@ func (c *calls) note(t *recording.Transmission) {
 		if t.Kind != wire.Append {
 			return
 		}
-		if c.sameIndex.last != nil && c.sameIndex.last.Index != t.Index {
+		if c.sameIndex.last != nil && c.sameIndex.last.Append.Prev != t.Append.Prev {
 			c.sameIndex = streak{}
 		}
 		c.sameIndex.add(t)
@@ -209,7 +209,7 @@ func (f *finder) unreplicated(v *Violation, leader, behind raft.NodeID, since, a
 			f.add(c.sameIndex.last.Event, cause)
 			f.add(c.rejected.last.Event, cause)
 			why := fmt.Sprintf("%v has sent %v %d appends in a row that follow index %d, although %[2]v rejects them",
-				leader, behind, c.sameIndex.count, c.sameIndex.last.Index)
+				leader, behind, c.sameIndex.count, c.sameIndex.last.Append.Prev)
 			return diagnosis{SlowLeader, why, words.BacksUp}
 		}
 	}

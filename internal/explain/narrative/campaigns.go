@@ -8,6 +8,7 @@ import (
 
 	"raftsim/internal/explain/recording"
 	"raftsim/internal/explain/words"
+	"raftsim/internal/failure"
 	"raftsim/internal/model/script"
 	"raftsim/internal/wire"
 	"raftsim/raft"
@@ -60,7 +61,7 @@ func (f *finder) unstableLeaders(v *Violation, since, at int) diagnosis {
 		d.why = fmt.Sprintf("%d leaders stepped down or fell silent before any other node campaigned", silent)
 	case 2*hasty > len(lost):
 		d.why = fmt.Sprintf("%d leaders were deposed by followers that had just heard from them", hasty)
-		d.rule = words.Patience
+		d.rule = failure.RuleResetTimer
 	default:
 		d.why = fmt.Sprintf("%d leaders lost their terms", len(lost))
 	}

@@ -63,6 +63,14 @@ func (f *finder) ledWithoutAsking(id raft.NodeID, term raft.Term, at int) bool {
 	return true
 }
 
+// formerLeader states the rule if a node that has led before acts as the leader of a term without a campaign.
+func (f *finder) formerLeader(id raft.NodeID, term raft.Term, x *Explanation, at int) {
+	t := &f.Nodes[id-1]
+	if now := t.At(at); now.Decoded && now.Vote != id && f.stood(id, term, at) < 0 && f.lastLed(t, term, at) != 0 {
+		x.Rule = failure.RuleAdoptTerm
+	}
+}
+
 // rareElections describes a stall in which elections are much further apart than the election timeout, or returns "".
 // The outcome of each then explains little.
 func (f *finder) rareElections(timeout time.Duration, since, at int) string {

@@ -228,8 +228,15 @@ func (f *finder) invariant(v *Violation, x *Explanation, at int) {
 	switch fields := &v.Fields; {
 	case v.is(failure.MinorityLeader) && known(fields.Node):
 		f.unearnedLeadership(fields.Node, fields.Term, at)
+		f.formerLeader(fields.Node, fields.Term, x, at)
 	case v.is(failure.TwoLeaders) && known(fields.Peer):
 		f.ledWithoutAsking(fields.Peer, fields.Term, at)
+		f.formerLeader(fields.Peer, fields.Term, x, at)
+	case v.Code == "answered-before-commit" && known(fields.Node):
+		f.prematureAnswer(v, x, at)
+	case v.Code == "entry-deleted" && known(fields.Node):
+		f.earlierConflict(v, x, at)
+		f.snapshotSince(v, at)
 	case v.is(failure.TwoVotes) && known(fields.Node):
 		f.betweenVotes(fields, at)
 	case v.Property == script.NoPanic && len(v.Nodes) == 1 && known(v.Nodes[0]):

@@ -194,6 +194,8 @@ func describeChanges(was State, is *State, about raft.NodeID) []string {
 		was.LastIndex, was.LastTerm = is.LastIndex, is.LastTerm
 		shorter := fmt.Sprintf("its log now ends at index %d", is.LastIndex)
 		return append(words.Changes(&was.Status, &is.Status, about), shorter)
+	case is.Decoded && is.LastIndex < was.LastIndex: // an acknowledgement does not show that later entries are gone
+		was.LastIndex, was.LastTerm = is.LastIndex, is.LastTerm
 	}
 	return words.Changes(&was.Status, &is.Status, about)
 }

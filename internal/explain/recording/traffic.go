@@ -16,8 +16,8 @@ type Transmission struct {
 	Kind     wire.Kind
 	From, To raft.NodeID
 	Term     raft.Term
-	// Index is the previous index of an append.
-	Index raft.Index
+	// Append describes an append, or the append that a reply is paired with.
+	Append Append
 	// Delivered is false for the sending. Rejected marks a reply that says no.
 	Delivered, Rejected bool
 	// CandidateID is the ID field of a vote request, or "".
@@ -26,10 +26,29 @@ type Transmission struct {
 	Error string
 }
 
+// Append holds the numbers of an AppendEntries. Its entries follow Prev and end at End.
+type Append struct {
+	Term, PrevTerm    raft.Term
+	Prev, End, Commit raft.Index
+}
+
+func appendOf(m *wire.Message) Append {
+	if m.Request != nil {
+		m = m.Request
+	}
+	if m.Kind != wire.Append || !m.Has.All(wire.HasIndex) {
+		return Append{}
+	}
+	return Append{
+		Term: raft.Term(m.Term), PrevTerm: raft.Term(m.LogTerm),
+		Prev: raft.Index(m.Index), End: raft.Index(m.End()), Commit: raft.Index(m.Commit),
+	}
+}
+
 func (r *Recorder) transmitted(m *wire.Message, delivered bool) {
 	r.Traffic = append(r.Traffic, Transmission{
 		Event: r.main, At: r.now, Kind: m.Kind, From: m.From, To: m.To, Term: raft.Term(m.Term),
-		Index: raft.Index(m.Index), Delivered: delivered, Rejected: m.Has.All(wire.HasOK) && !m.OK,
+		Append: appendOf(m), Delivered: delivered, Rejected: m.Has.All(wire.HasOK) && !m.OK,
 		CandidateID: m.CandidateID,
 	})
 }

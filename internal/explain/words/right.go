@@ -28,6 +28,7 @@ const (
 		"then lowers nextIndex and retries (paper §5.3)"
 	Wins = inRaft + "a candidate becomes leader as soon as a majority has voted for it, without waiting for the " +
 		"other replies (paper §5.2)"
+	Conflicts  = inRaft + "a follower replaces an entry that conflicts with the leader's, and deletes all that follow it"
 	Retries    = inRaft + "a candidate whose election times out starts a new one in the next term (paper §5.2)"
 	UpToDate   = failure.RuleUpToDate
 	OlderTerm  = failure.RuleStaleTerm

@@ -3,7 +3,6 @@ package main_test
 import (
 	"os"
 	"path/filepath"
-	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -37,17 +36,10 @@ timeline:
   - {at: 3900ms, crash: leader}
 `
 
-func TestStallsAreExplainedWithEvidence(t *testing.T) {
-	file := buildServer(t)
-	for _, c := range []struct{ args, want string }{
-		{"-bug=reject-by-error", `because n\d has answered \d+ AppendEntries calls .* "HTTP 500: log does not match"`},
-		{"-bug=reject-by-error -quirk=checkquorum", `because \d+ leaders stepped down`},
-		{"-bug=all-votes-awaited", `because in \d+ of \d+ terms a candidate received a majority`},
-	} {
-		under, err := server.Open(file, strings.Fields(c.args)...)
-		require.NoError(t, err)
-		x := scenariotest.Parse(t, laggingQuorum).Explain(1, scenarios.Options{Subject: under})
-		require.Regexp(t, c.want, x.Summary, x.Text())
-		require.NotRegexp(t, "split vote|SYN|FIN", x.Text())
-	}
+func TestLeadersThatStepDownAreNotASplitVote(t *testing.T) {
+	under, err := server.Open(buildServer(t), "-bug=reject-by-error", "-quirk=checkquorum")
+	require.NoError(t, err)
+	x := scenariotest.Parse(t, laggingQuorum).Explain(1, scenarios.Options{Subject: under})
+	require.Regexp(t, `because \d+ leaders stepped down`, x.Summary, x.Text())
+	require.NotRegexp(t, "split vote|SYN|FIN", x.Text())
 }

@@ -1,0 +1,138 @@
+package main_test
+
+import (
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/explain/words"
+	"raftsim/internal/failure"
+	"raftsim/internal/hosts/server"
+	"raftsim/internal/model/rule"
+	"raftsim/scenarios"
+)
+
+// explained says how the failure of a bug must be explained.
+type explained struct {
+	bug string
+	// scenario shows the bug. It is a rule's name, or the path of another built-in scenario.
+	scenario string
+	// statement is the rule that the explanation states, and evidence a pattern for its text, or "".
+	statement, evidence string
+}
+
+var explanations = []explained{
+	{"vote-cleared", rule.OneVote, failure.RuleOneVote, "between its two votes"},
+	{"own-vote-unrecorded", rule.OneVote, failure.RuleOneVote, ""},
+	{"same-candidate-id", rule.OneVote, failure.RuleOneVote, `both sent the candidate ID "0"`},
+	{"vote-never-cleared", rule.OneVote, words.Grants, "refused its vote to the only candidate"},
+	{"old-vote-counted", rule.LateVotes, failure.RuleMajorityVotes, `also received n\d's vote from term`},
+	{"vote-counted-twice", rule.MajorityElects, failure.RuleMajorityVotes, `received n\d's vote \d+ times`},
+	{"half-wins", rule.MajorityElects, failure.RuleMajorityVotes, "with 2 of 4 votes"},
+	{"no-log-comparison", rule.UpToDate, failure.RuleUpToDate, ""},
+	{"length-before-term", rule.UpToDate, failure.RuleUpToDate, ""},
+	{"only-terms-compared", rule.UpToDate, failure.RuleUpToDate, ""},
+	{"all-votes-awaited", "cases/leader-failure", words.Wins, "received a majority"},
+	{"no-second-election", rule.DurableEntries, words.Retries, ""},
+	{"heartbeat-no-reset", rule.Heartbeats, failure.RuleResetTimer, ""},
+
+	{"vote-reply-term-ignored", rule.HigherTerm, failure.RuleAdoptTerm, ""},
+	{"append-reply-term-ignored", rule.HigherTerm, failure.RuleAdoptTerm, ""},
+	{"leader-keeps-role", rule.MajorityElects, failure.RuleAdoptTerm, "had sent no RequestVote in that term"},
+	{"stale-append-accepted", rule.EarlierTerm, failure.RuleStaleTerm, ""},
+	{"stale-vote-granted", rule.EarlierTerm, failure.RuleStaleTerm, ""},
+	{"deposed-leader-replicates", rule.OneVote, failure.RuleAdoptTerm, "had sent no RequestVote in that term"},
+
+	{"prev-term-unchecked", rule.PreviousEntry, failure.RuleConsistency, ""},
+	{"prev-index-unchecked", rule.PreviousEntry, failure.RuleConsistency, ""},
+	{"late-append-truncates", rule.LateAppends, failure.RuleKeepMatching, ""},
+	{"append-duplicates", rule.LateAppends, "each entry has the index that its leader gave it", ""},
+	{"conflict-kept", rule.PreviousEntry, words.Conflicts, ""},
+	{"no-backtracking", rule.UpToDate, words.BacksUp, "appends in a row that follow index"},
+	{"reject-by-error", rule.UpToDate, words.BacksUp, "log does not match"},
+	{"late-reply-moves-match", rule.LateReplies, failure.RuleMajorityCopies, ""},
+	{"old-reply-counted", rule.LateReplies, failure.RuleMajorityCopies, ""},
+	{"match-not-reset", rule.LateReplies, failure.RuleMajorityCopies, ""},
+
+	{"commit-without-majority", rule.MajorityCommits, failure.RuleMajorityCopies, ""},
+	{"commit-old-term", rule.OwnTermCommits, failure.RuleOwnTerm, ""},
+	{"commit-beyond-checked", rule.UpToDate, failure.RuleCommitMatching, ""},
+
+	{"term-not-saved", rule.DurableVotes, failure.RuleDurable, ""},
+	{"vote-not-saved", rule.DurableVotes, failure.RuleDurable, ""},
+	{"entries-not-saved", rule.DurableEntries, failure.RuleDurable, ""},
+	{"saved-after-reply", rule.DurableEntries, failure.RuleDurable, ""},
+	{"no-file-sync", rule.DurableVotes, failure.RuleSyncFirst, "(?s)lost a write to .*changes are the cause"},
+	{"no-dir-sync", rule.DurableEntries, failure.RuleSyncFirst, "(?s)lost the rename of .*changes are the cause"},
+
+	{"snapshot-drops-suffix", rule.Snapshots, failure.RuleKeepMatching, "a snapshot from n. reached it"},
+	{"compaction-drops-suffix", rule.PreviousEntry, failure.RuleKeepMatching, ""},
+	{"old-snapshot-installed", rule.Snapshots, failure.RuleKeepMatching, "a snapshot from n. reached it"},
+
+	{"answer-before-commit", rule.AnswerAfterCommit, failure.RuleAnswerCommitted, ""},
+	{"answer-by-index", rule.AnswerAfterCommit, failure.RuleAnswerCommitted, ""},
+	{"local-read", rule.FreshReads, failure.RuleConfirmRead, "answered as a leader"},
+}
+
+// causes maps each cause that an explanation can state to the bugs for which it is true.
+var causes = map[string][]string{
+	"split vote":                       nil,
+	"never returned":                   nil,
+	"a snapshot from":                  {"snapshot-drops-suffix", "old-snapshot-installed"},
+	"acts as a learner":                nil,
+	"changes are the cause":            {"no-file-sync", "no-dir-sync"},
+	"loses unsynced writes":            {"no-file-sync", "no-dir-sync"},
+	"the restart lost nothing":         {"term-not-saved", "vote-not-saved", "entries-not-saved", "saved-after-reply"},
+	"sent the candidate ID":            {"same-candidate-id"},
+	"'s vote from term":                {"old-vote-counted"},
+	"received a majority of the votes": {"all-votes-awaited"},
+	"with an error":                    {"reject-by-error"},
+	"searches for their common prefix": nil,
+	"set `reads:":                      {"local-read"},
+}
+
+func TestEveryBugIsExplainedByItsRule(t *testing.T) {
+	file := buildServer(t)
+	list, err := exec.Command(filepath.Join(filepath.Dir(file), "testraft"), "-bugs").Output()
+	require.NoError(t, err)
+	require.Len(t, explanations, strings.Count(string(list), "\n"), "every bug needs a row")
+
+	for _, want := range explanations {
+		t.Run(want.bug, func(t *testing.T) {
+			x := explain(t, file, want)
+			text := x.Text()
+			t.Log(text)
+			require.Contains(t, x.Rule, strings.TrimPrefix(want.statement, "in Raft"))
+			require.Regexp(t, want.evidence, text)
+			for cause, bugs := range causes {
+				if strings.Contains(text, cause) {
+					require.Contains(t, bugs, want.bug, "false cause: %s", cause)
+				}
+			}
+		})
+	}
+}
+
+// explain returns the explanation of the first seed with which the bug fails its scenario.
+func explain(t *testing.T, file string, want explained) scenarios.Explanation {
+	const seeds = 2
+	under, err := server.Open(file, "-bug="+want.bug)
+	require.NoError(t, err)
+	name := want.scenario
+	if !strings.Contains(name, "/") {
+		name = "rules/" + name
+	}
+	f, err := scenarios.Load(name)
+	require.NoError(t, err)
+	o := scenarios.Options{Subject: under}
+	for seed := uint64(1); seed <= seeds; seed++ {
+		if r := f.Run(seed, o); r.Verdict == scenarios.Violation {
+			return f.Again(&r, o).Explain()
+		}
+	}
+	require.FailNow(t, "the scenario does not show the bug")
+	return scenarios.Explanation{}
+}

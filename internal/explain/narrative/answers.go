@@ -1,0 +1,112 @@
+package narrative
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"raftsim/internal/explain/recording"
+	"raftsim/internal/explain/words"
+	"raftsim/internal/failure"
+	"raftsim/internal/wire"
+	"raftsim/raft"
+)
+
+// A node that answers a client too early either does not wait for the commit, or wrongly takes the entry for committed.
+// The messages cannot show which. This file adds what the node knew, and the rule by which that was no commit.
+
+// prematureAnswer explains the answer to a write whose entry, at v.Fields.Index, the node itself had appended.
+func (f *finder) prematureAnswer(v *Violation, x *Explanation, at int) {
+	id, index, traffic := v.Fields.Node, v.Fields.Index, f.trafficUpTo(at)
+	if len(v.Fields.Events) == 0 {
+		return
+	}
+	first := f.Place(slices.Min(v.Fields.Events))
+	k := slices.IndexFunc(traffic, func(t recording.Transmission) bool {
+		return t.Event >= first && t.Kind == wire.Append && t.From == id && covers(t.Append, index)
+	})
+	if first < 0 || k < 0 {
+		return
+	}
+	var rule string
+	if now := f.Nodes[id-1].At(at); now.Role == raft.Leader {
+		f.because, rule = f.leaderKnew(&now, index, traffic[k].Term, at)
+	} else {
+		f.because, rule = f.followerKnew(id, index, traffic[k].Term, traffic[k:])
+	}
+	x.addRule(rule)
+}
+
+func covers(a recording.Append, index raft.Index) bool { return a.Prev < index && index <= a.End }
+
+// addRule states a second rule.
+func (x *Explanation) addRule(rule string) {
+	if rule != "" {
+		x.Rule += ". " + strings.TrimSuffix(words.Sentence(rule), ".")
+	}
+}
+
+// leaderKnew counts the acknowledgements of an entry that had reached a leader, and names the last one that did not
+// cover it.
+func (f *finder) leaderKnew(leader *recording.State, index raft.Index, entryTerm raft.Term, at int) (why, rule string) {
+	holders := []raft.NodeID{leader.ID}
+	var other *recording.Transmission
+	for i, t := range f.trafficUpTo(at) {
+		if t.Kind != wire.AppendReply || !t.Delivered || t.To != leader.ID || t.Rejected {
+			continue
+		}
+		switch a := t.Append; {
+		case a.Term == 0:
+			return "", "" // the reply does not show what it acknowledges
+		case a.Term == leader.Term && a.End >= index:
+			holders = append(holders, t.From)
+			f.add(t.Event, cause)
+		case a.Term < leader.Term && a.End >= index:
+			other = &f.Traffic[i]
+		}
+	}
+	slices.Sort(holders)
+	holders = slices.Compact(holders)
+	if f.majority(holders, at) {
+		if entryTerm == leader.Term {
+			return "", ""
+		}
+		return fmt.Sprintf("a majority had the entry, but it is of term %d, and %v leads term %d",
+			entryTerm, leader.ID, leader.Term), failure.RuleOwnTerm
+	}
+	why = fmt.Sprintf("in term %d, only %s had acknowledged it", leader.Term, words.List(holders))
+	if len(holders) == 1 {
+		why = fmt.Sprintf("in term %d, no follower had acknowledged it", leader.Term)
+	}
+	if other != nil && !slices.Contains(holders, other.From) {
+		f.add(other.Event, cause)
+		why += fmt.Sprintf(", and %v had acknowledged that index for an append of term %d", other.From, other.Append.Term)
+	}
+	return why, failure.RuleMajorityCopies
+}
+
+// followerKnew looks at the appends that a deposed leader had accepted since it created an entry.
+func (f *finder) followerKnew(
+	id raft.NodeID, index raft.Index, entryTerm raft.Term, traffic []recording.Transmission,
+) (why, rule string) {
+	for _, t := range traffic {
+		a := t.Append
+		if t.Kind != wire.AppendReply || t.Delivered || t.From != id || t.Rejected || a.Term <= entryTerm {
+			continue
+		}
+		switch {
+		case covers(a, index):
+			f.add(t.Event, cause)
+			return fmt.Sprintf("it had accepted entry %d from %v, leader of term %d", index, t.To, a.Term), ""
+		case a.Prev == index && a.PrevTerm != 0 && a.PrevTerm != entryTerm:
+			f.add(t.Event, cause)
+			return fmt.Sprintf("it had accepted an append that follows entry %d of term %d, while its own is of term %d",
+				index, a.PrevTerm, entryTerm), failure.RuleConsistency
+		case a.End < index && a.Commit >= index:
+			why = fmt.Sprintf("it had received commit index %d in an append that covers its log only up to index %d",
+				a.Commit, a.End)
+			rule = failure.RuleCommitMatching
+		}
+	}
+	return why, rule
+}

@@ -1,0 +1,64 @@
+package narrative
+
+import (
+	"fmt"
+	"slices"
+
+	"raftsim/internal/explain/recording"
+	"raftsim/internal/explain/words"
+	"raftsim/internal/wire"
+	"raftsim/raft"
+)
+
+// This file adds the circumstances in which a running node lost an entry that it had acknowledged.
+
+// earlierConflict explains a node that lacks an entry which it acknowledged, at an index where it can have had another.
+// The messages do not show whether it deleted the entry or never stored it.
+func (f *finder) earlierConflict(v *Violation, x *Explanation, at int) {
+	id, index, traffic := v.Fields.Node, v.Fields.Index, f.trafficUpTo(at)
+	k := slices.IndexFunc(traffic, func(t recording.Transmission) bool {
+		accepts := t.Kind == wire.AppendReply && !t.Delivered && t.From == id && !t.Rejected
+		return accepts && t.Append.Term == v.Fields.Term && covers(t.Append, index)
+	})
+	if k < 0 {
+		return
+	}
+	if past := f.conflictingPast(&f.Nodes[id-1], index, traffic[k].Event); past != "" {
+		x.Summary = fmt.Sprintf("%v lacks entry %d, which it acknowledged in term %d after %s (paper §5.3)",
+			id, index, v.Fields.Term, past)
+		x.addRule(words.Conflicts)
+	}
+}
+
+// conflictingPast says how a node can have had another entry at an index before it acknowledged one, or returns "".
+func (f *finder) conflictingPast(t *recording.Track, index raft.Index, acknowledged int) string {
+	has := t.Term(index, acknowledged)
+	for _, s := range slices.Backward(t.States[:f.last(t, acknowledged-1)+1]) {
+		had := t.Term(index, s.Event)
+		switch {
+		case s.LastIndex >= index && had != 0 && had < has:
+			return fmt.Sprintf("holding an entry of term %d at that index", had)
+		case s.LastIndex >= index:
+			return ""
+		case s.Role == raft.Leader && s.Term < has && s.LastIndex == index-1: // it may not have sent its last entry
+			return fmt.Sprintf("leading term %d with a log that reached index %d or beyond", s.Term, s.LastIndex)
+		}
+	}
+	return ""
+}
+
+// snapshotSince adds the last snapshot that reached a node between its acknowledgement of an entry and the message that
+// shows the entry to be gone.
+func (f *finder) snapshotSince(v *Violation, at int) {
+	if len(v.Fields.Events) == 0 {
+		return
+	}
+	held := f.Place(slices.Min(v.Fields.Events))
+	for i := at; held >= 0 && i > held; i-- {
+		if e := &f.Events[i]; e.RPC == raft.MsgInstallSnapshot && e.Kind.Sent() && e.Node == v.Fields.Node {
+			f.add(i, cause)
+			f.because = fmt.Sprintf("a snapshot from %v reached it after it had acknowledged that entry", e.From)
+			return
+		}
+	}
+}
