@@ -8,6 +8,17 @@ import (
 const staleReadAdvice = "only reads are wrong. If this server may answer reads from its local state, set " +
 	"`reads: leader` (fresh only at the leader) or `reads: stale` under `client` in the server file"
 
+const unaccountedAdvice = "only reads are wrong, but not every acknowledged write was found in the committed log, so " +
+	"a lost write would look the same"
+
+// readAdvice suggests weaker reads only if no lost write can hide behind them.
+func (p *Replay) readAdvice() string {
+	if p.result.WritesAccounted {
+		return staleReadAdvice
+	}
+	return unaccountedAdvice
+}
+
 // onlyReadsFail reports whether the history is linearizable without its reads.
 func (p *Replay) onlyReadsFail() bool {
 	var writes checker.History

@@ -175,7 +175,7 @@ func (p *Replay) Explain() Explanation {
 		told.Lost = append(told.Lost, p.killedOnly(told.LossesFit && len(r.LostFiles) > 0))
 	}
 	if told.StaleRead && p.o.Subject.Capabilities().Has(capability.ServerFile) && p.onlyReadsFail() {
-		told.Advice = append(told.Advice, staleReadAdvice)
+		told.Advice = append(told.Advice, p.readAdvice())
 	}
 	if p.same {
 		told.Rule = strings.TrimSpace(told.Rule + " " + words.SameWithout)

@@ -90,7 +90,8 @@ Exit codes: 0 all passed, 1 a failure was found, 2 invalid command line or scena
 func withUnchecked(s Streams, build func(Streams) *cobra.Command) *cobra.Command {
 	s.listUnchecked = new(bool)
 	cmd := build(s)
-	cmd.Flags().BoolVar(s.listUnchecked, "unchecked", false, "list the checks that were skipped, with the reasons")
+	cmd.Flags().BoolVar(s.listUnchecked, "unchecked", false,
+		"list the skipped checks with their reasons, and what was decoded")
 	return cmd
 }
 

@@ -16,7 +16,7 @@ func TestRunPrintsOneLinePerRule(t *testing.T) {
 	inFolder(t, nil)
 	got := raftsim(t, "run", "rules", "--seed", "1")
 	require.Zero(t, got.code, got.out+got.err)
-	require.Regexp(t, `^  one vote per term +held +1 second request after the winner's heartbeat\n`, got.out)
+	require.Regexp(t, `^  one vote per term +held +1 second request after the winner's heartbeat, .*\n`, got.out)
 	require.Regexp(t, `\npass: 18 of 18 rules held \(18 runs in .*\)\n$`, got.out)
 
 	got = raftsim(t, "run", "rules", "--seed", "1", "--skip-faults", "crash", "--junit", "r.xml")

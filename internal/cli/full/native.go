@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 	"unicode"
@@ -64,7 +65,9 @@ func openChecked(
 	under, summary, err := open(activity.With(ctx, s.Activity))
 	s.Subject, s.Startup = under, time.Since(begun)
 	for _, line := range summary {
-		s.Sayf("%s\n", line)
+		if o.details || !slices.Contains(under.Capabilities().Details, line) {
+			s.Sayf("%s\n", line)
+		}
 	}
 	return s, startupError(ctx, s, err, o.log)
 }

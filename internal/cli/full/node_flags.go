@@ -122,6 +122,8 @@ type startupOptions struct {
 	// limit is --time, or 0.
 	limit time.Duration
 	log   bool
+	// details is --unchecked.
+	details bool
 }
 
 // startupOptionsOf reads those flags before the command does. The command reports invalid values.
@@ -132,6 +134,8 @@ func startupOptionsOf(args []string) (o startupOptions) {
 			value = args[i+1]
 		}
 		switch name {
+		case "--unchecked":
+			o.details = !hasValue || value != "false"
 		case "--log":
 			o.log = true
 		case "--time":

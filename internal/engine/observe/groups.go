@@ -16,6 +16,7 @@ import (
 // SentInGroup implements [wire.GroupObserver].
 func (ww *wireWatch) SentInGroup(m *wire.Message) {
 	if ww.observes(m) {
+		ww.hasGroups = true
 		ww.groups.Sent(uint64(ww.w.world.Event()), m)
 		ww.w.groupView.note(m, false)
 	}

@@ -30,6 +30,8 @@ type wireWatch struct {
 	commit raft.Index
 	// preVotes is set once a pre-vote has been requested.
 	preVotes bool
+	// hasGroups is set once a secondary group has sent a message.
+	hasGroups bool
 }
 
 // tapWire starts observing the messages of a process that has just booted, if they are decoded.

@@ -19,10 +19,13 @@ func (w *Watch) Written(node raft.NodeID, value string) {
 // FindsWrites reports whether acknowledged writes are being checked against the entries on the wire.
 func (w *Watch) FindsWrites() bool { return w.wireShows() && w.wire.check.FindsWrites() }
 
+// AccountsForWrites reports whether the wire shows every acknowledged put in the committed log.
+func (w *Watch) AccountsForWrites() bool { return w.FindsWrites() && w.wire.check.AccountsForWrites() }
+
 // CheckWrites checks that the acknowledged writes are in the log, as far as the wire shows it.
 func (w *Watch) CheckWrites() {
 	if w.wireShows() {
-		w.wire.check.CheckWrites(uint64(w.world.Event()), true)
+		w.wire.check.CheckWrites(uint64(w.world.Event()), !w.wire.hasGroups) // another group may have the write
 	}
 }
 

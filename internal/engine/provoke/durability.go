@@ -115,10 +115,9 @@ func (d *driver) crashAfterAppend() {
 	if leader == raft.None {
 		return
 	}
-	followers := d.others(leader)
-	holders, lacking := followers[:d.majority()-1], followers[d.majority()-1:]
-	d.hold("appends", just(leader), lacking, func(m *wire.Message) bool {
-		return m.Kind.FromLeader() && m.Term <= d.trace.nodes[holders[0]].acked.term
+	term, lacking := d.trace.nodes[leader].term, d.others(leader)[d.majority()-1:]
+	d.hold("this term's appends", just(leader), lacking, func(m *wire.Message) bool {
+		return m.Kind.FromLeader() && m.Term == term
 	})
 	if d.finish(d.timeouts(2), d.put(leader)) == 0 {
 		d.missed("no write was acknowledged")

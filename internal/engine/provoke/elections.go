@@ -36,10 +36,30 @@ func (d *driver) secondVoteRequest() {
 		d.wait(d.moment())
 		d.resume(second)
 		d.await(from, d.heartbeats(2), func(e *event) bool { return e.follows(voter) && requestTerm(e.Message) == term })
-		d.split(d.voters())
+		d.split(without(d.voters(), second))
 		d.wait(d.moment())
-		d.countSecondRequests(from, "second request(s)", "after the winner's heartbeat")
+		d.countSecondRequests(from)
+		d.askFormerLeader(first, second, term)
 		d.missed("no second request reached a node that had voted")
+	}
+}
+
+// askFormerLeader delivers a candidate's request to the winner of its term, which is isolated. A leader with CheckQuorum
+// has stepped down by then, and must still remember that it voted for itself.
+func (d *driver) askFormerLeader(candidate, winner raft.NodeID, term int64) {
+	d.isolateAll()
+	for end := d.world.Now() + d.timeouts(3); d.world.Now() < end; {
+		if d.await(d.trace.mark(), d.heartbeats(2), func(e *event) bool { return e.leads(winner) }) == nil {
+			break
+		}
+	}
+	from := d.trace.mark()
+	d.split([]raft.NodeID{candidate, winner})
+	d.wait(d.moment())
+	if d.trace.nodes[winner].led.term == term {
+		d.saw("request(s) at the winner", d.trace.count(from, func(e *event) bool {
+			return e.deliveredTo(winner, wire.Vote) && e.Term == term && d.trace.handled(e)
+		}))
 	}
 }
 
@@ -79,7 +99,7 @@ func (d *driver) campaignTogether(voter, first, second raft.NodeID) int64 {
 }
 
 // countSecondRequests counts the vote requests that reached a node after it had voted for another in the same term.
-func (d *driver) countSecondRequests(from mark, what, afterHeartbeat string) {
+func (d *driver) countSecondRequests(from mark) {
 	for _, request := range d.trace.since(from, func(e *event) bool { return e.Kind == wire.Vote && d.trace.handled(e) }) {
 		before := func(match func(*event) bool) bool {
 			return slices.ContainsFunc(d.trace.events[from:request.place], func(e *event) bool {
@@ -89,10 +109,10 @@ func (d *driver) countSecondRequests(from mark, what, afterHeartbeat string) {
 		if !before(func(e *event) bool { return e.grants() && e.To != request.From }) {
 			continue
 		}
-		if afterHeartbeat != "" && before(func(e *event) bool { return e.follows(e.From) }) {
-			d.saw(what+" "+afterHeartbeat, 1)
+		if before(func(e *event) bool { return e.follows(e.From) }) {
+			d.saw("second request(s) after the winner's heartbeat", 1)
 		} else {
-			d.saw(what, 1)
+			d.saw("second request(s)", 1)
 		}
 	}
 }

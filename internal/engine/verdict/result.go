@@ -109,6 +109,8 @@ type Result struct {
 	Missed *Unchecked
 	// Rules holds the evidence for each rule of Raft that the scenario has provoked.
 	Rules []rule.Evidence
+	// WritesAccounted reports that every acknowledged put was found in an entry that was committed and not replaced.
+	WritesAccounted bool
 	// AuditAt is when the audit began, or 0 if the run did not get to one.
 	AuditAt time.Duration
 	// NotJudged lists the checks skipped because the subject does not support them, with reasons.
@@ -212,7 +214,7 @@ func (r *Run) sumUp(res *Result) {
 	res.Virtual, res.Events, res.Fingerprint = r.Now(), uint64(r.Event()), r.play.World.Fingerprint()
 	res.Measurements, res.Exemptions = r.measure(), r.progress.exemptions
 	res.Assertions = r.play.AssertionSummary()
-	res.Observed = r.play.Observed()
+	res.Observed, res.WritesAccounted = r.play.Observed(), w.AccountsForWrites()
 	res.RPCs, res.Bytes = counters.Messages, counters.Bytes
 	res.History, res.Linearizability = r.play.History(), r.history
 	ops, unknown := res.History.Len()

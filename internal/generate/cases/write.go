@@ -273,8 +273,17 @@ func (w *writer) logInconsistency() {
 	w.add("during: %v..%v, partition: [[%s], rest]", first, second, minority)
 	w.add("during: %v..%v, partition: [[leader], rest]", second, w.at(12))
 	for _, from := range []time.Duration{first, second} {
-		if w.caps.Has(capability.Writes) { // before the isolated leader steps down or gives up on its connections
-			w.add("at: %v, burst: {requests: 6, within: %v}", from, w.election.Min/4)
+		if !w.caps.Has(capability.Writes) {
+			continue
 		}
+		// A leader that dials for each call sends nothing during a partition. Its appends are seen if they are held
+		// just before it, while handshakes still pass.
+		spread := w.election.Min / 4
+		if w.caps.Has(capability.Streams|capability.WireLogs) && w.allows(subject.FaultDelay) {
+			from -= spread
+			w.add("during: %v..%v, hold: {from: leader, to: rest, messages: AppendEntries}", from, from+2*spread)
+		}
+		// The burst comes before the isolated leader steps down or gives up on its connections.
+		w.add("at: %v, burst: {requests: 6, within: %v}", from, spread)
 	}
 }

@@ -25,7 +25,7 @@ func declaredOperations(c *serverfile.Client) capability.Capability {
 func (s *server) capabilities() *capability.Set {
 	c := &capability.Set{Have: capability.Native | capability.Sizes | s.found.Operations, MaxVoters: s.Voters}
 	c.Commands, c.RealFiles = s.plan, &s.programs.Files
-	c.Cluster = s.shape()
+	c.Cluster, c.Details = s.shape(), s.found.Details
 	grant := func(have capability.Capability, condition bool) {
 		if condition {
 			c.Have |= have

@@ -43,6 +43,8 @@ type findings struct {
 	Bytecode        bytecode
 	// Summary describes the findings to the user.
 	Summary []string
+	// Details lists the lines of Summary that call for no action.
+	Details []string
 	// CutShort is set if the simulation stopped during the measurements. The cause may be a passing shortage on the real
 	// machine, so such findings are not cached.
 	CutShort bool
@@ -50,6 +52,12 @@ type findings struct {
 
 func (s *server) notef(format string, args ...any) {
 	s.found.Summary = append(s.found.Summary, fmt.Sprintf(format, args...))
+}
+
+// detailf is like notef, for a line that is printed only on request.
+func (s *server) detailf(format string, args ...any) {
+	s.notef(format, args...)
+	s.found.Details = append(s.found.Details, fmt.Sprintf(format, args...))
 }
 
 // checkOnce takes the findings from the cache, or else runs the start-up check and stores them.

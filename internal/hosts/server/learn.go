@@ -184,7 +184,9 @@ func (u *startup) learn() error {
 	if decrypts {
 		u.notef("TLS between the nodes is decrypted")
 	}
-	u.found.Summary = slices.Concat(vocabulary.Describe(), u.found.Summary, describeChecks(dialect))
+	decoded, checks := vocabulary.Describe(), describeChecks(dialect)
+	u.found.Summary = slices.Concat(decoded, u.found.Summary, checks)
+	u.found.Details = slices.Concat(u.found.Details, decoded[1:], checks) // the first line names the protocol
 	return nil
 }
 

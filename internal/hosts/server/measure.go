@@ -134,13 +134,13 @@ func (u *startup) measureTiming() {
 		if t := &u.found.Timing; t.ElectionMin <= heartbeat { // no leader would last with such a timeout
 			t.ElectionMin = rounded((heartbeat + slices.Min(samples)) / 2)
 		}
-		u.notef("measured election timeout: %v..%v", u.found.Timing.ElectionMin, u.found.Timing.ElectionMax)
+		u.detailf("measured election timeout: %v..%v", u.found.Timing.ElectionMin, u.found.Timing.ElectionMax)
 	} else {
 		u.noteAssumedTimeout()
 	}
 	if heartbeat > 0 && heartbeat < u.found.Timing.ElectionMin {
 		u.found.Timing.Heartbeat = heartbeat
-		u.notef("measured heartbeat: %v", heartbeat)
+		u.detailf("measured heartbeat: %v", heartbeat)
 	}
 }
 

@@ -50,7 +50,7 @@ func (u *startup) measureLatency() {
 	if deadline := u.decoder.shortestDeadline(); deadline > 0 {
 		if limit := max(rounded(deadline)/deadlineShare, minLatency); limit < slowLatency/2 {
 			u.found.MaxLatency = limit
-			u.notef("RPC deadline: %v, so generated scenarios have at most %v of latency", rounded(deadline), limit)
+			u.detailf("RPC deadline: %v, so generated scenarios have at most %v of latency", rounded(deadline), limit)
 		}
 		return
 	}

@@ -135,6 +135,8 @@ type Set struct {
 	WireRules map[string]Gap
 	// Hints explain missing capabilities in the subject's own terms. The first match wins over the general wording.
 	Hints []Hint
+	// Details lists the lines of the start-up check's summary that a command prints only on request.
+	Details []string
 	// Waived lists the checks, or parts such as "promises/pre-vote", that the subject does not guarantee.
 	Waived []string
 	// MaxVoters, unless it is 0, limits how many members vote. The subject chooses which.

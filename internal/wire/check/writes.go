@@ -57,7 +57,7 @@ type entryCopy struct {
 
 type writes struct {
 	byValue map[string]*write
-	// acknowledged lists the writes that [Checker.CheckWrites] has yet to check.
+	// acknowledged lists the acknowledged writes in order.
 	acknowledged []*write
 	// visible counts the acknowledged writes that were found in entries.
 	visible uint64
@@ -90,6 +90,15 @@ func (c *Checker) Written(event uint64, node raft.NodeID, value string) {
 // FindsWrites reports whether acknowledged writes have been found in entries, so that they are being checked.
 func (c *Checker) FindsWrites() bool { return c.writes.visible > 0 && c.countsCopies() }
 
+// AccountsForWrites reports whether every acknowledged write has an entry that may be committed.
+func (c *Checker) AccountsForWrites() bool {
+	return !slices.ContainsFunc(c.writes.acknowledged, func(w *write) bool { return !c.committedWhenAnswered(w) })
+}
+
+func (c *Checker) committedWhenAnswered(w *write) bool {
+	return slices.ContainsFunc(w.copies, func(e entryCopy) bool { return e.index <= w.justified && !c.replaced(e) })
+}
+
 // countsCopies reports whether every commit needs acknowledgements that the messages show.
 func (c *Checker) countsCopies() bool {
 	return c.Voters > 1 && !c.membersVary() && has(c.Dialect, needsAcks|previousIndexes|appendOutcomes|matches)
@@ -98,8 +107,7 @@ func (c *Checker) countsCopies() bool {
 // checkAnswer checks an acknowledged write as soon as one of its entries is known.
 func (c *Checker) checkAnswer(w *write) {
 	c.writes.visible++
-	committed := func(e entryCopy) bool { return e.index <= w.justified && !c.replaced(e) }
-	if !slices.ContainsFunc(w.copies, committed) {
+	if !c.committedWhenAnswered(w) {
 		c.reportWrite(answeredEarly, w)
 	}
 }

@@ -122,6 +122,10 @@ func TestWritesAndRejections(t *testing.T) {
 			require.Empty(t, correct.codes)
 			test.run(broken, true)
 			require.Equal(t, []string{test.code}, broken.codes)
+			if correct.FindsWrites() {
+				require.True(t, correct.AccountsForWrites())
+				require.False(t, broken.AccountsForWrites())
+			}
 		})
 	}
 }
