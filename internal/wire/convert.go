@@ -69,7 +69,7 @@ func entries(from []raft.Entry, showsMembers bool) []Entry {
 	for i, e := range from {
 		list[i] = Entry{
 			Has: HasIndex | HasTerm | HasDigest, Index: int64(e.Index), Term: int64(e.Term),
-			Digest: Digest(e.Data), Command: record.String(string(e.Data)),
+			Digest: Digest(e.Data), Command: new(record.String(string(e.Data))),
 			Configuration: e.Kind == raft.EntryConfiguration,
 		}
 		if list[i].Configuration && showsMembers {

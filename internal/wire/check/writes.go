@@ -156,7 +156,9 @@ func (c *Checker) findWrites(m *wire.Message) {
 	for i := range m.Entries {
 		e := &m.Entries[i]
 		at := entryCopy{position{e.Index, e.Term}, e.Digest, c.event}
-		eachText(e.Command, func(text string) { c.findValues(text, at) })
+		if e.Command != nil {
+			eachText(*e.Command, func(text string) { c.findValues(text, at) })
+		}
 	}
 }
 

@@ -13,7 +13,7 @@ import (
 
 // carrying puts a text into the first entry of an append.
 func carrying(m *wire.Message, text string) *wire.Message {
-	m.Entries[0].Command = record.Value{Kind: record.Object, Fields: []record.Field{{Value: record.String(text)}}}
+	m.Entries[0].Command = &record.Value{Kind: record.Object, Fields: []record.Field{{Value: record.String(text)}}}
 	return m
 }
 

@@ -43,7 +43,7 @@ func etcdMessage(v record.Value) *wire.Message {
 			m.Entries = append(m.Entries, wire.Entry{
 				Has: wholeEntry, Index: e.Get("Index").Int, Term: e.Get("Term").Int,
 				Digest: typedDigest(e.Get("Type"), e.Get("Data")), Configuration: e.Get("Type").Int != 0,
-				Command: e.Get("Data"),
+				Command: new(e.Get("Data")),
 			})
 		}
 	case wire.AppendReply:
@@ -97,7 +97,7 @@ func raftdMessage(name string, v record.Value) *wire.Message {
 		for _, f := range v.Get("entries").Fields {
 			e := wire.Entry{
 				Has: wire.HasTerm | wire.HasDigest, Term: f.Get("term").Int, Digest: typedDigest(f.Get("kind"), f.Get("data")),
-				Command: f.Get("data"),
+				Command: new(f.Get("data")),
 			}
 			if f.Get("kind").Int == int64(raft.EntryConfiguration) {
 				e.Configuration, e.Members = true, raftdMembers(f.Get("data"))
@@ -194,7 +194,7 @@ func (m *Mapper) hashicorpEntry(v record.Value) wire.Entry {
 	logType := v.Get("Type")
 	e := wire.Entry{
 		Has: wholeEntry, Index: v.Get("Index").Int, Term: v.Get("Term").Int, Digest: typedDigest(logType, v.Get("Data")),
-		Command:       v.Get("Data"),
+		Command:       new(v.Get("Data")),
 		Configuration: logType.Int == addPeer || logType.Int == removePeer || logType.Int == configuration,
 	}
 	if logType.Int == configuration {

@@ -256,7 +256,7 @@ func (x *extraction) entries(m *wire.Message) {
 func (x *extraction) entry(v record.Value) wire.Entry {
 	e := wire.Entry{Has: wire.HasDigest}
 	if v.Kind != record.Object {
-		e.Digest, e.Command = digest(v), v
+		e.Digest, e.Command = digest(v), new(v)
 		return e
 	}
 	all := make(fields, len(v.Fields))
@@ -283,7 +283,7 @@ func (x *extraction) entry(v record.Value) wire.Entry {
 		e.Configuration = e.Configuration || changesMembers(f)
 		command.Fields = append(command.Fields, record.Field{Name: f.name, Value: open(f.value)})
 	}
-	e.Digest, e.Command = digest(command), command
+	e.Digest, e.Command = digest(command), new(command)
 	return e
 }
 
