@@ -26,6 +26,9 @@ type WireState struct {
 	// Acked is the highest index that it has acknowledged in Term, also by accepting an empty append. It survives a
 	// restart.
 	Acked raft.Index
+	// AckUnknown reports whether its latest acknowledgement had neither an index nor a known request, so that Acked may
+	// be too low.
+	AckUnknown bool
 	// AckedAt and RejectedAt are its latest successful and unsuccessful replies to the leader of Term.
 	AckedAt, RejectedAt time.Duration
 	// Settled reports whether it has taken part in a successful append since the latest membership change or wipe.
@@ -175,6 +178,9 @@ func (ww *wireWatch) noteFollowing(n *wireNode, m *wire.Message) {
 		index = q.Index
 	}
 	n.Settled = n.Settled || m.Kind != wire.HeartbeatReply
+	if m.Kind == wire.AppendReply && m.OK {
+		n.AckUnknown = q == nil && !m.Has.All(wire.HasIndex)
+	}
 	if raft.Index(index) <= n.Acked {
 		return
 	}

@@ -64,7 +64,12 @@ func (p *progress) wireStall() stall {
 	for _, n := range p.followers(p.r.watch.Node(leader)) {
 		s := p.wire(n.ID)
 		f.Node, f.Last = n.ID, s.Acked
-		switch behind := led.IndexesKnown && s.Acked < p.target.index; {
+		behind := led.IndexesKnown && s.Acked < p.target.index
+		if behind && s.AckUnknown && s.AckedAt > max(p.begun, s.RejectedAt) {
+			behind = false
+			p.exempt(exemptHidden)
+		}
+		switch {
 		case n.ID == leader:
 		case s.Term != led.Term || max(s.AckedAt, s.RejectedAt) <= p.begun:
 			return stall{stuckNotFollowing, notFollowing, f}

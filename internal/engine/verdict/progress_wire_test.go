@@ -129,6 +129,21 @@ timeline: [{during: 500ms..1s, crash: leader}, {during: 1500ms..2500ms, partitio
 	}
 }
 
+// A transport may pair some replies and not others, which then do not show how far a follower has come.
+func TestUnpairedRepliesShowNoFollowerBehind(t *testing.T) {
+	o := onTheWire(func(*raft.Message) bool { return false })
+	boot := o.Subject.Boot
+	o.Subject.Boot = func(id raft.NodeID, env replica.Env, options replica.Options) (replica.Process, error) {
+		p, err := boot(id, env, options)
+		d := p.(tapped).tap.Dialect()
+		d.Paired, d.Fields[wire.AppendReply] = true, wire.HasTerm|wire.HasOK
+		return p, err
+	}
+	r := scenariotest.Play(t, "duration: 2s\ntimeline: [{during: 1s..1500ms, crash: leader}]", o)
+	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
+	require.Contains(t, r.Exemptions, "logs-hidden")
+}
+
 func TestSlowCommitsAreABacklog(t *testing.T) {
 	// Each election adds an entry. The wire shows one commit per second, up to a limit.
 	const text = `
