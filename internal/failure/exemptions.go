@@ -21,6 +21,7 @@ func Exemptions() []Exemption {
 			"continues while an entry is replicated or committed every four rounds."},
 		{"logs-hidden", "Nothing shows whether followers catch up."},
 		{"commit-hidden", "The leader's heartbeats have no commit index, so nothing shows that its last entries commit."},
+		{"entries-by-other-rpc", "A node received entries outside AppendEntries, so its appends do not bound its log."},
 		{"no-client", "The subject has no client, or the run has no free client slot."},
 		{"leader-guessed", "No roles are visible, so the leader is the node that last acknowledged a write."},
 		{"stale-reads", "Reads that the server file allows to be stale were left out of the history."},

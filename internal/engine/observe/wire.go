@@ -32,6 +32,8 @@ type wireWatch struct {
 	preVotes bool
 	// hasGroups is set once a secondary group has sent a message.
 	hasGroups bool
+	// sideFed is set once a message has had [wire.Message].SideFed.
+	sideFed bool
 }
 
 // tapWire starts observing the messages of a process that has just booted, if they are decoded.
@@ -75,6 +77,7 @@ func (ww *wireWatch) Sent(m *wire.Message) {
 	}
 	w := ww.w
 	ww.traffic = true
+	ww.sideFed = ww.sideFed || m.SideFed
 	ww.preVotes = ww.preVotes || m.Kind == wire.PreVote
 	if w.OnWire != nil {
 		w.OnWire(m, false)

@@ -25,9 +25,13 @@ func (w *Watch) AccountsForWrites() bool { return w.FindsWrites() && w.wire.chec
 // CheckWrites checks that the acknowledged writes are in the log, as far as the wire shows it.
 func (w *Watch) CheckWrites() {
 	if w.wireShows() {
-		w.wire.check.CheckWrites(uint64(w.world.Event()), !w.wire.hasGroups) // another group may have the write
+		// Another group, or another RPC, may have carried a write that no append did.
+		w.wire.check.CheckWrites(uint64(w.world.Event()), !w.wire.hasGroups && !w.wire.sideFed)
 	}
 }
+
+// EntriesByOtherRPC reports whether a node has received entries outside AppendEntries, which weakens the checks.
+func (w *Watch) EntriesByOtherRPC() bool { return w.wire != nil && w.wire.sideFed }
 
 // PreVotes reports whether the nodes use PreVote, by their messages or else by the scenario.
 func (w *Watch) PreVotes() bool {

@@ -64,6 +64,9 @@ func (r *Run) reportCoverage(res *Result) {
 		res.Exemptions = append(slices.Clip(res.Exemptions), "exit-after-disk-fault")
 	}
 	res.Exemptions = append(slices.Clip(res.Exemptions), r.watch.UntestedHabits()...)
+	if r.watch.EntriesByOtherRPC() {
+		res.Exemptions = append(slices.Clip(res.Exemptions), "entries-by-other-rpc")
+	}
 	if r.play.GuessedLeader() {
 		res.Exemptions = append(slices.Clip(res.Exemptions), "leader-guessed")
 	}

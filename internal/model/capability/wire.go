@@ -2,6 +2,7 @@ package capability
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"raftsim/internal/wire"
@@ -28,6 +29,10 @@ func (s Set) WithWire(d *wire.Dialect) Set {
 				Reason: "the messages have no " + strings.Join(rule.Missing, " or "),
 				Remedy: fmt.Sprintf("if it has another name, add `wire.fields: {%s: NAME}`", rule.Missing[0]),
 			}
+		}
+		if slices.Equal(rule.Missing, []string{"in_reply_to"}) {
+			gap.Reason = "replies do not say which request they answer"
+			gap.Remedy = "if a field of the replies does, add `wire.fields: {in_reply_to: NAME}`"
 		}
 		s.WireRules[rule.Code] = gap
 		// One rule that applies closes the gap of its invariant.
