@@ -10,6 +10,7 @@ func TestDocsHasServerKeys(t *testing.T) {
 	require.Regexp(t, `\n  client\.reads +linearizable \(default\), leader`, raftsim(t, "docs", "reads").out)
 	require.Contains(t, raftsim(t, "docs", "healthcheck.interval").out, "Default: 30s")
 	require.Contains(t, raftsim(t, "docs", "server").out, "\n  wire.fields ")
+	require.Contains(t, raftsim(t, "docs", "client").out, "\n  client.http.write ")
 }
 
 func TestHelpNamesEveryWayIn(t *testing.T) {

@@ -34,6 +34,15 @@ var guides = map[string]guide{
 		"The time of the leader's last message is not recorded, or not consulted."},
 	failure.RuleOneLeader: {"paper §5.2",
 		"A replication loop outlives its term, and reads the current term when it builds a request."},
+	failure.RuleAdoptTerm: {"paper §5.1",
+		"Terms are compared in the handlers of requests, but not in those of replies, or only if the reply succeeded."},
+	failure.RuleResetTimer: {"paper §5.2",
+		"The timer is reset only by appends that have entries or that succeed, or an expired timer is not drained."},
+	failure.RuleDurable: {"paper Figure 2",
+		"The state is not saved on every path that changes it, or a file or its directory is not synced."},
+	failure.RuleAnswerCommitted: {"paper §5.3, §8",
+		"The handler replies once the entry is appended, or waits for its index without checking that the entry " +
+			"there is still its own. A refusal with status 200 needs client.unknown in the server file."},
 	failure.RuleFollowLeader: {"paper §5.3",
 		"A follower appends a client's request, or truncates its log when the term changes."},
 	failure.RuleAppendOnly: {"paper §5.3",
@@ -110,6 +119,10 @@ var guides = map[string]guide{
 
 // causes is keyed by failure ID, and takes precedence over the causes of the rule and the check.
 var causes = map[string]string{
+	"leader-completeness/claimed-unreceived-entry": "Entries are appended at the end of the log instead of after the " +
+		"previous index, or the last index is computed wrongly after a snapshot.",
+	"monotonic/sent-entry-from-later-term": "A replication loop outlives its term, and reads the current log.",
+
 	"progress/never-worked": "The nodes cannot reach each other, or the scenario's network is too slow for their " +
 		"deadlines. Look at the start-up, not at the recovery.",
 	"progress/no-campaign": "The election timer is not restarted after a step-down or a failed election, or it waits " +

@@ -72,12 +72,12 @@ func (t Table) Text() string {
 	return b.String()
 }
 
-// Find returns the rows that define a word, alone or as the end of a dotted key.
+// Find returns the rows that define a word, alone or as the start or end of a dotted key.
 func (t Table) Find(word string) Table {
 	found := t
 	found.Rows = nil
 	for _, row := range t.Rows {
-		if row[0] == word || strings.HasSuffix(row[0], "."+word) {
+		if row[0] == word || strings.HasSuffix(row[0], "."+word) || strings.HasPrefix(row[0], word+".") {
 			found.Rows = append(found.Rows, row)
 		}
 	}
