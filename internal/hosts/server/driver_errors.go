@@ -55,7 +55,7 @@ func (d *driver) failure() error {
 	f := d.world.Failure()
 	switch {
 	case f != nil:
-		cause, output := explainFailure(f)
+		output, cause := explainFailure(f)
 		return d.broken(fmt.Errorf("%w%s%s", cause, d.obstacles(), output))
 	case d.stuck:
 		return d.giveUp(d.busiestNode(), errStuck)
@@ -63,16 +63,16 @@ func (d *driver) failure() error {
 	return d.interrupted()
 }
 
-// explainFailure returns the reason why a simulation has stopped, and the last output of the host concerned.
-func explainFailure(f *sim.Failure) (cause error, output string) {
+// explainFailure returns the last output of the host at which a simulation has stopped, and the reason.
+func explainFailure(f *sim.Failure) (output string, cause error) {
 	cause, output = cmp.Or(f.Err, error(f)), f.Stack
 	if crash, ok := f.Err.(interface{ Stack() string }); ok {
 		cause, output = fmt.Errorf("%v: %w", f.Node, f.Err), crash.Stack()
 	}
 	if f.Node == raft.None {
-		return cause, lastOutput("the service", output)
+		return lastOutput("the service", output), cause
 	}
-	return cause, lastOutput(f.Node.String(), output)
+	return lastOutput(f.Node.String(), output), cause
 }
 
 // lastOutput formats a host's output for the end of an error.

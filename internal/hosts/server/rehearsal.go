@@ -87,7 +87,7 @@ func (r *rehearsal) failed(err error) error {
 		return r.interrupted()
 	}
 	if f := r.world.Failure(); f != nil {
-		cause, output := explainFailure(f)
+		output, cause := explainFailure(f)
 		err = fmt.Errorf("%w: %w%s", err, cause, output)
 	}
 	return r.broken(err)
