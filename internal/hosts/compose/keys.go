@@ -162,7 +162,7 @@ func (p *Project) filesOf(s *types.ServiceConfig) []attachedFile {
 		if !strings.HasPrefix(target, "/") {
 			target = dir + target
 		}
-		if object.Environment != "" {
+		if object.Environment != "" && object.Content == "" { // the library has applied the variables of an include
 			object.Content = p.model.Environment[object.Environment]
 		}
 		files = append(files, attachedFile{object, key, target})

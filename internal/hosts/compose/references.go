@@ -4,9 +4,11 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"maps"
 	"path/filepath"
 	"slices"
 
+	"github.com/compose-spec/compose-go/v2/dotenv"
 	"github.com/compose-spec/compose-go/v2/template"
 	"github.com/compose-spec/compose-go/v2/types"
 	"go.yaml.in/yaml/v4"
@@ -18,13 +20,15 @@ import (
 const maxExtends = 16
 
 // references holds the files that a project reaches through include and extends. The library loads them itself and
-// reports those that are missing, so they serve only to give errors a position.
+// reports those that are missing, so they serve only to give errors a position and to trace variables.
 type references struct {
 	// parts are the included files, and each extended service under the name of the service that extends it.
 	parts []source
 	// syntax holds the errors of the files that are not valid YAML.
 	syntax script.Errors
 	notes  []string
+	// variables are those that an include takes from its env files, because its parent does not set them.
+	variables []variable
 
 	main  string
 	env   types.Mapping
@@ -59,12 +63,23 @@ func (r *references) follow(s *source, dir string) {
 
 func (r *references) include(entry *yaml.Node, dir string) {
 	projectDir := r.path(dir, valueAt(entry, "project_directory"))
+	var sources []*source
 	for _, name := range elements(cmp.Or(valueAt(entry, "path"), entry)) {
-		s := r.open(r.path(dir, name))
-		if s == nil {
-			continue
+		if s := r.open(r.path(dir, name)); s != nil {
+			sources, projectDir = append(sources, s), cmp.Or(projectDir, filepath.Dir(s.path))
 		}
-		projectDir = cmp.Or(projectDir, filepath.Dir(s.path))
+	}
+	var envFiles []string
+	for _, name := range elements(valueAt(entry, "env_file")) {
+		envFiles = append(envFiles, r.path(dir, name))
+	}
+	if envFiles == nil {
+		envFiles = []string{filepath.Join(projectDir, ".env")}
+	}
+	outer := r.env
+	defer func() { r.env = outer }()
+	r.readVariables(envFiles)
+	for _, s := range sources {
 		if r.included[s.path] {
 			continue
 		}
@@ -76,6 +91,27 @@ func (r *references) include(entry *yaml.Node, dir string) {
 		r.follow(s, projectDir)
 		r.parts = append(r.parts, *s)
 	}
+}
+
+// readVariables extends the environment by the env files of an include.
+func (r *references) readVariables(envFiles []string) {
+	var files []string
+	for _, name := range envFiles {
+		if file, err := filepath.Abs(name); err == nil && name != "/dev/null" {
+			files = append(files, file)
+		}
+	}
+	values, err := dotenv.GetEnvFromFile(r.env, files)
+	if err != nil {
+		return // .env is optional, and the library reports any other error
+	}
+	slices.Reverse(files)
+	for _, name := range slices.Sorted(maps.Keys(values)) {
+		if _, set := r.env[name]; !set {
+			r.variables = append(r.variables, variable{name, values[name], files})
+		}
+	}
+	r.env = r.env.Clone().Merge(values)
 }
 
 // extend adds the services that a service of the file s extends. Each precedes the one that overrides it.

@@ -1,6 +1,7 @@
 package compose
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -9,6 +10,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/compose-spec/compose-go/v2/types"
+
 	"raftsim/internal/hosts/serverfile"
 )
 
@@ -16,11 +19,17 @@ import (
 // library does not say where it has substituted one. So the project is loaded again with a marker as the value of each
 // variable, and the two translations are compared.
 
+// variable is a variable for interpolation. files holds the absolute paths of the env files that may set it.
+type variable struct {
+	name, value string
+	files       []string
+}
+
 // marked is a variable that a marker stands for.
 type marked struct{ name, value, reference string }
 
-// markers holds the variables by marker.
-type markers map[string]marked
+// markers holds the variables by marker. A variable has several values if includes set it differently.
+type markers map[string][]marked
 
 // marker matches text that is valid in most places of a compose file.
 var marker = regexp.MustCompile(`raftsimvariable\d+x`)
@@ -55,62 +64,76 @@ type referrer struct {
 	printed []string
 }
 
-// mark returns a new marker for a variable, or "" if a server file would not find that value in any of the files.
-func (r *referrer) mark(name, value string, files []string) string {
+// mark adds a value of a variable to a marker, or to a new one if text is "", and returns the marker. It returns text
+// unchanged if a server file would not find that value in any of the files.
+func (r *referrer) mark(text, name, value string, files []string) string {
 	for _, file := range files {
 		if found, err := serverfile.ResolveReference(r.Path(), name, file); err == nil && found == value {
-			text := fmt.Sprintf("raftsimvariable%dx", len(r.markers))
-			r.markers[text] = marked{name, value, serverfile.Reference(name, file)}
+			text = cmp.Or(text, fmt.Sprintf("raftsimvariable%dx", len(r.markers)))
+			if !slices.ContainsFunc(r.markers[text], func(m marked) bool { return m.value == value }) {
+				r.markers[text] = append(r.markers[text], marked{name, value, serverfile.Reference(name, file)})
+			}
 			return text
 		}
 	}
 	r.printed = append(r.printed, name)
-	return ""
+	return text
 }
 
-// markVariables returns the project with markers for as many variables as it can be loaded with.
+// markVariables returns the project with markers for as many variables as it can be loaded with. The library prefers
+// the project's environment to the env files of an include, so a marker in it replaces their values too.
 func (r *referrer) markVariables(ctx context.Context) *Project {
-	files := []string{""}
-	for _, file := range r.dotEnvs {
-		files = append(files, r.relative(file))
-	}
-	all, mentioned := r.details.Environment.Clone(), r.mentionedVariables()
-	for _, name := range mentioned {
-		if text := r.mark(name, all[name], files); text != "" {
-			all[name] = text
+	all := types.Mapping{}
+	for _, v := range r.mentionedVariables() {
+		var files []string
+		if _, set := r.details.Environment[v.name]; set {
+			files = []string{""}
+		}
+		for _, file := range v.files {
+			files = append(files, r.relative(file))
+		}
+		if text := r.mark(all[v.name], v.name, v.value, files); text != "" {
+			all[v.name] = text
 		}
 	}
 	if shadow := r.loadWith(ctx, all); shadow != nil {
 		return shadow
 	}
-	some := r.details.Environment.Clone()
-	for _, name := range mentioned {
+	some := types.Mapping{}
+	for _, name := range slices.Sorted(maps.Keys(all)) {
 		some[name] = all[name]
 		if r.loadWith(ctx, some) == nil {
-			some[name], r.printed = r.details.Environment[name], append(r.printed, name)
+			delete(some, name)
+			r.printed = append(r.printed, name)
 		}
 	}
 	return r.loadWith(ctx, some)
 }
 
 // mentionedVariables returns the variables with a value whose names occur in the project's files.
-func (r *referrer) mentionedVariables() []string {
-	var names []string
-	for _, file := range r.Inputs() {
+func (p *Project) mentionedVariables() []variable {
+	mentioned := map[string]bool{}
+	for _, file := range p.Inputs() {
 		text, err := os.ReadFile(file)
-		if err == nil && !slices.Contains(r.dotEnvs, file) { // an env file may be optional
-			names = append(names, identifier.FindAllString(string(text), -1)...)
+		if err == nil && !slices.Contains(p.dotEnvs, file) { // an env file may be optional
+			for _, name := range identifier.FindAllString(string(text), -1) {
+				mentioned[name] = true
+			}
 		}
 	}
-	return slices.DeleteFunc(slices.Compact(slices.Sorted(slices.Values(names))), func(name string) bool {
-		return r.details.Environment[name] == "" || strings.HasPrefix(name, "COMPOSE_")
+	var all []variable
+	for _, name := range slices.Sorted(maps.Keys(p.details.Environment)) {
+		all = append(all, variable{name, p.details.Environment[name], p.dotEnvs})
+	}
+	return slices.DeleteFunc(append(all, p.referenced.variables...), func(v variable) bool {
+		return !mentioned[v.name] || v.value == "" || strings.HasPrefix(v.name, "COMPOSE_")
 	})
 }
 
-// loadWith returns a copy of the project with other variables, or nil if that is invalid or has other containers.
-func (r *referrer) loadWith(ctx context.Context, env map[string]string) *Project {
+// loadWith returns a copy of the project with some variables changed, or nil if it is invalid or has other containers.
+func (r *referrer) loadWith(ctx context.Context, changed types.Mapping) *Project {
 	shadow := *r.Project
-	shadow.details.Environment, shadow.envFiles, shadow.Notes = env, nil, nil
+	shadow.details.Environment, shadow.envFiles, shadow.Notes = changed.Clone().Merge(r.details.Environment), nil, nil
 	_, err := captureWarnings(func() error { return shadow.loadModel(ctx) })
 	if err != nil || shadow.model.Name != r.model.Name || !slices.Equal(shadow.Containers(), r.Containers()) {
 		return nil
@@ -130,7 +153,7 @@ func (r *referrer) markEnvFiles(shadow *Project) {
 			if _, own := written.Environment[name]; own || env[name] == nil || s.Environment[name] == nil {
 				continue
 			}
-			if text := r.mark(name, *s.Environment[name], files); text != "" {
+			if text := r.mark("", name, *s.Environment[name], files); text != "" {
 				env[name] = &text
 			}
 		}
@@ -157,15 +180,31 @@ func (r *referrer) refer(value, counterpart any) any {
 		}
 	case string:
 		other, _ := counterpart.(string)
-		replaced := func(by func(marked) string) string {
-			return marker.ReplaceAllStringFunc(other, func(text string) string { return by(r.markers[text]) })
-		}
-		if replaced(func(m marked) string { return serverfile.Escape(m.value) }) == v {
-			return replaced(func(m marked) string { return m.reference })
+		if referred, ok := r.markers.match(v, other); ok {
+			return referred
 		}
 	}
 	for _, text := range marker.FindAllString(fmt.Sprint(counterpart), -1) {
-		r.printed = append(r.printed, r.markers[text].name)
+		for _, m := range r.markers[text] {
+			r.printed = append(r.printed, m.name)
+		}
 	}
 	return value
+}
+
+// match returns the counterpart with references for its markers, and reports whether their values turn it into text.
+func (all markers) match(text, counterpart string) (string, bool) {
+	at := marker.FindStringIndex(counterpart)
+	if at == nil {
+		return text, text == counterpart
+	}
+	before := counterpart[:at[0]]
+	for _, m := range all[counterpart[at[0]:at[1]]] {
+		if rest, ok := strings.CutPrefix(text, before+serverfile.Escape(m.value)); ok {
+			if after, ok := all.match(rest, counterpart[at[1]:]); ok {
+				return before + m.reference + after, true
+			}
+		}
+	}
+	return "", false
 }

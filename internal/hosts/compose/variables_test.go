@@ -74,3 +74,28 @@ func TestComposeFileVariable(t *testing.T) {
 	_, err := Load(t.Context(), Options{Files: []string{"."}})
 	require.ErrorContains(t, err, "COMPOSE_FILE is .: . is not a compose file")
 }
+
+func TestPrintedFileRefersToVariablesOfIncludes(t *testing.T) {
+	inProject(t, "compose.yaml", "include: [db/compose.yaml, {path: web/compose.yaml, env_file: web.env}]",
+		"db/compose.yaml", `include: ["${TEST_DIR}/compose.yaml"]
+services: {a: {image: x, environment: [TEST_PASSED, "V=db:${TEST_PASSWORD}"], ports: ["${TEST_PORT}:1"], secrets: [k]}}
+secrets: {k: {environment: TEST_KEY}}`,
+		"db/.env", "TEST_PASSWORD=secret-db\nTEST_PASSED=secret-passed\nTEST_PORT=80\nTEST_DIR=in\nTEST_KEY=secret-key",
+		"db/in/compose.yaml", "services: {c: {image: x, environment: {V: $TEST_INNER}}}",
+		"db/in/.env", "TEST_INNER=secret-inner",
+		"web/compose.yaml", "services: {b: {image: x, environment: {V: $TEST_PASSWORD}}}",
+		"web.env", "TEST_PASSWORD=secret-web")
+	p := mustLoad(t, Options{})
+	text, err := p.PrintedFile(t.Context(), Plan{Nodes: singles([]string{"a", "b", "c"})})
+	require.NoError(t, err)
+	require.NotContains(t, string(text), "secret-")
+	require.Equal(t, []string{
+		"this file has the values of these variables, where it cannot refer to them: TEST_DIR, TEST_PORT",
+	}, p.Notes)
+	require.Contains(t, string(text), "{variable TEST_KEY in ./db/.env}")
+	printed, err := serverfile.Parse("printed.yaml", text)
+	require.NoError(t, err)
+	for name, want := range map[string]string{"a": "db:secret-db", "b": "secret-web", "c": "secret-inner"} {
+		require.Equal(t, want, envOf(printed.Layout.Named(name), "V"))
+	}
+}
