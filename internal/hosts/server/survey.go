@@ -45,6 +45,8 @@ type survey struct {
 	// routes holds possible writes, of which requests were seen in the traffic.
 	routes   *serverclient.Routes
 	requests int
+	// private holds the values that a route must not copy from the traffic.
+	private []string
 	// builtins is keyed by container.
 	builtins map[string]builtinServer
 }
@@ -76,7 +78,7 @@ func (s *server) runSurvey(
 	s.surveying = true
 	v := &survey{
 		driver: newDriver(ctx, s), project: p, names: names, dialed: map[netip.AddrPort]bool{},
-		relays: map[raft.NodeID]*relay{},
+		relays: map[raft.NodeID]*relay{}, private: p.PrivateValues(),
 		traffic: compose.Traffic{
 			Votes: map[compose.Link]bool{}, Appends: map[compose.Link]bool{}, Connections: map[compose.Link]bool{},
 		},

@@ -63,6 +63,6 @@ func (v *survey) noteRequest(link mapping.Link, r *record.Record) {
 	fromClient := link.From > 0 && !v.speaks(v.names[link.From-1])
 	if r.Protocol == record.HTTP && !r.Reply && fromClient && v.requests < limit {
 		v.requests++
-		v.routes.AddRequest(r.Method, r.Body)
+		v.routes.AddRequest(r.Method, r.Body, v.private)
 	}
 }

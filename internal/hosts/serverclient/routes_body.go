@@ -101,10 +101,12 @@ func bodyWith(fields []sourceField) string {
 	return "{" + strings.Join(members, ", ") + "}"
 }
 
-// AddRequest adds a request that one of the project's own clients has sent.
-func (r *Routes) AddRequest(path string, body record.Value) {
+// AddRequest adds a request that one of the project's own clients has sent. A guess is cached and printed, so it drops
+// a request that has a credential or one of the private values.
+func (r *Routes) AddRequest(path string, body record.Value, private []string) {
 	path, _, _ = strings.Cut(path, "?")
-	if body.Kind == record.Object && !strings.ContainsAny(path, "{}") {
+	if body.Kind == record.Object && !strings.ContainsAny(path, "{}") && !pathReveals(path, private) &&
+		!bodyReveals(body, private) {
 		r.add(route{path: path, body: observedBody("", body), rank: -4})
 	}
 }

@@ -87,9 +87,24 @@ func TestRequestsInTrafficComeFirst(t *testing.T) {
 	r := sampleRoutes()
 	body, err := record.ParseJSON([]byte(`{"op": "PUT {x}", "key": "a", "seq": 4, "at": [1, true, null]}`))
 	require.NoError(t, err)
-	r.AddRequest("/odd?x=1", body)
+	r.AddRequest("/odd?x=1", body, []string{"x", "unrelated"})
 	require.Equal(t, `POST /odd {"op": "PUT {{x}}", "key": "{key}", "seq": {number}, "at": [1, true, null]}`,
 		requestsOf(r)[0])
+}
+
+func TestRequestsWithSecretsAreDropped(t *testing.T) {
+	for _, request := range []string{
+		`/put {"token": "t", "key": "a"}`, `/put {"a": [{"b": {"dbPassword": "p"}}]}`, `/put {"API_KEY": "k"}`,
+		`/put {"a": ["Basic s3 cr3t"]}`, `/put {"s3 cr3t": true}`, `/put {"pin": 123}`,
+		`/s3%20cr3t/put {"key": "a"}`, `/123/put {"key": "a"}`,
+	} {
+		path, text, _ := strings.Cut(request, " ")
+		body, err := record.ParseJSON([]byte(text))
+		require.NoError(t, err)
+		var r Routes
+		r.AddRequest(path, body, []string{"s3 cr3t", "123"})
+		require.Empty(t, requestsOf(&r), request)
+	}
 }
 
 // FuzzRoutes checks that every guess is a valid client, whatever the source.
