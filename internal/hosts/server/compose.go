@@ -295,12 +295,24 @@ func (d *derivation) summary() []string {
 		lines = append(lines, "other services, which are not crashed: "+strings.Join(others, ", "))
 	}
 	if name := d.found.Builtin; name != "" {
-		lines = append(lines, "the nodes run "+name+", so its built-in server file applies, with the project's command")
+		lines = append(lines, "the nodes run "+name+", so its built-in server file applies, with the project's command"+
+			d.describeUnused())
 	}
 	if !d.project.Sets("client") && !d.project.HasWorkload() {
 		lines = append(lines, d.found.describeClient())
 	}
 	return slices.Concat(lines, d.project.Notes, d.found.Notes)
+}
+
+// describeUnused names the keys of a built-in server that the plan leaves out, as the end of a sentence.
+func (d *derivation) describeUnused() string {
+	switch {
+	case d.clientOnly:
+		return ", but without its log patterns, actions and digest"
+	case d.found.Client == "":
+		return ", but without its actions and digest"
+	}
+	return ""
 }
 
 func (r *surveyResult) describeClient() string {
