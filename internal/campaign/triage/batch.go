@@ -46,7 +46,11 @@ func NewBatch(o scenarios.Options, known *Known) *Batch {
 
 // Sweep runs a job and adds its results. If known failures ended runs early, it reports no unreached states.
 func (b *Batch) Sweep(ctx context.Context, job scenarios.Job) scenarios.Summary {
-	sum := scenarios.Sweep(ctx, []scenarios.Job{job}, scenarios.SweepOptions{Run: b.Options, Verify: b.Verify}, b.Add)
+	o := scenarios.SweepOptions{Run: b.Options, Verify: b.Verify}
+	sum := scenarios.Sweep(ctx, []scenarios.Job{job}, o, func(r scenarios.Result) {
+		b.CompareLosses(ctx, job.File, &r)
+		b.Add(r)
+	})
 	for _, g := range b.groups {
 		if r := &g.Example; g.Known == nil && r.File == job.File.Path && !r.Fatal {
 			g.replaced = b.Known.Replaced(ctx, job.File, r.Seed, b.Options, SymptomOf(r), r.Events)

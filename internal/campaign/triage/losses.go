@@ -10,8 +10,9 @@ import (
 // comparisonsPerCause bounds the additional runs that test whether failures need the writes that crashes lost.
 const comparisonsPerCause = 2
 
-// testLosses sets Losses for the first violations of each cause that follow lost writes.
-func (s *Sampler) testLosses(ctx context.Context, f scenarios.File, r *scenarios.Result) {
+// CompareLosses sets Losses for the first violations of each cause that follow lost writes. Call it with the results in
+// run order, so that the choice does not depend on which worker finishes first.
+func (s *Sampler) CompareLosses(ctx context.Context, f scenarios.File, r *scenarios.Result) {
 	if !Failed(r) {
 		return
 	}

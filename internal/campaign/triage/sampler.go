@@ -43,7 +43,6 @@ func (s *Sampler) Verify(ctx context.Context, index uint64, f scenarios.File, r 
 	if s.firstOfCause(r) || index%sampleInterval == 1 || s.sandboxed() && Failed(r) {
 		s.Repeat(ctx, f, r)
 	}
-	s.testLosses(ctx, f, r)
 }
 
 // sandboxed reports whether raftsim itself makes the subject deterministic. Every failure is then repeated, and a

@@ -206,7 +206,10 @@ func fuzzWorlds(ctx context.Context, s Streams, f fuzzFlags) error {
 		sampler.Verify(running, index, file, r)
 	}
 	o.Run.Canceled, o.Unordered = running.Err, c.unordered
-	err = fuzz.Run(starting, o, c.each)
+	err = fuzz.Run(starting, o, func(p *fuzz.Played) bool {
+		sampler.CompareLosses(running, p.File, &p.Result)
+		return c.each(p)
+	})
 	if err != nil && log.Totals().Runs == c.before.Runs {
 		return errors.Join(err, log.Close())
 	}

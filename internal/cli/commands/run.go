@@ -179,6 +179,7 @@ func run(ctx context.Context, s Streams, paths []string, f runFlags) error {
 		if found {
 			return // this run was already in progress when the sweep was ended
 		}
+		sampler.CompareLosses(sweeping, byPath[r.File], &r)
 		var first []fuzz.Failure
 		if triage.Failed(&r) {
 			_, first = failed.add(newFailure(s, &fuzz.Played{Result: r}, &f.mutant))
