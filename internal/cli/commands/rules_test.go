@@ -46,7 +46,8 @@ func TestFailureThatBreaksNoRuleFailsTheRun(t *testing.T) {
 	require.Equal(t, ExitViolation, got.code)
 	require.Regexp(t, `one vote per term +held`, got.out)
 	require.Regexp(t, `entries are durable +not provoked +the run failed first with no-panic/panic\n`, got.out)
-	require.Regexp(t, `\nFAIL: 14 of 18 rules held, 4 not provoked; durability was not tested \(.*, 5 failed\)\n$`, got.out)
+	require.Regexp(t, `\nFAIL: 14 of 18 rules held, 4 not provoked; durability was not tested \(.*, 5 failed\)\n$`,
+		got.out)
 }
 
 func TestRuleInOwnFileMustBeProvoked(t *testing.T) {

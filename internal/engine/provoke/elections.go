@@ -44,8 +44,8 @@ func (d *driver) secondVoteRequest() {
 	}
 }
 
-// askFormerLeader delivers a candidate's request to the winner of its term, which is isolated. A leader with CheckQuorum
-// has stepped down by then, and must still remember that it voted for itself.
+// askFormerLeader delivers a candidate's request to the winner of its term, which is isolated. A leader with
+// CheckQuorum has stepped down by then, and must still remember that it voted for itself.
 func (d *driver) askFormerLeader(candidate, winner raft.NodeID, term int64) {
 	d.isolateAll()
 	for end := d.world.Now() + d.timeouts(3); d.world.Now() < end; {

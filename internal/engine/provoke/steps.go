@@ -47,8 +47,8 @@ func (d *driver) followed(leader raft.NodeID, group []raft.NodeID) bool {
 	from, behind := d.trace.mark(), without(group, leader)
 	deposed := func(e *event) bool { return e.Kind.FromLeader() && e.Term > d.trace.nodes[leader].term }
 	d.await(from, d.timeouts(patience/2)+d.bootTime(), func(e *event) bool {
-		n := &d.trace.nodes[e.From]
-		if e.follows(e.From) && e.To == leader && (d.clients == nil || !d.showsLogs() || n.acked == d.trace.nodes[leader].led) {
+		caughtUp := d.clients == nil || !d.showsLogs() || d.trace.nodes[e.From].acked == d.trace.nodes[leader].led
+		if e.follows(e.From) && e.To == leader && caughtUp {
 			behind = without(behind, e.From)
 		}
 		return len(behind) == 0 || deposed(e)

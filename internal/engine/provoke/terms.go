@@ -11,8 +11,8 @@ import (
 
 // This file provokes the rules about terms and timers (Raft paper §5.1, §5.2).
 //
-// No single message proves that a node has ignored a reply or a heartbeat: it may have been built earlier, or its caller
-// may have given up. The checks here require repetition, on links that the test knows to be prompt.
+// No single message proves that a node has ignored a reply or a heartbeat: it may have been built earlier, or its
+// caller may have given up. The checks here require repetition, on links that the test knows to be prompt.
 
 var (
 	leaderIgnoresTerm = failure.Define(failure.Kind{
@@ -49,7 +49,9 @@ func (d *driver) higherTerms() {
 	from, peer := d.trace.mark(), without(rest, leader)[0]
 	d.split(rest, []raft.NodeID{old, peer})
 	d.wait(max(d.heartbeats(2*repetitions), d.cluster.ElectionTimeout.Min/2))
-	d.checkAdopts(leaderIgnoresTerm, from, old, func(e *event) bool { return e.leads(old) && e.To == peer && e.Term == term })
+	d.checkAdopts(leaderIgnoresTerm, from, old, func(e *event) bool {
+		return e.leads(old) && e.To == peer && e.Term == term
+	})
 	d.saw("leader(s) told by a reply", min(1, d.trace.count(from, func(e *event) bool {
 		return e.delivered && e.To == old && e.Kind.IsReply() && e.Term > term
 	})))
@@ -82,7 +84,7 @@ func (d *driver) deposeByAppend() {
 	})))
 }
 
-// outpaceCandidate lets one node campaign alone until it is several terms ahead, and then lets another ask it for votes.
+// outpaceCandidate lets one node campaign alone until it is several terms ahead, and then lets another one ask it.
 func (d *driver) outpaceCandidate() {
 	leader := d.settle()
 	if leader == raft.None || d.watch.PreVotes() {

@@ -31,8 +31,7 @@ func (s Set) WithWire(d *wire.Dialect) Set {
 			}
 		}
 		if slices.Equal(rule.Missing, []string{"in_reply_to"}) {
-			gap.Reason = "replies do not say which request they answer"
-			gap.Remedy = "if a field of the replies does, add `wire.fields: {in_reply_to: NAME}`"
+			gap = Gap{Reason: "replies do not say which request they answer"}
 		}
 		s.WireRules[rule.Code] = gap
 		// One rule that applies closes the gap of its invariant.
