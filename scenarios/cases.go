@@ -1,6 +1,7 @@
 package scenarios
 
 import (
+	"cmp"
 	"slices"
 
 	"raftsim/internal/engine/verdict"
@@ -63,18 +64,21 @@ func checkHappened(r *Result, sc *script.Scenario, under *subject.Subject) {
 	}
 }
 
-// checkProvoked records in a passing run the first rule that it was to test and did not. In a file of the user's, that
-// is an expectation that could not be checked.
+// checkProvoked records the rules that a run was to test and did not. In a file of the user's, each is an expectation
+// that could not be checked.
 func checkProvoked(r *Result, own bool) {
 	for _, e := range r.Rules {
-		if e.Total() > 0 || r.Verdict != Pass || r.Missed != nil {
+		if e.Total() > 0 {
 			continue
 		}
-		r.Missed = &verdict.Unchecked{Check: "rule " + e.Rule, Reason: e.Reason, Remedy: e.Remedy, Expected: own}
-		r.Omissions = append(slices.Clip(r.Omissions), noeffect.Note{Topic: r.Missed.Check, Reason: e.Reason})
-		r.NotExercised = noeffect.Lines(r.Omissions)
+		missed := verdict.Unchecked{Check: "rule " + e.Rule, Reason: e.Reason, Remedy: e.Remedy, Expected: own}
 		if own {
-			r.Unchecked = append(slices.Clip(r.Unchecked), *r.Missed)
+			r.Unchecked = append(slices.Clip(r.Unchecked), missed)
+		}
+		if r.Verdict == Pass {
+			r.Missed = cmp.Or(r.Missed, &missed)
+			r.Omissions = append(slices.Clip(r.Omissions), noeffect.Note{Topic: missed.Check, Reason: e.Reason})
+			r.NotExercised = noeffect.Lines(r.Omissions)
 		}
 	}
 }

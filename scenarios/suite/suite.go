@@ -44,7 +44,7 @@ const (
 // situation did not arise or cannot be checked.
 //
 // A real server runs only the five cases, with 3 seeds each, and the rules, with 2. A case that took place in no run
-// is skipped, and the test fails if all cases and rules are.
+// is skipped, and the test fails if all cases and rules are, or all rules about replication.
 func Run(t *testing.T, under *subject.Subject, folders ...string) {
 	t.Helper()
 	if err := under.Check(); err != nil {
@@ -83,9 +83,11 @@ func Run(t *testing.T, under *subject.Subject, folders ...string) {
 			play(t, f, under, known, seedsOf(f, asked, count))
 		})
 	}
-	tested := runRules(t, under, known, asked)
+	tested, unreplicated := runRules(t, under, known, asked)
 	if onlyCases && !tested && started > 0 && skipped == started {
 		t.Error("inconclusive: no case was tested; go test -v shows the reason for each")
+	} else if onlyCases && unreplicated {
+		t.Error("inconclusive: replication was not tested; go test -v shows the reason for each rule")
 	}
 	own, err := owned(folders)
 	if err != nil {
@@ -102,19 +104,25 @@ func Run(t *testing.T, under *subject.Subject, folders ...string) {
 	}
 }
 
-// runRules tests Raft's rules one by one, and reports whether any of them was tested.
-func runRules(t *testing.T, under *subject.Subject, known *triage.Known, asked script.Seeds) (tested bool) {
-	for _, path := range cases.RulePaths() {
-		t.Run(path, func(t *testing.T) {
-			f, err := scenarios.LoadFor(under, path)
+// runRules tests Raft's rules one by one. It reports whether any of them was tested, and whether all those about
+// replication started and were skipped.
+func runRules(
+	t *testing.T, under *subject.Subject, known *triage.Known, asked script.Seeds,
+) (tested, unreplicated bool) {
+	unreplicated = true
+	for _, c := range cases.Rules() {
+		skipped := false
+		t.Run(c.Path(), func(t *testing.T) {
+			defer func() { skipped, tested = t.Skipped(), tested || !t.Skipped() }()
+			f, err := scenarios.LoadFor(under, c.Path())
 			if err != nil {
 				t.Fatal(err)
 			}
 			play(t, f, under, known, seedsOf(f, asked, f.SeedsFor(under).Len()))
-			tested = true // play does not return if it skips the test
 		})
+		unreplicated = unreplicated && (skipped || !c.Rule.TestsReplication())
 	}
-	return tested
+	return tested, unreplicated
 }
 
 func loadKnown(tb testing.TB) *triage.Known {

@@ -39,6 +39,12 @@ func Check(f scenarios.File, seed uint64) error {
 		switch want := x.Want.(type) {
 		case script.Violates:
 			say(x.Position, "violates: real nodes are not deterministic, so a violation cannot be expected")
+		case script.Audit:
+			if sc.Generator() == "" { // a case runs without its audit
+				say(x.Position, "audit: real nodes cannot lose power; use raftsim run --server raftd")
+			}
+		case script.Rule:
+			say(x.Position, "rule: real nodes cannot lose power or change pace; use raftsim run --server raftd")
 		case script.Always:
 			unseen := func(p string) bool { return slices.Contains(Unwatched(), p) }
 			if len(want.Properties) > 0 && !slices.ContainsFunc(want.Properties, func(p string) bool { return !unseen(p) }) {

@@ -117,8 +117,7 @@ func (t *Table) untestedAreas() (areas []string) {
 	if len(t.rules()) < len(cases.Rules()) {
 		return nil
 	}
-	// A write that survives the replacement of its leader was replicated, even if no message shows how.
-	if !t.tested(func(r *rule.Rule) bool { return r.Area == rule.Replication || r.Name == rule.AnswerAfterCommit }) {
+	if !t.tested((*rule.Rule).TestsReplication) {
 		areas = append(areas, string(rule.Replication))
 	}
 	if !t.tested(func(r *rule.Rule) bool { return r.Area == rule.Durability }) {

@@ -16,7 +16,7 @@ import (
 // SentInGroup implements [wire.GroupObserver].
 func (ww *wireWatch) SentInGroup(m *wire.Message) {
 	if ww.observes(m) {
-		ww.hasGroups = true
+		ww.hasGroups, ww.sideFed = true, ww.sideFed || m.SideFed
 		ww.groups.Sent(uint64(ww.w.world.Event()), m)
 		ww.w.groupView.note(m, false)
 	}
@@ -29,6 +29,9 @@ func (ww *wireWatch) DeliveredInGroup(m *wire.Message) {
 		ww.w.groupView.note(m, true)
 	}
 }
+
+// HasGroups reports whether a secondary group has sent a message.
+func (w *Watch) HasGroups() bool { return w.wire != nil && w.wire.hasGroups }
 
 // GroupView follows the nodes' state in one secondary group, to explain a failure in it. It does not affect the run.
 type GroupView struct {

@@ -47,6 +47,11 @@ func (d *driver) replacedWrites() {
 // staleReads reads a key wherever its old value may linger: at a deposed leader, at an isolated follower, and at a new
 // leader that has not learned of the latest commit.
 func (d *driver) staleReads() {
+	if !d.checksReads() {
+		d.evidence.Checkable, d.evidence.Remedy = false, d.watch.Capabilities().Leader().Remedy
+		d.missed("only the leader's reads are fresh, and nothing shows which node leads")
+		return
+	}
 	const key = 0
 	overwrite := func(id raft.NodeID) *workload.Call { return d.putKey(id, key) }
 	read := func(id raft.NodeID, what string) {

@@ -35,7 +35,7 @@ type driver struct {
 	partition *hold
 	// favored is the node whose clock runs fast, or raft.None.
 	favored raft.NodeID
-	// nextKey is the key of the next write. Each write gets its own key, so that its loss shows in a later read.
+	// nextKey is the key of the next write. Writes take the keys in turn, so that a read shows a loss.
 	nextKey int
 
 	evidence rule.Evidence

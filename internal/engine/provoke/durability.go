@@ -135,7 +135,13 @@ func (d *driver) crashAfterAppend() {
 
 // checksWrites reports whether the loss of an acknowledged write would be seen, by a later read or in the entries.
 func (d *driver) checksWrites() bool {
-	return d.watch.Capabilities().Has(capability.Reads|capability.LeaderReads) || d.watch.FindsWrites()
+	return d.checksReads() || d.watch.FindsWrites()
+}
+
+// checksReads reports whether a read at the leader must be fresh, and is known to be the leader's.
+func (d *driver) checksReads() bool {
+	caps := d.watch.Capabilities()
+	return caps.Has(capability.FreshReads) || caps.Has(capability.Reads|capability.LeaderReads) && !d.watch.Hidden()
 }
 
 // outageAfterWrite cuts the power of all nodes as a write is acknowledged.
@@ -151,7 +157,8 @@ func (d *driver) outageAfterWrite() {
 		d.crash(d.running()...)
 		d.restart(d.voters()...)
 	}
-	if d.settle() != raft.None && d.checksWrites() {
+	d.recover() // it reads the keys before any write can replace a lost one
+	if d.watch.Leader() != raft.None && d.checksWrites() {
 		d.saw("restart(s) with all writes checked", 1)
 	}
 	d.missed("neither the logs nor the writes can be seen after the outage")

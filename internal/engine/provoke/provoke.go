@@ -31,6 +31,8 @@ type Env struct {
 	CheckProgress func() bool
 }
 
+const tooSmall = "a cluster this small has no majority without one node"
+
 var tests = map[string]func(*driver){
 	rule.OneVote:           (*driver).secondVoteRequest,
 	rule.MajorityElects:    (*driver).minorityElection,
@@ -69,6 +71,7 @@ func Gap(under *subject.Subject, caps capability.Set, want script.Rule) capabili
 
 // Rule tests a rule, and then lets the cluster recover. It returns the evidence and the faults that it injected.
 func Rule(env Env, want script.Rule) (*rule.Evidence, []timeline.Fault) {
+	startGroup(env)
 	if gap := Gap(env.Subject, env.Play.Watch.Capabilities(), want); gap.Open() {
 		return &rule.Evidence{Rule: want.Name, Reason: gap.Reason, Remedy: gap.Remedy}, nil
 	}
@@ -81,7 +84,7 @@ func Rule(env Env, want script.Rule) (*rule.Evidence, []timeline.Fault) {
 	case !healed:
 		d.missed("the scenario leaves no quorum")
 	case len(d.voters()) < 3:
-		d.missed("a cluster this small has no majority without one node")
+		d.missed(tooSmall)
 	default:
 		tests[want.Name](d)
 		d.recover()
@@ -94,6 +97,21 @@ func Rule(env Env, want script.Rule) (*rule.Evidence, []timeline.Fault) {
 		d.evidence.Checkable, d.evidence.Reason, d.evidence.Remedy = true, "the run ended first", ""
 	}
 	return &d.evidence, d.faults
+}
+
+// startGroup writes once if no Raft message has been seen yet. Some servers create a group at its first write.
+func startGroup(env Env) {
+	_, traffic := env.Play.Watch.Wire(1)
+	if traffic || !env.Subject.Capabilities().Has(capability.WireElections|capability.Writes) {
+		return
+	}
+	d := newDriver(env, nil)
+	defer d.trace.detach()
+	for _, id := range d.running() {
+		if d.finish(d.timeouts(patience), d.put(id)) > 0 {
+			return
+		}
+	}
 }
 
 // Audit makes the nodes show their state. An isolated node campaigns, and its request gives its term and the end of

@@ -89,3 +89,27 @@ func TestAuditRestartsEveryNodeAndReadsEveryKey(t *testing.T) {
 	require.Equal(t, scenarios.Pass, scenariotest.Play(t, scenario+"expect: audit", o).Verdict)
 	require.Equal(t, []uint32{1, 1, 1}, boots)
 }
+
+func TestRuleTurnsOnTheChecksThatItNeeds(t *testing.T) {
+	r := scenariotest.Play(t, "duration: 1s\nexpect: [{always: election-safety}, {rule: fresh-reads}]",
+		scenarios.Options{})
+	require.NotNil(t, r.Linearizability)
+	require.Contains(t, r.Checked, "committed-entries")
+}
+
+func TestClusterThatShrinksDuringARule(t *testing.T) {
+	f, err := scenarios.Parse("shrinking.yaml", []byte(`
+name: shrinking
+duration: 1s
+timeline:
+  - {at: 900ms, partition: [[leader], rest]}
+  - {at: 910ms, remove: follower}
+  - {at: 990ms, crash: all}
+expect: {rule: durable-votes}
+`))
+	require.NoError(t, err)
+	for seed := range uint64(10) {
+		r := f.Run(seed+1, scenarios.Options{})
+		require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
+	}
+}

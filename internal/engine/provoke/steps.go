@@ -30,7 +30,12 @@ func (d *driver) settle() raft.NodeID {
 		if leader == raft.None {
 			break
 		}
-		if d.followed(leader, d.running()) && d.watch.Leader() == leader {
+		followed := d.followed(leader, d.running())
+		if len(d.voters()) < 3 { // a removal that the timeline requested has committed
+			d.missed(tooSmall)
+			return raft.None
+		}
+		if followed && d.watch.Leader() == leader {
 			return leader
 		}
 	}
@@ -205,7 +210,7 @@ func (d *driver) recover() {
 		return
 	}
 	d.over = !d.CheckProgress()
-	if d.over || d.clients == nil || !d.watch.Capabilities().Has(capability.Reads|capability.LeaderReads) {
+	if d.over || d.clients == nil || !d.checksReads() {
 		return
 	}
 	keys := d.clients.UsedKeys()

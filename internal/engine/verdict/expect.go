@@ -83,6 +83,7 @@ func (x *expectations) add(want script.Want) {
 		x.within = append(x.within, l)
 		x.end = append(x.end, func() { x.leaderWithin(l) })
 	case script.Audit, script.Rule:
+		x.history = true // their reads would otherwise go unchecked
 		x.r.provocation.wants = append(x.r.provocation.wants, want)
 	case script.Liveness:
 		x.liveness = &want
@@ -135,6 +136,8 @@ func namedInvariants(sc *script.Scenario) []string {
 			}
 			always = true
 			names = append(names, want.Properties...)
+		case script.Audit, script.Rule:
+			return nil // any invariant may be the one that shows a breach
 		case script.Violates:
 			if slices.Contains(checker.Properties(), want.Property) {
 				names = append(names, want.Property)

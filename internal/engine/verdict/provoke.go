@@ -1,6 +1,7 @@
 package verdict
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -45,10 +46,12 @@ func (r *Run) untestable() bool {
 // they would disturb, so the history is checked again.
 func (r *Run) provoke() {
 	p := &r.provocation
-	if len(p.wants) == 0 || r.over() {
+	// External processes, which Advance paces, cannot lose power.
+	if len(p.wants) == 0 || r.over() || r.opts.Advance != nil {
 		return
 	}
 	r.freezeMeasurements()
+	r.history = nil // the history grows, and must be checked again even if a failure ends the run
 	for _, want := range p.wants {
 		if r.over() {
 			return
@@ -61,6 +64,9 @@ func (r *Run) provoke() {
 		case script.Rule:
 			var evidence *rule.Evidence
 			evidence, faults = provoke.Rule(r.provokeEnv(), want)
+			if failed := cmp.Or(r.continuation.state, r.continuation.logs); failed != "" {
+				evidence.Situations, evidence.Reason, evidence.Remedy = nil, "its checks ended at the failure "+failed, ""
+			}
 			p.evidence = append(p.evidence, *evidence)
 		}
 		p.faults = addFaults(p.faults, faults)

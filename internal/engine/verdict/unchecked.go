@@ -64,6 +64,9 @@ func (r *Run) reportCoverage(res *Result) {
 		res.Exemptions = append(slices.Clip(res.Exemptions), "exit-after-disk-fault")
 	}
 	res.Exemptions = append(slices.Clip(res.Exemptions), r.watch.UntestedHabits()...)
+	if r.watch.HasGroups() {
+		res.Exemptions = append(slices.Clip(res.Exemptions), "several-groups")
+	}
 	if r.watch.EntriesByOtherRPC() {
 		res.Exemptions = append(slices.Clip(res.Exemptions), "entries-by-other-rpc")
 	}

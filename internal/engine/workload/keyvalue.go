@@ -107,7 +107,7 @@ func (w *KeyValue) began(q *kv.Request, handle int) {
 	w.counts.Started++
 	w.services[q.Op].asked++
 	w.stale.sent(q)
-	if q.Op == kv.Put {
+	if q.Value != "" { // an unknown value could be taken for a known one that it starts with
 		w.Watch.Writing(q.Value)
 	}
 	id, at := q.Session, sessionAt{q.Seq, handle}

@@ -75,6 +75,10 @@ type Rule struct {
 	Symptoms []string
 }
 
+// TestsReplication reports whether a test of the rule shows that entries are replicated. A write that survives the
+// replacement of its leader does, even if no message shows how.
+func (r *Rule) TestsReplication() bool { return r.Area == Replication || r.Name == AnswerAfterCommit }
+
 // All returns the rules by area.
 func All() []Rule {
 	return slices.Concat(electionRules(), replicationRules(), durabilityRules(), clientRules())

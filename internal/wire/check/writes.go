@@ -189,6 +189,9 @@ func (c *Checker) addCopy(w *write, at entryCopy) {
 	if slices.ContainsFunc(w.copies, func(e entryCopy) bool { return e.position == at.position }) {
 		return
 	}
+	if w.node != raft.None && len(w.copies) > 0 && at.index > w.justified {
+		return // a later entry only mentions the value, as a compare-and-swap does
+	}
 	if len(w.copies) == maxCopies { // a forgotten copy may be the committed one
 		w.copies[0].position = position{}
 		return

@@ -76,6 +76,8 @@ func TestWritesAndRejections(t *testing.T) {
 			c.Writing("c1-1")
 			c.granted(carrying(appends(1, 2, 1, 2, 1, 2, 1), "c1-1"))
 			c.Written(c.now, 1, "c1-1")
+			c.Writing("c1-2")
+			c.send(carrying(appends(1, 2, 1, 3, 1, 2, 1), "cas k1 c1-1 c1-2"))
 			if bug {
 				c.Erased(2)
 				c.pass(appends(1, 2, 1, 0, 0, 0, 1, 1))
