@@ -17,6 +17,8 @@ import (
 
 var wireRuns = flag.Int("wire-runs", 0, "generated scenarios per safety mutant under the wire checks alone")
 
+var wireClients = flag.Bool("wire-clients", false, "with -wire-runs, add the rules, the audit and the client history")
+
 // wireSeeds is the number of seeds of each built-in scenario.
 const wireSeeds = 3
 
@@ -41,10 +43,17 @@ func TestWireChecksAlone(t *testing.T) {
 			program, err := c.Build(t.Context(), m)
 			require.NoError(t, err)
 			run := func(runs int, flags ...string) ([]byte, error) {
-				flags = append(flags, "-complete", "-runs", strconv.Itoa(runs))
+				flags = append(flags, "-complete", "-runs", strconv.Itoa(runs),
+					"-clients="+strconv.FormatBool(*wireClients))
 				return exec.CommandContext(t.Context(), program, flags...).Output()
 			}
-			out, err := run(wireSeeds*len(builtIn), "-built-in")
+			var out []byte
+			if *wireClients {
+				out, err = run(wireSeeds*len(wiretrial.Rules()), "-rules")
+			}
+			if err == nil {
+				out, err = run(wireSeeds*len(builtIn), "-built-in")
+			}
 			if err == nil {
 				out, err = run(*wireRuns)
 			}

@@ -8,6 +8,7 @@ import (
 
 	"raftsim/internal/generate/cases"
 	"raftsim/internal/model/rule"
+	"raftsim/internal/model/script"
 	"raftsim/internal/util/cmdline"
 	"raftsim/scenarios"
 )
@@ -53,7 +54,11 @@ func brokenRule(r *scenarios.Result) *rule.Rule {
 	if r.Property == "" || r.Verdict != scenarios.Violation && r.Verdict != knownFailure {
 		return nil
 	}
-	return rule.Broken(r.Property, r.Code, testedRule(r))
+	tested := testedRule(r)
+	if r.Property == script.Linearizability && r.WritesAccounted && tested != nil && tested.Name != rule.FreshReads {
+		tested = nil // no write was lost, so the wrong read is not a symptom of that rule
+	}
+	return rule.Broken(r.Property, r.Code, tested)
 }
 
 // addToRules counts a failure for the rule that it breaks, whichever scenario has found it.

@@ -5,8 +5,10 @@ package wiretrial
 import (
 	"fmt"
 
+	"raftsim/checker"
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/generate"
+	"raftsim/internal/generate/cases"
 	"raftsim/internal/model/script"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject"
@@ -19,6 +21,8 @@ type Trial struct {
 	Subject *subject.Subject
 	// Complete keeps every field. Otherwise half of the runs lose a random set of fields, as in poorer dialects.
 	Complete bool
+	// Clients also checks the client history, and ends each generated run with an audit.
+	Clients bool
 	// Scenarios, if set, replace the generators.
 	Scenarios []*script.Scenario
 }
@@ -33,6 +37,14 @@ func BuiltIn() ([]*script.Scenario, error) {
 		}
 	}
 	return all, err
+}
+
+// Rules returns the scenarios of the rules.
+func Rules() (all []*script.Scenario) {
+	for _, c := range cases.Rules() {
+		all = append(all, c.Scenario(nil, 1, generate.Selection{}))
+	}
+	return all
 }
 
 // Outcome is the result of one run.
@@ -60,10 +72,14 @@ func (t Trial) Scenario(seed uint64) *script.Scenario {
 	default:
 		s = generate.Priority(seed)
 	}
-	return generate.Fit(s, seed, t.Subject, generate.Selection{})
+	s = generate.Fit(s, seed, t.Subject, generate.Selection{})
+	if t.Clients {
+		s.Expect = append(s.Expect, script.Expectation{Want: script.Audit{}})
+	}
+	return s
 }
 
-// Run runs the scenario of a seed with no checks but those on the wire.
+// Run runs the scenario of a seed with no checks of node state.
 func (t Trial) Run(seed uint64) (Outcome, error) {
 	scenario := t.Scenario(seed)
 	var o *observer
@@ -77,6 +93,10 @@ func (t Trial) Run(seed uint64) (Outcome, error) {
 	result := verdict.Scenario("generated", scenario, seed, options, nil)
 	if o == nil || o.outcome.Violation == "" && result.Verdict == verdict.Error {
 		return Outcome{}, fmt.Errorf("seed %d: %s\n%s", seed, result.Detail, result.Stack)
+	}
+	if t.Clients && o.outcome.Violation == "" &&
+		checker.Linearizable(result.History, 0).Verdict == checker.VerdictNotLinearizable {
+		o.outcome.Violation = script.Linearizability
 	}
 	return o.outcome, nil
 }

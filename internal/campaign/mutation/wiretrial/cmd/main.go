@@ -16,8 +16,13 @@ func main() {
 	runs := flag.Int("runs", 1000, "the number of runs")
 	violations := flag.Int("violations", 1, "stop after this many violations")
 	flag.BoolVar(&trial.Complete, "complete", false, "remove no fields from the messages")
+	flag.BoolVar(&trial.Clients, "clients", false, "also check the client history, and audit generated runs")
+	rules := flag.Bool("rules", false, "run the scenarios of the rules instead of generated ones")
 	builtIn := flag.Bool("built-in", false, "run the built-in scenarios instead of generated ones")
 	flag.Parse()
+	if *rules {
+		trial.Scenarios = wiretrial.Rules()
+	}
 	if *builtIn {
 		var err error
 		if trial.Scenarios, err = wiretrial.BuiltIn(); err != nil {
