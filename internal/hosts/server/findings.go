@@ -38,6 +38,8 @@ type findings struct {
 	Ready, MaxLatency time.Duration
 	// BootCalls and CallsPerSecond are those of [capability.Cluster].
 	BootCalls, CallsPerSecond int64
+	// PollsClock is set if a program has polled the clock in the start-up check.
+	PollsClock bool
 	// SharedLocalhost is set if the nodes have found each other only with localhost: shared.
 	SharedLocalhost bool
 	Bytecode        bytecode

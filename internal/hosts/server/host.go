@@ -62,6 +62,7 @@ func (h *host) configure(c *kernel.Config) {
 	c.Tmpfs = serverfile.ExpandAll(h.spec.Tmpfs, vars)
 	c.Files = h.generateFiles()
 	h.configureFiles(c)
+	h.configurePolling(c)
 	if d := h.cluster.decoder; d != nil && h.node != nil {
 		c.Tap, h.Label = d, d.label
 		d.keyLog.attach(h, c)
@@ -183,5 +184,19 @@ func crashSignals() map[int]string {
 func (h *host) childKilled(program string, signal int) {
 	if name, ok := crashSignals()[signal]; ok {
 		h.Warn(fmt.Sprintf("a child process, %s, died of %s", program[strings.LastIndex(program, "/")+1:], name))
+	}
+}
+
+// configurePolling lets the kernel slow down clock reads only for a server that polled the clock in its start-up check.
+// A server that works through a backlog reads the clock as often, and slowing it down would hide its races.
+func (h *host) configurePolling(c *kernel.Config) {
+	if h.server.checked {
+		c.NeverPolls = !h.server.found.PollsClock
+		return
+	}
+	report := c.Busy
+	c.Busy = func(loop kernel.BusyLoop) {
+		h.server.found.PollsClock = h.server.found.PollsClock || loop.Instructions <= 1
+		report(loop)
 	}
 }

@@ -65,6 +65,9 @@ func (p *process) budget() int64 {
 // slowClockPolling pauses a thread that has stopped because it has spent its budget on reading the clock.
 func (t *thread) slowClockPolling(s *inproc.Shared, budget int64) {
 	const callShare = 8
+	if t.host.config.NeverPolls {
+		return
+	}
 	if s.Budget >= 0 || int64(s.CallCount)*callShare > budget || !t.inCall || t.call != unix.SYS_CLOCK_GETTIME {
 		return
 	}

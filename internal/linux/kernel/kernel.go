@@ -134,6 +134,8 @@ type Config struct {
 	ChildKilled func(program string, signal int)
 	// Busy, if set, is called once for each process that keeps busy-waiting. It must not call into the host.
 	Busy func(BusyLoop)
+	// NeverPolls declares that no program polls the clock, so that a burst of clock reads is not slowed down.
+	NeverPolls bool
 }
 
 // BusyLoop describes a program that waits without sleeping.

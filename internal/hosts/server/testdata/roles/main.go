@@ -26,7 +26,9 @@ var (
 	mu      sync.Mutex
 	elected atomic.Bool
 	entries = []object{}
-	peers   = strings.Fields(os.Getenv("PEERS"))
+	// replicated is the number of entries that all peers have been sent.
+	replicated atomic.Int64
+	peers      = strings.Fields(os.Getenv("PEERS"))
 )
 
 func main() {
@@ -84,6 +86,7 @@ func serveRaft(role string) {
 				"leader_commit": committed,
 			})
 			committed = len(sent)
+			replicated.Store(int64(committed))
 		}
 	}()
 }
@@ -95,8 +98,12 @@ func command(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	mu.Lock()
-	defer mu.Unlock()
 	entries = append(entries, object{"term": 1, "command": string(text)})
+	index := int64(len(entries))
+	mu.Unlock()
+	for replicated.Load() < index {
+		time.Sleep(10 * time.Millisecond)
+	}
 	respond(w, `{"result": "done"}`)
 }
 
