@@ -31,7 +31,8 @@ func progressing(t *testing.T, live bool, total uint64, name string, took ...tim
 func TestProgressPlain(t *testing.T) {
 	require.Equal(t, "1 run in 0.1s", progressing(t, false, 1, "calm", 100*time.Millisecond))
 	require.Equal(t, "0 of 2 runs\n2 runs in 9.0s", progressing(t, false, 2, "calm", 4*time.Second, 5*time.Second))
-	require.Equal(t, "1 of 9 runs, 1 failed, about 16 seconds left: calm\n1 of 9 runs, 1 failed, about 80 seconds left: calm\n3 of 9 runs in 14.5s",
+	require.Equal(t, "1 of 9 runs, 1 failed, about 16 seconds left: calm\n"+
+		"1 of 9 runs, 1 failed, about 80 seconds left: calm\n3 of 9 runs in 14.5s",
 		progressing(t, false, 9, "calm", time.Second, 13*time.Second, 500*time.Millisecond))
 }
 
