@@ -254,8 +254,9 @@ func (d *driver) askInVain(candidate raft.NodeID, group []raft.NodeID, what stri
 	d.split(group)
 	// A request counts only if nothing but its log is a reason to refuse it.
 	matters := func(e *event) bool {
-		return e.delivered && e.From == candidate && (e.Kind == wire.Vote || e.Kind == wire.PreVote) &&
-			e.Term > e.acked.term && outdated(e)
+		// Some pre-votes carry the candidate's current term instead of the next one.
+		current := e.Kind == wire.Vote && e.Term > e.acked.term || e.Kind == wire.PreVote && e.Term >= e.acked.term
+		return e.delivered && e.From == candidate && current && outdated(e)
 	}
 	// Followers may ignore candidates until their leader has been silent for a timeout, by their slowed clocks.
 	d.wait(d.timeouts(4))
