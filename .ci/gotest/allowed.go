@@ -16,7 +16,7 @@ func allowed(root bool) []allowance {
 		},
 		{
 			`/hosts/server TestSuiteRunsAComposeProject/`, `not tested: |lacks the feature|is outside the fault model`,
-			"its nodes only elect a leader; the suite fails if it can test no case and no rule",
+			"its client cannot read; the suite fails if it cannot test replication",
 		},
 		{
 			`/campaign/live Test`, `the machine has no time for it`,

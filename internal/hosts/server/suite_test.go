@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -17,26 +16,23 @@ import (
 	"raftsim/scenarios/suite"
 )
 
-// suite.Run fails unless a case takes place, so a pass shows that the project has run.
+// suite.Run fails unless replication is tested, so a pass shows that the project has run.
 func TestSuiteRunsAComposeProject(t *testing.T) {
 	nativetest.Require(t)
 	t.Setenv("CGO_ENABLED", "0")
 	dir := t.TempDir()
-	binary := filepath.Join(dir, "elector")
-	nativetest.Go(t, "build", "-o", binary, "./testdata/elector")
+	binary := filepath.Join(dir, "testraft")
+	nativetest.Go(t, "build", "-o", binary, "raftsim/internal/campaign/mutation/testraft")
 	t.Setenv(image.SourcesVariable, imagetest.Save(t, imagetest.Image{
-		Tags: []string{"elector:latest"}, Config: image.Config{Entrypoint: []string{"/elector"}},
-		Layers: [][]byte{imagetest.Tar(t, imagetest.Copy(t, "elector", binary))},
+		Tags: []string{"testraft:latest"}, Config: image.Config{Entrypoint: []string{"/testraft"}},
+		Layers: [][]byte{imagetest.Tar(t, imagetest.Copy(t, "testraft", binary))},
 	}))
 	t.Setenv(image.CacheVariable, t.TempDir())
 
-	const service = "  %s: {image: elector, volumes: ['./%[1]s.conf:/peers.conf', 'data-%[1]s:/app/data']}\n"
-	text := "volumes: {data-a: {}, data-b: {}, data-c: {}}\nservices:\n"
-	for _, peers := range []string{"a:7000 b:7000 c:7000", "b:7000 a:7000 c:7000", "c:7000 a:7000 b:7000"} {
-		name, _, _ := strings.Cut(peers, ":")
-		require.NoError(t, os.WriteFile(filepath.Join(dir, name+".conf"), []byte(peers), 0o600))
-		text += fmt.Sprintf(service, name)
-	}
+	const service = "  %s: {image: testraft, command: '-id %[1]s -listen :7000 -peers %[2]s -dir /data',\n" +
+		"    volumes: ['data-%[1]s:/data']}\n"
+	text := "volumes: {data-a: {}, data-b: {}, data-c: {}}\nservices:\n" + fmt.Sprintf(service, "a", "b:7000,c:7000") +
+		fmt.Sprintf(service, "b", "a:7000,c:7000") + fmt.Sprintf(service, "c", "a:7000,b:7000")
 	path := filepath.Join(dir, "compose.yaml")
 	require.NoError(t, os.WriteFile(path, []byte(text), 0o600))
 	under, err := server.Open(path)
