@@ -110,5 +110,5 @@ func golden(t *testing.T, path, got string) {
 	}
 	want, err := os.ReadFile(path)
 	require.NoError(t, err)
-	require.Equal(t, string(want), got, "go test ./internal/cli/full -update writes the file anew")
+	require.Equal(t, string(want), got, "go test ./internal/cli/full -update rewrites the file")
 }
