@@ -22,8 +22,8 @@ func Exemptions() []Exemption {
 		{"logs-hidden", "Nothing shows whether followers catch up."},
 		{"commit-hidden", "The leader's heartbeats have no commit index, so nothing shows that its last entries commit."},
 		{"entries-by-other-rpc", "A node received entries outside AppendEntries, so its appends do not bound its log."},
-		{"several-groups", "The nodes ran several Raft groups. Only one is provoked, and a write in no log of that group " +
-			"may be in another."},
+		{"several-groups", "The nodes ran several Raft groups. A rule is provoked in the primary group and in those that " +
+			"its line names. A write in no log of the primary group may be in another."},
 		{"no-client", "The subject has no client, or the run has no free client slot."},
 		{"leader-guessed", "No roles are visible, so the leader is the node that last acknowledged a write."},
 		{"stale-reads", "Reads that the server file allows to be stale were left out of the history."},

@@ -20,3 +20,9 @@ func (t *Tap) inGroup(m *Message, report func(GroupObserver, *Message)) {
 		report(o, m)
 	}
 }
+
+// GroupCarrier is a packet whose messages may belong to any group.
+type GroupCarrier interface {
+	// GroupMessages returns the messages of all groups, which must not be modified.
+	GroupMessages() []*Message
+}

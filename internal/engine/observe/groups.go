@@ -17,6 +17,9 @@ import (
 func (ww *wireWatch) SentInGroup(m *wire.Message) {
 	if ww.observes(m) {
 		ww.hasGroups, ww.sideFed = true, ww.sideFed || m.SideFed
+		if notify := ww.w.OnGroupWire; notify != nil {
+			notify(m, false)
+		}
 		ww.groups.Sent(uint64(ww.w.world.Event()), m)
 		ww.w.groupView.note(m, false)
 	}
@@ -25,6 +28,9 @@ func (ww *wireWatch) SentInGroup(m *wire.Message) {
 // DeliveredInGroup implements [wire.GroupObserver].
 func (ww *wireWatch) DeliveredInGroup(m *wire.Message) {
 	if ww.observes(m) {
+		if notify := ww.w.OnGroupWire; notify != nil {
+			notify(m, true)
+		}
 		ww.groups.Delivered(uint64(ww.w.world.Event()), m)
 		ww.w.groupView.note(m, true)
 	}
@@ -32,6 +38,17 @@ func (ww *wireWatch) DeliveredInGroup(m *wire.Message) {
 
 // HasGroups reports whether a secondary group has sent a message.
 func (w *Watch) HasGroups() bool { return w.wire != nil && w.wire.hasGroups }
+
+// Group describes a secondary group.
+type Group = check.Group
+
+// Groups returns the secondary groups whose messages are being decoded, in the order of their appearance.
+func (w *Watch) Groups() []Group {
+	if !w.wireShows() {
+		return nil
+	}
+	return w.wire.groups.List()
+}
 
 // GroupView follows the nodes' state in one secondary group, to explain a failure in it. It does not affect the run.
 type GroupView struct {

@@ -82,7 +82,9 @@ type Watch struct {
 	promises   promises
 	wire       *wireWatch
 	groupView  *GroupView
-	splitVotes uint64
+	// OnGroupWire, if set, is OnWire for the messages of secondary groups.
+	OnGroupWire func(m *wire.Message, delivered bool)
+	splitVotes  uint64
 	// underWay counts what began, by metric from Candidacies on; begun is when it did last.
 	underWay [script.Gets - script.Candidacies + 1]uint64
 	begun    [script.Gets - script.Candidacies + 1]time.Duration

@@ -25,6 +25,8 @@ type driver struct {
 	watch   *observe.Watch
 	cluster *script.Cluster
 	trace   *trace
+	// group is nil unless a secondary Raft group is under test.
+	group *secondary
 	// clients is nil if the subject has no client.
 	clients *workload.KeyValue
 	without []string
@@ -139,7 +141,7 @@ func (d *driver) await(from mark, limit time.Duration, match func(*event) bool) 
 // voters returns the voters in order.
 func (d *driver) voters() (ids []raft.NodeID) {
 	for _, n := range d.watch.Nodes() {
-		if d.watch.Members.Voter(n.ID) {
+		if d.watch.Members.Voter(n.ID) && (d.group == nil || slices.Contains(d.group.Voters, n.ID)) {
 			ids = append(ids, n.ID)
 		}
 	}

@@ -23,7 +23,7 @@ func (d *driver) crashAfterVote() {
 	d.hold("appends", just(voter), d.voters(), fromLeader)
 	d.split(group)
 	d.favor(winner)
-	if d.watch.PreVotes() { // a leader refuses pre-votes
+	if d.preVotes() { // a leader refuses pre-votes
 		d.crash(voter)
 		d.restart(voter)
 	}

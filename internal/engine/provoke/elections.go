@@ -71,7 +71,7 @@ func (d *driver) campaignTogether(voter, first, second raft.NodeID) int64 {
 	asks := func(id raft.NodeID) func(*event) bool {
 		return func(e *event) bool { return e.sentBy(id, wire.Vote) && e.To == voter }
 	}
-	if d.watch.PreVotes() {
+	if d.preVotes() {
 		// A candidate refuses pre-votes for its own term, so both must have theirs before either one campaigns.
 		replies := d.hold("pre-votes", d.voters(), d.voters(), kinds(wire.PreVoteReply))
 		for _, id := range []raft.NodeID{first, second} {
@@ -240,7 +240,7 @@ func (d *driver) outdatedCandidates() {
 	d.askInVain(v.old, group, "request(s) with a longer log of an earlier term", func(e *event) bool {
 		return e.Has.All(wire.HasIndex|wire.HasLogTerm) && e.Index > e.acked.index && e.LogTerm < e.acked.term
 	})
-	if d.allows(subject.FaultCrash) && !d.over {
+	if d.allows(subject.FaultCrash) && !d.over && d.group == nil { // progress refers to the primary group
 		d.crash(with(without(group, v.old)[d.majority()-1:], v.leader)...)
 		d.endFaults()
 		d.over = d.over || !d.CheckProgress()

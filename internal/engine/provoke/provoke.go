@@ -88,6 +88,7 @@ func Rule(env Env, want script.Rule) (*rule.Evidence, []timeline.Fault) {
 	default:
 		tests[want.Name](d)
 		d.recover()
+		d.testGroups(rule.Named(want.Name))
 	}
 	d.evidence.Reason = cmp.Or(d.evidence.Reason, "the situation did not arise")
 	switch {
@@ -120,19 +121,20 @@ func startGroup(env Env) {
 func Audit(env Env, want script.Audit) []timeline.Fault {
 	d := newDriver(env, want.Without)
 	defer d.trace.detach()
+	d.trace.groups = func(string) bool { return true }
 	d.note("the audit begins")
 	listens := d.readsMessages() && d.allows(subject.FaultDelay)
 	if listens {
 		leader := d.watch.Leader() // it would not campaign
 		d.isolateAll()
-		d.listen(without(d.running(), leader))
+		d.listenToGroups(d.timeouts(3), func() { d.listen(without(d.running(), leader)) })
 	}
 	if d.allows(subject.FaultCrash) && !d.over {
 		d.crash(d.running()...)
 		d.wait(outage)
 		healed := !d.over && env.Heal()
 		if healed && listens {
-			d.listenAfterBoot(d.voters())
+			d.listenToGroups(d.timeouts(3)+d.bootTime(), func() { d.listenAfterBoot(d.voters()) })
 		}
 	}
 	d.recover()

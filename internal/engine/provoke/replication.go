@@ -263,7 +263,7 @@ func (d *driver) figure8() {
 			return d.trace.nodes[id].term <= base.term
 		})
 	}
-	if d.watch.PreVotes() || !d.until(d.timeouts(3), left) {
+	if d.preVotes() || !d.until(d.timeouts(3), left) {
 		if !d.allows(subject.FaultCrash) {
 			d.missed("the followers stayed in their term, and the leader may not crash")
 			return

@@ -35,7 +35,7 @@ func (d *driver) settle() raft.NodeID {
 			d.missed(tooSmall)
 			return raft.None
 		}
-		if followed && d.watch.Leader() == leader {
+		if followed && d.leader() == leader {
 			return leader
 		}
 	}
@@ -68,8 +68,8 @@ func (d *driver) showsLogs() bool {
 
 // leaderAmong waits until the cluster's latest leader is in a group, and returns it or raft.None.
 func (d *driver) leaderAmong(group []raft.NodeID, limit time.Duration) raft.NodeID {
-	if d.until(limit, func() bool { return slices.Contains(group, d.watch.Leader()) }) {
-		return d.watch.Leader()
+	if d.until(limit, func() bool { return slices.Contains(group, d.leader()) }) {
+		return d.leader()
 	}
 	return raft.None
 }
@@ -91,6 +91,9 @@ func (d *driver) elect(id raft.NodeID, group []raft.NodeID) bool {
 // put starts a write of a new key at a node.
 func (d *driver) put(id raft.NodeID) *workload.Call {
 	d.nextKey++
+	if g := d.group; g != nil && len(g.keys) > 0 {
+		return d.putKey(id, g.keys[d.nextKey%len(g.keys)])
+	}
 	return d.putKey(id, d.nextKey)
 }
 

@@ -87,7 +87,7 @@ func (d *driver) deposeByAppend() {
 // outpaceCandidate lets one node campaign alone until it is several terms ahead, and then lets another one ask it.
 func (d *driver) outpaceCandidate() {
 	leader := d.settle()
-	if leader == raft.None || d.watch.PreVotes() {
+	if leader == raft.None || d.preVotes() {
 		return // with PreVote, an isolated node stays in its term
 	}
 	followers := d.others(leader)
@@ -144,6 +144,9 @@ func (d *driver) checkAdopts(kind *failure.Kind, from mark, id raft.NodeID, requ
 
 func (d *driver) fail(kind *failure.Kind, f failure.Fields) {
 	if !d.watch.Capabilities().Waives(kind.Check) {
+		if d.group != nil {
+			f.RaftGroup = d.group.Name
+		}
 		d.watch.Fail(kind, f, f.Node, f.Peer)
 		d.wait(0)
 	}
@@ -169,7 +172,7 @@ func (d *driver) earlierTerms() {
 
 func (d *driver) outdatedVoteRequest() {
 	voter := d.settle()
-	if voter == raft.None || d.clients == nil || d.watch.PreVotes() {
+	if voter == raft.None || d.clients == nil || d.preVotes() {
 		return
 	}
 	followers := d.others(voter)

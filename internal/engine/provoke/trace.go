@@ -40,6 +40,8 @@ type trace struct {
 	// converted holds the messages of packets that are not decoded from the wire.
 	converted map[packetKey][]*wire.Message
 	detach    func()
+	// groups selects the Raft groups whose messages can be held. If it is nil, that is the primary group alone.
+	groups func(name string) bool
 }
 
 type tracedNode struct {
@@ -152,6 +154,11 @@ func (e *event) acknowledges() int64 { return check.Acknowledged(e.Message) }
 
 // messagesIn returns Raft's messages in a packet. They are the values that the trace has recorded for it.
 func (t *trace) messagesIn(from, to raft.NodeID, packet sim.Message) []*wire.Message {
+	if carrier, ok := packet.(wire.GroupCarrier); ok && t.groups != nil {
+		return slices.DeleteFunc(slices.Clone(carrier.GroupMessages()), func(m *wire.Message) bool {
+			return !t.groups(m.Group)
+		})
+	}
 	if decoded, ok := packet.(interface{ WireMessages() []*wire.Message }); ok && len(decoded.WireMessages()) > 0 {
 		return decoded.WireMessages()
 	}

@@ -229,38 +229,58 @@ func (s *state) received(m *wire.Message) {
 	}
 }
 
-// labelled is a packet that carries Raft's messages, or parts of them.
-type labelled struct {
+// carrier is a packet that carries Raft's messages, or parts of them.
+type carrier struct {
 	*kernel.Packet
+	all []*wire.Message
+}
+
+// GroupMessages implements [wire.GroupCarrier].
+func (c *carrier) GroupMessages() []*wire.Message { return c.all }
+
+func (c *carrier) packet() *kernel.Packet { return c.Packet }
+
+// labelled is a carrier with messages of the primary group.
+type labelled struct {
+	carrier
 	messages []*wire.Message
 }
 
-// label names a packet after its messages. Retransmissions get the same name, so a fault that holds or drops the
-// messages of that name stalls their connection.
+// label names a packet after its messages of the primary group. Retransmissions get the same name, so a fault that
+// holds or drops the messages of that name stalls their connection.
 func (d *decoder) label(p *kernel.Packet) replica.Message {
-	if messages, ok := p.Note().([]*wire.Message); ok && !messages[0].Secondary {
-		return &labelled{p, messages}
+	all := d.messagesIn(p)
+	primary, isSecondary := all, func(m *wire.Message) bool { return m.Secondary }
+	if slices.ContainsFunc(all, isSecondary) {
+		primary = slices.DeleteFunc(slices.Clone(all), isSecondary)
+	}
+	switch {
+	case len(all) == 0:
+		return p
+	case len(primary) == 0:
+		return &carrier{p, all}
+	}
+	return &labelled{carrier{p, all}, primary}
+}
+
+func (d *decoder) messagesIn(p *kernel.Packet) (messages []*wire.Message) {
+	if messages, ok := p.Note().([]*wire.Message); ok {
+		return messages
 	}
 	out, start, end, ok := p.Span()
 	if !ok {
-		return p
+		return nil
 	}
 	c, dir := d.lookup(out)
 	if c == nil {
-		return p
+		return nil
 	}
 	inFlight := c.streams[dir].inFlight
 	i, _ := slices.BinarySearchFunc(inFlight, start, func(s span, start int64) int { return int(s.end - 1 - start) })
-	var messages []*wire.Message
 	for ; i < len(inFlight) && inFlight[i].start < end; i++ {
-		if m := inFlight[i].message; !m.Secondary {
-			messages = append(messages, m)
-		}
+		messages = append(messages, inFlight[i].message)
 	}
-	if messages == nil {
-		return p
-	}
-	return &labelled{p, messages}
+	return messages
 }
 
 // Name returns the RPC of the first message. Scenarios call a heartbeat AppendEntries, as the paper does.

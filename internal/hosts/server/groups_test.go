@@ -38,6 +38,26 @@ func TestGroupsOnPorts(t *testing.T) {
 	require.ErrorContains(t, err, `is "7200", but the groups of elector are [7000, 7100]`)
 }
 
+func TestRulesAndAuditInSecondaryGroup(t *testing.T) {
+	file := build(t, "elector")
+	two := electorFile + "election_timeout: 300ms..600ms\nprocesses: {second: {command: [./elector, -port=7100]}}\n"
+	expecting := func(want string) string { return "duration: 2s\ncluster: {nodes: 4}\nexpect: [" + want + "]\n" }
+	withBug := func(bug string) scenarios.Options {
+		return open(t, file(strings.Replace(two, "-port=7100", "-port=7100, -bug="+bug, 1)))
+	}
+	r := scenariotest.Play(t, expecting("{rule: majority-elects}, audit"), open(t, file(two)))
+	requireVerdict(t, scenarios.Pass, r)
+	require.Contains(t, r.Rules[0].String(), "in group 7100")
+
+	r = scenariotest.Play(t, expecting("{rule: majority-elects}"), withBug("minority"))
+	require.Equal(t, "election-safety/minority-leader", r.ID, r.Line())
+	require.Equal(t, "7100", r.Fields.RaftGroup)
+
+	r = scenariotest.Play(t, expecting("audit"), withBug("forget"))
+	require.Equal(t, "durable-promises", r.Property, r.Line())
+	require.Equal(t, "7100", r.Fields.RaftGroup)
+}
+
 // In loggingGroups, each group has a leader in term 1. The node ROGUE is a second leader of group b.
 const loggingGroups = `name: groups
 command: [/bin/sh, -c, 'sleep 1; case {id} in 1) echo a leads 1;; 2|ROGUE) echo b leads 1;; esac; sleep 99']

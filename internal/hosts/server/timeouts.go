@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"raftsim/internal/hosts/native"
+	"raftsim/internal/linux/kernel"
 	"raftsim/raft"
 	"raftsim/raft/replica"
 )
@@ -61,8 +62,8 @@ func (n *node) Timer(t replica.TimerID) {
 
 // Receive implements [replica.Process].
 func (n *node) Receive(from raft.NodeID, packet replica.Message) {
-	if l, ok := packet.(*labelled); ok {
-		packet = l.Packet
+	if c, ok := packet.(interface{ packet() *kernel.Packet }); ok {
+		packet = c.packet()
 	}
 	n.checkStorm(from, packet)
 	if from == n.cluster.latestLeader {

@@ -20,6 +20,8 @@ type Groups struct {
 
 type group struct {
 	*Checker
+	name     string
+	preVotes bool
 	// led is set by a leader's first message, and grown if no node had asked for votes before that.
 	led, grown bool
 	// unconfirmed lists the nodes that have replied to a leader without being known as voters.
@@ -42,6 +44,7 @@ func (gs *Groups) group(name string) *group {
 	}
 	g := &group{
 		Checker:  New(Config{Dialect: &dialect, FaultyDisks: gs.config.FaultyDisks, Report: report}),
+		name:     name,
 		replicas: map[raft.NodeID]uint64{},
 	}
 	if gs.membersChanging {
@@ -51,12 +54,29 @@ func (gs *Groups) group(name string) *group {
 	return g
 }
 
+// Group is what the messages have shown of a group.
+type Group struct {
+	Name string
+	// Voters is sorted, and must not be modified.
+	Voters   []raft.NodeID
+	PreVotes bool
+}
+
+// List returns the groups in the order of their appearance.
+func (gs *Groups) List() (list []Group) {
+	for _, g := range gs.all {
+		list = append(list, Group{g.name, g.members.seen[0].Voters, g.preVotes})
+	}
+	return list
+}
+
 // Checker returns the checker of a group.
 func (gs *Groups) Checker(name string) *Checker { return gs.group(name).Checker }
 
 // Sent is [Checker.Sent] for the message's group.
 func (gs *Groups) Sent(event uint64, m *wire.Message) {
 	g := gs.group(m.Group)
+	g.preVotes = g.preVotes || m.Kind == wire.PreVote
 	g.noteReplica(m)
 	g.noteStart(m)
 	g.noteVoters(m)

@@ -2,6 +2,7 @@ package check
 
 import (
 	"fmt"
+	"runtime"
 	"strconv"
 	"testing"
 
@@ -103,20 +104,51 @@ func TestGroupsForgetOnlyReplacedReplicas(t *testing.T) {
 	}
 }
 
-// BenchmarkGroups checks one append and its reply per operation.
+func TestGroupsAppearAndVanish(t *testing.T) {
+	g := newGroupTraffic()
+	g.elect("a", 5, 1, 2, 3)
+	g.replicate("a", 5, 5, 1, 2)
+	g.Restarted(g.event, 2) // a falls silent, and b splits off on other nodes, with a leader that was never elected
+	g.replicate("b", 700, 5, 4, 2)
+	g.replicate("b", 701, 6, 4, 2)
+	g.elect("c", 40, 2, 4, 5)
+	g.replicate("c", 40, 5, 2, 5)
+	require.Empty(t, g.violations)
+	require.Equal(t, []Group{
+		{Name: "a", Voters: []raft.NodeID{1, 2, 3}}, {Name: "b"}, {Name: "c", Voters: []raft.NodeID{2, 4, 5}},
+	}, g.List())
+
+	g.replicate("b", 702, 6, 5, 2)
+	g.elect("a", 6, 3, 2, 1)
+	require.Subset(t, g.violations, []string{"b: two-leaders", "a: two-votes-across-restart"})
+}
+
+func liveBytes() float64 {
+	var stats runtime.MemStats
+	runtime.GC()
+	runtime.ReadMemStats(&stats)
+	return float64(stats.HeapAlloc)
+}
+
+// BenchmarkGroups checks one append and its reply per operation. It also reports the memory that stays in use: for each
+// group after its election, and in all at the end.
 func BenchmarkGroups(b *testing.B) {
 	for _, count := range []int{10, 1000} {
 		b.Run(fmt.Sprint(count), func(b *testing.B) {
 			g, names := newGroupTraffic(), make([]string, count)
+			empty := liveBytes()
 			for i := range names {
 				names[i] = strconv.Itoa(i)
 				g.elect(names[i], 5, 1, 2, 3)
 				g.replicate(names[i], 5, 5, 1, 2)
 			}
+			elected := liveBytes()
 			b.ReportAllocs()
 			for i := 0; b.Loop(); i++ {
 				g.replicate(names[i%count], 6+int64(i/count), 6, 1, 2)
 			}
+			b.ReportMetric((elected-empty)/float64(count), "B/group")
+			b.ReportMetric((liveBytes()-empty)/1000, "kB-live")
 			require.Empty(b, g.violations)
 		})
 	}
