@@ -113,15 +113,23 @@ func (c *capture) failed(out kernel.Stream, err error) {
 	}
 }
 
-// finish shows the bytes that have given no record, which a decoder may still be waiting to complete.
+// finish shows the bytes that have given no record, which a decoder may still be waiting to complete, and then the
+// fields that were recognized or are missing.
 func (c *capture) finish() {
 	for _, out := range c.order {
 		if s := c.streams[out]; len(s.pending) > 0 {
-			c.show(out, s.start+int64(len(s.pending)), "no record by the end of the run")
+			lines := []string{"no record by the end of the run"}
+			if conn, dir := c.driver.decoder.lookup(out); conn != nil && conn.framer.Waiting(dir) != "" {
+				lines = append(lines, conn.framer.Waiting(dir))
+			}
+			c.show(out, s.start+int64(len(s.pending)), lines...)
 		}
 	}
 	if len(c.order) == 0 {
 		c.printf("the nodes sent each other no bytes over TCP within %v\n", c.Duration)
+	}
+	if vocabulary, err := c.driver.decoder.mapper.Vocabulary(); err == nil {
+		fmt.Fprintf(&c.text, "\nrecognized so far:\n  %s\n", strings.Join(vocabulary.Describe(), "\n  "))
 	}
 }
 

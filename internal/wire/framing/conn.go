@@ -98,7 +98,7 @@ func (c *Conn) feed(dir Direction, data []byte) error {
 		}
 		if dir == FromServer {
 			if len(b) > maxHead {
-				return 0, unknownProtocol(b)
+				return 0, c.unknownProtocol(b)
 			}
 			return 0, nil
 		}

@@ -6,6 +6,13 @@ import "raftsim/internal/wire/record"
 type Custom struct {
 	// Prefixes lists the bytes with which a client may begin. Without any, the protocol takes every connection.
 	Prefixes []string
+	// Detect, if set, narrows the prefixes. It reports whether a client's first bytes are the protocol's, once enough of
+	// them have arrived to decide.
+	Detect func(b []byte) (accepted, decided bool, err error)
+	// File names the user's decoder. It is empty for a protocol that comes with raftsim.
+	File string
+	// Waiting describes the read that Decode could not complete, or returns "".
+	Waiting func(dir Direction) string
 	// Decode decodes the unit at the start of b. It returns the number of bytes consumed, or 0 if it needs more.
 	Decode func(dir Direction, b []byte) (int, []record.Record, error)
 }
@@ -13,26 +20,54 @@ type Custom struct {
 // Offer makes a new connection try the protocols, in order, before the built-in ones.
 func (c *Conn) Offer(protocols []Custom) { c.offered = protocols }
 
-func (c *Conn) offersAll() bool { return len(c.offered) > 0 && len(c.offered[0].Prefixes) == 0 }
+// Waiting describes the read for which an offered protocol needs more bytes, or returns "".
+func (c *Conn) Waiting(dir Direction) string {
+	switch p := c.protocol.(type) {
+	case customStream:
+		return p.Waiting(dir)
+	case *tlsStream:
+		return p.inner.Waiting(dir)
+	}
+	return ""
+}
+
+func (c *Conn) offersAll() bool {
+	return len(c.offered) > 0 && len(c.offered[0].Prefixes) == 0 && c.offered[0].Detect == nil
+}
 
 // detectCustom is [Conn.detect] for the offered protocols.
-func (c *Conn) detectCustom(b []byte) match {
+func (c *Conn) detectCustom(b []byte) (match, error) {
 	for _, custom := range c.offered {
-		best := no
-		if len(custom.Prefixes) == 0 {
-			best = yes
-		}
-		for _, prefix := range custom.Prefixes {
-			best = max(best, hasPrefix(b, prefix))
-		}
-		if best == yes {
+		found, err := custom.matches(b)
+		if found == yes {
 			c.protocol = customStream{c, custom}
 		}
-		if best != no {
-			return best
+		if found != no || err != nil {
+			return found, err
 		}
 	}
-	return no
+	return no, nil
+}
+
+func (p *Custom) matches(b []byte) (match, error) {
+	best := no
+	if len(p.Prefixes) == 0 {
+		best = yes
+	}
+	for _, prefix := range p.Prefixes {
+		best = max(best, hasPrefix(b, prefix))
+	}
+	if best != yes || p.Detect == nil {
+		return best, nil
+	}
+	switch accepted, decided, err := p.Detect(b); {
+	case !decided:
+		return undecided, err
+	case !accepted:
+		return no, err
+	default:
+		return yes, err
+	}
 }
 
 type customStream struct {

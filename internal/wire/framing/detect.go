@@ -29,8 +29,8 @@ func (c *Conn) detect(b []byte) (int, error) {
 	case found == undecided:
 		return 0, nil
 	}
-	if c.detectCustom(b) != no {
-		return 0, nil
+	if found, err := c.detectCustom(b); found != no || err != nil {
+		return 0, err
 	}
 	candidates := []struct {
 		match    match
@@ -54,12 +54,15 @@ func (c *Conn) detect(b []byte) (int, error) {
 			return 0, nil
 		}
 	}
-	return 0, unknownProtocol(b)
+	return 0, c.unknownProtocol(b)
 }
 
-func unknownProtocol(b []byte) error {
-	return fmt.Errorf("%w: a connection begins with %q; wire.decoder can teach raftsim the protocol",
-		ErrUnknownProtocol, b[:min(len(b), 24)])
+func (c *Conn) unknownProtocol(b []byte) error {
+	advice := "; wire.decoder can teach raftsim the protocol"
+	if len(c.offered) > 0 && c.offered[0].File != "" {
+		advice = fmt.Sprintf(", which the prefixes or the detect function of %s rule out", c.offered[0].File)
+	}
+	return fmt.Errorf("%w: a connection begins with %q%s", ErrUnknownProtocol, b[:min(len(b), 24)], advice)
 }
 
 func hasPrefix(b []byte, prefix string) match {

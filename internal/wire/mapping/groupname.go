@@ -21,13 +21,18 @@ func isGroup(v record.Value) bool {
 	return v.Kind == record.Int || v.Text != ""
 }
 
-// groupIn returns the group that the fields name, or "". Bytes that are not printable ASCII are written in hexadecimal.
+// groupIn returns the group that the fields name, or "".
 func (m *Mapper) groupIn(all fields) string {
 	f := all.find(m.names[group], isGroup)
 	if f == nil {
 		return ""
 	}
-	name := scalarText(groupValue(f.value))
+	return groupName(groupValue(f.value))
+}
+
+// groupName formats the value that names a group. Bytes that are not printable ASCII are written in hexadecimal.
+func groupName(v record.Value) string {
+	name := scalarText(v)
 	if strings.ContainsFunc(name, func(r rune) bool { return r < ' ' || r > '~' }) {
 		return hex.EncodeToString([]byte(name))
 	}

@@ -52,7 +52,7 @@ func (h *habits) apply(m *wire.Message) {
 func learn(s *sample, seen *observed, firstIndex *int64) habits {
 	var h habits
 	d := &h.dialect
-	if seen.builtIn() {
+	if seen.known() {
 		// The run may lack these messages: a cluster that grows from one node starts without an election.
 		d.Fields[wire.Vote], d.Fields[wire.VoteReply] = hasPosition, hasOutcome
 		d.Fields[wire.Append], d.Fields[wire.AppendReply] = wholeAppend, hasOutcome

@@ -24,7 +24,7 @@ func (l Learned) NewMapper(options Options) *Mapper {
 func (o *observed) stored() *[]any {
 	return &[]any{
 		&o.protocol, &o.kinds, &o.others, &o.problem, &o.hasEntries, &o.hiddenMembers,
-		&o.raftpb,
+		&o.raftpb, &o.exact,
 	}
 }
 

@@ -76,12 +76,17 @@ func (m *Mapper) Map(link Link, r *record.Record) ([]*wire.Message, error) {
 	m.sample.addRecord(link, r)
 	var messages []*wire.Message
 	var message *wire.Message
-	switch r.Protocol {
-	case record.Raftd:
+	switch {
+	case r.Exact:
+		var err error
+		if message, err = m.exactMessage(link, r); err != nil {
+			return nil, err
+		}
+	case r.Protocol == record.Raftd:
 		messages = raftdMessages(r.Body)
-	case record.Etcd:
+	case r.Protocol == record.Etcd:
 		message = etcdMessage(r.Body)
-	case record.Hashicorp:
+	case r.Protocol == record.Hashicorp:
 		message = m.hashicorpMessage(link, r)
 	default:
 		var isEnvelope bool
@@ -90,7 +95,7 @@ func (m *Mapper) Map(link Link, r *record.Record) ([]*wire.Message, error) {
 		case isEnvelope && m.seen.raftpb:
 		case r.Undescribed && !(m.seen.raftpb && r.Reply):
 			return nil, m.undecoded(link, r)
-		case !m.seen.builtIn(): // the known libraries' servers also exchange messages that are not Raft's
+		case !m.seen.known(): // the known libraries' servers also exchange messages that are not Raft's
 			messages = m.namedMessages(&link, r)
 			m.noteSideFeed(link, r, messages)
 		}

@@ -34,7 +34,7 @@ type linkedRecord struct {
 }
 
 // Learns reports whether the protocol leaves the names of fields and the numbering of the log to be learned.
-func (m *Mapper) Learns() bool { return !m.seen.builtIn() }
+func (m *Mapper) Learns() bool { return !m.seen.known() }
 
 // MarkIdle records that no write is in progress, and that the leader has had time to replicate and commit its log.
 func (m *Mapper) MarkIdle() {

@@ -5,14 +5,21 @@ import (
 
 	"raftsim/internal/wire"
 	"raftsim/internal/wire/record"
+	"raftsim/raft"
 )
 
 // noteSideFeed remembers a node that is sent log entries outside AppendEntries. Many course projects let a follower
 // that is behind fetch the log with an RPC of its own. messages are those that the record was mapped to.
 func (m *Mapper) noteSideFeed(link Link, r *record.Record, messages []*wire.Message) {
 	isAppend := slices.ContainsFunc(messages, func(m *wire.Message) bool { return m.Kind == wire.Append })
-	if !isAppend && !slices.Contains(m.sideFed, link.To) && m.holdsEntries(r.Body, 3) {
-		m.sideFed = append(m.sideFed, link.To)
+	if !isAppend && m.holdsEntries(r.Body, 3) {
+		m.markSideFed(link.To)
+	}
+}
+
+func (m *Mapper) markSideFed(node raft.NodeID) {
+	if !slices.Contains(m.sideFed, node) {
+		m.sideFed = append(m.sideFed, node)
 	}
 }
 

@@ -23,6 +23,8 @@ type observed struct {
 	hasEntries, hiddenMembers bool
 	// raftpb is set if the protocol carries the messages of etcd's library or of raft-rs.
 	raftpb bool
+	// exact is set if the messages come from records with [record.Record.Exact].
+	exact bool
 	// rankedLeaders is set if a log position names a node beside its term.
 	rankedLeaders bool
 }
@@ -48,6 +50,9 @@ var expected = [wire.Kinds][]role{
 func (o *observed) builtIn() bool {
 	return o.raftpb || o.protocol == record.Etcd || o.protocol == record.Raftd || o.protocol == record.Hashicorp
 }
+
+// known reports whether the fields and the numbering of the messages are known in advance.
+func (o *observed) known() bool { return o.builtIn() || o.exact }
 
 func (o *observed) hasMethod(method string) bool {
 	return method != "" && slices.ContainsFunc(o.kinds[:], func(k observedKind) bool { return k.label == method })
@@ -198,8 +203,8 @@ func (v *Vocabulary) Describe() []string {
 	if v.seen.raftpb {
 		lines[0] += ", carrying the messages of etcd's raft library or raft-rs"
 	}
-	if v.seen.builtIn() {
-		return lines
+	if v.seen.known() {
+		return append(lines, v.habits.notes...)
 	}
 	complete := true
 	for kind, roles := range expected {

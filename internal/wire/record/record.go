@@ -50,8 +50,8 @@ type Record struct {
 	// Start is the offset of the record's first byte, or 0 if it is not known.
 	Start int64
 	// Scripted means that a decoder was written for the protocol, so the record is what its type says. OneWay means
-	// that the connection does not pair requests and replies.
-	Scripted, OneWay bool
+	// that the connection does not pair requests and replies. Exact means that the keys and numbers are Raft's own.
+	Scripted, OneWay, Exact bool
 }
 
 // Kind is the type of a [Value].

@@ -22,9 +22,14 @@ type Decoder struct {
 	file     string
 	protocol record.Protocol
 	decode   *starlark.Function
+	// detect may be nil.
+	detect   *starlark.Function
 	prefixes []string
 	// paired means that each reply follows its request on the same connection.
 	paired bool
+	// exact is [record.Record.Exact].
+	exact   bool
+	shipped bool
 }
 
 // Load compiles and initializes a decoder. Errors begin with the file's name and, if there is one, the line.
@@ -34,6 +39,7 @@ func Load(file string, source []byte) (*Decoder, error) {
 	if err != nil {
 		return nil, err
 	}
+	bytesAsStrings(tree)
 	if err := meter(tree); err != nil {
 		return nil, err
 	}
@@ -54,6 +60,17 @@ func Load(file string, source []byte) (*Decoder, error) {
 	return d, nil
 }
 
+// bytesAsStrings makes b"..." a string. Reads return strings, which in Starlark never equal a value of type bytes, and
+// only a bytes literal can spell a byte above 127.
+func bytesAsStrings(file *syntax.File) {
+	syntax.Walk(file, func(n syntax.Node) bool {
+		if literal, ok := n.(*syntax.Literal); ok && literal.Token == syntax.BYTES {
+			literal.Token = syntax.STRING
+		}
+		return true
+	})
+}
+
 func (d *Decoder) configure(globals starlark.StringDict) error {
 	var ok bool
 	if d.decode, ok = globals["decode"].(*starlark.Function); !ok || d.decode.NumParams() != 1 {
@@ -66,12 +83,17 @@ func (d *Decoder) configure(globals starlark.StringDict) error {
 		}
 		d.protocol = record.Protocol(name)
 	}
-	if v := globals["paired"]; v != nil {
-		if v != starlark.True && v != starlark.False {
-			return errors.New("paired must be True or False")
+	if v := globals["detect"]; v != nil {
+		if d.detect, ok = v.(*starlark.Function); !ok || d.detect.NumParams() != 1 {
+			return errors.New("detect must be a function detect(stream)")
 		}
-		d.paired = v == starlark.True
 	}
+	for _, name := range []string{"paired", "exact"} {
+		if v := globals[name]; v != nil && v != starlark.True && v != starlark.False {
+			return fmt.Errorf("%s must be True or False", name)
+		}
+	}
+	d.paired, d.exact = globals["paired"] == starlark.True, globals["exact"] == starlark.True
 	if globals["prefixes"] == nil {
 		return nil
 	}
@@ -120,6 +142,7 @@ func Shipped() ([]*Decoder, error) {
 		if err != nil {
 			return nil, err
 		}
+		d.shipped = true
 		all = append(all, d)
 	}
 	return all, nil

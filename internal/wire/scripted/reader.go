@@ -5,9 +5,8 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
-	"strconv"
-	"strings"
 
 	"go.starlark.net/starlark"
 
@@ -15,7 +14,7 @@ import (
 )
 
 // errIncomplete abandons a call of decode whose stream has too few bytes so far.
-var errIncomplete = errors.New("the stream has no more bytes yet")
+var errIncomplete = errors.New("waiting")
 
 // reader reads bytes in order. They are returned as Starlark strings, which may hold any bytes.
 type reader struct {
@@ -26,36 +25,50 @@ type reader struct {
 	needs int
 }
 
-const readerMethods = "i16be i16le i32be i32le i64be i64le i8 read remaining u16be u16le u32be u32le u64be u64le u8 " +
-	"until uvarint varint"
-
 func (*reader) String() string        { return "<reader>" }
 func (*reader) Type() string          { return "reader" }
 func (*reader) Freeze()               {}
 func (*reader) Truth() starlark.Bool  { return true }
 func (*reader) Hash() (uint32, error) { return 0, errors.New("unhashable type: reader") }
-func (*reader) AttrNames() []string   { return strings.Fields(readerMethods) }
+func (*reader) AttrNames() []string   { return slices.Sorted(maps.Keys(readerMethods)) }
 
 type arguments = starlark.Tuple
 
 func (r *reader) Attr(name string) (starlark.Value, error) {
-	var method func(*starlark.Thread, string, arguments) (starlark.Value, error)
-	switch name {
-	case "read":
-		method = r.read
-	case "until":
-		method = r.until
-	case "remaining":
-		method = r.remaining
-	case "uvarint", "varint":
-		method = r.varint
-	case "u8", "u16be", "u16le", "u32be", "u32le", "u64be", "u64le",
-		"i8", "i16be", "i16le", "i32be", "i32le", "i64be", "i64le":
-		method = r.integer
-	default:
-		return nil, nil
+	if method := readerMethods[name]; method != nil {
+		return method.BindReceiver(r), nil
 	}
-	return builtin(name, method), nil
+	return nil, nil
+}
+
+var readerMethods = newReaderMethods()
+
+func newReaderMethods() map[string]*starlark.Builtin {
+	all := map[string]*starlark.Builtin{}
+	add := func(name string, f func(*reader, *starlark.Thread, string, arguments) (starlark.Value, error)) {
+		all[name] = starlark.NewBuiltin(name,
+			func(t *starlark.Thread, b *starlark.Builtin, args arguments, keywords []starlark.Tuple) (starlark.Value, error) {
+				if len(keywords) > 0 {
+					return nil, fmt.Errorf("%s takes no keyword arguments", name)
+				}
+				return f(b.Receiver().(*reader), t, name, args)
+			})
+	}
+	add("read", (*reader).read)
+	add("until", (*reader).until)
+	add("unpack", (*reader).unpack)
+	add("remaining", (*reader).remaining)
+	add("uvarint", (*reader).varint)
+	add("varint", (*reader).varint)
+	add("u8", integer{size: 1}.read)
+	add("i8", integer{size: 1, signed: true}.read)
+	for _, size := range []int{2, 4, 8} {
+		add(fmt.Sprintf("u%dbe", 8*size), integer{size: size}.read)
+		add(fmt.Sprintf("i%dbe", 8*size), integer{size: size, signed: true}.read)
+		add(fmt.Sprintf("u%dle", 8*size), integer{size: size, littleEndian: true}.read)
+		add(fmt.Sprintf("i%dle", 8*size), integer{size: size, signed: true, littleEndian: true}.read)
+	}
+	return all
 }
 
 // builtin returns a function without keyword arguments.
@@ -139,25 +152,29 @@ func (r *reader) varint(_ *starlark.Thread, name string, args arguments) (starla
 	return value, starlark.UnpackPositionalArgs(name, args, nil, 0)
 }
 
-// integer reads the type that a name such as u32be spells.
-func (r *reader) integer(_ *starlark.Thread, name string, args arguments) (starlark.Value, error) {
-	bits, err := strconv.Atoi(strings.Trim(name, "uible"))
+// integer is a type of fixed size, in bytes.
+type integer struct {
+	size                 int
+	signed, littleEndian bool
+}
+
+func (kind integer) read(r *reader, _ *starlark.Thread, name string, args arguments) (starlark.Value, error) {
+	b, err := r.take(kind.size)
 	if err != nil {
 		return nil, err
 	}
-	b, err := r.take(bits / 8)
-	if err != nil {
-		return nil, err
-	}
+	return kind.decode(b), starlark.UnpackPositionalArgs(name, args, nil, 0)
+}
+
+func (kind integer) decode(b []byte) starlark.Value {
 	var padded [8]byte // big-endian, with the number in its high bytes
 	copy(padded[:], b)
-	if strings.HasSuffix(name, "le") {
+	if kind.littleEndian {
 		slices.Reverse(padded[:len(b)])
 	}
-	n := binary.BigEndian.Uint64(padded[:])
-	value := starlark.MakeUint64(n >> (64 - bits))
-	if name[0] == 'i' {
-		value = starlark.MakeInt64(int64(n) >> (64 - bits))
+	n, unused := binary.BigEndian.Uint64(padded[:]), 64-8*len(b)
+	if kind.signed {
+		return starlark.MakeInt64(int64(n) >> unused)
 	}
-	return value, starlark.UnpackPositionalArgs(name, args, nil, 0)
+	return starlark.MakeUint64(n >> unused)
 }

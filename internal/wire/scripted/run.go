@@ -29,38 +29,61 @@ func NewRun(decoders []*Decoder, print func(line string)) *Run {
 
 // Protocols returns the decoders for a new connection from a client to a server's port.
 func (r *Run) Protocols(client, server raft.NodeID, port uint16) []framing.Custom {
-	var all []framing.Custom
+	all := make([]framing.Custom, len(r.decoders))
 	for i, d := range r.decoders {
 		var streams *[2]stream
-		decode := func(dir framing.Direction, b []byte) (int, []record.Record, error) {
+		side := func(dir framing.Direction) *stream {
 			if streams == nil {
 				both := stream{port: port, connection: new(starlark.Dict), cluster: r.clusters[i]}
 				streams = &[2]stream{both, both}
 				streams[framing.FromClient].setEnds(client, server, true)
 				streams[framing.FromServer].setEnds(server, client, false)
 			}
-			return r.step(d, &streams[dir], b)
+			return &streams[dir]
 		}
-		all = append(all, framing.Custom{Prefixes: d.prefixes, Decode: decode})
+		p := &all[i]
+		p.Prefixes = d.prefixes
+		p.Decode = func(dir framing.Direction, b []byte) (int, []record.Record, error) { return r.step(d, side(dir), b) }
+		p.Waiting = func(dir framing.Direction) string { return side(dir).waiting(d.file) }
+		if d.detect != nil {
+			p.Detect = func(b []byte) (accepted, decided bool, err error) {
+				result, _, err := r.call(d, d.detect, side(framing.FromClient), b)
+				return result != nil && bool(result.Truth()), result != nil, err
+			}
+		}
+		if !d.shipped {
+			p.File = d.file
+		}
 	}
 	return all
 }
 
-// step calls decode. A call that runs out of bytes is abandoned, and repeated once more have arrived.
-func (r *Run) step(d *Decoder, s *stream, b []byte) (int, []record.Record, error) {
-	if len(b) < s.needs {
-		return 0, nil, nil
+// call runs a function on the bytes so far, and returns its result and the number of bytes that it has read. A call
+// that runs out of bytes is abandoned with a nil result, and must be repeated once more have arrived.
+func (r *Run) call(d *Decoder, f *starlark.Function, s *stream, b []byte) (starlark.Value, int, error) {
+	if s.arrived = len(b); s.arrived < s.needs {
+		return nil, 0, nil
 	}
-	s.data, s.at, s.needs = b, 0, 0
+	s.data, s.at, s.needs, s.abandoned = b, 0, 0, nil
 	r.budget.reset()
-	result, err := starlark.Call(r.budget.thread, d.decode, starlark.Tuple{s}, nil)
+	result, err := starlark.Call(r.budget.thread, f, s.asArguments, nil)
 	consumed := s.at
 	s.data, s.at = nil, 0
 	switch {
 	case errors.Is(err, errIncomplete):
-		return 0, nil, nil
+		s.abandoned = err
+		return nil, 0, nil
 	case err != nil:
-		return 0, nil, locate(d.file, err)
+		return nil, 0, locate(d.file, err)
+	}
+	return result, consumed, nil
+}
+
+// step calls decode.
+func (r *Run) step(d *Decoder, s *stream, b []byte) (int, []record.Record, error) {
+	result, consumed, err := r.call(d, d.decode, s, b)
+	if result == nil {
+		return 0, nil, err
 	}
 	records, err := d.records(result, !s.fromClient)
 	if err == nil && consumed == 0 {
@@ -92,7 +115,8 @@ func (d *Decoder) records(result starlark.Value, fromServer bool) ([]record.Reco
 			return nil, fmt.Errorf("decode must return a dict, a list of dicts or None, not this %s", result.Type())
 		}
 		records[i] = record.Record{
-			Protocol: d.protocol, Body: body.Value, Scripted: true, OneWay: !d.paired, Reply: d.paired && fromServer,
+			Protocol: d.protocol, Body: body.Value, Reply: d.paired && fromServer,
+			Scripted: true, OneWay: !d.paired, Exact: d.exact,
 		}
 	}
 	return records, nil
@@ -105,11 +129,25 @@ type stream struct {
 	fromClient                 bool
 	port                       uint16
 	state, connection, cluster *starlark.Dict
+	// asArguments holds the stream itself.
+	asArguments starlark.Tuple
+	// abandoned is the error that ended the latest call, if that needed more than the bytes that have arrived.
+	abandoned error
+	arrived   int
 }
 
 func (s *stream) setEnds(sender, receiver raft.NodeID, fromClient bool) {
 	s.sender, s.receiver = starlark.String(sender.String()), starlark.String(receiver.String())
 	s.fromClient, s.open, s.state = fromClient, true, new(starlark.Dict)
+	s.asArguments = starlark.Tuple{s}
+}
+
+func (s *stream) waiting(file string) string {
+	if s.abandoned == nil {
+		return ""
+	}
+	return fmt.Sprintf("%v: the call needs at least %d bytes, and %d have arrived",
+		locate(file, s.abandoned), s.needs, s.arrived)
 }
 
 func (*stream) Type() string { return "stream" }

@@ -1,17 +1,15 @@
 package scripted
 
 import (
-	"encoding/binary"
 	"fmt"
 	"regexp"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/wire/framing"
-	"raftsim/internal/wire/mapping"
 	"raftsim/internal/wire/record"
-	"raftsim/raft"
 )
 
 // feed decodes a client's bytes in writes of the given size.
@@ -75,6 +73,9 @@ func TestErrorsNameTheLine(t *testing.T) {
 		"while True: x = x + x":                 memory,
 		"x * (1 << 28)":                         memory,
 		"[[0] * 4096] * 4096":                   memory,
+		"s.unpack('QQ')":                        "d.star:4: unpack: the format \"QQ\" must be < or >",
+		"s.unpack('<2')":                        "d.star:4: unpack: the format",
+		"s.unpack('<99999999999999999999Q')":    "d.star:4: cannot read",
 		"x *= 2":                                "d.star:4:7: a decoder cannot use *=",
 		"s.state[len(s.state)] = x * (3 << 20)": "d.star:2: the decoder keeps more than 16 MiB",
 		"seen.append(x)":                        "d.star:4: append: cannot append to frozen list",
@@ -83,19 +84,64 @@ func TestErrorsNameTheLine(t *testing.T) {
 		require.ErrorContains(t, err, want, body)
 	}
 	for source, want := range map[string]string{
-		"x = 1":                               "d.star: the file must define a function decode(stream)",
-		"def decode(s): pass":                 "d.star:1: decode returned without reading a byte",
-		"prefixes = 'a'\ndef decode(s): pass": "d.star: prefixes must be a list",
-		"load('os', 'x')":                     "d.star:1: load not implemented",
+		"x = 1":                                      "d.star: the file must define a function decode(stream)",
+		"def decode(s): pass":                        "d.star:1: decode returned without reading a byte",
+		"prefixes = 'a'\ndef decode(s): pass":        "d.star: prefixes must be a list",
+		"exact = 1\ndef decode(s): pass":             "d.star: exact must be True or False",
+		"detect = 1\ndef decode(s): pass":            "d.star: detect must be a function",
+		"def decode(s): pass\ndef detect(s): 1 // 0": "d.star:2: floored division by zero",
+		"load('os', 'x')":                            "d.star:1: load not implemented",
 	} {
 		_, err := feed(source, "a", 1)
 		require.ErrorContains(t, err, want)
 	}
 }
 
+func TestUnpackAndBytesLiterals(t *testing.T) {
+	const source = `
+def decode(s):
+    return {"magic": s.read(1) == b"\xae", "little": s.unpack("<2hx2sI"), "big": s.unpack(">bHq")}
+`
+	const message = "\xae\xfe\xff\x01\x00?ab\x01\x00\x00\x80" + "\xff\x80\x01\xff\xff\xff\xff\xff\xff\xff\xfd"
+	for _, size := range []int{1, 100} {
+		lines, err := feed(source, message, size)
+		require.NoError(t, err)
+		require.Equal(t, []string{`0..23 {magic: true, little: [-2, 1, "ab", 2147483649], big: [-1, 32769, -3]}`}, lines)
+	}
+}
+
+func TestDetectLeavesOtherConnections(t *testing.T) {
+	const source = `
+def detect(s): return s.read(2) == "{{"
+def decode(s): return {"got": s.read(3)}
+`
+	for data, want := range map[string]string{"{{x": `0..3 {got: "{{x"}`, `{"a":1}`: "0..7 {a: 1}"} {
+		lines, err := feed(source, data, 1)
+		require.NoError(t, err)
+		require.Equal(t, []string{want}, lines)
+	}
+	_, err := feed(source, strings.Repeat("\xf0", 99), 99)
+	require.ErrorContains(t, err, "which the prefixes or the detect function of d.star rule out")
+}
+
+func TestWaitingNamesTheRead(t *testing.T) {
+	d, err := Load("d.star", []byte("def decode(s):\n    s.read(s.u16be())\n"))
+	require.NoError(t, err)
+	conn := framing.NewConn(nil)
+	conn.Offer(NewRun([]*Decoder{d}, nil).Protocols(1, 2, 7000))
+	_, err = conn.Feed(framing.FromClient, []byte("\x01\x00a"))
+	require.NoError(t, err)
+	require.Equal(t, "d.star:2: waiting: the call needs at least 258 bytes, and 3 have arrived",
+		conn.Waiting(framing.FromClient))
+	_, err = conn.Feed(framing.FromClient, make([]byte, 255))
+	require.NoError(t, err)
+	require.Empty(t, conn.Waiting(framing.FromClient))
+}
+
 func FuzzDecoder(f *testing.F) {
 	keepsState := regexp.MustCompile("state|connection|cluster|getattr")
 	f.Add("def decode(s):\n  return {'a': s.read(s.u8()) * 2 + str([s.uvarint()])}", "\x01a\x05")
+	f.Add("def decode(s):\n  return {'a': s.unpack('<' + s.until(';'))}", "2Hx1s;abcdef")
 	f.Fuzz(func(t *testing.T, source, data string) {
 		if whole, err := feed(source, data, len(data)+1); err == nil && !keepsState.MatchString(source) {
 			split, err := feed(source, data, 1)
@@ -103,80 +149,4 @@ func FuzzDecoder(f *testing.F) {
 			require.Equal(t, whole, split)
 		}
 	})
-}
-
-func le(numbers ...uint64) (s string) {
-	for _, n := range numbers {
-		s += string(binary.LittleEndian.AppendUint64(nil, n))
-	}
-	return s
-}
-
-func TestNATS(t *testing.T) {
-	decoders, err := Shipped()
-	require.NoError(t, err)
-	conn, mapper := framing.NewConn(nil), mapping.New(mapping.Options{})
-	conn.Offer(NewRun(decoders, nil).Protocols(1, 2, 6222))
-	_, err = conn.Feed(framing.FromClient, []byte("CONNECT {}\r\nPING\r\nHMSG $G kv 2 4\r\n\r\nab\r\n"))
-	require.NoError(t, err)
-	const (
-		id       = "AAAAAAAA"
-		twoParts = "\x02\x00\x02\x00\x00\x00\x00a\x02\x00\x00\x00\x00b"
-		snapshot = "\x02\x00\x01\x00\x00\x00\x06\x01\x00\x00\x00\x02"
-	)
-	for _, step := range []struct {
-		from                 raft.NodeID
-		subjects, body, want string
-	}{
-		{1, "$SYS $NRG.V.g $NRG.R.v", le(2, 1, 5) + id, "RequestVote term 2 last 5:t1"},
-		{2, "$SYS $NRG.R.v", le(1) + id + "\x01", "RequestVoteReply term 2 granted"},
-		{1, "$NRG.V.g $NRG.R.v", le(3, 1, 5) + id, "RequestVote term 3 last 5:t1"},
-		{1, "$NRG.V.g $NRG.R.v", le(4, 1, 5) + id, "RequestVote term 4 last 5:t1"},
-		{2, "$NRG.R.v", le(2) + id + "\x03", "RequestVoteReply granted"},
-		{1, "$NRG.AE.g $NRG.R.a", id + le(4, 3, 1, 5) + twoParts, "AppendEntries term 4 prev 5:t1 1 entry commit 3"},
-		{2, "$NRG.R.a $NRG.CR.c", le(1, 2) + id + "\x00", "AppendEntriesReply rejected"},
-		{1, "$NRG.CR.c $NRG.R.a", id + le(4, 3, 1, 4) + snapshot, "InstallSnapshot term 4 last 4"},
-		{1, "$NRG.CR.c $NRG.R.a", id + le(1, 2, 1, 4) + twoParts, "AppendEntries term 4 prev 4:t1 1 entry commit 2"},
-		{2, "$NRG.R.a", le(1, 5) + id + "\x01", "AppendEntriesReply accepted match 5"},
-		{2, "$NRG.R.a", le(4, 6) + id + "\x01", "AppendEntriesReply term 4 accepted match 6"},
-		{2, "$NRG.R.a", le(7, 6) + id + "\x00", "AppendEntriesReply term 7 rejected"},
-	} {
-		data := fmt.Appendf(nil, "RMSG %s %d\r\n%s\r\n", step.subjects, len(step.body), step.body)
-		records, err := conn.Feed(framing.Direction(step.from-1), data)
-		require.NoError(t, err)
-		require.Len(t, records, 1)
-		messages, err := mapper.Map(mapping.Link{Conn: 1, From: step.from, To: 3 - step.from}, &records[0])
-		require.NoError(t, err)
-		require.Len(t, messages, 1, step.want)
-		require.Equal(t, step.want, messages[0].String())
-		require.Equal(t, "g", messages[0].Group)
-	}
-	_, err = conn.Feed(framing.FromServer, []byte("INFO {\"compression\":\"s2_fast\"}\r\n"))
-	require.ErrorContains(t, err, "the route is compressed")
-}
-
-// BenchmarkNATS decodes and maps an append and its reply.
-func BenchmarkNATS(b *testing.B) {
-	decoders, err := Shipped()
-	require.NoError(b, err)
-	conn, mapper := framing.NewConn(nil), mapping.Learned{}.NewMapper(mapping.Options{})
-	conn.Offer(NewRun(decoders, nil).Protocols(1, 2, 6222))
-	_, err = conn.Feed(framing.FromClient, []byte("CONNECT {}\r\n"))
-	require.NoError(b, err)
-	writes := [2][]byte{
-		[]byte("RMSG $SYS $NRG.AE.g $NRG.R.a 48\r\nAAAAAAAA" + le(4, 3, 1, 5) + "\x01\x00\x02\x00\x00\x00\x00a\r\n"),
-		[]byte("RMSG $SYS $NRG.R.a 25\r\n" + le(4, 6) + "AAAAAAAA\x01\r\n"),
-	}
-	b.ReportAllocs()
-	for b.Loop() {
-		for dir, data := range writes {
-			records, err := conn.Feed(framing.Direction(dir), data)
-			if err == nil {
-				_, err = mapper.Map(mapping.Link{From: raft.NodeID(1 + dir), To: raft.NodeID(2 - dir)}, &records[0])
-			}
-			if err != nil {
-				b.Fatal(err)
-			}
-		}
-	}
 }

@@ -136,12 +136,12 @@ func toRecord(v starlark.Value, depth int, values *int) (record.Value, error) {
 		return record.Value{}, fmt.Errorf("a record cannot hold %v, which has more than 64 bits", v)
 	case *starlark.Dict:
 		object := record.Value{Kind: record.Object, Fields: make([]record.Field, 0, v.Len())}
-		for _, item := range v.Items() {
-			name, ok := text(item[0])
+		for key, element := range v.Entries() {
+			name, ok := text(key)
 			if !ok {
-				name = item[0].String()
+				name = key.String()
 			}
-			value, err := toRecord(item[1], depth+1, values)
+			value, err := toRecord(element, depth+1, values)
 			if err != nil {
 				return value, err
 			}
