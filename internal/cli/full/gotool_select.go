@@ -95,6 +95,8 @@ var (
 	summaryLine  = regexp.MustCompile("\x16(PASS|FAIL)\n|testing: warning: no tests to run\n")
 	unnamedLine  = regexp.MustCompile("\x16=== NAME +\n")
 	progressLine = regexp.MustCompile("\x16(=== (RUN|NAME|PAUSE|CONT)| *--- (PASS|SKIP):) .*\n")
+	// marker matches the frame marker. Since Go 1.27, two more enclose an error, and ESC escapes any of the four.
+	marker = regexp.MustCompile("\x1b([\x16\x0f\x0e\x1b])|[\x16\x0f\x0e]")
 )
 
 // format converts one test's framed output to the requested verbosity.
@@ -110,5 +112,5 @@ func (f *testFlags) format(output string, failed bool) string {
 	default:
 		return ""
 	}
-	return strings.ReplaceAll(output, frameMarker, "")
+	return marker.ReplaceAllString(output, "$1")
 }

@@ -1,9 +1,12 @@
 package full
 
 import (
+	"go/version"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"regexp"
+	"runtime"
 	"strings"
 	"testing"
 
@@ -65,7 +68,7 @@ func TestPreemption(t *testing.T) {
 	require.NoError(t, testcache.DependOnModule())
 	t.Setenv(asCommand, "1") // the go command calls this test binary as raftsim
 	t.Chdir("testdata/preempt")
-	for _, target := range []struct{ os, arch string }{{"wasip1", "wasm"}, {"linux", "amd64"}} {
+	for _, target := range []struct{ os, arch string }{{"wasip1", "wasm"}, {"linux", runtime.GOARCH}} {
 		t.Run(target.os, func(t *testing.T) {
 			if target.os == "linux" {
 				nativetest.Require(t)
@@ -80,6 +83,56 @@ func TestPreemption(t *testing.T) {
 			}
 		})
 	}
+}
+
+// TestOtherGoReleases covers the supported releases that did not build this test. The go command downloads them.
+func TestOtherGoReleases(t *testing.T) {
+	nativetest.Require(t)
+	require.NoError(t, testcache.DependOnModule())
+	t.Setenv(asCommand, "1")
+	t.Chdir("testdata/preempt")
+	for _, release := range []string{"go1.26.8", "go1.27.3"} {
+		if version.Lang(release) == version.Lang(runtime.Version()) {
+			continue
+		}
+		t.Run(release, func(t *testing.T) {
+			t.Setenv("GOTOOLCHAIN", release)
+			nativetest.Require(t, "go", "version")
+			t.Run("races", testRacesAreFoundAndReplayed)
+			t.Run("correct", testCorrectCodePasses)
+			t.Run("plain", testPlainBuildRepeats)
+			if version.Compare(release, "go1.27") >= 0 {
+				t.Run("generic method", testGenericMethodCompiles)
+			}
+		})
+	}
+}
+
+// The source is not in testdata, because the gofmt of Go 1.26 rejects it.
+func testGenericMethodCompiles(t *testing.T) {
+	inFolder(t, map[string]string{
+		"go.mod": "module generic\ngo 1.27\n",
+		"a.go":   "package a\ntype T struct{}\nfunc (T) First[E any](all ...E) E { return all[0] }\n",
+	})
+	got := raftsim(t, "go", "build")
+	require.Zero(t, got.code, got)
+}
+
+func testPlainBuildRepeats(t *testing.T) {
+	program := filepath.Join(t.TempDir(), "plain")
+	out, err := exec.Command("go", "build", "-o", program, "./plain").CombinedOutput()
+	require.NoError(t, err, "%s", out)
+	first := raftsim(t, "exec", "--seed=1", program)
+	require.Zero(t, first.code, first)
+	require.NotContains(t, first.err, "not recognized")
+	require.Equal(t, first.out, raftsim(t, "exec", "--seed=1", program).out)
+	require.NotEqual(t, first.out, raftsim(t, "exec", "--seed=2", program).out)
+}
+
+func TestMarkersAreRemovedFromTestOutput(t *testing.T) {
+	const framed = "\x16=== RUN   TestA\n\x0f    a_test.go:1: \x1b\x1b[31mred\x0e\n\x1b[0m\n\x16--- FAIL: TestA (0s)\n"
+	got := (&testFlags{verbosity: "false"}).format(framed, true)
+	require.Equal(t, "    a_test.go:1: \x1b[31mred\n\x1b[0m\n--- FAIL: TestA (0s)\n", got)
 }
 
 func testRacesAreFoundAndReplayed(t *testing.T) {

@@ -12,6 +12,7 @@ func TestInstrument(t *testing.T) {
 	// § marks a preemption point, and ¶ a redirection to a wrapper.
 	for _, c := range []struct{ path, code string }{
 		{local, "func f() {§g(func() {§})}; func external()"},
+		{local, strings.Repeat("func (T) m[E any](E) {§}\n", 20)},
 		{local, "//go:nosplit\nfunc f() { mu.Lock() }"},
 		{dependency, "func f() { g();\r\n §mu.Lock(); if x { §mu.Unlock() } }"},
 		{dependency, "func f() { §loop: for n.Load() { continue loop } }"},
@@ -29,6 +30,11 @@ func TestInstrument(t *testing.T) {
 	}
 }
 
+func TestSyntaxErrorIsReported(t *testing.T) {
+	_, err := parseSource("a.go", []byte("package p\nfunc (T) m[E any]() { x := }"))
+	require.ErrorContains(t, err, "a.go:2:28: expected operand")
+}
+
 func TestUnfamiliarLibraryIsRefused(t *testing.T) {
 	s, err := parseSource("mutex.go", []byte("package sync; func (*Mutex) Lock() {}; func RLock() {}"))
 	require.NoError(t, err)
@@ -36,11 +42,12 @@ func TestUnfamiliarLibraryIsRefused(t *testing.T) {
 }
 
 func TestCheckToolchain(t *testing.T) {
-	for _, v := range []string{"go1.26.0", "go1.26.8 X:jsonv2", "go1.26.1-X:nodwarf5"} {
+	for _, v := range []string{"go1.26.0", "go1.26.8 X:jsonv2", "go1.26.1-X:nodwarf5", "go1.27.3"} {
+		require.NoError(t, CheckToolchain(v, "linux", "arm64"))
 		require.NoError(t, CheckToolchain(v, "wasip1", "wasm"))
 	}
-	for _, v := range []string{"go1.25.4", "go1.27rc1", "devel go1.26-abcdef", ""} {
-		require.ErrorContains(t, CheckToolchain(v, "linux", "amd64"), "set GOTOOLCHAIN=go1.26.0")
+	for _, v := range []string{"go1.25.4", "go1.28rc1", "devel go1.26-abcdef", ""} {
+		require.ErrorContains(t, CheckToolchain(v, "linux", "amd64"), "set GOTOOLCHAIN=go1.27.0")
 	}
 	require.ErrorContains(t, CheckToolchain("go1.26.0", "darwin", "arm64"), "set GOOS=wasip1")
 }

@@ -16,12 +16,15 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 )
 
-// goRelease is the release whose runtime the patches were written for.
-const goRelease = "go1.26"
+// goReleases lists the releases whose standard library the patches are tested with, the oldest first.
+var goReleases = []string{"go1.26", "go1.27"}
+
+var targets = []string{"linux/amd64", "linux/arm64", "wasip1/wasm"}
 
 // rules are the files that determine the instrumented code. Their hash is part of the build cache key.
 //
@@ -30,12 +33,13 @@ var rules embed.FS
 
 // CheckToolchain returns an error unless the Go version and the target, as printed by go env, are supported.
 func CheckToolchain(goVersion, goos, goarch string) error {
-	if release, _, _ := strings.Cut(goVersion, " "); version.Lang(release) != goRelease {
-		return fmt.Errorf("preemption needs %s.x, but the go command is %s; set GOTOOLCHAIN=%[1]s.0 or a later patch",
-			goRelease, goVersion)
+	if release, _, _ := strings.Cut(goVersion, " "); !slices.Contains(goReleases, version.Lang(release)) {
+		return fmt.Errorf("preemption needs %s, but the go command is %s; set GOTOOLCHAIN=%s.0 or a later patch",
+			strings.Join(goReleases, " or "), goVersion, goReleases[len(goReleases)-1])
 	}
-	if target := goos + "/" + goarch; target != "linux/amd64" && target != "wasip1/wasm" {
-		return fmt.Errorf("cannot simulate programs for %s; set GOOS=wasip1 GOARCH=wasm", target)
+	if target := goos + "/" + goarch; !slices.Contains(targets, target) {
+		return fmt.Errorf("cannot simulate programs for %s; set GOOS=wasip1 GOARCH=wasm, "+
+			"or GOOS=linux with GOARCH=amd64 or arm64", target)
 	}
 	return nil
 }
