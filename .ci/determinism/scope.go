@@ -113,6 +113,7 @@ var product = scope{
 		{"internal/campaign/worker/", "talks to subprocesses, between runs"},
 		{"scenarios/cli/", "the command line's entry point"},
 		{"internal/cli/commands/", "the command line: reads flags and files, and starts simulations"},
+		{"internal/cli/container/", "runs the command line in a container"},
 		{"internal/cli/full/", "the command line: reads flags and files, and runs worlds"},
 		{"scenarios/subjects/small/cmd/", "a command line, too"},
 		{"internal/hosts/compose/", "translates compose files before any run"},

@@ -30,6 +30,20 @@ func TestZipped(t *testing.T) {
 	}
 }
 
+func TestOtherSystemsGetTheLinuxBuilds(t *testing.T) {
+	build := func(command, goos, goarch string) (string, error) {
+		path := filepath.Join(t.TempDir(), command)
+		return path, os.WriteFile(path, []byte(goos+"/"+goarch), 0o600)
+	}
+	programs, err := programsOf("darwin", "arm64", build)
+	require.NoError(t, err)
+	require.Contains(t, programs, file{"raftsim", 0o755, []byte("darwin/arm64")})
+	require.Contains(t, programs, file{"linux-arm64/raftsim", 0o755, []byte("linux/arm64")})
+	programs, err = programsOf("linux", "amd64", build)
+	require.NoError(t, err)
+	require.Len(t, programs, len(commands))
+}
+
 func TestTarball(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "raftsim.tar.gz")
 	require.NoError(t, tarball(path, time.Unix(1e9, 0), packed))

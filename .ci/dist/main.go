@@ -14,6 +14,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"strings"
 	"time"
 )
@@ -183,19 +184,35 @@ func (r *release) build(command, goos, goarch string) (string, error) {
 	return path, cmd.Run()
 }
 
+// programsOf returns the commands in a system's archive. Other systems than Linux run native programs in a container,
+// so they also get the Linux builds, in the directory in which raftsim looks for them.
+func programsOf(goos, goarch string, build func(command, goos, goarch string) (string, error)) ([]file, error) {
+	var programs []file
+	for _, system := range slices.Compact([]string{goos, "linux"}) {
+		dir := ""
+		if system != goos {
+			dir = "linux-" + goarch + "/"
+		}
+		for _, command := range commands {
+			path, err := build(command, system, goarch)
+			if err != nil {
+				return nil, err
+			}
+			text, err := os.ReadFile(path)
+			if err != nil {
+				return nil, err
+			}
+			programs = append(programs, file{dir + filepath.Base(path), 0o755, text})
+		}
+	}
+	return programs, nil
+}
+
 // release builds for one system and packs it.
 func (r *release) release(goos, goarch string) error {
-	var programs []file
-	for _, command := range commands {
-		path, err := r.build(command, goos, goarch)
-		if err != nil {
-			return err
-		}
-		text, err := os.ReadFile(path)
-		if err != nil {
-			return err
-		}
-		programs = append(programs, file{filepath.Base(path), 0o755, text})
+	programs, err := programsOf(goos, goarch, r.build)
+	if err != nil {
+		return err
 	}
 	name := fmt.Sprintf("raftsim-%s-%s-%s", strings.ReplaceAll(r.version, "~", "-"), goos, goarch)
 	pack, extension := tarball, ".tar.gz"

@@ -128,12 +128,12 @@ func (r *runner) shard(env func(string) string, text string, n uint64) (Shard, e
 	return s, nil
 }
 
-// statusFile is the variable by which Bazel names a file that a test touches to say that it heeds shards. Bazel fails a test that does not.
-const statusFile = "TEST_SHARD_STATUS_FILE"
+// StatusFileVariable names the file that a test creates to tell Bazel that it supports shards.
+const StatusFileVariable = "TEST_SHARD_STATUS_FILE"
 
 // Acknowledge confirms sharding support to a test runner that requires it.
 func Acknowledge(env func(string) string) error {
-	path := env(statusFile)
+	path := env(StatusFileVariable)
 	if path == "" {
 		return nil
 	}
@@ -143,7 +143,7 @@ func Acknowledge(env func(string) string) error {
 		if errors.As(err, &at) {
 			err = at.Err
 		}
-		return fmt.Errorf("%s=%s: cannot create Bazel's shard status file: %w", statusFile, path, err)
+		return fmt.Errorf("%s=%s: cannot create Bazel's shard status file: %w", StatusFileVariable, path, err)
 	}
 	return f.Close()
 }

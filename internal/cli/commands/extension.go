@@ -21,6 +21,8 @@ type Extension struct {
 	BuildMutant func(ctx context.Context, s Streams, mutant string) (string, error)
 	// CompleteMutants completes the value of --mutant.
 	CompleteMutants cobra.CompletionFunc
+	// Serve may run another process's command line instead of this one's. It then returns the exit code and true.
+	Serve func(context.Context, Streams) (code int, served bool)
 	// Topics returns further parts of the reference, for the docs command.
 	Topics func() []reference.Topic
 }

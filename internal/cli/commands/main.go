@@ -39,6 +39,11 @@ func Main(ext Extension, under ...*subject.Subject) {
 		s.elsewhere = subprocess.New(s.Subject, nil).Play // the players end with this process
 	}
 	s.Extension = ext
+	if ext.Serve != nil {
+		if code, served := ext.Serve(ctx, s); served {
+			os.Exit(code)
+		}
+	}
 	code := Execute(ctx, os.Args[1:], s)
 	stop()
 	os.Exit(code)

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -56,7 +57,7 @@ func checkOutputs(s Streams, cmd *cobra.Command, args []string) error {
 	if force := cmd.Flag("force"); len(outputs) == 0 || force != nil && force.Value.String() == "true" {
 		return nil
 	}
-	inputs := inputsOf(s, cmd, args)
+	inputs := append(inputsOf(s, cmd, args), "/dev/stdin")
 	for i, out := range outputs {
 		if info, err := os.Stat(out.path); err == nil && !info.Mode().IsRegular() {
 			continue // a directory, or a device such as /dev/stdout
@@ -82,7 +83,7 @@ func samePath(a, b string) bool {
 
 // inputsOf returns the paths that a command line may read. Some may not exist; the command reports that.
 func inputsOf(s Streams, cmd *cobra.Command, args []string) []string {
-	inputs := append([]string{"/dev/stdin"}, s.SubjectFiles...)
+	inputs := slices.Clone(s.SubjectFiles)
 	for _, f := range pathFlags(cmd, readsFile) {
 		inputs = append(inputs, f.path)
 	}

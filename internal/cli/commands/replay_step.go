@@ -3,12 +3,9 @@ package commands
 import (
 	"bufio"
 	"fmt"
-	"os"
 	"strconv"
 	"strings"
 	"time"
-
-	"golang.org/x/term"
 
 	"raftsim/raft"
 	"raftsim/scenarios"
@@ -158,20 +155,15 @@ func (st *stepper) search() uint64 {
 // keys are where commands come from: single keys of a terminal, or lines of anything else.
 type keys struct {
 	in *bufio.Reader
-	// tty is nil where the input is no terminal.
-	tty *os.File
+	// setRaw is nil where the input is no terminal.
+	setRaw func(bool) error
 }
 
-func keysOf(s Streams) keys {
-	if f, ok := s.In.(*os.File); ok && term.IsTerminal(int(f.Fd())) {
-		return keys{in: bufio.NewReader(f), tty: f}
-	}
-	return keys{in: bufio.NewReader(s.In)}
-}
+func keysOf(s Streams) keys { return keys{in: bufio.NewReader(s.In), setRaw: s.rawMode()} }
 
 // next returns the next command, and false when there are no more.
 func (k *keys) next(s Streams) (string, bool) {
-	if k.tty == nil {
+	if k.setRaw == nil {
 		return k.line()
 	}
 	key, ok := k.key()
@@ -197,11 +189,10 @@ func (k *keys) line() (string, bool) {
 
 // key waits for one key, and returns the command that it stands for.
 func (k *keys) key() (string, bool) {
-	was, err := term.MakeRaw(int(k.tty.Fd()))
-	if err != nil {
+	if err := k.setRaw(true); err != nil {
 		return "", false
 	}
-	defer func() { _ = term.Restore(int(k.tty.Fd()), was) }()
+	defer func() { _ = k.setRaw(false) }()
 	b, err := k.in.ReadByte()
 	if err != nil {
 		return "", false
@@ -230,7 +221,7 @@ func (k *keys) key() (string, bool) {
 
 // clear empties the screen of a terminal.
 func (k *keys) clear(s Streams) {
-	if k.tty != nil && s.live {
+	if k.setRaw != nil && s.live {
 		fmt.Fprint(s.Out, "\x1b[H\x1b[2J")
 	}
 }

@@ -37,14 +37,17 @@ func (f *reportFlag) write(s Streams, again *scenarios.Replay, r *scenarios.Resu
 	}
 	path := f.file.Value
 	if !f.file.Given {
-		path = filepath.Join(os.TempDir(), reportName(r))
+		var err error
+		if path, err = s.tempReport(reportName(r)); err != nil {
+			return err
+		}
 	}
 	if err := writeReport(s, path, again, r, m); err != nil {
 		return err
 	}
 	s.Sayf("  report: %s\n", path)
 	if f.open {
-		if err := browse(path); err != nil {
+		if err := s.browse(path); err != nil {
 			s.Sayf("  cannot start a browser (%v); open the file manually\n", err)
 		}
 	}
@@ -107,8 +110,8 @@ func safeName(text string) string {
 	}, text)
 }
 
-// browse shows a file in the browser that the system opens such files with.
-func browse(path string) error {
+// Browse shows a file in the browser that the system opens such files with.
+func Browse(path string) error {
 	path, err := filepath.Abs(path)
 	if err != nil {
 		return err

@@ -62,7 +62,7 @@ Exit codes: 0 all passed, 1 a failure was found, 2 invalid command line or scena
 		SilenceErrors: true,
 		SilenceUsage:  true,
 		PersistentPreRunE: func(cmd *cobra.Command, args []string) error {
-			return checkOutputs(s, cmd, args)
+			return prepare(s, cmd, args)
 		},
 	}
 	cobra.EnableCommandSorting = false // those that people use most come first

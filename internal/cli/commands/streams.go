@@ -25,6 +25,11 @@ type Streams struct {
 	Still bool
 	// Activity, if set, adds the state of the running simulations to progress lines.
 	Activity *activity.Meter
+	// Delegate, if set, is offered the parsed command line. It returns nil to have the command run in this process.
+	Delegate func(Streams, Invocation) error
+	// Remote is set if the user is on another machine, and remoteKeys if that user's input is a terminal.
+	Remote     Remote
+	remoteKeys bool
 	// listUnchecked is the value of --unchecked, for the commands that have it.
 	listUnchecked *bool
 }

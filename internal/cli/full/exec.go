@@ -24,6 +24,7 @@ const maxExitCode = 125
 
 func execCommand(s commands.Streams) *cobra.Command {
 	var seeds commands.SeedFlags
+	var forced bool
 	cmd := &cobra.Command{
 		Use:   "exec PROGRAM [ARG…]",
 		Short: "Run a program or test deterministically in virtual time",
@@ -57,10 +58,14 @@ of the variables to pass on, such as RAFTSIM_ENV=PATH,DEBUG, or to nothing to pa
 			if err != nil {
 				return err
 			}
+			if forced {
+				s.SubjectFlags = "--" + containerFlag
+			}
 			return play(cmd.Context(), s, chosen, args)
 		},
 	}
 	seeds.Add(cmd)
+	addContainerFlag(cmd.Flags(), &forced)
 	cmd.Flags().Lookup("seeds").Usage = "several seeds: 1..500, or 3,9 (default: seed 1)"
 	cmd.Flags().SetInterspersed(false) // what follows the program belongs to it
 	return cmd

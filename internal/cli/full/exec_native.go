@@ -6,6 +6,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"maps"
 	"os"
 	"path"
 	"path/filepath"
@@ -24,12 +25,15 @@ func nativeRunner(ctx context.Context, s commands.Streams, dir string, args []st
 		return nil, err
 	}
 	args, outputs := redirectOutputs(dir, args)
+	if err := outputs.stage(s.Remote); err != nil {
+		return nil, err
+	}
 	if isFile(args[0]) && !strings.Contains(args[0], "/") {
 		args[0] = "./" + args[0]
 	}
 	c, err := native.NewCommand(dir, args)
 	if err != nil {
-		return nil, err
+		return nil, inContainer(s, err)
 	}
 	c.Env = guestEnv(describesUser)
 	c.Input, c.KeepFiles = exec.NewInput(s.In).Reader, len(outputs) > 0
@@ -40,7 +44,7 @@ func nativeRunner(ctx context.Context, s commands.Streams, dir string, args []st
 		switch {
 		case err != nil:
 			result.addAssertions(o.Assertions, o.Failed)
-			result.why, result.limit = err.Error(), true
+			result.why, result.limit = inContainer(s, err).Error(), true
 			return result
 		case o.Deadlocked:
 			result.why = "deadlock: every thread waits without a timeout"
@@ -84,6 +88,19 @@ func redirectOutputs(dir string, args []string) ([]string, testOutputs) {
 		}
 	}
 	return redirected, outputs
+}
+
+// stage redirects the outputs to the user's machine, if that is another one.
+func (o testOutputs) stage(machine commands.Remote) (err error) {
+	if machine == nil {
+		return nil
+	}
+	for _, name := range slices.Sorted(maps.Keys(o)) {
+		if o[name], err = machine.Output(o[name]); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 func (o testOutputs) save(files map[string][]byte) error {

@@ -19,7 +19,7 @@ import (
 
 // execReplay returns the command that repeats the run of a program with a seed.
 func execReplay(s commands.Streams, args []string, seed uint64) string {
-	run := cmdline.Command{Verb: "exec", Seeds: cmdline.Seed(seed)}
+	run := cmdline.Command{Verb: "exec", Subject: s.SubjectFlags, Seeds: cmdline.Seed(seed)}
 	dir, err := os.Getwd() // the go command runs a test in its package's directory
 	if err != nil || !startedByGoTest(args) {
 		run.Rest = cmdline.Join(args)

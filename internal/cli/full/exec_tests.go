@@ -29,21 +29,30 @@ func outputDir(dir string, args []string) string {
 	return out
 }
 
-// keptFiles returns the profiles and artifacts that a test binary's arguments ask for.
+// keptFiles returns the guest's names for [testFiles].
 func keptFiles(dir string, args []string) []string {
+	kept := testFiles(dir, args)
+	for i := range kept {
+		kept[i] = exec.GuestPath(kept[i])
+	}
+	return kept
+}
+
+// testFiles returns the profiles and artifacts that a test binary's arguments ask for.
+func testFiles(dir string, args []string) []string {
 	var kept []string
 	out := outputDir(dir, args)
 	for _, a := range args {
 		name, value, _ := strings.Cut(a, "=")
 		switch name {
 		case "-test.artifacts":
-			kept = append(kept, exec.GuestPath(filepath.Join(out, "_artifacts")))
+			kept = append(kept, filepath.Join(out, "_artifacts"))
 		case "-test.coverprofile", "-test.cpuprofile", "-test.memprofile", "-test.blockprofile", "-test.mutexprofile", "-test.trace",
 			"-test.gocoverdir", "-test.testlogfile":
 			if !filepath.IsAbs(value) {
 				value = filepath.Join(out, value)
 			}
-			kept = append(kept, exec.GuestPath(value))
+			kept = append(kept, value)
 		}
 	}
 	return kept

@@ -29,6 +29,7 @@ func extension() commands.Extension {
 		AddSubjectFlags: addNode,
 		BuildMutant:     buildMutant,
 		CompleteMutants: completeMutants,
+		Serve:           serveHost,
 		Topics:          Topics,
 	}
 }

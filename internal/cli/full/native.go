@@ -34,12 +34,18 @@ func checkNative(s commands.Streams) error {
 	return err
 }
 
-// openServer opens the value of --server: a name or a file, optionally followed by arguments for the server.
-func openServer(ctx context.Context, s commands.Streams, value string, o startupOptions) (commands.Streams, error) {
+// serverWords splits the value of --server: a name or a file, optionally followed by arguments for the server.
+func serverWords(value string) []string {
 	words := strings.Fields(value)
 	if _, err := os.Stat(value); err == nil || len(words) == 0 {
-		words = []string{value}
+		return []string{value}
 	}
+	return words
+}
+
+// openServer opens the value of --server.
+func openServer(ctx context.Context, s commands.Streams, value string, o startupOptions) (commands.Streams, error) {
+	words := serverWords(value)
 	s.SubjectFiles = serverFiles(words[0])
 	s.Activity = new(activity.Meter)
 	return openChecked(ctx, s, o, func(ctx context.Context) (*subject.Subject, []string, error) {
@@ -69,7 +75,7 @@ func openChecked(
 			s.Sayf("%s\n", line)
 		}
 	}
-	return s, startupError(ctx, s, err, o.log)
+	return s, startupError(ctx, s, inContainer(s, err), o.log)
 }
 
 // startupError prints the log of a failed start-up check, or says how to see it.
@@ -91,17 +97,24 @@ func startupError(ctx context.Context, s commands.Streams, err error, printLog b
 
 // serverFiles returns a server file and every word in it as a path beside it, which covers the scripts that it names.
 func serverFiles(path string) []string {
-	text, err := os.ReadFile(path)
-	if err != nil {
+	if !isFile(path) {
 		return nil // a built-in server
 	}
 	files := []string{path}
-	for _, word := range strings.FieldsFunc(string(text), func(c rune) bool {
-		return unicode.IsSpace(c) || strings.ContainsRune(`[]{},"'=`, c)
-	}) {
+	for _, word := range serverFileWords(path) {
 		files = append(files, word, filepath.Join(filepath.Dir(path), word))
 	}
 	return files
+}
+
+func serverFileWords(path string) []string {
+	text, err := os.ReadFile(path)
+	if err != nil {
+		return nil
+	}
+	return strings.FieldsFunc(string(text), func(c rune) bool {
+		return unicode.IsSpace(c) || strings.ContainsRune(`[]{},"'=`, c)
+	})
 }
 
 func openNativeNode(s commands.Streams, path string, profile maelstrom.Profile) (*subject.Subject, error) {
@@ -109,7 +122,8 @@ func openNativeNode(s commands.Streams, path string, profile maelstrom.Profile) 
 		return nil, err
 	}
 	defer s.Busy("starting " + path)()
-	return native.NodeSubject(nameOf(path), path, profile)
+	under, err := native.NodeSubject(nameOf(path), path, profile)
+	return under, inContainer(s, err)
 }
 
 func serverCommand(s commands.Streams) *cobra.Command {
@@ -152,6 +166,7 @@ A server file tells --server how to start a real server and how to read and writ
 		},
 	}
 	project.declare(cmd.Flags())
+	addContainerFlag(cmd.Flags(), new(bool))
 	cmd.Flags().BoolVar(&printLog, "log", false, "with --compose, print the services' output if no nodes are found")
 	return cmd
 }

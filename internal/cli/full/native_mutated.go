@@ -40,4 +40,10 @@ func wireCommand(commands.Streams) *cobra.Command {
 	return &cobra.Command{Use: "wire", Hidden: true}
 }
 
+func containerized([]string, nodeFlags) func(commands.Streams, commands.Invocation) error {
+	return nil
+}
+
+func serveHost(context.Context, commands.Streams) (code int, served bool) { return 0, false }
+
 func serverBenchmarks() []benchmark { return nil }

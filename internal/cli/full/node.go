@@ -24,12 +24,23 @@ import (
 // takeNode removes --node and its related flags from a command line, and makes the program the subject. It runs before
 // the command is parsed, so commands treat the program like a subject that was compiled in.
 func takeNode(ctx context.Context, s commands.Streams, args []string) (commands.Streams, []string, error) {
-	if len(args) == 0 || !slices.Contains(commands.SubjectCommands, args[0]) || s.HasOwnSubject() {
+	var flags nodeFlags
+	if len(args) == 0 || s.HasOwnSubject() {
 		return s, args, nil
 	}
-	var flags nodeFlags
+	if !slices.Contains(commands.SubjectCommands, args[0]) {
+		s.Delegate = containerized(args, flags)
+		return s, args, nil
+	}
 	rest, err := flags.take(args)
 	s.SubjectFlags = strings.Join(flags.typed, " ")
+	if flags.container {
+		s.SubjectFlags = "--" + containerFlag + " " + s.SubjectFlags
+	}
+	if s.Remote == nil && (flags.container || needsContainer(false) && flags.native()) {
+		s.Delegate = containerized(args, flags)
+		return s, rest, err
+	}
 	ctx = image.WithSources(ctx, flags.compose.images)
 	if err == nil && flags.server != "" {
 		s, err = openServer(ctx, s, flags.server, startupOptionsOf(rest))

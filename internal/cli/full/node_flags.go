@@ -19,7 +19,8 @@ type nodeFlags struct {
 	path, electionTimeout string
 	profile               maelstrom.Profile
 	compose               composeFlags
-	// typed repeats the flags for replay commands, quoted for a shell.
+	container             bool
+	// typed repeats the flags, except for --container, for replay commands, quoted for a shell.
 	typed []string
 }
 
@@ -27,6 +28,7 @@ func (n *nodeFlags) declare(f *pflag.FlagSet) {
 	p := &n.profile
 	f.StringVar(&n.server, "server", "", "run a real `server` as every node: etcd, nats, raftd or a server file")
 	n.compose.declare(f)
+	addContainerFlag(f, &n.container)
 	f.StringVar(&n.path, "node", "", "run this `program` as every node; it must speak Maelstrom's protocol")
 	f.StringVar(&n.electionTimeout, "node-election", "", "the program's fixed election timeout, a `range` like 2s..4s")
 	f.DurationVar(&p.Timing.Heartbeat, "node-heartbeat", 0, "the program's fixed heartbeat `time`")
@@ -57,7 +59,7 @@ func (n *nodeFlags) take(args []string) (rest []string, err error) {
 			if !hasValue {
 				value = flag.NoOptDefVal
 			}
-			if flag.Name != buildFlag {
+			if flag.Name != buildFlag && flag.Name != containerFlag {
 				n.typed = append(n.typed, args[i])
 			}
 		case !hasValue && i+1 == len(args):
@@ -74,6 +76,11 @@ func (n *nodeFlags) take(args []string) (rest []string, err error) {
 		}
 	}
 	return rest, n.check()
+}
+
+// native reports whether the flags select native programs.
+func (n *nodeFlags) native() bool {
+	return n.server != "" || n.compose.files != nil || n.path != "" && isNative(n.path)
 }
 
 func (n *nodeFlags) check() error {

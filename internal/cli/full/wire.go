@@ -30,11 +30,12 @@ wire.fields. A decoder's print() appears here.`,
 			case o.Count < 1 || o.Bytes < 0 || o.Duration <= 0:
 				return errors.New("--count and --duration must be positive, and --bytes must not be negative")
 			}
-			return server.Capture(cmd.Context(), args[0], s.Out, o)
+			return inContainer(s, server.Capture(cmd.Context(), args[0], s.Out, o))
 		},
 	}
 	cmd.Flags().IntVar(&o.Count, "count", 40, "stop after `n` pieces")
 	cmd.Flags().IntVar(&o.Bytes, "bytes", 64, "show the first `n` bytes of each piece")
 	cmd.Flags().DurationVar(&o.Duration, "duration", 30*time.Second, "stop after this much virtual `time`")
+	addContainerFlag(cmd.Flags(), new(bool))
 	return cmd
 }

@@ -185,6 +185,9 @@ func (p *Programs) openedProgram(name string, f *os.File, followEnv bool) ([]str
 	return []string{guest}, nil
 }
 
+// ErrNoProgram reports that an executable does not exist.
+var ErrNoProgram = errors.New("cannot find the program")
+
 // find returns the absolute path of an executable.
 func (p *Programs) find(name string) (string, error) {
 	if rest, ok := strings.CutPrefix(name, "{here}/"); ok {
@@ -199,7 +202,7 @@ func (p *Programs) find(name string) (string, error) {
 			return "", err
 		}
 		if _, err := os.Stat(file); err != nil {
-			return "", fmt.Errorf("cannot find the program %s", file)
+			return "", fmt.Errorf("%w %s", ErrNoProgram, file)
 		}
 		if _, err := exec.LookPath(file); err != nil {
 			return "", fmt.Errorf("%s is not an executable file; see chmod +x", file)
@@ -215,7 +218,7 @@ func (p *Programs) find(name string) (string, error) {
 			return file, nil
 		}
 	}
-	return "", fmt.Errorf("cannot find the program %q on PATH; install it, or give its path", name)
+	return "", fmt.Errorf("%w %q on PATH; install it, or give its path", ErrNoProgram, name)
 }
 
 func (p *Programs) guestPath(file string) string {

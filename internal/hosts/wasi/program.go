@@ -143,7 +143,9 @@ func recognize(code []byte) error {
 		return errors.New("WebAssembly of an unknown version; " + howToBuild)
 	case head == "":
 		return errors.New("an empty file; " + howToBuild)
-	case strings.HasPrefix(head, "\x7fELF"), strings.HasPrefix(head, "MZ"), strings.HasPrefix(head, "\xcf\xfa\xed\xfe"):
+	case strings.HasPrefix(head, "MZ"), strings.HasPrefix(head, "\xcf\xfa\xed\xfe"):
+		return errors.New("a native executable for Windows or macOS; build it for Linux (GOOS=linux), or " + howToBuild)
+	case strings.HasPrefix(head, "\x7fELF"):
 		return errors.New("a native executable, not WebAssembly; " + howToBuild)
 	}
 	return errors.New("not WebAssembly; " + howToBuild)

@@ -89,8 +89,22 @@ func inspect(ctx context.Context, ref string) (*inspection, error) {
 	return found[0], nil
 }
 
-// docker runs the command. Its error is the first line that it printed.
+type dockerKey struct{}
+
+// WithDocker returns a context in which run replaces [Docker], for a process that has no docker command of its own.
+func WithDocker(ctx context.Context, run func(context.Context, io.Writer, ...string) error) context.Context {
+	return context.WithValue(ctx, dockerKey{}, run)
+}
+
 func docker(ctx context.Context, stdout io.Writer, args ...string) error {
+	if run, ok := ctx.Value(dockerKey{}).(func(context.Context, io.Writer, ...string) error); ok {
+		return run(ctx, stdout, args...)
+	}
+	return Docker(ctx, stdout, args...)
+}
+
+// Docker runs the docker command. Its error is the first line that it printed.
+func Docker(ctx context.Context, stdout io.Writer, args ...string) error {
 	var stderr strings.Builder
 	cmd := exec.CommandContext(ctx, "docker", args...)
 	cmd.Stdout, cmd.Stderr, cmd.WaitDelay = stdout, &stderr, time.Second
