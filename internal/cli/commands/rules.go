@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"raftsim/internal/campaign/triage"
 	"raftsim/internal/generate/cases"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/model/script"
@@ -61,19 +62,21 @@ func brokenRule(r *scenarios.Result) *rule.Rule {
 	return rule.Broken(r.Property, r.Code, tested)
 }
 
-// addToRules counts a failure for the rule that it breaks, whichever scenario has found it.
+// addToRules counts each failure of a run for the rule that it breaks, whichever scenario has found it.
 func (t *Table) addToRules(r *scenarios.Result) {
-	broken := brokenRule(r)
-	if broken == nil {
-		return
-	}
-	for _, row := range t.rules() {
-		switch tally := row.basic; {
-		case tally.Name != broken.Name:
-		case r.Verdict == knownFailure:
-			tally.knownBreaches.add(r.ID)
-		default:
-			tally.breaches.add(r.ID)
+	for _, one := range r.Split() {
+		broken := brokenRule(&one)
+		if broken == nil {
+			continue
+		}
+		for _, row := range t.rules() {
+			switch tally := row.basic; {
+			case tally.Name != broken.Name:
+			case r.Verdict == knownFailure || t.known.Match(triage.SymptomOf(&one)) != nil:
+				tally.knownBreaches.add(one.ID)
+			default:
+				tally.breaches.add(one.ID)
+			}
 		}
 	}
 }
@@ -98,9 +101,9 @@ func (r *row) ruleOutcome() (outcome, color, text string) {
 		return rule.Held, green, c.evidence.String()
 	case c.example != nil && c.example.Verdict == scenarios.Error:
 		return rule.NotProvoked, yellow, "the run ended with an error"
-	case c.example != nil:
+	case c.example != nil && c.evidence.Reason == "":
 		return rule.NotProvoked, yellow, "the run failed first with " + cmp.Or(c.example.ID, c.example.Property)
-	case r.verdicts[knownFailure] > 0:
+	case r.verdicts[knownFailure] > 0 && c.evidence.Reason == "":
 		return rule.NotProvoked, yellow, "a known failure came first"
 	}
 	return c.evidence.Outcome(), yellow, c.evidence.String()
@@ -184,20 +187,23 @@ type ruleRecord struct {
 	Remedy string `json:"remedy,omitempty"`
 }
 
-// ruleRecords returns the rules that a run has tested, and the one that it has broken.
+// ruleRecords returns the rules that a run has tested, and those that it has broken.
 func ruleRecords(r *scenarios.Result) (records []ruleRecord) {
-	broken := brokenRule(r)
-	for i := range r.Rules {
-		e := &r.Rules[i]
-		record := ruleRecord{e.Rule, e.Outcome(), e.Total(), e.String(), e.Remedy}
-		if broken == nil || broken.Name != e.Rule {
-			records = append(records, record)
+	var failed []ruleRecord
+	listed := func(name string) bool {
+		return slices.ContainsFunc(failed, func(record ruleRecord) bool { return record.Name == name })
+	}
+	for _, one := range r.Split() {
+		if broken := brokenRule(&one); broken != nil && !listed(broken.Name) {
+			failed = append(failed, ruleRecord{Name: broken.Name, Outcome: ruleFailed, Detail: one.ID})
 		}
 	}
-	if broken != nil {
-		records = append(records, ruleRecord{Name: broken.Name, Outcome: ruleFailed, Detail: r.ID})
+	for i := range r.Rules {
+		if e := &r.Rules[i]; !listed(e.Rule) {
+			records = append(records, ruleRecord{e.Rule, e.Outcome(), e.Total(), e.String(), e.Remedy})
+		}
 	}
-	return records
+	return append(records, failed...)
 }
 
 // describeRule gives a rule's JUnit case the outcome of its line. The failures of its own runs are there already.

@@ -164,6 +164,7 @@ func run(ctx context.Context, s Streams, paths []string, f runFlags) error {
 	}
 
 	t := NewTable(files)
+	t.known = failed.known
 	p := newProgress(s, total)
 	sweeping, enough := context.WithCancel(ctx)
 	defer enough()

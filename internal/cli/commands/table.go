@@ -21,6 +21,8 @@ type Table struct {
 	assertions assertion.Summary
 	// verdicts counts the runs of all rows.
 	verdicts map[scenarios.Verdict]uint64
+	// known, which may be nil, tells the known failures of a run from its new ones.
+	known *triage.Known
 }
 
 type row struct {

@@ -135,11 +135,14 @@ func (d *driver) crashAfterAppend() {
 
 // checksWrites reports whether the loss of an acknowledged write would be seen, by a later read or in the entries.
 func (d *driver) checksWrites() bool {
-	return d.checksReads() || d.watch.FindsWrites()
+	return d.checksReads() || d.watch.FindsWrites() && !d.AnsweredEarly()
 }
 
 // checksReads reports whether a read at the leader must be fresh, and is known to be the leader's.
 func (d *driver) checksReads() bool {
+	if d.AnsweredEarly() {
+		return false
+	}
 	caps := d.watch.Capabilities()
 	return caps.Has(capability.FreshReads) || caps.Has(capability.Reads|capability.LeaderReads) && !d.watch.Hidden()
 }

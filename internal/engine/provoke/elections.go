@@ -16,7 +16,8 @@ const attempts = 3
 // secondVoteRequest lets two followers campaign in one term, with the old leader as their voter. The first one's
 // request arrives last, after the second one has won and sent a heartbeat.
 func (d *driver) secondVoteRequest() {
-	for attempt := 0; attempt < attempts && d.evidence.Total() == 0; attempt++ {
+	var atVoter, atWinner int
+	for attempt := 0; attempt < attempts && (atVoter == 0 || atWinner == 0); attempt++ {
 		voter := d.settle()
 		if voter == raft.None {
 			return
@@ -38,15 +39,16 @@ func (d *driver) secondVoteRequest() {
 		d.await(from, d.heartbeats(2), func(e *event) bool { return e.follows(voter) && requestTerm(e.Message) == term })
 		d.split(without(d.voters(), second))
 		d.wait(d.moment())
-		d.countSecondRequests(from)
-		d.askFormerLeader(first, second, term)
+		atVoter += d.countSecondRequests(from)
+		atWinner += d.askFormerLeader(first, second, term)
 		d.missed("no second request reached a node that had voted")
 	}
 }
 
 // askFormerLeader delivers a candidate's request to the winner of its term, which is isolated. A leader with
-// CheckQuorum has stepped down by then, and must still remember that it voted for itself.
-func (d *driver) askFormerLeader(candidate, winner raft.NodeID, term int64) {
+// CheckQuorum has stepped down by then, and must still remember that it voted for itself. It returns the number of
+// requests that the winner has handled.
+func (d *driver) askFormerLeader(candidate, winner raft.NodeID, term int64) int {
 	d.isolateAll()
 	for end := d.world.Now() + d.timeouts(3); d.world.Now() < end; {
 		if d.await(d.trace.mark(), d.heartbeats(2), func(e *event) bool { return e.leads(winner) }) == nil {
@@ -56,11 +58,14 @@ func (d *driver) askFormerLeader(candidate, winner raft.NodeID, term int64) {
 	from := d.trace.mark()
 	d.split([]raft.NodeID{candidate, winner})
 	d.wait(d.moment())
-	if d.trace.nodes[winner].led.term == term {
-		d.saw("request(s) at the winner", d.trace.count(from, func(e *event) bool {
-			return e.deliveredTo(winner, wire.Vote) && e.Term == term && d.trace.handled(e)
-		}))
+	if d.trace.count(0, func(e *event) bool { return e.leads(winner) && e.Term == term }) == 0 {
+		return 0
 	}
+	handled := d.trace.count(from, func(e *event) bool {
+		return e.deliveredTo(winner, wire.Vote) && e.Term == term && d.trace.handled(e)
+	})
+	d.saw("request(s) at the winner", handled)
+	return handled
 }
 
 // campaignTogether isolates all nodes, and makes two of them ask a voter in the same term. It returns that term or 0,
@@ -88,6 +93,10 @@ func (d *driver) campaignTogether(voter, first, second raft.NodeID) int64 {
 	if early == nil {
 		return 0
 	}
+	// A candidate that dials for each call sends its other requests a handshake later.
+	d.await(from, d.moment(), func(e *event) bool {
+		return e.sentBy(first, wire.Vote) && e.To == second && e.Term == early.Term
+	})
 	d.pause(first)
 	d.favor(second)
 	late := d.await(from, d.timeouts(patience/2), func(e *event) bool { return asks(second)(e) && e.Term >= early.Term })
@@ -99,7 +108,7 @@ func (d *driver) campaignTogether(voter, first, second raft.NodeID) int64 {
 }
 
 // countSecondRequests counts the vote requests that reached a node after it had voted for another in the same term.
-func (d *driver) countSecondRequests(from mark) {
+func (d *driver) countSecondRequests(from mark) (count int) {
 	for _, request := range d.trace.since(from, func(e *event) bool { return e.Kind == wire.Vote && d.trace.handled(e) }) {
 		before := func(match func(*event) bool) bool {
 			return slices.ContainsFunc(d.trace.events[from:request.place], func(e *event) bool {
@@ -109,12 +118,14 @@ func (d *driver) countSecondRequests(from mark) {
 		if !before(func(e *event) bool { return e.grants() && e.To != request.From }) {
 			continue
 		}
+		count++
 		if before(func(e *event) bool { return e.follows(e.From) }) {
 			d.saw("second request(s) after the winner's heartbeat", 1)
 		} else {
 			d.saw("second request(s)", 1)
 		}
 	}
+	return count
 }
 
 // minorityElection lets a candidate reach half of the nodes at most. They answer twice where they can, and then give

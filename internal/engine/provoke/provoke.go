@@ -29,6 +29,9 @@ type Env struct {
 	Heal func() bool
 	// CheckProgress checks that the running nodes elect a leader and serve a new client.
 	CheckProgress func() bool
+	// AnsweredEarly reports whether the run has continued after a premature commit or answer. An acknowledged write
+	// may then be lost without a further bug, so reads show nothing.
+	AnsweredEarly func() bool
 }
 
 const tooSmall = "a cluster this small has no majority without one node"

@@ -76,16 +76,27 @@ func (d *driver) lateAppends() {
 		} else {
 			d.reorderAppends(leader, followers, 1+round%2)
 		}
-		// A follower that has deleted entries rejects the next heartbeat, unless the leader sends them again first.
-		if round%2 == 0 {
-			d.wait(d.heartbeats(1))
-		} else {
+		// A follower that has deleted entries rejects the next heartbeat, unless the leader sends them again first. If
+		// it answers with an error or not at all, only its vote request shows its log.
+		shown := round%2 == 0 && d.acceptNext(followers)
+		if !shown {
 			d.isolateAll()
-			d.listen(followers)
+			shown = d.listen(followers) > 0
 		}
-		d.countLateAppends(from)
+		if shown {
+			d.countLateAppends(from)
+		}
 	}
 	d.missed("the leader sent no append while an earlier one was unanswered")
+}
+
+// acceptNext waits for a heartbeat, and reports whether all the followers have accepted an append meanwhile.
+func (d *driver) acceptNext(followers []raft.NodeID) bool {
+	from := d.trace.mark()
+	d.wait(d.heartbeats(1))
+	return !slices.ContainsFunc(followers, func(id raft.NodeID) bool {
+		return d.trace.count(from, func(e *event) bool { return e.follows(id) }) == 0
+	})
 }
 
 func (d *driver) reorderAppends(leader raft.NodeID, followers []raft.NodeID, overtaking int) {

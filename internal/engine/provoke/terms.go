@@ -3,10 +3,12 @@ package provoke
 import (
 	"time"
 
+	"raftsim/internal/engine/timeline"
 	"raftsim/internal/failure"
 	"raftsim/internal/model/script"
 	"raftsim/internal/wire"
 	"raftsim/raft"
+	"raftsim/scenarios/subject"
 )
 
 // This file provokes the rules about terms and timers (Raft paper §5.1, §5.2).
@@ -57,6 +59,12 @@ func (d *driver) higherTerms() {
 	})))
 
 	d.deposeByAppend()
+	if d.allows(subject.FaultPause) {
+		d.deposeWhilePaused()
+		for range attempts {
+			d.pauseWhileDeposed()
+		}
+	}
 	d.outpaceCandidate()
 	d.missed("no higher term reached a leader or a candidate")
 }
@@ -75,12 +83,60 @@ func (d *driver) deposeByAppend() {
 		return
 	}
 	from := d.trace.mark()
-	d.hold("appends", just(old), rest, func(m *wire.Message) bool { return m.Kind.FromLeader() })
+	d.hold("appends", just(old), rest, fromLeader)
 	d.hold("vote requests", rest, just(old), kinds(wire.Vote, wire.PreVote))
 	d.split(rest, []raft.NodeID{old, leader})
 	d.wait(d.heartbeats(3))
 	d.saw("told by an append", min(1, d.trace.count(from, func(e *event) bool {
-		return e.To == old && e.Kind.FromLeader() && e.Term > term && d.trace.handled(e)
+		return e.deposes(old, term) && d.trace.handled(e)
+	})))
+}
+
+// deposeWhilePaused replaces a paused leader. When it resumes, its heartbeat is due and its successor's entries have
+// arrived. A leader that checks its role before it builds an append, and not while it does, then mixes the two terms.
+func (d *driver) deposeWhilePaused() {
+	old := d.settle()
+	if old == raft.None {
+		return
+	}
+	from, term := d.trace.mark(), d.trace.nodes[old].term
+	d.pause(old)
+	if d.commit(d.others(old), 1) != raft.None {
+		d.resumeDeposed(from, old, term)
+	}
+}
+
+// pauseWhileDeposed is like deposeWhilePaused, but pauses the leader when its handlers have already begun, and may be
+// waiting for a lock or a disk.
+func (d *driver) pauseWhileDeposed() {
+	old := d.settle()
+	if old == raft.None {
+		return
+	}
+	term, rest := d.trace.nodes[old].term, d.others(old)
+	d.split(rest)
+	leader := d.commit(rest, 1)
+	if leader == raft.None {
+		return
+	}
+	from := d.trace.mark()
+	d.hold("appends", just(old), rest, fromLeader)
+	d.split(rest, []raft.NodeID{old, leader})
+	if d.await(from, d.heartbeats(1), func(e *event) bool { return e.deposes(old, term) }) == nil {
+		return
+	}
+	d.wait(time.Duration(d.world.Draw("provoked pause", uint64(timeline.SyncMax))))
+	d.pause(old)
+	d.resumeDeposed(from, old, term)
+}
+
+// resumeDeposed resumes the paused leader of a term once its heartbeat is due.
+func (d *driver) resumeDeposed(from mark, old raft.NodeID, term int64) {
+	d.wait(d.heartbeats(1))
+	d.resume(old)
+	d.wait(d.heartbeats(1))
+	d.saw("told with a heartbeat due", min(1, d.trace.count(from, func(e *event) bool {
+		return e.deposes(old, term) && d.trace.handled(e)
 	})))
 }
 

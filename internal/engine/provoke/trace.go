@@ -141,6 +141,11 @@ func (e *event) leads(id raft.NodeID) bool {
 	return !e.delivered && e.From == id && e.Kind.FromLeader()
 }
 
+// deposes reports whether a later leader's message reaches the leader of a term.
+func (e *event) deposes(id raft.NodeID, term int64) bool {
+	return e.delivered && e.To == id && e.Kind.FromLeader() && e.Term > term
+}
+
 // follows reports whether a node accepts an append or a heartbeat.
 func (e *event) follows(id raft.NodeID) bool {
 	return e.sentBy(id, wire.HeartbeatReply) || e.sentBy(id, wire.AppendReply) && (e.OK || !e.Has.All(wire.HasOK))

@@ -8,6 +8,7 @@ import (
 	"raftsim/checker"
 	"raftsim/internal/engine/observe"
 	"raftsim/internal/failure"
+	"raftsim/internal/model/rule"
 	"raftsim/internal/model/script"
 	"raftsim/internal/model/signature"
 	wirecheck "raftsim/internal/wire/check"
@@ -25,8 +26,8 @@ const (
 // continuation decides whether a run continues after a failure, and which checks remain valid if it does.
 //
 // A run continues after an assertion, after the failures that [Options].Continue lists, and after any failure but the
-// selected one if there is a selection. Continuing does not change the events before it, so all runs of one seed agree
-// up to where the shorter one ends.
+// selected one if there is a selection. The test of a rule also continues after a failure that would mask it.
+// Continuing does not change the events before it, so all runs of one seed agree up to where the shorter one ends.
 type continuation struct {
 	r *Run
 	// selection is [Options].Failure, or else the failure that the scenario names by its code.
@@ -37,8 +38,10 @@ type continuation struct {
 	// optional is set once the run has continued after a failure that would end it without options.
 	optional bool
 	// The following fields hold the ID of the failure that has invalidated a group of checks, or "".
-	availability, state, logs string
-	restarts                  [sim.MaxNodes + 1]uint8
+	availability, state, logs, answers, commits string
+	restarts                                    [sim.MaxNodes + 1]uint8
+	// tested is the rule whose test is in progress, or nil.
+	tested *rule.Rule
 }
 
 // failureKey tells the distinct failures of one run apart, as a file of known failures does.
@@ -93,6 +96,13 @@ func (c *continuation) tolerates(f *observe.Finding) bool {
 		(slices.Contains(listed, f.Property) || slices.Contains(listed, f.Property+"/"+f.Code))
 }
 
+// masks reports whether a failure would keep the rule under test from being tested. A leader that commits or answers
+// too early does so at the first write of every test, although its messages stay as informative as before.
+func (c *continuation) masks(f *observe.Finding) bool {
+	return c.tested != nil && c.tested.Area != rule.Clients && wirecheck.BreaksAnswers(f.Property, f.Code) &&
+		f.Origin == failure.FromWire && rule.Broken(f.Property, f.Code, c.tested).Name != c.tested.Name
+}
+
 // continues implements [observe.Config].Continues.
 func (c *continuation) continues(f *observe.Finding) bool {
 	if f.Kind == observe.Faulty || c.r.watch == nil {
@@ -108,7 +118,7 @@ func (c *continuation) continues(f *observe.Finding) bool {
 		return false
 	}
 	if f.Origin != failure.FromReport {
-		if !c.tolerates(f) {
+		if !c.tolerates(f) && !c.masks(f) {
 			return false
 		}
 		c.optional = true
@@ -126,6 +136,13 @@ func (c *continuation) continues(f *observe.Finding) bool {
 // invalidate ends the checks whose premises a failure has disproved. A cluster that has lost a node or broken an
 // invariant may be unable to make progress, and a stall would fail most later expectations.
 func (c *continuation) invalidate(f *observe.Finding, id string) {
+	if c.masks(f) {
+		c.answers = cmp.Or(c.answers, id)
+		if !wirecheck.BreaksCommits(f.Property, f.Code) {
+			return // an early answer leaves the cluster as it is
+		}
+		c.commits = cmp.Or(c.commits, id)
+	}
 	if f.Origin == failure.FromState {
 		c.state = cmp.Or(c.state, id)
 	}
@@ -142,6 +159,10 @@ func (c *continuation) invalidatedBy(f *observe.Finding) string {
 	kind := failure.Lookup(f.Property, f.Code)
 	switch {
 	case f.Origin == failure.FromReport:
+	case c.answers != "" && (f.Property == script.Linearizability || wirecheck.NeedsAnswers(f.Property, f.Code)):
+		return c.answers
+	case c.commits != "" && (f.Property == script.ReplicasAgree || wirecheck.NeedsCommits(f.Property, f.Code)):
+		return c.commits
 	case f.Origin == failure.FromWire:
 		if wirecheck.NeedsLogs(f.Property, f.Code) {
 			return c.logs
@@ -166,10 +187,14 @@ func (c *continuation) incomplete(checked []string) (lines []string) {
 		switch {
 		case c.availability != "" && (slices.Contains(availability, name) || name == script.ReplicasAgree):
 			lines = append(lines, name+": availability after the failure "+c.availability)
+		case c.answers != "" && name == script.Linearizability:
+			lines = append(lines, name+": after the failure "+c.answers)
 		case c.state != "" && needsState(name):
 			lines = append(lines, name+": after the failure "+c.state)
 		case c.logs != "" && needsState(name):
 			lines = append(lines, name+": rules about logs after the failure "+c.logs)
+		case c.answers != "" && wirecheck.ChecksLosses(name):
+			lines = append(lines, name+": lost entries after the failure "+c.answers)
 		}
 	}
 	return lines

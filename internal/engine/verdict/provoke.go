@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"raftsim/internal/engine/observe"
 	"raftsim/internal/engine/provoke"
 	"raftsim/internal/engine/timeline"
 	"raftsim/internal/model/rule"
@@ -63,9 +64,14 @@ func (r *Run) provoke() {
 			faults = provoke.Audit(r.provokeEnv(), want)
 		case script.Rule:
 			var evidence *rule.Evidence
+			r.continuation.tested = rule.Named(want.Name)
 			evidence, faults = provoke.Rule(r.provokeEnv(), want)
+			r.continuation.tested = nil
 			if failed := cmp.Or(r.continuation.state, r.continuation.logs); failed != "" {
 				evidence.Situations, evidence.Reason, evidence.Remedy = nil, "its checks ended at the failure "+failed, ""
+			}
+			if f := r.watch.Finding(); f != nil && f.Kind == observe.Violated && evidence.Total() == 0 {
+				evidence.Reason = "the run failed first with " + failureID(f, r.continuation.passed)
 			}
 			p.evidence = append(p.evidence, *evidence)
 		}
@@ -81,7 +87,11 @@ func (r *Run) provokeEnv() provoke.Env {
 	p := &progress{r: r}
 	return provoke.Env{
 		Play: r.play, Subject: r.opts.Subject, RunUntil: r.playUntil, Heal: p.healVoters,
+		AnsweredEarly: func() bool { return r.continuation.answers != "" },
 		CheckProgress: func() bool {
+			if r.continuation.commits != "" { // that failure has ended the check
+				return true
+			}
 			p.selectRunning()
 			return p.clientObstacle() != "" || p.checkService(0)
 		},

@@ -41,8 +41,10 @@ func electionRules() []Rule {
 		{
 			Name: HigherTerm, Title: "a higher term deposes", Area: Elections, Section: "§5.1", Nodes: 3,
 			Needs: Messages,
-			About: "A leader and a candidate learn of a higher term only from replies, and a leader from an append.",
+			About: "A leader and a candidate learn of a higher term only from replies, and a leader from an append, " +
+				"also as its heartbeat is due.",
 			Check: "election-safety", Code: "two-leaders", Statements: []string{failure.RuleAdoptTerm},
+			Failures: []string{"monotonic/sent-entry-from-later-term"},
 		},
 		{
 			Name: EarlierTerm, Title: "earlier terms are refused", Area: Elections, Section: "§5.1", Nodes: 3,

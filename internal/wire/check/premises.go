@@ -16,7 +16,34 @@ func BreaksLogs(check, code string) bool {
 
 // NeedsLogs reports whether a rule argues from the reconstructed logs. The others need only terms and votes.
 func NeedsLogs(check, code string) bool {
-	return !slices.Contains([]*failure.Kind{
-		failure.TwoLeaders, failure.MinorityLeader, failure.TwoVotes, voteForgotten, termForgotten, staleTerm,
-	}, failure.Lookup(check, code))
+	return !isOneOf(check, code,
+		failure.TwoLeaders, failure.MinorityLeader, failure.TwoVotes, voteForgotten, termForgotten, staleTerm)
+}
+
+// BreaksCommits reports whether a violation is a premature commit, after which a committed entry may be replaced.
+func BreaksCommits(check, code string) bool {
+	return isOneOf(check, code, commitUnacknowledged, failure.CommittedEarlierTerm)
+}
+
+// NeedsCommits reports whether a rule assumes that every commit was justified.
+func NeedsCommits(check, code string) bool {
+	return isOneOf(check, code, electedShort, committedReplaced, committedCommandReplaced, answeredEarly)
+}
+
+// BreaksAnswers reports whether a violation is a premature commit or answer, after which an acknowledged write may be
+// lost.
+func BreaksAnswers(check, code string) bool {
+	return BreaksCommits(check, code) || isOneOf(check, code, answeredEarly)
+}
+
+// NeedsAnswers reports whether a rule assumes that every acknowledged write was committed.
+func NeedsAnswers(check, code string) bool {
+	return isOneOf(check, code, writeReplaced, writeUnreplicated)
+}
+
+// ChecksLosses reports whether a check has rules that need commits or answers.
+func ChecksLosses(check string) bool { return check == committedEntries || check == leaderCompleteness }
+
+func isOneOf(check, code string, kinds ...*failure.Kind) bool {
+	return slices.Contains(kinds, failure.Lookup(check, code))
 }

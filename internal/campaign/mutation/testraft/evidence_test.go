@@ -10,11 +10,12 @@ import (
 	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/hosts/native/nativetest"
 	"raftsim/internal/hosts/server"
+	"raftsim/internal/model/rule"
 	"raftsim/scenarios"
 )
 
 // buildServer builds the program beside a copy of its server file, and returns the path of that file.
-func buildServer(t *testing.T) string {
+func buildServer(t testing.TB) string {
 	t.Helper()
 	nativetest.Require(t)
 	dir := t.TempDir()
@@ -42,4 +43,38 @@ func TestLeadersThatStepDownAreNotASplitVote(t *testing.T) {
 	x := scenariotest.Parse(t, laggingQuorum).Explain(1, scenarios.Options{Subject: under})
 	require.Regexp(t, `because \d+ leaders stepped down`, x.Summary, x.Text())
 	require.NotRegexp(t, "split vote|SYN|FIN", x.Text())
+}
+
+// failuresOf runs a rule's test with some bugs, and returns its result and the IDs of its failures.
+func failuresOf(t *testing.T, file, name, bugs string) (r scenarios.Result, ids []string) {
+	under, err := server.Open(file, "-bug="+bugs)
+	require.NoError(t, err)
+	f, err := scenarios.Load("rules/" + name)
+	require.NoError(t, err)
+	r = f.Run(1, scenarios.Options{Subject: under})
+	for _, one := range r.Split() {
+		ids = append(ids, one.ID)
+	}
+	return r, ids
+}
+
+func TestEarlyAnswersAndCommitsMaskNoRule(t *testing.T) {
+	const answered, committed = "committed-entries/answered-before-commit", "committed-entries/not-acknowledged"
+	file := buildServer(t)
+
+	_, ids := failuresOf(t, file, rule.OneVote, "answer-before-commit,vote-cleared")
+	require.Equal(t, []string{answered, "durable-promises/two-votes"}, ids)
+
+	// The isolated leader's writes are lost, which is no further bug.
+	for bug, id := range map[string]string{"answer-before-commit": answered, "commit-without-majority": committed} {
+		r, ids := failuresOf(t, file, rule.EarlierTerm, bug)
+		require.Equal(t, []string{id}, ids)
+		require.Equal(t, rule.Held, r.Rules[0].Outcome(), r.Rules[0].Reason)
+	}
+
+	r, _ := failuresOf(t, file, rule.PowerFailure, "answer-before-commit")
+	require.Equal(t, "3 logs shown after the outage", r.Rules[0].String(), "the writes cannot be checked")
+
+	r, _ = failuresOf(t, file, rule.FreshReads, "answer-before-commit")
+	require.Equal(t, "the run failed first with "+answered, r.Rules[0].String())
 }

@@ -26,6 +26,7 @@ type explained struct {
 
 var explanations = []explained{
 	{"vote-cleared", rule.OneVote, failure.RuleOneVote, "between its two votes"},
+	{"step-down-clears-vote", rule.OneVote, failure.RuleOneVote, ""},
 	{"own-vote-unrecorded", rule.OneVote, failure.RuleOneVote, ""},
 	{"same-candidate-id", rule.OneVote, failure.RuleOneVote, `both sent the candidate ID "0"`},
 	{"vote-never-cleared", rule.OneVote, words.Grants, "refused its vote to the only candidate"},
@@ -45,6 +46,7 @@ var explanations = []explained{
 	{"stale-append-accepted", rule.EarlierTerm, failure.RuleStaleTerm, ""},
 	{"stale-vote-granted", rule.EarlierTerm, failure.RuleStaleTerm, ""},
 	{"deposed-leader-replicates", rule.OneVote, failure.RuleAdoptTerm, "had sent no RequestVote in that term"},
+	{"append-built-later", rule.HigherTerm, "a leader that learns of a later term stops sending", ""},
 
 	{"prev-term-unchecked", rule.PreviousEntry, failure.RuleConsistency, ""},
 	{"prev-index-unchecked", rule.PreviousEntry, failure.RuleConsistency, ""},

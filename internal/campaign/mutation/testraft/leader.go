@@ -38,10 +38,19 @@ func (n *node) sendHeartbeats(term int) {
 	}
 	for leading() {
 		n.sleep(n.heartbeat)
-		if checkQuorum.on && leading() && !n.majorityAnswers() {
+		if (checkQuorum.on || stepDownClearsVote.on) && leading() && !n.majorityAnswers() {
 			n.stepDown()
+			if stepDownClearsVote.on {
+				n.votedFor = ""
+			}
 		}
-		if leading() || deposedReplicates.on {
+		switch {
+		case leading() && appendBuiltLater.on:
+			n.sleep(5 * time.Millisecond)
+			for _, peer := range n.peers {
+				n.replicateIn(term, peer)
+			}
+		case leading() || deposedReplicates.on:
 			n.broadcast()
 		}
 	}
@@ -68,7 +77,9 @@ func (n *node) broadcast() {
 	}
 }
 
-func (n *node) replicate(peer string) {
+func (n *node) replicate(peer string) { n.replicateIn(n.term, peer) }
+
+func (n *node) replicateIn(term int, peer string) {
 	p := n.progress[peer]
 	prev := min(p.next-1, n.log.lastIndex())
 	if prev < n.log.Snapshot.Index {
@@ -76,7 +87,7 @@ func (n *node) replicate(peer string) {
 		return
 	}
 	request := appendRequest{
-		Term: n.term, LeaderID: n.id, PrevLogIndex: prev, PrevLogTerm: n.log.term(prev),
+		Term: term, LeaderID: n.id, PrevLogIndex: prev, PrevLogTerm: n.log.term(prev),
 		Entries: []entry{}, LeaderCommit: n.commit + n.commitOffset,
 	}
 	if !p.probing {

@@ -18,19 +18,20 @@ var bugs, quirks toggles
 
 // Elections.
 var (
-	voteCleared      = bugs.add("vote-cleared", "an append from the leader clears the vote of the current term")
-	ownVoteForgotten = bugs.add("own-vote-unrecorded", "a candidate does not record its vote for itself")
-	voteNeverCleared = bugs.add("vote-never-cleared", "the vote is kept when a higher term begins")
-	oldVoteCounted   = bugs.add("old-vote-counted", "a vote from an earlier election counts in the current one")
-	voteCountedTwice = bugs.add("vote-counted-twice", "each reply to a repeated vote request counts as a vote")
-	halfWins         = bugs.add("half-wins", "half of an even cluster elects a leader")
-	noLogComparison  = bugs.add("no-log-comparison", "a vote is granted without comparing logs")
-	lengthBeforeTerm = bugs.add("length-before-term", "logs are compared by length first, then by term")
-	onlyTermCompared = bugs.add("only-terms-compared", "logs are compared by their last term alone")
-	allVotesAwaited  = bugs.add("all-votes-awaited", "a candidate counts its votes only once every node has replied")
-	sameCandidateID  = bugs.add("same-candidate-id", "every candidate sends the same ID")
-	noSecondElection = bugs.add("no-second-election", "a candidate does not start a new election when it times out")
-	heartbeatNoReset = bugs.add("heartbeat-no-reset", "an append without entries does not reset the election timer")
+	voteCleared        = bugs.add("vote-cleared", "an append from the leader clears the vote of the current term")
+	stepDownClearsVote = bugs.add("step-down-clears-vote", "a leader that loses its majority steps down and clears its vote")
+	ownVoteForgotten   = bugs.add("own-vote-unrecorded", "a candidate does not record its vote for itself")
+	voteNeverCleared   = bugs.add("vote-never-cleared", "the vote is kept when a higher term begins")
+	oldVoteCounted     = bugs.add("old-vote-counted", "a vote from an earlier election counts in the current one")
+	voteCountedTwice   = bugs.add("vote-counted-twice", "each reply to a repeated vote request counts as a vote")
+	halfWins           = bugs.add("half-wins", "half of an even cluster elects a leader")
+	noLogComparison    = bugs.add("no-log-comparison", "a vote is granted without comparing logs")
+	lengthBeforeTerm   = bugs.add("length-before-term", "logs are compared by length first, then by term")
+	onlyTermCompared   = bugs.add("only-terms-compared", "logs are compared by their last term alone")
+	allVotesAwaited    = bugs.add("all-votes-awaited", "a candidate counts its votes only once every node has replied")
+	sameCandidateID    = bugs.add("same-candidate-id", "every candidate sends the same ID")
+	noSecondElection   = bugs.add("no-second-election", "a candidate does not start a new election when it times out")
+	heartbeatNoReset   = bugs.add("heartbeat-no-reset", "an append without entries does not reset the election timer")
 )
 
 // Terms.
@@ -41,6 +42,7 @@ var (
 	staleAppendAccepted    = bugs.add("stale-append-accepted", "an append of an earlier term is accepted")
 	staleVoteGranted       = bugs.add("stale-vote-granted", "a vote request of an earlier term is granted")
 	deposedReplicates      = bugs.add("deposed-leader-replicates", "a deposed leader sends appends in the new term")
+	appendBuiltLater       = bugs.add("append-built-later", "a heartbeat is built after the lock was released, in its old term")
 )
 
 // Replication.
