@@ -78,7 +78,7 @@ func (w *workshop) relinkEitherForm(ctx context.Context, made string) error {
 }
 
 // Flags in GOFLAGS that do not alter how a program is linked.
-var harmless = []string{"mod", "modcacherw", "buildvcs", "pgo", "p", "vet"}
+var harmless = []string{"mod", "modcacherw", "buildvcs", "pgo", "p", "vet", "trimpath"}
 
 // usual refuses surroundings in which the Go tool may link in another way than relink does.
 func (w *workshop) usual(ctx context.Context) error {

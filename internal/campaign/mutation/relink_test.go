@@ -100,7 +100,7 @@ func TestAMutantThatAltersWhatOthersSeeIsBuiltAsAWhole(t *testing.T) {
 }
 
 func TestUnusualFlagsAreLeftToTheGoTool(t *testing.T) {
-	for _, flags := range []string{"-race", "-mod=mod -ldflags=-w", "-buildmode=pie", "-trimpath"} {
+	for _, flags := range []string{"-race", "-mod=mod -ldflags=-w", "-buildmode=pie"} {
 		t.Setenv("GOFLAGS", flags)
 		w := atWork(t, shipped(t, "commit-goes-back"))
 		require.ErrorContains(t, w.relink(t.Context(), filepath.Join(w.dir, "raftsim")), "cannot relink with")
