@@ -5,6 +5,7 @@ import (
 
 	"raftsim/internal/engine/workload"
 	"raftsim/internal/model/capability"
+	"raftsim/internal/wire"
 	"raftsim/raft"
 )
 
@@ -52,27 +53,19 @@ func (d *driver) staleReads() {
 		d.missed("only the leader's reads are fresh, and nothing shows which node leads")
 		return
 	}
-	const key = 0
-	overwrite := func(id raft.NodeID) *workload.Call { return d.putKey(id, key) }
-	read := func(id raft.NodeID, what string) {
-		if !d.over {
-			d.finish(d.heartbeats(4), d.clients.Get(id, key, d.timeouts(2)))
-			d.saw(what, 1)
-		}
-	}
 	d.settle()
-	old := d.commitWith(d.running(), 1, overwrite)
+	old := d.overwrite(d.running())
 	if old == raft.None {
 		d.missed("no write was acknowledged")
 		return
 	}
 	rest := d.others(old)
 	d.split(rest)
-	if d.commitWith(rest, 1, overwrite) == raft.None {
+	if d.overwrite(rest) == raft.None {
 		d.missed("no leader took over from the isolated one")
 		return
 	}
-	read(old, "read(s) at a deposed leader")
+	d.read(old, "read(s) at a deposed leader")
 
 	leader := d.settle()
 	if leader == raft.None {
@@ -81,12 +74,12 @@ func (d *driver) staleReads() {
 	follower := d.others(leader)[0]
 	rest = without(d.voters(), follower)
 	d.split(rest)
-	if d.commitWith(rest, 1, overwrite) != raft.None && d.watch.Capabilities().Has(capability.FollowerReads) {
-		read(follower, "at an isolated follower")
+	if d.overwrite(rest) != raft.None && d.watch.Capabilities().Has(capability.FollowerReads) {
+		d.read(follower, "at an isolated follower")
 	}
 
 	d.settle()
-	old = d.commitWith(d.running(), 1, overwrite)
+	old = d.overwrite(d.running())
 	if old == raft.None || d.watch.Hidden() {
 		return
 	}
@@ -94,6 +87,61 @@ func (d *driver) staleReads() {
 	d.split(rest)
 	leader = d.leaderAmong(rest, d.timeouts(patience))
 	if leader != raft.None {
-		read(leader, "at a new leader")
+		d.read(leader, "at a new leader")
+	}
+	if d.readsMessages() {
+		d.readWithLateReplies(true)
+		for range attempts {
+			d.readWithLateReplies(false)
+		}
+	}
+}
+
+// readWithLateReplies reads at a deposed leader whose followers' last replies were delayed. They arrive during the
+// read, which they must not confirm, or else just before the next election, when they must not extend a lease.
+func (d *driver) readWithLateReplies(duringRead bool) {
+	d.settle()
+	old := d.overwrite(d.running())
+	if old == raft.None {
+		return
+	}
+	term, rest := d.trace.nodes[old].term, d.others(old)
+	confirms := func(m *wire.Message) bool {
+		return m.To == old && (m.Kind == wire.AppendReply || m.Kind == wire.HeartbeatReply) && m.Term <= term
+	}
+	from := d.trace.mark()
+	replies := d.hold("replies", rest, just(old), confirms)
+	d.await(from, d.heartbeats(1), func(e *event) bool { return e.delivered && e.From == old })
+	d.wait(d.Play.Scenario.Network.Latency.Max) // for the other followers to receive theirs
+	d.splitFor(func(m *wire.Message) bool { return !confirms(m) }, rest)
+	if !duringRead {
+		d.wait(max(d.cluster.ElectionTimeout.Min-d.heartbeats(1), 0))
+		d.release(replies)
+	}
+	if d.overwrite(rest) == raft.None || d.over {
+		return
+	}
+	call := d.clients.Get(old, contestedKey, d.timeouts(2))
+	d.finish(d.moment(), call)
+	d.release(replies)
+	d.finish(d.heartbeats(2), call)
+	d.saw("after late replies", min(1, d.trace.count(from, func(e *event) bool {
+		return e.delivered && confirms(e.Message)
+	})))
+}
+
+// contestedKey is the key that is overwritten and read.
+const contestedKey = 0
+
+// overwrite has a connected group write the contested key, and returns the node that acknowledged it, or raft.None.
+func (d *driver) overwrite(group []raft.NodeID) raft.NodeID {
+	return d.commitWith(group, 1, func(id raft.NodeID) *workload.Call { return d.putKey(id, contestedKey) })
+}
+
+// read reads the contested key at a node, and counts that as a situation.
+func (d *driver) read(id raft.NodeID, what string) {
+	if !d.over {
+		d.finish(d.heartbeats(4), d.clients.Get(id, contestedKey, d.timeouts(2)))
+		d.saw(what, 1)
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"raftsim/internal/model/capability"
 	"raftsim/internal/wire"
 	"raftsim/raft"
+	"raftsim/scenarios/subject"
 )
 
 // This file provokes the rules about stable storage (Raft paper Figure 2). Each crash comes in the instant of a
@@ -60,6 +61,9 @@ func (d *driver) crashAfterVote() {
 	d.favor(voter)
 	d.saw("term(s) shown after a restart", d.listen(just(voter)))
 	d.crashAfterNewTerm()
+	if d.allows(subject.FaultSlowDisk) {
+		d.crashAfterWinning()
+	}
 	d.missed("no node showed its term after a restart")
 }
 
@@ -85,6 +89,24 @@ func (d *driver) crashAfterNewTerm() {
 		return
 	}
 	d.saw("term(s) shown after a restart", d.crashAndListen(old))
+}
+
+// crashAfterWinning lets a node with a slow disk campaign, and cuts its power as it begins to lead. If it has counted
+// its own vote before saving it, it then campaigns in the same term again.
+func (d *driver) crashAfterWinning() {
+	d.restart(d.voters()...)
+	old := d.settle()
+	if old == raft.None {
+		return
+	}
+	rest := d.others(old)
+	undo := d.slowDisk(rest[0])
+	d.split(rest)
+	won := d.elect(rest[0], rest)
+	undo()
+	if won {
+		d.saw("term(s) shown after a restart", d.crashAndListen(rest[0]))
+	}
 }
 
 // crashAndListen cuts the power of nodes, restarts them in isolation, and returns how many show their state.

@@ -193,6 +193,20 @@ func (d *driver) duplicate(from, to raft.NodeID) (undo func()) {
 	return func() { d.world.SetLink(from, to, link) }
 }
 
+// slowDisk makes each sync of a node take longer than a round trip, if that is allowed, and returns a function that
+// undoes it. A message that does not wait for its sync is then answered before the sync ends.
+func (d *driver) slowDisk(id raft.NodeID) (undo func()) {
+	if d.over || !d.allows(subject.FaultSlowDisk) {
+		return func() {}
+	}
+	disk := d.world.Disk(id)
+	slow := disk
+	slow.SyncLatency = sim.Range{Min: d.moment(), Max: d.moment()}
+	d.world.SetDisk(id, slow)
+	d.note("each sync of %v takes %v", id, d.moment())
+	return func() { d.world.SetDisk(id, disk) }
+}
+
 // endFaults releases all messages, evens the clocks and resumes all nodes. Crashed nodes stay down.
 func (d *driver) endFaults() {
 	if slices.ContainsFunc(d.holds, func(h *hold) bool { return len(h.cuts) > 0 }) {

@@ -2,8 +2,8 @@
 //
 // It acts after a scenario's timeline has ended. Each test is straight-line code that injects a fault, runs the
 // simulation until some message appears, and goes on from there. It only delays messages, pauses nodes, changes the
-// pace of clocks and cuts the power, so a correct Raft passes whatever the test achieves. The usual checks find the
-// violations. A test adds the count of situations, which it takes from the messages that it saw.
+// pace of clocks and disks, and cuts the power, so a correct Raft passes whatever the test achieves. The usual checks
+// find the violations. A test adds the count of situations, which it takes from the messages that it saw.
 package provoke
 
 import (

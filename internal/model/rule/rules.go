@@ -105,7 +105,7 @@ func durabilityRules() []Rule {
 		{
 			Name: DurableVotes, Title: "term and vote are durable", Area: Durability, Section: "Figure 2", Nodes: 3,
 			Needs: Messages | Crashes,
-			About: "A node loses power as it grants a vote, and as it accepts a new leader.",
+			About: "A node loses power as it grants a vote, accepts a new leader, or wins with a slow disk.",
 			Check: "durable-promises", Code: "term-forgotten",
 			Statements: []string{failure.RulePersistVote, failure.RulePersistent},
 		},
@@ -143,7 +143,7 @@ func clientRules() []Rule {
 		},
 		{
 			Name: FreshReads, Title: "no stale reads", Area: Clients, Section: "§8", Nodes: 3, Needs: Writes | Reads,
-			About: "Clients read at a deposed leader, at an isolated follower, and at a leader that was just elected.",
+			About: "Clients read at a deposed leader, also after late replies, at an isolated follower, and at a new leader.",
 			Statements: []string{
 				failure.RuleConfirmRead, failure.RuleCommitBeforeRead, failure.RuleApplyBeforeRead, failure.RuleReadIndex,
 			},

@@ -28,7 +28,9 @@ func (Audit) Key() string { return "audit" }
 func (Rule) Key() string { return "rule" }
 
 // ProvokingFaults returns the names of the faults that an [Audit] or a [Rule] may inject.
-func ProvokingFaults() []string { return []string{"delay", "crash", "pause", "clock", "duplicate"} }
+func ProvokingFaults() []string {
+	return []string{"delay", "crash", "pause", "clock", "duplicate", "slow-disk"}
+}
 
 // provocation reads an audit or a rule.
 func (r *reader) provocation(f fields, want pair) (Want, bool) {

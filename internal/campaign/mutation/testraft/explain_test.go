@@ -77,6 +77,7 @@ var explanations = []explained{
 	{"answer-before-commit", rule.AnswerAfterCommit, failure.RuleAnswerCommitted, ""},
 	{"answer-by-index", rule.AnswerAfterCommit, failure.RuleAnswerCommitted, ""},
 	{"local-read", rule.FreshReads, failure.RuleConfirmRead, "answered as a leader"},
+	{"old-reply-confirms-read", rule.FreshReads, failure.RuleConfirmRead, "answered as a leader"},
 }
 
 // causes maps each cause that an explanation can state to the bugs for which it is true.
@@ -93,7 +94,7 @@ var causes = map[string][]string{
 	"received a majority of the votes": {"all-votes-awaited"},
 	"with an error":                    {"reject-by-error"},
 	"searches for their common prefix": nil,
-	"set `reads:":                      {"local-read"},
+	"set `reads:":                      {"local-read", "old-reply-confirms-read"},
 }
 
 func TestEveryBugIsExplainedByItsRule(t *testing.T) {

@@ -56,10 +56,12 @@ func (n *node) sendHeartbeats(term int) {
 	}
 }
 
-func (n *node) majorityAnswers() bool {
+func (n *node) majorityAnswers() bool { return n.majorityHeardSince(time.Now().Add(-n.electionMax)) }
+
+func (n *node) majorityHeardSince(t time.Time) bool {
 	count := 1
 	for _, p := range n.progress {
-		if time.Since(p.heard) < n.electionMax {
+		if p.heard.After(t) {
 			count++
 		}
 	}

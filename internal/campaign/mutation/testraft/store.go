@@ -70,6 +70,10 @@ func (n *node) propose(c command, done chan result) {
 		done <- n.resultOf(c)
 		return
 	}
+	if c.Op == "get" && oldReplyConfirms.on {
+		n.spawn(func() { done <- n.readOnceHeard(c) })
+		return
+	}
 	n.appendCommand(c)
 	if c.Op == "put" && answerBeforeCommit.on {
 		done <- stored
@@ -79,6 +83,22 @@ func (n *node) propose(c command, done chan result) {
 	}
 	n.advanceCommit()
 	n.broadcast()
+}
+
+// readOnceHeard reads the node's own state as soon as a majority has replied, whichever requests they answer.
+func (n *node) readOnceHeard(c command) result {
+	began := time.Now()
+	if n.role == leader && n.log.term(n.log.lastIndex()) != n.term {
+		n.appendCommand(command{Op: "noop"})
+	}
+	n.broadcast()
+	for n.role == leader && time.Since(began) < n.rpcTimeout {
+		if n.majorityHeardSince(began) && n.log.term(n.commit) == n.term {
+			return n.resultOf(c)
+		}
+		n.sleep(n.heartbeat / 10)
+	}
+	return notLeader
 }
 
 // commitTo applies the entries up to index and answers the clients that wait for them.

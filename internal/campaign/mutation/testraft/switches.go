@@ -19,7 +19,7 @@ var bugs, quirks toggles
 // Elections.
 var (
 	voteCleared        = bugs.add("vote-cleared", "an append from the leader clears the vote of the current term")
-	stepDownClearsVote = bugs.add("step-down-clears-vote", "a leader that loses its majority steps down and clears its vote")
+	stepDownClearsVote = bugs.add("step-down-clears-vote", "a leader that loses its majority clears its vote")
 	ownVoteForgotten   = bugs.add("own-vote-unrecorded", "a candidate does not record its vote for itself")
 	voteNeverCleared   = bugs.add("vote-never-cleared", "the vote is kept when a higher term begins")
 	oldVoteCounted     = bugs.add("old-vote-counted", "a vote from an earlier election counts in the current one")
@@ -42,7 +42,7 @@ var (
 	staleAppendAccepted    = bugs.add("stale-append-accepted", "an append of an earlier term is accepted")
 	staleVoteGranted       = bugs.add("stale-vote-granted", "a vote request of an earlier term is granted")
 	deposedReplicates      = bugs.add("deposed-leader-replicates", "a deposed leader sends appends in the new term")
-	appendBuiltLater       = bugs.add("append-built-later", "a heartbeat is built after the lock was released, in its old term")
+	appendBuiltLater       = bugs.add("append-built-later", "a heartbeat keeps its term while it waits for the lock")
 )
 
 // Replication.
@@ -87,6 +87,7 @@ var (
 var (
 	answerBeforeCommit = bugs.add("answer-before-commit", "a write is acknowledged once the leader has appended it")
 	answerByIndex      = bugs.add("answer-by-index", "a request succeeds when any entry is applied at its index")
+	oldReplyConfirms   = bugs.add("old-reply-confirms-read", "any reply that arrives after a read confirms the leadership")
 	localRead          = bugs.add("local-read", "a node that believes it is the leader reads its own state")
 )
 

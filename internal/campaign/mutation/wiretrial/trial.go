@@ -4,6 +4,7 @@ package wiretrial
 
 import (
 	"fmt"
+	"slices"
 
 	"raftsim/checker"
 	"raftsim/internal/engine/verdict"
@@ -21,7 +22,7 @@ type Trial struct {
 	Subject *subject.Subject
 	// Complete keeps every field. Otherwise half of the runs lose a random set of fields, as in poorer dialects.
 	Complete bool
-	// Clients also checks the client history, and ends each generated run with an audit.
+	// Clients adds what is checked for a server with a client: the history, the audit, and that no node exits.
 	Clients bool
 	// Scenarios, if set, replace the generators.
 	Scenarios []*script.Scenario
@@ -39,10 +40,18 @@ func BuiltIn() ([]*script.Scenario, error) {
 	return all, err
 }
 
-// Rules returns the scenarios of the rules.
+// Rules returns the scenarios of the rules, once for each way to serve reads. A server brings its own way, but the
+// built-in Raft takes it from the scenario.
 func Rules() (all []*script.Scenario) {
-	for _, c := range cases.Rules() {
-		all = append(all, c.Scenario(nil, 1, generate.Selection{}))
+	for _, reads := range []script.Reads{script.ReadsLog, script.ReadsIndex, script.ReadsLease} {
+		for _, c := range cases.Rules() {
+			s := c.Scenario(nil, 1, generate.Selection{})
+			s.Cluster.Reads = reads
+			if reads == script.ReadsLease {
+				s.Cluster.CheckQuorum, s.Cluster.Lease = true, s.Cluster.ElectionTimeout.Min
+			}
+			all = append(all, s)
+		}
 	}
 	return all
 }
@@ -97,6 +106,10 @@ func (t Trial) Run(seed uint64) (Outcome, error) {
 	if t.Clients && o.outcome.Violation == "" &&
 		checker.Linearizable(result.History, 0).Verdict == checker.VerdictNotLinearizable {
 		o.outcome.Violation = script.Linearizability
+	}
+	exits := []sim.FailureKind{sim.FailurePanic, sim.FailureHalt, sim.FailureBoot}
+	if f := o.world.Failure(); t.Clients && o.outcome.Violation == "" && f != nil && slices.Contains(exits, f.Kind) {
+		o.outcome.Violation = fmt.Sprintf("%s: %v", script.NoPanic, f)
 	}
 	return o.outcome, nil
 }

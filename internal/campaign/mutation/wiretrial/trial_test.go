@@ -31,3 +31,11 @@ func TestNoFalseAlarmInBuiltInScenarios(t *testing.T) {
 	require.Empty(t, summary.Violations)
 	require.Equal(t, len(builtIn), summary.Runs)
 }
+
+func TestNoFalseAlarmWithClients(t *testing.T) {
+	for _, trial := range []Trial{{Clients: true}, {Clients: true, Scenarios: Rules()}} {
+		summary, err := trial.Campaign(1, len(Rules()), 5)
+		require.NoError(t, err)
+		require.Empty(t, summary.Violations)
+	}
+}
