@@ -155,6 +155,7 @@ var product = scope{
 	},
 	third: []third{
 		// The tracer controls real processes and hides real time from its caller. Repeated runs check that.
+		{"raftsim/internal/linux/abi", "internal/linux/kernel"},
 		{"raftsim/internal/linux/tracer", "internal/linux/kernel"},
 		{"raftsim/internal/linux/tracer/inproc", "internal/linux/kernel"},
 		// Constants and structures of Linux, and the real memory behind mapped files.

@@ -8,10 +8,11 @@ import (
 	"time"
 	"unicode/utf16"
 
-	v1 "github.com/google/go-containerregistry/pkg/v1"
+	"github.com/google/go-containerregistry/pkg/v1"
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/hosts/serverfile"
+	"raftsim/internal/linux/abi"
 	"raftsim/internal/linux/image"
 )
 
@@ -236,7 +237,7 @@ func TestRefusals(t *testing.T) {
 		"devices: [/dev/fuse]":                       "compose.yaml:5:5: services.b.devices is not supported",
 		"pid: host":                                  "services.b.pid is not supported",
 		"post_start: [{command: x}]":                 "services.b.post_start is not supported",
-		"platform: linux/arm64":                      "raftsim runs only linux/amd64",
+		"platform: linux/riscv64":                    "raftsim runs only " + abi.Native().Platform(),
 		"network_mode: service:a":                    "network_mode is service:a, which is not supported",
 		"network_mode: host":                         "only if all services have it",
 		"sysctls: {net.ipv4.tcp_retries2: 3}":        "sysctls.net.ipv4.tcp_retries2 is not supported",
@@ -403,7 +404,7 @@ func TestMissingImages(t *testing.T) {
 add --build, or run:
     docker compose -f 'my compose.yaml' build Web a
 raftsim pulls nothing; run:
-    docker pull --platform linux/amd64 postgres:15
+    docker pull --platform `+abi.Native().Platform()+` postgres:15
 if the nodes are in a profile, add --profile with one of extra`)
 	require.ErrorContains(t, p.missingImages(p.services()[:1], []string{"old.tar"}),
 		"in old.tar; save all of the project's images:\n    docker save -o images.tar postgres:15 shop-web store")

@@ -15,6 +15,7 @@ import (
 
 	"github.com/compose-spec/compose-go/v2/types"
 
+	"raftsim/internal/linux/abi"
 	"raftsim/internal/linux/image"
 	"raftsim/internal/model/script"
 )
@@ -140,7 +141,7 @@ func (p *Project) missingImages(services []*types.ServiceConfig, sources []strin
 	if pulled != nil {
 		text += "\nraftsim pulls nothing; run:"
 		for _, name := range pulled {
-			text += "\n    docker pull --platform linux/amd64 " + name
+			text += "\n    docker pull --platform " + abi.Native().Platform() + " " + name
 		}
 	}
 	if len(services) < len(p.services()) {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/compose-spec/compose-go/v2/types"
 
+	"raftsim/internal/linux/abi"
 	"raftsim/internal/model/script"
 	"raftsim/sim"
 )
@@ -95,9 +96,9 @@ func (c *keyChecker) refuse(s *types.ServiceConfig, key, problem string) {
 }
 
 func (c *keyChecker) platform(s *types.ServiceConfig) {
-	if p := s.Platform; !slices.Contains([]string{"", "linux", "amd64", "linux/x86_64"}, p) &&
-		!strings.HasPrefix(p, "linux/amd64") {
-		c.refuse(s, "platform", "is "+p+", but raftsim runs only linux/amd64")
+	architecture, _, _ := strings.Cut(strings.TrimPrefix(s.Platform, "linux/"), "/")
+	if native := abi.Native(); s.Platform != "" && s.Platform != "linux" && !native.Is(architecture) {
+		c.refuse(s, "platform", "is "+s.Platform+", but raftsim runs only "+native.Platform()+" on this machine")
 	}
 	for _, name := range slices.Sorted(maps.Keys(s.Sysctls)) {
 		if name != "net.core.somaxconn" && name != "net.ipv4.ip_unprivileged_port_start" &&

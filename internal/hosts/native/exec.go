@@ -94,6 +94,7 @@ func (c *Command) run(
 	config := kernel.Config{Name: "n1", Addr: Addr(1), Mounts: c.programs.mounts, Stalls: stalls()}
 	config.Consulted = c.programs.consult
 	config.Busy = func(loop kernel.BusyLoop) { o.Warning = cmp.Or(o.Warning, loop.String()) }
+	config.Unrecognized = func(warning string) { o.Warning = cmp.Or(o.Warning, warning) }
 	host, err := bootReporting(machine, env, config, &ledger, raft.None, func(text string) { o.Warning = text })
 	if err != nil {
 		return o, err

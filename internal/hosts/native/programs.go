@@ -15,6 +15,7 @@ import (
 	"strings"
 
 	"raftsim/internal/hosts/runcache"
+	"raftsim/internal/linux/abi"
 	"raftsim/internal/util/activity"
 )
 
@@ -173,8 +174,12 @@ func (p *Programs) openedProgram(name string, f *os.File, followEnv bool) ([]str
 		return append(interpreter, guest), nil
 	}
 	binary, err := elf.NewFile(f)
-	if err != nil || binary.Machine != elf.EM_X86_64 {
-		return nil, fmt.Errorf("%s is neither a Linux x86-64 executable nor a script with a #! line", name)
+	native := abi.Native()
+	if err != nil {
+		return nil, fmt.Errorf("%s is neither a %s executable nor a script with a #! line", name, native.Platform())
+	}
+	if binary.Machine != native.ELF {
+		return nil, fmt.Errorf("%s is built for another CPU (%v); build it for %s", name, binary.Machine, native.Platform())
 	}
 	// Interpreters and launchers find their libraries relative to their own path. Go binaries can be moved.
 	if moved := binDir + "/" + filepath.Base(file); binary.Section(".go.buildinfo") != nil {

@@ -3,33 +3,44 @@ package native
 import (
 	"debug/elf"
 	"encoding/binary"
-	"slices"
+	"os"
+
+	"raftsim/internal/linux/abi"
 )
 
 // voidstarPath is where the Antithesis SDKs look for their native library. They prefer it to the output file, and the
 // coverage instrumentation of some languages does not start without it.
 const voidstarPath = "/usr/lib/libvoidstar.so"
 
-// export is a function of the library, as x86-64 code that depends on no other library and needs no relocation.
+// The assembly routines use these.
+const routineEnd, pathOffset = abi.RoutineEnd, 192
+
+// The library's code, which depends on no other library and needs no relocation. It is missing where no native program
+// can run.
+var (
+	// appendLineRoutine is fuzz_json_data(const char *data, size_t size). It appends the data and a newline, in one
+	// write, to the file whose path is at pathOffset. It keeps no descriptor, which the program might close, and traps
+	// rather than lose an assertion.
+	appendLineRoutine abi.Routine
+	// randomRoutine calls getrandom, which the kernel model answers from the seed.
+	randomRoutine     abi.Routine
+	returnZeroRoutine abi.Routine
+)
+
+// export is a function of the library.
 type export struct {
 	name string
 	code []byte
 }
 
 func voidstarExports() []export {
-	returnZero := []byte{0x31, 0xc0, 0xc3} // xor eax, eax; ret
+	appendLine := make([]byte, pathOffset+(len(assertionFile)+4)&^3) // keeps the next function aligned
+	copy(appendLine, appendLineRoutine.Code())
+	copy(appendLine[pathOffset:], assertionFile)
+	returnZero := returnZeroRoutine.Code()
 	return []export{
-		{"fuzz_json_data", appendLineCode()},
-		{"fuzz_get_random", []byte{
-			0x50,             // push rax
-			0x48, 0x89, 0xe7, // mov rdi, rsp
-			0xbe, 8, 0, 0, 0, // mov esi, 8
-			0x31, 0xd2, //       xor edx, edx
-			0xb8, 0x3e, 1, 0, 0, // mov eax, SYS_getrandom, which the kernel model answers from the seed
-			0x0f, 0x05, //       syscall
-			0x58, //             pop rax
-			0xc3, //             ret
-		}},
+		{"fuzz_json_data", appendLine},
+		{"fuzz_get_random", randomRoutine.Code()},
 		{"fuzz_flush", returnZero},
 		// Coverage is not collected. A false result tells the SDK not to report the edge again.
 		{"init_coverage_module", returnZero},
@@ -40,53 +51,16 @@ func voidstarExports() []export {
 	}
 }
 
-// appendLineCode is fuzz_json_data(const char *data, size_t size). It appends the data and a newline to the output
-// file in one write. It keeps no descriptor, which the program might close, and traps rather than lose an assertion.
-func appendLineCode() []byte {
-	open := []byte{
-		0x6a, '\n', //       push '\n'
-		0x48, 0x89, 0xe0, // mov rax, rsp
-		0x6a, 1, //          push 1
-		0x50,                         // push rax
-		0x56,                         // push rsi
-		0x57,                         // push rdi; the stack now holds two iovecs
-		0x48, 0x8d, 0x3d, 0, 0, 0, 0, // lea rdi, [rip+path]
-	}
-	rest := []byte{
-		0xbe, 0x41, 0x04, 0x08, 0, // mov esi, O_WRONLY|O_CREAT|O_APPEND|O_CLOEXEC
-		0xba, 0xb6, 0x01, 0, 0, //    mov edx, 0666
-		0xb8, 2, 0, 0, 0, //          mov eax, SYS_open
-		0x0f, 0x05, //                syscall
-		0x85, 0xc0, //                test eax, eax
-		0x79, 2, //                   jns +2
-		0x0f, 0x0b, //                ud2
-		0x89, 0xc7, //                mov edi, eax
-		0x48, 0x89, 0xe6, //          mov rsi, rsp
-		0xba, 2, 0, 0, 0, //          mov edx, 2
-		0xb8, 20, 0, 0, 0, //         mov eax, SYS_writev
-		0x0f, 0x05, //                syscall
-		0x85, 0xc0, //                test eax, eax
-		0x79, 2, //                   jns +2
-		0x0f, 0x0b, //                ud2
-		0xb8, 3, 0, 0, 0, //          mov eax, SYS_close
-		0x0f, 0x05, //                syscall
-		0x48, 0x83, 0xc4, 40, //      add rsp, 40
-		0xc3, //                      ret
-	}
-	binary.LittleEndian.PutUint32(open[len(open)-4:], uint32(len(rest)))
-	return slices.Concat(open, rest, []byte(assertionFile+"\x00"))
-}
-
 // voidstar returns a shared object with the functions that the SDKs look up. Its first page holds the headers, symbols
 // and code. The second holds the dynamic section, which the loader may modify.
 func voidstar() ([]byte, error) {
 	const (
-		page                    = 4096
 		headerSize, programSize = 64, 56
 		symbolSize, dynamicSize = 24, 16
 		segments                = 4
-		codeAt                  = page / 2
+		codeAt                  = 2048
 	)
+	page := uint64(os.Getpagesize())
 	names, symbols, code := []byte("\x00libvoidstar.so\x00"), []elf.Sym64{{}}, []byte(nil)
 	// The hash table has one bucket, whose chain leads from the last symbol to the first.
 	exports := voidstarExports()
@@ -115,14 +89,14 @@ func voidstar() ([]byte, error) {
 	}
 	header := elf.Header64{
 		Ident: [elf.EI_NIDENT]byte{0x7f, 'E', 'L', 'F', byte(elf.ELFCLASS64), byte(elf.ELFDATA2LSB), byte(elf.EV_CURRENT)},
-		Type:  uint16(elf.ET_DYN), Machine: uint16(elf.EM_X86_64), Version: uint32(elf.EV_CURRENT),
+		Type:  uint16(elf.ET_DYN), Machine: uint16(abi.Native().ELF), Version: uint32(elf.EV_CURRENT),
 		Phoff: headerSize, Ehsize: headerSize, Phentsize: programSize, Phnum: segments,
 	}
-	file := make([]byte, page+len(dynamic)*dynamicSize)
+	file := make([]byte, int(page)+len(dynamic)*dynamicSize)
 	programs := [segments]elf.Prog64{
 		segment(elf.PT_LOAD, elf.PF_X, 0, page, page),
-		segment(elf.PT_LOAD, elf.PF_W, page, uint64(len(file)-page), page),
-		segment(elf.PT_DYNAMIC, elf.PF_W, page, uint64(len(file)-page), 8),
+		segment(elf.PT_LOAD, elf.PF_W, page, uint64(len(file))-page, page),
+		segment(elf.PT_DYNAMIC, elf.PF_W, page, uint64(len(file))-page, 8),
 		segment(elf.PT_GNU_STACK, elf.PF_W, 0, 0, 16), // without it, the loader asks for an executable stack
 	}
 	for _, part := range []struct {
@@ -130,7 +104,7 @@ func voidstar() ([]byte, error) {
 		data any
 	}{
 		{0, header}, {headerSize, programs}, {symbolsAt, symbols}, {hashAt, hash}, {namesAt, names}, {codeAt, code},
-		{page, dynamic},
+		{int(page), dynamic},
 	} {
 		if _, err := binary.Encode(file[part.at:], binary.LittleEndian, part.data); err != nil {
 			return nil, err

@@ -30,7 +30,7 @@ func composeProjects(t *testing.T) func(lines ...string) server.Compose {
 		Layers: [][]byte{imagetest.Tar(t, imagetest.Copy(t, "roles", binary))},
 	}
 	t.Setenv(image.SourcesVariable, imagetest.Save(t, roles, imagetest.Image{
-		Tags: []string{"arm:latest"}, Architecture: "arm64",
+		Tags: []string{"arm:latest"}, Architecture: "riscv64",
 	}))
 	t.Setenv(image.CacheVariable, t.TempDir())
 	return func(lines ...string) server.Compose {
@@ -106,7 +106,7 @@ func TestCompose(t *testing.T) {
 			[]string{"pass through proxy"},
 		},
 		"a missing image":      {[]string{"  a: {build: .}"}, []string{"cannot find the image shop-a in", "docker save"}},
-		"another architecture": {[]string{"  a: {image: arm}"}, []string{"service a", "linux/arm64"}},
+		"another architecture": {[]string{"  a: {image: arm}"}, []string{"service a", "linux/riscv64"}},
 		"a missing program":    {[]string{"  a: {image: roles, entrypoint: /serve}"}, []string{"/serve"}},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	v1 "github.com/google/go-containerregistry/pkg/v1"
+	"github.com/google/go-containerregistry/pkg/v1"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
@@ -95,7 +95,7 @@ func TestImageDefaultsAndMounts(t *testing.T) {
 			Healthcheck: &v1.HealthConfig{Test: []string{"CMD", "agent", "get=http://localhost:7000", "exit=0"}},
 		},
 	}
-	foreign := imagetest.Image{Tags: []string{"foreign:latest"}, Architecture: "arm64"}
+	foreign := imagetest.Image{Tags: []string{"foreign:latest"}, Architecture: "riscv64"}
 	empty := imagetest.Image{Tags: []string{"empty:latest"}, Layers: agent.Layers}
 	useImages(t, agent, foreign, empty)
 	const head = "name: agent\nlog: {leader: I am n1}\nwire: none\n"
@@ -125,7 +125,7 @@ services:
 	t.Run("mistakes", func(t *testing.T) {
 		for text, message := range map[string]string{
 			"image: absent":                           "agent.yaml:4: image absent: not found in",
-			"image: foreign":                          "it is for linux/arm64",
+			"image: foreign":                          "it is for linux/riscv64",
 			"image: ./absent.tar":                     "absent.tar does not exist",
 			"image: empty":                            "neither an ENTRYPOINT nor a CMD",
 			"image: agent\ncommand: [sh]":             "cannot start sh: the image has no such program",

@@ -13,8 +13,9 @@ import (
 	"os"
 	"slices"
 
-	v1 "github.com/google/go-containerregistry/pkg/v1"
+	"github.com/google/go-containerregistry/pkg/v1"
 
+	"raftsim/internal/linux/abi"
 	"raftsim/internal/linux/rootfs"
 )
 
@@ -24,8 +25,8 @@ var (
 	ErrNotFound = errors.New("not found")
 	// ErrNoDaemon reports that there are no sources, and that the Docker daemon cannot be reached.
 	ErrNoDaemon = errors.New("cannot reach Docker")
-	// ErrPlatform reports that the image is not for Linux on x86-64.
-	ErrPlatform = errors.New("raftsim runs only linux/amd64 images")
+	// ErrPlatform reports that the image is not for Linux on this machine's architecture.
+	ErrPlatform = errors.New("raftsim runs only " + abi.Native().Platform() + " images on this machine")
 )
 
 // Config holds an image's defaults for a container: Entrypoint, Cmd, Env, WorkingDir, User, Volumes, Healthcheck,
@@ -113,11 +114,12 @@ func (o Options) open(ctx context.Context, ref string) (_ *Image, err error) {
 
 // runnable accepts a missing value, as Docker does.
 func runnable(system, architecture string) bool {
-	return (system == "" || system == "linux") && slices.Contains([]string{"", "amd64", "x86_64"}, architecture)
+	return (system == "" || system == "linux") && (architecture == "" || abi.Native().Is(architecture))
 }
 
 func platformError(platform string) error {
-	return fmt.Errorf("it is for %s, but %w; build or pull it with --platform linux/amd64", platform, ErrPlatform)
+	return fmt.Errorf("it is for %s, but %w; build or pull it with --platform %s", platform, ErrPlatform,
+		abi.Native().Platform())
 }
 
 // chainKey identifies an image's files. Images that differ only in their configuration, as the services that Compose

@@ -8,7 +8,7 @@ import (
 	"os"
 )
 
-var errNoLocks = errors.New("images cannot be unpacked on this system; use Linux on x86-64")
+var errNoLocks = errors.New("images cannot be unpacked on this system; use Linux")
 
 func tryLock(*os.File) (bool, error) { return false, errNoLocks }
 func lockShared(*os.File) error      { return errNoLocks }

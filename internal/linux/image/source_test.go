@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"testing"
 
@@ -65,7 +66,7 @@ func ociLayout(t *testing.T, name string, compress func([]byte) []byte, variants
 
 func TestSourcesAgree(t *testing.T) {
 	dir, wanted, foreign := t.TempDir(), sample(t, "wanted", "store:1"), sample(t, "foreign")
-	foreign.Architecture = "arm64"
+	foreign.Architecture = "riscv64"
 	digest := Hash(wanted.ConfigFile(t))
 	saved := Saved(t, sample(t, "other", "store:latest", "other:1"), wanted)
 	gz := func(data []byte) []byte { return gzipped(t, data) }
@@ -119,7 +120,7 @@ func TestReplacedArchiveIsReadAgain(t *testing.T) {
 func TestBadSources(t *testing.T) {
 	dir, good := t.TempDir(), sample(t, "good", "store:1")
 	foreign := good
-	foreign.Architecture = "arm64"
+	foreign.Architecture = "riscv64"
 	damaged := Saved(t, good)
 	damaged[0].Data = strings.Replace(damaged[0].Data, "good", "evil", 1)
 	whole := Tar(t, Saved(t, good)...)
@@ -129,7 +130,7 @@ func TestBadSources(t *testing.T) {
 		is                   error
 	}{
 		"missing image": {Save(t, good), "store", "it has store:1", image.ErrNotFound},
-		"architecture":  {Save(t, foreign), "store:1", "it is for linux/arm64", image.ErrPlatform},
+		"architecture":  {Save(t, foreign), "store:1", "it is for linux/riscv64", image.ErrPlatform},
 		"missing file":  {dir + "/none.tar", "store:1", "docker save -o", nil},
 		"invalid name":  {Save(t, good), "Store", "lower case", nil},
 		"flag":          {Save(t, good), "--help", "lower case", nil},
@@ -171,7 +172,7 @@ esac`, dir, save))
 
 func inspection(t *testing.T, img Image, id, store string) string {
 	t.Helper()
-	const format = `[{"Id": %q, "Os": "linux", "Architecture": "amd64", "Config": %s, "RootFS": {"Layers": [%q]}, %s}]`
+	const format = `[{"Id": %q, "Os": "linux", "Architecture": "` + runtime.GOARCH + `", "Config": %s, "RootFS": {"Layers": [%q]}, %s}]`
 	return fmt.Sprintf(format, id, JSON(t, img.Config), Hash(img.Layers[0]), store)
 }
 

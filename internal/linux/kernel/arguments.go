@@ -1,4 +1,4 @@
-//go:build linux && amd64
+//go:build linux && (amd64 || arm64)
 
 package kernel
 
@@ -7,6 +7,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"os"
 	"slices"
 	"unsafe"
 
@@ -17,8 +18,11 @@ import (
 
 var le = binary.LittleEndian
 
+// pageSize is that of memory. Files have blocks of blockSize on every machine.
+var pageSize = uint64(os.Getpagesize())
+
 const (
-	pageSize = 4096
+	blockSize = 4096
 	// maxTransfer bounds one read or write. Linux has a higher bound, and programs handle short transfers.
 	maxTransfer = 256 << 20
 )

@@ -1,4 +1,4 @@
-//go:build linux && amd64
+//go:build linux && (amd64 || arm64)
 
 package kernel
 
@@ -9,6 +9,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"raftsim/internal/linux/abi"
 	"raftsim/internal/linux/tracer"
 	"raftsim/internal/linux/tracer/inproc"
 )
@@ -128,7 +129,7 @@ func (t *thread) reportBusy(loop BusyLoop) {
 // noteOpened counts the files that guests have opened for the first time, which shows that a slow start is advancing.
 func (t *thread) noteOpened(result int64) {
 	m := t.host.machine
-	isOpen := t.call == unix.SYS_OPENAT || t.call == unix.SYS_OPEN
+	isOpen := t.call == unix.SYS_OPENAT || t.call == abi.SysOpen
 	if isOpen && result >= 0 && t.arg(2)&unix.O_CREAT == 0 && len(m.opened) < maxOpened {
 		m.opened[crc32.ChecksumIEEE([]byte(t.path))] = true
 		m.work.Files = len(m.opened)

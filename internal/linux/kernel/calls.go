@@ -1,4 +1,4 @@
-//go:build linux && amd64
+//go:build linux && (amd64 || arm64)
 
 package kernel
 
@@ -43,15 +43,27 @@ func callName(number uint64) string {
 	return fmt.Sprint("system call ", number)
 }
 
-// calls is indexed by system call number. A call without a handler fails with ENOSYS and never reaches the real kernel.
-var calls = [...]struct {
+// systemCall without a handler fails with ENOSYS and never reaches the real kernel.
+type systemCall struct {
 	name   string
 	handle handler
-}{
+}
+
+// calls is indexed by system call number.
+var calls = func() []systemCall {
+	all := commonCalls[:]
+	for number, call := range olderCalls {
+		if call.name != "" {
+			all[number] = call
+		}
+	}
+	return all
+}()
+
+// commonCalls exist on every architecture.
+var commonCalls = [...]systemCall{
 	// Processes and threads.
 	unix.SYS_CLONE:           {"clone", sysClone},
-	unix.SYS_FORK:            {"fork", forkWith(0)},
-	unix.SYS_VFORK:           {"vfork", forkWith(unix.CLONE_VM | unix.CLONE_VFORK)},
 	unix.SYS_EXECVE:          {"execve", legacy(sysExecveat, 3, 0)},
 	unix.SYS_EXECVEAT:        {"execveat", sysExecveat},
 	unix.SYS_EXIT:            {"exit", sysExit},
@@ -64,7 +76,6 @@ var calls = [...]struct {
 	unix.SYS_GETPID:          {"getpid", func(t *thread) int64 { return int64(t.pid) }},
 	unix.SYS_GETTID:          {"gettid", func(t *thread) int64 { return int64(t.tid) }},
 	unix.SYS_GETPPID:         {"getppid", sysGetppid},
-	unix.SYS_GETPGRP:         {"getpgrp", func(t *thread) int64 { return int64(t.pgid) }},
 	unix.SYS_GETPGID:         {"getpgid", func(t *thread) int64 { return int64(t.processAt(0).pgid) }},
 	unix.SYS_GETSID:          {"getsid", func(t *thread) int64 { return int64(t.processAt(0).sid) }},
 	unix.SYS_SETPGID:         {"setpgid", sysSetpgid},
@@ -96,11 +107,9 @@ var calls = [...]struct {
 	unix.SYS_RT_SIGTIMEDWAIT:   {"rt_sigtimedwait", sysSigtimedwait},
 	unix.SYS_RT_SIGQUEUEINFO:   {"rt_sigqueueinfo", sysSigqueue},
 	unix.SYS_RT_TGSIGQUEUEINFO: {"rt_tgsigqueueinfo", sysTgsigqueue},
-	unix.SYS_PAUSE:             {"pause", sysPause},
 	unix.SYS_KILL:              {"kill", sysKill},
 	unix.SYS_TKILL:             {"tkill", sysTkill},
 	unix.SYS_TGKILL:            {"tgkill", sysTgkill},
-	unix.SYS_SIGNALFD:          {"signalfd", legacy(sysSignalfd, 3)},
 	unix.SYS_SIGNALFD4:         {"signalfd4", sysSignalfd},
 
 	// Time.
@@ -108,11 +117,9 @@ var calls = [...]struct {
 	unix.SYS_CLOCK_GETRES:     {"clock_getres", fills(timeValue{fraction: 1}, 1)},
 	unix.SYS_CLOCK_SETTIME:    {"clock_settime", returns(errno(unix.EPERM))},
 	unix.SYS_GETTIMEOFDAY:     {"gettimeofday", sysGettimeofday},
-	unix.SYS_TIME:             {"time", sysTime},
 	unix.SYS_TIMES:            {"times", sysTimes},
 	unix.SYS_NANOSLEEP:        {"nanosleep", sysNanosleep},
 	unix.SYS_CLOCK_NANOSLEEP:  {"clock_nanosleep", sysClockNanosleep},
-	unix.SYS_ALARM:            {"alarm", sysAlarm},
 	unix.SYS_SETITIMER:        {"setitimer", sysSetitimer},
 	unix.SYS_GETITIMER:        {"getitimer", sysGetitimer},
 	unix.SYS_TIMER_CREATE:     {"timer_create", sysTimerCreate},
@@ -182,22 +189,15 @@ var calls = [...]struct {
 	unix.SYS_CLOSE:         {"close", sysCloseLingering},
 	unix.SYS_CLOSE_RANGE:   {"close_range", sysCloseRange},
 	unix.SYS_DUP:           {"dup", sysDup},
-	unix.SYS_DUP2:          {"dup2", legacy(sysDup3, 2)},
 	unix.SYS_DUP3:          {"dup3", sysDup3},
 	unix.SYS_FCNTL:         {"fcntl", sysFcntl},
 	unix.SYS_IOCTL:         {"ioctl", sysIoctl},
-	unix.SYS_PIPE:          {"pipe", legacy(sysPipe2, 1)},
 	unix.SYS_PIPE2:         {"pipe2", sysPipe2},
-	unix.SYS_EVENTFD:       {"eventfd", legacy(sysEventfd, 1)},
 	unix.SYS_EVENTFD2:      {"eventfd2", sysEventfd},
-	unix.SYS_POLL:          {"poll", sysPoll},
 	unix.SYS_PPOLL:         {"ppoll", sysPoll},
-	unix.SYS_SELECT:        {"select", sysSelect},
 	unix.SYS_PSELECT6:      {"pselect6", sysSelect},
-	unix.SYS_EPOLL_CREATE:  {"epoll_create", legacy(sysEpollCreate, 0)},
 	unix.SYS_EPOLL_CREATE1: {"epoll_create1", sysEpollCreate},
 	unix.SYS_EPOLL_CTL:     {"epoll_ctl", sysEpollCtl},
-	unix.SYS_EPOLL_WAIT:    {"epoll_wait", legacy(sysEpollWait, 4)},
 	unix.SYS_EPOLL_PWAIT:   {"epoll_pwait", sysEpollWait},
 	unix.SYS_EPOLL_PWAIT2:  {"epoll_pwait2", sysEpollWait},
 
@@ -222,9 +222,7 @@ var calls = [...]struct {
 	unix.SYS_RECVMMSG:    {"recvmmsg", batched(unix.POLLIN, (*thread).recvmsg)},
 
 	// File contents.
-	unix.SYS_OPEN:            {"open", legacy(sysOpenat, 3, 0)},
 	unix.SYS_OPENAT:          {"openat", sysOpenat},
-	unix.SYS_CREAT:           {"creat", sysCreat},
 	unix.SYS_LSEEK:           {"lseek", sysLseek},
 	unix.SYS_TRUNCATE:        {"truncate", legacy(sysTruncate, 2, 0)},
 	unix.SYS_FTRUNCATE:       {"ftruncate", sysFtruncate},
@@ -244,41 +242,25 @@ var calls = [...]struct {
 	unix.SYS_CHDIR:      {"chdir", legacy(sysChdir, 1, 0)},
 	unix.SYS_FCHDIR:     {"fchdir", sysFchdir},
 	unix.SYS_UMASK:      {"umask", sysUmask},
-	unix.SYS_STAT:       {"stat", legacy(sysFstatat, 2, 0)},
-	unix.SYS_LSTAT:      {"lstat", legacy(sysFstatat, 2, 0)},
 	unix.SYS_FSTAT:      {"fstat", sysFstat},
 	unix.SYS_NEWFSTATAT: {"newfstatat", sysFstatat},
 	unix.SYS_STATX:      {"statx", sysStatx},
 	unix.SYS_STATFS:     {"statfs", legacy(sysStatfs, 2, 0)},
 	unix.SYS_FSTATFS:    {"fstatfs", sysFstatfs},
-	unix.SYS_ACCESS:     {"access", legacy(sysFaccessat, 2, 0)},
 	unix.SYS_FACCESSAT:  {"faccessat", legacy(sysFaccessat, 3)},
 	unix.SYS_FACCESSAT2: {"faccessat2", sysFaccessat},
-	unix.SYS_READLINK:   {"readlink", legacy(sysReadlinkat, 3, 0)},
 	unix.SYS_READLINKAT: {"readlinkat", sysReadlinkat},
-	unix.SYS_MKDIR:      {"mkdir", legacy(sysMkdirat, 2, 0)},
 	unix.SYS_MKDIRAT:    {"mkdirat", sysMkdirat},
-	unix.SYS_MKNOD:      {"mknod", legacy(sysMknodat, 3, 0)},
 	unix.SYS_MKNODAT:    {"mknodat", sysMknodat},
-	unix.SYS_RMDIR:      {"rmdir", legacy(sysUnlinkat, 1, 0)},
-	unix.SYS_UNLINK:     {"unlink", legacy(sysUnlinkat, 1, 0)},
 	unix.SYS_UNLINKAT:   {"unlinkat", sysUnlinkat},
-	unix.SYS_RENAME:     {"rename", legacy(sysRenameat, 2, 0, 2)},
 	unix.SYS_RENAMEAT:   {"renameat", legacy(sysRenameat, 4)},
 	unix.SYS_RENAMEAT2:  {"renameat2", sysRenameat},
-	unix.SYS_LINK:       {"link", legacy(sysLinkat, 2, 0, 2)},
 	unix.SYS_LINKAT:     {"linkat", sysLinkat},
-	unix.SYS_SYMLINK:    {"symlink", legacy(sysSymlinkat, 2, 1)},
 	unix.SYS_SYMLINKAT:  {"symlinkat", sysSymlinkat},
-	unix.SYS_CHMOD:      {"chmod", legacy(sysFchmodat, 2, 0)},
 	unix.SYS_FCHMOD:     {"fchmod", sysFchmod},
 	unix.SYS_FCHMODAT:   {"fchmodat", sysFchmodat},
-	unix.SYS_CHOWN:      {"chown", legacy(sysFchownat, 3, 0)},
-	unix.SYS_LCHOWN:     {"lchown", legacy(sysFchownat, 3, 0)},
 	unix.SYS_FCHOWN:     {"fchown", sysFchown},
 	unix.SYS_FCHOWNAT:   {"fchownat", sysFchownat},
-	unix.SYS_UTIMES:     {"utimes", legacy(sysUtimensat, 2, 0)},
-	unix.SYS_FUTIMESAT:  {"futimesat", sysUtimensat},
 	unix.SYS_UTIMENSAT:  {"utimensat", sysUtimensat},
 
 	// Asynchronous I/O and change notification.
@@ -287,7 +269,6 @@ var calls = [...]struct {
 	unix.SYS_IO_SUBMIT:         {"io_submit", sysIOSubmit},
 	unix.SYS_IO_CANCEL:         {"io_cancel", sysIOCancel},
 	unix.SYS_IO_GETEVENTS:      {"io_getevents", sysIOGetevents},
-	unix.SYS_INOTIFY_INIT:      {"inotify_init", legacy(sysInotifyInit, 0)},
 	unix.SYS_INOTIFY_INIT1:     {"inotify_init1", sysInotifyInit},
 	unix.SYS_INOTIFY_ADD_WATCH: {"inotify_add_watch", sysInotifyAddWatch},
 	unix.SYS_INOTIFY_RM_WATCH:  {"inotify_rm_watch", sysInotifyRmWatch},

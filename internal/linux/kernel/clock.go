@@ -1,4 +1,4 @@
-//go:build linux && amd64
+//go:build linux && (amd64 || arm64)
 
 package kernel
 
@@ -95,12 +95,6 @@ func sysGettimeofday(t *thread) int64 {
 	store(t, t.args[0], toTimeValue(t.host.wallTime(), time.Microsecond))
 	store(t, t.args[1], uint64(0))
 	return 0
-}
-
-func sysTime(t *thread) int64 {
-	seconds := int64(t.host.wallTime() / time.Second)
-	store(t, t.args[0], seconds)
-	return seconds
 }
 
 func sysTimes(t *thread) int64 {

@@ -1,4 +1,4 @@
-//go:build linux && amd64
+//go:build linux && (amd64 || arm64)
 
 package kernel
 
@@ -15,6 +15,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"raftsim/internal/linux/abi"
 	"raftsim/internal/linux/rootfs"
 	"raftsim/internal/linux/tracer"
 )
@@ -54,7 +55,8 @@ func (h *Host) Start(c Command) (*Process, error) {
 		err = p.execPath(program, c.Args, env, 0, 0)
 	}
 	if errors.Is(err, unix.ENOEXEC) {
-		err = fmt.Errorf("%w; expected a script with a #! line, or a program that is built for Linux on x86-64", err)
+		err = fmt.Errorf("%w; expected a script with a #! line, or a program that is built for %s", err,
+			abi.Native().Platform())
 	}
 	if err != nil {
 		return nil, fmt.Errorf("cannot start %s: %w", c.Path, err)

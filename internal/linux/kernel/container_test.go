@@ -1,4 +1,4 @@
-//go:build linux && amd64
+//go:build linux && (amd64 || arm64)
 
 package kernel_test
 
@@ -78,9 +78,9 @@ int main(int argc, char **argv) {
 	printf("%s %d %d %d\n", argv[0], sum, local, getauxval(AT_BASE) != 0);
 }`
 	for name, c := range map[string]struct{ compiler, flag, loader string }{
-		"glibc":        {"gcc", "-pie", "/lib64/ld-linux-x86-64.so.2"},
-		"glibc, fixed": {"gcc", "-no-pie", "/lib64/ld-linux-x86-64.so.2"},
-		"musl":         {"musl-gcc", "-pie", "/lib/ld-musl-x86_64.so.1"},
+		"glibc":        {"gcc", "-pie", glibcLoader},
+		"glibc, fixed": {"gcc", "-no-pie", glibcLoader},
+		"musl":         {"musl-gcc", "-pie", muslLoader},
 	} {
 		t.Run(name, func(t *testing.T) {
 			dir := t.TempDir()

@@ -1,4 +1,4 @@
-//go:build linux && amd64
+//go:build linux && (amd64 || arm64)
 
 package kernel
 
@@ -7,6 +7,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"raftsim/internal/linux/abi"
 	"raftsim/internal/linux/kernel/vfs"
 )
 
@@ -183,7 +184,7 @@ func sysDup3(t *thread) int64 {
 	d, fd := t.fd(0), t.arg(1)
 	ensure(uint64(fd) < t.limits[unix.RLIMIT_NOFILE].Cur, unix.EBADF)
 	if fd == t.arg(0) {
-		ensure(t.call == unix.SYS_DUP2, unix.EINVAL)
+		ensure(t.call == abi.SysDup2, unix.EINVAL)
 	} else {
 		t.install(fd, d, t.arg(2)&unix.O_CLOEXEC != 0)
 	}

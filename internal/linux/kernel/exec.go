@@ -1,4 +1,4 @@
-//go:build linux && amd64
+//go:build linux && (amd64 || arm64)
 
 package kernel
 
@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"path"
 	"slices"
 	"strings"
 
@@ -96,6 +97,9 @@ func (p *process) startProgram(n *vfs.Inode, program tracer.Program) (_ *tracer.
 	}
 	program.Random = [16]byte(h.randomBytes(16))
 	program.TLSSecret = h.config.TLSSecret
+	if warn, name := h.config.Unrecognized, path.Base(n.Path()); warn != nil {
+		program.Unrecognized = func(consequence string) { warn(name + ": " + consequence) }
+	}
 	return h.machine.tracer.Start(program)
 }
 

@@ -1,4 +1,4 @@
-//go:build linux && amd64
+//go:build linux && (amd64 || arm64)
 
 package kernel
 
@@ -50,7 +50,7 @@ func (t *thread) publish(s *inproc.Shared) {
 	for id := range s.Offsets {
 		s.Offsets[id] = h.clockOffset(id)
 	}
-	if s.InFlight = h.timers.next() <= h.now; !s.InFlight {
+	if s.InFlight = h.timers.next() <= h.now; !s.InFlight && !h.machine.options.StopEveryCall {
 		t.publishDescriptors(s)
 	}
 	if t.publishThreads(s) && !s.InFlight {
@@ -270,6 +270,9 @@ const answeredPerCall = 8
 func (t *thread) chargeAnswered(calls []uint16) {
 	const goldenRatio = 0x9e3779b9
 	h := t.host
+	if h.tracing() {
+		t.traceAnswered(calls)
+	}
 	for _, call := range calls {
 		if h.answered += goldenRatio; h.answered < (1<<32)/answeredPerCall {
 			h.busyCalls++

@@ -1,4 +1,4 @@
-//go:build linux && amd64
+//go:build linux && (amd64 || arm64)
 
 package kernel_test
 
@@ -35,11 +35,45 @@ func TestCallsAnsweredInProcessMatchTheRealKernel(t *testing.T) {
 	}
 }
 
+// The model decides every unusual case of a call that a process answers itself, so the two must agree.
+func TestProgramsAgreeWithAndWithoutInProcessCalls(t *testing.T) {
+	large, err := os.Executable()
+	require.NoError(t, err)
+	events := compile(t, "events")
+	for _, args := range [][]string{
+		{compile(t, "hot"), kernel.DataDir, large}, {compile(t, "work"), "loopback"},
+		{events, "random", "1"}, {events, "wakeups", "1"}, {events, "timers", "1"}, {events, "sockets", "1"},
+		{events, "settings", "1"},
+	} {
+		t.Run(filepath.Base(args[0])+" "+filepath.Base(args[1]), func(t *testing.T) {
+			t.Parallel()
+			run := func(stop bool) (output string, answered bool) {
+				var trace strings.Builder
+				options := kernel.Options{Trace: &trace, TraceDetails: true, StopEveryCall: stop}
+				output = newWorld(t, 1, options).add(kernel.Config{}).run(args...)
+				return output, strings.Contains(trace.String(), " answered ")
+			}
+			fast, answered := run(false)
+			assert.True(t, answered)
+			slow, answered := run(true)
+			assert.False(t, answered)
+			assert.Equal(t, slow, fast)
+		})
+	}
+}
+
+func TestTraceShowsArguments(t *testing.T) {
+	var trace strings.Builder
+	n := newWorld(t, 1, kernel.Options{Trace: &trace, TraceDetails: true}).add(kernel.Config{})
+	n.run("/bin/cat", "/dev/null")
+	assert.Regexp(t, `n1 thread 101 openat\(-100, "/dev/null", 0, .*\) = 3\n`, trace.String())
+}
+
 func TestEventsAndMemoryMatchTheRealKernel(t *testing.T) {
 	program := compile(t, "events")
 	// spared holds, for some calls of a group, a bound on the number that the kernel model completes.
 	for group, spared := range map[string]map[string]int{
-		"random":   {"epoll_wait": 200, "read": 200, "write": 200},
+		"random":   {"epoll_wait": 200, "epoll_pwait": 200, "read": 200, "write": 200},
 		"wakeups":  {"write": 900},
 		"unusual":  nil,
 		"timers":   {"timerfd_settime": 15},

@@ -1,4 +1,4 @@
-//go:build linux && amd64
+//go:build linux && (amd64 || arm64)
 
 package kernel
 
@@ -133,11 +133,6 @@ func (t *thread) openSpecial(n *vfs.Inode, flags int) int64 {
 		return t.openFIFO(n, flags)
 	}
 	return t.allocate(0, t.host.describeAt(n, o, flags), flags)
-}
-
-func sysCreat(t *thread) int64 {
-	t.args = [6]uint64{atCWD, t.args[0], unix.O_CREAT | unix.O_WRONLY | unix.O_TRUNC, t.args[1]}
-	return sysOpenat(t)
 }
 
 func sysMemfdCreate(t *thread) int64 {

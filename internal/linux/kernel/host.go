@@ -1,12 +1,10 @@
-//go:build linux && amd64
+//go:build linux && (amd64 || arm64)
 
 package kernel
 
 import (
 	"errors"
-	"fmt"
 	"hash/crc32"
-	// determinism: only a PCG that is seeded from Env.Draw
 	"math/rand/v2"
 	"net/netip"
 	"slices"
@@ -163,13 +161,6 @@ func (h *Host) observe(data []byte) {
 	if h.tracing() {
 		h.trace("output of %d bytes, CRC %08x: %.80q", len(data), sum, data)
 	}
-}
-
-func (h *Host) tracing() bool { return h.machine.options.Trace != nil }
-
-func (h *Host) trace(format string, args ...any) {
-	_, err := fmt.Fprintln(h.machine.options.Trace, h.bootTime+h.now, h.config.Name, fmt.Sprintf(format, args...))
-	h.fail(err)
 }
 
 func (h *Host) randomBytes(n int) []byte {

@@ -1,4 +1,4 @@
-//go:build linux && amd64
+//go:build linux && (amd64 || arm64)
 
 package kernel
 
@@ -86,12 +86,6 @@ func sysSetitimer(t *thread) int64 {
 }
 
 func sysGetitimer(t *thread) int64 { return t.gettime(t.itimer(), time.Microsecond) }
-
-func sysAlarm(t *thread) int64 {
-	setting := timerSetting{value: timeValue{seconds: int64(uint32(t.args[0]))}}
-	left := t.itimers[unix.ITIMER_REAL].set(setting, time.Nanosecond, false).value.duration(time.Nanosecond)
-	return int64(max(left.Round(time.Second)/time.Second, min(left, 1)))
-}
 
 func sysTimerCreate(t *thread) int64 {
 	const notifyNone, notifyThread = 1, 4

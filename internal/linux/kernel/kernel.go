@@ -1,4 +1,4 @@
-// Package kernel runs unmodified Linux x86-64 programs on simulated hosts, in virtual time.
+// Package kernel runs unmodified Linux programs on simulated hosts, in virtual time, on amd64 and arm64.
 //
 // Guests are real, traced processes, of which one thread runs at a time. The real kernel manages their memory and
 // builds their signal frames. Everything else is modelled here: threads, clocks, signals, processes, descriptors,
@@ -28,7 +28,7 @@ import (
 const DataDir = "/node"
 
 // ErrUnavailable reports that native programs cannot run on this platform, or that ptrace is not permitted.
-var ErrUnavailable = errors.New("native programs need Linux on x86-64 with ptrace and seccomp")
+var ErrUnavailable = errors.New("native programs need Linux on amd64 or arm64, with ptrace and seccomp")
 
 // ErrCallLimit reports that a host has exceeded [Options.CallLimit].
 var ErrCallLimit = errors.New("too much work to simulate")
@@ -70,8 +70,15 @@ type Options struct {
 	CallLimit int64
 	// CallRate is the number of system calls per second of virtual time that a host may keep up indefinitely.
 	CallRate int64
-	// Trace, if set, receives one line per system call. Comparing two traces shows where two runs diverge.
+	// Trace, if set, receives one line per system call that the model completes. Comparing two traces shows where two
+	// runs diverge.
 	Trace io.Writer
+	// TraceDetails adds arguments to the trace, and the names of the calls that processes answer themselves. The
+	// arguments include addresses, which may be random.
+	TraceDetails bool
+	// StopEveryCall makes the model execute all calls, instead of letting processes answer the frequent ones. Runs are
+	// slower, and threads are scheduled differently.
+	StopEveryCall bool
 }
 
 // Config describes a [Host].
@@ -134,6 +141,9 @@ type Config struct {
 	ChildKilled func(program string, signal int)
 	// Busy, if set, is called once for each process that keeps busy-waiting. It must not call into the host.
 	Busy func(BusyLoop)
+	// Unrecognized, if set, is called with a warning when a program has code that cannot be patched. It must not call
+	// into the host.
+	Unrecognized func(warning string)
 	// NeverPolls declares that no program polls the clock, so that a burst of clock reads is not slowed down.
 	NeverPolls bool
 }

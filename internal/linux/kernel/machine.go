@@ -1,4 +1,4 @@
-//go:build linux && amd64
+//go:build linux && (amd64 || arm64)
 
 package kernel
 
@@ -40,6 +40,7 @@ func NewMachine(o Options) (*Machine, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrUnavailable, err)
 	}
+	tr.NoRedirects = o.StopEveryCall
 	copy(tracer.Bytes(&tr.Shared.System), tracer.Bytes(new(systemInfo(0))))
 	return &Machine{
 		options: o, tracer: tr, realFiles: vfs.NewRealCache(), predictions: map[string][]string{},

@@ -1,4 +1,4 @@
-//go:build linux && amd64
+//go:build linux && (amd64 || arm64)
 
 package kernel
 
@@ -8,13 +8,14 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"raftsim/internal/linux/abi"
 	"raftsim/internal/linux/kernel/vfs"
 )
 
 func stat(n *vfs.Inode) unix.Stat_t {
 	return unix.Stat_t{
-		Dev: uint64(n.Volume), Ino: n.Number, Nlink: uint64(n.Links), Mode: n.Mode, Uid: n.UID, Gid: n.GID,
-		Size: n.Size(), Blksize: pageSize, Blocks: n.Allocated() / 512, Atim: unix.NsecToTimespec(n.AccessTime),
+		Dev: uint64(n.Volume), Ino: n.Number, Nlink: linkCount(n.Links), Mode: n.Mode, Uid: n.UID, Gid: n.GID,
+		Size: n.Size(), Blksize: blockSize, Blocks: n.Allocated() / 512, Atim: unix.NsecToTimespec(n.AccessTime),
 		Mtim: unix.NsecToTimespec(n.ModTime), Ctim: unix.NsecToTimespec(n.ChangeTime),
 	}
 }
@@ -25,7 +26,7 @@ func sysFstat(t *thread) int64 {
 }
 
 func sysFstatat(t *thread) int64 {
-	flags := t.arg(3) | int(flagIf(t.call == unix.SYS_LSTAT, unix.AT_SYMLINK_NOFOLLOW))
+	flags := t.arg(3) | int(flagIf(t.call == abi.SysLstat, unix.AT_SYMLINK_NOFOLLOW))
 	n := t.inodeAt(0, flags)
 	store(t, t.args[2], stat(n))
 	if flags == 0 && n.Real() {
@@ -41,17 +42,17 @@ func sysStatx(t *thread) int64 {
 	}
 	store(t, t.args[4], unix.Statx_t{
 		Mask: unix.STATX_BASIC_STATS, Dev_minor: uint32(s.Dev), Ino: s.Ino, Nlink: uint32(s.Nlink), Mode: uint16(s.Mode),
-		Uid: s.Uid, Gid: s.Gid, Size: uint64(s.Size), Blksize: pageSize, Blocks: uint64(s.Blocks),
+		Uid: s.Uid, Gid: s.Gid, Size: uint64(s.Size), Blksize: blockSize, Blocks: uint64(s.Blocks),
 		Atime: stamp(s.Atim), Mtime: stamp(s.Mtim), Ctime: stamp(s.Ctim),
 	})
 	return 0
 }
 
 func volumeInfo(n *vfs.Inode) unix.Statfs_t {
-	const blocks = vfs.Capacity / pageSize
+	const blocks = vfs.Capacity / blockSize
 	free := uint64(flagIf(!n.Full(), blocks/2))
 	return unix.Statfs_t{
-		Type: unix.EXT4_SUPER_MAGIC, Bsize: pageSize, Frsize: pageSize, Namelen: 255,
+		Type: unix.EXT4_SUPER_MAGIC, Bsize: blockSize, Frsize: blockSize, Namelen: 255,
 		Blocks: blocks, Bfree: free, Bavail: free, Files: 1 << 22, Ffree: 1 << 21,
 	}
 }
@@ -80,7 +81,7 @@ func sysFchown(t *thread) int64 {
 }
 
 func sysFchownat(t *thread) int64 {
-	n := t.inodeAt(0, t.arg(4)|int(flagIf(t.call == unix.SYS_LCHOWN, unix.AT_SYMLINK_NOFOLLOW)))
+	n := t.inodeAt(0, t.arg(4)|int(flagIf(t.call == abi.SysLchown, unix.AT_SYMLINK_NOFOLLOW)))
 	return t.chown(n, uint32(t.args[2]), uint32(t.args[3]))
 }
 

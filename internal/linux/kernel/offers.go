@@ -1,4 +1,4 @@
-//go:build linux && amd64
+//go:build linux && (amd64 || arm64)
 
 package kernel
 
@@ -8,6 +8,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"raftsim/internal/linux/abi"
 	"raftsim/internal/linux/kernel/vfs"
 	"raftsim/internal/linux/tracer"
 	"raftsim/internal/linux/tracer/inproc"
@@ -248,7 +249,7 @@ func (t *thread) anticipate(result int64) {
 		return
 	}
 	switch t.call {
-	case unix.SYS_OPEN, unix.SYS_OPENAT:
+	case abi.SysOpen, unix.SYS_OPENAT:
 		t.fillWindow(int(result))
 		t.describeFile(int(result))
 		t.predictStats(t.path)

@@ -1,4 +1,4 @@
-//go:build linux && amd64
+//go:build linux && (amd64 || arm64)
 
 package kernel
 
@@ -8,6 +8,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"raftsim/internal/linux/abi"
 	"raftsim/internal/linux/kernel/vfs"
 )
 
@@ -114,7 +115,7 @@ func sysLinkat(t *thread) int64 {
 func sysUnlinkat(t *thread) int64 {
 	ensure(t.arg(2)&^unix.AT_REMOVEDIR == 0, unix.EINVAL)
 	at := t.entryAt(0)
-	check(t.host.fs.Remove(at, t.call == unix.SYS_RMDIR || t.arg(2) != 0))
+	check(t.host.fs.Remove(at, t.call == abi.SysRmdir || t.arg(2) != 0))
 	t.host.reportUnlinked(at.Inode)
 	t.host.report(at.Dir, at.Name, unix.IN_DELETE|kindFlag(at.Inode), 0)
 	return 0

@@ -1,4 +1,4 @@
-//go:build linux && amd64
+//go:build linux && (amd64 || arm64)
 
 package kernel
 
@@ -129,7 +129,7 @@ func sysClone(t *thread) int64 {
 	}
 	h.fail(h.checkTaskLimits())
 	ensure(h.err == nil, unix.EAGAIN)
-	tracee := t.tracee.Clone(flags, t.args[1], t.args[4])
+	tracee := t.tracee.Clone(flags, t.args[1], t.args[cloneTLS])
 	ensure(tracee != nil, unix.EAGAIN)
 	var child *thread
 	if flags&unix.CLONE_THREAD != 0 {
@@ -143,23 +143,16 @@ func sysClone(t *thread) int64 {
 		store(t, t.args[2], int32(child.tid))
 	}
 	if flags&unix.CLONE_CHILD_SETTID != 0 {
-		store(child, t.args[3], int32(child.tid))
+		store(child, t.args[cloneChildID], int32(child.tid))
 	}
 	if flags&unix.CLONE_CHILD_CLEARTID != 0 {
-		child.clearTID = t.args[3]
+		child.clearTID = t.args[cloneChildID]
 	}
 	return t.await(&wait{
 		deadline: never,
 		ready:    func() bool { return !child.vforked },
 		finish:   func() int64 { return int64(child.tid) },
 	})
-}
-
-func forkWith(flags uint64) handler {
-	return func(t *thread) int64 {
-		t.args = [6]uint64{flags}
-		return sysClone(t)
-	}
 }
 
 func (p *process) fork(tracee *tracer.Process, flags uint64) *process {

@@ -1,10 +1,11 @@
-//go:build linux && amd64
+//go:build linux && (amd64 || arm64)
 
 package kernel_test
 
 import (
 	"fmt"
 	"net/netip"
+	"os"
 	"os/exec"
 	"path"
 	"slices"
@@ -19,8 +20,26 @@ import (
 	"raftsim/internal/util/testcache"
 )
 
+// copyPrebuilt reports whether it has taken a compiler's output from the directory that .ci/arm64 fills, which spares
+// compiling under emulation.
+func copyPrebuilt(t *testing.T, args []string) bool {
+	dir, output := os.Getenv("RAFTSIM_TEST_PREBUILT"), slices.Index(args, "-o")+1
+	if dir == "" || output == 0 {
+		return false
+	}
+	program, err := os.ReadFile(path.Join(dir, path.Base(args[len(args)-1])))
+	if err != nil {
+		return false
+	}
+	require.NoError(t, os.WriteFile(args[output], program, 0o755))
+	return true
+}
+
 func build(t *testing.T, compiler string, args ...string) {
 	t.Helper()
+	if copyPrebuilt(t, args) {
+		return
+	}
 	require.NoError(t, testcache.DependOnModule())
 	if compiler != "go" { // go test puts its own toolchain first on PATH
 		compiler = tool(t, compiler)

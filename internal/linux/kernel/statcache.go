@@ -1,4 +1,4 @@
-//go:build linux && amd64
+//go:build linux && (amd64 || arm64)
 
 package kernel
 
@@ -8,6 +8,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"raftsim/internal/linux/abi"
 	"raftsim/internal/linux/kernel/vfs"
 	"raftsim/internal/linux/tracer"
 	"raftsim/internal/linux/tracer/inproc"
@@ -46,11 +47,11 @@ func (t *thread) keepsTree() bool {
 	switch t.call {
 	case unix.SYS_OPENAT:
 		return t.arg(2)&(unix.O_ACCMODE|unix.O_CREAT|unix.O_TRUNC) == 0
-	case unix.SYS_NEWFSTATAT, unix.SYS_STAT, unix.SYS_FSTAT, unix.SYS_GETDENTS64, unix.SYS_CLOSE, unix.SYS_MMAP,
-		unix.SYS_MPROTECT, unix.SYS_FUTEX, unix.SYS_POLL, unix.SYS_PSELECT6, unix.SYS_EPOLL_WAIT, unix.SYS_EPOLL_PWAIT,
+	case unix.SYS_NEWFSTATAT, abi.SysStat, unix.SYS_FSTAT, unix.SYS_GETDENTS64, unix.SYS_CLOSE, unix.SYS_MMAP,
+		unix.SYS_MPROTECT, unix.SYS_FUTEX, abi.SysPoll, unix.SYS_PSELECT6, abi.SysEpollWait, unix.SYS_EPOLL_PWAIT,
 		unix.SYS_EPOLL_CTL, unix.SYS_NANOSLEEP, unix.SYS_CLOCK_NANOSLEEP, unix.SYS_ACCEPT4, unix.SYS_GETSOCKNAME,
 		unix.SYS_SHUTDOWN, unix.SYS_CLONE, unix.SYS_EXIT, unix.SYS_RT_SIGACTION, unix.SYS_FDATASYNC, unix.SYS_FSYNC,
-		unix.SYS_PPOLL, unix.SYS_ACCESS, unix.SYS_READLINK, unix.SYS_SCHED_YIELD, unix.SYS_TIMERFD_SETTIME:
+		unix.SYS_PPOLL, abi.SysAccess, abi.SysReadlink, unix.SYS_SCHED_YIELD, unix.SYS_TIMERFD_SETTIME:
 		return true
 	}
 	return transfersData(t.call) // a file stops being real when it is opened for writing

@@ -1,4 +1,4 @@
-//go:build linux && amd64
+//go:build linux && (amd64 || arm64)
 
 package kernel
 
@@ -7,6 +7,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"raftsim/internal/linux/abi"
 	"raftsim/internal/linux/tracer"
 )
 
@@ -56,7 +57,7 @@ func sysUname(t *thread) int64 {
 	copy(u.Nodename[:64], t.host.config.Name)
 	copy(u.Release[:], "6.1.0")
 	copy(u.Version[:], "#1")
-	copy(u.Machine[:], "x86_64")
+	copy(u.Machine[:], abi.Native().Uname)
 	store(t, t.args[0], u)
 	return 0
 }

@@ -1,4 +1,4 @@
-//go:build linux && amd64
+//go:build linux && (amd64 || arm64)
 
 package kernel
 
@@ -12,6 +12,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"raftsim/internal/linux/abi"
 	"raftsim/internal/linux/tracer"
 	"raftsim/internal/linux/tracer/inproc"
 )
@@ -217,20 +218,12 @@ func describeResult(result int64) string {
 	return strconv.FormatInt(result, 10)
 }
 
-func (t *thread) traceCall(result int64) {
-	outcome := describeResult(result)
-	if result >= 0 && (t.call == unix.SYS_MMAP || t.call == unix.SYS_MREMAP) {
-		outcome = "address" // keeps traces comparable under ASLR
-	}
-	t.host.trace("thread %d %s = %s", t.tid, callName(t.call), outcome)
-}
-
 // fruitless reports whether the call could be part of a busy-wait loop.
 func (t *thread) fruitless(result int64) bool {
 	switch t.call {
-	case unix.SYS_CLOCK_GETTIME, unix.SYS_GETTIMEOFDAY, unix.SYS_TIME, unix.SYS_SCHED_YIELD:
+	case unix.SYS_CLOCK_GETTIME, unix.SYS_GETTIMEOFDAY, abi.SysTime, unix.SYS_SCHED_YIELD:
 		return true
-	case unix.SYS_POLL, unix.SYS_PPOLL, unix.SYS_SELECT, unix.SYS_PSELECT6, unix.SYS_EPOLL_WAIT, unix.SYS_EPOLL_PWAIT,
+	case abi.SysPoll, unix.SYS_PPOLL, abi.SysSelect, unix.SYS_PSELECT6, abi.SysEpollWait, unix.SYS_EPOLL_PWAIT,
 		unix.SYS_WAIT4:
 		return result == 0
 	}

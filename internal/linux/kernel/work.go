@@ -1,4 +1,4 @@
-//go:build linux && amd64
+//go:build linux && (amd64 || arm64)
 
 package kernel
 
@@ -12,6 +12,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"raftsim/internal/linux/abi"
 )
 
 // A run is bounded by counted work rather than by real time, so a seed that reaches a bound does so on every machine.
@@ -146,10 +148,10 @@ type loopDetector struct {
 // query describes the call if it only asks for something or has failed. Waiting is no query.
 func (t *thread) query(result int64) (name string, ok bool) {
 	switch t.call {
-	case unix.SYS_OPENAT, unix.SYS_OPEN:
+	case unix.SYS_OPENAT, abi.SysOpen:
 		ok = result < 0
-	case unix.SYS_STAT, unix.SYS_LSTAT, unix.SYS_NEWFSTATAT, unix.SYS_STATX, unix.SYS_ACCESS, unix.SYS_FACCESSAT,
-		unix.SYS_FACCESSAT2, unix.SYS_READLINK, unix.SYS_READLINKAT:
+	case abi.SysStat, abi.SysLstat, unix.SYS_NEWFSTATAT, unix.SYS_STATX, abi.SysAccess, unix.SYS_FACCESSAT,
+		unix.SYS_FACCESSAT2, abi.SysReadlink, unix.SYS_READLINKAT:
 		ok = true
 	case unix.SYS_GETPID, unix.SYS_GETPPID, unix.SYS_FSTAT:
 		return "", true
@@ -157,7 +159,7 @@ func (t *thread) query(result int64) (name string, ok bool) {
 		return "", t.arg(1) == 0
 	case unix.SYS_READ, unix.SYS_RECVFROM, unix.SYS_RECVMSG:
 		return "", result == 0 // ignores the end of the input
-	case unix.SYS_CONNECT, unix.SYS_BIND, unix.SYS_ACCEPT, unix.SYS_ACCEPT4, unix.SYS_MKDIR, unix.SYS_MKDIRAT:
+	case unix.SYS_CONNECT, unix.SYS_BIND, unix.SYS_ACCEPT, unix.SYS_ACCEPT4, abi.SysMkdir, unix.SYS_MKDIRAT:
 		return "", result < 0 && result != errno(unix.EAGAIN) && result != errno(unix.EINPROGRESS)
 	}
 	if !ok {

@@ -1,4 +1,4 @@
-//go:build linux && amd64
+//go:build linux && (amd64 || arm64)
 
 package kernel_test
 
@@ -51,7 +51,7 @@ func TestEndlessLoopsAreNamed(t *testing.T) {
 		"forever":  {kernel.Options{CallLimit: 2000}, "work: a thread has been in a spin loop at address"},
 		"counting": {kernel.Options{SpinLimit: 200 * time.Millisecond}, "200ms of CPU time without a system call"},
 		"vectors":  {kernel.Options{SpinLimit: 200 * time.Millisecond, CallLimit: 2000}, "200ms of CPU time without"},
-		"waitfile": {kernel.Options{CallLimit: 32_000}, `work is stuck in a loop: it repeated access("ready") = ENOENT`},
+		"waitfile": {kernel.Options{CallLimit: 32_000}, accessCall + `("ready") = ENOENT over`},
 		"redial":   {kernel.Options{CallLimit: 32_000}, "stuck in a loop: it repeated connect() = ECONNREFUSED"},
 		"retry":    {kernel.Options{CallLimit: 2000, CallRate: 1000}, "mostly write, clock_nanosleep"},
 	} {
@@ -101,8 +101,8 @@ func TestMemoryCapOfTheMachineIsNamed(t *testing.T) {
 	assert.ErrorContains(t, n.Err(), "memory cap of 524288 MiB (ulimit -v 536870912)")
 }
 
-func TestTimeStampCounterAndCPUIDAreVirtual(t *testing.T) {
-	assert.Equal(t, "1000 ms, rdrand 0, a20f310f\n", newNode(t).run(compile(t, "work"), "instructions"))
+func TestCounterAndIdentityOfTheCPUAreVirtual(t *testing.T) {
+	assert.Equal(t, virtualInstructions, newNode(t).run(compile(t, "work"), "instructions"))
 }
 
 func TestNameServerAnswersAtOnce(t *testing.T) {

@@ -1,4 +1,4 @@
-//go:build linux && amd64
+//go:build linux && (amd64 || arm64)
 
 package tracer
 
@@ -41,7 +41,6 @@ func (tr *Tracer) allocates(call uint64) bool {
 
 // checkAllocation fails the process if the cap may be why a call returned ENOMEM.
 func (t *Thread) checkAllocation(call uint64, args [6]uint64, result int64) {
-	const addressSpace = 1 << 47 // larger requests fail on any machine
 	if t.tracer.addressCap == "" || result != -int64(unix.ENOMEM) {
 		return
 	}

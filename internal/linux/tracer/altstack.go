@@ -1,4 +1,4 @@
-//go:build linux && amd64
+//go:build linux && (amd64 || arm64)
 
 package tracer
 
@@ -16,11 +16,10 @@ type signalStack struct {
 
 const (
 	stackInUse, stackDisabled, stackAutoDisarm = 1, 2, 1 << 31
-	minStackSize                               = 2048
 )
 
 func (t *Thread) onAltStack() bool {
-	s, sp := t.altStack, t.saved.Rsp
+	s, sp := t.altStack, t.saved.SP
 	return s.Flags&stackAutoDisarm == 0 && sp > s.Base && sp-s.Base <= s.Size
 }
 

@@ -1,9 +1,10 @@
-// Package tracer runs Linux x86-64 programs under ptrace, one thread at a time. It is empty on other platforms.
+// Package tracer runs Linux programs under ptrace, one thread at a time, on amd64 and arm64. It is empty on other
+// platforms. arch.go lists what differs between the two.
 //
 // A seccomp filter stops a thread at every system call, except a few that only manage its own memory. The caller
 // decides the result of each call. Frequent calls are redirected to package inproc, which answers most of them without
 // a stop. The tracer also replaces the inputs that bypass system calls: the vDSO, the auxiliary vector, address
-// randomization, rdtsc and cpuid. It preempts a thread that spins on memory.
+// randomization, and the CPU's counter, identity and random numbers. It preempts a thread that spins on memory.
 //
 // A failed ptrace request is recorded in the [Process] and returned by the next [Thread.Run].
 package tracer

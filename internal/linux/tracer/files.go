@@ -1,4 +1,4 @@
-//go:build linux && amd64
+//go:build linux && (amd64 || arm64)
 
 package tracer
 
@@ -44,14 +44,19 @@ func (t *Thread) Open(f *os.File, writable bool) int64 {
 	if writable {
 		mode = unix.O_RDWR
 	}
-	name := fmt.Appendf(nil, "/proc/%d/fd/%d\x00", os.Getpid(), f.Fd())
-	fd := t.Inject(unix.SYS_OPEN, t.tracer.scratch(name), mode)
+	fd := t.reopen(f, mode)
 	if fd >= 0 {
 		t.files = append(t.files, openFile{f, writable, uint64(fd)})
 	} else if fd != -int64(unix.ETXTBSY) {
 		t.require("opening a file to map", fd)
 	}
 	return fd
+}
+
+// reopen opens one of the tracer's files in the process.
+func (t *Thread) reopen(f *os.File, mode uint64) int64 {
+	name := fmt.Appendf(nil, "/proc/%d/fd/%d\x00", os.Getpid(), f.Fd())
+	return t.Inject(unix.SYS_OPENAT, 0, t.tracer.scratch(name), mode)
 }
 
 // CloseWritable closes the process's writable descriptor for a file, which would keep the file from being executed.

@@ -1,4 +1,4 @@
-//go:build linux && amd64
+//go:build linux && (amd64 || arm64)
 
 package tracer
 
@@ -22,14 +22,14 @@ var absent = []uint32{
 	unix.SYS_PIDFD_SEND_SIGNAL,
 }
 
-// direct marks the calls that package inproc sends back to their own SYSCALL instruction, because the filter decides
+// direct marks the calls that package inproc sends back to their own system call instruction, because the filter decides
 // them or because they act on the real thread.
 var direct = func() (table [inproc.Calls]bool) {
 	others := []uint32{
 		unix.SYS_MMAP, unix.SYS_MPROTECT, unix.SYS_MREMAP, unix.SYS_RT_SIGRETURN, unix.SYS_SIGALTSTACK,
-		unix.SYS_ARCH_PRCTL, unix.SYS_BRK,
+		unix.SYS_BRK,
 	}
-	for _, call := range slices.Concat(unobserved, absent, others) {
+	for _, call := range slices.Concat(unobserved, absent, others, archCalls) {
 		table[call] = true
 	}
 	return table
@@ -54,6 +54,9 @@ func seccompFilter(capped bool) []byte {
 		return append(Bytes(&jump), body...)
 	}
 	ifEqual := func(k uint32, then ...[]byte) []byte { return branch(unix.BPF_JEQ, k, then...) }
+	allowBefore := func(ip uint64) []byte {
+		return slices.Concat(load(ipLow), ifEqual(uint32(ip), load(ipHigh), ifEqual(uint32(ip>>32), ret(allow))))
+	}
 	allocate := slices.Concat(
 		load(arg1), branch(unix.BPF_JGT, maxPooled, ret(allow)),
 		branch(unix.BPF_JGE, minPooled, load(arg3), ifEqual(pooledFlags, ret(stop))), ret(allow))
@@ -61,10 +64,8 @@ func seccompFilter(capped bool) []byte {
 		allocate = ret(stop)
 	}
 	rules := [][]byte{
-		load(ipLow),
-		ifEqual(regionAddress+injectOffset+2, load(ipHigh), ifEqual(0, ret(allow))),
-		load(ipLow),
-		ifEqual(inproc.RealCallReturn, load(ipHigh), ifEqual(0, ret(allow))),
+		allowBefore(regionAddress + injectOffset + inproc.CallSize),
+		allowBefore(inproc.RealCallReturn),
 		load(number),
 		ifEqual(unix.SYS_MMAP, load(arg3), and(mapKind), ifEqual(unix.MAP_ANONYMOUS, allocate), ret(stop)),
 		ifEqual(unix.SYS_MPROTECT, load(arg2), and(unix.PROT_WRITE), ifEqual(0, ret(allow)), ret(stop)),
@@ -76,5 +77,5 @@ func seccompFilter(capped bool) []byte {
 		rules = append(rules, ifEqual(call, ret(refuse)))
 	}
 	rules = append(rules, ret(stop))
-	return slices.Concat(load(arch), ifEqual(unix.AUDIT_ARCH_X86_64, rules...), ret(refuse))
+	return slices.Concat(load(arch), ifEqual(auditArch, rules...), ret(refuse))
 }

@@ -1,4 +1,4 @@
-//go:build linux && amd64
+//go:build linux && (amd64 || arm64)
 
 package tracer
 
@@ -9,7 +9,7 @@ import "golang.org/x/sys/unix"
 // do not depend on whether the system grants huge pages.
 
 const (
-	// HugePageSize is the size of a transparent huge page.
+	// HugePageSize is the size of a transparent huge page where pages have 4 KiB. Elsewhere it is only an alignment.
 	HugePageSize = 2 << 20
 
 	// Private mappings from minPooled to maxPooled bytes come from the pool. Its addresses are never reused, and its
@@ -49,7 +49,7 @@ func (t *Thread) brk(end uint64) uint64 {
 		h.start = roundUp(h.mapped+smallHeap, HugePageSize) - smallHeap
 		h.end = h.start
 	}
-	if end < h.start || end > 1<<47 {
+	if end < h.start || end > addressSpace {
 		return h.end
 	}
 	// One spare huge page stays mapped, because allocators often shrink the area just before they grow it again.

@@ -1,4 +1,4 @@
-//go:build linux && amd64
+//go:build linux && (amd64 || arm64)
 
 package tracer
 
@@ -15,9 +15,10 @@ import (
 // range, at the same addresses in every run. The dynamic loader and the first thread's stack stay random, and so does a
 // position-independent program that the kernel has loaded.
 
+// reservedStart lies below every random base. The brk area starts there, and may grow up to relocatedBase.
+var reservedStart = addressSpace / 0x80 * 0x54
+
 const (
-	// reservedStart lies below every random base. The brk area starts there, and may grow up to relocatedBase.
-	reservedStart = 0x540000000000
 	// stackRoom is left free below the stack. The kernel's base is at least 128 MiB further down.
 	stackRoom = 8 * StackSize
 
@@ -28,7 +29,7 @@ const (
 func (t *Thread) fixLayout() {
 	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/maps", t.pid))
 	t.check("reading the memory map", err)
-	free := uint64(reservedStart)
+	free := reservedStart
 	for line := range strings.Lines(string(text)) {
 		var start, end uint64
 		_, err := fmt.Sscanf(line, "%x-%x", &start, &end)

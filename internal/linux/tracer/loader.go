@@ -1,13 +1,14 @@
-//go:build linux && amd64
+//go:build linux && (amd64 || arm64)
 
 package tracer
 
 import (
 	"debug/elf"
-	"fmt"
 	"os"
 
 	"golang.org/x/sys/unix"
+
+	"raftsim/internal/linux/abi"
 )
 
 // The real kernel would look for a program's dynamic loader among this machine's files. To use another one, the tracer
@@ -15,7 +16,7 @@ import (
 // state that the kernel would have left.
 
 // relocatedBase is the address of a position-independent program. It lies below the loader's heap.
-const relocatedBase = 0x550000000000
+var relocatedBase = addressSpace / 0x80 * 0x55
 
 // LoaderPath returns the path of an ELF program's dynamic loader, or "" if it has none.
 func LoaderPath(file *os.File) string {
@@ -33,7 +34,7 @@ func LoaderPath(file *os.File) string {
 
 func parseProgram(file *os.File) (*elf.File, error) {
 	image, err := elf.NewFile(file)
-	if err != nil || image.Machine != elf.EM_X86_64 || image.Class != elf.ELFCLASS64 {
+	if err != nil || image.Machine != abi.Native().ELF || image.Class != elf.ELFCLASS64 {
 		return nil, unix.ENOEXEC
 	}
 	return image, nil
@@ -66,13 +67,12 @@ func (t *Thread) loadProgram(program *Program, image, loader *elf.File, loaderEn
 	if image.Type == elf.ET_DYN {
 		base = relocatedBase
 	}
-	name := fmt.Appendf(nil, "/proc/%d/fd/%d\x00", os.Getpid(), program.File.Fd())
-	fd := t.Inject(unix.SYS_OPEN, t.tracer.scratch(name), unix.O_RDONLY)
+	fd := t.reopen(program.File, unix.O_RDONLY)
 	t.require("opening a program to map", fd)
 	for _, segment := range image.Progs {
 		switch {
 		case segment.Type == elf.PT_GNU_STACK && segment.Flags&elf.PF_X != 0:
-			t.Inject(unix.SYS_MPROTECT, t.saved.Rsp&^(pageSize-1), pageSize, protection(segment)|unix.PROT_GROWSDOWN)
+			t.Inject(unix.SYS_MPROTECT, t.saved.SP&^(pageSize-1), pageSize, protection(segment)|unix.PROT_GROWSDOWN)
 		case segment.Type != elf.PT_LOAD || segment.Memsz == 0:
 		case !t.mapSegment(segment, base, uint64(fd)):
 			return 0, false
@@ -107,7 +107,7 @@ func (t *Thread) mapSegment(segment *elf.Prog, base, fd uint64) bool {
 	start, prot := base+segment.Vaddr, protection(segment)
 	page, dataEnd, end := start&^(pageSize-1), start+segment.Filesz, roundUp(start+segment.Memsz, pageSize)
 	if segment.Filesz > segment.Memsz || segment.Vaddr > limit || segment.Memsz > limit ||
-		page < regionEnd {
+		page < regionEnd && end > regionAddress {
 		return false
 	}
 	if segment.Filesz > 0 {

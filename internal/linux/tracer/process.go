@@ -1,12 +1,14 @@
-//go:build linux && amd64
+//go:build linux && (amd64 || arm64)
 
 package tracer
 
 import (
 	"cmp"
 	"debug/elf"
+	"encoding/binary"
 	"errors"
 	"fmt"
+	"math/rand/v2"
 	"os"
 	"slices"
 	"syscall"
@@ -35,6 +37,8 @@ type Program struct {
 	User, Group uint64
 	// TLSSecret, if set, receives each session secret of a Go program, with its label in the NSS key log format.
 	TLSSecret func(label string, clientRandom, secret []byte)
+	// Unrecognized, if set, is called with the consequence when the program has code that the tracer cannot patch.
+	Unrecognized func(consequence string)
 }
 
 // position says where the real thread has stopped.
@@ -61,7 +65,7 @@ type Process struct {
 	live     *Thread
 	position position
 	// regs holds the real thread's registers while [Thread.Run] examines a stop.
-	regs unix.PtraceRegs
+	regs inproc.Registers
 	// contexts is the address at which the process maps the contexts.
 	contexts  uint64
 	redirects *redirects
@@ -70,6 +74,17 @@ type Process struct {
 	// realStack is the alternate signal stack that the real kernel knows, or nil if that is uncertain.
 	realStack *signalStack
 	keyLog    keyLogHook
+	// random generates the results of instructions that return random numbers.
+	random rand.PCG
+	// unrecognized is [Program.Unrecognized] until it has been called.
+	unrecognized func(string)
+}
+
+func (p *Process) warn(consequence string) {
+	if report := p.unrecognized; report != nil {
+		p.unrecognized = nil
+		report(consequence)
+	}
 }
 
 // Start executes a program and holds it before its first instruction.
@@ -99,7 +114,8 @@ func (tr *Tracer) Start(program Program) (*Thread, error) {
 		Files: []uintptr{tr.file.Fd(), cmp.Or(program.Loader, program.File).Fd()},
 		Sys:   &syscall.SysProcAttr{Ptrace: true, Setpgid: true, Pdeathsig: unix.SIGKILL},
 	})
-	p := &Process{tracer: tr, pid: pid, heap: &heap{}, err: restore()}
+	p := &Process{tracer: tr, pid: pid, heap: &heap{}, err: restore(), unrecognized: program.Unrecognized}
+	p.random.Seed(binary.LittleEndian.Uint64(program.Random[:]), binary.LittleEndian.Uint64(program.Random[8:]))
 	if errors.Is(err, unix.EPERM) || errors.Is(err, unix.ENOSYS) {
 		return nil, fmt.Errorf("%w: ptrace: %w", ErrRefused, err)
 	} else if err != nil {
@@ -124,11 +140,11 @@ func (tr *Tracer) Start(program Program) (*Thread, error) {
 		}
 	}
 	t.trapProgram(sites, image, entry)
-	if sites.cputicks != 0 {
-		t.patchCputicks(sites.cputicks + entry - image.Entry)
-	}
+	t.prepareProgram(sites, image, entry-image.Entry)
 	t.hookKeyLog(&program, original, sites, entry-image.Entry)
-	t.trapInstructions(sites.cputicks == 0)
+	if sites.isGo && sites.goAnchor == 0 {
+		p.warn("its Go runtime is not recognized for patching, so it runs slower, and its TLS needs a key log")
+	}
 	if p.err != nil {
 		return nil, errors.Join(fmt.Errorf("%w: %w", ErrRefused, p.err), p.Kill())
 	}
@@ -150,6 +166,10 @@ func (t *Thread) patchAuxv(program *Program) (entry uint64) {
 			t.poke(at, Bytes(&program.Group))
 		case atVDSO:
 			t.poke(at, Bytes(new(uint64(regionAddress))))
+		default:
+			if masked := maskAuxv(key, value); masked != value {
+				t.poke(at, Bytes(&masked))
+			}
 		}
 	})
 	return entry
@@ -158,7 +178,7 @@ func (t *Thread) patchAuxv(program *Program) (entry uint64) {
 // eachAuxv visits the auxiliary vector of a process that has not run yet. at is the address of the value.
 func (t *Thread) eachAuxv(program *Program, visit func(at, key, value uint64)) {
 	var pair struct{ key, value uint64 }
-	at := t.saved.Rsp + 8*uint64(len(program.Args)+len(program.Env)+3)
+	at := t.saved.SP + 8*uint64(len(program.Args)+len(program.Env)+3)
 	for ; t.Read(at, Bytes(&pair)) && pair.key != 0; at += 16 {
 		visit(at+8, pair.key, pair.value)
 	}
@@ -171,12 +191,12 @@ func (t *Thread) enclose() {
 	t.ptrace(unix.PTRACE_SETSIGMASK, 8, unsafe.Pointer(new(uint64)))
 	// The first call borrows the entry point, because the region's own code is not mapped yet.
 	original := make([]byte, len(injectCode))
-	if !t.Read(t.saved.Rip, original) {
+	if !t.Read(t.saved.IP, original) {
 		t.check("reading the program's memory", unix.EPERM)
 	}
-	t.poke(t.saved.Rip, injectCode)
-	t.require("mmap", t.injectAt(t.saved.Rip, unix.SYS_MMAP, regionAddress, scratchOffset, code, flags))
-	t.poke(t.saved.Rip, original)
+	t.poke(t.saved.IP, injectCode)
+	t.require("mmap", t.injectAt(t.saved.IP, unix.SYS_MMAP, regionAddress, scratchOffset, code, flags))
+	t.poke(t.saved.IP, original)
 	mmap := func(args ...uint64) uint64 {
 		address := t.Inject(unix.SYS_MMAP, args...)
 		t.require("mmap", address)
@@ -187,11 +207,8 @@ func (t *Thread) enclose() {
 	}
 	mmap(inproc.DataAddress, uint64(regionSize-scratchOffset), data, flags, 0, scratchOffset)
 	t.contexts = mmap(0, contextsSize, data, unix.MAP_SHARED, 0, uint64(regionSize))
-	low := mmap(regionEnd-thunkAreaSize, thunkAreaSize, code, private|unix.MAP_FIXED_NOREPLACE)
-	high := mmap(0, thunkAreaSize, code, private)
-	t.redirects = &redirects{
-		areas: [...]thunkArea{{low, low + thunkAreaSize}, {high, high + thunkAreaSize}}, stops: map[uint64]int{},
-	}
+	t.redirects = &redirects{stops: map[uint64]int{}}
+	t.redirects.areas[libraryThunks] = newThunkArea(mmap(0, thunkAreaSize, code, private))
 	t.require("prctl", t.Inject(unix.SYS_PRCTL, unix.PR_SET_NO_NEW_PRIVS, 1))
 	t.require("seccomp", t.Inject(unix.SYS_SECCOMP, unix.SECCOMP_SET_MODE_FILTER, unix.SECCOMP_FILTER_FLAG_SPEC_ALLOW,
 		regionAddress+filterOffset))
@@ -264,10 +281,10 @@ func (t *Thread) Clone(flags, stack, tls uint64) *Thread {
 	}
 	child.Return(0)
 	if stack != 0 {
-		child.saved.Rsp = stack
+		child.saved.SP = stack
 	}
 	if flags&unix.CLONE_SETTLS != 0 {
-		child.saved.Fs_base = tls
+		child.setThreadPointer(tls)
 	}
 	if flags&(unix.CLONE_VM|unix.CLONE_VFORK) != unix.CLONE_VM {
 		child.altStack = t.altStack
@@ -283,7 +300,8 @@ func (t *Thread) fork(flags uint64) *Thread {
 		return nil
 	}
 	p := &Process{tracer: t.tracer, pid: int(pid), contexts: t.contexts, redirects: t.redirects, heap: t.heap}
-	p.files, p.keyLog = slices.Clone(t.files), t.keyLog
+	p.files, p.keyLog, p.unrecognized = slices.Clone(t.files), t.keyLog, t.unrecognized
+	p.random.Seed(t.random.Uint64(), t.random.Uint64())
 	if flags&unix.CLONE_VM == 0 {
 		p.redirects, p.heap = t.redirects.clone(), new(*t.heap)
 	}

@@ -1,109 +1,33 @@
-//go:build linux && amd64
+//go:build linux && (amd64 || arm64)
 
 package tracer
 
 import (
-	"bytes"
-	"encoding/binary"
 	"maps"
+	"math"
 	"slices"
 
-	"golang.org/x/arch/x86/x86asm"
+	"golang.org/x/sys/unix"
 
+	"raftsim/internal/linux/abi"
 	"raftsim/internal/linux/tracer/inproc"
 )
 
-// A SYSCALL instruction is too short to be replaced by a jump. The tracer replaces an earlier instruction instead, by a
-// jump to a thunk that executes the instructions up to the SYSCALL and then enters package inproc. All other code stays
-// in place, so branches into it remain valid, and a thread can always be sent back to the original SYSCALL.
+// A system call instruction at which a process stops repeatedly is redirected to package inproc, through a thunk.
 
 const (
-	codeSyscall           = "\x0f\x05"
-	opJump, opNop         = 0xe9, 0x90
-	jumpSize, maxLeadSize = 5, 48
-
-	// redirectAfter is the number of stops at one SYSCALL after which it is redirected.
-	redirectAfter = 3
-	// thunkAreaSize is the size of each of a process's two thunk areas: one behind the region, within reach of a
-	// program at a fixed address, and one among the libraries.
-	thunkAreaSize = 16 << 10
+	// redirectAfter is the number of stops at one instruction after which it is redirected. If that fails, it is reported
+	// after reportAfter stops.
+	redirectAfter, reportAfter = 3, 2000
 )
 
-// callSite is a SYSCALL instruction that can be redirected.
-type callSite struct {
-	// lead holds the instructions before it. A jump replaces its first bytes, of which there are replaced.
-	lead     string
-	replaced int
-}
-
-// leadOf finds the lead of the SYSCALL that follows code, which starts with an instruction.
-func leadOf(code []byte) (site callSite, ok bool) {
-	start := -1
-	for at := 0; at < len(code); {
-		inst, valid := decode(code[at:])
-		switch {
-		case !valid:
-			return site, false
-		case !movable(inst, code[at]):
-			start = -1
-		case inst.Len >= jumpSize:
-			start, site.replaced = at, inst.Len
-		}
-		at += inst.Len
-	}
-	if start < 0 || len(code)-start > maxLeadSize {
-		return site, false
-	}
-	site.lead = string(code[start:])
-	return site, true
-}
-
-func isShortBranch(opcode byte) bool { return opcode&0xf0 == 0x70 }
-
-// movable reports whether a thunk can execute an instruction and continue with the next.
-func movable(inst x86asm.Inst, firstByte byte) bool {
-	switch inst.Op {
-	case x86asm.MOV, x86asm.MOVSXD, x86asm.MOVZX, x86asm.MOVSX, x86asm.LEA, x86asm.NOP, x86asm.XOR, x86asm.AND,
-		x86asm.OR, x86asm.ADD, x86asm.SUB, x86asm.CMP, x86asm.TEST, x86asm.NOT, x86asm.NEG, x86asm.SHL, x86asm.SHR,
-		x86asm.CMOVA, x86asm.CMOVBE:
-		return true
-	}
-	return isShortBranch(firstByte)
-}
-
-// appendDistance adds the 32-bit distance to a target, for code at an address. It reports false if that is too far.
-func appendDistance(code []byte, address, target uint64) ([]byte, bool) {
-	distance := int64(target - (address + uint64(len(code)) + 4))
-	return binary.LittleEndian.AppendUint32(code, uint32(distance)), distance == int64(int32(distance))
-}
-
-// thunk returns the code to place at an address, for a lead that starts at from.
-func (site callSite) thunk(address, from uint64) (code []byte, ok bool) {
-	for rest := []byte(site.lead); len(rest) > 0; {
-		inst, _ := decode(rest)
-		from, ok = from+uint64(inst.Len), true
-		switch {
-		case isShortBranch(rest[0]):
-			code, ok = appendDistance(append(code, 0x0f, rest[0]+0x10), address, from+uint64(int8(rest[1])))
-		case inst.PCRel > 0: // the distance counts from the end of the instruction, which an immediate may follow
-			immediate := rest[inst.PCRelOff+4 : inst.Len]
-			target := from + uint64(int32(binary.LittleEndian.Uint32(rest[inst.PCRelOff:])))
-			code, ok = appendDistance(append(code, rest[:inst.PCRelOff]...), address+uint64(len(immediate)), target)
-			code = append(code, immediate...)
-		default:
-			code = append(code, rest[:inst.Len]...)
-		}
-		if rest = rest[inst.Len:]; !ok {
-			return nil, false
-		}
-	}
-	code = binary.LittleEndian.AppendUint64(append(code, 0x48, 0xb9), from+uint64(len(codeSyscall))) // mov rcx, imm64
-	code = binary.LittleEndian.AppendUint32(append(code, 0x41, 0xbb), inproc.EntryAddress)           // mov r11d, imm32
-	return append(code, 0x41, 0xff, 0xe3), true                                                      // jmp r11
-}
+// A process has two thunk areas: one within reach of its program, and one among its libraries.
+const programThunks, libraryThunks = 0, 1
 
 // thunkArea is the free part of a mapping for thunks.
 type thunkArea struct{ next, end uint64 }
+
+func newThunkArea(address uint64) thunkArea { return thunkArea{address, address + thunkAreaSize} }
 
 // codeMapping is a private mapping of a file's code. It may have been unmapped since.
 type codeMapping struct {
@@ -131,53 +55,51 @@ func (r *redirects) noteCode(m codeMapping) {
 	r.mappings = append(r.mappings, m)
 }
 
-// countStop redirects the SYSCALL at which the thread has stopped, once that has happened often enough.
+// mappingAt returns nil for code that is not from a file.
+func (r *redirects) mappingAt(address uint64) *codeMapping {
+	for i := range r.mappings {
+		if m := &r.mappings[i]; address-m.address < m.size {
+			return m
+		}
+	}
+	return nil
+}
+
+// countStop redirects the instruction at which the thread has stopped, once that has happened often enough.
 func (t *Thread) countStop() {
-	r, address := t.redirects, t.saved.Rip-uint64(len(codeSyscall))
-	if call := t.saved.Orig_rax; call >= inproc.Calls || direct[call] {
+	r, address, call := t.redirects, t.saved.IP-inproc.CallSize, t.saved.Call
+	if call >= inproc.Calls || direct[call] || t.tracer.NoRedirects {
 		return
 	}
-	if r.stops[address]++; r.stops[address] != redirectAfter {
+	r.stops[address]++
+	stops := r.stops[address]
+	if stops != redirectAfter && (stops < reportAfter || t.unrecognized == nil || !usuallyAnswered(call)) {
 		return
 	}
-	for _, m := range r.mappings {
-		if address-m.address >= m.size {
-			continue
-		}
-		site, known := m.sites.calls[address-m.address+m.offset]
-		if !known {
-			site = numberSite(t.saved.Orig_rax)
-		}
-		code := make([]byte, 1+len(site.lead))
-		if t.Read(address-uint64(len(code)), code) && string(code[1:]) == site.lead && (known || !isREX(code[0])) {
-			t.redirect(site, address)
-		}
+	switch m := r.mappingAt(address); {
+	case m == nil:
+	case stops != redirectAfter:
+		t.warn("the system calls in " + m.sites.name + " are not recognized for patching, so each stops the process; " +
+			"results are valid, but runs can take twice as long")
+	case t.redirect(m, address):
+		r.stops[address] = math.MinInt
 	}
 }
 
-// numberSite returns the site whose lead only loads the number of its call. It serves code without an unwind table,
-// such as Go's runtime. The match is reliable because it includes that number, unless a REX prefix makes the
-// instruction load another register.
-func numberSite(call uint64) callSite {
-	const opLoadEAX = 0xb8
-	return callSite{string(binary.LittleEndian.AppendUint32([]byte{opLoadEAX}, uint32(call))), jumpSize}
+// usuallyAnswered reports whether redirecting a call would save most of its stops.
+func usuallyAnswered(call uint64) bool {
+	switch call {
+	case unix.SYS_FUTEX, unix.SYS_NANOSLEEP, unix.SYS_CLOCK_NANOSLEEP, unix.SYS_EPOLL_PWAIT, abi.SysEpollWait,
+		unix.SYS_READ, unix.SYS_WRITE, unix.SYS_RECVFROM, unix.SYS_SENDTO:
+		return true
+	}
+	return false
 }
 
-func isREX(b byte) bool { return b&0xf0 == 0x40 }
-
-// redirect patches the site of the SYSCALL at an address. A site without a thunk area in reach stops as before.
-func (t *Thread) redirect(site callSite, address uint64) {
-	from := address - uint64(len(site.lead))
-	for i := range t.redirects.areas {
-		area := &t.redirects.areas[i]
-		jump, near := appendDistance([]byte{opJump}, from, area.next)
-		code, ok := site.thunk(area.next, from)
-		code = append(code, make([]byte, -len(code)&7)...)
-		if near && ok && area.next+uint64(len(code)) <= area.end {
-			t.poke(area.next, code)
-			t.poke(from, append(jump, bytes.Repeat([]byte{opNop}, site.replaced-jumpSize)...))
-			area.next += uint64(len(code))
-			return
-		}
+// mapThunks maps the area for the program's thunks. Without it, the program's own calls stay slow.
+func (t *Thread) mapThunks(address, placement uint64) {
+	const protection, flags = unix.PROT_READ | unix.PROT_EXEC, unix.MAP_PRIVATE | unix.MAP_ANONYMOUS
+	if t.Inject(unix.SYS_MMAP, address, thunkAreaSize, protection, flags|placement) == int64(address) {
+		t.redirects.areas[programThunks] = newThunkArea(address)
 	}
 }

@@ -1,4 +1,4 @@
-//go:build linux && amd64
+//go:build linux && (amd64 || arm64)
 
 package tracer
 
@@ -10,32 +10,34 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"raftsim/internal/linux/abi"
 	"raftsim/internal/linux/tracer/inproc"
 )
 
-// Layout of the region that every process maps. Package inproc defines all but its first page.
+// Layout of the region that every process maps. Package inproc defines all but its first 4 KiB.
 const (
-	pageSize      = 4096
 	regionAddress = inproc.RegionAddress
-	regionSize    = (sharedOffset + int64(unsafe.Sizeof(inproc.Shared{})) + pageSize) &^ (pageSize - 1)
-	// regionEnd includes the thunk area behind the region.
+	regionSize    = (sharedOffset + int64(unsafe.Sizeof(inproc.Shared{})) + maxPageSize) &^ (maxPageSize - 1)
+	// regionEnd includes the thunk area that follows the region on amd64.
 	regionEnd = regionAddress + uint64(regionSize) + thunkAreaSize
 
-	// The first page starts with the vDSO's headers. Everything before scratchOffset is read-only code.
-	injectOffset = 768
-	filterOffset = 2048
+	// The region starts with the vDSO's headers. Everything before scratchOffset is read-only code.
+	injectOffset   = 768
+	restorerOffset = 1024
+	filterOffset   = 2048
 
 	scratchOffset = inproc.DataAddress - regionAddress // arguments of injected calls
 	sharedOffset  = inproc.SharedAddress - regionAddress
 )
 
-// injectCode makes the call in rax, and stops with its result in rdi.
-var injectCode = []byte{
-	0x0f, 0x05, // syscall, which the filter allows at this address
-	0x48, 0x89, 0xc7, // mov rdi, rax
-	0xb8, unix.SYS_GETPID, 0, 0, 0, 0x0f, 0x05, // a call that the filter stops
-	0xcc, // int3, which stops a process that has no filter yet
-}
+var pageSize = uint64(os.Getpagesize())
+
+// injectRoutine makes a system call, which the filter allows at its address. With the result as the second argument, it
+// then makes a call that the filter stops. It ends with a breakpoint, which stops a process that has no filter yet.
+var (
+	injectRoutine abi.Routine
+	injectCode    = injectRoutine.Code()
+)
 
 func (tr *Tracer) mapRegion() error {
 	fd, err := unix.MemfdCreate("raftsim", unix.MFD_CLOEXEC)
@@ -53,10 +55,12 @@ func (tr *Tracer) mapRegion() error {
 	writeVDSO(tr.region)
 	inproc.Install(tr.region)
 	copy(tr.region[injectOffset:], injectCode)
+	copy(tr.region[restorerOffset:], restorerCode())
 	copy(tr.region[filterOffset:], Bytes(&[2]uint64{uint64(len(filter) / 8), regionAddress + filterOffset + 16}))
 	copy(tr.region[filterOffset+16:], filter)
 	tr.Shared = (*inproc.Shared)(unsafe.Pointer(&tr.region[sharedOffset]))
-	tr.Shared.Direct, tr.Shared.VectorMask, tr.Shared.HasBaseInstructions = direct, vectorMask(), hasBaseInstructions()
+	tr.Shared.Direct = direct
+	describeCPU(&tr.Shared.CPU)
 	return nil
 }
 
@@ -70,10 +74,10 @@ func (tr *Tracer) scratch(b []byte) uint64 {
 func writeVDSO(image []byte) {
 	const headers, dynamic, symbols, table, names, versions = 64, 192, 320, 384, 416, 448
 	const size = scratchOffset
-	const name = "\x00__vdso_clock_gettime\x00"
+	const name = "\x00" + vdsoClock + "\x00"
 	copy(image, Bytes(&elf.Header64{
 		Ident: [16]byte{0x7f, 'E', 'L', 'F', 2, 1, 1},
-		Type:  uint16(elf.ET_DYN), Machine: uint16(elf.EM_X86_64), Version: 1,
+		Type:  uint16(elf.ET_DYN), Machine: uint16(abi.Native().ELF), Version: 1,
 		Phoff: headers, Ehsize: 64, Phentsize: 56, Phnum: 2,
 	}))
 	copy(image[headers:], Bytes(&[2]elf.Prog64{

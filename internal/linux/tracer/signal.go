@@ -1,4 +1,4 @@
-//go:build linux && amd64
+//go:build linux && (amd64 || arm64)
 
 package tracer
 
@@ -14,7 +14,7 @@ const (
 	carrier         = unix.SIGUSR1
 	altStackCarrier = unix.SIGUSR2
 
-	contextStackOffset, contextMaskOffset = 16, 296 // of uc_stack and uc_sigmask in ucontext_t
+	contextStackOffset = 16 // of uc_stack in ucontext_t
 )
 
 // Flags of an [Action].
@@ -73,17 +73,18 @@ func (t *Thread) EnterHandler(a Action, info *Siginfo, mask uint64) bool {
 	r := t.saved
 	t.loadRegs(r)
 	t.Return(0)
-	r.Rip, r.Rdi = a.Handler, uint64(info.Signal)
-	return t.Write(r.Rsp, Bytes(&a.Restorer)) && t.Write(r.Rsi, Bytes(info)) &&
-		t.Write(r.Rdx+contextMaskOffset, Bytes(&mask))
+	r.IP = a.Handler
+	return t.linkHandler(a, info.Signal) && t.Write(r.Arg(1), Bytes(info)) &&
+		t.Write(r.Arg(2)+contextMaskOffset, Bytes(&mask))
 }
 
 // LeaveHandler executes the current rt_sigreturn call. It returns the frame's mask, and whether the frame is valid.
 func (t *Thread) LeaveHandler() (mask uint64, ok bool) {
 	var stack signalStack
-	at := t.saved.Rsp + contextMaskOffset
+	context := t.saved.SP + frameContextOffset
+	at := context + contextMaskOffset
 	if !t.Read(at, Bytes(&mask)) || !t.Write(at, make([]byte, 8)) ||
-		!t.Read(t.saved.Rsp+contextStackOffset, Bytes(&stack)) {
+		!t.Read(context+contextStackOffset, Bytes(&stack)) {
 		return 0, false
 	}
 	if t.position != atCall || t.live != t { // the process has run other threads since
@@ -91,7 +92,9 @@ func (t *Thread) LeaveHandler() (mask uint64, ok bool) {
 		t.load()
 		t.resumeUntil(unix.PTRACE_CONT, stopCall)
 	}
-	t.resumeUntil(unix.PTRACE_SYSCALL, stopCallEnd)
+	if !t.finishSigreturn() {
+		return 0, false
+	}
 	t.loadRegs(t.saved)
 	t.position = elsewhere
 	if t.setAltStack(stack); t.realStack != nil && (*t.realStack != t.altStack || stack.Base != t.altStack.Base) {

@@ -1,4 +1,4 @@
-//go:build linux && amd64
+//go:build linux && (amd64 || arm64)
 
 package tracer
 
@@ -17,14 +17,13 @@ import (
 type stop int
 
 const (
-	stopGone    stop = -1
-	stopTrap         = stop(unix.SIGTRAP)
-	stopTick         = stop(unix.SIGSTOP)
-	stopCall         = stopTrap | unix.PTRACE_EVENT_SECCOMP<<8
-	stopCallEnd      = stopTrap | 0x80
+	stopGone stop = -1
+	stopTrap      = stop(unix.SIGTRAP)
+	stopTick      = stop(unix.SIGSTOP)
+	stopCall      = stopTrap | unix.PTRACE_EVENT_SECCOMP<<8
 )
 
-// noCall in orig_rax makes the kernel skip the current call.
+// noCall as the number of the current call makes the kernel skip it.
 const noCall = inproc.NoCall
 
 // Thread is a thread of a guest. The threads of a process share one real thread, and so exist only as their contexts.
@@ -33,7 +32,7 @@ type Thread struct {
 	*Process
 	// index identifies the context, and saved holds its registers.
 	index    int
-	saved    *unix.PtraceRegs
+	saved    *inproc.Registers
 	altStack signalStack
 	// loop is the length of the spin loop in which the thread is stopped, or 0.
 	loop        int
@@ -43,12 +42,16 @@ type Thread struct {
 // Call returns the system call at which the thread has stopped.
 func (t *Thread) Call() (number uint64, args [6]uint64) {
 	r := t.saved
-	return r.Orig_rax, [6]uint64{r.Rdi, r.Rsi, r.Rdx, r.R10, r.R8, r.R9}
+	return r.Call, [6]uint64{r.Arg(0), r.Arg(1), r.Arg(2), r.Arg(3), r.Arg(4), r.Arg(5)}
 }
 
 // Return skips the current call and sets its result. Without Return or Restart, the real kernel executes the call.
 func (t *Thread) Return(result int64) {
-	t.saved.Orig_rax, t.saved.Rax = noCall, uint64(result)
+	t.saved.Return(result)
+	t.leaveCall()
+}
+
+func (t *Thread) leaveCall() {
 	if t.position == atCall && t.live == t {
 		t.position = elsewhere
 	}
@@ -56,8 +59,8 @@ func (t *Thread) Return(result int64) {
 
 // Restart skips the current call and rewinds the thread so that it makes the call again.
 func (t *Thread) Restart() {
-	t.saved.Rip -= uint64(len(codeSyscall))
-	t.Return(int64(t.saved.Orig_rax))
+	t.saved.Restart()
+	t.leaveCall()
 }
 
 // Stop is the reason why [Thread.Run] returned. It concerns the thread that is [inproc.Shared.Current]. The zero value
@@ -72,7 +75,7 @@ type Stop struct {
 }
 
 // Address returns the address of the next instruction.
-func (t *Thread) Address() uint64 { return t.saved.Rip }
+func (t *Thread) Address() uint64 { return t.saved.IP }
 
 // Spinning reports whether the thread was preempted in a spin loop. Only [Thread.Run] should continue it, because that
 // finds the loop again at once.
@@ -147,7 +150,7 @@ func (t *Thread) prepareSteps() {
 	t.activate()
 	// From a system call, the first step would only finish that call.
 	r := t.baseRegs()
-	r.Rip = regionAddress + injectOffset + uint64(len(injectCode)) - 1
+	r.IP = regionAddress + injectOffset + uint64(len(injectCode)) - breakpointSize
 	t.setRegs(&r)
 	t.resumeUntil(unix.PTRACE_CONT, stopTrap)
 	t.load()
@@ -159,8 +162,9 @@ func (t *Thread) prepareSteps() {
 func (t *Thread) capture(at position) {
 	t.noteLive()
 	*t.live.saved, t.position = t.regs, at
-	if at != atCall {
-		t.live.saved.Orig_rax = noCall
+	t.live.saved.Call = noCall
+	if at == atCall {
+		t.live.saved.Call = callNumber(&t.regs)
 	}
 }
 
@@ -178,8 +182,7 @@ func (t *Thread) preempted(limit int) bool {
 // answerHidden executes the calls that are the tracer's own concern, and reports whether the current call was one.
 func (t *Thread) answerHidden() bool {
 	switch call, args := t.Call(); {
-	case call == unix.SYS_ARCH_PRCTL:
-		t.Return(t.archPrctl(args))
+	case t.answerArchCall(call, args):
 	case call == unix.SYS_SIGALTSTACK:
 		t.Return(t.sigaltstack(args[0], args[1]))
 	case call == unix.SYS_BRK:
@@ -201,20 +204,29 @@ func (t *Thread) handleSignal(s stop) (Stop, bool) {
 	t.ptrace(unix.PTRACE_GETSIGINFO, 0, unsafe.Pointer(info))
 	switch r := &t.regs; {
 	case info.Code <= 0: // a signal from outside the simulation, which is dropped
-	case r.Rip >= inproc.ScheduleAddress && r.Rip < inproc.DataAddress && s != stop(unix.SIGILL):
-		r.Rip = inproc.RecoverAddress // a bad argument, so the process stops with the call unanswered
+	case r.IP >= inproc.ScheduleAddress && r.IP < inproc.DataAddress && s != stop(unix.SIGILL):
+		r.IP = inproc.RecoverAddress // a bad argument, so the process stops with the call unanswered
 		t.setRegs(r)
-	case r.Rip >= inproc.EntryAddress && r.Rip < inproc.DataAddress:
+	case r.IP >= inproc.EntryAddress && r.IP < inproc.DataAddress:
 		t.failOverwritten()
-	case s == stop(unix.SIGSEGV) && t.emulateKeyLog():
-	case s != stop(unix.SIGSEGV) || !t.emulateInstruction():
+	case isTrap(s) && t.emulateKeyLog():
+	case !isTrap(s) || !t.emulateInstruction():
 		t.capture(elsewhere)
 		return Stop{Fault: info}, true
-	case t.tracer.Shared.Budget < 0: // it waits by watching the time stamp counter
+	case t.tracer.Shared.Budget < 0: // it waits by watching the CPU's counter
 		t.capture(elsewhere)
 		return Stop{Loop: 1}, true
 	}
 	return Stop{}, false
+}
+
+// readCounter returns the value of the CPU's counter, which runs at 1 GHz in virtual time.
+func (t *Thread) readCounter() uint64 {
+	const trapCost = 16 // the share of the budget that a stop takes
+	shared := t.tracer.Shared
+	shared.Now += inproc.ClockCost
+	shared.Budget -= trapCost
+	return uint64(shared.Now)
 }
 
 // Inject makes a real, non-blocking system call in the process. It returns the result or a negated error number.
@@ -226,16 +238,16 @@ func (t *Thread) injectAt(code, number uint64, args ...uint64) int64 {
 	var a [6]uint64
 	copy(a[:], args)
 	r := t.baseRegs()
-	r.Rip, r.Rax = code, number
-	r.Rdi, r.Rsi, r.Rdx, r.R10, r.R8, r.R9 = a[0], a[1], a[2], a[3], a[4], a[5]
+	r.IP = code
+	r.PrepareCall(number, a)
 	t.setRegs(&r)
 	t.position = elsewhere
 	t.resumeUntil(unix.PTRACE_CONT, stopCall, stopTrap)
 	if t.loadRegs(&r); t.err != nil {
 		return -int64(unix.ESRCH)
 	}
-	t.checkAllocation(number, a, int64(r.Rdi))
-	return int64(r.Rdi)
+	t.checkAllocation(number, a, int64(r.Arg(1)))
+	return int64(r.Arg(1))
 }
 
 func (t *Thread) ptrace(request, addr uintptr, data unsafe.Pointer) {
@@ -247,13 +259,16 @@ func (t *Thread) ptrace(request, addr uintptr, data unsafe.Pointer) {
 	}
 }
 
+// registerSet reads or writes one of the kernel's sets of registers, and returns its size.
+func (t *Thread) registerSet(request, set uintptr, b []byte) int {
+	buffer := unix.Iovec{Base: &b[0], Len: uint64(len(b))}
+	t.ptrace(request, set, unsafe.Pointer(&buffer))
+	return int(buffer.Len)
+}
+
 func (t *Thread) lost(cause error) {
 	t.check("lost control of the process, which may have been killed from outside or for lack of memory", cause)
 }
-
-func (t *Thread) loadRegs(r *unix.PtraceRegs) { t.ptrace(unix.PTRACE_GETREGS, 0, unsafe.Pointer(r)) }
-
-func (t *Thread) setRegs(r *unix.PtraceRegs) { t.ptrace(unix.PTRACE_SETREGS, 0, unsafe.Pointer(r)) }
 
 func (t *Thread) resume(request uintptr, signal unix.Signal) stop {
 	if t.err != nil {

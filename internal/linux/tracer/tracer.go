@@ -1,4 +1,4 @@
-//go:build linux && amd64
+//go:build linux && (amd64 || arm64)
 
 package tracer
 
@@ -29,6 +29,8 @@ type Limits struct {
 type Tracer struct {
 	// Shared is mapped into every process.
 	Shared *inproc.Shared
+	// NoRedirects keeps every system call a stop. It must not change once a process has started.
+	NoRedirects bool
 
 	limits Limits
 	file   *os.File

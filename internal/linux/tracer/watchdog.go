@@ -1,4 +1,4 @@
-//go:build linux && amd64
+//go:build linux && (amd64 || arm64)
 
 package tracer
 
@@ -42,7 +42,7 @@ func (t *Thread) checkLimits(busy time.Duration) {
 	if busy > limits.Spin {
 		t.fail(fmt.Errorf("a thread used %v of CPU time without a system call, at address %#x; "+
 			"a spin loop that counts its turns must sleep or yield (in Java, they do without -Xint)",
-			limits.Spin, t.regs.Rip))
+			limits.Spin, t.regs.IP))
 	}
 	var size, resident int64
 	statm, err := os.ReadFile(fmt.Sprintf("/proc/%d/statm", t.pid))
@@ -50,7 +50,7 @@ func (t *Thread) checkLimits(busy time.Duration) {
 		_, err = fmt.Sscan(string(statm), &size, &resident)
 	}
 	t.check("reading memory use", err)
-	if resident*pageSize > limits.Memory {
+	if resident*int64(pageSize) > limits.Memory {
 		t.fail(fmt.Errorf("the process exceeded the memory limit of %d MiB", limits.Memory>>20))
 	}
 }

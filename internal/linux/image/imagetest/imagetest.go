@@ -4,6 +4,7 @@ package imagetest
 import (
 	"archive/tar"
 	"bytes"
+	"cmp"
 	"crypto/sha256"
 	"encoding/json"
 	"fmt"
@@ -14,9 +15,10 @@ import (
 	"strings"
 	"testing"
 
-	v1 "github.com/google/go-containerregistry/pkg/v1"
+	"github.com/google/go-containerregistry/pkg/v1"
 	"github.com/stretchr/testify/require"
 
+	"raftsim/internal/linux/abi"
 	"raftsim/internal/linux/image"
 )
 
@@ -98,7 +100,7 @@ func Tar(tb testing.TB, entries ...Entry) []byte {
 // Image describes an image.
 type Image struct {
 	Tags []string
-	// Architecture is amd64 by default.
+	// Architecture is that of this machine by default.
 	Architecture string
 	Config       image.Config
 	// Layers holds uncompressed archives, the lowest first.
@@ -121,10 +123,8 @@ func Hash[T string | []byte](data T) v1.Hash {
 // ConfigFile returns the image's configuration.
 func (img Image) ConfigFile(tb testing.TB) string {
 	tb.Helper()
-	config := v1.ConfigFile{OS: "linux", Architecture: "amd64", Config: img.Config, RootFS: v1.RootFS{Type: "layers"}}
-	if img.Architecture != "" {
-		config.Architecture = img.Architecture
-	}
+	config := v1.ConfigFile{OS: "linux", Config: img.Config, RootFS: v1.RootFS{Type: "layers"}}
+	config.Architecture = cmp.Or(img.Architecture, abi.Native().Name)
 	for _, layer := range img.Layers {
 		config.RootFS.DiffIDs = append(config.RootFS.DiffIDs, Hash(layer))
 	}

@@ -17,7 +17,8 @@
 #include <sys/wait.h>
 #include <time.h>
 #include <unistd.h>
-#include <xmmintrin.h>
+
+#include "machine.h"
 
 #define REPEAT for (int i = 0; i < 200; i++)
 #define CHECK(condition) ((condition) ? (void)0 : (void)(printf("line %d: errno %d\n", __LINE__, errno), exit(1)))
@@ -28,18 +29,10 @@ static __thread char *handlerStack;
 
 static void handler(int signal) { handlerStack = (char *)&signal; }
 
-// Sleeps with a value in a vector register, which a system call must preserve.
-static long sleepHolding(long value) {
-    struct timespec pause = {0, 1000};
-    __asm__ volatile("movq %0, %%xmm9; mov $35, %%eax; syscall; movq %%xmm9, %0"
-                     : "+r"(value) : "D"(&pause), "S"(0) : "rax", "rcx", "r11", "xmm9", "memory");
-    return value;
-}
-
 static void *keepState(void *argument) {
     long id = identity = (long)argument, tid = syscall(SYS_gettid);
-    CHECK(_MM_GET_ROUNDING_MODE() == _MM_ROUND_UP);
-    _MM_SET_ROUNDING_MODE(id << 13);
+    CHECK(roundingMode() == 2);
+    setRoundingMode(id);
     stack_t stack = {malloc(1 << 16), 0, 1 << 16}, seen;
     CHECK(sigaltstack(&stack, &seen) == 0 && seen.ss_flags == SS_DISABLE);
     sigset_t mask;
@@ -52,7 +45,7 @@ static void *keepState(void *argument) {
         for (int j = 0; j < 4; j++) CHECK(syscall(SYS_madvise, 0, 0, MADV_NORMAL) == 0);
         if (i % 10 == 0) CHECK(syscall(SYS_sigaltstack, NULL, &seen) == 0 && seen.ss_sp == stack.ss_sp);
         CHECK(sleepHolding(id + i) == id + i);
-        CHECK(identity == id && syscall(SYS_gettid) == tid && _MM_GET_ROUNDING_MODE() == id << 13);
+        CHECK(identity == id && syscall(SYS_gettid) == tid && roundingMode() == id);
         pthread_sigmask(SIG_BLOCK, NULL, &mask);
         for (int other = 0; other < 4; other++) CHECK(sigismember(&mask, SIGRTMIN + other) == (other == id));
         if (i % 40 == 0) {
@@ -67,7 +60,7 @@ static void threads(void) {
     pthread_t all[4];
     sigaction(SIGUSR1, &(struct sigaction){.sa_handler = handler, .sa_flags = SA_ONSTACK}, NULL);
     pthread_barrier_init(&barrier, NULL, 4);
-    _MM_SET_ROUNDING_MODE(_MM_ROUND_UP);
+    setRoundingMode(2);
     for (long id = 0; id < 4; id++) pthread_create(&all[id], NULL, keepState, (void *)id);
     for (int id = 0; id < 4; id++) pthread_join(all[id], NULL);
 }

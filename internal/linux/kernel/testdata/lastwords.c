@@ -4,6 +4,12 @@
 #include <time.h>
 #include <unistd.h>
 
+#ifdef __aarch64__
+#define UNDEFINED "udf #0"
+#else
+#define UNDEFINED "ud2"
+#endif
+
 int main(void) {
 	int word = 0;
 	struct timespec pause = {0, 1000000};
@@ -11,5 +17,5 @@ int main(void) {
 		syscall(SYS_futex, &word, FUTEX_WAIT_PRIVATE, 0, &pause, 0, 0);
 		if (write(1, "x", 1) != 1) return 1;
 	}
-	__builtin_trap();
+	__asm__ volatile(UNDEFINED);
 }

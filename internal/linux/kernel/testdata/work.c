@@ -1,6 +1,5 @@
 // Guests for tests of spin loops, work limits and nondeterministic instructions. The first argument selects one.
 #define _GNU_SOURCE
-#include <cpuid.h>
 #include <fcntl.h>
 #include <netdb.h>
 #include <netinet/tcp.h>
@@ -14,7 +13,8 @@
 #include <sys/mman.h>
 #include <sys/stat.h>
 #include <unistd.h>
-#include <x86intrin.h>
+
+#include "machine.h"
 
 static volatile int turn;
 static volatile long count;
@@ -43,18 +43,9 @@ static void forever(void) {
     while (!turn) {}
 }
 
-// The registers repeat, but the memory does not.
-static void counting(void) {
-    __asm__ volatile("1: incq %0; xor %%eax, %%eax; jmp 1b" : "+m"(count) : : "eax");
-}
+static void counting(void) { countForever(&count); }
 
-// The same with AVX instructions, whose operands the decoder describes differently.
-static void vectors(void) {
-    if (!__builtin_cpu_supports("avx")) counting();
-    __asm__ volatile("vpcmpeqd %%xmm1, %%xmm1, %%xmm1; 1: vmovq %0, %%xmm0; vpsubq %%xmm1, %%xmm0, %%xmm0;"
-                     "vmovq %%xmm0, %0; vpxor %%xmm0, %%xmm0, %%xmm0; .rept 40; pause; .endr; jmp 1b"
-                     : "+m"(count) : : "xmm0", "xmm1");
-}
+static void vectors(void) { countInVectors(); }
 
 // Computes for a few tenths of a second in all, between calls that the process answers itself.
 static void computing(void) {
@@ -129,15 +120,6 @@ static void loopback(void) {
         if (i % 3 != 0) read(b, &byte, 1);
     }
     printf("recv %d, epoll_wait %d, select %d\n", late[0], late[1], late[2]);
-}
-
-static void instructions(void) {
-    unsigned a, b, c, d;
-    __cpuid(1, a, b, c, d);
-    unsigned long start = __rdtsc();
-    usleep(1000000);
-    // The constant holds the bytes of rdtsc and cpuid.
-    printf("%lu ms, rdrand %d, %x\n", (unsigned long)(__rdtsc() - start) / 10000000 * 10, !!(c & bit_RDRND), 0xa20f310f);
 }
 
 static void allocate(void) {

@@ -1,10 +1,12 @@
-//go:build linux && amd64
+//go:build linux && (amd64 || arm64)
 
 package inproc
 
 import (
 	"syscall"
 	"time"
+
+	"raftsim/internal/linux/abi"
 )
 
 // Values that a call may return in place of a result.
@@ -27,18 +29,18 @@ func (s *Shared) answer(t *Thread, c *Context) int64 {
 	case syscall.SYS_FUTEX:
 		return s.futex(t, c)
 	case syscall.SYS_NANOSLEEP:
-		return s.sleep(t, relative(c.DI))
+		return s.sleep(t, relative(c.Arg(0)))
 	case syscall.SYS_CLOCK_NANOSLEEP:
 		return s.clockSleep(t, c)
-	case syscall.SYS_EPOLL_WAIT, syscall.SYS_EPOLL_PWAIT:
+	case abi.SysEpollWait, syscall.SYS_EPOLL_PWAIT:
 		return s.epollWait(t, c)
 	case syscall.SYS_EPOLL_CTL:
-		return s.epollControl(uint32(c.DI), uint32(c.SI), uint32(c.DX), c.R10)
-	case syscall.SYS_POLL:
-		if int32(c.DX) != 0 {
+		return s.epollControl(uint32(c.Arg(0)), uint32(c.Arg(1)), uint32(c.Arg(2)), c.Arg(3))
+	case abi.SysPoll:
+		if int32(c.Arg(2)) != 0 {
 			return s.postpone(t)
 		}
-	case syscall.SYS_PPOLL, syscall.SYS_SELECT, syscall.SYS_PSELECT6:
+	case syscall.SYS_PPOLL, abi.SysSelect, syscall.SYS_PSELECT6:
 		return s.postpone(t)
 	case syscall.SYS_FSYNC, syscall.SYS_FDATASYNC:
 		if s.Now <= s.Prompt && s.NoSignals { // the sync starts as of now, and takes time
@@ -50,26 +52,26 @@ func (s *Shared) answer(t *Thread, c *Context) int64 {
 	case syscall.SYS_RT_SIGPROCMASK:
 		return s.sigprocmask(t, c)
 	case syscall.SYS_RT_SIGACTION:
-		return s.sigaction(uint32(c.DI), c.SI, c.DX)
+		return s.sigaction(uint32(c.Arg(0)), c.Arg(1), c.Arg(2))
 	case syscall.SYS_SCHED_GETAFFINITY:
-		if id := int32(c.DI); (id == 0 || id == t.ID) && int32(c.SI) >= 8 && c.DX != 0 {
-			*at[uint64](c.DX) = 1 // a host has one CPU
+		if id := int32(c.Arg(0)); (id == 0 || id == t.ID) && int32(c.Arg(1)) >= 8 && c.Arg(2) != 0 {
+			*at[uint64](c.Arg(2)) = 1 // a host has one CPU
 			return 8
 		}
 	case syscall.SYS_CLOCK_GETTIME:
-		return s.clockGettime(uint32(c.DI), c.SI)
+		return s.clockGettime(uint32(c.Arg(0)), c.Arg(1))
 	case syscall.SYS_SYSINFO:
-		return s.sysinfo(c.DI)
+		return s.sysinfo(c.Arg(0))
 	case syscall.SYS_SET_ROBUST_LIST:
-		t.RobustList = c.DI
+		t.RobustList = c.Arg(0)
 		return 0
-	case syscall.SYS_STAT:
-		return s.stat(c.DI, c.SI)
+	case abi.SysStat:
+		return s.stat(c.Arg(0), c.Arg(1))
 	default:
-		if c.Call == syscall.SYS_NEWFSTATAT && uint32(c.R10) == 0 {
-			return s.stat(c.SI, c.DX)
+		if c.Call == sysFstatat && uint32(c.Arg(3)) == 0 {
+			return s.stat(c.Arg(1), c.Arg(2))
 		}
-		if fd := uint32(c.DI); fd < min(s.DescriptorCount, MaxDescriptors) {
+		if fd := uint32(c.Arg(0)); fd < min(s.DescriptorCount, MaxDescriptors) {
 			return s.answerFor(t, c, fd)
 		}
 	}
@@ -109,49 +111,49 @@ func (s *Shared) sleep(t *Thread, d time.Duration) int64 {
 
 func (s *Shared) clockSleep(t *Thread, c *Context) int64 {
 	const absolute = 1
-	switch clock := uint32(c.DI); {
+	switch clock := uint32(c.Arg(0)); {
 	case clock > clockMonotonic:
 		return unanswered
-	case c.SI&absolute != 0:
-		return s.sleep(t, s.until(c.DX, clock))
+	case c.Arg(1)&absolute != 0:
+		return s.sleep(t, s.until(c.Arg(2), clock))
 	}
-	return s.sleep(t, relative(c.DX))
+	return s.sleep(t, relative(c.Arg(2)))
 }
 
 func (s *Shared) futex(t *Thread, c *Context) int64 {
 	const wait, wake, waitBits, wakeBits, private, realtime, anyBits = 0, 1, 9, 10, 128, 256, 1<<32 - 1
-	op, bits := uint32(c.SI)&^realtime^private, uint32(anyBits)
+	op, bits := uint32(c.Arg(1))&^realtime^private, uint32(anyBits)
 	if op == waitBits || op == wakeBits {
-		bits = uint32(c.R9)
+		bits = uint32(c.Arg(5))
 	}
-	if !s.AllWaiters || c.DI%4 != 0 || bits == 0 {
+	if !s.AllWaiters || c.Arg(0)%4 != 0 || bits == 0 {
 		return unanswered
 	}
 	if op == wake || op == wakeBits {
-		return s.wake(c.DI, bits, max(int32(c.DX), 1))
+		return s.wake(c.Arg(0), bits, max(int32(c.Arg(2)), 1))
 	}
 	timeout := Never
 	switch {
 	case op != wait && op != waitBits:
 		return unanswered
-	case c.R10 == 0:
+	case c.Arg(3) == 0:
 	case op == wait:
-		timeout = relative(c.R10)
-	case c.SI&realtime != 0:
-		timeout = s.until(c.R10, clockRealtime)
+		timeout = relative(c.Arg(3))
+	case c.Arg(1)&realtime != 0:
+		timeout = s.until(c.Arg(3), clockRealtime)
 	default:
-		timeout = s.until(c.R10, clockMonotonic)
+		timeout = s.until(c.Arg(3), clockMonotonic)
 	}
 	switch {
 	case timeout == invalid:
 		return unanswered
-	case *at[uint32](c.DI) != uint32(c.DX):
+	case *at[uint32](c.Arg(0)) != uint32(c.Arg(2)):
 		return -errAgain
 	case timeout == 0:
 		return -errTimedOut
 	}
 	s.Tickets++
-	t.Futex, t.Bits, t.Ticket = c.DI, bits, s.Tickets
+	t.Futex, t.Bits, t.Ticket = c.Arg(0), bits, s.Tickets
 	return s.wait(t, OnFutex, timeout)
 }
 
@@ -178,21 +180,21 @@ func (s *Shared) sigprocmask(t *Thread, c *Context) int64 {
 	const block, unblock, set = 0, 1, 2
 	const unblockable = 1<<(syscall.SIGKILL-1) | 1<<(syscall.SIGSTOP-1)
 	mask := t.Mask
-	switch how := uint32(c.DI); {
+	switch how := uint32(c.Arg(0)); {
 	case !s.NoSignals:
 		return unanswered
-	case c.SI == 0:
+	case c.Arg(1) == 0:
 	case how == block:
-		mask |= *at[uint64](c.SI)
+		mask |= *at[uint64](c.Arg(1))
 	case how == unblock:
-		mask &^= *at[uint64](c.SI)
+		mask &^= *at[uint64](c.Arg(1))
 	case how == set:
-		mask = *at[uint64](c.SI)
+		mask = *at[uint64](c.Arg(1))
 	default:
 		return unanswered
 	}
-	if c.DX != 0 {
-		*at[uint64](c.DX) = t.Mask
+	if c.Arg(2) != 0 {
+		*at[uint64](c.Arg(2)) = t.Mask
 	}
 	t.Mask = mask &^ unblockable
 	return 0

@@ -1,4 +1,4 @@
-//go:build linux && amd64
+//go:build linux && (amd64 || arm64)
 
 package inproc
 
@@ -11,45 +11,45 @@ import (
 func (s *Shared) answerFor(t *Thread, c *Context, fd uint32) int64 {
 	const harmless = syscall.MSG_DONTWAIT | syscall.MSG_NOSIGNAL
 	d := &s.Descriptors[fd]
-	socket, single := d.Can&Connected != 0, [1]iovec{{c.SI, c.DX}}
+	socket, single := d.Can&Connected != 0, [1]iovec{{c.Arg(1), c.Arg(2)}}
 	switch c.Call {
 	case syscall.SYS_READ:
 		if d.Can&File != 0 {
-			return s.readFile(d, c.SI, c.DX)
+			return s.readFile(d, c.Arg(1), c.Arg(2))
 		}
 		if d.Can&Counter != 0 {
-			return s.readCounter(t, fd, c.SI, c.DX)
+			return s.readCounter(t, fd, c.Arg(1), c.Arg(2))
 		}
 		return s.receive(t, d, single[:], 0)
 	case syscall.SYS_PREAD64:
-		return s.readFileAt(d, c.SI, c.DX, int64(c.R10))
+		return s.readFileAt(d, c.Arg(1), c.Arg(2), int64(c.Arg(3)))
 	case syscall.SYS_READV:
-		return s.receive(t, d, vectorAt(c.SI, c.DX), 0)
+		return s.receive(t, d, vectorAt(c.Arg(1), c.Arg(2)), 0)
 	case syscall.SYS_RECVFROM:
-		if socket && uint32(c.R10)&^harmless == 0 && c.R8 == 0 {
-			return s.receive(t, d, single[:], c.R10)
+		if socket && uint32(c.Arg(3))&^harmless == 0 && c.Arg(4) == 0 {
+			return s.receive(t, d, single[:], c.Arg(3))
 		}
 	case syscall.SYS_RECVMSG:
-		if socket && uint32(c.DX)&^harmless == 0 {
-			return s.receiveMessage(t, d, at[msghdr](c.SI), c.DX)
+		if socket && uint32(c.Arg(2))&^harmless == 0 {
+			return s.receiveMessage(t, d, at[msghdr](c.Arg(1)), c.Arg(2))
 		}
 	case syscall.SYS_WRITE:
 		if d.Can&Counter != 0 {
-			return s.writeCounter(fd, c.SI, c.DX)
+			return s.writeCounter(fd, c.Arg(1), c.Arg(2))
 		}
 		return s.send(fd, single[:], -1)
 	case syscall.SYS_PWRITE64:
-		if d.Can&File != 0 && c.R10 < 1<<40 {
-			return s.send(fd, single[:], int64(c.R10))
+		if d.Can&File != 0 && c.Arg(3) < 1<<40 {
+			return s.send(fd, single[:], int64(c.Arg(3)))
 		}
 	case syscall.SYS_WRITEV:
-		return s.send(fd, vectorAt(c.SI, c.DX), -1)
+		return s.send(fd, vectorAt(c.Arg(1), c.Arg(2)), -1)
 	case syscall.SYS_SENDTO:
-		if socket && uint32(c.R10)&^harmless == 0 && c.R8 == 0 {
+		if socket && uint32(c.Arg(3))&^harmless == 0 && c.Arg(4) == 0 {
 			return s.send(fd, single[:], -1)
 		}
 	case syscall.SYS_SENDMSG:
-		if m := at[msghdr](c.SI); socket && uint32(c.DX)&^harmless == 0 && m.name == 0 && m.controlSize == 0 {
+		if m := at[msghdr](c.Arg(1)); socket && uint32(c.Arg(2))&^harmless == 0 && m.name == 0 && m.controlSize == 0 {
 			return s.send(fd, vectorAt(m.vector, m.count), -1)
 		}
 	default:
@@ -64,19 +64,19 @@ func (s *Shared) inspect(c *Context, fd uint32) int64 {
 	d := &s.Descriptors[fd]
 	switch c.Call {
 	case syscall.SYS_LSEEK:
-		return d.seek(int64(c.SI), uint32(c.DX))
+		return d.seek(int64(c.Arg(1)), uint32(c.Arg(2)))
 	case syscall.SYS_FSTAT:
-		return s.status(d, c.SI)
-	case syscall.SYS_NEWFSTATAT:
-		if uint32(c.R10) == emptyPath && c.SI != 0 && *at[byte](c.SI) == 0 {
-			return s.status(d, c.DX)
+		return s.status(d, c.Arg(1))
+	case sysFstatat:
+		if uint32(c.Arg(3)) == emptyPath && c.Arg(1) != 0 && *at[byte](c.Arg(1)) == 0 {
+			return s.status(d, c.Arg(2))
 		}
 	case syscall.SYS_IOCTL:
-		if d.Can&File != 0 && uint32(c.SI) == syscall.TCGETS {
+		if d.Can&File != 0 && uint32(c.Arg(1)) == syscall.TCGETS {
 			return -errNoTerminal
 		}
 	case syscall.SYS_SYNC_FILE_RANGE:
-		if d.Can&File != 0 && uint32(c.R10)&^syncFlags == 0 && c.SI|c.DX < 1<<62 {
+		if d.Can&File != 0 && uint32(c.Arg(3))&^syncFlags == 0 && c.Arg(1)|c.Arg(2) < 1<<62 {
 			return 0
 		}
 	case syscall.SYS_CLOSE:
@@ -86,23 +86,23 @@ func (s *Shared) inspect(c *Context, fd uint32) int64 {
 			return -errAgain
 		}
 	case syscall.SYS_TIMERFD_SETTIME:
-		if d.Can&Timer != 0 && uint32(c.SI) == 0 && c.R10 == 0 {
-			return s.setTimer(d, c.DX)
+		if d.Can&Timer != 0 && uint32(c.Arg(1)) == 0 && c.Arg(3) == 0 {
+			return s.setTimer(d, c.Arg(2))
 		}
 	case syscall.SYS_SHUTDOWN:
-		return s.shutdown(fd, uint32(c.SI))
+		return s.shutdown(fd, uint32(c.Arg(1)))
 	case syscall.SYS_FCNTL:
-		return d.control(uint32(c.SI), uint32(c.DX))
+		return d.control(uint32(c.Arg(1)), uint32(c.Arg(2)))
 	case syscall.SYS_SETSOCKOPT:
-		return s.setOption(fd, uint32(c.SI), uint32(c.DX), c.R10, uint32(c.R8))
+		return s.setOption(fd, uint32(c.Arg(1)), uint32(c.Arg(2)), c.Arg(3), uint32(c.Arg(4)))
 	case syscall.SYS_GETSOCKNAME:
-		return d.name(&s.Names[fd].Local, c.SI, c.DX)
+		return d.name(&s.Names[fd].Local, c.Arg(1), c.Arg(2))
 	case syscall.SYS_GETPEERNAME:
-		return d.name(&s.Names[fd].Peer, c.SI, c.DX)
+		return d.name(&s.Names[fd].Peer, c.Arg(1), c.Arg(2))
 	case syscall.SYS_GETSOCKOPT:
-		asksError := uint32(c.SI) == syscall.SOL_SOCKET && uint32(c.DX) == syscall.SO_ERROR
-		if d.Can&Connected != 0 && asksError && c.R10 != 0 && *at[uint32](c.R8) == 4 {
-			*at[uint32](c.R10) = 0
+		asksError := uint32(c.Arg(1)) == syscall.SOL_SOCKET && uint32(c.Arg(2)) == syscall.SO_ERROR
+		if d.Can&Connected != 0 && asksError && c.Arg(3) != 0 && *at[uint32](c.Arg(4)) == 4 {
+			*at[uint32](c.Arg(3)) = 0
 			return 0
 		}
 	}

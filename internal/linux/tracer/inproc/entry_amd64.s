@@ -11,19 +11,22 @@
 #define ARCH_SET_GS 0x1001
 #define ARCH_SET_FS 0x1002
 
+#define END(variable, routine) \
+	LONG $const_routineEnd; DATA variable+0(SB)/8, $routine(SB); GLOBL variable(SB), NOPTR, $8
+
 #define STACK_TOP (const_SharedAddress+Shared_Stack+const_stackSize)
 
 #define EACH_XMM(op) \
 	op(X0, 0); op(X1, 1); op(X2, 2); op(X3, 3); op(X4, 4); op(X5, 5); op(X6, 6); op(X7, 7); \
 	op(X8, 8); op(X9, 9); op(X10, 10); op(X11, 11); op(X12, 12); op(X13, 13); op(X14, 14); op(X15, 15)
-#define SAVE_XMM(r, i) MOVUPS r, (Shared_XMM+16*i)(AX)
-#define LOAD_XMM(r, i) MOVUPS (Shared_XMM+16*i)(AX), r
+#define SAVE_XMM(r, i) MOVUPS r, (Shared_CPU+CPU_XMM+16*i)(AX)
+#define LOAD_XMM(r, i) MOVUPS (Shared_CPU+CPU_XMM+16*i)(AX), r
 
 // EACH_GENERAL leaves out R11, which points to the context.
 #define EACH_GENERAL(op) \
-	op(AX, Context_AX); op(BX, Context_BX); op(CX, Context_CX); op(DX, Context_DX); op(SI, Context_SI); \
-	op(DI, Context_DI); op(BP, Context_BP); op(R8, Context_R8); op(R9, Context_R9); op(R10, Context_R10); \
-	op(R12, Context_R12); op(R13, Context_R13); op(R14, Context_R14); op(R15, Context_R15); op(SP, Context_SP)
+	op(AX, Registers_AX); op(BX, Registers_BX); op(CX, Registers_CX); op(DX, Registers_DX); op(SI, Registers_SI); \
+	op(DI, Registers_DI); op(BP, Registers_BP); op(R8, Registers_R8); op(R9, Registers_R9); op(R10, Registers_R10); \
+	op(R12, Registers_R12); op(R13, Registers_R13); op(R14, Registers_R14); op(R15, Registers_R15); op(SP, Registers_SP)
 #define SAVE(r, offset) MOVQ r, offset(R11)
 #define LOAD(r, offset) MOVQ offset(R11), r
 
@@ -50,6 +53,7 @@ slow:
 	MOVL $SYS_clock_gettime, AX
 	SYSCALL
 	RET
+	END(·clockRoutine, guestClock<>)
 
 // guestEntry replaces a SYSCALL instruction. CX holds the address after that instruction. Like SYSCALL, it overwrites
 // only CX and R11, and does not use the thread's stack.
@@ -57,24 +61,25 @@ TEXT guestEntry<>(SB), NOSPLIT|NOFRAME, $0-0
 	MOVQ $const_SharedAddress, R11
 	MOVQ Shared_Live(R11), R11
 	EACH_GENERAL(SAVE)
-	MOVQ AX, Context_Call(R11)
-	MOVQ CX, Context_IP(R11)
+	MOVQ AX, Registers_Call(R11)
+	MOVQ CX, Registers_IP(R11)
 	MOVQ $STACK_TOP, SP
 	PUSHFQ
 	POPQ BX
-	MOVQ BX, Context_Flags(R11)
-	MOVQ BX, Context_R11(R11)
+	MOVQ BX, Registers_Flags(R11)
+	MOVQ BX, Registers_R11(R11)
 	MOVQ $const_SharedAddress, AX
-	CMPB Shared_HasBaseInstructions(AX), $0
+	CMPB (Shared_CPU+CPU_HasBaseInstructions)(AX), $0
 	JEQ  schedule
 	RDFSBASEQ BX
-	MOVQ BX, Context_FSBase(R11)
+	MOVQ BX, Registers_FSBase(R11)
 	RDGSBASEQ BX
-	MOVQ BX, Context_GSBase(R11)
+	MOVQ BX, Registers_GSBase(R11)
 
 schedule:
 	MOVQ $const_callerAddress, BX
 	JMP  BX
+	END(·entryRoutine, guestEntry<>)
 
 // guestCaller calls Schedule. The live context must be that of the current thread.
 TEXT guestCaller<>(SB), NOSPLIT|NOFRAME, $0-0
@@ -90,6 +95,7 @@ TEXT guestCaller<>(SB), NOSPLIT|NOFRAME, $0-0
 	CALL  BX
 	MOVQ  $const_RecoverAddress, BX
 	JMP   BX
+	END(·callerRoutine, guestCaller<>)
 
 // guestRecover follows Schedule, also if that has faulted on a bad argument.
 TEXT guestRecover<>(SB), NOSPLIT|NOFRAME, $0-0
@@ -112,6 +118,7 @@ TEXT guestRecover<>(SB), NOSPLIT|NOFRAME, $0-0
 done:
 	MOVQ $const_SwitchAddress, BX
 	JMP  BX
+	END(·recoverRoutine, guestRecover<>)
 
 // guestSwitch makes Shared.Next the live context. It then continues that thread, calls Schedule or stops the process.
 TEXT guestSwitch<>(SB), NOSPLIT|NOFRAME, $0-0
@@ -124,7 +131,7 @@ again:
 	JEQ  switched
 	MOVQ R13, Shared_Live(BX)
 	XORL DX, DX
-	MOVL Shared_VectorMask(BX), AX
+	MOVL (Shared_CPU+CPU_VectorMask)(BX), AX
 	TESTL AX, AX
 	JEQ  legacy
 	XSAVE64 Context_Vector(R12)
@@ -137,16 +144,16 @@ legacy:
 
 bases:
 	MOVQ $const_realCallAddress, R14
-	MOVQ Context_GSBase(R13), SI
-	CMPQ SI, Context_GSBase(R12)
+	MOVQ Registers_GSBase(R13), SI
+	CMPQ SI, Registers_GSBase(R12)
 	JEQ  fs
 	MOVL $SYS_arch_prctl, AX
 	MOVL $ARCH_SET_GS, DI
 	CALL R14
 
 fs:
-	MOVQ Context_FSBase(R13), SI
-	CMPB Shared_HasBaseInstructions(BX), $0
+	MOVQ Registers_FSBase(R13), SI
+	CMPB (Shared_CPU+CPU_HasBaseInstructions)(BX), $0
 	JEQ  fsByCall
 	WRFSBASEQ SI
 	JMP  switched
@@ -173,31 +180,16 @@ chosen:
 
 continue:
 	MOVQ  R13, R11
-	MOVQ  Context_IP(R11), AX
-	MOVQ  AX, Shared_Jump(BX)
-	PUSHQ Context_Flags(R11)
+	MOVQ  Registers_IP(R11), AX
+	MOVQ  AX, (Shared_CPU+CPU_Jump)(BX)
+	PUSHQ Registers_Flags(R11)
 	POPFQ
 	EACH_GENERAL(LOAD)
-	MOVQ  Context_R11(R11), R11
-
-	// The assembler has no syntax for a jump through an absolute address.
-	BYTE $0xff; BYTE $0x24; BYTE $0x25; LONG $(const_SharedAddress+Shared_Jump)
+	MOVQ  Registers_R11(R11), R11
+	JMP   (const_SharedAddress+Shared_CPU+CPU_Jump) // through that address
+	END(·switchRoutine, guestSwitch<>)
 
 TEXT guestRealCall<>(SB), NOSPLIT|NOFRAME, $0-0
 	SYSCALL
 	RET
-
-TEXT ·routines(SB), NOSPLIT, $0-48
-	LEAQ guestClock<>(SB), AX
-	MOVQ AX, clock+0(FP)
-	LEAQ guestEntry<>(SB), AX
-	MOVQ AX, entry+8(FP)
-	LEAQ guestRecover<>(SB), AX
-	MOVQ AX, recovery+16(FP)
-	LEAQ guestSwitch<>(SB), AX
-	MOVQ AX, switcher+24(FP)
-	LEAQ guestCaller<>(SB), AX
-	MOVQ AX, caller+32(FP)
-	LEAQ guestRealCall<>(SB), AX
-	MOVQ AX, realCall+40(FP)
-	RET
+	END(·realCallRoutine, guestRealCall<>)

@@ -1,10 +1,11 @@
-//go:build linux && amd64
+//go:build linux && (amd64 || arm64)
 
 package inproc
 
 import (
 	"syscall"
 	"time"
+	"unsafe"
 )
 
 const (
@@ -15,9 +16,6 @@ const (
 	// PlainEvents are the bits of a registration that a [Watch] can represent.
 	PlainEvents = edgeTriggered | 0xffff
 )
-
-// epollEvent is the kernel's packed struct epoll_event.
-type epollEvent struct{ events, dataLow, dataHigh uint32 }
 
 func (s *Shared) watches() []Watch { return s.Watches[:min(s.WatchCount, MaxWatches)] }
 
@@ -35,15 +33,15 @@ func (s *Shared) pending(w *Watch) uint32 {
 }
 
 func (s *Shared) epollWait(t *Thread, c *Context) int64 {
-	fd, limit, timeout := uint32(c.DI), int32(c.DX), int32(c.R10)
+	fd, limit, timeout := uint32(c.Arg(0)), int32(c.Arg(2)), int32(c.Arg(3))
 	woken, waiting := t.State == Woken, Waiting
 	switch {
-	case limit <= 0 || c.Call == syscall.SYS_EPOLL_PWAIT && c.R8 != 0: // a signal mask
+	case limit <= 0 || c.Call == syscall.SYS_EPOLL_PWAIT && c.Arg(4) != 0: // a signal mask
 		return unanswered
 	case timeout == 0 && s.InFlight:
 		return unanswered
 	case s.Can(fd, Listed):
-		if count := s.collect(fd, c.SI, int64(limit)); count != 0 {
+		if count := s.collect(fd, c.Arg(1), int64(limit)); count != 0 {
 			return count
 		}
 		waiting = OnEpoll
@@ -75,7 +73,7 @@ func (s *Shared) collect(epoll uint32, buffer uint64, limit int64) (count int64)
 		if count == limit || s.InFlight { // the kernel model takes turns among too many events
 			return unanswered
 		}
-		e := at[epollEvent](buffer + 12*uint64(count))
+		e := at[epollEvent](buffer + uint64(unsafe.Sizeof(epollEvent{}))*uint64(count))
 		e.events, e.dataLow, e.dataHigh = s.pending(w), uint32(w.Data), uint32(w.Data>>32)
 		count++
 	}
@@ -162,7 +160,7 @@ func (s *Shared) wakeWaiters(w *Watch) {
 	}
 	threads := s.threads()
 	for i := range threads {
-		if t := &threads[i]; t.State == OnEpoll && uint32(t.context().DI) == uint32(w.Epoll) {
+		if t := &threads[i]; t.State == OnEpoll && uint32(t.context().Arg(0)) == uint32(w.Epoll) {
 			t.State, t.Changed = Woken, true
 		}
 	}

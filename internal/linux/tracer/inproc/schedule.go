@@ -1,4 +1,4 @@
-//go:build linux && amd64
+//go:build linux && (amd64 || arm64)
 
 package inproc
 
@@ -6,6 +6,8 @@ import (
 	"syscall"
 	"time"
 	"unsafe"
+
+	"raftsim/internal/linux/abi"
 )
 
 // at converts an address of the guest. If it is invalid, the access faults and the tracer leaves the call to the
@@ -24,8 +26,8 @@ func Schedule(s *Shared) {
 	t := s.current()
 	if c := t.context(); c.Call < Calls && s.Direct[c.Call] {
 		// This precedes every reason to stop or to switch, because the kernel model cannot execute most such calls.
-		c.IP -= 2
-		t.finish(int64(c.Call))
+		c.repeatDirectly()
+		t.State, t.Changed = Ready, true
 		s.Stop, s.Next = false, t.Context
 		return
 	}
@@ -149,8 +151,7 @@ func (s *Shared) expire() {
 
 // finish completes the thread's call.
 func (t *Thread) finish(result int64) {
-	c := t.context()
-	c.AX, c.Call = uint64(result), NoCall
+	t.context().Return(result)
 	t.State, t.Changed = Ready, true
 }
 
@@ -176,7 +177,7 @@ func (s *Shared) postpone(t *Thread) int64 {
 
 // fruitless reports whether a call that has returned at once could be part of a busy-wait loop.
 func fruitless(call uint64, result int64) bool {
-	return result == -errAgain || result == 0 && (call == syscall.SYS_EPOLL_WAIT || call == syscall.SYS_EPOLL_PWAIT)
+	return result == -errAgain || result == 0 && (call == abi.SysEpollWait || call == syscall.SYS_EPOLL_PWAIT)
 }
 
 // execute attempts the thread's call, and reports whether the process can go on.

@@ -1,14 +1,18 @@
-//go:build linux && amd64
+//go:build linux && (amd64 || arm64)
 
 package inproc
 
-import "time"
+import (
+	"syscall"
+	"time"
+	"unsafe"
 
-// Addresses in the region that every guest maps. It lies below the usual load addresses.
+	"raftsim/internal/linux/abi"
+)
+
+// Addresses in the region that every guest maps. Each architecture defines RegionAddress, DataAddress and SharedAddress.
 const (
-	RegionAddress = 0x100000
-
-	// The first page belongs to the tracer. The routines of entry_amd64.s follow, and then the code of [Schedule].
+	// The first 4 KiB belong to the tracer. The assembly routines follow, and then the code of [Schedule].
 	ClockAddress    = RegionAddress + 0x1000
 	EntryAddress    = ClockAddress + routineSize
 	RecoverAddress  = EntryAddress + routineSize
@@ -17,13 +21,10 @@ const (
 	realCallAddress = callerAddress + routineSize
 	ScheduleAddress = realCallAddress + routineSize
 	// RealCallReturn follows the routines' own system calls, which the seccomp filter must allow.
-	RealCallReturn = realCallAddress + 2
-
-	// DataAddress is the end of the code. The tracer may use the bytes from there to SharedAddress.
-	DataAddress   = RegionAddress + 0x6000
-	SharedAddress = DataAddress + 128
+	RealCallReturn = realCallAddress + CallSize
 
 	routineSize = 512
+	routineEnd  = abi.RoutineEnd
 )
 
 // Virtual time that calls take, whether the kernel model or this package answers them.
@@ -64,16 +65,6 @@ const (
 	// stackSize is several times what [Schedule] needs. It is not recursive.
 	stackSize = 2048
 )
-
-// Context holds the registers of a thread that is not running. It starts like the kernel's struct user_regs_struct.
-type Context struct {
-	R15, R14, R13, R12, BP, BX, R11, R10, R9, R8, AX, CX, DX, SI, DI uint64
-	// Call is the number of the unanswered system call, or [NoCall].
-	Call, IP, CS, Flags, SP, SS, FSBase, GSBase, DS, ES, FS, GS uint64
-	_                                                           [5]uint64
-	// Vector is an XSAVE area. It is out of date while the context is [Shared.Live].
-	Vector [ContextSize - 256]byte
-}
 
 // State says what a [Thread] is doing.
 type State uint8
@@ -127,7 +118,7 @@ type Action struct{ Handler, Flags, Restorer, Mask uint64 }
 type transfer struct{ call, fd, buffer, size, offset uint64 }
 
 // Status is a struct stat.
-type Status [18]uint64
+type Status [unsafe.Sizeof(syscall.Stat_t{}) / 8]uint64
 
 // Path holds the status of a file by its name, which ends with a zero byte.
 type Path struct {
@@ -180,24 +171,20 @@ type Shared struct {
 
 	// The following fields belong to the tracer and the assembly routines.
 
-	// Live is the context whose vector registers and segment bases are in the CPU, and Next the one to switch to.
+	// Live is the context whose vector registers and thread pointer are in the CPU, and Next the one to switch to.
 	Live, Next uint64
 	// Stop makes the routines stop the process instead of continuing a thread. They set Parked just before.
 	Stop, Parked bool
 	// Reschedule makes them call [Schedule] after the switch to Next.
 	Reschedule bool
-	// HasBaseInstructions reports whether WRFSBASE may be used. VectorMask is the operand of XSAVE, or 0 for FXSAVE.
-	HasBaseInstructions bool
-	VectorMask          uint32
+	CPU        CPU
 	// transfer is made by the routines after [Schedule], unless its call is zero.
 	transfer transfer
-	Jump     uint64
-	XMM      [16][2]uint64
 	// Goroutine stands in for the runtime's g, so that every stack check passes.
 	Goroutine [4]uint64
 	Stack     [stackSize]byte
 
-	// Direct marks the calls that must be made at their own SYSCALL instruction.
+	// Direct marks the calls that must be made at a real system call instruction.
 	Direct [Calls]bool
 	// System is the result of sysinfo, except for the uptime in its first word.
 	System [14]uint64
@@ -219,14 +206,15 @@ type Shared struct {
 	Window      [windowSize]byte
 }
 
+// The assembly routines. They refer only to absolute addresses in the region.
+var clockRoutine, entryRoutine, recoverRoutine, switchRoutine, callerRoutine, realCallRoutine abi.Routine
+
 // Install copies the guest's code into the tracer's view of the region.
 func Install(region []byte) {
-	clock, entry, recovery, switcher, caller, realCall := routines()
-	for i, code := range [...]*[routineSize]byte{clock, entry, recovery, switcher, caller, realCall} {
-		copy(region[ClockAddress-RegionAddress+i*routineSize:], code[:])
+	routines := [...]abi.Routine{clockRoutine, entryRoutine, recoverRoutine, switchRoutine, callerRoutine, realCallRoutine}
+	for i, routine := range routines {
+		code := routine.Code()
+		copy(region[ClockAddress-RegionAddress+i*routineSize:][:len(code):routineSize], code)
 	}
-	copy(region[ScheduleAddress-RegionAddress:DataAddress-RegionAddress], code)
+	copy(region[ScheduleAddress-RegionAddress:][:len(code):DataAddress-ScheduleAddress], code)
 }
-
-// routines returns the code of entry_amd64.s, which refers only to absolute addresses in the region.
-func routines() (clock, entry, recovery, switcher, caller, realCall *[routineSize]byte)

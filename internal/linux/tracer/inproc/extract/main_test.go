@@ -1,5 +1,3 @@
-//go:build linux && amd64
-
 package main
 
 import (
@@ -10,10 +8,13 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
+// CI also compiles the code again, and compares it.
 func TestCodeIsUpToDate(t *testing.T) {
 	stamp, err := sourceStamp("..")
 	require.NoError(t, err)
-	generated, err := os.ReadFile("../" + output)
-	require.NoError(t, err)
-	require.True(t, strings.Contains(string(generated), stamp), "run go generate in internal/linux/tracer/inproc")
+	for _, a := range architectures {
+		generated, err := os.ReadFile("../" + a.output())
+		require.NoError(t, err)
+		require.True(t, strings.Contains(string(generated), stamp), "run go generate in internal/linux/tracer/inproc")
+	}
 }

@@ -1,17 +1,26 @@
-//go:build linux && amd64
+//go:build linux
 
 package tracer
 
 import (
-	"golang.org/x/sys/unix"
+	"debug/elf"
 
-	"raftsim/internal/linux/tracer/inproc"
+	"golang.org/x/sys/unix"
 )
 
-// trapCost is the share of [inproc.Shared.Budget] that an emulated rdtsc takes.
-const trapCost = 16
-
 func cpuid(leaf, subleaf uint32) (a, b, c, d uint32)
+
+func isTrap(s stop) bool { return s == stop(unix.SIGSEGV) }
+
+func maskAuxv(_, value uint64) uint64 { return value }
+
+func (t *Thread) prepareProgram(sites *fileSites, _ *elf.File, bias uint64) {
+	t.mapThunks(regionEnd-thunkAreaSize, unix.MAP_FIXED_NOREPLACE)
+	if sites.cputicks != 0 {
+		t.poke(sites.cputicks+bias, virtualTicksRoutine.Code())
+	}
+	t.trapInstructions(sites.cputicks == 0)
+}
 
 // trapInstructions asks the kernel to make cpuid, and optionally rdtsc, fault. That covers generated code, which
 // trapSites does not, but many CPUs and hypervisors cannot do it.
@@ -27,29 +36,27 @@ func (t *Thread) trapInstructions(rdtsc bool) {
 func (t *Thread) emulateInstruction() bool {
 	r := &t.regs
 	var code [3]byte
-	if !t.Read(r.Rip, code[:]) {
+	if !t.Read(r.IP, code[:]) {
 		return false
 	}
-	if code[0] == opCLI {
+	if code[0] == trapCode[0] {
 		code[0] = codeCPUID[0]
 	}
 	switch {
 	case string(code[:2]) == codeCPUID:
-		a, b, c, d := maskedCPUID(uint32(r.Rax), uint32(r.Rcx))
-		r.Rax, r.Rbx, r.Rcx, r.Rdx = uint64(a), uint64(b), uint64(c), uint64(d)
+		a, b, c, d := maskedCPUID(uint32(r.AX), uint32(r.CX))
+		r.AX, r.BX, r.CX, r.DX = uint64(a), uint64(b), uint64(c), uint64(d)
 	case string(code[:]) == codeRDTSCP:
-		r.Rip++
-		r.Rcx = 0
+		r.IP++
+		r.CX = 0
 		fallthrough
 	case string(code[:2]) == codeRDTSC:
-		shared := t.tracer.Shared
-		shared.Now += inproc.ClockCost
-		shared.Budget -= trapCost
-		r.Rax, r.Rdx = uint64(uint32(shared.Now)), uint64(shared.Now>>32)
+		now := t.readCounter()
+		r.AX, r.DX = uint64(uint32(now)), now>>32
 	default:
 		return false
 	}
-	r.Rip += 2
+	r.IP += 2
 	t.setRegs(r)
 	return true
 }
