@@ -157,6 +157,7 @@ func TestDragonboat(t *testing.T) {
 	l.expect(t, 1, dragonboatBatch(message(13, 0), message(13, 1), message(17, 0), message(18, 0), message(24, 0)),
 		"AppendEntriesReply term 5 accepted match 9", "AppendEntriesReply term 5 rejected prev 9 last 6",
 		"Heartbeat term 5 commit 8", "HeartbeatReply term 5", "TimeoutNow term 5")
+	l.expect(t, 1, dragonboatBatch(message(4, 0)), "HeartbeatReply term 5")
 
 	const (
 		command    = "\x00\x04\x01\x0a\x83keykeyke\x07\x01a\x7f"

@@ -8,6 +8,7 @@ exact = True
 MAGIC, GOODBYE = 0xae7d, 0
 BATCH, CHUNK = 100, 200
 TYPES = {
+    4: "HeartbeatReply",  # NoOP, which tells an outdated leader or candidate the sender's term
     12: "AppendEntries",
     13: "AppendEntriesReply",
     14: "RequestVote",
