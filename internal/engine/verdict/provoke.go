@@ -24,17 +24,24 @@ type provocation struct {
 	skipped bool
 }
 
-// untestable reports whether the scenario exists only to test a rule that the subject cannot be tested for. It then
-// records the reason, and the run need not take place.
-func (r *Run) untestable() bool {
+// onlyTestsRule reports whether the scenario was generated to test one rule, and does nothing before that.
+func (r *Run) onlyTestsRule() bool {
 	p := &r.provocation
 	if len(p.wants) != 1 || len(r.scenario.Timeline) > 0 || r.scenario.Origin == "" {
 		return false
 	}
-	want, ok := p.wants[0].(script.Rule)
-	if !ok {
+	_, ok := p.wants[0].(script.Rule)
+	return ok
+}
+
+// untestable reports whether the scenario exists only to test a rule that the subject cannot be tested for. It then
+// records the reason, and the run need not take place.
+func (r *Run) untestable() bool {
+	if !r.onlyTestsRule() {
 		return false
 	}
+	p := &r.provocation
+	want := p.wants[0].(script.Rule)
 	gap := provoke.Gap(r.opts.Subject, r.opts.Subject.Capabilities(), want)
 	if gap.Open() {
 		p.skipped = true

@@ -293,8 +293,13 @@ func (r *Run) toEnd() {
 		r.progress.checkLeader()
 		r.judgeEnd()
 		r.progress.checkRunning()
-		r.compareDigests()
-		r.provoke()
+		if r.onlyTestsRule() { // the replicas have no data yet
+			r.provoke()
+			r.compareDigests()
+		} else {
+			r.compareDigests()
+			r.provoke()
+		}
 		r.ended = r.finishCommands() && !r.brokenOff
 	}
 	r.checkHistorySoFar()

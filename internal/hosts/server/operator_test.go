@@ -246,3 +246,17 @@ expect: [{history: linearizable}, {replicas: identical}]
 `, open(t, "nats"))
 	requireExercised(t, r)
 }
+
+// NATS has no stream, and so no digest, before the rule's first write.
+func TestReplicasAreComparedAfterARule(t *testing.T) {
+	nativetest.Require(t, "/usr/sbin/nats-server", "--version")
+	r := scenariotest.Play(t, `
+origin: rules/heartbeats
+duration: 20s
+cluster: {nodes: 3}
+clients: {count: 0, timeout: 18s}
+expect: [{replicas: identical}, {rule: heartbeats}]
+`, open(t, "nats"))
+	require.Empty(t, r.Property, r.Line())
+	require.Contains(t, r.Checked, "replicas-identical")
+}
