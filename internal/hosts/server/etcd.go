@@ -24,7 +24,7 @@ func (n *node) JoinAPI(env workload.Env, activities []string) workload.APIClient
 	load := n.Env.Shared(key{}, func() any { return etcd.NewLoad(env, activities) }).(*etcd.Load)
 	address := n.address(n.server.Client.Etcd, n.spec.Identity())
 	member := etcd.Member{
-		Node: n.ID, Host: n.transport.Host, Address: address, Abort: n.Abort,
+		Node: n.ID, Host: n.grpcHost(), Address: address, Abort: n.Abort,
 		Sent: func() { n.cluster.requests++ },
 	}
 	if n.Env.Logging() {

@@ -57,6 +57,9 @@ func prepare(
 		return nil, err
 	}
 	s.programs.Hash(fmt.Appendf(src, "%q", slices.Concat(args, file.Variables)))
+	if public := s.Client.TLS.Public; public != nil {
+		s.programs.Hash(public)
+	}
 	if err := s.loadWorkload(name, dir); err != nil {
 		return nil, err
 	}

@@ -96,7 +96,7 @@ func (s *server) bootNode(id raft.NodeID, env replica.Env, o replica.Options, so
 		n.hosts = append(n.hosts, h)
 	}
 	c.nodes[id] = n
-	n.transport = &serverclient.Transport{Host: clientHost{n.Kernel}, Names: n.names}
+	n.transport = &serverclient.Transport{Host: clientHost{n.Kernel}, Secure: n.tlsHost(), Names: n.names}
 	if n.Pristine() && !n.joins() {
 		n.after(time.Duration(id-1)*min(o.Timeouts.ElectionMin/5, maxStagger), n.scheduleStart)
 	} else {

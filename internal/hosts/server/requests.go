@@ -86,20 +86,20 @@ func (n *node) newClient() serverclient.Client { return n.clientFor(n.server, n.
 
 // clientFor returns the client that a server file describes, on the node's main host.
 func (n *node) clientFor(s *server, vars serverfile.Vars) serverclient.Client {
-	spec, host := &s.Client, n.transport.Host
+	spec := &s.Client
 	interpreter := serverclient.Interpreter{Spec: spec, Vars: vars, Missing: s.found.Missing, Number: n.cluster.number}
 	switch {
 	case spec.HTTP != nil:
 		return &serverclient.HTTP{Interpreter: interpreter, Transport: n.transport}
 	case spec.GRPC != nil:
 		address := n.address(&spec.GRPC.Address, vars)
-		return &serverclient.GRPC{Interpreter: interpreter, Host: host, Address: address, Methods: s.methods}
+		return &serverclient.GRPC{Interpreter: interpreter, Host: n.grpcHost(), Address: address, Methods: s.methods}
 	case spec.NATS != nil:
 		inbox := fmt.Sprintf("%v.%d", n.ID, n.Env.World().Boots(n.ID))
 		address := n.address(spec.NATS, vars)
-		return &serverclient.NATS{Host: host, Address: address, Inbox: inbox, Nodes: n.cluster.founders}
+		return &serverclient.NATS{Host: n.natsHost(), Address: address, Inbox: inbox, Nodes: n.cluster.founders}
 	case spec.Raftd != nil:
-		return &serverclient.Raftd{Host: host, Address: n.address(spec.Raftd, vars)}
+		return &serverclient.Raftd{Host: n.grpcHost(), Address: n.address(spec.Raftd, vars)}
 	}
 	return &commandClient{node: n}
 }

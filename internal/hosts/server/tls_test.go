@@ -13,6 +13,8 @@ import (
 	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/hosts/native/nativetest"
 	"raftsim/internal/hosts/server"
+	"raftsim/internal/hosts/serverfile"
+	"raftsim/internal/model/script"
 )
 
 // withCertificate puts a certificate that expires in a year beside a server file.
@@ -20,7 +22,8 @@ func withCertificate(t *testing.T, file string) string {
 	t.Helper()
 	nativetest.Require(t, "openssl", "version")
 	cmd := exec.CommandContext(t.Context(), "openssl", strings.Fields("req -x509 -newkey ec -pkeyopt "+
-		"ec_paramgen_curve:P-256 -nodes -days 365 -subj /CN=test -keyout key.pem -out cert.pem")...)
+		"ec_paramgen_curve:P-256 -nodes -days 365 -subj /O=test "+
+		"-addext subjectAltName=IP:127.0.1.1,IP:127.0.1.2,IP:127.0.1.3 -keyout key.pem -out cert.pem")...)
 	cmd.Dir = filepath.Dir(file)
 	out, err := cmd.CombinedOutput()
 	require.NoError(t, err, "%s", out)
@@ -45,6 +48,33 @@ expect: [{always: safety}]
 	require.NoError(t, os.WriteFile(path, []byte(text+"wire: none\nlog: {leader: listening}\n"), 0o600))
 	o.Subject = open(t, path).Subject
 	require.Equal(t, decoded.Fingerprint, scenariotest.Play(t, scenario, o).Fingerprint)
+}
+
+// TestClientTLS requires a client certificate from the key-value client, etcd's own workload, member commands, actions
+// and the digest.
+func TestClientTLS(t *testing.T) {
+	nativetest.Require(t, "etcd", "--version")
+	src, _ := serverfile.Builtin("etcd")
+	text := strings.NewReplacer("http://{ip}:2379", "https://{ip}:2379",
+		"  - etcd\n", "  - etcd\n  - --cert-file={here}/cert.pem\n  - --key-file={here}/key.pem\n"+
+			"  - --trusted-ca-file={here}/cert.pem\n",
+		"\nclient:\n", "\ndate: "+time.Now().AddDate(0, 0, 2).Format(time.DateOnly)+
+			"\nclient:\n  tls: {ca: cert.pem, cert: cert.pem, key: key.pem}\n",
+	).Replace(string(src))
+	path := withCertificate(t, filepath.Join(t.TempDir(), "server.yaml"))
+	require.NoError(t, os.WriteFile(path, []byte(text), 0o600))
+	const scenario = `
+duration: 2s
+cluster: {nodes: 3}
+clients: {count: 2, rate: 10/s}
+timeline: [{at: 1s, run: defrag}, {at: 1500ms, transfer: follower}]
+expect: [{history: linearizable}, {replicas: identical}]
+`
+	o := open(t, path)
+	r := scenariotest.Play(t, scenario, o)
+	requireExercised(t, r)
+	require.Contains(t, r.Checked, script.API)
+	require.Equal(t, r.Fingerprint, scenariotest.Play(t, scenario, o).Fingerprint)
 }
 
 // In opensslFile, n1 sends two lines to n2, and updates its key between them.

@@ -26,16 +26,16 @@ const (
 	headerTableSize = 4096
 )
 
-// GRPCConn makes gRPC calls over cleartext HTTP/2. The gRPC library cannot run in the event loop, because it
+// GRPCConn makes gRPC calls over HTTP/2. The gRPC library cannot run in the event loop, because it
 // needs goroutines and the wall clock.
 type GRPCConn struct {
-	conn          Conn
-	authority     string
-	dead          bool
-	input, output bytes.Buffer
-	framer        *http2.Framer
-	nextStream    uint32
-	calls         map[uint32]*grpcCall
+	conn              Conn
+	scheme, authority string
+	dead              bool
+	input, output     bytes.Buffer
+	framer            *http2.Framer
+	nextStream        uint32
+	calls             map[uint32]*grpcCall
 	// sending lists the streams that have unsent data.
 	sending []uint32
 	// window is the connection's send window, and streamWindow the initial send window of each stream.
@@ -79,8 +79,11 @@ var errCompressed = errors.New("the gRPC response is compressed, although the cl
 // DialGRPC opens a connection. Calls may be made at once.
 func DialGRPC(host Host, address netip.AddrPort) (*GRPCConn, error) {
 	c := &GRPCConn{
-		authority: address.String(), nextStream: 1, calls: map[uint32]*grpcCall{},
+		scheme: "http", authority: address.String(), nextStream: 1, calls: map[uint32]*grpcCall{},
 		window: initialWindow, streamWindow: initialWindow, decoder: hpack.NewDecoder(headerTableSize, nil),
+	}
+	if _, secure := host.(TLSHost); secure {
+		c.scheme = "https"
 	}
 	c.framer = http2.NewFramer(&c.output, &c.input)
 	c.output.WriteString(http2.ClientPreface)
@@ -132,7 +135,7 @@ func (c *GRPCConn) writeHeaders(stream uint32, method string) error {
 	var block bytes.Buffer
 	encoder := hpack.NewEncoder(&block)
 	for _, field := range []hpack.HeaderField{
-		{Name: ":method", Value: "POST"}, {Name: ":scheme", Value: "http"}, {Name: ":path", Value: method},
+		{Name: ":method", Value: "POST"}, {Name: ":scheme", Value: c.scheme}, {Name: ":path", Value: method},
 		{Name: ":authority", Value: c.authority}, {Name: "content-type", Value: "application/grpc"},
 		{Name: "te", Value: "trailers"},
 	} {

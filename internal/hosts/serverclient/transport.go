@@ -22,7 +22,8 @@ const (
 // Transport sends HTTP/1.1 requests over a pool of persistent connections. It never resends a request, except to
 // follow a redirect.
 type Transport struct {
-	Host Host
+	// Host opens the connections for http URLs, and Secure those for https.
+	Host, Secure Host
 	// Names resolves the host names in URLs.
 	Names map[string]netip.Addr
 	idle  []*httpConn
@@ -61,7 +62,7 @@ func (t *Transport) roundTrip(req *http.Request, body []byte, hops int, done fun
 		done(Response{}, err)
 		return
 	}
-	c := t.connect(address)
+	c := t.connect(address, req.URL.Scheme == "https")
 	c.cancel = t.Host.After(httpTimeout, func() { c.closed(errors.New("no response")) })
 	c.done = func(r Response, err error) {
 		if err != nil || !r.redirects() || hops == maxRedirects {
@@ -78,15 +79,18 @@ func (t *Transport) roundTrip(req *http.Request, body []byte, hops int, done fun
 	c.conn.Send(wire.Bytes())
 }
 
-func (t *Transport) connect(address netip.AddrPort) *httpConn {
+func (t *Transport) connect(address netip.AddrPort, secure bool) *httpConn {
 	for i, c := range t.idle {
-		if c.address == address {
+		if c.address == address && c.secure == secure {
 			t.idle = slices.Delete(t.idle, i, i+1)
 			return c
 		}
 	}
-	c := &httpConn{transport: t, address: address}
-	c.conn = t.Host.Dial(address, c.received, c.closed)
+	c, host := &httpConn{transport: t, address: address, secure: secure}, t.Host
+	if secure {
+		host = t.Secure
+	}
+	c.conn = host.Dial(address, c.received, c.closed)
 	return c
 }
 
@@ -94,6 +98,7 @@ func (t *Transport) connect(address netip.AddrPort) *httpConn {
 type httpConn struct {
 	transport *Transport
 	address   netip.AddrPort
+	secure    bool
 	conn      Conn
 	input     []byte
 	done      func(Response, error)

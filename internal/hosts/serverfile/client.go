@@ -28,6 +28,8 @@ type Client struct {
 
 	Etcd *Template `key:"etcd" doc:"Address of etcd's gRPC API, as IP:port. Adds the workload that checks that API."`
 
+	TLS TLS `key:"tls" doc:"Turns on TLS for these addresses, and configures it for every https URL."`
+
 	Definite []Match `key:"definite" doc:"Errors that guarantee that the operation had no effect."`
 	Unknown  []Match `key:"unknown" doc:"Responses that look successful but leave the outcome unknown."`
 	Reads    Text    `key:"reads" doc:"linearizable (default), leader (fresh only at the leader) or stale."`
@@ -131,6 +133,7 @@ type JSON struct{ Template }
 var validMethod = regexp.MustCompile(`^[A-Z]*$`)
 
 func (v validator) client(c *Client) {
+	v.tls(&c.TLS)
 	kinds := 0
 	for _, address := range []*Template{c.NATS, c.Raftd} {
 		if address == nil {
@@ -239,8 +242,9 @@ func (v validator) request(r *Request, available string, required ...string) {
 			v.errorf(r.Position, "the request does not use {%s} in its url, headers or body", name)
 		}
 	}
-	if u, err := url.Parse(r.URL.Expand(SampleVars())); err != nil || u.Scheme != "http" || !validAddress(u.Host) {
-		v.errorf(r.URL.Position, "expected a URL such as http://{ip}:7000/path; for TLS, use a command client")
+	u, err := url.Parse(r.URL.Expand(SampleVars()))
+	if err != nil || u.Scheme != "http" && u.Scheme != "https" || !validAddress(u.Host) {
+		v.errorf(r.URL.Position, "expected a URL such as http://{ip}:7000/path, or the same with https")
 	}
 	if !validMethod.MatchString(r.Method.Text) {
 		v.errorf(r.Method.Position, "expected an HTTP method in upper case, such as PUT")

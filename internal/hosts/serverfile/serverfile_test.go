@@ -64,7 +64,7 @@ func TestParseErrors(t *testing.T) {
 		{`"{name}={ip}:7000"`, "{name}={ip}:7000", ":3:13: YAML"},
 		{"  http:", "  command: [c]\n  http:", ":5:3: client needs exactly one"},
 		{"PUT", "put", ":6:21: expected an HTTP method"},
-		{"http://", "https://", ":6:31: expected a URL"},
+		{"http://", "ftp://", ":6:31: expected a URL"},
 		{`"{value}"`, "x", ":6:12: the request does not use {value}"},
 		{"404", "''", "an empty pattern"},
 		{`\d+)`, `\d+`, ":9:11: leader: error parsing regexp"},

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 
+	"raftsim/internal/util/tlsrecord"
 	"raftsim/internal/wire/record"
 )
 
@@ -14,14 +15,8 @@ type Secrets func(sender Direction, label string, clientRandom []byte) []byte
 // Decrypt makes a new connection decode the protocol inside TLS 1.3, or inside an AEAD suite of TLS 1.2.
 func (c *Conn) Decrypt(secrets Secrets) { c.secrets = secrets }
 
-// Content types of records, and types of handshake messages (RFC 8446).
-const (
-	tlsChangeCipherSpec, tlsHandshake, tlsApplicationData = 20, 22, 23
-
-	tlsClientHello, tlsServerHello, tlsFinished, tlsKeyUpdate = 1, 2, 20, 24
-
-	tlsHeaderSize, tlsRandomSize = 5, 32
-)
+// Types of handshake messages (RFC 8446).
+const tlsClientHello, tlsServerHello, tlsFinished, tlsKeyUpdate = 1, 2, 20, 24
 
 var (
 	errNoSecrets = fmt.Errorf("%w: the connection uses TLS, and its secrets are unknown; have the program write them to "+
@@ -39,14 +34,14 @@ type tlsStream struct {
 	conn, inner *Conn
 	// randoms holds the random value of each side's hello.
 	randoms [2][]byte
-	suite   *tlsSuite
+	suite   *tlsrecord.Suite
 	halves  [2]tlsHalf
 }
 
 // tlsHalf is the state of one direction.
 type tlsHalf struct {
 	// cipher is nil until a record needs it.
-	cipher *tlsCipher
+	cipher *tlsrecord.Cipher
 	// established is set by ChangeCipherSpec in TLS 1.2, and by Finished in TLS 1.3.
 	established bool
 	// handshake holds the decrypted part of a handshake message of TLS 1.3.
@@ -58,24 +53,24 @@ func newTLS(c *Conn) *tlsStream {
 }
 
 func (s *tlsStream) step(dir Direction, b []byte, at int64) (int, error) {
-	if len(b) < tlsHeaderSize {
+	if len(b) < tlsrecord.HeaderSize {
 		return 0, nil
 	}
-	payload, size, err := prefixed(b[tlsHeaderSize-2:], 2)
+	payload, size, err := prefixed(b[tlsrecord.HeaderSize-2:], 2)
 	if size == 0 {
 		return 0, err
 	}
-	size += tlsHeaderSize - 2
+	size += tlsrecord.HeaderSize - 2
 	content, half := b[0], &s.halves[dir]
 	switch {
-	case content == tlsHandshake && s.randoms[dir] == nil:
+	case content == tlsrecord.Handshake && s.randoms[dir] == nil:
 		return size, s.hello(dir, payload)
-	case content == tlsApplicationData && s.suite == nil:
+	case content == tlsrecord.ApplicationData && s.suite == nil:
 		return 0, errTLSHandshake
 	case s.suite == nil:
-	case s.suite.tls13 && content == tlsApplicationData, !s.suite.tls13 && half.established:
-		return size, s.decrypt(dir, b[:tlsHeaderSize], payload, at+int64(size))
-	case !s.suite.tls13 && content == tlsChangeCipherSpec:
+	case s.suite.TLS13 && content == tlsrecord.ApplicationData, !s.suite.TLS13 && half.established:
+		return size, s.decrypt(dir, b[:tlsrecord.HeaderSize], payload, at+int64(size))
+	case !s.suite.TLS13 && content == tlsrecord.ChangeCipherSpec:
 		half.established = true
 	}
 	return size, nil
@@ -85,10 +80,11 @@ func (s *tlsStream) step(dir Direction, b []byte, at int64) (int, error) {
 // client random and suite.
 func (s *tlsStream) hello(dir Direction, b []byte) error {
 	const randomAt = 4 + 2 // after the message's header and the version
-	if len(b) <= randomAt+tlsRandomSize || b[0] != [2]byte{tlsClientHello, tlsServerHello}[dir] {
+	if len(b) <= randomAt+tlsrecord.RandomSize || b[0] != [2]byte{tlsClientHello, tlsServerHello}[dir] {
 		return errTLSHandshake
 	}
-	s.randoms[dir], b = append([]byte(nil), b[randomAt:randomAt+tlsRandomSize]...), b[randomAt+tlsRandomSize:]
+	s.randoms[dir] = append([]byte(nil), b[randomAt:randomAt+tlsrecord.RandomSize]...)
+	b = b[randomAt+tlsrecord.RandomSize:]
 	if dir == FromClient {
 		return nil
 	}
@@ -97,7 +93,7 @@ func (s *tlsStream) hello(dir Direction, b []byte) error {
 		return errTLSHandshake
 	}
 	id := bigEndian(b[suiteAt : suiteAt+2])
-	if s.suite = tlsSuiteByID(id); s.suite == nil {
+	if s.suite = tlsrecord.SuiteByID(uint16(id)); s.suite == nil {
 		return fmt.Errorf("%w: TLS uses the cipher suite %#04x; raftsim decrypts AES-GCM and ChaCha20-Poly1305",
 			ErrUnknownProtocol, id)
 	}
@@ -111,13 +107,13 @@ func (s *tlsStream) decrypt(dir Direction, header, payload []byte, end int64) (e
 			return err
 		}
 	}
-	content, plain, ok := half.cipher.open(header, payload)
+	content, plain, ok := half.cipher.Open(header, payload)
 	switch {
 	case !ok:
 		return errTLSRecord
-	case content == tlsHandshake && s.suite.tls13:
+	case content == tlsrecord.Handshake && s.suite.TLS13:
 		return half.handshakeData(plain)
-	case content != tlsApplicationData || len(plain) == 0:
+	case content != tlsrecord.ApplicationData || len(plain) == 0:
 		return nil
 	}
 	records, err := s.inner.Feed(dir, plain)
@@ -133,10 +129,10 @@ func (s *tlsStream) emit(records []record.Record, end int64) {
 	}
 }
 
-func (s *tlsStream) newCipher(dir Direction) (*tlsCipher, error) {
+func (s *tlsStream) newCipher(dir Direction) (*tlsrecord.Cipher, error) {
 	label := [2]string{"CLIENT", "SERVER"}[dir]
 	switch {
-	case !s.suite.tls13:
+	case !s.suite.TLS13:
 		label = "CLIENT_RANDOM"
 	case s.halves[dir].established:
 		label += "_TRAFFIC_SECRET_0"
@@ -147,10 +143,10 @@ func (s *tlsStream) newCipher(dir Direction) (*tlsCipher, error) {
 	if secret == nil {
 		return nil, errNoSecrets
 	}
-	if s.suite.tls13 {
-		return s.suite.cipher13(secret)
+	if s.suite.TLS13 {
+		return s.suite.Cipher13(secret)
 	}
-	return s.suite.cipher12(secret, s.randoms, dir)
+	return s.suite.Cipher12(secret, s.randoms[FromClient], s.randoms[FromServer], dir == FromServer)
 }
 
 // handshakeData follows the messages of TLS 1.3 that change the keys.
@@ -165,7 +161,7 @@ func (h *tlsHalf) handshakeData(data []byte) error {
 		case kind == tlsFinished && !h.established:
 			h.established, h.cipher = true, nil
 		case kind == tlsKeyUpdate && h.cipher != nil:
-			if h.cipher, err = h.cipher.updated(); err != nil {
+			if h.cipher, err = h.cipher.Updated(); err != nil {
 				return err
 			}
 		}
