@@ -50,6 +50,13 @@ func TestEtcdBugs(t *testing.T) {
 	if !strings.Contains(string(version), "Version: 3.4.23") {
 		t.Skip("these bugs are those of etcd 3.4.23")
 	}
+	t.Run("unsynced-certificate", func(t *testing.T) {
+		f, err := scenarios.Load(filepath.Join("testdata", "etcd", "unsynced-certificate.yaml"))
+		require.NoError(t, err)
+		r := f.Run(1, open(t, "etcd", "--peer-auto-tls"))
+		require.Equal(t, scenarios.Violation, r.Verdict)
+		require.Contains(t, r.Line()+r.Stack, "failed to find any PEM data")
+	})
 	// Every step of a compaction is then committed separately. The flag replaces a variable of the built-in file.
 	o := open(t, "etcd", "--experimental-compaction-batch-limit=1")
 	for name, codes := range map[string][]string{
