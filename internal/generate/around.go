@@ -39,7 +39,7 @@ func Around(base *script.Scenario, seed uint64, under *subject.Subject, faults S
 		}
 	}
 	if under.Capabilities().Has(capability.OpaqueDisk) {
-		f.addAudit(false)
+		f.addAudit(false, 0)
 	}
 	return finish(s)
 }

@@ -51,12 +51,23 @@ func (f *fitter) fitTraits() {
 	if outage {
 		f.appendOutage(one(d, script.FateLost, script.FateLost, script.FateDrawn, script.FateKept))
 	}
-	f.addAudit(outage)
+	f.addAudit(outage, f.snapshotWrites())
+}
+
+// snapshotWrites returns the writes with which the audit tries to reach a snapshot, or 0. They are wasted on a server
+// that takes none, so the larger bound is rare. The longest absence of a follower is 250 or 1,250 writes.
+func (f *fitter) snapshotWrites() int {
+	caps, d := f.under.Capabilities(), f.roll("snapshot transfer")
+	ownBacklog := slices.ContainsFunc(caps.Activities, func(a capability.Activity) bool { return a.NeedsLag })
+	if !caps.Has(capability.WireLogs|capability.Writes) || ownBacklog || !d.chance(20) {
+		return 0
+	}
+	return one(d, 310, 310, 310, 1550)
 }
 
 // addAudit ends the run with an audit. After an outage under load, another one would only cost more boots.
-func (f *fitter) addAudit(afterOutage bool) {
-	var audit script.Audit
+func (f *fitter) addAudit(afterOutage bool, snapshotWrites int) {
+	audit := script.Audit{SnapshotWrites: snapshotWrites}
 	for _, name := range script.ProvokingFaults() {
 		fault := subject.Fault(name)
 		if f.under.Survives(fault) && f.forbids(fault) || afterOutage && fault == subject.FaultCrash {

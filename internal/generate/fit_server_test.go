@@ -39,6 +39,21 @@ func TestScenariosForServers(t *testing.T) {
 	}
 }
 
+func TestSomeAuditsReachSnapshots(t *testing.T) {
+	count := func(under *subject.Subject) (n int) {
+		for seed := range uint64(100) {
+			s, err := script.Read("generated", script.Format(Fit(World(seed), seed, under, Selection{})))
+			require.NoError(t, err, "seed %d", seed)
+			n += min(s.Expect[len(s.Expect)-1].Want.(script.Audit).SnapshotWrites, 1)
+		}
+		return n
+	}
+	under := serverSubject()
+	require.Zero(t, count(under), "nothing would show the snapshot")
+	under.Declared.Have |= capability.Wire
+	require.InDelta(t, 20, count(under), 10)
+}
+
 func TestServersDoNotWaitOutHiddenEvents(t *testing.T) {
 	base, err := script.Read("chain.yaml", []byte(`
 name: chain

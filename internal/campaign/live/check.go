@@ -83,6 +83,8 @@ func impossible(a script.Action) string {
 			what = "full"
 		case a.FailSyncs:
 			what = "failing"
+		case a.Stall != "":
+			return "disk: raftsim cannot stall the files of real nodes"
 		case a.Copied:
 			return "disk: raftsim does not modify the disks of real nodes"
 		case a.Crashes > 0:

@@ -11,6 +11,7 @@ import (
 
 	"raftsim/internal/campaign/fuzz"
 	"raftsim/internal/campaign/triage"
+	"raftsim/internal/model/capability"
 	"raftsim/scenarios"
 )
 
@@ -36,6 +37,9 @@ type campaign struct {
 	// The progress line reads these fields; change them through Update. full means that states is a lower bound.
 	runs, newFailures, states uint64
 	full                      bool
+
+	// withSnapshots counts the runs in which a snapshot was decoded.
+	withSnapshots uint64
 
 	met       meetings
 	faults    []scenarios.Fault
@@ -72,6 +76,7 @@ func (c *campaign) start(s Streams) error {
 // each records a run and reports whether the campaign should continue.
 func (c *campaign) each(p *fuzz.Played) bool {
 	c.met.add(p.Result.Meetings)
+	c.withSnapshots += min(p.Result.SnapshotsSent, 1)
 	c.faults = scenarios.AddFaults(c.faults, p.Result.AllFaults)
 	c.unchecked.Add(&p.Result)
 	c.vacuous.Add(&p.Result)
@@ -228,6 +233,7 @@ func (c *campaign) end(ctx context.Context, seedsRemain bool) error {
 	code := c.failed.conclude(out, runs, interrupted)
 	if c.runs > c.before.Runs {
 		out.Printf("%s\n", whatWentWrong(c.faults))
+		c.printSnapshots(out)
 	}
 	if c.f.coverage || c.f.strategy == fuzz.Swarm && c.runs-c.before.Runs >= runsToMiss {
 		c.met.print(out, c.f.coverage)
@@ -236,6 +242,19 @@ func (c *campaign) end(ctx context.Context, seedsRemain bool) error {
 		return fmt.Errorf("cannot write results: %w", unwritten)
 	}
 	return End(code)
+}
+
+// printSnapshots reports a campaign in which a server sent no snapshot. --coverage counts the runs that sent one.
+func (c *campaign) printSnapshots(s Streams) {
+	runs := Count(c.runs-c.before.Runs, "run")
+	switch {
+	case !s.Subject.Capabilities().Has(capability.Operated | capability.WireElections):
+	case c.withSnapshots == 0:
+		s.Sayf("no snapshot was sent in %s, so snapshots are untested; if the server takes them, "+
+			"fuzz for longer or lower its threshold\n", runs)
+	case c.f.coverage:
+		s.Sayf("a snapshot was sent in %d of %s\n", c.withSnapshots, runs)
+	}
 }
 
 // conclude prints the totals of a campaign and returns its exit code.

@@ -30,6 +30,8 @@ type wireWatch struct {
 	commit raft.Index
 	// preVotes is set once a pre-vote has been requested.
 	preVotes bool
+	// snapshots counts the snapshot messages of the primary group.
+	snapshots uint64
 	// hasGroups is set once a secondary group has sent a message.
 	hasGroups bool
 	// sideFed is set once a message has had [wire.Message].SideFed.
@@ -79,6 +81,9 @@ func (ww *wireWatch) Sent(m *wire.Message) {
 	ww.traffic = true
 	ww.sideFed = ww.sideFed || m.SideFed
 	ww.preVotes = ww.preVotes || m.Kind == wire.PreVote
+	if m.Kind == wire.Snapshot {
+		ww.snapshots++
+	}
 	if w.OnWire != nil {
 		w.OnWire(m, false)
 	}
@@ -226,6 +231,14 @@ func (w *Watch) lookAtWire(n *Node) {
 	if s.Role != was.Role || s.Term != was.Term {
 		w.roleChanged(n, &was)
 	}
+}
+
+// SnapshotsSent returns the number of decoded messages that carried a snapshot of the primary group, or a part of one.
+func (w *Watch) SnapshotsSent() uint64 {
+	if w.wire == nil {
+		return 0
+	}
+	return w.wire.snapshots
 }
 
 // noteSnapshot counts a snapshot transfer that no other source shows.

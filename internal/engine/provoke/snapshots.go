@@ -22,18 +22,19 @@ func (d *driver) outdatedSnapshots() {
 	d.missed("no snapshot reached a follower that had later entries")
 }
 
-// fill commits enough writes for a snapshot.
-func (d *driver) fill(leader raft.NodeID) {
+// fill makes some writes, and reports whether the leader kept serving them.
+func (d *driver) fill(leader raft.NodeID, writes int) bool {
 	const batch = 4
-	for range snapshotWrites / batch {
+	for ; writes > 0; writes -= batch {
 		var calls []*workload.Call
-		for range batch {
+		for range min(batch, writes) {
 			calls = append(calls, d.put(leader))
 		}
 		if d.finish(d.timeouts(2), calls...) == 0 {
-			return
+			return false
 		}
 	}
+	return true
 }
 
 // lateSnapshot holds the first snapshot for a follower until it has caught up by another one, and has compacted its
@@ -45,7 +46,7 @@ func (d *driver) lateSnapshot() bool {
 	}
 	follower, base := d.others(leader)[0], d.trace.nodes[leader].led
 	d.crash(follower)
-	d.fill(leader)
+	d.fill(leader, snapshotWrites)
 	from, end := d.trace.mark(), d.trace.nodes[leader].led
 	all := d.hold("snapshots", d.voters(), just(follower), kinds(wire.Snapshot))
 	d.restart(follower)
@@ -68,7 +69,7 @@ func (d *driver) lateSnapshot() bool {
 	d.release(all)
 	d.finish(d.timeouts(2), d.put(leader))
 	if d.until(d.timeouts(patience/2), func() bool { return d.trace.nodes[follower].acked.index > first.Index }) {
-		d.fill(leader)
+		d.fill(leader, snapshotWrites)
 	}
 	from = d.trace.mark()
 	d.release(late)

@@ -36,6 +36,7 @@ func (t *timeline) setDisks(e *entry) int {
 // gives up again.
 func (t *timeline) mendDisks(e *entry) {
 	t.setDisks(e)
+	t.endStall(e)
 	for _, id := range e.nodes {
 		if d := t.p.Disk(id); t.p.World.GaveUp(id) != nil && !d.Full && !d.FailSyncs {
 			t.p.World.Restart(id)

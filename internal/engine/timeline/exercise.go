@@ -100,6 +100,9 @@ func (p *Play) lack(e *entry, quiet bool) string {
 	if a, ok := e.Action.(script.SetDisk); ok && what == "" && (a.Full || a.FailSyncs) && !p.timeline.metFaults(e) {
 		return "no write occurred during the fault"
 	}
+	if what == "" && stallsFiles(*e.Entry) && !e.stalled {
+		return "no such file was synced during the fault"
+	}
 	return what
 }
 

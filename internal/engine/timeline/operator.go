@@ -45,6 +45,9 @@ func (t *timeline) prepareServer(id raft.NodeID, process replica.Process) {
 	if t.p.World.Damaged(id) {
 		t.p.Watch.PutBack(id) // a flipped bit near the end of a log cannot be told from a torn write
 	}
+	if slices.ContainsFunc(t.p.Scenario.Timeline, stallsFiles) {
+		server.StallSyncs(func(path string) bool { return t.stalls(id, path) })
+	}
 	if slices.ContainsFunc(t.p.Scenario.Timeline, awaitsInside) {
 		server.Observe(func(o operator.Occurrence) { t.observeInside(o, id) })
 		t.listenToAssertions()

@@ -65,6 +65,8 @@ type entry struct {
 	cuts   []sim.CutID
 	// effects counts what it did; an entry that did nothing was not exercised.
 	effects int
+	// stalled is set once the entry has made a sync wait.
+	stalled bool
 	// beyond says why the Raft under test cannot do it, "" when it can.
 	beyond string
 	// writes is how many writes had been acknowledged when it started, acknowledged how many were while it lasted.

@@ -68,6 +68,10 @@ func (r *Run) provoke() {
 		switch want := want.(type) {
 		case script.Audit:
 			p.auditAt = r.Now()
+			r.transferSnapshot(want)
+			if r.over() {
+				return
+			}
 			faults = provoke.Audit(r.provokeEnv(), want)
 		case script.Rule:
 			var evidence *rule.Evidence
@@ -86,6 +90,15 @@ func (r *Run) provoke() {
 	}
 	if !r.over() {
 		r.checkOutcomes()
+	}
+}
+
+// transferSnapshot compares the replicas before the audit's restarts can repair a wrongly installed snapshot.
+func (r *Run) transferSnapshot(want script.Audit) {
+	p, before := &r.provocation, r.watch.SnapshotsSent()
+	p.faults = addFaults(p.faults, provoke.SnapshotTransfer(r.provokeEnv(), want))
+	if r.watch.SnapshotsSent() > before {
+		r.compareDigests()
 	}
 }
 

@@ -111,6 +111,8 @@ type Result struct {
 	Rules []rule.Evidence
 	// WritesAccounted reports that every acknowledged put was found in an entry that was committed and not replaced.
 	WritesAccounted bool
+	// SnapshotsSent counts the decoded messages that carried a snapshot, or a part of one.
+	SnapshotsSent uint64
 	// AuditAt is when the audit began, or 0 if the run did not get to one.
 	AuditAt time.Duration
 	// NotJudged lists the checks skipped because the subject does not support them, with reasons.
@@ -219,6 +221,7 @@ func (r *Run) sumUp(res *Result) {
 	res.History, res.Linearizability = r.play.History(), r.history
 	ops, unknown := res.History.Len()
 	res.Ops, res.OpsUnknown = uint64(ops), uint64(unknown)
+	res.SnapshotsSent = w.SnapshotsSent()
 	res.States, res.Faults, res.Meetings = w.States(), r.play.Faults(), r.play.Meetings()
 	if p := &r.provocation; len(p.wants) > 0 {
 		res.Faults, res.Rules, res.AuditAt = addFaults(res.Faults, p.faults), p.evidence, p.auditAt

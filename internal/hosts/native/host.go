@@ -43,6 +43,9 @@ type Host struct {
 	Label func(*kernel.Packet) replica.Message
 	// Locate, if set, replaces [NodeAt].
 	Locate func(netip.Addr) raft.NodeID
+	// Stalls, if set, reports whether the syncs of a file have to wait for [Host.ResumeSyncs].
+	Stalls  func(path string) bool
+	stalled []stalledSync
 	// Title names the host in progress lines. The default is the result of String.
 	Title string
 	// BusyLoop is set once a program has kept busy-waiting.

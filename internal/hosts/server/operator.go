@@ -235,6 +235,20 @@ func (n *node) observeLine(line string) {
 	}
 }
 
+// StallSyncs implements [operator.Server].
+func (n *node) StallSyncs(stalls func(path string) bool) {
+	for _, h := range n.hosts {
+		h.Stalls = stalls
+	}
+}
+
+// ResumeSyncs implements [operator.Server].
+func (n *node) ResumeSyncs() {
+	for _, h := range n.hosts {
+		h.Host.ResumeSyncs()
+	}
+}
+
 // Yield implements [operator.Server].
 func (n *node) Yield() {
 	for _, h := range n.hosts {

@@ -69,6 +69,16 @@ func TestOperator(t *testing.T) {
 		}, r.NotExercised)
 		require.Contains(t, r.Faults, scenarios.Fault{Kind: "run compact", Asked: 2, Fired: 1})
 	})
+	t.Run("a stall keeps only the syncs of matching files waiting", func(t *testing.T) {
+		const stall = `{during: 1s..3s, disk: {stall: %q}}`
+		free, _ := operate(t, correct, fmt.Sprintf(stall, "*.other"))
+		require.Equal(t, []string{"line 4: disk: no such file was synced during the fault"}, free.NotExercised)
+		require.Less(t, free.Measurements.Downtime, time.Second)
+
+		r, _ := operate(t, correct, fmt.Sprintf(stall, "log-*"))
+		requireExercised(t, r)
+		require.InDelta(t, 2*time.Second, r.Measurements.Downtime, float64(500*time.Millisecond))
+	})
 	t.Run("a stop lets the server save its data and loses no write", func(t *testing.T) {
 		buffered := with("buffered")
 		r, _ := operate(t, buffered, "{during: 2s..2500ms, stop: n1}")

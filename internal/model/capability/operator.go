@@ -63,6 +63,10 @@ func (s Set) Action(action script.Action) Gap {
 		if a.Files != "" {
 			return s.Operable()
 		}
+	case script.SetDisk:
+		if a.Stall != "" {
+			return s.Operable()
+		}
 	case script.Upgrade:
 		if s.Has(Operated) && !s.Operator.Upgrade {
 			return Gap{"the server file has no upgrade command", "set upgrade in the server file"}

@@ -28,6 +28,11 @@ type Server interface {
 	// UseUpgrade selects the upgrade command. It must be called in the event of the boot.
 	UseUpgrade()
 
+	// StallSyncs makes the syncs of a file wait if stalls holds for its absolute path. ResumeSyncs asks again for the
+	// syncs that wait.
+	StallSyncs(stalls func(path string) bool)
+	ResumeSyncs()
+
 	// Observe reports the node's log lines and file operations from now on.
 	Observe(func(Occurrence))
 	// Yield lets other events precede the node's next system call.

@@ -34,7 +34,7 @@ func (f Fate) String() string {
 const mostMoments = 1000
 
 var (
-	diskKeys = []string{"sync", "fail", "unsynced", "order", "crash", "end", "rot"}
+	diskKeys = []string{"sync", "fail", "unsynced", "order", "crash", "end", "rot", "stall"}
 	rotWords = []string{"log", "snapshot"}
 )
 
@@ -107,6 +107,10 @@ func (r *reader) disk(n *node) (Action, bool) {
 		_, ok := r.word(n, "end", []string{"as-begun"})
 		d.Copied, sound = true, sound && ok
 	}
+	if n := f.get("stall"); n != nil {
+		d.Stall, ok = r.filePattern(n)
+		sound = sound && ok
+	}
 	return d, sound
 }
 
@@ -135,6 +139,9 @@ func (d SetDisk) parts() string {
 	}
 	if d.Copied {
 		keys = append(keys, "end: as-begun")
+	}
+	if d.Stall != "" {
+		keys = append(keys, "stall: "+strconv.Quote(d.Stall))
 	}
 	return "{" + strings.Join(keys, ", ") + "}"
 }

@@ -14,7 +14,8 @@ var (
 		measureKeys, metricNames, []string{"sometimes", "violates", "audit", "rule"})
 	deadlineKeys = []string{"leader", "members", "replicas", "lag"}
 	windowKeys   = slices.Concat([]string{"leader", "lag"}, measureKeys, metricNames)
-	expectKeys   = slices.Concat([]string{"by", "during"}, wantKeys, []string{"within", "of", "subject", "without"})
+	expectKeys   = slices.Concat(
+		[]string{"by", "during"}, wantKeys, []string{"within", "of", "subject", "without", "snapshot_writes"})
 )
 
 func (r *reader) expect(n, root *node) {
@@ -136,7 +137,7 @@ func (r *reader) expectation(n *node) (Expectation, bool) {
 // fitting checks that what goes along with an expectation belongs to it.
 func (r *reader) fitting(f fields, want string) bool {
 	ok := true
-	for _, p := range f.among([]string{"by", "during", "within", "of", "without"}) {
+	for _, p := range f.among([]string{"by", "during", "within", "of", "without", "snapshot_writes"}) {
 		whose := ""
 		switch {
 		case p.key == "by" && !slices.Contains(deadlineKeys, want):
@@ -147,6 +148,8 @@ func (r *reader) fitting(f fields, want string) bool {
 			whose = "leader"
 		case p.key == "without" && want != "audit" && want != "rule":
 			whose = "audit or rule"
+		case p.key == "snapshot_writes" && want != "audit":
+			whose = "audit"
 		default:
 			continue
 		}

@@ -411,6 +411,9 @@ func (w *writer) expectation(want Want) {
 		w.line(2, "- history: linearizable")
 	case Audit:
 		w.provocation("audit", "all", want.Without)
+		if want.SnapshotWrites > 0 {
+			w.line(4, "snapshot_writes: "+strconv.Itoa(want.SnapshotWrites))
+		}
 	case Rule:
 		w.provocation("rule", want.Name, want.Without)
 	case LeaderElected:

@@ -11,7 +11,12 @@ import (
 type Audit struct {
 	// Without names the faults that it must not inject.
 	Without []string
+	// SnapshotWrites, if not 0, bounds the writes with which it first makes a leader send a snapshot.
+	SnapshotWrites int
 }
+
+// mostSnapshotWrites bounds [Audit].SnapshotWrites.
+const mostSnapshotWrites = 100_000
 
 // Rule provokes the situations in which one of Raft's rules matters, after all other checks.
 type Rule struct {
@@ -40,7 +45,12 @@ func (r *reader) provocation(f fields, want pair) (Want, bool) {
 		without, listed = r.names(n, "fault", "faults", ProvokingFaults())
 	}
 	if want.key == "audit" {
-		return Audit{without}, r.only(want.value, "all") && listed
+		audit := Audit{Without: without}
+		if n := f.get("snapshot_writes"); n != nil {
+			writes, ok := r.integer(n, 1, mostSnapshotWrites)
+			audit.SnapshotWrites, listed = int(writes), listed && ok
+		}
+		return audit, r.only(want.value, "all") && listed
 	}
 	name, ok := r.word(want.value, "rule", rule.Names())
 	return Rule{name, without}, ok && listed

@@ -388,6 +388,8 @@ func actionSchema() *jsonschema.Schema {
 		property{"end",
 			"When the window ends, rolls the disks back to its start and restarts the nodes. This is outside Raft's " +
 				"fault model.", oneWord("as-begun")},
+		property{"stall", "Makes the syncs of a server's files that match a pattern wait until the entry ends.",
+			&jsonschema.Schema{Type: "string"}},
 		property{"rot",
 			"Flips a bit in a log or snapshot file, or in a server's file that matches a pattern. The node reads it at " +
 				"its next boot. Cannot be undone or combined with other keys.",
@@ -587,6 +589,8 @@ func expectationSchema() *jsonschema.Schema {
 		property{"rule", "After the other checks, provokes the situations in which this rule of Raft matters.",
 			oneWord(rule.Names()...)},
 		property{"without", "With audit or rule, the faults that it must not inject.", oneOrMore(ProvokingFaults())},
+		property{"snapshot_writes", "With audit, the most writes with which it first makes a leader send a snapshot.",
+			whole(1, mostSnapshotWrites)},
 		property{"within", "With leader: elected, a limit on the terms that the election may take.", within},
 		property{"of", "The action whose last occurrence starts the count for within.", oneWord(verbKeys...)},
 		property{"subject", "Restricts the expectation to one Raft implementation, such as raftsim.",
@@ -596,6 +600,7 @@ func expectationSchema() *jsonschema.Schema {
 	s.OneOf = append(s.OneOf, having(measureKeys...)...)
 	s.OneOf = append(s.OneOf, having("audit", "rule")...)
 	s.DependentRequired = map[string][]string{"within": {"of", "leader"}, "of": {"within", "leader"}}
+	s.DependentRequired["snapshot_writes"] = []string{"audit"}
 	s.DependentSchemas = map[string]*jsonschema.Schema{
 		"by":      {AnyOf: having(deadlineKeys...), Not: &jsonschema.Schema{Required: []string{"within"}}},
 		"without": {AnyOf: having("audit", "rule")},

@@ -297,6 +297,8 @@ type (
 		Crashes int
 		// Copied rolls the disks back, when the action ends, to their state at its start.
 		Copied bool
+		// Stall, if set, is a pattern of a server's files whose syncs wait until the action ends.
+		Stall string
 	}
 	// RotDisk flips one bit in the log or snapshot of each node in Entry.On. Files, if set, selects a server's files by
 	// a pattern instead.

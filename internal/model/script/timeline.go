@@ -166,6 +166,10 @@ func (r *reader) entry(n *node, depth int) (placed, bool) {
 		r.at(triggers[0].pos, "hold needs an end, at which the messages are delivered; use during")
 		sound = false
 	}
+	if disk, _ := e.Action.(SetDisk); disk.Stall != "" && sound && !e.Trigger.Ends() {
+		r.at(verb.pos, "stall needs an end, at which the syncs proceed; use during")
+		sound = false
+	}
 	if _, rot := e.Action.(RotDisk); rot && e.Trigger.Ends() {
 		r.at(triggers[0].pos, "corruption cannot be undone; use at")
 		sound = false

@@ -16,6 +16,12 @@ type Disk interface {
 	StartSync(ticket uint64, finish func(ok bool))
 }
 
+// Staller is a [Disk] that can keep the syncs of some files waiting.
+type Staller interface {
+	// Stall reports whether a sync of the file has to wait. If so, a later event calls start.
+	Stall(path func() string, start func()) bool
+}
+
 // Load places a directory of the disk at an absolute path, and returns it. Without a disk it starts empty.
 func (f *FS) Load(disk Disk, name string) *Inode {
 	var root *Inode
@@ -86,7 +92,11 @@ func (n *Inode) Sync(from, to int64, ticket uint64) error {
 	if err := n.collect(from, to); err != nil {
 		return err
 	}
-	n.fs.disk.StartSync(ticket, n.fs.drive.Sync(n.stored))
+	finish := n.fs.drive.Sync(n.stored)
+	start := func() { n.fs.disk.StartSync(ticket, finish) }
+	if disk, ok := n.fs.disk.(Staller); !ok || !disk.Stall(n.Path, start) {
+		start()
+	}
 	return nil
 }
 
