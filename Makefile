@@ -51,7 +51,7 @@ sweep: long ## run the long tests: 50 seeds per scenario (SEEDS=200 for all), mu
 long:
 	$(TEST) $$($(GO) run ./.ci/long -except $$($(GO) list $(MUTATION)) $(ALL)) -skip '^TestScenarios$$'
 
-servers: native ## run the tests of native programs (Linux x86-64); a test is skipped if its program is not installed
+servers: native ## run the tests of native programs (Linux); a test is skipped if its program is not installed
 	$(TEST) ./internal/linux/tracer/... ./internal/linux/kernel/...
 
 # The part of servers that neither `make test` nor `make long` repeats.
@@ -114,7 +114,7 @@ image: ## build the raftd container image
 
 raftsim-image: ## build the raftsim container image, for fuzzing on many machines
 	mkdir -p bin/image/tmp
-	CGO_ENABLED=0 GOOS=linux GOARCH=amd64 $(GO) build $(TRIM) -ldflags '-s -w' -o bin/image/raftsim ./cmd/raftsim
+	CGO_ENABLED=0 GOOS=linux $(GO) build $(TRIM) -ldflags '-s -w' -o bin/image/raftsim ./cmd/raftsim
 	docker build -q -t raftsim/raftsim -f scenarios/fuzz/Dockerfile .
 
 up: image ## start five nodes in containers

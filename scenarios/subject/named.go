@@ -5,6 +5,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"raftsim/internal/linux/abi"
 )
 
 // Shipped is the name of the built-in Raft, which a nil *Subject represents.
@@ -54,7 +56,7 @@ func (s *Subject) String() string {
 }
 
 // Plays checks whether this subject can replay a file recorded with another, given as a [Subject.String] or "" for the
-// built-in Raft. A different version yields a notice, and a different name an error.
+// built-in Raft. A different version or architecture yields a notice, and a different name an error.
 func (s *Subject) Plays(written string) (notice string, err error) {
 	if written == "" {
 		written = Shipped
@@ -62,6 +64,11 @@ func (s *Subject) Plays(written string) (notice string, err error) {
 	name, version, _ := strings.Cut(written, " ")
 	if mine, _, _ := strings.Cut(s.String(), " "); name != mine {
 		return "", fmt.Errorf("recorded with %s, but this program tests %s", written, s)
+	}
+	recorded, here := abi.OfVersion(version).Name, s.Capabilities().Architecture
+	if version != "" && here != "" && recorded != here {
+		return fmt.Sprintf("recorded on %s, but this machine is %s, where the same seed gives a different run; "+
+			"--search looks for the failure with other seeds", recorded, here), nil
 	}
 	if s != nil && version != "" && version != s.Version {
 		return fmt.Sprintf("recorded with %s, but this is %s, which may behave differently", written, s), nil

@@ -5,6 +5,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"raftsim/internal/model/capability"
 	"raftsim/raft"
 	"raftsim/raft/replica"
 	"raftsim/scenarios/subject"
@@ -15,6 +16,10 @@ func boot(raft.NodeID, replica.Env, replica.Options) (replica.Process, error) { 
 // A file is for the subject that it names, in any version; one that names none is for the Raft that ships.
 func TestPlays(t *testing.T) {
 	etcd := &subject.Subject{Name: "etcd", Version: "v3.7.0"}
+	native := func(architecture, version string) *subject.Subject {
+		return &subject.Subject{Name: "kv", Version: version, Declared: &capability.Set{Architecture: architecture}}
+	}
+	const differs = ", where the same seed gives a different run; --search looks for the failure with other seeds"
 	for _, c := range []struct {
 		s           *subject.Subject
 		written     string
@@ -25,6 +30,10 @@ func TestPlays(t *testing.T) {
 		{s: nil, written: "etcd v3.7.0", err: "recorded with etcd v3.7.0, but this program tests raftsim"},
 		{s: etcd, written: "etcd v3.7.0"},
 		{s: etcd, written: "etcd"},
+		{s: native("arm64", "1a on arm64"), written: "kv 1a on arm64"},
+		{s: native("arm64", "1a on arm64"), written: "kv"},
+		{s: native("arm64", "1a on arm64"), written: "kv 1a", notice: "recorded on amd64, but this machine is arm64" + differs},
+		{s: native("amd64", "1a"), written: "kv 1a on arm64", notice: "recorded on arm64, but this machine is amd64" + differs},
 		{s: etcd, written: "etcd v3.6.0",
 			notice: "recorded with etcd v3.6.0, but this is etcd v3.7.0, which may behave differently"},
 		{s: etcd, written: "etcd-fork v3.7.0", err: "recorded with etcd-fork v3.7.0, but this program tests etcd v3.7.0"},

@@ -60,7 +60,7 @@ func (r *Report) Read(paths []string) error {
 				first, cmp.Or(r.Subject, subject.Shipped), path, cmp.Or(h.Subject, subject.Shipped))
 		}
 		key := *h
-		key.Ends = false
+		key.Ends, key.Arch = false, "" // the subject's version has the architecture
 		if other, twice := work[key]; twice {
 			return fmt.Errorf("%s and %s cover the same work (%s, shard %s), so its runs would count twice",
 				other, path, h.Strategy, h.Shard)

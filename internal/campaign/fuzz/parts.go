@@ -84,7 +84,7 @@ func inverse(x, m uint64) uint64 {
 // campaign identifies the campaign that a shard belongs to. Its shards may come from different builds.
 func (p *part) campaign() Header {
 	h := p.hunt
-	h.From, h.Subject, h.Source = p.from, nameOf(h.Subject), ""
+	h.From, h.Subject, h.Arch, h.Source = p.from, nameOf(h.Subject), "", ""
 	return h
 }
 

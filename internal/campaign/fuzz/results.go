@@ -41,6 +41,8 @@ type Header struct {
 	Ends bool `json:"ends,omitempty"`
 	// Subject is the name and version of the Raft under test, or "" for the built-in Raft.
 	Subject string `json:"subject,omitempty"`
+	// Arch is the architecture of a subject that runs native programs. It is empty in older files, which imply amd64.
+	Arch string `json:"arch,omitempty"`
 	// Source is the program's revision, or its checksum if the revision is unknown. Another version may produce
 	// different runs for the same seeds.
 	Source string `json:"source"`
@@ -94,9 +96,10 @@ type Failure struct {
 	Others []Failure `json:"others,omitempty"`
 	// Stack is the stack trace of a panic. It is not saved.
 	Stack string `json:"-"`
-	// Path is the results file that the failure was read from, if any, and Mutant is the mutant in its header.
+	// Path is the results file that the failure was read from, if any, and Mutant and Arch are from its header.
 	Path   string `json:"-"`
 	Mutant string `json:"-"`
+	Arch   string `json:"-"`
 }
 
 // Split returns every failure of the run, starting with f. Each is complete and has no Others.
@@ -105,7 +108,7 @@ func (f *Failure) Split() []Failure {
 	for i := range all {
 		one := &all[i]
 		one.Scenario, one.Checkpoints, one.Continue, one.Others = f.Scenario, f.Checkpoints, f.Continue, nil
-		one.Source, one.Path, one.Mutant = f.Source, f.Path, f.Mutant
+		one.Source, one.Path, one.Mutant, one.Arch = f.Source, f.Path, f.Mutant, f.Arch
 	}
 	return all
 }
@@ -443,7 +446,7 @@ func read(path string, from io.Reader, each func(*Failure)) (*recorded, error) {
 		case err != nil:
 			return nil, fmt.Errorf("%s:%d: corrupt line: %w", path, n, err)
 		case l.Failure != nil:
-			l.Failure.Path, l.Failure.Mutant = path, r.header.Mutant
+			l.Failure.Path, l.Failure.Mutant, l.Failure.Arch = path, r.header.Mutant, r.header.Arch
 			if f := l.Failure; f.Code == "" {
 				f.Code, f.Fields = f.symptom().Recognize()
 			}

@@ -245,7 +245,7 @@ func (f *fuzzFlags) open(o *fuzz.Options) (*fuzz.Log, error) {
 	h := fuzz.Header{
 		Format: fuzz.Format, Strategy: o.Strategy, From: o.From, Shard: o.Shard.String(), Mutant: f.mutant.argument,
 		Nodes: o.Nodes, Subject: subjectName(f.options.Subject), Source: Source(), Scenario: f.scenarioID(),
-		Faults: strings.TrimPrefix(o.Faults.Suffix(), ":"),
+		Faults: strings.TrimPrefix(o.Faults.Suffix(), ":"), Arch: f.options.Subject.Capabilities().Architecture,
 	}
 	switch {
 	case f.resume.Given:

@@ -35,6 +35,8 @@ type Record struct {
 	Replay      string  `json:"replay"`
 	// Subject is the Raft under test and its version, where it is not the one that ships.
 	Subject string `json:"subject,omitempty"`
+	// Arch is the architecture of a subject that runs native programs.
+	Arch string `json:"arch,omitempty"`
 	// NotExercised lists the faults and actions that had no effect. NotChecked lists skipped checks, with reasons.
 	NotExercised []string `json:"not_exercised,omitempty"`
 	NotChecked   []string `json:"not_checked,omitempty"`
@@ -83,6 +85,7 @@ func (s Streams) NewRecord(r *scenarios.Result, replay cmdline.Command) Record {
 		Ops: r.Ops, OpsUnknown: r.OpsUnknown,
 		Fingerprint: fmt.Sprintf("%016x", r.Fingerprint),
 		Replay:      s.forOthers(replay), Subject: subjectName(s.Subject),
+		Arch:         s.Subject.Capabilities().Architecture,
 		NotExercised: r.NotExercised, NotChecked: r.NotJudged, Site: signature.Site(r.Stack, r.Fatal),
 		Code: r.Code, Fields: r.Fields, Exemptions: r.Exemptions, Checked: checked, Warnings: r.Warnings,
 		Services: r.Services, Rules: ruleRecords(r),

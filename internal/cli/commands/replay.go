@@ -32,6 +32,7 @@ type replayFlags struct {
 	json    bool
 	history Optional[string]
 	data    Optional[string]
+	calls   Optional[string]
 	exec    []string
 	picture Optional[string]
 	report  reportFlag
@@ -100,6 +101,7 @@ each branch N times with different random choices, and counts the reruns that fa
 	AddFile(cmd, &f.picture, "picture", "write an HTML view of a linearizability violation to this file")
 	if s.Extension.AddSubjectFlags != nil || s.Subject.Capabilities().Has(capability.DataDirectory) {
 		AddFile(cmd, &f.data, "save-data", "copy native nodes' data to this `directory`, as of --at, --event or the end")
+		AddFile(cmd, &f.calls, "strace", "write the system calls of native nodes to this file")
 		cmd.Flags().StringArrayVar(&f.exec, "exec", nil, "run a shell `command` on a server at --at, as in 'n1: ls -l'")
 	}
 	f.report.add(cmd)
@@ -138,6 +140,11 @@ func replay(ctx context.Context, s Streams, path string, f replayFlags) error {
 	o := f.options
 	if f.data.Given {
 		if err := f.saveData(s, file, seed); err != nil {
+			return err
+		}
+	}
+	if f.calls.Given {
+		if err := f.traceCalls(s, file, seed); err != nil {
 			return err
 		}
 	}

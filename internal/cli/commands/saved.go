@@ -12,6 +12,7 @@ import (
 	"raftsim/internal/campaign/fuzz"
 	"raftsim/internal/campaign/triage"
 	"raftsim/internal/engine/verdict"
+	"raftsim/internal/linux/abi"
 	"raftsim/internal/model/script"
 	"raftsim/internal/util/cmdline"
 	"raftsim/scenarios"
@@ -90,6 +91,8 @@ func (all *failures) revisit(ctx context.Context, s Streams, o scenarios.Options
 			useSaved(&g.Failures[k])
 		}
 		switch f := &g.Failures[0]; {
+		case f.Arch != "" && f.Arch != abi.Native().Name && g.Known == 0:
+			all.notes[g] = []string{"found on " + f.Arch + "; on this machine the seed gives a different run", searchHint(s, f)}
 		case f.Path == "" || f.Source == Source() || g.Known != 0 || f.Property == verdict.Determinism:
 		case otherSubject != nil || script.MutantName(f.Mutant) != Mutated || ctx.Err() != nil:
 			all.notes[g] = []string{"found by another build, " + f.Source + "; the run may differ now", searchHint(s, f)}

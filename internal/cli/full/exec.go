@@ -24,13 +24,13 @@ const maxExitCode = 125
 
 func execCommand(s commands.Streams) *cobra.Command {
 	var seeds commands.SeedFlags
-	var forced bool
+	var forced, strace bool
 	cmd := &cobra.Command{
 		Use:   "exec PROGRAM [ARG…]",
 		Short: "Run a program or test deterministically in virtual time",
 		Long: `Run a program in virtual time: sleeping takes no real time, and the same seed gives the same run.
 The seed determines random numbers, thread order and delays, and in Go also select choices and map
-order. The program is a Linux x86-64 executable or script, or is compiled for WASI preview 1.
+order. The program is a Linux executable or script, or is compiled for WASI preview 1.
 
 Use it with go test to run a package's tests under many seeds:
 
@@ -61,10 +61,14 @@ of the variables to pass on, such as RAFTSIM_ENV=PATH,DEBUG, or to nothing to pa
 			if forced {
 				s.SubjectFlags = "--" + containerFlag
 			}
-			return play(cmd.Context(), s, chosen, args)
+			if strace && (chosen.Len() > 1 || !isNative(args[0])) {
+				return errors.New("--strace needs a native program and one seed")
+			}
+			return play(cmd.Context(), s, chosen, args, strace)
 		},
 	}
 	seeds.Add(cmd)
+	cmd.Flags().BoolVar(&strace, "strace", false, "print the program's system calls on standard error")
 	addContainerFlag(cmd.Flags(), &forced)
 	cmd.Flags().Lookup("seeds").Usage = "several seeds: 1..500, or 3,9 (default: seed 1)"
 	cmd.Flags().SetInterspersed(false) // what follows the program belongs to it
@@ -98,14 +102,14 @@ type played struct {
 	output  transcript
 }
 
-func play(ctx context.Context, s commands.Streams, seeds script.Seeds, args []string) error {
+func play(ctx context.Context, s commands.Streams, seeds script.Seeds, args []string, strace bool) error {
 	dir, err := os.Getwd()
 	if err != nil {
 		return err
 	}
 	var run runner
 	if isNative(args[0]) {
-		run, err = nativeRunner(ctx, s, dir, args)
+		run, err = nativeRunner(ctx, s, dir, args, strace)
 	} else {
 		run, err = wasiRunner(s, dir, args)
 	}

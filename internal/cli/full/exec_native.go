@@ -20,7 +20,7 @@ import (
 	"raftsim/internal/linux/kernel"
 )
 
-func nativeRunner(ctx context.Context, s commands.Streams, dir string, args []string) (runner, error) {
+func nativeRunner(ctx context.Context, s commands.Streams, dir string, args []string, strace bool) (runner, error) {
 	if err := checkNative(s); err != nil {
 		return nil, err
 	}
@@ -36,6 +36,9 @@ func nativeRunner(ctx context.Context, s commands.Streams, dir string, args []st
 		return nil, inContainer(s, err)
 	}
 	c.Env = guestEnv(describesUser)
+	if strace {
+		c.Calls = s.Err
+	}
 	c.Input, c.KeepFiles = exec.NewInput(s.In).Reader, len(outputs) > 0
 	return func(seed uint64, stdout, stderr io.Writer) outcome {
 		began := time.Now()

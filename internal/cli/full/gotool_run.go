@@ -97,7 +97,7 @@ func (b *testBinary) runner(ctx context.Context, args []string) (runner, error) 
 	if b.wasm != nil {
 		return programRunner(b.Streams, b.wasm, b.dir, args), nil
 	}
-	return nativeRunner(ctx, b.Streams, b.dir, args)
+	return nativeRunner(ctx, b.Streams, b.dir, args, false)
 }
 
 var testName = regexp.MustCompile(`(Test|Example|Fuzz)[\pL\pN_]*\n`)

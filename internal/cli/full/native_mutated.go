@@ -28,7 +28,7 @@ func openNativeNode(commands.Streams, string, maelstrom.Profile) (*subject.Subje
 	return nil, errMutantBuild
 }
 
-func nativeRunner(context.Context, commands.Streams, string, []string) (runner, error) {
+func nativeRunner(context.Context, commands.Streams, string, []string, bool) (runner, error) {
 	return nil, errMutantBuild
 }
 

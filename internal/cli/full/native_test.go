@@ -4,6 +4,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"runtime"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -31,6 +32,18 @@ func TestNativeExec(t *testing.T) {
 	require.NotContains(t, got.err, "does not repeat")
 	seed := regexp.MustCompile(`exec --seed (\d+)`).FindStringSubmatch(got.err)[1]
 	require.Equal(t, got.out, raftsim(t, "exec", "--seed", seed, binary, "-test.run=Flaky").out)
+}
+
+func TestExecTracesCallsAndCanStopAtEach(t *testing.T) {
+	nativetest.Require(t)
+	args := []string{"exec", "--strace", "/bin/dd", "if=/bin/sh", "of=copy", "bs=1", "count=50"}
+	got := raftsim(t, args...)
+	require.Zero(t, got.code, got.err)
+	require.Contains(t, got.err, ` openat(-100, "copy", `)
+	require.Contains(t, got.err, " answered ")
+	t.Setenv("RAFTSIM_STOP_EVERY_CALL", "1")
+	require.NotContains(t, raftsim(t, args...).err, " answered ")
+	require.Contains(t, raftsim(t, "exec", "--strace", "--seeds=1..2", "/bin/true").err, "one seed")
 }
 
 func TestNativeExecIgnoresLocationAndUser(t *testing.T) {
@@ -69,12 +82,17 @@ func TestNativeNode(t *testing.T) {
 	nativetest.Go(t, "build", "-o", binary, "../../hosts/wasi/wasinode/testdata/node")
 	inFolder(t, map[string]string{"crashing.yaml": crashing})
 
-	args := []string{"replay", "crashing.yaml", "--node", binary, "--seed", "1", "--save-data", "data"}
+	args := []string{"replay", "crashing.yaml", "--node", binary, "--seed", "1", "--save-data", "data", "--strace", "calls"}
 	got := raftsim(t, args...)
 	require.Equal(t, commands.ExitViolation, got.code, got.err)
 	require.Contains(t, got.out, "lineariz")
 	require.NotContains(t, got.out, "0 commits", "the node does not report commits")
 	require.FileExists(t, "data/n1/log")
+	calls, err := os.ReadFile("calls")
+	require.NoError(t, err)
+	require.Regexp(t, `n3 thread \d+ openat\(-100, "log", .* = \d+\n`, string(calls))
+	require.Contains(t, raftsim(t, "replay", "crashing.yaml", "--node", binary, "--seed", "1", "--json").out,
+		`"arch":"`+runtime.GOARCH+`"`)
 	require.Contains(t, raftsim(t, args...).err, "not an empty directory")
 
 	require.NoError(t, os.WriteFile("broken", []byte("#!/usr/bin/env sh\necho no such library >&2; exit 3\n"), 0o700))

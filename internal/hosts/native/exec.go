@@ -31,6 +31,8 @@ type Command struct {
 	Input func() io.Reader
 	// KeepFiles asks for [Outcome].Files.
 	KeepFiles bool
+	// Calls, if set, receives a trace of the system calls of [Command.Run].
+	Calls io.Writer
 
 	programs *Programs
 	args     []string
@@ -78,13 +80,13 @@ type Outcome struct {
 
 // Run runs the command. An error is a limit of the simulator and says nothing about the program's correctness.
 func (c *Command) Run(ctx context.Context, seed uint64, stdout, stderr io.Writer) (Outcome, error) {
-	return c.run(ctx, seed, stdout, stderr, kernel.Options{})
+	return c.run(ctx, seed, stdout, stderr, kernel.Options{Trace: c.Calls, TraceDetails: true})
 }
 
 func (c *Command) run(
 	ctx context.Context, seed uint64, stdout, stderr io.Writer, options kernel.Options,
 ) (o Outcome, err error) {
-	machine, err := kernel.NewMachine(options)
+	machine, err := newMachine(options)
 	if err != nil {
 		return o, err
 	}
@@ -122,7 +124,7 @@ func (c *Command) run(
 // Verify repeats a run that began at a real time. If the outcome differs, it returns an error with the real files that
 // have changed since, or else with the first system call that differs.
 func (c *Command) Verify(ctx context.Context, seed uint64, first Outcome, began time.Time) error {
-	again, err := c.Run(ctx, seed, io.Discard, io.Discard)
+	again, err := c.run(ctx, seed, io.Discard, io.Discard, kernel.Options{})
 	if err != nil || again.Digest == first.Digest && again.Exit == first.Exit && again.Lasted == first.Lasted {
 		return err
 	}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"raftsim/internal/hosts/maelstrom"
+	"raftsim/internal/linux/abi"
 	"raftsim/internal/linux/kernel"
 	"raftsim/raft"
 	"raftsim/raft/replica"
@@ -26,6 +27,7 @@ func NodeSubject(name, path string, profile maelstrom.Profile, args ...string) (
 		return startNode(c, programs, args)
 	})
 	declared := under.Capabilities()
+	declared.Architecture = abi.Native().Name
 	declared.RealFiles, under.Declared = &programs.Files, &declared
 	return under, nil
 }

@@ -97,7 +97,9 @@ func (p *Programs) addHash(sum [sha256.Size]byte) {
 
 // Version returns a prefix of the main program's SHA-256, or else the IDs of the images as Docker abbreviates them,
 // followed by a hash of any other inputs.
-func (p *Programs) Version() string {
+func (p *Programs) Version() string { return p.hash() + abi.Native().VersionSuffix() }
+
+func (p *Programs) hash() string {
 	if p.images != nil {
 		return fmt.Sprintf("image:%s+%.3x", strings.Join(p.images, ","), sha256.Sum256(fmt.Appendf(nil, "%x", p.hashes)))
 	}

@@ -8,6 +8,7 @@ import (
 	"io"
 	"maps"
 	"net/netip"
+	"os"
 	"path/filepath"
 	"slices"
 	"time"
@@ -48,11 +49,20 @@ type simulation struct {
 // The work that a node may do without requests from clients. RabbitMQ makes about 730,000 calls to start.
 const callLimit, callRate = 2_000_000, 10_000
 
+// StopVariable, if set to 1 in the environment, turns off the calls that processes answer themselves. It separates a bug
+// in that code from one in the kernel model.
+const StopVariable = "RAFTSIM_STOP_EVERY_CALL"
+
+func newMachine(o kernel.Options) (*kernel.Machine, error) {
+	o.StopEveryCall = os.Getenv(StopVariable) == "1"
+	return kernel.NewMachine(o)
+}
+
 func simulationOf(env Env) (*simulation, error) {
 	if s, ok := env.World().Resource().(*simulation); ok {
 		return s, nil
 	}
-	machine, err := kernel.NewMachine(kernel.Options{CallLimit: callLimit, CallRate: callRate})
+	machine, err := newMachine(kernel.Options{CallLimit: callLimit, CallRate: callRate})
 	if err != nil {
 		return nil, err
 	}
@@ -64,6 +74,9 @@ func simulationOf(env Env) (*simulation, error) {
 
 // Close ends all real processes.
 func (s *simulation) Close() error { return s.machine.Close() }
+
+// TraceCalls writes the system calls of all hosts from now on.
+func (s *simulation) TraceCalls(w io.Writer) { s.machine.TraceCalls(w) }
 
 // SaveData copies the data directory of every node to dir/n1, dir/n2 and so on. For a node that is down, that is what
 // its next boot would find. A further host's directory is named after it.

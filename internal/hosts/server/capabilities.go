@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"raftsim/internal/hosts/serverfile"
+	"raftsim/internal/linux/abi"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/wire"
 	"raftsim/internal/wire/check"
@@ -24,7 +25,7 @@ func declaredOperations(c *serverfile.Client) capability.Capability {
 // capabilities returns what the server file and the start-up check have shown to be possible.
 func (s *server) capabilities() *capability.Set {
 	c := &capability.Set{Have: capability.Native | capability.Sizes | s.found.Operations, MaxVoters: s.Voters}
-	c.Commands, c.RealFiles = s.plan, &s.programs.Files
+	c.Commands, c.RealFiles, c.Architecture = s.plan, &s.programs.Files, abi.Native().Name
 	c.Cluster, c.Details = s.shape(), s.found.Details
 	grant := func(have capability.Capability, condition bool) {
 		if condition {

@@ -1,5 +1,5 @@
 // Package server puts a real, unmodified server under test. Its nodes are native processes that run in the
-// simulator's virtual time, on its network and disks. It needs Linux on x86-64.
+// simulator's virtual time, on its network and disks. It needs Linux on amd64 or arm64.
 //
 //	func TestEtcd(t *testing.T) {
 //		etcd, err := server.Open("etcd")

@@ -36,7 +36,7 @@ type Signal int
 
 const sigterm, maxSignal = 15, 64
 
-// signalNames lists the standard signals of Linux on x86-64, from 1 on.
+// signalNames lists the standard signals of Linux on amd64 and arm64, from 1 on.
 const signalNames = "HUP INT QUIT ILL TRAP ABRT BUS FPE KILL USR1 SEGV USR2 PIPE ALRM TERM STKFLT CHLD CONT STOP " +
 	"TSTP TTIN TTOU URG XCPU XFSZ VTALRM PROF WINCH IO PWR SYS"
 

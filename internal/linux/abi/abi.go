@@ -5,6 +5,7 @@ package abi
 import (
 	"debug/elf"
 	"runtime"
+	"strings"
 )
 
 // Architecture holds the names of a CPU architecture.
@@ -30,18 +31,27 @@ func Native() Architecture {
 	return architectures[0]
 }
 
-// Of returns the architecture of an ELF file, and reports whether raftsim supports it.
-func Of(machine elf.Machine) (Architecture, bool) {
-	for _, a := range architectures {
-		if a.ELF == machine {
-			return a, true
-		}
-	}
-	return Architecture{}, false
-}
-
 // Is reports whether name is one of the architecture's names.
 func (a Architecture) Is(name string) bool { return name == a.Name || name == a.Uname }
 
 // Platform returns the value of Docker's --platform flag.
 func (a Architecture) Platform() string { return "linux/" + a.Name }
+
+// VersionSuffix ends the version of a native subject, so that traces and results record the architecture. It is empty
+// for amd64, which earlier releases implied.
+func (a Architecture) VersionSuffix() string {
+	if a == architectures[0] {
+		return ""
+	}
+	return " on " + a.Name
+}
+
+// OfVersion returns the architecture that the version of a native subject records.
+func OfVersion(version string) Architecture {
+	for _, a := range architectures[1:] {
+		if strings.HasSuffix(version, a.VersionSuffix()) {
+			return a
+		}
+	}
+	return architectures[0]
+}

@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"slices"
 	"time"
@@ -51,6 +52,9 @@ func NewMachine(o Options) (*Machine, error) {
 // ASLR reports whether address randomization could not be turned off. Programs whose behavior depends on addresses
 // are then not deterministic.
 func (m *Machine) ASLR() bool { return m.tracer.ASLR() }
+
+// TraceCalls sets [Options.Trace] and [Options.TraceDetails] from now on.
+func (m *Machine) TraceCalls(w io.Writer) { m.options.Trace, m.options.TraceDetails = w, true }
 
 // Boot creates a host and loads its disk.
 func (m *Machine) Boot(env Env, config Config) (*Host, error) {

@@ -26,6 +26,9 @@ func (*Machine) Boot(Env, Config) (*Host, error) { return nil, ErrUnavailable }
 // ASLR reports whether address randomization could not be turned off.
 func (*Machine) ASLR() bool { return false }
 
+// TraceCalls starts a detailed trace of system calls.
+func (*Machine) TraceCalls(io.Writer) {}
+
 // Work returns the work of all hosts so far.
 func (*Machine) Work() Work { return Work{} }
 

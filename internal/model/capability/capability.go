@@ -149,6 +149,8 @@ type Set struct {
 	Activities []Activity
 	// Cluster holds the size, names and pace that the subject fixes.
 	Cluster Cluster
+	// Architecture is that of native programs, such as arm64. It is empty if runs are the same on every CPU.
+	Architecture string
 	// RealFiles is set if runs read the files of this machine.
 	RealFiles RealFiles
 	// Startup is how long a node needs after a boot, including the cluster's warm-up. The subject fills it in.

@@ -304,9 +304,9 @@ static int isZero(const char *memory, size_t size) { return !*memory && !memcmp(
 
 static void memory(void) {
     char *start = sbrk(0), *mappings[100];
-    CHECK(!brk(start += -(uintptr_t)start % 4096));
+    CHECK(!brk(start += -(uintptr_t)start % getpagesize()));
     for (int i = 0; i < 30; i++) {
-        size_t size = 4096 * (1 + rand() % (i % 3 ? 100 : 2000));
+        size_t size = getpagesize() * (1 + rand() % (i % 3 ? 100 : 2000));
         CHECK(!brk(start + size) && sbrk(0) == start + size && isZero(start, size));
         memset(start, 1, size);
         CHECK(!brk(start));
