@@ -3,9 +3,7 @@ package full
 import (
 	"bytes"
 	"debug/buildinfo"
-	"fmt"
 	"os"
-	"path/filepath"
 	"runtime/debug"
 	"slices"
 	"strings"
@@ -28,7 +26,9 @@ func execReplay(s commands.Streams, args []string, seed uint64) string {
 	build := readBuildInfo(args[0])
 	words := []string{"go", "-C", cmdline.Quote(dir), "test", "-exec", cmdline.Quote(s.ForUser(run))}
 	flags, rest := goTestFlags(args[1:])
-	words = slices.Concat(words, buildFlags(build), flags, testedSources(build, dir))
+	parent := readParentCommand()
+	words = slices.Concat(words, buildFlags(build), parent.unrecordedFlags(build, dir), flags,
+		testedSources(build, dir, parent))
 	if len(rest) > 0 {
 		words = append(words, "-args", cmdline.Join(rest))
 	}
@@ -127,29 +127,12 @@ func goTestFlags(args []string) (flags, rest []string) {
 
 // testedSources returns the arguments with which go test, in dir, builds the same package. A list of files makes
 // another binary than their directory does.
-func testedSources(build *debug.BuildInfo, dir string) []string {
+func testedSources(build *debug.BuildInfo, dir string, parent parentCommand) []string {
 	if strings.TrimSuffix(build.Path, ".test") != "command-line-arguments" {
 		return []string{"."}
 	}
-	if files := sourcesOfParent(dir); len(files) > 0 {
+	if files := parent.sources(dir); len(files) > 0 {
 		return []string{cmdline.Join(files)}
 	}
 	return []string{cmdline.Quote(dir) + "/*.go"}
-}
-
-// sourcesOfParent returns the Go files of dir on the command line of the parent process, where /proc shows that.
-func sourcesOfParent(dir string) (files []string) {
-	line, err := os.ReadFile(fmt.Sprintf("/proc/%d/cmdline", os.Getppid()))
-	if err != nil {
-		return nil
-	}
-	for arg := range strings.SplitSeq(string(line), "\x00") {
-		if arg == "-args" || arg == "--args" {
-			break
-		}
-		if name := filepath.Base(arg); filepath.Ext(name) == ".go" && isFile(filepath.Join(dir, name)) {
-			files = append(files, name)
-		}
-	}
-	return files
 }

@@ -36,5 +36,19 @@ func TestReplayKeepsBuildFlags(t *testing.T) {
 		{Key: "-cover", Value: "true"}, {Key: "-trimpath", Value: "true"},
 	}}
 	require.Equal(t, []string{"-gcflags='-N -l'", "-tags=slow", "-cover"}, buildFlags(build))
-	require.Equal(t, []string{"/missing/*.go"}, testedSources(build, "/missing"))
+	require.Equal(t, []string{"/missing/*.go"}, testedSources(build, "/missing", parentCommand{}))
+}
+
+func TestReplayKeepsUnrecordedBuildFlags(t *testing.T) {
+	parent := parentCommand{dir: "/src", args: []string{
+		"go", "test", "-covermode", "atomic", "--coverpkg=./...,./raft/...,./raft,example.com/kv", "-ldflags=-s",
+		"-overlay=overlay.json", "-run=A", "./...",
+	}}
+	require.Equal(t, []string{
+		"-covermode=atomic", "-coverpkg=" + cmdline.Quote("../...,./...,.,example.com/kv"), "-ldflags='-s'",
+		"-overlay=/src/overlay.json",
+	}, parent.unrecordedFlags(&debug.BuildInfo{}, "/src/raft"))
+
+	recorded := &debug.BuildInfo{Settings: []debug.BuildSetting{{Key: "-ldflags", Value: "-s"}}}
+	require.NotContains(t, parent.unrecordedFlags(recorded, "/src/raft"), "-ldflags='-s'")
 }
