@@ -62,6 +62,9 @@ func TestMessages(t *testing.T) {
 			`> /p.R/RequestVote {"current_term":2,"lastLogIdx":5,"LAST_TERM":1}`,
 			`< /p.R/RequestVote {"result":{"term":2,"verdict":true}}`,
 		}, asked + "; RequestVoteReply term 2 granted (to term 2 index 5)"},
+		{"a commit field that is never set", record.GRPC, nil, []string{
+			`> /R/AppendEntries {"term":2,"prev_index":5,"prev_term":1,"entries":[],"leader_commit":0,"commit_index":4}`,
+		}, sent},
 		{"separate replies", record.GRPC, nil, []string{
 			`> /R/RequestLog {"term":2,"prefix_len":5,"prefix_term":1,"commit_length":4,"suffix":[]}`, `< /R/RequestLog {}`,
 			`> /R/HandleLogResponse {"term":2,"ack":5,"success":true}`, `< /R/HandleLogResponse {"acknowledged":true}`,

@@ -180,8 +180,26 @@ func (x *extraction) number(r role) (int64, bool) {
 	if f == nil {
 		return 0, false
 	}
+	if r == leaderCommit && x.mapper.options.Fields[roleNames[r].key] == "" {
+		f = x.inUse(f, r)
+	}
 	x.used[r] = f.name
 	return integer(f.value)
+}
+
+// inUse returns a synonym of a field that is 0, if that has another value. A schema may keep a field that is never set.
+func (x *extraction) inUse(f *field, r role) *field {
+	isSet := func(v record.Value) bool {
+		n, ok := integer(v)
+		return ok && n != 0
+	}
+	if isSet(f.value) {
+		return f
+	}
+	if other := x.fields.find(x.mapper.names[r], isSet); other != nil && other.parent == f.parent {
+		return other
+	}
+	return f
 }
 
 // outcome reads a vote or a success from the first of the roles that is present.
