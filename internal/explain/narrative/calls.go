@@ -155,7 +155,6 @@ func (f *finder) openCalls(timeout time.Duration, at int) (lines []string) {
 // blockedCaller describes a node that has sent no request for most of a stall, after a call that never returned. It
 // returns "" for any other node.
 func (f *finder) blockedCaller(id raft.NodeID, timeout time.Duration, since, at int) string {
-	const silentTimeouts = 5
 	var latest, open *recording.Transmission
 	for _, c := range f.callsUpTo(at) {
 		if c.from != id || c.latest == nil {
@@ -168,7 +167,8 @@ func (f *finder) blockedCaller(id raft.NodeID, timeout time.Duration, since, at 
 			open = c.latest
 		}
 	}
-	if open == nil || latest.At-open.At > timeout {
+	// A candidate that has gone on to lead was not waiting for its vote request.
+	if open == nil || latest.At-open.At > timeout || latest.Kind.FromLeader() && !open.Kind.FromLeader() {
 		return ""
 	}
 	silence := f.Events[at+1].At - latest.At
@@ -196,6 +196,11 @@ func (f *finder) blockedCandidates(v *Violation, since, at int) diagnosis {
 // unreplicated diagnoses a leader whose appends do not bring a follower forward.
 func (f *finder) unreplicated(v *Violation, leader, behind raft.NodeID, since, at int) diagnosis {
 	if why := f.blockedCaller(leader, v.Patience, since, at); why != "" {
+		return diagnosis{cause: SlowLeader, why: why}
+	}
+	if last := f.lastBeforeSilence(leader, v.Patience, at); last != nil {
+		f.add(last.Event, cause)
+		why := fmt.Sprintf("%v, the last leader, has sent no Raft message since %s", leader, words.Duration(last.At))
 		return diagnosis{cause: SlowLeader, why: why}
 	}
 	for _, c := range f.callsUpTo(at) {

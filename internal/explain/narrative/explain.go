@@ -265,7 +265,7 @@ func (f *finder) expectation(v *Violation, x *Explanation) int {
 	if v.unavailable() {
 		since, at := f.stall(v, end)
 		d = f.diagnose(v, since, at)
-		x.Cause, x.Waiting, x.Repeats = d.cause, f.waits(at), f.repeats(since, at)
+		x.Cause, x.Waiting, x.Repeats = d.cause, f.waits(v.Patience, at), f.repeats(since, at)
 		x.Waiting = append(x.Waiting, f.openCalls(v.Patience, at)...)
 		if d.why == "" {
 			x.Waiting = append(x.Waiting, f.lastResponses(since, at)...)

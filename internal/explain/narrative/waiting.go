@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	"raftsim/internal/explain/recording"
 	"raftsim/internal/explain/words"
@@ -13,14 +14,18 @@ import (
 )
 
 // waits describes what each node and the clients are waiting for at an event.
-func (f *finder) waits(at int) []string {
+func (f *finder) waits(timeout time.Duration, at int) []string {
 	var lines []string
 	for n := range f.Nodes {
 		s := f.Nodes[n].At(at)
 		if s.Event < 0 {
 			continue
 		}
-		parts := []string{s.ID.String() + " " + f.activity(&s, at)}
+		activity := f.activity(&s, at)
+		if last := f.lastBeforeSilence(s.ID, timeout, at); last != nil {
+			activity = f.silence(&s, last, at)
+		}
+		parts := []string{s.ID.String() + " " + activity}
 		for i := range f.Spells {
 			if c := &f.Spells[i]; s.Up && c.Node == s.ID && c.Holds(at) {
 				parts = append(parts, c.Text)

@@ -226,6 +226,10 @@ func (r *Recorder) part(e *sim.Event) {
 		r.lasts(WrongClock, e.Node, text)
 	case sim.EventDisk:
 		text := words.Event(e)
+		before := sim.Event{Kind: sim.EventDisk, Node: e.Node, Disk: r.run.World().Disk(e.Node)}
+		if text == words.Event(&before) {
+			return // only the outcome of a crash has changed, which the crash shows
+		}
 		if strings.HasSuffix(text, "works normally") {
 			text = ""
 		}

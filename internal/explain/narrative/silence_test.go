@@ -1,0 +1,32 @@
+package narrative
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/explain/recording"
+	"raftsim/internal/wire"
+	"raftsim/raft"
+	"raftsim/scenarios/subject"
+)
+
+func TestSilentLeaderIsNotBlamedOnItsUnansweredVoteRequest(t *testing.T) {
+	f := withTraffic(30, func(second int) []recording.Transmission {
+		return map[int][]recording.Transmission{
+			1: call(wire.Vote, recording.Transmission{}), 2: call(wire.Vote),
+			3: call(wire.Append, recording.Transmission{}),
+		}[second]
+	})
+	f.Nodes[0].States = []recording.State{
+		{Up: true, Decoded: true, Shows: subject.ShowsNothing, Status: raft.Status{ID: 1, Role: raft.Leader, Term: 1}},
+	}
+	f.Output = []recording.Line{{Event: 4, Node: 1, Text: "cannot save"}}
+	require.Equal(t, "n1, the last leader, has sent no Raft message since 3s",
+		f.unreplicated(&Violation{Patience: time.Second}, 1, raft.None, 0, 30).why)
+	last := f.lastBeforeSilence(1, time.Second, 30)
+	require.Equal(t, "was a leader in term 1, but has sent no Raft message since 3s; it last logged, at 4s: cannot save",
+		f.silence(&f.Nodes[0].States[0], last, 30))
+	require.Nil(t, f.lastBeforeSilence(1, 10*time.Second, 30))
+}
