@@ -68,6 +68,8 @@ func (t *Table) whyInconclusive() string {
 	isCase := func(r *row) bool { return r.basic != nil && (r.basic.Rule == nil || t.onlyCases()) }
 	tested := func(r *row) bool { return isCase(r) && r.untested() == "" }
 	switch {
+	case t.leftOut():
+		return overLimit
 	case slices.ContainsFunc(t.rows, isCase) && !slices.ContainsFunc(t.rows, tested):
 		return "no case was tested"
 	case t.onlyCases() && slices.Contains(t.untestedAreas(), string(rule.Replication)):
@@ -96,7 +98,7 @@ func (r *row) outcome() (verdict, color, text string) {
 	of := func(n uint64) string { return fmt.Sprintf("%d of %s", n, Count(r.runs, "run")) }
 	switch {
 	case r.runs == 0:
-		return "not run", yellow, "interrupted"
+		return "not run", yellow, cmp.Or(r.notRun, "interrupted")
 	case c.example != nil:
 		v := c.example.Verdict
 		verdict, text = string(v), c.failures.describe(of)
@@ -176,6 +178,10 @@ func (t *Table) printNextSteps(s Streams, m *mutantFlag) {
 		}
 	}
 	steps = append(steps, t.ruleSteps(s, m, steps)...)
+	if t.leftOut() {
+		all := m.with(cmdline.Command{Verb: "run", Seeds: cmdline.Seed(1)})
+		steps = append(steps, [2]string{"run without the limit", s.ForUser(all)})
+	}
 	if failed < 0 {
 		fuzz := m.with(cmdline.Command{Verb: "fuzz"}.With("--time", "5m"))
 		steps = append(steps, [2]string{"try random faults", s.ForUser(fuzz)})

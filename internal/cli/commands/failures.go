@@ -154,15 +154,15 @@ func (all *failures) printGroup(s Streams, g *fuzz.Group) {
 }
 
 func otherSeeds(g *fuzz.Group) string {
-	var seeds []string
+	var own, others []string
 	for _, f := range g.Failures[1:] {
-		seed := strconv.FormatUint(f.Seed, 10)
-		if f.Name != g.Failures[0].Name {
-			seed += " (" + f.Name + ")"
+		if seed := strconv.FormatUint(f.Seed, 10); f.Name == g.Failures[0].Name {
+			own = append(own, seed)
+		} else {
+			others = append(others, seed+" ("+f.Name+")")
 		}
-		seeds = append(seeds, seed)
 	}
-	text := strings.Join(seeds, ", ")
+	text := strings.Join(append(own, others...), ", ")
 	if more := g.Count - uint64(len(g.Failures)); more > 0 {
 		text += fmt.Sprintf(" and %d more; --json lists all", more)
 	}

@@ -96,7 +96,7 @@ func (r *row) ruleOutcome() (outcome, color, text string) {
 	case len(c.knownBreaches) > 0:
 		return "known", yellow, c.knownBreaches.describe(runs)
 	case r.runs == 0:
-		return "not run", yellow, "interrupted"
+		return "not run", yellow, cmp.Or(r.notRun, "interrupted")
 	case c.evidence.Total() > 0:
 		return rule.Held, green, c.evidence.String()
 	case c.example != nil && c.example.Verdict == scenarios.Error:
@@ -230,6 +230,10 @@ func (t *Table) ruleSteps(s Streams, m *mutantFlag, steps [][2]string) (more [][
 		step := s.inProse(r.basic.evidence.Remedy)
 		if outcome == rule.NotProvoked && step == "" && r.basic.example == nil {
 			step = s.ForUser(m.with(cmdline.Command{Verb: "run", Scenario: cases.RuleGroup, Seeds: cmdline.FirstSeeds(10)}))
+		}
+		failed := r.basic.example
+		if outcome == rule.NotProvoked && failed != nil && failed.Verdict == scenarios.Violation {
+			step = "fix the failure that came first, or accept it with --known, which lets runs continue"
 		}
 		listed := slices.ContainsFunc(slices.Concat(steps, more), func(other [2]string) bool { return other[1] == step })
 		if (outcome == rule.NotProvoked || outcome == rule.NotCheckable) && step != "" && !listed {

@@ -27,13 +27,15 @@ type runFlags struct {
 	determinism bool
 	first       bool
 	turns       bool
-	all         bool
-	coverage    bool
-	known       Optional[string]
-	junit       Optional[string]
-	faults      faultFlags
-	mutant      mutantFlag
-	reports     reportsFlag
+	// byDefault is set if raftsim has chosen the scenarios of a costly subject.
+	byDefault bool
+	all       bool
+	coverage  bool
+	known     Optional[string]
+	junit     Optional[string]
+	faults    faultFlags
+	mutant    mutantFlag
+	reports   reportsFlag
 	// options are given to every run.
 	options scenarios.Options
 }
@@ -72,7 +74,7 @@ run, compares the two event by event, and checks nothing else.`,
 		ValidArgsFunction: completeFiles,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if len(args) == 0 && !f.all && s.Subject.Capabilities().Has(capability.Costly) {
-				args, f.turns = slices.Concat(cases.Paths(), cases.RulePaths()), true
+				args, f.turns, f.byDefault = slices.Concat(cases.Paths(), cases.RulePaths()), true, true
 			}
 			if len(args) == 0 && cmd.Flags().NFlag() == 0 {
 				return tour(cmd.Context(), s, &f)
@@ -202,6 +204,7 @@ func run(ctx context.Context, s Streams, paths []string, f runFlags) error {
 		}
 		if r.Verdict == scenarios.Error && len(t.verdicts) == 0 && s.Subject.Capabilities().Has(capability.Costly) {
 			found = true // the other seeds would spend minutes on the same error
+			t.endEarly("the first run ended with an error")
 			enough()
 		}
 		p.step(r.Scenario, triage.Failed(&r))
@@ -215,6 +218,10 @@ func run(ctx context.Context, s Streams, paths []string, f runFlags) error {
 				err := writePages(s, &f.reports, byPath[r.File], &r, f.options, &f.mutant, failed.known)
 				unwritten = errors.Join(unwritten, err)
 			})
+		}
+		if f.byDefault && seeds == nil && t.stopAtLimit(s, p.done) {
+			found = true
+			enough()
 		}
 	})
 	p.Stop()

@@ -1,6 +1,7 @@
 package commands
 
 import (
+	"slices"
 	"time"
 
 	"raftsim/scenarios"
@@ -10,6 +11,32 @@ import (
 // minute of CPU time. It is a count, so every machine runs the same seeds.
 const defaultRunCalls = 8_000_000
 
+// maxDefaultRunCalls ends a default run even before every scenario has had one seed.
+const maxDefaultRunCalls = 5 * defaultRunCalls
+
+// overLimit is the reason for a scenario that a default run did not reach.
+const overLimit = "the default run reached its limit of system calls"
+
+// estimatedCalls returns the system calls of runs that last for a virtual time in total.
+func estimatedCalls(s Streams, runs uint64, total time.Duration) int64 {
+	cost := s.Subject.Capabilities().Cluster
+	return int64(runs)*cost.BootCalls + int64((total+time.Second-1)/time.Second)*cost.CallsPerSecond
+}
+
+// stopAtLimit reports whether the runs in a table have reached the limit of a default run, and records that.
+func (t *Table) stopAtLimit(s Streams, runs uint64) bool {
+	if estimatedCalls(s, runs, t.virtual()) < maxDefaultRunCalls {
+		return false
+	}
+	t.endEarly(overLimit)
+	return true
+}
+
+// leftOut reports whether the limit has kept a scenario from running.
+func (t *Table) leftOut() bool {
+	return slices.ContainsFunc(t.rows, func(r *row) bool { return r.runs == 0 && r.notRun == overLimit })
+}
+
 // fitToBudget drops the later seeds of jobs whose seeds raftsim has chosen, if the subject is expensive to simulate.
 // Every job keeps its first seed.
 func fitToBudget(s Streams, jobs []scenarios.Job) {
@@ -17,8 +44,7 @@ func fitToBudget(s Streams, jobs []scenarios.Job) {
 	calls := func(seeds uint64) (total int64) {
 		for _, job := range jobs {
 			if job.Seeds != nil {
-				duration := int64((job.File.Scenario.Duration + time.Second - 1) / time.Second)
-				total += int64(min(job.Seeds.Len(), seeds)) * (cost.BootCalls + duration*cost.CallsPerSecond)
+				total += int64(min(job.Seeds.Len(), seeds)) * estimatedCalls(s, 1, job.File.Scenario.Duration)
 			}
 		}
 		return total

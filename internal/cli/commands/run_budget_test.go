@@ -7,6 +7,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/model/capability"
+	"raftsim/raft"
+	"raftsim/raft/replica"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject"
 )
@@ -25,4 +27,20 @@ func TestDefaultSeedsFitTheBudget(t *testing.T) {
 		require.Nil(t, jobs[2].Seeds, "a file's own seeds stay")
 		require.Equal(t, want < 3, strings.Contains(notes.String(), "add --seeds 1..3"))
 	}
+}
+
+func TestDefaultRunEndsAtItsLimit(t *testing.T) {
+	inFolder(t, nil)
+	boot := func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+		return replica.New(o)(id, env)
+	}
+	costly := &subject.Subject{Name: "costly", Boot: boot}
+	declared := costly.Capabilities()
+	declared.Have |= capability.Costly
+	declared.Cluster.BootCalls = maxDefaultRunCalls / 2
+	costly.Declared = &declared
+	got := mysim(t, costly, "run")
+	require.EqualValues(t, ExitInconclusive, got.code, got.out+got.err)
+	require.Regexp(t, `leader failure +pass .*\n +rapid timeouts +not run +`+overLimit, got.out)
+	require.Regexp(t, `run without the limit: .* run --seed 1\n`, got.out+got.err)
 }

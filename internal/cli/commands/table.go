@@ -40,6 +40,8 @@ type row struct {
 	unexercised unexercised
 
 	commitsUnknown bool
+	// notRun is the reason why the sweep has ended before the row's first run, or "" for an interruption.
+	notRun string
 	// basic is set if the row is a case or a rule.
 	basic *caseTally
 }
@@ -193,6 +195,13 @@ func PrintCells(s Streams, rows [][]Cell) {
 			}
 		}
 		s.Printf("%s\n", line)
+	}
+}
+
+// endEarly records why the rows without runs will get none.
+func (t *Table) endEarly(reason string) {
+	for _, r := range t.rows {
+		r.notRun = reason
 	}
 }
 
