@@ -102,11 +102,12 @@ func (d *driver) runFor(duration time.Duration) bool {
 		d.noteMilestones()
 	}
 	for d.ctx.Err() == nil && !d.world.Stopped() && !d.stuck {
-		if next, ok := d.world.Next(); !ok || next > end {
+		next, ok := d.world.Next()
+		if !ok || next > end {
 			d.world.RunUntil(end)
 			return !d.world.Stopped()
 		}
-		d.world.Step()
+		d.world.RunUntil(next) // Step would skip a cancelled event and run a later one, beyond the end
 		if d.starting {
 			d.watch()
 		}

@@ -148,11 +148,13 @@ func (r *rehearsal) write() bool {
 	return r.within(r.patience(), r.startTrial(r.found.Operations&capability.Writes).Done)
 }
 
-func (r *rehearsal) serve() {
+// serve records the landmarks of a few writes, and reports whether they succeeded.
+func (r *rehearsal) serve() bool {
 	r.enter(capability.PhaseServing, "", raft.None)
-	r.write()
+	served := r.write()
 	r.runFor(startupPoll)
 	r.enter("", "", raft.None)
+	return served
 }
 
 // tryAction runs an action on one node after the other until it succeeds, since only the leader may accept it.
@@ -247,7 +249,9 @@ func (r *rehearsal) tryRestart() error {
 	listens := func() bool { return r.cluster.nodes[id] != old && len(r.cluster.nodes[id].listening()) >= ports }
 	works := r.within(r.patience(), listens) && r.runFor(actionAftermath)
 	for range 3 {
-		r.serve()
+		if !r.serve() {
+			break // each further attempt would wait for more than a virtual minute
+		}
 	}
 	if r.Upgrade == nil {
 		return nil
