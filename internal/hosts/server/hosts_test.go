@@ -319,6 +319,9 @@ func testStartupMessages(t *testing.T, file func(string) string) {
 		"depends_on: {db: healthy}\nservices: {db: {command: [./agent], healthcheck: " +
 			"{command: [./agent, say=sick, exit=1], interval: 1s}}}": `db: not healthy after 3s: the health check exited ` +
 			`with code 1: sick; fix the healthcheck on line 6`,
+		"depends_on: {db: healthy}\nservices: {db: {command: [./agent, sleep=1s, say=oops, exit=3], restart: always, " +
+			"healthcheck: {command: [./agent, exit=1], interval: 1s}}}": `not healthy after 3s, and does not stay up: ` +
+			`db exited with code 3: oops`,
 		"depends_on: {db: healthy}\nservices: {db: {command: [./agent], healthcheck: " +
 			"{command: [./agent], interval: 1s, timeout: 2s}}}": `the health check, after 2s, was killed`,
 	} {

@@ -114,7 +114,8 @@ func (d *driver) obstacles() string {
 				continue // it had not started yet
 			}
 			refused = append(refused, d.describeAddress(address))
-			if d.Layout.At(address.Addr()) == nil && !d.SharesLocalhost() {
+			ownHealthCheck := d.cluster.record(h.spec).unhealthy != nil && !d.missesPeerAtLocalhost()
+			if d.Layout.At(address.Addr()) == nil && !d.SharesLocalhost() && !ownHealthCheck {
 				remedy = "if those are other nodes, set localhost: shared"
 			}
 		}

@@ -147,6 +147,10 @@ func (h *host) checkHealth() {
 }
 
 func (h *host) unhealthy(waited time.Duration) {
+	if exit := h.cluster.record(h.spec).lastExit; exit != nil {
+		h.Abort(fmt.Errorf("not healthy after %v, and does not stay up: %w", waited.Round(time.Second), exit))
+		return
+	}
 	h.Abort(fmt.Errorf("not healthy after %v: %w; fix the healthcheck on line %d, or raise its start_period",
 		waited.Round(time.Second), h.cluster.record(h.spec).unhealthy, h.spec.Healthcheck.Line))
 }
