@@ -26,6 +26,7 @@ func Exemptions() []Exemption {
 			"its line names. A write in no log of the primary group may be in another."},
 		{"no-client", "The subject has no client, or the run has no free client slot."},
 		{"leader-guessed", "No roles are visible, so the leader is the node that last acknowledged a write."},
+		{"writes-only-accepted", "A client that only writes gets 202 Accepted, so its writes need not be committed."},
 		{"stale-reads", "Reads that the server file allows to be stale were left out of the history."},
 		{"damaged-files", "A server booted from a damaged file, so it may exit or stall."},
 		{"replica-not-compared", "A server that did not have to catch up never reported the others' digest."},

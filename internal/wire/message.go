@@ -88,7 +88,7 @@ type Message struct {
 	Replica uint64
 	// Secondary is set unless the group is the one to which roles, counts and selectors refer.
 	Secondary bool
-	// CandidateID is the ID field of a vote request as it was written, or "". Only explanations use it.
+	// CandidateID is the ID field of a vote request as it was written, or "". No check uses it.
 	CandidateID string
 	// Has lists the fields that are present. A field that the encoding omits because it is zero is present.
 	Has Fields

@@ -11,7 +11,7 @@ func (w *Watch) Writing(value string) {
 
 // Written records that a node has acknowledged a put.
 func (w *Watch) Written(node raft.NodeID, value string) {
-	if w.wireShows() {
+	if w.wireShows() && !w.Capabilities().WritesOnlyAccepted {
 		w.wire.check.Written(uint64(w.world.Event()), node, value)
 	}
 }

@@ -22,6 +22,11 @@ func (d *driver) showsCommit(leader raft.NodeID, from mark, calls []*workload.Ca
 // replacedWrites lets writes wait at an isolated leader. It then learns that other entries were committed in their
 // place, and must not take that for their success.
 func (d *driver) replacedWrites() {
+	if d.watch.Capabilities().WritesOnlyAccepted {
+		d.evidence.Checkable, d.evidence.Remedy = false, "answer a write with status 200 once it is committed"
+		d.missed("writes are answered with 202 Accepted, which promises no commit")
+		return
+	}
 	v := d.diverge(d.settle(), staleWrites)
 	if v == nil {
 		return

@@ -70,6 +70,9 @@ func (r *Run) reportCoverage(res *Result) {
 	if r.watch.EntriesByOtherRPC() {
 		res.Exemptions = append(slices.Clip(res.Exemptions), "entries-by-other-rpc")
 	}
+	if r.watch.Capabilities().WritesOnlyAccepted {
+		res.Exemptions = append(slices.Clip(res.Exemptions), "writes-only-accepted")
+	}
 	if r.play.GuessedLeader() {
 		res.Exemptions = append(slices.Clip(res.Exemptions), "leader-guessed")
 	}

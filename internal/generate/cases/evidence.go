@@ -28,7 +28,7 @@ type Evidence struct {
 	Excused string
 }
 
-const addClient = "describe a write under client, in the server file or in x-raftsim"
+const addClient = capability.AddClient
 
 // Missing returns why a passing run was not an instance of the case, or the zero Gap if it was.
 func (c *Case) Missing(e *Evidence) capability.Gap {

@@ -26,7 +26,7 @@ func declaredOperations(c *serverfile.Client) capability.Capability {
 func (s *server) capabilities() *capability.Set {
 	c := &capability.Set{Have: capability.Native | capability.Sizes | s.found.Operations, MaxVoters: s.Voters}
 	c.Commands, c.RealFiles, c.Architecture = s.plan, &s.programs.Files, abi.Native().Name
-	c.Cluster, c.Details = s.shape(), s.found.Details
+	c.Cluster, c.Details, c.WritesOnlyAccepted = s.shape(), s.found.Details, s.found.WritesOnlyAccepted
 	grant := func(have capability.Capability, condition bool) {
 		if condition {
 			c.Have |= have

@@ -58,7 +58,7 @@ func (d *derivation) openTested(ctx context.Context) (*subject.Subject, []string
 	if ctx.Err() != nil {
 		return under, summary, err
 	}
-	reason, _, _ := strings.Cut(cmp.Or(err, errors.New("no Raft message is decoded")).Error(), "\n")
+	reason := disproof(cmp.Or(err, errors.New("no Raft message is decoded")))
 	if name := d.found.Builtin; name != "" && err != nil {
 		// The command line may hide the log, or restrict the administrative requests.
 		d.clientOnly = true

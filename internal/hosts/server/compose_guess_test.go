@@ -8,10 +8,12 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/hosts/native/nativetest"
 	"raftsim/internal/hosts/server"
 	"raftsim/internal/linux/image"
 	"raftsim/internal/linux/image/imagetest"
+	"raftsim/scenarios"
 )
 
 func TestComposeWithoutConfiguration(t *testing.T) {
@@ -41,6 +43,28 @@ func TestComposeWithoutConfiguration(t *testing.T) {
 	})
 	t.Run("a write is found in the traffic", func(t *testing.T) {
 		require.Contains(t, printed(t, cluster("shopper customer 0 a:7001", oddRoute)), "client: POST /scribble appends")
+	})
+	t.Run("a write may only create keys, and 202 is no acknowledgement", func(t *testing.T) {
+		under, summary, err := cluster("x-raftsim: {env: {CREATE: only}}").Open(t.Context())
+		require.NoError(t, err)
+		require.Contains(t, strings.Join(summary, "\n"), "client: POST /kv/{key}-{number} appends an entry")
+		r := scenariotest.Play(t, someWrites, scenarios.Options{Subject: under})
+		requireVerdict(t, scenarios.Pass, r)
+		require.Contains(t, r.Exemptions, "writes-only-accepted")
+	})
+	t.Run("a rival of the same term is no proxy", func(t *testing.T) {
+		p := project("a node 1 b:1 c:1", "b node 1",
+			"  c: {image: roles, command: node, environment: {PORT: 1, PEERS: 'a:1 b:1', ID: c, DELAY: 300ms}}",
+			"x-raftsim: {client: none}")
+		require.Contains(t, printed(t, p), "nodes: a (n1), b (n2), c (n3)")
+	})
+	t.Run("nodes that look for each other at localhost share it", func(t *testing.T) {
+		p := project("a node 7001 localhost:7005 localhost:7002", "b node 7005", "c node 7002")
+		require.Contains(t, printed(t, p), "\nlocalhost: shared\n")
+		under, summary, err := p.Open(t.Context())
+		require.NoError(t, err)
+		require.Contains(t, summary, "nodes: a (n1), b (n2), c (n3)")
+		requireVerdict(t, scenarios.Pass, scenariotest.Play(t, someWrites, scenarios.Options{Subject: under}))
 	})
 	t.Run("the client gets the listening port that answers it", func(t *testing.T) {
 		text := printed(t, cluster("  gateway: {image: roles, command: idle, ports: ['80:80']}", "x-raftsim:",

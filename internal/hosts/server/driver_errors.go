@@ -3,6 +3,7 @@ package server
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -21,6 +22,8 @@ type startupError struct {
 	log string
 	// missesPeer is set if a host looked for another one at localhost.
 	missesPeer bool
+	// cause is set if the error blames the server.
+	cause error
 }
 
 func (e *startupError) Unwrap() error { return e.error }
@@ -30,12 +33,27 @@ func (e *startupError) Log() string { return e.log }
 
 // errorf returns an error that carries the log of the trial.
 func (d *driver) errorf(format string, args ...any) error {
-	return &startupError{fmt.Errorf(format, args...), d.log.String(), d.missesPeerAtLocalhost()}
+	return d.withLog(fmt.Errorf(format, args...))
+}
+
+func (d *driver) withLog(err error) *startupError {
+	return &startupError{error: err, log: d.log.String(), missesPeer: d.missesPeerAtLocalhost()}
 }
 
 // broken returns the error for a server that does not work as its file describes.
 func (d *driver) broken(cause error) error {
-	return d.errorf("%s does not work without faults: %w", d.Name.Text, cause)
+	err := d.withLog(fmt.Errorf("%s does not work without faults: %w", d.Name.Text, cause))
+	err.cause = cause
+	return err
+}
+
+// disproof returns one line on why a trial of raftsim's own guess has failed. It does not blame the server.
+func disproof(err error) string {
+	if failed, ok := errors.AsType[*startupError](err); ok && failed.cause != nil {
+		err = failed.cause
+	}
+	line, _, _ := strings.Cut(err.Error(), "\n")
+	return line
 }
 
 func (d *driver) interrupted() error {

@@ -22,7 +22,9 @@ type findings struct {
 	Missing string
 	// Refusals are added to client.unknown.
 	Refusals []serverclient.Refusal
-	Timing   subject.Timing
+	// WritesOnlyAccepted is that of [capability.Set].
+	WritesOnlyAccepted bool
+	Timing             subject.Timing
 	// Protocol is nil if messages are not decoded, and WireOff then gives the reason.
 	Protocol *protocol
 	WireOff  string

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 )
 
 const sharedLocalhostNote = "the nodes look for each other at localhost, so localhost: shared is assumed"
@@ -40,8 +39,7 @@ func (s *server) withEitherLocalhost(ctx context.Context, trial func() error) (s
 		return true, nil
 	}
 	s.Localhost.Text = ""
-	reason, _, _ := strings.Cut(second.Error(), "\n")
-	return false, fmt.Errorf("%w\nlocalhost: shared was tried, and is not enough: %s", err, reason)
+	return false, fmt.Errorf("%w\nlocalhost: shared was tried, and is not enough: %s", err, disproof(second))
 }
 
 func (s *server) shareLocalhost() { s.Localhost.Text = "shared" }

@@ -61,7 +61,7 @@ type surveyResult struct {
 	// Client is the server file's key as JSON, or "". Ports holds its port on each node.
 	Client string
 	Ports  []int
-	// Template is a client for the user to complete, if none was found.
+	// Template is a client for the user to complete, in case there is no Client or it proves wrong.
 	Template string
 	// Builtin names the built-in server that the nodes run, or is "". Decoded is set if Raft's messages were seen.
 	Builtin string
@@ -147,7 +147,7 @@ func (v *survey) Sent(m *wire.Message) {
 // Delivered implements [wire.Observer].
 func (v *survey) Delivered(m *wire.Message) {
 	v.listener.Delivered(m)
-	v.relayAt(m.To).received[m.String()] = true
+	v.relayAt(m.To).received[relayed(m)] = true
 }
 
 // relay tells a proxy from a node: all its requests repeat those that it has received.
@@ -163,8 +163,11 @@ func (v *survey) relayAt(id raft.NodeID) *relay {
 	return v.relays[id]
 }
 
+// relayed returns the parts of a request that a proxy keeps. Candidates of one term differ only in their IDs.
+func relayed(m *wire.Message) string { return m.String() + " " + m.CandidateID }
+
 func (r *relay) sent(m *wire.Message) {
-	r.original = r.original || !r.received[m.String()]
+	r.original = r.original || !r.received[relayed(m)]
 	r.votes, r.appends = r.votes || !m.Kind.FromLeader(), r.appends || m.Kind.FromLeader()
 }
 

@@ -27,7 +27,7 @@ func isServerSource(path string) bool {
 
 // findRoutes searches the project's source, on this machine and in the images, and the settings of its containers.
 func (s *server) findRoutes(p *compose.Project) *serverclient.Routes {
-	routes := &serverclient.Routes{}
+	routes, private := &serverclient.Routes{}, p.PrivateValues()
 	var files []string
 	for _, dir := range slices.Compact(p.SourceDirs()) {
 		files = append(files, sourcetree.Find(dir, sourcetree.IsOwn, isServerSource)...)
@@ -37,10 +37,10 @@ func (s *server) findRoutes(p *compose.Project) *serverclient.Routes {
 			files = append(files, imageFiles(host.Root.Root, []string{workdirOf(host, &host.Program)}, isServerSource)...)
 		}
 		for _, name := range slices.Sorted(maps.Keys(host.Env)) {
-			routes.AddSetting(host.Env[name].Text)
+			routes.AddSetting(host.Env[name].Text, private)
 		}
 		for _, word := range host.Command {
-			routes.AddSetting(word.Text)
+			routes.AddSetting(word.Text, private)
 		}
 	}
 	seen, total := map[string]bool{}, int64(0)

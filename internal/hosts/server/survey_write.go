@@ -74,7 +74,8 @@ func (v *survey) findWrite(result *surveyResult) {
 				w.offerTemplate(result, peers, ports, leader)
 				continue
 			}
-			result.Ports, result.Template = ports, ""
+			result.Ports, w.templateRank = ports, 0
+			w.offerTemplate(result, peers, ports, leader)
 			for _, node := range result.Nodes {
 				node[0], node[part] = node[part], node[0]
 			}
@@ -159,7 +160,9 @@ func (w *writeSearch) search(peers []*node, leader int, ports []int, protocol re
 func (w *writeSearch) tryRoute(n *node, port int, route []*serverclient.Guess) (
 	found *serverclient.Guess, reply serverclient.Reply, reachable bool,
 ) {
-	for _, guess := range route {
+	for len(route) > 0 {
+		guess := route[0]
+		route = route[1:]
 		successes := 0
 		for ; successes < probeRepeats; successes++ {
 			before := len(w.entries)
@@ -184,6 +187,9 @@ func (w *writeSearch) tryRoute(n *node, port int, route []*serverclient.Guess) (
 			return guess, reply, true
 		case silent && (w.answered == "" || w.answered != guess.Protocol()), w.fruitless >= maxFruitless:
 			return nil, reply, false
+		case successes > 0 && reply.Err != nil && guess.WithNewKeys() != nil:
+			// The route may create a key, but not overwrite it.
+			route = append([]*serverclient.Guess{guess.WithNewKeys()}, route...)
 		case reply.Raw != nil && isNoSuchRoute(reply.Raw.Status):
 			return nil, reply, true
 		}

@@ -3,6 +3,7 @@ package server
 import (
 	"errors"
 	"fmt"
+	"net/http"
 	"slices"
 	"strings"
 	"time"
@@ -103,6 +104,7 @@ func (u *startup) checkWrites() error {
 	if c.leader == raft.None || !c.tryLeader() || !u.interpretsResponses() {
 		return nil
 	}
+	c.noteOnlyAccepted()
 	for _, e := range u.exchanges {
 		// Without an election, the first node may have been a leader that had no follower to send to.
 		if e.leaderless && e.accepted() && e.request.Op == kv.Put && u.stopwatch.lastCampaign > 0 {
@@ -154,6 +156,17 @@ func (c *writeCheck) tryLeader() bool {
 		}
 	}
 	return true
+}
+
+// noteOnlyAccepted finds out whether the leader answers writes with 202, which says that processing is not complete
+// (RFC 9110, section 15.3.3). A client that also reads declares a history, in which every success counts.
+func (c *writeCheck) noteOnlyAccepted() {
+	responses := c.successes[kv.Put]
+	completed := func(r *serverclient.Response) bool { return r.Status != http.StatusAccepted }
+	if c.Client.WriteOnly() && len(responses) > 0 && !slices.ContainsFunc(responses, completed) {
+		c.found.WritesOnlyAccepted = true
+		c.notef("the leader answers writes with 202 Accepted, so they are not taken for committed")
+	}
 }
 
 func (c *writeCheck) newCAS(expect string) kv.Request {

@@ -41,6 +41,20 @@ func (g *Guess) JSON() string {
 	return strings.TrimSpace(text.String())
 }
 
+// WithNewKeys returns a guess that writes to another key each time, or nil if g does so or has no key.
+func (g *Guess) WithNewKeys() *Guess {
+	const newKey = "{key}-{number}"
+	text := g.JSON()
+	if !strings.Contains(text, "{key}") || strings.Contains(text, newKey) {
+		return nil
+	}
+	other := &Guess{response: g.response}
+	if err := json.Unmarshal([]byte(strings.ReplaceAll(text, "{key}", newKey)), &other.client); err != nil {
+		panic(err) // only the contents of strings have changed
+	}
+	return other
+}
+
 // Family holds the guesses of one protocol, the likeliest first. The guesses of a route differ only in their bodies.
 type Family [][]*Guess
 
@@ -202,10 +216,14 @@ func fill(message protoreflect.MessageDescriptor, command string, depth int) obj
 	}
 	for i := range fields.Len() {
 		f := fields.Get(i)
-		if f.IsList() || f.IsMap() || !chosen(f) {
+		isBatch := f.IsList() && f.Message() != nil && fields.Len() == 1
+		if f.IsList() && !isBatch || f.IsMap() || !chosen(f) {
 			continue
 		}
-		if value := fieldValue(f, command, depth); value != nil {
+		switch value := fieldValue(f, command, depth); {
+		case value != nil && isBatch:
+			request[f.TextName()] = []any{value}
+		case value != nil:
 			request[f.TextName()] = value
 		}
 	}

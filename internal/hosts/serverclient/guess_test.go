@@ -22,11 +22,13 @@ service KV {
   rpc Put(Pair) returns (Reply);
   rpc AppendEntries(Command) returns (Reply);
   rpc AddPeer(Command) returns (Reply);
+  rpc Bulk(Pairs) returns (Reply);
   rpc Get(Pair) returns (Reply);
   rpc WriteAll(stream Pair) returns (Reply);
 }
 message Command { string command = 1; int64 client_id = 2; }
 message Pair { string key = 1; bytes value = 2; int32 ttl = 3; Op op = 4; }
+message Pairs { repeated Pair all = 1; }
 enum Op { OP_GET = 0; OP_PUT = 1; }
 enum Status { OK = 0; NOT_LEADER = 1; TIMEOUT = 2; }
 message Reply { Status status = 1; }
@@ -38,8 +40,9 @@ message Reply { Status status = 1; }
 
 func TestGuessGRPC(t *testing.T) {
 	family := GuessWrites(guessSchema(t), nil, record.GRPC, true)[0]
-	require.Len(t, family, 3, "only Put, SubmitCommand and PlaceBid")
-	require.Contains(t, family[2][0].JSON(), "KV/PlaceBid")
+	require.Len(t, family, 4, "only Put, SubmitCommand, Bulk and PlaceBid")
+	require.Contains(t, family[2][0].JSON(), `"request":{"all":[{"key":"{key}",`)
+	require.Contains(t, family[3][0].JSON(), "KV/PlaceBid")
 	require.Contains(t, family[1][0].JSON(), `"request":{"client_id":"{number}","command":"SET {key} {value}"}`)
 	put := family[0][0]
 	put.ExcludeOtherOutcomes(&Response{Body: []byte(`{"status":"OK"}`)})

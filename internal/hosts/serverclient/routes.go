@@ -88,12 +88,14 @@ func methodIn(line string) (method string) {
 	return method
 }
 
-// AddSetting adds an environment variable's value or an argument, if it may be a route.
-func (r *Routes) AddSetting(text string) {
+// AddSetting adds an environment variable's value or an argument, if it may be a route. A guess is cached and printed,
+// so it drops a route that has one of the private values.
+func (r *Routes) AddSetting(text string, private []string) {
 	if _, value, isFlag := strings.Cut(text, "="); isFlag {
 		text = value
 	}
-	if m := pathLiteral.FindStringSubmatch(`"` + text + `"`); m != nil && m[2] == text {
+	m := pathLiteral.FindStringSubmatch(`"` + text + `"`)
+	if m != nil && m[2] == text && !settingReveals(text, private) {
 		r.add(route{path: text, rank: 1})
 	}
 }
@@ -151,7 +153,10 @@ func (r *Routes) Family() Family {
 }
 
 func usualBodies() []string {
-	return []string{pairBody, `{"command": "` + commands()[0] + `"}`, `{"data": {"value": "{value}"}}`, "{value}"}
+	return []string{
+		pairBody, `{"command": "` + commands()[0] + `"}`, `{"command": "` + strings.ToLower(commands()[0]) + `"}`,
+		`{"data": {"value": "{value}"}}`, "{value}",
+	}
 }
 
 // fillPath replaces the parameters of a route by placeholders. A route that ends with a slash may take a key.

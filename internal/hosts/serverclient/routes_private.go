@@ -34,6 +34,12 @@ func pathReveals(path string, private []string) bool {
 	return slices.ContainsFunc(texts, func(text string) bool { return reveals(text, private) })
 }
 
+// settingReveals reports whether a path in a setting contains a private value, or is part of one, as in --route=/put.
+func settingReveals(path string, private []string) bool {
+	return pathReveals(path, private) ||
+		slices.ContainsFunc(private, func(value string) bool { return strings.Contains(value, path) })
+}
+
 // bodyReveals reports whether a value has a private value or a field named like a credential, at any depth.
 func bodyReveals(v record.Value, private []string) bool {
 	switch v.Kind {

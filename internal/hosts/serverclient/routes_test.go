@@ -78,8 +78,8 @@ func TestRoutesThatAreNotTried(t *testing.T) {
 		app.get("/log", f)
 		app.delete("/kv/:key", f)
 		os.Open("/etc/passwd")`)
-	r.AddSetting("--config=/etc/raft.yaml")
-	r.AddSetting("node1:7000")
+	r.AddSetting("--config=/etc/raft.yaml", nil)
+	r.AddSetting("node1:7000", nil)
 	require.Empty(t, requestsOf(&r))
 }
 
@@ -107,6 +107,18 @@ func TestRequestsWithSecretsAreDropped(t *testing.T) {
 	}
 }
 
+func TestSettingsWithPrivateValuesAreDropped(t *testing.T) {
+	for setting, private := range map[string]string{
+		"/t0ken/put": "/t0ken/put", "--route=/t0ken/put": "t0ken", "--path=/t0ken/put": "--path=/t0ken/put",
+	} {
+		var r Routes
+		r.AddSetting(setting, []string{private})
+		require.Empty(t, requestsOf(&r), setting)
+		r.AddSetting(setting, []string{"unrelated"})
+		require.NotEmpty(t, requestsOf(&r), setting)
+	}
+}
+
 // FuzzRoutes checks that every guess is a valid client, whatever the source.
 func FuzzRoutes(f *testing.F) {
 	for _, text := range routeSamples() {
@@ -116,7 +128,7 @@ func FuzzRoutes(f *testing.F) {
 	f.Fuzz(func(t *testing.T, text string) {
 		var r Routes
 		r.Scan(text)
-		r.AddSetting(text)
+		r.AddSetting(text, nil)
 		for _, route := range r.Family() {
 			_, err := serverfile.Parse("g", []byte("{name: g, size: 1, command: [g], port: 1, client: "+route[0].JSON()+"}"))
 			require.NoError(t, err)

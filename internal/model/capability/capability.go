@@ -139,6 +139,8 @@ type Set struct {
 	Details []string
 	// Waived lists the checks, or parts such as "promises/pre-vote", that the subject does not guarantee.
 	Waived []string
+	// WritesOnlyAccepted is set if the response to a write does not claim that it is committed.
+	WritesOnlyAccepted bool
 	// MaxVoters, unless it is 0, limits how many members vote. The subject chooses which.
 	MaxVoters int
 	// Commands is the workload of executables that runs beside the clients, or nil.

@@ -38,8 +38,9 @@ var general = []Hint{
 	{WireLogs, Gap{"log entries are not decoded from the wire", decode}},
 	{WireCommits, Gap{"commit indexes are not decoded from the wire", decode}},
 	{WireSnapshots, Gap{"snapshots are not decoded from the wire", decode}},
-	{Writes, Gap{"the subject has no client", "add a client to the server file"}},
-	{Reads, Gap{"the subject's client cannot read", "add a read to the server file's client"}},
+	{Writes, Gap{"the subject has no client", AddClient}},
+	{Reads, Gap{"the subject's client cannot read",
+		"describe a read under client, in the server file or in x-raftsim"}},
 	{LeaderReads | FollowerReads, Gap{"the subject's reads may be stale", "configure linearizable reads"}},
 	{CAS, Gap{"the subject's client has no compare-and-swap", "add a cas to the client"}},
 	{Sessions, Gap{"the subject has no client sessions", "test the Raft through an adapter"}},
@@ -91,3 +92,6 @@ func (s Set) Feature(name string) Gap {
 	}
 	return Gap{"the subject lacks the feature " + name, "remove it from the scenario, or list the feature under needs"}
 }
+
+// AddClient is the remedy for a server without a client.
+const AddClient = "describe a write under client, in the server file or in x-raftsim"

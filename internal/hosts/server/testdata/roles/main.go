@@ -71,10 +71,14 @@ func serveRaft(role string) {
 	if role != "votes" {
 		http.HandleFunc("POST /"+cmp.Or(os.Getenv("WRITE"), "command"), command)
 	}
+	if os.Getenv("CREATE") != "" {
+		http.HandleFunc("POST /kv/{key}", create)
+	}
 	go func() {
-		time.Sleep(time.Second)
+		delay, _ := time.ParseDuration(os.Getenv("DELAY")) // 0 if it is not set
+		time.Sleep(time.Second + delay)
 		if role != "log" {
-			broadcast("request_vote", object{"term": 1, "candidate_id": "leader"})
+			broadcast("request_vote", object{"term": 1, "candidate_id": cmp.Or(os.Getenv("ID"), "leader")})
 		}
 		elected.Store(true)
 		for committed := 0; role != "votes"; time.Sleep(100 * time.Millisecond) {
@@ -105,6 +109,22 @@ func command(w http.ResponseWriter, r *http.Request) {
 		time.Sleep(10 * time.Millisecond)
 	}
 	respond(w, `{"result": "done"}`)
+}
+
+var keys sync.Map
+
+// create refuses a key that exists, and answers before the entry is replicated.
+func create(w http.ResponseWriter, r *http.Request) {
+	text, err := io.ReadAll(r.Body)
+	_, exists := keys.LoadOrStore(r.PathValue("key"), true)
+	if err != nil || exists || len(peers) == 0 || !elected.Load() {
+		w.WriteHeader(http.StatusConflict)
+		return
+	}
+	mu.Lock()
+	entries = append(entries, object{"term": 1, "command": string(text)})
+	mu.Unlock()
+	w.WriteHeader(http.StatusAccepted)
 }
 
 func respond(w io.Writer, text string) {
