@@ -64,6 +64,17 @@ func TestEndlessLoopsAreNamed(t *testing.T) {
 	}
 }
 
+func TestEndlessLoopInGoNamesItsFunction(t *testing.T) {
+	out := t.TempDir()
+	build(t, "go", "build", "-o", out+"/go", "testdata/spin.go")
+	w := newWorld(t, 1, kernel.Options{SpinLimit: 200 * time.Millisecond})
+	n := w.add(kernel.Config{Mounts: map[string]string{"/out": out}})
+	n.start(kernel.Command{Args: []string{"/out/go", "drain"}})
+	n.world.sleep(10 * time.Second)
+	require.Error(t, n.Err())
+	assert.Regexp(t, `without a system call, in main\.drain \(.*spin\.go:\d+\)`, n.Err().Error())
+}
+
 func TestWorkWithinTheCallRateIsUnlimited(t *testing.T) {
 	newWorld(t, 1, kernel.Options{CallLimit: 500, CallRate: 1000}).add(kernel.Config{}).run(compile(t, "work"), "polling")
 }

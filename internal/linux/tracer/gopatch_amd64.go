@@ -71,6 +71,8 @@ func (t *Thread) emulatePrologue(site keyLogSite) bool {
 	return true
 }
 
+func goFramePointer(r *inproc.Registers) uint64 { return r.BP }
+
 func goArguments(r *inproc.Registers) [8]uint64 {
 	return [...]uint64{r.AX, r.BX, r.CX, r.DI, r.SI, r.R8, r.R9, r.R10}
 }

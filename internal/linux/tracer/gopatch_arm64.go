@@ -39,4 +39,6 @@ func (t *Thread) emulatePrologue(site keyLogSite) bool {
 	return t.Read(t.regs.X[goroutine]+site.operand, Bytes(&t.regs.X[limit]))
 }
 
+func goFramePointer(r *inproc.Registers) uint64 { return r.X[29] }
+
 func goArguments(r *inproc.Registers) [8]uint64 { return [8]uint64(r.X[:]) }

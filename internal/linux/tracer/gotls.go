@@ -4,7 +4,6 @@ package tracer
 
 import (
 	"bytes"
-	"cmp"
 	"debug/elf"
 	"debug/gosym"
 	"os"
@@ -56,7 +55,7 @@ func findKeyLog(file *os.File, anchorAddress uint64) keyLogSite {
 	if err != nil {
 		return keyLogSite{}
 	}
-	section, text := cmp.Or(image.Section(".gopclntab"), image.Section(".data.rel.ro.gopclntab")), image.Section(".text")
+	section, text := goLineSection(image), image.Section(".text")
 	if section == nil || text == nil {
 		return keyLogSite{}
 	}

@@ -74,6 +74,8 @@ type Process struct {
 	// realStack is the alternate signal stack that the real kernel knows, or nil if that is uncertain.
 	realStack *signalStack
 	keyLog    keyLogHook
+	// goAnchor is the address of goAnchorFunction in memory, or 0.
+	goAnchor uint64
 	// random generates the results of instructions that return random numbers.
 	random rand.PCG
 	// unrecognized is [Program.Unrecognized] until it has been called.
@@ -141,6 +143,9 @@ func (tr *Tracer) Start(program Program) (*Thread, error) {
 	}
 	t.trapProgram(sites, image, entry)
 	t.prepareProgram(sites, image, entry-image.Entry)
+	if sites.goAnchor != 0 {
+		p.goAnchor = sites.goAnchor + entry - image.Entry
+	}
 	t.hookKeyLog(&program, original, sites, entry-image.Entry)
 	if sites.isGo && sites.goAnchor == 0 {
 		p.warn("its Go runtime is not recognized for patching, so it runs slower, and its TLS needs a key log")

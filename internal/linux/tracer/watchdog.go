@@ -40,9 +40,7 @@ func (tr *Tracer) TakeBusy() time.Duration {
 func (t *Thread) checkLimits(busy time.Duration) {
 	limits := t.tracer.limits
 	if busy > limits.Spin {
-		t.fail(fmt.Errorf("a thread used %v of CPU time without a system call, at address %#x; "+
-			"a spin loop that counts its turns must sleep or yield (in Java, they do without -Xint)",
-			limits.Spin, t.regs.IP))
+		t.fail(fmt.Errorf("a thread used %v of CPU time without a system call, %s", limits.Spin, t.describeSpin()))
 	}
 	var size, resident int64
 	statm, err := os.ReadFile(fmt.Sprintf("/proc/%d/statm", t.pid))
@@ -53,4 +51,13 @@ func (t *Thread) checkLimits(busy time.Duration) {
 	if resident*int64(pageSize) > limits.Memory {
 		t.fail(fmt.Errorf("the process exceeded the memory limit of %d MiB", limits.Memory>>20))
 	}
+}
+
+// describeSpin says where a thread is in a loop that cannot be preempted, and what to do.
+func (t *Thread) describeSpin() string {
+	if caller := t.goCaller(); caller != "" {
+		return "in " + caller + "; a loop that waits must block, sleep or yield (a closed channel never blocks)"
+	}
+	return fmt.Sprintf("at address %#x; a spin loop that counts its turns must sleep or yield "+
+		"(in Java, they do without -Xint)", t.regs.IP)
 }

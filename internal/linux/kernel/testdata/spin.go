@@ -3,6 +3,7 @@ package main
 
 import (
 	"fmt"
+	"os"
 	"runtime"
 	"sync"
 	"sync/atomic"
@@ -11,7 +12,24 @@ import (
 
 var garbage [2][]byte
 
+// drain never ends, because a closed channel is always ready.
+//
+//go:noinline
+func drain() {
+	closed, idle := make(chan int), make(chan int)
+	close(closed)
+	for {
+		select {
+		case <-closed:
+		case <-idle:
+		}
+	}
+}
+
 func main() {
+	if len(os.Args) > 1 {
+		drain()
+	}
 	runtime.GOMAXPROCS(4)
 	var turn atomic.Int32
 	var group sync.WaitGroup

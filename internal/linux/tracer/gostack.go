@@ -1,0 +1,69 @@
+//go:build linux && (amd64 || arm64)
+
+package tracer
+
+import (
+	"cmp"
+	"debug/elf"
+	"debug/gosym"
+	"fmt"
+	"strings"
+)
+
+// goCaller names the innermost function outside Go's runtime on the stack of a stopped thread, with its line. It
+// returns "" for a program that is not written in Go, or that a loader has started.
+func (t *Thread) goCaller() string {
+	const maxFrames = 16
+	table := goSymbols(fmt.Sprintf("/proc/%d/exe", t.pid))
+	if t.goAnchor == 0 || table == nil || table.LookupFunc(goAnchorFunction) == nil {
+		return ""
+	}
+	shift := table.LookupFunc(goAnchorFunction).Entry - t.goAnchor
+	address, pointer := t.regs.IP, goFramePointer(&t.regs)
+	for range maxFrames {
+		file, line, function := table.PCToLine(address + shift)
+		if function == nil {
+			return ""
+		}
+		if !isGoRuntime(function.Name) {
+			return fmt.Sprintf("%s (%s:%d)", function.Name, file, line)
+		}
+		var frame struct{ previous, returnAddress uint64 }
+		if !t.Read(pointer, Bytes(&frame)) {
+			return ""
+		}
+		address, pointer = frame.returnAddress-1, frame.previous
+	}
+	return ""
+}
+
+func isGoRuntime(function string) bool {
+	return strings.HasPrefix(function, "runtime.") || strings.HasPrefix(function, "internal/") ||
+		strings.HasPrefix(function, "sync.") || strings.HasPrefix(function, "sync/")
+}
+
+// goSymbols returns the table that a Go program keeps for stack traces, or nil.
+func goSymbols(path string) *gosym.Table {
+	image, err := elf.Open(path)
+	if err != nil {
+		return nil
+	}
+	defer image.Close()
+	section, text := goLineSection(image), image.Section(".text")
+	if section == nil || text == nil {
+		return nil
+	}
+	data, err := section.Data()
+	if err != nil {
+		return nil
+	}
+	table, err := gosym.NewTable(nil, gosym.NewLineTable(data, text.Addr))
+	if err != nil {
+		return nil
+	}
+	return table
+}
+
+func goLineSection(image *elf.File) *elf.Section {
+	return cmp.Or(image.Section(".gopclntab"), image.Section(".data.rel.ro.gopclntab"))
+}
