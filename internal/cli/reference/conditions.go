@@ -28,6 +28,8 @@ var conditions = map[string]string{
 	"leader-completeness/elected-with-short-log": "A leader's vote request ends below an index committed in an earlier " +
 		"term.",
 
+	"leader-completeness/vote-without-log-position": "Vote requests carry no log position, and a node votes for a " +
+		"candidate that never received one of its entries.",
 	"leader-completeness/elected-without-entry": "Vote requests carry no log position, and a leader lacks a " +
 		"committed entry.",
 

@@ -234,9 +234,16 @@ func (d *driver) outdatedCandidates() {
 	followers := d.others(leader)
 	short := followers[0]
 	d.split(without(d.voters(), short))
-	leader = d.commit(without(d.voters(), short), 2)
-	d.wait(d.heartbeats(2)) // for the leader to announce the commit
-	d.askInVain(short, without(d.voters(), leader), "request(s) with a shorter log", func(e *event) bool {
+	voters := without(d.voters(), leader)
+	if d.finish(d.heartbeats(1), d.put(leader), d.put(leader)) > 0 {
+		d.wait(d.heartbeats(2)) // for the leader to announce the commit
+	} else {
+		// The leader may call its followers in turn, and be waiting for the isolated one. A candidate would then wait
+		// for an isolated leader too.
+		voters = d.voters()
+		d.hold("appends", just(leader), voters, fromLeader)
+	}
+	d.askInVain(short, voters, "request(s) with a shorter log", func(e *event) bool {
 		if e.Has.All(wire.HasIndex) {
 			return e.Index < e.acked.index
 		}

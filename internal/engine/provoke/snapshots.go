@@ -47,6 +47,8 @@ func (d *driver) lateSnapshot() bool {
 	follower, base := d.others(leader)[0], d.trace.nodes[leader].led
 	d.crash(follower)
 	d.fill(leader, snapshotWrites)
+	// A leader that answers early may not have sent the entries yet.
+	d.until(d.heartbeats(2), func() bool { return d.trace.nodes[leader].led.index-base.index >= snapshotWrites })
 	from, end := d.trace.mark(), d.trace.nodes[leader].led
 	all := d.hold("snapshots", d.voters(), just(follower), kinds(wire.Snapshot))
 	d.restart(follower)

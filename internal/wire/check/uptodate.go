@@ -23,6 +23,13 @@ var (
 			"but holds index {index} of term {entry_term}",
 		Summary: "{node} votes for {peer} in term {term}, although the log of {peer} is behind its own (paper §5.4.1)",
 	})
+	blindVote = failure.Define(failure.Kind{
+		Check: leaderCompleteness, Code: "vote-without-log-position", About: failure.Votes, Rule: failure.RuleUpToDate,
+		Detail: "{node} voted in term {term} for {peer}, which never received index {index} of term {entry_term}, " +
+			"but holds that entry; vote requests carry no log position",
+		Summary: "{node} votes for {peer} in term {term}, although {peer} lacks its entry {index}, and vote requests " +
+			"carry no log position (paper §5.4.1)",
+	})
 	staleCandidateAfterRestart = failure.Define(failure.Kind{
 		Check: leaderCompleteness, Code: "vote-for-stale-log-after-restart", About: failure.Votes | failure.Disk,
 		Rule: failure.RuleUpToDate,
@@ -49,6 +56,37 @@ func (c *Checker) checkUpToDate(n *node, t *term, candidate raft.NodeID, last po
 		Index: raft.Index(held.index), EntryTerm: raft.Term(held.term),
 		Last: raft.Index(last.index), OtherEntryTerm: raft.Term(last.term),
 	}, n.id, candidate)
+}
+
+// checkBlindVote checks a vote for a candidate whose request does not show its log. That log has at most the entries
+// that were delivered to it. The loss of a committed entry is left to [Checker.checkReceivedCommitted].
+func (c *Checker) checkBlindVote(n *node, t *term, candidate *node) {
+	in := &candidate.inbox
+	if c.membersVary() || in.termless || !has(c.Dialect, needsAcks|contents) {
+		return
+	}
+	for _, h := range slices.Backward(n.holdings) {
+		if h.term >= t.number || h.boot < n.boot || c.mayHaveEntriesSince(candidate, h.term, t.number) {
+			continue
+		}
+		held := c.retained(n, h, t.number)
+		if held.term == h.term && held.index > max(in.reach, in.floor, c.Dialect.Bootstrap, t.inherited.index) {
+			c.report(blindVote, failure.Fields{
+				Node: n.id, Peer: candidate.id, Term: raft.Term(t.number), Index: raft.Index(held.index),
+				EntryTerm: raft.Term(held.term), Events: []uint64{h.event, t.peer(candidate.id).campaign.event},
+			}, n.id, candidate.id)
+			return
+		}
+	}
+}
+
+// mayHaveEntriesSince reports whether a node that campaigns in the term current may have led the term first, or may
+// have an entry of a term between the two.
+func (c *Checker) mayHaveEntriesSince(n *node, first, current int64) bool {
+	return c.mayHaveLed(n, first) || slices.ContainsFunc(c.terms.after(first), func(t *term) bool {
+		p := t.peers[n.id]
+		return t.number < current && (t.leader == n.id || p != nil && (p.reached || len(p.supporters) > 0))
+	})
 }
 
 // checkClaim checks that a candidate can have the last entry that it names.

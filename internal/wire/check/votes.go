@@ -43,6 +43,8 @@ func (c *Checker) grants(n *node, m *wire.Message) {
 	}
 	if known {
 		c.checkUpToDate(n, t, m.To, last)
+	} else if !c.Dialect.Fields[wire.Vote].All(wire.HasIndex) {
+		c.checkBlindVote(n, t, c.node(m.To))
 	}
 }
 

@@ -102,6 +102,23 @@ func TestWritesAndRejections(t *testing.T) {
 			reply.Term = 5
 			c.pass(reply)
 		}},
+		{"vote without log positions", "vote-without-log-position", func(c *cluster, bug bool) {
+			c.Dialect.Fields[wire.Vote] = wire.HasTerm
+			c.replicated()
+			if !bug {
+				c.pass(appends(1, 3, 1, 0, 0, 0, 1, 1))
+			}
+			c.granted(&wire.Message{Kind: wire.Vote, From: 3, To: 2, Has: wire.HasTerm, Term: 2})
+		}},
+		{"vote for a node that may have led unseen", "vote-without-log-position", func(c *cluster, bug bool) {
+			c.Dialect.Fields[wire.Vote] = wire.HasTerm
+			c.granted(ask(1, 2, 1, 0, 0))
+			if !bug {
+				c.granted(&wire.Message{Kind: wire.Vote, From: 3, To: 4, Has: wire.HasTerm, Term: 2})
+			}
+			c.granted(appends(1, 2, 1, 0, 0, 0, 1, 1))
+			c.granted(&wire.Message{Kind: wire.Vote, From: 3, To: 2, Has: wire.HasTerm, Term: 3})
+		}},
 		{"election without log positions", "elected-without-entry", func(c *cluster, bug bool) {
 			c.Dialect.Fields[wire.Vote] = wire.HasTerm
 			blind := func(m *wire.Message) *wire.Message {

@@ -11,6 +11,7 @@ import (
 	"raftsim/internal/hosts/native/nativetest"
 	"raftsim/internal/hosts/server"
 	"raftsim/internal/model/rule"
+	"raftsim/internal/model/script"
 	"raftsim/scenarios"
 )
 
@@ -56,6 +57,29 @@ func failuresOf(t *testing.T, file, name, bugs string) (r scenarios.Result, ids 
 		ids = append(ids, one.ID)
 	}
 	return r, ids
+}
+
+func TestFollowerThatAnswersWithErrorsShowsItsLog(t *testing.T) {
+	_, ids := failuresOf(t, buildServer(t), rule.LateAppends, "late-append-truncates,reject-by-error")
+	require.Equal(t, []string{"durable-promises/entry-deleted"}, ids)
+}
+
+func TestRuleDoesNotHoldOnceItsChecksHaveEnded(t *testing.T) {
+	under, err := server.Open(buildServer(t), "-bug=prev-term-unchecked")
+	require.NoError(t, err)
+	f, err := scenarios.Load("rules/" + rule.PreviousEntry)
+	require.NoError(t, err)
+	r := f.Run(1, scenarios.Options{Subject: under, Continue: script.Properties()})
+	require.Equal(t, "its checks ended at the failure log-matching/accepted-without-previous", r.Rules[0].String())
+}
+
+func TestLeaderReadsCannotBeCheckedWithoutRoles(t *testing.T) {
+	file := buildServer(t)
+	text, err := os.ReadFile(file)
+	require.NoError(t, err)
+	require.NoError(t, os.WriteFile(file, append(text, "  reads: leader\nwire: none\n"...), 0o600))
+	r, _ := failuresOf(t, file, rule.FreshReads, "local-read")
+	require.Equal(t, rule.NotCheckable, r.Rules[0].Outcome(), r.Rules[0].String())
 }
 
 func TestEarlyAnswersAndCommitsMaskNoRule(t *testing.T) {
