@@ -8,7 +8,10 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/campaign/scenariotest"
+	"raftsim/internal/engine/observe"
+	"raftsim/internal/engine/verdict"
 	"raftsim/internal/hosts/server"
+	"raftsim/internal/wire"
 	"raftsim/raft"
 	"raftsim/scenarios"
 )
@@ -45,9 +48,24 @@ func TestRulesAndAuditInSecondaryGroup(t *testing.T) {
 	withBug := func(bug string) scenarios.Options {
 		return open(t, file(strings.Replace(two, "-port=7100", "-port=7100, -bug="+bug, 1)))
 	}
-	r := scenariotest.Play(t, expecting("{rule: majority-elects}, audit"), open(t, file(two)))
+	correct := open(t, file(two))
+	r := scenariotest.Play(t, expecting("{rule: majority-elects}"), correct)
 	requireVerdict(t, scenarios.Pass, r)
 	require.Contains(t, r.Rules[0].String(), "in group 7100")
+
+	var view *observe.GroupView
+	candidates := map[raft.NodeID]bool{}
+	correct.Observe = func(run *verdict.Run) {
+		if view == nil && run.Now() > 2*time.Second {
+			view = run.Watch().ViewGroup("7100", func(m *wire.Message, _ bool) {
+				if m.Kind == wire.Vote {
+					candidates[m.From] = true
+				}
+			})
+		}
+	}
+	requireVerdict(t, scenarios.Pass, scenariotest.Play(t, expecting("{audit: all, without: [crash]}"), correct))
+	require.Len(t, candidates, 3, "the audit makes every follower show its state")
 
 	r = scenariotest.Play(t, expecting("{rule: majority-elects}"), withBug("minority"))
 	require.Equal(t, "election-safety/minority-leader", r.ID, r.Line())
