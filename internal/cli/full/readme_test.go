@@ -38,7 +38,8 @@ import (
 //	<!-- output -->                the block is the output of the block above; a line "..." stands for any lines
 //
 // raftsim and raftd are built from this checkout, which ../raftsim stands for. Runs without seeds get two, and a
-// campaign with --time gets two runs. Go commands run in the checkout until a page has made a module of its own.
+// campaign with --time gets two runs. Go commands run in the checkout until a page has made a module of its own, or has
+// changed to an example, which is then copied.
 func TestDocumentsSayWhatWorks(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs every command of every page, which takes minutes")
@@ -76,7 +77,7 @@ func checkDocuments(t *testing.T, programs string, selected func(*testing.T, blo
 			dir, err := os.MkdirTemp(root, ".reader-")
 			require.NoError(t, err)
 			t.Cleanup(func() { require.NoError(t, os.RemoveAll(dir)) })
-			d := &document{name: name, root: root, bin: bin, dir: dir}
+			d := &document{name: name, root: root, bin: bin, dir: dir, ports: map[string]string{}}
 			for _, b := range blocks {
 				if selected(t, b) {
 					d.check(t, b)
@@ -225,6 +226,8 @@ type document struct {
 	name, root, bin, dir string
 	printed              string // by the last block that was run
 	ran                  int
+	// ports holds the free address that stands for each of the page's.
+	ports map[string]string
 }
 
 func (d *document) check(t *testing.T, b block) {
@@ -261,11 +264,12 @@ func (d *document) check(t *testing.T, b block) {
 			if want, ok := b.marks["exit"]; ok && i == len(lines)-1 {
 				code = want
 			}
-			if b.has("needs") && seedRange.MatchString(line) {
-				// Only some seeds show a server's bug, and which ones depends on the machine.
-				line, code = seedRange.ReplaceAllString(line, "--seed 1"), "0 1"
-			} else if b.has("needs") && sweep.MatchString(line) && !strings.Contains(line, "--seed") {
-				line += " --seed 1"
+			if example, ok := strings.CutPrefix(line, "cd examples/"); ok {
+				d.enterExample(t, example)
+				continue
+			}
+			if b.has("needs") {
+				line, code = withOneSeed(line, code)
 			}
 			d.command(t, where, line, code)
 		}
@@ -275,6 +279,35 @@ func (d *document) check(t *testing.T, b block) {
 		d.printed = ""
 		d.command(t, where, "go run "+file, "0")
 	}
+}
+
+// withOneSeed shortens a command that runs real servers, and returns it with its acceptable exit codes.
+func withOneSeed(line, code string) (string, string) {
+	const either = "0 1" // only some seeds show a server's bug, and which ones depends on the machine
+	switch {
+	case !strings.HasPrefix(line, "raftsim "):
+		return line, code
+	case seedRange.MatchString(line):
+		return seedRange.ReplaceAllString(line, "--seed 1"), either
+	case campaignTime.MatchString(line):
+		return campaignTime.ReplaceAllString(line, "$1 --count 1"), either
+	case !sweep.MatchString(line) || strings.Contains(line, "--seed"):
+		return line, code
+	case strings.Contains(line, "--build"):
+		return line + " cases/log-inconsistency --seed 1", code // .ci/example has the whole default run
+	}
+	return line + " --seed 1", code
+}
+
+// enterExample continues in a copy of a compose example, whose image gets a tag of its own.
+func (d *document) enterExample(t *testing.T, name string) {
+	d.dir = filepath.Join(d.dir, name)
+	require.NoError(t, os.CopyFS(d.dir, os.DirFS(filepath.Join(d.root, "examples", name))))
+	file, image := filepath.Join(d.dir, "compose.yaml"), fmt.Sprint("kv-example:docs-", os.Getpid())
+	text, err := os.ReadFile(file)
+	require.NoError(t, err)
+	require.NoError(t, os.WriteFile(file, bytes.ReplaceAll(text, []byte("kv-example"), []byte(image)), 0o666))
+	t.Cleanup(func() { require.NoError(t, exec.Command("docker", "image", "rm", image).Run()) })
 }
 
 // passing is what tells a waiting reader that something goes on. How much of it there is depends on the machine.
@@ -289,7 +322,7 @@ var (
 
 // script runs a block in one shell, which stops at the first error and then ends its background jobs.
 func (d *document) script(t *testing.T, where, text string) {
-	free := map[string]string{}
+	free := d.ports
 	text = localAddress.ReplaceAllStringFunc(text, func(address string) string {
 		if free[address] == "" {
 			reserved, release, err := port.Reserve()
@@ -328,7 +361,8 @@ func (d *document) command(t *testing.T, where, line, codes string) {
 	cmd := exec.Command("sh", "-c", line)
 	cmd.Dir = d.dir
 	switch word, _, _ := strings.Cut(line, " "); word {
-	case "raftsim", "raftd", "cat", "cp", "grep", "gofmt", "mv", "sed", "GOOS=wasip1":
+	case "raftsim", "raftd", "cat", "cp", "grep", "gofmt", "mv", "sed", "echo", "export", "patch",
+		"GOOS=wasip1", "GOOS=linux", "RAFTSIM_ENV=LOG_LEVEL":
 	case "go":
 		if _, err := os.Stat(filepath.Join(d.dir, "go.mod")); err == nil || strings.HasPrefix(line, "go mod init") {
 			cmd.Env = append(os.Environ(), "GOFLAGS=-pgo=off") // that of CI lets nobody change go.mod
@@ -345,7 +379,7 @@ func (d *document) command(t *testing.T, where, line, codes string) {
 	if cmd.Env == nil {
 		cmd.Env = os.Environ()
 	}
-	cmd.Env = append(cmd.Env, d.path(), "NO_COLOR=1")
+	cmd.Env = append(cmd.Env, d.path(), "NO_COLOR=1", "GOBIN="+d.bin)
 	var both strings.Builder
 	cmd.Stdout, cmd.Stderr = &both, &both
 	err := cmd.Run()
