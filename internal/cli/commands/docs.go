@@ -29,6 +29,7 @@ check, exemption or failure code. Without an argument, print the scenario langua
 		Example: `  raftsim docs partition                    a scenario's action, with an example
   raftsim docs durable-promises/two-votes   the rule behind a failure, and its usual causes
   raftsim docs progress                     a check and its codes
+  raftsim docs leader-only                  the entries that mention both words
   raftsim docs | less                       the scenario language`,
 		Args: func(_ *cobra.Command, args []string) error {
 			if len(args) > 1 {
@@ -56,7 +57,7 @@ check, exemption or failure code. Without an argument, print the scenario langua
 	}
 }
 
-// lookUp returns a topic, or every entry of the reference for a word.
+// lookUp returns a topic, or every entry of the reference for a word, or else the entries that mention a phrase.
 func lookUp(d *dictionary, all []reference.Topic, word string) (string, error) {
 	word = strings.TrimPrefix(strings.TrimSuffix(strings.TrimSpace(word), ":"), "rules/")
 	if i := slices.IndexFunc(all, func(t reference.Topic) bool { return t.Name == word }); i >= 0 {
@@ -70,6 +71,13 @@ func lookUp(d *dictionary, all []reference.Topic, word string) (string, error) {
 	for _, table := range definingTables(all) {
 		if found := table.Find(word); found.Rows != nil {
 			parts = append(parts, found.Text())
+		}
+	}
+	if words := reference.Words(word); len(parts) == 0 && len(words) > 1 {
+		for _, table := range definingTables(all) {
+			if found := table.Search(words); len(found.Rows) > 0 {
+				parts = append(parts, found.Text())
+			}
 		}
 	}
 	if len(parts) > 0 {

@@ -8,6 +8,7 @@ import (
 
 func TestDocsHasServerKeys(t *testing.T) {
 	require.Regexp(t, `\n  client\.reads +linearizable \(default\), leader`, raftsim(t, "docs", "reads").out)
+	require.Contains(t, raftsim(t, "docs", "leader-only").out, "\n  client.reads ")
 	require.Contains(t, raftsim(t, "docs", "healthcheck.interval").out, "Default: 30s")
 	require.Contains(t, raftsim(t, "docs", "server").out, "\n  wire.fields ")
 	require.Contains(t, raftsim(t, "docs", "client").out, "\n  client.http.write ")

@@ -3,7 +3,9 @@
 package reference
 
 import (
+	"slices"
 	"strings"
+	"unicode"
 	"unicode/utf8"
 )
 
@@ -82,6 +84,21 @@ func (t Table) Find(word string) Table {
 		}
 	}
 	return found
+}
+
+// Search returns the rows that have all of the words, in any case.
+func (t Table) Search(words []string) Table {
+	found := t
+	found.Rows = slices.DeleteFunc(slices.Clone(t.Rows), func(row []string) bool {
+		has := Words(strings.Join(row, " "))
+		return slices.ContainsFunc(words, func(word string) bool { return !slices.Contains(has, word) })
+	})
+	return found
+}
+
+// Words splits a text into its runs of letters, in lower case.
+func Words(text string) []string {
+	return strings.FieldsFunc(strings.ToLower(text), func(c rune) bool { return !unicode.IsLetter(c) })
 }
 
 // wrap breaks text into lines. The first line starts with first, and the others with indent.
