@@ -97,7 +97,13 @@ func (p *Programs) addHash(sum [sha256.Size]byte) {
 
 // Version returns a prefix of the main program's SHA-256, or else the IDs of the images as Docker abbreviates them,
 // followed by a hash of any other inputs.
-func (p *Programs) Version() string { return p.hash() + abi.Native().VersionSuffix() }
+func (p *Programs) Version() string {
+	version := p.hash()
+	if stopsEveryCall() { // which changes runs
+		version += " with " + stopSetting
+	}
+	return version + abi.Native().VersionSuffix()
+}
 
 func (p *Programs) hash() string {
 	if p.images != nil {
@@ -111,7 +117,7 @@ func (p *Programs) hash() string {
 }
 
 // Identity describes the inputs in full, with their real locations.
-func (p *Programs) Identity() string { return fmt.Sprintf("%x %q", p.hashes, p.mounts) }
+func (p *Programs) Identity() string { return fmt.Sprintf("%x %q %v", p.hashes, p.mounts, stopsEveryCall()) }
 
 // Resolve returns a command line as the guest needs it: the program and every argument that names a file in the
 // directory become guest paths, and "#!/usr/bin/env" is resolved with the user's PATH.

@@ -49,12 +49,14 @@ type simulation struct {
 // The work that a node may do without requests from clients. RabbitMQ makes about 730,000 calls to start.
 const callLimit, callRate = 2_000_000, 10_000
 
-// StopVariable, if set to 1 in the environment, turns off the calls that processes answer themselves. It separates a bug
-// in that code from one in the kernel model.
-const StopVariable = "RAFTSIM_STOP_EVERY_CALL"
+// stopsEveryCall reports whether the calls that processes answer themselves are turned off. That separates a bug in
+// their code from one in the kernel model.
+func stopsEveryCall() bool { return os.Getenv(stopSetting) == "1" }
+
+const stopSetting = "RAFTSIM_STOP_EVERY_CALL"
 
 func newMachine(o kernel.Options) (*kernel.Machine, error) {
-	o.StopEveryCall = os.Getenv(StopVariable) == "1"
+	o.StopEveryCall = stopsEveryCall()
 	return kernel.NewMachine(o)
 }
 

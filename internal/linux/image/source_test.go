@@ -172,7 +172,8 @@ esac`, dir, save))
 
 func inspection(t *testing.T, img Image, id, store string) string {
 	t.Helper()
-	const format = `[{"Id": %q, "Os": "linux", "Architecture": "` + runtime.GOARCH + `", "Config": %s, "RootFS": {"Layers": [%q]}, %s}]`
+	const format = `[{"Id": %q, "Os": "linux", "Architecture": "` + runtime.GOARCH + `", ` +
+		`"Config": %s, "RootFS": {"Layers": [%q]}, %s}]`
 	return fmt.Sprintf(format, id, JSON(t, img.Config), Hash(img.Layers[0]), store)
 }
 

@@ -35,7 +35,7 @@ func TestInterruptsAndKeysDoNotReachTheGuest(t *testing.T) {
 		return output
 	}
 	first := run(1)
-	assert.Contains(t, first, "0 failures: 100000 200000 300000 400000 160\n20000000\n1234\n")
+	assert.Contains(t, first, "0 failures: 100000 200000 300000 400000 160\n20000000\n103\n1234\n")
 	assert.Equal(t, first, run(1))
 	assert.NotEqual(t, first, run(2), "random numbers come from the seed")
 }

@@ -39,6 +39,8 @@ type architecture interface {
 	// prepareProgram maps the program's thunk area, and hides what the CPU would reveal. bias is the distance by which
 	// the program has been moved in memory.
 	prepareProgram(sites *fileSites, image *elf.File, bias uint64)
+	// prepareLibrary is called after code has been mapped at an address.
+	prepareLibrary(sites *fileSites, address uint64)
 	// patchMapping makes the instructions with varying results trap. emulateInstruction then executes the next
 	// instruction, and reports whether it was one of them.
 	patchMapping(*codeMapping)

@@ -36,12 +36,24 @@ func setValue(r *inproc.Registers, n uint32, value uint64) {
 	}
 }
 
-// isExclusive covers one register and pairs. CASP has the bits of a pair, but a smaller size.
+func (w instruction) isPair() bool { return w.bits(21, 21) == 1 }
+
+// isExclusive covers one register and pairs. CASP has the bits of a pair, but a smaller size. Unused register fields
+// are all ones.
 func (w instruction) isExclusive() bool {
-	return w.is(0x3f800000, 0x08000000) && (w.bits(21, 21) == 0 || w.bits(31, 31) == 1)
+	if !w.is(0x3f800000, 0x08000000) {
+		return false
+	}
+	if w.isPair() {
+		return w.bits(31, 31) == 1
+	}
+	return w.bits(14, 10) == zeroOrSP
 }
 
-func (w instruction) isLoadExclusive() bool  { return w.isExclusive() && w.bits(22, 22) == 1 }
+func (w instruction) isLoadExclusive() bool {
+	return w.isExclusive() && w.bits(22, 22) == 1 && w.status() == zeroOrSP
+}
+
 func (w instruction) isStoreExclusive() bool { return w.isExclusive() && w.bits(22, 22) == 0 }
 
 // status returns the register in which a store-exclusive reports failure.

@@ -76,7 +76,9 @@ func (t *Thread) Map(f *os.File, writable bool, args [6]uint64) int64 {
 	args[4] = uint64(fd)
 	result := t.Inject(unix.SYS_MMAP, args[:]...)
 	if result >= 0 && args[2]&unix.PROT_EXEC != 0 && args[3]&unix.MAP_SHARED == 0 {
-		t.trapSites(t.sitesOf(f), uint64(result), args[5], args[1])
+		sites := t.sitesOf(f)
+		t.trapSites(sites, uint64(result), args[5], args[1])
+		t.prepareLibrary(sites, uint64(result))
 	}
 	return result
 }

@@ -22,8 +22,8 @@ var absent = []uint32{
 	unix.SYS_PIDFD_SEND_SIGNAL,
 }
 
-// direct marks the calls that package inproc sends back to their own system call instruction, because the filter decides
-// them or because they act on the real thread.
+// direct marks the calls that package inproc sends back to a system call instruction, because the filter decides them
+// or because they act on the real thread.
 var direct = func() (table [inproc.Calls]bool) {
 	others := []uint32{
 		unix.SYS_MMAP, unix.SYS_MPROTECT, unix.SYS_MREMAP, unix.SYS_RT_SIGRETURN, unix.SYS_SIGALTSTACK,

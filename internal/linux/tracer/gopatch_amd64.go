@@ -24,6 +24,8 @@ var (
 
 const goAnchorFunction = "runtime.cputicks"
 
+const unrecognizedGo = "it runs slower, and its TLS needs a key log"
+
 // addGo adds the sites of Go's runtime, if the file has one.
 func (s *fileSites) addGo(image *elf.File) {
 	const functionAlignment = 32

@@ -13,6 +13,8 @@ import (
 // Go's runtime needs no patch of its own here. It is recognized only to find the function that handles TLS secrets.
 const goAnchorFunction = "runtime.gettid"
 
+const unrecognizedGo = "its TLS needs a key log"
+
 // gettidRoutine is a copy of that function. stackCheckRoutine is the first instruction of a Go function, which loads
 // the limit of the goroutine's stack.
 var gettidRoutine, stackCheckRoutine abi.Routine

@@ -22,6 +22,8 @@ func (t *Thread) prepareProgram(sites *fileSites, _ *elf.File, bias uint64) {
 	t.trapInstructions(sites.cputicks == 0)
 }
 
+func (*Thread) prepareLibrary(*fileSites, uint64) {}
+
 // trapInstructions asks the kernel to make cpuid, and optionally rdtsc, fault. That covers generated code, which
 // trapSites does not, but many CPUs and hypervisors cannot do it.
 func (t *Thread) trapInstructions(rdtsc bool) {

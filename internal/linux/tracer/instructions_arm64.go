@@ -47,6 +47,9 @@ func maskAuxv(key, value uint64) uint64 {
 
 func (t *Thread) prepareProgram(_ *fileSites, image *elf.File, bias uint64) {
 	t.mapProgramThunks(image, bias)
+	if t.aboveLoader != 0 { // musl's loader is the whole C library
+		t.mapThunks(t.aboveLoader, unix.MAP_FIXED)
+	}
 	// Since Linux 6.12 this traps the counter in generated code too, which findSites does not see.
 	t.Inject(unix.SYS_PRCTL, unix.PR_SET_TSC, unix.PR_TSC_SIGSEGV)
 	t.fixPointerKeys()
@@ -59,7 +62,8 @@ func (t *Thread) fixPointerKeys() {
 	const keySize = 16
 	t.Inject(unix.SYS_PRCTL, unix.PR_PAC_SET_ENABLED_KEYS, addressKeys, 0) // since Linux 5.13
 	var keys [4 * keySize]byte
-	for _, set := range [...]struct{ id, size uintptr }{{unix.NT_ARM_PACA_KEYS, 4 * keySize}, {unix.NT_ARM_PACG_KEYS, keySize}} {
+	sets := [...]struct{ id, size uintptr }{{unix.NT_ARM_PACA_KEYS, 4 * keySize}, {unix.NT_ARM_PACG_KEYS, keySize}}
+	for _, set := range sets {
 		buffer := unix.Iovec{Base: &keys[0], Len: uint64(set.size)}
 		_, _, e := unix.RawSyscall6(unix.SYS_PTRACE, unix.PTRACE_SETREGSET, uintptr(t.pid), set.id,
 			uintptr(unsafe.Pointer(&buffer)), 0, 0)
@@ -79,7 +83,7 @@ func (t *Thread) emulateInstruction() bool {
 	case w.isStoreExclusive():
 		return t.replaceStoreExclusive(w)
 	case !w.systemRegister().varies():
-		return false
+		return t.restoreStoreExclusive()
 	}
 	setValue(r, w.target(), t.readRegister(w.systemRegister()))
 	r.IP += instructionSize

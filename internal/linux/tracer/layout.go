@@ -36,7 +36,7 @@ func (t *Thread) fixLayout() {
 		t.check("reading the memory map", err)
 		stack := strings.HasSuffix(line, "[stack]\n")
 		if stack {
-			start -= stackRoom
+			start, t.aboveLoader = start-stackRoom, free
 		}
 		if start > free {
 			t.require("mmap", t.Inject(unix.SYS_MMAP, free, start-free, unix.PROT_NONE, reservedFlags|unix.MAP_FIXED))

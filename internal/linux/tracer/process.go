@@ -61,7 +61,7 @@ type Process struct {
 	err    error
 	memory *os.File // see transferByFile
 
-	// live is the thread whose vector registers and segment bases are in the CPU. It is nil if that thread has exited.
+	// live is the thread whose vector registers and thread pointer are in the CPU. It is nil if that thread has exited.
 	live     *Thread
 	position position
 	// regs holds the real thread's registers while [Thread.Run] examines a stop.
@@ -71,6 +71,8 @@ type Process struct {
 	redirects *redirects
 	heap      *heap
 	files     []openFile
+	// aboveLoader, unless it is 0, is a reserved address just above what the real kernel has mapped at random.
+	aboveLoader uint64
 	// realStack is the alternate signal stack that the real kernel knows, or nil if that is uncertain.
 	realStack *signalStack
 	keyLog    keyLogHook
@@ -148,7 +150,7 @@ func (tr *Tracer) Start(program Program) (*Thread, error) {
 	}
 	t.hookKeyLog(&program, original, sites, entry-image.Entry)
 	if sites.isGo && sites.goAnchor == 0 {
-		p.warn("its Go runtime is not recognized for patching, so it runs slower, and its TLS needs a key log")
+		p.warn("its Go runtime is not recognized for patching, so " + unrecognizedGo)
 	}
 	if p.err != nil {
 		return nil, errors.Join(fmt.Errorf("%w: %w", ErrRefused, p.err), p.Kill())
@@ -191,7 +193,7 @@ func (t *Thread) eachAuxv(program *Program, visit func(at, key, value uint64)) {
 
 // enclose maps the shared region and installs the filter.
 func (t *Thread) enclose() {
-	const flags, private = unix.MAP_SHARED | unix.MAP_FIXED_NOREPLACE, unix.MAP_PRIVATE | unix.MAP_ANONYMOUS
+	const flags = unix.MAP_SHARED | unix.MAP_FIXED_NOREPLACE
 	const code, data = unix.PROT_READ | unix.PROT_EXEC, unix.PROT_READ | unix.PROT_WRITE
 	t.ptrace(unix.PTRACE_SETSIGMASK, 8, unsafe.Pointer(new(uint64)))
 	// The first call borrows the entry point, because the region's own code is not mapped yet.
@@ -213,7 +215,7 @@ func (t *Thread) enclose() {
 	mmap(inproc.DataAddress, uint64(regionSize-scratchOffset), data, flags, 0, scratchOffset)
 	t.contexts = mmap(0, contextsSize, data, unix.MAP_SHARED, 0, uint64(regionSize))
 	t.redirects = &redirects{stops: map[uint64]int{}}
-	t.redirects.areas[libraryThunks] = newThunkArea(mmap(0, thunkAreaSize, code, private))
+	t.mapThunks(0, 0) // the libraries will follow
 	t.require("prctl", t.Inject(unix.SYS_PRCTL, unix.PR_SET_NO_NEW_PRIVS, 1))
 	t.require("seccomp", t.Inject(unix.SYS_SECCOMP, unix.SECCOMP_SET_MODE_FILTER, unix.SECCOMP_FILTER_FLAG_SPEC_ALLOW,
 		regionAddress+filterOffset))

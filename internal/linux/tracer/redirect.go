@@ -21,13 +21,8 @@ const (
 	redirectAfter, reportAfter = 3, 2000
 )
 
-// A process has two thunk areas: one within reach of its program, and one among its libraries.
-const programThunks, libraryThunks = 0, 1
-
 // thunkArea is the free part of a mapping for thunks.
 type thunkArea struct{ next, end uint64 }
-
-func newThunkArea(address uint64) thunkArea { return thunkArea{address, address + thunkAreaSize} }
 
 // codeMapping is a private mapping of a file's code. It may have been unmapped since.
 type codeMapping struct {
@@ -37,14 +32,15 @@ type codeMapping struct {
 
 // redirects is the state of an address space's redirections.
 type redirects struct {
-	areas    [2]thunkArea
+	// areas lie near the program and among its libraries, since a jump has a limited reach.
+	areas    []thunkArea
 	mappings []codeMapping
 	// stops counts the stops at each address.
 	stops map[uint64]int
 }
 
 func (r *redirects) clone() *redirects {
-	return &redirects{r.areas, slices.Clone(r.mappings), maps.Clone(r.stops)}
+	return &redirects{slices.Clone(r.areas), slices.Clone(r.mappings), maps.Clone(r.stops)}
 }
 
 // noteCode records a mapping, in place of those that it overlaps.
@@ -96,10 +92,10 @@ func usuallyAnswered(call uint64) bool {
 	return false
 }
 
-// mapThunks maps the area for the program's thunks. Without it, the program's own calls stay slow.
+// mapThunks adds an area. A failure only costs speed.
 func (t *Thread) mapThunks(address, placement uint64) {
 	const protection, flags = unix.PROT_READ | unix.PROT_EXEC, unix.MAP_PRIVATE | unix.MAP_ANONYMOUS
-	if t.Inject(unix.SYS_MMAP, address, thunkAreaSize, protection, flags|placement) == int64(address) {
-		t.redirects.areas[programThunks] = newThunkArea(address)
+	if start := t.Inject(unix.SYS_MMAP, address, thunkAreaSize, protection, flags|placement); start > 0 {
+		t.redirects.areas = append(t.redirects.areas, thunkArea{uint64(start), uint64(start) + thunkAreaSize})
 	}
 }

@@ -70,3 +70,12 @@ func (t *Thread) mapProgramThunks(image *elf.File, bias uint64) {
 	}
 	t.mapThunks(start, unix.MAP_FIXED)
 }
+
+// prepareLibrary adds an area below the library, unless it needs none or one is well within reach.
+func (t *Thread) prepareLibrary(sites *fileSites, library uint64) {
+	const halfReach = 64 << 20
+	near := func(a thunkArea) bool { return max(a.end, library)-min(a.end, library) < halfReach }
+	if len(sites.traps) > 0 && !slices.ContainsFunc(t.redirects.areas, near) {
+		t.mapThunks(library-maxPageSize-thunkAreaSize, unix.MAP_FIXED_NOREPLACE) // the loader may have padded it
+	}
+}

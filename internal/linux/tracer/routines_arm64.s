@@ -28,9 +28,9 @@ ROUTINE(·restorerRoutine, restorer<>)
 	SVC
 	END
 
-// SVC preserves the flags and every register but R0, so the thunk has none to spare, and the stack may be gone. It turns
-// the number of the call in R8 into an address at which it can save two. The rotations test that the number is below
-// inproc.Calls, 1<<9, without changing the flags.
+// SVC preserves the flags and every register but R0, so the thunk has none to spare, and the stack may be gone. It
+// turns the number of the call in R8 into an address at which it can save two. The rotations test that the number is
+// below inproc.Calls, 1<<9, without changing the flags.
 ROUTINE(·thunkRoutine, thunk<>)
 	ROR   $9, R8
 	CBNZW R8, rotate55

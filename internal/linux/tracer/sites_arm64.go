@@ -9,13 +9,18 @@ import (
 	"io"
 	"slices"
 
+	"golang.org/x/arch/arm64/arm64asm"
+
 	"raftsim/internal/linux/abi"
 )
 
 // Two kinds of instructions give results that vary between runs: reads of some system registers, and a store-exclusive,
-// which fails if a real interrupt has occurred since its load. The tracer overwrites them with an undefined instruction,
-// in the process's private copy of the code. A store-exclusive whose failure only repeats its load stays, because that
-// leaves no trace.
+// which fails if a real interrupt has occurred since its load. The tracer overwrites them with an undefined
+// instruction, in the process's private copy of the code. A store-exclusive whose failure only repeats its load stays,
+// because that leaves no trace.
+//
+// Code sections also hold tables, such as OpenSSL's constants, and their assembly functions are in no unwind table. One
+// random word in 340 looks like a store-exclusive, so a match counts only if the words around it fit.
 
 var (
 	trapRoutine abi.Routine
@@ -30,9 +35,9 @@ type trapSite struct {
 	original instruction
 }
 
-// scanSize is the part of a file that is searched at once. maxRetry is the length, in instructions, of the longest
-// retry loop that is recognized.
-const scanSize, maxRetry = 128 << 10, 32
+// scanSize is the part of a file that is searched at once. reach is the number of instructions on each side of a match
+// that are examined.
+const scanSize, reach = 128 << 10, 512
 
 func findSites(file io.ReaderAt) *fileSites {
 	sites := &fileSites{}
@@ -56,32 +61,62 @@ func findSites(file io.ReaderAt) *fileSites {
 	return sites
 }
 
-// scan searches a range of a file. Each chunk includes the instructions around it that a retry loop can span.
+// scan searches a range of a file. Zeros stand in for the words beyond its ends.
 func (s *fileSites) scan(file io.ReaderAt, start, size uint64) {
-	chunk := new([maxRetry + scanSize/instructionSize + 1]instruction)
+	const margin, words = reach * instructionSize, scanSize / instructionSize
+	code := new([reach + words + reach]instruction)
 	text := io.NewSectionReader(file, int64(start), int64(size))
 	for offset := int64(0); start%instructionSize == 0; offset += scanSize {
-		length, err := text.ReadAt(Bytes(chunk)[maxRetry*instructionSize:], offset)
-		code := chunk[:maxRetry+length/instructionSize]
-		for i := maxRetry; i < min(len(code), len(chunk)-1); i++ {
-			if w := code[i]; w.systemRegister().varies() || w.isStoreExclusive() && !onlyRetries(code, i) {
-				s.traps = append(s.traps, trapSite{start + uint64(offset) + uint64(i-maxRetry)*instructionSize, w})
+		copy(code[:reach], code[words:])
+		length, err := text.ReadAt(Bytes(code)[margin:], offset)
+		clear(code[reach+length/instructionSize:])
+		for i := range min(words, length/instructionSize) {
+			if around := code[i : i+2*reach+1]; needsTrap(around) {
+				s.traps = append(s.traps, trapSite{start + uint64(offset) + uint64(i)*instructionSize, around[reach]})
 			}
 		}
-		if err != nil { // usually the end of the range
+		if err != nil && length <= scanSize { // usually the end of the range
 			return
 		}
-		copy(chunk[:], chunk[len(chunk)-1-maxRetry:])
 	}
 }
 
-// onlyRetries reports whether the failure of the store-exclusive at an index leads straight back to its load.
-func onlyRetries(code []instruction, store int) bool {
-	if store+1 == len(code) {
-		return false
+// needsTrap examines the instruction at index reach.
+func needsTrap(code []instruction) bool {
+	if w := code[reach]; w.isStoreExclusive() {
+		return hasLoad(code) && !onlyRetries(code)
 	}
-	distance, ok := code[store+1].retries(code[store].status())
-	return ok && distance < 0 && distance >= -maxRetry && code[store+1+distance].isLoadExclusive()
+	return code[reach].systemRegister().varies() && looksLikeCode(code[reach-4:reach+5])
+}
+
+// hasLoad reports whether a load-exclusive of the same size and base register is near the store. Compilers may place it
+// after the store. A pair has fewer fixed bits, so its load must be nearer.
+func hasLoad(code []instruction) bool {
+	const sizePairAndBase, pairReach = 0xc02003e0, 32
+	store := code[reach]
+	if store.isPair() {
+		code = code[reach-pairReach : reach+pairReach]
+	}
+	return slices.ContainsFunc(code, func(w instruction) bool {
+		return w.isLoadExclusive() && w.is(sizePairAndBase, uint32(store)&sizePairAndBase)
+	})
+}
+
+// onlyRetries reports whether the failure of the store leads straight back to its load.
+func onlyRetries(code []instruction) bool {
+	distance, ok := code[reach+1].retries(code[reach].status())
+	return ok && distance < 0 && distance >= -reach && code[reach+1+distance].isLoadExclusive()
+}
+
+// looksLikeCode allows for padding, and for two instructions that are too new for the decoder.
+func looksLikeCode(code []instruction) bool {
+	unknown := 0
+	for _, w := range code {
+		if _, err := arm64asm.Decode(Bytes(&w)); err != nil && w != 0 {
+			unknown++
+		}
+	}
+	return unknown <= 2
 }
 
 func (t *Thread) patchMapping(m *codeMapping) {

@@ -16,8 +16,8 @@ func (t *Thread) vectorRegisters() []byte {
 	return state
 }
 
-// emulateStep executes a store-exclusive. Stepping would make it fail every time, and so turn its retry loop into a spin
-// loop.
+// emulateStep executes a store-exclusive. Stepping would make it fail every time, and so turn its retry loop into a
+// spin loop.
 func (t *Thread) emulateStep() bool {
 	word, ok := t.instructionAt(t.regs.IP)
 	return ok && word.isStoreExclusive() && t.emulateStoreExclusive(word)

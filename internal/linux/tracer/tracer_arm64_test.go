@@ -6,6 +6,7 @@ import (
 	"bytes"
 	"debug/elf"
 	"encoding/binary"
+	"math/rand/v2"
 	"os"
 	"slices"
 	"testing"
@@ -65,6 +66,17 @@ func TestOnlyInstructionsWithVisibleResultsAreTrapped(t *testing.T) {
 		}
 		assert.Equal(t, []int{1, 6, 10, 13}, found, "shift %d", shift)
 	}
+}
+
+func TestTablesAmongCodeAreNotTrapped(t *testing.T) {
+	table, random := make([]byte, 4<<20), rand.NewChaCha8([32]byte{})
+	_, err := random.Read(table)
+	require.NoError(t, err)
+	binary.LittleEndian.PutUint32(table[1000:], uint32(readCounter))
+	binary.LittleEndian.PutUint32(table[2000:], uint32(storeExclusive))
+	var sites fileSites
+	sites.scan(bytes.NewReader(table), 0, uint64(len(table)))
+	assert.Empty(t, sites.traps)
 }
 
 func TestAddressesOfStores(t *testing.T) {

@@ -1,5 +1,6 @@
 // Prints the values that real interrupts and the kernel's random keys would change from run to run.
-#include <sys/auxv.h>
+#include <signal.h>
+#include <sys/mman.h>
 
 #include "machine.h"
 
@@ -35,9 +36,32 @@ static void retries(void) {
     printf("%lu\n", word);
 }
 
+static unsigned long *page;
+
+static void unprotect(int signal) {
+    mprotect(page, 1, PROT_READ | PROT_WRITE);
+    *page += 100; // as another thread might
+}
+
+// A store that has faulted must not succeed with the value that was loaded before the handler ran.
+static void faults(void) {
+    page = mmap(NULL, 1, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+    signal(SIGSEGV, unprotect);
+    for (int i = 0; i < 3; i++) {
+        if (i == 1) mprotect(page, 1, PROT_READ);
+        unsigned long value, failed;
+        do {
+            __asm__ volatile("ldxr %0, [%2]; add %0, %0, #1; stxr %w1, %0, [%2]"
+                             : "=&r"(value), "=&r"(failed) : "r"(page) : "memory");
+        } while (failed);
+    }
+    printf("%lu\n", *page);
+}
+
 int main(int argc, char **argv) {
     exclusives();
     retries();
+    faults();
     register unsigned long pointer __asm__("x17") = 0x1234, modifier __asm__("x16") = 5;
     __asm__ volatile("hint #8" : "+r"(pointer) : "r"(modifier)); // PACIA1716
     printf("%lx\n", pointer);

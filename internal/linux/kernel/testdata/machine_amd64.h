@@ -30,6 +30,7 @@ static void instructions(void) {
     __cpuid(1, a, b, c, d);
     unsigned long start = __rdtsc();
     usleep(1000000);
+    unsigned long ms = (__rdtsc() - start) / 10000000 * 10;
     // The constant holds the bytes of rdtsc and cpuid.
-    printf("%lu ms, rdrand %d, %x\n", (unsigned long)(__rdtsc() - start) / 10000000 * 10, !!(c & bit_RDRND), 0xa20f310f);
+    printf("%lu ms, rdrand %d, %x\n", ms, !!(c & bit_RDRND), 0xa20f310f);
 }

@@ -10,7 +10,7 @@ import (
 	"raftsim/internal/linux/abi"
 )
 
-// Addresses in the region that every guest maps. Each architecture defines RegionAddress, DataAddress and SharedAddress.
+// Addresses in the region that every guest maps. The architecture defines RegionAddress, DataAddress and SharedAddress.
 const (
 	// The first 4 KiB belong to the tracer. The assembly routines follow, and then the code of [Schedule].
 	ClockAddress    = RegionAddress + 0x1000
