@@ -44,7 +44,7 @@ func TestLimitsStopTheHost(t *testing.T) {
 }
 
 func TestEndlessComputationWithCallsStopsTheHost(t *testing.T) {
-	const loop = `while :; do i=0; while [ $i -lt 3000 ]; do i=$((i+1)); done; umask; done`
+	const loop = `while :; do i=0; while [ $i -lt 300 ]; do i=$((i+1)); done; umask; done`
 	n := newWorld(t, 1, kernel.Options{SpinLimit: 100 * time.Millisecond, CallRate: 1000}).add(kernel.Config{})
 	n.start(kernel.Command{Args: []string{"/bin/sh", "-c", loop}})
 	n.world.sleep(time.Second)

@@ -61,6 +61,9 @@ func (t *Thread) brk(end uint64) uint64 {
 		if from, to := max(h.mapped, huge), min(needed, huge+hugeHeap); from < to {
 			t.AdviseHugePages(from, to-from)
 		}
+		if from := max(h.mapped, huge+hugeHeap); from < needed { // some systems use huge pages without being asked
+			t.Inject(unix.SYS_MADVISE, from, needed-from, unix.MADV_NOHUGEPAGE)
+		}
 		h.mapped = needed
 	}
 	// Pages that the program gives up must read as zeros when it gets them again.
