@@ -180,7 +180,7 @@ func metered(e syntax.Expr) syntax.Expr {
 		if e.Op == syntax.STAR {
 			return call(timesName, e.X, e.Y)
 		}
-		if e.Op == syntax.PLUS || e.Op == syntax.PERCENT {
+		if e.Op == syntax.PLUS && !isIntLiteral(e.Y) || e.Op == syntax.PERCENT {
 			return call(chargeName, e)
 		}
 	case *syntax.CallExpr:
@@ -189,6 +189,11 @@ func metered(e syntax.Expr) syntax.Expr {
 		}
 	}
 	return e
+}
+
+func isIntLiteral(e syntax.Expr) bool {
+	literal, ok := e.(*syntax.Literal)
+	return ok && literal.Token == syntax.INT
 }
 
 // copies reports whether a call may make a value at least as large as its arguments.

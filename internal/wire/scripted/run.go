@@ -131,6 +131,8 @@ type stream struct {
 	state, connection, cluster *starlark.Dict
 	// asArguments holds the stream itself.
 	asArguments starlark.Tuple
+	// methods holds the bound methods that have been used, which are few.
+	methods []*starlark.Builtin
 	// abandoned is the error that ended the latest call, if that needed more than the bytes that have arrived.
 	abandoned error
 	arrived   int
@@ -173,5 +175,16 @@ func (s *stream) Attr(name string) (starlark.Value, error) {
 	case "cluster":
 		return s.cluster, nil
 	}
-	return s.reader.Attr(name)
+	for _, method := range s.methods {
+		if method.Name() == name {
+			return method, nil
+		}
+	}
+	method := readerMethods[name]
+	if method == nil {
+		return nil, nil
+	}
+	method = method.BindReceiver(&s.reader)
+	s.methods = append(s.methods, method)
+	return method, nil
 }

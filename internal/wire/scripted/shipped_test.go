@@ -78,7 +78,7 @@ func natsFrame(subjects, body string) string {
 
 func TestNATS(t *testing.T) {
 	l := newLink(t)
-	l.expect(t, 1, "CONNECT {}\r\nPING\r\nHMSG $G kv 2 4\r\n\r\nab\r\n")
+	l.expect(t, 1, "CONNECT {}\r\nPING\r\nRS+ $SYS $NRG.AE.g\r\nHMSG $G kv 2 4\r\n\r\nab\r\n")
 	const (
 		id       = natsID
 		twoParts = "\x02\x00\x02\x00\x00\x00\x00a\x02\x00\x00\x00\x00b"

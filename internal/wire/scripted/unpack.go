@@ -2,7 +2,6 @@ package scripted
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 
 	"go.starlark.net/starlark"
@@ -19,7 +18,7 @@ func (r *reader) unpack(t *starlark.Thread, name string, args arguments) (starla
 	if format == "" || format[0] != '<' && format[0] != '>' {
 		return nil, badFormat(format)
 	}
-	values := make(starlark.Tuple, 0, min(len(format), 16))
+	values := make(starlark.Tuple, 0, min(len(format)-1, 16))
 	for rest := format[1:]; rest != ""; rest = rest[1:] {
 		count, digits := leadingCount(rest)
 		if rest = rest[digits:]; rest == "" {
@@ -63,8 +62,8 @@ func (r *reader) integers(t *starlark.Thread, to starlark.Tuple, count int, kind
 	if err != nil {
 		return nil, err
 	}
-	for one := range slices.Chunk(b, kind.size) {
-		to = append(to, kind.decode(one))
+	for ; len(b) > 0; b = b[kind.size:] {
+		to = append(to, kind.decode(b[:kind.size]))
 	}
 	return to, nil
 }

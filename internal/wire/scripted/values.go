@@ -135,21 +135,9 @@ func toRecord(v starlark.Value, depth int, values *int) (record.Value, error) {
 		}
 		return record.Value{}, fmt.Errorf("a record cannot hold %v, which has more than 64 bits", v)
 	case *starlark.Dict:
-		object := record.Value{Kind: record.Object, Fields: make([]record.Field, 0, v.Len())}
-		for key, element := range v.Entries() {
-			name, ok := text(key)
-			if !ok {
-				name = key.String()
-			}
-			value, err := toRecord(element, depth+1, values)
-			if err != nil {
-				return value, err
-			}
-			object.Fields = append(object.Fields, record.Field{Name: name, Value: value})
-		}
-		return object, nil
+		return dictToRecord(v, depth, values)
 	case starlark.Indexable:
-		list := record.Value{Kind: record.List}
+		list := record.Value{Kind: record.List, Fields: make([]record.Field, 0, min(v.Len(), 64))}
 		for i := range v.Len() {
 			value, err := toRecord(v.Index(i), depth+1, values)
 			if err != nil {
@@ -160,4 +148,20 @@ func toRecord(v starlark.Value, depth int, values *int) (record.Value, error) {
 		return list, nil
 	}
 	return record.Value{}, fmt.Errorf("a record cannot hold a value of type %s", v.Type())
+}
+
+func dictToRecord(dict *starlark.Dict, depth int, values *int) (record.Value, error) {
+	object := record.Value{Kind: record.Object, Fields: make([]record.Field, 0, dict.Len())}
+	for _, item := range dict.Items() { // an iterator function would allocate more
+		name, ok := text(item[0])
+		if !ok {
+			name = item[0].String()
+		}
+		value, err := toRecord(item[1], depth+1, values)
+		if err != nil {
+			return value, err
+		}
+		object.Fields = append(object.Fields, record.Field{Name: name, Value: value})
+	}
+	return object, nil
 }

@@ -7,58 +7,81 @@ exact = True
 
 ADD_PEER, REMOVE_PEER = b"\x03", b"\x04"
 SNAPSHOTS = (b"\x01", b"\x06")
-VOTE_REPLY_SIZE, SNAPSHOT_REQUEST_SIZE = 17, 24
+APPEND_HEADER_SIZE, VOTE_REPLY_SIZE, APPEND_REPLY_SIZE, SNAPSHOT_REQUEST_SIZE = 42, 17, 25, 24
+MAX_LINES = 1024
 
+# A message is a line, a body and a line break. Most lines of Raft's messages repeat, so each is interpreted once.
 def decode(stream):
     line = stream.until("\r\n")
-    if line[:5] not in ("RMSG ", "HMSG ", "LMSG "):
+    if line[1:5] != "MSG ":
         if line[:5] == "INFO " and json(line[5:]).get("compression", "").startswith("s2"):
             fail("the route is compressed; set compression: off in the cluster block")
         return None
-
-    # The words are [origin] [account] subject [reply] [header size] size.
-    words = line.split(" ")
-    size = int(words[-1])
-    body = stream.read(size + 2)
-    if " $NRG." not in line or words[0] != "RMSG":
+    if " $NRG." not in line:
+        stream.read(int(line.rpartition(" ")[2]) + 2)
         return None
-    at = 1 if words[1][:5] == "$NRG." else 2
-    subject, inbox = words[at], words[at + 1] if at + 2 < len(words) else None
-    kind, r = subject[:7], reader(body[:size])
+    read_body, size, group, context = stream.state.get(line) or interpret(stream, line)
+    return read_body(stream, size, group, context)
 
-    if kind == "$NRG.AE":
-        return append(stream, r, subject[8:], inbox, False)
-    if kind == "$NRG.V.":
-        return vote_request(stream, r, subject[7:], inbox)
-    if kind not in ("$NRG.R.", "$NRG.CR"):
-        return None  # such as proposals, and the acknowledgements of a catch-up, which count toward no quorum
+# interpret returns the function that reads the body after a line, and its arguments.
+def interpret(stream, line):
+    # The words are RMSG [account] subject [reply] size.
+    words = line.split(" ")
+    if words[0] == "RMSG":
+        at = 1 if words[1].startswith("$NRG.") else 2
+        plan = plan_for(stream, words[at], words[at + 1] if at + 2 < len(words) else None, int(words[-1]))
+    else:
+        plan = (skip, int(words[-1]), None, None)
+    if len(stream.state) == MAX_LINES:
+        stream.state.clear()
+    stream.state[line] = plan
+    return plan
+
+def plan_for(stream, subject, inbox, size):
+    cluster = stream.cluster
+    if subject.startswith("$NRG.V."):
+        cluster[inbox] = (subject[7:], False)
+        return vote_request, size, subject[7:], cluster.setdefault(("asked", inbox, stream.receiver), [])
+    if subject.startswith("$NRG.AE."):
+        cluster[inbox] = (subject[8:], False)
+        return append, size, subject[8:], (leadership(cluster, subject[8:], stream.sender), False)
+    if not subject.startswith(("$NRG.R.", "$NRG.CR.")):
+        return skip, size, None, None  # such as proposals, and a catch-up's acknowledgements, which no quorum counts
 
     # An answer goes to an inbox, which only the message that named it connects with a group.
-    named = stream.cluster.get(subject)
-    if not named:
+    if subject not in cluster:
         fail("a message goes to %s, which no earlier message has named" % subject)
-    group, takes_appends = named
-    if takes_appends:
-        return append(stream, r, group, inbox, True)
-    if size == VOTE_REPLY_SIZE:
-        return vote_reply(stream, r, group, subject)
+    group, takes_appends = cluster[subject]
     if inbox:
-        stream.cluster[inbox] = (group, True)
-    return None if size == SNAPSHOT_REQUEST_SIZE else append_reply(stream, r, group, inbox)
+        cluster[inbox] = (group, not takes_appends)
+    if takes_appends:
+        return append, size, group, (leadership(cluster, group, stream.sender), True)
+    if size == VOTE_REPLY_SIZE:
+        return vote_reply, size, group, cluster.setdefault(("asked", subject, stream.sender), [])
+    if size == SNAPSHOT_REQUEST_SIZE:
+        return skip, size, None, None
+    if size != APPEND_REPLY_SIZE:
+        fail("a reply to %s has the unknown size %d" % (subject, size))
+    return append_reply, size, group, (leadership(cluster, group, stream.receiver), inbox != None)
 
-def vote_request(stream, r, group, inbox):
-    term, last_term, index = r.unpack("<QQQ")
-    stream.cluster[inbox] = (group, False)
-    stream.cluster.setdefault((inbox, stream.receiver), []).append(term)
+# leadership returns a list whose element is the latest term in which a node has led a group.
+def leadership(cluster, group, node):
+    return cluster.setdefault(("led", group, node), [0])
+
+def skip(stream, size, _group, _context):
+    stream.read(size + 2)
+
+def vote_request(stream, size, group, asked):
+    term, last_term, index = reader(stream.read(size + 2)).unpack("<QQQ")
+    asked.append(term)
     return {"type": "RequestVote", "group": group, "term": term, "last_log_index": index, "last_log_term": last_term}
 
-def vote_reply(stream, r, group, inbox):
-    term, flags = r.unpack("<Q8xB")
+def vote_reply(stream, _size, group, asked):
+    term, flags = stream.unpack("<Q8xB2x")
     granted = flags & 1 == 1
 
     # Older servers reply with the term that they had before the request, so a vote gets a term only if the unanswered
     # requests that fit have the same one. Replies keep the order of the requests, so each one settles the oldest.
-    asked = stream.cluster.get((inbox, stream.sender), [])
     fitting = set([t for t in asked if t >= term])
     if asked:
         asked.pop(0)
@@ -66,26 +89,28 @@ def vote_reply(stream, r, group, inbox):
         term = fitting.pop() if len(fitting) == 1 else None
     return {"type": "RequestVoteReply", "group": group, "term": term, "vote_granted": granted}
 
-def append(stream, r, group, inbox, catchup):
-    entry_term, commit, prev_term, prev_index, count = r.unpack("<8xQQQQH")
-    if inbox:
-        stream.cluster[inbox] = (group, False)
+def append(stream, size, group, context):
+    led, catchup = context
+    term, commit, prev_term, prev_index, count = stream.unpack("<8xQQQQH")
+    rest = stream.read(size + 2 - APPEND_HEADER_SIZE)
 
     # All parts of one message share a position in the log.
-    entries, types = (), ()
+    entries = ()
     if count:
-        parts = [r.read(r.u32le()) for _ in range(count)]
-        types = [part[:1] for part in parts]
-        entries = [{"term": entry_term, "membership": ADD_PEER in types or REMOVE_PEER in types, "command": parts}]
+        r, parts, membership = reader(rest), [], False
+        for _ in range(count):
+            part = r.read(r.u32le())
+            parts.append(part)
+            membership = membership or part[0] == ADD_PEER or part[0] == REMOVE_PEER
+        entries = [{"term": term, "membership": membership, "command": parts}]
 
     # A follower catches up from stored messages, which keep their first term. Newer leaders add their own.
-    term = entry_term
     if not catchup:
-        stream.cluster[group, stream.sender] = term
-    elif count == 2 and types[0] in SNAPSHOTS:
+        led[0] = term
+    elif count == 2 and parts[0][0] in SNAPSHOTS:
         return {"type": "InstallSnapshot", "group": group, "term": term, "last_included_index": prev_index}
     else:
-        term = r.remaining() and r.uvarint() or stream.cluster.get((group, stream.sender), term)
+        term = count and r.remaining() > 2 and r.uvarint() or led[0] or term
     return {
         "type": "AppendEntries",
         "group": group,
@@ -96,12 +121,12 @@ def append(stream, r, group, inbox, catchup):
         "entries": entries,
     }
 
-def append_reply(stream, r, group, inbox):
-    term, index, success = r.unpack("<QQ8xB")
+def append_reply(stream, _size, group, context):
+    led, asks_for_catchup = context
+    term, index, success = stream.unpack("<QQ8xB2x")
 
     # The term is that of the follower's last entry, unless the follower rejects an outdated leader. An entry of the
     # leader's own term shows that the follower is in that term.
-    leader_term = stream.cluster.get((group, stream.receiver), 0)
-    if not (term == leader_term if success else not inbox and term > leader_term):
+    if not (term == led[0] if success else not asks_for_catchup and term > led[0]):
         term = None
     return {"type": "AppendEntriesReply", "group": group, "term": term, "success": success == 1, "match_index": index}
