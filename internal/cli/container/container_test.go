@@ -140,6 +140,7 @@ func TestReportIsOpenedOnTheHost(t *testing.T) {
 func TestHostWritesOnlyOutputs(t *testing.T) {
 	dir := t.TempDir()
 	t.Chdir(dir)
+	t.Setenv("TMPDIR", dir)
 	s := attached(t, Job{Outputs: []string{"out"}})
 	require.NoError(t, os.Mkdir("out", 0o777))
 	require.Error(t, s.call("Store", Change{Output: s.dir + "/other", Name: "."}))

@@ -30,7 +30,7 @@ func TestWindowsPaths(t *testing.T) {
 
 func TestWindowsArguments(t *testing.T) {
 	args := []string{"replay", `--server=.\s.yaml -re \d`, `C:\r\night.jsonl:172`, "--report", `out\r.html`}
-	names := []string{`\r\night.jsonl`, `.\s.yaml`, `C:\r\night.jsonl`, `out\r.html`}
+	names := []string{`C:\r`, `\r\night.jsonl`, `.\s.yaml`, `C:\r\night.jsonl`, `out\r.html`}
 	want := []string{"replay", `--server=./s.yaml -re \d`, driveDir + "/c/r/night.jsonl:172", "--report", "out/r.html"}
 	require.Equal(t, want, onWindows.args(args, names))
 	require.Equal(t, args, paths{}.args(args, names))
