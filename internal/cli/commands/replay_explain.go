@@ -7,7 +7,10 @@ import (
 
 // explain prints what led to a run's violation.
 func explain(s Streams, r *scenarios.Replay) {
-	if x := r.Explain(); len(x.Lines) > 0 {
+	done := s.Busy("explaining the failure") // this repeats the run, and may compare it with others
+	x := r.Explain()
+	done()
+	if len(x.Lines) > 0 {
 		s.Printf("%s\n", x.Text())
 		s.Printf("%s omitted; --trace prints all, --step steps through them, --open shows the run in a browser\n",
 			Count(x.LeftOut, "other event"))

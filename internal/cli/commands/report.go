@@ -42,7 +42,10 @@ func (f *reportFlag) write(s Streams, again *scenarios.Replay, r *scenarios.Resu
 			return err
 		}
 	}
-	if err := writeReport(s, path, again, r, m); err != nil {
+	done := s.Busy("writing the report")
+	err := writeReport(s, path, again, r, m)
+	done()
+	if err != nil {
 		return err
 	}
 	s.Sayf("  report: %s\n", path)

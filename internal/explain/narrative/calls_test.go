@@ -91,3 +91,22 @@ func TestSharedCandidateID(t *testing.T) {
 	})
 	require.Equal(t, []string{"0", "", ""}, []string{f.sharedID(1, 2, 7), f.sharedID(1, 3, 7), f.sharedID(1, 2, 6)})
 }
+
+func TestLateAppendIsAStepOfADeletion(t *testing.T) {
+	appendUpTo := func(end raft.Index) []recording.Transmission {
+		messages := call(wire.Append, recording.Transmission{})
+		for i := range messages {
+			messages[i].Append = recording.Append{Term: 1, Prev: 1, End: end}
+		}
+		return messages
+	}
+	f := withTraffic(5, func(second int) []recording.Transmission {
+		return map[int][]recording.Transmission{1: appendUpTo(2), 2: appendUpTo(3), 3: appendUpTo(2)}[second]
+	})
+	v := &Violation{}
+	v.Fields.Node, v.Fields.Index = 2, 3
+	f.lateAppendSince(v, 2)
+	require.Empty(t, f.notes)
+	f.lateAppendSince(v, 5)
+	require.Contains(t, f.notes[3], "this append ends at index 2, and arrives after n2 has acknowledged entry 3")
+}

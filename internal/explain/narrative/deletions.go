@@ -47,6 +47,28 @@ func (f *finder) conflictingPast(t *recording.Track, index raft.Index, acknowled
 	return ""
 }
 
+// lateAppendSince adds the last append that ended before an entry and reached a node which had already acknowledged it.
+// A follower that truncates after every append loses the entry there.
+func (f *finder) lateAppendSince(v *Violation, at int) {
+	id, index := v.Fields.Node, v.Fields.Index
+	acknowledged := false
+	var late *recording.Transmission
+	for i, t := range f.trafficUpTo(at) {
+		switch {
+		case t.Kind == wire.AppendReply && t.From == id && !t.Delivered && !t.Rejected && covers(t.Append, index):
+			acknowledged, late = true, nil
+		case acknowledged && t.Kind == wire.Append && t.To == id && t.Delivered && t.Append.Term != 0 &&
+			t.Append.End < index:
+			late = &f.Traffic[i]
+		}
+	}
+	if late != nil {
+		f.add(late.Event, cause)
+		f.note(late.Event, fmt.Sprintf("this append ends at index %d, and arrives after %v has acknowledged entry %d",
+			late.Append.End, id, index))
+	}
+}
+
 // snapshotSince adds the last snapshot that reached a node between its acknowledgement of an entry and the message that
 // shows the entry to be gone.
 func (f *finder) snapshotSince(v *Violation, at int) {

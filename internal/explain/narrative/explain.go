@@ -236,6 +236,7 @@ func (f *finder) invariant(v *Violation, x *Explanation, at int) {
 		f.prematureAnswer(v, x, at)
 	case v.Code == "entry-deleted" && known(fields.Node):
 		f.earlierConflict(v, x, at)
+		f.lateAppendSince(v, at)
 		f.snapshotSince(v, at)
 	case v.is(failure.TwoVotes) && known(fields.Node):
 		f.betweenVotes(fields, at)

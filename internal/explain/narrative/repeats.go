@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
+	"strings"
 
 	"raftsim/internal/explain/recording"
 	"raftsim/raft"
@@ -65,9 +66,19 @@ func (f *finder) repeats(since, at int) []string {
 		return ""
 	}) {
 		l := &f.Output[g[len(g)-1]]
-		report(len(g), f.Output[g[0]].Event, l.Event, fmt.Sprintf("%v logs: %.200s", l.Node, l.Text))
+		report(len(g), f.Output[g[0]].Event, l.Event, fmt.Sprintf("%s: %.200s", sourceOf(l), l.Text))
 	}
 	return lines
+}
+
+// isOwnOutput reports whether a program has written a line. The log also has raftsim's notes on the program.
+func isOwnOutput(l *recording.Line) bool { return !strings.HasPrefix(l.Text, "raftsim: ") }
+
+func sourceOf(l *recording.Line) string {
+	if isOwnOutput(l) {
+		return l.Node.String() + " logs"
+	}
+	return "at " + l.Node.String()
 }
 
 // ongoing reports whether a series of events has been silent, by the event at, for no longer than it lasted.

@@ -38,7 +38,7 @@ func (f *finder) silence(s *recording.State, last *recording.Transmission, at in
 	text := fmt.Sprintf("was a %v in term %d, but has sent no Raft message since %s",
 		s.Role, s.Term, words.Duration(last.At))
 	for _, l := range slices.Backward(f.Output) {
-		if l.Node == s.ID && l.Event <= at {
+		if l.Node == s.ID && l.Event <= at && isOwnOutput(&l) {
 			return fmt.Sprintf("%s; it last logged, at %s: %.200s", text, f.timeOf(l.Event), l.Text)
 		}
 	}

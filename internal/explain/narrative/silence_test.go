@@ -22,7 +22,7 @@ func TestSilentLeaderIsNotBlamedOnItsUnansweredVoteRequest(t *testing.T) {
 	f.Nodes[0].States = []recording.State{
 		{Up: true, Decoded: true, Shows: subject.ShowsNothing, Status: raft.Status{ID: 1, Role: raft.Leader, Term: 1}},
 	}
-	f.Output = []recording.Line{{Event: 4, Node: 1, Text: "cannot save"}}
+	f.Output = []recording.Line{{Event: 4, Node: 1, Text: "cannot save"}, {Event: 5, Node: 1, Text: "raftsim: put"}}
 	require.Equal(t, "n1, the last leader, has sent no Raft message since 3s",
 		f.unreplicated(&Violation{Patience: time.Second}, 1, raft.None, 0, 30).why)
 	last := f.lastBeforeSilence(1, time.Second, 30)

@@ -37,6 +37,8 @@ type Recorder struct {
 	notes   []string
 	// cuts are the links that were cut in the event under way: whom each node does not reach any more.
 	cuts map[raft.NodeID][]raft.NodeID
+	// reset lists the nodes whose clocks have returned to normal speed in the event under way.
+	reset []raft.NodeID
 	// linked says that the event under way changed who can talk with whom.
 	linked bool
 	// asked is the latest request of each client.
@@ -224,6 +226,10 @@ func (r *Recorder) part(e *sim.Event) {
 			text = words.Clock(e.Node, sim.Clock{Drift: e.Clock.Drift})
 		}
 		r.lasts(WrongClock, e.Node, text)
+		if e.Clock == (sim.Clock{}) {
+			r.reset = append(r.reset, e.Node)
+			return
+		}
 	case sim.EventDisk:
 		text := words.Event(e)
 		before := sim.Event{Kind: sim.EventDisk, Node: e.Node, Disk: r.run.World().Disk(e.Node)}
@@ -268,7 +274,9 @@ func (r *Recorder) settle() {
 		return
 	}
 	r.parts = append(r.parts, words.Cuts(r.cuts)...)
+	r.parts = append(r.parts, words.NormalClocks(r.reset)...)
 	clear(r.cuts)
+	r.reset = r.reset[:0]
 	if r.open && (len(r.parts) > 0 || len(r.notes) > 0) {
 		e := &r.Events[r.main]
 		text := r.parts

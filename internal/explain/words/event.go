@@ -363,6 +363,17 @@ func Clock(id raft.NodeID, c sim.Clock) string {
 	return fmt.Sprintf("%v's clock %s", id, strings.Join(parts, " and "))
 }
 
+// NormalClocks describes clocks that return to normal speed together, in at most one part.
+func NormalClocks(ids []raft.NodeID) []string {
+	switch len(ids) {
+	case 0:
+		return nil
+	case 1:
+		return []string{Clock(ids[0], sim.Clock{})}
+	}
+	return []string{"the clocks of " + List(ids) + " run at normal speed"}
+}
+
 func share(ppm, percent int64) string {
 	whole, rest := ppm/percent, ppm%percent
 	if rest == 0 {
