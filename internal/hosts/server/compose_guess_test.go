@@ -52,6 +52,12 @@ func TestComposeWithoutConfiguration(t *testing.T) {
 		requireVerdict(t, scenarios.Pass, r)
 		require.Contains(t, r.Exemptions, "writes-only-accepted")
 	})
+	t.Run("a refusal before a late first election does not end the start-up check", func(t *testing.T) {
+		_, summary, err := cluster("x-raftsim:", "  env: {DELAY: 12s}",
+			`  client: {http: {write: {url: "http://{ip}:{port}/command", body: "{value}"}}}`).Open(t.Context())
+		require.NoError(t, err)
+		require.Contains(t, summary, "protocol: JSON over HTTP")
+	})
 	t.Run("a rival of the same term is no proxy", func(t *testing.T) {
 		p := project("a node 1 b:1 c:1", "b node 1",
 			"  c: {image: roles, command: node, environment: {PORT: 1, PEERS: 'a:1 b:1', ID: c, DELAY: 300ms}}",

@@ -31,6 +31,8 @@ type driver struct {
 	phase string
 	// trial sends each operation of the client once.
 	trial *workload.Trial
+	// heartbeat is the leader's interval, or 0 if it is unknown.
+	heartbeat time.Duration
 	// exchanges holds the requests that have been answered.
 	exchanges []*exchange
 	cluster   *cluster

@@ -22,8 +22,6 @@ type startup struct {
 	*driver
 	// earlyWrites is set if a client that only writes was served before the nodes had sent a Raft message.
 	earlyWrites bool
-	// heartbeat is the leader's interval, or 0 if it is unknown.
-	heartbeat time.Duration
 	// writes counts the writes at the leader that are known to have had an effect.
 	writes int
 }
@@ -79,7 +77,7 @@ func (u *startup) awaitsElection() bool {
 	}
 	u.earlyWrites = u.earlyWrites || u.trouble == "" && len(u.foreign) == 0 && u.undecoded() != nil
 	timing := u.Timing()
-	return u.earlyWrites && !u.stopwatch.followed(0) && u.world.Now() < timing.Startup+4*timing.ElectionMax
+	return u.earlyWrites && !u.stopwatch.followed(0) && u.world.Now() < timing.Startup+max(4*timing.ElectionMax, slowStart)
 }
 
 // suspect returns the node whose output most likely explains a failure.

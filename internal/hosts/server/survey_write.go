@@ -19,7 +19,7 @@ import (
 // on the leader. It keeps one only if each repetition succeeds and makes the leader send a new entry.
 
 const (
-	// probeTimeout is the time within which the start-up check, too, needs a response.
+	// probeTimeout is the time within which a response must come, unless the leader's heartbeats are slower.
 	probeTimeout = 3 * time.Second
 	probeRepeats = 3
 	// maxFruitless bounds the guesses of a family that succeed without an entry, or that get no response from a port
@@ -237,7 +237,7 @@ func (w *writeSearch) send(n *node, port int, guess *serverclient.Guess) serverc
 		q.Session = kv.SessionID(number)
 		n.clientFor(s, vars).Do(q, func(r serverclient.Reply) { reply = &r })
 	})
-	if !w.within(probeTimeout, func() bool { return reply != nil }) {
+	if !w.within(max(probeTimeout, w.patience), func() bool { return reply != nil }) {
 		return serverclient.Reply{Err: errors.New("no response")}
 	}
 	return *reply

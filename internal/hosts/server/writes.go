@@ -18,7 +18,7 @@ import (
 // acknowledgement, that makes a correct server lose writes.
 
 const (
-	// requestTimeout is the time within which a trial needs a response.
+	// requestTimeout is the time within which a trial needs a response, unless two heartbeats take longer.
 	requestTimeout = 3 * time.Second
 	// leaderWrites is enough to show which parts of a success vary, and how a leader sends a growing log.
 	leaderWrites = 3
@@ -58,7 +58,7 @@ func (e *exchange) answered() bool { return !errors.Is(e.Err, errNoResponse) }
 // call makes a request at a node, and waits for the reply.
 func (d *driver) call(id raft.NodeID, q kv.Request) *exchange {
 	e := d.request(id, q)
-	d.within(requestTimeout, e.answered)
+	d.within(max(requestTimeout, 2*d.heartbeat), e.answered)
 	return e
 }
 

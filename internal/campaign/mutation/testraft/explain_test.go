@@ -50,7 +50,7 @@ var explanations = []explained{
 
 	{"prev-term-unchecked", rule.PreviousEntry, failure.RuleConsistency, ""},
 	{"prev-index-unchecked", rule.PreviousEntry, failure.RuleConsistency, ""},
-	{"late-append-truncates", rule.LateAppends, failure.RuleKeepMatching, ""},
+	{"late-append-truncates", rule.LateAppends, failure.RuleKeepMatching, `arrives after n. has acknowledged`},
 	{"append-duplicates", rule.LateAppends, "each entry has the index that its leader gave it", ""},
 	{"conflict-kept", rule.PreviousEntry, words.Conflicts, ""},
 	{"no-backtracking", rule.UpToDate, words.BacksUp, "appends in a row that follow index"},
