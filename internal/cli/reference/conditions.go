@@ -28,9 +28,9 @@ var conditions = map[string]string{
 	"leader-completeness/elected-with-short-log": "A leader's vote request ends below an index committed in an earlier " +
 		"term.",
 
-	"leader-completeness/vote-without-log-position": "Vote requests carry no log position, and a node votes for a " +
-		"candidate that never received one of its entries.",
-	"leader-completeness/elected-without-entry": "Vote requests carry no log position, and a leader lacks a " +
+	"leader-completeness/vote-without-log-position": "Vote requests show no usable log position, and a node votes " +
+		"for a candidate that never received one of its entries.",
+	"leader-completeness/elected-without-entry": "Vote requests show no usable log position, and a leader lacks a " +
 		"committed entry.",
 
 	"committed-entries/answered-before-commit":      "A client's write is acknowledged before its entry has committed.",

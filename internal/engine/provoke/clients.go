@@ -16,7 +16,7 @@ import (
 func (d *driver) showsCommit(leader raft.NodeID, from mark, calls []*workload.Call) bool {
 	return d.trace.count(from+1, func(e *event) bool { return e.leads(leader) }) > 0 ||
 		d.watch.Capabilities().Has(capability.Indexes) ||
-		d.watch.FindsWrites() && slices.ContainsFunc(calls, func(c *workload.Call) bool { return !c.Done })
+		d.findsWrites() && slices.ContainsFunc(calls, func(c *workload.Call) bool { return !c.Done })
 }
 
 // replacedWrites lets writes wait at an isolated leader. It then learns that other entries were committed in their

@@ -157,7 +157,7 @@ func (d *driver) crashAfterAppend() {
 
 // checksWrites reports whether the loss of an acknowledged write would be seen, by a later read or in the entries.
 func (d *driver) checksWrites() bool {
-	return d.checksReads() || d.watch.FindsWrites() && !d.AnsweredEarly()
+	return d.checksReads() || d.findsWrites() && !d.AnsweredEarly()
 }
 
 // checksReads reports whether a read at the leader must be fresh, and is known to be the leader's.

@@ -7,6 +7,7 @@ import (
 	"raftsim/internal/engine/observe"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/wire"
+	"raftsim/internal/wire/check"
 	"raftsim/raft"
 )
 
@@ -32,7 +33,9 @@ type secondary struct {
 
 // testGroups repeats a rule's test in some secondary groups. The rules about clients concern the service as a whole.
 func (d *driver) testGroups(r *rule.Rule) {
-	groups := slices.DeleteFunc(d.watch.Groups(), func(g observe.Group) bool { return len(g.Voters) < 3 })
+	groups := slices.DeleteFunc(d.watch.Groups(), func(g observe.Group) bool {
+		return len(g.Voters) < 3 || g.MembersVary && check.NeedsVoters(r.Check, r.Code)
+	})
 	if len(groups) == 0 || r.Needs&rule.Messages == 0 {
 		return
 	}
@@ -109,6 +112,9 @@ func (d *driver) leader() raft.NodeID {
 	}
 	return g.leader
 }
+
+// findsWrites reports whether writes are followed in the entries of the group under test. Only the primary's are.
+func (d *driver) findsWrites() bool { return d.group == nil && d.watch.FindsWrites() }
 
 // preVotes reports whether the group under test uses PreVote.
 func (d *driver) preVotes() bool {

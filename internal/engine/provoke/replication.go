@@ -78,24 +78,23 @@ func (d *driver) lateAppends() {
 		}
 		// A follower that has deleted entries rejects the next heartbeat, unless the leader sends them again first. If
 		// it answers with an error or not at all, only its vote request shows its log.
-		shown := round%2 == 0 && d.acceptNext(followers)
-		if !shown {
+		shown := followers
+		if round%2 != 0 || !d.acceptNext(followers) {
 			d.isolateAll()
-			shown = d.listen(followers) > 0
+			shown = d.showLogs(followers, d.timeouts(3))
 		}
-		if shown {
-			d.countLateAppends(from)
-		}
+		d.countLateAppends(from, shown)
 	}
 	d.missed("the leader sent no append while an earlier one was unanswered")
 }
 
 // acceptNext waits for a heartbeat, and reports whether all the followers have accepted an append meanwhile.
+// The reply to a separate heartbeat message says nothing of the log.
 func (d *driver) acceptNext(followers []raft.NodeID) bool {
 	from := d.trace.mark()
 	d.wait(d.heartbeats(1))
 	return !slices.ContainsFunc(followers, func(id raft.NodeID) bool {
-		return d.trace.count(from, func(e *event) bool { return e.follows(id) }) == 0
+		return d.trace.count(from, func(e *event) bool { return e.Kind == wire.AppendReply && e.follows(id) }) == 0
 	})
 }
 
@@ -127,8 +126,11 @@ func (d *driver) repeatAppends(leader raft.NodeID, followers []raft.NodeID) {
 }
 
 // countLateAppends counts the appends that a follower handled after it had acknowledged their entries.
-func (d *driver) countLateAppends(from mark) {
-	for _, e := range d.trace.since(from, func(e *event) bool { return e.Kind == wire.Append && d.trace.handled(e) }) {
+func (d *driver) countLateAppends(from mark, followers []raft.NodeID) {
+	handled := func(e *event) bool {
+		return e.Kind == wire.Append && slices.Contains(followers, e.To) && d.trace.handled(e)
+	}
+	for _, e := range d.trace.since(from, handled) {
 		acked := e.acked
 		if d.trace.paired { // requests that arrive together are handled in the order of their replies
 			for _, r := range d.trace.events[e.place:] {

@@ -193,6 +193,11 @@ func (d *driver) listenAfterBoot(ids []raft.NodeID) int {
 }
 
 func (d *driver) listenFor(ids []raft.NodeID, limit time.Duration) int {
+	return len(d.showLogs(ids, limit))
+}
+
+// showLogs waits for the nodes to campaign, and returns those whose logs have become visible.
+func (d *driver) showLogs(ids []raft.NodeID, limit time.Duration) []raft.NodeID {
 	silent := slices.Clone(ids)
 	if len(silent) > 0 {
 		d.await(d.trace.mark(), limit, func(e *event) bool {
@@ -203,7 +208,9 @@ func (d *driver) listenFor(ids []raft.NodeID, limit time.Duration) int {
 		})
 	}
 	shows := func(id raft.NodeID) bool { return d.watch.Node(id).Up && d.watch.Node(id).Shows() == subject.ShowsAll }
-	return len(ids) - len(slices.DeleteFunc(silent, shows))
+	return slices.DeleteFunc(slices.Clone(ids), func(id raft.NodeID) bool {
+		return slices.Contains(silent, id) && !shows(id)
+	})
 }
 
 // recover ends all faults, requires the cluster to work again, and reads every key at the leader.

@@ -284,14 +284,19 @@ func (d *driver) idleLeader() {
 }
 
 // needlessCampaigns counts the elections that began less than a heartbeat after the candidate had accepted one, and
-// reports them if they repeat.
+// reports them if they repeat. An election that the leader has asked for is a transfer.
 func (d *driver) needlessCampaigns(from mark) (count int) {
-	accepted := map[raft.NodeID]*event{}
+	accepted, asked := map[raft.NodeID]*event{}, map[raft.NodeID]bool{}
 	for _, e := range d.trace.events[from:] {
 		last := accepted[e.From]
 		switch {
 		case e.follows(e.From):
 			accepted[e.From] = e
+		case e.deliveredTo(e.To, wire.TimeoutNow):
+			asked[e.To] = true
+		case e.campaigns(e.From) && asked[e.From]:
+			delete(asked, e.From)
+			delete(accepted, e.From)
 		case e.campaigns(e.From) && last != nil:
 			delete(accepted, e.From)
 			silence := e.at - last.at

@@ -175,6 +175,15 @@ func (c *continuation) invalidatedBy(f *observe.Finding) string {
 	return ""
 }
 
+// endedTest returns the ID of the failure after which a breach of a rule could no longer be seen, or "". A premature
+// commit counts as justified from then on, so it would hide any other.
+func (c *continuation) endedTest(r *rule.Rule) string {
+	if wirecheck.BreaksCommits(r.Check, r.Code) {
+		return cmp.Or(c.state, c.logs, c.commits)
+	}
+	return cmp.Or(c.state, c.logs)
+}
+
 // needsState reports whether a check relies on the checker's model of the nodes, which ends at its first violation.
 func needsState(property string) bool {
 	return property == script.Promises || property == script.Contradiction ||

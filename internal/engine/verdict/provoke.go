@@ -1,7 +1,6 @@
 package verdict
 
 import (
-	"cmp"
 	"slices"
 	"time"
 
@@ -78,7 +77,7 @@ func (r *Run) provoke() {
 			r.continuation.tested = rule.Named(want.Name)
 			evidence, faults = provoke.Rule(r.provokeEnv(), want)
 			r.continuation.tested = nil
-			if failed := cmp.Or(r.continuation.state, r.continuation.logs); failed != "" {
+			if failed := r.continuation.endedTest(rule.Named(want.Name)); failed != "" {
 				evidence.Situations, evidence.Reason, evidence.Remedy = nil, "its checks ended at the failure "+failed, ""
 			}
 			if f := r.watch.Finding(); f != nil && f.Kind == observe.Violated && evidence.Total() == 0 {

@@ -20,9 +20,9 @@ var (
 	electedWithout = failure.Define(failure.Kind{
 		Check: leaderCompleteness, Code: "elected-without-entry", About: failure.Votes, Rule: failure.RuleUpToDate,
 		Detail: "{node} leads term {term}, but never received index {index}, which was committed in term " +
-			"{other_term}; its vote requests carry no log position",
-		Summary: "{node} was elected in term {term} without committed entry {index}, and its vote requests carry no " +
-			"log position (paper §5.4.1)",
+			"{other_term}; no usable log position was found in its vote requests",
+		Summary: "{node} was elected in term {term} without committed entry {index}, and no usable log position " +
+			"was found in its vote requests (paper §5.4.1)",
 	})
 	committedReplaced = failure.Define(failure.Kind{
 		Check: committedEntries, Code: "replaced", About: failure.Votes | failure.Disk,

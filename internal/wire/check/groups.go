@@ -60,12 +60,14 @@ type Group struct {
 	// Voters is sorted, and must not be modified.
 	Voters   []raft.NodeID
 	PreVotes bool
+	// MembersVary means that there may be other voters, so that majorities are not checked.
+	MembersVary bool
 }
 
 // List returns the groups in the order of their appearance.
 func (gs *Groups) List() (list []Group) {
 	for _, g := range gs.all {
-		list = append(list, Group{g.name, g.members.seen[0].Voters, g.preVotes})
+		list = append(list, Group{g.name, g.members.seen[0].Voters, g.preVotes, g.membersVary()})
 	}
 	return list
 }

@@ -27,7 +27,7 @@ func BreaksCommits(check, code string) bool {
 
 // NeedsCommits reports whether a rule assumes that every commit was justified.
 func NeedsCommits(check, code string) bool {
-	return isOneOf(check, code, electedShort, committedReplaced, committedCommandReplaced, answeredEarly)
+	return isOneOf(check, code, electedShort, electedWithout, committedReplaced, committedCommandReplaced, answeredEarly)
 }
 
 // BreaksAnswers reports whether a violation is a premature commit or answer, after which an acknowledged write may be
@@ -39,6 +39,11 @@ func BreaksAnswers(check, code string) bool {
 // NeedsAnswers reports whether a rule assumes that every acknowledged write was committed.
 func NeedsAnswers(check, code string) bool {
 	return isOneOf(check, code, writeReplaced, writeUnreplicated)
+}
+
+// NeedsVoters reports whether a rule counts a majority, which requires the voters to be known.
+func NeedsVoters(check, code string) bool {
+	return BreaksCommits(check, code) || isOneOf(check, code, failure.MinorityLeader)
 }
 
 // ChecksLosses reports whether a check has rules that need commits or answers.

@@ -26,9 +26,9 @@ var (
 	blindVote = failure.Define(failure.Kind{
 		Check: leaderCompleteness, Code: "vote-without-log-position", About: failure.Votes, Rule: failure.RuleUpToDate,
 		Detail: "{node} voted in term {term} for {peer}, which never received index {index} of term {entry_term}, " +
-			"but holds that entry; vote requests carry no log position",
-		Summary: "{node} votes for {peer} in term {term}, although {peer} lacks its entry {index}, and vote requests " +
-			"carry no log position (paper §5.4.1)",
+			"but holds that entry; no usable log position was found in vote requests",
+		Summary: "{node} votes for {peer} in term {term}, although {peer} lacks its entry {index}, and no usable log " +
+			"position was found in vote requests (paper §5.4.1)",
 	})
 	staleCandidateAfterRestart = failure.Define(failure.Kind{
 		Check: leaderCompleteness, Code: "vote-for-stale-log-after-restart", About: failure.Votes | failure.Disk,

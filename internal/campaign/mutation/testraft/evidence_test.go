@@ -99,6 +99,9 @@ func TestEarlyAnswersAndCommitsMaskNoRule(t *testing.T) {
 	r, _ := failuresOf(t, file, rule.PowerFailure, "answer-before-commit")
 	require.Equal(t, "3 logs shown after the outage", r.Rules[0].String(), "the writes cannot be checked")
 
+	r, _ = failuresOf(t, file, rule.OwnTermCommits, "commit-without-majority,commit-old-term")
+	require.NotEqual(t, rule.Held, r.Rules[0].Outcome(), "the first bug hides the second")
+
 	r, _ = failuresOf(t, file, rule.FreshReads, "answer-before-commit")
 	require.Equal(t, "the run failed first with "+answered, r.Rules[0].String())
 }
