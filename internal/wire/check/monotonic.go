@@ -74,7 +74,8 @@ func (c *Checker) checkTerm(n *node, m *wire.Message) {
 	}
 	f := failure.Fields{Node: n.id, Peer: m.To, Term: raft.Term(term), Name: m.Kind.String()}
 	mayEcho := m.Kind.IsReply() && m.Request == nil && !succeeded(m)
-	if p := n.promised; term < p.term && p.boot < n.boot && !mayEcho {
+	repeatsElection := m.Kind == wire.Vote && term == n.led && term == n.promised.term
+	if p := n.promised; (term < p.term || repeatsElection) && p.boot < n.boot && !mayEcho {
 		f.OtherTerm, f.Events = raft.Term(p.term), []uint64{p.event, n.restarted}
 		c.report(termForgotten, f)
 	}

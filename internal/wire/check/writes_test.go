@@ -102,6 +102,14 @@ func TestWritesAndRejections(t *testing.T) {
 			reply.Term = 5
 			c.pass(reply)
 		}},
+		{"campaign in a term that the node has led", "term-forgotten", func(c *cluster, bug bool) {
+			c.granted(ask(1, 2, 1, 0, 0))
+			if bug {
+				c.send(appends(1, 2, 1, 0, 0, 0))
+			}
+			c.restart(1)
+			c.send(ask(1, 2, 1, 0, 0))
+		}},
 		{"vote without log positions", "vote-without-log-position", func(c *cluster, bug bool) {
 			c.Dialect.Fields[wire.Vote] = wire.HasTerm
 			c.replicated()
