@@ -27,7 +27,7 @@ func workingDir() (string, error) {
 func mountsOf(p paths, job Job) ([]mount, error) {
 	for _, name := range slices.Concat([]string{p.dir}, job.Outputs, existing(job.Inputs)) {
 		if !p.mappable(name) {
-			return nil, fmt.Errorf(`Docker cannot mount %s; use a path on a local drive, such as C:\project`, name)
+			return nil, fmt.Errorf(`cannot mount %s in the container; use a full path on a local drive`, name)
 		}
 	}
 	sources := slices.Concat([]string{projectOf(p.dir)}, job.Mounts, job.Outputs)
