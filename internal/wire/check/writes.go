@@ -43,6 +43,8 @@ const (
 type write struct {
 	value  string
 	copies []entryCopy
+	// unplaced is set if an append has carried it at an unknown position.
+	unplaced bool
 	// node is the node that acknowledged it, in the event answered. justified was then the highest committable index.
 	node      raft.NodeID
 	answered  uint64
@@ -132,7 +134,7 @@ func (c *Checker) CheckWrites(event uint64, complete bool) {
 		case kept || !c.countsCopies():
 		case len(w.copies) > 0:
 			c.reportWrite(writeReplaced, w)
-		case complete && c.writes.visible >= minVisible:
+		case complete && !w.unplaced && c.writes.visible >= minVisible:
 			c.reportWrite(writeUnreplicated, w)
 		}
 	}
@@ -150,21 +152,25 @@ func (c *Checker) reportWrite(kind *failure.Kind, w *write) {
 
 // findWrites records the written values in the entries of an append.
 func (c *Checker) findWrites(m *wire.Message) {
-	if len(c.writes.byValue) == 0 || !m.Has.All(wire.HasIndex) {
+	if len(c.writes.byValue) == 0 {
 		return
 	}
 	for i := range m.Entries {
 		e := &m.Entries[i]
 		at := entryCopy{position{e.Index, e.Term}, e.Digest, c.event}
+		found := func(w *write) { c.addCopy(w, at) }
+		if !m.Has.All(wire.HasIndex) {
+			found = func(w *write) { w.unplaced = true }
+		}
 		if e.Command != nil {
-			eachText(*e.Command, func(text string) { c.findValues(text, at) })
+			eachText(*e.Command, func(text string) { c.findValues(text, found) })
 		}
 	}
 }
 
-// findValues records the written values in a text. In a binary encoding, the byte after a value may be a digit, so the
+// findValues visits the written values in a text. In a binary encoding, the byte after a value may be a digit, so the
 // longest known value matches.
-func (c *Checker) findValues(text string, at entryCopy) {
+func (c *Checker) findValues(text string, found func(*write)) {
 	for start := range len(text) {
 		if text[start] != 'c' {
 			continue
@@ -175,7 +181,7 @@ func (c *Checker) findValues(text string, at entryCopy) {
 		}
 		for ; end-start >= len("c1-1"); end-- {
 			if w := c.writes.byValue[text[start:end]]; w != nil {
-				c.addCopy(w, at)
+				found(w)
 				break
 			}
 		}

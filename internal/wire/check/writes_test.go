@@ -156,3 +156,21 @@ func TestWritesAndRejections(t *testing.T) {
 		})
 	}
 }
+
+func TestWriteAtAnUnknownPositionWasCarried(t *testing.T) {
+	c := newCluster()
+	c.replicated()
+	for i := range int64(minVisible) {
+		value := fmt.Sprint("c1-", i+1)
+		c.Writing(value)
+		c.granted(carrying(appends(1, 2, 1, 2+i, 1, 2, 1), value))
+		c.Written(c.now, 1, value)
+	}
+	c.Writing("c2-1")
+	m := carrying(appends(1, 2, 1, 0, 0, 2, 1), "c2-1")
+	m.Has &^= wire.HasIndex
+	c.send(m)
+	c.Written(c.now, 1, "c2-1")
+	c.CheckWrites(c.now, true)
+	require.Empty(t, c.codes)
+}

@@ -182,7 +182,8 @@ func emptyIndex(s *sample, appends []*wire.Message) int64 {
 	var withEntries, firstEntries, heartbeats, votes []int64
 	for _, m := range appends {
 		switch {
-		case m.Has.All(wire.HasIndex) && m.LogTerm <= 0 && len(m.Entries) > 0:
+		case m.Has.All(wire.HasIndex) && (m.LogTerm <= 0 || m.Index == -1) && len(m.Entries) > 0:
+			// No entry has the index -1, although log[-1] yields a term in Python.
 			withEntries = append(withEntries, m.Index)
 		case m.Has.All(wire.HasIndex) && m.LogTerm <= 0:
 			heartbeats = append(heartbeats, m.Index)

@@ -71,6 +71,11 @@ func TestHabitsAreToldFromBugs(t *testing.T) {
 			appendLine(3, 4, "d"), "prev 3:t2 1 entry commit 4", []string{"initial-commit-index"}},
 		{"a commit index of 0 before an entry 0", script(voteLine(2, -1, 0), writes(-1, 0, 2)),
 			appendLine(-1, 0, "a"), "prev 0:t0 1 entry", []string{"initial-commit-index"}},
+		{"a term for the index -1", script(empty, []string{
+			strings.Replace(appendLine(-1, 0, "a"), `"prev_log_term":0`, `"prev_log_term":2`, 1),
+			appendLine(0, 0, "b"), appendLine(1, 1, "c"), idle, appendLine(2, 2, ""), settled,
+		}, voteLine(3, 2, 2)), appendLine(2, 2, "d"), "prev 3:t2 1 entry commit 3",
+			[]string{"initial-commit-index", "last-index-inexact"}},
 		{"a length, and the leader waits", script(empty, writes(0, 1, 4), waits),
 			appendLine(3, 4, "d"), "prev 3:t2 1 entry commit 3", nil},
 		{"a length, untested", script(empty, writes(0, 1, 4)),
