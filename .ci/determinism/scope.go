@@ -155,9 +155,11 @@ var product = scope{
 	},
 	third: []third{
 		// The tracer controls real processes and hides real time from its caller. Repeated runs check that.
-		{"raftsim/internal/linux/abi", "internal/linux/kernel"},
 		{"raftsim/internal/linux/tracer", "internal/linux/kernel"},
 		{"raftsim/internal/linux/tracer/inproc", "internal/linux/kernel"},
+		// Names of architectures, and system call numbers.
+		{"raftsim/internal/linux/abi", "internal/linux/kernel"},
+		{"raftsim/internal/linux/abi", "scenarios/subject"},
 		// Constants and structures of Linux, and the real memory behind mapped files.
 		{"golang.org/x/sys/unix", "internal/linux/kernel"},
 		// Codecs without state.

@@ -117,7 +117,9 @@ func (p *Programs) hash() string {
 }
 
 // Identity describes the inputs in full, with their real locations.
-func (p *Programs) Identity() string { return fmt.Sprintf("%x %q %v", p.hashes, p.mounts, stopsEveryCall()) }
+func (p *Programs) Identity() string {
+	return fmt.Sprintf("%x %q %v", p.hashes, p.mounts, stopsEveryCall())
+}
 
 // Resolve returns a command line as the guest needs it: the program and every argument that names a file in the
 // directory become guest paths, and "#!/usr/bin/env" is resolved with the user's PATH.

@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 
@@ -56,7 +57,8 @@ func (n *node) powerFailure(fate drive.Fate) []drive.Loss {
 
 func TestImageIsTheRoot(t *testing.T) {
 	n := newContainer(t, kernel.Config{Root: shellImage(t)})
-	assert.Equal(t, "app\nbin\ndata\ndev\netc\nlib\nlib64\nlink\nnode\noutside\nproc\nsys\ntmp\n", n.sh("ls /../.."))
+	names := strings.Replace(n.sh("ls /../.."), "lib64\n", "", 1) // which holds the loader on amd64
+	assert.Equal(t, "app\nbin\ndata\ndev\netc\nlib\nlink\nnode\noutside\nproc\nsys\ntmp\n", names)
 	assert.Equal(t, "original\n", n.sh("cat /link"))
 	assert.Equal(t, "/\nn1 /root\n", n.sh(`[ ! -e /outside ]; [ ! -e /etc/os-release ]; pwd; echo $HOSTNAME $HOME`))
 	assert.Contains(t, n.sh("echo 10.0.0.9 db >> /etc/hosts; cat /etc/hosts"), "127.0.1.1 n1\n10.0.0.9 db\n")

@@ -5,6 +5,7 @@ package kernel
 import (
 	"errors"
 	"hash/crc32"
+	// determinism: only a PCG that is seeded from Env.Draw
 	"math/rand/v2"
 	"net/netip"
 	"slices"
