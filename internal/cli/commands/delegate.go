@@ -73,7 +73,7 @@ func prepare(s Streams, cmd *cobra.Command, args []string) error {
 	if s.Delegate == nil {
 		return nil
 	}
-	inv := Invocation{Command: cmd, Positional: args, Inputs: inputsOf(s, cmd, args)}
+	inv := Invocation{Command: cmd, Positional: args, Inputs: inputsOf(cmd, args)}
 	for _, f := range outputs {
 		inv.Outputs = append(inv.Outputs, f.path)
 	}

@@ -57,7 +57,7 @@ func checkOutputs(s Streams, cmd *cobra.Command, args []string) error {
 	if force := cmd.Flag("force"); len(outputs) == 0 || force != nil && force.Value.String() == "true" {
 		return nil
 	}
-	inputs := append(inputsOf(s, cmd, args), "/dev/stdin")
+	inputs := slices.Concat(s.SubjectFiles, inputsOf(cmd, args), []string{"/dev/stdin"})
 	for i, out := range outputs {
 		if info, err := os.Stat(out.path); err == nil && !info.Mode().IsRegular() {
 			continue // a directory, or a device such as /dev/stdout
@@ -81,9 +81,8 @@ func samePath(a, b string) bool {
 	return sameFile(a, b) || filepath.Base(a) == filepath.Base(b) && sameFile(filepath.Dir(a), filepath.Dir(b))
 }
 
-// inputsOf returns the paths that a command line may read. Some may not exist; the command reports that.
-func inputsOf(s Streams, cmd *cobra.Command, args []string) []string {
-	inputs := slices.Clone(s.SubjectFiles)
+// inputsOf returns the paths that a command may read, apart from its subject's. Some may not exist.
+func inputsOf(cmd *cobra.Command, args []string) (inputs []string) {
 	for _, f := range pathFlags(cmd, readsFile) {
 		inputs = append(inputs, f.path)
 	}

@@ -2,8 +2,8 @@
 //
 // [Run], on the host, starts raftsim's Linux build from an image that holds nothing else. The container has no
 // privileges and no network, and sees the user's files read-only. That process calls [Attach], and from then on reaches
-// the host only through calls over its standard input and output: for the terminal, for Docker's images, to store
-// output files and to open a browser. It exits when that connection closes, so it never outlives the host's process.
+// the host only through calls over its standard input and output: for the terminal, for Docker's images, to load and
+// store outputs and to open a browser. It exits when that connection closes, so it never outlives the host's process.
 package container
 
 import (
@@ -57,6 +57,8 @@ type Job struct {
 	Mounts []string
 	// Outputs are the only files and directories that the command may write.
 	Outputs []string
+	// Env has settings that are added to the environment.
+	Env []string
 	// PathLists replaces variables by lists of paths. An empty list removes the variable.
 	PathLists map[string][]string
 	// Programs names the commands of this module that the container needs besides raftsim.
@@ -104,7 +106,7 @@ func (e engine) runArgs(image, dir string, mounts []mount) ([]string, error) {
 	args := []string{
 		"run", "--rm", "--interactive", "--pull=never", "--log-driver=none", "--network=none", "--read-only",
 		"--cap-drop=ALL", "--security-opt=no-new-privileges", "--user=" + e.user(), "--workdir=" + dir,
-		"--tmpfs=" + tempDir + ":exec,mode=1777", "--env=" + insideVariable + "=1",
+		"--tmpfs=" + tempDir + ":exec,mode=1777", "--env=" + insideVariable + "=1", "--platform=" + e.arch.Platform(),
 		"--mount=type=volume,source=raftsim-cache-" + strings.ReplaceAll(e.user(), ":", "-") + ",target=" + cacheDir,
 	}
 	for _, name := range []string{"GOMAXPROCS", "GOGC", "GOMEMLIMIT", "GODEBUG"} { // read before main starts

@@ -13,12 +13,16 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/linux/abi"
 )
+
+var arm64, _ = abi.Named("arm64")
 
 func TestEngine(t *testing.T) {
 	e, err := parseEngine([]byte(`{"OSType": "linux", "Architecture": "aarch64", "SecurityOptions": ["name=rootless"]}`))
 	require.NoError(t, err)
-	require.Equal(t, engine{arch: "arm64", rootless: true}, e)
+	require.Equal(t, engine{arch: arm64, rootless: true}, e)
 	for info, want := range map[string]string{
 		`{"ServerErrors": ["no daemon"]}`:                 "(no daemon); install and start Docker",
 		`{"OSType": "windows", "Architecture": "x86_64"}`: "switch it to Linux containers",
@@ -40,7 +44,7 @@ func TestContainerHasNoPrivileges(t *testing.T) {
 
 func TestMissingLinuxBuild(t *testing.T) {
 	job := Job{Source: func() (string, error) { return "", errors.New("no source") }}
-	_, err := linuxProgram(t.Context(), job, "raftd", "arm64")
+	_, err := linuxProgram(t.Context(), job, "raftd", arm64)
 	require.ErrorContains(t, err, filepath.Join("linux-arm64", "raftd")+" is missing; unpack the whole release archive")
 }
 
@@ -60,7 +64,11 @@ func attached(t *testing.T, job Job) *Session {
 	dir, err := workingDir()
 	require.NoError(t, err)
 	t.Chdir(dir)
-	h, server := newHost(t.Context(), job, paths{dir: dir}), rpc.NewServer()
+	return attachedAt(t, paths{dir: dir}, job)
+}
+
+func attachedAt(t *testing.T, p paths, job Job) *Session {
+	h, server := newHost(t.Context(), job, p), rpc.NewServer()
 	require.NoError(t, server.RegisterName(service, h))
 	near, far := net.Pipe()
 	go server.ServeConn(near)
@@ -120,7 +128,78 @@ func TestFailedStoreIsReported(t *testing.T) {
 	s := attached(t, Job{Outputs: []string{"out"}})
 	staged, err := s.Output("out")
 	require.NoError(t, errors.Join(err, os.Mkdir("out", 0o777), os.WriteFile(staged, nil, 0o666)))
-	require.ErrorContains(t, s.Close(), "cannot write results: open out: is a directory")
+	require.ErrorContains(t, s.Close(), "cannot write results: another process has created out")
+}
+
+func TestHostSuppliesExistingOutputs(t *testing.T) {
+	t.Chdir(t.TempDir())
+	write(t, ".", "night.jsonl")
+	// The container's name for the file leads nowhere, as that of a file behind an unmounted link does.
+	s := attachedAt(t, paths{dir: "/nowhere"}, Job{Outputs: []string{"night.jsonl"}})
+	s.dir = "/nowhere"
+	staged, err := s.Output("night.jsonl")
+	require.NoError(t, err)
+	require.Equal(t, "night.jsonl", contents(t, staged))
+}
+
+func TestNewOutputReplacesNoFile(t *testing.T) {
+	t.Chdir(t.TempDir())
+	s := attached(t, Job{Outputs: []string{"out"}})
+	staged, err := s.Output("out")
+	write(t, ".", "out")
+	require.NoError(t, errors.Join(err, os.WriteFile(staged, []byte("second campaign"), 0o666)))
+	require.ErrorContains(t, s.Close(), "another process has created out")
+	require.Equal(t, "out", contents(t, "out"))
+	require.NoError(t, s.call("Interrupted", None(false)))
+}
+
+func TestOutputsThroughLinksAndDevices(t *testing.T) {
+	t.Chdir(t.TempDir())
+	require.NoError(t, os.Symlink("target", "link"))
+	outputs := []string{"link", os.DevNull}
+	s := attached(t, Job{Outputs: outputs})
+	for _, name := range outputs {
+		staged, err := s.Output(name)
+		require.NoError(t, errors.Join(err, os.WriteFile(staged, []byte("text"), 0o666)))
+	}
+	require.NoError(t, s.Close())
+	require.Equal(t, "text", contents(t, "target"))
+}
+
+func TestRefusedNamesAreReportedAndSkipped(t *testing.T) {
+	t.Chdir(t.TempDir())
+	s := attachedAt(t, onWindows, Job{Outputs: []string{"data"}})
+	s.dir = onWindows.absolute(".")
+	staged, err := s.Output("data")
+	require.NoError(t, err)
+	write(t, staged, "LOG")
+	require.NoError(t, s.store())
+	if !exists("data/log") {
+		require.NoError(t, os.Link("data/LOG", "data/log")) // as if the file system ignored case
+	}
+	require.NoError(t, s.call("Store", Change{Output: s.dir + "/data", Name: "LOG", Data: []byte("first")}))
+	require.ErrorContains(t, s.call("Store", Change{Output: s.dir + "/data", Name: "log"}), "takes it for LOG")
+	require.Equal(t, "first", contents(t, "data/LOG"))
+
+	write(t, staged, "a:1/child", "b:2", "z")
+	err = s.Close()
+	require.ErrorContains(t, err, "a:1 in data: the name is not valid on Windows")
+	require.ErrorContains(t, err, "b:2 in data")
+	require.NotContains(t, err.Error(), "child")
+	require.Equal(t, "z", contents(t, "data/z"))
+}
+
+func TestPlatformIsTheDaemons(t *testing.T) {
+	e := engine{arch: arm64}
+	args, err := e.runArgs("image", "/w", nil)
+	require.NoError(t, err)
+	require.Contains(t, args, "--platform=linux/arm64")
+	err = e.importImage(t.Context(), func(_ context.Context, _ io.Writer, got ...string) error {
+		args = got
+		return nil
+	}, "image", nil)
+	require.NoError(t, err)
+	require.Subset(t, args, []string{"import", "--platform=linux/arm64"})
 }
 
 func TestReportIsOpenedOnTheHost(t *testing.T) {

@@ -12,6 +12,8 @@ import (
 	"os"
 	"slices"
 	"time"
+
+	"raftsim/internal/linux/abi"
 )
 
 const (
@@ -22,8 +24,8 @@ const (
 
 // engine is a Docker daemon that runs Linux containers.
 type engine struct {
-	// arch is the value of GOARCH for its programs.
-	arch     string
+	// arch is named in every command, because DOCKER_DEFAULT_PLATFORM may select an emulated one.
+	arch     abi.Architecture
 	rootless bool
 }
 
@@ -51,13 +53,13 @@ func parseEngine(text []byte) (engine, error) {
 	if err := json.Unmarshal(text, &info); err != nil {
 		return engine{}, fmt.Errorf("the output of docker info: %w", err)
 	}
-	arch := map[string]string{"x86_64": "amd64", "aarch64": "arm64"}[info.Architecture]
+	arch, known := abi.Named(info.Architecture)
 	switch {
 	case len(info.ServerErrors) > 0:
 		return engine{}, noDocker(info.ServerErrors[0])
 	case info.OSType != "linux":
 		return engine{}, fmt.Errorf("the Docker daemon runs %q containers; switch it to Linux containers", info.OSType)
-	case arch == "":
+	case !known:
 		return engine{}, fmt.Errorf("native programs need x86_64 or aarch64, but Docker runs on %q; use another machine",
 			info.Architecture)
 	}
@@ -76,7 +78,7 @@ func (e engine) user() string {
 }
 
 // image returns the name of the image with the job's programs, and imports it unless the daemon has it.
-func (e engine) image(ctx context.Context, job Job) (_ string, err error) {
+func (e engine) image(ctx context.Context, job Job) (string, error) {
 	var programs []program
 	for _, name := range append([]string{"raftsim"}, job.Programs...) {
 		file, err := linuxProgram(ctx, job, name, e.arch)
@@ -97,19 +99,23 @@ func (e engine) image(ctx context.Context, job Job) (_ string, err error) {
 	// Each build adds an image. Pruning fails while another prune runs, and the next import then catches up.
 	_ = job.Docker(ctx, io.Discard, "image", "prune", "--all", "--force",
 		"--filter", "label="+imageLabel, "--filter", "until=168h")
-	archive, err := os.CreateTemp("", "raftsim-image-*.tar")
-	if err != nil {
-		return "", err
-	}
-	defer func() { err = errors.Join(err, os.Remove(archive.Name())) }()
-	if err := errors.Join(writeImage(archive, programs), archive.Close()); err != nil {
-		return "", err
-	}
-	err = job.Docker(ctx, io.Discard, "image", "import", "--change", "LABEL "+imageLabel+"=1", archive.Name(), name)
-	if err != nil {
+	if err := e.importImage(ctx, job.Docker, name, programs); err != nil {
 		return "", fmt.Errorf("cannot import raftsim into Docker: %w", err)
 	}
 	return name, nil
+}
+
+func (e engine) importImage(ctx context.Context, docker Docker, name string, programs []program) (err error) {
+	archive, err := os.CreateTemp("", "raftsim-image-*.tar")
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, os.Remove(archive.Name())) }()
+	if err := errors.Join(writeImage(archive, programs), archive.Close()); err != nil {
+		return err
+	}
+	return docker(ctx, io.Discard, "image", "import", "--platform="+e.arch.Platform(),
+		"--change", "LABEL "+imageLabel+"=1", archive.Name(), name)
 }
 
 // program is a command, and the file of its Linux build.

@@ -5,9 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"io/fs"
 	"os"
-	"path"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -18,9 +16,11 @@ import (
 
 // host answers the container's calls, which may be concurrent.
 type host struct {
-	ctx   context.Context
-	job   Job
-	paths paths
+	ctx context.Context
+	// interrupt cancels ctx, as Ctrl-C does.
+	interrupt context.CancelFunc
+	job       Job
+	paths     paths
 	// session ends with the container. Unlike ctx, it outlasts an interrupt.
 	session context.Context
 	end     context.CancelFunc
@@ -31,10 +31,20 @@ type host struct {
 	streams []io.Reader
 	// cooked is the terminal's earlier state while it is raw.
 	cooked *term.State
+
+	filesMu sync.Mutex
+	// claimed has the output files that the container has loaded or created, by their paths in the container.
+	claimed map[string]bool
+	// written has the names that were stored below each output.
+	written map[string]map[string]bool
 }
 
 func newHost(ctx context.Context, job Job, p paths) *host {
-	h := &host{ctx: ctx, job: job, paths: p, streams: []io.Reader{job.In}}
+	h := &host{
+		job: job, paths: p, streams: []io.Reader{job.In},
+		claimed: map[string]bool{}, written: map[string]map[string]bool{},
+	}
+	h.ctx, h.interrupt = context.WithCancel(ctx)
 	h.session, h.end = context.WithCancel(context.WithoutCancel(ctx))
 	return h
 }
@@ -51,7 +61,7 @@ func (h *host) Start(_ None, s *Start) error {
 	h.started = true
 	*s = Start{
 		Args:   h.paths.args(h.job.Args, slices.Concat(existing(h.job.Inputs), h.job.Outputs)),
-		Env:    environment(h.paths, os.Environ(), h.job.PathLists),
+		Env:    environment(h.paths, append(os.Environ(), h.job.Env...), h.job.PathLists),
 		Caller: h.job.Caller, TempDir: h.paths.absolute(os.TempDir()), Outputs: map[string]bool{},
 	}
 	for _, name := range h.job.Outputs {
@@ -149,61 +159,4 @@ func (h *host) Browse(output string, _ *None) error {
 		return err
 	}
 	return h.job.Browse(name)
-}
-
-// output returns the host's name for one of the job's outputs, or for a report in the temporary directory.
-func (h *host) output(inside string) (string, error) {
-	for _, name := range h.job.Outputs {
-		if h.paths.absolute(name) == inside {
-			return name, nil
-		}
-	}
-	base := path.Base(inside)
-	if inside == path.Join(h.paths.absolute(os.TempDir()), base) && path.Ext(base) == ".html" && filepath.IsLocal(base) {
-		return filepath.Join(os.TempDir(), base), nil
-	}
-	return "", fmt.Errorf("%s is not an output of this command", inside)
-}
-
-// Store applies a change to an output.
-func (h *host) Store(c Change, _ *None) (err error) {
-	output, err := h.output(c.Output)
-	switch {
-	case err != nil:
-		return err
-	case c.Name == "." && c.Remove:
-		return os.Remove(output)
-	case c.Name == "." && c.Mode.IsDir():
-		return os.MkdirAll(output, 0o777)
-	case c.Name == ".":
-		return c.write(os.OpenFile, output)
-	}
-	root, err := os.OpenRoot(output)
-	if err != nil {
-		return err
-	}
-	defer func() { err = errors.Join(err, root.Close()) }()
-	switch {
-	case c.Remove:
-		return root.RemoveAll(c.Name)
-	case c.Mode.IsDir():
-		return root.MkdirAll(c.Name, 0o777)
-	case c.Mode.Type() == fs.ModeSymlink:
-		return root.Symlink(string(c.Data), c.Name)
-	}
-	return c.write(root.OpenFile, c.Name)
-}
-
-// write changes a file in place, because it may be a link or a device.
-func (c Change) write(open func(string, int, fs.FileMode) (*os.File, error), name string) error {
-	flags := os.O_WRONLY | os.O_CREATE | os.O_TRUNC
-	if c.Append {
-		flags = os.O_WRONLY | os.O_APPEND
-	}
-	file, err := open(name, flags, c.Mode.Perm())
-	if err != nil {
-		return err
-	}
-	_, err = file.Write(c.Data)
-	return errors.Join(err, file.Close())
 }

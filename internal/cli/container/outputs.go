@@ -15,10 +15,6 @@ import (
 	"unicode/utf8"
 )
 
-// maxCopied bounds the files of an existing output directory that the command can read back, as it does a corpus.
-// Larger ones appear empty.
-const maxCopied = 4 << 20
-
 // output is a file or directory that the command writes in the container, and that is copied to the host.
 type output struct {
 	// absolute names the output in calls.
@@ -67,14 +63,18 @@ func (s *Session) add(name string, hasParent, load bool) (string, error) {
 	}
 	o.prefix, o.lead = fmt.Sprintf("%s/output-%d/", s.stage, len(s.outputs)), leadOfPath.FindString(name)
 	o.staged = o.prefix + name[len(o.lead):]
+	if hasParent {
+		if err := os.MkdirAll(path.Dir(o.staged), 0o777); err != nil {
+			return "", err
+		}
+	}
+	if hasParent && load {
+		if err := o.load(s); err != nil { // a partial copy must never be stored
+			return "", err
+		}
+	}
 	s.outputs = append(s.outputs, o)
-	if !hasParent {
-		return o.staged, nil
-	}
-	if err := os.MkdirAll(path.Dir(o.staged), 0o777); err != nil || !load {
-		return o.staged, err
-	}
-	return o.staged, o.load()
+	return o.staged, nil
 }
 
 func (s *Session) staged() []*output {
@@ -83,49 +83,33 @@ func (s *Session) staged() []*output {
 	return s.outputs
 }
 
-// load copies an existing file, or the top level of an existing directory, from its read-only mount.
-func (o *output) load() error {
-	if !mountable(o.absolute) {
-		return nil
-	}
-	if err := o.loadFile("."); err != nil {
+// load copies what the host has at the output's path.
+func (o *output) load(s *Session) error {
+	var files []File
+	if err := s.client.Call(service+".Load", o.absolute, &files); err != nil {
 		return err
 	}
-	if info, err := os.Stat(o.absolute); err != nil || !info.IsDir() {
-		return err
-	}
-	entries, err := os.ReadDir(o.absolute)
-	for _, e := range entries {
-		if e.IsDir() || e.Type().IsRegular() {
-			err = errors.Join(err, o.loadFile(e.Name()))
-		}
-	}
-	return err
-}
-
-func (o *output) loadFile(name string) error {
-	from, to := path.Join(o.absolute, name), path.Join(o.staged, name)
-	info, err := os.Stat(from)
-	if err != nil {
-		return err
-	}
-	if info.IsDir() {
-		o.stored[name] = version{}
-		return os.Mkdir(to, 0o777)
-	}
-	var data []byte
-	if name == "." || info.Size() <= maxCopied {
-		if data, err = os.ReadFile(from); err != nil {
+	for _, file := range files {
+		if err := o.loadFile(file); err != nil {
 			return err
 		}
 	}
-	// The old time makes any write visible, however coarse the clock is.
-	v := version{size: int64(len(data)), modified: time.Unix(1, 0)}
-	if info.Size() == v.size {
-		v.length, v.sum = len(data), sha256.Sum256(data)
+	return nil
+}
+
+func (o *output) loadFile(file File) error {
+	to := path.Join(o.staged, file.Name)
+	if file.IsDir {
+		o.stored[file.Name] = version{}
+		return os.Mkdir(to, 0o777)
 	}
-	o.stored[name] = v
-	return errors.Join(os.WriteFile(to, data, 0o666), os.Chtimes(to, v.modified, v.modified))
+	// The old time makes any write visible, however coarse the clock is.
+	v := version{size: int64(len(file.Data)), modified: time.Unix(1, 0)}
+	if !file.Omitted {
+		v.length, v.sum = len(file.Data), sha256.Sum256(file.Data)
+	}
+	o.stored[file.Name] = v
+	return errors.Join(os.WriteFile(to, file.Data, 0o666), os.Chtimes(to, v.modified, v.modified))
 }
 
 // store sends the changes of all outputs to the host.
@@ -136,18 +120,25 @@ func (s *Session) store() (err error) {
 	return err
 }
 
+// store continues after a file that the host refuses, and returns all errors.
 func (o *output) store(s *Session) error {
 	o.mu.Lock()
 	defer o.mu.Unlock()
+	var failures []error
 	err := filepath.WalkDir(o.staged, func(file string, entry fs.DirEntry, err error) error {
 		if err == nil {
 			err = o.storeFile(s, file, entry)
 		}
-		if errors.Is(err, fs.ErrNotExist) { // not written yet, or renamed meanwhile
+		if err == nil || errors.Is(err, fs.ErrNotExist) { // not written yet, or renamed meanwhile
 			return nil
 		}
-		return err
+		failures = append(failures, err)
+		if entry != nil && entry.IsDir() {
+			return fs.SkipDir
+		}
+		return nil
 	})
+	err = errors.Join(append(failures, err)...)
 	// determinism: each file is removed on its own
 	for name := range o.stored {
 		if _, missing := os.Lstat(path.Join(o.staged, name)); err == nil && errors.Is(missing, fs.ErrNotExist) {

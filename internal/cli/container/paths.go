@@ -50,6 +50,23 @@ func (p paths) absolute(name string) string {
 	return path.Join(p.inside(p.dir), name)
 }
 
+// onHost returns the host's absolute name for a path, which on Windows includes the drive. It does not clean the path.
+func (p paths) onHost(name string) string {
+	separator, slashed := "/", name
+	if p.windows {
+		separator, slashed = `\`, strings.ReplaceAll(name, `\`, "/")
+	}
+	switch {
+	case p.windows && (drivePath.MatchString(slashed) || strings.HasPrefix(slashed, "//")):
+		return name
+	case !strings.HasPrefix(slashed, "/"):
+		return strings.TrimSuffix(p.dir, separator) + separator + name
+	case p.windows:
+		return p.dir[:2] + name
+	}
+	return name
+}
+
 // args translates the named paths wherever a command line has them, as in --out=C:\a or C:\a\night.jsonl:172.
 func (p paths) args(args, names []string) []string {
 	longestFirst := func(a, b string) int { return cmp.Compare(len(b), len(a)) }

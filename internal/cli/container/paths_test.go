@@ -28,6 +28,14 @@ func TestWindowsPaths(t *testing.T) {
 	require.Equal(t, `/work/C:\a`, paths{dir: "/work"}.absolute(`C:\a`), "a Unix name may have any character")
 }
 
+func TestMountSourcesHaveADrive(t *testing.T) {
+	for name, want := range map[string]string{
+		`\r\s.yaml`: `D:\r\s.yaml`, `/r`: `D:/r`, `s.yaml`: `D:\work\kv\s.yaml`, `C:\r`: `C:\r`, `\\?\C:\r`: `\\?\C:\r`,
+	} {
+		require.Equal(t, want, onWindows.onHost(name))
+	}
+}
+
 func TestWindowsArguments(t *testing.T) {
 	args := []string{"replay", `--server=.\s.yaml -re \d`, `C:\r\night.jsonl:172`, "--report", `out\r.html`}
 	names := []string{`C:\r`, `\r\night.jsonl`, `.\s.yaml`, `C:\r\night.jsonl`, `out\r.html`}
@@ -67,6 +75,21 @@ func TestMounts(t *testing.T) {
 
 	_, err = mountsOf(p, Job{Inputs: []string{os.DevNull}})
 	require.ErrorContains(t, err, "no regular file")
+}
+
+func TestMountsFollowEveryLink(t *testing.T) {
+	root, err := filepath.EvalSymlinks(t.TempDir())
+	require.NoError(t, err)
+	write(t, root, "repo/go.mod", "private/tmp/results/night.jsonl")
+	t.Chdir(root + "/repo")
+	require.NoError(t, os.Symlink("private/tmp", root+"/tmp")) // as on macOS
+	require.NoError(t, os.Symlink(root+"/tmp/results", "results"))
+	got, err := mountsOf(paths{dir: root + "/repo"}, Job{Inputs: []string{"results/night.jsonl"}})
+	require.NoError(t, err)
+	require.Contains(t, got, mount{root + "/private/tmp/results", root + "/tmp/results"})
+
+	_, err = mountsOf(paths{dir: "/run/media/disk"}, Job{})
+	require.ErrorContains(t, err, "has its own /run")
 }
 
 // write creates files that hold their own names.

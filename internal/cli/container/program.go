@@ -8,11 +8,14 @@ import (
 	"os/exec"
 	"path/filepath"
 	"slices"
+
+	"raftsim/internal/linux/abi"
 )
 
 // linuxProgram returns a static Linux build of a command of this module. It prefers the running program's own build,
 // then the one that a release archive has beside it, and otherwise compiles one.
-func linuxProgram(ctx context.Context, job Job, name, arch string) (string, error) {
+func linuxProgram(ctx context.Context, job Job, name string, target abi.Architecture) (string, error) {
+	arch := target.Name
 	self, err := os.Executable()
 	if err == nil {
 		self, err = filepath.EvalSymlinks(self)
@@ -25,7 +28,7 @@ func linuxProgram(ctx context.Context, job Job, name, arch string) (string, erro
 		own = filepath.Join(filepath.Dir(self), name)
 	}
 	for _, file := range []string{own, shipped} {
-		if isStatic(file, arch) {
+		if isStatic(file, target.ELF) {
 			return file, nil
 		}
 	}
@@ -39,12 +42,11 @@ func linuxProgram(ctx context.Context, job Job, name, arch string) (string, erro
 }
 
 // isStatic reports whether a file is a Linux program for an architecture that needs no library.
-func isStatic(file, arch string) bool {
+func isStatic(file string, machine elf.Machine) bool {
 	f, err := elf.Open(file)
 	if err != nil {
 		return false
 	}
-	machine := map[string]elf.Machine{"amd64": elf.EM_X86_64, "arm64": elf.EM_AARCH64}[arch]
 	dynamic := slices.ContainsFunc(f.Progs, func(p *elf.Prog) bool { return p.Type == elf.PT_INTERP })
 	return f.Close() == nil && f.Machine == machine && f.OSABI == elf.ELFOSABI_NONE && !dynamic
 }

@@ -8,7 +8,7 @@ const (
 	// insideVariable tells raftsim that [Run] has started it.
 	insideVariable = "RAFTSIM_IN_CONTAINER"
 	// service changes with the protocol, so that a Linux build of another release is refused.
-	service = "host1"
+	service = "host2"
 	// chunkSize bounds the reply to one read.
 	chunkSize = 1 << 20
 )
@@ -33,6 +33,15 @@ type Text struct {
 type Chunk struct {
 	Data []byte
 	End  bool
+}
+
+// File is an output that the host already has, or an entry of one.
+type File struct {
+	// Name is relative to the output, and "." for the output itself.
+	Name string
+	Data []byte
+	// Omitted is set if the file is too large to be copied.
+	IsDir, Omitted bool
 }
 
 // Change updates one file of an output.

@@ -32,7 +32,6 @@ func (c *composeFlags) busy(s commands.Streams, text string) (done func()) {
 
 // openCompose makes a compose project the subject.
 func openCompose(ctx context.Context, s commands.Streams, c *composeFlags, o startupOptions) (commands.Streams, error) {
-	s.SubjectFiles = c.inputs(ctx)
 	s.Activity = new(activity.Meter)
 	return openChecked(ctx, s, o, func(ctx context.Context) (*subject.Subject, []string, error) {
 		defer c.busy(s, "checking "+filepath.Base(c.files[0]))()

@@ -141,6 +141,8 @@ func addCompose(ctx context.Context, s commands.Streams, job *container.Job, c *
 		return err
 	}
 	job.Inputs, job.Mounts = append(job.Inputs, p.Inputs()...), append(job.Mounts, p.HostPaths()...)
+	// The default name is that of the directory as the shell spells it, and the container has its links resolved.
+	job.Env = append(job.Env, "COMPOSE_PROJECT_NAME="+p.Name())
 	if !c.build || len(sources) > 0 { // the container refuses that combination
 		return nil
 	}

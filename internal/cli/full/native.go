@@ -46,7 +46,6 @@ func serverWords(value string) []string {
 // openServer opens the value of --server.
 func openServer(ctx context.Context, s commands.Streams, value string, o startupOptions) (commands.Streams, error) {
 	words := serverWords(value)
-	s.SubjectFiles = serverFiles(words[0])
 	s.Activity = new(activity.Meter)
 	return openChecked(ctx, s, o, func(ctx context.Context) (*subject.Subject, []string, error) {
 		defer s.Busy("checking " + filepath.Base(words[0]))()
@@ -93,6 +92,17 @@ func startupError(ctx context.Context, s commands.Streams, err error, printLog b
 		return fmt.Errorf("%w\nadd --log to see the nodes' whole log", err)
 	}
 	return err
+}
+
+// files returns the subject's files, which no output may overwrite.
+func (n *nodeFlags) files(ctx context.Context) []string {
+	switch {
+	case n.server != "":
+		return serverFiles(serverWords(n.server)[0])
+	case n.compose.files != nil:
+		return n.compose.inputs(ctx)
+	}
+	return []string{n.path}
 }
 
 // serverFiles returns a server file and every word in it as a path beside it, which covers the scripts that it names.

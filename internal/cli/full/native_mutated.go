@@ -24,6 +24,8 @@ func openCompose(_ context.Context, s commands.Streams, _ *composeFlags, _ start
 	return s, errMutantBuild
 }
 
+func (n *nodeFlags) files(context.Context) []string { return []string{n.path} }
+
 func openNativeNode(commands.Streams, string, maelstrom.Profile) (*subject.Subject, error) {
 	return nil, errMutantBuild
 }

@@ -33,7 +33,7 @@ func takeNode(ctx context.Context, s commands.Streams, args []string) (commands.
 		return s, args, nil
 	}
 	rest, err := flags.take(args)
-	s.SubjectFlags = strings.Join(flags.typed, " ")
+	s.SubjectFlags, s.SubjectFiles = strings.Join(flags.typed, " "), flags.files(ctx)
 	if flags.container {
 		s.SubjectFlags = "--" + containerFlag + " " + s.SubjectFlags
 	}
@@ -51,7 +51,6 @@ func takeNode(ctx context.Context, s commands.Streams, args []string) (commands.
 	if err != nil || flags.path == "" {
 		return s, rest, err
 	}
-	s.SubjectFiles = []string{flags.path}
 	if s.Subject, err = openNode(s, flags.path, flags.profile); err != nil {
 		return s, nil, fmt.Errorf("--node: %w", err)
 	}

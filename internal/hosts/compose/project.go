@@ -107,6 +107,9 @@ func Read(ctx context.Context, o Options) (*Project, error) {
 // Path returns the first compose file, as the user named it.
 func (p *Project) Path() string { return p.sources[0].path }
 
+// Name returns the project's name, with which the names of its built images start.
+func (p *Project) Name() string { return p.model.Name }
+
 // Dir returns the absolute directory at which the project's relative paths start.
 func (p *Project) Dir() string { return p.model.WorkingDir }
 

@@ -31,6 +31,16 @@ func Native() Architecture {
 	return architectures[0]
 }
 
+// Named returns the architecture with a name, and whether there is one.
+func Named(name string) (Architecture, bool) {
+	for _, a := range architectures {
+		if a.Is(name) {
+			return a, true
+		}
+	}
+	return Architecture{}, false
+}
+
 // Is reports whether name is one of the architecture's names.
 func (a Architecture) Is(name string) bool { return name == a.Name || name == a.Uname }
 
