@@ -24,4 +24,6 @@ const (
 var archCalls = []uint32{unix.SYS_ARCH_PRCTL}
 
 // The assembly routines use these.
+//
+//lint:ignore U1000 staticcheck does not read assembly
 const routineEnd, entryAddress, sharedAddress = abi.RoutineEnd, inproc.EntryAddress, inproc.SharedAddress
