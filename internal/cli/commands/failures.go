@@ -28,6 +28,8 @@ type failures struct {
 	known *triage.Known
 	// listSeeds adds a few more failing seeds to each group's example.
 	listSeeds bool
+	// brief leaves out what the table of rules and the next steps repeat, and the entries for a file of known failures.
+	brief bool
 	// notes are printed below a group's example.
 	notes map[*fuzz.Group][]string
 	// replaced holds the known failure that a group's example hides, if there is one.
@@ -108,7 +110,9 @@ func (all *failures) print(s Streams) {
 			}
 		}
 	}
-	if len(entries) > 0 {
+	if len(entries) > 0 && all.brief && all.known == nil {
+		s.Printf("To accept a failure with --known, run its scenario by name, which prints the entry.\n\n")
+	} else if len(entries) > 0 {
 		file := "a file and pass that to --known"
 		if all.known != nil {
 			file = all.known.Path
@@ -128,14 +132,14 @@ func (all *failures) printGroup(s Streams, g *fuzz.Group) {
 		s.Printf("%s\n", indented(indented(signature.ShortStack(example.Stack))))
 	}
 	cluster := s.Subject.Capabilities().Cluster
-	if legend := cluster.Legend(example.Fields.Named()); legend != "" {
+	if legend := cluster.Legend(example.Fields.Named()); legend != "" && !all.brief {
 		s.Printf("  %s\n", legend)
 	}
 	if note := mayFollowFrom(example.After); note != "" {
 		s.Printf("  %s\n", note)
 	}
 	s.Printf("  replay: %s\n", s.stored(example.Replay))
-	if example.Shrink != "" && g.Verdict == string(scenarios.Violation) {
+	if example.Shrink != "" && g.Verdict == string(scenarios.Violation) && !all.brief {
 		s.Printf("  shrink: %s\n", s.stored(example.Shrink))
 	}
 	if g.Property == scenarios.ExpectedViolation {

@@ -8,6 +8,7 @@ import (
 
 	"raftsim/internal/campaign/triage"
 	"raftsim/internal/engine/verdict"
+	"raftsim/internal/model/capability"
 	"raftsim/internal/model/rule"
 	"raftsim/raft"
 	"raftsim/raft/replica"
@@ -52,6 +53,15 @@ func TestFailureThatBreaksNoRuleFailsTheRun(t *testing.T) {
 	require.Regexp(t, `entries are durable +not provoked +the run failed first with no-panic/panic\n`, got.out)
 	require.Regexp(t, `\nFAIL: 14 of 18 rules held, 4 not provoked; durability was not tested \(.*, 5 failed\)\n$`,
 		got.out)
+	require.Contains(t, got.out, "- check: no-panic")
+
+	server := &subject.Subject{Name: "fragile", Boot: boot}
+	declared := server.Capabilities()
+	declared.Have |= capability.Costly
+	server.Declared = &declared
+	got = mysim(t, server, "run", "--seed", "1")
+	require.Contains(t, got.out, "  replay: ")
+	require.NotRegexp(t, `- check: |  shrink: |other seeds`, got.out, "a default run keeps its report short")
 }
 
 func TestRuleInOwnFileMustBeProvoked(t *testing.T) {

@@ -229,7 +229,8 @@ func run(ctx context.Context, s Streams, paths []string, f runFlags) error {
 	sum.Verdicts = t.verdicts
 	out := s.ForReport(f.json)
 	if !f.json {
-		failed.listSeeds = true
+		failed.brief = f.byDefault && len(t.rules()) > 0
+		failed.listSeeds = !failed.brief
 		failed.findReplaced(ctx, s, f.options, byPath)
 		failed.print(out)
 		t.printResults(out)
