@@ -79,7 +79,7 @@ func TestAnExplanationHasWhatLedToIt(t *testing.T) {
 	require.Equal(t, "n1 and n2 both lead the cluster in term 1 (paper §5.2, Election Safety)", x.Summary)
 	all := strings.Join(texts(x), "\n")
 	for _, has := range []string{
-		"n3 receives RequestVote from n1 for term 1 (empty log): moves to term 1, votes for n1",
+		"n3 receives RequestVote from n1 for term 1 (no last entry): moves to term 1, votes for n1",
 		"n1 receives a vote from n3 in term 1: becomes leader of term 1",
 		"n2 receives a vote from n3 in term 1: becomes leader of term 1",
 	} {

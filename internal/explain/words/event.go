@@ -130,7 +130,7 @@ func received(to, from raft.NodeID, sent sim.Message) string {
 	switch m.Kind {
 	case raft.MsgRequestVote:
 		if m.RequestVote.LastIndex == 0 {
-			return fmt.Sprintf("%v receives RequestVote from %v for term %d (empty log)", to, from, m.Term)
+			return fmt.Sprintf("%v receives RequestVote from %v for term %d (no last entry)", to, from, m.Term)
 		}
 		return fmt.Sprintf("%v receives RequestVote from %v for term %d (last entry: %s)", to, from, m.Term,
 			Place(m.RequestVote.LastIndex, m.RequestVote.LastTerm))
