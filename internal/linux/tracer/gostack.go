@@ -3,10 +3,12 @@
 package tracer
 
 import (
+	"bytes"
 	"cmp"
 	"debug/elf"
 	"debug/gosym"
 	"fmt"
+	"os"
 	"strings"
 )
 
@@ -14,8 +16,11 @@ import (
 // returns "" for a program that is not written in Go, or that a loader has started.
 func (t *Thread) goCaller() string {
 	const maxFrames = 16
+	if t.goAnchor == 0 {
+		return ""
+	}
 	table := goSymbols(fmt.Sprintf("/proc/%d/exe", t.pid))
-	if t.goAnchor == 0 || table == nil || table.LookupFunc(goAnchorFunction) == nil {
+	if table == nil || table.LookupFunc(goAnchorFunction) == nil {
 		return ""
 	}
 	shift := table.LookupFunc(goAnchorFunction).Entry - t.goAnchor
@@ -44,11 +49,14 @@ func isGoRuntime(function string) bool {
 
 // goSymbols returns the table that a Go program keeps for stack traces, or nil.
 func goSymbols(path string) *gosym.Table {
-	image, err := elf.Open(path)
+	program, err := os.ReadFile(path)
 	if err != nil {
 		return nil
 	}
-	defer image.Close()
+	image, err := elf.NewFile(bytes.NewReader(program))
+	if err != nil {
+		return nil
+	}
 	section, text := goLineSection(image), image.Section(".text")
 	if section == nil || text == nil {
 		return nil

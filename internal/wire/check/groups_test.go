@@ -115,7 +115,8 @@ func TestGroupsAppearAndVanish(t *testing.T) {
 	g.replicate("c", 40, 5, 2, 5)
 	require.Empty(t, g.violations)
 	require.Equal(t, []Group{
-		{Name: "a", Voters: []raft.NodeID{1, 2, 3}}, {Name: "b", MembersVary: true}, {Name: "c", Voters: []raft.NodeID{2, 4, 5}},
+		{Name: "a", Voters: []raft.NodeID{1, 2, 3}}, {Name: "b", MembersVary: true},
+		{Name: "c", Voters: []raft.NodeID{2, 4, 5}},
 	}, g.List())
 
 	g.replicate("b", 702, 6, 5, 2)
