@@ -68,6 +68,20 @@ func TestOnlyInstructionsWithVisibleResultsAreTrapped(t *testing.T) {
 	}
 }
 
+func TestSteppedStoreExclusiveSucceeds(t *testing.T) {
+	thread := start(t, string(Bytes(&[...]instruction{loadExclusive, storeExclusive, retry(2, -2), noOperation})))
+	entry := thread.saved.IP
+	thread.saved.X[1] = thread.saved.SP
+	thread.prepareSteps()
+	for range 3 {
+		require.True(t, thread.step())
+	}
+	assert.Equal(t, entry+3*instructionSize, thread.regs.IP)
+
+	states := []inproc.Registers{{IP: entry + 2*instructionSize}, {IP: entry}, {IP: entry + instructionSize}}
+	assert.Equal(t, 1, thread.preemptionPoint(states, 2), "no other thread may run between the load and the store")
+}
+
 func TestTablesAmongCodeAreNotTrapped(t *testing.T) {
 	table, random := make([]byte, 4<<20), rand.NewChaCha8([32]byte{})
 	_, err := random.Read(table)
