@@ -36,10 +36,10 @@ func TestNativeExec(t *testing.T) {
 
 func TestExecTracesCallsAndCanStopAtEach(t *testing.T) {
 	nativetest.Require(t)
-	args := []string{"exec", "--strace", "/bin/dd", "if=/bin/sh", "of=copy", "bs=1", "count=50"}
+	args := []string{"exec", "--strace", "/bin/dd", "if=/bin/sh", "of=/dev/null", "bs=1", "count=50"}
 	got := raftsim(t, args...)
 	require.Zero(t, got.code, got.err)
-	require.Contains(t, got.err, ` openat(-100, "copy", `)
+	require.Contains(t, got.err, ` openat(-100, "/dev/null", `)
 	require.Contains(t, got.err, " answered ")
 	t.Setenv("RAFTSIM_STOP_EVERY_CALL", "1")
 	require.NotContains(t, raftsim(t, args...).err, " answered ")
