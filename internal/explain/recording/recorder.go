@@ -37,7 +37,7 @@ type Recorder struct {
 	notes   []string
 	// cuts are the links that were cut in the event under way: whom each node does not reach any more.
 	cuts map[raft.NodeID][]raft.NodeID
-	// reset lists the nodes whose clocks have returned to normal speed in the event under way.
+	// reset lists the nodes whose clocks have returned to normal speed in the current event.
 	reset []raft.NodeID
 	// linked says that the event under way changed who can talk with whom.
 	linked bool
