@@ -57,7 +57,7 @@ func (gs *Groups) group(name string) *group {
 // Group is what the messages have shown of a group.
 type Group struct {
 	Name string
-	// Voters is sorted, and must not be modified.
+	// Voters is the latest configuration. It must not be modified.
 	Voters   []raft.NodeID
 	PreVotes bool
 	// MembersVary means that there may be other voters, so that majorities are not checked.
@@ -67,7 +67,9 @@ type Group struct {
 // List returns the groups in the order of their appearance.
 func (gs *Groups) List() (list []Group) {
 	for _, g := range gs.all {
-		list = append(list, Group{g.name, g.members.seen[0].Voters, g.preVotes, g.membersVary()})
+		seen := g.members.seen
+		unknown := g.membersVary() && (len(seen) == 1 || g.members.hidden)
+		list = append(list, Group{g.name, seen[len(seen)-1].Voters, g.preVotes, unknown})
 	}
 	return list
 }

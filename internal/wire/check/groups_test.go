@@ -91,6 +91,30 @@ func TestGroupWithAnUnconfirmedVoter(t *testing.T) {
 	require.Equal(t, 1, g.WithoutQuorums())
 }
 
+func TestGroupCountsTheVotersThatAnEntryShows(t *testing.T) {
+	reconfigured := func(members *wire.Members) *groupTraffic {
+		g := newGroupTraffic()
+		g.elect("a", 5, 1, 2, 3)
+		g.replicate("a", 5, 5, 1, 2)
+		g.send(wire.Message{
+			Kind: wire.Append, Group: "a", From: 1, To: 2, Has: groupAppend, Term: 6, Index: 6, LogTerm: 6, Commit: 6,
+			Entries: []wire.Entry{{Has: wire.HasTerm, Term: 6, Index: 7, Configuration: true, Members: members}},
+		})
+		g.replicate("a", 6, 6, 1, 2)
+		g.replicate("a", 7, 6, 1, 2) // two nodes were a majority before the change
+		return g
+	}
+	four := []raft.NodeID{1, 2, 3, 4}
+	g := reconfigured(&wire.Members{Voters: four})
+	require.Equal(t, []string{"a: not-acknowledged"}, g.violations)
+	require.Equal(t, []Group{{Name: "a", Voters: four}}, g.List())
+
+	g = reconfigured(nil)
+	require.Empty(t, g.violations)
+	require.Equal(t, 1, g.WithoutQuorums())
+	require.True(t, g.List()[0].MembersVary)
+}
+
 func TestGroupsForgetOnlyReplacedReplicas(t *testing.T) {
 	for replica, want := range [][]string{{"a: term-forgotten"}, nil} {
 		g := newGroupTraffic()

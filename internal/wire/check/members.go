@@ -42,9 +42,9 @@ func newMembers(voters int) members {
 func (c *Checker) MembersChanging() { c.members.changing = true }
 
 // QuorumsChecked reports whether the rules that count votes and acknowledgements still apply. They end at a membership
-// change that the messages do not show.
+// change that the messages do not show. A group that has shown one configuration is expected to show the next.
 func (c *Checker) QuorumsChecked() bool {
-	return !c.members.hidden && (c.Dialect.ShowsMembers || !c.membersVary())
+	return !c.members.hidden && (c.Dialect.ShowsMembers || len(c.members.seen) > 1 || !c.membersVary())
 }
 
 func (c *Checker) membersVary() bool { return c.members.changing || c.Dialect.Joins }

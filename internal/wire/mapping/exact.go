@@ -7,6 +7,7 @@ import (
 
 	"raftsim/internal/wire"
 	"raftsim/internal/wire/record"
+	"raftsim/raft"
 )
 
 // This file maps the records of a decoder that declares itself exact. No name is guessed and no numbering is learned,
@@ -47,7 +48,7 @@ func (m *Mapper) exactMessage(link Link, r *record.Record) (*wire.Message, error
 		return nil, fmt.Errorf("the decoder returned the unknown type %q; return None for traffic that is not Raft's", name)
 	}
 	message := &wire.Message{Kind: t.kind}
-	if err := t.read(message, r.Body); err != nil {
+	if err := m.readExact(t, message, r.Body); err != nil {
 		return nil, fmt.Errorf("the decoder's %s %w", name, err)
 	}
 	if len(m.names[group]) == 0 {
@@ -77,8 +78,8 @@ func (m *Mapper) pairExact(link Link, r *record.Record, reply *wire.Message) {
 	}
 }
 
-// read fills in a message. A key whose value is None is absent.
-func (t exactType) read(m *wire.Message, body record.Value) error {
+// readExact fills in a message. A key whose value is None is absent.
+func (m *Mapper) readExact(t exactType, message *wire.Message, body record.Value) error {
 	for _, key := range t.required {
 		if body.Get(key).Kind == record.Null {
 			return fmt.Errorf("has no %s", key)
@@ -93,8 +94,13 @@ func (t exactType) read(m *wire.Message, body record.Value) error {
 		if f.Kind == record.Null {
 			continue
 		}
-		if err := readExactField(m, f, body); err != nil {
+		if err := readExactField(message, f, body); err != nil {
 			return err
+		}
+		for i := 0; f.Name == "entries" && i < len(f.Fields); i++ {
+			if err := m.readExactEntry(&message.Entries[i], f.Fields[i].Value); err != nil {
+				return err
+			}
 		}
 	}
 	return nil
@@ -123,11 +129,6 @@ func readExactField(m *wire.Message, f *record.Field, body record.Value) error {
 		m.Partial, want = f.Int == 0, record.Bool
 	case "entries":
 		m.Has, m.Entries, want = m.Has|wire.HasEntries, make([]wire.Entry, len(f.Fields)), record.List
-		for i := 0; i < len(f.Fields) && f.Kind == want; i++ {
-			if err := readExactEntry(&m.Entries[i], f.Fields[i].Value); err != nil {
-				return err
-			}
-		}
 	default:
 		readExactIndex(m, f, body)
 	}
@@ -148,16 +149,23 @@ func readExactIndex(m *wire.Message, f *record.Field, body record.Value) {
 	}
 }
 
-func readExactEntry(e *wire.Entry, v record.Value) error {
+func (m *Mapper) readExactEntry(e *wire.Entry, v record.Value) error {
 	for i := range v.Fields {
 		switch f := &v.Fields[i]; {
 		case f.Name == "term" && f.Kind == record.Int:
 			e.Term, e.Has = f.Int, e.Has|wire.HasTerm
 		case f.Name == "membership" && f.Kind == record.Bool:
-			e.Configuration = f.Int == 1
+			e.Configuration = e.Configuration || f.Int == 1
+		case f.Name == "voters" && f.Kind == record.Null:
+		case f.Name == "voters" && f.Kind == record.List && len(f.Fields) > 0:
+			voters, err := m.exactVoters(f.Fields)
+			if err != nil {
+				return err
+			}
+			e.Configuration, e.Members = true, &wire.Members{Voters: voters}
 		case f.Name != "command":
-			return fmt.Errorf("has an entry with %s: %s; the keys are term, command and the boolean membership",
-				f.Name, f.Format())
+			return fmt.Errorf("has an entry with %s: %s; the keys are term, command, the boolean membership, and "+
+				"voters, a list that is not empty", f.Name, f.Format())
 		case f.Kind != record.Null:
 			e.Digest, e.Command, e.Has = digest(f.Value), &f.Value, e.Has|wire.HasDigest
 		}
@@ -166,4 +174,16 @@ func readExactEntry(e *wire.Entry, v record.Value) error {
 		return fmt.Errorf("has an entry without a term: %s", v.Format())
 	}
 	return nil
+}
+
+// exactVoters returns the nodes that a list names, sorted.
+func (m *Mapper) exactVoters(names []record.Field) ([]raft.NodeID, error) {
+	voters := make([]raft.NodeID, len(names))
+	for i, name := range names {
+		if voters[i] = m.node(name.Text); name.Kind != record.Text || voters[i] == raft.None {
+			return nil, fmt.Errorf("has an entry with the voter %s, which is not a node's name or address", name.Format())
+		}
+	}
+	slices.Sort(voters)
+	return slices.Compact(voters), nil
 }

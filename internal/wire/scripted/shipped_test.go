@@ -24,7 +24,8 @@ type link struct {
 func newLink(t testing.TB) *link {
 	decoders, err := Shipped()
 	require.NoError(t, err)
-	l := &link{run: NewRun(decoders, nil), mapper: mapping.Learned{}.NewMapper(mapping.Options{})}
+	node := func(name string) raft.NodeID { return map[string]raft.NodeID{"n1": 1, "n2": 2}[name] }
+	l := &link{run: NewRun(decoders, nil), mapper: mapping.Learned{}.NewMapper(mapping.Options{Node: node})}
 	l.reconnect()
 	return l
 }
@@ -115,6 +116,64 @@ func TestNATS(t *testing.T) {
 
 	_, err := l.write(2, "INFO {\"compression\":\"s2_fast\"}\r\n")
 	require.ErrorContains(t, err, "the route is compressed")
+}
+
+func TestNATSVoters(t *testing.T) {
+	const leader, follower, silent = "11111111", "22222222", "33333333"
+	start := func(version string) (l *link, entry func(term, index uint64, part string) wire.Entry) {
+		l = newLink(t)
+		l.expect(t, 1, `INFO {"version":"`+version+`"}`+"\r\n")
+		l.expect(t, 1, natsFrame("$NRG.V.g $NRG.R.v", le(1, 0, 0)+leader), "RequestVote term 1 last 0:t0")
+		return l, func(term, index uint64, part string) wire.Entry {
+			body := leader + le(term, 0, term, index-1) + "\x01\x00" + le32(len(part)) + part
+			messages, err := l.write(1, natsFrame("$NRG.AE.g $NRG.R.a", body))
+			require.NoError(t, err)
+			return messages[0].Entries[0]
+		}
+	}
+	peerState := "\x02" + le32(3) + le32(1) + leader + "\x00\x00"
+	reply := natsFrame("$NRG.R.a", le(1, 1)+follower+"\x01")
+	requireUnknown := func(e wire.Entry) {
+		t.Helper()
+		require.True(t, e.Configuration)
+		require.Nil(t, e.Members)
+	}
+
+	l, entry := start("2.15.3")
+	require.False(t, entry(1, 1, peerState).Configuration)
+	l.expect(t, 2, reply, "AppendEntriesReply term 1 accepted match 1")
+	require.Equal(t, []raft.NodeID{1, 2}, entry(1, 2, "\x03"+follower).Members.Voters)
+	require.Equal(t, []raft.NodeID{2}, entry(1, 3, "\x04"+leader).Members.Voters)
+	require.Equal(t, []raft.NodeID{1, 2}, entry(1, 2, "\x03"+follower).Members.Voters, "an entry that is sent again")
+	requireUnknown(entry(1, 4, "\x03"+silent))
+	requireUnknown(entry(2, 6, "\x03"+follower)) // the first entry of the term was not sent
+
+	l, entry = start("2.9.10")
+	entry(1, 1, peerState)
+	l.expect(t, 2, reply, "AppendEntriesReply term 1 accepted match 1")
+	requireUnknown(entry(1, 2, "\x03"+follower))
+}
+
+func TestExactVotersMustBeNodes(t *testing.T) {
+	for voters, want := range map[string]string{
+		`["n1", "n9"]`: `the voter "n9", which is not a node's name or address`,
+		`[1]`:          "the voter 1, which is not a node's name or address",
+		`[]`:           "a list that is not empty",
+		`"n1"`:         "a list that is not empty",
+	} {
+		d, err := Load("d.star", []byte(`
+exact = True
+def decode(s):
+    entries = [{"term": s.u8(), "voters": `+voters+`}]
+    return dict(type="AppendEntries", term=1, prev_log_index=0, prev_log_term=0, leader_commit=0, entries=entries)
+`))
+		require.NoError(t, err)
+		l := newLink(t)
+		l.run = NewRun([]*Decoder{d}, nil)
+		l.reconnect()
+		_, err = l.write(1, "\x01")
+		require.ErrorContains(t, err, want)
+	}
 }
 
 // numbered encodes the values as the protobuf fields 1, 2 and so on. A list is a repeated field.

@@ -5,7 +5,8 @@ protocol = "NATS routes"
 prefixes = ["CONNECT {", "INFO {"]
 exact = True
 
-ADD_PEER, REMOVE_PEER = b"\x03", b"\x04"
+PEER_STATE, ADD_PEER, REMOVE_PEER = b"\x02", b"\x03", b"\x04"
+ABOUT_PEERS = (PEER_STATE, ADD_PEER, REMOVE_PEER)
 SNAPSHOTS = (b"\x01", b"\x06")
 APPEND_HEADER_SIZE, VOTE_REPLY_SIZE, APPEND_REPLY_SIZE, SNAPSHOT_REQUEST_SIZE = 42, 17, 25, 24
 MAX_LINES = 1024
@@ -14,14 +15,23 @@ MAX_LINES = 1024
 def decode(stream):
     line = stream.until("\r\n")
     if line[1:5] != "MSG ":
-        if line[:5] == "INFO " and json(line[5:]).get("compression", "").startswith("s2"):
-            fail("the route is compressed; set compression: off in the cluster block")
+        if line[:5] == "INFO ":
+            note_info(stream, json(line[5:]))
         return None
     if " $NRG." not in line:
         stream.read(int(line.rpartition(" ")[2]) + 2)
         return None
     read_body, size, group, context = stream.state.get(line) or interpret(stream, line)
     return read_body(stream, size, group, context)
+
+def note_info(stream, info):
+    if info.get("compression", "").startswith("s2"):
+        fail("the route is compressed; set compression: off in the cluster block")
+
+    # Older servers also count the votes and acknowledgements of peers that their log has not added yet.
+    release = [int(number) for number in info.get("version", "").split(".")[:2] if number.isdigit()]
+    if release and release < [2, 15]:
+        stream.cluster["quorums ignore the log"] = True
 
 # interpret returns the function that reads the body after a line, and its arguments.
 def interpret(stream, line):
@@ -62,7 +72,11 @@ def plan_for(stream, subject, inbox, size):
         return skip, size, None, None
     if size != APPEND_REPLY_SIZE:
         fail("a reply to %s has the unknown size %d" % (subject, size))
-    return append_reply, size, group, (leadership(cluster, group, stream.receiver), inbox != None)
+    return append_reply, size, group, (leadership(cluster, group, stream.receiver), inbox != None, nodes(cluster))
+
+# nodes returns a dict from the ID of each server that has sent one to its node.
+def nodes(cluster):
+    return cluster.setdefault("nodes", {})
 
 # leadership returns a list whose element is the latest term in which a node has led a group.
 def leadership(cluster, group, node):
@@ -72,12 +86,14 @@ def skip(stream, size, _group, _context):
     stream.read(size + 2)
 
 def vote_request(stream, size, group, asked):
-    term, last_term, index = reader(stream.read(size + 2)).unpack("<QQQ")
+    term, last_term, index, peer = reader(stream.read(size + 2)).unpack("<QQQ8s")
+    nodes(stream.cluster)[peer] = stream.sender
     asked.append(term)
     return {"type": "RequestVote", "group": group, "term": term, "last_log_index": index, "last_log_term": last_term}
 
 def vote_reply(stream, _size, group, asked):
-    term, flags = stream.unpack("<Q8xB2x")
+    term, peer, flags = stream.unpack("<Q8sB2x")
+    nodes(stream.cluster)[peer] = stream.sender
     granted = flags & 1 == 1
 
     # Older servers reply with the term that they had before the request, so a vote gets a term only if the unanswered
@@ -97,12 +113,13 @@ def append(stream, size, group, context):
     # All parts of one message share a position in the log.
     entries = ()
     if count:
-        r, parts, membership = reader(rest), [], False
+        r, parts = reader(rest), []
+        entries = [{"term": term, "command": parts}]
         for _ in range(count):
             part = r.read(r.u32le())
             parts.append(part)
-            membership = membership or part[0] == ADD_PEER or part[0] == REMOVE_PEER
-        entries = [{"term": term, "membership": membership, "command": parts}]
+            if part[0] in ABOUT_PEERS and parts[0][0] not in SNAPSHOTS:
+                note_peers(stream.cluster, group, prev_index + 1, entries[0], part)
 
     # A follower catches up from stored messages, which keep their first term. Newer leaders add their own.
     if not catchup:
@@ -121,9 +138,29 @@ def append(stream, size, group, context):
         "entries": entries,
     }
 
+# A leader's first entry lists its peers, and later ones add or remove a peer. An entry may be sent again, so the peers
+# are kept for each position at which they change.
+def note_peers(cluster, group, index, entry, part):
+    history = cluster.setdefault(("peers", group, entry["term"]), {})
+    if part[0] == PEER_STATE:
+        r = reader(part)
+        history[index] = [r.read(8) for _ in range(r.unpack("<5xI")[0])]
+        return
+    entry["membership"] = True
+    earlier = [i for i in history if i < index]
+    if not earlier or len(entry["command"]) > 1 or "quorums ignore the log" in cluster:
+        return
+    peers = [peer for peer in history[max(earlier)] if peer != part[1:]]
+    if part[0] == ADD_PEER:
+        peers.append(part[1:])
+    history[index] = peers
+    voters = [nodes(cluster).get(peer) for peer in peers]
+    entry["voters"] = voters if voters and None not in voters else None
+
 def append_reply(stream, _size, group, context):
-    led, asks_for_catchup = context
-    term, index, success = stream.unpack("<QQ8xB2x")
+    led, asks_for_catchup, senders = context
+    term, index, peer, success = stream.unpack("<QQ8sB2x")
+    senders[peer] = stream.sender
 
     # The term is that of the follower's last entry, unless the follower rejects an outdated leader. An entry of the
     # leader's own term shows that the follower is in that term.
