@@ -32,7 +32,10 @@ func (f *fitter) addOperations() {
 		name    string
 		percent int
 		add     func()
-	}{{"actions", 50, o.actions}, {"stops", 30, o.stops}, {"upgrades", 60, o.upgrades}, {"inside", 50, o.aimInside}} {
+	}{
+		{"actions", 50, o.actions}, {"stops", 30, o.stops}, {"upgrades", 60, o.upgrades}, {"inside", 50, o.aimInside},
+		{"stall", 20, o.stallFiles},
+	} {
 		if o.d = f.roll("operator " + kind.name); o.d.chance(kind.percent) {
 			kind.add()
 		}
@@ -264,9 +267,13 @@ func (f *fitter) corruption(d dice) script.RotDisk {
 			}
 		}
 	}
-	pattern := one(d, patterns...)
-	if !strings.ContainsAny(pattern, "/*") { // a scenario file would take it for a word
-		pattern = "**/" + pattern
+	return script.RotDisk{Files: asFilePattern(one(d, patterns...))}
+}
+
+// asFilePattern prefixes a bare name, which a scenario file would take for a word.
+func asFilePattern(pattern string) string {
+	if !strings.ContainsAny(pattern, "/*") {
+		return "**/" + pattern
 	}
-	return script.RotDisk{Files: pattern}
+	return pattern
 }

@@ -85,6 +85,25 @@ func TestOperationsFollowTheSelection(t *testing.T) {
 	require.ErrorContains(t, Selection{Only: []subject.Fault{"stop"}}.Check(nil), "not a real server")
 }
 
+func TestGeneratedScenariosStallSyncedFiles(t *testing.T) {
+	stalls := func(under *subject.Subject, faults Selection) (patterns []string) {
+		for _, s := range fitted(t, under, faults) {
+			for _, e := range s.Timeline {
+				if disk, _ := e.Action.(script.SetDisk); disk.Stall != "" {
+					require.True(t, e.Trigger.Ends())
+					patterns = append(patterns, disk.Stall)
+				}
+			}
+		}
+		return slices.Compact(patterns)
+	}
+	under := operatedSubject()
+	require.Equal(t, []string{"snap/db"}, stalls(under, Selection{}))
+	require.Empty(t, stalls(under, Selection{Skip: []subject.Fault{subject.FaultSlowDisk}}))
+	onlySlow := Selection{Only: []subject.Fault{subject.FaultSlowDisk}}
+	require.Equal(t, onlySlow.Only, injected(fitted(t, under, onlySlow)))
+}
+
 func TestRotHitsTheListedFilesOfAMinority(t *testing.T) {
 	under := operatedSubject()
 	under.Tolerates, under.Declared.Operator.Rot = []subject.Fault{subject.FaultCorruption}, []string{"db"}
