@@ -17,8 +17,8 @@ const (
 	// maxInFlight bounds a client's unanswered requests. One that is older than an election timeout no longer counts.
 	maxInFlight = 3
 	maxBurst    = 8
-	// A watch is overdue once its member has answered auditRounds reads, auditPause apart. etcd serves the watches that
-	// are behind every 100 ms.
+	// A watch is overdue if it gets no event while its member answers auditRounds reads, auditPause apart. etcd serves
+	// the watches that are behind every 100 ms.
 	auditRounds = 3
 	auditPause  = 250 * time.Millisecond
 )
@@ -213,28 +213,22 @@ func (c *client) audit() {
 	for _, s := range c.streams {
 		s.throttle(false)
 	}
-	c.inspect(func(read *check.Op) { c.awaitWatches(read, read, auditRounds) })
+	c.inspect(func(read *check.Op) { c.awaitWatches(read, read) })
 }
 
-// awaitWatches repeats a read while watches may lack events up to the revision of the first one.
-func (c *client) awaitWatches(first, read *check.Op, rounds int) {
-	streams := append([]*stream{c.recorder}, c.streams...)
-	behind := func(s *stream) bool { return s != nil && s.behind(first.Response.Revision) }
-	switch {
-	case read.Outcome != check.Succeeded:
-	case rounds > 0 && slices.ContainsFunc(streams, behind):
+// awaitWatches repeats a read while watches may still receive events up to the revision of the first one.
+func (c *client) awaitWatches(first, read *check.Op) {
+	waiting := false
+	for _, s := range append([]*stream{c.recorder}, c.streams...) {
+		if s != nil && read.Outcome == check.Succeeded && s.awaitRound(first) {
+			waiting = true
+		}
+	}
+	if waiting {
 		c.Host.After(auditPause, func() {
-			c.send(&api.Range{Span: api.Span{Key: keys()[0]}}, func(next *check.Op) {
-				c.awaitWatches(first, next, rounds-1)
-			})
+			c.send(&api.Range{Span: api.Span{Key: keys()[0]}}, func(next *check.Op) { c.awaitWatches(first, next) })
 		})
 		return
-	default:
-		for _, s := range streams {
-			if s != nil {
-				s.markDue(first)
-			}
-		}
 	}
 	c.auditing = slices.DeleteFunc(c.auditing, func(other *client) bool { return other == c })
 }

@@ -40,6 +40,8 @@ type watch struct {
 	// next is the revision at which to resume, or 0 before the watch has been created.
 	next     int64
 	canceled bool
+	// quietRounds counts the rounds of the audit since the watch last reached a new revision.
+	quietRounds int
 }
 
 func (w *watch) active() bool { return len(w.Messages) > 0 && !w.canceled }
@@ -108,6 +110,9 @@ func (s *stream) deliver(w *watch, m check.Message) {
 		}
 	}
 	for _, e := range m.Events {
+		if e.Mod >= w.next {
+			w.quietRounds = 0
+		}
 		w.next, c.revision = max(w.next, e.Mod+1), max(c.revision, e.Mod)
 		if e.Mod > c.seen[e.Key].Mod && check.Keys().Contains(e.Key) {
 			c.seen[e.Key] = e.KeyValue
@@ -160,18 +165,21 @@ func (s *stream) throttle(on bool) {
 	}
 }
 
-// behind reports whether a watch of the stream may still lack an event up to a revision.
-func (s *stream) behind(revision int64) bool {
-	return !s.ended && slices.ContainsFunc(s.watches, func(w *watch) bool { return !w.canceled && w.next <= revision })
-}
-
-// markDue records that the watches that were open during a read must have received its revision by now.
-func (s *stream) markDue(read *check.Op) {
+// awaitRound counts a round of the audit, and reports whether a watch needs another one to reach the read's revision.
+// The revision is due only once a watch has gone auditRounds without an event, because etcd delivers a long history in
+// batches of 1,000 revisions, 100 ms apart.
+func (s *stream) awaitRound(read *check.Op) (waiting bool) {
 	for _, w := range s.watches {
-		if w.active() && !s.ended && w.Messages[0].Seq < read.Return.Seq {
+		switch {
+		case s.ended || w.canceled:
+		case w.next <= read.Response.Revision && w.quietRounds < auditRounds:
+			w.quietRounds++
+			waiting = true
+		case w.active() && w.Messages[0].Seq < read.Return.Seq:
 			w.Due, w.DueAt = read.Response.Revision, s.c.moment()
 		}
 	}
+	return waiting
 }
 
 // tendWatches opens, changes and closes streams.

@@ -43,6 +43,20 @@ func TestEtcdAPI(t *testing.T) {
 	require.Contains(t, r.Detail, `unknown activity "watchs"`)
 }
 
+// etcd delivers a long history in batches, which here takes longer than the audit waits for a silent watch.
+func TestEtcdWatchThatCatchesUpDoesNotStall(t *testing.T) {
+	nativetest.Require(t, "etcd", "--version")
+	r := scenariotest.Play(t, `
+duration: 4s
+cluster: {nodes: 3, election_timeout: 500ms..1s}
+network: {latency: 1ms}
+clients: {count: 1, rate: 1/s, mix: {put: 100%}}
+timeline: [{at: 3s, burst: {requests: 11000, within: 900ms}}]
+`, open(t, "etcd"))
+	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
+	require.Contains(t, r.Checked, script.API)
+}
+
 func TestEtcdBugs(t *testing.T) {
 	nativetest.Require(t, "etcd", "--version")
 	version, err := exec.Command("etcd", "--version").Output()
