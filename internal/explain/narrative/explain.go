@@ -205,7 +205,7 @@ func Explain(r *recording.Run, v *Violation) Explanation {
 		f.add(i, itself)
 		f.note(i, cmp.Or(v.Instead, words.Faultless))
 	}
-	x.Lost = f.lostChanges(end)
+	x.Lost = f.lostChanges(end, v.Nodes)
 	f.addActions(end)
 	chosen := f.choose()
 	for _, i := range chosen {

@@ -242,25 +242,37 @@ func describeLosses(lost []drive.Loss) []string {
 	return changes
 }
 
-// lostChanges lists, by node and file, the changes that power failures undid up to an event. The most recent crashes
-// become steps.
-func (f *finder) lostChanges(end int) (lines []string) {
+// lostChanges lists, by node and file, the changes that power failures undid up to an event. If there are too many, it
+// prefers those of the nodes that the failure names, and then the latest. Their crashes become steps.
+func (f *finder) lostChanges(end int, named []raft.NodeID) (lines []string) {
 	const mostCrashes, mostLines = 5, 20
-	crashes := 0
-	for _, p := range slices.Backward(f.PowerFailures) {
-		if uint64(p.Event) > f.Events[end].ID {
-			continue
+	var preferred, others []int
+	for i, p := range slices.Backward(f.PowerFailures) {
+		switch {
+		case uint64(p.Event) > f.Events[end].ID:
+		case slices.Contains(named, p.Node):
+			preferred = append(preferred, i)
+		default:
+			others = append(others, i)
 		}
-		if crashes++; crashes <= mostCrashes {
+	}
+	shown, free := make([][]string, len(f.PowerFailures)), mostLines
+	for rank, i := range append(preferred, others...) {
+		p := &f.PowerFailures[i]
+		if rank < mostCrashes {
 			f.add(f.Place(uint64(p.Event)), fault)
 		}
-		for _, text := range describeLosses(p.Lost) {
+		changes := describeLosses(p.Lost)
+		shown[i] = changes[:min(len(changes), max(free, 0))]
+		free -= len(changes)
+	}
+	if free < 0 {
+		lines = append(lines, "not shown: "+words.Count(-free, "change"))
+	}
+	for i, p := range f.PowerFailures {
+		for _, text := range slices.Backward(shown[i]) {
 			lines = append(lines, fmt.Sprintf("at %s, %v lost %s", words.Duration(p.At), p.Node, text))
 		}
 	}
-	if more := len(lines) - mostLines; more > 0 {
-		lines = append(lines[:mostLines], "earlier: "+words.Count(more, "change"))
-	}
-	slices.Reverse(lines)
 	return lines
 }

@@ -1,6 +1,7 @@
 package narrative_test
 
 import (
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -38,6 +39,23 @@ func TestLostChangesBeforeTheFailureAreListed(t *testing.T) {
 	x := narrative.Explain(r, &narrative.Violation{Property: "no-panic", Code: "halt", Event: 2})
 	require.Equal(t, []string{"at 1s, n1 lost the rename of /a.tmp to /a, made at 1ms"}, x.Lost)
 	require.Equal(t, "n1 crashes", x.Steps[0].Text)
+}
+
+func TestLossesOfTheFailedNodeAreNotCrowdedOut(t *testing.T) {
+	r := recorded(
+		happens{kind: recording.Crash, node: 1}, happens{kind: recording.Crash, node: 2},
+		happens{kind: recording.Boot, node: 1})
+	var many []drive.Loss
+	for i := range 25 {
+		many = append(many, drive.Loss{Kind: drive.Create, Path: "/" + strconv.Itoa(i), At: time.Millisecond})
+	}
+	r.PowerFailures = []sim.PowerFailure{
+		{Node: 1, Event: 1, At: time.Second, Lost: many[:1]}, {Node: 2, Event: 2, At: 2 * time.Second, Lost: many},
+	}
+	x := narrative.Explain(r, &narrative.Violation{Property: "no-panic", Code: "halt", Event: 3, Nodes: []raft.NodeID{1}})
+	require.Len(t, x.Lost, 21)
+	require.Equal(t, []string{"not shown: 6 changes", "at 1s, n1 lost the creation of /0, made at 1ms"}, x.Lost[:2])
+	require.Equal(t, "at 2s, n2 lost the creation of /0, made at 1ms", x.Lost[20])
 }
 
 func TestSyncIsNamedOnlyIfAnAcknowledgedChangeWasLost(t *testing.T) {
