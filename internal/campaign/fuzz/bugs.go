@@ -53,10 +53,11 @@ func (g *Group) showsLoss() bool {
 }
 
 // Explain returns the broken rule that explains a group, or "", and the files whose lost changes do. Any failure may
-// vanish in a comparison run by a change of timing, so one such as a stall is put down to lost changes only if another
-// group shows lost state directly.
+// vanish in a comparison run by a change of timing, so one such as a stale read is put down to lost changes only if
+// another group shows lost state directly. A stall or a lasting difference never is, because it shows no missing state.
 func (r *Report) Explain(g *Group) (rule string, lostFiles []string) {
-	if g.losses.explains() && slices.ContainsFunc(r.Groups, func(other Group) bool { return other.showsLoss() }) {
+	fits := g.Property != script.Progress && g.Property != script.ReplicasAgree && g.losses.explains()
+	if fits && slices.ContainsFunc(r.Groups, func(other Group) bool { return other.showsLoss() }) {
 		return failure.RuleDurable, g.losses.files
 	}
 	return g.ownRule(), nil

@@ -26,6 +26,8 @@ func TestGroupsOfOneBugAreCombined(t *testing.T) {
 	add(failure.ProcessExit, 6, verdict.LossesNeeded, "/other")
 	add(failure.ProcessExit, 7, verdict.LossesIrrelevant, "/other")
 	add(failure.Panic, 8, "", "/log")
+	add(failure.Lookup("progress", "no-winner"), 9, verdict.LossesNeeded, "/unrelated")
+	add(failure.DigestsNeverAgree, 10, verdict.LossesNeeded, "/unrelated")
 
 	var got []string
 	for _, b := range r.Bugs() {
@@ -35,7 +37,8 @@ func TestGroupsOfOneBugAreCombined(t *testing.T) {
 		}
 		got = append(got, text)
 	}
-	require.Equal(t, []string{
+	require.ElementsMatch(t, []string{
+		"1 [] no-winner", "1 [] lasting-difference",
 		"3 [/log /term] ack-lost term-lost wrong-read", "2 [] two-votes two-leaders", "1 [] panic", "2 [] process-exit",
 	}, got)
 	require.Equal(t, failure.RuleDurable, r.Bugs()[0].Rule)

@@ -80,22 +80,35 @@ func (r *Run) lostFiles(f *observe.Finding) []string {
 	if !ok {
 		return nil
 	}
-	var changed, created, renamed []string
+	var lost []drive.Loss
 	for _, crash := range r.play.World.PowerFailures() {
-		for _, l := range crash.Lost {
-			switch {
-			case node != raft.None && node != crash.Node:
-			case l.Kind == drive.Write || l.Kind == drive.Rename:
-				changed, renamed = append(changed, l.Path), append(renamed, l.From)
-			case l.Kind == drive.Create:
-				created = append(created, l.Path)
-			}
+		if node == raft.None || node == crash.Node {
+			lost = append(lost, crash.Lost...)
+		}
+	}
+	return affectedFiles(lost)
+}
+
+// affectedFiles returns the files that lost data or came back after a removal, sorted. It omits temporary files.
+func affectedFiles(lost []drive.Loss) []string {
+	var changed, created, renamed, removed []string
+	for _, l := range lost {
+		switch l.Kind {
+		case drive.Write, drive.Rename:
+			changed, renamed = append(changed, l.Path), append(renamed, l.From)
+		case drive.Create:
+			created = append(created, l.Path)
+		case drive.Remove:
+			removed = append(removed, l.Path)
 		}
 	}
 	if len(changed) == 0 { // otherwise empty files, such as locks, would crowd out those with data
-		changed = created
+		changed = slices.Clone(created)
 	}
-	changed = slices.DeleteFunc(changed, func(path string) bool { return slices.Contains(renamed, path) })
+	revived := slices.DeleteFunc(removed, func(path string) bool { return slices.Contains(created, path) })
+	changed = slices.DeleteFunc(append(changed, revived...), func(path string) bool {
+		return slices.Contains(renamed, path)
+	})
 	slices.Sort(changed)
 	return slices.Compact(changed)
 }
