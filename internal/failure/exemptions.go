@@ -18,7 +18,8 @@ func Exemptions() []Exemption {
 			"not keep time."},
 		{"no-pre-vote", "Without PreVote, the quorum has four times the bound."},
 		{"backlog", "Each replicated entry adds a round trip and a heartbeat, up to ten bounds. On the wire, the wait also " +
-			"continues while an entry is replicated or committed every four rounds."},
+			"continues while, every four rounds, an entry is replicated or committed, or a leader's search for a " +
+			"follower's last matching entry moves back."},
 		{"logs-hidden", "Nothing shows whether followers catch up."},
 		{"commit-hidden", "The leader's heartbeats have no commit index, so nothing shows that its last entries commit."},
 		{"entries-by-other-rpc", "A node received entries outside AppendEntries, so its appends do not bound its log."},

@@ -1,6 +1,7 @@
 package observe
 
 import (
+	"cmp"
 	"time"
 
 	"raftsim/internal/wire"
@@ -31,6 +32,8 @@ type WireState struct {
 	AckUnknown bool
 	// AckedAt and RejectedAt are its latest successful and unsuccessful replies to the leader of Term.
 	AckedAt, RejectedAt time.Duration
+	// LowestRejected is the lowest previous index of an append that it has rejected in Term, or 0 if none is known.
+	LowestRejected raft.Index
 	// Settled reports whether it has taken part in a successful append since the latest membership change or wipe.
 	Settled bool
 	// IndexesKnown reports whether the messages have the fields for Last and Acked, and CommitKnown those for Commit.
@@ -147,9 +150,19 @@ func (ww *wireWatch) noteSent(n *wireNode, m *wire.Message) {
 		ww.noteFollowing(n, m)
 	default:
 		n.RejectedAt = now
+		n.noteRejected(m)
 	}
 	if m.Kind == wire.Snapshot || m.Kind == wire.SnapshotReply {
 		ww.w.noteSnapshot(m)
+	}
+}
+
+// noteRejected follows a leader's search for the last entry that it shares with the node.
+func (s *WireState) noteRejected(reply *wire.Message) {
+	m := cmp.Or(reply.Request, reply)
+	known := reply.Kind == wire.AppendReply && m.Has.All(wire.HasIndex) && m.Index > 0
+	if known && (s.LowestRejected == 0 || raft.Index(m.Index) < s.LowestRejected) {
+		s.LowestRejected = raft.Index(m.Index)
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"raftsim/internal/failure"
 	"raftsim/internal/model/capability"
 	"raftsim/raft"
+	"raftsim/sim"
 )
 
 // target is the end of a leader's log when it was first seen to lead during a wait. Followers must reach that entry,
@@ -95,16 +96,20 @@ func (p *progress) wireStall() stall {
 const slowBacklogRounds = 4
 
 // slowBacklog extends a wait while the messages show that a backlog is shrinking. Some servers replicate or commit one
-// entry per tick of a timer that is unrelated to their heartbeat, which is slow but no stall.
+// entry per tick of a timer that is unrelated to their heartbeat, and a leader may search for a follower's last
+// matching entry one round trip at a time (Raft paper §5.3). Both are slow, but no stall.
 type slowBacklog struct {
 	p *progress
-	// done is the sum of the commit index and the shortest log's end, and limit the longest wait.
-	done  raft.Index
-	limit time.Duration
+	// shortest is the shortest log's end, done its sum with the commit index, and limit the longest wait.
+	shortest, done raft.Index
+	limit          time.Duration
+	// previous holds each node's state at the last look, by ID.
+	previous [sim.MaxNodes + 1]observe.WireState
 }
 
 func (p *progress) newSlowBacklog() slowBacklog {
-	return slowBacklog{p: p, done: p.r.watch.Commit + p.shortestLog(), limit: (1 + maxExtensions) * p.within}
+	shortest := p.shortestLog()
+	return slowBacklog{p: p, shortest: shortest, done: p.r.watch.Commit + shortest, limit: (1 + maxExtensions) * p.within}
 }
 
 func (b *slowBacklog) extend() {
@@ -112,14 +117,28 @@ func (b *slowBacklog) extend() {
 	if want := r.expect.liveness; want != nil && want.Within != 0 || !p.onWire() {
 		return
 	}
-	done := r.watch.Commit + p.shortestLog()
-	if done <= b.done {
+	shortest := p.shortestLog()
+	done := r.watch.Commit + shortest
+	// Commits say nothing about a follower that rejects appends.
+	catchingUp := b.searchNarrowed() || shortest > b.shortest
+	if done <= b.done && !catchingUp {
 		return
 	}
-	b.done = done
+	b.done, b.shortest = max(b.done, done), max(b.shortest, shortest)
 	needed := min(r.Now()-p.begun+slowBacklogRounds*p.round(p.nodes, p.latency(p.nodes)), b.limit)
-	if kind := p.stall().kind; needed > p.within && (kind == stuckUncommitted || kind == stuckBehind) {
+	kind := p.stall().kind
+	if needed > p.within && (kind == stuckUncommitted || kind == stuckBehind || catchingUp && kind == stuckRejecting) {
 		p.within = needed
 		p.exempt(exemptBacklog)
 	}
+}
+
+// searchNarrowed reports whether a node has rejected an earlier position of the same leader since the last call.
+func (b *slowBacklog) searchNarrowed() (narrowed bool) {
+	for _, id := range b.p.nodes {
+		was, is := b.previous[id], b.p.wire(id)
+		narrowed = narrowed || is.Term == was.Term && is.LowestRejected < was.LowestRejected
+		b.previous[id] = is
+	}
+	return narrowed
 }

@@ -59,6 +59,9 @@ func (e tappedEnv) Send(to raft.NodeID, message replica.Message) {
 		}
 	case raft.MsgAppendReply:
 		w.Kind, w.OK, w.Index = wire.AppendReply, m.AppendReply.Success, int64(m.AppendReply.Match)
+		if !w.OK {
+			w.Index = int64(m.AppendReply.PrevIndex)
+		}
 	}
 	if e.announce != nil {
 		w.Commit = e.announce(e.Now(), w.Commit)
@@ -158,6 +161,33 @@ timeline: [{repeat: 30, every: 100ms, timeline: [{at: 500ms, timeout: follower}]
 	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
 	require.Contains(t, r.Exemptions, "backlog")
 	requireStall(t, run(22), "not-committed")
+}
+
+func TestSearchForAMatchingEntryIsABacklog(t *testing.T) {
+	// n3 misses an entry for each election, and the last leader begins its search at the end of its log. It gets no
+	// hints, and ignores the rejections below an index.
+	const text = `
+duration: 422s
+cluster: {pre_vote: true, election_timeout: 200ms..400ms, heartbeat: 50ms, snapshot_every: 1000, max_append_bytes: 1B}
+network: {latency: 30ms}
+timeline:
+  - {during: 0s..422s, crash: n3}
+  - {repeat: 420, every: 1s, timeline: [{during: 1s..1010ms, crash: [n1, n2]}]}
+`
+	run := func(lowest raft.Index) scenarios.Result {
+		return scenariotest.Play(t, text, onTheWire(func(m *raft.Message) bool {
+			reply := &m.AppendReply
+			if m.Kind != raft.MsgAppendReply || reply.Success {
+				return false
+			}
+			reply.HintTerm, reply.HintIndex = m.Term, reply.PrevIndex-1
+			return reply.PrevIndex < lowest
+		}))
+	}
+	r := run(0)
+	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
+	require.Contains(t, r.Exemptions, "backlog")
+	requireStall(t, run(300), "follower-rejects")
 }
 
 func TestHeartbeatsWithoutACommitIndex(t *testing.T) {
