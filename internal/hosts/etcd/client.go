@@ -17,8 +17,8 @@ const (
 	// maxInFlight bounds a client's unanswered requests. One that is older than an election timeout no longer counts.
 	maxInFlight = 3
 	maxBurst    = 8
-	// A watch is overdue if it gets no event while its member answers auditRounds reads, auditPause apart. etcd serves
-	// the watches that are behind every 100 ms.
+	// A watch is overdue once its member has answered auditRounds reads, auditPause apart, unless it is catching up on
+	// a long history.
 	auditRounds = 3
 	auditPause  = 250 * time.Millisecond
 )
@@ -48,6 +48,8 @@ type client struct {
 	streams  []*stream
 	// serving is set once the current connection has had a successful response.
 	serving bool
+	// awaitsWatches is set while the audit waits for the member's watches.
+	awaitsWatches bool
 }
 
 // Attach starts the client of a host that has just booted.
@@ -218,13 +220,13 @@ func (c *client) audit() {
 
 // awaitWatches repeats a read while watches may still receive events up to the revision of the first one.
 func (c *client) awaitWatches(first, read *check.Op) {
-	waiting := false
+	c.awaitsWatches = false
 	for _, s := range append([]*stream{c.recorder}, c.streams...) {
 		if s != nil && read.Outcome == check.Succeeded && s.awaitRound(first) {
-			waiting = true
+			c.awaitsWatches = true
 		}
 	}
-	if waiting {
+	if c.awaitsWatches {
 		c.Host.After(auditPause, func() {
 			c.send(&api.Range{Span: api.Span{Key: keys()[0]}}, func(next *check.Op) { c.awaitWatches(first, next) })
 		})

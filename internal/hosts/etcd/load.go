@@ -158,6 +158,12 @@ func (l *Load) Check() workload.APIResult {
 	if checked.Truncated {
 		result.Exemptions = append(result.Exemptions, "api-after-broken-revision")
 	}
+	for _, c := range l.auditing {
+		if c.awaitsWatches {
+			result.Untried = append(result.Untried,
+				fmt.Sprintf("the run ended before the watches on %v could be checked for a stall", c.Node))
+		}
+	}
 	if l.has(backlog) && l.backlog.completed == 0 {
 		result.Untried = append(result.Untried, fmt.Sprintf("no member missed a %s of %d entries", backlog,
 			backlogEntries))

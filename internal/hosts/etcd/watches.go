@@ -17,6 +17,8 @@ const (
 	maxBroken = 8
 	// A slow stream begins with up to maxCrowd watches. etcd queues only 128 responses for a stream.
 	maxCrowd = 200
+	// historyBatch is the number of revisions that etcd sends to a watch that is behind, every 100 ms.
+	historyBatch = 1000
 	// farFuture is further ahead than any run gets.
 	farFuture = 1_000_000
 )
@@ -40,7 +42,7 @@ type watch struct {
 	// next is the revision at which to resume, or 0 before the watch has been created.
 	next     int64
 	canceled bool
-	// quietRounds counts the rounds of the audit since the watch last reached a new revision.
+	// quietRounds counts the rounds of the audit since the watch last received a full batch of history.
 	quietRounds int
 }
 
@@ -109,10 +111,10 @@ func (s *stream) deliver(w *watch, m check.Message) {
 			w.next = m.Revision + 1
 		}
 	}
+	if len(m.Events) >= historyBatch && m.Events[0].Mod >= w.next {
+		w.quietRounds = 0
+	}
 	for _, e := range m.Events {
-		if e.Mod >= w.next {
-			w.quietRounds = 0
-		}
 		w.next, c.revision = max(w.next, e.Mod+1), max(c.revision, e.Mod)
 		if e.Mod > c.seen[e.Key].Mod && check.Keys().Contains(e.Key) {
 			c.seen[e.Key] = e.KeyValue
@@ -166,8 +168,7 @@ func (s *stream) throttle(on bool) {
 }
 
 // awaitRound counts a round of the audit, and reports whether a watch needs another one to reach the read's revision.
-// The revision is due only once a watch has gone auditRounds without an event, because etcd delivers a long history in
-// batches of 1,000 revisions, 100 ms apart.
+// That revision is due once a watch has gone auditRounds without a full batch of history.
 func (s *stream) awaitRound(read *check.Op) (waiting bool) {
 	for _, w := range s.watches {
 		switch {
