@@ -57,19 +57,20 @@ func (gs *Groups) group(name string) *group {
 // Group is what the messages have shown of a group.
 type Group struct {
 	Name string
-	// Voters is the latest configuration. It must not be modified.
+	// Voters is sorted, and must not be modified.
 	Voters   []raft.NodeID
 	PreVotes bool
-	// MembersVary means that there may be other voters, so that majorities are not checked.
+	// MembersVary means that there may be other voters, so that the rules about majorities are not tested.
 	MembersVary bool
 }
 
 // List returns the groups in the order of their appearance.
 func (gs *Groups) List() (list []Group) {
 	for _, g := range gs.all {
+		// A configuration may have been overwritten, so it only confirms the nodes that are asked for votes.
 		seen := g.members.seen
-		unknown := g.membersVary() && (len(seen) == 1 || g.members.hidden)
-		list = append(list, Group{g.name, seen[len(seen)-1].Voters, g.preVotes, unknown})
+		confirmed := len(seen) > 1 && !g.members.hidden && slices.Equal(seen[len(seen)-1].Voters, seen[0].Voters)
+		list = append(list, Group{g.name, seen[0].Voters, g.preVotes, g.membersVary() && !confirmed})
 	}
 	return list
 }

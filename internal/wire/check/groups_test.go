@@ -107,7 +107,8 @@ func TestGroupCountsTheVotersThatAnEntryShows(t *testing.T) {
 	four := []raft.NodeID{1, 2, 3, 4}
 	g := reconfigured(&wire.Members{Voters: four})
 	require.Equal(t, []string{"a: not-acknowledged"}, g.violations)
-	require.Equal(t, []Group{{Name: "a", Voters: four}}, g.List())
+	require.True(t, g.List()[0].MembersVary, "n4 has not been asked for a vote")
+	require.False(t, reconfigured(&wire.Members{Voters: four[:3]}).List()[0].MembersVary)
 
 	g = reconfigured(nil)
 	require.Empty(t, g.violations)

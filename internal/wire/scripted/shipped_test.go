@@ -145,6 +145,8 @@ func TestNATSVoters(t *testing.T) {
 	require.Equal(t, []raft.NodeID{1, 2}, entry(1, 2, "\x03"+follower).Members.Voters)
 	require.Equal(t, []raft.NodeID{2}, entry(1, 3, "\x04"+leader).Members.Voters)
 	require.Equal(t, []raft.NodeID{1, 2}, entry(1, 2, "\x03"+follower).Members.Voters, "an entry that is sent again")
+	shrunk := "\x02" + le32(2) + le32(2) + leader + follower + "\x00\x00"
+	require.Equal(t, []raft.NodeID{1, 2}, entry(3, 9, shrunk).Members.Voters)
 	requireUnknown(entry(1, 4, "\x03"+silent))
 	requireUnknown(entry(2, 6, "\x03"+follower)) // the first entry of the term was not sent
 

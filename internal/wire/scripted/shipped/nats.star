@@ -142,19 +142,23 @@ def append(stream, size, group, context):
 # are kept for each position at which they change.
 def note_peers(cluster, group, index, entry, part):
     history = cluster.setdefault(("peers", group, entry["term"]), {})
+    known = len(entry["command"]) == 1 and "quorums ignore the log" not in cluster
     if part[0] == PEER_STATE:
         r = reader(part)
-        history[index] = [r.read(8) for _ in range(r.unpack("<5xI")[0])]
-        return
+        size, count = r.unpack("<xII")
+        history[index] = [r.read(8) for _ in range(count)]
+
+        # While the group forms, a new leader may add itself without an entry for that.
+        if cluster.setdefault(("size", group), size) == size or size != count or not known:
+            return
+    else:
+        earlier = [i for i in history if i < index]
+        known = known and earlier
+        if known:
+            others = [peer for peer in history[max(earlier)] if peer != part[1:]]
+            history[index] = others + [part[1:]] if part[0] == ADD_PEER else others
     entry["membership"] = True
-    earlier = [i for i in history if i < index]
-    if not earlier or len(entry["command"]) > 1 or "quorums ignore the log" in cluster:
-        return
-    peers = [peer for peer in history[max(earlier)] if peer != part[1:]]
-    if part[0] == ADD_PEER:
-        peers.append(part[1:])
-    history[index] = peers
-    voters = [nodes(cluster).get(peer) for peer in peers]
+    voters = [nodes(cluster).get(peer) for peer in history[index]] if known else []
     entry["voters"] = voters if voters and None not in voters else None
 
 def append_reply(stream, _size, group, context):
