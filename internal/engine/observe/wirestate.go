@@ -32,7 +32,7 @@ type WireState struct {
 	AckUnknown bool
 	// AckedAt and RejectedAt are its latest successful and unsuccessful replies to the leader of Term.
 	AckedAt, RejectedAt time.Duration
-	// LowestRejected is the lowest previous index of an append that it has rejected in Term, or 0 if none is known.
+	// LowestRejected is the lowest previous index of an append that it has rejected since Acked last rose, or 0.
 	LowestRejected raft.Index
 	// Settled reports whether it has taken part in a successful append since the latest membership change or wipe.
 	Settled bool
@@ -197,7 +197,7 @@ func (ww *wireWatch) noteFollowing(n *wireNode, m *wire.Message) {
 	if raft.Index(index) <= n.Acked {
 		return
 	}
-	n.Acked = raft.Index(index)
+	n.Acked, n.LowestRejected = raft.Index(index), 0
 	overlap := int64(min(n.last, n.Acked))
 	had, has := ww.check.EntryTerm(int64(n.logTerm), overlap), ww.check.EntryTerm(int64(n.term), overlap)
 	n.truncated = n.truncated || had != 0 && has != 0 && had != has

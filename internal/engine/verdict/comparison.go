@@ -80,37 +80,33 @@ func (r *Run) lostFiles(f *observe.Finding) []string {
 	if !ok {
 		return nil
 	}
-	var lost []drive.Loss
-	for _, crash := range r.play.World.PowerFailures() {
-		if node == raft.None || node == crash.Node {
-			lost = append(lost, crash.Lost...)
-		}
-	}
-	return affectedFiles(lost)
+	crashes := slices.DeleteFunc(slices.Clone(r.play.World.PowerFailures()), func(p sim.PowerFailure) bool {
+		return node != raft.None && node != p.Node
+	})
+	return affectedFiles(crashes)
 }
 
-// affectedFiles returns the files that lost data or came back after a removal, sorted. It omits temporary files.
-func affectedFiles(lost []drive.Loss) []string {
-	var changed, created, renamed, removed []string
-	for _, l := range lost {
-		switch l.Kind {
-		case drive.Write, drive.Rename:
-			changed, renamed = append(changed, l.Path), append(renamed, l.From)
-		case drive.Create:
-			created = append(created, l.Path)
-		case drive.Remove:
-			removed = append(removed, l.Path)
+// affectedFiles returns the files that lost data or came back after a removal, sorted.
+func affectedFiles(crashes []sim.PowerFailure) []string {
+	var changed, created, renamed, revived []string
+	for _, crash := range crashes {
+		earlier := len(created)
+		for _, l := range crash.Lost {
+			switch {
+			case l.Kind == drive.Write || l.Kind == drive.Rename:
+				changed, renamed = append(changed, l.Path), append(renamed, l.From)
+			case l.Kind == drive.Create:
+				created = append(created, l.Path)
+			case l.Kind == drive.Remove && !slices.Contains(created[earlier:], l.Path):
+				revived = append(revived, l.Path)
+			}
 		}
 	}
 	if len(changed) == 0 { // otherwise empty files, such as locks, would crowd out those with data
-		changed = slices.Clone(created)
+		changed = created
 	}
-	revived := slices.DeleteFunc(removed, func(path string) bool { return slices.Contains(created, path) })
-	changed = slices.DeleteFunc(append(changed, revived...), func(path string) bool {
-		return slices.Contains(renamed, path)
-	})
-	slices.Sort(changed)
-	return slices.Compact(changed)
+	changed = slices.DeleteFunc(changed, func(path string) bool { return slices.Contains(renamed, path) })
+	return slices.Compact(slices.Sorted(slices.Values(append(changed, revived...))))
 }
 
 // mayHaveLostState reports whether lost state can explain a failure. It also returns the node that must have lost it,
