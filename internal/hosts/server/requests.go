@@ -97,7 +97,10 @@ func (n *node) clientFor(s *server, vars serverfile.Vars) serverclient.Client {
 	case spec.NATS != nil:
 		inbox := fmt.Sprintf("%v.%d", n.ID, n.Env.World().Boots(n.ID))
 		address := n.address(spec.NATS, vars)
-		return &serverclient.NATS{Host: n.natsHost(), Address: address, Inbox: inbox, Nodes: n.cluster.founders}
+		return &serverclient.NATS{
+			Host: n.natsHost(), Address: address, Inbox: inbox, Nodes: n.cluster.founders,
+			Scanned: func() { n.cluster.requests++ }, // otherwise their traffic would count as a storm
+		}
 	case spec.Raftd != nil:
 		return &serverclient.Raftd{Host: n.grpcHost(), Address: n.address(spec.Raftd, vars)}
 	}

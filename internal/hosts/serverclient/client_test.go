@@ -158,8 +158,8 @@ func TestNATSReadDoesNotTrustAStaleReplica(t *testing.T) {
 		`{"message":{"seq":9}}`:        succeeded(kv.Result{Value: "new"}),
 		`{"error":{"err_code":10037}}`: failed(nil),
 	} {
-		h := &fakeHost{}
-		(&NATS{Host: h, Inbox: "i"}).Do(kv.Request{Op: kv.Get, Key: "k"}, h.done)
+		h, scanned := &fakeHost{}, 0
+		(&NATS{Host: h, Inbox: "i", Scanned: func() { scanned++ }}).Do(kv.Request{Op: kv.Get, Key: "k"}, h.done)
 		h.respond("INFO {}\r\nPING\r\n")
 		require.Contains(t, h.sent, "PONG")
 		for i, payload := range []string{
@@ -169,6 +169,7 @@ func TestNATSReadDoesNotTrustAStaleReplica(t *testing.T) {
 		}
 		require.Len(t, h.replies, 1)
 		require.Equal(t, want.Response, h.replies[0].Response)
+		require.Equal(t, 2, scanned)
 	}
 }
 

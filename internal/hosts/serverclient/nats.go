@@ -21,6 +21,8 @@ type NATS struct {
 	Inbox string
 	// Nodes is the size of the cluster.
 	Nodes int
+	// Scanned, if set, is called for each further request of a read. A read makes one per read since the last write.
+	Scanned func()
 
 	conn  *natsConn
 	dials int
@@ -82,6 +84,9 @@ func (c *NATS) scan(key string, known natsMessage, marker uint64, done func(Repl
 	if known.Seq+1 >= marker {
 		done(succeeded(kv.Result{Value: string(known.Data)}))
 		return
+	}
+	if c.Scanned != nil {
+		c.Scanned()
 	}
 	query := fmt.Sprintf(`{"seq":%d,"next_by_subj":"kv.%s.*"}`, known.Seq+1, key)
 	c.call(natsGet, query, done, func(r natsResponse) {
