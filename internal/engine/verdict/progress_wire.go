@@ -133,7 +133,8 @@ func (b *slowBacklog) extend() {
 	}
 }
 
-// searchNarrowed reports whether a node has rejected an earlier position of the same leader since the last call.
+// searchNarrowed reports whether a node has rejected an earlier position of the same leader since the last call, or
+// has ended the search by accepting entries.
 func (b *slowBacklog) searchNarrowed() (narrowed bool) {
 	for _, id := range b.p.nodes {
 		was, is := b.previous[id], b.p.wire(id)

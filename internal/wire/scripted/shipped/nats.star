@@ -28,10 +28,10 @@ def note_info(stream, info):
     if info.get("compression", "").startswith("s2"):
         fail("the route is compressed; set compression: off in the cluster block")
 
-    # Older servers also count the votes and acknowledgements of peers that their log has not added yet.
+    # In 2.15, a quorum counts only the peers that the log has added. That is not established for older servers.
     release = [int(number) for number in info.get("version", "").split(".")[:2] if number.isdigit()]
     if release and release < [2, 15]:
-        stream.cluster["quorums ignore the log"] = True
+        stream.cluster["older server"] = True
 
 # interpret returns the function that reads the body after a line, and its arguments.
 def interpret(stream, line):
@@ -142,7 +142,7 @@ def append(stream, size, group, context):
 # are kept for each position at which they change.
 def note_peers(cluster, group, index, entry, part):
     history = cluster.setdefault(("peers", group, entry["term"]), {})
-    known = len(entry["command"]) == 1 and "quorums ignore the log" not in cluster
+    known = len(entry["command"]) == 1 and "older server" not in cluster
     if part[0] == PEER_STATE:
         r = reader(part)
         size, count = r.unpack("<xII")
