@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"raftsim/internal/engine/await"
 	"raftsim/internal/engine/observe"
 	"raftsim/internal/engine/timeline"
 	"raftsim/internal/engine/workload"
@@ -110,19 +111,12 @@ func (d *driver) wait(limit time.Duration) {
 // until runs the simulation up to the first instant at which a condition holds. It reports false if the time limit has
 // passed or the run is over.
 func (d *driver) until(limit time.Duration, holds func() bool) bool {
-	end := d.world.Now() + limit
-	for !d.over {
-		if holds() {
-			return true
-		}
-		next, any := d.world.Next()
-		if !any || next > end {
-			d.wait(end - d.world.Now())
-			break
-		}
-		d.wait(max(next-d.world.Now(), 0))
+	if d.over {
+		return false
 	}
-	return false
+	outcome := await.Until(d.world, d.RunUntil, d.world.Now()+limit, await.EveryEvent, holds)
+	d.over = d.over || outcome == await.Ended
+	return outcome == await.Met
 }
 
 // await returns the first matching event from a mark on, waiting for it if necessary. It returns nil if there is none.

@@ -25,6 +25,8 @@ type selector func(*wire.Message) bool
 
 func everything(*wire.Message) bool { return true }
 
+func fromLeader(m *wire.Message) bool { return m.Kind.FromLeader() }
+
 func kinds(wanted ...wire.Kind) selector {
 	return func(m *wire.Message) bool { return slices.Contains(wanted, m.Kind) }
 }

@@ -32,7 +32,7 @@ type secondary struct {
 }
 
 // testGroups repeats a rule's test in some secondary groups. The rules about clients concern the service as a whole.
-func (d *driver) testGroups(r *rule.Rule) {
+func testGroups(d *driver, r *rule.Rule) {
 	groups := slices.DeleteFunc(d.watch.Groups(), func(g observe.Group) bool {
 		return len(g.Voters) < 3 || g.MembersVary && check.NeedsVoters(r.Check, r.Code)
 	})
@@ -44,10 +44,10 @@ func (d *driver) testGroups(r *rule.Rule) {
 		if d.over {
 			return
 		}
-		in := d.inGroup(g)
+		in := inGroup(d, g)
 		in.note("testing the rule in group %s", g.Name)
 		if r.Needs&rule.Writes == 0 || in.findKeys(d) {
-			tests[r.Name](in)
+			testOf(r.Name).provoke(in)
 		}
 		in.endFaults()
 		in.trace.detach()
@@ -58,7 +58,7 @@ func (d *driver) testGroups(r *rule.Rule) {
 }
 
 // inGroup returns a driver without clients that sees only a secondary group.
-func (d *driver) inGroup(g observe.Group) *driver {
+func inGroup(d *driver, g observe.Group) *driver {
 	s := &secondary{Group: g}
 	t := &trace{world: d.world, watch: d.watch, groups: func(name string) bool { return name == g.Name }}
 	t.detach = func() { d.watch.OnGroupWire = nil }
@@ -126,7 +126,7 @@ func (d *driver) preVotes() bool {
 
 // listenToGroups runs listen, and then waits for the rest of the limit until each running voter of each secondary
 // group has campaigned or shown that it leads.
-func (d *driver) listenToGroups(limit time.Duration, listen func()) {
+func listenToGroups(d *driver, limit time.Duration, listen func()) {
 	type voter struct {
 		group string
 		id    raft.NodeID

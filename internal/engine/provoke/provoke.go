@@ -36,27 +36,6 @@ type Env struct {
 
 const tooSmall = "a cluster this small has no majority without one node"
 
-var tests = map[string]func(*driver){
-	rule.OneVote:           (*driver).secondVoteRequest,
-	rule.MajorityElects:    (*driver).minorityElection,
-	rule.LateVotes:         (*driver).lateVotes,
-	rule.UpToDate:          (*driver).outdatedCandidates,
-	rule.HigherTerm:        (*driver).higherTerms,
-	rule.EarlierTerm:       (*driver).earlierTerms,
-	rule.Heartbeats:        (*driver).idleLeader,
-	rule.PreviousEntry:     (*driver).mismatchedAppends,
-	rule.LateAppends:       (*driver).lateAppends,
-	rule.LateReplies:       (*driver).lateReplies,
-	rule.MajorityCommits:   (*driver).minorityEntry,
-	rule.OwnTermCommits:    (*driver).figure8,
-	rule.DurableVotes:      (*driver).crashAfterVote,
-	rule.DurableEntries:    (*driver).crashAfterAppend,
-	rule.PowerFailure:      (*driver).outageAfterWrite,
-	rule.Snapshots:         (*driver).outdatedSnapshots,
-	rule.AnswerAfterCommit: (*driver).replacedWrites,
-	rule.FreshReads:        (*driver).staleReads,
-}
-
 // Gap returns the reason why a subject with the given capabilities cannot be tested for a rule, or the zero Gap.
 func Gap(under *subject.Subject, caps capability.Set, want script.Rule) capability.Gap {
 	r := rule.Named(want.Name)
@@ -89,9 +68,9 @@ func Rule(env Env, want script.Rule) (*rule.Evidence, []timeline.Fault) {
 	case len(d.voters()) < 3:
 		d.missed(tooSmall)
 	default:
-		tests[want.Name](d)
+		testOf(want.Name).provoke(d)
 		d.recover()
-		d.testGroups(rule.Named(want.Name))
+		testGroups(d, rule.Named(want.Name))
 	}
 	d.evidence.Reason = cmp.Or(d.evidence.Reason, "the situation did not arise")
 	switch {
@@ -130,14 +109,14 @@ func Audit(env Env, want script.Audit) []timeline.Fault {
 	if listens {
 		leader := d.watch.Leader() // it would not campaign
 		d.isolateAll()
-		d.listenToGroups(d.timeouts(3), func() { d.listen(without(d.running(), leader)) })
+		listenToGroups(d, d.timeouts(3), func() { d.listen(without(d.running(), leader)) })
 	}
 	if d.allows(subject.FaultCrash) && !d.over {
 		d.crash(d.running()...)
 		d.wait(outage)
 		healed := !d.over && env.Heal()
 		if healed && listens {
-			d.listenToGroups(d.timeouts(3)+d.bootTime(), func() { d.listenAfterBoot(d.voters()) })
+			listenToGroups(d, d.timeouts(3)+d.bootTime(), func() { d.listenAfterBoot(d.voters()) })
 		}
 	}
 	d.recover()

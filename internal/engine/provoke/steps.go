@@ -238,3 +238,26 @@ func (d *driver) recover() {
 		}
 	}
 }
+
+// fill makes some writes, and reports whether the leader kept serving them.
+func (d *driver) fill(leader raft.NodeID, writes int) bool {
+	const batch = 4
+	for ; writes > 0; writes -= batch {
+		var calls []*workload.Call
+		for range min(batch, writes) {
+			calls = append(calls, d.put(leader))
+		}
+		if d.finish(d.timeouts(2), calls...) == 0 {
+			return false
+		}
+	}
+	return true
+}
+
+// crashAndListen cuts the power of nodes, restarts them in isolation, and returns how many show their state.
+func (d *driver) crashAndListen(ids ...raft.NodeID) int {
+	d.crash(ids...)
+	d.split(without(d.voters(), ids...))
+	d.restart(ids...)
+	return d.listenAfterBoot(ids)
+}

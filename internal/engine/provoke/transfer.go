@@ -29,9 +29,9 @@ func SnapshotTransfer(env Env, want script.Audit) []timeline.Fault {
 	// The threshold is unknown, so each absence is five times as long as the previous one.
 	total := want.SnapshotWrites
 	for _, writes := range []int{total / 31, 5 * total / 31, total - total/31 - 5*total/31} {
-		snapshot, ok := d.missWrites(writes)
+		snapshot, ok := missWrites(d, writes)
 		if snapshot != nil {
-			d.interrupt(snapshot)
+			interrupt(d, snapshot)
 		}
 		if snapshot != nil || !ok {
 			break
@@ -43,7 +43,7 @@ func SnapshotTransfer(env Env, want script.Audit) []timeline.Fault {
 
 // missWrites has a follower miss some writes and return. It returns the snapshot that the follower is sent, or nil, and
 // reports whether the cluster served the writes.
-func (d *driver) missWrites(writes int) (snapshot *event, ok bool) {
+func missWrites(d *driver, writes int) (snapshot *event, ok bool) {
 	leader := d.settle()
 	if leader == raft.None {
 		return nil, false
@@ -68,7 +68,7 @@ func (d *driver) missWrites(writes int) (snapshot *event, ok bool) {
 }
 
 // interrupt may cut the power of the sender or the receiver of a snapshot that has just arrived.
-func (d *driver) interrupt(snapshot *event) {
+func interrupt(d *driver, snapshot *event) {
 	if !d.allows(subject.FaultCrash) {
 		return
 	}

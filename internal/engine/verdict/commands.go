@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"raftsim/internal/engine/await"
 	"raftsim/internal/engine/observe"
 	"raftsim/internal/failure"
 	"raftsim/internal/model/capability"
@@ -20,15 +21,10 @@ const commandPoll = 50 * time.Millisecond
 
 // waitFor runs until a condition holds or a time has passed, and reports whether it holds.
 func (r *Run) waitFor(limit time.Duration, condition func() bool) (met, ok bool) {
-	for t, end := r.Now(), r.Now()+limit; t < end; {
-		if t = min(t+commandPoll, end); !r.playUntil(t) {
-			return false, false
-		}
-		if condition() {
-			return true, true
-		}
-	}
-	return false, true
+	start := r.Now()
+	afterFirstPoll := func() bool { return r.Now() > start && condition() }
+	outcome := await.Until(r.play.World, r.playUntil, start+limit, commandPoll, afterFirstPoll)
+	return outcome == await.Met, outcome != await.Ended
 }
 
 // playScenario runs the scenario's duration, which begins with the workload's set-up.

@@ -1,4 +1,5 @@
 // Package rule lists the rules of Raft that raftsim tests one by one, and describes what a run has shown of one.
+// Package provoke defines the rules, and generates the table in rules.go for the layers below it.
 package rule
 
 import (
@@ -32,7 +33,7 @@ const (
 	Crashes
 )
 
-// The names of the rules. They are permanent, because scenario files contain them.
+// The names of the rules to which other code refers. Names are permanent, because scenario files contain them.
 const (
 	OneVote           = "one-vote-per-term"
 	MajorityElects    = "majority-elects"
@@ -78,11 +79,6 @@ type Rule struct {
 // TestsReplication reports whether a test of the rule shows that entries are replicated. A write that survives the
 // replacement of its leader does, even if no message shows how.
 func (r *Rule) TestsReplication() bool { return r.Area == Replication || r.Name == AnswerAfterCommit }
-
-// All returns the rules by area.
-func All() []Rule {
-	return slices.Concat(electionRules(), replicationRules(), durabilityRules(), clientRules())
-}
 
 // Names returns the names of all rules.
 func Names() (names []string) {

@@ -3,43 +3,34 @@ package provoke
 import (
 	"fmt"
 
-	"raftsim/internal/engine/workload"
+	"raftsim/internal/failure"
+	"raftsim/internal/model/rule"
 	"raftsim/internal/wire"
 	"raftsim/raft"
 )
 
-// This file provokes the rule that a snapshot keeps the entries that follow it (Raft paper §7, Figure 13).
-
-// snapshotWrites is the number of writes within which a subject must compact its log to be tested.
-const snapshotWrites = 40
+var _ = define(160, outdatedSnapshots, rule.Rule{
+	Name: rule.Snapshots, Title: "snapshots keep later entries", Area: rule.Durability, Section: "§7", Nodes: 3,
+	Needs: rule.Messages | rule.Writes | rule.Crashes,
+	About: "A snapshot reaches a follower that has acknowledged entries beyond it.",
+	Check: "durable-promises", Code: "entry-forgotten", Statements: []string{failure.RuleKeepMatching},
+})
 
 // outdatedSnapshots delivers snapshots to a follower that has later entries: one that it knows to be committed, and
 // one that it does not. The follower then shows its log.
-func (d *driver) outdatedSnapshots() {
-	if d.lateSnapshot() {
-		d.snapshotBelowUncommitted()
+func outdatedSnapshots(d *driver) {
+	if lateSnapshot(d) {
+		snapshotBelowUncommitted(d)
 	}
 	d.missed("no snapshot reached a follower that had later entries")
 }
 
-// fill makes some writes, and reports whether the leader kept serving them.
-func (d *driver) fill(leader raft.NodeID, writes int) bool {
-	const batch = 4
-	for ; writes > 0; writes -= batch {
-		var calls []*workload.Call
-		for range min(batch, writes) {
-			calls = append(calls, d.put(leader))
-		}
-		if d.finish(d.timeouts(2), calls...) == 0 {
-			return false
-		}
-	}
-	return true
-}
+// snapshotWrites is the number of writes within which a subject must compact its log to be tested.
+const snapshotWrites = 40
 
 // lateSnapshot holds the first snapshot for a follower until it has caught up by another one, and has compacted its
 // own log. It reports whether the leader sent a snapshot.
-func (d *driver) lateSnapshot() bool {
+func lateSnapshot(d *driver) bool {
 	leader := d.settle()
 	if leader == raft.None {
 		return false
@@ -76,13 +67,13 @@ func (d *driver) lateSnapshot() bool {
 	from = d.trace.mark()
 	d.release(late)
 	d.wait(d.moment())
-	d.countOutdatedSnapshots(from, follower, "late snapshot(s)")
+	countOutdatedSnapshots(d, from, follower, "late snapshot(s)")
 	return true
 }
 
 // snapshotBelowUncommitted gives a follower entries whose acknowledgements do not reach the leader. The other nodes
 // commit all but the last of them, and the leader, which takes the follower to be behind, sends a snapshot.
-func (d *driver) snapshotBelowUncommitted() {
+func snapshotBelowUncommitted(d *driver) {
 	leader := d.settle()
 	if leader == raft.None {
 		return
@@ -104,12 +95,12 @@ func (d *driver) snapshotBelowUncommitted() {
 	d.release(all)
 	if d.await(from, d.heartbeats(3), func(e *event) bool { return e.deliveredTo(follower, wire.Snapshot) }) != nil {
 		d.wait(d.moment())
-		d.countOutdatedSnapshots(from, follower, "snapshot(s) below uncommitted entries")
+		countOutdatedSnapshots(d, from, follower, "snapshot(s) below uncommitted entries")
 	}
 }
 
 // countOutdatedSnapshots makes a follower show its log, and counts the snapshots that ended below it.
-func (d *driver) countOutdatedSnapshots(from mark, follower raft.NodeID, what string) {
+func countOutdatedSnapshots(d *driver, from mark, follower raft.NodeID, what string) {
 	d.split(without(d.voters(), follower))
 	if d.listen(just(follower)) > 0 {
 		d.saw(what, d.trace.count(from, func(e *event) bool {
