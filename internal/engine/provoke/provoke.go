@@ -60,6 +60,9 @@ func Rule(env Env, want script.Rule) (*rule.Evidence, []timeline.Fault) {
 	d := newDriver(env, want.Without)
 	defer d.trace.detach()
 	d.evidence.Rule, d.evidence.Checkable = want.Name, true
+	for _, what := range rule.Named(want.Name).Situations {
+		d.evidence.Require(what)
+	}
 	d.note("testing the rule %q", rule.Named(want.Name).Title)
 	healed := env.Heal()
 	switch {
@@ -73,6 +76,10 @@ func Rule(env Env, want script.Rule) (*rule.Evidence, []timeline.Fault) {
 		testGroups(d, rule.Named(want.Name))
 	}
 	d.evidence.Reason = cmp.Or(d.evidence.Reason, "the situation did not arise")
+	for _, missing := range d.evidence.Missing() {
+		r := d.evidence.Require(missing.What)
+		r.Reason = cmp.Or(r.Reason, d.evidence.Reason)
+	}
 	switch {
 	case d.evidence.Total() > 0:
 		d.evidence.Reason, d.evidence.Remedy = "", ""

@@ -13,12 +13,26 @@ type Situation struct {
 	Count int
 }
 
+// Requirement is a situation without which a rule does not count as held.
+type Requirement struct {
+	// What is the [Situation].What that meets it.
+	What string
+	// Reason says why the situation did not arise. Remedy, which may be empty, says what to change.
+	Reason, Remedy string
+	// Futile is set if no seed can bring the situation about, although the subject can have the bug that it shows.
+	Futile bool
+	// Moot is set if the subject cannot have that bug, so that the situation is not required of it.
+	Moot bool
+}
+
 // Evidence is what one or more runs have shown of a rule.
 type Evidence struct {
 	// Rule is the rule's name.
 	Rule string
 	// Situations lists the situations that occurred, and in which a breach would have been seen.
 	Situations []Situation
+	// Required lists the situations that the rule requires, whether or not they occurred.
+	Required []Requirement
 	// Checkable is false if the subject cannot be tested for the rule.
 	Checkable bool
 	// Reason says why there was no situation. Remedy, which may be empty, says what to change.
@@ -36,10 +50,57 @@ func (e *Evidence) Saw(what string, count int) {
 	}
 }
 
+// Count returns how often a situation occurred.
+func (e *Evidence) Count(what string) int {
+	if i := slices.IndexFunc(e.Situations, func(s Situation) bool { return s.What == what }); i >= 0 {
+		return e.Situations[i].Count
+	}
+	return 0
+}
+
+// Require finds or adds a requirement. The pointer is valid until the next one is added.
+func (e *Evidence) Require(what string) *Requirement {
+	i := slices.IndexFunc(e.Required, func(r Requirement) bool { return r.What == what })
+	if i < 0 {
+		i, e.Required = len(e.Required), append(e.Required, Requirement{What: what})
+	}
+	return &e.Required[i]
+}
+
+// Missing returns the required situations that did not occur.
+func (e *Evidence) Missing() []Requirement {
+	return slices.DeleteFunc(slices.Clone(e.Required), func(r Requirement) bool { return r.Moot || e.Count(r.What) > 0 })
+}
+
+// Progress returns how many of the required situations occurred, and how many are required.
+func (e *Evidence) Progress() (met, required int) {
+	for _, r := range e.Required {
+		if e.Count(r.What) > 0 {
+			met++
+		}
+	}
+	return met, met + len(e.Missing())
+}
+
+// NeedsMoreSeeds reports whether another seed may bring about a situation that is still missing.
+func (e *Evidence) NeedsMoreSeeds() bool {
+	if len(e.Required) == 0 {
+		return e.Checkable && e.Total() == 0
+	}
+	return e.Checkable && slices.ContainsFunc(e.Missing(), func(r Requirement) bool { return !r.Futile })
+}
+
 // Add merges the evidence of another run.
 func (e *Evidence) Add(other *Evidence) {
 	for _, s := range other.Situations {
 		e.Saw(s.What, s.Count)
+	}
+	for _, r := range other.Required {
+		own := e.Require(r.What)
+		if own.Reason == "" || r.Futile && !own.Futile {
+			own.Reason, own.Remedy, own.Futile = r.Reason, r.Remedy, r.Futile
+		}
+		own.Moot = own.Moot || r.Moot
 	}
 	e.Checkable = e.Checkable || other.Checkable
 	if e.Reason == "" {
@@ -58,13 +119,16 @@ func (e *Evidence) Total() (total int) {
 // The outcomes of a rule that no run has broken.
 const (
 	Held         = "held"
+	Partly       = "partly"
 	NotProvoked  = "not provoked"
 	NotCheckable = "not checkable"
 )
 
-// Outcome returns [Held], [NotProvoked] or [NotCheckable].
+// Outcome returns [Held], [Partly], [NotProvoked] or [NotCheckable].
 func (e *Evidence) Outcome() string {
 	switch {
+	case e.Total() > 0 && len(e.Missing()) > 0:
+		return Partly
 	case e.Total() > 0:
 		return Held
 	case e.Checkable:
@@ -73,18 +137,45 @@ func (e *Evidence) Outcome() string {
 	return NotCheckable
 }
 
-// String lists the situations, or gives the reason why there was none.
+// String says how many of the required situations occurred and why the others did not, or why there was none.
 func (e *Evidence) String() string {
+	met, required := e.Progress()
+	if e.Total() == 0 || required == 0 {
+		return e.Counts()
+	}
+	text := fmt.Sprintf("%d of %d %s", met, required, inflect("situation(s)", required))
+	for missing := e.Missing(); len(missing) > 0; {
+		reason := missing[0].Reason
+		var names []string
+		missing = slices.DeleteFunc(missing, func(r Requirement) bool {
+			if r.Reason == reason {
+				names = append(names, "no "+inflect(r.What, 1))
+			}
+			return r.Reason == reason
+		})
+		text += "; " + strings.Join(names, " and ")
+		if reason != "" {
+			text += ", because " + reason
+		}
+	}
+	return text
+}
+
+// Counts lists the situations with their counts, or gives the reason why there was none.
+func (e *Evidence) Counts() string {
 	if e.Total() == 0 {
 		return e.Reason
 	}
 	var parts []string
 	for _, s := range e.Situations {
-		ending := "s"
-		if s.Count == 1 {
-			ending = ""
-		}
-		parts = append(parts, fmt.Sprintf("%d %s", s.Count, strings.ReplaceAll(s.What, "(s)", ending)))
+		parts = append(parts, fmt.Sprintf("%d %s", s.Count, inflect(s.What, s.Count)))
 	}
 	return strings.Join(parts, ", ")
+}
+
+func inflect(phrase string, count int) string {
+	if count == 1 {
+		return strings.ReplaceAll(phrase, "(s)", "")
+	}
+	return strings.ReplaceAll(phrase, "(s)", "s")
 }

@@ -65,6 +65,8 @@ type Rule struct {
 	// Nodes is the cluster size for the test, if the size is free.
 	Nodes int
 	Needs Need
+	// Situations lists the [Situation].What of every situation that must occur before the rule counts as held.
+	Situations []string
 	// Check is the invariant that a breach violates, or "" if clients see it. Code is the code under which the wire
 	// checks report the breach.
 	Check, Code string
