@@ -32,7 +32,10 @@ var moves = []move{
 		doc: "names the types of a parsed scenario, which appear in the API of [raftsim/scenarios].",
 	},
 	{from: "scenarios/shrink", to: "internal/campaign/shrink"},
-	{from: "scenarios/subject/server", to: "internal/hosts/server"},
+	{
+		from: "scenarios/subject/server", to: "internal/hosts/server",
+		doc: "puts a real, unmodified server under test.",
+	},
 	{from: "scenarios/subject/wasi", to: "internal/hosts/wasi"},
 	{from: "scenarios/subject/wasi/exec", to: "internal/hosts/wasi/exec"},
 	{from: "scenarios/subject/wasi/guest", to: "internal/hosts/wasi/guest"},

@@ -24,7 +24,7 @@ const (
 // admitted reports whether the server should be running. A node that joins as a voter starts without waiting for the
 // confirmation, because the new quorum may need it.
 func (n *node) admitted() bool {
-	m := n.cluster.member(n.ID)
+	m := n.cluster.member(n.id)
 	return m.joinedAs == m.disk && m.status != absent && m.status != addingLearner
 }
 
@@ -33,7 +33,7 @@ func (n *node) Reconfigure(change *replica.Change) error {
 	if n.changing {
 		return nil
 	}
-	commands, adding := &n.server.Members, addingVoter
+	commands, adding := &n.file.Members, addingVoter
 	if commands.Promote != nil {
 		adding = addingLearner
 	}
@@ -63,7 +63,7 @@ func (n *node) Reconfigure(change *replica.Change) error {
 // TransferLeadership implements [replica.Transferable].
 func (n *node) TransferLeadership(to raft.NodeID) error {
 	m := n.cluster.member(to)
-	n.runSteps(n.server.Members.Transfer, m, func(err error) { n.logOutcome("transfer to", m, err) })
+	n.runSteps(n.file.Members.Transfer, m, func(err error) { n.logOutcome("transfer to", m, err) })
 	return nil
 }
 
@@ -72,7 +72,7 @@ func (n *node) logOutcome(operation string, m *member, err error) {
 	if err != nil {
 		outcome = err.Error()
 	}
-	n.Log(fmt.Sprintf("raftsim: %s %v: %s", operation, m.id, outcome))
+	n.machine.Log(fmt.Sprintf("raftsim: %s %v: %s", operation, m.id, outcome))
 }
 
 // runSteps runs the steps in order, up to the first one that fails.
@@ -81,10 +81,10 @@ func (n *node) runSteps(steps []serverfile.Step, m *member, done func(error)) {
 		done(nil)
 		return
 	}
-	step, vars := &steps[0], n.vars()
+	step, vars := &steps[0], n.main.vars()
 	maps.Copy(vars, m.captured)
 	vars["member"], vars["member_id"] = m.id.String(), strconv.Itoa(int(m.id))
-	vars["member_ip"] = n.server.Layout.Main(m.id).Addr.String()
+	vars["member_ip"] = n.file.Layout.Main(m.id).Addr.String()
 	finished := func(ok bool, code int, output []byte) {
 		if !ok && !step.Accept.Matches(code, output) {
 			done(fmt.Errorf("failed with code %d: %.200q", code, bytes.TrimSpace(output)))
@@ -95,10 +95,10 @@ func (n *node) runSteps(steps []serverfile.Step, m *member, done func(error)) {
 		}
 	}
 	if step.Command != nil {
-		n.runCommand(serverfile.ExpandAll(step.Command, vars), finished)
+		n.main.runCommand(serverfile.ExpandAll(step.Command, vars), finished)
 		return
 	}
-	n.transport.Send(&step.Request, vars, func(r serverclient.Response, err error) {
+	n.gateway.transport.Send(&step.Request, vars, func(r serverclient.Response, err error) {
 		if err != nil {
 			done(err)
 			return
@@ -107,15 +107,15 @@ func (n *node) runSteps(steps []serverfile.Step, m *member, done func(error)) {
 	})
 }
 
-func (n *node) runCommand(args []string, finished func(ok bool, code int, output []byte)) {
+func (h *host) runCommand(args []string, finished func(ok bool, code int, output []byte)) {
 	var (
 		output  []byte
 		process *kernel.Process
 	)
 	// One more byte shows that the output was cut.
 	collect := func(p []byte) { output = append(output, p[:min(len(p), maxCommandOutput+1-len(output))]...) }
-	cancel := n.Kernel.After(commandTimeout, func() { process.Signal(int(syscall.SIGKILL)) })
-	process = n.start(kernel.Command{Args: args, Stdout: collect, Stderr: collect, Exited: func(exit kernel.Exit) {
+	cancel := h.machine.Kernel.After(commandTimeout, func() { process.Signal(int(syscall.SIGKILL)) })
+	process = h.start(kernel.Command{Args: args, Stdout: collect, Stderr: collect, Exited: func(exit kernel.Exit) {
 		cancel()
 		finished(exit.Code == 0, exit.Code, output)
 	}})

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"raftsim/internal/hosts/native"
 	"raftsim/raft"
 	"raftsim/raft/replica"
 	"raftsim/raft/wal"
@@ -15,6 +16,7 @@ const backlogSpread = time.Millisecond
 // backlog is the input that arrived during a pause. A real process finds all its sockets ready at once and serves them
 // in any order, so the seed picks the order instead of the arrival times.
 type backlog struct {
+	machine   *native.Host
 	resumedAt time.Duration
 	// peers holds the packets of each sender, which stay in order. They are delivered once due is set.
 	peers []peerPackets
@@ -29,43 +31,43 @@ type peerPackets struct {
 // ResumedAt is called by the simulator at the end of a pause, before it delivers the waiting input.
 func (n *node) ResumedAt(now time.Duration) { n.backlog.resumedAt = now }
 
-func (n *node) resuming() bool {
-	return n.backlog.resumedAt > 0 && n.backlog.resumedAt == n.Env.World().Now()
+func (b *backlog) resuming() bool {
+	return b.resumedAt > 0 && b.resumedAt == b.machine.Env.World().Now()
 }
 
-func (n *node) deferRequest(send func()) {
-	n.Kernel.After(time.Duration(n.Env.Draw("backlog request", uint64(backlogSpread))), send)
+func (b *backlog) deferRequest(send func()) {
+	b.machine.Kernel.After(time.Duration(b.machine.Env.Draw("backlog request", uint64(backlogSpread))), send)
 }
 
-func (n *node) deferPacket(from raft.NodeID, packet replica.Message) {
-	b := &n.backlog
+func (b *backlog) deferPacket(from raft.NodeID, packet replica.Message) {
 	if b.peers == nil {
-		n.Kernel.After(time.Duration(n.Env.Draw("backlog packets", uint64(2*backlogSpread))), func() { b.due = true })
+		delay := time.Duration(b.machine.Env.Draw("backlog packets", uint64(2*backlogSpread)))
+		b.machine.Kernel.After(delay, func() { b.due = true })
 	}
 	i := slices.IndexFunc(b.peers, func(p peerPackets) bool { return p.from == from })
 	if i < 0 {
-		i = len(b.peers) - int(n.Env.Draw("backlog order", uint64(len(b.peers)+1)))
+		i = len(b.peers) - int(b.machine.Env.Draw("backlog order", uint64(len(b.peers)+1)))
 		b.peers = slices.Insert(b.peers, i, peerPackets{from: from})
 	}
 	b.peers[i].packets = append(b.peers[i].packets, packet)
 }
 
-// deliverBacklog runs outside the kernel's timers, which must not deliver packets.
-func (n *node) deliverBacklog() {
-	if !n.backlog.due {
+// deliver runs outside the kernel's timers, which must not deliver packets.
+func (b *backlog) deliver() {
+	if !b.due {
 		return
 	}
-	peers := n.backlog.peers
-	n.backlog.peers, n.backlog.due = nil, false
+	peers := b.peers
+	b.peers, b.due = nil, false
 	for _, peer := range peers {
 		for _, packet := range peer.packets {
-			n.Host.Receive(peer.from, packet)
+			b.machine.Receive(peer.from, packet)
 		}
 	}
 }
 
 // Synced implements [replica.Process]. Like any event, it may run the timer that makes the backlog due.
 func (n *node) Synced(ticket wal.SyncTicket, err error) {
-	n.Host.Synced(ticket, err)
-	n.deliverBacklog()
+	n.machine.Synced(ticket, err)
+	n.backlog.deliver()
 }

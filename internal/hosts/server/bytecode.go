@@ -24,13 +24,13 @@ func (h *host) compiling() bool {
 }
 
 // collectBytecode records the bytecode that has been written for the modules of images.
-func (u *startup) collectBytecode() error {
-	for _, p := range u.Layout.All(u.StartupNodes()) {
+func (u *trial) collectBytecode() error {
+	for _, p := range u.file.Layout.All(u.file.StartupNodes()) {
 		h := u.cluster.host(p)
 		if h == nil || p.Root == nil {
 			continue
 		}
-		files, err := h.Kernel.Written(func(name string) bool { return pythonSource(p.Root.Root, name) != nil })
+		files, err := h.machine.Kernel.Written(func(name string) bool { return pythonSource(p.Root.Root, name) != nil })
 		if err != nil {
 			return err
 		}
@@ -74,7 +74,7 @@ func compiledFrom(code []byte, source *rootfs.File) bool {
 // addBytecode prepares the roots that include the start-up check's bytecode.
 func (s *server) addBytecode() {
 	s.compiled = map[string]*rootfs.File{}
-	for _, p := range s.Layout.Descriptions() {
+	for _, p := range s.file.Layout.Descriptions() {
 		if img := p.Root; img != nil && s.compiled[img.Digest] == nil {
 			s.compiled[img.Digest] = img.Root.With(s.found.Bytecode[img.Digest])
 		}

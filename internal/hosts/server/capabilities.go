@@ -24,8 +24,8 @@ func declaredOperations(c *serverfile.Client) capability.Capability {
 
 // capabilities returns what the server file and the start-up check have shown to be possible.
 func (s *server) capabilities() *capability.Set {
-	c := &capability.Set{Have: capability.Native | capability.Sizes | s.found.Operations, MaxVoters: s.Voters}
-	c.Commands, c.RealFiles, c.Architecture = s.plan, &s.programs.Files, abi.Native().Name
+	c := &capability.Set{Have: capability.Native | capability.Sizes | s.found.Operations, MaxVoters: s.file.Voters}
+	c.Commands, c.RealFiles, c.Architecture = s.desc.plan, &s.desc.programs.Files, abi.Native().Name
 	c.Cluster, c.Details, c.WritesOnlyAccepted = s.shape(), s.found.Details, s.found.WritesOnlyAccepted
 	grant := func(have capability.Capability, condition bool) {
 		if condition {
@@ -34,11 +34,11 @@ func (s *server) capabilities() *capability.Set {
 	}
 	c.Have, c.Operator = c.Have|capability.Operated, s.operatorCapabilities()
 	grant(capability.Digests, s.found.Digests)
-	grant(capability.Roles, s.Log.Leader != nil)
-	grant(capability.Candidates, s.Log.Candidate != nil)
-	grant(capability.Terms, s.Log.HasTerms())
+	grant(capability.Roles, s.file.Log.Leader != nil)
+	grant(capability.Candidates, s.file.Log.Candidate != nil)
+	grant(capability.Terms, s.file.Log.HasTerms())
 
-	client := &s.Client
+	client := &s.file.Client
 	grant(capability.LeaderReads, c.Has(capability.Reads) && client.Reads.Text != serverfile.ReadsStale)
 	grant(capability.FollowerReads, c.Has(capability.LeaderReads) && client.Reads.Text != serverfile.ReadsLeader)
 	grant(capability.Sessions, client.Raftd != nil)

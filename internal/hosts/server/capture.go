@@ -31,13 +31,17 @@ func Capture(ctx context.Context, name string, out io.Writer, o CaptureOptions) 
 	if err != nil {
 		return err
 	}
-	if s.Wire.None {
+	if s.file.Wire.None {
 		return fmt.Errorf("%s says wire: none; remove that line to see the messages", name)
 	}
-	s.groupSurvey = &groupSurvey{logged: map[string]bool{}}
-	d := newDriver(ctx, s)
+	assumed := newSurvey(s).found
+	assumed.groups = &groupSurvey{logged: map[string]bool{}}
+	d, err := newTrial(ctx, s, assumed, false)
+	if err != nil {
+		return err
+	}
 	defer d.world.Close()
-	c := &capture{CaptureOptions: o, driver: d, streams: map[kernel.Stream]*capturedStream{}}
+	c := &capture{CaptureOptions: o, trial: d, streams: map[kernel.Stream]*capturedStream{}}
 	d.decoder.capture, d.decoder.lenient = c, true
 	d.decoder.scripts = scripted.NewRun(s.decoders, func(line string) { c.printf("print: %s\n", printable.Line(line)) })
 	d.within(o.Duration, func() bool { return c.Count <= 0 })
@@ -52,7 +56,7 @@ func Capture(ctx context.Context, name string, out io.Writer, o CaptureOptions) 
 // capture formats the traffic that a [decoder] sees. Its methods do nothing on a nil capture.
 type capture struct {
 	CaptureOptions
-	driver  *driver
+	trial   *trial
 	streams map[kernel.Stream]*capturedStream
 	order   []kernel.Stream
 	text    strings.Builder
@@ -119,7 +123,7 @@ func (c *capture) finish() {
 	for _, out := range c.order {
 		if s := c.streams[out]; len(s.pending) > 0 {
 			lines := []string{"no record by the end of the run"}
-			if conn, dir := c.driver.decoder.lookup(out); conn != nil && conn.framer.Waiting(dir) != "" {
+			if conn, dir := c.trial.decoder.lookup(out); conn != nil && conn.framer.Waiting(dir) != "" {
 				lines = append(lines, conn.framer.Waiting(dir))
 			}
 			c.show(out, s.start+int64(len(s.pending)), lines...)
@@ -128,16 +132,16 @@ func (c *capture) finish() {
 	if len(c.order) == 0 {
 		c.printf("the nodes sent each other no bytes over TCP within %v\n", c.Duration)
 	}
-	if vocabulary, err := c.driver.decoder.mapper.Vocabulary(); err == nil {
+	if vocabulary, err := c.trial.decoder.mapper.Vocabulary(); err == nil {
 		fmt.Fprintf(&c.text, "\nrecognized so far:\n  %s\n", strings.Join(vocabulary.Describe(), "\n  "))
 	}
 }
 
 // show prints the bytes of a stream up to an offset, followed by the lines.
 func (c *capture) show(out kernel.Stream, end int64, lines ...string) {
-	s, layout := c.streams[out], c.driver.Layout
+	s, layout := c.streams[out], c.trial.server.file.Layout
 	n := int(min(max(end-s.start, 0), int64(len(s.pending))))
-	c.printf("%.3fs  %v to %v, port %d, %d bytes at offset %d\n", c.driver.world.Now().Seconds(),
+	c.printf("%.3fs  %v to %v, port %d, %d bytes at offset %d\n", c.trial.world.Now().Seconds(),
 		layout.NodeAt(out.From.Addr()), layout.NodeAt(out.To.Addr()), dialed(out).To.Port(), n, s.start)
 	for line := range strings.Lines(hex.Dump(s.pending[:min(n, c.Bytes)])) {
 		c.printf("  %s", line[4:])

@@ -29,7 +29,7 @@ const (
 // commandClient passes lin-kv requests to the user's client program. The program starts with the first request, and
 // again with the first request after an exit.
 type commandClient struct {
-	*node
+	node    *node
 	process *kernel.Process
 	partial []byte
 	// pending holds the unanswered requests by sender. Each request has a sender of its own.
@@ -41,9 +41,9 @@ func (c *commandClient) Do(q kv.Request, done func(serverclient.Reply)) {
 	if c.process == nil && !c.launch() {
 		return
 	}
-	c.cluster.lastSender++
-	c.pending[c.cluster.lastSender] = done
-	c.process.WriteStdin(maelstrom.SharedClients(c.Env).Request(c.cluster.lastSender, c.ID.String(), &q))
+	c.node.cluster.lastSender++
+	c.pending[c.node.cluster.lastSender] = done
+	c.process.WriteStdin(maelstrom.SharedClients(c.node.env).Request(c.node.cluster.lastSender, c.node.id.String(), &q))
 }
 
 // launch starts the program and reports whether that succeeded.
@@ -51,11 +51,12 @@ func (c *commandClient) launch() bool {
 	output := &native.Tail{}
 	stderr := &native.Lines{Each: func(line string) {
 		output.Add(line)
-		c.Log("client: " + line)
+		c.node.machine.Log("client: " + line)
 	}}
 	c.pending, c.partial = map[replica.ClientID]func(serverclient.Reply){}, nil
-	c.process = c.start(kernel.Command{
-		Args: serverfile.ExpandAll(c.server.Client.Command, c.vars()), Stdin: true, Stdout: c.stdout, Stderr: stderr.Add,
+	c.process = c.node.main.start(kernel.Command{
+		Args:  serverfile.ExpandAll(c.node.file.Client.Command, c.node.main.vars()),
+		Stdin: true, Stdout: c.stdout, Stderr: stderr.Add,
 		Exited: func(exit kernel.Exit) {
 			stderr.Flush()
 			c.process = nil
@@ -69,11 +70,11 @@ func (c *commandClient) launch() bool {
 		return false
 	}
 	var names []string
-	for _, id := range c.cluster.registered() {
+	for _, id := range c.node.cluster.registered() {
 		names = append(names, `"`+id.String()+`"`)
 	}
 	const greeting = `{"src":"c0","dest":"%v","body":{"type":"init","msg_id":1,"node_id":"%[1]v","node_ids":[%s]}}` + "\n"
-	c.process.WriteStdin(fmt.Appendf(nil, greeting, c.ID, strings.Join(names, ",")))
+	c.process.WriteStdin(fmt.Appendf(nil, greeting, c.node.id, strings.Join(names, ",")))
 	return true
 }
 
@@ -85,7 +86,8 @@ func (c *commandClient) stdout(p []byte) {
 		}
 		if line := bytes.TrimSpace(c.partial); len(line) > 0 {
 			if err := c.reply(line); err != nil {
-				c.Abort(fmt.Errorf("the client wrote %.200q to stdout, which is for lin-kv replies only: %w", line, err))
+				c.node.machine.Abort(fmt.Errorf("the client wrote %.200q to stdout, which is for lin-kv replies only: %w",
+					line, err))
 			}
 		}
 		c.partial = c.partial[:0]
@@ -113,7 +115,7 @@ func (c *commandClient) reply(line []byte) error {
 		return err
 	}
 	var reply serverclient.Reply
-	spec, text := &c.server.Client, []byte(body.Text)
+	spec, text := &c.node.file.Client, []byte(body.Text)
 	isResult := body.Code == codeKeyDoesNotExist || body.Code == codePreconditionFailed
 	if body.Type == "error" && (!isResult || spec.IsUnknown(body.Code, text)) {
 		// Client libraries retry internally, so an error is definite only if the server file says so.
@@ -127,7 +129,7 @@ func (c *commandClient) reply(line []byte) error {
 			reply.Err = serverclient.ErrUnsupported
 		}
 	}
-	response, err := maelstrom.SharedClients(c.Env).Reply(sender, message.Body)
+	response, err := maelstrom.SharedClients(c.node.env).Reply(sender, message.Body)
 	if done := c.pending[sender]; done != nil && response != nil {
 		delete(c.pending, sender)
 		reply.Response = *response

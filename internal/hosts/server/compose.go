@@ -176,16 +176,23 @@ func (d *derivation) survey(ctx context.Context) error {
 		return nil
 	}
 	s.programs.Consulted = entry.Consult
-	shared, err := s.withEitherLocalhost(ctx, func() error {
-		return s.untilSchemaFits(func() (err error) {
-			d.found, err = s.runSurvey(ctx, p, names, *routes)
+	v := newSurvey(s)
+	err = v.withEitherLocalhost(ctx, func() error {
+		return v.untilSchemaFits(func() error {
+			t, err := newTrial(ctx, s, v.found, true)
+			if err != nil {
+				return err
+			}
+			defer t.close()
+			d.found, err = t.runSurvey(p, names, *routes)
+			v.found = *t.found
 			return err
 		})
 	})
 	if err != nil {
 		return err
 	}
-	if shared {
+	if v.found.SharedLocalhost {
 		d.found.SharedLocalhost, d.found.Notes = true, append(d.found.Notes, sharedLocalhostNote)
 	}
 	if err := entry.Store(d.found); err != nil {
@@ -232,7 +239,7 @@ func (d *derivation) plan() (compose.Plan, error) {
 	return plan, nil
 }
 
-func (d *derivation) load(ctx context.Context, text []byte) (*server, error) {
+func (d *derivation) load(ctx context.Context, text []byte) (*description, error) {
 	file, name, err := d.project.Parse(text)
 	if err != nil {
 		return nil, err

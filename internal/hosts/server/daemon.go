@@ -50,7 +50,7 @@ func (d *daemon) title() string {
 	case d.name != "":
 		return d.name
 	case d.isServer() && d.host.spec.Service == nil:
-		return d.host.server.Name.Text
+		return d.host.file.Name.Text
 	}
 	return d.host.spec.Name
 }
@@ -58,7 +58,7 @@ func (d *daemon) title() string {
 // after calls f once the time has passed, unless the host's daemons are stopped first.
 func (h *host) after(delay time.Duration, f func()) {
 	generation := h.generation
-	h.Kernel.After(delay, func() {
+	h.machine.Kernel.After(delay, func() {
 		if h.generation == generation {
 			f()
 		}
@@ -85,7 +85,7 @@ func (h *host) launch() {
 // initialize runs init commands in order, and then calls done. A failure counts as an exit of the daemon.
 func (d *daemon) initialize(steps []serverfile.Init, done func()) {
 	h := d.host
-	for len(steps) > 0 && steps[0].Creates != nil && h.Kernel.Exists(h.absolute(steps[0].Creates)) {
+	for len(steps) > 0 && steps[0].Creates != nil && h.machine.Kernel.Exists(h.absolute(steps[0].Creates)) {
 		steps = steps[1:]
 	}
 	if len(steps) == 0 {
@@ -117,12 +117,12 @@ func (d *daemon) commandLine() []string {
 		return serverfile.ExpandAll(command, h.vars())
 	}
 	if h.node.upgraded {
-		command = slices.Concat(h.server.Upgrade, d.program.Args)
+		command = slices.Concat(h.file.Upgrade, d.program.Args)
 	}
 	if h.node.joins() {
-		command = append(command, h.server.Members.JoinArgs...)
+		command = append(command, h.file.Members.JoinArgs...)
 	}
-	return append(serverfile.ExpandAll(command, h.vars()), h.server.args...)
+	return append(serverfile.ExpandAll(command, h.vars()), h.server.desc.args...)
 }
 
 // exec starts the daemon's command if main is set, and else an init command. exited
@@ -132,9 +132,9 @@ func (d *daemon) exec(args []string, main bool, exited func(*native.ExitError)) 
 	line := func(line string) {
 		output.Add(line)
 		if d.name != "" {
-			h.Log(d.name + ": " + line)
+			h.machine.Log(d.name + ": " + line)
 		} else {
-			h.Log(line)
+			h.machine.Log(line)
 		}
 		if h.node != nil {
 			h.node.matchRole(d, line)
@@ -142,7 +142,7 @@ func (d *daemon) exec(args []string, main bool, exited func(*native.ExitError)) 
 		}
 	}
 	stdout, stderr := &native.Lines{Each: line}, &native.Lines{Each: line}
-	d.startedAt = h.Env.World().Now()
+	d.startedAt = h.env.World().Now()
 	d.process = h.startAs(d.program, kernel.Command{
 		// A console loop would spin at the end of its input, so standard input stays open.
 		Args: args, Stdin: main, Stdout: stdout.Add, Stderr: stderr.Add,
@@ -187,9 +187,9 @@ func (d *daemon) exited(err *native.ExitError) {
 			r.final = err
 		}
 		if err.Exit.Code == 0 {
-			h.Log("raftsim: " + d.title() + " has completed")
+			h.machine.Log("raftsim: " + d.title() + " has completed")
 		} else {
-			h.Warn(err.Error())
+			h.machine.Warn(err.Error())
 		}
 	}
 }
@@ -199,7 +199,7 @@ func (d *daemon) completes(err *native.ExitError) bool {
 	return d.name == "" && err.Exit.Code == 0 && d.host.awaited(serverfile.Completed)
 }
 
-func (d *daemon) uptime() time.Duration { return d.host.Env.World().Now() - d.startedAt }
+func (d *daemon) uptime() time.Duration { return d.host.machine.Env.World().Now() - d.startedAt }
 
 func (d *daemon) restartByPolicy(err *native.ExitError) {
 	if d.uptime() >= stableTime {
@@ -208,9 +208,9 @@ func (d *daemon) restartByPolicy(err *native.ExitError) {
 	d.restarts++
 	d.backoff = min(max(2*d.backoff, minBackoff), maxBackoff)
 	if err.Exit.Code == 0 && d.host.node == nil {
-		d.host.Log("raftsim: restarting " + d.title())
+		d.host.machine.Log("raftsim: restarting " + d.title())
 	} else {
-		d.host.Warn("restarted by its restart policy: " + err.Error())
+		d.host.machine.Warn("restarted by its restart policy: " + err.Error())
 	}
 	d.host.after(d.backoff, d.restart)
 }
@@ -221,7 +221,7 @@ func (d *daemon) signalStop(graceful bool, stopped func(*native.ExitError)) {
 	signal, grace := d.program.Stop()
 	cancel := func() {}
 	if graceful {
-		cancel = d.host.Kernel.After(grace, func() { process.Signal(int(syscall.SIGKILL)) })
+		cancel = d.host.machine.Kernel.After(grace, func() { process.Signal(int(syscall.SIGKILL)) })
 	} else {
 		signal = int(syscall.SIGKILL)
 	}

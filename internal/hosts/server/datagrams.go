@@ -70,5 +70,6 @@ func (d *decoder) DeliveredDatagram(note any) {
 
 // serves reports whether one of the node's hosts listens on a TCP port, or awaits datagrams.
 func (n *node) serves() bool {
-	return len(n.listening()) > 0 || slices.ContainsFunc(n.hosts, func(h *host) bool { return h.Kernel.AwaitsDatagrams() })
+	return len(n.listening()) > 0 ||
+		slices.ContainsFunc(n.hosts, func(h *host) bool { return h.machine.Kernel.AwaitsDatagrams() })
 }

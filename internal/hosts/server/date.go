@@ -54,14 +54,14 @@ func (c certificateFiles) invalidAt(date time.Time) (string, *x509.Certificate) 
 
 // checkWithDate runs the start-up check. If that fails and a certificate is not valid at the simulated date, the error
 // says so. The date is named as the cause only if the check passes on another date.
-func (s *server) checkWithDate(check func() error, files *certificateFiles) error {
+func (s *survey) checkWithDate(check func() error, files *certificateFiles) error {
 	initial := s.found
 	err := check()
 	var failed *startupError
 	if !errors.As(err, &failed) {
 		return err
 	}
-	date := s.StartDate()
+	date := s.desc.file.StartDate()
 	today := date.Format(time.DateOnly)
 	path, cert := files.invalidAt(date)
 	if cert == nil {
@@ -78,10 +78,12 @@ func (s *server) checkWithDate(check func() error, files *certificateFiles) erro
 	}
 	advice := fmt.Sprintf("%s is valid only from %s to %s; add `date: %s` to the server file", printable.Line(path),
 		cert.NotBefore.UTC().Format(time.DateOnly), cert.NotAfter.UTC().Format(time.DateOnly), valid.Format(layout))
-	s.found, s.Date.Time = initial, valid
+	s.found = initial
+	s.found.date = valid
 	if check() != nil {
 		return fmt.Errorf("%w\nbesides, the simulated date is %s, and %s", err, today, advice)
 	}
-	failed.error = fmt.Errorf("%s does not work at the simulated date, %s, because %s", s.Name.Text, today, advice)
+	failed.error = fmt.Errorf("%s does not work at the simulated date, %s, because %s",
+		s.desc.file.Name.Text, today, advice)
 	return failed
 }

@@ -13,7 +13,7 @@ import (
 
 // offerActivities declares etcd's workload, unless it would disturb the data of workload commands.
 func (s *server) offerActivities(c *capability.Set) {
-	if s.Client.Etcd != nil && c.Commands == nil {
+	if s.file.Client.Etcd != nil && c.Commands == nil {
 		c.Activities = etcd.Activities()
 	}
 }
@@ -21,14 +21,14 @@ func (s *server) offerActivities(c *capability.Set) {
 // JoinAPI implements [workload.APIHost].
 func (n *node) JoinAPI(env workload.Env, activities []string) workload.APIClients {
 	type key struct{}
-	load := n.Env.Shared(key{}, func() any { return etcd.NewLoad(env, activities) }).(*etcd.Load)
-	address := n.address(n.server.Client.Etcd, n.spec.Identity())
+	load := n.env.Shared(key{}, func() any { return etcd.NewLoad(env, activities) }).(*etcd.Load)
+	address := n.gateway.address(n.file.Client.Etcd, n.main.spec.Identity())
 	member := etcd.Member{
-		Node: n.ID, Host: n.grpcHost(), Address: address, Abort: n.Abort,
+		Node: n.id, Host: n.gateway.grpcHost(), Address: address, Abort: n.machine.Abort,
 		Sent: func() { n.cluster.requests++ },
 	}
-	if n.Env.Logging() {
-		member.Log = func(line string) { n.Env.Log(printable.Text(n.ID.String() + " " + line)) }
+	if n.env.Logging() {
+		member.Log = func(line string) { n.env.Log(printable.Text(n.id.String() + " " + line)) }
 	}
 	load.Attach(member)
 	return load
@@ -39,7 +39,7 @@ var unknownSetting = regexp.MustCompile(`unrecognized environment variable\W+(?:
 
 // noteUnknownSetting records, during the start-up check, a variable that this release of etcd does not know.
 func (s *server) noteUnknownSetting(line string) {
-	if s.checked || s.Client.Etcd == nil {
+	if s.checked || s.file.Client.Etcd == nil {
 		return
 	}
 	match := unknownSetting.FindStringSubmatch(line)

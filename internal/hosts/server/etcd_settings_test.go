@@ -9,8 +9,8 @@ import (
 )
 
 func TestEtcdSettingsFitTheRelease(t *testing.T) {
-	s := &server{File: &serverfile.File{}}
-	s.Client.Etcd = &serverfile.Template{}
+	s := &server{file: &serverfile.File{}, found: &findings{}}
+	s.file.Client.Etcd = &serverfile.Template{}
 	s.noteUnknownSetting(`W | pkg/flags: unrecognized environment variable ETCD_OLD_LOG=4`)
 	s.noteUnknownSetting(`{"msg":"unrecognized environment variable","environment-variable":"ETCD_JSON_LOG=1s"}`)
 	s.checked = true

@@ -18,24 +18,24 @@ const (
 
 // daemonExited decides what the exit of one of the node's daemons means.
 func (n *node) daemonExited(d *daemon, err *native.ExitError) {
-	h, covered := d.host, n.coveredByPolicy(d, err)
+	h, covered := d.host.machine, n.coveredByPolicy(d, err)
 	n.forgetState()
-	switch status, restart := n.cluster.member(n.ID).status, n.server.Log.Restart; {
+	switch status, restart := n.cluster.member(n.id).status, n.file.Log.Restart; {
 	case status == absent || status == removing:
 		h.Log("raftsim: the removed server has exited")
 	case restart != nil && err.Output.Contains(restart.Regexp):
 		h.Log("raftsim: restarting the server")
-		h.after(restartDelay, func() { n.whenAdmitted(h, d.restart) })
+		d.host.after(restartDelay, func() { n.whenAdmitted(d.host, d.restart) })
 	case covered:
 		d.restartByPolicy(err)
-	case err.Exit.Code == 0 && n.Env.World().Boots(n.ID) == 1 && !n.served && (n.Pristine() || !n.server.checked):
+	case err.Exit.Code == 0 && n.env.World().Boots(n.id) == 1 && !n.served && (n.machine.Pristine() || !n.server.checked):
 		h.Abort(fmt.Errorf("%w; %s", err, d.foregroundHint()))
-	case n.Pristine() && !n.served && d.isServer() && n.server.Nodes == nil && d.program.Restart == nil:
+	case n.machine.Pristine() && !n.served && d.isServer() && n.file.Nodes == nil && d.program.Restart == nil:
 		hint := "check the command line and the scenario's timeouts"
-		h.Abort(fmt.Errorf("%w; %s (%s)", err, hint, h.origin()))
-	case n.Pristine() && !n.served && d.program.Restart != nil:
+		h.Abort(fmt.Errorf("%w; %s (%s)", err, hint, d.host.origin()))
+	case n.machine.Pristine() && !n.served && d.program.Restart != nil:
 		h.Abort(fmt.Errorf("%w; its restart policy does not cover that, so check its command line", err))
-	case n.Pristine() && !n.served:
+	case n.machine.Pristine() && !n.served:
 		h.Abort(fmt.Errorf("%w; check its command line, or set restart: on-failure if it needs its peers to be up", err))
 	default:
 		h.Crashed(err)
@@ -53,7 +53,7 @@ func (d *daemon) foregroundHint() string {
 // program that fails to start, as many do while a peer is unreachable. It does not cover a failure of a running server,
 // nor a server that once ran and now cannot start in an intact cluster: a supervisor would only hide those bugs.
 func (n *node) coveredByPolicy(d *daemon, err *native.ExitError) bool {
-	member := n.cluster.member(n.ID)
+	member := n.cluster.member(n.id)
 	switch {
 	case !d.program.Restart.Applies(err.Exit.Code, d.restarts):
 		return false
@@ -76,11 +76,11 @@ func (n *node) participates() bool {
 
 // clusterIntact reports whether all other members are listening, and no cut or hold separates them from the node.
 func (n *node) clusterIntact() bool {
-	w := n.Env.World()
+	w := n.env.World()
 	return !slices.ContainsFunc(n.cluster.registered(), func(id raft.NodeID) bool {
 		other := n.cluster.nodes[id]
-		return id != n.ID && (other == nil || other.down || w.Paused(id) || !other.serves() ||
-			w.Impeded(id, n.ID) || w.Impeded(n.ID, id))
+		return id != n.id && (other == nil || other.down || w.Paused(id) || !other.serves() ||
+			w.Impeded(id, n.id) || w.Impeded(n.id, id))
 	})
 }
 
@@ -88,7 +88,7 @@ func (n *node) clusterIntact() bool {
 func (n *node) listening() []uint16 {
 	var ports []uint16
 	for _, h := range n.hosts {
-		ports = append(ports, h.Kernel.Listening()...)
+		ports = append(ports, h.machine.Kernel.Listening()...)
 	}
 	return ports
 }
@@ -98,13 +98,13 @@ func (n *node) forgetState() {
 	n.noteParticipation()
 	n.logged.role, n.servedSinceStart = raft.Follower, false
 	if d := n.cluster.decoder; d != nil {
-		d.states[n.ID] = state{}
-		n.cluster.tap.Restarted(n.ID)
+		d.states[n.id] = state{}
+		n.cluster.tap.Restarted(n.id)
 	}
 }
 
 func (n *node) noteParticipation() {
-	m := n.cluster.member(n.ID)
+	m := n.cluster.member(n.id)
 	m.participated = m.participated || n.participates()
 }
 

@@ -38,50 +38,50 @@ type groupSurvey struct {
 
 // checkGroups runs the start-up check. If its messages show several groups, the check has measured a mixture of them,
 // so it is repeated with only the primary group in view.
-func (s *server) checkGroups(ctx context.Context) error {
-	initial, survey := s.found, &groupSurvey{logged: map[string]bool{}}
-	s.groupSurvey = survey
-	err := s.check(ctx)
-	s.groupSurvey = nil
+func (s *survey) checkGroups(ctx context.Context) (err error) {
+	initial, groups := s.found, &groupSurvey{logged: map[string]bool{}}
+	s.found.groups = groups
+	s.found, err = s.desc.check(ctx, s.found)
+	s.found.groups = nil
 	if ctx.Err() != nil {
 		return err
 	}
-	plans, planErr := s.planGroups(survey)
+	plans, planErr := s.desc.planGroups(groups)
 	if planErr != nil {
 		return errors.Join(planErr, err)
 	}
 	if plans.Wire.Several() {
-		s.found = initial
-		s.found.Groups = plans
-		err = s.check(ctx)
+		initial.Groups, initial.outdatedProto = plans, s.found.outdatedProto
+		s.found, err = s.desc.check(ctx, initial)
 	}
 	s.found.Groups = plans
-	s.noteGroups("messages", plans.Wire)
-	s.noteGroups("log lines", plans.Log)
+	s.found.noteGroups("messages", plans.Wire)
+	s.found.noteGroups("log lines", plans.Log)
 	return err
 }
 
-func (s *server) planGroups(survey *groupSurvey) (plans groupPlans, err error) {
-	if s.Wire.FieldNames()["group"] != "none" {
+func (s *description) planGroups(survey *groupSurvey) (plans groupPlans, err error) {
+	if s.file.Wire.FieldNames()["group"] != "none" {
 		if plans.Wire, err = survey.census.Plan(); err != nil {
 			return plans, fmt.Errorf("%s is not checked: without faults, %w; name the field that tells them apart with "+
-				"`wire.fields: {group: NAME}`, or write `group: none` if there is only one", s.Name.Text, err)
+				"`wire.fields: {group: NAME}`, or write `group: none` if there is only one", s.file.Name.Text, err)
 		}
 	}
 	if names := slices.Sorted(maps.Keys(survey.logged)); len(names) > 0 {
-		plans.Log = group.Plan{Primary: names[0], Others: names[1:], Fixed: !s.Log.HasGroups()}
+		plans.Log = group.Plan{Primary: names[0], Others: names[1:], Fixed: !s.file.Log.HasGroups()}
 		prefer(&plans.Log, mainProcess)
 		prefer(&plans.Log, plans.Wire.Primary)
 	}
-	if wanted := s.PrimaryGroup; wanted.Text != "" {
+	if wanted := s.file.PrimaryGroup; wanted.Text != "" {
 		onWire, inLog := prefer(&plans.Wire, wanted.Text), prefer(&plans.Log, wanted.Text)
 		if !onWire && !inLog {
 			return plans, fmt.Errorf("primary_group (line %d) is %q, but the groups of %s are [%s]", wanted.Line,
-				wanted.Text, s.Name.Text, listGroups(plans.Wire, plans.Log))
+				wanted.Text, s.file.Name.Text, listGroups(plans.Wire, plans.Log))
 		}
 		plans.Wire.Fixed, plans.Log.Fixed = plans.Wire.Fixed || onWire, plans.Log.Fixed || inLog
 	}
-	plans.PartialPrimary = plans.Wire.Several() && survey.census.Nodes(&plans.Wire, plans.Wire.Primary) < s.StartupNodes()
+	plans.PartialPrimary = plans.Wire.Several() &&
+		survey.census.Nodes(&plans.Wire, plans.Wire.Primary) < s.file.StartupNodes()
 	return plans, nil
 }
 
@@ -108,22 +108,22 @@ func listGroups(plans ...group.Plan) string {
 	return printable.Line(strings.Join(names, ", "))
 }
 
-func (s *server) noteGroups(source string, p group.Plan) {
+func (f *findings) noteGroups(source string, p group.Plan) {
 	if p.ByPort {
 		source = "ports"
 	}
 	if p.Several() {
-		s.notef("the %s show %d Raft groups, which are checked separately: %s; roles, counts and leader refer to the first",
+		f.notef("the %s show %d Raft groups, which are checked separately: %s; roles, counts and leader refer to the first",
 			source, 1+len(p.Others), listGroups(p))
 	}
 	if p.IgnoreField {
-		s.notef("the field that seems to name a Raft group is ignored: each node sends a value of its own")
+		f.notef("the field that seems to name a Raft group is ignored: each node sends a value of its own")
 	}
 }
 
 // groupRouter returns the function that assigns the messages of one run to groups, or nil while groups are unknown.
 func (s *server) groupRouter() func(mapping.Link, *wire.Message) error {
-	if s.groupSurvey != nil || s.surveying {
+	if s.found.groups != nil || s.surveying {
 		return nil
 	}
 	router := &group.Router{Plan: s.found.Groups.Wire}
@@ -131,8 +131,8 @@ func (s *server) groupRouter() func(mapping.Link, *wire.Message) error {
 }
 
 // countGroups returns the function that adds the messages of the start-up check to the census, or nil.
-func (d *driver) countGroups() func(*wire.Message, raft.NodeID, uint16) {
-	survey := d.groupSurvey
+func (d *trial) countGroups() func(*wire.Message, raft.NodeID, uint16) {
+	survey := d.found.groups
 	if survey == nil {
 		return nil
 	}
@@ -207,7 +207,7 @@ type groupTerm struct {
 // that the pattern has captured, or else the process that printed the line.
 func (n *node) logsSecondary(d *daemon, captured string, now state) bool {
 	name, groups := cmp.Or(captured, d.name, mainProcess), &n.cluster.loggedGroups
-	if survey := n.server.groupSurvey; survey != nil {
+	if survey := n.server.found.groups; survey != nil {
 		if now.role == raft.Leader {
 			survey.logged[name] = true
 		}
@@ -225,19 +225,20 @@ func (n *node) logsSecondary(d *daemon, captured string, now state) bool {
 	if now.role != raft.Leader {
 		return true
 	}
-	groups.leaders.elected(name, groupLeader{n.ID, now.term})
+	groups.leaders.elected(name, groupLeader{n.id, now.term})
 	key := groupTerm{name, now.term}
-	if other := groups.winners[key]; other != raft.None && other != n.ID && n.server.Log.HasTerms() &&
+	if other := groups.winners[key]; other != raft.None && other != n.id && n.file.Log.HasTerms() &&
 		!n.cluster.rolesOnWire() {
-		n.Env.World().Report(failure.TwoLeaders, failure.Fields{Node: other, Peer: n.ID, Term: now.term, RaftGroup: name})
+		n.env.World().Report(failure.TwoLeaders, failure.Fields{Node: other, Peer: n.id, Term: now.term, RaftGroup: name})
 	}
-	groups.winners[key] = n.ID
+	groups.winners[key] = n.id
 	return true
 }
 
 // logsMixGroups reports whether the terms in the log may be those of any of the groups that the messages show.
 func (s *server) logsMixGroups() bool {
-	return s.found.Groups.Wire.Several() && !s.found.Groups.Log.Several() && s.Log.HasTerms() && !s.Log.HasGroups()
+	plans, log := &s.found.Groups, &s.file.Log
+	return plans.Wire.Several() && !plans.Log.Several() && log.HasTerms() && !log.HasGroups()
 }
 
 // GroupLeader implements [observe.GroupLeaders].

@@ -19,13 +19,13 @@ const (
 )
 
 // replicationTime is the time within which a leader sends a new entry, or a new commit index.
-func (u *startup) replicationTime() time.Duration {
+func (u *trial) replicationTime() time.Duration {
 	return 2*cmp.Or(u.heartbeat, u.found.Timing.Heartbeat) + startupPoll
 }
 
 // awaitQuietLog waits until the leader has sent no new entry for a while. It reports false if that does not happen, or
 // if messages are not decoded.
-func (u *startup) awaitQuietLog() bool {
+func (u *trial) awaitQuietLog() bool {
 	for attempt := 0; attempt < quietAttempts && u.undecoded() == nil; attempt++ {
 		before := len(u.entries)
 		if u.runFor(u.replicationTime()) && len(u.entries) == before {
@@ -37,7 +37,7 @@ func (u *startup) awaitQuietLog() bool {
 
 // observeIdleCluster shows the mapper a cluster in which every follower has the whole log, and all of it is committed.
 // It returns an error if wire.fields makes that cluster look broken.
-func (u *startup) observeIdleCluster() error {
+func (u *trial) observeIdleCluster() error {
 	if u.undecoded() != nil || !u.decoder.mapper.Learns() || !u.awaitQuietLog() {
 		return nil
 	}
@@ -50,14 +50,14 @@ func (u *startup) observeIdleCluster() error {
 	}
 	mapper.MarkSettled(u.writes)
 	if err := mapper.VerifyFields(); err != nil {
-		return u.errorf("the server file of %s does not fit its messages: %w", u.Name.Text, err)
+		return u.errorf("the server file of %s does not fit its messages: %w", u.file.Name.Text, err)
 	}
 	return nil
 }
 
 // testCommitNumbering writes while the followers' acknowledgements are held, if the commit index seems to be a length.
 // A leader that means an index by that number has committed the next entry in advance, and answers at once.
-func (u *startup) testCommitNumbering() {
+func (u *trial) testCommitNumbering() {
 	if u.undecoded() != nil || u.writes == 0 {
 		return
 	}

@@ -18,8 +18,10 @@ import (
 
 // host is one boot of a simulated computer: one of a node's hosts, or a service.
 type host struct {
-	*native.Host
+	machine *native.Host
+	env     native.Env
 	spec    *serverfile.Placement
+	file    *serverfile.File
 	server  *server
 	cluster *cluster
 	// node is nil for a service.
@@ -39,12 +41,12 @@ type host struct {
 
 // powerOn boots a host of the node n, or a service if n is nil. It starts no program.
 func (c *cluster) powerOn(s *server, machine *native.Host, spec *serverfile.Placement, n *node) (*host, error) {
-	h := &host{Host: machine, spec: spec, server: s, cluster: c, node: n}
-	if n != nil && n.host == nil {
-		n.host = h
+	h := &host{machine: machine, env: machine.Env, spec: spec, file: s.file, server: s, cluster: c, node: n}
+	if n != nil && n.main == nil {
+		n.main = h
 	}
-	h.Locate, h.Title = s.Layout.NodeAt, spec.Name
-	if err := h.PowerOn(s.programs, h.configure); err != nil {
+	h.machine.Locate, h.machine.Title = s.file.Layout.NodeAt, spec.Name
+	if err := h.machine.PowerOn(s.desc.programs, h.configure); err != nil {
 		return nil, err
 	}
 	h.mountViews()
@@ -57,14 +59,14 @@ func (c *cluster) powerOn(s *server, machine *native.Host, spec *serverfile.Plac
 func (h *host) configure(c *kernel.Config) {
 	vars := h.spec.Identity()
 	h.configureNetwork(c)
-	c.ChildKilled, c.Date = h.childKilled, time.Duration(h.server.StartDate().UnixNano())
+	c.ChildKilled, c.Date = h.childKilled, time.Duration(h.file.StartDate().UnixNano())
 	h.configureData(c)
 	c.Tmpfs = serverfile.ExpandAll(h.spec.Tmpfs, vars)
 	c.Files = h.generateFiles()
 	h.configureFiles(c)
 	h.configurePolling(c)
 	if d := h.cluster.decoder; d != nil && h.node != nil {
-		c.Tap, h.Label = d, d.label
+		c.Tap, h.machine.Label = d, d.label
 		d.keyLog.attach(h, c)
 	}
 }
@@ -103,7 +105,7 @@ func (h *host) command(p *serverfile.Program, c kernel.Command) kernel.Command {
 	// Without PYTHONUNBUFFERED, log lines would wait in a buffer.
 	c.Env = slices.Concat([]string{"PYTHONUNBUFFERED=1"}, h.environment(p.Env), c.Env)
 	h.containerSettings(p, &c)
-	if h.server.Client.Etcd != nil {
+	if h.file.Client.Etcd != nil {
 		c.Env = h.server.etcdSettings(c.Env, c.Args)
 	}
 	return c
@@ -113,9 +115,9 @@ func (h *host) command(p *serverfile.Program, c kernel.Command) kernel.Command {
 func (h *host) start(c kernel.Command) *kernel.Process { return h.startAs(&h.spec.Program, c) }
 
 func (h *host) startAs(p *serverfile.Program, c kernel.Command) *kernel.Process {
-	process, err := h.Kernel.Start(h.command(p, c))
+	process, err := h.machine.Kernel.Start(h.command(p, c))
 	if err != nil {
-		h.Abort(err)
+		h.machine.Abort(err)
 		return nil
 	}
 	return process
@@ -136,7 +138,7 @@ func settings(templates map[string]serverfile.Template, vars serverfile.Vars) []
 }
 
 // identity returns the placeholders of a node's main host that do not depend on the scenario.
-func (s *server) identity(id raft.NodeID) serverfile.Vars { return s.Layout.Main(id).Identity() }
+func (s *server) identity(id raft.NodeID) serverfile.Vars { return s.file.Layout.Main(id).Identity() }
 
 // vars returns the values of the host's placeholders. A service sees the founding members and the first settings.
 func (h *host) vars() serverfile.Vars {
@@ -149,14 +151,14 @@ func (h *host) vars() serverfile.Vars {
 		members = h.cluster.registered()
 	}
 	var peers, others []string
-	if template := h.server.Peer; template != nil {
+	if template := h.file.Peer; template != nil {
 		for _, id := range members {
-			if int(id) > h.server.Layout.MaxNodes() {
+			if int(id) > h.file.Layout.MaxNodes() {
 				continue // its boot ends the run
 			}
 			peer := template.Expand(h.server.identity(id))
 			peers = append(peers, peer)
-			if id != h.ID {
+			if id != h.machine.ID {
 				others = append(others, peer)
 			}
 		}
@@ -183,7 +185,7 @@ func crashSignals() map[int]string {
 // childKilled reports the crash of a child process. That is no violation, because the server may restart its children.
 func (h *host) childKilled(program string, signal int) {
 	if name, ok := crashSignals()[signal]; ok {
-		h.Warn(fmt.Sprintf("a child process, %s, died of %s", program[strings.LastIndex(program, "/")+1:], name))
+		h.machine.Warn(fmt.Sprintf("a child process, %s, died of %s", program[strings.LastIndex(program, "/")+1:], name))
 	}
 }
 

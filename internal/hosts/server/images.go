@@ -23,9 +23,9 @@ import (
 const maxHashedMount = 256 << 20
 
 // openImages opens the image of each host, and applies its defaults. name is the server file.
-func (s *server) openImages(ctx context.Context, name string) error {
+func (s *description) openImages(ctx context.Context, name string) error {
 	opened := map[string]*image.Image{}
-	for _, p := range s.Layout.Descriptions() {
+	for _, p := range s.file.Layout.Descriptions() {
 		if p.Image == nil {
 			continue
 		}
@@ -40,9 +40,9 @@ func (s *server) openImages(ctx context.Context, name string) error {
 			return fmt.Errorf("%s:%d: %w", name, p.Image.Line, err)
 		}
 	}
-	for _, p := range s.Layout.All(s.Layout.MaxNodes()) {
+	for _, p := range s.file.Layout.All(s.file.Layout.MaxNodes()) {
 		for _, key := range slices.Sorted(maps.Keys(p.DependsOn)) {
-			condition, other := p.DependsOn[key], s.Layout.Dependency(p, key)
+			condition, other := p.DependsOn[key], s.file.Layout.Dependency(p, key)
 			if serverfile.NeedsHealthcheck(condition.Text) && other != p && other.Healthcheck == nil {
 				return fmt.Errorf("%s:%d: depends_on: neither %s nor its image has a healthcheck; add one, or wait for "+
 					"started", name, condition.Line, key)
@@ -52,7 +52,7 @@ func (s *server) openImages(ctx context.Context, name string) error {
 	return nil
 }
 
-func (s *server) openImage(ctx context.Context, ref string) (*image.Image, error) {
+func (s *description) openImage(ctx context.Context, ref string) (*image.Image, error) {
 	location := ref
 	if image.IsPath(ref) {
 		location = s.programs.RealPath(ref)
@@ -75,7 +75,7 @@ func (s *server) openImage(ctx context.Context, ref string) (*image.Image, error
 }
 
 // binds returns a host's mounts, with their real sources.
-func (s *server) binds(p *serverfile.Placement) (binds []kernel.Bind) {
+func (s *description) binds(p *serverfile.Placement) (binds []kernel.Bind) {
 	vars := p.Identity()
 	for _, t := range p.Mounts {
 		t.Text = strings.Replace(t.Text, "{here}", ".", 1)
@@ -88,9 +88,9 @@ func (s *server) binds(p *serverfile.Placement) (binds []kernel.Bind) {
 }
 
 // checkMounts checks the sources of all mounts, and includes the mounted files in the version. name is the server file.
-func (s *server) checkMounts(name string) error {
+func (s *description) checkMounts(name string) error {
 	var missing []string
-	for _, p := range s.Layout.All(s.StartupNodes()) {
+	for _, p := range s.file.Layout.All(s.file.StartupNodes()) {
 		for i, b := range s.binds(p) {
 			info, err := os.Stat(b.Source)
 			switch {
@@ -115,7 +115,7 @@ func (s *server) checkMounts(name string) error {
 }
 
 // hashFile includes a regular file in the version, and ignores anything else.
-func (s *server) hashFile(name string) error {
+func (s *description) hashFile(name string) error {
 	if info, err := os.Stat(name); err != nil || !info.Mode().IsRegular() || info.Size() > maxHashedMount {
 		return nil
 	}
@@ -125,7 +125,7 @@ func (s *server) hashFile(name string) error {
 }
 
 // mounted returns the real path behind a guest's path in a mount or in {here}, or "" if it is in neither.
-func (s *server) mounted(p *serverfile.Placement, name string) (real string) {
+func (s *description) mounted(p *serverfile.Placement, name string) (real string) {
 	longest := 0
 	for _, b := range append(s.binds(p), kernel.Bind{Path: p.Identity()["here"], Source: s.programs.RealPath(".")}) {
 		if strings.HasPrefix(name+"/", b.Path+"/") && len(b.Path) > longest {
@@ -137,7 +137,7 @@ func (s *server) mounted(p *serverfile.Placement, name string) (real string) {
 
 // noteImageCommand includes the mounted files that a command on a host with an image names in the version. Unlike on
 // this machine, the command needs no change.
-func (s *server) noteImageCommand(p *serverfile.Placement, command []serverfile.Template) error {
+func (s *description) noteImageCommand(p *serverfile.Placement, command []serverfile.Template) error {
 	vars, dir := p.Identity(), workdirOf(p, &p.Program)
 	for i, t := range command {
 		word := t.Expand(vars)
@@ -166,7 +166,7 @@ func (h *host) origin() string {
 	if h.spec.Root != nil {
 		return "the image is " + h.spec.Image.Text
 	}
-	return "the program is " + h.server.programs.Main()
+	return "the program is " + h.server.desc.programs.Main()
 }
 
 // configureData applies the key data.
@@ -180,14 +180,14 @@ func (h *host) configureData(c *kernel.Config) {
 
 // configureFiles applies the keys image, mounts and read_only.
 func (h *host) configureFiles(c *kernel.Config) {
-	c.Binds = h.server.binds(h.spec)
+	c.Binds = h.server.desc.binds(h.spec)
 	img := h.spec.Root
 	if img == nil {
 		return
 	}
 	c.Root, c.ReadOnlyRoot, c.Mounts = cmp.Or(h.server.compiled[img.Digest], img.Root), h.spec.ReadOnly, nil
-	if h.server.usesHere {
-		c.Mounts = map[string]string{serverfile.ImageHereDir: h.server.programs.RealPath(".")}
+	if h.server.desc.usesHere {
+		c.Mounts = map[string]string{serverfile.ImageHereDir: h.server.desc.programs.RealPath(".")}
 	}
 	for _, dir := range img.Volumes() {
 		if dir = path.Join("/", dir); dir != "/" && !slices.Contains(c.DataDirs, dir) {

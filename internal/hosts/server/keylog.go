@@ -44,7 +44,7 @@ func (k *keyLog) attach(h *host, c *kernel.Config) {
 		return
 	}
 	c.TLSSecret = k.add
-	if name := h.server.Wire.KeyLog; name != nil {
+	if name := h.file.Wire.KeyLog; name != nil {
 		file := &keyLogFile{host: h, path: h.absolute(name)}
 		for _, addr := range append([]netip.Addr{c.Addr}, c.ExtraAddrs...) {
 			k.files[addr] = file
@@ -89,7 +89,7 @@ func (k *keyLog) incomplete() bool {
 
 // readFile adds the new lines of the form LABEL CLIENT_RANDOM SECRET.
 func (k *keyLog) readFile(file *keyLogFile) {
-	data := file.host.Kernel.Peek(file.path, file.read)
+	data := file.host.machine.Kernel.Peek(file.path, file.read)
 	data = data[:bytes.LastIndexByte(data, '\n')+1]
 	file.read += int64(len(data))
 	for line := range strings.Lines(string(data)) {

@@ -16,7 +16,6 @@ import (
 	"raftsim/internal/wire/scripted"
 	"raftsim/raft"
 	"raftsim/scenarios/subject"
-	"raftsim/sim"
 )
 
 // protocol is what the start-up check has learned about the messages between nodes.
@@ -36,15 +35,15 @@ func (s *server) newDecoder(nodes int) (*decoder, *wire.Tap) {
 		return nil, nil
 	}
 	dialect := *p.Dialect
-	if tried := s.StartupNodes(); dialect.Bootstrap >= int64(tried) { // one entry per founding member, as in etcd
+	if tried := s.file.StartupNodes(); dialect.Bootstrap >= int64(tried) { // one entry per founding member, as in etcd
 		dialect.Bootstrap += int64(nodes - tried)
 	}
-	dialect.Joins = dialect.Joins || s.Voters > 0 && nodes > s.Voters // the initial voters are then unknown, too
+	dialect.Joins = dialect.Joins || s.file.Voters > 0 && nodes > s.file.Voters // the initial voters are then unknown, too
 	dialect.Joins = dialect.Joins || s.found.Groups.PartialPrimary
 	tap := wire.NewTap(&dialect)
 	return &decoder{
-		layout: s.Layout, schema: s.schema, mapper: p.Learned.NewMapper(s.mappingOptions()), observer: tap,
-		scripts:     scripted.NewRun(s.decoders, nil),
+		layout: s.file.Layout, schema: s.schema, mapper: p.Learned.NewMapper(s.mappingOptions()), observer: tap,
+		scripts:     scripted.NewRun(s.desc.decoders, nil),
 		keyLog:      newKeyLog(p.TLS),
 		connections: map[kernel.Stream]*connection{},
 		foreign:     func(port uint16, _ error) bool { return slices.Contains(p.Foreign, port) },
@@ -52,68 +51,56 @@ func (s *server) newDecoder(nodes int) (*decoder, *wire.Tap) {
 }
 
 func (s *server) mappingOptions() mapping.Options {
-	options := mapping.Options{Fields: s.Wire.FieldNames(), Values: s.Wire.FieldValues(), Node: s.nodeNamed}
+	options := mapping.Options{Fields: s.file.Wire.FieldNames(), Values: s.file.Wire.FieldValues(), Node: s.nodeNamed}
 	options.Route = s.groupRouter()
-	if first := s.Wire.FirstIndex.Text; first != "" {
+	if first := s.file.Wire.FirstIndex.Text; first != "" {
 		options.FirstIndex = new(int64(first[0] - '0'))
 	}
 	return options
 }
 
-// listener observes the messages of the start-up check. It implements [wire.Observer].
-type listener struct {
-	world     *sim.World
-	decoder   *decoder
-	stopwatch stopwatch
-	foreign   map[uint16]error
-	// entries holds the log entries that leaders have sent.
-	entries map[entryID]bool
-	// trouble is the reason why decoding has stopped.
-	trouble string
-}
-
-func (d *driver) listen() {
+func (d *trial) listen() {
 	d.foreign, d.entries = map[uint16]error{}, map[entryID]bool{}
-	if d.Wire.None {
+	if d.file.Wire.None {
 		return
 	}
 	d.decoder = &decoder{
-		layout: d.Layout, schema: d.schema, mapper: mapping.New(d.mappingOptions()), observer: &d.listener,
+		layout: d.file.Layout, schema: d.server.schema, mapper: mapping.New(d.server.mappingOptions()), observer: d,
 		connections: map[kernel.Stream]*connection{},
-		scripts:     scripted.NewRun(d.decoders, nil),
+		scripts:     scripted.NewRun(d.server.desc.decoders, nil),
 		keyLog:      newKeyLog(true),
 		counted:     d.countGroups(),
 		foreign: func(port uint16, err error) bool {
 			d.foreign[port] = err
 			return true
 		},
-		outdated: func(path string) { d.outdatedProto = cmp.Or(d.outdatedProto, path) },
+		outdated: func(path string) { d.found.outdatedProto = cmp.Or(d.found.outdatedProto, path) },
 	}
 }
 
-func (l *listener) Sent(m *wire.Message) {
-	l.stopwatch.sent(m, l.world.Now())
+func (d *trial) Sent(m *wire.Message) {
+	d.stopwatch.sent(m, d.world.Now())
 	for i, e := range m.Entries {
 		e.Index, e.Members = m.Index+int64(i), nil
-		l.entries[entryID{e.Index, e.Term, e.Digest}] = true
+		d.entries[entryID{e.Index, e.Term, e.Digest}] = true
 	}
 }
 
-func (l *listener) Delivered(m *wire.Message) { l.stopwatch.delivered(m, l.world.Now()) }
-func (l *listener) Restarted(raft.NodeID)     {}
-func (l *listener) Off(reason string)         { l.trouble = reason }
+func (d *trial) Delivered(m *wire.Message) { d.stopwatch.delivered(m, d.world.Now()) }
+func (d *trial) Restarted(raft.NodeID)     {}
+func (d *trial) Off(reason string)         { d.trouble = reason }
 
 // nodeNamed returns the node that a message means by a name or an address, or [raft.None].
 func (s *server) nodeNamed(name string) raft.NodeID {
 	host, _, _ := strings.Cut(name, ":")
-	if addr, err := netip.ParseAddr(host); err == nil && s.Layout.NodeAt(addr) != raft.None {
-		return s.Layout.NodeAt(addr)
+	if addr, err := netip.ParseAddr(host); err == nil && s.file.Layout.NodeAt(addr) != raft.None {
+		return s.file.Layout.NodeAt(addr)
 	}
-	if p := s.Layout.Named(host); p != nil {
+	if p := s.file.Layout.Named(host); p != nil {
 		return p.Node
 	}
-	for id := raft.NodeID(1); s.Peer != nil && int(id) <= s.Layout.MaxNodes(); id++ {
-		if s.Peer.Expand(s.identity(id)) == name {
+	for id := raft.NodeID(1); s.file.Peer != nil && int(id) <= s.file.Layout.MaxNodes(); id++ {
+		if s.file.Peer.Expand(s.identity(id)) == name {
 			return id
 		}
 	}
@@ -121,7 +108,7 @@ func (s *server) nodeNamed(name string) raft.NodeID {
 }
 
 // undecoded returns the reason why the messages so far cannot be checked, or nil if they can.
-func (d *driver) undecoded() error {
+func (d *trial) undecoded() error {
 	switch {
 	case d.decoder == nil:
 		return errors.New("the server file says wire: none")
@@ -139,18 +126,18 @@ func (d *driver) undecoded() error {
 	if ports := slices.Sorted(maps.Keys(d.foreign)); len(ports) > 0 {
 		err = fmt.Errorf("%w; on port %d, %w", err, ports[0], d.foreign[ports[0]])
 	}
-	if d.protoProblem != nil {
-		err = fmt.Errorf("%w; %w", err, d.protoProblem)
+	if d.server.desc.protoProblem != nil {
+		err = fmt.Errorf("%w; %w", err, d.server.desc.protoProblem)
 	}
 	return err
 }
 
 // learn tests the client, measures the timeouts, and fixes the protocol for later runs.
-func (u *startup) learn() error {
+func (u *trial) learn() error {
 	u.setPhase("trying writes")
-	if u.undecoded() == nil && (!u.TakesTimeouts() || u.ElectionTimeout != nil) {
+	if u.undecoded() == nil && (!u.file.TakesTimeouts() || u.file.ElectionTimeout != nil) {
 		u.heartbeat = u.measureHeartbeat()
-	} else if u.TakesTimeouts() {
+	} else if u.file.TakesTimeouts() {
 		u.heartbeat = u.options.Timeouts.Heartbeat
 	}
 	if err := u.checkWrites(); err != nil {
@@ -168,8 +155,8 @@ func (u *startup) learn() error {
 	}
 	if err := u.undecoded(); err != nil {
 		u.found.WireOff = err.Error()
-		if !u.Wire.None {
-			u.notef("messages are not checked: %v", err)
+		if !u.file.Wire.None {
+			u.found.notef("messages are not checked: %v", err)
 		}
 		return nil
 	}
@@ -178,11 +165,11 @@ func (u *startup) learn() error {
 		return err
 	}
 	dialect := vocabulary.Dialect()
-	u.override(dialect)
+	u.server.override(dialect)
 	decrypts := len(u.decoder.keyLog.known) > 0
 	u.found.Protocol = &protocol{vocabulary.Learned(), dialect, slices.Sorted(maps.Keys(u.foreign)), decrypts}
 	if decrypts {
-		u.notef("TLS between the nodes is decrypted")
+		u.found.notef("TLS between the nodes is decrypted")
 	}
 	decoded, checks := vocabulary.Describe(), describeChecks(dialect)
 	u.found.Summary = slices.Concat(decoded, u.found.Summary, checks)
@@ -192,10 +179,10 @@ func (u *startup) learn() error {
 
 // override applies the server file to a learned dialect.
 func (s *server) override(d *wire.Dialect) {
-	if whole := s.Wire.WholeLog; whole != nil {
+	if whole := s.file.Wire.WholeLog; whole != nil {
 		d.WholeLog, d.Untested = *whole, d.Untested&^wire.SendsWholeLog
 	}
-	d.Volatile = slices.ContainsFunc(s.SkipFaults, func(t serverfile.Text) bool {
+	d.Volatile = slices.ContainsFunc(s.file.SkipFaults, func(t serverfile.Text) bool {
 		return subject.Fault(t.Text) == subject.FaultCrash
 	})
 }

@@ -18,7 +18,7 @@ import (
 )
 
 // load reads a server file, and locates its programs.
-func load(ctx context.Context, name string, args []string) (*server, error) {
+func load(ctx context.Context, name string, args []string) (*description, error) {
 	src, dir, err := source(name)
 	if err != nil {
 		return nil, err
@@ -34,8 +34,8 @@ func load(ctx context.Context, name string, args []string) (*server, error) {
 // start at dir, which may be empty.
 func prepare(
 	ctx context.Context, name string, file *serverfile.File, src []byte, dir string, args []string,
-) (_ *server, err error) {
-	s := &server{File: file, args: slices.Clone(args)}
+) (_ *description, err error) {
+	s := &description{file: file, args: slices.Clone(args)}
 	if _, err := native.Probe(); err != nil {
 		return nil, err
 	}
@@ -57,20 +57,19 @@ func prepare(
 		return nil, err
 	}
 	s.programs.Hash(fmt.Appendf(src, "%q", slices.Concat(args, file.Variables)))
-	if public := s.Client.TLS.Public; public != nil {
+	if public := s.file.Client.TLS.Public; public != nil {
 		s.programs.Hash(public)
 	}
 	if err := s.loadWorkload(name, dir); err != nil {
 		return nil, err
 	}
-	s.found.Timing, s.found.Operations = s.Timing(), declaredOperations(&s.Client)
 	if err := s.loadSchema(name, dir); err != nil {
 		return nil, err
 	}
 	if err := s.loadDecoders(name, dir); err != nil {
 		return nil, err
 	}
-	for _, p := range s.Layout.Descriptions() {
+	for _, p := range s.file.Layout.Descriptions() {
 		for _, g := range p.Files {
 			if g.From != nil {
 				s.programs.Hash([]byte(g.Text.Text))
@@ -81,7 +80,7 @@ func prepare(
 }
 
 // locatePrograms prepares every command line for the host on which it runs.
-func (s *server) locatePrograms(name, dir string) error {
+func (s *description) locatePrograms(name, dir string) error {
 	locate := func(p *serverfile.Placement, commands []*[]serverfile.Template) error {
 		for _, command := range commands {
 			var err error
@@ -98,21 +97,21 @@ func (s *server) locatePrograms(name, dir string) error {
 		}
 		return nil
 	}
-	for _, p := range s.Layout.Descriptions() {
+	for _, p := range s.file.Layout.Descriptions() {
 		if err := locate(p, p.Commands()); err != nil {
 			return err
 		}
 	}
-	return locate(s.Layout.Main(1), s.Commands())
+	return locate(s.file.Layout.Main(1), s.file.Commands())
 }
 
 // allCommands returns every command line that may run, starting with that of n1.
-func (s *server) allCommands() []*[]serverfile.Template {
+func (s *description) allCommands() []*[]serverfile.Template {
 	var commands []*[]serverfile.Template
-	for _, p := range s.Layout.Descriptions() {
+	for _, p := range s.file.Layout.Descriptions() {
 		commands = append(commands, p.Commands()...)
 	}
-	return append(commands, s.Commands()...)
+	return append(commands, s.file.Commands()...)
 }
 
 // source returns the text of a server file and its directory, which is empty for a built-in file.
@@ -133,7 +132,7 @@ func source(name string) (src []byte, dir string, err error) {
 }
 
 // resolve replaces the paths in a command line by the paths that the guest sees.
-func (s *server) resolve(command *[]serverfile.Template) error {
+func (s *description) resolve(command *[]serverfile.Template) error {
 	var args []string
 	for _, t := range *command {
 		args = append(args, t.Text)

@@ -60,7 +60,7 @@ func (w *stopwatch) delivered(m *wire.Message, now time.Duration) {
 }
 
 // await runs the simulation until the condition holds, and reports whether it does.
-func (d *driver) await(condition func() bool) bool {
+func (d *trial) await(condition func() bool) bool {
 	limit := measureLimit
 	if longest := slices.Max(d.stopwatch.silence[:]); longest > 0 {
 		limit = min(limit, max(probeRounds*longest, minMeasureLimit))
@@ -69,7 +69,7 @@ func (d *driver) await(condition func() bool) bool {
 }
 
 // measureHeartbeat returns the median interval between the messages of an idle leader, or 0.
-func (d *driver) measureHeartbeat() time.Duration {
+func (d *trial) measureHeartbeat() time.Duration {
 	w := &d.stopwatch
 	w.gaps, w.beat = nil, [sim.MaxNodes + 1]time.Duration{}
 	if !d.await(func() bool { return len(w.gaps) >= heartbeatSamples }) {
@@ -80,7 +80,7 @@ func (d *driver) measureHeartbeat() time.Duration {
 
 // measureElections cuts followers off from the leader, one at a time, and returns how long each candidate had
 // gone without hearing from it.
-func (u *startup) measureElections(count int, heartbeat time.Duration) []time.Duration {
+func (u *trial) measureElections(count int, heartbeat time.Duration) []time.Duration {
 	var samples []time.Duration
 	w := &u.stopwatch
 	attempts := 0
@@ -121,32 +121,32 @@ func (w *stopwatch) followed(after time.Duration) bool {
 }
 
 // measureTiming replaces the timeouts that the file does not give by measured ones.
-func (u *startup) measureTiming() {
-	if u.TakesTimeouts() && u.ElectionTimeout == nil {
+func (u *trial) measureTiming() {
+	if u.file.TakesTimeouts() && u.file.ElectionTimeout == nil {
 		u.measureElections(1, 0) // shows the vote request of a node that has entries
 		return
 	}
 	heartbeat := u.heartbeat
-	if u.ElectionTimeout != nil {
+	if u.file.ElectionTimeout != nil {
 		u.measureElections(1, 0)
 	} else if samples := u.measureElections(electionSamples, heartbeat); len(samples) > 0 {
 		u.found.Timing = estimate(u.found.Timing, samples)
 		if t := &u.found.Timing; t.ElectionMin <= heartbeat { // no leader would last with such a timeout
 			t.ElectionMin = rounded((heartbeat + slices.Min(samples)) / 2)
 		}
-		u.detailf("measured election timeout: %v..%v", u.found.Timing.ElectionMin, u.found.Timing.ElectionMax)
+		u.found.detailf("measured election timeout: %v..%v", u.found.Timing.ElectionMin, u.found.Timing.ElectionMax)
 	} else {
 		u.noteAssumedTimeout()
 	}
 	if heartbeat > 0 && heartbeat < u.found.Timing.ElectionMin {
 		u.found.Timing.Heartbeat = heartbeat
-		u.detailf("measured heartbeat: %v", heartbeat)
+		u.found.detailf("measured heartbeat: %v", heartbeat)
 	}
 }
 
-func (u *startup) noteAssumedTimeout() {
-	if !u.TakesTimeouts() && u.ElectionTimeout == nil {
-		u.notef("assuming an election timeout of %v..%v; set election_timeout if it differs",
+func (u *trial) noteAssumedTimeout() {
+	if !u.file.TakesTimeouts() && u.file.ElectionTimeout == nil {
+		u.found.notef("assuming an election timeout of %v..%v; set election_timeout if it differs",
 			u.found.Timing.ElectionMin, u.found.Timing.ElectionMax)
 	}
 }

@@ -11,12 +11,12 @@ import (
 
 // placements returns the hosts that the run has, whether or not they are up.
 func (h *host) placements() []*serverfile.Placement {
-	return h.server.Layout.All(h.Env.World().Nodes())
+	return h.file.Layout.All(h.env.World().Nodes())
 }
 
 // configureNetwork gives the kernel its addresses, and the names of all hosts.
 func (h *host) configureNetwork(c *kernel.Config) {
-	layout := h.server.Layout
+	layout := h.file.Layout
 	c.Name, c.Addr, c.ExtraAddrs = h.spec.Names()[0], h.spec.Addr, h.spec.ExtraAddrs
 	if layout.Subnet.Contains(c.Addr) {
 		c.PrefixBits = layout.Subnet.Bits()
@@ -40,7 +40,7 @@ func (h *host) configureNetwork(c *kernel.Config) {
 		c.Hosts[name], _ = layout.ExtraHost(h.spec, name)
 	}
 	c.Redirect = h.redirect
-	if h.server.SharesLocalhost() {
+	if h.file.SharesLocalhost() {
 		c.Forward = h.listener
 	}
 	h.names = maps.Clone(c.Hosts)
@@ -54,7 +54,7 @@ func (h *host) configureNetwork(c *kernel.Config) {
 
 // redirect leads a port of the gateway to the host that publishes it.
 func (h *host) redirect(to netip.AddrPort) netip.AddrPort {
-	if to.Addr() != h.server.Layout.Gateway {
+	if to.Addr() != h.file.Layout.Gateway {
 		return to
 	}
 	for _, p := range h.placements() {
@@ -62,7 +62,7 @@ func (h *host) redirect(to netip.AddrPort) netip.AddrPort {
 			return netip.AddrPortFrom(p.Addr, port)
 		}
 	}
-	if addr, ok := h.listener(to.Port()); ok && h.server.SharesLocalhost() {
+	if addr, ok := h.listener(to.Port()); ok && h.file.SharesLocalhost() {
 		return netip.AddrPortFrom(addr, to.Port())
 	}
 	return to
@@ -73,7 +73,7 @@ func (h *host) redirect(to netip.AddrPort) netip.AddrPort {
 func (h *host) listener(port uint16) (netip.Addr, bool) {
 	c := h.cluster
 	for _, p := range h.placements() {
-		if other := c.record(p).host; other != nil && other.up() && slices.Contains(other.Kernel.Listening(), port) {
+		if other := c.record(p).host; other != nil && other.up() && slices.Contains(other.machine.Kernel.Listening(), port) {
 			c.listeners[port] = p.Addr
 			break
 		}

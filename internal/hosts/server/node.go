@@ -6,9 +6,10 @@ import (
 
 	"raftsim/internal/hosts/native"
 	"raftsim/internal/hosts/serverclient"
+	"raftsim/internal/hosts/serverfile"
+	"raftsim/internal/model/operator"
 	"raftsim/internal/wire"
 	"raftsim/raft"
-	"raftsim/raft/kv"
 	"raftsim/raft/replica"
 	"raftsim/sim"
 )
@@ -24,8 +25,14 @@ const (
 
 // node is one boot of a node's hosts, with its client.
 type node struct {
-	// host is the main host, and the first of hosts.
-	*host
+	id      raft.NodeID
+	env     native.Env
+	server  *server
+	file    *serverfile.File
+	cluster *cluster
+	// main is the first of hosts, and machine is its computer.
+	main    *host
+	machine *native.Host
 	hosts   []*host
 	options replica.Options
 
@@ -33,14 +40,7 @@ type node struct {
 	retiming bool
 	down     bool
 
-	transport *serverclient.Transport
-	client    serverclient.Client
-	// replied, if set, is called for each reply of the client.
-	replied func(kv.Request, serverclient.Reply)
-	// lastError is the reason for the latest failed request.
-	lastError error
-	// responses is kept only in runs that are logged.
-	responses map[replica.ClientID]response
+	gateway gateway
 	// served is set once a request has succeeded. An exit of a daemon clears only servedSinceStart.
 	served, servedSinceStart bool
 
@@ -58,7 +58,9 @@ type node struct {
 	traffic     [sim.MaxNodes + 1]traffic // by sender
 	// changing is set while a membership command is in progress.
 	changing bool
-	operated
+	upgraded bool
+	// observer, if set, receives the node's log lines and file operations.
+	observer func(operator.Occurrence)
 }
 
 func (s *server) boot(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
@@ -74,20 +76,21 @@ func (s *server) bootNode(id raft.NodeID, env replica.Env, o replica.Options, so
 	if err != nil {
 		return nil, err
 	}
-	if limit := s.Layout.MaxNodes(); int(id) > limit {
-		err := fmt.Errorf("%s has addresses and commands for only %d nodes; use a smaller cluster", s.Name.Text, limit)
+	if limit := s.file.Layout.MaxNodes(); int(id) > limit {
+		err := fmt.Errorf("%s has addresses and commands for only %d nodes; use a smaller cluster", s.file.Name.Text, limit)
 		machine.Abort(err)
 		return nil, err
 	}
-	n := &node{options: o, logged: state{role: raft.Follower}}
 	c := clusterOf(machine.Env, o, source)
-	if s.Disk.Text == "posix" {
+	n := &node{id: id, env: machine.Env, server: s, file: s.file, cluster: c, machine: machine, options: o}
+	n.logged, n.gateway, n.backlog = state{role: raft.Follower}, gateway{node: n}, backlog{machine: machine}
+	if s.file.Disk.Text == "posix" {
 		machine.Env.Drive().POSIX = true
 	}
 	c.booted(id, raft.FirstIncarnation+raft.Incarnation(machine.Env.Wipes()), o.Voters)
-	for _, spec := range s.Layout.Hosts(id) {
+	for _, spec := range s.file.Layout.Hosts(id) {
 		if !spec.IsMain() {
-			machine = n.AddHost(spec.Name)
+			machine = n.machine.AddHost(spec.Name)
 		}
 		h, err := c.powerOn(s, machine, spec, n)
 		if err != nil {
@@ -96,9 +99,10 @@ func (s *server) bootNode(id raft.NodeID, env replica.Env, o replica.Options, so
 		n.hosts = append(n.hosts, h)
 	}
 	c.nodes[id] = n
-	n.transport = &serverclient.Transport{Host: clientHost{n.Kernel}, Secure: n.tlsHost(), Names: n.names}
-	if n.Pristine() && !n.joins() {
-		n.after(time.Duration(id-1)*min(o.Timeouts.ElectionMin/5, maxStagger), n.scheduleStart)
+	g := &n.gateway
+	g.transport = &serverclient.Transport{Host: clientHost{n.machine.Kernel}, Secure: g.tlsHost(), Names: n.main.names}
+	if n.machine.Pristine() && !n.joins() {
+		n.main.after(time.Duration(id-1)*min(o.Timeouts.ElectionMin/5, maxStagger), n.scheduleStart)
 	} else {
 		n.scheduleStart()
 	}
@@ -107,11 +111,11 @@ func (s *server) bootNode(id raft.NodeID, env replica.Env, o replica.Options, so
 
 // bootServices boots the hosts that are no node, with the first node of a run.
 func (n *node) bootServices() error {
-	for _, spec := range n.server.Layout.Services {
+	for _, spec := range n.file.Layout.Services {
 		if n.cluster.host(spec) != nil {
 			continue
 		}
-		h, err := n.cluster.powerOn(n.server, n.NewService(spec.Name), spec, nil)
+		h, err := n.cluster.powerOn(n.server, n.machine.NewService(spec.Name), spec, nil)
 		if err != nil {
 			return err
 		}
@@ -121,7 +125,7 @@ func (n *node) bootServices() error {
 }
 
 func (h *host) startDelay() time.Duration {
-	return time.Duration(h.Env.Draw("server start", uint64(maxStartDelay)))
+	return time.Duration(h.env.Draw("server start", uint64(maxStartDelay)))
 }
 
 // scheduleStart starts the daemons of all the node's hosts after a short delay.
@@ -151,8 +155,8 @@ func (n *node) Close() error {
 	n.noteParticipation()
 	n.down = true
 	if d := n.cluster.decoder; d != nil {
-		d.powerless = n.Env.World().Disk(n.ID).Unsynced != sim.FateKept
-		defer func() { d.powerless, d.states[n.ID] = false, state{} }()
+		d.powerless = n.env.World().Disk(n.id).Unsynced != sim.FateKept
+		defer func() { d.powerless, d.states[n.id] = false, state{} }()
 	}
-	return n.Host.Close()
+	return n.machine.Close()
 }

@@ -14,10 +14,11 @@ import (
 
 // This file explains what the hosts of the start-up check have run into.
 
+type hostList []*host
+
 // hosts returns the hosts that have booted.
-func (d *driver) hosts() []*host {
-	var hosts []*host
-	for _, p := range d.Layout.All(d.StartupNodes()) {
+func (d *trial) hosts() (hosts hostList) {
+	for _, p := range d.file.Layout.All(d.file.StartupNodes()) {
 		if d.cluster != nil && d.cluster.host(p) != nil {
 			hosts = append(hosts, d.cluster.host(p))
 		}
@@ -26,8 +27,8 @@ func (d *driver) hosts() []*host {
 }
 
 // waitingHost returns a host of a node that depends_on has not let start yet, or nil.
-func (d *driver) waitingHost() *host {
-	for _, h := range d.hosts() {
+func (hosts hostList) waitingHost() *host {
+	for _, h := range hosts {
 		if h.node != nil && h.waitingFor != nil {
 			return h
 		}
@@ -36,7 +37,7 @@ func (d *driver) waitingHost() *host {
 }
 
 // explainWait follows the dependencies of a host to the one that holds it up.
-func (d *driver) explainWait(h *host) error {
+func (d *trial) explainWait(h *host) error {
 	cause := d.cluster.host(h.waitingFor)
 	for cause.waitingFor != nil {
 		cause = d.cluster.host(cause.waitingFor)
@@ -54,20 +55,20 @@ func (d *driver) explainWait(h *host) error {
 }
 
 // orderAllowance returns the time that the deadline of the check is extended by, for the health checks.
-func (d *driver) orderAllowance() (total time.Duration) {
+func (hosts hostList) orderAllowance() (total time.Duration) {
 	const limit = 10 * time.Minute
-	for _, h := range d.hosts() {
-		if r := d.cluster.record(h.spec); h.checkingHealth && !r.healthy {
+	for _, h := range hosts {
+		if r := h.cluster.record(h.spec); h.checkingHealth && !r.healthy {
 			total = max(total, r.startedAt+patience(h.spec.Healthcheck))
 		}
 	}
-	return min(max(total, d.lastDelayedStart()), limit)
+	return min(max(total, hosts.lastDelayedStart()), limit)
 }
 
 // lastDelayedStart returns the latest time at which depends_on, init or a restart policy let a node's daemon start.
-func (d *driver) lastDelayedStart() (latest time.Duration) {
-	for _, h := range d.hosts() {
-		r := d.cluster.record(h.spec)
+func (hosts hostList) lastDelayedStart() (latest time.Duration) {
+	for _, h := range hosts {
+		r := h.cluster.record(h.spec)
 		if h.node != nil && (h.spec.DependsOn != nil || h.spec.Init != nil) {
 			latest = max(latest, r.startedAt)
 		}
@@ -81,49 +82,50 @@ func (d *driver) lastDelayedStart() (latest time.Duration) {
 }
 
 // noteHosts records the time that the start order takes, and the exits during a check that has passed.
-func (d *driver) noteHosts() {
-	if delay := d.lastDelayedStart(); delay > 0 {
+func (d *trial) noteHosts() {
+	if delay := d.hosts().lastDelayedStart(); delay > 0 {
 		d.found.Timing.Startup += rounded(delay)
 	}
-	relays := slices.ContainsFunc(d.hosts(), func(h *host) bool { return h.node == nil && len(h.Kernel.Listening()) > 0 })
-	if relays && d.decoder != nil && d.decoder.lastID == 0 && d.StartupNodes() > 1 {
-		d.notef("the nodes do not connect to each other; if they talk through a service, partitions do not separate them")
+	relays := func(h *host) bool { return h.node == nil && len(h.machine.Kernel.Listening()) > 0 }
+	if slices.ContainsFunc(d.hosts(), relays) && d.decoder != nil && d.decoder.lastID == 0 && d.file.StartupNodes() > 1 {
+		d.found.notef("the nodes do not connect to each other; " +
+			"if they talk through a service, partitions do not separate them")
 	}
 	for _, h := range d.hosts() {
 		if r := d.cluster.record(h.spec); r.lastExit != nil && r.lastExit.Exit.Code != 0 {
-			d.notef("without faults, %s", describeExits(h, r))
+			d.found.notef("without faults, %s", describeExits(h, r))
 		}
 	}
 }
 
 func describeExits(h *host, r *hostRecord) string {
 	if r.exits > 1 {
-		return fmt.Sprintf("%v has exited %d times; the last time, %v", h, r.exits, r.lastExit)
+		return fmt.Sprintf("%v has exited %d times; the last time, %v", h.machine, r.exits, r.lastExit)
 	}
-	return fmt.Sprintf("on %v, %v", h, r.lastExit)
+	return fmt.Sprintf("on %v, %v", h.machine, r.lastExit)
 }
 
 // obstacles names what the hosts have tried in vain, with the key of the server file that may help, and what they
 // keep repeating.
-func (d *driver) obstacles() string {
+func (d *trial) obstacles() string {
 	var refused, unreachable, unresolved, readOnly, exits []string
 	remedy := "check the ports"
 	for _, h := range d.hosts() {
-		for _, address := range h.Kernel.Refused() {
+		for _, address := range h.machine.Kernel.Refused() {
 			if d.listens(h, address) {
 				continue // it had not started yet
 			}
 			refused = append(refused, d.describeAddress(address))
-			ownHealthCheck := d.cluster.record(h.spec).unhealthy != nil && !d.missesPeerAtLocalhost()
-			if d.Layout.At(address.Addr()) == nil && !d.SharesLocalhost() && !ownHealthCheck {
+			ownHealthCheck := d.cluster.record(h.spec).unhealthy != nil && !d.hosts().missesPeerAtLocalhost()
+			if d.file.Layout.At(address.Addr()) == nil && !d.file.SharesLocalhost() && !ownHealthCheck {
 				remedy = "if those are other nodes, set localhost: shared"
 			}
 		}
-		for _, address := range h.Unreachable() {
+		for _, address := range h.machine.Unreachable() {
 			unreachable = append(unreachable, address.String())
 		}
-		unresolved = append(unresolved, h.Kernel.Unresolved()...)
-		readOnly = append(readOnly, h.Kernel.ReadOnlyPaths()...)
+		unresolved = append(unresolved, h.machine.Kernel.Unresolved()...)
+		readOnly = append(readOnly, h.machine.Kernel.ReadOnlyPaths()...)
 		r := d.cluster.record(h.spec)
 		if r.lastExit != nil && (r.exits > 1 || r.final != nil && r.final.Exit.Code != 0) {
 			exits = append(exits, "\n"+describeExits(h, r))
@@ -133,35 +135,35 @@ func (d *driver) obstacles() string {
 	return obstacle("refused connections", refused, remedy) +
 		obstacle("addresses that no host has", unreachable, "see ip, ports and services") +
 		obstacle("unresolved names", unresolved, "see hostnames") + obstacle("read-only paths", readOnly, "see data") +
-		d.loopbackListeners() + strings.Join(exits[:min(len(exits), maxObstacles)], "") + d.repetitions()
+		d.loopbackListeners() + strings.Join(exits[:min(len(exits), maxObstacles)], "") + d.watchdog.repetitions()
 }
 
 // describeAddress adds the name of the host, if the file gives it one.
-func (d *driver) describeAddress(address netip.AddrPort) string {
-	if p := d.Layout.At(address.Addr()); p != nil && (p.Service != nil || !p.IsMain()) {
+func (d *trial) describeAddress(address netip.AddrPort) string {
+	if p := d.file.Layout.At(address.Addr()); p != nil && (p.Service != nil || !p.IsMain()) {
 		return fmt.Sprintf("%s:%d", p.Name, address.Port())
 	}
 	return address.String()
 }
 
 // listens reports whether an address, as a host sees it, has a listener that accepts the host's connections.
-func (d *driver) listens(from *host, address netip.AddrPort) bool {
-	to := d.Layout.At(address.Addr())
+func (d *trial) listens(from *host, address netip.AddrPort) bool {
+	to := d.file.Layout.At(address.Addr())
 	return slices.ContainsFunc(d.hosts(), func(h *host) bool {
 		if to != nil {
-			return h.spec == to && h.Kernel.Accepts(address)
+			return h.spec == to && h.machine.Kernel.Accepts(address)
 		}
-		return (h == from || d.SharesLocalhost()) && slices.Contains(h.Kernel.Listening(), address.Port())
+		return (h == from || d.file.SharesLocalhost()) && slices.Contains(h.machine.Kernel.Listening(), address.Port())
 	})
 }
 
 // loopbackListeners names the ports that other hosts were refused at, because the program listens only on localhost.
-func (d *driver) loopbackListeners() string {
+func (d *trial) loopbackListeners() string {
 	var addresses []string
 	for _, from := range d.hosts() {
-		for _, address := range from.Kernel.Refused() {
-			if h := d.hostAt(address.Addr()); h != nil && !h.Kernel.Accepts(address) &&
-				slices.Contains(h.Kernel.Listening(), address.Port()) {
+		for _, address := range from.machine.Kernel.Refused() {
+			if h := d.hostAt(address.Addr()); h != nil && !h.machine.Kernel.Accepts(address) &&
+				slices.Contains(h.machine.Kernel.Listening(), address.Port()) {
 				addresses = append(addresses, d.describeAddress(address))
 			}
 		}
@@ -169,16 +171,16 @@ func (d *driver) loopbackListeners() string {
 	return obstacle("listening only on localhost", addresses, "bind to 0.0.0.0 or {ip}, or set localhost: shared")
 }
 
-func (d *driver) hostAt(addr netip.Addr) *host {
-	if p := d.Layout.At(addr); p != nil {
+func (d *trial) hostAt(addr netip.Addr) *host {
+	if p := d.file.Layout.At(addr); p != nil {
 		return d.cluster.host(p)
 	}
 	return nil
 }
 
 // silentNode returns a node that has started but listens on no TCP port, or nil.
-func (d *driver) silentNode() *node {
-	for id := raft.NodeID(1); int(id) <= d.StartupNodes(); id++ {
+func (d *trial) silentNode() *node {
+	for id := raft.NodeID(1); int(id) <= d.file.StartupNodes(); id++ {
 		if n := d.cluster.nodes[id]; !n.serves() {
 			return n
 		}

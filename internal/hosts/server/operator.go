@@ -30,21 +30,14 @@ const (
 
 var _ operator.Server = (*node)(nil)
 
-// operated is the state that an operator's work adds to a node.
-type operated struct {
-	upgraded bool
-	// observer, if set, receives the node's log lines and file operations.
-	observer func(operator.Occurrence)
-}
-
 // operatorCapabilities returns what the server file lets an operator do.
 func (s *server) operatorCapabilities() *capability.Operator {
-	o := &capability.Operator{Actions: s.ActionNames(), Upgrade: s.Upgrade != nil, Landmarks: s.found.Landmarks}
-	for _, pattern := range s.Rot {
+	o := &capability.Operator{Actions: s.file.ActionNames(), Upgrade: s.file.Upgrade != nil, Landmarks: s.found.Landmarks}
+	for _, pattern := range s.file.Rot {
 		o.Rot = append(o.Rot, pattern.Text)
 	}
 	for _, name := range []string{"compact", "snapshot"} {
-		if s.Actions[name] != nil {
+		if s.file.Actions[name] != nil {
 			o.Snapshot = name
 		}
 	}
@@ -58,31 +51,31 @@ func (s *server) operatorFaults() []subject.Fault {
 	if !s.skips(subject.FaultCrash) {
 		faults = append(faults, subject.FaultStop, subject.FaultUpgrade)
 	}
-	if s.Rot != nil {
+	if s.file.Rot != nil {
 		faults = append(faults, subject.FaultCorruption)
 	}
 	return slices.DeleteFunc(faults, s.skips)
 }
 
 func (s *server) skips(fault subject.Fault) bool {
-	return slices.ContainsFunc(s.SkipFaults, func(t serverfile.Text) bool { return subject.Fault(t.Text) == fault })
+	return slices.ContainsFunc(s.file.SkipFaults, func(t serverfile.Text) bool { return subject.Fault(t.Text) == fault })
 }
 
 // runOwnSteps runs steps that concern the node itself, in its next event. done receives what they have captured.
 func (n *node) runOwnSteps(steps []serverfile.Step, done func(captured serverfile.Vars, err error)) {
-	n.Kernel.After(0, func() {
-		self := &member{id: n.ID, captured: serverfile.Vars{"number": strconv.FormatInt(n.cluster.number(), 10)}}
+	n.machine.Kernel.After(0, func() {
+		self := &member{id: n.id, captured: serverfile.Vars{"number": strconv.FormatInt(n.cluster.number(), 10)}}
 		n.runSteps(steps, self, func(err error) { done(self.captured, err) })
 	})
 }
 
 // Run implements [operator.Server].
 func (n *node) Run(action string, done func(error)) {
-	n.runOwnSteps(n.server.Actions[action], func(_ serverfile.Vars, err error) {
+	n.runOwnSteps(n.file.Actions[action], func(_ serverfile.Vars, err error) {
 		if err != nil {
-			n.Log(fmt.Sprintf("raftsim: %s: %v", action, err))
+			n.machine.Log(fmt.Sprintf("raftsim: %s: %v", action, err))
 		} else {
-			n.Log(fmt.Sprintf("raftsim: %s: done", action))
+			n.machine.Log(fmt.Sprintf("raftsim: %s: done", action))
 		}
 		done(err)
 	})
@@ -90,7 +83,7 @@ func (n *node) Run(action string, done func(error)) {
 
 // Digest implements [operator.Server].
 func (n *node) Digest(done func(operator.Digest, error)) {
-	n.runOwnSteps(n.server.Operator.Digest, func(captured serverfile.Vars, err error) {
+	n.runOwnSteps(n.file.Operator.Digest, func(captured serverfile.Vars, err error) {
 		digest := operator.Digest{Hash: captured[serverfile.DigestHash]}
 		if index, ok := captured[serverfile.DigestIndex]; ok && err == nil {
 			digest.Indexed = true
@@ -107,9 +100,9 @@ func (n *node) Digest(done func(operator.Digest, error)) {
 			digest.Hash = fmt.Sprintf("sha256:%.8x", sha256.Sum256([]byte(digest.Hash)))
 		}
 		if err != nil {
-			n.Log(fmt.Sprintf("raftsim: digest: %v", err))
+			n.machine.Log(fmt.Sprintf("raftsim: digest: %v", err))
 		} else {
-			n.Log(fmt.Sprintf("raftsim: digest: %v", digest))
+			n.machine.Log(fmt.Sprintf("raftsim: digest: %v", digest))
 		}
 		done(digest, err)
 	})
@@ -117,15 +110,15 @@ func (n *node) Digest(done func(operator.Digest, error)) {
 
 // Exec implements [operator.Server].
 func (n *node) Exec(command string, stdout, stderr func([]byte), exited func(code int)) {
-	vars := n.vars()
+	vars := n.main.vars()
 	for name := range strings.FieldsSeq("name id ip dir here peers others") { // other braces belong to the shell
 		command = strings.ReplaceAll(command, "{"+name+"}", vars[name])
 	}
-	n.Kernel.After(0, func() {
+	n.machine.Kernel.After(0, func() {
 		var process *kernel.Process
-		cancel := n.Kernel.After(commandTimeout, func() { process.KillSession() })
-		process = n.start(kernel.Command{
-			Args: n.shell(command), Stdout: stdout, Stderr: stderr,
+		cancel := n.machine.Kernel.After(commandTimeout, func() { process.KillSession() })
+		process = n.main.start(kernel.Command{
+			Args: n.main.shell(command), Stdout: stdout, Stderr: stderr,
 			Exited: func(exit kernel.Exit) {
 				cancel()
 				exited(exit.Code)
@@ -136,20 +129,20 @@ func (n *node) Exec(command string, stdout, stderr func([]byte), exited func(cod
 
 // shell returns the arguments that run a command line. It also finds the programs on the user's PATH and beside the
 // server. A root file system without a shell gets the words as they are.
-func (n *node) shell(command string) []string {
+func (h *host) shell(command string) []string {
 	const sh = "/bin/sh"
-	search := path.Dir(n.server.programs.Main()) + ":" + os.Getenv("PATH")
-	if n.Kernel.Exists(sh) {
+	search := path.Dir(h.server.desc.programs.Main()) + ":" + os.Getenv("PATH")
+	if h.machine.Kernel.Exists(sh) {
 		return []string{sh, "-c", `PATH="$PATH:$1"; shift; ` + command, "sh", search}
 	}
 	args := strings.Fields(command)
-	for _, setting := range n.command(&n.spec.Program, kernel.Command{Args: args}).Env {
+	for _, setting := range h.command(&h.spec.Program, kernel.Command{Args: args}).Env {
 		if dirs, ok := strings.CutPrefix(setting, "PATH="); ok {
 			search = dirs + ":" + search
 		}
 	}
 	for dir := range strings.SplitSeq(search, ":") {
-		if program := path.Join(dir, args[0]); !strings.Contains(args[0], "/") && n.Kernel.Exists(program) {
+		if program := path.Join(dir, args[0]); !strings.Contains(args[0], "/") && h.machine.Kernel.Exists(program) {
 			args[0] = program
 		}
 	}
@@ -158,13 +151,13 @@ func (n *node) shell(command string) []string {
 
 // Stop implements [operator.Server].
 func (n *node) Stop(stopped func()) (grace time.Duration) {
-	n.Kernel.After(0, func() {
-		n.Log("raftsim: stopping the server")
+	n.machine.Kernel.After(0, func() {
+		n.machine.Log("raftsim: stopping the server")
 		n.stop(true, func(exits []*native.ExitError) {
 			for _, exit := range exits {
 				n.checkShutdown(exit)
 			}
-			n.Kernel.After(shutdownLinger, stopped)
+			n.machine.Kernel.After(shutdownLinger, stopped)
 		})
 	})
 	for _, h := range n.hosts {
@@ -180,36 +173,36 @@ func (n *node) Stop(stopped func()) (grace time.Duration) {
 // a crash.
 func (n *node) checkShutdown(exit *native.ExitError) {
 	_, crashed := crashSignals()[exit.Exit.Signal]
-	switch status := n.cluster.member(n.ID).status; {
+	switch status := n.cluster.member(n.id).status; {
 	case status == absent || status == removing:
 	case crashed || exit.Panicked():
 		exit.Program += ", while shutting down,"
-		n.Crashed(exit)
+		n.machine.Crashed(exit)
 	case exit.Exit.Signal == int(syscall.SIGKILL):
-		n.Warn(exit.Program + " was killed, because it still ran at the end of its grace period")
+		n.machine.Warn(exit.Program + " was killed, because it still ran at the end of its grace period")
 	}
 }
 
 // Kill implements [operator.Server].
 func (n *node) Kill(grace time.Duration) {
 	if n.running() {
-		n.Log(fmt.Sprintf("raftsim: killing the server after %v", grace))
+		n.machine.Log(fmt.Sprintf("raftsim: killing the server after %v", grace))
 	}
 	for _, h := range n.hosts {
 		for _, d := range h.daemons {
 			// A shorter grace period is the scenario's way of interrupting the shutdown.
-			if _, own := d.program.Stop(); d.process != nil && grace >= own && !n.Env.World().Paused(n.ID) {
-				n.Warn(d.title() + " was killed, because it still ran at the end of its grace period")
+			if _, own := d.program.Stop(); d.process != nil && grace >= own && !n.env.World().Paused(n.id) {
+				n.machine.Warn(d.title() + " was killed, because it still ran at the end of its grace period")
 			}
 		}
-		h.Kernel.Kill()
+		h.machine.Kernel.Kill()
 	}
 }
 
 // UseUpgrade implements [operator.Server].
 func (n *node) UseUpgrade() {
 	n.upgraded = true
-	n.Log("raftsim: using the upgrade command")
+	n.machine.Log("raftsim: using the upgrade command")
 }
 
 // Observe implements [operator.Server].
@@ -221,7 +214,7 @@ func (n *node) Observe(observer func(operator.Occurrence)) {
 		kernel.FileRemove: script.EventFileRemove,
 	}
 	for _, h := range n.hosts {
-		h.Kernel.WatchFiles(func(e kernel.FileEvent) {
+		h.machine.Kernel.WatchFiles(func(e kernel.FileEvent) {
 			if !n.down { // a crash closes the files
 				observer(operator.Occurrence{Event: events[e.Op], Text: e.Path, OldPath: e.OldPath})
 			}
@@ -238,20 +231,20 @@ func (n *node) observeLine(line string) {
 // StallSyncs implements [operator.Server].
 func (n *node) StallSyncs(stalls func(path string) bool) {
 	for _, h := range n.hosts {
-		h.Stalls = stalls
+		h.machine.Stalls = stalls
 	}
 }
 
 // ResumeSyncs implements [operator.Server].
 func (n *node) ResumeSyncs() {
 	for _, h := range n.hosts {
-		h.Host.ResumeSyncs()
+		h.machine.ResumeSyncs()
 	}
 }
 
 // Yield implements [operator.Server].
 func (n *node) Yield() {
 	for _, h := range n.hosts {
-		h.Kernel.Yield()
+		h.machine.Kernel.Yield()
 	}
 }

@@ -52,7 +52,7 @@ func (c *cluster) host(p *serverfile.Placement) *host { return c.record(p).host 
 func (h *host) awaited(condition string) bool {
 	for _, p := range h.placements() {
 		for _, key := range slices.Sorted(maps.Keys(p.DependsOn)) {
-			if p != h.spec && p.DependsOn[key].Text == condition && h.server.Layout.Dependency(p, key) == h.spec {
+			if p != h.spec && p.DependsOn[key].Text == condition && h.file.Layout.Dependency(p, key) == h.spec {
 				return true
 			}
 		}
@@ -67,7 +67,7 @@ func (h *host) dependenciesReady() bool {
 		return true
 	}
 	for _, key := range slices.Sorted(maps.Keys(h.spec.DependsOn)) {
-		p, condition := h.server.Layout.Dependency(h.spec, key), h.spec.DependsOn[key].Text
+		p, condition := h.file.Layout.Dependency(h.spec, key), h.spec.DependsOn[key].Text
 		r := h.cluster.record(p)
 		switch {
 		case p == h.spec || r.host == nil || !r.host.up() || r.host.node != nil && !r.host.node.admitted():
@@ -79,7 +79,7 @@ func (h *host) dependenciesReady() bool {
 		default:
 			h.waitingFor = p
 			if r.final != nil && h.node != nil && !h.server.surveying {
-				r.host.Abort(fmt.Errorf("%w, so %s cannot start; see depends_on on line %d",
+				r.host.machine.Abort(fmt.Errorf("%w, so %s cannot start; see depends_on on line %d",
 					r.final, h.spec.Name, h.spec.DependsOn[key].Line))
 			}
 			return false
@@ -92,7 +92,7 @@ func (h *host) dependenciesReady() bool {
 func (h *host) started() {
 	r := h.cluster.record(h.spec)
 	if !r.started {
-		r.started, r.startedAt = true, h.Env.World().Now()
+		r.started, r.startedAt = true, h.env.World().Now()
 	}
 	if !r.healthy && !h.checkingHealth && (h.awaited(serverfile.Healthy) || h.awaited(serverfile.Checked)) {
 		h.checkingHealth = true
@@ -116,21 +116,21 @@ func (h *host) checkHealth() {
 	output := &native.Tail{}
 	lines := &native.Lines{Each: output.Add}
 	var process *kernel.Process
-	cancel := h.Kernel.After(check.Timeout, func() { process.KillSession() })
+	cancel := h.machine.Kernel.After(check.Timeout, func() { process.KillSession() })
 	process = h.start(kernel.Command{
 		Args: serverfile.ExpandAll(check.Command, h.vars()), Stdout: lines.Add, Stderr: lines.Add,
 		Exited: func(exit kernel.Exit) {
 			cancel()
 			lines.Flush()
 			if r.healthy = r.healthy || exit.Code == 0; r.healthy {
-				h.Log("raftsim: healthy")
+				h.machine.Log("raftsim: healthy")
 				return
 			}
 			r.unhealthy = &native.ExitError{Program: "the health check", Exit: exit, Output: output}
 			if exit.Signal == int(syscall.SIGKILL) {
 				r.unhealthy.Program = fmt.Sprintf("the health check, after %v,", check.Timeout)
 			}
-			waited := h.Env.World().Now() - r.startedAt
+			waited := h.env.World().Now() - r.startedAt
 			r.checksFailed = waited >= patience(check)
 			switch {
 			case r.checksFailed && !h.awaited(serverfile.Healthy):
@@ -148,9 +148,9 @@ func (h *host) checkHealth() {
 
 func (h *host) unhealthy(waited time.Duration) {
 	if exit := h.cluster.record(h.spec).lastExit; exit != nil {
-		h.Abort(fmt.Errorf("not healthy after %v, and does not stay up: %w", waited.Round(time.Second), exit))
+		h.machine.Abort(fmt.Errorf("not healthy after %v, and does not stay up: %w", waited.Round(time.Second), exit))
 		return
 	}
-	h.Abort(fmt.Errorf("not healthy after %v: %w; fix the healthcheck on line %d, or raise its start_period",
+	h.machine.Abort(fmt.Errorf("not healthy after %v: %w; fix the healthcheck on line %d, or raise its start_period",
 		waited.Round(time.Second), h.cluster.record(h.spec).unhealthy, h.spec.Healthcheck.Line))
 }

@@ -27,12 +27,12 @@ const (
 
 // shape returns the surroundings that the server file and the start-up check have fixed.
 func (s *server) shape() capability.Cluster {
-	c := capability.Cluster{Size: s.Size, MaxLatency: s.found.MaxLatency}
+	c := capability.Cluster{Size: s.file.Size, MaxLatency: s.found.MaxLatency}
 	c.BootCalls, c.CallsPerSecond = s.found.BootCalls, s.found.CallsPerSecond
 	usual := s.found.Timing.Startup + max(usualStart*cmp.Or(s.found.Timing.ElectionMax, time.Second), 2*time.Second)
 	c.Warmup = max(s.found.Ready-usual, 0)
-	for id := raft.NodeID(1); int(id) <= s.Layout.MaxNodes(); id++ {
-		for _, host := range s.Layout.Hosts(id) {
+	for id := raft.NodeID(1); int(id) <= s.file.Layout.MaxNodes(); id++ {
+		for _, host := range s.file.Layout.Hosts(id) {
 			if host.Service != nil {
 				c.Services = append(c.Services, capability.Service{Name: host.Name, Node: id})
 			}
@@ -43,25 +43,25 @@ func (s *server) shape() capability.Cluster {
 
 // measureLatency finds the longest latency that the server's RPC deadlines allow for. gRPC states them in each call.
 // Otherwise they show only in whether an election succeeds on slow links.
-func (u *startup) measureLatency() {
+func (u *trial) measureLatency() {
 	if u.found.Protocol == nil {
 		return
 	}
 	if deadline := u.decoder.shortestDeadline(); deadline > 0 {
 		if limit := max(rounded(deadline)/deadlineShare, minLatency); limit < slowLatency/2 {
 			u.found.MaxLatency = limit
-			u.detailf("RPC deadline: %v, so generated scenarios have at most %v of latency", rounded(deadline), limit)
+			u.found.detailf("RPC deadline: %v, so generated scenarios have at most %v of latency", rounded(deadline), limit)
 		}
 		return
 	}
-	if !u.found.Timing.Fixed() || u.StartupNodes() < 3 {
+	if !u.found.Timing.Fixed() || u.file.StartupNodes() < 3 {
 		return
 	}
 	for latency := slowLatency; latency >= 2*minLatency; latency /= 3 {
 		elected, ok := u.electsWith(latency)
 		if elected && latency < slowLatency {
 			u.found.MaxLatency = rounded(latency / 2)
-			u.notef("elections fail on slow links, so generated scenarios have at most %v of latency",
+			u.found.notef("elections fail on slow links, so generated scenarios have at most %v of latency",
 				u.found.MaxLatency)
 		}
 		if elected || !ok {
@@ -73,7 +73,7 @@ func (u *startup) measureLatency() {
 
 // electsWith isolates the leader on links of a given latency, and reports whether another node takes over. ok is false
 // if the cluster was not working beforehand.
-func (u *startup) electsWith(latency time.Duration) (elected, ok bool) {
+func (u *trial) electsWith(latency time.Duration) (elected, ok bool) {
 	w, begun := &u.stopwatch, u.world.Now()
 	if !u.await(func() bool { return w.followed(max(begun, w.lastCampaign)) }) {
 		return false, false
@@ -87,7 +87,7 @@ func (u *startup) electsWith(latency time.Duration) (elected, ok bool) {
 	return w.leader != old, !u.world.Stopped()
 }
 
-func (u *startup) setLinks(link sim.Link) {
+func (u *trial) setLinks(link sim.Link) {
 	for from := raft.NodeID(1); from <= u.stopwatch.nodes; from++ {
 		for to := raft.NodeID(1); to <= u.stopwatch.nodes; to++ {
 			if from != to {

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"net/netip"
 	"strings"
+	"time"
 
 	"raftsim/internal/hosts/serverclient"
 	"raftsim/internal/hosts/serverfile"
@@ -13,48 +14,61 @@ import (
 	"raftsim/raft/replica"
 )
 
+// gateway is a node's client, which passes requests to the server.
+type gateway struct {
+	node      *node
+	transport *serverclient.Transport
+	client    serverclient.Client
+	// replied, if set, is called for each reply of the client.
+	replied func(kv.Request, serverclient.Reply)
+	// lastError is the reason for the latest failed request.
+	lastError error
+	// responses is kept only in runs that are logged.
+	responses map[replica.ClientID]response
+}
+
 // Request implements [replica.Process]. The request has already crossed the simulated network, so a client on the
 // node's own host passes it to the server.
 func (n *node) Request(from replica.ClientID, q *kv.Request) {
 	n.cluster.requests++
-	if request := *q; n.resuming() {
-		n.deferRequest(func() { n.send(from, request) })
+	if request := *q; n.backlog.resuming() {
+		n.backlog.deferRequest(func() { n.gateway.send(from, request) })
 	} else {
-		n.send(from, request)
+		n.gateway.send(from, request)
 	}
 }
 
-func (n *node) send(from replica.ClientID, q kv.Request) {
-	n.do(q, func(reply serverclient.Reply) {
-		n.keepResponse(from, q.Seq, reply.Raw)
+func (g *gateway) send(from replica.ClientID, q kv.Request) {
+	g.do(q, func(reply serverclient.Reply) {
+		g.keepResponse(from, q.Seq, reply.Raw)
 		reply.Session, reply.Seq = q.Session, q.Seq
-		n.Env.Answer(from, &reply.Response)
+		g.node.env.Answer(from, &reply.Response)
 	})
 }
 
 // do passes a request to the server.
-func (n *node) do(q kv.Request, done func(serverclient.Reply)) {
-	if n.client == nil {
-		n.client = n.newClient()
+func (g *gateway) do(q kv.Request, done func(serverclient.Reply)) {
+	if g.client == nil {
+		g.client = g.clientFor(g.node.server, g.node.main.vars())
 	}
-	n.client.Do(q, func(reply serverclient.Reply) {
-		n.logResponse(&q, reply.Raw)
-		n.lastError = reply.Err
+	g.client.Do(q, func(reply serverclient.Reply) {
+		g.logResponse(&q, reply.Raw)
+		g.lastError = reply.Err
 		if reply.Err == nil {
-			n.served, n.servedSinceStart = true, true
+			g.node.served, g.node.servedSinceStart = true, true
 		}
-		if n.replied != nil {
-			n.replied(q, reply)
+		if g.replied != nil {
+			g.replied(q, reply)
 		}
 		done(reply)
 	})
 }
 
 // logResponse bypasses [native.Host.Log], whose latest lines are quoted as the server's own output.
-func (n *node) logResponse(q *kv.Request, r *serverclient.Response) {
-	if r != nil && n.Env.Logging() {
+func (g *gateway) logResponse(q *kv.Request, r *serverclient.Response) {
+	if r != nil && g.node.env.Logging() {
 		request := strings.TrimSpace(fmt.Sprintf("%v %s %.40s", q.Op, q.Key, q.Value))
-		n.Env.Log(printable.Text(fmt.Sprintf("%v raftsim: %s: %v", n.ID, request, r)))
+		g.node.env.Log(printable.Text(fmt.Sprintf("%v raftsim: %s: %v", g.node.id, request, r)))
 	}
 }
 
@@ -64,63 +78,63 @@ type response struct {
 	raw *serverclient.Response
 }
 
-func (n *node) keepResponse(client replica.ClientID, seq uint64, raw *serverclient.Response) {
-	if !n.Env.Logging() {
+func (g *gateway) keepResponse(client replica.ClientID, seq uint64, raw *serverclient.Response) {
+	if !g.node.env.Logging() {
 		return
 	}
-	if n.responses == nil {
-		n.responses = map[replica.ClientID]response{}
+	if g.responses == nil {
+		g.responses = map[replica.ClientID]response{}
 	}
-	n.responses[client] = response{seq, raw}
+	g.responses[client] = response{seq, raw}
 }
 
 // RawResponse returns the status and body of the response to a client's latest request, or "". Explanations quote it.
 func (n *node) RawResponse(client replica.ClientID, seq uint64) string {
-	if r := n.responses[client]; r.raw != nil && r.seq == seq {
+	if r := n.gateway.responses[client]; r.raw != nil && r.seq == seq {
 		return printable.Line(r.raw.String())
 	}
 	return ""
 }
 
-func (n *node) newClient() serverclient.Client { return n.clientFor(n.server, n.vars()) }
-
 // clientFor returns the client that a server file describes, on the node's main host.
-func (n *node) clientFor(s *server, vars serverfile.Vars) serverclient.Client {
-	spec := &s.Client
+func (g *gateway) clientFor(s *server, vars serverfile.Vars) serverclient.Client {
+	n, spec := g.node, &s.file.Client
 	interpreter := serverclient.Interpreter{Spec: spec, Vars: vars, Missing: s.found.Missing, Number: n.cluster.number}
 	switch {
 	case spec.HTTP != nil:
-		return &serverclient.HTTP{Interpreter: interpreter, Transport: n.transport}
+		return &serverclient.HTTP{Interpreter: interpreter, Transport: g.transport}
 	case spec.GRPC != nil:
-		address := n.address(&spec.GRPC.Address, vars)
-		return &serverclient.GRPC{Interpreter: interpreter, Host: n.grpcHost(), Address: address, Methods: s.methods}
+		address := g.address(&spec.GRPC.Address, vars)
+		return &serverclient.GRPC{Interpreter: interpreter, Host: g.grpcHost(), Address: address, Methods: s.methods}
 	case spec.NATS != nil:
-		inbox := fmt.Sprintf("%v.%d", n.ID, n.Env.World().Boots(n.ID))
-		address := n.address(spec.NATS, vars)
+		inbox := fmt.Sprintf("%v.%d", n.id, n.env.World().Boots(n.id))
+		address := g.address(spec.NATS, vars)
 		return &serverclient.NATS{
-			Host: n.natsHost(), Address: address, Inbox: inbox, Nodes: n.cluster.founders,
+			Host: g.natsHost(), Address: address, Inbox: inbox, Nodes: n.cluster.founders,
 			Scanned: func() { n.cluster.requests++ }, // otherwise their traffic would count as a storm
 		}
 	case spec.Raftd != nil:
-		return &serverclient.Raftd{Host: n.grpcHost(), Address: n.address(spec.Raftd, vars)}
+		return &serverclient.Raftd{Host: g.grpcHost(), Address: g.address(spec.Raftd, vars)}
 	}
 	return &commandClient{node: n}
 }
 
-func (n *node) address(template *serverfile.Template, vars serverfile.Vars) netip.AddrPort {
-	address, err := n.transport.Resolve(template.Expand(vars))
+func (g *gateway) address(template *serverfile.Template, vars serverfile.Vars) netip.AddrPort {
+	address, err := g.transport.Resolve(template.Expand(vars))
 	if err != nil {
-		n.Abort(fmt.Errorf("line %d of the server file: %w", template.Line, err))
+		g.node.machine.Abort(fmt.Errorf("line %d of the server file: %w", template.Line, err))
 	}
 	return address
 }
 
 // clientHost adapts a simulated host to [serverclient.Host].
-type clientHost struct{ *kernel.Host }
+type clientHost struct{ kernel *kernel.Host }
+
+func (h clientHost) After(d time.Duration, f func()) (cancel func()) { return h.kernel.After(d, f) }
 
 func (h clientHost) Dial(address netip.AddrPort, received func([]byte), closed func(error)) serverclient.Conn {
 	c := &clientConn{}
-	c.Conn = h.Host.Dial(address, func() {
+	c.Conn = h.kernel.Dial(address, func() {
 		for !c.closed {
 			data, err := c.Receive()
 			switch {

@@ -21,7 +21,7 @@ var _ subject.View = (*node)(nil)
 // matchRole updates the node's state from a line that one of its daemons has printed.
 func (n *node) matchRole(d *daemon, line string) {
 	n.server.noteUnknownSetting(line)
-	log := &n.server.Log
+	log := &n.file.Log
 	for _, p := range []struct {
 		role raft.Role
 		*serverfile.Pattern
@@ -37,7 +37,7 @@ func (n *node) matchRole(d *daemon, line string) {
 		if group := p.SubexpIndex("term"); group >= 0 {
 			number, err := strconv.ParseUint(match[group], 10, 63)
 			if err != nil {
-				n.Abort(fmt.Errorf("line %d of the server file captured %q as the term", p.Line, match[group]))
+				n.machine.Abort(fmt.Errorf("line %d of the server file captured %q as the term", p.Line, match[group]))
 			}
 			term = raft.Term(number)
 		} else if p.role == raft.Leader && n.logged != (state{raft.Leader, term}) {
@@ -53,7 +53,7 @@ func (n *node) matchRole(d *daemon, line string) {
 		}
 		n.logged = state{p.role, term}
 		if p.role == raft.Leader {
-			n.cluster.elected(n.ID, term)
+			n.cluster.elected(n.id, term)
 		}
 		return
 	}
@@ -76,7 +76,7 @@ func (n *node) News(*raft.Status, *checker.Observation) subject.News {
 // superseded reports whether the node is assumed to follow the latest leader, although its log does not say so. Few
 // servers log every new term, or every time that they step down.
 func (n *node) superseded() bool {
-	log, latest := &n.server.Log, n.cluster.latestTerm
+	log, latest := &n.file.Log, n.cluster.latestTerm
 	switch {
 	case n.logged.role == raft.Candidate && log.HasTerms():
 		return n.logged.term <= latest
@@ -89,7 +89,7 @@ func (n *node) superseded() bool {
 // state returns the node's role and term, from its messages if they are decoded and otherwise from its log.
 func (n *node) state() state {
 	if n.cluster.rolesOnWire() {
-		return n.cluster.decoder.states[n.ID]
+		return n.cluster.decoder.states[n.id]
 	}
 	return n.logged
 }
@@ -104,7 +104,7 @@ func (n *node) Show(_ subject.News, s *raft.Status, o *checker.Observation) {
 	now := state{role: raft.Follower}
 	if n.Shows() != subject.ShowsNothing { // otherwise the engine fills in the status from the wire
 		now = n.logged
-		*s = raft.Status{ID: n.ID, Role: now.role, Term: now.term}
+		*s = raft.Status{ID: n.id, Role: now.role, Term: now.term}
 	}
 	*o = checker.Observation{Node: o.Node, Boot: o.Boot, Role: now.role, Term: now.term}
 	if n.observed == nil {
@@ -119,7 +119,7 @@ func (n *node) Show(_ subject.News, s *raft.Status, o *checker.Observation) {
 
 // Shows implements [subject.View]. Log patterns are the fallback for runs whose messages do not show the roles.
 func (n *node) Shows() subject.Shown {
-	if n.server.Log.Leader == nil || n.cluster.rolesOnWire() || n.server.logsMixGroups() {
+	if n.file.Log.Leader == nil || n.cluster.rolesOnWire() || n.server.logsMixGroups() {
 		return subject.ShowsNothing
 	}
 	return subject.ShowsRoles
@@ -130,7 +130,7 @@ func (n *node) Configuration() *raft.Configuration { return n.cluster.proposed }
 
 // Incarnation implements [subject.View].
 func (n *node) Incarnation() raft.Incarnation {
-	return raft.FirstIncarnation + raft.Incarnation(n.Env.Wipes())
+	return raft.FirstIncarnation + raft.Incarnation(n.env.Wipes())
 }
 
 // ConfirmedMembers returns the members according to the successful member commands, and the number of changes.

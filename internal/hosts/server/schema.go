@@ -14,12 +14,12 @@ import (
 
 // loadSchema collects the gRPC descriptors, and looks up the client's methods. name is the server file, and dir its
 // directory or "".
-func (s *server) loadSchema(name, dir string) error {
-	if s.Wire.None && s.Client.GRPC == nil {
+func (s *description) loadSchema(name, dir string) error {
+	if s.file.Wire.None && s.file.Client.GRPC == nil {
 		return nil
 	}
 	var named []string
-	for _, proto := range s.Wire.Proto {
+	for _, proto := range s.file.Wire.Proto {
 		path := proto.Text
 		if !filepath.IsAbs(path) {
 			path = filepath.Join(dir, path)
@@ -29,7 +29,7 @@ func (s *server) loadSchema(name, dir string) error {
 	s.importable = sync.OnceValue(func() []string { return slices.Concat(named, s.importableProtos(dir)) })
 	for i, path := range named {
 		if err := s.addProto(path); err != nil {
-			return fmt.Errorf("%s:%d: %w", name, s.Wire.Proto[i].Line, err)
+			return fmt.Errorf("%s:%d: %w", name, s.file.Wire.Proto[i].Line, err)
 		}
 	}
 	if dir != "" { // the built-in servers' protocols need no descriptors
@@ -37,17 +37,17 @@ func (s *server) loadSchema(name, dir string) error {
 			return err
 		}
 	}
-	if s.Client.GRPC == nil {
+	if s.file.Client.GRPC == nil {
 		return nil
 	}
 	var err error
-	if s.methods, err = serverclient.FindMethods(s.Client.GRPC, s.schema.Method); err != nil {
+	if s.methods, err = serverclient.FindMethods(s.file.Client.GRPC, s.schema.Method); err != nil {
 		return errors.Join(fmt.Errorf("%s:%w", name, err), s.protoProblem)
 	}
 	return nil
 }
 
-func (s *server) addProto(path string) error {
+func (s *description) addProto(path string) error {
 	schema, text, err := framing.CompileProto(path, s.importable)
 	if err != nil {
 		return err
@@ -58,20 +58,14 @@ func (s *server) addProto(path string) error {
 }
 
 // untilSchemaFits runs a trial, and repeats it whenever its traffic shows that another copy of a .proto file is the
-// right one. The trial must start from the server's state before the call.
-func (s *server) untilSchemaFits(trial func() error) error {
-	initial := s.found
-	for {
-		s.outdatedProto = ""
+// right one.
+func (s *survey) untilSchemaFits(trial func() error) error {
+	for initial := s.found; ; s.found = initial {
 		err := trial()
-		if s.outdatedProto == "" || slices.Contains(initial.OutdatedProtos, s.outdatedProto) {
+		if s.found.outdatedProto == "" || slices.Contains(initial.OutdatedProtos, s.found.outdatedProto) {
 			return err
 		}
-		initial.OutdatedProtos = append(initial.OutdatedProtos, s.outdatedProto)
-		s.found = initial
-		if err := s.dropOutdatedProtos(); err != nil {
-			return err
-		}
+		initial.OutdatedProtos = append(initial.OutdatedProtos, s.found.outdatedProto)
 	}
 }
 
@@ -80,8 +74,8 @@ func (s *server) dropOutdatedProtos() (err error) {
 	for _, path := range s.found.OutdatedProtos {
 		s.schema = s.schema.Without(path)
 	}
-	if s.found.OutdatedProtos != nil && s.Client.GRPC != nil {
-		s.methods, err = serverclient.FindMethods(s.Client.GRPC, s.schema.Method)
+	if s.found.OutdatedProtos != nil && s.file.Client.GRPC != nil {
+		s.methods, err = serverclient.FindMethods(s.file.Client.GRPC, s.schema.Method)
 	}
 	return err
 }
@@ -96,7 +90,7 @@ func (s *server) protoNotes() (notes []string) {
 
 // discoverSchema adds the descriptors in the programs and images, which cannot be out of date, and then those of
 // nearby files.
-func (s *server) discoverSchema(dir string) error {
+func (s *description) discoverSchema(dir string) error {
 	if program := s.programs.Main(); program != "" {
 		embedded, err := framing.LoadBinary(program)
 		if err != nil {
@@ -104,7 +98,7 @@ func (s *server) discoverSchema(dir string) error {
 		}
 		s.schema = s.schema.Merge(embedded)
 	}
-	if err := s.discoverInImages(); err != nil || s.Wire.Proto != nil {
+	if err := s.discoverInImages(); err != nil || s.file.Wire.Proto != nil {
 		return err
 	}
 	for _, path := range findProtos(dir) {
@@ -114,7 +108,7 @@ func (s *server) discoverSchema(dir string) error {
 }
 
 // addDiscovered adds a .proto file that the server file does not name.
-func (s *server) addDiscovered(path string) {
+func (s *description) addDiscovered(path string) {
 	if err := s.addProto(path); err != nil && s.protoProblem == nil {
 		s.protoProblem = err // it matters only if a method stays unknown
 	}
@@ -132,10 +126,10 @@ func findProtos(root string) []string {
 }
 
 // importableProtos returns the .proto files that others may import, which include those of dependencies.
-func (s *server) importableProtos(dir string) []string {
+func (s *description) importableProtos(dir string) []string {
 	notGit := func(name string) bool { return name != ".git" }
 	found := slices.Concat(findProtos(dir), sourcetree.Find(dir, notGit, isProto))
-	for _, p := range s.Layout.Descriptions() {
+	for _, p := range s.file.Layout.Descriptions() {
 		if p.Root != nil {
 			found = append(found, imageProtos(p.Root.Root, workdirOf(p, &p.Program))...)
 		}

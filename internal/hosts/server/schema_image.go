@@ -19,14 +19,14 @@ import (
 const maxImagePrograms = 4
 
 // discoverInImages adds the descriptors in the programs of the nodes' images, and then those of their .proto files.
-func (s *server) discoverInImages() error {
+func (s *description) discoverInImages() error {
 	var programs, protos []string
-	for _, p := range s.Layout.Descriptions() {
+	for _, p := range s.file.Layout.Descriptions() {
 		if p.Root == nil || p.Node == raft.None {
 			continue
 		}
 		programs = append(programs, programsOf(p)...)
-		if s.Wire.Proto == nil {
+		if s.file.Wire.Proto == nil {
 			protos = append(protos, imageProtos(p.Root.Root, workdirOf(p, &p.Program))...)
 		}
 	}

@@ -26,22 +26,25 @@ func TestTrialIsRepeatedWithAnotherCopy(t *testing.T) {
 	}
 	f, err := serverfile.Parse("s.yaml", []byte("name: s\ncommand: [s]"))
 	require.NoError(t, err)
-	s := &server{File: f}
+	s := &description{file: f}
 	s.programs, err = native.NewPrograms(dir)
 	require.NoError(t, err)
 	require.NoError(t, s.loadSchema("s.yaml", dir))
 
-	require.NoError(t, s.untilSchemaFits(func() error {
-		method, err := s.schema.Method("Put")
+	v := &survey{desc: s}
+	require.NoError(t, v.untilSchemaFits(func() error {
+		corrected, err := s.with(v.found)
+		require.NoError(t, err)
+		method, err := corrected.schema.Method("Put")
 		require.NoError(t, err)
 		if method.Input().Fields().ByName("current") != nil {
 			return nil
 		}
-		s.notef("learned from the wrong file")
-		s.outdatedProto = old
+		v.found.notef("learned from the wrong file")
+		v.found.outdatedProto = old
 		return errors.New("nothing was decoded")
 	}))
-	require.Equal(t, findings{OutdatedProtos: []string{old}}, s.found)
+	require.Equal(t, findings{OutdatedProtos: []string{old}}, v.found)
 }
 
 func TestCacheKeyCoversImports(t *testing.T) {
@@ -54,7 +57,7 @@ func TestCacheKeyCoversImports(t *testing.T) {
 		write("m.proto", "message M { int32 "+field+" = 1; }")
 		f, err := serverfile.Parse("s.yaml", []byte("name: s\ncommand: [s]\nwire: {proto: [raft.proto]}"))
 		require.NoError(t, err)
-		s := &server{File: f}
+		s := &description{file: f}
 		s.programs, err = native.NewPrograms(dir)
 		require.NoError(t, err)
 		require.NoError(t, s.loadSchema("s.yaml", dir))

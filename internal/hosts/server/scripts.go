@@ -13,14 +13,14 @@ import (
 var shippedDecoders = sync.OnceValues(scripted.Shipped)
 
 // loadDecoders loads wire.decoder and the shipped decoders. name is the server file, and dir its directory or "".
-func (s *server) loadDecoders(name, dir string) (err error) {
-	if s.Wire.None {
+func (s *description) loadDecoders(name, dir string) (err error) {
+	if s.file.Wire.None {
 		return nil
 	}
-	if s.decoders, err = shippedDecoders(); err != nil || s.Wire.Decoder.Line == 0 {
+	if s.decoders, err = shippedDecoders(); err != nil || s.file.Wire.Decoder.Line == 0 {
 		return err
 	}
-	file := s.Wire.Decoder
+	file := s.file.Wire.Decoder
 	path := file.Text
 	if !filepath.IsAbs(path) {
 		path = filepath.Join(dir, path)

@@ -13,7 +13,9 @@
 package server
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -32,18 +34,17 @@ import (
 // ErrUnavailable is wrapped by the error of [Open] on a platform that cannot run native programs.
 var ErrUnavailable = kernel.ErrUnavailable
 
-// server is a server file whose programs have been located. Only the start-up check modifies it; later runs share it.
-type server struct {
-	*serverfile.File
+// description is a server file whose programs have been located. It does not change once [prepare] has returned it.
+type description struct {
+	file     *serverfile.File
 	programs *native.Programs
 	// args are appended to the command line as they are.
 	args []string
 	// schema holds the gRPC descriptors, and protoProblem the first error in a .proto file that the file does not name.
 	schema       *framing.Schema
 	protoProblem error
-	// importable returns the files that a .proto file may import. outdatedProto is one that a trial has disproved.
-	importable    func() []string
-	outdatedProto string
+	// importable returns the files that a .proto file may import.
+	importable func() []string
 	// decoders holds wire.decoder and the shipped decoders.
 	decoders []*scripted.Decoder
 	// plan is the workload of commands, or nil. workloadNotes describe it to the user.
@@ -51,22 +52,37 @@ type server struct {
 	workloadNotes []string
 	// notes describe the images and mounts to the user.
 	notes []string
-	// compiled holds the root of each image, by digest, with the bytecode of the start-up check.
-	compiled map[string]*rootfs.File
 	// usesHere is set if hosts with an image need the directory of the server file.
 	usesHere bool
 	// methods are those of the gRPC client.
 	methods serverclient.Methods
 	// digestFrom names the built-in server whose digest is used, if the file has none of its own.
 	digestFrom string
+}
 
-	// surveying is set during a trial run in which any host may exit.
-	surveying bool
-	// groupSurvey is set during the first start-up check.
-	groupSurvey *groupSurvey
-	// checked is set once the start-up check has passed, and found holds its results.
-	checked bool
-	found   findings
+// server is a description as corrected by findings. Nodes boot from it. Each trial has its own, and adds to its
+// findings. The runs of a subject share one, which no longer changes.
+type server struct {
+	desc  *description
+	found *findings
+	// file, schema and methods replace those of desc.
+	file    *serverfile.File
+	schema  *framing.Schema
+	methods serverclient.Methods
+	// compiled holds the root of each image, by digest, with the bytecode of the start-up check.
+	compiled map[string]*rootfs.File
+	// surveying is set in a trial in which any host may exit, and checked once the start-up check has passed.
+	surveying, checked bool
+}
+
+// with applies findings to a copy of the description.
+func (s *description) with(found findings) (*server, error) {
+	c := &server{desc: s, found: &found, file: new(*s.file), schema: s.schema, methods: s.methods}
+	if found.SharedLocalhost {
+		c.file.Localhost.Text = "shared"
+	}
+	c.file.Date.Time = cmp.Or(found.date, c.file.Date.Time)
+	return c, errors.Join(c.addRefusals(), c.dropOutdatedProtos())
 }
 
 // Open returns the subject for a built-in server ("etcd", "nats" or "raftd") or for the path of a server file. The
@@ -98,24 +114,29 @@ func OpenContext(ctx context.Context, name string, args ...string) (*subject.Sub
 }
 
 // open runs the start-up check, and returns the subject and the lines for the user.
-func (s *server) open(ctx context.Context) (*subject.Subject, []string, error) {
-	if err := s.checkOnce(ctx); err != nil {
+func (d *description) open(ctx context.Context) (*subject.Subject, []string, error) {
+	found, err := newSurvey(d).checkOnce(ctx)
+	if err != nil {
+		return nil, nil, err
+	}
+	s, err := d.with(found)
+	if err != nil {
 		return nil, nil, err
 	}
 	s.checked = true
 	s.addBytecode()
 	under := s.subject()
-	return under, slices.Concat(s.notes, s.protoNotes(), s.found.Summary, s.workloadNotes), under.Check()
+	return under, slices.Concat(d.notes, s.protoNotes(), s.found.Summary, d.workloadNotes), under.Check()
 }
 
 func (s *server) subject() *subject.Subject {
 	under := &subject.Subject{
-		Name: s.Name.Text, Version: s.programs.Version(), Boot: s.boot, Plain: s.Client.Raftd == nil,
+		Name: s.file.Name.Text, Version: s.desc.programs.Version(), Boot: s.boot, Plain: s.file.Client.Raftd == nil,
 		Lacks: []string{subject.LeaseReads}, Tolerates: s.operatorFaults(),
 		Timing: s.found.Timing, Server: true, NoCAS: s.found.Operations&capability.CAS == 0, Declared: s.capabilities(),
 	}
 	s.offerActivities(under.Declared)
-	for _, fault := range s.SkipFaults {
+	for _, fault := range s.file.SkipFaults {
 		under.Excludes = append(under.Excludes, subject.Fault(fault.Text))
 	}
 	for _, feature := range []struct {
@@ -124,12 +145,12 @@ func (s *server) subject() *subject.Subject {
 	}{
 		{subject.Snapshots, under.Declared.Operator.Snapshot != ""},
 		{subject.NamedRPCs, s.found.Protocol != nil},
-		{subject.Learners, s.Members.Promote != nil},
+		{subject.Learners, s.file.Members.Promote != nil},
 		{subject.SetTimeouts, under.Survives(subject.FaultCrash)},
-		{subject.Membership, s.Members.Add != nil},
-		{subject.Transfer, s.Members.Transfer != nil},
-		{subject.PreVote, s.Has(subject.PreVote)},
-		{subject.CheckQuorum, s.Has(subject.CheckQuorum)},
+		{subject.Membership, s.file.Members.Add != nil},
+		{subject.Transfer, s.file.Members.Transfer != nil},
+		{subject.PreVote, s.file.Has(subject.PreVote)},
+		{subject.CheckQuorum, s.file.Has(subject.CheckQuorum)},
 	} {
 		if !feature.present {
 			under.Lacks = append(under.Lacks, feature.name)

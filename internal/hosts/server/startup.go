@@ -16,41 +16,39 @@ import (
 // workloadAloneAfter is how long the check waits for Raft messages if a workload can do without them.
 const workloadAloneAfter = 20 * time.Second
 
-// startup is the fault-free run that precedes all others. A mistake in the server file would otherwise look like a
-// violation, or like a pass in which nothing was checked.
-type startup struct {
-	*driver
-	// earlyWrites is set if a client that only writes was served before the nodes had sent a Raft message.
-	earlyWrites bool
-	// writes counts the writes at the leader that are known to have had an effect.
-	writes int
+// check runs the start-up check, a fault-free trial that precedes all other runs. A mistake in the server file would
+// otherwise look like a violation, or like a pass in which nothing was checked. It returns the assumed findings
+// together with its own, even after an error.
+func (s *description) check(ctx context.Context, assumed findings) (findings, error) {
+	u, err := newTrial(ctx, s, assumed, false)
+	if err != nil {
+		return assumed, err
+	}
+	defer u.close()
+	err = u.start()
+	return *u.found, err
 }
 
-// check runs the start-up check, and records what it learns in s.
-func (s *server) check(ctx context.Context) error {
-	u := &startup{driver: newDriver(ctx, s)}
-	defer u.close()
-	declared := s.Client.Unknown
-	defer func() { s.Client.Unknown = declared }() // a repeated check must learn its refusals again
+func (u *trial) start() error {
 	u.setPhase("starting the nodes")
-	if u.interpretsResponses() && u.decoder != nil {
+	if u.server.interpretsResponses() && u.decoder != nil {
 		u.writeEarly(nil)
 	}
-	timing := s.Timing()
+	timing := u.file.Timing()
 	deadline := 30*time.Second + timing.Startup + 4*timing.ElectionMax
 	for u.runFor(startupPoll) {
 		u.learnMissing()
 		n := u.suspect()
 		problem := u.diagnose(n)
-		if waiting := u.waitingHost(); waiting != nil {
+		if waiting := u.hosts().waitingHost(); waiting != nil {
 			n, problem = waiting.node, u.explainWait(waiting)
 		} else if silent := u.silentNode(); problem != nil && silent != nil {
-			n, problem = silent, errSilent(silent.spec)
+			n, problem = silent, errSilent(silent.main.spec)
 		}
 		if problem == nil && !u.awaitsElection() {
 			return u.finish()
 		}
-		if problem != nil && u.world.Now() >= deadline+u.orderAllowance() {
+		if problem != nil && u.world.Now() >= deadline+u.hosts().orderAllowance() {
 			return u.giveUp(n, problem)
 		}
 		u.setPhase(u.awaited())
@@ -59,11 +57,11 @@ func (s *server) check(ctx context.Context) error {
 }
 
 // awaited names the next sign of a working cluster.
-func (u *startup) awaited() string {
+func (u *trial) awaited() string {
 	switch {
 	case u.silentNode() != nil:
 		return "waiting for a listener"
-	case u.stopwatch.leader == raft.None && u.undecoded() == nil || !u.Client.Present():
+	case u.stopwatch.leader == raft.None && u.undecoded() == nil || !u.file.Client.Present():
 		return "waiting for a leader"
 	}
 	return "trying the client"
@@ -71,46 +69,46 @@ func (u *startup) awaited() string {
 
 // awaitsElection reports whether the check should go on although the client works. A server that acknowledges writes
 // without a leader has shown none of its messages by then.
-func (u *startup) awaitsElection() bool {
-	if u.decoder == nil || !u.Client.Present() || u.trial.Have&capability.Reads != 0 {
+func (u *trial) awaitsElection() bool {
+	if u.decoder == nil || !u.file.Client.Present() || u.client.Have&capability.Reads != 0 {
 		return false
 	}
 	u.earlyWrites = u.earlyWrites || u.trouble == "" && len(u.foreign) == 0 && u.undecoded() != nil
-	timing := u.Timing()
+	timing := u.file.Timing()
 	return u.earlyWrites && !u.stopwatch.followed(0) && u.world.Now() < timing.Startup+max(4*timing.ElectionMax, slowStart)
 }
 
 // suspect returns the node whose output most likely explains a failure.
-func (u *startup) suspect() *node {
+func (u *trial) suspect() *node {
 	return u.cluster.nodes[cmp.Or(u.problem().Node, 1)]
 }
 
 // problem returns the trial's most telling problem. Followers may refuse requests by design, so that is the leader's,
 // unless another node got further.
-func (u *startup) problem() workload.Problem {
-	if p := u.trial.Latest[u.stopwatch.leader]; p.Step == u.trial.Problem.Step {
+func (u *trial) problem() workload.Problem {
+	if p := u.client.Latest[u.stopwatch.leader]; p.Step == u.client.Problem.Step {
 		return p
 	}
-	return u.trial.Problem
+	return u.client.Problem
 }
 
 // learnMissing accepts an error in a successful response as the server's way of reporting a missing key, if it came
 // from a node that had just served a write and a read. A bare `"success": false` could mean anything, so it is not.
-func (u *startup) learnMissing() {
+func (u *trial) learnMissing() {
 	var response *serverclient.ResponseError
-	p := u.trial.Problem
+	p := u.client.Problem
 	if u.found.Missing != "" || p.Step != workload.ReadOfMissingKey || !errors.As(p.Err, &response) ||
 		!response.Explained() {
 		return
 	}
 	u.found.Missing = response.Reason
-	for _, n := range u.cluster.nodes[1 : u.StartupNodes()+1] {
-		n.client = nil
+	for _, n := range u.cluster.nodes[1 : u.file.StartupNodes()+1] {
+		n.gateway.client = nil
 	}
 }
 
 // trialProblem explains why the trial has not finished.
-func (u *startup) trialProblem(ports []uint16) error {
+func (u *trial) trialProblem(ports []uint16) error {
 	p := u.problem()
 	err := fmt.Errorf("a %s still fails: %w", p.Step, p.Err)
 	switch {
@@ -120,50 +118,51 @@ func (u *startup) trialProblem(ports []uint16) error {
 		return fmt.Errorf("%w; the server listens on ports %v", err, ports)
 	case p.Step != workload.ReadOfMissingKey || !errors.As(err, new(*serverclient.ResponseError)):
 		return err
-	case u.Client.GRPC != nil:
+	case u.file.Client.GRPC != nil:
 		return fmt.Errorf("%w; if that is the normal response, set client.grpc.read.missing", err)
 	}
 	return fmt.Errorf("%w; if that is the normal response, set client.http.read.missing", err)
 }
 
 // diagnose returns the reason why the check has not passed yet.
-func (u *startup) diagnose(n *node) error {
+func (u *trial) diagnose(n *node) error {
 	switch {
-	case !u.trial.Done():
+	case !u.client.Done():
 		return u.trialProblem(n.listening())
-	case u.Log.Leader != nil && !n.cluster.matched[raft.Leader]:
-		return fmt.Errorf("no output matches log.leader (line %d)", u.Log.Leader.Line)
-	case !u.Client.Present() && u.Log.Leader == nil && u.undecoded() != nil && u.plan == nil:
+	case u.file.Log.Leader != nil && !n.cluster.matched[raft.Leader]:
+		return fmt.Errorf("no output matches log.leader (line %d)", u.file.Log.Leader.Line)
+	case !u.file.Client.Present() && u.file.Log.Leader == nil && u.undecoded() != nil && u.server.desc.plan == nil:
 		return fmt.Errorf("there is nothing to check: the file has no client, workload or log.leader, and %w",
 			u.undecoded())
-	case !u.Client.Present() && u.undecoded() != nil && u.plan != nil && u.world.Now() < u.Startup+workloadAloneAfter:
+	case !u.file.Client.Present() && u.undecoded() != nil && u.server.desc.plan != nil &&
+		u.world.Now() < u.file.Startup+workloadAloneAfter:
 		return u.undecoded() // messages may still begin
-	case !u.Client.Present() && u.undecoded() == nil && !u.stopwatch.followed(0):
+	case !u.file.Client.Present() && u.undecoded() == nil && !u.stopwatch.followed(0):
 		return errors.New("no leader has reached all other nodes")
 	}
 	return nil
 }
 
 // finish completes a check that has passed.
-func (u *startup) finish() error {
-	u.found.Operations, u.found.Ready = u.trial.Have, u.world.Now()
-	u.starting, u.found.BootCalls = false, u.work().Calls
+func (u *trial) finish() error {
+	u.found.Operations, u.found.Ready = u.client.Have, u.world.Now()
+	u.watchdog.starting, u.found.BootCalls = false, u.watchdog.work().Calls
 	u.noteHosts()
 	if err := u.collectBytecode(); err != nil {
 		return err
 	}
 	// Some servers log a role only when they lose another, which takes a fault.
-	if p := u.Log.Follower; p != nil && !u.cluster.matched[raft.Follower] {
-		u.notef("log.follower (line %d) matched no output without faults", p.Line)
+	if p := u.file.Log.Follower; p != nil && !u.cluster.matched[raft.Follower] {
+		u.found.notef("log.follower (line %d) matched no output without faults", p.Line)
 	}
 	if err := u.learn(); err != nil {
 		return err
 	}
 	if elapsed := u.world.Now() - u.found.Ready; elapsed >= time.Second {
-		u.found.CallsPerSecond = (u.work().Calls - u.found.BootCalls) * 1000 / elapsed.Milliseconds()
+		u.found.CallsPerSecond = (u.watchdog.work().Calls - u.found.BootCalls) * 1000 / elapsed.Milliseconds()
 	}
 	// A crash during the measurements followed a fault, so it is left for the scenarios to find.
-	u.found.CutShort, u.found.Digests = u.world.Stopped(), u.Digest != nil && u.digestFrom == ""
+	u.found.CutShort, u.found.Digests = u.world.Stopped(), u.file.Digest != nil && u.server.desc.digestFrom == ""
 	if !u.found.CutShort {
 		u.setPhase("rehearsing a restart")
 		if err := u.rehearse(); err != nil {

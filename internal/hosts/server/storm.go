@@ -52,8 +52,8 @@ func (n *node) checkStorm(from raft.NodeID, m replica.Message) {
 	if p, ok := m.(*kernel.Packet); !ok || len(p.Data) == 0 || len(p.Data) >= stormPacketSize {
 		return
 	}
-	requests := n.cluster.requests + n.ServiceRequests()
-	if err := n.traffic[from].add(n.Env.World().Now(), requests, n.options.Timeouts); err != nil {
-		n.Abort(fmt.Errorf("%v sent %w; it seems to retry in a tight loop, which is too slow to simulate", from, err))
+	requests := n.cluster.requests + n.machine.ServiceRequests()
+	if err := n.traffic[from].add(n.env.World().Now(), requests, n.options.Timeouts); err != nil {
+		n.machine.Abort(fmt.Errorf("%v sent %w; it seems to retry in a tight loop, which is too slow to simulate", from, err))
 	}
 }

@@ -1,384 +1,123 @@
 package server
 
 import (
-	"cmp"
 	"context"
-	"errors"
 	"fmt"
-	"net/netip"
-	"slices"
-	"strings"
 	"time"
 
-	"raftsim/internal/hosts/compose"
+	"raftsim/internal/hosts/native"
+	"raftsim/internal/hosts/runcache"
 	"raftsim/internal/hosts/serverclient"
-	"raftsim/internal/util/printable"
-	"raftsim/internal/wire"
-	"raftsim/raft"
+	"raftsim/internal/model/capability"
+	"raftsim/scenarios/subject"
 )
 
-// Durations of the survey, in virtual time.
-const (
-	// surveyLimit is the time within which a service must send a Raft message. Some elect only after half a minute.
-	surveyLimit = 90 * time.Second
-	// surveyQuiet passes without a new link before the survey ends, and surveyPatience if a listening container is
-	// still unaccounted for.
-	surveyQuiet, surveyPatience = time.Second, 15 * time.Second
-	// slowStart is the time to the first leader beyond which the start-up check needs the key startup. That key makes
-	// every scenario longer.
-	slowStart = 30 * time.Second
-)
-
-// survey is a fault-free run of a compose project in which every container is a node of its own. It shows which of them
-// really are. It implements [wire.Observer].
-type survey struct {
-	*driver
-	project *compose.Project
-	// names holds the container of each node, from n1 on.
-	names   []string
-	traffic compose.Traffic
-	// dialed holds the addresses to which containers have connected.
-	dialed map[netip.AddrPort]bool
-	// firstMessage, firstLeader and lastNews are 0 until the event. News is the first Raft message on a link.
-	firstMessage, firstLeader, lastNews time.Duration
-	relays                              map[raft.NodeID]*relay
-	// routes holds possible writes, of which requests were seen in the traffic.
-	routes   *serverclient.Routes
-	requests int
-	// private holds the values that a route must not copy from the traffic.
-	private []string
-	// builtins is keyed by container.
-	builtins map[string]builtinServer
-}
-
-// surveyResult is what a survey has found. It is cached as JSON.
-type surveyResult struct {
-	Nodes [][]string
-	// Startup is the server file's key, or 0.
-	Startup time.Duration
+// findings is everything that the start-up check learns. It is cached as JSON, so whatever later runs need must be
+// exported data.
+type findings struct {
+	// Operations are those that the client supports.
+	Operations capability.Capability
+	// Missing is [serverclient.Interpreter.Missing].
+	Missing string
+	// Refusals are added to client.unknown.
+	Refusals []serverclient.Refusal
+	// WritesOnlyAccepted is that of [capability.Set].
+	WritesOnlyAccepted bool
+	Timing             subject.Timing
+	// Protocol is nil if messages are not decoded, and WireOff then gives the reason.
+	Protocol *protocol
+	WireOff  string
+	Groups   groupPlans
+	// OutdatedProtos lists the .proto files that do not match the traffic, although a copy does.
+	OutdatedProtos []string
+	// Digests is set if replicas can be compared.
+	Digests   bool
+	Landmarks []capability.Landmark
+	// UnknownSettings lists the environment variables that etcd has said it does not know.
+	UnknownSettings []string
+	// Ready is when the cluster first worked, and MaxLatency is [capability.Cluster].MaxLatency.
+	Ready, MaxLatency time.Duration
+	// BootCalls and CallsPerSecond are those of [capability.Cluster].
+	BootCalls, CallsPerSecond int64
+	// PollsClock is set if a program has polled the clock in the start-up check.
+	PollsClock bool
 	// SharedLocalhost is set if the nodes have found each other only with localhost: shared.
 	SharedLocalhost bool
-	// Client is the server file's key as JSON, or "". Ports holds its port on each node.
-	Client string
-	Ports  []int
-	// Template is a client for the user to complete, in case there is no Client or it proves wrong.
-	Template string
-	// Builtin names the built-in server that the nodes run, or is "". Decoded is set if Raft's messages were seen.
-	Builtin string
-	Decoded bool
-	// Sought holds the names and addresses that the nodes tried in vain to reach. It is not nil.
-	Sought []string
-	Notes  []string
+	Bytecode        bytecode
+	// Summary describes the findings to the user.
+	Summary []string
+	// Details lists the lines of Summary that call for no action.
+	Details []string
+	// CutShort is set if the simulation stopped during the measurements. The cause may be a passing shortage on the real
+	// machine, so such findings are not cached.
+	CutShort bool
+
+	// date, if set, replaces that of the server file. outdatedProto is a .proto file that the trial has disproved.
+	date          time.Time
+	outdatedProto string
+	// groups is set in a trial that has no plans for groups yet.
+	groups *groupSurvey
 }
 
-// runSurvey runs the survey file of a project. names holds the container of each of its nodes.
-func (s *server) runSurvey(
-	ctx context.Context, p *compose.Project, names []string, routes serverclient.Routes,
-) (surveyResult, error) {
-	s.surveying = true
-	v := &survey{
-		driver: newDriver(ctx, s), project: p, names: names, dialed: map[netip.AddrPort]bool{},
-		relays: map[raft.NodeID]*relay{}, private: p.PrivateValues(),
-		traffic: compose.Traffic{
-			Votes: map[compose.Link]bool{}, Appends: map[compose.Link]bool{}, Connections: map[compose.Link]bool{},
-		},
-	}
-	defer v.close()
-	v.setPhase("finding the nodes")
-	v.routes, v.builtins, v.decoder.unmapped = &routes, s.findBuiltins(names), v.noteRequest
-	v.decoder.observer, v.decoder.opened, v.decoder.lenient = v, v.opened, true
-	for !v.settled() {
-		if !v.runFor(startupPoll) {
-			return surveyResult{}, v.stopped()
-		}
-		v.starting = v.firstLeader == 0
-	}
-	v.starting = false
-	var result surveyResult
-	var err error
-	if result.Nodes, err = v.recognize(); err != nil {
-		return result, err
-	}
-	v.decoder.unmapped, result.Decoded = nil, v.firstMessage > 0
-	result.Notes, result.Sought = v.describe(result.Nodes), v.sought(result.Nodes)
-	if v.firstLeader > slowStart {
-		result.Startup = min(rounded(v.firstLeader-slowStart+time.Second), 10*time.Minute)
-	}
-	if !p.Sets("client") && !p.HasWorkload() && v.firstLeader > 0 {
-		v.setPhase("looking for a write")
-		v.findWrite(&result)
-	}
-	if p.LacksPorts(result.Nodes) {
-		err = v.findPorts(&result)
-	}
-	v.applyBuiltin(&result)
-	if ctx.Err() != nil {
-		return result, v.interrupted()
-	}
-	return result, err
+func (f *findings) notef(format string, args ...any) {
+	f.Summary = append(f.Summary, fmt.Sprintf(format, args...))
 }
 
-func (v *survey) link(from, to raft.NodeID) compose.Link {
-	return compose.Link{From: v.names[from-1], To: v.names[to-1]}
+// detailf is like notef, for a line that is printed only on request.
+func (f *findings) detailf(format string, args ...any) {
+	f.notef(format, args...)
+	f.Details = append(f.Details, fmt.Sprintf(format, args...))
 }
 
-func (v *survey) nodeCalled(name string) *node { return v.cluster.nodes[slices.Index(v.names, name)+1] }
-
-func (v *survey) opened(from, to raft.NodeID, address netip.AddrPort) {
-	v.traffic.Connections[v.link(from, to)], v.dialed[address] = true, true
+// survey combines trials. It repeats one under other assumptions until they fit.
+type survey struct {
+	desc *description
+	// found holds the assumptions before a trial, and its findings afterwards.
+	found findings
 }
 
-// Sent implements [wire.Observer].
-func (v *survey) Sent(m *wire.Message) {
-	v.listener.Sent(m)
-	now, links := v.world.Now(), v.traffic.Votes
-	switch {
-	case m.Kind.FromLeader():
-		links, v.firstLeader = v.traffic.Appends, cmp.Or(v.firstLeader, now)
-	case m.Kind != wire.Vote && m.Kind != wire.PreVote:
-		return
-	}
-	if link := v.link(m.From, m.To); !links[link] {
-		links[link], v.lastNews, v.firstMessage = true, now, cmp.Or(v.firstMessage, now)
-	}
-	v.relayAt(m.From).sent(m)
+func newSurvey(d *description) *survey {
+	return &survey{d, findings{Timing: d.file.Timing(), Operations: declaredOperations(&d.file.Client)}}
 }
 
-// Delivered implements [wire.Observer].
-func (v *survey) Delivered(m *wire.Message) {
-	v.listener.Delivered(m)
-	v.relayAt(m.To).received[relayed(m)] = true
-}
-
-// relay tells a proxy from a node: all its requests repeat those that it has received.
-type relay struct {
-	received                 map[string]bool
-	votes, appends, original bool
-}
-
-func (v *survey) relayAt(id raft.NodeID) *relay {
-	if v.relays[id] == nil {
-		v.relays[id] = &relay{received: map[string]bool{}}
-	}
-	return v.relays[id]
-}
-
-// relayed returns the parts of a request that a proxy keeps. Candidates of one term differ only in their IDs.
-func relayed(m *wire.Message) string { return m.String() + " " + m.CandidateID }
-
-func (r *relay) sent(m *wire.Message) {
-	r.original = r.original || !r.received[relayed(m)]
-	r.votes, r.appends = r.votes || !m.Kind.FromLeader(), r.appends || m.Kind.FromLeader()
-}
-
-func (r *relay) isProxy() bool { return r.votes && r.appends && !r.original }
-
-// speaks reports whether a container has sent or received a Raft request.
-func (v *survey) speaks(name string) bool {
-	return slices.ContainsFunc(v.names, func(other string) bool {
-		out, in := compose.Link{From: name, To: other}, compose.Link{From: other, To: name}
-		return v.traffic.Votes[out] || v.traffic.Votes[in] || v.traffic.Appends[out] || v.traffic.Appends[in]
-	})
-}
-
-// settled reports whether a longer run is unlikely to show more.
-func (v *survey) settled() bool {
-	now := v.world.Now()
-	if v.cluster == nil || now == 0 {
-		return false
-	}
-	limit := surveyLimit + v.Startup + v.orderAllowance()
-	if v.firstMessage == 0 && (v.hasOtherEvidence() || v.onlyBuiltins()) {
-		limit -= surveyLimit - surveyPatience
-	}
-	ended, quiet := 0, surveyQuiet
-	for _, name := range v.names {
-		switch n := v.nodeCalled(name); {
-		case v.cluster.record(n.spec).final != nil:
-			ended++
-		case !v.speaks(name):
-			quiet = surveyPatience
-		}
-	}
-	return now >= limit || ended == len(v.names) ||
-		v.firstLeader > 0 && now >= max(v.lastNews, v.lastDelayedStart())+quiet && v.waitingHost() == nil
-}
-
-// hasOtherEvidence reports whether a cluster can be checked although its messages are not decoded.
-func (v *survey) hasOtherEvidence() bool {
-	return v.project.HasClient() || v.project.Sets("log") || v.project.HasWorkload()
-}
-
-// recognize returns the containers of each node.
-func (v *survey) recognize() ([][]string, error) {
-	if nodes := v.project.Nodes(); nodes != nil {
-		return nodes, nil
-	}
-	v.traffic.Outsiders = map[string]bool{}
-	for _, name := range v.names {
-		n := v.nodeCalled(name)
-		v.traffic.Outsiders[name] = !n.serves() || v.relayAt(n.ID).isProxy()
-	}
-	nodes, err := v.project.Recognize(&v.traffic)
-	if errors.Is(err, compose.ErrNoRaft) && v.hasOtherEvidence() {
-		if nodes = v.project.Lookalikes(&v.traffic); nodes != nil {
-			err = nil
-		}
-	}
-	if cluster := v.builtinCluster(); errors.Is(err, compose.ErrNoRaft) && cluster != nil && v.onlyBuiltins() {
-		nodes, err = cluster, nil
-	}
-	if err != nil && !errors.Is(err, compose.ErrNoRaft) {
-		return nil, v.fail(err, nil)
-	}
-	// A smaller cluster than the file intends must not be tested in its place.
-	for _, name := range v.names {
-		if n := v.nodeCalled(name); !n.serves() && v.isWanted(name, nodes) {
-			return nil, v.fail(v.explainSilence(n), n)
-		}
-	}
+// checkOnce takes the findings from the cache, or else runs the start-up check and stores them.
+//
+// The check is deterministic. Besides the files that its guests consult, it depends only on the inputs that were passed
+// to [native.Programs.Hash], and on where the programs were found.
+func (s *survey) checkOnce(ctx context.Context) (findings, error) {
+	restrictions, err := native.Probe()
 	if err != nil {
-		return nil, v.fail(v.explainNoRaft(), v.mostTelling())
+		return s.found, err
 	}
-	return nodes, nil
-}
-
-// isWanted reports whether a container that does not listen is meant to be a node.
-func (v *survey) isWanted(name string, nodes [][]string) bool {
-	target := v.nodeCalled(name)
-	alike := func(other string) bool { return other != name && v.project.SameProgram(name, other) }
-	return slices.ContainsFunc(v.names, func(other string) bool {
-		link := compose.Link{From: other, To: name}
-		if v.traffic.Votes[link] || v.traffic.Appends[link] {
-			return true
-		}
-		return (nodes == nil || slices.Contains(slices.Concat(nodes...), other)) && alike(other) &&
-			slices.ContainsFunc(v.nodeCalled(other).Kernel.Refused(), func(a netip.AddrPort) bool {
-				return v.Layout.At(a.Addr()) == target.spec
-			})
-	})
-}
-
-// explainSilence says why a container does not listen.
-func (v *survey) explainSilence(n *node) error {
-	switch r := v.cluster.record(n.spec); {
-	case n.waitingFor != nil:
-		return v.explainWait(n.host)
-	case r.lastExit != nil && r.lastExit.Exit.Code == 0:
-		return fmt.Errorf("%w; a server must stay in the foreground", r.lastExit)
-	case r.lastExit != nil && len(n.Kernel.Unsupported()) > 0:
-		return fmt.Errorf("%w, after system calls that raftsim does not support: %s",
-			r.lastExit, strings.Join(n.Kernel.Unsupported(), ", "))
-	case r.lastExit != nil:
-		return fmt.Errorf("%w; check its command and environment, as with docker compose up %s", r.lastExit,
-			v.project.ServiceOf(n.spec.Name))
-	}
-	return fmt.Errorf("%s listens on no TCP port after %v; check its command and environment",
-		n.spec.Name, v.world.Now().Round(time.Second))
-}
-
-// mostTelling returns the container whose output most likely explains why there is no cluster.
-func (v *survey) mostTelling() *node {
-	for _, name := range v.names {
-		n := v.nodeCalled(name)
-		if exit := v.cluster.record(n.spec).lastExit; exit != nil && exit.Exit.Code != 0 {
-			return n
+	key := []string{s.desc.programs.Identity(), restrictions, fmt.Sprint(s.desc.protoProblem)}
+	for _, command := range s.desc.allCommands() {
+		for _, word := range *command {
+			key = append(key, word.Text)
 		}
 	}
-	if h := v.waitingHost(); h != nil {
-		return h.node
+	entry := runcache.Open[findings]("start-up", key...)
+	if found, ok := entry.Load(); ok && ctx.Err() == nil {
+		return found, nil
 	}
-	return v.cluster.nodes[1]
-}
-
-func (v *survey) explainNoRaft() error {
-	listening := 0
-	for _, name := range v.names {
-		n := v.nodeCalled(name)
-		if v.relayAt(n.ID).isProxy() {
-			return fmt.Errorf("the Raft messages pass through %s, which hides their senders; "+
-				"let the nodes connect directly, or add a client and %s", name, compose.NameTheNodes)
-		}
-		if n.serves() {
-			listening++
-		}
+	var certificates certificateFiles
+	s.desc.programs.Consulted = func(path string, listed bool) {
+		entry.Consult(path, listed)
+		certificates.consulted(path)
 	}
-	if n := v.mostTelling(); listening == 0 || listening == 1 && !n.serves() {
-		return v.explainSilence(n)
+	err = s.checkWithDate(func() error {
+		return s.withEitherLocalhost(ctx, func() error {
+			return s.untilSchemaFits(func() error { return s.checkGroups(ctx) })
+		})
+	}, &certificates)
+	s.desc.programs.Consulted = nil
+	if s.found.SharedLocalhost {
+		s.found.notef(sharedLocalhostNote)
 	}
-	reason, advice := "the services opened no TCP connection to each other", "check the addresses of their peers"
-	if v.decoder.lastID > 0 {
-		reason = cmp.Or(v.undecoded(), errors.New("only clients sent such messages")).Error()
-		advice = "for a protocol that raftsim does not decode, add a client or log.leader under x-raftsim"
+	if err != nil || s.found.CutShort {
+		return s.found, err
 	}
-	if v.hasOtherEvidence() {
-		advice = compose.NameTheNodes
+	if err := entry.Store(s.found); err != nil {
+		s.found.notef("the start-up check cannot be cached: %v", err)
 	}
-	if profiles := v.project.OtherProfiles(); profiles != nil {
-		advice = "if the nodes are in a profile, add --profile with one of " + strings.Join(profiles, ", ") +
-			"; otherwise, " + advice
-	}
-	return fmt.Errorf("%w within %v: %s\n%s", compose.ErrNoRaft, v.world.Now().Round(time.Second), reason, advice)
-}
-
-// stopped returns the error of a survey that has ended early. The numbers of its nodes mean nothing to the user.
-func (v *survey) stopped() error {
-	f := v.world.Failure()
-	if f == nil || v.cluster == nil || f.Node == raft.None || errors.Unwrap(f.Err) == nil {
-		return v.failure()
-	}
-	name := v.names[f.Node-1]
-	advice := "if the cluster works without it, add --skip-services " + v.project.ServiceOf(name)
-	return v.fail(fmt.Errorf("%s: %w\n%s", name, errors.Unwrap(f.Err), advice), v.nodeCalled(name))
-}
-
-// fail returns the error of the survey, with the last output of a container unless that is nil.
-func (v *survey) fail(cause error, n *node) error {
-	output := ""
-	if n != nil {
-		output = lastOutput(n.spec.Name, n.Output())
-	}
-	return v.errorf("%s: %w%s%s%s", v.project.Path(), cause, v.obstacles(), v.locateLoop(), output)
-}
-
-// sought returns the names and addresses that the nodes have tried in vain to reach.
-func (v *survey) sought(nodes [][]string) []string {
-	sought := []string{}
-	for _, name := range slices.Concat(nodes...) {
-		if !slices.Contains(v.names, name) {
-			continue
-		}
-		n := v.nodeCalled(name)
-		sought = append(sought, n.Kernel.Unresolved()...)
-		for _, address := range n.Unreachable() {
-			sought = append(sought, address.Addr().String())
-		}
-	}
-	return sought
-}
-
-// describe returns notes on what could make the cluster differ from the intended one.
-func (v *survey) describe(nodes [][]string) []string {
-	var notes, unresolved []string
-	members := slices.Concat(nodes...)
-	for _, name := range members {
-		if slices.Contains(v.names, name) {
-			unresolved = append(unresolved, v.nodeCalled(name).Kernel.Unresolved()...)
-		}
-	}
-	for _, name := range v.names {
-		alike := slices.ContainsFunc(members, func(member string) bool { return v.project.SameProgram(name, member) })
-		if v.project.Nodes() == nil && alike && !slices.Contains(members, name) &&
-			v.nodeCalled(name).serves() {
-			notes = append(notes, name+" has a node's image, but exchanged no Raft messages; if it is a node, "+
-				compose.NameTheNodes)
-		}
-	}
-	// gRPC also looks up records for load balancers and service configurations.
-	unresolved = slices.DeleteFunc(unresolved, func(name string) bool { return strings.HasPrefix(name, "_") })
-	if unresolved = slices.Compact(slices.Sorted(slices.Values(unresolved))); len(unresolved) > 0 {
-		notes = append(notes, "the nodes look for "+printable.Line(strings.Join(unresolved, ", "))+
-			", which the project does not start; a voter among these would change the majority")
-	}
-	return notes
+	return s.found, nil
 }

@@ -14,8 +14,8 @@ import (
 )
 
 // imageCommands returns the commands of the templates that hosts have in their images or mounts.
-func (s *server) imageCommands() (commands []template.Command, _ error) {
-	for _, p := range s.Layout.All(s.StartupNodes()) {
+func (s *description) imageCommands() (commands []template.Command, _ error) {
+	for _, p := range s.file.Layout.All(s.file.StartupNodes()) {
 		if p.Root == nil {
 			continue
 		}
@@ -49,7 +49,7 @@ func (s *server) imageCommands() (commands []template.Command, _ error) {
 }
 
 // checkImageScript checks the line endings of a file in a template, if it is a command or a helper.
-func (s *server) checkImageScript(p *serverfile.Placement, name string) error {
+func (s *description) checkImageScript(p *serverfile.Placement, name string) error {
 	base := path.Base(name)
 	runs := template.KindOf(base) != "" && !ignored(base) || strings.HasPrefix(base, template.HelperPrefix)
 	real := s.mounted(p, name)
@@ -65,7 +65,7 @@ func (s *server) checkImageScript(p *serverfile.Placement, name string) error {
 	return nil
 }
 
-func (s *server) skipCommand(file string, kind template.Kind) {
+func (s *description) skipCommand(file string, kind template.Kind) {
 	note := fmt.Sprintf("workload: %s is not run, because it is not executable", file)
 	if kind == "" {
 		note = fmt.Sprintf("workload: %s is not run, because its name has no known prefix", file)
@@ -76,7 +76,7 @@ func (s *server) skipCommand(file string, kind template.Kind) {
 }
 
 // list returns the sorted names in a directory of a host with an image, or nil if it is no directory.
-func (s *server) list(p *serverfile.Placement, dir string) (names []string) {
+func (s *description) list(p *serverfile.Placement, dir string) (names []string) {
 	if real := s.mounted(p, dir); real != "" {
 		if entries, err := os.ReadDir(real); err == nil {
 			for _, e := range entries {
@@ -97,7 +97,7 @@ func (s *server) list(p *serverfile.Placement, dir string) (names []string) {
 	return slices.Compact(names)
 }
 
-func (s *server) isExecutable(p *serverfile.Placement, name string) bool {
+func (s *description) isExecutable(p *serverfile.Placement, name string) bool {
 	if real := s.mounted(p, name); real != "" {
 		info, err := os.Stat(real)
 		return err == nil && info.Mode().IsRegular() && info.Mode()&0o111 != 0

@@ -31,7 +31,7 @@ func (n *node) SetTimeouts(t replica.Timeouts) {
 		Heartbeat: cmp.Or(t.Heartbeat, old.Heartbeat),
 	}
 	if n.running() && !n.retiming && n.options.Timeouts != old {
-		n.Log("raftsim: restarting the server with new timeouts")
+		n.machine.Log("raftsim: restarting the server with new timeouts")
 		n.retiming = true
 		n.stop(false, func([]*native.ExitError) {
 			n.retiming = false
@@ -46,15 +46,15 @@ func (n *node) Timer(t replica.TimerID) {
 	if t == replica.TimerElection && n.delayed == nil && n.state().role != raft.Leader {
 		n.delayed = []replica.Message{}
 		n.delayOver = false
-		n.cancelDelay = n.Kernel.After(n.options.Timeouts.ElectionMax, func() { n.delayOver = true })
+		n.cancelDelay = n.machine.Kernel.After(n.options.Timeouts.ElectionMax, func() { n.delayOver = true })
 	}
 	before := n.state()
-	n.Host.Timer(t)
-	n.deliverBacklog()
+	n.machine.Timer(t)
+	n.backlog.deliver()
 	if n.delayed != nil && (n.delayOver || n.state() != before) {
 		n.cancelDelay()
 		for _, packet := range n.delayed {
-			n.Host.Receive(raft.None, packet)
+			n.machine.Receive(raft.None, packet)
 		}
 		n.delayed = nil
 	}
@@ -73,9 +73,9 @@ func (n *node) Receive(from raft.NodeID, packet replica.Message) {
 		n.delayed = append(n.delayed, packet)
 		return
 	}
-	if n.resuming() || n.backlog.peers != nil {
-		n.deferPacket(from, packet)
+	if n.backlog.resuming() || n.backlog.peers != nil {
+		n.backlog.deferPacket(from, packet)
 		return
 	}
-	n.Host.Receive(from, packet)
+	n.machine.Receive(from, packet)
 }

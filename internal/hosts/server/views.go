@@ -15,11 +15,11 @@ const nodesDir = "/nodes"
 // mountViews applies the key views, and fills nodesDir if the host runs workload commands.
 func (h *host) mountViews() {
 	for _, entry := range h.spec.Views {
-		if v, ok := h.server.Layout.View(entry); ok {
+		if v, ok := h.file.Layout.View(entry); ok {
 			h.mountView(v)
 		}
 	}
-	if plan := h.server.plan; plan == nil || !plan.RunsOn(h.spec.Names()[0]) {
+	if plan := h.server.desc.plan; plan == nil || !plan.RunsOn(h.spec.Names()[0]) {
 		return
 	}
 	for _, p := range h.placements() {
@@ -31,14 +31,14 @@ func (h *host) mountViews() {
 
 // mountView shows a directory of a node's host, which is empty until that host has booted.
 func (h *host) mountView(v serverfile.View) {
-	h.Kernel.Mirror(v.Path, func(dir string) map[string]vfs.StoredFile {
+	h.machine.Kernel.Mirror(v.Path, func(dir string) map[string]vfs.StoredFile {
 		other := h.cluster.host(v.Source)
 		if other == nil {
 			return nil
 		}
-		entries, ok := other.Stored(path.Join(v.Dir, dir))
+		entries, ok := other.machine.Stored(path.Join(v.Dir, dir))
 		if !ok {
-			h.Abort(fmt.Errorf("views: %s is not on the disk of %s; list it under data", v.Dir, v.Source.Name))
+			h.machine.Abort(fmt.Errorf("views: %s is not on the disk of %s; list it under data", v.Dir, v.Source.Name))
 		}
 		return entries
 	})

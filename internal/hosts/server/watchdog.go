@@ -33,6 +33,7 @@ var errStuck = errors.New("it keeps the CPU busy without making progress; if it 
 // watchdog measures the work since the last news: a new kind of log line, a new file or port, a first leader, or
 // one of the first successful requests.
 type watchdog struct {
+	trial *trial
 	// starting is set until the cluster works. Later phases are bounded by the kernel's limits.
 	starting bool
 	// stuck is set once the watchdog has ended the trial.
@@ -61,7 +62,7 @@ type repeatedLine struct {
 }
 
 // noteLine counts a line of the log.
-func (d *driver) noteLine(id raft.NodeID, line string) {
+func (w *watchdog) noteLine(id raft.NodeID, line string) {
 	const maxShape = 200
 	if strings.Contains(line, " raftsim: ") {
 		return
@@ -69,71 +70,71 @@ func (d *driver) noteLine(id raft.NodeID, line string) {
 	words := strings.Fields(line[:min(len(line), maxShape)])
 	words = slices.DeleteFunc(words, func(w string) bool { return strings.ContainsAny(w, "0123456789") })
 	shape := lineShape{id, strings.Join(words, " ")}
-	r := d.shapes[shape]
-	if r == nil && len(d.shapes) < maxShapes {
+	r := w.shapes[shape]
+	if r == nil && len(w.shapes) < maxShapes {
 		r = &repeatedLine{node: id}
-		d.shapes[shape] = r
-		d.noteNews()
+		w.shapes[shape] = r
+		w.noteNews()
 	}
-	d.repeats++
+	w.repeats++
 	if r == nil {
 		return
 	}
 	r.latest, r.count = line, r.count+1
-	if d.mostRepeated == nil || r.count > d.mostRepeated.count {
-		d.mostRepeated = r
+	if w.mostRepeated == nil || r.count > w.mostRepeated.count {
+		w.mostRepeated = r
 	}
 }
 
-func (d *driver) work() kernel.Work {
-	if d.cluster == nil || d.cluster.nodes[1] == nil {
+func (w *watchdog) work() kernel.Work {
+	if w.trial.cluster == nil || w.trial.cluster.nodes[1] == nil {
 		return kernel.Work{}
 	}
-	return d.cluster.nodes[1].Work()
+	return w.trial.cluster.nodes[1].machine.Work()
 }
 
-func (d *driver) noteNews() { d.newsWork, d.repeats = d.work(), 0 }
+func (w *watchdog) noteNews() { w.newsWork, w.repeats = w.work(), 0 }
 
 // noteMilestones looks for the news that no event announces.
-func (d *driver) noteMilestones() {
+func (w *watchdog) noteMilestones() {
 	count := 0
-	for _, h := range d.hosts() {
-		count += len(h.Kernel.Listening())
+	for _, h := range w.trial.hosts() {
+		count += len(h.machine.Kernel.Listening())
 	}
-	if d.stopwatch.leader != raft.None {
+	if w.trial.stopwatch.leader != raft.None {
 		count++
 	}
 	const trialRequests = 10
 	accepted := 0
-	for _, e := range d.exchanges {
+	for _, e := range w.trial.exchanges {
 		if e.accepted() {
 			accepted++
 		}
 	}
 	count += min(accepted, trialRequests)
-	if count > d.milestones {
-		d.milestones = count
-		d.noteNews()
+	if count > w.milestones {
+		w.milestones = count
+		w.noteNews()
 	}
 }
 
 // watch sets stuck if the cluster has used up its budget. The server file's key startup suspends the budget.
-func (d *driver) watch() {
-	work := d.work()
-	if work.Files > d.newsWork.Files || d.world.Now() < d.Startup {
-		d.noteNews()
+func (w *watchdog) watch() {
+	work := w.work()
+	if work.Files > w.newsWork.Files || w.trial.world.Now() < w.trial.file.Startup {
+		w.noteNews()
 		return
 	}
-	calls := work.Calls - d.newsWork.Calls
+	calls := work.Calls - w.newsWork.Calls
 	// The measured time covers only the guests, and the counts mostly the simulator.
-	used := max(work.CPU-d.newsWork.CPU, time.Duration(calls)*callCost+time.Duration(d.repeats)*lineCost)
-	d.stuck = calls >= silentCalls || used >= loopBudget && (d.repeats >= loopLines || d.busyHost() != nil)
+	used := max(work.CPU-w.newsWork.CPU, time.Duration(calls)*callCost+time.Duration(w.repeats)*lineCost)
+	w.stuck = calls >= silentCalls || used >= loopBudget && (w.repeats >= loopLines || w.trial.hosts().busyHost() != nil)
 }
 
 // busyHost returns a host on which a program busy-waits, or nil.
-func (d *driver) busyHost() *host {
-	for _, h := range d.hosts() {
-		if h.BusyLoop != nil {
+func (hosts hostList) busyHost() *host {
+	for _, h := range hosts {
+		if h.machine.BusyLoop != nil {
 			return h
 		}
 	}
@@ -141,28 +142,28 @@ func (d *driver) busyHost() *host {
 }
 
 // busiestNode returns the node that is most likely to explain a trial that does not advance.
-func (d *driver) busiestNode() *node {
-	if h := d.busyHost(); h != nil && h.node != nil {
+func (w *watchdog) busiestNode() *node {
+	if h := w.trial.hosts().busyHost(); h != nil && h.node != nil {
 		return h.node
 	}
-	if r := d.mostRepeated; r != nil {
-		return d.cluster.nodes[cmp.Or(r.node, 1)]
+	if r := w.mostRepeated; r != nil {
+		return w.trial.cluster.nodes[cmp.Or(r.node, 1)]
 	}
-	return d.cluster.nodes[1]
+	return w.trial.cluster.nodes[1]
 }
 
 // repetitions describes the log line that the hosts repeat most, and their busy-waiting.
-func (d *driver) repetitions() string {
+func (w *watchdog) repetitions() string {
 	text := ""
-	if r := d.mostRepeated; r != nil && r.count >= minRepeats {
+	if r := w.mostRepeated; r != nil && r.count >= minRepeats {
 		source, line, _ := strings.Cut(r.latest, " ")
 		if r.node != raft.None && source == r.node.String() {
-			source = d.cluster.nodes[r.node].spec.Name
+			source = w.trial.cluster.nodes[r.node].main.spec.Name
 		}
 		text += fmt.Sprintf("\n%s has logged %d lines like: %.200s", strings.TrimSuffix(source, ":"), r.count, line)
 	}
-	if h := d.busyHost(); h != nil {
-		text += fmt.Sprintf("\n%s: %v", h.spec.Name, h.BusyLoop)
+	if h := w.trial.hosts().busyHost(); h != nil {
+		text += fmt.Sprintf("\n%s: %v", h.spec.Name, h.machine.BusyLoop)
 	}
 	return text
 }
@@ -171,18 +172,18 @@ var pythonFrame = regexp.MustCompile(`File "[^"]*", line \d+(, in \S+)?`)
 
 // locateLoop makes a busy-waiting Python program print its stack, and returns the innermost frame. That ends the
 // program, so it must be the last thing that a trial does.
-func (d *driver) locateLoop() string {
+func (w *watchdog) locateLoop() string {
 	const patience = 200 * time.Millisecond
-	h := d.busyHost()
-	if h == nil || !strings.HasPrefix(h.BusyLoop.Program, "python") || d.world.Stopped() {
+	h := w.trial.hosts().busyHost()
+	if h == nil || !strings.HasPrefix(h.machine.BusyLoop.Program, "python") || w.trial.world.Stopped() {
 		return ""
 	}
-	d.world.At(d.world.Now(), h.BusyLoop.Interrupt)
-	interrupted := func() bool { return strings.Contains(h.Output(), "KeyboardInterrupt") }
-	for end := d.world.Now() + patience; d.world.Now() < end && !d.world.Stopped() && !interrupted(); {
-		d.world.RunUntil(d.world.Now() + time.Millisecond)
+	w.trial.world.At(w.trial.world.Now(), h.machine.BusyLoop.Interrupt)
+	interrupted := func() bool { return strings.Contains(h.machine.Output(), "KeyboardInterrupt") }
+	for end := w.trial.world.Now() + patience; w.trial.world.Now() < end && !w.trial.world.Stopped() && !interrupted(); {
+		w.trial.world.RunUntil(w.trial.world.Now() + time.Millisecond)
 	}
-	frames := pythonFrame.FindAllString(h.Output(), -1)
+	frames := pythonFrame.FindAllString(h.machine.Output(), -1)
 	if !interrupted() || frames == nil {
 		return ""
 	}

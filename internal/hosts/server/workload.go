@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"raftsim/internal/hosts/native"
+	"raftsim/internal/hosts/serverfile"
 	"raftsim/internal/linux/kernel"
 	"raftsim/internal/model/template"
 	"raftsim/raft/replica"
@@ -12,12 +13,12 @@ import (
 
 // commandHosts runs the workload's commands on the hosts of one run.
 type commandHosts struct {
-	*server
+	file    *serverfile.File
 	cluster *cluster
 }
 
-func (s *server) commandHosts(w *sim.World) template.Hosts {
-	return commandHosts{s, clusterOf(native.EnvOf(w), replica.Options{}, nil)}
+func (s *description) commandHosts(w *sim.World) template.Hosts {
+	return commandHosts{s.file, clusterOf(native.EnvOf(w), replica.Options{}, nil)}
 }
 
 // Listening implements [template.Hosts].
@@ -32,19 +33,19 @@ func (c commandHosts) Listening() bool {
 
 // Start implements [template.Hosts].
 func (c commandHosts) Start(command *template.Command, exited func(template.Exit)) template.Process {
-	h := c.cluster.host(c.Layout.Named(command.Host))
+	h := c.cluster.host(c.file.Layout.Named(command.Host))
 	if h == nil || !h.up() || !c.cluster.record(h.spec).started {
 		return nil
 	}
 	p := &commandProcess{host: h, name: command.Name}
 	line := func(line string) {
 		p.output.Add(line)
-		h.Log(command.Name + ": " + line)
+		h.machine.Log(command.Name + ": " + line)
 	}
 	stdout, stderr := &native.Lines{Each: line}, &native.Lines{Each: line}
 	var members []string
 	for _, id := range c.cluster.registered() {
-		members = append(members, c.Layout.Main(id).Name)
+		members = append(members, c.file.Layout.Main(id).Name)
 	}
 	p.process = h.start(kernel.Command{
 		Args: command.Args, Env: []string{"RAFTSIM_NODES=" + strings.Join(members, ",")},
@@ -57,8 +58,8 @@ func (c commandHosts) Start(command *template.Command, exited func(template.Exit
 			case p.killed:
 			case exit.Code == 0:
 				exited(template.Exit{})
-			case len(h.Kernel.Unsupported()) > 0: // which may be the cause
-				h.Abort(err)
+			case len(h.machine.Kernel.Unsupported()) > 0: // which may be the cause
+				h.machine.Abort(err)
 			default:
 				err.Program = ""
 				exited(template.Exit{Problem: strings.TrimSpace(err.Error())})

@@ -24,7 +24,7 @@ const (
 	leaderWrites = 3
 	// earlyWriteInterval separates the attempts to reach a node before the first election.
 	earlyWriteInterval = 20 * time.Millisecond
-	// probeKey is written, but never read, by the driver's trial. missingKey is never written.
+	// probeKey is written, but never read, by the trial's client. missingKey is never written.
 	probeKey, missingKey = "k3", "k2"
 )
 
@@ -41,12 +41,12 @@ type exchange struct {
 func (e *exchange) accepted() bool { return e.Err == nil }
 
 // request starts a request at a node. The result has an error until the node replies.
-func (d *driver) request(id raft.NodeID, q kv.Request) *exchange {
-	const firstSession = 1 << 20 // beyond those of the driver's trial
+func (d *trial) request(id raft.NodeID, q kv.Request) *exchange {
+	const firstSession = 1 << 20 // beyond those of the trial's client
 	q.Session, q.Seq = kv.SessionID(firstSession+d.cluster.number()), 1
 	e := &exchange{node: id, request: q, Reply: serverclient.Reply{Err: errNoResponse}}
 	d.world.At(d.world.Now(), func() {
-		d.cluster.nodes[id].do(q, func(reply serverclient.Reply) { e.Reply = reply })
+		d.cluster.nodes[id].gateway.do(q, func(reply serverclient.Reply) { e.Reply = reply })
 	})
 	return e
 }
@@ -56,26 +56,28 @@ var errNoResponse = errors.New("no response")
 func (e *exchange) answered() bool { return !errors.Is(e.Err, errNoResponse) }
 
 // call makes a request at a node, and waits for the reply.
-func (d *driver) call(id raft.NodeID, q kv.Request) *exchange {
+func (d *trial) call(id raft.NodeID, q kv.Request) *exchange {
 	e := d.request(id, q)
 	d.within(max(requestTimeout, 2*d.heartbeat), e.answered)
 	return e
 }
 
 // newWrite returns a write of a value that no other request has.
-func (d *driver) newWrite() kv.Request {
+func (d *trial) newWrite() kv.Request {
 	return kv.Request{Op: kv.Put, Key: probeKey, Value: fmt.Sprintf("c2-%d", d.cluster.number())}
 }
 
 // interpretsResponses reports whether the server file, rather than a protocol, decides what a response means.
-func (s *server) interpretsResponses() bool { return s.Client.HTTP != nil || s.Client.GRPC != nil }
+func (s *server) interpretsResponses() bool {
+	return s.file.Client.HTTP != nil || s.file.Client.GRPC != nil
+}
 
 // writeEarly sends n1 a write as soon as it accepts connections, unless there is a leader by then. previous is the
 // latest attempt, or nil.
-func (u *startup) writeEarly(previous *exchange) {
+func (u *trial) writeEarly(previous *exchange) {
 	u.world.At(u.world.Now()+earlyWriteInterval, func() {
 		switch {
-		case u.stopwatch.leader != raft.None || u.trial.Done():
+		case u.stopwatch.leader != raft.None || u.client.Done():
 		case previous != nil && previous.answered() && !errors.Is(previous.Err, serverclient.ErrNotSent):
 		case previous != nil && !previous.answered(), u.cluster == nil, len(u.cluster.nodes[1].listening()) == 0:
 			u.writeEarly(previous)
@@ -87,7 +89,7 @@ func (u *startup) writeEarly(previous *exchange) {
 
 // writeCheck compares the successes that the client reports with their effects.
 type writeCheck struct {
-	*startup
+	trial  *trial
 	leader raft.NodeID
 	// successes holds the leader's responses by operation.
 	successes map[kv.Op][]*serverclient.Response
@@ -99,9 +101,9 @@ type writeCheck struct {
 
 // checkWrites writes at the leader and at each follower. It returns an error if the client takes a refusal for a
 // success, unless it only writes: it then learns the refusal, because no history depends on its having found them all.
-func (u *startup) checkWrites() error {
-	c := &writeCheck{startup: u, leader: u.writer(), successes: map[kv.Op][]*serverclient.Response{}}
-	if c.leader == raft.None || !c.tryLeader() || !u.interpretsResponses() {
+func (u *trial) checkWrites() error {
+	c := &writeCheck{trial: u, leader: u.writer(), successes: map[kv.Op][]*serverclient.Response{}}
+	if c.leader == raft.None || !c.tryLeader() || !u.server.interpretsResponses() {
 		return nil
 	}
 	c.noteOnlyAccepted()
@@ -111,7 +113,7 @@ func (u *startup) checkWrites() error {
 			c.doubtful = append(c.doubtful, e)
 		}
 	}
-	for id := raft.NodeID(1); int(id) <= u.StartupNodes(); id++ {
+	for id := raft.NodeID(1); int(id) <= u.file.StartupNodes(); id++ {
 		if id != c.leader {
 			c.tryFollower(id)
 		}
@@ -123,13 +125,13 @@ func (u *startup) checkWrites() error {
 }
 
 // writer returns the node that is known to take writes, or [raft.None].
-func (u *startup) writer() raft.NodeID {
+func (u *trial) writer() raft.NodeID {
 	switch {
-	case !u.interpretsResponses() && u.Client.Command == nil:
+	case !u.server.interpretsResponses() && u.file.Client.Command == nil:
 		return raft.None
 	case u.undecoded() == nil:
 		return u.stopwatch.leader
-	case u.trial.Have&capability.Reads != 0:
+	case u.client.Have&capability.Reads != 0:
 		return u.exchanges[len(u.exchanges)-1].node // it has completed the trial
 	}
 	return raft.None
@@ -138,18 +140,18 @@ func (u *startup) writer() raft.NodeID {
 // tryLeader collects responses that mean success, and reports whether each write had a visible effect.
 func (c *writeCheck) tryLeader() bool {
 	for range leaderWrites {
-		e, effective := c.change(c.leader, c.newWrite())
+		e, effective := c.change(c.leader, c.trial.newWrite())
 		if !effective {
 			return false
 		}
-		c.writes++
+		c.trial.writes++
 		c.keep(e)
 	}
-	if c.trial.Have&capability.Reads != 0 {
-		c.keep(c.call(c.leader, kv.Request{Op: kv.Get, Key: probeKey}))
-		c.keep(c.call(c.leader, kv.Request{Op: kv.Get, Key: missingKey}))
+	if c.trial.client.Have&capability.Reads != 0 {
+		c.keep(c.trial.call(c.leader, kv.Request{Op: kv.Get, Key: probeKey}))
+		c.keep(c.trial.call(c.leader, kv.Request{Op: kv.Get, Key: missingKey}))
 	}
-	if c.trial.Have&capability.CAS != 0 {
+	if c.trial.client.Have&capability.CAS != 0 {
 		for _, expect := range []string{"c2-0", c.latest} {
 			e, _ := c.change(c.leader, c.newCAS(expect))
 			c.keep(e)
@@ -163,14 +165,14 @@ func (c *writeCheck) tryLeader() bool {
 func (c *writeCheck) noteOnlyAccepted() {
 	responses := c.successes[kv.Put]
 	completed := func(r *serverclient.Response) bool { return r.Status != http.StatusAccepted }
-	if c.Client.WriteOnly() && len(responses) > 0 && !slices.ContainsFunc(responses, completed) {
-		c.found.WritesOnlyAccepted = true
-		c.notef("the leader answers writes with 202 Accepted, so they are not taken for committed")
+	if c.trial.file.Client.WriteOnly() && len(responses) > 0 && !slices.ContainsFunc(responses, completed) {
+		c.trial.found.WritesOnlyAccepted = true
+		c.trial.found.notef("the leader answers writes with 202 Accepted, so they are not taken for committed")
 	}
 }
 
 func (c *writeCheck) newCAS(expect string) kv.Request {
-	q := c.newWrite()
+	q := c.trial.newWrite()
 	q.Op, q.Expect = kv.CAS, expect
 	return q
 }
@@ -183,16 +185,16 @@ func (c *writeCheck) keep(e *exchange) {
 
 // tryFollower sends a follower each operation. One that forwards its requests gives no cause for doubt.
 func (c *writeCheck) tryFollower(id raft.NodeID) {
-	e, effective := c.change(id, c.newWrite())
+	e, effective := c.change(id, c.trial.newWrite())
 	if e.accepted() && !effective {
 		c.doubtful = append(c.doubtful, e)
 	}
-	if c.trial.Have&capability.Reads != 0 {
-		if e := c.call(id, kv.Request{Op: kv.Get, Key: probeKey}); e.accepted() && e.Result.Value != c.latest {
+	if c.trial.client.Have&capability.Reads != 0 {
+		if e := c.trial.call(id, kv.Request{Op: kv.Get, Key: probeKey}); e.accepted() && e.Result.Value != c.latest {
 			c.doubtful = append(c.doubtful, e)
 		}
 	}
-	if c.trial.Have&capability.CAS != 0 && !effective {
+	if c.trial.client.Have&capability.CAS != 0 && !effective {
 		if e, effective := c.change(id, c.newCAS(c.latest)); e.accepted() && !effective {
 			c.doubtful = append(c.doubtful, e)
 		}
@@ -202,17 +204,17 @@ func (c *writeCheck) tryFollower(id raft.NodeID) {
 // change sends a write or a cas, and reports whether the client has accepted the response and the request has had an
 // effect: a new entry on the wire, or a value that the leader returns. A leader may answer before either happens.
 func (c *writeCheck) change(id raft.NodeID, q kv.Request) (e *exchange, effective bool) {
-	quiet := c.awaitQuietLog()
-	before := len(c.entries)
-	e = c.call(id, q)
+	quiet := c.trial.awaitQuietLog()
+	before := len(c.trial.entries)
+	e = c.trial.call(id, q)
 	if !e.accepted() {
 		return e, false
 	}
-	effective = c.within(c.replicationTime(), func() bool { return quiet && len(c.entries) > before })
-	if !effective && c.trial.Have&capability.Reads != 0 {
-		effective = c.call(c.leader, kv.Request{Op: kv.Get, Key: q.Key}).Result.Value == q.Value
+	effective = c.trial.within(c.trial.replicationTime(), func() bool { return quiet && len(c.trial.entries) > before })
+	if !effective && c.trial.client.Have&capability.Reads != 0 {
+		effective = c.trial.call(c.leader, kv.Request{Op: kv.Get, Key: q.Key}).Result.Value == q.Value
 	} else if !quiet {
-		effective = len(c.entries) > before // the entry may be another's, but that accuses no response
+		effective = len(c.trial.entries) > before // the entry may be another's, but that accuses no response
 	}
 	if effective && (q.Op == kv.Put || e.Result.Swapped) {
 		c.latest = q.Value
@@ -228,7 +230,7 @@ func (c *writeCheck) conclude() error {
 	for _, e := range c.doubtful {
 		refusal, ok := c.distinguish(e)
 		if !ok && !e.leaderless && e.request.Op == kv.Put {
-			c.notef("%s, as the leader does, but the write has no effect", e.describe())
+			c.trial.found.notef("%s, as the leader does, but the write has no effect", e.describe())
 		}
 		if ok && !slices.Contains(refusals, refusal) {
 			refusals, items = append(refusals, refusal), append(items, refusal.String())
@@ -239,14 +241,14 @@ func (c *writeCheck) conclude() error {
 		return nil
 	}
 	line := "unknown: [" + strings.Join(items, ", ") + "]"
-	if !c.Client.WriteOnly() {
-		return c.errorf("the client of %s takes a refusal for a success:\n    %s\n"+
+	if !c.trial.file.Client.WriteOnly() {
+		return c.trial.errorf("the client of %s takes a refusal for a success:\n    %s\n"+
 			"The leader answers a write with %v. To treat such refusals as errors, add under client:\n    %s",
-			c.Name.Text, strings.Join(examples, "\n    "), c.successes[kv.Put][0], line)
+			c.trial.file.Name.Text, strings.Join(examples, "\n    "), c.successes[kv.Put][0], line)
 	}
-	c.notef("%s, which is a refusal; assuming client: {%s}", examples[0], line)
-	c.found.Refusals = refusals
-	return c.addRefusals()
+	c.trial.found.notef("%s, which is a refusal; assuming client: {%s}", examples[0], line)
+	c.trial.found.Refusals = refusals
+	return c.trial.server.addRefusals()
 }
 
 func (c *writeCheck) distinguish(e *exchange) (serverclient.Refusal, bool) {
@@ -257,7 +259,7 @@ func (c *writeCheck) distinguish(e *exchange) (serverclient.Refusal, bool) {
 	if e.request.Op == kv.Put { // only writes were repeated, to show what varies
 		s.Alike = c.successes[kv.Put]
 	}
-	for _, p := range c.Layout.All(c.StartupNodes()) {
+	for _, p := range c.trial.file.Layout.All(c.trial.file.StartupNodes()) {
 		s.Names = append(s.Names, p.Names()...)
 	}
 	if e.Raw == nil || len(c.successes[e.request.Op]) == 0 {
@@ -281,7 +283,7 @@ func (s *server) addRefusals() error {
 		if err != nil {
 			return err
 		}
-		s.Client.Unknown = append(s.Client.Unknown, match)
+		s.file.Client.Unknown = append(slices.Clip(s.file.Client.Unknown), match)
 	}
 	return nil
 }

@@ -12,12 +12,12 @@ import (
 
 // clientPorts returns the TCP ports of a node's container, the likeliest for clients first: those that other nodes do
 // not use, and among these the exposed ones.
-func (v *survey) clientPorts(name string, nodes [][]string) []int {
+func (v *projectSurvey) clientPorts(name string, nodes [][]string) []int {
 	n, exposed := v.nodeCalled(name), v.project.Exposed(name)
 	// The nodes need not connect to the leader, so a port also counts as theirs if they use it at any other node.
 	rank := func(port int) (rank int) {
 		if slices.ContainsFunc(slices.Concat(nodes...), func(other string) bool {
-			return v.dialed[netip.AddrPortFrom(v.Layout.Named(other).Addr, uint16(port))]
+			return v.dialed[netip.AddrPortFrom(v.trial.file.Layout.Named(other).Addr, uint16(port))]
 		}) {
 			rank += 2
 		}
@@ -36,8 +36,8 @@ func (v *survey) clientPorts(name string, nodes [][]string) []int {
 
 // findPorts sets the value of {port} for the nodes whose services do not imply one. Of several ports, it takes the
 // first at which the project's client gets a response.
-func (v *survey) findPorts(result *surveyResult) error {
-	w := &writeSearch{survey: v}
+func (v *projectSurvey) findPorts(result *surveyResult) error {
+	w := &writeSearch{survey: v, trial: v.trial}
 	client := serverclient.NewGuess(v.project.Client())
 	var described []string
 	result.Ports = make([]int, len(result.Nodes))
@@ -63,7 +63,7 @@ func (v *survey) findPorts(result *surveyResult) error {
 
 // clientTemplate returns a compose file with a client for the user to complete. protocol is that which the nodes answer
 // at the ports, or "".
-func (v *survey) clientTemplate(mains []string, ports []int, protocol string) string {
+func (v *projectSurvey) clientTemplate(mains []string, ports []int, protocol string) string {
 	var lines []string
 	port := fmt.Sprint(ports[0])
 	if slices.Min(ports) != slices.Max(ports) {

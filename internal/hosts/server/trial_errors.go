@@ -32,17 +32,17 @@ func (e *startupError) Unwrap() error { return e.error }
 func (e *startupError) Log() string { return e.log }
 
 // errorf returns an error that carries the log of the trial.
-func (d *driver) errorf(format string, args ...any) error {
+func (d *trial) errorf(format string, args ...any) error {
 	return d.withLog(fmt.Errorf(format, args...))
 }
 
-func (d *driver) withLog(err error) *startupError {
-	return &startupError{error: err, log: d.log.String(), missesPeer: d.missesPeerAtLocalhost()}
+func (d *trial) withLog(err error) *startupError {
+	return &startupError{error: err, log: d.log.String(), missesPeer: d.hosts().missesPeerAtLocalhost()}
 }
 
 // broken returns the error for a server that does not work as its file describes.
-func (d *driver) broken(cause error) error {
-	err := d.withLog(fmt.Errorf("%s does not work without faults: %w", d.Name.Text, cause))
+func (d *trial) broken(cause error) error {
+	err := d.withLog(fmt.Errorf("%s does not work without faults: %w", d.file.Name.Text, cause))
 	err.cause = cause
 	return err
 }
@@ -56,27 +56,28 @@ func disproof(err error) string {
 	return line
 }
 
-func (d *driver) interrupted() error {
-	return d.errorf("the start-up check of %s was interrupted at t=%v, while %s: %w%s", d.Name.Text,
+func (d *trial) interrupted() error {
+	return d.errorf("the start-up check of %s was interrupted at t=%v, while %s: %w%s", d.file.Name.Text,
 		d.world.Now().Round(time.Millisecond), d.phase, context.Cause(d.ctx), d.obstacles())
 }
 
 // giveUp returns the error for a cluster that has not started to work, for a reason that concerns one node.
-func (d *driver) giveUp(n *node, problem error) error {
-	cause := n.Explain(fmt.Errorf("%s: after %v, %w", n.spec.Name, d.world.Now().Round(10*time.Millisecond), problem))
-	obstacles, output := d.obstacles(), lastOutput(n.spec.Name, n.Output())
-	return d.broken(fmt.Errorf("%w%s%s%s", cause, obstacles, d.locateLoop(), output))
+func (d *trial) giveUp(n *node, problem error) error {
+	now := d.world.Now().Round(10 * time.Millisecond)
+	cause := n.machine.Explain(fmt.Errorf("%s: after %v, %w", n.main.spec.Name, now, problem))
+	obstacles, output := d.obstacles(), lastOutput(n.main.spec.Name, n.machine.Output())
+	return d.broken(fmt.Errorf("%w%s%s%s", cause, obstacles, d.watchdog.locateLoop(), output))
 }
 
 // failure returns the reason why the trial cannot go on.
-func (d *driver) failure() error {
+func (d *trial) failure() error {
 	f := d.world.Failure()
 	switch {
 	case f != nil:
 		output, cause := explainFailure(f)
 		return d.broken(fmt.Errorf("%w%s%s", cause, d.obstacles(), output))
-	case d.stuck:
-		return d.giveUp(d.busiestNode(), errStuck)
+	case d.watchdog.stuck:
+		return d.giveUp(d.watchdog.busiestNode(), errStuck)
 	}
 	return d.interrupted()
 }

@@ -26,13 +26,13 @@ func isServerSource(path string) bool {
 }
 
 // findRoutes searches the project's source, on this machine and in the images, and the settings of its containers.
-func (s *server) findRoutes(p *compose.Project) *serverclient.Routes {
+func (s *description) findRoutes(p *compose.Project) *serverclient.Routes {
 	routes, private := &serverclient.Routes{}, p.PrivateValues()
 	var files []string
 	for _, dir := range slices.Compact(p.SourceDirs()) {
 		files = append(files, sourcetree.Find(dir, sourcetree.IsOwn, isServerSource)...)
 	}
-	for _, host := range s.Layout.Descriptions() {
+	for _, host := range s.file.Layout.Descriptions() {
 		if host.Root != nil {
 			files = append(files, imageFiles(host.Root.Root, []string{workdirOf(host, &host.Program)}, isServerSource)...)
 		}
@@ -58,7 +58,7 @@ func (s *server) findRoutes(p *compose.Project) *serverclient.Routes {
 }
 
 // noteRequest keeps the requests that the project's own clients send, as routes to try.
-func (v *survey) noteRequest(link mapping.Link, r *record.Record) {
+func (v *projectSurvey) noteRequest(link mapping.Link, r *record.Record) {
 	const limit = 100
 	fromClient := link.From > 0 && !v.speaks(v.names[link.From-1])
 	if r.Protocol == record.HTTP && !r.Reply && fromClient && v.requests < limit {

@@ -21,7 +21,7 @@ type builtinServer struct {
 func (s *server) findBuiltins(names []string) map[string]builtinServer {
 	found := map[string]builtinServer{}
 	for _, container := range names {
-		for _, program := range programsOf(s.Layout.Named(container)) {
+		for _, program := range programsOf(s.file.Layout.Named(container)) {
 			if name, port := serverfile.BuiltinOf(filepath.Base(program)); name != "" {
 				found[container] = builtinServer{name, port}
 				break
@@ -33,7 +33,7 @@ func (s *server) findBuiltins(names []string) map[string]builtinServer {
 
 // builtinCluster returns the containers that run one built-in server and connect to each other, or nil. It serves for
 // messages that are not decoded.
-func (v *survey) builtinCluster() [][]string {
+func (v *projectSurvey) builtinCluster() [][]string {
 	traffic := compose.Traffic{Connections: v.traffic.Connections, Outsiders: map[string]bool{}}
 	for _, name := range v.names {
 		traffic.Outsiders[name] = v.builtins[name].name == "" || !v.nodeCalled(name).serves()
@@ -42,7 +42,7 @@ func (v *survey) builtinCluster() [][]string {
 }
 
 // onlyBuiltins reports whether built-in servers form a cluster, and no other containers look like one.
-func (v *survey) onlyBuiltins() bool {
+func (v *projectSurvey) onlyBuiltins() bool {
 	traffic := compose.Traffic{Connections: v.traffic.Connections, Outsiders: map[string]bool{}}
 	for _, name := range v.names {
 		traffic.Outsiders[name] = v.builtins[name].name != ""
@@ -51,7 +51,7 @@ func (v *survey) onlyBuiltins() bool {
 }
 
 // applyBuiltin notes the built-in server that all nodes run, if there is one, and sets its client unless there is one.
-func (v *survey) applyBuiltin(result *surveyResult) {
+func (v *projectSurvey) applyBuiltin(result *surveyResult) {
 	builtin := v.builtins[result.Nodes[0][0]]
 	var ports []int
 	for _, node := range result.Nodes {

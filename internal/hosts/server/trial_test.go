@@ -12,7 +12,7 @@ import (
 )
 
 func TestRunForEndsOnTimeAfterCancelledEvent(t *testing.T) {
-	d := &driver{ctx: t.Context(), listener: listener{world: sim.New(sim.Config{Seed: 1})}}
+	d := &trial{ctx: t.Context(), world: sim.New(sim.Config{Seed: 1})}
 	defer d.world.Close()
 	d.world.AddNode(func(_ raft.NodeID, env sim.Env) (sim.Process, error) {
 		env.SetTimer(replica.TimerElection, time.Second/2)

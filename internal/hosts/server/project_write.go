@@ -29,7 +29,8 @@ const (
 
 // writeSearch is the search for a request that appends an entry.
 type writeSearch struct {
-	*survey
+	survey *projectSurvey
+	trial  *trial
 	// patience is the time within which the leader sends an entry that it has appended.
 	patience  time.Duration
 	fruitless int
@@ -40,15 +41,15 @@ type writeSearch struct {
 }
 
 // findWrite sets the client of a result if it finds a write. The container that takes it becomes each node's main host.
-func (v *survey) findWrite(result *surveyResult) {
+func (v *projectSurvey) findWrite(result *surveyResult) {
 	leader := slices.IndexFunc(result.Nodes, func(node []string) bool {
-		return v.stopwatch.leader > 0 && slices.Contains(node, v.names[v.stopwatch.leader-1])
+		return v.trial.stopwatch.leader > 0 && slices.Contains(node, v.names[v.trial.stopwatch.leader-1])
 	})
-	vocabulary, err := v.decoder.mapper.Vocabulary()
+	vocabulary, err := v.trial.decoder.mapper.Vocabulary()
 	if leader < 0 || err != nil || len(result.Nodes) < 2 {
 		return
 	}
-	w := &writeSearch{survey: v, patience: 2*v.measureHeartbeat() + startupPoll}
+	w := &writeSearch{survey: v, trial: v.trial, patience: 2*v.trial.measureHeartbeat() + startupPoll}
 	grew := w.appends(func() {}) // once may be a new leader's no-op
 	if grew && w.appends(func() {}) {
 		result.Notes = append(result.Notes, "the log grows without a client of raftsim's")
@@ -88,18 +89,19 @@ func (v *survey) findWrite(result *surveyResult) {
 func (w *writeSearch) offerTemplate(result *surveyResult, peers []*node, ports []int, leader int) {
 	var mains []string
 	for _, n := range peers {
-		mains = append(mains, w.names[n.ID-1])
+		mains = append(mains, w.survey.names[n.id-1])
 	}
-	likeliest := w.clientPorts(mains[leader], result.Nodes)
+	likeliest := w.survey.clientPorts(mains[leader], result.Nodes)
 	rank := len(likeliest) - slices.Index(likeliest, ports[leader])
 	if w.answered != "" {
 		rank += len(likeliest)
 	}
-	if w.project.Publishes(mains[leader], ports[leader]) { // an unpublished port that answers may serve only metrics
+	// An unpublished port that answers may serve only metrics.
+	if w.survey.project.Publishes(mains[leader], ports[leader]) {
 		rank += 2 * len(likeliest)
 	}
 	if rank > w.templateRank {
-		result.Template, w.templateRank = w.clientTemplate(mains, ports, w.answered), rank
+		result.Template, w.templateRank = w.survey.clientTemplate(mains, ports, w.answered), rank
 	}
 }
 
@@ -130,9 +132,9 @@ func (w *writeSearch) search(peers []*node, leader int, ports []int, protocol re
 	n, port := peers[leader], ports[leader]
 	// A follower's port shows whether the nodes use it, because they need not connect to the leader.
 	follower := (leader + 1) % len(peers)
-	ofPeers := w.dialed[netip.AddrPortFrom(peers[follower].spec.Addr, uint16(ports[follower]))]
+	ofPeers := w.survey.dialed[netip.AddrPortFrom(peers[follower].main.spec.Addr, uint16(ports[follower]))]
 	w.answered = ""
-	for _, family := range serverclient.GuessWrites(w.schema, w.routes, protocol, ofPeers) {
+	for _, family := range serverclient.GuessWrites(w.trial.server.schema, w.survey.routes, protocol, ofPeers) {
 		w.fruitless = 0
 		for _, route := range family {
 			guess, reply, reachable := w.tryRoute(n, port, route)
@@ -165,7 +167,7 @@ func (w *writeSearch) tryRoute(n *node, port int, route []*serverclient.Guess) (
 		route = route[1:]
 		successes := 0
 		for ; successes < probeRepeats; successes++ {
-			before := len(w.entries)
+			before := len(w.trial.entries)
 			reply = w.send(n, port, guess)
 			if reply.Raw != nil {
 				w.answered = guess.Protocol()
@@ -206,13 +208,13 @@ func isNoSuchRoute(status int) bool {
 
 // appends reports whether a leader sends a new entry during an action, or soon after it.
 func (w *writeSearch) appends(action func()) bool {
-	before := len(w.entries)
+	before := len(w.trial.entries)
 	action()
 	return w.grows(before)
 }
 
 func (w *writeSearch) grows(before int) bool {
-	return w.within(w.patience, func() bool { return len(w.entries) > before })
+	return w.trial.within(w.patience, func() bool { return len(w.trial.entries) > before })
 }
 
 // send makes one request, and waits for the reply.
@@ -222,22 +224,22 @@ func (w *writeSearch) send(n *node, port int, guess *serverclient.Guess) serverc
 	if err != nil {
 		return serverclient.Reply{Err: err}
 	}
-	s := &server{File: f}
+	s := &server{file: f, found: &findings{}}
 	if f.Client.GRPC != nil {
-		if s.methods, err = serverclient.FindMethods(f.Client.GRPC, w.schema.Method); err != nil {
+		if s.methods, err = serverclient.FindMethods(f.Client.GRPC, w.trial.server.schema.Method); err != nil {
 			return serverclient.Reply{Err: err}
 		}
 	}
-	vars := n.vars()
+	vars := n.main.vars()
 	vars["port"] = strconv.Itoa(port)
 	var reply *serverclient.Reply
-	w.world.At(w.world.Now(), func() {
-		number := w.cluster.number()
+	w.trial.world.At(w.trial.world.Now(), func() {
+		number := w.trial.cluster.number()
 		q := kv.Request{Op: kv.Put, Key: "k1", Value: "c1-" + strconv.FormatInt(number, 10), Seq: 1}
 		q.Session = kv.SessionID(number)
-		n.clientFor(s, vars).Do(q, func(r serverclient.Reply) { reply = &r })
+		n.gateway.clientFor(s, vars).Do(q, func(r serverclient.Reply) { reply = &r })
 	})
-	if !w.within(max(probeTimeout, w.patience), func() bool { return reply != nil }) {
+	if !w.trial.within(max(probeTimeout, w.patience), func() bool { return reply != nil }) {
 		return serverclient.Reply{Err: errors.New("no response")}
 	}
 	return *reply
