@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"raftsim/internal/engine/await"
 	"raftsim/internal/engine/workload"
 	"raftsim/internal/hosts/serverclient"
 	"raftsim/internal/hosts/serverfile"
@@ -142,10 +143,7 @@ func (d *trial) runFor(duration time.Duration) bool {
 
 // within advances the simulation until the condition holds, and reports whether it does within the limit.
 func (d *trial) within(limit time.Duration, condition func() bool) bool {
-	for end := d.world.Now() + limit; !condition(); {
-		if d.world.Now() >= end || !d.runFor(measurePoll) {
-			return false
-		}
-	}
-	return true
+	deadline := d.world.Now() + (limit + measurePoll - 1).Truncate(measurePoll)
+	runUntil := func(end time.Duration) bool { return d.runFor(end - d.world.Now()) }
+	return await.Until(d.world, runUntil, deadline, measurePoll, condition) == await.Met
 }
