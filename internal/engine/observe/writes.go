@@ -19,6 +19,14 @@ func (w *Watch) Written(node raft.NodeID, value string) {
 // FindsWrites reports whether acknowledged writes are being checked against the entries on the wire.
 func (w *Watch) FindsWrites() bool { return w.wireShows() && w.wire.check.FindsWrites() }
 
+// WritesGap returns the reason why [Watch.FindsWrites] is false, or "".
+func (w *Watch) WritesGap() string {
+	if !w.wireShows() {
+		return "the messages between the nodes are not decoded"
+	}
+	return w.wire.check.WritesGap()
+}
+
 // AccountsForWrites reports whether the wire shows every acknowledged put in the committed log.
 func (w *Watch) AccountsForWrites() bool { return w.FindsWrites() && w.wire.check.AccountsForWrites() }
 

@@ -100,13 +100,18 @@ func (c *Checker) announces(t *term, index int64) {
 	c.commit(t, index)
 }
 
-func (c *Checker) checkCommit(t *term, index int64) {
-	// A change of membership can turn earlier acknowledgements into a quorum, so count them again.
+// recount counts the acknowledgements up to the term t again, until they justify an index. A change of membership can
+// turn earlier acknowledgements into a quorum.
+func (c *Checker) recount(t *term, index int64) {
 	for i := 0; index > t.justified && i < len(c.terms.list) && c.terms.list[i].number <= t.number; i++ {
 		if earlier := c.terms.list[i]; earlier.leader != raft.None {
 			c.justify(earlier, unbounded)
 		}
 	}
+}
+
+func (c *Checker) checkCommit(t *term, index int64) {
+	c.recount(t, index)
 	holds := t.holds(index)
 	if index <= t.justified || c.mayCommit(t, index) {
 		c.noteOwnCopy(t, index)
@@ -132,7 +137,7 @@ func (c *Checker) checkCommit(t *term, index int64) {
 
 // noteOwnCopy records that a leader must have an entry on its disk, if the followers alone are no majority for it.
 func (c *Checker) noteOwnCopy(t *term, index int64) {
-	if c.membersVary() || t.log.termAt(index) != t.number {
+	if t.log.termAt(index) != t.number || !c.commitsNeedAcks() {
 		return
 	}
 	if _, ok := c.quorum(t, index, func(id raft.NodeID) bool { return t.peer(id).match >= index }); !ok {

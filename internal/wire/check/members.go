@@ -27,6 +27,10 @@ type members struct {
 	seen []configuration
 	// changing is set once a change may have begun, and hidden once a configuration is unknown.
 	changing, hidden bool
+	// requested is set once the scenario has asked for a change.
+	requested bool
+	// committedAt is the index of the latest configuration that is known to be committed, or 0.
+	committedAt int64
 }
 
 func newMembers(voters int) members {
@@ -39,7 +43,7 @@ func newMembers(voters int) members {
 
 // MembersChanging records that a membership change has been requested. A leader can use a configuration before any
 // message shows it, so the call must precede the request.
-func (c *Checker) MembersChanging() { c.members.changing = true }
+func (c *Checker) MembersChanging() { c.members.changing, c.members.requested = true, true }
 
 // QuorumsChecked reports whether the rules that count votes and acknowledgements still apply. They end at a membership
 // change that the messages do not show. A group that has shown one configuration is expected to show the next.
@@ -48,6 +52,26 @@ func (c *Checker) QuorumsChecked() bool {
 }
 
 func (c *Checker) membersVary() bool { return c.members.changing || c.Dialect.Joins }
+
+// commitsNeedAcks reports whether no leader can commit a further entry without acknowledgements that the messages
+// show. A cluster that grows from one node gets there once it has committed a configuration of three voters: a change
+// that has not been sent yet leaves at least two.
+func (c *Checker) commitsNeedAcks() bool {
+	ms := &c.members
+	if !c.membersVary() {
+		return true
+	}
+	if ms.requested || !c.QuorumsChecked() {
+		return false
+	}
+	for _, g := range ms.seen[1:] {
+		if c.committed.termAt(g.index) == g.term {
+			ms.committedAt = max(ms.committedAt, g.index)
+		}
+	}
+	small := func(g configuration) bool { return g.index >= ms.committedAt && len(g.Voters) < 3 }
+	return (ms.committedAt > 0 || !c.Dialect.Joins) && !slices.ContainsFunc(ms.seen, small)
+}
 
 // noteMembers records the configurations in a leader's message.
 func (c *Checker) noteMembers(m *wire.Message) {

@@ -37,6 +37,8 @@ const (
 	maxWrites, maxCopies = 1 << 15, 8
 	// minVisible is the number of acknowledged writes that must be found before a missing one means anything.
 	minVisible = 3
+	// needsWrites lists the fields that show when a write's entry can be committed.
+	needsWrites = needsAcks | previousIndexes | appendOutcomes | matches
 )
 
 // write is a client's write.
@@ -45,6 +47,8 @@ type write struct {
 	copies []entryCopy
 	// unplaced is set if an append has carried it at an unknown position.
 	unplaced bool
+	// early is set if the write began while a leader may have been committing alone.
+	early bool
 	// node is the node that acknowledged it, in the event answered. justified was then the highest committable index.
 	node      raft.NodeID
 	answered  uint64
@@ -63,6 +67,8 @@ type writes struct {
 	acknowledged []*write
 	// visible counts the acknowledged writes that were found in entries.
 	visible uint64
+	// skipped is set once an acknowledged write has not been checked.
+	skipped bool
 }
 
 // Writing records that a client is about to write a value of the form "c1-17", which dots may follow.
@@ -71,17 +77,21 @@ func (c *Checker) Writing(value string) {
 		c.writes.byValue = map[string]*write{}
 	}
 	if value = strings.TrimRight(value, "."); len(c.writes.byValue) < maxWrites {
-		c.writes.byValue[value] = &write{value: value}
+		c.writes.byValue[value] = &write{value: value, early: !c.commitsNeedAcks()}
 	}
 }
 
 // Written checks a write that a node has acknowledged during the given event.
 func (c *Checker) Written(event uint64, node raft.NodeID, value string) {
 	w := c.writes.byValue[strings.TrimRight(value, ".")]
-	if w == nil || !c.countsCopies() {
+	if w == nil || w.early || !c.countsCopies() {
+		c.writes.skipped = c.writes.skipped || w != nil
 		return
 	}
 	c.event = event
+	if n := len(c.terms.list); n > 0 && c.membersVary() && !c.committedByNow(w) {
+		c.recount(c.terms.list[n-1], unbounded)
+	}
 	w.node, w.answered, w.justified = node, event, max(c.terms.justified(), c.Dialect.Bootstrap)
 	c.writes.acknowledged = append(c.writes.acknowledged, w)
 	if len(w.copies) > 0 {
@@ -92,9 +102,33 @@ func (c *Checker) Written(event uint64, node raft.NodeID, value string) {
 // FindsWrites reports whether acknowledged writes have been found in entries, so that they are being checked.
 func (c *Checker) FindsWrites() bool { return c.writes.visible > 0 && c.countsCopies() }
 
+// WritesGap returns the reason why acknowledged writes are not being checked, or "" if they are.
+func (c *Checker) WritesGap() string {
+	switch {
+	case c.FindsWrites():
+		return ""
+	case !has(c.Dialect, needsWrites):
+		return "the messages do not show which entries a follower has acknowledged"
+	case c.members.requested:
+		return "writes are not followed in the entries after a membership change"
+	case !c.QuorumsChecked():
+		return "the messages do not show the voters of a cluster that has formed by joins or changed its members"
+	case !c.countsCopies():
+		return "no configuration of three or more voters is known to be committed"
+	}
+	return "the written values are not visible in the entries"
+}
+
 // AccountsForWrites reports whether every acknowledged write has an entry that may be committed.
 func (c *Checker) AccountsForWrites() bool {
-	return !slices.ContainsFunc(c.writes.acknowledged, func(w *write) bool { return !c.committedWhenAnswered(w) })
+	uncommitted := func(w *write) bool { return !c.committedWhenAnswered(w) }
+	return !c.writes.skipped && !slices.ContainsFunc(c.writes.acknowledged, uncommitted)
+}
+
+// committedByNow reports whether the acknowledgements counted so far justify an entry of a write.
+func (c *Checker) committedByNow(w *write) bool {
+	justified := c.terms.justified()
+	return slices.ContainsFunc(w.copies, func(e entryCopy) bool { return e.index <= justified && !c.replaced(e) })
 }
 
 func (c *Checker) committedWhenAnswered(w *write) bool {
@@ -103,7 +137,7 @@ func (c *Checker) committedWhenAnswered(w *write) bool {
 
 // countsCopies reports whether every commit needs acknowledgements that the messages show.
 func (c *Checker) countsCopies() bool {
-	return c.Voters > 1 && !c.membersVary() && has(c.Dialect, needsAcks|previousIndexes|appendOutcomes|matches)
+	return c.Voters > 1 && has(c.Dialect, needsWrites) && c.commitsNeedAcks()
 }
 
 // checkAnswer checks an acknowledged write as soon as one of its entries is known.
