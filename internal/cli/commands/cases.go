@@ -65,7 +65,9 @@ func (r *row) untested() string {
 // whyInconclusive says why runs without a failure are no pass, or returns "". A table that has scenario files too
 // passes by those.
 func (t *Table) whyInconclusive() string {
-	isCase := func(r *row) bool { return r.basic != nil && (r.basic.Rule == nil || t.onlyCases()) }
+	isCase := func(r *row) bool {
+		return r.basic != nil && r.stage == nil && (r.basic.Rule == nil || t.onlyCases())
+	}
 	tested := func(r *row) bool { return isCase(r) && r.untested() == "" }
 	switch {
 	case t.leftOut():
@@ -88,7 +90,7 @@ func (t *Table) printResults(s Streams) {
 	if len(t.rules()) > 0 && !t.onlyCases() {
 		s.Printf("\n")
 	}
-	t.printRules(s)
+	printLines(s, slices.Concat(t.ruleLines(), t.stageLines()))
 	printLegend(s, "", s.Subject.Capabilities().Cluster.Size)
 }
 
@@ -98,7 +100,7 @@ func (r *row) outcome() (verdict, color, text string) {
 	of := func(n uint64) string { return fmt.Sprintf("%d of %s", n, Count(r.runs, "run")) }
 	switch {
 	case r.runs == 0:
-		return "not run", yellow, cmp.Or(r.notRun, "interrupted")
+		return notRun, yellow, cmp.Or(r.notRun, "interrupted")
 	case c.example != nil:
 		v := c.example.Verdict
 		verdict, text = string(v), c.failures.describe(of)
@@ -112,6 +114,9 @@ func (r *row) outcome() (verdict, color, text string) {
 		return "known", yellow, of(r.verdicts[knownFailure]) + " failed with a known cause"
 	case r.untested() != "":
 		return "not tested", yellow, r.untested()
+	case r.limited:
+		return "pass", green, fmt.Sprintf("%d of %s, up to the limit of system calls: %s",
+			c.happened, Count(r.planned, "run"), c.Happened)
 	}
 	return "pass", green, of(c.happened) + ": " + c.Happened
 }
@@ -123,24 +128,15 @@ func (t *Table) onlyCases() bool {
 
 // printCases prints one line for each of the five cases.
 func (t *Table) printCases(s Streams) {
-	isRule := func(r *row) bool { return r.basic.Rule != nil }
-	if rows := slices.DeleteFunc(slices.Clone(t.rows), isRule); len(rows) > 0 {
-		printOutcomes(s, rows, (*row).outcome)
+	var lines []resultLine
+	for _, r := range t.rows {
+		if r.basic.Rule == nil && r.stage == nil {
+			lines = append(lines, r.line((*row).outcome))
+		}
+	}
+	if len(lines) > 0 {
+		printLines(s, shareLines(lines, "case"))
 		s.Printf("\n")
-	}
-}
-
-// printOutcomes prints a block with one line for each row.
-func printOutcomes(s Streams, rows []*row, outcome func(*row) (verdict, color, text string)) {
-	var titles, verdicts []string
-	for _, r := range rows {
-		verdict, _, _ := outcome(r)
-		titles, verdicts = append(titles, r.basic.Title), append(verdicts, verdict)
-	}
-	title, padded := ToTheLeft(titles), ToTheLeft(verdicts)
-	for _, r := range rows {
-		verdict, color, text := outcome(r)
-		s.Printf("  %s  %s  %s\n", title(r.basic.Title), s.paint(color, padded(verdict)), text)
 	}
 }
 
@@ -171,7 +167,7 @@ func (t *Table) printNextSteps(s Streams, m *mutantFlag) {
 		}
 	}
 	for _, r := range t.rows {
-		if r.untested() != "" && r.basic.example == nil && r.basic.Rule == nil {
+		if r.untested() != "" && r.basic.example == nil && r.basic.Rule == nil && r.basic.Name != "" {
 			more := m.with(cmdline.Command{Verb: "run", Scenario: r.basic.Path(), Seeds: cmdline.FirstSeeds(20)})
 			step := cmp.Or(s.inProse(r.basic.missed.Remedy), s.ForUser(more))
 			steps = append(steps, [2]string{"test " + r.basic.Title, step})
@@ -181,6 +177,10 @@ func (t *Table) printNextSteps(s Streams, m *mutantFlag) {
 	if t.leftOut() {
 		all := m.with(cmdline.Command{Verb: "run", Seeds: cmdline.Seed(1)})
 		steps = append(steps, [2]string{"run without the limit", s.ForUser(all)})
+	}
+	if slices.ContainsFunc(t.rows, func(r *row) bool { return r.runs == 0 && r.notRun == faultFreeFailed }) {
+		rest := m.with(cmdline.Command{Verb: "run", Scenario: cases.RuleGroup, Seeds: cmdline.Seed(1)})
+		steps = append(steps, [2]string{"test the rules anyway", s.ForUser(rest)})
 	}
 	if failed < 0 {
 		fuzz := m.with(cmdline.Command{Verb: "fuzz"}.With("--time", "5m"))

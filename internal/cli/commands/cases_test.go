@@ -47,11 +47,11 @@ func TestRunThatTestsNoCaseIsInconclusive(t *testing.T) {
 	inFolder(t, nil)
 	silent := opaque()
 	silent.Declared = &capability.Set{Have: capability.Costly} // a server without a client
-	got := mysim(t, silent, "run", "--junit", "r.xml")
+	got := mysim(t, silent, "run", "--effort", "quick", "--junit", "r.xml")
 	require.Equal(t, 5, strings.Count(got.out, "  not tested  "), got.out+got.err)
 	require.Equal(t, ExitInconclusive, got.code, got.out+got.err)
 	require.Regexp(t, `\ninconclusive: 0 of 18 rules held, 18 not checkable; `+
-		`replication and durability were not tested .*\n$`, got.out)
+		`replication and durability were not tested; .*\n$`, got.out)
 	require.Equal(t, 1, readJUnit(t, "r.xml").Errors)
 
 	got = raftsim(t, "run", "cases/log-inconsistency", "--seed", "1", "--skip-faults", "partition", "--json")

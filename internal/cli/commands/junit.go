@@ -137,7 +137,11 @@ func (t *Table) junit(s Streams, unreached []scenarios.Unreached) *junitSuite {
 	var total float64
 	for _, r := range t.rows {
 		if r.runs == 0 {
-			continue // the sweep was interrupted
+			if r.notRun != "" { // or else the sweep was interrupted
+				skipped := &junitFault{Message: notRun + ": " + r.notRun}
+				u.Cases = append(u.Cases, junitCase{Class: u.Name, Name: r.name, Time: "0", Skipped: skipped})
+			}
+			continue
 		}
 		total += r.wall.Seconds()
 		c := junitCase{Class: u.Name, Name: r.name, Time: seconds(r.wall.Seconds())}

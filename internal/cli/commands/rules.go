@@ -14,8 +14,14 @@ import (
 	"raftsim/scenarios"
 )
 
-// ruleFailed is the outcome of a rule that a run has broken.
-const ruleFailed = "FAIL"
+const (
+	// ruleFailed is the outcome of a rule that a run has broken.
+	ruleFailed = "FAIL"
+	// rulePartly is the outcome of a rule for which only some of the required situations have occurred.
+	rulePartly = "partly"
+	// notRun is the outcome of a row without runs.
+	notRun = "not run"
+)
 
 // codeCounts counts runs by their failure, in the order of first occurrence.
 type codeCounts []codeCount
@@ -96,9 +102,11 @@ func (r *row) ruleOutcome() (outcome, color, text string) {
 	case len(c.knownBreaches) > 0:
 		return "known", yellow, c.knownBreaches.describe(runs)
 	case r.runs == 0:
-		return "not run", yellow, cmp.Or(r.notRun, "interrupted")
-	case c.evidence.Total() > 0:
+		return notRun, yellow, cmp.Or(r.notRun, "interrupted")
+	case c.evidence.Outcome() == rule.Held:
 		return rule.Held, green, c.evidence.String()
+	case c.evidence.Outcome() == rulePartly:
+		return rulePartly, yellow, c.evidence.String()
 	case c.example != nil && c.example.Verdict == scenarios.Error:
 		return rule.NotProvoked, yellow, "the run ended with an error"
 	case c.example != nil && c.evidence.Reason == "":
@@ -109,14 +117,11 @@ func (r *row) ruleOutcome() (outcome, color, text string) {
 	return c.evidence.Outcome(), yellow, c.evidence.String()
 }
 
-// printRules prints one line for each rule.
-func (t *Table) printRules(s Streams) { printOutcomes(s, t.rules(), (*row).ruleOutcome) }
-
-// tested reports whether any matching rule has held or failed.
+// tested reports whether any matching rule has held, at least in part, or failed.
 func (t *Table) tested(match func(*rule.Rule) bool) bool {
 	return slices.ContainsFunc(t.rules(), func(r *row) bool {
 		outcome, _, _ := r.ruleOutcome()
-		return match(r.basic.Rule) && (outcome == rule.Held || outcome == ruleFailed || outcome == "known")
+		return match(r.basic.Rule) && slices.Contains([]string{rule.Held, rulePartly, ruleFailed, "known"}, outcome)
 	})
 }
 
@@ -142,17 +147,23 @@ func (t *Table) rulesSummary() string {
 		counts[outcome]++
 	}
 	text := fmt.Sprintf("%d of %s held", counts[rule.Held], Count(uint64(len(t.rules())), "rule"))
-	for _, outcome := range []string{ruleFailed, "known", rule.NotProvoked, rule.NotCheckable, "not run"} {
+	for _, outcome := range []string{ruleFailed, "known", rulePartly, rule.NotProvoked, rule.NotCheckable, notRun} {
 		label := map[string]string{ruleFailed: "failed", "known": "failed with a known cause"}[outcome]
 		if counts[outcome] > 0 {
 			text += fmt.Sprintf(", %d %s", counts[outcome], cmp.Or(label, outcome))
 		}
+	}
+	if t.rows[0].notRun == faultFreeFailed {
+		return faultFreeFailed + ", so nothing else was tested"
 	}
 	switch areas := t.untestedAreas(); len(areas) {
 	case 1:
 		text += "; " + areas[0] + " was not tested"
 	case 2:
 		text += "; " + strings.Join(areas, " and ") + " were not tested"
+	}
+	if skipped := t.skippedStages(); len(skipped) > 0 {
+		text += "; not run: " + strings.Join(skipped, ", ")
 	}
 	return text
 }
@@ -179,7 +190,7 @@ func (t *Table) printRulesSummary(s Streams, took string, code Exit) {
 // ruleRecord is a rule's outcome in one run, as --json prints it.
 type ruleRecord struct {
 	Name string `json:"name"`
-	// Outcome is "held", "FAIL", "not provoked" or "not checkable".
+	// Outcome is "held", "partly", "FAIL", "not provoked" or "not checkable".
 	Outcome    string `json:"outcome"`
 	Situations int    `json:"situations"`
 	// Detail lists the situations, or says why there was none.
@@ -228,7 +239,7 @@ func (t *Table) ruleSteps(s Streams, m *mutantFlag, steps [][2]string) (more [][
 	for _, r := range t.rules() {
 		outcome, _, _ := r.ruleOutcome()
 		step := s.inProse(r.basic.evidence.Remedy)
-		if outcome == rule.NotProvoked && step == "" && r.basic.example == nil {
+		if outcome == rule.NotProvoked && step == "" && t.verdicts[scenarios.Violation] == 0 {
 			step = s.ForUser(m.with(cmdline.Command{Verb: "run", Scenario: cases.RuleGroup, Seeds: cmdline.FirstSeeds(10)}))
 		}
 		failed := r.basic.example
@@ -236,7 +247,8 @@ func (t *Table) ruleSteps(s Streams, m *mutantFlag, steps [][2]string) (more [][
 			step = "fix the failure that came first, or accept it with --known, which lets runs continue"
 		}
 		listed := slices.ContainsFunc(slices.Concat(steps, more), func(other [2]string) bool { return other[1] == step })
-		if (outcome == rule.NotProvoked || outcome == rule.NotCheckable) && step != "" && !listed {
+		incomplete := outcome == rulePartly || outcome == rule.NotProvoked || outcome == rule.NotCheckable
+		if incomplete && step != "" && !listed {
 			more = append(more, [2]string{"test more rules", step})
 		}
 	}

@@ -26,7 +26,7 @@ func TestRunPrintsOneLinePerRule(t *testing.T) {
 
 	got = raftsim(t, "run", "rules", "--seed", "1", "--skip-faults", "crash", "--junit", "r.xml")
 	require.Zero(t, got.code, got.out+got.err)
-	require.Regexp(t, `entries are durable +not checkable +it needs the fault crash, which is excluded\n`, got.out)
+	require.Regexp(t, `\d rules +not checkable +it needs the fault crash, which is excluded \(durable-votes, `, got.out)
 	require.Regexp(t, `\nincomplete: 14 of 18 rules held, 4 not checkable; durability was not tested `, got.out)
 	require.Equal(t, 4, readJUnit(t, "r.xml").Skipped)
 
@@ -50,7 +50,7 @@ func TestFailureThatBreaksNoRuleFailsTheRun(t *testing.T) {
 	got := mysim(t, &subject.Subject{Name: "fragile", Boot: boot}, "run", "rules", "--seed", "1")
 	require.Equal(t, ExitViolation, got.code)
 	require.Regexp(t, `one vote per term +held`, got.out)
-	require.Regexp(t, `entries are durable +not provoked +the run failed first with no-panic/panic\n`, got.out)
+	require.Regexp(t, `not provoked +the run failed first with no-panic/panic \(.*durable-entries`, got.out)
 	require.Regexp(t, `\nFAIL: 14 of 18 rules held, 4 not provoked; durability was not tested \(.*, 5 failed\)\n$`,
 		got.out)
 	require.Contains(t, got.out, "- check: no-panic")

@@ -7,11 +7,9 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 
-	"raftsim/internal/campaign/fuzz"
 	"raftsim/internal/campaign/triage"
 	"raftsim/internal/generate/cases"
 	"raftsim/internal/model/capability"
@@ -29,6 +27,7 @@ type runFlags struct {
 	turns       bool
 	// byDefault is set if raftsim has chosen the scenarios of a costly subject.
 	byDefault bool
+	effort    Optional[effort]
 	all       bool
 	coverage  bool
 	known     Optional[string]
@@ -55,7 +54,11 @@ Without arguments or flags, run takes a short tour of the built-in scenarios. A 
 its .yaml and .yml files. Select a built-in scenario by name, such as "leader-failure", or a whole
 group, such as "mit-6.5840". The group "cases" has five scenarios that adapt to any Raft: election,
 leader failure, rapid timeouts, late joiner and log inconsistency. The group "rules" tests each rule
-of Raft by itself; "raftsim docs rules" lists them. These two groups are the default for a server.
+of Raft by itself; "raftsim docs rules" lists them.
+
+The default run of a server starts with these two groups. If nothing has failed, it goes on to
+snapshots, crash points and generated runs. --effort quick runs only the two groups, with one seed;
+thorough runs about ten times as much as normal. With --seed or --seeds, the default is quick.
 
 Failures are grouped by cause, rarest first. Each group has one example, with the commands that
 replay and shrink it, and the entry that accepts it in a --known file. Faults that never took
@@ -76,6 +79,9 @@ run, compares the two event by event, and checks nothing else.`,
 			if len(args) == 0 && !f.all && s.Subject.Capabilities().Has(capability.Costly) {
 				args, f.turns, f.byDefault = slices.Concat(cases.Paths(), cases.RulePaths()), true, true
 			}
+			if f.effort.Given && !f.byDefault {
+				return errors.New("--effort applies to the default run of a server; select seeds with --seeds instead")
+			}
 			if len(args) == 0 && cmd.Flags().NFlag() == 0 {
 				return tour(cmd.Context(), s, &f)
 			}
@@ -90,6 +96,8 @@ run, compares the two event by event, and checks nothing else.`,
 	}
 	cmd.Flags().BoolVar(&f.all, "all", false, "run every built-in scenario")
 	f.seeds.Add(cmd)
+	AddOptional(cmd, &f.effort, "effort", "level", parseEffort,
+		"size of a server's default run: quick, normal or thorough")
 	cmd.Flags().BoolVar(&f.json, "json", false, "print one JSON object per run instead of the report")
 	AddOptional(cmd, &f.workers, "workers", "n", ReadCount(mostWorkers), "number of parallel runs (default: one per CPU)")
 	cmd.Flags().BoolVar(&f.first, "first", false, "stop at the first violation that is not known")
@@ -143,95 +151,74 @@ func run(ctx context.Context, s Streams, paths []string, f runFlags) error {
 		return err
 	}
 	f.options.Continue = failed.known.Continue()
-	total := uint64(0)
-	jobs := make([]scenarios.Job, len(files))
-	for i, file := range files {
-		jobs[i] = scenarios.Job{File: file, Seeds: seeds}
-		if seeds == nil {
-			jobs[i].Seeds = file.SeedsFor(s.Subject)
-		}
-	}
-	if seeds == nil {
-		fitToBudget(s, jobs)
-	}
-	for _, job := range jobs {
-		if job.Seeds == nil {
-			total += job.File.Scenario.Seeds.Len()
-		} else {
-			total += job.Seeds.Len()
-		}
-	}
+	r := &runner{s: s, f: &f, seeds: seeds, effort: f.chosenEffort(), table: NewTable(files), failed: failed}
+	jobs, total := r.firstJobs(files)
 	if f.determinism {
 		return checkDeterminism(ctx, s, jobs, total, &f)
 	}
-
-	t := NewTable(files)
-	t.known = failed.known
-	p := newProgress(s, total)
-	sweeping, enough := context.WithCancel(ctx)
-	defer enough()
-	found := false
-	var unwritten error
-	byPath := map[string]scenarios.File{}
-	for _, file := range files {
-		byPath[file.Path] = file
+	if f.byDefault {
+		if err := r.addStages(); err != nil {
+			return err
+		}
 	}
-	sampler := &triage.Sampler{Options: f.options, Known: failed.known}
-	o := scenarios.SweepOptions{Workers: f.workers.Value, Turns: f.turns, Run: f.options, Verify: sampler.Verify}
-	sum := scenarios.Sweep(sweeping, jobs, o, func(r scenarios.Result) {
-		if found {
-			return // this run was already in progress when the sweep was ended
+	r.table.known = failed.known
+	r.sampler = &triage.Sampler{Options: f.options, Known: failed.known}
+	r.progress = newProgress(s, 0)
+	r.sweep(ctx, jobs)
+	if seeds == nil && s.Subject.Capabilities().Has(capability.Costly) {
+		r.repeatRules(ctx)
+	}
+	err = r.runStages(ctx)
+	r.progress.Stop()
+	if err != nil {
+		return err
+	}
+	return r.report(ctx, skipped)
+}
+
+// chosenEffort returns the effort of a run. Seeds without --effort select only the cases and rules.
+func (f *runFlags) chosenEffort() effort {
+	switch {
+	case f.effort.Given:
+		return f.effort.Value
+	case f.seeds.one.Given || f.seeds.many.Given:
+		return effortQuick
+	}
+	return effortNormal
+}
+
+// firstJobs returns the jobs of the first sweep, and the number of their runs.
+func (r *runner) firstJobs(files []scenarios.File) (jobs []scenarios.Job, runs uint64) {
+	for _, file := range files {
+		job := scenarios.Job{File: file, Seeds: r.seeds}
+		if r.seeds == nil {
+			job.Seeds = file.SeedsFor(r.s.Subject)
 		}
-		sampler.CompareLosses(sweeping, byPath[r.File], &r)
-		var first []fuzz.Failure
-		if triage.Failed(&r) {
-			_, first = failed.add(newFailure(s, &fuzz.Played{Result: r}, &f.mutant))
+		if r.seeds == nil && r.f.byDefault {
+			job.Seeds = firstStageSeeds(job.Seeds, r.effort)
 		}
-		if f.json {
-			p.Aside(func() {
-				if s.PrintJSON(s.recordOf(&r, &f.mutant, failed.known)) != nil {
-					enough() // Execute reports the error
-				}
-			})
-		}
-		r, known := failed.known.Decisive(&r)
-		if known {
-			r.Verdict = knownFailure
-		}
-		if f.first && r.Verdict == scenarios.Violation {
-			found = true
-			enough()
-		}
-		if r.Verdict == scenarios.Error && len(t.verdicts) == 0 && s.Subject.Capabilities().Has(capability.Costly) {
-			found = true // the other seeds would spend minutes on the same error
-			t.endEarly("the first run ended with an error")
-			enough()
-		}
-		p.step(r.Scenario, triage.Failed(&r))
-		t.Add(&r)
-		t.keep(s, &r, &f.mutant, failed.known)
-		if triage.Failed(&r) {
-			p.Aside(func() {
-				if !f.json && !found && !s.Still && time.Since(p.begun) >= plainEvery {
-					announce(s, first)
-				}
-				err := writePages(s, &f.reports, byPath[r.File], &r, f.options, &f.mutant, failed.known)
-				unwritten = errors.Join(unwritten, err)
-			})
-		}
-		if f.byDefault && seeds == nil && t.stopAtLimit(s, p.done) {
-			found = true
-			enough()
-		}
-	})
-	p.Stop()
-	interrupted := ctx.Err() != nil && sum.Interrupted
+		jobs = append(jobs, job)
+	}
+	if r.seeds == nil && r.effort != effortThorough {
+		fitToBudget(r.s, jobs)
+	}
+	for _, job := range jobs {
+		runs += runsOf(job)
+	}
+	return jobs, runs
+}
+
+// report prints the results, and returns the command's outcome.
+func (r *runner) report(ctx context.Context, skipped skippedScenarios) error {
+	s, f, t, p, sum, failed, unwritten := r.s, r.f, r.table, r.progress, r.sum, r.failed, r.unwritten
+	unstarted := slices.ContainsFunc(t.rows, func(row *row) bool { return row.runs == 0 && row.notRun == "" })
+	interrupted := ctx.Err() != nil && (sum.Interrupted || unstarted)
 	sum.Verdicts = t.verdicts
 	out := s.ForReport(f.json)
 	if !f.json {
 		failed.brief = f.byDefault && len(t.rules()) > 0
 		failed.listSeeds = !failed.brief
-		failed.findReplaced(ctx, s, f.options, byPath)
+		failed.findReplaced(ctx, s, f.options, r.files())
 		failed.print(out)
 		t.printResults(out)
 	}

@@ -14,6 +14,9 @@ const defaultRunCalls = 8_000_000
 // maxDefaultRunCalls ends a default run even before every scenario has had one seed.
 const maxDefaultRunCalls = 5 * defaultRunCalls
 
+// stageCalls ends a later stage of the default run.
+const stageCalls = defaultRunCalls
+
 // overLimit is the reason for a scenario that a default run did not reach.
 const overLimit = "the default run reached its limit of system calls"
 
@@ -23,18 +26,11 @@ func estimatedCalls(s Streams, runs uint64, total time.Duration) int64 {
 	return int64(runs)*cost.BootCalls + int64((total+time.Second-1)/time.Second)*cost.CallsPerSecond
 }
 
-// stopAtLimit reports whether the runs in a table have reached the limit of a default run, and records that.
-func (t *Table) stopAtLimit(s Streams, runs uint64) bool {
-	if estimatedCalls(s, runs, t.virtual()) < maxDefaultRunCalls {
-		return false
-	}
-	t.endEarly(overLimit)
-	return true
-}
-
 // leftOut reports whether the limit has kept a scenario from running.
 func (t *Table) leftOut() bool {
-	return slices.ContainsFunc(t.rows, func(r *row) bool { return r.runs == 0 && r.notRun == overLimit })
+	return slices.ContainsFunc(t.rows, func(r *row) bool {
+		return r.runs == 0 && r.notRun == overLimit && r.stage == nil
+	})
 }
 
 // fitToBudget drops the later seeds of jobs whose seeds raftsim has chosen, if the subject is expensive to simulate.

@@ -41,6 +41,6 @@ func TestDefaultRunEndsAtItsLimit(t *testing.T) {
 	costly.Declared = &declared
 	got := mysim(t, costly, "run")
 	require.EqualValues(t, ExitInconclusive, got.code, got.out+got.err)
-	require.Regexp(t, `leader failure +pass .*\n +rapid timeouts +not run +`+overLimit, got.out)
+	require.Regexp(t, `leader failure +pass .*\n +3 cases +not run +`+overLimit, got.out)
 	require.Regexp(t, `run without the limit: .* run --seed 1\n`, got.out+got.err)
 }

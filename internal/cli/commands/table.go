@@ -27,6 +27,7 @@ type Table struct {
 
 type row struct {
 	name     string
+	file     scenarios.File
 	verdicts map[scenarios.Verdict]uint64
 	runs     uint64
 	events   uint64
@@ -44,6 +45,11 @@ type row struct {
 	notRun string
 	// basic is set if the row is a case or a rule.
 	basic *caseTally
+	// stage is set if the row belongs to a later stage of the default run.
+	stage *stage
+	// planned counts the runs that sweeps were given. limited is set if the stage's limit has left some out.
+	planned uint64
+	limited bool
 }
 
 // tellMost is how many failures of one file are printed; more of them say little.
@@ -61,14 +67,19 @@ func NewTable(files []scenarios.File) *Table {
 		if named[name] > 1 {
 			name += " (" + f.Path + ")"
 		}
-		r := &row{name: name, verdicts: map[scenarios.Verdict]uint64{}}
-		if c := cases.At(f.Path); c != nil && f.Draw != nil {
-			r.basic = &caseTally{Case: c}
-		}
-		t.rows = append(t.rows, r)
-		t.index[f.Path] = r
+		t.addRow(f, name)
 	}
 	return t
+}
+
+func (t *Table) addRow(f scenarios.File, name string) *row {
+	r := &row{name: name, file: f, verdicts: map[scenarios.Verdict]uint64{}}
+	if c := cases.At(f.Path); c != nil && f.Draw != nil {
+		r.basic = &caseTally{Case: c}
+	}
+	t.rows = append(t.rows, r)
+	t.index[f.Path] = r
+	return r
 }
 
 // Add counts a run.

@@ -15,6 +15,9 @@ import (
 // Group is the name of all five cases. Group, a slash and [Case].Name is the name of one.
 const Group = "cases"
 
+// FaultFree is the name of the case that injects no fault before its audit.
+const FaultFree = "election"
+
 // Case is one of the five cases, or the test of a rule.
 type Case struct {
 	// Name is the case's name in commands, and Title in prose.
@@ -36,7 +39,7 @@ type Case struct {
 func All() []Case {
 	return []Case{
 		{
-			Name: "election", Title: "election", Classic: "basic-election",
+			Name: FaultFree, Title: "election", Classic: "basic-election",
 			Happened: "a leader was elected, and it stayed",
 			about:    "The nodes start without faults, and elect a leader that stays.",
 			write:    (*writer).firstElection, missing: (*Evidence).election,
