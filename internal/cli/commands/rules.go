@@ -17,8 +17,6 @@ import (
 const (
 	// ruleFailed is the outcome of a rule that a run has broken.
 	ruleFailed = "FAIL"
-	// rulePartly is the outcome of a rule for which only some of the required situations have occurred.
-	rulePartly = "partly"
 	// notRun is the outcome of a row without runs.
 	notRun = "not run"
 )
@@ -105,8 +103,8 @@ func (r *row) ruleOutcome() (outcome, color, text string) {
 		return notRun, yellow, cmp.Or(r.notRun, "interrupted")
 	case c.evidence.Outcome() == rule.Held:
 		return rule.Held, green, c.evidence.String()
-	case c.evidence.Outcome() == rulePartly:
-		return rulePartly, yellow, c.evidence.String()
+	case c.evidence.Outcome() == rule.Partly:
+		return rule.Partly, yellow, c.evidence.String()
 	case c.example != nil && c.example.Verdict == scenarios.Error:
 		return rule.NotProvoked, yellow, "the run ended with an error"
 	case c.example != nil && c.evidence.Reason == "":
@@ -121,7 +119,7 @@ func (r *row) ruleOutcome() (outcome, color, text string) {
 func (t *Table) tested(match func(*rule.Rule) bool) bool {
 	return slices.ContainsFunc(t.rules(), func(r *row) bool {
 		outcome, _, _ := r.ruleOutcome()
-		return match(r.basic.Rule) && slices.Contains([]string{rule.Held, rulePartly, ruleFailed, "known"}, outcome)
+		return match(r.basic.Rule) && slices.Contains([]string{rule.Held, rule.Partly, ruleFailed, "known"}, outcome)
 	})
 }
 
@@ -147,7 +145,7 @@ func (t *Table) rulesSummary() string {
 		counts[outcome]++
 	}
 	text := fmt.Sprintf("%d of %s held", counts[rule.Held], Count(uint64(len(t.rules())), "rule"))
-	for _, outcome := range []string{ruleFailed, "known", rulePartly, rule.NotProvoked, rule.NotCheckable, notRun} {
+	for _, outcome := range []string{ruleFailed, "known", rule.Partly, rule.NotProvoked, rule.NotCheckable, notRun} {
 		label := map[string]string{ruleFailed: "failed", "known": "failed with a known cause"}[outcome]
 		if counts[outcome] > 0 {
 			text += fmt.Sprintf(", %d %s", counts[outcome], cmp.Or(label, outcome))
@@ -196,6 +194,8 @@ type ruleRecord struct {
 	// Detail lists the situations, or says why there was none.
 	Detail string `json:"detail"`
 	Remedy string `json:"remedy,omitempty"`
+	// Missing lists the required situations that did not occur.
+	Missing []string `json:"missing,omitempty"`
 }
 
 // ruleRecords returns the rules that a run has tested, and those that it has broken.
@@ -211,16 +211,30 @@ func ruleRecords(r *scenarios.Result) (records []ruleRecord) {
 	}
 	for i := range r.Rules {
 		if e := &r.Rules[i]; !listed(e.Rule) {
-			records = append(records, ruleRecord{e.Rule, e.Outcome(), e.Total(), e.String(), e.Remedy})
+			record := ruleRecord{Name: e.Rule, Outcome: e.Outcome(), Situations: e.Total(), Detail: e.String()}
+			record.Remedy = remedyOf(e)
+			for _, missing := range e.Missing() {
+				record.Missing = append(record.Missing, missing.What)
+			}
+			records = append(records, record)
 		}
 	}
 	return append(records, failed...)
 }
 
+// remedyOf returns the first change that would complete the test of a rule, or "".
+func remedyOf(e *rule.Evidence) string {
+	remedy := e.Remedy
+	for _, missing := range e.Missing() {
+		remedy = cmp.Or(remedy, missing.Remedy)
+	}
+	return remedy
+}
+
 // describeRule gives a rule's JUnit case the outcome of its line. The failures of its own runs are there already.
 func (r *row) describeRule(c *junitCase) {
 	outcome, _, text := r.ruleOutcome()
-	switch remedy := r.basic.evidence.Remedy; {
+	switch remedy := remedyOf(&r.basic.evidence); {
 	case c.Failure != nil || c.Error != nil || c.Skipped != nil && outcome == "known":
 	case outcome == ruleFailed:
 		c.Skipped, c.Failure = nil, &junitFault{Message: text}
@@ -238,7 +252,7 @@ func (r *row) describeRule(c *junitCase) {
 func (t *Table) ruleSteps(s Streams, m *mutantFlag, steps [][2]string) (more [][2]string) {
 	for _, r := range t.rules() {
 		outcome, _, _ := r.ruleOutcome()
-		step := s.inProse(r.basic.evidence.Remedy)
+		step := s.inProse(remedyOf(&r.basic.evidence))
 		if outcome == rule.NotProvoked && step == "" && t.verdicts[scenarios.Violation] == 0 {
 			step = s.ForUser(m.with(cmdline.Command{Verb: "run", Scenario: cases.RuleGroup, Seeds: cmdline.FirstSeeds(10)}))
 		}
@@ -247,7 +261,7 @@ func (t *Table) ruleSteps(s Streams, m *mutantFlag, steps [][2]string) (more [][
 			step = "fix the failure that came first, or accept it with --known, which lets runs continue"
 		}
 		listed := slices.ContainsFunc(slices.Concat(steps, more), func(other [2]string) bool { return other[1] == step })
-		incomplete := outcome == rulePartly || outcome == rule.NotProvoked || outcome == rule.NotCheckable
+		incomplete := outcome == rule.Partly || outcome == rule.NotProvoked || outcome == rule.NotCheckable
 		if incomplete && step != "" && !listed {
 			more = append(more, [2]string{"test more rules", step})
 		}

@@ -49,7 +49,7 @@ func firstStageSeeds(usual script.Seeds, e effort) script.Seeds {
 }
 
 // maxRuleSeeds bounds the seeds of a rule whose situations have not all occurred.
-var maxRuleSeeds = amount{quick: 1, normal: 6, thorough: 20}
+var maxRuleSeeds = amount{quick: 1, normal: 4, thorough: 20}
 
 // addStages loads the scenarios of the later stages and gives them their rows.
 func (r *runner) addStages() error {
@@ -89,7 +89,7 @@ func (r *runner) repeatRules(ctx context.Context) {
 // needsMoreSeeds reports whether another seed could complete the test of a rule.
 func (r *row) needsMoreSeeds() bool {
 	outcome, _, _ := r.ruleOutcome()
-	return r.runs > 0 && r.basic.evidence.Remedy == "" && (outcome == rulePartly || outcome == rule.NotProvoked)
+	return r.runs > 0 && r.basic.evidence.NeedsMoreSeeds() && (outcome == rule.Partly || outcome == rule.NotProvoked)
 }
 
 // runStages runs the later stages, or records why they do not run.
