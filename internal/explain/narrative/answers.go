@@ -16,39 +16,40 @@ import (
 // The messages cannot show which. This file adds what the node knew, and the rule by which that was no commit.
 
 // prematureAnswer explains the answer to a write whose entry, at v.Fields.Index, the node itself had appended.
-func (f *finder) prematureAnswer(v *Violation, x *Explanation, at int) {
-	id, index, traffic := v.Fields.Node, v.Fields.Index, f.trafficUpTo(at)
+func prematureAnswer(f *finder, v *Violation) Diagnosis {
+	id, index, traffic := v.Fields.Node, v.Fields.Index, f.trafficUpTo(v.at)
 	if len(v.Fields.Events) == 0 {
-		return
+		return Diagnosis{}
 	}
 	first := f.Place(slices.Min(v.Fields.Events))
 	k := slices.IndexFunc(traffic, func(t recording.Transmission) bool {
 		return t.Event >= first && t.Kind == wire.Append && t.From == id && covers(t.Append, index)
 	})
 	if first < 0 || k < 0 {
-		return
+		return Diagnosis{}
 	}
-	var rule string
-	if now := f.Nodes[id-1].At(at); now.Role == raft.Leader {
-		f.because, rule = f.leaderKnew(&now, index, traffic[k].Term, at)
+	var why, rule string
+	if now := f.Nodes[id-1].At(v.at); now.Role == raft.Leader {
+		why, rule = leaderKnew(f, &now, index, traffic[k].Term, v.at)
 	} else {
-		f.because, rule = f.followerKnew(id, index, traffic[k].Term, traffic[k:])
+		why, rule = followerKnew(f, id, index, traffic[k].Term, traffic[k:])
 	}
-	x.addRule(rule)
+	return Diagnosis{Text: why, Rule: v.secondRule(rule)}
 }
 
 func covers(a recording.Append, index raft.Index) bool { return a.Prev < index && index <= a.End }
 
-// addRule states a second rule.
-func (x *Explanation) addRule(rule string) {
-	if rule != "" {
-		x.Rule += ". " + strings.TrimSuffix(words.Sentence(rule), ".")
+// secondRule returns the rule of the violation's kind followed by another, or "" if that is empty.
+func (v *Violation) secondRule(rule string) string {
+	if rule == "" {
+		return ""
 	}
+	return v.kind.Rule + ". " + strings.TrimSuffix(words.Sentence(rule), ".")
 }
 
 // leaderKnew counts the acknowledgements of an entry that had reached a leader, and names the last one that did not
 // cover it.
-func (f *finder) leaderKnew(leader *recording.State, index raft.Index, entryTerm raft.Term, at int) (why, rule string) {
+func leaderKnew(f *finder, leader *recording.State, index raft.Index, entryTerm raft.Term, at int) (why, rule string) {
 	holders := []raft.NodeID{leader.ID}
 	var other *recording.Transmission
 	for i, t := range f.trafficUpTo(at) {
@@ -86,8 +87,8 @@ func (f *finder) leaderKnew(leader *recording.State, index raft.Index, entryTerm
 }
 
 // followerKnew looks at the appends that a deposed leader had accepted since it created an entry.
-func (f *finder) followerKnew(
-	id raft.NodeID, index raft.Index, entryTerm raft.Term, traffic []recording.Transmission,
+func followerKnew(
+	f *finder, id raft.NodeID, index raft.Index, entryTerm raft.Term, traffic []recording.Transmission,
 ) (why, rule string) {
 	for _, t := range traffic {
 		a := t.Append

@@ -1,7 +1,7 @@
 package narrative
 
 import (
-	"slices"
+	"strings"
 
 	"raftsim/internal/explain/recording"
 	"raftsim/raft"
@@ -9,7 +9,7 @@ import (
 
 // apiViolation shows the event in which a client saw a broken guarantee of a server's API, and the latest snapshot that
 // each node involved had received. The failure's own text has the requests. It returns the place of that event.
-func (f *finder) apiViolation(v *Violation) int {
+func apiViolation(f *finder, v *Violation) int {
 	at := len(f.Events) - 1
 	if len(v.Fields.Events) > 0 && f.Place(v.Fields.Events[0]) >= 0 {
 		at = f.Place(v.Fields.Events[0])
@@ -17,12 +17,25 @@ func (f *finder) apiViolation(v *Violation) int {
 	f.add(at, itself)
 	f.note(at, "the violation shows; --log lists the requests, responses and watch events")
 	for _, id := range []raft.NodeID{v.Fields.Node, v.Fields.Peer} {
-		for i, e := range slices.Backward(f.Events[:at]) {
-			if e.Kind == recording.Snapshot && e.Node == id {
-				f.add(i, cause)
-				break
-			}
-		}
+		f.add(f.lastEvent(-1, at-1, func(e *event) bool { return e.Kind == recording.Snapshot && e.Node == id }), cause)
 	}
 	return at
+}
+
+// assertion explains a failed assertion of a program.
+func assertion(f *finder, v *Violation, x *Explanation) Diagnosis {
+	if v.Fields.OtherText != "" {
+		x.output = strings.Split(v.Fields.OtherText, "\n")
+	}
+	x.Advice = append(x.Advice, "replay with --log to see the output of all programs in order")
+	if f.Place(v.Event) < 0 {
+		return Diagnosis{}
+	}
+	v.at = f.Place(v.Event)
+	if v.Fields.Node == raft.None { // the message that last woke its host says nothing about the assertion
+		f.add(v.at, itself)
+		return Diagnosis{}
+	}
+	f.follow(v.at, itself)
+	return invariant(f, v)
 }

@@ -53,11 +53,11 @@ type calls struct {
 }
 
 // callsUpTo returns the state of each route at an event, in the order of their first use.
-func (f *finder) callsUpTo(at int) []*calls {
+func (q query) callsUpTo(at int) []*calls {
 	var all []*calls
 	byRoute, replies := map[route]*calls{}, map[bool]bool{}
-	for i := range f.trafficUpTo(at) {
-		t := &f.Traffic[i]
+	for i := range q.trafficUpTo(at) {
+		t := &q.Traffic[i]
 		if t.Kind == wire.TimeoutNow {
 			continue
 		}
@@ -75,11 +75,6 @@ func (f *finder) callsUpTo(at int) []*calls {
 		}
 	}
 	return all
-}
-
-func (f *finder) trafficUpTo(at int) []recording.Transmission {
-	n, _ := slices.BinarySearchFunc(f.Traffic, at+1, func(t recording.Transmission, i int) int { return t.Event - i })
-	return f.Traffic[:n]
 }
 
 func (c *calls) note(t *recording.Transmission) {
@@ -110,18 +105,18 @@ func (c *calls) note(t *recording.Transmission) {
 }
 
 // persists reports whether a streak is long, and is still going on at an event.
-func (f *finder) persists(s streak, at int) bool {
-	return s.count > few && f.Events[at].At-s.last.At <= s.last.At-s.first.At
+func persists(q query, s streak, at int) bool {
+	return s.count > few && q.Events[at].At-s.last.At <= s.last.At-s.first.At
 }
 
 // failing describes a route whose requests keep getting errors or no reply, or returns "".
-func (f *finder) failing(c *calls, at int) string {
-	receiver := f.Nodes[c.to-1].At(at)
+func failing(q query, c *calls, at int) string {
+	receiver := q.Nodes[c.to-1].At(at)
 	switch e, i := c.errors, c.ignored; {
-	case f.persists(e, at):
+	case persists(q, e, at):
 		return fmt.Sprintf("%v has answered %d %v calls from %v since %s with an error, most recently %q",
 			c.to, e.count, e.last.Kind-1, c.from, words.Duration(e.first.At), e.last.Error)
-	case f.persists(i, at) && receiver.Runs():
+	case persists(q, i, at) && receiver.Runs():
 		return fmt.Sprintf("%v has answered none of the %d %v calls from %v that reached it since %s",
 			c.to, i.count, i.last.Kind, c.from, words.Duration(i.first.At))
 	}
@@ -129,9 +124,9 @@ func (f *finder) failing(c *calls, at int) string {
 }
 
 // failingCalls describes every route whose requests keep getting errors or no reply.
-func (f *finder) failingCalls(at int) (lines []string) {
-	for _, c := range f.callsUpTo(at) {
-		if text := f.failing(c, at); text != "" && len(lines) < maxRepeats {
+func failingCalls(q query, at int) (lines []string) {
+	for _, c := range q.callsUpTo(at) {
+		if text := failing(q, c, at); text != "" && len(lines) < maxRepeats {
 			lines = append(lines, text)
 		}
 	}
@@ -140,11 +135,11 @@ func (f *finder) failingCalls(at int) (lines []string) {
 
 // openCalls describes the calls of candidates and leaders that have had no reply for an election timeout, and have not
 // been repeated.
-func (f *finder) openCalls(timeout time.Duration, at int) (lines []string) {
-	for _, c := range f.callsUpTo(at) {
-		caller := f.Nodes[c.from-1].At(at)
+func openCalls(q query, timeout time.Duration, at int) (lines []string) {
+	for _, c := range q.callsUpTo(at) {
+		caller := q.Nodes[c.from-1].At(at)
 		if c.open && caller.Runs() && caller.Role != raft.Follower && c.latest.Term == caller.Term &&
-			f.Events[at+1].At-c.latest.At > timeout && len(lines) < maxRepeats {
+			q.Events[at+1].At-c.latest.At > timeout && len(lines) < maxRepeats {
 			lines = append(lines, fmt.Sprintf("%v's %v call to %v at %s has not returned",
 				c.from, c.latest.Kind, c.to, words.Duration(c.latest.At)))
 		}
@@ -154,7 +149,7 @@ func (f *finder) openCalls(timeout time.Duration, at int) (lines []string) {
 
 // blockedCaller describes a node that has sent no request for most of a stall, after a call that never returned. It
 // returns "" for any other node.
-func (f *finder) blockedCaller(id raft.NodeID, timeout time.Duration, since, at int) string {
+func blockedCaller(f *finder, id raft.NodeID, timeout time.Duration, since, at int) string {
 	var latest, open *recording.Transmission
 	for _, c := range f.callsUpTo(at) {
 		if c.from != id || c.latest == nil {
@@ -172,9 +167,8 @@ func (f *finder) blockedCaller(id raft.NodeID, timeout time.Duration, since, at 
 		return ""
 	}
 	silence := f.Events[at+1].At - latest.At
-	boots := func(e recording.Event) bool { return e.Kind == recording.Boot && e.Node == id }
 	if silence < silentTimeouts*timeout || 2*silence < f.Events[at+1].At-f.Events[since].At ||
-		slices.ContainsFunc(f.Events[open.Event+1:at+1], boots) {
+		f.lastBoot(id, open.Event, at) >= 0 {
 		return ""
 	}
 	f.add(open.Event, cause)
@@ -184,48 +178,52 @@ func (f *finder) blockedCaller(id raft.NodeID, timeout time.Duration, since, at 
 }
 
 // blockedCandidates diagnoses a stall without a leader in which nodes wait for calls instead of campaigning.
-func (f *finder) blockedCandidates(v *Violation, since, at int) diagnosis {
-	for _, id := range f.connected(at) {
-		if why := f.blockedCaller(id, v.Patience, since, at); why != "" {
-			return diagnosis{NoCampaign, why, words.Stands}
+func blockedCandidates(f *finder, v *Violation) Diagnosis {
+	for _, id := range f.connected(v.at) {
+		if why := blockedCaller(f, id, v.Patience, v.since, v.at); why != "" {
+			return stalled(NoCampaign, why, words.Stands)
 		}
 	}
-	return diagnosis{}
+	return Diagnosis{}
 }
 
 // unreplicated diagnoses a leader whose appends do not bring a follower forward.
-func (f *finder) unreplicated(v *Violation, leader, behind raft.NodeID, since, at int) diagnosis {
-	if why := f.blockedCaller(leader, v.Patience, since, at); why != "" {
-		return diagnosis{cause: SlowLeader, why: why}
+func unreplicated(f *finder, v *Violation) Diagnosis {
+	leader, behind := v.leader, v.behind
+	if behind != raft.None && !slices.Contains(f.reachable(leader, v.at), behind) {
+		return stalled(SlowLeader, fmt.Sprintf("the leader %v cannot reach %v", leader, behind), "")
 	}
-	if last := f.lastBeforeSilence(leader, v.Patience, at); last != nil {
+	if why := blockedCaller(f, leader, v.Patience, v.since, v.at); why != "" {
+		return stalled(SlowLeader, why, "")
+	}
+	if last := lastBeforeSilence(f.query, leader, v.Patience, v.at); last != nil {
 		f.add(last.Event, cause)
 		why := fmt.Sprintf("%v, the last leader, has sent no Raft message since %s", leader, words.Duration(last.At))
-		return diagnosis{cause: SlowLeader, why: why}
+		return stalled(SlowLeader, why, "")
 	}
-	for _, c := range f.callsUpTo(at) {
+	for _, c := range f.callsUpTo(v.at) {
 		if c.election || c.from != leader || c.to != behind {
 			continue
 		}
-		if why := f.failing(c, at); why != "" {
-			return diagnosis{SlowLeader, why, words.BacksUp}
+		if why := failing(f.query, c, v.at); why != "" {
+			return stalled(SlowLeader, why, words.BacksUp)
 		}
-		if f.persists(c.rejected, at) && f.persists(c.sameIndex, at) {
+		if persists(f.query, c.rejected, v.at) && persists(f.query, c.sameIndex, v.at) {
 			f.add(c.sameIndex.last.Event, cause)
 			f.add(c.rejected.last.Event, cause)
 			why := fmt.Sprintf("%v has sent %v %d appends in a row that follow index %d, although %[2]v rejects them",
 				leader, behind, c.sameIndex.count, c.sameIndex.last.Append.Prev)
-			return diagnosis{SlowLeader, why, words.BacksUp}
+			return stalled(SlowLeader, why, words.BacksUp)
 		}
 	}
-	return diagnosis{}
+	return Diagnosis{}
 }
 
 // sharedID returns the candidate ID that two nodes have both put into their vote requests of a term, or "".
-func (f *finder) sharedID(a, b raft.NodeID, term raft.Term) string {
+func sharedID(q query, a, b raft.NodeID, term raft.Term) string {
 	ids := map[raft.NodeID]string{}
-	for i := range f.Traffic {
-		if t := &f.Traffic[i]; t.Kind == wire.Vote && t.Term == term {
+	for i := range q.Traffic {
+		if t := &q.Traffic[i]; t.Kind == wire.Vote && t.Term == term {
 			ids[t.From] = t.CandidateID
 		}
 	}
@@ -236,19 +234,19 @@ func (f *finder) sharedID(a, b raft.NodeID, term raft.Term) string {
 }
 
 // quoteResponse adds a real server's own words to the step of an answer.
-func (f *finder) quoteResponse(answer int) {
+func quoteResponse(f *finder, answer int) {
 	if text := f.Responses[answer]; text != "" {
 		f.note(answer, "the response is "+text)
 	}
 }
 
 // lastResponses quotes each node's last response to a client during a stall.
-func (f *finder) lastResponses(since, at int) (lines []string) {
-	for n := range f.Nodes {
-		id := f.Nodes[n].ID
+func lastResponses(q query, since, at int) (lines []string) {
+	for n := range q.Nodes {
+		id := q.Nodes[n].ID
 		for i := at; i > since; i-- {
-			if text := f.Responses[i]; text != "" && f.Events[i].From == id {
-				lines = append(lines, fmt.Sprintf("%v last answered a client at %s, with %s", id, f.timeOf(i), text))
+			if text := q.Responses[i]; text != "" && q.Events[i].From == id {
+				lines = append(lines, fmt.Sprintf("%v last answered a client at %s, with %s", id, q.timeOf(i), text))
 				break
 			}
 		}

@@ -58,7 +58,7 @@ func TestFailingCalls(t *testing.T) {
 			}
 			return c.late
 		})
-		require.Equal(t, c.want, f.failingCalls(30), name)
+		require.Equal(t, c.want, failingCalls(f.query, 30), name)
 	}
 }
 
@@ -68,7 +68,7 @@ func TestBlockedCallerNeedsAnOpenCall(t *testing.T) {
 		f := withTraffic(30, func(second int) []recording.Transmission {
 			return map[int][]recording.Transmission{1: answered, 2: last}[second]
 		})
-		return f.blockedCaller(1, time.Second, 0, 30)
+		return blockedCaller(f, 1, time.Second, 0, 30)
 	}
 	require.Equal(t, "n1's RequestVote call to n2 at 2s never returned, and n1 has sent no request for 29s",
 		blocked(call(wire.Vote)))
@@ -77,9 +77,9 @@ func TestBlockedCallerNeedsAnOpenCall(t *testing.T) {
 	f := withTraffic(30, func(second int) []recording.Transmission {
 		return map[int][]recording.Transmission{1: answered, 2: call(wire.Vote)}[second]
 	})
-	require.Empty(t, f.openCalls(time.Second, 30), "a follower waits for no reply")
+	require.Empty(t, openCalls(f.query, time.Second, 30), "a follower waits for no reply")
 	f.Nodes[0].States[0].Role = raft.Candidate
-	require.Equal(t, []string{"n1's RequestVote call to n2 at 2s has not returned"}, f.openCalls(time.Second, 30))
+	require.Equal(t, []string{"n1's RequestVote call to n2 at 2s has not returned"}, openCalls(f.query, time.Second, 30))
 }
 
 func TestSharedCandidateID(t *testing.T) {
@@ -89,7 +89,8 @@ func TestSharedCandidateID(t *testing.T) {
 		}
 		return all
 	})
-	require.Equal(t, []string{"0", "", ""}, []string{f.sharedID(1, 2, 7), f.sharedID(1, 3, 7), f.sharedID(1, 2, 6)})
+	q := f.query
+	require.Equal(t, []string{"0", "", ""}, []string{sharedID(q, 1, 2, 7), sharedID(q, 1, 3, 7), sharedID(q, 1, 2, 6)})
 }
 
 func TestLateAppendIsAStepOfADeletion(t *testing.T) {
@@ -103,10 +104,11 @@ func TestLateAppendIsAStepOfADeletion(t *testing.T) {
 	f := withTraffic(5, func(second int) []recording.Transmission {
 		return map[int][]recording.Transmission{1: appendUpTo(2), 2: appendUpTo(3), 3: appendUpTo(2)}[second]
 	})
-	v := &Violation{}
+	v := &Violation{at: 2}
 	v.Fields.Node, v.Fields.Index = 2, 3
-	f.lateAppendSince(v, 2)
+	lateAppendSince(f, v)
 	require.Empty(t, f.notes)
-	f.lateAppendSince(v, 5)
+	v.at = 5
+	require.Equal(t, 3*time.Second, lateAppendSince(f, v).Damage.At)
 	require.Contains(t, f.notes[3], "this append ends at index 2, and arrives after n2 has acknowledged entry 3")
 }

@@ -3,6 +3,7 @@ package narrative
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -16,18 +17,13 @@ import (
 
 // This file finds the reasons, other than split votes, why campaigns produce no lasting leader.
 
-// decoded reports whether the nodes' state comes from their messages.
-func (f *finder) decoded(at int) bool {
-	return slices.ContainsFunc(f.Nodes, func(t recording.Track) bool { return t.At(at).Decoded })
-}
-
 // leaderships returns the states in which nodes became leaders, after one event and up to another, in order.
-func (f *finder) leaderships(since, at int) []recording.State {
+func leaderships(q query, since, at int) []recording.State {
 	var all []recording.State
-	for n := range f.Nodes {
-		t := &f.Nodes[n]
-		for k := f.last(t, at); k >= 0 && t.States[k].Event > since; k-- {
-			if was, is := t.Before(k), t.States[k]; is.Role == raft.Leader && (was.Role != is.Role || was.Term != is.Term) {
+	for n := range q.Nodes {
+		t := &q.Nodes[n]
+		for k := t.Index(at); k >= 0 && t.States[k].Event > since; k-- {
+			if was, is := t.Before(k), t.States[k]; wins(was, is) {
 				all = append(all, is)
 			}
 		}
@@ -38,47 +34,48 @@ func (f *finder) leaderships(since, at int) []recording.State {
 
 // unstableLeaders diagnoses a healthy cluster that keeps electing leaders and losing them. Whatever happens in the
 // elections between them is not why it is stuck.
-func (f *finder) unstableLeaders(v *Violation, since, at int) diagnosis {
+func unstableLeaders(f *finder, v *Violation) Diagnosis {
 	if v.Property != script.Progress {
-		return diagnosis{}
+		return Diagnosis{}
 	}
+	start := v.since
 	if v.Fields.From > 0 {
-		since = f.until(v.Fields.From, at)
+		start = f.until(v.Fields.From, v.at)
 	}
-	lost := f.leaderships(since, at)
-	if leader := f.leader(at); leader != raft.None && len(lost) > 0 && f.followed(leader, at) {
+	lost := leaderships(f.query, start, v.at)
+	if led(v) && len(lost) > 0 {
 		lost = lost[:len(lost)-1]
 	}
-	if len(lost) < often || !f.ongoing(lost[0].Event, lost[len(lost)-1].Event, at) {
-		return diagnosis{}
+	if len(lost) < often || !f.ongoing(lost[0].Event, lost[len(lost)-1].Event, v.at) {
+		return Diagnosis{}
 	}
 	last := &lost[len(lost)-1]
 	f.elected(last.ID, last.Event, cause)
-	d := diagnosis{cause: NoWinner}
-	silent, hasty := f.endings(lost, v.Patience, at)
+	d := Diagnosis{Class: NoWinner}
+	silent, hasty := endings(f.query, lost, v.Patience, v.at)
 	switch {
 	case 2*silent > len(lost):
-		d.why = fmt.Sprintf("%d leaders stepped down or fell silent before any other node campaigned", silent)
+		d.Text = fmt.Sprintf("%d leaders stepped down or fell silent before any other node campaigned", silent)
 	case 2*hasty > len(lost):
-		d.why = fmt.Sprintf("%d leaders were deposed by followers that had just heard from them", hasty)
-		d.rule = failure.RuleResetTimer
+		d.Text = fmt.Sprintf("%d leaders were deposed by followers that had just heard from them", hasty)
+		d.Rule = failure.RuleResetTimer
 	default:
-		d.why = fmt.Sprintf("%d leaders lost their terms", len(lost))
+		d.Text = fmt.Sprintf("%d leaders lost their terms", len(lost))
 	}
-	d.why += fmt.Sprintf(" (the last leader was %v, in term %d)", last.ID, last.Term)
-	if text := f.rejecter(lost[0].Event, at); text != "" {
-		d.why += ", while " + text
+	d.Text += fmt.Sprintf(" (the last leader was %v, in term %d)", last.ID, last.Term)
+	if text := rejecter(f.query, lost[0].Event, v.at); text != "" {
+		d.Text += ", while " + text
 	}
 	return d
 }
 
 // endings counts the leaders that had stopped sending before the next campaign began, and those whose challenger had
 // heard from them less than an election timeout before.
-func (f *finder) endings(leaders []recording.State, timeout time.Duration, at int) (silent, hasty int) {
-	traffic := f.trafficUpTo(at)
+func endings(q query, leaders []recording.State, timeout time.Duration, at int) (silent, hasty int) {
+	traffic := q.trafficUpTo(at)
 	for _, l := range leaders {
 		sent, heard := time.Duration(0), map[raft.NodeID]time.Duration{}
-		for i := len(f.trafficUpTo(l.Event - 1)); i < len(traffic); i++ {
+		for i := len(q.trafficUpTo(l.Event - 1)); i < len(traffic); i++ {
 			t := &traffic[i]
 			if own := t.Kind.FromLeader() && t.From == l.ID && t.Term == l.Term; own && t.Delivered {
 				heard[t.To] = t.At
@@ -100,18 +97,18 @@ func (f *finder) endings(leaders []recording.State, timeout time.Duration, at in
 }
 
 // rejecter describes a node that has rejected many appends and accepted none between two events, or returns "".
-func (f *finder) rejecter(since, at int) string {
+func rejecter(q query, since, at int) string {
 	rejected, accepted := map[raft.NodeID]int{}, map[raft.NodeID]bool{}
 	for i := since + 1; i <= at; i++ {
-		switch e := &f.Events[i]; e.Kind {
+		switch e := &q.Events[i]; e.Kind {
 		case recording.Refusal:
 			rejected[e.From]++
 		case recording.Reply:
 			accepted[e.From] = true
 		}
 	}
-	for n := range f.Nodes {
-		if id := f.Nodes[n].ID; rejected[id] > few && !accepted[id] {
+	for n := range q.Nodes {
+		if id := q.Nodes[n].ID; rejected[id] > few && !accepted[id] {
 			return fmt.Sprintf("%v rejected %d appends and accepted none", id, rejected[id])
 		}
 	}
@@ -119,10 +116,10 @@ func (f *finder) rejecter(since, at int) string {
 }
 
 // votesReceived returns the events in which votes for its term reached a candidate, the first from each voter.
-func (f *finder) votesReceived(c *recording.State, at int) (events []int, voters []raft.NodeID) {
+func votesReceived(q query, c *recording.State, at int) (events []int, voters []raft.NodeID) {
 	voters = []raft.NodeID{c.ID}
-	for i := c.Event + 1; i <= at && f.Nodes[c.ID-1].At(i).Term == c.Term; i++ {
-		e := &f.Events[i]
+	for i := c.Event + 1; i <= at && q.Nodes[c.ID-1].At(i).Term == c.Term; i++ {
+		e := &q.Events[i]
 		granted := e.Kind == recording.Vote && e.RPC == raft.MsgVoteReply && e.Node == c.ID && e.Term == c.Term
 		if granted && !slices.Contains(voters, e.From) {
 			events, voters = append(events, i), append(voters, e.From)
@@ -133,23 +130,23 @@ func (f *finder) votesReceived(c *recording.State, at int) (events []int, voters
 }
 
 // unusedMajority diagnoses candidates that receive the votes of a majority and do not lead.
-func (f *finder) unusedMajority(since, at int) diagnosis {
+func unusedMajority(f *finder, v *Violation) Diagnosis {
 	var (
 		terms  int
 		last   recording.State
 		events []int
 		voters []raft.NodeID
 	)
-	all := f.elections(since, at)
+	all := f.elections(v.since, v.at)
 	for _, e := range all {
 		for _, c := range e.candidates {
-			if votes, ids := f.votesReceived(&c, at); !e.won && len(votes) > 0 && f.majority(ids, c.Event) {
+			if votes, ids := votesReceived(f.query, &c, v.at); !e.won && len(votes) > 0 && f.majority(ids, c.Event) {
 				terms, last, events, voters = terms+1, c, votes, ids
 			}
 		}
 	}
 	if terms < often {
-		return diagnosis{}
+		return Diagnosis{}
 	}
 	f.follow(last.Event, cause)
 	for _, i := range events {
@@ -157,34 +154,34 @@ func (f *finder) unusedMajority(since, at int) diagnosis {
 	}
 	why := fmt.Sprintf("in %d of %d terms a candidate received a majority of the votes and did not lead, "+
 		"most recently %v in term %d, with the votes of %s", terms, len(all), last.ID, last.Term, words.List(voters))
-	return diagnosis{NoWinner, why, words.Wins}
+	return stalled(NoWinner, why, words.Wins)
 }
 
 // missingVoter diagnoses a candidate that cannot win without a voter that it never asks, or that never replies.
-func (f *finder) missingVoter(since, at int) diagnosis {
-	routes := f.callsUpTo(at)
-	for _, id := range f.connected(at) {
-		asked := f.askedBy(id, since, at)
+func missingVoter(f *finder, v *Violation) Diagnosis {
+	routes := f.callsUpTo(v.at)
+	for _, id := range f.connected(v.at) {
+		asked := askedBy(f.query, id, v.since, v.at)
 		if len(asked) == 0 {
 			continue
 		}
 		var why string
-		useful := slices.DeleteFunc(f.reachable(id, at), func(voter raft.NodeID) bool {
-			reason := f.whyNoVote(id, voter, asked, routes, since, at)
+		useful := slices.DeleteFunc(f.reachable(id, v.at), func(voter raft.NodeID) bool {
+			reason := whyNoVote(f.query, id, voter, asked, routes, v.since, v.at)
 			why = cmp.Or(why, reason)
 			return reason != ""
 		})
-		if !f.majority(useful, at) {
-			f.follow(f.stood(id, f.Nodes[id-1].At(at).Term, at), cause)
-			return diagnosis{cause: NoWinner, why: why}
+		if !f.majority(useful, v.at) {
+			f.follow(f.stood(id, f.Nodes[id-1].At(v.at).Term, v.at), cause)
+			return stalled(NoWinner, why, "")
 		}
 	}
-	return diagnosis{}
+	return Diagnosis{}
 }
 
 // askedBy returns the nodes that a candidate has asked for votes or pre-votes, if it has done so many times.
-func (f *finder) askedBy(id raft.NodeID, since, at int) (asked []raft.NodeID) {
-	for _, t := range f.trafficUpTo(at)[len(f.trafficUpTo(since)):] {
+func askedBy(q query, id raft.NodeID, since, at int) (asked []raft.NodeID) {
+	for _, t := range q.trafficUpTo(at)[len(q.trafficUpTo(since)):] {
 		if t.From == id && !t.Delivered && (t.Kind == wire.Vote || t.Kind == wire.PreVote) {
 			asked = append(asked, t.To)
 		}
@@ -196,13 +193,13 @@ func (f *finder) askedBy(id raft.NodeID, since, at int) (asked []raft.NodeID) {
 	return slices.Compact(asked)
 }
 
-func (f *finder) whyNoVote(id, voter raft.NodeID, asked []raft.NodeID, routes []*calls, since, at int) string {
-	if voter == id || !slices.Contains(slices.Concat(f.Voters(at)...), voter) {
+func whyNoVote(q query, id, voter raft.NodeID, asked []raft.NodeID, routes []*calls, since, at int) string {
+	if voter == id || !slices.Contains(slices.Concat(q.Voters(at)...), voter) {
 		return ""
 	}
 	if !slices.Contains(asked, voter) {
 		text := fmt.Sprintf("%v asks only %s for votes and never %v", id, words.List(asked), voter)
-		if f.WasLearner(voter, at) && !f.campaigned(voter, since, at) {
+		if q.WasLearner(voter, at) && !q.campaigned(voter, since, at) {
 			return fmt.Sprintf("%v still acts as a learner, although its promotion was acknowledged: it never campaigns, "+
 				"and %s", voter, text)
 		}
@@ -210,29 +207,29 @@ func (f *finder) whyNoVote(id, voter raft.NodeID, asked []raft.NodeID, routes []
 	}
 	for _, c := range routes {
 		if c.route == (route{from: id, to: voter, election: true}) {
-			return f.failing(c, at)
+			return failing(q, c, at)
 		}
 	}
 	return ""
 }
 
 // refusedVotes diagnoses a voter that rejects, in term after term, the only candidate, whose log is as new as its own.
-func (f *finder) refusedVotes(since, at int) diagnosis {
+func refusedVotes(f *finder, v *Violation) Diagnosis {
 	refusals, last := map[raft.NodeID]int{}, map[raft.NodeID]int{}
-	for _, e := range f.elections(since, at) {
+	for _, e := range f.elections(v.since, v.at) {
 		if e.won || len(e.candidates) != 1 {
 			continue
 		}
 		c := &e.candidates[0]
 		var counted []raft.NodeID
-		for i := c.Event + 1; i <= at && f.Nodes[c.ID-1].At(i).Term == c.Term; i++ {
+		for i := c.Event + 1; i <= v.at && f.Nodes[c.ID-1].At(i).Term == c.Term; i++ {
 			r := &f.Events[i]
 			if r.Kind != recording.NoVote || r.RPC != raft.MsgVoteReply || r.Node != c.ID || r.Term != c.Term {
 				continue
 			}
 			// A node that has campaigned since its last append has shown the end of its log.
 			voter := f.Nodes[r.From-1].At(i)
-			if !slices.Contains(counted, r.From) && !newer(&voter, c) && f.campaigned(r.From, since, i) {
+			if !slices.Contains(counted, r.From) && !newer(&voter, c) && f.campaigned(r.From, v.since, i) {
 				counted = append(counted, r.From)
 				refusals[r.From]++
 				last[r.From] = i
@@ -245,18 +242,83 @@ func (f *finder) refusedVotes(since, at int) diagnosis {
 			f.add(last[id], cause)
 			why := fmt.Sprintf("in %d terms %v refused its vote to the only candidate, whose log was as up to date as its own",
 				refusals[id], id)
-			return diagnosis{NoWinner, why, words.Grants}
+			return stalled(NoWinner, why, words.Grants)
 		}
 	}
-	return diagnosis{}
+	return Diagnosis{}
 }
 
 // lastTally gives the votes that the last candidate received, as a clause to append, or "".
-func (f *finder) lastTally(all []election, at int) string {
-	if len(all) == 0 || !f.decoded(at) {
+func lastTally(q query, all []election, at int) string {
+	if len(all) == 0 || !q.decoded(at) {
 		return ""
 	}
 	c := &all[len(all)-1].candidates[0]
-	_, voters := f.votesReceived(c, at)
+	_, voters := votesReceived(q, c, at)
 	return fmt.Sprintf(": in term %d, %v had the votes of %s", c.Term, c.ID, words.List(voters))
+}
+
+// often is how many times something has to happen to be why nobody is elected.
+const often = 3
+
+// unled diagnoses a healed majority that elects no leader because its timers have no effect, or because other nodes
+// disrupt it with higher terms.
+func unled(f *finder, v *Violation) Diagnosis {
+	if v.Property != script.Progress || len(v.Fields.Voters) == 0 {
+		return Diagnosis{}
+	}
+	stood := map[raft.Term][]int{}
+	var silent, deposed []int
+	for i := v.at; i >= 0 && f.Events[i].At > v.Fields.From; i-- {
+		e := &f.Events[i]
+		if !slices.Contains(v.Fields.Voters, e.Node) {
+			continue
+		}
+		now, was := f.Nodes[e.Node-1].At(i), f.Nodes[e.Node-1].At(i-1)
+		switch {
+		case now.Event == i && now.Role == raft.Candidate && (was.Role != raft.Candidate || was.Term != now.Term):
+			stood[now.Term] = append(stood[now.Term], i)
+		case e.Kind == recording.ElectionTimer && now.Event != i && now.Role == raft.Follower:
+			silent = append(silent, i)
+		case now.Event == i && now.Term > was.Term && e.From != raft.None && !slices.Contains(v.Fields.Voters, e.From):
+			deposed = append(deposed, i)
+		}
+	}
+	split := 0
+	for _, term := range slices.Sorted(maps.Keys(stood)) {
+		if len(stood[term]) > 1 {
+			split++
+		}
+	}
+	switch {
+	case len(silent) >= often && len(silent) > len(stood):
+		first := silent[len(silent)-1]
+		f.add(first, cause)
+		f.note(first, fmt.Sprintf("no election starts; this is the first of %d such timeouts", len(silent)))
+		set := ""
+		for _, id := range v.Fields.Voters {
+			if jumps(f, id, v.at) {
+				set = " after a clock jump"
+			}
+		}
+		why := fmt.Sprintf("their election timers fire %d times%s without starting an election", len(silent), set)
+		return stalled(NoCampaign, why, words.Stands)
+	case len(deposed) >= often && len(deposed) >= split:
+		f.add(deposed[0], cause)
+		f.note(deposed[0], fmt.Sprintf("this is the last of %d disruptions by a node with a higher term", len(deposed)))
+		why := fmt.Sprintf("nodes that cannot win disrupt them %d times with a higher term", len(deposed))
+		return stalled(NoWinner, why, words.Asks)
+	}
+	return Diagnosis{}
+}
+
+// jumps adds the last jump of a node's clock, and reports whether there was one.
+func jumps(f *finder, id raft.NodeID, at int) bool {
+	for _, a := range slices.Backward(f.actionsUpTo(at)) {
+		if c, ok := a.Entry.Action.(script.SetClock); ok && c.Jump != 0 && slices.Contains(a.Nodes, id) {
+			f.add(a.From, cause)
+			return true
+		}
+	}
+	return false
 }

@@ -17,10 +17,10 @@ import (
 
 // operations adds the origin of the contradictory replies and the state of the nodes that sent them. It returns the
 // last event involved.
-func (f *finder) operations(v *Violation) (end int) {
+func operations(f *finder, v *Violation) (end int) {
 	ops := v.Contradicting
 	if _, read, newer := contradiction(v); newer != nil {
-		f.forgotten(newer, read)
+		forgotten(f, newer, read)
 		if read.Call > ops[len(ops)-1].Call { // it shows only later what was wrong
 			ops = append(slices.Clip(ops), *read)
 		}
@@ -36,7 +36,7 @@ func (f *finder) operations(v *Violation) (end int) {
 		answer := f.When(o.Client, o.Return, recording.Answer)
 		end = max(end, answer)
 		f.follow(answer, itself)
-		f.quoteResponse(answer)
+		quoteResponse(f, answer)
 		f.add(f.asked(answer), itself)
 		if e := &f.Events[answer]; e.Kind == recording.Answer {
 			served := answer
@@ -53,30 +53,18 @@ func (f *finder) operations(v *Violation) (end int) {
 }
 
 // forgotten adds an operation that a later read does not reflect, and the crashes between the two.
-func (f *finder) forgotten(o, read *checker.Operation) {
+func forgotten(f *finder, o, read *checker.Operation) {
 	known, answer := f.When(o.Client, o.Return, recording.Answer), f.When(read.Client, read.Return, recording.Answer)
 	f.add(f.asked(known), itself)
 	f.add(known, itself)
-	f.quoteResponse(known)
-	f.addCrashes(known, answer)
+	quoteResponse(f, known)
+	addCrashes(f, known, answer)
 }
 
-// asked is the place of the request that an answer is to, -1 where it is not known.
-func (f *finder) asked(answer int) int {
-	a := &f.Events[answer]
-	for i := answer - 1; i >= 0; i-- {
-		if e := &f.Events[i]; e.Kind == recording.Request && e.Client == a.Client && e.Node == a.From {
-			return i
-		}
-	}
-	return -1
-}
-
-// waiting has told what the clients had asked a node to read whom it had not answered at an event, the latest few of them: one of these is answered then.
-// Where that was taken as an entry which has become another, it says so in a sentence.
-func (f *finder) waiting(id raft.NodeID, at int) (replaced string) {
-	settled := map[uint16]bool{}
-	for i, few := at, 2; i >= 0 && few > 0 && f.Nodes[id-1].At(i).Up; i-- {
+// waiting adds the latest reads that a node has not answered yet, and diagnoses one whose entry was overwritten.
+func waiting(f *finder, v *Violation) Diagnosis {
+	id, settled := v.Nodes[0], map[uint16]bool{}
+	for i, few := v.at, 2; i >= 0 && few > 0 && f.Nodes[id-1].At(i).Up; i-- {
 		e := &f.Events[i]
 		asks := e.Kind == recording.Request && e.Node == id
 		if !asks && (e.Kind != recording.Answer || e.From != id) || settled[e.Client] {
@@ -86,12 +74,12 @@ func (f *finder) waiting(id raft.NodeID, at int) (replaced string) {
 		if asks && e.Request.Op == kv.Get {
 			f.add(i, cause)
 			few--
-			if text := f.replaced(id, i, at); text != "" {
-				return text
+			if text := overwrittenRead(f, id, i, v.at); text != "" {
+				return Diagnosis{Headline: text, Rule: words.Replaced}
 			}
 		}
 	}
-	return ""
+	return Diagnosis{}
 }
 
 // sees says whether an operation tells its client what was there, and what that was.
@@ -254,39 +242,60 @@ func stale(r *checker.Operation, old string, ops []checker.Operation) (text stri
 	return text, newer
 }
 
-// staleRead notes the role of the node that answered an out-of-date read. It reports whether there is such a read and
-// neither a restart between the write and the read nor an overwritten entry can account for it.
-func (f *finder) staleRead(v *Violation, x *Explanation) bool {
+// missedWrite returns an out-of-date read, the event since which a newer value was known, and the read's answer.
+// read is nil if the violation has no such read.
+func missedWrite(q query, v *Violation) (read *checker.Operation, written, answer int) {
 	_, read, newer := contradiction(v)
 	if newer == nil {
-		return false
+		return nil, 0, 0
 	}
-	answer := f.When(read.Client, read.Return, recording.Answer)
-	written := min(f.When(newer.Client, newer.Return, recording.Answer), answer)
-	overwritten := cmp.Or(f.answeredAfterOverwrite(answer, "read"), f.answeredAfterOverwrite(written, "earlier request"))
-	if overwritten != "" {
-		f.because, x.Rule = overwritten, words.Replaced
-		return false
+	answer = q.When(read.Client, read.Return, recording.Answer)
+	return read, min(q.When(newer.Client, newer.Return, recording.Answer), answer), answer
+}
+
+// overwrittenRequest diagnoses an out-of-date read where the entry of the read or of the write was overwritten.
+func overwrittenRequest(f *finder, v *Violation) Diagnosis {
+	read, written, answer := missedWrite(f.query, v)
+	text := cmp.Or(answeredAfterOverwrite(f.query, answer, "read"),
+		answeredAfterOverwrite(f.query, written, "earlier request"))
+	if read == nil || text == "" {
+		return Diagnosis{}
 	}
-	if e := &f.Events[answer]; e.Kind == recording.Answer && e.From != raft.None {
-		at := max(f.CausedBy(answer), 0)
-		s := f.Nodes[e.From-1].At(at)
-		text := fmt.Sprintf("%v answered as a %v in term %d", e.From, s.Role, s.Term)
-		switch leader := f.leader(at); {
-		case s.Shows == subject.ShowsNothing && !s.Decoded:
-			text = fmt.Sprintf("%v answered, and its role is unknown", e.From)
-		case leader != raft.None && leader != e.From:
-			text += fmt.Sprintf(" while %v led term %d", leader, f.Nodes[leader-1].At(at).Term)
-			if s.Role == raft.Leader && read.Op == kv.Get {
-				x.Rule = cmp.Or(x.Rule, failure.RuleConfirmRead)
-			}
-		}
-		if s.Shows == subject.ShowsAll {
-			f.note(answer, text)
-		} else { // the steps say little about such a node
-			f.because = text
-		}
-	}
+	return Diagnosis{Text: text, Rule: words.Replaced}
+}
+
+// staleRead reports whether a read is out of date, and neither a restart nor an overwritten entry accounts for it.
+func staleRead(f *finder, v *Violation) bool {
+	read, written, answer := missedWrite(f.query, v)
 	restarts := func(e recording.Event) bool { return e.Kind == recording.Boot }
-	return read.Op == kv.Get && !slices.ContainsFunc(f.Events[written:answer], restarts)
+	return read != nil && read.Op == kv.Get && overwrittenRequest(f, v).Text == "" &&
+		!slices.ContainsFunc(f.Events[written:answer], restarts)
+}
+
+// readerRole gives the role of the node that answered an out-of-date read.
+func readerRole(f *finder, v *Violation) (d Diagnosis) {
+	read, _, answer := missedWrite(f.query, v)
+	e := &f.Events[answer]
+	if read == nil || e.Kind != recording.Answer || e.From == raft.None {
+		return d
+	}
+	at := max(f.CausedBy(answer), 0)
+	s := f.Nodes[e.From-1].At(at)
+	text := fmt.Sprintf("%v answered as a %v in term %d", e.From, s.Role, s.Term)
+	switch leader := f.leader(at); {
+	case s.Shows == subject.ShowsNothing && !s.Decoded:
+		text = fmt.Sprintf("%v answered, and its role is unknown", e.From)
+	case leader != raft.None && leader != e.From:
+		text += fmt.Sprintf(" while %v led term %d", leader, f.Nodes[leader-1].At(at).Term)
+		if s.Role == raft.Leader && read.Op == kv.Get && v.kind.Rule == "" {
+			d.Rule = failure.RuleConfirmRead
+		}
+	}
+	f.add(answer, itself)
+	if s.Shows == subject.ShowsAll {
+		f.note(answer, text)
+	} else { // the steps say little about such a node
+		d.Text = text
+	}
+	return d
 }

@@ -23,18 +23,21 @@ func TestVoterThatRejectsAndNeverCampaignsIsNamed(t *testing.T) {
 		r.Events = append(r.Events, recording.Event{Kind: recording.NoVote, Node: 1, From: 2})
 	}
 	require.Equal(t, "n2, the former leader of term 1, rejected 10 vote requests but never campaigned",
-		newFinder(r).passiveRejecters([]raft.NodeID{1, 2}, 0, 10))
+		passiveRejecters(query{r}, []raft.NodeID{1, 2}, 0, 10))
 }
 
 func TestRareElectionsAreNamed(t *testing.T) {
 	r := &recording.Run{Events: []recording.Event{{}, {At: time.Second}, {At: time.Minute}}, Nodes: []recording.Track{
 		{ID: 1, States: []recording.State{{Event: 1, Decoded: true, Status: raft.Status{Role: raft.Candidate, Term: 1}}}},
 	}}
-	require.Contains(t, newFinder(r).rareElections(time.Second, 0, 2), "only 1 election began in 60s")
-	require.Empty(t, newFinder(r).rareElections(10*time.Second, 0, 2))
+	rare := func(timeout time.Duration, at int) string {
+		return rareElections(newFinder(r), &Violation{Patience: timeout, at: at}).Text
+	}
+	require.Contains(t, rare(time.Second, 2), "only 1 election began in 60s")
+	require.Empty(t, rare(10*time.Second, 2))
 
 	retry := recording.Event{At: time.Minute, Kind: recording.AskVote, RPC: raft.MsgRequestVote, From: 1, Term: 1}
 	r.Events = append(r.Events, slices.Repeat([]recording.Event{retry}, 10)...)
 	require.Equal(t, "n1 keeps asking for votes in term 1 instead of starting a new term",
-		newFinder(r).rareElections(time.Second, 0, 12))
+		rare(time.Second, 12))
 }

@@ -14,26 +14,27 @@ import (
 
 // earlierConflict explains a node that lacks an entry which it acknowledged, at an index where it can have had another.
 // The messages do not show whether it deleted the entry or never stored it.
-func (f *finder) earlierConflict(v *Violation, x *Explanation, at int) {
-	id, index, traffic := v.Fields.Node, v.Fields.Index, f.trafficUpTo(at)
+func earlierConflict(f *finder, v *Violation) Diagnosis {
+	id, index, traffic := v.Fields.Node, v.Fields.Index, f.trafficUpTo(v.at)
 	k := slices.IndexFunc(traffic, func(t recording.Transmission) bool {
 		accepts := t.Kind == wire.AppendReply && !t.Delivered && t.From == id && !t.Rejected
 		return accepts && t.Append.Term == v.Fields.Term && covers(t.Append, index)
 	})
 	if k < 0 {
-		return
+		return Diagnosis{}
 	}
-	if past := f.conflictingPast(&f.Nodes[id-1], index, traffic[k].Event); past != "" {
-		x.Summary = fmt.Sprintf("%v lacks entry %d, which it acknowledged in term %d after %s (paper §5.3)",
+	if past := conflictingPast(f.query, &f.Nodes[id-1], index, traffic[k].Event); past != "" {
+		text := fmt.Sprintf("%v lacks entry %d, which it acknowledged in term %d after %s (paper §5.3)",
 			id, index, v.Fields.Term, past)
-		x.addRule(words.Conflicts)
+		return Diagnosis{Headline: text, Rule: v.secondRule(words.Conflicts)}
 	}
+	return Diagnosis{}
 }
 
 // conflictingPast says how a node can have had another entry at an index before it acknowledged one, or returns "".
-func (f *finder) conflictingPast(t *recording.Track, index raft.Index, acknowledged int) string {
+func conflictingPast(q query, t *recording.Track, index raft.Index, acknowledged int) string {
 	has := t.Term(index, acknowledged)
-	for _, s := range slices.Backward(t.States[:f.last(t, acknowledged-1)+1]) {
+	for _, s := range slices.Backward(t.States[:t.Index(acknowledged-1)+1]) {
 		had := t.Term(index, s.Event)
 		switch {
 		case s.LastIndex >= index && had != 0 && had < has:
@@ -49,11 +50,11 @@ func (f *finder) conflictingPast(t *recording.Track, index raft.Index, acknowled
 
 // lateAppendSince adds the last append that ended before an entry and reached a node which had already acknowledged it.
 // A follower that truncates after every append loses the entry there.
-func (f *finder) lateAppendSince(v *Violation, at int) {
+func lateAppendSince(f *finder, v *Violation) Diagnosis {
 	id, index := v.Fields.Node, v.Fields.Index
 	acknowledged := false
 	var late *recording.Transmission
-	for i, t := range f.trafficUpTo(at) {
+	for i, t := range f.trafficUpTo(v.at) {
 		switch {
 		case t.Kind == wire.AppendReply && t.From == id && !t.Delivered && !t.Rejected && covers(t.Append, index):
 			acknowledged, late = true, nil
@@ -66,21 +67,24 @@ func (f *finder) lateAppendSince(v *Violation, at int) {
 		f.add(late.Event, cause)
 		f.note(late.Event, fmt.Sprintf("this append ends at index %d, and arrives after %v has acknowledged entry %d",
 			late.Append.End, id, index))
+		return Diagnosis{Damage: f.moment(late.Event)}
 	}
+	return Diagnosis{}
 }
 
 // snapshotSince adds the last snapshot that reached a node between its acknowledgement of an entry and the message that
 // shows the entry to be gone.
-func (f *finder) snapshotSince(v *Violation, at int) {
+func snapshotSince(f *finder, v *Violation) Diagnosis {
 	if len(v.Fields.Events) == 0 {
-		return
+		return Diagnosis{}
 	}
 	held := f.Place(slices.Min(v.Fields.Events))
-	for i := at; held >= 0 && i > held; i-- {
+	for i := v.at; held >= 0 && i > held; i-- {
 		if e := &f.Events[i]; e.RPC == raft.MsgInstallSnapshot && e.Kind.Sent() && e.Node == v.Fields.Node {
 			f.add(i, cause)
-			f.because = fmt.Sprintf("a snapshot from %v reached it after it had acknowledged that entry", e.From)
-			return
+			text := fmt.Sprintf("a snapshot from %v reached it after it had acknowledged that entry", e.From)
+			return Diagnosis{Text: text, Damage: f.moment(i)}
 		}
 	}
+	return Diagnosis{}
 }

@@ -8,7 +8,6 @@ import (
 
 	"raftsim/internal/explain/recording"
 	"raftsim/internal/explain/words"
-	"raftsim/internal/failure"
 	"raftsim/raft"
 	"raftsim/scenarios/subject"
 )
@@ -22,15 +21,15 @@ type election struct {
 }
 
 // elections returns the terms in which a node campaigned after one event and up to another, in order.
-func (f *finder) elections(since, at int) []election {
+func (q query) elections(since, at int) []election {
 	var changes []recording.State
-	for n := range f.Nodes {
-		t := &f.Nodes[n]
-		for k := f.last(t, at); k >= 0 && t.States[k].Event > since; k-- {
+	for n := range q.Nodes {
+		t := &q.Nodes[n]
+		for k := t.Index(at); k >= 0 && t.States[k].Event > since; k-- {
 			was, is := t.Before(k), t.States[k]
 			// Some subjects report a PreVote round as a candidacy in their current term.
 			campaigns := is.Role == raft.Candidate && is.Term > was.Term
-			if wins := is.Role == raft.Leader && (was.Role != raft.Leader || is.Term > was.Term); campaigns || wins {
+			if campaigns || wins(was, is) {
 				changes = append(changes, is)
 			}
 		}
@@ -53,9 +52,9 @@ func (f *finder) elections(since, at int) []election {
 }
 
 // finalState returns a node's last state, up to an event, before it moved beyond a term.
-func (f *finder) finalState(id raft.NodeID, term raft.Term, at int) recording.State {
-	t := &f.Nodes[id-1]
-	k := f.last(t, at)
+func finalState(q query, id raft.NodeID, term raft.Term, at int) recording.State {
+	t := &q.Nodes[id-1]
+	k := t.Index(at)
 	for k >= 0 && t.States[k].Term > term {
 		k--
 	}
@@ -63,44 +62,44 @@ func (f *finder) finalState(id raft.NodeID, term raft.Term, at int) recording.St
 }
 
 // supporters returns the nodes that had voted for a candidate in its term by an event, including the candidate.
-func (f *finder) supporters(c *recording.State, at int) []raft.NodeID {
+func (q query) supporters(c *recording.State, at int) []raft.NodeID {
 	var ids []raft.NodeID
-	for n := range f.Nodes {
-		if s := f.finalState(f.Nodes[n].ID, c.Term, at); s.ID == c.ID || s.Term == c.Term && s.Vote == c.ID {
+	for n := range q.Nodes {
+		if s := finalState(q, q.Nodes[n].ID, c.Term, at); s.ID == c.ID || s.Term == c.Term && s.Vote == c.ID {
 			ids = append(ids, s.ID)
 		}
 	}
 	return ids
 }
 
-// split reports whether an election is a split vote by an event: several candidates reached other voters, and the
+// isSplit reports whether an election is a split vote by an event: several candidates reached other voters, and the
 // votes are cast so that none can win.
-func (f *finder) split(e *election, at int) bool {
+func isSplit(q query, e *election, at int) bool {
 	rivals := 0
 	for i := range e.candidates {
 		c := &e.candidates[i]
-		if f.reachesMajority(c.ID, c.Event) && f.heard(c, at) {
+		if q.reachesMajority(c.ID, c.Event) && requestArrived(q, c, at) {
 			rivals++
 		}
-		possible := f.supporters(c, at)
-		for _, id := range f.reachable(c.ID, at) {
-			s := f.Nodes[id-1].At(at)
+		possible := q.supporters(c, at)
+		for _, id := range q.reachable(c.ID, at) {
+			s := q.Nodes[id-1].At(at)
 			undecided := s.Term < c.Term || s.Term == c.Term && s.Vote == raft.None && s.Role != raft.Candidate
 			if undecided && !newer(&s, c) {
 				possible = append(possible, id)
 			}
 		}
-		if f.majority(possible, c.Event) {
+		if q.majority(possible, c.Event) {
 			return false
 		}
 	}
 	return !e.won && rivals > 1
 }
 
-// heard reports whether a candidate's request arrived anywhere while it was still in that term.
-func (f *finder) heard(c *recording.State, at int) bool {
-	for i := c.Event + 1; i <= at && f.Nodes[c.ID-1].At(i).Term == c.Term; i++ {
-		e := &f.Events[i]
+// requestArrived reports whether a candidate's request arrived anywhere while it was still in that term.
+func requestArrived(q query, c *recording.State, at int) bool {
+	for i := c.Event + 1; i <= at && q.Nodes[c.ID-1].At(i).Term == c.Term; i++ {
+		e := &q.Events[i]
 		if e.From == c.ID && (e.Kind == recording.AskVote && e.Term == c.Term || e.Kind == recording.Message) {
 			return true
 		}
@@ -109,12 +108,12 @@ func (f *finder) heard(c *recording.State, at int) bool {
 }
 
 // dominantSplits blames split votes only if at least half of the failed elections ended in one.
-func (f *finder) dominantSplits(since, at int) diagnosis {
+func dominantSplits(f *finder, v *Violation) Diagnosis {
 	failed, splits := 0, 0
-	all := f.elections(since, at)
+	all := f.elections(v.since, v.at)
 	for i := range all {
 		switch e := &all[i]; {
-		case f.split(e, at):
+		case isSplit(f.query, e, v.at):
 			splits++
 			failed++
 		case !e.won && i < len(all)-1: // the last one may still be in progress
@@ -122,23 +121,23 @@ func (f *finder) dominantSplits(since, at int) diagnosis {
 		}
 	}
 	if 2*splits < failed {
-		return diagnosis{}
+		return Diagnosis{}
 	}
-	return f.splitVotes(since, at)
+	return splitVotes(f, v.since, v.at)
 }
 
 // splitVotes explains a stall by the split votes after an event. It shows the votes of the last one.
-func (f *finder) splitVotes(since, at int) diagnosis {
-	splits := slices.DeleteFunc(f.elections(since, at), func(e election) bool { return !f.split(&e, at) })
+func splitVotes(f *finder, since, at int) Diagnosis {
+	splits := slices.DeleteFunc(f.elections(since, at), func(e election) bool { return !isSplit(f.query, &e, at) })
 	if len(splits) == 0 {
-		return diagnosis{}
+		return Diagnosis{}
 	}
 	e := splits[len(splits)-1]
 	var ids []raft.NodeID
 	for _, c := range e.candidates {
 		ids = append(ids, c.ID)
 		f.follow(c.Event, cause)
-		f.addBallots(&c, at)
+		addBallots(f, &c, at)
 	}
 	slices.Sort(ids)
 	why := fmt.Sprintf("term %d ended in a split vote between %s", e.term, words.List(slices.Compact(ids)))
@@ -146,7 +145,7 @@ func (f *finder) splitVotes(since, at int) diagnosis {
 		why = fmt.Sprintf("%d terms ended in a split vote, most recently term %d between %s",
 			len(splits), e.term, words.List(slices.Compact(ids)))
 	}
-	return diagnosis{SplitVote, why, words.Random}
+	return Diagnosis{Name: "split-vote", Class: SplitVote, Text: why, Rule: words.Random}
 }
 
 // Split is a split vote.
@@ -157,11 +156,11 @@ type Split struct {
 
 // Splits returns all split votes of a run.
 func Splits(r *recording.Run) []Split {
-	f := newFinder(r)
+	q := query{r}
 	var all []Split
-	elections := f.elections(-1, len(r.Events)-1)
+	elections := q.elections(-1, len(r.Events)-1)
 	for i := range elections {
-		if e := &elections[i]; !e.won && len(e.candidates) > 1 && f.split(e, len(r.Events)-1) {
+		if e := &elections[i]; !e.won && len(e.candidates) > 1 && isSplit(q, e, len(r.Events)-1) {
 			s := Split{Term: e.term}
 			for _, c := range e.candidates {
 				s.Candidates = append(s.Candidates, c.ID)
@@ -173,7 +172,7 @@ func Splits(r *recording.Run) []Split {
 }
 
 // addBallots adds the events in which voters handled a candidate's RequestVote.
-func (f *finder) addBallots(c *recording.State, at int) {
+func addBallots(f *finder, c *recording.State, at int) {
 	for i := c.Event + 1; i <= at; i++ {
 		e := &f.Events[i]
 		if e.Kind != recording.AskVote || e.RPC != raft.MsgRequestVote || e.From != c.ID || e.Term != c.Term {
@@ -189,18 +188,18 @@ func newer(a, b *recording.State) bool {
 }
 
 // outdated reports whether an event is a vote or pre-vote request from a node whose log is behind the voter's.
-func (f *finder) outdated(i int) bool {
-	e := &f.Events[i]
-	if e.Kind != recording.AskVote || e.RPC == raft.MsgTimeoutNow || f.CausedBy(i) < 0 {
+func (q query) outdated(i int) bool {
+	e := &q.Events[i]
+	if e.Kind != recording.AskVote || e.RPC == raft.MsgTimeoutNow || q.CausedBy(i) < 0 {
 		return false
 	}
-	voter, candidate := f.Nodes[e.Node-1].At(i), f.Nodes[e.From-1].At(f.CausedBy(i))
+	voter, candidate := q.Nodes[e.Node-1].At(i), q.Nodes[e.From-1].At(q.CausedBy(i))
 	return newer(&voter, &candidate)
 }
 
 // noteBallot notes why a voter withholds its vote, if the event is a request for it. The note belongs to this event
 // because the voter's state may be different when the candidate campaigns and when the reply arrives.
-func (f *finder) noteBallot(i int) {
+func noteBallot(f *finder, i int) {
 	e := &f.Events[i]
 	if e.Kind != recording.AskVote {
 		return
@@ -221,31 +220,18 @@ func (f *finder) noteBallot(i int) {
 	}
 }
 
-// campaigned reports whether a node started an election or a PreVote round after one event and up to another.
-func (f *finder) campaigned(id raft.NodeID, since, at int) bool {
-	t := &f.Nodes[id-1]
-	for k := f.last(t, at); k >= 0; k-- {
-		if s := &t.States[k]; s.Up && (s.Role == raft.Candidate || s.Role == raft.PreCandidate) {
-			return true
-		} else if s.Event <= since {
-			break
-		}
-	}
-	return false
-}
-
 // staleCandidates explains a stall in which only nodes that cannot win have campaigned.
-func (f *finder) staleCandidates(since, at int) diagnosis {
+func staleCandidates(f *finder, v *Violation) Diagnosis {
 	var stale, idle []raft.NodeID
-	for _, id := range f.connected(at) {
-		s := f.Nodes[id-1].At(at)
-		willing := slices.DeleteFunc(f.reachable(id, at), func(voter raft.NodeID) bool {
-			v := f.Nodes[voter-1].At(at)
-			return newer(&v, &s)
+	for _, id := range f.connected(v.at) {
+		s := f.Nodes[id-1].At(v.at)
+		willing := slices.DeleteFunc(f.reachable(id, v.at), func(voter raft.NodeID) bool {
+			other := f.Nodes[voter-1].At(v.at)
+			return newer(&other, &s)
 		})
-		switch canWin, tried := f.majority(willing, at), f.campaigned(id, since, at); {
+		switch canWin, tried := f.majority(willing, v.at), f.campaigned(id, v.since, v.at); {
 		case canWin && tried:
-			return diagnosis{}
+			return Diagnosis{}
 		case canWin:
 			idle = append(idle, id)
 		case tried:
@@ -253,10 +239,10 @@ func (f *finder) staleCandidates(since, at int) diagnosis {
 		}
 	}
 	if len(stale) == 0 {
-		return diagnosis{}
+		return Diagnosis{}
 	}
 	var voters []raft.NodeID
-	for i := since + 1; i <= at; i++ {
+	for i := v.since + 1; i <= v.at; i++ {
 		if e := &f.Events[i]; f.outdated(i) && slices.Contains(stale, e.From) && !slices.Contains(voters, e.Node) {
 			voters = append(voters, e.Node)
 			f.add(i, cause)
@@ -265,21 +251,21 @@ func (f *finder) staleCandidates(since, at int) diagnosis {
 	}
 	why := words.List(stale) + " cannot win with an out-of-date log"
 	if len(idle) > 0 {
-		why += ", and " + f.idle(idle, at)
+		why += ", and " + idleNodes(f.query, idle, v.at)
 	}
-	return diagnosis{StaleLog, why, words.UpToDate}
+	return stalled(StaleLog, why, words.UpToDate)
 }
 
-// idle says that nodes have not campaigned, and names any election timeouts that the scenario changed.
-func (f *finder) idle(ids []raft.NodeID, at int) string {
+// idleNodes says that nodes have not campaigned, and names any election timeouts that the scenario changed.
+func idleNodes(q query, ids []raft.NodeID, at int) string {
 	var changed []string
 	for _, id := range ids {
-		if s := f.spell(recording.Timeouts, id, at); s != nil {
+		if s := q.spell(recording.Timeouts, id, at); s != nil {
 			changed = append(changed, s.Text)
 		}
 	}
 	text := words.List(ids) + " did not start an election"
-	if slices.ContainsFunc(ids, func(id raft.NodeID) bool { return f.Nodes[id-1].At(at).Shows != subject.ShowsAll }) {
+	if slices.ContainsFunc(ids, func(id raft.NodeID) bool { return q.Nodes[id-1].At(at).Shows != subject.ShowsAll }) {
 		text = words.List(ids) + " reported no new election"
 	}
 	if len(changed) > 0 {
@@ -289,53 +275,55 @@ func (f *finder) idle(ids []raft.NodeID, at int) string {
 }
 
 // noWinner explains a stall in which no node has campaigned, or no campaign has succeeded yet.
-func (f *finder) noWinner(since, at int) diagnosis {
-	connected := f.connected(at)
-	tried := slices.DeleteFunc(slices.Clone(connected), func(id raft.NodeID) bool { return !f.campaigned(id, since, at) })
+func noWinner(f *finder, v *Violation) Diagnosis {
+	connected := f.connected(v.at)
+	passive := func(id raft.NodeID) bool { return !f.campaigned(id, v.since, v.at) }
+	tried := slices.DeleteFunc(slices.Clone(connected), passive)
 	if len(tried) == 0 {
-		return diagnosis{NoCampaign, f.idle(connected, at), words.Stands}
+		return stalled(NoCampaign, idleNodes(f.query, connected, v.at), words.Stands)
 	}
-	all := f.elections(since, at)
+	all := f.elections(v.since, v.at)
 	for _, e := range all[max(0, len(all)-often):] {
 		for _, c := range e.candidates {
 			f.follow(c.Event, cause)
 		}
 		if e.won {
-			return diagnosis{cause: NoWinner, why: fmt.Sprintf("the leader of term %d did not last", e.term)}
+			return stalled(NoWinner, fmt.Sprintf("the leader of term %d did not last", e.term), "")
 		}
 	}
 	if len(all) == 1 {
 		c := all[0].candidates[0]
 		why := fmt.Sprintf("the first election started only at %s (%v, term %d)", f.timeOf(c.Event), c.ID, c.Term)
-		if f.Events[at+1].At-f.Events[c.Event].At < f.Events[c.Event].At-f.Events[since].At {
-			return diagnosis{NoCampaign, why, words.Stands}
+		if f.Events[v.at+1].At-f.Events[c.Event].At < f.Events[c.Event].At-f.Events[v.since].At {
+			return stalled(NoCampaign, why, words.Stands)
 		}
 	}
-	if why := f.passiveRejecters(connected, since, at); why != "" {
-		return diagnosis{NoWinner, why, words.Stands}
+	if why := passiveRejecters(f.query, connected, v.since, v.at); why != "" {
+		return stalled(NoWinner, why, words.Stands)
 	}
-	why := words.List(tried) + " campaigned but did not receive enough votes in time" + f.lastTally(all, at)
-	return diagnosis{cause: NoWinner, why: why}
+	why := words.List(tried) + " campaigned but did not receive enough votes in time" + lastTally(f.query, all, v.at)
+	return stalled(NoWinner, why, "")
 }
 
 // reelection adds the first of a node's two elections in one term, and the restart between them.
-func (f *finder) reelection(v *failure.Fields, at int) {
-	t := &f.Nodes[v.Node-1]
+func reelection(f *finder, v *Violation) Diagnosis {
+	t := &f.Nodes[v.Fields.Node-1]
 	for _, s := range t.States {
-		if s.Event < at && s.Role == raft.Leader && s.Term == v.Term {
+		if s.Event < v.at && s.Role == raft.Leader && s.Term == v.Fields.Term {
 			f.elected(t.ID, s.Event, cause)
 			f.add(s.Event, itself)
-			if f.restarted(t.ID, s.Event, at) {
-				f.because = "it crashed and restarted between the two elections"
+			if f.restarted(t.ID, s.Event, v.at) {
+				return because("it crashed and restarted between the two elections")
 			}
-			return
+			break
 		}
 	}
+	return Diagnosis{}
 }
 
 // decodedVotes adds the vote requests and votes of a term that were decoded from the wire. Such a node is seen to lead
 // only when it sends entries, so the votes are not among the causes of that event.
-func (f *finder) decodedVotes(term raft.Term, at int) {
+func decodedVotes(f *finder, term raft.Term, at int) {
 	for i := at; i >= 0; i-- {
 		e := &f.Events[i]
 		ballot := e.RPC == raft.MsgRequestVote || e.RPC == raft.MsgVoteReply

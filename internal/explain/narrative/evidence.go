@@ -13,69 +13,34 @@ import (
 	"raftsim/scenarios/subject"
 )
 
-// findings adds the evidence that is specific to a violation's kind. It returns a more exact summary and the broken
-// rule, or "" for either.
-func (f *finder) findings(v *Violation, at int) (summary, right string) {
-	switch fields := &v.Fields; v.kind {
-	case failure.CampaignDuringLease, failure.VoteDuringLease:
-		f.promise(fields.Node, fields.Other, at)
-	case failure.ElectedTwice:
-		f.reelection(fields, at)
-	case failure.LeaseReadDeposed, failure.LeaseReadUngranted:
-		f.lease(fields.Node, at)
-	case failure.CommittedByMinority, failure.CommittedByOneSide, failure.CommitsByMinority, failure.CommitsByOneSide:
-		f.uncounted(fields, at)
-	case failure.EntriesDiffer:
-		f.misread(fields, at)
-	case failure.ConfirmsUnsentRound:
-		return f.round(fields, at), ""
-	case failure.SendsOtherEntry:
-		if text := f.overwrites(fields, at); text != "" {
-			return text, words.AppendOnly
-		}
-	case failure.VoteUnrequested:
-		if text := f.kept(fields, at); text != "" {
-			summary, right = text, words.NewVote
-		}
-	case failure.AppliedTwice:
-		summary, right = f.twice(fields, at)
-	case failure.ConfigOutdated, failure.ConfigNotInLog:
-		summary = f.members(fields, at)
+// journey notes what a message does not show: that it is a duplicate, that its sender has restarted since, or that
+// later messages overtook it.
+func journey(f *finder, v *Violation) (d Diagnosis) {
+	i := f.Place(v.Event)
+	if i >= 0 && f.Events[i].Kind == recording.Sync { // what a message asked for may wait for the disk
+		i = f.CausedBy(i)
 	}
-	if text := f.obeys(v, at); text != "" {
-		return text, words.OlderTerm
+	if i < 0 {
+		return d
 	}
-	return summary, right
-}
-
-// journey says of a message what does not show in it: that it arrives a second time, that its sender has restarted since, or that later ones were
-// faster. Each of these is why a Raft has to look at more than what a message says.
-func (f *finder) journey(i int) (right string) {
 	e := &f.Events[i]
-	if e.Kind == recording.Sync { // what a message asked for may wait for the disk
-		if i = f.CausedBy(i); i < 0 {
-			return ""
-		}
-		e = &f.Events[i]
-	}
 	if e.Kind == recording.Boot {
 		f.restart(i)
-		return ""
+		return d
 	}
-	if f.misfit(i) {
-		right = words.Follows
+	if misfit(f, i) && v.kind.Rule == "" {
+		d.Rule = words.Follows
 	}
 	sent := f.CausedBy(i)
 	if !e.Kind.Sent() || e.From == raft.None || sent < 0 {
-		return right
+		return d
 	}
-	if term := f.late(i); term != 0 {
-		f.because = fmt.Sprintf("%v counts a vote from term %d", e.Node, term)
+	if e.Kind == recording.Vote && e.RPC == raft.MsgVoteReply && 0 < e.Term && e.Term < f.Nodes[e.Node-1].At(i-1).Term {
+		d.Text = fmt.Sprintf("%v counts a vote from term %d", e.Node, e.Term)
 	}
-	// An answer is to a question, which may be one of an earlier life.
 	if asked := f.CausedBy(sent); asked >= 0 && f.Events[sent].From == e.Node && f.restarted(e.Node, asked, i-1) {
-		f.because = fmt.Sprintf("%v accepts a reply to a request that it sent before restarting", e.Node)
-		return right
+		d.Text = fmt.Sprintf("%v accepts a reply to a request that it sent before restarting", e.Node)
+		return d
 	}
 	overtaken := false
 	for k := i - 1; k > sent; k-- {
@@ -83,14 +48,14 @@ func (f *finder) journey(i int) (right string) {
 		case o.Kind == recording.Boot && o.Node == e.From:
 			f.restart(k)
 			f.note(i, fmt.Sprintf("%v sent this before it restarted", e.From))
-			return right
+			return d
 		case o.Node != e.Node || o.From != e.From || !o.Kind.Sent():
 		case o.Cause == e.Cause && o.Kind == e.Kind && f.Texts.Text(o.Text) == f.Texts.Text(e.Text):
 			f.add(k, cause)
 			if f.note(i, "this message is a duplicate"); e.Kind == recording.Vote {
-				f.because = fmt.Sprintf("the vote from %v is duplicated and counted twice", e.From)
+				d.Text = fmt.Sprintf("the vote from %v is duplicated and counted twice", e.From)
 			}
-			return right
+			return d
 		case o.Cause > e.Cause:
 			overtaken = true
 		}
@@ -98,79 +63,55 @@ func (f *finder) journey(i int) (right string) {
 	if overtaken {
 		f.note(i, fmt.Sprintf("this message was overtaken by later messages from %v", e.From))
 	}
-	return right
+	return d
 }
 
-// late returns the term of a vote that arrives when its candidate is in a later term, and 0 for any other event.
-func (f *finder) late(i int) raft.Term {
-	e := &f.Events[i]
-	if e.Kind == recording.Vote && e.RPC == raft.MsgVoteReply && e.Term < f.Nodes[e.Node-1].At(i-1).Term {
-		return e.Term
-	}
-	return 0
-}
-
-// restart has a node's start told, and when it went down before.
+// restart adds a node's start, and the crash before it.
 func (f *finder) restart(boot int) {
 	f.add(boot, cause)
-	t := &f.Nodes[f.Events[boot].Node-1]
-	for k := f.last(t, boot-1); k >= 0; k-- {
-		if t.Before(k).Up && !t.States[k].Up {
-			f.add(t.States[k].Event, cause)
-			return
-		}
-	}
+	f.add(f.lastChange(f.Events[boot].Node, boot-1, stops), cause)
 }
 
-// restarted has told the last start of a node after one event and up to another, and returns whether there was any.
+// restarted adds a node's last start after one event and up to another, and reports whether there was one.
 func (f *finder) restarted(id raft.NodeID, after, at int) bool {
-	for i := at; i > after; i-- {
-		if e := &f.Events[i]; e.Kind == recording.Boot && e.Node == id {
-			f.restart(i)
-			return true
-		}
+	boot := f.lastBoot(id, after, at)
+	if boot >= 0 {
+		f.restart(boot)
 	}
-	return false
+	return boot >= 0
 }
 
 // promise adds the reply with which a node granted a leader a lease, and any restart that made it forget the lease.
-func (f *finder) promise(id, leader raft.NodeID, at int) {
-	for i := at; i >= 0; i-- {
-		if e := &f.Events[i]; e.Node == id && e.From == leader && (e.Kind == recording.Heartbeat || e.Kind == recording.Entries) {
-			f.add(i, cause)
-			f.note(i, fmt.Sprintf("by replying, %v grants %v a lease", id, leader))
-			if f.restarted(id, i, at) {
-				f.because = fmt.Sprintf("%v has restarted since then and forgotten the lease", id)
-			}
-			return
-		}
+func promise(f *finder, v *Violation) Diagnosis {
+	id, leader := v.Fields.Node, v.Fields.Other
+	i := f.lastEvent(-1, v.at, func(e *event) bool { return e.Node == id && e.From == leader && isAppend(e) })
+	f.add(i, cause)
+	f.note(i, fmt.Sprintf("by replying, %v grants %v a lease", id, leader))
+	if i >= 0 && f.restarted(id, i, v.at) {
+		return because("%v has restarted since then and forgotten the lease", id)
 	}
+	return Diagnosis{}
 }
 
 // round finds the earlier term whose heartbeat round a node echoes.
-func (f *finder) round(v *failure.Fields, at int) string {
-	id, leader, number := v.Node, v.Peer, v.Request
-	for i := at; i >= 0; i-- {
-		e := &f.Events[i]
-		if e.Node != id || e.From != leader || e.Number != number || e.Kind != recording.Heartbeat && e.Kind != recording.Entries {
-			continue
-		}
-		f.add(i, cause)
-		then := raft.Term(0)
-		if sent := f.CausedBy(i); sent >= 0 {
-			then = f.Nodes[leader-1].At(sent).Term
-		}
-		f.restarted(leader, max(f.CausedBy(i), 0), at)
-		return fmt.Sprintf("%v answers a message that %v sent in term %d with term %d and echoes its round %d, "+
-			"which %[2]v may mistake for a current confirmation (dissertation §6.4)",
-			id, leader, then, v.Term, number)
+func round(f *finder, v *Violation) Diagnosis {
+	id, leader, number := v.Fields.Node, v.Fields.Peer, v.Fields.Request
+	i := f.lastEvent(-1, v.at, func(e *event) bool {
+		return e.Node == id && e.From == leader && e.Number == number && isAppend(e)
+	})
+	if i < 0 {
+		return Diagnosis{}
 	}
-	return ""
+	f.add(i, cause)
+	f.restarted(leader, max(f.CausedBy(i), 0), v.at)
+	text := fmt.Sprintf("%v answers a message that %v sent in term %d with term %d and echoes its round %d, "+
+		"which %[2]v may mistake for a current confirmation (dissertation §6.4)",
+		id, leader, f.Nodes[leader-1].At(f.CausedBy(i)).Term, v.Fields.Term, number)
+	return Diagnosis{Headline: text}
 }
 
-// replaced has told of a client whose request a node took as an entry of its log that has become another one, and is now answered with that. It says
-// so in a sentence, "" where that is not what happened.
-func (f *finder) replaced(id raft.NodeID, request, at int) string {
+// overwrittenRead describes a node that answers a request from the entry that replaced it, or returns "".
+func overwrittenRead(f *finder, id raft.NodeID, request, at int) string {
 	t := &f.Nodes[id-1]
 	was, then, now := t.At(request-1), t.At(request), t.At(at)
 	i := then.LastIndex
@@ -189,7 +130,7 @@ func (f *finder) replaced(id raft.NodeID, request, at int) string {
 }
 
 // misfit reports whether entries fail the consistency check on arrival, and notes what the receiver has instead.
-func (f *finder) misfit(i int) bool {
+func misfit(f *finder, i int) bool {
 	e := &f.Events[i]
 	index, term := e.PrevIndex, e.PrevTerm
 	if e.Kind != recording.Entries || index == 0 || int(e.Node) > len(f.Nodes) {
@@ -218,15 +159,16 @@ func (f *finder) misfit(i int) bool {
 }
 
 // lease adds the last message of a leader that a majority acknowledged, and the clock faults in force.
-func (f *finder) lease(id raft.NodeID, at int) {
+func lease(f *finder, v *Violation) Diagnosis {
+	id := v.Fields.Node
 	asked := map[raft.NodeID]bool{} // whose last answer was found
-	first, there := at, 0           // first is when the leader asked the earliest of these
+	first, there := v.at, 0         // first is when the leader asked the earliest of these
 	for n := range f.Nodes {
-		if f.Nodes[n].At(at).Event >= 0 {
+		if f.Nodes[n].At(v.at).Event >= 0 {
 			there++
 		}
 	}
-	for i := at; i >= 0 && len(asked) < there/2; i-- {
+	for i := v.at; i >= 0 && len(asked) < there/2; i-- {
 		e := &f.Events[i]
 		if e.Node != id || e.From == raft.None || e.Kind != recording.Reply && e.Kind != recording.Refusal {
 			continue
@@ -242,130 +184,120 @@ func (f *finder) lease(id raft.NodeID, at int) {
 		}
 		asked[e.From], first = true, min(first, sent)
 	}
-	if len(asked) < there/2 || first == at {
-		return
+	if len(asked) < there/2 || first == v.at {
+		return Diagnosis{}
 	}
 	f.add(first, cause)
 	f.note(first, fmt.Sprintf("this is %v's last message that a majority acknowledges", id))
-	f.note(at, fmt.Sprintf("%v sent its last majority-acknowledged message %v earlier",
-		id, (f.Events[at].At-f.Events[first].At).Round(100*time.Microsecond)))
-	for n := range f.Nodes {
-		f.clocks(f.Nodes[n].ID, at)
-	}
-}
-
-// clocks has told what is wrong with a node's clock at an event.
-func (f *finder) clocks(id raft.NodeID, at int) {
-	for i := range f.Spells {
-		if s := &f.Spells[i]; s.Node == id && s.Kind == recording.WrongClock && s.Holds(at) {
+	f.note(v.at, fmt.Sprintf("%v sent its last majority-acknowledged message %v earlier",
+		id, (f.Events[v.at].At-f.Events[first].At).Round(100*time.Microsecond)))
+	for _, s := range f.Spells {
+		if s.Kind == recording.WrongClock && s.Holds(v.at) {
 			f.add(s.From, cause)
 		}
 	}
+	return Diagnosis{}
 }
 
 // members finds the overwritten entry whose configuration a node still uses.
-func (f *finder) members(v *failure.Fields, at int) string {
-	t, index := &f.Nodes[v.Node-1], v.Index
-	from := t.At(at).ConfigurationIndex
+func members(f *finder, v *Violation) Diagnosis {
+	t, index := &f.Nodes[v.Fields.Node-1], v.Fields.Index
+	from := t.At(v.at).ConfigurationIndex
 	if from <= index {
-		from = t.At(at - 1).ConfigurationIndex
+		from = t.At(v.at - 1).ConfigurationIndex
 	}
 	if from <= index {
-		return ""
+		return Diagnosis{}
 	}
-	for k := f.last(t, at); k >= 0; k-- {
-		if was := t.Before(k); was.LastIndex < from && from <= t.States[k].LastIndex {
-			f.follow(t.States[k].Event, cause)
-			break
-		}
-	}
-	return fmt.Sprintf("%v still uses the configuration from the overwritten entry %d: "+
-		"the latest configuration in its log is entry %d (dissertation §4.1)", t.ID, from, index)
+	arrives := func(was, is state) bool { return was.LastIndex < from && from <= is.LastIndex }
+	f.follow(f.lastChange(t.ID, v.at, arrives), cause)
+	return Diagnosis{Headline: fmt.Sprintf("%v still uses the configuration from the overwritten entry %d: "+
+		"the latest configuration in its log is entry %d (dissertation §4.1)", t.ID, from, index)}
 }
 
 // uncounted finds out whether a leader counts a copy of its own that does not count.
-func (f *finder) uncounted(v *failure.Fields, at int) {
-	if now := f.Nodes[v.Node-1].At(at); now.Shows == subject.ShowsAll && now.DurableIndex < v.Index {
-		f.because = fmt.Sprintf("%v counts itself, but has synced its log only up to index %d", now.ID, now.DurableIndex)
-	} else if len(v.Voters) > 0 && !slices.Contains(v.Voters, v.Node) {
-		f.because = fmt.Sprintf("%v counts itself although it is no longer a voter", now.ID)
+func uncounted(f *finder, v *Violation) Diagnosis {
+	if now := f.Nodes[v.Fields.Node-1].At(v.at); now.Shows == subject.ShowsAll && now.DurableIndex < v.Fields.Index {
+		return because("%v counts itself, but has synced its log only up to index %d", now.ID, now.DurableIndex)
+	} else if len(v.Fields.Voters) > 0 && !slices.Contains(v.Fields.Voters, v.Fields.Node) {
+		return because("%v counts itself although it is no longer a voter", now.ID)
 	}
+	return Diagnosis{}
 }
 
-// kept describes a node that carries its vote over from an earlier term, or returns "".
-func (f *finder) kept(v *failure.Fields, at int) string {
-	was := f.Nodes[v.Node-1].At(at - 1)
-	if was.Vote != v.Peer || was.Term >= v.Term {
-		return ""
+// kept describes a node that carries its vote over from an earlier term.
+func kept(f *finder, v *Violation) Diagnosis {
+	was := f.Nodes[v.Fields.Node-1].At(v.at - 1)
+	if was.Vote != v.Fields.Peer || was.Term >= v.Fields.Term {
+		return Diagnosis{}
 	}
-	return fmt.Sprintf("%v carries its vote for %v from term %d over into term %d (paper §5.2)",
-		v.Node, v.Peer, was.Term, v.Term)
+	text := fmt.Sprintf("%v carries its vote for %v from term %d over into term %d (paper §5.2)",
+		v.Fields.Node, v.Fields.Peer, was.Term, v.Fields.Term)
+	return Diagnosis{Headline: text, Rule: words.NewVote}
 }
 
-// obeys describes a node that accepts a message from the leader of an earlier term, or returns "".
-func (f *finder) obeys(v *Violation, at int) string {
-	e := &f.Events[at]
-	if e.Kind != recording.Entries && e.Kind != recording.Heartbeat || v.Event != e.ID || v.Property == script.NoPanic {
-		return ""
+// obeys describes a node that accepts a message from the leader of an earlier term.
+func obeys(f *finder, v *Violation) Diagnosis {
+	e := &f.Events[v.at]
+	if !isAppend(e) || v.Event != e.ID || v.Property == script.NoPanic {
+		return Diagnosis{}
 	}
-	now, is := f.Nodes[e.Node-1].At(at-1), "is in"
+	now, is := f.Nodes[e.Node-1].At(v.at-1), "is in"
 	if e.Term == 0 || e.Term >= now.Term {
-		return ""
+		return Diagnosis{}
 	}
 	if now.Role == raft.Leader {
 		is = "leads"
 	}
+	d := Diagnosis{Rule: words.OlderTerm}
 	if v.is(failure.AcksUnverified) {
-		f.because = fmt.Sprintf("it acknowledges the entries up to %d", v.Fields.Index)
+		d.Text = fmt.Sprintf("it acknowledges the entries up to %d", v.Fields.Index)
 	}
-	return fmt.Sprintf("%v %s term %d but accepts a message from %v, leader of term %d (paper §5.1)",
+	d.Headline = fmt.Sprintf("%v %s term %d but accepts a message from %v, leader of term %d (paper §5.1)",
 		e.Node, is, now.Term, e.From, e.Term)
+	return d
 }
 
-// overwrites describes a leader that sends a different entry because it has just replaced its own, or returns "".
-func (f *finder) overwrites(v *failure.Fields, at int) string {
-	was, now := f.Nodes[v.Node-1].At(at-1), f.Nodes[v.Node-1].At(at)
-	if v.EntryTerm != v.Term || now.Event != at || now.Role != raft.Leader || was.LastIndex < v.Index {
-		return ""
+// overwrites describes a leader that sends a different entry because it has just replaced its own.
+func overwrites(f *finder, v *Violation) Diagnosis {
+	was, now, facts := f.Nodes[v.Fields.Node-1].At(v.at-1), f.Nodes[v.Fields.Node-1].At(v.at), &v.Fields
+	if facts.EntryTerm != facts.Term || now.Event != v.at || now.Role != raft.Leader || was.LastIndex < facts.Index {
+		return Diagnosis{}
 	}
-	return v.Prose("{node}, leader of term {term}, overwrites its own entry {index} of term {other_entry_term} " +
+	text := v.Fields.Prose("{node}, leader of term {term}, overwrites its own entry {index} of term {other_entry_term} " +
 		"(paper §5.3, Leader Append-Only)")
+	return Diagnosis{Headline: text, Rule: words.AppendOnly}
 }
 
 // misread finds out whether a node had the correct entry before a crash, and read a different one from disk.
-func (f *finder) misread(v *failure.Fields, at int) {
-	e := &f.Events[at]
+func misread(f *finder, v *Violation) Diagnosis {
+	e := &f.Events[v.at]
 	if e.Kind != recording.Boot {
-		return
+		return Diagnosis{}
 	}
 	t := &f.Nodes[e.Node-1]
-	for _, was := range slices.Backward(t.States) {
-		if was.Event < at && was.Up {
-			if was.LastIndex >= v.Index && t.Term(v.Index, was.Event) == v.EntryTerm {
-				f.because = fmt.Sprintf("%v had the correct entry before it crashed and read a different one from disk", e.Node)
-			}
-			return
-		}
+	was := t.At(f.lastChange(t.ID, v.at-1, func(_, is state) bool { return is.Up }))
+	if was.Up && was.LastIndex >= v.Fields.Index && t.Term(v.Fields.Index, was.Event) == v.Fields.EntryTerm {
+		return because("%v had the correct entry before it crashed and read a different one from disk", e.Node)
 	}
+	return Diagnosis{}
 }
 
 // twice names the client request that took effect twice. It returns a rule if sessions expired in between.
-func (f *finder) twice(v *failure.Fields, at int) (summary, right string) {
-	first, last := f.RequestOf(v.OtherIndex, at), f.RequestOf(v.Index, at)
+func twice(f *finder, v *Violation) Diagnosis {
+	first, last := f.RequestOf(v.Fields.OtherIndex, v.at), f.RequestOf(v.Fields.Index, v.at)
 	if max(first, last) < 0 {
-		return "", ""
+		return Diagnosis{}
 	}
 	e := &f.Events[max(first, last)]
-	summary = fmt.Sprintf("The request of client %d to %s was applied twice: as entry %d and as entry %d (paper §8)",
-		e.Client, words.Operation(e.Request.Op, e.Request.Key, e.Request.Value, e.Request.Expect), v.OtherIndex, v.Index)
-	for k := last; k > first && first >= 0; k-- {
-		if f.Events[k].Expires {
-			f.add(k, cause)
-			f.because = "sessions had expired in between"
-			return summary, words.Expired
-		}
+	text := fmt.Sprintf("The request of client %d to %s was applied twice: as entry %d and as entry %d (paper §8)",
+		e.Client, words.Operation(e.Request.Op, e.Request.Key, e.Request.Value, e.Request.Expect),
+		v.Fields.OtherIndex, v.Fields.Index)
+	if k := f.lastEvent(first, last, func(e *event) bool { return e.Expires }); first >= 0 && k >= 0 {
+		f.add(k, cause)
+		return Diagnosis{Headline: text, Text: "sessions had expired in between", Rule: words.Expired}
 	}
-	return summary, ""
+	return Diagnosis{Headline: text}
 }
 
 // unsaved says that entries got lost which a node had counted as saved.
@@ -377,17 +309,11 @@ func unsaved(id raft.NodeID, was, is *recording.State) string {
 	return text
 }
 
-// saved has told when a node counted an entry as saved that its disk has lost, and when the write began that was to save it.
-func (f *finder) saved(t *recording.Track, i raft.Index, before int) {
-	for k := before - 1; k >= 0; k-- {
-		was, is := t.Before(k), &t.States[k]
-		if was.DurableIndex >= i || is.DurableIndex < i {
-			continue
-		}
-		f.add(is.Event, cause)
-		if began := f.CausedBy(is.Event); f.Events[is.Event].Kind == recording.Sync && began >= 0 && t.At(began).LastIndex < i {
-			f.note(is.Event, fmt.Sprintf("this sync began when the log ended at index %d", t.At(began).LastIndex))
-		}
-		return
+// saved adds the event in which a node reported an entry as synced that its disk has since lost.
+func saved(f *finder, t *recording.Track, i raft.Index, boot int) {
+	k := f.lastChange(t.ID, boot-1, func(was, is state) bool { return was.DurableIndex < i && i <= is.DurableIndex })
+	f.add(k, cause)
+	if k >= 0 && f.Events[k].Kind == recording.Sync && f.CausedBy(k) >= 0 && t.At(f.CausedBy(k)).LastIndex < i {
+		f.note(k, fmt.Sprintf("this sync began when the log ended at index %d", t.At(f.CausedBy(k)).LastIndex))
 	}
 }

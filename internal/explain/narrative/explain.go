@@ -43,6 +43,10 @@ type Violation struct {
 	Patience time.Duration
 
 	kind *failure.Kind
+	// at is the place of the last event that can have mattered. A stall began after since.
+	since, at int
+	// leader is the leader that a majority follows at the end of a stall, and behind the node that lags, if any.
+	leader, behind raft.NodeID
 }
 
 // resolved returns a copy with its kind, which is never nil.
@@ -75,6 +79,8 @@ type Explanation struct {
 
 // Context is the part of an explanation that is not tied to single events.
 type Context struct {
+	// Diagnosis is the cause, from which the summary and the rule are rendered.
+	Diagnosis Diagnosis
 	// Faults lists the faults injected before the failure that are not among the steps.
 	Faults []string
 	// Lost lists the changes to files that power failures undid before the failure.
@@ -141,16 +147,14 @@ const (
 
 // finder collects the steps of one explanation. All places are of events in the recording.
 type finder struct {
-	*recording.Run
+	query
 	steps map[int]weight
 	// notes say what an event does not show of itself.
 	notes map[int][]string
-	// because is what made the difference, to be added to the summary, "" for nothing.
-	because string
-	// memory says that it is about what outlasts a restart.
-	memory bool
-	// ballots says that it is about votes, so that each of them is told.
-	ballots bool
+	// cited lists every event that was added, in order, so that each cause can claim its own.
+	cited []int
+	// memory is set if the failure is about durable state, and ballots if it is about votes, which are then all shown.
+	memory, ballots bool
 }
 
 // lasting are the properties that are judged over a time, or at the end of one: what happens at that moment is not to blame.
@@ -160,141 +164,99 @@ var lasting = []string{
 }
 
 func newFinder(r *recording.Run) *finder {
-	return &finder{Run: r, steps: map[int]weight{}, notes: map[int][]string{}}
+	return &finder{query: query{r}, steps: map[int]weight{}, notes: map[int][]string{}}
 }
 
 // Explain finds the events and faults that led to a violation. If no single event violated the check, it appends a
 // [recording.Check] record to r, once, to mark the time at which the check failed.
-func Explain(r *recording.Run, v *Violation) Explanation {
+func Explain(r *recording.Run, v *Violation) (x Explanation) {
 	f := newFinder(r)
 	v = v.resolved()
-	x := Explanation{Summary: summary(v), Rule: v.kind.Rule}
-	f.ballots, f.memory = v.about(failure.Votes), v.about(failure.Disk)
 	if len(r.Events) == 0 {
-		x.Rule = words.Sentence(x.Rule)
-		return x
+		return Explanation{Summary: summary(v), Rule: words.Sentence(v.kind.Rule)}
 	}
-	end := len(r.Events) - 1
+	f.ballots, f.memory = v.about(failure.Votes), v.about(failure.Disk)
+	v.at = len(r.Events) - 1
+	var d Diagnosis
 	switch {
 	case len(v.Contradicting) > 0:
-		end = f.operations(v)
-		f.lostWrite(v, &x)
-		x.StaleRead = f.staleRead(v, &x)
+		v.at = operations(f, v)
+		d = f.diagnose(v, historyCauses)
+		x.StaleRead = staleRead(f, v)
 	case v.Property == script.API:
-		end = f.apiViolation(v)
+		v.at = apiViolation(f, v)
 	case v.Property == script.Assertion:
-		end = f.assertion(v, &x)
+		d = assertion(f, v, &x)
 	case slices.Contains(lasting, v.Property):
-		end = f.expectation(v, &x)
+		d = expectation(f, v, &x)
 	default:
 		if i := r.Place(v.Event); i >= 0 {
-			end = i
+			v.at = i
 			f.follow(i, itself)
-			x.Rule = cmp.Or(x.Rule, f.journey(i))
+			journey(f, v) // its notes describe the event itself, so they come first
 		}
-		f.invariant(v, &x, end)
-		f.forgottenState(v, &x, end)
+		d = invariant(f, v)
 	}
 	for _, id := range v.Fields.Events {
 		f.follow(r.Place(id), itself)
-	}
-	if f.because != "" {
-		x.Summary = words.Insert(x.Summary, "; "+f.because)
 	}
 	if i := r.Place(v.Parted); i >= 0 {
 		f.add(i, itself)
 		f.note(i, cmp.Or(v.Instead, words.Faultless))
 	}
-	x.Lost = f.lostChanges(end, v.Nodes)
-	f.addActions(end)
+	x.Diagnosis = locate(f.query, v, d)
+	x.Summary, x.Rule, x.Cause, x.LossesFit = d.sentence(v), x.Diagnosis.Rule, d.Class, d.lossesFit
+	x.Lost = lostChanges(f, v.at, v.Nodes)
+	addActions(f, v.at)
 	chosen := f.choose()
 	for _, i := range chosen {
 		x.Steps = append(x.Steps, f.step(i))
 	}
-	x.Rule, x.Faults = words.Sentence(x.Rule), f.otherFaults(end, chosen)
+	x.Faults = otherFaults(f.query, v.at, chosen)
 	return x
 }
 
-// invariant explains a violation that occurred in the event at.
-func (f *finder) invariant(v *Violation, x *Explanation, at int) {
+// invariant explains a violation that occurred in one event.
+func invariant(f *finder, v *Violation) Diagnosis {
 	for _, id := range v.Nodes {
-		f.accused(id, at, v.Fields.Indexes())
+		f.accused(id, v.at, v.Fields.Indexes())
 	}
-	f.addLossesOf(v.Fields.Indexes(), at)
+	addLossesOf(f, v.Fields.Indexes(), v.at)
 	if v.about(failure.Votes) {
-		f.decodedVotes(v.Fields.Term, at)
+		decodedVotes(f, v.Fields.Term, v.at)
 	}
-	known := func(id raft.NodeID) bool { return id != raft.None && int(id) <= len(f.Nodes) }
-	switch fields := &v.Fields; {
-	case v.is(failure.MinorityLeader) && known(fields.Node):
-		f.unearnedLeadership(fields.Node, fields.Term, at)
-		f.formerLeader(fields.Node, fields.Term, x, at)
-	case v.is(failure.TwoLeaders) && known(fields.Peer):
-		f.ledWithoutAsking(fields.Peer, fields.Term, at)
-		f.formerLeader(fields.Peer, fields.Term, x, at)
-	case v.Code == "answered-before-commit" && known(fields.Node):
-		f.prematureAnswer(v, x, at)
-	case v.Code == "entry-deleted" && known(fields.Node):
-		f.earlierConflict(v, x, at)
-		f.lateAppendSince(v, at)
-		f.snapshotSince(v, at)
-	case v.is(failure.TwoVotes) && known(fields.Node):
-		f.betweenVotes(fields, at)
-	case v.Property == script.NoPanic && len(v.Nodes) == 1 && known(v.Nodes[0]):
-		f.lastRestart(v.Nodes[0], at)
-	}
-	if len(v.Nodes) == 1 && v.about(failure.Read) {
-		if text := f.waiting(v.Nodes[0], at); text != "" {
-			x.Summary, x.Rule = text, words.Replaced
-		}
-	}
-	if text, right := f.findings(v, at); text != "" {
-		x.Summary, x.Rule = text, cmp.Or(right, x.Rule)
-	}
+	return f.diagnose(v, eventCauses)
 }
 
-// expectation explains a check that covers a period of time. It returns the last event that can have mattered.
-func (f *finder) expectation(v *Violation, x *Explanation) int {
+// expectation explains a check that covers a period of time.
+func expectation(f *finder, v *Violation, x *Explanation) Diagnosis {
 	if last := f.Events[len(f.Events)-1]; last.Kind != recording.Check {
 		text := f.Texts.Phrase("the check fails: " + words.Rounded(v.Detail))
 		check := recording.Event{ID: max(last.ID, f.Last), At: max(v.At, last.At), Kind: recording.Check, Text: text}
 		f.Events = append(f.Events, check)
 	}
 	f.add(len(f.Events)-1, itself)
-	end := len(f.Events) - 2
-	var d diagnosis
-	if v.unavailable() {
-		since, at := f.stall(v, end)
-		d = f.diagnose(v, since, at)
-		x.Cause, x.Waiting, x.Repeats = d.cause, f.waits(v.Patience, at), f.repeats(since, at)
-		x.Waiting = append(x.Waiting, f.openCalls(v.Patience, at)...)
-		if d.why == "" {
-			x.Waiting = append(x.Waiting, f.lastResponses(since, at)...)
-		}
-		x.WaitingAt = f.Events[at+1].At
-	} else {
+	v.at = len(f.Events) - 2
+	if !v.unavailable() {
 		for _, id := range v.Nodes {
-			f.accused(id, end, nil)
+			f.accused(id, v.at, nil)
 		}
 		if len(v.Nodes) == 0 {
-			f.cluster(f.until(v.At, end))
+			f.cluster(f.until(v.At, v.at))
 		}
+		return f.diagnose(v, periodCauses)
 	}
-	if why, rule := f.occurrences(v, end); why != "" {
-		d.why, d.rule = why, rule
+	stall := *v
+	since, at := stallPeriod(f.query, v, v.at)
+	stall.since, stall.at = since, at
+	addConditions(f, at)
+	d := f.diagnose(&stall, stallCauses)
+	x.Waiting = append(waits(f.query, v.Patience, at), openCalls(f.query, v.Patience, at)...)
+	if d.Text == "" {
+		x.Waiting = append(x.Waiting, lastResponses(f.query, since, at)...)
 	}
-	if d.why != "" {
-		x.Summary, x.Rule = x.Summary+", because "+d.why, cmp.Or(d.rule, x.Rule)
-	}
-	return end
-}
-
-// until is the last event up to another that is earlier than a time, which is 0 where it is not known.
-func (f *finder) until(t time.Duration, at int) int {
-	for t > 0 && at > 0 && f.Events[at].At >= t {
-		at--
-	}
-	return at
+	x.WaitingAt, x.Repeats = f.Events[at+1].At, repeats(f.query, since, at)
+	return f.diagnose(v, periodCauses).or(d)
 }
 
 // summary says in a sentence what went wrong.
@@ -310,6 +272,7 @@ func (f *finder) add(i int, w weight) {
 	if i < 0 {
 		return
 	}
+	f.cited = append(f.cited, i)
 	if was, ok := f.steps[i]; !ok || w < was {
 		f.steps[i] = w
 	}
@@ -332,7 +295,7 @@ func (f *finder) choose() []int {
 		if f.Events[i].Kind != recording.Script || len(f.notes[i]) > 0 {
 			return false
 		}
-		effect := f.outcome(i)[0]
+		effect := outcome(f.query, i)[0]
 		_, shown := f.steps[effect]
 		return shown && effect != i
 	})
@@ -351,8 +314,8 @@ func (f *finder) choose() []int {
 
 // step describes an event together with its notes.
 func (f *finder) step(i int) Step {
-	f.noteBallot(i)
-	f.noteRestart(i)
+	noteBallot(f, i)
+	noteRestart(f, i)
 	e := &f.Events[i]
 	text := strings.Join(append([]string{f.Sentence(i)}, f.notes[i]...), "; ")
 	return Step{

@@ -21,26 +21,18 @@ import (
 // fewActions is the number of actions up to which each is a step. Shrunk scenarios are usually within it.
 const fewActions = 10
 
-// actionsUpTo returns the actions that had started by an event.
-func (f *finder) actionsUpTo(end int) []recording.Action {
-	if n := slices.IndexFunc(f.Actions, func(a recording.Action) bool { return a.From > end }); n >= 0 {
-		return f.Actions[:n]
-	}
-	return f.Actions
-}
-
 // addActions makes steps of the actions before an event, if there are few. An action that is a step for any reason has
 // its end shown too, so that it does not appear to be still in force.
-func (f *finder) addActions(end int) {
-	f.addDiskFaults()
+func addActions(f *finder, end int) {
+	addDiskFaults(f)
 	actions := f.actionsUpTo(end)
 	for _, a := range actions {
 		if _, shown := f.steps[a.From]; !shown && len(actions) > fewActions {
 			continue
 		}
-		events := f.outcome(a.From)
+		events := outcome(f.query, a.From)
 		if a.To >= 0 && a.To <= end {
-			events = append(events, f.outcome(a.To)...)
+			events = append(events, outcome(f.query, a.To)...)
 		}
 		for _, i := range events {
 			f.add(i, fault)
@@ -50,8 +42,8 @@ func (f *finder) addActions(end int) {
 
 // outcome returns the events that best show a scenario event: the boots or forced timeouts that are its only effect,
 // or else the event itself.
-func (f *finder) outcome(i int) []int {
-	replaceable := !slices.ContainsFunc(f.Actions, func(a recording.Action) bool {
+func outcome(q query, i int) []int {
+	replaceable := !slices.ContainsFunc(q.Actions, func(a recording.Action) bool {
 		switch a.Entry.Action.(type) {
 		case script.FireTimeout, script.Restart:
 			return false
@@ -61,8 +53,8 @@ func (f *finder) outcome(i int) []int {
 		return a.From == i || a.To == i
 	})
 	var events []int
-	for k := i + 1; replaceable && k < len(f.Events) && f.Events[k].At == f.Events[i].At; k++ {
-		if kind := f.Events[k].Kind; f.CausedBy(k) == i && (kind == recording.Boot || kind == recording.ElectionTimer) {
+	for k := i + 1; replaceable && k < len(q.Events) && q.Events[k].At == q.Events[i].At; k++ {
+		if kind := q.Events[k].Kind; q.CausedBy(k) == i && (kind == recording.Boot || kind == recording.ElectionTimer) {
 			events = append(events, k)
 		}
 	}
@@ -73,15 +65,15 @@ func (f *finder) outcome(i int) []int {
 }
 
 // otherFaults lists the faults before an event that are not among the steps. A repeated entry gets one line.
-func (f *finder) otherFaults(end int, steps []int) []string {
+func otherFaults(q query, end int, steps []int) []string {
 	var lines []string
-	if text := f.background(); text != "" {
+	if text := background(q); text != "" {
 		lines = append(lines, text)
 	}
 	var rounds [][]recording.Action
 	index := map[script.Position]int{}
-	for _, a := range f.actionsUpTo(end) {
-		if slices.Contains(steps, a.From) || slices.Contains(steps, f.outcome(a.From)[0]) {
+	for _, a := range q.actionsUpTo(end) {
+		if slices.Contains(steps, a.From) || slices.Contains(steps, outcome(q, a.From)[0]) {
 			continue
 		}
 		k, ok := index[a.Entry.Position]
@@ -94,9 +86,9 @@ func (f *finder) otherFaults(end int, steps []int) []string {
 	slices.SortStableFunc(rounds, func(a, b []recording.Action) int { return a[len(a)-1].From - b[len(b)-1].From })
 	for _, r := range rounds {
 		a := r[len(r)-1]
-		when := "at " + f.timeOf(a.From)
+		when := "at " + q.timeOf(a.From)
 		if a.To >= 0 && a.To <= end {
-			when = "from " + f.timeOf(a.From) + " to " + f.timeOf(a.To)
+			when = "from " + q.timeOf(a.From) + " to " + q.timeOf(a.To)
 		}
 		if len(r) > 1 {
 			when += fmt.Sprintf(" (last of %d repetitions)", len(r))
@@ -107,12 +99,12 @@ func (f *finder) otherFaults(end int, steps []int) []string {
 }
 
 // background describes the faults in the scenario's network section.
-func (f *finder) background() string {
-	if f.Scenario == nil {
+func background(q query) string {
+	if q.Scenario == nil {
 		return ""
 	}
 	var parts []string
-	n := &f.Scenario.Network
+	n := &q.Scenario.Network
 	for i, share := range []script.PPM{n.Loss, n.Duplicate, n.Reorder} {
 		if share > 0 {
 			parts = append(parts, share.String()+" "+[]string{"loss", "duplication", "reordering"}[i])
@@ -135,10 +127,8 @@ func (f *finder) background() string {
 	return "from the start: the network has " + strings.Join(parts, ", ")
 }
 
-func (f *finder) timeOf(i int) string { return words.Duration(f.Events[i].At) }
-
 // addCrashes adds each node's last crash between two events, and the restart that followed.
-func (f *finder) addCrashes(after, before int) {
+func addCrashes(f *finder, after, before int) {
 	for n := range f.Nodes {
 		t := &f.Nodes[n]
 		if !f.restarted(t.ID, after, before) {
@@ -148,7 +138,7 @@ func (f *finder) addCrashes(after, before int) {
 }
 
 // addLossesOf adds every restart before an event in which a node lost one of the given entries.
-func (f *finder) addLossesOf(about []raft.Index, at int) {
+func addLossesOf(f *finder, about []raft.Index, at int) {
 	for n := range f.Nodes {
 		if len(about) > 0 {
 			f.losses(&f.Nodes[n], at, about)
@@ -157,16 +147,13 @@ func (f *finder) addLossesOf(about []raft.Index, at int) {
 }
 
 // addDiskFaults adds the disk faults of every process whose crash, according to the steps, lost state.
-func (f *finder) addDiskFaults() {
+func addDiskFaults(f *finder) {
 	for _, boot := range slices.Sorted(maps.Keys(f.steps)) {
 		e := &f.Events[boot]
-		if f.noteRestart(boot); e.Kind != recording.Boot || len(f.notes[boot]) == 0 {
+		if noteRestart(f, boot); e.Kind != recording.Boot || len(f.notes[boot]) == 0 {
 			continue
 		}
-		previous := boot - 1
-		for previous > 0 && (f.Events[previous].Kind != recording.Boot || f.Events[previous].Node != e.Node) {
-			previous--
-		}
+		previous := max(f.lastBoot(e.Node, -1, boot-1), 0)
 		for _, s := range f.Spells {
 			if s.Kind == recording.BadDisk && s.Node == e.Node && s.From < boot && (s.To < 0 || s.To > previous) {
 				f.add(s.From, cause)
@@ -176,7 +163,7 @@ func (f *finder) addDiskFaults() {
 }
 
 // noteRestart notes the state that a node lost, if the event is its restart.
-func (f *finder) noteRestart(i int) {
+func noteRestart(f *finder, i int) {
 	e := &f.Events[i]
 	if e.Kind != recording.Boot {
 		return
@@ -194,7 +181,7 @@ func (f *finder) noteRestart(i int) {
 }
 
 // addConditions adds the faults in force at an event that no node's state shows.
-func (f *finder) addConditions(at int) {
+func addConditions(f *finder, at int) {
 	for _, a := range f.actionsUpTo(at) {
 		switch a.Entry.Action.(type) {
 		case script.SetNetwork, script.SetTimers, script.SetApply, script.Hold, script.Cut:
@@ -203,22 +190,6 @@ func (f *finder) addConditions(at int) {
 			}
 		}
 	}
-}
-
-// held returns the nodes to or from which all of a node's messages are held back at an event.
-func (f *finder) held(id raft.NodeID, at int) []raft.NodeID {
-	var peers []raft.NodeID
-	for _, a := range f.actionsUpTo(at) {
-		if h, ok := a.Entry.Action.(script.Hold); !ok || len(h.Messages) > 0 || a.To >= 0 && a.To <= at {
-			continue
-		}
-		for end, group := range a.Groups {
-			if slices.Contains(group, id) {
-				peers = append(peers, a.Groups[1-end]...)
-			}
-		}
-	}
-	return slices.DeleteFunc(peers, func(peer raft.NodeID) bool { return peer == id })
 }
 
 // describeLosses describes each change once, with the times at which it was made. The latest changes come first.
@@ -244,7 +215,7 @@ func describeLosses(lost []drive.Loss) []string {
 
 // lostChanges lists, by node and file, the changes that power failures undid up to an event. If there are too many, it
 // prefers those of the nodes that the failure names, and then the latest. Their crashes become steps.
-func (f *finder) lostChanges(end int, named []raft.NodeID) (lines []string) {
+func lostChanges(f *finder, end int, named []raft.NodeID) (lines []string) {
 	const mostCrashes, mostLines = 5, 20
 	var preferred, others []int
 	for i, p := range slices.Backward(f.PowerFailures) {

@@ -1,7 +1,6 @@
 package narrative
 
 import (
-	"cmp"
 	"slices"
 
 	"raftsim/internal/explain/recording"
@@ -21,7 +20,7 @@ func (f *finder) accused(id raft.NodeID, at int, indexes []raft.Index) {
 	t := &f.Nodes[id-1]
 	now := t.At(at)
 	role, vote := false, false
-	for k := f.last(t, at); k >= 0 && !(role && vote); k-- {
+	for k := t.Index(at); k >= 0 && !(role && vote); k-- {
 		was, is := t.Before(k), &t.States[k]
 		if !role && (was.Role != is.Role || was.Term != is.Term) {
 			role = true
@@ -63,38 +62,21 @@ func (f *finder) cluster(at int) bool {
 		}
 		f.spells(t.ID, at)
 	}
-	return f.powerless(at)
+	s := f.spell(recording.NoMajority, raft.None, at)
+	if s != nil {
+		f.add(s.From, cause)
+		f.note(s.From, "from now on "+s.Text)
+	}
+	return s != nil
 }
 
 // unreached is the reason that a summary gives for a stall without a quorum.
 const unreached = "no node could reach a majority"
 
-// powerless reports whether no node can reach a majority at an event, and if so adds the event that caused this.
-func (f *finder) powerless(at int) bool {
-	for i := range f.Spells {
-		if s := &f.Spells[i]; s.Kind == recording.NoMajority && s.Holds(at) {
-			f.add(s.From, cause)
-			f.note(s.From, "from now on "+s.Text)
-			return true
-		}
-	}
-	return false
-}
-
-// last returns the index of a node's state at an event, or -1.
-func (f *finder) last(t *recording.Track, at int) int {
-	byEvent := func(s recording.State, at int) int { return cmp.Compare(s.Event, at) }
-	k, found := slices.BinarySearchFunc(t.States, at, byEvent)
-	if !found {
-		k--
-	}
-	return k
-}
-
 // entry adds the events in which a node received and committed its entry at an index.
 func (f *finder) entry(t *recording.Track, i raft.Index, at int) {
 	got, committed := false, false
-	for k := f.last(t, at); k >= 0 && !(got && committed); k-- {
+	for k := t.Index(at); k >= 0 && !(got && committed); k-- {
 		was, is := t.Before(k), &t.States[k]
 		grown := was.LastIndex < i && i <= is.LastIndex
 		replaced := i <= was.LastIndex && is.LastIndex <= was.LastIndex && (is.LastTerm != was.LastTerm || is.LastIndex < i)
@@ -114,18 +96,9 @@ func (f *finder) leadership(id raft.NodeID, at int) {
 	if id == raft.None || int(id) > len(f.Nodes) {
 		return
 	}
-	t := &f.Nodes[id-1]
-	k := f.last(t, at)
-	for k >= 0 && t.States[k].Role != raft.Leader {
-		k--
+	if leads := f.lastChange(id, at, wins); leads >= 0 {
+		f.elected(id, leads, cause)
 	}
-	for k >= 0 && t.Before(k).Role == raft.Leader && t.Before(k).Term == t.States[k].Term {
-		k--
-	}
-	if k < 0 {
-		return
-	}
-	f.elected(id, t.States[k].Event, cause)
 }
 
 // elected adds the election that made a node leader in the event leads.
@@ -151,17 +124,6 @@ func (f *finder) elected(id raft.NodeID, leads int, w weight) {
 	}
 }
 
-// stood returns the event in which a node became a candidate in a term, or -1 if that was not recorded.
-func (f *finder) stood(id raft.NodeID, term raft.Term, before int) int {
-	t := &f.Nodes[id-1]
-	for k := f.last(t, before); k >= 0 && t.States[k].Term == term; k-- {
-		if was := t.Before(k); t.States[k].Role == raft.Candidate && (was.Role != raft.Candidate || was.Term != term) {
-			return t.States[k].Event
-		}
-	}
-	return -1
-}
-
 // unheard adds the faults that kept a node from hearing its leader before its election timer fired.
 func (f *finder) unheard(id raft.NodeID, at int) {
 	f.spells(id, at)
@@ -177,7 +139,7 @@ func (f *finder) unheard(id raft.NodeID, at int) {
 func (f *finder) fell(id raft.NodeID, at int) {
 	t := &f.Nodes[id-1]
 	runs := func(s recording.State) bool { return s.Up && !s.Paused }
-	k := f.last(t, at)
+	k := t.Index(at)
 	if k < 0 || runs(t.States[k]) {
 		return
 	}
@@ -192,14 +154,14 @@ func (f *finder) fell(id raft.NodeID, at int) {
 func (f *finder) spells(id raft.NodeID, at int) {
 	for i := range f.Spells {
 		if s := &f.Spells[i]; s.Node == id && s.Holds(at) {
-			f.add(f.origin(s), cause)
+			f.add(origin(f.query, s), cause)
 		}
 	}
 }
 
 // losses adds the latest restart that shortened a node's log. If about lists indexes, one of them must have been lost.
 func (f *finder) losses(t *recording.Track, at int, about []raft.Index) {
-	for k := f.last(t, at); k > 0 && f.memory; k-- {
+	for k := t.Index(at); k > 0 && f.memory; k-- {
 		was, is := t.Before(k), &t.States[k]
 		if is.LastIndex >= was.LastIndex || f.Events[is.Event].Kind != recording.Boot || is.Shows != subject.ShowsAll {
 			continue
@@ -208,16 +170,10 @@ func (f *finder) losses(t *recording.Track, at int, about []raft.Index) {
 		if len(about) > 0 && !slices.ContainsFunc(about, lost) {
 			continue
 		}
-		f.add(is.Event, cause)
+		f.restart(is.Event)
 		f.note(is.Event, unsaved(t.ID, &was, is))
 		if was.DurableIndex > is.LastIndex {
-			f.saved(t, is.LastIndex+1, k)
-		}
-		for j := k - 1; j >= 0; j-- {
-			if t.Before(j).Up && !t.States[j].Up {
-				f.add(t.States[j].Event, cause)
-				return
-			}
+			saved(f, t, is.LastIndex+1, is.Event)
 		}
 		return
 	}
@@ -230,14 +186,9 @@ func (f *finder) deposed(id raft.NodeID, at int) {
 		return
 	}
 	leader, term := raft.None, now.Term
-	for n := range f.Nodes {
-		t := &f.Nodes[n]
-		k := f.last(t, at)
-		for k >= 0 && t.States[k].Role != raft.Leader {
-			k--
-		}
-		if k >= 0 && t.States[k].Term > term {
-			leader, term = t.ID, t.States[k].Term
+	for _, t := range f.Nodes {
+		if led := t.At(f.lastChange(t.ID, at, wins)).Term; led > term {
+			leader, term = t.ID, led
 		}
 	}
 	if leader == raft.None {
@@ -249,8 +200,8 @@ func (f *finder) deposed(id raft.NodeID, at int) {
 }
 
 // origin returns the event that started a spell, preferring the scenario's action to its delivery at the node.
-func (f *finder) origin(s *recording.Spell) int {
-	if c := f.CausedBy(s.From); c >= 0 && s.Kind == recording.Timeouts {
+func origin(q query, s *recording.Spell) int {
+	if c := q.CausedBy(s.From); c >= 0 && s.Kind == recording.Timeouts {
 		return c
 	}
 	return s.From

@@ -9,6 +9,7 @@ import (
 	"raftsim/internal/linux/drive"
 	"raftsim/internal/model/script"
 	"raftsim/raft"
+	"raftsim/scenarios/subject"
 )
 
 // This file relates missing state to the changes that power failures undid. A missing sync is named only if such a
@@ -16,9 +17,9 @@ import (
 
 // lostBefore reports whether a crash between two events undid a change that had been made by a time. id selects a
 // node, unless it is [raft.None].
-func (f *finder) lostBefore(id raft.NodeID, made time.Duration, after, at int) bool {
-	for _, p := range f.PowerFailures {
-		between := uint64(p.Event) >= f.Events[after].ID && uint64(p.Event) <= f.Events[at].ID
+func lostBefore(q query, id raft.NodeID, made time.Duration, after, at int) bool {
+	for _, p := range q.PowerFailures {
+		between := uint64(p.Event) >= q.Events[after].ID && uint64(p.Event) <= q.Events[at].ID
 		early := func(l drive.Loss) bool { return l.At <= made }
 		if between && (id == raft.None || id == p.Node) && slices.ContainsFunc(p.Lost, early) {
 			return true
@@ -28,14 +29,14 @@ func (f *finder) lostBefore(id raft.NodeID, made time.Duration, after, at int) b
 }
 
 // lostWrite states the rule if a majority restarted between an operation and a read that does not reflect it.
-func (f *finder) lostWrite(v *Violation, x *Explanation) {
+func lostWrite(f *finder, v *Violation) Diagnosis {
 	_, read, newer := contradiction(v)
 	if newer == nil {
-		return
+		return Diagnosis{}
 	}
 	known := f.When(newer.Client, newer.Return, recording.Answer)
 	answer := f.When(read.Client, read.Return, recording.Answer)
-	x.LossesFit = f.lostBefore(raft.None, newer.Return, known, answer)
+	d := Diagnosis{lossesFit: lostBefore(f.query, raft.None, newer.Return, known, answer)}
 	restarted := map[raft.NodeID]bool{}
 	for i := known; i < answer; i++ {
 		if e := &f.Events[i]; e.Kind == recording.Boot && f.Nodes[e.Node-1].At(known).Up {
@@ -44,48 +45,47 @@ func (f *finder) lostWrite(v *Violation, x *Explanation) {
 	}
 	switch {
 	case 2*len(restarted) <= len(f.Nodes):
-	case x.LossesFit:
-		x.Rule = "a write is acknowledged only once a majority has synced it to disk (paper Figure 2). A majority " +
+	case d.lossesFit:
+		d.Rule = "a write is acknowledged only once a majority has synced it to disk (paper Figure 2). A majority " +
 			"restarted before this read, and a power failure undid changes from before the acknowledgement"
 	default:
-		x.Rule = "an acknowledged write survives restarts, and a node recovers it before it serves reads " +
+		d.Rule = "an acknowledged write survives restarts, and a node recovers it before it serves reads " +
 			"(paper Figure 2). A majority restarted before this read"
 	}
+	return d
 }
 
-// forgottenState says whether a program that has forgotten a term, a vote or an entry had it in an unsynced file.
-func (f *finder) forgottenState(v *Violation, x *Explanation, at int) {
-	if v.Property == script.NoPanic && len(v.Nodes) == 1 {
-		x.LossesFit = f.lostBefore(v.Nodes[0], f.Events[at].At, 0, at)
-		return
+// forgottenState says whether a program that has forgotten a term, a vote or an entry had it in an unsynced file. For a
+// program that halts, which is often in recovery, it adds the latest restart.
+func forgottenState(f *finder, v *Violation) Diagnosis {
+	id, at, promised := v.Fields.Node, v.at, lastPromise(f.query, v, v.at)
+	if v.Property == script.NoPanic && len(v.Nodes) == 1 && int(v.Nodes[0]) <= len(f.Nodes) && v.Nodes[0] != raft.None {
+		if t := &f.Nodes[v.Nodes[0]-1]; len(t.States) > 0 && t.At(at).Shows != subject.ShowsAll {
+			f.restarted(t.ID, t.States[0].Event, at)
+		}
+		return Diagnosis{lossesFit: lostBefore(f.query, v.Nodes[0], f.Events[at].At, 0, at)}
 	}
-	if !v.about(failure.Disk) {
-		return
-	}
-	id := v.Fields.Node
-	promised := f.lastPromise(v, at)
+	d := Diagnosis{Rule: failure.RuleDurable, Damage: f.moment(promised)}
 	switch {
+	case !v.about(failure.Disk):
+		return Diagnosis{}
 	case !v.kind.Forgets() || promised < 0 || !f.decoded(at):
-		x.LossesFit = f.lostBefore(raft.None, f.Events[at].At, 0, at)
-	case f.lostBefore(id, f.Events[promised].At, promised, at):
-		x.LossesFit, x.Rule = true, failure.RuleSyncFirst
-	case f.lostBefore(id, f.Events[at].At, promised, at):
-		x.Rule = failure.RuleDurable // only later changes were lost, which may have replaced the earlier ones
-	default:
-		f.because, x.Rule = "the restart lost nothing that it had written to its files", failure.RuleDurable
+		return Diagnosis{lossesFit: lostBefore(f.query, raft.None, f.Events[at].At, 0, at)}
+	case lostBefore(f.query, id, f.Events[promised].At, promised, at):
+		d.lossesFit, d.Rule = true, failure.RuleSyncFirst
+	case !lostBefore(f.query, id, f.Events[at].At, promised, at): // later changes may have replaced the earlier ones
+		d.Text = "the restart lost nothing that it had written to its files"
 	}
+	f.follow(promised, itself)
+	return d
 }
 
 // lastPromise returns the last of a violation's events that took place on its node before a restart, or -1.
-func (f *finder) lastPromise(v *Violation, at int) int {
+func lastPromise(q query, v *Violation, at int) int {
 	id, promised := v.Fields.Node, -1
-	boots := func(e recording.Event) bool { return e.Kind == recording.Boot && e.Node == id }
-	for _, event := range v.Fields.Events {
-		i := f.Place(event)
-		if i < 0 || i >= at || f.Events[i].Node != id || f.Events[i].Kind == recording.Crash {
-			continue
-		}
-		if slices.ContainsFunc(f.Events[i+1:at+1], boots) {
+	for _, cited := range v.Fields.Events {
+		i := q.Place(cited)
+		if i >= 0 && q.Events[i].Node == id && q.Events[i].Kind != recording.Crash && q.lastBoot(id, i, at) >= 0 {
 			promised = max(promised, i)
 		}
 	}

@@ -35,38 +35,38 @@ func recurring(first, last int, key func(i int) string) [][]int {
 }
 
 // eventKey is equal for events between the same nodes that differ only in their numbers.
-func (f *finder) eventKey(i int) string {
-	e := &f.Events[i]
+func eventKey(q query, i int) string {
+	e := &q.Events[i]
 	return fmt.Sprint(e.Node, e.From, e.Text.Pattern)
 }
 
 var digits = regexp.MustCompile(`\d+`)
 
 // repeats describes the events and log lines that recur during a stall, except those of a healthy idle cluster.
-func (f *finder) repeats(since, at int) []string {
-	lines := f.failingCalls(at)
+func repeats(q query, since, at int) []string {
+	lines := failingCalls(q, at)
 	report := func(times, first, last int, latest string) {
-		if !f.ongoing(first, last, at) {
+		if !q.ongoing(first, last, at) {
 			return
 		}
-		lines = append(lines, fmt.Sprintf("%d times since %s, most recently: %s", times, f.timeOf(first), latest))
+		lines = append(lines, fmt.Sprintf("%d times since %s, most recently: %s", times, q.timeOf(first), latest))
 	}
 	for _, g := range recurring(since+1, at, func(i int) string {
-		if !f.notable(i) {
+		if !notable(q, i) {
 			return ""
 		}
-		return f.eventKey(i)
+		return eventKey(q, i)
 	}) {
-		report(len(g), g[0], g[len(g)-1], f.Sentence(g[len(g)-1]))
+		report(len(g), g[0], g[len(g)-1], q.Sentence(g[len(g)-1]))
 	}
-	for _, g := range recurring(0, len(f.Output)-1, func(i int) string {
-		if l := &f.Output[i]; l.Event > since && l.Event <= at && l.Node != raft.None {
+	for _, g := range recurring(0, len(q.Output)-1, func(i int) string {
+		if l := &q.Output[i]; l.Event > since && l.Event <= at && l.Node != raft.None {
 			return l.Node.String() + digits.ReplaceAllString(l.Text, "")
 		}
 		return ""
 	}) {
-		l := &f.Output[g[len(g)-1]]
-		report(len(g), f.Output[g[0]].Event, l.Event, fmt.Sprintf("%s: %.200s", sourceOf(l), l.Text))
+		l := &q.Output[g[len(g)-1]]
+		report(len(g), q.Output[g[0]].Event, l.Event, fmt.Sprintf("%s: %.200s", sourceOf(l), l.Text))
 	}
 	return lines
 }
@@ -81,27 +81,22 @@ func sourceOf(l *recording.Line) string {
 	return "at " + l.Node.String()
 }
 
-// ongoing reports whether a series of events has been silent, by the event at, for no longer than it lasted.
-func (f *finder) ongoing(first, last, at int) bool {
-	return f.Events[at].At-f.Events[last].At <= f.Events[last].At-f.Events[first].At
-}
-
 // notable reports whether the repetition of an event would be a symptom.
-func (f *finder) notable(i int) bool {
-	switch e := &f.Events[i]; e.Kind {
+func notable(q query, i int) bool {
+	switch e := &q.Events[i]; e.Kind {
 	case recording.ElectionTimer, recording.AskVote, recording.NoVote, recording.Refusal, recording.Snapshot,
 		recording.Boot, recording.Crash:
 		return true
 	case recording.Message:
-		return !e.Routine() && len(f.Traffic) == 0 // beside decoded messages, packets are noise
+		return !e.Routine() && len(q.Traffic) == 0 // beside decoded messages, packets are noise
 	case recording.Entries:
-		return f.Nodes[e.Node-1].At(i).Event != i
+		return q.Nodes[e.Node-1].At(i).Event != i
 	case recording.Timer:
-		return f.stands(i) || f.Nodes[e.Node-1].At(i).Term > f.Nodes[e.Node-1].At(i-1).Term
+		return q.stands(i) || q.Nodes[e.Node-1].At(i).Term > q.Nodes[e.Node-1].At(i-1).Term
 	case recording.Lost:
 		// Losses to a node that is known to be down or cut off add nothing.
-		return e.From != raft.None && !(len(f.Traffic) > 0 && e.Packet()) &&
-			slices.Contains(f.reachable(e.From, i), e.Node)
+		return e.From != raft.None && !(len(q.Traffic) > 0 && e.Packet()) &&
+			slices.Contains(q.reachable(e.From, i), e.Node)
 	}
 	return false
 }
@@ -112,8 +107,8 @@ var (
 )
 
 // startsSnapshot reports whether an event delivers the start of a snapshot. An opaque message is recognized by name.
-func (f *finder) startsSnapshot(i int) bool {
-	e := &f.Events[i]
+func startsSnapshot(q query, i int) bool {
+	e := &q.Events[i]
 	if e.Kind == recording.Snapshot {
 		return e.RPC == raft.MsgInstallSnapshot && e.Number == 0
 	}
@@ -121,16 +116,16 @@ func (f *finder) startsSnapshot(i int) bool {
 }
 
 // snapshotLoop diagnoses a node that is still being sent snapshots at the end of a stall, without catching up.
-func (f *finder) snapshotLoop(since, at int) diagnosis {
-	for _, g := range recurring(since+1, at, func(i int) string {
-		if !f.startsSnapshot(i) {
+func snapshotLoop(f *finder, v *Violation) Diagnosis {
+	for _, g := range recurring(v.since+1, v.at, func(i int) string {
+		if !startsSnapshot(f.query, i) {
 			return ""
 		}
-		return f.eventKey(i)
+		return eventKey(f.query, i)
 	}) {
 		first, last := g[0], g[len(g)-1]
 		e := &f.Events[last]
-		if len(g) <= few || !f.ongoing(first, last, at) {
+		if len(g) <= few || !f.ongoing(first, last, v.at) {
 			continue
 		}
 		f.add(first, cause)
@@ -138,7 +133,7 @@ func (f *finder) snapshotLoop(since, at int) diagnosis {
 		f.restarted(e.Node, len(f.Nodes), first)
 		why := fmt.Sprintf("%v is stuck in a snapshot loop: it has received a snapshot from %v %d times since %s",
 			e.Node, e.From, len(g), f.timeOf(first))
-		return diagnosis{cause: SnapshotLoop, why: why}
+		return stalled(SnapshotLoop, why, "")
 	}
-	return diagnosis{}
+	return Diagnosis{}
 }

@@ -24,9 +24,9 @@ func TestSilentLeaderIsNotBlamedOnItsUnansweredVoteRequest(t *testing.T) {
 	}
 	f.Output = []recording.Line{{Event: 4, Node: 1, Text: "cannot save"}, {Event: 5, Node: 1, Text: "raftsim: put"}}
 	require.Equal(t, "n1, the last leader, has sent no Raft message since 3s",
-		f.unreplicated(&Violation{Patience: time.Second}, 1, raft.None, 0, 30).why)
-	last := f.lastBeforeSilence(1, time.Second, 30)
+		unreplicated(f, &Violation{Patience: time.Second, leader: 1, at: 30}).Text)
+	last := lastBeforeSilence(f.query, 1, time.Second, 30)
 	require.Equal(t, "was a leader in term 1, but has sent no Raft message since 3s; it last logged, at 4s: cannot save",
-		f.silence(&f.Nodes[0].States[0], last, 30))
-	require.Nil(t, f.lastBeforeSilence(1, 10*time.Second, 30))
+		describeSilence(f.query, &f.Nodes[0].States[0], last, 30))
+	require.Nil(t, lastBeforeSilence(f.query, 1, 10*time.Second, 30))
 }

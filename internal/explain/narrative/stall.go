@@ -33,13 +33,6 @@ const (
 	Unexplained  Cause = "a connected majority makes too little progress"
 )
 
-// diagnosis is the reason for an availability failure. The zero value means that none was found.
-type diagnosis struct {
-	cause Cause
-	// why continues "because", and rule is the relevant rule of Raft. Either may be empty.
-	why, rule string
-}
-
 // Unavailable reports whether a violation is an availability failure.
 func Unavailable(property, detail string) bool {
 	return Violation{Property: property, Detail: detail}.resolved().unavailable()
@@ -49,33 +42,33 @@ func (v *Violation) unavailable() bool {
 	return v.about(failure.Stall) || v.Property == script.Progress
 }
 
-// stall returns the events between which the cluster was stuck, for a check that failed after the event end.
-func (f *finder) stall(v *Violation, end int) (since, at int) {
+// stallPeriod returns the events between which the cluster was stuck, for a check that failed after the event end.
+func stallPeriod(q query, v *Violation, end int) (since, at int) {
 	// A fault that ends at the deadline was in force for the whole time that the check covers.
-	at = f.until(v.At, end)
+	at = q.until(v.At, end)
 	switch {
 	case v.is(failure.Lag, failure.NamedLeaderMissing): // these can fail in the event that makes them false
 		at = end
 	case v.Property == script.TimingHolds && v.Fields.To > 0:
-		at = f.until(v.Fields.To, end)
+		at = q.until(v.Fields.To, end)
 		fallthrough
 	case v.is(failure.TooManyTerms):
-		return f.until(max(v.Fields.From, 1), at), at
+		return q.until(max(v.Fields.From, 1), at), at
 	}
-	if behind := f.laggard(v, at); behind != raft.None {
-		return f.advanced(behind, behind, at), at
+	if behind := laggard(q, v, at); behind != raft.None {
+		return advanced(q, behind, behind, at), at
 	}
-	return f.lastProgress(at), at
+	return lastProgress(q, at), at
 }
 
 // lastProgress returns the last event up to at in which the cluster's commit index rose. If nodes do not report
 // commits, it returns the last acknowledged write, or else the last election won.
-func (f *finder) lastProgress(at int) int {
+func lastProgress(q query, at int) int {
 	var committed, elected int
 	highest := raft.Index(0)
-	for n := range f.Nodes {
-		t := &f.Nodes[n]
-		for k, s := range t.States[:f.last(t, at)+1] {
+	for n := range q.Nodes {
+		t := &q.Nodes[n]
+		for k, s := range t.States[:t.Index(at)+1] {
 			if s.Commit > highest || s.Commit == highest && s.Event < committed {
 				highest, committed = s.Commit, s.Event
 			}
@@ -87,242 +80,106 @@ func (f *finder) lastProgress(at int) int {
 	if highest > 0 {
 		return committed
 	}
-	for i := at; i >= 0; i-- {
-		if e := &f.Events[i]; e.Written {
-			return i
-		}
+	if i := q.lastEvent(-1, at, func(e *event) bool { return e.Written }); i >= 0 {
+		return i
 	}
 	return elected
 }
 
 // laggard returns the node that a violation reports as being behind, or [raft.None].
-func (f *finder) laggard(v *Violation, at int) raft.NodeID {
-	leader := f.leader(at)
+func laggard(q query, v *Violation, at int) raft.NodeID {
+	leader := q.leader(at)
 	if leader == raft.None || v.Property == script.LeaderPresent {
 		return raft.None
 	}
-	if v.Property == script.Progress && f.Nodes[leader-1].At(at).Shows != subject.ShowsAll && f.decoded(at) {
+	if v.Property == script.Progress && q.Nodes[leader-1].At(at).Shows != subject.ShowsAll && q.decoded(at) {
 		return v.Fields.Node // messages do not show what a node has applied
 	}
-	behind, applied := raft.None, f.Nodes[leader-1].At(at).Commit
+	behind, applied := raft.None, q.Nodes[leader-1].At(at).Commit
 	for _, id := range v.Nodes {
-		if s := f.Nodes[id-1].At(at); s.Applied < applied || v.is(failure.Lag) {
+		if s := q.Nodes[id-1].At(at); s.Applied < applied || v.is(failure.Lag) {
 			behind, applied = id, s.Applied
 		}
 	}
 	return behind
 }
 
-// diagnose finds why the cluster was stuck between two events, and adds the evidence to the steps.
-func (f *finder) diagnose(v *Violation, since, at int) diagnosis {
-	f.addConditions(at)
+// noMajority adds the state of the cluster, and diagnoses a message storm or the lack of a connected majority.
+func noMajority(f *finder, v *Violation) Diagnosis {
+	powerless := f.cluster(v.at)
 	if v.is(failure.MessageStorm) {
-		f.cluster(at)
-		return diagnosis{cause: MessageStorm, why: "its nodes are caught in a message storm"}
+		return Diagnosis{Name: "message-storm", Class: MessageStorm, Text: "its nodes are caught in a message storm"}
 	}
-	if f.cluster(at) || f.Voters(at) != nil && len(f.connected(at)) == 0 {
-		d := diagnosis{cause: NoMajority, why: unreached}
-		if s := f.spell(recording.NoMajority, raft.None, at); s != nil && v.Property == script.TimingHolds {
-			d.why += " after " + f.timeOf(s.From)
+	if !powerless && (f.Voters(v.at) == nil || len(f.connected(v.at)) > 0) {
+		return Diagnosis{}
+	}
+	if s := f.spell(recording.NoMajority, raft.None, v.at); s != nil && v.Property == script.TimingHolds {
+		return stalled(NoMajority, unreached+" after "+f.timeOf(s.From), "")
+	}
+	return stalled(NoMajority, unreached, "")
+}
+
+// lateMajority diagnoses a stall that was mostly spent without a majority, or else the time since the recovery.
+func lateMajority(f *finder, v *Violation) (d Diagnosis) {
+	rest, lost := *v, time.Duration(0)
+	for _, s := range f.Spells {
+		if s.Kind != recording.NoMajority || s.To <= v.since || s.To > v.at {
+			continue
 		}
-		return d
+		if length := f.Events[s.To].At - f.Events[max(s.From, v.since)].At; length > 0 {
+			lost, rest.since = lost+length, s.To
+			f.add(s.From, cause)
+		}
 	}
-	if d := f.snapshotLoop(since, at); d.cause != "" {
-		return d
+	why := fmt.Sprintf("%s for a total of %s before %s", unreached, words.Duration(lost), f.timeOf(rest.since))
+	// Progress is timed from the recovery, so the outage before it does not count.
+	if lost > 0 && v.Property != script.Progress && 2*lost > f.Events[v.at+1].At-f.Events[v.since].At {
+		return stalled(LateMajority, why, "")
 	}
-	lost, recovered := f.withoutMajority(since, at)
-	// Liveness is timed from the recovery, so the outage before it is no excuse.
-	if lost == 0 || v.Property == script.Progress {
-		return f.withMajority(v, recovered, at)
+	if !f.anyNode(v.at, func(s recording.State) bool { return s.Up && (s.Shows != subject.ShowsNothing || s.Decoded) }) {
+		return Diagnosis{Name: "roles-hidden", Class: Unexplained}
 	}
-	why := fmt.Sprintf("%s for a total of %s before %s", unreached, words.Duration(lost), f.timeOf(recovered))
-	if 2*lost > f.Events[at+1].At-f.Events[since].At {
-		return diagnosis{cause: LateMajority, why: why}
+	if leader := f.leader(v.at); leader != raft.None && f.followed(leader, v.at) {
+		rest.leader, rest.behind = leader, laggard(f.query, v, v.at)
 	}
-	d := f.withMajority(v, recovered, at)
-	if d.why != "" && v.Property == script.TimingHolds {
-		d.why = why + ", and then " + d.why
+	d = f.diagnose(&rest, majorityCauses)
+	if lost > 0 && d.Text != "" && v.Property == script.TimingHolds {
+		d.Text = why + ", and then " + d.Text
 	}
 	return d
 }
 
-// withoutMajority returns how long no majority was connected between two events, and the event since which one is.
-func (f *finder) withoutMajority(since, at int) (total time.Duration, recovered int) {
-	recovered = since
-	for _, s := range f.Spells {
-		if s.Kind != recording.NoMajority || s.To <= since || s.To > at {
-			continue
-		}
-		if length := f.Events[s.To].At - f.Events[max(s.From, since)].At; length > 0 {
-			total, recovered = total+length, s.To
-			f.add(s.From, cause)
-		}
+// lateElection diagnoses a stall of which the leader's election took the most.
+func lateElection(f *finder, v *Violation) Diagnosis {
+	t := &f.Nodes[v.leader-1]
+	before := *v
+	before.at = f.lastChange(t.ID, v.at, wins)
+	late := f.Events[v.at].At-f.Events[before.at].At < f.Events[before.at].At-f.Events[v.since].At
+	if v.behind != raft.None || !late && !v.is(failure.TooManyTerms) {
+		return Diagnosis{}
 	}
-	return total, recovered
-}
-
-// withMajority diagnoses a stall throughout which a majority was connected.
-func (f *finder) withMajority(v *Violation, since, at int) diagnosis {
-	if f.hidden(at) {
-		return diagnosis{cause: Unexplained}
-	}
-	leader := f.leader(at)
-	led := leader != raft.None && f.followed(leader, at)
-	if !led {
-		if d := f.unled(v, at); d.cause != "" {
-			return d
-		}
-	}
-	if d := f.unstableLeaders(v, since, at); d.cause != "" {
+	if d := dominantSplits(f, &before); d.Class != "" {
 		return d
 	}
-	if led {
-		return f.underLeader(v, leader, since, at)
-	}
-	return f.withoutLeader(v, since, at)
+	return stalled(NoWinner, fmt.Sprintf("the latest leader, %v, was elected only at %s", t.ID, f.timeOf(before.at)), "")
 }
 
-// withoutLeader diagnoses a connected majority that elects no leader. Each diagnosis needs its own evidence, and the
-// more specific ones come first.
-func (f *finder) withoutLeader(v *Violation, since, at int) diagnosis {
-	for _, diagnose := range []func(since, at int) diagnosis{
-		func(since, at int) diagnosis { return f.blockedCandidates(v, since, at) },
-		f.unusedMajority,
-		f.missingVoter,
-		f.staleCandidates,
-		func(since, at int) diagnosis { return f.rareCampaigns(v, since, at) },
-		f.refusedVotes,
-		f.dominantSplits,
-	} {
-		if d := diagnose(since, at); d.cause != "" {
-			return d
-		}
+// slowLeader diagnoses any other stall under a leader: by a slow state machine, faulty disks or stranded clients.
+func slowLeader(f *finder, v *Violation) Diagnosis {
+	if s := f.Nodes[cmp.Or(v.behind, v.leader)-1].At(v.at); s.Applied < s.Commit && s.Shows == subject.ShowsAll {
+		return Diagnosis{Name: "slow-apply", Class: SlowApply, Text: s.ID.String() + " is slow to apply committed entries"}
 	}
-	return f.noWinner(since, at)
-}
-
-func (f *finder) rareCampaigns(v *Violation, since, at int) diagnosis {
-	if why := f.rareElections(v.Patience, since, at); why != "" {
-		return diagnosis{NoCampaign, why, words.Retries}
-	}
-	return diagnosis{}
-}
-
-// underLeader diagnoses a stall at whose end a leader can reach a majority.
-func (f *finder) underLeader(v *Violation, leader raft.NodeID, since, at int) diagnosis {
-	behind := f.laggard(v, at)
-	if behind != raft.None && !slices.Contains(f.reachable(leader, at), behind) {
-		return diagnosis{cause: SlowLeader, why: fmt.Sprintf("the leader %v cannot reach %v", leader, behind)}
-	}
-	if d := f.unreplicated(v, leader, behind, since, at); d.cause != "" {
-		return d
-	}
-	if why, rule := f.standstill(at, behind); why != "" {
-		return diagnosis{SlowLeader, why, rule}
-	}
-	t := &f.Nodes[leader-1]
-	k := f.last(t, at)
-	for t.Before(k).Role == raft.Leader && t.Before(k).Term == t.States[k].Term {
-		k--
-	}
-	// The election explains the stall only if it took most of it.
-	elected := t.States[k].Event
-	late := f.Events[at].At-f.Events[elected].At < f.Events[elected].At-f.Events[since].At
-	if behind == raft.None && (late || v.is(failure.TooManyTerms)) {
-		if d := f.dominantSplits(since, elected); d.cause != "" {
-			return d
-		}
-		why := fmt.Sprintf("the latest leader, %v, was elected only at %s", leader, f.timeOf(elected))
-		return diagnosis{cause: NoWinner, why: why}
-	}
-	if s := f.Nodes[cmp.Or(behind, leader)-1].At(at); s.Applied < s.Commit && s.Shows == subject.ShowsAll {
-		return diagnosis{cause: SlowApply, why: fmt.Sprintf("%v is slow to apply committed entries", s.ID)}
-	}
-	if why := f.unsynced(leader, at); why != "" {
-		return diagnosis{cause: SlowDisk, why: why}
-	}
-	if (v.Property == script.CountsHold || v.Property == script.TimingHolds) && behind == raft.None {
-		return diagnosis{cause: SlowLeader, why: f.stranded(at)}
-	}
-	return diagnosis{cause: SlowLeader}
-}
-
-// unsynced describes the faulty disks that keep a leader from committing its log, or returns "".
-func (f *finder) unsynced(leader raft.NodeID, at int) string {
-	var slow, healthy []raft.NodeID
-	for _, id := range f.reachable(leader, at) {
-		if s := f.Nodes[id-1].At(at); s.DurableIndex < s.LastIndex && f.spell(recording.BadDisk, id, at) != nil {
-			slow = append(slow, id)
-		} else {
-			healthy = append(healthy, id)
-		}
-	}
-	if f.majority(healthy, at) {
-		return ""
-	}
-	return "commits were waiting for disk syncs on " + words.List(slow)
-}
-
-// hidden reports whether no running node reports its role at an event.
-func (f *finder) hidden(at int) bool {
-	return !slices.ContainsFunc(f.Nodes, func(t recording.Track) bool {
-		s := t.At(at)
-		return s.Up && (s.Shows != subject.ShowsNothing || s.Decoded)
+	reached := f.reachable(v.leader, v.at)
+	healthy := slices.DeleteFunc(slices.Clone(reached), func(id raft.NodeID) bool {
+		s := f.Nodes[id-1].At(v.at)
+		return s.DurableIndex < s.LastIndex && f.spell(recording.BadDisk, id, v.at) != nil
 	})
-}
-
-// spell returns the condition of a kind that affects a node at an event, or nil.
-func (f *finder) spell(kind recording.SpellKind, id raft.NodeID, at int) *recording.Spell {
-	for i := range f.Spells {
-		if s := &f.Spells[i]; s.Kind == kind && s.Node == id && s.Holds(at) {
-			return s
-		}
+	if !f.majority(healthy, v.at) {
+		why := "commits were waiting for disk syncs on " + words.List(failure.Without(reached, healthy))
+		return Diagnosis{Name: "slow-disk", Class: SlowDisk, Text: why}
 	}
-	return nil
-}
-
-// reachable returns the running nodes that are connected to a node in both directions, including itself.
-func (f *finder) reachable(id raft.NodeID, at int) []raft.NodeID {
-	var ids []raft.NodeID
-	cut, held := f.spell(recording.CutOff, id, at), f.held(id, at)
-	for n := range f.Nodes {
-		if s := f.Nodes[n].At(at); s.Runs() && (cut == nil || !cut.Separates(s.ID)) && !slices.Contains(held, s.ID) {
-			ids = append(ids, s.ID)
-		}
+	if (v.Property == script.CountsHold || v.Property == script.TimingHolds) && v.behind == raft.None {
+		return stalled(SlowLeader, stranded(f, v.at), "")
 	}
-	return ids
-}
-
-// majority reports whether nodes include a majority of each voter set in force at an event.
-func (f *finder) majority(ids []raft.NodeID, at int) bool {
-	for _, voters := range f.Voters(at) {
-		absent := slices.DeleteFunc(slices.Clone(voters), func(v raft.NodeID) bool { return slices.Contains(ids, v) })
-		if 2*len(absent) >= len(voters) {
-			return false
-		}
-	}
-	return true
-}
-
-func (f *finder) reachesMajority(id raft.NodeID, at int) bool {
-	return f.majority(f.reachable(id, at), at)
-}
-
-// followed reports whether a leader can reach a majority that has not moved to a later term.
-func (f *finder) followed(leader raft.NodeID, at int) bool {
-	term := f.Nodes[leader-1].At(at).Term
-	ahead := func(id raft.NodeID) bool { return f.Nodes[id-1].At(at).Term > term }
-	return f.majority(slices.DeleteFunc(f.reachable(leader, at), ahead), at)
-}
-
-// connected returns the running voters that can reach a majority at an event.
-func (f *finder) connected(at int) []raft.NodeID {
-	var ids []raft.NodeID
-	voters := slices.Concat(f.Voters(at)...)
-	for n := range f.Nodes {
-		if s := f.Nodes[n].At(at); s.Runs() && slices.Contains(voters, s.ID) && f.reachesMajority(s.ID, at) {
-			ids = append(ids, s.ID)
-		}
-	}
-	return ids
+	return Diagnosis{Class: SlowLeader}
 }

@@ -14,33 +14,33 @@ import (
 )
 
 // waits describes what each node and the clients are waiting for at an event.
-func (f *finder) waits(timeout time.Duration, at int) []string {
+func waits(q query, timeout time.Duration, at int) []string {
 	var lines []string
-	for n := range f.Nodes {
-		s := f.Nodes[n].At(at)
+	for n := range q.Nodes {
+		s := q.Nodes[n].At(at)
 		if s.Event < 0 {
 			continue
 		}
-		activity := f.activity(&s, at)
-		if last := f.lastBeforeSilence(s.ID, timeout, at); last != nil {
-			activity = f.silence(&s, last, at)
+		activity := activityOf(q, &s, at)
+		if last := lastBeforeSilence(q, s.ID, timeout, at); last != nil {
+			activity = describeSilence(q, &s, last, at)
 		}
 		parts := []string{s.ID.String() + " " + activity}
-		for i := range f.Spells {
-			if c := &f.Spells[i]; s.Up && c.Node == s.ID && c.Holds(at) {
+		for i := range q.Spells {
+			if c := &q.Spells[i]; s.Up && c.Node == s.ID && c.Holds(at) {
 				parts = append(parts, c.Text)
 			}
 		}
 		lines = append(lines, strings.Join(parts, "; "))
 	}
-	if text := f.unanswered(at); text != "" {
+	if text := unanswered(q, at); text != "" {
 		lines = append(lines, text)
 	}
 	return lines
 }
 
-// activity describes a node's state as the predicate of a sentence.
-func (f *finder) activity(s *recording.State, at int) string {
+// activityOf describes a node's state as the predicate of a sentence.
+func activityOf(q query, s *recording.State, at int) string {
 	switch {
 	case !s.Up:
 		return "is down"
@@ -49,13 +49,13 @@ func (f *finder) activity(s *recording.State, at int) string {
 	case s.Shows == subject.ShowsNothing && !s.Decoded:
 		return "is running and does not report its Raft state"
 	case s.Decoded && s.Term == 0:
-		return "has sent no Raft message since " + f.timeOf(s.Event)
+		return "has sent no Raft message since " + q.timeOf(s.Event)
 	}
 	text := fmt.Sprintf("is a %v in term %d", s.Role, s.Term)
-	leader := f.leader(at)
+	leader := q.leader(at)
 	switch {
 	case s.Role == raft.Candidate && s.Vote == s.ID:
-		return text + " and waits for a majority of votes; " + words.List(f.supporters(s, at)) + " voted for it"
+		return text + " and waits for a majority of votes; " + words.List(q.supporters(s, at)) + " voted for it"
 	case s.Role == raft.Candidate:
 		return text + " and waits for a majority of votes"
 	case s.Role == raft.PreCandidate:
@@ -65,14 +65,14 @@ func (f *finder) activity(s *recording.State, at int) string {
 			words.Entries(s.Commit+1, s.LastIndex)
 	case s.Role == raft.Leader && s.Commit < s.LastIndex:
 		return text + " and waits for a majority to acknowledge " + words.Entries(s.Commit+1, s.LastIndex)
-	case s.Role != raft.Leader && (leader == raft.None || f.Nodes[leader-1].At(at).Term < s.Term):
+	case s.Role != raft.Leader && (leader == raft.None || q.Nodes[leader-1].At(at).Term < s.Term):
 		return text + " and waits for a leader"
 	case s.Applied < s.Commit && s.Shows == subject.ShowsAll:
 		return text + " and has yet to apply " + words.Entries(s.Applied+1, s.Commit)
 	case s.Role == raft.Leader:
 		return text
 	}
-	switch l := f.Nodes[leader-1].At(at); {
+	switch l := q.Nodes[leader-1].At(at); {
 	case s.LastIndex < l.LastIndex && s.Shows == subject.ShowsAll:
 		return fmt.Sprintf("%s and waits for %s from %v", text, words.Entries(s.LastIndex+1, l.LastIndex), leader)
 	case s.Commit < l.Commit:
@@ -82,10 +82,10 @@ func (f *finder) activity(s *recording.State, at int) string {
 }
 
 // unanswered describes the clients whose latest request has no reply at an event.
-func (f *finder) unanswered(at int) string {
+func unanswered(q query, at int) string {
 	asked := map[uint16]raft.NodeID{}
 	for i := 0; i <= at; i++ {
-		switch e := &f.Events[i]; {
+		switch e := &q.Events[i]; {
 		case e.Kind == recording.Gap:
 			clear(asked)
 		case e.Kind == recording.Answer:
@@ -100,4 +100,38 @@ func (f *finder) unanswered(at int) string {
 	}
 	return fmt.Sprintf("waiting for a reply from %[2]s: %[1]s",
 		words.Count(len(asked), "client"), words.List(slices.Compact(nodes)))
+}
+
+// silentTimeouts is the number of election timeouts after which a leader or candidate without a message is silent.
+const silentTimeouts = 5
+
+// lastBeforeSilence returns the last message of a running leader or candidate that has long sent none, or nil. If only
+// messages show its role, that role is out of date.
+func lastBeforeSilence(q query, id raft.NodeID, timeout time.Duration, at int) *recording.Transmission {
+	s := q.Nodes[id-1].At(at)
+	if timeout == 0 || !s.Runs() || !s.Decoded || s.Shows != subject.ShowsNothing || s.Role == raft.Follower {
+		return nil
+	}
+	for i, t := range slices.Backward(q.trafficUpTo(at)) {
+		if t.From != id || t.Delivered {
+			continue
+		}
+		if q.Events[at+1].At-t.At < silentTimeouts*timeout {
+			return nil
+		}
+		return &q.Traffic[i]
+	}
+	return nil
+}
+
+// describeSilence describes a silent node as the predicate of a sentence, with its last output.
+func describeSilence(q query, s *recording.State, last *recording.Transmission, at int) string {
+	text := fmt.Sprintf("was a %v in term %d, but has sent no Raft message since %s",
+		s.Role, s.Term, words.Duration(last.At))
+	for _, l := range slices.Backward(q.Output) {
+		if l.Node == s.ID && l.Event <= at && isOwnOutput(&l) {
+			return fmt.Sprintf("%s; it last logged, at %s: %.200s", text, q.timeOf(l.Event), l.Text)
+		}
+	}
+	return text
 }

@@ -2,6 +2,7 @@ package recording
 
 import (
 	"slices"
+	"sort"
 
 	"raftsim/internal/engine/observe"
 	"raftsim/raft"
@@ -58,12 +59,11 @@ func (t *Track) Before(k int) State {
 }
 
 // At returns the node's state after an event.
-func (t *Track) At(event int) State {
-	k, found := slices.BinarySearchFunc(t.States, event, func(s State, event int) int { return s.Event - event })
-	if !found {
-		k--
-	}
-	return t.Before(k + 1)
+func (t *Track) At(event int) State { return t.Before(t.Index(event) + 1) }
+
+// Index returns the index of the node's state after an event, or -1.
+func (t *Track) Index(event int) int {
+	return sort.Search(len(t.States), func(k int) bool { return t.States[k].Event > event }) - 1
 }
 
 // Term returns the term of a log entry after an event, or 0 if unknown.

@@ -1,0 +1,230 @@
+package narrative
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"raftsim/internal/explain/recording"
+	"raftsim/internal/explain/words"
+	"raftsim/internal/failure"
+	"raftsim/internal/model/script"
+	"raftsim/raft"
+)
+
+// Diagnosis is the cause of a failure, with its evidence. The parts that the run does not show are zero.
+type Diagnosis struct {
+	// Name identifies the cause, such as "split-vote". Class groups the causes of availability failures.
+	Name  string `json:"name,omitzero"`
+	Class Cause  `json:"class,omitzero"`
+	// Headline states the failure, Text is a clause that says why it happened, and Rule gives the correct behavior.
+	Headline string `json:"headline"`
+	Text     string `json:"text,omitzero"`
+	Rule     string `json:"rule,omitzero"`
+	// Evidence lists the IDs of the events that show the cause, in order.
+	Evidence []uint64 `json:"evidence,omitempty"`
+	// Node is the accused node. It received the message or request Trigger, and did wrong in Action, which may be the
+	// same event. Damage is an earlier step on which the failure depends, such as an append that truncated the log.
+	Node    raft.NodeID `json:"node,omitzero"`
+	Trigger Moment      `json:"trigger,omitzero"`
+	Action  Moment      `json:"action,omitzero"`
+	Damage  Moment      `json:"damage,omitzero"`
+
+	lossesFit bool
+}
+
+// Moment is an event at a node.
+type Moment struct {
+	Event uint64        `json:"event"`
+	At    time.Duration `json:"at_ns"`
+	Node  raft.NodeID   `json:"node"`
+}
+
+// proposer is a row of a table of causes. find adds its evidence to the steps, and returns the zero value if it has
+// none. when limits the violations that it sees, unless it is nil.
+type proposer struct {
+	name string
+	when func(*Violation) bool
+	find func(*finder, *Violation) Diagnosis
+}
+
+// eventCauses explain a violation in one event. In every table, the earlier row wins.
+var eventCauses = []proposer{
+	{"lost-state", nil, forgottenState},
+	{"earlier-leader-obeyed", nil, obeys},
+	{"lease-forgotten", is(failure.CampaignDuringLease, failure.VoteDuringLease), promise},
+	{"restart-between-elections", is(failure.ElectedTwice), reelection},
+	{"lease-expired", is(failure.LeaseReadDeposed, failure.LeaseReadUngranted), lease},
+	{"own-copy-counted", is(failure.CommittedByMinority, failure.CommittedByOneSide, failure.CommitsByMinority,
+		failure.CommitsByOneSide), uncounted},
+	{"entry-misread", is(failure.EntriesDiffer), misread},
+	{"old-round-echoed", is(failure.ConfirmsUnsentRound), round},
+	{"own-entry-overwritten", is(failure.SendsOtherEntry), overwrites},
+	{"vote-carried-over", is(failure.VoteUnrequested), kept},
+	{"request-applied-twice", is(failure.AppliedTwice), twice},
+	{"overwritten-configuration", is(failure.ConfigOutdated, failure.ConfigNotInLog), members},
+	{"request-overwritten", func(v *Violation) bool { return len(v.Nodes) == 1 && v.about(failure.Read) }, waiting},
+	{"no-election", is(failure.MinorityLeader, failure.TwoLeaders), ledWithoutAsking},
+	{"votes-miscounted", is(failure.MinorityLeader), unearnedLeadership},
+	{"commit-assumed", hasCode("answered-before-commit"), prematureAnswer},
+	{"snapshot-after-entry", hasCode("entry-deleted"), snapshotSince},
+	{"conflicting-entry", hasCode("entry-deleted"), earlierConflict},
+	{"late-append", hasCode("entry-deleted"), lateAppendSince},
+	{"between-votes", is(failure.TwoVotes), betweenVotes},
+	{"delayed-message", func(v *Violation) bool { return v.Property != script.Assertion }, journey},
+}
+
+// historyCauses explain a history that is not linearizable, and periodCauses a count over a period.
+var (
+	historyCauses = []proposer{
+		{"request-overwritten", nil, overwrittenRequest},
+		{"majority-restarted", nil, lostWrite},
+		{"stale-read", nil, readerRole},
+	}
+	periodCauses = []proposer{
+		{"counted-events", is(failure.TooLittleProgress, failure.TooFew, failure.TooMany), occurrences},
+	}
+)
+
+// stallCauses explain an availability failure. The last row continues with majorityCauses.
+var stallCauses = []proposer{
+	{"no-majority", nil, noMajority},
+	{"snapshot-loop", nil, snapshotLoop},
+	{"late-majority", nil, lateMajority},
+}
+
+// majorityCauses explain a stall throughout which a majority was connected.
+var majorityCauses = []proposer{
+	{"timers-or-disruption", leaderless, unled},
+	{"unstable-leaders", nil, unstableLeaders},
+	{"not-replicated", led, unreplicated},
+	{"standstill", led, standstill},
+	{"late-election", led, lateElection},
+	{"slow-leader", led, slowLeader},
+	{"blocked-candidate", nil, blockedCandidates},
+	{"majority-unused", nil, unusedMajority},
+	{"missing-voter", nil, missingVoter},
+	{"stale-candidates", nil, staleCandidates},
+	{"rare-elections", nil, rareElections},
+	{"votes-refused", nil, refusedVotes},
+	{"split-vote", nil, dominantSplits},
+	{"no-winner", nil, noWinner},
+}
+
+func is(kinds ...*failure.Kind) func(*Violation) bool {
+	return func(v *Violation) bool { return v.is(kinds...) }
+}
+
+func hasCode(code string) func(*Violation) bool {
+	return func(v *Violation) bool { return v.Code == code }
+}
+func led(v *Violation) bool        { return v.leader != raft.None }
+func leaderless(v *Violation) bool { return !led(v) }
+
+// diagnose is the one place that chooses among causes. The first proposal wins, and later ones supply only the parts
+// that it lacks. A class ends the search, because the classes exclude each other.
+func (f *finder) diagnose(v *Violation, table []proposer) (d Diagnosis) {
+	for _, row := range table {
+		if d.Class != "" || row.when != nil && !row.when(v) {
+			continue
+		}
+		first := len(f.cited)
+		p := row.find(f, v)
+		p.Name = cmp.Or(p.Name, row.name)
+		for _, i := range f.cited[first:] {
+			p.Evidence = append(p.Evidence, f.Events[i].ID)
+		}
+		d = d.or(p)
+	}
+	return d
+}
+
+// or fills the empty parts of d from p. It takes the name and the evidence of p only with one of those.
+func (d Diagnosis) or(p Diagnosis) Diagnosis {
+	was := d
+	d.Class, d.Headline, d.Text = cmp.Or(d.Class, p.Class), cmp.Or(d.Headline, p.Headline), cmp.Or(d.Text, p.Text)
+	d.Rule, d.Damage = cmp.Or(d.Rule, p.Rule), cmp.Or(d.Damage, p.Damage)
+	if d.Class != was.Class || d.Headline+d.Text+d.Rule != was.Headline+was.Text+was.Rule || d.Damage != was.Damage {
+		d.Name, d.Evidence = cmp.Or(d.Name, p.Name), slices.Concat(d.Evidence, p.Evidence)
+	}
+	d.lossesFit = d.lossesFit || p.lossesFit
+	return d
+}
+
+// because returns a diagnosis that consists of a clause.
+func because(format string, args ...any) Diagnosis {
+	return Diagnosis{Text: fmt.Sprintf(format, args...)}
+}
+
+// stalled returns the diagnosis of an availability failure. why and rule may be empty.
+func stalled(class Cause, why, rule string) Diagnosis {
+	return Diagnosis{Class: class, Text: why, Rule: rule}
+}
+
+// sentence renders the failure and its cause.
+func (d Diagnosis) sentence(v *Violation) string {
+	headline := cmp.Or(d.Headline, summary(v))
+	switch {
+	case d.Text == "":
+		return headline
+	case slices.Contains(lasting, v.Property):
+		return headline + ", because " + d.Text
+	}
+	return words.Insert(headline, "; "+d.Text)
+}
+
+// locate completes a diagnosis with the failure's own headline and rule, the accused node and its wrong action.
+func locate(q query, v *Violation, d Diagnosis) Diagnosis {
+	d.Headline, d.Rule = cmp.Or(d.Headline, summary(v)), words.Sentence(cmp.Or(d.Rule, v.kind.Rule))
+	slices.Sort(d.Evidence)
+	d.Evidence = slices.Compact(d.Evidence)
+	at := v.at
+	if d.Node = v.Fields.Node; d.Node == raft.None && len(v.Nodes) == 1 {
+		d.Node = v.Nodes[0]
+	}
+	if _, read, _ := contradiction(v); len(v.Contradicting) > 0 {
+		if read = cmp.Or(read, v.Culprit); read != nil {
+			at = q.When(read.Client, read.Return, recording.Answer)
+		}
+		d.Node = q.Events[at].From
+	} else if v.Event != q.Events[at].ID || slices.Contains(lasting, v.Property) {
+		return d
+	}
+	trigger := -1
+	if e := &q.Events[at]; e.Kind == recording.Answer && e.From == d.Node {
+		trigger = q.asked(at)
+	}
+	for at >= 0 && q.Events[at].Node != d.Node { // the failure showed when the node's message arrived
+		at = q.CausedBy(at)
+	}
+	if trigger < 0 && at >= 0 {
+		trigger = triggerOf(q, at)
+	}
+	d.Trigger, d.Action = q.moment(trigger), q.moment(at)
+	return d
+}
+
+// triggerOf returns the event that made a node act in another: the request that it answers there, or else the nearest
+// cause that is no sync or wake-up.
+func triggerOf(q query, at int) int {
+	id, traffic := q.Events[at].Node, q.trafficUpTo(at)
+	for k, sent := range slices.Backward(traffic) {
+		if sent.Event != at {
+			break
+		}
+		for _, t := range slices.Backward(traffic[:k]) {
+			if sent.From != id || !sent.Kind.IsReply() {
+				break
+			}
+			if t.Delivered && t.To == id && t.From == sent.To && t.Kind == sent.Kind-1 {
+				return t.Event
+			}
+		}
+	}
+	for e := &q.Events[at]; (e.Kind == recording.Sync || e.Kind == recording.Wake) && q.CausedBy(at) >= 0; {
+		at = q.CausedBy(at)
+		e = &q.Events[at]
+	}
+	return at
+}

@@ -1,0 +1,225 @@
+package narrative
+
+import (
+	"slices"
+	"time"
+
+	"raftsim/internal/explain/recording"
+	"raftsim/internal/explain/words"
+	"raftsim/internal/failure"
+	"raftsim/internal/model/script"
+	"raftsim/raft"
+)
+
+// query answers questions about a recorded run, and changes nothing.
+type query struct{ *recording.Run }
+
+type (
+	state = recording.State
+	event = recording.Event
+)
+
+// lastEvent returns the last event after one and up to another that meets a condition, or -1.
+func (q query) lastEvent(after, at int, meets func(*event) bool) int {
+	for i := at; i > after; i-- {
+		if meets(&q.Events[i]) {
+			return i
+		}
+	}
+	return -1
+}
+
+// lastChange returns the last event up to at that changed a node's state in a given way, or -1.
+func (q query) lastChange(id raft.NodeID, at int, changed func(was, is state) bool) int {
+	t := &q.Nodes[id-1]
+	for k := t.Index(at); k >= 0; k-- {
+		if changed(t.Before(k), t.States[k]) {
+			return t.States[k].Event
+		}
+	}
+	return -1
+}
+
+// lastBoot returns a node's last start after one event and up to another, or -1.
+func (q query) lastBoot(id raft.NodeID, after, at int) int {
+	return q.lastEvent(after, at, func(e *event) bool { return e.Kind == recording.Boot && e.Node == id })
+}
+
+func wins(was, is state) bool {
+	return is.Role == raft.Leader && (was.Role != is.Role || was.Term != is.Term)
+}
+func stops(was, is state) bool { return was.Up && !is.Up }
+func isAppend(e *event) bool   { return e.Kind == recording.Heartbeat || e.Kind == recording.Entries }
+
+// decoded reports whether the nodes' state comes from their messages.
+func (q query) decoded(at int) bool {
+	return q.anyNode(at, func(s recording.State) bool { return s.Decoded })
+}
+
+// anyNode reports whether the state of some node after an event meets a condition.
+func (q query) anyNode(at int, meets func(recording.State) bool) bool {
+	return slices.ContainsFunc(q.Nodes, func(t recording.Track) bool { return meets(t.At(at)) })
+}
+
+// moment returns the zero value for a negative place.
+func (q query) moment(i int) Moment {
+	if i < 0 {
+		return Moment{}
+	}
+	return Moment{Event: q.Events[i].ID, At: q.Events[i].At, Node: q.Events[i].Node}
+}
+
+// until is the last event up to another that is earlier than a time, which is 0 where it is not known.
+func (q query) until(t time.Duration, at int) int {
+	for t > 0 && at > 0 && q.Events[at].At >= t {
+		at--
+	}
+	return at
+}
+
+func (q query) timeOf(i int) string { return words.Duration(q.Events[i].At) }
+
+// leader is the node that leads the latest term at an event, [raft.None] where none does.
+func (q query) leader(at int) raft.NodeID {
+	leader, term := raft.None, raft.Term(0)
+	for i := range q.Nodes {
+		if now := q.Nodes[i].At(at); now.Runs() && now.Role == raft.Leader && now.Term > term {
+			leader, term = now.ID, now.Term
+		}
+	}
+	return leader
+}
+
+// spell returns the condition of a kind that affects a node at an event, or nil.
+func (q query) spell(kind recording.SpellKind, id raft.NodeID, at int) *recording.Spell {
+	for i := range q.Spells {
+		if s := &q.Spells[i]; s.Kind == kind && s.Node == id && s.Holds(at) {
+			return s
+		}
+	}
+	return nil
+}
+
+// reachable returns the running nodes that are connected to a node in both directions, including itself.
+func (q query) reachable(id raft.NodeID, at int) []raft.NodeID {
+	var ids []raft.NodeID
+	cut, held := q.spell(recording.CutOff, id, at), q.held(id, at)
+	for n := range q.Nodes {
+		if s := q.Nodes[n].At(at); s.Runs() && (cut == nil || !cut.Separates(s.ID)) && !slices.Contains(held, s.ID) {
+			ids = append(ids, s.ID)
+		}
+	}
+	return ids
+}
+
+// held returns the nodes to or from which all of a node's messages are held back at an event.
+func (q query) held(id raft.NodeID, at int) []raft.NodeID {
+	var peers []raft.NodeID
+	for _, a := range q.actionsUpTo(at) {
+		if h, ok := a.Entry.Action.(script.Hold); !ok || len(h.Messages) > 0 || a.To >= 0 && a.To <= at {
+			continue
+		}
+		for end, group := range a.Groups {
+			if slices.Contains(group, id) {
+				peers = append(peers, a.Groups[1-end]...)
+			}
+		}
+	}
+	return slices.DeleteFunc(peers, func(peer raft.NodeID) bool { return peer == id })
+}
+
+// majority reports whether nodes include a majority of each voter set in force at an event.
+func (q query) majority(ids []raft.NodeID, at int) bool {
+	for _, voters := range q.Voters(at) {
+		if 2*len(failure.Without(voters, ids)) >= len(voters) {
+			return false
+		}
+	}
+	return true
+}
+
+func (q query) reachesMajority(id raft.NodeID, at int) bool {
+	return q.majority(q.reachable(id, at), at)
+}
+
+// followed reports whether a leader can reach a majority that has not moved to a later term.
+func (q query) followed(leader raft.NodeID, at int) bool {
+	term := q.Nodes[leader-1].At(at).Term
+	ahead := func(id raft.NodeID) bool { return q.Nodes[id-1].At(at).Term > term }
+	return q.majority(slices.DeleteFunc(q.reachable(leader, at), ahead), at)
+}
+
+// connected returns the running voters that can reach a majority at an event.
+func (q query) connected(at int) []raft.NodeID {
+	var ids []raft.NodeID
+	voters := slices.Concat(q.Voters(at)...)
+	for n := range q.Nodes {
+		if s := q.Nodes[n].At(at); s.Runs() && slices.Contains(voters, s.ID) && q.reachesMajority(s.ID, at) {
+			ids = append(ids, s.ID)
+		}
+	}
+	return ids
+}
+
+// actionsUpTo returns the actions that had started by an event.
+func (q query) actionsUpTo(end int) []recording.Action {
+	if n := slices.IndexFunc(q.Actions, func(a recording.Action) bool { return a.From > end }); n >= 0 {
+		return q.Actions[:n]
+	}
+	return q.Actions
+}
+
+func (q query) trafficUpTo(at int) []recording.Transmission {
+	n, _ := slices.BinarySearchFunc(q.Traffic, at+1, func(t recording.Transmission, i int) int { return t.Event - i })
+	return q.Traffic[:n]
+}
+
+// campaigned reports whether a node started an election or a PreVote round after one event and up to another.
+func (q query) campaigned(id raft.NodeID, since, at int) bool {
+	t := &q.Nodes[id-1]
+	for k := t.Index(at); k >= 0; k-- {
+		if s := &t.States[k]; s.Up && (s.Role == raft.Candidate || s.Role == raft.PreCandidate) {
+			return true
+		} else if s.Event <= since {
+			break
+		}
+	}
+	return false
+}
+
+// stood returns the event in which a node became a candidate in a term, or -1 if that was not recorded.
+func (q query) stood(id raft.NodeID, term raft.Term, before int) int {
+	t := &q.Nodes[id-1]
+	for k := t.Index(before); k >= 0 && t.States[k].Term == term; k-- {
+		if was := t.Before(k); t.States[k].Role == raft.Candidate && (was.Role != raft.Candidate || was.Term != term) {
+			return t.States[k].Event
+		}
+	}
+	return -1
+}
+
+// lastLed returns the latest term below limit that a node has led up to an event, or 0.
+func (q query) lastLed(t *recording.Track, limit raft.Term, at int) raft.Term {
+	return t.At(q.lastChange(t.ID, at, func(was, is state) bool { return wins(was, is) && is.Term < limit })).Term
+}
+
+// asked returns the request of an answer, or -1.
+func (q query) asked(answer int) int {
+	a := &q.Events[answer]
+	return q.lastEvent(-1, answer-1, func(e *event) bool {
+		return e.Kind == recording.Request && e.Client == a.Client && e.Node == a.From
+	})
+}
+
+// stands reports whether a node became a candidate or a leader in an event.
+func (q query) stands(i int) bool {
+	return q.anyNode(i, func(now recording.State) bool {
+		campaigns := now.Role == raft.Candidate || now.Role == raft.Leader
+		return now.Event == i && campaigns && now.Role != q.Nodes[now.ID-1].At(i-1).Role
+	})
+}
+
+// ongoing reports whether a series of events has been silent, by the event at, for no longer than it lasted.
+func (q query) ongoing(first, last, at int) bool {
+	return q.Events[at].At-q.Events[last].At <= q.Events[last].At-q.Events[first].At
+}
