@@ -77,8 +77,11 @@ func (w *workshop) relinkEitherForm(ctx context.Context, made string) error {
 	return padded.relink(ctx, made)
 }
 
-// Flags in GOFLAGS that do not alter how a program is linked.
-var harmless = []string{"mod", "modcacherw", "buildvcs", "pgo", "p", "vet", "trimpath"}
+// harmless lists the flags in GOFLAGS that do not alter how a program is linked. Only go test reads the last ones.
+var harmless = []string{
+	"mod", "modcacherw", "buildvcs", "pgo", "p", "trimpath",
+	"vet", "count", "timeout", "short", "run", "skip", "failfast", "parallel", "shuffle", "cpu", "fullpath", "artifacts",
+}
 
 // usual refuses surroundings in which the Go tool may link in another way than relink does.
 func (w *workshop) usual(ctx context.Context) error {

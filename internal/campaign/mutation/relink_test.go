@@ -6,6 +6,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"runtime"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -105,4 +106,12 @@ func TestUnusualFlagsAreLeftToTheGoTool(t *testing.T) {
 		w := atWork(t, shipped(t, "commit-goes-back"))
 		require.ErrorContains(t, w.relink(t.Context(), filepath.Join(w.dir, "raftsim")), "cannot relink with")
 	}
+}
+
+func TestFlagsOfGoTestAllowRelinking(t *testing.T) {
+	if runtime.GOOS != "linux" {
+		t.Skip("only Linux programs are relinked")
+	}
+	t.Setenv("GOFLAGS", "-count=1 -timeout=1h --short -shuffle=on")
+	require.NoError(t, atWork(t, shipped(t, "commit-goes-back")).usual(t.Context()))
 }
