@@ -6,6 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"raftsim/internal/campaign/testrun"
 	"raftsim/internal/model/script"
 	"raftsim/scenarios"
 	"raftsim/sim"
@@ -40,7 +41,7 @@ func TestDrawnScenariosHold(t *testing.T) {
 	}
 	sum := scenarios.Sweep(t.Context(), []scenarios.Job{{File: f, Seeds: seeds}}, scenarios.SweepOptions{}, func(r scenarios.Result) {
 		if r.Verdict != scenarios.Pass && r.Verdict != scenarios.Inconclusive {
-			report(t, f, &r)
+			(&testrun.Config{Commands: commands}).Report(t, f, &r, scenarios.Options{})
 		}
 	})
 	require.Equal(t, seeds.Len(), sum.Runs)

@@ -2,7 +2,6 @@ package scenarios
 
 import (
 	"cmp"
-	"embed"
 	"errors"
 	"fmt"
 	"io"
@@ -19,12 +18,6 @@ import (
 	"raftsim/raft"
 	"raftsim/scenarios/subject"
 )
-
-// shipped holds the files that come with the product: the top level's, a folder for each source of published tests, and in
-// a folder of its own the world of fault hunting.
-//
-//go:embed *.yaml */*.yaml
-var shipped embed.FS
 
 // Chaos is the [Load] name of the scenario that injects every kind of fault. [Shipped] does not list it.
 const Chaos = "chaos-5"

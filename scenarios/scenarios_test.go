@@ -1,13 +1,16 @@
 package scenarios_test
 
 import (
+	"cmp"
 	"flag"
-	"fmt"
-	"slices"
+	"os"
+	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
+	"raftsim/internal/campaign/testrun"
 	"raftsim/internal/campaign/triage"
 	"raftsim/internal/model/script"
 	"raftsim/scenarios"
@@ -24,94 +27,85 @@ var (
 // shortSeeds is how many of its seeds a scenario is played with under -short.
 const shortSeeds = 10
 
-// Every shipped scenario holds what it promises, with each of its seeds.
+// notRun lists the project's YAML files that are no scenarios, or that other tests run.
+const notRun = "testdata/not-run.txt"
+
+// TestScenarios runs the built-in scenarios, and every other .yaml or .yml file under this directory. Those are the
+// user's: -short and -most do not reduce their seeds, so they get the verdict of raftsim run.
 func TestScenarios(t *testing.T) {
 	files, err := scenarios.Shipped()
 	require.NoError(t, err)
 	require.NotEmpty(t, files)
 	known, err := triage.LoadTestKnown(*knownFile)
 	require.NoError(t, err)
+	runner := testrun.New(t, testrun.Config{Known: known, Commands: commands, Root: ".."})
 	for _, f := range files {
 		t.Run(f.Short(), func(t *testing.T) {
-			batch := triage.NewBatch(scenarios.Options{}, known)
-			job := scenarios.Job{File: f, Seeds: seeds(t, f)}
-			summary := batch.Sweep(t.Context(), job)
-			require.NotZero(t, summary.Runs)
-			if *most > 0 && *oneSeed+*someSeeds == "" {
-				summary.Unreached = goOn(f, summary.Reached[f.Path], batch.Add)
+			runner.Run(t, testrun.Job{File: f, Seeds: seeds(t, f), UntilReached: *most > 0 && *oneSeed+*someSeeds == ""})
+		})
+	}
+	for _, name := range usersFiles(t, files) {
+		t.Run(strings.TrimSuffix(name, ".yaml"), func(t *testing.T) {
+			f, err := scenarios.Load(filepath.FromSlash(name))
+			if err != nil {
+				t.Fatalf("%v\nevery YAML file under scenarios/ runs as a scenario, unless scenarios/%s lists it", err, notRun)
 			}
-			batch.Report(t.Logf, func(r *scenarios.Result, text string) {
-				t.Fail() // even if -run filters out the subtest
-				t.Run(fmt.Sprintf("seed=%d", r.Seed), func(t *testing.T) {
-					report(t, f, r)
-					t.Log(text)
-				})
-			})
-			for _, u := range summary.Unreached {
-				t.Errorf("%s: no seed reached the state %s", u.File.Path, u.State)
-			}
+			f.Path = "scenarios/" + name // as it is typed in the repository's root
+			runner.Run(t, testrun.Job{File: f, Seeds: askedSeeds(t)})
 		})
 	}
 }
 
-// goOn plays a scenario with the seeds that -most left out, until every state of `sometimes` was reached. It returns those that none reached.
-func goOn(f scenarios.File, reached map[string]uint64, see func(scenarios.Result)) []scenarios.Unreached {
-	var missing []scenarios.Unreached
-	for _, e := range f.Scenario.Expect {
-		if some, ok := e.Want.(script.Sometimes); ok {
-			for _, state := range some.States {
-				if reached[state] == 0 {
-					missing = append(missing, scenarios.Unreached{File: f, State: state})
-				}
-			}
+// usersFiles returns the YAML files under this directory that are not the project's, with forward slashes.
+func usersFiles(t *testing.T, builtIn []scenarios.File) (names []string) {
+	list, err := os.ReadFile(notRun)
+	require.NoError(t, err)
+	ours := map[string]bool{}
+	for line := range strings.Lines(string(list)) {
+		ours[strings.TrimSpace(line)] = true
+	}
+	for _, f := range builtIn {
+		ours[f.Short()+".yaml"] = true
+	}
+	paths, err := testrun.Find(".")
+	require.NoError(t, err)
+	for _, path := range paths {
+		if name := filepath.ToSlash(path); !ours[name] && !testrun.IsKnownFile(path, *knownFile) {
+			names = append(names, name)
 		}
 	}
-	place := uint64(0)
-	for seed := range f.Scenario.Seeds.All() {
-		if place++; place <= *most {
-			continue
-		}
-		if len(missing) == 0 {
-			break
-		}
-		r := f.Run(seed, scenarios.Options{})
-		see(r)
-		missing = slices.DeleteFunc(missing, func(u scenarios.Unreached) bool { return slices.Contains(r.Reached, u.State) })
-	}
-	return missing
+	return names
 }
 
-// seeds are those asked for, nil for the file's own.
+// askedSeeds returns the seeds of -seed or -seeds, or nil.
+func askedSeeds(t *testing.T) script.Seeds {
+	text := cmp.Or(*oneSeed, *someSeeds)
+	if text == "" {
+		return nil
+	}
+	s, err := script.ParseSeeds(text)
+	require.NoError(t, err)
+	return s
+}
+
+// seeds returns the seeds for a built-in scenario, or nil for the file's own.
 func seeds(t *testing.T, f scenarios.File) script.Seeds {
-	text := *someSeeds
-	if *oneSeed != "" {
-		text = *oneSeed
-	}
-	if text != "" {
-		s, err := script.ParseSeeds(text)
-		require.NoError(t, err)
-		return s
-	}
-	if testing.Short() {
+	switch asked := askedSeeds(t); {
+	case asked != nil:
+		return asked
+	case testing.Short():
 		return f.Scenario.Seeds.First(shortSeeds)
-	}
-	if *most > 0 {
+	case *most > 0:
 		return f.Scenario.Seeds.First(*most)
 	}
 	return nil
 }
 
-// report fails the test with what a person needs: what was wrong, how to play it again, and where the trace is.
-func report(t *testing.T, f scenarios.File, r *scenarios.Result) {
-	commands := "  replay: " + r.Replay()
+// commands returns the commands that replay and shrink a run.
+func commands(_ *testing.T, r *scenarios.Result) string {
+	text := "  replay: " + r.Replay()
 	if shrink := r.Shrink(); shrink != "" {
-		commands += "\n  shrink: " + shrink
+		text += "\n  shrink: " + shrink
 	}
-	t.Errorf("%s\n%s", r.Line(), commands)
-	if r.Stack != "" {
-		t.Log(r.Stack)
-	}
-	paths, err := f.WriteArtifacts(t.ArtifactDir(), r.Seed, scenarios.Options{})
-	require.NoError(t, err)
-	t.Logf("artifacts (kept with -artifacts): %v", paths)
+	return text
 }

@@ -35,6 +35,9 @@ type Summary struct {
 	// Unreached lists the `sometimes` states that no run reached. Each fails the sweep as a whole. They are checked
 	// only if the sweep completed with the file's own seeds.
 	Unreached []Unreached
+	// Unconfirmed lists the `sometimes` states of a user's file that no run reached, if the sweep used other seeds than
+	// the file's. They do not fail the sweep.
+	Unconfirmed []Unreached
 	// Reached counts, by file path and state, the runs that reached it.
 	Reached map[string]map[string]uint64
 	// States counts the runs that reached each state, across all files. Faults totals the faults, in order of first
@@ -235,8 +238,12 @@ func (s *sweep) judgeStates(jobs []Job, under *subject.Subject) {
 		if !under.Capabilities().Has(capability.Internals) && j.File.builtIn() {
 			continue
 		}
+		missed := &s.summary.Unreached
 		if j.Seeds != nil && j.Seeds.String() != j.File.Scenario.Seeds.String() {
-			continue
+			if !j.File.own {
+				continue
+			}
+			missed = &s.summary.Unconfirmed
 		}
 		for _, e := range j.File.Scenario.Expect {
 			some, ok := e.Want.(script.Sometimes)
@@ -249,7 +256,7 @@ func (s *sweep) judgeStates(jobs []Job, under *subject.Subject) {
 			for _, name := range some.States {
 				hidden := s.unchecked[j.File.Path][verdict.SometimesCheck+name] == s.runs[j.File.Path]
 				if s.summary.Reached[j.File.Path][name] == 0 && !hidden {
-					s.summary.Unreached = append(s.summary.Unreached, Unreached{j.File, name})
+					*missed = append(*missed, Unreached{j.File, name})
 				}
 			}
 		}

@@ -131,6 +131,7 @@ var product = scope{
 		{"internal/cli/sweep/", "computes statistics and plots from finished runs"},
 		{"internal/wire/framing/", "uses the codecs of HTTP/2, protobuf and msgpack; server runs are repeated"},
 		{"internal/campaign/serverbench/", "measures runs of real servers in CPU time"},
+		{"internal/campaign/testrun/", "finds scenario files and runs them as subtests, within go test's deadline"},
 		{"internal/campaign/scenariotest/", "plays scenarios in tests"},
 		{"internal/util/pages/", "how the system hands out memory, not what is in it"},
 		{"internal/util/collector/", "looks at GOGC before any world runs"},

@@ -74,7 +74,7 @@ func FuzzSchedules(f *testing.F, kind string, o scenarios.Options) {
 		if failed(known, &r) {
 			batch.Add(r)
 			batch.Report(t.Logf, func(r *scenarios.Result, text string) {
-				report(t, file, r, o)
+				configFor(o.Subject, known).Report(t, file, r, o)
 				t.Log(text)
 			})
 		}

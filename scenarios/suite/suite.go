@@ -6,13 +6,13 @@ import (
 	"flag"
 	"fmt"
 	"io/fs"
-	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
+	"raftsim/internal/campaign/testrun"
 	"raftsim/internal/campaign/triage"
-	"raftsim/internal/engine/verdict"
 	"raftsim/internal/generate/cases"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/script"
@@ -36,9 +36,14 @@ const (
 	shortSeeds = 3
 )
 
-// Run plays every scenario with a Raft, each in a subtest: the shipped ones, then those in [Folder] and in the folders named. Shipped ones are
-// played with 20 of their seeds and yours with all, or with those of the flag -raftsim.seeds; with -short it is 3 of either. A nil subject is
-// the Raft that ships.
+// Run runs every scenario with a Raft, each in a subtest: the built-in ones, then the .yaml and .yml files anywhere
+// under [Folder] and the directories named. A nil subject is the built-in Raft.
+//
+// Built-in scenarios run with 20 of their seeds, or 3 with -short. Your own run with all of theirs, and get the verdict
+// of raftsim run: one that is inconclusive, or is for another subject, fails. Only for a real server does -short reduce
+// them to 3. The flag -raftsim.seeds replaces all seeds.
+//
+// Run stops shortly before go test's -timeout. It then reports the failures so far, and fails.
 //
 // Each of Raft's rules is a subtest too, such as "rules/one-vote-per-term". It is skipped, with the reason, if its
 // situation did not arise or cannot be checked.
@@ -58,7 +63,7 @@ func Run(t *testing.T, under *subject.Subject, folders ...string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	known := loadKnown(t)
+	runner := testrun.New(t, *configFor(under, loadKnown(t)))
 	onlyCases := under.Capabilities().Has(capability.Costly)
 	started, skipped := 0, 0 // -run may leave subtests out
 	for _, f := range files {
@@ -80,10 +85,10 @@ func Run(t *testing.T, under *subject.Subject, folders ...string) {
 					skipped++
 				}
 			}()
-			play(t, f, under, known, seedsOf(f, asked, count))
+			runner.Run(t, testrun.Job{File: f, Seeds: seedsOf(f, asked, count)})
 		})
 	}
-	tested, unreplicated := runRules(t, under, known, asked)
+	tested, unreplicated := runRules(t, under, runner, asked)
 	if onlyCases && !tested && started > 0 && skipped == started {
 		t.Error("inconclusive: no case was tested; go test -v shows the reason for each")
 	} else if onlyCases && unreplicated {
@@ -99,7 +104,11 @@ func Run(t *testing.T, under *subject.Subject, folders ...string) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			play(t, f, under, known, seedsOf(f, asked, 0))
+			job := testrun.Job{File: f}
+			if len(asked) > 0 || onlyCases {
+				job.Seeds = seedsOf(f, asked, 0)
+			}
+			runner.Run(t, job)
 		})
 	}
 }
@@ -107,7 +116,7 @@ func Run(t *testing.T, under *subject.Subject, folders ...string) {
 // runRules tests Raft's rules one by one. It reports whether any of them was tested, and whether all those about
 // replication started and were skipped.
 func runRules(
-	t *testing.T, under *subject.Subject, known *triage.Known, asked script.Seeds,
+	t *testing.T, under *subject.Subject, runner *testrun.Runner, asked script.Seeds,
 ) (tested, unreplicated bool) {
 	unreplicated = true
 	for _, c := range cases.Rules() {
@@ -118,11 +127,17 @@ func runRules(
 			if err != nil {
 				t.Fatal(err)
 			}
-			play(t, f, under, known, seedsOf(f, asked, f.SeedsFor(under).Len()))
+			runner.Run(t, testrun.Job{File: f, Seeds: seedsOf(f, asked, f.SeedsFor(under).Len())})
 		})
 		unreplicated = unreplicated && (skipped || !c.Rule.TestsReplication())
 	}
 	return tested, unreplicated
+}
+
+// configFor returns how the failures of a subject are reported.
+func configFor(under *subject.Subject, known *triage.Known) *testrun.Config {
+	commands := func(t *testing.T, r *scenarios.Result) string { return again(t, r, under) }
+	return &testrun.Config{Subject: under, Known: known, Commands: commands, Explain: true}
 }
 
 func loadKnown(tb testing.TB) *triage.Known {
@@ -164,88 +179,26 @@ func seedsOf(f scenarios.File, asked script.Seeds, usual uint64) script.Seeds {
 	return nil
 }
 
-// owned are the paths of the scenarios in [Folder], which need not be there, and in other folders, which must.
+// owned returns the paths of the scenarios under [Folder], which need not exist, and under other directories, which
+// must have some.
 func owned(folders []string) ([]string, error) {
-	paths, err := within(Folder)
+	paths, err := testrun.Find(Folder)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
 	}
 	for _, folder := range folders {
-		more, err := within(folder)
+		more, err := testrun.Find(folder)
 		if err != nil {
 			return nil, err
 		}
 		if len(more) == 0 {
 			return nil, fmt.Errorf("directory %s has no .yaml or .yml files", folder)
 		}
-		paths = append(paths, more...)
-	}
-	return paths, nil
-}
-
-// within are the scenario files of a folder, but hidden ones, in the order of their names.
-func within(folder string) (paths []string, err error) {
-	entries, err := os.ReadDir(folder)
-	for _, e := range entries {
-		ext := strings.ToLower(filepath.Ext(e.Name()))
-		if !e.IsDir() && !strings.HasPrefix(e.Name(), ".") && (ext == ".yaml" || ext == ".yml") {
-			paths = append(paths, filepath.Join(folder, e.Name()))
+		for _, path := range more {
+			if !slices.Contains(paths, path) {
+				paths = append(paths, path)
+			}
 		}
 	}
-	return paths, err
-}
-
-// play plays a scenario, and reports its failures.
-func play(t *testing.T, f scenarios.File, under *subject.Subject, known *triage.Known, seeds script.Seeds) {
-	if notice, err := under.Plays(f.Scenario.Subject); f.Scenario.Subject != "" && (err != nil || notice != "") {
-		if err != nil {
-			t.Skip(err)
-		}
-		t.Log(notice)
-	}
-	if reason := f.Skip(under); reason != "" {
-		t.Skip(reason)
-	}
-	if f.Scenario.Mutant != "" {
-		t.Skipf("this scenario needs a mutant of the built-in Raft; use raftsim run %s", f.Path)
-	}
-	o := scenarios.Options{Subject: under}
-	batch := triage.NewBatch(o, known)
-	summary := batch.Sweep(t.Context(), scenarios.Job{File: f, Seeds: seeds})
-	batch.Report(t.Logf, func(r *scenarios.Result, text string) {
-		t.Fail() // even if -run filters out the subtest
-		t.Run(fmt.Sprintf("seed=%d", r.Seed), func(t *testing.T) {
-			report(t, f, r, o)
-			t.Log(text)
-		})
-	})
-	for _, u := range summary.Unreached {
-		t.Errorf("%s: no seed reached %q, which the scenario lists under sometimes", u.File.Path, u.State)
-	}
-	if reason := batch.Untested(); reason != "" && !t.Failed() {
-		t.Skip("not tested: " + reason)
-	}
-}
-
-// report fails the test with what a person needs: what was wrong, what led to it, how to play it again, and where the trace is.
-func report(t *testing.T, f scenarios.File, r *scenarios.Result, o scenarios.Options) {
-	t.Helper()
-	o.Failure = r.Selector
-	text := r.Line() + "\n" + again(t, r, o.Subject)
-	if r.Property == verdict.Determinism { // another run would not show the same events
-		t.Error(text)
-		return
-	}
-	if x := f.Explain(r.Seed, o); len(x.Lines) > 0 {
-		text += "\n" + x.Text()
-	}
-	t.Error(text)
-	if r.Stack != "" {
-		t.Log(r.Stack)
-	}
-	paths, err := f.WriteArtifacts(t.ArtifactDir(), r.Seed, o)
-	if err != nil {
-		t.Error(err)
-	}
-	t.Logf("artifacts (kept with -artifacts): %v", paths)
+	return slices.DeleteFunc(paths, func(path string) bool { return testrun.IsKnownFile(path, *knownFlag) }), nil
 }

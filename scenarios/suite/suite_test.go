@@ -7,6 +7,7 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -42,6 +43,13 @@ func examples() *subject.Subject {
 		s.Boot = func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
 			p, err := replica.New(o)(id, env)
 			return struct{ replica.Process }{p}, err
+		}
+	case "stuck":
+		s.Boot = func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+			if id == 5 {
+				time.Sleep(time.Hour)
+			}
+			return replica.New(o)(id, env)
 		}
 	case "asserting":
 		s.Boot = func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
@@ -92,14 +100,12 @@ const own = "name: mine\nduration: 1s\nseeds: 1..4\n"
 
 // Every scenario is a subtest, shipped ones and those beside the test.
 func TestRun(t *testing.T) {
-	files := map[string]string{Folder + "/mine.yml": own, Folder + "/notes.txt": "", Folder + "/other.yaml": own + "subject: other v1\n"}
+	files := map[string]string{Folder + "/mine.yml": own, Folder + "/notes.txt": ""}
 	out, err := inTest(t, "sound", files, "-test.run=TestExample/(basic-election|mit|testdata)/(3a-initial|scenarios)", "-test.v", "-raftsim.seeds=1..2")
 	require.NoError(t, err, out)
 	for _, name := range []string{"basic-election", "mit-6.5840/3a-initial-election", "testdata/scenarios/mine"} {
 		require.Contains(t, out, "--- PASS: TestExample/"+name+" ")
 	}
-	require.Contains(t, out, "--- SKIP: TestExample/testdata/scenarios/other ")
-	require.Contains(t, out, "recorded with other v1, but this program tests example v1")
 }
 
 // A failure says what was wrong, what led to it, and how to have it again.

@@ -3,6 +3,7 @@ package mutation_test
 import (
 	"flag"
 	"path/filepath"
+	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -28,10 +29,13 @@ var every = flag.Bool("every", false, "build and play the core with each mend un
 // Every file in scenarios/regressions has beside it the mutant that undoes the mend, and fails with it.
 func TestEveryRegressionFailsWithItsMendUndone(t *testing.T) {
 	c := open(t)
-	files, err := filepath.Glob(filepath.Join(c.Root, "scenarios", regressions, "*.yaml"))
-	require.NoError(t, err)
+	var files []string
+	for _, f := range scenarios.ShippedIn(regressions) {
+		files = append(files, f.Path)
+	}
+	slices.Sort(files)
 	all := unmended(t, c)
-	require.Len(t, files, len(all))
+	require.Len(t, files, len(all), "each built-in regression has a mutant of its name, and is in scenarios/builtin.go")
 	for k, m := range all {
 		require.Equal(t, m.Name+".yaml", filepath.Base(files[k]))
 		t.Run(m.Name, func(t *testing.T) {

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"raftsim/internal/model/assertion"
+	"raftsim/internal/model/noeffect"
 	"raftsim/scenarios"
 )
 
@@ -28,6 +29,10 @@ type Group struct {
 // Batch triages the runs of one test. Unlike a fuzz report, it keeps whole results, for explanations and artifacts.
 type Batch struct {
 	Sampler
+	// Found, if not nil, is called with the first failure of each cause that is not known.
+	Found func(*scenarios.Result)
+
+	omitted    Unexercised
 	unchecked  SkippedChecks
 	vacuous    VacuousChecks
 	assertions assertion.Summary
@@ -66,6 +71,9 @@ func (b *Batch) Sweep(ctx context.Context, job scenarios.Job) scenarios.Summary 
 func (b *Batch) Add(r scenarios.Result) {
 	b.unchecked.Add(&r)
 	b.vacuous.Add(&r)
+	if r.Verdict == scenarios.Pass {
+		b.omitted.Add(slices.DeleteFunc(slices.Clone(r.Omissions), isVacuous))
+	}
 	b.assertions.Add(r.Assertions)
 	if r.Missed != nil {
 		b.missed = r.Missed.Reason
@@ -75,6 +83,16 @@ func (b *Batch) Add(r scenarios.Result) {
 	for _, one := range Failures(&r) {
 		b.addFailure(one)
 	}
+}
+
+// isVacuous reports whether [VacuousChecks] counts a note.
+func isVacuous(n noeffect.Note) bool {
+	for _, kind := range vacuousKinds {
+		if n.Topic == kind.topic {
+			return true
+		}
+	}
+	return false
 }
 
 // Untested returns the reason why the runs are of a case that took place in none of them, or "".
@@ -92,6 +110,9 @@ func (b *Batch) addFailure(r scenarios.Result) {
 	if i < 0 {
 		i = len(b.groups)
 		b.groups = append(b.groups, &Group{Cause: cause, Known: known, Example: r})
+		if known == nil && b.Found != nil {
+			b.Found(&r)
+		}
 	}
 	g := b.groups[i]
 	g.Count++
@@ -104,7 +125,8 @@ func (b *Batch) addFailure(r scenarios.Result) {
 // group's example and a text that gives its size and its known-failure entry.
 func (b *Batch) Report(logf func(format string, args ...any), fail func(example *scenarios.Result, text string)) {
 	summary := []string{b.unchecked.Summary(), b.unchecked.Exemptions()}
-	details := slices.Concat(b.unchecked.Skipped(), b.unchecked.Warnings(), b.vacuous.Lines(), b.assertions.Lines())
+	details := slices.Concat(
+		b.unchecked.Skipped(), b.unchecked.Warnings(), b.omitted.Lines(), b.vacuous.Lines(), b.assertions.Lines())
 	for _, line := range slices.Concat(summary, details) {
 		if line != "" {
 			logf("%s", line)

@@ -25,12 +25,9 @@ func bare(s *script.Scenario) *script.Scenario {
 }
 
 func TestAScenarioThatIsWrittenIsReadBack(t *testing.T) {
-	var files []string
-	for _, pattern := range []string{"../../../scenarios/*.yaml", "../../../scenarios/*/*.yaml", "testdata/good/*.yaml"} {
-		found, err := filepath.Glob(pattern)
-		require.NoError(t, err)
-		files = append(files, found...)
-	}
+	files, err := filepath.Glob("testdata/good/*.yaml")
+	require.NoError(t, err)
+	files = append(files, script.BuiltInFiles(t, "*.yaml", "*/*.yaml")...)
 	require.Greater(t, len(files), 40)
 	for _, f := range files {
 		t.Run(f, func(t *testing.T) {

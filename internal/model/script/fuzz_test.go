@@ -16,14 +16,12 @@ import (
 // Whatever the file is, Read does not panic, says where it errs, and what it accepts is a sound
 // scenario that the schema accepts too.
 func FuzzRead(f *testing.F) {
-	for _, pattern := range []string{"testdata/good/*.yaml", "../../../scenarios/*.yaml"} {
-		files, err := filepath.Glob(pattern)
+	files, err := filepath.Glob("testdata/good/*.yaml")
+	require.NoError(f, err)
+	for _, name := range append(files, BuiltInFiles(f, "*.yaml")...) {
+		src, err := os.ReadFile(name)
 		require.NoError(f, err)
-		for _, name := range files {
-			src, err := os.ReadFile(name)
-			require.NoError(f, err)
-			f.Add(src)
-		}
+		f.Add(src)
 	}
 	src, err := os.ReadFile("testdata/bad.txt")
 	require.NoError(f, err)

@@ -4,7 +4,6 @@ import (
 	"flag"
 	"fmt"
 	"os"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -228,10 +227,7 @@ func states() string {
 }
 
 func TestReportsNameTheirSource(t *testing.T) {
-	files, err := filepath.Glob("../../../scenarios/reports/*.yaml")
-	require.NoError(t, err)
-	require.NotEmpty(t, files)
-	for _, file := range files {
+	for _, file := range BuiltInFiles(t, "reports/*.yaml") {
 		text, err := os.ReadFile(file)
 		require.NoError(t, err)
 		require.Regexp(t, reportSource, string(text), "%s names no issue or pull request as its source", file)

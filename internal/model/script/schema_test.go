@@ -77,12 +77,8 @@ func TestSchemaAcceptsGoodFiles(t *testing.T) {
 	schema := resolved(t)
 	files, err := filepath.Glob("testdata/good/*.yaml")
 	require.NoError(t, err)
-	shipped, err := filepath.Glob("../../../scenarios/*.yaml")
-	require.NoError(t, err)
-	foldered, err := filepath.Glob("../../../scenarios/*/*.yaml")
-	require.NoError(t, err)
 	require.NotEmpty(t, files)
-	for _, f := range slices.Concat(files, shipped, foldered) {
+	for _, f := range slices.Concat(files, BuiltInFiles(t, "*.yaml", "*/*.yaml")) {
 		src, err := os.ReadFile(f)
 		require.NoError(t, err)
 		v, ok := parsed(src)

@@ -1,0 +1,217 @@
+// Package testrun runs scenario files as subtests of go test, with the verdicts that raftsim run gives them.
+package testrun
+
+import (
+	"fmt"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"raftsim/internal/campaign/triage"
+	"raftsim/internal/engine/verdict"
+	"raftsim/internal/model/capability"
+	"raftsim/internal/model/script"
+	"raftsim/internal/util/testcache"
+	"raftsim/scenarios"
+	"raftsim/scenarios/subject"
+)
+
+// Config configures a [Runner].
+type Config struct {
+	// Subject is nil for the built-in Raft.
+	Subject *subject.Subject
+	// Known may be nil.
+	Known *triage.Known
+	// Commands returns the lines that tell how to repeat a failed run of a test.
+	Commands func(t *testing.T, r *scenarios.Result) string
+	// Explain adds the events that led to a failure.
+	Explain bool
+	// Root is the directory to which the files' paths are relative, or "" for the current one.
+	Root string
+}
+
+// Runner runs scenarios in the subtests of one test, one after another.
+type Runner struct {
+	Config
+	deadline *deadline
+}
+
+// New returns a runner for the subtests of t. It fails t if -timeout leaves no time for some of them.
+func New(t *testing.T, c Config) *Runner { return &Runner{Config: c, deadline: newDeadline(t)} }
+
+// Job is a scenario to run.
+type Job struct {
+	File scenarios.File
+	// Seeds is nil for the file's own.
+	Seeds script.Seeds
+	// UntilReached continues with the file's later seeds until every `sometimes` state is reached. Seeds must then be
+	// the file's first seeds.
+	UntilReached bool
+}
+
+// Run runs a scenario in a subtest, and reports its failures there.
+func (r *Runner) Run(t *testing.T, job Job) {
+	f := job.File
+	r.deadline.skipIfPassed(t)
+	r.checkApplies(t, f)
+	if f.Scenario.Mutant != "" {
+		r.runMutant(t, job)
+		return
+	}
+	batch := triage.NewBatch(scenarios.Options{Subject: r.Subject}, r.Known)
+	batch.Found = func(failed *scenarios.Result) {
+		r.deadline.remember(t.Name() + ": " + failed.Line() + "\n" + r.Commands(t, failed))
+	}
+	summary := batch.Sweep(r.deadline.ctx, scenarios.Job{File: f, Seeds: job.Seeds})
+	if job.UntilReached && !summary.Interrupted {
+		r.reachStates(batch, f, &summary)
+	}
+	batch.Report(t.Logf, func(failed *scenarios.Result, text string) {
+		t.Fail() // even if -run filters out the subtest
+		t.Run(fmt.Sprintf("seed=%d", failed.Seed), func(t *testing.T) {
+			r.report(t, f, failed)
+			t.Log(text)
+		})
+	})
+	for _, u := range summary.Unreached {
+		t.Errorf("%s: no seed reached %q, which the scenario lists under sometimes", u.File.Path, u.State)
+	}
+	for _, u := range summary.Unconfirmed {
+		t.Log(triage.Unconfirmed(u))
+	}
+	if summary.Interrupted {
+		seeds := job.Seeds
+		if seeds == nil || job.UntilReached {
+			seeds = f.Scenario.Seeds
+		}
+		t.Errorf("incomplete: stopped after %d of %d seeds, just before -timeout; raise it, or run fewer seeds",
+			summary.Runs, seeds.Len())
+	}
+	if reason := batch.Untested(); reason != "" && !t.Failed() {
+		t.Skip("not tested: " + reason)
+	}
+}
+
+// checkApplies ends the test unless the subject can run the file.
+func (r *Runner) checkApplies(t *testing.T, f scenarios.File) {
+	for _, notice := range f.Scenario.Notices {
+		t.Log(notice)
+	}
+	if of := f.Scenario.Subject; of != "" {
+		notice, err := r.Subject.Plays(of)
+		if err != nil {
+			t.Fatalf("cannot run %s: %v; move the file to the tests of that Raft, or remove its subject key", f.Path, err)
+		}
+		if notice != "" {
+			t.Log(notice)
+		}
+	}
+	if reason := f.Skip(r.Subject); reason != "" {
+		t.Skip(reason)
+	}
+}
+
+// reachStates runs the seeds that follow those of a summary, until every `sometimes` state is reached.
+func (r *Runner) reachStates(batch *triage.Batch, f scenarios.File, summary *scenarios.Summary) {
+	var missing []scenarios.Unreached
+	for _, e := range f.Scenario.Expect {
+		some, _ := e.Want.(script.Sometimes)
+		for _, state := range some.States {
+			if summary.Reached[f.Path][state] == 0 {
+				missing = append(missing, scenarios.Unreached{File: f, State: state})
+			}
+		}
+	}
+	place := uint64(0)
+	for seed := range f.Scenario.Seeds.All() {
+		place++
+		if place <= summary.Runs {
+			continue
+		}
+		if len(missing) == 0 {
+			break
+		}
+		if r.deadline.passed() {
+			summary.Interrupted = true
+			return
+		}
+		result := f.Run(seed, batch.Options)
+		batch.Add(result)
+		summary.Runs++
+		missing = slices.DeleteFunc(missing, func(u scenarios.Unreached) bool {
+			return slices.Contains(result.Reached, u.State)
+		})
+	}
+	summary.Unreached = missing
+}
+
+// report fails a test with a failed run. It repeats the run only if time remains.
+func (r *Runner) report(t *testing.T, f scenarios.File, failed *scenarios.Result) {
+	t.Helper()
+	if r.deadline.passed() {
+		t.Error(strings.TrimSpace(failed.Line() + "\n" + r.Commands(t, failed) + "\n" + failed.Stack))
+		return
+	}
+	r.Report(t, f, failed, scenarios.Options{Subject: r.Subject})
+}
+
+// Report fails a test with a run's failure, its commands and its artifacts. o holds the options of that run.
+func (c *Config) Report(t *testing.T, f scenarios.File, failed *scenarios.Result, o scenarios.Options) {
+	t.Helper()
+	o.Failure = failed.Selector
+	text := failed.Line() + "\n" + c.Commands(t, failed)
+	if failed.Property == verdict.Determinism { // another run would not show the same events
+		t.Error(text)
+		return
+	}
+	if c.Explain {
+		if x := f.Explain(failed.Seed, o); len(x.Lines) > 0 {
+			text += "\n" + x.Text()
+		}
+	}
+	t.Error(text)
+	if failed.Stack != "" {
+		t.Log(failed.Stack)
+	}
+	paths, err := f.WriteArtifacts(t.ArtifactDir(), failed.Seed, o)
+	if err != nil {
+		t.Error(err)
+	}
+	t.Logf("artifacts (kept with -artifacts): %v", paths)
+}
+
+// runMutant passes a scenario that names a mutant to raftsim run, which builds the mutated Raft.
+func (r *Runner) runMutant(t *testing.T, job Job) {
+	f := job.File
+	if !r.Subject.Capabilities().Has(capability.Mutants) {
+		t.Fatalf("cannot run %s: it needs the mutant %s of the built-in Raft, but this test is of %v; remove its mutant key",
+			f.Path, f.Scenario.Mutant, r.Subject)
+	}
+	if err := testcache.DependOnModule(); err != nil {
+		t.Fatal(err)
+	}
+	args := []string{"run", "raftsim/cmd/raftsim", "run"}
+	if job.Seeds != nil {
+		args = append(args, "--seeds", job.Seeds.String())
+	}
+	if r.Known != nil {
+		known, err := filepath.Abs(r.Known.Path)
+		if err != nil {
+			t.Fatal(err)
+		}
+		args = append(args, "--known", known)
+	}
+	cmd := exec.CommandContext(r.deadline.ctx, "go", append(args, "--", f.Path)...)
+	cmd.Dir, cmd.WaitDelay = r.Root, minReserve/4
+	out, err := cmd.CombinedOutput()
+	switch {
+	case err == nil:
+		t.Logf("%s", out)
+	case r.deadline.passed():
+		t.Errorf("incomplete: raftsim run %s was stopped just before -timeout; raise it\n%s", f.Path, out)
+	default:
+		t.Errorf("raftsim run %s: %v\n%s", f.Path, err, out)
+	}
+}

@@ -1,0 +1,88 @@
+package scenarios_test
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
+
+const (
+	passes = "name: other-than-the-file\nduration: 1s\nseeds: 1..2\n"
+	fails  = passes + "timeline: [{at: 0s, crash: [n1, n2]}]\nexpect: [{by: end, leader: elected}]\n"
+)
+
+// goTest runs this binary's TestScenarios in a directory that holds a user's files. It selects those named mine.
+func goTest(t *testing.T, files map[string]string, args ...string) (out string, passed bool) {
+	t.Helper()
+	dir := t.TempDir()
+	files[notRun] = "mine/listed.yaml\n"
+	for name, text := range files {
+		path := filepath.Join(dir, name)
+		require.NoError(t, os.MkdirAll(filepath.Dir(path), 0o777))
+		require.NoError(t, os.WriteFile(path, []byte(text), 0o666))
+	}
+	exe, err := os.Executable()
+	require.NoError(t, err)
+	args = append([]string{"-test.run=^TestScenarios$/^mine", "-test.short"}, args...)
+	cmd := exec.CommandContext(t.Context(), exe, args...)
+	cmd.Dir = dir
+	text, err := cmd.CombinedOutput()
+	require.NotContains(t, string(text), "panic:")
+	return string(text), err == nil
+}
+
+func TestUsersFilesAreFoundAnywhere(t *testing.T) {
+	names := []string{
+		"mine.yaml", "mine.yml", "mine-upper.YAML", "mine/testdata/a/b.yaml", "mine/_c/d.yaml", "mine/.e/.f.yaml",
+	}
+	files := map[string]string{"mine/listed.yaml": fails, "mine/.editor.yaml": "tabs: 4\n", "mine/notes.txt": fails}
+	for _, name := range names {
+		files[name] = fails
+	}
+	out, passed := goTest(t, files)
+	require.False(t, passed)
+	for _, name := range names {
+		require.Contains(t, out, "replay: raftsim replay scenarios/"+name+" --seed ")
+	}
+	require.Equal(t, len(names), strings.Count(out, "replay: "), out)
+	require.NotContains(t, out, "editor")
+}
+
+func TestUsersFilesGetTheVerdictOfRun(t *testing.T) {
+	const stop = "timeline: [{during: 500ms..800ms, stop: all}]\n"
+	for name, c := range map[string]struct {
+		text, want string
+		passes     bool
+	}{
+		"pass":          {passes, "--- PASS: TestScenarios/mine", true},
+		"shrunk":        {strings.Replace(fails, "}]\nexpect: [", "}]\nexpect: [{violates: leader-elected}, ", 1), "--- PASS", true},
+		"not exercised": {passes + stop, "not exercised in any of the 2 runs that passed: line 4: stop", true},
+		"inconclusive":  {passes + stop + `expect: [{elections: "> 9"}]`, "cannot check counts", false},
+		"invalid":       {"name: x\n", "duration is missing", false},
+		"other subject": {passes + "subject: etcd\n", "recorded with etcd", false},
+		"sometimes":     {passes + "expect: [{sometimes: all-down}]", `no seed reached "all-down"`, false},
+		"all its seeds": {strings.Replace(fails, "1..2", "1..12", 1), "12 of 12 runs failed", false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			out, passed := goTest(t, map[string]string{"mine.yaml": c.text}, "-test.v")
+			require.Equal(t, c.passes, passed, out)
+			require.Contains(t, out, c.want)
+		})
+	}
+}
+
+func TestFailuresBeforeTheTimeoutAreReported(t *testing.T) {
+	if testing.Short() {
+		t.Skip("waits for a timeout")
+	}
+	files := map[string]string{"mine-a.yaml": fails, "mine-b.yaml": passes}
+	out, passed := goTest(t, files, "-seeds=1..1000000000", "-test.timeout=4s")
+	require.False(t, passed)
+	require.Contains(t, out, "replay: raftsim replay scenarios/mine-a.yaml --seed ")
+	require.Regexp(t, `stopped after [1-9]\d* of 1000000000 seeds`, out)
+	require.Contains(t, out, "-timeout left no time for TestScenarios/mine-b")
+}
