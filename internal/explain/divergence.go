@@ -42,6 +42,23 @@ func (t *Trace) diverged(event uint64, message string) *Divergence {
 	return d
 }
 
+// RecordedFailure returns the property that the run of a trace violated, or "" if it violated none.
+func RecordedFailure(path string) (string, error) {
+	t, err := OpenTrace(path)
+	if err != nil {
+		return "", err
+	}
+	defer t.Close()
+	outcome := t.diverged(0, "")
+	if err := t.broken(); err != nil {
+		return "", err
+	}
+	if outcome.Property == "" && !outcome.Passed {
+		return "", fmt.Errorf("%s: the trace does not record a failure; it is truncated, or its run was stopped early", path)
+	}
+	return outcome.Property, nil
+}
+
 // differs reports the first event that is not the recorded one. Either line is empty if that run had ended.
 func (t *Trace) differs(event uint64, then, now, by string) error {
 	at := t.line

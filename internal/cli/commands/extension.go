@@ -28,7 +28,7 @@ type Extension struct {
 }
 
 // SubjectCommands are the commands that accept the flags that select a subject.
-var SubjectCommands = []string{"run", "replay", "shrink", "fuzz", "sweep"}
+var SubjectCommands = []string{"run", "replay", "shrink", "retest", "fuzz", "sweep"}
 
 // addSubjectFlags declares the flags that select a subject, unless the program was built with one.
 func addSubjectFlags(cmd *cobra.Command, s Streams) {

@@ -36,7 +36,7 @@ var commandGroups = []struct {
 	title string
 	names []string
 }{
-	{"Test a Raft", []string{"run", "list", "replay", "shrink", "fuzz", "sweep"}},
+	{"Test a Raft", []string{"run", "list", "replay", "shrink", "retest", "fuzz", "sweep"}},
 	{"Other inputs", []string{"merge", "check", "live", "exec", "go", "server", "wire"}},
 	{"Reference", []string{"docs", "schema"}},
 	{"Work on raftsim", []string{"mutants", "bench", "spec"}},

@@ -76,17 +76,23 @@ func (r *oneRun) lacksFailure(s Streams, res *scenarios.Result) bool {
 	return true
 }
 
+// requireCheck rejects a value of --failure that names neither a property nor one of the other checks.
+func requireCheck(id string, others ...string) error {
+	check, _, _ := strings.Cut(id, "/")
+	if known := append(script.Properties(), others...); id != "" && !slices.Contains(known, check) {
+		return fmt.Errorf("--failure %s: unknown check; want one of %s", Quoted(check), strings.Join(known, ", "))
+	}
+	return nil
+}
+
 // resolve selects a run from a scenario or a trace. If the file names a mutant, it switches to that build.
 func (f *selectionFlags) resolve(ctx context.Context, s Streams, path string, m *mutantFlag,
 	o scenarios.Options) (oneRun, error) {
 	if f.seed.Given && f.search.Given {
 		return oneRun{}, errors.New("--seed and --search both select the seed; use only one")
 	}
-	check, _, _ := strings.Cut(f.failure, "/")
-	known := append(script.Properties(), string(scenarios.Error), failure.CannotCheck.Check)
-	if f.failure != "" && !slices.Contains(known, check) {
-		return oneRun{}, fmt.Errorf("--failure %s: unknown check; want one of %s",
-			Quoted(check), strings.Join(known, ", "))
+	if err := requireCheck(f.failure, string(scenarios.Error), failure.CannotCheck.Check); err != nil {
+		return oneRun{}, err
 	}
 	o.Mutant, o.Failure = Mutated, f.failure
 	trace, err := scenarios.OpenTrace(path)

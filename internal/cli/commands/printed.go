@@ -38,7 +38,7 @@ func (p program) stored(line string) cmdline.Command {
 
 // mention matches a command in prose: what precedes the program's name, and the word that follows it.
 var mention = regexp.MustCompile("(^|[\\s\"'(`])" + cmdline.DefaultProgram + ` ((?:bench|check|completion|docs|exec|` +
-	`fuzz|go|help|list|live|merge|mutants|replay|run|schema|server|shrink|spec|sweep|wire)\b|COMMAND|--)`)
+	`fuzz|go|help|list|live|merge|mutants|replay|retest|run|schema|server|shrink|spec|sweep|wire)\b|COMMAND|--)`)
 
 // inProse completes the commands that a help text or a message mentions. Prose is written for raftsim, also in packages
 // that do not know the program.

@@ -1,0 +1,127 @@
+package retest
+
+import (
+	"context"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/campaign/scenariotest"
+	"raftsim/raft"
+	"raftsim/raft/replica"
+	"raftsim/scenarios"
+)
+
+// passProbability computes directly what [Rate.needed] derives from the beta function.
+func passProbability(r Rate, passes uint64) float64 {
+	p := 1.0
+	for i := range passes {
+		p *= float64(r.Runs-r.Failed+1+i) / float64(r.Runs+2+i)
+	}
+	return p
+}
+
+func TestNeededIsTheFirstCountBelowTheRisk(t *testing.T) {
+	require.EqualValues(t, 13, Rate{1, 1}.needed())
+	require.EqualValues(t, minRuns, Rate{10, 10}.needed())
+	require.EqualValues(t, 90, neededForOneIn(20))
+	for _, r := range []Rate{{1, 1}, {1, 2}, {2, 10}, {1, 50}, {7, 200}, {1, 12345}} {
+		require.LessOrEqual(t, passProbability(r, r.needed()), luck*1.0001, r)
+		require.Greater(t, passProbability(r, r.needed()-1), luck*0.9999, r)
+	}
+}
+
+func TestParseRate(t *testing.T) {
+	r, err := ParseRate("3/10")
+	require.NoError(t, err)
+	require.Equal(t, Rate{3, 10}, r)
+	for _, text := range []string{"", "3", "0/10", "11/10", "-1/2", "1/2/3", "30%"} {
+		_, err := ParseRate(text)
+		require.Error(t, err, text)
+	}
+}
+
+const failover = `
+duration: 2s
+clients: {count: 2, rate: 20/s}
+timeline:
+  - {during: 1s..1300ms, crash: leader}
+expect:
+  - always: safety
+  - history: linearizable
+`
+
+func panicFailure(t *testing.T, scenario string) *Failure {
+	example := Example{File: scenariotest.Parse(t, scenario), Seeds: []uint64{1}, Faults: []string{"crash"}}
+	return &Failure{Check: "no-panic", Code: "panic", Rate: Rate{2, 10}, Examples: []Example{example}}
+}
+
+// panicsInOneOf makes n1 panic at its first boot in about one run of n.
+func panicsInOneOf(n uint64) scenarios.Options {
+	return scenarios.Options{Boot: func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+		if id == 1 && env.Now() == 0 && env.Draw("bug", n) == n-1 {
+			panic("bug")
+		}
+		return replica.New(o)(id, env)
+	}}
+}
+
+func TestPassingSeedIsNoFix(t *testing.T) {
+	f, o := panicFailure(t, failover), Options{Run: panicsInOneOf(4)}
+	e := &f.Examples[0]
+	for e.File.Run(e.Seeds[0], o.Run).Verdict != scenarios.Pass {
+		e.Seeds[0]++
+	}
+	r := Run(t.Context(), f, o)
+	require.Equal(t, StillFails, r.Outcome)
+	require.Greater(t, r.Runs, uint64(1))
+	require.Equal(t, "no-panic", e.File.Run(r.Failed.Seed, o.Run).Property)
+}
+
+func TestFixedBuildIsGone(t *testing.T) {
+	f := panicFailure(t, failover)
+	for _, workers := range []int{1, 3} {
+		r := Run(t.Context(), f, Options{Workers: workers})
+		require.Equal(t, Result{Outcome: Gone, Needed: 37, Runs: 37, Provoked: 37}, r)
+	}
+}
+
+func TestMissingSituationIsInconclusive(t *testing.T) {
+	// No leader exists yet, so the crash has no effect.
+	const ineffective = "duration: 100ms\ntimeline:\n  - {at: 1ms, crash: leader}\n"
+	f := panicFailure(t, ineffective)
+	r := Run(t.Context(), f, Options{})
+	require.Equal(t, Inconclusive, r.Outcome)
+	require.Contains(t, r.Reason, "the situation arose in 0 of 74 runs")
+
+	f = panicFailure(t, "duration: 1s\n")
+	f.Check, f.Code = "linearizability", ""
+	r = Run(t.Context(), f, Options{})
+	require.Equal(t, Inconclusive, r.Outcome)
+	require.Contains(t, r.Reason, "linearizability was not checked")
+}
+
+func TestOtherFailureIsInconclusive(t *testing.T) {
+	f := panicFailure(t, failover)
+	f.Check, f.Code = "election-safety", "two-leaders"
+	r := Run(t.Context(), f, Options{Run: panicsInOneOf(4)})
+	require.Equal(t, Inconclusive, r.Outcome)
+	require.Equal(t, "no-panic", r.Failed.Property)
+
+	// A failure that is retested separately only takes runs away.
+	r = Run(t.Context(), f, Options{Run: panicsInOneOf(4), Others: []Failure{*panicFailure(t, failover)}})
+	require.Equal(t, Gone, r.Outcome, r.Reason)
+	require.Less(t, r.Provoked, r.Runs)
+}
+
+func TestTooFewRunsAreInconclusive(t *testing.T) {
+	f := panicFailure(t, failover)
+	r := Run(t.Context(), f, Options{Limit: 20})
+	require.Equal(t, Inconclusive, r.Outcome)
+	require.True(t, r.OverLimit)
+
+	ctx, cancel := context.WithCancel(t.Context())
+	r = Run(ctx, f, Options{Workers: 1, Each: func(*Result) { cancel() }})
+	require.Equal(t, Inconclusive, r.Outcome)
+	require.Equal(t, "interrupted after 1 of 37 runs", r.Reason)
+}

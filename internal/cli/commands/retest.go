@@ -1,0 +1,207 @@
+package commands
+
+import (
+	"cmp"
+	"context"
+	"errors"
+
+	"github.com/spf13/cobra"
+
+	"raftsim/internal/campaign/retest"
+	"raftsim/internal/campaign/triage"
+	"raftsim/internal/util/cmdline"
+	"raftsim/scenarios"
+)
+
+// retestFlags are the flags of `raftsim retest`.
+type retestFlags struct {
+	seed    Optional[uint64]
+	failure string
+	failed  Optional[retest.Rate]
+	runs    Optional[int]
+	workers Optional[int]
+	known   Optional[string]
+	json    bool
+	mutant  mutantFlag
+	// options are given to every run.
+	options scenarios.Options
+}
+
+// maxRetestRuns bounds --runs.
+const maxRetestRuns = 1_000_000_000
+
+func retestCommand(s Streams) *cobra.Command {
+	var f retestFlags
+	f.options.Subject, f.options.Elsewhere = s.Subject, s.elsewhere
+	cmd := &cobra.Command{
+		Use:   "retest FILE…",
+		Short: "Check whether a new build has fixed saved failures",
+		Long: `Run saved failures on a new build, with enough seeds to tell a fix from luck.
+
+Any edit gives a seed another run, so one passing replay proves nothing. retest runs the saved
+seeds, and then others until an unfixed build would have failed with a probability of 99%, given how
+often the old build failed. For each failure it answers:
+
+  still fails    a run has the same check and code (exit code 1)
+  gone           no run failed, although the situation arose (exit code 0)
+  inconclusive   the situation no longer arose, or the build fails in another way (exit code 3)
+
+FILE is a results file of raftsim fuzz, the output of raftsim run --json, a trace, a minimal file
+from raftsim shrink, or any scenario. A trace or scenario does not say how often the old build
+failed; give --failed, or retest assumes 1 run in 20 for a server and 1 in 200 otherwise.`,
+		Example: `  raftsim retest night.jsonl                 every failure of a campaign
+  raftsim retest trace.txt minimal.yaml
+  raftsim retest my.yaml --failed 3/200      the old build failed 3 of 200 runs`,
+		Args: func(_ *cobra.Command, args []string) error {
+			if len(args) == 0 {
+				return errors.New("retest requires a results file, a trace or a scenario")
+			}
+			return nil
+		},
+		ValidArgsFunction: completeFiles,
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if err := f.mutant.become(cmd.Context(), s); err != nil {
+				return err
+			}
+			return retestAll(cmd.Context(), s, args, &f)
+		},
+	}
+	AddOptional(cmd, &f.seed, "seed", "seed", readSeed, "a seed with which the old build failed the scenario")
+	cmd.Flags().StringVar(&f.failure, "failure", "", "retest only this failure: `check[/code]`")
+	AddOptional(cmd, &f.failed, "failed", "k/n", retest.ParseRate, "the old build failed k of n runs")
+	AddOptional(cmd, &f.runs, "runs", "n", ReadCount(maxRetestRuns),
+		"limit of runs per failure (default: 1000 for a server, else 100000)")
+	AddOptional(cmd, &f.workers, "workers", "n", ReadCount(mostWorkers),
+		"number of parallel runs (default: one per CPU)")
+	addKnownFlag(cmd, &f.known)
+	cmd.Flags().BoolVar(&f.json, "json", false, "print one JSON object per failure")
+	f.mutant.add(cmd, s)
+	addSubjectFlags(cmd, s)
+	return cmd
+}
+
+// retestRecord is the answer for one failure, as --json prints it.
+type retestRecord struct {
+	Failure      string         `json:"failure"`
+	Outcome      retest.Outcome `json:"outcome"`
+	Before       retest.Rate    `json:"before,omitzero"`
+	AssumedOneIn uint64         `json:"assumed_one_in,omitempty"`
+	Needed       uint64         `json:"needed"`
+	Runs         uint64         `json:"runs"`
+	Provoked     uint64         `json:"provoked"`
+	Reason       string         `json:"reason,omitempty"`
+	Detail       string         `json:"detail,omitempty"`
+	Replay       string         `json:"replay,omitempty"`
+}
+
+func retestAll(ctx context.Context, s Streams, paths []string, f *retestFlags) error {
+	known, err := triage.LoadKnown(f.known.Value)
+	if err != nil {
+		return err
+	}
+	saved, all, err := f.load(ctx, s, paths, known)
+	if err != nil {
+		return err
+	}
+	if len(saved) == 0 {
+		s.Sayf("there is nothing to retest: no saved violation%s\n", f.selection())
+		return Exit(ExitNothingRan)
+	}
+	o := retest.Options{
+		Run: f.options, Workers: f.workers.Value, Limit: uint64(f.runs.Value), Known: known, Others: all,
+	}
+	o.Run.Mutant = Mutated
+	counts := map[retest.Outcome]uint64{}
+	code := Exit(ExitPass)
+	for i := range saved {
+		result := retestOne(ctx, s, &saved[i], o)
+		counts[result.Outcome]++
+		if err := f.print(s, &saved[i], &result); err != nil {
+			return err
+		}
+		if result.Failed != nil && result.Failed.Verdict == scenarios.Error {
+			code = ExitUsage
+		}
+	}
+	if len(saved) > 1 {
+		s.ForReport(f.json).Printf("\n%s: %d gone, %d still failing, %d inconclusive\n",
+			Count(uint64(len(saved)), "failure"), counts[retest.Gone], counts[retest.StillFails], counts[retest.Inconclusive])
+	}
+	switch {
+	case counts[retest.StillFails] > 0:
+		code = ExitViolation
+	case counts[retest.Inconclusive] > 0:
+		code = cmp.Or(code, ExitInconclusive)
+	}
+	return End(code)
+}
+
+// selection describes the flags that leave saved failures out.
+func (f *retestFlags) selection() string {
+	switch {
+	case f.failure != "":
+		return " matches --failure " + ShellWord(f.failure)
+	case f.known.Given:
+		return " is new to --known"
+	}
+	return ""
+}
+
+// retestName names a failure, or its scenario if any violation matches.
+func retestName(saved *retest.Failure) string { return cmp.Or(saved.ID(), saved.Examples[0].File.Path) }
+
+// retestOne retests a failure with a progress line.
+func retestOne(ctx context.Context, s Streams, saved *retest.Failure, o retest.Options) retest.Result {
+	p := newProgress(s, 1)
+	defer p.Stop()
+	o.Each = func(r *retest.Result) {
+		p.Update(func() { p.total = max(r.Needed, r.Runs) })
+		p.step(retestName(saved), false)
+	}
+	return retest.Run(ctx, saved, o)
+}
+
+func (f *retestFlags) print(s Streams, saved *retest.Failure, r *retest.Result) error {
+	if f.json {
+		record := retestRecord{
+			Failure: retestName(saved), Outcome: r.Outcome, Before: saved.Rate, AssumedOneIn: r.AssumedOneIn,
+			Needed: r.Needed, Runs: r.Runs, Provoked: r.Provoked, Reason: r.Reason,
+		}
+		if r.Failed != nil {
+			record.Detail, record.Replay = r.Failed.Line(), s.forOthers(f.mutant.replay(r.Failed))
+		}
+		return s.PrintJSON(record)
+	}
+	switch r.Outcome {
+	case retest.StillFails:
+		s.Printf("%s: %s, in run %d\n", s.paint(red, string(r.Outcome)), retestName(saved), r.Runs)
+	case retest.Gone:
+		s.Printf("%s: %s\n  no failure in %s; the situation arose in %d\n", s.paint(green, string(r.Outcome)),
+			retestName(saved), Count(r.Runs, "run"), r.Provoked)
+		if saved.Rate.Known() {
+			s.Printf("  the old build failed %d of %s\n", saved.Rate.Failed, Count(saved.Rate.Runs, "run"))
+		} else {
+			s.Printf("  this covers a bug that fails at least 1 run in %d; --failed gives the old build's rate\n",
+				r.AssumedOneIn)
+		}
+	case retest.Inconclusive:
+		s.Printf("%s: %s\n  %s\n", s.paint(yellow, string(r.Outcome)), retestName(saved), r.Reason)
+	}
+	if r.Failed != nil {
+		s.Printf("  %s\n  replay: %s\n", r.Failed.Line(), s.ForUser(f.mutant.replay(r.Failed)))
+	}
+	if r.OverLimit {
+		s.Printf("  pass --runs %d, or retest a minimal file, which fails more often\n", 2*r.Needed)
+	}
+	return nil
+}
+
+// retest returns the command that checks a fix of a run's failure, which occurred at a rate in its scenario.
+func (f *mutantFlag) retest(r *scenarios.Result, rate retest.Rate) cmdline.Command {
+	if r.Verdict != scenarios.Violation || r.Property == scenarios.ExpectedViolation || !rate.Known() {
+		return cmdline.Command{}
+	}
+	id := (&retest.Failure{Check: r.Property, Code: r.Code}).ID()
+	c := cmdline.Command{Verb: "retest", Scenario: r.File, Seeds: cmdline.Seed(r.Seed), Failure: id}
+	return f.with(c.With("--failed", rate.String()))
+}

@@ -1,0 +1,291 @@
+package commands
+
+import (
+	"bufio"
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"slices"
+	"strings"
+
+	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/transform"
+
+	"raftsim/internal/campaign/fuzz"
+	"raftsim/internal/campaign/retest"
+	"raftsim/internal/campaign/triage"
+	"raftsim/internal/engine/verdict"
+	tell "raftsim/internal/explain"
+	"raftsim/internal/failure"
+	"raftsim/internal/model/script"
+	"raftsim/internal/util/cmdline"
+	"raftsim/scenarios"
+)
+
+// This file reads the failures that retest takes: from results files, run --json, traces and scenarios.
+
+// load reads the saved failures, and returns those that the flags select and all of them.
+func (f *retestFlags) load(
+	ctx context.Context, s Streams, paths []string, known *triage.Known,
+) (selected, all []retest.Failure, err error) {
+	check, code, _ := strings.Cut(f.failure, "/")
+	if err := requireCheck(f.failure, verdict.Determinism); err != nil {
+		return nil, nil, err
+	}
+	if code != "" && check != script.Assertion && check != verdict.Determinism && failure.Lookup(check, code) == nil {
+		return nil, nil, fmt.Errorf("--failure %s: unknown code; raftsim docs %s lists the codes",
+			Quoted(f.failure), check)
+	}
+	paths, err = resultFiles(paths)
+	if err != nil {
+		return nil, nil, err
+	}
+	var campaigns []string
+	for _, path := range paths {
+		var found []retest.Failure
+		switch start := startOf(path); {
+		case bytes.HasPrefix(start, []byte(`{"raftsim_fuzz":`)):
+			campaigns = append(campaigns, path)
+		case bytes.HasPrefix(start, []byte(`{"scenario":`)):
+			found, err = failuresOfRecords(s, path)
+		default:
+			found, err = f.failuresOfFile(s, path)
+		}
+		if err != nil {
+			return nil, nil, err
+		}
+		all = append(all, found...)
+	}
+	ofCampaigns, err := failuresOfCampaigns(s, campaigns, known)
+	if err != nil {
+		return nil, nil, err
+	}
+	all = append(all, ofCampaigns...)
+	var files []scenarios.File
+	for _, one := range all {
+		one.Check, one.Code = cmp.Or(one.Check, check), cmp.Or(one.Code, code)
+		if one.Check != cmp.Or(check, one.Check) || one.Code != cmp.Or(code, one.Code) {
+			continue
+		}
+		one.Rate = cmp.Or(f.failed.Value, one.Rate)
+		selected = append(selected, one)
+		for _, e := range one.Examples {
+			files = append(files, e.File)
+		}
+	}
+	return selected, all, f.mutant.asFilesSay(ctx, s, files)
+}
+
+// openText opens a file as UTF-8, whether it has a byte-order mark or is UTF-16, as PowerShell's redirection writes.
+func openText(path string) (io.Reader, io.Closer, error) {
+	file, err := os.Open(path)
+	if err != nil {
+		return nil, nil, err
+	}
+	return transform.NewReader(file, unicode.BOMOverride(transform.Nop)), file, nil
+}
+
+// startOf returns the first bytes of a regular file, or nil. The file's reader reports any error.
+func startOf(path string) []byte {
+	if !isRegularFile(path) {
+		return nil
+	}
+	text, file, err := openText(path)
+	if err != nil {
+		return nil
+	}
+	start, err := io.ReadAll(io.LimitReader(text, 64))
+	if errors.Join(err, file.Close()) != nil {
+		return nil
+	}
+	return start
+}
+
+// failureFor returns the failure with a check and code, which it adds if there is none.
+func failureFor(all *[]retest.Failure, check, code string) *retest.Failure {
+	i := slices.IndexFunc(*all, func(f retest.Failure) bool { return f.Check == check && f.Code == code })
+	if i < 0 {
+		i, *all = len(*all), append(*all, retest.Failure{Check: check, Code: code})
+	}
+	return &(*all)[i]
+}
+
+// isRetestable reports whether a saved result is a violation by the subject.
+func isRetestable(outcome, check string) bool {
+	return outcome == string(scenarios.Violation) && check != scenarios.ExpectedViolation
+}
+
+// failuresOfCampaigns reads results files. Groups that differ only in a panic's site or message become one failure,
+// because an edit changes both.
+func failuresOfCampaigns(s Streams, paths []string, known *triage.Known) ([]retest.Failure, error) {
+	if len(paths) == 0 {
+		return nil, nil
+	}
+	report, err := fuzz.Merge(paths)
+	if err != nil {
+		return nil, err
+	}
+	if _, err := s.Subject.Plays(report.Subject); err != nil {
+		return nil, fmt.Errorf("cannot retest %s: %w", paths[0], err)
+	}
+	var all []retest.Failure
+	for _, g := range report.Groups {
+		if !isRetestable(g.Verdict, g.Property) {
+			s.Sayf("not retested, because it is no violation of the subject: %s\n", g.Failures[0].Line)
+			continue
+		}
+		if known.Match(symptomOf(&g.Failures[0])) != nil {
+			continue
+		}
+		one := failureFor(&all, g.Property, g.Code)
+		one.Rate = retest.Rate{Failed: min(one.Rate.Failed+g.Count, report.Runs), Runs: report.Runs}
+		for _, saved := range g.Failures {
+			file, err := scenarios.Parse(fmt.Sprintf("%s:%d", saved.Path, saved.Place), []byte(saved.Scenario))
+			if saved.Scenario == "" { // an early release saved only the seed
+				useSaved(&saved)
+				file, err = scenarios.LoadFor(s.Subject, cmdline.Parse(saved.Replay).Scenario)
+			}
+			if err != nil {
+				return nil, err
+			}
+			one.Examples = append(one.Examples, retest.Example{File: file, Seeds: []uint64{saved.Seed}, Faults: saved.Faults})
+		}
+	}
+	return all, nil
+}
+
+// maxRecordLine bounds a line of run --json.
+const maxRecordLine = 16 << 20
+
+// readRecords calls each for every line that run --json has printed.
+func readRecords(path string, each func(*Record) error) (err error) {
+	text, file, err := openText(path)
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, file.Close()) }()
+	lines := bufio.NewScanner(text)
+	lines.Buffer(nil, maxRecordLine)
+	for n := 1; lines.Scan(); n++ {
+		if len(bytes.TrimSpace(lines.Bytes())) == 0 {
+			continue
+		}
+		var r Record
+		if err := json.Unmarshal(lines.Bytes(), &r); err != nil {
+			return fmt.Errorf("%s:%d: not a record of raftsim run --json; save only its standard output: %w", path, n, err)
+		}
+		if err := each(&r); err != nil {
+			return fmt.Errorf("%s:%d: %w", path, n, err)
+		}
+	}
+	return lines.Err()
+}
+
+// failuresOfRecords reads the output of run --json. A failure's rate covers the scenarios that showed it.
+func failuresOfRecords(s Streams, path string) ([]retest.Failure, error) {
+	var all []retest.Failure
+	runs, passes := map[string]uint64{}, map[string]uint64{}
+	err := readRecords(path, func(r *Record) error {
+		if _, err := s.Subject.Plays(r.Subject); err != nil {
+			return err
+		}
+		name := scenarioOfCommand(r.Replay)
+		runs[name]++
+		if r.Verdict == string(scenarios.Pass) {
+			passes[name]++
+		}
+		failures := r.Failures
+		if len(failures) == 0 {
+			failures = []failureRecord{{Verdict: r.Verdict, Property: r.Property, Code: r.Code, Known: r.Known}}
+		}
+		for _, saved := range failures {
+			if !isRetestable(saved.Verdict, saved.Property) || saved.Known {
+				continue
+			}
+			one := failureFor(&all, saved.Property, saved.Code)
+			i := slices.IndexFunc(one.Examples, func(e retest.Example) bool { return e.File.Path == name })
+			if i < 0 {
+				file, err := scenarios.LoadFor(s.Subject, name)
+				if err != nil {
+					return err
+				}
+				file.Path = name
+				i, one.Examples = len(one.Examples), append(one.Examples, retest.Example{File: file})
+			}
+			if e := &one.Examples[i]; !slices.Contains(e.Seeds, r.Seed) {
+				e.Seeds = append(e.Seeds[:min(len(e.Seeds), maxSavedSeeds-1)], r.Seed)
+				one.Rate.Failed++
+			}
+		}
+		return nil
+	})
+	for i := range all {
+		one := &all[i]
+		for _, e := range one.Examples {
+			// fuzz --json prints only the failures of its generator, so their rate is unknown.
+			if name := e.File.Path; passes[name] == 0 && strings.HasPrefix(name, scenarios.Fuzz) {
+				one.Rate = retest.Rate{}
+				break
+			}
+			one.Rate.Runs += runs[e.File.Path]
+		}
+	}
+	return all, err
+}
+
+// maxSavedSeeds bounds the seeds that are kept of one scenario.
+const maxSavedSeeds = 5
+
+// scenarioOfCommand returns the scenario that a stored command runs.
+func scenarioOfCommand(line string) string { return cmp.Or(cmdline.Parse(line).Scenario, line) }
+
+// failuresOfFile reads a trace or a scenario.
+func (f *retestFlags) failuresOfFile(s Streams, path string) ([]retest.Failure, error) {
+	trace, err := scenarios.OpenTrace(path)
+	if err == nil {
+		defer trace.Close()
+		return f.failureOfTrace(s, trace)
+	}
+	if !errors.Is(err, scenarios.ErrNoTrace) {
+		return nil, err
+	}
+	file, err := LoadOne(s, path)
+	if err != nil {
+		return nil, err
+	}
+	one := retest.Failure{Examples: []retest.Example{{File: file}}}
+	seeds := file.Scenario.Seeds
+	for _, e := range file.Scenario.Expect {
+		if v, ok := e.Want.(script.Violates); ok {
+			one.Check, one.Code = v.Property, v.Code
+		}
+	}
+	// shrink lists the first seeds only if all of them fail. A single seed was selected for failing.
+	if one.Check != "" && len(seeds) == 1 && seeds[0].First == 1 && seeds.Len() > 1 {
+		one.Rate = retest.Rate{Failed: seeds.Len(), Runs: seeds.Len()}
+	}
+	switch {
+	case f.seed.Given:
+		one.Examples[0].Seeds = []uint64{f.seed.Value}
+	case one.Check != "" || seeds.Len() == 1:
+		one.Examples[0].Seeds = []uint64{seeds[0].First}
+	}
+	return []retest.Failure{one}, nil
+}
+
+// failureOfTrace reads a trace. It records the failed check, so every code of that check matches.
+func (f *retestFlags) failureOfTrace(s Streams, t *scenarios.Trace) ([]retest.Failure, error) {
+	if _, err := s.Subject.Plays(t.Subject); err != nil {
+		return nil, fmt.Errorf("cannot retest %s: %w", t.File.Path, err)
+	}
+	check, err := tell.RecordedFailure(t.File.Path)
+	if err != nil || check == "" {
+		return nil, err
+	}
+	return []retest.Failure{{Check: check, Examples: []retest.Example{{File: t.File, Seeds: []uint64{t.Seed}}}}}, nil
+}
