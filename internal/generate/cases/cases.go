@@ -102,7 +102,7 @@ func At(path string) *Case {
 	path, _, _ = strings.Cut(path, ":")
 	match := func(c Case) bool { return c.Path() == path }
 	if strings.HasPrefix(path, RuleGroup+"/") {
-		return find(Rules(), match)
+		return find(ruleCases(), match)
 	}
 	return find(All(), match)
 }

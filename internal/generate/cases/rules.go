@@ -2,6 +2,7 @@ package cases
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"raftsim/internal/model/capability"
@@ -16,9 +17,11 @@ const RuleGroup = "rules"
 // ruleKeys is the number of keys in a rule's scenario. Each write takes the next one, so that its loss shows.
 const ruleKeys = 24
 
-// Rules returns a case for each rule of Raft. Its cluster starts without faults, and the expectation `rule` does the
-// rest.
-func Rules() (all []Case) {
+// Rules returns a case for each rule of Raft, except those of later stages. Its cluster starts without faults, and the
+// expectation `rule` does the rest.
+func Rules() []Case { return slices.DeleteFunc(ruleCases(), func(c Case) bool { return c.Rule.Later }) }
+
+func ruleCases() (all []Case) {
 	for _, r := range rule.All() {
 		all = append(all, Case{
 			Name: r.Name, Title: r.Title, Rule: &r, about: r.About, write: func(w *writer) { w.rule(&r) },

@@ -53,6 +53,8 @@ const (
 	Snapshots         = "snapshots"
 	AnswerAfterCommit = "answer-after-commit"
 	FreshReads        = "fresh-reads"
+	IdenticalReplicas = "identical-replicas"
+	SnapshotRecovery  = "snapshot-recovery"
 )
 
 // Rule is one rule of the Raft paper.
@@ -65,6 +67,8 @@ type Rule struct {
 	// Nodes is the cluster size for the test, if the size is free.
 	Nodes int
 	Needs Need
+	// Later is set for a costly test, which a later stage of the default run makes. It is not in the group of rules.
+	Later bool
 	// Situations lists the [Situation].What of every situation that must occur before the rule counts as held.
 	Situations []string
 	// Check is the invariant that a breach violates, or "" if clients see it. Code is the code under which the wire
