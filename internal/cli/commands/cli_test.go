@@ -96,7 +96,7 @@ func records(t *testing.T, out string) []Record {
 	t.Helper()
 	var all []Record
 	for line := range strings.Lines(out) {
-		var r Record
+		var r replayRecord
 		d := json.NewDecoder(strings.NewReader(line))
 		d.DisallowUnknownFields()
 		require.NoError(t, d.Decode(&r), line)
@@ -104,7 +104,7 @@ func records(t *testing.T, out string) []Record {
 		var fields map[string]any
 		require.NoError(t, json.Unmarshal([]byte(line), &fields))
 		require.GreaterOrEqual(t, len(fields), 15, line)
-		all = append(all, r)
+		all = append(all, r.Record)
 	}
 	return all
 }

@@ -17,6 +17,32 @@ func Topics() []reference.Topic {
 		topic("the failure codes of each check", reference.Codes()),
 		topic("the reasons for which a check is weakened", reference.Exemptions()),
 		topic("the exit codes and verdicts", exitCodes()),
+		topic("the words of a result, such as held and partly", outcomes()),
+		{Name: "json", About: "the fields that --json prints", Tables: []reference.Table{
+			runFields, replayFields, retestFields,
+		}},
+	}
+}
+
+func outcomes() reference.Table {
+	return reference.Table{
+		Name: "outcomes", Title: "The outcomes of a case, a rule and a whole run.", Header: []string{"outcome", "meaning"},
+		Rows: [][]string{
+			{"held", "Every situation that the rule requires arose, in a way that would have revealed a node " +
+				"that breaks it, and nothing failed. Other situations were not tested."},
+			{"partly", "Nothing failed, but a required situation did not arise, so a bug may remain. " +
+				"The line names it and says why. The exit code is unaffected."},
+			{"not provoked", "None of the rule's situations arose."},
+			{"not checkable", "The subject lacks the evidence that the rule needs, such as a client."},
+			{"not tested", "The case took place in no run."},
+			{"not run", "The command ended first, or skipped the stage after a failure."},
+			{"FAIL", "A check failed. A failure counts for the rule that it breaks, whichever scenario found it."},
+			{"known", "Every failure on this line is accepted by --known."},
+			{"pass", "Nothing failed. On the last line, see how many rules held."},
+			{"incomplete", "Nothing failed, but replication or durability was not tested. The exit code is 0."},
+			{"inconclusive", "Nothing failed, but a requested check could not be made, or too little was tested."},
+			{"error", "A run could not be executed, which says nothing about the subject."},
+		},
 	}
 }
 

@@ -96,7 +96,7 @@ each branch N times with different random choices, and counts the reruns that fa
 	cmd.Flags().BoolVar(&f.step, "step", false, "step through the events interactively")
 	AddOptional(cmd, &f.at, "at", "time", readTime, "stop at this virtual time and print every node's state")
 	AddOptional(cmd, &f.event, "event", "id", readEvent, "stop after this event and print every node's state")
-	cmd.Flags().BoolVar(&f.json, "json", false, "print the run as one JSON object")
+	cmd.Flags().BoolVar(&f.json, "json", false, "print the run, its explanation and the other views as one JSON object")
 	AddFile(cmd, &f.history, "history", "write the client history to this file, for raftsim check")
 	AddFile(cmd, &f.picture, "picture", "write an HTML view of a linearizability violation to this file")
 	if s.Extension.AddSubjectFlags != nil || s.Subject.Capabilities().Has(capability.DataDirectory) {
@@ -115,8 +115,6 @@ func replay(ctx context.Context, s Streams, path string, f replayFlags) error {
 	switch {
 	case f.at.Given && f.event.Given:
 		return errors.New("--at and --event both set the stopping point; use only one")
-	case f.json && !f.summarizes():
-		return errors.New("--json cannot be combined with --log, --trace, --at or --event")
 	case f.step && (f.odds.Given || f.json || !f.summarizes() || f.history.Given || f.picture.Given || f.report.wanted()):
 		return errors.New("--step is interactive and cannot be combined with other output flags")
 	}
@@ -158,7 +156,7 @@ func replay(ctx context.Context, s Streams, path string, f replayFlags) error {
 	if f.log.wanted() {
 		o.Log = log.line
 	}
-	if f.trace {
+	if f.trace && !f.json {
 		head := run.with(scenarios.Options{Mutant: f.mutant.argument, Subject: s.Subject})
 		s.Printf("%s", file.TraceHeadOf(seed, head, Source()))
 		o.Trace = func(e *sim.Event) { s.Printf("%s\n", scenarios.TraceLine(e)) }
@@ -167,7 +165,7 @@ func replay(ctx context.Context, s Streams, path string, f replayFlags) error {
 	if !f.log.wanted() && !f.trace {
 		played = s.Busy(fmt.Sprintf("running %s with seed %d", file.Scenario.Name, seed))
 	}
-	if f.at.Given || f.event.Given {
+	if f.stops() {
 		// At 0 the nodes boot, so that is the first moment at which there is something to see.
 		o.StopAt, o.StopAtEvent = f.at.Value, f.event.Value
 		if f.at.Given {
@@ -185,17 +183,22 @@ func replay(ctx context.Context, s Streams, path string, f replayFlags) error {
 		}
 	}
 	var timeline outline.Outline
-	if f.summarizes() && !f.json {
+	var details replayDetails
+	if f.json {
+		o = details.collect(&f, o)
+	} else if f.summarizes() {
 		o = timeline.Listen(o)
 	}
 	res := file.Run(seed, o)
 	played()
 	log.fold()
 	again := file.Again(&res, f.options)
-	if !f.json && f.summarizes() || f.report.wanted() {
+	if f.json || f.summarizes() || f.report.wanted() {
 		compare(again, file, seed)
 	}
-	if err := f.print(s, &run, &res, again, &timeline); err != nil {
+	if !f.json {
+		f.print(s, &run, &res, again, &timeline)
+	} else if err := f.printJSON(s, &res, again, details); err != nil {
 		return err
 	}
 	if f.history.Given {
@@ -220,18 +223,15 @@ func replay(ctx context.Context, s Streams, path string, f replayFlags) error {
 
 // summarizes reports whether no flag asks for a detailed view in place of the explanation or timeline.
 func (f *replayFlags) summarizes() bool {
-	return !f.log.wanted() && !f.trace && !f.at.Given && !f.event.Given
+	return !f.log.wanted() && !f.trace && !f.stops()
 }
+
+// stops reports whether a flag ends the run early.
+func (f *replayFlags) stops() bool { return f.at.Given || f.event.Given }
 
 // print prints the outcome of a run.
 func (f *replayFlags) print(s Streams, run *oneRun, r *scenarios.Result, again *scenarios.Replay,
-	timeline *outline.Outline) error {
-	if f.json {
-		return s.PrintJSON(struct {
-			Record
-			Odds *oddsRecord `json:"odds,omitempty"`
-		}{s.recordOf(r, &f.mutant, nil), newOddsRecord(findOdds(s, again, f.odds))})
-	}
+	timeline *outline.Outline) {
 	if f.trace {
 		s.Printf("%s\n", scenarios.TraceEnd(r))
 	}
@@ -246,7 +246,6 @@ func (f *replayFlags) print(s Streams, run *oneRun, r *scenarios.Result, again *
 	if odds := findOdds(s, again, f.odds); odds != nil {
 		s.Printf("%s\n", odds)
 	}
-	return nil
 }
 
 // replayFatal tells of a run that ends its process. Its log and trace can be had up to a moment before.

@@ -25,7 +25,7 @@ func (f *replayFlags) execRequests(s Streams) ([]execRequest, error) {
 		return nil, errors.New("--exec needs a real server; add --server")
 	case !f.at.Given:
 		return nil, errors.New("--exec needs --at, the time at which the command runs")
-	case f.trace || f.step || f.odds.Given || f.history.Given || f.picture.Given || f.report.wanted():
+	case f.json || f.trace || f.step || f.odds.Given || f.history.Given || f.picture.Given || f.report.wanted():
 		return nil, errors.New("--exec changes the run, so its only other outputs are --log and --save-data")
 	}
 	var requests []execRequest

@@ -105,7 +105,6 @@ func TestWhatIsWrongWithATraceIsSaid(t *testing.T) {
 	for line, says := range map[string]string{
 		"replay trace.txt --seed 4 --search 9":       "use only one",
 		"run trace.txt":                              "trace.txt: this is a trace, not a scenario",
-		"replay trace.txt --trace --json":            "--json cannot be combined",
 		"shrink " + filepath.Join("no", "trace.txt"): "no such file",
 	} {
 		got := raftsim(t, strings.Fields(line)...)

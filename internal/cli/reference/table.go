@@ -25,12 +25,15 @@ type Table struct {
 	Rows   [][]string
 }
 
+// Terms returns the terms that a row defines. Its first cell separates several by commas.
+func Terms(row []string) []string { return strings.Split(row[0], ", ") }
+
 // Markdown returns the table without its title.
 func (t Table) Markdown() string {
 	var b strings.Builder
 	b.WriteString("| " + strings.Join(t.Header, " | ") + " |\n|" + strings.Repeat("---|", len(t.Header)) + "\n")
 	for _, row := range t.Rows {
-		b.WriteString("| `" + row[0] + "` |")
+		b.WriteString("| `" + strings.Join(Terms(row), "`, `") + "` |")
 		for _, cell := range row[1:] {
 			b.WriteString(" " + markdownEscapes.Replace(cell) + " |")
 		}
@@ -79,7 +82,8 @@ func (t Table) Find(word string) Table {
 	found := t
 	found.Rows = nil
 	for _, row := range t.Rows {
-		if row[0] == word || strings.HasSuffix(row[0], "."+word) || strings.HasPrefix(row[0], word+".") {
+		if slices.Contains(Terms(row), word) || strings.HasSuffix(row[0], "."+word) ||
+			strings.HasPrefix(row[0], word+".") {
 			found.Rows = append(found.Rows, row)
 		}
 	}

@@ -1,0 +1,96 @@
+package commands
+
+import (
+	"fmt"
+	"reflect"
+
+	"github.com/google/jsonschema-go/jsonschema"
+
+	"raftsim/internal/cli/reference"
+)
+
+// jsonOutput describes the objects that one command prints with --json. A test compares its tables with its type.
+type jsonOutput struct {
+	command string
+	record  reflect.Type
+	tables  []reference.Table
+}
+
+func jsonOutputs() []jsonOutput {
+	return []jsonOutput{
+		{"run", reflect.TypeFor[Record](), []reference.Table{runFields}},
+		{"replay", reflect.TypeFor[replayRecord](), []reference.Table{runFields, replayFields}},
+		{"retest", reflect.TypeFor[retestRecord](), []reference.Table{retestFields}},
+	}
+}
+
+// schema returns the JSON Schema of one object. It allows further fields, because later releases add them.
+func (o jsonOutput) schema() (*jsonschema.Schema, error) {
+	schema, err := jsonschema.ForType(o.record, nil)
+	if err != nil {
+		return nil, fmt.Errorf("cannot describe the JSON of %s: %w", o.command, err)
+	}
+	schema.Schema, schema.Title = "https://json-schema.org/draft/2020-12/schema", "raftsim "+o.command+" --json"
+	allowFurtherFields(schema)
+	for _, table := range o.tables {
+		for _, row := range table.Rows {
+			for _, name := range reference.Terms(row) {
+				if property := schema.Properties[name]; property != nil {
+					property.Description = row[1]
+				}
+			}
+		}
+	}
+	return schema, nil
+}
+
+func allowFurtherFields(s *jsonschema.Schema) {
+	if s == nil || s.Properties == nil && s.Items == nil {
+		return
+	}
+	s.AdditionalProperties = nil
+	allowFurtherFields(s.Items)
+	for _, property := range s.Properties {
+		allowFurtherFields(property)
+	}
+}
+
+func fieldTable(name, title string, rows [][]string) reference.Table {
+	return reference.Table{Name: name, Title: title, Header: []string{"field", "meaning"}, Rows: rows}
+}
+
+var runFields = fieldTable("json-run", "The JSON of a run, from run, fuzz and replay.", [][]string{
+	{"scenario, seed, fingerprint", "Identify the run."},
+	{"subject, arch, services", "The Raft under test, its architecture, and the names of n1, n2 and so on."},
+	{"verdict", "pass, violation, inconclusive, error or stopped."},
+	{"property, code, detail", "The failed check, its code and the message."},
+	{"fields", "The message's data, such as node, term and index."},
+	{"site", "The location of a panic."},
+	{"known", "True if --known accepts every failure."},
+	{"failures", "All failures, if there are several. Each also has id, event, at_s and after."},
+	{"replay", "The command that replays the run."},
+	{"rules", "The rules that this run tested or broke: name, outcome, situations, missing, detail and remedy. " +
+		"An outcome is never known or not run."},
+	{"checked, not_checked", "The checks that were made and skipped, if any was skipped."},
+	{"not_exercised, exemptions, warnings", "Faults and settings without effect, weakened checks, and suspicious events."},
+	{"assertions", "The tallies of assertions and workload commands."},
+	{"virtual_s, wall_s, events, commits, elections, term, ops, ops_unknown", "The size of the run."},
+	{"first_leader_s, leaderless_s, failover_s, downtime_s, split_votes, unrecovered", "Outages, as in sweep."},
+	{"latency_p50_s, latency_p99_s, latency_max_s, abandoned", "The clients' latency, and requests that they gave up."},
+})
+
+var replayFields = fieldTable("json-replay", "The fields that replay adds.", [][]string{
+	{"explanation", "The summary, steps and sections of the text, and the cause: its name, rule and evidence " +
+		"(event IDs), the accused node, and its trigger, action and earlier damage."},
+	{"log", "With --log: at_s, node (0 for the scenario) and text of each line."},
+	{"trace", "With --trace: event, at_s, cause, node, from and text of each event."},
+	{"state", "With --at or --event: the nodes, with the state that the subject shows."},
+	{"odds", "With --odds: reruns, certain_event, description and points."},
+})
+
+var retestFields = fieldTable("json-retest", "The JSON of retest, for each failure.", [][]string{
+	{"failure, outcome, reason", "The check and code; gone, still fails or inconclusive; and why it is inconclusive."},
+	{"before, assumed_one_in", "The old build's failed runs and all its runs, or else the assumed rate."},
+	{"needed, runs, provoked", "The runs that would show a fix, those made, and the passes in which the situation arose."},
+	{"detail, replay", "The run that failed, if any."},
+})
