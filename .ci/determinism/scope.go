@@ -158,6 +158,9 @@ var product = scope{
 		// The tracer controls real processes and hides real time from its caller. Repeated runs check that.
 		{"raftsim/internal/linux/tracer", "internal/linux/kernel"},
 		{"raftsim/internal/linux/tracer/inproc", "internal/linux/kernel"},
+		// It reads line tables and source files, for observers that change no run.
+		{"raftsim/internal/linux/source", "internal/linux/kernel"},
+		{"raftsim/internal/linux/source", "internal/explain"},
 		// Names of architectures, and system call numbers.
 		{"raftsim/internal/linux/abi", "internal/linux/kernel"},
 		{"raftsim/internal/linux/abi", "scenarios/subject"},

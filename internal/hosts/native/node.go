@@ -57,7 +57,7 @@ func startNode(c maelstrom.Config, programs *Programs, args []string) (maelstrom
 func (n *node) start(args []string) {
 	stderr := &Lines{Each: n.Log}
 	process, err := n.Kernel.Start(kernel.Command{
-		Path: args[0], Args: args, Stdin: true, Stdout: n.stdout, Stderr: stderr.Add,
+		Path: args[0], Args: args, Stdin: true, Stdout: n.stdout, Stderr: stderr.Add, Observed: true,
 		Exited: func(exit kernel.Exit) {
 			stderr.Flush()
 			n.exited(&ExitError{Program: "the program", Exit: exit, Output: &n.output})

@@ -145,7 +145,7 @@ func (d *daemon) exec(args []string, main bool, exited func(*native.ExitError)) 
 	d.startedAt = h.env.World().Now()
 	d.process = h.startAs(d.program, kernel.Command{
 		// A console loop would spin at the end of its input, so standard input stays open.
-		Args: args, Stdin: main, Stdout: stdout.Add, Stderr: stderr.Add,
+		Args: args, Stdin: main, Stdout: stdout.Add, Stderr: stderr.Add, Observed: true,
 		Exited: func(exit kernel.Exit) {
 			stdout.Flush()
 			stderr.Flush()

@@ -46,6 +46,7 @@ func (h *Host) Start(c Command) (*Process, error) {
 	defer h.enter()()
 	p := h.newProcess(inherited{host: h, job: c.Job, cwd: h.fs.Root, umask: 0o022, limits: defaultLimits()})
 	p.pgid, p.sid, p.ancestor, p.exited = p.pid, p.pid, p.pid, c.Exited
+	p.observed = c.Observed
 	env, err := p.prepare(&c)
 	if err != nil {
 		return nil, err

@@ -96,7 +96,7 @@ func (p *process) startProgram(n *vfs.Inode, program tracer.Program) (_ *tracer.
 		}
 	}
 	program.Random = [16]byte(h.randomBytes(16))
-	program.TLSSecret = h.config.TLSSecret
+	program.TLSSecret, program.Observer = h.config.TLSSecret, p.observer(n.Path())
 	if warn, name := h.config.Unrecognized, path.Base(n.Path()); warn != nil {
 		program.Unrecognized = func(consequence string) { warn(name + ": " + consequence) }
 	}

@@ -48,6 +48,8 @@ type node struct {
 	arrival time.Duration // of the newest packet, which keeps packets in order
 	output  bytes.Buffer
 	syncErr error
+	// observed is the [kernel.Command.Observed] of all commands.
+	observed bool
 }
 
 // skipUnavailable skips the test, unless the environment promises that all native tests can run.
@@ -155,7 +157,7 @@ func (n *node) Send(p *kernel.Packet) {
 }
 
 func (n *node) start(c kernel.Command) *kernel.Process {
-	c.Path = c.Args[0]
+	c.Path, c.Observed = c.Args[0], n.observed
 	c.Stdout = func(p []byte) { n.output.Write(p) }
 	c.Stderr = c.Stdout
 	p, err := n.Start(c)

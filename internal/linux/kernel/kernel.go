@@ -22,6 +22,7 @@ import (
 	"raftsim/internal/linux/kernel/netstack"
 	"raftsim/internal/linux/kernel/vfs"
 	"raftsim/internal/linux/rootfs"
+	"raftsim/internal/linux/source"
 )
 
 // DataDir is the guest's path of the directory that is stored on the host's [Disk].
@@ -136,6 +137,9 @@ type Config struct {
 	// TLSSecret, if set, receives the TLS session secrets of Go programs. It does not affect the run, and must not call
 	// into the host.
 	TLSSecret func(label string, clientRandom, secret []byte)
+	// Observer, if set, is called for each program of a [Command] that is Observed, and may return a listener for its
+	// source lines. Neither may call into the host, except for [Host.Snapshot].
+	Observer func(source.Program) source.Listener
 	// ChildKilled, if set, is called when a signal ends a process that a guest forked, except during [Host.Kill] and
 	// [Host.Close]. It must not call into the host.
 	ChildKilled func(program string, signal int)
@@ -222,6 +226,8 @@ type Command struct {
 	Exited func(Exit)
 	// Job, if set, stands for the process and its descendants in [Host.Capture].
 	Job Job
+	// Observed reports the programs of the process and its descendants to [Config.Observer].
+	Observed bool
 }
 
 // Job is the caller's view of a command that it has started.

@@ -31,6 +31,7 @@ type inherited struct {
 	exePath    string
 	argv       []string
 	undumpable bool
+	observed   bool
 }
 
 type process struct {

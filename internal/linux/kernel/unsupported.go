@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"raftsim/internal/linux/kernel/vfs"
+	"raftsim/internal/linux/source"
 )
 
 // Machine owns the real processes of one simulation. It cannot be created on this platform.
@@ -121,6 +122,9 @@ func (*Host) WatchFiles(func(FileEvent)) {}
 
 // Yield returns control to the event loop.
 func (*Host) Yield() {}
+
+// Snapshot returns [ErrUnavailable].
+func (*Host) Snapshot() (*source.Snapshot, error) { return nil, ErrUnavailable }
 
 // Kill ends all processes as SIGKILL does.
 func (*Host) Kill() {}

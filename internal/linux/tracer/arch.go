@@ -5,6 +5,7 @@ package tracer
 import (
 	"debug/elf"
 
+	"raftsim/internal/linux/source"
 	"raftsim/internal/linux/tracer/inproc"
 )
 
@@ -12,7 +13,7 @@ import (
 //
 //   - the constants of arch_amd64.go, and the offsets in a signal frame;
 //   - findSites, which lists the instructions of a file to patch, and siteInPrologue and goArguments for Go's TLS;
-//   - callNumber, isTrap, maskAuxv, describeCPU and restorerCode;
+//   - callNumber, goroutine, isTrap, maskAuxv, describeCPU and restorerCode;
 //   - in package inproc, [inproc.Registers] and [inproc.Context].
 //
 // The methods are called directly, since most run at every stop.
@@ -60,6 +61,11 @@ type architecture interface {
 	emulateStep() bool
 	// preemptionPoint returns the index of the first state of a loop, from wanted on, at which other threads may run.
 	preemptionPoint(states []inproc.Registers, wanted int) int
+
+	// enterFunction sets the examined registers up for a call of a C function, and reports whether the stack had space.
+	enterFunction(function, returnAddress, first, second uint64) bool
+	// registerSets returns the registers for a core file, given the general ones and whether the rest is in the CPU.
+	registerSets(r *inproc.Registers, live bool) source.ThreadState
 }
 
 var _ architecture = (*Thread)(nil)

@@ -6,5 +6,8 @@
 // a stop. The tracer also replaces the inputs that bypass system calls: the vDSO, the auxiliary vector, address
 // randomization, and the CPU's counter, identity and random numbers. It preempts a thread that spins on memory.
 //
+// All changes to a program's code are in one table (patches.go). For an observer, they include traps at the starts of
+// source lines (lines.go).
+//
 // A failed ptrace request is recorded in the [Process] and returned by the next [Thread.Run].
 package tracer

@@ -44,7 +44,7 @@ func (t *Thread) replaceStoreExclusive(w instruction) bool {
 	}
 	store := replacedStore{address: t.regs.IP, original: w}
 	if !t.divert(store.address, plainStore(w), Bytes(&store)) && !t.emulateStoreExclusive(w) {
-		t.poke(store.address, Bytes(&w))
+		t.patch(store.address, Bytes(&w))
 	}
 	return true
 }
@@ -56,7 +56,7 @@ func (t *Thread) restoreStoreExclusive() bool {
 	if !inArea || !t.Read(t.regs.IP+3*instructionSize, Bytes(&store)) || !store.original.isStoreExclusive() {
 		return false
 	}
-	t.poke(store.address, Bytes(&store.original))
+	t.patch(store.address, Bytes(&store.original))
 	t.regs.IP = store.address
 	t.setRegs(&t.regs)
 	return true

@@ -77,7 +77,7 @@ func (t *Thread) Map(f *os.File, writable bool, args [6]uint64) int64 {
 	result := t.Inject(unix.SYS_MMAP, args[:]...)
 	if result >= 0 && args[2]&unix.PROT_EXEC != 0 && args[3]&unix.MAP_SHARED == 0 {
 		sites := t.sitesOf(f)
-		t.trapSites(sites, uint64(result), args[5], args[1])
+		t.trapSites(f, sites, uint64(result), args[5], args[1])
 		t.prepareLibrary(sites, uint64(result))
 	}
 	return result

@@ -4,12 +4,13 @@ package tracer
 
 import (
 	"bytes"
-	"cmp"
 	"debug/elf"
 	"debug/gosym"
 	"fmt"
 	"os"
 	"strings"
+
+	"raftsim/internal/linux/source"
 )
 
 // goCaller names the innermost function outside Go's runtime on the stack of a stopped thread, with its line. It
@@ -57,7 +58,7 @@ func goSymbols(path string) *gosym.Table {
 	if err != nil {
 		return nil
 	}
-	section, text := goLineSection(image), image.Section(".text")
+	section, text := source.GoSection(image), image.Section(".text")
 	if section == nil || text == nil {
 		return nil
 	}
@@ -70,8 +71,4 @@ func goSymbols(path string) *gosym.Table {
 		return nil
 	}
 	return table
-}
-
-func goLineSection(image *elf.File) *elf.Section {
-	return cmp.Or(image.Section(".gopclntab"), image.Section(".data.rel.ro.gopclntab"))
 }

@@ -8,6 +8,8 @@ import (
 	"debug/gosym"
 	"os"
 	"sync"
+
+	"raftsim/internal/linux/source"
 )
 
 // Go's crypto/tls passes every session secret to one function, whether or not the program has asked for a key log.
@@ -44,7 +46,7 @@ func (t *Thread) hookKeyLog(program *Program, file *os.File, sites *fileSites, b
 	if site := cached.(keyLogSite); site.address != 0 {
 		site.address += bias
 		t.keyLog = keyLogHook{site, program.TLSSecret}
-		t.poke(site.address, trapCode)
+		t.patch(site.address, trapCode)
 	}
 }
 
@@ -55,7 +57,7 @@ func findKeyLog(file *os.File, anchorAddress uint64) keyLogSite {
 	if err != nil {
 		return keyLogSite{}
 	}
-	section, text := goLineSection(image), image.Section(".text")
+	section, text := source.GoSection(image), image.Section(".text")
 	if section == nil || text == nil {
 		return keyLogSite{}
 	}

@@ -17,7 +17,7 @@ func maskAuxv(_, value uint64) uint64 { return value }
 func (t *Thread) prepareProgram(sites *fileSites, _ *elf.File, bias uint64) {
 	t.mapThunks(regionEnd-thunkAreaSize, unix.MAP_FIXED_NOREPLACE)
 	if sites.cputicks != 0 {
-		t.poke(sites.cputicks+bias, virtualTicksRoutine.Code())
+		t.patch(sites.cputicks+bias, virtualTicksRoutine.Code())
 	}
 	t.trapInstructions(sites.cputicks == 0)
 }

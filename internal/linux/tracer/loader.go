@@ -58,7 +58,7 @@ func parseLoader(file *os.File) (*elf.File, error) {
 // reports false if the program's segments are invalid.
 func (t *Thread) loadProgram(program *Program, image, loader *elf.File, loaderEntry uint64) (entry uint64, ok bool) {
 	const atPHDR, atPHNUM, atBase, atEntry = 3, 5, 7, 9
-	t.trapProgram(t.sitesOf(program.Loader), loader, loaderEntry)
+	t.trapProgram(program.Loader, t.sitesOf(program.Loader), loader, loaderEntry)
 	var header elf.Header64
 	if _, err := program.File.ReadAt(Bytes(&header), 0); err != nil {
 		return 0, false

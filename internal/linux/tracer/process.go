@@ -16,6 +16,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"raftsim/internal/linux/source"
 	"raftsim/internal/linux/tracer/inproc"
 )
 
@@ -39,6 +40,8 @@ type Program struct {
 	TLSSecret func(label string, clientRandom, secret []byte)
 	// Unrecognized, if set, is called with the consequence when the program has code that the tracer cannot patch.
 	Unrecognized func(consequence string)
+	// Observer, if set, is called with the fields of a [source.Program], and may return a listener for its lines.
+	Observer func(*source.Table, error) source.Listener
 }
 
 // position says where the real thread has stopped.
@@ -69,6 +72,7 @@ type Process struct {
 	// contexts is the address at which the process maps the contexts.
 	contexts  uint64
 	redirects *redirects
+	patches   *patchTable
 	heap      *heap
 	files     []openFile
 	// aboveLoader, unless it is 0, is a reserved address just above what the real kernel has mapped at random.
@@ -82,6 +86,21 @@ type Process struct {
 	random rand.PCG
 	// unrecognized is [Program.Unrecognized] until it has been called.
 	unrecognized func(string)
+	observation
+	// atLine is set while the listener of a line trap is being called.
+	atLine bool
+}
+
+// observation is the state of a process that has a [Program.Observer]. Forks inherit it.
+type observation struct {
+	observer func(*source.Table, error) source.Listener
+	// lines and python are nil without a listener.
+	lines          *lineWatch
+	python         *pythonWatch
+	hasLines, isGo bool
+	// entry is the address of the program's first instruction, and auxv its auxiliary vector.
+	entry uint64
+	auxv  []uint64
 }
 
 func (p *Process) warn(consequence string) {
@@ -119,6 +138,7 @@ func (tr *Tracer) Start(program Program) (*Thread, error) {
 		Sys:   &syscall.SysProcAttr{Ptrace: true, Setpgid: true, Pdeathsig: unix.SIGKILL},
 	})
 	p := &Process{tracer: tr, pid: pid, heap: &heap{}, err: restore(), unrecognized: program.Unrecognized}
+	p.patches, p.observer = &patchTable{}, program.Observer
 	p.random.Seed(binary.LittleEndian.Uint64(program.Random[:]), binary.LittleEndian.Uint64(program.Random[8:]))
 	if errors.Is(err, unix.EPERM) || errors.Is(err, unix.ENOSYS) {
 		return nil, fmt.Errorf("%w: ptrace: %w", ErrRefused, err)
@@ -143,7 +163,12 @@ func (tr *Tracer) Start(program Program) (*Thread, error) {
 			return nil, errors.Join(unix.ENOEXEC, p.Kill())
 		}
 	}
-	t.trapProgram(sites, image, entry)
+	if p.observer != nil {
+		p.entry = entry
+		t.keepAuxv(&program)
+		p.watchLines(original, sites, entry-image.Entry)
+	}
+	t.trapProgram(original, sites, image, entry)
 	t.prepareProgram(sites, image, entry-image.Entry)
 	if sites.goAnchor != 0 {
 		p.goAnchor = sites.goAnchor + entry - image.Entry
@@ -308,9 +333,10 @@ func (t *Thread) fork(flags uint64) *Thread {
 	}
 	p := &Process{tracer: t.tracer, pid: int(pid), contexts: t.contexts, redirects: t.redirects, heap: t.heap}
 	p.files, p.keyLog, p.unrecognized = slices.Clone(t.files), t.keyLog, t.unrecognized
+	p.patches, p.observation = t.patches, t.observation
 	p.random.Seed(t.random.Uint64(), t.random.Uint64())
 	if flags&unix.CLONE_VM == 0 {
-		p.redirects, p.heap = t.redirects.clone(), new(*t.heap)
+		p.redirects, p.patches, p.heap = t.redirects.clone(), t.patches.clone(), new(*t.heap)
 	}
 	if p.live = p.newThread(); p.live == nil {
 		t.fail(errors.Join(p.err, p.Kill()))

@@ -109,8 +109,8 @@ func (t *Thread) redirect(m *codeMapping, address uint64) bool {
 		site = numberSite(t.saved.Call)
 	}
 	code := make([]byte, 1+len(site.lead))
-	return t.Read(address-uint64(len(code)), code) && string(code[1:]) == site.lead && (known || !isREX(code[0])) &&
-		t.patchSite(site, address)
+	return t.readCode(address-uint64(len(code)), code) && string(code[1:]) == site.lead &&
+		(known || !isREX(code[0])) && t.patchSite(site, address)
 }
 
 // numberSite returns the site whose lead only loads the number of its call. It serves code without an unwind table,
@@ -134,7 +134,7 @@ func (t *Thread) patchSite(site callSite, address uint64) bool {
 		code = append(code, make([]byte, -len(code)&7)...)
 		if near && ok && area.next+uint64(len(code)) <= area.end {
 			t.poke(area.next, code)
-			t.poke(from, append(jump, bytes.Repeat([]byte{opNop}, site.replaced-jumpSize)...))
+			t.patch(from, append(jump, bytes.Repeat([]byte{opNop}, site.replaced-jumpSize)...))
 			area.next += uint64(len(code))
 			return true
 		}

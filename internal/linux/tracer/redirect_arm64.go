@@ -39,7 +39,7 @@ func (t *Thread) divert(address uint64, body, data []byte) bool {
 		code := slices.Concat(body, back, data)
 		if near && nearBack && area.next+uint64(len(code)) <= area.end {
 			t.poke(area.next, code)
-			t.poke(address, there)
+			t.patch(address, there)
 			area.next += uint64(len(code))
 			return true
 		}

@@ -20,6 +20,8 @@ type fileSites struct {
 	isGo bool
 	// goAnchor is the link address of the function goAnchorFunction, or 0 if Go's runtime was not recognized.
 	goAnchor uint64
+	// lines is read only for observed processes.
+	lines fileLines
 }
 
 // goText returns the start of a Go program's code, which holds the runtime, or nil for another file.
@@ -82,17 +84,19 @@ func (t *Thread) sitesOf(file *os.File) *fileSites {
 }
 
 // trapSites patches a private mapping of size bytes, which starts at an offset of the file.
-func (t *Thread) trapSites(sites *fileSites, addr, offset, size uint64) {
+func (t *Thread) trapSites(file *os.File, sites *fileSites, addr, offset, size uint64) {
 	m := codeMapping{addr, offset, size, sites}
 	t.redirects.noteCode(m)
+	t.patches.forget(addr, size)
 	t.patchMapping(&m)
+	t.watchPython(file, m)
 }
 
 // trapProgram patches the program, which the real kernel has mapped.
-func (t *Thread) trapProgram(sites *fileSites, image *elf.File, entry uint64) {
+func (t *Thread) trapProgram(file *os.File, sites *fileSites, image *elf.File, entry uint64) {
 	for _, segment := range image.Progs {
 		if segment.Type == elf.PT_LOAD && segment.Flags&elf.PF_X != 0 {
-			t.trapSites(sites, segment.Vaddr+entry-image.Entry, segment.Off, segment.Filesz)
+			t.trapSites(file, sites, segment.Vaddr+entry-image.Entry, segment.Off, segment.Filesz)
 		}
 	}
 }

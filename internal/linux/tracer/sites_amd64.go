@@ -220,7 +220,7 @@ func (s *fileSites) add(table *unwindTable, segment *elf.Prog, code string, at u
 func (t *Thread) patchMapping(m *codeMapping) {
 	for _, site := range m.sites.traps {
 		if site-m.offset < m.size {
-			t.poke(m.address+site-m.offset, trapCode)
+			t.patch(m.address+site-m.offset, trapCode)
 		}
 	}
 }

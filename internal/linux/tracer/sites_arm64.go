@@ -122,14 +122,14 @@ func looksLikeCode(code []instruction) bool {
 func (t *Thread) patchMapping(m *codeMapping) {
 	for _, site := range m.sites.traps {
 		if site.offset-m.offset < m.size {
-			t.poke(m.address+site.offset-m.offset, trapCode)
+			t.patch(m.address+site.offset-m.offset, trapCode)
 		}
 	}
 }
 
 // instructionAt returns the instruction at an address, or the original one if it has been replaced by a trap.
 func (t *Thread) instructionAt(address uint64) (w instruction, ok bool) {
-	if !t.Read(address, Bytes(&w)) {
+	if !t.readCode(address, Bytes(&w)) {
 		return 0, false
 	}
 	if m := t.redirects.mappingAt(address); m != nil && bytes.Equal(Bytes(&w), trapCode) {

@@ -78,6 +78,7 @@ func anchorOf(states []inproc.Registers) int {
 
 // step executes one instruction, and reports whether it completed. One that faults does so again when resumed.
 func (t *Thread) step() bool {
+	t.passLineTrap()
 	if t.emulateStep() {
 		return true
 	}

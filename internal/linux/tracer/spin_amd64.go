@@ -33,9 +33,9 @@ func (t *Thread) vectorRegisters() []byte {
 // part of a spin loop, or would reveal that it is being stepped.
 func (t *Thread) recordOperands(memory footprint) bool {
 	code := make([]byte, 15)
-	if !t.Read(t.regs.IP, code) {
+	if !t.readCode(t.regs.IP, code) {
 		code = code[:min(uint64(len(code)), pageSize-t.regs.IP%pageSize)]
-		if !t.Read(t.regs.IP, code) {
+		if !t.readCode(t.regs.IP, code) {
 			return false
 		}
 	}

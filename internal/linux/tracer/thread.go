@@ -85,6 +85,12 @@ func (t *Thread) Spinning() bool { return t.loop > 0 }
 // spins. The process may switch to the other threads that the caller has described in [Tracer.Shared]. If this thread
 // is described as [inproc.Woken], the process first completes its call.
 func (t *Thread) Run() (Stop, error) {
+	if t.lines != nil {
+		t.setLineTraps()
+	}
+	if t.python != nil {
+		t.switchPythonReports()
+	}
 	if t.loop > 0 { // most likely it still spins
 		t.prepareSteps()
 		loop := t.loop
@@ -182,7 +188,7 @@ func (t *Thread) preempted(limit int) bool {
 // answerHidden executes the calls that are the tracer's own concern, and reports whether the current call was one.
 func (t *Thread) answerHidden() bool {
 	switch call, args := t.Call(); {
-	case t.answerArchCall(call, args):
+	case t.answerArchCall(call, args) || t.answerPythonReport(call, args):
 	case call == unix.SYS_SIGALTSTACK:
 		t.Return(t.sigaltstack(args[0], args[1]))
 	case call == unix.SYS_BRK:
@@ -200,6 +206,9 @@ func (t *Thread) answerHidden() bool {
 
 // handleSignal examines a signal that has stopped the process, and reports whether that ends [Thread.Run].
 func (t *Thread) handleSignal(s stop) (Stop, bool) {
+	if isTrap(s) && (t.passLineTrap() || t.startPythonTracing()) {
+		return Stop{}, false
+	}
 	info := new(Siginfo)
 	t.ptrace(unix.PTRACE_GETSIGINFO, 0, unsafe.Pointer(info))
 	switch r := &t.regs; {

@@ -1,0 +1,214 @@
+package source
+
+import (
+	"cmp"
+	"debug/dwarf"
+	"debug/elf"
+	"errors"
+	"fmt"
+	"io"
+	"path"
+	"slices"
+)
+
+// span is a range of addresses that belongs to a function, or to inlined code.
+type span struct {
+	start, end uint64
+	entry      *dwarf.Entry
+}
+
+func findSpan(spans []span, address uint64) *span {
+	i, _ := slices.BinarySearchFunc(spans, address+1, func(s span, after uint64) int {
+		return cmp.Compare(s.start, after)
+	})
+	if i == 0 || address >= spans[i-1].end {
+		return nil
+	}
+	return &spans[i-1]
+}
+
+// unitReader adds one compilation unit to a table.
+type unitReader struct {
+	data      *dwarf.Data
+	image     *elf.File
+	table     *Table
+	directory string
+	files     []*dwarf.LineFile
+	// known maps a file to its index in the table, or to -1 for a library's file.
+	known map[*dwarf.LineFile]int32
+}
+
+func (t *Table) readDWARF(image *elf.File) error {
+	if cmp.Or(image.Section(".debug_line"), image.Section(".zdebug_line")) == nil {
+		return ErrNoDebugInfo
+	}
+	data, err := image.DWARF()
+	if err != nil {
+		return fmt.Errorf("%w: %w", errDamaged, err)
+	}
+	for units := data.Reader(); ; units.SkipChildren() {
+		unit, err := units.Next()
+		if err == nil && unit == nil {
+			return nil
+		}
+		if err == nil && unit.Tag == dwarf.TagCompileUnit {
+			r := unitReader{data: data, image: image, table: t, known: map[*dwarf.LineFile]int32{}}
+			err = r.add(unit)
+		}
+		if err != nil {
+			return fmt.Errorf("%w: %w", errDamaged, err)
+		}
+	}
+}
+
+func (r *unitReader) add(unit *dwarf.Entry) error {
+	r.directory, _ = unit.Val(dwarf.AttrCompDir).(string)
+	sites, err := r.statements(unit)
+	if err != nil || len(sites) == 0 {
+		return err
+	}
+	functions, inlined, err := r.spans(unit)
+	if err != nil {
+		return err
+	}
+	indexes := map[*dwarf.Entry]int32{}
+	for _, site := range sites {
+		function := findSpan(functions, site.Address)
+		if function == nil {
+			continue
+		}
+		index, ok := indexes[function.entry]
+		if !ok {
+			index = r.table.function(r.describe(function.entry))
+			indexes[function.entry] = index
+		}
+		site.Function, site.Inlined = index, findSpan(inlined, site.Address) != nil
+		r.table.Sites = append(r.table.Sites, site)
+	}
+	return nil
+}
+
+func (r *unitReader) fileIndex(file *dwarf.LineFile) int32 {
+	if file == nil {
+		return -1
+	}
+	index, ok := r.known[file]
+	if !ok {
+		name := path.Clean(file.Name)
+		if !path.IsAbs(name) {
+			name = path.Join(r.directory, name)
+		}
+		if index = -1; isOwn(name) {
+			index = r.table.file(name)
+		}
+		r.known[file] = index
+	}
+	return index
+}
+
+// statements returns the starts of the statements in the user's files. Of several at one address, the last counts.
+func (r *unitReader) statements(unit *dwarf.Entry) (sites []Site, err error) {
+	lines, err := r.data.LineReader(unit)
+	if err != nil || lines == nil {
+		return nil, err
+	}
+	// The linker moves the rows of a function that it has discarded to address 0, from where they may reach into code.
+	starts, discarded := true, false
+	for {
+		var row dwarf.LineEntry
+		if err := lines.Next(&row); errors.Is(err, io.EOF) {
+			r.files = lines.Files()
+			return sites, nil
+		} else if err != nil {
+			return nil, err
+		}
+		if starts {
+			discarded = !isCode(r.image, row.Address)
+		}
+		starts = row.EndSequence
+		last := len(sites) - 1
+		if row.EndSequence && last >= 0 && sites[last].Address == row.Address { // that row has no instructions
+			sites = sites[:last]
+		}
+		if discarded || row.EndSequence || !row.IsStmt || row.Line <= 0 || r.fileIndex(row.File) < 0 {
+			continue
+		}
+		if last >= 0 && sites[last].Address == row.Address {
+			sites = sites[:last]
+		}
+		sites = append(sites, Site{Address: row.Address, File: r.fileIndex(row.File), Line: int32(row.Line)})
+	}
+}
+
+// spans returns the sorted ranges of the unit's functions, and of the outermost calls that were inlined into them.
+func (r *unitReader) spans(unit *dwarf.Entry) (functions, inlined []span, err error) {
+	entries := r.data.Reader()
+	entries.Seek(unit.Offset)
+	for depth, first := 0, true; first || depth > 0; first = false {
+		entry, err := entries.Next()
+		if err != nil || entry == nil {
+			return nil, nil, cmp.Or(err, io.ErrUnexpectedEOF)
+		}
+		list := &functions
+		switch {
+		case entry.Tag == 0:
+			depth--
+		case entry.Tag == dwarf.TagInlinedSubroutine:
+			list = &inlined
+			entries.SkipChildren()
+		case entry.Children:
+			depth++
+		}
+		if entry.Tag != dwarf.TagSubprogram && entry.Tag != dwarf.TagInlinedSubroutine {
+			continue
+		}
+		ranges, err := r.data.Ranges(entry)
+		if err != nil {
+			return nil, nil, err
+		}
+		for _, addresses := range ranges {
+			if addresses[0] < addresses[1] && isCode(r.image, addresses[0]) {
+				*list = append(*list, span{addresses[0], addresses[1], entry})
+			}
+		}
+	}
+	byStart := func(a, b span) int { return cmp.Compare(a.start, b.start) }
+	slices.SortFunc(functions, byStart)
+	slices.SortFunc(inlined, byStart)
+	return functions, inlined, nil
+}
+
+func (r *unitReader) describe(entry *dwarf.Entry) Function {
+	name, _ := r.inherited(entry, dwarf.AttrName).(string)
+	line, _ := r.inherited(entry, dwarf.AttrDeclLine).(int64)
+	f := Function{Name: cmp.Or(name, "?"), File: -1, Line: int32(line)}
+	if file, ok := r.inherited(entry, dwarf.AttrDeclFile).(int64); ok && uint64(file) < uint64(len(r.files)) {
+		f.File = r.fileIndex(r.files[file])
+	}
+	return f
+}
+
+// inherited returns an attribute of a function, which may be stated by its declaration or its abstract instance.
+func (r *unitReader) inherited(entry *dwarf.Entry, attribute dwarf.Attr) any {
+	const maxReferences = 4
+	for range maxReferences {
+		if value := entry.Val(attribute); value != nil {
+			return value
+		}
+		offset, ok := entry.Val(dwarf.AttrAbstractOrigin).(dwarf.Offset)
+		if !ok {
+			offset, ok = entry.Val(dwarf.AttrSpecification).(dwarf.Offset)
+		}
+		if !ok {
+			break
+		}
+		entries := r.data.Reader()
+		entries.Seek(offset)
+		next, err := entries.Next()
+		if err != nil || next == nil {
+			break
+		}
+		entry = next
+	}
+	return nil
+}

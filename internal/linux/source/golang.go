@@ -1,0 +1,208 @@
+package source
+
+import (
+	"bytes"
+	"cmp"
+	"debug/buildinfo"
+	"debug/elf"
+	"debug/gosym"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"io"
+	"math"
+	"strings"
+)
+
+// Package gosym names the functions of Go's table. It only looks up single addresses, in time linear in the size of the
+// function, and does not expose inlining. This file therefore walks the tables of files and lines itself. The runtime's
+// symtab.go and the type _func in runtime2.go define the format.
+
+const magicGo118, magicGo120 = 0xfffffff0, 0xfffffff1
+
+// Fields of a function's record, in 32-bit words. fieldStartLine exists since Go 1.20.
+const fieldFiles, fieldLines, fieldTableCount, fieldUnit, fieldStartLine = 5, 6, 7, 8, 9
+
+// inlineTable is the number of the per-function table that is not negative in inlined code.
+const inlineTable = 2
+
+var errDamaged = errors.New("has a damaged line table")
+
+// pclntab holds the parts of Go's table.
+type pclntab struct {
+	hasStartLine bool
+	// quantum is the size of the smallest instruction.
+	quantum                         uint64
+	units, files, values, functions []byte
+}
+
+// GoSection returns the section with a Go program's line table, or nil.
+func GoSection(image *elf.File) *elf.Section {
+	return cmp.Or(image.Section(".gopclntab"), image.Section(".data.rel.ro.gopclntab"))
+}
+
+func parsePclntab(data []byte) (*pclntab, error) {
+	const headerSize, pointerSize = 72, 8
+	magic := word(data, 0)
+	if len(data) < headerSize || magic != magicGo118 && magic != magicGo120 || data[7] != pointerSize {
+		return nil, ErrUnknownGo
+	}
+	field := func(i int) uint64 { return binary.LittleEndian.Uint64(data[8+pointerSize*i:]) }
+	p := &pclntab{
+		hasStartLine: magic == magicGo120, quantum: uint64(data[6]), units: from(data, field(4)),
+		files: from(data, field(5)), values: from(data, field(6)), functions: from(data, field(7)),
+	}
+	// Package gosym allocates by the numbers of functions and files.
+	if field(0) > uint64(len(p.functions)/8) || field(1) > uint64(len(p.files)) {
+		return nil, errDamaged
+	}
+	return p, nil
+}
+
+// from returns the bytes from an offset on, of which there may be none.
+func from(data []byte, offset uint64) []byte { return data[min(offset, uint64(len(data))):] }
+
+// word returns the 32-bit word at an index, or 0 beyond the end.
+func word(data []byte, index uint64) uint32 {
+	if data = from(data, 4*index); len(data) < 4 {
+		return 0
+	}
+	return binary.LittleEndian.Uint32(data)
+}
+
+// valueCursor reads a table that maps the offsets in a function to values.
+type valueCursor struct {
+	data    []byte
+	quantum uint64
+	// value holds for the offsets before end. After the last range, it is -1.
+	value int32
+	end   uint64
+}
+
+func (p *pclntab) cursor(offset uint32) valueCursor {
+	c := valueCursor{quantum: p.quantum, value: -1}
+	if offset != 0 {
+		c.data = from(p.values, uint64(offset))
+	}
+	return c
+}
+
+// seek advances to the range that contains an offset.
+func (c *valueCursor) seek(offset uint64) {
+	for c.end <= offset {
+		delta, n := binary.Uvarint(c.data)
+		length, m := binary.Uvarint(c.data[max(n, 0):])
+		if n <= 0 || m <= 0 || delta == 0 && c.end != 0 || length > math.MaxUint32 {
+			c.value, c.end = -1, math.MaxUint64
+			return
+		}
+		c.data = c.data[n+m:]
+		c.value += int32(delta>>1) ^ -int32(delta&1)
+		c.end += length * c.quantum
+	}
+}
+
+// goReader adds the functions of a Go program to a table.
+type goReader struct {
+	*pclntab
+	table *Table
+	owner goOwner
+	// known maps the offset of a file's name to its index in the table, or to -1 for a library's file.
+	known map[uint32]int32
+}
+
+func (t *Table) readGo(file io.ReaderAt, image *elf.File, anchor Anchor) error {
+	section := GoSection(image)
+	info, err := buildinfo.Read(file)
+	if section == nil || err != nil {
+		return ErrUnknownGo
+	}
+	data, err := section.Data()
+	if err != nil {
+		return fmt.Errorf("%w: %w", errDamaged, err)
+	}
+	return t.addGo(data, info, anchor)
+}
+
+func (t *Table) addGo(data []byte, info *buildinfo.BuildInfo, anchor Anchor) error {
+	parts, err := parsePclntab(data)
+	if err != nil {
+		return err
+	}
+	symbols, err := gosym.NewTable(nil, gosym.NewLineTable(data, 0))
+	if err != nil {
+		return fmt.Errorf("%w: %w", errDamaged, err)
+	}
+	anchored, main := symbols.LookupFunc(anchor.Function), symbols.LookupFunc("runtime.main")
+	if anchored == nil || main == nil || anchor.Address == 0 {
+		return ErrUnknownGo
+	}
+	runtimeFile, _, _ := symbols.PCToLine(main.Entry)
+	r := goReader{parts, t, newGoOwner(info, strings.TrimSuffix(runtimeFile, "runtime/proc.go")), map[uint32]int32{}}
+	for i := range symbols.Funcs {
+		f := &symbols.Funcs[i]
+		record := from(r.functions, uint64(word(r.functions, 2*uint64(i)+1)))
+		r.add(f.Name, record, anchor.Address-anchored.Entry+f.Entry, f.End-f.Entry)
+	}
+	return nil
+}
+
+// fileAt returns the index of a compilation unit's file, or -1 unless it is the user's.
+func (r *goReader) fileAt(unit uint32, number int32) int32 {
+	if number < 0 {
+		return -1
+	}
+	offset := word(r.units, uint64(unit)+uint64(number))
+	index, ok := r.known[offset]
+	if !ok {
+		name, _, _ := bytes.Cut(from(r.files, uint64(offset)), []byte{0})
+		if index = -1; r.owner.owns(string(name)) {
+			index = r.table.file(string(name))
+		}
+		r.known[offset] = index
+	}
+	return index
+}
+
+// add adds the sites of one function.
+func (r *goReader) add(name string, record []byte, address, size uint64) {
+	files, lines, inlined := r.cursor(word(record, fieldFiles)), r.cursor(word(record, fieldLines)), r.cursor(0)
+	firstTable := uint64(fieldStartLine + 1) // one word of flags follows the last field
+	if r.hasStartLine {
+		firstTable++
+	}
+	if word(record, fieldTableCount) > inlineTable {
+		inlined = r.cursor(word(record, firstTable+inlineTable))
+	}
+	t, first := r.table, len(r.table.Sites)
+	function := Function{Name: name, File: -1}
+	for offset := uint64(0); offset < size; {
+		files.seek(offset)
+		file := r.fileAt(word(record, fieldUnit), files.value)
+		if file < 0 {
+			offset = files.end
+			continue
+		}
+		lines.seek(offset)
+		inlined.seek(offset)
+		if lines.value > 0 {
+			t.Sites = append(t.Sites, Site{
+				Address: address + offset, File: file, Line: lines.value, Inlined: inlined.value >= 0,
+			})
+			if function.File < 0 && inlined.value < 0 {
+				function.File, function.Line = file, lines.value
+			}
+		}
+		offset = min(files.end, lines.end, inlined.end)
+	}
+	if len(t.Sites) == first {
+		return
+	}
+	if r.hasStartLine && function.File >= 0 {
+		function.Line, function.Exact = int32(word(record, fieldStartLine)), true
+	}
+	for i := first; i < len(t.Sites); i++ {
+		t.Sites[i].Function = int32(len(t.Functions))
+	}
+	t.Functions = append(t.Functions, function)
+}

@@ -1,0 +1,42 @@
+package source
+
+// Program is a program that has just been started.
+type Program struct {
+	// Path is the guest's path of the executable.
+	Path string
+	// Table is nil if Err says why the program has no lines. A Python interpreter is reported twice: without a table,
+	// and then with that of its scripts.
+	Table *Table
+	Err   error
+}
+
+// Listener receives the lines that a process and its forks execute. Its methods are called while the process is
+// stopped. Listening to a compiled program takes no virtual time and draws no random number.
+type Listener interface {
+	// Wants reports whether a site needs a trap. It is asked once for each site of a compiled program.
+	Wants(site int) bool
+	// Round is polled before the process runs. Whenever it changes to a value other than 0, all traps are set. While it
+	// is 0, traps that are still set may be hit.
+	Round() uint64
+	// Hit reports that a site is about to execute, and removes its trap. task identifies the goroutine or thread. If the
+	// result is true, the trap is set again once another has been hit.
+	Hit(site int, task uint64) (again bool)
+}
+
+// Observer returns the listener for a program of a simulated computer, or nil. The caller numbers the computers.
+type Observer func(computer int, p Program) Listener
+
+// Store holds values that last for one simulation.
+type Store interface {
+	Shared(key any, create func() any) any
+}
+
+type observerKey struct{}
+
+// Attach sets the observer of a simulation, unless it has one or [ObserverOf] has been called.
+func Attach(s Store, o Observer) { s.Shared(observerKey{}, func() any { return o }) }
+
+// ObserverOf returns the observer of a simulation, or nil.
+func ObserverOf(s Store) Observer {
+	return s.Shared(observerKey{}, func() any { return Observer(nil) }).(Observer)
+}

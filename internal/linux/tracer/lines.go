@@ -1,0 +1,154 @@
+//go:build linux && (amd64 || arm64)
+
+package tracer
+
+import (
+	"cmp"
+	"os"
+	"slices"
+	"sync"
+
+	"raftsim/internal/linux/source"
+)
+
+// A line trap replaces the first instruction of a source line by one that faults. The tracer reports the hit, restores
+// the instruction and resumes the process, all within [Thread.Run]. The process cannot notice that: no virtual time
+// passes, and no other thread runs.
+
+// lineWatch connects a process and its forks to the listener of their program.
+type lineWatch struct {
+	listener source.Listener
+	table    *source.Table
+	// bias is the distance by which the program has been moved in memory.
+	bias uint64
+}
+
+// fileLines caches what package source has read from a file.
+type fileLines struct {
+	readTable, findInterpreter sync.Once
+	table                      *source.Table
+	err                        error
+	interpreter                source.Interpreter
+	isInterpreter              bool
+}
+
+// watchLines reports a program to the process's observer. file is its original.
+func (p *Process) watchLines(file *os.File, sites *fileSites, bias uint64) {
+	lines := &sites.lines
+	lines.readTable.Do(func() {
+		lines.table, lines.err = source.Read(file, source.Anchor{Function: goAnchorFunction, Address: sites.goAnchor})
+	})
+	p.hasLines, p.isGo = lines.table != nil, sites.isGo
+	if listener := p.observer(lines.table, lines.err); listener != nil && lines.table != nil {
+		p.lines = &lineWatch{listener, lines.table, bias}
+	}
+}
+
+// setLineTraps brings the traps up to date before the process runs.
+func (t *Thread) setLineTraps() {
+	pt := t.patches
+	round := t.lines.listener.Round()
+	if t.setPendingTrap(); round == 0 || round == pt.round {
+		return
+	}
+	if pt.round == 0 {
+		t.addLineTraps()
+	}
+	pt.round = round
+	// Nearby traps are written together, since a write costs about as much as copying a page.
+	const maxGap, maxBatch = 4 << 10, 256 << 10
+	var batch []*patch
+	for i := range pt.entries {
+		p := &pt.entries[i]
+		if p.applied {
+			continue
+		}
+		if len(batch) > 0 && (p.address-batch[len(batch)-1].address > maxGap || p.address-batch[0].address > maxBatch) {
+			t.applyTraps(batch)
+			batch = batch[:0]
+		}
+		batch = append(batch, p)
+	}
+	if len(batch) > 0 {
+		t.applyTraps(batch)
+	}
+}
+
+// addLineTraps enters the sites that the listener wants, unless their bytes are patched already.
+func (t *Thread) addLineTraps() {
+	pt := t.patches
+	var added []patch
+	for i := range t.lines.table.Sites {
+		if !t.lines.listener.Wants(i) {
+			continue
+		}
+		address := t.lines.table.Sites[i].Address + t.lines.bias
+		if _, taken := pt.search(address); !taken && address%uint64(len(trapCode)) == 0 {
+			added = append(added, patch{address: address, site: int32(i)})
+		}
+	}
+	for _, p := range pt.entries {
+		i, _ := slices.BinarySearchFunc(added, p, func(a, b patch) int { return cmp.Compare(a.address, b.address) })
+		added = slices.Insert(added, i, p)
+	}
+	pt.entries = added
+}
+
+func (t *Thread) applyTraps(batch []*patch) {
+	start := batch[0].address
+	code := make([]byte, batch[len(batch)-1].address-start+uint64(len(trapCode)))
+	if !t.Read(start, code) {
+		return
+	}
+	for _, p := range batch {
+		place := code[p.address-start:][:len(trapCode)]
+		copy(p.original[:], place)
+		copy(place, trapCode)
+		p.applied = true
+	}
+	t.writeCode(start, code)
+}
+
+// writeCode is a faster poke. Some kernels refuse to write to code through the memory file.
+func (t *Thread) writeCode(address uint64, code []byte) {
+	if !t.transferByFile(true, address, code) {
+		t.poke(address, code)
+	}
+}
+
+func (t *Thread) setPendingTrap() {
+	pt := t.patches
+	if pt.pending == 0 {
+		return
+	}
+	if i, found := pt.search(pt.pending); found && !pt.entries[i].applied {
+		pt.entries[i].applied = true
+		t.writeCode(pt.pending, trapCode)
+	}
+	pt.pending = 0
+}
+
+// passLineTrap reports and removes the line trap at the next instruction. It reports whether there was one.
+func (t *Thread) passLineTrap() bool {
+	if t.lines == nil {
+		return false
+	}
+	i, found := t.patches.search(t.regs.IP)
+	if !found || !t.patches.entries[i].applied || t.patches.entries[i].site == permanent {
+		return false
+	}
+	p := &t.patches.entries[i]
+	p.applied = false
+	t.writeCode(p.address, p.original[:len(trapCode)])
+	t.setPendingTrap()
+	task := t.tracer.Shared.Live
+	if t.lines.table.Language == source.Go {
+		task = goroutine(&t.regs)
+	}
+	t.atLine = true
+	if t.lines.listener.Hit(int(p.site), task) {
+		t.patches.pending = p.address
+	}
+	t.atLine = false
+	return true
+}
