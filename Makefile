@@ -115,7 +115,7 @@ image: ## build the raftd container image
 raftsim-image: ## build the raftsim container image, for fuzzing on many machines
 	mkdir -p bin/image/tmp
 	CGO_ENABLED=0 GOOS=linux $(GO) build $(TRIM) -ldflags '-s -w' -o bin/image/raftsim ./cmd/raftsim
-	docker build -q -t raftsim/raftsim -f scenarios/fuzz/Dockerfile .
+	docker build -q -t raftsim/raftsim -f examples/kubernetes/Dockerfile .
 
 up: image ## start five nodes in containers
 	$(COMPOSE) up -d

@@ -39,6 +39,46 @@
 //
 // The core is deterministic: its only source of randomness is [Config.Draw].
 //
+// # Features
+//
+// Each item gives the feature's source, its files and the scenarios that test it. "lab" means scenarios/mit-6.5840.
+// paper_test.go indexes the tests for the paper's claims, and testdata/transcripts has example exchanges.
+//
+//   - Leader election (paper §5.2, §5.4.1): election.go. Tested by basic-election, leader-failure, rapid-timeouts,
+//     simultaneous-timeouts, lab 3A.
+//   - Log replication, conflict hints (paper §5.3): lead.go, follow.go, tracker. Tested by log-inconsistency,
+//     heavy-load, lab 3B.
+//   - Commit by counting the current term only (paper §5.4.2, Figure 8): lead.go. Tested by log-inconsistency
+//     (earlier-term-committed), lab 3C figure-8.
+//   - Persistence before replying, parallel leader writes (paper Figure 2, dissertation §10.2.1): output.go, wal.
+//     Tested by every file with a crash, lab 3C persist.
+//   - PreVote (dissertation §9.6): prevote.go. Tested by undisturbed-leader.
+//   - CheckQuorum, leader stickiness (dissertation §6.2, §4.2.3): checkquorum.go. Tested by undisturbed-leader.
+//   - ReadIndex, at followers too (dissertation §6.4): read.go, replica/reads.go. Tested by reads-when-cut-off,
+//     undisturbed-leader.
+//   - Lease reads (dissertation §6.4.1): lease.go. Tested by lease-reads, lease-over-restarts, lease-handed-over;
+//     lease-beyond-bound breaks the bound and shows the stale read.
+//   - Snapshots by policy, compaction (paper §7): install.go, snapshot, wal/compact.go, replica/snapshots.go. Tested by
+//     lab 3D and 4C.
+//   - InstallSnapshot in chunks, resumed after loss (paper §7, Figure 13): install.go, tracker/shipment.go. Tested by
+//     late-joiner, lab 3D install-….
+//   - Learners, which receive committed entries; promotion once caught up (dissertation §4.2.1): lead.go (reach),
+//     reconfigure.go, tracker/chase.go. Tested by late-joiner, membership-churn, learner-ahead-of-the-voters.
+//   - Single-server changes, guarded (dissertation §4.1, erratum of 2015): reconfigure.go. Tested by membership-churn.
+//   - Joint consensus, left automatically (paper §6): membership.go, reconfigure.go. Tested by membership-churn,
+//     late-joiner.
+//   - Replacing a voter in one joint step, after catch-up (paper §6, dissertation §4.2.1): reconfigure.go,
+//     configuration.go (Swap). Tested by swapped-node.
+//   - Removal of any node, the leader too (dissertation §4.2.2): reconfigure.go, step.go. Tested by membership-churn
+//     (leader-removed).
+//   - Detection of wiped nodes (dissertation §3.8): step.go, configuration.go (incarnations). Tested by wiped-node.
+//   - Leadership transfer (dissertation §3.10): transfer.go. Tested by leadership-transfer, lease-reads.
+//   - Flow control by messages and bytes, probing after loss (dissertation §10.2.2): tracker. Tested by flow-control,
+//     lab 3B rpc-bytes.
+//   - Bound on uncommitted bytes, back-pressure: core.go (Propose), replica/requests.go. Tested by flow-control.
+//   - Sessions, their expiry by committed time (paper §8, dissertation §6.3): kv. Tested by sessions, leader-failure,
+//     heavy-load (retry-deduplicated).
+//
 // # Guarantees
 //
 // Provided that synced writes are durable, each term has at most one leader and all nodes commit the same entry at each

@@ -110,8 +110,8 @@ func prepare() (*release, error) {
 
 // shipped matches the files that every archive and package holds besides the programs.
 var shipped = []string{
-	"*.md", "LICENSE", "docs/*", "docs/*/*.svg", "scenarios/*.yaml", "scenarios/*/*.yaml", "scenarios/*/*.yml",
-	"scenarios/schema.json", "examples/*/*.*", "examples/compose/Dockerfile",
+	"*.md", "LICENSE", "docs/*", "docs/*/*.svg", "scenarios/*.yaml", "scenarios/*/*.yaml",
+	"scenarios/schema.json", "examples/*/*.*", "examples/*/Dockerfile",
 }
 
 // modeOf keeps a script executable.

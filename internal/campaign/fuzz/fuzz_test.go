@@ -302,7 +302,7 @@ func TestMergeTellsWorkApart(t *testing.T) {
 
 // The manifest is what its documentation says: a violation fails its own index alone, and as many are told of as there are.
 func TestTheManifestStopsOnlyItsOwnIndex(t *testing.T) {
-	text, err := os.ReadFile("../../../scenarios/fuzz/k8s-job.yml")
+	text, err := os.ReadFile("../../../examples/kubernetes/k8s-job.yml")
 	require.NoError(t, err)
 	var job struct {
 		APIVersion string `yaml:"apiVersion"`

@@ -87,8 +87,17 @@ reused-id, which are outside Raft's fault model.
 --out writes results, including the failing scenarios, to a JSON Lines file as they arrive.
 --resume continues such a file after an interruption.
 
---shard 2/8 runs the second of eight shards. Without it, the shard is read from the environment of
-Kubernetes, Bazel, GitLab and other CI systems. raftsim merge combines the results of all shards.`,
+--shard 2/8 runs the second of eight shards. Without it, the shard is read from the environment.
+raftsim merge combines the results of all shards.
+
+  any system       RAFTSIM_SHARD_INDEX (from 0), RAFTSIM_SHARD_TOTAL; these take precedence
+  Kubernetes       JOB_COMPLETION_INDEX, JOB_COMPLETIONS
+  Bazel            TEST_SHARD_INDEX, TEST_TOTAL_SHARDS; touches TEST_SHARD_STATUS_FILE
+  GitLab, Heroku   CI_NODE_INDEX, CI_NODE_TOTAL
+  CircleCI         CIRCLE_NODE_INDEX, CIRCLE_NODE_TOTAL
+  Buildkite        BUILDKITE_PARALLEL_JOB, BUILDKITE_PARALLEL_JOB_COUNT
+  Semaphore        SEMAPHORE_JOB_INDEX, SEMAPHORE_JOB_COUNT
+  AWS Batch        AWS_BATCH_JOB_ARRAY_INDEX, AWS_BATCH_JOB_ARRAY_SIZE`,
 		Example: `  raftsim fuzz --time 10m                      fuzz for ten minutes
   raftsim fuzz --count 10000 --first           stop at the first failure
   raftsim fuzz --time 10m --known known.yaml   fail only on new failures
