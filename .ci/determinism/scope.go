@@ -174,7 +174,9 @@ var product = scope{
 		// The language has no clock, randomness or I/O, and its collections keep their order.
 		{"go.starlark.net/starlark", "internal/wire/scripted"},
 		{"go.starlark.net/syntax", "internal/wire/scripted"},
-		// Only its types and limits are used.
+		// It only filters a warning while packages are initialized.
+		{"raftsim/internal/util/quietinit", "internal/wire/scripted"},
+		// Only its types, limits and functions without state are used.
 		{"raftsim/internal/wire/framing", "internal/wire/scripted"},
 		{"golang.org/x/exp/rand", "sim"},
 		// Its goroutines search for the same answer, and the budget that ends the search counts steps of the model.

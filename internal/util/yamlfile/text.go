@@ -30,6 +30,9 @@ func UTF8(src []byte) []byte {
 	return []byte(string(utf16.Decode(units)))
 }
 
+// Plain returns a text file's contents in UTF-8, without a byte-order mark.
+func Plain(src []byte) []byte { return bytes.TrimPrefix(UTF8(src), []byte(byteOrderMark)) }
+
 // checkCharacters finds the first character that YAML or the format refuses. The library gives no line for these.
 func (f Format) checkCharacters(lines []string) *Error {
 	for i, line := range lines {

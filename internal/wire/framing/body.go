@@ -2,6 +2,7 @@ package framing
 
 import (
 	"bytes"
+	"compress/flate"
 	"compress/gzip"
 	"compress/zlib"
 	"errors"
@@ -129,6 +130,8 @@ func decompress(encoding string, data []byte) ([]byte, error) {
 		r, err = gzip.NewReader(bytes.NewReader(data))
 	case "deflate":
 		r, err = zlib.NewReader(bytes.NewReader(data))
+	case rawDeflate:
+		r = flate.NewReader(bytes.NewReader(data))
 	default:
 		return nil, fmt.Errorf("it is compressed with %.20q; use gzip or no compression", encoding)
 	}
@@ -142,4 +145,19 @@ func decompress(encoding string, data []byte) ([]byte, error) {
 		return nil, errTooLarge
 	}
 	return data, nil
+}
+
+// rawDeflate names the format of RFC 1951 without a header. HTTP's "deflate" is the zlib format of RFC 1950.
+const rawDeflate = "raw deflate"
+
+// Inflate decompresses gzip, zlib or raw DEFLATE data to at most [MaxMessage] bytes.
+func Inflate(data []byte) ([]byte, error) {
+	const methodMask, deflateMethod, headerModulus = 0x8f, 8, 31 // RFC 1950 §2.2
+	switch {
+	case bytes.HasPrefix(data, []byte("\x1f\x8b")):
+		return decompress("gzip", data)
+	case len(data) >= 2 && data[0]&methodMask == deflateMethod && bigEndian(data[:2])%headerModulus == 0:
+		return decompress("deflate", data)
+	}
+	return decompress(rawDeflate, data)
 }

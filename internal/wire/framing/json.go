@@ -3,7 +3,10 @@ package framing
 import (
 	"bytes"
 	"encoding/binary"
+	"encoding/json"
+	"errors"
 	"fmt"
+	"io"
 	"slices"
 	"strings"
 
@@ -103,6 +106,30 @@ func (j *jsonStream) step(dir Direction, b []byte, at int64) (int, error) {
 	}
 	j.conn.emit(r)
 	return end, nil
+}
+
+// JSONLength returns the length of the JSON value at the start of b, with the white space before it, or 0 if the value
+// is incomplete. open means that more bytes may follow, which could continue a number.
+func JSONLength(b []byte, open bool) (int, error) {
+	value := bytes.TrimLeft(b, " \t\r\n")
+	space := len(b) - len(value)
+	if len(value) > 0 && (value[0] == '{' || value[0] == '[') {
+		if size := new(jsonScanner).scan(value); size > 0 {
+			return space + size, nil
+		}
+		return 0, nil
+	}
+	var scalar json.RawMessage
+	switch err := json.NewDecoder(bytes.NewReader(value)).Decode(&scalar); {
+	case errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF):
+		return 0, nil
+	case err != nil:
+		return 0, fmt.Errorf("invalid JSON: %.60q", value)
+	}
+	if last := scalar[len(scalar)-1]; open && len(scalar) == len(value) && last >= '0' && last <= '9' {
+		return 0, nil
+	}
+	return space + len(scalar), nil
 }
 
 // jsonScanner finds the end of an object or array, and resumes where the previous call stopped.

@@ -1,37 +1,44 @@
 package scripted
 
 import (
+	"errors"
 	"fmt"
-	"reflect"
-	"slices"
 
 	"go.starlark.net/starlark"
-	"go.starlark.net/syntax"
 
 	"raftsim/internal/wire/framing"
 	"raftsim/internal/wire/record"
 )
 
-// The interpreter counts steps but not memory, and one step can double a value. So a file is rewritten before it is
-// compiled: each operation that can make a large value passes its operands or its result through a function that
-// counts their size.
+// The interpreter counts steps, but one step can double a value or search a long list. A budget therefore also counts
+// the bytes that operations allocate and scan. All counts are deterministic.
 
 const (
-	// maxSteps and maxAllocated bound one call of decode.
+	// maxSteps, maxAllocated and maxScanned bound one call of decode.
 	maxSteps     = 5_000_000
 	maxAllocated = 4 * framing.MaxMessage
+	maxScanned   = 32 * framing.MaxMessage
 	// maxState bounds the dicts that a decoder keeps between calls.
 	maxState = 16 << 20
-	// valueSize is charged for each element of a collection.
-	valueSize = 32
+	// maxIntBits bounds an integer, because multiplication and formatting take more than linear time.
+	maxIntBits = 1 << 16
+	// valueSize is charged for each element of a collection, and dictSize for a new dict.
+	valueSize, dictSize = 32, 448
+	// pollSteps and pollBytes are the intervals at which a call checks for an interrupt.
+	pollSteps, pollBytes = 1 << 15, 1 << 22
 )
 
-// The names of the counting functions are not valid identifiers, so a file cannot hide them.
-const chargeName, timesName = "$charge", "$times"
+var (
+	errInterrupted = errors.New("interrupted")
+	errMemory      = fmt.Errorf("more than %d MiB of memory for one message", maxAllocated>>20)
+	errLargeInt    = fmt.Errorf("an integer has more than %d bits; does a loop not end?", maxIntBits)
+)
 
 type budget struct {
-	thread    *starlark.Thread
-	allocated int
+	thread *starlark.Thread
+	// interrupted may be nil.
+	interrupted        func() bool
+	allocated, scanned int
 	// unmeasured estimates what the calls since the last measurement of the state may have added to it.
 	unmeasured int
 }
@@ -44,26 +51,77 @@ func newBudget(print func(string)) *budget {
 		}
 	}
 	b.thread.OnMaxSteps = func(t *starlark.Thread) {
-		t.Cancel(fmt.Sprintf("more than %d steps for one message; does a loop not end?", maxSteps))
+		if err := b.poll(); err != nil {
+			t.Cancel(err.Error())
+		} else if t.Steps >= maxSteps {
+			t.Cancel(fmt.Sprintf("more than %d steps for one message; does a loop not end?", maxSteps))
+		}
+		t.SetMaxExecutionSteps(min(t.Steps+pollSteps, maxSteps))
 	}
 	b.thread.SetLocal("budget", b)
-	b.thread.SetMaxExecutionSteps(maxSteps)
+	b.reset()
 	return b
 }
 
 func budgetOf(t *starlark.Thread) *budget { return t.Local("budget").(*budget) }
 
 func (b *budget) reset() {
-	b.thread.Steps, b.allocated = 0, 0
+	b.thread.Steps, b.allocated, b.scanned = 0, 0, 0
+	b.thread.SetMaxExecutionSteps(pollSteps)
 	b.thread.Uncancel()
 }
 
-func (b *budget) spend(bytes int) error {
-	b.allocated += bytes
-	if b.allocated > maxAllocated {
-		return fmt.Errorf("more than %d MiB of memory for one message", maxAllocated>>20)
+func (b *budget) poll() error {
+	if b.interrupted != nil && b.interrupted() {
+		return errInterrupted
 	}
 	return nil
+}
+
+// afford returns an error unless the call may still allocate the bytes.
+func (b *budget) afford(bytes int) error {
+	if bytes > maxAllocated-b.allocated {
+		return errMemory
+	}
+	return nil
+}
+
+// spend counts allocated bytes.
+func (b *budget) spend(bytes int) error {
+	err := b.afford(bytes)
+	if err == nil {
+		b.allocated += bytes
+	}
+	return err
+}
+
+// scan counts bytes that are compared, hashed or searched.
+func (b *budget) scan(bytes int) error {
+	before := b.scanned
+	b.scanned += bytes
+	switch {
+	case b.scanned > maxScanned:
+		return fmt.Errorf("more than %d MiB compared or searched for one message; does a loop not end?", maxScanned>>20)
+	case b.scanned/pollBytes != before/pollBytes:
+		return b.poll()
+	}
+	return nil
+}
+
+// scanValue counts one pass over a value and everything in it.
+func (b *budget) scanValue(v starlark.Value) error { return b.scan(size(v, 0, maxScanned-b.scanned)) }
+
+// made counts a new value, whose elements existed before.
+func (b *budget) made(v starlark.Value) error {
+	switch v := v.(type) {
+	case starlark.Int:
+		if intSize(v) > maxIntBits/8 {
+			return errLargeInt
+		}
+	case *starlark.Dict, *starlark.Set:
+		return b.spend(dictSize + shallowSize(v))
+	}
+	return b.spend(shallowSize(v))
 }
 
 // checkState measures the state whenever it may have grown by a good part of its limit.
@@ -79,22 +137,56 @@ func (b *budget) checkState(dicts ...starlark.Value) error {
 	return nil
 }
 
+// product multiplies two sizes. It returns some number above every limit instead of overflowing.
+func product(a, b int) int {
+	if b > 0 && a > maxScanned/b {
+		return maxScanned + 1
+	}
+	return a * b
+}
+
+func intSize(n starlark.Int) int {
+	if _, small := n.Int64(); small {
+		return 0
+	}
+	return n.BigInt().BitLen() / 8
+}
+
+// shallowSize returns the bytes that a copy of a value takes if it shares the value's elements.
+func shallowSize(v starlark.Value) int {
+	switch v := v.(type) {
+	case starlark.String:
+		return len(v)
+	case starlark.Bytes:
+		return len(v)
+	case starlark.Int:
+		return intSize(v)
+	case starlark.Sequence:
+		if v.Len() < 0 { // the length of a range has overflowed
+			return maxScanned + 1
+		}
+		return product(v.Len(), valueSize)
+	case starlark.Iterable:
+		return size(v, 0, maxAllocated)
+	}
+	return 0
+}
+
 // size returns the bytes that a value takes if none of its parts are shared, or some number above the limit.
 func size(v starlark.Value, depth, limit int) int {
-	if s, ok := text(v); ok {
-		return len(s)
-	}
 	if depth > record.MaxDepth {
 		return limit + 1
 	}
 	total := 0
 	switch v := v.(type) {
-	case starlark.Int:
-		if _, small := v.Int64(); !small {
-			total = v.BigInt().BitLen() / 8
-		}
+	case starlark.String, starlark.Bytes, starlark.Int:
+		return shallowSize(v)
 	case *reader:
-		total = len(v.data)
+		return len(v.data)
+	case starlark.Tuple:
+		for i := 0; i < len(v) && total <= limit; i++ {
+			total += valueSize + size(v[i], depth+1, limit-total)
+		}
 	case starlark.IterableMapping:
 		for _, item := range v.Items() {
 			if total <= limit {
@@ -102,6 +194,9 @@ func size(v starlark.Value, depth, limit int) int {
 			}
 		}
 	case starlark.Iterable:
+		if v.Type() == "range" { // it stores no elements
+			return 0
+		}
 		elements := v.Iterate()
 		defer elements.Done()
 		for element := starlark.Value(nil); total <= limit && elements.Next(&element); {
@@ -109,122 +204,4 @@ func size(v starlark.Value, depth, limit int) int {
 		}
 	}
 	return total
-}
-
-func meteringHelpers() starlark.StringDict {
-	charge := func(t *starlark.Thread, _ string, args arguments) (starlark.Value, error) {
-		return args[0], budgetOf(t).spend(size(args[0], 0, maxAllocated))
-	}
-	times := func(t *starlark.Thread, _ string, args arguments) (starlark.Value, error) {
-		for i, operand := range args {
-			bytes := size(operand, 0, maxAllocated)
-			if count, ok := args[1-i].(starlark.Int); ok && operand.Type() != "int" && count.Sign() > 0 {
-				n, small := count.Int64()
-				if !small || n > maxAllocated {
-					n = maxAllocated + 1
-				}
-				bytes = int(min(int64(bytes)*n, maxAllocated+1))
-			}
-			if err := budgetOf(t).spend(bytes); err != nil {
-				return nil, err
-			}
-		}
-		return starlark.Binary(syntax.STAR, args[0], args[1])
-	}
-	return starlark.StringDict{chargeName: builtin(chargeName, charge), timesName: builtin(timesName, times)}
-}
-
-// meter rewrites a file so that it counts its memory.
-func meter(file *syntax.File) error {
-	var nodes []syntax.Node
-	syntax.Walk(file, func(n syntax.Node) bool {
-		if n != nil {
-			nodes = append(nodes, n)
-		}
-		return true
-	})
-	for _, n := range slices.Backward(nodes) { // operands before their operations
-		// The syntax package cannot replace a node, so each expression is replaced in the field that holds it.
-		fields := reflect.ValueOf(n).Elem()
-		for i := range fields.NumField() {
-			if !fields.Type().Field(i).IsExported() {
-				continue
-			}
-			switch field := fields.Field(i).Addr().Interface().(type) {
-			case *syntax.Expr:
-				*field = metered(*field)
-			case *[]syntax.Expr:
-				for j, e := range *field {
-					(*field)[j] = metered(e)
-				}
-			}
-		}
-		switch n := n.(type) {
-		case *syntax.AssignStmt:
-			if n.Op == syntax.STAR_EQ {
-				return fmt.Errorf("%v: a decoder cannot use *=; write x = x * y", n.OpPos)
-			} else if n.Op == syntax.PLUS_EQ || n.Op == syntax.PERCENT_EQ {
-				n.RHS = call(chargeName, n.RHS)
-			}
-		case *syntax.CallExpr:
-			chargeArguments(n)
-		}
-	}
-	return nil
-}
-
-// metered returns the replacement of an expression.
-func metered(e syntax.Expr) syntax.Expr {
-	switch e := e.(type) {
-	case *syntax.BinaryExpr:
-		if e.Op == syntax.STAR {
-			return call(timesName, e.X, e.Y)
-		}
-		if e.Op == syntax.PLUS && !isIntLiteral(e.Y) || e.Op == syntax.PERCENT {
-			return call(chargeName, e)
-		}
-	case *syntax.CallExpr:
-		if copies(e) {
-			return call(chargeName, e)
-		}
-	}
-	return e
-}
-
-func isIntLiteral(e syntax.Expr) bool {
-	literal, ok := e.(*syntax.Literal)
-	return ok && literal.Token == syntax.INT
-}
-
-// copies reports whether a call may make a value at least as large as its arguments.
-func copies(c *syntax.CallExpr) bool {
-	name, _ := c.Fn.(*syntax.Ident)
-	if dot, ok := c.Fn.(*syntax.DotExpr); ok {
-		name = dot.Name
-	}
-	if name == nil {
-		return false
-	}
-	switch name.Name {
-	case "list", "tuple", "dict", "set", "sorted", "reversed", "enumerate", "zip", "str", "repr", "bytes", "print",
-		"extend", "update", "join", "format", "replace":
-		return true
-	}
-	return false
-}
-
-// chargeArguments counts the positional arguments of a call that copies them, before it can run out of memory.
-func chargeArguments(c *syntax.CallExpr) {
-	for i, arg := range c.Args {
-		keyword, _ := arg.(*syntax.BinaryExpr)
-		_, starred := arg.(*syntax.UnaryExpr)
-		if copies(c) && !starred && (keyword == nil || keyword.Op != syntax.EQ) {
-			c.Args[i] = call(chargeName, arg)
-		}
-	}
-}
-
-func call(name string, args ...syntax.Expr) syntax.Expr {
-	at := syntax.Start(args[0])
-	return &syntax.CallExpr{Fn: &syntax.Ident{NamePos: at, Name: name}, Lparen: at, Args: args, Rparen: at}
 }

@@ -14,8 +14,12 @@ import (
 	"go.starlark.net/starlark"
 	"go.starlark.net/syntax"
 
+	"raftsim/internal/util/quietinit"
+	"raftsim/internal/util/yamlfile"
 	"raftsim/internal/wire/record"
 )
+
+func init() { quietinit.Done() }
 
 // Decoder is a loaded file. It is immutable, so runs can share it.
 type Decoder struct {
@@ -35,14 +39,12 @@ type Decoder struct {
 // Load compiles and initializes a decoder. Errors begin with the file's name and, if there is one, the line.
 func Load(file string, source []byte) (*Decoder, error) {
 	options := &syntax.FileOptions{While: true, Set: true}
-	tree, err := options.Parse(file, source, 0)
+	tree, err := options.Parse(file, yamlfile.Plain(source), 0)
 	if err != nil {
-		return nil, err
+		return nil, adviseBytes(err)
 	}
 	bytesAsStrings(tree)
-	if err := meter(tree); err != nil {
-		return nil, err
-	}
+	meter(tree)
 	predeclared := helpers()
 	program, err := starlark.FileProgram(tree, predeclared.Has)
 	if err != nil {
@@ -58,6 +60,19 @@ func Load(file string, source []byte) (*Decoder, error) {
 		return nil, fmt.Errorf("%s: %w", file, err)
 	}
 	return d, nil
+}
+
+// adviseBytes corrects the parser's advice for an escape such as "\xae". It suggests a code point, whose encoding is
+// two other bytes.
+func adviseBytes(err error) error {
+	var failure syntax.Error
+	if !errors.As(err, &failure) || !strings.HasPrefix(failure.Msg, "non-ASCII ") {
+		return err
+	}
+	problem, _, _ := strings.Cut(failure.Msg, " (")
+	escape := problem[strings.LastIndexByte(problem, ' ')+1:]
+	failure.Msg = fmt.Sprintf(`%s; put b before the string, as in b"%s"`, problem, escape)
+	return failure
 }
 
 // bytesAsStrings makes b"..." a string. Reads return strings, which in Starlark never equal a value of type bytes, and
@@ -114,7 +129,8 @@ func locate(file string, err error) error {
 	if !errors.As(err, &failure) {
 		return fmt.Errorf("%s: %w", file, err)
 	}
-	message := strings.TrimPrefix(failure.Msg, "Starlark computation cancelled: ")
+	// The message may quote a whole frame.
+	message := fmt.Sprintf("%.500s", strings.TrimPrefix(failure.Msg, "Starlark computation cancelled: "))
 	for i := range failure.CallStack {
 		if at := failure.CallStack.At(i).Pos; at.Filename() == file {
 			return fmt.Errorf("%s:%d: %s", file, at.Line, message)

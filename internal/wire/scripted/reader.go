@@ -56,6 +56,7 @@ func newReaderMethods() map[string]*starlark.Builtin {
 	}
 	add("read", (*reader).read)
 	add("until", (*reader).until)
+	add("json", (*reader).json)
 	add("unpack", (*reader).unpack)
 	add("remaining", (*reader).remaining)
 	add("uvarint", (*reader).varint)
@@ -126,6 +127,31 @@ func (r *reader) until(t *starlark.Thread, name string, args arguments) (starlar
 		i = len(r.data) - r.at + 1 - len(delimiter)
 	}
 	return r.takeString(t, i+len(delimiter), len(delimiter))
+}
+
+// json reads one JSON value, and the white space before it.
+func (r *reader) json(t *starlark.Thread, name string, args arguments) (starlark.Value, error) {
+	if err := starlark.UnpackPositionalArgs(name, args, nil, 0); err != nil {
+		return nil, err
+	}
+	rest := r.data[r.at:]
+	n, err := framing.JSONLength(rest, r.open)
+	switch {
+	case err != nil:
+		return nil, fmt.Errorf("%s: %w", name, err)
+	case n == 0 && !r.open:
+		return nil, fmt.Errorf("the reader has no complete JSON value after offset %d", r.at)
+	case n == 0:
+		n = len(rest) + 1
+	}
+	data, err := r.take(n)
+	if err == nil {
+		err = budgetOf(t).spend(n)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return parseJSON(budgetOf(t), data)
 }
 
 func (r *reader) remaining(_ *starlark.Thread, name string, args arguments) (starlark.Value, error) {

@@ -27,6 +27,9 @@ func NewRun(decoders []*Decoder, print func(line string)) *Run {
 	return r
 }
 
+// InterruptWhen makes a call of a decoder fail soon after the function has begun to return true.
+func (r *Run) InterruptWhen(interrupted func() bool) { r.budget.interrupted = interrupted }
+
 // Protocols returns the decoders for a new connection from a client to a server's port.
 func (r *Run) Protocols(client, server raft.NodeID, port uint16) []framing.Custom {
 	all := make([]framing.Custom, len(r.decoders))
@@ -66,6 +69,9 @@ func (r *Run) call(d *Decoder, f *starlark.Function, s *stream, b []byte) (starl
 	}
 	s.data, s.at, s.needs, s.abandoned = b, 0, 0, nil
 	r.budget.reset()
+	if err := r.budget.poll(); err != nil {
+		return nil, 0, locate(d.file, err)
+	}
 	result, err := starlark.Call(r.budget.thread, f, s.asArguments, nil)
 	consumed := s.at
 	s.data, s.at = nil, 0
@@ -100,8 +106,7 @@ func (r *Run) step(d *Decoder, s *stream, b []byte) (int, []record.Record, error
 
 // records converts the result of decode: None, a dict, or a list of dicts.
 func (d *Decoder) records(result starlark.Value, fromServer bool) ([]record.Record, error) {
-	values := 0
-	v, err := toRecord(result, 0, &values)
+	v, err := new(conversion).toRecord(result, 0)
 	if err != nil || v.Kind == record.Null {
 		return nil, err
 	}

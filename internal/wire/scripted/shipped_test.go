@@ -347,6 +347,8 @@ func TestExactRecordsAreStrict(t *testing.T) {
 func FuzzShipped(f *testing.F) {
 	f.Add("CONNECT {}\r\n" + natsFrame("$NRG.AE.g $NRG.R.a", natsID+le(4, 3, 1, 5)+"\x01\x00"+le32(2)+"\x00a"))
 	f.Add(dragonboatBatch(dragonboatMessage(12, 0, "\x00\x04\x01\x0a\x7f")))
+	f.Add(ovsdbFrame("hello_request", `"address":""`) + ovsdbFrame("vote_reply", `"term":2,"vote":"b"`))
+	f.Add(syncObjFrame(f, "type", "response_vote", "term", 2))
 	f.Add(nuraftRequest(3, 0, nuraftEntry(2, "", nuraftConfiguration(1, 0, 0))))
 	f.Fuzz(func(t *testing.T, data string) {
 		whole, err := newLink(t).write(1, data)

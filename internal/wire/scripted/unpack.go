@@ -18,6 +18,9 @@ func (r *reader) unpack(t *starlark.Thread, name string, args arguments) (starla
 	if format == "" || format[0] != '<' && format[0] != '>' {
 		return nil, badFormat(format)
 	}
+	if err := budgetOf(t).scan(len(format) * valueSize); err != nil {
+		return nil, err
+	}
 	values := make(starlark.Tuple, 0, min(len(format)-1, 16))
 	for rest := format[1:]; rest != ""; rest = rest[1:] {
 		count, digits := leadingCount(rest)
@@ -40,7 +43,7 @@ func (r *reader) unpack(t *starlark.Thread, name string, args arguments) (starla
 			return nil, err
 		}
 	}
-	return values, nil
+	return values, budgetOf(t).spend(strings.Count(format, "s") * valueSize)
 }
 
 // leadingCount returns the number at the start of s, or 1 if there is none, and the number of its digits.

@@ -2,47 +2,63 @@ package scripted
 
 import (
 	"encoding/hex"
+	"errors"
 	"fmt"
 	"strconv"
 
 	"go.starlark.net/starlark"
 
+	"raftsim/internal/wire/framing"
 	"raftsim/internal/wire/record"
 )
 
 // helpers returns the functions that a decoder has besides Starlark's own.
 func helpers() starlark.StringDict {
 	all := meteringHelpers()
-	add := func(name string, f func(data string) (starlark.Value, error)) {
+	add := func(name string, f func(b *budget, data string) (starlark.Value, error)) {
 		all[name] = builtin(name, func(t *starlark.Thread, _ string, args arguments) (starlark.Value, error) {
 			data, err := textArgument(name, args)
 			if err != nil {
 				return nil, err
 			}
-			v, err := f(data)
+			v, err := f(budgetOf(t), data)
 			if err != nil {
 				return nil, fmt.Errorf("%s: %w", name, err)
 			}
 			return v, budgetOf(t).spend(len(data))
 		})
 	}
-	add("reader", func(data string) (starlark.Value, error) { return &reader{data: []byte(data)}, nil })
-	add("hex", func(data string) (starlark.Value, error) {
-		return starlark.String(hex.EncodeToString([]byte(data))), nil
+	add("reader", func(_ *budget, data string) (starlark.Value, error) { return &reader{data: []byte(data)}, nil })
+	add("hex", func(b *budget, data string) (starlark.Value, error) {
+		return starlark.String(hex.EncodeToString([]byte(data))), b.spend(len(data))
 	})
+	add("inflate", inflate)
 	add("protobuf", protobuf)
-	add("json", func(data string) (starlark.Value, error) {
-		v, err := record.ParseJSON([]byte(data))
-		if err != nil {
-			return nil, err
-		}
-		return fromRecord(v)
-	})
+	add("json", func(b *budget, data string) (starlark.Value, error) { return parseJSON(b, []byte(data)) })
 	return all
 }
 
+// inflateCost is the effort of setting up a decompressor, in scanned bytes.
+const inflateCost = 16 << 10
+
+func inflate(b *budget, data string) (starlark.Value, error) {
+	plain, err := framing.Inflate([]byte(data))
+	if err != nil {
+		return nil, err
+	}
+	return starlark.String(plain), errors.Join(b.spend(len(plain)), b.scan(inflateCost))
+}
+
+func parseJSON(b *budget, data []byte) (starlark.Value, error) {
+	v, err := record.ParseJSON(data)
+	if err != nil {
+		return nil, err
+	}
+	return fromRecord(b, v)
+}
+
 // protobuf returns a dict from each field's number to the list of its values.
-func protobuf(data string) (starlark.Value, error) {
+func protobuf(b *budget, data string) (starlark.Value, error) {
 	message, err := record.ParseProtobuf(data)
 	if err != nil {
 		return nil, err
@@ -65,7 +81,7 @@ func protobuf(data string) (starlark.Value, error) {
 			return nil, err
 		}
 	}
-	return fields, nil
+	return fields, b.spend(dictSize + len(message.Fields)*valueSize)
 }
 
 func text(v starlark.Value) (string, bool) {
@@ -84,7 +100,7 @@ func textArgument(name string, args arguments) (string, error) {
 	return "", fmt.Errorf("%s takes one string", name)
 }
 
-func fromRecord(v record.Value) (starlark.Value, error) {
+func fromRecord(b *budget, v record.Value) (starlark.Value, error) {
 	switch v.Kind {
 	case record.Null:
 		return starlark.None, nil
@@ -97,7 +113,7 @@ func fromRecord(v record.Value) (starlark.Value, error) {
 	}
 	list, dict := new(starlark.List), new(starlark.Dict)
 	for _, f := range v.Fields {
-		element, err := fromRecord(f.Value)
+		element, err := fromRecord(b, f.Value)
 		if err == nil && v.Kind == record.List {
 			err = list.Append(element)
 		} else if err == nil {
@@ -108,18 +124,23 @@ func fromRecord(v record.Value) (starlark.Value, error) {
 		}
 	}
 	if v.Kind == record.List {
-		return list, nil
+		return list, b.made(list)
 	}
-	return dict, nil
+	return dict, b.made(dict)
 }
 
-// toRecord converts a result of decode, and counts its values.
-func toRecord(v starlark.Value, depth int, values *int) (record.Value, error) {
-	*values++
-	if depth > record.MaxDepth || *values > record.MaxValues {
+// conversion counts the values and the text in a result of decode. Its parts may be shared, but each use is read later.
+type conversion struct{ values, bytes int }
+
+func (c *conversion) toRecord(v starlark.Value, depth int) (record.Value, error) {
+	s, isText := text(v)
+	c.values, c.bytes = c.values+1, c.bytes+len(s)
+	switch {
+	case depth > record.MaxDepth || c.values > record.MaxValues:
 		return record.Value{}, record.ErrTooComplex
-	}
-	if s, ok := text(v); ok {
+	case c.bytes > maxAllocated:
+		return record.Value{}, errMemory
+	case isText:
 		return record.String(s), nil
 	}
 	switch v := v.(type) {
@@ -135,11 +156,11 @@ func toRecord(v starlark.Value, depth int, values *int) (record.Value, error) {
 		}
 		return record.Value{}, fmt.Errorf("a record cannot hold %v, which has more than 64 bits", v)
 	case *starlark.Dict:
-		return dictToRecord(v, depth, values)
+		return c.dictToRecord(v, depth)
 	case starlark.Indexable:
 		list := record.Value{Kind: record.List, Fields: make([]record.Field, 0, min(v.Len(), 64))}
 		for i := range v.Len() {
-			value, err := toRecord(v.Index(i), depth+1, values)
+			value, err := c.toRecord(v.Index(i), depth+1)
 			if err != nil {
 				return value, err
 			}
@@ -150,14 +171,15 @@ func toRecord(v starlark.Value, depth int, values *int) (record.Value, error) {
 	return record.Value{}, fmt.Errorf("a record cannot hold a value of type %s", v.Type())
 }
 
-func dictToRecord(dict *starlark.Dict, depth int, values *int) (record.Value, error) {
+func (c *conversion) dictToRecord(dict *starlark.Dict, depth int) (record.Value, error) {
 	object := record.Value{Kind: record.Object, Fields: make([]record.Field, 0, dict.Len())}
 	for _, item := range dict.Items() { // an iterator function would allocate more
 		name, ok := text(item[0])
 		if !ok {
 			name = item[0].String()
 		}
-		value, err := toRecord(item[1], depth+1, values)
+		c.bytes += len(name)
+		value, err := c.toRecord(item[1], depth+1)
 		if err != nil {
 			return value, err
 		}

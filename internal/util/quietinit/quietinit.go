@@ -1,0 +1,30 @@
+// Package quietinit drops the warning that Starlark logs, while it is initialized, if it cannot reserve 4 GiB of address
+// space. Starlark works without that space, and the line would precede the output of every command under ulimit -v.
+//
+// Go initializes the packages whose imports are ready in the order of their paths. This package imports less than
+// Starlark does, and so comes first. A test in package scripted checks that order.
+package quietinit
+
+import (
+	"bytes"
+	"io"
+	"log"
+)
+
+type filter struct{ next io.Writer }
+
+func (f filter) Write(line []byte) (int, error) {
+	if bytes.Contains(line, []byte("Starlark failed to allocate")) {
+		return len(line), nil
+	}
+	return f.next.Write(line)
+}
+
+func init() { log.SetOutput(filter{log.Writer()}) }
+
+// Done removes the filter. Call it once Starlark has been initialized.
+func Done() {
+	if f, ok := log.Writer().(filter); ok {
+		log.SetOutput(f.next)
+	}
+}
