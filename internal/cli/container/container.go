@@ -17,6 +17,7 @@ import (
 	"net/rpc"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"runtime"
 	"slices"
 	"strings"
@@ -31,8 +32,8 @@ const (
 	driveDir = ownDir + "/drive"
 )
 
-// Exit codes of a process that a signal has ended.
-const exitInterrupted, exitKilled = 130, 137
+// Exit codes of a command that reports an error, and of a process that a signal has ended.
+const exitError, exitInterrupted, exitKilled = 2, 130, 137
 
 // Caller describes how the user started raftsim.
 type Caller struct {
@@ -98,7 +99,34 @@ func Run(ctx context.Context, job Job) (int, error) {
 	if err != nil {
 		return 0, err
 	}
-	return newHost(ctx, job, p).serve(exec.Command("docker", args...))
+	code, err := newHost(ctx, job, p).serve(exec.Command("docker", args...))
+	if errors.Is(err, errNotStarted) {
+		return 0, fmt.Errorf("%w\n%s", err, sharingAdvice(mounts, os.TempDir()))
+	} else if err != nil {
+		return 0, err
+	}
+	_, err = io.WriteString(job.Err, e.permissionNote(code, runtime.GOOS))
+	return code, err
+}
+
+var errNotStarted = errors.New("cannot start the container")
+
+// sharingAdvice lists the paths that Docker must be able to mount. Go builds test binaries in the temporary directory.
+func sharingAdvice(mounts []mount, temp string) string {
+	var sources []string
+	for _, m := range mounts {
+		sources = append(sources, m.source)
+	}
+	slices.Sort(sources)
+	advice := "Docker must run on this machine, and be allowed to share " + strings.Join(slices.Compact(sources), ", ")
+	if real, err := filepath.EvalSymlinks(temp); err == nil {
+		temp = real
+	}
+	isTemporary := func(source string) bool { return within(filepath.ToSlash(source), filepath.ToSlash(temp)) }
+	if slices.ContainsFunc(sources, isTemporary) {
+		advice += "\nColima shares only the home directory by default; set TMPDIR to a directory inside it"
+	}
+	return advice
 }
 
 // runArgs returns the arguments of the docker command that starts the container.
@@ -108,6 +136,9 @@ func (e engine) runArgs(image, dir string, mounts []mount) ([]string, error) {
 		"--cap-drop=ALL", "--security-opt=no-new-privileges", "--user=" + e.user(), "--workdir=" + dir,
 		"--tmpfs=" + tempDir + ":exec,mode=1777", "--env=" + insideVariable + "=1", "--platform=" + e.arch.Platform(),
 		"--mount=type=volume,source=raftsim-cache-" + strings.ReplaceAll(e.user(), ":", "-") + ",target=" + cacheDir,
+	}
+	if e.selinux { // the alternative would relabel the user's files for good
+		args = append(args, "--security-opt=label=disable")
 	}
 	for _, name := range []string{"GOMAXPROCS", "GOGC", "GOMEMLIMIT", "GODEBUG"} { // read before main starts
 		args = append(args, "--env="+name)
@@ -155,9 +186,7 @@ func (h *host) serve(cmd *exec.Cmd) (int, error) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if !h.started {
-		return 0, fmt.Errorf("cannot start the container (%v): %s\n"+
-			"Docker must run on this machine, and be allowed to share the project's directory",
-			ended, strings.TrimSpace(stderr.String()))
+		return 0, fmt.Errorf("%w (%v): %s", errNotStarted, ended, strings.TrimSpace(stderr.String()))
 	}
 	if _, err := h.job.Err.Write(stderr.Bytes()); err != nil {
 		return 0, err

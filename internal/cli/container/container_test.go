@@ -9,6 +9,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -31,6 +32,40 @@ func TestEngine(t *testing.T) {
 		_, err := parseEngine([]byte(info))
 		require.ErrorContains(t, err, want)
 	}
+}
+
+func TestPodman(t *testing.T) {
+	const info = `{"host": {"arch": "arm64", "os": "linux", "security": {"rootless": true, "selinuxEnabled": true}}}`
+	e, err := parseEngine([]byte(info))
+	require.NoError(t, err)
+	require.Equal(t, engine{arch: arm64, rootless: true, selinux: true, podman: true}, e)
+	var got []string
+	require.NoError(t, e.importImage(t.Context(), func(_ context.Context, _ io.Writer, args ...string) error {
+		got = args
+		return nil
+	}, "name", nil))
+	require.Equal(t, []string{"image", "import", "--os=linux", "--arch=arm64"}, got[:4])
+}
+
+func TestLabelsAreDisabledOnlyWithSELinux(t *testing.T) {
+	for option, want := range map[string]bool{"name=selinux": true, "name=apparmor": false} {
+		e, err := parseEngine([]byte(`{"OSType": "linux", "Architecture": "x86_64", "SecurityOptions": ["` + option + `"]}`))
+		require.NoError(t, err)
+		args, err := e.runArgs("image", "/w", nil)
+		require.NoError(t, err)
+		require.Equal(t, want, slices.Contains(args, "--security-opt=label=disable"), option)
+	}
+}
+
+func TestLimitsOfEnginesAreNamed(t *testing.T) {
+	mounts := []mount{{"/home/me/kv", "/home/me/kv"}, {"/scratch/go-build1", "/scratch/go-build1"}}
+	require.Contains(t, sharingAdvice(mounts, "/scratch"), "share /home/me/kv, /scratch/go-build1\nColima")
+	require.NotContains(t, sharingAdvice(mounts[:1], "/scratch"), "Colima")
+
+	e, err := parseEngine([]byte(`{"OSType": "linux", "Architecture": "x86_64", "OperatingSystem": "Docker Desktop"}`))
+	require.NoError(t, err)
+	require.Contains(t, e.permissionNote(exitError, "linux"), "Docker Desktop for Linux")
+	require.Empty(t, e.permissionNote(1, "linux")+e.permissionNote(exitError, "darwin"))
 }
 
 func TestContainerHasNoPrivileges(t *testing.T) {

@@ -11,6 +11,7 @@ import (
 	"io"
 	"os"
 	"slices"
+	"strings"
 	"time"
 
 	"raftsim/internal/linux/abi"
@@ -22,11 +23,15 @@ const (
 	enginePatience = time.Minute
 )
 
-// engine is a Docker daemon that runs Linux containers.
+// engine is a Docker daemon, or Podman behind the docker command, that runs Linux containers.
 type engine struct {
 	// arch is named in every command, because DOCKER_DEFAULT_PLATFORM may select an emulated one.
 	arch     abi.Architecture
 	rootless bool
+	// selinux is set if containers may read only the files that are labelled for them.
+	selinux bool
+	// podman and desktop identify Podman and Docker Desktop.
+	podman, desktop bool
 }
 
 func inspectEngine(ctx context.Context, docker Docker) (engine, error) {
@@ -47,23 +52,40 @@ func noDocker(why string) error {
 // parseEngine reads the output of docker info, which succeeds in some versions even without a daemon.
 func parseEngine(text []byte) (engine, error) {
 	var info struct {
-		OSType, Architecture          string
-		SecurityOptions, ServerErrors []string
+		OSType, Architecture, OperatingSystem string
+		SecurityOptions, ServerErrors         []string
+		// Host is Podman's form.
+		Host *struct {
+			OS, Arch string
+			Security struct{ Rootless, SELinuxEnabled bool }
+		}
 	}
 	if err := json.Unmarshal(text, &info); err != nil {
 		return engine{}, fmt.Errorf("the output of docker info: %w", err)
 	}
-	arch, known := abi.Named(info.Architecture)
+	e := engine{
+		rootless: slices.Contains(info.SecurityOptions, "name=rootless"),
+		selinux:  slices.Contains(info.SecurityOptions, "name=selinux"),
+		desktop:  strings.HasPrefix(info.OperatingSystem, "Docker Desktop"),
+	}
+	if h := info.Host; h != nil && info.OSType == "" {
+		info.OSType, info.Architecture = h.OS, h.Arch
+		e = engine{rootless: h.Security.Rootless, selinux: h.Security.SELinuxEnabled, podman: true}
+	}
+	var known bool
+	e.arch, known = abi.Named(info.Architecture)
 	switch {
 	case len(info.ServerErrors) > 0:
 		return engine{}, noDocker(info.ServerErrors[0])
+	case info.OSType == "":
+		return engine{}, noDocker("docker info names no operating system")
 	case info.OSType != "linux":
 		return engine{}, fmt.Errorf("the Docker daemon runs %q containers; switch it to Linux containers", info.OSType)
 	case !known:
 		return engine{}, fmt.Errorf("native programs need x86_64 or aarch64, but Docker runs on %q; use another machine",
 			info.Architecture)
 	}
-	return engine{arch, slices.Contains(info.SecurityOptions, "name=rootless")}, nil
+	return e, nil
 }
 
 // user returns the IDs with which the container can read what the user can.
@@ -75,6 +97,16 @@ func (e engine) user() string {
 		return "65532:65532" // Windows has no IDs
 	}
 	return fmt.Sprintf("%d:%d", os.Getuid(), os.Getgid())
+}
+
+// permissionNote returns a line for a command that has ended with an error on the given system, or "". Up to 4.34,
+// Docker Desktop for Linux shows the user's files as root's, whereas the container runs with the user's IDs.
+func (e engine) permissionNote(code int, goos string) string {
+	if code != exitError || !e.desktop || goos != "linux" {
+		return ""
+	}
+	return "if a file could not be read: with Docker Desktop for Linux, the container may read only files that " +
+		"everyone can; change their mode, or leave out --container\n"
 }
 
 // image returns the name of the image with the job's programs, and imports it unless the daemon has it.
@@ -114,8 +146,12 @@ func (e engine) importImage(ctx context.Context, docker Docker, name string, pro
 	if err := errors.Join(writeImage(archive, programs), archive.Close()); err != nil {
 		return err
 	}
-	return docker(ctx, io.Discard, "image", "import", "--platform="+e.arch.Platform(),
-		"--change", "LABEL "+imageLabel+"=1", archive.Name(), name)
+	platform := []string{"--platform=" + e.arch.Platform()}
+	if e.podman {
+		platform = []string{"--os=linux", "--arch=" + e.arch.Name}
+	}
+	return docker(ctx, io.Discard, slices.Concat([]string{"image", "import"}, platform,
+		[]string{"--change", "LABEL " + imageLabel + "=1", archive.Name(), name})...)
 }
 
 // program is a command, and the file of its Linux build.

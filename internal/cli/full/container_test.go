@@ -41,3 +41,11 @@ func TestHostGuardsSubjectFiles(t *testing.T) {
 		require.Contains(t, got.err, "would overwrite an input", subject)
 	}
 }
+
+func TestPathsOfServerFileAreMounted(t *testing.T) {
+	const text = "wire: {decoder: \"../shared dir/d.star\"}\nclient: {tls: {ca: '{here}/../ca.pem'}}\n"
+	inFolder(t, map[string]string{"s.yaml": text})
+	var job container.Job
+	addServer(&job, "s.yaml")
+	require.Subset(t, job.Mounts, []string{filepath.Join("..", "shared dir", "d.star"), filepath.Join("..", "ca.pem")})
+}

@@ -14,6 +14,7 @@ import (
 	"unicode"
 
 	"github.com/spf13/cobra"
+	"go.yaml.in/yaml/v4"
 
 	"raftsim/internal/cli/commands"
 	"raftsim/internal/hosts/maelstrom"
@@ -22,6 +23,7 @@ import (
 	"raftsim/internal/hosts/serverfile"
 	"raftsim/internal/linux/image"
 	"raftsim/internal/util/activity"
+	"raftsim/internal/util/yamlfile"
 	"raftsim/scenarios/subject"
 )
 
@@ -117,14 +119,25 @@ func serverFiles(path string) []string {
 	return files
 }
 
+// serverFileWords returns the values in a server file, and the words of those that are command lines.
 func serverFileWords(path string) []string {
 	text, err := os.ReadFile(path)
 	if err != nil {
 		return nil
 	}
-	return strings.FieldsFunc(string(text), func(c rune) bool {
+	words := strings.FieldsFunc(string(yamlfile.Plain(text)), func(c rune) bool {
 		return unicode.IsSpace(c) || strings.ContainsRune(`[]{},"'=`, c)
 	})
+	file, problem := yamlfile.Format{Name: "server file"}.Parse(text)
+	if problem != nil || file.Root == nil { // loading the file reports that
+		return words
+	}
+	for nodes := []*yaml.Node{file.Root}; len(nodes) > 0; nodes = append(nodes[1:], nodes[0].Content...) {
+		if value := strings.TrimPrefix(nodes[0].Value, "{here}/"); value != "" && !slices.Contains(words, value) {
+			words = append(words, value)
+		}
+	}
+	return words
 }
 
 func openNativeNode(s commands.Streams, path string, profile maelstrom.Profile) (*subject.Subject, error) {
