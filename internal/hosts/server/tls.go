@@ -5,15 +5,17 @@ import (
 
 	"raftsim/internal/hosts/serverclient"
 	"raftsim/internal/hosts/serverclient/tlsclient"
+	"raftsim/internal/hosts/serverfile"
 )
 
 // tlsHost returns the node's main host with the TLS settings of the server file. Certificates are verified at the
 // simulation's time, so a fault of the node's clock does not lock the client out.
 func (g *gateway) tlsHost() serverclient.TLSHost {
 	spec := &g.node.file.Client.TLS
+	name := (&serverfile.Template{Text: spec.ServerName.Text}).Expand(g.node.main.spec.Identity())
 	return serverclient.TLSHost{Host: clientHost{g.node.machine.Kernel}, Config: func() tlsclient.Config {
 		return tlsclient.Config{
-			Roots: spec.Roots, Certificate: spec.Certificate, ServerName: spec.ServerName.Text,
+			Roots: spec.Roots, Certificate: spec.Certificate, ServerName: name,
 			Now: g.node.file.StartDate().Add(g.node.env.World().Now()), Seed: g.node.env.Draw("tls client", math.MaxUint64),
 		}
 	}}

@@ -1,11 +1,13 @@
 package serverfile
 
 import (
+	"bytes"
 	"crypto/tls"
 	"crypto/x509"
 	"strings"
 
 	"raftsim/internal/model/script"
+	"raftsim/internal/util/yamlfile"
 )
 
 // TLS configures the connections to https URLs, and to the addresses under client. Paths are relative to the file.
@@ -31,6 +33,8 @@ func (v validator) tls(t *TLS) {
 		v.errorf(script.Position{}, "client.tls (line %d) takes the paths of PEM files, not their contents", t.Line)
 		return
 	}
+	v.besidePaths(&t.CA, &t.Cert, &t.Key)
+	v.templates(peerVars, Template{t.ServerName.Position, t.ServerName.Text})
 	if ca := v.readPEM(t.CA); ca != nil {
 		t.Roots, t.Public = x509.NewCertPool(), ca
 		if !t.Roots.AppendCertsFromPEM(ca) {
@@ -47,7 +51,7 @@ func (v validator) tls(t *TLS) {
 	}
 	pair, err := tls.X509KeyPair(cert, key)
 	if err != nil {
-		v.errorf(t.Cert.Position, "%s and %s are no certificate and its unencrypted key: %v",
+		v.errorf(t.Cert.Position, "%s and %s are no certificate and its unencrypted key (RSA, ECDSA or Ed25519): %v",
 			t.Cert.Text, t.Key.Text, err)
 	}
 	t.Certificate, t.Public = &pair, append(t.Public, cert...)
@@ -62,5 +66,9 @@ func (v validator) readPEM(path Text) []byte {
 	if err != nil {
 		v.errorf(path.Position, "%v", err)
 	}
-	return data
+	if data == nil {
+		return nil
+	}
+	// Each file of a chain may have brought its own mark.
+	return append([]byte{}, bytes.ReplaceAll(yamlfile.Plain(data), []byte("\ufeff"), nil)...)
 }

@@ -84,6 +84,9 @@ func (c *Conn) signatures() []signature {
 		pss := signature{
 			tls.PSSWithSHA256, &rsa.PSSOptions{SaltLength: rsa.PSSSaltLengthEqualsHash, Hash: crypto.SHA256}, c.random,
 		}
+		if c.tls13 { // PKCS #1 is only for certificates there (RFC 8446 §4.2.3)
+			return []signature{pss}
+		}
 		return []signature{pss, {tls.PKCS1WithSHA256, crypto.SHA256, nil}}
 	}
 	return nil

@@ -62,7 +62,7 @@ func New(config Config) (*Conn, error) {
 	c := &Conn{}
 	c.Config, c.random = config, rand.NewChaCha8(sha256.Sum256(binary.BigEndian.AppendUint64(nil, config.Seed)))
 	c.clientRandom = c.randomBytes(tlsrecord.RandomSize)
-	return c, c.sendHello(tls.X25519, nil)
+	return c, c.sendHello(firstGroup, nil)
 }
 
 // Established reports whether application data may have been sent.
@@ -145,15 +145,16 @@ func (c *Conn) handleRecord(header, payload []byte) (plain []byte, err error) {
 	return payload, nil
 }
 
-// alertError returns nil for a warning, after which the connection continues.
+// alertError returns nil for a warning, after which the connection continues. In TLS 1.3 the level does not count, and
+// only user_canceled is no error (RFC 8446 §6).
 func (c *Conn) alertError(alert []byte) error {
-	const warning, closeNotify = 1, 0
+	const warning, closeNotify, userCanceled = 1, 0, 90
 	switch {
 	case len(alert) != 2:
 		return errMalformed
 	case alert[1] == closeNotify:
 		return io.EOF
-	case alert[0] == warning:
+	case c.tls13 && alert[1] == userCanceled, !c.tls13 && alert[0] == warning:
 		return nil
 	case c.asked && c.Certificate == nil:
 		return fmt.Errorf("the server reports %w; it wants a certificate, so set cert and key under client.tls",

@@ -8,16 +8,20 @@ import (
 	"crypto/elliptic"
 	"crypto/rand"
 	"crypto/rsa"
+	"crypto/sha256"
 	"crypto/tls"
 	"crypto/x509"
 	"errors"
 	"fmt"
 	"io"
 	"net"
+	"slices"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/util/tlsrecord"
 )
 
 func date() time.Time { return time.Date(2030, time.January, 1, 0, 0, 0, 0, time.UTC) }
@@ -151,6 +155,53 @@ func TestWrongConfiguration(t *testing.T) {
 	require.NoError(t, err)
 	_, err = client.Feed([]byte("HTTP/1.1 400 Bad Request\r\n"))
 	require.ErrorContains(t, err, "does not speak TLS")
+}
+
+// retry returns a client that has received a HelloRetryRequest with only a cookie, and its two hellos.
+func retry(t *testing.T) (c *Conn, first, second []byte) {
+	c, err := New(Config{})
+	require.NoError(t, err)
+	first = c.Output()
+	random := sha256.Sum256([]byte("HelloRetryRequest"))
+	hello := slices.Concat([]byte{serverHello}, vector(3, uint16s[uint16](tls.VersionTLS12), random[:], vector(1),
+		uint16s(tls.TLS_AES_128_GCM_SHA256), []byte{0}, vector(2,
+			extension(extVersions, uint16s[uint16](tls.VersionTLS13)), extension(extCookie, vector(2, []byte("cookie"))))))
+	_, err = c.Feed(append(tlsrecord.Header(tlsrecord.Handshake, len(hello)), hello...))
+	require.NoError(t, err)
+	return c, first, c.Output()
+}
+
+func TestRetryWithCookieKeepsKeyShare(t *testing.T) {
+	c, first, second := retry(t)
+	require.Contains(t, string(second), "cookie")
+	for _, hello := range [][]byte{first, second} {
+		require.True(t, bytes.Contains(hello, c.key.PublicKey().Bytes()))
+	}
+}
+
+func TestAlertLevel(t *testing.T) {
+	warning := func(code byte) []byte { return append(tlsrecord.Header(tlsrecord.Alert, 2), 1, code) }
+	const unrecognizedName, userCanceled = 112, 90
+	c, err := New(Config{})
+	require.NoError(t, err)
+	_, err = c.Feed(warning(unrecognizedName))
+	require.NoError(t, err, "the server may speak TLS 1.2")
+
+	c, _, _ = retry(t)
+	_, err = c.Feed(warning(userCanceled))
+	require.NoError(t, err)
+	_, err = c.Feed(warning(unrecognizedName))
+	require.ErrorContains(t, err, "unrecognized name")
+}
+
+func TestPKCS1OnlyInTLS12(t *testing.T) {
+	cert, _ := selfSigned(t, "rsa")
+	c, err := New(Config{Certificate: cert})
+	require.NoError(t, err)
+	c.schemes = uint16s(tls.PKCS1WithSHA256)
+	require.NoError(t, c.sendSignature([]byte("transcript")))
+	c.tls13 = true
+	require.ErrorContains(t, c.sendSignature([]byte("transcript")), "accepts no signature")
 }
 
 func FuzzFeed(f *testing.F) {

@@ -29,6 +29,13 @@ const (
 	extVersions, extCookie, extKeyShare, extRenegotiation                                = 43, 44, 51, 0xff01
 )
 
+// Signature schemes that crypto/tls lacks (RFC 8446 §4.2.3). The client can offer them, because it does not verify the
+// server's signature.
+const ed448, pssKeyWithSHA256, pssKeyWithSHA384, pssKeyWithSHA512 tls.SignatureScheme = 0x0808, 0x0809, 0x080a, 0x080b
+
+// firstGroup is the group of the first key share.
+const firstGroup = tls.X25519
+
 // handshake is the state that both versions share.
 type handshake struct {
 	Config
@@ -38,6 +45,8 @@ type handshake struct {
 	transcript []byte
 	// suite is nil until the server's hello.
 	suite *tlsrecord.Suite
+	// tls13 is set once a ServerHello or a HelloRetryRequest has selected that version.
+	tls13 bool
 	key   *ecdh.PrivateKey
 	// secret is the latest of the shared, handshake and master secrets.
 	secret []byte
@@ -124,9 +133,12 @@ func (h *handshake) agree(serverKey []byte) error {
 	return err
 }
 
+// sendHello sends a ClientHello. The second keeps the key share unless the server asks for another (RFC 8446 §4.1.2).
 func (c *Conn) sendHello(group tls.CurveID, cookie []byte) error {
-	if err := c.newKey(group); err != nil {
-		return err
+	if c.key == nil || group != firstGroup {
+		if err := c.newKey(group); err != nil {
+			return err
+		}
 	}
 	extensions := [][]byte{
 		extension(extVersions, vector(1, uint16s[uint16](tls.VersionTLS13, tls.VersionTLS12))),
@@ -135,6 +147,7 @@ func (c *Conn) sendHello(group tls.CurveID, cookie []byte) error {
 		extension(extSignatures, vector(2, uint16s(
 			tls.ECDSAWithP256AndSHA256, tls.ECDSAWithP384AndSHA384, tls.ECDSAWithP521AndSHA512, tls.Ed25519,
 			tls.PSSWithSHA256, tls.PSSWithSHA384, tls.PSSWithSHA512,
+			ed448, pssKeyWithSHA256, pssKeyWithSHA384, pssKeyWithSHA512,
 			tls.PKCS1WithSHA256, tls.PKCS1WithSHA384, tls.PKCS1WithSHA512))),
 		extension(extPointFormats, vector(1, []byte{0})), extension(extExtendedMaster),
 		extension(extRenegotiation, vector(1)),
@@ -201,11 +214,12 @@ func (c *Conn) handleHello(s cryptobyte.String, before []byte) error {
 		_, c.extendedMaster = extensions[extExtendedMaster]
 		return nil
 	}
+	c.tls13 = true
 	var group uint16
 	var serverKey cryptobyte.String
 	share := extensions[extKeyShare]
 	if !share.ReadUint16(&group) {
-		group = uint16(tls.X25519) // a retry may ask only for a cookie
+		group = uint16(firstGroup) // a retry may ask only for a cookie
 	}
 	if retry := sha256.Sum256([]byte("HelloRetryRequest")); bytes.Equal(random, retry[:]) { // RFC 8446 §4.4.1
 		c.transcript = slices.Concat([]byte{messageHash}, vector(3, suite.Sum(before)), c.transcript[len(before):])
