@@ -27,6 +27,8 @@ type Dialect struct {
 	Joins bool
 	// Volatile declares that nodes keep nothing across a restart. It cannot be learned.
 	Volatile bool
+	// Required means that the user has configured the decoding, so that a run in which it fails is an error.
+	Required bool
 
 	// Untested holds the habits that were assumed without a run that tells them from a bug.
 	Untested Habits

@@ -34,3 +34,19 @@ func (h Habits) Names() []string {
 	}
 	return names
 }
+
+// Ignored says why a field, named as in wire.fields, is not used although the messages have it. It returns "" if the
+// habits leave the field alone.
+func (h Habits) Ignored(field string) string {
+	switch {
+	case field == "match_index" && h&MatchIgnored != 0:
+		return "it is not the last index of an append"
+	case field == "last_log_index" && h&LastIndexIgnored != 0:
+		return "it does not fit the empty log of a first election"
+	case field == "leader_commit" && h&CommitIgnored != 0:
+		return "it is not numbered like prev_log_index"
+	case h&PositionsIgnored != 0 && (field == "prev_log_index" || field == "prev_log_term" || field == "leader_commit"):
+		return "one leader sent different entries after the same prev_log_index"
+	}
+	return ""
+}

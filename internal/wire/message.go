@@ -86,6 +86,8 @@ type Message struct {
 	// the group, or 0.
 	Group   string
 	Replica uint64
+	// GroupAmbiguous marks a reply without a group that may answer the requests of several.
+	GroupAmbiguous bool
 	// Secondary is set unless the group is the one to which roles, counts and selectors refer.
 	Secondary bool
 	// CandidateID is the ID field of a vote request as it was written, or "". No check uses it.

@@ -100,6 +100,17 @@ func (t *Tap) Failed(request *Message, text string) {
 	}
 }
 
+// Interruptible is an [Observer] whose run can be canceled.
+type Interruptible interface {
+	Interrupted() bool
+}
+
+// Interrupted reports whether the run has been canceled, so that a slow decoder can stop.
+func (t *Tap) Interrupted() bool {
+	o, ok := t.observer.(Interruptible)
+	return ok && o.Interrupted()
+}
+
 // Restarted reports that a node's program has ended while its host stays up. The engine sees crashes by itself.
 func (t *Tap) Restarted(id raft.NodeID) {
 	switch {

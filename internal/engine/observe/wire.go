@@ -127,9 +127,13 @@ func (ww *wireWatch) Restarted(id raft.NodeID) {
 
 // Off implements [wire.Observer].
 func (ww *wireWatch) Off(reason string) {
-	if ww.off == "" {
-		ww.off = reason
-		ww.w.Note("the wire checks end: %s", reason)
+	if ww.off != "" {
+		return
+	}
+	ww.off = reason
+	ww.w.Note("the wire checks end: %s", reason)
+	if ww.check.Dialect.Required {
+		ww.w.Fault(reason)
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 	"raftsim/internal/wire/check"
 	"raftsim/raft"
 	"raftsim/scenarios/subject"
+	"raftsim/sim"
 )
 
 // WireState is a node's state as its messages show it. Times are virtual, and 0 means never.
@@ -38,6 +39,8 @@ type WireState struct {
 	Settled bool
 	// IndexesKnown reports whether the messages have the fields for Last and Acked, and CommitKnown those for Commit.
 	IndexesKnown, CommitKnown bool
+	// RepliesKnown reports whether the followers' replies are decoded at all.
+	RepliesKnown bool
 }
 
 // wireNode adds the best guess at a node's current state. Selectors and reports use the guess; checks never do.
@@ -51,6 +54,8 @@ type wireNode struct {
 	last, commit      raft.Index
 	// truncated is set when the node has replaced entries, until the watch has counted that.
 	truncated bool
+	// asked holds, by ID, the term of the latest request that each peer has delivered.
+	asked [sim.MaxNodes + 1]raft.Term
 }
 
 // Wire returns what a node's messages show. ok is false if no Raft message has been decoded in this run, or if decoding
@@ -61,6 +66,8 @@ func (w *Watch) Wire(id raft.NodeID) (state WireState, ok bool) {
 	}
 	state = w.wire.nodes[id].WireState
 	state.IndexesKnown, state.CommitKnown = check.ShowsIndexes(w.wire.check.Dialect)
+	fields := &w.wire.check.Dialect.Fields
+	state.RepliesKnown = fields[wire.AppendReply]|fields[wire.HeartbeatReply] != 0
 	return state, true
 }
 
@@ -127,6 +134,9 @@ func (ww *wireWatch) noteSent(n *wireNode, m *wire.Message) {
 	term := raft.Term(m.Term)
 	if q := m.Request; q != nil && (accepted || m.Kind != wire.VoteReply) {
 		term = max(term, raft.Term(q.Term))
+	}
+	if m.Kind.IsReply() && m.Request == nil && !(m.Has | ww.check.Dialect.Fields[m.Kind]).All(wire.HasTerm) {
+		term = n.asked[m.To] // such replies never have a term
 	}
 	if term > n.Term {
 		n.WireState = WireState{Term: term, CampaignedAt: n.CampaignedAt, Settled: n.Settled}
@@ -205,6 +215,9 @@ func (ww *wireWatch) noteFollowing(n *wireNode, m *wire.Message) {
 }
 
 func (ww *wireWatch) noteDelivered(n *wireNode, m *wire.Message) {
+	if m.Kind.FromLeader() || m.Kind == wire.Vote {
+		n.asked[m.From] = max(n.asked[m.From], raft.Term(m.Term))
+	}
 	switch term := raft.Term(m.Term); {
 	case m.Kind.FromLeader() && term == n.term && n.leader == m.From:
 		n.commit = max(n.commit, min(raft.Index(m.Commit), n.Acked))

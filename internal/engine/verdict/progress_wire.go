@@ -72,6 +72,8 @@ func (p *progress) wireStall() stall {
 		}
 		switch {
 		case n.ID == leader:
+		case !s.RepliesKnown:
+			p.exempt(exemptHidden)
 		case s.Term != led.Term || max(s.AckedAt, s.RejectedAt) <= p.begun:
 			return stall{stuckNotFollowing, notFollowing, f}
 		case s.RejectedAt > p.begun && (behind || s.AckedAt <= p.begun):

@@ -9,8 +9,8 @@ import (
 	"raftsim/internal/linux/kernel/vfs"
 )
 
-// Peek returns the bytes from an offset on of a file that a guest has opened, or nil. The absolute path must not lead
-// through a symbolic link. Peek changes nothing, so a [Tap] may call it.
+// Peek returns the bytes from an offset on of a file that a guest has opened, or nil if there is no such file. The
+// absolute path must not lead through a symbolic link. Peek changes nothing, so a [Tap] may call it.
 func (h *Host) Peek(path string, offset int64) []byte {
 	n := h.fs.Root
 	for name := range strings.SplitSeq(strings.TrimPrefix(path, "/"), "/") {
@@ -21,8 +21,11 @@ func (h *Host) Peek(path string, offset int64) []byte {
 			return nil
 		}
 	}
-	if !n.Is(vfs.TypeRegular) || n.Real() || n.Size() <= offset {
+	if !n.Is(vfs.TypeRegular) || n.Real() {
 		return nil
+	}
+	if n.Size() <= offset {
+		return []byte{}
 	}
 	data := make([]byte, n.Size()-offset)
 	size, err := n.Read(data, offset)

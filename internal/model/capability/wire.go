@@ -25,10 +25,7 @@ func (s Set) WithWire(d *wire.Dialect) Set {
 	for _, rule := range check.Coverage(d) {
 		var gap Gap
 		if len(rule.Missing) > 0 {
-			gap = Gap{
-				Reason: "the messages have no " + strings.Join(rule.Missing, " or "),
-				Remedy: fmt.Sprintf("if it has another name, add `wire.fields: {%s: NAME}`", rule.Missing[0]),
-			}
+			gap = missingFields(d, rule.Missing)
 		}
 		if slices.Equal(rule.Missing, []string{"in_reply_to"}) {
 			gap = Gap{Reason: "replies do not say which request they answer"}
@@ -40,4 +37,18 @@ func (s Set) WithWire(d *wire.Dialect) Set {
 		}
 	}
 	return s
+}
+
+// missingFields returns the gap of a rule for which a dialect lacks fields.
+func missingFields(d *wire.Dialect, names []string) Gap {
+	for _, name := range names {
+		if why := d.Untested.Ignored(name); why != "" {
+			return Gap{Reason: name + " is ignored, because " + why, Remedy: "correct " + name + " in a wire.decoder"}
+		}
+	}
+	remedy := fmt.Sprintf("if it has another name, add `wire.fields: {%s: NAME}`", names[0])
+	if names[0] == "vote_granted" || names[0] == "success" {
+		remedy += "; if other fields imply it, compute it in a wire.decoder"
+	}
+	return Gap{Reason: "the messages have no " + strings.Join(names, " or "), Remedy: remedy}
 }

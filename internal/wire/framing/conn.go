@@ -44,6 +44,7 @@ type Conn struct {
 	schema   *Schema
 	offered  []Custom
 	secrets  Secrets
+	patient  bool
 	protocol protocol
 	inputs   [2]input
 	written  [2]int64
@@ -66,6 +67,9 @@ func (c *Conn) Feed(dir Direction, data []byte) ([]record.Record, error) {
 		// An HTTP/2 server may write before its client does.
 		err = c.feed(FromServer, nil)
 	}
+	if s, ok := c.protocol.(*tlsStream); ok && err == nil && s.halves[dir].closing {
+		err = s.close(dir)
+	}
 	return c.result(err)
 }
 
@@ -76,9 +80,7 @@ func (c *Conn) Close(dir Direction) ([]record.Record, error) {
 	case *http1:
 		return c.result(p.close(dir, c.written[dir]))
 	case *tlsStream:
-		records, err := p.inner.Close(dir)
-		p.emit(records, c.written[dir])
-		return c.result(err)
+		return c.result(p.close(dir))
 	}
 	return nil, nil
 }

@@ -31,6 +31,19 @@ func (c *Conn) Waiting(dir Direction) string {
 	return ""
 }
 
+// Unconsumed returns the number of bytes that the user's decoder has been offered and has not consumed.
+func (c *Conn) Unconsumed(dir Direction) int {
+	switch p := c.protocol.(type) {
+	case customStream:
+		if p.File != "" {
+			return len(c.inputs[dir].pending)
+		}
+	case *tlsStream:
+		return p.inner.Unconsumed(dir)
+	}
+	return 0
+}
+
 func (c *Conn) offersAll() bool {
 	return len(c.offered) > 0 && len(c.offered[0].Prefixes) == 0 && c.offered[0].Detect == nil
 }

@@ -3,17 +3,39 @@ package framing
 import (
 	"errors"
 	"fmt"
+	"math"
 
 	"raftsim/internal/util/tlsrecord"
 	"raftsim/internal/wire/record"
 )
 
 // Secrets returns a session secret by its label and client random in the NSS key log format, or nil. The sender of the
-// bytes that are being decoded has derived the secret already.
+// bytes that are being decoded has derived the secret already, but may not have logged it.
 type Secrets func(sender Direction, label string, clientRandom []byte) []byte
 
 // Decrypt makes a new connection decode the protocol inside TLS 1.3, or inside an AEAD suite of TLS 1.2.
 func (c *Conn) Decrypt(secrets Secrets) { c.secrets = secrets }
+
+// AwaitSecrets makes a new connection keep the records whose secret is unknown, instead of failing. Each later call of
+// [Conn.Feed] for their direction, which needs no data, tries them again.
+func (c *Conn) AwaitSecrets() { c.patient = true }
+
+// Undecrypted reports whether records of a direction wait for a secret. The receiver cannot have acted on application
+// data in them until it has read up to the returned offset.
+func (c *Conn) Undecrypted(dir Direction) (offset int64, waiting bool) {
+	s, ok := c.protocol.(*tlsStream)
+	if !ok || s.halves[dir].blockedAt == 0 {
+		return 0, false
+	}
+	switch half := &s.halves[dir]; {
+	case half.established:
+		return half.blockedAt, true
+	case !s.halves[FromClient].encrypts: // the client completes its handshake first
+		return math.MaxInt64, true
+	default:
+		return half.blockedAt + 1, true
+	}
+}
 
 // Types of handshake messages (RFC 8446).
 const tlsClientHello, tlsServerHello, tlsFinished, tlsKeyUpdate = 1, 2, 20, 24
@@ -25,8 +47,22 @@ var (
 	errTLSRecord    = errors.New("a TLS record does not decrypt with the secrets of its session")
 )
 
+// startsTLS recognizes a ClientHello. A record's version has no meaning (RFC 8446 §5.1), so after an unusual one the
+// message itself must fit.
 func startsTLS(b []byte) match {
-	return max(hasPrefix(b, "\x16\x03\x01"), hasPrefix(b, "\x16\x03\x03"))
+	const typeAt, versionAt = tlsrecord.HeaderSize, tlsrecord.HeaderSize + 4
+	if usual := max(hasPrefix(b, "\x16\x03\x01"), hasPrefix(b, "\x16\x03\x03")); usual != no {
+		return usual
+	}
+	switch {
+	case b[0] != tlsrecord.Handshake, len(b) > typeAt && b[typeAt] != tlsClientHello:
+		return no
+	case len(b) <= versionAt:
+		return undecided
+	case b[versionAt] == 3 && bigEndian(b[typeAt-2:typeAt]) == 4+bigEndian(b[typeAt+1:versionAt]):
+		return yes
+	}
+	return no
 }
 
 // tlsStream passes the application data of a TLS connection to an inner [Conn].
@@ -46,6 +82,11 @@ type tlsHalf struct {
 	established bool
 	// handshake holds the decrypted part of a handshake message of TLS 1.3.
 	handshake []byte
+	// encrypts is set by the first encrypted record. blockedAt is the end of a record that waits for a secret, or 0.
+	encrypts  bool
+	blockedAt int64
+	// closing is set if the direction was closed while it waited.
+	closing bool
 }
 
 func newTLS(c *Conn) *tlsStream {
@@ -69,6 +110,9 @@ func (s *tlsStream) step(dir Direction, b []byte, at int64) (int, error) {
 		return 0, errTLSHandshake
 	case s.suite == nil:
 	case s.suite.TLS13 && content == tlsrecord.ApplicationData, !s.suite.TLS13 && half.established:
+		if ready, err := s.prepare(dir, at+int64(size)); !ready {
+			return 0, err
+		}
 		return size, s.decrypt(dir, b[:tlsrecord.HeaderSize], payload, at+int64(size))
 	case !s.suite.TLS13 && content == tlsrecord.ChangeCipherSpec:
 		half.established = true
@@ -100,13 +144,41 @@ func (s *tlsStream) hello(dir Direction, b []byte) error {
 	return nil
 }
 
-func (s *tlsStream) decrypt(dir Direction, header, payload []byte, end int64) (err error) {
+// prepare reports whether the record that ends at the offset can be decrypted now. The server's data also waits for the
+// client's, which it may answer.
+func (s *tlsStream) prepare(dir Direction, end int64) (ready bool, err error) {
 	half := &s.halves[dir]
-	if half.cipher == nil {
-		if half.cipher, err = s.newCipher(dir); err != nil {
-			return err
-		}
+	half.encrypts, half.blockedAt = true, end
+	if dir == FromServer && half.established && s.halves[FromClient].blockedAt > 0 {
+		return false, nil
 	}
+	if half.cipher == nil {
+		half.cipher, err = s.newCipher(dir)
+	}
+	switch {
+	case errors.Is(err, errNoSecrets) && s.conn.patient:
+		return false, nil
+	case err != nil:
+		return false, err
+	}
+	half.blockedAt = 0
+	return true, nil
+}
+
+// close ends a direction of the inner connection, once its records have been decrypted.
+func (s *tlsStream) close(dir Direction) error {
+	half := &s.halves[dir]
+	half.closing = half.blockedAt > 0
+	if half.closing {
+		return nil
+	}
+	records, err := s.inner.Close(dir)
+	s.emit(records, s.conn.written[dir])
+	return err
+}
+
+func (s *tlsStream) decrypt(dir Direction, header, payload []byte, end int64) error {
+	half := &s.halves[dir]
 	content, plain, ok := half.cipher.Open(header, payload)
 	switch {
 	case !ok:

@@ -145,6 +145,51 @@ func TestTLS(t *testing.T) {
 	require.ErrorContains(t, err, "cipher suite 0xc009")
 }
 
+func TestLateSecrets(t *testing.T) {
+	for _, version := range []uint16{tls.VersionTLS12, tls.VersionTLS13} {
+		for _, missing := range []string{"CLIENT_", "CLIENT_TRAFFIC", "CLIENT_R"} {
+			s, c := recordSession(t, version, tls.TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256), NewConn(nil)
+			if !strings.Contains(s.keyLog.String(), missing) {
+				continue
+			}
+			logged := false
+			c.AwaitSecrets()
+			c.Decrypt(func(sender Direction, label string, random []byte) []byte {
+				if !logged && strings.HasPrefix(label, missing) {
+					return nil
+				}
+				return s.secret(sender, label, random)
+			})
+			for _, w := range s.writes {
+				records, err := c.Feed(w.dir, w.data)
+				require.NoError(t, err)
+				require.Empty(t, records, "a reply waits for its request")
+			}
+			offset, waiting := c.Undecrypted(FromClient)
+			require.True(t, waiting)
+			require.Less(t, offset, c.written[FromClient])
+
+			logged = true
+			requests, requestErr := c.Feed(FromClient, nil)
+			replies, replyErr := c.Feed(FromServer, nil)
+			require.NoError(t, errors.Join(requestErr, replyErr))
+			require.Equal(t, []string{">0  {term:1}", ">0  {term:1}", "<0  {ok:true}", "<0  {ok:true}"},
+				describe(append(requests, replies...)))
+			_, waiting = c.Undecrypted(FromClient)
+			require.False(t, waiting)
+		}
+	}
+}
+
+func TestRecordVersionIsIgnored(t *testing.T) {
+	s := recordSession(t, tls.VersionTLS13, tls.TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256)
+	copy(s.writes[0].data[1:], "\x03\x00")
+	records, err := s.decode(t, s.secret)
+	require.NoError(t, err)
+	require.Len(t, records, 4)
+	require.Equal(t, no, startsTLS([]byte("\x16\x00\x00\x00\x07\x01\x00\x00\x00\x03")), "a length of 22")
+}
+
 func FuzzTLS(f *testing.F) {
 	for _, version := range []uint16{tls.VersionTLS12, tls.VersionTLS13} {
 		var sides [2][]byte

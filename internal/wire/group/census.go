@@ -18,14 +18,14 @@ const maxCensus = 1 << 18
 type Census struct{ messages []observation }
 
 type observation struct {
-	kind              wire.Kind
-	from, to          raft.NodeID
-	port              uint16
-	listener          raft.NodeID
-	field             string
-	term, commit, end int64
-	accepted          bool
-	request           int64
+	kind                wire.Kind
+	from, to            raft.NodeID
+	port                uint16
+	listener            raft.NodeID
+	field               string
+	term, commit, end   int64
+	accepted, ambiguous bool
+	request             int64
 }
 
 // Add records a message on a connection to a listener's port. request is the number of client requests so far.
@@ -36,6 +36,7 @@ func (c *Census) Add(m *wire.Message, listener raft.NodeID, port uint16, request
 	o := observation{
 		kind: m.Kind, from: m.From, to: m.To, port: port, listener: listener, field: m.Group, term: m.Term,
 		accepted: m.Kind.IsReply() && (m.OK || m.Kind == wire.HeartbeatReply), request: request,
+		ambiguous: m.GroupAmbiguous && m.Request == nil,
 	}
 	if m.Request != nil {
 		o.term = m.Request.Term
@@ -54,7 +55,13 @@ var ErrInseparable = errors.New("the nodes seem to run several Raft groups that 
 // Plan returns the plan that fits the messages. The primary is the group whose log grew after the most client requests,
 // or the first by name.
 func (c *Census) Plan() (Plan, error) {
-	p := Plan{ByPort: c.portsAreGroups(), IgnoreField: c.fieldNamesSender()}
+	p := Plan{ByPort: c.portsAreGroups()}
+	if !p.ByPort {
+		c.findDefault(&p)
+	}
+	if c.fieldNamesSender(&p) {
+		p = Plan{ByPort: p.ByPort, IgnoreField: true}
+	}
 	groups := c.split(&p)
 	if unnamed := groups[""]; len(unnamed) > 0 && len(groups) > 2 {
 		return p, fmt.Errorf("%w: some messages name their group, but a %v does not", ErrInseparable, unnamed[0].kind)
@@ -91,10 +98,40 @@ func (c *Census) Nodes(p *Plan, name string) int {
 func (c *Census) split(p *Plan) map[string][]observation {
 	groups := map[string][]observation{}
 	for _, o := range c.messages {
-		name := p.name(o.port, o.field)
+		name := p.name(o.port, o.fieldIn(p))
 		groups[name] = append(groups[name], o)
 	}
 	return groups
+}
+
+// fieldIn returns the value of the group's field, which may have been omitted.
+func (o *observation) fieldIn(p *Plan) string {
+	if o.field == "" && !o.ambiguous && !p.Anonymous[o.kind] {
+		return p.Default
+	}
+	return o.field
+}
+
+// findDefault looks for a group whose ID is omitted. The evidence is a whole Raft without a name beside one with a
+// name. A single kind of request that lacks the name, such as a heartbeat, belongs to the named group instead.
+func (c *Census) findDefault(p *Plan) {
+	var named, unnamed [wire.Kinds]bool
+	names := map[string]bool{}
+	for _, o := range c.messages {
+		if o.field == "" {
+			unnamed[o.kind] = true
+		} else {
+			named[o.kind], names[o.field] = true, true
+		}
+	}
+	mixed := func(kind wire.Kind) bool { return named[kind] && unnamed[kind] }
+	if named[wire.Vote] != unnamed[wire.Vote] || !mixed(wire.Append) && !mixed(wire.Heartbeat) {
+		return
+	}
+	p.Default = defaultName(slices.Sorted(maps.Keys(names))...)
+	for kind := range p.Anonymous {
+		p.Anonymous[kind] = unnamed[kind] && !named[kind]
+	}
 }
 
 // portsAreGroups reports whether several ports each carry a whole Raft. A port that only one node listens on is that
@@ -123,16 +160,17 @@ func (c *Census) portsAreGroups() bool {
 
 // fieldNamesSender reports whether each node's requests have a value of their own in the field, although the nodes
 // behave as one group.
-func (c *Census) fieldNamesSender() bool {
+func (c *Census) fieldNamesSender(p *Plan) bool {
 	senders, values := map[string]raft.NodeID{}, map[raft.NodeID]string{}
 	for _, o := range c.messages {
-		if o.kind.IsReply() || o.field == "" {
+		field := o.fieldIn(p)
+		if o.kind.IsReply() || field == "" {
 			continue
 		}
-		if cmp.Or(senders[o.field], o.from) != o.from || cmp.Or(values[o.from], o.field) != o.field {
+		if cmp.Or(senders[field], o.from) != o.from || cmp.Or(values[o.from], field) != field {
 			return false
 		}
-		senders[o.field], values[o.from] = o.from, o.field
+		senders[field], values[o.from] = o.from, field
 	}
 	return len(senders) > 1 && overlap(c.messages) == ""
 }

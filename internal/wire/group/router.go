@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"strings"
 
 	"raftsim/internal/wire"
 )
@@ -24,6 +25,22 @@ type Plan struct {
 	Others  []string
 	// Fixed means that the primary has the same name in every run.
 	Fixed bool
+	// Default names the group whose ID is a zero value, which encoders omit. It is "" if there is no such group.
+	// Anonymous marks the kinds of message that name no group at all, and so cannot be assigned to it.
+	Default   string
+	Anonymous [wire.Kinds]bool
+}
+
+// defaultName returns the name for a group whose ID is omitted, given the other groups.
+func defaultName(others ...string) string {
+	name := "0"
+	if slices.ContainsFunc(others, func(other string) bool { return strings.Trim(other, "-0123456789") != "" }) {
+		name = "default"
+	}
+	for slices.Contains(others, name) {
+		name += "_"
+	}
+	return name
 }
 
 // Several reports whether the fault-free run had more than one group.
@@ -48,6 +65,9 @@ type Router struct {
 	// primary is the name of the primary group in this run, once it has appeared.
 	primary string
 	several bool
+	// unnamedVotes is set by a vote request without a group, and namedVotes is the group of the latest other one.
+	unnamedVotes bool
+	namedVotes   string
 }
 
 // minGenerated is the length from which a name may be random, such as a UUID, and so differ between runs.
@@ -77,6 +97,12 @@ func (r *Router) Route(port uint16, m *wire.Message) error {
 		m.Group, m.Secondary = m.Request.Group, m.Request.Secondary
 		return nil
 	}
+	if m.Kind == wire.Vote || m.Kind == wire.PreVote {
+		r.noteElection(m.Group)
+	}
+	if m.Group == "" && !m.GroupAmbiguous && !r.Anonymous[m.Kind] {
+		m.Group = r.Default
+	}
 	m.Group = r.name(port, m.Group)
 	switch {
 	case m.Group != "":
@@ -85,4 +111,21 @@ func (r *Router) Route(port uint16, m *wire.Message) error {
 		return fmt.Errorf("the cluster has several Raft groups, and a %v does not name its own", m.Kind)
 	}
 	return nil
+}
+
+// noteElection finds a default group that the fault-free run did not show beside another: some vote requests name their
+// group, and some do not.
+func (r *Router) noteElection(field string) {
+	if field == "" {
+		r.unnamedVotes = true
+	} else {
+		r.namedVotes = field
+	}
+	if r.Default != "" || r.ByPort || r.IgnoreField || !r.unnamedVotes || r.namedVotes == "" {
+		return
+	}
+	r.Default = defaultName(append([]string{r.namedVotes, r.Primary}, r.Others...)...)
+	if r.primary == "" && r.Primary == "" { // the messages so far were taken for the primary's
+		r.primary = r.Default
+	}
 }

@@ -25,8 +25,9 @@ type streamKey struct {
 type stream struct {
 	unanswered int
 	only       *wire.Message
-	// group is the group of all those requests, or "".
+	// group is the group of all those requests, or "". mixed is set if they have several.
 	group string
+	mixed bool
 }
 
 type idKey struct {
@@ -42,7 +43,7 @@ func (c *calls) request(link Link, r *record.Record, request *wire.Message) {
 	if request != nil && s.unanswered == 0 {
 		s.group = request.Group
 	} else if request != nil && request.Group != s.group {
-		s.group = ""
+		s.group, s.mixed = "", true
 	}
 	if s.unanswered++; s.unanswered > 1 {
 		request = nil
@@ -56,9 +57,10 @@ func (c *calls) peek(link Link, r *record.Record) *wire.Message {
 	return c.streams.get(streamKey{link.Conn, r.Call, !r.Reply}).only
 }
 
-// group returns the group of the requests that the record may answer, or "".
-func (c *calls) group(link Link, r *record.Record) string {
-	return c.streams.get(streamKey{link.Conn, r.Call, !r.Reply}).group
+// group returns the group of the requests that the record may answer, or "", and whether they have several.
+func (c *calls) group(link Link, r *record.Record) (name string, mixed bool) {
+	s := c.streams.get(streamKey{link.Conn, r.Call, !r.Reply})
+	return s.group, s.mixed
 }
 
 // answer notes a reply, and returns its request or nil.
@@ -66,7 +68,7 @@ func (c *calls) answer(link Link, r *record.Record) *wire.Message {
 	key := streamKey{link.Conn, r.Call, !r.Reply}
 	s := c.streams.get(key)
 	if s.unanswered > 1 {
-		c.streams.put(key, stream{unanswered: s.unanswered - 1, group: s.group})
+		c.streams.put(key, stream{unanswered: s.unanswered - 1, group: s.group, mixed: s.mixed})
 	} else {
 		c.streams.delete(key)
 	}

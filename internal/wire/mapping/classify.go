@@ -17,8 +17,7 @@ func (m *Mapper) kindOfName(name string) wire.Kind {
 	}
 	kind = kindOfName(name)
 	for k, key := range kindKeys {
-		own := fold(m.options.Fields[key])
-		if own != "" && (own == fold(name) || own == fold(name[strings.LastIndexAny(name, "/.")+1:])) {
+		if matchesLabel(m.options.Fields[key], name) {
 			kind = wire.Kind(k)
 		}
 	}
@@ -26,6 +25,12 @@ func (m *Mapper) kindOfName(name string) wire.Kind {
 		m.kinds[strings.Clone(name)] = kind
 	}
 	return kind
+}
+
+// matchesLabel reports whether a name from wire.fields is a method or type, or its last part.
+func matchesLabel(own, label string) bool {
+	own = fold(own)
+	return own != "" && (own == fold(label) || own == fold(label[strings.LastIndexAny(label, "/.")+1:]))
 }
 
 // label returns the name that a record gives itself, and the kind that the name stands for, or 0. The name is a type
@@ -93,9 +98,11 @@ func (s shape) request() bool { return s.vote || s.append || s.snapshot }
 func (m *Mapper) shapeOf(all fields) shape {
 	has := func(r role, suits func(record.Value) bool) bool { return all.find(m.names[r], suits) != nil }
 	leader := has(leaderID, isScalar)
+	hasEntry := has(entries, func(v record.Value) bool { return v.Kind == record.List && len(v.Fields) > 0 })
 	s := shape{
 		vote: has(candidateID, isScalar) && has(lastLogIndex, isInteger) && has(lastLogTerm, isInteger),
 		append: has(entries, isList) && (leader && has(leaderCommit, isInteger) || has(prevLogIndex, isInteger)) ||
+			hasEntry && leader && m.seen.kinds[wire.Append].fields[prevLogIndex] != "" || // the zeros are omitted
 			has(prevLogIndex, isInteger) && has(prevLogTerm, isInteger) && has(leaderCommit, isInteger),
 		snapshot: leader && has(lastIncludedIndex, isInteger) && has(lastIncludedTerm, isInteger),
 		granted:  has(voteGranted, isBool),
@@ -142,7 +149,7 @@ func (m *Mapper) classify(
 	case s == shape{snapshot: true}:
 		return wire.Snapshot
 	}
-	return 0
+	return m.bySubset(r, all, label)
 }
 
 // related reports whether a message with the named kind can answer the request. Pre-votes often share the reply type

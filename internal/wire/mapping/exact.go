@@ -69,9 +69,7 @@ func (m *Mapper) exactMessage(link Link, r *record.Record) (*wire.Message, error
 }
 
 func (m *Mapper) pairExact(link Link, r *record.Record, reply *wire.Message) {
-	if reply.Group == "" {
-		reply.Group = m.calls.group(link, r)
-	}
+	m.assignGroup(reply, reply.Group, link, r)
 	if request := m.calls.answer(link, r); request != nil && request.Kind+1 == reply.Kind {
 		// The request shows what was acknowledged, whatever the reply claims.
 		reply.Request, reply.Index, reply.Has = request, 0, reply.Has&^wire.HasIndex

@@ -39,6 +39,18 @@ func groupName(v record.Value) string {
 	return strings.Clone(name)
 }
 
+// assignGroup sets a message's group to the name in its own fields. A reply without one takes that of the requests in
+// flight, unless replies of its kind do name their group: the name has then been omitted as a zero value.
+func (m *Mapper) assignGroup(message *wire.Message, name string, link Link, r *record.Record) {
+	k := &m.seen.kinds[message.Kind]
+	message.Group, k.namesGroup = name, k.namesGroup || name != ""
+	if name == "" && message.Kind.IsReply() {
+		var mixed bool
+		message.Group, mixed = m.calls.group(link, r)
+		message.GroupAmbiguous = mixed && !k.namesGroup
+	}
+}
+
 // inheritGroup puts the messages that name no group of their own into the group of their envelope.
 func (m *Mapper) inheritGroup(messages []*wire.Message, envelope fields) {
 	name := m.groupIn(envelope)

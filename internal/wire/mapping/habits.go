@@ -57,8 +57,12 @@ func learn(s *sample, seen *observed, firstIndex *int64) habits {
 		d.Fields[wire.Vote], d.Fields[wire.VoteReply] = hasPosition, hasOutcome
 		d.Fields[wire.Append], d.Fields[wire.AppendReply] = wholeAppend, hasOutcome
 		d.EntryFields = wire.HasTerm | wire.HasDigest
+		if seen.exact && seen.kinds[wire.Append].seen { // a decoder may leave out the replies, or their term
+			d.Fields[wire.AppendReply] = 0
+		}
 		h.learnBootstrap(s, seen)
 	} else {
+		h.learnUnsetTerms(s)
 		h.learnNumbering(s, seen, firstIndex)
 	}
 	for i := range s.messages {

@@ -24,12 +24,12 @@ func (l Learned) NewMapper(options Options) *Mapper {
 func (o *observed) stored() *[]any {
 	return &[]any{
 		&o.protocol, &o.kinds, &o.others, &o.problem, &o.hasEntries, &o.hiddenMembers,
-		&o.raftpb, &o.exact,
+		&o.raftpb, &o.exact, &o.ownFields,
 	}
 }
 
 func (k *observedKind) stored() *[]any {
-	return &[]any{&k.seen, &k.paired, &k.label, &k.fields, &k.candidates}
+	return &[]any{&k.seen, &k.paired, &k.label, &k.fields, &k.candidates, &k.paths, &k.namesGroup, &k.zeroMeansNo}
 }
 
 func (h *habits) stored() *[]any {

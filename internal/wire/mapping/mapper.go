@@ -51,6 +51,8 @@ type Mapper struct {
 	habits habits
 	// sideFed lists the nodes for which [wire.Message.SideFed] holds.
 	sideFed []raft.NodeID
+	// failure is set by a record that contradicts wire.fields or the rules for decoders.
+	failure error
 	// folded and kinds cache the results of fold and kindOfName.
 	folded  map[string]string
 	kinds   map[string]wire.Kind
@@ -100,6 +102,10 @@ func (m *Mapper) Map(link Link, r *record.Record) ([]*wire.Message, error) {
 			m.noteSideFeed(link, r, messages)
 		}
 	}
+	if err := m.failure; err != nil {
+		m.failure = nil
+		return nil, err
+	}
 	if message != nil {
 		messages = []*wire.Message{message}
 	}
@@ -108,6 +114,7 @@ func (m *Mapper) Map(link Link, r *record.Record) ([]*wire.Message, error) {
 	}
 	for _, message := range messages {
 		message.From, message.To, message.SideFed = link.From, link.To, slices.Contains(m.sideFed, link.From)
+		m.seen.grouped = m.seen.grouped || message.Group != ""
 		if m.options.Route != nil {
 			if err := m.options.Route(link, message); err != nil {
 				return nil, err

@@ -1,7 +1,9 @@
 package mapping
 
 import (
+	"fmt"
 	"slices"
+	"strings"
 
 	"raftsim/internal/wire"
 	"raftsim/internal/wire/record"
@@ -19,14 +21,18 @@ func (m *Mapper) namedMessage(link *Link, r *record.Record, all fields) *wire.Me
 	groupName := m.groupIn(all)
 	request, id := m.findRequest(*link, r, all, groupName)
 	x := extraction{mapper: m, fields: all, kind: m.classify(r, all, label, named, request)}
-	x.certain = r.Scripted && named.IsReply()
+	x.label, x.named, x.scripted, x.response = label, named.IsReply(), r.Scripted, r.Reply
 	message := x.message()
-	if message != nil {
-		if message.Group = groupName; groupName == "" && message.Kind.IsReply() {
-			message.Group = m.calls.group(*link, r)
-		}
-		m.seen.extracted(label, &x)
-	} else if len(all) > 0 {
+	switch {
+	case message != nil:
+		m.assignGroup(message, groupName, *link, r)
+		m.noteOwn(label, &x)
+		m.seen.extracted(label, &x, m.sample != nil || x.kind == wire.Snapshot)
+	case r.Scripted && label == otherEntries:
+		m.markSideFed(link.To)
+	case r.Scripted && named != 0 && x.kind == named && !named.IsReply():
+		m.failure = fmt.Errorf("the decoder's %s has no term; its fields are %s", label, strings.Join(all.paths(nil), ", "))
+	case len(all) > 0:
 		m.seen.skipped(label, &x)
 	}
 
@@ -108,12 +114,16 @@ type extraction struct {
 	spare []string
 	// partial is set for a reply that may accept only the first of the request's entries.
 	partial bool
-	// certain is set for a reply that a decoder has named as one, so that it needs no term.
-	certain bool
+	// label is the record's method or type, and named is set if that is the name of a reply.
+	label string
+	named bool
+	// scripted and response are [record.Record].Scripted and Reply.
+	scripted, response bool
+	// zeroMeansNo is set if the outcome came from a field whose zero value is a refusal.
+	zeroMeansNo bool
 }
 
-// message returns the message, or nil if the record is not Raft's. Only a reply with a field as specific as
-// vote_granted may lack a term: {"ok": true} may merely confirm the receipt of a one-way message.
+// message returns the message, or nil if the record is not Raft's.
 func (x *extraction) message() *wire.Message {
 	if x.kind == 0 || x.kind.IsReply() && x.failedCall() {
 		return nil
@@ -160,13 +170,12 @@ func (x *extraction) message() *wire.Message {
 	case wire.Snapshot:
 		read(lastIncludedIndex, wire.HasIndex, &m.Index)
 		read(lastIncludedTerm, wire.HasLogTerm, &m.LogTerm)
-		done := x.fields.find([]string{"done", "isdone", "islast"}, isBool)
-		m.Partial = done != nil && done.value.Int == 0
+		done := x.fields.find(doneNames, isBool)
+		m.Partial = done != nil && done.value.Int == 0 || done == nil && x.unfinishedChunk()
 	case wire.SnapshotReply:
 		outcome(success)
 	}
-	if m.Has.All(wire.HasTerm) || x.partial || x.certain ||
-		x.kind == wire.VoteReply && x.mapper.shapeOf(x.fields).granted {
+	if m.Has.All(wire.HasTerm) || x.mayLackTerm(m) {
 		return m
 	}
 	return nil
@@ -215,8 +224,10 @@ func (x *extraction) outcome(preferred ...role) (ok, known bool) {
 			f = x.fields.find(names[1:], isBool)
 		}
 		if f != nil {
-			x.used[preferred[0]] = f.name
-			return truth(f.value)
+			ok, known = truth(f.value)
+			is := x.mapper.options.Values[roleNames[r].key]
+			x.used[preferred[0]], x.zeroMeansNo = f.name, f.key != selectedKey(r) || is == "" || ok && !isZeroText(is)
+			return ok, known
 		}
 	}
 	if f := x.fields.find(rejectedNames, isBool); f != nil {
@@ -230,9 +241,7 @@ func (x *extraction) outcome(preferred ...role) (ok, known bool) {
 	if ok, known := x.result(preferred[0]); known {
 		return ok, true
 	}
-	// JSON encoders may omit false.
-	name := x.mapper.seen.kinds[x.kind].fields[preferred[0]]
-	return false, name != "" && len(x.fields) > 0 && !x.has(name)
+	return x.omittedOutcome(preferred[0])
 }
 
 func (x *extraction) has(name string) bool {
@@ -289,6 +298,10 @@ func (x *extraction) entry(v record.Value) wire.Entry {
 	if e.Index, ok = inner.number(entryIndex); ok {
 		e.Has, x.used[entryIndex] = e.Has|wire.HasIndex, inner.used[entryIndex]
 	}
+	x.noteEntry(inner.fields)
+	if x.scripted {
+		x.mapper.readMembers(&e, v)
+	}
 	command := record.Value{Kind: record.Object}
 	x.spare = x.spare[:0]
 	for _, f := range all {
@@ -303,6 +316,32 @@ func (x *extraction) entry(v record.Value) wire.Entry {
 	}
 	e.Digest, e.Command = digest(command), new(command)
 	return e
+}
+
+// noteEntry records the fields of an entry, and the lines of wire.fields that they match.
+func (x *extraction) noteEntry(entry fields) {
+	m := x.mapper
+	if m.sample == nil {
+		return
+	}
+	m.seen.entryPaths = entry.paths(m.seen.entryPaths)
+	for _, r := range []role{entryTerm, entryIndex} {
+		m.seen.ownFields[r] = m.seen.ownFields[r] || m.hasOwn(entry, r)
+	}
+}
+
+// readMembers reads the key voters of a decoder's entry.
+func (m *Mapper) readMembers(e *wire.Entry, v record.Value) {
+	list := v.Get("voters")
+	if list.Kind != record.List || len(list.Fields) == 0 {
+		return
+	}
+	voters, err := m.exactVoters(list.Fields)
+	if err != nil {
+		m.failure = fmt.Errorf("the decoder's AppendEntries %w", err)
+		return
+	}
+	e.Configuration, e.Members = true, &wire.Members{Voters: voters}
 }
 
 // changesMembers reports whether a field of an entry marks a membership change, by its name or as a type. A mistake

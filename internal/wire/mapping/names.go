@@ -35,9 +35,11 @@ const (
 	roles
 )
 
+type roleName struct{ key, synonyms string }
+
 // roleNames lists each role's key in wire.fields, then its synonyms in order of preference. A synonym is looked up only
 // in the kinds of message that have the role. Names with several usual meanings, such as index, are left out.
-var roleNames = [roles]struct{ key, synonyms string }{
+var roleNames = [roles]roleName{
 	term: {"term", "currentterm currterm curterm cterm candidateterm leaderterm voterterm followerterm senderterm " +
 		"nodeterm myterm termnumber termnum termno termid epoch"},
 	candidateID: {"candidate_id", "candidate candidatename candidateaddr candidateaddress cid"},
@@ -80,6 +82,7 @@ var (
 	typeNames     = strings.Fields("type msgtype messagetype rpctype rpc rpcname kind method action op cmd command")
 	preVoteNames  = strings.Fields("prevote isprevote preelection")
 	rejectedNames = strings.Fields("reject rejected denied")
+	doneNames     = strings.Fields("done isdone islast")
 	senderNames   = strings.Fields("from src sender senderid source nodeid voterid followerid id")
 	callIDNames   = strings.Fields("msgid messageid requestid reqid rpcid correlationid traceid callid")
 	replyToNames  = strings.Fields("inreplyto replyto")

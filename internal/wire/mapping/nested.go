@@ -70,6 +70,8 @@ type selection struct {
 	name string
 	path []string
 	is   string
+	// values lists the first values that the field has had.
+	values []string
 }
 
 // selectedKey is the key of the field that a selection yields. No folded name has a dot.
@@ -93,7 +95,8 @@ func selections(options Options, names *[roles][]string) []selection {
 
 // withSelected adds the field that each selection yields. A path may start inside an envelope.
 func (m *Mapper) withSelected(all fields) fields {
-	for _, s := range m.selections {
+	for i := range m.selections {
+		s := &m.selections[i]
 		for _, f := range all {
 			if f.key != s.path[0] {
 				continue
@@ -106,7 +109,10 @@ func (m *Mapper) withSelected(all fields) fields {
 				continue
 			}
 			if s.is != "" {
-				v = record.Boolean(scalarText(v) == s.is)
+				if m.sample != nil {
+					s.values = appendNew(s.values, scalarText(v))
+				}
+				v = record.Boolean(strings.EqualFold(scalarText(v), s.is))
 			}
 			all = append(all, field{name: s.name, key: selectedKey(s.role), parent: f.parent, depth: f.depth, value: v})
 			break

@@ -25,8 +25,7 @@ func (m *Mapper) VerifyFields() error {
 			continue
 		}
 		if problem := m.sample.contradiction(r); problem != "" {
-			return fmt.Errorf("wire.fields takes %s for %s, but then %s; name another field or remove the line",
-				name, key, problem)
+			return fmt.Errorf("wire.fields takes %s for %s, but then %s; %s", name, key, problem, m.correction(r))
 		}
 	}
 	for kind := range m.seen.kinds {
@@ -38,6 +37,16 @@ func (m *Mapper) VerifyFields() error {
 		}
 	}
 	return nil
+}
+
+// correction says how to change a line of wire.fields that does not fit.
+func (m *Mapper) correction(r role) string {
+	for _, s := range m.selections {
+		if s.role == r && len(s.values) > 0 {
+			return fmt.Sprintf("it is compared with %q, and its values were %.40q", s.is, s.values)
+		}
+	}
+	return "name another field or remove the line"
 }
 
 // replay returns the sample that the recorded input gives if a field has a role.

@@ -30,7 +30,7 @@ func (x *extraction) result(r role) (ok, known bool) {
 	word := strings.TrimPrefix(enumPrefixes.Replace(x.mapper.fold(f.value.Text)), "vote")
 	ok = slices.Contains(acceptingWords, word) || slices.Contains(receiptWords, word) && f.key != "status"
 	if known = ok || slices.Contains(rejectingWords, word); known {
-		x.used[r] = f.name
+		x.used[r], x.zeroMeansNo = f.name, ok
 	}
 	return ok, known
 }

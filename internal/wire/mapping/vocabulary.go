@@ -9,6 +9,7 @@ import (
 	"raftsim/internal/util/printable"
 	"raftsim/internal/wire"
 	"raftsim/internal/wire/record"
+	"raftsim/raft"
 )
 
 // observed summarizes the messages that a mapper has seen. A copy shares nothing that changes.
@@ -27,6 +28,13 @@ type observed struct {
 	exact bool
 	// rankedLeaders is set if a log position names a node beside its term.
 	rankedLeaders bool
+	// grouped is set once a message has named its group, and votesAfterEntries by a vote request after the first entry.
+	grouped, votesAfterEntries bool
+	// ownFields and ownLabels mark the lines of wire.fields that a message has matched.
+	ownFields [roles]bool
+	ownLabels [wire.Kinds]bool
+	// entryPaths lists the fields of entries, and unknownLabels the methods and types that were not recognized.
+	entryPaths, unknownLabels []string
 }
 
 type observedKind struct {
@@ -35,6 +43,13 @@ type observedKind struct {
 	// fields holds the name of the field for each role, and candidates the fields that might fill a missing role.
 	fields     [roles]string
 	candidates [roles][]string
+	// paths lists all fields.
+	paths []string
+	// namesGroup is set once a message has had a group of its own. For zeroMeansNo, see [extraction].
+	namesGroup, zeroMeansNo bool
+	// sender is the node that sent the latest message.
+	sender         raft.NodeID
+	severalSenders bool
 }
 
 // expected lists the roles that the checks can use in each kind of message.
@@ -62,14 +77,21 @@ func (o *observed) message(protocol record.Protocol, m *wire.Message) {
 	o.protocol = protocol
 	k := &o.kinds[m.Kind]
 	k.seen, k.paired = true, k.paired || m.Request != nil
+	k.sender, k.severalSenders = m.From, k.severalSenders || k.sender != raft.None && k.sender != m.From
+	o.votesAfterEntries = o.votesAfterEntries || m.Kind == wire.Vote && o.hasEntries
 	for _, e := range m.Entries {
 		o.hasEntries = true
 		o.hiddenMembers = o.hiddenMembers || e.Configuration && e.Members == nil
 	}
 }
 
-func (o *observed) extracted(label string, x *extraction) {
+// extracted notes a recognized message. Listing all its fields takes time, so that is optional.
+func (o *observed) extracted(label string, x *extraction, list bool) {
 	k := &o.kinds[x.kind]
+	k.zeroMeansNo = k.zeroMeansNo || x.zeroMeansNo
+	if list {
+		k.paths = x.fields.paths(k.paths)
+	}
 	if k.label == "" {
 		k.label = strings.Clone(label)
 	}
@@ -111,6 +133,9 @@ func (x *extraction) candidates(r role) []string {
 // skipped notes a message that was not recognized. Those with a term displace the others.
 func (o *observed) skipped(label string, x *extraction) {
 	_, hasTerm := x.number(term)
+	if hasTerm && x.kind == 0 {
+		o.unknownLabels = appendNew(o.unknownLabels, label)
+	}
 	slot := slices.Index(o.others[:], "")
 	if x.kind != 0 || hasTerm {
 		slot = slices.IndexFunc(o.others[:], func(text string) bool { return !strings.Contains(text, "wire.fields") })
@@ -125,6 +150,9 @@ func (o *observed) skipped(label string, x *extraction) {
 	}
 	text := prefix + strings.Join(names, ", ") + "}"
 	switch {
+	case x.kind == wire.AppendReply && x.used[success] != "" && len(x.candidates(term)) == 0:
+		text += " has no term, and may only confirm a receipt; if it is the follower's answer, " +
+			fmt.Sprintf("add `wire.fields: {success: %s}`", x.used[success])
 	case x.kind != 0:
 		text += " has no term; " + advice(roleNames[term].key, x.candidates(term))
 	case hasTerm && x.mapper.kindOfName(label) == wire.Heartbeat:
@@ -239,11 +267,11 @@ func (v *Vocabulary) describeKind(kind wire.Kind) []string {
 			found = append(found, name+" as "+key)
 		case len(k.candidates[r]) > 0 && v.options.Fields[key] != none:
 			missing = append(missing, fmt.Sprintf("%v has no %s; %s", kind, key, advice(key, k.candidates[r])))
+		case (r == voteGranted || r == success) && v.options.Fields[key] != none:
+			missing = append(missing, fmt.Sprintf("%v has no %s; if its fields imply that, compute it in a wire.decoder",
+				kind, key))
 		default:
 			missing = append(missing, fmt.Sprintf("%v has no %s", kind, key))
-		}
-		if own := v.options.Fields[key]; own != "" && own != none && name == "" && r != entryTerm && r != entryIndex {
-			missing = append(missing, fmt.Sprintf("%v has no suitable field %s, which wire.fields names", kind, own))
 		}
 	}
 	title := kind.String()
