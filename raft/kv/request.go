@@ -23,6 +23,8 @@ const (
 	Open
 	// Expire is proposed by leaders, never by clients; see [Expiry].
 	Expire
+	// Increment adds 1 to a counter. Only the clients of other servers send it; this store rejects it as invalid.
+	Increment
 )
 
 // String returns the operation in lower case, as scenario files and histories write it.
@@ -42,6 +44,8 @@ func (o Op) String() string {
 		return "open"
 	case Expire:
 		return "expire"
+	case Increment:
+		return "increment"
 	}
 	return "unknown"
 }

@@ -12,6 +12,10 @@ import (
 type Call struct {
 	// Done is set once the operation has ended, and OK if the node carried it out.
 	Done, OK bool
+	// Unknown is set if it has ended without a definite answer, so that it may have taken effect or may yet.
+	Unknown bool
+	// Key is set once the operation has begun. Value is the value written, or the result of a read that is OK.
+	Key, Value string
 
 	timeout time.Duration
 }
@@ -19,6 +23,21 @@ type Call struct {
 // Put writes a new value to a key, given by its number, at a node.
 func (w *KeyValue) Put(node raft.NodeID, key int, timeout time.Duration) *Call {
 	return w.call(probeTask{node: node, op: kv.Put, key: w.keyNumber(key)}, timeout)
+}
+
+// PutPadded is like Put, with a value of at least size bytes.
+func (w *KeyValue) PutPadded(node raft.NodeID, key, size int, timeout time.Duration) *Call {
+	return w.call(probeTask{node: node, op: kv.Put, key: w.keyNumber(key), size: size}, timeout)
+}
+
+// Delete removes a key, given by its number, at a node. A subject without deletes gets a put.
+func (w *KeyValue) Delete(node raft.NodeID, key int, timeout time.Duration) *Call {
+	return w.call(probeTask{node: node, op: kv.Delete, key: w.keyNumber(key)}, timeout)
+}
+
+// Append appends a new value to a key, given by its number, at a node. A subject without appends gets a put.
+func (w *KeyValue) Append(node raft.NodeID, key int, timeout time.Duration) *Call {
+	return w.call(probeTask{node: node, op: kv.Append, key: w.keyNumber(key)}, timeout)
 }
 
 // Get reads a key, given by its number, at a node.

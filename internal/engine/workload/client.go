@@ -1,6 +1,7 @@
 package workload
 
 import (
+	"cmp"
 	"strconv"
 	"strings"
 	"time"
@@ -37,6 +38,9 @@ type client struct {
 	request kv.Request
 	key     uint64
 	handle  int
+	// counter is set for an operation on a counter, and least is then the lowest result of a read.
+	counter *counter
+	least   uint64
 	target  raft.NodeID
 	// probe is the node that was last asked for want of a better one. It goes round, so that a client gets away from a
 	// leader that others still name and that no longer answers.
@@ -95,6 +99,10 @@ func (c *client) begin() {
 	c.asked = c.w.World.Now()
 	c.handle = c.w.history.Call(uint64(c.host), &c.request, c.asked)
 	c.w.began(&c.request, c.handle)
+	c.beginCounter()
+	if call := c.task.call; call != nil {
+		call.Key, call.Value = c.request.Key, c.request.Value
+	}
 	c.busy, c.tries = true, 0
 	if c.w.spec.ReadsAnywhere && c.request.Op == kv.Get && c.task.call == nil {
 		c.target = c.after(1 + raft.NodeID(c.w.World.HostDraw(c.host, "read at", uint64(len(c.w.Watch.Nodes())))))
@@ -114,9 +122,15 @@ func (c *client) choose() {
 		}
 		draw -= s.share
 	}
-	if c.task.active() {
+	switch {
+	case c.task.counter:
+		c.key = c.task.key
+		q.Op, q.Key = c.task.op, counterKey(c.key)
+	case c.task.active():
 		c.key = c.task.key
 		q.Op, q.Key = c.task.op, c.w.key(c.key)
+	default:
+		c.useCounter(&q)
 	}
 	switch q.Op {
 	case kv.CAS:
@@ -135,7 +149,7 @@ func (c *client) choose() {
 func (c *client) value() string {
 	var text [32]byte
 	v := strconv.AppendUint(append(text[:0], c.prefix...), c.values, 10)
-	if dots := c.w.spec.ValueSize - len(v); dots > 0 {
+	if dots := cmp.Or(c.task.size, c.w.spec.ValueSize) - len(v); dots > 0 {
 		return string(v) + strings.Repeat(".", dots)
 	}
 	return string(v)
@@ -239,7 +253,9 @@ func (c *client) Answered(from raft.NodeID, a *sim.Response) {
 // finish ends an operation that was answered.
 func (c *client) finish(seen kv.Result) {
 	w := c.w
-	if c.request.Op == kv.Get && w.mayBeStale(c.target, c.asked) {
+	if c.counter != nil {
+		c.finishCounter(seen.Value)
+	} else if c.request.Op == kv.Get && w.mayBeStale(c.target, c.asked) {
 		w.history.Discard(c.handle)
 		w.checkStale(c.target, c.request.Key, seen.Value)
 	}
@@ -250,7 +266,9 @@ func (c *client) finish(seen kv.Result) {
 	switch c.request.Op {
 	case kv.Get:
 		w.Watch.ReadServed(c.target, c.asked)
-		w.seen[c.key] = seen.Value
+		if c.counter == nil {
+			w.seen[c.key] = seen.Value
+		}
 	case kv.Put:
 		w.seen[c.key] = c.request.Value
 		w.Watch.Written(c.target, c.request.Value)
@@ -266,21 +284,28 @@ func (c *client) finish(seen kv.Result) {
 	}
 	if c.request.Op != kv.Get {
 		w.counts.Written++
-		if w.prober != nil && c.task.call == nil {
+		if w.prober != nil && c.task.call == nil && c.counter == nil {
 			w.prober.acknowledged(c.key)
 		}
 	}
 	if call := c.task.call; call != nil {
 		call.OK = true
+		if c.request.Op == kv.Get {
+			call.Value = seen.Value
+		}
 	}
 	c.answered()
 }
 
 // refused ends an operation that wrote nothing. A failed compare-and-set stays in the history, because it claims that
-// the key did not hold the expected value.
+// the key did not hold the expected value. A delete that found no key was served, but claims nothing: servers often
+// answer it from their local state.
 func (c *client) refused() {
 	if service := &c.w.services[c.request.Op]; c.request.Op == kv.CAS {
 		c.w.history.Refused(c.handle, c.w.World.Now())
+		service.answeredAt, service.outage = c.w.World.Now(), Outage{}
+	} else if c.request.Op == kv.Delete {
+		c.w.history.Discard(c.handle)
 		service.answeredAt, service.outage = c.w.World.Now(), Outage{}
 	} else {
 		c.w.history.Discard(c.handle)
@@ -315,6 +340,9 @@ func (c *client) giveUp() {
 		return
 	}
 	c.w.history.Lost(c.handle)
+	if call := c.task.call; call != nil {
+		call.Unknown = true
+	}
 	c.measureEnd(false)
 	if !c.task.active() {
 		c.w.services[c.request.Op].failed(c.request.Op, c.asked)

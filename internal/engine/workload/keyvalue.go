@@ -38,7 +38,10 @@ type KeyValue struct {
 
 	counts Counts
 	// services is indexed by operation.
-	services [kv.Open]service
+	services [kv.Increment + 1]service
+	// counters is keyed by number, and usedCounters lists its keys.
+	counters     map[uint64]*counter
+	usedCounters []int
 }
 
 // sessionAt is an operation of a session: its place in the history.

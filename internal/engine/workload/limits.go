@@ -20,15 +20,19 @@ func (c *client) readOverdue() bool {
 
 func (w *KeyValue) sessions() bool { return w.Capabilities.Have&capability.Sessions != 0 }
 
-// supports reports whether the subject has an operation.
-func (w *KeyValue) supports(op kv.Op) bool {
+// Supports reports whether the subject has an operation.
+func (w *KeyValue) Supports(op kv.Op) bool {
 	switch op {
 	case kv.Get:
 		return w.Capabilities.Have&capability.Reads != 0
 	case kv.CAS:
 		return w.Capabilities.Have&capability.CAS != 0
-	case kv.Append, kv.Delete:
-		return w.sessions()
+	case kv.Append:
+		return w.Capabilities.Have&(capability.Sessions|capability.Appends) != 0
+	case kv.Delete:
+		return w.Capabilities.Have&(capability.Sessions|capability.Deletes) != 0
+	case kv.Increment:
+		return w.Capabilities.Have&capability.Increments != 0
 	}
 	return true
 }
@@ -36,7 +40,7 @@ func (w *KeyValue) supports(op kv.Op) bool {
 // substitute turns an operation that the subject lacks into a put. Only a store with sessions has a cas that creates
 // its key.
 func (c *client) substitute(q *kv.Request) {
-	if c.w.supports(q.Op) && (q.Op != kv.CAS || q.Expect != "" || c.w.sessions()) {
+	if c.w.Supports(q.Op) && (q.Op != kv.CAS || q.Expect != "" || c.w.sessions()) {
 		return
 	}
 	q.Op, q.Expect = kv.Put, ""
@@ -50,7 +54,7 @@ func (c *client) substitute(q *kv.Request) {
 func (w *KeyValue) Untried() []string {
 	var untried, missing []string
 	for _, s := range w.shares() {
-		if s.share > 0 && !w.supports(s.op) {
+		if s.share > 0 && !w.Supports(s.op) && (s.op != kv.Append || !w.Supports(kv.Increment)) {
 			missing = append(missing, s.op.String())
 		}
 	}

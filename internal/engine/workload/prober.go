@@ -52,6 +52,9 @@ type probeTask struct {
 	op   kv.Op
 	key  uint64
 	call *Call
+	// counter is set if key is the number of a counter. size, unless it is 0, replaces the scenario's value_size.
+	counter bool
+	size    int
 }
 
 func (t probeTask) active() bool { return t.node != raft.None }

@@ -20,7 +20,7 @@ type service struct {
 }
 
 // trackedOps is the order in which outages are reported.
-var trackedOps = [...]kv.Op{kv.Put, kv.Get, kv.CAS, kv.Append, kv.Delete}
+var trackedOps = [...]kv.Op{kv.Put, kv.Get, kv.CAS, kv.Append, kv.Delete, kv.Increment}
 
 // failed records an operation that was abandoned, refused or is overdue.
 func (s *service) failed(op kv.Op, started time.Duration) {
@@ -34,9 +34,10 @@ func (s *service) failed(op kv.Op, started time.Duration) {
 }
 
 // neverServed reports whether a subject without sessions, which may show nothing but its replies, was asked for an
-// operation and never performed one.
+// operation and never performed one. A run may have too few of the optional operations for that to mean anything.
 func (w *KeyValue) neverServed(op kv.Op) bool {
-	return !w.sessions() && w.services[op].asked > 0 && !w.services[op].served
+	optional := op == kv.Append || op == kv.Delete || op == kv.Increment
+	return !optional && !w.sessions() && w.services[op].asked > 0 && !w.services[op].served
 }
 
 // Unserved implements [Workload].

@@ -53,7 +53,7 @@ func (s *staleReads) sent(q *kv.Request) {
 func (w *KeyValue) checkStale(from raft.NodeID, key, value string) {
 	w.counts.StaleReads++
 	// An append builds values that no single request contains.
-	if value == "" || w.sessions() && w.spec.Mix.Append > 0 {
+	if value == "" || w.services[kv.Append].asked > 0 || w.sessions() && w.spec.Mix.Append > 0 {
 		return
 	}
 	switch fate, sent := w.stale.writes[keyedValue{key, value}]; {
@@ -78,12 +78,16 @@ func (w *KeyValue) checkRefused(q *kv.Request) {
 	w.stale.writes[written] = writeFate{refused: true}
 }
 
-// failRead reports a violation if the scenario expects a linearizable history.
 func (w *KeyValue) failRead(k *failure.Kind, node raft.NodeID, key, value string) {
+	w.failHistory(k, failure.Fields{Node: node, Key: key, Text: value})
+}
+
+// failHistory reports a violation if the scenario expects a linearizable history.
+func (w *KeyValue) failHistory(k *failure.Kind, f failure.Fields) {
 	for _, e := range w.Scenario.Expect {
 		v, _ := e.Want.(script.Violates)
 		if _, ok := e.Want.(script.Linearizable); ok || v.Property == script.Linearizability {
-			w.Watch.Fail(k, failure.Fields{Node: node, Key: key, Text: value})
+			w.Watch.Fail(k, f)
 		}
 	}
 }

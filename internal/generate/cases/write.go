@@ -105,6 +105,18 @@ func (w *writer) add(format string, args ...any) {
 	w.timeline = append(w.timeline, fmt.Sprintf(format, args...))
 }
 
+// mix returns the shares of the operations. Deletes and operations that are not idempotent show a state machine's bugs.
+func (w *writer) mix() string {
+	put, others := 50, ""
+	if w.caps.Has(capability.Deletes) {
+		put, others = put-10, ", delete: 10%"
+	}
+	if w.caps.HasAny(capability.Appends | capability.Increments) {
+		put, others = put-15, others+", append: 15%"
+	}
+	return fmt.Sprintf("{get: 40%%, put: %d%%, cas: 10%%%s}", put, others)
+}
+
 func (w *writer) text(c *Case) string {
 	// The latency of one data center, as between containers. The start-up check of a server has passed with it.
 	latency := script.DurationRange{Min: 200 * time.Microsecond, Max: time.Millisecond}
@@ -122,7 +134,7 @@ func (w *writer) text(c *Case) string {
 	// Each client sends two requests per unit. Some Rafts replicate only one entry per heartbeat.
 	rate := max(2000*time.Second/w.unit, 1)
 	fmt.Fprintf(&b, "clients: {count: %d, rate: %d.%03d/s, keys: %d, timeout: %v, mix: %s}\n",
-		w.clients, rate/1000, rate%1000, w.keys, 2*w.unit, "{get: 40%, put: 50%, cas: 10%}")
+		w.clients, rate/1000, rate%1000, w.keys, 2*w.unit, w.mix())
 	if len(w.timeline) > 0 {
 		fmt.Fprintf(&b, "timeline: [{%s}]\n", strings.Join(w.timeline, "}, {"))
 	}

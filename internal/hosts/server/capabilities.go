@@ -19,7 +19,7 @@ func declaredOperations(c *serverfile.Client) capability.Capability {
 	case c.WriteOnly():
 		return capability.Writes
 	}
-	return capability.Writes | capability.Reads | capability.CAS
+	return capability.Writes | capability.Reads | capability.CAS | optionalOperations(c)
 }
 
 // capabilities returns what the server file and the start-up check have shown to be possible.

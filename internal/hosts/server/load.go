@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"raftsim/internal/hosts/native"
+	"raftsim/internal/hosts/serverclient"
 	"raftsim/internal/hosts/serverfile"
 	"raftsim/internal/util/activity"
 )
@@ -65,6 +66,9 @@ func prepare(
 	}
 	if err := s.loadSchema(name, dir); err != nil {
 		return nil, err
+	}
+	if err := serverclient.CheckMessages(&file.Client); err != nil {
+		return nil, fmt.Errorf("%s:%w", name, err)
 	}
 	if err := s.loadDecoders(name, dir); err != nil {
 		return nil, err

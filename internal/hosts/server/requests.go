@@ -106,6 +106,9 @@ func (g *gateway) clientFor(s *server, vars serverfile.Vars) serverclient.Client
 	case spec.GRPC != nil:
 		address := g.address(&spec.GRPC.Address, vars)
 		return &serverclient.GRPC{Interpreter: interpreter, Host: g.grpcHost(), Address: address, Methods: s.methods}
+	case spec.TCPAddress() != nil:
+		address := g.address(spec.TCPAddress(), vars)
+		return &serverclient.TCP{Interpreter: interpreter, Host: g.tcpHost(), Address: address}
 	case spec.NATS != nil:
 		inbox := fmt.Sprintf("%v.%d", n.id, n.env.World().Boots(n.id))
 		address := g.address(spec.NATS, vars)
@@ -117,6 +120,14 @@ func (g *gateway) clientFor(s *server, vars serverfile.Vars) serverclient.Client
 		return &serverclient.Raftd{Host: g.grpcHost(), Address: g.address(spec.Raftd, vars)}
 	}
 	return &commandClient{node: n}
+}
+
+// tcpHost returns the host for connections to client.line, client.rpc or client.gob.
+func (g *gateway) tcpHost() serverclient.Host {
+	if !g.node.file.Client.TLS.Enabled() {
+		return g.transport.Host
+	}
+	return g.tlsHost()
 }
 
 func (g *gateway) address(template *serverfile.Template, vars serverfile.Vars) netip.AddrPort {

@@ -69,7 +69,7 @@ func (d *trial) newWrite() kv.Request {
 
 // interpretsResponses reports whether the server file, rather than a protocol, decides what a response means.
 func (s *server) interpretsResponses() bool {
-	return s.file.Client.HTTP != nil || s.file.Client.GRPC != nil
+	return s.file.Client.Kind() != ""
 }
 
 // writeEarly sends n1 a write as soon as it accepts connections, unless there is a leader by then. previous is the

@@ -22,19 +22,18 @@ type Methods map[string]protoreflect.MethodDescriptor
 // FindMethods looks up the methods of a gRPC client, and checks the file's requests and value paths against them. An
 // error starts with the line of the server file.
 func FindMethods(spec *serverfile.GRPC, find func(string) (protoreflect.MethodDescriptor, error)) (Methods, error) {
-	type use struct {
-		*serverfile.Call
-		value serverfile.Template
-	}
-	uses := []use{{Call: &spec.Write}}
-	if spec.Read != nil {
-		uses = append(uses, use{&spec.Read.Call, spec.Read.Value})
-	}
-	if spec.CAS != nil {
-		uses = append(uses, use{&spec.CAS.Call, spec.CAS.Value})
-	}
-	methods := Methods{}
-	for _, u := range uses {
+	methods, operations := Methods{}, (&serverfile.Client{GRPC: spec}).Operations()
+	for _, name := range serverfile.OperationNames() {
+		o := operations[name]
+		if o == nil {
+			continue
+		}
+		u, value := o.Call, serverfile.Template{}
+		if o.Read != nil {
+			value = o.Read.Value
+		} else if o.CAS != nil {
+			value = o.CAS.Value
+		}
 		method, err := find(u.Method.Text)
 		if err != nil {
 			return nil, fmt.Errorf("%d: %w", u.Method.Line, err)
@@ -46,10 +45,10 @@ func FindMethods(spec *serverfile.GRPC, find func(string) (protoreflect.MethodDe
 		if _, err := encodeRequest(method, &u.Request, serverfile.SampleVars()); err != nil {
 			return nil, fmt.Errorf("%d: %w", u.Request.Line, err)
 		}
-		if steps := pathSteps(u.value.Text); len(steps) > 0 {
+		if steps := pathSteps(value.Text); len(steps) > 0 {
 			if out := method.Output(); out.Fields().ByTextName(steps[0]) == nil {
 				return nil, fmt.Errorf("%d: %s has no field %q, only %v",
-					u.value.Line, out.Name(), steps[0], fieldNames(out))
+					value.Line, out.Name(), steps[0], fieldNames(out))
 			}
 		}
 		methods[u.Method.Text] = method
@@ -76,21 +75,13 @@ type GRPC struct {
 
 // Do implements [Client].
 func (c *GRPC) Do(q kv.Request, done func(Reply)) {
-	var call *serverfile.Call
-	op := operation{vars: c.vars(&q)}
-	switch spec := c.Spec.GRPC; {
-	case q.Op == kv.Put:
-		call = &spec.Write
-	case q.Op == kv.Get && spec.Read != nil:
-		call, op.read = &spec.Read.Call, &spec.Read.ReadResponse
-	case q.Op == kv.CAS && spec.CAS != nil:
-		call, op.cas = &spec.CAS.Call, &spec.CAS.CASResponse
-	default:
+	op, ok := c.begin(&q)
+	if !ok {
 		done(rejected(ErrUnsupported))
 		return
 	}
-	method := c.Methods[call.Method.Text]
-	message, err := encodeRequest(method, &call.Request, op.vars)
+	method := c.Methods[op.Call.Method.Text]
+	message, err := encodeRequest(method, &op.Call.Request, op.vars)
 	if err == nil && (c.conn == nil || c.conn.dead) {
 		c.conn, err = DialGRPC(c.Host, c.Address)
 	}
@@ -103,7 +94,7 @@ func (c *GRPC) Do(q kv.Request, done func(Reply)) {
 		var status *statusError
 		switch {
 		case errors.As(err, &status):
-			finish(Response{Status: int(status.code), Body: []byte(status.Error()), grpc: true}, nil)
+			finish(Response{Status: int(status.code), Body: []byte(status.Error()), protocol: "gRPC"}, nil)
 		case err != nil:
 			finish(Response{}, err)
 		default:
@@ -133,5 +124,5 @@ func decodeResponse(method protoreflect.MethodDescriptor, data []byte) (Response
 	}
 	var body bytes.Buffer
 	err = json.Compact(&body, text) // protojson varies its white space on purpose
-	return Response{Body: body.Bytes(), grpc: true}, err
+	return Response{Body: body.Bytes(), protocol: "gRPC"}, err
 }

@@ -22,20 +22,12 @@ type HTTP struct {
 
 // Do implements [Client].
 func (c *HTTP) Do(q kv.Request, done func(Reply)) {
-	var request *serverfile.Request
-	op := operation{vars: c.vars(&q)}
-	switch spec := c.Spec.HTTP; {
-	case q.Op == kv.Put:
-		request = &spec.Write
-	case q.Op == kv.Get && spec.Read != nil:
-		request, op.read = &spec.Read.Request, &spec.Read.ReadResponse
-	case q.Op == kv.CAS && spec.CAS != nil:
-		request, op.cas = &spec.CAS.Request, &spec.CAS.CASResponse
-	default:
+	op, ok := c.begin(&q)
+	if !ok {
 		done(rejected(ErrUnsupported))
 		return
 	}
-	c.Transport.Send(request, op.vars, c.finish(op, done))
+	c.Transport.Send(op.HTTP, op.vars, c.finish(op, done))
 }
 
 var looksLikeJSON = regexp.MustCompile(`^\s*(\{\s*["}]|\[|")`)

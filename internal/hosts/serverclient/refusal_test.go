@@ -48,8 +48,9 @@ func TestUnknownIsNoResult(t *testing.T) {
 	}
 	in := Interpreter{Spec: &serverfile.Client{Unknown: []serverfile.Match{match("redirect")}}}
 	refusal := Response{Status: 200, Body: []byte(`{"redirect":"n2","swapped":false,"value":""}`)}
-	cas := operation{cas: &serverfile.CASResponse{Mismatch: match(`"swapped":false`)}}
-	read := operation{read: &serverfile.ReadResponse{Missing: new(match(`"value":""`))}}
+	cas := operation{Operation: &serverfile.Operation{CAS: &serverfile.CASResponse{Mismatch: match(`"swapped":false`)}}}
+	missing := &serverfile.ReadResponse{Missing: new(match(`"value":""`))}
+	read := operation{Operation: &serverfile.Operation{Read: missing}}
 	require.Equal(t, kv.Unknown, in.interpret(cas, refusal).Status)
 	require.Equal(t, kv.Unknown, in.interpret(read, refusal).Status)
 	require.Equal(t, kv.Refused, in.interpret(cas, Response{Status: 200, Body: []byte(`{"swapped":false}`)}).Status)

@@ -2,43 +2,53 @@ package serverclient
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/base64"
 	"encoding/json"
 	"fmt"
 	"maps"
+	"net/http"
 	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
 	"raftsim/internal/hosts/serverfile"
+	"raftsim/internal/model/capability"
 	"raftsim/raft/kv"
 	"raftsim/raft/replica"
 )
 
-// Response is a complete HTTP response, or the outcome of a gRPC call. The body of a gRPC response is its message as
-// JSON, or else the name and text of its status.
+// Response is a complete HTTP response, a line, or the outcome of a call. The body of a call's response is its message
+// as JSON, or else its error.
 type Response struct {
-	Status   int
-	Body     []byte
-	location string
-	grpc     bool
+	Status int
+	Body   []byte
+	// Header is set for HTTP.
+	Header http.Header
+	// protocol is empty for HTTP. In the others, the status 0 means success.
+	protocol string
+	// value is set if the protocol has located the value that a read returns.
+	value *string
 }
 
 // OK reports whether the status means success.
 func (r Response) OK() bool {
-	if r.grpc {
+	if r.protocol != "" {
 		return r.Status == 0
 	}
 	return r.Status/100 == 2
 }
 
 func (r Response) String() string {
-	protocol := "HTTP"
-	if r.grpc {
-		protocol = "gRPC"
+	body := bytes.TrimSpace(r.Body)
+	switch {
+	case r.protocol == "" || r.protocol == "gRPC":
+		return fmt.Sprintf("%s %d: %#.200q", cmp.Or(r.protocol, "HTTP"), r.Status, body)
+	case r.protocol == "rpc" && !r.OK():
+		return fmt.Sprintf("the error %#.200q", body)
 	}
-	return fmt.Sprintf("%s %d: %#.200q", protocol, r.Status, bytes.TrimSpace(r.Body))
+	return fmt.Sprintf("%#.200q", body)
 }
 
 // ResponseError is a response that does not mean success.
@@ -58,21 +68,41 @@ type Interpreter struct {
 	Missing string
 	// Number returns a number that no other request of the run has.
 	Number func() int64
+
+	operations map[serverfile.OperationName]*serverfile.Operation
 }
 
-// vars returns the placeholders of a request.
-func (in *Interpreter) vars(q *kv.Request) serverfile.Vars {
-	vars := maps.Clone(in.Vars)
-	vars["key"], vars["value"], vars["expect"] = q.Key, q.Value, q.Expect
-	vars["number"] = strconv.FormatInt(in.Number(), 10)
-	return vars
+// OperationOf returns the name that a server file has for an operation, or "".
+func OperationOf(op kv.Op) serverfile.OperationName {
+	switch op {
+	case kv.Put:
+		return serverfile.OpWrite
+	case kv.Get:
+		return serverfile.OpRead
+	case kv.CAS, kv.Delete, kv.Append, kv.Increment:
+		return serverfile.OperationName(op.String())
+	}
+	return ""
 }
 
-// operation is a request in flight. read or cas is set for those operations.
+// operation is a request in flight.
 type operation struct {
+	*serverfile.Operation
 	vars serverfile.Vars
-	read *serverfile.ReadResponse
-	cas  *serverfile.CASResponse
+}
+
+// begin returns the operation for a request, and reports whether the server file describes one.
+func (in *Interpreter) begin(q *kv.Request) (operation, bool) {
+	if in.operations == nil {
+		in.operations = in.Spec.Operations()
+	}
+	op := operation{in.operations[OperationOf(q.Op)], maps.Clone(in.Vars)}
+	if q.Op == kv.Get && capability.IsCounter(q.Key) {
+		op.Operation = cmp.Or(in.operations[serverfile.OpCounter], op.Operation)
+	}
+	op.vars["key"], op.vars["value"], op.vars["expect"] = q.Key, q.Value, q.Expect
+	op.vars["number"] = strconv.FormatInt(in.Number(), 10)
+	return op, op.Operation != nil
 }
 
 // finish returns the callback that ends an operation.
@@ -92,27 +122,31 @@ func (in *Interpreter) interpret(op operation, r Response) Reply {
 	switch {
 	case in.Spec.IsUnknown(r.Status, r.Body): // first, because a refusal may also say "swapped": false
 		return failed(&ResponseError{Response: r})
-	case op.read != nil && op.read.Missing.Matches(r.Status, r.Body):
+	case op.Read != nil && op.Read.Missing.Matches(r.Status, r.Body):
 		return succeeded(kv.Result{})
-	case op.cas != nil && op.cas.Mismatch.Matches(r.Status, r.Body):
-		if op.cas.Value.Text == "" {
+	case op.Missing.Matches(r.Status, r.Body):
+		return Reply{Response: replica.Response{Status: kv.Refused}}
+	case op.CAS != nil && op.CAS.Mismatch.Matches(r.Status, r.Body):
+		if op.CAS.Value.Text == "" {
 			return Reply{Response: replica.Response{Status: kv.Refused}}
 		}
-		return extract(&op.cas.Extract, op.vars, r.Body)
+		return extract(&op.CAS.Extract, op.vars, r.Body)
 	case in.Spec.IsDefinite(r.Status, r.Body):
 		return rejected(&ResponseError{Response: r})
 	case !r.OK():
 		return failed(&ResponseError{Response: r})
 	}
 	switch reason := errorInBody(r.Body, op.vars["key"]); {
-	case reason != "" && op.read != nil && reason == in.Missing:
+	case reason != "" && op.Read != nil && reason == in.Missing:
 		return succeeded(kv.Result{})
 	case reason != "":
 		return failed(&ResponseError{r, reason})
-	case op.read != nil:
-		return extract(&op.read.Extract, op.vars, r.Body)
+	case op.Read != nil && r.value != nil:
+		return succeeded(kv.Result{Value: *r.value})
+	case op.Read != nil:
+		return extract(&op.Read.Extract, op.vars, r.Body)
 	}
-	return succeeded(kv.Result{Value: op.vars["expect"], Swapped: op.cas != nil})
+	return succeeded(kv.Result{Value: op.vars["expect"], Swapped: op.CAS != nil})
 }
 
 // errorInBody returns the fields by which a JSON object reports an error, with the texts that explain it, or "" if it
@@ -151,10 +185,8 @@ func errorInBody(body []byte, key string) string {
 func extract(spec *serverfile.Extract, vars serverfile.Vars, body []byte) Reply {
 	value := string(bytes.TrimSpace(body))
 	if path := spec.Value.Expand(vars); path != "" {
-		var document any
-		decoder := json.NewDecoder(bytes.NewReader(body))
-		decoder.UseNumber()
-		if err := decoder.Decode(&document); err != nil {
+		document, err := decodeJSON(body)
+		if err != nil {
 			return failed(fmt.Errorf("the response %.200q is not JSON: %w", body, err))
 		}
 		value = lookup(document, path)

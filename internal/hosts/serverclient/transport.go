@@ -31,7 +31,7 @@ type Transport struct {
 
 // redirects reports whether the request should be repeated elsewhere. After 302 and 303 a write may have happened.
 func (r Response) redirects() bool {
-	return r.location != "" && (r.Status == http.StatusMovedPermanently ||
+	return r.Header.Get("Location") != "" && (r.Status == http.StatusMovedPermanently ||
 		r.Status == http.StatusTemporaryRedirect || r.Status == http.StatusPermanentRedirect)
 }
 
@@ -69,7 +69,7 @@ func (t *Transport) roundTrip(req *http.Request, body []byte, hops int, done fun
 			done(r, err)
 			return
 		}
-		if req.URL, err = req.URL.Parse(r.location); err != nil {
+		if req.URL, err = req.URL.Parse(r.Header.Get("Location")); err != nil {
 			done(r, err)
 			return
 		}
@@ -161,6 +161,6 @@ func parseResponse(input []byte, atEOF bool) (r Response, reusable bool, err err
 	if errors.Join(err, response.Body.Close()) != nil || endsAtEOF && !atEOF {
 		return r, false, io.ErrUnexpectedEOF
 	}
-	r = Response{Status: response.StatusCode, Body: body, location: response.Header.Get("Location")}
+	r = Response{Status: response.StatusCode, Body: body, Header: response.Header}
 	return r, !response.Close && reader.Buffered() == 0, nil
 }

@@ -22,6 +22,9 @@ type Client struct {
 	script.Position
 	HTTP    *HTTP      `key:"http" doc:"One HTTP request per operation."`
 	GRPC    *GRPC      `key:"grpc" doc:"One unary gRPC call per operation."`
+	Lines   *Lines     `key:"line" doc:"One line of text per operation, over TCP."`
+	RPC     *RPC       `key:"rpc" doc:"One call of Go's net/rpc per operation."`
+	Gob     *Messages  `key:"gob" doc:"One gob value per operation, over TCP."`
 	Command []Template `key:"command" doc:"Program that takes Maelstrom lin-kv requests on standard input."`
 	NATS    *Template  `key:"nats" doc:"Address of a NATS server with JetStream, as IP:port."`
 	Raftd   *Template  `key:"raftd" doc:"Address of raftd's gRPC service, as IP:port."`
@@ -33,6 +36,10 @@ type Client struct {
 	Definite []Match `key:"definite" doc:"Errors that guarantee that the operation had no effect."`
 	Unknown  []Match `key:"unknown" doc:"Responses that look successful but leave the outcome unknown."`
 	Reads    Text    `key:"reads" doc:"linearizable (default), leader (fresh only at the leader) or stale."`
+	Guess    *bool   `key:"guess" doc:"false keeps raftsim from looking for a delete, an append and an increment."`
+
+	// None is set by client: none, which keeps raftsim from looking for a client.
+	None bool
 }
 
 // Present reports whether the file has a client.
@@ -40,7 +47,7 @@ func (c *Client) Present() bool { return c.Line > 0 }
 
 // WriteOnly reports whether the file describes a write but no read.
 func (c *Client) WriteOnly() bool {
-	return c.HTTP != nil && c.HTTP.Read == nil || c.GRPC != nil && c.GRPC.Read == nil
+	return c.Kind() != "" && c.Operations()[OpRead] == nil
 }
 
 // IsDefinite reports whether the file lists an error as having had no effect.
@@ -58,6 +65,11 @@ type HTTP struct {
 	Write Request `key:"write,required" doc:"Sets {key} to {value}."`
 	Read  *Read   `key:"read" doc:"Returns the value of {key}."`
 	CAS   *CAS    `key:"cas" doc:"Sets {key} to {value} if it holds {expect}."`
+
+	Delete    *Delete  `key:"delete" doc:"Removes {key}."`
+	Append    *Request `key:"append" doc:"Appends {value} to {key}, which may be missing."`
+	Increment *Request `key:"increment" doc:"Adds 1 to the counter {key}, which starts at 0."`
+	Counter   *Read    `key:"counter" doc:"Returns the counter {key}. Default: read."`
 }
 
 // Request is an HTTP request.
@@ -79,6 +91,17 @@ type Read struct {
 type CAS struct {
 	Request
 	CASResponse
+}
+
+// Delete is an HTTP request that removes a key.
+type Delete struct {
+	Request
+	DeleteResponse
+}
+
+// DeleteResponse describes the response to a delete.
+type DeleteResponse struct {
+	Missing *Match `key:"missing" doc:"The response for a key that does not exist."`
 }
 
 // Extract locates a value in a response body.
@@ -106,6 +129,11 @@ type GRPC struct {
 	Write   Call      `key:"write,required" doc:"Sets {key} to {value}."`
 	Read    *ReadCall `key:"read" doc:"Returns the value of {key}."`
 	CAS     *CASCall  `key:"cas" doc:"Sets {key} to {value} if it holds {expect}."`
+
+	Delete    *DeleteCall `key:"delete" doc:"Removes {key}."`
+	Append    *Call       `key:"append" doc:"Appends {value} to {key}, which may be missing."`
+	Increment *Call       `key:"increment" doc:"Adds 1 to the counter {key}, which starts at 0."`
+	Counter   *ReadCall   `key:"counter" doc:"Returns the counter {key}. Default: read."`
 }
 
 // Call is a unary gRPC call.
@@ -127,6 +155,12 @@ type CASCall struct {
 	CASResponse
 }
 
+// DeleteCall is a gRPC call that removes a key.
+type DeleteCall struct {
+	Call
+	DeleteResponse
+}
+
 // JSON is the template of a JSON object. The file gives it as a mapping or as text.
 type JSON struct{ Template }
 
@@ -134,6 +168,11 @@ var validMethod = regexp.MustCompile(`^[A-Z]*$`)
 
 func (v validator) client(c *Client) {
 	v.tls(&c.TLS)
+	v.requests(c)
+}
+
+// requests checks all keys of a client except tls.
+func (v validator) requests(c *Client) {
 	kinds := 0
 	for _, address := range []*Template{c.NATS, c.Raftd} {
 		if address == nil {
@@ -142,26 +181,35 @@ func (v validator) client(c *Client) {
 		kinds++
 		v.address(address)
 		if c.Definite != nil || c.Unknown != nil {
-			v.errorf(c.Position, "definite and unknown apply only to http, grpc and command clients")
+			v.errorf(c.Position, "definite and unknown do not apply to nats and raftd clients")
 		}
 	}
 	if c.Etcd != nil {
 		v.address(c.Etcd)
 	}
-	if c.Command != nil {
-		kinds++
-	}
-	if c.HTTP != nil {
-		kinds++
-		v.httpClient(c.HTTP)
-	}
-	if c.GRPC != nil {
-		kinds++
-		v.grpcClient(c.GRPC)
+	others := []bool{c.Command != nil, c.HTTP != nil, c.GRPC != nil, c.Lines != nil, c.RPC != nil, c.Gob != nil}
+	for _, set := range others {
+		if set {
+			kinds++
+		}
 	}
 	if kinds != 1 {
-		v.errorf(c.Position, "client needs exactly one of http, grpc, command, nats and raftd")
+		v.errorf(c.Position, "client needs exactly one of http, grpc, line, rpc, gob, command, nats and raftd")
 	}
+	switch c.Kind() {
+	case "grpc":
+		v.address(&c.GRPC.Address)
+	case "line":
+		v.lines(c.Lines)
+	case "gob":
+		v.address(&c.Gob.Address)
+	case "rpc":
+		v.address(&c.RPC.Address)
+		if c.RPC.Transport.Line > 0 {
+			v.words("transport", []Text{c.RPC.Transport}, []string{TransportTCP, TransportHTTP, TransportJSON})
+		}
+	}
+	v.operations(c)
 	if c.Reads.Line == 0 {
 		return
 	}
@@ -178,50 +226,12 @@ const (
 	casVars   = writeVars + " expect"
 )
 
-func (v validator) httpClient(h *HTTP) {
-	if h.Read == nil {
-		v.request(&h.Write, writeVars) // any request that appends an entry will do
-	} else {
-		v.request(&h.Write, writeVars, "key", "value")
-		v.request(&h.Read.Request, readVars, "key")
-		v.templates(readVars, h.Read.Value)
-	}
-	if h.CAS != nil {
-		v.request(&h.CAS.Request, casVars, "key", "value", "expect")
-		v.cas(h.CAS.Position, &h.CAS.CASResponse)
-	}
-}
-
-func (v validator) grpcClient(g *GRPC) {
-	v.address(&g.Address)
-	if g.Read == nil {
-		v.call(&g.Write, writeVars)
-	} else {
-		v.call(&g.Write, writeVars, "key", "value")
-		v.call(&g.Read.Call, readVars, "key")
-		v.templates(readVars, g.Read.Value)
-		if g.Read.Value.Text == "" {
-			v.errorf(g.Read.Position, "value is missing in read; name the field of the response that holds the value")
-		}
-	}
-	if g.CAS != nil {
-		v.call(&g.CAS.Call, casVars, "key", "value", "expect")
-		v.cas(g.CAS.Position, &g.CAS.CASResponse)
-	}
-}
-
-func (v validator) cas(at script.Position, r *CASResponse) {
-	v.templates(casVars, r.Value)
-	if v.file.Client.WriteOnly() {
-		v.errorf(at, "cas needs a read")
-	}
-}
-
-func (v validator) call(c *Call, available string, required ...string) {
-	v.templates(available, c.Request.Template)
+// uses checks the template of a request, which must use each of the required placeholders.
+func (v validator) uses(t Template, available string, required ...string) {
+	v.templates(available, t)
 	for _, name := range required {
-		if !c.Request.Uses(name) {
-			v.errorf(c.Request.Position, "the request does not use {%s}", name)
+		if !t.Uses(name) {
+			v.errorf(t.Position, "the request does not use {%s}", name)
 		}
 	}
 }

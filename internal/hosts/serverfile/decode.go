@@ -57,6 +57,8 @@ type decoder struct {
 	path  string
 	lines []string
 	errs  script.Errors
+	// extending is set if the keys are added to a value that may be shared, and that has its required keys already.
+	extending bool
 }
 
 func (d *decoder) errorf(at script.Position, format string, args ...any) {
@@ -107,7 +109,11 @@ func (d *decoder) decode(n *yaml.Node, v reflect.Value, name string) {
 	case n.Tag == "!!null":
 		d.errorf(position(n), "%s has no value", name)
 	case v.Kind() == reflect.Pointer:
-		v.Set(reflect.New(v.Type().Elem()))
+		fresh := reflect.New(v.Type().Elem())
+		if !v.IsNil() && d.extending {
+			fresh.Elem().Set(v.Elem())
+		}
+		v.Set(fresh)
 		d.decode(n, v.Elem(), name)
 	case v.Type() == reflect.TypeFor[JSON]() && n.Kind == yaml.MappingNode:
 		v.Set(reflect.ValueOf(JSON{Template{position(n), d.toJSON(n, name)}}))
@@ -116,6 +122,11 @@ func (d *decoder) decode(n *yaml.Node, v reflect.Value, name string) {
 			d.errorf(position(n), "%s must be none, or a mapping with keys such as proto and fields", name)
 		}
 		v.Set(reflect.ValueOf(Wire{Position: position(n), None: true}))
+	case v.Type() == reflect.TypeFor[Client]() && n.Kind == yaml.ScalarNode:
+		if n.Value != "none" {
+			d.errorf(position(n), "%s must be none, or a mapping with a key such as http", name)
+		}
+		v.Set(reflect.ValueOf(Client{None: true}))
 	case v.Type() == reflect.TypeFor[Field]() && n.Kind == yaml.ScalarNode:
 		v.Set(reflect.ValueOf(Field{Position: position(n), Name: Text{position(n), n.Value}}))
 	case v.Type() == reflect.TypeFor[Paths]() && n.Kind == yaml.ScalarNode:
@@ -211,7 +222,8 @@ func (d *decoder) eachValidPair(n *yaml.Node, valid *regexp.Regexp, visit func(k
 }
 
 func (d *decoder) decodeStruct(n *yaml.Node, v reflect.Value, name string) {
-	if at := v.FieldByName("Position"); at.IsValid() {
+	extends := d.extending && !v.IsZero()
+	if at := v.FieldByName("Position"); at.IsValid() && !extends {
 		at.Set(reflect.ValueOf(position(n)))
 	}
 	fields := fieldsOf(v.Type())
@@ -229,7 +241,7 @@ func (d *decoder) decodeStruct(n *yaml.Node, v reflect.Value, name string) {
 		d.errorf(position(key), "unknown key %q in %s; %s", key.Value, name, suggest(key.Value, keys))
 	})
 	for _, f := range fields {
-		if f.required && !given[f.key] && !misspelled {
+		if f.required && !given[f.key] && !misspelled && !extends {
 			d.errorf(position(n), "%s is missing in %s", f.key, name)
 		}
 	}

@@ -20,7 +20,7 @@ type File struct {
 	// Node describes every node, before the overrides in Nodes. [File.Layout] has the result.
 	Node
 	Peer    *Template `key:"peer" doc:"One element of {peers} and {others}."`
-	Client  Client    `key:"client" doc:"How to write and read keys."`
+	Client  Client    `key:"client" doc:"How to write and read keys, or none. Default: guessed."`
 	Wire    Wire      `key:"wire" doc:"How to decode the messages between nodes, or none."`
 	Log     Log       `key:"log" doc:"Regular expressions for lines of standard output and standard error."`
 	Members Members   `key:"members" doc:"Administrative operations. They run on the leader's host."`

@@ -16,7 +16,7 @@ func Schema() ([]byte, error) {
 
 func schemaOf(t reflect.Type) map[string]any {
 	switch t {
-	case reflect.TypeFor[Wire]():
+	case reflect.TypeFor[Wire](), reflect.TypeFor[Client]():
 		return map[string]any{"anyOf": []any{map[string]any{"const": "none"}, longFormOf(t)}}
 	case reflect.TypeFor[Field]():
 		return map[string]any{"anyOf": []any{longFormOf(reflect.TypeFor[Text]()), longFormOf(t)}}
