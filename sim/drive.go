@@ -27,6 +27,14 @@ func (w *World) PowerFailures() []PowerFailure { return w.powerFailures }
 // KeepDrives makes every later crash keep the unsynced changes to a program's files, whatever its disk is set to.
 func (w *World) KeepDrives() { w.keepDrives = true }
 
+// Drive returns the storage of a node's WASI or native program, or nil if the node has not run one.
+func (w *World) Drive(id raft.NodeID) *drive.Drive {
+	if n := w.node(id); n != nil {
+		return n.disk.drive
+	}
+	return nil
+}
+
 // Drive returns the storage for the files of the node's program.
 func (n *node) Drive() *drive.Drive {
 	d := &n.disk

@@ -85,9 +85,11 @@ func (t *Table) addToRules(r *scenarios.Result) {
 	}
 }
 
-// rules returns the rows of the rules.
+// rules returns the rows of the rules, except those of later stages that have not run.
 func (t *Table) rules() []*row {
-	return slices.DeleteFunc(slices.Clone(t.rows), func(r *row) bool { return r.basic == nil || r.basic.Rule == nil })
+	return slices.DeleteFunc(slices.Clone(t.rows), func(r *row) bool {
+		return r.basic == nil || r.basic.Rule == nil || r.stage != nil && r.runs == 0
+	})
 }
 
 // ruleOutcome returns the outcome of a rule's row, its color and a clause that backs it.
@@ -102,9 +104,9 @@ func (r *row) ruleOutcome() (outcome, color, text string) {
 	case r.runs == 0:
 		return notRun, yellow, cmp.Or(r.notRun, "interrupted")
 	case c.evidence.Outcome() == rule.Held:
-		return rule.Held, green, c.evidence.String()
+		return rule.Held, green, describeEvidence(&c.evidence)
 	case c.evidence.Outcome() == rule.Partly:
-		return rule.Partly, yellow, c.evidence.String()
+		return rule.Partly, yellow, describeEvidence(&c.evidence)
 	case c.example != nil && c.example.Verdict == scenarios.Error:
 		return rule.NotProvoked, yellow, "the run ended with an error"
 	case c.example != nil && c.evidence.Reason == "":
@@ -113,6 +115,15 @@ func (r *row) ruleOutcome() (outcome, color, text string) {
 		return rule.NotProvoked, yellow, "a known failure came first"
 	}
 	return c.evidence.Outcome(), yellow, c.evidence.String()
+}
+
+// describeEvidence returns the text of a rule that no run has broken.
+func describeEvidence(e *rule.Evidence) string {
+	states, sites := uint64(e.Count(rule.DiskStates)), uint64(e.Count(rule.CrashSites))
+	if states == 0 {
+		return e.String()
+	}
+	return fmt.Sprintf("%s at %s, in %s", Count(states, "disk state"), Count(sites, "site"), e)
 }
 
 // tested reports whether any matching rule has held, at least in part, or failed.
@@ -211,7 +222,7 @@ func ruleRecords(r *scenarios.Result) (records []ruleRecord) {
 	}
 	for i := range r.Rules {
 		if e := &r.Rules[i]; !listed(e.Rule) {
-			record := ruleRecord{Name: e.Rule, Outcome: e.Outcome(), Situations: e.Total(), Detail: e.String()}
+			record := ruleRecord{Name: e.Rule, Outcome: e.Outcome(), Situations: e.Total(), Detail: describeEvidence(e)}
 			record.Remedy = remedyOf(e)
 			for _, missing := range e.Missing() {
 				record.Missing = append(record.Missing, missing.What)

@@ -30,6 +30,10 @@ type stage struct {
 func laterStages() []*stage {
 	return []*stage{
 		{
+			title: "crash points", paths: []string{cases.RuleGroup + "/" + rule.CrashRecovery},
+			seeds: amount{normal: 1, thorough: 8},
+		},
+		{
 			title: "generated runs", paths: []string{scenarios.Fuzz}, seeds: amount{normal: 50, thorough: 500},
 			passed: "random and aimed faults broke no check",
 		},

@@ -32,6 +32,10 @@ type Env struct {
 	// AnsweredEarly reports whether the run has continued after a premature commit or answer. An acknowledged write
 	// may then be lost without a further bug, so reads show nothing.
 	AnsweredEarly func() bool
+	// CheckHistory checks what the clients have been told so far.
+	CheckHistory func() bool
+	// Preceded sets a clause about the latest fault, which the failures from now on mention. "" removes it.
+	Preceded func(clause string)
 }
 
 const tooSmall = "a cluster this small has no majority without one node"

@@ -84,6 +84,9 @@ func (r *Run) newFailure(f *observe.Finding, earlier []Failure) Failure {
 	}
 	if one.Verdict == Violation {
 		one.LostFiles = r.lostFiles(f)
+		if clause := r.provocation.preceded; clause != "" {
+			one.Detail += "; " + clause
+		}
 		r.adviseDiskless(&one)
 		r.notePOSIX(&one)
 		r.labelOutsideModel(&one)

@@ -21,6 +21,8 @@ type provocation struct {
 	auditAt time.Duration
 	// skipped is set if the run did not take place, because its rule cannot be tested.
 	skipped bool
+	// preceded describes the fault whose consequences a test is checking, or is "".
+	preceded string
 }
 
 // onlyTestsRule reports whether the scenario was generated to test one rule, and does nothing before that.
@@ -107,6 +109,14 @@ func (r *Run) provokeEnv() provoke.Env {
 	return provoke.Env{
 		Play: r.play, Subject: r.opts.Subject, RunUntil: r.playUntil, Heal: p.healVoters,
 		AnsweredEarly: func() bool { return r.continuation.answers != "" },
+		Preceded:      func(clause string) { r.provocation.preceded = clause },
+		CheckHistory: func() bool {
+			r.checkOutcomes()
+			if !r.over() {
+				r.history = nil // it grows
+			}
+			return !r.over()
+		},
 		CheckProgress: func() bool {
 			if r.continuation.commits != "" { // that failure has ended the check
 				return true

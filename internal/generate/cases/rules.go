@@ -17,6 +17,9 @@ const RuleGroup = "rules"
 // ruleKeys is the number of keys in a rule's scenario. Each write takes the next one, so that its loss shows.
 const ruleKeys = 24
 
+// crashKeys replaces ruleKeys in the test of crash recovery, where some keys must be older than any snapshot.
+const crashKeys = 1000
+
 // Rules returns a case for each rule of Raft, except those of later stages. Its cluster starts without faults, and the
 // expectation `rule` does the rest.
 func Rules() []Case { return slices.DeleteFunc(ruleCases(), func(c Case) bool { return c.Rule.Later }) }
@@ -44,6 +47,9 @@ func (w *writer) rule(r *rule.Rule) {
 		w.options = ", snapshot_every: 8"
 	}
 	w.clients, w.keys, w.end = 0, ruleKeys, w.start
+	if r.Name == rule.CrashRecovery {
+		w.keys = crashKeys
+	}
 	w.expect = append(w.expect, "rule: "+r.Name+w.without())
 }
 

@@ -38,15 +38,20 @@ const (
 // they were made, and then the lost data by file.
 func (d *Drive) Crash(fate Fate) []Loss {
 	d.WriteBack()
+	plan := d.plan
+	d.plan = nil
+	if fate == Kept {
+		plan = nil
+	}
 	paths := map[*File]string{}
 	notePath := func(path string, f *File) { paths[f] = cmp.Or(paths[f], path) }
 	d.View().walk(notePath)
-	losses := d.crashNames(fate)
+	losses := d.crashNames(fate, plan)
 	d.View().walk(notePath)
 	for _, f := range d.dirty {
 		if path := paths[f]; path != "" && len(f.changes) > 0 {
 			c := fileCrash{drive: d, file: f, path: path, behind: map[int64]bool{}}
-			losses = append(losses, c.run(fate)...)
+			losses = append(losses, c.run(fate, plan)...)
 		}
 		d.setChanges(f, nil)
 		f.listed = false
@@ -56,9 +61,13 @@ func (d *Drive) Crash(fate Fate) []Loss {
 }
 
 // crashNames keeps a prefix of the journal. The POSIX rules may keep later changes too.
-func (d *Drive) crashNames(fate Fate) (losses []Loss) {
+func (d *Drive) crashNames(fate Fate, plan *State) (losses []Loss) {
 	undone, reorder := uint64(0), false
-	if count := uint64(len(d.journal)); fate == Lost {
+	if count := uint64(len(d.journal)); plan != nil {
+		if first := slices.IndexFunc(d.journal, func(c *nameChange) bool { return c.serial > plan.Names }); first >= 0 {
+			undone = count - uint64(first)
+		}
+	} else if fate == Lost {
 		undone = count
 	} else if fate == Drawn && count > 0 {
 		undone = d.env.Draw("crash names", count+1)
@@ -105,7 +114,10 @@ type fileCrash struct {
 
 func (c *fileCrash) draw(purpose string, n int) int { return int(c.drive.env.Draw(purpose, uint64(n))) }
 
-func (c *fileCrash) run(fate Fate) (losses []Loss) {
+func (c *fileCrash) run(fate Fate, plan *State) []Loss {
+	if plan != nil {
+		return c.follow(plan)
+	}
 	changes := c.file.changes
 	outcome := [...]int{Kept: keepAll, Lost: loseAll, Torn: tear}[fate]
 	if fate == Drawn {
@@ -132,6 +144,10 @@ func (c *fileCrash) run(fate Fate) (losses []Loss) {
 			change.applyTo(&c.file.pages)
 		}
 	}
+	return c.losses()
+}
+
+func (c *fileCrash) losses() (losses []Loss) {
 	for _, loss := range []Loss{c.resizes, c.writes} {
 		if loss.Kind != "" {
 			loss.Path = c.path

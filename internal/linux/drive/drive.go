@@ -47,6 +47,10 @@ type Drive struct {
 	lastNumber, lastChange uint64
 	nextWriteback          time.Duration
 	unsyncedBytes          int64
+
+	// syncStarted is set by [Drive.WatchSyncs], and plan by [Drive.Plan].
+	syncStarted func(*File)
+	plan        *State
 }
 
 // File is a stored inode of any type.
@@ -144,6 +148,9 @@ func (d *Drive) flush(due func(stamp) bool) {
 // Sync starts a sync of a file or directory, or of everything if f is nil. It covers the changes made so far. The
 // caller reports its outcome to finish, unless the power fails first.
 func (d *Drive) Sync(f *File) (finish func(ok bool)) {
+	if d.syncStarted != nil {
+		d.syncStarted(f)
+	}
 	last := d.lastChange
 	covered := func(s stamp) bool { return s.serial <= last }
 	return func(ok bool) {

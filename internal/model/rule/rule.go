@@ -53,8 +53,15 @@ const (
 	Snapshots         = "snapshots"
 	AnswerAfterCommit = "answer-after-commit"
 	FreshReads        = "fresh-reads"
+	CrashRecovery     = "crash-recovery"
 	IdenticalReplicas = "identical-replicas"
 	SnapshotRecovery  = "snapshot-recovery"
+)
+
+// The amounts that the test of [CrashRecovery] counts beside its situations.
+const (
+	DiskStates = "disk state(s)"
+	CrashSites = "site(s)"
 )
 
 // Rule is one rule of the Raft paper.

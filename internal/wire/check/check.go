@@ -44,6 +44,8 @@ type Checker struct {
 	committed log
 	members   members
 	writes    writes
+	// preVotesShowLogs is set once a request for a pre-vote has named the end of a log.
+	preVotesShowLogs bool
 }
 
 // New returns a Checker for a cluster that has sent no messages yet.
@@ -62,6 +64,8 @@ func (c *Checker) Sent(event uint64, m *wire.Message) {
 	switch {
 	case m.Kind == wire.Vote && m.Has.All(wire.HasTerm):
 		c.campaigns(n, m)
+	case m.Kind == wire.PreVote:
+		c.checkPreVoteKeepsLog(n, m)
 	case m.Kind == wire.VoteReply && succeeded(m):
 		c.grants(n, m)
 	case m.Kind.FromLeader() && m.Has.All(wire.HasTerm):

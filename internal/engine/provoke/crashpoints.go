@@ -1,0 +1,215 @@
+package provoke
+
+import (
+	"cmp"
+	"fmt"
+	"time"
+
+	"raftsim/internal/engine/crashpoints"
+	"raftsim/internal/engine/workload"
+	"raftsim/internal/linux/drive"
+	"raftsim/internal/model/rule"
+	"raftsim/internal/wire"
+	"raftsim/raft"
+)
+
+// This file repeats an activity of a node, and cuts the node's power at the first disk state that has not been tried.
+// Every power failure is real, so the usual checks hold the node to all that it had sent by then.
+
+// maxDiskStates bounds the states that are tried for one activity.
+const maxDiskStates = 40
+
+// crashTest holds the state of the test of crash recovery.
+type crashTest struct {
+	d        *driver
+	explorer *crashpoints.Explorer
+	attempt
+	// writes counts the writes that were spent on snapshots.
+	writes int
+	// missedUpTo is the end of the log that a follower has missed. lacksSnapshot is set if that follower has lost its
+	// power before it had installed the snapshot.
+	missedUpTo    int64
+	lacksSnapshot bool
+	// obstacle, if set, is the reason why the activity cannot be repeated.
+	obstacle string
+}
+
+// attempt is one repetition of an activity.
+type attempt struct {
+	victim raft.NodeID
+	// armed is set while the victim's power may fail, and disarm ends that.
+	armed  bool
+	disarm func()
+	// hit is the point at which it has failed, or nil.
+	hit *crashpoints.Point
+	// guaranteed reports whether the victim has sent a message that relies on what the activity saves.
+	guaranteed func() bool
+	// expose, if set, restarts a victim that had sent such a message in the company that would reveal a loss.
+	expose func()
+	// snapshotIndex is the last index of the snapshot that the victim is installing, or 0.
+	snapshotIndex int64
+}
+
+// explore repeats an activity until it has no state left to try. The activity reports whether it took place.
+func (x *crashTest) explore(situation string, explorer *crashpoints.Explorer, activity func() bool) {
+	d := x.d
+	x.explorer, x.obstacle = explorer, ""
+	states, sites, complete := explorer.States(), explorer.Sites(), false
+	for failures := 0; !complete && x.obstacle == "" && !d.over; {
+		x.hit = nil
+		tookPlace := activity()
+		if x.armed {
+			x.disarm()
+		}
+		switch {
+		case x.hit != nil:
+			x.verify()
+		case tookPlace:
+			complete = true
+		default:
+			failures++
+			d.recover()
+		}
+		if failures == attempts {
+			x.obstacle = cmp.Or(x.obstacle, "the cluster did not get there")
+		}
+		if !complete && explorer.States()-states >= maxDiskStates {
+			x.obstacle = fmt.Sprintf("only the first %d disk states were tried", maxDiskStates)
+		}
+	}
+	x.lacksSnapshot = false
+	if d.over {
+		x.obstacle = "the run ended first"
+	}
+	d.saw(rule.DiskStates, explorer.States()-states)
+	d.saw(rule.CrashSites, explorer.Sites()-sites)
+	if complete {
+		d.saw(situation, 1)
+	} else {
+		d.evidence.Require(situation).Reason = x.obstacle
+	}
+}
+
+// arm slows a node's disk, so that a message which does not wait for its sync is answered before the sync ends, and
+// offers the last moment of each sync to the explorer.
+func (x *crashTest) arm(victim raft.NodeID) {
+	d := x.d
+	disk, undo, active := d.world.Drive(victim), d.slowDisk(victim), true
+	x.attempt = attempt{victim: victim, armed: true, guaranteed: func() bool { return false }}
+	x.disarm = func() {
+		x.armed, active = false, false
+		disk.WatchSyncs(nil)
+		undo()
+	}
+	x.explorer.Begin()
+	disk.WatchSyncs(func(f *drive.File) {
+		d.world.At(d.world.Now()+d.world.Disk(victim).SyncLatency.Min-1, func() {
+			if active {
+				x.offer(cmp.Or(disk.Path(f), "its files"))
+			}
+		})
+	})
+}
+
+// offer cuts the victim's power if its drive can be left in a state that has not been tried.
+func (x *crashTest) offer(syncing string) {
+	d := x.d
+	if d.over || !d.world.Up(x.victim) {
+		return
+	}
+	disk := d.world.Drive(x.victim)
+	now := crashpoints.Moment{Pending: disk.Pending(), Syncing: syncing, Guaranteed: x.guaranteed(), POSIX: disk.POSIX}
+	point, found := x.explorer.Next(now, func(n uint64) uint64 { return d.world.Draw("crash point", n) })
+	if !found {
+		return
+	}
+	x.hit = &point
+	if !now.Guaranteed {
+		x.expose = nil
+	}
+	x.disarm()
+	d.note("the power of %v fails %v", x.victim, point)
+	d.Preceded(fmt.Sprintf("the power of %v had failed %v", x.victim, point))
+	disk.Plan(point.State)
+	d.world.Crash(x.victim)
+	d.count("crash")
+}
+
+// until is like [driver.until], but reports false once the victim's power has failed.
+func (x *crashTest) until(limit time.Duration, holds func() bool) bool {
+	return x.d.until(limit, func() bool { return !x.armed || holds() }) && x.armed
+}
+
+// await is like [driver.await], but returns nil once the victim's power has failed.
+func (x *crashTest) await(from mark, limit time.Duration, match func(*event) bool) (found *event) {
+	x.until(limit, func() bool {
+		if events := x.d.trace.since(from, match); len(events) > 0 {
+			found = events[0]
+		}
+		from = x.d.trace.mark()
+		return found != nil
+	})
+	return found
+}
+
+// idle gives the victim time to finish its writes, and then offers that moment.
+func (x *crashTest) idle(after time.Duration) {
+	x.until(after, func() bool { return false })
+	if x.armed {
+		x.offer("")
+	}
+}
+
+// verify restarts the victim, and makes it show its term and log, rejoin, and serve the written keys.
+func (x *crashTest) verify() {
+	d, victim, from := x.d, x.victim, x.d.trace.mark()
+	if x.expose != nil {
+		x.expose()
+	}
+	d.split(without(d.voters(), victim))
+	d.favor(victim)
+	d.restart(victim)
+	shown := d.await(from, d.timeouts(3)+d.bootTime(), func(e *event) bool { return e.campaigns(victim) })
+	if shown != nil && shown.Has.All(wire.HasIndex) && shown.Index < x.snapshotIndex && !x.hit.Torn() {
+		x.lacksSnapshot = true // the next attempt lets it rejoin
+		return
+	}
+	leader := d.settle()
+	if leader != raft.None && x.hit.Torn() {
+		// A torn record that is not removed hides the records after it, which only the next start shows.
+		d.crashAndListen(victim)
+		leader = d.settle()
+	}
+	if leader == raft.None {
+		d.recover()
+		return
+	}
+	if served := x.readAt(victim, leader); !served && shown == nil {
+		x.obstacle = "a restarted node showed neither its log nor its data"
+	}
+	d.over = d.over || !d.CheckHistory()
+	if !d.over {
+		d.Preceded("")
+	}
+}
+
+// readAt makes a node the leader and reads keys of all ages from it. It reports whether the node served them.
+func (x *crashTest) readAt(id, leader raft.NodeID) bool {
+	d, group := x.d, x.d.voters()
+	if !d.checksReads() {
+		return false
+	}
+	if leader != id {
+		group = without(group, leader)
+		d.split(group)
+		if !d.elect(id, group) || d.commit(group, 1) != id {
+			return false
+		}
+	}
+	var calls []*workload.Call
+	for age := 1; age < d.nextKey; age *= 4 {
+		calls = append(calls, d.clients.Get(id, d.nextKey-age, d.timeouts(2)))
+	}
+	calls = append(calls, d.clients.Get(id, 1, d.timeouts(2)))
+	return d.finish(d.timeouts(2), calls...) > 0
+}

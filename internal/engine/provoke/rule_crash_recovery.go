@@ -1,0 +1,300 @@
+package provoke
+
+import (
+	"fmt"
+	"slices"
+
+	"raftsim/internal/engine/crashpoints"
+	"raftsim/internal/model/rule"
+	"raftsim/internal/wire"
+	"raftsim/raft"
+)
+
+// The activities during which the power fails. Each counts once all its distinct disk states have been tried.
+const (
+	crashesInAppend     = "crash point(s) in an append"
+	crashesInProposal   = "crash point(s) in a leader's append"
+	crashesInVote       = "crash point(s) in a vote"
+	crashesInCampaign   = "crash point(s) in a campaign"
+	crashesInTruncation = "crash point(s) in a truncation"
+	crashesInStart      = "crash point(s) in a start"
+	crashesInInstall    = "crash point(s) in a snapshot's installation"
+	crashesInCompaction = "crash point(s) in a compaction"
+)
+
+var _ = define(300, exploreCrashPoints, rule.Rule{
+	Name: rule.CrashRecovery, Title: "crash recovery", Area: rule.Durability, Section: "Figure 2, §7", Nodes: 3,
+	Needs: rule.Messages | rule.Writes | rule.Crashes, Later: true,
+	About: "A node restarts from each distinct state that a power failure can leave while it votes, appends, " +
+		"truncates, compacts or installs a snapshot.",
+	Check: "durable-promises", Code: "entry-forgotten",
+	Symptoms: append(lostWrites(), "no-panic", "progress", "log-matching"),
+	Situations: []string{
+		crashesInAppend, crashesInProposal, crashesInVote, crashesInCampaign, crashesInTruncation, crashesInStart,
+		crashesInInstall, crashesInCompaction,
+	},
+})
+
+const (
+	// appendWrites is the number of writes in a row that must show no new state. They cross sector and page boundaries.
+	appendWrites = 64
+	// compactionWrites bounds the writes that are spent on repeating snapshots.
+	compactionWrites = 4000
+)
+
+// snapshotGaps lists how many writes a follower misses, until the leader sends it a snapshot.
+var snapshotGaps = [...]int{40, 200}
+
+func exploreCrashPoints(d *driver) {
+	if d.settle() == raft.None {
+		return
+	}
+	if slices.ContainsFunc(d.voters(), func(id raft.NodeID) bool { return d.world.Drive(id) == nil }) {
+		d.evidence.Checkable = false
+		d.missed("the nodes are not programs with files")
+		return
+	}
+	x := &crashTest{d: d}
+	appends := crashpoints.New()
+	x.explore(crashesInAppend, appends, func() bool { return x.appendEntries(appendWrites, 1) })
+	x.explore(crashesInProposal, crashpoints.New(), x.propose)
+	x.explore(crashesInVote, crashpoints.New(), func() bool { return x.election(false) })
+	x.explore(crashesInCampaign, crashpoints.New(), func() bool { return x.election(true) })
+	x.explore(crashesInTruncation, crashpoints.New(), x.truncate)
+	x.explore(crashesInStart, crashpoints.New(), x.start)
+	gap := x.findSnapshotGap()
+	if gap == 0 {
+		return
+	}
+	x.explore(crashesInInstall, crashpoints.New(), func() bool { return x.spend(gap) && x.install(gap) })
+	const batch = 4
+	x.explore(crashesInCompaction, appends, func() bool { return x.spend(gap) && x.appendEntries(gap, batch) })
+}
+
+// spend reports whether the budget allows an attempt that may need some writes.
+func (x *crashTest) spend(writes int) bool {
+	if !x.lacksSnapshot {
+		x.writes += writes
+	}
+	if x.writes > compactionWrites {
+		x.obstacle = fmt.Sprintf("repeating the snapshots takes more than %d writes", compactionWrites)
+	}
+	return x.writes <= compactionWrites
+}
+
+// acknowledged reports whether a node has acknowledged a leader's log up to a position.
+func acknowledged(d *driver, id raft.NodeID, end position) bool {
+	acked := d.trace.nodes[id].acked
+	return later(acked, end) == acked
+}
+
+// appendEntries has a follower append some writes, in batches.
+func (x *crashTest) appendEntries(writes, batch int) bool {
+	d := x.d
+	leader := d.settle()
+	if leader == raft.None {
+		return false
+	}
+	x.arm(d.others(leader)[0])
+	for ; writes > 0 && x.armed; writes -= batch {
+		before := d.trace.nodes[x.victim].acked
+		x.guaranteed = func() bool { return batch == 1 && d.trace.nodes[x.victim].acked != before }
+		if !d.fill(leader, batch) {
+			return false
+		}
+		end := d.trace.nodes[leader].led
+		if !x.until(d.timeouts(2), func() bool { return acknowledged(d, x.victim, end) }) {
+			return false
+		}
+		x.idle(d.moment())
+	}
+	return true
+}
+
+// propose has a leader commit a write with a bare majority, so that the write depends on the leader's own copy.
+func (x *crashTest) propose() bool {
+	d := x.d
+	leader := d.settle()
+	if leader == raft.None {
+		return false
+	}
+	term, lacking := d.trace.nodes[leader].term, d.others(leader)[d.majority()-1:]
+	d.hold("this term's appends", just(leader), lacking, func(m *wire.Message) bool {
+		return m.Kind == wire.Append && m.Term == term && len(m.Entries) > 0
+	})
+	x.arm(leader)
+	call := d.put(leader)
+	x.guaranteed = func() bool { return call.OK }
+	x.expose = func() {
+		if group := with(lacking, leader); len(group) >= d.majority() {
+			d.split(group)
+			d.restart(leader)
+			d.commit(group, 1)
+		}
+	}
+	if !x.until(d.timeouts(2), func() bool { return call.Done }) || !call.OK {
+		return false
+	}
+	x.idle(d.heartbeats(2))
+	return true
+}
+
+// election replaces the leader, which hears nothing of it. The victim is the winner or one of its voters.
+func (x *crashTest) election(winnerFails bool) bool {
+	d := x.d
+	old := d.settle()
+	if old == raft.None {
+		return false
+	}
+	from, rest := d.trace.mark(), d.others(old)
+	winner, victim := rest[0], rest[1]
+	if winnerFails {
+		victim = winner
+	}
+	d.split(rest)
+	d.hold("appends", just(winner), d.voters(), func(m *wire.Message) bool { return m.Kind.FromLeader() })
+	d.favor(winner)
+	x.arm(victim)
+	commits := func(e *event) bool { return e.leads(victim) || e.sentBy(victim, wire.VoteReply) && e.OK }
+	x.guaranteed = func() bool { return d.trace.count(from, commits) > 0 }
+	x.expose = func() { askAgain(d, victim, old) }
+	if !x.until(d.timeouts(patience), x.guaranteed) {
+		return false
+	}
+	x.idle(d.heartbeats(1))
+	return true
+}
+
+// askAgain restarts a voter together with a rival that has missed the election, and so campaigns in the same term.
+func askAgain(d *driver, voter, rival raft.NodeID) {
+	d.crash(rival) // it still believes that it is the leader
+	d.split([]raft.NodeID{voter, rival})
+	from := d.trace.mark()
+	d.favor(rival)
+	d.restart(voter, rival)
+	d.await(from, d.timeouts(patience/2)+d.bootTime(), func(e *event) bool {
+		return e.sentBy(voter, wire.VoteReply) || e.sentBy(voter, wire.Vote)
+	})
+}
+
+// truncate has a former leader replace its uncommitted entries.
+func (x *crashTest) truncate() bool {
+	d := x.d
+	v := d.diverge(d.settle(), 1)
+	if v == nil || d.trace.nodes[v.old].led.index <= v.base.index {
+		return false
+	}
+	end := d.trace.nodes[v.leader].led
+	x.arm(v.old)
+	x.guaranteed = func() bool { return acknowledged(d, v.old, end) }
+	d.endFaults()
+	if !x.until(d.timeouts(patience), x.guaranteed) {
+		return false
+	}
+	x.idle(d.heartbeats(1))
+	return true
+}
+
+// start has a follower recover from a power failure.
+func (x *crashTest) start() bool {
+	d := x.d
+	leader := d.settle()
+	if leader == raft.None {
+		return false
+	}
+	victim := d.others(leader)[0]
+	d.crash(victim)
+	from := d.trace.mark()
+	x.arm(victim)
+	d.restart(victim)
+	if x.await(from, d.timeouts(patience)+d.bootTime(), func(e *event) bool { return e.follows(victim) }) == nil {
+		return false
+	}
+	x.idle(d.moment())
+	return true
+}
+
+// fallBehind cuts the power of a follower, and makes some writes. It returns the follower, or raft.None.
+func (x *crashTest) fallBehind(writes int) raft.NodeID {
+	d := x.d
+	leader := d.settle()
+	if leader == raft.None {
+		return raft.None
+	}
+	follower, base := d.others(leader)[0], d.trace.nodes[leader].led
+	d.crash(follower)
+	if !d.fill(leader, writes) {
+		d.restart(follower)
+		return raft.None
+	}
+	// A leader that answers early may not have sent the entries yet, and a snapshot may be taken in the background.
+	d.until(d.heartbeats(2), func() bool { return d.trace.nodes[leader].led.index-base.index >= int64(writes) })
+	d.wait(d.heartbeats(2))
+	x.missedUpTo = d.trace.nodes[leader].led.index
+	return follower
+}
+
+// awaitSnapshot waits until a follower that fell behind is sent a snapshot, which it returns, or has caught up.
+func (x *crashTest) awaitSnapshot(from mark, follower raft.NodeID) *event {
+	first := x.d.await(from, x.d.timeouts(patience)+x.d.bootTime(), func(e *event) bool {
+		return e.Kind == wire.Snapshot && e.To == follower || e.From == follower && e.acknowledges() >= x.missedUpTo
+	})
+	if first == nil || first.Kind != wire.Snapshot {
+		return nil
+	}
+	return first
+}
+
+// findSnapshotGap returns how many writes a follower must miss to be sent a snapshot, or 0.
+func (x *crashTest) findSnapshotGap() int {
+	d := x.d
+	for _, gap := range snapshotGaps {
+		follower := x.fallBehind(gap)
+		if follower == raft.None {
+			d.missed("the leader did not serve the writes")
+			return 0
+		}
+		from := d.trace.mark()
+		d.restart(follower)
+		if x.awaitSnapshot(from, follower) != nil {
+			return gap
+		}
+	}
+	most := snapshotGaps[len(snapshotGaps)-1]
+	for _, what := range []string{crashesInInstall, crashesInCompaction} {
+		r := d.evidence.Require(what)
+		r.Futile, r.Reason = true, fmt.Sprintf("a follower that was %d entries behind got no snapshot", most)
+		r.Remedy = fmt.Sprintf("if the Raft takes snapshots, set its threshold below %d entries", most/2)
+	}
+	return 0
+}
+
+// install has a follower install a snapshot. After a crash that has left it without one, the same follower tries again.
+func (x *crashTest) install(gap int) bool {
+	d, follower := x.d, x.victim
+	if !x.lacksSnapshot {
+		follower = x.fallBehind(gap)
+	}
+	if follower == raft.None {
+		return false
+	}
+	x.lacksSnapshot = false
+	from := d.trace.mark()
+	d.endFaults()
+	d.restart(follower)
+	snapshot := x.awaitSnapshot(from, follower)
+	if snapshot == nil {
+		return false
+	}
+	x.arm(follower)
+	installed := func(e *event) bool {
+		return !e.delivered && e.From == follower && e.acknowledges() >= max(snapshot.Index, 1)
+	}
+	x.guaranteed = func() bool { return d.trace.count(snapshot.place, installed) > 0 }
+	x.snapshotIndex = snapshot.Index
+	if x.await(snapshot.place, d.timeouts(patience), installed) == nil {
+		return false
+	}
+	x.idle(d.heartbeats(1))
+	return true
+}
