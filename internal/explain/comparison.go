@@ -2,20 +2,23 @@ package explain
 
 import (
 	"fmt"
+	"slices"
 
 	"raftsim/internal/engine/verdict"
 	"raftsim/raft"
+	"raftsim/sim"
 )
 
-// killedOnly repeats the run with crashes that keep unsynced changes, and says what that shows. fit is
-// [narrative.Context].LossesFit.
-func (p *Replay) killedOnly(fit bool) string {
-	if p.killed == "" {
-		c := verdict.WithoutLosses(p.result, p.scenario, p.o)
-		p.killed = "if the processes are only killed, so that no write is lost, " + describeComparison(c, fit)
+// withoutLosses repeats the run with crashes that keep unsynced changes. It returns nil if no crash lost any.
+func (p *Replay) withoutLosses() *verdict.Comparison {
+	lost := slices.ContainsFunc(p.recording().PowerFailures, func(f sim.PowerFailure) bool { return f.At <= p.result.At })
+	if p.compared == nil && lost && p.result.Finding != nil {
+		p.compared = new(verdict.WithoutLosses(p.result, p.scenario, p.o))
 	}
-	return p.killed
+	return p.compared
 }
+
+const killedOnly = "if the processes are only killed, so that no write is lost, "
 
 // describeComparison draws a conclusion only where the comparison supports it. Keeping the changes also alters the
 // timing, so a failure that vanishes is put down to them only if they fit it.

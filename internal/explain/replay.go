@@ -25,8 +25,8 @@ type Replay struct {
 	o        verdict.Options
 	result   *verdict.Result
 	scenario *script.Scenario
-	// killed caches the result of killedOnly.
-	killed string
+	// compared caches the result of withoutLosses.
+	compared *verdict.Comparison
 	// timeout is the longest election timeout of the scenario.
 	timeout time.Duration
 	// patience is the shortest.
@@ -166,13 +166,15 @@ func (p *Replay) Explain() Explanation {
 			v.Culprit = &c.Operation
 		}
 	}
+	compared := p.withoutLosses()
+	v.LossesIrrelevant = compared != nil && compared.Same != nil
 	told := narrative.Explain(p.recording(), &v)
 	events := map[uint64]bool{} // a check may fail at one that has a line of its own
 	for i := range told.Steps {
 		events[told.Steps[i].Event] = true
 	}
-	if len(told.Lost) > 0 && r.Finding != nil {
-		told.Lost = append(told.Lost, p.killedOnly(told.LossesFit && len(r.LostFiles) > 0))
+	if compared != nil && (len(told.Lost) > 0 || v.LossesIrrelevant) {
+		told.Lost = append(told.Lost, killedOnly+describeComparison(*compared, told.LossesFit && len(r.LostFiles) > 0))
 	}
 	if told.StaleRead && p.o.Subject.Capabilities().Has(capability.ServerFile) && p.onlyReadsFail() {
 		told.Advice = append(told.Advice, p.readAdvice())

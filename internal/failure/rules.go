@@ -61,6 +61,8 @@ const (
 	RuleApplyCommitted = "in Raft, only committed entries are applied, because other entries may still be " +
 		"overwritten"
 	RuleSnapshots = "in Raft, a snapshot covers only committed entries, which are the same on all nodes"
+	RuleRestore   = "in Raft, a snapshot holds the whole state as of its last entry, and restoring it replaces the " +
+		"node's state"
 	RuleMonotonic = "in Raft, the term, the commit index and the applied index never decrease"
 
 	// Members

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"raftsim/internal/failure"
 	"raftsim/internal/generate/faultmodel"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/script"
@@ -22,8 +23,29 @@ func (r *Run) outsideModel() []subject.Fault {
 // labelOutsideModel prefixes a violation with the faults injected before it that the subject does not claim to survive.
 func (r *Run) labelOutsideModel(f *Failure) {
 	faults := r.outsideModel()
-	f.Detail = faultmodel.Label(f.Detail, faults)
+	described := slices.Clone(faults)
+	if drift := r.excessDrift(f); drift != "" {
+		faults, described = append(faults, faultmodel.Drift), append(described, subject.Fault(drift))
+	}
+	f.Detail = faultmodel.Label(f.Detail, described)
 	f.Fields.Outside = faultmodel.Join(slices.Compact(slices.Sorted(slices.Values(faults))), ", ")
+}
+
+// excessDrift describes a clock that has drifted beyond the bound of the leases, or returns "". Only reads depend on
+// that bound, so it excuses no other failure.
+func (r *Run) excessDrift(f *Failure) string {
+	kind := failure.Lookup(f.Property, f.Code)
+	leased := kind != nil && (kind.Rule == failure.RuleLease || kind.Rule == failure.RuleHonorLease)
+	if f.Property != script.Linearizability && !leased {
+		return ""
+	}
+	for _, s := range r.play.Started() {
+		drift := faultmodel.ExcessDrift(&r.scenario.Cluster, r.scenario.Timeline[s.Entry].Action)
+		if drift != "" && len(s.Nodes) > 0 {
+			return drift
+		}
+	}
+	return ""
 }
 
 // startup is how long the subject's nodes need after a restart.

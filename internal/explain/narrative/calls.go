@@ -213,6 +213,11 @@ func unreplicated(f *finder, v *Violation) Diagnosis {
 			f.add(c.rejected.last.Event, cause)
 			why := fmt.Sprintf("%v has sent %v %d appends in a row that follow index %d, although %[2]v rejects them",
 				leader, behind, c.sameIndex.count, c.sameIndex.last.Append.Prev)
+			sendsSnapshot := func(t recording.Transmission) bool { return t.Kind == wire.Snapshot && t.To == behind }
+			lacks := f.Nodes[behind-1].At(v.at).LastIndex < c.sameIndex.last.Append.Prev
+			if lacks && !slices.ContainsFunc(f.trafficUpTo(v.at), sendsSnapshot) {
+				return stalled(SlowLeader, why+", and it has sent no snapshot", words.BacksUp+". "+words.Compacted)
+			}
 			return stalled(SlowLeader, why, words.BacksUp)
 		}
 	}

@@ -43,7 +43,7 @@ func operations(f *finder, v *Violation) (end int) {
 			if c := f.CausedBy(answer); c >= 0 {
 				served = c
 			}
-			f.accused(e.From, served, nil)
+			f.accused(e.Answerer(), served, nil)
 		}
 	}
 	if end == 0 {
@@ -264,11 +264,12 @@ func overwrittenRequest(f *finder, v *Violation) Diagnosis {
 	return Diagnosis{Text: text, Rule: words.Replaced}
 }
 
-// staleRead reports whether a read is out of date, and neither a restart nor an overwritten entry accounts for it.
-func staleRead(f *finder, v *Violation) bool {
+// staleRead reports whether a read is out of date, and no restart, snapshot or overwritten entry accounts for it.
+func staleRead(f *finder, v *Violation, d *Diagnosis) bool {
 	read, written, answer := missedWrite(f.query, v)
 	restarts := func(e recording.Event) bool { return e.Kind == recording.Boot }
-	return read != nil && read.Op == kv.Get && overwrittenRequest(f, v).Text == "" &&
+	return read != nil && read.Op == kv.Get && d.Rule != words.Replaced && d.Rule != failure.RuleRestore &&
+		d.Rule != failure.RuleCommitBeforeRead &&
 		!slices.ContainsFunc(f.Events[written:answer], restarts)
 }
 
@@ -279,13 +280,13 @@ func readerRole(f *finder, v *Violation) (d Diagnosis) {
 	if read == nil || e.Kind != recording.Answer || e.From == raft.None {
 		return d
 	}
-	at := max(f.CausedBy(answer), 0)
-	s := f.Nodes[e.From-1].At(at)
-	text := fmt.Sprintf("%v answered as a %v in term %d", e.From, s.Role, s.Term)
+	id, at := e.Answerer(), max(f.CausedBy(answer), 0)
+	s := f.Nodes[id-1].At(at)
+	text := fmt.Sprintf("%v answered as a %v in term %d", id, s.Role, s.Term)
 	switch leader := f.leader(at); {
 	case s.Shows == subject.ShowsNothing && !s.Decoded:
-		text = fmt.Sprintf("%v answered, and its role is unknown", e.From)
-	case leader != raft.None && leader != e.From:
+		text = fmt.Sprintf("%v answered, and its role is unknown", id)
+	case leader != raft.None && leader != id:
 		text += fmt.Sprintf(" while %v led term %d", leader, f.Nodes[leader-1].At(at).Term)
 		if s.Role == raft.Leader && read.Op == kv.Get && v.kind.Rule == "" {
 			d.Rule = failure.RuleConfirmRead

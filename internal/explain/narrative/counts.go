@@ -17,7 +17,10 @@ func occurrences(f *finder, v *Violation) Diagnosis {
 	metric, from := v.Fields.Reason, v.Fields.From
 	if metric == script.SplitVotes.String() {
 		d := splitVotes(f, f.until(max(from, 1), v.at), v.at)
-		return Diagnosis{Name: "split-vote", Text: d.Text, Rule: d.Rule}
+		if d.Text == "" { // the metric counts every term with several candidates and no winner
+			d = stickyVoters(f, f.until(max(from, 1), v.at), v.at)
+		}
+		return Diagnosis{Name: d.Name, Text: d.Text, Rule: d.Rule}
 	}
 	var found []int
 	for i := 0; i <= v.at; i++ {

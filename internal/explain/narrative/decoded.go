@@ -66,6 +66,7 @@ func ledWithoutAsking(f *finder, v *Violation) Diagnosis {
 			d.Rule = failure.RuleAdoptTerm
 		}
 	}
+	d.Node = id
 	return d
 }
 
@@ -158,17 +159,17 @@ func passiveRejecters(q query, connected []raft.NodeID, since, at int) string {
 // entries of a later term, or returns "". what names the request.
 func answeredAfterOverwrite(q query, answer int, what string) string {
 	e := &q.Events[answer]
-	if e.Kind != recording.Answer || e.From == raft.None {
+	if e.Kind != recording.Answer || e.Answerer() == raft.None {
 		return ""
 	}
 	asked := q.asked(answer)
 	if asked < 0 {
 		return ""
 	}
-	then, now := q.Nodes[e.From-1].At(asked), q.Nodes[e.From-1].At(answer)
+	then, now := q.Nodes[e.Answerer()-1].At(asked), q.Nodes[e.Answerer()-1].At(answer)
 	if !now.Decoded || then.Role != raft.Leader || now.Role == raft.Leader || now.LastTerm <= then.Term {
 		return ""
 	}
 	return fmt.Sprintf("%v took the %s as leader of term %d and answered after it had accepted entries of term %d",
-		e.From, what, then.Term, now.LastTerm)
+		e.Answerer(), what, then.Term, now.LastTerm)
 }

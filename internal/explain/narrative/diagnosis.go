@@ -51,6 +51,7 @@ type proposer struct {
 
 // eventCauses explain a violation in one event. In every table, the earlier row wins.
 var eventCauses = []proposer{
+	{"clock-drift", nil, clockBeyondBound},
 	{"lost-state", nil, forgottenState},
 	{"earlier-leader-obeyed", nil, obeys},
 	{"lease-forgotten", is(failure.CampaignDuringLease, failure.VoteDuringLease), promise},
@@ -67,6 +68,7 @@ var eventCauses = []proposer{
 	{"request-overwritten", func(v *Violation) bool { return len(v.Nodes) == 1 && v.about(failure.Read) }, waiting},
 	{"no-election", is(failure.MinorityLeader, failure.TwoLeaders), ledWithoutAsking},
 	{"votes-miscounted", is(failure.MinorityLeader), unearnedLeadership},
+	{"replies-miscounted", hasCode("not-acknowledged"), miscountedReplies},
 	{"commit-assumed", hasCode("answered-before-commit"), prematureAnswer},
 	{"snapshot-after-entry", hasCode("entry-deleted"), snapshotSince},
 	{"conflicting-entry", hasCode("entry-deleted"), earlierConflict},
@@ -75,15 +77,21 @@ var eventCauses = []proposer{
 	{"delayed-message", func(v *Violation) bool { return v.Property != script.Assertion }, journey},
 }
 
-// historyCauses explain a history that is not linearizable, and periodCauses a count over a period.
+// historyCauses explain a history that is not linearizable, and periodCauses a count or replicas that differ.
 var (
 	historyCauses = []proposer{
+		{"clock-drift", nil, clockBeyondBound},
 		{"request-overwritten", nil, overwrittenRequest},
-		{"majority-restarted", nil, lostWrite},
+		{"deposed-leader-read", nil, deposedReader},
+		{"writes-lost", nil, lostWrite},
+		{"new-leader-read", nil, earlyReader},
+		{"snapshot-restored", nil, restoredReader},
+		{"majority-restarted", nil, restartedMajority},
 		{"stale-read", nil, readerRole},
 	}
 	periodCauses = []proposer{
 		{"counted-events", is(failure.TooLittleProgress, failure.TooFew, failure.TooMany), occurrences},
+		{"snapshot-restored", differs, replicaOrigins},
 	}
 )
 
@@ -119,6 +127,12 @@ func is(kinds ...*failure.Kind) func(*Violation) bool {
 func hasCode(code string) func(*Violation) bool {
 	return func(v *Violation) bool { return v.Code == code }
 }
+
+// differs reports whether replicas have different data, rather than too little of it.
+func differs(v *Violation) bool {
+	return v.Property == script.ReplicasAgree && (!v.unavailable() || v.is(failure.DigestsNeverAgree))
+}
+
 func led(v *Violation) bool        { return v.leader != raft.None }
 func leaderless(v *Violation) bool { return !led(v) }
 
@@ -144,7 +158,7 @@ func (f *finder) diagnose(v *Violation, table []proposer) (d Diagnosis) {
 func (d Diagnosis) or(p Diagnosis) Diagnosis {
 	was := d
 	d.Class, d.Headline, d.Text = cmp.Or(d.Class, p.Class), cmp.Or(d.Headline, p.Headline), cmp.Or(d.Text, p.Text)
-	d.Rule, d.Damage = cmp.Or(d.Rule, p.Rule), cmp.Or(d.Damage, p.Damage)
+	d.Rule, d.Damage, d.Node = cmp.Or(d.Rule, p.Rule), cmp.Or(d.Damage, p.Damage), cmp.Or(d.Node, p.Node)
 	if d.Class != was.Class || d.Headline+d.Text+d.Rule != was.Headline+was.Text+was.Rule || d.Damage != was.Damage {
 		d.Name, d.Evidence = cmp.Or(d.Name, p.Name), slices.Concat(d.Evidence, p.Evidence)
 	}
@@ -168,7 +182,7 @@ func (d Diagnosis) sentence(v *Violation) string {
 	switch {
 	case d.Text == "":
 		return headline
-	case slices.Contains(lasting, v.Property):
+	case slices.Contains(lasting, v.Property) && d.Name != "snapshot-restored": // the origin of the state is no proof
 		return headline + ", because " + d.Text
 	}
 	return words.Insert(headline, "; "+d.Text)
@@ -180,20 +194,25 @@ func locate(q query, v *Violation, d Diagnosis) Diagnosis {
 	slices.Sort(d.Evidence)
 	d.Evidence = slices.Compact(d.Evidence)
 	at := v.at
-	if d.Node = v.Fields.Node; d.Node == raft.None && len(v.Nodes) == 1 {
+	if d.Node = cmp.Or(d.Node, v.Fields.Node); d.Node == raft.None && len(v.Nodes) == 1 {
 		d.Node = v.Nodes[0]
 	}
 	if _, read, _ := contradiction(v); len(v.Contradicting) > 0 {
 		if read = cmp.Or(read, v.Culprit); read != nil {
 			at = q.When(read.Client, read.Return, recording.Answer)
 		}
-		d.Node = q.Events[at].From
+		d.Node = q.Events[at].Answerer()
 	} else if v.Event != q.Events[at].ID || slices.Contains(lasting, v.Property) {
 		return d
 	}
 	trigger := -1
-	if e := &q.Events[at]; e.Kind == recording.Answer && e.From == d.Node {
+	if e := &q.Events[at]; e.Kind == recording.Answer && e.Redirected != raft.None {
+		return d // the run does not show when the request reached that node
+	} else if e.Kind == recording.Answer && e.From == d.Node {
 		trigger = q.asked(at)
+	}
+	if v.is(failure.TwoLeaders) && d.Node == v.Fields.Peer { // it may have led first
+		at = q.lastChange(d.Node, at, wins)
 	}
 	for at >= 0 && q.Events[at].Node != d.Node { // the failure showed when the node's message arrived
 		at = q.CausedBy(at)

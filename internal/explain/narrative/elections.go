@@ -93,7 +93,7 @@ func isSplit(q query, e *election, at int) bool {
 			return false
 		}
 	}
-	return !e.won && rivals > 1
+	return !e.won && rivals > 1 && ignoredRequests(q, e, at) == nil
 }
 
 // requestArrived reports whether a candidate's request arrived anywhere while it was still in that term.
@@ -107,21 +107,26 @@ func requestArrived(q query, c *recording.State, at int) bool {
 	return false
 }
 
-// dominantSplits blames split votes only if at least half of the failed elections ended in one.
+// dominantSplits blames split votes and ignored requests only if they ended at least half of the failed elections. It
+// names the more frequent of the two.
 func dominantSplits(f *finder, v *Violation) Diagnosis {
-	failed, splits := 0, 0
+	others, splits, ignored := 0, 0, 0
 	all := f.elections(v.since, v.at)
 	for i := range all {
 		switch e := &all[i]; {
 		case isSplit(f.query, e, v.at):
 			splits++
-			failed++
+		case ignoredRequests(f.query, e, v.at) != nil:
+			ignored++
 		case !e.won && i < len(all)-1: // the last one may still be in progress
-			failed++
+			others++
 		}
 	}
-	if 2*splits < failed {
+	switch {
+	case splits+ignored < others:
 		return Diagnosis{}
+	case ignored >= splits:
+		return stickyVoters(f, v.since, v.at)
 	}
 	return splitVotes(f, v.since, v.at)
 }
@@ -206,7 +211,9 @@ func noteBallot(f *finder, i int) {
 	}
 	voter := f.Nodes[e.Node-1].At(i)
 	voted := e.RPC == raft.MsgRequestVote && voter.Term == e.Term && voter.Vote != raft.None
-	switch {
+	switch ignored := whyIgnored(f.query, i); {
+	case ignored != "":
+		f.note(i, fmt.Sprintf("%v ignores it, because %s (CheckQuorum)", e.Node, ignored))
 	case voted && voter.Vote == e.From:
 	case voted && voter.Vote == e.Node:
 		f.note(i, fmt.Sprintf("%v has already voted for itself", e.Node))

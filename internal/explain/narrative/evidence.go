@@ -3,11 +3,13 @@ package narrative
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"raftsim/internal/explain/recording"
 	"raftsim/internal/explain/words"
 	"raftsim/internal/failure"
+	"raftsim/internal/generate/faultmodel"
 	"raftsim/internal/model/script"
 	"raftsim/raft"
 	"raftsim/scenarios/subject"
@@ -316,4 +318,20 @@ func saved(f *finder, t *recording.Track, i raft.Index, boot int) {
 	if k >= 0 && f.Events[k].Kind == recording.Sync && f.CausedBy(k) >= 0 && t.At(f.CausedBy(k)).LastIndex < i {
 		f.note(k, fmt.Sprintf("this sync began when the log ended at index %d", t.At(f.CausedBy(k)).LastIndex))
 	}
+}
+
+// clockBeyondBound diagnoses a broken lease in a run in which a clock drifts by more than the leases allow for.
+func clockBeyondBound(f *finder, v *Violation) Diagnosis {
+	if !strings.Contains(v.Fields.Outside, string(faultmodel.Drift)) {
+		return Diagnosis{}
+	}
+	for _, a := range slices.Backward(f.actionsUpTo(v.at)) {
+		if drift := faultmodel.ExcessDrift(&f.Scenario.Cluster, a.Entry.Action); drift != "" && len(a.Nodes) > 0 {
+			f.add(a.From, itself)
+			d := because("outside the fault model, the clock of %s had %s", words.List(a.Nodes), drift)
+			d.Rule = failure.RuleLease
+			return d
+		}
+	}
+	return Diagnosis{}
 }

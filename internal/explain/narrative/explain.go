@@ -42,6 +42,9 @@ type Violation struct {
 	// Patience is the minimum election timeout, or 0 if unknown.
 	Patience time.Duration
 
+	// LossesIrrelevant reports that the failure also occurs in a run whose crashes lose no writes.
+	LossesIrrelevant bool
+
 	kind *failure.Kind
 	// at is the place of the last event that can have mattered. A stall began after since.
 	since, at int
@@ -182,7 +185,7 @@ func Explain(r *recording.Run, v *Violation) (x Explanation) {
 	case len(v.Contradicting) > 0:
 		v.at = operations(f, v)
 		d = f.diagnose(v, historyCauses)
-		x.StaleRead = staleRead(f, v)
+		x.StaleRead = staleRead(f, v, &d)
 	case v.Property == script.API:
 		v.at = apiViolation(f, v)
 	case v.Property == script.Assertion:
@@ -206,7 +209,9 @@ func Explain(r *recording.Run, v *Violation) (x Explanation) {
 	}
 	x.Diagnosis = locate(f.query, v, d)
 	x.Summary, x.Rule, x.Cause, x.LossesFit = d.sentence(v), x.Diagnosis.Rule, d.Class, d.lossesFit
-	x.Lost = lostChanges(f, v.at, v.Nodes)
+	if !v.LossesIrrelevant {
+		x.Lost = lostChanges(f, v.at, v.Nodes)
+	}
 	addActions(f, v.at)
 	chosen := f.choose()
 	for _, i := range chosen {

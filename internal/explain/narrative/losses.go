@@ -8,75 +8,113 @@ import (
 	"raftsim/internal/failure"
 	"raftsim/internal/linux/drive"
 	"raftsim/internal/model/script"
+	"raftsim/internal/wire"
 	"raftsim/raft"
 	"raftsim/scenarios/subject"
+	"raftsim/sim"
 )
 
 // This file relates missing state to the changes that power failures undid. A missing sync is named only if such a
-// change was made before the acknowledgement that depended on it.
+// change was made before the acknowledgement that depended on it, and the failure needs the loss.
 
 // lostBefore reports whether a crash between two events undid a change that had been made by a time. id selects a
-// node, unless it is [raft.None].
-func lostBefore(q query, id raft.NodeID, made time.Duration, after, at int) bool {
+// node, unless it is [raft.None]. Only a halt can be put down to a change on which no acknowledgement rests.
+func lostBefore(q query, v *Violation, id raft.NodeID, made time.Duration, after, at int) bool {
 	for _, p := range q.PowerFailures {
 		between := uint64(p.Event) >= q.Events[after].ID && uint64(p.Event) <= q.Events[at].ID
-		early := func(l drive.Loss) bool { return l.At <= made }
+		early := func(l drive.Loss) bool {
+			return l.At <= made && (v.Property == script.NoPanic || promised(q, &p, l.At))
+		}
 		if between && (id == raft.None || id == p.Node) && slices.ContainsFunc(p.Lost, early) {
-			return true
+			return !v.LossesIrrelevant
 		}
 	}
 	return false
 }
 
-// lostWrite states the rule if a majority restarted between an operation and a read that does not reflect it.
-func lostWrite(f *finder, v *Violation) Diagnosis {
-	_, read, newer := contradiction(v)
-	if newer == nil {
-		return Diagnosis{}
+// promised reports whether a node, between a change and the power failure that undid it, sent anything that must be
+// durable first: a vote, a term, an acknowledgement of entries, or an answer to a write. Without messages, it may have.
+func promised(q query, p *sim.PowerFailure, made time.Duration) bool {
+	sends := func(t recording.Transmission) bool {
+		empty := t.Kind == wire.AppendReply && t.Append.Term != 0 && t.Append.End == t.Append.Prev
+		idle := empty || t.Kind == wire.HeartbeatReply || t.Kind == wire.PreVote || t.Kind == wire.PreVoteReply
+		return t.From == p.Node && !t.Delivered && made <= t.At && t.At <= p.At && (!idle || raisesTerm(q, &t))
 	}
-	known := f.When(newer.Client, newer.Return, recording.Answer)
-	answer := f.When(read.Client, read.Return, recording.Answer)
-	d := Diagnosis{lossesFit: lostBefore(f.query, raft.None, newer.Return, known, answer)}
-	restarted := map[raft.NodeID]bool{}
-	for i := known; i < answer; i++ {
-		if e := &f.Events[i]; e.Kind == recording.Boot && f.Nodes[e.Node-1].At(known).Up {
-			restarted[e.Node] = true
+	answers := func(e event) bool { return e.Written && e.Answerer() == p.Node && made <= e.At && e.At <= p.At }
+	return len(q.Traffic) == 0 || slices.ContainsFunc(q.Traffic, sends) || slices.ContainsFunc(q.Events, answers)
+}
+
+// raisesTerm reports whether a message is the first that shows its sender's term.
+func raisesTerm(q query, t *recording.Transmission) bool {
+	return q.Nodes[t.From-1].At(t.Event).Term > q.Nodes[t.From-1].At(t.Event-1).Term
+}
+
+// majorityRestarted reports whether most nodes restarted between two events.
+func majorityRestarted(q query, after, at int) bool {
+	restarted := 0
+	for _, t := range q.Nodes {
+		if t.At(after).Up && q.lastBoot(t.ID, after, at) >= 0 {
+			restarted++
 		}
 	}
-	switch {
-	case 2*len(restarted) <= len(f.Nodes):
-	case d.lossesFit:
+	return 2*restarted > len(q.Nodes)
+}
+
+// lostWrite diagnoses a read that misses a write, after a majority restarted and lost changes that preceded it.
+func lostWrite(f *finder, v *Violation) Diagnosis {
+	read, known, answer := missedWrite(f.query, v)
+	if read == nil || !lostBefore(f.query, v, raft.None, f.Events[known].At, known, answer) {
+		return Diagnosis{}
+	}
+	d := Diagnosis{lossesFit: true}
+	if majorityRestarted(f.query, known, answer) {
+		d.Text = readerRole(f, v).Text
 		d.Rule = "a write is acknowledged only once a majority has synced it to disk (paper Figure 2). A majority " +
 			"restarted before this read, and a power failure undid changes from before the acknowledgement"
-	default:
-		d.Rule = "an acknowledged write survives restarts, and a node recovers it before it serves reads " +
-			"(paper Figure 2). A majority restarted before this read"
 	}
 	return d
+}
+
+// restartedMajority states the rule if a majority restarted between an operation and a read that does not reflect it.
+func restartedMajority(f *finder, v *Violation) Diagnosis {
+	if read, known, answer := missedWrite(f.query, v); read == nil || !majorityRestarted(f.query, known, answer) {
+		return Diagnosis{}
+	}
+	return Diagnosis{Rule: "an acknowledged write survives restarts, and a node recovers it before it serves reads " +
+		"(paper Figure 2). A majority restarted before this read"}
 }
 
 // forgottenState says whether a program that has forgotten a term, a vote or an entry had it in an unsynced file. For a
 // program that halts, which is often in recovery, it adds the latest restart.
 func forgottenState(f *finder, v *Violation) Diagnosis {
-	id, at, promised := v.Fields.Node, v.at, lastPromise(f.query, v, v.at)
+	id, at, shown := v.Fields.Node, v.at, lastPromise(f.query, v, v.at)
 	if v.Property == script.NoPanic && len(v.Nodes) == 1 && int(v.Nodes[0]) <= len(f.Nodes) && v.Nodes[0] != raft.None {
 		if t := &f.Nodes[v.Nodes[0]-1]; len(t.States) > 0 && t.At(at).Shows != subject.ShowsAll {
 			f.restarted(t.ID, t.States[0].Event, at)
 		}
-		return Diagnosis{lossesFit: lostBefore(f.query, v.Nodes[0], f.Events[at].At, 0, at)}
+		return Diagnosis{lossesFit: lostBefore(f.query, v, v.Nodes[0], f.Events[at].At, 0, at)}
 	}
-	d := Diagnosis{Rule: failure.RuleDurable, Damage: f.moment(promised)}
+	const neverSaved = ", so that state was never saved, was cleared before the crash, or is not read back"
+	d := Diagnosis{Rule: failure.RuleDurable, Damage: f.moment(shown)}
 	switch {
 	case !v.about(failure.Disk):
 		return Diagnosis{}
-	case !v.kind.Forgets() || promised < 0 || !f.decoded(at):
-		return Diagnosis{lossesFit: lostBefore(f.query, raft.None, f.Events[at].At, 0, at)}
-	case lostBefore(f.query, id, f.Events[promised].At, promised, at):
+	case !v.kind.Forgets() || shown < 0 || !f.decoded(at):
+		return Diagnosis{lossesFit: lostBefore(f.query, v, raft.None, f.Events[at].At, 0, at)}
+	case lostBefore(f.query, v, id, f.Events[shown].At, shown, at):
 		d.lossesFit, d.Rule = true, failure.RuleSyncFirst
-	case !lostBefore(f.query, id, f.Events[at].At, promised, at): // later changes may have replaced the earlier ones
-		d.Text = "the restart lost nothing that it had written to its files"
+	case !slices.ContainsFunc(f.PowerFailures, func(p sim.PowerFailure) bool {
+		return p.Node == id && f.Events[shown].ID <= uint64(p.Event) && uint64(p.Event) <= f.Events[at].ID
+	}):
+		d.Text = "the restart lost nothing that it had written to its files" + neverSaved
+	case v.LossesIrrelevant:
+		d.Text = "that also happens if the restart loses no write" + neverSaved
 	}
-	f.follow(promised, itself)
+	if d.Text != "" && v.Code == "two-votes-across-restart" {
+		d.Headline = v.Fields.Prose("{node} votes for {peer} in term {term}, and after a restart for {other} too " +
+			"(paper Figure 2)")
+	}
+	f.follow(shown, itself)
 	return d
 }
 

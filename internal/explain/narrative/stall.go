@@ -26,11 +26,13 @@ const (
 	NoCampaign   Cause = "no node campaigns in time"
 	NoWinner     Cause = "no candidate establishes itself in time"
 	SnapshotLoop Cause = "a snapshot is sent again and again"
-	MessageStorm Cause = "a message storm"
-	SlowDisk     Cause = "commits wait for slow disks"
-	SlowApply    Cause = "committed entries are applied too slowly"
-	SlowLeader   Cause = "the cluster makes too little progress despite having a leader"
-	Unexplained  Cause = "a connected majority makes too little progress"
+	// IgnoredRequest is an election that fails because voters still count on their leader.
+	IgnoredRequest Cause = "a vote request is ignored because of CheckQuorum"
+	MessageStorm   Cause = "a message storm"
+	SlowDisk       Cause = "commits wait for slow disks"
+	SlowApply      Cause = "committed entries are applied too slowly"
+	SlowLeader     Cause = "the cluster makes too little progress despite having a leader"
+	Unexplained    Cause = "a connected majority makes too little progress"
 )
 
 // Unavailable reports whether a violation is an availability failure.

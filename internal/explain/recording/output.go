@@ -1,6 +1,7 @@
 package recording
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 
@@ -25,6 +26,10 @@ const (
 
 // output records a line that a node logged during the current event.
 func (r *Recorder) output(id raft.NodeID, text string) {
+	text = strings.TrimPrefix(text, id.String()+" ")
+	if id <= sim.MaxNodes && reportsRestore(text) {
+		r.Restores = append(r.Restores, Line{r.main, id, text})
+	}
 	if !r.open {
 		r.OmittedLines++
 		return
@@ -33,7 +38,6 @@ func (r *Recorder) output(id raft.NodeID, text string) {
 		r.Output = slices.Delete(r.Output, 0, maxLines/4)
 		r.OmittedLines += maxLines / 4
 	}
-	text = strings.TrimPrefix(text, id.String()+" ")
 	if id > sim.MaxNodes {
 		id = raft.None
 	}
@@ -41,4 +45,14 @@ func (r *Recorder) output(id raft.NodeID, text string) {
 		text = strings.ToValidUTF8(text[:maxLineBytes], "") + "…"
 	}
 	r.Output = append(r.Output, Line{r.main, id, text})
+}
+
+var (
+	restoreDone   = regexp.MustCompile(`(?i)\b(restored|loaded|recovered)\b.{0,40}snapshot|snapshot (restored|loaded)`)
+	restoreFailed = regexp.MustCompile(`(?i)\b(no|not|without|failed|cannot|error)\b|snapshot(.index)?\W+(0|false|nil)\b`)
+)
+
+// reportsRestore reports whether a log line says that the node has restored a snapshot.
+func reportsRestore(text string) bool {
+	return strings.Contains(text, "napshot") && restoreDone.MatchString(text) && !restoreFailed.MatchString(text)
 }

@@ -195,6 +195,7 @@ func (r *Recorder) add(e *sim.Event) {
 	case e.Kind == sim.EventAnswer && e.Response != nil:
 		op := r.asked[e.Client].op
 		r.keepResponse(e)
+		r.followRedirect(e, &added)
 		added.Written = e.Response.Status == kv.OK && op != kv.Get && op != kv.Open
 	}
 	r.Events = append(r.Events, added)

@@ -31,6 +31,8 @@ type Run struct {
 	// only repeat the events.
 	Output       []Line
 	OmittedLines int
+	// Restores lists the lines in which a node says that it has restored a snapshot, also those that were omitted.
+	Restores []Line
 
 	// PowerFailures lists the crashes that lost changes to a program's files.
 	PowerFailures []sim.PowerFailure
@@ -67,6 +69,8 @@ type Event struct {
 	// Request is a copy of a client's request. Written reports that an answer acknowledges a write.
 	Request *kv.Request
 	Written bool
+	// Redirected is the node that gave an answer, if From redirected the request to it.
+	Redirected raft.NodeID
 	// Expires reports that a leader appended an entry that expires sessions.
 	Expires bool
 
@@ -75,6 +79,9 @@ type Event struct {
 	// spelled reports that the event delivers a decoded message for which the built-in Raft has no equivalent.
 	spelled bool
 }
+
+// Answerer returns the node that gave an answer, after any redirects.
+func (e *Event) Answerer() raft.NodeID { return cmp.Or(e.Redirected, e.From) }
 
 // Routine reports whether a message is part of normal operation although its kind is not known: a TCP segment, or a
 // decoded acknowledgement.

@@ -1,8 +1,10 @@
 package recording
 
 import (
+	"fmt"
 	"time"
 
+	"raftsim/internal/explain/words"
 	"raftsim/internal/wire"
 	"raftsim/raft"
 	"raftsim/sim"
@@ -76,4 +78,20 @@ func (r *Recorder) keepResponse(e *sim.Event) {
 		r.Responses = map[int]string{}
 	}
 	r.Responses[len(r.Events)] = server.RawResponse(e.Client, e.Response.Seq)
+}
+
+// followRedirect attributes an answer to the server that gave it, if its node has redirected the request.
+func (r *Recorder) followRedirect(e *sim.Event, answer *Event) {
+	server, ok := r.run.World().Process(e.From).(interface {
+		RedirectedTo(client sim.ClientID, seq uint64) raft.NodeID
+	})
+	if !ok {
+		return
+	}
+	if answer.Redirected = server.RedirectedTo(e.Client, e.Response.Seq); answer.Redirected != raft.None {
+		final := *e
+		final.From = answer.Redirected
+		answer.Text = r.Texts.Phrase(fmt.Sprintf("after a redirect from %v, %s", e.From,
+			words.Answer(&final, r.asked[e.Client].op)))
+	}
 }

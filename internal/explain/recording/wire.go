@@ -112,7 +112,8 @@ func (r *Recorder) wire(w *wire.Message, delivered bool) {
 		Message: decode(w),
 	}
 	if !r.open {
-		if r.open = kindOf(e).Election(); r.open { // elections are recorded even where other events are omitted
+		// Elections and snapshots are recorded even where other events are omitted.
+		if r.open = kindOf(e).Election() || w.Kind == wire.Snapshot; r.open {
 			r.skipped--
 			r.gap(r.now)
 			r.main = len(r.Events)

@@ -28,6 +28,10 @@ const (
 		"then lowers nextIndex and retries (paper §5.3)"
 	Wins = inRaft + "a candidate becomes leader as soon as a majority has voted for it, without waiting for the " +
 		"other replies (paper §5.2)"
+	Sticky = "with check_quorum, a node ignores candidates for an election timeout after it has heard from its " +
+		"leader, so a candidate that times out earlier loses that election (dissertation §4.2.3)"
+	Compacted = "If the leader has compacted the entries that the follower lacks, it must send a snapshot instead " +
+		"(paper §7)"
 	Conflicts  = inRaft + "a follower replaces an entry that conflicts with the leader's, and deletes all that follow it"
 	Retries    = inRaft + "a candidate whose election times out starts a new one in the next term (paper §5.2)"
 	UpToDate   = failure.RuleUpToDate

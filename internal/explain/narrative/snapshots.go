@@ -1,0 +1,115 @@
+package narrative
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"raftsim/checker"
+	"raftsim/internal/explain/recording"
+	"raftsim/internal/explain/words"
+	"raftsim/internal/failure"
+	"raftsim/internal/wire"
+	"raftsim/raft"
+)
+
+// This file finds the snapshots from which a node got its state.
+
+// installed returns the last snapshot that a node has received and then acknowledged up to an event, or nil.
+func installed(q query, id raft.NodeID, at int) *recording.Transmission {
+	acknowledged := false
+	for i, t := range slices.Backward(q.trafficUpTo(at)) {
+		switch {
+		case t.From == id && !t.Delivered && (t.Kind == wire.SnapshotReply || t.Kind == wire.AppendReply):
+			acknowledged = !t.Rejected && t.Error == "" // the first reply after the snapshot decides
+		case t.To == id && t.Delivered && t.Kind == wire.Snapshot && acknowledged:
+			return &q.Traffic[i]
+		}
+	}
+	return nil
+}
+
+// stateOrigin adds the last snapshot that a node installed after an event, and the last one that it restored from its
+// disk since. It returns a clause about them, or "", and the event in which the first of them took effect.
+func stateOrigin(f *finder, id raft.NodeID, after, at int) (clause string, first int) {
+	var parts []string
+	first = -1
+	if t := installed(f.query, id, at); t != nil && t.Event > after {
+		first, after = t.Event, t.Event
+		f.add(first, itself)
+		text := fmt.Sprintf("installed a snapshot from %v at %s", t.From, words.Duration(t.At))
+		if held := f.Nodes[id-1].At(first - 1).LastIndex; held > 0 {
+			text += " over older state"
+			f.note(first, fmt.Sprintf("%v installs it over the state that it had, with entries up to %d", id, held))
+		}
+		parts = append(parts, text)
+	}
+	for _, l := range slices.Backward(f.Restores) {
+		boot := f.lastBoot(id, after, l.Event)
+		if l.Node == id && l.Event <= at && boot >= 0 {
+			f.restart(boot)
+			f.note(boot, fmt.Sprintf("it logs %.120q", l.Text))
+			if parts = append(parts, "restored a snapshot when it restarted at "+f.timeOf(boot)); first < 0 {
+				first = l.Event
+			}
+			break
+		}
+	}
+	if len(parts) == 0 {
+		return "", -1
+	}
+	return id.String() + " " + strings.Join(parts, ", and "), first
+}
+
+// replicaOrigins says how each of two replicas that differ got its state, if either used a snapshot.
+func replicaOrigins(f *finder, v *Violation) (d Diagnosis) {
+	var clauses []string
+	for _, id := range []raft.NodeID{v.Fields.Node, v.Fields.Peer} {
+		if id == raft.None {
+			continue
+		}
+		if clause, event := stateOrigin(f, id, -1, v.at); clause != "" {
+			clauses = append(clauses, clause)
+			if d.Damage.Event == 0 {
+				d.Damage = f.moment(event)
+			}
+		}
+	}
+	if len(clauses) > 0 {
+		d.Text, d.Rule = strings.Join(clauses, "; "), v.secondRule(failure.RuleRestore)
+	}
+	return d
+}
+
+// restoredReader diagnoses a wrong read at a node whose state has come from a snapshot since the write that it misses.
+// If that write shows in a later read, the state had it all along, or was only late.
+func restoredReader(f *finder, v *Violation) Diagnosis {
+	read, written, answer := missedWrite(f.query, v)
+	_, _, newer := contradiction(v)
+	if read == nil && v.Culprit != nil {
+		written, answer = -1, f.When(v.Culprit.Client, v.Culprit.Return, recording.Answer)
+	} else if read == nil || reappears(v, read, newer) {
+		return Diagnosis{}
+	}
+	e := &f.Events[answer]
+	if e.Kind != recording.Answer || e.Answerer() == raft.None {
+		return Diagnosis{}
+	}
+	clause, first := stateOrigin(f, e.Answerer(), written, answer)
+	if clause == "" {
+		return Diagnosis{}
+	}
+	return Diagnosis{Text: clause, Rule: failure.RuleRestore, Damage: f.moment(first)}
+}
+
+// reappears reports whether the value that a read missed is seen again later.
+func reappears(v *Violation, read, missed *checker.Operation) bool {
+	value, ok := leaves(missed)
+	if !ok {
+		value = missed.Result.Value
+	}
+	return value != "" && slices.ContainsFunc(slices.Concat(v.Contradicting, v.After), func(o checker.Operation) bool {
+		seen, ok := sees(&o)
+		return ok && o.Call > read.Return && seen == value
+	})
+}

@@ -1,0 +1,97 @@
+package narrative
+
+import (
+	"fmt"
+	"slices"
+
+	"raftsim/internal/explain/recording"
+	"raftsim/internal/explain/words"
+	"raftsim/raft"
+	"raftsim/scenarios/subject"
+)
+
+// This file finds the vote requests that a node ignores while it has a leader (Raft dissertation §4.2.3).
+
+// whyIgnored says why a node ignored the vote request that an event delivered, or returns "" if the run does not show
+// that it did: it must have stayed in an earlier term, and have had a leader within an election timeout.
+func whyIgnored(q query, i int) string {
+	e := &q.Events[i]
+	if e.Kind != recording.AskVote || e.RPC != raft.MsgRequestVote || q.Scenario == nil {
+		return ""
+	}
+	voter, timeout := q.Nodes[e.Node-1].At(i), q.Scenario.Cluster.ElectionTimeout
+	if !voter.Runs() || voter.Term >= e.Term || !slices.Contains(slices.Concat(q.Voters(i)...), e.From) {
+		return ""
+	}
+	// A node that does not report each step may react later, so its next change must be slow, or its own campaign.
+	t := &q.Nodes[e.Node-1]
+	for _, s := range t.States[t.Index(i)+1:] {
+		if voter.Shows == subject.ShowsAll || q.Events[s.Event].At-e.At > timeout.Min || s.Role == raft.Candidate {
+			break
+		}
+		if !s.Runs() || s.Term >= e.Term {
+			return ""
+		}
+	}
+	if voter.Shows != subject.ShowsAll && (!voter.Decoded || q.Events[len(q.Events)-1].At-e.At < timeout.Min/2) {
+		return ""
+	}
+	if voter.Role == raft.Leader {
+		return "it still led term " + fmt.Sprint(voter.Term)
+	}
+	heard := q.lastEvent(-1, i, func(a *event) bool { return a.Node == e.Node && a.From == voter.Leader && isAppend(a) })
+	if heard < 0 || e.At-q.Events[heard].At > timeout.Max {
+		return ""
+	}
+	return fmt.Sprintf("it had heard from its leader %v %s earlier", voter.Leader, words.Duration(e.At-q.Events[heard].At))
+}
+
+// ignoredRequests returns the ignored requests of the first candidate that lost an election for lack of those votes.
+func ignoredRequests(q query, e *election, at int) []int {
+	for _, c := range e.candidates {
+		var ignored []int
+		votes := q.supporters(&c, at)
+		for i := c.Event + 1; !e.won && i <= at && q.Nodes[c.ID-1].At(i).Term == c.Term; i++ {
+			r := &q.Events[i]
+			if r.From == c.ID && r.Term == c.Term && !slices.Contains(votes, r.Node) && whyIgnored(q, i) != "" &&
+				!q.outdated(i) {
+				ignored, votes = append(ignored, i), append(votes, r.Node)
+			}
+		}
+		if len(ignored) > 0 && q.majority(votes, c.Event) && !q.majority(q.supporters(&c, at), c.Event) {
+			return ignored
+		}
+	}
+	return nil
+}
+
+// stickyVoters diagnoses the elections after an event that failed because voters ignored a candidate. It shows the last.
+func stickyVoters(f *finder, since, at int) Diagnosis {
+	var last []int
+	terms := 0
+	for _, e := range f.elections(since, at) {
+		if ignored := ignoredRequests(f.query, &e, at); ignored != nil {
+			last, terms = ignored, terms+1
+		}
+	}
+	if last == nil {
+		return Diagnosis{}
+	}
+	var voters []raft.NodeID
+	for _, i := range last {
+		f.follow(f.stood(f.Events[i].From, f.Events[i].Term, i), cause)
+		f.add(i, itself)
+		voters = append(voters, f.Events[i].Node)
+	}
+	slices.Sort(voters)
+	first, reason := &f.Events[last[0]], whyIgnored(f.query, last[0])
+	if len(voters) > 1 {
+		reason = "they still counted on their leader"
+	}
+	why := fmt.Sprintf("%s ignored %v's vote request for term %d: %s (CheckQuorum)",
+		words.List(voters), first.From, first.Term, reason)
+	if terms > 1 {
+		why += fmt.Sprintf(". That happened in %d terms", terms)
+	}
+	return Diagnosis{Name: "vote-request-ignored", Class: IgnoredRequest, Text: why, Rule: words.Sticky}
+}
