@@ -30,6 +30,7 @@ import "embed"
 //go:embed older-disk.yaml
 //go:embed rapid-timeouts.yaml
 //go:embed reads-when-cut-off.yaml
+//go:embed rolling-reconfiguration.yaml
 //go:embed rotten-log.yaml
 //go:embed rpcs-lost.yaml
 //go:embed sessions.yaml

@@ -53,6 +53,8 @@ type File struct {
 	faults    generate.Selection
 	// own is set for a file of the user. A run that cannot check one of its expectations is inconclusive.
 	own bool
+	// written holds the keys that the user has written, in a file or as settings.
+	written []script.Key
 	// sized, if not nil, is Draw for a given cluster size.
 	sized func(seed uint64, nodes int) *script.Scenario
 	// basic is set for one of the five cases, which are written for each subject.
@@ -149,6 +151,9 @@ func load(under *subject.Subject, name string) (File, error) {
 			err = cmp.Or(otherFormat(name, source), err)
 		}
 		f.own = err == nil && f.writtenByUser()
+		if f.own {
+			f.written = script.Written(script.UTF8(source), nil)
+		}
 		return f, err
 	}
 	if !errors.Is(err, fs.ErrNotExist) {

@@ -93,6 +93,7 @@ func (f File) Run(seed uint64, o Options) Result {
 		res = verdict.Scenario(f.Path, f.For(o.Subject, seed), seed, o, memory)
 		reuse(memory, &res)
 	}
+	f.warnIgnored(&res, o.Subject)
 	checkProvoked(&res, f.own)
 	if f.own {
 		requireChecks(&res, o)

@@ -26,6 +26,8 @@ func Exemptions() []Exemption {
 		{"several-groups", "The nodes ran several Raft groups. A rule is provoked in the primary group and in those that " +
 			"its line names. A write in no log of the primary group may be in another."},
 		{"no-client", "The subject has no client, or the run has no free client slot."},
+		{"recent-leader", "For leader: elected, a leader counts that was lost within an election timeout of the end. If no " +
+			"roles are visible, this holds for any deadline, and clients get two more timeouts to find the leader."},
 		{"leader-guessed", "No roles are visible, so the leader is the node that last acknowledged a write."},
 		{"writes-only-accepted", "A client that only writes gets 202 Accepted, so its writes need not be committed."},
 		{"stale-reads", "Reads that the server file allows to be stale were left out of the history."},

@@ -132,6 +132,8 @@ func (f *fitter) weaken(action script.Action) script.Action {
 			a.Messages = nil
 		}
 		return a
+	case script.Configure:
+		return f.receivedOptions(a)
 	case script.Join:
 		if !f.s.Cluster.CheckQuorum {
 			a.InsteadOf = nil
@@ -151,6 +153,8 @@ func (f *fitter) supports(action script.Action) bool {
 		return false
 	}
 	switch a := action.(type) {
+	case script.Configure:
+		return len(a.Keys) > 0
 	case script.Remove:
 		return f.s.Cluster.CheckQuorum // otherwise a removed node disrupts the cluster (dissertation §4.2.3)
 	case script.Join:

@@ -96,6 +96,9 @@ func (f *fitter) guessHiddenEvents() {
 func (f *fitter) delayTimeline(delay time.Duration) {
 	f.s.Duration += delay
 	for i := range f.s.Timeline {
+		if f.s.Timeline[i].ConfiguresFirstBoot() {
+			continue
+		}
 		switch t := &f.s.Timeline[i].Trigger; t.Kind {
 		case script.At:
 			t.From += delay

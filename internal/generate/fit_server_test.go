@@ -25,6 +25,9 @@ func TestScenariosForServers(t *testing.T) {
 		require.NoError(t, err, "seed %d", seed)
 		require.Contains(t, []int{3, 4, 5}, s.Cluster.Nodes)
 		for _, e := range s.Timeline {
+			if e.ConfiguresFirstBoot() {
+				continue
+			}
 			if e.Trigger.Kind != script.When {
 				require.Greater(t, e.Trigger.From, s.Cluster.ElectionTimeout.Max, "seed %d: a fault during bootstrap", seed)
 			}

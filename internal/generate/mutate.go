@@ -141,21 +141,13 @@ func comesBack(s *script.Scenario, i int, a script.Crash) bool {
 
 // withinLimits says whether a scenario, in order, asks no more than Raft promises.
 func withinLimits(s *script.Scenario) bool {
-	if losses(s) > (s.Cluster.Nodes-1)/2 {
+	if losses(s) > (s.Cluster.Nodes-1)/2 || removes(s) && !s.Everywhere(script.HasCheckQuorum) {
 		return false
 	}
 	for i := range s.Timeline {
 		switch a := s.Timeline[i].Action.(type) {
 		case script.SetDisk:
 			if a.Copied && (s.Cluster.Nodes%2 != 0 || changesMembers(s)) {
-				return false
-			}
-		case script.Remove:
-			if !s.Cluster.CheckQuorum {
-				return false
-			}
-		case script.Join:
-			if a.InsteadOf != nil && !s.Cluster.CheckQuorum {
 				return false
 			}
 		case script.SetClock:

@@ -59,6 +59,9 @@ func WorldOf(seed uint64, nodes int) *script.Scenario {
 			}
 		}
 	}
+	if d := w.roll("mixed options"); d.chance(mixedShare) {
+		w.mixOptions(d)
+	}
 	return finish(w.s)
 }
 

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"raftsim/internal/linux/abi"
+	"raftsim/internal/model/script"
 )
 
 // Shipped is the name of the built-in Raft, which a nil *Subject represents.
@@ -31,6 +32,11 @@ func (s *Subject) Check() error {
 	for _, feature := range s.Lacks {
 		if !slices.Contains(Features(), feature) {
 			return fmt.Errorf("subject %s: unknown feature %q; want one of %v", s.Name, feature, Features())
+		}
+	}
+	for _, key := range s.Options {
+		if !slices.Contains(script.ClusterKeys(), key) {
+			return fmt.Errorf("subject %s: unknown option %q; want one of %v", s.Name, key, script.ClusterKeys())
 		}
 	}
 	for _, fault := range slices.Concat(s.Tolerates, s.Excludes) {

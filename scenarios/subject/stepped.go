@@ -26,6 +26,9 @@ type Stepped[M any] struct {
 	ElectionTicks int
 	// Unjudged and Lacks are as in [Subject]. Lacks need not list features whose interfaces the core does not implement.
 	Unjudged, Lacks []string
+	// Options is as in [Subject]: the limits in [Host] that the core applies. The host itself applies reads,
+	// snapshot_every, snapshot_keep and session_ttl.
+	Options []string
 
 	// Storage opens the node's durable state. It defaults to [OpenDisk].
 	Storage func(fs wal.FS, birth raft.Birth) (Storage, *Found, error)
@@ -258,7 +261,7 @@ func (r *Ready[M]) SendNow(to uint64, m M) { r.now = append(r.now, sent{to, r.pa
 // Subject returns the subject that runs this core.
 func (s Stepped[M]) Subject() *Subject {
 	under := &Subject{
-		Name: s.Name, Version: s.Version, Unjudged: s.Unjudged, Lacks: s.Lacks,
+		Name: s.Name, Version: s.Version, Unjudged: s.Unjudged, Lacks: s.Lacks, Options: s.Options,
 		Tolerates: s.Tolerates, Excludes: s.Excludes,
 		stepped: true, unimplemented: sync.OnceValue(s.unimplemented),
 	}

@@ -13,6 +13,8 @@
 package subject
 
 import (
+	"slices"
+
 	"raftsim/checker"
 	"raftsim/internal/model/capability"
 	"raftsim/raft"
@@ -39,6 +41,9 @@ type Subject struct {
 	// need them are skipped. If any other scenario uses one, its unmet expectations about leaders, counts and progress
 	// are reported as not checked.
 	Lacks []string
+	// Options lists the further keys of a scenario's cluster section that Boot applies, such as "max_inflight". The
+	// timeouts and the options of [Features] need no entry. A scenario that sets any other key gets a warning.
+	Options []string
 	// Tolerates adds faults to the subject's fault model, which starts as [DefaultFaults], and Excludes removes faults
 	// from it. Generated scenarios stay within the model, and a failure after any other fault is labelled as outside it.
 	Tolerates, Excludes []Fault
@@ -60,6 +65,11 @@ type Subject struct {
 
 // Ticks reports whether nodes are driven by a single tick timer, [replica.TimerHeartbeat].
 func (s *Subject) Ticks() bool { return s != nil && s.stepped }
+
+// ConfirmsReads reports whether the subject is a [Stepped] core that implements [Reader].
+func (s *Subject) ConfirmsReads() bool {
+	return s.Ticks() && !slices.Contains(s.unimplemented(), LeaseReads) // the probe derives that feature from Reader
+}
 
 // Observer is a process that exposes its state.
 type Observer interface {

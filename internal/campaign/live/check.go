@@ -72,6 +72,8 @@ func impossible(a script.Action) string {
 		}
 	case script.Run, script.Stop, script.Upgrade:
 		return a.Verb() + ": this action needs a simulated server; use run --server raftd"
+	case script.Configure:
+		return "configure: real nodes keep their options for the whole run; use raftsim run"
 	case script.SetApply:
 		return "apply: the state machine of a real node cannot be slowed down"
 	case script.SetTimers:

@@ -35,6 +35,7 @@ var proofs = map[string]string{
 	"older-disk":              "entries-sent-again",
 	"rapid-timeouts":          "vote-changed",
 	"reads-when-cut-off":      "read-unconfirmed",
+	"rolling-reconfiguration": "stands-without-asking",
 	"rotten-log":              "rot-taken-for-a-torn-end",
 	"rpcs-lost":               "own-last-index-acknowledged",
 	"sessions":                "snapshot-without-sessions",

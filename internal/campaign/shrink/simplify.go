@@ -306,6 +306,12 @@ func (s *shrinker) plainEntry(i int) {
 	case script.SetApply:
 		a.Time.Min = a.Time.Max
 		change(func(e *script.Entry) { e.Action = a })
+	case script.Configure:
+		for _, key := range a.Keys {
+			if less := entry().Action.(script.Configure).Without(key); len(less.Keys) > 0 {
+				change(func(e *script.Entry) { e.Action = less })
+			}
+		}
 	case script.SetTimers:
 		s.plainTimers(i, a)
 	case script.SetClock:

@@ -42,6 +42,11 @@ func load(s Streams, paths []string) ([]scenarios.File, error) {
 		for _, notice := range file.Scenario.Notices {
 			s.Sayf("%s\n", notice)
 		}
+		if s.listUnchecked == nil { // the other commands print these warnings with their results
+			for _, warning := range file.Ignored(s.Subject) {
+				s.Sayf("warning: %s\n", warning)
+			}
+		}
 		if of := file.Scenario.Subject; of != "" {
 			if err := s.plays(file.Path, of); err != nil {
 				return nil, err

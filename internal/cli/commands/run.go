@@ -272,6 +272,9 @@ func conclude(s Streams, sum scenarios.Summary, incomplete bool) error {
 	if incomplete && code == ExitPass {
 		code = ExitInconclusive
 	}
+	for _, u := range sum.Unconfirmed {
+		s.Sayf("%s\n", triage.Unconfirmed(u))
+	}
 	for _, u := range sum.Unreached {
 		s.Sayf("%s: no seed reached %q, which the scenario lists under sometimes\n", u.File.Path, u.State)
 		code = ExitViolation

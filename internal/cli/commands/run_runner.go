@@ -160,6 +160,7 @@ func addSummary(total, more *scenarios.Summary) {
 	}
 	total.Runs += more.Runs
 	total.Unreached = append(total.Unreached, more.Unreached...)
+	total.Unconfirmed = append(total.Unconfirmed, more.Unconfirmed...)
 	total.Faults = scenarios.AddFaults(total.Faults, more.Faults)
 	total.Interrupted = total.Interrupted || more.Interrupted
 	maps.Copy(total.Reached, more.Reached)

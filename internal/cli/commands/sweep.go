@@ -161,6 +161,9 @@ func (f *sweepFlags) run(ctx context.Context, s Streams, plan *sweep.Sweep) erro
 		return err
 	}
 	gaps.PrintUntold(s.ForReport(f.json || f.csv))
+	for _, warning := range plan.Caveats() {
+		s.Sayf("warning: %s\n", warning)
+	}
 	interrupted := p.done < p.total
 	s.Sayf("%s\n", p.took(interrupted))
 	code := CodeFor(counts)

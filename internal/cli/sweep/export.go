@@ -71,6 +71,9 @@ func (c *Combination) JSON(p Program) map[string]any {
 	if p.Subject != "" {
 		object["subject"] = p.Subject
 	}
+	if len(c.ignored) > 0 {
+		object["warnings"] = c.ignored
+	}
 	if f := c.Failure; f != nil {
 		object["failure"] = map[string]any{
 			"seed": f.Seed, "property": f.Property, "detail": f.Detail, "replay": p.Replay(f),

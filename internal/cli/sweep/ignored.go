@@ -3,18 +3,14 @@ package sweep
 import (
 	"fmt"
 	"slices"
+	"strings"
 
-	"raftsim/internal/model/capability"
-	"raftsim/internal/model/script"
 	"raftsim/scenarios/subject"
 )
 
-// Ignored warns about varied settings that a subject does not follow, which would otherwise look as if they made no
+// Ignored warns about settings that a subject does not follow, which would otherwise look as if they made no
 // difference, and about a scenario that is stretched for it. under is nil for the built-in core.
 func (s *Sweep) Ignored(under *subject.Subject) []string {
-	if under.Capabilities().Has(capability.Internals) {
-		return nil
-	}
 	var warnings []string
 	file := s.Combinations[0].File
 	if factor := file.For(under, 0).Duration / file.Scenario.Duration; factor > 1 {
@@ -22,33 +18,49 @@ func (s *Sweep) Ignored(under *subject.Subject) []string {
 			"%s runs this built-in scenario %d times slower; with --vary, or from a copy, it runs as written",
 			under.Name, int64(factor)))
 	}
-	first := &s.Combinations[0].File.Scenario.Cluster
-	for _, combination := range s.Combinations {
-		for _, reason := range ignored(under, first, &combination.File.Scenario.Cluster) {
-			if text := fmt.Sprintf("%s %s", under.Name, reason); !slices.Contains(warnings, text) {
-				warnings = append(warnings, text)
+	for _, c := range s.Combinations {
+		for _, warning := range c.File.Ignored(under) {
+			if !slices.Contains(warnings, warning) {
+				warnings = append(warnings, warning)
 			}
 		}
 	}
 	return warnings
 }
 
-func ignored(under *subject.Subject, first, c *script.Cluster) []string {
-	var reasons []string
-	if under.Timing.Fixed() && (c.ElectionTimeout != first.ElectionTimeout || c.Heartbeat != first.Heartbeat) {
-		reasons = append(reasons, "has fixed timeouts, and ignores election_timeout and heartbeat")
+// Caveats warns, after the runs, about each axis whose values all gave the same runs, whatever the reason, and about
+// `sometimes` states that a combination did not reach.
+func (s *Sweep) Caveats() (warnings []string) {
+	for axis, a := range s.Axes {
+		if len(a.Steps) > 1 && !s.mattered(axis) {
+			var keys []string
+			for _, setting := range a.settings(0) {
+				keys = append(keys, setting.Key)
+			}
+			if !slices.ContainsFunc(keys, func(key string) bool { return strings.HasPrefix(key, "expect") }) {
+				warnings = append(warnings, fmt.Sprintf(
+					"%s made no difference: each seed had the same events with every value", strings.Join(keys, "+")))
+			}
+		}
 	}
-	if under.Ticks() && c.ElectionTimeout.Max != 2*c.ElectionTimeout.Min {
-		reasons = append(reasons, "counts ticks, and ignores the upper end of election_timeout")
+	for _, c := range s.Combinations {
+		for _, u := range c.unreached {
+			warnings = append(warnings, fmt.Sprintf("%s: no seed reached %q, which the scenario lists under sometimes",
+				c.Title(), u.State))
+		}
 	}
-	if c.BatchDelay != first.BatchDelay {
-		reasons = append(reasons, "ignores batch_delay")
+	return warnings
+}
+
+// mattered reports whether two combinations that differ only on an axis have had different runs, or may have.
+func (s *Sweep) mattered(axis int) bool {
+	runs := map[string]uint64{}
+	for _, c := range s.Combinations {
+		others := fmt.Sprint(c.Steps[:axis], c.Steps[axis+1:])
+		if first, seen := runs[others]; !c.Complete() || seen && first != c.fingerprints {
+			return true
+		}
+		runs[others] = c.fingerprints
 	}
-	if c.PreVote != first.PreVote && !under.Has(subject.PreVote) {
-		reasons = append(reasons, "ignores pre_vote")
-	}
-	if c.CheckQuorum != first.CheckQuorum && !under.Has(subject.CheckQuorum) {
-		reasons = append(reasons, "ignores check_quorum")
-	}
-	return reasons
+	return false
 }

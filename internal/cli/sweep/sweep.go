@@ -42,6 +42,12 @@ type Combination struct {
 	Failure *scenarios.Result
 	// Distributions has an element for each metric that the runs measured.
 	Distributions []Distribution
+
+	// fingerprints is the sum of the runs' fingerprints.
+	fingerprints uint64
+	unreached    []scenarios.Unreached
+	// ignored holds the warnings about keys that have had no effect.
+	ignored []string
 }
 
 // New validates every combination. If seeds is nil, the scenario's own seeds are used.
@@ -136,9 +142,14 @@ func (c *Combination) Worst() *scenarios.Result {
 // Run runs the combination's seeds until ctx ends, and passes each result to each.
 func (c *Combination) Run(ctx context.Context, o scenarios.SweepOptions, each func(scenarios.Result)) {
 	var runs []run
+	c.ignored = c.File.Ignored(o.Run.Subject)
 	relaxed := scenarios.File{Path: c.File.Path, Scenario: withoutDeadlines(*c.File.For(o.Run.Subject, 0))}
 	jobs := []scenarios.Job{{File: c.File, Seeds: c.Seeds}}
 	summary := scenarios.Sweep(ctx, jobs, o, func(r scenarios.Result) {
+		c.fingerprints += r.Fingerprint
+		r.Warnings = slices.DeleteFunc(slices.Clone(r.Warnings), func(warning string) bool {
+			return slices.Contains(c.ignored, warning) // [Sweep.Ignored] has them
+		})
 		each(r)
 		c.noteFailure(r)
 		if missedDeadline(&r) && r.Virtual <= relaxed.Scenario.Duration {
@@ -152,6 +163,7 @@ func (c *Combination) Run(ctx context.Context, o scenarios.SweepOptions, each fu
 		runs = append(runs, one)
 	})
 	c.Runs, c.Verdicts, c.Distributions = summary.Runs, summary.Verdicts, distributions(runs)
+	c.unreached = slices.Concat(summary.Unreached, summary.Unconfirmed)
 }
 
 func (c *Combination) noteFailure(r scenarios.Result) {

@@ -262,7 +262,7 @@ func (s *states) memberships(n *Node, was *raft.Status) {
 
 // read is told that a node has answered a get that was asked for the first time at a time.
 func (s *states) read(from raft.NodeID, asked time.Duration) {
-	c := &s.w.Scenario.Cluster
+	c := s.w.nodes[from].Options
 	switch {
 	case c.Reads == script.ReadsLog:
 		s.reach(stateReadThroughLog)

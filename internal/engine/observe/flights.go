@@ -48,7 +48,7 @@ func (p *promises) learner(from *Node, to raft.NodeID) bool {
 
 // fits judges how much a message has, and how much is on its way with it.
 func (p *promises) fits(from *Node, to raft.NodeID, m *raft.Message) {
-	c, f := &p.w.Scenario.Cluster, &p.w.nodes[to].flights
+	c, f := from.Options, &p.w.nodes[to].flights
 	entries, size := m.Append.Entries, 0
 	for k := range entries {
 		size += entries[k].Size()

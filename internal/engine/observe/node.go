@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"raftsim/checker"
+	"raftsim/internal/model/script"
 	"raftsim/raft"
 	"raftsim/scenarios/subject"
 )
@@ -25,11 +26,15 @@ type Node struct {
 	SnapshotsDelivered uint64
 	// PutBack reports whether the disk was ever rolled back.
 	PutBack bool
+	// Options are those of the latest boot, or the cluster's before the first.
+	Options *script.Cluster
 	// Seen is the state after the last event that touched the node. After a crash it stays as it was.
 	Seen raft.Status
 
 	// incarnation is that of the latest boot, 0 where the process does not tell.
 	incarnation raft.Incarnation
+	// mostKept is the highest snapshot_keep of any boot. A lower value applies only from the next snapshot on.
+	mostKept raft.Index
 	// fresh says that the process has not been looked at since it booted.
 	fresh bool
 	// writing says that its log was not all on its disk before the last event that changed the node.
@@ -58,6 +63,11 @@ type Node struct {
 	// acked is what it has told its leader that it has, forgot what of that an older copy of its disk may lack.
 	acked, forgot acked
 	lastAppend    lastAppend
+}
+
+// BootsWith records the options of a boot that is about to begin.
+func (n *Node) BootsWith(options *script.Cluster) {
+	n.Options, n.mostKept = options, max(n.mostKept, raft.Index(options.SnapshotKeep))
 }
 
 // Shows returns the amount of state that the node currently exposes.

@@ -105,15 +105,20 @@ func (p *promises) sent(n *Node, to raft.NodeID, m *raft.Message) {
 	switch {
 	case m.Kind == raft.MsgRequestPreVote:
 		p.notePreVoteRound(n, &m.PreVote)
-	case m.Kind == raft.MsgRequestVote && p.applies(partPreVote):
+	case m.Kind == raft.MsgRequestVote && n.Options.PreVote && p.applies(partPreVote):
 		p.checkCampaign(n, m)
-	case m.Kind == raft.MsgPreVoteReply && m.PreVoteReply.Granted && p.applies(partStickiness):
+	case m.Kind == raft.MsgPreVoteReply && m.PreVoteReply.Granted && p.sticky(n):
 		p.checkGrant(n, to)
 	case m.Kind == raft.MsgTimeoutNow && p.applies(partTransfer):
 		p.checkTransfer(n, &p.w.nodes[to], m.Term)
 	case m.Kind == raft.MsgInstallSnapshot && p.exact:
 		p.ships(n, to, m)
 	}
+}
+
+// sticky reports whether a node has to refuse pre-votes while it hears from a leader.
+func (p *promises) sticky(n *Node) bool {
+	return p.applies(partStickiness) && n.Options.PreVote && (p.exact || n.Options.CheckQuorum)
 }
 
 // requested counts a delivery of a write.
@@ -130,7 +135,7 @@ func (p *promises) rejected(n *Node, a *replica.Response) {
 	if id := (requestID{a.Session, a.Seq}); p.accepted[id] > 0 {
 		p.accepted[id]--
 	}
-	if p.exact && p.w.Scenario.Cluster.Reads == script.ReadsLog && n.asked != uint64(p.w.world.Event()) {
+	if p.exact && n.Options.Reads == script.ReadsLog && n.asked != uint64(p.w.world.Event()) {
 		p.w.Fail(lateRejection,
 			failure.Fields{Node: n.ID, Request: a.Seq, Session: uint64(a.Session), Text: a.Status.String()})
 	}

@@ -32,19 +32,19 @@ func (l *limits) init(s *script.Scenario) {
 		altered := slices.ContainsFunc(s.Timeline, func(e script.Entry) bool { return e.AltersClocks() })
 		l.sessions = &sessionTimes{used: map[kv.SessionID]kv.Time{}, honest: !altered}
 	}
-	l.inflight = c.MaxInflight > 0 || c.MaxInflightBytes > 0
-	l.sizes = l.inflight || c.MaxAppendBytes > 0 || c.MaxEntries > 0
-	l.backlog = c.MaxUncommittedBytes > 0
+	l.inflight = s.Anywhere(func(c *script.Cluster) bool { return c.MaxInflight > 0 || c.MaxInflightBytes > 0 })
+	l.sizes = l.inflight || s.Anywhere(func(c *script.Cluster) bool { return c.MaxAppendBytes > 0 || c.MaxEntries > 0 })
+	l.backlog = s.Anywhere(func(c *script.Cluster) bool { return c.MaxUncommittedBytes > 0 })
 	l.copies = putsBack(s)
 }
 
 // took is told of every entry that a state machine takes in.
 func (p *promises) took(n *Node, a *replica.Applied) {
-	if most := p.w.Scenario.Cluster.MaxApply; p.exact && most > 0 {
+	if most := n.Options.MaxApply; p.exact && most > 0 {
 		if event := uint64(p.w.world.Event()); n.tookIn != event {
 			n.tookIn, n.tookThen = event, 0
 		}
-		if n.tookThen++; n.tookThen > most+2*p.piece() {
+		if n.tookThen++; n.tookThen > most+2*piece(n) {
 			p.w.Fail(applyBatchTooLarge, failure.Fields{Node: n.ID, Count: uint64(n.tookThen), Limit: uint64(most)})
 		}
 	}
@@ -55,7 +55,7 @@ func (p *promises) took(n *Node, a *replica.Applied) {
 }
 
 // piece is how many entries an Output has at most, by which a bound on what is applied may be passed.
-func (p *promises) piece() int { return cmp.Or(p.w.Scenario.Cluster.MaxEntries, 1024) }
+func piece(n *Node) int { return cmp.Or(n.Options.MaxEntries, 1024) }
 
 // complete judges after an event that changed a node whether its state machine was given all that counts as applied.
 func (p *promises) complete(n *Node) {
@@ -175,9 +175,9 @@ func (p *promises) settled() {
 
 // takes judges a leader that has just taken a command.
 func (p *promises) takes(n *Node) {
-	s, most := &n.Seen, p.w.Scenario.Cluster.MaxUncommittedBytes
+	s, most := &n.Seen, n.Options.MaxUncommittedBytes
 	suffix := n.shown.Suffix
-	if !p.backlog || s.Role != raft.Leader || len(suffix) == 0 ||
+	if !p.backlog || most == 0 || s.Role != raft.Leader || len(suffix) == 0 ||
 		suffix[len(suffix)-1].Kind != raft.EntryCommand || s.LastIndex-s.Commit < 2 {
 		return
 	}

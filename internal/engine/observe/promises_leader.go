@@ -53,7 +53,7 @@ func (p *promises) checkTenure(n *Node) {
 	if !t.votes && s.Commit >= s.ConfigurationIndex && p.checks[partRemovedLeader] && p.overstays(n) {
 		p.w.Fail(removedLeaderStays, failure.Fields{Node: n.ID, Term: s.Term, Index: s.ConfigurationIndex})
 	}
-	if now <= t.due || !p.applies(partCheckQuorum) {
+	if now <= t.due || !n.Options.CheckQuorum || !p.applies(partCheckQuorum) {
 		return
 	}
 	limit := p.stepDownLimit()

@@ -69,9 +69,9 @@ func (p *promises) relevant(pt part) bool {
 	case partRemovedLeader:
 		return under.Has(subject.Membership) && (uses[script.Remove](s) || uses[script.Join](s))
 	case partCheckQuorum:
-		return s.Cluster.CheckQuorum && under.Has(subject.CheckQuorum)
+		return s.Anywhere(script.HasCheckQuorum) && under.Has(subject.CheckQuorum)
 	case partPreVote:
-		return s.Cluster.PreVote && under.Has(subject.PreVote)
+		return s.Anywhere(script.HasPreVote) && under.Has(subject.PreVote)
 	case partStickiness:
 		return p.relevant(partPreVote) && (p.exact || p.relevant(partCheckQuorum))
 	case partTransfer:

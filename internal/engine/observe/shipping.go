@@ -19,7 +19,7 @@ type shipping struct {
 func (p *promises) ships(from *Node, to raft.NodeID, m *raft.Message) {
 	n := &p.w.nodes[to]
 	n.flights.clear() // what it is sent next begins anew
-	if most, size := p.w.Scenario.Cluster.SnapshotChunk, len(m.Install.Data); most > 0 && size > most {
+	if most, size := from.Options.SnapshotChunk, len(m.Install.Data); most > 0 && size > most {
 		p.w.Fail(chunkTooLarge, failure.Fields{Node: from.ID, Peer: to, Bytes: uint64(size), ByteLimit: uint64(most)})
 	}
 	was, now := n.shipping, shipping{by: from.ID, term: m.Term, changed: from.Seen.ConfigurationIndex, boot: n.Boot, index: m.Install.Index}
@@ -29,7 +29,7 @@ func (p *promises) ships(from *Node, to raft.NodeID, m *raft.Message) {
 	}
 	n.shipping = now
 	begun := was.index
-	keep := raft.Index(p.w.Scenario.Cluster.SnapshotKeep)
+	keep := from.mostKept
 	if was.index = now.index; now == was && !n.Wiped && !n.PutBack && n.Seen.LastIndex+keep < begun { // who has another disk starts anew
 		p.w.Fail(snapshotAbandoned, failure.Fields{Node: from.ID, Peer: to, Index: now.index, OtherIndex: begun})
 	}
@@ -44,7 +44,7 @@ func (p *promises) compacts(n *Node) {
 	if !ok {
 		return
 	}
-	latest, keep := r.LatestSnapshot(), raft.Index(p.w.Scenario.Cluster.SnapshotKeep)
+	latest, keep := r.LatestSnapshot(), n.mostKept
 	if latest <= n.Seen.Applied && n.Seen.Base+keep < latest {
 		p.w.Fail(logNotCompacted, failure.Fields{Node: n.ID, Index: latest, OtherIndex: n.Seen.Base, Limit: uint64(keep)})
 	}

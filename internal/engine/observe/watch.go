@@ -97,6 +97,7 @@ func New(c Config) (*Watch, error) {
 	for i := range w.nodes[1:] {
 		n := &w.nodes[i+1]
 		n.ID = raft.NodeID(i + 1)
+		n.Options, n.mostKept = cluster, raft.Index(cluster.SnapshotKeep)
 		w.all = append(w.all, n)
 	}
 	var err error

@@ -1,6 +1,9 @@
 package observe
 
-import "raftsim/raft"
+import (
+	"raftsim/internal/model/script"
+	"raftsim/raft"
+)
 
 // Writing records that a client is about to put a unique value.
 func (w *Watch) Writing(value string) {
@@ -46,5 +49,5 @@ func (w *Watch) PreVotes() bool {
 	if w.wireShows() {
 		return w.wire.preVotes
 	}
-	return w.Scenario.Cluster.PreVote
+	return w.Scenario.Anywhere(script.HasPreVote)
 }

@@ -135,13 +135,11 @@ func (t *timeline) act(e *entry) {
 		t.changes = append(t.changes, e.place)
 		e.effects = t.setTimers(e)
 		t.p.Watch.Note("line %d: timers of %v", e.Position.Line, e.nodes)
+	case script.Configure:
+		t.configure(e)
+		t.p.Watch.Note("line %d: options of %v", e.Position.Line, e.nodes)
 	case script.FireTimeout:
-		for _, id := range e.nodes {
-			if w.FireTimer(id, replica.TimerElection) {
-				t.p.Watch.TimerFired(id)
-				e.effects++
-			}
-		}
+		t.fireTimeouts(e)
 		t.p.Watch.Note("line %d: timeout of %v", e.Position.Line, e.nodes)
 	case script.Transfer:
 		leader, to := t.p.Watch.Leader(), e.nodes[0]

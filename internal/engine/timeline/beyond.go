@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"raftsim/internal/generate/effect"
 	"raftsim/internal/generate/faultmodel"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/script"
@@ -13,12 +14,20 @@ import (
 // Beyond describes an action so far that the subject does not support, or returns "". Expectations that fail after such
 // an action are reported as skipped.
 func (p *Play) Beyond() string {
-	// A program with this feature uses the names of the RPCs as its message types.
-	declared := !p.caps.Has(capability.Sessions) && p.caps.Features.Has(subject.NamedRPCs)
-	if !declared && !p.Watch.Meaningful() && p.names() {
-		return "its messages do not identify their RPC"
+	if p.SelectsUnnamedMessages() {
+		return UnnamedMessages
 	}
 	return p.timeline.beyond
+}
+
+// UnnamedMessages is the reason why a fault cannot select messages by their RPC.
+const UnnamedMessages = "its messages do not identify their RPC"
+
+// SelectsUnnamedMessages reports whether a fault has selected messages by RPCs that the subject does not name.
+func (p *Play) SelectsUnnamedMessages() bool {
+	// A program with this feature uses the names of the RPCs as its message types.
+	declared := !p.caps.Has(capability.Sessions) && p.caps.Features.Has(subject.NamedRPCs)
+	return !declared && !p.Watch.Meaningful() && p.names()
 }
 
 // names says whether the scenario has picked out messages by their RPC.
@@ -63,6 +72,11 @@ func (t *timeline) ask(e *entry) {
 		e.beyond = cmp.Or(e.beyond, t.p.caps.Feature(feature).Reason)
 	}
 	e.beyond = cmp.Or(e.beyond, t.p.caps.Action(e.Action).Reason)
+	if a, ok := e.Action.(script.Configure); ok {
+		// The nodes still get the other options of the entry.
+		e.ignored = effect.Configure(t.p.subject, a).Reason
+		t.beyond = cmp.Or(t.beyond, e.ignored)
+	}
 	if _, ok := e.Action.(script.Burst); ok {
 		e.beyond = t.p.caps.Need(capability.Writes).Reason
 	}

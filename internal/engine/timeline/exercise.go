@@ -115,8 +115,10 @@ func (e *entry) lack(quiet bool) string {
 		return NotComeTo
 	case e.phase == waiting:
 		return "no node matched the selector"
-	case e.beyond != "":
-		return e.beyond
+	case e.beyond != "" || e.ignored != "":
+		return cmp.Or(e.beyond, e.ignored)
+	case len(e.unbooted) > 0:
+		return notRebooted(e.unbooted)
 	case e.effects == 0 && (e.Action.Verb() == "join" || e.Action.Verb() == "remove"):
 		return Unchanged
 	case e.effects == 0 && isAwait(*e.Entry):

@@ -113,6 +113,7 @@ func New(c Config) (*Play, error) {
 			p.World.AddAbsent(p.start)
 		}
 	}
+	p.timeline.configureFirstBoots()
 	p.setTopology()
 	p.startWorkload(c.Workload)
 	p.startTimeline()
@@ -130,7 +131,9 @@ func (p *Play) Close() {
 
 // start boots a node's process. One that joins, or whose disk was wiped, is born without knowing the cluster.
 func (p *Play) start(id raft.NodeID, env replica.Env) (replica.Process, error) {
-	o := p.options()
+	options := p.timeline.bootOptions(id)
+	p.Watch.Node(id).BootsWith(options)
+	o := p.options(options)
 	o.Timeouts = p.Timeouts(id)
 	if p.Watch.Node(id).Wiped || int(id) > p.Scenario.Cluster.Nodes {
 		o.Voters = nil
@@ -151,9 +154,8 @@ func (p *Play) start(id raft.NodeID, env replica.Env) (replica.Process, error) {
 // clusterID names the cluster of every run.
 const clusterID = 1
 
-// options are what the scenario says of the cluster, for the nodes it begins with.
-func (p *Play) options() replica.Options {
-	c := &p.Scenario.Cluster
+// options converts a scenario's options, for a node with which the cluster begins.
+func (p *Play) options(c *script.Cluster) replica.Options {
 	o := replica.Options{
 		Cluster: clusterID, Applied: p.applied, PreVote: c.PreVote, CheckQuorum: c.CheckQuorum,
 		ReadIndex: c.Reads != script.ReadsLog, Lease: c.Lease, ClockDriftPPM: uint64(c.ClockDrift),

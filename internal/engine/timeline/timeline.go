@@ -27,6 +27,8 @@ type timeline struct {
 	closed bool
 	// changes are the entries that changed links or timeouts and are in force, in the order they started.
 	changes []int
+	// configured lists the entries that have changed options, in the order they started.
+	configured []int
 	// crashedBy and pausedBy say which entry, counted from 1, did so last, so that its end undoes nothing else.
 	crashedBy, pausedBy []int
 	// healed are the nodes for which no change is in force any more; see [liveness].
@@ -86,6 +88,10 @@ type entry struct {
 	// occurrence describes the event inside a server that has completed an await. aimedAt is the same, with the node,
 	// for an entry that follows such an await.
 	occurrence, aimedAt string
+	// ignored names an option of a configure that the subject does not apply, with the reason.
+	ignored string
+	// unbooted lists the nodes that have yet to boot with the options of a configure.
+	unbooted []raft.NodeID
 	// files lists the files in which a rot has flipped a bit.
 	files []string
 }
@@ -293,6 +299,11 @@ func (t *timeline) bind(e *entry) bool {
 		}
 		e.nodes, ok = t.p.bind(e.site(), anyNode).group(&e.On)
 	case script.SetApply, script.SetTimeouts, script.SetTimers, script.SetClock, script.SetDisk, script.RotDisk:
+		e.nodes, ok = t.p.bind(e.site(), anyNode).group(&e.On)
+	case script.Configure:
+		if t.hasConfigured(e) {
+			return true
+		}
 		e.nodes, ok = t.p.bind(e.site(), anyNode).group(&e.On)
 	case script.Partition:
 		return t.bindPartition(e, a.Groups)

@@ -1,8 +1,10 @@
 package verdict
 
 import (
+	"cmp"
 	"fmt"
 
+	"raftsim/internal/engine/timeline"
 	"raftsim/internal/failure"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/noeffect"
@@ -38,6 +40,12 @@ func (r *Run) omissions() []noeffect.Note {
 	if r.replication.missing(r) {
 		add(noeffect.Replication, "", "writes were acknowledged, but no append carried an entry, so no log was checked")
 	}
+	if r.play.SelectsUnnamedMessages() {
+		add("messages", "", timeline.UnnamedMessages+", so a fault that selects RPCs may have matched none")
+	}
+	if reason := r.missingSnapshot(); reason != "" {
+		add("audit", ": snapshot_writes", reason)
+	}
 	c, n := r.play.World.Counters(), &r.scenario.Network
 	for _, fault := range []struct {
 		set         script.PPM
@@ -53,6 +61,24 @@ func (r *Run) omissions() []noeffect.Note {
 		}
 	}
 	return notes
+}
+
+// missingSnapshot returns the reason why an audit that was to cause a snapshot transfer has seen none, or "".
+func (r *Run) missingSnapshot() string {
+	writes := 0
+	for _, want := range r.provocation.wants {
+		audit, _ := want.(script.Audit)
+		writes = max(writes, audit.SnapshotWrites)
+	}
+	if writes == 0 || r.watch.SnapshotsSent() > 0 || r.watch.States().Has(script.StateSnapshotInstalled) {
+		return ""
+	}
+	if _, decoded := r.watch.Wire(1); !decoded {
+		return "it needs a program whose messages are decoded; for another Raft, set cluster.snapshot_every"
+	}
+	return cmp.Or(r.watch.Capabilities().Need(capability.Writes).Reason,
+		fmt.Sprintf("no snapshot was sent; it needs three voters, the fault crash or delay, and a threshold below %d",
+			writes))
 }
 
 // wantsNoCommits says whether the file expects that nothing is committed while an entry lasts, or

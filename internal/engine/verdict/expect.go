@@ -68,7 +68,7 @@ func (x *expectations) add(want script.Want) {
 	case script.Linearizable:
 		x.history = true
 	case script.LeaderElected:
-		x.by(want.By, x.leaderElected)
+		x.by(want.By, func() { x.leaderElected(want.By) })
 	case script.NoLeader:
 		x.none = append(x.none, want)
 		x.timed = append(x.timed, judgement{want.From, x.leaderless})

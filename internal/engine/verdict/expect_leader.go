@@ -8,9 +8,12 @@ import (
 	"raftsim/raft"
 )
 
-// leaderElected judges whether a majority follows a leader. A leader lost no longer ago than one election timeout counts:
-// on a lossy network there is now and then an election under way at any given moment.
-func (x *expectations) leaderElected() {
+// exemptRecentLeader names the passes of `leader: elected` at a moment that shows no leader.
+const exemptRecentLeader exemption = "recent-leader"
+
+// leaderElected checks that a majority follows a leader. A time means that moment. The end is raftsim's choice, and may
+// fall into an election on a lossy network, so there a leader counts that was lost within one election timeout.
+func (x *expectations) leaderElected(by script.Deadline) {
 	r := x.r
 	lately := r.scenario.Cluster.ElectionTimeout.Max
 	if r.watch.Hidden() {
@@ -18,7 +21,11 @@ func (x *expectations) leaderElected() {
 		return
 	}
 	until, ever := r.watch.LastLed()
-	if ever && r.play.World.Now()-until <= lately {
+	if ever && until == r.Now() { // a fault that starts at the deadline does not precede it
+		return
+	}
+	if by.End && ever && r.Now()-until <= lately {
+		r.progress.exempt(exemptRecentLeader)
 		return
 	}
 	switch leader := r.watch.Leader(); {
@@ -42,6 +49,8 @@ func (x *expectations) leaderServes(lately time.Duration) {
 		r.miss(failure.NoWrite, failure.Fields{From: since})
 	case r.watch.Leader() == raft.None:
 		r.cannotTell(script.LeaderPresent, "its nodes do not report their roles, and no write identified a leader")
+	case waiting && since < r.Now()-r.scenario.Clients.Timeout:
+		r.progress.exempt(exemptRecentLeader)
 	}
 }
 

@@ -212,11 +212,11 @@ func (p *progress) tolerates(id raft.NodeID) bool {
 	r, c := p.r, &p.r.scenario.Cluster
 	drift := r.play.Drift(id)
 	latest := r.play.Timeouts(id).ElectionMax + r.play.Timers(id).Late.Max
-	return p.preVote() && c.CheckQuorum && r.opts.Subject.Has(subject.CheckQuorum) &&
+	return p.preVote() && r.scenario.Everywhere(script.HasCheckQuorum) && r.opts.Subject.Has(subject.CheckQuorum) &&
 		max(drift, -drift) <= maxDrift && latest <= 2*c.ElectionTimeout.Max
 }
 
-// preVote reports whether the nodes use PreVote.
+// preVote reports whether all nodes use PreVote.
 func (p *progress) preVote() bool {
-	return p.r.scenario.Cluster.PreVote && p.r.opts.Subject.Has(subject.PreVote)
+	return p.r.scenario.Everywhere(script.HasPreVote) && p.r.opts.Subject.Has(subject.PreVote)
 }

@@ -70,6 +70,8 @@ func action(e *script.Entry, s *timeline.Started) string {
 		return "clients send a burst of " + Count(a.Requests, "request")
 	case script.SetTimeouts:
 		return timeouts(a, nodes)
+	case script.Configure:
+		return "the scenario sets " + strings.TrimPrefix(setting(a), a.Verb()+" ") + " for the next boot of " + nodes
 	case script.SetApply:
 		return "applying an entry now takes " + Span(a.Time.Min, a.Time.Max) + " on " + nodes
 	case script.SetNetwork:

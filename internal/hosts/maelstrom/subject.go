@@ -51,6 +51,8 @@ func Subject(name, version string, profile Profile, start Start) *subject.Subjec
 		return start(Config{ID: id, Env: env, Options: o, Profile: profile, decoder: protocol.decoderFor(env)})
 	}
 	protocol.declare(s) // last, because a subject without Boot has the capabilities of the built-in Raft
+	s.Declared = new(s.Capabilities())
+	s.Declared.Options = profile.options()
 	return s
 }
 

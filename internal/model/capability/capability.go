@@ -149,6 +149,8 @@ type Set struct {
 	Operator *Operator
 	// Activities are the parts of the workload that the subject brings for its own API, if it has one.
 	Activities []Activity
+	// Options is set by the hosts of programs and servers. It is nil for a Raft that is linked into raftsim.
+	Options Options
 	// Cluster holds the size, names and pace that the subject fixes.
 	Cluster Cluster
 	// Architecture is that of native programs, such as arm64. It is empty if runs are the same on every CPU.

@@ -2,6 +2,7 @@ package script
 
 import (
 	"cmp"
+	"slices"
 	"time"
 )
 
@@ -45,6 +46,18 @@ func (r *reader) cluster(n *node) {
 	if n := f.get("late"); n != nil {
 		c.Late, _ = r.integer(n, 0, c.Nodes-1)
 	}
+	r.switches(f, c)
+	if n := f.get("disk"); n != nil {
+		word, _ := r.word(n, "set of disk rules", diskWords)
+		c.POSIXDisks = word == "posix"
+	}
+	r.timing(f)
+	r.reads(f)
+	r.limits(f, c)
+}
+
+// switches reads the options that turn a feature on or off.
+func (r *reader) switches(f fields, c *Cluster) {
 	if n := f.get("pre_vote"); n != nil {
 		c.PreVote = r.yes(n)
 	}
@@ -54,13 +67,15 @@ func (r *reader) cluster(n *node) {
 	if n := f.get("batch_delay"); n != nil {
 		c.BatchDelay = r.batchDelay(n)
 	}
-	if n := f.get("disk"); n != nil {
-		word, _ := r.word(n, "set of disk rules", diskWords)
-		c.POSIXDisks = word == "posix"
+}
+
+// readMode reads the value of reads, which may be nil.
+func (r *reader) readMode(n *node) Reads {
+	if n == nil {
+		return ReadsLog
 	}
-	r.timing(f)
-	r.reads(f)
-	r.limits(f)
+	word, _ := r.word(n, "read mode", readsWords)
+	return Reads(max(slices.Index(readsWords, word), 0))
 }
 
 // batchDelay reads a value for [Cluster].BatchDelay. A file turns batching off with 0, which needs no unit.
@@ -104,14 +119,7 @@ func (r *reader) timing(f fields) {
 func (r *reader) reads(f fields) {
 	c := &r.to.Cluster
 	n := f.get("reads")
-	if n != nil {
-		word, ok := r.word(n, "read mode", readsWords)
-		for i, w := range readsWords {
-			if ok && w == word {
-				c.Reads = Reads(i)
-			}
-		}
-	}
+	c.Reads = r.readMode(n)
 	if c.Reads != ReadsLease {
 		for _, p := range f.among([]string{"lease", "clock_drift"}) {
 			r.at(p.pos, "%s requires reads: lease", p.key)
@@ -144,8 +152,7 @@ const (
 )
 
 // limits reads what bounds memory and what is on its way.
-func (r *reader) limits(f fields) {
-	c := &r.to.Cluster
+func (r *reader) limits(f fields, c *Cluster) {
 	for _, count := range []struct {
 		key  string
 		to   *int

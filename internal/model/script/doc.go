@@ -82,7 +82,7 @@
 //	    cut: {from: clients, to: leader}     # drops requests; the reverse drops responses
 //	  - during: 9s..10s
 //	    network: {latency: 50ms..100ms, loss: 20%}
-//	    on: follower               # default all; for network, timeouts, timers, clock, disk, apply and run
+//	    on: follower               # default all; for network, timeouts, timers, clock, disk, apply, run and configure
 //	  - during: 10s..12s
 //	    timeouts: {election: 5ms..20ms, heartbeat: 2ms}
 //	  - during: 11s..12s
@@ -98,6 +98,9 @@
 //	  - at: 14s..14.5s             # the seed picks the moment
 //	    for: 200ms                 # undone after this time
 //	    network: {latency: 30ms, from: n1, to: region(eu)}
+//	  - at: 14s                    # at 0s, it sets the options with which nodes start
+//	    configure: {pre_vote: false}   # options of cluster, from the nodes' next boot
+//	    on: n2
 //	  - during: 14s..15s
 //	    apply: 20ms                # a slow state machine: the time per entry
 //	  - when: {commits: 2000}      # as soon as the count is reached; also ">= 2000" or "> 1999"

@@ -288,7 +288,7 @@ func GoesWithOn(a Action) bool {
 	switch a := a.(type) {
 	case SetNetwork:
 		return a.From == nil
-	case SetApply, SetTimeouts, SetTimers, SetClock, SetDisk, RotDisk, Run:
+	case SetApply, SetTimeouts, SetTimers, SetClock, SetDisk, RotDisk, Run, Configure:
 		return true
 	}
 	return false
@@ -341,6 +341,8 @@ func action(a Action) (verb, what string) {
 		}
 		what = "{" + strings.Join(keys, ", ") + "}"
 	case Await:
+		what = a.format()
+	case Configure:
 		what = a.format()
 	case Run:
 		what = word(a.Name)

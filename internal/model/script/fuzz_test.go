@@ -177,6 +177,8 @@ func checkScenario(t *testing.T, s *Scenario) {
 			checkSelector(t, s, a.To)
 		case SetTimers:
 			require.NotEqual(t, SetTimers{}, a)
+		case Configure:
+			require.NotEmpty(t, a.Keys)
 		case Heal, SetApply:
 		case SetNetwork:
 			require.NotEqual(t, NetworkChange{}, a.Change)

@@ -453,7 +453,9 @@ func actionSchema() *jsonschema.Schema {
 		property{"run", "Runs one of the server file's actions on nodes.", matching(actionNamePattern)},
 		property{"stop", "Shuts servers down gracefully. With during they restart at its end.", stopSchema()},
 		property{"upgrade", "Stops servers and starts them with the server file's upgrade command.", stopSchema()},
-		property{"on", "The nodes that network, timeouts, timers, clock, disk, apply and run affect.",
+		property{"configure", "Changes options of cluster for some nodes, from their next boot. At 0s, it sets the " +
+			"options with which they start.", configureSchema()},
+		property{"on", "The nodes that network, timeouts, timers, clock, disk, apply, run and configure affect.",
 			with(ref("selector"), "all")},
 	)
 	final := []string{}
@@ -471,6 +473,20 @@ func actionSchema() *jsonschema.Schema {
 		"hold":   needing("during", "for"),
 		"on":     needing(onVerbs...),
 	}
+	return s
+}
+
+func configureSchema() *jsonschema.Schema {
+	s := object("")
+	for _, key := range NodeOptions() {
+		option := clusterSchema().Properties[key]
+		if key == "reads" {
+			option = oneWord(ReadsLog.String(), ReadsIndex.String())
+		}
+		option.Default = nil
+		add(s, property{key, "As under cluster.", option})
+	}
+	s.MinProperties = new(1)
 	return s
 }
 
@@ -556,7 +572,7 @@ func expectationSchema() *jsonschema.Schema {
 	}
 	s := object("One expectation.",
 		property{"by",
-			"The time at which leader, members, replicas or lag is checked. end is after the cluster has settled.",
+			"The moment at which leader, members, replicas or lag is checked. end is after the cluster has settled.",
 			with(by, "end")},
 		property{"during", "The window for counts, measurements, lag, leader: none or a named leader.", aWindow()},
 		property{"always", "Invariants to check after every event. safety selects all of them.", always},

@@ -10,7 +10,7 @@ var (
 	triggerKeys = []string{"at", "during", "when", "after"}
 	verbKeys    = []string{
 		"crash", "restart", "pause", "wipe", "partition", "cut", "hold", "heal", "network", "timeouts", "timeout", "timers", "clock", "disk",
-		"join", "remove", "transfer", "snapshot", "burst", "apply", "await", "run", "stop", "upgrade",
+		"join", "remove", "transfer", "snapshot", "burst", "apply", "await", "run", "stop", "upgrade", "configure",
 	}
 	entryKeys = slices.Concat(triggerKeys, verbKeys, []string{"for", "delay", "until", "on", "repeat"})
 )
@@ -212,7 +212,7 @@ var undoable = []string{
 }
 
 // onVerbs are the actions that `on` says whom they are for.
-var onVerbs = []string{"network", "timeouts", "timers", "clock", "disk", "apply", "run"}
+var onVerbs = []string{"network", "timeouts", "timers", "clock", "disk", "apply", "run", "configure"}
 
 func (r *reader) trigger(p pair, depth int) (Trigger, bool) {
 	switch p.key {
@@ -303,6 +303,8 @@ func (r *reader) action(verb pair) (Action, bool) {
 	case "apply":
 		t, ok := r.times(n, 0)
 		return SetApply{t}, ok
+	case "configure":
+		return r.configure(n)
 	case "timeouts":
 		return r.timeouts(n)
 	}

@@ -35,6 +35,7 @@ func newSubject(name string, m mode, unchecked ...string) *subject.Subject {
 		Version:    version,
 		New:        func(host *subject.Host) (subject.Core[message], error) { return newCore(host, m) },
 		Unjudged:   unchecked,
+		Options:    []string{"max_inflight", "max_inflight_bytes", "max_uncommitted_bytes", "max_append_bytes"},
 		Blocking:   m == modeBlocking,
 		RetryReads: true,
 	}.Subject()

@@ -1,0 +1,47 @@
+package scenarios
+
+import (
+	"slices"
+
+	"raftsim/internal/generate/effect"
+	"raftsim/internal/model/script"
+	"raftsim/scenarios/subject"
+)
+
+// Ignored returns a warning for each key that the user has written or [File.Set], and that cannot take effect with a
+// subject. For a [FuzzAround] generator, it also names the expectations that the variations leave out. Every run's
+// Result has these among its Warnings.
+func (f File) Ignored(under *subject.Subject) []string {
+	if base := f.around; base != nil {
+		return append(base.Ignored(under), effect.Dropped(under, base.sourcePath(), base.written)...)
+	}
+	return effect.Ignored(under, f.sourcePath(), f.written)
+}
+
+// sourcePath is the path of the text to which the lines of the written keys refer.
+func (f File) sourcePath() string {
+	if f.original != nil {
+		return f.original.path
+	}
+	return f.Path
+}
+
+// warnIgnored adds the file's warnings to a result. One from a worker process may have them already.
+func (f File) warnIgnored(r *Result, under *subject.Subject) {
+	for _, warning := range f.Ignored(under) {
+		if !slices.Contains(r.Warnings, warning) {
+			r.Warnings = append(slices.Clip(r.Warnings), warning)
+		}
+	}
+}
+
+// withSettings returns the written keys of a file whose source is changed by settings.
+func withSettings(written []script.Key, changed *original) []script.Key {
+	set := slices.DeleteFunc(script.Written(changed.source, changed.settings), func(k script.Key) bool {
+		return k.Line != 0
+	})
+	kept := slices.DeleteFunc(slices.Clone(written), func(old script.Key) bool {
+		return slices.ContainsFunc(set, func(k script.Key) bool { return k.Path == old.Path })
+	})
+	return append(kept, set...)
+}
