@@ -14,6 +14,7 @@ import (
 	"raftsim/internal/wire"
 	"raftsim/raft"
 	"raftsim/raft/kv"
+	"raftsim/scenarios/subject"
 	"raftsim/sim"
 )
 
@@ -28,7 +29,8 @@ func scripted(traffic sent) *finder {
 		f.Events[i].ID, f.Events[i].Text = uint64(100+i), f.Texts.Phrase("an event")
 	}
 	for i := range f.Nodes {
-		f.Nodes[i].States = []recording.State{{Up: true, Decoded: true, Status: raft.Status{ID: f.Nodes[i].ID}}}
+		s := recording.State{Up: true, Decoded: true, Shows: subject.ShowsNothing, Status: raft.Status{ID: f.Nodes[i].ID}}
+		f.Nodes[i].States = []recording.State{s}
 	}
 	return f
 }

@@ -65,7 +65,7 @@ func ignoredRequests(q query, e *election, at int) []int {
 	return nil
 }
 
-// stickyVoters diagnoses the elections after an event that failed because voters ignored a candidate. It shows the last.
+// stickyVoters diagnoses the elections after an event that failed because voters ignored a candidate.
 func stickyVoters(f *finder, since, at int) Diagnosis {
 	var last []int
 	terms := 0
