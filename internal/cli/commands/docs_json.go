@@ -82,6 +82,7 @@ var runFields = fieldTable("json-run", "The JSON of a run, from run, fuzz and re
 var replayFields = fieldTable("json-replay", "The fields that replay adds.", [][]string{
 	{"explanation", "The summary, steps and sections of the text, and the cause: its name, rule and evidence " +
 		"(event IDs), the accused node, and its trigger, action and earlier damage."},
+	{"where", "For a native program: the steps and their source lines (all with --source), or why they are missing."},
 	{"log", "With --log: at_s, node (0 for the scenario) and text of each line."},
 	{"trace", "With --trace: event, at_s, cause, node, from and text of each event."},
 	{"state", "With --at or --event: the nodes, with the state that the subject shows."},

@@ -22,6 +22,7 @@ type mergeFlags struct {
 	out   Optional[string]
 	known Optional[string]
 	junit Optional[string]
+	cover Optional[string]
 }
 
 func mergeCommand(s Streams) *cobra.Command {
@@ -38,7 +39,8 @@ campaign used it. If another build found a failure, merge repeats the run and re
 Missing and unfinished shards are listed, and make the exit code 5 unless a run failed. Otherwise
 the exit code is the same as for raftsim fuzz.`,
 		Example: `  raftsim merge part-*.jsonl
-  raftsim merge results/ --out findings.jsonl --junit report.xml`,
+  raftsim merge results/ --out findings.jsonl --junit report.xml
+  raftsim merge part-*.jsonl part-*.info --cover lines.info`,
 		Args: func(_ *cobra.Command, args []string) error {
 			if len(args) == 0 {
 				return errors.New("merge requires at least one results file")
@@ -50,10 +52,18 @@ the exit code is the same as for raftsim fuzz.`,
 	AddFile(cmd, &f.out, "out", "write one JSON object per group of failures to this file")
 	addKnownFlag(cmd, &f.known)
 	AddFile(cmd, &f.junit, "junit", "write a JUnit XML report to this file")
+	AddFile(cmd, &f.cover, "cover", "merge the shards' coverage files, which are among the arguments, into this file")
 	return cmd
 }
 
 func merge(ctx context.Context, s Streams, args []string, f *mergeFlags) error {
+	args, profile, err := mergeCoverage(args, f.cover)
+	if err != nil {
+		return err
+	}
+	if len(args) == 0 {
+		return writeCoverage(s, profile, f.cover.Value)
+	}
 	paths, err := resultFiles(args)
 	if err != nil {
 		return err
@@ -83,6 +93,9 @@ func merge(ctx context.Context, s Streams, args []string, f *mergeFlags) error {
 	}
 	if f.junit.Given && err == nil {
 		err = writeJUnit(f.junit.Value, s, "fuzz", &all.Report, unfinished)
+	}
+	if profile != nil && err == nil {
+		err = writeCoverage(out, profile, f.cover.Value)
 	}
 	return cmp.Or(err, End(code))
 }

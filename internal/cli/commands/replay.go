@@ -14,7 +14,6 @@ import (
 	"raftsim/checker"
 	"raftsim/internal/campaign/triage"
 	"raftsim/internal/cli/outline"
-	"raftsim/internal/model/capability"
 	"raftsim/internal/model/script"
 	"raftsim/raft"
 	"raftsim/scenarios"
@@ -37,6 +36,8 @@ type replayFlags struct {
 	picture Optional[string]
 	report  reportFlag
 	odds    Optional[int]
+	source  sourceFlag
+	core    coreFlags
 
 	mutant mutantFlag
 	// options are given to the run.
@@ -62,6 +63,10 @@ longer shows its failure, --search N tries seeds 1 to N for a violation of the s
 
 A run continues after a failed assertion, so it can have several failures. replay lists them and
 explains the first. --failure selects another one, also one that follows a known failure.
+
+For a native program, the explanation ends with up to twelve of the source lines that the node ran.
+--source prints all of them, or with --event those of any event. --core writes a core file for a
+debugger, at --at or --event, or when the node reaches the line that --break names.
 
 --report writes a self-contained HTML page with each node's role, term and log, the messages and
 the faults. --open shows it in a browser.
@@ -99,7 +104,9 @@ each branch N times with different random choices, and counts the reruns that fa
 	cmd.Flags().BoolVar(&f.json, "json", false, "print the run, its explanation and the other views as one JSON object")
 	AddFile(cmd, &f.history, "history", "write the client history to this file, for raftsim check")
 	AddFile(cmd, &f.picture, "picture", "write an HTML view of a linearizability violation to this file")
-	if s.Extension.AddSubjectFlags != nil || s.Subject.Capabilities().Has(capability.DataDirectory) {
+	if s.mayBeNative() {
+		f.source.add(cmd)
+		f.core.add(cmd)
 		AddFile(cmd, &f.data, "save-data", "copy native nodes' data to this `directory`, as of --at, --event or the end")
 		AddFile(cmd, &f.calls, "strace", "write the system calls of native nodes to this file")
 		cmd.Flags().StringArrayVar(&f.exec, "exec", nil, "run a shell `command` on a server at --at, as in 'n1: ls -l'")
@@ -117,6 +124,9 @@ func replay(ctx context.Context, s Streams, path string, f replayFlags) error {
 		return errors.New("--at and --event both set the stopping point; use only one")
 	case f.step && (f.odds.Given || f.json || !f.summarizes() || f.history.Given || f.picture.Given || f.report.wanted()):
 		return errors.New("--step is interactive and cannot be combined with other output flags")
+	}
+	if err := errors.Join(f.checkSource(), f.checkCore()); err != nil {
+		return err
 	}
 	commands, err := f.execRequests(s)
 	if err != nil {
@@ -145,6 +155,9 @@ func replay(ctx context.Context, s Streams, path string, f replayFlags) error {
 		if err := f.traceCalls(s, file, seed); err != nil {
 			return err
 		}
+	}
+	if f.core.file.Given {
+		return f.writeCore(s, file, seed)
 	}
 	if commands != nil {
 		return f.execAt(s, file, seed, commands)
@@ -238,10 +251,13 @@ func (f *replayFlags) print(s Streams, run *oneRun, r *scenarios.Result, again *
 	describe(s, run, r)
 	switch {
 	case !f.summarizes() || r.Verdict == scenarios.Error:
+	case f.source.event != 0:
+		f.source.print(s, again, nil)
 	case again.Violated():
-		explain(s, again)
+		f.source.print(s, again, explain(s, again))
 	default:
 		printTimeline(s, timeline)
+		f.source.print(s, again, nil)
 	}
 	if odds := findOdds(s, again, f.odds); odds != nil {
 		s.Printf("%s\n", odds)

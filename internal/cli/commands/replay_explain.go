@@ -5,8 +5,8 @@ import (
 	"raftsim/scenarios"
 )
 
-// explain prints what led to a run's violation.
-func explain(s Streams, r *scenarios.Replay) {
+// explain prints what led to a run's violation, and returns it.
+func explain(s Streams, r *scenarios.Replay) *scenarios.Explanation {
 	done := s.Busy("explaining the failure") // this repeats the run, and may compare it with others
 	x := r.Explain()
 	done()
@@ -15,6 +15,7 @@ func explain(s Streams, r *scenarios.Replay) {
 		s.Printf("%s omitted; --trace prints all, --step steps through them, --open shows the run in a browser\n",
 			Count(x.LeftOut, "other event"))
 	}
+	return &x
 }
 
 // printTimeline prints the outline of a run that violated nothing.

@@ -6,6 +6,7 @@ import (
 
 	"raftsim/internal/engine/observe"
 	"raftsim/internal/explain/narrative"
+	"raftsim/internal/explain/where"
 	"raftsim/raft"
 	"raftsim/scenarios"
 	"raftsim/sim"
@@ -20,6 +21,7 @@ type replayRecord struct {
 // replayDetails are the fields that replay adds to the record of a run.
 type replayDetails struct {
 	Explanation *explanationRecord `json:"explanation,omitempty"`
+	Where       *where.Report      `json:"where,omitempty"`
 	Odds        *oddsRecord        `json:"odds,omitempty"`
 	Log         []logRecord        `json:"log,omitempty"`
 	Trace       []eventRecord      `json:"trace,omitempty"`
@@ -110,8 +112,13 @@ func (d *replayDetails) collect(f *replayFlags, o scenarios.Options) scenarios.O
 
 // printJSON prints the record of a run, with the details that were collected while it ran.
 func (f *replayFlags) printJSON(s Streams, r *scenarios.Result, again *scenarios.Replay, d replayDetails) error {
+	var x *scenarios.Explanation
 	if r.Verdict != scenarios.Error && again.Violated() {
-		d.Explanation = newExplanationRecord(new(again.Explain()))
+		x = new(again.Explain())
+		d.Explanation = newExplanationRecord(x)
+	}
+	if r.Verdict != scenarios.Error {
+		d.Where = f.source.record(s, again, x)
 	}
 	d.Odds = newOddsRecord(findOdds(s, again, f.odds))
 	return s.PrintJSON(replayRecord{s.recordOf(r, &f.mutant, nil), d})

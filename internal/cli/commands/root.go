@@ -66,8 +66,9 @@ Exit codes: 0 all passed, 1 a failure was found, 2 invalid command line or scena
 		},
 	}
 	cobra.EnableCommandSorting = false // those that people use most come first
-	root.AddCommand(withUnchecked(s, runCommand), listCommand(s), withUnchecked(s, replayCommand), shrinkCommand(s))
-	root.AddCommand(retestCommand(s), withUnchecked(s, fuzzCommand), withUnchecked(s, sweepCommand))
+	root.AddCommand(withCover(withUnchecked(s, runCommand), s), listCommand(s), withUnchecked(s, replayCommand))
+	root.AddCommand(shrinkCommand(s), retestCommand(s), withCover(withUnchecked(s, fuzzCommand), s))
+	root.AddCommand(withUnchecked(s, sweepCommand))
 	root.AddCommand(mergeCommand(s), checkCommand(s))
 	if !s.HasOwnSubject() && s.Extension.Commands != nil {
 		root.AddCommand(s.Extension.Commands(s)...)

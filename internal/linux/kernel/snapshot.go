@@ -55,7 +55,7 @@ func (h *Host) Snapshot() (*source.Snapshot, error) {
 	return s, errors.Join(chosen.locateProgram(s), chosen.exe.Release())
 }
 
-// locateProgram sets the path of the executable, or its contents if it is not a real file.
+// locateProgram sets the contents of the executable, and its path if it is a real file.
 func (p *process) locateProgram(s *source.Snapshot) error {
 	file, err := executableFile(p.exe)
 	if err != nil {
@@ -68,7 +68,6 @@ func (p *process) locateProgram(s *source.Snapshot) error {
 	// The files of an image lie in a cache, under names that mean nothing to the user.
 	if named, err := os.Stat(file.Name()); err == nil && os.SameFile(opened, named) && p.host.config.Root == nil {
 		s.Executable = file.Name()
-		return nil
 	}
 	s.Image, err = io.ReadAll(io.NewSectionReader(file, 0, math.MaxInt64))
 	return err

@@ -28,7 +28,7 @@ type Snapshot struct {
 	// Read fills a buffer with the process's memory as the program would have it without the tracer's patches. It reports
 	// whether the whole range was readable.
 	Read func(address uint64, b []byte) bool
-	// Executable is the program's path on this machine. If it has none, Executable is "" and Image holds the program.
+	// Image holds the program. Executable is its path on this machine, or "" if it has none.
 	Executable string
 	Image      []byte
 	IsGo       bool

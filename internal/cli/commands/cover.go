@@ -1,0 +1,222 @@
+package commands
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"maps"
+	"os"
+	"path"
+	"path/filepath"
+	"regexp"
+	"slices"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"raftsim/internal/explain/where"
+	"raftsim/internal/linux/source"
+	"raftsim/scenarios"
+)
+
+// withCover gives a command that runs scenarios the flag --cover, if its subject can be a native program.
+func withCover(cmd *cobra.Command, s Streams) *cobra.Command {
+	if !s.mayBeNative() {
+		return cmd
+	}
+	var file Optional[string]
+	AddFile(cmd, &file, "cover", "write the source lines that native nodes ran to this file, as LCOV")
+	run := cmd.RunE
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		if !file.Given {
+			return run(cmd, args)
+		}
+		if missing := where.Unavailable(&scenarios.Options{Subject: s.Subject}); missing != nil {
+			return errors.New("--cover: " + missing.Missing)
+		}
+		if _, err := os.Stat(filepath.Dir(file.Value)); err != nil {
+			return fmt.Errorf("--cover: %w", err)
+		}
+		changed := func(name string) bool { return cmd.Flag(name) != nil && cmd.Flag(name).Changed }
+		out := s.ForReport(changed("json"))
+		profile := &source.Profile{Build: source.BuildName(s.Subject.String())}
+		if changed("resume") {
+			if err := resumeCoverage(out, profile, file.Value, cmd.Flag("resume")); err != nil {
+				return err
+			}
+		}
+		// The command's options already refer to the subject.
+		var coverage source.Coverage
+		boot := s.Subject.Boot
+		s.Subject.Boot = where.Observed(s.Subject, coverage.Observe).Boot
+		outcome := run(cmd, args)
+		s.Subject.Boot = boot
+		return finishCoverage(out, &coverage, profile, file.Value, outcome)
+	}
+	return cmd
+}
+
+// finishCoverage writes and summarizes the coverage. A failure to do so does not hide the outcome of failed runs.
+func finishCoverage(s Streams, c *source.Coverage, profile *source.Profile, file string, outcome error) error {
+	collected, err := c.Profile(&source.Finder{Dirs: s.sourceDirs()})
+	switch {
+	case collected != nil:
+		profile.Merge(collected)
+		err = writeCoverage(s, profile, file)
+	case err != nil:
+		err = fmt.Errorf("no source lines, because %w", err)
+	case outcome == nil:
+		err = errors.New("no run started a program")
+	}
+	if err == nil {
+		return outcome
+	}
+	if outcome == nil {
+		return fmt.Errorf("--cover: %w", err)
+	}
+	s.Sayf("--cover: %v\n", err)
+	return outcome
+}
+
+// resumeCoverage adds the coverage of a resumed campaign's earlier runs, or says that it is missing.
+func resumeCoverage(s Streams, profile *source.Profile, file string, results *pflag.Flag) error {
+	if _, err := os.Stat(results.Value.(*Optional[string]).Value); errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	earlier, err := readCoverage(file)
+	switch {
+	case errors.Is(err, fs.ErrNotExist) || err == nil && earlier.Build != profile.Build:
+		s.Sayf("%s will lack the earlier runs, because it has no coverage of this build\n", file)
+	case err != nil:
+		return fmt.Errorf("--cover: %w", err)
+	default:
+		profile.Merge(earlier)
+	}
+	return nil
+}
+
+func readCoverage(name string) (*source.Profile, error) {
+	file, err := os.Open(name)
+	if err != nil {
+		return nil, err
+	}
+	profile, err := source.ReadLCOV(name, file)
+	return profile, errors.Join(err, file.Close())
+}
+
+// splitCoverage separates the coverage files among the arguments of merge, and those in its directories, from the
+// rest. The output of an earlier merge is left out.
+func splitCoverage(args []string, output string) (rest, files []string, err error) {
+	for _, arg := range args {
+		if isCoverage(arg) {
+			files = append(files, arg)
+			continue
+		}
+		rest = append(rest, arg)
+		if info, err := os.Stat(arg); err != nil || !info.IsDir() {
+			continue
+		}
+		entries, err := os.ReadDir(arg)
+		if err != nil {
+			return nil, nil, err
+		}
+		for _, e := range entries {
+			if name := filepath.Join(arg, e.Name()); isCoverage(name) && !sameFile(name, output) {
+				files = append(files, name)
+			}
+		}
+	}
+	return rest, files, nil
+}
+
+// isCoverage reports whether a path names a readable LCOV file.
+func isCoverage(name string) bool {
+	if info, err := os.Stat(name); err != nil || !info.Mode().IsRegular() {
+		return false
+	}
+	file, err := os.Open(name)
+	if err != nil {
+		return false
+	}
+	head := make([]byte, 3)
+	_, err = io.ReadFull(file, head)
+	return errors.Join(err, file.Close()) == nil && source.IsLCOV(head)
+}
+
+// mergeCoverage returns the union of the coverage files among merge's arguments, and the other arguments. The union is
+// nil without --cover.
+func mergeCoverage(args []string, output Optional[string]) (rest []string, all *source.Profile, err error) {
+	rest, files, err := splitCoverage(args, output.Value)
+	switch {
+	case err != nil:
+		return nil, nil, err
+	case !output.Given && len(rest) < len(args):
+		return nil, nil, errors.New("coverage files need --cover, which names the file to merge them into")
+	case !output.Given:
+		return rest, nil, nil
+	case len(files) == 0:
+		return nil, nil, errors.New("--cover: no argument is a coverage file; run each shard with --cover, and name those")
+	}
+	for _, name := range files {
+		one, err := readCoverage(name)
+		if err != nil {
+			return nil, nil, err
+		}
+		if all == nil {
+			all = &source.Profile{Build: one.Build}
+		}
+		if one.Build != all.Build {
+			return nil, nil, fmt.Errorf("%s and %s cover different builds; merge them separately", files[0], name)
+		}
+		all.Merge(one)
+	}
+	return rest, all, nil
+}
+
+// writeCoverage writes a profile, and prints its summary.
+func writeCoverage(s Streams, p *source.Profile, file string) error {
+	if err := writeFile(file, p.WriteLCOV); err != nil {
+		return err
+	}
+	ran, all := p.Count()
+	s.Printf("lines: %d of %d ran (%d%%); wrote %s\n", ran, all, 100*ran/max(all, 1), file)
+	var places, names []string
+	others := uint64(0)
+	for _, name := range slices.Sorted(maps.Keys(p.Files)) {
+		for _, f := range p.Files[name].SortedFunctions() {
+			switch {
+			case p.Files[name].Functions[f]:
+			case raftFunction.MatchString(f.Name) && !accessor.MatchString(f.Name):
+				places, names = append(places, fmt.Sprintf("%s:%d", path.Base(name), f.Line)), append(names, f.Name)
+			default:
+				others++
+			}
+		}
+	}
+	if len(names) > 0 {
+		s.Printf("never ran, although their names suggest Raft's messages or files:\n")
+	}
+	shown := places[:min(len(places), maxUncovered)]
+	for i, place := range shown {
+		s.Printf("  %s  %s\n", ToTheLeft(shown)(place), names[i])
+	}
+	if more := len(places) - len(shown); more > 0 {
+		s.Printf("  and %d more\n", more)
+	}
+	if others > 0 {
+		s.Printf("%s with other names never ran\n", Count(others, "function"))
+	}
+	return nil
+}
+
+// maxUncovered is the number of functions that the summary names.
+const maxUncovered = 12
+
+// A function's name is the only evidence of its purpose if it has never run.
+var (
+	raftFunction = regexp.MustCompile(`(?i)vote|elect(ion|ed)|campaign|candidate|heartbeat|append|replicat|entries|` +
+		`commit|snapshot|install|compact|truncat|conflict|step_?down|timeout_?now|transfer|read_?index|` +
+		`persist|save|restore|recover|replay|load|sync|flush|(^|[._])wal`)
+	accessor = regexp.MustCompile(`\.(String|Error|Reset|Size|Get[A-Z]\w*)$`)
+)

@@ -1,0 +1,161 @@
+package where
+
+import (
+	"cmp"
+	"slices"
+
+	"raftsim/internal/engine/verdict"
+	"raftsim/internal/explain/narrative"
+	"raftsim/internal/explain/recording"
+	"raftsim/internal/wire"
+	"raftsim/raft"
+)
+
+// This file chooses the steps of a failure. A node often reveals a decision long after it has made it, so the step of
+// the wrong action may not be enough.
+
+// ofFailure returns the step of the wrong action, and at most one other.
+func (s *steps) ofFailure(d *narrative.Diagnosis, r *verdict.Result, about *topic) []*step {
+	event := s.Place(d.Action.Event)
+	if event < 0 || d.Action.Node == raft.None {
+		return s.ofStall(d, about)
+	}
+	node, trigger := d.Action.Node, s.Place(d.Trigger.Event)
+	action := cmp.Or(
+		s.latest(node, event, func(o *step) bool { return o.first == trigger && o.reply != nil && o.last == event }),
+		s.around(node, event),
+	)
+	var earlier *step
+	if damage := s.Place(d.Damage.Event); damage >= 0 && d.Damage.Node != raft.None {
+		earlier = s.around(d.Damage.Node, damage)
+	} else if about.decided != nil {
+		earlier = about.decided(s, action, slices.Concat(r.Fields.Events, d.Evidence))
+	}
+	if earlier == nil && trigger >= 0 && trigger < action.first && s.Events[trigger].Kind == recording.Request {
+		earlier = s.around(node, trigger)
+		if s.Events[event].At-s.Events[trigger].At < longestSilentStep && about.decided == nil {
+			return []*step{{kind: earlier.kind, node: node, first: trigger, last: max(event, action.last)}}
+		}
+	}
+	if earlier == nil || earlier.node == node && earlier.first == action.first && earlier.kind == action.kind {
+		return []*step{action}
+	}
+	return []*step{action, earlier}
+}
+
+// lastEvidence returns the node's latest earlier step that the proof of the failure mentions.
+func lastEvidence(s *steps, action *step, evidence []uint64) *step {
+	for _, id := range slices.Backward(slices.Sorted(slices.Values(evidence))) {
+		if event := s.Place(id); event >= 0 && event < action.first && s.Events[event].Node == action.node {
+			return s.around(action.node, event)
+		}
+	}
+	return nil
+}
+
+// lastHandled returns a function that finds the node's latest handling of a kind of message that is no rejection.
+func lastHandled(kinds ...wire.Kind) func(*steps, *step, []uint64) *step {
+	return func(s *steps, action *step, _ []uint64) *step {
+		return s.latest(action.node, action.last, func(o *step) bool {
+			return o.activity == handling && slices.Contains(kinds, o.message) && !o.transmission.Rejected
+		})
+	}
+}
+
+// highestTerm returns the step in which the node first received the highest term that it had seen by its action.
+func highestTerm(s *steps, action *step, _ []uint64) (found *step) {
+	for _, o := range s.all {
+		binding := o.activity == handling && o.message != wire.PreVote && o.message != wire.PreVoteReply
+		if o.node == action.node && o.first <= action.last && binding &&
+			(found == nil || o.transmission.Term > found.transmission.Term) {
+			found = o
+		}
+	}
+	return found
+}
+
+// ofStall returns the steps of a failure that no single event commits: the last turn of the exchange that keeps failing.
+func (s *steps) ofStall(d *narrative.Diagnosis, about *topic) []*step {
+	end := len(s.Events) - 1
+	if about.stalled != nil {
+		if found := about.stalled(s, d.Node, end); found != nil {
+			return found
+		}
+	}
+	for _, id := range slices.Backward(d.Evidence) {
+		event := s.Place(id)
+		delivery := s.latest(raft.None, event, func(o *step) bool { return o.first == event && o.activity == handling })
+		if delivery != nil {
+			return s.exchange(delivery)
+		}
+	}
+	return nil
+}
+
+// exchange returns the handlings of a request and of its reply, starting with the given one.
+func (s *steps) exchange(one *step) []*step {
+	t := one.transmission
+	var other *step
+	if t.Kind.IsReply() {
+		other = s.latest(t.From, one.first, func(o *step) bool {
+			return o.reply != nil && o.reply.Kind == t.Kind && o.reply.To == t.To && o.last <= one.first
+		})
+	} else if one.reply != nil {
+		i := slices.IndexFunc(s.all, func(o *step) bool {
+			return o.first > one.last && o.node == t.From && o.kind == kind{handling, t.Kind + 1} &&
+				o.transmission.From == t.To && o.transmission.Append == one.reply.Append
+		})
+		if i >= 0 {
+			other = s.all[i]
+		}
+	}
+	if other == nil {
+		return []*step{one}
+	}
+	return []*step{one, other}
+}
+
+// lastRefusal returns a function that finds the last request of a kind that the node rejected, and the sender's reaction.
+func lastRefusal(message wire.Kind) func(*steps, raft.NodeID, int) []*step {
+	return func(s *steps, node raft.NodeID, end int) []*step {
+		// The reaction to the very last one may not be part of the run.
+		end = s.lastUntil(s.Events[end].At - longestSilentStep)
+		refusal := s.latest(node, end, func(o *step) bool {
+			return o.message == message && o.reply != nil && (o.reply.Rejected || o.reply.Error != "")
+		})
+		if refusal == nil {
+			return nil
+		}
+		return s.exchange(refusal)
+	}
+}
+
+// campaignAfterHeartbeat returns the node's last campaign, and its handling of the leader's message before it.
+func campaignAfterHeartbeat(s *steps, node raft.NodeID, end int) []*step {
+	campaign := s.latest(node, end, func(o *step) bool {
+		return o.activity == sending && (o.message == wire.Vote || o.message == wire.PreVote)
+	})
+	if campaign == nil {
+		return nil
+	}
+	heard := lastHandled(wire.Append, wire.Heartbeat)(s, campaign, nil)
+	if heard == nil {
+		return nil
+	}
+	return []*step{campaign, heard}
+}
+
+// missedCampaign returns the last two election timeouts of a node that runs at the end.
+func missedCampaign(s *steps, node raft.NodeID, end int) []*step {
+	for i := range s.Nodes {
+		if state := s.Nodes[i].At(end); node == raft.None && state.Runs() {
+			node = s.Nodes[i].ID
+		}
+	}
+	if node == raft.None {
+		return nil
+	}
+	first := s.lastUntil(s.Events[end].At-2*s.Scenario.Cluster.ElectionTimeout.Max) + 1
+	first = s.firstAt(node, first, end)
+	return []*step{{kind: kind{activity: waiting}, node: node, first: first, last: s.lastAt(node, first, end)}}
+}

@@ -1,0 +1,74 @@
+package where
+
+import (
+	"slices"
+
+	"raftsim/internal/linux/source"
+)
+
+// frame is a call of one of the user's functions.
+type frame struct {
+	table    *source.Table
+	function int32
+	// current is the function's latest line, and inlined holds the lines of other functions that it has run there.
+	current source.Line
+	inlined []source.Line
+}
+
+// task is a goroutine or thread. Its stack is inferred from the hits, and starts with the first function that was seen.
+type task struct {
+	number int
+	stack  []frame
+}
+
+// enter brings the stack up to date, and returns the frame of a hit.
+func (t *task) enter(h hit) *frame {
+	site := &h.table.Sites[h.site]
+	top := len(t.stack) - 1
+	for top >= 0 && (t.stack[top].table != h.table || t.stack[top].function != site.Function) {
+		top--
+	}
+	switch {
+	case top >= 0: // a return, or another call of a function that has returned
+		t.stack = t.stack[:top+1]
+		if site.Entry {
+			t.stack[top] = frame{table: h.table, function: site.Function}
+		}
+	case site.Entry:
+		t.stack = append(t.stack, frame{table: h.table, function: site.Function})
+	default: // a return to a function that was called before the step began
+		t.stack = []frame{{table: h.table, function: site.Function}}
+	}
+	return &t.stack[len(t.stack)-1]
+}
+
+// pathOf turns hits into lines. A compiler splits a line around its calls, and such a line appears once.
+func pathOf(hits []hit, finder *source.Finder) []Line {
+	lines, tasks := []Line{}, map[uint64]*task{}
+	for _, h := range hits {
+		t := tasks[h.task]
+		if t == nil {
+			t = &task{number: len(tasks) + 1}
+			tasks[h.task] = t
+		}
+		site, position, f := &h.table.Sites[h.site], h.table.LineOf(h.site), t.enter(h)
+		depth := len(t.stack) - 1
+		switch {
+		case position == f.current || site.Inlined && slices.Contains(f.inlined, position):
+			continue
+		case site.Inlined:
+			f.inlined, depth = append(f.inlined, position), depth+1
+		default:
+			f.current, f.inlined = position, nil
+		}
+		line := Line{
+			File: position.File, Number: position.Number, Task: t.number, Depth: depth,
+			Function: source.ShortName(h.table.Functions[site.Function].Name),
+		}
+		if text := finder.Find(h.table, position.File); text != nil {
+			line.Path, line.Text = text.Path, text.Line(position.Number)
+		}
+		lines = append(lines, line)
+	}
+	return lines
+}

@@ -1,0 +1,151 @@
+package where
+
+import (
+	"fmt"
+	"path"
+	"slices"
+	"strings"
+	"unicode/utf8"
+
+	"raftsim/internal/explain/words"
+)
+
+// maxText is the number of characters of a source line that is shown.
+const maxText = 100
+
+// Block is a titled part of a report's text.
+type Block struct {
+	Title string
+	// Lines are formatted for a font of fixed width.
+	Lines []string
+}
+
+// Text formats the report for a terminal, without a final newline. Unless whole is set, it has only the selected lines.
+func (r *Report) Text(whole bool) string {
+	if len(r.Steps) == 0 {
+		return "where: no source lines, because " + r.Missing
+	}
+	var lines []string
+	for _, b := range r.Blocks(whole) {
+		lines = append(append(lines, b.Title), b.Lines...)
+	}
+	lines[0] = "where: " + lines[0]
+	if legend := r.Legend(whole); legend != "" {
+		lines = append(lines, legend)
+	}
+	return strings.Join(lines, "\n")
+}
+
+// Blocks returns one block for each step.
+func (r *Report) Blocks(whole bool) (blocks []Block) {
+	names, width := r.fileNames(), 0
+	place := func(l *Line) string { return fmt.Sprintf("%s:%d", names[l.File], l.Number) }
+	for _, s := range r.Steps {
+		for _, l := range s.Shown(whole) {
+			width = max(width, utf8.RuneCountInString(place(&l)))
+		}
+	}
+	for i := range r.Steps {
+		s := &r.Steps[i]
+		b, lines := Block{Title: s.title(&r.Steps[0], whole)}, s.Shown(whole)
+		severalTasks := slices.ContainsFunc(lines, func(l Line) bool { return l.Task > 1 })
+		for k, l := range lines {
+			if whole && severalTasks && (k == 0 || l.Task != lines[k-1].Task) {
+				b.Lines = append(b.Lines, fmt.Sprintf("  task %d:", l.Task))
+			}
+			mark, indent := " ", ""
+			if l.Unusual {
+				mark = "*"
+			}
+			if whole {
+				indent = strings.Repeat("  ", l.Depth)
+			}
+			b.Lines = append(b.Lines, fmt.Sprintf("  %s %-*s  %s%s", mark, width, place(&l), indent, l.brief()))
+		}
+		if whole && s.Truncated {
+			b.Lines = append(b.Lines, fmt.Sprintf("  (at most %d runs of a line, and %d in all)", maxRepeats, maxHits))
+		}
+		blocks = append(blocks, b)
+	}
+	return blocks
+}
+
+// Legend explains the mark, or is "" if no line that is shown has it.
+func (r *Report) Legend(whole bool) string {
+	var counts []string
+	for _, s := range r.Steps {
+		if slices.ContainsFunc(s.Shown(whole), func(l Line) bool { return l.Unusual }) {
+			counts = append(counts, fmt.Sprint(s.Compared))
+		}
+	}
+	if len(counts) == 0 {
+		return ""
+	}
+	return fmt.Sprintf("* ran here, and in no other step of this kind (%s compared)",
+		strings.Join(slices.Compact(counts), " and "))
+}
+
+// Shown returns the whole path, or else the selected lines.
+func (s *Step) Shown(whole bool) []Line {
+	return slices.DeleteFunc(slices.Clone(s.Lines), func(l Line) bool { return !whole && !l.Selected })
+}
+
+func (s *Step) title(first *Step, whole bool) string {
+	title := s.Text + " in " + s.events()
+	if s.FirstEvent < first.FirstEvent {
+		title = "earlier, " + title
+	} else if s != first {
+		title = "then " + title
+	}
+	switch shown := len(s.Shown(whole)); {
+	case len(s.Lines) == 0:
+		return title + ", but only in libraries and generated code"
+	case shown < len(s.Lines):
+		return fmt.Sprintf("%s (%d of %s)", title, shown, words.Count(len(s.Lines), "line"))
+	}
+	return title
+}
+
+func (s *Step) events() string {
+	if s.FirstEvent == s.LastEvent {
+		return fmt.Sprintf("#%d", s.FirstEvent)
+	}
+	return fmt.Sprintf("#%d to #%d", s.FirstEvent, s.LastEvent)
+}
+
+// brief returns the line's text, or else its function.
+func (l *Line) brief() string {
+	text := []rune(strings.Join(strings.Fields(l.Text), " "))
+	switch {
+	case l.Path == "":
+		return "in " + l.Function
+	case len(text) > maxText:
+		return string(text[:maxText-1]) + "…"
+	}
+	return string(text)
+}
+
+// fileNames shortens the paths of the report's files by the directories that they all share.
+func (r *Report) fileNames() map[string]string {
+	var files []string
+	for _, s := range r.Steps {
+		for _, l := range s.Lines {
+			if !slices.Contains(files, l.File) {
+				files = append(files, l.File)
+			}
+		}
+	}
+	names, shared := map[string]string{}, ""
+	for i, file := range files {
+		if i == 0 {
+			shared, _ = path.Split(file)
+		}
+		for !strings.HasPrefix(file, shared) {
+			shared, _ = path.Split(strings.TrimSuffix(shared, "/"))
+		}
+	}
+	for _, file := range files {
+		names[file] = file[len(shared):]
+	}
+	return names
+}

@@ -1,0 +1,104 @@
+package where
+
+import (
+	"slices"
+
+	"raftsim/internal/explain/words"
+	"raftsim/internal/failure"
+	"raftsim/internal/wire"
+	"raftsim/raft"
+)
+
+// topic says where to look for the code behind some rules. It only guides the choice of steps and lines.
+type topic struct {
+	rules []string
+	// names are parts of the identifiers that such code tends to use.
+	names []string
+	// decided, if set, finds the earlier step in which a node made the decision that its action reveals.
+	decided func(s *steps, action *step, evidence []uint64) *step
+	// stalled, if set, finds the steps of a failure without a wrong action. The node may be [raft.None].
+	stalled func(s *steps, node raft.NodeID, end int) []*step
+}
+
+var topics = []topic{
+	{
+		rules: []string{failure.RuleOneVote},
+		names: []string{"voted", "vote", "candidate"}, decided: lastEvidence,
+	},
+	{
+		rules: []string{words.Grants, words.NewVote},
+		names: []string{"voted", "vote", "term"}, stalled: lastRefusal(wire.Vote),
+	},
+	{
+		rules: []string{failure.RuleMajorityVotes, failure.RuleOneLeader, words.Wins},
+		names: []string{"vote", "majority", "quorum", "count", "term"}, decided: lastHandled(wire.VoteReply),
+	},
+	{
+		rules: []string{failure.RuleUpToDate, failure.RuleCompleteness},
+		names: []string{"uptodate", "last", "log"},
+	},
+	{
+		rules: []string{failure.RuleResetTimer, words.Patience},
+		names: []string{"timer", "reset", "heartbeat", "deadline", "timeout"}, stalled: campaignAfterHeartbeat,
+		decided: lastHandled(wire.Append, wire.Heartbeat),
+	},
+	{
+		rules: []string{words.Retries, words.Stands},
+		names: []string{"timeout", "timer", "election", "candidate", "campaign"}, stalled: missedCampaign,
+	},
+	{
+		rules: []string{failure.RuleAdoptTerm, failure.RuleTermsGrow},
+		names: []string{"term", "follower", "stepdown", "leader", "leading"}, decided: highestTerm,
+	},
+	{rules: []string{failure.RuleStaleTerm}, names: []string{"term", "stale"}},
+	{
+		rules: []string{failure.RuleConsistency, failure.RuleAckMatching, failure.RuleLogMatching},
+		names: []string{"prev", "match", "term", "index"}, decided: lastHandled(wire.Append),
+	},
+	{
+		rules: []string{failure.RuleKeepMatching, words.Conflicts},
+		names: []string{"truncat", "entries", "conflict", "snapshot", "compact"}, decided: lastEvidence,
+		stalled: lastRefusal(wire.Append),
+	},
+	{
+		rules: []string{words.BacksUp, words.Hint},
+		names: []string{"next", "conflict", "reject", "success", "match"}, stalled: lastRefusal(wire.Append),
+	},
+	{
+		rules: []string{failure.RuleMajorityCopies, failure.RuleOwnTerm},
+		names: []string{"commit", "match", "majority", "quorum", "reply"}, decided: lastHandled(wire.AppendReply),
+	},
+	{
+		rules: []string{failure.RuleCommitMatching, failure.RuleCommitFromLeader},
+		names: []string{"commit"}, decided: lastHandled(wire.Append, wire.Heartbeat),
+	},
+	{
+		rules: []string{failure.RuleDurable, failure.RulePersistent, failure.RulePersistVote},
+		names: []string{"save", "persist", "store", "write", "load"}, decided: lastEvidence,
+	},
+	{
+		rules: []string{failure.RuleSyncFirst},
+		names: []string{"sync", "flush", "rename", "write", "save", "persist"}, decided: lastEvidence,
+	},
+	{
+		rules: []string{failure.RuleAnswerCommitted, failure.RuleApplyCommitted, words.Replaced},
+		names: []string{"commit", "appl", "wait", "pending", "propos"},
+	},
+	{
+		rules: []string{
+			failure.RuleConfirmRead, failure.RuleReadIndex, failure.RuleApplyBeforeRead, failure.RuleCommitBeforeRead,
+			failure.RuleLease,
+		},
+		names: []string{"read", "get", "lease", "leader", "majority"},
+	},
+}
+
+// topicOf returns the topic of a diagnosis's rule, or a general one.
+func topicOf(rule string) *topic {
+	for i := range topics {
+		if slices.ContainsFunc(topics[i].rules, func(r string) bool { return words.Sentence(r) == rule }) {
+			return &topics[i]
+		}
+	}
+	return &topic{names: []string{"term", "entries", "append", "leader"}, decided: lastEvidence}
+}

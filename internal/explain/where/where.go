@@ -1,0 +1,128 @@
+// Package where finds the lines of the user's code that a node ran in the steps of a failure. It repeats the run with
+// line traps, which change nothing. It reports what ran, and never which line is wrong.
+package where
+
+import (
+	"fmt"
+	"slices"
+
+	"raftsim/internal/engine/verdict"
+	"raftsim/internal/explain/narrative"
+	"raftsim/internal/explain/recording"
+	"raftsim/internal/linux/source"
+	"raftsim/raft"
+)
+
+// Report holds the source lines of a failure or an event.
+type Report struct {
+	// Steps starts with the step of the wrong action. Any other is earlier, or is the sender's reaction to it.
+	Steps []Step `json:"steps,omitempty"`
+	// Missing is a clause that says why there are no steps.
+	Missing string `json:"missing,omitempty"`
+}
+
+// Step is the work of one node on one message, request or timer.
+type Step struct {
+	Node raft.NodeID `json:"node"`
+	// Text says what the node did, such as "n2 handled AppendEntries from n1".
+	Text       string `json:"text"`
+	FirstEvent uint64 `json:"first_event"`
+	LastEvent  uint64 `json:"last_event"`
+	// Compared counts the other steps of this kind, in which no check failed, that [Line].Unusual refers to.
+	Compared int `json:"compared"`
+	// Lines is the path, in order. Truncated reports that it omits turns of loops, or its end.
+	Lines     []Line `json:"lines"`
+	Truncated bool   `json:"truncated,omitempty"`
+}
+
+// Line is one execution of a source line.
+type Line struct {
+	// File is the path that the compiler recorded. Path and Text are set if this machine has the file.
+	File     string `json:"file"`
+	Path     string `json:"path,omitempty"`
+	Number   int    `json:"line"`
+	Text     string `json:"text,omitempty"`
+	Function string `json:"function"`
+	// Task numbers the goroutines or threads of the step from 1. Depth counts the user's functions on the task's stack
+	// that were seen to call this one.
+	Task  int `json:"task"`
+	Depth int `json:"depth"`
+	// Unusual marks a line that ran in none of the compared steps.
+	Unusual bool `json:"unusual,omitempty"`
+	// Selected marks the few lines that are shown by default.
+	Selected bool `json:"selected,omitempty"`
+}
+
+// Run is a finished run that can be repeated.
+type Run struct {
+	Recording *recording.Run
+	Result    *verdict.Result
+	// Options are those of the run, without callbacks. Repeat runs it again.
+	Options verdict.Options
+	Repeat  func(verdict.Options) verdict.Result
+	// Dirs are searched for source files.
+	Dirs []string
+}
+
+// Unavailable returns the report for a subject that cannot have source lines, or nil.
+func Unavailable(o *verdict.Options) *Report {
+	if o.Subject.Capabilities().Architecture != "" && o.Boot == nil {
+		return nil
+	}
+	return &Report{Missing: "only native programs (--server, --compose or --node) have source lines"}
+}
+
+// OfFailure returns the lines of the steps that a diagnosis points to.
+func (r *Run) OfFailure(d *narrative.Diagnosis) *Report {
+	all, about := findSteps(r.Recording), topicOf(d.Rule)
+	focus := all.ofFailure(d, r.Result, about)
+	if len(focus) == 0 {
+		return &Report{Missing: "the failure points to no step of one node; --source --event ID shows any event"}
+	}
+	report := r.trace(all, focus)
+	selectLines(report.Steps, about, focus, r.Result.Property)
+	return report
+}
+
+// OfEvent returns the lines of the step that an event belongs to.
+func (r *Run) OfEvent(id uint64) *Report {
+	event := r.Recording.Place(id)
+	if event < 0 {
+		return &Report{Missing: fmt.Sprintf("the run ended at event %d", r.Recording.Last)}
+	}
+	node := r.Recording.Events[event].Node
+	if e := &r.Recording.Events[event]; e.Kind == recording.Answer {
+		node = e.From
+	}
+	if node == raft.None || int(node) > len(r.Recording.Nodes) {
+		return &Report{Missing: fmt.Sprintf("no node runs in event %d: %s", id, r.Recording.Sentence(event))}
+	}
+	all := findSteps(r.Recording)
+	return r.trace(all, []*step{all.around(node, event)})
+}
+
+// trace repeats the run, and describes the steps in which a node has run lines of its own.
+func (r *Run) trace(all *steps, focus []*step) *Report {
+	t := newTracing(all, focus)
+	if reason := t.run(r); reason != "" {
+		return &Report{Missing: reason}
+	}
+	report, finder := &Report{}, &source.Finder{Dirs: r.Dirs}
+	for _, w := range t.focus {
+		described := Step{
+			Node: w.node, Text: w.text(), FirstEvent: w.firstID, LastEvent: w.lastID, Truncated: w.truncated,
+			Lines: pathOf(w.hits, finder),
+		}
+		var usual map[source.Line]bool
+		usual, described.Compared = t.usual(w.kind)
+		for i := range described.Lines {
+			line := &described.Lines[i]
+			line.Unusual = described.Compared > 0 && !usual[source.Line{File: line.File, Number: line.Number}]
+		}
+		report.Steps = append(report.Steps, described)
+	}
+	if !slices.ContainsFunc(report.Steps, func(s Step) bool { return len(s.Lines) > 0 }) {
+		return &Report{Missing: t.whyEmpty(&report.Steps[0])}
+	}
+	return report
+}
