@@ -51,10 +51,11 @@ func (d *digested) steady(length time.Duration) bool {
 	return d.err == nil && len(d.seen) > 0 && d.until-d.since >= length
 }
 
-// compareDigests continues the run until the replicas agree, or until it is clear that they do not.
-func (r *Run) compareDigests() {
+// compareDigests continues the run until the replicas agree, or until it is clear that they do not. It reports
+// whether all of them have agreed.
+func (r *Run) compareDigests() bool {
 	if !r.expect.digests || r.over() || !r.watch.Judges(script.ReplicasAgree) {
-		return
+		return false
 	}
 	r.freezeMeasurements()
 	p, w := &r.progress, r.play.World
@@ -74,17 +75,18 @@ func (r *Run) compareDigests() {
 		waited := r.Now() - start
 		if waited > progressRounds*c.round || waited > 2*confirmRounds*c.round && agree(c.required()) {
 			c.conclude()
-			return
+			return false
 		}
 		c.ask()
 		if !r.playUntil(r.Now()+pause) || c.reportMismatch() {
-			return
+			return false
 		}
 		c.replicas = slices.DeleteFunc(c.replicas, func(d *digested) bool { return any(w.Process(d.id)) != d.server })
 	}
 	if len(c.replicas) < 2 {
 		r.cannotTell(script.ReplicasAgree, "fewer than two replicas were running")
 	}
+	return len(c.replicas) >= 2
 }
 
 func (c *digestCheck) required() []*digested {

@@ -13,6 +13,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
 	"reflect"
@@ -50,6 +51,16 @@ func Open[T any](kind string, key ...string) *Entry[T] {
 	return e
 }
 
+// Beside returns an entry that depends on the same key and real paths as one that has been loaded or stored.
+func Beside[T, U any](e *Entry[U], kind, name string) *Entry[T] {
+	if e.path == "" {
+		return &Entry[T]{inputs: map[input]state{}}
+	}
+	beside := Open[T](kind, filepath.Base(e.path), name)
+	beside.inputs = maps.Clone(e.inputs)
+	return beside
+}
+
 // Load returns the stored result. It reports false if there is none, if it is damaged, or if an input has changed.
 func (e *Entry[T]) Load() (value T, ok bool) {
 	data, err := os.ReadFile(e.path)
@@ -61,8 +72,11 @@ func (e *Entry[T]) Load() (value T, ok bool) {
 	if gob.NewDecoder(bytes.NewReader(data)).Decode(&c) != nil || !unchanged(c.Inputs) {
 		return value, false
 	}
-	err = json.Unmarshal(c.Value, &value)
-	return value, err == nil
+	if json.Unmarshal(c.Value, &value) != nil {
+		return value, false
+	}
+	maps.Copy(e.inputs, c.Inputs)
+	return value, true
 }
 
 // Consult records the state of a real path. The run must call it before it examines the path, or lists it.

@@ -211,7 +211,8 @@ func (r *rehearsal) compareDigests() (err error) {
 		}
 		if i := slices.IndexFunc(digests, func(d operator.Digest) bool { return d != digests[0] }); err == nil && i >= 0 {
 			err = fmt.Errorf("%w, where n1 has %v and n%d has %v; either it covers more than replicated data, "+
-				"or the replicas have diverged", errDigestsDiffer, digests[0], i+1, digests[i])
+				"or the replicas have diverged, as they do if applying an entry (Apply) uses a clock, a random number "+
+				"or the order of a map", errDigestsDiffer, digests[0], i+1, digests[i])
 		}
 		if err == nil || !r.trial.runFor(startupPoll<<attempt) {
 			return err

@@ -25,6 +25,8 @@ type gateway struct {
 	lastError error
 	// responses is kept only in runs that are logged.
 	responses map[replica.ClientID]response
+	// reads holds the response to the latest successful read of each key.
+	reads map[string]*serverclient.Response
 }
 
 // Request implements [replica.Process]. The request has already crossed the simulated network, so a client on the
@@ -41,6 +43,7 @@ func (n *node) Request(from replica.ClientID, q *kv.Request) {
 func (g *gateway) send(from replica.ClientID, q kv.Request) {
 	g.do(q, func(reply serverclient.Reply) {
 		g.keepResponse(from, q.Seq, reply.Raw)
+		g.keepRead(&q, &reply)
 		reply.Session, reply.Seq = q.Session, q.Seq
 		g.node.env.Answer(from, &reply.Response)
 	})

@@ -57,6 +57,8 @@ type findings struct {
 	outdatedProto string
 	// groups is set in a trial that has no plans for groups yet.
 	groups *groupSurvey
+	// memo is set if the findings have been cached.
+	memo capability.Memo
 }
 
 func (f *findings) notef(format string, args ...any) {
@@ -97,6 +99,7 @@ func (s *survey) checkOnce(ctx context.Context) (findings, error) {
 	}
 	entry := runcache.Open[findings]("start-up", key...)
 	if found, ok := entry.Load(); ok && ctx.Err() == nil {
+		found.memo = memo{entry}
 		return found, nil
 	}
 	var certificates certificateFiles
@@ -119,5 +122,6 @@ func (s *survey) checkOnce(ctx context.Context) (findings, error) {
 	if err := entry.Store(s.found); err != nil {
 		s.found.notef("the start-up check cannot be cached: %v", err)
 	}
+	s.found.memo = memo{entry}
 	return s.found, nil
 }

@@ -172,6 +172,8 @@ func (b BusyLoop) String() string {
 type Work struct {
 	// Calls counts system calls, and other work in the equivalent number of them. It is the same in every repetition.
 	Calls int64
+	// Bytes counts the data in the reads and writes that the model has handled. It too is the same in every repetition.
+	Bytes int64
 	// CPU is the approximate real CPU time of the guests.
 	CPU time.Duration
 	// Files counts the different paths that guests have opened without creating them.

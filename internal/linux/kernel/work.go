@@ -188,6 +188,7 @@ func (t *thread) detectLoop(result int64) {
 	if !ok {
 		if result > 0 && transfersData(t.call) {
 			d.add(-loopRefund, h.now, loopInterval)
+			h.machine.work.Bytes += result
 		}
 		return
 	}

@@ -157,6 +157,8 @@ type Set struct {
 	Architecture string
 	// RealFiles is set if runs read the files of this machine.
 	RealFiles RealFiles
+	// Memo is nil if nothing about the subject is kept between commands.
+	Memo Memo
 	// Startup is how long a node needs after a boot, including the cluster's warm-up. The subject fills it in.
 	Startup time.Duration
 	// Features reports the optional features of the Raft. The subject fills it in.

@@ -15,7 +15,8 @@ var (
 	deadlineKeys = []string{"leader", "members", "replicas", "lag"}
 	windowKeys   = slices.Concat([]string{"leader", "lag"}, measureKeys, metricNames)
 	expectKeys   = slices.Concat(
-		[]string{"by", "during"}, wantKeys, []string{"within", "of", "subject", "without", "snapshot_writes"})
+		[]string{"by", "during"}, wantKeys, []string{"within", "of", "subject"}, provokingKeys)
+	provokingKeys = []string{"without", "snapshot_writes", "snapshot_value_size", "snapshot_idle"}
 )
 
 func (r *reader) expect(n, root *node) {
@@ -137,7 +138,7 @@ func (r *reader) expectation(n *node) (Expectation, bool) {
 // fitting checks that what goes along with an expectation belongs to it.
 func (r *reader) fitting(f fields, want string) bool {
 	ok := true
-	for _, p := range f.among([]string{"by", "during", "within", "of", "without", "snapshot_writes"}) {
+	for _, p := range f.among(append([]string{"by", "during", "within", "of"}, provokingKeys...)) {
 		whose := ""
 		switch {
 		case p.key == "by" && !slices.Contains(deadlineKeys, want):
@@ -146,10 +147,10 @@ func (r *reader) fitting(f fields, want string) bool {
 			whose = join(windowKeys)
 		case (p.key == "within" || p.key == "of") && want != "leader":
 			whose = "leader"
-		case p.key == "without" && want != "audit" && want != "rule":
+		case (p.key == "without" || p.key == "snapshot_writes") && want != "audit" && want != "rule":
 			whose = "audit or rule"
-		case p.key == "snapshot_writes" && want != "audit":
-			whose = "audit"
+		case (p.key == "snapshot_value_size" || p.key == "snapshot_idle") && want != "rule":
+			whose = "rule"
 		default:
 			continue
 		}

@@ -1,7 +1,9 @@
 package script
 
 import (
+	"strconv"
 	"strings"
+	"time"
 
 	"raftsim/internal/model/rule"
 )
@@ -24,7 +26,24 @@ type Rule struct {
 	Name string
 	// Without names the faults that it must not inject.
 	Without []string
+	// Load is for the rule [rule.SnapshotRecovery].
+	Load SnapshotLoad
 }
+
+// SnapshotLoad is the load that a follower misses, so that it needs a snapshot.
+type SnapshotLoad struct {
+	// Writes is [DefaultSnapshotWrites] if it is 0. ValueSize, if not 0, pads each value.
+	Writes, ValueSize int
+	// Idle is the time that passes after the writes.
+	Idle time.Duration
+}
+
+const (
+	// DefaultSnapshotWrites is enough for a threshold that has been lowered for tests.
+	DefaultSnapshotWrites = 100
+	// maxSnapshotBytes bounds the values of a [SnapshotLoad], which the history keeps in memory.
+	maxSnapshotBytes = 256 << 20
+)
 
 // Key implements [Want].
 func (Audit) Key() string { return "audit" }
@@ -53,7 +72,42 @@ func (r *reader) provocation(f fields, want pair) (Want, bool) {
 		return audit, r.only(want.value, "all") && listed
 	}
 	name, ok := r.word(want.value, "rule", rule.Names())
-	return Rule{name, without}, ok && listed
+	load, fits := r.snapshotLoad(f, ok && name != rule.SnapshotRecovery)
+	return Rule{name, without, load}, ok && listed && fits
+}
+
+// snapshotLoad reads the load of a rule. misplaced is set if the rule has none.
+func (r *reader) snapshotLoad(f fields, misplaced bool) (load SnapshotLoad, ok bool) {
+	before := len(r.errs) + r.more
+	for _, p := range f.among([]string{"snapshot_writes", "snapshot_value_size", "snapshot_idle"}) {
+		switch {
+		case misplaced:
+			r.at(p.pos, "%s cannot be used with this rule, only with %s", p.key, rule.SnapshotRecovery)
+		case p.key == "snapshot_writes":
+			load.Writes, _ = r.integer(p.value, 1, mostSnapshotWrites)
+		case p.key == "snapshot_value_size":
+			load.ValueSize = r.bytes(p.value)
+		default:
+			load.Idle, _ = r.time(p.value, "s", time.Millisecond)
+		}
+	}
+	if total := int64(load.Writes) * int64(load.ValueSize); total > maxSnapshotBytes {
+		r.on(f.get("snapshot_value_size"), "the values would need %d MiB of memory, and the limit is %d; lower "+
+			"snapshot_writes or snapshot_value_size", total>>20, maxSnapshotBytes>>20)
+	}
+	return load, len(r.errs)+r.more == before
+}
+
+func (w *writer) snapshotLoad(load SnapshotLoad) {
+	if load.Writes > 0 {
+		w.key(4, "snapshot_writes", strconv.Itoa(load.Writes))
+	}
+	if load.ValueSize > 0 {
+		w.key(4, "snapshot_value_size", strconv.Itoa(load.ValueSize)+"B")
+	}
+	if load.Idle > 0 {
+		w.key(4, "snapshot_idle", load.Idle.String())
+	}
 }
 
 func (w *writer) provocation(key, value string, without []string) {

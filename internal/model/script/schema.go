@@ -605,8 +605,11 @@ func expectationSchema() *jsonschema.Schema {
 		property{"rule", "After the other checks, provokes the situations in which this rule of Raft matters.",
 			oneWord(rule.Names()...)},
 		property{"without", "With audit or rule, the faults that it must not inject.", oneOrMore(ProvokingFaults())},
-		property{"snapshot_writes", "With audit, the most writes with which it first makes a leader send a snapshot.",
+		property{"snapshot_writes", "With audit, the most writes with which it first makes a leader send a snapshot. " +
+			"With the rule snapshot-recovery, the writes that a follower misses (default 100).",
 			whole(1, mostSnapshotWrites)},
+		property{"snapshot_value_size", "With snapshot-recovery, the size of those values.", matching(sizePattern)},
+		property{"snapshot_idle", "With snapshot-recovery, the time that passes after those writes.", aTime()},
 		property{"within", "With leader: elected, a limit on the terms that the election may take.", within},
 		property{"of", "The action whose last occurrence starts the count for within.", oneWord(verbKeys...)},
 		property{"subject", "Restricts the expectation to one Raft implementation, such as raftsim.",
@@ -616,10 +619,11 @@ func expectationSchema() *jsonschema.Schema {
 	s.OneOf = append(s.OneOf, having(measureKeys...)...)
 	s.OneOf = append(s.OneOf, having("audit", "rule")...)
 	s.DependentRequired = map[string][]string{"within": {"of", "leader"}, "of": {"within", "leader"}}
-	s.DependentRequired["snapshot_writes"] = []string{"audit"}
+	s.DependentRequired["snapshot_value_size"], s.DependentRequired["snapshot_idle"] = []string{"rule"}, []string{"rule"}
 	s.DependentSchemas = map[string]*jsonschema.Schema{
-		"by":      {AnyOf: having(deadlineKeys...), Not: &jsonschema.Schema{Required: []string{"within"}}},
-		"without": {AnyOf: having("audit", "rule")},
+		"by":              {AnyOf: having(deadlineKeys...), Not: &jsonschema.Schema{Required: []string{"within"}}},
+		"without":         {AnyOf: having("audit", "rule")},
+		"snapshot_writes": {AnyOf: having("audit", "rule")},
 		"during": {
 			AnyOf: having(windowKeys...), Not: needing("by"),
 			Properties: map[string]*jsonschema.Schema{"leader": {Not: oneWord("elected")}},

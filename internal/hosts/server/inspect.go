@@ -1,0 +1,55 @@
+package server
+
+import (
+	"raftsim/internal/hosts/runcache"
+	"raftsim/internal/hosts/serverclient"
+	"raftsim/internal/model/operator"
+	"raftsim/internal/util/printable"
+	"raftsim/raft/kv"
+)
+
+// bytesPerCall is the amount of data that a program encodes or decodes for the cost of simulating one system call.
+const bytesPerCall = 256
+
+var (
+	_ operator.ReadInspector = (*node)(nil)
+	_ operator.Metered       = (*node)(nil)
+)
+
+// keepRead keeps the response to a successful read for [node.ReadMetadata].
+func (g *gateway) keepRead(q *kv.Request, reply *serverclient.Reply) {
+	if q.Op != kv.Get || reply.Err != nil || reply.Raw == nil {
+		return
+	}
+	if g.reads == nil {
+		g.reads = map[string]*serverclient.Response{}
+	}
+	g.reads[q.Key] = reply.Raw
+}
+
+// ReadMetadata implements [operator.ReadInspector].
+func (n *node) ReadMetadata(key string) (all []operator.Attribute) {
+	if r := n.gateway.reads[key]; r != nil {
+		all = r.Metadata()
+	}
+	for i, a := range all { // failures quote them
+		all[i] = operator.Attribute{Name: printable.Line(a.Name), Value: printable.Line(a.Value)}
+	}
+	return all
+}
+
+// Work implements [operator.Metered].
+func (n *node) Work() int64 {
+	work := n.machine.Work()
+	return work.Calls + work.Bytes/bytesPerCall
+}
+
+// memo implements capability.Memo. Its entries last as long as that of the start-up check.
+type memo struct{ startUp *runcache.Entry[findings] }
+
+func (m memo) entry(name string) *runcache.Entry[[]byte] {
+	return runcache.Beside[[]byte](m.startUp, "memo", name)
+}
+
+func (m memo) Load(name string) ([]byte, bool)       { return m.entry(name).Load() }
+func (m memo) Store(name string, value []byte) error { return m.entry(name).Store(value) }

@@ -1,0 +1,17 @@
+package operator
+
+// ReadInspector is a node whose responses to reads may hold more than the value.
+type ReadInspector interface {
+	// ReadMetadata returns the headers and fields of the response to the node's latest successful read of a key.
+	ReadMetadata(key string) []Attribute
+}
+
+// Attribute is a header of a response, or a scalar in its body with its path as the name.
+type Attribute struct{ Name, Value string }
+
+// Metered is a node that is costly to simulate.
+type Metered interface {
+	// Work returns the cost of all nodes since the start of the run, in system calls or their equivalent. It is the same
+	// in every repetition.
+	Work() int64
+}
