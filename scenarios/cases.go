@@ -32,7 +32,7 @@ func (f File) orCase(under *subject.Subject) File {
 	return f
 }
 
-// checkHappened records in a passing run of a case whether the case took place.
+// checkHappened records whether a case took place, in a run that has passed at least up to its audit.
 func checkHappened(r *Result, sc *script.Scenario, under *subject.Subject) {
 	c := cases.Of(sc)
 	if c == nil {
@@ -41,7 +41,8 @@ func checkHappened(r *Result, sc *script.Scenario, under *subject.Subject) {
 	// A case aims its bursts at an isolated leader, which cannot answer. The evidence shows whether they had an effect.
 	r.Omissions = slices.DeleteFunc(r.Omissions, func(n noeffect.Note) bool { return n.Reason == noeffect.Unanswered })
 	r.NotExercised = noeffect.Lines(r.Omissions)
-	if r.Verdict != Pass || r.Property != "" {
+	failedInAudit := r.Verdict == Violation && r.AuditAt > 0 && r.At > r.AuditAt
+	if (r.Verdict != Pass || r.Property != "") && !failedInAudit {
 		return
 	}
 	if c.Rule != nil {

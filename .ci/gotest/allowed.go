@@ -19,6 +19,10 @@ func allowed(root bool) []allowance {
 			"its client cannot read; the suite fails if it cannot test replication",
 		},
 		{
+			`/subjects/\w+ Test\w+/rules/`, `it held only partly`,
+			"the library's habits keep one of the rule's situations from arising",
+		},
+		{
 			`/campaign/live Test`, `the machine has no time for it`,
 			"real nodes cannot keep their timeouts while the machine stalls",
 		},

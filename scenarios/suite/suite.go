@@ -45,11 +45,12 @@ const (
 //
 // Run stops shortly before go test's -timeout. It then reports the failures so far, and fails.
 //
-// Each of Raft's rules is a subtest too, such as "rules/one-vote-per-term". It is skipped, with the reason, if its
-// situation did not arise or cannot be checked.
+// Each of Raft's rules is a subtest too, such as "rules/one-vote-per-term". It is skipped, with the reason, if one of
+// its situations did not arise, or if it cannot be checked.
 //
 // A real server runs only the five cases, with 3 seeds each, and the rules, with 2. A case that took place in no run
-// is skipped, and the test fails if all cases and rules are, or all rules about replication.
+// is skipped, and the test fails if all cases and rules are, or all rules about replication. The later stages of
+// raftsim run are left out, as the skipped subtest "later-stages" says.
 func Run(t *testing.T, under *subject.Subject, folders ...string) {
 	t.Helper()
 	if err := under.Check(); err != nil {
@@ -94,6 +95,11 @@ func Run(t *testing.T, under *subject.Subject, folders ...string) {
 	} else if onlyCases && unreplicated {
 		t.Error("inconclusive: replication was not tested; go test -v shows the reason for each rule")
 	}
+	if onlyCases {
+		t.Run("later-stages", func(t *testing.T) {
+			t.Skip("not tested: snapshots, crash points and generated runs; raftsim run includes them")
+		})
+	}
 	own, err := owned(folders)
 	if err != nil {
 		t.Fatal(err)
@@ -120,14 +126,18 @@ func runRules(
 ) (tested, unreplicated bool) {
 	unreplicated = true
 	for _, c := range cases.Rules() {
-		skipped := false
+		skipped, partly := false, false
 		t.Run(c.Path(), func(t *testing.T) {
-			defer func() { skipped, tested = t.Skipped(), tested || !t.Skipped() }()
+			defer func() {
+				skipped = t.Skipped() && !partly
+				tested = tested || !skipped
+			}()
 			f, err := scenarios.LoadFor(under, c.Path())
 			if err != nil {
 				t.Fatal(err)
 			}
-			runner.Run(t, testrun.Job{File: f, Seeds: seedsOf(f, asked, f.SeedsFor(under).Len())})
+			seeds := seedsOf(f, asked, f.SeedsFor(under).Len())
+			runner.Run(t, testrun.Job{File: f, Seeds: seeds, Partly: func() { partly = true }})
 		})
 		unreplicated = unreplicated && (skipped || !c.Rule.TestsReplication())
 	}

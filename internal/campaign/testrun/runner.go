@@ -49,6 +49,8 @@ type Job struct {
 	// UntilReached continues with the file's later seeds until every `sometimes` state is reached. Seeds must then be
 	// the file's first seeds.
 	UntilReached bool
+	// Partly, if set, is called before the subtest of a rule is skipped because some of its situations did not arise.
+	Partly func()
 }
 
 // Run runs a scenario in a subtest, and reports its failures there.
@@ -91,6 +93,12 @@ func (r *Runner) Run(t *testing.T, job Job) {
 	}
 	if reason := batch.Untested(); reason != "" && !t.Failed() {
 		t.Skip("not tested: " + reason)
+	}
+	if lacks := batch.Partly(); lacks != "" && !t.Failed() {
+		if job.Partly != nil {
+			job.Partly()
+		}
+		t.Skip("not tested: it held only partly: " + lacks)
 	}
 }
 

@@ -9,8 +9,10 @@ import (
 	"slices"
 	"strings"
 
+	"raftsim/internal/generate/cases"
 	"raftsim/internal/model/assertion"
 	"raftsim/internal/model/noeffect"
+	"raftsim/internal/model/rule"
 	"raftsim/scenarios"
 )
 
@@ -40,6 +42,8 @@ type Batch struct {
 	// missed is the reason why a passing run was no instance of its case, and happened is set once one was.
 	missed   string
 	happened bool
+	// evidence is the sum of the runs of a rule's test.
+	evidence rule.Evidence
 }
 
 // NewBatch returns an empty batch. Its Options are the given ones, changed to continue after known failures. Known may
@@ -75,6 +79,9 @@ func (b *Batch) Add(r scenarios.Result) {
 		b.omitted.Add(slices.DeleteFunc(slices.Clone(r.Omissions), isVacuous))
 	}
 	b.assertions.Add(r.Assertions)
+	if c := cases.At(r.File); c != nil && c.Rule != nil && len(r.Rules) > 0 {
+		b.evidence.Add(&r.Rules[0])
+	}
 	if r.Missed != nil {
 		b.missed = r.Missed.Reason
 	} else if r.Verdict == scenarios.Pass {
@@ -101,6 +108,14 @@ func (b *Batch) Untested() string {
 		return ""
 	}
 	return b.missed
+}
+
+// Partly describes what the runs of a rule's test have left untested, or returns "" unless the rule held only in part.
+func (b *Batch) Partly() string {
+	if b.evidence.Outcome() != rule.Partly {
+		return ""
+	}
+	return b.evidence.String()
 }
 
 func (b *Batch) addFailure(r scenarios.Result) {

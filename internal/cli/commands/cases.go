@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"raftsim/internal/campaign/retest"
 	"raftsim/internal/campaign/triage"
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/generate/cases"
@@ -25,8 +26,10 @@ type caseTally struct {
 	missed   *verdict.Unchecked
 	// example is the first run with the most severe new failure.
 	example *scenarios.Result
-	// failures counts the runs with new failures.
+	// failures counts the runs with new failures, except those in an audit, which follows the case.
 	failures codeCounts
+	// known counts such runs with known failures.
+	known uint64
 
 	// For a rule, evidence is the sum of its own runs. breaches and knownBreaches count the runs of all scenarios.
 	evidence                rule.Evidence
@@ -37,19 +40,19 @@ func (c *caseTally) add(r *scenarios.Result) {
 	for i := range r.Rules {
 		c.evidence.Add(&r.Rules[i])
 	}
-	if triage.Failed(r) && r.Verdict != scenarios.Error {
-		id := cmp.Or(r.ID, r.Property, r.Detail)
-		if r.AuditAt > 0 && r.At >= r.AuditAt {
-			id += " in the audit"
-		}
-		c.failures.add(id)
-	}
+	beforeAudit := func(one scenarios.Result) bool { return !inAudit(&one) }
+	passed := r.Verdict == scenarios.Pass || !slices.ContainsFunc(r.Split(), beforeAudit)
 	switch {
-	case r.Verdict == scenarios.Pass && r.Missed == nil:
+	case passed && r.Missed == nil:
 		c.happened++
-	case r.Verdict == scenarios.Pass:
+	case passed:
 		c.missed = cmp.Or(c.missed, r.Missed)
-	case triage.Failed(r) && (c.example == nil || triage.Severity(r.Verdict) > triage.Severity(c.example.Verdict)):
+	case r.Verdict == knownFailure:
+		c.known++
+	case triage.Failed(r) && r.Verdict != scenarios.Error:
+		c.failures.add(cmp.Or(r.ID, r.Property, r.Detail), 1)
+	}
+	if triage.Failed(r) && (c.example == nil || triage.Severity(r.Verdict) > triage.Severity(c.example.Verdict)) {
 		c.example = new(*r)
 	}
 }
@@ -90,7 +93,7 @@ func (t *Table) printResults(s Streams) {
 	if len(t.rules()) > 0 && !t.onlyCases() {
 		s.Printf("\n")
 	}
-	printLines(s, slices.Concat(t.ruleLines(), t.stageLines()))
+	printLines(s, slices.Concat(t.ruleLines(), t.otherLines(), t.stageLines()))
 	printLegend(s, "", s.Subject.Capabilities().Cluster.Size)
 }
 
@@ -101,17 +104,20 @@ func (r *row) outcome() (verdict, color, text string) {
 	switch {
 	case r.runs == 0:
 		return notRun, yellow, cmp.Or(r.notRun, "interrupted")
-	case c.example != nil:
+	case len(c.failures) > 0 || r.verdicts[scenarios.Error] > 0:
 		v := c.example.Verdict
 		verdict, text = string(v), c.failures.describe(of)
 		if v == scenarios.Violation {
-			verdict = "FAIL"
-		} else if v == scenarios.Error {
+			verdict = ruleFailed
+		}
+		if v == scenarios.Error {
 			text = of(r.verdicts[v]) + ": " + c.example.Detail
+		} else if len(c.failures) == 0 { // the only violations were in audits
+			v, verdict, text = scenarios.Error, string(scenarios.Error), of(r.verdicts[scenarios.Error])+" could not be run"
 		}
 		return verdict, verdictColor(v), text
-	case r.verdicts[knownFailure] > 0:
-		return "known", yellow, of(r.verdicts[knownFailure]) + " failed with a known cause"
+	case c.known > 0:
+		return "known", yellow, of(c.known) + " failed with a known cause"
 	case r.untested() != "":
 		return "not tested", yellow, r.untested()
 	case r.limited:
@@ -135,6 +141,9 @@ func (t *Table) printCases(s Streams) {
 		}
 	}
 	if len(lines) > 0 {
+		if t.brevity >= mergeCases {
+			lines = mergePassed(lines, "pass", "case")
+		}
 		printLines(s, shareLines(lines, "case"))
 		s.Printf("\n")
 	}
@@ -160,10 +169,18 @@ func (t *Table) printNextSteps(s Streams, m *mutantFlag) {
 	var steps [][2]string
 	failed := slices.IndexFunc(t.rows, func(r *row) bool { return r.basic != nil && r.basic.example != nil })
 	if failed >= 0 {
-		r := t.rows[failed].basic.example
+		r, leading := t.rows[failed].basic.example, t.leadingBreach()
+		if leading != nil {
+			r = leading.example
+		}
 		steps = append(steps, [2]string{"see what happened", s.ForUser(m.replay(r).With("--open"))})
 		if shrink := s.ForUser(m.shrink(r)); shrink != "" {
 			steps = append(steps, [2]string{"reduce it", shrink})
+		}
+		if leading != nil {
+			if check := s.ForUser(m.retest(r, retest.Rate{Failed: leading.runs, Runs: leading.row.runs})); check != "" {
+				steps = append(steps, [2]string{"check a fix", check})
+			}
 		}
 	}
 	for _, r := range t.rows {

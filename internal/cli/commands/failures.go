@@ -30,6 +30,8 @@ type failures struct {
 	listSeeds bool
 	// brief leaves out what the table of rules and the next steps repeat, and the entries for a file of known failures.
 	brief bool
+	// terse lists the further symptoms of a bug without examples.
+	terse bool
 	// notes are printed below a group's example.
 	notes map[*fuzz.Group][]string
 	// replaced holds the known failure that a group's example hides, if there is one.

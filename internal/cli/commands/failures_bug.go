@@ -26,6 +26,10 @@ func (all *failures) printBug(s Streams, bug *fuzz.Bug) {
 	}
 	all.printGroup(s, bug.Groups[0])
 	for _, g := range bug.Groups[1:] {
+		if all.terse {
+			s.Printf("  also as %s: %s\n", g.Title(), Count(g.Count, "run"))
+			continue
+		}
 		example := &g.Failures[0]
 		s.Printf("  also as %s: %s\n", g.Title(), Count(g.Count, "run"))
 		s.Printf("    %s\n", strings.TrimPrefix(example.Line, g.Property+": "))

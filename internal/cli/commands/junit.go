@@ -132,7 +132,7 @@ func writeJUnit(path string, s Streams, name string, r *fuzz.Report, unfinished 
 }
 
 // junit is what a sweep came to: a case for each scenario.
-func (t *Table) junit(s Streams, unreached []scenarios.Unreached) *junitSuite {
+func (t *Table) junit(s Streams, m *mutantFlag, unreached []scenarios.Unreached) *junitSuite {
 	u := &junitSuite{Name: s.Called() + " run"}
 	var total float64
 	for _, r := range t.rows {
@@ -163,9 +163,13 @@ func (t *Table) junit(s Streams, unreached []scenarios.Unreached) *junitSuite {
 			c.Skipped = &junitFault{Message: "not tested: " + reason}
 		}
 		if r.basic != nil && r.basic.Rule != nil {
-			r.describeRule(&c)
+			r.describeRule(&c, t.breachText(s, m, r.basic.Name))
 		}
 		u.Cases = append(u.Cases, c)
+	}
+	for _, l := range t.otherLines() {
+		fault := &junitFault{Message: l.text, Text: t.breachText(s, m, l.name)}
+		u.Cases = append(u.Cases, junitCase{Class: u.Name, Name: l.name, Time: "0", Failure: fault})
 	}
 	u.Time = seconds(total)
 	return u

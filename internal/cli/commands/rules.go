@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"raftsim/internal/campaign/triage"
 	"raftsim/internal/generate/cases"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/model/script"
@@ -29,12 +28,12 @@ type codeCount struct {
 	runs uint64
 }
 
-func (c *codeCounts) add(id string) {
+func (c *codeCounts) add(id string, runs uint64) {
 	i := slices.IndexFunc(*c, func(one codeCount) bool { return one.id == id })
 	if i < 0 {
 		i, *c = len(*c), append(*c, codeCount{id: id})
 	}
-	(*c)[i].runs++
+	(*c)[i].runs += runs
 }
 
 // describe lists the failures, each with its count as format writes it.
@@ -63,26 +62,10 @@ func brokenRule(r *scenarios.Result) *rule.Rule {
 	if r.Property == script.Linearizability && r.WritesAccounted && tested != nil && tested.Name != rule.FreshReads {
 		tested = nil // no write was lost, so the wrong read is not a symptom of that rule
 	}
-	return rule.Broken(r.Property, r.Code, tested)
-}
-
-// addToRules counts each failure of a run for the rule that it breaks, whichever scenario has found it.
-func (t *Table) addToRules(r *scenarios.Result) {
-	for _, one := range r.Split() {
-		broken := brokenRule(&one)
-		if broken == nil {
-			continue
-		}
-		for _, row := range t.rules() {
-			switch tally := row.basic; {
-			case tally.Name != broken.Name:
-			case r.Verdict == knownFailure || t.known.Match(triage.SymptomOf(&one)) != nil:
-				tally.knownBreaches.add(one.ID)
-			default:
-				tally.breaches.add(one.ID)
-			}
-		}
+	if tested != nil && tested.Name == rule.Snapshots && r.SnapshotsSent == 0 && !r.States.Has(script.StateSnapshotInstalled) {
+		tested = nil // the test did not get as far as a snapshot
 	}
+	return rule.Broken(r.Property, r.Code, tested)
 }
 
 // rules returns the rows of the rules, except those of later stages that have not run.
@@ -95,16 +78,18 @@ func (t *Table) rules() []*row {
 // ruleOutcome returns the outcome of a rule's row, its color and a clause that backs it.
 func (r *row) ruleOutcome() (outcome, color, text string) {
 	c := r.basic
-	runs := func(n uint64) string { return Count(n, "run") }
 	switch {
 	case len(c.breaches) > 0:
-		return ruleFailed, red, c.breaches.describe(runs)
+		return ruleFailed, red, c.breaches.describe(countRuns)
 	case len(c.knownBreaches) > 0:
-		return "known", yellow, c.knownBreaches.describe(runs)
+		return "known", yellow, c.knownBreaches.describe(countRuns)
 	case r.runs == 0:
 		return notRun, yellow, cmp.Or(r.notRun, "interrupted")
 	case c.evidence.Outcome() == rule.Held:
 		return rule.Held, green, describeEvidence(&c.evidence)
+	case c.evidence.Outcome() == rule.Partly && c.example != nil && c.example.Verdict == scenarios.Violation:
+		met, required := c.evidence.Progress()
+		return rule.Partly, yellow, fmt.Sprintf("%d of %d situations; a run failed with %s", met, required, c.example.ID)
 	case c.evidence.Outcome() == rule.Partly:
 		return rule.Partly, yellow, describeEvidence(&c.evidence)
 	case c.example != nil && c.example.Verdict == scenarios.Error:
@@ -162,9 +147,6 @@ func (t *Table) rulesSummary() string {
 			text += fmt.Sprintf(", %d %s", counts[outcome], cmp.Or(label, outcome))
 		}
 	}
-	if t.rows[0].notRun == faultFreeFailed {
-		return faultFreeFailed + ", so nothing else was tested"
-	}
 	switch areas := t.untestedAreas(); len(areas) {
 	case 1:
 		text += "; " + areas[0] + " was not tested"
@@ -193,7 +175,28 @@ func (t *Table) printRulesSummary(s Streams, took string, code Exit) {
 	if failed := t.verdicts[scenarios.Violation]; failed > 0 {
 		took += fmt.Sprintf(", %d failed", failed)
 	}
-	s.Printf("\n%s: %s (%s)\n", s.paint(color, word), t.rulesSummary(), took)
+	summary := t.rulesSummary()
+	if t.rows[0].notRun == faultFreeFailed {
+		summary = faultFreeFailed + ", so nothing else was tested"
+	} else if code == ExitViolation {
+		summary = t.otherFailures() + summary
+	}
+	s.Printf("\n%s: %s (%s)\n", s.paint(color, word), summary, took)
+}
+
+// otherFailures returns a clause that names what has failed apart from the table's rules, or "".
+func (t *Table) otherFailures() string {
+	var names []string
+	for _, l := range t.otherLines() {
+		names = append(names, l.name)
+	}
+	if len(names) > 0 {
+		return strings.Join(names, " and ") + " failed; "
+	}
+	if !slices.ContainsFunc(t.rules(), func(r *row) bool { return len(r.basic.breaches) > 0 }) {
+		return "a scenario failed; "
+	}
+	return ""
 }
 
 // ruleRecord is a rule's outcome in one run, as --json prints it.
@@ -242,13 +245,14 @@ func remedyOf(e *rule.Evidence) string {
 	return remedy
 }
 
-// describeRule gives a rule's JUnit case the outcome of its line. The failures of its own runs are there already.
-func (r *row) describeRule(c *junitCase) {
+// describeRule gives a rule's JUnit case the outcome of its line. failures describes the failures that belong to it.
+func (r *row) describeRule(c *junitCase, failures string) {
 	outcome, _, text := r.ruleOutcome()
+	c.Failure = nil // the failures of its own runs may belong to another line
 	switch remedy := remedyOf(&r.basic.evidence); {
-	case c.Failure != nil || c.Error != nil || c.Skipped != nil && outcome == "known":
 	case outcome == ruleFailed:
-		c.Skipped, c.Failure = nil, &junitFault{Message: text}
+		c.Skipped, c.Error, c.Failure = nil, nil, &junitFault{Message: text, Text: failures}
+	case c.Error != nil || c.Skipped != nil && outcome == "known":
 	case outcome == rule.Held:
 		c.Skipped = nil
 	case remedy != "":
@@ -264,7 +268,7 @@ func (t *Table) ruleSteps(s Streams, m *mutantFlag, steps [][2]string) (more [][
 	for _, r := range t.rules() {
 		outcome, _, _ := r.ruleOutcome()
 		step := s.inProse(remedyOf(&r.basic.evidence))
-		if outcome == rule.NotProvoked && step == "" && t.verdicts[scenarios.Violation] == 0 {
+		if outcome == rule.NotProvoked && step == "" && r.needsMoreSeeds() && t.verdicts[scenarios.Violation] == 0 {
 			step = s.ForUser(m.with(cmdline.Command{Verb: "run", Scenario: cases.RuleGroup, Seeds: cmdline.FirstSeeds(10)}))
 		}
 		failed := r.basic.example

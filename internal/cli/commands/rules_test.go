@@ -51,7 +51,7 @@ func TestFailureThatBreaksNoRuleFailsTheRun(t *testing.T) {
 	require.Equal(t, ExitViolation, got.code)
 	require.Regexp(t, `one vote per term +held`, got.out)
 	require.Regexp(t, `not provoked +the run failed first with no-panic/panic \(.*durable-entries`, got.out)
-	require.Regexp(t, `\nFAIL: 14 of 18 rules held, 4 not provoked; durability was not tested \(.*, 5 failed\)\n$`,
+	require.Regexp(t, `\nFAIL: no-panic failed; 14 of 18 rules held, 4 not provoked; durability was not tested \(.*, 5 failed\)\n$`,
 		got.out)
 	require.Contains(t, got.out, "- check: no-panic")
 

@@ -1,7 +1,6 @@
 package commands
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -206,58 +205,6 @@ func (r *runner) firstJobs(files []scenarios.File) (jobs []scenarios.Job, runs u
 		runs += runsOf(job)
 	}
 	return jobs, runs
-}
-
-// report prints the results, and returns the command's outcome.
-func (r *runner) report(ctx context.Context, skipped skippedScenarios) error {
-	s, f, t, p, sum, failed, unwritten := r.s, r.f, r.table, r.progress, r.sum, r.failed, r.unwritten
-	unstarted := slices.ContainsFunc(t.rows, func(row *row) bool { return row.runs == 0 && row.notRun == "" })
-	interrupted := ctx.Err() != nil && (sum.Interrupted || unstarted)
-	sum.Verdicts = t.verdicts
-	out := s.ForReport(f.json)
-	if !f.json {
-		failed.brief = f.byDefault && len(t.rules()) > 0
-		failed.listSeeds = !failed.brief
-		failed.findReplaced(ctx, s, f.options, r.files())
-		failed.print(out)
-		t.printResults(out)
-	}
-	t.PrintUntold(out)
-	sum.Unreached = t.excuseUnreached(out, sum.Unreached)
-	hasRules := len(t.rules()) > 0
-	if !hasRules {
-		printOutcome(out, p.took(interrupted), t.virtual(), t.outcomes(), sum.Interrupted)
-	}
-	untested := ""
-	if CodeFor(sum.Verdicts) == ExitPass {
-		untested = t.whyInconclusive()
-	}
-	if untested != "" && !hasRules {
-		out.Printf("inconclusive: %s\n", untested)
-	}
-	if f.coverage {
-		printCoverage(out, &sum)
-	} else if sum.Runs > 0 && !hasRules {
-		out.Printf("%s; --coverage gives details\n", whatWentWrong(sum.Faults))
-	}
-	if t.onlyCases() && !f.json && !interrupted {
-		t.printNextSteps(out, &f.mutant)
-	}
-	if f.junit.Given {
-		suite := t.junit(s, sum.Unreached)
-		suite.addSkipped(skipped)
-		if interrupted {
-			suite.addUnfinished(p.took(true))
-		} else if untested != "" {
-			suite.addUnfinished(untested)
-		}
-		unwritten = errors.Join(unwritten, suite.write(f.junit.Value))
-	}
-	outcome := conclude(out, sum, interrupted || untested != "")
-	if hasRules {
-		t.printRulesSummary(out, p.took(interrupted), Exit(CodeOf(outcome)))
-	}
-	return cmp.Or(unwritten, outcome)
 }
 
 // indented sets a text of several lines in by two blanks.

@@ -23,6 +23,10 @@ type Table struct {
 	verdicts map[scenarios.Verdict]uint64
 	// known, which may be nil, tells the known failures of a run from its new ones.
 	known *triage.Known
+	// breaches lists the violations by scenario and kind.
+	breaches []*breach
+	// brevity says how far lines are merged to fit a screen.
+	brevity brevity
 }
 
 type row struct {
@@ -99,7 +103,7 @@ func (t *Table) Add(r *scenarios.Result) {
 	if w.basic != nil {
 		w.basic.add(r)
 	}
-	t.addToRules(r)
+	t.addBreaches(r)
 	w.unexercised.add(r)
 	t.unchecked.Add(r)
 	t.assertions.Add(r.Assertions)
@@ -115,17 +119,25 @@ func graver(a, b scenarios.Verdict) bool {
 func (t *Table) keep(s Streams, r *scenarios.Result, m *mutantFlag, known *triage.Known) {
 	w := t.index[r.File]
 	for _, one := range triage.Failures(r) {
+		if w.basic != nil && t.onlyCases() && inAudit(&one) {
+			continue // it belongs to the line of its rule or check
+		}
 		symptom := triage.SymptomOf(&one)
 		repeated := slices.Contains(w.causes, symptom.Cause())
 		if known.Match(symptom) != nil || len(w.failures) >= tellMost && repeated || len(w.failures) == maxKept {
 			continue
 		}
-		text := one.Line() + "\n  replay: " + s.forOthers(m.replay(&one)) + "\n"
-		if shrink := s.forOthers(m.shrink(&one)); shrink != "" {
-			text += "  shrink: " + shrink + "\n"
-		}
-		w.failures, w.causes = append(w.failures, text), append(w.causes, symptom.Cause())
+		w.failures, w.causes = append(w.failures, failureText(s, m, &one)), append(w.causes, symptom.Cause())
 	}
+}
+
+// failureText describes a failure for a JUnit report.
+func failureText(s Streams, m *mutantFlag, r *scenarios.Result) string {
+	text := r.Line() + "\n  replay: " + s.forOthers(m.replay(r)) + "\n"
+	if shrink := s.forOthers(m.shrink(r)); shrink != "" {
+		text += "  shrink: " + shrink + "\n"
+	}
+	return text
 }
 
 // maxKept bounds the failures that keep stores for one scenario.

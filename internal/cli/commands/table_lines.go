@@ -14,6 +14,17 @@ type resultLine struct {
 	title, outcome, color, text string
 }
 
+// brevity is a step in shortening a report. Each includes the ones before it.
+type brevity int
+
+const (
+	// mergeCases and mergeRules put the cases that passed, and the rules that held, on one line each.
+	mergeCases brevity = iota + 1
+	mergeRules
+	// mergeSymptoms leaves out the examples of a bug's further symptoms.
+	mergeSymptoms
+)
+
 func (r *row) line(outcome func(*row) (outcome, color, text string)) resultLine {
 	l := resultLine{name: r.basic.Name, title: r.basic.Title}
 	l.outcome, l.color, l.text = outcome(r)
@@ -27,6 +38,9 @@ func (t *Table) ruleLines() []resultLine {
 		if r.stage == nil {
 			lines = append(lines, r.line((*row).ruleOutcome))
 		}
+	}
+	if t.brevity >= mergeRules {
+		lines = mergePassed(lines, rule.Held, "rule")
 	}
 	return shareLines(lines, "rule")
 }
@@ -53,6 +67,29 @@ func (t *Table) stageLines() (lines []resultLine) {
 	}
 	text := reason + " (" + strings.Join(skipped, ", ") + ")"
 	return append(lines, resultLine{title: "later stages", outcome: notRun, color: yellow, text: text})
+}
+
+// maxNamed bounds the names in a line that stands for several that passed.
+const maxNamed = 5
+
+// mergePassed replaces the lines with a good outcome by a single one, which comes first.
+func mergePassed(lines []resultLine, outcome, noun string) []resultLine {
+	var names []string
+	rest := slices.DeleteFunc(slices.Clone(lines), func(l resultLine) bool {
+		if l.outcome == outcome {
+			names = append(names, l.name)
+		}
+		return l.outcome == outcome
+	})
+	if len(names) < 2 {
+		return lines
+	}
+	merged := resultLine{title: Count(uint64(len(names)), noun), outcome: outcome, color: green}
+	merged.text = strings.Join(names, ", ")
+	if len(names) > maxNamed {
+		merged.text = "--junit lists each of them"
+	}
+	return slices.Insert(rest, 0, merged)
 }
 
 // shareLines replaces the lines that were untested for one reason by a single line. noun says what they stand for.

@@ -65,7 +65,7 @@ func (c *Checker) Sent(event uint64, m *wire.Message) {
 	case m.Kind == wire.Vote && m.Has.All(wire.HasTerm):
 		c.campaigns(n, m)
 	case m.Kind == wire.PreVote:
-		c.checkPreVoteKeepsLog(n, m)
+		c.checkPreVote(n, m)
 	case m.Kind == wire.VoteReply && succeeded(m):
 		c.grants(n, m)
 	case m.Kind.FromLeader() && m.Has.All(wire.HasTerm):

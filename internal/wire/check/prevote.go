@@ -3,8 +3,22 @@ package check
 import (
 	"slices"
 
+	"raftsim/internal/failure"
 	"raftsim/internal/wire"
+	"raftsim/raft"
 )
+
+// checkPreVote holds a request for a pre-vote to its sender's guarantees from before a restart.
+func (c *Checker) checkPreVote(n *node, m *wire.Message) {
+	// The request carries the sender's term or the next one, depending on the implementation.
+	if p := n.promised; m.Term > 0 && m.Term < p.term && p.boot < n.boot {
+		c.report(termForgotten, failure.Fields{
+			Node: n.id, Peer: m.To, Term: raft.Term(m.Term), OtherTerm: raft.Term(p.term), Name: m.Kind.String(),
+			Events: []uint64{p.event, n.restarted},
+		})
+	}
+	c.checkPreVoteKeepsLog(n, m)
+}
 
 // checkPreVoteKeepsLog compares the end of a log, as a request for a pre-vote shows it, with the sender's
 // acknowledgements from before its restart. A node that has lost entries is refused, so it may never campaign.

@@ -30,6 +30,9 @@ func (n *node) load() error {
 		return err
 	}
 	n.term, n.votedFor = state.Term, state.VotedFor
+	if *storageNames != "" {
+		return n.loadJournal()
+	}
 	return readFile(filepath.Join(n.dir, logFile), &n.log)
 }
 
@@ -47,6 +50,10 @@ func (n *node) saveTerm() {
 }
 
 func (n *node) saveLog() {
+	if *storageNames != "" {
+		n.saveJournal()
+		return
+	}
 	n.save(logFile, func() any { return n.log })
 }
 
@@ -87,16 +94,28 @@ func replaceFile(path string, value any) error {
 	if err != nil {
 		return err
 	}
-	f, err := os.Create(path + ".tmp")
+	return replaceBytes(path, data)
+}
+
+func replaceBytes(path string, data []byte) error {
+	if termInPlace.on && filepath.Base(path) == termFile {
+		return overwrite(path, data)
+	}
+	f, err := createTemporary(path + ".tmp")
 	if err != nil {
 		return err
 	}
 	_, err = f.Write(data)
-	if err == nil && !noFileSync.on {
+	if err == nil && !noFileSync.on && !(snapshotUnsynced.on && filepath.Base(path) == snapshotFile) {
 		err = f.Sync()
 	}
 	if err := errors.Join(err, f.Close()); err != nil {
 		return err
+	}
+	if removeBeforeRename.on {
+		if err := os.Remove(path); err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return err
+		}
 	}
 	if err := os.Rename(f.Name(), path); err != nil {
 		return err

@@ -1,0 +1,41 @@
+package main_test
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/hosts/server"
+	"raftsim/internal/model/rule"
+	"raftsim/scenarios"
+)
+
+func crashPoints(t *testing.T, file string, flags ...string) scenarios.Result {
+	under, err := server.Open(file, flags...)
+	require.NoError(t, err)
+	f, err := scenarios.Load("rules/" + rule.CrashRecovery)
+	require.NoError(t, err)
+	return f.Run(1, scenarios.Options{Subject: under})
+}
+
+func TestCrashPointsPassACorrectJournal(t *testing.T) {
+	r := crashPoints(t, buildServer(t), "-storage=correct")
+	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
+	require.Equal(t, rule.Held, r.Rules[0].Outcome(), r.Rules[0].String())
+}
+
+func TestCrashPointsNameTheWindowOfABug(t *testing.T) {
+	file := buildServer(t)
+	for bug, want := range map[string]string{
+		"term-in-place":     `between truncating \S+/term.json to 0 B and writing \S+/term.json`,
+		"torn-record-fatal": `no-panic: .* writing \S+/journal, which tore that write`,
+		"torn-record-kept":  `without that entry; .* writing \S+/journal, which tore that write`,
+		"journal-first":     `between renaming \S+/journal.tmp to \S+/journal and creating \S+/snapshot.json.tmp`,
+	} {
+		t.Run(bug, func(t *testing.T) {
+			r := crashPoints(t, file, "-storage="+bug)
+			require.Equal(t, scenarios.Violation, r.Verdict)
+			require.Regexp(t, want, r.Line())
+		})
+	}
+}

@@ -1,0 +1,93 @@
+package commands
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+
+	"raftsim/scenarios"
+)
+
+// screenLines is the number of lines into which the report of a default run should fit.
+const screenLines = 40
+
+// report prints the results, and returns the command's outcome.
+func (r *runner) report(ctx context.Context, skipped skippedScenarios) error {
+	t, f := r.table, r.f
+	unstarted := slices.ContainsFunc(t.rows, func(row *row) bool { return row.runs == 0 && row.notRun == "" })
+	interrupted := ctx.Err() != nil && (r.sum.Interrupted || unstarted)
+	r.sum.Verdicts = t.verdicts
+	if !f.json {
+		r.failed.brief = f.byDefault && len(t.rules()) > 0
+		r.failed.listSeeds = !r.failed.brief
+		r.failed.findReplaced(ctx, r.s, f.options, r.files())
+	}
+	untested := ""
+	if CodeFor(t.verdicts) == ExitPass {
+		untested = t.whyInconclusive()
+	}
+	out := r.s.ForReport(f.json)
+	if f.byDefault {
+		r.fitToScreen(out, interrupted, untested)
+	}
+	unreached, outcome := r.print(out, interrupted, untested)
+	if f.junit.Given {
+		suite := t.junit(r.s, &f.mutant, unreached)
+		suite.addSkipped(skipped)
+		if interrupted {
+			suite.addUnfinished(r.progress.took(true))
+		} else if untested != "" {
+			suite.addUnfinished(untested)
+		}
+		r.unwritten = errors.Join(r.unwritten, suite.write(f.junit.Value))
+	}
+	return cmp.Or(r.unwritten, End(outcome))
+}
+
+// fitToScreen shortens the report step by step, until it fits or cannot be shortened any more.
+func (r *runner) fitToScreen(out Streams, interrupted bool, untested string) {
+	for r.table.brevity < mergeSymptoms {
+		var draft bytes.Buffer
+		out.Out, out.Err = &draft, &draft
+		r.print(out, interrupted, untested)
+		if bytes.Count(draft.Bytes(), []byte("\n")) <= screenLines {
+			return
+		}
+		r.table.brevity++
+		r.failed.terse = r.table.brevity == mergeSymptoms
+	}
+}
+
+// print prints the report. It returns the unreached states that fail the command, and the exit code. untested is the
+// reason why runs without a failure are no pass, or "".
+func (r *runner) print(out Streams, interrupted bool, untested string) ([]scenarios.Unreached, Exit) {
+	f, t, sum, took := r.f, r.table, r.sum, r.progress.took(interrupted)
+	if !f.json {
+		r.failed.print(out)
+		t.printResults(out)
+	}
+	t.PrintUntold(out)
+	sum.Unreached = t.excuseUnreached(out, sum.Unreached)
+	hasRules := len(t.rules()) > 0
+	if !hasRules {
+		printOutcome(out, took, t.virtual(), t.outcomes(), sum.Interrupted)
+	}
+	if untested != "" && !hasRules {
+		out.Printf("inconclusive: %s\n", untested)
+	}
+	if f.coverage {
+		printCoverage(out, &sum)
+	} else if sum.Runs > 0 && !hasRules {
+		out.Printf("%s; --coverage gives details\n", whatWentWrong(sum.Faults))
+	}
+	if t.onlyCases() && !f.json && !interrupted {
+		t.printNextSteps(out, &f.mutant)
+	}
+	code := Exit(CodeOf(conclude(out, sum, interrupted || untested != "")))
+	if hasRules {
+		t.printRulesSummary(out, took, code)
+	}
+	return sum.Unreached, code
+}
