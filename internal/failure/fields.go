@@ -76,6 +76,10 @@ type Fields struct {
 	Outside string `json:"outside,omitzero"`
 	// ReasonWas is the Reason that earlier releases gave, if it differs. Known-failure entries may still quote it.
 	ReasonWas string `json:"reason_was,omitzero"`
+	// LibraryBug is the ID of the known bug of the subject's Raft library that the failure is, or "". It is part of the
+	// failure's group. LibraryEvidence says what in the run shows that.
+	LibraryBug      string `json:"library_bug,omitzero"`
+	LibraryEvidence string `json:"library_evidence,omitzero"`
 }
 
 // Expand fills in a template.

@@ -35,6 +35,8 @@ type WireState struct {
 	AckedAt, RejectedAt time.Duration
 	// LowestRejected is the lowest previous index of an append that it has rejected since Acked last rose, or 0.
 	LowestRejected raft.Index
+	// Snapshot counts the arrivals of the last snapshot in Term.
+	Snapshot SnapshotState
 	// Settled reports whether it has taken part in a successful append since the latest membership change or wipe.
 	Settled bool
 	// IndexesKnown reports whether the messages have the fields for Last and Acked, and CommitKnown those for Commit.
@@ -203,6 +205,7 @@ func (ww *wireWatch) noteFollowing(n *wireNode, m *wire.Message) {
 	n.Settled = n.Settled || m.Kind != wire.HeartbeatReply
 	if m.Kind == wire.AppendReply && m.OK {
 		n.AckUnknown = q == nil && !m.Has.All(wire.HasIndex)
+		n.noteAcceptedAppend(m)
 	}
 	if raft.Index(index) <= n.Acked {
 		return
@@ -215,6 +218,9 @@ func (ww *wireWatch) noteFollowing(n *wireNode, m *wire.Message) {
 }
 
 func (ww *wireWatch) noteDelivered(n *wireNode, m *wire.Message) {
+	if m.Kind == wire.Snapshot {
+		n.noteSnapshotArrival(m, ww.w.world.Now())
+	}
 	if m.Kind.FromLeader() || m.Kind == wire.Vote {
 		n.asked[m.From] = max(n.asked[m.From], raft.Term(m.Term))
 	}

@@ -229,7 +229,7 @@ func (p *progress) checkService(limit time.Duration) bool {
 func (p *progress) await(perEntry, limit time.Duration) bool {
 	r := p.r
 	limit += p.within
-	shortest, slow := p.shortestLog(), p.newSlowBacklog()
+	shortest, slow, loop := p.shortestLog(), p.newSlowBacklog(), loopWatch{}
 	for t := r.Now(); t < p.begun+p.within; {
 		p.noteHalfway(p.begun + p.within)
 		if t = min(t+p.interval(), p.begun+p.within); !r.playUntil(t) {
@@ -243,6 +243,9 @@ func (p *progress) await(perEntry, limit time.Duration) bool {
 			shortest = now
 		}
 		slow.extend()
+		if loop.endless(p) {
+			p.within = t - p.begun
+		}
 	}
 	if e, why := p.missingQuorum(); e != "" {
 		p.giveUp(e, why)

@@ -70,8 +70,10 @@ func (p *progress) wireStall() stall {
 			behind = false
 			p.exempt(exemptHidden)
 		}
-		switch {
+		switch loop := p.snapshotStall(f); {
 		case n.ID == leader:
+		case behind && s.Term == led.Term && loop.kind != nil:
+			return loop
 		case !s.RepliesKnown:
 			p.exempt(exemptHidden)
 		case s.Term != led.Term || max(s.AckedAt, s.RejectedAt) <= p.begun:
@@ -129,7 +131,8 @@ func (b *slowBacklog) extend() {
 	b.done, b.shortest = max(b.done, done), max(b.shortest, shortest)
 	needed := min(r.Now()-p.begun+slowBacklogRounds*p.round(p.nodes, p.latency(p.nodes)), b.limit)
 	kind := p.stall().kind
-	if needed > p.within && (kind == stuckUncommitted || kind == stuckBehind || catchingUp && kind == stuckRejecting) {
+	slow := kind == stuckUncommitted || kind == stuckBehind || kind == stuckNoSnapshot
+	if needed > p.within && (slow || catchingUp && kind == stuckRejecting) {
 		p.within = needed
 		p.exempt(exemptBacklog)
 	}

@@ -1,6 +1,10 @@
 package mapping
 
-import "encoding/json"
+import (
+	"encoding/json"
+
+	"raftsim/internal/wire/record"
+)
 
 // Learned is the part of a [Vocabulary] that does not follow from its [Options]. It can be stored as JSON, in a form
 // that only the same build can read.
@@ -11,6 +15,9 @@ type Learned struct {
 
 // Learned returns what the vocabulary adds to its options.
 func (v *Vocabulary) Learned() Learned { return Learned{v.seen, v.habits} }
+
+// Protocol returns the protocol between the nodes.
+func (l Learned) Protocol() record.Protocol { return l.Seen.protocol }
 
 // NewMapper returns a mapper for another run of the implementation. The options must equal those of the first run.
 func (l Learned) NewMapper(options Options) *Mapper {

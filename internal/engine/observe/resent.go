@@ -1,0 +1,40 @@
+package observe
+
+import (
+	"cmp"
+	"time"
+
+	"raftsim/internal/wire"
+	"raftsim/raft"
+)
+
+// SnapshotState describes the last snapshot that has reached a node, unless it has accepted an append beyond it since.
+type SnapshotState struct {
+	Index raft.Index
+	// Copies counts its arrivals. Cycles counts those before which the node had installed it and then rejected an append.
+	Copies, Cycles uint64
+	arrived        time.Duration
+}
+
+// noteSnapshotArrival counts the last part of a snapshot from the node's leader.
+func (s *WireState) noteSnapshotArrival(m *wire.Message, now time.Duration) {
+	if m.Partial || !m.Has.All(wire.HasIndex) || raft.Term(m.Term) != s.Term {
+		return
+	}
+	if s.Snapshot.Index != raft.Index(m.Index) {
+		s.Snapshot = SnapshotState{Index: raft.Index(m.Index)}
+	} else if s.Acked >= s.Snapshot.Index && s.RejectedAt > s.Snapshot.arrived {
+		s.Snapshot.Cycles++
+	}
+	s.Snapshot.Copies++
+	s.Snapshot.arrived = now
+}
+
+// noteAcceptedAppend ends the count once an append has continued the snapshot. An unpaired acknowledgement of the
+// snapshot's own index may be the reply to the snapshot.
+func (s *WireState) noteAcceptedAppend(reply *wire.Message) {
+	end := raft.Index(cmp.Or(reply.Request, reply).End())
+	if end > s.Snapshot.Index || end == s.Snapshot.Index && reply.Request != nil {
+		s.Snapshot = SnapshotState{}
+	}
+}

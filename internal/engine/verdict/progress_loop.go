@@ -1,0 +1,69 @@
+package verdict
+
+import (
+	"time"
+
+	"raftsim/internal/failure"
+	"raftsim/raft"
+)
+
+const (
+	// resentSnapshots is the number of repetitions from which a stall is put down to the snapshot.
+	resentSnapshots = 3
+	// loopCycles and loopRounds are the repetitions and the time after which a wait for a snapshot loop is given up.
+	loopCycles, loopRounds = 100, 2
+)
+
+// snapshotStall describes a follower that does not catch up although its leader keeps sending it one snapshot.
+func (p *progress) snapshotStall(f failure.Fields) stall {
+	s := p.wire(f.Node).Snapshot
+	f.Index = s.Index
+	switch {
+	case s.Cycles >= resentSnapshots:
+		f.Count = s.Cycles + 1
+		return stall{stuckAtSnapshot, "{node} has installed the snapshot of index {index} from {peer} {count} times, " +
+			"and rejected the next append each time", f}
+	case s.Copies > resentSnapshots && p.wire(f.Node).Acked < s.Index:
+		f.Count = s.Copies
+		return stall{stuckNoSnapshot, "{node} has received the snapshot of index {index} from {peer} {count} times, " +
+			"and never acknowledged it", f}
+	}
+	return stall{}
+}
+
+// loopWatch detects a run that only repeats itself: a follower installs a snapshot, rejects the next append and gets
+// the same snapshot again, while neither the term nor the leader's log changes.
+type loopWatch struct {
+	state loopState
+	// since is when that state was first seen, and cycles the count at that time.
+	since  time.Duration
+	cycles uint64
+}
+
+type loopState struct {
+	node           raft.NodeID
+	term           raft.Term
+	snapshot, last raft.Index
+}
+
+// endless reports whether waiting any longer would only repeat the loop.
+func (l *loopWatch) endless(p *progress) bool {
+	if !p.onWire() {
+		return false
+	}
+	var s stall
+	for _, id := range p.nodes {
+		if s.kind == nil && p.wire(id).Snapshot.Cycles >= resentSnapshots {
+			s = p.stall()
+		}
+	}
+	if s.kind != stuckAtSnapshot {
+		*l = loopWatch{}
+		return false
+	}
+	f, now := &s.fields, p.r.Now()
+	if state := (loopState{f.Node, f.Term, f.Index, p.wire(f.Peer).Last}); state != l.state || f.Count < l.cycles {
+		*l = loopWatch{state, now, f.Count}
+	}
+	return f.Count-l.cycles >= loopCycles && now-l.since >= loopRounds*p.round(p.nodes, p.latency(p.nodes))
+}

@@ -1,0 +1,94 @@
+package verdict_test
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/campaign/scenariotest"
+	"raftsim/internal/model/capability"
+	"raftsim/internal/wire"
+	"raftsim/raft"
+	"raftsim/raft/replica"
+	"raftsim/scenarios"
+	"raftsim/scenarios/subject"
+	"raftsim/sim"
+)
+
+// dubbed is a node whose messages on the wire come from the test.
+type dubbed struct {
+	closed
+	tap *wire.Tap
+}
+
+func (p dubbed) WireTap() *wire.Tap { return p.tap }
+
+func (dubbed) Receive(raft.NodeID, replica.Message) {}
+
+// exchange is a request of the leader n1, and whether n2 accepts it.
+type exchange struct {
+	kind     wire.Kind
+	index    int64
+	accepted bool
+}
+
+// runExchanges runs two nodes whose wire shows the result of next every millisecond.
+func runExchanges(t *testing.T, next func(now time.Duration) []exchange) scenarios.Result {
+	const position, outcome = wire.HasTerm | wire.HasIndex | wire.HasLogTerm, wire.HasTerm | wire.HasOK
+	fields := [wire.Kinds]wire.Fields{
+		wire.Append: position | wire.HasEntries, wire.AppendReply: outcome,
+		wire.Snapshot: position, wire.SnapshotReply: outcome,
+	}
+	tap := wire.NewTap(&wire.Dialect{Fields: fields, Paired: true, Joins: true})
+	boot := func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+		p, err := replica.New(o)(id, env)
+		r, _ := p.(*replica.Replica)
+		return dubbed{closed{r}, tap}, err
+	}
+	var tick func(w *sim.World)
+	tick = func(w *sim.World) {
+		for _, e := range next(w.Now()) {
+			q := &wire.Message{Kind: e.kind, From: 1, To: 2, Has: fields[e.kind], Term: 1, Index: e.index, LogTerm: 1}
+			if e.kind == wire.Append {
+				q.Entries = make([]wire.Entry, 1)
+			}
+			reply := &wire.Message{Kind: e.kind + 1, From: 2, To: 1, Has: outcome, Term: 1, OK: e.accepted, Request: q}
+			for _, m := range []*wire.Message{q, reply} {
+				tap.Sent(m)
+				tap.Delivered(m)
+			}
+		}
+		w.At(w.Now()+time.Millisecond, func() { tick(w) })
+	}
+	return scenariotest.Play(t, "duration: 100ms\ncluster: {nodes: 2}\nexpect: {always: [monotonic]}", scenarios.Options{
+		Subject: &subject.Subject{Name: "dubbed", Boot: boot, Declared: &capability.Set{Have: capability.Wire}},
+		Start:   func(w *sim.World) { w.At(time.Millisecond, func() { tick(w) }) },
+	})
+}
+
+func TestSnapshotLoopIsNamedAndEndsTheRun(t *testing.T) {
+	// loop alternates between the snapshot and the append after it.
+	loop := func(now time.Duration, index int64, installs bool) []exchange {
+		if now/time.Millisecond%2 == 0 {
+			return []exchange{{wire.Snapshot, index, installs}}
+		}
+		return []exchange{{wire.Append, index, false}}
+	}
+	endless := runExchanges(t, func(now time.Duration) []exchange { return loop(now, 20, true) })
+	require.Equal(t, "follower-stuck-at-snapshot", endless.Code, endless.Line())
+	require.Regexp(t, `n2 has installed the snapshot of index 20 from n1 \d+ times`, endless.Detail)
+
+	refused := runExchanges(t, func(now time.Duration) []exchange { return loop(now, 20, false) })
+	require.Equal(t, "follower-needs-snapshot", refused.Code, refused.Line())
+	require.Less(t, 5*endless.Virtual, refused.Virtual)
+
+	// While the leader takes new snapshots, the run does not repeat itself, and one of them may help.
+	recovers := runExchanges(t, func(now time.Duration) []exchange {
+		if now > refused.Virtual/2 {
+			return []exchange{{wire.Append, 1000, true}}
+		}
+		return loop(now, 20+int64(now/(300*time.Millisecond)), true)
+	})
+	require.Equal(t, scenarios.Pass, recovers.Verdict, recovers.Line())
+}

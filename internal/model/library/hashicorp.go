@@ -1,0 +1,188 @@
+package library
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"raftsim/internal/failure"
+	"raftsim/internal/wire/record"
+	"raftsim/raft"
+)
+
+var hashicorp = Library{
+	Name: "hashicorp/raft", modules: []string{"github.com/hashicorp/raft"}, protocol: record.Hashicorp,
+	advice: []advice{
+		{
+			[]string{failure.RuleDurable, failure.RuleSyncFirst, failure.RulePersistent, failure.RulePersistVote},
+			"the StableStore holds the term and the vote, and the LogStore the entries. Both must sync before they " +
+				"return, so InmemStore is only for tests",
+		},
+		{
+			[]string{failure.RuleRestore},
+			"FSM.Snapshot must copy the whole state, because Persist runs beside later calls of Apply, and " +
+				"FSM.Restore must discard the old state",
+		},
+		{
+			[]string{failure.RuleSameCommands},
+			"FSM.Apply must depend only on the entry and the state, not on the clock, random numbers or map order",
+		},
+		{
+			[]string{failure.RuleConfirmRead},
+			"State() does not prove that a node still leads; call VerifyLeader or Barrier before a read",
+		},
+		{
+			[]string{failure.RuleCommitBeforeRead, failure.RuleApplyBeforeRead},
+			"VerifyLeader does not wait for the FSM; call Barrier once in each term before the first read",
+		},
+		{
+			[]string{failure.RuleAnswerCommitted, Unexplained},
+			"answer a write only if ApplyFuture.Error returns nil. After ErrLeadershipLost the entry may still " +
+				"commit, so a retry can apply it twice",
+		},
+	},
+	bugs: []Bug{
+		hashicorpBug("deposed-leader", "A deposed leader keeps replicating", 0, deposedLeader),
+		hashicorpBug("heartbeat-race", "A heartbeat races with the main loop", 695, heartbeatRace),
+		hashicorpBug("older-snapshot", "A follower goes back to an older snapshot", 86, olderSnapshot),
+		hashicorpBug("entry-after-snapshot", "A follower rejects the entry after its snapshot", 205, entryAfterSnapshot),
+		hashicorpBug("conflicting-entries", "A snapshot leaves conflicting entries in the log", 697, conflictingEntries),
+		hashicorpBug("stale-leader", "A candidate never forgets its leader", 0, staleLeader),
+		hashicorpBug("torn-vote", "A crash during a vote skips the log check", 661, tornVote),
+	},
+}
+
+func hashicorpBug(id, title string, issue int, shows func(*Witness, string, *failure.Fields) string) Bug {
+	b := Bug{
+		ID: "hashicorp/" + id, Title: title, Release: "hashicorp/raft v1.7.3", shows: shows,
+		page: "scenarios/subjects/hashicorp/found/README.md",
+	}
+	if issue != 0 {
+		b.Upstream = fmt.Sprint("https://github.com/hashicorp/raft/issues/", issue)
+	}
+	return b
+}
+
+// repeated is how often an exchange must recur to explain a stall.
+const repeated = 3
+
+func deposedLeader(w *Witness, id string, f *failure.Fields) string {
+	term := int64(f.Term)
+	switch id {
+	case "monotonic/sent-entry-from-later-term":
+		if n := w.node(f.Node); n.term(term).led && n.latest >= int64(f.EntryTerm) {
+			return fmt.Sprintf("%v led term %d, and has since had entries of term %d, without a restart",
+				f.Node, term, f.EntryTerm)
+		}
+	case "leader-completeness/elected-with-short-log":
+		term = int64(f.OtherTerm)
+		fallthrough
+	case "committed-entries/not-acknowledged":
+		for _, c := range w.lateCommits {
+			if c.term == term && c.before < int64(f.Index) && int64(f.Index) <= c.index {
+				return fmt.Sprintf("%v announced commit index %d in term %d only after it had entries of term %d",
+					c.node, c.index, term, c.later)
+			}
+		}
+	}
+	return ""
+}
+
+func heartbeatRace(w *Witness, id string, f *failure.Fields) string {
+	switch id {
+	case "monotonic/answered-in-earlier-term":
+		n := w.node(f.Node)
+		for _, pair := range [][2]raft.Term{{f.Term, f.OtherTerm}, {f.OtherTerm, f.Term}} {
+			if n.term(int64(pair[0])).heartbeats.overlaps(n.term(int64(pair[1])).entering) {
+				return fmt.Sprintf("%v handled a heartbeat of term %d while it was entering term %d, without a restart",
+					f.Node, pair[0], pair[1])
+			}
+		}
+	case "election-safety/" + failure.TwoLeaders.Code, "election-safety/" + failure.MinorityLeader.Code:
+		for _, leader := range []raft.NodeID{f.Node, f.Peer} {
+			n := w.node(leader)
+			if t := n.term(int64(f.Term)); t.heartbeats.from > 0 && 0 < n.campaign && n.campaign < int64(f.Term) {
+				return fmt.Sprintf("%v campaigned in term %d, and leads term %d after a heartbeat of that term",
+					leader, n.campaign, f.Term)
+			}
+		}
+	}
+	return ""
+}
+
+func olderSnapshot(w *Witness, id string, f *failure.Fields) string {
+	s := w.node(f.Node).older
+	panics := id == "no-panic/halt" && strings.Contains(f.Reason, "panic: log not found")
+	deletes := id == "durable-promises/entry-deleted" && s.index < int64(f.Index) && int64(f.Index) <= s.acknowledged
+	if s.index == 0 || !panics && !deletes {
+		return ""
+	}
+	return fmt.Sprintf("%v received a snapshot of index %d after it had acknowledged entry %d",
+		f.Node, s.index, s.acknowledged)
+}
+
+// stuckFollowers returns the nodes whose failure to catch up could explain a failure.
+func stuckFollowers(w *Witness, id string, f *failure.Fields) []raft.NodeID {
+	switch {
+	case strings.HasPrefix(id, "progress/follower-"), id == "replicas-identical/"+failure.ReplicaBehind.Code:
+		return []raft.NodeID{f.Node}
+	case id == "progress/"+failure.MessageStorm.Code:
+		return w.ids()
+	}
+	return nil
+}
+
+func entryAfterSnapshot(w *Witness, id string, f *failure.Fields) string {
+	for _, follower := range stuckFollowers(w, id, f) {
+		n := w.node(follower)
+		if s := n.snapshot; s.rejections >= repeated && s.matches && s.last > s.index {
+			return fmt.Sprintf("%v holds entries up to %d, and rejected %d appends that follow its snapshot of index %d",
+				follower, s.last, s.rejections, s.index)
+		}
+		if n.rejectedFirst >= repeated {
+			return fmt.Sprintf("%v has acknowledged entry %d, and rejected %d appends that begin at index 1",
+				follower, n.acknowledged, n.rejectedFirst)
+		}
+	}
+	return ""
+}
+
+func conflictingEntries(w *Witness, id string, f *failure.Fields) string {
+	followers, needed := stuckFollowers(w, id, f), repeated
+	if id == "leader-completeness/vote-for-stale-log" && int64(f.Index) == w.node(f.Node).snapshot.index {
+		followers, needed = []raft.NodeID{f.Node}, 1
+	}
+	for _, follower := range followers {
+		if s := w.node(follower).snapshot; s.rejections >= needed && !s.matches && s.last >= s.index {
+			return fmt.Sprintf("%v installed a snapshot of index %d, kept its old log up to index %d, and rejects the "+
+				"append that follows the snapshot", follower, s.index, s.last)
+		}
+	}
+	return ""
+}
+
+func staleLeader(w *Witness, id string, _ *failure.Fields) string {
+	for _, candidate := range w.ids() {
+		if n := w.node(candidate); id == "progress/no-winner" && n.refusals >= repeated {
+			return fmt.Sprintf("%v received a snapshot as a candidate, and has since rejected %d candidates whose logs "+
+				"were as recent as its own", candidate, n.refusals)
+		}
+	}
+	return ""
+}
+
+func tornVote(w *Witness, id string, f *failure.Fields) string {
+	n := w.node(f.Node)
+	earlier := slices.DeleteFunc(slices.Clone(n.votes), func(v vote) bool { return v.term >= int64(f.Term) })
+	if id != "leader-completeness/vote-for-stale-log-after-restart" || len(earlier) == 0 {
+		return ""
+	}
+	last := slices.MaxFunc(earlier, func(a, b vote) int { return cmp.Compare(a.term, b.term) })
+	torn := func(v vote) bool { return v.term == int64(f.Term) && v.candidate != f.Peer }
+	if last.candidate != f.Peer || !slices.ContainsFunc(n.interrupted, torn) {
+		return ""
+	}
+	return fmt.Sprintf("%v crashed while it was voting in term %d, and repeats its vote for %v from term %d",
+		f.Node, f.Term, f.Peer, last.term)
+}

@@ -1,0 +1,248 @@
+package library
+
+import (
+	"cmp"
+	"slices"
+
+	"raftsim/internal/failure"
+	"raftsim/internal/wire"
+	"raftsim/raft"
+)
+
+// Witness keeps the facts of one run that tell a library's bugs from an application's. It needs replies that are paired
+// with their requests. A nil *Witness ignores all calls.
+type Witness struct {
+	library *Library
+	// nodes is indexed by ID. now counts the messages, and so orders them.
+	nodes       []node
+	now         uint64
+	lateCommits []lateCommit
+}
+
+// lateCommit is a commit index that a node announced in a term after it had entries of a later one. before is the
+// highest index that it had announced until then.
+type lateCommit struct {
+	node                       raft.NodeID
+	term, later, before, index int64
+}
+
+type node struct {
+	// acknowledged is the last entry that it accepted in an append, and acknowledgedIn the term of that append.
+	acknowledged, acknowledgedIn int64
+	// votes lists the votes that it has granted, and interrupted the requests that a crash left unanswered.
+	votes, interrupted []vote
+	boot
+}
+
+// boot holds the facts since a node's latest start.
+type boot struct {
+	terms map[int64]*term
+	// latest is the highest term in which it has sent or received entries, and campaign that of its last vote request.
+	latest, campaign int64
+	// unanswered lists the vote requests that it is handling. polled is when it last sent a pre-vote request.
+	unanswered []vote
+	polled     uint64
+	// snapshot is the last one that it has installed, unless it has accepted an append since. older is the last one that
+	// ended before an entry that it had acknowledged.
+	snapshot, older snapshot
+	// rejectedFirst counts its rejections of appends that begin at index 1, since it last accepted one.
+	rejectedFirst int
+	// candidate is set from its request for votes until a leader's append or heartbeat, and end is the end of its log in
+	// that request. misled is set if a snapshot came in between. refusals then counts the eligible rivals it rejects.
+	candidate, misled bool
+	end               [2]int64
+	refusals          int
+}
+
+type vote struct {
+	term      int64
+	candidate raft.NodeID
+}
+
+// term is a node's part in a term.
+type term struct {
+	// entering lasts from the first sign of the term until the node's first message in it, and heartbeats from the
+	// arrival of the first heartbeat until it has accepted the last.
+	entering, heartbeats interval
+	led                  bool
+	commit               int64
+}
+
+// interval is empty if from is 0, and has not ended if to is 0.
+type interval struct{ from, to uint64 }
+
+func (a interval) overlaps(b interval) bool {
+	return a.from > 0 && b.from > 0 && (a.to == 0 || b.from < a.to) && (b.to == 0 || a.from < b.to)
+}
+
+type snapshot struct {
+	// acknowledged is the node's last acknowledged entry before it. matches is set if that log had its last entry.
+	index, acknowledged int64
+	matches             bool
+	// rejections counts the rejected appends that follow index, and last is the node's last index in the latest.
+	rejections int
+	last       int64
+}
+
+// NewWitness returns a witness for a run of a number of nodes, or nil if the library is nil or has no known bugs.
+func (l *Library) NewWitness(nodes int) *Witness {
+	if l == nil || len(l.bugs) == 0 {
+		return nil
+	}
+	return &Witness{library: l, nodes: make([]node, nodes+1)}
+}
+
+// Match returns the ID of the known bug that a failure is, with the evidence, or "" if the run shows none.
+func (w *Witness) Match(check, code string, f *failure.Fields) (id, evidence string) {
+	if w == nil || f.RaftGroup != "" {
+		return "", ""
+	}
+	for _, b := range w.library.bugs {
+		if text := b.shows(w, check+"/"+code, f); text != "" {
+			return b.ID, text
+		}
+	}
+	return "", ""
+}
+
+// node returns an empty record for an ID that is not a node's.
+func (w *Witness) node(id raft.NodeID) *node {
+	if id == raft.None || int(id) >= len(w.nodes) {
+		return &node{}
+	}
+	return &w.nodes[id]
+}
+
+func (w *Witness) ids() (ids []raft.NodeID) {
+	for id := 1; id < len(w.nodes); id++ {
+		ids = append(ids, raft.NodeID(id))
+	}
+	return ids
+}
+
+func (n *node) term(number int64) *term {
+	if n.terms == nil {
+		n.terms = map[int64]*term{}
+	}
+	if n.terms[number] == nil {
+		n.terms[number] = &term{}
+	}
+	return n.terms[number]
+}
+
+// Restarted records that a node's process has ended.
+func (w *Witness) Restarted(id raft.NodeID) {
+	if w != nil {
+		n := w.node(id)
+		n.interrupted, n.boot = append(n.interrupted, n.unanswered...), boot{}
+	}
+}
+
+// Delivered records the arrival of a message.
+func (w *Witness) Delivered(m *wire.Message) {
+	if w == nil || m.Kind == wire.PreVote {
+		return
+	}
+	w.now++
+	n := w.node(m.To)
+	t := n.term(m.Term)
+	if m.Kind != wire.PreVoteReply || !m.OK {
+		t.entering.from = cmp.Or(t.entering.from, w.now)
+	}
+	switch m.Kind {
+	case wire.Vote:
+		n.unanswered = append(n.unanswered, vote{m.Term, m.From})
+	case wire.Heartbeat:
+		t.heartbeats.from = cmp.Or(t.heartbeats.from, w.now)
+	case wire.Append:
+		n.latest = max(n.latest, m.Term)
+	case wire.Snapshot:
+		n.latest, n.misled = max(n.latest, m.Term), n.candidate
+		if m.Index < n.acknowledged {
+			n.older = snapshot{index: m.Index, acknowledged: n.acknowledged}
+		}
+	}
+}
+
+// Sent records a message that a node has written.
+func (w *Witness) Sent(m *wire.Message) {
+	if w == nil {
+		return
+	}
+	w.now++
+	n := w.node(m.From)
+	if m.Kind == wire.Vote || m.Kind == wire.PreVote {
+		n.candidate, n.end = true, [2]int64{m.LogTerm, m.Index}
+	}
+	if m.Kind == wire.PreVote {
+		n.polled = w.now
+		return
+	}
+	if m.Request != nil {
+		n.replied(m, w.now)
+	}
+	if m.Kind == wire.PreVoteReply {
+		return
+	}
+	t := n.term(m.Term)
+	if t.entering.to == 0 { // a node's own election begins after its pre-votes, if it asks for any
+		t.entering = interval{cmp.Or(t.entering.from, n.polled, 1), w.now}
+	}
+	switch {
+	case m.Kind == wire.Vote:
+		n.campaign, n.votes = m.Term, append(n.votes, vote{m.Term, m.From})
+	case !m.Kind.FromLeader():
+	case n.latest <= m.Term:
+		n.latest, t.led, t.commit = m.Term, true, max(t.commit, m.Commit)
+		n.candidate, n.misled, n.refusals = false, false, 0
+	case t.led && m.Commit > t.commit:
+		w.lateCommits = append(w.lateCommits, lateCommit{m.From, m.Term, n.latest, t.commit, m.Commit})
+		t.commit = m.Commit
+	}
+}
+
+// replied records the outcome of a request to the node.
+func (n *node) replied(m *wire.Message, now uint64) {
+	q := m.Request
+	current := m.Term <= q.Term
+	if current && (q.Kind == wire.Append || q.Kind == wire.Heartbeat) {
+		n.candidate, n.misled, n.refusals = false, false, 0
+	}
+	switch q.Kind {
+	case wire.Vote, wire.PreVote:
+		request := vote{q.Term, q.From}
+		n.unanswered = slices.DeleteFunc(n.unanswered, func(v vote) bool { return v == request })
+		if m.OK && q.Kind == wire.Vote {
+			n.votes = append(n.votes, request)
+		}
+		if n.misled && !m.OK && current && slices.Compare([]int64{q.LogTerm, q.Index}, n.end[:]) >= 0 {
+			n.refusals++
+		}
+	case wire.Heartbeat:
+		if t := n.term(q.Term); m.OK || t.heartbeats.to == 0 {
+			t.heartbeats.to = now
+		}
+	case wire.Snapshot:
+		if m.OK && q.Index != n.snapshot.index {
+			n.snapshot = snapshot{index: q.Index, matches: n.acknowledged >= q.Index && n.acknowledgedIn >= q.LogTerm}
+		}
+	case wire.Append:
+		n.appended(m, current)
+	}
+}
+
+func (n *node) appended(m *wire.Message, current bool) {
+	switch q := m.Request; {
+	case m.OK:
+		if q.Term > n.acknowledgedIn || q.End() > n.acknowledged {
+			n.acknowledged, n.acknowledgedIn = q.End(), q.Term
+		}
+		n.snapshot, n.rejectedFirst = snapshot{}, 0
+	case !current:
+	case q.Index == 0 && 0 < m.LastIndex && m.LastIndex <= n.acknowledged:
+		n.rejectedFirst++
+	case q.Index > 0 && q.Index == n.snapshot.index:
+		n.snapshot.rejections++
+		n.snapshot.last = m.LastIndex
+	}
+}
