@@ -42,6 +42,8 @@ type Config struct {
 	// [sim.Hooks].Exited.
 	Continues func(*Finding) bool
 	Exited    func(*sim.Failure) bool
+	// Canceled, if set, reports whether the run has been canceled, and then stops it.
+	Canceled func() bool
 	// Joining reports whether a join is pending. Calm reports whether no network or clock fault is active.
 	Joining, Calm func() bool
 }

@@ -132,10 +132,13 @@ func (ww *wireWatch) Off(reason string) {
 	}
 	ww.off = reason
 	ww.w.Note("the wire checks end: %s", reason)
-	if ww.check.Dialect.Required {
+	if ww.check.Dialect.Required && !ww.Interrupted() {
 		ww.w.Fault(reason)
 	}
 }
+
+// Interrupted implements [wire.Interruptible].
+func (ww *wireWatch) Interrupted() bool { return ww.w.Canceled != nil && ww.w.Canceled() }
 
 // erased records that a node has lost its disk, or some of its writes, through a fault that Raft does not survive.
 func (w *Watch) erased(id raft.NodeID) {

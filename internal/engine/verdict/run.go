@@ -201,7 +201,7 @@ func (r *Run) build() error {
 			Invariants: r.invariants(), Without: o.Without, Blind: o.Blind, Log: o.Log, Abstract: o.Abstract, Thorough: o.Thorough, Followed: r.expect.led,
 			Promises:  o.Subject.Capabilities().Has(capability.Reference) && o.Boot == nil && o.Advance == nil,
 			Subject:   r.otherRaft(),
-			Continues: r.continuation.continues, Exited: r.continuation.exited,
+			Continues: r.continuation.continues, Exited: r.continuation.exited, Canceled: r.pollCanceled,
 		},
 	})
 	if err != nil {
@@ -214,7 +214,7 @@ func (r *Run) build() error {
 		r.expect.init(r)
 	}
 	if o.Canceled != nil {
-		r.play.World.OnProgress(r.pollCanceled)
+		r.play.World.OnProgress(func() { r.pollCanceled() })
 	}
 	if o.Start != nil {
 		o.Start(r.play.World)
@@ -353,11 +353,13 @@ func (r *Run) advance(t time.Duration) {
 	}
 }
 
-func (r *Run) pollCanceled() {
-	if r.opts.Canceled() != nil {
+// pollCanceled stops a run that has been canceled, and reports whether it has.
+func (r *Run) pollCanceled() bool {
+	if r.opts.Canceled != nil && r.play != nil && r.opts.Canceled() != nil {
 		r.brokenOff, r.canceled = true, true
 		r.play.World.Stop()
 	}
+	return r.canceled
 }
 
 // over says whether something ended the run.

@@ -13,7 +13,7 @@ import (
 	"raftsim/internal/util/printable"
 	"raftsim/internal/wire"
 	"raftsim/internal/wire/record"
-	"raftsim/internal/wire/scripted"
+	"raftsim/raft"
 )
 
 // CaptureOptions bound the output of [Capture].
@@ -43,7 +43,7 @@ func Capture(ctx context.Context, name string, out io.Writer, o CaptureOptions) 
 	defer d.world.Close()
 	c := &capture{CaptureOptions: o, trial: d, streams: map[kernel.Stream]*capturedStream{}}
 	d.decoder.capture, d.decoder.lenient = c, true
-	d.decoder.scripts = scripted.NewRun(s.decoders, func(line string) { c.printf("print: %s\n", printable.Line(line)) })
+	d.decoder.scripts = s.newScripts(ctx, func(line string) { c.printf("print: %s\n", printable.Line(line)) })
 	d.within(o.Duration, func() bool { return c.Count <= 0 })
 	c.finish()
 	_, err = io.WriteString(out, c.text.String())
@@ -120,6 +120,7 @@ func (c *capture) failed(out kernel.Stream, err error) {
 // finish shows the bytes that have given no record, which a decoder may still be waiting to complete, and then the
 // fields that were recognized or are missing.
 func (c *capture) finish() {
+	c.trial.decoder.abandonReadBy(raft.None)
 	for _, out := range c.order {
 		if s := c.streams[out]; len(s.pending) > 0 {
 			lines := []string{"no record by the end of the run"}

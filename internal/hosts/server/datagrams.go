@@ -17,6 +17,7 @@ const firstEphemeralPort = 32768
 
 // SentDatagram implements [netstack.DatagramTap]. The note is the list of Raft's messages in the datagram.
 func (d *decoder) SentDatagram(p *kernel.Packet) any {
+	d.retryWaiting()
 	link := mapping.Link{From: d.layout.NodeAt(p.From.Addr()), To: d.layout.NodeAt(p.To.Addr())}
 	if d.off || link.From == link.To || link.To == raft.None {
 		return nil

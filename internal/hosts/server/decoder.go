@@ -1,6 +1,7 @@
 package server
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -46,6 +47,8 @@ type decoder struct {
 	// connections is keyed by the stream of the side that dialed.
 	connections map[kernel.Stream]*connection
 	lastID      uint64
+	// waiting lists the connections whose records wait for a TLS secret.
+	waiting []*connection
 	// datagramPorts holds the UDP ports to which Raft's requests have been sent.
 	datagramPorts []uint16
 	// off is set once a message may have been missed.
@@ -62,16 +65,30 @@ type decoder struct {
 
 type connection struct {
 	id      uint64
+	dialed  kernel.Stream
 	framer  *framing.Conn
 	streams [2]stream // by direction
 	closed  int
 	calls   openCalls
+	late    lateSecret
+}
+
+func (c *connection) compare(other *connection) int { return cmp.Compare(c.id, other.id) }
+
+func (c *connection) stream(dir framing.Direction) kernel.Stream {
+	if dir == framing.FromClient {
+		return c.dialed
+	}
+	return c.dialed.Reverse()
 }
 
 // stream holds the messages that have been written but not delivered, in order.
 type stream struct {
-	inFlight           []span
-	decoded, delivered int64
+	inFlight []span
+	// These are the offsets up to which the bytes have been written, decoded, delivered and read.
+	written, decoded, delivered, read int64
+	// For unconsumed and stalls, see [connection.checkStall].
+	unconsumed, stalls int
 }
 
 // span is a message and its offsets in the stream.
@@ -100,9 +117,10 @@ func (d *decoder) Opened(out kernel.Stream) {
 	from, to := d.layout.NodeAt(out.From.Addr()), d.layout.NodeAt(out.To.Addr())
 	if out.Dialed && !d.off && from != to && to != raft.None {
 		d.lastID++
-		d.connections[out] = &connection{id: d.lastID, framer: framing.NewConn(d.schema)}
-		d.connections[out].framer.Offer(d.scripts.Protocols(from, to, out.To.Port()))
-		d.connections[out].framer.Decrypt(d.keyLog.forConnection(out))
+		c := &connection{id: d.lastID, dialed: out, framer: framing.NewConn(d.schema)}
+		d.connections[out] = c
+		c.framer.Offer(d.scripts.Protocols(from, to, out.To.Port()))
+		d.keyLog.configure(c.framer, out)
 		if d.opened != nil {
 			d.opened(from, to, out.To)
 		}
@@ -111,37 +129,66 @@ func (d *decoder) Opened(out kernel.Stream) {
 
 // Wrote implements [kernel.Tap].
 func (d *decoder) Wrote(out kernel.Stream, data []byte) {
+	d.retryWaiting()
 	c, dir := d.lookup(out)
 	d.capture.wrote(out, data, c != nil && !c.framer.Failed())
-	if c != nil {
-		records, err := c.framer.Feed(dir, data)
-		d.report(out, records, err)
+	if c == nil {
+		return
+	}
+	records, err := c.framer.Feed(dir, data)
+	if len(records) > 0 {
+		d.abandonReadBy(d.link(c, dir).From)
+	}
+	d.report(c, dir, records, err)
+	if err := c.checkStall(dir, len(data)); err != nil && !d.off {
+		d.report(c, dir, nil, err)
+	}
+	if d.connections[c.dialed] != nil {
+		d.noteWaiting(c)
 	}
 }
 
 // Closed implements [kernel.Tap].
 func (d *decoder) Closed(out kernel.Stream) {
+	d.retryWaiting()
 	c, dir := d.lookup(out)
 	if c == nil {
 		return
 	}
 	if !d.powerless {
 		records, err := c.framer.Close(dir)
-		d.report(out, records, err)
+		d.report(c, dir, records, err)
 	}
-	if c.closed++; c.closed == len(c.streams) {
-		delete(d.connections, dialed(out))
-		d.mapper.Forget(c.id)
+	c.closed++
+	d.releaseIfClosed(c)
+}
+
+func (d *decoder) releaseIfClosed(c *connection) {
+	if c.closed == len(c.streams) && !slices.Contains(d.waiting, c) {
+		d.drop(c)
+	}
+}
+
+// drop stops decoding a connection.
+func (d *decoder) drop(c *connection) {
+	delete(d.connections, c.dialed)
+	d.waiting = slices.DeleteFunc(d.waiting, func(other *connection) bool { return other == c })
+	d.mapper.Forget(c.id)
+}
+
+func (d *decoder) link(c *connection, dir framing.Direction) mapping.Link {
+	out := c.stream(dir)
+	return mapping.Link{
+		Conn: c.id, From: d.layout.NodeAt(out.From.Addr()), To: d.layout.NodeAt(out.To.Addr()), Port: c.dialed.To.Port(),
 	}
 }
 
 // report passes on the messages in the records that a write has completed.
-func (d *decoder) report(out kernel.Stream, records []record.Record, err error) {
-	c, dir := d.lookup(out)
-	s := &c.streams[dir]
-	link := mapping.Link{Conn: c.id, From: d.layout.NodeAt(out.From.Addr()), To: d.layout.NodeAt(out.To.Addr())}
-	address := dialed(out).To
-	link.Port = address.Port()
+func (d *decoder) report(c *connection, dir framing.Direction, records []record.Record, err error) {
+	if d.off {
+		return
+	}
+	s, out, link, address := &c.streams[dir], c.stream(dir), d.link(c, dir), c.dialed.To
 	for i := range records {
 		r := &records[i]
 		if r.Outdated != "" && d.outdated != nil {
@@ -172,13 +219,14 @@ func (d *decoder) report(out kernel.Stream, records []record.Record, err error) 
 	}
 	d.capture.failed(out, err)
 	d.deliver(s) // a response that ends with its connection may have arrived already
-	if err != nil && !(errors.Is(err, framing.ErrUnknownProtocol) && d.foreign(dialed(out).To.Port(), err)) {
+	if err != nil && !(errors.Is(err, framing.ErrUnknownProtocol) && d.foreign(link.Port, err)) {
 		d.turnOff(link, err)
 	}
 }
 
 // Delivered implements [kernel.Tap].
 func (d *decoder) Delivered(in kernel.Stream, end int64) {
+	d.retryWaiting()
 	if c, dir := d.lookup(in); c != nil {
 		c.streams[dir].delivered = end
 		d.deliver(&c.streams[dir])
@@ -186,7 +234,14 @@ func (d *decoder) Delivered(in kernel.Stream, end int64) {
 }
 
 // Read implements [kernel.Tap]. A message counts from its delivery, which is never later.
-func (*decoder) Read(kernel.Stream, int64) {}
+func (d *decoder) Read(in kernel.Stream, end int64) {
+	if len(d.waiting) == 0 {
+		return
+	}
+	if c, dir := d.lookup(in); c != nil {
+		c.streams[dir].read = end
+	}
+}
 
 func (d *decoder) deliver(s *stream) {
 	n := 0
@@ -200,9 +255,10 @@ func (d *decoder) turnOff(link mapping.Link, err error) {
 	if d.lenient {
 		// determinism: the predicate has no state
 		maps.DeleteFunc(d.connections, func(_ kernel.Stream, c *connection) bool { return c.id == link.Conn })
+		d.waiting = slices.DeleteFunc(d.waiting, func(c *connection) bool { return c.id == link.Conn })
 		return
 	}
-	d.off = true
+	d.off, d.waiting = true, nil
 	clear(d.connections)
 	d.observer.Off(fmt.Sprintf("the bytes from %v to %v do not decode: %v", link.From, link.To, err))
 }

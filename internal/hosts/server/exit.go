@@ -98,6 +98,7 @@ func (n *node) forgetState() {
 	n.noteParticipation()
 	n.logged.role, n.servedSinceStart = raft.Follower, false
 	if d := n.cluster.decoder; d != nil {
+		d.stopping(n.id)
 		d.states[n.id] = state{}
 		n.cluster.tap.Restarted(n.id)
 	}

@@ -41,9 +41,11 @@ func (s *server) newDecoder(nodes int) (*decoder, *wire.Tap) {
 	dialect.Joins = dialect.Joins || s.file.Voters > 0 && nodes > s.file.Voters // the initial voters are then unknown, too
 	dialect.Joins = dialect.Joins || s.found.Groups.PartialPrimary
 	tap := wire.NewTap(&dialect)
+	scripts := scripted.NewRun(s.desc.decoders, nil)
+	scripts.InterruptWhen(tap.Interrupted)
 	return &decoder{
 		layout: s.file.Layout, schema: s.schema, mapper: p.Learned.NewMapper(s.mappingOptions()), observer: tap,
-		scripts:     scripted.NewRun(s.desc.decoders, nil),
+		scripts:     scripts,
 		keyLog:      newKeyLog(p.TLS),
 		connections: map[kernel.Stream]*connection{},
 		foreign:     func(port uint16, _ error) bool { return slices.Contains(p.Foreign, port) },
@@ -67,7 +69,7 @@ func (d *trial) listen() {
 	d.decoder = &decoder{
 		layout: d.file.Layout, schema: d.server.schema, mapper: mapping.New(d.server.mappingOptions()), observer: d,
 		connections: map[kernel.Stream]*connection{},
-		scripts:     scripted.NewRun(d.server.desc.decoders, nil),
+		scripts:     d.server.desc.newScripts(d.ctx, nil),
 		keyLog:      newKeyLog(true),
 		counted:     d.countGroups(),
 		foreign: func(port uint16, err error) bool {
@@ -153,6 +155,9 @@ func (u *trial) learn() error {
 	} else {
 		u.noteAssumedTimeout()
 	}
+	if err := (requestedDecoding{u}).verify(); err != nil {
+		return err
+	}
 	if err := u.undecoded(); err != nil {
 		u.found.WireOff = err.Error()
 		if !u.file.Wire.None {
@@ -182,6 +187,7 @@ func (s *server) override(d *wire.Dialect) {
 	if whole := s.file.Wire.WholeLog; whole != nil {
 		d.WholeLog, d.Untested = *whole, d.Untested&^wire.SendsWholeLog
 	}
+	d.Required = s.file.Wire.Required()
 	d.Volatile = slices.ContainsFunc(s.file.SkipFaults, func(t serverfile.Text) bool {
 		return subject.Fault(t.Text) == subject.FaultCrash
 	})

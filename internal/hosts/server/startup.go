@@ -37,6 +37,9 @@ func (u *trial) start() error {
 	timing := u.file.Timing()
 	deadline := 30*time.Second + timing.Startup + 4*timing.ElectionMax
 	for u.runFor(startupPoll) {
+		if err := (requestedDecoding{u}).failure(); err != nil {
+			return err
+		}
 		u.learnMissing()
 		n := u.suspect()
 		problem := u.diagnose(n)
@@ -174,5 +177,5 @@ func (u *trial) finish() error {
 	if u.ctx.Err() != nil {
 		return u.interrupted()
 	}
-	return nil
+	return requestedDecoding{u}.failure()
 }

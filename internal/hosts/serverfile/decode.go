@@ -341,7 +341,14 @@ func compile(pattern string) (*regexp.Regexp, error) {
 }
 
 func parseDate(text string) (Date, error) {
-	for _, layout := range []string{time.DateOnly, time.RFC3339} {
+	// These are the forms of a YAML timestamp. One without a zone is in UTC.
+	layouts := []string{"2006-1-2"}
+	for _, separator := range []string{"T", "t", " "} {
+		for _, zone := range []string{"", "Z07:00", " Z07:00", "Z07", " Z07"} {
+			layouts = append(layouts, "2006-1-2"+separator+"15:04:05"+zone)
+		}
+	}
+	for _, layout := range layouts {
 		if t, err := time.Parse(layout, text); err == nil && t.Year() >= 2000 && t.Year() < 2100 {
 			return Date{t}, nil
 		}

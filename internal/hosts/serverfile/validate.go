@@ -127,6 +127,10 @@ func (v validator) wire(w *Wire) {
 			v.errorf(f.Position, "%v", err)
 		}
 	}
+	v.besidePaths(&w.Decoder)
+	for i := range w.Proto {
+		v.besidePaths(&w.Proto[i])
+	}
 	if w.KeyLog != nil {
 		v.templates(peerVars+" dir", *w.KeyLog)
 	}

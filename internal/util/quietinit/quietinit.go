@@ -1,5 +1,5 @@
-// Package quietinit drops the warning that Starlark logs, while it is initialized, if it cannot reserve 4 GiB of address
-// space. Starlark works without that space, and the line would precede the output of every command under ulimit -v.
+// Package quietinit drops the warning that Starlark logs, while it is initialized, if it cannot reserve 4 GiB of
+// address space. Starlark works without it, and the line would precede the output of every command under ulimit -v.
 //
 // Go initializes the packages whose imports are ready in the order of their paths. This package imports less than
 // Starlark does, and so comes first. A test in package scripted checks that order.

@@ -13,8 +13,8 @@ import (
 // isZeroText reports whether a value of `is` is one that an encoder may omit.
 func isZeroText(text string) bool { return text == "0" || fold(text) == "false" }
 
-// bySubset returns the kind of a request that lacks the fields which its shape needs, or 0. Its fields must all be among
-// those of one kind that has been seen under the same label, and not among those of any other kind.
+// bySubset returns the kind of a request that lacks the fields which its shape needs, or 0. Its fields must all be
+// among those of one kind that has been seen under the same label, and not among those of any other kind.
 func (m *Mapper) bySubset(r *record.Record, all fields, label string) wire.Kind {
 	if r.Reply || all.find(m.names[term], isInteger) == nil {
 		return 0

@@ -15,12 +15,14 @@ import (
 type Run struct {
 	decoders []*Decoder
 	clusters []*starlark.Dict
-	budget   *budget
+	// used marks the decoders that have been given a connection.
+	used   []bool
+	budget *budget
 }
 
 // NewRun returns the state for a simulation. print receives the output of the decoders, and may be nil.
 func NewRun(decoders []*Decoder, print func(line string)) *Run {
-	r := &Run{decoders: decoders, budget: newBudget(print)}
+	r := &Run{decoders: decoders, used: make([]bool, len(decoders)), budget: newBudget(print)}
 	for range decoders {
 		r.clusters = append(r.clusters, new(starlark.Dict))
 	}
@@ -29,6 +31,9 @@ func NewRun(decoders []*Decoder, print func(line string)) *Run {
 
 // InterruptWhen makes a call of a decoder fail soon after the function has begun to return true.
 func (r *Run) InterruptWhen(interrupted func() bool) { r.budget.interrupted = interrupted }
+
+// Used reports whether the decoder with the index has been given a connection.
+func (r *Run) Used(decoder int) bool { return r.used[decoder] }
 
 // Protocols returns the decoders for a new connection from a client to a server's port.
 func (r *Run) Protocols(client, server raft.NodeID, port uint16) []framing.Custom {
@@ -46,7 +51,10 @@ func (r *Run) Protocols(client, server raft.NodeID, port uint16) []framing.Custo
 		}
 		p := &all[i]
 		p.Prefixes = d.prefixes
-		p.Decode = func(dir framing.Direction, b []byte) (int, []record.Record, error) { return r.step(d, side(dir), b) }
+		p.Decode = func(dir framing.Direction, b []byte) (int, []record.Record, error) {
+			r.used[i] = true
+			return r.step(d, side(dir), b)
+		}
 		p.Waiting = func(dir framing.Direction) string { return side(dir).waiting(d.file) }
 		if d.detect != nil {
 			p.Detect = func(b []byte) (accepted, decided bool, err error) {

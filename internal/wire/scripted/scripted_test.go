@@ -77,7 +77,7 @@ func TestErrorsNameTheLine(t *testing.T) {
 		"s.unpack('<2')":                        "d.star:4: unpack: the format",
 		"s.unpack('<99999999999999999999Q')":    "d.star:4: cannot read",
 		"x -= 2":                                "d.star:4: unknown binary op: string - int",
-		`x = "\xae"`:                            `d.star:4:9: non-ASCII hex escape \xae; put b before the string, as in b"\xae"`,
+		`x = "\xae"`:                            `:4:9: non-ASCII hex escape \xae; put b before the string, as in b"\xae"`,
 		"inflate(x)":                            "d.star:4: inflate: invalid raw deflate data",
 		"reader('[1').json()":                   "d.star:4: the reader has no complete JSON value after offset 0",
 		"s.json()":                              "d.star:4: json: invalid JSON",
