@@ -22,6 +22,8 @@ func declaredOperations(c *serverfile.Client) capability.Capability {
 	return capability.Writes | capability.Reads | capability.CAS | optionalOperations(c)
 }
 
+const decodeRemedy = "see the bytes with `raftsim wire SERVER-FILE`, and describe them under wire in that file"
+
 // capabilities returns what the server file and the start-up check have shown to be possible.
 func (s *server) capabilities() *capability.Set {
 	c := &capability.Set{Have: capability.Native | capability.Sizes | s.found.Operations, MaxVoters: s.file.Voters}
@@ -54,7 +56,11 @@ func (s *server) capabilities() *capability.Set {
 	if s.found.Protocol != nil {
 		return new(c.WithWire(s.found.Protocol.Dialect))
 	}
-	gap := capability.Gap{Reason: "messages are not decoded: " + s.found.WireOff}
+	gap := capability.Gap{Reason: "messages are not decoded: " + s.found.WireOff, Remedy: decodeRemedy}
+	if s.file.Wire.None {
+		gap.Remedy = "remove wire: none"
+	}
+	c.Hints = append(c.Hints, capability.Hint{For: capability.RPCs, Gap: gap})
 	c.Hints = append(c.Hints, capability.Hint{For: capability.Wire, Gap: gap})
 	return new(c.WithWire(&wire.Dialect{}))
 }
