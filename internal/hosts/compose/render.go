@@ -91,9 +91,6 @@ func (p *Project) finish(plan Plan, file, extension mapping, origins map[string]
 	yield(nodes, extension)
 	hoist(file, nodes)
 	merge(file, extension)
-	if file["client"] == noClient {
-		delete(file, "client")
-	}
 	var text bytes.Buffer
 	encoder := yaml.NewEncoder(&text)
 	encoder.SetIndent(2)

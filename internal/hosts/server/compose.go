@@ -168,7 +168,7 @@ func (d *derivation) survey(ctx context.Context) error {
 	}
 	routes := &serverclient.Routes{}
 	if !p.Sets("client") {
-		routes = s.findRoutes(p)
+		routes = s.projectRoutes(p)
 	}
 	entry := runcache.Open[surveyResult]("survey", s.programs.Identity(), p.Identity(), fmt.Sprint(*routes))
 	if found, ok := entry.Load(); ok {
@@ -235,6 +235,8 @@ func (d *derivation) plan() (compose.Plan, error) {
 		if plan.Settings["client"], err = d.found.clientSetting(); err != nil {
 			return plan, err
 		}
+	} else if !d.project.HasWorkload() {
+		plan.Settings["client"] = "none" // the survey has looked for one
 	}
 	return plan, nil
 }
@@ -244,7 +246,11 @@ func (d *derivation) load(ctx context.Context, text []byte) (*description, error
 	if err != nil {
 		return nil, err
 	}
-	return prepare(ctx, name, file, text, d.project.Dir(), nil)
+	s, err := prepare(ctx, name, file, text, d.project.Dir(), nil)
+	if err == nil {
+		s.sourceDirs = d.project.SourceDirs()
+	}
+	return s, err
 }
 
 func (d *derivation) open(ctx context.Context) (*subject.Subject, []string, error) {
@@ -324,8 +330,10 @@ func (d *derivation) describeUnused() string {
 
 func (r *surveyResult) describeClient() string {
 	client, err := r.clientSetting()
-	const none = "no request was found that appends an entry, so replication is not tested under load; "
+	none := noWriteNote(r.Problem)
 	switch {
+	case err != nil && slices.Contains(r.Notes, logGrowsNote):
+		return "no write is looked for; to check the answers to clients, add a client under x-raftsim"
 	case err != nil && r.Template != "":
 		return none + "complete this, and pass it as a second --compose file:\n    " +
 			strings.ReplaceAll(r.Template, "\n", "\n    ")
@@ -336,15 +344,7 @@ func (r *surveyResult) describeClient() string {
 	case client["nats"] != nil:
 		return "client: a JetStream stream"
 	}
-	for _, protocol := range []string{"grpc", "http"} {
-		if spec, ok := client[protocol].(map[string]any); ok {
-			write, _ := spec["write"].(map[string]any)
-			path := strings.TrimPrefix(fmt.Sprint(cmp.Or(write["url"], "")), "http://{ip}:{port}")
-			return fmt.Sprintf("client: %s appends an entry; to check reads too, add a client under x-raftsim",
-				strings.TrimSpace(fmt.Sprint(write["method"], " ", path)))
-		}
-	}
-	return "client: raftd's own"
+	return describeWrite(serverclient.NewGuess(client))
 }
 
 // isComposeProject reports whether a path is a compose file, or a directory, which a server file cannot be.

@@ -57,7 +57,8 @@ func TestCompose(t *testing.T) {
 		require.NoError(t, err)
 		require.Subset(t, summary, []string{
 			"nodes: a (n1), b (n2), c (n3)", "other services, which are not crashed: monitor, tester",
-			"client: POST /command appends an entry; to check reads too, add a client under x-raftsim",
+			"client: POST /command appends an entry",
+			"no request was found that reads a key; to check reads too, describe one under client",
 		})
 		text, err := p.ServerFile(t.Context())
 		require.NoError(t, err)

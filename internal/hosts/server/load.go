@@ -36,7 +36,7 @@ func load(ctx context.Context, name string, args []string) (*description, error)
 func prepare(
 	ctx context.Context, name string, file *serverfile.File, src []byte, dir string, args []string,
 ) (_ *description, err error) {
-	s := &description{file: file, args: slices.Clone(args)}
+	s := &description{file: file, args: slices.Clone(args), sourceDirs: []string{dir}}
 	if _, err := native.Probe(); err != nil {
 		return nil, err
 	}

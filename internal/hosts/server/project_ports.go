@@ -37,7 +37,7 @@ func (v *projectSurvey) clientPorts(name string, nodes [][]string) []int {
 // findPorts sets the value of {port} for the nodes whose services do not imply one. Of several ports, it takes the
 // first at which the project's client gets a response.
 func (v *projectSurvey) findPorts(result *surveyResult) error {
-	w := &writeSearch{survey: v, trial: v.trial}
+	w := &writeSearch{trial: v.trial}
 	client := serverclient.NewGuess(v.project.Client())
 	var described []string
 	result.Ports = make([]int, len(result.Nodes))
@@ -50,8 +50,9 @@ func (v *projectSurvey) findPorts(result *surveyResult) error {
 		}
 		ports := v.clientPorts(node[0], result.Nodes)
 		if len(ports) > 1 && client.Protocol() != "" {
+			at := v.trial.cluster.nodes[v.nodeCalled(node[0]).id:]
 			ports = ports[max(0, slices.IndexFunc(ports, func(port int) bool {
-				reply := w.send(v.nodeCalled(node[0]), port, client)
+				reply := w.send(&endpoint{peers: at, ports: []int{port}}, 0, client, "k1")
 				return reply.Raw != nil && !isNoSuchRoute(reply.Raw.Status)
 			})):]
 		}
@@ -61,23 +62,16 @@ func (v *projectSurvey) findPorts(result *surveyResult) error {
 	return nil
 }
 
-// clientTemplate returns a compose file with a client for the user to complete. protocol is that which the nodes answer
-// at the ports, or "".
-func (v *projectSurvey) clientTemplate(mains []string, ports []int, protocol string) string {
+// clientTemplate returns a compose file with a client for the user to complete.
+func (v *projectSurvey) clientTemplate(w *writeSearch, e *endpoint) string {
 	var lines []string
-	port := fmt.Sprint(ports[0])
-	if slices.Min(ports) != slices.Max(ports) {
+	port := fmt.Sprint(e.ports[0])
+	if slices.Min(e.ports) != slices.Max(e.ports) {
 		port, lines = "{port}", []string{"services:"}
-		for i, name := range mains {
-			lines = append(lines, fmt.Sprintf("  %s: {x-raftsim: {port: %d}}", v.project.ServiceOf(name), ports[i]))
+		for i, n := range e.peers {
+			service := v.project.ServiceOf(v.names[n.id-1])
+			lines = append(lines, fmt.Sprintf("  %s: {x-raftsim: {port: %d}}", service, e.ports[i]))
 		}
 	}
-	client := fmt.Sprintf(`{command: [YOUR_CLIENT, "{ip}:%s"]}`, port)
-	switch protocol {
-	case "http":
-		client = `{http: {write: {method: POST, url: "http://{ip}:` + port + `/PATH", body: '{"value": "{value}"}'}}}`
-	case "grpc":
-		client = fmt.Sprintf(`{grpc: {address: "{ip}:%s", write: {method: METHOD, request: {FIELD: "{value}"}}}}`, port)
-	}
-	return strings.Join(append(lines, "x-raftsim:", "  client: "+client), "\n")
+	return strings.Join(append(lines, "x-raftsim:", "  client: "+w.template(e, port)), "\n")
 }

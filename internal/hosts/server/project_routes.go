@@ -25,22 +25,18 @@ func isServerSource(path string) bool {
 		!strings.Contains(name, "test") && !strings.Contains(name, ".pb.") && !strings.Contains(name, "_pb2")
 }
 
-// findRoutes searches the project's source, on this machine and in the images, and the settings of its containers.
-func (s *description) findRoutes(p *compose.Project) *serverclient.Routes {
-	routes, private := &serverclient.Routes{}, p.PrivateValues()
+// findRoutes searches the source on this machine and in the images.
+func (s *description) findRoutes() *serverclient.Routes {
+	routes := &serverclient.Routes{}
 	var files []string
-	for _, dir := range slices.Compact(p.SourceDirs()) {
-		files = append(files, sourcetree.Find(dir, sourcetree.IsOwn, isServerSource)...)
+	for _, dir := range slices.Compact(slices.Clone(s.sourceDirs)) {
+		if dir != "" {
+			files = append(files, sourcetree.Find(dir, sourcetree.IsOwn, isServerSource)...)
+		}
 	}
 	for _, host := range s.file.Layout.Descriptions() {
 		if host.Root != nil {
 			files = append(files, imageFiles(host.Root.Root, []string{workdirOf(host, &host.Program)}, isServerSource)...)
-		}
-		for _, name := range slices.Sorted(maps.Keys(host.Env)) {
-			routes.AddSetting(host.Env[name].Text, private)
-		}
-		for _, word := range host.Command {
-			routes.AddSetting(word.Text, private)
 		}
 	}
 	seen, total := map[string]bool{}, int64(0)
@@ -52,6 +48,23 @@ func (s *description) findRoutes(p *compose.Project) *serverclient.Routes {
 		if text, err := os.ReadFile(file); err == nil {
 			seen[file], total = true, total+info.Size()
 			routes.Scan(string(text))
+			if consult := s.programs.Consulted; consult != nil {
+				consult(file, false)
+			}
+		}
+	}
+	return routes
+}
+
+// projectRoutes searches a project's source, and the settings of its containers.
+func (s *description) projectRoutes(p *compose.Project) *serverclient.Routes {
+	routes, private := s.findRoutes(), p.PrivateValues()
+	for _, host := range s.file.Layout.Descriptions() {
+		for _, name := range slices.Sorted(maps.Keys(host.Env)) {
+			routes.AddSetting(host.Env[name].Text, private)
+		}
+		for _, word := range host.Command {
+			routes.AddSetting(word.Text, private)
 		}
 	}
 	return routes

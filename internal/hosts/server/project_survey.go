@@ -62,6 +62,8 @@ type surveyResult struct {
 	Ports  []int
 	// Template is a client for the user to complete, in case there is no Client or it proves wrong.
 	Template string
+	// Problem describes a request that behaves like a write but cannot be used, or is "".
+	Problem string
 	// Builtin names the built-in server that the nodes run, or is "". Decoded is set if Raft's messages were seen.
 	Builtin string
 	Decoded bool

@@ -70,14 +70,11 @@ func (s *survey) untilSchemaFits(trial func() error) error {
 }
 
 // dropOutdatedProtos applies [findings.OutdatedProtos].
-func (s *server) dropOutdatedProtos() (err error) {
+func (s *server) dropOutdatedProtos() error {
 	for _, path := range s.found.OutdatedProtos {
 		s.schema = s.schema.Without(path)
 	}
-	if s.found.OutdatedProtos != nil && s.file.Client.GRPC != nil {
-		s.methods, err = serverclient.FindMethods(s.file.Client.GRPC, s.schema.Method)
-	}
-	return err
+	return s.findMethods()
 }
 
 // protoNotes tell the user about the files that were passed over.

@@ -52,6 +52,8 @@ type description struct {
 	workloadNotes []string
 	// notes describe the images and mounts to the user.
 	notes []string
+	// sourceDirs may hold the server's source. An element may be "".
+	sourceDirs []string
 	// usesHere is set if hosts with an image need the directory of the server file.
 	usesHere bool
 	// methods are those of the gRPC client.
@@ -82,7 +84,11 @@ func (s *description) with(found findings) (*server, error) {
 		c.file.Localhost.Text = "shared"
 	}
 	c.file.Date.Time = cmp.Or(found.date, c.file.Date.Time)
-	return c, errors.Join(c.addRefusals(), c.dropOutdatedProtos())
+	err := c.dropOutdatedProtos()
+	for _, keys := range found.ClientKeys {
+		err = errors.Join(err, c.addClientKeys(keys))
+	}
+	return c, errors.Join(err, c.addRefusals())
 }
 
 // Open returns the subject for a built-in server ("etcd", "nats" or "raftd") or for the path of a server file. The

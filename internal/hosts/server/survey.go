@@ -17,6 +17,8 @@ import (
 type findings struct {
 	// Operations are those that the client supports.
 	Operations capability.Capability
+	// ClientKeys holds the guesses that have passed their tests, as JSON objects that are added to the client in order.
+	ClientKeys []string
 	// Missing is [serverclient.Interpreter.Missing].
 	Missing string
 	// Refusals are added to client.unknown.
@@ -107,11 +109,15 @@ func (s *survey) checkOnce(ctx context.Context) (findings, error) {
 		entry.Consult(path, listed)
 		certificates.consulted(path)
 	}
-	err = s.checkWithDate(func() error {
+	check := func() error {
 		return s.withEitherLocalhost(ctx, func() error {
 			return s.untilSchemaFits(func() error { return s.checkGroups(ctx) })
 		})
-	}, &certificates)
+	}
+	err = s.checkWithDate(check, &certificates)
+	if err == nil && !s.found.CutShort {
+		err = s.completeClient(ctx, check)
+	}
 	s.desc.programs.Consulted = nil
 	if s.found.SharedLocalhost {
 		s.found.notef(sharedLocalhostNote)

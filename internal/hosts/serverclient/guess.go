@@ -32,27 +32,78 @@ func (g *Guess) JSON() string {
 	if g.unknown != nil {
 		client["unknown"] = g.unknown
 	}
+	return compactJSON(client)
+}
+
+func compactJSON(value any) string {
 	var text strings.Builder
 	encoder := json.NewEncoder(&text)
 	encoder.SetEscapeHTML(false)
-	if err := encoder.Encode(client); err != nil {
+	if err := encoder.Encode(value); err != nil {
 		panic(err) // the value holds only what JSON can express
 	}
 	return strings.TrimSpace(text.String())
 }
 
+func guessOf(kind string, keys object) *Guess { return &Guess{client: object{kind: keys}} }
+
+// replace returns a copy of the guess in whose strings a text is replaced.
+func (g *Guess) replace(text, by string) *Guess {
+	return g.withText(strings.ReplaceAll(compactJSON(g.client), text, by))
+}
+
+// withText returns a guess whose JSON differs from that of g only within strings.
+func (g *Guess) withText(text string) *Guess {
+	other := &Guess{response: g.response, unknown: slices.Clone(g.unknown)}
+	if err := json.Unmarshal([]byte(text), &other.client); err != nil {
+		panic(err)
+	}
+	return other
+}
+
 // WithNewKeys returns a guess that writes to another key each time, or nil if g does so or has no key.
 func (g *Guess) WithNewKeys() *Guess {
 	const newKey = "{key}-{number}"
-	text := g.JSON()
-	if !strings.Contains(text, "{key}") || strings.Contains(text, newKey) {
+	if text := g.JSON(); !strings.Contains(text, "{key}") || strings.Contains(text, newKey) {
 		return nil
 	}
-	other := &Guess{response: g.response}
-	if err := json.Unmarshal([]byte(strings.ReplaceAll(text, "{key}", newKey)), &other.client); err != nil {
-		panic(err) // only the contents of strings have changed
+	return g.replace("{key}", newKey)
+}
+
+// AtPort returns the guess with a template in place of {port}.
+func (g *Guess) AtPort(port string) *Guess { return g.replace("{port}", port) }
+
+// Incomplete returns the guess as a client whose other operations, including the read, are still to be guessed.
+func (g *Guess) Incomplete() *Guess {
+	other := g.replace("", "")
+	if g.Protocol() != "" && g.client["etcd"] == nil {
+		other.client["guess"] = true
 	}
 	return other
+}
+
+var varying = regexp.MustCompile(`c\{number\}|\{(number|value|key)(\|base64)?\}`)
+
+// Pinned returns guesses in which a constant replaces one of the varying fields, or all but one. An empty field comes
+// first, because it selects the server's default.
+func (g *Guess) Pinned() (pinned []*Guess) {
+	text := compactJSON(g.client)
+	count := len(varying.FindAllString(text, -1))
+	for _, allButOne := range []bool{false, true} {
+		for _, constant := range []string{"", "0", "1"} {
+			for chosen := 0; chosen < count && count > 1 && (count > 2 || !allButOne); chosen++ {
+				field := -1
+				pinned = append(pinned, g.withText(varying.ReplaceAllStringFunc(text, func(match string) string {
+					field++
+					if (field == chosen) == allButOne {
+						return match
+					}
+					return constant
+				})))
+			}
+		}
+	}
+	return pinned
 }
 
 // Family holds the guesses of one protocol, the likeliest first. The guesses of a route differ only in their bodies.
@@ -67,7 +118,13 @@ func GuessWrites(schema *framing.Schema, routes *Routes, protocol record.Protoco
 	case protocol == record.Etcd:
 		return []Family{{{BuiltinClient("etcd")}}}
 	case !ofPeers:
-		return []Family{guessGRPC(schema), guessHTTP(), routes.Family()}
+		// The protocols that the source shows come first, and a line before HTTP, whose empty line may end a simple parser.
+		return slices.Concat(routes.api.rpcFamilies(), routes.api.gobFamilies(),
+			[]Family{guessLines(), guessGRPC(schema), guessHTTP(), routes.Family()})
+	case protocol == record.NetRPC:
+		return append(routes.api.rpcFamilies(), guessHTTP(), routes.Family()) // rpc.HandleHTTP shares its port
+	case protocol == record.Gob:
+		return routes.api.gobFamilies()
 	case protocol == record.GRPC:
 		return []Family{guessGRPC(schema)}
 	case protocol == record.HTTP:
@@ -85,9 +142,9 @@ func BuiltinClient(name string) *Guess {
 // NewGuess returns a guess with the value of a server file's key client.
 func NewGuess(client map[string]any) *Guess { return &Guess{client: client} }
 
-// Protocol returns the guess's key in client, if that is http or grpc, and otherwise "".
+// Protocol returns the guess's key in client, if it spells out its requests, and otherwise "".
 func (g *Guess) Protocol() string {
-	for _, key := range []string{"http", "grpc"} {
+	for _, key := range []string{"http", "grpc", "line", "rpc", "gob"} {
 		if g.client[key] != nil {
 			return key
 		}
@@ -115,6 +172,34 @@ func httpRoute(method, path string, bodies ...string) (route []*Guess) {
 		route = append(route, &Guess{client: object{"http": object{"write": write}}})
 	}
 	return route
+}
+
+// guessLines returns guesses that take any reply for a success, until [Guess.LearnSuccess] knows better.
+func guessLines() (family Family) {
+	for _, line := range append(goCommands(), "WRITE {key} {value}", `{"command": "`+commands()[0]+`"}`,
+		`{"op": "set", "key": "{key}", "value": "{value}"}`, `{"op": "put", "key": "{key}", "value": "{value}"}`,
+		`{"type": "set", "key": "{key}", "value": "{value}"}`, `{"type": "put", "key": "{key}", "value": "{value}"}`,
+	) {
+		family = append(family, []*Guess{guessOf("line", object{"address": address, "write": line, "ok": "^"})})
+	}
+	return family
+}
+
+// notALine matches what servers of HTTP and of binary protocols answer to a line.
+var notALine = regexp.MustCompile(`^(HTTP/|<)|[^\t -~]`)
+
+// Understands reports whether a response is in the guess's protocol.
+func (g *Guess) Understands(r *Response) bool {
+	return r != nil && (g.Protocol() != "line" || !notALine.Match(r.Body))
+}
+
+var firstWord = regexp.MustCompile(`^\s*(\{|[^\s\d]{2,}|\S*)`)
+
+// LearnSuccess makes a guessed line client recognize a success by the first word of one.
+func (g *Guess) LearnSuccess(success *Response) {
+	if keys, ok := g.client["line"].(object); ok {
+		keys["ok"] = "^" + cmp.Or(general(firstWord.FindString(string(success.Body))), "$")
+	}
 }
 
 func guessHTTP() Family {
@@ -150,8 +235,12 @@ func guessHTTP() Family {
 const (
 	writeVerbs = "put set write submit propose command execute operation client request broadcast append add insert " +
 		"store create update apply send"
-	otherWords = "vote entries heartbeat snapshot timeout join leave remove member peer node server leader config " +
-		"learner get read status state health metrics info sync replicate delete clear " + disruptiveWords
+	otherWords = "get read delete remove " + clusterWords
+	// clusterWords rule out every operation of a client.
+	clusterWords = "vote entries heartbeat snapshot timeout join leave member peer node server leader config " +
+		"learner status state health metrics info sync replicate clear " + disruptiveWords
+	// requestWords are parts of the names of types that hold a client's request.
+	requestWords = "request req body payload input command cmd args"
 	// disruptiveWords rule a route out wherever they appear in its path.
 	disruptiveWords = "shutdown stop kill crash suspend pause partition isolate disconnect fail fault chaos reset " +
 		"restart transfer admin debug appendentries requestvote installsnapshot"
@@ -172,18 +261,27 @@ func hasWord[Name ~string](name Name, words string) int {
 	return slices.IndexFunc(strings.Fields(words), func(word string) bool { return slices.Contains(own, word) })
 }
 
-func guessGRPC(schema *framing.Schema) Family {
-	var methods []protoreflect.MethodDescriptor
+// clientMethods returns the unary methods with accepted names that are neither Raft's nor a tool's.
+func clientMethods(schema *framing.Schema, accept func(name string) bool) (methods []protoreflect.MethodDescriptor) {
 	for _, path := range schema.Methods() {
 		m, err := schema.Method(path)
 		if err == nil && !m.IsStreamingClient() && !m.IsStreamingServer() && m.Input().Fields().ByName("term") == nil &&
-			hasWord(m.Name(), otherWords) < 0 && !isToolService(m) {
+			accept(string(m.Name())) && !isToolService(m) {
 			methods = append(methods, m)
 		}
 	}
-	// A method without a verb, such as PlaceBid, has the rank -1, and so comes last.
+	return methods
+}
+
+// compareWrites puts the likelier name of a write first. One without a verb, such as PlaceBid, comes last.
+func compareWrites[Name ~string](a, b Name) int {
+	return cmp.Compare(uint(hasWord(a, writeVerbs)), uint(hasWord(b, writeVerbs)))
+}
+
+func guessGRPC(schema *framing.Schema) Family {
+	methods := clientMethods(schema, func(name string) bool { return hasWord(name, otherWords) < 0 })
 	slices.SortStableFunc(methods, func(a, b protoreflect.MethodDescriptor) int {
-		return cmp.Compare(uint(hasWord(a.Name(), writeVerbs)), uint(hasWord(b.Name(), writeVerbs)))
+		return compareWrites(a.Name(), b.Name())
 	})
 	var family Family
 	for _, m := range methods {
@@ -289,13 +387,17 @@ func textFor(name, command string) string {
 
 var number = regexp.MustCompile(`\d+`)
 
+// general returns a pattern for a text with any numbers.
+func general(text string) string {
+	return number.ReplaceAllLiteralString(regexp.QuoteMeta(text), `\d+`)
+}
+
 // Exclude makes the guess treat a refusal that has the status of a success as an unknown outcome. It reports false if
 // nothing in the refusal tells it from the success.
 func (g *Guess) Exclude(success, refusal *Response) bool {
 	if success == nil || refusal == nil {
 		return false
 	}
-	general := func(text string) string { return number.ReplaceAllLiteralString(regexp.QuoteMeta(text), `\d+`) }
 	var patterns []string
 	var fields map[string]json.RawMessage
 	if json.Unmarshal(refusal.Body, &fields) != nil {
@@ -333,4 +435,23 @@ func (g *Guess) ExcludeOtherOutcomes(success *Response) {
 			g.unknown = append(g.unknown, fmt.Sprintf(`"%s":"(%s)"`, f.TextName(), strings.Join(others, "|")))
 		}
 	}
+}
+
+// Template returns a client for the user to complete, in a protocol that may be unknown.
+func Template(protocol, port string) string {
+	at := `address: "{ip}:` + port + `"`
+	const args = `args: {Key: "{key}", Value: "{value}"}`
+	switch protocol {
+	case "http":
+		return `{http: {write: {method: POST, url: "http://{ip}:` + port + `/PATH", body: '{"value": "{value}"}'}}}`
+	case "grpc":
+		return `{grpc: {` + at + `, write: {method: METHOD, request: {FIELD: "{value}"}}}}`
+	case "line":
+		return `{line: {` + at + `, write: "COMMAND {key} {value}", ok: "^OK"}}`
+	case "rpc":
+		return `{rpc: {` + at + `, write: {method: SERVICE.METHOD, ` + args + `}}}`
+	case "gob":
+		return `{gob: {` + at + `, write: {` + args + `}}}`
+	}
+	return `{command: [YOUR_CLIENT, "{ip}:` + port + `"]}`
 }

@@ -21,6 +21,9 @@ const (
 // Routes collects the possible writes in a project's source. The zero value is empty.
 type Routes struct {
 	routes []route
+	// all also holds the routes that are no writes, and api what the Go files declare.
+	all []route
+	api goAPI
 	// prefixes are paths under which routers are mounted, and bodies the JSON of types that may be requests.
 	prefixes []string
 	bodies   []string
@@ -67,8 +70,12 @@ func (r *Routes) Scan(text string) {
 		if found.method != "" || routingWord.MatchString(before) {
 			found.query, found.body = handlerFields(text[m[1]:end])
 			r.add(found)
+			if hasWord(found.path, clusterWords) < 0 && len(r.all) < maxRoutes {
+				r.all = addOnce(r.all, found)
+			}
 		}
 	}
+	r.api.scan(text)
 	for _, body := range requestTypes(text) {
 		if !slices.Contains(r.bodies, body) {
 			r.bodies = append(r.bodies, body)
@@ -126,19 +133,39 @@ func (r *Routes) add(found route) {
 	}
 }
 
+// mounts returns the paths below which the routes may lie.
+func (r *Routes) mounts() []string {
+	mounts := []string{""}
+	for _, prefix := range r.prefixes[:min(len(r.prefixes), 4)] {
+		mounts = append(mounts, strings.TrimSuffix(prefix, "/"))
+	}
+	return mounts
+}
+
+// LikelyProtocol returns the key of the client that the source suggests for a port that has answered nothing, or "".
+func (r *Routes) LikelyProtocol() string {
+	switch {
+	case r.api.transports != nil:
+		return "rpc"
+	case r.api.readsGob:
+		return "gob"
+	}
+	return ""
+}
+
 // Family returns the guesses for the routes, the likeliest first.
 func (r *Routes) Family() Family {
 	routes := slices.Clone(r.routes)
 	slices.SortStableFunc(routes, func(a, b route) int { return cmp.Compare(a.rank, b.rank) })
 	var family Family
-	for _, prefix := range append([]string{""}, r.prefixes[:min(len(r.prefixes), 4)]...) {
+	for _, prefix := range r.mounts() {
 		for _, found := range routes[:min(len(routes), maxRoutes)] {
 			bodies := slices.Concat([]string{found.body}, r.bodies[:min(len(r.bodies), maxBodies)], usualBodies())
 			bodies = slices.DeleteFunc(bodies, func(body string) bool { return body == "" })
 			if found.method == "GET" {
 				bodies, found.query = []string{""}, cmp.Or(found.query, pairQuery)
 			}
-			for _, path := range fillPath(strings.TrimSuffix(prefix, "/") + found.path) {
+			for _, path := range fillPath(prefix + found.path) {
 				for method := range strings.FieldsSeq(cmp.Or(found.method, "POST PUT")) {
 					route := httpRoute(method, path+found.query, bodies...)
 					if found.query == "" {

@@ -56,7 +56,7 @@ func requestTypes(text string) (bodies []string) {
 			fields = append(fields, sourceField{name: cmp.Or(f[3], f[1]), kind: f[2]})
 		}
 		isRaft := slices.ContainsFunc(fields, func(f sourceField) bool { return hasWord(f.name, "term") >= 0 })
-		if hasWord(name, "request req body payload input command cmd args") >= 0 && hasWord(name, otherWords) < 0 &&
+		if hasWord(name, requestWords) >= 0 && hasWord(name, otherWords) < 0 &&
 			!isRaft && fields != nil {
 			bodies = append(bodies, bodyWith(fields))
 		}

@@ -1,0 +1,281 @@
+package server
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"raftsim/internal/hosts/serverclient"
+	"raftsim/internal/hosts/serverfile"
+	"raftsim/raft"
+	"raftsim/raft/kv"
+)
+
+// This file looks for the operations that a client lacks. A guess must have the right effect, and must not be weaker
+// than the requests that the user has described: the server has made no claim about it.
+
+// Bounds on the guesses for one operation that cost time, because they get no response or have the wrong effect.
+const maxSilent, maxWrong = 3, 12
+
+// extend returns a server whose client also has the guesses, or nil if they are not valid for it.
+func extend(s *server, guesses ...*serverclient.Guess) *server {
+	extended := *s
+	for _, guess := range guesses {
+		if extended.addClientKeys(guess.JSON()) != nil {
+			return nil
+		}
+	}
+	return &extended
+}
+
+// guessRead returns a request that returns the value of a key, and nothing for a missing key. It may return nil.
+func (o *operationTrial) guessRead(routes *serverclient.Routes) *serverclient.Guess {
+	key := o.newKey(kv.Get)
+	value, err := o.put(key)
+	if err != nil || !o.trial.runFor(o.trial.replicationTime()) {
+		return nil
+	}
+	return o.findRead(o.server, serverfile.OpRead, routes, key, &value, func(s *server) error {
+		for _, key := range []string{o.newKey(kv.Get), key} {
+			if value, err = o.put(key); err != nil {
+				return err
+			}
+			if err := o.expect(s, key, value); err != nil {
+				return err
+			}
+		}
+		o.trial.runFor(o.trial.replicationTime())
+		for _, id := range o.followers() {
+			if e := o.call(s, id, kv.Get, key); e.accepted() && e.Result.Value != value {
+				return declined{e} // a refusal that looks like a value, or like a missing key
+			}
+		}
+		return nil
+	})
+}
+
+// findRead returns the first guess for a read or a counter whose response has a key's value, that recognizes a missing
+// key, and that passes a test. The test updates current if it changes the value.
+func (o *operationTrial) findRead(
+	base *server, name serverfile.OperationName, routes *serverclient.Routes, key string, current *string,
+	test func(*server) error,
+) *serverclient.Guess {
+	silent, like, unset := 0, kv.Get, ""
+	if name == serverfile.OpCounter {
+		like, unset = kv.Increment, "0"
+	}
+	for _, guess := range serverclient.GuessOperation(name, &base.file.Client, base.schema, routes) {
+		s := extend(base, guess)
+		if s == nil || silent == maxSilent {
+			continue
+		}
+		e := o.call(s, o.writer, kv.Get, key)
+		if !e.answered() {
+			silent++
+		}
+		if e.Raw == nil {
+			continue
+		}
+		for _, located := range guess.Locate(name, e.Raw, key, *current) {
+			s = extend(base, located)
+			if s == nil {
+				continue
+			}
+			if e := o.call(s, o.writer, kv.Get, o.newKey(like)); e.Raw != nil && located.WithMissing(name, e.Raw) != nil {
+				located = located.WithMissing(name, e.Raw)
+				s = extend(base, located)
+			}
+			if s != nil && o.expect(s, o.newKey(like), unset) == nil && test(s) == nil {
+				return located
+			}
+		}
+	}
+	return nil
+}
+
+// guessOptional returns the guesses that describe an optional operation, or nil.
+func (o *operationTrial) guessOptional(op kv.Op, routes *serverclient.Routes) []*serverclient.Guess {
+	name, key, silent, wrong := serverclient.OperationOf(op), "", 0, 0
+	for _, guess := range serverclient.GuessOperation(name, &o.server.file.Client, o.server.schema, routes) {
+		s := extend(o.server, guess)
+		if s == nil || silent == maxSilent || wrong == maxWrong {
+			continue
+		}
+		if key == "" {
+			key = o.newKey(op)
+			if op != kv.Increment && !o.call(s, o.writer, kv.Put, key).accepted() {
+				return nil
+			}
+		}
+		e := o.call(s, o.writer, op, key)
+		if !e.answered() {
+			silent++
+		}
+		if e.Status != kv.OK {
+			continue
+		}
+		if guesses := o.complete(guess, op, key, routes); guesses != nil {
+			return guesses
+		}
+		key, wrong = "", wrong+1
+	}
+	return nil
+}
+
+// complete tests a request that has just succeeded for a key. It adds the description of a missing key for a delete,
+// and a request that reads the counter if the client's read does not.
+func (o *operationTrial) complete(
+	guess *serverclient.Guess, op kv.Op, key string, routes *serverclient.Routes,
+) []*serverclient.Guess {
+	s := extend(o.server, guess)
+	if o.verify(s, op) == nil {
+		if op == kv.Delete && s.file.Client.Lines == nil { // a line client has one pattern for all operations
+			if e := o.call(s, o.writer, op, key); !e.accepted() && e.Raw != nil {
+				guess = cmp.Or(guess.WithMissing(serverfile.OpDelete, e.Raw), guess)
+			}
+		}
+		return []*serverclient.Guess{guess}
+	}
+	// Three is less likely than one to be in a response by chance.
+	if op != kv.Increment || !o.call(s, o.writer, op, key).accepted() || !o.call(s, o.writer, op, key).accepted() {
+		return nil
+	}
+	o.trial.runFor(o.trial.replicationTime())
+	test := func(s *server) error { return o.verify(s, op) }
+	if counter := o.findRead(s, serverfile.OpCounter, routes, key, new("3"), test); counter != nil {
+		return []*serverclient.Guess{guess, counter}
+	}
+	return nil
+}
+
+// isolatedAnswers is what a node without its peers has answered.
+type isolatedAnswers struct {
+	// follower is set unless messages have shown that the node leads.
+	follower bool
+	// accepted holds the operations that have succeeded, and wrongRead is set if the read has returned another value.
+	accepted  map[serverfile.OperationName]bool
+	wrongRead bool
+}
+
+// isolate cuts off a follower and then the leader, or every node in turn if messages do not show the leader, and sends
+// it each operation. It returns nil if the cluster stops working.
+func (o *operationTrial) isolate() (all []isolatedAnswers) {
+	t := o.trial
+	ids := append(o.followers(), o.writer)
+	if leader := t.stopwatch.leader; leader != raft.None {
+		ids = []raft.NodeID{leader%t.stopwatch.nodes + 1, raft.None}
+	}
+	for _, id := range ids {
+		key := o.newKey(kv.Get)
+		doomed := o.newKey(kv.Delete)
+		if _, err := o.put(doomed); err != nil {
+			return nil
+		}
+		value, err := o.put(key)
+		if err != nil || !t.runFor(t.replicationTime()) {
+			return nil
+		}
+		id = cmp.Or(id, t.stopwatch.leader)
+		a := isolatedAnswers{follower: id != t.stopwatch.leader, accepted: map[serverfile.OperationName]bool{}}
+		cut := t.world.Partition([][]raft.NodeID{{id}})
+		names := []serverfile.OperationName{
+			serverfile.OpRead, serverfile.OpCounter, serverfile.OpWrite, serverfile.OpDelete, serverfile.OpAppend,
+			serverfile.OpIncrement,
+		}
+		started := []*exchange{
+			o.start(o.server, id, kv.Get, key), o.start(o.server, id, kv.Get, o.newKey(kv.Increment)),
+			o.start(o.server, id, kv.Put, o.newKey(kv.Put)), o.start(o.server, id, kv.Delete, doomed),
+			o.start(o.server, id, kv.Append, o.newKey(kv.Append)), o.start(o.server, id, kv.Increment, o.newKey(kv.Increment)),
+		}
+		t.within(max(requestTimeout, 2*t.found.Timing.ElectionMax), func() bool {
+			return !slices.ContainsFunc(started, func(e *exchange) bool { return !e.answered() })
+		})
+		for i, e := range started {
+			a.accepted[names[i]] = e.Status == kv.OK
+		}
+		a.wrongRead = a.accepted[serverfile.OpRead] && started[0].Result.Value != value
+		t.world.Undo(cut)
+		all = append(all, a)
+	}
+	if t.world.Stopped() {
+		return nil
+	}
+	return all
+}
+
+// addRead looks for the read of a client that only writes, and reports whether it has added one to the findings.
+func (o *operationTrial) addRead(found *findings, routes *serverclient.Routes) bool {
+	base, guess := o.server, o.guessRead(routes)
+	var write *serverclient.Guess
+	for _, other := range serverclient.Respell(&base.file.Client) {
+		// A write that the server refuses would look like a cluster that is down.
+		if s := extend(base, other); guess == nil && s != nil && o.call(s, o.writer, kv.Put, probeKey).accepted() {
+			o.server, write = s, other
+			guess = o.guessRead(routes)
+		}
+	}
+	var answers []isolatedAnswers
+	if guess != nil {
+		o.server = extend(o.server, guess)
+		answers = o.isolate()
+	}
+	if answers == nil || slices.ContainsFunc(answers, func(a isolatedAnswers) bool { return a.wrongRead }) {
+		found.notef("no request was found that reads a key; to check reads too, describe one under client")
+		return false
+	}
+	if write != nil {
+		found.ClientKeys = append(found.ClientKeys, write.JSON())
+		found.notef("client: the write takes effect only with another spelling: %s", write.JSON())
+	}
+	found.ClientKeys = append(found.ClientKeys, guess.JSON())
+	if slices.ContainsFunc(answers, func(a isolatedAnswers) bool { return a.follower && a.accepted[serverfile.OpRead] }) {
+		found.ClientKeys = append(found.ClientKeys, `{"reads": "stale"}`)
+		found.notef("client: %s reads a key; a node answers it without its peers, so reads may be stale",
+			guess.Describe(serverfile.OpRead))
+	} else {
+		found.notef("client: %s reads a key", guess.Describe(serverfile.OpRead))
+	}
+	return true
+}
+
+// addOptionals looks for the optional operations that the client lacks, and adds them to the findings.
+func (o *operationTrial) addOptionals(found *findings, routes *serverclient.Routes) {
+	guesses := map[kv.Op][]*serverclient.Guess{}
+	for _, optional := range optionals() {
+		if _, err := o.put(probeKey); err == nil && found.Operations&optional.have == 0 {
+			guesses[optional.op] = o.guessOptional(optional.op, routes)
+			o.server = extend(o.server, guesses[optional.op]...)
+		}
+	}
+	if optionalOperations(&o.server.file.Client)&^found.Operations == 0 {
+		return
+	}
+	answers := o.isolate()
+	exceeds := func(guessed, own serverfile.OperationName) bool {
+		return slices.ContainsFunc(answers, func(a isolatedAnswers) bool { return a.accepted[guessed] && !a.accepted[own] })
+	}
+	var used []string
+	for _, optional := range optionals() {
+		own, name := guesses[optional.op], serverclient.OperationOf(optional.op)
+		if own == nil || answers == nil {
+			continue
+		}
+		text := fmt.Sprintf("%s as the %s", own[0].Describe(name), name)
+		if len(own) > 1 {
+			text += ", read by " + own[1].Describe(serverfile.OpCounter)
+		}
+		if exceeds(name, serverfile.OpWrite) || len(own) > 1 && exceeds(serverfile.OpCounter, serverfile.OpRead) {
+			found.notef("client: not using %s: a node answers without its peers; to have that checked, add it under client",
+				text)
+			continue
+		}
+		for _, guess := range own {
+			found.ClientKeys = append(found.ClientKeys, guess.JSON())
+		}
+		used = append(used, text)
+	}
+	if used != nil {
+		found.notef("client: also using %s", strings.Join(used, "; "))
+	}
+}
