@@ -110,7 +110,8 @@ func TestKeyLogs(t *testing.T) {
 	}
 
 	require.NoError(t, os.WriteFile(filepath.Join(dir, "d.star"), []byte("def decode(s):\n    s.read(9999)\n"), 0o600))
-	require.Regexp(t, `error: d.star:2: waiting: .* is its length decoded correctly`, capture("client", ", decoder: d.star"))
+	const stuck = `error: d.star:2: waiting: .* is its length decoded correctly`
+	require.Regexp(t, stuck, capture("client", ", decoder: d.star"))
 
 	require.Contains(t, capture("nobody", ""), "keys.log on n1 does not exist")
 	_, err = server.Open(path)

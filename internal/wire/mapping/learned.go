@@ -31,12 +31,16 @@ func (l Learned) NewMapper(options Options) *Mapper {
 func (o *observed) stored() *[]any {
 	return &[]any{
 		&o.protocol, &o.kinds, &o.others, &o.problem, &o.hasEntries, &o.hiddenMembers,
-		&o.raftpb, &o.exact, &o.ownFields,
+		&o.raftpb, &o.exact, &o.grouped, &o.votesAfterEntries, &o.ownFields, &o.ownLabels, &o.entryPaths,
+		&o.unknownLabels,
 	}
 }
 
 func (k *observedKind) stored() *[]any {
-	return &[]any{&k.seen, &k.paired, &k.label, &k.fields, &k.candidates, &k.paths, &k.namesGroup, &k.zeroMeansNo}
+	return &[]any{
+		&k.seen, &k.paired, &k.label, &k.fields, &k.candidates, &k.paths, &k.namesGroup, &k.zeroMeansNo, &k.sender,
+		&k.severalSenders,
+	}
 }
 
 func (h *habits) stored() *[]any {

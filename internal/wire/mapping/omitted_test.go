@@ -2,6 +2,7 @@ package mapping
 
 import (
 	"encoding/json"
+	"reflect"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -18,6 +19,7 @@ func relearned(t *testing.T, m *Mapper) *Mapper {
 	require.NoError(t, err)
 	var learned Learned
 	require.NoError(t, json.Unmarshal(data, &learned))
+	require.Equal(t, v.Learned(), learned, "the cache refuses a value that changes")
 	return learned.NewMapper(m.options)
 }
 
@@ -62,7 +64,8 @@ func TestOmittedFieldsOfRequests(t *testing.T) {
 func TestOmittedDone(t *testing.T) {
 	const chunk = `> /InstallSnapshot {"term":2,"last_included_index":5`
 	var partial []bool
-	for _, m := range feed(t, New(Options{}), record.HTTP, chunk+`}`, chunk+`,"offset":9}`, chunk+`,"done":true}`, chunk+`}`) {
+	lines := []string{chunk + `}`, chunk + `,"offset":9}`, chunk + `,"done":true}`, chunk + `}`}
+	for _, m := range feed(t, New(Options{}), record.HTTP, lines...) {
 		partial = append(partial, m.Partial)
 	}
 	require.Equal(t, []bool{false, true, false, true}, partial)
@@ -94,4 +97,10 @@ func TestReplyToSeveralGroupsIsAmbiguous(t *testing.T) {
 	const reply = `< /vote {"term":2,"vote_granted":true}`
 	require.True(t, feed(t, New(Options{}), record.GRPC, named, unnamed, reply)[2].GroupAmbiguous)
 	require.False(t, feed(t, New(Options{}), record.GRPC, unnamed, unnamed, reply)[2].GroupAmbiguous)
+}
+
+func TestEveryObservationIsStored(t *testing.T) {
+	// A mapper with rankedLeaders has no vocabulary to store.
+	require.Len(t, *new(observed).stored(), reflect.TypeFor[observed]().NumField()-1)
+	require.Len(t, *new(observedKind).stored(), reflect.TypeFor[observedKind]().NumField())
 }
