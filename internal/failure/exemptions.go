@@ -1,51 +1,104 @@
 package failure
 
-// Exemption is a named reason for which a check is weakened. Results list the names.
-type Exemption struct{ Name, Meaning string }
+import "slices"
 
-// Exemptions returns every exemption. A test of the reference fails if the source uses a name that is not listed here.
-func Exemptions() []Exemption {
-	return []Exemption{
-		{"no-quorum", "Progress is not checked: too few voters run, by the committed configuration or by a node's own."},
-		{"data-lost", "Progress is not checked: too few voters have their data, or a server that may have an empty log " +
-			"lacks a peer with a damaged file."},
-		{"fault-in-effect", "Progress is not checked: a link, clock or disk is left faulty. Expect liveness to check such " +
-			"a run."},
-		{"tight-timeouts", "Progress is not checked: the timeouts leave no time for an election."},
-		{"all-healed", "More than a quorum was healed: a server may have an empty log, or have missed a membership change."},
-		{"links-improved", "The healed links are faster or less lossy than the scenario's network."},
-		{"outsiders-muted", "Nodes outside the healed quorum were cut off, because they lack PreVote or CheckQuorum, or do " +
-			"not keep time."},
-		{"no-pre-vote", "Without PreVote, the quorum has four times the bound."},
-		{"backlog", "Each replicated entry adds a round trip and a heartbeat, up to ten bounds. On the wire, the wait also " +
-			"continues while, every four rounds, an entry is replicated or committed, or a leader's search for a " +
-			"follower's last matching entry moves back."},
-		{"logs-hidden", "Nothing shows whether followers catch up."},
-		{"commit-hidden", "The leader's heartbeats have no commit index, so nothing shows that its last entries commit."},
-		{"entries-by-other-rpc", "A node received entries outside AppendEntries, so its appends do not bound its log."},
-		{"several-groups", "The nodes ran several Raft groups. A rule is provoked in the primary group and in those that " +
-			"its line names. A write in no log of the primary group may be in another."},
-		{"no-client", "The subject has no client, or the run has no free client slot."},
-		{"recent-leader", "For leader: elected, a leader counts that was lost within an election timeout of the end. If no " +
-			"roles are visible, this holds for any deadline, and clients get two more timeouts to find the leader."},
-		{"leader-guessed", "No roles are visible, so the leader is the node that last acknowledged a write."},
-		{"writes-only-accepted", "A client that only writes gets 202 Accepted, so its writes need not be committed."},
-		{"stale-reads", "Reads that the server file allows to be stale were left out of the history."},
-		{"damaged-files", "A server booted from a damaged file, so it may exit or stall."},
-		{"replica-not-compared", "A server that did not have to catch up never reported the others' digest."},
-		{"exit-after-disk-fault", "A server exited deliberately after a disk fault."},
-		{"commit-index-as-length", "The commit index seems to be a length, and no run has told that from an early commit."},
-		{"initial-commit-index", "The commit index starts above the empty log, so only higher values are checked."},
-		{"last-index-inexact", "A vote request's last index may be a length, and no run has shown whether it is."},
-		{"whole-log-assumed", "Every append seems to carry the whole log, and no follower has confirmed that."},
-		{"log-positions-ignored", "An append's previous index is no position in the log."},
-		{"unelected-first-leader", "The first leader asked for no votes, and no entry shows a membership change."},
-		{"commit-index-ignored", "The commit index fits no numbering."},
-		{"match-index-ignored", "The match index fits no numbering."},
-		{"last-index-ignored", "A vote request's last index fits no numbering."},
-		{"unseen-revisions", "etcd compacted a revision that no client saw. Responses that depend on it are skipped."},
-		{"api-after-broken-revision", "etcd's members disagree about a revision, or a write departs from the model. Only " +
-			"earlier revisions are checked."},
-		{"lease-clocks", "The scenario has a clock fault, so the times of etcd's leases are not checked."},
+// Caveat is a named limit of what a run has shown. Results list the names of all three kinds under exemptions.
+type Caveat struct {
+	// Effect completes "this run", and Meaning is the entry in the manual.
+	Name, Effect, Meaning string
+}
+
+// Caveats returns every caveat. A test of the reference fails if the source uses a name that is not among them.
+func Caveats() []Caveat { return slices.Concat(Premises(), MissingEvidence(), Exemptions()) }
+
+// Premises returns the conditions that are part of a check's own statement. The first nine are the premise, the
+// healing and the bound of the progress check.
+func Premises() []Caveat {
+	return []Caveat{
+		{"no-quorum", "ended without a quorum, so progress was not required",
+			"Progress requires a running quorum, by the committed configuration and by each node's own."},
+		{"data-lost", "ended without a quorum that has its data, so progress was not required",
+			"Progress requires a quorum that has its data. A server that may have an empty log also needs a peer with " +
+				"a damaged file."},
+		{"fault-in-effect", "ended with a fault in effect, so progress was not required",
+			"Progress requires healthy links, clocks and disks. Expect liveness to heal them first."},
+		{"tight-timeouts", "had timeouts too tight for an election, so progress was not required",
+			"Progress requires timeouts that leave time for an election."},
+		{"all-healed", "had all nodes healed instead of a bare quorum",
+			"Liveness heals all nodes if a server may have an empty log, or have missed a membership change."},
+		{"links-improved", "had links improved before progress was checked",
+			"Liveness heals links beyond the scenario's network, if that is too slow or lossy for an election."},
+		{"outsiders-muted", "had the nodes outside the healed quorum cut off",
+			"Liveness cuts off the nodes outside the quorum, if they lack PreVote or CheckQuorum, or do not keep " +
+				"time."},
+		{"no-pre-vote", "got extra time to elect a leader without PreVote",
+			"The bound of progress is four times as long without PreVote."},
+		{"backlog", "got extra time to replicate",
+			"The bound grows by a round trip and a heartbeat per replicated entry, up to tenfold. On the wire it also " +
+				"grows while, every four rounds, an entry is replicated or committed, or a leader's search for a match " +
+				"moves back."},
+		{"recent-leader", "counted a leader that had just been lost",
+			"For leader: elected, a leader counts that was lost within an election timeout of the end. If no roles " +
+				"are visible, this holds for any deadline, and clients get two more timeouts to find the leader."},
+		{"damaged-files", "booted a server from a damaged file, which may then exit or stall",
+			"A server must keep running and serving only while its files are intact."},
+		{"exit-after-disk-fault", "had a server exit after a disk fault, as it may",
+			"A server may exit deliberately after a disk fault."},
+		{"lease-clocks", "had a clock fault, so the times of leases were not checked",
+			"The times of etcd's leases are checked only without clock faults."},
+		{"stale-reads", "had reads that may be stale left out of the history",
+			"Linearizability covers only the reads that the server file declares fresh."},
+		{"writes-only-accepted", "had writes that were only accepted, and need not be committed",
+			"A write must be committed only if its response says so, which 202 Accepted does not."},
+	}
+}
+
+// MissingEvidence returns the ways in which a run can show too little for a part of a check.
+func MissingEvidence() []Caveat {
+	return []Caveat{
+		{"logs-hidden", "did not show whether followers catch up",
+			"Nothing shows whether followers catch up."},
+		{"commit-hidden", "did not show whether the leader's last entries commit",
+			"The leader's heartbeats have no commit index, so nothing shows that its last entries commit."},
+		{"entries-by-other-rpc", "had entries that arrived outside AppendEntries",
+			"A node received entries outside AppendEntries, so its appends do not bound its log."},
+		{"several-groups", "had several Raft groups, of which not all were tested",
+			"The nodes ran several Raft groups. A rule is provoked in the primary group and in those that its line " +
+				"names. A write in no log of the primary group may be in another."},
+		{"no-client", "had no new client to check progress with",
+			"The subject has no client, or the run has no free client slot."},
+		{"leader-guessed", "took the node that acknowledged writes for the leader",
+			"No roles are visible, so the leader is the node that last acknowledged a write."},
+		{"replica-not-compared", "left a lagging replica out of the comparison",
+			"A server that did not have to catch up never reported the others' digest."},
+		{"unseen-revisions", "skipped responses that depend on a compacted revision",
+			"etcd compacted a revision that no client saw. Responses that depend on it are skipped."},
+		{"api-after-broken-revision", "checked etcd's API only up to a broken revision",
+			"etcd's members disagree about a revision, or a write departs from the model. Only earlier revisions are " +
+				"checked."},
+	}
+}
+
+// Exemptions returns the untested guesses about a subject's messages. Each weakens a check, and could hide a bug.
+func Exemptions() []Caveat {
+	return []Caveat{
+		{"commit-index-as-length", "took the commit index for a length",
+			"The commit index seems to be a length, and no run has told that from an early commit."},
+		{"initial-commit-index", "checked only commit indexes above the initial one",
+			"The commit index starts above the empty log, so only higher values are checked."},
+		{"last-index-inexact", "allowed a vote request's last index to be a length",
+			"A vote request's last index may be a length, and no run has shown whether it is."},
+		{"whole-log-assumed", "assumed that appends carry the whole log",
+			"Every append seems to carry the whole log, and no follower has confirmed that."},
+		{"log-positions-ignored", "ignored the previous index of appends",
+			"An append's previous index is no position in the log."},
+		{"unelected-first-leader", "accepted a first leader without an election",
+			"The first leader asked for no votes, and no entry shows a membership change."},
+		{"commit-index-ignored", "ignored the commit index",
+			"The commit index fits no numbering."},
+		{"match-index-ignored", "ignored the match index",
+			"The match index fits no numbering."},
+		{"last-index-ignored", "ignored vote requests' last index",
+			"A vote request's last index fits no numbering."},
 	}
 }

@@ -23,7 +23,7 @@ func TestSummaryNamesTheChecksAndCountsTheRest(t *testing.T) {
 	require.Equal(t, []string{
 		"not checked in 1 of 3 runs: counts: no terms", "not checked in 2 of 3 runs: refinement: no log",
 	}, c.Skipped())
-	require.Equal(t, "exemptions, of 3 runs: all-healed in 1", c.Exemptions())
+	require.Equal(t, "1 of 3 runs had all nodes healed instead of a bare quorum (all-healed)", c.Exemptions())
 }
 
 func TestNumberedCommandsHaveDifferentCauses(t *testing.T) {

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"raftsim/internal/failure"
 	"raftsim/scenarios"
 )
 
@@ -66,22 +67,22 @@ func (c *SkippedChecks) Skipped() (lines []string) {
 	return lines
 }
 
-// Exemptions counts the runs in which each exemption weakened a check. It returns "" if none did.
+// Exemptions says in how many runs each premise, gap in the evidence or exemption limited a check, one to a line. It
+// returns "" if none did.
 func (c *SkippedChecks) Exemptions() string {
-	var parts []string
+	var lines []string
+	caveats := failure.Caveats()
 	for _, name := range slices.Sorted(maps.Keys(c.exempt)) {
-		if c.runs > 1 {
-			name = fmt.Sprintf("%s in %d", name, c.exempt[name])
+		runs, effect := fmt.Sprintf("%d of %d runs", c.exempt[name], c.runs), "had a check weakened"
+		if c.runs == 1 {
+			runs = "this run"
 		}
-		parts = append(parts, name)
+		if i := slices.IndexFunc(caveats, func(c failure.Caveat) bool { return c.Name == name }); i >= 0 {
+			effect = caveats[i].Effect
+		}
+		lines = append(lines, fmt.Sprintf("%s %s (%s)", runs, effect, name))
 	}
-	switch {
-	case len(parts) == 0:
-		return ""
-	case c.runs == 1:
-		return "exemptions: " + strings.Join(parts, ", ")
-	}
-	return fmt.Sprintf("exemptions, of %d runs: %s", c.runs, strings.Join(parts, ", "))
+	return strings.Join(lines, "\n")
 }
 
 // Warnings lists the warnings, each with the number of runs that gave it.

@@ -15,7 +15,7 @@ func Topics() []reference.Topic {
 		topic("the rules of Raft, and the scenario that tests each", reference.Rules()),
 		topic("what is checked, and the evidence that each check needs", reference.Checks()),
 		topic("the failure codes of each check", reference.Codes()),
-		topic("the reasons for which a check is weakened", reference.Exemptions()),
+		{Name: "exemptions", About: "premises, missing evidence and guesses that limit a check", Tables: reference.Caveats()},
 		topic("the exit codes and verdicts", exitCodes()),
 		topic("the words of a result, such as held and partly", outcomes()),
 		{Name: "json", About: "the fields that --json prints", Tables: []reference.Table{

@@ -158,16 +158,22 @@ func Rules() Table {
 	return t
 }
 
-// Exemptions lists the named reasons for which a check is weakened.
-func Exemptions() Table {
-	t := Table{
-		Name: "exemptions", Header: []string{"exemption", "meaning"},
-		Title: "Exemptions. A result lists those that weakened one of its checks.",
+// Caveats lists the names that a result can have under exemptions, in one table for each kind.
+func Caveats() []Table {
+	table := func(name, column, title string, caveats []failure.Caveat) Table {
+		t := Table{Name: name, Title: title, Header: []string{column, "meaning"}}
+		for _, c := range caveats {
+			t.Rows = append(t.Rows, []string{c.Name, c.Meaning})
+		}
+		return t
 	}
-	for _, e := range failure.Exemptions() {
-		t.Rows = append(t.Rows, []string{e.Name, e.Meaning})
+	return []Table{
+		table("premises", "premise", "Premises. A result names those that limited a check.", failure.Premises()),
+		table("missing-evidence", "missing evidence", "Missing evidence. A result names what the run did not show.",
+			failure.MissingEvidence()),
+		table("exemptions", "exemption", "Exemptions. A result names the untested guesses that weakened a check.",
+			failure.Exemptions()),
 	}
-	return t
 }
 
 func kindsOf(check string) []*failure.Kind {

@@ -115,7 +115,7 @@ func TestEveryExemptionIsDeclared(t *testing.T) {
 		used[name] = true
 	}
 	var declared []string
-	for _, e := range failure.Exemptions() {
+	for _, e := range failure.Caveats() {
 		declared = append(declared, e.Name)
 	}
 	require.ElementsMatch(t, slices.Collect(maps.Keys(used)), declared, "list them in internal/failure/exemptions.go")

@@ -23,7 +23,7 @@ import (
 // check heals a random quorum and leaves the other nodes broken. Otherwise it applies to the nodes that the scenario
 // left running. The bound is [progressRounds] rounds, counted from when no ended fault delays anything.
 //
-// Every departure from the rule is an [exemption].
+// A result names each part of the premise, the healing and the bound that came into play; see [exemption].
 type progress struct {
 	r *Run
 	// nodes are the members that must make progress, in order. in marks, by ID, the nodes that count for their quorum.
@@ -55,29 +55,30 @@ type progress struct {
 	serving bool
 }
 
-// exemption names a reason why the rule was not applied in full. The names appear in [Result].Exemptions.
+// exemption is a name in [Result].Exemptions. Those of this check are part of its statement ([failure.Premises]) or
+// evidence that a run lacks ([failure.MissingEvidence]); none excuses a violation.
 type exemption string
 
 const (
-	// The premise does not hold, so nothing is required.
+	// The premise: without it, nothing is required.
 
 	exemptNoQuorum exemption = "no-quorum"       // too few voters run, by some node's configuration
 	exemptDataLost exemption = "data-lost"       // too few voters have their data
 	exemptFault    exemption = "fault-in-effect" // the scenario left a link, clock or disk faulty
 	exemptTimeouts exemption = "tight-timeouts"  // the timeouts leave no time for an election
 
-	// More than a quorum's own faults was healed.
+	// The healing that establishes the premise, beyond a quorum's own faults.
 
 	exemptAllHealed exemption = "all-healed"      // hidden logs may leave a bare quorum in doubt
 	exemptLinks     exemption = "links-improved"  // the scenario's own network was too slow or lossy
 	exemptMuted     exemption = "outsiders-muted" // Raft does not tolerate the other nodes' messages
 
-	// The quorum needed more than the bound.
+	// The parts of the bound beyond its fixed rounds.
 
 	exemptNoPreVote exemption = "no-pre-vote" // nodes that cannot win disrupt elections
 	exemptBacklog   exemption = "backlog"     // entries were still being replicated
 
-	// A part of the outcome cannot be seen.
+	// Missing evidence: a part of the outcome cannot be seen.
 
 	exemptHidden   exemption = "logs-hidden" // neither state nor messages show whether followers catch up
 	exemptNoClient exemption = "no-client"   // there is no new client

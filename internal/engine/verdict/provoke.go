@@ -80,7 +80,8 @@ func (r *Run) provoke() {
 			evidence, faults = provoke.Rule(r.provokeEnv(), want)
 			r.continuation.tested = nil
 			if failed := r.continuation.endedTest(rule.Named(want.Name)); failed != "" {
-				evidence.Situations, evidence.Reason, evidence.Remedy = nil, "its checks ended at the failure "+failed, ""
+				evidence.Situations, evidence.Remedy = nil, ""
+				evidence.Reason = "not tested: " + failed + " failed first and disabled this check"
 			}
 			if f := r.watch.Finding(); f != nil && f.Kind == observe.Violated && evidence.Total() == 0 {
 				evidence.Reason = "the run failed first with " + failureID(f, r.continuation.passed)

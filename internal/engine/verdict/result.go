@@ -122,7 +122,7 @@ type Result struct {
 	Unchecked []Unchecked
 	// Warnings describe suspicious events that violate no check, such as a child process that died of a signal.
 	Warnings []string
-	// Exemptions names the exemptions that weakened a check in this run.
+	// Exemptions names the premises, missing evidence and untested guesses that limited a check in this run.
 	Exemptions []string
 	// Assertions holds the outcomes of the assertions that programs reported, and of the workload's commands.
 	Assertions assertion.Summary
