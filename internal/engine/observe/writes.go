@@ -1,6 +1,8 @@
 package observe
 
 import (
+	"cmp"
+
 	"raftsim/internal/model/script"
 	"raftsim/raft"
 )
@@ -12,8 +14,11 @@ func (w *Watch) Writing(value string) {
 	}
 }
 
-// Written records that a node has acknowledged a put.
+// Written records that a node has acknowledged a put, or the node to which it has redirected the request.
 func (w *Watch) Written(node raft.NodeID, value string) {
+	if server, ok := w.world.Process(node).(interface{ RedirectedWrite(string) raft.NodeID }); ok {
+		node = cmp.Or(server.RedirectedWrite(value), node)
+	}
 	if w.wireShows() && !w.Capabilities().WritesOnlyAccepted {
 		w.wire.check.Written(uint64(w.world.Event()), node, value)
 	}

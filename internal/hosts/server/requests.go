@@ -10,6 +10,7 @@ import (
 	"raftsim/internal/hosts/serverfile"
 	"raftsim/internal/linux/kernel"
 	"raftsim/internal/util/printable"
+	"raftsim/raft"
 	"raftsim/raft/kv"
 	"raftsim/raft/replica"
 )
@@ -23,6 +24,8 @@ type gateway struct {
 	replied func(kv.Request, serverclient.Reply)
 	// lastError is the reason for the latest failed request.
 	lastError error
+	// redirected holds, for each written value whose request followed a redirect, the node that answered.
+	redirected map[string]raft.NodeID
 	// responses is kept only in runs that are logged.
 	responses map[replica.ClientID]response
 	// reads holds the response to the latest successful read of each key.
@@ -43,6 +46,7 @@ func (n *node) Request(from replica.ClientID, q *kv.Request) {
 func (g *gateway) send(from replica.ClientID, q kv.Request) {
 	g.do(q, func(reply serverclient.Reply) {
 		g.keepResponse(from, q.Seq, reply.Raw)
+		g.keepRedirect(&q, reply.Raw)
 		g.keepRead(&q, &reply)
 		reply.Session, reply.Seq = q.Session, q.Seq
 		g.node.env.Answer(from, &reply.Response)

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"maps"
 	"net/http"
+	"net/netip"
 	"regexp"
 	"slices"
 	"strconv"
@@ -26,6 +27,8 @@ type Response struct {
 	Body   []byte
 	// Header is set for HTTP.
 	Header http.Header
+	// Redirected is the address of the server that sent the response, if the request followed a redirect to it.
+	Redirected netip.Addr
 	// protocol is empty for HTTP. In the others, the status 0 means success.
 	protocol string
 	// value is set if the protocol has located the value that a read returns.

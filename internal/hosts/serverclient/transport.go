@@ -65,6 +65,9 @@ func (t *Transport) roundTrip(req *http.Request, body []byte, hops int, done fun
 	c := t.connect(address, req.URL.Scheme == "https")
 	c.cancel = t.Host.After(httpTimeout, func() { c.closed(errors.New("no response")) })
 	c.done = func(r Response, err error) {
+		if hops > 0 {
+			r.Redirected = address.Addr()
+		}
 		if err != nil || !r.redirects() || hops == maxRedirects {
 			done(r, err)
 			return
