@@ -7,6 +7,7 @@ import (
 
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/failure"
+	"raftsim/internal/model/library"
 )
 
 // writtenByUser reports whether a file that was read from disk is neither built in nor a saved generated scenario.
@@ -34,6 +35,7 @@ func addMissingChecks(r *Result, f verdict.Failure, o Options) {
 	tolerated, number := true, 1
 	for _, one := range r.Split() {
 		listed := slices.Contains(o.Continue, one.Property) || slices.Contains(o.Continue, one.Property+"/"+one.Code)
+		listed = listed || one.Fields.LibraryBug != "" && slices.Contains(o.Continue, library.All)
 		aborted := one.Finding != nil && one.Finding.Origin == failure.FromAbort
 		tolerated = tolerated && listed && !aborted
 		f.After = append(f.After, one.ID)

@@ -179,6 +179,7 @@ func (p *Replay) Explain() Explanation {
 	if told.StaleRead && p.o.Subject.Capabilities().Has(capability.ServerFile) && p.onlyReadsFail() {
 		told.Advice = append(told.Advice, p.readAdvice())
 	}
+	p.addLibrary(&told, &v)
 	if p.same {
 		told.Rule = strings.TrimSpace(told.Rule + " " + words.SameWithout)
 	}

@@ -222,7 +222,7 @@ func TestEveryFailureOfARunIsReported(t *testing.T) {
 		require.Contains(t, out, "known (testdata/known.yaml:1)")
 		require.Contains(t, out, "assertion: n2 has booted")
 		require.Contains(t, out, "assertion: n3 has booted")
-		require.Contains(t, out, "possibly the cause: assertion/n1, assertion/n2")
+		require.NotContains(t, out, "possibly the cause")
 		require.NotContains(t, out, "assertion: n1 has booted")
 	}
 }

@@ -76,7 +76,7 @@ func (g *Group) ownRule() string {
 }
 
 // Bugs combines the groups that are not known, in the order of each bug's first group. Failures that need different
-// faults outside the subject's model stay apart.
+// faults outside the subject's model stay apart, and so do the known bugs of its library, which come last.
 func (r *Report) Bugs() []Bug {
 	var bugs []Bug
 	for i := range r.Groups {
@@ -86,7 +86,9 @@ func (r *Report) Bugs() []Bug {
 		}
 		rule, files := r.Explain(g)
 		k := slices.IndexFunc(bugs, func(b Bug) bool {
-			return b.Rule != "" && b.Rule == rule && b.Groups[0].cause.Outside == g.cause.Outside
+			first := &b.Groups[0].cause
+			same := g.cause.Library != "" || b.Rule != "" && b.Rule == rule
+			return same && first.Library == g.cause.Library && first.Outside == g.cause.Outside
 		})
 		if k < 0 {
 			k, bugs = len(bugs), append(bugs, Bug{Rule: rule})

@@ -89,7 +89,8 @@ func (r *Report) addOne(f *Failure) {
 		g.Message = g.Failures[0].symptom().Message()
 	}
 	slices.SortStableFunc(r.Groups, func(a, b Group) int {
-		return cmp.Or(cmp.Compare(a.Known, b.Known), cmp.Compare(rank(a.Verdict), rank(b.Verdict)),
+		return cmp.Or(cmp.Compare(a.Known, b.Known), cmp.Compare(a.cause.Library, b.cause.Library),
+			cmp.Compare(rank(a.Verdict), rank(b.Verdict)),
 			cmp.Compare(a.Count, b.Count), cmp.Compare(a.Failures[0].Events, b.Failures[0].Events), compareKeys(&a, &b))
 	})
 }
@@ -130,7 +131,7 @@ func compareKeys(a, b *Group) int {
 	return cmp.Or(cmp.Compare(a.Known, b.Known), cmp.Compare(a.Verdict, b.Verdict), cmp.Compare(a.Property, b.Property),
 		cmp.Compare(a.Code, b.Code), cmp.Compare(a.Site, b.Site), cmp.Compare(a.Scenario, b.Scenario),
 		cmp.Compare(a.cause.Reason, b.cause.Reason), cmp.Compare(a.cause.Outside, b.cause.Outside),
-		cmp.Compare(a.cause.Message, b.cause.Message))
+		cmp.Compare(a.cause.Message, b.cause.Message), cmp.Compare(a.cause.Library, b.cause.Library))
 }
 
 // rank orders verdicts by severity.

@@ -11,6 +11,7 @@ import (
 
 	"raftsim/internal/generate/cases"
 	"raftsim/internal/model/assertion"
+	"raftsim/internal/model/library"
 	"raftsim/internal/model/noeffect"
 	"raftsim/internal/model/rule"
 	"raftsim/scenarios"
@@ -147,16 +148,19 @@ func (b *Batch) Report(logf func(format string, args ...any), fail func(example 
 			logf("%s", line)
 		}
 	}
-	slices.SortStableFunc(b.groups, func(x, y *Group) int { return x.Count - y.Count })
+	slices.SortStableFunc(b.groups, func(x, y *Group) int {
+		return cmp.Or(ownFirst(&x.Example, &y.Example), x.Count-y.Count)
+	})
 	for _, g := range b.groups {
 		text := fmt.Sprintf("%d of %d runs failed with this cause", g.Count, b.unchecked.runs)
+		if bug := library.Describe(&g.Example.Fields); g.Known != nil && bug != nil {
+			logf("%s; %s, such as seed %d", bug[0], text, g.Example.Seed)
+			continue
+		}
 		if e := g.Known; e != nil {
 			logf("known (%s:%d): %s: %s; %s, such as seed %d",
 				b.Known.Path, e.Line, e.Check, e.Title(), text, g.Example.Seed)
 			continue
-		}
-		if earlier := g.Example.After; len(earlier) > 0 {
-			text += "; earlier in this run, and possibly the cause: " + strings.Join(earlier, ", ")
 		}
 		if why := b.Known.NearMiss(SymptomOf(&g.Example)); why != "" {
 			text += "; " + why
@@ -164,6 +168,9 @@ func (b *Batch) Report(logf func(format string, args ...any), fail func(example 
 		entry := g.Entry()
 		if g.replaced != nil {
 			text, entry = text+"; "+g.replaced.Note, strings.Join(g.replaced.Entries, "")
+		}
+		for _, line := range library.Describe(&g.Example.Fields) {
+			text += "\n" + line
 		}
 		if entry != "" {
 			file := TestKnownFile

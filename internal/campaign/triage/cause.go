@@ -20,6 +20,8 @@ type Cause struct {
 	Check string
 	// Code names the way in which it failed. Reason and Outside refine it; see [failure.Fields].
 	Code, Reason, Outside string
+	// Library is the ID of the library's known bug that the failure is, or "".
+	Library string
 	// Site locates a crash; see [signature.Site].
 	Site string
 	// Message is the normalized message of a failure without a code.
@@ -73,7 +75,7 @@ func SymptomOf(r *scenarios.Result) Symptom {
 func (s Symptom) Cause() Cause {
 	c := Cause{
 		Verdict: s.Verdict, Check: s.Check, Code: s.Code, Reason: signature.Reason(s.Check, s.Fields.Reason),
-		Outside: s.Fields.Outside, Site: s.Site,
+		Outside: s.Fields.Outside, Site: s.Site, Library: s.Fields.LibraryBug,
 	}
 	if s.Code == "" {
 		c.Message = s.Message()

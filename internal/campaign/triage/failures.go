@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"raftsim/internal/model/library"
 	"raftsim/scenarios"
 )
 
@@ -26,8 +27,8 @@ func Severity(v scenarios.Verdict) int {
 	return 1 + slices.Index([]scenarios.Verdict{scenarios.Inconclusive, scenarios.Error, scenarios.Violation}, v)
 }
 
-// Decisive returns the failure that decides a failed run's outcome: the most severe one that is not known, or the
-// main failure if all are known.
+// Decisive returns the failure that decides a failed run's outcome: the most severe one that is not known, and no
+// library bug if there is a choice, or else the main failure.
 func (k *Known) Decisive(r *scenarios.Result) (decisive scenarios.Result, known bool) {
 	listed := func(one scenarios.Result) bool { return k.Match(SymptomOf(&one)) != nil }
 	unknown := slices.DeleteFunc(Failures(r), listed)
@@ -35,8 +36,13 @@ func (k *Known) Decisive(r *scenarios.Result) (decisive scenarios.Result, known 
 		return *r, Failed(r)
 	}
 	return slices.MaxFunc(unknown, func(a, b scenarios.Result) int {
-		return cmp.Compare(Severity(a.Verdict), Severity(b.Verdict))
+		return cmp.Or(cmp.Compare(Severity(a.Verdict), Severity(b.Verdict)), ownFirst(&b, &a))
 	}), false
+}
+
+// ownFirst orders the subject's own failures before the known bugs of its library.
+func ownFirst(a, b *scenarios.Result) int {
+	return cmp.Compare(min(len(a.Fields.LibraryBug), 1), min(len(b.Fields.LibraryBug), 1))
 }
 
 // Continue returns the value of [scenarios.Options].Continue with which no known failure ends a run. It ignores the
@@ -48,7 +54,9 @@ func (k *Known) Continue() []string {
 	var names []string
 	for _, e := range k.Entries {
 		name := e.Check
-		if e.Code != "" {
+		if e.Library != "" {
+			name = library.All
+		} else if e.Code != "" {
 			name += "/" + e.Code
 		}
 		names = append(names, name)

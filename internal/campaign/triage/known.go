@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"raftsim/internal/model/library"
 	"raftsim/internal/model/script"
 	"raftsim/internal/model/signature"
 	"raftsim/scenarios"
@@ -20,7 +21,7 @@ type Known struct {
 // Entry is one known failure. There are no wildcards, so that an entry cannot hide a failure with another cause.
 type Entry struct {
 	// Cause must equal the failure's, except that an empty Scenario matches any, and Site may omit line numbers. An
-	// entry has a Code, a Message or both.
+	// entry has a Code, a Message or both, or else only a Library, which may be [library.All].
 	Cause
 	// Faults must all have taken effect or been requested in the run.
 	Faults []string
@@ -37,7 +38,7 @@ func (k *Known) Match(s Symptom) *Entry {
 		return nil
 	}
 	for _, e := range k.Entries {
-		if e.describes(s) && e.mismatch(s) == "" {
+		if e.acceptsBug(s.Fields.LibraryBug) || e.describes(s) && e.mismatch(s) == "" {
 			return e
 		}
 	}
@@ -57,9 +58,13 @@ func (k *Known) NearMiss(s Symptom) string {
 	return ""
 }
 
+func (e *Entry) acceptsBug(id string) bool {
+	return id != "" && (e.Library == id || e.Library == library.All)
+}
+
 func (e *Entry) describes(s Symptom) bool {
-	return e.Verdict == s.Verdict && e.Check == s.Check && (e.Code == "" || e.Code == s.Code) &&
-		(e.Message == "" || s.says(e.Message))
+	return e.Library == "" && e.Verdict == s.Verdict && e.Check == s.Check &&
+		(e.Code == "" || e.Code == s.Code) && (e.Message == "" || s.says(e.Message))
 }
 
 func (e *Entry) key() string {
@@ -108,6 +113,9 @@ func (e *Entry) mismatch(s Symptom) string {
 func (c Cause) Entry() string {
 	if c.Verdict == scenarios.Error || c.Check == "" || c.Code+c.Message == "" {
 		return ""
+	}
+	if c.Library != "" {
+		return "- library: " + c.Library + "\n"
 	}
 	text := "- check: " + c.Check + "\n"
 	if c.Check == script.Assertion || strings.HasPrefix(c.Code, script.Assertion+"/") { // the code is arbitrary text

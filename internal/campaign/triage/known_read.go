@@ -12,6 +12,7 @@ import (
 
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/failure"
+	"raftsim/internal/model/library"
 	"raftsim/internal/model/script"
 	"raftsim/internal/util/yamlfile"
 	"raftsim/scenarios"
@@ -19,10 +20,14 @@ import (
 
 var knownFormat = yamlfile.Format{Name: "known-failures file", Spaces: yamlfile.NotAsSeparator}
 
-// LoadKnown reads a known-failures file. It returns nil for an empty path.
+// LoadKnown reads a known-failures file. It returns nil for an empty path. Unless a file has that name,
+// [library.All] stands for one that accepts every known bug of a Raft library.
 func LoadKnown(path string) (*Known, error) {
 	if path == "" {
 		return nil, nil
+	}
+	if info, err := os.Stat(path); path == library.All && (err != nil || info.IsDir()) {
+		return &Known{Path: path, Entries: []*Entry{{Cause: Cause{Library: library.All}}}}, nil
 	}
 	f, err := os.Open(path)
 	if err != nil {
@@ -68,7 +73,7 @@ func parseEntry(node *yaml.Node) (*Entry, error) {
 	fields := map[string]any{
 		"check": &e.Check, "code": &e.Code, "reason": &e.Reason, "outside": &e.Outside,
 		"message": &e.Message, "site": &e.Site, "scenario": &e.Scenario,
-		"verdict": &e.Verdict, "faults": &e.Faults, "reads": &e.Reads, "note": &e.Note,
+		"verdict": &e.Verdict, "faults": &e.Faults, "reads": &e.Reads, "note": &e.Note, "library": &e.Library,
 	}
 	seen := map[string]bool{}
 	for pair := range slices.Chunk(node.Content, 2) {
@@ -89,6 +94,9 @@ func parseEntry(node *yaml.Node) (*Entry, error) {
 			return nil, fmt.Errorf("%d: %s: %w", line, key, err)
 		}
 	}
+	if seen["library"] {
+		return e, checkLibraryEntry(e, len(seen), seen["note"])
+	}
 	checks := append(script.Properties(), verdict.ExpectedViolation, verdict.Determinism, failure.CannotCheck.Check)
 	codes := codesOf(e.Check)
 	modes := []string{script.ReadsLog.String(), script.ReadsIndex.String(), script.ReadsLease.String()}
@@ -107,6 +115,23 @@ func parseEntry(node *yaml.Node) (*Entry, error) {
 		return nil, fmt.Errorf("%d: verdict is %q; want violation or inconclusive", e.Line, e.Verdict)
 	}
 	return e, nil
+}
+
+// checkLibraryEntry checks an entry with the key library, and turns its value "all" into [library.All].
+func checkLibraryEntry(e *Entry, keys int, hasNote bool) error {
+	ids := []string{"all"}
+	for _, b := range library.Bugs() {
+		ids = append(ids, b.ID)
+	}
+	switch {
+	case keys > 2 || keys == 2 && !hasNote:
+		return fmt.Errorf("%d: library goes only with note; remove the other keys", e.Line)
+	case !slices.Contains(ids, e.Library):
+		return fmt.Errorf("%d: unknown library bug %q; want one of %s", e.Line, e.Library, strings.Join(ids, ", "))
+	case e.Library == "all":
+		e.Library = library.All
+	}
+	return nil
 }
 
 // codesOf returns the codes of a check, or nil if they are not a fixed list.

@@ -11,6 +11,7 @@ import (
 	"raftsim/internal/campaign/fuzz"
 	"raftsim/internal/campaign/triage"
 	"raftsim/internal/engine/verdict"
+	"raftsim/internal/model/library"
 	"raftsim/internal/model/signature"
 	"raftsim/scenarios"
 )
@@ -19,7 +20,8 @@ import (
 const knownFailure scenarios.Verdict = "known"
 
 func addKnownFlag(cmd *cobra.Command, path *Optional[string]) {
-	AddInputFile(cmd, path, "known", "count the failures listed in this YAML file, and fail only on others")
+	AddInputFile(cmd, path, "known",
+		"fail only on failures that this YAML file does not list; library accepts a Raft library's known bugs")
 }
 
 // failures groups the failed runs of run, fuzz and merge by cause, and separates known failures from new ones.
@@ -102,8 +104,15 @@ func (all *failures) verdicts() map[scenarios.Verdict]uint64 {
 // print prints one example of each new group, the entries that would accept them, and the known failures.
 func (all *failures) print(s Streams) {
 	var entries []string
+	inLibrary := false
 	for _, bug := range all.Bugs() {
-		all.printBug(s, &bug)
+		if bug.Groups[0].Failures[0].Fields.LibraryBug != "" && !inLibrary {
+			inLibrary = true
+			s.Printf("In the Raft library, not in your code (%s):\n", all.libraryHint())
+		}
+		if all.printBug(s, &bug); inLibrary {
+			continue
+		}
 		for _, g := range bug.Groups {
 			for _, entry := range all.entriesFor(g) {
 				if entry != "" && !slices.Contains(entries, entry) {
@@ -112,17 +121,39 @@ func (all *failures) print(s Streams) {
 			}
 		}
 	}
-	if len(entries) > 0 && all.brief && all.known == nil {
+	if len(entries) > 0 && all.brief && !all.hasFile() {
 		s.Printf("To accept a failure with --known, run its scenario by name, which prints the entry.\n\n")
 	} else if len(entries) > 0 {
 		file := "a file and pass that to --known"
-		if all.known != nil {
+		if all.hasFile() {
 			file = all.known.Path
 		}
 		s.Printf("# To accept a failure as known, add its entry to %s:\n%s\n", file, strings.Join(entries, ""))
 	}
 	if all.known != nil {
 		all.printKnown(s)
+	}
+}
+
+// hasFile reports whether the known failures come from a file, to which the user can add entries.
+func (all *failures) hasFile() bool {
+	return all.known != nil && !slices.ContainsFunc(all.known.Entries, func(e *triage.Entry) bool { return e.Line == 0 })
+}
+
+// libraryHint says how to accept the known bugs of a library.
+func (all *failures) libraryHint() string {
+	if all.hasFile() {
+		return `the entry "- library: all" in ` + all.known.Path + " accepts these"
+	}
+	return "--known library accepts these"
+}
+
+// printLibraryBugs prints the groups that an entry for library bugs has accepted.
+func (all *failures) printLibraryBugs(s Streams, entry int) {
+	for _, g := range all.Groups {
+		if bug := library.Describe(&g.Failures[0].Fields); g.Known == entry && bug != nil {
+			s.Printf("%s; %s: %s\n  replay: %s\n", bug[0], g.Title(), Count(g.Count, "run"), s.stored(g.Failures[0].Replay))
+		}
 	}
 }
 
@@ -137,7 +168,11 @@ func (all *failures) printGroup(s Streams, g *fuzz.Group) {
 	if legend := cluster.Legend(example.Fields.Named()); legend != "" && !all.brief {
 		s.Printf("  %s\n", legend)
 	}
-	if note := mayFollowFrom(example.After); note != "" {
+	notes := library.Describe(&example.Fields)
+	if rule, _ := all.Explain(g); notes == nil {
+		notes = s.Subject.Capabilities().Library.Advice(rule)
+	}
+	for _, note := range notes {
 		s.Printf("  %s\n", note)
 	}
 	s.Printf("  replay: %s\n", s.stored(example.Replay))
@@ -179,6 +214,10 @@ func otherSeeds(g *fuzz.Group) string {
 func (all *failures) printKnown(s Streams) {
 	var unseen []string
 	for i, e := range all.known.Entries {
+		if e.Library != "" {
+			all.printLibraryBugs(s, i+1)
+			continue
+		}
 		var count uint64
 		var replay string
 		for _, g := range all.Groups {

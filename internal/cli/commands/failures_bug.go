@@ -13,7 +13,8 @@ const maxLostFiles = 4
 
 // printBug prints the rule that explains several groups or a lost file, one example in full, and the other symptoms.
 func (all *failures) printBug(s Streams, bug *fuzz.Bug) {
-	if len(bug.Groups) > 1 || len(bug.LostFiles) > 0 {
+	inLibrary := bug.Groups[0].Failures[0].Fields.LibraryBug != ""
+	if len(bug.Groups) > 1 && !inLibrary || len(bug.LostFiles) > 0 {
 		s.Printf("broken rule, in %s: %s\n", Count(bug.Count, "failure"), words.Sentence(bug.Rule))
 	}
 	if files := bug.LostFiles; len(files) > 0 {

@@ -1,8 +1,6 @@
 package commands
 
 import (
-	"strings"
-
 	"raftsim/internal/campaign/triage"
 	"raftsim/internal/failure"
 	"raftsim/internal/model/signature"
@@ -56,14 +54,6 @@ func describeOthers(s Streams, r *scenarios.Result) {
 		s.Printf("  also: %s\n", other.Line())
 		s.Printf("    --failure %s explains it\n", ShellWord(other.ID))
 	}
-}
-
-// mayFollowFrom returns a note about the failures that came before another in its run, or "".
-func mayFollowFrom(earlier []string) string {
-	if len(earlier) == 0 {
-		return ""
-	}
-	return "earlier in this run, and possibly the cause: " + strings.Join(earlier, ", ")
 }
 
 // isSelected reports whether a result describes the failure that --failure names, if it names one.

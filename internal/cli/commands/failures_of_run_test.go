@@ -51,7 +51,7 @@ func TestEveryFailureOfARunIsReported(t *testing.T) {
 	got := mysim(t, asserting(), "run", "r.yaml", "--seeds", "1..2", "--junit", "r.xml", "--reports", "pages")
 	require.Equal(t, ExitViolation, got.code, got.err)
 	require.Contains(t, got.out, "replay r.yaml --seed 1 --failure 'assertion/a restart'\n")
-	require.Contains(t, got.out, "possibly the cause: "+bootAssertion+", "+restartAssertion+"\n")
+	require.NotContains(t, got.out, "the cause", "the order of two failures is no evidence")
 	require.Contains(t, got.out, ": 2 failed\n")
 	pages, err := os.ReadDir("pages")
 	require.NoError(t, err)

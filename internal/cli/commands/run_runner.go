@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"maps"
+	"slices"
 	"time"
 
 	"raftsim/internal/campaign/fuzz"
@@ -128,9 +129,13 @@ func (r *runner) record(ctx context.Context, result scenarios.Result) {
 	}
 }
 
-// blocks reports whether a run has a failure that keeps later stages from starting. A known failure does not.
+// blocks reports whether a run has a failure that keeps later stages from starting. A known failure does not, and
+// neither does a known bug of the subject's library.
 func (r *runner) blocks(result *scenarios.Result) bool {
-	return result.Verdict == scenarios.Violation || result.Verdict == scenarios.Error
+	return slices.ContainsFunc(triage.Failures(result), func(one scenarios.Result) bool {
+		accepted := one.Fields.LibraryBug != "" || r.failed.known.Match(triage.SymptomOf(&one)) != nil
+		return !accepted && (one.Verdict == scenarios.Violation || one.Verdict == scenarios.Error)
+	})
 }
 
 // checkStop decides whether a result ends the whole command.

@@ -43,7 +43,7 @@ func (t *Table) addBreaches(r *scenarios.Result) {
 			b.rule, b.ownTest = broken.Name, tested != nil && tested.Name == broken.Name
 		}
 		i := slices.IndexFunc(t.breaches, func(other *breach) bool {
-			return other.row == b.row && other.example.ID == one.ID && other.rule == b.rule && other.known == b.known
+			return other.row == b.row && other.label() == b.label() && other.rule == b.rule && other.known == b.known
 		})
 		if i < 0 {
 			i, t.breaches = len(t.breaches), append(t.breaches, b)
@@ -64,7 +64,7 @@ func (t *Table) owner(b *breach) string {
 	var claims []string
 	needsLoss, durability := false, ""
 	for _, other := range t.breaches {
-		same := other.example.ID == b.example.ID && other.known == b.known
+		same := other.label() == b.label() && other.known == b.known
 		if same && other.ownTest && (b.rule == "" || rule.SharesStatement(b.rule, other.rule)) {
 			claims = append(claims, other.rule)
 		}
@@ -100,7 +100,14 @@ func (t *Table) countBreaches(name string) (fresh, known codeCounts) {
 }
 
 // label names the failure in a line.
-func (b *breach) label() string { return b.example.ID }
+func (b *breach) label() string {
+	if b.inLibrary() {
+		return b.example.ID + " (library bug)"
+	}
+	return b.example.ID
+}
+
+func (b *breach) inLibrary() bool { return b.example.Fields.LibraryBug != "" }
 
 // otherLines returns a line for each new failure that no rule of the table accounts for, such as a panic. Without
 // rules, only the failures of audits need one, because the line of their case does not show them.
@@ -130,11 +137,15 @@ func inAudit(r *scenarios.Result) bool {
 	return r.AuditAt > 0 && r.At > r.AuditAt && (r.Verdict == scenarios.Violation || r.Verdict == knownFailure)
 }
 
-// leadingBreach returns the new failure to look into first, or nil: one from the test of its own rule, if there is one.
+// leadingBreach returns the new failure to look into first, or nil. It prefers the subject's own to a library's,
+// and then one from the test of its own rule.
 func (t *Table) leadingBreach() *breach {
 	fresh := slices.DeleteFunc(slices.Clone(t.breaches), func(b *breach) bool { return b.known })
 	if len(fresh) == 0 {
 		return nil
+	}
+	if own := slices.DeleteFunc(slices.Clone(fresh), (*breach).inLibrary); len(own) > 0 {
+		fresh = own
 	}
 	return fresh[max(slices.IndexFunc(fresh, func(b *breach) bool { return b.ownTest }), 0)]
 }

@@ -6,6 +6,7 @@ import (
 	"raftsim/internal/failure"
 	"raftsim/internal/generate/faultmodel"
 	"raftsim/internal/model/capability"
+	"raftsim/internal/model/library"
 	"raftsim/internal/model/script"
 	"raftsim/internal/wire"
 	"raftsim/internal/wire/check"
@@ -19,6 +20,8 @@ type wireWatch struct {
 	check *check.Checker
 	// groups checks the secondary groups.
 	groups *check.Groups
+	// witness is nil unless the subject embeds a library with known bugs.
+	witness *library.Witness
 	// nodes is indexed by node ID.
 	nodes []wireNode
 	// traffic is set once a message has been sent, and off is the reason why decoding has ended.
@@ -54,6 +57,7 @@ func (w *Watch) tapWire(id raft.NodeID) {
 			Voters: w.Scenario.Cluster.Nodes, Dialect: tap.Dialect(), Report: w.wire.report,
 			FaultyDisks: slices.Contains(faultmodel.Injected(w.Scenario), subject.FaultDiskError),
 		})
+		w.wire.witness = w.Subject.Capabilities().Library.NewWitness(len(w.nodes) - 1)
 		w.wire.groups = check.NewGroups(w.wire.check.Config)
 	}
 	tap.Attach(w.wire)
@@ -87,6 +91,7 @@ func (ww *wireWatch) Sent(m *wire.Message) {
 	if w.OnWire != nil {
 		w.OnWire(m, false)
 	}
+	ww.witness.Sent(m)
 	ww.check.Sent(uint64(w.world.Event()), m)
 	ww.noteSent(&ww.nodes[m.From], m)
 }
@@ -103,6 +108,7 @@ func (ww *wireWatch) Delivered(m *wire.Message) {
 	if m.Kind == wire.Snapshot {
 		w.nodes[m.To].SnapshotsDelivered++
 	}
+	ww.witness.Delivered(m)
 	ww.check.Delivered(uint64(w.world.Event()), m)
 	ww.noteDelivered(&ww.nodes[m.To], m)
 }
@@ -116,6 +122,7 @@ func (ww *wireWatch) Failed(request *wire.Message, text string) {
 
 // Restarted implements [wire.Observer].
 func (ww *wireWatch) Restarted(id raft.NodeID) {
+	ww.witness.Restarted(id)
 	ww.check.Restarted(uint64(ww.w.world.Event()), id)
 	ww.groups.Restarted(uint64(ww.w.world.Event()), id)
 	ww.w.groupView.restarted(id)

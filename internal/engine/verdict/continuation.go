@@ -8,6 +8,7 @@ import (
 	"raftsim/checker"
 	"raftsim/internal/engine/observe"
 	"raftsim/internal/failure"
+	"raftsim/internal/model/library"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/model/script"
 	"raftsim/internal/model/signature"
@@ -92,8 +93,13 @@ func (c *continuation) tolerates(f *observe.Finding) bool {
 		return !c.selects(failureID(f, c.passed), f.Property)
 	}
 	listed := c.r.opts.Continue
-	return f.Property != c.r.scenario.Violates() &&
-		(slices.Contains(listed, f.Property) || slices.Contains(listed, f.Property+"/"+f.Code))
+	if f.Property == c.r.scenario.Violates() {
+		return false
+	}
+	if bug, _ := c.r.watch.LibraryBug(f); bug != "" && slices.Contains(listed, library.All) {
+		return true
+	}
+	return slices.Contains(listed, f.Property) || slices.Contains(listed, f.Property+"/"+f.Code)
 }
 
 // masks reports whether a failure would keep the rule under test from being tested. A leader that commits or answers

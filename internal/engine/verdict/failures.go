@@ -7,6 +7,7 @@ import (
 	"raftsim/internal/engine/observe"
 	"raftsim/internal/engine/timeline"
 	"raftsim/internal/failure"
+	wirecheck "raftsim/internal/wire/check"
 	"raftsim/raft"
 )
 
@@ -90,6 +91,7 @@ func (r *Run) newFailure(f *observe.Finding, earlier []Failure) Failure {
 		r.adviseDiskless(&one)
 		r.notePOSIX(&one)
 		r.labelOutsideModel(&one)
+		one.Fields.LibraryBug, one.Fields.LibraryEvidence = r.watch.LibraryBug(f)
 	}
 	return one
 }
@@ -123,5 +125,25 @@ func (r *Run) failures() []Failure {
 			all[i].Selector = all[i].ID
 		}
 	}
-	return slices.Concat(all[main:main+1], all[:main], all[main+1:])
+	return withoutEffects(slices.Concat(all[main:main+1], all[:main], all[main+1:]))
+}
+
+// withoutEffects drops a premature answer if the node's next messages show that it had taken the entry for committed.
+// The answer is then the effect of that commit, although it was seen first.
+func withoutEffects(all []Failure) []Failure {
+	for i, answer := range all {
+		commits := func(f Failure) bool {
+			return wirecheck.BreaksCommits(f.Property, f.Code) && slices.Contains(f.After, answer.ID) &&
+				f.Fields.Node == answer.Fields.Node && f.Fields.Index >= answer.Fields.Index
+		}
+		if !wirecheck.BreaksAnswers(answer.Property, answer.Code) || !slices.ContainsFunc(all, commits) {
+			continue
+		}
+		all = slices.Delete(all, i, i+1)
+		for k := range all {
+			all[k].After = slices.DeleteFunc(slices.Clone(all[k].After), func(id string) bool { return id == answer.ID })
+		}
+		break
+	}
+	return all
 }

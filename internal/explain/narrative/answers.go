@@ -41,8 +41,8 @@ func covers(a recording.Append, index raft.Index) bool { return a.Prev < index &
 
 // secondRule returns the rule of the violation's kind followed by another, or "" if that is empty.
 func (v *Violation) secondRule(rule string) string {
-	if rule == "" {
-		return ""
+	if rule == "" || v.kind.Rule == "" {
+		return rule
 	}
 	return v.kind.Rule + ". " + strings.TrimSuffix(words.Sentence(rule), ".")
 }

@@ -90,6 +90,8 @@ type Context struct {
 	Lost []string
 	// LossesFit reports that a lost change belongs to the state that the failure shows to be missing. It is not proof.
 	LossesFit bool
+	// LibraryBug attributes the failure to a known bug of the subject's Raft library, with the evidence and the link.
+	LibraryBug []string
 	// Advice lists settings that may apply. StaleRead reports that a read missed a write with no crash in between.
 	Advice    []string
 	StaleRead bool
@@ -119,6 +121,7 @@ func (c *Context) Sections() []Section {
 		{"what repeats", c.Repeats},
 		{"lost in power failures", c.Lost},
 		{"other faults and actions before the failure", c.Faults},
+		{"in the Raft library", c.LibraryBug},
 		{"advice", c.Advice},
 	}, func(s Section) bool { return len(s.Lines) == 0 })
 }

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"time"
 
+	"raftsim/internal/model/library"
 	"raftsim/internal/model/template"
 )
 
@@ -151,6 +152,8 @@ type Set struct {
 	Activities []Activity
 	// Options is set by the hosts of programs and servers. It is nil for a Raft that is linked into raftsim.
 	Options Options
+	// Library is the Raft library that the subject embeds, or nil if none was recognized.
+	Library *library.Library
 	// Cluster holds the size, names and pace that the subject fixes.
 	Cluster Cluster
 	// Architecture is that of native programs, such as arm64. It is empty if runs are the same on every CPU.

@@ -1,0 +1,19 @@
+package explain
+
+import (
+	"raftsim/internal/explain/narrative"
+	"raftsim/internal/model/library"
+)
+
+// addLibrary attributes a failure to a known bug of the subject's Raft library, or else says in that library's terms
+// how an application keeps the broken rule.
+func (p *Replay) addLibrary(x *narrative.Explanation, v *narrative.Violation) {
+	if x.LibraryBug = library.Describe(&v.Fields); x.LibraryBug != nil {
+		return
+	}
+	rule := x.Rule
+	if rule == "" && len(v.Contradicting) > 0 {
+		rule = library.Unexplained
+	}
+	x.Advice = append(p.o.Subject.Capabilities().Library.Advice(rule), x.Advice...)
+}
