@@ -132,7 +132,9 @@ func (d *description) open(ctx context.Context) (*subject.Subject, []string, err
 	s.checked = true
 	s.addBytecode()
 	under := s.subject()
-	return under, slices.Concat(d.notes, s.protoNotes(), s.found.Summary, d.workloadNotes), under.Check()
+	under.Declared.Library = s.recognizeLibrary()
+	notes := slices.Concat(d.notes, s.protoNotes(), s.found.Summary, libraryNotes(under.Declared.Library))
+	return under, append(notes, d.workloadNotes...), under.Check()
 }
 
 func (s *server) subject() *subject.Subject {
