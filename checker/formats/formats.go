@@ -10,6 +10,7 @@ import (
 	"regexp"
 
 	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/encoding/unicode/utf32"
 
 	"raftsim/checker"
 )
@@ -25,7 +26,8 @@ func (e *TransactionError) Error() string {
 		"so use Elle for this workload", e.Text)
 }
 
-// Read reads a history in any supported format, encoded as UTF-8 or UTF-16. Errors include the line number.
+// Read reads a history in any supported format, encoded as UTF-8, UTF-16 or UTF-32. Its lines may be numbered, as by
+// cat -n or grep -n. Errors include the line number.
 func Read(in io.Reader) (*History, error) { return ReadWithin(in, 0) }
 
 // ReadWithin is like [Read], but returns an error once the heap exceeds memory bytes. 0 means no limit.
@@ -51,7 +53,7 @@ func ReadWithin(in io.Reader, memory uint64) (*History, error) {
 // sniffed is how much of a history is looked at to tell its format.
 const sniffed = 64 << 10
 
-// plain returns the input as UTF-8, without a byte-order mark, and with lines that end in a line feed.
+// plain returns the input as UTF-8, without byte-order marks and line numbers, and with lines that end in a line feed.
 func plain(in io.Reader) (*bufio.Reader, error) {
 	r, err := utf8Text(in)
 	if err != nil {
@@ -61,23 +63,13 @@ func plain(in io.Reader) (*bufio.Reader, error) {
 	if err != nil && err != io.EOF {
 		return nil, err
 	}
-	if bytes.IndexByte(begin, '\r') < 0 || bytes.IndexByte(begin, '\n') >= 0 {
-		return r, nil
-	}
-	return bufio.NewReaderSize(returns{r}, sniffed), nil
-}
-
-// returns reads a text whose lines end in a carriage return alone.
-type returns struct{ in io.Reader }
-
-func (r returns) Read(p []byte) (int, error) {
-	n, err := r.in.Read(p)
-	for i, c := range p[:n] {
-		if c == '\r' {
-			p[i] = '\n'
+	if loneReturn.Match(begin) {
+		r = bufio.NewReaderSize(&returns{in: r}, sniffed)
+		if begin, err = r.Peek(sniffed); err != nil && err != io.EOF {
+			return nil, err
 		}
 	}
-	return n, err
+	return bufio.NewReaderSize(&lineStarts{in: r, numbered: numbered(begin)}, sniffed), nil
 }
 
 // utf8Text returns the input as UTF-8, without a byte-order mark.
@@ -89,9 +81,11 @@ func utf8Text(in io.Reader) (*bufio.Reader, error) {
 	}
 	var order unicode.Endianness
 	switch {
-	case bytes.HasPrefix(begin, []byte("\xef\xbb\xbf")):
+	case bytes.HasPrefix(begin, []byte(byteOrderMark)):
 		_, err := r.Discard(3)
 		return r, err
+	case string(begin) == "\xff\xfe\x00\x00", string(begin) == "\x00\x00\xfe\xff":
+		return bufio.NewReaderSize(utf32.UTF32(utf32.BigEndian, utf32.ExpectBOM).NewDecoder().Reader(r), sniffed), nil
 	case bytes.HasPrefix(begin, []byte("\xff\xfe")), len(begin) == 4 && begin[0] != 0 && begin[1] == 0 && begin[3] == 0:
 		order = unicode.LittleEndian
 	case bytes.HasPrefix(begin, []byte("\xfe\xff")), len(begin) == 4 && begin[0] == 0 && begin[1] != 0 && begin[2] == 0:

@@ -156,6 +156,7 @@ func FuzzRead(f *testing.F) {
 		"[{:process 0, :type :invoke, :f :append, :value \"a\\n\"} #_x {:process 0, :type :ok, :f :append}]",
 		`{"process":0,"type":"invoke","f":"cas","value":[1,[2,3]]}`,
 		"INFO  jepsen.util - 0\t:invoke\t:write\t1\n",
+		"1:0 :invoke :write 1\r--\r3:0 :ok :write 1\n4",
 		`{"client":1,"key":"x","operation":"get","result":"a","call":1,"return":2}`,
 		"{:process 0, :type :invoke, :f :txn, :value [[:r 1 nil]]}{:process 0, :type :ok, :f :txn, :value [[:r 1 (1 2)]]}",
 		`{"ClientId":1,"Input":{"Type":"txn","Txn":{"Conditions":[{"Key":"a"}],"OperationsOnSuccess":[{"Type":"put-operation","Put":{"Key":"a"}}]}},` +
