@@ -53,6 +53,8 @@ type testBinary struct {
 	seeds     script.Seeds
 	replay    goReplay
 	flags     testFlags
+	// ranTest is set once a process has found a test to run, which -skip may prevent.
+	ranTest bool
 }
 
 // testProcess is a command line to run with every seed. pattern is empty if the process runs all selected tests.
@@ -83,6 +85,9 @@ func (b *testBinary) run(ctx context.Context, args []string) error {
 	}
 	if b.flags.verbosity == "test2json" {
 		summary = frameMarker + summary
+	}
+	if !b.ranTest {
+		summary = noTests + summary
 	}
 	if _, err := fmt.Fprintln(b.Out, summary); err != nil {
 		return err
@@ -148,6 +153,7 @@ func (b *testBinary) sweep(ctx context.Context, test testProcess) error {
 		return err
 	}
 	text := out.String()
+	b.ranTest = b.ranTest || !strings.Contains(text, noTests)
 	if test.pattern != "" {
 		if verdict := frameMarker + "--- FAIL: " + test.name + " "; len(failed) > 0 && !strings.Contains(text, verdict) {
 			text += fmt.Sprintf("%s(%.2fs)\n", verdict, shown.outcome.lasted.Seconds()) // the process crashed
@@ -156,6 +162,9 @@ func (b *testBinary) sweep(ctx context.Context, test testProcess) error {
 	}
 	if _, err := io.WriteString(b.Out, text); err != nil || len(failed) == 0 {
 		return err
+	}
+	if strings.Contains(out.String(), "panic: test timed out after ") {
+		b.Sayf("raftsim: -timeout counts virtual time, in which sleeps pass at once; raise it, or use -timeout 0\n")
 	}
 	b.reportFailures(test, failed, finished)
 	return errTestFailed

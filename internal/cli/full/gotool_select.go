@@ -11,6 +11,8 @@ import (
 const (
 	framedOutput = "-test.v=test2json"
 	frameMarker  = "\x16"
+	// noTests is the line from which the go command learns that no test has run.
+	noTests = "testing: warning: no tests to run\n"
 )
 
 // testFlags separates the arguments of a test binary that must not influence a run from the rest.
@@ -92,9 +94,8 @@ func splitPattern(pattern string, separator byte) (parts []string) {
 }
 
 var (
-	summaryLine  = regexp.MustCompile("\x16(PASS|FAIL)\n|testing: warning: no tests to run\n")
-	unnamedLine  = regexp.MustCompile("\x16=== NAME +\n")
-	progressLine = regexp.MustCompile("\x16(=== (RUN|NAME|PAUSE|CONT)| *--- (PASS|SKIP):) .*\n")
+	summaryLine = regexp.MustCompile("\x16(PASS|FAIL)\n|" + noTests)
+	unnamedLine = regexp.MustCompile("\x16=== NAME +\n")
 	// marker matches the frame marker. Since Go 1.27, two more enclose an error, and ESC escapes any of the four.
 	marker = regexp.MustCompile("\x1b([\x16\x0f\x0e\x1b])|[\x16\x0f\x0e]")
 )
@@ -108,9 +109,11 @@ func (f *testFlags) format(output string, failed bool) string {
 	case f.verbosity != "false":
 		output = unnamedLine.ReplaceAllString(output, "")
 	case failed:
-		output = progressLine.ReplaceAllString(output, "")
+		return withoutVerbosity(output)
 	default:
 		return ""
 	}
-	return marker.ReplaceAllString(output, "$1")
+	return removeMarkers(output)
 }
+
+func removeMarkers(output string) string { return marker.ReplaceAllString(output, "$1") }

@@ -132,7 +132,7 @@ func testPlainBuildRepeats(t *testing.T) {
 func TestMarkersAreRemovedFromTestOutput(t *testing.T) {
 	const framed = "\x16=== RUN   TestA\n\x0f    a_test.go:1: \x1b\x1b[31mred\x0e\n\x1b[0m\n\x16--- FAIL: TestA (0s)\n"
 	got := (&testFlags{verbosity: "false"}).format(framed, true)
-	require.Equal(t, "    a_test.go:1: \x1b[31mred\n\x1b[0m\n--- FAIL: TestA (0s)\n", got)
+	require.Equal(t, "\x1b[0m\n--- FAIL: TestA (0s)\n    a_test.go:1: \x1b[31mred\n", got)
 }
 
 func testRacesAreFoundAndReplayed(t *testing.T) {
@@ -141,7 +141,7 @@ func testRacesAreFoundAndReplayed(t *testing.T) {
 	require.Equal(t, 4, strings.Count(all.out, "replay: "), all)
 
 	// The final count identifies the schedule.
-	failure := regexp.MustCompile(`(races_test.go:75: \d+\n)--- FAIL.*\n.* seeds: (\d+)`).FindStringSubmatch(all.out)
+	failure := regexp.MustCompile(`--- FAIL.*\n +(races_test.go:75: \d+\n).* seeds: (\d+)`).FindStringSubmatch(all.out)
 	require.NotNil(t, failure, all)
 	one := raftsim(t, "go", "test", "--seed", failure[2], "-skip=Atomic|Closed", "-v", "-run=Lost", "./races")
 	require.Contains(t, one.out, "=== RUN   TestLostUpdate\n    "+failure[1])
