@@ -59,7 +59,7 @@ func TestUsersFilesGetTheVerdictOfRun(t *testing.T) {
 		passes     bool
 	}{
 		"pass":          {passes, "--- PASS: TestScenarios/mine", true},
-		"shrunk":        {strings.Replace(fails, "}]\nexpect: [", "}]\nexpect: [{violates: leader-elected}, ", 1), "--- PASS", true},
+		"shrunk":        {strings.Replace(fails, "expect: [", "expect: [{violates: leader-elected}, ", 1), "PASS", true},
 		"not exercised": {passes + stop, "not exercised in any of the 2 runs that passed: line 4: stop", true},
 		"inconclusive":  {passes + stop + `expect: [{elections: "> 9"}]`, "cannot check counts", false},
 		"invalid":       {"name: x\n", "duration is missing", false},

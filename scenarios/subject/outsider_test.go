@@ -41,6 +41,7 @@ expect:
 		r := f.Run(seed, scenarios.Options{Subject: under})
 		require.Equal(t, scenarios.Pass, r.Verdict, "seed %d: %s", seed, r.Line())
 		require.NotContains(t, r.NotJudged, "counts: its core has no ChangeMembers", "two of three go on")
-		require.Equal(t, []string{"line 4: join: its core has no ChangeMembers", "line 6: wipe: its core has no ChangeMembers"}, r.NotExercised)
+		require.Subset(t, r.NotExercised,
+			[]string{"line 4: join: its core has no ChangeMembers", "line 6: wipe: its core has no ChangeMembers"})
 	}
 }

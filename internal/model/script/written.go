@@ -26,6 +26,9 @@ func Written(src []byte, settings []Setting) []Key {
 
 func (n *node) keys(keys []Key, prefix string) []Key {
 	for _, item := range n.items {
+		if item.kind == scalar && prefix == "expect." { // the word audit alone
+			keys = append(keys, Key{Path: prefix + item.text, Line: item.pos.Line})
+		}
 		keys = item.keys(keys, prefix)
 	}
 	for _, p := range n.pairs {

@@ -1,0 +1,29 @@
+package verdict_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/campaign/scenariotest"
+	"raftsim/scenarios"
+)
+
+func TestLeaderDeadlineIsThatMoment(t *testing.T) {
+	const crash = "duration: 2s\ncluster: {election_timeout: 500ms..600ms}\ntimeline: [{at: 1s, crash: leader}]\n"
+	for by, want := range map[string]scenarios.Verdict{
+		"1s": scenarios.Pass, "1000001us": scenarios.Violation, "1.3s": scenarios.Violation, "end": scenarios.Pass,
+	} {
+		r := scenariotest.Play(t, crash+"expect: [{by: "+by+", leader: elected}]", scenarios.Options{})
+		require.Equal(t, want, r.Verdict, "by %s: %s", by, r.Line())
+		require.NotContains(t, r.Exemptions, "recent-leader")
+	}
+}
+
+func TestSnapshotWritesWithoutATransferAreReported(t *testing.T) {
+	r := scenariotest.Play(t, "duration: 1s\nexpect: [{audit: all, snapshot_writes: 31}]", scenarios.Options{})
+	require.Contains(t, strings.Join(r.NotExercised, "\n"), "audit: snapshot_writes: ")
+	r = scenariotest.Play(t, "duration: 1s\nexpect: audit", scenarios.Options{})
+	require.NotContains(t, strings.Join(r.NotExercised, "\n"), "snapshot_writes")
+}

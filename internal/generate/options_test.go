@@ -1,0 +1,47 @@
+package generate_test
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/generate"
+	"raftsim/internal/model/capability"
+	"raftsim/internal/model/script"
+	"raftsim/raft"
+	"raftsim/raft/replica"
+	"raftsim/scenarios/subject"
+)
+
+func configures(e script.Entry) bool { return e.Action.Verb() == script.Configure{}.Verb() }
+
+func TestMixedOptionsAreSafeAndFitted(t *testing.T) {
+	server := &subject.Subject{Name: "server", Declared: &capability.Set{Options: capability.Options{
+		"pre_vote": {}, capability.OtherOptions: {Reason: "unused"},
+	}}}
+	server.Boot = func(raft.NodeID, replica.Env, replica.Options) (replica.Process, error) { return nil, nil }
+	seen, later := map[string]bool{}, false
+	for seed := range uint64(worlds) {
+		s := generate.World(seed)
+		for _, e := range s.Timeline {
+			a, _ := e.Action.(script.Configure)
+			for _, key := range a.Keys {
+				seen[key], later = true, later || !e.ConfiguresFirstBoot()
+			}
+			if _, removes := e.Action.(script.Remove); removes || s.Cluster.Reads == script.ReadsLease {
+				require.True(t, s.Everywhere(script.HasCheckQuorum), "seed %d", seed)
+			}
+		}
+		if !slices.ContainsFunc(s.Timeline, configures) {
+			continue
+		}
+		for _, e := range generate.Fit(s, seed, server, generate.Selection{}).Timeline {
+			if a, ok := e.Action.(script.Configure); ok {
+				require.Equal(t, []string{"pre_vote"}, a.Keys, "seed %d", seed)
+			}
+		}
+	}
+	require.Equal(t, map[string]bool{"pre_vote": true, "check_quorum": true, "reads": true, "snapshot_every": true}, seen)
+	require.True(t, later)
+}
