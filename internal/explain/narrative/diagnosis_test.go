@@ -73,6 +73,7 @@ func TestRepliesAreBlamedOnlyIfTheyCompleteAMajority(t *testing.T) {
 		a := recording.Append{Term: term, End: end}
 		return sent{4: {{Kind: wire.AppendReply, From: from, To: 1, Delivered: true, Append: a}}}
 	}
+	unpaired := sent{4: {{Kind: wire.AppendReply, From: 3, To: 1, Delivered: true, Term: 1, Match: 9}}}
 	for _, c := range []struct {
 		traffic sent
 		group   []raft.NodeID
@@ -80,6 +81,7 @@ func TestRepliesAreBlamedOnlyIfTheyCompleteAMajority(t *testing.T) {
 	}{
 		{reply(3, 2, 9), []raft.NodeID{1, 2}, "it had also received late replies from n3, to appends of term 2"},
 		{reply(3, 4, 7), []raft.NodeID{1, 2}, "the replies from n3 covered its log only up to index 7"},
+		{unpaired, []raft.NodeID{1, 2}, "it had also received late replies from n3, to appends of term 1"},
 		{reply(3, 2, 9), []raft.NodeID{1}, ""},
 		{reply(2, 2, 9), []raft.NodeID{1, 2}, ""},
 	} {

@@ -15,10 +15,18 @@ import (
 // This file finds the replies that a leader had received when it committed an entry or served a read.
 
 // acknowledgementsTo returns the successful replies to appends that reached a node after one event and up to another.
-func acknowledgementsTo(q query, id raft.NodeID, after, at int) []recording.Transmission {
-	return slices.DeleteFunc(slices.Clone(q.trafficUpTo(at)), func(t recording.Transmission) bool {
-		return t.Event <= after || t.Kind != wire.AppendReply || !t.Delivered || t.To != id || t.Rejected
-	})
+// If a reply is not paired with its append, its own term and match index stand in for those of the append.
+func acknowledgementsTo(q query, id raft.NodeID, after, at int) (replies []recording.Transmission) {
+	for _, t := range q.trafficUpTo(at) {
+		if t.Event <= after || t.Kind != wire.AppendReply || !t.Delivered || t.To != id || t.Rejected {
+			continue
+		}
+		if t.Append.Term == 0 && t.Match > 0 {
+			t.Append = recording.Append{Term: t.Term, End: t.Match}
+		}
+		replies = append(replies, t)
+	}
+	return replies
 }
 
 // miscountedReplies diagnoses a commit without a majority, if other replies would have completed one: replies to the

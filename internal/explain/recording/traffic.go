@@ -20,6 +20,8 @@ type Transmission struct {
 	Term     raft.Term
 	// Append describes an append, or the append that a reply is paired with.
 	Append Append
+	// Match is the index in a reply to an append, or 0.
+	Match raft.Index
 	// Delivered is false for the sending. Rejected marks a reply that says no.
 	Delivered, Rejected bool
 	// CandidateID is the ID field of a vote request, or "".
@@ -47,11 +49,18 @@ func appendOf(m *wire.Message) Append {
 	}
 }
 
+func matchOf(m *wire.Message) raft.Index {
+	if m.Kind != wire.AppendReply || !m.Has.All(wire.HasIndex) {
+		return 0
+	}
+	return raft.Index(max(m.Index, 0))
+}
+
 func (r *Recorder) transmitted(m *wire.Message, delivered bool) {
 	r.Traffic = append(r.Traffic, Transmission{
 		Event: r.main, At: r.now, Kind: m.Kind, From: m.From, To: m.To, Term: raft.Term(m.Term),
 		Append: appendOf(m), Delivered: delivered, Rejected: m.Has.All(wire.HasOK) && !m.OK,
-		CandidateID: m.CandidateID,
+		CandidateID: m.CandidateID, Match: matchOf(m),
 	})
 }
 
