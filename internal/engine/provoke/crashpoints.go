@@ -32,6 +32,8 @@ type crashTest struct {
 	lacksSnapshot bool
 	// obstacle, if set, is the reason why the activity cannot be repeated.
 	obstacle string
+	// broken is set once the cluster has not recovered. The run may continue after that failure, but the test ends.
+	broken bool
 }
 
 // attempt is one repetition of an activity.
@@ -55,7 +57,7 @@ func (x *crashTest) explore(situation string, explorer *crashpoints.Explorer, ac
 	d := x.d
 	x.explorer, x.obstacle = explorer, ""
 	states, sites, complete := explorer.States(), explorer.Sites(), false
-	for failures := 0; !complete && x.obstacle == "" && !d.over; {
+	for failures := 0; !complete && x.obstacle == "" && !d.over && !x.broken; {
 		x.hit = nil
 		tookPlace := activity()
 		if x.armed {
@@ -68,7 +70,7 @@ func (x *crashTest) explore(situation string, explorer *crashpoints.Explorer, ac
 			complete = true
 		default:
 			failures++
-			d.recover()
+			x.rejoin()
 		}
 		if failures == attempts {
 			x.obstacle = cmp.Or(x.obstacle, "the cluster did not get there")
@@ -80,6 +82,8 @@ func (x *crashTest) explore(situation string, explorer *crashpoints.Explorer, ac
 	x.lacksSnapshot = false
 	if d.over {
 		x.obstacle = "the run ended first"
+	} else if x.broken {
+		x.obstacle = "the cluster did not recover"
 	}
 	d.saw(rule.DiskStates, explorer.States()-states)
 	d.saw(rule.CrashSites, explorer.Sites()-sites)
@@ -174,14 +178,13 @@ func (x *crashTest) verify() {
 		x.lacksSnapshot = true // the next attempt lets it rejoin
 		return
 	}
-	leader := d.settle()
+	leader := x.rejoin()
 	if leader != raft.None && x.hit.Torn() {
 		// A torn record that is not removed hides the records after it, which only the next start shows.
 		d.crashAndListen(victim)
-		leader = d.settle()
+		leader = x.rejoin()
 	}
 	if leader == raft.None {
-		d.recover()
 		return
 	}
 	if served := x.readAt(victim, leader); !served && shown == nil {
@@ -191,6 +194,23 @@ func (x *crashTest) verify() {
 	if !d.over {
 		d.Preceded("")
 	}
+}
+
+// rejoin ends all faults, and returns a leader that all nodes follow. If there is none, the progress check says why.
+func (x *crashTest) rejoin() raft.NodeID {
+	d := x.d
+	d.endFaults()
+	d.wait(d.heartbeats(1)) // a write would wait in vain at a leader that is about to be deposed
+	leader := d.settle()
+	if leader == raft.None {
+		d.recover()
+		leader = d.settle()
+	}
+	x.broken = leader == raft.None || len(d.running()) < len(d.voters())
+	if x.broken {
+		return raft.None
+	}
+	return leader
 }
 
 // readAt makes a node the leader and reads keys of all ages from it. It reports whether the node served them.
