@@ -59,7 +59,9 @@ func TestLineNumbersAndLineEndsDoNotMatter(t *testing.T) {
 }
 
 func TestProcessesAreNotLineNumbers(t *testing.T) {
-	for _, text := range []string{"1\t:invoke\t:write\t7\n2\t:invoke\t:write\t8\n", "1 invoke write 7\n2 invoke read nil\n"} {
+	for _, text := range []string{
+		"1\t:invoke\t:write\t7\n2\t:invoke\t:write\t8\n", "1 invoke write 7\n2 invoke read nil\n",
+	} {
 		h, err := Read(strings.NewReader(text))
 		require.NoError(t, err)
 		require.Equal(t, "Jepsen text", h.Format)

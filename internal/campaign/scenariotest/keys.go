@@ -87,7 +87,8 @@ func outcome(t *testing.T, r *scenarios.Result) string {
 		require.NoError(t, checker.WriteHistory(&history, r.History))
 	}
 	notes := slices.DeleteFunc(slices.Clone(r.Omissions), aboutEntry)
-	return fmt.Sprint(r.Fingerprint, r.Verdict, r.Property, r.At, r.Checked, r.NotJudged, r.Reached, notes, history.String())
+	return fmt.Sprint(r.Fingerprint, r.Verdict, r.Property, r.At, r.Checked, r.NotJudged, r.Reached, notes,
+		history.String())
 }
 
 // schemaKeys returns the paths, as in [script.Key], of the keys that have no keys within.

@@ -48,7 +48,8 @@ func failingSubtests(t *testing.T) {
 }
 
 func TestMessagesOfACrashedSubtestAreKept(t *testing.T) {
-	const framed = "\x16=== RUN   TestA\n\x16=== RUN   TestA/b\n    a_test.go:1: hint\npanic: x\n\x16--- FAIL: TestA (0s)\n"
+	const framed = "\x16=== RUN   TestA\n\x16=== RUN   TestA/b\n    a_test.go:1: hint\npanic: x\n" +
+		"\x16--- FAIL: TestA (0s)\n"
 	require.Equal(t, "panic: x\n--- FAIL: TestA (0s)\n    --- FAIL: TestA/b (unfinished)\n        a_test.go:1: hint\n",
 		withoutVerbosity(framed))
 }
