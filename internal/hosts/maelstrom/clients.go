@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"raftsim/internal/model/capability"
 	"raftsim/raft/kv"
 	"raftsim/raft/replica"
 )
@@ -49,6 +50,8 @@ func (c *Clients) Request(from replica.ClientID, dest string, q *kv.Request) []b
 	case kv.CAS:
 		expect := c.values.number(q.Expect)
 		body = fmt.Appendf(nil, `{"type":"cas","key":%d,"from":%d,"to":%d`, key, expect, c.values.write(q.Value))
+	case kv.Delete, kv.Increment: // beyond lin-kv, for client programs that declare them
+		body = fmt.Appendf(nil, `{"type":"%v","key":%d`, q.Op, key)
 	default:
 		return nil
 	}
@@ -122,7 +125,7 @@ func requestType(op kv.Op) string {
 	case kv.Put:
 		return "write"
 	}
-	return "cas"
+	return op.String()
 }
 
 // Reply decodes the body, a valid JSON object, of a message to a client. It returns nil for a message that answers no
@@ -144,6 +147,8 @@ func (c *Clients) Reply(to replica.ClientID, body []byte) (*replica.Response, er
 		r.Status = c.errorStatus(&q, string(a.Code))
 	case err != nil || a.Type != request+"_ok":
 		return nil, fmt.Errorf("the program replied to a %s with %s; want %[1]s_ok or error", request, short(body))
+	case q.Op == kv.Get && capability.IsCounter(q.Key) && string(a.Value) != "null":
+		r.Result.Value = strings.TrimSuffix(string(a.Value), ".0")
 	case q.Op == kv.Get:
 		r.Result.Value = c.values.text(a.Value)
 	case q.Op == kv.CAS:
@@ -160,7 +165,9 @@ func (c *Clients) errorStatus(q *kv.Request, code string) kv.Status {
 		return kv.OK
 	case q.Op == kv.CAS && (code == codeKeyDoesNotExist || code == codePreconditionFailed):
 		return kv.Refused
-	case q.Op != kv.Get:
+	case q.Op == kv.Delete && code == codeKeyDoesNotExist:
+		return kv.Refused
+	case q.Op == kv.Put || q.Op == kv.CAS:
 		c.values.reject(q.Value, code)
 	}
 	return kv.NotLeader

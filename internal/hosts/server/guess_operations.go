@@ -239,16 +239,36 @@ func (o *operationTrial) addRead(found *findings, routes *serverclient.Routes) b
 	return true
 }
 
+// revive starts a new cluster if a guess has ended this one, as an unknown command does in many state machines. It
+// reports whether the cluster takes writes.
+func (o *operationTrial) revive(found *findings) bool {
+	if _, err := o.put(probeKey); err == nil {
+		return true
+	}
+	t, err := newTrial(o.trial.ctx, o.server.desc, *found, false)
+	if err != nil {
+		return false
+	}
+	phase := o.trial.phase
+	o.trial.close()
+	o.trial, o.writer = t, raft.None
+	if !restart(t, phase) {
+		return false
+	}
+	_, err = o.put(probeKey)
+	return err == nil
+}
+
 // addOptionals looks for the optional operations that the client lacks, and adds them to the findings.
 func (o *operationTrial) addOptionals(found *findings, routes *serverclient.Routes) {
 	guesses := map[kv.Op][]*serverclient.Guess{}
 	for _, optional := range optionals() {
-		if _, err := o.put(probeKey); err == nil && found.Operations&optional.have == 0 {
+		if found.Operations&optional.have == 0 && o.revive(found) {
 			guesses[optional.op] = o.guessOptional(optional.op, routes)
 			o.server = extend(o.server, guesses[optional.op]...)
 		}
 	}
-	if optionalOperations(&o.server.file.Client)&^found.Operations == 0 {
+	if optionalOperations(&o.server.file.Client)&^found.Operations == 0 || !o.revive(found) {
 		return
 	}
 	answers := o.isolate()

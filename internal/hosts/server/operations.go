@@ -27,7 +27,7 @@ func optionals() []optional {
 
 func optionalOperations(c *serverfile.Client) (have capability.Capability) {
 	for _, o := range optionals() {
-		if c.Operations()[serverclient.OperationOf(o.op)] != nil {
+		if c.Declares(serverclient.OperationOf(o.op)) > 0 {
 			have |= o.have
 		}
 	}
@@ -60,7 +60,11 @@ func startRequest(t *trial, s *server, n *node, port int, q kv.Request) *exchang
 	if port != 0 {
 		vars["port"] = strconv.Itoa(port)
 	}
-	t.world.At(t.world.Now(), func() { n.gateway.clientFor(s, vars).Do(q, func(r serverclient.Reply) { e.Reply = r }) })
+	do := n.gateway.do
+	if s != n.server {
+		do = n.gateway.clientFor(s, vars).Do
+	}
+	t.world.At(t.world.Now(), func() { do(q, func(r serverclient.Reply) { e.Reply = r }) })
 	return e
 }
 
@@ -141,19 +145,21 @@ func (o *operationTrial) change(s *server, id raft.NodeID, op kv.Op, key, value 
 		value = strconv.Itoa(count + 1)
 	}
 	if err := o.expect(s, key, value); err != nil {
-		return value, fmt.Errorf("%v answers it with %v, but %w", id, e.Raw, err)
+		return value, fmt.Errorf("it succeeds at %v, but %w", id, err)
 	}
 	return value, nil
 }
 
 // verify returns an error unless an optional operation does what the history assumes, to its own key alone, at every
 // node that accepts it.
-func (o *operationTrial) verify(s *server, op kv.Op) (err error) {
-	key, bystander, value, untouched := o.newKey(op), o.newKey(op), "", "0"
-	if op != kv.Increment {
-		if untouched, err = o.put(bystander); err != nil {
-			return err
-		}
+func (o *operationTrial) verify(s *server, op kv.Op) error {
+	key, bystander, value := o.newKey(op), o.newKey(kv.Put), ""
+	untouched, err := o.put(bystander)
+	if err != nil {
+		return err
+	}
+	if op == kv.Increment {
+		bystander, untouched = o.newKey(op), "0"
 	}
 	for i, id := range append([]raft.NodeID{o.writer, o.writer}, o.followers()...) {
 		if op == kv.Delete || op == kv.Append && i == 1 {
@@ -190,8 +196,8 @@ func (o *operationTrial) followers() (ids []raft.NodeID) {
 // otherwise look like a violation.
 func (o *operationTrial) verifyDeclared() error {
 	for _, optional := range optionals() {
-		declared := o.server.file.Client.Operations()[serverclient.OperationOf(optional.op)]
-		if declared == nil {
+		line := o.server.file.Client.Declares(serverclient.OperationOf(optional.op))
+		if line == 0 {
 			continue
 		}
 		err := o.verify(o.server, optional.op)
@@ -200,7 +206,7 @@ func (o *operationTrial) verifyDeclared() error {
 			err = fmt.Errorf("%w%s", cause, output)
 		}
 		if err != nil && !errors.Is(err, errUnavailable) {
-			return o.trial.broken(fmt.Errorf("the client's %v (line %d) does not work: %w", optional.op, declared.At.Line, err))
+			return o.trial.broken(fmt.Errorf("the client's %v (line %d) does not work: %w", optional.op, line, err))
 		}
 	}
 	return nil

@@ -43,7 +43,8 @@ func (s *survey) completeClient(ctx context.Context, check func() error) error {
 	if err != nil {
 		return err
 	}
-	defer t.close()
+	o := &operationTrial{trial: t, server: t.server}
+	defer func() { o.trial.close() }()
 	client = &t.file.Client
 	// A workload of commands has data of its own, and etcd's API has a workload.
 	guesses := client.Kind() != "" && !client.WriteOnly() && s.desc.plan == nil && client.Etcd == nil
@@ -53,7 +54,6 @@ func (s *survey) completeClient(ctx context.Context, check func() error) error {
 	if !guesses && optionalOperations(client) == 0 || !restart(t, "trying the client's operations") {
 		return ctx.Err()
 	}
-	o := &operationTrial{trial: t, server: t.server}
 	if err := o.verifyDeclared(); err != nil && ctx.Err() == nil {
 		return err
 	}
@@ -64,7 +64,7 @@ func (s *survey) completeClient(ctx context.Context, check func() error) error {
 		}
 	}
 	if ctx.Err() != nil {
-		return t.interrupted()
+		return o.trial.interrupted()
 	}
 	completed, err := s.desc.with(s.found)
 	if err == nil && !completed.file.Client.WriteOnly() {

@@ -16,7 +16,7 @@ import (
 	"raftsim/internal/wire/framing"
 )
 
-// A store's other requests resemble its write. This file derives them from the write, the read and the project's source.
+// A store's other requests resemble its write. This file derives them from the write, the read and the source.
 
 // derivation collects the guesses for one operation.
 type derivation struct {

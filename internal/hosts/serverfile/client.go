@@ -26,6 +26,7 @@ type Client struct {
 	RPC     *RPC       `key:"rpc" doc:"One call of Go's net/rpc per operation."`
 	Gob     *Messages  `key:"gob" doc:"One gob value per operation, over TCP."`
 	Command []Template `key:"command" doc:"Program that takes Maelstrom lin-kv requests on standard input."`
+	Also    []Text     `key:"also" doc:"Requests that the command takes besides lin-kv's: delete, increment."`
 	NATS    *Template  `key:"nats" doc:"Address of a NATS server with JetStream, as IP:port."`
 	Raftd   *Template  `key:"raftd" doc:"Address of raftd's gRPC service, as IP:port."`
 
@@ -48,6 +49,17 @@ func (c *Client) Present() bool { return c.Line > 0 }
 // WriteOnly reports whether the file describes a write but no read.
 func (c *Client) WriteOnly() bool {
 	return c.Kind() != "" && c.Operations()[OpRead] == nil
+}
+
+// Declares returns the line at which the file declares an operation, or 0. A command need not declare lin-kv's.
+func (c *Client) Declares(name OperationName) int {
+	if o := c.Operations()[name]; o != nil {
+		return o.At.Line
+	}
+	if i := slices.IndexFunc(c.Also, func(t Text) bool { return t.Text == string(name) }); i >= 0 {
+		return c.Also[i].Line
+	}
+	return 0
 }
 
 // IsDefinite reports whether the file lists an error as having had no effect.
@@ -210,6 +222,10 @@ func (v validator) requests(c *Client) {
 		}
 	}
 	v.operations(c)
+	v.words("request", c.Also, []string{string(OpDelete), string(OpIncrement)})
+	if c.Also != nil && c.Command == nil {
+		v.errorf(c.Also[0].Position, "also needs a command; other clients describe each operation under their own key")
+	}
 	if c.Reads.Line == 0 {
 		return
 	}

@@ -11,6 +11,7 @@ import (
 	"log"
 	"net/http"
 	"os"
+	"strconv"
 	"strings"
 	"sync"
 	"syscall"
@@ -106,7 +107,18 @@ func (s *store) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	s.Lock()
 	defer s.Unlock()
-	if value := r.FormValue("set"); value != "" {
+	value := r.FormValue("set")
+	switch r.FormValue("op") {
+	case "delete":
+		delete(s.values, r.URL.Path)
+	case "increment":
+		count, _ := strconv.Atoi(s.values[r.URL.Path]) // 0 for a new counter
+		if count == 5 && *bug == "late-double-increment" {
+			count++
+		}
+		value = strconv.Itoa(count + 1)
+	}
+	if value != "" {
 		_, err := fmt.Fprintf(s.journal, "%s=%s\n", r.URL.Path, value)
 		check(err)
 		if *bug == "nil" && s.journal.Sync() != nil {
@@ -150,6 +162,8 @@ func call(q object) object {
 	url := fmt.Sprint(primary, "/", q["key"])
 	if q["type"] == "write" {
 		url += fmt.Sprint("?set=", q["value"])
+	} else if q["type"] == "delete" || q["type"] == "increment" {
+		url += fmt.Sprint("?op=", q["type"])
 	} else if q["type"] != "read" {
 		return object{"type": "error", "code": 10}
 	}
@@ -158,6 +172,8 @@ func call(q object) object {
 	body, err := io.ReadAll(response.Body)
 	check(errors.Join(err, response.Body.Close()))
 	switch {
+	case q["type"] == "delete":
+		return object{"type": "delete_ok"}
 	case response.StatusCode == http.StatusNotFound:
 		return object{"type": "error", "code": 20}
 	case q["type"] == "write" && strings.HasSuffix(string(body), "7"): // an error after the write took effect
