@@ -59,7 +59,8 @@ func brokenRule(r *scenarios.Result) *rule.Rule {
 		return nil
 	}
 	tested := testedRule(r)
-	if r.Property == script.Linearizability && r.WritesAccounted && tested != nil && tested.Name != rule.FreshReads {
+	aboutReads := tested != nil && (tested.Name == rule.FreshReads || tested.Area == rule.StateMachine)
+	if r.Property == script.Linearizability && r.WritesAccounted && !aboutReads {
 		tested = nil // no write was lost, so the wrong read is not a symptom of that rule
 	}
 	if tested != nil && tested.Name == rule.Snapshots && r.SnapshotsSent == 0 && !r.States.Has(script.StateSnapshotInstalled) {

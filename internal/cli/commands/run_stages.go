@@ -29,6 +29,7 @@ type stage struct {
 // laterStages returns the stages in the order in which they run.
 func laterStages() []*stage {
 	return []*stage{
+		stateMachineStage(),
 		{
 			title: "crash points", paths: []string{cases.RuleGroup + "/" + rule.CrashRecovery},
 			seeds: amount{normal: 1, thorough: 8},

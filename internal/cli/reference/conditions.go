@@ -74,7 +74,10 @@ var conditions = map[string]string{
 
 	"replicas-identical/different-digest": "Two servers report one index with different hashes, for four election " +
 		"timeouts.",
-	"replicas-identical/behind": "A node's applied index stays below another's.",
+	"replicas-identical/different-value": "Two nodes, each as the leader of an idle cluster, return different " +
+		"values or versions of a key.",
+	"replicas-identical/different-value-after-recovery": "The same, after a restart or a snapshot.",
+	"replicas-identical/behind":                         "A node's applied index stays below another's.",
 	"replicas-identical/lasting-difference": "The hashes of two servers stay different, and the digest has no " +
 		"index.",
 	"replicas-identical/no-digest": "The digest's steps keep failing on one node, but succeed on another.",

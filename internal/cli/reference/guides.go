@@ -79,6 +79,12 @@ var guides = map[string]guide{
 	failure.RuleSameCommands: {"paper §5.4.3",
 		"A follower applies entries that it has not verified against the leader's log, two threads apply entries, or a " +
 			"snapshot races with the apply loop."},
+	failure.RuleDeterministic: {"paper §2",
+		"Apply reads the clock, draws a random number or iterates over a map. Such values belong in the entry, where " +
+			"the leader puts them before it proposes."},
+	failure.RuleRecoverState: {"paper §7",
+		"The snapshot omits a field, or shares memory with the live state. A restore keeps old keys or a cache. A " +
+			"restart takes the commit index for the applied index, or applies entries that the stored state already has."},
 	failure.RuleApplyCommitted: {"paper §5.3",
 		"Entries are applied when they are appended, or the apply loop runs to the end of the log."},
 	failure.RuleSnapshots: {"paper §7",

@@ -29,6 +29,8 @@ type Env struct {
 	Heal func() bool
 	// CheckProgress checks that the running nodes elect a leader and serve a new client.
 	CheckProgress func() bool
+	// CompareDigests compares the digests of the running nodes, and reports whether they have any and all agree.
+	CompareDigests func() bool
 	// AnsweredEarly reports whether the run has continued after a premature commit or answer. An acknowledged write
 	// may then be lost without a further bug, so reads show nothing.
 	AnsweredEarly func() bool
@@ -36,6 +38,9 @@ type Env struct {
 	CheckHistory func() bool
 	// Preceded sets a clause about the latest fault, which the failures from now on mention. "" removes it.
 	Preceded func(clause string)
+
+	// load is that of the rule under test.
+	load script.SnapshotLoad
 }
 
 const tooSmall = "a cluster this small has no majority without one node"
@@ -61,6 +66,7 @@ func Rule(env Env, want script.Rule) (*rule.Evidence, []timeline.Fault) {
 	if gap := Gap(env.Subject, env.Play.Watch.Capabilities(), want); gap.Open() {
 		return &rule.Evidence{Rule: want.Name, Reason: gap.Reason, Remedy: gap.Remedy}, nil
 	}
+	env.load = want.Load
 	d := newDriver(env, want.Without)
 	defer d.trace.detach()
 	d.evidence.Rule, d.evidence.Checkable = want.Name, true
@@ -76,7 +82,10 @@ func Rule(env Env, want script.Rule) (*rule.Evidence, []timeline.Fault) {
 		d.missed(tooSmall)
 	default:
 		testOf(want.Name).provoke(d)
-		d.recover()
+		// A test of the state machine may leave a node too far behind, so it checks the recovery itself.
+		if rule.Named(want.Name).Area != rule.StateMachine {
+			d.recover()
+		}
 		testGroups(d, rule.Named(want.Name))
 	}
 	d.evidence.Reason = cmp.Or(d.evidence.Reason, "the situation did not arise")

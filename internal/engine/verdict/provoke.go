@@ -7,6 +7,7 @@ import (
 	"raftsim/internal/engine/observe"
 	"raftsim/internal/engine/provoke"
 	"raftsim/internal/engine/timeline"
+	"raftsim/internal/model/capability"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/model/script"
 )
@@ -104,13 +105,25 @@ func (r *Run) transferSnapshot(want script.Audit) {
 	}
 }
 
+// compareDigestsNow implements [provoke.Env].CompareDigests. The test that calls it takes over the comparison at the end
+// of the run, because it may leave a node far behind.
+func (r *Run) compareDigestsNow() bool {
+	if !r.watch.Capabilities().Has(capability.Digests) || !r.watch.Judges(script.ReplicasAgree) {
+		return false
+	}
+	r.expect.digests = true
+	defer func() { r.expect.digests = false }()
+	return r.compareDigests()
+}
+
 func (r *Run) provokeEnv() provoke.Env {
 	// The scenario's own progress check has ended, and its outcome must stay as it is.
 	p := &progress{r: r}
 	return provoke.Env{
 		Play: r.play, Subject: r.opts.Subject, RunUntil: r.playUntil, Heal: p.healVoters,
-		AnsweredEarly: func() bool { return r.continuation.answers != "" },
-		Preceded:      func(clause string) { r.provocation.preceded = clause },
+		CompareDigests: r.compareDigestsNow,
+		AnsweredEarly:  func() bool { return r.continuation.answers != "" },
+		Preceded:       func(clause string) { r.provocation.preceded = clause },
 		CheckHistory: func() bool {
 			r.checkOutcomes()
 			if !r.over() {

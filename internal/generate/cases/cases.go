@@ -29,8 +29,10 @@ type Case struct {
 	// Rule is the rule that the case tests, or nil for one of the five.
 	Rule *rule.Rule
 
-	about string
-	write func(*writer)
+	// variant distinguishes the scenarios of a rule that has several.
+	variant string
+	about   string
+	write   func(*writer)
 	// missing returns what a passing run lacks to be an instance of the case, or the zero Gap.
 	missing func(*Evidence) capability.Gap
 }
@@ -74,7 +76,7 @@ func All() []Case {
 // Path returns the name by which the case is loaded.
 func (c *Case) Path() string {
 	if c.Rule != nil {
-		return RuleGroup + "/" + c.Name
+		return RuleGroup + "/" + c.fullName()
 	}
 	return Group + "/" + c.Name
 }
@@ -82,9 +84,16 @@ func (c *Case) Path() string {
 // ScenarioName returns the name of the case's scenarios.
 func (c *Case) ScenarioName() string {
 	if c.Rule != nil {
-		return "rule-" + c.Name
+		return "rule-" + c.fullName()
 	}
 	return "case-" + c.Name
+}
+
+func (c *Case) fullName() string {
+	if c.variant == "" {
+		return c.Name
+	}
+	return c.Name + "-" + c.variant
 }
 
 // Paths returns the paths of the five cases.
@@ -102,7 +111,7 @@ func At(path string) *Case {
 	path, _, _ = strings.Cut(path, ":")
 	match := func(c Case) bool { return c.Path() == path }
 	if strings.HasPrefix(path, RuleGroup+"/") {
-		return find(ruleCases(), match)
+		return find(slices.Concat(snapshotCases(), ruleCases()), match)
 	}
 	return find(All(), match)
 }

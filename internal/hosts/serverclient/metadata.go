@@ -15,8 +15,8 @@ import (
 // maxAttributes bounds the attributes of a response.
 const maxAttributes = 256
 
-// Metadata returns the headers of the response, and the scalars of its body if that is a JSON object or array. It leaves
-// out the length, which reflects every other part.
+// Metadata returns the headers of the response, and the scalars of its body if that is a JSON object or array. It
+// leaves out the length, which reflects every other part.
 func (r Response) Metadata() (all []operator.Attribute) {
 	for _, name := range slices.Sorted(maps.Keys(r.Header)) {
 		if name != "Content-Length" {

@@ -17,6 +17,8 @@ const (
 	Replication Area = "replication"
 	Durability  Area = "durability"
 	Clients     Area = "clients"
+	// StateMachine is the application on top of Raft.
+	StateMachine Area = "state machine"
 )
 
 // Need is a set of things that the test of a rule needs from the subject.
@@ -62,6 +64,12 @@ const (
 const (
 	DiskStates = "disk state(s)"
 	CrashSites = "site(s)"
+)
+
+// The situations of [SnapshotRecovery] that show how far a load has got.
+const (
+	RestartFromSnapshot = "restart(s) from a snapshot"
+	SnapshotOverState   = "snapshot(s) installed over older state"
 )
 
 // Rule is one rule of the Raft paper.

@@ -1,0 +1,164 @@
+package commands
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"slices"
+
+	"raftsim/internal/generate/cases"
+	"raftsim/internal/model/rule"
+	"raftsim/internal/model/script"
+	"raftsim/scenarios"
+)
+
+// stateMachineStage compares the replicas, and then raises the load until the subject takes snapshots.
+func stateMachineStage() *stage {
+	return &stage{
+		title: "the state machine and snapshots", seeds: amount{normal: 1, thorough: 4}, run: runStateMachineStage,
+		paths: []string{cases.RuleGroup + "/" + rule.IdenticalReplicas, cases.RuleGroup + "/" + rule.SnapshotRecovery},
+	}
+}
+
+func runStateMachineStage(ctx context.Context, r *runner, jobs []scenarios.Job) error {
+	r.sweep(ctx, jobs[:1])
+	seeds := jobs[1].Seeds
+	e := &escalation{r: r, row: r.table.index[jobs[1].File.Path], seed: seeds[0].First, clean: true}
+	found, err := e.search(ctx)
+	if err != nil || !e.goesOn(ctx) {
+		return err
+	}
+	tally := &e.row.basic.evidence
+	if found.Reason != "" {
+		*tally = rule.Evidence{Rule: tally.Rule, Checkable: true, Reason: found.Reason, Remedy: found.Remedy}
+		return nil
+	}
+	load := cases.SnapshotLoads()[found.Load]
+	if rest := (script.Seeds{{First: e.seed + 1, Last: seeds[0].Last}}); seeds.Len() > 1 {
+		return e.sweep(ctx, load, rest)
+	}
+	return nil
+}
+
+// escalation runs the test of snapshots with one load after the other. Each run stands alone, so it replays like any
+// other, and the line shows the evidence of the load that achieved the most.
+type escalation struct {
+	r    *runner
+	row  *row
+	seed uint64
+	// clean is set while every run has passed.
+	clean bool
+}
+
+// threshold is the outcome of an escalation.
+type threshold struct {
+	// Load is an index into [cases.SnapshotLoads].
+	Load int
+	// Reason is set if no load has brought about a situation, and lists what was tried.
+	Reason, Remedy string
+}
+
+func (e *escalation) goesOn(ctx context.Context) bool {
+	return !e.r.stopped && !e.r.blocked && ctx.Err() == nil
+}
+
+// search returns the threshold. If an earlier command has found it, only its load is run: the other runs would pass
+// again, and add nothing to the line.
+func (e *escalation) search(ctx context.Context) (found threshold, err error) {
+	memo, loads := e.r.s.Subject.Capabilities().Memo, cases.SnapshotLoads()
+	name := fmt.Sprint("snapshot threshold ", e.seed, e.r.f.faults.selection().Suffix())
+	if memo != nil {
+		data, ok := memo.Load(name)
+		if ok && json.Unmarshal(data, &found) == nil && found.Load >= 0 && found.Load < len(loads) {
+			_, err := e.try(ctx, loads[found.Load])
+			return found, err
+		}
+	}
+	found, err = e.escalate(ctx)
+	if err != nil || memo == nil || !e.clean || !e.goesOn(ctx) {
+		return found, err
+	}
+	data, err := json.Marshal(found)
+	if err == nil {
+		err = memo.Store(name, data)
+	}
+	if err != nil {
+		e.r.progress.Aside(func() { e.r.s.Sayf("the snapshot threshold cannot be cached: %v\n", err) })
+	}
+	return found, nil
+}
+
+func (e *escalation) escalate(ctx context.Context) (found threshold, err error) {
+	var best, counted rule.Evidence
+	for i, load := range cases.SnapshotLoads() {
+		// After a load that was too much for the subject, only one of another kind is worth its cost.
+		overloaded := i > 0 && !counted.Checkable && load.ValueSize == 0
+		if overloaded || load.OnlyAfterSnapshots && best.Total() == 0 {
+			continue
+		}
+		evidence, err := e.try(ctx, load)
+		if err != nil || !e.goesOn(ctx) {
+			return found, err
+		}
+		if load.ValueSize == 0 {
+			counted = evidence
+		}
+		if met(&evidence) > met(&best) {
+			best, found.Load = evidence, i
+		}
+		if cannotBeTested(&evidence) {
+			return threshold{Load: i}, nil
+		}
+		if isComplete(&evidence, i == 0) {
+			break
+		}
+		found.Reason, found.Remedy = counted.Reason, counted.Remedy
+		if load.ValueSize > 0 && evidence.Reason != counted.Reason {
+			found.Reason += "; " + evidence.Reason
+		}
+	}
+	if best.Total() > 0 {
+		e.row.basic.evidence, found.Reason, found.Remedy = best, "", ""
+	}
+	return found, nil
+}
+
+func met(e *rule.Evidence) int {
+	situations, _ := e.Progress()
+	return situations
+}
+
+// cannotBeTested reports whether the subject lacks something that the test needs under any load.
+func cannotBeTested(e *rule.Evidence) bool { return !e.Checkable && len(e.Required) == 0 }
+
+// isComplete reports whether a larger load would add nothing. The smallest may miss a situation by being short.
+func isComplete(e *rule.Evidence, smallest bool) bool {
+	unobservable := func(r rule.Requirement) bool { return r.What == rule.SnapshotOverState && r.Futile }
+	if slices.ContainsFunc(e.Required, unobservable) {
+		return e.Count(rule.RestartFromSnapshot) > 0
+	}
+	return e.Count(rule.SnapshotOverState) > 0 && !(smallest && e.NeedsMoreSeeds())
+}
+
+// try runs one load with the first seed, and returns its evidence.
+func (e *escalation) try(ctx context.Context, load cases.SnapshotLoad) (rule.Evidence, error) {
+	e.row.basic.evidence = rule.Evidence{}
+	err := e.sweep(ctx, load, script.Seeds{{First: e.seed, Last: e.seed}})
+	return e.row.basic.evidence, err
+}
+
+func (e *escalation) sweep(ctx context.Context, load cases.SnapshotLoad, seeds script.Seeds) error {
+	if !e.goesOn(ctx) {
+		return nil
+	}
+	r := e.r
+	file, err := scenarios.LoadFor(r.s.Subject, load.Path()+r.f.faults.selection().Suffix())
+	if err != nil {
+		return err
+	}
+	e.row.file, r.table.index[file.Path] = file, e.row
+	r.each = func(result *scenarios.Result) { e.clean = e.clean && result.Verdict == scenarios.Pass }
+	defer func() { r.each = nil }()
+	r.sweep(ctx, []scenarios.Job{{File: file, Seeds: seeds}})
+	return nil
+}

@@ -1,0 +1,62 @@
+package provoke_test
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/hosts/native/nativetest"
+	"raftsim/internal/hosts/server"
+	"raftsim/internal/model/rule"
+	"raftsim/scenarios"
+)
+
+// buildApplication builds the example on hashicorp/raft with the state machine in testdata, and returns its server file.
+func buildApplication(t *testing.T) string {
+	t.Helper()
+	nativetest.Require(t)
+	dir := t.TempDir()
+	const example, own = "../../../examples/library/", "testdata/application/"
+	for _, file := range []string{
+		example + "go.mod", example + "go.sum", example + "main.go", example + "journal.go",
+		own + "store.go", own + "server.yaml",
+	} {
+		data, err := os.ReadFile(file)
+		require.NoError(t, err)
+		if file == example+"main.go" {
+			data = []byte(strings.Replace(string(data), "raft.DefaultConfig()", "testConfig()", 1))
+		}
+		require.NoError(t, os.WriteFile(filepath.Join(dir, filepath.Base(file)), data, 0o600))
+	}
+	nativetest.Go(t, "-C", dir, "build", "-trimpath", "-buildvcs=false", "-o", "settings", ".")
+	return filepath.Join(dir, "server.yaml")
+}
+
+func TestBugsOfAStateMachine(t *testing.T) {
+	file := buildApplication(t)
+	const replicas, snapshots = "rules/identical-replicas", "rules/snapshot-recovery"
+	for _, test := range []struct{ bug, path, code, detail string }{
+		{"none", replicas, "", ""},
+		{"none", snapshots, "", ""},
+		{"clock-in-apply", replicas, "different-value", `^k\d+ is "c.*" with field revision \d+ at n\d, which has only`},
+		{"restore-merges", snapshots, "different-value-after-recovery", `which installed n\d's snapshot .* but absent at`},
+		{"snapshot-shares-map", snapshots, "different-value-after-recovery", `which installed n\d's snapshot`},
+		{"restart-ignores-snapshot", snapshots, "different-value-after-recovery", `is absent .* restarted from its snapshot`},
+	} {
+		t.Run(test.bug+"/"+filepath.Base(test.path), func(t *testing.T) {
+			under, err := server.Open(file, "-bug="+test.bug)
+			require.NoError(t, err)
+			f, err := scenarios.LoadFor(under, test.path)
+			require.NoError(t, err)
+			r := f.Run(1, scenarios.Options{Subject: under})
+			require.Equal(t, test.code, r.Code, r.Line())
+			require.Regexp(t, test.detail, r.Detail)
+			if test.code == "" {
+				require.Equal(t, rule.Held, r.Rules[0].Outcome(), r.Rules[0].String())
+			}
+		})
+	}
+}

@@ -1,0 +1,198 @@
+package provoke
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"raftsim/internal/engine/workload"
+	"raftsim/internal/model/operator"
+	"raftsim/internal/model/script"
+	"raftsim/raft"
+	"raftsim/raft/kv"
+	"raftsim/scenarios/subject"
+)
+
+// This file puts a cluster under a load that reaches a snapshot threshold, whether that counts entries, bytes or time.
+
+const (
+	// maxWriters bounds the writes in flight. Servers batch them, which makes each one cheap to simulate.
+	maxWriters = 64
+	// A load may cost baseWork and workPerWrite for each write, in system calls; see [operator.Metered].
+	baseWork, workPerWrite = 400_000, 100
+)
+
+// bulkLoad writes in waves to a connected group. Each wave also has the operations that must not be applied twice.
+type bulkLoad struct {
+	script.SnapshotLoad
+	r     *replicas
+	group []raft.NodeID
+	syncs *snapshotSyncs
+	// fillers has a key for each writer, and edits the changes that are still to be spread among the waves.
+	fillers []item
+	edits   []change
+	// writer is the node that acknowledged the latest wave, and width the size of the next.
+	writer         raft.NodeID
+	width, written int
+	workLimit      int64
+	// problem says why the load has ended early, or is "".
+	problem string
+	// indexes spans the entries of the waves, and deletions has the span of each wave that deleted a key.
+	indexes   span
+	deletions []span
+}
+
+// span is the entries after one index, up to another.
+type span struct{ after, last int64 }
+
+func newBulkLoad(r *replicas, load script.SnapshotLoad, fillers []item, syncs *snapshotSyncs) *bulkLoad {
+	l := &bulkLoad{SnapshotLoad: load, r: r, syncs: syncs, fillers: fillers, edits: r.edits(), width: readers}
+	l.workLimit = work(r.d) + baseWork + workPerWrite*int64(load.Writes)
+	return l
+}
+
+// work returns the cost of the run so far, or 0 if the subject is cheap.
+func work(d *driver) int64 {
+	for _, id := range d.running() {
+		if meter, ok := d.world.Process(id).(operator.Metered); ok {
+			return meter.Work()
+		}
+	}
+	return 0
+}
+
+// logEnd returns the highest index that a leader has sent.
+func logEnd(d *driver) (index int64) {
+	for _, id := range d.voters() {
+		index = max(index, d.trace.nodes[id].led.index)
+	}
+	return index
+}
+
+// exhausted reports whether the load has reached its limit of work, and records that.
+func (l *bulkLoad) exhausted() bool {
+	over := work(l.r.d) > l.workLimit
+	if over && l.problem == "" {
+		l.problem = fmt.Sprintf("the test reached its limit of system calls after %d writes", l.written)
+	}
+	return over
+}
+
+// run makes the writes on slow disks, and then lets the idle time pass.
+func (l *bulkLoad) run(group []raft.NodeID) {
+	d := l.r.d
+	l.group, l.indexes.after = group, logEnd(d)
+	d.note("%s follow", describeWrites(l.SnapshotLoad))
+	for _, id := range group {
+		defer d.slowDisk(id)()
+	}
+	l.syncs.stallFor(d.cluster.ElectionTimeout.Min / 2)
+	defer l.syncs.stallFor(0)
+	edits := len(l.edits)
+	for l.written < l.Writes || len(l.edits) > 0 {
+		// The edits end early, so that a snapshot near the end of the load covers them.
+		due := edits * min(l.written*5/4, l.Writes) / l.Writes
+		if !l.wave(min(l.width, max(l.Writes-l.written, 0)), max(due-(edits-len(l.edits)), 0)) {
+			break
+		}
+	}
+	l.linger()
+	if l.Idle > 0 && l.problem == "" {
+		l.idle()
+		l.linger()
+	}
+	l.indexes.last = logEnd(d)
+}
+
+// idle lets the time pass after which a timer takes a snapshot. Paused nodes cost nothing, and their timers expire.
+func (l *bulkLoad) idle() {
+	d := l.r.d
+	if !d.allows(subject.FaultPause) {
+		d.until(l.Idle, func() bool { return l.syncs.stalling() || l.exhausted() })
+		return
+	}
+	d.note("all nodes pause for %v, so that their snapshot timers expire", l.Idle)
+	for _, id := range d.running() {
+		d.pause(id)
+	}
+	d.wait(l.Idle)
+	l.syncs.stallFor(d.timeouts(patience)) // an election comes before the next write
+	d.resume(d.voters()...)
+	l.writer = raft.None
+}
+
+// linger writes now and then for a few timeouts, and without a break while a snapshot is being written.
+func (l *bulkLoad) linger() {
+	d := l.r.d
+	end := d.world.Now() + d.timeouts(2)
+	// A subject may take a snapshot every few entries, so the waves could go on causing them.
+	const maxWaves = 32
+	for waves := 0; l.problem == "" && waves < maxWaves && (d.world.Now() < end || l.syncs.stalling()); waves++ {
+		if !l.wave(1, 0) {
+			return
+		}
+		d.until(d.timeouts(1)/2, l.syncs.stalling)
+	}
+}
+
+// wave sends some writes and some of the edits at once, and waits for them. It reports whether the load can go on.
+func (l *bulkLoad) wave(writes, edits int) bool {
+	r, d := l.r, l.r.d
+	for end := d.world.Now() + d.timeouts(2*patience); d.world.Now() < end && !d.over && !l.exhausted(); {
+		if l.writer == raft.None {
+			l.writer, _ = r.mark(l.group)
+			continue
+		}
+		batch := slices.Concat(l.edits[:edits], r.repeatable)
+		for _, it := range l.fillers[:writes] {
+			batch = append(batch, change{item: it, op: kv.Put, size: l.ValueSize})
+		}
+		var calls []*workload.Call
+		for _, c := range batch {
+			calls = append(calls, r.start(l.writer, c))
+		}
+		began, before := d.world.Now(), logEnd(d)
+		if d.finish(d.timeouts(2), calls...) < len(calls) {
+			l.writer, l.width = raft.None, max(l.width/2, 1)
+			writes = min(writes, l.width)
+			continue
+		}
+		if slices.ContainsFunc(batch, func(c change) bool { return c.op == kv.Delete }) {
+			l.deletions = append(l.deletions, span{before, logEnd(d)})
+		}
+		l.edits, l.written = l.edits[edits:], l.written+writes
+		l.adapt(d.world.Now() - began)
+		l.syncs.wrote(began)
+		return true
+	}
+	if l.problem == "" {
+		l.problem = fmt.Sprintf("the cluster stopped serving the load after %d writes", l.written)
+	}
+	return false
+}
+
+// adapt sizes the waves so that they do not delay heartbeats, and so that even a small load has several.
+func (l *bulkLoad) adapt(took time.Duration) {
+	const minWaves = 12
+	switch timeout := l.r.d.cluster.ElectionTimeout.Min; {
+	case took > timeout:
+		l.width = max(l.width/2, 1)
+	case took < timeout/2:
+		l.width = min(2*l.width, len(l.fillers), max(l.Writes/minWaves, 1))
+	}
+}
+
+func describeWrites(load script.SnapshotLoad) string {
+	if load.ValueSize > 0 {
+		return fmt.Sprintf("%d writes of %d bytes", load.Writes, load.ValueSize)
+	}
+	return fmt.Sprintf("%d writes", load.Writes)
+}
+
+// describeLoad returns a phrase such as "1500 writes and 6m0s of idle time".
+func describeLoad(load script.SnapshotLoad) string {
+	if load.Idle == 0 {
+		return describeWrites(load)
+	}
+	return fmt.Sprintf("%s and %v of idle time", describeWrites(load), load.Idle)
+}

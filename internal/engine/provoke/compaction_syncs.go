@@ -1,0 +1,150 @@
+package provoke
+
+import (
+	"path"
+	"strings"
+	"time"
+
+	"raftsim/internal/model/operator"
+	"raftsim/raft"
+	"raftsim/scenarios/subject"
+	"raftsim/sim"
+)
+
+// This file delays the syncs of a snapshot's files until further entries have been applied. A snapshot that shares
+// memory with the live state then contains entries beyond its index, which are applied a second time after a restore.
+
+const (
+	// wavesPerStall is the number of waves for which a sync waits. A follower learns of a commit from the next wave.
+	wavesPerStall = 3
+	// maxBlocked is the number of stalls without a write after which the subject is taken to block during a snapshot.
+	maxBlocked = 3
+	// maxNewFiles bounds a node's stalls of new files that may just as well be segments of the log.
+	maxNewFiles = 8
+)
+
+// snapshotSyncs watches the syncs of the nodes, in their current boots.
+type snapshotSyncs struct {
+	d *driver
+	// familiar holds the paths that were synced before the load began.
+	familiar map[string]bool
+	// limit bounds a stall. It is 0 while no sync is stalled.
+	limit time.Duration
+	nodes [sim.MaxNodes + 1]syncingNode
+	// overlapped counts the stalls during which writes were acknowledged, and blocked the others.
+	overlapped, blocked int
+}
+
+type syncingNode struct {
+	// tookSnapshot is set once the node has synced a new file that is named like a snapshot.
+	tookSnapshot bool
+	newFiles     int
+	// stall is nil unless syncs are waiting. They pass up to the time openUntil.
+	stall     *stall
+	openUntil time.Duration
+}
+
+type stall struct {
+	since time.Duration
+	waves int
+}
+
+func watchSyncs(d *driver) *snapshotSyncs {
+	s := &snapshotSyncs{d: d, familiar: map[string]bool{}}
+	for _, id := range d.running() {
+		if server, ok := d.world.Process(id).(operator.Server); ok {
+			server.StallSyncs(func(file string) bool { return s.stalls(id, file) })
+		}
+	}
+	return s
+}
+
+func namedLikeSnapshot(name string) bool {
+	name = strings.ToLower(name)
+	return strings.Contains(name, "snap") || strings.Contains(name, "checkpoint") || strings.Contains(name, "dump")
+}
+
+// stalls reports whether the sync of a node's file has to wait.
+func (s *snapshotSyncs) stalls(id raft.NodeID, file string) bool {
+	d, n := s.d, &s.nodes[id]
+	if s.limit == 0 {
+		s.familiar[file] = true
+		return false
+	}
+	isNew := !s.familiar[file]
+	named := namedLikeSnapshot(path.Base(file)) || isNew && namedLikeSnapshot(file)
+	n.tookSnapshot = n.tookSnapshot || isNew && named
+	switch {
+	case !named && !isNew, d.world.Now() <= n.openUntil, !d.allows(subject.FaultSlowDisk):
+		return false
+	case n.stall != nil:
+		return true
+	case s.blocked >= maxBlocked, !named && n.newFiles == maxNewFiles:
+		return false
+	}
+	if !named {
+		n.newFiles++
+	}
+	begun := &stall{since: d.world.Now()}
+	n.stall = begun
+	d.world.At(begun.since+s.limit, func() {
+		if n.stall == begun {
+			s.blocked++
+			s.release(id)
+		}
+	})
+	return true
+}
+
+// stallFor sets the limit of later stalls. 0 ends those in progress too.
+func (s *snapshotSyncs) stallFor(limit time.Duration) {
+	s.limit = limit
+	for _, id := range s.d.voters() {
+		if limit == 0 && s.nodes[id].stall != nil {
+			s.release(id)
+		}
+	}
+}
+
+func (s *snapshotSyncs) release(id raft.NodeID) {
+	d, n := s.d, &s.nodes[id]
+	n.stall, n.openUntil = nil, d.world.Now()+d.moment()/2
+	if server, ok := d.world.Process(id).(operator.Server); ok && !d.over {
+		server.ResumeSyncs()
+	}
+}
+
+// stalling reports whether a sync is waiting.
+func (s *snapshotSyncs) stalling() bool {
+	for i := range s.nodes {
+		if s.nodes[i].stall != nil {
+			return true
+		}
+	}
+	return false
+}
+
+// wrote records a wave of writes that began at the given time, and has been acknowledged.
+func (s *snapshotSyncs) wrote(began time.Duration) {
+	for _, id := range s.d.voters() {
+		current := s.nodes[id].stall
+		if current == nil || began < current.since {
+			continue
+		}
+		current.waves++
+		if current.waves == wavesPerStall {
+			s.overlapped++
+			s.release(id)
+		}
+	}
+}
+
+// tookSnapshot reports whether any node has written a file that is named like a snapshot.
+func (s *snapshotSyncs) tookSnapshot() bool {
+	for i := range s.nodes {
+		if s.nodes[i].tookSnapshot {
+			return true
+		}
+	}
+	return false
+}

@@ -1,0 +1,358 @@
+package provoke
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"raftsim/internal/engine/workload"
+	"raftsim/internal/failure"
+	"raftsim/internal/model/capability"
+	"raftsim/internal/model/operator"
+	"raftsim/internal/wire"
+	"raftsim/raft"
+	"raftsim/raft/kv"
+)
+
+// This file compares replicas through the client. A follower may pass a read on to the leader, so each node leads in
+// turn while its keys are read.
+
+// reading is a node's response to the read of an item.
+type reading struct {
+	key, value string
+	metadata   []operator.Attribute
+}
+
+func (g reading) attribute(name string) (value string, found bool) {
+	i := slices.IndexFunc(g.metadata, func(a operator.Attribute) bool { return a.Name == name })
+	if i < 0 {
+		return "", false
+	}
+	return g.metadata[i].Value, true
+}
+
+// view holds the readings of some items at one node, in the order of the items.
+type view struct {
+	node     raft.NodeID
+	readings []reading
+	// own is set if the node was the leader throughout, so that the data is its own.
+	own bool
+}
+
+// compare reads every item at every running node, and compares the digests if there are any. A difference fails the
+// run. The node last, which may be raft.None, is read last. It returns the nodes whose own data was compared.
+func (r *replicas) compare(last raft.NodeID) (compared []raft.NodeID) {
+	d := r.d
+	leader := r.converge()
+	if leader == raft.None {
+		return nil
+	}
+	d.note("the replicas are compared")
+	if d.watch.Capabilities().Has(capability.Reads) {
+		compared = r.compareReads(r.order(leader, last))
+	}
+	if !d.over && d.CompareDigests() {
+		compared = d.running()
+	}
+	d.wait(0)
+	for _, id := range compared {
+		r.unverified[id] = false
+	}
+	return compared
+}
+
+// order puts the nodes that have not recovered since the last comparison first, because the first node is the
+// reference. Otherwise it starts with the leader, which saves an election.
+func (r *replicas) order(leader, last raft.NodeID) []raft.NodeID {
+	rank := func(id raft.NodeID) int {
+		switch {
+		case id == last:
+			return 3
+		case r.unverified[id]:
+			return 2
+		case id != leader:
+			return 1
+		}
+		return 0
+	}
+	return slices.SortedStableFunc(slices.Values(r.d.running()), func(a, b raft.NodeID) int { return rank(a) - rank(b) })
+}
+
+func (r *replicas) compareReads(ids []raft.NodeID) (compared []raft.NodeID) {
+	var reference *view
+	for _, id := range ids {
+		v := r.visit(id, r.compared)
+		switch {
+		case v == nil:
+			continue
+		case reference == nil:
+			reference = v
+		default:
+			r.checkAgainst(reference, v)
+		}
+		if v.own {
+			compared = append(compared, id)
+		}
+	}
+	if len(compared) < 2 {
+		return nil
+	}
+	return compared
+}
+
+// checkAgainst fails the run at the first lasting difference between a view and the reference.
+func (r *replicas) checkAgainst(reference, v *view) {
+	d := r.d
+	for i, it := range r.compared {
+		want := reference.readings[i]
+		if _, _, differs := r.difference(v.readings[i], want); !differs || d.over {
+			continue
+		}
+		// A read that is merely stale is left to the check of the history. So is a write that takes effect late.
+		d.wait(d.timeouts(1))
+		if r.mayStillChange(it) {
+			again := r.visit(reference.node, []item{it})
+			if again == nil {
+				continue
+			}
+			reference.readings[i] = again.readings[0]
+			if _, _, changed := r.difference(again.readings[0], want); changed {
+				continue
+			}
+		}
+		again := r.visit(v.node, []item{it})
+		if again == nil {
+			continue
+		}
+		_, _, changed := r.difference(again.readings[0], v.readings[i])
+		if got, expected, differs := r.difference(again.readings[0], want); differs && !changed {
+			r.report(failure.Fields{Node: v.node, Peer: reference.node, Key: want.key, Text: got, OtherText: expected})
+		}
+	}
+}
+
+// difference describes two readings of one item, and reports whether they differ.
+func (r *replicas) difference(a, b reading) (first, second string, differs bool) {
+	first, second = describeValue(a.value), describeValue(b.value)
+	if a.value != b.value {
+		return first, second, true
+	}
+	for _, name := range r.versions {
+		x, inA := a.attribute(name)
+		y, inB := b.attribute(name)
+		if inA && inB && x != y && a.value != "" {
+			const format = "%s with %s %.60s"
+			return fmt.Sprintf(format, first, name, x), fmt.Sprintf(format, second, name, y), true
+		}
+	}
+	return first, second, false
+}
+
+// describeValue shortens a long value in the middle, because appends differ at their ends.
+func describeValue(value string) string {
+	const end = 40
+	switch {
+	case value == "":
+		return "absent"
+	case len(value) > 2*end:
+		return fmt.Sprintf("%q (%d bytes)", value[:end]+"..."+value[len(value)-end:], len(value))
+	}
+	return strconv.Quote(value)
+}
+
+func (r *replicas) report(f failure.Fields) {
+	var nodeRecovered, peerRecovered bool
+	f.Reason, nodeRecovered = r.origin(f.Node)
+	f.Name, peerRecovered = r.origin(f.Peer)
+	kind := failure.AppliedStateDiffers
+	if nodeRecovered || peerRecovered {
+		kind = failure.RecoveredStateDiffers
+	}
+	r.d.fail(kind, f)
+}
+
+// origin says how a node got its state, and reports whether that took a restart or a snapshot.
+func (r *replicas) origin(id raft.NodeID) (how string, recovered bool) {
+	switch d := r.d; {
+	case len(r.recoveries[id]) > 0:
+		return strings.Join(r.recoveries[id], " and later "), true
+	case d.watch.Node(id).SnapshotsDelivered > 0:
+		return "was sent a snapshot", true
+	case d.world.Boots(id) > 1:
+		return "has restarted", true
+	case !d.readsMessages():
+		return "has run without interruption", false
+	}
+	return "has only applied its log", false
+}
+
+// visit makes a node the leader if it can, and reads some items there. It returns nil if the node does not serve them.
+func (r *replicas) visit(id raft.NodeID, items []item) *view {
+	d := r.d
+	for try := 0; try < 2 && !d.over; try++ {
+		v := &view{node: id, own: r.lead(id)}
+		term := d.watch.Node(id).Seen.Term
+		if how, recovered := r.origin(id); recovered && !d.over { // the checks of clients may see a wrong read first
+			d.Preceded(fmt.Sprintf("before that, %v %s", id, how))
+		}
+		if r.awaitMarker(id) {
+			v.readings = r.read(id, items)
+		}
+		if d.over {
+			return nil
+		}
+		d.Preceded("")
+		if v.readings != nil && (!v.own || d.leader() == id && d.watch.Node(id).Seen.Term == term) {
+			return v
+		}
+	}
+	d.missed(fmt.Sprintf("%v did not serve the reads", id))
+	return nil
+}
+
+// lead makes a node the leader of the whole cluster, and reports whether it succeeded.
+func (r *replicas) lead(id raft.NodeID) bool {
+	d := r.d
+	if d.watch.Hidden() {
+		d.evidence.Remedy = d.watch.Capabilities().Leader().Remedy
+		d.missed("nothing shows which node leads, and a follower may pass its reads on")
+		return false
+	}
+	leader := r.converge()
+	for try := 0; try < 2*attempts && leader != id && leader != raft.None; try++ {
+		group := without(d.voters(), leader)
+		d.split(group)
+		// Some voters refuse a candidate until their own timers have fired, so their requests must be held. On a single
+		// stream, that also holds their replies, so every other attempt relies on the clocks alone.
+		if d.readsMessages() && try%2 == 0 {
+			d.hold("vote requests", without(group, id), group, kinds(wire.Vote, wire.PreVote))
+		}
+		d.favor(id)
+		d.leaderAmong(group, d.timeouts(patience/2))
+		leader = r.converge()
+	}
+	if leader != id {
+		d.missed(fmt.Sprintf("%v did not become the leader", id))
+	}
+	return leader == id
+}
+
+// awaitMarker waits until a node returns a new write, and so has applied all earlier ones. It reports whether it did.
+func (r *replicas) awaitMarker(id raft.NodeID) bool {
+	d := r.d
+	leader, value := r.mark(d.running())
+	for try := 0; try < patience && leader != raft.None && !d.over; try++ {
+		got := r.read(id, []item{r.marker})
+		if got == nil {
+			return false
+		}
+		if got[0].value == value {
+			return true
+		}
+		d.wait(d.timeouts(1) / 2)
+	}
+	return false
+}
+
+// read reads items at a node. It returns nil unless every read succeeds within a few attempts.
+func (r *replicas) read(id raft.NodeID, items []item) (readings []reading) {
+	for batch := range slices.Chunk(items, 2*readers) {
+		var got []reading
+		for try := 0; try < attempts && got == nil && !r.d.over; try++ {
+			r.d.wait(time.Duration(try) * r.d.heartbeats(1))
+			got = r.readOnce(id, batch)
+		}
+		if got == nil {
+			return nil
+		}
+		readings = append(readings, got...)
+	}
+	return readings
+}
+
+func (r *replicas) readOnce(id raft.NodeID, items []item) (readings []reading) {
+	d := r.d
+	var calls []*workload.Call
+	for _, it := range items {
+		get := d.clients.Get
+		if it.counter {
+			get = d.clients.GetCounter
+		}
+		calls = append(calls, get(id, it.number, d.timeouts(2)))
+	}
+	if d.finish(d.timeouts(2), calls...) < len(calls) {
+		return nil
+	}
+	inspector, _ := d.world.Process(id).(operator.ReadInspector)
+	for _, call := range calls {
+		g := reading{key: call.Key, value: call.Value}
+		if inspector != nil {
+			g.metadata = inspector.ReadMetadata(call.Key)
+		}
+		readings = append(readings, g)
+	}
+	return readings
+}
+
+// findVersions returns the names of the headers and fields in a read's response that belong to the key's state, such
+// as an ETag or a revision. Others describe the node, the cluster or the request, and may differ between replicas. So a
+// version must take a new value whenever its key is written, and keep it while time passes and other keys are written.
+func findVersions(r *replicas) (names []string) {
+	const writes, clockStep = 3, 1100 * time.Millisecond // a timestamp may count seconds
+	d, items := r.d, []item{r.changed[0], r.steady[0]}
+	if !d.watch.Capabilities().Has(capability.Reads) {
+		return nil
+	}
+	// Each round has the readings of both items just after a write of the first, and again later.
+	var rounds [][]reading
+	leader, _ := r.mark(d.running())
+	for round := 0; round < writes && leader != raft.None; round++ {
+		if !r.write(change{item: items[0], op: kv.Put}) || !r.awaitMarker(leader) {
+			return nil
+		}
+		first := r.read(leader, items)
+		if first == nil || len(first[0].metadata) == 0 {
+			return nil
+		}
+		d.wait(clockStep)
+		later := r.read(leader, items)
+		if later == nil {
+			return nil
+		}
+		rounds = append(rounds, slices.Concat(first, later))
+	}
+	if len(rounds) < writes {
+		return nil
+	}
+	for _, a := range rounds[0][0].metadata {
+		if isVersion(a.Name, rounds) {
+			names = append(names, a.Name)
+		}
+	}
+	if names != nil {
+		d.note("besides the value, replicas must agree on: %s", strings.Join(names, ", "))
+	}
+	return names
+}
+
+// isVersion reports whether an attribute follows the writes of its key, and nothing else.
+func isVersion(name string, rounds [][]reading) bool {
+	unwritten, _ := rounds[0][1].attribute(name)
+	var seen []string
+	for _, round := range rounds {
+		written, _ := round[0].attribute(name)
+		for i, want := range []string{written, unwritten, written, unwritten} {
+			got, found := round[i].attribute(name)
+			if !found || got != want || strings.Contains(got, round[i].value) { // a text that quotes the value
+				return false
+			}
+		}
+		if slices.Contains(seen, written) {
+			return false
+		}
+		seen = append(seen, written)
+	}
+	return true
+}

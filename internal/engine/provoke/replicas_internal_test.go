@@ -1,0 +1,76 @@
+package provoke
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/model/operator"
+	"raftsim/internal/wire"
+)
+
+func TestOnlyStateOfTheKeyIsAVersion(t *testing.T) {
+	// Each attribute is a function of the key's writes so far, of all writes, of the reads so far and of the value.
+	attributes := map[string]func(writes, total, reads int, value string) string{
+		"revision":    func(writes, _, _ int, _ string) string { return fmt.Sprint(writes) },
+		"node":        func(int, int, int, string) string { return "n1" },
+		"log index":   func(_, total, _ int, _ string) string { return fmt.Sprint(total) },
+		"date":        func(_, _, reads int, _ string) string { return fmt.Sprint(reads) },
+		"message":     func(_, _, _ int, value string) string { return "n1 has " + value },
+		"latency":     func(writes, _, _ int, _ string) string { return fmt.Sprint(writes % 2) },
+		"age":         func(writes, _, reads int, _ string) string { return fmt.Sprint(writes * reads) },
+		"not present": nil,
+	}
+	for name, attribute := range attributes {
+		var rounds [][]reading
+		for round := 1; round <= 3; round++ {
+			var readings []reading
+			for i, writes := range []int{round, 0, round, 0} {
+				g := reading{value: fmt.Sprint("c1-", writes)}
+				if attribute != nil {
+					g.metadata = []operator.Attribute{{Name: name, Value: attribute(writes, round, 4*round+i, g.value)}}
+				}
+				readings = append(readings, g)
+			}
+			rounds = append(rounds, readings)
+		}
+		require.Equal(t, name == "revision", isVersion(name, rounds), name)
+	}
+}
+
+func TestSnapshotIsInferredFromEntriesThatNoAppendBrought(t *testing.T) {
+	toFollower := func(kind wire.Kind, index int64, entries int) *event {
+		m := &wire.Message{Kind: kind, From: 1, To: 2, Has: wire.HasIndex, Index: index}
+		m.Entries = make([]wire.Entry, entries)
+		return &event{Message: m, delivered: true}
+	}
+	ack := func(index int64) *event {
+		const fields = wire.HasIndex | wire.HasOK
+		return &event{Message: &wire.Message{Kind: wire.AppendReply, From: 2, To: 1, Has: fields, OK: true, Index: index}}
+	}
+	sideFed := ack(90)
+	sideFed.SideFed = true
+	for _, test := range []struct {
+		name   string
+		events []*event
+		// index is the end of the installed snapshot, or 0 if there is none.
+		index int64
+	}{
+		{"appends", []*event{toFollower(wire.Append, 90, 1), toFollower(wire.Append, 10, 81), ack(91)}, 0},
+		{"snapshot", []*event{toFollower(wire.Append, 10, 5), toFollower(wire.Snapshot, 80, 0), ack(80)}, 80},
+		{"snapshot without a reply", []*event{toFollower(wire.Snapshot, 80, 0), ack(10)}, 0},
+		{"outdated snapshot", []*event{toFollower(wire.Append, 10, 81), toFollower(wire.Snapshot, 80, 0), ack(91)}, 0},
+		{"unseen snapshot", []*event{toFollower(wire.Append, 90, 1), toFollower(wire.Append, 80, 11), ack(91)}, 80},
+		{"entries on another channel", []*event{toFollower(wire.Append, 89, 1), sideFed}, 0},
+	} {
+		c := &catchUp{node: 2, received: 10}
+		for _, e := range test.events {
+			c.observe(e)
+		}
+		require.Equal(t, test.index > 0, c.installed, test.name)
+		if c.installed {
+			require.Equal(t, test.index, c.index, test.name)
+		}
+	}
+}

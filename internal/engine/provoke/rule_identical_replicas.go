@@ -1,0 +1,45 @@
+package provoke
+
+import (
+	"slices"
+
+	"raftsim/internal/failure"
+	"raftsim/internal/model/rule"
+	"raftsim/raft"
+	"raftsim/scenarios/subject"
+)
+
+const (
+	replicasCompared = "comparison(s) of all replicas"
+	restartsCompared = "comparison(s) of restarted replicas"
+)
+
+var _ = define(190, compareReplicas, rule.Rule{
+	Name: rule.IdenticalReplicas, Title: "replicas hold the same data", Area: rule.StateMachine, Section: "§2",
+	Nodes: 3, Needs: rule.Writes, Later: true, Situations: []string{replicasCompared, restartsCompared},
+	About:      "Each node leads in turn, and every key is read from it, before and after all nodes restart.",
+	Statements: []string{failure.RuleDeterministic, failure.RuleRecoverState},
+	Symptoms:   stateMachineSymptoms(),
+})
+
+func stateMachineSymptoms() []string {
+	return []string{"replicas-identical", "linearizability", "no-panic", "progress"}
+}
+
+func compareReplicas(d *driver) {
+	r := newReplicas(d)
+	if r == nil || !r.populate() || !r.write(slices.Concat(r.edits(), r.repeatable)...) {
+		return
+	}
+	if len(r.compare(raft.None)) == len(d.voters()) {
+		d.saw(replicasCompared, 1)
+	}
+	if !d.allows(subject.FaultCrash) {
+		d.evidence.Require(restartsCompared).Moot = true
+	} else if len(r.restartAll(d.others()[0], restartedFromFiles)) == len(d.voters()) {
+		d.saw(restartsCompared, 1)
+	}
+	r.checkProgress()
+}
+
+func restartedFromFiles(raft.NodeID) string { return "restarted from its files" }
