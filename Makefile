@@ -14,7 +14,7 @@ ALL = ./... $(sort $(dir $(wildcard ./.ci/*/*.go)))
 # Without PGO and vet (lint runs vet), no package is compiled twice. Tests that build programs inherit these flags.
 # The flags are set once, because they are part of the key under which mutants are cached.
 TEST_GOFLAGS := $(strip $(filter-out -pgo=off -vet=off,$(GOFLAGS)) -pgo=off -vet=off)
-test sweep long servers native mutation explanations catches crash-live: export GOFLAGS = $(TEST_GOFLAGS)
+test sweep long servers native mutation explanations where catches crash-live: export GOFLAGS = $(TEST_GOFLAGS)
 
 # The race detector is slow, so it covers only packages that start goroutines.
 RACED = ./internal/campaign/fuzz ./internal/campaign/live ./raft/server/...
@@ -32,7 +32,7 @@ SEEDS ?= 50
 OUT ?= bin/module
 
 .PHONY: help build test sweep others race race-tests lint bench bench-live crash-live profile generate image up down module dist ci
-.PHONY: explanations servers mutation bench-compare real-bugs raftsim-image long native catches compose-command
+.PHONY: explanations where servers mutation bench-compare real-bugs raftsim-image long native catches compose-command
 
 help: ## list the targets
 	@sed -n 's/^\([a-z-]*\):.*## /  make \1\t/p' $(MAKEFILE_LIST) | expand -t 20
@@ -63,6 +63,9 @@ mutation: ## test that every mutant is caught and explained, and that scenarios 
 
 explanations: ## test that every mutant is caught, and that its explanation shows the first wrong step
 	$(TEST) $(MUTATION) -every -run TestExplanationsHaveWhatWentWrong
+
+where: ## print for how many of the test Raft's bugs replay shows a faulty source line (Linux)
+	$(TEST) ./internal/campaign/mutation/testraft -run TestWhereShowsTheFaultyLine -v -all-bugs
 
 catches: ## store a scenario and seed for each mutant that its stored run no longer catches
 	$(TEST) $(MUTATION) -every -run TestExplanationsHaveWhatWentWrong -update

@@ -11,6 +11,7 @@ import (
 	"raftsim/internal/explain/narrative"
 	"raftsim/internal/explain/recording"
 	"raftsim/internal/explain/report"
+	"raftsim/internal/explain/where"
 	"raftsim/internal/explain/words"
 	"raftsim/internal/failure"
 	"raftsim/internal/model/capability"
@@ -21,6 +22,9 @@ import (
 
 // Replay repeats a run once to produce its explanation and report.
 type Replay struct {
+	// SourceDirs are searched for the text of source lines, before the working directory.
+	SourceDirs []string
+
 	run      func(verdict.Options) verdict.Result
 	o        verdict.Options
 	result   *verdict.Result
@@ -42,6 +46,8 @@ type Replay struct {
 	instead string
 
 	recorded *recording.Run
+	// where caches the result of Where.
+	where *where.Report
 }
 
 // Again returns a replay of a finished run, which run executes. Options in o that affect the run are kept; its
@@ -223,6 +229,9 @@ func (p *Replay) WriteReport(w io.Writer, sc *script.Scenario, source []byte, co
 	}
 	if x := p.Explain(); len(x.Lines) > 0 {
 		page.Headline, page.Rule, page.Steps, page.Sections = x.Summary, x.Rule, x.Lines, x.Sections()
+		if where.Unavailable(&p.o) == nil {
+			page.Where = p.Where(&x)
+		}
 	}
 	switch r.Verdict {
 	case verdict.Inconclusive:

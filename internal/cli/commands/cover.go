@@ -59,7 +59,7 @@ func withCover(cmd *cobra.Command, s Streams) *cobra.Command {
 
 // finishCoverage writes and summarizes the coverage. A failure to do so does not hide the outcome of failed runs.
 func finishCoverage(s Streams, c *source.Coverage, profile *source.Profile, file string, outcome error) error {
-	collected, err := c.Profile(&source.Finder{Dirs: s.sourceDirs()})
+	collected, err := c.Profile(&source.Finder{Dirs: append(s.sourceDirs(), ".")})
 	switch {
 	case collected != nil:
 		profile.Merge(collected)

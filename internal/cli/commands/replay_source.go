@@ -42,27 +42,28 @@ func (s Streams) mayBeNative() bool {
 	return s.Extension.AddSubjectFlags != nil || s.Subject.Capabilities().Has(capability.DataDirectory)
 }
 
-// sourceDirs returns the directories in which source files are looked for.
+// sourceDirs returns the directory of the subject's file, unless that is the working directory.
 func (s Streams) sourceDirs() []string {
 	if len(s.SubjectFiles) == 0 || filepath.Dir(s.SubjectFiles[0]) == "." {
-		return []string{"."}
+		return nil
 	}
-	return []string{filepath.Dir(s.SubjectFiles[0]), "."}
+	return []string{filepath.Dir(s.SubjectFiles[0])}
 }
 
 // find returns the source lines of --event, or else those of the failure that x explains. x is nil without a failure.
 func (f *sourceFlag) find(s Streams, r *scenarios.Replay, x *scenarios.Explanation) *where.Report {
+	r.SourceDirs = s.sourceDirs()
 	switch {
 	case f.event != 0:
 		defer s.Busy("tracing source lines")()
-		return r.WhereAt(f.event, s.sourceDirs()...)
+		return r.WhereAt(f.event)
 	case x == nil && f.whole:
 		return &where.Report{Missing: "nothing failed; add --event to select a step"}
 	case x == nil || len(s.SubjectFiles) == 0 && s.Subject.Capabilities().Architecture == "":
 		return nil // the subject is part of this program, which an ordinary debugger can step through
 	}
 	defer s.Busy("tracing source lines")()
-	return r.Where(x, s.sourceDirs()...)
+	return r.Where(x)
 }
 
 func (f *sourceFlag) print(s Streams, r *scenarios.Replay, x *scenarios.Explanation) {

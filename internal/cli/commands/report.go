@@ -146,6 +146,7 @@ const openerFails = 3 * time.Second
 
 // writeReport writes the page of a run, with the commands that investigate it further.
 func writeReport(s Streams, path string, again *scenarios.Replay, r *scenarios.Result, m *mutantFlag) error {
+	again.SourceDirs = s.sourceDirs()
 	next := []scenarios.ReportCommand{
 		{Does: "replay this run", Line: s.forOthers(m.replay(r))},
 		{Does: "step through its events", Line: s.forOthers(m.replay(r).With("--step"))},

@@ -13,6 +13,7 @@ import (
 	"raftsim/checker"
 	"raftsim/internal/explain/narrative"
 	"raftsim/internal/explain/recording"
+	"raftsim/internal/explain/where"
 	"raftsim/internal/explain/words"
 )
 
@@ -34,6 +35,8 @@ type Page struct {
 	Passed, NotChecked, NotExercised []string
 	// Sections are the parts of the explanation other than its steps.
 	Sections []narrative.Section
+	// Where holds the source lines of the failure, or is nil.
+	Where *where.Report
 	// Rule states the Raft rule that was broken, or is "".
 	Rule string
 	// Property and Detail are the check that failed and what it saw, "" where none did.

@@ -14,7 +14,7 @@ import (
 // This file chooses the steps of a failure. A node often reveals a decision long after it has made it, so the step of
 // the wrong action may not be enough.
 
-// ofFailure returns the step of the wrong action, and at most one other.
+// ofFailure returns the step of the wrong action, and the earlier ones that it depends on.
 func (s *steps) ofFailure(d *narrative.Diagnosis, r *verdict.Result, about *topic) []*step {
 	event := s.Place(d.Action.Event)
 	if event < 0 || d.Action.Node == raft.None {
@@ -28,19 +28,43 @@ func (s *steps) ofFailure(d *narrative.Diagnosis, r *verdict.Result, about *topi
 	var earlier *step
 	if damage := s.Place(d.Damage.Event); damage >= 0 && d.Damage.Node != raft.None {
 		earlier = s.around(d.Damage.Node, damage)
+		earlier.decisive = true
 	} else if about.decided != nil {
 		earlier = about.decided(s, action, slices.Concat(r.Fields.Events, d.Evidence))
 	}
+	if about.recovers {
+		return s.acrossRestart(action, earlier, r.Fields.Index == 0)
+	}
 	if earlier == nil && trigger >= 0 && trigger < action.first && s.Events[trigger].Kind == recording.Request {
-		earlier = s.around(node, trigger)
-		if s.Events[event].At-s.Events[trigger].At < longestSilentStep && about.decided == nil {
-			return []*step{{kind: earlier.kind, node: node, first: trigger, last: max(event, action.last)}}
+		if s.Events[event].At-s.Events[trigger].At < longestSilentStep {
+			return []*step{{kind: kind{activity: serving}, node: node, first: trigger, last: max(event, action.last)}}
 		}
+		earlier, action.decisive = s.around(node, trigger), true
 	}
 	if earlier == nil || earlier.node == node && earlier.first == action.first && earlier.kind == action.kind {
 		return []*step{action}
 	}
+	earlier.decisive = earlier.decisive || about.revealsLater
 	return []*step{action, earlier}
+}
+
+// acrossRestart returns the steps in which a node showed that it had lost state, recovered, and should have saved it.
+// A term or a vote is saved when it changes, although later messages show it too.
+func (s *steps) acrossRestart(action, shown *step, termOrVote bool) []*step {
+	boot := s.latest(action.node, action.first, func(o *step) bool { return o.activity == booting })
+	if boot != nil && termOrVote {
+		shown = cmp.Or(s.latest(action.node, boot.first, func(o *step) bool {
+			return o.message == wire.Vote && (o.activity == sending || o.reply != nil && !o.reply.Rejected)
+		}), shown)
+	}
+	focus := []*step{action}
+	if boot != nil && boot != action {
+		focus = append(focus, boot)
+	}
+	if shown != nil && !slices.Contains(focus, shown) {
+		shown.decisive, focus = true, append(focus, shown)
+	}
+	return focus
 }
 
 // lastEvidence returns the node's latest earlier step that the proof of the failure mentions.
@@ -74,7 +98,7 @@ func highestTerm(s *steps, action *step, _ []uint64) (found *step) {
 	return found
 }
 
-// ofStall returns the steps of a failure that no single event commits: the last turn of the exchange that keeps failing.
+// ofStall returns the steps of a failure without a wrong action: the last turn of the exchange that keeps failing.
 func (s *steps) ofStall(d *narrative.Diagnosis, about *topic) []*step {
 	end := len(s.Events) - 1
 	if about.stalled != nil {
@@ -92,11 +116,12 @@ func (s *steps) ofStall(d *narrative.Diagnosis, about *topic) []*step {
 	return nil
 }
 
-// exchange returns the handlings of a request and of its reply, starting with the given one.
+// exchange returns the handlings of a request and of its reply, starting with the given one. A reply that says yes
+// needs no explaining.
 func (s *steps) exchange(one *step) []*step {
 	t := one.transmission
 	var other *step
-	if t.Kind.IsReply() {
+	if t.Kind.IsReply() && t.Rejected {
 		other = s.latest(t.From, one.first, func(o *step) bool {
 			return o.reply != nil && o.reply.Kind == t.Kind && o.reply.To == t.To && o.last <= one.first
 		})
@@ -115,7 +140,7 @@ func (s *steps) exchange(one *step) []*step {
 	return []*step{one, other}
 }
 
-// lastRefusal returns a function that finds the last request of a kind that the node rejected, and the sender's reaction.
+// lastRefusal returns a function that finds the node's last rejection of a request, and the sender's reaction.
 func lastRefusal(message wire.Kind) func(*steps, raft.NodeID, int) []*step {
 	return func(s *steps, node raft.NodeID, end int) []*step {
 		// The reaction to the very last one may not be part of the run.
@@ -142,6 +167,7 @@ func campaignAfterHeartbeat(s *steps, node raft.NodeID, end int) []*step {
 	if heard == nil {
 		return nil
 	}
+	heard.decisive = true
 	return []*step{campaign, heard}
 }
 

@@ -1,10 +1,32 @@
 package where
 
 import (
+	"cmp"
 	"slices"
 
 	"raftsim/internal/linux/source"
 )
+
+// maxRepeats bounds the hits of one site in a step, and maxHits those of all sites.
+const maxRepeats, maxHits = 64, 50_000
+
+// pathCollector adds every hit to its windows.
+type pathCollector struct{}
+
+func (pathCollector) wants(source.Line) bool { return true }
+
+func (pathCollector) finished() bool { return false }
+
+func (pathCollector) collect(open []*window, h hit, repeats int) (again bool) {
+	for _, w := range open {
+		if repeats <= maxRepeats && len(w.hits) < maxHits {
+			w.hits, again = append(w.hits, h), true
+		} else {
+			w.truncated = true
+		}
+	}
+	return again
+}
 
 // frame is a call of one of the user's functions.
 type frame struct {
@@ -17,8 +39,9 @@ type frame struct {
 
 // task is a goroutine or thread. Its stack is inferred from the hits, and starts with the first function that was seen.
 type task struct {
-	number int
-	stack  []frame
+	number     int
+	concurrent bool
+	stack      []frame
 }
 
 // enter brings the stack up to date, and returns the frame of a hit.
@@ -43,12 +66,13 @@ func (t *task) enter(h hit) *frame {
 }
 
 // pathOf turns hits into lines. A compiler splits a line around its calls, and such a line appears once.
-func pathOf(hits []hit, finder *source.Finder) []Line {
+// otherInputs lists the events in which a task that begins is concurrent.
+func pathOf(hits []hit, otherInputs []uint64, finder *source.Finder) []Line {
 	lines, tasks := []Line{}, map[uint64]*task{}
 	for _, h := range hits {
 		t := tasks[h.task]
 		if t == nil {
-			t = &task{number: len(tasks) + 1}
+			t = &task{number: len(tasks) + 1, concurrent: len(tasks) > 0 && slices.Contains(otherInputs, h.event)}
 			tasks[h.task] = t
 		}
 		site, position, f := &h.table.Sites[h.site], h.table.LineOf(h.site), t.enter(h)
@@ -62,11 +86,14 @@ func pathOf(hits []hit, finder *source.Finder) []Line {
 			f.current, f.inlined = position, nil
 		}
 		line := Line{
-			File: position.File, Number: position.Number, Task: t.number, Depth: depth,
+			File: position.File, Number: position.Number, Task: t.number, Depth: depth, Concurrent: t.concurrent,
 			Function: source.ShortName(h.table.Functions[site.Function].Name),
 		}
 		if text := finder.Find(h.table, position.File); text != nil {
 			line.Path, line.Text = text.Path, text.Line(position.Number)
+			if site.Inlined {
+				line.Function = cmp.Or(text.Enclosing(position.Number), line.Function)
+			}
 		}
 		lines = append(lines, line)
 	}

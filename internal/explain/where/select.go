@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"raftsim/internal/linux/source"
 	"raftsim/internal/model/script"
 )
 
@@ -22,12 +23,13 @@ var (
 		`^(var \w+ [\w.*\[\]]+|try:|select \{|switch \{|for \{|return|return nil|return err)$|^defer |` +
 		`(?i:\b\w*(un)?lock(_guard)?\b[(<]|^with .*lock)|^(log|logger|logging|slog|fmt)\.(Print|Fprint|[DdIiWwEe])|` +
 		`^(e?print(ln|f)?!?|fprintf)\(`)
-	errorCheck = regexp.MustCompile(`\berr != nil \{$`)
-	branch     = regexp.MustCompile(`^(\} )?(else if|if|elif|case|switch|match)\b`)
-	loop       = regexp.MustCompile(`^(for|while)\b`)
+	errorCheck  = regexp.MustCompile(`\berr != nil \{$`)
+	channelCase = regexp.MustCompile(`^case .*<-`)
+	branch      = regexp.MustCompile(`^(\} )?(else if|if|elif|case|switch|match)\b`)
+	loop        = regexp.MustCompile(`^(for|while)\b`)
 	// stateChange matches an assignment to a field.
 	stateChange = regexp.MustCompile(`^[\w\[\]]+(\.|->)[\w.\[\]>-]+(, [\w.\[\]]+)*( [-+]?= |\+\+|--)`)
-	comparison  = regexp.MustCompile(`[=!<>]=| [<>] `)
+	relation    = regexp.MustCompile(`[=!<>]=| [<>] `)
 	transport   = regexp.MustCompile(`(?i)json|http|marshal|encode|decode|socket|\bconn\b|\bctx\b`)
 )
 
@@ -41,25 +43,20 @@ type candidate struct {
 func selectLines(steps []Step, about *topic, focus []*step, property string) {
 	var all []candidate
 	for i := range steps {
-		found := candidates(steps[i].Lines, about, property == script.NoPanic)
-		for k := range found {
-			found[k].step = i
-			// A request that a timer sends only reveals what an earlier step has decided.
-			if i == 0 && len(steps) > 1 && focus[0].activity == sending {
-				found[k].score -= 2
+		for _, c := range candidates(steps[i].Lines, about.names, namesOf(focus[i]), property == script.NoPanic) {
+			if c.step = i; len(steps) > 1 && focus[i].decisive {
+				c.score += 2
 			}
+			all = append(all, c)
 		}
-		all = append(all, found...)
 	}
 	slices.SortStableFunc(all, func(a, b candidate) int { return cmp.Compare(b.score, a.score) })
 	var chosen []*Line
 	counts := make([]int, len(steps))
 	for _, limit := range []int{minSelected, maxSelected} {
 		for _, c := range all {
-			shown := slices.ContainsFunc(chosen, func(l *Line) bool {
-				return l.File == c.line.File && l.Number == c.line.Number
-			})
-			if !c.line.Selected && (!shown || limit == minSelected) && counts[c.step] < limit && len(chosen) < maxSelected {
+			shown := slices.ContainsFunc(chosen, func(l *Line) bool { return l.position() == c.line.position() })
+			if !shown && counts[c.step] < limit && len(chosen) < maxSelected && (c.score >= 0 || counts[c.step] == 0) {
 				c.line.Selected, chosen = true, append(chosen, c.line)
 				counts[c.step]++
 			}
@@ -68,59 +65,63 @@ func selectLines(steps []Step, about *topic, focus []*step, property string) {
 }
 
 // candidates scores the distinct lines of a path. In a crash, the last lines count most.
-func candidates(lines []Line, about *topic, crashed bool) (found []candidate) {
-	type position struct {
-		file   string
-		number int
-	}
-	indexes, previous := map[position]int{}, map[int]*Line{}
+func candidates(lines []Line, ruleNames, stepNames []string, crashed bool) (found []candidate) {
+	indexes, previous := map[source.Line]int{}, map[int]*Line{}
+	find := func(l *Line) *candidate { return &found[indexes[l.position()]] }
 	for i := range lines {
 		line := &lines[i]
-		at := position{line.File, line.Number}
-		k, seen := indexes[at]
-		if !seen {
-			k, indexes[at] = len(found), len(found)
-			found = append(found, candidate{line: line, score: score(line, about)})
-		}
-		// The branch before an unusual line is where the step left the usual path.
-		if before := previous[line.Task]; !seen && line.Unusual && before != nil && !before.Unusual && isBranch(before) {
-			found[indexes[position{before.File, before.Number}]].score += unusualBonus
+		at := line.position()
+		if _, seen := indexes[at]; !seen {
+			indexes[at] = len(found)
+			found = append(found, candidate{line: line, score: score(line, ruleNames, stepNames)})
+			if before := previous[line.Task]; before != nil && isBranch(before) && turnsAt(before, line) {
+				find(before).score += 2
+			}
 		}
 		if fromEnd := len(lines) - i; crashed && fromEnd <= maxSelected {
-			found[k].score = max(found[k].score, 100-fromEnd)
+			find(line).score = 100 - fromEnd
 		}
 		previous[line.Task] = line
 	}
 	return found
 }
 
-const unusualBonus = 3
-
 // isBranch reports whether a line may be a branch. Any line may, if its text is unknown.
 func isBranch(line *Line) bool {
 	return line.Text == "" || branch.MatchString(strings.TrimSpace(line.Text))
 }
 
-func score(line *Line, about *topic) (score int) {
+// turnsAt reports whether a branch leaves the usual path, or leads into its own body.
+func turnsAt(branch, next *Line) bool {
+	indent := func(l *Line) int { return len(l.Text) - len(strings.TrimLeft(l.Text, " \t")) }
+	isBody := next.File == branch.File && next.Number == branch.Number+1 && indent(next) > indent(branch)
+	return isBody || next.Unusual && !branch.Unusual
+}
+
+func score(line *Line, ruleNames, stepNames []string) (score int) {
 	text := strings.TrimSpace(line.Text)
 	switch {
 	case text == "":
-		score = -min(line.Depth, 2)
+		score = 2 - min(line.Depth, 2)
 	case routine.MatchString(text):
 		return -10
-	case errorCheck.MatchString(text):
+	case errorCheck.MatchString(text), channelCase.MatchString(text):
 	case branch.MatchString(text):
 		score = 4
-	case stateChange.MatchString(text), comparison.MatchString(text) && !loop.MatchString(text):
+	case stateChange.MatchString(text), relation.MatchString(text) && !loop.MatchString(text):
 		score = 3
 	}
 	if line.Unusual {
-		score += unusualBonus
+		score += 2
 	}
 	if transport.MatchString(text) {
 		score -= 3
 	}
-	return score + 2*min(mentions(text, about.names), 2) + 2*min(mentions(line.Function, about.names), 1)
+	if line.Concurrent {
+		score -= 4
+	}
+	score += 2*min(mentions(text, ruleNames), 2) + min(mentions(text, stepNames), 1)
+	return score + 2*min(mentions(line.Function, slices.Concat(ruleNames, stepNames)), 1)
 }
 
 // mentions counts the names that occur in a text, whatever its case and underscores.

@@ -44,6 +44,8 @@ type step struct {
 	first, last int
 	// message is the one that is handled or sent. reply is the node's answer to it, or nil.
 	transmission, reply *recording.Transmission
+	// decisive marks the step of a failure that gets more lines than the others.
+	decisive bool
 }
 
 func (s *step) text() string {
@@ -174,13 +176,17 @@ func (s *steps) addSends() {
 			}
 		}
 		first := s.lastUntil(t.At-longestSilentStep) + 1
-		if t.Kind == wire.Vote && t.Term != campaigned[t.From] {
+		campaign := t.Kind == wire.Vote && t.Term != campaigned[t.From]
+		switch {
+		case campaign: // its timer may have fired before an input that it overlaps
 			campaigned[t.From] = t.Term
-		} else if first = max(first, busyUntil[t.From]+1); first > t.Event {
+		case busyUntil[t.From] >= t.Event:
 			continue
+		default:
+			first = max(first, busyUntil[t.From]+1)
 		}
 		first = s.firstAt(t.From, first, t.Event)
-		s.all = append(s.all, &step{kind{sending, t.Kind}, t.From, first, t.Event, t, nil})
+		s.all = append(s.all, &step{kind: kind{sending, t.Kind}, node: t.From, first: first, last: t.Event, transmission: t})
 		busyUntil[t.From] = max(busyUntil[t.From], t.Event)
 	}
 }
@@ -217,6 +223,17 @@ func (s *steps) latest(node raft.NodeID, event int, wanted func(*step) bool) *st
 		}
 	}
 	return nil
+}
+
+// otherInputs returns the IDs of the events within a step in which further messages or requests reach its node.
+func (s *steps) otherInputs(one *step) (ids []uint64) {
+	for _, o := range s.all {
+		isInput := o.activity == handling || o.activity == serving
+		if isInput && o.node == one.node && one.first < o.first && o.first <= one.last && one.activity != running {
+			ids = append(ids, s.Events[o.first].ID)
+		}
+	}
+	return ids
 }
 
 // around returns the node's step that an event belongs to. If there is none, it makes one up that ends there.

@@ -51,7 +51,7 @@ func (r *Report) Blocks(whole bool) (blocks []Block) {
 		severalTasks := slices.ContainsFunc(lines, func(l Line) bool { return l.Task > 1 })
 		for k, l := range lines {
 			if whole && severalTasks && (k == 0 || l.Task != lines[k-1].Task) {
-				b.Lines = append(b.Lines, fmt.Sprintf("  task %d:", l.Task))
+				b.Lines = append(b.Lines, l.taskHeading())
 			}
 			mark, indent := " ", ""
 			if l.Unusual {
@@ -81,7 +81,7 @@ func (r *Report) Legend(whole bool) string {
 	if len(counts) == 0 {
 		return ""
 	}
-	return fmt.Sprintf("* ran here, and in no other step of this kind (%s compared)",
+	return fmt.Sprintf("* ran here, and in no other step of this kind in the run (%s compared)",
 		strings.Join(slices.Compact(counts), " and "))
 }
 
@@ -111,6 +111,13 @@ func (s *Step) events() string {
 		return fmt.Sprintf("#%d", s.FirstEvent)
 	}
 	return fmt.Sprintf("#%d to #%d", s.FirstEvent, s.LastEvent)
+}
+
+func (l *Line) taskHeading() string {
+	if l.Concurrent {
+		return fmt.Sprintf("  task %d, which began with another message or request:", l.Task)
+	}
+	return fmt.Sprintf("  task %d:", l.Task)
 }
 
 // brief returns the line's text, or else its function.

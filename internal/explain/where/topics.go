@@ -2,6 +2,7 @@ package where
 
 import (
 	"slices"
+	"strings"
 
 	"raftsim/internal/explain/words"
 	"raftsim/internal/failure"
@@ -16,6 +17,8 @@ type topic struct {
 	names []string
 	// decided, if set, finds the earlier step in which a node made the decision that its action reveals.
 	decided func(s *steps, action *step, evidence []uint64) *step
+	// revealsLater means that the earlier step matters more than the action. recovers means that a restart lies between.
+	revealsLater, recovers bool
 	// stalled, if set, finds the steps of a failure without a wrong action. The node may be [raft.None].
 	stalled func(s *steps, node raft.NodeID, end int) []*step
 }
@@ -32,6 +35,7 @@ var topics = []topic{
 	{
 		rules: []string{failure.RuleMajorityVotes, failure.RuleOneLeader, words.Wins},
 		names: []string{"vote", "majority", "quorum", "count", "term"}, decided: lastHandled(wire.VoteReply),
+		revealsLater: true,
 	},
 	{
 		rules: []string{failure.RuleUpToDate, failure.RuleCompleteness},
@@ -40,7 +44,7 @@ var topics = []topic{
 	{
 		rules: []string{failure.RuleResetTimer, words.Patience},
 		names: []string{"timer", "reset", "heartbeat", "deadline", "timeout"}, stalled: campaignAfterHeartbeat,
-		decided: lastHandled(wire.Append, wire.Heartbeat),
+		decided: lastHandled(wire.Append, wire.Heartbeat), revealsLater: true,
 	},
 	{
 		rules: []string{words.Retries, words.Stands},
@@ -58,7 +62,7 @@ var topics = []topic{
 	{
 		rules: []string{failure.RuleKeepMatching, words.Conflicts},
 		names: []string{"truncat", "entries", "conflict", "snapshot", "compact"}, decided: lastEvidence,
-		stalled: lastRefusal(wire.Append),
+		stalled: lastRefusal(wire.Append), revealsLater: true,
 	},
 	{
 		rules: []string{words.BacksUp, words.Hint},
@@ -67,6 +71,7 @@ var topics = []topic{
 	{
 		rules: []string{failure.RuleMajorityCopies, failure.RuleOwnTerm},
 		names: []string{"commit", "match", "majority", "quorum", "reply"}, decided: lastHandled(wire.AppendReply),
+		revealsLater: true,
 	},
 	{
 		rules: []string{failure.RuleCommitMatching, failure.RuleCommitFromLeader},
@@ -74,11 +79,11 @@ var topics = []topic{
 	},
 	{
 		rules: []string{failure.RuleDurable, failure.RulePersistent, failure.RulePersistVote},
-		names: []string{"save", "persist", "store", "write", "load"}, decided: lastEvidence,
+		names: []string{"save", "persist", "store", "write", "load"}, decided: lastEvidence, recovers: true,
 	},
 	{
 		rules: []string{failure.RuleSyncFirst},
-		names: []string{"sync", "flush", "rename", "write", "save", "persist"}, decided: lastEvidence,
+		names: []string{"sync", "flush", "rename", "write", "save", "persist"}, decided: lastEvidence, recovers: true,
 	},
 	{
 		rules: []string{failure.RuleAnswerCommitted, failure.RuleApplyCommitted, words.Replaced},
@@ -93,12 +98,28 @@ var topics = []topic{
 	},
 }
 
-// topicOf returns the topic of a diagnosis's rule, or a general one.
+// namesOf returns parts of the identifiers that the code of a step tends to use, whatever the rule.
+func namesOf(s *step) []string {
+	switch s.message {
+	case wire.Vote, wire.PreVote, wire.VoteReply, wire.PreVoteReply:
+		return []string{"vote", "campaign", "elect"}
+	case wire.Append, wire.Heartbeat:
+		return []string{"append", "prev", "match", "commit", "heartbeat"}
+	case wire.AppendReply, wire.HeartbeatReply:
+		return []string{"match", "next", "commit", "reply", "response"}
+	case wire.Snapshot, wire.SnapshotReply:
+		return []string{"snapshot"}
+	}
+	return nil
+}
+
+// topicOf returns the topic of a diagnosis's rule, or a general one. Of several rules, the last is the most specific.
 func topicOf(rule string) *topic {
 	for i := range topics {
-		if slices.ContainsFunc(topics[i].rules, func(r string) bool { return words.Sentence(r) == rule }) {
+		isLast := func(r string) bool { return strings.HasSuffix(rule, words.Sentence(r)) }
+		if slices.ContainsFunc(topics[i].rules, isLast) {
 			return &topics[i]
 		}
 	}
-	return &topic{names: []string{"term", "entries", "append", "leader"}, decided: lastEvidence}
+	return &topic{names: []string{"term", "entries", "append", "leader"}, decided: lastEvidence, revealsLater: true}
 }

@@ -15,14 +15,6 @@ import (
 	"raftsim/sim"
 )
 
-// A trap costs about as much as a system call that stops the process, so only a few steps are traced.
-const (
-	// maxRepeats bounds the reports of one site in a step, and maxHits those of all sites.
-	maxRepeats, maxHits = 64, 50_000
-	// maxCompared bounds the steps that are compared with one, and maxComparedHits the reports of all such steps.
-	maxCompared, maxComparedHits = 32, 30_000
-)
-
 // Observed returns a subject whose native programs report to an observer.
 func Observed(under *subject.Subject, o source.Observer) *subject.Subject {
 	observed, boot := *under, under.Boot
@@ -35,20 +27,35 @@ func Observed(under *subject.Subject, o source.Observer) *subject.Subject {
 	return &observed
 }
 
-// hit is one execution of a site.
-type hit struct {
-	table *source.Table
-	site  int
-	task  uint64
-}
-
-// window is a step that is traced. One that is only compared needs each site once.
+// window is a step with the IDs of its events.
 type window struct {
 	*step
-	firstID, lastID   uint64
-	compared, entered bool
-	hits              []hit
-	truncated         bool
+	firstID, lastID uint64
+	// hits and truncated are set by a [pathCollector].
+	hits      []hit
+	truncated bool
+}
+
+func (s *steps) windowOf(one *step) *window {
+	return &window{step: one, firstID: s.Events[one.first].ID, lastID: s.Events[one.last].ID}
+}
+
+// hit is one execution of a site.
+type hit struct {
+	table       *source.Table
+	site        int
+	task, event uint64
+}
+
+// collector receives the hits within the windows of a run.
+type collector interface {
+	// wants reports whether a line still needs a trap.
+	wants(source.Line) bool
+	// collect reports whether the site should be reported again before the next window opens. repeats counts its hits
+	// since the latest one did.
+	collect(open []*window, h hit, repeats int) (again bool)
+	// finished reports whether the rest of the run is of no interest.
+	finished() bool
 }
 
 // nodeTrace is the state of one node.
@@ -62,78 +69,44 @@ type nodeTrace struct {
 	reason   string
 }
 
-// tracing collects the hits of a repeated run.
+// tracing is one repetition of a run. A trap costs about as much as a system call that stops the process, so traps are
+// set only when a window opens.
 type tracing struct {
-	// windows is sorted by the first event. Those from next on have not been reached.
-	windows, focus []*window
-	next           int
-	nodes          [sim.MaxNodes + 1]nodeTrace
-	comparedHits   int
-	python         bool
+	collector
+	// ahead holds the windows that have not been reached, by their first events.
+	ahead  []*window
+	nodes  [sim.MaxNodes + 1]nodeTrace
+	event  uint64
+	python bool
 }
 
-func newTracing(all *steps, focus []*step) *tracing {
-	t := &tracing{}
-	add := func(s *step, compared bool) {
-		first, last := all.Events[s.first].ID, all.Events[s.last].ID
-		t.windows = append(t.windows, &window{step: s, firstID: first, lastID: last, compared: compared})
-	}
-	for _, s := range focus {
-		add(s, false)
-	}
-	t.focus = slices.Clone(t.windows)
-	for i, s := range focus {
-		if !slices.ContainsFunc(focus[:i], func(o *step) bool { return o.kind == s.kind }) {
-			for _, other := range all.comparable(s.kind, focus) {
-				add(other, true)
-			}
-		}
-	}
-	slices.SortStableFunc(t.windows, func(a, b *window) int { return cmp.Compare(a.firstID, b.firstID) })
-	return t
-}
-
-// variant separates the steps of one kind that are likely to take different paths.
-type variant struct{ rejected, refused, hasEntries, newTerm bool }
-
-// comparable returns the other steps of a kind. If they are too many, it takes turns among their variants.
-func (s *steps) comparable(k kind, focus []*step) (chosen []*step) {
-	var others []*step
-	rank, counts, terms := map[*step]int{}, map[variant]int{}, map[raft.NodeID]raft.Term{}
-	for _, o := range s.all {
-		var v variant
-		if t := o.transmission; t != nil {
-			v = variant{t.Rejected, o.reply != nil && o.reply.Rejected, t.Append.End > t.Append.Prev, t.Term > terms[o.node]}
-			terms[o.node] = max(terms[o.node], t.Term)
-		}
-		if o.kind == k && !slices.ContainsFunc(focus, o.overlaps) {
-			others, rank[o] = append(others, o), counts[v]
-			counts[v]++
-		}
-	}
-	slices.SortStableFunc(others, func(a, b *step) int { return cmp.Compare(rank[a], rank[b]) })
-	return others[:min(len(others), maxCompared)]
-}
-
-// run repeats the run. It returns the reason why the hits cannot be used, or "".
-func (t *tracing) run(r *Run) string {
+// repeat runs again with some windows. mismatch is the reason why the hits cannot be used, or "".
+func (r *Run) repeat(windows []*window, c collector) (t *tracing, mismatch string) {
+	t = &tracing{collector: c, ahead: slices.Clone(windows)}
+	slices.SortStableFunc(t.ahead, func(a, b *window) int { return cmp.Compare(a.firstID, b.firstID) })
 	recorder := recording.NewRecorder(recording.Keep{From: 1, To: 1})
 	recorder.Group = r.Result.Fields.RaftGroup
 	o := recorder.Listen(r.Options)
-	o.Subject, o.Trace = Observed(o.Subject, t.observe), t.before
+	record := o.Each
+	o.Subject = Observed(o.Subject, t.observe)
+	o.Each = func(run *verdict.Run, e *sim.Event) {
+		record(run, e)
+		t.before(uint64(e.ID))
+		if c.finished() {
+			run.World().Stop()
+		}
+	}
 	if r.Result.Verdict == verdict.Stopped {
 		o.StopAtEvent = r.Result.Events
 	}
-	result := r.Repeat(o)
-	switch {
-	case result.Fingerprint == r.Result.Fingerprint:
-		return ""
+	switch result := r.Repeat(o); {
+	case result.Fingerprint == r.Result.Fingerprint || c.finished():
 	case !t.python:
-		return "the run differs when it is repeated with line traps; the program may not be deterministic"
+		return t, "the run differs when it is repeated with line traps; the program may not be deterministic"
 	case result.Events != r.Result.Events || !sameMessages(recorder.Traffic, r.Recording.Traffic):
-		return "the nodes send other messages when Python traces their lines"
+		return t, "the nodes send other messages when Python traces their lines"
 	}
-	return ""
+	return t, ""
 }
 
 // sameMessages ignores times, which a few further system calls shift. Without messages, nothing shows that runs agree.
@@ -145,18 +118,16 @@ func sameMessages(a, b []recording.Transmission) bool {
 }
 
 // before opens and closes the windows of an event.
-func (t *tracing) before(e *sim.Event) {
-	id := uint64(e.ID)
+func (t *tracing) before(event uint64) {
+	t.event = event
 	for i := range t.nodes {
 		n := &t.nodes[i]
-		n.open = slices.DeleteFunc(n.open, func(w *window) bool { return w.lastID < id })
+		n.open = slices.DeleteFunc(n.open, func(w *window) bool { return w.lastID < event })
 	}
-	for ; t.next < len(t.windows) && t.windows[t.next].firstID <= id; t.next++ {
-		if w := t.windows[t.next]; !w.compared || t.comparedHits < maxComparedHits {
-			n := &t.nodes[w.node]
-			w.entered, n.open, n.repeats = true, append(n.open, w), map[hit]int{}
-			n.round++
-		}
+	for ; len(t.ahead) > 0 && t.ahead[0].firstID <= event; t.ahead = t.ahead[1:] {
+		n := &t.nodes[t.ahead[0].node]
+		n.open, n.repeats = append(n.open, t.ahead[0]), map[hit]int{}
+		n.round++
 	}
 }
 
@@ -177,7 +148,7 @@ type listener struct {
 	table   *source.Table
 }
 
-func (*listener) Wants(int) bool { return true }
+func (l *listener) Wants(site int) bool { return l.tracing.wants(l.table.LineOf(site)) }
 
 func (l *listener) Round() uint64 {
 	if len(l.node.open) == 0 {
@@ -192,34 +163,7 @@ func (l *listener) Hit(site int, task uint64) (again bool) {
 		return false
 	}
 	n.repeats[key]++
-	repeats := n.repeats[key]
-	for _, w := range n.open {
-		switch {
-		case w.compared && repeats == 1:
-			w.hits = append(w.hits, key)
-			l.tracing.comparedHits++
-		case w.compared:
-		case repeats <= maxRepeats && len(w.hits) < maxHits:
-			w.hits, again = append(w.hits, hit{l.table, site, task}), true
-		default:
-			w.truncated = true
-		}
-	}
-	return again
-}
-
-// usual returns the lines that ran in the compared steps of a kind, and the number of those steps.
-func (t *tracing) usual(k kind) (lines map[source.Line]bool, count int) {
-	lines = map[source.Line]bool{}
-	for _, w := range t.windows {
-		if w.compared && w.entered && w.kind == k && len(w.hits) > 0 {
-			count++
-			for _, h := range w.hits {
-				lines[h.table.LineOf(h.site)] = true
-			}
-		}
-	}
-	return lines, count
+	return l.tracing.collect(n.open, hit{l.table, site, task, l.tracing.event}, n.repeats[key])
 }
 
 // whyEmpty says why a step has no lines.

@@ -15,7 +15,7 @@ import (
 
 // Report holds the source lines of a failure or an event.
 type Report struct {
-	// Steps starts with the step of the wrong action. Any other is earlier, or is the sender's reaction to it.
+	// Steps starts with the step of the wrong action. The others are earlier, or the sender's reaction to it.
 	Steps []Step `json:"steps,omitempty"`
 	// Missing is a clause that says why there are no steps.
 	Missing string `json:"missing,omitempty"`
@@ -28,7 +28,7 @@ type Step struct {
 	Text       string `json:"text"`
 	FirstEvent uint64 `json:"first_event"`
 	LastEvent  uint64 `json:"last_event"`
-	// Compared counts the other steps of this kind, in which no check failed, that [Line].Unusual refers to.
+	// Compared counts the other steps of this kind, at any node, that [Line].Unusual refers to.
 	Compared int `json:"compared"`
 	// Lines is the path, in order. Truncated reports that it omits turns of loops, or its end.
 	Lines     []Line `json:"lines"`
@@ -47,11 +47,15 @@ type Line struct {
 	// that were seen to call this one.
 	Task  int `json:"task"`
 	Depth int `json:"depth"`
-	// Unusual marks a line that ran in none of the compared steps.
+	// Concurrent marks a task that began when another message or request arrived, and so may belong to that one.
+	Concurrent bool `json:"concurrent,omitempty"`
+	// Unusual marks a line that ran in none of the compared steps. It is never set together with Concurrent.
 	Unusual bool `json:"unusual,omitempty"`
 	// Selected marks the few lines that are shown by default.
 	Selected bool `json:"selected,omitempty"`
 }
+
+func (l *Line) position() source.Line { return source.Line{File: l.File, Number: l.Number} }
 
 // Run is a finished run that can be repeated.
 type Run struct {
@@ -101,28 +105,26 @@ func (r *Run) OfEvent(id uint64) *Report {
 	return r.trace(all, []*step{all.around(node, event)})
 }
 
-// trace repeats the run, and describes the steps in which a node has run lines of its own.
+// trace repeats the run, and describes some steps. If none has lines, the report says why.
 func (r *Run) trace(all *steps, focus []*step) *Report {
-	t := newTracing(all, focus)
-	if reason := t.run(r); reason != "" {
-		return &Report{Missing: reason}
+	var windows []*window
+	for _, one := range focus {
+		windows = append(windows, all.windowOf(one))
+	}
+	t, mismatch := r.repeat(windows, pathCollector{})
+	if mismatch != "" {
+		return &Report{Missing: mismatch}
 	}
 	report, finder := &Report{}, &source.Finder{Dirs: r.Dirs}
-	for _, w := range t.focus {
-		described := Step{
+	for _, w := range windows {
+		report.Steps = append(report.Steps, Step{
 			Node: w.node, Text: w.text(), FirstEvent: w.firstID, LastEvent: w.lastID, Truncated: w.truncated,
-			Lines: pathOf(w.hits, finder),
-		}
-		var usual map[source.Line]bool
-		usual, described.Compared = t.usual(w.kind)
-		for i := range described.Lines {
-			line := &described.Lines[i]
-			line.Unusual = described.Compared > 0 && !usual[source.Line{File: line.File, Number: line.Number}]
-		}
-		report.Steps = append(report.Steps, described)
+			Lines: pathOf(w.hits, all.otherInputs(w.step), finder),
+		})
 	}
 	if !slices.ContainsFunc(report.Steps, func(s Step) bool { return len(s.Lines) > 0 }) {
 		return &Report{Missing: t.whyEmpty(&report.Steps[0])}
 	}
+	r.markUnusual(report.Steps, all, focus)
 	return report
 }

@@ -98,7 +98,7 @@ func runObserved(t *testing.T, args []string, out string, l *stepListener, start
 
 func TestLineTrapsFollowThePathAndChangeNothing(t *testing.T) {
 	for file, want := range map[string][]string{
-		"lines.go": {"even", "odd", "even", "other", "end"},
+		"lines.go": {"even", "odd", "even", "count", "other", "end"},
 		"lines.c":  {"even", "odd", "even", "other", "child", "end"},
 	} {
 		t.Run(file, func(t *testing.T) {

@@ -94,7 +94,9 @@ func (p *coveredProgram) profile(finder *Finder) *Profile {
 	for i, site := range t.Sites {
 		ran := p.ran[i].Load()
 		files[site.File].addLine(int(site.Line), ran)
-		called[site.Function] = called[site.Function] || ran && !site.Inlined
+		if f := &t.Functions[site.Function]; ran && !site.Inlined && site.File == f.File && site.Line >= f.Line {
+			called[site.Function] = true
+		}
 	}
 	for i, f := range t.Functions {
 		if f.File >= 0 && !isClosure(f.Name) {

@@ -109,22 +109,33 @@ type goReader struct {
 	owner goOwner
 	// known maps the offset of a file's name to its index in the table, or to -1 for a library's file.
 	known map[uint32]int32
+	// code returns the instructions in a range of addresses, or fewer.
+	code   func(address, size uint64) []byte
+	decode func(code []byte) Instruction
 }
 
-func (t *Table) readGo(file io.ReaderAt, image *elf.File, anchor Anchor) error {
-	section := GoSection(image)
+func (t *Table) readGo(file io.ReaderAt, image *elf.File, m Machine) error {
+	section, text := GoSection(image), image.Section(".text")
 	info, err := buildinfo.Read(file)
-	if section == nil || err != nil {
+	if section == nil || text == nil || err != nil {
 		return ErrUnknownGo
 	}
 	data, err := section.Data()
 	if err != nil {
 		return fmt.Errorf("%w: %w", errDamaged, err)
 	}
-	return t.addGo(data, info, anchor)
+	var buffer bytes.Buffer
+	return t.addGo(data, info, m, func(address, size uint64) []byte {
+		buffer.Reset()
+		function := io.NewSectionReader(file, int64(address-text.Addr+text.Offset), int64(size))
+		if _, err := buffer.ReadFrom(function); err != nil {
+			return nil
+		}
+		return buffer.Bytes()
+	})
 }
 
-func (t *Table) addGo(data []byte, info *buildinfo.BuildInfo, anchor Anchor) error {
+func (t *Table) addGo(data []byte, info *buildinfo.BuildInfo, m Machine, code func(address, size uint64) []byte) error {
 	parts, err := parsePclntab(data)
 	if err != nil {
 		return err
@@ -133,16 +144,20 @@ func (t *Table) addGo(data []byte, info *buildinfo.BuildInfo, anchor Anchor) err
 	if err != nil {
 		return fmt.Errorf("%w: %w", errDamaged, err)
 	}
-	anchored, main := symbols.LookupFunc(anchor.Function), symbols.LookupFunc("runtime.main")
-	if anchored == nil || main == nil || anchor.Address == 0 {
+	anchored, main := symbols.LookupFunc(m.AnchorName), symbols.LookupFunc("runtime.main")
+	if anchored == nil || main == nil || m.Anchor == 0 {
 		return ErrUnknownGo
 	}
 	runtimeFile, _, _ := symbols.PCToLine(main.Entry)
-	r := goReader{parts, t, newGoOwner(info, strings.TrimSuffix(runtimeFile, "runtime/proc.go")), map[uint32]int32{}}
+	goroot, _, found := strings.Cut(runtimeFile, "runtime/proc.go")
+	if !found {
+		goroot = ""
+	}
+	r := goReader{parts, t, newGoOwner(info, goroot), map[uint32]int32{}, code, m.Decode}
 	for i := range symbols.Funcs {
 		f := &symbols.Funcs[i]
 		record := from(r.functions, uint64(word(r.functions, 2*uint64(i)+1)))
-		r.add(f.Name, record, anchor.Address-anchored.Entry+f.Entry, f.End-f.Entry)
+		r.add(f.Name, record, m.Anchor-anchored.Entry+f.Entry, f.End-f.Entry)
 	}
 	return nil
 }
@@ -174,7 +189,7 @@ func (r *goReader) add(name string, record []byte, address, size uint64) {
 	if word(record, fieldTableCount) > inlineTable {
 		inlined = r.cursor(word(record, firstTable+inlineTable))
 	}
-	t, first := r.table, len(r.table.Sites)
+	t, runs := r.table, []lineRun(nil)
 	function := Function{Name: name, File: -1}
 	for offset := uint64(0); offset < size; {
 		files.seek(offset)
@@ -185,24 +200,25 @@ func (r *goReader) add(name string, record []byte, address, size uint64) {
 		}
 		lines.seek(offset)
 		inlined.seek(offset)
+		end := min(files.end, lines.end, inlined.end, size)
 		if lines.value > 0 {
-			t.Sites = append(t.Sites, Site{
-				Address: address + offset, File: file, Line: lines.value, Inlined: inlined.value >= 0,
-			})
+			site := Site{
+				Address: address + offset, File: file, Line: lines.value, Function: int32(len(t.Functions)),
+				Inlined: inlined.value >= 0,
+			}
+			runs = append(runs, lineRun{site, offset, end})
 			if function.File < 0 && inlined.value < 0 {
 				function.File, function.Line = file, lines.value
 			}
 		}
-		offset = min(files.end, lines.end, inlined.end)
+		offset = end
 	}
-	if len(t.Sites) == first {
+	if len(runs) == 0 {
 		return
 	}
 	if r.hasStartLine && function.File >= 0 {
 		function.Line, function.Exact = int32(word(record, fieldStartLine)), true
 	}
-	for i := first; i < len(t.Sites); i++ {
-		t.Sites[i].Function = int32(len(t.Functions))
-	}
 	t.Functions = append(t.Functions, function)
+	t.Sites = appendStatements(t.Sites, runs, r.code(address, size), r.decode)
 }

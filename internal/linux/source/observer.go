@@ -13,7 +13,7 @@ type Program struct {
 // Listener receives the lines that a process and its forks execute. Its methods are called while the process is
 // stopped. Listening to a compiled program takes no virtual time and draws no random number.
 type Listener interface {
-	// Wants reports whether a site needs a trap. It is asked once for each site of a compiled program.
+	// Wants reports whether a site needs a trap. It is asked before a trap is set, and a no is final.
 	Wants(site int) bool
 	// Round is polled before the process runs. Whenever it changes to a value other than 0, all traps are set. While it
 	// is 0, traps that are still set may be hit.

@@ -72,11 +72,14 @@ func (t *Table) LineOf(site int) Line {
 	return Line{t.Files[t.Sites[site].File], int(t.Sites[site].Line)}
 }
 
-// Anchor is the link address of one function of a Go program. The addresses in Go's table are relative to a base that
-// depends on the linker, and a trap at a wrong address would corrupt the program.
-type Anchor struct {
-	Function string
-	Address  uint64
+// Machine holds what the table of a Go program needs to know about its instructions.
+type Machine struct {
+	// Anchor is the link address of the function AnchorName. The addresses in Go's table are relative to a base that
+	// depends on the linker, and a trap at a wrong address would corrupt the program.
+	AnchorName string
+	Anchor     uint64
+	// Decode describes the first instruction of some code.
+	Decode func(code []byte) Instruction
 }
 
 // Reasons why a program has no table. Each completes a sentence that starts with the program's name.
@@ -86,15 +89,15 @@ var (
 	ErrUnknownGo   = errors.New("was built by a Go release whose line table raftsim cannot read (it needs 1.18 or later)")
 )
 
-// Read returns the table of an ELF executable. The anchor is zero unless it is a Go program.
-func Read(file io.ReaderAt, anchor Anchor) (*Table, error) {
+// Read returns the table of an ELF executable.
+func Read(file io.ReaderAt, m Machine) (*Table, error) {
 	image, err := elf.NewFile(file)
 	if err != nil {
 		return nil, fmt.Errorf("is not a valid ELF file: %w", err)
 	}
 	t := &Table{Language: DWARF}
 	if image.Section(".go.buildinfo") != nil {
-		t.Language, err = Go, t.readGo(file, image, anchor)
+		t.Language, err = Go, t.readGo(file, image, m)
 	} else {
 		err = t.readDWARF(image)
 	}

@@ -26,6 +26,19 @@ func (t *Text) Line(number int) string {
 	return strings.TrimRight(t.lines[number-1], " \t\r")
 }
 
+var declaration = regexp.MustCompile(`^func (?:\(\w* ?\*?(\w+)[^)]*\) )?(\w+)`)
+
+// Enclosing returns the short name of the Go function that contains a line, or "". A table does not name the functions
+// that were inlined.
+func (t *Text) Enclosing(number int) string {
+	for ; number > 0; number-- {
+		if parts := declaration.FindStringSubmatch(t.Line(number)); parts != nil {
+			return strings.TrimPrefix(parts[1]+"."+parts[2], ".")
+		}
+	}
+	return ""
+}
+
 // Finder looks for the source files of programs, which may have been built elsewhere. A file counts only if it declares
 // the program's functions at the recorded lines, so most edits since the build make it count as missing.
 type Finder struct {

@@ -13,7 +13,7 @@ import (
 //
 //   - the constants of arch_amd64.go, and the offsets in a signal frame;
 //   - findSites, which lists the instructions of a file to patch, and siteInPrologue and goArguments for Go's TLS;
-//   - callNumber, goroutine, isTrap, maskAuxv, describeCPU and restorerCode;
+//   - callNumber, goroutine, isTrap, maskAuxv, describeCPU, describeInstruction and restorerCode;
 //   - in package inproc, [inproc.Registers] and [inproc.Context].
 //
 // The methods are called directly, since most run at every stop.

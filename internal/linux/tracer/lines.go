@@ -36,7 +36,8 @@ type fileLines struct {
 func (p *Process) watchLines(file *os.File, sites *fileSites, bias uint64) {
 	lines := &sites.lines
 	lines.readTable.Do(func() {
-		lines.table, lines.err = source.Read(file, source.Anchor{Function: goAnchorFunction, Address: sites.goAnchor})
+		machine := source.Machine{AnchorName: goAnchorFunction, Anchor: sites.goAnchor, Decode: describeInstruction}
+		lines.table, lines.err = source.Read(file, machine)
 	})
 	p.hasLines, p.isGo = lines.table != nil, sites.isGo
 	if listener := p.observer(lines.table, lines.err); listener != nil && lines.table != nil {
@@ -60,7 +61,7 @@ func (t *Thread) setLineTraps() {
 	var batch []*patch
 	for i := range pt.entries {
 		p := &pt.entries[i]
-		if p.applied {
+		if p.applied || !t.lines.listener.Wants(int(p.site)) {
 			continue
 		}
 		if len(batch) > 0 && (p.address-batch[len(batch)-1].address > maxGap || p.address-batch[0].address > maxBatch) {

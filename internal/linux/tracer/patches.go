@@ -19,8 +19,8 @@ type patch struct {
 
 const permanent = -1
 
-// patchTable lists all patches of an address space, by address. A permanent patch takes precedence over a line trap, and
-// decisions about permanent patches ignore line traps, so a process behaves the same with and without these.
+// patchTable lists all patches of an address space, by address. A permanent patch takes precedence over a line trap,
+// and decisions about permanent patches ignore line traps, so a process behaves the same with and without these.
 type patchTable struct {
 	entries []patch
 	// round is the listener's round in which the line traps were last set.

@@ -16,6 +16,24 @@ func even(n int) {
 	fmt.Println("even", n) // step even
 }
 
+var (
+	votes = map[int]bool{}
+	odds  int
+)
+
+// count has a jump into the middle of the instructions of its last condition.
+//
+//go:noinline
+func count(n int, counter *int) {
+	votes[n] = true
+	if n%2 == 1 {
+		*counter++
+	}
+	if *counter > 9 { // step count
+		never()
+	}
+}
+
 //go:noinline
 func never() {
 	fmt.Println("never") // step never
@@ -35,6 +53,7 @@ func main() {
 		}
 		time.Sleep(time.Millisecond)
 	}
+	count(1, &odds)
 	if !<-done {
 		never()
 	}

@@ -1,0 +1,147 @@
+package main_test
+
+import (
+	"flag"
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"path"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/explain/where"
+	"raftsim/internal/hosts/server"
+	"raftsim/internal/linux/source"
+	"raftsim/scenarios"
+)
+
+var allBugs = flag.Bool("all-bugs", false, "measure the source lines of every bug, instead of a sample")
+
+// whereSample has one bug for each way in which the steps of a failure are found.
+var whereSample = []string{
+	"vote-cleared", "own-vote-unrecorded", "half-wins", "no-log-comparison", "heartbeat-no-reset",
+	"append-reply-term-ignored", "late-append-truncates", "no-backtracking", "no-dir-sync", "local-read",
+}
+
+// faultyLines returns the lines of each bug: those that test its switch, and the branches that the switch turns on.
+func faultyLines(t *testing.T) map[string][]source.Line {
+	names, err := filepath.Glob("*.go")
+	require.NoError(t, err)
+	positions, bugOf := token.NewFileSet(), map[string]string{}
+	var files []*ast.File
+	for _, name := range slices.DeleteFunc(names, func(name string) bool { return strings.HasSuffix(name, "_test.go") }) {
+		file, err := parser.ParseFile(positions, name, nil, 0)
+		require.NoError(t, err)
+		files = append(files, file)
+		for node := range ast.Preorder(file) {
+			if spec, ok := node.(*ast.ValueSpec); ok && name == "switches.go" && len(spec.Values) == 1 {
+				bug, err := strconv.Unquote(spec.Values[0].(*ast.CallExpr).Args[0].(*ast.BasicLit).Value)
+				require.NoError(t, err)
+				bugOf[spec.Names[0].Name] = bug
+			}
+		}
+	}
+	lines := map[string][]source.Line{}
+	for _, file := range files {
+		ast.PreorderStack(file, nil, func(node ast.Node, stack []ast.Node) bool {
+			if name, ok := node.(*ast.Ident); ok && bugOf[name.Name] != "" {
+				first, last := positions.Position(name.Pos()), positions.Position(guardedUntil(name, stack))
+				for line := first.Line; line <= last.Line; line++ {
+					lines[bugOf[name.Name]] = append(lines[bugOf[name.Name]], source.Line{File: first.Filename, Number: line})
+				}
+			}
+			return true
+		})
+	}
+	return lines
+}
+
+// guardedUntil returns the end of the branch that runs only if a switch is on, or else the end of the switch's name.
+func guardedUntil(name *ast.Ident, stack []ast.Node) token.Pos {
+	for _, parent := range slices.Backward(stack) {
+		switch p := parent.(type) {
+		case *ast.SelectorExpr:
+			continue
+		case *ast.BinaryExpr:
+			if p.Op == token.LAND {
+				continue
+			}
+		case *ast.IfStmt:
+			return p.Body.End()
+		case *ast.CaseClause:
+			return p.End()
+		}
+		break
+	}
+	return name.End()
+}
+
+// whereOf returns the source lines of the first failure that a bug causes in its scenario.
+func whereOf(t *testing.T, file string, want explained) *where.Report {
+	const seeds = 4
+	under, err := server.Open(file, "-bug="+want.bug)
+	require.NoError(t, err)
+	name := want.scenario
+	if !strings.Contains(name, "/") {
+		name = "rules/" + name
+	}
+	f, err := scenarios.Load(name)
+	require.NoError(t, err)
+	o := scenarios.Options{Subject: under}
+	for seed := uint64(1); seed <= seeds; seed++ {
+		if r := f.Run(seed, o); r.Verdict == scenarios.Violation {
+			replay := f.Again(&r, o)
+			x := replay.Explain()
+			t.Log(x.Summary)
+			return replay.Where(&x)
+		}
+	}
+	require.FailNow(t, "the scenario does not show the bug")
+	return nil
+}
+
+func TestWhereShowsTheFaultyLine(t *testing.T) {
+	file, faulty := buildServer(t), faultyLines(t)
+	var tried int
+	var missed []string
+	inPath := 0
+	for _, want := range explanations {
+		if !*allBugs && !slices.Contains(whereSample, want.bug) {
+			continue
+		}
+		t.Run(want.bug, func(t *testing.T) {
+			require.NotEmpty(t, faulty[want.bug])
+			report := whereOf(t, file, want)
+			t.Log("\n" + report.Text(false))
+			shows := func(whole bool) (found bool, count int) {
+				for _, step := range report.Steps {
+					for _, l := range step.Shown(whole) {
+						count++
+						found = found || slices.Contains(faulty[want.bug], source.Line{File: path.Base(l.File), Number: l.Number})
+					}
+				}
+				return found, count
+			}
+			found, count := shows(false)
+			require.LessOrEqual(t, count, 12)
+			if tried++; !found {
+				missed = append(missed, want.bug)
+			}
+			if found, _ = shows(true); found {
+				inPath++
+			}
+		})
+	}
+	t.Logf("%d of %d bugs have a faulty line in the default output, and %d with --source; missed: %v",
+		tried-len(missed), tried, inPath, missed)
+	if *allBugs {
+		require.LessOrEqual(t, 5*len(missed), tried, "the goal is 80%")
+	} else {
+		require.Empty(t, missed)
+	}
+}

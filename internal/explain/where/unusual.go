@@ -1,0 +1,63 @@
+package where
+
+import (
+	"slices"
+
+	"raftsim/internal/linux/source"
+)
+
+// comparison looks for the lines of some steps in all other steps of their kinds. A line needs no trap once it has been
+// seen, so the comparison costs little more than a run, and ends when all lines have been.
+type comparison struct {
+	// unseen lists, for each line, the kinds of step in which it is still looked for.
+	unseen map[source.Line][]kind
+}
+
+func (c *comparison) wants(line source.Line) bool { return c.unseen[line] != nil }
+
+func (c *comparison) finished() bool { return len(c.unseen) == 0 }
+
+func (c *comparison) collect(open []*window, h hit, _ int) bool {
+	line := h.table.LineOf(h.site)
+	c.unseen[line] = slices.DeleteFunc(c.unseen[line], func(k kind) bool {
+		return slices.ContainsFunc(open, func(w *window) bool { return w.kind == k })
+	})
+	if len(c.unseen[line]) == 0 {
+		delete(c.unseen, line)
+	}
+	return false
+}
+
+// markUnusual marks the lines of the steps in focus that ran in no other step of the same kind.
+func (r *Run) markUnusual(described []Step, all *steps, focus []*step) {
+	var others []*window
+	counts := map[kind]int{}
+	for _, o := range all.all {
+		sameKind := slices.ContainsFunc(focus, func(f *step) bool { return f.kind == o.kind })
+		if sameKind && !slices.ContainsFunc(focus, o.overlaps) {
+			others = append(others, all.windowOf(o))
+			counts[o.kind]++
+		}
+	}
+	c := &comparison{unseen: map[source.Line][]kind{}}
+	for i, f := range focus {
+		for _, line := range described[i].Lines {
+			if at := line.position(); counts[f.kind] > 0 && !line.Concurrent && !slices.Contains(c.unseen[at], f.kind) {
+				c.unseen[at] = append(c.unseen[at], f.kind)
+			}
+		}
+	}
+	if c.finished() {
+		return
+	}
+	if _, mismatch := r.repeat(others, c); mismatch != "" {
+		return
+	}
+	for i, f := range focus {
+		described[i].Compared = counts[f.kind]
+		for k := range described[i].Lines {
+			line := &described[i].Lines[k]
+			line.Unusual = !line.Concurrent && slices.Contains(c.unseen[line.position()], f.kind)
+		}
+	}
+}

@@ -1,0 +1,138 @@
+package where
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/engine/verdict"
+	"raftsim/internal/explain/recording"
+	"raftsim/internal/linux/source"
+	"raftsim/internal/wire"
+	"raftsim/raft"
+	"raftsim/scenarios/subject"
+)
+
+// traffic returns a recording with one event per millisecond, each with one transmission.
+func traffic(all ...recording.Transmission) *recording.Run {
+	r := &recording.Run{Traffic: all, Nodes: make([]recording.Track, 2)}
+	for i := range all {
+		t := &all[i]
+		t.Event, t.At = i, time.Duration(i)*time.Millisecond
+		node := t.From
+		if t.Delivered {
+			node = t.To
+		}
+		r.Events = append(r.Events, recording.Event{ID: uint64(i + 1), At: t.At, Node: node})
+	}
+	return r
+}
+
+func TestStepsPairRequestsWithTheirReplies(t *testing.T) {
+	first, second := recording.Append{Term: 1, End: 1}, recording.Append{Term: 1, End: 2}
+	all := findSteps(traffic(
+		recording.Transmission{Kind: wire.Append, From: 1, To: 2, Append: first},
+		recording.Transmission{Kind: wire.Append, From: 1, To: 2, Append: first, Delivered: true},
+		recording.Transmission{Kind: wire.Append, From: 1, To: 2, Append: second, Delivered: true},
+		recording.Transmission{Kind: wire.AppendReply, From: 2, To: 1, Append: second},
+		recording.Transmission{Kind: wire.AppendReply, From: 2, To: 1, Append: first},
+		recording.Transmission{Kind: wire.AppendReply, From: 2, To: 1, Append: second, Delivered: true},
+		recording.Transmission{Kind: wire.Append, From: 1, To: 2},
+		recording.Transmission{Kind: wire.Vote, From: 2, To: 1, Term: 2},
+	))
+	var got []string
+	for _, s := range all.all {
+		got = append(got, fmt.Sprintf("%d..%d %s %v", s.first, s.last, s.text(), all.otherInputs(s)))
+	}
+	require.Equal(t, []string{
+		"1..4 n2 handled AppendEntries from n1 [3]",
+		"1..7 n2 sent RequestVote [3]",
+		"2..3 n2 handled AppendEntries from n1 []",
+		"5..6 n1 handled AppendEntriesReply from n2 []",
+	}, got)
+	require.Same(t, all.all[0], all.around(2, 4), "the step that ends with the event")
+}
+
+// exampleTable has a handler, a function that it calls at line 11, and one that is inlined at line 12.
+var exampleTable = &source.Table{
+	Files:     []string{"kv/raft.go"},
+	Functions: []source.Function{{Name: "main.handle"}, {Name: "main.save"}},
+	Sites: []source.Site{
+		{Line: 10, Entry: true}, {Line: 11}, {Line: 20, Function: 1, Entry: true}, {Line: 11}, {Line: 12},
+		{Line: 30, Inlined: true}, {Line: 12}, {Line: 30, Inlined: true}, {Line: 13},
+	},
+}
+
+func TestPathShowsEachCallOnce(t *testing.T) {
+	var hits []hit
+	for site := range exampleTable.Sites {
+		hits = append(hits, hit{exampleTable, site, 77, 1})
+		if site == 2 {
+			hits = append(hits, hit{exampleTable, 0, 88, 5})
+		}
+	}
+	var got []string
+	for _, l := range pathOf(hits, []uint64{5}, &source.Finder{}) {
+		got = append(got, fmt.Sprint(l.Number, l.Task, l.Depth, l.Concurrent))
+	}
+	require.Equal(t, []string{
+		"10 1 0 false", "11 1 0 false", "20 1 1 false", "10 2 0 true", "12 1 0 false", "30 1 1 false", "13 1 0 false",
+	}, got)
+}
+
+func TestComparisonKeepsKindsApart(t *testing.T) {
+	votes, appends := kind{handling, wire.Vote}, kind{handling, wire.Append}
+	line := exampleTable.LineOf(0)
+	c := &comparison{unseen: map[source.Line][]kind{line: {votes, appends}}}
+	c.collect([]*window{{step: &step{kind: votes}}}, hit{table: exampleTable}, 1)
+	require.Equal(t, []kind{appends}, c.unseen[line])
+	require.True(t, c.wants(line))
+	c.collect([]*window{{step: &step{kind: appends}}}, hit{table: exampleTable}, 1)
+	require.True(t, c.finished())
+}
+
+func TestSelectionPrefersDecisions(t *testing.T) {
+	steps := []Step{{Text: "n1 ran", FirstEvent: 3, LastEvent: 4, Compared: 9}}
+	add := func(text string, unusual bool) {
+		number := len(steps[0].Lines) + 1
+		steps[0].Lines = append(steps[0].Lines, Line{
+			File: "kv/raft.go", Path: "/raft.go", Number: number, Text: text, Task: 1, Unusual: unusual,
+		})
+	}
+	for _, text := range []string{"n.mu.Lock()", "defer n.mu.Unlock()", `log.Printf("term %d", n.term)`, "}"} {
+		add(text, true)
+	}
+	for range 2 * maxSelected {
+		add("x := helper()", false)
+	}
+	add("if request.Term < n.term {", false)
+	add("n.votedFor = none", true)
+	selectLines(steps, topicOf(""), []*step{{}}, "")
+
+	text := (&Report{Steps: steps}).Text(false)
+	require.Len(t, steps[0].Shown(false), maxSelected)
+	require.NotRegexp(t, `Lock|Unlock|Printf`, text)
+	require.True(t, strings.HasPrefix(text, "where: n1 ran in #3 to #4 (12 of 30 lines)\n"), text)
+	require.True(t, strings.HasSuffix(text, "    raft.go:29  if request.Term < n.term {\n"+
+		"  * raft.go:30  n.votedFor = none\n"+
+		"* ran here, and in no other step of this kind in the run (9 compared)"), text)
+}
+
+func TestRunThatDiffersIsNotUsed(t *testing.T) {
+	vote := recording.Transmission{Kind: wire.Vote, From: 1, To: 2, Term: 3}
+	r := &Run{
+		Recording: traffic(vote), Result: &verdict.Result{Fingerprint: 1, Events: 1},
+		Options: verdict.Options{Subject: &subject.Subject{}},
+		Repeat:  func(verdict.Options) verdict.Result { return verdict.Result{Fingerprint: 2, Events: 1} },
+	}
+	require.Contains(t, r.OfEvent(1).Text(true), "no source lines, because the run differs")
+
+	later, other := vote, vote
+	later.At, other.Term = time.Microsecond, raft.Term(4)
+	require.True(t, sameMessages([]recording.Transmission{vote}, []recording.Transmission{later}))
+	require.False(t, sameMessages([]recording.Transmission{vote}, []recording.Transmission{other}))
+	require.False(t, sameMessages(nil, nil))
+}
