@@ -214,7 +214,7 @@ func (c *Checker) findValues(text string, found func(*write)) {
 			end++
 		}
 		for ; end-start >= len("c1-1"); end-- {
-			if w := c.writes.byValue[text[start:end]]; w != nil {
+			if w := c.writes.byValue[text[start:end]]; w != nil && !inUUID(text, start) {
 				found(w)
 				break
 			}
