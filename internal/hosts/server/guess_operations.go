@@ -31,12 +31,13 @@ func extend(s *server, guesses ...*serverclient.Guess) *server {
 
 // guessRead returns a request that returns the value of a key, and nothing for a missing key. It may return nil.
 func (o *operationTrial) guessRead(routes *serverclient.Routes) *serverclient.Guess {
-	key := o.newKey(kv.Get)
-	value, err := o.put(key)
-	if err != nil || !o.trial.runFor(o.trial.replicationTime()) {
-		return nil
+	key, value := o.newKey(kv.Get), ""
+	fill := func() (string, error) {
+		value, err := o.put(key)
+		o.trial.runFor(o.trial.replicationTime())
+		return value, err
 	}
-	return o.findRead(o.server, serverfile.OpRead, routes, key, &value, func(s *server) error {
+	return o.findRead(o.server, serverfile.OpRead, routes, key, fill, func(s *server) (err error) {
 		for _, key := range []string{o.newKey(kv.Get), key} {
 			if value, err = o.put(key); err != nil {
 				return err
@@ -56,19 +57,26 @@ func (o *operationTrial) guessRead(routes *serverclient.Routes) *serverclient.Gu
 }
 
 // findRead returns the first guess for a read or a counter whose response has a key's value, that recognizes a missing
-// key, and that passes a test. The test updates current if it changes the value.
+// key, and that passes a test. fill gives the key a value, and returns it.
 func (o *operationTrial) findRead(
-	base *server, name serverfile.OperationName, routes *serverclient.Routes, key string, current *string,
-	test func(*server) error,
+	base *server, name serverfile.OperationName, routes *serverclient.Routes, key string,
+	fill func() (string, error), test func(*server) error,
 ) *serverclient.Guess {
 	silent, like, unset := 0, kv.Get, ""
 	if name == serverfile.OpCounter {
 		like, unset = kv.Increment, "0"
 	}
+	value, wrong := "", 0
 	for _, guess := range serverclient.GuessOperation(name, &base.file.Client, base.schema, routes) {
 		s := extend(base, guess)
-		if s == nil || silent == maxSilent {
+		if s == nil || silent == maxSilent || wrong == 2*maxWrong {
 			continue
+		}
+		if value == "" {
+			var err error
+			if value, err = fill(); err != nil {
+				return nil
+			}
 		}
 		e := o.call(s, o.writer, kv.Get, key)
 		if !e.answered() {
@@ -77,7 +85,7 @@ func (o *operationTrial) findRead(
 		if e.Raw == nil {
 			continue
 		}
-		for _, located := range guess.Locate(name, e.Raw, key, *current) {
+		for _, located := range guess.Locate(name, e.Raw, key, value) {
 			s = extend(base, located)
 			if s == nil {
 				continue
@@ -89,6 +97,9 @@ func (o *operationTrial) findRead(
 			if s != nil && o.expect(s, o.newKey(like), unset) == nil && test(s) == nil {
 				return located
 			}
+		}
+		if e.accepted() { // the request may have been a write
+			value, wrong = "", wrong+1
 		}
 	}
 	return nil
@@ -142,8 +153,9 @@ func (o *operationTrial) complete(
 		return nil
 	}
 	o.trial.runFor(o.trial.replicationTime())
+	three := func() (string, error) { return "3", nil }
 	test := func(s *server) error { return o.verify(s, op) }
-	if counter := o.findRead(s, serverfile.OpCounter, routes, key, new("3"), test); counter != nil {
+	if counter := o.findRead(s, serverfile.OpCounter, routes, key, three, test); counter != nil {
 		return []*serverclient.Guess{guess, counter}
 	}
 	return nil

@@ -178,6 +178,9 @@ func (d *derivation) fromHTTP(model *serverfile.Request) {
 				d.addHTTP(d.methods, origin+path+query, body)
 			}
 		}
+		if d.name == serverfile.OpRead { // a write without a value
+			d.addHTTP([]string{method}, origin+target, body)
+		}
 	}
 }
 
@@ -228,7 +231,7 @@ func (d *derivation) fromCall(model *serverfile.Call, schema *framing.Schema) {
 	if m, err := schema.Method(model.Method.Text); err == nil {
 		for _, verb := range d.verbs {
 			for _, request := range d.withValues(model.Request.Text) {
-				add(m, withVerb(request, verb), request != withVerb(request, verb))
+				add(m, withVerb(request, verb), request != withVerb(request, verb) || d.name == serverfile.OpRead)
 			}
 		}
 	}
