@@ -25,8 +25,8 @@ type sourceRecord struct {
 	Fields      struct{ Node, Term uint64 }
 	Where       where.Report
 	Trace       []struct {
-		Event, Node, From uint64
-		Text              string
+		Event uint64
+		Text  string
 	}
 }
 
@@ -37,7 +37,7 @@ func sourceJSON(t *testing.T, args ...string) (r sourceRecord) {
 	return r
 }
 
-// requireObservingChangesNothing checks one run with coverage, and with the lines of a follower's last append. These
+// requireObservingChangesNothing checks one run with coverage, and with the lines of a message from the leader. These
 // are reported only if the traced run has the same fingerprint.
 func requireObservingChangesNothing(t *testing.T, function string, run ...string) {
 	plain := sourceJSON(t, slices.Concat([]string{"replay"}, run, []string{"--trace"})...)
@@ -49,14 +49,14 @@ func requireObservingChangesNothing(t *testing.T, function string, run ...string
 
 	var event uint64
 	for _, e := range plain.Trace[:len(plain.Trace)*2/3] {
-		if e.From != 0 && strings.Contains(e.Text, "AppendEntries term") && !strings.Contains(e.Text, "drop") {
+		if strings.Contains(e.Text, "receives AppendEntries from") {
 			event = e.Event
 		}
 	}
 	traced := sourceJSON(t, slices.Concat([]string{"replay"}, run, []string{"--source", "--event", fmt.Sprint(event)})...)
 	require.Equal(t, plain.Fingerprint, traced.Fingerprint)
 	require.Empty(t, traced.Where.Missing)
-	require.Contains(t, traced.Where.Steps[0].Text, "handled AppendEntries")
+	require.Contains(t, traced.Where.Steps[0].Text, " handled ")
 	require.True(t, slices.ContainsFunc(traced.Where.Steps[0].Lines, func(l where.Line) bool {
 		return l.Function == function
 	}))
@@ -67,7 +67,7 @@ const writes = "name: writes\nduration: 4s\ncluster: {nodes: 3}\nclients: {count
 func TestSourceLinesOfEtcd(t *testing.T) {
 	nativetest.Require(t, "etcd", "--version")
 	inFolder(t, map[string]string{"s.yaml": writes})
-	requireObservingChangesNothing(t, "raft.handleAppendEntries", "s.yaml", "--seed=1", "--server=etcd")
+	requireObservingChangesNothing(t, "raft.Step", "s.yaml", "--seed=1", "--server=etcd")
 }
 
 func TestSourceLinesOfRaftd(t *testing.T) {
