@@ -1,16 +1,11 @@
 package provoke
 
 import (
-	"slices"
-
-	"raftsim/internal/engine/workload"
 	"raftsim/internal/failure"
 	"raftsim/internal/model/capability"
+	"raftsim/internal/wire"
 	"raftsim/raft"
 )
-
-// attempts is how often a test tries if its situation depends on a race between timers.
-const attempts = 3
 
 // repetitions is how often a node must ignore something before that is reported.
 const repetitions = 3
@@ -25,12 +20,12 @@ func (d *driver) fail(kind *failure.Kind, f failure.Fields) {
 	}
 }
 
-// showsCommit reports whether a wrong commit at a leader would have shown since a mark: in its messages, in its state,
-// or in its answer to one of the calls.
-func (d *driver) showsCommit(leader raft.NodeID, from mark, calls []*workload.Call) bool {
-	return d.trace.count(from+1, func(e *event) bool { return e.leads(leader) }) > 0 ||
-		d.watch.Capabilities().Has(capability.Indexes) ||
-		d.findsWrites() && slices.ContainsFunc(calls, func(c *workload.Call) bool { return !c.Done })
+// showsCommit reports whether a wrong commit at a leader would have shown since an event: in its state, or in a later
+// message with a commit index.
+func (t *trace) showsCommit(leader raft.NodeID, after *event) bool {
+	return t.habits.reportsCommit || t.first(after.place+1, func(e *event) bool {
+		return e.leads(leader) && e.Term == after.node.term && e.Has.All(wire.HasCommit)
+	}) != nil
 }
 
 // checksWrites reports whether the loss of an acknowledged write would be seen, by a later read or in the entries.

@@ -36,8 +36,12 @@ type driver struct {
 	holds []*hold
 	// partition is the hold that keeps the groups of the latest split apart, or nil.
 	partition *hold
-	// favored is the node whose clock runs fast, or raft.None.
-	favored raft.NodeID
+	// ownWrites is nil unless the subject's own entries stand in for writes.
+	ownWrites *ownWrites
+	// grantsEarly is set once a follower has been seen to grant a pre-vote while it had a leader.
+	grantsEarly bool
+	// unsettled is set once the cluster has failed to settle, after which no trial is repeated.
+	unsettled bool
 	// nextKey is the key of the next write. Writes take the keys in turn, so that a read shows a loss.
 	nextKey int
 

@@ -12,13 +12,8 @@ import (
 	"raftsim/sim"
 )
 
-const (
-	// outage is how long a node stays down.
-	outage = 10 * time.Millisecond
-	// The clock of a favored node runs five times as fast as the others, so that its timer fires first even if it drew
-	// the longest timeout. The drifts are in parts per million.
-	fastClock, slowClock = 500_000, -700_000
-)
+// outage is how long a node stays down.
+const outage = 10 * time.Millisecond
 
 // selector selects messages. It must depend on the message alone.
 type selector func(*wire.Message) bool
@@ -96,6 +91,21 @@ func (d *driver) split(groups ...[]raft.NodeID) { d.splitFor(everything, groups.
 
 func (d *driver) isolateAll() { d.split() }
 
+// only holds all messages but the selected ones, in place of the previous split.
+func only(d *driver, passes ...selector) {
+	d.note("all messages are held, except those of the next step")
+	previous := d.partition
+	d.partition = d.holdLinks(func(_, _ raft.NodeID) bool { return true }, func(m *wire.Message) bool {
+		return !slices.ContainsFunc(passes, func(pass selector) bool { return pass(m) })
+	})
+	d.release(previous)
+}
+
+// within selects the messages between the nodes of a group.
+func within(group ...raft.NodeID) selector {
+	return func(m *wire.Message) bool { return slices.Contains(group, m.From) && slices.Contains(group, m.To) }
+}
+
 // splitFor is like split, but holds only the selected messages.
 func (d *driver) splitFor(selected selector, groups ...[]raft.NodeID) {
 	if len(groups) == 0 {
@@ -111,31 +121,6 @@ func (d *driver) splitFor(selected selector, groups ...[]raft.NodeID) {
 	previous := d.partition
 	d.partition = d.holdLinks(apart, selected)
 	d.release(previous)
-}
-
-// favor makes a node's election timer fire first, if clocks may drift. raft.None returns all clocks to their pace.
-// Clocks must be even whenever clients read, because a lease depends on them.
-func (d *driver) favor(id raft.NodeID) {
-	if d.over || id == d.favored || !d.allows(subject.FaultClock) || d.cluster.Lease > 0 {
-		return
-	}
-	d.favored = id
-	for _, other := range d.voters() {
-		switch {
-		case id == raft.None:
-			d.world.SetClock(other, sim.Clock{})
-		case other == id:
-			d.world.SetClock(other, sim.Clock{Drift: fastClock})
-		default:
-			d.world.SetClock(other, sim.Clock{Drift: slowClock})
-		}
-	}
-	if id == raft.None {
-		d.note("all clocks run at their normal pace")
-		return
-	}
-	d.count("clock")
-	d.note("the clock of %v runs fast and the others slowly, so that it campaigns first", id)
 }
 
 // pause freezes a node, if that is allowed. A frozen node does not cancel its requests or start another election.
@@ -178,7 +163,11 @@ func (d *driver) restart(ids ...raft.NodeID) {
 	d.wait(outage)
 	for _, id := range ids {
 		if !d.over {
+			if d.trace.clocks[id].drift == crawlingClock {
+				pace(d, evenClock, id)
+			}
 			d.world.Restart(id)
+			d.trace.refresh(id)
 		}
 	}
 }

@@ -36,7 +36,7 @@ func testGroups(d *driver, r *rule.Rule) {
 	groups := slices.DeleteFunc(d.watch.Groups(), func(g observe.Group) bool {
 		return len(g.Voters) < 3 || g.MembersVary && check.NeedsVoters(r.Check, r.Code)
 	})
-	if len(groups) == 0 || r.Needs&rule.Messages == 0 {
+	if len(groups) == 0 || r.Needs&rule.Messages == 0 || r.Needs&rule.Writes != 0 && d.clients == nil {
 		return
 	}
 	first := d.world.Draw("provoked group", uint64(len(groups)))
@@ -60,7 +60,7 @@ func testGroups(d *driver, r *rule.Rule) {
 // inGroup returns a driver without clients that sees only a secondary group.
 func inGroup(d *driver, g observe.Group) *driver {
 	s := &secondary{Group: g}
-	t := &trace{world: d.world, watch: d.watch, groups: func(name string) bool { return name == g.Name }}
+	t := &trace{world: d.world, groups: func(name string) bool { return name == g.Name }}
 	t.detach = func() { d.watch.OnGroupWire = nil }
 	d.watch.OnGroupWire = func(m *wire.Message, delivered bool) {
 		if m.Group != g.Name {

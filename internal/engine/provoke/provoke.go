@@ -3,7 +3,10 @@
 // It acts after a scenario's timeline has ended. Each test is straight-line code that injects a fault, runs the
 // simulation until some message appears, and goes on from there. It only delays messages, pauses nodes, changes the
 // pace of clocks and disks, and cuts the power, so a correct Raft passes whatever the test achieves. The usual checks
-// find the violations. A test adds the count of situations, which it takes from the messages that it saw.
+// find the violations.
+//
+// A rule lists the situations that it requires: one for each history of the receiver in which its code can differ. They
+// are counted by functions of the trace alone, and only where a node with the bug would have revealed it.
 package provoke
 
 import (
@@ -57,6 +60,9 @@ func Gap(under *subject.Subject, caps capability.Set, want script.Rule) capabili
 			return capability.Gap{Reason: fmt.Sprintf("it needs the fault %s, which is excluded", fault)}
 		}
 	}
+	if mayUseOwnWrites(caps, r) {
+		caps.Have |= capability.Writes
+	}
 	return caps.Rule(r)
 }
 
@@ -80,10 +86,12 @@ func Rule(env Env, want script.Rule) (*rule.Evidence, []timeline.Fault) {
 		d.missed("the scenario leaves no quorum")
 	case len(d.voters()) < 3:
 		d.missed(tooSmall)
+	case !findWrites(d, rule.Named(want.Name)):
 	default:
 		testOf(want.Name).provoke(d)
 		// A test of the state machine may leave a node too far behind, so it checks the recovery itself.
 		if rule.Named(want.Name).Area != rule.StateMachine {
+			explainMissing(d)
 			d.recover()
 		}
 		testGroups(d, rule.Named(want.Name))
@@ -91,6 +99,9 @@ func Rule(env Env, want script.Rule) (*rule.Evidence, []timeline.Fault) {
 	d.evidence.Reason = cmp.Or(d.evidence.Reason, "the situation did not arise")
 	for _, missing := range d.evidence.Missing() {
 		r := d.evidence.Require(missing.What)
+		if d.over {
+			r.Reason = cmp.Or(r.Reason, "the run ended first")
+		}
 		r.Reason = cmp.Or(r.Reason, d.evidence.Reason)
 	}
 	switch {

@@ -28,12 +28,20 @@ func run(t *testing.T, name string, seed uint64, o scenarios.Options) scenarios.
 func TestEveryRuleIsProvoked(t *testing.T) {
 	for _, path := range cases.RulePaths() {
 		t.Run(path, func(t *testing.T) {
+			var sum rule.Evidence
 			for seed := range uint64(3) {
 				r := run(t, path, seed+1, scenarios.Options{})
 				require.Len(t, r.Rules, 1)
-				require.Equal(t, rule.Held, r.Rules[0].Outcome(), r.Rules[0].Reason)
+				sum.Add(&r.Rules[0])
 				require.Nil(t, r.Missed)
 				require.Equal(t, r.Fingerprint, run(t, path, seed+1, scenarios.Options{}).Fingerprint)
+			}
+			if cases.At(path).Name == rule.Snapshots {
+				// The built-in leader does not go back for a follower that has rejected nothing.
+				require.Equal(t, rule.Partly, sum.Outcome())
+				require.Len(t, sum.Missing(), 1)
+			} else {
+				require.Equal(t, rule.Held, sum.Outcome(), sum.String())
 			}
 		})
 	}

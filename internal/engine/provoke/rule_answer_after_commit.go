@@ -9,38 +9,69 @@ import (
 var _ = define(170, replacedWrites, rule.Rule{
 	Name: rule.AnswerAfterCommit, Title: "answers follow the commit", Area: rule.Clients, Section: "§5.3, §8", Nodes: 3,
 	Needs:      rule.Writes,
-	About:      "Writes wait at an isolated leader, while a new leader commits other entries in their place.",
+	About:      "Writes wait at an isolated leader until they time out, or until other entries commit in their place.",
 	Statements: []string{failure.RuleAnswerCommitted},
 	Symptoms:   lostWrites(),
+	Situations: []string{writeReplaced, writeExpired},
 })
 
-// replacedWrites lets writes wait at an isolated leader. It then learns that other entries were committed in their
-// place, and must not take that for their success.
+const (
+	writeReplaced = "write(s) that waited until their leader was replaced"
+	writeExpired  = "write(s) that waited out their deadline"
+)
+
+// replacedWrites lets writes wait at an isolated leader, which must take neither the end of their time nor the commit of
+// other entries at their indexes for success.
 func replacedWrites(d *driver) {
 	if d.watch.Capabilities().WritesOnlyAccepted {
 		d.evidence.Checkable, d.evidence.Remedy = false, "answer a write with status 200 once it is committed"
 		d.missed("writes are answered with 202 Accepted, which promises no commit")
 		return
 	}
-	v := d.diverge(d.settle(), staleWrites)
+	if d.settle() != raft.None && !d.checksWrites() {
+		d.evidence.Checkable, d.evidence.Remedy = false, "add a linearizable read to the client"
+		d.missed(d.watch.WritesGap() + ", and the client cannot read the written values")
+		return
+	}
+	try(d, replaceWaitingWrites, "the isolated leader gave up before its successor had committed", writeReplaced)
+	try(d, expireWaitingWrites, "no write waited at an isolated leader", writeExpired)
+}
+
+// appended reports whether the old leader has taken a write into its log, or whether that cannot be seen.
+func (v *divergence) appended(d *driver) bool {
+	return !d.readsMessages() || !d.showsLogs() || d.trace.nodes[v.old].led.index > v.base.index
+}
+
+func replaceWaitingWrites(d *driver) {
+	v := diverge(d, d.settle(), staleWrites)
 	if v == nil {
 		return
 	}
+	// The leader's clock still crawls, so its clients outlast the repair of its log, unless that needs a timer.
+	waiting, appended := pending(v.calls), v.appended(d)
+	d.split(d.voters())
+	d.finish(d.heartbeats(staleWrites), v.calls...)
 	d.endFaults()
 	d.finish(d.timeouts(1), v.calls...)
-	if !d.checksWrites() {
-		d.evidence.Checkable, d.evidence.Remedy = false, "add a linearizable read to the client"
-		d.missed("the written values are not visible in the entries, and the client cannot read them")
-		return
+	if appended && waiting == len(v.calls) && d.settle() != raft.None {
+		readKeys(d)
+		d.saw(writeReplaced, waiting)
 	}
-	d.saw("write(s) at an isolated leader", len(v.calls))
-	// A node that has applied its replaced entries shows them once it leads.
-	leader := d.settle()
-	if leader != raft.None && leader != v.old && d.readsMessages() {
-		group := without(d.voters(), leader)
-		d.split(group)
-		d.elect(v.old, group)
-		d.endFaults()
-		d.wait(d.timeouts(1))
+}
+
+func expireWaitingWrites(d *driver) {
+	waited := false
+	v := diverge(d, d.settle(), staleWrites, func(d *driver, v *divergence) {
+		waited = pending(v.calls) > 0
+		d.wait(d.heartbeats(1))
+		expire(d, v.old)
+		if !paces(d) {
+			d.finish(d.timeouts(patience), v.calls...)
+		}
+		d.finish(d.heartbeats(2), v.calls...)
+	})
+	if v != nil && waited && v.appended(d) && d.settle() != raft.None {
+		readKeys(d)
+		d.saw(writeExpired, 1)
 	}
 }

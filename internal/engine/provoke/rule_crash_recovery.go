@@ -180,7 +180,7 @@ func askAgain(d *driver, voter, rival raft.NodeID) {
 // truncate has a former leader replace its uncommitted entries.
 func (x *crashTest) truncate() bool {
 	d := x.d
-	v := d.diverge(d.settle(), 1)
+	v := diverge(d, d.settle(), 1)
 	if v == nil || d.trace.nodes[v.old].led.index <= v.base.index {
 		return false
 	}

@@ -5,33 +5,80 @@ import (
 	"raftsim/internal/model/rule"
 	"raftsim/internal/wire"
 	"raftsim/raft"
+	"raftsim/scenarios/subject"
 )
 
 var _ = define(140, crashAfterAppend, rule.Rule{
 	Name: rule.DurableEntries, Title: "entries are durable", Area: rule.Durability, Section: "Figure 2", Nodes: 3,
 	Needs: rule.Messages | rule.Writes | rule.Crashes,
-	About: "A follower loses power as it acknowledges an entry, and a leader as it answers the client.",
+	About: "A follower loses power as it acknowledges new or replaced entries, and a leader as it answers the " +
+		"client.",
 	Check: "durable-promises", Code: "entry-forgotten", Statements: []string{failure.RuleSyncFirst},
-	Symptoms: lostWrites(),
+	Symptoms:   lostWrites(),
+	Situations: []string{appendedShown, replacedShown, leaderCopy},
 })
 
-// crashAfterAppend cuts the power of a follower as it acknowledges an entry. Then it cuts that of a leader as it
-// answers a client, when the write is on a bare majority, and has the nodes without it elect a leader with its vote.
+const (
+	appendedShown = "log(s) shown after an append and a crash"
+	replacedShown = "log(s) shown after a truncation and a crash"
+	leaderCopy    = "write(s) that only a restarted leader had"
+)
+
+// crashAfterAppend cuts the power in the instant of a reply, because any later write may sync an earlier one.
 func crashAfterAppend(d *driver) {
-	leader := d.settle()
-	if leader == raft.None {
-		return
+	const silent = "no node showed its log after a restart"
+	try(d, crashAppender, silent, appendedShown)
+	if d.allows(subject.FaultSlowDisk) && !d.unsettled {
+		crashDuringSync(d)
 	}
-	from, follower, base := d.trace.mark(), d.others(leader)[0], d.trace.nodes[leader].led
-	d.put(leader)
-	acked := d.await(from, d.timeouts(2), func(e *event) bool {
+	try(d, crashAfterTruncation, silent, replacedShown)
+	try(d, crashLeader, "the restarted leader's write could not be checked", leaderCopy)
+}
+
+// crashAppender cuts the power of a follower as it acknowledges an entry.
+func crashAppender(d *driver) {
+	leader := d.settle()
+	if leader != raft.None {
+		crashAtAcknowledgement(d, leader, d.others(leader)[0], 1)
+	}
+}
+
+// crashDuringSync gives a follower with a slow disk several appends, of which later ones may repeat an entry that it is
+// still syncing.
+func crashDuringSync(d *driver) {
+	leader := d.settle()
+	if leader != raft.None {
+		follower := d.others(leader)[0]
+		defer d.slowDisk(follower)()
+		crashAtAcknowledgement(d, leader, follower, 2)
+	}
+}
+
+func crashAtAcknowledgement(d *driver, leader, follower raft.NodeID, writes int) {
+	from, base := d.trace.mark(), d.trace.nodes[leader].led
+	for range writes {
+		d.put(leader)
+	}
+	acked := d.await(from, d.timeouts(2)+d.ownWrites.delay(1), func(e *event) bool {
 		return !e.delivered && e.From == follower && e.acknowledges() > base.index
 	})
 	if acked != nil {
-		d.saw("log(s) shown after a crash", d.crashAndListen(follower))
+		d.saw(appendedShown, d.crashAndListen(follower))
 	}
+}
 
-	leader = d.settle()
+// crashAfterTruncation cuts the power of a node as it acknowledges entries that have replaced its own.
+func crashAfterTruncation(d *driver) {
+	v := diverge(d, d.settle(), 1, lengthen)
+	if v != nil && d.trace.nodes[v.old].led.index > v.base.index && repair(d, v) {
+		d.saw(replacedShown, d.crashAndListen(v.old))
+	}
+}
+
+// crashLeader cuts the power of a leader as it answers a client, when the write is on a bare majority. The nodes
+// without it then elect a leader with its vote.
+func crashLeader(d *driver) {
+	leader := d.settle()
 	if leader == raft.None {
 		return
 	}
@@ -39,16 +86,22 @@ func crashAfterAppend(d *driver) {
 	d.hold("this term's appends", just(leader), lacking, func(m *wire.Message) bool {
 		return m.Kind.FromLeader() && m.Term == term
 	})
+	crawl(d, lacking...)
 	if d.finish(d.timeouts(2), d.put(leader)) == 0 {
-		d.missed("no write was acknowledged")
 		return
 	}
+	// The wire checks know that the leader has counted its own copy only once it has announced the commit.
+	announced := d.trace.first(0, func(e *event) bool {
+		return e.leads(leader) && e.Term == term && e.Commit >= d.trace.nodes[leader].led.index
+	})
 	d.crash(leader)
 	group := with(lacking, leader)
 	d.split(group)
 	d.restart(leader)
-	if len(group) >= d.majority() && d.commit(group, 1) != raft.None && d.checksWrites() {
-		d.saw("write(s) that only a restarted leader had", 1)
+	d.favor(raft.None)
+	if len(group) < d.majority() {
+		moot(d, leaderCopy) // in an even cluster, every majority includes a follower with the entry
+	} else if d.commit(group, 1) != raft.None && (d.checksWrites() || announced != nil) {
+		d.saw(leaderCopy, 1)
 	}
-	d.missed("no node showed its log after a restart")
 }

@@ -11,66 +11,113 @@ import (
 var _ = define(130, crashAfterVote, rule.Rule{
 	Name: rule.DurableVotes, Title: "term and vote are durable", Area: rule.Durability, Section: "Figure 2", Nodes: 3,
 	Needs: rule.Messages | rule.Crashes,
-	About: "A node loses power as it grants a vote, accepts a new leader, or wins with a slow disk.",
+	About: "A node loses power as it grants a vote, as it wins, or as it accepts a new leader. A rival then asks " +
+		"it in the same term.",
 	Check: "durable-promises", Code: "term-forgotten",
 	Statements: []string{failure.RulePersistVote, failure.RulePersistent},
+	Situations: []string{atRestartedVoter, atRestartedWinner, termShown},
 })
 
-// crashAfterVote cuts the power of a voter as it grants a vote, and of the winner once it leads. Another node, which
-// was down meanwhile, then asks them in the same term.
+const (
+	termShown    = "term(s) shown after a restart"
+	slowWinShown = "term(s) shown by a winner with a slow disk"
+)
+
+// crashAfterVote cuts the power in the instant of a message, because any later write may sync an earlier one. The vote
+// is tested several times, with different winners, and with a term that is new to the voter or already saved.
 func crashAfterVote(d *driver) {
-	voter := d.settle()
-	if voter == raft.None {
-		return
+	const unasked = "no rival campaigned in the same term after the restart"
+	for i := 0; i < attempts && !d.unsettled; i++ {
+		restartAndAsk(d, atRestartedVoter, i == 1)
 	}
-	followers := d.others(voter)
-	winner, late := followers[0], followers[1]
-	d.crash(late)
-	from, group := d.trace.mark(), with(followers[2:], voter, winner)
-	d.hold("appends", just(voter), d.voters(), fromLeader)
-	d.split(group)
-	d.favor(winner)
-	if d.preVotes() { // a leader refuses pre-votes
-		d.crash(voter)
-		d.restart(voter)
-	}
-	vote := d.await(from, d.timeouts(patience)+d.bootTime(), func(e *event) bool {
-		return e.sentBy(voter, wire.VoteReply) && e.OK
-	})
-	if vote == nil {
-		d.missed("no vote was granted")
-		return
-	}
-	d.crash(voter)
-	restarted := just(voter)
-	if d.await(vote.place, d.heartbeats(1), func(e *event) bool { return e.leads(winner) }) != nil {
-		d.crash(winner)
-		restarted = with(restarted, winner)
-	}
-	d.isolateAll()
-	d.favor(raft.None)
-	term := requestTerm(vote.Message)
-	d.hold("the appends so far", just(winner), d.voters(), fromLeader)
-	from = d.trace.mark()
-	d.restart(restarted...)
-	d.wait(d.bootTime())
-	d.restart(late)
-	d.favor(late)
-	d.split([]raft.NodeID{late, voter}, []raft.NodeID{late, winner})
-	d.await(from, d.timeouts(4)+d.bootTime(), func(e *event) bool { return e.deliveredTo(late, wire.VoteReply) })
-	d.wait(d.moment())
-	d.saw("second request(s) after a restart", d.trace.count(from, func(e *event) bool {
-		return e.Kind == wire.Vote && e.From == late && e.Term == term && d.trace.handled(e) &&
-			(e.To == voter || len(restarted) > 1 && e.To == winner)
-	}))
-	d.isolateAll()
-	d.favor(voter)
-	d.saw("term(s) shown after a restart", d.listen(just(voter)))
-	crashAfterNewTerm(d)
-	if d.allows(subject.FaultSlowDisk) {
+	try(d, func(d *driver) { restartAndAsk(d, atRestartedVoter, true) }, unasked, atRestartedVoter)
+	restartAndAsk(d, atRestartedWinner, false)
+	try(d, func(d *driver) { restartAndAsk(d, atRestartedWinner, true) }, unasked, atRestartedWinner)
+	try(d, crashAfterNewTerm, "no restarted node campaigned", termShown)
+	if d.allows(subject.FaultSlowDisk) && !d.unsettled {
 		crashAfterWinning(d)
 	}
-	d.missed("no node showed its term after a restart")
+}
+
+// restartAndAsk cuts the power of a voter as it grants a vote, or of the winner as it leads. A rival, which has not
+// heard of the election, asks it in the same term after the restart. If deposed is set, the voter learns the term first.
+func restartAndAsk(d *driver, what string, deposed bool) {
+	d.restart(d.voters()...)
+	old := d.settle()
+	if old == raft.None {
+		return
+	}
+	from := d.trace.mark()
+	v, rival := electWithoutRival(d, old)
+	if v == nil {
+		return
+	}
+	winner, background := v.candidates[0], v.background
+	v.background = func(m *wire.Message) bool {
+		return background(m) && m.To != rival && (m.From != rival || m.Kind == wire.PreVote && m.To != old)
+	}
+	if deposed || d.preVotes() || d.cluster.CheckQuorum {
+		v.depose(d, old)
+	}
+	target := old
+	if what == atRestartedWinner {
+		target = winner
+		if v.win(d, winner, without(d.voters(), winner, rival)) == nil {
+			return
+		}
+		if beginsWithEntry(d, from, v.term) && d.ownWrites == nil {
+			moot(d, what) // its log is newer than that of any rival in its term
+		}
+	} else {
+		only(d, v.background, requestsOf(winner, old))
+		pace(d, evenClock, old)
+		if d.await(from, d.heartbeats(1), func(e *event) bool { return e.From == old && e.grants() }) == nil {
+			return
+		}
+	}
+	d.crash(target)
+	earlier := d.trace.sentSoFar(from, func(m *wire.Message) bool { return m.From == rival && m.To == target })
+	d.isolateAll()
+	d.restart(target)
+	if deposed {
+		pace(d, slowClock, target)
+	}
+	d.wait(d.bootTime())
+	pace(d, slowClock, target)
+	if d.preVotes() {
+		// The rival's old requests find their connections dead, so that it dials again.
+		only(d, earlier)
+		runFor(d, lapseTime(d), target)
+		pace(d, slowClock, target)
+	}
+	asked := d.trace.mark()
+	d.restart(rival)
+	pace(d, fastClock, rival)
+	only(d, earlier, preVotesOf(rival), requestsOf(rival, target))
+	d.await(asked, d.timeouts(2)+d.bootTime(), func(e *event) bool { return e.deliveredTo(target, wire.Vote) })
+	d.wait(d.moment())
+	tally(d, asked, secondRequest)
+}
+
+// electWithoutRival opens an election with one candidate, and returns a second node that will campaign in the same term
+// when the test lets it. That node is down, or has pre-votes whose delivery is held.
+func electWithoutRival(d *driver, old raft.NodeID) (v *election, rival raft.NodeID) {
+	from, followers := d.trace.mark(), d.others(old)
+	if !d.preVotes() {
+		d.crash(followers[0])
+		return openElection(d, old, followers[1:], 1), followers[0]
+	}
+	ids := readyVoters(d, old, followers, 2)
+	if ids == nil {
+		return nil, raft.None
+	}
+	first := timeOut(d, ids, 2)
+	if first == nil {
+		return nil, raft.None
+	}
+	only(d, func(m *wire.Message) bool { return m.Kind == wire.PreVote && m.From == first[1] && m.To != old })
+	runFor(d, d.moment(), followers...)
+	return campaign(d, from, first[:1]), first[1]
 }
 
 // crashAfterNewTerm lets a node learn a term from an append alone, and cuts its power as it accepts. The term is at
@@ -94,7 +141,9 @@ func crashAfterNewTerm(d *driver) {
 	if d.await(from, d.timeouts(patience)+d.bootTime(), func(e *event) bool { return e.follows(old) }) == nil {
 		return
 	}
-	d.saw("term(s) shown after a restart", d.crashAndListen(old))
+	if d.trace.nodes[old].term >= term+2 {
+		d.saw(termShown, d.crashAndListen(old))
+	}
 }
 
 // crashAfterWinning lets a node with a slow disk campaign, and cuts its power as it begins to lead. If it has counted
@@ -111,6 +160,6 @@ func crashAfterWinning(d *driver) {
 	won := d.elect(rest[0], rest)
 	undo()
 	if won {
-		d.saw("term(s) shown after a restart", d.crashAndListen(rest[0]))
+		d.saw(slowWinShown, d.crashAndListen(rest[0]))
 	}
 }

@@ -10,58 +10,118 @@ import (
 var _ = define(60, earlierTerms, rule.Rule{
 	Name: rule.EarlierTerm, Title: "earlier terms are refused", Area: rule.Elections, Section: "§5.1", Nodes: 3,
 	Needs: rule.Messages,
-	About: "A deposed leader's appends and an outdated vote request reach nodes in a later term.",
+	About: "A deposed leader's appends reach a voter, and a follower of its successor. An outdated " +
+		"vote request reaches a node without a vote.",
 	Check: "monotonic", Code: "answered-in-earlier-term", Statements: []string{failure.RuleStaleTerm},
+	Situations: []string{outdatedAtVoter, outdatedAtFollower, outdatedVote},
 })
 
-// earlierTerms delivers a deposed leader's appends to a node in a later term, and then an outdated vote request to a
-// node that has not voted in its own term.
+const (
+	outdatedAtVoter    = "outdated append(s) at a voter"
+	outdatedAtFollower = "outdated append(s) at a follower of the new leader"
+	outdatedVote       = "outdated vote request(s) at a node without a vote"
+)
+
+var grantedEarlierTerm = failure.Define(failure.Kind{
+	Check: "monotonic", Code: "vote-for-earlier-term", Rule: failure.RuleStaleTerm,
+	Detail:  "{node} granted {peer} a vote for term {term}, although it was in term {other_term}",
+	Summary: "{node} votes for {peer} in term {term} after it has reached term {other_term} (paper §5.1)",
+})
+
 func earlierTerms(d *driver) {
-	v := d.diverge(d.settle(), 1)
+	const unanswered = "no such request was answered"
+	try(d, appendAfterVote, unanswered, outdatedAtVoter)
+	try(d, appendAfterSuccessor, unanswered, outdatedAtFollower)
+	try(d, outdatedVoteRequest, unanswered, outdatedVote)
+}
+
+// appendAfterVote delivers the leader's entry to a node that has just voted in the next term. Its log still matches.
+func appendAfterVote(d *driver) {
+	old := d.settle()
+	if old == raft.None {
+		return
+	}
+	from, v := d.trace.mark(), openElection(d, old, d.others(old), 1)
 	if v == nil {
 		return
 	}
-	from, peer := d.trace.mark(), without(v.rest, v.leader)[0]
-	term := d.trace.nodes[peer].term
-	d.split(v.rest, []raft.NodeID{v.old, peer})
-	d.wait(d.heartbeats(2))
-	d.saw("outdated append(s)", d.trace.count(from, func(e *event) bool {
-		return e.To == peer && e.Kind.FromLeader() && e.Term < term && d.trace.handled(e)
-	}))
-	outdatedVoteRequest(d)
-	d.missed("no request of an earlier term was answered")
+	voters := without(d.voters(), old, v.candidates[0])
+	pace(d, evenClock, old)
+	d.startWrites(old, 1)
+	crawl(d, old)
+	only(d, requestsOf(v.candidates[0], voters...), preVotesOf(v.candidates[0]))
+	runFor(d, d.moment(), voters...)
+	only(d, func(m *wire.Message) bool { return m.From == old })
+	runFor(d, d.moment(), voters...)
+	tally(d, from, outdatedMessage)
 }
 
-func outdatedVoteRequest(d *driver) {
-	voter := d.settle()
-	if voter == raft.None || d.clients == nil || d.preVotes() {
-		return
-	}
-	followers := d.others(voter)
-	// The voter refuses the node that is ahead for its short log, and so reaches that term without a vote.
-	late, ahead := followers[0], followers[1]
-	d.split(without(d.voters(), ahead))
-	if d.commit(without(d.voters(), ahead), 1) != voter || !d.followed(voter, without(d.voters(), ahead)) {
+// appendAfterSuccessor delivers a deposed leader's entries to its successor and to their followers.
+func appendAfterSuccessor(d *driver) {
+	v := diverge(d, d.settle(), 1)
+	if v == nil {
 		return
 	}
 	from := d.trace.mark()
-	d.isolateAll()
-	d.favor(late)
-	request := d.await(from, d.timeouts(3), func(e *event) bool { return e.sentBy(late, wire.Vote) && e.To == voter })
-	if request == nil {
+	only(d, within(v.rest...), func(m *wire.Message) bool { return m.From == v.old })
+	runFor(d, d.heartbeats(2), v.old)
+	tally(d, from, outdatedMessage)
+}
+
+// outdatedVoteRequest lets the old leader learn from a reply of a term that is two ahead, in which it has no vote. A
+// request of the term in between then reaches it.
+func outdatedVoteRequest(d *driver) {
+	old := d.settle()
+	if old == raft.None {
 		return
 	}
-	d.pause(late)
-	d.favor(ahead)
-	d.until(d.timeouts(patience/2), func() bool { return d.trace.nodes[ahead].term > request.Term })
-	d.split([]raft.NodeID{voter, ahead})
-	if !d.until(d.timeouts(patience/2), func() bool { return d.trace.nodes[voter].term > request.Term }) {
+	from, v := d.trace.mark(), openElection(d, old, d.others(old), 2)
+	if v == nil {
 		return
 	}
-	from = d.trace.mark()
-	d.split([]raft.NodeID{voter, late})
-	d.wait(d.moment())
-	d.saw("outdated vote request(s)", d.trace.count(from, func(e *event) bool {
-		return e.deliveredTo(voter, wire.Vote) && e.Term == request.Term && d.trace.handled(e)
-	}))
+	late, ahead := v.candidates[0], v.candidates[1]
+	// The old leader must not hear of the requests yet. A pre-vote may be queued behind the one between the rivals.
+	rest := without(d.voters(), old)
+	rivals := func(m *wire.Message) bool { return within(late, ahead)(m) && m.Term <= v.term }
+	only(d, func(m *wire.Message) bool {
+		return within(rest...)(m) && (preVotesOf(ahead)(m) || rivals(m))
+	})
+	pace(d, evenClock, ahead)
+	if !d.until(d.timeouts(4), func() bool { return d.trace.nodes[ahead].term > v.term }) {
+		return
+	}
+	crawl(d, ahead)
+	only(d, func(m *wire.Message) bool { return within(old, ahead)(m) && m.Kind != wire.Vote })
+	runFor(d, d.heartbeats(1), old)
+	asked := d.trace.mark()
+	only(d, requestsOf(late, old), preVotesOf(late))
+	runFor(d, d.moment(), old)
+	// Nothing else has reached the voter meanwhile, so the term in its reply is the one that it had before.
+	for _, e := range d.trace.since(asked, func(e *event) bool { return e.deliveredTo(old, wire.Vote) }) {
+		if reply := d.trace.reply(e); reply != nil && reply.OK && reply.Term > e.Term && d.trace.paired && !d.over {
+			d.fail(grantedEarlierTerm, failure.Fields{
+				Node: old, Peer: late, Term: raft.Term(e.Term), OtherTerm: raft.Term(reply.Term),
+			})
+		}
+	}
+	tally(d, from, outdatedMessage)
+}
+
+// outdatedMessage classifies a request that its receiver can refuse only because of its term.
+func outdatedMessage(t *trace, e *event) string {
+	n := &e.node
+	switch {
+	case !e.delivered || e.Kind != wire.Vote && !e.Kind.FromLeader() || !t.handled(e):
+	case e.Kind == wire.Vote:
+		// A node that has shown no message in its term has not voted in it.
+		if reply := t.reply(e); reply != nil && reply.Term > max(e.Term, n.term) && t.upToDate(e) {
+			return outdatedVote
+		}
+	case e.Term >= n.term || n.vote == e.To:
+	case n.heard:
+		return outdatedAtFollower
+	case n.vote != raft.None:
+		return outdatedAtVoter
+	}
+	return ""
 }

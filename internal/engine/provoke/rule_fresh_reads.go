@@ -1,12 +1,15 @@
 package provoke
 
 import (
+	"slices"
+
 	"raftsim/internal/engine/workload"
 	"raftsim/internal/failure"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/wire"
 	"raftsim/raft"
+	"raftsim/scenarios/subject"
 )
 
 var _ = define(180, staleReads, rule.Rule{
@@ -16,17 +19,49 @@ var _ = define(180, staleReads, rule.Rule{
 	Statements: []string{
 		failure.RuleConfirmRead, failure.RuleCommitBeforeRead, failure.RuleApplyBeforeRead, failure.RuleReadIndex,
 	},
-	Symptoms: []string{"linearizability"},
+	Symptoms:   []string{"linearizability"},
+	Situations: []string{atDeposedLeader, atIsolatedFollower, atNewLeader},
 })
 
+const (
+	atDeposedLeader    = "read(s) at a deposed leader"
+	atIsolatedFollower = "read(s) at an isolated follower"
+	atNewLeader        = "read(s) at a new leader"
+	afterLateReplies   = "read(s) after late replies"
+)
+
 // staleReads reads a key wherever its old value may linger: at a deposed leader, at an isolated follower, and at a new
-// leader that has not learned of the latest commit.
+// leader that has not learned of the latest commit. Clocks keep their pace, so leases stay valid.
 func staleReads(d *driver) {
 	if !d.checksReads() {
 		d.evidence.Checkable, d.evidence.Remedy = false, d.watch.Capabilities().Leader().Remedy
 		d.missed("only the leader's reads are fresh, and nothing shows which node leads")
 		return
 	}
+	const steppedDown = "the old leader stepped down before its successor had committed"
+	try(d, func(d *driver) { readAtDeposed(d, false) }, steppedDown, atDeposedLeader)
+	if d.allows(subject.FaultPause) && !d.unsettled {
+		readAtDeposed(d, true)
+	}
+	if !d.watch.Capabilities().Has(capability.FollowerReads) {
+		moot(d, atIsolatedFollower) // it is declared to be stale
+	}
+	try(d, readAtFollower, "the other nodes committed nothing", atIsolatedFollower)
+	if !d.readsMessages() {
+		cannot(d, "no message shows when a node begins to lead", atNewLeader)
+		return
+	}
+	try(d, readAtNewLeader, "each new leader knew of the latest commit", atNewLeader)
+	readWithLateReplies(d, true)
+	for i := 0; i < attempts && !d.unsettled; i++ {
+		readWithLateReplies(d, false)
+	}
+}
+
+// readAtDeposed reads at an isolated leader after its successor has overwritten the key. If it is paused meanwhile, the
+// read races with the timer that makes it step down. The read counts if the node still acts as a leader: a node that
+// has stepped down refuses at once and sends no append, whether or not it confirms its reads.
+func readAtDeposed(d *driver, paused bool) {
 	d.settle()
 	old := overwrite(d, d.running())
 	if old == raft.None {
@@ -35,39 +70,66 @@ func staleReads(d *driver) {
 	}
 	rest := d.others(old)
 	d.split(rest)
-	if overwrite(d, rest) == raft.None {
+	if paused {
+		d.pause(old)
+	}
+	if overwrite(d, rest) == raft.None || d.over {
 		d.missed("no leader took over from the isolated one")
 		return
 	}
-	read(d, old, "read(s) at a deposed leader")
+	from, call := d.trace.mark(), d.clients.Get(old, contestedKey, d.timeouts(2))
+	if paused {
+		d.wait(d.moment())
+		d.resume(old)
+	}
+	d.finish(d.moment(), call)
+	refused := call.Done && !call.OK
+	d.wait(d.heartbeats(4))
+	if !refused || d.trace.first(from, func(e *event) bool { return e.leads(old) }) != nil {
+		d.saw(atDeposedLeader, 1)
+	}
+}
 
+func readAtFollower(d *driver) {
 	leader := d.settle()
 	if leader == raft.None {
 		return
 	}
 	follower := d.others(leader)[0]
-	rest = without(d.voters(), follower)
+	rest := without(d.voters(), follower)
 	d.split(rest)
-	if overwrite(d, rest) != raft.None && d.watch.Capabilities().Has(capability.FollowerReads) {
-		read(d, follower, "at an isolated follower")
+	if overwrite(d, rest) != raft.None && !d.over {
+		d.finish(d.heartbeats(4), d.clients.Get(follower, contestedKey, d.timeouts(2)))
+		d.saw(atIsolatedFollower, 1)
 	}
+}
 
-	d.settle()
-	old = overwrite(d, d.running())
-	if old == raft.None || d.watch.Hidden() {
+// readAtNewLeader keeps the latest commit from the followers, and the new leader from committing an entry of its own.
+// Its heartbeats pass, so that it can confirm its leadership.
+func readAtNewLeader(d *driver) {
+	old := d.settle()
+	if old == raft.None {
 		return
 	}
-	rest = d.others(old)
-	d.split(rest)
-	leader = d.leaderAmong(rest, d.timeouts(patience))
-	if leader != raft.None {
-		read(d, leader, "at a new leader")
+	rest, base := d.others(old), d.trace.nodes[old].led
+	d.hold("later commits", just(old), rest, func(m *wire.Message) bool { return m.Commit > base.index })
+	if d.finish(d.timeouts(2), d.putKey(old, contestedKey)) == 0 {
+		return
 	}
-	if d.readsMessages() {
-		readWithLateReplies(d, true)
-		for range attempts {
-			readWithLateReplies(d, false)
-		}
+	d.split(rest)
+	entries := d.hold("new entries", rest, rest, func(m *wire.Message) bool {
+		return slices.ContainsFunc(m.Entries, func(e wire.Entry) bool { return e.Term > base.term })
+	})
+	led := d.await(d.trace.mark(), d.timeouts(patience), func(e *event) bool { return e.leads(e.From) && e.From != old })
+	if led == nil {
+		return
+	}
+	call := d.clients.Get(led.From, contestedKey, d.timeouts(2))
+	d.finish(d.heartbeats(1), call)
+	d.release(entries)
+	d.finish(d.heartbeats(4), call)
+	if led.node.told <= base.index {
+		d.saw(atNewLeader, 1)
 	}
 }
 
@@ -99,7 +161,7 @@ func readWithLateReplies(d *driver, duringRead bool) {
 	d.finish(d.moment(), call)
 	d.release(replies)
 	d.finish(d.heartbeats(2), call)
-	d.saw("after late replies", min(1, d.trace.count(from, func(e *event) bool {
+	d.saw(afterLateReplies, min(1, d.trace.count(from, func(e *event) bool {
 		return e.delivered && confirms(e.Message)
 	})))
 }
@@ -110,12 +172,4 @@ const contestedKey = 0
 // overwrite has a connected group write the contested key, and returns the node that acknowledged it, or raft.None.
 func overwrite(d *driver, group []raft.NodeID) raft.NodeID {
 	return d.commitWith(group, 1, func(id raft.NodeID) *workload.Call { return d.putKey(id, contestedKey) })
-}
-
-// read reads the contested key at a node, and counts that as a situation.
-func read(d *driver, id raft.NodeID, what string) {
-	if !d.over {
-		d.finish(d.heartbeats(4), d.clients.Get(id, contestedKey, d.timeouts(2)))
-		d.saw(what, 1)
-	}
 }

@@ -14,46 +14,23 @@ import (
 var _ = define(50, higherTerms, rule.Rule{
 	Name: rule.HigherTerm, Title: "a higher term deposes", Area: rule.Elections, Section: "§5.1", Nodes: 3,
 	Needs: rule.Messages,
-	About: "A leader and a candidate learn of a higher term only from replies, and a leader from an append, " +
-		"also as its heartbeat is due.",
+	About: "A leader learns of a higher term from a reply, an append, also as its heartbeat is due, or a vote " +
+		"request. A candidate learns of it from a reply.",
 	Check: "election-safety", Code: "two-leaders", Statements: []string{failure.RuleAdoptTerm},
-	Failures: []string{"monotonic/sent-entry-from-later-term"},
+	Failures:   []string{"monotonic/sent-entry-from-later-term"},
+	Situations: []string{leaderToldByReply, leaderToldByAppend, leaderToldByRequest, candidateToldByReply},
 })
 
-// higherTerms gives a deposed leader and then a candidate nothing but replies from which to learn a higher term.
-func higherTerms(d *driver) {
-	old := d.settle()
-	if old == raft.None {
-		return
-	}
-	term, rest := d.trace.nodes[old].term, d.others(old)
-	d.split(rest)
-	leader := d.commit(rest, 1)
-	if leader == raft.None || !d.followed(leader, rest) {
-		d.missed("no leader took over from the isolated one")
-		return
-	}
-	from, peer := d.trace.mark(), without(rest, leader)[0]
-	d.split(rest, []raft.NodeID{old, peer})
-	d.wait(max(d.heartbeats(2*repetitions), d.cluster.ElectionTimeout.Min/2))
-	checkAdopts(d, leaderIgnoresTerm, from, old, func(e *event) bool {
-		return e.leads(old) && e.To == peer && e.Term == term
-	})
-	d.saw("leader(s) told by a reply", min(1, d.trace.count(from, func(e *event) bool {
-		return e.delivered && e.To == old && e.Kind.IsReply() && e.Term > term
-	})))
+const (
+	leaderToldByReply    = "leader(s) told by a reply"
+	leaderToldByAppend   = "leader(s) told by an append"
+	leaderToldByRequest  = "leader(s) told by a vote request"
+	leaderToldWhenDue    = "leader(s) told with a heartbeat due"
+	candidateToldByReply = "candidate(s) told by a reply"
+)
 
-	deposeByAppend(d)
-	if d.allows(subject.FaultPause) {
-		deposeWhilePaused(d)
-		for range attempts {
-			pauseWhileDeposed(d)
-		}
-	}
-	outpaceCandidate(d)
-	d.missed("no higher term reached a leader or a candidate")
-}
-
+// No single message proves that a node has ignored a reply: it may have been built earlier, or the caller may have
+// given up. These checks require repetition, on links that the test knows to be prompt.
 var (
 	leaderIgnoresTerm = failure.Define(failure.Kind{
 		Check: "monotonic", Code: "leads-after-higher-term", Rule: failure.RuleAdoptTerm,
@@ -65,27 +42,120 @@ var (
 	})
 )
 
-// deposeByAppend lets a new leader's appends reach the old one, which hears from no other node. A leader that does not
-// step down then acts in its successor's term, or answers in its own.
-func deposeByAppend(d *driver) {
-	old := d.settle()
+// higherTerms gives a leader and a candidate one kind of message at a time from which to learn a higher term.
+func higherTerms(d *driver) {
+	const unreached = "no such message reached it"
+	try(d, deposeByReply, unreached, leaderToldByReply)
+	try(d, deposeByAppend, unreached, leaderToldByAppend)
+	try(d, func(d *driver) { deposeByRequest(d, false) }, unreached, leaderToldByRequest)
+	if writes(d) && !d.unsettled {
+		deposeByRequest(d, true)
+	}
+	if d.allows(subject.FaultPause) && !d.unsettled {
+		deposeWhilePaused(d)
+		for range attempts {
+			pauseWhileDeposed(d)
+		}
+	}
+	if d.preVotes() {
+		moot(d, candidateToldByReply) // it does not campaign in a term that its voters have left
+	}
+	try(d, outpaceCandidate, unreached, candidateToldByReply)
+}
+
+// higherTerm classifies the first message that tells a leader of a higher term.
+func higherTerm(t *trace, e *event) string {
+	tells := func(x *event) bool {
+		return x.delivered && x.To == e.To && x.node.leading() && x.node.term == e.node.term && x.Term > x.node.term &&
+			x.Kind != wire.PreVote && x.Kind != wire.PreVoteReply && (x.Kind != wire.Vote || t.adopted(x))
+	}
+	if !tells(e) || t.first(0, tells) != e {
+		return ""
+	}
+	switch {
+	case e.Kind.IsReply():
+		return leaderToldByReply
+	case e.Kind.FromLeader() && t.handled(e):
+		return leaderToldByAppend
+	case e.Kind == wire.Vote:
+		return leaderToldByRequest
+	}
+	return ""
+}
+
+// replaceLeader isolates a leader, which keeps leading, until another one has committed a write. It returns both, or
+// raft.None.
+func replaceLeader(d *driver) (old, leader raft.NodeID) {
+	old = d.settle()
+	if old == raft.None {
+		return raft.None, raft.None
+	}
+	rest := d.others(old)
+	d.split(rest)
+	crawl(d, old)
+	leader = d.commit(rest, 1)
+	if leader == raft.None || !d.followed(leader, rest) {
+		d.missed("no leader took over from the isolated one")
+		return raft.None, raft.None
+	}
+	pace(d, evenClock, old)
+	return old, leader
+}
+
+func deposeByReply(d *driver) {
+	old, leader := replaceLeader(d)
 	if old == raft.None {
 		return
 	}
-	term, rest := d.trace.nodes[old].term, d.others(old)
-	d.split(rest)
-	leader := d.leaderAmong(rest, d.timeouts(patience))
+	from, term, peer := d.trace.mark(), d.trace.nodes[old].term, d.others(old, leader)[0]
+	d.split(without(d.voters(), old), []raft.NodeID{old, peer})
+	d.wait(max(d.heartbeats(2*repetitions), d.cluster.ElectionTimeout.Min/2))
+	checkAdopts(d, leaderIgnoresTerm, from, old, func(e *event) bool {
+		return e.leads(old) && e.To == peer && e.Term == term
+	})
+	tally(d, from, higherTerm)
+}
+
+// deposeByRequest lets one vote request reach a leader whose followers still answer. If the candidate is behind, the
+// leader must step down although it refuses. A leader that adopts the term and leads on has no votes in it.
+func deposeByRequest(d *driver, behind bool) {
+	leader := d.settle()
 	if leader == raft.None {
 		return
 	}
-	from := d.trace.mark()
+	v := openElection(d, leader, d.others(leader), 1)
+	if v == nil || behind && !outgrow(d, leader, v.candidates[0]) {
+		return
+	}
+	from, candidate := d.trace.mark(), v.candidates[0]
+	only(d, within(without(d.voters(), candidate)...), requestsOf(candidate, leader), preVotesOf(candidate))
+	runFor(d, d.heartbeats(3), leader)
+	request := d.trace.first(from, func(e *event) bool { return e.deliveredTo(leader, wire.Vote) })
+	if tally(d, from, higherTerm) == 0 && request != nil && d.trace.handled(request) {
+		moot(d, leaderToldByRequest) // it ignores candidates while it leads (dissertation §4.2.3)
+	}
+}
+
+// deposeByAppend lets a new leader's appends reach the old one, which hears from no other node. A leader that does not
+// step down then acts in its successor's term, or answers in its own.
+func deposeByAppend(d *driver) {
+	old, leader := replaceLeader(d)
+	if old == raft.None {
+		return
+	}
+	from, rest := d.trace.mark(), without(d.voters(), old)
 	d.hold("appends", just(old), rest, fromLeader)
-	d.hold("vote requests", rest, just(old), kinds(wire.Vote, wire.PreVote))
+	requests := d.hold("vote requests", rest, just(old), kinds(wire.Vote, wire.PreVote))
 	d.split(rest, []raft.NodeID{old, leader})
+	if d.await(from, d.heartbeats(2), func(e *event) bool { return e.deposes(old, 0) }) == nil {
+		d.release(requests) // the appends are queued behind them
+		d.wait(d.heartbeats(1))
+		tally(d, from, higherTerm)
+		cannot(d, "its successor's vote request arrives first, on the same connection", leaderToldByAppend)
+		return
+	}
 	d.wait(d.heartbeats(3))
-	d.saw("told by an append", min(1, d.trace.count(from, func(e *event) bool {
-		return e.deposes(old, term) && d.trace.handled(e)
-	})))
+	tally(d, from, higherTerm)
 }
 
 // deposeWhilePaused replaces a paused leader. When it resumes, its heartbeat is due and its successor's entries have
@@ -131,7 +201,7 @@ func resumeDeposed(d *driver, from mark, old raft.NodeID, term int64) {
 	d.wait(d.heartbeats(1))
 	d.resume(old)
 	d.wait(d.heartbeats(1))
-	d.saw("told with a heartbeat due", min(1, d.trace.count(from, func(e *event) bool {
+	d.saw(leaderToldWhenDue, min(1, d.trace.count(from, func(e *event) bool {
 		return e.deposes(old, term) && d.trace.handled(e)
 	})))
 }
@@ -139,8 +209,8 @@ func resumeDeposed(d *driver, from mark, old raft.NodeID, term int64) {
 // outpaceCandidate lets one node campaign alone until it is several terms ahead, and then lets another one ask it.
 func outpaceCandidate(d *driver) {
 	leader := d.settle()
-	if leader == raft.None || d.preVotes() {
-		return // with PreVote, an isolated node stays in its term
+	if leader == raft.None {
+		return
 	}
 	followers := d.others(leader)
 	ahead, candidate := followers[0], followers[1]
@@ -160,8 +230,8 @@ func outpaceCandidate(d *driver) {
 		return asks(e) && (e.Term >= high || d.trace.count(from, asks) > repetitions)
 	})
 	checkAdopts(d, candidateIgnoresTerm, from, candidate, asks)
-	d.saw("candidate(s) told by a reply", min(1, d.trace.count(from, func(e *event) bool {
-		return e.deliveredTo(candidate, wire.VoteReply) && e.Term >= high
+	d.saw(candidateToldByReply, min(1, d.trace.count(from, func(e *event) bool {
+		return e.deliveredTo(candidate, wire.VoteReply) && e.Term >= high && e.node.term+repetitions < e.Term
 	})))
 }
 

@@ -1,8 +1,6 @@
 package provoke
 
 import (
-	"slices"
-
 	"raftsim/internal/failure"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/wire"
@@ -12,98 +10,132 @@ import (
 var _ = define(90, lateAppends, rule.Rule{
 	Name: rule.LateAppends, Title: "late appends delete nothing", Area: rule.Replication, Section: "§5.3", Nodes: 3,
 	Needs: rule.Messages | rule.Writes,
-	About: "Appends arrive after later ones or repeat entries. The followers then show their logs.",
+	About: "An append with entries, and one without, arrive after later ones. The follower then shows its log.",
 	Check: "log-matching", Code: "accepted-without-previous", Statements: []string{failure.RuleKeepMatching},
-	Symptoms: []string{"log-matching", claimedUnreceived},
+	Symptoms:   []string{"log-matching", claimedUnreceived},
+	Situations: []string{lateEntries, lateHeartbeat},
 })
 
-// lateAppends lets appends overtake an earlier one. If they share a connection, they arrive together instead, and the
-// follower may handle them in any order. Then replies are held, so that the leader repeats its entries.
+const (
+	lateEntries    = "late append(s) with entries"
+	lateHeartbeat  = "late append(s) without entries"
+	repeatedAppend = "repeated append(s)"
+	// bursts is how often appends are released together. The follower's scheduler decides their order.
+	bursts = 6
+)
+
 func lateAppends(d *driver) {
-	const rounds = 6
-	for round := range rounds {
-		leader := d.settle()
-		if leader == raft.None {
+	for _, what := range []string{lateEntries, lateHeartbeat} {
+		for i := 0; i < 2 && wanted(d, what); i++ {
+			delayAppend(d, what, true)
+		}
+		for i := 0; i < bursts && wanted(d, what); i++ {
+			delayAppend(d, what, false)
+		}
+	}
+	if !d.unsettled {
+		repeatAppends(d)
+	}
+	if d.trace.first(0, func(e *event) bool { return e.Kind == wire.Heartbeat }) != nil {
+		moot(d, lateHeartbeat) // a separate heartbeat has no position at which to cut the log
+	}
+	cannot(d, "appends share a connection, and the follower handled them in order", lateEntries, lateHeartbeat)
+}
+
+// delayAppend holds one append to a follower while the others commit more entries. If it is to be overtaken, later
+// appends pass, if need be once the leader has given up on it and dialed again. Otherwise they are held too, and arrive
+// together with it.
+func delayAppend(d *driver, what string, overtaken bool) {
+	leader := d.settle()
+	if leader == raft.None {
+		return
+	}
+	from, follower := d.trace.mark(), d.others(leader)[0]
+	all := d.hold("appends", just(leader), just(follower), fromLeader)
+	crawl(d, follower)
+	if what == lateEntries {
+		d.finish(d.heartbeats(2), d.put(leader))
+	}
+	first := d.await(from, d.heartbeats(2), func(e *event) bool {
+		return e.sentBy(leader, wire.Append) && e.To == follower && (len(e.Entries) > 0) == (what == lateEntries)
+	})
+	if first == nil {
+		return
+	}
+	late := d.hold("copies of one append", just(leader), just(follower), func(m *wire.Message) bool {
+		return m == first.Message
+	})
+	if overtaken {
+		d.release(all)
+	}
+	d.finish(d.heartbeats(2), d.put(leader))
+	passed := func() bool { return d.trace.nodes[follower].acked.index > first.End() }
+	if overtaken && !d.until(d.timeouts(4), passed) {
+		expire(d, leader)
+		if !d.until(d.heartbeats(3), passed) {
 			return
 		}
-		from, followers := d.trace.mark(), d.others(leader)
-		if round == rounds-1 {
-			repeatAppends(d, leader, followers)
-		} else {
-			reorderAppends(d, leader, followers, 1+round%2)
-		}
-		// A follower that has deleted entries rejects the next heartbeat, unless the leader sends them again first. If
-		// it answers with an error or not at all, only its vote request shows its log.
-		shown := followers
-		if round%2 != 0 || !acceptNext(d, followers) {
-			d.isolateAll()
-			shown = d.showLogs(followers, d.timeouts(3))
-		}
-		countLateAppends(d, from, shown)
 	}
-	d.missed("the leader sent no append while an earlier one was unanswered")
-}
-
-// acceptNext waits for a heartbeat, and reports whether all the followers have accepted an append meanwhile.
-// The reply to a separate heartbeat message says nothing of the log.
-func acceptNext(d *driver, followers []raft.NodeID) bool {
-	from := d.trace.mark()
-	d.wait(d.heartbeats(1))
-	return !slices.ContainsFunc(followers, func(id raft.NodeID) bool {
-		return d.trace.count(from, func(e *event) bool { return e.Kind == wire.AppendReply && e.follows(id) }) == 0
-	})
-}
-
-func reorderAppends(d *driver, leader raft.NodeID, followers []raft.NodeID, overtaking int) {
-	all := d.hold("appends", just(leader), followers, fromLeader)
-	d.startWrites(leader, 1)
 	d.wait(d.moment())
-	late := d.trace.nodes[leader].led
-	earlier := d.hold("the appends so far", just(leader), followers, func(m *wire.Message) bool {
-		return m.Kind == wire.Append && m.End() <= late.index
-	})
-	d.release(all)
-	for range overtaking {
-		d.startWrites(leader, 1)
-		d.wait(d.moment())
+	// No later append may repair the log before the follower has shown it.
+	sent := d.trace.sentSoFar(from, fromLeader)
+	only(d, func(m *wire.Message) bool { return m.To != follower && m.From != follower || sent(m) })
+	d.release(all, late)
+	pace(d, evenClock, follower)
+	d.wait(d.moment())
+	if d.listen(just(follower)) > 0 {
+		tally(d, from, lateAppend(follower))
 	}
-	d.release(earlier)
-	d.wait(d.moment())
 }
 
-func repeatAppends(d *driver, leader raft.NodeID, followers []raft.NodeID) {
+// repeatAppends holds the replies, so that the leader sends its entries again.
+func repeatAppends(d *driver) {
+	leader := d.settle()
+	if leader == raft.None {
+		return
+	}
+	from, followers := d.trace.mark(), d.others(leader)
 	replies := d.hold("replies", followers, just(leader), kinds(wire.AppendReply))
 	undo := d.duplicate(leader, followers[0])
 	d.startWrites(leader, 2)
 	d.wait(d.heartbeats(2))
 	undo()
+	d.isolateAll()
 	d.release(replies)
-	d.wait(d.moment())
+	if d.listen(followers[:1]) > 0 {
+		tally(d, from, lateAppend(followers[0]))
+	}
 }
 
-// countLateAppends counts the appends that a follower handled after it had acknowledged their entries.
-func countLateAppends(d *driver, from mark, followers []raft.NodeID) {
-	handled := func(e *event) bool {
-		return e.Kind == wire.Append && slices.Contains(followers, e.To) && d.trace.handled(e)
-	}
-	for _, e := range d.trace.since(from, handled) {
-		acked := e.acked
-		if d.trace.paired { // requests that arrive together are handled in the order of their replies
-			for _, r := range d.trace.events[e.place:] {
-				if r.Request == e.Message {
-					break
-				}
-				if !r.delivered && r.From == e.To && r.acknowledges() > 0 {
-					acked = later(acked, position{requestTerm(r.Message), r.acknowledges()})
-				}
+// lateAppend classifies the appends that a follower handled after it had acknowledged their entries. One is late if it
+// ends before those, and no append that follows it can restore them.
+func lateAppend(follower raft.NodeID) classifier {
+	return func(t *trace, e *event) string {
+		if !e.deliveredTo(follower, wire.Append) || !e.Has.All(wire.HasIndex) || !t.handled(e) {
+			return ""
+		}
+		// Requests that arrive together are handled in the order of their replies.
+		handled := e
+		if t.paired {
+			handled = t.reply(e)
+		}
+		acked := handled.node.acked
+		restored := t.first(handled.place+1, func(r *event) bool {
+			if t.paired {
+				return !r.delivered && r.From == follower && r.acknowledges() >= acked.index
 			}
-		}
+			return r.deliveredTo(follower, wire.Append) && r.Index <= e.End() && r.End() >= acked.index
+		})
 		switch {
-		case acked.term != e.Term || e.Index >= acked.index:
-		case e.End() < acked.index:
-			d.saw("late append(s)", 1)
-		default:
-			d.saw("repeated append(s)", 1)
+		case acked.term != e.Term || e.Index >= acked.index || e.Index == 0 && len(e.Entries) == 0:
+			return ""
+		case e.End() >= acked.index:
+			return repeatedAppend
+		case restored != nil:
+			return ""
+		case len(e.Entries) > 0:
+			return lateEntries
 		}
+		return lateHeartbeat
 	}
 }

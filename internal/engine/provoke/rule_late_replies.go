@@ -4,47 +4,101 @@ import (
 	"raftsim/internal/failure"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/wire"
+	"raftsim/internal/wire/check"
 	"raftsim/raft"
 )
 
 var _ = define(110, lateReplies, rule.Rule{
 	Name: rule.LateReplies, Title: "late replies move nothing", Area: rule.Replication, Section: "§5.3", Nodes: 5,
 	Needs: rule.Messages | rule.Writes,
-	About: "Acknowledgements arrive after the leader's log has grown, and after it was replaced.",
+	About: "Replies to entries and to heartbeats arrive after the leader's log has grown, and after it was " +
+		"replaced.",
 	Check: "committed-entries", Code: "not-acknowledged", Statements: []string{failure.RuleMajorityCopies},
+	Situations: []string{lateAck, lateHeartbeatReply, earlierMatch, earlierReply},
 })
+
+const (
+	lateAck            = "acknowledgement(s) after the log grew"
+	lateHeartbeatReply = "heartbeat answer(s) after the log grew"
+	earlierMatch       = "leader(s) with match indexes of an earlier term"
+	earlierReply       = "acknowledgement(s) from an earlier term"
+)
 
 // lateReplies delivers acknowledgements after the leader has appended more entries. In a cluster of five, it also has
 // a leader return in a later term to a follower that acknowledged entries which have since been replaced.
 func lateReplies(d *driver) {
+	const unseen = "none arrived while the leader had a later entry in flight"
+	try(d, func(d *driver) { delayReplies(d, lateAck) }, unseen, lateAck)
+	d.settle()
+	d.wait(d.heartbeats(2))
+	blank := func(e *event) bool { return e.Kind == wire.AppendReply && e.OK && e.acknowledges() == 0 }
+	if d.trace.first(0, blank) == nil && d.evidence.Count(lateAck) > 0 {
+		moot(d, lateHeartbeatReply) // it is a message of its own, or names an index as any acknowledgement does
+	}
+	try(d, func(d *driver) { delayReplies(d, lateHeartbeatReply) }, unseen, lateHeartbeatReply)
+	if len(d.voters()) < 5 {
+		cannot(d, "replies from an earlier term need five nodes", earlierMatch, earlierReply)
+	}
+	try(d, returnToStaleFollower, "the old leader was not elected again with a shorter log", earlierMatch, earlierReply)
+}
+
+// delayReplies holds the replies of just enough followers for a majority. The others still answer, so a leader that
+// serves one client at a time can finish its write and append the next one, which reaches no node.
+func delayReplies(d *driver, what string) {
 	leader := d.settle()
 	if leader == raft.None {
 		return
 	}
-	from, followers := d.trace.mark(), d.others(leader)
-	replies := d.hold("replies", followers, just(leader), kinds(wire.AppendReply))
-	_, base := d.startWrites(leader, 1)
-	d.wait(d.moment())
-	acked := d.trace.nodes[leader].led
-	d.hold("later entries", just(leader), followers, func(m *wire.Message) bool {
-		return m.Kind == wire.Append && m.End() > acked.index
+	from, followers, base := d.trace.mark(), d.others(leader), d.trace.nodes[leader].led
+	late := followers[:d.majority()-1]
+	if what == lateAck {
+		base.index++
+		d.put(leader)
+	}
+	replies := d.hold("replies", late, just(leader), func(m *wire.Message) bool {
+		return m.Kind == wire.AppendReply && (what != lateAck || check.Acknowledged(m) >= base.index)
 	})
-	calls, _ := d.startWrites(leader, 1)
+	for _, id := range late {
+		if d.await(from, d.heartbeats(2)+d.ownWrites.delay(1), func(e *event) bool {
+			return e.sentBy(id, wire.AppendReply) && (what != lateAck || e.acknowledges() >= base.index)
+		}) == nil {
+			return
+		}
+	}
 	d.wait(d.moment())
-	released := d.trace.mark()
+	end := d.trace.nodes[leader].led
+	d.hold("later entries", just(leader), followers, func(m *wire.Message) bool {
+		return m.Kind == wire.Snapshot || m.Kind == wire.Append && m.End() > end.index
+	})
+	crawl(d, followers...)
+	d.put(leader)
+	d.until(d.heartbeats(3)+d.ownWrites.delay(1), func() bool { return d.trace.nodes[leader].led != end })
 	d.release(replies)
 	d.wait(d.heartbeats(2))
-	if d.trace.count(from, func(e *event) bool { return e.acknowledges() > base.index }) > 0 &&
-		d.showsCommit(leader, released, calls) {
-		d.saw("acknowledgement(s) after the log grew",
-			d.trace.count(released, func(e *event) bool {
-				return e.delivered && e.To == leader && e.acknowledges() > base.index && e.acknowledges() <= acked.index
-			}))
+	tally(d, from, lateReply)
+}
+
+// lateReply classifies the reply that would complete a majority for the leader's last entry, if replies were taken to
+// cover the whole log.
+func lateReply(t *trace, e *event) string {
+	led := e.node.led
+	late := func(r *event) bool {
+		return r.Kind == wire.AppendReply && r.OK && r.node.led == led && requestTerm(r.Message) == led.term
 	}
-	if len(d.voters()) >= 5 {
-		returnToStaleFollower(d)
+	if !e.deliveredTo(e.To, wire.AppendReply) || !e.node.leading() || !t.showsCommit(e.To, e) {
+		return ""
 	}
-	d.missed("no acknowledgement arrived after the leader's log had grown")
+	justified := t.first(0, func(r *event) bool {
+		return r.delivered && r.To == e.To && requestTerm(r.Message) == led.term && r.acknowledges() >= led.index
+	})
+	switch {
+	case justified != nil:
+	case t.completesMajority(e, func(r *event) bool { return r.acknowledges() > 0 && late(r) }):
+		return lateAck
+	case t.completesMajority(e, func(r *event) bool { return r.acknowledges() == 0 && late(r) }):
+		return lateHeartbeatReply
+	}
+	return ""
 }
 
 func returnToStaleFollower(d *driver) {
@@ -55,18 +109,29 @@ func returnToStaleFollower(d *driver) {
 	followers := d.others(old)
 	stale, rest := followers[0], followers[1:]
 	// The follower acknowledges entries that cannot commit. Its replies to the later ones stay in flight.
-	d.split([]raft.NodeID{old, stale}, rest)
-	_, base := d.startWrites(old, staleWrites)
+	d.split([]raft.NodeID{old, stale})
+	crawl(d, rest...)
+	v := &divergence{old: old}
+	v.calls, v.base = d.startWrites(old, 2*staleWrites)
+	lengthen(d, v)
 	d.wait(d.heartbeats(1))
 	replies := d.hold("replies", just(stale), just(old), kinds(wire.AppendReply))
-	d.startWrites(old, 2)
+	d.startWrites(old, 1)
+	if d.trace.nodes[old].led == d.trace.nodes[stale].acked {
+		expire(d, old)
+	}
 	d.wait(d.heartbeats(1))
-	acked := d.trace.nodes[stale].acked
+	crawl(d, old, stale)
+	pace(d, evenClock, rest...)
 	d.split(rest)
 	leader := d.commit(rest, 1)
 	group := with(rest, old)
 	d.split(group)
-	if leader == raft.None || !d.followed(leader, group) {
+	if leader == raft.None {
+		return
+	}
+	runFor(d, d.heartbeats(1), old)
+	if !d.followed(leader, group) {
 		return
 	}
 	// The old leader returns, and its next entry reaches one node less than a majority.
@@ -75,14 +140,44 @@ func returnToStaleFollower(d *driver) {
 	if !d.elect(old, group) {
 		return
 	}
+	from := d.trace.mark()
 	d.split(with(without(group, old)[:d.majority()-2], old), []raft.NodeID{old, stale})
 	d.hold("appends", just(old), just(stale), fromLeader)
-	calls, _ := d.startWrites(old, 1)
-	from := d.trace.mark()
+	crawl(d, followers...)
+	d.startWrites(old, 1)
+	d.wait(d.heartbeats(1))
 	d.release(replies)
 	d.wait(d.heartbeats(3))
-	end := d.trace.nodes[old].led
-	if acked.term == base.term && end.term > base.term && acked.index >= end.index && d.showsCommit(old, from, calls) {
-		d.saw("leader(s) with acknowledgements from an earlier term", 1)
+	tally(d, from, staleAcknowledgement)
+	if d.evidence.Count(earlierMatch) > 0 {
+		cannot(d, "the leader gives up its calls before it is elected again", earlierReply)
 	}
+}
+
+// staleAcknowledgement classifies the acknowledgement after which a leader's last entry lacks one copy, and another
+// follower's acknowledgement from an earlier term would supply it.
+func staleAcknowledgement(t *trace, e *event) string {
+	led := e.node.led
+	if !e.delivered || !e.node.leading() || led.term != e.node.term || e.acknowledges() < led.index ||
+		!t.showsCommit(e.To, e) {
+		return ""
+	}
+	copies, kept := map[raft.NodeID]bool{e.To: true}, false
+	for _, r := range t.since(0, func(r *event) bool { return r.delivered && r.To == e.To }) {
+		if r.acknowledges() >= led.index && requestTerm(r.Message) == led.term {
+			copies[r.From] = true
+		}
+	}
+	for _, r := range t.events[:e.place] {
+		kept = kept || r.delivered && r.To == e.To && !copies[r.From] && r.acknowledges() >= led.index &&
+			requestTerm(r.Message) == r.node.term
+	}
+	switch {
+	case len(copies)+1 != t.habits.majority():
+	case requestTerm(e.Message) < led.term && !copies[e.From]:
+		return earlierReply
+	case requestTerm(e.Message) == led.term && kept:
+		return earlierMatch
+	}
+	return ""
 }

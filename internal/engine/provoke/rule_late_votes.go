@@ -10,41 +10,111 @@ import (
 var _ = define(30, lateVotes, rule.Rule{
 	Name: rule.LateVotes, Title: "votes count in their term", Area: rule.Elections, Section: "§5.2", Nodes: 3,
 	Needs: rule.Messages,
-	About: "A candidate's votes arrive after it has started its next election.",
+	About: "A candidate's votes arrive in its next election, and after another node's higher term.",
 	Check: "election-safety", Code: "minority-leader", Statements: []string{failure.RuleMajorityVotes},
+	Situations: []string{voteInNextElection, voteAfterHigherTerm},
 })
 
-// lateVotes holds a candidate's votes until its next election, whose requests reach no node.
+const (
+	voteInNextElection  = "vote(s) that arrived in the next election"
+	voteAfterHigherTerm = "vote(s) that arrived after a higher term"
+	// lateVoteRounds is the number of elections in which a call must outlast the timeout that the candidate draws.
+	lateVoteRounds = 12
+)
+
 func lateVotes(d *driver) {
-	leader := d.settle()
-	if leader == raft.None {
+	const noVote = "no vote was granted and then delivered"
+	try(d, votesAfterHigherTerm, noVote, voteAfterHigherTerm)
+	try(d, votesInNextElection, noVote, voteInNextElection)
+}
+
+// collectVotes has just enough nodes grant a candidate's request of a term, and holds the votes. It returns those
+// nodes, or nil.
+func collectVotes(d *driver, v *election, term int64, old raft.NodeID) []raft.NodeID {
+	from, candidate := d.trace.mark(), v.candidates[0]
+	voters := with(without(d.voters(), with(v.candidates, old)...), old)[:d.majority()-1]
+	v.deliver(d, func(m *wire.Message) bool { return requestsOf(candidate, voters...)(m) && m.Term <= term }, voters...)
+	if d.trace.count(from, func(e *event) bool { return e.grants() && requestTerm(e.Message) == term }) < len(voters) {
+		return nil
+	}
+	return voters
+}
+
+// votesUpTo selects the votes for a candidate up to a term.
+func votesUpTo(candidate raft.NodeID, term int64) selector {
+	return func(m *wire.Message) bool {
+		return m.Kind == wire.VoteReply && m.To == candidate && requestTerm(m) <= term
+	}
+}
+
+// votesInNextElection holds a candidate's votes until its next election, whose requests reach no node.
+func votesInNextElection(d *driver) {
+	old := d.settle()
+	if old == raft.None {
 		return
 	}
-	from, followers := d.trace.mark(), d.others(leader)
-	candidate, voters := followers[0], followers[1:]
-	d.split(followers)
-	replies := d.hold("votes", voters, just(candidate), kinds(wire.VoteReply))
-	d.favor(candidate)
-	granted := d.await(from, d.timeouts(patience), func(e *event) bool { return e.grants() && e.To == candidate })
-	if granted == nil {
-		d.missed("no vote was granted")
+	v := openElection(d, old, d.others(old), 1)
+	if v == nil {
 		return
 	}
-	term := requestTerm(granted.Message)
-	d.hold("later vote requests", just(candidate), voters, func(m *wire.Message) bool {
-		return m.Kind == wire.Vote && m.Term > term
+	v.depose(d, old)
+	candidate := v.candidates[0]
+	for range lateVoteRounds {
+		from, term := d.trace.mark(), d.trace.nodes[candidate].term
+		d.wait(d.moment())
+		if collectVotes(d, v, term, old) == nil {
+			return
+		}
+		only(d, v.background, preVotesOf(candidate))
+		pace(d, evenClock, candidate)
+		if !d.until(d.timeouts(4), func() bool { return d.trace.nodes[candidate].term > term }) {
+			cannot(d, "the candidate starts no other election while its votes are held", voteInNextElection)
+			return
+		}
+		only(d, v.background, votesUpTo(candidate, term))
+		if d.await(from, d.moment(), func(e *event) bool { return e.delivered && e.grants() }) != nil {
+			d.wait(d.heartbeats(1))
+			tally(d, from, lateVote)
+			return
+		}
+	}
+	cannot(d, "the candidate gives up its calls before its next election", voteInNextElection)
+}
+
+// votesAfterHigherTerm holds a candidate's votes until it has answered its rival in the next term.
+func votesAfterHigherTerm(d *driver) {
+	old := d.settle()
+	if old == raft.None {
+		return
+	}
+	from, v := d.trace.mark(), openElection(d, old, d.others(old), 2)
+	if v == nil {
+		return
+	}
+	v.depose(d, old)
+	candidate, rival := v.candidates[0], v.candidates[1]
+	if collectVotes(d, v, v.term, old) == nil {
+		return
+	}
+	only(d, v.background, preVotesOf(rival), func(m *wire.Message) bool {
+		return within(candidate, rival)(m) && (m.Kind == wire.Vote || m.Kind == wire.VoteReply && m.Term <= v.term)
 	})
-	next := d.await(granted.place, d.timeouts(3), func(e *event) bool {
-		return e.sentBy(candidate, wire.Vote) && e.Term > term
-	})
-	if next == nil {
-		d.missed("the candidate started no other election while its votes were held")
-		return
+	pace(d, evenClock, rival)
+	d.until(d.timeouts(4), func() bool { return d.trace.nodes[candidate].term > v.term })
+	crawl(d, rival)
+	only(d, v.background, votesUpTo(candidate, v.term))
+	runFor(d, d.heartbeats(1), candidate)
+	tally(d, from, lateVote)
+}
+
+// lateVote classifies the vote of an earlier term that would complete a majority.
+func lateVote(t *trace, e *event) string {
+	late := func(r *event) bool { return r.grants() && requestTerm(r.Message) < r.node.term }
+	switch n := &e.node; {
+	case n.won || !t.completesMajority(e, late):
+		return ""
+	case n.vote == e.To && !n.heard:
+		return voteInNextElection
 	}
-	d.release(replies)
-	d.wait(d.heartbeats(1))
-	d.saw("vote(s) from an earlier election", d.trace.count(next.place, func(e *event) bool {
-		return e.deliveredTo(candidate, wire.VoteReply) && e.OK && requestTerm(e.Message) == term
-	}))
-	d.missed("the held votes did not reach the candidate")
+	return voteAfterHigherTerm
 }

@@ -10,40 +10,61 @@ import (
 var _ = define(100, minorityEntry, rule.Rule{
 	Name: rule.MajorityCommits, Title: "only a majority commits", Area: rule.Replication, Section: "§5.3", Nodes: 4,
 	Needs: rule.Messages | rule.Writes,
-	About: "A leader's entry reaches at most half of the nodes.",
+	About: "A leader's entry reaches at most half of the nodes, which acknowledge it repeatedly.",
 	Check: "committed-entries", Code: "not-acknowledged", Statements: []string{failure.RuleMajorityCopies},
+	Situations: []string{oneCopyShort},
 })
 
-// minorityEntry lets a leader's entry reach half of the nodes at most.
+const oneCopyShort = "write(s) one copy short"
+
 func minorityEntry(d *driver) {
+	try(d, replicateToMinority, "the leader did not show its commit index while an entry lacked a majority", oneCopyShort)
+}
+
+// replicateToMinority lets a leader's entry reach one node less than a majority. The other nodes first answer
+// heartbeats, and then nothing.
+func replicateToMinority(d *driver) {
 	leader := d.settle()
 	if leader == raft.None {
 		return
 	}
-	half := len(d.voters()) / 2
-	from, reached := d.trace.mark(), d.others(leader)[:half-1]
-	d.split(with(reached, leader))
+	from, followers, base := d.trace.mark(), d.others(leader), d.trace.nodes[leader].led
+	reached, lacking := followers[:d.majority()-2], followers[d.majority()-2:]
+	d.hold("new entries", just(leader), lacking, func(m *wire.Message) bool {
+		return m.Kind == wire.Snapshot || m.Kind == wire.Append && m.End() > base.index
+	})
+	crawl(d, lacking...)
+	replies := d.hold("replies", reached, just(leader), kinds(wire.AppendReply))
 	undo := func() {}
 	if len(reached) > 0 {
 		undo = d.duplicate(reached[0], leader)
 	}
-	calls, base := d.startWrites(leader, 2)
+	d.startWrites(leader, 2)
+	d.wait(d.heartbeats(1))
+	d.release(replies)
 	d.wait(d.heartbeats(4))
 	undo()
-	last := d.await(from, 0, func(e *event) bool { return e.sentBy(leader, wire.Append) && e.End() > base.index })
-	for _, id := range reached {
-		if last != nil {
-			last = d.await(last.place, 0, func(e *event) bool {
-				return e.delivered && e.From == id && e.acknowledges() > base.index
-			})
+	if tally(d, from, minorityCopy) == 0 { // the leader sends nothing while its appends are unanswered
+		expire(d, leader)
+		d.wait(d.heartbeats(2))
+		tally(d, from, minorityCopy)
+	}
+}
+
+// minorityCopy classifies a leader's new entry if the leader shows its commit index while one copy is missing.
+func minorityCopy(t *trace, e *event) string {
+	if !e.sentBy(e.From, wire.Append) || e.Term != e.node.led.term || e.End() <= e.node.led.index {
+		return ""
+	}
+	last, copies := e, map[raft.NodeID]bool{e.From: true}
+	for _, r := range t.events[e.place:] {
+		if r.delivered && r.To == e.From && requestTerm(r.Message) == e.Term && r.acknowledges() >= e.End() &&
+			!copies[r.From] {
+			last, copies[r.From] = r, true
 		}
 	}
-	switch {
-	case last == nil || !d.showsCommit(leader, last.place, calls):
-		d.missed("the leader did not show its commit index while an entry lacked a majority")
-	case 2*half == len(d.voters()):
-		d.saw("write(s) on half of the nodes", len(calls))
-	default:
-		d.saw("write(s) one copy short", len(calls))
+	if len(copies)+1 == t.habits.majority() && t.showsCommit(e.From, last) {
+		return oneCopyShort
 	}
+	return ""
 }

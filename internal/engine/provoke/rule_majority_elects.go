@@ -1,8 +1,6 @@
 package provoke
 
 import (
-	"slices"
-
 	"raftsim/internal/failure"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/wire"
@@ -12,15 +10,27 @@ import (
 var _ = define(20, minorityElection, rule.Rule{
 	Name: rule.MajorityElects, Title: "only a majority elects", Area: rule.Elections, Section: "§5.2", Nodes: 4,
 	Needs: rule.Messages,
-	About: "A candidate reaches at most half of the nodes, which vote for it repeatedly and in several terms.",
+	About: "A candidate reaches at most half of the nodes, which vote repeatedly and in several terms, or refuse.",
 	Check: "election-safety", Code: "minority-leader", Statements: []string{failure.RuleMajorityVotes},
 	// A second vote would have been reported first, so one of the two leaders had no majority.
-	Failures: []string{"election-safety/two-leaders"},
+	Failures:   []string{"election-safety/two-leaders"},
+	Situations: []string{oneVoteShort, refusedVote},
 })
 
-// minorityElection lets a candidate reach half of the nodes at most. They answer twice where they can, and then give
-// way to other voters, whose votes of later terms must not be added to theirs.
+const (
+	oneVoteShort = "campaign(s) one vote short"
+	refusedVote  = "refusal(s) that would complete a majority"
+	repeatedVote = "repeated vote(s)"
+)
+
 func minorityElection(d *driver) {
+	try(d, campaignInMinority, "no candidate campaigned with only a minority", oneVoteShort)
+	try(d, campaignAgainstRival, "no two nodes campaigned in one term with their requests still open", refusedVote)
+}
+
+// campaignInMinority lets a candidate reach half of the nodes at most. They answer twice where they can, and then give
+// way to other voters, whose votes of later terms must not be added to theirs.
+func campaignInMinority(d *driver) {
 	leader := d.settle()
 	if leader == raft.None {
 		return
@@ -50,31 +60,50 @@ func minorityElection(d *driver) {
 		d.splitFor(exceptPreVotes, with(followers[len(followers)-len(voters):], candidate))
 	}
 	campaigns(2)
-	countMinorityCampaigns(d, from, candidate, half)
-	d.missed("no candidate campaigned with only a minority")
+	tally(d, from, minorityVote)
 }
 
-// countMinorityCampaigns counts the terms in which a candidate had a number of votes, its own included.
-func countMinorityCampaigns(d *driver, from mark, candidate raft.NodeID, votes int) {
-	var terms []int64
-	for _, e := range d.trace.since(from, func(e *event) bool { return e.sentBy(candidate, wire.Vote) }) {
-		terms = append(terms, e.Term)
+// campaignAgainstRival gives a candidate one vote less than it needs, and a refusal.
+func campaignAgainstRival(d *driver) {
+	old := d.settle()
+	if old == raft.None {
+		return
 	}
-	for _, term := range slices.Compact(terms) {
-		var voters []raft.NodeID
-		for _, e := range d.trace.since(from, func(e *event) bool { return e.deliveredTo(candidate, wire.VoteReply) }) {
-			if e.OK && requestTerm(e.Message) == term {
-				voters = append(voters, e.From)
-			}
-		}
-		distinct := len(slices.Compact(slices.Sorted(slices.Values(voters))))
-		switch {
-		case distinct+1 != votes:
-		case 2*votes == len(d.voters()):
-			d.saw("campaign(s) with half of the votes", 1)
-		default:
-			d.saw("campaign(s) one vote short", 1)
-		}
-		d.saw("repeated vote(s)", len(voters)-distinct)
+	from, v := d.trace.mark(), openElection(d, old, d.others(old), 2)
+	if v == nil {
+		return
 	}
+	candidate, rival := v.candidates[0], v.candidates[1]
+	voters := without(d.voters(), candidate, rival, old)[:d.majority()-2]
+	v.deliver(d, votesOf(candidate, voters...), with(voters, candidate)...)
+	v.win(d, candidate, just(rival))
+	tally(d, from, minorityVote)
+}
+
+// minorityVote classifies the events of a candidate that lacks one vote.
+func minorityVote(t *trace, e *event) string {
+	id, n := e.From, &e.node
+	if e.delivered {
+		id = e.To
+	}
+	if n.vote != id || n.won || n.heard {
+		return ""
+	}
+	answers := func(r *event) bool { return r.deliveredTo(id, wire.VoteReply) && r.Term == n.term }
+	voters := map[raft.NodeID]bool{}
+	for _, r := range t.events[:e.place] {
+		if answers(r) && r.OK {
+			voters[r.From] = true
+		}
+	}
+	switch {
+	case answers(e) && e.OK && voters[e.From]:
+		return repeatedVote
+	case len(voters)+2 != t.habits.majority():
+	case e.sentBy(id, wire.Vote) && e.Term > n.term: // it has waited out the election
+		return oneVoteShort
+	case answers(e) && !e.OK && !voters[e.From] && requestTerm(e.Message) == n.term:
+		return refusedVote
+	}
+	return ""
 }

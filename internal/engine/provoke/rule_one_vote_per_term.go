@@ -7,126 +7,121 @@ import (
 	"raftsim/internal/model/rule"
 	"raftsim/internal/wire"
 	"raftsim/raft"
+	"raftsim/scenarios/subject"
 )
 
 var _ = define(10, secondVoteRequest, rule.Rule{
 	Name: rule.OneVote, Title: "one vote per term", Area: rule.Elections, Section: "§5.2", Nodes: 3,
 	Needs: rule.Messages,
-	About: "A second candidate's request reaches a voter after the winner's first heartbeat.",
+	About: "A second candidate asks a voter before and after the winner's append, its rival, the loser and the winner.",
 	Check: "durable-promises", Code: "two-votes", Statements: []string{failure.RuleOneVote},
+	Situations: []string{atVoter, atFollower, atCandidate, atLoser, atWinner},
 })
 
-// secondVoteRequest lets two followers campaign in one term, with the old leader as their voter. The first one's
-// request arrives last, after the second one has won and sent a heartbeat.
+// contest describes one election between two candidates.
+type contest struct {
+	// announced has the winner's first append arrive before the second requests, and lapse lets a timeout pass too.
+	announced, lapse bool
+	// ahead gives the winner an entry that the others lack, so that they reject its first append.
+	ahead bool
+}
+
+// secondVoteRequest asks nodes for a second vote after each history that can follow the first one. The plain contests
+// are repeated, so that different nodes win: a vote for one ID may look like no vote.
 func secondVoteRequest(d *driver) {
-	var atVoter, atWinner int
-	for attempt := 0; attempt < attempts && (atVoter == 0 || atWinner == 0); attempt++ {
-		voter := d.settle()
-		if voter == raft.None {
-			return
-		}
-		from, candidates := d.trace.mark(), d.others(voter)
-		first, second := candidates[0], candidates[1]
-		term := campaignTogether(d, voter, first, second)
-		if term == 0 {
-			d.missed("no two nodes campaigned in the same term")
-			continue
-		}
-		if attempt > 0 { // a leader with CheckQuorum ignores candidates until it has stepped down
-			d.pause(second)
-			d.wait(d.timeouts(2))
-		}
-		d.split(without(d.voters(), first))
-		d.wait(d.moment())
-		d.resume(second)
-		d.await(from, d.heartbeats(2), func(e *event) bool { return e.follows(voter) && requestTerm(e.Message) == term })
-		d.split(without(d.voters(), second))
-		d.wait(d.moment())
-		atVoter += countSecondRequests(d, from)
-		atWinner += askFormerLeader(d, first, second, term)
-		d.missed("no second request reached a node that had voted")
+	sticky := d.preVotes() || d.cluster.CheckQuorum
+	for range attempts {
+		contest{}.run(d)
+		contest{announced: true, lapse: sticky}.run(d)
 	}
+	contest{announced: true, lapse: true}.run(d)
+	const noContest = "no two nodes campaigned in one term with their requests still open"
+	try(d, contest{}.run, noContest, atVoter, atCandidate, atWinner)
+	if wanted(d, atFollower, atLoser) && d.clients != nil && d.allows(subject.FaultCrash) {
+		// A follower that accepts the winner's no-op refuses its rival for the shorter log anyway.
+		try(d, contest{announced: true, lapse: sticky, ahead: true}.run, noContest, atFollower, atLoser)
+	}
+	try(d, contest{announced: true, lapse: sticky}.run, noContest, atFollower, atLoser)
 }
 
-// askFormerLeader delivers a candidate's request to the winner of its term, which is isolated. A leader with
-// CheckQuorum has stepped down by then, and must still remember that it voted for itself. It returns the number of
-// requests that the winner has handled.
-func askFormerLeader(d *driver, candidate, winner raft.NodeID, term int64) int {
-	d.isolateAll()
-	for end := d.world.Now() + d.timeouts(3); d.world.Now() < end; {
-		if d.await(d.trace.mark(), d.heartbeats(2), func(e *event) bool { return e.leads(winner) }) == nil {
-			break
-		}
+func (c contest) run(d *driver) {
+	if d.unsettled {
+		return
 	}
-	from := d.trace.mark()
-	d.split([]raft.NodeID{candidate, winner})
+	old := d.settle()
+	from, v := d.trace.mark(), c.open(d, old)
+	if v == nil {
+		return
+	}
+	defer tally(d, from, secondRequest)
+	winner, rival := v.candidates[0], v.candidates[1]
+	if rival == old {
+		winner, rival = rival, winner
+	}
+	voters := without(d.voters(), winner, rival)
+	if !c.ahead && (d.preVotes() || d.cluster.CheckQuorum || d.world.Draw("provoked history", 2) == 1) {
+		v.depose(d, old)
+	}
+	if !c.announced {
+		v.deliver(d, votesOf(winner, rival), rival)
+	}
+	led := v.win(d, winner, voters)
+	if led == nil {
+		return
+	}
 	d.wait(d.moment())
-	if d.trace.count(0, func(e *event) bool { return e.leads(winner) && e.Term == term }) == 0 {
-		return 0
+	appends := d.trace.sentSoFar(led.place, fromLeader)
+	if beginsWithEntry(d, led.place, v.term) && d.ownWrites == nil {
+		moot(d, atWinner) // its log is now newer than that of any rival in its term
 	}
-	handled := d.trace.count(from, func(e *event) bool {
-		return e.deliveredTo(winner, wire.Vote) && e.Term == term && d.trace.handled(e)
-	})
-	d.saw("request(s) at the winner", handled)
-	return handled
+	announce := func(ids ...raft.NodeID) {
+		v.deliver(d, func(m *wire.Message) bool { return appends(m) && slices.Contains(ids, m.To) }, ids...)
+		if c.lapse {
+			runFor(d, lapseTime(d), ids...)
+		}
+	}
+	if c.announced {
+		announce(voters...)
+	}
+	v.deliver(d, requestsOf(rival, voters...), voters...)
+	if !c.announced {
+		outlast(d, winner) // it must remember its vote for itself
+	}
+	v.deliver(d, requestsOf(rival, winner), winner)
+	if !c.announced {
+		return
+	}
+	announce(rival)
+	sent := d.trace.count(led.place, func(e *event) bool { return appends(e.Message) && e.To == rival })
+	if sent > 0 && d.trace.first(led.place, func(e *event) bool { return e.deposes(rival, v.term-1) }) == nil {
+		// The append is queued behind the winner's request, on one connection. Only a third candidate could ask.
+		if len(d.voters()) == 3 {
+			moot(d, atLoser)
+		}
+		cannot(d, "the winner's append cannot overtake its vote request", atLoser)
+	}
+	v.deliver(d, requestsOf(winner, rival), rival)
 }
 
-// campaignTogether isolates all nodes, and makes two of them ask a voter in the same term. It returns that term or 0,
-// and leaves the first candidate paused.
-func campaignTogether(d *driver, voter, first, second raft.NodeID) int64 {
-	from := d.trace.mark()
-	d.splitFor(exceptPreVotes)
-	asks := func(id raft.NodeID) func(*event) bool {
-		return func(e *event) bool { return e.sentBy(id, wire.Vote) && e.To == voter }
+// open starts the election. To be ahead, the old leader takes a write in isolation and restarts as a follower.
+func (c contest) open(d *driver, old raft.NodeID) *election {
+	if old == raft.None {
+		return nil
 	}
-	if d.preVotes() {
-		// A candidate refuses pre-votes for its own term, so both must have theirs before either one campaigns.
-		replies := d.hold("pre-votes", d.voters(), d.voters(), kinds(wire.PreVoteReply))
-		for _, id := range []raft.NodeID{first, second} {
-			d.await(from, d.timeouts(3), func(e *event) bool {
-				return e.Kind == wire.PreVoteReply && e.OK && e.To == id || asks(id)(e)
-			})
-		}
-		d.release(replies)
+	followers := d.others(old)
+	if !c.ahead {
+		return openElection(d, old, followers, 2)
 	}
-	if d.trace.count(from, asks(first)) == 0 {
-		d.favor(first)
-	}
-	early := d.await(from, d.timeouts(patience/2), asks(first))
-	if early == nil {
-		return 0
-	}
-	// A candidate that dials for each call sends its other requests a handshake later.
-	d.await(from, d.moment(), func(e *event) bool {
-		return e.sentBy(first, wire.Vote) && e.To == second && e.Term == early.Term
-	})
-	d.pause(first)
-	d.favor(second)
-	late := d.await(from, d.timeouts(patience/2), func(e *event) bool { return asks(second)(e) && e.Term >= early.Term })
-	d.favor(raft.None)
-	if late == nil || late.Term != early.Term {
-		return 0
-	}
-	return late.Term
-}
-
-// countSecondRequests counts the vote requests that reached a node after it had voted for another in the same term.
-func countSecondRequests(d *driver, from mark) (count int) {
-	for _, request := range d.trace.since(from, func(e *event) bool { return e.Kind == wire.Vote && d.trace.handled(e) }) {
-		before := func(match func(*event) bool) bool {
-			return slices.ContainsFunc(d.trace.events[from:request.place], func(e *event) bool {
-				return !e.delivered && e.From == request.To && requestTerm(e.Message) == request.Term && match(e)
-			})
-		}
-		if !before(func(e *event) bool { return e.grants() && e.To != request.From }) {
-			continue
-		}
-		count++
-		if before(func(e *event) bool { return e.follows(e.From) }) {
-			d.saw("second request(s) after the winner's heartbeat", 1)
-		} else {
-			d.saw("second request(s)", 1)
-		}
-	}
-	return count
+	d.isolateAll()
+	crawl(d, followers...)
+	d.startWrites(old, 1)
+	d.wait(d.moment())
+	term := d.trace.nodes[old].term
+	d.hold("the appends so far", just(old), followers, d.trace.sentSoFar(0, func(m *wire.Message) bool {
+		return m.Kind.FromLeader() && m.Term == term
+	}))
+	d.crash(old)
+	d.restart(old)
+	d.wait(d.bootTime())
+	return openElection(d, raft.None, []raft.NodeID{old, followers[0]}, 2)
 }

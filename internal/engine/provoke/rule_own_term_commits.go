@@ -1,8 +1,11 @@
 package provoke
 
 import (
+	"math"
 	"slices"
+	"time"
 
+	"raftsim/internal/engine/timeline"
 	"raftsim/internal/failure"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/wire"
@@ -15,18 +18,44 @@ var _ = define(120, figure8, rule.Rule{
 	Needs: rule.Messages | rule.Writes,
 	About: "A leader copies an entry of an earlier term to a bare majority (Figure 8).",
 	Check: "committed-entries", Code: "earlier-term", Statements: []string{failure.RuleOwnTerm},
+	Situations: []string{inheritedOnMajority},
 })
 
-// figure8 has a leader return in a later term, and copy an entry of its earlier term to a bare majority.
+const (
+	inheritedOnMajority = "earlier-term write(s) on a bare majority"
+	// backlog is more entries than a usual append holds.
+	backlog = 140
+)
+
+// figure8 has a leader return in a later term, and copy entries of its earlier term to a bare majority. A leader that
+// begins with a no-op has them acknowledged alone only if they do not fit in one append.
 func figure8(d *driver) {
+	copyInherited(d, 1)
+	if d.clients != nil && wanted(d, inheritedOnMajority) && d.trace.first(0, mixesTerms) != nil {
+		elected := copyInherited(d, backlog)
+		if elected {
+			cannot(d, "a new leader sends the earlier entries together with one of its own term", inheritedOnMajority)
+		}
+	}
+	try(d, func(d *driver) { copyInherited(d, 1) }, "no entry of an earlier term reached a majority", inheritedOnMajority)
+}
+
+// mixesTerms reports whether an append has entries of its own term and of an earlier one.
+func mixesTerms(e *event) bool {
+	n := len(e.Entries)
+	return e.Kind == wire.Append && n > 1 && e.Entries[0].Term < e.Term && e.Entries[n-1].Term == e.Term
+}
+
+// copyInherited reports whether the leader was elected again with its uncommitted writes.
+func copyInherited(d *driver, writes int) bool {
 	leader := d.settle()
 	if leader == raft.None {
-		return
+		return false
 	}
 	group := with(d.others(leader)[:d.majority()-1], leader)
 	d.isolateAll()
-	calls, base := d.startWrites(leader, 1)
-	d.wait(d.moment())
+	_, base := d.startWrites(leader, writes)
+	d.wait(d.moment() + time.Duration(writes)*4*timeline.SyncMax)
 	// The entry must not be accepted in its own term. Followers that campaign leave that term. With PreVote they do not,
 	// so the leader restarts, and the old appends stay in their dead connections.
 	left := func() bool {
@@ -36,8 +65,8 @@ func figure8(d *driver) {
 	}
 	if d.preVotes() || !d.until(d.timeouts(3), left) {
 		if !d.allows(subject.FaultCrash) {
-			d.missed("the followers stayed in their term, and the leader may not crash")
-			return
+			cannot(d, "the followers stay in their term, and the leader may not crash", inheritedOnMajority)
+			return false
 		}
 		d.hold("the appends so far", just(leader), d.voters(), func(m *wire.Message) bool {
 			return m.Kind.FromLeader() && m.Term == base.term
@@ -49,19 +78,44 @@ func figure8(d *driver) {
 	from := d.trace.mark()
 	d.split(group)
 	if !d.elect(leader, group) {
-		d.missed("the leader with the uncommitted entry was not elected again")
-		return
+		return false
 	}
 	d.followed(leader, group)
-	copied := d.trace.mark()
 	d.wait(d.heartbeats(2))
-	inherited := d.trace.count(from, func(e *event) bool {
-		earlier := func(entry wire.Entry) bool { return entry.Index > base.index && entry.Term <= base.term }
-		return e.sentBy(leader, wire.Append) && e.Term > base.term && slices.ContainsFunc(e.Entries, earlier)
-	})
-	behind := func(id raft.NodeID) bool { return id != leader && d.trace.nodes[id].acked.index <= base.index }
-	if inherited > 0 && !slices.ContainsFunc(group, behind) && d.showsCommit(leader, copied, calls) {
-		d.saw("earlier-term write(s) on a bare majority", 1)
+	tally(d, from, inheritedCopy)
+	return true
+}
+
+// inheritedCopy classifies the acknowledgement that puts an uncommitted entry of an earlier term on a majority, if the
+// leader shows its commit index before any entry of its own term, or every node's copy, could justify a commit.
+func inheritedCopy(t *trace, e *event) string {
+	index, term := e.acknowledges(), e.node.term
+	if !e.delivered || index == 0 || !e.node.leading() {
+		return ""
 	}
-	d.missed("no entry of an earlier term reached a majority")
+	own := int64(math.MaxInt64) // the first index of the leader's term
+	inherited := false
+	for _, a := range t.since(0, func(a *event) bool { return a.sentBy(e.To, wire.Append) && a.Term == term }) {
+		for _, entry := range a.Entries {
+			if entry.Term == term {
+				own = min(own, entry.Index)
+			}
+			inherited = inherited || entry.Index == index && entry.Term != 0 && entry.Term < term && a.Commit < index
+		}
+	}
+	acknowledges := func(index int64) func(*event) bool {
+		return func(r *event) bool {
+			return r.delivered && r.To == e.To && requestTerm(r.Message) == term && r.acknowledges() >= index
+		}
+	}
+	if !inherited || !t.completesMajority(e, acknowledges(index)) {
+		return ""
+	}
+	justified := t.first(0, acknowledges(own))
+	shown := t.first(e.place, func(a *event) bool { return a.leads(e.To) && a.Term == term && a.Has.All(wire.HasCommit) })
+	if justified == nil && shown != nil || justified != nil && justified.place > e.place &&
+		(t.habits.reportsCommit || shown != nil && shown.place < justified.place) {
+		return inheritedOnMajority
+	}
+	return ""
 }

@@ -9,27 +9,40 @@ import (
 var _ = define(150, outageAfterWrite, rule.Rule{
 	Name: rule.PowerFailure, Title: "writes survive an outage", Area: rule.Durability, Section: "Figure 2", Nodes: 3,
 	Needs: rule.Writes | rule.Crashes,
-	About: "All nodes lose power as a write is acknowledged.",
+	About: "All nodes lose power as a write is acknowledged, and again after further writes.",
 	Check: "durable-promises", Code: "entry-forgotten", Statements: []string{failure.RuleSyncFirst},
-	Symptoms: lostWrites(),
+	Symptoms:   lostWrites(),
+	Situations: []string{firstOutage, secondOutage},
 })
 
-// outageAfterWrite cuts the power of all nodes as a write is acknowledged.
+const (
+	firstOutage  = "outage(s) with the logs or the writes checked"
+	secondOutage = "outage(s) after writes to a recovered log"
+)
+
 func outageAfterWrite(d *driver) {
+	for _, what := range []string{firstOutage, secondOutage} {
+		if cutPower(d) {
+			d.saw(what, 1)
+		}
+	}
+	cannot(d, "neither the logs nor the writes can be seen after the outage", firstOutage, secondOutage)
+}
+
+// cutPower cuts the power of all nodes as a write is acknowledged, and reports whether a loss would have shown.
+func cutPower(d *driver) (checked bool) {
 	leader := d.settle()
 	if leader == raft.None || d.commit(d.running(), 2) == raft.None {
+		d.unsettled = true
 		d.missed("no write was acknowledged")
-		return
+		return false
 	}
-	if d.readsMessages() {
-		d.saw("log(s) shown after the outage", d.crashAndListen(d.running()...))
+	if running := d.running(); d.readsMessages() {
+		checked = d.crashAndListen(running...) == len(running) && d.showsLogs()
 	} else {
-		d.crash(d.running()...)
+		d.crash(running...)
 		d.restart(d.voters()...)
 	}
 	d.recover() // it reads the keys before any write can replace a lost one
-	if d.watch.Leader() != raft.None && d.checksWrites() {
-		d.saw("restart(s) with all writes checked", 1)
-	}
-	d.missed("neither the logs nor the writes can be seen after the outage")
+	return checked || d.watch.Leader() != raft.None && d.checksWrites()
 }

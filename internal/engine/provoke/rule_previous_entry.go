@@ -10,57 +10,130 @@ import (
 var _ = define(80, mismatchedAppends, rule.Rule{
 	Name: rule.PreviousEntry, Title: "the previous entry matches", Area: rule.Replication, Section: "§5.3", Nodes: 3,
 	Needs: rule.Messages | rule.Writes,
-	About: "New leaders append to a follower whose log is too short, and to one whose log conflicts.",
+	About: "Leaders append to a follower whose log is too short, and to one whose log conflicts. It then shows its " +
+		"log, and serves reads as the leader.",
 	Check: "log-matching", Code: "accepted-without-previous",
 	Statements: []string{failure.RuleConsistency, failure.RuleAckMatching, failure.RuleLogMatching},
 	Symptoms:   []string{"log-matching", claimedUnreceived},
+	Situations: []string{beyondLog, afterConflict, suffixReplaced, repairedState},
 })
+
+const (
+	beyondLog      = "append(s) beyond the log"
+	afterConflict  = "append(s) after a conflicting entry"
+	suffixReplaced = "log(s) shown after a longer one was replaced"
+	repairedState  = "state(s) read after the log was repaired"
+)
 
 // mismatchedAppends has new leaders append to a follower whose log is too short, and to one whose log conflicts. A new
 // leader assumes that every follower has its whole log.
 func mismatchedAppends(d *driver) {
-	leader := d.settle()
-	if leader == raft.None {
-		return
+	const unanswered = "no such append was answered"
+	if d.clients == nil || d.group != nil || !d.checksReads() {
+		cannot(d, "the client cannot read the leader's state", repairedState)
 	}
-	short := d.others(leader)[0]
-	group := without(d.voters(), short)
-	d.split(group)
-	leader = d.commit(group, 2)
-	if leader == raft.None || !d.followed(leader, group) {
-		d.missed("the leader committed nothing without one follower")
-		return
-	}
-	end := d.trace.nodes[short].acked
-	appendTo(d, short, leader, "append(s) beyond the log", func(e *event) bool {
-		return e.Term > end.term && e.Index > max(e.acked.index, end.index)
-	})
+	try(d, appendBeyondLog, unanswered, beyondLog)
+	try(d, appendAfterConflict, unanswered, afterConflict)
+	try(d, replaceSuffix, "no isolated leader's log outgrew that of its successor", suffixReplaced)
+	try(d, appendAfterConflict, "the repaired node was not elected", repairedState)
+}
 
-	v := d.diverge(d.settle(), 1)
+func appendBeyondLog(d *driver) {
+	leader, short := leaveBehind(d)
+	if leader == raft.None || d.commit(without(d.voters(), short), 1) != leader {
+		return
+	}
+	if from := d.trace.mark(); appendTo(d, short, leader) {
+		tally(d, from, mismatch(short, position{}))
+	}
+}
+
+func appendAfterConflict(d *driver) {
+	v := diverge(d, d.settle(), 1)
 	if v == nil {
 		return
 	}
-	stale := d.trace.nodes[v.old].led
-	appendTo(d, v.old, v.leader, "after a conflicting entry", func(e *event) bool {
-		return e.Term > stale.term && e.acked.term <= stale.term && e.Index > v.base.index && e.Index <= stale.index
-	})
-	d.missed("no append with a mismatching previous entry was answered")
+	from := d.trace.mark()
+	if appendTo(d, v.old, v.leader) && tally(d, from, mismatch(v.old, v.base)) > 0 {
+		readAsLeader(d, v.old)
+	}
 }
 
-// appendTo replaces the leader by one that writes to a lagging node. That node then shows its log.
-func appendTo(d *driver, lagging, leader raft.NodeID, what string, mismatch func(*event) bool) {
-	from, group := d.trace.mark(), without(d.voters(), leader)
+// appendTo replaces the leader by one that writes to a lagging node, and reports whether it did. That node then shows
+// its log.
+func appendTo(d *driver, lagging, leader raft.NodeID) bool {
+	group := without(d.voters(), leader)
 	d.split(group)
-	successor := without(group, lagging)[0]
-	d.elect(successor, group)
-	successor = d.commit(without(group, lagging), 1)
+	d.elect(without(group, lagging)[0], group)
+	successor := d.commit(without(group, lagging), 1)
 	if successor == raft.None {
-		return
+		return false
 	}
 	d.followed(successor, group)
 	d.split(without(d.voters(), lagging))
 	d.listen(just(lagging))
-	d.saw(what, d.trace.count(from, func(e *event) bool {
-		return e.deliveredTo(lagging, wire.Append) && mismatch(e) && d.trace.handled(e)
-	}))
+	return true
+}
+
+// mismatch classifies the appends that a node can refuse only because of the previous entry. If base is not zero, the
+// node has led that term, and its entries after base have been replaced.
+func mismatch(id raft.NodeID, base position) classifier {
+	return func(t *trace, e *event) string {
+		end := e.node.end()
+		switch {
+		case !e.deliveredTo(id, wire.Append) || !t.handled(e) || e.Term < e.node.term || e.Term <= end.term:
+		case base.term == 0 && e.Index > end.index:
+			return beyondLog
+		case base.term == end.term && e.Index > base.index && e.Index <= end.index:
+			return afterConflict
+		}
+		return ""
+	}
+}
+
+// repair lets the old leader of a divergence follow its successor, up to the instant of its first acknowledgement of
+// the new entries. It reports whether that came.
+func repair(d *driver, v *divergence) bool {
+	from := d.trace.mark()
+	d.endFaults()
+	return d.await(from, d.timeouts(patience), func(e *event) bool {
+		return !e.delivered && e.From == v.old && e.acknowledges() > v.base.index
+	}) != nil
+}
+
+// replaceSuffix replaces a node's last entries by fewer ones. It must also drop those that nothing overwrites.
+func replaceSuffix(d *driver) {
+	v := diverge(d, d.settle(), 1, lengthen)
+	if v == nil {
+		return
+	}
+	stale := d.trace.nodes[v.old].led
+	if !repair(d, v) {
+		return
+	}
+	d.split(v.rest)
+	if d.listen(just(v.old)) > 0 && stale.index > d.trace.nodes[v.old].acked.index {
+		d.saw(suffixReplaced, 1)
+	}
+	readAsLeader(d, v.old)
+}
+
+// readAsLeader elects a node, and reads every key there. A follower that has applied entries which were then replaced
+// shows that only in its answers.
+func readAsLeader(d *driver, id raft.NodeID) {
+	if d.clients == nil || d.group != nil || !d.checksReads() {
+		return
+	}
+	leader := d.settle()
+	if leader == raft.None {
+		return
+	}
+	if leader != id {
+		group := without(d.voters(), leader)
+		d.split(group)
+		d.elect(id, group)
+	}
+	if d.settle() == id && readKeys(d) && d.leader() == id {
+		d.saw(repairedState, 1)
+	}
 }

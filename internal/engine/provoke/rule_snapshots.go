@@ -14,16 +14,26 @@ var _ = define(160, outdatedSnapshots, rule.Rule{
 	Needs: rule.Messages | rule.Writes | rule.Crashes,
 	About: "A snapshot reaches a follower that has acknowledged entries beyond it.",
 	Check: "durable-promises", Code: "entry-forgotten", Statements: []string{failure.RuleKeepMatching},
+	Situations: []string{snapshotBelowCommit, snapshotBelowEnd},
 })
 
 // outdatedSnapshots delivers snapshots to a follower that has later entries: one that it knows to be committed, and
 // one that it does not. The follower then shows its log.
 func outdatedSnapshots(d *driver) {
-	if lateSnapshot(d) {
+	if !lateSnapshot(d) {
+		return
+	}
+	for i := 0; i < attempts && wanted(d, snapshotBelowEnd); i++ {
 		snapshotBelowUncommitted(d)
 	}
-	d.missed("no snapshot reached a follower that had later entries")
+	cannot(d, "the leader sends no later entries while a snapshot is unanswered", snapshotBelowCommit)
+	cannot(d, "the leader sends no snapshot to a follower whose acknowledgements are late", snapshotBelowEnd)
 }
+
+const (
+	snapshotBelowCommit = "late snapshot(s)"
+	snapshotBelowEnd    = "snapshot(s) below uncommitted entries"
+)
 
 // snapshotWrites is the number of writes within which a subject must compact its log to be tested.
 const snapshotWrites = 40
@@ -61,13 +71,17 @@ func lateSnapshot(d *driver) bool {
 	})
 	d.release(all)
 	d.finish(d.timeouts(2), d.put(leader))
-	if d.until(d.timeouts(patience/2), func() bool { return d.trace.nodes[follower].acked.index > first.Index }) {
+	passed := func() bool { return d.trace.nodes[follower].acked.index > first.Index }
+	if !d.until(d.timeouts(patience/2), passed) {
+		expire(d, leader)
+	}
+	if d.until(d.heartbeats(3), passed) {
 		d.fill(leader, snapshotWrites)
 	}
 	from = d.trace.mark()
 	d.release(late)
 	d.wait(d.moment())
-	countOutdatedSnapshots(d, from, follower, "late snapshot(s)")
+	countOutdatedSnapshots(d, from, follower)
 	return true
 }
 
@@ -95,16 +109,25 @@ func snapshotBelowUncommitted(d *driver) {
 	d.release(all)
 	if d.await(from, d.heartbeats(3), func(e *event) bool { return e.deliveredTo(follower, wire.Snapshot) }) != nil {
 		d.wait(d.moment())
-		countOutdatedSnapshots(d, from, follower, "snapshot(s) below uncommitted entries")
+		countOutdatedSnapshots(d, from, follower)
 	}
 }
 
 // countOutdatedSnapshots makes a follower show its log, and counts the snapshots that ended below it.
-func countOutdatedSnapshots(d *driver, from mark, follower raft.NodeID, what string) {
+func countOutdatedSnapshots(d *driver, from mark, follower raft.NodeID) {
 	d.split(without(d.voters(), follower))
 	if d.listen(just(follower)) > 0 {
-		d.saw(what, d.trace.count(from, func(e *event) bool {
-			return e.deliveredTo(follower, wire.Snapshot) && e.Index < e.acked.index && d.trace.handled(e)
-		}))
+		tally(d, from, outdatedSnapshot)
 	}
+}
+
+// outdatedSnapshot classifies a snapshot that ends below the entries which its receiver has acknowledged.
+func outdatedSnapshot(t *trace, e *event) string {
+	switch {
+	case e.Kind != wire.Snapshot || !t.handled(e) || e.Partial || e.Term < e.node.term || e.Index >= e.node.acked.index:
+		return ""
+	case e.Index <= e.node.told:
+		return snapshotBelowCommit
+	}
+	return snapshotBelowEnd
 }

@@ -11,20 +11,74 @@ import (
 var _ = define(40, outdatedCandidates, rule.Rule{
 	Name: rule.UpToDate, Title: "up-to-date logs win", Area: rule.Elections, Section: "§5.4.1", Nodes: 3,
 	Needs: rule.Messages | rule.Writes,
-	About: "A node with a shorter log campaigns, and then one with a longer log that ends in an earlier term.",
+	About: "Nodes with a shorter log, or a longer one of an earlier term, ask voters, also after a restart or a " +
+		"compaction.",
 	Check: "leader-completeness", Code: "elected-without-entry", Statements: []string{failure.RuleUpToDate},
-	Symptoms: []string{"leader-completeness/elected-with-short-log"},
+	Symptoms:   []string{"leader-completeness/elected-with-short-log"},
+	Situations: []string{shorterLog, longerLog, shorterAfterRestart, shorterAfterCompaction},
 })
 
-// outdatedCandidates lets two nodes campaign that must not win: one whose log is too short, and one whose log is longer
-// but ends in an earlier term. The second one must then vote for a node with a shorter log.
+const (
+	shorterLog             = "request(s) with a shorter log"
+	longerLog              = "request(s) with a longer log of an earlier term"
+	shorterAfterRestart    = "request(s) with a shorter log at a restarted voter"
+	shorterAfterCompaction = "request(s) with a shorter log at a voter that has just compacted"
+)
+
+// outdatedCandidates lets nodes campaign that must not win.
 func outdatedCandidates(d *driver) {
+	const unanswered = "no such request was answered by a node that was free to vote"
+	askOutgrown(d)
+	try(d, askWithShorterLog, unanswered, shorterLog)
+	if !d.allows(subject.FaultCrash) {
+		moot(d, shorterAfterRestart)
+	}
+	try(d, askRestarted, unanswered, shorterAfterRestart)
+	try(d, askCompacted, unanswered, shorterAfterCompaction)
+	try(d, askWithLongerLog, "no isolated leader's log outgrew that of its successor", longerLog)
+}
+
+// askOutgrown lets the log grow while a candidate's requests are held. They are real requests even with PreVote.
+func askOutgrown(d *driver) {
 	leader := d.settle()
 	if leader == raft.None {
 		return
 	}
-	followers := d.others(leader)
-	short := followers[0]
+	from, v := d.trace.mark(), openElection(d, leader, d.others(leader), 1)
+	if v == nil || !outgrow(d, leader, v.candidates[0]) {
+		return
+	}
+	followers := without(d.voters(), leader, v.candidates[0])
+	d.isolateAll()
+	crawl(d, leader)
+	if d.preVotes() || d.cluster.CheckQuorum {
+		runFor(d, lapseTime(d), followers...)
+	}
+	v.background = kinds(wire.PreVote)
+	v.deliver(d, requestsOf(v.candidates[0], followers...), followers...)
+	tally(d, from, outdatedRequest(shorterLog, shorter))
+}
+
+// leaveBehind isolates a follower, and commits a write without it. It returns the leader and that node, or raft.None.
+func leaveBehind(d *driver) (leader, short raft.NodeID) {
+	leader = d.settle()
+	if leader == raft.None {
+		return raft.None, raft.None
+	}
+	short = d.others(leader)[0]
+	crawl(d, short)
+	if !outgrow(d, leader, short) {
+		return raft.None, raft.None
+	}
+	return leader, short
+}
+
+func askWithShorterLog(d *driver) {
+	leader := d.settle()
+	if leader == raft.None {
+		return
+	}
+	short := d.others(leader)[0]
 	d.split(without(d.voters(), short))
 	voters := without(d.voters(), leader)
 	if d.finish(d.heartbeats(1), d.put(leader), d.put(leader)) > 0 {
@@ -35,42 +89,131 @@ func outdatedCandidates(d *driver) {
 		voters = d.voters()
 		d.hold("appends", just(leader), voters, fromLeader)
 	}
-	askInVain(d, short, voters, "request(s) with a shorter log", func(e *event) bool {
-		if e.Has.All(wire.HasIndex) {
-			return e.Index < e.acked.index
-		}
-		return d.trace.nodes[short].acked.index < e.acked.index
-	})
+	askInVain(d, short, voters, outdatedRequest(shorterLog, shorter))
+}
 
-	v := d.diverge(d.settle(), 1)
+// askRestarted asks a voter that knows the end of its log only from its disk.
+func askRestarted(d *driver) {
+	leader, short := leaveBehind(d)
+	if leader == raft.None {
+		return
+	}
+	voters := without(d.voters(), leader, short)
+	d.isolateAll()
+	d.crash(voters...)
+	d.restart(voters...)
+	pace(d, slowClock, voters...)
+	d.wait(d.bootTime())
+	askInVain(d, short, with(voters, short), outdatedRequest(shorterAfterRestart, func(t *trace, e *event) bool {
+		return shorter(t, e) && !e.node.contacted
+	}))
+}
+
+// askCompacted writes until the leader sends a snapshot to a node that is behind. If that covers the whole log, the
+// leader knows the end of its log only from the snapshot.
+func askCompacted(d *driver) {
+	leader, short := leaveBehind(d)
+	if leader == raft.None {
+		return
+	}
+	var snapshot *event
+	for i := 0; i < snapshotWrites && snapshot == nil; i++ {
+		from := d.trace.mark()
+		if d.finish(d.timeouts(2), d.put(leader)) == 0 {
+			return
+		}
+		snapshot = d.await(from, d.heartbeats(1), func(e *event) bool { return e.sentBy(leader, wire.Snapshot) })
+	}
+	if snapshot == nil {
+		snapshot = nextSnapshot(d, leader, 0)
+	}
+	if snapshot == nil {
+		moot(d, shorterAfterCompaction) // the rule about snapshots reports a subject that sends none
+		return
+	}
+	// A leader that waits for each reply sends it late. If it compacts at regular intervals, it does so again at twice
+	// the index.
+	if missing := 2*snapshot.Index - d.trace.nodes[leader].led.index; missing > 0 && missing < snapshot.Index {
+		d.commit(without(d.voters(), short), int(min(missing, snapshotWrites)))
+		snapshot = nextSnapshot(d, leader, snapshot.Index)
+	}
+	if snapshot == nil || snapshot.Index < d.trace.nodes[leader].led.index {
+		cannot(d, "no snapshot covered the whole log", shorterAfterCompaction)
+		return
+	}
+	d.hold("appends", just(leader), d.voters(), fromLeader)
+	group := d.voters()
+	if !d.trace.paired || d.preVotes() { // the leader would not answer, and its followers have compacted alike
+		group = without(group, leader)
+	}
+	askInVain(d, short, group, outdatedRequest(shorterAfterCompaction, func(t *trace, e *event) bool {
+		return shorter(t, e) && e.node.end().index == snapshot.Index
+	}))
+}
+
+// nextSnapshot waits until a leader sends a snapshot beyond an index, and returns it or nil.
+func nextSnapshot(d *driver, leader raft.NodeID, index int64) *event {
+	return d.await(d.trace.mark(), d.timeouts(patience/2), func(e *event) bool {
+		return e.sentBy(leader, wire.Snapshot) && e.Index > index
+	})
+}
+
+// askWithLongerLog lets a deposed leader campaign. It must then vote for a node with a shorter log.
+func askWithLongerLog(d *driver) {
+	v := diverge(d, d.settle(), 1, lengthen)
 	if v == nil {
 		return
 	}
 	group := without(d.voters(), v.leader)
-	askInVain(d, v.old, group, "request(s) with a longer log of an earlier term", func(e *event) bool {
-		return e.Has.All(wire.HasIndex|wire.HasLogTerm) && e.Index > e.acked.index && e.LogTerm < e.acked.term
-	})
+	if d.preVotes() { // it campaigns only once it has stepped down, and a voter would be elected first
+		pace(d, evenClock, v.old)
+		d.await(d.trace.mark(), d.timeouts(4), func(e *event) bool { return e.campaigns(v.old) })
+	}
+	askInVain(d, v.old, group, outdatedRequest(longerLog, longer))
 	if d.allows(subject.FaultCrash) && !d.over && d.group == nil { // progress refers to the primary group
-		d.crash(with(without(group, v.old)[d.majority()-1:], v.leader)...)
+		down := with(without(group, v.old)[d.majority()-1:], v.leader)
+		d.crash(down...)
 		d.endFaults()
 		d.over = d.over || !d.CheckProgress()
+		d.restart(down...)
 	}
 }
 
-// askInVain connects a candidate with a group, and counts its requests that an outdated log makes unacceptable.
-func askInVain(d *driver, candidate raft.NodeID, group []raft.NodeID, what string, outdated func(*event) bool) {
+// askInVain connects a candidate with a group, and counts its requests.
+func askInVain(d *driver, candidate raft.NodeID, group []raft.NodeID, classify classifier) {
 	from := d.trace.mark()
 	d.favor(candidate)
 	d.split(group)
-	// A request counts only if nothing but its log is a reason to refuse it.
-	matters := func(e *event) bool {
-		// Some pre-votes carry the candidate's current term instead of the next one.
-		current := e.Kind == wire.Vote && e.Term > e.acked.term || e.Kind == wire.PreVote && e.Term >= e.acked.term
-		return e.delivered && e.From == candidate && current && outdated(e)
+	if d.preVotes() && d.trace.paired { // a voter may ignore candidates until its own timer fires, and must not win then
+		defer d.release(d.hold("pre-votes", d.voters(), without(group, candidate), kinds(wire.PreVoteReply)))
 	}
 	// Followers may ignore candidates until their leader has been silent for a timeout, by their slowed clocks.
-	d.wait(d.timeouts(4))
-	d.saw(what, d.trace.count(from, func(e *event) bool { return matters(e) && d.trace.handled(e) }))
+	d.wait(d.timeouts(5))
+	tally(d, from, classify)
 	d.favor(raft.None)
-	d.missed("no vote request with an outdated log was answered")
+}
+
+// shorter reports whether a candidate's log is a proper prefix of the receiver's.
+func shorter(t *trace, e *event) bool {
+	return !t.upToDate(e) && (!e.Has.All(wire.HasLogTerm) || e.LogTerm == 0 || e.LogTerm == e.node.end().term)
+}
+
+// longer reports whether a candidate's log is longer than the receiver's, but ends in an earlier term.
+func longer(_ *trace, e *event) bool {
+	return e.Has.All(wire.HasIndex|wire.HasLogTerm) && e.Index > e.node.acked.index && e.LogTerm < e.node.acked.term
+}
+
+// outdatedRequest counts the requests that their receiver can refuse only because of the candidate's log.
+func outdatedRequest(what string, outdated func(*trace, *event) bool) classifier {
+	return func(t *trace, e *event) string {
+		if e.Kind != wire.Vote && e.Kind != wire.PreVote || !t.handled(e) || !outdated(t, e) {
+			return ""
+		}
+		// Some pre-votes carry the candidate's current term instead of the next one.
+		free := e.Term > e.node.term || e.Term == e.node.term && (e.Kind == wire.PreVote || e.node.vote == raft.None)
+		if free && (t.adopted(e) || t.lapsed(e)) {
+			return what
+		}
+		return ""
+	}
 }

@@ -31,7 +31,8 @@ func (d *driver) settle() raft.NodeID {
 			break
 		}
 		followed := d.followed(leader, d.running())
-		if len(d.voters()) < 3 { // a removal that the timeline requested has committed
+		d.wait(d.Play.Scenario.Network.Latency.Max) // for the replies, without which a leader may send nothing more
+		if len(d.voters()) < 3 {                    // a removal that the timeline requested has committed
 			d.missed(tooSmall)
 			return raft.None
 		}
@@ -39,6 +40,7 @@ func (d *driver) settle() raft.NodeID {
 			return leader
 		}
 	}
+	d.unsettled = true
 	d.missed("no leader stayed in place long enough")
 	return raft.None
 }
@@ -49,10 +51,11 @@ func (d *driver) followed(leader raft.NodeID, group []raft.NodeID) bool {
 		d.wait(d.heartbeats(2))
 		return !d.over
 	}
-	from, behind := d.trace.mark(), without(group, leader)
+	from, behind, end := d.trace.mark(), without(group, leader), d.trace.nodes[leader].led
 	deposed := func(e *event) bool { return e.Kind.FromLeader() && e.Term > d.trace.nodes[leader].term }
 	d.await(from, d.timeouts(patience/2)+d.bootTime(), func(e *event) bool {
-		caughtUp := d.clients == nil || !d.showsLogs() || d.trace.nodes[e.From].acked == d.trace.nodes[leader].led
+		acked, led := d.trace.nodes[e.From].acked, d.trace.nodes[leader].led
+		caughtUp := !writes(d) || !d.showsLogs() || acked == led || d.ownWrites != nil && later(acked, end) == acked
 		if e.follows(e.From) && e.To == leader && caughtUp {
 			behind = without(behind, e.From)
 		}
@@ -78,7 +81,7 @@ func (d *driver) leaderAmong(group []raft.NodeID, limit time.Duration) raft.Node
 func (d *driver) elect(id raft.NodeID, group []raft.NodeID) bool {
 	from, term := d.trace.mark(), d.trace.nodes[id].term
 	d.favor(id)
-	if d.favored != id {
+	if !paces(d) {
 		defer d.release(d.hold("vote requests", without(group, id), group, kinds(wire.Vote)))
 	}
 	won := d.await(from, d.timeouts(patience), func(e *event) bool {
@@ -98,6 +101,9 @@ func (d *driver) put(id raft.NodeID) *workload.Call {
 }
 
 func (d *driver) putKey(id raft.NodeID, key int) *workload.Call {
+	if !d.over && d.ownWrites != nil {
+		return d.ownWrites.expect(d.trace, id)
+	}
 	if d.over || d.clients == nil {
 		return &workload.Call{Done: true}
 	}
@@ -106,13 +112,25 @@ func (d *driver) putKey(id raft.NodeID, key int) *workload.Call {
 
 // finish waits for calls, and returns how many have succeeded.
 func (d *driver) finish(limit time.Duration, calls ...*workload.Call) (succeeded int) {
-	d.until(limit, func() bool { return !slices.ContainsFunc(calls, func(c *workload.Call) bool { return !c.Done }) })
+	d.until(limit+d.ownWrites.delay(len(calls)), func() bool {
+		d.ownWrites.update(d.trace)
+		return pending(calls) == 0
+	})
 	for _, c := range calls {
 		if c.OK {
 			succeeded++
 		}
 	}
 	return succeeded
+}
+
+func pending(calls []*workload.Call) (count int) {
+	for _, c := range calls {
+		if !c.Done {
+			count++
+		}
+	}
+	return count
 }
 
 // commit has a connected group commit some writes, and returns the node that acknowledged the last one, or raft.None.
@@ -122,8 +140,8 @@ func (d *driver) commit(group []raft.NodeID, writes int) raft.NodeID {
 }
 
 func (d *driver) commitWith(group []raft.NodeID, writes int, put func(raft.NodeID) *workload.Call) raft.NodeID {
-	end := d.world.Now() + d.timeouts(patience) + d.bootTime()
-	if d.clients == nil {
+	end := d.world.Now() + d.timeouts(patience) + d.bootTime() + d.ownWrites.delay(writes)
+	if d.clients == nil && d.ownWrites == nil {
 		return d.leaderAmong(group, end-d.world.Now())
 	}
 	for try := 0; d.world.Now() < end && !d.over && len(group) > 0; try++ {
@@ -154,7 +172,7 @@ func (d *driver) startWrites(leader raft.NodeID, writes int) (calls []*workload.
 	for range writes {
 		calls = append(calls, d.put(leader))
 	}
-	d.until(d.heartbeats(1), func() bool { return d.trace.nodes[leader].led.index > base.index })
+	d.until(d.heartbeats(1)+d.ownWrites.delay(1), func() bool { return d.trace.nodes[leader].led.index > base.index })
 	return calls, base
 }
 
@@ -169,13 +187,19 @@ type divergence struct {
 }
 
 // diverge isolates the leader with some writes, and has the other nodes commit others. It returns nil if that fails.
-func (d *driver) diverge(old raft.NodeID, committed int) *divergence {
+// The old leader's clock crawls, so that it still leads, and its clients and requests are still waiting.
+func diverge(d *driver, old raft.NodeID, committed int, steps ...func(*driver, *divergence)) *divergence {
 	if old == raft.None {
 		return nil
 	}
 	v := &divergence{old: old, rest: d.others(old)}
 	d.split(v.rest)
 	v.calls, v.base = d.startWrites(old, staleWrites)
+	d.wait(d.moment())
+	for _, step := range steps {
+		step(d, v)
+	}
+	crawl(d, old)
 	v.leader = d.commit(v.rest, committed)
 	if v.leader == raft.None || !d.followed(v.leader, v.rest) {
 		d.missed("no leader took over from the isolated one")
@@ -184,33 +208,71 @@ func (d *driver) diverge(old raft.NodeID, committed int) *divergence {
 	return v
 }
 
-// listen waits until isolated nodes have campaigned, which shows their terms and logs. It returns how many did. A node
-// whose log is visible anyway counts at once, and one that never campaigns costs a few timeouts.
-func (d *driver) listen(ids []raft.NodeID) int { return d.listenFor(ids, d.timeouts(3)) }
-
-func (d *driver) listenAfterBoot(ids []raft.NodeID) int {
-	return d.listenFor(ids, d.timeouts(3)+d.bootTime())
+// lengthen gets all the writes into the old leader's log. A leader that serves one client at a time takes the next
+// write only when it gives up on the previous one.
+func lengthen(d *driver, v *divergence) {
+	long := func() bool { return d.trace.nodes[v.old].led.index >= v.base.index+staleWrites }
+	if d.until(d.heartbeats(1)+d.ownWrites.delay(staleWrites), long) {
+		return
+	}
+	for i := 0; i < staleWrites && pending(v.calls) > 0 && d.clients != nil && !long(); i++ {
+		expire(d, v.old)
+		d.until(d.heartbeats(1), long)
+	}
 }
 
-func (d *driver) listenFor(ids []raft.NodeID, limit time.Duration) int {
-	return len(d.showLogs(ids, limit))
+// outgrow has a leader commit a write without one node, and reports whether it did. That node's clock is left alone.
+func outgrow(d *driver, leader, behind raft.NodeID) bool {
+	group := without(d.voters(), behind)
+	d.split(group)
+	pace(d, evenClock, group...)
+	return d.finish(d.timeouts(2), d.put(leader)) > 0 && d.followed(leader, group) && d.leader() == leader
+}
+
+// stop takes a node out by the strongest fault that is allowed, and returns a function that brings it back.
+func stop(d *driver, id raft.NodeID) (undo func()) {
+	switch {
+	case d.allows(subject.FaultCrash):
+		d.crash(id)
+		return func() { d.restart(id) }
+	case d.allows(subject.FaultPause):
+		d.pause(id)
+		return func() { d.resume(id) }
+	}
+	d.split(without(d.voters(), id))
+	return d.endFaults
+}
+
+// listen waits until isolated nodes have campaigned, which shows their terms and logs. It returns how many did. A node
+// whose log is visible anyway counts at once, and one that never campaigns costs a few timeouts.
+func (d *driver) listen(ids []raft.NodeID) int { return len(d.showLogs(ids, d.timeouts(3))) }
+
+func (d *driver) listenAfterBoot(ids []raft.NodeID) int {
+	return len(d.showLogs(ids, d.timeouts(3)+d.bootTime()))
 }
 
 // showLogs waits for the nodes to campaign, and returns those whose logs have become visible.
-func (d *driver) showLogs(ids []raft.NodeID, limit time.Duration) []raft.NodeID {
-	silent := slices.Clone(ids)
+func (d *driver) showLogs(ids []raft.NodeID, limit time.Duration) (shown []raft.NodeID) {
+	from, silent := d.trace.mark(), slices.Clone(ids)
 	if len(silent) > 0 {
-		d.await(d.trace.mark(), limit, func(e *event) bool {
+		d.await(from, limit, func(e *event) bool {
 			if e.campaigns(e.From) {
 				silent = without(silent, e.From)
 			}
 			return len(silent) == 0
 		})
 	}
-	shows := func(id raft.NodeID) bool { return d.watch.Node(id).Up && d.watch.Node(id).Shows() == subject.ShowsAll }
-	return slices.DeleteFunc(slices.Clone(ids), func(id raft.NodeID) bool {
-		return slices.Contains(silent, id) && !shows(id)
-	})
+	for _, id := range ids {
+		request := d.trace.logShown(from, id)
+		if request != nil && request.Kind == wire.PreVote && !d.over && d.group == nil {
+			d.watch.CheckFreshPreVote(request.Message)
+			d.wait(0)
+		}
+		if request != nil || d.watch.Node(id).Up && d.watch.Node(id).Shows() == subject.ShowsAll {
+			shown = append(shown, id)
+		}
+	}
+	return shown
 }
 
 // recover ends all faults, requires the cluster to work again, and reads every key at the leader.
@@ -220,23 +282,29 @@ func (d *driver) recover() {
 		return
 	}
 	d.over = !d.CheckProgress()
+	readKeys(d)
+}
+
+// readKeys reads every key at the leader, and reports whether the leader answered.
+func readKeys(d *driver) bool {
 	if d.over || d.clients == nil || !d.checksReads() {
-		return
+		return false
 	}
 	keys := d.clients.UsedKeys()
 	for batch := range slices.Chunk(keys[:min(len(keys), maxKeys)], readers) {
 		leader := d.watch.Leader()
 		if leader == raft.None || d.over {
-			return
+			return false
 		}
 		var calls []*workload.Call
 		for _, key := range batch {
 			calls = append(calls, d.clients.Get(leader, key, d.timeouts(2)))
 		}
 		if d.finish(d.timeouts(2), calls...) == 0 {
-			return
+			return false
 		}
 	}
+	return true
 }
 
 // fill makes some writes, and reports whether the leader kept serving them.

@@ -1,7 +1,6 @@
 package provoke
 
 import (
-	"reflect"
 	"slices"
 	"time"
 
@@ -9,7 +8,6 @@ import (
 	"raftsim/internal/wire"
 	"raftsim/internal/wire/check"
 	"raftsim/raft"
-	"raftsim/scenarios/subject"
 	"raftsim/sim"
 )
 
@@ -19,8 +17,8 @@ type event struct {
 	at        time.Duration
 	delivered bool
 	place     mark
-	// acked is the receiver's latest acknowledgement before a delivery.
-	acked position
+	// node is the state of the receiver before a delivery, or of the sender before it sent the message.
+	node tracedNode
 }
 
 // mark is a position in the trace.
@@ -29,12 +27,19 @@ type mark int
 // position is an index in the log of a term's leader.
 type position struct{ term, index int64 }
 
+// simulation is the part of a [sim.World] that a trace consults.
+type simulation interface {
+	Now() time.Duration
+	Boots(raft.NodeID) uint32
+}
+
 // trace records the messages between nodes, from the wire or else from what the messages say about themselves.
 type trace struct {
-	world  *sim.World
-	watch  *observe.Watch
+	world  simulation
 	events []*event
 	nodes  [sim.MaxNodes + 1]tracedNode
+	clocks [sim.MaxNodes + 1]localClock
+	habits habits
 	// paired is set once a reply has named its request.
 	paired bool
 	// converted holds the messages of packets that are not decoded from the wire.
@@ -44,15 +49,8 @@ type trace struct {
 	groups func(name string) bool
 }
 
-type tracedNode struct {
-	// term is the highest term that the node has shown, acked its latest acknowledgement, and led the highest index that
-	// it has sent in its latest term as a leader.
-	term       int64
-	acked, led position
-}
-
 func attach(world *sim.World, watch *observe.Watch) *trace {
-	t := &trace{world: world, watch: watch, converted: map[packetKey][]*wire.Message{}}
+	t := &trace{world: world, converted: map[packetKey][]*wire.Message{}}
 	onWire, mirror := watch.OnWire, watch.Mirror
 	t.detach = func() { watch.OnWire, watch.Mirror = onWire, mirror }
 	if _, decoded := watch.Wire(1); !decoded {
@@ -71,21 +69,18 @@ func attach(world *sim.World, watch *observe.Watch) *trace {
 func (t *trace) mark() mark { return mark(len(t.events)) }
 
 func (t *trace) add(m *wire.Message, delivered bool) {
-	t.events = append(t.events, &event{m, t.world.Now(), delivered, t.mark(), t.nodes[m.To].acked})
+	id := m.From
 	if delivered {
+		id = m.To
+	}
+	n := t.refresh(id)
+	t.events = append(t.events, &event{m, t.world.Now(), delivered, t.mark(), *n})
+	if delivered {
+		n.receive(m)
 		return
 	}
-	n := &t.nodes[m.From]
 	t.paired = t.paired || m.Request != nil
-	if term, ok := check.SenderTerm(m); ok {
-		n.term = max(n.term, term)
-	}
-	if index := check.Acknowledged(m); index > 0 {
-		n.acked = later(n.acked, position{requestTerm(m), index})
-	}
-	if m.Kind == wire.Append && m.Has.All(wire.HasIndex) {
-		n.led = later(n.led, position{m.Term, m.End()})
-	}
+	n.send(m)
 }
 
 func later(a, b position) position {
@@ -115,11 +110,40 @@ func (t *trace) since(from mark, match func(*event) bool) (events []*event) {
 
 func (t *trace) count(from mark, match func(*event) bool) int { return len(t.since(from, match)) }
 
+// first returns the first matching event from a mark on, or nil.
+func (t *trace) first(from mark, match func(*event) bool) *event {
+	if i := slices.IndexFunc(t.events[from:], match); i >= 0 {
+		return t.events[int(from)+i]
+	}
+	return nil
+}
+
+// reply returns the event in which a delivered request was answered, or nil. If replies do not name their requests,
+// that is the next reply of its kind.
+func (t *trace) reply(request *event) *event {
+	return t.first(request.place, func(e *event) bool {
+		if t.paired {
+			return !e.delivered && e.Request == request.Message
+		}
+		return e.sentBy(request.To, request.Kind+1) && e.To == request.From
+	})
+}
+
 // handled reports whether a delivered request is known to have reached Raft's code. An RPC layer drops a request whose
 // caller has given up. One-way messages are always handled.
 func (t *trace) handled(request *event) bool {
-	answers := func(e *event) bool { return !e.delivered && e.Request == request.Message }
-	return request.delivered && (!t.paired || slices.ContainsFunc(t.events[request.place:], answers))
+	return request.delivered && (!t.paired || t.reply(request) != nil)
+}
+
+// sentSoFar selects the matching messages that were sent from a mark until now.
+func (t *trace) sentSoFar(from mark, match selector) selector {
+	sent := map[*wire.Message]bool{}
+	for _, e := range t.events[from:] {
+		if !e.delivered && match(e.Message) {
+			sent[e.Message] = true
+		}
+	}
+	return func(m *wire.Message) bool { return sent[m] }
 }
 
 // sentBy and deliveredTo report whether the event is such a message of a node.
@@ -156,89 +180,3 @@ func (e *event) grants() bool { return e.Kind == wire.VoteReply && e.OK }
 
 // acknowledges returns the index that the event acknowledges, or 0.
 func (e *event) acknowledges() int64 { return check.Acknowledged(e.Message) }
-
-// messagesIn returns Raft's messages in a packet. They are the values that the trace has recorded for it.
-func (t *trace) messagesIn(from, to raft.NodeID, packet sim.Message) []*wire.Message {
-	if carrier, ok := packet.(wire.GroupCarrier); ok && t.groups != nil {
-		return slices.DeleteFunc(slices.Clone(carrier.GroupMessages()), func(m *wire.Message) bool {
-			return !t.groups(m.Group)
-		})
-	}
-	if decoded, ok := packet.(interface{ WireMessages() []*wire.Message }); ok && len(decoded.WireMessages()) > 0 {
-		return decoded.WireMessages()
-	}
-	if key, ok := keyOf(to, packet); ok && t.converted[key] != nil {
-		return t.converted[key]
-	}
-	return convert(from, to, packet)
-}
-
-func convert(from, to raft.NodeID, packet sim.Message) []*wire.Message {
-	m, ok := wire.Convert(subject.MeaningOf(packet), false)
-	if !ok {
-		return nil
-	}
-	m.From, m.To = from, to
-	return []*wire.Message{&m}
-}
-
-// packetKey identifies a packet in flight.
-type packetKey struct {
-	to     raft.NodeID
-	packet sim.Message
-}
-
-// keyOf reports false for a packet that has no identity.
-func keyOf(to raft.NodeID, packet sim.Message) (packetKey, bool) {
-	return packetKey{to, packet}, reflect.TypeOf(packet).Kind() == reflect.Pointer
-}
-
-// converter feeds a trace with the messages of nodes that identify their RPCs. It implements [observe.Mirror], and
-// passes everything on to next, which may be nil.
-type converter struct {
-	trace *trace
-	next  observe.Mirror
-}
-
-func (c converter) add(from, to raft.NodeID, packet sim.Message, delivered bool) {
-	for _, m := range c.trace.messagesIn(from, to, packet) {
-		if max(from, to) <= sim.MaxNodes {
-			c.trace.add(m, delivered)
-		}
-	}
-}
-
-func (c converter) Sent(from, to raft.NodeID, m sim.Message) {
-	if key, ok := keyOf(to, m); ok {
-		c.trace.converted[key] = convert(from, to, m) // packets are reused
-	}
-	c.add(from, to, m, false)
-	if c.next != nil {
-		c.next.Sent(from, to, m)
-	}
-}
-
-func (c converter) Received(to, from raft.NodeID, m sim.Message) {
-	c.add(from, to, m, true)
-	if c.next != nil {
-		c.next.Received(to, from, m)
-	}
-}
-
-func (c converter) Stopped(id raft.NodeID) {
-	if c.next != nil {
-		c.next.Stopped(id)
-	}
-}
-
-func (c converter) Erased(id raft.NodeID) {
-	if c.next != nil {
-		c.next.Erased(id)
-	}
-}
-
-func (c converter) MembersChanging() {
-	if c.next != nil {
-		c.next.MembersChanging()
-	}
-}

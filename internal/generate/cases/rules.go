@@ -43,8 +43,12 @@ func (w *writer) rule(r *rule.Rule) {
 			w.nodes = min(w.nodes, most)
 		}
 	}
-	if r.Name == rule.Snapshots && w.under.Has(subject.Snapshots) && !w.caps.Has(capability.OwnFeatures) {
+	compacts := r.Name == rule.Snapshots || r.Name == rule.UpToDate
+	if compacts && w.under.Has(subject.Snapshots) && !w.caps.Has(capability.OwnFeatures) {
 		w.options = ", snapshot_every: 8"
+	}
+	if r.Name == rule.OwnTermCommits && w.caps.Has(capability.Internals) {
+		w.options = ", max_entries: 1" // so that the earlier entry is acknowledged without the leader's no-op
 	}
 	w.clients, w.keys, w.end = 0, ruleKeys, w.start
 	if r.Name == rule.CrashRecovery {

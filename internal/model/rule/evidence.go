@@ -1,6 +1,7 @@
 package rule
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -37,6 +38,8 @@ type Evidence struct {
 	Checkable bool
 	// Reason says why there was no situation. Remedy, which may be empty, says what to change.
 	Reason, Remedy string
+	// Warning describes a departure from the paper that mature libraries share. The rule then does not count as held.
+	Warning string
 }
 
 // Saw adds to the count of a situation.
@@ -87,7 +90,8 @@ func (e *Evidence) NeedsMoreSeeds() bool {
 	if len(e.Required) == 0 {
 		return e.Checkable && e.Total() == 0
 	}
-	return e.Checkable && slices.ContainsFunc(e.Missing(), func(r Requirement) bool { return !r.Futile })
+	possible := func(r Requirement) bool { return !r.Futile }
+	return e.Checkable && e.Warning == "" && slices.ContainsFunc(e.Missing(), possible)
 }
 
 // Add merges the evidence of another run.
@@ -102,6 +106,7 @@ func (e *Evidence) Add(other *Evidence) {
 		}
 		own.Moot = own.Moot || r.Moot
 	}
+	e.Warning = cmp.Or(e.Warning, other.Warning)
 	e.Checkable = e.Checkable || other.Checkable
 	if e.Reason == "" {
 		e.Reason, e.Remedy = other.Reason, other.Remedy
@@ -127,7 +132,7 @@ const (
 // Outcome returns [Held], [Partly], [NotProvoked] or [NotCheckable].
 func (e *Evidence) Outcome() string {
 	switch {
-	case e.Total() > 0 && len(e.Missing()) > 0:
+	case e.Total() > 0 && (len(e.Missing()) > 0 || e.Warning != ""):
 		return Partly
 	case e.Total() > 0:
 		return Held
@@ -140,6 +145,9 @@ func (e *Evidence) Outcome() string {
 // String says how many of the required situations occurred and why the others did not, or why there was none.
 func (e *Evidence) String() string {
 	met, required := e.Progress()
+	if e.Warning != "" {
+		return "warning: " + e.Warning
+	}
 	if e.Total() == 0 || required == 0 {
 		return e.Counts()
 	}

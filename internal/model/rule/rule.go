@@ -132,6 +132,16 @@ func Broken(check, code string, tested *Rule) *Rule {
 	return nil
 }
 
+// BrokenBy is like [Broken], but also consults the fields of the failure. A leader that has led on into a later term
+// without an election has not been deposed, although it shows as a leader without a majority.
+func BrokenBy(check, code string, f *failure.Fields, tested *Rule) *Rule {
+	kind := failure.Lookup(check, code)
+	if (kind == failure.MinorityLeader || kind == failure.TwoLeaders) && f.OtherTerm != 0 {
+		return Named(HigherTerm)
+	}
+	return Broken(check, code, tested)
+}
+
 func find(match func(Rule) bool) *Rule {
 	all := All()
 	if i := slices.IndexFunc(all, match); i >= 0 {

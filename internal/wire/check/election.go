@@ -70,7 +70,7 @@ func (c *Checker) checkLeader(n *node, t *term) bool {
 		t.disputed = true
 		events := slices.Concat([]uint64{t.elected}, c.election(t, t.leader), c.election(t, n.id))
 		c.report(failure.TwoLeaders, failure.Fields{
-			Node: t.leader, Peer: n.id, Term: raft.Term(t.number), Events: events,
+			Node: t.leader, Peer: n.id, Term: raft.Term(t.number), OtherTerm: n.ledOnFrom(t), Events: events,
 		}, t.leader, n.id)
 		return false
 	}
@@ -82,6 +82,9 @@ func (c *Checker) checkLeader(n *node, t *term) bool {
 		}
 	}
 	c.checkMajority(t)
+	if n.campaigned == t.number {
+		n.won = t.number
+	}
 	c.checkVote(n, t, n.id, true)
 	c.checkElectedWithCommitted(t)
 	return true
@@ -102,8 +105,18 @@ func (c *Checker) checkMajority(t *term) {
 		c.report(failure.MinorityLeader, failure.Fields{
 			Node: t.leader, Term: raft.Term(t.number), Voters: voters, Group: group,
 			Count: uint64(len(group)), Limit: uint64(len(voters)), Events: c.election(t, t.leader),
+			OtherTerm: c.node(t.leader).ledOnFrom(t),
 		})
 	}
+}
+
+// ledOnFrom returns the earlier term that a node has led, if it has not campaigned since and now leads t. Otherwise it
+// returns 0.
+func (n *node) ledOnFrom(t *term) raft.Term {
+	if n.campaigned < t.number && n.campaigned == n.won {
+		return raft.Term(n.won)
+	}
+	return 0
 }
 
 // election returns the events in which a candidate asked for votes and in which its supporters granted them.

@@ -33,6 +33,8 @@ type node struct {
 	restarted  uint64
 	// campaigned and led are the highest terms in which the node asked for votes and acted as leader.
 	campaigned, led int64
+	// won is the latest term in which it did both.
+	won int64
 	// firstLed is the term of its first message as a leader.
 	firstLed int64
 

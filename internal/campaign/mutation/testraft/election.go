@@ -19,9 +19,14 @@ type voteReply struct {
 }
 
 func (n *node) resetTimer() {
-	timeout := n.electionMin + rand.N(n.electionMax-n.electionMin+1)
-	n.deadline = time.Now().Add(timeout)
-	n.timer.Reset(timeout)
+	switch {
+	case fixedTimeout.on:
+		n.timeout = n.electionMin
+	case n.timeout == 0 || !timeoutDrawnOnce.on:
+		n.timeout = n.electionMin + rand.N(n.electionMax-n.electionMin+1)
+	}
+	n.deadline = time.Now().Add(n.timeout)
+	n.timer.Reset(n.timeout)
 }
 
 // onTimeout takes the lock itself.
@@ -32,7 +37,7 @@ func (n *node) onTimeout() {
 		return
 	}
 	n.resetTimer()
-	if n.role == candidate && noSecondElection.on {
+	if n.role == candidate && noSecondElection.on || noFailover.on && !n.leaderSeen.IsZero() {
 		return
 	}
 	if preVote.on && len(n.peers) > 0 {
@@ -75,10 +80,13 @@ func (n *node) onPreVote(request voteRequest) voteReply {
 
 func (n *node) campaign() {
 	n.role, n.term, n.votedFor = candidate, n.term+1, n.id
-	if ownVoteForgotten.on {
+	if ownVoteForgotten.on || ownVoteNotSaved.on {
 		n.votedFor = ""
 	}
 	n.saveTerm()
+	if ownVoteNotSaved.on {
+		n.votedFor = n.id
+	}
 	log.Printf("campaigning in term %d", n.term)
 	n.votes, n.answered = 1, map[string]bool{}
 	n.countVotes()
@@ -90,17 +98,29 @@ func (n *node) campaign() {
 					send(n, peer, votePath, request, func(reply voteReply) { n.onVoteReply(peer, request, reply) })
 				}
 			}
+			if askOnce.on {
+				return
+			}
 			n.sleep(2 * n.heartbeat)
 		}
 	})
 }
 
 func (n *node) onVote(request voteRequest) voteReply {
+	if stickyLeader.on && n.role == follower && time.Since(n.leaderSeen) < n.electionMin {
+		return voteReply{Term: n.term}
+	}
+	if refusalResets.on {
+		n.resetTimer()
+	}
 	if leaderKeepsRole.on && n.role == leader && request.Term > n.term {
 		n.adoptTerm(request.Term)
 	}
 	n.observeTerm(request.Term)
 	if request.Term < n.term && !staleVoteGranted.on {
+		return voteReply{Term: n.term}
+	}
+	if onlyFollowersVote.on && n.role != follower {
 		return voteReply{Term: n.term}
 	}
 	if n.votedFor != "" && n.votedFor != request.CandidateID || !n.upToDate(request) {
@@ -116,7 +136,7 @@ func (n *node) onVote(request voteRequest) voteReply {
 func (n *node) upToDate(request voteRequest) bool {
 	index, term := n.log.lastIndex(), n.log.lastTerm()
 	switch {
-	case noLogComparison.on:
+	case noLogComparison.on, lastTermCompacted.on && len(n.log.Entries) == 0:
 		return true
 	case lengthBeforeTerm.on:
 		return request.LastLogIndex > index || request.LastLogIndex == index && request.LastLogTerm >= term
@@ -130,14 +150,15 @@ func (n *node) onVoteReply(peer string, request voteRequest, reply voteReply) {
 	if !reply.VoteGranted && !voteReplyTermIgnored.on {
 		n.observeTerm(reply.Term)
 	}
-	if n.role != candidate || request.Term != n.term && !oldVoteCounted.on {
+	counts := n.role == candidate && (request.Term == n.term || oldVoteCounted.on)
+	if !counts && (n.role != follower || !followerCountsVotes.on) {
 		return
 	}
 	if n.answered[peer] && !voteCountedTwice.on {
 		return
 	}
 	n.answered[peer] = true
-	if reply.VoteGranted {
+	if reply.VoteGranted || refusalCounted.on {
 		n.votes++
 	}
 	if len(n.answered) == len(n.peers) || !allVotesAwaited.on {

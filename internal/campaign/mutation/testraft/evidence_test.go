@@ -70,7 +70,8 @@ func TestRuleDoesNotHoldOnceItsChecksHaveEnded(t *testing.T) {
 	f, err := scenarios.Load("rules/" + rule.PreviousEntry)
 	require.NoError(t, err)
 	r := f.Run(1, scenarios.Options{Subject: under, Continue: script.Properties()})
-	require.Equal(t, "its checks ended at the failure log-matching/accepted-without-previous", r.Rules[0].String())
+	require.Equal(t, "not tested: log-matching/accepted-without-previous failed first and disabled this check",
+		r.Rules[0].String())
 }
 
 func TestLeaderReadsCannotBeCheckedWithoutRoles(t *testing.T) {
@@ -97,7 +98,7 @@ func TestEarlyAnswersAndCommitsMaskNoRule(t *testing.T) {
 	}
 
 	r, _ := failuresOf(t, file, rule.PowerFailure, "answer-before-commit")
-	require.Equal(t, "3 logs shown after the outage", r.Rules[0].String(), "the writes cannot be checked")
+	require.Equal(t, rule.Held, r.Rules[0].Outcome(), "the logs are checked, although the writes cannot be")
 
 	r, _ = failuresOf(t, file, rule.OwnTermCommits, "commit-without-majority,commit-old-term")
 	require.NotEqual(t, rule.Held, r.Rules[0].Outcome(), "the first bug hides the second")

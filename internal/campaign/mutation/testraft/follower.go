@@ -40,8 +40,9 @@ func (n *node) onAppend(request appendRequest) appendReply {
 	if !n.matches(request.PrevLogIndex, request.PrevLogTerm) {
 		return appendReply{Term: n.term, ConflictIndex: n.conflictIndex(request.PrevLogIndex), mismatch: true}
 	}
+	replaces := len(request.Entries) > 0 && request.PrevLogIndex < n.log.lastIndex()
 	changed := n.merge(request.PrevLogIndex, request.Entries)
-	if changed && !entriesNotSaved.on {
+	if changed && !entriesNotSaved.on && (!replaces || !truncationNotSaved.on) {
 		n.saveLog()
 	}
 	checked := request.PrevLogIndex + len(request.Entries)
@@ -55,6 +56,9 @@ func (n *node) onAppend(request appendRequest) appendReply {
 // follow accepts the sender of a request as the leader of term.
 func (n *node) follow(term int) {
 	n.observeTerm(term)
+	if stepBackClearsVote.on && n.role == candidate {
+		n.votedFor = ""
+	}
 	n.stepDown()
 	n.leaderSeen = time.Now()
 	if voteCleared.on && n.votedFor != "" {
@@ -95,6 +99,9 @@ func (n *node) merge(prev int, entries []entry) (changed bool) {
 		if index <= n.log.Snapshot.Index {
 			continue
 		}
+		if suffixKept.on && index <= n.log.lastIndex() && n.log.term(index) != e.Term {
+			n.log.Entries[index-n.log.Snapshot.Index-1], changed = e, true
+		}
 		if n.log.term(index) != e.Term && !conflictKept.on {
 			n.log.truncate(index - 1)
 		}
@@ -102,7 +109,7 @@ func (n *node) merge(prev int, entries []entry) (changed bool) {
 			n.log.Entries, changed = append(n.log.Entries, e), true
 		}
 	}
-	if lateAppendTruncates.on {
+	if lateAppendTruncates.on || heartbeatTruncates.on && len(entries) == 0 {
 		changed = n.log.truncate(prev+len(entries)) || changed
 	}
 	return changed

@@ -9,12 +9,17 @@ import (
 type progress struct {
 	next, match int
 	probing     bool // after a rejection, appends carry no entries until the follower accepts one
+	busy        bool // a request is unanswered
 	heard       time.Time
 }
 
 func (n *node) becomeLeader() {
 	log.Printf("leader of term %d", n.term)
 	n.role = leader
+	if winnerClearsVote.on {
+		n.votedFor = ""
+		n.saveTerm()
+	}
 	for _, peer := range n.peers {
 		p := &progress{next: n.log.lastIndex() + 1, heard: time.Now()}
 		if old := n.progress[peer]; old != nil && matchNotReset.on {
@@ -36,8 +41,11 @@ func (n *node) sendHeartbeats(term int) {
 	if leading() {
 		n.broadcast()
 	}
-	for leading() {
+	for beat := 1; leading(); beat++ {
 		n.sleep(n.heartbeat)
+		if ownEntries.on && beat%5 == 0 && leading() {
+			n.appendCommand(command{Op: "noop"})
+		}
 		if (checkQuorum.on || stepDownClearsVote.on) && leading() && !n.majorityAnswers() {
 			n.stepDown()
 			if stepDownClearsVote.on {
@@ -83,6 +91,10 @@ func (n *node) replicate(peer string) { n.replicateIn(n.term, peer) }
 
 func (n *node) replicateIn(term int, peer string) {
 	p := n.progress[peer]
+	if p.busy && oneInFlight.on {
+		return
+	}
+	p.busy = true
 	prev := min(p.next-1, n.log.lastIndex())
 	if prev < n.log.Snapshot.Index {
 		n.sendSnapshot(peer)
@@ -95,7 +107,10 @@ func (n *node) replicateIn(term int, peer string) {
 	if !p.probing {
 		request.Entries = append(request.Entries, n.log.after(prev)...)
 	}
-	send(n, peer, appendPath, request, func(reply appendReply) { n.onAppendReply(peer, request, reply) })
+	if oneEntry.on {
+		request.Entries = request.Entries[:min(1, len(request.Entries))]
+	}
+	sendTo(n, p, peer, appendPath, request, func(reply appendReply) { n.onAppendReply(peer, request, reply) })
 }
 
 func (n *node) onAppendReply(peer string, request appendRequest, reply appendReply) {
@@ -109,7 +124,7 @@ func (n *node) onAppendReply(peer string, request appendRequest, reply appendRep
 	p.heard = time.Now()
 	if reply.Success {
 		end := request.PrevLogIndex + len(request.Entries)
-		if lateReplyMovesMatch.on && len(request.Entries) > 0 {
+		if lateReplyMovesMatch.on && len(request.Entries) > 0 || heartbeatMovesMatch.on && len(request.Entries) == 0 {
 			end = n.log.lastIndex()
 		}
 		n.acknowledge(peer, end)
@@ -131,7 +146,8 @@ func (n *node) acknowledge(peer string, index int) {
 	p := n.progress[peer]
 	p.match, p.next = max(p.match, index), max(p.next, index+1)
 	n.advanceCommit()
-	if p.probing && p.next == index+1 {
+	more := (oneEntry.on || oneInFlight.on) && !onHeartbeat.on && index < n.log.lastIndex()
+	if (p.probing || more) && p.next == index+1 && n.role == leader {
 		p.probing = false
 		n.replicate(peer)
 	}
@@ -154,4 +170,18 @@ func (n *node) advanceCommit() {
 			return
 		}
 	}
+}
+
+// sendTo is like send, and records when the follower's request has ended, with or without a reply.
+func sendTo[Reply any](n *node, p *progress, peer, path string, request any, handle func(Reply)) {
+	go func() {
+		var reply Reply
+		err := post(n.client, "http://"+peer+path, request, &reply)
+		n.mu.Lock()
+		defer n.mu.Unlock()
+		p.busy = false
+		if err == nil {
+			handle(reply)
+		}
+	}()
 }

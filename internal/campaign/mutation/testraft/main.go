@@ -48,6 +48,7 @@ func main() {
 	peers := flag.String("peers", "", "addresses of the other nodes, separated by commas")
 	bugNames := flag.String("bug", os.Getenv("BUG"), "bugs to switch on, separated by commas (default $BUG)")
 	quirkNames := flag.String("quirk", os.Getenv("QUIRK"), "correct variations to switch on (default $QUIRK)")
+	optionNames := flag.String("option", "", "options to switch on, separated by commas:\n"+options.String())
 	listBugs := flag.Bool("bugs", false, "list the bugs and exit")
 	listQuirks := flag.Bool("quirks", false, "list the correct variations and exit")
 	flag.Parse()
@@ -67,6 +68,9 @@ func main() {
 	}
 	if err := quirks.enable(split(*quirkNames)); err != nil {
 		log.Fatalf("%v; -quirks lists the names", err)
+	}
+	if err := options.enable(split(*optionNames)); err != nil {
+		log.Fatalf("%v; -help lists the names", err)
 	}
 	c.peers = split(*peers)
 	n, err := start(c)

@@ -21,6 +21,8 @@ type node struct {
 	config
 	client *http.Client
 	mu     sync.Mutex
+	// turn is held by the client that is being served, if they are served one at a time.
+	turn sync.Mutex
 
 	// Persistent state.
 	term     int
@@ -32,7 +34,8 @@ type node struct {
 	data       map[string]string
 	waiters    map[int][]waiter // by log index
 	timer      *time.Timer
-	deadline   time.Time // of the election timer
+	deadline   time.Time     // of the election timer
+	timeout    time.Duration // the latest that was drawn
 	leaderSeen time.Time
 
 	votes    int             // granted in the current election
@@ -42,9 +45,13 @@ type node struct {
 
 // start recovers a node from its directory and starts its election timer.
 func start(c config) (*node, error) {
+	transport := &http.Transport{MaxIdleConnsPerHost: 4, DisableKeepAlives: dialPerCall.on}
+	if shortDeadlines.on {
+		c.rpcTimeout = c.electionMin
+	}
 	n := &node{
 		config:   c,
-		client:   &http.Client{Timeout: c.rpcTimeout, Transport: &http.Transport{MaxIdleConnsPerHost: 4}},
+		client:   &http.Client{Timeout: c.rpcTimeout, Transport: transport},
 		waiters:  map[int][]waiter{},
 		progress: map[string]*progress{},
 	}
@@ -88,6 +95,9 @@ func (n *node) stepDown() {
 	if n.role == leader {
 		log.Printf("stepping down in term %d", n.term)
 		n.resetTimer()
+	}
+	if n.role == leader && failOnStepDown.on {
+		n.dismissClients()
 	}
 	n.role = follower
 }

@@ -36,7 +36,7 @@ func (n *node) sendSnapshot(peer string) {
 	request := snapshotRequest{
 		Term: n.term, LeaderID: n.id, LastIncludedIndex: s.Index, LastIncludedTerm: s.Term, Data: s.Data,
 	}
-	send(n, peer, snapshotPath, request, func(reply snapshotReply) {
+	sendTo(n, n.progress[peer], peer, snapshotPath, request, func(reply snapshotReply) {
 		n.observeTerm(reply.Term)
 		if n.role == leader && n.term == request.Term {
 			n.progress[peer].heard = time.Now()

@@ -19,6 +19,8 @@ var (
 	stored    = result{http.StatusOK, "ok"}
 )
 
+const pollInterval = 50 * time.Millisecond
+
 // waiter is a client request whose entry was appended in term.
 type waiter struct {
 	term    int
@@ -41,15 +43,29 @@ func (n *node) get(w http.ResponseWriter, r *http.Request) {
 }
 
 func (n *node) execute(w http.ResponseWriter, r *http.Request, c command) {
-	done := make(chan result, 1)
+	if serialClients.on {
+		n.turn.Lock()
+		defer n.turn.Unlock()
+	}
+	limit := 10 * n.electionMax
+	if shortDeadlines.on {
+		limit = n.electionMin
+	}
+	done, began := make(chan result, 1), time.Now()
 	n.mu.Lock()
 	n.propose(c, done)
 	n.mu.Unlock()
 	res := timedOut
 	select {
 	case res = <-done:
-	case <-time.After(10 * n.electionMax):
+	case <-time.After(limit):
+		if timeoutSucceeds.on && c.Op == "put" {
+			res = stored
+		}
 	case <-r.Context().Done():
+	}
+	if clientsPoll.on && res != notLeader {
+		time.Sleep(pollInterval - time.Since(began)%pollInterval)
 	}
 	if res == notLeader {
 		res.status = n.refusalStatus
@@ -82,7 +98,19 @@ func (n *node) propose(c command, done chan result) {
 		n.waiters[index] = append(n.waiters[index], waiter{term: n.term, command: c, done: done})
 	}
 	n.advanceCommit()
-	n.broadcast()
+	if !onHeartbeat.on {
+		n.broadcast()
+	}
+}
+
+// dismissClients ends all waits without an outcome.
+func (n *node) dismissClients() {
+	for _, waiters := range n.waiters {
+		for _, w := range waiters {
+			w.done <- timedOut
+		}
+	}
+	clear(n.waiters)
 }
 
 // readOnceHeard reads the node's own state as soon as a majority has replied, whichever requests they answer.

@@ -18,20 +18,27 @@ var bugs, quirks toggles
 
 // Elections.
 var (
-	voteCleared        = bugs.add("vote-cleared", "an append from the leader clears the vote of the current term")
-	stepDownClearsVote = bugs.add("step-down-clears-vote", "a leader that loses its majority clears its vote")
-	ownVoteForgotten   = bugs.add("own-vote-unrecorded", "a candidate does not record its vote for itself")
-	voteNeverCleared   = bugs.add("vote-never-cleared", "the vote is kept when a higher term begins")
-	oldVoteCounted     = bugs.add("old-vote-counted", "a vote from an earlier election counts in the current one")
-	voteCountedTwice   = bugs.add("vote-counted-twice", "each reply to a repeated vote request counts as a vote")
-	halfWins           = bugs.add("half-wins", "half of an even cluster elects a leader")
-	noLogComparison    = bugs.add("no-log-comparison", "a vote is granted without comparing logs")
-	lengthBeforeTerm   = bugs.add("length-before-term", "logs are compared by length first, then by term")
-	onlyTermCompared   = bugs.add("only-terms-compared", "logs are compared by their last term alone")
-	allVotesAwaited    = bugs.add("all-votes-awaited", "a candidate counts its votes only once every node has replied")
-	sameCandidateID    = bugs.add("same-candidate-id", "every candidate sends the same ID")
-	noSecondElection   = bugs.add("no-second-election", "a candidate does not start a new election when it times out")
-	heartbeatNoReset   = bugs.add("heartbeat-no-reset", "an append without entries does not reset the election timer")
+	voteCleared         = bugs.add("vote-cleared", "an append from the leader clears the vote of the current term")
+	stepDownClearsVote  = bugs.add("step-down-clears-vote", "a leader that loses its majority clears its vote")
+	ownVoteForgotten    = bugs.add("own-vote-unrecorded", "a candidate does not record its vote for itself")
+	stepBackClearsVote  = bugs.add("step-back-clears-vote", "a candidate clears its vote when the winner's append arrives")
+	winnerClearsVote    = bugs.add("winner-clears-vote", "a candidate clears its vote as it begins to lead")
+	refusalCounted      = bugs.add("refusal-counted", "a refusal counts as a vote")
+	followerCountsVotes = bugs.add("follower-counts-votes", "a candidate that has seen a higher term still counts its votes")
+	lastTermCompacted   = bugs.add("last-term-compacted", "a voter takes an empty log after a snapshot for no log")
+	fixedTimeout        = bugs.add("fixed-timeout", "every election timeout is the shortest one")
+	noFailover          = bugs.add("no-failover", "a node that has followed a leader never campaigns")
+	voteNeverCleared    = bugs.add("vote-never-cleared", "the vote is kept when a higher term begins")
+	oldVoteCounted      = bugs.add("old-vote-counted", "a vote from an earlier election counts in the current one")
+	voteCountedTwice    = bugs.add("vote-counted-twice", "each reply to a repeated vote request counts as a vote")
+	halfWins            = bugs.add("half-wins", "half of an even cluster elects a leader")
+	noLogComparison     = bugs.add("no-log-comparison", "a vote is granted without comparing logs")
+	lengthBeforeTerm    = bugs.add("length-before-term", "logs are compared by length first, then by term")
+	onlyTermCompared    = bugs.add("only-terms-compared", "logs are compared by their last term alone")
+	allVotesAwaited     = bugs.add("all-votes-awaited", "a candidate counts its votes only once every node has replied")
+	sameCandidateID     = bugs.add("same-candidate-id", "every candidate sends the same ID")
+	noSecondElection    = bugs.add("no-second-election", "a candidate does not start a new election when it times out")
+	heartbeatNoReset    = bugs.add("heartbeat-no-reset", "an append without entries does not reset the election timer")
 )
 
 // Terms.
@@ -50,6 +57,9 @@ var (
 	prevTermUnchecked   = bugs.add("prev-term-unchecked", "the term of the previous entry is not checked")
 	prevIndexUnchecked  = bugs.add("prev-index-unchecked", "an append beyond the end of the log is accepted")
 	lateAppendTruncates = bugs.add("late-append-truncates", "every append deletes the entries after its own")
+	heartbeatTruncates  = bugs.add("heartbeat-truncates", "an append without entries deletes the entries after its place")
+	suffixKept          = bugs.add("suffix-kept", "a conflicting entry is overwritten, and those after it are kept")
+	heartbeatMovesMatch = bugs.add("heartbeat-moves-match", "a heartbeat's reply moves matchIndex to the end of the log")
 	appendDuplicates    = bugs.add("append-duplicates", "a repeated append adds its entries again")
 	conflictKept        = bugs.add("conflict-kept", "an entry that conflicts with the leader's is kept")
 	noBacktracking      = bugs.add("no-backtracking", "nextIndex is not lowered when an append is rejected")
@@ -68,12 +78,14 @@ var (
 
 // Durability.
 var (
-	termNotSaved    = bugs.add("term-not-saved", "the term is not saved")
-	voteNotSaved    = bugs.add("vote-not-saved", "the vote is not saved")
-	entriesNotSaved = bugs.add("entries-not-saved", "a follower does not save the entries that it appends")
-	savedAfterReply = bugs.add("saved-after-reply", "state is saved in the background, after the reply")
-	noFileSync      = bugs.add("no-file-sync", "a file is not synced before it is renamed")
-	noDirSync       = bugs.add("no-dir-sync", "the directory is not synced after a rename")
+	termNotSaved       = bugs.add("term-not-saved", "the term is not saved")
+	voteNotSaved       = bugs.add("vote-not-saved", "the vote is not saved")
+	ownVoteNotSaved    = bugs.add("own-vote-not-saved", "a candidate saves its term, but not its vote for itself")
+	truncationNotSaved = bugs.add("truncation-not-saved", "a follower does not save entries that replace its own")
+	entriesNotSaved    = bugs.add("entries-not-saved", "a follower does not save the entries that it appends")
+	savedAfterReply    = bugs.add("saved-after-reply", "state is saved in the background, after the reply")
+	noFileSync         = bugs.add("no-file-sync", "a file is not synced before it is renamed")
+	noDirSync          = bugs.add("no-dir-sync", "the directory is not synced after a rename")
 )
 
 // Snapshots.
@@ -88,15 +100,36 @@ var (
 	answerBeforeCommit = bugs.add("answer-before-commit", "a write is acknowledged once the leader has appended it")
 	answerByIndex      = bugs.add("answer-by-index", "a request succeeds when any entry is applied at its index")
 	oldReplyConfirms   = bugs.add("old-reply-confirms-read", "any reply that arrives after a read confirms the leadership")
+	timeoutSucceeds    = bugs.add("timeout-succeeds", "a write whose time is up is acknowledged")
 	localRead          = bugs.add("local-read", "a node that believes it is the leader reads its own state")
 )
 
 // Correct variations.
 var (
-	preVote       = quirks.add("prevote", "a node asks for pre-votes before it raises its term")
-	noOp          = quirks.add("noop", "a new leader appends an empty entry")
-	checkQuorum   = quirks.add("checkquorum", "a leader steps down when no majority answers")
-	fastBacktrack = quirks.add("fast-backtracking", "a rejection names the index at which to retry")
+	preVote           = quirks.add("prevote", "a node asks for pre-votes before it raises its term")
+	noOp              = quirks.add("noop", "a new leader appends an empty entry")
+	checkQuorum       = quirks.add("checkquorum", "a leader steps down when no majority answers")
+	fastBacktrack     = quirks.add("fast-backtracking", "a rejection names the index at which to retry")
+	dialPerCall       = quirks.add("dial-per-call", "each request has a connection of its own")
+	oneInFlight       = quirks.add("one-in-flight", "a leader sends a follower nothing while a request is unanswered")
+	oneEntry          = quirks.add("one-entry", "an append carries at most one entry")
+	onHeartbeat       = quirks.add("replicate-on-heartbeat", "new entries wait for the next heartbeat")
+	serialClients     = quirks.add("serial-clients", "a node serves one client at a time")
+	clientsPoll       = quirks.add("clients-poll", "a client's handler looks for its result every 50 ms")
+	shortDeadlines    = quirks.add("short-deadlines", "requests and clients give up after the shortest election timeout")
+	failOnStepDown    = quirks.add("fail-on-step-down", "a deposed leader ends the wait of its clients")
+	askOnce           = quirks.add("ask-once", "a candidate does not repeat its vote requests")
+	onlyFollowersVote = quirks.add("only-followers-vote", "a candidate or a leader refuses every vote in its term")
+	stickyLeader      = quirks.add("sticky-leader", "a follower that has just heard from its leader ignores candidates")
+)
+
+// Options that change what a test can show, so they are not among the variations.
+var (
+	options toggles
+
+	ownEntries       = options.add("own-entries", "a leader appends an entry at every fifth heartbeat")
+	refusalResets    = options.add("refusal-resets-timer", "every vote request restarts the election timer")
+	timeoutDrawnOnce = options.add("timeout-drawn-once", "a node draws its election timeout when it starts")
 )
 
 func (ts *toggles) add(name, description string) *toggle {

@@ -1,0 +1,222 @@
+package main_test
+
+import (
+	"cmp"
+	"flag"
+	"maps"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/generate/cases"
+	"raftsim/internal/hosts/server"
+	"raftsim/internal/model/rule"
+	"raftsim/scenarios"
+	"raftsim/scenarios/subject"
+)
+
+var (
+	matrix      = flag.Bool("matrix", false, "test every bug with every habit, instead of a sample")
+	matrixSeeds = flag.Uint64("matrix-seeds", 1, "number of seeds for each bug and habit")
+)
+
+// revealing gives, for each bug, its rule and the situation that reveals it.
+var revealing = map[string][2]string{
+	"vote-cleared":              {rule.OneVote, "second request(s) after the winner's append"},
+	"step-back-clears-vote":     {rule.OneVote, "request(s) at a candidate that has stepped back"},
+	"own-vote-unrecorded":       {rule.OneVote, "request(s) at a candidate that has stepped back"},
+	"same-candidate-id":         {rule.OneVote, "second request(s) at a voter"},
+	"winner-clears-vote":        {rule.DurableVotes, "request(s) at a restarted winner"},
+	"half-wins":                 {rule.MajorityElects, "campaign(s) one vote short"},
+	"vote-counted-twice":        {rule.MajorityElects, "repeated vote(s)"},
+	"refusal-counted":           {rule.MajorityElects, "refusal(s) that would complete a majority"},
+	"old-vote-counted":          {rule.LateVotes, "vote(s) that arrived in the next election"},
+	"follower-counts-votes":     {rule.LateVotes, "vote(s) that arrived after a higher term"},
+	"no-log-comparison":         {rule.UpToDate, "request(s) with a shorter log"},
+	"only-terms-compared":       {rule.UpToDate, "request(s) with a shorter log"},
+	"length-before-term":        {rule.UpToDate, "request(s) with a longer log of an earlier term"},
+	"last-term-compacted":       {rule.UpToDate, "request(s) with a shorter log at a voter that has just compacted"},
+	"append-reply-term-ignored": {rule.HigherTerm, "leader(s) told by a reply"},
+	"vote-reply-term-ignored":   {rule.HigherTerm, "candidate(s) told by a reply"},
+	"leader-keeps-role":         {rule.HigherTerm, "leader(s) told by a vote request"},
+	"stale-append-accepted":     {rule.EarlierTerm, "outdated append(s) at a voter"},
+	"stale-vote-granted":        {rule.EarlierTerm, "outdated vote request(s) at a node without a vote"},
+	"heartbeat-no-reset":        {rule.Heartbeats, "timeout(s) that a follower let pass"},
+	"no-failover":               {"failover", "leader(s) replaced"},
+	"fixed-timeout":             {"random-timeouts", "comparison(s) of the followers' timeouts"},
+	"prev-index-unchecked":      {rule.PreviousEntry, "append(s) beyond the log"},
+	"prev-term-unchecked":       {rule.PreviousEntry, "append(s) after a conflicting entry"},
+	"conflict-kept":             {rule.PreviousEntry, "log(s) shown after a longer one was replaced"},
+	"suffix-kept":               {rule.PreviousEntry, "log(s) shown after a longer one was replaced"},
+	"late-append-truncates":     {rule.LateAppends, "late append(s) with entries"},
+	"heartbeat-truncates":       {rule.LateAppends, "late append(s) without entries"},
+	"append-duplicates":         {rule.LateAppends, "late append(s) with entries"},
+	"commit-without-majority":   {rule.MajorityCommits, "write(s) one copy short"},
+	"late-reply-moves-match":    {rule.LateReplies, "acknowledgement(s) after the log grew"},
+	"heartbeat-moves-match":     {rule.LateReplies, "heartbeat answer(s) after the log grew"},
+	"match-not-reset":           {rule.LateReplies, "leader(s) with match indexes of an earlier term"},
+	"old-reply-counted":         {rule.LateReplies, "acknowledgement(s) from an earlier term"},
+	"commit-old-term":           {rule.OwnTermCommits, "earlier-term write(s) on a bare majority"},
+	"term-not-saved":            {rule.DurableVotes, "term(s) shown after a restart"},
+	"vote-not-saved":            {rule.DurableVotes, "second request(s) at a restarted voter"},
+	"own-vote-not-saved":        {rule.DurableVotes, "request(s) at a restarted winner"},
+	"entries-not-saved":         {rule.DurableEntries, "log(s) shown after an append and a crash"},
+	"saved-after-reply":         {rule.DurableEntries, "log(s) shown after an append and a crash"},
+	"truncation-not-saved":      {rule.DurableEntries, "log(s) shown after a truncation and a crash"},
+	"no-file-sync":              {rule.PowerFailure, "outage(s) with the logs or the writes checked"},
+	"no-dir-sync":               {rule.PowerFailure, "outage(s) with the logs or the writes checked"},
+	"old-snapshot-installed":    {rule.Snapshots, "late snapshot(s)"},
+	"snapshot-drops-suffix":     {rule.Snapshots, "snapshot(s) below uncommitted entries"},
+	"answer-before-commit":      {rule.AnswerAfterCommit, "write(s) that waited until their leader was replaced"},
+	"answer-by-index":           {rule.AnswerAfterCommit, "write(s) that waited until their leader was replaced"},
+	"timeout-succeeds":          {rule.AnswerAfterCommit, "write(s) that waited out their deadline"},
+	"local-read":                {rule.FreshReads, "read(s) at a deposed leader"},
+}
+
+// disarmed lists, for each bug, the habits with which its code does no harm or is never reached.
+var disarmed = map[string][]string{
+	// A winner's no-op makes its log newer than that of any rival in its term.
+	"winner-clears-vote": {"noop"}, "own-vote-not-saved": {"noop"},
+	"vote-counted-twice": {"ask-once"}, "vote-reply-term-ignored": {"prevote"},
+	"answer-by-index": {"fail-on-step-down"},
+}
+
+// mixtures are combinations of habits that course projects and libraries have.
+var mixtures = []string{
+	"dial-per-call,only-followers-vote,serial-clients,clients-poll,short-deadlines,ask-once",
+	"prevote,noop,checkquorum,sticky-leader,fast-backtracking,one-in-flight,fail-on-step-down",
+	"replicate-on-heartbeat,one-entry,noop,ask-once",
+}
+
+// habits returns no habit, each habit alone, and the mixtures.
+func habits(t *testing.T, file string) []string {
+	list, err := exec.Command(filepath.Join(filepath.Dir(file), "testraft"), "-quirks").Output()
+	require.NoError(t, err)
+	return slices.Concat([]string{""}, regexp.MustCompile(`(?m)^\S+`).FindAllString(string(list), -1), mixtures)
+}
+
+func runRule(t *testing.T, under *subject.Subject, name string, seed uint64) scenarios.Result {
+	f, err := scenarios.LoadFor(under, cases.RuleGroup+"/"+name)
+	require.NoError(t, err)
+	r := f.Run(seed, scenarios.Options{Subject: under})
+	require.NotEqual(t, scenarios.Error, r.Verdict, r.Line())
+	return r
+}
+
+// A run in which a bug survives must not count the situation that reveals it, nor report its rule as held. The sample
+// has a few bugs with one habit each. `make situations` runs them all.
+func TestCountedSituationRevealsItsBug(t *testing.T) {
+	file := buildServer(t)
+	all := habits(t, file)
+	for i, bug := range slices.Sorted(maps.Keys(revealing)) {
+		name, situation := revealing[bug][0], revealing[bug][1]
+		for j, habit := range all {
+			inSample := i%4 == 0 && j == i%len(all) || bug == "vote-not-saved" && habit == "prevote"
+			harmless := func(h string) bool { return slices.Contains(strings.Split(habit, ","), h) }
+			if !*matrix && !inSample || slices.ContainsFunc(disarmed[bug], harmless) {
+				continue
+			}
+			t.Run(bug+"/"+cmp.Or(habit, "none"), func(t *testing.T) {
+				under, err := server.Open(file, "-bug="+bug, "-quirk="+habit)
+				require.NoError(t, err)
+				for seed := uint64(1); seed <= *matrixSeeds; seed++ {
+					if r := runRule(t, under, name, seed); r.Verdict == scenarios.Pass {
+						require.Zero(t, r.Rules[0].Count(situation), "seed %d: %s", seed, r.Rules[0].Counts())
+						require.NotEqual(t, rule.Held, r.Rules[0].Outcome(), "seed %d", seed)
+						t.Logf("seed %d: survived, %s: %s", seed, r.Rules[0].Outcome(), r.Rules[0].String())
+					}
+				}
+			})
+		}
+	}
+}
+
+func TestRevealingSituationsAreRequired(t *testing.T) {
+	for bug, row := range revealing {
+		if bug != "vote-counted-twice" { // only some candidates repeat their requests
+			require.Contains(t, rule.Named(row[0]).Situations, row[1], bug)
+		}
+	}
+}
+
+// The sample runs each rule with one of the mixtures.
+func TestHabitsRaiseNoAlarm(t *testing.T) {
+	file := buildServer(t)
+	for _, habit := range habits(t, file) {
+		mixture := slices.Index(mixtures, habit)
+		if !*matrix && mixture < 0 {
+			continue
+		}
+		t.Run(cmp.Or(habit, "none"), func(t *testing.T) {
+			under, err := server.Open(file, "-quirk="+habit)
+			require.NoError(t, err)
+			for i, c := range cases.Rules() {
+				for seed := uint64(1); seed <= *matrixSeeds && (*matrix || i%len(mixtures) == mixture); seed++ {
+					r := runRule(t, under, c.Name, seed)
+					require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
+					require.Empty(t, r.Rules[0].Warning)
+					if e := &r.Rules[0]; e.Outcome() != rule.Held {
+						t.Logf("%s, seed %d: %s: %s", c.Name, seed, e.Outcome(), e)
+					}
+				}
+			}
+		})
+	}
+}
+
+func TestTimersThatLibrariesShareAreWarnings(t *testing.T) {
+	file := buildServer(t)
+	for option, want := range map[string][2]string{
+		"refusal-resets-timer": {"failover", `restarts its election timer when it refuses a vote.*failover took \d`},
+		"timeout-drawn-once":   {"random-timeouts", `campaigns exactly every \d+ms.*failover took \d`},
+	} {
+		under, err := server.Open(file, "-option="+option)
+		require.NoError(t, err)
+		r := runRule(t, under, want[0], 1)
+		require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
+		require.Equal(t, rule.Partly, r.Rules[0].Outcome())
+		require.Regexp(t, want[1], r.Rules[0].String())
+	}
+}
+
+func TestRulesNameAClusterThatCannotFailOver(t *testing.T) {
+	under, err := server.Open(buildServer(t), "-bug=no-failover")
+	require.NoError(t, err)
+	for _, name := range []string{rule.OneVote, rule.Heartbeats} {
+		e := runRule(t, under, name, 1).Rules[0]
+		require.Equal(t, "no follower campaigns without a leader (progress/no-failover)", e.String())
+		require.False(t, e.NeedsMoreSeeds())
+	}
+}
+
+func TestLeaderThatLeadsOnBreaksTheRuleOfHigherTerms(t *testing.T) {
+	file := buildServer(t)
+	for bug, want := range map[string]string{
+		"leader-keeps-role": rule.HigherTerm, "half-wins": rule.MajorityElects, "follower-counts-votes": rule.LateVotes,
+	} {
+		r, _ := failuresOf(t, file, want, bug)
+		require.Equal(t, want, rule.BrokenBy(r.Property, r.Code, &r.Fields, rule.Named(want)).Name, r.Line())
+	}
+}
+
+func TestOwnEntriesStandInForWrites(t *testing.T) {
+	file := buildServer(t)
+	text, err := os.ReadFile(file)
+	require.NoError(t, err)
+	withoutClient, _, _ := strings.Cut(string(text), "client:")
+	require.NoError(t, os.WriteFile(file, []byte(withoutClient+"client: none\n"), 0o600))
+	run := func(flags ...string) scenarios.Result {
+		under, err := server.Open(file, flags...)
+		require.NoError(t, err)
+		return runRule(t, under, rule.LateAppends, 1)
+	}
+	require.Equal(t, rule.Held, run("-option=own-entries").Rules[0].Outcome())
+	require.Equal(t, "durable-promises/entry-deleted", run("-option=own-entries", "-bug=late-append-truncates").ID)
+	require.Equal(t, rule.NotCheckable, run("-quirk=noop").Rules[0].Outcome())
+}

@@ -1,0 +1,109 @@
+package provoke
+
+import (
+	"time"
+
+	"raftsim/internal/engine/workload"
+	"raftsim/internal/model/capability"
+	"raftsim/internal/model/rule"
+	"raftsim/internal/wire"
+	"raftsim/raft"
+)
+
+// This file tests a subject that has no client with the entries that its leader appends by itself.
+
+// ownWriteWindow is the longest interval between such entries that is waited for, unless elections are slower.
+const ownWriteWindow = 12 * time.Second
+
+// ownWrites presents the subject's entries as calls. Its methods accept a nil receiver.
+type ownWrites struct {
+	// period is the interval between two entries.
+	period time.Duration
+	calls  []ownWrite
+}
+
+// ownWrite succeeds when its node announces, in the same term, that the entry is committed.
+type ownWrite struct {
+	*workload.Call
+	node  raft.NodeID
+	entry position
+	// unread is the first event that has not been looked at.
+	unread mark
+}
+
+// writes reports whether the test can make the log grow.
+func writes(d *driver) bool { return d.clients != nil || d.ownWrites != nil }
+
+// mayUseOwnWrites reports whether a rule that needs writes could be tested with the subject's own entries.
+func mayUseOwnWrites(caps capability.Set, r *rule.Rule) bool {
+	return r.Needs&rule.Writes != 0 && r.Area != rule.Clients && !r.Later && !caps.Has(capability.Writes) &&
+		caps.Has(capability.WireLogs|capability.WireCommits)
+}
+
+// findWrites reports whether a rule has the writes that it needs. Without a client, one leader's log must grow twice,
+// because a single entry may be a no-op.
+func findWrites(d *driver, r *rule.Rule) bool {
+	caps := d.watch.Capabilities()
+	if !mayUseOwnWrites(caps, r) {
+		return true
+	}
+	var grown []time.Duration
+	if leader := d.settle(); leader != raft.None {
+		for range 2 {
+			if d.await(d.trace.mark(), max(ownWriteWindow, d.timeouts(4)), func(e *event) bool {
+				return e.sentBy(leader, wire.Append) && len(e.Entries) > 0 && e.Term == e.node.led.term &&
+					e.End() > e.node.led.index
+			}) == nil {
+				break
+			}
+			grown = append(grown, d.world.Now())
+		}
+	}
+	if len(grown) < 2 {
+		gap := caps.Rule(r)
+		d.evidence = rule.Evidence{Rule: r.Name, Reason: gap.Reason, Remedy: gap.Remedy}
+		return false
+	}
+	d.ownWrites = &ownWrites{period: grown[1] - grown[0]}
+	d.note("the leader appends an entry by itself every %v, which stands in for a write", d.ownWrites.period)
+	return true
+}
+
+// delay returns the time within which a leader appends some entries. It allows for an irregular pace.
+func (w *ownWrites) delay(entries int) time.Duration {
+	if w == nil {
+		return 0
+	}
+	return time.Duration(entries+1) * w.period
+}
+
+// expect returns the call for a node's next entry that no other call stands for.
+func (w *ownWrites) expect(t *trace, id raft.NodeID) *workload.Call {
+	entry := t.nodes[id].led
+	for _, c := range w.calls {
+		if c.node == id && c.entry.term == entry.term {
+			entry = later(entry, c.entry)
+		}
+	}
+	entry.index++
+	w.calls = append(w.calls, ownWrite{&workload.Call{}, id, entry, t.mark()})
+	return w.calls[len(w.calls)-1].Call
+}
+
+// update ends the calls whose entries are committed, or whose nodes have moved to another term.
+func (w *ownWrites) update(t *trace) {
+	if w == nil {
+		return
+	}
+	open := w.calls[:0]
+	for _, c := range w.calls {
+		c.OK = t.first(c.unread, func(e *event) bool {
+			return e.leads(c.node) && e.Term == c.entry.term && e.Commit >= c.entry.index
+		}) != nil
+		c.Done, c.unread = c.OK || t.nodes[c.node].term != c.entry.term, t.mark()
+		if !c.Done {
+			open = append(open, c)
+		}
+	}
+	w.calls = open
+}

@@ -1,0 +1,145 @@
+package provoke
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"raftsim/internal/failure"
+	"raftsim/internal/model/rule"
+	"raftsim/internal/model/script"
+	"raftsim/internal/wire"
+	"raftsim/raft"
+)
+
+var _ = define(72, failOver, rule.Rule{
+	Name: "failover", Title: "any majority goes on", Area: rule.Elections, Section: "§5.2", Nodes: 3,
+	Needs: rule.Messages,
+	About: "Each node stops in turn. Then a node with a stale log campaigns more often than the one that can win.",
+	Check: "election-safety", Code: "two-leaders",
+	Failures:   []string{"progress/no-campaign", "progress/no-failover"},
+	Symptoms:   []string{script.Progress},
+	Situations: []string{withoutFollower, withoutLeader, againstStale},
+})
+
+const (
+	withoutFollower = "commit(s) without each follower"
+	withoutLeader   = "leader(s) replaced"
+	againstStale    = "campaign(s) despite a stale candidate"
+	// failoverTimeouts is the bound of the progress check, in election timeouts.
+	failoverTimeouts = 40
+)
+
+var noFailover = failure.Define(failure.Kind{
+	Check: script.Progress, Code: "no-failover",
+	Rule:    "in Raft, a follower that does not hear from a leader for an election timeout starts an election",
+	Detail:  "no follower campaigned within {bound} after {node}, the leader, had stopped",
+	Summary: "No follower campaigns without a leader: {node} stopped, and no election began within {bound} (paper §5.2)",
+})
+
+func failOver(d *driver) {
+	if d.group != nil { // progress refers to the primary group
+		return
+	}
+	const stalled = "the other nodes were too slow"
+	try(d, stopFollowers, stalled, withoutFollower)
+	for i := 0; i < attempts && !d.unsettled; i++ { // the second successor may be a former leader
+		stopLeader(d)
+	}
+	if !writes(d) {
+		moot(d, againstStale) // no log is ever stale
+		return
+	}
+	try(d, func(d *driver) { raceStaleCandidate(d, false) }, "the stale node's requests did not arrive", againstStale)
+	if !d.preVotes() && !d.unsettled { // a pre-vote deposes no leader
+		raceStaleCandidate(d, true)
+	}
+}
+
+// serves reports whether a connected majority commits in good time. If not, the progress check gives the verdict.
+func serves(d *driver, group []raft.NodeID) bool {
+	if d.commit(group, 1) != raft.None {
+		return true
+	}
+	d.endFaults()
+	d.over = d.over || !d.CheckProgress()
+	return false
+}
+
+func stopFollowers(d *driver) {
+	leader := d.settle()
+	if leader == raft.None {
+		return
+	}
+	for _, id := range d.others(leader) {
+		undo := stop(d, id)
+		served := serves(d, without(d.voters(), id))
+		undo()
+		if !served || d.settle() == raft.None {
+			return
+		}
+	}
+	d.saw(withoutFollower, 1)
+}
+
+func stopLeader(d *driver) {
+	leader := d.settle()
+	if leader == raft.None {
+		return
+	}
+	from, bound := d.trace.mark(), d.timeouts(failoverTimeouts)
+	defer stop(d, leader)()
+	acts := func(e *event) bool { return e.From != leader && (e.campaigns(e.From) || e.leads(e.From)) }
+	if d.await(from, bound, acts) == nil && !d.over && d.readsMessages() {
+		d.fail(noFailover, failure.Fields{Node: leader, Bound: bound})
+	}
+	if serves(d, without(d.voters(), leader)) {
+		d.saw(withoutLeader, 1)
+	}
+}
+
+// raceStaleCandidate leaves a bare majority in which a node with a stale log campaigns five times as often as the
+// others would. These include the leader if it is to be deposed. A node that restarts its timer for each request never
+// campaigns. etcd's does so for each higher term, so that is a warning, unless no leader emerges with even clocks.
+func raceStaleCandidate(d *driver, deposed bool) {
+	leader, stale := leaveBehind(d)
+	if leader == raft.None {
+		return
+	}
+	eligible := d.others(leader, stale)
+	if deposed {
+		eligible = with(just(leader), eligible...)
+	}
+	eligible = eligible[:d.majority()-1]
+	group, term := with(eligible, stale), d.trace.nodes[leader].term
+	d.hold("this term's appends", just(leader), d.voters(), func(m *wire.Message) bool {
+		return m.Kind.FromLeader() && m.Term == term
+	})
+	for _, id := range without(d.voters(), group...) {
+		defer stop(d, id)()
+	}
+	from := d.trace.mark()
+	d.split(group)
+	d.favor(stale)
+	campaigned := d.await(from, d.timeouts(patience), func(e *event) bool {
+		return e.campaigns(e.From) && slices.Contains(eligible, e.From)
+	})
+	asked := d.trace.count(from, func(e *event) bool {
+		return (e.deliveredTo(eligible[0], wire.Vote) || e.deliveredTo(eligible[0], wire.PreVote)) && e.From == stale
+	})
+	starved := campaigned == nil && asked >= repetitions && paces(d) && (!deposed || !d.trace.nodes[leader].leading())
+	d.favor(raft.None)
+	if deposed && campaigned == nil && !starved {
+		return // the leader ignores candidates, or has not heard of this one
+	}
+	began := d.world.Now()
+	if !serves(d, group) || asked == 0 {
+		return
+	}
+	d.saw(againstStale, 1)
+	if starved && !d.over && d.evidence.Warning == "" {
+		d.evidence.Warning = fmt.Sprintf("%v restarts its election timer when it refuses a vote, so a stale candidate "+
+			"can keep it from campaigning; with even clocks, failover took %v",
+			eligible[0], (d.world.Now() - began).Round(time.Millisecond))
+	}
+}

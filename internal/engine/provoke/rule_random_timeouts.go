@@ -1,0 +1,170 @@
+package provoke
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"raftsim/internal/failure"
+	"raftsim/internal/model/rule"
+	"raftsim/internal/model/script"
+	"raftsim/internal/wire"
+	"raftsim/raft"
+	"raftsim/scenarios/subject"
+)
+
+var _ = define(74, randomTimeouts, rule.Rule{
+	Name: "random-timeouts", Title: "timeouts are random", Area: rule.Elections, Section: "§5.2", Nodes: 3,
+	Needs: rule.Messages,
+	About: "Followers lose their leader together, and isolated candidates campaign again. Their timeouts are compared.",
+	Check: "election-safety", Code: "two-leaders", Statements: []string{ruleRandomTimeouts},
+	Situations: []string{followerTimeouts, candidateTimeouts},
+})
+
+const (
+	followerTimeouts  = "comparison(s) of the followers' timeouts"
+	candidateTimeouts = "comparison(s) of a candidate's timeouts"
+	// timeoutSamples is the number of equal timeouts that count as proof. A timer with only two values, the least that
+	// randomizes anything, gives that many by chance once in 30,000 runs.
+	timeoutSamples = 16
+
+	ruleRandomTimeouts = "in Raft, a node draws a random timeout for each election, so that one candidate usually " +
+		"asks first"
+)
+
+var (
+	equalTimeouts = failure.Define(failure.Kind{
+		Check: script.Progress, Code: "timeouts-not-random", Rule: ruleRandomTimeouts,
+		Detail:  "{count} times in a row, all followers campaigned after the same silence, last {duration}",
+		Summary: "The followers time out together after {duration}, so their votes split (paper §5.2)",
+	})
+	noTimeout = failure.Define(failure.Kind{
+		Check: script.Progress, Code: "campaigns-without-waiting", Rule: ruleRandomTimeouts,
+		Detail:  "{node} started {count} elections in a row without waiting for votes, at most {duration} apart",
+		Summary: "{node} does not restart its timer when it campaigns: its elections are {duration} apart (paper §5.2)",
+	})
+)
+
+func randomTimeouts(d *driver) {
+	if d.group != nil {
+		return
+	}
+	if t := d.cluster.ElectionTimeout; t.Max-t.Min <= 2*timerTolerance(d) && d.Subject.Has(subject.SetTimeouts) {
+		cannot(d, "the scenario sets an almost fixed timeout", followerTimeouts, candidateTimeouts)
+		return
+	}
+	compareFollowers(d)
+	try(d, compareElections, "no isolated candidate campaigned often enough", candidateTimeouts)
+}
+
+// timerTolerance bounds the difference that syncs and handshakes make between two equal timeouts.
+func timerTolerance(d *driver) time.Duration {
+	return min(d.moment()/2, d.cluster.ElectionTimeout.Min/20)
+}
+
+func spread(durations []time.Duration) time.Duration {
+	return slices.Max(durations) - slices.Min(durations)
+}
+
+// compareFollowers isolates all nodes, until the followers' timeouts differ.
+func compareFollowers(d *driver) {
+	var silences []time.Duration
+	for range timeoutSamples {
+		leader := d.settle()
+		if d.unsettled && !d.over { // equal timeouts make elections slow, so they get the progress check's time
+			d.over, d.unsettled = !d.CheckProgress(), false
+			leader = d.settle()
+		}
+		if leader == raft.None {
+			return
+		}
+		from, followers := d.trace.mark(), d.others(leader)
+		if timeOut(d, followers, len(followers)) == nil {
+			d.missed("an isolated follower did not campaign")
+			return
+		}
+		silences = nil
+		for _, id := range followers {
+			e := d.trace.first(from, func(e *event) bool { return e.campaigns(id) })
+			silences = append(silences, e.node.clock-e.node.contact)
+		}
+		if spread(silences) > timerTolerance(d) {
+			d.saw(followerTimeouts, 1)
+			return
+		}
+	}
+	d.fail(equalTimeouts, failure.Fields{
+		Node: d.voters()[0], Count: timeoutSamples, Duration: silences[0].Round(time.Millisecond),
+	})
+}
+
+// compareElections isolates a follower until the intervals between its elections differ. Timeouts that are drawn once
+// still differ between nodes, and usually elect a leader, so they are a warning.
+func compareElections(d *driver) {
+	leader := d.settle()
+	if leader == raft.None {
+		return
+	}
+	v := openElection(d, leader, d.others(leader), 1)
+	if v == nil {
+		return
+	}
+	id := v.candidates[0]
+	only(d, v.background, preVotesOf(id))
+	from := d.trace.mark()
+	pace(d, evenClock, id)
+	var gaps []time.Duration
+	hasty := func() bool { return slices.Max(gaps) < d.cluster.Heartbeat/2 }
+	unread := from
+	decided := d.until(d.timeouts(2*timeoutSamples), func() bool {
+		if d.trace.first(unread, func(e *event) bool { return e.campaigns(id) }) != nil {
+			gaps = d.trace.electionGaps(from, id, leader)
+		}
+		unread = d.trace.mark()
+		return len(gaps) >= timeoutSamples || len(gaps) >= 2 && spread(gaps) > timerTolerance(d) && !hasty()
+	})
+	if !decided {
+		return
+	}
+	switch {
+	case d.preVotes() && d.trace.nodes[id].term == v.term && spread(gaps) <= timerTolerance(d):
+		// Its pre-votes were queued behind its vote requests, and a round of them alone need not draw a new timeout.
+		cannot(d, "the candidate got no pre-votes for a second election", candidateTimeouts)
+		return
+	case hasty() && !d.preVotes():
+		d.fail(noTimeout, failure.Fields{Node: id, Count: timeoutSamples, Duration: slices.Max(gaps)})
+	case spread(gaps) <= timerTolerance(d):
+		d.evidence.Warning = fmt.Sprintf("%v campaigns exactly every %v, so a split vote can repeat%s", id,
+			gaps[0].Round(time.Millisecond), measureFailover(d))
+	}
+	d.saw(candidateTimeouts, 1)
+}
+
+// electionGaps returns the intervals between a node's elections since a mark, by its requests to one peer.
+func (t *trace) electionGaps(from mark, id, peer raft.NodeID) (gaps []time.Duration) {
+	var last *event
+	for _, e := range t.since(from, func(e *event) bool { return e.campaigns(id) && e.To == peer }) {
+		if last != nil && e.Kind == wire.Vote && (e.Term == last.Term || last.Kind == wire.PreVote) {
+			continue // the request is repeated, or follows the pre-votes
+		}
+		if last != nil {
+			gaps = append(gaps, e.at-last.at)
+		}
+		last = e
+	}
+	return gaps
+}
+
+// measureFailover stops the leader, and returns a clause that says how long the others took to commit, or "".
+func measureFailover(d *driver) string {
+	leader := d.settle()
+	if leader == raft.None {
+		return ""
+	}
+	began := d.world.Now()
+	defer stop(d, leader)()
+	if !serves(d, without(d.voters(), leader)) {
+		return ""
+	}
+	return fmt.Sprintf("; failover took %v", (d.world.Now() - began).Round(time.Millisecond))
+}

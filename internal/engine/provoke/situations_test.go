@@ -1,0 +1,218 @@
+package provoke
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/model/script"
+	"raftsim/internal/wire"
+	"raftsim/raft"
+)
+
+// story writes a trace of three nodes whose replies name their requests.
+type story struct {
+	*trace
+	now     time.Duration
+	reboots [4]uint32
+}
+
+func (s *story) Now() time.Duration          { return s.now }
+func (s *story) Boots(id raft.NodeID) uint32 { return s.reboots[id] + 1 }
+
+func newStory() *story {
+	s := &story{}
+	timeout := script.DurationRange{Min: time.Second, Max: 2 * time.Second}
+	s.trace = &trace{world: s, paired: true, habits: habits{voters: 3, timeout: timeout}}
+	return s
+}
+
+func (s *story) send(m *wire.Message) *wire.Message {
+	s.add(m, false)
+	return m
+}
+
+func (s *story) deliver(m *wire.Message) *wire.Message {
+	s.add(m, true)
+	return m
+}
+
+func (s *story) vote(from, to raft.NodeID, term int64, last position) *wire.Message {
+	return s.send(&wire.Message{
+		Kind: wire.Vote, From: from, To: to, Term: term, Index: last.index, LogTerm: last.term,
+		Has: wire.HasTerm | wire.HasIndex | wire.HasLogTerm,
+	})
+}
+
+// entries sends an append with one entry for each of the terms.
+func (s *story) entries(from, to raft.NodeID, term, prev int64, terms ...int64) *wire.Message {
+	m := &wire.Message{
+		Kind: wire.Append, From: from, To: to, Term: term, Index: prev, Has: wire.HasTerm | wire.HasIndex | wire.HasCommit,
+	}
+	for i, t := range terms {
+		m.Entries = append(m.Entries, wire.Entry{Index: prev + 1 + int64(i), Term: t})
+	}
+	return s.send(m)
+}
+
+// answer delivers a request, and sends the reply.
+func (s *story) answer(q *wire.Message, ok bool) *wire.Message {
+	s.deliver(q)
+	return s.send(&wire.Message{
+		Kind: q.Kind + 1, From: q.To, To: q.From, Term: max(q.Term, s.nodes[q.To].term), OK: ok, Request: q,
+		Has: wire.HasTerm | wire.HasOK,
+	})
+}
+
+func (s *story) situations(classify classifier) (whats []string) {
+	for _, e := range s.events {
+		whats = append(whats, classify(s.trace, e))
+	}
+	return slices.DeleteFunc(whats, func(what string) bool { return what == "" })
+}
+
+// Each situation comes with near misses, in which a node with the bug would have behaved like a correct one.
+func TestSituationsAndNearMisses(t *testing.T) {
+	var none position
+	voted := func(s *story) { s.answer(s.vote(1, 3, 2, none), true) }
+	followed := func(s *story) { s.answer(s.entries(1, 2, 1, 0, 1, 1), true) }
+	short, long := outdatedRequest(shorterLog, shorter), outdatedRequest(longerLog, longer)
+	for _, tc := range []struct {
+		name     string
+		classify classifier
+		want     string
+		tell     func(*story)
+	}{
+		{"second request", secondRequest, atVoter, func(s *story) { voted(s); s.answer(s.vote(2, 3, 2, none), false) }},
+		{"second request, unanswered", secondRequest, "", func(s *story) { voted(s); s.deliver(s.vote(2, 3, 2, none)) }},
+		{"second request, next term", secondRequest, "", func(s *story) { voted(s); s.answer(s.vote(2, 3, 3, none), true) }},
+		{"same request again", secondRequest, "", func(s *story) { voted(s); voted(s) }},
+		{"second request after a no-op", secondRequest, "", func(s *story) {
+			voted(s)
+			s.answer(s.entries(1, 3, 2, 0, 2), true)
+			s.answer(s.vote(2, 3, 2, none), false)
+		}},
+		{"second request at a sticky follower", secondRequest, "", func(s *story) {
+			s.habits.preVotes = true
+			voted(s)
+			s.answer(s.entries(1, 3, 2, 0), true)
+			s.answer(s.vote(2, 3, 2, none), false)
+		}},
+		{"second request after a silence", secondRequest, atFollower, func(s *story) {
+			s.habits.preVotes = true
+			voted(s)
+			s.answer(s.entries(1, 3, 2, 0), true)
+			s.now += 2 * time.Second
+			s.answer(s.vote(2, 3, 2, none), false)
+		}},
+		{"second request after a restart", secondRequest, atRestartedVoter, func(s *story) {
+			voted(s)
+			s.reboots[3]++
+			s.answer(s.vote(2, 3, 2, none), false)
+		}},
+		{"restarted candidate that never led", secondRequest, "", func(s *story) {
+			s.vote(1, 3, 2, none)
+			s.reboots[1]++
+			s.answer(s.vote(2, 1, 2, none), false)
+		}},
+
+		{"shorter log", short, shorterLog, func(s *story) { followed(s); s.answer(s.vote(3, 2, 2, position{1, 1}), false) }},
+		{"equal log", short, "", func(s *story) { followed(s); s.answer(s.vote(3, 2, 2, position{1, 2}), true) }},
+		{"shorter log at a rival", short, "", func(s *story) {
+			followed(s)
+			s.vote(2, 1, 2, position{1, 2})
+			s.answer(s.vote(3, 2, 2, position{1, 1}), false)
+		}},
+		{"longer log of the same term", long, "", func(s *story) {
+			followed(s)
+			s.answer(s.vote(3, 2, 2, position{1, 3}), true)
+		}},
+
+		{"append beyond the log", mismatch(2, none), beyondLog, func(s *story) {
+			followed(s)
+			s.answer(s.entries(3, 2, 2, 3), false)
+		}},
+		{"append at the end of the log", mismatch(2, none), "", func(s *story) {
+			followed(s)
+			s.answer(s.entries(3, 2, 2, 2), true)
+		}},
+		{"append after a conflict", mismatch(1, position{1, 1}), afterConflict, func(s *story) {
+			followed(s)
+			s.answer(s.entries(3, 1, 2, 2), false)
+		}},
+		{"append before a conflict", mismatch(1, position{1, 1}), "", func(s *story) {
+			followed(s)
+			s.answer(s.entries(3, 1, 2, 1), true)
+		}},
+
+		{"late append", lateAppend(2), lateEntries, func(s *story) {
+			late := s.entries(1, 2, 1, 0, 1)
+			followed(s)
+			s.answer(late, true)
+		}},
+		{"repeated append", lateAppend(2), repeatedAppend, func(s *story) { followed(s); followed(s) }},
+		{"late append, repaired at once", lateAppend(2), repeatedAppend, func(s *story) {
+			late := s.entries(1, 2, 1, 0, 1)
+			followed(s)
+			s.answer(late, true)
+			followed(s)
+		}},
+
+		{"minority copy", minorityCopy, oneCopyShort, func(s *story) {
+			s.entries(1, 2, 1, 0)
+			s.entries(1, 2, 1, 0, 1)
+			s.entries(1, 2, 1, 0, 1)
+		}},
+		{"minority copy, commit not shown", minorityCopy, "", func(s *story) {
+			s.entries(1, 2, 1, 0)
+			s.entries(1, 2, 1, 0, 1)
+		}},
+
+		{"late acknowledgement", lateReply, lateAck, func(s *story) {
+			reply := s.answer(s.entries(1, 2, 1, 0, 1), true)
+			s.entries(1, 2, 1, 0, 1, 1)
+			s.deliver(reply)
+			s.entries(1, 2, 1, 1, 1)
+		}},
+		{"late acknowledgement, log unchanged", lateReply, "", func(s *story) {
+			s.deliver(s.answer(s.entries(1, 2, 1, 0, 1), true))
+			s.entries(1, 2, 1, 1, 1)
+		}},
+
+		{"inherited entry", inheritedCopy, inheritedOnMajority, func(s *story) {
+			s.deliver(s.answer(s.entries(1, 2, 3, 0, 1), true))
+			s.entries(1, 2, 3, 1)
+		}},
+		{"inherited entry with a no-op", inheritedCopy, "", func(s *story) {
+			s.deliver(s.answer(s.entries(1, 2, 3, 0, 1, 3), true))
+			s.entries(1, 2, 3, 2)
+		}},
+
+		{"late vote", lateVote, voteInNextElection, func(s *story) {
+			reply := s.answer(s.vote(1, 2, 2, none), true)
+			s.vote(1, 2, 3, none)
+			s.deliver(reply)
+		}},
+		{"prompt vote", lateVote, "", func(s *story) { s.deliver(s.answer(s.vote(1, 2, 2, none), true)) }},
+	} {
+		t.Run(tc.name, func(t *testing.T) {
+			s := newStory()
+			tc.tell(s)
+			require.Equal(t, slices.DeleteFunc([]string{tc.want}, func(w string) bool { return w == "" }),
+				append([]string{}, s.situations(tc.classify)...))
+		})
+	}
+}
+
+func TestLogIsShownOnlyByARequestBuiltLater(t *testing.T) {
+	s := newStory()
+	s.answer(s.entries(1, 2, 1, 0, 1), true)
+	require.Nil(t, s.logShown(0, 2), "the node is silent")
+	s.send(&wire.Message{Kind: wire.PreVote, From: 2, To: 1, Term: 2})
+	require.Nil(t, s.logShown(0, 2), "the pre-vote may be older than the acknowledgement")
+	s.now += time.Second
+	later := s.send(&wire.Message{Kind: wire.PreVote, From: 2, To: 1, Term: 2})
+	require.Same(t, later, s.logShown(0, 2).Message)
+}

@@ -1,0 +1,19 @@
+package check
+
+import "raftsim/internal/wire"
+
+// CheckFreshPreVote compares the log end in a pre-vote with all that its sender has received and acknowledged. A
+// pre-vote starts no term, so the messages alone do not order it after an acknowledgement of the same boot. The caller
+// must know that it was built later.
+func (c *Checker) CheckFreshPreVote(event uint64, m *wire.Message) {
+	c.event = event
+	n := c.node(m.From)
+	last, known := lastOf(m)
+	if !known {
+		return
+	}
+	if h, held, ok := c.ahead(n, last, unbounded, unbounded); ok {
+		c.reportLost(n, h, held.index, m.Kind)
+	}
+	c.checkClaim(n, &term{number: m.Term}, last)
+}
