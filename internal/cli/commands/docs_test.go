@@ -62,7 +62,7 @@ func TestDocsExplainsFailures(t *testing.T) {
 	require.Contains(t, shared, "monotonic/term-decreased\n")
 	require.Contains(t, shared, "refinement/term-decreased\n")
 	require.Regexp(t, `\n  no-winner +No candidate wins`, raftsim(t, "docs", "progress").out)
-	require.Regexp(t, `\n  no-pre-vote +Without PreVote`, raftsim(t, "docs", "no-pre-vote").out)
+	require.Regexp(t, `\n  no-pre-vote +The bound of progress`, raftsim(t, "docs", "no-pre-vote").out)
 	require.Regexp(t, `\n  5 +fuzz was interrupted`, raftsim(t, "docs", "exit-codes").out)
 	require.Contains(t, raftsim(t, "docs", "two-vots").err, "did you mean raftsim docs two-votes?")
 }

@@ -87,12 +87,12 @@ func TestLeaderReadsWithoutRolesAreInconclusive(t *testing.T) {
 	under.Declared = &capability.Set{Have: capability.KeyValue &^ capability.FollowerReads}
 	got := mysim(t, under, "run", "x.yaml")
 	require.Contains(t, got.out, "cannot check linearizability: nodes do not report their roles")
-	require.Contains(t, got.out, "stale-reads in 2")
+	require.Contains(t, got.out, "2 of 2 runs had reads that may be stale left out of the history (stale-reads)")
 }
 
 func TestGuessedLeaderIsReported(t *testing.T) {
 	inFolder(t, map[string]string{"x.yaml": "name: x\n" + busyCluster + "timeline: [{during: 1s..2s, crash: leader}]"})
-	require.Contains(t, mysim(t, opaque(), "run", "x.yaml").out, "leader-guessed in 2")
+	require.Contains(t, mysim(t, opaque(), "run", "x.yaml").out, "for the leader (leader-guessed)")
 	require.NotContains(t, raftsim(t, "run", "x.yaml").out, "leader-guessed")
 }
 

@@ -2,6 +2,7 @@ package provoke
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"raftsim/internal/engine/timeline"
@@ -111,7 +112,11 @@ func (d *driver) splitFor(selected selector, groups ...[]raft.NodeID) {
 	if len(groups) == 0 {
 		d.note("the messages between all nodes are held")
 	} else {
-		d.note("messages pass only within %v, and all others are held", groups)
+		var names []string
+		for _, group := range groups {
+			names = append(names, failure.List(group))
+		}
+		d.note("messages are held, except between %s", strings.Join(names, ", and between "))
 	}
 	apart := func(from, to raft.NodeID) bool {
 		return !slices.ContainsFunc(groups, func(g []raft.NodeID) bool {

@@ -8,7 +8,9 @@ import (
 
 	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/model/capability"
+	"raftsim/internal/model/library"
 	"raftsim/internal/wire"
+	"raftsim/internal/wire/record"
 	"raftsim/raft"
 	"raftsim/raft/replica"
 	"raftsim/scenarios"
@@ -54,6 +56,9 @@ func runExchanges(t *testing.T, next func(now time.Duration) []exchange) scenari
 				q.Entries = make([]wire.Entry, 1)
 			}
 			reply := &wire.Message{Kind: e.kind + 1, From: 2, To: 1, Has: outcome, Term: 1, OK: e.accepted, Request: q}
+			if e.kind == wire.Append && !e.accepted {
+				reply.Has, reply.LastIndex = reply.Has|wire.HasLastIndex, 25
+			}
 			for _, m := range []*wire.Message{q, reply} {
 				tap.Sent(m)
 				tap.Delivered(m)
@@ -61,8 +66,9 @@ func runExchanges(t *testing.T, next func(now time.Duration) []exchange) scenari
 		}
 		w.At(w.Now()+time.Millisecond, func() { tick(w) })
 	}
+	declared := &capability.Set{Have: capability.Wire, Library: library.Recognize(nil, record.Hashicorp)}
 	return scenariotest.Play(t, "duration: 100ms\ncluster: {nodes: 2}\nexpect: {always: [monotonic]}", scenarios.Options{
-		Subject: &subject.Subject{Name: "dubbed", Boot: boot, Declared: &capability.Set{Have: capability.Wire}},
+		Subject: &subject.Subject{Name: "dubbed", Boot: boot, Declared: declared},
 		Start:   func(w *sim.World) { w.At(time.Millisecond, func() { tick(w) }) },
 	})
 }
@@ -78,9 +84,11 @@ func TestSnapshotLoopIsNamedAndEndsTheRun(t *testing.T) {
 	endless := runExchanges(t, func(now time.Duration) []exchange { return loop(now, 20, true) })
 	require.Equal(t, "follower-stuck-at-snapshot", endless.Code, endless.Line())
 	require.Regexp(t, `n2 has installed the snapshot of index 20 from n1 \d+ times`, endless.Detail)
+	require.Equal(t, "hashicorp/conflicting-entries", endless.Fields.LibraryBug)
 
 	refused := runExchanges(t, func(now time.Duration) []exchange { return loop(now, 20, false) })
 	require.Equal(t, "follower-needs-snapshot", refused.Code, refused.Line())
+	require.Empty(t, refused.Fields.LibraryBug, "the application may have failed to restore it")
 	require.Less(t, 5*endless.Virtual, refused.Virtual)
 
 	// While the leader takes new snapshots, the run does not repeat itself, and one of them may help.

@@ -128,9 +128,10 @@ func hasCode(code string) func(*Violation) bool {
 	return func(v *Violation) bool { return v.Code == code }
 }
 
-// differs reports whether replicas have different data, rather than too little of it.
+// differs reports whether replicas have different data, rather than too little of it, and a recovery may be why.
 func differs(v *Violation) bool {
-	return v.Property == script.ReplicasAgree && (!v.unavailable() || v.is(failure.DigestsNeverAgree))
+	return v.Property == script.ReplicasAgree && !v.is(failure.AppliedStateDiffers) &&
+		(!v.unavailable() || v.is(failure.DigestsNeverAgree))
 }
 
 func led(v *Violation) bool        { return v.leader != raft.None }

@@ -54,6 +54,8 @@ func activityOf(q query, s *recording.State, at int) string {
 	text := fmt.Sprintf("is a %v in term %d", s.Role, s.Term)
 	leader := q.leader(at)
 	switch {
+	case s.Role == raft.Candidate && s.Vote == s.ID && len(q.supporters(s, at)) == 1:
+		return text + " and waits for a majority of votes; it has only its own"
 	case s.Role == raft.Candidate && s.Vote == s.ID:
 		return text + " and waits for a majority of votes; " + words.List(q.supporters(s, at)) + " voted for it"
 	case s.Role == raft.Candidate:

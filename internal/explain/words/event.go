@@ -168,7 +168,7 @@ func received(to, from raft.NodeID, sent sim.Message) string {
 		return fmt.Sprintf("%v learns that %v's log does not match at index %d and may match up to %d",
 			to, from, m.AppendReply.PrevIndex, m.AppendReply.HintIndex)
 	case raft.MsgInstallSnapshot:
-		return fmt.Sprintf("%v receives a chunk of the snapshot up to index %d from %v", to, m.Install.Index, from)
+		return fmt.Sprintf("%v receives InstallSnapshot from %v (last entry: index %d)", to, from, m.Install.Index)
 	case raft.MsgInstallReply:
 		if m.InstallReply.Done {
 			return fmt.Sprintf("%v learns that %v has the snapshot up to index %d", to, from, m.InstallReply.Index)

@@ -17,13 +17,13 @@ var etcd = Library{
 				"three into the Storage before RestartNode",
 		},
 		{
-			[]string{failure.RuleRestore},
+			[]string{failure.RuleRestore, failure.RuleRecoverState},
 			"create a snapshot at the index that the state machine has applied, let Ready.Snapshot replace the whole " +
 				"state, and after a restart apply every entry after the snapshot: Config.Applied is its index, " +
 				"not HardState.Commit",
 		},
 		{
-			[]string{failure.RuleSameCommands},
+			[]string{failure.RuleSameCommands, failure.RuleDeterministic},
 			"apply each of Ready.CommittedEntries once and in order, without reading the clock or random numbers",
 		},
 		{

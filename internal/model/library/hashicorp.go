@@ -20,12 +20,12 @@ var hashicorp = Library{
 				"return, so InmemStore is only for tests",
 		},
 		{
-			[]string{failure.RuleRestore},
+			[]string{failure.RuleRestore, failure.RuleRecoverState},
 			"FSM.Snapshot must copy the whole state, because Persist runs beside later calls of Apply, and " +
 				"FSM.Restore must discard the old state",
 		},
 		{
-			[]string{failure.RuleSameCommands},
+			[]string{failure.RuleSameCommands, failure.RuleDeterministic},
 			"FSM.Apply must depend only on the entry and the state, not on the clock, random numbers or map order",
 		},
 		{

@@ -1,0 +1,58 @@
+package commands
+
+import (
+	"os"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/failure"
+	"raftsim/scenarios"
+)
+
+func TestLibraryBugsComeLastAndCanBeAccepted(t *testing.T) {
+	inFolder(t, nil)
+	first := mysim(t, twoBugs(), "fuzz", "--count", "30", "--out", "r.jsonl")
+	require.Equal(t, ExitViolation, first.code, first.err)
+	sites := regexp.MustCompile(`(?m)^no-panic \(panic\) at (.*): \d+ runs$`).FindAllStringSubmatch(first.out, -1)
+	require.Len(t, sites, 2)
+	rare, common := sites[0][1], sites[1][1]
+
+	// attribute marks the failures at a site as a bug of the library.
+	attribute := func(site string) {
+		text, err := os.ReadFile("r.jsonl")
+		require.NoError(t, err)
+		lines := strings.Split(string(text), "\n")
+		for i, line := range lines {
+			if strings.Contains(line, site) {
+				lines[i] = strings.Replace(line, `"fields":{`, `"fields":{"library_bug":"hashicorp/older-snapshot",`, 1)
+			}
+		}
+		require.NoError(t, os.WriteFile("r.jsonl", []byte(strings.Join(lines, "\n")), 0o666))
+	}
+	attribute(rare)
+	got := mysim(t, twoBugs(), "merge", "r.jsonl")
+	require.Equal(t, ExitViolation, got.code, got.err)
+	own, inLibrary, found := strings.Cut(got.out, "In the Raft library")
+	require.True(t, found, got.out)
+	require.Contains(t, own, common)
+	require.NotContains(t, own, rare)
+	require.Contains(t, inLibrary, "found/README.md#a-follower-goes-back-to-an-older-snapshot")
+	require.Equal(t, ExitViolation, mysim(t, twoBugs(), "merge", "r.jsonl", "--known", "library").code)
+
+	attribute(common)
+	require.Equal(t, ExitViolation, mysim(t, twoBugs(), "merge", "r.jsonl").code)
+	got = mysim(t, twoBugs(), "merge", "r.jsonl", "--known", "library")
+	require.Zero(t, got.code, got.out+got.err)
+	require.Contains(t, got.out, "known bug of hashicorp/raft v1.7.3")
+}
+
+func TestLibraryBugDoesNotStopLaterStages(t *testing.T) {
+	r := &runner{failed: &failures{}}
+	result := scenarios.Result{Verdict: scenarios.Violation, Property: "monotonic"}
+	require.True(t, r.blocks(&result))
+	result.Fields = failure.Fields{LibraryBug: "hashicorp/deposed-leader"}
+	require.False(t, r.blocks(&result))
+}
