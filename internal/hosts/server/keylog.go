@@ -76,6 +76,7 @@ func (k *keyLog) detach(n *node) {
 	if k == nil {
 		return
 	}
+	// determinism: the order is total
 	for _, addr := range slices.SortedFunc(maps.Keys(k.files), netip.Addr.Compare) {
 		if file := k.files[addr]; file.host.node == n {
 			k.readFile(file)

@@ -85,6 +85,7 @@ func (r requestedDecoding) missingSecrets() error {
 
 // unfinishedRead describes the read for which the user's decoder waits on the oldest connection, or returns nil.
 func (r requestedDecoding) unfinishedRead() error {
+	// determinism: the order is total
 	for _, c := range slices.SortedFunc(maps.Values(r.trial.decoder.connections), (*connection).compare) {
 		for _, dir := range []framing.Direction{framing.FromClient, framing.FromServer} {
 			if c.framer.Unconsumed(dir) > 0 {

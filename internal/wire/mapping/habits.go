@@ -103,8 +103,8 @@ func (h *habits) learnBootstrap(s *sample, seen *observed) {
 	}
 	d.Joins = unelected || reconfigured
 	if unelected && !reconfigured && !seen.builtIn() {
-		h.assume(wire.LeadsWithoutVotes, "majorities are not checked: the first leader asked for no votes, "+
-			"so the cluster is taken to grow from that node")
+		h.assume(wire.LeadsWithoutVotes, "votes and acknowledgements are not counted in the messages: the first leader "+
+			"asked for no votes, so the cluster is taken to grow from that node")
 	}
 }
 
