@@ -8,8 +8,20 @@ import (
 	"raftsim/internal/model/script"
 )
 
-// mixedShare is the percentage of random scenarios whose nodes differ in their options.
+// mixedShare is the percentage of the random scenarios of [Swarm] whose nodes differ in their options.
 const mixedShare = 12
+
+// withMixedOptions may mix the options of a scenario from [WorldOf]. That generator does not do so itself, because
+// results files of earlier releases hold only its seeds.
+func withMixedOptions(s *script.Scenario, seed uint64) *script.Scenario {
+	w := &world{seed: seed, kind: "fuzz", s: s}
+	d := w.roll("mixed cluster")
+	if !d.chance(mixedShare) {
+		return s
+	}
+	w.mixOptions(d)
+	return finish(s)
+}
 
 // mixOptions gives some nodes other options. If nodes crash, it also changes options meanwhile, which each node picks
 // up at its next restart. It adds no other entries, so a subject without these options runs the same faults.

@@ -23,7 +23,8 @@ func TestMixedOptionsAreSafeAndFitted(t *testing.T) {
 	server.Boot = func(raft.NodeID, replica.Env, replica.Options) (replica.Process, error) { return nil, nil }
 	seen, later := map[string]bool{}, false
 	for seed := range uint64(worlds) {
-		s := generate.World(seed)
+		require.False(t, slices.ContainsFunc(generate.World(seed).Timeline, configures), "saved results need seed %d", seed)
+		s := generate.Swarm(seed, 0)
 		for _, e := range s.Timeline {
 			a, _ := e.Action.(script.Configure)
 			for _, key := range a.Keys {
@@ -36,6 +37,9 @@ func TestMixedOptionsAreSafeAndFitted(t *testing.T) {
 		if !slices.ContainsFunc(s.Timeline, configures) {
 			continue
 		}
+		read, err := script.Read("mixed", script.Format(s))
+		require.NoError(t, err)
+		require.Equal(t, s.Timeline, read.Timeline)
 		for _, e := range generate.Fit(s, seed, server, generate.Selection{}).Timeline {
 			if a, ok := e.Action.(script.Configure); ok {
 				require.Equal(t, []string{"pre_vote"}, a.Keys, "seed %d", seed)

@@ -13,7 +13,7 @@ const aimedShare = 50
 // nodes is the initial cluster size, or 0 to pick one.
 func Swarm(seed uint64, nodes int) *script.Scenario {
 	if !roll(seed, "generator").chance(aimedShare) {
-		return WorldOf(seed, nodes)
+		return withMixedOptions(WorldOf(seed, nodes), seed)
 	}
 	s := Aimed(seed, nodes)
 	s.Name, s.Origin = "fuzz-"+strconv.FormatUint(seed, 10), "fuzz"

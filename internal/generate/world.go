@@ -59,9 +59,6 @@ func WorldOf(seed uint64, nodes int) *script.Scenario {
 			}
 		}
 	}
-	if d := w.roll("mixed cluster"); d.chance(mixedShare) {
-		w.mixOptions(d)
-	}
 	return finish(w.s)
 }
 

@@ -36,7 +36,6 @@ const (
 func keyExamples() map[string]string {
 	examples := map[string]string{
 		"name": descriptive, "about": descriptive, "seeds": descriptive, "origin": descriptive, "needs": descriptive,
-		"expect.snapshot_value_size": descriptive, "expect.snapshot_idle": descriptive,
 		"duration": "duration: <<5s|4s>>",
 		"mutant":   "<<|mutant: quorum-third>>",
 		"subject":  "<<|subject: another>>",
@@ -229,6 +228,8 @@ func addExpectations(examples map[string]string) {
 		{"rule", "<<always: safety|rule: one-vote-per-term>>"},
 		{"without", "audit: all<<|, without: crash>>"},
 		{"snapshot_writes", "audit: all<<|, snapshot_writes: 31>>"},
+		{"snapshot_value_size", "rule: snapshot-recovery, snapshot_writes: 20<<|, snapshot_value_size: 2KiB>>"},
+		{"snapshot_idle", "rule: snapshot-recovery, snapshot_writes: 20<<|, snapshot_idle: 7s>>"},
 		{"subject", `elections: "> 99"<<|, subject: another>>`},
 		{"of", "leader: elected, within: {terms: 1}, of: <<restart|heal>>"},
 		{"within.terms", "<<always: safety|leader: elected, within: {terms: 1}, of: restart>>"},

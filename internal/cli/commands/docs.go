@@ -177,7 +177,9 @@ func (d *dictionary) keys(schema any) {
 			}
 		}
 		for _, key := range sortedKeys(schema) {
-			d.keys(schema[key])
+			if key != "configure" { // its keys are those of cluster
+				d.keys(schema[key])
+			}
 		}
 	}
 }

@@ -13,6 +13,7 @@ func (t *timeline) configureFirstBoots() {
 	for i := range t.entries {
 		if e := &t.entries[i]; e.ConfiguresFirstBoot() && t.bind(e) {
 			t.configure(e)
+			e.firstBoot = true
 		}
 	}
 }

@@ -23,6 +23,8 @@ type Started struct {
 	Files []string
 	// After describes the event inside a server that the entry has followed, as in "n1 syncs /node/wal", or is "".
 	After string
+	// FirstBoot is set if the entry has set the options with which its nodes first booted.
+	FirstBoot bool
 }
 
 // Started returns a copy of the entries that have started, in timeline order. It omits awaits, which change nothing.
@@ -35,7 +37,7 @@ func (p *Play) Started() []Started {
 		}
 		s := Started{Entry: i, At: e.started, EndedEarly: e.endedEarly, Nodes: slices.Clone(e.nodes)}
 		s.Event, s.EndEvent = uint64(e.actedIn), uint64(e.undoneIn)
-		s.Files, s.After = slices.Clone(e.files), e.aimedAt
+		s.Files, s.After, s.FirstBoot = slices.Clone(e.files), e.aimedAt, e.firstBoot
 		for _, g := range e.groups {
 			s.Groups = append(s.Groups, slices.Clone(g))
 		}

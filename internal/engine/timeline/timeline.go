@@ -90,6 +90,8 @@ type entry struct {
 	occurrence, aimedAt string
 	// ignored names an option of a configure that the subject does not apply, with the reason.
 	ignored string
+	// firstBoot is set for a configure that has preceded the first boots.
+	firstBoot bool
 	// unbooted lists the nodes that have yet to boot with the options of a configure.
 	unbooted []raft.NodeID
 	// files lists the files in which a rot has flipped a bit.

@@ -71,7 +71,11 @@ func action(e *script.Entry, s *timeline.Started) string {
 	case script.SetTimeouts:
 		return timeouts(a, nodes)
 	case script.Configure:
-		return "the scenario sets " + strings.TrimPrefix(setting(a), a.Verb()+" ") + " for the next boot of " + nodes
+		options := strings.TrimPrefix(setting(a), a.Verb()+" ")
+		if s.FirstBoot {
+			return "the scenario has started " + nodes + " with " + options
+		}
+		return "the scenario sets " + options + " for the next boot of " + nodes
 	case script.SetApply:
 		return "applying an entry now takes " + Span(a.Time.Min, a.Time.Max) + " on " + nodes
 	case script.SetNetwork:

@@ -102,7 +102,7 @@ func keys(s *jsonschema.Schema) string {
 		}
 		for _, within := range append(p.AnyOf, p) {
 			for _, sub := range within.PropertyOrder {
-				if key != "when" && key != "latency" { // their keys are listed elsewhere
+				if key != "when" && key != "latency" && key != "configure" { // their keys are listed elsewhere
 					row(key+"."+sub, within.Properties[sub])
 				}
 			}
