@@ -60,13 +60,15 @@ func brokenRule(r *scenarios.Result) *rule.Rule {
 	}
 	tested := testedRule(r)
 	aboutReads := tested != nil && (tested.Name == rule.FreshReads || tested.Area == rule.StateMachine)
-	if r.Property == script.Linearizability && r.WritesAccounted && !aboutReads {
+	listed := tested != nil && slices.Contains(tested.Symptoms, r.Property+"/"+r.Code)
+	if r.Property == script.Linearizability && r.WritesAccounted && !aboutReads && !listed {
 		tested = nil // no write was lost, so the wrong read is not a symptom of that rule
 	}
-	if tested != nil && tested.Name == rule.Snapshots && r.SnapshotsSent == 0 && !r.States.Has(script.StateSnapshotInstalled) {
+	hadSnapshot := r.SnapshotsSent > 0 || r.States.Has(script.StateSnapshotInstalled)
+	if tested != nil && tested.Name == rule.Snapshots && !hadSnapshot {
 		tested = nil // the test did not get as far as a snapshot
 	}
-	return rule.Broken(r.Property, r.Code, tested)
+	return rule.BrokenBy(r.Property, r.Code, &r.Fields, tested)
 }
 
 // rules returns the rows of the rules, except those of later stages that have not run.

@@ -9,6 +9,7 @@ import (
 
 	"raftsim/internal/campaign/fuzz"
 	"raftsim/internal/campaign/triage"
+	"raftsim/internal/generate/cases"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/script"
 	"raftsim/scenarios"
@@ -37,6 +38,8 @@ type runner struct {
 	callsBefore int64
 	// blocked is set after a failure that keeps later stages from starting, and stopped once no run may start.
 	blocked, stopped bool
+	// snapshotLoad is the load under which the subject has taken snapshots, or is zero.
+	snapshotLoad cases.SnapshotLoad
 	// each, if set, receives every result of a sweep before the table does.
 	each func(*scenarios.Result)
 }

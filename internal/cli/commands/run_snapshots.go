@@ -34,6 +34,7 @@ func runStateMachineStage(ctx context.Context, r *runner, jobs []scenarios.Job) 
 		return nil
 	}
 	load := cases.SnapshotLoads()[found.Load]
+	r.snapshotLoad = load
 	if rest := (script.Seeds{{First: e.seed + 1, Last: seeds[0].Last}}); seeds.Len() > 1 {
 		return e.sweep(ctx, load, rest)
 	}

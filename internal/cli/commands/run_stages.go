@@ -32,13 +32,25 @@ func laterStages() []*stage {
 		stateMachineStage(),
 		{
 			title: "crash points", paths: []string{cases.RuleGroup + "/" + rule.CrashRecovery},
-			seeds: amount{normal: 1, thorough: 8},
+			seeds: amount{normal: 1, thorough: 8}, run: runCrashPoints,
 		},
 		{
 			title: "generated runs", paths: []string{scenarios.Fuzz}, seeds: amount{normal: 50, thorough: 500},
 			passed: "random and aimed faults broke no check",
 		},
 	}
+}
+
+// runCrashPoints selects the scenario whose writes reach the threshold that the previous stage has found.
+func runCrashPoints(ctx context.Context, r *runner, jobs []scenarios.Job) error {
+	row := r.table.index[jobs[0].File.Path]
+	file, err := scenarios.LoadFor(r.s.Subject, cases.CrashPath(r.snapshotLoad)+r.f.faults.selection().Suffix())
+	if err != nil {
+		return err
+	}
+	row.file, r.table.index[file.Path] = file, row
+	r.sweep(ctx, []scenarios.Job{{File: file, Seeds: jobs[0].Seeds}})
+	return nil
 }
 
 // The reasons why a scenario of the default run did not start.

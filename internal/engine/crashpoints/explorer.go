@@ -7,11 +7,13 @@
 //
 // A site is the place between two file operations, identified by their kinds and the patterns of their paths. States
 // are distinct if they differ in their site, in the earlier changes that they lose, in how a write is torn, or in
-// whether the node had made a guarantee. ALICE (OSDI 2014) and PACE (OSDI 2016) explore crash states in a similar way.
+// whether the node had made a guarantee. States that keep the changes in order also differ by the node's activity.
+// ALICE (OSDI 2014) and PACE (OSDI 2016) explore crash states in a similar way.
 package crashpoints
 
 import (
 	"slices"
+	"strings"
 
 	"raftsim/internal/linux/drive"
 )
@@ -27,8 +29,11 @@ type Moment struct {
 	POSIX bool
 }
 
-// Explorer remembers the states that have been tried for one activity of a node, such as voting.
+// Explorer remembers the states that have been tried.
 type Explorer struct {
+	// Activity names what the node is doing, such as voting.
+	Activity string
+
 	tried map[identity]bool
 	sites map[site]bool
 	names patterns
@@ -36,12 +41,13 @@ type Explorer struct {
 	seen []drive.Change
 }
 
-type site struct{ kept, next string }
+type site struct{ activity, kept, next string }
 
 type identity struct {
 	site
 	overtaken  string
 	tear       drive.Tear
+	overwrites bool
 	guaranteed bool
 }
 
@@ -171,18 +177,20 @@ func (e *Explorer) locate(state drive.State, m Moment) Point {
 	return p
 }
 
+// identify leaves out what does not concern a state. Otherwise the states of files that are written independently would
+// multiply.
 func (e *Explorer) identify(p Point, guaranteed bool) identity {
-	id := identity{site: site{e.label(p.kept), e.label(p.next)}, tear: p.State.Tear, guaranteed: guaranteed}
-	if id.tear != "" { // a torn write matters by itself, whatever came before it
-		id.site = site{next: e.label(p.torn)}
-		return id
+	if p.Torn() { // it tests the file's format; losing the whole write tests the guarantee
+		return identity{site: site{next: e.label(p.torn)}, tear: p.State.Tear, overwrites: !p.torn.Grows}
 	}
+	id := identity{site: site{e.Activity, e.label(p.kept), e.label(p.next)}, guaranteed: guaranteed}
 	var labels []string
 	for _, c := range p.overtaken {
 		labels = append(labels, e.label(c))
 	}
-	for _, label := range slices.Compact(slices.Sorted(slices.Values(labels))) {
-		id.overtaken += label + "\n"
+	if len(labels) > 0 {
+		id.site = site{kept: e.label(p.kept)}
+		id.overtaken = strings.Join(slices.Compact(slices.Sorted(slices.Values(labels))), "\n")
 	}
 	return id
 }

@@ -44,8 +44,10 @@ func TestEachStateIsTriedOnce(t *testing.T) {
 	again := Moment{Pending: replacement(10, "/tmp2")[:2], Syncing: "/tmp2"}
 	require.Empty(t, exhaust(e, again), "the names differ only in a counter")
 	again.Guaranteed = true
-	require.Len(t, exhaust(e, again), 3, "the node has replied before the sync")
-	require.Equal(t, 8, e.States())
+	require.Len(t, exhaust(e, again), 2, "the node has replied before the sync")
+	e.Activity = "another"
+	require.Len(t, exhaust(e, again), 2, "a torn write is tried only once")
+	require.Equal(t, 9, e.States())
 }
 
 func TestUnsyncedDataIsLostBehindALaterRename(t *testing.T) {

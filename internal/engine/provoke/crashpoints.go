@@ -16,16 +16,17 @@ import (
 // This file repeats an activity of a node, and cuts the node's power at the first disk state that has not been tried.
 // Every power failure is real, so the usual checks hold the node to all that it had sent by then.
 
-// maxDiskStates bounds the states that are tried for one activity.
-const maxDiskStates = 40
+const (
+	// maxDiskStates bounds the states that are tried for one activity, and activityWork their cost in system calls.
+	maxDiskStates = 40
+	activityWork  = 600_000
+)
 
 // crashTest holds the state of the test of crash recovery.
 type crashTest struct {
 	d        *driver
 	explorer *crashpoints.Explorer
 	attempt
-	// writes counts the writes that were spent on snapshots.
-	writes int
 	// missedUpTo is the end of the log that a follower has missed. lacksSnapshot is set if that follower has lost its
 	// power before it had installed the snapshot.
 	missedUpTo    int64
@@ -53,9 +54,12 @@ type attempt struct {
 }
 
 // explore repeats an activity until it has no state left to try. The activity reports whether it took place.
-func (x *crashTest) explore(situation string, explorer *crashpoints.Explorer, activity func() bool) {
-	d := x.d
-	x.explorer, x.obstacle = explorer, ""
+func (x *crashTest) explore(situation string, activity func() bool) {
+	d, explorer, workLimit := x.d, x.explorer, work(x.d)+activityWork
+	explorer.Activity, x.obstacle = situation, ""
+	if situation == crashesInCompaction {
+		explorer.Activity = crashesInAppend // it consists of appends, whose states have been tried
+	}
 	states, sites, complete := explorer.States(), explorer.Sites(), false
 	for failures := 0; !complete && x.obstacle == "" && !d.over && !x.broken; {
 		x.hit = nil
@@ -75,8 +79,10 @@ func (x *crashTest) explore(situation string, explorer *crashpoints.Explorer, ac
 		if failures == attempts {
 			x.obstacle = cmp.Or(x.obstacle, "the cluster did not get there")
 		}
-		if !complete && explorer.States()-states >= maxDiskStates {
-			x.obstacle = fmt.Sprintf("only the first %d disk states were tried", maxDiskStates)
+		if tried := explorer.States() - states; !complete && tried >= maxDiskStates {
+			x.obstacle = fmt.Sprintf("only the first %d disk states were tried", tried)
+		} else if !complete && work(d) > workLimit {
+			x.obstacle = "the test reached its limit of system calls"
 		}
 	}
 	x.lacksSnapshot = false

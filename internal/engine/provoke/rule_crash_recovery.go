@@ -12,14 +12,14 @@ import (
 
 // The activities during which the power fails. Each counts once all its distinct disk states have been tried.
 const (
-	crashesInAppend     = "crash point(s) in an append"
-	crashesInProposal   = "crash point(s) in a leader's append"
-	crashesInVote       = "crash point(s) in a vote"
-	crashesInCampaign   = "crash point(s) in a campaign"
-	crashesInTruncation = "crash point(s) in a truncation"
-	crashesInStart      = "crash point(s) in a start"
-	crashesInInstall    = "crash point(s) in a snapshot's installation"
-	crashesInCompaction = "crash point(s) in a compaction"
+	crashesInAppend     = "full sweep(s) of an append"
+	crashesInProposal   = "full sweep(s) of a leader's append"
+	crashesInVote       = "full sweep(s) of a vote"
+	crashesInCampaign   = "full sweep(s) of a campaign"
+	crashesInTruncation = "full sweep(s) of a truncation"
+	crashesInStart      = "full sweep(s) of a start"
+	crashesInInstall    = "full sweep(s) of a snapshot's installation"
+	crashesInCompaction = "full sweep(s) of a compaction"
 )
 
 var _ = define(300, exploreCrashPoints, rule.Rule{
@@ -35,18 +35,18 @@ var _ = define(300, exploreCrashPoints, rule.Rule{
 	},
 })
 
-const (
-	// appendWrites is the number of writes in a row that must show no new state. They cross sector and page boundaries.
-	appendWrites = 64
-	// compactionWrites bounds the writes that are spent on repeating snapshots.
-	compactionWrites = 4000
-)
+// appendWrites is the number of writes in a row that must show no new state. They cross sector and page boundaries.
+const appendWrites = 64
 
 // snapshotGaps lists how many writes a follower misses, until the leader sends it a snapshot.
 var snapshotGaps = [...]int{40, 200}
 
 func exploreCrashPoints(d *driver) {
-	if d.settle() == raft.None {
+	if d.group != nil { // the groups share their files
+		return
+	}
+	leader := d.settle()
+	if leader == raft.None {
 		return
 	}
 	if slices.ContainsFunc(d.voters(), func(id raft.NodeID) bool { return d.world.Drive(id) == nil }) {
@@ -54,32 +54,22 @@ func exploreCrashPoints(d *driver) {
 		d.missed("the nodes are not programs with files")
 		return
 	}
-	x := &crashTest{d: d}
-	appends := crashpoints.New()
-	x.explore(crashesInAppend, appends, func() bool { return x.appendEntries(appendWrites, 1) })
-	x.explore(crashesInProposal, crashpoints.New(), x.propose)
-	x.explore(crashesInVote, crashpoints.New(), func() bool { return x.election(false) })
-	x.explore(crashesInCampaign, crashpoints.New(), func() bool { return x.election(true) })
-	x.explore(crashesInTruncation, crashpoints.New(), x.truncate)
-	x.explore(crashesInStart, crashpoints.New(), x.start)
+	x := &crashTest{d: d, explorer: crashpoints.New()}
+	// Each seed meets the sites at other offsets, and in another phase of the snapshot cycle.
+	d.fill(leader, int(d.world.Draw("writes before crash points", appendWrites)))
+	x.explore(crashesInAppend, func() bool { return x.appendEntries(appendWrites, 1) })
+	x.explore(crashesInProposal, x.propose)
+	x.explore(crashesInVote, func() bool { return x.election(false) })
+	x.explore(crashesInCampaign, func() bool { return x.election(true) })
+	x.explore(crashesInTruncation, x.truncate)
+	x.explore(crashesInStart, x.start)
 	gap := x.findSnapshotGap()
 	if gap == 0 {
 		return
 	}
-	x.explore(crashesInInstall, crashpoints.New(), func() bool { return x.spend(gap) && x.install(gap) })
+	x.explore(crashesInInstall, func() bool { return x.install(gap) })
 	const batch = 4
-	x.explore(crashesInCompaction, appends, func() bool { return x.spend(gap) && x.appendEntries(gap, batch) })
-}
-
-// spend reports whether the budget allows an attempt that may need some writes.
-func (x *crashTest) spend(writes int) bool {
-	if !x.lacksSnapshot {
-		x.writes += writes
-	}
-	if x.writes > compactionWrites {
-		x.obstacle = fmt.Sprintf("repeating the snapshots takes more than %d writes", compactionWrites)
-	}
-	return x.writes <= compactionWrites
+	x.explore(crashesInCompaction, func() bool { return x.appendEntries(gap, batch) })
 }
 
 // acknowledged reports whether a node has acknowledged a leader's log up to a position.
@@ -248,7 +238,14 @@ func (x *crashTest) awaitSnapshot(from mark, follower raft.NodeID) *event {
 // findSnapshotGap returns how many writes a follower must miss to be sent a snapshot, or 0.
 func (x *crashTest) findSnapshotGap() int {
 	d := x.d
-	for _, gap := range snapshotGaps {
+	gaps := snapshotGaps[:]
+	if d.load.Writes > 0 {
+		gaps = []int{d.load.Writes}
+	}
+	for _, gap := range gaps {
+		if d.over || x.broken {
+			return 0
+		}
 		follower := x.fallBehind(gap)
 		if follower == raft.None {
 			d.missed("the leader did not serve the writes")
@@ -260,7 +257,7 @@ func (x *crashTest) findSnapshotGap() int {
 			return gap
 		}
 	}
-	most := snapshotGaps[len(snapshotGaps)-1]
+	most := gaps[len(gaps)-1]
 	for _, what := range []string{crashesInInstall, crashesInCompaction} {
 		r := d.evidence.Require(what)
 		r.Futile, r.Reason = true, fmt.Sprintf("a follower that was %d entries behind got no snapshot", most)

@@ -111,7 +111,7 @@ func At(path string) *Case {
 	path, _, _ = strings.Cut(path, ":")
 	match := func(c Case) bool { return c.Path() == path }
 	if strings.HasPrefix(path, RuleGroup+"/") {
-		return find(slices.Concat(snapshotCases(), ruleCases()), match)
+		return find(slices.Concat(snapshotCases(), crashCases(), ruleCases()), match)
 	}
 	return find(All(), match)
 }

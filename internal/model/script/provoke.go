@@ -26,7 +26,7 @@ type Rule struct {
 	Name string
 	// Without names the faults that it must not inject.
 	Without []string
-	// Load is for the rule [rule.SnapshotRecovery].
+	// Load is for the rule [rule.SnapshotRecovery]. [rule.CrashRecovery] uses its Writes.
 	Load SnapshotLoad
 }
 
@@ -72,16 +72,17 @@ func (r *reader) provocation(f fields, want pair) (Want, bool) {
 		return audit, r.only(want.value, "all") && listed
 	}
 	name, ok := r.word(want.value, "rule", rule.Names())
-	load, fits := r.snapshotLoad(f, ok && name != rule.SnapshotRecovery)
+	load, fits := r.snapshotLoad(f, name, ok)
 	return Rule{name, without, load}, ok && listed && fits
 }
 
-// snapshotLoad reads the load of a rule. misplaced is set if the rule has none.
-func (r *reader) snapshotLoad(f fields, misplaced bool) (load SnapshotLoad, ok bool) {
+// snapshotLoad reads the load of a rule. valid is set if the rule exists.
+func (r *reader) snapshotLoad(f fields, name string, valid bool) (load SnapshotLoad, ok bool) {
 	before := len(r.errs) + r.more
 	for _, p := range f.among([]string{"snapshot_writes", "snapshot_value_size", "snapshot_idle"}) {
+		takesKey := name == rule.SnapshotRecovery || name == rule.CrashRecovery && p.key == "snapshot_writes"
 		switch {
-		case misplaced:
+		case valid && !takesKey:
 			r.at(p.pos, "%s cannot be used with this rule, only with %s", p.key, rule.SnapshotRecovery)
 		case p.key == "snapshot_writes":
 			load.Writes, _ = r.integer(p.value, 1, mostSnapshotWrites)

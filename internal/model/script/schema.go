@@ -606,7 +606,7 @@ func expectationSchema() *jsonschema.Schema {
 			oneWord(rule.Names()...)},
 		property{"without", "With audit or rule, the faults that it must not inject.", oneOrMore(ProvokingFaults())},
 		property{"snapshot_writes", "With audit, the most writes with which it first makes a leader send a snapshot. " +
-			"With the rule snapshot-recovery, the writes that a follower misses (default 100).",
+			"With snapshot-recovery or crash-recovery, the writes that a follower misses.",
 			whole(1, mostSnapshotWrites)},
 		property{"snapshot_value_size", "With snapshot-recovery, the size of those values.", matching(sizePattern)},
 		property{"snapshot_idle", "With snapshot-recovery, the time that passes after those writes.", aTime()},
