@@ -285,12 +285,15 @@ func (d *driver) recover() {
 	readKeys(d)
 }
 
-// readKeys reads every key at the leader, and reports whether the leader answered.
+// readKeys reads every key and counter at the leader, and reports whether the leader answered.
 func readKeys(d *driver) bool {
 	if d.over || d.clients == nil || !d.checksReads() {
 		return false
 	}
-	keys := d.clients.UsedKeys()
+	return readEach(d, d.clients.UsedKeys(), d.clients.Get) && readEach(d, d.clients.UsedCounters(), d.clients.GetCounter)
+}
+
+func readEach(d *driver, keys []int, get func(raft.NodeID, int, time.Duration) *workload.Call) bool {
 	for batch := range slices.Chunk(keys[:min(len(keys), maxKeys)], readers) {
 		leader := d.watch.Leader()
 		if leader == raft.None || d.over {
@@ -298,7 +301,7 @@ func readKeys(d *driver) bool {
 		}
 		var calls []*workload.Call
 		for _, key := range batch {
-			calls = append(calls, d.clients.Get(leader, key, d.timeouts(2)))
+			calls = append(calls, get(leader, key, d.timeouts(2)))
 		}
 		if d.finish(d.timeouts(2), calls...) == 0 {
 			return false

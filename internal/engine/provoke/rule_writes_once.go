@@ -1,0 +1,140 @@
+package provoke
+
+import (
+	"strings"
+
+	"raftsim/internal/engine/workload"
+	"raftsim/internal/failure"
+	"raftsim/internal/model/rule"
+	"raftsim/internal/model/script"
+	"raftsim/raft"
+	"raftsim/raft/kv"
+)
+
+const (
+	deposedWrite     = "write(s) committed by the next leader"
+	deposedAppend    = "append(s)"
+	deposedIncrement = "increment(s)"
+	deposedForwarded = "sent through a follower"
+)
+
+var writeRepeated = failure.Define(failure.Kind{
+	Check: script.Linearizability, Code: "write-repeated", About: failure.Read,
+	Detail: "{text:q} took effect twice on {key}: it was sent once, to {peer}, and committed after the leader was " +
+		"deposed; {node} returned {other_text:q} after the old leader was back",
+	Rule: "a request whose leader is deposed may still commit, so a server retries it only with an ID that the state " +
+		"machine uses to skip repetitions",
+})
+
+var _ = define(175, unacknowledgedWrites, rule.Rule{
+	Name: "writes-once", Title: "a write takes effect once", Area: rule.Clients, Section: "§8", Nodes: 3,
+	Needs:      rule.Writes | rule.Reads,
+	About:      "A leader is deposed after sending a write that its successor commits. The server must not retry it.",
+	Situations: []string{deposedWrite},
+	Failures:   []string{"linearizability/write-repeated"},
+	Symptoms:   []string{"linearizability/increment-repeated"},
+})
+
+// unacknowledgedWrites leaves a leader in doubt about each kind of write. A server that takes the loss of its
+// leadership for a failure, and sends the request to the next leader, has it applied twice.
+func unacknowledgedWrites(d *driver) {
+	if !d.checksReads() {
+		d.evidence.Checkable, d.evidence.Remedy = false, d.watch.Capabilities().Leader().Remedy
+		d.missed("only the leader's reads are fresh, and nothing shows which node leads")
+		return
+	}
+	last := kv.Put
+	for _, s := range []struct {
+		op   kv.Op
+		what string
+	}{{kv.Put, deposedWrite}, {kv.Append, deposedAppend}, {kv.Increment, deposedIncrement}} {
+		if !d.clients.Supports(s.op) {
+			continue
+		}
+		d.evidence.Require(s.what)
+		last = s.op
+		for range attempts {
+			if deposeDuring(d, s.op, false) {
+				d.saw(s.what, 1)
+				break
+			}
+		}
+	}
+	// A follower that passes requests on may retry them, too. Many refuse them instead.
+	if d.readsMessages() && deposeDuring(d, last, true) {
+		d.saw(deposedForwarded, 1)
+	}
+}
+
+// deposeDuring isolates the leader between the delivery of a write and the acknowledgements. It reports whether the
+// next leader has committed that write, and a read after the old leader's return would have shown a repetition.
+func deposeDuring(d *driver, op kv.Op, atFollower bool) bool {
+	old := d.settle()
+	if old == raft.None || d.over {
+		return false
+	}
+	// The other writes have just left this key. A new counter has no earlier increment of unknown outcome.
+	key, rest, at := d.nextKey, d.others(old), old
+	get, start := d.clients.Get, d.clients.Put
+	switch op {
+	case kv.Append:
+		start = d.clients.Append
+	case kv.Increment:
+		const firstCounter = 100
+		key, get, start = firstCounter+key, d.clients.GetCounter, d.clients.Increment
+	}
+	if atFollower {
+		at = rest[0]
+	}
+	read := func(leader raft.NodeID) *workload.Call {
+		if leader == raft.None || d.over {
+			return &workload.Call{}
+		}
+		call := get(leader, key, d.timeouts(2))
+		d.finish(d.timeouts(2), call)
+		return call
+	}
+	before := read(old)
+	if !before.OK {
+		d.missed("the leader did not answer a read")
+		return false
+	}
+
+	from, write := d.trace.mark(), start(at, key, d.timeouts(patience))
+	if d.readsMessages() && d.showsLogs() {
+		d.await(from, d.heartbeats(2), func(e *event) bool { return e.delivered && e.From == old && len(e.Entries) > 0 })
+		d.hold("replies", rest, just(old), everything)
+		d.wait(d.moment()) // for the other followers to receive theirs
+	} else {
+		d.hold("replies", rest, just(old), everything)
+		d.wait(d.heartbeats(1))
+	}
+	if write.Done && !write.Unknown {
+		d.missed("the write was answered before the leader could be isolated")
+		return false
+	}
+	d.split(rest)
+	leader := d.commit(rest, 1)
+	if after := read(leader); !after.OK || after.Value == before.Value {
+		d.missed("the next leader did not commit the write")
+		return false
+	}
+	// A repeated put shows only once its key has another value.
+	if op == kv.Put && d.finish(d.timeouts(2), d.putKey(leader, key)) == 0 {
+		d.missed("the next leader did not take another write")
+		return false
+	}
+	d.endFaults()
+	d.finish(d.timeouts(4), write)
+	d.wait(d.timeouts(1)) // a server may go on retrying after it has answered
+	leader = d.settle()
+	final := read(leader)
+	// The workload checks counters itself.
+	if final.OK && (op == kv.Put && final.Value == write.Value || op == kv.Append &&
+		strings.HasSuffix(final.Value, write.Value+write.Value)) {
+		d.fail(writeRepeated, failure.Fields{
+			Node: leader, Peer: at, Key: write.Key, Text: write.Value, OtherText: final.Value,
+		})
+	}
+	return final.OK
+}
