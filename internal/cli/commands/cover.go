@@ -1,6 +1,7 @@
 package commands
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -181,33 +182,52 @@ func writeCoverage(s Streams, p *source.Profile, file string) error {
 	}
 	ran, all := p.Count()
 	s.Printf("lines: %d of %d ran (%d%%); wrote %s\n", ran, all, 100*ran/max(all, 1), file)
-	var places, names []string
-	others := uint64(0)
-	for _, name := range slices.Sorted(maps.Keys(p.Files)) {
-		for _, f := range p.Files[name].SortedFunctions() {
-			switch {
-			case p.Files[name].Functions[f]:
-			case raftFunction.MatchString(f.Name) && !accessor.MatchString(f.Name):
-				places, names = append(places, fmt.Sprintf("%s:%d", path.Base(name), f.Line)), append(names, f.Name)
-			default:
-				others++
-			}
-		}
-	}
-	if len(names) > 0 {
+	uncovered, others := uncoveredFunctions(p)
+	shown := uncovered[:min(len(uncovered), maxUncovered)]
+	if len(shown) > 0 {
 		s.Printf("never ran, although their names suggest Raft's messages or files:\n")
 	}
-	shown := places[:min(len(places), maxUncovered)]
-	for i, place := range shown {
-		s.Printf("  %s  %s\n", ToTheLeft(shown)(place), names[i])
+	var places []string
+	for _, f := range shown {
+		places = append(places, f.place)
 	}
-	if more := len(places) - len(shown); more > 0 {
+	for _, f := range shown {
+		s.Printf("  %s  %s\n", ToTheLeft(places)(f.place), f.name)
+	}
+	if more := len(uncovered) - len(shown); more > 0 {
 		s.Printf("  and %d more\n", more)
 	}
 	if others > 0 {
 		s.Printf("%s with other names never ran\n", Count(others, "function"))
 	}
 	return nil
+}
+
+// uncoveredFunction is a function that never ran. percent is the share of its file's lines that did.
+type uncoveredFunction struct {
+	place, name string
+	percent     int
+}
+
+// uncoveredFunctions returns those whose names fit Raft, and counts the others. The files that ran most come first,
+// because a file that hardly ran usually holds a feature that the runs do not use.
+func uncoveredFunctions(p *source.Profile) (found []uncoveredFunction, others uint64) {
+	for _, name := range slices.Sorted(maps.Keys(p.Files)) {
+		file := p.Files[name]
+		ran, all := file.Count()
+		for _, f := range file.SortedFunctions() {
+			switch {
+			case file.Functions[f]:
+			case raftFunction.MatchString(f.Name) && !accessor.MatchString(f.Name):
+				place := fmt.Sprintf("%s:%d", path.Base(name), f.Line)
+				found = append(found, uncoveredFunction{place, f.Name, 100 * ran / max(all, 1)})
+			default:
+				others++
+			}
+		}
+	}
+	slices.SortStableFunc(found, func(a, b uncoveredFunction) int { return cmp.Compare(b.percent, a.percent) })
+	return found, others
 }
 
 // maxUncovered is the number of functions that the summary names.

@@ -6,6 +6,7 @@ import (
 	"bytes"
 	"debug/elf"
 	"os"
+	"os/exec"
 	"path"
 	"slices"
 	"strings"
@@ -133,16 +134,16 @@ func TestPythonReportsItsLines(t *testing.T) {
 	require.NotEqual(t, l.tasks["even"], l.tasks["other"])
 }
 
-func TestLineTrapsAreNotInTheCoreFile(t *testing.T) {
-	args, out := linesProgram(t, "lines.go")
+// coreAt runs a test program, and writes a core file when it first reaches a named line.
+func coreAt(t *testing.T, program, step string) (snapshot *source.Snapshot, file *os.File) {
+	args, out := linesProgram(t, program)
 	file, err := os.Create(out + "/core")
 	require.NoError(t, err)
-	defer func() { require.NoError(t, file.Close()) }()
-	l := newStepListener(t, "lines.go", 0)
-	var snapshot *source.Snapshot
+	t.Cleanup(func() { require.NoError(t, file.Close()) })
+	l := newStepListener(t, program, 0)
 	runObserved(t, args, out, l, func(n *node) {
 		l.atStep = func(name string) {
-			if name == "odd" && snapshot == nil {
+			if name == step && snapshot == nil {
 				snapshot, err = n.Snapshot()
 				require.NoError(t, err)
 				require.NoError(t, snapshot.WriteCore(file, snapshot.Executable))
@@ -151,7 +152,19 @@ func TestLineTrapsAreNotInTheCoreFile(t *testing.T) {
 	})
 	require.Equal(t, out+"/lines", snapshot.Executable)
 	require.Greater(t, len(snapshot.Threads), 1)
+	return snapshot, file
+}
 
+func TestGDBShowsTheThreadsOfACProgram(t *testing.T) {
+	snapshot, core := coreAt(t, "lines.c", "other")
+	output, err := exec.Command(tool(t, "gdb"), "-nx", "-batch", "-ex", "thread apply all backtrace",
+		"-ex", "print brief.tv_nsec", snapshot.Executable, core.Name()).CombinedOutput()
+	require.NoError(t, err, "%s", output)
+	require.Regexp(t, `(?s)#0 .*main \(\) at .*#0 +release .*#1 .*start_thread.*\$1 = 1000\n`, string(output))
+}
+
+func TestLineTrapsAreNotInTheCoreFile(t *testing.T) {
+	snapshot, file := coreAt(t, "lines.go", "odd")
 	program, err := os.ReadFile(snapshot.Executable)
 	require.NoError(t, err)
 	image, err := elf.NewFile(bytes.NewReader(program))

@@ -171,6 +171,9 @@ func (p *Profile) Count() (ran, all int) {
 	return ran, all
 }
 
+// Count is like [Profile.Count].
+func (f *FileProfile) Count() (ran, all int) { return countTrue(f.Lines), len(f.Lines) }
+
 func countTrue[K comparable](flags map[K]bool) (count int) {
 	// determinism: the sum does not depend on the order
 	for _, set := range flags {
