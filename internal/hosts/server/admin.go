@@ -52,7 +52,7 @@ func (n *node) Reconfigure(change *replica.Change) error {
 	pending, changes := m.status, n.cluster.changes
 	n.runSteps(steps, m, func(err error) {
 		n.changing = false
-		n.logOutcome(name, m, err)
+		n.main.logOutcome(name, m, err)
 		if err == nil && m.status == pending && n.cluster.changes == changes { // no later leader was faster
 			n.cluster.confirm(m)
 		}
@@ -63,16 +63,16 @@ func (n *node) Reconfigure(change *replica.Change) error {
 // TransferLeadership implements [replica.Transferable].
 func (n *node) TransferLeadership(to raft.NodeID) error {
 	m := n.cluster.member(to)
-	n.runSteps(n.file.Members.Transfer, m, func(err error) { n.logOutcome("transfer to", m, err) })
+	n.runSteps(n.file.Members.Transfer, m, func(err error) { n.main.logOutcome("transfer to", m, err) })
 	return nil
 }
 
-func (n *node) logOutcome(operation string, m *member, err error) {
+func (h *host) logOutcome(operation string, m *member, err error) {
 	outcome := "done"
 	if err != nil {
 		outcome = err.Error()
 	}
-	n.machine.Log(fmt.Sprintf("raftsim: %s %v: %s", operation, m.id, outcome))
+	h.machine.Log(fmt.Sprintf("raftsim: %s %v: %s", operation, m.id, outcome))
 }
 
 // runSteps runs the steps in order, up to the first one that fails.

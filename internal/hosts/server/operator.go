@@ -155,7 +155,7 @@ func (n *node) Stop(stopped func()) (grace time.Duration) {
 		n.machine.Log("raftsim: stopping the server")
 		n.stop(true, func(exits []*native.ExitError) {
 			for _, exit := range exits {
-				n.checkShutdown(exit)
+				n.main.checkShutdown(exit)
 			}
 			n.machine.Kernel.After(shutdownLinger, stopped)
 		})
@@ -171,15 +171,15 @@ func (n *node) Stop(stopped func()) (grace time.Duration) {
 
 // checkShutdown accepts any exit code, because servers differ in what they return after a signal. It does not accept
 // a crash.
-func (n *node) checkShutdown(exit *native.ExitError) {
+func (h *host) checkShutdown(exit *native.ExitError) {
 	_, crashed := crashSignals()[exit.Exit.Signal]
-	switch status := n.cluster.member(n.id).status; {
+	switch status := h.cluster.member(h.node.id).status; {
 	case status == absent || status == removing:
 	case crashed || exit.Panicked():
 		exit.Program += ", while shutting down,"
-		n.machine.Crashed(exit)
+		h.machine.Crashed(exit)
 	case exit.Exit.Signal == int(syscall.SIGKILL):
-		n.machine.Warn(exit.Program + " was killed, because it still ran at the end of its grace period")
+		h.machine.Warn(exit.Program + " was killed, because it still ran at the end of its grace period")
 	}
 }
 
