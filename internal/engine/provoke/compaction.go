@@ -18,8 +18,9 @@ import (
 const (
 	// maxWriters bounds the writes in flight. Servers batch them, which makes each one cheap to simulate.
 	maxWriters = 64
-	// A load may cost baseWork and workPerWrite for each write, in system calls; see [operator.Metered].
-	baseWork, workPerWrite = 400_000, 100
+	// The limit on the work of a load is a base, an amount for each write, and one unit for some bytes of its value; see
+	// [operator.Metered]. A server that batches writes needs about half as much.
+	baseWork, workPerWrite, bytesPerWork = 40_000, 6, 256
 )
 
 // bulkLoad writes in waves to a connected group. Each wave also has the operations that must not be applied twice.
@@ -47,8 +48,12 @@ type span struct{ after, last int64 }
 
 func newBulkLoad(r *replicas, load script.SnapshotLoad, fillers []item, syncs *snapshotSyncs) *bulkLoad {
 	l := &bulkLoad{SnapshotLoad: load, r: r, syncs: syncs, fillers: fillers, edits: r.edits(), width: readers}
-	l.workLimit = work(r.d) + baseWork + workPerWrite*int64(load.Writes)
+	l.renewLimit()
 	return l
+}
+
+func (l *bulkLoad) renewLimit() {
+	l.workLimit = work(l.r.d) + baseWork + int64(l.Writes)*(workPerWrite+int64(l.ValueSize)/bytesPerWork)
 }
 
 // work returns the cost of the run so far, or 0 if the subject is cheap.

@@ -226,6 +226,7 @@ func (t *snapshotTest) awaitCatchUp(c *catchUp, load *bulkLoad) bool {
 		d.wait(d.timeouts(patience / 2))
 		return !d.over
 	}
+	load.renewLimit()
 	end := logEnd(d)
 	acked := func() int64 { return d.trace.nodes[c.node].acked.index }
 	for waited, before := time.Duration(0), acked(); waited < maxBackoff+d.timeouts(patience) && !d.over; {

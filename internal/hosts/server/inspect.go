@@ -9,7 +9,7 @@ import (
 )
 
 // bytesPerCall is the amount of data that a program encodes or decodes for the cost of simulating one system call.
-const bytesPerCall = 256
+const bytesPerCall = 2048
 
 var (
 	_ operator.ReadInspector = (*node)(nil)
