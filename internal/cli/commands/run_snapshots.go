@@ -1,10 +1,12 @@
 package commands
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
 	"slices"
+	"strings"
 
 	"raftsim/internal/generate/cases"
 	"raftsim/internal/model/rule"
@@ -29,9 +31,14 @@ func runStateMachineStage(ctx context.Context, r *runner, jobs []scenarios.Job) 
 		return err
 	}
 	tally := &e.row.basic.evidence
-	if found.Reason != "" {
-		*tally = rule.Evidence{Rule: tally.Rule, Checkable: true, Reason: found.Reason, Remedy: found.Remedy}
+	if found.Reason != "" && tally.Total() == 0 {
+		*tally = rule.Evidence{Rule: rule.SnapshotRecovery, Checkable: true, Reason: found.Reason, Remedy: found.Remedy}
 		return nil
+	}
+	for _, missing := range tally.Missing() {
+		if found.Reason != "" && !missing.Futile {
+			tally.Require(missing.What).Reason = found.Reason
+		}
 	}
 	load := cases.SnapshotLoads()[found.Load]
 	r.snapshotLoad = load
@@ -55,7 +62,7 @@ type escalation struct {
 type threshold struct {
 	// Load is an index into [cases.SnapshotLoads].
 	Load int
-	// Reason is set if no load has brought about a situation, and lists what was tried.
+	// Reason is set if no load has led to the installation of a snapshot, and lists what was tried.
 	Reason, Remedy string
 }
 
@@ -90,38 +97,67 @@ func (e *escalation) search(ctx context.Context) (found threshold, err error) {
 }
 
 func (e *escalation) escalate(ctx context.Context) (found threshold, err error) {
-	var best, counted rule.Evidence
+	var best rule.Evidence
+	// reasons has the outcome of the largest number of writes, and of each load after it.
+	var reasons []string
+	overloaded := false
 	for i, load := range cases.SnapshotLoads() {
 		// After a load that was too much for the subject, only one of another kind is worth its cost.
-		overloaded := i > 0 && !counted.Checkable && load.ValueSize == 0
-		if overloaded || load.OnlyAfterSnapshots && best.Total() == 0 {
+		if overloaded && load.ValueSize == 0 || load.OnlyAfterSnapshots && best.Total() == 0 {
 			continue
 		}
 		evidence, err := e.try(ctx, load)
 		if err != nil || !e.goesOn(ctx) {
 			return found, err
 		}
-		if load.ValueSize == 0 {
-			counted = evidence
+		if cannotBeTested(&evidence) {
+			return threshold{Load: i}, nil
 		}
 		if met(&evidence) > met(&best) {
 			best, found.Load = evidence, i
 		}
-		if cannotBeTested(&evidence) {
-			return threshold{Load: i}, nil
-		}
 		if isComplete(&evidence, i == 0) {
 			break
 		}
-		found.Reason, found.Remedy = counted.Reason, counted.Remedy
-		if load.ValueSize > 0 && evidence.Reason != counted.Reason {
-			found.Reason += "; " + evidence.Reason
+		overloaded = !evidence.Checkable
+		if !overloaded && load.ValueSize == 0 {
+			reasons = nil
+		}
+		reasons = append(reasons, missingSnapshot(&evidence))
+		found.Remedy = cmp.Or(found.Remedy, evidence.Remedy)
+	}
+	if best.Count(rule.SnapshotOverState) == 0 {
+		found.Reason = joinReasons(reasons)
+	}
+	e.row.basic.evidence = best
+	return found, nil
+}
+
+// missingSnapshot returns the reason why a run has not installed a snapshot.
+func missingSnapshot(e *rule.Evidence) string {
+	for _, r := range e.Missing() {
+		if r.What == rule.SnapshotOverState && !r.Futile {
+			return r.Reason
 		}
 	}
-	if best.Total() > 0 {
-		e.row.basic.evidence, found.Reason, found.Remedy = best, "", ""
+	return e.Reason
+}
+
+// joinReasons lists reasons, and leaves out the words with which one repeats the start of the first.
+func joinReasons(reasons []string) string {
+	reasons = slices.Compact(slices.DeleteFunc(reasons, func(r string) bool { return r == "" }))
+	if len(reasons) == 0 {
+		return ""
 	}
-	return found, nil
+	text, lead := reasons[0], reasons[0][:max(strings.IndexAny(reasons[0], "0123456789"), 0)]
+	for _, reason := range reasons[1:] {
+		if rest, ok := strings.CutPrefix(reason, lead); ok && lead != "" {
+			text += ", or " + rest
+		} else {
+			text += "; " + reason
+		}
+	}
+	return text
 }
 
 func met(e *rule.Evidence) int {

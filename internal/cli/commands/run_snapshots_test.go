@@ -55,6 +55,6 @@ func TestLoadRisesUntilTheLogIsCompacted(t *testing.T) {
 	never := compactingSubject(0)
 	require.Equal(t, []string{"", "-1500-writes", "-11000-writes", "-large-values"}, loadsOf(never))
 	require.Equal(t, []string{""}, loadsOf(never))
-	require.Regexp(t, `restore the state +not provoked +the log was not compacted after 11000 writes.* 600 writes`,
+	require.Regexp(t, `restore the state +not provoked +no snapshot was sent .* missed 11000 writes.*, or 600 writes`,
 		mysim(t, never, "run").out)
 }

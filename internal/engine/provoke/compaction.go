@@ -83,6 +83,17 @@ func (l *bulkLoad) exhausted() bool {
 	return over
 }
 
+// outOfReach reports whether the remaining writes would exceed the limit at the cost of those so far, and records that.
+// began is the work before the first.
+func (l *bulkLoad) outOfReach(began int64) bool {
+	const sample = 400 // the first waves are small, and so cost more per write
+	if l.written < sample || (work(l.r.d)-began)*int64(l.Writes)/int64(l.written) <= l.workLimit-began {
+		return false
+	}
+	l.problem = describeWrites(l.SnapshotLoad) + " would exceed the test's limit of system calls"
+	return true
+}
+
 // run makes the writes on slow disks, and then lets the idle time pass.
 func (l *bulkLoad) run(group []raft.NodeID) {
 	d := l.r.d
@@ -93,11 +104,11 @@ func (l *bulkLoad) run(group []raft.NodeID) {
 	}
 	l.syncs.stallFor(d.cluster.ElectionTimeout.Min / 2)
 	defer l.syncs.stallFor(0)
-	edits := len(l.edits)
+	edits, began := len(l.edits), work(d)
 	for l.written < l.Writes || len(l.edits) > 0 {
 		// The edits end early, so that a snapshot near the end of the load covers them.
 		due := edits * min(l.written*5/4, l.Writes) / l.Writes
-		if !l.wave(min(l.width, max(l.Writes-l.written, 0)), max(due-(edits-len(l.edits)), 0)) {
+		if !l.wave(min(l.width, max(l.Writes-l.written, 0)), max(due-(edits-len(l.edits)), 0)) || l.outOfReach(began) {
 			break
 		}
 	}

@@ -69,6 +69,7 @@ func TestSnapshotIsInferredFromEntriesThatNoAppendBrought(t *testing.T) {
 			c.observe(e)
 		}
 		require.Equal(t, test.index > 0, c.installed, test.name)
+		require.Equal(t, test.events[len(test.events)-1].SideFed, c.opaque, test.name)
 		if c.installed {
 			require.Equal(t, test.index, c.index, test.name)
 		}

@@ -62,25 +62,21 @@ func recoverFromSnapshots(d *driver) {
 // requireWhatIsPossible marks the situations that no seed can bring about.
 func (t *snapshotTest) requireWhatIsPossible() {
 	d := t.d
-	futile := func(what, reason, remedy string) {
-		*d.evidence.Require(what) = rule.Requirement{What: what, Reason: reason, Remedy: remedy, Futile: true}
-	}
 	d.evidence.Require(rule.RestartFromSnapshot).Moot = !d.allows(subject.FaultCrash)
 	if !d.clients.Supports(kv.Delete) {
-		futile(restoredOverDeleted, "the client has no delete", "add delete to the client, if the store has one")
+		t.futile(restoredOverDeleted, "the client has no delete", "add delete to the client, if the store has one")
 	}
 	switch {
 	case len(t.repeatable) == 0:
-		futile(concurrentSnapshot, "the client has no operation that shows when it is applied twice",
+		t.futile(concurrentSnapshot, "the client has no operation that shows when it is applied twice",
 			"add append or increment to the client, if the store has one")
 	case !d.allows(subject.FaultSlowDisk):
-		futile(concurrentSnapshot, "it needs the fault slow-disk, which is excluded", "")
+		t.futile(concurrentSnapshot, "it needs the fault slow-disk, which is excluded", "")
 	}
-	if !d.showsLogs() {
-		const hidden = "the messages do not show how a follower catches up"
-		futile(rule.SnapshotOverState, hidden, "")
-		futile(restoredOverDeleted, hidden, "")
-	}
+}
+
+func (t *snapshotTest) futile(what, reason, remedy string) {
+	*t.d.evidence.Require(what) = rule.Requirement{What: what, Reason: reason, Remedy: remedy, Futile: true}
 }
 
 // cycle keeps one node away during the load, and then restarts all nodes. It reports whether a snapshot was installed.
@@ -93,7 +89,7 @@ func (t *snapshotTest) cycle(absent raft.NodeID) bool {
 		return false
 	}
 	group := without(d.voters(), absent)
-	back := &catchUp{node: absent, next: d.trace.mark(), received: logEnd(d)}
+	back := &catchUp{node: absent, next: d.trace.mark(), received: logEnd(d), opaque: !d.showsLogs()}
 	d.split(group)
 	load := newBulkLoad(t.replicas, t.load, t.fillers, syncs)
 	load.run(group)
@@ -111,13 +107,16 @@ func (t *snapshotTest) cycle(absent raft.NodeID) bool {
 		return false
 	case installed:
 		t.recovered(absent, back.String())
-	case d.showsLogs():
-		t.missedSnapshot("the log was not compacted after " + describeLoad(t.load))
+	case !back.opaque:
+		t.missedSnapshot("no snapshot was sent to a follower that had missed " + describeLoad(t.load))
 		if !syncs.tookSnapshot() {
 			return false
 		}
 	default:
-		t.missedSnapshot("no snapshot file appeared after " + describeLoad(t.load))
+		const hidden = "the messages do not show whether a follower catches up by a snapshot"
+		t.futile(rule.SnapshotOverState, hidden, "")
+		t.futile(restoredOverDeleted, hidden, "")
+		t.missedSnapshot("no snapshot showed in the messages or the files after " + describeLoad(t.load))
 		t.recovered(absent, "caught up after it had missed "+describeWrites(t.load))
 	}
 	t.checkRecoveries(back, load)
@@ -135,7 +134,7 @@ func (t *snapshotTest) checkRecoveries(back *catchUp, load *bulkLoad) {
 	if t.load.ValueSize == 0 && !slices.Contains(t.compared, t.fillers[0]) { // a client may cut large values short
 		t.compared = append(t.compared, t.fillers[:load.width]...)
 	}
-	if back.installed || !d.showsLogs() {
+	if back.installed || back.opaque {
 		compared := slices.Contains(t.compare(raft.None), back.node)
 		if compared && back.installed {
 			restored++
@@ -187,6 +186,8 @@ type catchUp struct {
 	installed bool
 	sender    raft.NodeID
 	index     int64
+	// opaque is set if the node may have caught up by messages that are not understood.
+	opaque bool
 }
 
 func (c *catchUp) observe(e *event) {
@@ -202,7 +203,10 @@ func (c *catchUp) observe(e *event) {
 		}
 	case e.deliveredTo(c.node, wire.Append) && located:
 		c.index = min(cmp.Or(c.index, e.Index), e.Index)
-	case !e.delivered && e.From == c.node && e.acknowledges() > c.received && (c.sent != nil || !e.SideFed):
+	case e.delivered || e.From != c.node || e.acknowledges() <= c.received:
+	case c.sent == nil && e.SideFed:
+		c.opaque = true
+	default:
 		c.installed, c.sender = true, e.To
 		if c.sent != nil && c.sent.Has.All(wire.HasIndex) {
 			c.index = min(c.sent.Index, e.acknowledges())
