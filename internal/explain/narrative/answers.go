@@ -98,7 +98,8 @@ func followerKnew(
 		switch {
 		case covers(a, index):
 			f.add(t.Event, cause)
-			return fmt.Sprintf("it had accepted entry %d from %v, leader of term %d", index, t.To, a.Term), ""
+			// Either it answers from that entry, or it has kept its own in that place.
+			return fmt.Sprintf("it had accepted entry %d from %v, leader of term %d", index, t.To, a.Term), words.Conflicts
 		case a.Prev == index && a.PrevTerm != 0 && a.PrevTerm != entryTerm:
 			f.add(t.Event, cause)
 			return fmt.Sprintf("it had accepted an append that follows entry %d of term %d, while its own is of term %d",
