@@ -171,11 +171,12 @@ func campaignAfterHeartbeat(s *steps, node raft.NodeID, end int) []*step {
 	return []*step{campaign, heard}
 }
 
-// missedCampaign returns the last two election timeouts of a node that runs at the end.
-func missedCampaign(s *steps, node raft.NodeID, end int) []*step {
+// missedCampaign returns the last two election timeouts of a node that runs at the end, preferably the named one.
+func missedCampaign(s *steps, named raft.NodeID, end int) []*step {
+	node := raft.None
 	for i := range s.Nodes {
-		if state := s.Nodes[i].At(end); node == raft.None && state.Runs() {
-			node = s.Nodes[i].ID
+		if t := &s.Nodes[i]; new(t.At(end)).Runs() && (node == raft.None || t.ID == named) {
+			node = t.ID
 		}
 	}
 	if node == raft.None {

@@ -99,7 +99,7 @@ func (s *Step) title(first *Step, whole bool) string {
 	}
 	switch shown := len(s.Shown(whole)); {
 	case len(s.Lines) == 0:
-		return title + ", but only in libraries and generated code"
+		return title + ", and ran no code outside libraries and generated files"
 	case shown < len(s.Lines):
 		return fmt.Sprintf("%s (%d of %s)", title, shown, words.Count(len(s.Lines), "line"))
 	}

@@ -171,5 +171,5 @@ func (t *tracing) whyEmpty(s *Step) string {
 	if n := &t.nodes[s.Node]; !n.hasLines {
 		return cmp.Or(n.reason, s.Node.String()+" has started no program")
 	}
-	return fmt.Sprintf("%s in %s, but only in libraries and generated code", s.Text, s.events())
+	return fmt.Sprintf("%s in %s, and ran no code outside libraries and generated files", s.Text, s.events())
 }

@@ -11,6 +11,7 @@ import (
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/explain/recording"
 	"raftsim/internal/linux/source"
+	"raftsim/internal/model/script"
 	"raftsim/internal/wire"
 	"raftsim/raft"
 	"raftsim/scenarios/subject"
@@ -54,6 +55,15 @@ func TestStepsPairRequestsWithTheirReplies(t *testing.T) {
 		"5..6 n1 handled AppendEntriesReply from n2 []",
 	}, got)
 	require.Same(t, all.all[0], all.around(2, 4), "the step that ends with the event")
+}
+
+func TestMissedCampaignIsShownAtARunningNode(t *testing.T) {
+	r := traffic(recording.Transmission{From: 2}, recording.Transmission{From: 2})
+	r.Scenario = &script.Scenario{}
+	r.Scenario.Cluster.ElectionTimeout.Max = time.Second
+	r.Nodes = []recording.Track{{ID: 1}, {ID: 2, States: []recording.State{{Up: true}}}}
+	want := &step{kind: kind{activity: waiting}, node: 2, last: 1}
+	require.Equal(t, []*step{want}, missedCampaign(&steps{Run: r}, 1, 1))
 }
 
 // exampleTable has a handler, a function that it calls at line 11, and one that is inlined at line 12.

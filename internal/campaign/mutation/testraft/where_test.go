@@ -11,6 +11,7 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -144,4 +145,42 @@ func TestWhereShowsTheFaultyLine(t *testing.T) {
 	} else {
 		require.Empty(t, missed)
 	}
+}
+
+// BenchmarkWhere measures the CPU time of a replay with its source lines, as a multiple of one without. An iteration
+// replays one failure.
+func BenchmarkWhere(b *testing.B) {
+	under, err := server.Open(buildServer(b), "-bug=late-append-truncates")
+	require.NoError(b, err)
+	f, err := scenarios.Load("rules/late-appends")
+	require.NoError(b, err)
+	o := scenarios.Options{Subject: under}
+	var plain, lines time.Duration
+	for seed := uint64(1); b.Loop(); seed++ {
+		start := cpuTime()
+		replay := f.Again(new(f.Run(seed, o)), o)
+		x := replay.Explain()
+		explained := cpuTime()
+		require.NotEmpty(b, replay.Where(&x).Steps)
+		plain, lines = plain+explained-start, lines+cpuTime()-start
+	}
+	b.ReportMetric(lines.Seconds()/plain.Seconds(), "times")
+}
+
+// BenchmarkCover measures the CPU time that line coverage adds. An iteration is one run with it and one without.
+func BenchmarkCover(b *testing.B) {
+	under, err := server.Open(buildServer(b))
+	require.NoError(b, err)
+	f, err := scenarios.Load("cases/leader-failure")
+	require.NoError(b, err)
+	observed := where.Observed(under, new(source.Coverage).Observe)
+	var plain, covered time.Duration
+	for seed := uint64(1); b.Loop(); seed++ {
+		start := cpuTime()
+		want := f.Run(seed, scenarios.Options{Subject: under})
+		middle := cpuTime()
+		require.Equal(b, want.Fingerprint, f.Run(seed, scenarios.Options{Subject: observed}).Fingerprint)
+		plain, covered = plain+middle-start, covered+cpuTime()-middle
+	}
+	b.ReportMetric(100*(covered-plain).Seconds()/plain.Seconds(), "%-added")
 }
