@@ -93,7 +93,7 @@ func (c *Checker) announces(t *term, index int64) {
 	if index <= max(t.commit.index, c.Dialect.Bootstrap) {
 		return
 	}
-	if c.QuorumsChecked() && has(c.Dialect, needsAcks|previousIndexes) {
+	if c.QuorumsChecked() && has(c.Dialect, needsAcks|previousIndexes) && c.decodes(wire.AppendReply) {
 		c.checkCommit(t, index)
 	}
 	c.raiseJustified(t, index)

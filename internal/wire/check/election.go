@@ -90,8 +90,11 @@ func (c *Checker) checkLeader(n *node, t *term) bool {
 	return true
 }
 
+// decodes reports whether a kind of reply is recognized at all. Otherwise its absence proves nothing.
+func (c *Checker) decodes(reply wire.Kind) bool { return c.Dialect.Fields[reply] != 0 }
+
 func (c *Checker) checkMajority(t *term) {
-	if !c.QuorumsChecked() || !c.Dialect.Fields[wire.Vote].All(wire.HasTerm) {
+	if !c.QuorumsChecked() || !c.Dialect.Fields[wire.Vote].All(wire.HasTerm) || !c.decodes(wire.VoteReply) {
 		return
 	}
 	var last int64
