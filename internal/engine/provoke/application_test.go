@@ -14,7 +14,8 @@ import (
 	"raftsim/scenarios"
 )
 
-// buildApplication builds the example on hashicorp/raft with the state machine in testdata, and returns its server file.
+// buildApplication builds the example on hashicorp/raft with the state machine in testdata. It returns the server
+// file.
 func buildApplication(t *testing.T) string {
 	t.Helper()
 	nativetest.Require(t)
@@ -44,7 +45,7 @@ func TestBugsOfAStateMachine(t *testing.T) {
 		{"clock-in-apply", replicas, "different-value", `^k\d+ is "c.*" with field revision \d+ at n\d, which has only`},
 		{"restore-merges", snapshots, "different-value-after-recovery", `which installed n\d's snapshot .* but absent at`},
 		{"snapshot-shares-map", snapshots, "different-value-after-recovery", `which installed n\d's snapshot`},
-		{"restart-ignores-snapshot", snapshots, "different-value-after-recovery", `is absent .* restarted from its snapshot`},
+		{"restart-ignores-snapshot", snapshots, "different-value-after-recovery", `absent .* restarted from its snapshot`},
 	} {
 		t.Run(test.bug+"/"+filepath.Base(test.path), func(t *testing.T) {
 			under, err := server.Open(file, "-bug="+test.bug)

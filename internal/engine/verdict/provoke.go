@@ -105,8 +105,8 @@ func (r *Run) transferSnapshot(want script.Audit) {
 	}
 }
 
-// compareDigestsNow implements [provoke.Env].CompareDigests. The test that calls it takes over the comparison at the end
-// of the run, because it may leave a node far behind.
+// compareDigestsNow implements [provoke.Env].CompareDigests. The test that calls it takes over the comparison at the
+// end of the run, because it may leave a node far behind.
 func (r *Run) compareDigestsNow() bool {
 	if !r.watch.Capabilities().Has(capability.Digests) || !r.watch.Judges(script.ReplicasAgree) {
 		return false

@@ -25,7 +25,8 @@ type SnapshotLoad struct {
 func SnapshotLoads() []SnapshotLoad {
 	const minutes, hour = 6 * time.Minute, 65 * time.Minute
 	load := func(variant string, writes, size int, idle time.Duration) SnapshotLoad {
-		return SnapshotLoad{SnapshotLoad: script.SnapshotLoad{Writes: writes, ValueSize: size, Idle: idle}, Variant: variant}
+		amount := script.SnapshotLoad{Writes: writes, ValueSize: size, Idle: idle}
+		return SnapshotLoad{SnapshotLoad: amount, Variant: variant}
 	}
 	longest := load("22000-writes", 22_000, 0, minutes)
 	longest.OnlyAfterSnapshots = true
