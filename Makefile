@@ -32,7 +32,7 @@ SEEDS ?= 50
 OUT ?= bin/module
 
 .PHONY: help build test sweep others race race-tests lint bench bench-live crash-live profile generate image up down module dist ci
-.PHONY: explanations where servers mutation bench-compare real-bugs raftsim-image long native catches compose-command
+.PHONY: situations explanations where servers mutation bench-compare real-bugs raftsim-image long native catches compose-command
 
 help: ## list the targets
 	@sed -n 's/^\([a-z-]*\):.*## /  make \1\t/p' $(MAKEFILE_LIST) | expand -t 20
@@ -60,6 +60,9 @@ native:
 
 mutation: ## test that every mutant is caught and explained, and that scenarios catch the bugs that they describe
 	$(TEST) $(MUTATION) -every
+
+situations: ## test every bug of the test Raft with every habit; SEEDS=3 for more than one seed
+	$(TEST) $(MUTATION)/testraft -run 'TestCountedSituation|TestHabits' -timeout 0 -matrix -matrix-seeds $(or $(SEEDS),1)
 
 explanations: ## test that every mutant is caught, and that its explanation shows the first wrong step
 	$(TEST) $(MUTATION) -every -run TestExplanationsHaveWhatWentWrong

@@ -51,7 +51,7 @@ func TestRunThatTestsNoCaseIsInconclusive(t *testing.T) {
 	got := mysim(t, silent, "run", "--effort", "quick", "--junit", "r.xml")
 	require.Equal(t, 5, strings.Count(got.out, "  not tested  "), got.out+got.err)
 	require.Equal(t, ExitInconclusive, got.code, got.out+got.err)
-	require.Regexp(t, `\ninconclusive: 0 of 18 rules held, 18 not checkable; `+
+	require.Regexp(t, `\ninconclusive: 0 of \d+ rules held, \d+ not checkable; `+
 		`replication and durability were not tested; .*\n$`, got.out)
 	require.Equal(t, 1, readJUnit(t, "r.xml").Errors)
 

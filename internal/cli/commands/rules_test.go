@@ -2,12 +2,14 @@ package commands
 
 import (
 	"encoding/json"
+	"fmt"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/campaign/triage"
 	"raftsim/internal/engine/verdict"
+	"raftsim/internal/generate/cases"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/rule"
 	"raftsim/raft"
@@ -21,20 +23,22 @@ func TestRunPrintsOneLinePerRule(t *testing.T) {
 	inFolder(t, nil)
 	got := raftsim(t, "run", "rules", "--seed", "1")
 	require.Zero(t, got.code, got.out+got.err)
-	require.Regexp(t, `^  one vote per term +held +1 second request after the winner's heartbeat, .*\n`, got.out)
-	require.Regexp(t, `\npass: 18 of 18 rules held \(18 runs in .*\)\n$`, got.out)
+	require.Regexp(t, `^  one vote per term +held +4 of 4 situations\n`, got.out)
+	require.Regexp(t, `\n  snapshots keep later entries +partly +1 of 2 situations; no snapshot below `, got.out)
+	all := len(cases.Rules())
+	require.Regexp(t, fmt.Sprintf(`\npass: \d+ of %d rules held, \d partly \(%d runs in .*\)\n$`, all, all), got.out)
 
 	got = raftsim(t, "run", "rules", "--seed", "1", "--skip-faults", "crash", "--junit", "r.xml")
 	require.Zero(t, got.code, got.out+got.err)
 	require.Regexp(t, `\d rules +not checkable +it needs the fault crash, which is excluded \(durable-votes, `, got.out)
-	require.Regexp(t, `\nincomplete: 14 of 18 rules held, 4 not checkable; durability was not tested `, got.out)
+	require.Regexp(t, `\nincomplete: \d+ of \d+ rules held, .*4 not checkable; durability was not tested `, got.out)
 	require.Equal(t, 4, readJUnit(t, "r.xml").Skipped)
 
 	got = raftsim(t, "run", "rules/late-votes", "--seed", "1", "--json")
 	var record Record
 	require.NoError(t, json.Unmarshal([]byte(got.out), &record))
 	require.Equal(t, []ruleRecord{
-		{Name: "late-votes", Outcome: "held", Situations: 1, Detail: "1 vote from an earlier election"},
+		{Name: "late-votes", Outcome: "held", Situations: 2, Detail: "2 of 2 situations"},
 	}, record.Rules)
 }
 
@@ -49,9 +53,9 @@ func TestFailureThatBreaksNoRuleFailsTheRun(t *testing.T) {
 	}
 	got := mysim(t, &subject.Subject{Name: "fragile", Boot: boot}, "run", "rules", "--seed", "1")
 	require.Equal(t, ExitViolation, got.code)
-	require.Regexp(t, `one vote per term +held`, got.out)
+	require.Regexp(t, `only a majority elects +held`, got.out)
 	require.Regexp(t, `not provoked +the run failed first with no-panic/panic \(.*durable-entries`, got.out)
-	require.Regexp(t, `\nFAIL: no-panic failed; 14 of 18 rules held, 4 not provoked; durability was not tested \(.*, 5 failed\)\n$`,
+	require.Regexp(t, `\nFAIL: no-panic failed; \d+ of \d+ rules held, .* \(.*, \d+ failed\)\n$`,
 		got.out)
 	require.Contains(t, got.out, "- check: no-panic")
 

@@ -20,8 +20,8 @@ const (
 	writeExpired  = "write(s) that waited out their deadline"
 )
 
-// replacedWrites lets writes wait at an isolated leader, which must take neither the end of their time nor the commit of
-// other entries at their indexes for success.
+// replacedWrites lets writes wait at an isolated leader, which must take neither the end of their time nor the commit
+// of other entries at their indexes for success.
 func replacedWrites(d *driver) {
 	if d.watch.Capabilities().WritesOnlyAccepted {
 		d.evidence.Checkable, d.evidence.Remedy = false, "answer a write with status 200 once it is committed"

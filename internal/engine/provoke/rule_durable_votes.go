@@ -40,7 +40,8 @@ func crashAfterVote(d *driver) {
 }
 
 // restartAndAsk cuts the power of a voter as it grants a vote, or of the winner as it leads. A rival, which has not
-// heard of the election, asks it in the same term after the restart. If deposed is set, the voter learns the term first.
+// heard of the election, asks it in the same term after the restart. If deposed is set, the voter learns the term
+// first.
 func restartAndAsk(d *driver, what string, deposed bool) {
 	d.restart(d.voters()...)
 	old := d.settle()

@@ -49,13 +49,23 @@ func appendBeyondLog(d *driver) {
 }
 
 func appendAfterConflict(d *driver) {
-	v := diverge(d, d.settle(), 1)
+	v := diverge(d, d.settle(), 1, dismissClients)
 	if v == nil {
 		return
 	}
 	from := d.trace.mark()
 	if appendTo(d, v.old, v.leader) && tally(d, from, mismatch(v.old, v.base)) > 0 {
 		readAsLeader(d, v.old)
+	}
+}
+
+// dismissClients ends the wait of the old leader's clients. A node that keeps its conflicting entries would otherwise
+// answer them, and fail for that symptom first.
+func dismissClients(d *driver, v *divergence) {
+	if d.clients != nil && pending(v.calls) > 0 {
+		d.until(d.heartbeats(1), func() bool { return d.trace.nodes[v.old].led.index > v.base.index })
+		expire(d, v.old)
+		d.finish(d.moment(), v.calls...)
 	}
 }
 
@@ -103,7 +113,7 @@ func repair(d *driver, v *divergence) bool {
 
 // replaceSuffix replaces a node's last entries by fewer ones. It must also drop those that nothing overwrites.
 func replaceSuffix(d *driver) {
-	v := diverge(d, d.settle(), 1, lengthen)
+	v := diverge(d, d.settle(), 1, lengthen, dismissClients)
 	if v == nil {
 		return
 	}

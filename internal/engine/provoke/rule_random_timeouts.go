@@ -34,12 +34,12 @@ const (
 
 var (
 	equalTimeouts = failure.Define(failure.Kind{
-		Check: script.Progress, Code: "timeouts-not-random", Rule: ruleRandomTimeouts,
+		Check: script.Progress, Code: "timeouts-not-random", About: failure.Votes, Rule: ruleRandomTimeouts,
 		Detail:  "{count} times in a row, all followers campaigned after the same silence, last {duration}",
 		Summary: "The followers time out together after {duration}, so their votes split (paper §5.2)",
 	})
 	noTimeout = failure.Define(failure.Kind{
-		Check: script.Progress, Code: "campaigns-without-waiting", Rule: ruleRandomTimeouts,
+		Check: script.Progress, Code: "campaigns-without-waiting", About: failure.Votes, Rule: ruleRandomTimeouts,
 		Detail:  "{node} started {count} elections in a row without waiting for votes, at most {duration} apart",
 		Summary: "{node} does not restart its timer when it campaigns: its elections are {duration} apart (paper §5.2)",
 	})

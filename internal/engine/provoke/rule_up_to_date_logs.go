@@ -102,8 +102,12 @@ func askRestarted(d *driver) {
 	d.isolateAll()
 	d.crash(voters...)
 	d.restart(voters...)
-	pace(d, slowClock, voters...)
-	d.wait(d.bootTime())
+	if d.trace.paired || !d.preVotes() { // a lost entry then shows as such, and not as a wrong vote
+		d.listenAfterBoot(voters)
+	} else {
+		pace(d, slowClock, voters...)
+		d.wait(d.bootTime())
+	}
 	askInVain(d, short, with(voters, short), outdatedRequest(shorterAfterRestart, func(t *trace, e *event) bool {
 		return shorter(t, e) && !e.node.contacted
 	}))

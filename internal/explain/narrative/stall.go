@@ -41,7 +41,7 @@ func Unavailable(property, detail string) bool {
 }
 
 func (v *Violation) unavailable() bool {
-	return v.about(failure.Stall) || v.Property == script.Progress
+	return v.about(failure.Stall) || v.Property == script.Progress && !v.about(failure.Votes)
 }
 
 // stallPeriod returns the events between which the cluster was stuck, for a check that failed after the event end.

@@ -51,7 +51,7 @@ func TestRulesAndAuditInSecondaryGroup(t *testing.T) {
 	correct := open(t, file(two))
 	r := scenariotest.Play(t, expecting("{rule: majority-elects}"), correct)
 	requireVerdict(t, scenarios.Pass, r)
-	require.Contains(t, r.Rules[0].String(), "in group 7100")
+	require.Contains(t, r.Rules[0].Counts(), "in group 7100")
 
 	var view *observe.GroupView
 	candidates := map[raft.NodeID]bool{}

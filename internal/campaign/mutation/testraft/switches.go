@@ -24,7 +24,7 @@ var (
 	stepBackClearsVote  = bugs.add("step-back-clears-vote", "a candidate clears its vote when the winner's append arrives")
 	winnerClearsVote    = bugs.add("winner-clears-vote", "a candidate clears its vote as it begins to lead")
 	refusalCounted      = bugs.add("refusal-counted", "a refusal counts as a vote")
-	followerCountsVotes = bugs.add("follower-counts-votes", "a candidate that has seen a higher term still counts its votes")
+	followerCountsVotes = bugs.add("follower-counts-votes", "a deposed candidate still counts its votes")
 	lastTermCompacted   = bugs.add("last-term-compacted", "a voter takes an empty log after a snapshot for no log")
 	fixedTimeout        = bugs.add("fixed-timeout", "every election timeout is the shortest one")
 	noFailover          = bugs.add("no-failover", "a node that has followed a leader never campaigns")
