@@ -61,8 +61,8 @@ native:
 mutation: ## test that every mutant is caught and explained, and that scenarios catch the bugs that they describe
 	$(TEST) $(MUTATION) -every
 
-situations: ## test every bug of the test Raft with every habit; SEEDS=3 for more than one seed
-	$(TEST) $(MUTATION)/testraft -run 'TestCountedSituation|TestHabits' -timeout 0 -matrix -matrix-seeds $(or $(SEEDS),1)
+situations: ## test every bug of the test Raft with every habit; MATRIX_SEEDS=3 for more seeds
+	$(TEST) $(MUTATION)/testraft -run 'TestCountedSituation|TestHabits' -timeout 0 -matrix -matrix-seeds $(or $(MATRIX_SEEDS),1)
 
 explanations: ## test that every mutant is caught, and that its explanation shows the first wrong step
 	$(TEST) $(MUTATION) -every -run TestExplanationsHaveWhatWentWrong

@@ -32,7 +32,7 @@ func TestRunPrintsOneLinePerRule(t *testing.T) {
 	require.Zero(t, got.code, got.out+got.err)
 	require.Regexp(t, `\d rules +not checkable +it needs the fault crash, which is excluded \(durable-votes, `, got.out)
 	require.Regexp(t, `\nincomplete: \d+ of \d+ rules held, .*4 not checkable; durability was not tested `, got.out)
-	require.Equal(t, 4, readJUnit(t, "r.xml").Skipped)
+	require.Equal(t, 5, readJUnit(t, "r.xml").Skipped, "one more is partly tested without a restart")
 
 	got = raftsim(t, "run", "rules/late-votes", "--seed", "1", "--json")
 	var record Record

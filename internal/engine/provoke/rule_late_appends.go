@@ -39,6 +39,10 @@ func lateAppends(d *driver) {
 	if d.trace.first(0, func(e *event) bool { return e.Kind == wire.Heartbeat }) != nil {
 		moot(d, lateHeartbeat) // a separate heartbeat has no position at which to cut the log
 	}
+	if d.trace.first(0, func(e *event) bool { return e.campaigns(e.From) }) == nil {
+		d.missed("no follower showed its log")
+		return
+	}
 	cannot(d, "appends share a connection, and the follower handled them in order", lateEntries, lateHeartbeat)
 }
 

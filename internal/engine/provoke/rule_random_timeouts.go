@@ -118,7 +118,7 @@ func compareElections(d *driver) {
 	unread := from
 	decided := d.until(d.timeouts(2*timeoutSamples), func() bool {
 		if d.trace.first(unread, func(e *event) bool { return e.campaigns(id) }) != nil {
-			gaps = d.trace.electionGaps(from, id, leader)
+			gaps = d.trace.electionGaps(from, id, leader, v.term)
 		}
 		unread = d.trace.mark()
 		return len(gaps) >= timeoutSamples || len(gaps) >= 2 && spread(gaps) > timerTolerance(d) && !hasty()
@@ -140,11 +140,11 @@ func compareElections(d *driver) {
 	d.saw(candidateTimeouts, 1)
 }
 
-// electionGaps returns the intervals between a node's elections since a mark, by its requests to one peer.
-func (t *trace) electionGaps(from mark, id, peer raft.NodeID) (gaps []time.Duration) {
+// electionGaps returns the intervals between a node's elections after a term, by its requests to one peer.
+func (t *trace) electionGaps(from mark, id, peer raft.NodeID, term int64) (gaps []time.Duration) {
 	var last *event
 	for _, e := range t.since(from, func(e *event) bool { return e.campaigns(id) && e.To == peer }) {
-		if last != nil && e.Kind == wire.Vote && (e.Term == last.Term || last.Kind == wire.PreVote) {
+		if e.Kind == wire.Vote && (e.Term == term || last != nil && (e.Term == last.Term || last.Kind == wire.PreVote)) {
 			continue // the request is repeated, or follows the pre-votes
 		}
 		if last != nil {

@@ -102,7 +102,8 @@ func askRestarted(d *driver) {
 	d.isolateAll()
 	d.crash(voters...)
 	d.restart(voters...)
-	if d.trace.paired || !d.preVotes() { // a lost entry then shows as such, and not as a wrong vote
+	if d.trace.paired { // a lost entry then shows as such, and not as a wrong vote
+		d.hold("votes", d.voters(), voters, kinds(wire.VoteReply))
 		d.listenAfterBoot(voters)
 	} else {
 		pace(d, slowClock, voters...)

@@ -84,6 +84,9 @@ func (d *driver) elect(id raft.NodeID, group []raft.NodeID) bool {
 	if !paces(d) {
 		defer d.release(d.hold("vote requests", without(group, id), group, kinds(wire.Vote)))
 	}
+	if d.preVotes() && d.trace.paired { // a follower may refuse pre-votes until its own timer fires, and would win then
+		defer d.release(d.hold("pre-votes", without(group, id), group, kinds(wire.PreVote)))
+	}
 	won := d.await(from, d.timeouts(patience), func(e *event) bool {
 		return e.leads(e.From) && e.Term > term && slices.Contains(group, e.From)
 	})
