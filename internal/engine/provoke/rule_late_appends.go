@@ -72,8 +72,10 @@ func delayAppend(d *driver, what string, overtaken bool) {
 	if overtaken {
 		d.release(all)
 	}
+	// Two entries follow, because the last index in a vote request may be too high by one.
 	d.finish(d.heartbeats(2), d.put(leader))
-	passed := func() bool { return d.trace.nodes[follower].acked.index > first.End() }
+	d.finish(d.heartbeats(2), d.put(leader))
+	passed := func() bool { return d.trace.nodes[follower].acked.index > first.End()+1 }
 	if overtaken && !d.until(d.timeouts(4), passed) {
 		expire(d, leader)
 		if !d.until(d.heartbeats(3), passed) {
