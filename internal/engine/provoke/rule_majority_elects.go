@@ -14,7 +14,7 @@ var _ = define(20, minorityElection, rule.Rule{
 	Check: "election-safety", Code: "minority-leader", Statements: []string{failure.RuleMajorityVotes},
 	// A second vote would have been reported first, so one of the two leaders had no majority.
 	Failures:   []string{"election-safety/two-leaders"},
-	Situations: []string{oneVoteShort, refusedVote},
+	Situations: []string{oneVoteShort, repeatedVote, refusedVote},
 })
 
 const (
@@ -25,7 +25,18 @@ const (
 
 func minorityElection(d *driver) {
 	try(d, campaignInMinority, "no candidate campaigned with only a minority", oneVoteShort)
+	// With three nodes, one vote wins. Without a repeated request, no vote is repeated.
+	if d.majority() < 3 || d.trace.first(0, d.trace.repeatsRequest) == nil {
+		moot(d, repeatedVote)
+	}
+	try(d, campaignInMinority, "no voter answered one candidate twice in a term", repeatedVote)
 	try(d, campaignAgainstRival, "no two nodes campaigned in one term with their requests still open", refusedVote)
+}
+
+// repeatsRequest reports whether a candidate asks a node for the second time in a term.
+func (t *trace) repeatsRequest(e *event) bool {
+	same := func(q *event) bool { return q.sentBy(e.From, wire.Vote) && q.To == e.To && q.Term == e.Term }
+	return same(e) && t.first(0, same) != e
 }
 
 // campaignInMinority lets a candidate reach half of the nodes at most. They answer twice where they can, and then give
@@ -38,6 +49,8 @@ func campaignInMinority(d *driver) {
 	from, followers, half := d.trace.mark(), d.others(leader), len(d.voters())/2
 	candidate, voters := followers[0], followers[1:half]
 	d.splitFor(exceptPreVotes, followers[:half])
+	crawl(d, candidate)
+	d.wait(d.cluster.ElectionTimeout.Min) // until then, a voter may ignore candidates
 	d.favor(candidate)
 	campaigns := func(terms int64) {
 		last := d.trace.nodes[candidate].term + terms

@@ -139,9 +139,7 @@ func TestCountedSituationRevealsItsBug(t *testing.T) {
 
 func TestRevealingSituationsAreRequired(t *testing.T) {
 	for bug, row := range revealing {
-		if bug != "vote-counted-twice" { // only some candidates repeat their requests
-			require.Contains(t, rule.Named(row[0]).Situations, row[1], bug)
-		}
+		require.Contains(t, rule.Named(row[0]).Situations, row[1], bug)
 	}
 }
 
