@@ -89,10 +89,11 @@ func lookUp(d *dictionary, all []reference.Topic, word string) (string, error) {
 	return "", fmt.Errorf("the reference has no entry for %q; raftsim docs --help lists its topics", word)
 }
 
-// definingTables omits the tables of checks and codes, whose rows [reference.ExplainFailure] explains in full.
+// definingTables omits the tables whose rows are explained elsewhere: checks and codes by [reference.ExplainFailure],
+// and states by the dictionary.
 func definingTables(all []reference.Topic) (tables []reference.Table) {
 	for _, topic := range all {
-		if topic.Name != "checks" && topic.Name != "codes" {
+		if topic.Name != "checks" && topic.Name != "codes" && topic.Name != "states" {
 			tables = append(tables, topic.Tables...)
 		}
 	}

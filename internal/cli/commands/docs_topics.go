@@ -4,6 +4,7 @@ import (
 	"strconv"
 
 	"raftsim/internal/cli/reference"
+	"raftsim/internal/model/script"
 )
 
 // Topics returns the parts of the reference that apply to every subject.
@@ -16,12 +17,21 @@ func Topics() []reference.Topic {
 		topic("what is checked, and the evidence that each check needs", reference.Checks()),
 		topic("the failure codes of each check", reference.Codes()),
 		{Name: "exemptions", About: "premises, missing evidence and guesses that limit a check", Tables: reference.Caveats()},
+		topic("the states that a scenario can expect under sometimes", states()),
 		topic("the exit codes and verdicts", exitCodes()),
 		topic("the words of a result, such as held and partly", outcomes()),
 		{Name: "json", About: "the fields that --json prints", Tables: []reference.Table{
 			runFields, replayFields, retestFields,
 		}},
 	}
+}
+
+func states() reference.Table {
+	t := reference.Table{Name: "states", Title: "States for sometimes.", Header: []string{"state", "reached when"}}
+	for _, s := range script.States() {
+		t.Rows = append(t.Rows, []string{s.Name, s.Meaning})
+	}
+	return t
 }
 
 func outcomes() reference.Table {

@@ -4,6 +4,7 @@ import (
 	"flag"
 	"os"
 	"path"
+	"slices"
 	"strings"
 	"testing"
 
@@ -18,27 +19,36 @@ import (
 
 var update = flag.Bool("update", false, "rewrite the generated tables of the manual")
 
+// onlyInTerminal lists the topics for which the manual refers to raftsim docs.
+var onlyInTerminal = []string{"codes", "states"}
+
 func TestManualIsCurrent(t *testing.T) {
-	for page, topics := range map[string][]reference.Topic{
-		"docs/checks.md":      commands.Topics(),
-		"docs/server-file.md": full.Topics(),
-	} {
+	var tables []reference.Table
+	for _, topic := range append(commands.Topics(), full.Topics()...) {
+		if !slices.Contains(onlyInTerminal, topic.Name) {
+			tables = append(tables, topic.Tables...)
+		}
+	}
+	for _, page := range []string{"docs/checks.md", "docs/results.md", "docs/server-file.md"} {
 		had, err := os.ReadFile(path.Join(root, page))
 		require.NoError(t, err)
 		want := string(had)
-		for _, topic := range topics {
-			for _, table := range topic.Tables {
-				begin, end := "<!-- generated: "+table.Name+" -->\n", "<!-- end -->\n"
-				before, rest, _ := strings.Cut(want, begin)
-				_, after, found := strings.Cut(rest, end)
-				require.True(t, found, "%s lacks %s followed by %s", page, begin, end)
+		tables = slices.DeleteFunc(tables, func(table reference.Table) bool {
+			begin, end := "<!-- generated: "+table.Name+" -->\n", "<!-- end -->\n"
+			before, rest, _ := strings.Cut(want, begin)
+			_, after, found := strings.Cut(rest, end)
+			if found {
 				want = before + begin + "\n" + table.Markdown() + "\n" + end + after
 			}
-		}
+			return found
+		})
 		if *update {
 			require.NoError(t, os.WriteFile(path.Join(root, page), []byte(want), 0o666))
 			continue
 		}
 		require.Equal(t, want, string(had), "%s is out of date: run go generate ./internal/cli/reference", page)
+	}
+	for _, table := range tables {
+		t.Errorf("no page has <!-- generated: %s --> followed by <!-- end -->", table.Name)
 	}
 }

@@ -193,7 +193,7 @@
 //	  - during: 5s..7s             # default the whole run
 //	    commits: ">= 1"            # or elections, split_votes, terms, rpcs, bytes, ...; with < <= == != >= >
 //	    subject: raftsim           # restrict any expectation to one Raft implementation
-//	  - sometimes: [split-vote, leader-crashed]   # reached by at least one seed; `raftsim schema` lists the states
+//	  - sometimes: [split-vote, leader-crashed]   # reached by at least one seed; see `raftsim docs states`
 //
 // To record a known failure, write expect: {violates: election-safety}, with one of [Properties].
 //

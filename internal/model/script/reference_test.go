@@ -43,7 +43,6 @@ func TestReferenceIsCurrent(t *testing.T) {
 		"repeat":       keys(schema.Defs["entry"].AnyOf[1]),
 		"expectations": keys(except(expectation, metricNames...)),
 		"counts":       keys(only(expectation, metricNames...)),
-		"states":       states(),
 	} {
 		begin, end := "<!-- generated: "+name+" -->\n", "<!-- end -->\n"
 		before, rest, ok := strings.Cut(want, begin)
@@ -209,21 +208,6 @@ func plural(word string) string {
 		return "nodes"
 	}
 	return word + "s"
-}
-
-// states is a table of what `sometimes` can ask for.
-func states() string {
-	var b strings.Builder
-	b.WriteString("| group | state | reached when |\n|---|---|---|\n")
-	group := ""
-	for _, s := range States() {
-		shown := ""
-		if s.Group != group {
-			shown, group = s.Group, s.Group
-		}
-		fmt.Fprintf(&b, "| %s | `%s` | %s |\n", shown, s.Name, s.Meaning)
-	}
-	return b.String()
 }
 
 func TestReportsNameTheirSource(t *testing.T) {
