@@ -118,6 +118,7 @@ func topicOf(rule string) *topic {
 	for i := range topics {
 		isLast := func(r string) bool { return strings.HasSuffix(rule, words.Sentence(r)) }
 		if slices.ContainsFunc(topics[i].rules, isLast) {
+			// determinism: a topic is never modified
 			return &topics[i]
 		}
 	}

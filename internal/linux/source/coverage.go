@@ -143,6 +143,7 @@ func (f *FileProfile) addFunction(function FunctionProfile, ran bool) {
 
 // SortedFunctions returns the functions in the order of their lines.
 func (f *FileProfile) SortedFunctions() []FunctionProfile {
+	// determinism: the comparison orders all keys
 	return slices.SortedFunc(maps.Keys(f.Functions), func(a, b FunctionProfile) int {
 		return cmp.Or(cmp.Compare(a.Line, b.Line), cmp.Compare(a.Name, b.Name))
 	})

@@ -52,6 +52,7 @@ const All = "library"
 // Unexplained stands in for the rule of a wrong read whose cause the run does not show.
 const Unexplained = "a read returns the latest acknowledged write"
 
+// determinism: a library is never modified
 var libraries = []*Library{&hashicorp, &etcd}
 
 // Recognize returns the library of a subject, or nil. modules are the dependencies of its Go programs, and protocol is
