@@ -21,7 +21,7 @@ const knownFailure scenarios.Verdict = "known"
 
 func addKnownFlag(cmd *cobra.Command, path *Optional[string]) {
 	AddInputFile(cmd, path, "known",
-		"fail only on failures that this YAML file does not list; library accepts a Raft library's known bugs")
+		"accept the failures in this YAML file; \"library\" accepts a Raft library's known bugs")
 }
 
 // failures groups the failed runs of run, fuzz and merge by cause, and separates known failures from new ones.

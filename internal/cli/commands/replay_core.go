@@ -28,7 +28,7 @@ type coreFlags struct {
 }
 
 func (f *coreFlags) add(cmd *cobra.Command) {
-	AddFile(cmd, &f.file, "core", "write a node's core file at --at, --event, --break or the end, as in `n1=n1.core`")
+	AddFile(cmd, &f.file, "core", "write a node's core file at --at, --event, --break or the end, given as `node=file`")
 	f.file.Read = func(text string) (file string, err error) {
 		if f.node, file, _ = strings.Cut(text, "="); f.node == "" || file == "" {
 			return "", errors.New("want a node and a file, such as n1=n1.core")

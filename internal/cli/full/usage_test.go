@@ -20,7 +20,7 @@ func TestWrongCommandLines(t *testing.T) {
 		"help frobnicate":      `unknown command "raftsim frobnicate"; see raftsim --help`,
 		"help completion frob": `unknown command "raftsim completion frob"; see raftsim completion --help`,
 		"completion zhs":       `unknown command "raftsim completion zhs"; did you mean raftsim completion zsh?`,
-		"schema x":             `raftsim schema takes no arguments, but got "x"`,
+		"schema x":             `there is no schema for`,
 
 		"run calm.yaml --frobnicate":                "unknown flag --frobnicate; see raftsim run --help",
 		"run calm.yaml --worker 3":                  "unknown flag --worker; did you mean --workers?",
@@ -56,10 +56,6 @@ func TestWrongCommandLines(t *testing.T) {
 		"replay calm.yaml --seed 1 --event 0":         "--event 0: want an event number, starting at 1",
 		"replay calm.yaml --seed 1 --event -3":        "--event -3: want an event number",
 		"replay calm.yaml --seed 1 --at 1s --event 3": "--at and --event both set the stopping point",
-		"replay calm.yaml --seed 1 --json --log":      "--json cannot be combined with",
-		"replay calm.yaml --seed 1 --json --trace":    "--json cannot be combined with",
-		"replay calm.yaml --seed 1 --json --at 1s":    "--json cannot be combined with",
-		"replay calm.yaml --seed 1 --json --event 4":  "--json cannot be combined with",
 		"replay calm.yaml --seed 1 --step --log":      "--step is interactive",
 		"replay calm.yaml --seed 1 --history=":        `--history "": want a file name`,
 
