@@ -14,6 +14,7 @@ import (
 	"raftsim/internal/campaign/worker"
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/failure"
+	"raftsim/internal/generate/cases"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/script"
 	"raftsim/raft"
@@ -205,7 +206,9 @@ func TestAPlayerThatDoesNotCome(t *testing.T) {
 func TestSuiteFailsIfNoCaseWasTested(t *testing.T) {
 	out, err := inTest(t, "opaque", nil, "-test.run=TestExample", "-test.v", "-raftsim.seeds=1")
 	require.Error(t, err, out)
-	require.Equal(t, 5+18, strings.Count(out, "--- SKIP: TestExample/"), out)
+	const laterStages = 1
+	require.Equal(t, len(cases.Paths())+len(cases.RulePaths())+laterStages,
+		strings.Count(out, "--- SKIP: TestExample/"), out)
 	require.Contains(t, out, "no case was tested")
 
 	out, err = inTest(t, "opaque", map[string]string{Folder + "/mine.yaml": own}, "-test.run=TestExample/testdata")
