@@ -91,12 +91,15 @@ func records(t *testing.T, out string) []commands.Record {
 	t.Helper()
 	var all []commands.Record
 	for line := range strings.Lines(out) {
-		var r commands.Record
+		var r struct {
+			commands.Record
+			Explanation, Where json.RawMessage // replay adds these
+		}
 		d := json.NewDecoder(strings.NewReader(line))
 		d.DisallowUnknownFields()
 		require.NoError(t, d.Decode(&r), line)
 		require.False(t, d.More(), line)
-		all = append(all, r)
+		all = append(all, r.Record)
 	}
 	return all
 }

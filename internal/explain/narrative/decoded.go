@@ -22,7 +22,7 @@ func unearnedLeadership(f *finder, v *Violation) (d Diagnosis) {
 	if !t.At(v.at).Decoded || stood < 0 {
 		return d
 	}
-	// A vote that arrives shortly before the campaign shows may have waited for it inside the node.
+	// A vote for the previous term that arrives before the campaign shows may have waited for it inside the node.
 	previous := stood - 1
 	for previous > 0 && t.At(previous-1).Term == t.At(stood-1).Term {
 		previous--
@@ -38,7 +38,7 @@ func unearnedLeadership(f *finder, v *Violation) (d Diagnosis) {
 				f.add(i, cause)
 				d = because("it had received %v's vote %d times", e.From, n)
 			}
-		case e.Term < term && (i >= stood || f.lastLed(t, term, v.at) < e.Term):
+		case e.Term < term && (i >= stood || e.Term == t.At(i).Term && f.lastLed(t, term, v.at) < e.Term):
 			f.add(i, cause)
 			d = because("it had also received %v's vote from term %d", e.From, e.Term)
 		}
