@@ -9,9 +9,6 @@ import (
 	"raftsim/internal/util/clihelp"
 )
 
-// wantNone rejects all arguments.
-var wantNone = clihelp.ExactArgs()
-
 // describeCommands installs the help and usage errors of all commands.
 func describeCommands(root *cobra.Command, s Streams) {
 	if s.typed != "" {
