@@ -51,7 +51,7 @@ func (r *runner) fitToScreen(out Streams, interrupted bool, untested string) {
 	for r.table.brevity < mergeSymptoms {
 		var draft bytes.Buffer
 		out.Out, out.Err = &draft, &draft
-		r.print(out, interrupted, untested)
+		_, _ = r.print(out, interrupted, untested) // only the length of the draft matters
 		if bytes.Count(draft.Bytes(), []byte("\n")) <= screenLines {
 			return
 		}
