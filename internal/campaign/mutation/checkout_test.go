@@ -4,6 +4,7 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"testing"
 
@@ -84,9 +85,13 @@ func TestFindingAMutant(t *testing.T) {
 	require.ErrorContains(t, err, "has no .mutant files")
 }
 
-// Outside of any checkout it is the one that the program was built from.
+// Outside any checkout, Open uses the checkout that the program was built from. -trimpath removes its path.
 func TestBuiltFromWhereItWas(t *testing.T) {
 	c, err := mutation.Open(t.TempDir())
+	if _, file, _, _ := runtime.Caller(0); !filepath.IsAbs(file) {
+		require.ErrorIs(t, err, mutation.ErrNoSources)
+		return
+	}
 	require.NoError(t, err)
 	require.Equal(t, open(t).Root, c.Root)
 }

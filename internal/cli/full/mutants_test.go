@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
@@ -16,8 +17,11 @@ import (
 	"raftsim/internal/cli/commands"
 )
 
-// Mutants are built from source, which is found from any folder.
+// Mutants are built from source, which is found from any directory.
 func TestMutantsAreListedAnywhere(t *testing.T) {
+	if _, file, _, _ := runtime.Caller(0); !filepath.IsAbs(file) {
+		t.Skip("a program built with -trimpath does not know the path of its source")
+	}
 	inFolder(t, nil)
 	got := raftsim(t, "mutants", "--list", "no-noop")
 	require.Equal(t, 0, got.code, got.err)
