@@ -23,6 +23,9 @@ const (
 	maxCrashLoop = 3 * time.Second
 )
 
+// MaxSnapshotWrites is the most writes with which a generated scenario tries to reach a snapshot.
+const MaxSnapshotWrites = 1550
+
 // fitTraits adapts a scenario to the way in which the subject's nodes run.
 func (f *fitter) fitTraits() {
 	caps := f.under.Capabilities()
@@ -59,10 +62,11 @@ func (f *fitter) fitTraits() {
 func (f *fitter) snapshotWrites() int {
 	caps, d := f.under.Capabilities(), f.roll("snapshot transfer")
 	ownBacklog := slices.ContainsFunc(caps.Activities, func(a capability.Activity) bool { return a.NeedsLag })
-	if !caps.Has(capability.WireLogs|capability.Writes) || ownBacklog || !d.chance(20) {
+	skipped := slices.Contains(f.faults.Skip, subject.FaultSnapshot)
+	if !caps.Has(capability.WireLogs|capability.Writes) || ownBacklog || skipped || !d.chance(20) {
 		return 0
 	}
-	return one(d, 310, 310, 310, 1550)
+	return one(d, 310, 310, 310, MaxSnapshotWrites)
 }
 
 // addAudit ends the run with an audit. After an outage under load, another one would only cost more boots.

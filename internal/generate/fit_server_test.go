@@ -43,9 +43,9 @@ func TestScenariosForServers(t *testing.T) {
 }
 
 func TestSomeAuditsReachSnapshots(t *testing.T) {
-	count := func(under *subject.Subject) (n int) {
+	count := func(under *subject.Subject, skip ...subject.Fault) (n int) {
 		for seed := range uint64(100) {
-			s, err := script.Read("generated", script.Format(Fit(World(seed), seed, under, Selection{})))
+			s, err := script.Read("generated", script.Format(Fit(World(seed), seed, under, Selection{Skip: skip})))
 			require.NoError(t, err, "seed %d", seed)
 			n += min(s.Expect[len(s.Expect)-1].Want.(script.Audit).SnapshotWrites, 1)
 		}
@@ -55,6 +55,7 @@ func TestSomeAuditsReachSnapshots(t *testing.T) {
 	require.Zero(t, count(under), "nothing would show the snapshot")
 	under.Declared.Have |= capability.Wire
 	require.InDelta(t, 20, count(under), 10)
+	require.Zero(t, count(under, subject.FaultSnapshot))
 }
 
 func TestServersDoNotWaitOutHiddenEvents(t *testing.T) {

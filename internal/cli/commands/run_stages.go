@@ -5,10 +5,13 @@ import (
 	"fmt"
 	"slices"
 
+	"raftsim/internal/generate"
 	"raftsim/internal/generate/cases"
+	"raftsim/internal/model/capability"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/model/script"
 	"raftsim/scenarios"
+	"raftsim/scenarios/subject"
 )
 
 // stage is a part of the default run that follows the cases and rules. It starts only if nothing has failed, so a user
@@ -36,20 +39,37 @@ func laterStages() []*stage {
 		},
 		{
 			title: "generated runs", paths: []string{scenarios.Fuzz}, seeds: amount{normal: 50, thorough: 500},
-			passed: "random and aimed faults broke no check",
+			passed: "random and aimed faults broke no check", run: runSearch,
 		},
 	}
 }
 
 // runCrashPoints selects the scenario whose writes reach the threshold that the previous stage has found.
 func runCrashPoints(ctx context.Context, r *runner, jobs []scenarios.Job) error {
-	row := r.table.index[jobs[0].File.Path]
-	file, err := scenarios.LoadFor(r.s.Subject, cases.CrashPath(r.snapshotLoad)+r.f.faults.selection().Suffix())
+	return r.sweepInstead(ctx, jobs[0], cases.CrashPath(r.snapshotLoad)+r.f.faults.selection().Suffix())
+}
+
+// runSearch runs the generated scenarios. Their most expensive part are the writes that lead to a snapshot, so those
+// are left out if an earlier stage has shown that they would not reach one.
+func runSearch(ctx context.Context, r *runner, jobs []scenarios.Job) error {
+	faults, load := r.f.faults.selection(), r.snapshotLoad
+	reachable := load.Writes > 0 && load.Writes <= generate.MaxSnapshotWrites && load.ValueSize == 0
+	caps := r.s.Subject.Capabilities()
+	if !reachable && caps.Has(capability.WireLogs|capability.Writes) && !r.s.Subject.Has(subject.Snapshots) {
+		faults.Skip = slices.Compact(slices.Sorted(slices.Values(append(slices.Clip(faults.Skip), subject.FaultSnapshot))))
+	}
+	return r.sweepInstead(ctx, jobs[0], scenarios.Fuzz+faults.Suffix())
+}
+
+// sweepInstead runs a variant of a job's scenario, with the job's seeds and in its row.
+func (r *runner) sweepInstead(ctx context.Context, job scenarios.Job, path string) error {
+	row := r.table.index[job.File.Path]
+	file, err := scenarios.LoadFor(r.s.Subject, path)
 	if err != nil {
 		return err
 	}
 	row.file, r.table.index[file.Path] = file, row
-	r.sweep(ctx, []scenarios.Job{{File: file, Seeds: jobs[0].Seeds}})
+	r.sweep(ctx, []scenarios.Job{{File: file, Seeds: job.Seeds}})
 	return nil
 }
 

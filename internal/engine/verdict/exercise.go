@@ -76,6 +76,9 @@ func (r *Run) missingSnapshot() string {
 	if _, decoded := r.watch.Wire(1); !decoded {
 		return "it needs a program whose messages are decoded; for another Raft, set cluster.snapshot_every"
 	}
+	if made := r.provocation.writesLimitedTo; made > 0 {
+		return fmt.Sprintf("no snapshot was sent within %d writes, and more would exceed the limit of system calls", made)
+	}
 	return cmp.Or(r.watch.Capabilities().Need(capability.Writes).Reason,
 		fmt.Sprintf("no snapshot was sent; it needs three voters, the fault crash or delay, and a threshold below %d",
 			writes))

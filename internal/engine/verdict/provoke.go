@@ -20,6 +20,8 @@ type provocation struct {
 	faults   []timeline.Fault
 	// auditAt is when the audit began, or 0.
 	auditAt time.Duration
+	// writesLimitedTo is [provoke.Transfer.LimitedTo] of the audit.
+	writesLimitedTo int
 	// skipped is set if the run did not take place, because its rule cannot be tested.
 	skipped bool
 	// preceded describes the fault whose consequences a test is checking, or is "".
@@ -99,7 +101,8 @@ func (r *Run) provoke() {
 // transferSnapshot compares the replicas before the audit's restarts can repair a wrongly installed snapshot.
 func (r *Run) transferSnapshot(want script.Audit) {
 	p, before := &r.provocation, r.watch.SnapshotsSent()
-	p.faults = addFaults(p.faults, provoke.SnapshotTransfer(r.provokeEnv(), want))
+	transfer := provoke.SnapshotTransfer(r.provokeEnv(), want)
+	p.faults, p.writesLimitedTo = addFaults(p.faults, transfer.Faults), transfer.LimitedTo
 	if r.watch.SnapshotsSent() > before {
 		r.compareDigests()
 	}

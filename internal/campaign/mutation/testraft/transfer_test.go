@@ -2,6 +2,7 @@ package main_test
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -25,4 +26,19 @@ func TestAuditWritesUntilASnapshotIsSent(t *testing.T) {
 	r := run(1550)
 	require.Positive(t, r.SnapshotsSent)
 	require.Less(t, r.Ops, uint64(400), "the longest absence is not needed")
+}
+
+// Without snapshots, this Raft saves its whole log for each write, so the cost of the writes grows with their square.
+func TestAuditStopsWritesThatGetTooExpensive(t *testing.T) {
+	under, err := server.Open(buildServer(t), "-snapshot-every=0")
+	require.NoError(t, err)
+	const text = `
+duration: 2s
+cluster: {nodes: 3}
+clients: {count: 1, rate: 2/s, value_size: 1000B}
+expect: [{audit: all, snapshot_writes: 1550}]`
+	r := scenariotest.Play(t, text, scenarios.Options{Subject: under})
+	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
+	require.Less(t, r.Ops, uint64(600))
+	require.Contains(t, strings.Join(r.NotExercised, "\n"), "more would exceed the limit of system calls")
 }
