@@ -44,6 +44,8 @@ func Premises() []Caveat {
 			"A server must keep running and serving only while its files are intact."},
 		{"exit-after-disk-fault", "had a server exit after a disk fault, as it may",
 			"A server may exit deliberately after a disk fault."},
+		{"hung-after-disk-fault", "had to restart a server that panicked after a disk fault, and hung instead of exiting",
+			"If progress stalls, a server is restarted whose deliberate panic after a disk fault ended only one thread."},
 		{"lease-clocks", "had a clock fault, so the times of leases were not checked",
 			"The times of etcd's leases are checked only without clock faults."},
 		{"stale-reads", "had reads that may be stale left out of the history",

@@ -72,6 +72,8 @@ const (
 	exemptAllHealed exemption = "all-healed"      // hidden logs may leave a bare quorum in doubt
 	exemptLinks     exemption = "links-improved"  // the scenario's own network was too slow or lossy
 	exemptMuted     exemption = "outsiders-muted" // Raft does not tolerate the other nodes' messages
+	// A server may stop after a disk error, but its runtime has ended only one thread.
+	exemptAborted exemption = "hung-after-disk-fault"
 
 	// The parts of the bound beyond its fixed rounds.
 
@@ -251,6 +253,10 @@ func (p *progress) await(perEntry, limit time.Duration) bool {
 	if e, why := p.missingQuorum(); e != "" {
 		p.giveUp(e, why)
 		return true
+	}
+	if p.restartAborted() {
+		p.begun = r.Now()
+		return p.await(perEntry, limit-p.within)
 	}
 	p.fail(p.stall())
 	return r.watch.Finding() == nil

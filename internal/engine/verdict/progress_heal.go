@@ -9,6 +9,7 @@ import (
 	"raftsim/internal/engine/timeline"
 	"raftsim/internal/failure"
 	"raftsim/internal/model/capability"
+	"raftsim/internal/model/operator"
 	"raftsim/internal/model/script"
 	"raftsim/raft"
 	"raftsim/scenarios/subject"
@@ -219,4 +220,26 @@ func (p *progress) tolerates(id raft.NodeID) bool {
 // preVote reports whether all nodes use PreVote.
 func (p *progress) preVote() bool {
 	return p.r.scenario.Everywhere(script.HasPreVote) && p.r.opts.Subject.Has(subject.PreVote)
+}
+
+// restartAborted kills and restarts the nodes that have tried to stop after a disk error, but whose process lives on.
+// It reports whether there were any.
+func (p *progress) restartAborted() (restarted bool) {
+	r, w := p.r, p.r.play.World
+	for _, id := range p.nodes {
+		if node, ok := w.Process(id).(operator.Aborter); !ok || !node.AbortedAfterDiskError() {
+			continue
+		}
+		r.watch.Note("liveness: %v panicked after a disk error without exiting, so it is restarted", id)
+		disk := w.Disk(id)
+		killed := disk
+		killed.Unsynced = sim.FateKept
+		w.SetDisk(id, killed)
+		w.Crash(id)
+		w.SetDisk(id, disk)
+		w.Restart(id)
+		p.exempt(exemptAborted)
+		restarted = true
+	}
+	return restarted
 }

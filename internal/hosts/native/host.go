@@ -64,6 +64,8 @@ type Host struct {
 	output        Tail
 	closed        bool
 	earlierFaults uint64
+	// aborts covers the lines since the first disk error of this boot.
+	aborts threadAborts
 }
 
 // Boot powers a node on and loads its disk.
@@ -186,6 +188,9 @@ func (h *Host) Close() (err error) {
 // Log adds a line to the log of the run.
 func (h *Host) Log(line string) {
 	h.output.Add(line)
+	if h.diskFailed() {
+		h.aborts.add(line)
+	}
 	switch {
 	case !h.Env.Logging():
 	case h.Name == "":
@@ -266,3 +271,7 @@ func (h *Host) Crashed(err *ExitError) {
 
 // diskFailed reports whether the disk has returned an error since this boot began.
 func (h *Host) diskFailed() bool { return h.Env.World().DiskFaults(h.ID) > h.earlierFaults }
+
+// AbortedAfterDiskError reports whether a program has chosen to panic after a disk error of this boot, and its runtime
+// has ended only one thread.
+func (h *Host) AbortedAfterDiskError() bool { return h.aborts.seen && !h.aborts.accidental }

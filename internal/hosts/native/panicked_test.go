@@ -36,3 +36,21 @@ func TestAccidentalExits(t *testing.T) {
 		require.Equal(t, test.want, err.Accidental(), test.output)
 	}
 }
+
+func TestThreadAborts(t *testing.T) {
+	const fullDisk = "OSError: [Errno 28] No space left on device"
+	for log, want := range map[string]threadAborts{
+		"http: panic serving 10.0.0.1:4: write state: no space left on device":       {seen: true},
+		"http: panic serving 10.0.0.1:4: runtime error: index out of range":          {seen: true, accidental: true},
+		"Exception in thread raft:\nTraceback (most recent call last):\n" + fullDisk: {seen: true},
+		"Exception in thread raft:\nKeyError: 3":                                     {seen: true, accidental: true},
+		"thread 'raft' panicked at src/log.rs:3:9:\nsync failed":                     {seen: true},
+		"cannot save: " + fullDisk:                                                   {},
+	} {
+		var got threadAborts
+		for line := range strings.SplitSeq(log, "\n") {
+			got.add(line)
+		}
+		require.Equal(t, want, got, log)
+	}
+}

@@ -1,6 +1,8 @@
 package server
 
 import (
+	"slices"
+
 	"raftsim/internal/hosts/runcache"
 	"raftsim/internal/hosts/serverclient"
 	"raftsim/internal/model/operator"
@@ -42,6 +44,11 @@ func (n *node) ReadMetadata(key string) (all []operator.Attribute) {
 func (n *node) Work() int64 {
 	work := n.machine.Work()
 	return work.Calls + work.Bytes/bytesPerCall
+}
+
+// AbortedAfterDiskError implements [operator.Aborter].
+func (n *node) AbortedAfterDiskError() bool {
+	return slices.ContainsFunc(n.hosts, func(h *host) bool { return h.machine.AbortedAfterDiskError() })
 }
 
 // memo implements capability.Memo. Its entries last as long as that of the start-up check.

@@ -72,4 +72,11 @@ timeline: [{during: 1s..2s, disk: {fail: sync}, on: n1}]
 	require.Contains(t, r.Exemptions, "exit-after-disk-fault")
 	r = scenariotest.Play(t, failedSync, open(t, path, "-bug=nil"))
 	scenariotest.RequireViolation(t, r, "no-panic", "nil pointer")
+
+	// net/http recovers this panic, so the process survives it.
+	r = scenariotest.Play(t, failedSync, open(t, path, "-bug=hang-after-panic"))
+	requireVerdict(t, scenarios.Pass, r)
+	require.Contains(t, r.Exemptions, "hung-after-disk-fault")
+	r = scenariotest.Play(t, failedSync, open(t, path, "-bug=hang"))
+	scenariotest.RequireViolation(t, r, "progress", "")
 }

@@ -15,3 +15,9 @@ type Metered interface {
 	// in every repetition.
 	Work() int64
 }
+
+// Aborter is a node whose runtime may keep the process alive after a panic or an uncaught exception.
+type Aborter interface {
+	// AbortedAfterDiskError reports whether that has happened since a disk error of this boot, and not by accident.
+	AbortedAfterDiskError() bool
+}

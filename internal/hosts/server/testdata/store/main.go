@@ -79,6 +79,7 @@ type store struct {
 	sync.Mutex
 	journal *os.File
 	values  map[string]string
+	hung    bool
 }
 
 func open() *store {
@@ -107,6 +108,9 @@ func (s *store) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	s.Lock()
 	defer s.Unlock()
+	if s.hung {
+		select {}
+	}
 	value := r.FormValue("set")
 	switch r.FormValue("op") {
 	case "delete":
@@ -124,6 +128,13 @@ func (s *store) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		if *bug == "nil" && s.journal.Sync() != nil {
 			var missing *store
 			go func() { log.Print(missing.values) }() // outside the handler, whose panics net/http recovers
+			select {}
+		}
+		if strings.HasPrefix(*bug, "hang") && s.journal.Sync() != nil {
+			s.hung = true
+			if *bug == "hang-after-panic" {
+				panic("cannot sync")
+			}
 			select {}
 		}
 		if *bug != "no-sync" {
