@@ -25,6 +25,8 @@ type Counters struct {
 
 	// Syncs counts completed file and directory syncs, and FailedSyncs the injected failures among them.
 	Syncs, FailedSyncs uint64
+	// ReorderedSyncs counts the syncs that were due before an earlier one; see [Disk].AnyOrder.
+	ReorderedSyncs uint64
 
 	// Boots, Crashes, Pauses and Partitions count those events. A halt counts as a crash.
 	Boots, Crashes, Pauses, Partitions, Wipes uint64

@@ -309,6 +309,9 @@ func (d *disk) begin(t wal.SyncTicket, file *file, version, upTo int, err error)
 	default:
 		at = d.after(file, at)
 	}
+	if at < d.last {
+		w.counters.ReorderedSyncs++
+	}
 	d.last = max(at, d.last)
 	w.queue.push(at, queuedSync.of(uint16(d.node.id), ref))
 	return s

@@ -219,7 +219,7 @@ func (p *Replay) WriteReport(w io.Writer, sc *script.Scenario, source []byte, co
 		Title: r.Scenario, About: sc.About, Seed: r.Seed, Headline: words.Ending(r.Property, ""),
 		Failed: p.Violated(), Verdict: string(r.Verdict), Line: r.Line(),
 		Services: r.Services,
-		Passed:   p.passedChecks(sc), NotChecked: r.NotJudged, NotExercised: r.NotExercised,
+		Passed:   p.passedChecks(sc), NotChecked: r.NotJudged, NotExercised: r.NotExercised, Warnings: r.Warnings,
 		Property: r.Property, Detail: r.Detail, Event: r.Event, Events: r.Events, Virtual: r.Virtual,
 		Operations: r.History.Operations(), Contradicting: p.contradicting(), Source: string(source), Commands: commands,
 	}

@@ -58,6 +58,15 @@ func Check(f scenarios.File, seed uint64) error {
 	return errs
 }
 
+// ignored returns the warnings about the settings that real nodes cannot follow, although the simulated ones do.
+func ignored(f scenarios.File, seed uint64) []string {
+	if !f.With(seed).Cluster.POSIXDisks {
+		return nil
+	}
+	return []string{f.Path + ": cluster.disk has no effect: a real node is only killed, so it loses no write " +
+		"(raftsim run --server raftd cuts the power)"}
+}
+
 // impossible says why an action cannot be done to a real node, "" when it can.
 func impossible(a script.Action) string {
 	switch a := a.(type) {

@@ -284,3 +284,9 @@ expect:
 	f = parse(t, "name: unseen\nduration: 1s\nexpect:\n  - always: [refinement]\n")
 	require.ErrorContains(t, live.Check(f, 1), "always: refinement cannot be checked with real nodes")
 }
+
+func TestDiskRulesAreReportedAsIgnored(t *testing.T) {
+	r := play(t, parse(t, "name: posix\nduration: 100ms\ncluster: {nodes: 1, disk: posix}\n"), live.Options{})
+	require.Len(t, r.Warnings, 1)
+	require.Contains(t, r.Warnings[0], "test.yaml: cluster.disk has no effect: a real node is only killed")
+}

@@ -56,6 +56,7 @@ func Play(ctx context.Context, f scenarios.File, seed uint64, o Options) (Result
 	if p.err != nil {
 		return Result{}, p.err
 	}
+	res.Warnings = append(res.Warnings, ignored(f, seed)...)
 	if _, err := res.WriteHistory(o.Dir); err != nil {
 		return Result{}, fmt.Errorf("cannot write the client history: %w", err)
 	}

@@ -1,6 +1,7 @@
 package scenariotest
 
 import (
+	"bytes"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -37,7 +38,36 @@ func CheckKeys(t *testing.T, under *subject.Subject, pattern string, unused ...s
 	}
 }
 
-func checkKey(t *testing.T, under *subject.Subject, path, example string) {
+// CheckFuzzedKeys verifies that each key reaches the variations that `fuzz FILE` runs, or that a warning names it.
+func CheckFuzzedKeys(t *testing.T, under *subject.Subject) {
+	examples := keyExamples()
+	for _, path := range slices.Sorted(maps.Keys(examples)) {
+		if examples[path] != descriptive {
+			t.Run(path, func(t *testing.T) { checkFuzzedKey(t, under, path, examples[path]) })
+		}
+	}
+}
+
+func checkFuzzedKey(t *testing.T, under *subject.Subject, path, example string) {
+	before, after := loadExample(t, under, scenarios.FuzzAround, example)
+	if warnings := after.Ignored(under); strings.HasPrefix(path, "expect.") && len(warnings) > 0 {
+		require.Contains(t, warnings[0], " is not checked")
+		return
+	}
+	for seed := range uint64(5) {
+		with := script.Format(after.For(under, seed))
+		// Every variation has some expectations, whether or not the file does.
+		if strings.HasPrefix(path, "expect.") && hasKey(with, path) ||
+			!bytes.Equal(script.Format(before.For(under, seed)), with) {
+			return
+		}
+	}
+	require.Fail(t, "the variations lack the key, and nothing says so")
+}
+
+// loadExample loads both versions of an example. prefix precedes the file's path.
+func loadExample(t *testing.T, under *subject.Subject, prefix, example string) (before, after scenarios.File) {
+	name := filepath.Join(t.TempDir(), "key.yaml")
 	load := func(choice string) scenarios.File {
 		text := alternatives.ReplaceAllString(example, choice) + "\n"
 		for _, section := range usualSections {
@@ -45,15 +75,17 @@ func checkKey(t *testing.T, under *subject.Subject, path, example string) {
 				text += section + "\n"
 			}
 		}
-		name := filepath.Join(t.TempDir(), "key.yaml")
 		require.NoError(t, os.WriteFile(name, []byte(text), 0o666))
-		f, err := scenarios.LoadFor(under, name)
+		f, err := scenarios.LoadFor(under, prefix+name)
 		require.NoError(t, err)
 		return f
 	}
-	before, after := load("$1"), load("$2")
-	has := func(key script.Key) bool { return key.Path == path }
-	require.True(t, slices.ContainsFunc(script.Written(after.Source, nil), has), "the example lacks its key")
+	return load("$1"), load("$2")
+}
+
+func checkKey(t *testing.T, under *subject.Subject, path, example string) {
+	before, after := loadExample(t, under, "", example)
+	require.True(t, hasKey(after.Source, path), "the example lacks its key")
 	section, _, _ := strings.Cut(path, ".")
 	for _, warning := range slices.Concat(before.Ignored(under), after.Ignored(under)) {
 		if strings.Contains(warning, " "+path+" has no effect") || strings.Contains(warning, " "+section+" has no") {
@@ -76,6 +108,10 @@ func checkKey(t *testing.T, under *subject.Subject, path, example string) {
 	}
 	same := outcome(t, new(before.Run(1, o))) == outcome(t, &changed)
 	require.False(t, same, "the key has no effect, and nothing says so: %s", changed.Line())
+}
+
+func hasKey(source []byte, path string) bool {
+	return slices.ContainsFunc(script.Written(source, nil), func(key script.Key) bool { return key.Path == path })
 }
 
 func aboutEntry(note noeffect.Note) bool { return note.Line > 0 || note.Topic == "messages" }

@@ -212,7 +212,8 @@ func (c *campaign) end(ctx context.Context, seedsRemain bool) error {
 	}
 	c.failed.revisit(ctx, c.s, c.f.options)
 	if junit := c.f.junit; junit.Given {
-		unwritten = errors.Join(unwritten, writeJUnit(junit.Value, c.s, "fuzz "+c.f.strategy, &c.failed.Report, interrupted))
+		unwritten = errors.Join(unwritten,
+			writeJUnit(junit.Value, c.s, "fuzz "+c.f.strategy, &c.failed.Report, interrupted, c.unchecked.Warnings()...))
 	}
 	out := c.s.ForReport(c.f.json)
 	if !c.f.json {

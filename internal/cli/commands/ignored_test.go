@@ -1,26 +1,44 @@
 package commands
 
 import (
+	"os"
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 )
 
-const ignoredSetting = "name: a\nduration: 1s\nseeds: 1\ncluster: {batch_delay: 1ms}\n" +
-	"timeline: [{at: 0s, crash: [n1, n2]}]\nexpect: [{by: 900ms, leader: elected}]\n"
+const ignoredSetting = "name: a\nduration: 1s\nseeds: 1\ncluster: {batch_delay: 1ms, max_reads: 2, disk: linux}\n" +
+	"timeline: [{at: 0s, crash: [n1, n2]}, {at: 0s, configure: {max_apply: 1}}]\n" +
+	"expect: [{by: 900ms, leader: elected}]\n"
 
-func TestEveryCommandNamesAnIgnoredSetting(t *testing.T) {
+func TestEveryCommandNamesIgnoredSettings(t *testing.T) {
 	inFolder(t, map[string]string{"a.yaml": ignoredSetting})
-	for _, command := range []string{
-		"run a.yaml", "run .", "run a.yaml --json", "replay a.yaml", "replay a.yaml --json", "fuzz a.yaml --count 2",
-		"sweep a.yaml --vary cluster.nodes=3,4", "shrink a.yaml --seed 1 --runs 3",
+	for _, c := range []struct{ command, file string }{
+		{command: "run a.yaml"}, {command: "run ."}, {command: "run a.yaml --json"},
+		{command: "replay a.yaml"}, {command: "replay a.yaml --json"},
+		{command: "fuzz a.yaml --count 2"}, {command: "fuzz a.yaml --count 2 --json"},
+		{command: "sweep a.yaml --vary cluster.nodes=3,4"}, {command: "shrink a.yaml --seed 1 --runs 3"},
+		{command: "retest a.yaml --seed 1"},
+		{"replay a.yaml --report a.html", "a.html"}, {"run a.yaml --junit a.xml", "a.xml"},
+		{"fuzz a.yaml --count 2 --junit b.xml", "b.xml"},
 	} {
-		got := mysim(t, mine("v1"), strings.Fields(command)...)
-		require.Contains(t, got.out+got.err, "a.yaml:4: cluster.batch_delay has no effect", command)
+		got := mysim(t, mine("v1"), strings.Fields(c.command)...)
+		text := got.out + got.err
+		if c.file != "" {
+			written, err := os.ReadFile(c.file)
+			require.NoError(t, err, text)
+			text = string(written)
+		}
+		for _, key := range []string{
+			"4: cluster.batch_delay", "4: cluster.max_reads", "4: cluster.disk", "5: timeline.configure.max_apply",
+		} {
+			assert.True(t, strings.Contains(text, "a.yaml:"+key+" has no effect"), "%s lacks line %s", c.command, key)
+		}
 	}
 	got := raftsim(t, "run", "a.yaml")
-	require.NotContains(t, got.out+got.err, "has no effect")
+	require.NotContains(t, got.out+got.err, "batch_delay has no effect")
 }
 
 func TestFuzzNamesADroppedDeadline(t *testing.T) {

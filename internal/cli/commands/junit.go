@@ -26,6 +26,8 @@ type junitSuite struct {
 	Skipped  int         `xml:"skipped,attr"`
 	Time     string      `xml:"time,attr"`
 	Cases    []junitCase `xml:"testcase"`
+	// Warnings names the settings without effect, one per line.
+	Warnings string `xml:"system-err,omitempty"`
 }
 
 type junitCase struct {
@@ -103,9 +105,9 @@ func (u *junitSuite) addSkipped(skipped skippedScenarios) {
 
 // writeJUnit writes the result of a fuzz campaign: one case for the runs that passed, and one per group of failures.
 // Known failures are skipped cases.
-func writeJUnit(path string, s Streams, name string, r *fuzz.Report, unfinished bool) error {
+func writeJUnit(path string, s Streams, name string, r *fuzz.Report, unfinished bool, warnings ...string) error {
 	name = s.Called() + " " + name
-	u := junitSuite{Name: name, Time: seconds(r.RunS)}
+	u := junitSuite{Name: name, Time: seconds(r.RunS), Warnings: strings.Join(warnings, "\n")}
 	passed := r.Runs - r.Violations - r.Inconclusive - r.Errors
 	u.Cases = append(u.Cases, junitCase{Class: name, Name: Count(passed, "run") + " passed", Time: seconds(r.RunS)})
 	for _, g := range r.Groups {
@@ -133,7 +135,7 @@ func writeJUnit(path string, s Streams, name string, r *fuzz.Report, unfinished 
 
 // junit is what a sweep came to: a case for each scenario.
 func (t *Table) junit(s Streams, m *mutantFlag, unreached []scenarios.Unreached) *junitSuite {
-	u := &junitSuite{Name: s.Called() + " run"}
+	u := &junitSuite{Name: s.Called() + " run", Warnings: strings.Join(t.unchecked.Warnings(), "\n")}
 	var total float64
 	for _, r := range t.rows {
 		if r.runs == 0 {

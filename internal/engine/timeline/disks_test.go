@@ -138,3 +138,17 @@ func TestWhoGivesUpWithoutCauseHasFailed(t *testing.T) {
 	require.Equal(t, "no-panic", r.Property)
 	require.Equal(t, 2*time.Second, r.At)
 }
+
+func TestSyncOrderWithoutEffectIsReported(t *testing.T) {
+	for disk, want := range map[string]string{
+		"{order: any}":            "disk: no sync overtook another",
+		"{order: any, sync: 5ms}": "disk: order: no sync overtook another",
+	} {
+		r := scenariotest.Play(t, "duration: 2s\ntimeline: [{at: 1s, disk: "+disk+"}]", scenarios.Options{})
+		require.Len(t, r.NotExercised, 1)
+		require.Contains(t, r.NotExercised[0], want)
+	}
+	r := scenariotest.Play(t, "duration: 2s\ncluster: {snapshot_every: 2}\nclients: {count: 2}\n"+
+		"timeline: [{at: 1s, disk: {order: any, sync: 1ms..40ms}}]", scenarios.Options{})
+	require.Empty(t, r.NotExercised)
+}

@@ -32,9 +32,20 @@ func (p *Play) Omissions(quiet func(*script.Entry) bool) []noeffect.Note {
 		if why := p.lack(e, idle || quiet(e.Entry)); why != "" {
 			note := noeffect.Note{Line: e.Position.Line, Round: e.Round, Topic: e.Action.Verb(), Reason: why}
 			notes = append(notes, note)
+		} else if p.keptSyncOrder(e) {
+			note := noeffect.Note{Line: e.Position.Line, Round: e.Round, Topic: "disk", Detail: ": order", Reason: inOrder}
+			notes = append(notes, note)
 		}
 	}
 	return append(notes, noeffect.About(noeffect.Clients, p.clients.Untried()...)...)
+}
+
+const inOrder = "no sync overtook another"
+
+// keptSyncOrder reports whether a user's entry has let syncs complete out of order, and none did.
+func (p *Play) keptSyncOrder(e *entry) bool {
+	a, _ := e.Action.(script.SetDisk)
+	return a.AnyOrder && e.Position.Line > 0 && p.World.Counters().ReorderedSyncs == 0
 }
 
 // Fault counts how often one kind of fault was requested and how often it took effect. For per-message network faults,
@@ -99,6 +110,9 @@ func (p *Play) lack(e *entry, quiet bool) string {
 	what := e.lack(quiet)
 	if a, ok := e.Action.(script.SetDisk); ok && what == "" && (a.Full || a.FailSyncs) && !p.timeline.metFaults(e) {
 		return "no write occurred during the fault"
+	}
+	if what == "" && p.keptSyncOrder(e) && e.Action == (script.SetDisk{AnyOrder: true}) {
+		return inOrder
 	}
 	if what == "" && stallsFiles(*e.Entry) && !e.stalled {
 		return "no such file was synced during the fault"

@@ -33,6 +33,8 @@ type Page struct {
 	Verdict, Line string
 	// Passed, NotChecked and NotExercised say what the verdict covers.
 	Passed, NotChecked, NotExercised []string
+	// Warnings names the settings without effect, and suspicious events.
+	Warnings []string
 	// Sections are the parts of the explanation other than its steps.
 	Sections []narrative.Section
 	// Where holds the source lines of the failure, or is nil.

@@ -40,9 +40,9 @@ func adapter() *subject.Subject {
 
 func TestEveryKeyTakesEffectOrIsReported(t *testing.T) {
 	t.Run("built-in", func(t *testing.T) { scenariotest.CheckKeys(t, nil, "") })
-	// These two never sync two files at once.
-	t.Run("stepped", func(t *testing.T) { scenariotest.CheckKeys(t, stepped(), "", "timeline.disk.order") })
-	t.Run("adapter", func(t *testing.T) { scenariotest.CheckKeys(t, adapter(), "", "timeline.disk.order") })
+	t.Run("stepped", func(t *testing.T) { scenariotest.CheckKeys(t, stepped(), "") })
+	t.Run("adapter", func(t *testing.T) { scenariotest.CheckKeys(t, adapter(), "") })
+	t.Run("fuzz", func(t *testing.T) { scenariotest.CheckFuzzedKeys(t, nil) })
 }
 
 func load(t *testing.T, text string) string {
