@@ -43,6 +43,33 @@ func TestIgnoredVoteRequestIsNoSplitVote(t *testing.T) {
 	require.NotContains(t, x.Text(), "ignore")
 }
 
+func TestIgnoredVoteRequestIsNotCountedAsASplitVote(t *testing.T) {
+	// n3 ignores n2, and later campaigns in the same term.
+	blocked := strings.Replace(stickyVoter, `[{during: 1s..1.6s, elections: ">= 1"}]`, `[{terms: "== 3"}]`, 1)
+	blocked = strings.Replace(blocked, "timeout: n2}", "timeout: n2}, {at: 1.2s, timeout: n3}", 1)
+	split := strings.Replace(blocked, "1.2s", "1.1s", 1)
+	for text, want := range map[string]uint64{blocked: 0, split: 1} {
+		r := scenariotest.Parse(t, text).Run(1, scenarios.Options{})
+		require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
+		require.Equal(t, want, r.Measurements.SplitVotes, text)
+	}
+}
+
+func TestWithheldPreVoteIsNamed(t *testing.T) {
+	early := strings.Replace(stickyVoter, "check_quorum", "pre_vote", 1)
+	early = strings.Replace(early, "1s..1.6s", "1s..1.4s", 1)
+	x := scenariotest.Parse(t, early).Explain(1, scenarios.Options{})
+	require.Equal(t, narrative.WithheldPreVote, x.Cause, x.Text())
+	require.Regexp(t, `because n3 gave n2 no pre-vote: it had heard from its leader n1 \S+ earlier`, x.Summary)
+	require.Contains(t, x.Text(), "n3 gives no pre-vote, because it had heard from its leader")
+
+	// The same refusal is no cause while the leader is alive.
+	alive := strings.Replace(early, "1.1s, timeout", "900ms, timeout", 1)
+	x = scenariotest.Parse(t, alive).Explain(1, scenarios.Options{})
+	require.Contains(t, x.Summary, "0 elections")
+	require.NotContains(t, x.Summary, "pre-vote")
+}
+
 const slowLeaderClock = `
 duration: 3s
 cluster: {nodes: 3, election_timeout: 300ms..330ms, heartbeat: 40ms, check_quorum: true, reads: lease, clock_drift: 1%}

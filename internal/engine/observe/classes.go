@@ -43,6 +43,10 @@ type classes struct {
 	// firedAt is when the scenario fired its timer last, toldIn the event in which it was told to stand; 0 for never.
 	firedAt time.Duration
 	toldIn  uint64
+	// askedIn is the term of the latest vote request that found it in an earlier term, and heardAt the time of the
+	// latest decoded message from a leader.
+	askedIn raft.Term
+	heardAt time.Duration
 	// refusals counts the places, each below the one before, at which it refused entries in term refusedIn since it took
 	// any; refusedAt is the last.
 	refusals  int
@@ -63,6 +67,8 @@ func (s *states) fired(id raft.NodeID) { s.w.nodes[id].classes.firedAt = s.w.wor
 // told is told of a message that a node is about to handle.
 func (s *states) told(to raft.NodeID, m *raft.Message) {
 	switch m.Kind {
+	case raft.MsgRequestVote:
+		s.asked(to, m.Term)
 	case raft.MsgTimeoutNow:
 		s.w.nodes[to].classes.toldIn = uint64(s.w.world.Event())
 	case raft.MsgInstallSnapshot:
@@ -95,10 +101,10 @@ func (s *states) stood(n *Node, was *raft.Status) {
 			forced: asked && c.forced || c.firedAt == s.w.world.Now()+1,
 		}
 		if now.Term == s.w.Term {
-			s.candidates++
+			s.rivals.add(c.askedIn == now.Term)
 		}
 	case raft.Leader:
-		if now.Term == s.w.Term && s.candidates > 1 {
+		if now.Term == s.w.Term && s.rivals.several() {
 			s.reach(stateElectionDisputed)
 		} else if now.Term == s.w.Term {
 			s.reach(stateElectionSingle)

@@ -132,8 +132,7 @@ type states struct {
 	reached StateSet
 	// candidate and led say whether the highest term has had a candidate and a leader.
 	candidate, led bool
-	// candidates counts those that stood in the highest term.
-	candidates int
+	rivals         rivals
 	// parted says that some two nodes cannot hear each other.
 	parted bool
 }
@@ -184,13 +183,13 @@ func (s *states) termBegins() {
 	if s.candidate && !s.led {
 		s.reach(stateSplitVote)
 	}
-	if s.candidates > 1 && !s.led {
+	if s.rivals.raced() && !s.led {
 		s.w.splitVotes++
 	}
 	if s.joining() && s.led {
 		s.reach(stateTermChangesDuringJoin)
 	}
-	s.candidate, s.led, s.candidates = false, false, 0
+	s.candidate, s.led, s.rivals = false, false, rivals{}
 }
 
 // committed is told before a node is the first to know a commit index.

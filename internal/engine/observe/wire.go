@@ -110,6 +110,7 @@ func (ww *wireWatch) Delivered(m *wire.Message) {
 	}
 	ww.witness.Delivered(m)
 	ww.check.Delivered(uint64(w.world.Event()), m)
+	w.states.delivered(m)
 	ww.noteDelivered(&ww.nodes[m.To], m)
 }
 

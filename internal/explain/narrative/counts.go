@@ -17,7 +17,7 @@ func occurrences(f *finder, v *Violation) Diagnosis {
 	metric, from := v.Fields.Reason, v.Fields.From
 	if metric == script.SplitVotes.String() {
 		d := splitVotes(f, f.until(max(from, 1), v.at), v.at)
-		if d.Text == "" { // the metric counts every term with several candidates and no winner
+		if d.Text == "" { // a candidate may have been ignored by voters that did not campaign
 			d = stickyVoters(f, f.until(max(from, 1), v.at), v.at)
 		}
 		return Diagnosis{Name: d.Name, Text: d.Text, Rule: d.Rule}

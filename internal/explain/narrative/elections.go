@@ -125,6 +125,8 @@ func dominantSplits(f *finder, v *Violation) Diagnosis {
 	switch {
 	case splits+ignored < others:
 		return Diagnosis{}
+	case splits+ignored == 0:
+		return stickyPreVoters(f, v.since, v.at)
 	case ignored >= splits:
 		return stickyVoters(f, v.since, v.at)
 	}
@@ -211,7 +213,9 @@ func noteBallot(f *finder, i int) {
 	}
 	voter := f.Nodes[e.Node-1].At(i)
 	voted := e.RPC == raft.MsgRequestVote && voter.Term == e.Term && voter.Vote != raft.None
-	switch ignored := whyIgnored(f.query, i); {
+	switch ignored, withheld := whyIgnored(f.query, i), whyWithheld(f.query, i); {
+	case withheld != "":
+		f.note(i, fmt.Sprintf("%v gives no pre-vote, because %s", e.Node, withheld))
 	case ignored != "":
 		f.note(i, fmt.Sprintf("%v ignores it, because %s (CheckQuorum)", e.Node, ignored))
 	case voted && voter.Vote == e.From:

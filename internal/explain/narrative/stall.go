@@ -28,11 +28,13 @@ const (
 	SnapshotLoop Cause = "a snapshot is sent again and again"
 	// IgnoredRequest is an election that fails because voters still count on their leader.
 	IgnoredRequest Cause = "a vote request is ignored because of CheckQuorum"
-	MessageStorm   Cause = "a message storm"
-	SlowDisk       Cause = "commits wait for slow disks"
-	SlowApply      Cause = "committed entries are applied too slowly"
-	SlowLeader     Cause = "the cluster makes too little progress despite having a leader"
-	Unexplained    Cause = "a connected majority makes too little progress"
+	// WithheldPreVote is a pre-vote round that fails for the same reason.
+	WithheldPreVote Cause = "voters that still count on their leader give no pre-vote"
+	MessageStorm    Cause = "a message storm"
+	SlowDisk        Cause = "commits wait for slow disks"
+	SlowApply       Cause = "committed entries are applied too slowly"
+	SlowLeader      Cause = "the cluster makes too little progress despite having a leader"
+	Unexplained     Cause = "a connected majority makes too little progress"
 )
 
 // Unavailable reports whether a violation is an availability failure.

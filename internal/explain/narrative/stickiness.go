@@ -3,6 +3,7 @@ package narrative
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"raftsim/internal/explain/recording"
 	"raftsim/internal/explain/words"
@@ -39,11 +40,18 @@ func whyIgnored(q query, i int) string {
 	if voter.Role == raft.Leader {
 		return "it still led term " + fmt.Sprint(voter.Term)
 	}
-	heard := q.lastEvent(-1, i, func(a *event) bool { return a.Node == e.Node && a.From == voter.Leader && isAppend(a) })
-	if heard < 0 || e.At-q.Events[heard].At > timeout.Max {
+	return heardLeader(q, i, timeout.Max)
+}
+
+// heardLeader says how long before an event its node had heard from its leader, or returns "" if that exceeds a limit.
+func heardLeader(q query, i int, limit time.Duration) string {
+	e := &q.Events[i]
+	leader := q.Nodes[e.Node-1].At(i).Leader
+	heard := q.lastEvent(-1, i, func(a *event) bool { return a.Node == e.Node && a.From == leader && isAppend(a) })
+	if heard < 0 || e.At-q.Events[heard].At > limit {
 		return ""
 	}
-	return fmt.Sprintf("it had heard from its leader %v %s earlier", voter.Leader, words.Duration(e.At-q.Events[heard].At))
+	return fmt.Sprintf("it had heard from its leader %v %s earlier", leader, words.Duration(e.At-q.Events[heard].At))
 }
 
 // ignoredRequests returns the ignored requests of the first candidate that lost an election for lack of those votes.
@@ -77,21 +85,27 @@ func stickyVoters(f *finder, since, at int) Diagnosis {
 	if last == nil {
 		return Diagnosis{}
 	}
-	var voters []raft.NodeID
-	for _, i := range last {
-		f.follow(f.stood(f.Events[i].From, f.Events[i].Term, i), cause)
-		f.add(i, itself)
-		voters = append(voters, f.Events[i].Node)
-	}
-	slices.Sort(voters)
-	first, reason := &f.Events[last[0]], whyIgnored(f.query, last[0])
-	if len(voters) > 1 {
-		reason = "they still counted on their leader"
-	}
+	first := &f.Events[last[0]]
+	f.follow(f.stood(first.From, first.Term, last[0]), cause)
+	voters, reason := citeVoters(f, last, whyIgnored)
 	why := fmt.Sprintf("%s ignored %v's vote request for term %d: %s (CheckQuorum)",
-		words.List(voters), first.From, first.Term, reason)
+		voters, first.From, first.Term, reason)
 	if terms > 1 {
 		why += fmt.Sprintf(". That happened in %d terms", terms)
 	}
 	return Diagnosis{Name: "vote-request-ignored", Class: IgnoredRequest, Text: why, Rule: words.Sticky}
+}
+
+// citeVoters adds the requests that voters did not grant, and returns those voters and their reason.
+func citeVoters(f *finder, requests []int, why func(query, int) string) (voters, reason string) {
+	var ids []raft.NodeID
+	for _, i := range requests {
+		f.add(i, itself)
+		ids = append(ids, f.Events[i].Node)
+	}
+	slices.Sort(ids)
+	if len(ids) > 1 {
+		return words.List(ids), "they still counted on their leader"
+	}
+	return words.List(ids), why(f.query, requests[0])
 }

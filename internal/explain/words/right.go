@@ -30,6 +30,8 @@ const (
 		"other replies (paper §5.2)"
 	Sticky = "with check_quorum, a node ignores candidates for an election timeout after it has heard from its " +
 		"leader, so a candidate that times out earlier loses that election (dissertation §4.2.3)"
+	StickyPreVote = "a node gives no pre-vote for an election timeout after it has heard from its leader, so a node " +
+		"that times out earlier must wait for its next timeout (dissertation §9.6)"
 	Compacted = "If the leader has compacted the entries that the follower lacks, it must send a snapshot instead " +
 		"(paper §7)"
 	Conflicts  = inRaft + "a follower replaces an entry that conflicts with the leader's, and deletes all that follow it"

@@ -386,7 +386,7 @@ const (
 	Overwrites
 	Restarts
 	Gets
-	// SplitVotes counts the terms that had several candidates and ended without a leader.
+	// SplitVotes counts the terms whose candidates raced, and that ended without a leader.
 	SplitVotes
 )
 
