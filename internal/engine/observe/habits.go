@@ -7,3 +7,8 @@ func (w *Watch) UntestedHabits() []string {
 	}
 	return w.wire.check.Dialect.Untested.Names()
 }
+
+// LastIndexInexact reports whether the last index in a vote request may be too high by one.
+func (w *Watch) LastIndexInexact() bool {
+	return w.wire != nil && w.wire.check.Dialect.LastIndexInexact
+}

@@ -30,6 +30,7 @@ func timeOut(d *driver, ids []raft.NodeID, count int) (first []raft.NodeID) {
 			return e.campaigns(e.From) && slices.Contains(ids, e.From) && !slices.Contains(first, e.From)
 		})
 		if request == nil {
+			explainMissing(d)
 			return nil
 		}
 		first = append(first, request.From)

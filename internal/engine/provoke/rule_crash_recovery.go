@@ -28,7 +28,7 @@ var _ = define(300, exploreCrashPoints, rule.Rule{
 	About: "A node restarts from each distinct state that a power failure can leave while it votes, appends, " +
 		"truncates, compacts or installs a snapshot.",
 	Check: "durable-promises", Code: "entry-forgotten",
-	Symptoms: append(lostWrites(), "no-panic", "progress", "log-matching"),
+	Symptoms: append(lostWrites(), "no-panic", "progress", "log-matching", "leader-append-only"),
 	Situations: []string{
 		crashesInAppend, crashesInProposal, crashesInVote, crashesInCampaign, crashesInTruncation, crashesInStart,
 		crashesInInstall, crashesInCompaction,
@@ -261,7 +261,7 @@ func (x *crashTest) findSnapshotGap() int {
 	for _, what := range []string{crashesInInstall, crashesInCompaction} {
 		r := d.evidence.Require(what)
 		r.Futile, r.Reason = true, fmt.Sprintf("a follower that was %d entries behind got no snapshot", most)
-		r.Remedy = fmt.Sprintf("if the Raft takes snapshots, set its threshold below %d entries", most/2)
+		r.Remedy = snapshotRemedy()
 	}
 	return 0
 }

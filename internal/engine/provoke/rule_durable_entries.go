@@ -63,15 +63,33 @@ func crashAtAcknowledgement(d *driver, leader, follower raft.NodeID, writes int)
 		return !e.delivered && e.From == follower && e.acknowledges() > base.index
 	})
 	if acked != nil {
-		d.saw(appendedShown, d.crashAndListen(follower))
+		countKeptLog(d, appendedShown, follower)
 	}
+}
+
+// countKeptLog cuts the power of a node, and counts a situation if it then shows that it has kept its last entry.
+func countKeptLog(d *driver, what string, id raft.NodeID) {
+	from := d.trace.mark()
+	switch {
+	case d.crashAndListen(id) == 0:
+	case hidesLoss(d, from, id):
+		cannot(d, "a vote request's last index may be too high by one", what)
+	default:
+		d.saw(what, 1)
+	}
+}
+
+// hidesLoss reports whether the log end that a node has shown since a mark also fits the loss of its last entry.
+func hidesLoss(d *driver, from mark, id raft.NodeID) bool {
+	request := d.trace.logShown(from, id)
+	return d.watch.LastIndexInexact() && request != nil && request.Index <= request.node.acked.index
 }
 
 // crashAfterTruncation cuts the power of a node as it acknowledges entries that have replaced its own.
 func crashAfterTruncation(d *driver) {
 	v := diverge(d, d.settle(), 1, lengthen)
 	if v != nil && d.trace.nodes[v.old].led.index > v.base.index && repair(d, v) {
-		d.saw(replacedShown, d.crashAndListen(v.old))
+		countKeptLog(d, replacedShown, v.old)
 	}
 }
 

@@ -10,21 +10,23 @@ import (
 	"raftsim/internal/model/script"
 	"raftsim/internal/wire"
 	"raftsim/raft"
+	"raftsim/scenarios/subject"
 )
 
 var _ = define(72, failOver, rule.Rule{
 	Name: "failover", Title: "any majority goes on", Area: rule.Elections, Section: "§5.2", Nodes: 3,
 	Needs: rule.Messages,
-	About: "Each node stops in turn. Then a node with a stale log campaigns more often than the one that can win.",
+	About: "Each node stops in turn. Votes split. A node with a stale log campaigns more often than the one that can win.",
 	Check: "election-safety", Code: "two-leaders",
 	Failures:   []string{"progress/no-campaign", "progress/no-failover"},
 	Symptoms:   []string{script.Progress},
-	Situations: []string{withoutFollower, withoutLeader, againstStale},
+	Situations: []string{withoutFollower, withoutLeader, afterSplitVote, againstStale},
 })
 
 const (
 	withoutFollower = "commit(s) without each follower"
 	withoutLeader   = "leader(s) replaced"
+	afterSplitVote  = "leader(s) elected after a split vote"
 	againstStale    = "campaign(s) despite a stale candidate"
 	// failoverTimeouts is the bound of the progress check, in election timeouts.
 	failoverTimeouts = 40
@@ -33,8 +35,8 @@ const (
 var noFailover = failure.Define(failure.Kind{
 	Check: script.Progress, Code: "no-failover",
 	Rule:    "in Raft, a follower that does not hear from a leader for an election timeout starts an election",
-	Detail:  "no follower campaigned within {bound} after {node}, the leader, had stopped",
-	Summary: "No follower campaigns without a leader: {node} stopped, and no election began within {bound} (paper §5.2)",
+	Detail:  "no follower campaigned within {bound} after {peer}, the leader, had stopped",
+	Summary: "No follower campaigns without a leader: {peer} stopped, and no election began within {bound} (paper §5.2)",
 })
 
 func failOver(d *driver) {
@@ -46,6 +48,7 @@ func failOver(d *driver) {
 	for i := 0; i < attempts && !d.unsettled; i++ { // the second successor may be a former leader
 		stopLeader(d)
 	}
+	try(d, splitVotes, "no majority campaigned in one term", afterSplitVote)
 	if !writes(d) {
 		moot(d, againstStale) // no log is ever stale
 		return
@@ -91,10 +94,41 @@ func stopLeader(d *driver) {
 	defer stop(d, leader)()
 	acts := func(e *event) bool { return e.From != leader && (e.campaigns(e.From) || e.leads(e.From)) }
 	if d.await(from, bound, acts) == nil && !d.over && d.readsMessages() {
-		d.fail(noFailover, failure.Fields{Node: leader, Bound: bound})
+		// The progress check comes first, so that the bug has the same code as in other scenarios. It does not know that
+		// a leader which is only paused or isolated has stopped.
+		d.over = d.allows(subject.FaultCrash) && !d.CheckProgress()
+		if !d.over {
+			d.fail(noFailover, failure.Fields{Node: d.others(leader)[0], Peer: leader, Bound: bound})
+		}
 	}
 	if serves(d, without(d.voters(), leader)) {
 		d.saw(withoutLeader, 1)
+	}
+}
+
+// splitVotes leaves a bare majority whose nodes are all candidates of one term, so that one has to campaign again.
+func splitVotes(d *driver) {
+	leader := d.settle()
+	if leader == raft.None {
+		return
+	}
+	v := openElection(d, leader, d.others(leader), d.majority())
+	if v == nil {
+		return
+	}
+	// The other nodes answer before they stop, so that no unanswered call can be taken for the cause of a stall. Their
+	// votes stay held.
+	rest := without(d.voters(), v.candidates...)
+	v.deliver(d, func(m *wire.Message) bool { return slices.Contains(rest, m.To) }, rest...)
+	for _, id := range rest {
+		defer stop(d, id)()
+	}
+	d.split(v.candidates)
+	d.favor(raft.None)
+	if d.commit(v.candidates, 1) != raft.None {
+		d.saw(afterSplitVote, 1)
+	} else if d.allows(subject.FaultCrash) {
+		d.over = d.over || !d.CheckProgress()
 	}
 }
 
@@ -109,6 +143,7 @@ func raceStaleCandidate(d *driver, deposed bool) {
 	eligible := d.others(leader, stale)
 	if deposed {
 		eligible = with(just(leader), eligible...)
+		d.wait(d.timeouts(1)) // its election timer may fire while it leads, and must then be started again
 	}
 	eligible = eligible[:d.majority()-1]
 	group, term := with(eligible, stale), d.trace.nodes[leader].term
@@ -127,7 +162,7 @@ func raceStaleCandidate(d *driver, deposed bool) {
 	asked := d.trace.count(from, func(e *event) bool {
 		return (e.deliveredTo(eligible[0], wire.Vote) || e.deliveredTo(eligible[0], wire.PreVote)) && e.From == stale
 	})
-	starved := campaigned == nil && asked >= repetitions && paces(d) && (!deposed || !d.trace.nodes[leader].leading())
+	starved := campaigned == nil && asked >= repetitions && paces(d) && (!deposed || d.trace.steppedDown(from, leader))
 	d.favor(raft.None)
 	if deposed && campaigned == nil && !starved {
 		return // the leader ignores candidates, or has not heard of this one
@@ -142,4 +177,11 @@ func raceStaleCandidate(d *driver, deposed bool) {
 			"can keep it from campaigning; with even clocks, failover took %v",
 			eligible[0], (d.world.Now() - began).Round(time.Millisecond))
 	}
+}
+
+// steppedDown reports whether a leader has entered a candidate's term since a mark, and has fallen silent. The refusal
+// alone does not show that, because it may repeat the request's term.
+func (t *trace) steppedDown(from mark, leader raft.NodeID) bool {
+	asked := t.since(from, func(e *event) bool { return e.deliveredTo(leader, wire.Vote) && t.adopted(e) })
+	return len(asked) > 1 && t.first(asked[1].place, func(e *event) bool { return e.leads(leader) }) == nil
 }

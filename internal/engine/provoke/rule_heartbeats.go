@@ -11,24 +11,111 @@ import (
 	"raftsim/raft"
 )
 
-var _ = define(70, idleLeader, rule.Rule{
+var _ = define(70, electionTimers, rule.Rule{
 	Name: rule.Heartbeats, Title: "heartbeats reset the timer", Area: rule.Elections, Section: "§5.2", Nodes: 3,
 	Needs: rule.Messages,
-	About: "An idle leader sends heartbeats for several election timeouts, also to former candidates.",
-	Check: "election-safety", Code: "two-leaders", Statements: []string{failure.RuleResetTimer},
-	Situations: []string{quietFollower, quietCandidate},
+	About: "An idle leader sends heartbeats, also to former candidates. A follower's timer is measured after a vote " +
+		"and after a rejection.",
+	Check: "election-safety", Code: "two-leaders",
+	Statements: []string{failure.RuleResetTimer, failure.RuleVoteResetsTimer, failure.RuleLeaderHasNoTimer},
+	Situations: []string{quietFollower, quietCandidate, timerAfterVote, timerAfterRejection},
 })
 
 const (
-	quietFollower  = "timeout(s) that a follower let pass"
-	quietCandidate = "timeout(s) that a former candidate let pass"
+	quietFollower       = "timeout(s) that a follower let pass"
+	quietCandidate      = "timeout(s) that a former candidate let pass"
+	timerAfterVote      = "timeout(s) measured after a vote"
+	timerAfterRejection = "timeout(s) measured after a rejected append"
 )
 
-var timerNotReset = failure.Define(failure.Kind{
-	Check: script.Progress, Code: "campaigns-despite-heartbeats", Rule: failure.RuleResetTimer,
-	Detail: "{node} started an election {text} after it accepted a heartbeat from {peer}, leader of term {term}; " +
-		"nodes did so {count} times without missing a heartbeat",
-})
+var (
+	timerNotReset = failure.Define(failure.Kind{
+		Check: script.Progress, Code: "campaigns-despite-heartbeats", Rule: failure.RuleResetTimer,
+		Detail: "{node} started an election {text} after it accepted a heartbeat from {peer}, leader of term {term}; " +
+			"nodes did so {count} times without missing a heartbeat",
+	})
+	leaderTimesOut = failure.Define(failure.Kind{
+		Check: script.Progress, Code: "leader-campaigns", Rule: failure.RuleLeaderHasNoTimer,
+		Detail: "{node}, leader of term {term}, started an election {text} after {peer} accepted its heartbeat; " +
+			"leaders did so {count} times without any fault",
+	})
+	voteKeepsTimer = failure.Define(failure.Kind{
+		Check: script.Progress, Code: "campaigns-after-vote", About: failure.Votes, Rule: failure.RuleVoteResetsTimer,
+		Detail: "{node} started an election {duration} after it voted for {peer} in term {term}; " +
+			"voters waited less than an election timeout {count} times",
+	})
+	rejectionKeepsTimer = failure.Define(failure.Kind{
+		Check: script.Progress, Code: "campaigns-after-rejection", About: failure.Votes, Rule: failure.RuleResetTimer,
+		Detail: "{node} started an election {duration} after it rejected an append from {peer}, leader of term {term}; " +
+			"followers waited less than an election timeout {count} times",
+	})
+)
+
+func electionTimers(d *driver) {
+	idleLeader(d)
+	if d.preVotes() { // a pre-vote that comes too soon deposes no leader
+		moot(d, timerAfterVote, timerAfterRejection)
+	}
+	if !writes(d) {
+		moot(d, timerAfterRejection) // no log ever lags
+	}
+	if !paces(d) {
+		cannot(d, "the clocks may not be changed", timerAfterVote, timerAfterRejection)
+	}
+	if shortest := shortestTimeout(d); shortest > 0 {
+		checkTimerRestarts(d, timerAfterVote, voteKeepsTimer, shortest, voteWithAgedTimer)
+		checkTimerRestarts(d, timerAfterRejection, rejectionKeepsTimer, shortest, rejectWithAgedTimer)
+	}
+}
+
+// voteWithAgedTimer has the first follower that times out ask another, whose timer has run just as long.
+func voteWithAgedTimer(d *driver) (reply *event, age time.Duration) {
+	leader := d.settle()
+	if leader == raft.None {
+		return nil, 0
+	}
+	v := openElection(d, leader, d.others(leader), 1)
+	if v == nil {
+		return nil, 0
+	}
+	from, voter := d.trace.mark(), d.others(leader, v.candidates[0])[0]
+	only(d, requestsOf(v.candidates[0], voter))
+	pace(d, evenClock, voter)
+	reply = d.await(from, d.heartbeats(1), func(e *event) bool { return e.From == voter && e.grants() })
+	if reply == nil {
+		return nil, 0
+	}
+	return reply, reply.node.clock - reply.node.contact
+}
+
+// rejectWithAgedTimer delays a new leader's appends to a follower that lacks their previous entry.
+func rejectWithAgedTimer(d *driver) (reply *event, age time.Duration) {
+	old, short := leaveBehind(d)
+	if old == raft.None {
+		return nil, 0
+	}
+	group, leader := without(d.voters(), old), d.others(old, short)[0]
+	appends := d.hold("appends", just(leader), just(short), fromLeader)
+	d.split(group)
+	if !d.elect(leader, group) {
+		return nil, 0
+	}
+	from := d.trace.mark()
+	age = d.cluster.ElectionTimeout.Min * 9 / 10
+	crawl(d, d.voters()...)
+	runFor(d, age, short)
+	only(d, func(m *wire.Message) bool { return m.From == leader && m.To == short })
+	d.release(appends)
+	runFor(d, d.moment(), short)
+	switch {
+	case d.trace.first(from, func(e *event) bool { return e.campaigns(short) }) != nil:
+		return nil, 0
+	case d.trace.first(from, func(e *event) bool { return e.follows(short) }) != nil:
+		moot(d, timerAfterRejection) // it accepts heartbeats whatever its log holds
+		return nil, 0
+	}
+	return d.trace.first(from, func(e *event) bool { return e.sentBy(short, wire.AppendReply) && e.To == leader }), age
+}
 
 // idleLeader watches a fault-free cluster, in which no follower has a reason to campaign. It then isolates the nodes,
 // which shows that their timers work, and watches again.
@@ -42,7 +129,8 @@ func idleLeader(d *driver) {
 		}
 		for range repetitions {
 			d.wait(d.timeouts(4))
-			if needlessCampaigns(d, from) == 0 {
+			if needlessCampaigns(d, from, timerNotReset, followerContact)+
+				needlessCampaigns(d, from, leaderTimesOut, leaderContact) == 0 {
 				break
 			}
 		}
@@ -78,30 +166,51 @@ func quietTimeout(t *trace, e *event) string {
 	return quietFollower
 }
 
-// needlessCampaigns counts the elections that began less than a heartbeat after the candidate had accepted one, and
+// contact returns a node and its peer, if an event shows that node that a heartbeat was accepted. Otherwise it returns
+// raft.None.
+type contact func(*event) (id, peer raft.NodeID)
+
+func followerContact(e *event) (id, peer raft.NodeID) {
+	if !e.follows(e.From) {
+		return raft.None, raft.None
+	}
+	return e.From, e.To
+}
+
+func leaderContact(e *event) (id, peer raft.NodeID) {
+	accepted := e.deliveredTo(e.To, wire.HeartbeatReply) || e.deliveredTo(e.To, wire.AppendReply) && e.OK
+	if !accepted || !e.node.leading() || requestTerm(e.Message) != e.node.term {
+		return raft.None, raft.None
+	}
+	return e.To, e.From
+}
+
+// needlessCampaigns counts the elections that began less than a heartbeat after the candidate's latest contact, and
 // reports them if they repeat. An election that the leader has asked for is a transfer.
-func needlessCampaigns(d *driver, from mark) (count int) {
-	accepted, asked := map[raft.NodeID]*event{}, map[raft.NodeID]bool{}
+func needlessCampaigns(d *driver, from mark, kind *failure.Kind, contactIn contact) (count int) {
+	latest, asked := map[raft.NodeID]*event{}, map[raft.NodeID]bool{}
 	for _, e := range d.trace.events[from:] {
-		last := accepted[e.From]
+		id, _ := contactIn(e)
+		last := latest[e.From]
 		switch {
-		case e.follows(e.From):
-			accepted[e.From] = e
+		case id != raft.None:
+			latest[id] = e
 		case e.deliveredTo(e.To, wire.TimeoutNow):
 			asked[e.To] = true
 		case e.campaigns(e.From) && asked[e.From]:
 			delete(asked, e.From)
-			delete(accepted, e.From)
+			delete(latest, e.From)
 		case e.campaigns(e.From) && last != nil:
-			delete(accepted, e.From)
+			delete(latest, e.From)
 			silence := e.at - last.at
 			if silence > d.cluster.Heartbeat || e.Term <= requestTerm(last.Message) {
 				continue
 			}
 			count++
 			if count == repetitions && !d.over {
-				d.fail(timerNotReset, failure.Fields{
-					Node: e.From, Peer: last.To, Term: raft.Term(requestTerm(last.Message)), Count: repetitions,
+				_, peer := contactIn(last)
+				d.fail(kind, failure.Fields{
+					Node: e.From, Peer: peer, Term: raft.Term(requestTerm(last.Message)), Count: repetitions,
 					Text: silence.Round(time.Millisecond).String(),
 				})
 			}

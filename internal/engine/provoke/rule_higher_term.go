@@ -40,6 +40,10 @@ var (
 		Check: "monotonic", Code: "campaigns-below-higher-term", Rule: failure.RuleAdoptTerm,
 		Detail: "{node} campaigns in term {term} after {count} replies from {peer} in term {other_term}",
 	})
+	followerIgnoresTerm = failure.Define(failure.Kind{
+		Check: "monotonic", Code: "campaigns-in-followed-term", Rule: failure.RuleAdoptTerm,
+		Detail: "{node} starts an election for term {term} after it accepted appends from {peer} in term {other_term}",
+	})
 )
 
 // higherTerms gives a leader and a candidate one kind of message at a time from which to learn a higher term.
@@ -90,6 +94,7 @@ func replaceLeader(d *driver) (old, leader raft.NodeID) {
 	if old == raft.None {
 		return raft.None, raft.None
 	}
+	d.wait(d.timeouts(1)) // its election timer may fire while it leads, and must then be started again
 	rest := d.others(old)
 	d.split(rest)
 	crawl(d, old)
@@ -113,7 +118,9 @@ func deposeByReply(d *driver) {
 	checkAdopts(d, leaderIgnoresTerm, from, old, func(e *event) bool {
 		return e.leads(old) && e.To == peer && e.Term == term
 	})
-	tally(d, from, higherTerm)
+	if showsAdoptedTerm(d, from, old) {
+		tally(d, from, higherTerm)
+	}
 }
 
 // deposeByRequest lets one vote request reach a leader whose followers still answer. If the candidate is behind, the
@@ -131,6 +138,9 @@ func deposeByRequest(d *driver, behind bool) {
 	only(d, within(without(d.voters(), candidate)...), requestsOf(candidate, leader), preVotesOf(candidate))
 	runFor(d, d.heartbeats(3), leader)
 	request := d.trace.first(from, func(e *event) bool { return e.deliveredTo(leader, wire.Vote) })
+	if request != nil && d.trace.adopted(request) && !showsAdoptedTerm(d, from, leader) {
+		return
+	}
 	if tally(d, from, higherTerm) == 0 && request != nil && d.trace.handled(request) {
 		moot(d, leaderToldByRequest) // it ignores candidates while it leads (dissertation §4.2.3)
 	}
@@ -155,7 +165,37 @@ func deposeByAppend(d *driver) {
 		return
 	}
 	d.wait(d.heartbeats(3))
-	tally(d, from, higherTerm)
+	if showsAdoptedTerm(d, from, old) {
+		tally(d, from, higherTerm)
+	}
+}
+
+// showsAdoptedTerm isolates a leader that has been deposed since a mark, and reports whether it campaigns. A write
+// comes first, which it replicates if it has kept its role. If it has accepted appends, its replies may carry any term,
+// but its next election must be beyond theirs.
+func showsAdoptedTerm(d *driver, from mark, id raft.NodeID) bool {
+	followed := d.trace.first(from, func(e *event) bool { return e.follows(id) && e.Request != nil })
+	isolated := d.trace.mark()
+	d.split(without(d.voters(), id))
+	pace(d, evenClock, id)
+	d.put(id)
+	if d.listen(just(id)) == 0 {
+		cannot(d, "the deposed leader did not campaign in isolation", leaderToldByReply, leaderToldByAppend,
+			leaderToldByRequest)
+		return false
+	}
+	request := d.trace.logShown(isolated, id)
+	if followed == nil || request == nil || request.Kind != wire.Vote || request.Term > followed.Request.Term {
+		return true
+	}
+	// A request that repeats an earlier one starts no election.
+	first := d.trace.first(0, func(e *event) bool { return e.sentBy(id, wire.Vote) && e.Term == request.Term })
+	if first.place >= isolated && request.node.clock-request.node.contact >= d.cluster.Heartbeat {
+		d.fail(followerIgnoresTerm, failure.Fields{
+			Node: id, Peer: followed.To, Term: raft.Term(request.Term), OtherTerm: raft.Term(followed.Request.Term),
+		})
+	}
+	return true
 }
 
 // deposeWhilePaused replaces a paused leader. When it resumes, its heartbeat is due and its successor's entries have

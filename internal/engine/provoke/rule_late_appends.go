@@ -57,11 +57,12 @@ func delayAppend(d *driver, what string, overtaken bool) {
 	from, follower := d.trace.mark(), d.others(leader)[0]
 	all := d.hold("appends", just(leader), just(follower), fromLeader)
 	crawl(d, follower)
-	if what == lateEntries {
+	withEntries := what != lateHeartbeat
+	if withEntries {
 		d.finish(d.heartbeats(2), d.put(leader))
 	}
 	first := d.await(from, d.heartbeats(2), func(e *event) bool {
-		return e.sentBy(leader, wire.Append) && e.To == follower && (len(e.Entries) > 0) == (what == lateEntries)
+		return e.sentBy(leader, wire.Append) && e.To == follower && (len(e.Entries) > 0) == withEntries
 	})
 	if first == nil {
 		return
@@ -72,10 +73,18 @@ func delayAppend(d *driver, what string, overtaken bool) {
 	if overtaken {
 		d.release(all)
 	}
+	classify := lateAppend(follower)
+	if what == compactedAppend {
+		d.fill(leader, snapshotWrites)
+		classify = appendBelowSnapshot
+	}
 	// Two entries follow, because the last index in a vote request may be too high by one.
 	d.finish(d.heartbeats(2), d.put(leader))
 	d.finish(d.heartbeats(2), d.put(leader))
-	passed := func() bool { return d.trace.nodes[follower].acked.index > first.End()+1 }
+	passed := func() bool {
+		n := &d.trace.nodes[follower]
+		return n.acked.index > first.End()+1 && (what != compactedAppend || n.told >= first.End()+snapshotWrites)
+	}
 	if overtaken && !d.until(d.timeouts(4), passed) {
 		expire(d, leader)
 		if !d.until(d.heartbeats(3), passed) {
@@ -90,7 +99,7 @@ func delayAppend(d *driver, what string, overtaken bool) {
 	pace(d, evenClock, follower)
 	d.wait(d.moment())
 	if d.listen(just(follower)) > 0 {
-		tally(d, from, lateAppend(follower))
+		tally(d, from, classify)
 	}
 }
 

@@ -11,14 +11,15 @@ import (
 var _ = define(110, lateReplies, rule.Rule{
 	Name: rule.LateReplies, Title: "late replies move nothing", Area: rule.Replication, Section: "§5.3", Nodes: 5,
 	Needs: rule.Messages | rule.Writes,
-	About: "Replies to entries and to heartbeats arrive after the leader's log has grown, and after it was " +
-		"replaced.",
+	About: "Replies arrive repeatedly, after the leader's log has grown, and after it was replaced.",
 	Check: "committed-entries", Code: "not-acknowledged", Statements: []string{failure.RuleMajorityCopies},
-	Situations: []string{lateAck, lateHeartbeatReply, earlierMatch, earlierReply},
+	Situations: []string{lateAck, repeatedAck, lateHeartbeatReply, earlierMatch, earlierReply},
 })
 
 const (
 	lateAck            = "acknowledgement(s) after the log grew"
+	repeatedAck        = "repeated acknowledgement(s)"
+	repeatedRejection  = "repeated rejection(s)"
 	lateHeartbeatReply = "heartbeat answer(s) after the log grew"
 	earlierMatch       = "leader(s) with match indexes of an earlier term"
 	earlierReply       = "acknowledgement(s) from an earlier term"
@@ -28,7 +29,10 @@ const (
 // a leader return in a later term to a follower that acknowledged entries which have since been replaced.
 func lateReplies(d *driver) {
 	const unseen = "none arrived while the leader had a later entry in flight"
+	repeatRejections(d)
 	try(d, func(d *driver) { delayReplies(d, lateAck) }, unseen, lateAck)
+	try(d, func(d *driver) { delayReplies(d, repeatedAck) }, unseen, repeatedAck)
+	cannot(d, "the leader gives up a call before its repetition is answered", repeatedAck)
 	d.settle()
 	d.wait(d.heartbeats(2))
 	blank := func(e *event) bool { return e.Kind == wire.AppendReply && e.OK && e.acknowledges() == 0 }
@@ -42,6 +46,35 @@ func lateReplies(d *driver) {
 	try(d, returnToStaleFollower, "the old leader was not elected again with a shorter log", earlierMatch, earlierReply)
 }
 
+// repeatRejections gives a new leader more rejections of one index than there are entries before it. A leader that
+// steps back for each then leaves its log. This comes first, while the log is short.
+func repeatRejections(d *driver) {
+	const longestLog = 16
+	old, short := leaveBehind(d)
+	if old == raft.None || d.clients == nil {
+		return
+	}
+	from, group, leader := d.trace.mark(), without(d.voters(), old), d.others(old, short)[0]
+	replies := d.hold("replies", just(short), just(leader), kinds(wire.AppendReply))
+	d.split(group)
+	if !d.elect(leader, group) {
+		return
+	}
+	d.split(d.voters())
+	crawl(d, short)
+	rejects := func(e *event) bool { return e.From == short && e.To == leader && e.Kind == wire.AppendReply && !e.OK }
+	for range min(d.trace.nodes[old].led.index, longestLog) + 1 {
+		sent := d.trace.mark()
+		d.put(leader)
+		if d.await(sent, d.heartbeats(1), rejects) == nil {
+			break
+		}
+	}
+	d.release(replies)
+	d.wait(d.heartbeats(2))
+	d.saw(repeatedRejection, d.trace.count(from, func(e *event) bool { return e.delivered && rejects(e) })-1)
+}
+
 // delayReplies holds the replies of just enough followers for a majority. The others still answer, so a leader that
 // serves one client at a time can finish its write and append the next one, which reaches no node.
 func delayReplies(d *driver, what string) {
@@ -51,17 +84,24 @@ func delayReplies(d *driver, what string) {
 	}
 	from, followers, base := d.trace.mark(), d.others(leader), d.trace.nodes[leader].led
 	late := followers[:d.majority()-1]
-	if what == lateAck {
+	withEntry := what != lateHeartbeatReply
+	if withEntry {
 		base.index++
 		d.put(leader)
 	}
 	replies := d.hold("replies", late, just(leader), func(m *wire.Message) bool {
-		return m.Kind == wire.AppendReply && (what != lateAck || check.Acknowledged(m) >= base.index)
+		return m.Kind == wire.AppendReply && (!withEntry || check.Acknowledged(m) >= base.index)
 	})
 	for _, id := range late {
-		if d.await(from, d.heartbeats(2)+d.ownWrites.delay(1), func(e *event) bool {
-			return e.sentBy(id, wire.AppendReply) && (what != lateAck || e.acknowledges() >= base.index)
-		}) == nil {
+		answers := func(e *event) bool {
+			return e.sentBy(id, wire.AppendReply) && (!withEntry || e.acknowledges() >= base.index)
+		}
+		first := d.await(from, d.heartbeats(2)+d.ownWrites.delay(1), answers)
+		if first == nil {
+			return
+		}
+		if what == repeatedAck && d.await(first.place+1, d.heartbeats(2), answers) == nil {
+			moot(d, what) // the leader does not repeat an append that is unanswered
 			return
 		}
 	}
@@ -91,10 +131,18 @@ func lateReply(t *trace, e *event) string {
 	justified := t.first(0, func(r *event) bool {
 		return r.delivered && r.To == e.To && requestTerm(r.Message) == led.term && r.acknowledges() >= led.index
 	})
+	repeats := func(r *event) bool {
+		return r.acknowledges() > 0 && late(r) && t.first(0, func(q *event) bool {
+			return q.delivered && q.From == r.From && q.To == r.To && q.acknowledges() == r.acknowledges() &&
+				requestTerm(q.Message) == led.term
+		}) != r
+	}
 	switch {
 	case justified != nil:
 	case t.completesMajority(e, func(r *event) bool { return r.acknowledges() > 0 && late(r) }):
 		return lateAck
+	case t.completesMajority(e, repeats):
+		return repeatedAck
 	case t.completesMajority(e, func(r *event) bool { return r.acknowledges() == 0 && late(r) }):
 		return lateHeartbeatReply
 	}

@@ -1,6 +1,8 @@
 package provoke
 
 import (
+	"slices"
+
 	"raftsim/internal/failure"
 	"raftsim/internal/model/rule"
 	"raftsim/raft"
@@ -38,7 +40,9 @@ func cutPower(d *driver) (checked bool) {
 		return false
 	}
 	if running := d.running(); d.readsMessages() {
-		checked = d.crashAndListen(running...) == len(running) && d.showsLogs()
+		from := d.trace.mark()
+		checked = d.crashAndListen(running...) == len(running) && d.showsLogs() &&
+			!slices.ContainsFunc(running, func(id raft.NodeID) bool { return hidesLoss(d, from, id) })
 	} else {
 		d.crash(running...)
 		d.restart(d.voters()...)

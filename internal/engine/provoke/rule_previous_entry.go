@@ -144,6 +144,7 @@ func readAsLeader(d *driver, id raft.NodeID) {
 		d.elect(id, group)
 	}
 	if d.settle() == id && readKeys(d) && d.leader() == id {
+		d.over = d.over || !d.CheckHistory()
 		d.saw(repairedState, 1)
 	}
 }

@@ -12,9 +12,10 @@ import (
 var _ = define(160, outdatedSnapshots, rule.Rule{
 	Name: rule.Snapshots, Title: "snapshots keep later entries", Area: rule.Durability, Section: "§7", Nodes: 3,
 	Needs: rule.Messages | rule.Writes | rule.Crashes,
-	About: "A snapshot reaches a follower that has acknowledged entries beyond it.",
+	About: "A snapshot reaches a follower that has later entries, and an append one that has compacted them.",
 	Check: "durable-promises", Code: "entry-forgotten", Statements: []string{failure.RuleKeepMatching},
-	Situations: []string{snapshotBelowCommit, snapshotBelowEnd},
+	Symptoms:   []string{claimedUnreceived, "no-panic"},
+	Situations: []string{snapshotBelowCommit, snapshotBelowEnd, compactedAppend},
 })
 
 // outdatedSnapshots delivers snapshots to a follower that has later entries: one that it knows to be committed, and
@@ -26,6 +27,10 @@ func outdatedSnapshots(d *driver) {
 	for i := 0; i < attempts && wanted(d, snapshotBelowEnd); i++ {
 		snapshotBelowUncommitted(d)
 	}
+	for i := 0; i < 2 && wanted(d, compactedAppend); i++ {
+		delayAppend(d, compactedAppend, true)
+	}
+	cannot(d, "appends share a connection, and the follower handled them in order", compactedAppend)
 	cannot(d, "the leader sends no later entries while a snapshot is unanswered", snapshotBelowCommit)
 	cannot(d, "the leader sends no snapshot to a follower whose acknowledgements are late", snapshotBelowEnd)
 }
@@ -33,10 +38,16 @@ func outdatedSnapshots(d *driver) {
 const (
 	snapshotBelowCommit = "late snapshot(s)"
 	snapshotBelowEnd    = "snapshot(s) below uncommitted entries"
+	compactedAppend     = "late append(s) of compacted entries"
 )
 
 // snapshotWrites is the number of writes within which a subject must compact its log to be tested.
 const snapshotWrites = 40
+
+// snapshotRemedy is the same for every rule that needs a snapshot, so that a result gives it once.
+func snapshotRemedy() string {
+	return fmt.Sprintf("if the Raft takes snapshots, set its threshold below %d entries", snapshotWrites)
+}
 
 // lateSnapshot holds the first snapshot for a follower until it has caught up by another one, and has compacted its
 // own log. It reports whether the leader sent a snapshot.
@@ -63,7 +74,7 @@ func lateSnapshot(d *driver) bool {
 	case first.Kind != wire.Snapshot:
 		d.evidence.Checkable = false
 		d.missed(fmt.Sprintf("no snapshot was sent to a follower that was %d entries behind", snapshotWrites))
-		d.evidence.Remedy = fmt.Sprintf("if the Raft takes snapshots, set its threshold below %d entries", snapshotWrites)
+		d.evidence.Remedy = snapshotRemedy()
 		return false
 	}
 	late := d.hold("copies of the first snapshot", d.voters(), just(follower), func(m *wire.Message) bool {
@@ -130,4 +141,13 @@ func outdatedSnapshot(t *trace, e *event) string {
 		return snapshotBelowCommit
 	}
 	return snapshotBelowEnd
+}
+
+// appendBelowSnapshot classifies a late append after which so many entries are committed that its receiver has compacted
+// it.
+func appendBelowSnapshot(t *trace, e *event) string {
+	if lateAppend(e.To)(t, e) == lateEntries && e.node.told >= e.End()+snapshotWrites {
+		return compactedAppend
+	}
+	return ""
 }

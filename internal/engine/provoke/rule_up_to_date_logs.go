@@ -14,7 +14,7 @@ var _ = define(40, outdatedCandidates, rule.Rule{
 	About: "Nodes with a shorter log, or a longer one of an earlier term, ask voters, also after a restart or a " +
 		"compaction.",
 	Check: "leader-completeness", Code: "elected-without-entry", Statements: []string{failure.RuleUpToDate},
-	Symptoms:   []string{"leader-completeness/elected-with-short-log"},
+	Symptoms:   []string{"leader-completeness/elected-with-short-log", "progress/no-winner"},
 	Situations: []string{shorterLog, longerLog, shorterAfterRestart, shorterAfterCompaction},
 })
 

@@ -47,6 +47,9 @@ func wanted(d *driver, whats ...string) bool {
 func try(d *driver, trial func(*driver), reason string, whats ...string) {
 	for i := 0; i < attempts && wanted(d, whats...); i++ {
 		trial(d)
+		if wanted(d, whats...) {
+			explainMissing(d)
+		}
 	}
 	for _, what := range whats {
 		if wanted(d, what) {
@@ -74,7 +77,8 @@ func moot(d *driver, whats ...string) {
 	}
 }
 
-// explainMissing finds out whether situations are missing because the cluster cannot replace its leader.
+// explainMissing finds out whether situations are missing because the cluster cannot replace its leader. If so,
+// no further trial is made.
 func explainMissing(d *driver) {
 	campaigns := func(e *event) bool { return e.campaigns(e.From) && e.node.contacted && !e.node.won }
 	if d.over || !d.readsMessages() || !d.evidence.NeedsMoreSeeds() || d.trace.first(0, campaigns) != nil {
@@ -88,7 +92,8 @@ func explainMissing(d *driver) {
 	if d.await(d.trace.mark(), d.timeouts(failoverTimeouts), campaigns) != nil {
 		return
 	}
-	d.evidence.Reason = "no follower campaigns without a leader (" + noFailover.Check + "/" + noFailover.Code + ")"
+	d.unsettled = true
+	d.evidence.Reason = "no follower campaigns without a leader (progress/no-campaign)"
 	for _, missing := range d.evidence.Missing() {
 		r := d.evidence.Require(missing.What)
 		r.Reason, r.Futile = d.evidence.Reason, true

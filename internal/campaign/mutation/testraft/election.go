@@ -33,7 +33,7 @@ func (n *node) resetTimer() {
 func (n *node) onTimeout() {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	if n.role == leader || time.Now().Before(n.deadline) {
+	if n.role == leader && !leaderTimesOut.on || time.Now().Before(n.deadline) {
 		return
 	}
 	n.resetTimer()
@@ -128,7 +128,9 @@ func (n *node) onVote(request voteRequest) voteReply {
 	}
 	n.votedFor = request.CandidateID
 	n.saveTerm()
-	n.resetTimer()
+	if !voteKeepsTimer.on {
+		n.resetTimer()
+	}
 	return voteReply{Term: n.term, VoteGranted: true}
 }
 

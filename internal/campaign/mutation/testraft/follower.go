@@ -34,10 +34,11 @@ func (n *node) onAppend(request appendRequest) appendReply {
 		return appendReply{Term: n.term}
 	}
 	n.follow(request.Term)
-	if len(request.Entries) > 0 || !heartbeatNoReset.on {
+	matches := n.matches(request.PrevLogIndex, request.PrevLogTerm)
+	if (len(request.Entries) > 0 || !heartbeatNoReset.on) && (matches || !rejectionKeepsTimer.on) {
 		n.resetTimer()
 	}
-	if !n.matches(request.PrevLogIndex, request.PrevLogTerm) {
+	if !matches {
 		return appendReply{Term: n.term, ConflictIndex: n.conflictIndex(request.PrevLogIndex), mismatch: true}
 	}
 	replaces := len(request.Entries) > 0 && request.PrevLogIndex < n.log.lastIndex()
@@ -49,13 +50,17 @@ func (n *node) onAppend(request appendRequest) appendReply {
 	if commitUnchecked.on {
 		checked = n.log.lastIndex()
 	}
-	n.commitTo(min(request.LeaderCommit-n.commitOffset, checked))
+	if !commitNotLearned.on {
+		n.commitTo(min(request.LeaderCommit-n.commitOffset, checked))
+	}
 	return appendReply{Term: n.term, Success: true}
 }
 
 // follow accepts the sender of a request as the leader of term.
 func (n *node) follow(term int) {
-	n.observeTerm(term)
+	if !appendTermIgnored.on {
+		n.observeTerm(term)
+	}
 	if stepBackClearsVote.on && n.role == candidate {
 		n.votedFor = ""
 	}

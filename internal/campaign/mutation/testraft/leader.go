@@ -96,7 +96,7 @@ func (n *node) replicateIn(term int, peer string) {
 	}
 	p.busy = true
 	prev := min(p.next-1, n.log.lastIndex())
-	if prev < n.log.Snapshot.Index {
+	if prev < n.log.Snapshot.Index && n.log.Snapshot.Index > 0 {
 		n.sendSnapshot(peer)
 		return
 	}
@@ -127,7 +127,14 @@ func (n *node) onAppendReply(peer string, request appendRequest, reply appendRep
 		if lateReplyMovesMatch.on && len(request.Entries) > 0 || heartbeatMovesMatch.on && len(request.Entries) == 0 {
 			end = n.log.lastIndex()
 		}
+		if repliesAddUp.on && request.PrevLogIndex < p.match {
+			end = min(p.match+len(request.Entries), n.log.lastIndex())
+		}
 		n.acknowledge(peer, end)
+		return
+	}
+	if rejectionsAddUp.on {
+		p.next--
 		return
 	}
 	late := request.PrevLogIndex != min(p.next-1, n.log.lastIndex())

@@ -79,7 +79,9 @@ func (n *node) majority() int { return n.size()/2 + 1 }
 func (n *node) observeTerm(term int) {
 	if term > n.term {
 		n.adoptTerm(term)
-		n.stepDown()
+		if n.role != leader || !deposedKeepsRole.on {
+			n.stepDown()
+		}
 	}
 }
 
@@ -94,6 +96,8 @@ func (n *node) adoptTerm(term int) {
 func (n *node) stepDown() {
 	if n.role == leader {
 		log.Printf("stepping down in term %d", n.term)
+	}
+	if n.role == leader && !deposedWithoutTimer.on {
 		n.resetTimer()
 	}
 	if n.role == leader && failOnStepDown.on {

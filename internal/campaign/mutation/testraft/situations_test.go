@@ -48,6 +48,14 @@ var revealing = map[string][2]string{
 	"stale-append-accepted":     {rule.EarlierTerm, "outdated append(s) at a voter"},
 	"stale-vote-granted":        {rule.EarlierTerm, "outdated vote request(s) at a node without a vote"},
 	"heartbeat-no-reset":        {rule.Heartbeats, "timeout(s) that a follower let pass"},
+	"vote-keeps-timer":          {rule.Heartbeats, "timeout(s) measured after a vote"},
+	"rejection-keeps-timer":     {rule.Heartbeats, "timeout(s) measured after a rejected append"},
+	"leader-times-out":          {rule.Heartbeats, "timeout(s) that a follower let pass"},
+	"deposed-keeps-role":        {rule.HigherTerm, "leader(s) told by a reply"},
+	"append-term-ignored":       {rule.HigherTerm, "leader(s) told by an append"},
+	"replies-add-up":            {rule.LateReplies, "repeated acknowledgement(s)"},
+	"commit-not-learned":        {"follower-commits", "commit(s) announced by a former follower"},
+	"no-second-election":        {"failover", "leader(s) elected after a split vote"},
 	"no-failover":               {"failover", "leader(s) replaced"},
 	"fixed-timeout":             {"random-timeouts", "comparison(s) of the followers' timeouts"},
 	"prev-index-unchecked":      {rule.PreviousEntry, "append(s) beyond the log"},
@@ -85,6 +93,9 @@ var disarmed = map[string][]string{
 	"winner-clears-vote": {"noop"}, "own-vote-not-saved": {"noop"},
 	"vote-counted-twice": {"ask-once"}, "vote-reply-term-ignored": {"prevote"},
 	"answer-by-index": {"fail-on-step-down"},
+	// A pre-vote that comes too soon deposes no leader.
+	"vote-keeps-timer": {"prevote"}, "rejection-keeps-timer": {"prevote"},
+	"replies-add-up": {"one-in-flight"},
 }
 
 // mixtures are combinations of habits that course projects and libraries have.
@@ -188,7 +199,7 @@ func TestRulesNameAClusterThatCannotFailOver(t *testing.T) {
 	require.NoError(t, err)
 	for _, name := range []string{rule.OneVote, rule.Heartbeats} {
 		e := runRule(t, under, name, 1).Rules[0]
-		require.Equal(t, "no follower campaigns without a leader (progress/no-failover)", e.String())
+		require.Equal(t, "no follower campaigns without a leader (progress/no-campaign)", e.String())
 		require.False(t, e.NeedsMoreSeeds())
 	}
 }

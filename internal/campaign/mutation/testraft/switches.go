@@ -39,6 +39,10 @@ var (
 	sameCandidateID     = bugs.add("same-candidate-id", "every candidate sends the same ID")
 	noSecondElection    = bugs.add("no-second-election", "a candidate does not start a new election when it times out")
 	heartbeatNoReset    = bugs.add("heartbeat-no-reset", "an append without entries does not reset the election timer")
+	rejectionKeepsTimer = bugs.add("rejection-keeps-timer", "a rejected append does not reset the election timer")
+	voteKeepsTimer      = bugs.add("vote-keeps-timer", "granting a vote does not reset the election timer")
+	leaderTimesOut      = bugs.add("leader-times-out", "a leader campaigns when its election timer fires")
+	deposedWithoutTimer = bugs.add("deposed-without-timer", "a deposed leader does not start its election timer")
 )
 
 // Terms.
@@ -46,6 +50,8 @@ var (
 	voteReplyTermIgnored   = bugs.add("vote-reply-term-ignored", "a higher term in a vote reply is ignored")
 	appendReplyTermIgnored = bugs.add("append-reply-term-ignored", "a higher term in an append reply is ignored")
 	leaderKeepsRole        = bugs.add("leader-keeps-role", "a leader adopts a vote request's higher term and leads on")
+	deposedKeepsRole       = bugs.add("deposed-keeps-role", "a higher term ends the heartbeats, but not the leader's role")
+	appendTermIgnored      = bugs.add("append-term-ignored", "a node follows a leader without adopting its term")
 	staleAppendAccepted    = bugs.add("stale-append-accepted", "an append of an earlier term is accepted")
 	staleVoteGranted       = bugs.add("stale-vote-granted", "a vote request of an earlier term is granted")
 	deposedReplicates      = bugs.add("deposed-leader-replicates", "a deposed leader sends appends in the new term")
@@ -65,15 +71,18 @@ var (
 	noBacktracking      = bugs.add("no-backtracking", "nextIndex is not lowered when an append is rejected")
 	rejectByError       = bugs.add("reject-by-error", "a mismatch is returned as an RPC error, which the leader ignores")
 	lateReplyMovesMatch = bugs.add("late-reply-moves-match", "a reply moves matchIndex to the current end of the log")
+	repliesAddUp        = bugs.add("replies-add-up", "each reply adds its request's entries to matchIndex")
+	rejectionsAddUp     = bugs.add("rejections-add-up", "each rejection lowers nextIndex, even below 1")
 	oldReplyCounted     = bugs.add("old-reply-counted", "a reply to an append of an earlier term moves matchIndex")
 	matchNotReset       = bugs.add("match-not-reset", "matchIndex is kept from an earlier leadership")
 )
 
 // Commitment.
 var (
-	commitMinority  = bugs.add("commit-without-majority", "an entry commits with one copy less than a majority")
-	commitOldTerm   = bugs.add("commit-old-term", "an entry of an earlier term commits by counting its copies")
-	commitUnchecked = bugs.add("commit-beyond-checked", "a follower commits entries that the append did not cover")
+	commitMinority   = bugs.add("commit-without-majority", "an entry commits with one copy less than a majority")
+	commitOldTerm    = bugs.add("commit-old-term", "an entry of an earlier term commits by counting its copies")
+	commitUnchecked  = bugs.add("commit-beyond-checked", "a follower commits entries that the append did not cover")
+	commitNotLearned = bugs.add("commit-not-learned", "a follower ignores the leader's commit index")
 )
 
 // Durability.
