@@ -46,6 +46,8 @@ type calls struct {
 	// latest is the last request that was sent, and open is set if no reply or error has followed it.
 	latest *recording.Transmission
 	open   bool
+	// repeated is set if the latest request followed an open one, and overlapped once two were in flight together.
+	repeated, overlapped bool
 	// errors counts RPC errors since the last reply, and ignored the requests delivered since the last of either.
 	errors, ignored streak
 	// rejected counts rejections since the last success, and sameIndex the appends sent since the previous index changed.
@@ -82,7 +84,7 @@ func (c *calls) note(t *recording.Transmission) {
 	case !t.Kind.IsReply() && t.Delivered:
 		c.ignored.add(t)
 	case !t.Kind.IsReply():
-		c.latest, c.open = t, true
+		c.latest, c.open, c.repeated = t, true, c.open
 		if t.Kind != wire.Append {
 			return
 		}
@@ -95,6 +97,7 @@ func (c *calls) note(t *recording.Transmission) {
 		c.open, c.ignored = false, streak{}
 		c.errors.add(t)
 	default:
+		c.overlapped = c.overlapped || !c.open && c.latest != nil
 		c.open, c.ignored, c.errors = false, streak{}, streak{}
 		if t.Rejected {
 			c.rejected.add(t)
@@ -148,9 +151,10 @@ func openCalls(q query, timeout time.Duration, at int) (lines []string) {
 }
 
 // blockedCaller describes a node that has sent no request for most of a stall, after a call that never returned. It
-// returns "" for any other node.
+// returns "" for any other node, and for one that has been seen to call without waiting for the previous reply.
 func blockedCaller(f *finder, id raft.NodeID, timeout time.Duration, since, at int) string {
 	var latest, open *recording.Transmission
+	concurrent := map[bool]bool{} // by route.election
 	for _, c := range f.callsUpTo(at) {
 		if c.from != id || c.latest == nil {
 			continue
@@ -161,9 +165,13 @@ func blockedCaller(f *finder, id raft.NodeID, timeout time.Duration, since, at i
 		if c.open && (open == nil || c.latest.At > open.At) {
 			open = c.latest
 		}
+		concurrent[c.election] = concurrent[c.election] || c.overlapped || c.open && c.repeated
 	}
 	// A candidate that has gone on to lead was not waiting for its vote request.
 	if open == nil || latest.At-open.At > timeout || latest.Kind.FromLeader() && !open.Kind.FromLeader() {
+		return ""
+	}
+	if concurrent[routeOf(open).election] {
 		return ""
 	}
 	silence := f.Events[at+1].At - latest.At

@@ -1,6 +1,7 @@
 package narrative
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -73,6 +74,7 @@ func TestBlockedCallerNeedsAnOpenCall(t *testing.T) {
 	require.Equal(t, "n1's RequestVote call to n2 at 2s never returned, and n1 has sent no request for 29s",
 		blocked(call(wire.Vote)))
 	require.Empty(t, blocked(answered))
+	require.Empty(t, blocked(slices.Concat(call(wire.Vote), call(wire.Vote))), "the first call did not block the second")
 
 	f := withTraffic(30, func(second int) []recording.Transmission {
 		return map[int][]recording.Transmission{1: answered, 2: call(wire.Vote)}[second]
