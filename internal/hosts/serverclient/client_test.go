@@ -105,6 +105,9 @@ func TestHTTPOutcomes(t *testing.T) {
 		{kv.Put, response(200, `{"error": {"code": 3}}`), kv.Unknown, ""},
 		{kv.Put, response(200, `{"ok": true, "error": null, "err": "OK", "message": "stored"}`), kv.OK, ""},
 		{kv.Get, response(200, `{"error": "no quorum"}`), kv.Unknown, ""},
+		{kv.Get, response(200, `{"found":false,"not_leader":true}`), kv.Unknown, ""},
+		{kv.Put, response(200, `{"WrongLeader": true}`), kv.Unknown, ""},
+		{kv.Put, response(200, `{"WrongLeader": false}`), kv.OK, ""},
 		{kv.CAS, response(409, ""), kv.Refused, ""},
 	} {
 		h := &fakeHost{}

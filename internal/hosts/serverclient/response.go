@@ -121,9 +121,14 @@ func (in *Interpreter) finish(op operation, done func(Reply)) func(Response, err
 	}
 }
 
+// saysNotLeader matches the flag of a JSON object by which a node refuses a request that only the leader serves.
+var saysNotLeader = regexp.MustCompile(`(?i)[{,]\s*"(not|wrong)_?leader"\s*:\s*true`)
+
 func (in *Interpreter) interpret(op operation, r Response) Reply {
 	switch {
 	case in.Spec.IsUnknown(r.Status, r.Body): // first, because a refusal may also say "swapped": false
+		return failed(&ResponseError{Response: r})
+	case saysNotLeader.Match(r.Body) && !in.Spec.IsDefinite(r.Status, r.Body): // it may also say "found": false
 		return failed(&ResponseError{Response: r})
 	case op.Read != nil && op.Read.Missing.Matches(r.Status, r.Body):
 		return succeeded(kv.Result{})
