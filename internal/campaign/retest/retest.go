@@ -14,6 +14,7 @@ import (
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/failure"
 	"raftsim/internal/model/capability"
+	"raftsim/internal/model/rule"
 	"raftsim/internal/model/script"
 	"raftsim/scenarios"
 )
@@ -35,6 +36,8 @@ type Example struct {
 	Seeds []uint64
 	// Faults are the kinds of fault that took effect in the old run, if they are known.
 	Faults []string
+	// Rate is how often the old build failed this scenario. If it is unknown, the examples share the failure's rate.
+	Rate Rate
 }
 
 // ID names the failure as --failure does. It is empty if any violation matches.
@@ -66,7 +69,7 @@ type Options struct {
 	Run scenarios.Options
 	// Workers is the number of parallel runs, or 0 for one per CPU. It does not affect the result.
 	Workers int
-	// Limit bounds the runs for one failure. 0 selects a limit that suits the subject.
+	// Limit bounds the runs of one example. 0 selects a limit that suits the subject.
 	Limit uint64
 	// Known lists failures that are accepted. It may be nil.
 	Known *triage.Known
@@ -91,6 +94,10 @@ type Result struct {
 	OverLimit bool
 	// Failed is the run that still fails or, in an inconclusive result, a run with another failure. It may be nil.
 	Failed *scenarios.Result
+	// Caveats lists what the passing runs did not test, although it may have hidden the failure.
+	Caveats []string
+	// Examples holds the result of each example, in order, if the failure has several.
+	Examples []Result
 }
 
 // firstFreshSeed is above the default seeds of a scenario. The old build has passed some of those.
@@ -104,82 +111,133 @@ func budget(caps capability.Set) (limit, oneIn uint64) {
 	return 100_000, 200
 }
 
-// Run retests a failure. It stops at the first run that still fails.
+// Run retests a failure. Two bugs can have one code, so every example has to pass by itself.
 func Run(ctx context.Context, f *Failure, o Options) Result {
-	limit, oneIn := budget(o.Run.Subject.Capabilities())
-	t := &trial{failure: f, o: o, limit: cmp.Or(o.Limit, limit)}
-	if f.Rate.Known() {
-		t.result.Needed = f.Rate.needed()
-		// The situation arose at least as often as the old build failed.
-		t.provokeAtLeast = max(1, t.result.Needed*f.Rate.Failed/f.Rate.Runs)
-	} else {
-		t.result.Needed, t.result.AssumedOneIn = neededForOneIn(oneIn), oneIn
-		t.provokeAtLeast = minRuns
+	var trials []*trial
+	var progress Result
+	for i := range f.Examples {
+		t := newTrial(f, &f.Examples[i], o)
+		trials, progress.Needed = append(trials, t), progress.Needed+t.result.Needed
 	}
-	// Twice the runs leave room for a situation that has become rarer.
-	t.limit = min(t.limit, 2*t.result.Needed)
-
-	options := o.Run
-	options.Continue = o.Known.Continue()
-	for i := range o.Others {
-		if other := &o.Others[i]; other.Check != "" && other.ID() != f.ID() {
-			options.Continue = append(options.Continue, other.ID())
+	var results []Result
+	for _, t := range trials {
+		settled := slices.ContainsFunc(results, func(r Result) bool { return r.Outcome == StillFails })
+		if settled && !t.example.Rate.Known() { // a share of a campaign's rate may take hundreds of runs
+			t.limit = min(t.limit, minRuns)
 		}
+		t.run(ctx, func() {
+			progress.Runs++
+			if o.Each != nil {
+				o.Each(&progress)
+			}
+		})
+		results = append(results, t.conclude())
 	}
-	sweep := scenarios.SweepOptions{Workers: o.Workers, Turns: true, Run: options}
-	if f.Check == verdict.Determinism {
-		sampler := &triage.Sampler{Options: options}
-		sweep.Verify = func(ctx context.Context, _ uint64, file scenarios.File, r *scenarios.Result) {
-			sampler.Repeat(ctx, file, r)
-		}
-	}
-	running, stop := context.WithCancel(ctx)
-	defer stop()
-	scenarios.Sweep(running, t.jobs(), sweep, func(r scenarios.Result) {
-		if t.done() {
-			return // the run was in flight when the retest ended
-		}
-		t.add(&r)
-		if o.Each != nil {
-			o.Each(&t.result)
-		}
-		if t.done() {
-			stop()
-		}
-	})
-	return t.conclude()
+	return combine(results)
 }
 
-// trial counts the runs of one retest.
+// combine returns the first of the worst results, with the counts of all.
+func combine(results []Result) Result {
+	if len(results) == 1 {
+		return results[0]
+	}
+	order := []Outcome{Gone, Inconclusive, StillFails}
+	all := slices.MaxFunc(results, func(a, b Result) int {
+		return cmp.Compare(slices.Index(order, a.Outcome), slices.Index(order, b.Outcome))
+	})
+	all.Needed, all.Runs, all.Provoked, all.Caveats, all.Examples = 0, 0, 0, nil, results
+	for _, r := range results {
+		all.Needed, all.Runs, all.Provoked = all.Needed+r.Needed, all.Runs+r.Runs, all.Provoked+r.Provoked
+		all.Caveats = appendNew(all.Caveats, r.Caveats...)
+	}
+	return all
+}
+
+func appendNew(list []string, items ...string) []string {
+	for _, item := range items {
+		if !slices.Contains(list, item) {
+			list = append(list, item)
+		}
+	}
+	return list
+}
+
+// trial counts the runs of one example. It stops at the first that still fails.
 type trial struct {
 	failure *Failure
+	example *Example
 	o       Options
 	// limit bounds the runs. provokeAtLeast is the number of passes in which the situation must arise.
 	limit, provokeAtLeast uint64
 
 	result Result
+	// rules is the evidence of the runs that count, for each rule that the scenario tests.
+	rules []rule.Evidence
 	// missing says why the first unprovoked run did not count.
 	missing string
 	// ended is set by a run that still fails, or by an error, which the other seeds would repeat.
 	ended bool
 }
 
-// jobs returns the saved runs, which are the most likely to fail, and then fresh seeds of their scenarios.
-func (t *trial) jobs() []scenarios.Job {
-	var jobs []scenarios.Job
-	for _, e := range t.failure.Examples {
-		var seeds script.Seeds
-		for _, seed := range e.Seeds {
-			seeds = append(seeds, script.SeedRange{First: seed, Last: seed})
-		}
-		seeds = append(seeds, script.SeedRange{First: firstFreshSeed, Last: firstFreshSeed + t.limit})
-		jobs = append(jobs, scenarios.Job{File: e.File, Seeds: seeds})
+func newTrial(f *Failure, e *Example, o Options) *trial {
+	limit, oneIn := budget(o.Run.Subject.Capabilities())
+	t := &trial{failure: f, example: e, o: o}
+	rate, shares := e.Rate, uint64(1)
+	if !rate.Known() {
+		rate, shares = f.Rate, uint64(len(f.Examples))
 	}
-	return jobs
+	share := func(runs uint64) uint64 { return max((runs+shares-1)/shares, minRuns, uint64(len(e.Seeds))) }
+	if rate.Known() {
+		t.result.Needed = share(rate.needed())
+		// The situation arose at least as often as the old build failed.
+		t.provokeAtLeast = max(1, t.result.Needed*rate.Failed/rate.Runs)
+	} else {
+		t.result.Needed, t.result.AssumedOneIn = share(neededForOneIn(oneIn)), oneIn
+		t.provokeAtLeast = minRuns
+	}
+	// Twice the runs leave room for a situation that has become rarer.
+	t.limit = min(cmp.Or(o.Limit, limit), 2*t.result.Needed)
+	return t
+}
+
+// run runs the saved seeds, which are the most likely to fail, and then fresh ones. It calls each after every run.
+func (t *trial) run(ctx context.Context, each func()) {
+	options := t.o.Run
+	options.Continue = t.o.Known.Continue()
+	for i := range t.o.Others {
+		if other := &t.o.Others[i]; other.Check != "" && other.ID() != t.failure.ID() {
+			options.Continue = append(options.Continue, other.ID())
+		}
+	}
+	sweep := scenarios.SweepOptions{Workers: t.o.Workers, Run: options}
+	if t.failure.Check == verdict.Determinism {
+		sampler := &triage.Sampler{Options: options}
+		sweep.Verify = func(ctx context.Context, _ uint64, file scenarios.File, r *scenarios.Result) {
+			sampler.Repeat(ctx, file, r)
+		}
+	}
+	var seeds script.Seeds
+	for _, seed := range t.example.Seeds {
+		seeds = append(seeds, script.SeedRange{First: seed, Last: seed})
+	}
+	seeds = append(seeds, script.SeedRange{First: firstFreshSeed, Last: firstFreshSeed + t.limit})
+
+	running, stop := context.WithCancel(ctx)
+	defer stop()
+	scenarios.Sweep(running, []scenarios.Job{{File: t.example.File, Seeds: seeds}}, sweep, func(r scenarios.Result) {
+		if t.done() {
+			return // the run was in flight when the trial ended
+		}
+		t.add(&r)
+		each()
+		if t.done() {
+			stop()
+		}
+	})
 }
 
 func (t *trial) enough() bool {
-	return t.result.Runs >= t.result.Needed && t.result.Provoked >= t.provokeAtLeast
+	return t.result.Runs >= t.result.Needed && t.result.Provoked >= t.provokeAtLeast && t.incompleteRule() == nil
 }
 
 func (t *trial) done() bool { return t.ended || t.enough() || t.result.Runs >= t.limit }
@@ -206,12 +264,12 @@ func (t *trial) add(r *scenarios.Result) {
 	if !counts {
 		return
 	}
-	i := slices.IndexFunc(t.failure.Examples, func(e Example) bool { return e.File.Path == r.File })
-	if missing := t.failure.missing(&t.failure.Examples[max(i, 0)], r, len(failures) > 0); missing != "" {
+	if missing := t.failure.missing(t.example, r, len(failures) > 0); missing != "" {
 		t.missing = cmp.Or(t.missing, missing)
 		return
 	}
 	t.result.Provoked++
+	t.addEvidence(r)
 }
 
 // violationsOf returns a run's failures as they would be if the scenario expected none, as a minimal file does.
@@ -240,12 +298,14 @@ func (t *trial) conclude() Result {
 	case r.Failed != nil:
 		r.Reason = "the new build fails in another way, which may hide the saved failure or be the same bug"
 	case t.enough():
-		r.Outcome = Gone
+		r.Outcome, r.Caveats = Gone, append(t.partlyTested(), r.Caveats...)
 	case r.Runs < t.limit:
 		r.Reason = fmt.Sprintf("interrupted after %d of %d runs", r.Runs, r.Needed)
 	case r.Runs < r.Needed:
 		r.OverLimit = true
 		r.Reason = fmt.Sprintf("no failure in %d runs, but only %d would show a fix", r.Runs, r.Needed)
+	case r.Provoked >= t.provokeAtLeast:
+		r.Reason = fmt.Sprintf("no failure in %d runs, but %s", r.Runs, describePartly(t.incompleteRule()))
 	default:
 		r.Reason = fmt.Sprintf("the situation arose in %d of %d runs, and %d are needed: %s",
 			r.Provoked, r.Runs, t.provokeAtLeast, t.missing)

@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/campaign/scenariotest"
+	"raftsim/internal/model/rule"
 	"raftsim/raft"
 	"raftsim/raft/replica"
 	"raftsim/scenarios"
@@ -124,4 +125,54 @@ func TestTooFewRunsAreInconclusive(t *testing.T) {
 	r = Run(ctx, f, Options{Workers: 1, Each: func(*Result) { cancel() }})
 	require.Equal(t, Inconclusive, r.Outcome)
 	require.Equal(t, "interrupted after 1 of 37 runs", r.Reason)
+}
+
+func TestEveryExampleMustPass(t *testing.T) {
+	// There are more examples than the failure's rate asks for runs, and only the last one has the fourth node.
+	f := panicFailure(t, failover)
+	f.Rate = Rate{100, 100}
+	for range minRuns {
+		f.Examples = append(f.Examples, f.Examples[0])
+	}
+	f.Examples[minRuns].File = scenariotest.Parse(t, failover+"cluster: {nodes: 4}\n")
+	o := scenarios.Options{Boot: func(id raft.NodeID, env replica.Env, o replica.Options) (replica.Process, error) {
+		if id == 4 {
+			panic("bug")
+		}
+		return replica.New(o)(id, env)
+	}}
+	r := Run(t.Context(), f, Options{Run: o})
+	require.Equal(t, StillFails, r.Outcome)
+	require.Equal(t, Result{Outcome: Gone, Needed: minRuns, Runs: minRuns, Provoked: minRuns}, r.Examples[0])
+	require.Equal(t, StillFails, r.Examples[minRuns].Outcome)
+}
+
+func TestRuleNeedsItsSituations(t *testing.T) {
+	answer := func(r scenarios.Result) Result {
+		f := panicFailure(t, failover)
+		f.Check, f.Code, f.Rate = "election-safety", "", Rate{2, 2}
+		trial := newTrial(f, &f.Examples[0], Options{})
+		r.Verdict, r.Checked, r.Elections = scenarios.Pass, []string{f.Check}, 1
+		for !trial.done() {
+			trial.add(&r)
+		}
+		return trial.conclude()
+	}
+	e := rule.Evidence{Rule: rule.OneVote, Checkable: true, Reason: "no rival campaigned"}
+	r := answer(scenarios.Result{Rules: []rule.Evidence{e}})
+	require.Equal(t, Inconclusive, r.Outcome)
+	require.Contains(t, r.Reason, "no rival campaigned")
+
+	e.Saw("first", 1)
+	e.Required = []rule.Requirement{{What: "first"}, {What: "second"}}
+	r = answer(scenarios.Result{Rules: []rule.Evidence{e}})
+	require.Equal(t, Inconclusive, r.Outcome)
+	require.Contains(t, r.Reason, "only partly tested: 1 of 2 situations")
+
+	e.Required[1].Futile = true
+	r = answer(scenarios.Result{Rules: []rule.Evidence{e}, Exemptions: []string{"backlog", "commit-index-ignored"}})
+	require.Equal(t, Gone, r.Outcome)
+	require.Len(t, r.Caveats, 2)
+	require.Contains(t, r.Caveats[0], "only partly tested")
+	require.Contains(t, r.Caveats[1], "commit-index-ignored")
 }

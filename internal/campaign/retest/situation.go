@@ -1,11 +1,15 @@
 package retest
 
 import (
+	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 
 	"raftsim/internal/engine/verdict"
+	"raftsim/internal/failure"
 	"raftsim/internal/model/noeffect"
+	"raftsim/internal/model/rule"
 	"raftsim/internal/model/script"
 	"raftsim/scenarios"
 )
@@ -18,6 +22,15 @@ func (f *Failure) missing(e *Example, r *scenarios.Result, continued bool) strin
 	}
 	if r.Missed != nil {
 		return r.Missed.Reason
+	}
+	// A run that goes on after another failure has no Missed.
+	for i := range r.Rules {
+		if e := &r.Rules[i]; e.Total() == 0 {
+			return cmp.Or(e.Reason, "the rule "+e.Rule+" was not provoked")
+		}
+	}
+	if premise := r.Excused(); premise != "" && f.Check == script.Progress {
+		return "progress was not required (" + premise + ")"
 	}
 	for _, note := range r.Omissions {
 		if note.Topic == noeffect.History && f.Check == script.Linearizability ||
@@ -67,4 +80,47 @@ func (e *Example) missingFault(r *scenarios.Result) string {
 		return "no fault had any effect"
 	}
 	return ""
+}
+
+// addEvidence records the situations of a run that counts, and the exemptions that could hide the failure in it.
+func (t *trial) addEvidence(r *scenarios.Result) {
+	for i := range r.Rules {
+		k := slices.IndexFunc(t.rules, func(e rule.Evidence) bool { return e.Rule == r.Rules[i].Rule })
+		if k < 0 {
+			k, t.rules = len(t.rules), append(t.rules, rule.Evidence{Rule: r.Rules[i].Rule})
+		}
+		t.rules[k].Add(&r.Rules[i])
+	}
+	for _, c := range failure.Caveats() {
+		hides := slices.Contains(failure.Exemptions(), c) ||
+			c.Name == "stale-reads" && t.failure.Check == script.Linearizability
+		if hides && slices.Contains(r.Exemptions, c.Name) {
+			t.result.Caveats = appendNew(t.result.Caveats, fmt.Sprintf("runs %s (%s)", c.Effect, c.Name))
+		}
+	}
+}
+
+// incompleteRule returns a rule with a situation that no run has had although some seed could, or nil. A saved failure
+// does not say which situation it needs, so it may be that one.
+func (t *trial) incompleteRule() *rule.Evidence {
+	for i := range t.rules {
+		if t.rules[i].NeedsMoreSeeds() {
+			return &t.rules[i]
+		}
+	}
+	return nil
+}
+
+// partlyTested describes the rules with a situation that no seed brings about.
+func (t *trial) partlyTested() (caveats []string) {
+	for i := range t.rules {
+		if e := &t.rules[i]; e.Outcome() == rule.Partly {
+			caveats = append(caveats, describePartly(e))
+		}
+	}
+	return caveats
+}
+
+func describePartly(e *rule.Evidence) string {
+	return fmt.Sprintf("the rule %s was only partly tested: %s", e.Rule, e)
 }

@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strings"
 
-	"raftsim/internal/campaign/retest"
 	"raftsim/internal/campaign/triage"
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/generate/cases"
@@ -178,7 +177,7 @@ func (t *Table) printNextSteps(s Streams, m *mutantFlag) {
 			steps = append(steps, [2]string{"reduce it", shrink})
 		}
 		if leading != nil {
-			if check := s.ForUser(m.retest(r, retest.Rate{Failed: leading.runs, Runs: leading.row.runs})); check != "" {
+			if check := s.ForUser(m.retest(r, t.rateOf(leading))); check != "" {
 				steps = append(steps, [2]string{"check a fix", check})
 			}
 		}

@@ -24,6 +24,9 @@ func (p program) complete(c cmdline.Command, name string) cmdline.Command {
 	if slices.Contains(SubjectCommands, c.Verb) {
 		c.Subject = p.SubjectFlags
 	}
+	if c.Verb == "retest" && p.BuildFlag != "" {
+		c.Subject += " " + p.BuildFlag
+	}
 	return c
 }
 

@@ -27,6 +27,8 @@ type program struct {
 	Subject *subject.Subject
 	// SubjectFlags are the shell-quoted flags that selected Subject, such as "--node raft.wasm", or "".
 	SubjectFlags string
+	// BuildFlag is the flag with which the user had the subject built, or "". Only retest repeats it.
+	BuildFlag string
 	// SubjectFiles are the files that those flags select. No output may overwrite them.
 	SubjectFiles []string
 	// Startup is how long it took to check a server before the command began. It counts towards --time.

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 
 	"github.com/spf13/cobra"
 
@@ -70,7 +71,7 @@ failed; give --failed, or retest assumes 1 run in 20 for a server and 1 in 200 o
 	cmd.Flags().StringVar(&f.failure, "failure", "", "retest only this failure: `check[/code]`")
 	AddOptional(cmd, &f.failed, "failed", "k/n", retest.ParseRate, "the old build failed k of n runs")
 	AddOptional(cmd, &f.runs, "runs", "n", ReadCount(maxRetestRuns),
-		"limit of runs per failure (default: 1000 for a server, else 100000)")
+		"limit of runs per scenario (default: 1000 for a server, else 100000)")
 	AddOptional(cmd, &f.workers, "workers", "n", ReadCount(mostWorkers),
 		"number of parallel runs (default: one per CPU)")
 	addKnownFlag(cmd, &f.known)
@@ -92,6 +93,18 @@ type retestRecord struct {
 	Reason       string         `json:"reason,omitempty"`
 	Detail       string         `json:"detail,omitempty"`
 	Replay       string         `json:"replay,omitempty"`
+	Caveats      []string       `json:"caveats,omitempty"`
+
+	Scenarios []retestScenarioRecord `json:"scenarios,omitempty"`
+}
+
+// retestScenarioRecord is the answer for one of the scenarios in which a failure was saved.
+type retestScenarioRecord struct {
+	Scenario string         `json:"scenario"`
+	Outcome  retest.Outcome `json:"outcome"`
+	Runs     uint64         `json:"runs"`
+	Reason   string         `json:"reason,omitempty"`
+	Replay   string         `json:"replay,omitempty"`
 }
 
 func retestAll(ctx context.Context, s Streams, paths []string, f *retestFlags) error {
@@ -165,7 +178,16 @@ func (f *retestFlags) print(s Streams, saved *retest.Failure, r *retest.Result) 
 	if f.json {
 		record := retestRecord{
 			Failure: retestName(saved), Outcome: r.Outcome, Before: saved.Rate, AssumedOneIn: r.AssumedOneIn,
-			Needed: r.Needed, Runs: r.Runs, Provoked: r.Provoked, Reason: r.Reason,
+			Needed: r.Needed, Runs: r.Runs, Provoked: r.Provoked, Reason: r.Reason, Caveats: r.Caveats,
+		}
+		for i, e := range r.Examples {
+			one := retestScenarioRecord{
+				Scenario: saved.Examples[i].File.Path, Outcome: e.Outcome, Runs: e.Runs, Reason: e.Reason,
+			}
+			if e.Failed != nil {
+				one.Replay = s.forOthers(f.mutant.replay(e.Failed))
+			}
+			record.Scenarios = append(record.Scenarios, one)
 		}
 		if r.Failed != nil {
 			record.Detail, record.Replay = r.Failed.Line(), s.forOthers(f.mutant.replay(r.Failed))
@@ -174,7 +196,11 @@ func (f *retestFlags) print(s Streams, saved *retest.Failure, r *retest.Result) 
 	}
 	switch r.Outcome {
 	case retest.StillFails:
-		s.Printf("%s: %s, in run %d\n", s.paint(red, string(r.Outcome)), retestName(saved), r.Runs)
+		when := fmt.Sprintf(", in run %d", r.Runs)
+		if r.Examples != nil {
+			when = ""
+		}
+		s.Printf("%s: %s%s\n", s.paint(red, string(r.Outcome)), retestName(saved), when)
 	case retest.Gone:
 		s.Printf("%s: %s\n  no failure in %s; the situation arose in %d\n", s.paint(green, string(r.Outcome)),
 			retestName(saved), Count(r.Runs, "run"), r.Provoked)
@@ -184,8 +210,14 @@ func (f *retestFlags) print(s Streams, saved *retest.Failure, r *retest.Result) 
 			s.Printf("  this covers a bug that fails at least 1 run in %d; --failed gives the old build's rate\n",
 				r.AssumedOneIn)
 		}
+		for _, caveat := range r.Caveats {
+			s.Printf("  but %s\n", caveat)
+		}
 	case retest.Inconclusive:
 		s.Printf("%s: %s\n  %s\n", s.paint(yellow, string(r.Outcome)), retestName(saved), r.Reason)
+	}
+	if r.Outcome != retest.Gone {
+		printRetestScenarios(s, saved, r.Examples)
 	}
 	if r.Failed != nil {
 		s.Printf("  %s\n  replay: %s\n", r.Failed.Line(), s.ForUser(f.mutant.replay(r.Failed)))
@@ -194,6 +226,22 @@ func (f *retestFlags) print(s Streams, saved *retest.Failure, r *retest.Result) 
 		s.Printf("  pass --runs %d, or retest a minimal file, which fails more often\n", 2*r.Needed)
 	}
 	return nil
+}
+
+// printRetestScenarios prints the outcome in each scenario of a failure, which tells a partial fix from none.
+func printRetestScenarios(s Streams, saved *retest.Failure, results []retest.Result) {
+	var lines []resultLine
+	for i, r := range results {
+		l := resultLine{title: saved.Examples[i].File.Path, outcome: string(r.Outcome), color: yellow, text: r.Reason}
+		switch r.Outcome {
+		case retest.StillFails:
+			l.color, l.text = red, fmt.Sprintf("in run %d, with seed %d", r.Runs, r.Failed.Seed)
+		case retest.Gone:
+			l.color, l.text = green, "no failure in "+Count(r.Runs, "run")
+		}
+		lines = append(lines, l)
+	}
+	printLines(s, lines)
 }
 
 // retest returns the command that checks a fix of a run's failure, which occurred at a rate in its scenario.

@@ -74,7 +74,11 @@ func (f *retestFlags) load(
 		}
 		one.Rate = cmp.Or(f.failed.Value, one.Rate)
 		selected = append(selected, one)
-		for _, e := range one.Examples {
+		for i := range one.Examples {
+			e := &one.Examples[i]
+			if f.failed.Given {
+				e.Rate = retest.Rate{}
+			}
 			files = append(files, e.File)
 		}
 	}
@@ -219,20 +223,25 @@ func failuresOfRecords(s Streams, path string) ([]retest.Failure, error) {
 			}
 			if e := &one.Examples[i]; !slices.Contains(e.Seeds, r.Seed) {
 				e.Seeds = append(e.Seeds[:min(len(e.Seeds), maxSavedSeeds-1)], r.Seed)
-				one.Rate.Failed++
+				e.Rate.Failed++
 			}
 		}
 		return nil
 	})
 	for i := range all {
 		one := &all[i]
-		for _, e := range one.Examples {
+		for k := range one.Examples {
+			e := &one.Examples[k]
 			// fuzz --json prints only the failures of its generator, so their rate is unknown.
 			if name := e.File.Path; passes[name] == 0 && strings.HasPrefix(name, scenarios.Fuzz) {
-				one.Rate = retest.Rate{}
-				break
+				e.Rate = retest.Rate{}
+				continue
 			}
-			one.Rate.Runs += runs[e.File.Path]
+			e.Rate.Runs = runs[e.File.Path]
+			one.Rate = retest.Rate{Failed: one.Rate.Failed + e.Rate.Failed, Runs: one.Rate.Runs + e.Rate.Runs}
+		}
+		if slices.ContainsFunc(one.Examples, func(e retest.Example) bool { return !e.Rate.Known() }) {
+			one.Rate = retest.Rate{}
 		}
 	}
 	return all, err

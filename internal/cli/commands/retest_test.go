@@ -10,6 +10,9 @@ import (
 	"golang.org/x/text/encoding/unicode"
 
 	"raftsim/internal/campaign/retest"
+	"raftsim/internal/model/script"
+	"raftsim/internal/util/cmdline"
+	"raftsim/scenarios"
 )
 
 func TestRetestReadsEverySavedForm(t *testing.T) {
@@ -83,4 +86,32 @@ func TestRetestRejectsInputsWithoutAFailure(t *testing.T) {
 		require.Equal(t, want.code, got.code, args)
 		require.Contains(t, got.err, want.err, args)
 	}
+}
+
+func TestRetestAnswersForEachScenario(t *testing.T) {
+	inFolder(t, map[string]string{"a.yaml": calm, "b.yaml": calm})
+	records := mysim(t, broken(), "run", "a.yaml", "b.yaml", "--json").out
+	require.NoError(t, os.WriteFile("records.jsonl", []byte(records), 0o666))
+	require.Regexp(t, `a.yaml  still fails  in run 1, with seed 1\n  b.yaml  still fails`,
+		mysim(t, broken(), "retest", "records.jsonl").out)
+
+	var record retestRecord
+	require.NoError(t, json.Unmarshal([]byte(mysim(t, mine("v2"), "retest", "records.jsonl", "--json").out), &record))
+	require.Equal(t, []retestScenarioRecord{
+		{Scenario: "a.yaml", Outcome: retest.Gone, Runs: 10}, {Scenario: "b.yaml", Outcome: retest.Gone, Runs: 10},
+	}, record.Scenarios)
+}
+
+func TestRetestHintCountsOneScenarioOfARow(t *testing.T) {
+	table := NewTable([]scenarios.File{{Path: "small", Scenario: &script.Scenario{}}})
+	table.index["large"] = table.index["small"]
+	table.Add(&scenarios.Result{File: "small", Verdict: scenarios.Pass})
+	table.Add(&scenarios.Result{File: "large", Verdict: scenarios.Violation, Property: "no-panic", ID: "no-panic/exit"})
+	require.Equal(t, retest.Rate{Failed: 1, Runs: 1}, table.rateOf(table.leadingBreach()))
+}
+
+func TestOnlyRetestBuildsAgain(t *testing.T) {
+	p := program{SubjectFlags: "--compose c.yaml", BuildFlag: "--build"}
+	require.Equal(t, "raftsim retest --compose c.yaml --build", p.ForUser(cmdline.Command{Verb: "retest"}))
+	require.Equal(t, "raftsim replay --compose c.yaml", p.ForUser(cmdline.Command{Verb: "replay"}))
 }

@@ -25,6 +25,8 @@ type Table struct {
 	known *triage.Known
 	// breaches lists the violations by scenario and kind.
 	breaches []*breach
+	// runsOf counts the runs by path. The row of a snapshot test has the runs of several scenarios.
+	runsOf map[string]uint64
 	// brevity says how far lines are merged to fit a screen.
 	brevity brevity
 }
@@ -61,7 +63,7 @@ const tellMost = 5
 
 // NewTable returns an empty table for the files.
 func NewTable(files []scenarios.File) *Table {
-	t := &Table{index: map[string]*row{}, verdicts: map[scenarios.Verdict]uint64{}}
+	t := &Table{index: map[string]*row{}, verdicts: map[scenarios.Verdict]uint64{}, runsOf: map[string]uint64{}}
 	named := map[string]int{}
 	for _, f := range files {
 		named[f.Scenario.Name]++
@@ -92,6 +94,7 @@ func (t *Table) Add(r *scenarios.Result) {
 	w.verdicts[r.Verdict]++
 	t.verdicts[r.Verdict]++
 	w.runs++
+	t.runsOf[r.File]++
 	w.events += r.Events
 	w.commits += r.Commits
 	w.commitsUnknown = w.commitsUnknown || r.CommitsUnknown

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"raftsim/internal/campaign/retest"
 	"raftsim/internal/campaign/triage"
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/model/rule"
@@ -16,8 +17,7 @@ import (
 
 // breach stands for the violations of one kind that one scenario has had.
 type breach struct {
-	// row is the scenario's, and example its first such violation. runs counts them.
-	row     *row
+	// example is the scenario's first such violation. runs counts them.
 	example *scenarios.Result
 	runs    uint64
 	// rule is the rule that the run alone points to, or "". ownTest is set if the scenario tests that rule.
@@ -37,13 +37,14 @@ func (t *Table) addBreaches(r *scenarios.Result) {
 		if one.Property == "" || one.Verdict != scenarios.Violation && one.Verdict != knownFailure {
 			continue
 		}
-		b := &breach{row: t.index[r.File], example: &one}
+		b := &breach{example: &one}
 		b.known = r.Verdict == knownFailure || t.known.Match(triage.SymptomOf(&one)) != nil
 		if broken, tested := brokenRule(&one), testedRule(&one); broken != nil {
 			b.rule, b.ownTest = broken.Name, tested != nil && tested.Name == broken.Name
 		}
 		i := slices.IndexFunc(t.breaches, func(other *breach) bool {
-			return other.row == b.row && other.label() == b.label() && other.rule == b.rule && other.known == b.known
+			return other.example.File == one.File && other.label() == b.label() && other.rule == b.rule &&
+				other.known == b.known
 		})
 		if i < 0 {
 			i, t.breaches = len(t.breaches), append(t.breaches, b)
@@ -148,6 +149,11 @@ func (t *Table) leadingBreach() *breach {
 		fresh = own
 	}
 	return fresh[max(slices.IndexFunc(fresh, func(b *breach) bool { return b.ownTest }), 0)]
+}
+
+// rateOf returns how often a breach has occurred in the runs of its scenario.
+func (t *Table) rateOf(b *breach) retest.Rate {
+	return retest.Rate{Failed: b.runs, Runs: t.runsOf[b.example.File]}
 }
 
 // breachText lists an example of each new failure that is reported under a name, with the command that replays it.

@@ -34,6 +34,9 @@ func takeNode(ctx context.Context, s commands.Streams, args []string) (commands.
 	}
 	rest, err := flags.take(args)
 	s.SubjectFlags, s.SubjectFiles = strings.Join(flags.typed, " "), flags.files(ctx)
+	if flags.compose.build {
+		s.BuildFlag = "--" + buildFlag
+	}
 	if flags.container {
 		s.SubjectFlags = "--" + containerFlag + " " + s.SubjectFlags
 	}
