@@ -29,9 +29,14 @@ func prematureAnswer(f *finder, v *Violation) Diagnosis {
 		return Diagnosis{}
 	}
 	var why, rule string
-	if now := f.Nodes[id-1].At(v.at); now.Role == raft.Leader {
+	switch now, term := f.Nodes[id-1].At(v.at), f.Nodes[id-1].Term(index, v.at); {
+	case term != 0 && term != traffic[k].Term && now.Role == raft.Leader:
+		// It was deposed and elected again, so the acknowledgements of that index are for another entry.
+		why = fmt.Sprintf("an entry of term %d had replaced that entry of term %d in its log", term, traffic[k].Term)
+		rule = words.Replaced
+	case now.Role == raft.Leader:
 		why, rule = leaderKnew(f, &now, index, traffic[k].Term, v.at)
-	} else {
+	default:
 		why, rule = followerKnew(f, id, index, traffic[k].Term, traffic[k:])
 	}
 	return Diagnosis{Text: why, Rule: v.secondRule(rule)}

@@ -16,6 +16,11 @@ const mostCauses = 64
 
 // follow adds an event and its relevant causes: messages that changed a node, requests and timers.
 func (f *finder) follow(i int, w weight) {
+	// A crash between two events has the ID of the earlier one, which may be an unrelated packet.
+	if next := i + 1; i >= 0 && next < len(f.Events) && f.Events[i].Segment && f.Events[next].ID == f.Events[i].ID &&
+		f.Events[next].Kind == recording.Script {
+		i = next
+	}
 	for range mostCauses {
 		for w != itself && i >= 0 && isSilentStep(f.query, i) {
 			i = f.CausedBy(i)

@@ -162,3 +162,30 @@ func TestUnpromisedLossIsNoCause(t *testing.T) {
 	require.False(t, fits(ack, 6, false), "the acknowledgement followed the crash")
 	require.False(t, fits(recording.Transmission{Kind: wire.HeartbeatReply}, 4, false))
 }
+
+func TestAnswerForAReplacedEntryIsNoEarlyCommit(t *testing.T) {
+	for term, want := range map[raft.Term]string{
+		1: "a majority had the entry, but it is of term 1, and n1 leads term 3",
+		2: "an entry of term 2 had replaced that entry of term 1 in its log",
+	} {
+		f := scripted(sent{
+			2: {{Kind: wire.Append, From: 1, To: 2, Term: 1, Append: recording.Append{Term: 1, Prev: 1, End: 2}}},
+			8: {{Kind: wire.AppendReply, From: 2, To: 1, Delivered: true, Append: recording.Append{Term: 3, End: 3}}},
+		})
+		n1 := &f.Nodes[0]
+		n1.States[0].Role, n1.States[0].Term = raft.Leader, 3
+		n1.Logs = []recording.LogChange{{Event: 5, From: 2, Runs: []recording.Terms{{First: 2, Term: term}}}}
+		v := &Violation{Fields: failure.Fields{Node: 1, Index: 2, Events: []uint64{102}}, at: 9, kind: &failure.Kind{}}
+		require.Equal(t, want, prematureAnswer(f, v).Text)
+	}
+}
+
+func TestCrashBetweenEventsIsShownInsteadOfThePacketBeforeIt(t *testing.T) {
+	f := scripted(nil)
+	f.Events[4].Segment = true
+	f.Events[5].ID, f.Events[5].Kind = f.Events[4].ID, recording.Script
+	require.Equal(t, 5, f.PlaceOfCrash(&sim.PowerFailure{Event: 104, At: f.Events[5].At}))
+	require.Equal(t, 4, f.PlaceOfCrash(&sim.PowerFailure{Event: 104, At: f.Events[4].At}))
+	f.follow(f.Place(104), itself)
+	require.Equal(t, map[int]weight{5: itself}, f.steps)
+}

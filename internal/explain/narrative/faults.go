@@ -231,7 +231,7 @@ func lostChanges(f *finder, end int, named []raft.NodeID) (lines []string) {
 	for rank, i := range append(preferred, others...) {
 		p := &f.PowerFailures[i]
 		if rank < mostCrashes {
-			f.add(f.Place(uint64(p.Event)), fault)
+			f.add(f.PlaceOfCrash(p), fault)
 		}
 		changes := describeLosses(p.Lost)
 		shown[i] = changes[:min(len(changes), max(free, 0))]

@@ -45,7 +45,7 @@ func (r *Recorder) powerFailures() {
 			continue
 		}
 		r.PowerFailures = append(r.PowerFailures, p)
-		if i := r.Place(uint64(p.Event)); i >= 0 {
+		if i := r.PlaceOfCrash(&p); i >= 0 {
 			lost := p.Lost[0].String()
 			if len(p.Lost) > 1 {
 				lost += " and " + words.Count(len(p.Lost)-1, "other change")

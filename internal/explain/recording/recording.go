@@ -127,6 +127,18 @@ func (r *Run) Place(id uint64) int {
 	return -1
 }
 
+// PlaceOfCrash returns the index of the record of a power failure, or -1. A crash between two events has the ID of the
+// earlier one, but a record of its own.
+func (r *Run) PlaceOfCrash(p *sim.PowerFailure) int {
+	first := r.Place(uint64(p.Event))
+	for i := first; i >= 0 && i < len(r.Events) && r.Events[i].ID == uint64(p.Event); i++ {
+		if r.Events[i].At >= p.At {
+			return i
+		}
+	}
+	return first
+}
+
 // CausedBy returns the index of an event's cause, or -1.
 func (r *Run) CausedBy(i int) int {
 	if c := r.Place(r.Events[i].Cause); c < i {
@@ -200,6 +212,9 @@ func describeChanges(was State, is *State, about raft.NodeID) []string {
 	case is.Decoded && is.Role == raft.Candidate && is.LastIndex < was.LastIndex:
 		was.LastIndex, was.LastTerm = is.LastIndex, is.LastTerm
 		shorter := fmt.Sprintf("its log now ends at index %d", is.LastIndex)
+		if is.LastIndex == 0 {
+			shorter = "its log is now empty"
+		}
 		return append(words.Changes(&was.Status, &is.Status, about), shorter)
 	case is.Decoded && is.LastIndex < was.LastIndex: // an acknowledgement does not show that later entries are gone
 		was.LastIndex, was.LastTerm = is.LastIndex, is.LastTerm

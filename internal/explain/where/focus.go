@@ -45,6 +45,12 @@ func (s *steps) ofFailure(d *narrative.Diagnosis, r *verdict.Result, about *topi
 		return []*step{action}
 	}
 	earlier.decisive = earlier.decisive || about.revealsLater
+	if about.between != nil {
+		if middle := about.between(s, earlier, action); middle != nil {
+			middle.decisive = true
+			return []*step{action, middle, earlier}
+		}
+	}
 	return []*step{action, earlier}
 }
 
@@ -84,6 +90,25 @@ func lastHandled(kinds ...wire.Kind) func(*steps, *step, []uint64) *step {
 			return o.activity == handling && slices.Contains(kinds, o.message) && !o.transmission.Rejected
 		})
 	}
+}
+
+// winningVote returns the step in which a campaign got the vote that completed its majority, if that was before the
+// action.
+func winningVote(s *steps, campaign, action *step) *step {
+	if campaign.kind != (kind{sending, wire.Vote}) {
+		return nil
+	}
+	missing := len(s.Nodes) / 2
+	for _, o := range s.all {
+		if o.node != campaign.node || o.kind != (kind{handling, wire.VoteReply}) || o.transmission.Rejected ||
+			o.first <= campaign.last || o.first >= action.first {
+			continue
+		}
+		if missing--; missing == 0 {
+			return o
+		}
+	}
+	return nil
 }
 
 // highestTerm returns the step in which the node first received the highest term that it had seen by its action.

@@ -29,8 +29,14 @@ var (
 	loop        = regexp.MustCompile(`^(for|while)\b`)
 	// stateChange matches an assignment to a field.
 	stateChange = regexp.MustCompile(`^[\w\[\]]+(\.|->)[\w.\[\]>-]+(, [\w.\[\]]+)*( [-+]?= |\+\+|--)`)
-	relation    = regexp.MustCompile(`[=!<>]=| [<>] `)
-	transport   = regexp.MustCompile(`(?i)json|http|marshal|encode|decode|socket|\bconn\b|\bctx\b`)
+	// clearing matches an assignment that resets a field.
+	clearing = regexp.MustCompile(`^\w+(\.|->)[\w.]+ = (""|0|-1|nil|None|none|null|NULL|nullptr);?$`)
+	relation = regexp.MustCompile(`[=!<>]=| [<>] `)
+	// fileOperation matches a call that writes, renames or syncs a file.
+	fileOperation = regexp.MustCompile(
+		`(?i)\b(write_?file|f?open(file)?|create|rename|replace|f(data)?sync|sync(_all|_data)?|` +
+			`(f|file|fs)(\.|::)write\w*)\(`)
+	transport = regexp.MustCompile(`(?i)json|http|marshal|encode|decode|socket|\bconn\b|\bctx\b`)
 )
 
 // candidate is the first execution of a line in a step.
@@ -44,8 +50,12 @@ func selectLines(steps []Step, about *topic, focus []*step, property string) {
 	var all []candidate
 	for i := range steps {
 		for _, c := range candidates(steps[i].Lines, about.names, namesOf(focus[i]), property == script.NoPanic) {
-			if c.step = i; len(steps) > 1 && focus[i].decisive {
+			c.step = i
+			if len(steps) > 1 && focus[i].decisive {
 				c.score += 2
+			}
+			if about.files && focus[i].decisive && fileOperation.MatchString(c.line.Text) {
+				c.score += 10
 			}
 			all = append(all, c)
 		}
@@ -113,6 +123,9 @@ func score(line *Line, ruleNames, stepNames []string) (score int) {
 	}
 	if line.Unusual {
 		score += 2
+	}
+	if clearing.MatchString(text) && mentions(text, ruleNames) > 0 {
+		score += 3
 	}
 	if transport.MatchString(text) {
 		score -= 3

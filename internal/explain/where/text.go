@@ -132,7 +132,7 @@ func (l *Line) brief() string {
 	return string(text)
 }
 
-// fileNames shortens the paths of the report's files by the directories that they all share.
+// fileNames shortens the paths of the report's files by the directories that all files of the program share.
 func (r *Report) fileNames() map[string]string {
 	var files []string
 	for _, s := range r.Steps {
@@ -142,7 +142,18 @@ func (r *Report) fileNames() map[string]string {
 			}
 		}
 	}
-	names, shared := map[string]string{}, ""
+	names, shared := map[string]string{}, sharedDirectory(slices.Concat(files, r.programFiles))
+	if shared == "" || shared == "/" { // the program was compiled from several trees
+		shared = sharedDirectory(files)
+	}
+	for _, file := range files {
+		names[file] = file[len(shared):]
+	}
+	return names
+}
+
+// sharedDirectory returns the longest directory that has all the files, with its final slash, or "".
+func sharedDirectory(files []string) (shared string) {
 	for i, file := range files {
 		if i == 0 {
 			shared, _ = path.Split(file)
@@ -151,8 +162,5 @@ func (r *Report) fileNames() map[string]string {
 			shared, _ = path.Split(strings.TrimSuffix(shared, "/"))
 		}
 	}
-	for _, file := range files {
-		names[file] = file[len(shared):]
-	}
-	return names
+	return shared
 }

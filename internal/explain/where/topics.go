@@ -17,6 +17,10 @@ type topic struct {
 	names []string
 	// decided, if set, finds the earlier step in which a node made the decision that its action reveals.
 	decided func(s *steps, action *step, evidence []uint64) *step
+	// between, if set, finds a step between that decision and the action in which the node may have undone it.
+	between func(s *steps, decided, action *step) *step
+	// files means that the operations on files matter most.
+	files bool
 	// revealsLater means that the earlier step matters more than the action. recovers means that a restart lies between.
 	revealsLater, recovers bool
 	// stalled, if set, finds the steps of a failure without a wrong action. The node may be [raft.None].
@@ -26,7 +30,7 @@ type topic struct {
 var topics = []topic{
 	{
 		rules: []string{failure.RuleOneVote},
-		names: []string{"voted", "vote", "candidate"}, decided: lastEvidence,
+		names: []string{"voted", "vote", "candidate"}, decided: lastEvidence, between: winningVote,
 	},
 	{
 		rules: []string{words.Grants, words.NewVote},
@@ -84,6 +88,7 @@ var topics = []topic{
 	{
 		rules: []string{failure.RuleSyncFirst},
 		names: []string{"sync", "flush", "rename", "write", "save", "persist"}, decided: lastEvidence, recovers: true,
+		files: true,
 	},
 	{
 		rules: []string{failure.RuleAnswerCommitted, failure.RuleApplyCommitted, words.Replaced},

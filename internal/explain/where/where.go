@@ -19,6 +19,9 @@ type Report struct {
 	Steps []Step `json:"steps,omitempty"`
 	// Missing is a clause that says why there are no steps.
 	Missing string `json:"missing,omitempty"`
+
+	// programFiles lists all source files of the programs that ran in the steps.
+	programFiles []string
 }
 
 // Step is the work of one node on one message, request or timer.
@@ -117,6 +120,9 @@ func (r *Run) trace(all *steps, focus []*step) *Report {
 	}
 	report, finder := &Report{}, &source.Finder{Dirs: r.Dirs}
 	for _, w := range windows {
+		if len(w.hits) > 0 {
+			report.programFiles = append(report.programFiles, w.hits[0].table.Files...)
+		}
 		report.Steps = append(report.Steps, Step{
 			Node: w.node, Text: w.text(), FirstEvent: w.firstID, LastEvent: w.lastID, Truncated: w.truncated,
 			Lines: pathOf(w.hits, all.otherInputs(w.step), finder),

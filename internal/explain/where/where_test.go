@@ -2,6 +2,7 @@ package where
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -10,6 +11,8 @@ import (
 
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/explain/recording"
+	"raftsim/internal/explain/words"
+	"raftsim/internal/failure"
 	"raftsim/internal/linux/source"
 	"raftsim/internal/model/script"
 	"raftsim/internal/wire"
@@ -145,4 +148,35 @@ func TestRunThatDiffersIsNotUsed(t *testing.T) {
 	require.True(t, sameMessages([]recording.Transmission{vote}, []recording.Transmission{later}))
 	require.False(t, sameMessages([]recording.Transmission{vote}, []recording.Transmission{other}))
 	require.False(t, sameMessages(nil, nil))
+}
+
+func TestMissingSyncShowsTheFileOperations(t *testing.T) {
+	steps := []Step{{}}
+	texts := slices.Repeat([]string{"if n.votedFor != args.Candidate && n.saved {"}, maxSelected)
+	texts = append(texts, "if err := os.WriteFile(tmp, data, 0o644); err != nil {", "return os.Rename(tmp, path)")
+	for i, text := range texts {
+		steps[0].Lines = append(steps[0].Lines, Line{File: "kv/raft/disk.go", Path: "/disk.go", Number: i + 1, Text: text})
+	}
+	about := topicOf(words.Sentence(failure.RuleSyncFirst))
+	selectLines(steps, about, []*step{{kind: kind{handling, wire.Vote}, decisive: true}}, "")
+	text := (&Report{Steps: steps, programFiles: []string{"kv/main.go"}}).Text(false)
+	require.Contains(t, text, " raft/disk.go:13  if err := os.WriteFile(")
+	require.Contains(t, text, " raft/disk.go:14  return os.Rename(")
+}
+
+func TestClearedVoteOutranksTheBranches(t *testing.T) {
+	names := topicOf(words.Sentence(failure.RuleOneVote)).names
+	require.Greater(t, score(&Line{Text: `n.votedFor = ""`}, names, nil),
+		score(&Line{Text: "if votedForChanged {"}, names, nil))
+}
+
+func TestWinningVoteLiesBetweenACampaignAndASecondVote(t *testing.T) {
+	s := findSteps(traffic(
+		recording.Transmission{Kind: wire.Vote, From: 1, To: 2, Term: 1},
+		recording.Transmission{Kind: wire.VoteReply, From: 2, To: 1, Delivered: true, Rejected: true},
+		recording.Transmission{Kind: wire.VoteReply, From: 2, To: 1, Delivered: true},
+		recording.Transmission{Kind: wire.Vote, From: 2, To: 1, Term: 1, Delivered: true},
+	))
+	require.Same(t, s.all[2], winningVote(s, s.all[0], s.all[3]))
+	require.Nil(t, winningVote(s, s.all[0], s.all[2]))
 }
