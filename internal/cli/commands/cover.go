@@ -67,6 +67,8 @@ func finishCoverage(s Streams, c *source.Coverage, profile *source.Profile, file
 		err = writeCoverage(s, profile, file)
 	case err != nil:
 		err = fmt.Errorf("no source lines, because %w", err)
+	case len(profile.Files) > 0: // a resumed campaign had no runs left
+		err = writeCoverage(s, profile, file)
 	case outcome == nil:
 		err = errors.New("no run started a program")
 	}

@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/linux/source"
 )
 
 func TestMergeUnitesCoverage(t *testing.T) {
@@ -35,4 +37,13 @@ func TestMergeUnitesCoverage(t *testing.T) {
 
 	err = merge(t.Context(), s, []string{votes, shard("3.info", "b", "usage")}, &f)
 	require.ErrorContains(t, err, "different builds")
+}
+
+func TestFinishedCampaignKeepsItsCoverage(t *testing.T) {
+	earlier, err := source.ReadLCOV("earlier", strings.NewReader("TN:a\nSF:raft.go\nDA:1,1\nend_of_record\n"))
+	require.NoError(t, err)
+	var out bytes.Buffer
+	s := Streams{Out: &out, Err: &out, Still: true}
+	require.NoError(t, finishCoverage(s, new(source.Coverage), earlier, filepath.Join(t.TempDir(), "a.info"), nil))
+	require.Contains(t, out.String(), "lines: 1 of 1 ran")
 }

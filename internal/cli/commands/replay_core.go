@@ -64,6 +64,8 @@ type coreDump struct {
 	// done is set once the file has been attempted, with the result err.
 	done bool
 	err  error
+	// moment says when the file was written, and advice how to open it.
+	moment, advice string
 	// resolved reports that a program has the line of --break. unresolved says why another has not.
 	resolved   bool
 	unresolved error
@@ -92,8 +94,11 @@ func (f *replayFlags) writeCore(s Streams, file scenarios.File, seed uint64) err
 	r := file.Run(seed, o)
 	stop()
 	switch {
-	case d.done:
+	case d.err != nil:
 		return d.err
+	case d.done:
+		s.Printf("wrote the core file of %v %s (fingerprint %016x); %s", d.node, d.moment, r.Fingerprint, d.advice)
+		return nil
 	case r.Verdict == scenarios.Error:
 		return fmt.Errorf("--core: %s", r.Line())
 	case !f.core.line.Given:
@@ -173,19 +178,18 @@ func (d *coreDump) write() error {
 	if err := errors.Join(snapshot.WriteCore(file, executable), file.Close()); err != nil {
 		return err
 	}
-	moment := fmt.Sprintf("at %v, after event %d", d.run.Now(), d.run.Event())
+	d.moment = fmt.Sprintf("at %v, after event %d", d.run.Now(), d.run.Event())
 	if d.core.line.Given {
-		moment = fmt.Sprintf("before %v, at %v, in event %d", d.core.line.Value, d.run.Now(), d.run.Event())
+		d.moment = fmt.Sprintf("before %v, at %v, in event %d", d.core.line.Value, d.run.Now(), d.run.Event())
 	}
 	command := []string{"gdb", executable, name}
 	if snapshot.IsGo {
 		command = []string{"dlv", "core", executable, name}
 	}
-	d.s.passed()
-	d.s.Printf("wrote the core file of %v %s; open it with\n  %s\n", d.node, moment, cmdline.Join(command))
+	d.advice = "open it with\n  " + cmdline.Join(command) + "\n"
 	if !source.HasDebugInfo(bytes.NewReader(snapshot.Image)) {
-		d.s.Printf("the program has no debug information, which a debugger needs to show variables; " +
-			"build it unstripped, and find a failing seed again\n")
+		d.advice += "the program has no debug information, which a debugger needs to show variables; " +
+			"build it unstripped, and find a failing seed again\n"
 	}
 	return nil
 }

@@ -60,6 +60,17 @@ func requireObservingChangesNothing(t *testing.T, function string, run ...string
 	require.True(t, slices.ContainsFunc(traced.Where.Steps[0].Lines, func(l where.Line) bool {
 		return l.Function == function
 	}))
+
+	// --core ends the run, so its fingerprint is that of a run that stops at the same event.
+	first := traced.Where.Steps[0].Lines[0]
+	until := func(event string) []string { return slices.Concat([]string{"replay"}, run, []string{"--event", event}) }
+	for _, stop := range [][]string{nil, {"--break", fmt.Sprintf("%s:%d", first.File, first.Number)}} {
+		core := "--core=" + traced.Where.Steps[0].Node.String() + "=core"
+		got := raftsim(t, slices.Concat(until(fmt.Sprint(event)), []string{core}, stop)...)
+		parts := regexp.MustCompile(`event (\d+) \(fingerprint (\w+)\)`).FindStringSubmatch(got.out)
+		require.NotNil(t, parts, got.out+got.err)
+		require.Equal(t, sourceJSON(t, until(parts[1])...).Fingerprint, parts[2])
+	}
 }
 
 const writes = "name: writes\nduration: 4s\ncluster: {nodes: 3}\nclients: {count: 1, rate: 5/s}\n"

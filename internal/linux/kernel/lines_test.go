@@ -30,10 +30,18 @@ type stepListener struct {
 	// atStep, if set, is called at each named line.
 	atStep   func(name string)
 	previous int
+	// satisfied makes it want no more traps.
+	satisfied bool
 }
 
-func (*stepListener) Wants(int) bool { return true }
-func (*stepListener) Round() uint64  { return 1 }
+func (l *stepListener) Wants(int) bool { return !l.satisfied }
+
+func (l *stepListener) Round() uint64 {
+	if l.satisfied {
+		return 2
+	}
+	return 1
+}
 
 func (l *stepListener) Hit(site int, task uint64) bool {
 	line := l.table.LineOf(site).Number
@@ -119,6 +127,12 @@ func TestLineTrapsFollowThePathAndChangeNothing(t *testing.T) {
 			require.Equal(t, slices.Delete(want, 2, 3), once.steps)
 			require.Equal(t, calls, tracedCalls)
 			require.Len(t, once.table.Files, 1, "the runtime and the libraries are not the user's code")
+
+			early := newStepListener(t, file, 0)
+			early.atStep = func(string) { early.satisfied = true }
+			_, tracedCalls = runObserved(t, args, out, early, nil)
+			require.NotContains(t, early.steps, "end", "a new round removes the traps that are not wanted")
+			require.Equal(t, calls, tracedCalls)
 		})
 	}
 }

@@ -25,14 +25,22 @@ type coveredProgram struct {
 	table *Table
 	// ran holds the flag of each site's line.
 	ran []*atomic.Bool
+	// found counts the lines that the program's processes have been the first to run.
+	found atomic.Uint64
 }
 
 func (p *coveredProgram) Wants(site int) bool { return !p.ran[site].Load() }
 
-func (*coveredProgram) Round() uint64 { return 1 }
+// linesPerRound is the number of new lines after which every process drops their traps. Nodes run much the same code,
+// and removing traps together costs far less than hitting each.
+const linesPerRound = 128
+
+func (p *coveredProgram) Round() uint64 { return 1 + p.found.Load()/linesPerRound }
 
 func (p *coveredProgram) Hit(site int, _ uint64) bool {
-	p.ran[site].Store(true)
+	if !p.ran[site].Swap(true) {
+		p.found.Add(1)
+	}
 	return false
 }
 

@@ -15,8 +15,8 @@ type Program struct {
 type Listener interface {
 	// Wants reports whether a site needs a trap. It is asked before a trap is set, and a no is final.
 	Wants(site int) bool
-	// Round is polled before the process runs. Whenever it changes to a value other than 0, all traps are set. While it
-	// is 0, traps that are still set may be hit.
+	// Round is polled before the process runs. Whenever it changes to a value other than 0, the wanted traps are set,
+	// and the others are removed. While it is 0, traps that are still set may be hit.
 	Round() uint64
 	// Hit reports that a site is about to execute, and removes its trap. task identifies the goroutine or thread. If the
 	// result is true, the trap is set again once another has been hit.

@@ -61,17 +61,17 @@ func (t *Thread) setLineTraps() {
 	var batch []*patch
 	for i := range pt.entries {
 		p := &pt.entries[i]
-		if p.applied || !t.lines.listener.Wants(int(p.site)) {
+		if p.site == permanent || p.applied == t.lines.listener.Wants(int(p.site)) {
 			continue
 		}
 		if len(batch) > 0 && (p.address-batch[len(batch)-1].address > maxGap || p.address-batch[0].address > maxBatch) {
-			t.applyTraps(batch)
+			t.toggleTraps(batch)
 			batch = batch[:0]
 		}
 		batch = append(batch, p)
 	}
 	if len(batch) > 0 {
-		t.applyTraps(batch)
+		t.toggleTraps(batch)
 	}
 }
 
@@ -95,7 +95,8 @@ func (t *Thread) addLineTraps() {
 	pt.entries = added
 }
 
-func (t *Thread) applyTraps(batch []*patch) {
+// toggleTraps sets the traps of a batch that are not set, and removes the others.
+func (t *Thread) toggleTraps(batch []*patch) {
 	start := batch[0].address
 	code := make([]byte, batch[len(batch)-1].address-start+uint64(len(trapCode)))
 	if !t.Read(start, code) {
@@ -103,9 +104,13 @@ func (t *Thread) applyTraps(batch []*patch) {
 	}
 	for _, p := range batch {
 		place := code[p.address-start:][:len(trapCode)]
-		copy(p.original[:], place)
-		copy(place, trapCode)
-		p.applied = true
+		if p.applied {
+			copy(place, p.original[:])
+		} else {
+			copy(p.original[:], place)
+			copy(place, trapCode)
+		}
+		p.applied = !p.applied
 	}
 	t.writeCode(start, code)
 }
