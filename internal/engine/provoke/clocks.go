@@ -69,11 +69,12 @@ func runFor(d *driver, limit time.Duration, ids ...raft.NodeID) {
 }
 
 // expire steps a node's clock forward, beyond any usual deadline of its requests and clients.
-func expire(d *driver, id raft.NodeID) {
+func expire(d *driver, id raft.NodeID) { jumpClock(d, id, max(30*time.Second, d.timeouts(patience))) }
+
+func jumpClock(d *driver, id raft.NodeID, jump time.Duration) {
 	if d.over || !paces(d) {
 		return
 	}
-	jump := max(30*time.Second, d.timeouts(patience))
 	d.note("the clock of %v jumps by %v, so that its deadlines expire", id, jump)
 	setClock(d, id, sim.Clock{Drift: d.trace.clocks[id].drift, Jump: jump})
 	d.count("clock")

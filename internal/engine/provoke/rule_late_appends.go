@@ -24,20 +24,39 @@ const (
 	bursts = 6
 )
 
+// lateness is the way in which an append comes to be handled after later ones.
+type lateness int
+
+const (
+	// overtaken lets later appends pass, if need be once the leader has given up on its call.
+	overtaken lateness = iota
+	// redialed leaves the append in a connection that times out at the leader.
+	redialed
+	// together holds the later appends too, so that all arrive at once.
+	together
+)
+
+// tryLateness delays an append in each way, until its situation has counted.
+func tryLateness(d *driver, what string) {
+	for _, way := range []lateness{overtaken, overtaken, redialed} {
+		if wanted(d, what) && (way != redialed || paces(d)) {
+			delayAppend(d, what, way)
+		}
+	}
+}
+
 func lateAppends(d *driver) {
 	for _, what := range []string{lateEntries, lateHeartbeat} {
-		for i := 0; i < 2 && wanted(d, what); i++ {
-			delayAppend(d, what, true)
+		if what == lateHeartbeat && d.trace.first(0, func(e *event) bool { return e.Kind == wire.Heartbeat }) != nil {
+			moot(d, what) // a separate heartbeat has no position at which to cut the log
 		}
+		tryLateness(d, what)
 		for i := 0; i < bursts && wanted(d, what); i++ {
-			delayAppend(d, what, false)
+			delayAppend(d, what, together)
 		}
 	}
 	if !d.unsettled {
 		repeatAppends(d)
-	}
-	if d.trace.first(0, func(e *event) bool { return e.Kind == wire.Heartbeat }) != nil {
-		moot(d, lateHeartbeat) // a separate heartbeat has no position at which to cut the log
 	}
 	if d.trace.first(0, func(e *event) bool { return e.campaigns(e.From) }) == nil {
 		d.missed("no follower showed its log")
@@ -46,10 +65,8 @@ func lateAppends(d *driver) {
 	cannot(d, "appends share a connection, and the follower handled them in order", lateEntries, lateHeartbeat)
 }
 
-// delayAppend holds one append to a follower while the others commit more entries. If it is to be overtaken, later
-// appends pass, if need be once the leader has given up on it and dialed again. Otherwise they are held too, and arrive
-// together with it.
-func delayAppend(d *driver, what string, overtaken bool) {
+// delayAppend holds one append to a follower while the others commit more entries.
+func delayAppend(d *driver, what string, way lateness) {
 	leader := d.settle()
 	if leader == raft.None {
 		return
@@ -70,7 +87,11 @@ func delayAppend(d *driver, what string, overtaken bool) {
 	late := d.hold("copies of one append", just(leader), just(follower), func(m *wire.Message) bool {
 		return m == first.Message
 	})
-	if overtaken {
+	var old *brokenConnection
+	if way == redialed {
+		old = breakConnection(d, leader, follower)
+	}
+	if way != together {
 		d.release(all)
 	}
 	classify := lateAppend(follower)
@@ -85,7 +106,7 @@ func delayAppend(d *driver, what string, overtaken bool) {
 		n := &d.trace.nodes[follower]
 		return n.acked.index > first.End()+1 && (what != compactedAppend || n.told >= first.End()+snapshotWrites)
 	}
-	if overtaken && !d.until(d.timeouts(4), passed) {
+	if way != together && !d.until(d.timeouts(4), passed) {
 		expire(d, leader)
 		if !d.until(d.heartbeats(3), passed) {
 			return
@@ -95,6 +116,9 @@ func delayAppend(d *driver, what string, overtaken bool) {
 	// No later append may repair the log before the follower has shown it.
 	sent := d.trace.sentSoFar(from, fromLeader)
 	only(d, func(m *wire.Message) bool { return m.To != follower && m.From != follower || sent(m) })
+	if old != nil {
+		old.deliverUpTo(d, first.Message)
+	}
 	d.release(all, late)
 	pace(d, evenClock, follower)
 	d.wait(d.moment())

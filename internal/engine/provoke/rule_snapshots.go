@@ -27,9 +27,7 @@ func outdatedSnapshots(d *driver) {
 	for i := 0; i < attempts && wanted(d, snapshotBelowEnd); i++ {
 		snapshotBelowUncommitted(d)
 	}
-	for i := 0; i < 2 && wanted(d, compactedAppend); i++ {
-		delayAppend(d, compactedAppend, true)
-	}
+	tryLateness(d, compactedAppend)
 	cannot(d, "appends share a connection, and the follower handled them in order", compactedAppend)
 	cannot(d, "the leader sends no later entries while a snapshot is unanswered", snapshotBelowCommit)
 	cannot(d, "the leader sends no snapshot to a follower whose acknowledgements are late", snapshotBelowEnd)

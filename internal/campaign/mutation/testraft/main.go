@@ -77,7 +77,10 @@ func main() {
 	if err != nil {
 		log.Fatal(err)
 	}
-	log.Fatal(http.ListenAndServe(*listen, n.routes()))
+	server := &http.Server{Addr: *listen, Handler: n.routes(), Protocols: new(http.Protocols)}
+	server.Protocols.SetHTTP1(true)
+	server.Protocols.SetUnencryptedHTTP2(oneConnection.on)
+	log.Fatal(server.ListenAndServe())
 }
 
 func split(list string) []string {

@@ -46,6 +46,10 @@ type node struct {
 // start recovers a node from its directory and starts its election timer.
 func start(c config) (*node, error) {
 	transport := &http.Transport{MaxIdleConnsPerHost: 4, DisableKeepAlives: dialPerCall.on}
+	if oneConnection.on {
+		transport.Protocols = new(http.Protocols)
+		transport.Protocols.SetUnencryptedHTTP2(true)
+	}
 	if shortDeadlines.on {
 		c.rpcTimeout = c.electionMin
 	}

@@ -229,3 +229,9 @@ func TestOwnEntriesStandInForWrites(t *testing.T) {
 	require.Equal(t, "durable-promises/entry-deleted", run("-option=own-entries", "-bug=late-append-truncates").ID)
 	require.Equal(t, rule.NotCheckable, run("-quirk=noop").Rules[0].Outcome())
 }
+
+func TestAppendIsLateOnOneOrderedConnection(t *testing.T) {
+	under, err := server.Open(buildServer(t), "-quirk=one-connection,one-in-flight", "-bug=late-append-truncates")
+	require.NoError(t, err)
+	require.Equal(t, "durable-promises/entry-deleted", runRule(t, under, rule.LateAppends, 1).ID)
+}

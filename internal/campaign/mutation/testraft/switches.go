@@ -120,6 +120,7 @@ var (
 	checkQuorum       = quirks.add("checkquorum", "a leader steps down when no majority answers")
 	fastBacktrack     = quirks.add("fast-backtracking", "a rejection names the index at which to retry")
 	dialPerCall       = quirks.add("dial-per-call", "each request has a connection of its own")
+	oneConnection     = quirks.add("one-connection", "all requests to a node share one HTTP/2 connection")
 	oneInFlight       = quirks.add("one-in-flight", "a leader sends a follower nothing while a request is unanswered")
 	oneEntry          = quirks.add("one-entry", "an append carries at most one entry")
 	onHeartbeat       = quirks.add("replicate-on-heartbeat", "new entries wait for the next heartbeat")
