@@ -132,3 +132,11 @@ func TestTableFormats(t *testing.T) {
 		table.Find("reads").Markdown())
 	require.Empty(t, table.Find("eads").Rows)
 }
+
+func TestMarkdownMergesSiblingKeys(t *testing.T) {
+	table := reference.Table{Header: []string{"key", "meaning"}, Rows: [][]string{
+		{"a.x.read", "Reads."}, {"a.x.cas", "Swaps."}, {"a.y.read", "Reads."}, {"a.y.cas", "Fails."},
+	}}
+	require.Equal(t, "| key | meaning |\n|---|---|\n| `a.x.read`, `a.y.read` | Reads. |\n| `a.x.cas` | Swaps. |\n"+
+		"| `a.y.cas` | Fails. |\n", table.Markdown())
+}

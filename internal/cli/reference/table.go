@@ -32,14 +32,36 @@ func Terms(row []string) []string { return strings.Split(row[0], ", ") }
 func (t Table) Markdown() string {
 	var b strings.Builder
 	b.WriteString("| " + strings.Join(t.Header, " | ") + " |\n|" + strings.Repeat("---|", len(t.Header)) + "\n")
-	for _, row := range t.Rows {
-		b.WriteString("| `" + strings.Join(Terms(row), "`, `") + "` |")
-		for _, cell := range row[1:] {
+	for _, rows := range siblings(t.Rows) {
+		var terms []string
+		for _, row := range rows {
+			terms = append(terms, Terms(row)...)
+		}
+		b.WriteString("| `" + strings.Join(terms, "`, `") + "` |")
+		for _, cell := range rows[0][1:] {
 			b.WriteString(" " + markdownEscapes.Replace(cell) + " |")
 		}
 		b.WriteString("\n")
 	}
 	return b.String()
+}
+
+// siblings groups the rows that differ only in the second part of a longer key, as client.http.read and
+// client.grpc.read do.
+func siblings(rows [][]string) (groups [][][]string) {
+	for _, row := range rows {
+		key := strings.SplitN(row[0], ".", 3)
+		i := slices.IndexFunc(groups, func(group [][]string) bool {
+			other := strings.SplitN(group[0][0], ".", 3)
+			return len(key) == 3 && len(other) == 3 && key[0] == other[0] && key[2] == other[2] &&
+				slices.Equal(row[1:], group[0][1:])
+		})
+		if i < 0 {
+			i, groups = len(groups), append(groups, nil)
+		}
+		groups[i] = append(groups[i], row)
+	}
+	return groups
 }
 
 var markdownEscapes = strings.NewReplacer("|", `\|`, "*", `\*`, "<", "&lt;")
