@@ -30,7 +30,7 @@ func describeComparison(c verdict.Comparison, fit bool) string {
 		return fmt.Sprintf("%v still fails %s in the same way: the lost changes are not the cause",
 			verdict.Culprit(c.Same), c.Same.Property)
 	case c.Ended != nil:
-		return "this seed ends early, which shows nothing: " + c.Ended.Detail
+		return "this seed ends early, so the comparison is inconclusive: " + c.Ended.Detail
 	}
 	text := "this failure does not occur: the lost changes are the cause"
 	if !fit {

@@ -42,7 +42,7 @@ func Premises() []Caveat {
 				"are visible, this holds for any deadline, and clients get two more timeouts to find the leader."},
 		{"damaged-files", "booted a server from a damaged file, which may then exit or stall",
 			"A server must keep running and serving only while its files are intact."},
-		{"exit-after-disk-fault", "had a server exit after a disk fault, as it may",
+		{"exit-after-disk-fault", "had a server exit after a disk fault, which is allowed",
 			"A server may exit deliberately after a disk fault."},
 		{"hung-after-disk-fault", "had to restart a server that panicked after a disk fault, and hung instead of exiting",
 			"If progress stalls, a server is restarted whose deliberate panic after a disk fault ended only one thread."},
@@ -64,12 +64,12 @@ func MissingEvidence() []Caveat {
 			"The leader's heartbeats have no commit index, so nothing shows that its last entries commit."},
 		{"entries-by-other-rpc", "had entries that arrived outside AppendEntries",
 			"A node received entries outside AppendEntries, so its appends do not bound its log."},
-		{"several-groups", "had several Raft groups, of which not all were tested",
+		{"several-groups", "had several Raft groups, not all of which were tested",
 			"The nodes ran several Raft groups. A rule is provoked in the primary group and in those that its line " +
 				"names. A write in no log of the primary group may be in another."},
 		{"no-client", "had no new client to check progress with",
 			"The subject has no client, or the run has no free client slot."},
-		{"leader-guessed", "took the node that acknowledged writes for the leader",
+		{"leader-guessed", "assumed that the node that acknowledged writes was the leader",
 			"No roles are visible, so the leader is the node that last acknowledged a write."},
 		{"replica-not-compared", "left a lagging replica out of the comparison",
 			"A server that did not have to catch up never reported the others' digest."},
@@ -84,8 +84,8 @@ func MissingEvidence() []Caveat {
 // Exemptions returns the untested guesses about a subject's messages. Each weakens a check, and could hide a bug.
 func Exemptions() []Caveat {
 	return []Caveat{
-		{"commit-index-as-length", "took the commit index for a length",
-			"The commit index seems to be a length, and no run has told that from an early commit."},
+		{"commit-index-as-length", "treated the commit index as a length",
+			"The commit index seems to be a length, and no run has ruled out an early commit."},
 		{"initial-commit-index", "checked only commit indexes above the initial one",
 			"The commit index starts above the empty log, so only higher values are checked."},
 		{"last-index-inexact", "allowed a vote request's last index to be a length",

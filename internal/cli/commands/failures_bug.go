@@ -15,7 +15,7 @@ const maxLostFiles = 4
 func (all *failures) printBug(s Streams, bug *fuzz.Bug) {
 	inLibrary := bug.Groups[0].Failures[0].Fields.LibraryBug != ""
 	if len(bug.Groups) > 1 && !inLibrary || len(bug.LostFiles) > 0 {
-		s.Printf("broken rule, in %s: %s\n", Count(bug.Count, "failure"), words.Sentence(bug.Rule))
+		s.Printf("the rule behind %s: %s\n", Count(bug.Count, "failure"), words.Sentence(bug.Rule))
 	}
 	if files := bug.LostFiles; len(files) > 0 {
 		list := strings.Join(files[:min(len(files), maxLostFiles)], ", ")

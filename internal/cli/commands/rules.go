@@ -276,7 +276,7 @@ func (t *Table) ruleSteps(s Streams, m *mutantFlag, steps [][2]string) (more [][
 		}
 		failed := r.basic.example
 		if outcome == rule.NotProvoked && failed != nil && failed.Verdict == scenarios.Violation {
-			step = "fix the failure that came first, or accept it with --known, which lets runs continue"
+			step = "fix the failure that ended these runs, or accept it with --known so that they continue"
 		}
 		listed := slices.ContainsFunc(slices.Concat(steps, more), func(other [2]string) bool { return other[1] == step })
 		incomplete := outcome == rule.Partly || outcome == rule.NotProvoked || outcome == rule.NotCheckable

@@ -39,7 +39,7 @@ func laterStages() []*stage {
 		},
 		{
 			title: "generated runs", paths: []string{scenarios.Fuzz}, seeds: amount{normal: 50, thorough: 500},
-			passed: "random and aimed faults broke no check", run: runSearch,
+			passed: "no check failed under random and aimed faults", run: runSearch,
 		},
 	}
 }

@@ -87,7 +87,7 @@ func mergePassed(lines []resultLine, outcome, noun string) []resultLine {
 	merged := resultLine{title: Count(uint64(len(names)), noun), outcome: outcome, color: green}
 	merged.text = strings.Join(names, ", ")
 	if len(names) > maxNamed {
-		merged.text = "--junit lists each of them"
+		merged.text = "all that are not listed below"
 	}
 	return slices.Insert(rest, 0, merged)
 }

@@ -157,7 +157,7 @@ func (r *Run) finishCommands() bool {
 	}
 	if s := r.play.AssertionSummary(); !commands.Finished() && s.Silent == s.Workloads {
 		f := finding(failure.CannotCheck, failure.Fields{
-			Reason: script.Workload, Text: "no workload command ran to its end, and none evaluated an assertion",
+			Reason: script.Workload, Text: "no workload command completed, and none evaluated an assertion",
 		})
 		f.Kind, f.At = observe.Unsettled, r.Now()
 		r.watch.Found(f)
@@ -180,6 +180,7 @@ func (r *Run) coverCommands(res *Result) {
 	cover(script.Assertion, res.Assertions.Evaluated())
 	cover(script.Workload, commands != nil && commands.Finished())
 	if !res.Assertions.Evaluated() {
-		res.Unchecked = append(res.Unchecked, Unchecked{Check: script.Assertion, Reason: "no program evaluated one"})
+		unchecked := Unchecked{Check: script.Assertion, Reason: "no program evaluated an assertion"}
+		res.Unchecked = append(res.Unchecked, unchecked)
 	}
 }

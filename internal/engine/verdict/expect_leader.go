@@ -44,7 +44,7 @@ func (x *expectations) leaderServes(lately time.Duration) {
 	recently := r.Now() - lately - 2*r.scenario.Clients.Timeout
 	switch since, waiting := r.watch.Unserved(); {
 	case waiting && since < recently && !r.watch.AllAskedSince(recently):
-		r.cannotTell(script.LeaderPresent, "its nodes do not report their roles, and clients did not try them all")
+		r.cannotTell(script.LeaderPresent, "its nodes do not report their roles, and clients did not try every node")
 	case waiting && since < recently:
 		r.miss(failure.NoWrite, failure.Fields{From: since})
 	case r.watch.Leader() == raft.None:

@@ -59,8 +59,8 @@ func (w *KeyValue) Untried() []string {
 		}
 	}
 	if len(missing) > 0 {
-		untried = append(untried, fmt.Sprintf("the Raft under test has no %s, so put was used instead",
-			strings.Join(missing, " and no ")))
+		untried = append(untried, fmt.Sprintf("the client does not support %s, so it used put instead",
+			strings.Join(missing, " or ")))
 	}
 	switch {
 	case w.spec.ProbeStale && w.prober == nil:

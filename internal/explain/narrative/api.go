@@ -15,7 +15,7 @@ func apiViolation(f *finder, v *Violation) int {
 		at = f.Place(v.Fields.Events[0])
 	}
 	f.add(at, itself)
-	f.note(at, "the violation shows; --log lists the requests, responses and watch events")
+	f.note(at, "the violation is detected; --log lists the requests, responses and watch events")
 	for _, id := range []raft.NodeID{v.Fields.Node, v.Fields.Peer} {
 		f.add(f.lastEvent(-1, at-1, func(e *event) bool { return e.Kind == recording.Snapshot && e.Node == id }), cause)
 	}

@@ -55,12 +55,12 @@ func unstableLeaders(f *finder, v *Violation) Diagnosis {
 	silent, hasty := endings(f.query, lost, v.Patience, v.at)
 	switch {
 	case 2*silent > len(lost):
-		d.Text = fmt.Sprintf("%d leaders stepped down or fell silent before any other node campaigned", silent)
+		d.Text = fmt.Sprintf("%d leaders stepped down or stopped sending before any other node campaigned", silent)
 	case 2*hasty > len(lost):
 		d.Text = fmt.Sprintf("%d leaders were deposed by followers that had just heard from them", hasty)
 		d.Rule = failure.RuleResetTimer
 	default:
-		d.Text = fmt.Sprintf("%d leaders lost their terms", len(lost))
+		d.Text = fmt.Sprintf("%d leaders were replaced", len(lost))
 	}
 	d.Text += fmt.Sprintf(" (the last leader was %v, in term %d)", last.ID, last.Term)
 	if text := rejecter(f.query, lost[0].Event, v.at); text != "" {

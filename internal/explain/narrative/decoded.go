@@ -170,6 +170,6 @@ func answeredAfterOverwrite(q query, answer int, what string) string {
 	if !now.Decoded || then.Role != raft.Leader || now.Role == raft.Leader || now.LastTerm <= then.Term {
 		return ""
 	}
-	return fmt.Sprintf("%v took the %s as leader of term %d and answered after it had accepted entries of term %d",
+	return fmt.Sprintf("%v received the %s as leader of term %d and answered after it had accepted entries of term %d",
 		e.Answerer(), what, then.Term, now.LastTerm)
 }

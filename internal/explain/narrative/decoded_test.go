@@ -80,6 +80,6 @@ func TestReadAnsweredAfterItsEntryWasReplaced(t *testing.T) {
 		{Client: 1, Call: ms, Return: 2 * ms, Op: kv.Put, Key: "k", Value: "a"},
 		{Client: 2, Call: 3 * ms, Return: 5 * ms, Op: kv.Get, Key: "k"},
 	}})
-	require.Contains(t, x.Summary, "n1 took the read as leader of term 1 and answered after it had accepted entries")
+	require.Contains(t, x.Summary, "n1 received the read as leader of term 1 and answered after it had accepted entries")
 	require.False(t, x.StaleRead, "allowing stale reads would hide this bug")
 }

@@ -40,7 +40,7 @@ func stateOrigin(f *finder, id raft.NodeID, after, at int) (clause string, first
 		text := fmt.Sprintf("installed a snapshot from %v at %s", t.From, words.Duration(t.At))
 		if held := f.Nodes[id-1].At(first - 1).LastIndex; held > 0 {
 			text += " over older state"
-			f.note(first, fmt.Sprintf("%v installs it over the state that it had, with entries up to %d", id, held))
+			f.note(first, fmt.Sprintf("%v installs it over its existing state, with entries up to %d", id, held))
 		}
 		parts = append(parts, text)
 	}

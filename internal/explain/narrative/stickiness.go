@@ -105,7 +105,7 @@ func citeVoters(f *finder, requests []int, why func(query, int) string) (voters,
 	}
 	slices.Sort(ids)
 	if len(ids) > 1 {
-		return words.List(ids), "they still counted on their leader"
+		return words.List(ids), "they had recently heard from their leader"
 	}
 	return words.List(ids), why(f.query, requests[0])
 }

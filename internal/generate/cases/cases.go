@@ -42,7 +42,7 @@ func All() []Case {
 	return []Case{
 		{
 			Name: FaultFree, Title: "election", Classic: "basic-election",
-			Happened: "a leader was elected, and it stayed",
+			Happened: "a leader was elected, and remained the leader",
 			about:    "The nodes start without faults, and elect a leader that stays.",
 			write:    (*writer).firstElection, missing: (*Evidence).election,
 		},
@@ -60,7 +60,7 @@ func All() []Case {
 		},
 		{
 			Name: "late-joiner", Title: "late joiner", Classic: "late-joiner",
-			Happened: "a node arrived after the election, and caught up",
+			Happened: "a node started after the election, and caught up",
 			about:    "A node arrives after the election, and is then needed for a majority.",
 			write:    (*writer).lateJoiner, missing: (*Evidence).lateJoiner,
 		},

@@ -42,7 +42,8 @@ func (c *Case) Missing(e *Evidence) capability.Gap {
 func (e *Evidence) unseen(await, reason string) capability.Gap {
 	switch {
 	case e.RolesHidden: // the node that acknowledges writes may only forward them
-		return capability.Gap{Reason: "elections cannot be seen", Remedy: e.Capabilities.Need(capability.Roles).Remedy}
+		remedy := e.Capabilities.Need(capability.Roles).Remedy
+		return capability.Gap{Reason: "no message or log line shows elections", Remedy: remedy}
 	case slices.Contains(e.Observed, await):
 		return capability.Gap{}
 	case await == awaitFirst && e.Capabilities.Commands != nil && e.Elections > 0:
@@ -83,7 +84,7 @@ func (e *Evidence) lateJoiner() capability.Gap {
 	case e.Scenario.Cluster.Late > 0 && e.tooSmall():
 		return gapTooSmall
 	case !e.fired("join", "restart"):
-		return capability.Gap{Reason: "no node arrived late"}
+		return capability.Gap{Reason: "no node started late"}
 	}
 	if gap := e.unseen(awaitFirst, "no leader was elected until the last node had started"); gap.Open() {
 		gap.Remedy = cmp.Or(gap.Remedy, "let the cluster start as soon as a majority of its nodes is up")
@@ -120,11 +121,11 @@ func (e *Evidence) logInconsistency() capability.Gap {
 	}
 	if e.Capabilities.State("conflict-truncated").Open() {
 		return capability.Gap{
-			Reason: "leaders were isolated, but the logs cannot be seen",
+			Reason: "leaders were isolated, but the messages do not show the logs",
 			Remedy: "make the entries and their terms visible; see docs/server-file.md",
 		}
 	}
-	return e.noEntries("leaders were isolated, but no entry was seen to be replaced")
+	return e.noEntries("leaders were isolated, but no message showed a replaced entry")
 }
 
 func (e *Evidence) noEntries(reason string) capability.Gap {

@@ -333,7 +333,7 @@ func (r *surveyResult) describeClient() string {
 	none := noWriteNote(r.Problem)
 	switch {
 	case err != nil && slices.Contains(r.Notes, logGrowsNote):
-		return "no write is looked for; to check the answers to clients, add a client under x-raftsim"
+		return "no write is guessed; to check the responses to clients, add a client under x-raftsim"
 	case err != nil && r.Template != "":
 		return none + "complete this, and pass it as a second --compose file:\n    " +
 			strings.ReplaceAll(r.Template, "\n", "\n    ")

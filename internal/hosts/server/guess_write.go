@@ -75,7 +75,7 @@ func (e *endpoint) suspects(guess *serverclient.Guess, problem string) {
 }
 
 // logGrowsNote explains why no write is looked for.
-const logGrowsNote = "the log grows without a client of raftsim's"
+const logGrowsNote = "the log grows although raftsim sends no request"
 
 // newWriteSearch observes an idle cluster. It returns nil if messages cannot show a write, with a note or "".
 func newWriteSearch(t *trial, routes *serverclient.Routes) (_ *writeSearch, note string) {

@@ -185,7 +185,7 @@ func (k *keyLog) missing(dialed kernel.Stream) error {
 		states = append(states, fmt.Sprintf("%s on %s %s", printable.Line(file.path), file.host.spec.Name, state))
 	}
 	if len(states) == 0 {
-		states = []string{"both nodes have lost their power"}
+		states = []string{"both nodes have lost power"}
 	}
 	return fmt.Errorf("a TLS connection cannot be decrypted with wire.keylog: %s; %s", strings.Join(states, ", and "),
 		advice)

@@ -143,7 +143,7 @@ expect: [{always: safety}, {history: linearizable}]
 		r := scenariotest.Play(t, calmRun, with(t, alone+withWorkload, map[string]string{"serial_driver_a": "reaches n1"}))
 		require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
 		require.EqualValues(t, 1, r.Assertions.Silent)
-		require.Contains(t, r.NotJudged, "assertion: no program evaluated one")
+		require.Contains(t, r.NotJudged, "assertion: no program evaluated an assertion")
 	})
 	t.Run("the set-up waits for the signal", func(t *testing.T) {
 		const signal = `echo '{"antithesis_setup": {"status": "complete"}}' > $ANTITHESIS_SDK_LOCAL_OUTPUT`

@@ -167,7 +167,7 @@ func (c *writeCheck) noteOnlyAccepted() {
 	completed := func(r *serverclient.Response) bool { return r.Status != http.StatusAccepted }
 	if c.trial.file.Client.WriteOnly() && len(responses) > 0 && !slices.ContainsFunc(responses, completed) {
 		c.trial.found.WritesOnlyAccepted = true
-		c.trial.found.notef("the leader answers writes with 202 Accepted, so they are not taken for committed")
+		c.trial.found.notef("the leader answers writes with 202 Accepted, so they are not assumed to be committed")
 	}
 }
 
@@ -242,7 +242,7 @@ func (c *writeCheck) conclude() error {
 	}
 	line := "unknown: [" + strings.Join(items, ", ") + "]"
 	if !c.trial.file.Client.WriteOnly() {
-		return c.trial.errorf("the client of %s takes a refusal for a success:\n    %s\n"+
+		return c.trial.errorf("the client of %s treats a refusal as a success:\n    %s\n"+
 			"The leader answers a write with %v. To treat such refusals as errors, add under client:\n    %s",
 			c.trial.file.Name.Text, strings.Join(examples, "\n    "), c.successes[kv.Put][0], line)
 	}
