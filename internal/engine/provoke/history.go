@@ -119,6 +119,15 @@ func (t *trace) logShown(from mark, id raft.NodeID) *event {
 	})
 }
 
+// settlesLog selects the events that end the doubt about a pre-vote: one of the same node that fits its log, and an
+// append that may change that log.
+func settlesLog(request *event, fits func(*wire.Message) bool) func(*event) bool {
+	return func(e *event) bool {
+		return e.sentBy(request.From, wire.PreVote) && fits(e.Message) ||
+			e.deliveredTo(request.From, wire.Append) || e.deliveredTo(request.From, wire.Snapshot)
+	}
+}
+
 // completesMajority reports whether a delivered reply is the one with which matching replies from distinct nodes, and
 // the receiver itself, first make a majority in the receiver's term.
 func (t *trace) completesMajority(reply *event, match func(*event) bool) bool {

@@ -216,3 +216,19 @@ func TestLogIsShownOnlyByARequestBuiltLater(t *testing.T) {
 	later := s.send(&wire.Message{Kind: wire.PreVote, From: 2, To: 1, Term: 2})
 	require.Same(t, later, s.logShown(0, 2).Message)
 }
+
+func TestLaterPreVoteOverridesOneThatWaitedForItsConnection(t *testing.T) {
+	s := newStory()
+	fits := func(m *wire.Message) bool { return m.Index >= 99 }
+	s.send(&wire.Message{Kind: wire.PreVote, From: 2, To: 1, Term: 5, Index: 82})
+	settles := settlesLog(s.events[0], fits)
+	s.send(&wire.Message{Kind: wire.PreVote, From: 2, To: 3, Term: 5, Index: 82})
+	s.send(&wire.Message{Kind: wire.PreVote, From: 3, To: 1, Term: 6, Index: 99})
+	require.Nil(t, s.first(0, settles), "the loss stands")
+	fresh := s.send(&wire.Message{Kind: wire.PreVote, From: 2, To: 1, Term: 6, Index: 99})
+	require.Same(t, fresh, s.first(0, settles).Message)
+
+	from := s.mark()
+	entries := s.deliver(s.entries(1, 2, 6, 99, 6))
+	require.Same(t, entries, s.first(from, settles).Message, "the log may have changed since the pre-vote")
+}

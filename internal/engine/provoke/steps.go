@@ -268,13 +268,29 @@ func (d *driver) showLogs(ids []raft.NodeID, limit time.Duration) (shown []raft.
 	for _, id := range ids {
 		request := d.trace.logShown(from, id)
 		if request != nil && request.Kind == wire.PreVote && !d.over && d.group == nil {
-			d.watch.CheckFreshPreVote(request.Message)
-			d.wait(0)
+			request = checkPreVote(d, request)
 		}
 		if request != nil || d.watch.Node(id).Up && d.watch.Node(id).Shows() == subject.ShowsAll {
 			shown = append(shown, id)
 		}
 	}
+	return shown
+}
+
+// checkPreVote checks the log end in the pre-votes of an isolated node, from one on. A request may have waited for its
+// connection since before the node's latest acknowledgement, so a loss counts only if the later rounds show it too. It
+// returns the pre-vote that shows the log, or nil.
+func checkPreVote(d *driver, first *event) *event {
+	const laterRounds = 3
+	shown := first
+	if next := d.await(first.place, d.timeouts(laterRounds), settlesLog(first, d.watch.PreVoteFitsLog)); next != nil {
+		shown = next
+	}
+	if shown.Kind != wire.PreVote || d.over {
+		return nil
+	}
+	d.watch.CheckFreshPreVote(shown.Message)
+	d.wait(0)
 	return shown
 }
 
