@@ -31,8 +31,10 @@ type snapshotSyncs struct {
 	// limit bounds a stall. It is 0 while no sync is stalled.
 	limit time.Duration
 	nodes [sim.MaxNodes + 1]syncingNode
-	// overlapped counts the stalls during which writes were acknowledged, and blocked the others.
-	overlapped, blocked int
+	// blocked counts the stalls without enough writes. Of the others, overlapped is set for a file that is named like a
+	// snapshot, and overlappedUnnamed for any other.
+	blocked                       int
+	overlapped, overlappedUnnamed bool
 }
 
 type syncingNode struct {
@@ -47,6 +49,7 @@ type syncingNode struct {
 type stall struct {
 	since time.Duration
 	waves int
+	named bool
 }
 
 func watchSyncs(d *driver) *snapshotSyncs {
@@ -85,7 +88,7 @@ func (s *snapshotSyncs) stalls(id raft.NodeID, file string) bool {
 	if !named {
 		n.newFiles++
 	}
-	begun := &stall{since: d.world.Now()}
+	begun := &stall{since: d.world.Now(), named: named}
 	n.stall = begun
 	d.world.At(begun.since+s.limit, func() {
 		if n.stall == begun {
@@ -133,10 +136,16 @@ func (s *snapshotSyncs) wrote(began time.Duration) {
 		}
 		current.waves++
 		if current.waves == wavesPerStall {
-			s.overlapped++
+			s.overlapped, s.overlappedUnnamed = s.overlapped || current.named, s.overlappedUnnamed || !current.named
 			s.release(id)
 		}
 	}
+}
+
+// delayedSnapshot reports whether writes were applied while a snapshot's sync waited. A new file with another name may
+// be a segment of the log, so it counts only for a subject whose snapshots cannot be told by their names.
+func (s *snapshotSyncs) delayedSnapshot() bool {
+	return s.overlapped || s.overlappedUnnamed && !s.tookSnapshot()
 }
 
 // tookSnapshot reports whether any node has written a file that is named like a snapshot.

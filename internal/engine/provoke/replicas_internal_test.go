@@ -75,3 +75,12 @@ func TestSnapshotIsInferredFromEntriesThatNoAppendBrought(t *testing.T) {
 		}
 	}
 }
+
+func TestDelayedLogSegmentIsNoDelayedSnapshot(t *testing.T) {
+	s := &snapshotSyncs{overlappedUnnamed: true}
+	require.True(t, s.delayedSnapshot(), "no name tells the snapshots from other files")
+	s.nodes[1].tookSnapshot = true
+	require.False(t, s.delayedSnapshot())
+	s.overlapped = true
+	require.True(t, s.delayedSnapshot())
+}

@@ -165,7 +165,7 @@ func (t *snapshotTest) checkRecoveries(back *catchUp, load *bulkLoad) {
 	// If no sync of a snapshot lets writes pass, the most that can be done is to have writes waiting during one.
 	blocks := !load.syncs.tookSnapshot() || load.syncs.blocked >= maxBlocked
 	amid := back.installed && load.indexes.after < back.index && back.index < load.indexes.last
-	if restored > 0 && !d.evidence.Require(concurrentSnapshot).Futile && (load.syncs.overlapped > 0 || blocks && amid) {
+	if restored > 0 && !d.evidence.Require(concurrentSnapshot).Futile && (load.syncs.delayedSnapshot() || blocks && amid) {
 		d.saw(concurrentSnapshot, 1)
 	}
 	if back.installed {
