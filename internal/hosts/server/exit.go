@@ -35,6 +35,9 @@ func (n *node) daemonExited(d *daemon, err *native.ExitError) {
 		h.Abort(fmt.Errorf("%w; %s (%s)", err, hint, d.host.origin()))
 	case n.machine.Pristine() && !n.served && d.program.Restart != nil:
 		h.Abort(fmt.Errorf("%w; its restart policy does not cover that, so check its command line", err))
+	case n.machine.Pristine() && !n.served && int(n.id) > n.file.StartupNodes() && n.file.Nodes[n.id.String()] == nil:
+		h.Abort(fmt.Errorf("%w; the server file has no entry for %v under nodes: add one, or set size: %d",
+			err, n.id, n.file.StartupNodes()))
 	case n.machine.Pristine() && !n.served:
 		h.Abort(fmt.Errorf("%w; check its command line, or set restart: on-failure if it needs its peers to be up", err))
 	default:

@@ -52,7 +52,7 @@ func (u *trial) start() error {
 			return u.finish()
 		}
 		if problem != nil && u.world.Now() >= deadline+u.hosts().orderAllowance() {
-			return u.giveUp(n, problem)
+			return u.giveUp(n, fmt.Errorf("%w%s", problem, u.joinHint()))
 		}
 		u.setPhase(u.awaited())
 	}

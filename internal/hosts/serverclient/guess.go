@@ -159,6 +159,9 @@ func commands() []string { return []string{"SET {key} {value}", "PUT {key} {valu
 
 const pairBody, pairQuery = `{"key": "{key}", "value": "{value}"}`, "?key={key}&value={value}"
 
+// Besides pairBody, a write's JSON has the value alone, or maps the key to it.
+const valueBody, mapBody = `{"value": "{value}"}`, `{"{key}": "{value}"}`
+
 // httpRoute returns a guess for each body, which may be empty.
 func httpRoute(method, path string, bodies ...string) (route []*Guess) {
 	for _, body := range bodies {
@@ -210,9 +213,9 @@ func guessHTTP() Family {
 	const pair, query = pairBody, pairQuery
 	for _, prefix := range []string{"", "/kv", "/api", "/client", "/api/v1", "/v1", "/raft"} {
 		for noun := range strings.FieldsSeq("kv key keys store data") {
-			add("PUT", prefix+"/"+noun+"/{key}", `{"value": "{value}"}`, "{value}")
-			add("POST", prefix+"/"+noun+"/{key}", `{"value": "{value}"}`, "{value}")
-			add("POST", prefix+"/"+noun, pair, `{"{key}": "{value}"}`)
+			add("PUT", prefix+"/"+noun+"/{key}", valueBody, "{value}")
+			add("POST", prefix+"/"+noun+"/{key}", valueBody, "{value}")
+			add("POST", prefix+"/"+noun, pair, mapBody)
 			add("PUT", prefix+"/"+noun, pair)
 		}
 		for verb := range strings.FieldsSeq("set put write") {

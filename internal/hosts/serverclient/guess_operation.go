@@ -347,8 +347,9 @@ func (g *Guess) Describe(name serverfile.OperationName) string {
 	return cmp.Or(method, "the gob value "+args)
 }
 
-// Respell returns the client's write with other words for its command. A state machine may ignore a command that it
-// does not know, so an entry does not prove that the word is right.
+// Respell returns the client's write with other words for its command, and with the other usual forms of a JSON body.
+// A state machine may ignore a command that it does not know, or take a field's name for a key, so an entry does not
+// prove that the request is right.
 func Respell(client *serverfile.Client) (writes []*Guess) {
 	var key, text string
 	switch write := client.Operations()[serverfile.OpWrite]; {
@@ -370,6 +371,11 @@ func Respell(client *serverfile.Client) (writes []*Guess) {
 			other = object{key: other}
 		}
 		writes = append(writes, guessOf(client.Kind(), object{"write": other}))
+	}
+	if bodies := []string{valueBody, mapBody, pairBody}; key == "body" && slices.Contains(bodies, text) {
+		for _, body := range slices.DeleteFunc(bodies, func(body string) bool { return body == text }) {
+			writes = append(writes, guessOf(client.Kind(), object{"write": object{key: body}}))
+		}
 	}
 	return writes
 }

@@ -60,6 +60,18 @@ func TestGuessOperation(t *testing.T) {
 	}
 }
 
+func TestRespellTriesOtherBodies(t *testing.T) {
+	client := parseClient(t, `http: {write: {url: "http://{ip}:1/key/{key}", body: '{"value": "{value}"}'}}`).Client
+	var all []string
+	for _, guess := range Respell(&client) {
+		all = append(all, guess.JSON())
+	}
+	require.Equal(t, []string{
+		`{"http":{"write":{"body":"{\"{key}\": \"{value}\"}"}}}`,
+		`{"http":{"write":{"body":"{\"key\": \"{key}\", \"value\": \"{value}\"}"}}}`,
+	}, all)
+}
+
 func TestGuessRPCFromSource(t *testing.T) {
 	routes := &Routes{}
 	routes.Scan(goSource)
