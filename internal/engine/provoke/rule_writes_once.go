@@ -22,8 +22,7 @@ var writeRepeated = failure.Define(failure.Kind{
 	Check: script.Linearizability, Code: "write-repeated", About: failure.Read,
 	Detail: "{text:q} took effect twice on {key}: it was sent once, to {peer}, and committed after the leader was " +
 		"deposed; {node} returned {other_text:q} after the old leader was back",
-	Rule: "a request whose leader is deposed may still commit, so a server retries it only with an ID that the state " +
-		"machine uses to skip repetitions",
+	Rule: failure.RuleRetryOnce,
 })
 
 var _ = define(175, unacknowledgedWrites, rule.Rule{

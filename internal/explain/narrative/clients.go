@@ -245,6 +245,9 @@ func stale(r *checker.Operation, old string, ops []checker.Operation) (text stri
 // missedWrite returns an out-of-date read, the event since which a newer value was known, and the read's answer.
 // read is nil if the violation has no such read.
 func missedWrite(q query, v *Violation) (read *checker.Operation, written, answer int) {
+	if v.Code == incrementLost {
+		return missedIncrement(q, v)
+	}
 	_, read, newer := contradiction(v)
 	if newer == nil {
 		return nil, 0, 0

@@ -95,6 +95,18 @@ var (
 	}
 )
 
+// countCauses explain a counter that is wrong, or a write that has taken effect twice.
+var countCauses = []proposer{
+	{"request-retried", func(v *Violation) bool { return v.Code != incrementLost }, surplusEntry},
+	{"clock-drift", hasCode(incrementLost), clockBeyondBound},
+	{"deposed-leader-read", nil, deposedReader},
+	{"writes-lost", nil, lostWrite},
+	{"new-leader-read", nil, earlyReader},
+	{"snapshot-restored", func(v *Violation) bool { return v.Code != writeRepeated }, recoveredCounter},
+	{"majority-restarted", nil, restartedMajority},
+	{"stale-read", nil, readerRole},
+}
+
 // stallCauses explain an availability failure. The last row continues with majorityCauses.
 var stallCauses = []proposer{
 	{"no-majority", nil, noMajority},

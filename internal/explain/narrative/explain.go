@@ -189,6 +189,9 @@ func Explain(r *recording.Run, v *Violation) (x Explanation) {
 		v.at = operations(f, v)
 		d = f.diagnose(v, historyCauses)
 		x.StaleRead = staleRead(f, v, &d)
+	case v.miscounts():
+		d = wrongCount(f, v)
+		x.StaleRead = staleRead(f, v, &d)
 	case v.Property == script.API:
 		v.at = apiViolation(f, v)
 	case v.Property == script.Assertion:

@@ -41,6 +41,8 @@ type Recorder struct {
 	reset []raft.NodeID
 	// linked says that the event under way changed who can talk with whom.
 	linked bool
+	// commands holds the entries that are in Commands.
+	commands map[commandID]bool
 	// asked is the latest request of each client.
 	asked map[sim.ClientID]asked
 	// members is the index of the entry that the cluster's members are of.

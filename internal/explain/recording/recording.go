@@ -38,6 +38,8 @@ type Run struct {
 	PowerFailures []sim.PowerFailure
 	// Traffic lists all decoded messages and RPC errors in order, also those of events that were omitted.
 	Traffic []Transmission
+	// Commands lists the entries in that traffic, each once.
+	Commands []Command
 	// Responses holds a real server's status and body for the index of an [Answer].
 	Responses map[int]string
 

@@ -57,6 +57,9 @@ func matchOf(m *wire.Message) raft.Index {
 }
 
 func (r *Recorder) transmitted(m *wire.Message, delivered bool) {
+	if !delivered {
+		r.keepCommands(m)
+	}
 	r.Traffic = append(r.Traffic, Transmission{
 		Event: r.main, At: r.now, Kind: m.Kind, From: m.From, To: m.To, Term: raft.Term(m.Term),
 		Append: appendOf(m), Delivered: delivered, Rejected: m.Has.All(wire.HasOK) && !m.OK,

@@ -1,12 +1,14 @@
 package recording
 
 import (
+	"fmt"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/linux/drive"
 	"raftsim/internal/wire"
+	"raftsim/internal/wire/record"
 	"raftsim/raft"
 )
 
@@ -34,6 +36,22 @@ func TestWireMessagesReadLikeRaftMessages(t *testing.T) {
 	require.Equal(t, "n2 receives entries 1 to 2 from n1, leader of term 3", r.Texts.Text(r.Events[1].Text))
 	require.Equal(t, "n1 receives an acknowledgement from n2 up to index 2", r.Texts.Text(r.Events[3].Text))
 	require.Equal(t, []int{0, 1}, []int{r.CausedBy(1), r.CausedBy(3)})
+}
+
+func TestEachCommandIsRecordedOnce(t *testing.T) {
+	r := NewRecorder(Keep{})
+	entry := func(term int64) wire.Entry { return wire.Entry{Term: term, Command: &record.Value{}} }
+	send := func(from raft.NodeID, term int64, entries ...wire.Entry) {
+		m := &wire.Message{Kind: wire.Append, From: from, Has: wire.HasIndex, Term: term, Index: 4, Entries: entries}
+		r.transmitted(m, false)
+	}
+	send(1, 1, entry(1), entry(1), entry(1))
+	send(2, 2, entry(1), entry(2))
+	var log []string
+	for _, c := range r.SurvivingCommands(0) {
+		log = append(log, fmt.Sprintf("%d of term %d from %v", c.Index, c.Term, c.From))
+	}
+	require.Equal(t, []string{"5 of term 1 from n1", "6 of term 2 from n2"}, log)
 }
 
 func TestRepliesWithoutAnEquivalentAreSpelledOut(t *testing.T) {

@@ -36,5 +36,10 @@ var etcd = Library{
 			"Propose returns before the commit and may drop the proposal, so answer a client only when its own entry " +
 				"arrives in Ready.CommittedEntries",
 		},
+		{
+			[]string{failure.RuleRetryOnce},
+			"a proposal that has timed out may still arrive in Ready.CommittedEntries, so a second Propose can apply " +
+				"it twice",
+		},
 	},
 }

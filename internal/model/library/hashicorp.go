@@ -37,7 +37,7 @@ var hashicorp = Library{
 			"VerifyLeader does not wait for the FSM; call Barrier once in each term before the first read",
 		},
 		{
-			[]string{failure.RuleAnswerCommitted, Unexplained},
+			[]string{failure.RuleAnswerCommitted, failure.RuleRetryOnce, Unexplained},
 			"answer a write only if ApplyFuture.Error returns nil. After ErrLeadershipLost the entry may still " +
 				"commit, so a retry can apply it twice",
 		},

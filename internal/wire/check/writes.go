@@ -1,13 +1,11 @@
 package check
 
 import (
-	"encoding/base64"
 	"slices"
 	"strings"
 
 	"raftsim/internal/failure"
 	"raftsim/internal/wire"
-	"raftsim/internal/wire/record"
 	"raftsim/raft"
 )
 
@@ -197,7 +195,7 @@ func (c *Checker) findWrites(m *wire.Message) {
 			found = func(w *write) { w.unplaced = true }
 		}
 		if e.Command != nil {
-			eachText(*e.Command, func(text string) { c.findValues(text, found) })
+			e.Command.EachText(func(text string) { c.findValues(text, found) })
 		}
 	}
 }
@@ -239,20 +237,5 @@ func (c *Checker) addCopy(w *write, at entryCopy) {
 	w.copies = append(w.copies, at)
 	if len(w.copies) == 1 && w.node != raft.None && c.countsCopies() {
 		c.checkAnswer(w)
-	}
-}
-
-// eachText visits the strings in a value, and the decoded form of those in base64.
-func eachText(v record.Value, visit func(string)) {
-	for i := range v.Fields {
-		eachText(v.Fields[i].Value, visit)
-	}
-	if v.Kind != record.Text {
-		return
-	}
-	visit(v.Text)
-	// determinism: an encoding is never modified
-	if decoded, err := base64.StdEncoding.DecodeString(v.Text); err == nil {
-		visit(string(decoded))
 	}
 }

@@ -2,7 +2,10 @@
 // with package mapping, which must not depend on framing's protocol libraries.
 package record
 
-import "time"
+import (
+	"encoding/base64"
+	"time"
+)
 
 // Protocol names a protocol as the start-up check prints it.
 type Protocol string
@@ -90,6 +93,21 @@ const (
 	MaxDepth  = 64
 	MaxValues = 1 << 20
 )
+
+// EachText visits the strings in a value, and the decoded form of those in base64.
+func (v Value) EachText(visit func(string)) {
+	for i := range v.Fields {
+		v.Fields[i].EachText(visit)
+	}
+	if v.Kind != Text {
+		return
+	}
+	visit(v.Text)
+	// determinism: an encoding is never modified
+	if decoded, err := base64.StdEncoding.DecodeString(v.Text); err == nil {
+		visit(string(decoded))
+	}
+}
 
 // Integer returns a value of kind [Int].
 func Integer(n int64) Value { return Value{Kind: Int, Int: n} }
