@@ -112,14 +112,16 @@ type Family [][]*Guess
 // GuessWrites returns likely writes for a port of a server whose Raft messages have the protocol. ofPeers says that
 // other nodes connect to the port, which a request in another protocol could then upset.
 func GuessWrites(schema *framing.Schema, routes *Routes, protocol record.Protocol, ofPeers bool) []Family {
+	var builtin []Family
+	if protocol == record.Etcd { // applications on etcd's raft use its transport too
+		builtin = []Family{{{BuiltinClient("etcd")}}}
+	}
 	switch {
 	case protocol == record.Raftd:
 		return []Family{{{BuiltinClient("raftd")}}}
-	case protocol == record.Etcd:
-		return []Family{{{BuiltinClient("etcd")}}}
 	case !ofPeers:
 		// The protocols that the source shows come first, and a line before HTTP, whose empty line may end a simple parser.
-		return slices.Concat(routes.api.rpcFamilies(), routes.api.gobFamilies(),
+		return slices.Concat(builtin, routes.api.rpcFamilies(), routes.api.gobFamilies(),
 			[]Family{guessLines(), guessGRPC(schema), guessHTTP(), routes.Family()})
 	case protocol == record.NetRPC:
 		return append(routes.api.rpcFamilies(), guessHTTP(), routes.Family()) // rpc.HandleHTTP shares its port
@@ -130,7 +132,7 @@ func GuessWrites(schema *framing.Schema, routes *Routes, protocol record.Protoco
 	case protocol == record.HTTP:
 		return []Family{guessHTTP(), routes.Family()}
 	}
-	return nil
+	return builtin
 }
 
 // BuiltinClient returns the client of a built-in server file, for any port.

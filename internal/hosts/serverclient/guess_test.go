@@ -78,3 +78,10 @@ func TestExcludeRefusal(t *testing.T) {
 	require.True(t, g.Exclude(body("stored\n"), body("ask node 2\n")))
 	require.JSONEq(t, `{"unknown": ["ask node \\d+"]}`, g.JSON())
 }
+
+func TestApplicationOnEtcdsTransportGetsTheUsualGuesses(t *testing.T) {
+	own := Family{{BuiltinClient("etcd")}}
+	require.Equal(t, []Family{own}, GuessWrites(guessSchema(t), sampleRoutes(), record.Etcd, true))
+	usual := GuessWrites(nil, &Routes{}, record.JSON, false)
+	require.Equal(t, append([]Family{own}, usual...), GuessWrites(nil, &Routes{}, record.Etcd, false))
+}
