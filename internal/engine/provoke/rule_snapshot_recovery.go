@@ -125,7 +125,7 @@ func (t *snapshotTest) cycle(absent raft.NodeID) bool {
 
 func (t *snapshotTest) missedSnapshot(reason string) {
 	t.d.missed(reason)
-	t.d.evidence.Remedy = "if the server takes snapshots, lower its threshold in the server file"
+	t.d.evidence.Remedy = snapshotRemedy()
 }
 
 // checkRecoveries compares the replicas after a node has caught up, and after each node has restarted.
