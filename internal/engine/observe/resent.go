@@ -11,9 +11,10 @@ import (
 // SnapshotState describes the last snapshot that has reached a node, unless it has accepted an append beyond it since.
 type SnapshotState struct {
 	Index raft.Index
-	// Copies counts its arrivals. Cycles counts those before which the node had installed it and then rejected an append.
-	Copies, Cycles uint64
-	arrived        time.Duration
+	// Copies counts its arrivals, Repeats those before which the node had installed it, and Cycles those before which it
+	// had then rejected an append.
+	Copies, Repeats, Cycles uint64
+	arrived                 time.Duration
 }
 
 // noteSnapshotArrival counts the last part of a snapshot from the node's leader.
@@ -23,8 +24,11 @@ func (s *WireState) noteSnapshotArrival(m *wire.Message, now time.Duration) {
 	}
 	if s.Snapshot.Index != raft.Index(m.Index) {
 		s.Snapshot = SnapshotState{Index: raft.Index(m.Index)}
-	} else if s.Acked >= s.Snapshot.Index && s.RejectedAt > s.Snapshot.arrived {
-		s.Snapshot.Cycles++
+	} else if s.Acked >= s.Snapshot.Index {
+		s.Snapshot.Repeats++
+		if s.RejectedAt > s.Snapshot.arrived {
+			s.Snapshot.Cycles++
+		}
 	}
 	s.Snapshot.Copies++
 	s.Snapshot.arrived = now

@@ -23,6 +23,10 @@ func (p *progress) snapshotStall(f failure.Fields) stall {
 		f.Count = s.Cycles + 1
 		return stall{stuckAtSnapshot, "{node} has installed the snapshot of index {index} from {peer} {count} times, " +
 			"and rejected the next append each time", f}
+	case s.Repeats >= resentSnapshots:
+		f.Count = s.Repeats + 1
+		return stall{stuckAtSnapshot, "{node} has installed the snapshot of index {index} from {peer} {count} times, " +
+			"and {peer} sends it again instead of the next entry", f}
 	case s.Copies > resentSnapshots && p.wire(f.Node).Acked < s.Index:
 		f.Count = s.Copies
 		return stall{stuckNoSnapshot, "{node} has received the snapshot of index {index} from {peer} {count} times, " +
@@ -31,8 +35,8 @@ func (p *progress) snapshotStall(f failure.Fields) stall {
 	return stall{}
 }
 
-// loopWatch detects a run that only repeats itself: a follower installs a snapshot, rejects the next append and gets
-// the same snapshot again, while neither the term nor the leader's log changes.
+// loopWatch detects a run that only repeats itself: a follower installs a snapshot, accepts no append and gets the
+// same snapshot again, while neither the term nor the leader's log changes.
 type loopWatch struct {
 	state loopState
 	// since is when that state was first seen, and cycles the count at that time.
@@ -53,7 +57,7 @@ func (l *loopWatch) endless(p *progress) bool {
 	}
 	var s stall
 	for _, id := range p.nodes {
-		if s.kind == nil && p.wire(id).Snapshot.Cycles >= resentSnapshots {
+		if s.kind == nil && p.wire(id).Snapshot.Repeats >= resentSnapshots {
 			s = p.stall()
 		}
 	}

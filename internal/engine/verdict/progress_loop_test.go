@@ -91,6 +91,16 @@ func TestSnapshotLoopIsNamedAndEndsTheRun(t *testing.T) {
 	require.Empty(t, refused.Fields.LibraryBug, "the application may have failed to restore it")
 	require.Less(t, 5*endless.Virtual, refused.Virtual)
 
+	resent := runExchanges(t, func(now time.Duration) []exchange {
+		if now == time.Millisecond {
+			return []exchange{{wire.Append, 20, false}}
+		}
+		return []exchange{{wire.Snapshot, 20, true}}
+	})
+	require.Equal(t, "follower-stuck-at-snapshot", resent.Code, resent.Line())
+	require.Contains(t, resent.Detail, "n1 sends it again instead of the next entry")
+	require.Less(t, 5*resent.Virtual, refused.Virtual)
+
 	// While the leader takes new snapshots, the run does not repeat itself, and one of them may help.
 	recovers := runExchanges(t, func(now time.Duration) []exchange {
 		if now > refused.Virtual/2 {
