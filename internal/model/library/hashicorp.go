@@ -112,14 +112,26 @@ func heartbeatRace(w *Witness, id string, f *failure.Fields) string {
 }
 
 func olderSnapshot(w *Witness, id string, f *failure.Fields) string {
-	s := w.node(f.Node).older
-	panics := id == "no-panic/halt" && strings.Contains(f.Reason, "panic: log not found")
-	deletes := id == "durable-promises/entry-deleted" && s.index < int64(f.Index) && int64(f.Index) <= s.acknowledged
-	if s.index == 0 || !panics && !deletes {
+	victim := f.Node
+	if id == "progress/follower-stuck-at-snapshot" { // as a leader, it no longer finds the entry before the next append
+		victim = f.Peer
+	}
+	s := w.node(victim).older
+	shows := s.index < int64(f.Index) && int64(f.Index) <= s.acknowledged
+	switch id {
+	case "no-panic/halt":
+		s, shows = w.node(victim).olderAtExit, strings.Contains(f.Reason, "panic: log not found")
+	case "progress/follower-stuck-at-snapshot":
+		shows = shows && w.node(f.Node).snapshot.rejections < repeated
+	case "durable-promises/entry-deleted":
+	default:
+		return ""
+	}
+	if s.index == 0 || !shows {
 		return ""
 	}
 	return fmt.Sprintf("%v received a snapshot of index %d after it had acknowledged entry %d",
-		f.Node, s.index, s.acknowledged)
+		victim, s.index, s.acknowledged)
 }
 
 // stuckFollowers returns the nodes whose failure to catch up could explain a failure.

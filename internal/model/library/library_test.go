@@ -136,6 +136,9 @@ func TestBugNeedsItsEvidence(t *testing.T) {
 			all(sends(message(wire.Vote, 1, 0, 0)), receives(2, beat), led),
 			[]step{all(sends(message(wire.Vote, 2, 0, 0)), receives(2, beat), led)}},
 		{"older-snapshot", "no-panic/halt", failure.Fields{Reason: "exited with code 2: panic: log not found"},
+			all(has25(3), installs, restart, restart), // the process and its host end before the halt is reported
+			[]step{all(installs, has25(3), restart), all(has25(3), installs, restart, has25(3), restart)}},
+		{"older-snapshot", "progress/follower-stuck-at-snapshot", failure.Fields{Peer: 1, Index: 25},
 			all(has25(3), installs), []step{all(installs, has25(3)), all(has25(3), installs, restart)}},
 		{"entry-after-snapshot", "progress/follower-stuck-at-snapshot", failure.Fields{},
 			all(has25(3), thrice(installs, refuses(25))),

@@ -31,6 +31,8 @@ type node struct {
 	acknowledged, acknowledgedIn int64
 	// votes lists the votes that it has granted, and interrupted the requests that a crash left unanswered.
 	votes, interrupted []vote
+	// olderAtExit is the value of older when its process last ended after it had exchanged messages.
+	olderAtExit snapshot
 	boot
 }
 
@@ -134,6 +136,9 @@ func (n *node) term(number int64) *term {
 func (w *Witness) Restarted(id raft.NodeID) {
 	if w != nil {
 		n := w.node(id)
+		if n.terms != nil { // one exit may be reported more than once
+			n.olderAtExit = n.older
+		}
 		n.interrupted, n.boot = append(n.interrupted, n.unanswered...), boot{}
 	}
 }
