@@ -69,7 +69,7 @@ func MissingEvidence() []Caveat {
 				"names. A write in no log of the primary group may be in another."},
 		{"no-client", "had no new client to check progress with",
 			"The subject has no client, or the run has no free client slot."},
-		{"leader-guessed", "assumed that the node that acknowledged writes was the leader",
+		{"leader-guessed", "used the node that acknowledged writes as a stand-in for the leader",
 			"No roles are visible, so the leader is the node that last acknowledged a write."},
 		{"replica-not-compared", "left a lagging replica out of the comparison",
 			"A server that did not have to catch up never reported the others' digest."},

@@ -167,7 +167,7 @@ func (u *trial) finish() error {
 	// A crash during the measurements followed a fault, so it is left for the scenarios to find.
 	u.found.CutShort, u.found.Digests = u.world.Stopped(), u.file.Digest != nil && u.server.desc.digestFrom == ""
 	if !u.found.CutShort {
-		u.setPhase("rehearsing a restart")
+		u.setPhase("testing a restart")
 		if err := u.rehearse(); err != nil {
 			return err
 		}
