@@ -1,0 +1,116 @@
+package script
+
+import (
+	"strings"
+
+	"github.com/google/jsonschema-go/jsonschema"
+
+	"raftsim/checker"
+	"raftsim/internal/model/rule"
+)
+
+// comparisonsSchema is the metrics, each with what it may be compared with.
+func comparisonsSchema(values ...*jsonschema.Schema) []property {
+	var all []property
+	for i, about := range metricMeanings {
+		all = append(all, property{metricNames[i], about, &jsonschema.Schema{AnyOf: values}})
+	}
+	return all
+}
+
+// metricMeanings are in the order of metricNames.
+var metricMeanings = []string{
+	"Committed entries.",
+	"Elections won: how often a node became leader.",
+	"Terms started.",
+	"Messages between nodes.",
+	"Bytes sent between nodes.",
+	"The greatest length of any node's log so far, excluding compacted entries.",
+	"Elections started.",
+	"Leadership transfers started.",
+	"Configuration changes proposed.",
+	"Snapshot chunks received.",
+	"Log truncations while a write was in flight.",
+	"Restarts after a crash.",
+	"Read requests received, including retries.",
+	"Terms whose candidates raced, and that ended without a leader.",
+}
+
+func expectationSchema() *jsonschema.Schema {
+	within := object("", property{"terms", "The maximum increase of the term.", whole(1, 1<<31-1)})
+	within.Required = []string{"terms"}
+	properties := checker.Properties()
+	always := oneOrMore(properties)
+	always.AnyOf[1] = oneWord(append([]string{"safety"}, properties...)...)
+	soon := object("", property{"within", "The time limit for recovery.", aTime()})
+	soon.Required = []string{"within"}
+	members := listOf(matching(nodePattern), 1)
+	members.UniqueItems = true
+	by := &jsonschema.Schema{AnyOf: []*jsonschema.Schema{aTime(), oneWord("end")}}
+
+	percentiles := object("")
+	for _, key := range percentileKeys {
+		add(percentiles, property{key, "The bound on this percentile.", matching(timeLimitFormat)})
+	}
+	s := object("One expectation.",
+		property{"by",
+			"The moment at which leader, members, replicas or lag is checked. end is after the cluster has settled.",
+			with(by, "end")},
+		property{"during", "The window for counts, measurements, lag, leader: none or a named leader.", aWindow()},
+		property{"always", "Invariants to check after every event. safety selects all of them.", always},
+		property{"history", "Checks that the client history is linearizable.", oneWord("linearizable")},
+		property{"leader", "elected: a majority follows a leader. A node: a majority follows that node. " +
+			"none: there is no leader at any time in the window.",
+			anyOf(oneWord("elected", "none"), matching(nodePattern))},
+		property{"liveness",
+			"At the end, heals only a random quorum. It must elect a leader, commit its log and serve a client within a " +
+				"time limit. With core, the limit follows from the timeouts, and grows while a backlog is replicating.",
+			&jsonschema.Schema{AnyOf: []*jsonschema.Schema{oneWord("core"), soon}}},
+		property{"members", "The exact membership of the cluster.", members},
+		property{"replicas", "All running nodes with the same applied index have the same state.", oneWord("identical")},
+		property{"lag", "A bound on the committed entries that each running member has yet to apply.", matching(lagFormat)},
+		property{"leaderless", "The total time without a leader.", matching(timeLimitFormat)},
+		property{"failover", "The longest single period without a leader.", matching(timeLimitFormat)},
+		property{"downtime", "The longest period in which clients waited and no write was acknowledged.",
+			matching(timeLimitFormat)},
+		property{"latency", "The latency of every client request, or of a percentile: " + join(percentileKeys) + ".",
+			anyOf(matching(timeLimitFormat), percentiles)},
+	)
+	add(s, comparisonsSchema(matching(comparisonFormat))...)
+	add(s,
+		property{"sometimes", "States that at least one of the file's seeds reaches.", oneOrMore(stateNames())},
+		property{"violates", "Records a known failure: the run passes only if it violates this property. " +
+			"With a slash and a code, the run must have that failure and may have others.",
+			anyOf(oneWord(Properties()...), matching(`^(`+strings.Join(Properties(), "|")+`)/.`))},
+		property{"audit", "After the other checks, isolates the nodes, cuts their power, lets them recover and reads " +
+			"every key. The word audit alone means the same.", oneWord("all")},
+		property{"rule", "After the other checks, provokes the situations in which this rule of Raft matters.",
+			oneWord(rule.Names()...)},
+		property{"without", "With audit or rule, the faults that it must not inject.", oneOrMore(ProvokingFaults())},
+		property{"snapshot_writes", "With audit, the most writes with which it first makes a leader send a snapshot. " +
+			"With snapshot-recovery or crash-recovery, the writes that a follower misses.",
+			whole(1, mostSnapshotWrites)},
+		property{"snapshot_value_size", "With snapshot-recovery, the size of those values.", matching(sizePattern)},
+		property{"snapshot_idle", "With snapshot-recovery, the time that passes after those writes.", aTime()},
+		property{"within", "With leader: elected, a limit on the terms that the election may take.", within},
+		property{"of", "The action whose last occurrence starts the count for within.", oneWord(verbKeys...)},
+		property{"subject", "Restricts the expectation to one Raft implementation, such as raftsim.",
+			matching(subjectPattern)},
+	)
+	s.OneOf = having("always", "history", "leader", "liveness", "members", "replicas", "lag", "sometimes", "violates")
+	s.OneOf = append(s.OneOf, needing(metricNames...))
+	s.OneOf = append(s.OneOf, having(measureKeys...)...)
+	s.OneOf = append(s.OneOf, having("audit", "rule")...)
+	s.DependentRequired = map[string][]string{"within": {"of", "leader"}, "of": {"within", "leader"}}
+	s.DependentRequired["snapshot_value_size"], s.DependentRequired["snapshot_idle"] = []string{"rule"}, []string{"rule"}
+	s.DependentSchemas = map[string]*jsonschema.Schema{
+		"by":              {AnyOf: having(deadlineKeys...), Not: &jsonschema.Schema{Required: []string{"within"}}},
+		"without":         {AnyOf: having("audit", "rule")},
+		"snapshot_writes": {AnyOf: having("audit", "rule")},
+		"during": {
+			AnyOf: having(windowKeys...), Not: needing("by"),
+			Properties: map[string]*jsonschema.Schema{"leader": {Not: oneWord("elected")}},
+		},
+	}
+	return s
+}

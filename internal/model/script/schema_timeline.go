@@ -1,0 +1,215 @@
+package script
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/google/jsonschema-go/jsonschema"
+)
+
+func selectorSchema() *jsonschema.Schema {
+	return &jsonschema.Schema{
+		Description: "Nodes, chosen when the entry starts.",
+		AnyOf:       []*jsonschema.Schema{ref("one"), listOf(ref("one"), 1)},
+	}
+}
+
+func oneSelectorSchema() *jsonschema.Schema {
+	return &jsonschema.Schema{AnyOf: []*jsonschema.Schema{
+		oneWord(selectorWords...),
+		matching(`^leader\(` + groupPattern + `\)$`),
+		matching(`^random\([1-9][0-9]?\)$`),
+		matching(`^(region|node)\([a-z0-9-]+\)$`),
+		matching(nodePattern),
+	}}
+}
+
+// withClients is a selector, or the word for all clients.
+func withClients() *jsonschema.Schema {
+	return &jsonschema.Schema{AnyOf: []*jsonschema.Schema{ref("selector"), oneWord(clientsWord)}}
+}
+
+func actionSchema() *jsonschema.Schema {
+	network := linkChangeSchema(
+		property{"from", "The senders. With from and to, only that direction changes.", ref("selector")},
+		property{"to", "The receivers.", ref("selector")})
+	least := 1
+	timeouts := object("",
+		property{"election", "The range of the randomized election timeout.", times()},
+		property{"heartbeat", "How often a leader sends heartbeats.", aTime()})
+	timeouts.MinProperties = &least
+	cut := object("",
+		property{"from", "The senders.", withClients()},
+		property{"to", "The receivers.", withClients()},
+		property{"messages", "Only these messages between nodes are dropped.", oneOrMore(MessageNames())})
+	cut.Required = endKeys
+	hold := object("",
+		property{"from", "The senders.", ref("selector")},
+		property{"to", "The receivers.", ref("selector")},
+		property{"messages", "Only these messages are held.", oneOrMore(MessageNames())})
+	hold.Required = endKeys
+	timers := object("",
+		property{"late", "How late timers fire.", times()},
+		property{"early", "How early timers fire.", times()})
+	timers.MinProperties = &least
+	clock := object("",
+		property{"drift", "How much faster than true time the clocks run; negative is slower.",
+			matching(`^-?` + strings.TrimPrefix(percentPattern, "^"))},
+		property{"jump", "Steps the clocks forward, or back if negative.", matching(`^-?` + timePattern + `$`)},
+		property{"offset", "Sets the clocks ahead of true time, or behind if negative. Excludes jump.",
+			matching(`^-?` + timePattern + `$`)})
+	clock.MinProperties = &least
+	clock.Not = &jsonschema.Schema{Required: []string{"jump", "offset"}}
+	disk := object("",
+		property{"sync", "How long a sync takes. With the value lies, syncs succeed without persisting anything.",
+			&jsonschema.Schema{AnyOf: []*jsonschema.Schema{times(), oneWord("lies")}}},
+		property{"fail", "Makes every sync return an error.", oneWord("sync")},
+		property{"unsynced", "The effect of a crash on unsynced writes. Random if not set.", oneWord(fateWords...)},
+		property{"order", "Lets syncs of different files complete out of order.", oneWord("any")},
+		property{"crash",
+			"Crashes a node at one of the first N starts or ends of a sync after each boot. It restarts after 10ms.",
+			whole(1, mostMoments)},
+		property{"end",
+			"When the window ends, rolls the disks back to its start and restarts the nodes. This is outside Raft's " +
+				"fault model.", oneWord("as-begun")},
+		property{"stall", "Makes the syncs of a server's files that match a pattern wait until the entry ends.",
+			&jsonschema.Schema{Type: "string"}},
+		property{"rot",
+			"Flips a bit in a log or snapshot file, or in a server's file that matches a pattern. The node reads it at " +
+				"its next boot. Cannot be undone or combined with other keys.",
+			anyOf(oneWord(rotWords...), matching(filesPattern))})
+	disk.MinProperties = &least
+	disk.DependentSchemas = map[string]*jsonschema.Schema{"rot": {MaxProperties: &least}}
+	joining := object("",
+		property{"nodes", "The nodes to add.", namesSchema()},
+		property{"as", "Their role. A voter starts as a learner and is promoted once it has caught up.",
+			with(oneWord(joinAsWord...), "voter")},
+		property{"instead_of", "Nodes to remove in the same configuration change that promotes the new ones.",
+			ref("selector")})
+	joining.Required = []string{"nodes"}
+	joining.DependentSchemas = map[string]*jsonschema.Schema{
+		"instead_of": {Properties: map[string]*jsonschema.Schema{"as": oneWord("voter")}},
+	}
+	burst := object("",
+		property{"requests", "The total number of requests.", whole(1, mostRequests)},
+		property{"within", "The time over which the requests are spread.", aTime()})
+	burst.Required = []string{"requests"}
+	atLeastOne := whole(1, 1)
+	atLeastOne.Maximum = nil
+	milestone := object("", comparisonsSchema(atLeastOne, matching(milestoneFormat))...)
+	milestone.MinProperties = &least
+
+	s := object("A timeline entry: a trigger and an action.",
+		property{"at", "Starts at this time. For a range, the seed picks the moment.", times()},
+		property{"during", "Starts at the beginning of this window, and is undone at its end.", aWindow()},
+		property{"when", "Starts as soon as these counts are reached.", milestone},
+		property{"after", "Starts when the await of this name completes.", matching(namePattern)},
+		property{"delay", "With after: how much later the entry starts.", aTime()},
+		property{"for", "With at, when or after: the time after which the action is undone.", aTime()},
+		property{"until", "With for or during: undoes the action early if the await of this name completes meanwhile.",
+			matching(namePattern)},
+		property{"crash", "Stops nodes; unsynced writes may be lost or torn. With during they restart at its end.",
+			ref("selector")},
+		property{"restart", "Restarts crashed nodes from their disks.", ref("selector")},
+		property{"pause", "Freezes nodes: their messages and timers wait.", ref("selector")},
+		property{"wipe", "Crashes nodes and erases their disks. They restart as non-members and must join again.",
+			ref("selector")},
+		property{"partition",
+			"Splits the nodes into groups that cannot reach each other. Unlisted nodes form one more group.",
+			listOf(ref("selector"), 2)},
+		property{"cut", "Drops the messages from some nodes to others, one way.", cut},
+		property{"hold",
+			"Holds back the messages from some nodes to others, and delivers them in order when the entry ends.", hold},
+		property{"heal", "Ends every partition and cut.", oneWord("all")},
+		property{"network", "Changes the links of nodes.", network},
+		property{"timeouts", "Changes the timeouts of nodes.", timeouts},
+		property{"timeout", "Fires the election timers of these nodes simultaneously.", ref("selector")},
+		property{"timers", "Makes the timers of nodes fire late or early.", timers},
+		property{"clock", "Makes the clocks of nodes jump or drift.", clock},
+		property{"disk", "Makes the disks of nodes full, slow or faulty.",
+			&jsonschema.Schema{AnyOf: []*jsonschema.Schema{oneWord("full"), disk}}},
+		property{"apply", "Slows down the state machines of nodes: the time to apply each entry.", times()},
+		property{"join", "Starts nodes if they are new, and adds them to the cluster.",
+			&jsonschema.Schema{AnyOf: append(namesSchema().AnyOf, joining)}},
+		property{"remove", "Removes nodes from the cluster. Their processes keep running.", ref("selector")},
+		property{"snapshot", "Makes nodes take a snapshot and compact their logs.", ref("selector")},
+		property{"transfer", "Transfers leadership to this node.", ref("selector")},
+		property{"burst", "Sends this many additional client requests.",
+			&jsonschema.Schema{AnyOf: []*jsonschema.Schema{whole(1, mostRequests), burst}}},
+		property{"await", "Waits for an event, and names its moment and its node for other entries.", awaitSchema()},
+		property{"run", "Runs one of the server file's actions on nodes.", matching(actionNamePattern)},
+		property{"stop", "Shuts servers down gracefully. With during they restart at its end.", stopSchema()},
+		property{"upgrade", "Stops servers and starts them with the server file's upgrade command.", stopSchema()},
+		property{"configure", "Changes options of cluster for some nodes, from their next boot. At 0s, it sets the " +
+			"options with which they start.", configureSchema()},
+		property{"on", "The nodes that network, timeouts, timers, clock, disk, apply, run and configure affect.",
+			with(ref("selector"), "all")},
+	)
+	final := []string{}
+	for _, v := range verbKeys {
+		if !slices.Contains(undoable, v) {
+			final = append(final, v)
+		}
+	}
+	s.AllOf = []*jsonschema.Schema{{OneOf: having(triggerKeys...)}, {OneOf: having(verbKeys...)}}
+	s.DependentSchemas = map[string]*jsonschema.Schema{
+		"during": {Not: needing(final...)},
+		"for":    {Not: needing(final...), AnyOf: having("at", "when", "after")},
+		"delay":  needing("after"),
+		"until":  needing("during", "for"),
+		"hold":   needing("during", "for"),
+		"on":     needing(onVerbs...),
+	}
+	return s
+}
+
+func configureSchema() *jsonschema.Schema {
+	s := object("")
+	for _, key := range NodeOptions() {
+		option := clusterSchema().Properties[key]
+		if key == "reads" {
+			option = oneWord(ReadsLog.String(), ReadsIndex.String())
+		}
+		option.Default = nil
+		add(s, property{key, "As under cluster.", option})
+	}
+	s.MinProperties = new(1)
+	return s
+}
+
+func stopSchema() *jsonschema.Schema {
+	s := object("",
+		property{"nodes", "The servers to stop.", ref("selector")},
+		property{"grace", "Kills them after this time, if the server file's grace period is longer.", aTime()})
+	s.Required = []string{"nodes"}
+	return anyOf(ref("selector"), s)
+}
+
+func awaitSchema() *jsonschema.Schema {
+	s := object("",
+		property{"name", "The name for after, until and node(NAME).", matching(namePattern)},
+		property{"event", "The event to wait for. Without one, a node is named immediately.", oneWord(eventNames...)},
+		property{"match", "A regular expression for a log line or an assertion's message, or a pattern of files.",
+			&jsonschema.Schema{Types: []string{"string", "number", "boolean"}}},
+		property{"count", "How often the event has to happen at one node.", with(whole(1, mostOccurrences), 1)},
+		property{"nodes", "The nodes to observe.", with(ref("selector"), "all")},
+		property{"within", "The longest wait. The timeline then continues with a random one of the nodes.", aTime()})
+	s.Required = []string{"name"}
+	s.DependentRequired = map[string][]string{"within": {"event"}, "match": {"event"}, "count": {"event"}}
+	return s
+}
+
+// namesSchema is one node, or several, by name.
+func namesSchema() *jsonschema.Schema {
+	return &jsonschema.Schema{AnyOf: []*jsonschema.Schema{matching(nodePattern), listOf(matching(nodePattern), 1)}}
+}
+
+func repeatSchema() *jsonschema.Schema {
+	s := object("A group of entries that repeats at a fixed interval.",
+		property{"repeat", "The number of rounds.", whole(1, mostEntries)},
+		property{"every", "The interval between rounds. Defaults to the time that the entries span.", aTime()},
+		property{"timeline", "The entries, with their times in the first round.", listOf(ref("entry"), 1)},
+	)
+	s.Required = []string{"repeat", "timeline"}
+	return s
+}
