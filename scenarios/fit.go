@@ -91,8 +91,13 @@ func (f File) SeedsFor(under *subject.Subject) script.Seeds {
 
 // builtIn reports whether f is an unmodified built-in scenario.
 func (f File) builtIn() bool {
-	source, err := shipped.ReadFile(strings.TrimPrefix(path.Clean(filepath.ToSlash(f.Path)), folder))
+	source, err := f.shippedSource()
 	return err == nil && bytes.Equal(source, f.Source)
+}
+
+// shippedSource returns the text of the built-in scenario that has f's path.
+func (f File) shippedSource() ([]byte, error) {
+	return shipped.ReadFile(strings.TrimPrefix(path.Clean(filepath.ToSlash(f.Path)), folder))
 }
 
 // loadSelecting loads a name that may end in a selection of faults, such as "fuzz:skip=crash".

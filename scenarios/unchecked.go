@@ -8,12 +8,24 @@ import (
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/failure"
 	"raftsim/internal/model/library"
+	"raftsim/internal/model/script"
 )
 
 // writtenByUser reports whether a file that was read from disk is neither built in nor a saved generated scenario.
 // Those serve every subject, so they expect more than some can show.
 func (f File) writtenByUser() bool {
 	return !f.builtIn() && f.Scenario.Generator() == ""
+}
+
+// tracedFromUser is writtenByUser for the scenario of a trace, whose original path is source. The text includes the
+// path's settings, so with settings only the path identifies a built-in scenario.
+func (f File) tracedFromUser(source string) bool {
+	var settings []script.Setting
+	f.Path, settings = cutSettings(source)
+	if original, err := f.shippedSource(); err == nil && len(settings) > 0 {
+		f.Source = original
+	}
+	return f.writtenByUser()
 }
 
 // requireChecks makes a pass inconclusive if the run could not check something that the scenario names. If the run has

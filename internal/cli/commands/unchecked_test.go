@@ -2,6 +2,7 @@ package commands
 
 import (
 	"errors"
+	"os"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -37,6 +38,21 @@ func TestUncheckableExpectationIsInconclusive(t *testing.T) {
 			require.Equal(t, ExitInconclusive, got.code, expectation+got.out+got.err)
 			require.Regexp(t, `cannot check `+check+`: .* \(expose that state through an adapter`, got.out)
 		}
+	}
+}
+
+func TestTraceReplaysWithTheVerdictOfItsScenario(t *testing.T) {
+	inFolder(t, map[string]string{"x.yaml": "name: x\n" + busyCluster + "expect: [{always: [log-matching]}]"})
+	for name, code := range map[string]int{
+		"x.yaml": ExitInconclusive, "x.yaml@cluster.nodes=5": ExitInconclusive,
+		"leader-failure": ExitPass, "leader-failure@cluster.heartbeat=40ms": ExitPass, "cases/election": ExitPass,
+	} {
+		recorded := mysim(t, opaque(), "replay", name, "--seed", "1", "--trace")
+		require.Equal(t, code, recorded.code, name+recorded.err)
+		require.NoError(t, os.WriteFile("trace.txt", []byte(recorded.out), 0o666))
+		got := mysim(t, opaque(), "replay", "trace.txt")
+		require.Equal(t, code, got.code, name+got.err)
+		require.NotContains(t, got.err, "trace.txt:", name)
 	}
 }
 
