@@ -84,6 +84,13 @@ func TestVerdicts(t *testing.T) {
 		requirePass(t, r)
 		require.Equal(t, r.Fingerprint, scenariotest.Play(t, powerFailure, open(t, file(httpStore))).Fingerprint)
 	})
+	t.Run("a trace names the kernel's timer as released traces do", func(t *testing.T) {
+		o := open(t, file(httpStore))
+		var trace strings.Builder
+		o.Trace = func(e *sim.Event) { trace.WriteString(scenarios.TraceLine(e) + "\n") }
+		scenariotest.Play(t, "duration: 100ms\ncluster: {nodes: 1}", o)
+		require.Contains(t, trace.String(), "n1 has its kernel timer fire")
+	})
 	t.Run("a missing fsync survives a kill but not a power failure", func(t *testing.T) {
 		o := open(t, file(httpStore), "-bug=no-sync")
 		require.Equal(t, script.Linearizability, scenariotest.Play(t, powerFailure, o).Property)

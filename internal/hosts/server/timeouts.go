@@ -60,6 +60,9 @@ func (n *node) Timer(t replica.TimerID) {
 	}
 }
 
+// TimerName names the timer in traces. Saved traces are compared line by line, so the name must not change.
+func (n *node) TimerName() string { return n.machine.TimerName() }
+
 // Receive implements [replica.Process].
 func (n *node) Receive(from raft.NodeID, packet replica.Message) {
 	if c, ok := packet.(interface{ packet() *kernel.Packet }); ok {
