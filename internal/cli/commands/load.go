@@ -70,7 +70,7 @@ func (s Streams) plays(path, of string) error {
 
 // loadNamed reads the one file of a name, or all of a folder. It says what is wrong with any, and returns whether nothing is.
 func loadNamed(s Streams, path string) ([]scenarios.File, bool) {
-	file, saved, err := loadSaved(path)
+	file, saved, err := loadSaved(s, path)
 	if !saved {
 		file, err = scenarios.LoadFor(s.Subject, path)
 	}

@@ -22,13 +22,13 @@ import (
 var savedName = regexp.MustCompile(`^(.+):(\d+)$`)
 
 // loadSaved loads the scenario of a failure from a results file. It reports false if name does not have that form.
-func loadSaved(name string) (scenarios.File, bool, error) {
+func loadSaved(s Streams, name string) (scenarios.File, bool, error) {
 	m := savedName.FindStringSubmatch(name)
 	if m == nil || isRegularFile(name) || !isRegularFile(m[1]) {
 		return scenarios.File{}, false, nil
 	}
 	var saved fuzz.Failure
-	_, err := fuzz.ReadFailures(m[1], func(f *fuzz.Failure) {
+	header, err := fuzz.ReadFailures(m[1], func(f *fuzz.Failure) {
 		if strconv.FormatUint(f.Place, 10) == m[2] {
 			saved = *f
 		}
@@ -43,6 +43,9 @@ func loadSaved(name string) (scenarios.File, bool, error) {
 	}
 	if err != nil {
 		return scenarios.File{}, true, err
+	}
+	if _, other := s.Subject.Plays(header.Subject); other != nil {
+		s.Sayf("warning: %s: %v, so a pass says nothing about the saved failure\n", name, other)
 	}
 	file, err := scenarios.Parse(name, []byte(saved.Scenario))
 	return file, true, err
