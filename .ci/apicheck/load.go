@@ -4,14 +4,14 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
-	"go/importer"
-	"go/token"
 	"go/types"
-	"io"
 	"os"
 	"os/exec"
+	"runtime"
 	"slices"
 	"strings"
+
+	"raftsim/.ci/typecheck"
 )
 
 // module is the part of a Go module that others can use.
@@ -23,14 +23,14 @@ type module struct {
 
 // listed is a package as go list describes it.
 type listed struct {
-	ImportPath, Name, Export string
-	GoFiles                  []string
-	Module                   struct{ Path string }
+	ImportPath, Name string
+	GoFiles          []string
+	Module           struct{ Path string }
 }
 
-// load compiles the public packages of the module in dir.
-func load(dir string, flags ...string) (*module, error) {
-	all, err := list(dir, "./...")
+// load type-checks the declarations of the public packages of the module in dir.
+func load(dir string) (*module, error) {
+	all, err := list(dir)
 	if err != nil {
 		return nil, err
 	}
@@ -49,28 +49,19 @@ func load(dir string, flags ...string) (*module, error) {
 	if len(public) == 0 {
 		return m, nil
 	}
-	compiled, err := list(dir, slices.Concat(flags, []string{"-deps", "-export"}, public)...)
+	loaded, err := typecheck.Config{Dir: dir, GOOS: runtime.GOOS, GOARCH: runtime.GOARCH}.Load(public...)
 	if err != nil {
-		return nil, err
+		return nil, fmt.Errorf("%s: %w", dir, err)
 	}
-	exports := map[string]string{}
-	for _, p := range compiled {
-		exports[p.ImportPath] = p.Export
-	}
-	imports := importer.ForCompiler(token.NewFileSet(), "gc", func(path string) (io.ReadCloser, error) {
-		return os.Open(exports[path])
-	})
 	for _, path := range public {
-		if m.public[path], err = imports.Import(path); err != nil {
-			return nil, err
-		}
+		m.public[path] = loaded[path]
 	}
 	return m, nil
 }
 
-func list(dir string, args ...string) ([]listed, error) {
-	args = append([]string{"list", "-buildvcs=false", "-json=ImportPath,Name,Export,GoFiles,Module"}, args...)
-	cmd := exec.Command("go", args...)
+// list returns the packages of the module in dir.
+func list(dir string) ([]listed, error) {
+	cmd := exec.Command("go", "list", "-buildvcs=false", "-json=ImportPath,Name,GoFiles,Module", "./...")
 	cmd.Dir, cmd.Stderr = dir, os.Stderr
 	out, err := cmd.Output()
 	if err != nil {

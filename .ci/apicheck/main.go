@@ -23,9 +23,9 @@ func main() {
 		os.Exit(2)
 	}
 	var modules [2]*module
-	for i, flags := range [][]string{{"-trimpath"}, nil} { // without paths, a release stays cached wherever it is
+	for i := range modules {
 		var err error
-		if modules[i], err = load(flag.Arg(i), flags...); err != nil {
+		if modules[i], err = load(flag.Arg(i)); err != nil {
 			fmt.Fprintln(os.Stderr, "apicheck:", err)
 			os.Exit(2)
 		}
