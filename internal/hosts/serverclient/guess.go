@@ -354,7 +354,8 @@ func fieldValue(f protoreflect.FieldDescriptor, command string, depth int) any {
 	}
 	switch f.Kind() {
 	case protoreflect.MessageKind:
-		if depth > 1 && f.Message().ParentFile().Package() != "google.protobuf" {
+		// A type whose file is missing from the program is a placeholder without a file.
+		if depth > 1 && !f.Message().IsPlaceholder() && f.Message().ParentFile().Package() != "google.protobuf" {
 			return fill(f.Message(), command, depth-1)
 		}
 	case protoreflect.EnumKind:

@@ -6,6 +6,9 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+	"google.golang.org/protobuf/encoding/prototext"
+	"google.golang.org/protobuf/reflect/protodesc"
+	"google.golang.org/protobuf/types/descriptorpb"
 
 	"raftsim/internal/hosts/serverfile"
 	"raftsim/internal/wire/framing"
@@ -36,6 +39,16 @@ message Reply { Status status = 1; }
 	schema, err := framing.LoadProto(path)
 	require.NoError(t, err)
 	return schema
+}
+
+func TestFieldOfAnUnknownTypeIsLeftOut(t *testing.T) {
+	var source descriptorpb.FileDescriptorProto
+	require.NoError(t, prototext.Unmarshal([]byte(`name: "kv.proto" message_type {name: "Put"
+		field {name: "key" number: 1 type: TYPE_STRING}
+		field {name: "header" number: 2 type: TYPE_MESSAGE type_name: ".other.Header"}}`), &source))
+	file, err := protodesc.FileOptions{AllowUnresolvable: true}.New(&source, nil)
+	require.NoError(t, err)
+	require.Equal(t, object{"key": "{key}"}, fill(file.Messages().Get(0), commands()[0], 3))
 }
 
 func TestGuessGRPC(t *testing.T) {
