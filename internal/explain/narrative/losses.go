@@ -115,6 +115,7 @@ func forgottenState(f *finder, v *Violation) Diagnosis {
 			"(paper Figure 2)")
 	}
 	f.follow(shown, itself)
+	f.restarted(id, shown, at)
 	return d
 }
 
