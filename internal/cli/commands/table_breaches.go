@@ -59,9 +59,6 @@ func (t *Table) addBreaches(r *scenarios.Result) {
 
 // owner returns the name of the rule under which a breach is reported, or else the name of its check.
 func (t *Table) owner(b *breach) string {
-	if b.ownTest {
-		return b.rule
-	}
 	var claims []string
 	needsLoss, durability := false, ""
 	for _, other := range t.breaches {
@@ -70,18 +67,22 @@ func (t *Table) owner(b *breach) string {
 			claims = append(claims, other.rule)
 		}
 		needsLoss = needsLoss || same && other.needsLoss
-		if other.needsLoss && other.rule != "" && rule.Named(other.rule).Area == rule.Durability {
+		if other.needsLoss && other.rule != "" && aboutDurability(other.rule) {
 			durability = cmp.Or(durability, other.rule)
 		}
 	}
 	switch {
+	case needsLoss && durability != "" && (b.rule == "" && len(claims) == 0 || b.rule != "" && !aboutDurability(b.rule)):
+		return durability // a node that has lost its state breaks other rules too
+	case b.ownTest:
+		return b.rule
 	case len(claims) > 0 && !slices.Contains(claims, b.rule):
 		return claims[0]
-	case b.rule == "" && needsLoss && durability != "":
-		return durability
 	}
 	return cmp.Or(b.rule, b.example.Property)
 }
+
+func aboutDurability(name string) bool { return rule.Named(name).Area == rule.Durability }
 
 // breachesOf returns the breaches that are reported under a name.
 func (t *Table) breachesOf(name string) []*breach {
@@ -148,7 +149,7 @@ func (t *Table) leadingBreach() *breach {
 	if own := slices.DeleteFunc(slices.Clone(fresh), (*breach).inLibrary); len(own) > 0 {
 		fresh = own
 	}
-	return fresh[max(slices.IndexFunc(fresh, func(b *breach) bool { return b.ownTest }), 0)]
+	return fresh[max(slices.IndexFunc(fresh, func(b *breach) bool { return b.ownTest && t.owner(b) == b.rule }), 0)]
 }
 
 // rateOf returns how often a breach has occurred in the runs of its scenario.

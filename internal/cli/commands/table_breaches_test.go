@@ -55,6 +55,7 @@ func TestOneBugFailsOneLine(t *testing.T) {
 	const (
 		minority, deleted = "election-safety/minority-leader", "durable-promises/entry-deleted"
 		read, forgotten   = "linearizability/wrong-read", "durable-promises/entry-forgotten"
+		vote              = "leader-completeness/vote-for-stale-log-after-restart"
 	)
 	needingLoss := func(r scenarios.Result) scenarios.Result {
 		r.Losses = verdict.LossesNeeded
@@ -87,6 +88,12 @@ func TestOneBugFailsOneLine(t *testing.T) {
 				needingLoss(violation("cases/late-joiner", read)), needingLoss(violation("rules/durable-entries", forgotten)),
 			},
 			map[string]string{rule.DurableEntries: "1 run: " + read + "; 1 run: " + forgotten},
+		},
+		"so does a wrong vote in the test of its own rule": {
+			[]scenarios.Result{
+				needingLoss(violation("rules/up-to-date-logs", vote)), needingLoss(violation("rules/durable-entries", forgotten)),
+			},
+			map[string]string{rule.DurableEntries: "1 run: " + vote + "; 1 run: " + forgotten},
 		},
 		"a Raft without snapshots does not break their rule": {
 			[]scenarios.Result{violation("rules/snapshots", deleted)},

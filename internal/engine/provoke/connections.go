@@ -1,28 +1,18 @@
 package provoke
 
 import (
-	"slices"
 	"time"
 
-	"raftsim/internal/wire"
 	"raftsim/raft"
 	"raftsim/sim"
 )
 
 // This file makes a message late although its sender uses one ordered connection. The packets of that connection are
-// held until the sender's TCP gives up, which the receiver does not notice. The sender dials again, and the first of
-// the old packets arrives after the new ones.
+// held until the sender's TCP gives up, which the receiver does not notice. The sender dials again, and the old
+// packets arrive after the new ones.
 
 // tcpTimeout exceeds the time for which Linux retransmits a segment.
 const tcpTimeout = 16 * time.Minute
-
-// brokenConnection holds the packets that a node sent on a connection before it gave that up.
-type brokenConnection struct {
-	from, to raft.NodeID
-	hold     *hold
-	// packets lists them in the order of their arrival.
-	packets []sim.Message
-}
 
 // holdPackets holds the matching packets on a link, whether or not they carry Raft's messages.
 func holdPackets(d *driver, from, to raft.NodeID, match func(sim.Message) bool) *hold {
@@ -34,36 +24,33 @@ func holdPackets(d *driver, from, to raft.NodeID, match func(sim.Message) bool) 
 	return h
 }
 
-// breakConnection holds the packets from one node to another, and steps the sender's clock beyond TCP's patience.
-func breakConnection(d *driver, from, to raft.NodeID) *brokenConnection {
-	c, collecting := &brokenConnection{from: from, to: to}, true
-	d.note("the packets from %v to %v are held until their connection times out", from, to)
-	c.hold = holdPackets(d, from, to, func(packet sim.Message) bool {
-		if _, identifiable := keyOf(to, packet); !identifiable {
-			return false
+// holdDuring holds the packets that reach a node from another while wait runs, except those that open a connection.
+func holdDuring(d *driver, from, to raft.NodeID, wait func()) *hold {
+	held, collecting := map[packetKey]bool{}, true
+	h := holdPackets(d, from, to, func(packet sim.Message) bool {
+		key, identifiable := keyOf(to, packet)
+		if identifiable && collecting && packet.Name() != "SYN" {
+			held[key] = true
 		}
-		if collecting && packet.Name() != "SYN" && !slices.Contains(c.packets, packet) {
-			c.packets = append(c.packets, packet)
-		}
-		return slices.Contains(c.packets, packet)
+		return identifiable && held[key]
 	})
-	d.wait(d.moment())
-	jumpClock(d, from, tcpTimeout)
-	d.wait(d.Play.Scenario.Network.Latency.Max)
+	wait()
 	collecting = false
-	return c
+	return h
 }
 
-// deliverUpTo releases the old packets up to the first that carries a message. The later ones may cancel its call, and
-// the sender would answer an acknowledgement with a reset, so both stay held.
-func (c *brokenConnection) deliverUpTo(d *driver, m *wire.Message) {
-	last := slices.IndexFunc(c.packets, func(packet sim.Message) bool {
-		return slices.Contains(d.trace.messagesIn(c.from, c.to, packet), m)
+// breakConnection holds the packets in flight from one node to another, and steps the sender's clock beyond TCP's
+// timeout. It returns a function that delivers those packets. The ones that the jump causes cancel the calls, and the
+// sender would answer an acknowledgement with a reset, so both kinds stay held.
+func breakConnection(d *driver, from, to raft.NodeID) (deliver func()) {
+	d.note("the packets from %v to %v are held until their connection times out", from, to)
+	inFlight := holdDuring(d, from, to, func() { d.wait(d.moment()) })
+	holdDuring(d, from, to, func() {
+		jumpClock(d, from, tcpTimeout)
+		d.wait(d.Play.Scenario.Network.Latency.Max)
 	})
-	holdPackets(d, c.from, c.to, func(packet sim.Message) bool {
-		_, identifiable := keyOf(c.to, packet)
-		return identifiable && slices.Contains(c.packets[last+1:], packet)
-	})
-	holdPackets(d, c.to, c.from, func(packet sim.Message) bool { return packet.Name() != "SYN" })
-	d.release(c.hold)
+	return func() {
+		holdPackets(d, to, from, func(sim.Message) bool { return true })
+		d.release(inFlight)
+	}
 }

@@ -87,9 +87,9 @@ func delayAppend(d *driver, what string, way lateness) {
 	late := d.hold("copies of one append", just(leader), just(follower), func(m *wire.Message) bool {
 		return m == first.Message
 	})
-	var old *brokenConnection
+	deliverOld := func() {}
 	if way == redialed {
-		old = breakConnection(d, leader, follower)
+		deliverOld = breakConnection(d, leader, follower)
 	}
 	if way != together {
 		d.release(all)
@@ -116,9 +116,7 @@ func delayAppend(d *driver, what string, way lateness) {
 	// No later append may repair the log before the follower has shown it.
 	sent := d.trace.sentSoFar(from, fromLeader)
 	only(d, func(m *wire.Message) bool { return m.To != follower && m.From != follower || sent(m) })
-	if old != nil {
-		old.deliverUpTo(d, first.Message)
-	}
+	deliverOld()
 	d.release(all, late)
 	pace(d, evenClock, follower)
 	d.wait(d.moment())

@@ -133,11 +133,15 @@ func Broken(check, code string, tested *Rule) *Rule {
 }
 
 // BrokenBy is like [Broken], but also consults the fields of the failure. A leader that has led on into a later term
-// without an election has not been deposed, although it shows as a leader without a majority.
+// without an election has not been deposed, although it shows as a leader without a majority. A node that
+// lacks an entry where it had one of an earlier term has not resolved a conflict.
 func BrokenBy(check, code string, f *failure.Fields, tested *Rule) *Rule {
 	kind := failure.Lookup(check, code)
 	if (kind == failure.MinorityLeader || kind == failure.TwoLeaders) && f.OtherTerm != 0 {
 		return Named(HigherTerm)
+	}
+	if code == "entry-deleted" && f.OtherEntryTerm != 0 {
+		return Named(PreviousEntry)
 	}
 	return Broken(check, code, tested)
 }

@@ -105,5 +105,18 @@ func (c *Checker) reportLost(n *node, h holding, index int64, in wire.Kind) {
 	}
 	c.report(kind, failure.Fields{
 		Node: n.id, Term: raft.Term(h.term), Index: raft.Index(index), Name: in.String(), Events: events,
+		OtherEntryTerm: raft.Term(c.conflictAt(n, h, index)),
 	})
+}
+
+// conflictAt returns the term of another entry that a node had at an index before a holding, or 0. The node may have
+// kept that entry instead of deleting the later one.
+func (c *Checker) conflictAt(n *node, h holding, index int64) int64 {
+	for _, earlier := range n.holdings {
+		had := c.EntryTerm(earlier.term, index)
+		if earlier.term < h.term && earlier.index >= index && had != 0 && had < c.EntryTerm(h.term, index) {
+			return had
+		}
+	}
+	return 0
 }

@@ -48,11 +48,19 @@ func (n *node) onTimeout() {
 }
 
 func (n *node) voteRequest(term int) voteRequest {
-	request := voteRequest{Term: term, CandidateID: n.id, LastLogIndex: n.log.lastIndex(), LastLogTerm: n.log.lastTerm()}
+	request := voteRequest{Term: term, CandidateID: n.id, LastLogIndex: n.lastLogIndex(), LastLogTerm: n.log.lastTerm()}
 	if sameCandidateID.on {
 		request.CandidateID = "0"
 	}
 	return request
+}
+
+// lastLogIndex returns the end of the log as vote requests number it.
+func (n *node) lastLogIndex() int {
+	if lastIndexFromZero.on {
+		return max(n.log.lastIndex()-1, 0)
+	}
+	return n.log.lastIndex()
 }
 
 func (n *node) requestPreVotes() {
@@ -136,7 +144,7 @@ func (n *node) onVote(request voteRequest) voteReply {
 
 // upToDate reports whether the candidate's log is at least as up to date as this node's.
 func (n *node) upToDate(request voteRequest) bool {
-	index, term := n.log.lastIndex(), n.log.lastTerm()
+	index, term := n.lastLogIndex(), n.log.lastTerm()
 	switch {
 	case noLogComparison.on, lastTermCompacted.on && len(n.log.Entries) == 0:
 		return true

@@ -197,17 +197,18 @@ func TestTimersThatLibrariesShareAreWarnings(t *testing.T) {
 func TestRulesNameAClusterThatCannotFailOver(t *testing.T) {
 	under, err := server.Open(buildServer(t), "-bug=no-failover")
 	require.NoError(t, err)
-	for _, name := range []string{rule.OneVote, rule.Heartbeats} {
+	for _, name := range []string{rule.OneVote, rule.Heartbeats, rule.LateAppends} {
 		e := runRule(t, under, name, 1).Rules[0]
 		require.Equal(t, "no follower campaigns without a leader (progress/no-campaign)", e.String())
 		require.False(t, e.NeedsMoreSeeds())
 	}
 }
 
-func TestLeaderThatLeadsOnBreaksTheRuleOfHigherTerms(t *testing.T) {
+func TestFailureFieldsSelectTheBrokenRule(t *testing.T) {
 	file := buildServer(t)
 	for bug, want := range map[string]string{
 		"leader-keeps-role": rule.HigherTerm, "half-wins": rule.MajorityElects, "follower-counts-votes": rule.LateVotes,
+		"conflict-kept": rule.PreviousEntry,
 	} {
 		r, _ := failuresOf(t, file, want, bug)
 		require.Equal(t, want, rule.BrokenBy(r.Property, r.Code, &r.Fields, rule.Named(want)).Name, r.Line())
@@ -234,4 +235,12 @@ func TestAppendIsLateOnOneOrderedConnection(t *testing.T) {
 	under, err := server.Open(buildServer(t), "-quirk=one-connection,one-in-flight", "-bug=late-append-truncates")
 	require.NoError(t, err)
 	require.Equal(t, "durable-promises/entry-deleted", runRule(t, under, rule.LateAppends, 1).ID)
+}
+
+func TestInexactLastIndexProvesNoDurability(t *testing.T) {
+	under, err := server.Open(buildServer(t), "-option=last-index-from-zero")
+	require.NoError(t, err)
+	e := runRule(t, under, rule.DurableEntries, 1).Rules[0]
+	require.Equal(t, rule.Partly, e.Outcome())
+	require.Contains(t, e.String(), "last index may be too high by one")
 }

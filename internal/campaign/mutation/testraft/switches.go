@@ -137,9 +137,10 @@ var (
 var (
 	options toggles
 
-	ownEntries       = options.add("own-entries", "a leader appends an entry at every fifth heartbeat")
-	refusalResets    = options.add("refusal-resets-timer", "every vote request restarts the election timer")
-	timeoutDrawnOnce = options.add("timeout-drawn-once", "a node draws its election timeout when it starts")
+	ownEntries        = options.add("own-entries", "a leader appends an entry at every fifth heartbeat")
+	refusalResets     = options.add("refusal-resets-timer", "every vote request restarts the election timer")
+	lastIndexFromZero = options.add("last-index-from-zero", "a vote request counts entries from 0, and has 0 for none")
+	timeoutDrawnOnce  = options.add("timeout-drawn-once", "a node draws its election timeout when it starts")
 )
 
 func (ts *toggles) add(name, description string) *toggle {

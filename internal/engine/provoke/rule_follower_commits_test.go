@@ -1,0 +1,41 @@
+package provoke
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/wire"
+)
+
+func TestLowCommitIndexIsProofOnlyAfterAnAcknowledgement(t *testing.T) {
+	s := newStory()
+	s.habits.heartbeat = 100 * time.Millisecond
+	announce := func(commit int64) *wire.Message {
+		s.now += s.habits.heartbeat
+		m := s.entries(2, 3, 2, 1)
+		m.Commit = commit
+		return m
+	}
+	check := func(wantLearned, wantProof bool) {
+		t.Helper()
+		learned, proof := s.inheritedCommit(0, 2, 1)
+		require.Equal(t, wantLearned, learned)
+		require.Equal(t, wantProof, proof != nil)
+	}
+	told := s.entries(1, 2, 1, 0, 1)
+	told.Commit = 1
+	s.answer(told, true)
+
+	first := announce(0)
+	announce(0)
+	check(false, false)
+
+	s.deliver(s.answer(first, true))
+	announce(0)
+	check(false, true)
+
+	announce(1)
+	check(true, false)
+}
