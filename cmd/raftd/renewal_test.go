@@ -22,28 +22,36 @@ func TestCertificatesAreRenewed(t *testing.T) {
 		require.NoError(t, makeCerts(streams{out: &out, err: &out}, &f, now))
 	}
 	make(365, time.Now()) // of which the authority stays
-	const life = 5 * time.Second
-	expire := time.Now().Add(life)
-	make(1, expire.AddDate(0, 0, -1))
-
 	c := newCluster(t, 3)
 	defer c.keepLogs(t)
 	start := func(k int) {
 		c.flags = tlsOf(dir, fmt.Sprintf("n%d", k+1))
 		c.start(t, k)
 	}
-	for k := range c.nodes {
-		start(k)
-	}
 	ask := func(args ...string) said {
 		return raftd(t, append(append(args, "--endpoints", strings.Join(c.addresses[:2], ","), "--timeout", "30s"), tlsOf(dir, "me")...)...)
 	}
-	got := ask("put", "color", "blue")
-	require.Zero(t, got.code, got.err)
+	var expire time.Time
+	for life := 5 * time.Second; ; life *= 2 { // on a slow machine, the certificates may expire before the first write
+		expire = time.Now().Add(life)
+		make(1, expire.AddDate(0, 0, -1))
+		for k := range c.nodes {
+			start(k)
+		}
+		got := ask("put", "color", "blue")
+		if got.code == exitDone {
+			break
+		}
+		require.Less(t, time.Until(expire), time.Second, got.err)
+		require.Less(t, life, 30*time.Second, got.err)
+		for _, n := range c.nodes {
+			n.kill()
+		}
+	}
 	c.nodes[2].kill()
 
 	time.Sleep(time.Until(expire.Add(time.Second))) // a certificate counts in seconds
-	got = ask("get", "color")
+	got := ask("get", "color")
 	require.Equal(t, exitUsage, got.code)
 	require.Contains(t, got.err, "me.crt expired on ")
 	start(2)

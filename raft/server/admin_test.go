@@ -91,7 +91,7 @@ func TestChangesThatNobodyCanMean(t *testing.T) {
 
 // What only the leader can do is handed on by others without a word, and said once by a leader that has to wait to do it.
 func TestWhatIsTriedAgainIsSaidOnce(t *testing.T) {
-	nodes := runCluster(t, 3, func(c *Config) { c.TestControl, c.Test.NoCheckQuorum = true, true }) // so that it leads on alone
+	nodes := runStableCluster(t, 3, nil)
 	asked := followerOf(t, nodes...)
 	for range 3 {
 		_, err := raftpb.NewAdminClient(conn(t, asked)).ChangeMembers(within(t), &raftpb.ChangeMembersRequest{Add: []*raftpb.Newcomer{{Id: 4, Address: "127.0.0.1:1"}}})

@@ -133,6 +133,31 @@ func runCluster(t testing.TB, n int, change func(*Config)) []*running {
 	return nodes
 }
 
+// runStableCluster is like runCluster, but returns once all nodes follow a leader. No election timer fires after that,
+// so a stall of the machine cannot depose the leader.
+func runStableCluster(t testing.TB, n int, change func(*Config)) []*running {
+	t.Helper()
+	nodes := runCluster(t, n, change)
+	// retime sets the timeouts of all nodes, and then reports whether they follow the same leader in the same term.
+	retime := func(timeouts raft.Timeouts) bool {
+		for _, node := range nodes {
+			<-node.booted
+			require.NoError(t, node.onLoop(within(t), func() { node.loop.replica.SetTimeouts(timeouts) }))
+		}
+		all := make([]raft.Status, n)
+		for k, node := range nodes {
+			require.NoError(t, node.onLoop(within(t), func() { all[k] = node.loop.replica.Core().Status() }))
+		}
+		return !slices.ContainsFunc(all, func(s raft.Status) bool {
+			return s.Leader == raft.None || s.Leader != all[0].Leader || s.Term != all[0].Term
+		})
+	}
+	eventually(t, "all nodes follow one leader", func() bool {
+		return retime(nodes[0].cfg.Timeouts) && retime(raft.Timeouts{ElectionMin: time.Hour, ElectionMax: time.Hour})
+	})
+	return nodes
+}
+
 // clientOf returns a client that knows these nodes.
 func clientOf(t testing.TB, nodes ...*running) *client.Client {
 	t.Helper()

@@ -50,7 +50,7 @@ func TestANodeThatWasRemovedSaysSoAndIsQuiet(t *testing.T) {
 
 // Only who is told by a later configuration is sure: not a member, and not who reaches nobody.
 func TestANodeIsAMemberWhileThereIsDoubt(t *testing.T) {
-	nodes := runCluster(t, 3, nil)
+	nodes := runStableCluster(t, 3, nil)
 	leader := leaderOf(t, nodes...)
 	n := followerOf(t, nodes...)
 	require.False(t, n.removedAfter(0), "the others say that it is one")

@@ -42,7 +42,7 @@ func TestAClientIsLedToTheLeaderFromAnyNode(t *testing.T) {
 
 // A client that reaches one node only, and not the leader, is served by way of that node.
 func TestANodeHandsOnWhatOnlyTheLeaderCanDo(t *testing.T) {
-	nodes := runCluster(t, 3, nil)
+	nodes := runStableCluster(t, 3, nil)
 	follower := followerOf(t, nodes...)
 	kv := raftpb.NewKVClient(conn(t, follower))
 	request := &raftpb.Request{Session: 1, Seq: 1, Op: raftpb.Op_OP_PUT, Key: []byte("key"), Value: []byte("value")}
@@ -85,14 +85,17 @@ func TestARequestSentTwiceTakesEffectOnce(t *testing.T) {
 }
 
 func TestStatusTellsOfAllMembers(t *testing.T) {
-	nodes := runCluster(t, 3, nil)
+	nodes := runStableCluster(t, 3, nil)
 	require.NoError(t, clientOf(t, nodes...).Session().Put(within(t), "key", "value"))
 	leader := leaderOf(t, nodes...)
 	agree(t, nodes...)
-	all := statusOf(t, followerOf(t, nodes...))
+	var all map[raft.NodeID]*raftpb.NodeStatus
+	eventually(t, "all nodes respond in time", func() bool {
+		all = statusOf(t, followerOf(t, nodes...))
+		return all[1].GetReachable() && all[2].GetReachable() && all[3].GetReachable()
+	})
 	require.Len(t, all, 3)
 	for id, s := range all {
-		require.True(t, s.Reachable)
 		require.Equal(t, raftpb.Membership_MEMBERSHIP_VOTER, s.Membership)
 		require.EqualValues(t, leader.cfg.ID, s.Leader)
 		require.Equal(t, s.Commit, s.Applied)
@@ -102,9 +105,11 @@ func TestStatusTellsOfAllMembers(t *testing.T) {
 	}
 	down := followerOf(t, nodes...)
 	down.end()
-	all = statusOf(t, leader)
-	require.False(t, all[down.cfg.ID].Reachable)
-	require.Contains(t, all[down.cfg.ID].Error, "connection refused")
+	eventually(t, "the refusal arrives before the leader stops waiting", func() bool {
+		all = statusOf(t, leader)
+		require.False(t, all[down.cfg.ID].Reachable)
+		return strings.Contains(all[down.cfg.ID].Error, "connection refused")
+	})
 	require.Equal(t, raftpb.Membership_MEMBERSHIP_VOTER, all[down.cfg.ID].Membership)
 }
 
@@ -112,7 +117,7 @@ func TestStatusTellsOfAllMembers(t *testing.T) {
 // back by itself.
 func TestANodeJoinsAndLeaves(t *testing.T) {
 	often := func(c *Config) { c.SnapshotEvery, c.SnapshotKeep, c.SegmentBytes = 20, 5, 4096 }
-	nodes := runCluster(t, 3, often)
+	nodes := runStableCluster(t, 3, often)
 	s := clientOf(t, nodes...).Session()
 	for k := range 100 {
 		require.NoError(t, s.Put(within(t), fmt.Sprintf("key%d", k%10), strings.Repeat("v", k)))
@@ -172,12 +177,11 @@ func TestChangesOfMembers(t *testing.T) {
 
 // Who leaves for another is a voter until that one has caught up, and says so; it cannot itself have it otherwise.
 func TestAMemberIsSwappedForAnother(t *testing.T) {
-	nodes := runCluster(t, 3, patient)
+	nodes := runStableCluster(t, 3, nil)
 	leader, leaver := leaderOf(t, nodes...), followerOf(t, nodes...)
 	admin := raftpb.NewAdminClient(conn(t, leader))
 	cfg := config(t.TempDir(), 1, addresses(t, 1))
 	cfg.ID, cfg.Join, cfg.Peers = 4, true, map[raft.NodeID]string{leader.cfg.ID: leader.Addr()}
-	patient(&cfg)
 	swap := &raftpb.ChangeMembersRequest{Add: []*raftpb.Newcomer{{Id: 4, Address: cfg.Listen}}, Remove: []uint64{uint64(leaver.cfg.ID)}}
 	_, err := admin.ChangeMembers(within(t), swap)
 	require.NoError(t, err)
@@ -199,7 +203,7 @@ func TestAMemberIsSwappedForAnother(t *testing.T) {
 
 // A node whose disk is gone is another one: it does not vote in the name of the one that made promises, until it is added.
 func TestANodeWhoseDiskIsGoneIsAddedAgain(t *testing.T) {
-	nodes := runCluster(t, 3, nil)
+	nodes := runStableCluster(t, 3, nil)
 	s := clientOf(t, nodes...).Session()
 	require.NoError(t, s.Put(within(t), "key", "value"))
 	agree(t, nodes...)
@@ -234,10 +238,15 @@ func TestANodeWhoseDiskIsGoneIsAddedAgain(t *testing.T) {
 }
 
 func TestLeadershipIsHandedOver(t *testing.T) {
-	nodes := runCluster(t, 3, nil)
+	nodes := runStableCluster(t, 3, nil)
 	leader, to := leaderOf(t, nodes...), followerOf(t, nodes...)
 	admin := raftpb.NewAdminClient(conn(t, followerOf(t, nodes...)))
-	r, err := admin.Transfer(within(t), &raftpb.TransferRequest{To: uint64(to.cfg.ID)})
+	request := &raftpb.TransferRequest{To: uint64(to.cfg.ID)}
+	r, err := admin.Transfer(within(t), request)
+	if status.Code(err) == codes.Aborted { // the leader stopped waiting on a slow machine, but the transfer continues
+		eventually(t, "the transfer ends", func() bool { return leader.view.get().Leader == to.cfg.ID })
+		r, err = raftpb.NewAdminClient(conn(t, to)).Transfer(within(t), request)
+	}
 	require.NoError(t, err)
 	require.EqualValues(t, to.cfg.ID, r.Leader)
 	require.Equal(t, raft.Follower, leader.view.get().Role)
@@ -247,7 +256,7 @@ func TestLeadershipIsHandedOver(t *testing.T) {
 
 // Whoever stops a leader in good order finds another one at once, not after an election timeout.
 func TestALeaderThatStopsHandsOver(t *testing.T) {
-	nodes := runCluster(t, 3, func(c *Config) {
+	nodes := runStableCluster(t, 3, func(c *Config) {
 		c.Timeouts = raft.Timeouts{ElectionMin: time.Second, ElectionMax: 2 * time.Second, Heartbeat: 100 * time.Millisecond}
 	})
 	leader := leaderOf(t, nodes...)
@@ -401,11 +410,15 @@ func TestConnectionsAreLimited(t *testing.T) {
 	for _, c := range []*client.Client{first, second} {
 		require.NoError(t, c.Session().Put(within(t), "key", "value"))
 	}
-	ctx, cancel := context.WithTimeout(t.Context(), 300*time.Millisecond)
-	defer cancel()
-	err := third.Session().Put(ctx, "key", "value")
-	require.ErrorContains(t, err,
-		"the node is at capacity: it has 2 client connections, the limit set by --max-connections")
+	const full = "the node is at capacity: it has 2 client connections, the limit set by --max-connections"
+	var err error
+	eventually(t, "the refusal arrives before the deadline", func() bool {
+		ctx, cancel := context.WithTimeout(t.Context(), 300*time.Millisecond)
+		defer cancel()
+		err = third.Session().Put(ctx, "key", "value")
+		require.Error(t, err)
+		return strings.Contains(err.Error(), full)
+	})
 	var unknown *client.UnknownError
 	require.NotErrorAs(t, err, &unknown, "nothing was begun")
 	require.True(t, nodes[0].hasSaid("rejects a client at 127.0.0.1: it has 2 client connections"))

@@ -193,11 +193,21 @@ func TestNodeThatEndsIsFound(t *testing.T) {
 	dir := t.TempDir()
 	path, err := raftd()
 	require.NoError(t, err)
-	// It boots as n2 does, and is another program from then on.
-	script := "#!/bin/sh\ncase \"$*\" in\n*'--id n2 '*) " + path + " \"$@\" & sleep 1; kill -9 $!; echo 'it is broken' >&2; exit 1;;\nesac\nexec " + path + " \"$@\"\n"
+	// n2 is killed a second after it has booted. The last argument is its data directory, and its log is beside that.
+	script := `#!/bin/sh
+case "$*" in
+*'--id n2 '*)
+	for data; do :; done
+	` + path + ` "$@" &
+	until grep -q 'serves cluster' "$data.log" || ! kill -0 $!; do sleep 0.1; done
+	sleep 1; kill -9 $!; echo 'it is broken' >&2; exit 1;;
+esac
+exec ` + path + ` "$@"
+`
 	wrapped := filepath.Join(dir, "raftd.sh")
 	require.NoError(t, os.WriteFile(wrapped, []byte(script), 0o777))
-	r := play(t, parse(t, calm), live.Options{Raftd: wrapped})
+	untilItFails := strings.Replace(calm, "duration: 2s", "duration: 1m", 1)
+	r := play(t, parse(t, untilItFails), live.Options{Raftd: wrapped})
 	require.Equal(t, scenarios.Violation, r.Verdict)
 	require.Equal(t, "no-panic", r.Property)
 	require.Contains(t, r.Detail, "n2 halted: ")

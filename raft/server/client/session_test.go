@@ -3,6 +3,7 @@ package client
 import (
 	"context"
 	"net"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -191,22 +192,30 @@ func TestASessionThatExpires(t *testing.T) {
 
 // An operation that was sent and not answered may take effect; one that could not be sent does not.
 func TestWhatIsKnownOfAnOperation(t *testing.T) {
-	silent := &script{answer: func(int, *raftpb.Request) *raftpb.Response { return nil }}
-	s := session(t, play(t, silent))
-	ctx, cancel := context.WithTimeout(t.Context(), 200*time.Millisecond)
+	ctx, cancel := context.WithCancel(soon(t))
 	defer cancel()
+	silent := &script{answer: func(int, *raftpb.Request) *raftpb.Response {
+		cancel()
+		return nil
+	}}
 	var unknown *UnknownError
-	require.ErrorAs(t, s.Put(ctx, "key", "value"), &unknown)
-	require.ErrorIs(t, unknown, context.DeadlineExceeded)
+	require.ErrorAs(t, session(t, play(t, silent)).Put(ctx, "key", "value"), &unknown)
+	require.ErrorIs(t, unknown, context.Canceled)
 
 	nobody, release, err := port.Reserve()
 	require.NoError(t, err)
 	defer release()
-	ctx, cancel = context.WithTimeout(t.Context(), 200*time.Millisecond)
-	defer cancel()
-	_, err = session(t, nobody).Get(ctx, "key")
-	require.ErrorContains(t, err, "connection refused")
-	require.NotErrorAs(t, err, &unknown)
+	for limit := 200 * time.Millisecond; ; limit *= 2 { // on a slow machine, the deadline may pass before the refusal
+		ctx, cancel := context.WithTimeout(t.Context(), limit)
+		_, err = session(t, nobody).Get(ctx, "key")
+		cancel()
+		require.Error(t, err)
+		require.NotErrorAs(t, err, &unknown)
+		if strings.Contains(err.Error(), "connection refused") {
+			break
+		}
+		require.Less(t, limit, 10*time.Second, "%v", err)
+	}
 }
 
 // One address that leads to several nodes, as a load balancer's does, may be said to be the leader's while a follower answers there: that one is asked to
