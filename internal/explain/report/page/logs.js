@@ -8,11 +8,14 @@ class Logs {
     this.go = go;
     this.box = document.getElementById('log-lines');
     this.events = run.output.map(line => line.event);
+    // A closed box cannot be scrolled.
+    this.box?.parentElement.addEventListener('toggle', () => this.show(this.selected));
   }
 
   show(event) {
     const { run, box } = this;
-    if (!box) return;
+    if (!box || event === undefined) return;
+    this.selected = event;
     const next = after(this.events, event), first = Math.max(0, next - LOG_CONTEXT);
     box.replaceChildren(...run.output.slice(first, next + LOG_CONTEXT).map(line => {
       const row = make('button');
