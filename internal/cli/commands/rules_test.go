@@ -24,7 +24,7 @@ func TestRunPrintsOneLinePerRule(t *testing.T) {
 	got := raftsim(t, "run", "rules", "--seed", "1")
 	require.Zero(t, got.code, got.out+got.err)
 	require.Regexp(t, `^  one vote per term +held +4 of 4 situations\n`, got.out)
-	require.Regexp(t, `\n  snapshots keep later entries +partly +2 of 3 situations; no snapshot below `, got.out)
+	require.Regexp(t, `\n  snapshots keep later entries +partly +2 of 3 situations; no snapshot reached a `, got.out)
 	all := len(cases.Rules())
 	require.Regexp(t, fmt.Sprintf(`\npass: \d+ of %d rules held, \d partly \(%d runs in .*\)\n$`, all, all), got.out)
 

@@ -77,7 +77,7 @@ func (x *crashTest) explore(situation string, activity func() bool) {
 			x.rejoin()
 		}
 		if failures == attempts {
-			x.obstacle = cmp.Or(x.obstacle, "the cluster did not get there")
+			x.obstacle = cmp.Or(x.obstacle, "the cluster never reached that activity")
 		}
 		if tried := explorer.States() - states; !complete && tried >= maxDiskStates {
 			x.obstacle = fmt.Sprintf("only the first %d disk states were tried", tried)

@@ -189,13 +189,13 @@ func beginsWithEntry(d *driver, from mark, term int64) bool {
 
 // The histories of a node that has voted in a term, and is then asked by another candidate.
 const (
-	atVoter           = "second request(s) at a voter"
-	atFollower        = "second request(s) after the winner's append"
-	atCandidate       = "request(s) at a rival candidate"
-	atLoser           = "request(s) at a candidate that has stepped back"
-	atWinner          = "request(s) at the winner"
-	atRestartedVoter  = "second request(s) at a restarted voter"
-	atRestartedWinner = "request(s) at a restarted winner"
+	atVoter           = "rival(s) asked a node that had already voted"
+	atFollower        = "rival(s) asked a voter after the winner's first append"
+	atCandidate       = "candidate(s) asked a rival candidate for its vote"
+	atLoser           = "rival(s) asked a defeated candidate for its vote"
+	atWinner          = "rival(s) asked the elected leader for its vote"
+	atRestartedVoter  = "rival(s) asked a voter again after its restart"
+	atRestartedWinner = "rival(s) asked a restarted leader for its vote"
 )
 
 // secondRequest classifies a vote request that its receiver can refuse only because it has already voted.

@@ -46,7 +46,7 @@ type Env struct {
 	load script.SnapshotLoad
 }
 
-const tooSmall = "a cluster this small has no majority without one node"
+const tooSmall = "the cluster is too small to keep a majority when one node fails"
 
 // Gap returns the reason why a subject with the given capabilities cannot be tested for a rule, or the zero Gap.
 func Gap(under *subject.Subject, caps capability.Set, want script.Rule) capability.Gap {

@@ -239,7 +239,7 @@ func (r *replicas) converge() raft.NodeID {
 			return leader
 		}
 	}
-	d.missed("no leader was followed by all nodes")
+	d.missed("no leader had all nodes as followers")
 	return raft.None
 }
 

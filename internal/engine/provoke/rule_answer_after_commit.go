@@ -7,8 +7,8 @@ import (
 )
 
 var _ = define(170, replacedWrites, rule.Rule{
-	Name: rule.AnswerAfterCommit, Title: "answers follow the commit", Area: rule.Clients, Section: "§5.3, §8", Nodes: 3,
-	Needs:      rule.Writes,
+	Name: rule.AnswerAfterCommit, Title: "clients wait for the commit", Area: rule.Clients, Section: "§5.3, §8",
+	Nodes: 3, Needs: rule.Writes,
 	About:      "Writes wait at an isolated leader until they time out, or until other entries commit in their place.",
 	Statements: []string{failure.RuleAnswerCommitted},
 	Symptoms:   lostWrites(),
@@ -16,8 +16,8 @@ var _ = define(170, replacedWrites, rule.Rule{
 })
 
 const (
-	writeReplaced = "write(s) that waited until their leader was replaced"
-	writeExpired  = "write(s) that waited out their deadline"
+	writeReplaced = "write(s) waited until the leader was replaced"
+	writeExpired  = "write(s) timed out at an isolated leader"
 )
 
 // replacedWrites lets writes wait at an isolated leader, which must take neither the end of their time nor the commit
@@ -33,7 +33,8 @@ func replacedWrites(d *driver) {
 		d.missed(d.watch.WritesGap() + ", and the client cannot read the written values")
 		return
 	}
-	try(d, replaceWaitingWrites, "the isolated leader gave up before its successor had committed", writeReplaced)
+	const failedEarly = "the isolated leader failed the write before its successor had committed"
+	try(d, replaceWaitingWrites, failedEarly, writeReplaced)
 	try(d, expireWaitingWrites, "no write waited at an isolated leader", writeExpired)
 }
 

@@ -12,14 +12,14 @@ import (
 
 // The activities during which the power fails. Each counts once all its distinct disk states have been tried.
 const (
-	crashesInAppend     = "full sweep(s) of an append"
-	crashesInProposal   = "full sweep(s) of a leader's append"
-	crashesInVote       = "full sweep(s) of a vote"
-	crashesInCampaign   = "full sweep(s) of a campaign"
-	crashesInTruncation = "full sweep(s) of a truncation"
-	crashesInStart      = "full sweep(s) of a start"
-	crashesInInstall    = "full sweep(s) of a snapshot's installation"
-	crashesInCompaction = "full sweep(s) of a compaction"
+	crashesInAppend     = "complete set(s) of crash points in an append"
+	crashesInProposal   = "complete set(s) of crash points in a leader's append"
+	crashesInVote       = "complete set(s) of crash points in a vote"
+	crashesInCampaign   = "complete set(s) of crash points in a campaign"
+	crashesInTruncation = "complete set(s) of crash points in a truncation"
+	crashesInStart      = "complete set(s) of crash points in a boot"
+	crashesInInstall    = "complete set(s) of crash points in a snapshot install"
+	crashesInCompaction = "complete set(s) of crash points in a compaction"
 )
 
 var _ = define(300, exploreCrashPoints, rule.Rule{

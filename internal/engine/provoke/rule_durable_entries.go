@@ -19,14 +19,14 @@ var _ = define(140, crashAfterAppend, rule.Rule{
 })
 
 const (
-	appendedShown = "log(s) shown after an append and a crash"
-	replacedShown = "log(s) shown after a truncation and a crash"
-	leaderCopy    = "write(s) that only a restarted leader had"
+	appendedShown = "follower log(s) checked after an append and a crash"
+	replacedShown = "follower log(s) checked after a truncation and a crash"
+	leaderCopy    = "write(s) depended on a restarted leader's copy"
 )
 
 // crashAfterAppend cuts the power in the instant of a reply, because any later write may sync an earlier one.
 func crashAfterAppend(d *driver) {
-	const silent = "no node showed its log after a restart"
+	const silent = "no node's messages revealed its log after a restart"
 	try(d, crashAppender, silent, appendedShown)
 	if d.allows(subject.FaultSlowDisk) && !d.unsettled {
 		crashDuringSync(d)

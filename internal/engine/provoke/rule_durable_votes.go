@@ -19,8 +19,8 @@ var _ = define(130, crashAfterVote, rule.Rule{
 })
 
 const (
-	termShown    = "term(s) shown after a restart"
-	slowWinShown = "term(s) shown by a winner with a slow disk"
+	termShown    = "restarted node(s) sent a term"
+	slowWinShown = "winner(s) with a slow disk sent a term after a restart"
 )
 
 // crashAfterVote cuts the power in the instant of a message, because any later write may sync an earlier one. The vote

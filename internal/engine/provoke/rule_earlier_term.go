@@ -17,9 +17,9 @@ var _ = define(60, earlierTerms, rule.Rule{
 })
 
 const (
-	outdatedAtVoter    = "outdated append(s) at a voter"
-	outdatedAtFollower = "outdated append(s) at a follower of the new leader"
-	outdatedVote       = "outdated vote request(s) at a node without a vote"
+	outdatedAtVoter    = "outdated append(s) reached a voter"
+	outdatedAtFollower = "outdated append(s) reached a follower of the new leader"
+	outdatedVote       = "outdated vote request(s) reached a node that had not voted"
 )
 
 var grantedEarlierTerm = failure.Define(failure.Kind{
@@ -29,7 +29,7 @@ var grantedEarlierTerm = failure.Define(failure.Kind{
 })
 
 func earlierTerms(d *driver) {
-	const unanswered = "no such request was answered"
+	const unanswered = "the node did not answer that request"
 	try(d, appendAfterVote, unanswered, outdatedAtVoter)
 	try(d, appendAfterSuccessor, unanswered, outdatedAtFollower)
 	try(d, outdatedVoteRequest, unanswered, outdatedVote)

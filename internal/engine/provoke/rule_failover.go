@@ -14,7 +14,7 @@ import (
 )
 
 var _ = define(72, failOver, rule.Rule{
-	Name: "failover", Title: "any majority goes on", Area: rule.Elections, Section: "§5.2", Nodes: 3,
+	Name: "failover", Title: "any majority makes progress", Area: rule.Elections, Section: "§5.2", Nodes: 3,
 	Needs: rule.Messages,
 	About: "Each node stops in turn. Votes split. A node with a stale log campaigns more often than the one that can win.",
 	Check: "election-safety", Code: "two-leaders",
@@ -24,10 +24,10 @@ var _ = define(72, failOver, rule.Rule{
 })
 
 const (
-	withoutFollower = "commit(s) without each follower"
+	withoutFollower = "write(s) committed with each follower down in turn"
 	withoutLeader   = "leader(s) replaced"
 	afterSplitVote  = "leader(s) elected after a split vote"
-	againstStale    = "campaign(s) despite a stale candidate"
+	againstStale    = "up-to-date node(s) campaigned against a stale candidate"
 	// failoverTimeouts is the bound of the progress check, in election timeouts.
 	failoverTimeouts = 40
 )

@@ -19,7 +19,7 @@ var _ = define(125, followerCommits, rule.Rule{
 	Situations: []string{commitShown},
 })
 
-const commitShown = "commit(s) announced by a former follower"
+const commitShown = "former follower(s) announced a commit index"
 
 var commitNotLearned = failure.Define(failure.Kind{
 	Check: script.Progress, Code: "commit-not-learned", About: failure.Votes, Rule: failure.RuleCommitFromLeader,

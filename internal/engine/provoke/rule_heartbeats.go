@@ -22,8 +22,8 @@ var _ = define(70, electionTimers, rule.Rule{
 })
 
 const (
-	quietFollower       = "timeout(s) that a follower let pass"
-	quietCandidate      = "timeout(s) that a former candidate let pass"
+	quietFollower       = "timeout(s) elapsed while a follower received heartbeats"
+	quietCandidate      = "timeout(s) elapsed while a former candidate received heartbeats"
 	timerAfterVote      = "timeout(s) measured after a vote"
 	timerAfterRejection = "timeout(s) measured after a rejected append"
 )

@@ -12,7 +12,7 @@ import (
 )
 
 var _ = define(50, higherTerms, rule.Rule{
-	Name: rule.HigherTerm, Title: "a higher term deposes", Area: rule.Elections, Section: "§5.1", Nodes: 3,
+	Name: rule.HigherTerm, Title: "higher terms force step-down", Area: rule.Elections, Section: "§5.1", Nodes: 3,
 	Needs: rule.Messages,
 	About: "A leader learns of a higher term from a reply, an append, also as its heartbeat is due, or a vote " +
 		"request. A candidate learns of it from a reply.",
@@ -22,11 +22,11 @@ var _ = define(50, higherTerms, rule.Rule{
 })
 
 const (
-	leaderToldByReply    = "leader(s) told by a reply"
-	leaderToldByAppend   = "leader(s) told by an append"
-	leaderToldByRequest  = "leader(s) told by a vote request"
-	leaderToldWhenDue    = "leader(s) told with a heartbeat due"
-	candidateToldByReply = "candidate(s) told by a reply"
+	leaderToldByReply    = "old leader(s) received a reply with a higher term"
+	leaderToldByAppend   = "old leader(s) received an append with a higher term"
+	leaderToldByRequest  = "old leader(s) received a vote request with a higher term"
+	leaderToldWhenDue    = "paused leader(s) resumed after being replaced"
+	candidateToldByReply = "candidate(s) received a reply with a higher term"
 )
 
 // No single message proves that a node has ignored a reply: it may have been built earlier, or the caller may have
@@ -48,7 +48,7 @@ var (
 
 // higherTerms gives a leader and a candidate one kind of message at a time from which to learn a higher term.
 func higherTerms(d *driver) {
-	const unreached = "no such message reached it"
+	const unreached = "the message was not delivered"
 	try(d, deposeByReply, unreached, leaderToldByReply)
 	try(d, deposeByAppend, unreached, leaderToldByAppend)
 	try(d, func(d *driver) { deposeByRequest(d, false) }, unreached, leaderToldByRequest)

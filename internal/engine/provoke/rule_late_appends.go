@@ -59,7 +59,7 @@ func lateAppends(d *driver) {
 		repeatAppends(d)
 	}
 	if d.trace.first(0, func(e *event) bool { return e.campaigns(e.From) }) == nil {
-		d.missed("no follower showed its log")
+		d.missed("no follower's messages revealed its log")
 		return
 	}
 	cannot(d, "appends share a connection, and the follower handled them in order", lateEntries, lateHeartbeat)

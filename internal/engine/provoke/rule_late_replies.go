@@ -9,7 +9,7 @@ import (
 )
 
 var _ = define(110, lateReplies, rule.Rule{
-	Name: rule.LateReplies, Title: "late replies move nothing", Area: rule.Replication, Section: "§5.3", Nodes: 5,
+	Name: rule.LateReplies, Title: "late replies commit nothing", Area: rule.Replication, Section: "§5.3", Nodes: 5,
 	Needs: rule.Messages | rule.Writes,
 	About: "Replies arrive repeatedly, after the leader's log has grown, and after it was replaced.",
 	Check: "committed-entries", Code: "not-acknowledged", Statements: []string{failure.RuleMajorityCopies},
@@ -17,18 +17,18 @@ var _ = define(110, lateReplies, rule.Rule{
 })
 
 const (
-	lateAck            = "acknowledgement(s) after the log grew"
+	lateAck            = "acknowledgement(s) arrived after the leader's log had grown"
 	repeatedAck        = "repeated acknowledgement(s)"
 	repeatedRejection  = "repeated rejection(s)"
-	lateHeartbeatReply = "heartbeat answer(s) after the log grew"
-	earlierMatch       = "leader(s) with match indexes of an earlier term"
-	earlierReply       = "acknowledgement(s) from an earlier term"
+	lateHeartbeatReply = "heartbeat response(s) arrived after the leader's log had grown"
+	earlierMatch       = "re-elected leader(s) had match indexes from an earlier term"
+	earlierReply       = "acknowledgement(s) from an earlier term arrived"
 )
 
 // lateReplies delivers acknowledgements after the leader has appended more entries. In a cluster of five, it also has
 // a leader return in a later term to a follower that acknowledged entries which have since been replaced.
 func lateReplies(d *driver) {
-	const unseen = "none arrived while the leader had a later entry in flight"
+	const unseen = "no reply arrived while the leader had a later entry in flight"
 	repeatRejections(d)
 	try(d, func(d *driver) { delayReplies(d, lateAck) }, unseen, lateAck)
 	try(d, func(d *driver) { delayReplies(d, repeatedAck) }, unseen, repeatedAck)
@@ -198,7 +198,7 @@ func returnToStaleFollower(d *driver) {
 	d.wait(d.heartbeats(3))
 	tally(d, from, staleAcknowledgement)
 	if d.evidence.Count(earlierMatch) > 0 {
-		cannot(d, "the leader gives up its calls before it is elected again", earlierReply)
+		cannot(d, "the leader's calls time out before it is elected again", earlierReply)
 	}
 }
 

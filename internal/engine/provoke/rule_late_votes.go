@@ -8,7 +8,7 @@ import (
 )
 
 var _ = define(30, lateVotes, rule.Rule{
-	Name: rule.LateVotes, Title: "votes count in their term", Area: rule.Elections, Section: "§5.2", Nodes: 3,
+	Name: rule.LateVotes, Title: "late votes are not counted", Area: rule.Elections, Section: "§5.2", Nodes: 3,
 	Needs: rule.Messages,
 	About: "A candidate's votes arrive in its next election, and after another node's higher term.",
 	Check: "election-safety", Code: "minority-leader", Statements: []string{failure.RuleMajorityVotes},
@@ -78,7 +78,7 @@ func votesInNextElection(d *driver) {
 			return
 		}
 	}
-	cannot(d, "the candidate gives up its calls before its next election", voteInNextElection)
+	cannot(d, "the candidate's calls time out before its next election", voteInNextElection)
 }
 
 // votesAfterHigherTerm holds a candidate's votes until it has answered its rival in the next term.

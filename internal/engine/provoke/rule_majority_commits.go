@@ -15,7 +15,7 @@ var _ = define(100, minorityEntry, rule.Rule{
 	Situations: []string{oneCopyShort},
 })
 
-const oneCopyShort = "write(s) one copy short"
+const oneCopyShort = "write(s) stayed one copy short of a majority"
 
 func minorityEntry(d *driver) {
 	try(d, replicateToMinority, "the leader did not show its commit index while an entry lacked a majority", oneCopyShort)

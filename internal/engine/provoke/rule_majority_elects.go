@@ -18,8 +18,8 @@ var _ = define(20, minorityElection, rule.Rule{
 })
 
 const (
-	oneVoteShort = "campaign(s) one vote short"
-	refusedVote  = "refusal(s) that would complete a majority"
+	oneVoteShort = "candidate(s) ended one vote short of a majority"
+	refusedVote  = "vote rejection(s) that would complete a majority if counted"
 	repeatedVote = "repeated vote(s)"
 )
 

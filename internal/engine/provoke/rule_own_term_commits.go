@@ -14,15 +14,15 @@ import (
 )
 
 var _ = define(120, figure8, rule.Rule{
-	Name: rule.OwnTermCommits, Title: "only this term commits", Area: rule.Replication, Section: "§5.4.2", Nodes: 3,
-	Needs: rule.Messages | rule.Writes,
+	Name: rule.OwnTermCommits, Title: "old terms commit indirectly", Area: rule.Replication, Section: "§5.4.2",
+	Nodes: 3, Needs: rule.Messages | rule.Writes,
 	About: "A leader copies an entry of an earlier term to a bare majority (Figure 8).",
 	Check: "committed-entries", Code: "earlier-term", Statements: []string{failure.RuleOwnTerm},
 	Situations: []string{inheritedOnMajority},
 })
 
 const (
-	inheritedOnMajority = "earlier-term write(s) on a bare majority"
+	inheritedOnMajority = "write(s) of an earlier term reached a bare majority"
 	// backlog is more entries than a usual append holds.
 	backlog = 140
 )
@@ -65,7 +65,7 @@ func copyInherited(d *driver, writes int) bool {
 	}
 	if d.preVotes() || !d.until(d.timeouts(3), left) {
 		if !d.allows(subject.FaultCrash) {
-			cannot(d, "the followers stay in their term, and the leader may not crash", inheritedOnMajority)
+			cannot(d, "the followers stay in their term, and crashes are excluded", inheritedOnMajority)
 			return false
 		}
 		d.hold("the appends so far", just(leader), d.voters(), func(m *wire.Message) bool {

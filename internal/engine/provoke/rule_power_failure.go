@@ -18,7 +18,7 @@ var _ = define(150, outageAfterWrite, rule.Rule{
 })
 
 const (
-	firstOutage  = "outage(s) with the logs or the writes checked"
+	firstOutage  = "outage(s) followed by a check of the logs or writes"
 	secondOutage = "outage(s) after writes to a recovered log"
 )
 
@@ -28,7 +28,7 @@ func outageAfterWrite(d *driver) {
 			d.saw(what, 1)
 		}
 	}
-	cannot(d, "neither the logs nor the writes can be seen after the outage", firstOutage, secondOutage)
+	cannot(d, "neither the logs nor the writes are visible after the outage", firstOutage, secondOutage)
 }
 
 // cutPower cuts the power of all nodes as a write is acknowledged, and reports whether a loss would have shown.

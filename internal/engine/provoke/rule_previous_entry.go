@@ -19,16 +19,16 @@ var _ = define(80, mismatchedAppends, rule.Rule{
 })
 
 const (
-	beyondLog      = "append(s) beyond the log"
-	afterConflict  = "append(s) after a conflicting entry"
-	suffixReplaced = "log(s) shown after a longer one was replaced"
-	repairedState  = "state(s) read after the log was repaired"
+	beyondLog      = "append(s) began beyond the follower's log"
+	afterConflict  = "append(s) had a previous entry of another term"
+	suffixReplaced = "follower log(s) checked after a longer log was replaced"
+	repairedState  = "node(s) served reads after a repair of the log"
 )
 
 // mismatchedAppends has new leaders append to a follower whose log is too short, and to one whose log conflicts. A new
 // leader assumes that every follower has its whole log.
 func mismatchedAppends(d *driver) {
-	const unanswered = "no such append was answered"
+	const unanswered = "the follower did not answer that append"
 	if d.clients == nil || d.group != nil || !d.checksReads() {
 		cannot(d, "the client cannot read the leader's state", repairedState)
 	}

@@ -68,7 +68,7 @@ func (t *snapshotTest) requireWhatIsPossible() {
 	}
 	switch {
 	case len(t.repeatable) == 0:
-		t.futile(concurrentSnapshot, "the client has no operation that shows when it is applied twice",
+		t.futile(concurrentSnapshot, "the client has no operation whose result changes if it is applied twice",
 			"add append or increment to the client, if the store has one")
 	case !d.allows(subject.FaultSlowDisk):
 		t.futile(concurrentSnapshot, "it needs the fault slow-disk, which is excluded", "")
@@ -116,7 +116,7 @@ func (t *snapshotTest) cycle(absent raft.NodeID) bool {
 		const hidden = "the messages do not show whether a follower catches up by a snapshot"
 		t.futile(rule.SnapshotOverState, hidden, "")
 		t.futile(restoredOverDeleted, hidden, "")
-		t.missedSnapshot("no snapshot showed in the messages or the files after " + describeLoad(t.load))
+		t.missedSnapshot("no snapshot appeared in the messages or the files after " + describeLoad(t.load))
 		t.recovered(absent, "caught up after it had missed "+describeWrites(t.load))
 	}
 	t.checkRecoveries(back, load)

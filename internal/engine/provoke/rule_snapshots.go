@@ -35,7 +35,7 @@ func outdatedSnapshots(d *driver) {
 
 const (
 	snapshotBelowCommit = "late snapshot(s)"
-	snapshotBelowEnd    = "snapshot(s) below uncommitted entries"
+	snapshotBelowEnd    = "snapshot(s) reached a follower with later, uncommitted entries"
 	compactedAppend     = "late append(s) of compacted entries"
 )
 
@@ -44,7 +44,7 @@ const snapshotWrites = 40
 
 // snapshotRemedy is the same for every rule that needs a snapshot, so that a result gives it once.
 func snapshotRemedy() string {
-	return fmt.Sprintf("if the Raft takes snapshots, set its threshold below %d entries", snapshotWrites)
+	return fmt.Sprintf("if the server takes snapshots, set its threshold below %d entries", snapshotWrites)
 }
 
 // lateSnapshot holds the first snapshot for a follower until it has caught up by another one, and has compacted its

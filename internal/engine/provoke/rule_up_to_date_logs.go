@@ -19,15 +19,15 @@ var _ = define(40, outdatedCandidates, rule.Rule{
 })
 
 const (
-	shorterLog             = "request(s) with a shorter log"
-	longerLog              = "request(s) with a longer log of an earlier term"
-	shorterAfterRestart    = "request(s) with a shorter log at a restarted voter"
-	shorterAfterCompaction = "request(s) with a shorter log at a voter that has just compacted"
+	shorterLog             = "candidate(s) with a shorter log asked for a vote"
+	longerLog              = "candidate(s) with a longer but older log asked for a vote"
+	shorterAfterRestart    = "candidate(s) with a shorter log asked a restarted voter"
+	shorterAfterCompaction = "candidate(s) with a shorter log asked a voter after its compaction"
 )
 
 // outdatedCandidates lets nodes campaign that must not win.
 func outdatedCandidates(d *driver) {
-	const unanswered = "no such request was answered by a node that was free to vote"
+	const unanswered = "no node that was free to vote answered that request"
 	askOutgrown(d)
 	try(d, askWithShorterLog, unanswered, shorterLog)
 	if !d.allows(subject.FaultCrash) {

@@ -41,7 +41,7 @@ func (d *driver) settle() raft.NodeID {
 		}
 	}
 	d.unsettled = true
-	d.missed("no leader stayed in place long enough")
+	d.missed("no leader lasted long enough")
 	return raft.None
 }
 

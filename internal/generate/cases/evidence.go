@@ -60,7 +60,7 @@ func (e *Evidence) fired(kinds ...string) bool {
 func (e *Evidence) tooSmall() bool { return e.Scenario.Cluster.Nodes < 3 }
 
 var gapTooSmall = capability.Gap{
-	Reason: "a cluster this small has no majority without one node", Remedy: "run three nodes",
+	Reason: "the cluster is too small to keep a majority when one node fails", Remedy: "run three nodes",
 }
 
 func (e *Evidence) election() capability.Gap { return e.unseen(awaitFirst, "no election was seen") }

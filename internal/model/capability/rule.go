@@ -15,7 +15,7 @@ func (s Set) Rule(r *rule.Rule) Gap {
 		return s.Need(alternatives...)
 	}
 	if s.Cluster.Size > 0 && s.Cluster.Size < 3 {
-		return Gap{"a cluster this small has no majority without one node", "run three nodes"}
+		return Gap{"the cluster is too small to keep a majority when one node fails", "run three nodes"}
 	}
 	return cmp.Or(
 		needs(rule.Messages, RPCs|Roles, WireElections),
