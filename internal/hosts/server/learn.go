@@ -82,6 +82,7 @@ func (d *trial) listen() {
 
 func (d *trial) Sent(m *wire.Message) {
 	d.stopwatch.sent(m, d.world.Now())
+	d.consensus.sent(m)
 	for i, e := range m.Entries {
 		e.Index, e.Members = m.Index+int64(i), nil
 		d.entries[entryID{e.Index, e.Term, e.Digest}] = true

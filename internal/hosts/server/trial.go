@@ -35,6 +35,7 @@ type trial struct {
 
 	decoder   *decoder
 	stopwatch stopwatch
+	consensus consensus
 	foreign   map[uint16]error
 	// entries holds the log entries that leaders have sent.
 	entries map[entryID]bool
