@@ -101,6 +101,9 @@ func forgottenState(f *finder, v *Violation) Diagnosis {
 		return Diagnosis{}
 	case !v.kind.Forgets() || shown < 0 || !f.decoded(at):
 		return Diagnosis{lossesFit: lostBefore(f.query, v, raft.None, f.Events[at].At, 0, at)}
+	case failingDisk(f.query, id, shown) != nil:
+		f.add(failingDisk(f.query, id, shown).From, cause)
+		d.Text, d.Rule = "it had sent that while its disk was returning errors", ruleDiskErrors
 	case lostBefore(f.query, v, id, f.Events[shown].At, shown, at):
 		d.lossesFit, d.Rule = true, failure.RuleSyncFirst
 	case !slices.ContainsFunc(f.PowerFailures, func(p sim.PowerFailure) bool {
@@ -117,6 +120,19 @@ func forgottenState(f *finder, v *Violation) Diagnosis {
 	f.follow(shown, itself)
 	f.restarted(id, shown, at)
 	return d
+}
+
+const ruleDiskErrors = "in Raft, a node that cannot save its state must not act on it. After a failed write or sync " +
+	"it should exit; a panic in a request handler does not end the process"
+
+// failingDisk returns the disk fault that was making a node's writes or syncs fail at an event, or nil.
+func failingDisk(q query, id raft.NodeID, at int) *recording.Spell {
+	for i := range q.Spells {
+		if s := &q.Spells[i]; s.Errors && s.Node == id && s.Holds(at) {
+			return s
+		}
+	}
+	return nil
 }
 
 // lastPromise returns the last of a violation's events that took place on its node before a restart, or -1.

@@ -90,6 +90,9 @@ func (r *Recorder) Listen(o verdict.Options) verdict.Options {
 		r.settle()
 		r.resolveActions()
 		r.powerFailures()
+		for i := range r.Spells {
+			r.noteErrors(&r.Spells[i])
+		}
 	}
 	return o
 }

@@ -17,6 +17,9 @@ type Spell struct {
 	// From and To are event indexes. To is -1 while the interval is open.
 	From, To int
 	Text     string
+	// Errors is set if the disk has returned an error during a BadDisk spell. earlierErrors counts those before it.
+	Errors        bool
+	earlierErrors uint64
 	// peers are the nodes affected by a CutOff spell. The pointer keeps Spell comparable.
 	peers *[]raft.NodeID
 }
@@ -39,7 +42,7 @@ const (
 	Timeouts
 )
 
-// lasts ends what went on of that kind at a node, and begins something else unless text is "".
+// lasts ends a node's open spell of a kind, and begins a new one unless text is "".
 func (r *Recorder) lasts(k SpellKind, id raft.NodeID, text string, peers ...raft.NodeID) {
 	at := r.main
 	for i := len(r.Spells) - 1; i >= 0; i-- {
@@ -50,11 +53,21 @@ func (r *Recorder) lasts(k SpellKind, id raft.NodeID, text string, peers ...raft
 		if s.Text == text {
 			return
 		}
+		r.noteErrors(s)
 		s.To = at
 		break
 	}
 	if text != "" {
-		r.Spells = append(r.Spells, Spell{Kind: k, Node: id, From: at, To: -1, Text: text, peers: &peers})
+		r.Spells = append(r.Spells, Spell{
+			Kind: k, Node: id, From: at, To: -1, Text: text, peers: &peers, earlierErrors: r.run.World().DiskFaults(id),
+		})
+	}
+}
+
+// noteErrors updates [Spell.Errors] of an open spell.
+func (r *Recorder) noteErrors(s *Spell) {
+	if s.Kind == BadDisk && s.To < 0 {
+		s.Errors = r.run.World().DiskFaults(s.Node) > s.earlierErrors
 	}
 }
 

@@ -60,7 +60,7 @@ func (n *node) saveLog() {
 // save makes the result of state durable. A node that cannot do so exits.
 func (n *node) save(name string, state func() any) {
 	write := func() {
-		if err := replaceFile(filepath.Join(n.dir, name), state()); err != nil {
+		if err := replaceFile(filepath.Join(n.dir, name), state()); err != nil && !saveErrorIgnored.on {
 			log.Fatalf("cannot save %s: %v", name, err)
 		}
 	}

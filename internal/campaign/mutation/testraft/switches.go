@@ -140,6 +140,7 @@ var (
 	ownEntries        = options.add("own-entries", "a leader appends an entry at every fifth heartbeat")
 	refusalResets     = options.add("refusal-resets-timer", "every vote request restarts the election timer")
 	lastIndexFromZero = options.add("last-index-from-zero", "a vote request counts entries from 0, and has 0 for none")
+	saveErrorIgnored  = options.add("save-error-ignored", "a node that cannot save its state carries on")
 	timeoutDrawnOnce  = options.add("timeout-drawn-once", "a node draws its election timeout when it starts")
 )
 
