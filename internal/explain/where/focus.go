@@ -141,6 +141,19 @@ func (s *steps) ofStall(d *narrative.Diagnosis, about *topic) []*step {
 	return nil
 }
 
+// lastCommit returns the latest step in which an append raised a node's commit index, so that it applied entries.
+func lastCommit(s *steps, node raft.NodeID, end int) []*step {
+	var found []*step
+	var commit raft.Index
+	for _, o := range s.all {
+		if o.node == node && o.first <= end && o.kind == (kind{handling, wire.Append}) &&
+			o.transmission.Append.Commit > commit {
+			found, commit = []*step{o}, o.transmission.Append.Commit
+		}
+	}
+	return found
+}
+
 // exchange returns the handlings of a request and of its reply, starting with the given one. A reply that says yes
 // needs no explaining.
 func (s *steps) exchange(one *step) []*step {

@@ -57,6 +57,9 @@ func selectLines(steps []Step, about *topic, focus []*step, property string) {
 			if about.files && focus[i].decisive && fileOperation.MatchString(c.line.Text) {
 				c.score += 10
 			}
+			if mentions(c.line.Function, about.functions) > 0 && !routine.MatchString(strings.TrimSpace(c.line.Text)) {
+				c.score += 10
+			}
 			all = append(all, c)
 		}
 	}

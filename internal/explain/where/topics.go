@@ -15,6 +15,8 @@ type topic struct {
 	rules []string
 	// names are parts of the identifiers that such code tends to use.
 	names []string
+	// functions are parts of the names of the functions whose lines matter most.
+	functions []string
 	// decided, if set, finds the earlier step in which a node made the decision that its action reveals.
 	decided func(s *steps, action *step, evidence []uint64) *step
 	// between, if set, finds a step between that decision and the action in which the node may have undone it.
@@ -101,6 +103,16 @@ var topics = []topic{
 		},
 		names: []string{"read", "get", "lease", "leader", "majority"},
 	},
+	{
+		rules: []string{failure.RuleRestore, failure.RuleRecoverState},
+		names: []string{"snapshot", "restore", "applied"}, functions: []string{"restore", "snapshot", "recover"},
+		decided: lastEvidence,
+	},
+	{
+		rules: []string{failure.RuleDeterministic},
+		names: []string{"now", "rand", "range"}, functions: []string{"apply"}, stalled: lastCommit,
+	},
+	{rules: []string{failure.RuleRetryOnce}, names: []string{"retry", "again", "forward", "leader", "request"}},
 }
 
 // namesOf returns parts of the identifiers that the code of a step tends to use, whatever the rule.

@@ -164,6 +164,29 @@ func TestMissingSyncShowsTheFileOperations(t *testing.T) {
 	require.Contains(t, text, " raft/disk.go:14  return os.Rename(")
 }
 
+func TestRestoreOutranksTheEntriesAppliedBesideIt(t *testing.T) {
+	steps := []Step{{}}
+	for i := range maxSelected {
+		steps[0].Lines = append(steps[0].Lines, Line{Number: i + 1, Text: `case "put":`, Function: "(*fsm).Apply"})
+	}
+	steps[0].Lines = append(steps[0].Lines, Line{
+		Number: 50, Text: "return json.NewDecoder(r).Decode(&f.items)", Function: "(*fsm).Restore",
+	})
+	selectLines(steps, topicOf(words.Sentence(failure.RuleRestore)), []*step{{kind: kind{handling, wire.Snapshot}}}, "")
+	require.True(t, steps[0].Lines[maxSelected].Selected)
+}
+
+func TestEntriesAreAppliedWhenTheCommitIndexRises(t *testing.T) {
+	commits := func(index raft.Index) recording.Transmission {
+		return recording.Transmission{
+			Kind: wire.Append, From: 1, To: 2, Delivered: true, Append: recording.Append{Commit: index},
+		}
+	}
+	s := findSteps(traffic(commits(4), commits(5), commits(5)))
+	require.Equal(t, []*step{s.all[1]}, lastCommit(s, 2, len(s.Events)))
+	require.Nil(t, lastCommit(s, 1, len(s.Events)))
+}
+
 func TestClearedVoteOutranksTheBranches(t *testing.T) {
 	names := topicOf(words.Sentence(failure.RuleOneVote)).names
 	require.Greater(t, score(&Line{Text: `n.votedFor = ""`}, names, nil),
