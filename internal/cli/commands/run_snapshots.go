@@ -179,8 +179,12 @@ func isComplete(e *rule.Evidence, smallest bool) bool {
 
 // try runs one load with the first seed, and returns its evidence.
 func (e *escalation) try(ctx context.Context, load cases.SnapshotLoad) (rule.Evidence, error) {
+	before, runs := e.row.basic.evidence, e.row.runs
 	e.row.basic.evidence = rule.Evidence{}
 	err := e.sweep(ctx, load, script.Seeds{{First: e.seed, Last: e.seed}})
+	if e.row.runs == runs { // after an interruption, the line shows the last load that ran
+		e.row.basic.evidence = before
+	}
 	return e.row.basic.evidence, err
 }
 
