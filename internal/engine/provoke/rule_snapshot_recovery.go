@@ -146,8 +146,9 @@ func (t *snapshotTest) checkRecoveries(back *catchUp, load *bulkLoad) {
 		}
 	}
 	if d.allows(subject.FaultCrash) {
+		// The sender may have made its snapshot only for the transfer.
 		hasSnapshot := func(id raft.NodeID) bool {
-			return load.syncs.nodes[id].tookSnapshot || back.installed && (id == back.node || id == back.sender)
+			return load.syncs.nodes[id].tookSnapshot || back.installed && id == back.node
 		}
 		how := func(id raft.NodeID) string {
 			if hasSnapshot(id) {
