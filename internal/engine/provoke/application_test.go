@@ -8,6 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/hosts/native/nativetest"
 	"raftsim/internal/hosts/server"
 	"raftsim/internal/model/rule"
@@ -60,4 +61,23 @@ func TestBugsOfAStateMachine(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestAdviceForNodesThatStartDifferently(t *testing.T) {
+	file := buildApplication(t)
+	describe := func(peers string) {
+		const head = "name: settings\npeer: \"{ip}\"\ncommand: [./settings, \"-ip={ip}\", \"-dir={dir}\", -peers]\n"
+		args := `{args: ["` + peers + `"]}`
+		text := head + "nodes: {n1: " + args + ", n2: " + args + ", n3: " + args + "}\n"
+		require.NoError(t, os.WriteFile(file, []byte(text), 0o600))
+	}
+	describe("{ip}")
+	_, err := server.Open(file)
+	require.ErrorContains(t, err, "no message of hashicorp/raft was seen, so the cluster may not have formed")
+
+	describe("{peers}")
+	under, err := server.Open(file)
+	require.NoError(t, err)
+	r := scenariotest.Play(t, "duration: 1s\ncluster: {nodes: 4}", scenarios.Options{Subject: under})
+	require.Contains(t, r.Detail, "no entry for n4 under nodes: add one, or set size: 3")
 }
