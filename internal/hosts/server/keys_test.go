@@ -4,8 +4,11 @@ import (
 	"flag"
 	"testing"
 
+	"github.com/stretchr/testify/require"
+
 	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/hosts/native/nativetest"
+	"raftsim/scenarios"
 )
 
 var keys = flag.String("keys", `^(cluster|timeline\.timeouts)\.`,
@@ -14,4 +17,22 @@ var keys = flag.String("keys", `^(cluster|timeline\.timeouts)\.`,
 func TestEveryKeyTakesEffectOrIsReported(t *testing.T) {
 	nativetest.Require(t, "etcd", "--version")
 	scenariotest.CheckKeys(t, open(t, "etcd").Subject, *keys)
+}
+
+func TestConfigureReachesOneServerAtItsRestart(t *testing.T) {
+	nativetest.Require(t, "etcd", "--version")
+	o := open(t, "etcd")
+	// Only a node without PreVote raises its term while it is cut off.
+	for node, raises := range map[string]bool{"n3": false, "n2": true} {
+		r := scenariotest.Play(t, `
+duration: 5s
+cluster: {election_timeout: 400ms..800ms, pre_vote: false}
+timeline:
+  - {at: 0s, timeout: n1}
+  - {at: 1500ms, configure: {pre_vote: true}, on: `+node+`}
+  - {during: 1600ms..1700ms, crash: `+node+`}
+  - {at: 3500ms, partition: [[n3], rest]}
+expect: [{during: 3500ms..5s, terms: "== 0"}]`, o)
+		require.Equal(t, raises, r.Verdict == scenarios.Violation, r.Line())
+	}
 }
