@@ -177,6 +177,8 @@ func (k *keyLog) missing(dialed kernel.Stream) error {
 			state = "does not exist"
 		case len(data) == 0:
 			state = "is empty"
+		case !bytes.ContainsAny(data[len(data)-1:], "\r\n"):
+			state, advice = "ends in an unfinished line", "end every line, and "+synchronousLogging
 		case !file.hasSecrets:
 			state = "has no line of the form LABEL CLIENT_RANDOM SECRET"
 		default:

@@ -113,6 +113,7 @@ func TestKeyLogs(t *testing.T) {
 	const stuck = `error: d.star:2: waiting: .* is its length decoded correctly`
 	require.Regexp(t, stuck, capture("client", ", decoder: d.star"))
 
+	require.Contains(t, capture("unfinished", ""), "keys.log on n1 ends in an unfinished line")
 	require.Contains(t, capture("nobody", ""), "keys.log on n1 does not exist")
 	_, err = server.Open(path)
 	require.ErrorContains(t, err, "cannot be decrypted with wire.keylog")

@@ -1,5 +1,6 @@
 """n1 wins one election, and sends heartbeats as lines of JSON over TLS. The second argument says who logs the secrets:
-client, server, nobody, or late, in which the client copies them a moment later, with CR as the line end."""
+client, server, nobody, or late, in which the client copies them a moment later, with CR as the line end.
+unfinished is like late, but has no line ends."""
 import json, socket, ssl, sys, threading, time
 
 me, logs = int(sys.argv[1]), sys.argv[2]
@@ -8,7 +9,7 @@ context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
 context.load_cert_chain("/app/cert.pem", "/app/key.pem")
 if logs == ("client" if me == 1 else "server"):
     context.keylog_filename = "keys.log"
-elif logs == "late":
+elif logs in ("late", "unfinished"):
     context.keylog_filename = "own.log"
 listener = socket.create_server(("", 7000))
 
@@ -16,13 +17,13 @@ listener = socket.create_server(("", 7000))
 def copy_secrets():
     time.sleep(0.0001)
     with open("own.log") as own, open("keys.log", "a") as keys:
-        keys.write(own.read().replace("\n", "\r"))
+        keys.write(own.read().replace("\n", "\r" if logs == "late" else " "))
 
 
 def lead(peer):
     time.sleep(0.2)
     stream = context.wrap_socket(socket.create_connection((peer, 7000))).makefile("rw")
-    if logs == "late":
+    if logs in ("late", "unfinished"):
         threading.Thread(target=copy_secrets).start()
     request = {"type": "RequestVote", "term": 1}
     while True:
