@@ -262,7 +262,7 @@ func staleCandidates(f *finder, v *Violation) Diagnosis {
 	}
 	why := words.List(stale) + " cannot win with an out-of-date log"
 	if len(idle) > 0 {
-		why += ", and " + idleNodes(f.query, idle, v.at)
+		return stalled(StaleLog, why+", and "+idleNodes(f.query, idle, v.at), words.Stands)
 	}
 	return stalled(StaleLog, why, words.UpToDate)
 }
