@@ -116,6 +116,9 @@ func (r *Recorder) Freeze() { r.frozen = true }
 // Led reports whether the cluster has a leader now, and whether it ever had one.
 func (r *Recorder) Led() (now, ever bool) { return r.led, r.everLed }
 
+// LeaderlessBefore reports whether the cluster has been without a leader since before a time.
+func (r *Recorder) LeaderlessBefore(now time.Duration) bool { return !r.led && r.leaderLost < now }
+
 // Stalled returns how long clients have been waiting for progress.
 func (r *Recorder) Stalled(now time.Duration) time.Duration {
 	if !r.stalled {

@@ -21,6 +21,20 @@ func TestLeaderDeadlineIsThatMoment(t *testing.T) {
 	}
 }
 
+func TestUnreachableLeaderMissesADeadline(t *testing.T) {
+	for fault, want := range map[string]scenarios.Verdict{
+		"at: 1s, partition: [[leader], rest]":        scenarios.Violation,
+		"at: 1s, cut: {from: followers, to: leader}": scenarios.Violation,
+		"at: 1s, pause: followers":                   scenarios.Violation,
+		"at: 1s, partition: [[follower], rest]":      scenarios.Pass,
+		"at: 1.3s, partition: [[leader], rest]":      scenarios.Pass,
+	} {
+		r := scenariotest.Play(t, "duration: 2s\ncluster: {election_timeout: 500ms..600ms}\ntimeline: [{"+fault+"}]\n"+
+			"expect: [{by: 1.3s, leader: elected}]", scenarios.Options{})
+		require.Equal(t, want, r.Verdict, "%s: %s", fault, r.Line())
+	}
+}
+
 func TestSnapshotWritesWithoutATransferAreReported(t *testing.T) {
 	r := scenariotest.Play(t, "duration: 1s\nexpect: [{audit: all, snapshot_writes: 31}]", scenarios.Options{})
 	require.Contains(t, strings.Join(r.NotExercised, "\n"), "audit: snapshot_writes: ")

@@ -21,7 +21,9 @@ func (x *expectations) leaderElected(by script.Deadline) {
 		return
 	}
 	until, ever := r.watch.LastLed()
-	if ever && until == r.Now() { // a fault that starts at the deadline does not precede it
+	// Nodes that are cut off from their leader stay in its term until a timeout, and with PreVote for good.
+	cutOff := !by.End && r.play.ReachableLeader() == raft.None && r.play.Meter().LeaderlessBefore(r.Now())
+	if ever && until == r.Now() && !cutOff { // a fault that starts at the deadline does not precede it
 		return
 	}
 	if by.End && ever && r.Now()-until <= lately {
