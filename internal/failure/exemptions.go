@@ -48,7 +48,7 @@ func Premises() []Caveat {
 			"If progress stalls, a server is restarted whose deliberate panic after a disk fault ended only one thread."},
 		{"lease-clocks", "had a clock fault, so the times of leases were not checked",
 			"The times of etcd's leases are checked only without clock faults."},
-		{"stale-reads", "had reads that may be stale left out of the history",
+		{"stale-reads", "did not check reads that may be stale",
 			"Linearizability covers only the reads that the server file declares fresh."},
 		{"writes-only-accepted", "had writes that were only accepted, and need not be committed",
 			"A write must be committed only if its response says so, which 202 Accepted does not."},

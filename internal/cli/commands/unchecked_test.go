@@ -103,7 +103,7 @@ func TestLeaderReadsWithoutRolesAreInconclusive(t *testing.T) {
 	under.Declared = &capability.Set{Have: capability.KeyValue &^ capability.FollowerReads}
 	got := mysim(t, under, "run", "x.yaml")
 	require.Contains(t, got.out, "cannot check linearizability: nodes do not report their roles")
-	require.Contains(t, got.out, "2 of 2 runs had reads that may be stale left out of the history (stale-reads)")
+	require.Contains(t, got.out, "2 of 2 runs did not check reads that may be stale (stale-reads)")
 }
 
 func TestGuessedLeaderIsReported(t *testing.T) {

@@ -161,6 +161,9 @@ func (e *Evidence) String() string {
 			}
 			return r.Reason == reason
 		})
+		if len(names) > 2 {
+			names = []string{fmt.Sprintf("%s (and %d more)", names[0], len(names)-1)}
+		}
 		text += "; " + strings.Join(names, " and ")
 		if reason != "" {
 			text += ", because " + reason

@@ -31,3 +31,13 @@ func TestHeldNeedsEveryRequiredSituation(t *testing.T) {
 	vote.Moot = true
 	require.Equal(t, "1 of 1 situation", run(read.What, vote, read).String())
 }
+
+func TestManyMissingSituationsShareAName(t *testing.T) {
+	var e rule.Evidence
+	e.Saw("leader(s)", 1)
+	e.Require("leader(s)")
+	for _, what := range []string{"vote(s)", "append(s)", "boot(s)"} {
+		e.Require(what).Reason = "the run ended"
+	}
+	require.Equal(t, "1 of 4 situations; no vote (and 2 more), because the run ended", e.String())
+}
