@@ -6,8 +6,12 @@ import (
 	"raftsim/internal/wire"
 )
 
-// unstableLeaders is the number of leaders from which a fault-free cluster counts as unable to keep one.
-const unstableLeaders = 5
+const (
+	// unstableLeaders is the number of leaders from which a fault-free cluster counts as unable to keep one.
+	unstableLeaders = 5
+	// hopelessTerms is the number of terms with answered vote requests after which waiting longer only costs CPU time.
+	hopelessTerms = 1000
+)
 
 // consensus counts the steps of Raft that a trial's messages show, so that a failed start-up can name the first step
 // that is missing.
@@ -15,6 +19,9 @@ type consensus struct {
 	requests, replies, granted int
 	// firstTerm and lastTerm are the terms of the first and the latest vote request.
 	firstTerm, lastTerm int64
+	// answeredTerms counts the terms in which a vote request was answered, and answeredTerm is the highest.
+	answeredTerms int
+	answeredTerm  int64
 	// leaders counts the terms in which a leader has sent a message, and leaderTerm is the highest.
 	leaders    int
 	leaderTerm int64
@@ -32,6 +39,10 @@ func (c *consensus) sent(m *wire.Message) {
 		c.lastTerm = m.Term
 	case m.Kind == wire.VoteReply || m.Kind == wire.PreVoteReply:
 		c.replies++
+		if m.Term > c.answeredTerm {
+			c.answeredTerms++
+			c.answeredTerm = m.Term
+		}
 		if m.OK {
 			c.granted++
 		}
@@ -49,6 +60,9 @@ func (c *consensus) sent(m *wire.Message) {
 		c.rejected++
 	}
 }
+
+// hopeless reports whether nodes that reach each other have gone through very many elections.
+func (c *consensus) hopeless() bool { return c.answeredTerms >= hopelessTerms }
 
 // missingStep says how far the cluster has come, or returns "" if no message was decoded. It states only what the
 // messages show, because the problem may also be the client's.

@@ -33,3 +33,16 @@ func TestFailedStartNamesTheFirstMissingStep(t *testing.T) {
 		require.Contains(t, c.missingStep(), step.want)
 	}
 }
+
+func TestOnlyAnsweredElectionsEndTheStartEarly(t *testing.T) {
+	var c consensus
+	for term := range int64(2 * hopelessTerms) { // the peers have not started yet
+		c.sent(&wire.Message{Kind: wire.Vote, Term: term})
+		c.sent(&wire.Message{Kind: wire.PreVoteReply, Term: 1})
+	}
+	require.False(t, c.hopeless())
+	for term := range int64(hopelessTerms) {
+		c.sent(&wire.Message{Kind: wire.VoteReply, Term: 2 + term})
+	}
+	require.True(t, c.hopeless())
+}

@@ -51,7 +51,8 @@ func (u *trial) start() error {
 		if problem == nil && !u.awaitsElection() {
 			return u.finish()
 		}
-		if problem != nil && u.world.Now() >= deadline+u.hosts().orderAllowance() {
+		hopeless := u.consensus.hopeless() && u.world.Now() >= u.file.Startup
+		if problem != nil && (hopeless || u.world.Now() >= deadline+u.hosts().orderAllowance()) {
 			return u.giveUp(n, fmt.Errorf("%w%s", problem, u.joinHint()))
 		}
 		u.setPhase(u.awaited())
