@@ -31,14 +31,25 @@ func (p *Play) ReachableLeader() raft.NodeID {
 		return raft.None
 	}
 	follows := func(v raft.Member) bool {
-		return w.Runs(v) && w.Node(v.ID).Seen.Term <= w.Node(leader).Seen.Term &&
-			(v.ID == leader || p.delivers(leader, v.ID) && p.delivers(v.ID, leader))
+		return w.Runs(v) && w.Node(v.ID).Seen.Term <= w.Node(leader).Seen.Term && p.talk(leader, v.ID)
 	}
 	if !w.Members.Quorum(follows) {
 		return raft.None
 	}
 	return leader
 }
+
+// QuorumConnected reports whether some running node can exchange messages with a quorum.
+func (p *Play) QuorumConnected() bool {
+	for _, n := range p.Watch.Running() {
+		if p.Watch.Members.Quorum(func(v raft.Member) bool { return p.Watch.Runs(v) && p.talk(n.ID, v.ID) }) {
+			return true
+		}
+	}
+	return false
+}
+
+func (p *Play) talk(a, b raft.NodeID) bool { return a == b || p.delivers(a, b) && p.delivers(b, a) }
 
 func (p *Play) delivers(from, to raft.NodeID) bool {
 	return p.World.Connected(from, to) && !p.World.Holding(from, to) && p.World.Link(from, to).Loss < sim.Certain

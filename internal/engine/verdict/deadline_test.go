@@ -35,6 +35,16 @@ func TestUnreachableLeaderMissesADeadline(t *testing.T) {
 	}
 }
 
+func TestLeaderWithoutAQuorumIsNoLeaderAtTheEnd(t *testing.T) {
+	for groups, want := range map[string]scenarios.Verdict{
+		"[[n1], [n2], [n3]]": scenarios.Violation, "[[leader], rest]": scenarios.Pass,
+	} {
+		r := scenariotest.Play(t, "duration: 3s\ncluster: {pre_vote: true}\ntimeline: [{at: 1s, partition: "+groups+"}]\n"+
+			"expect: [{by: end, leader: elected}]", scenarios.Options{})
+		require.Equal(t, want, r.Verdict, "%s: %s", groups, r.Line())
+	}
+}
+
 func TestSnapshotWritesWithoutATransferAreReported(t *testing.T) {
 	r := scenariotest.Play(t, "duration: 1s\nexpect: [{audit: all, snapshot_writes: 31}]", scenarios.Options{})
 	require.Contains(t, strings.Join(r.NotExercised, "\n"), "audit: snapshot_writes: ")

@@ -21,12 +21,11 @@ func (x *expectations) leaderElected(by script.Deadline) {
 		return
 	}
 	until, ever := r.watch.LastLed()
-	// Nodes that are cut off from their leader stay in its term until a timeout, and with PreVote for good.
-	cutOff := !by.End && r.play.ReachableLeader() == raft.None && r.play.Meter().LeaderlessBefore(r.Now())
+	cutOff := x.leaderCutOff(by, lately)
 	if ever && until == r.Now() && !cutOff { // a fault that starts at the deadline does not precede it
 		return
 	}
-	if by.End && ever && r.Now()-until <= lately {
+	if by.End && ever && !cutOff && r.Now()-until <= lately {
 		r.progress.exempt(exemptRecentLeader)
 		return
 	}
@@ -38,6 +37,16 @@ func (x *expectations) leaderElected(by script.Deadline) {
 	default:
 		r.miss(failure.NeverLed, failure.Fields{})
 	}
+}
+
+// leaderCutOff reports whether no leader has been reachable, although the nodes may still be in its term: they stay
+// there until a timeout, and with PreVote for good. The end does not wait for their election, so it must be impossible.
+func (x *expectations) leaderCutOff(by script.Deadline, lately time.Duration) bool {
+	play, now := x.r.play, x.r.Now()
+	if by.End {
+		return !play.QuorumConnected() && play.Meter().LeaderlessBefore(now-lately)
+	}
+	return play.ReachableLeader() == raft.None && play.Meter().LeaderlessBefore(now)
 }
 
 // leaderServes judges by the clients alone whether there is a leader. A client may have asked a node that is down and waited for it first.
