@@ -185,8 +185,13 @@ func (t *Table) printNextSteps(s Streams, m *mutantFlag) {
 	for _, r := range t.rows {
 		if r.untested() != "" && r.basic.example == nil && r.basic.Rule == nil && r.basic.Name != "" {
 			more := m.with(cmdline.Command{Verb: "run", Scenario: r.basic.Path(), Seeds: cmdline.FirstSeeds(20)})
-			step := cmp.Or(s.inProse(r.basic.missed.Remedy), s.ForUser(more))
-			steps = append(steps, [2]string{"test " + r.basic.Title, step})
+			step := s.inProse(r.basic.missed.Remedy)
+			if step == "" && t.verdicts[scenarios.Violation] == 0 { // otherwise the failure may be why
+				step = s.ForUser(more)
+			}
+			if step != "" {
+				steps = append(steps, [2]string{"test " + r.basic.Title, step})
+			}
 		}
 	}
 	steps = append(steps, t.ruleSteps(s, m, steps)...)

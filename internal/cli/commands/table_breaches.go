@@ -66,6 +66,10 @@ func (t *Table) owner(b *breach) string {
 		if same && other.ownTest && (b.rule == "" || rule.SharesStatement(b.rule, other.rule)) {
 			claims = append(claims, other.rule)
 		}
+		// Nodes that never campaign also leave a stale candidate without a winner.
+		if other.ownTest && other.example.ID == "progress/no-campaign" && b.example.ID == "progress/no-winner" {
+			claims = append(claims, other.rule)
+		}
 		needsLoss = needsLoss || same && other.needsLoss
 		if other.needsLoss && other.rule != "" && aboutDurability(other.rule) {
 			durability = cmp.Or(durability, other.rule)

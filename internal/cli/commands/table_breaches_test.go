@@ -56,6 +56,7 @@ func TestOneBugFailsOneLine(t *testing.T) {
 		minority, deleted = "election-safety/minority-leader", "durable-promises/entry-deleted"
 		read, forgotten   = "linearizability/wrong-read", "durable-promises/entry-forgotten"
 		vote              = "leader-completeness/vote-for-stale-log-after-restart"
+		noWinner          = "progress/no-winner"
 	)
 	needingLoss := func(r scenarios.Result) scenarios.Result {
 		r.Losses = verdict.LossesNeeded
@@ -94,6 +95,10 @@ func TestOneBugFailsOneLine(t *testing.T) {
 				needingLoss(violation("rules/up-to-date-logs", vote)), needingLoss(violation("rules/durable-entries", forgotten)),
 			},
 			map[string]string{rule.DurableEntries: "1 run: " + vote + "; 1 run: " + forgotten},
+		},
+		"a cluster that does not campaign also has no winner": {
+			[]scenarios.Result{violation("rules/failover", "progress/no-campaign"), violation("cases/election", noWinner)},
+			map[string]string{"failover": "1 run: progress/no-campaign; 1 run: " + noWinner},
 		},
 		"a Raft without snapshots does not break their rule": {
 			[]scenarios.Result{violation("rules/snapshots", deleted)},
