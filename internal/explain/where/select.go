@@ -54,7 +54,7 @@ func selectLines(steps []Step, about *topic, focus []*step, property string) {
 			if len(steps) > 1 && focus[i].decisive {
 				c.score += 2
 			}
-			if about.files && focus[i].decisive && fileOperation.MatchString(c.line.Text) {
+			if about.files && focus[i].decisive && affectsDurability(c.line) {
 				c.score += 10
 			}
 			if mentions(c.line.Function, about.functions) > 0 && !routine.MatchString(strings.TrimSpace(c.line.Text)) {
@@ -75,6 +75,11 @@ func selectLines(steps []Step, about *topic, focus []*step, property string) {
 			}
 		}
 	}
+}
+
+// affectsDurability reports whether a line operates on a file, or decides about a sync.
+func affectsDurability(line *Line) bool {
+	return fileOperation.MatchString(line.Text) || isBranch(line) && mentions(line.Text, []string{"sync", "flush"}) > 0
 }
 
 // candidates scores the distinct lines of a path. In a crash, the last lines count most.
