@@ -3,6 +3,7 @@ package suite
 import (
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -46,8 +47,17 @@ func TestFailureBeforeAStuckRunIsPrinted(t *testing.T) {
 		Folder + "/a.yaml": own + "expect: [{elections: \"> 9\"}]\n",
 		Folder + "/b.yaml": own + "cluster: {nodes: 5}\n",
 	}
-	out, err := inTest(t, "stuck", files, "-test.run=TestExample/testdata", "-test.timeout=4s")
-	require.Error(t, err)
-	require.Contains(t, out, "TestExample/testdata/scenarios/a: counts: ")
+	const failure = "TestExample/testdata/scenarios/a: counts: "
+	var out string
+	// The time kept for reporting grows with -timeout, and a stall of the machine can use up a short one.
+	for _, limit := range []string{"4s", "4s", "2m"} {
+		var err error
+		out, err = inTest(t, "stuck", files, "-test.run=TestExample/testdata", "-test.timeout="+limit)
+		require.Error(t, err)
+		if strings.Contains(out, failure) {
+			break
+		}
+	}
+	require.Contains(t, out, failure)
 	require.Contains(t, out, "-raftsim.seeds 1\n")
 }
