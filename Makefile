@@ -14,7 +14,7 @@ ALL = ./... $(sort $(dir $(wildcard ./.ci/*/*.go)))
 # Without PGO and vet (lint runs vet), no package is compiled twice. Tests that build programs inherit these flags.
 # The flags are set once, because they are part of the key under which mutants are cached.
 TEST_GOFLAGS := $(strip $(filter-out -pgo=off -vet=off,$(GOFLAGS)) -pgo=off -vet=off)
-test sweep long servers native mutation explanations where catches crash-live: export GOFLAGS = $(TEST_GOFLAGS)
+test sweep long servers native mutation mutation-sample explanations where catches crash-live: export GOFLAGS = $(TEST_GOFLAGS)
 
 # The race detector is slow, so it covers only packages that start goroutines.
 RACED = ./internal/campaign/fuzz ./internal/campaign/live ./raft/server/...
@@ -33,6 +33,7 @@ OUT ?= bin/module
 
 .PHONY: help build test sweep others race race-tests lint bench bench-live crash-live profile generate image up down module dist ci
 .PHONY: situations explanations where servers mutation bench-compare real-bugs raftsim-image long native catches compose-command
+.PHONY: mutation-sample
 
 help: ## list the targets
 	@sed -n 's/^\([a-z-]*\):.*## /  make \1\t/p' $(MAKEFILE_LIST) | expand -t 20
@@ -43,9 +44,8 @@ build: ## build the commands into bin/
 test: ## run the short tests, in about three minutes
 	$(TEST) -short $(ALL)
 
-sweep: long ## run the long tests: 50 seeds per scenario (SEEDS=200 for all), mutants, the commands in the docs
+sweep: long mutation-sample ## run the long tests: 50 seeds per scenario (SEEDS=200 for all), mutants, the commands in the docs
 	$(TEST) ./scenarios -run '^TestScenarios$$' -most $(SEEDS)
-	$(TEST) $(MUTATION)
 
 # The part of sweep that neither `raftsim run --all` nor `make mutation` repeats.
 long:
@@ -60,6 +60,10 @@ native:
 
 mutation: ## test that every mutant is caught and explained, and that scenarios catch the bugs that they describe
 	$(TEST) $(MUTATION) -every
+
+# The part of mutation that CI runs: a mutant for each check, and a sample of the rest.
+mutation-sample:
+	$(TEST) $(MUTATION)
 
 situations: ## test every bug of the test Raft with every habit; MATRIX_SEEDS=3 for more seeds
 	$(TEST) $(MUTATION)/testraft -run 'TestCountedSituation|TestHabits' -timeout 0 -matrix -matrix-seeds $(or $(MATRIX_SEEDS),1)

@@ -5,6 +5,7 @@ func allowed(root bool) []allowance {
 	all := []allowance{
 		{`/checker/spec Test\w+(/|$)`, `asked for by -large`, "a measurement of larger state spaces, made on request"},
 		{`/mutation TestWireChecksAlone$`, `set -wire-runs`, "a measurement for the docs, made on request"},
+		{`/mutation Test\w+/`, `-every`, "CI builds a sample of the mutants, and make mutation all of them"},
 		{`/scenarios/suite TestExample$`, `run by other tests`, "other tests run it in a subprocess"},
 		{
 			`/subjects/etcd TestShipped/`, `lacks the feature|is outside the fault model`,
@@ -17,10 +18,6 @@ func allowed(root bool) []allowance {
 		{
 			`/hosts/server TestSuiteRunsAComposeProject/`, `not tested: |lacks the feature|is outside the fault model`,
 			"its client cannot read; the suite fails if it cannot test replication",
-		},
-		{
-			`/subjects/\w+ Test\w+/rules/`, `it held only partly`,
-			"the library's habits keep one of the rule's situations from arising",
 		},
 		{
 			`/campaign/live Test`, `the machine has no time for it`,

@@ -1,6 +1,7 @@
 package mutation_test
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -49,7 +50,7 @@ var proofs = map[string]string{
 	"wiped-node":              "wiped-node-keeps-its-name",
 }
 
-// What the head of a scenario says would be wrong is seen by it.
+// A scenario catches the bug that its header describes. Without -every, only mutants that other tests build are used.
 func TestEveryHeadIsProven(t *testing.T) {
 	c := open(t)
 	files, err := scenarios.Shipped()
@@ -64,7 +65,7 @@ func TestEveryHeadIsProven(t *testing.T) {
 		require.NoError(t, err)
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			if !*every {
+			if testing.Short() || !*every && !slices.Contains(explainedByDefault, m.Name) {
 				t.Skip("builds a raftsim: go test ./internal/campaign/mutation -every")
 			}
 			h := mutation.Hunter{Checkout: c, Worlds: []scenarios.File{f}, Hunts: 1, Seeds: 40}

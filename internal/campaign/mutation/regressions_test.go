@@ -22,11 +22,13 @@ func unmended(t *testing.T, c *mutation.Checkout) []*mutation.Mutant {
 	return all
 }
 
-// every plays all regressions, and all mutants for their explanations and their reads. They are built one by one, for minutes; that they still apply and compile is seen
-// without.
-var every = flag.Bool("every", false, "build and play the core with each mend undone, and with each fault that ships")
+// Building every mutant takes minutes. The short tests show that they all apply and type-check.
+var every = flag.Bool("every", false, "build and run every mutant, instead of a sample")
 
-// Every file in scenarios/regressions has beside it the mutant that undoes the mend, and fails with it.
+// Without -every, one regression in sampleStride is run.
+const sampleStride = 6
+
+// Every file in scenarios/regressions has a mutant that reverts its fix, and fails with that mutant.
 func TestEveryRegressionFailsWithItsMendUndone(t *testing.T) {
 	c := open(t)
 	var files []string
@@ -40,7 +42,7 @@ func TestEveryRegressionFailsWithItsMendUndone(t *testing.T) {
 		require.Equal(t, m.Name+".yaml", filepath.Base(files[k]))
 		t.Run(m.Name, func(t *testing.T) {
 			t.Parallel()
-			if !*every {
+			if testing.Short() || !*every && k%sampleStride != 0 {
 				t.Skip("builds a raftsim: go test ./internal/campaign/mutation -every")
 			}
 			file, err := scenarios.Load(regressions + "/" + m.Name)
