@@ -185,11 +185,23 @@ func showsAdoptedTerm(d *driver, from mark, id raft.NodeID) bool {
 		return false
 	}
 	request := d.trace.logShown(isolated, id)
-	if followed == nil || request == nil || request.Kind != wire.Vote || request.Term > followed.Request.Term {
+	if followed == nil || request == nil || request.Term > followed.Request.Term {
 		return true
 	}
+	if request.Kind == wire.PreVote {
+		if request.Term == followed.Request.Term && !d.trace.preVotesForNextTerm() {
+			return true
+		}
+		// The pre-vote may have waited for a connection, so the next round decides.
+		request = d.await(request.place, d.timeouts(3), func(e *event) bool {
+			return e.sentBy(id, wire.PreVote) && e.To == request.To && e.at-request.at > d.cluster.Heartbeat
+		})
+		if request == nil || request.Term > followed.Request.Term {
+			return true
+		}
+	}
 	// A request that repeats an earlier one starts no election.
-	first := d.trace.first(0, func(e *event) bool { return e.sentBy(id, wire.Vote) && e.Term == request.Term })
+	first := d.trace.first(0, func(e *event) bool { return e.sentBy(id, request.Kind) && e.Term == request.Term })
 	if first.place >= isolated && request.node.clock-request.node.contact >= d.cluster.Heartbeat {
 		d.fail(followerIgnoresTerm, failure.Fields{
 			Node: id, Peer: followed.To, Term: raft.Term(request.Term), OtherTerm: raft.Term(followed.Request.Term),
@@ -302,4 +314,14 @@ func checkAdopts(d *driver, kind *failure.Kind, from mark, id raft.NodeID, reque
 			pending = nil
 		}
 	}
+}
+
+// preVotesForNextTerm reports whether a pre-vote has carried the term of the election that followed it. In other
+// implementations it carries the sender's current term.
+func (t *trace) preVotesForNextTerm() bool {
+	return t.first(0, func(e *event) bool {
+		return e.sentBy(e.From, wire.Vote) && e.Term > e.node.term && t.first(0, func(p *event) bool {
+			return p.place < e.place && p.sentBy(e.From, wire.PreVote) && p.Term == e.Term
+		}) != nil
+	}) != nil
 }
