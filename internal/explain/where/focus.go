@@ -193,6 +193,17 @@ func lastRefusal(message wire.Kind) func(*steps, raft.NodeID, int) []*step {
 	}
 }
 
+// lastAcceptedAppend returns the step in which a node last accepted an append, and so learned a commit index.
+func lastAcceptedAppend(s *steps, node raft.NodeID, end int) []*step {
+	accepted := s.latest(node, end, func(o *step) bool {
+		return o.kind == kind{handling, wire.Append} && o.reply != nil && !o.reply.Rejected
+	})
+	if accepted == nil {
+		return nil
+	}
+	return []*step{accepted}
+}
+
 // campaignAfterHeartbeat returns the node's last campaign, and its handling of the leader's message before it.
 func campaignAfterHeartbeat(s *steps, node raft.NodeID, end int) []*step {
 	campaign := s.latest(node, end, func(o *step) bool {

@@ -81,7 +81,7 @@ var topics = []topic{
 	},
 	{
 		rules: []string{failure.RuleCommitMatching, failure.RuleCommitFromLeader},
-		names: []string{"commit"}, decided: lastHandled(wire.Append, wire.Heartbeat),
+		names: []string{"commit"}, decided: lastHandled(wire.Append, wire.Heartbeat), stalled: lastAcceptedAppend,
 	},
 	{
 		rules: []string{failure.RuleDurable, failure.RulePersistent, failure.RulePersistVote},

@@ -27,6 +27,7 @@ var allBugs = flag.Bool("all-bugs", false, "measure the source lines of every bu
 var whereSample = []string{
 	"vote-cleared", "own-vote-unrecorded", "half-wins", "no-log-comparison", "heartbeat-no-reset",
 	"append-reply-term-ignored", "late-append-truncates", "no-backtracking", "no-dir-sync", "local-read",
+	"commit-not-learned",
 }
 
 // faultyLines returns the lines of each bug: those that test its switch, and the branches that the switch turns on.
