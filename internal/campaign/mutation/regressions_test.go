@@ -25,8 +25,13 @@ func unmended(t *testing.T, c *mutation.Checkout) []*mutation.Mutant {
 // Building every mutant takes minutes. The short tests show that they all apply and type-check.
 var every = flag.Bool("every", false, "build and run every mutant, instead of a sample")
 
-// Without -every, one regression in sampleStride is run.
-const sampleStride = 6
+// sampledRegressions are run without -every. The message storm is not among them: on a busy machine, one of its runs
+// can outlast the hunter's limit of real time.
+var sampledRegressions = []string{
+	"clock-set-back-costs-a-vote",
+	"leader-with-its-clock-set-back",
+	"snapshot-in-small-parts",
+}
 
 // Every file in scenarios/regressions has a mutant that reverts its fix, and fails with that mutant.
 func TestEveryRegressionFailsWithItsMendUndone(t *testing.T) {
@@ -38,11 +43,14 @@ func TestEveryRegressionFailsWithItsMendUndone(t *testing.T) {
 	slices.Sort(files)
 	all := unmended(t, c)
 	require.Len(t, files, len(all), "each built-in regression has a mutant of its name, and is in scenarios/builtin.go")
+	for _, name := range sampledRegressions {
+		require.True(t, slices.ContainsFunc(all, func(m *mutation.Mutant) bool { return m.Name == name }), name)
+	}
 	for k, m := range all {
 		require.Equal(t, m.Name+".yaml", filepath.Base(files[k]))
 		t.Run(m.Name, func(t *testing.T) {
 			t.Parallel()
-			if testing.Short() || !*every && k%sampleStride != 0 {
+			if testing.Short() || !*every && !slices.Contains(sampledRegressions, m.Name) {
 				t.Skip("builds a raftsim: go test ./internal/campaign/mutation -every")
 			}
 			file, err := scenarios.Load(regressions + "/" + m.Name)
