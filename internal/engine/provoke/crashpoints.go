@@ -89,7 +89,7 @@ func (x *crashTest) explore(situation string, activity func() bool) {
 	if d.over {
 		x.obstacle = "the run ended first"
 	} else if x.broken {
-		x.obstacle = "the cluster did not recover"
+		x.obstacle = "after a restart, the nodes never all acknowledged the end of one leader's log"
 	}
 	d.saw(rule.DiskStates, explorer.States()-states)
 	d.saw(rule.CrashSites, explorer.Sites()-sites)

@@ -1,12 +1,17 @@
 package narrative
 
 import (
+	"cmp"
 	"fmt"
+	"path"
+	"regexp"
 	"slices"
+	"strings"
 	"time"
 
 	"raftsim/internal/explain/recording"
 	"raftsim/internal/explain/words"
+	"raftsim/internal/util/accident"
 	"raftsim/internal/wire"
 	"raftsim/raft"
 )
@@ -120,10 +125,37 @@ func failing(q query, c *calls, at int) string {
 		return fmt.Sprintf("%v has answered %d %v calls from %v since %s with an error, most recently %q",
 			c.to, e.count, e.last.Kind-1, c.from, words.Duration(e.first.At), e.last.Error)
 	case persists(q, i, at) && receiver.Runs():
-		return fmt.Sprintf("%v has answered none of the %d %v calls from %v that reached it since %s",
-			c.to, i.count, i.last.Kind, c.from, words.Duration(i.first.At))
+		return fmt.Sprintf("%v has answered none of the %d %v calls from %v that reached it since %s%s",
+			c.to, i.count, i.last.Kind, c.from, words.Duration(i.first.At), survivedPanic(q, c.to, i.first.Event, at))
 	}
 	return ""
+}
+
+// goFrame matches the position in a line of a Go stack trace.
+var goFrame = regexp.MustCompile(`^\s*(\S+\.go:\d+)`)
+
+// survivedPanic returns a clause about the first panic that a node logged between two events without exiting, or "".
+// Such a panic often leaves a lock held.
+func survivedPanic(q query, id raft.NodeID, from, at int) string {
+	clause, unwound := "", false
+	for _, l := range q.Output {
+		if l.Node != id || l.Event < from || l.Event > at {
+			continue
+		}
+		frame := goFrame.FindStringSubmatch(l.Text)
+		switch value, aborts := accident.ThreadAbort(l.Text); {
+		case aborts && clause != "":
+			return clause
+		case aborts:
+			clause = fmt.Sprintf("; at %s it logged `%.200s`", q.timeOf(l.Event), cmp.Or(value, l.Text))
+		case clause == "" || frame == nil:
+		case strings.Contains(frame[1], "runtime/"): // the frames above are those of the recovery
+			unwound = true
+		case unwound:
+			return clause + " from " + path.Base(frame[1])
+		}
+	}
+	return clause
 }
 
 // failingCalls describes every route whose requests keep getting errors or no reply.

@@ -114,3 +114,18 @@ func TestLateAppendIsAStepOfADeletion(t *testing.T) {
 	require.Equal(t, 3*time.Second, lateAppendSince(f, v).Damage.At)
 	require.Contains(t, f.notes[3], "this append ends at index 2, and arrives after n2 has acknowledged entry 3")
 }
+
+func TestSilentNodeIsExplainedByThePanicThatItSurvived(t *testing.T) {
+	f := withTraffic(30, func(int) []recording.Transmission { return nil })
+	for _, text := range []string{
+		"http: panic serving 127.0.1.2:4: runtime error: index out of range [75]", "net/http.(*conn).serve.func1()",
+		"\tnet/http/server.go:1897 +0xbd", "panic({0x8, 0x1})", "\truntime/panic.go:860 +0x13a", "main.onAppend()",
+		"\t/src/kv/raft.go:186 +0xbe5", "main.handle()", "\t/src/kv/main.go:62 +0x157",
+	} {
+		f.Output = append(f.Output, recording.Line{Event: 15, Node: 2, Text: text})
+	}
+	require.Regexp(t, "^; at 15.*s it logged `runtime error: index out of range \\[75]` from raft.go:186$",
+		survivedPanic(f.query, 2, 15, 30))
+	require.Empty(t, survivedPanic(f.query, 2, 16, 30), "it has answered calls since")
+	require.Empty(t, survivedPanic(f.query, 1, 15, 30))
+}

@@ -33,11 +33,6 @@ func (e *ExitError) Accidental() bool {
 	return e.Exit != (kernel.Exit{}) && accident.InMessage(cause)
 }
 
-// threadAbort matches the line with which Go's net/http, Rust, Python or the JVM reports that it has ended a thread.
-// The group is the value of a Go panic.
-var threadAbort = regexp.MustCompile(
-	`\bpanic serving \S+: (.*)|\bthread '.* panicked at|\bException in thread |\bTask exception was never retrieved`)
-
 // threadAborts finds the panics and uncaught exceptions in a log that have not ended the process.
 type threadAborts struct {
 	// accidental is set if the log also has a runtime error, such as a nil dereference.
@@ -45,8 +40,8 @@ type threadAborts struct {
 }
 
 func (a *threadAborts) add(line string) {
-	if match := threadAbort.FindStringSubmatch(line); match != nil {
-		a.seen, line = true, line+"\npanic: "+match[1]
+	if value, ok := accident.ThreadAbort(line); ok {
+		a.seen, line = true, line+"\npanic: "+value
 	}
 	a.accidental = a.accidental || a.seen && accident.InMessage(line)
 }

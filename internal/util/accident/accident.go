@@ -24,6 +24,18 @@ var (
 // InMessage reports whether the message with which a program has ended describes an accident.
 func InMessage(text string) bool { return runtimeError.MatchString(text) }
 
+var threadAbort = regexp.MustCompile(
+	`\bpanic serving \S+: (.*)|\bthread '.* panicked at|\bException in thread |\bTask exception was never retrieved`)
+
+// ThreadAbort reports whether Go's net/http, Rust, Python or the JVM says in a log line that it has ended one thread.
+// value is the argument of a Go panic.
+func ThreadAbort(line string) (value string, ok bool) {
+	if match := threadAbort.FindStringSubmatch(line); match != nil {
+		return match[1], true
+	}
+	return "", false
+}
+
 // Error marks an error as an accident.
 type Error struct{ error }
 
