@@ -20,7 +20,7 @@ type Config struct {
 	// Dir is a directory in the module, or "" for the current one.
 	Dir          string
 	GOOS, GOARCH string
-	// Bodies also checks the function bodies of that module. Otherwise, and in dependencies, only declarations are checked.
+	// Bodies also checks the function bodies of that module. In dependencies, only declarations are checked.
 	Bodies bool
 }
 
