@@ -23,6 +23,7 @@ func TestComparisonConcludesOnlyWhatItShows(t *testing.T) {
 		{verdict.Comparison{Same: &observe.Finding{Property: "progress"}}, true, "still fails progress$"},
 		{verdict.Comparison{Other: atNode}, true, "are the cause. That run has another failure: durable-promises"},
 		{verdict.Comparison{}, false, "the timing differs too"},
+		{verdict.Comparison{Confounded: true}, true, "the latest losses are not the cause"},
 		{verdict.Comparison{Ended: atNode}, true, "is inconclusive"},
 	} {
 		require.Regexp(t, c.want, describeComparison(c.comparison, c.fit))

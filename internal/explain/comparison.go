@@ -31,6 +31,9 @@ func describeComparison(c verdict.Comparison, fit bool) string {
 			verdict.Culprit(c.Same), c.Same.Property)
 	case c.Ended != nil:
 		return "this seed ends early, so the comparison is inconclusive: " + c.Ended.Detail
+	case c.Confounded:
+		return "this failure does not occur, but it does if only the crashes since that message keep their writes, " +
+			"so the latest losses are not the cause"
 	}
 	text := "this failure does not occur: the lost changes are the cause"
 	if !fit {

@@ -20,19 +20,43 @@ type Comparison struct {
 	Other *observe.Finding
 	// Ended is the failure that ended the run early all the same, such as an error.
 	Ended *observe.Finding
+	// Confounded is set if the failure vanished, but returns when only the crashes after the forgotten message lose no
+	// writes. The earlier crashes may then matter only through the timing.
+	Confounded bool
 }
 
-// Vanished reports whether the run came to its end without the original failure.
-func (c Comparison) Vanished() bool { return c.Same == nil && c.Ended == nil }
+// Vanished reports whether the run came to its end without the original failure, for lack of the losses.
+func (c Comparison) Vanished() bool { return c.Same == nil && c.Ended == nil && !c.Confounded }
 
 // WithoutLosses repeats the run of a violation, with crashes that keep the unsynced changes to programs' files.
-func WithoutLosses(original *Result, sc *script.Scenario, o Options) (c Comparison) {
-	o.Failure, o.Continue = "", nil
-	start := o.Start
-	o.Start = func(w *sim.World) {
+func WithoutLosses(original *Result, sc *script.Scenario, o Options) Comparison {
+	f, message := original.Finding, uint64(0)
+	if kind := failure.Lookup(f.Property, f.Code); kind != nil && kind.Forgets() && len(f.Fields.Events) > 0 {
+		message = slices.Min(f.Fields.Events)
+	}
+	crashedBefore := false
+	c := compare(original, sc, o, func(w *sim.World, e *sim.Event) {
 		w.KeepDrives()
-		if start != nil {
-			start(w)
+		crashedBefore = crashedBefore || e.Kind == sim.EventCrash && uint64(e.ID) < message
+	})
+	if c.Vanished() && crashedBefore { // that run has parted from the original before the message
+		c.Confounded = compare(original, sc, o, func(w *sim.World, e *sim.Event) {
+			if uint64(e.ID) >= message {
+				w.KeepDrives()
+			}
+		}).Same != nil
+	}
+	return c
+}
+
+// compare repeats the run of a violation, and calls alter before each event.
+func compare(original *Result, sc *script.Scenario, o Options, alter func(*sim.World, *sim.Event)) (c Comparison) {
+	o.Failure, o.Continue = "", nil
+	each := o.Each
+	o.Each = func(r *Run, e *sim.Event) {
+		alter(r.World(), e)
+		if each != nil {
+			each(r, e)
 		}
 	}
 	o.ignore = func(f *observe.Finding) bool {
