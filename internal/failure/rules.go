@@ -102,7 +102,8 @@ const (
 
 	// Terms and timers
 
-	RuleAdoptTerm       = "in Raft, a node that sees a higher term in any request or reply adopts it and becomes a follower"
+	RuleAdoptTerm = "in Raft, a node that sees a higher term in any request or reply adopts it and becomes a " +
+		"follower"
 	RuleResetTimer      = "in Raft, a follower restarts its election timer whenever it hears from the current leader"
 	RuleVoteResetsTimer = "in Raft, a node restarts its election timer when it grants a vote, so that the winner has " +
 		"time to announce itself"

@@ -141,8 +141,8 @@ func outdatedSnapshot(t *trace, e *event) string {
 	return snapshotBelowEnd
 }
 
-// appendBelowSnapshot classifies a late append after which so many entries are committed that its receiver has compacted
-// it.
+// appendBelowSnapshot classifies a late append after which so many entries are committed that its receiver has
+// compacted it.
 func appendBelowSnapshot(t *trace, e *event) string {
 	if lateAppend(e.To)(t, e) == lateEntries && e.node.told >= e.End()+snapshotWrites {
 		return compactedAppend

@@ -35,7 +35,8 @@ func shortestTimeout(d *driver) time.Duration {
 	return shortest * 3 / 4
 }
 
-// checkTimerRestarts repeats a trial until the timer has outlived the longest timeout, or has repeatedly fired too soon.
+// checkTimerRestarts repeats a trial until the timer has outlived the longest timeout, or has repeatedly fired too
+// soon.
 func checkTimerRestarts(d *driver, what string, kind *failure.Kind, shortest time.Duration, trial timerTrial) {
 	early, clean := 0, 0
 	for i := 0; i < timerTrials && wanted(d, what) && i < early+clean+attempts; i++ {
