@@ -147,6 +147,9 @@ var product = scope{
 		{"internal/hosts/wasi/memory_notlinux.go", "the same, where there are no large pages to ask for"},
 		{"internal/hosts/wasi/program.go", "reads and compiles programs before any world runs"},
 		{"internal/model/script/schema.go", "makes the schema for editors, which no run reads"},
+		{"internal/model/script/schema_builders.go", "a part of that schema"},
+		{"internal/model/script/schema_expect.go", "a part of that schema"},
+		{"internal/model/script/schema_timeline.go", "a part of that schema"},
 	},
 	unordered: []exemption{
 		{"cmd/raftd/", "the real server"},

@@ -120,7 +120,7 @@ func surplusEntry(f *finder, v *Violation) Diagnosis {
 		for ; len(entries) > 0 && entries[0].Event <= i; entries = entries[1:] {
 			switch {
 			case len(reads) > 0:
-				delete(reads, slices.Min(slices.Collect(maps.Keys(reads))))
+				delete(reads, slices.Sorted(maps.Keys(reads))[0])
 			case len(writes) > 0:
 				last, previous, writes = writes[0], entries[0], writes[1:]
 			case last >= 0:
