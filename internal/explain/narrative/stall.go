@@ -24,7 +24,7 @@ const (
 	SplitVote    Cause = "a split vote"
 	StaleLog     Cause = "only nodes with out-of-date logs campaign"
 	NoCampaign   Cause = "no node campaigns in time"
-	NoWinner     Cause = "no stable leader emerges in time"
+	NoWinner     Cause = "no candidate establishes itself in time"
 	SnapshotLoop Cause = "a snapshot is sent again and again"
 	// IgnoredRequest is an election that fails because voters still count on their leader.
 	IgnoredRequest Cause = "a vote request is ignored because of CheckQuorum"
