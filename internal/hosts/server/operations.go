@@ -69,6 +69,7 @@ func startRequest(t *trial, s *server, n *node, port int, q kv.Request) *exchang
 }
 
 func (o *operationTrial) start(s *server, id raft.NodeID, op kv.Op, key string) *exchange {
+	id = cmp.Or(id, o.trial.stopwatch.leader, 1) // there is no writer before the first write
 	q := kv.Request{Op: op, Key: key}
 	if op == kv.Put || op == kv.Append {
 		q.Value = o.trial.newWrite().Value
