@@ -110,6 +110,7 @@ var product = scope{
 		{"raft/raftpb/", "generated; only the real Env uses it"},
 		{"checker/formats/", "reads histories from files, around worlds"},
 		{"internal/campaign/triage/", "groups and repeats runs after they have ended"},
+		{"internal/campaign/assess/", "plans runs and sums up their results, outside any run"},
 		{"internal/campaign/retest/", "plans runs and counts their results, outside any run"},
 		{"internal/campaign/worker/", "talks to subprocesses, between runs"},
 		{"scenarios/cli/", "the command line's entry point"},

@@ -9,9 +9,11 @@ import (
 	"strings"
 	"testing"
 
+	"raftsim/internal/campaign/assess"
 	"raftsim/internal/campaign/triage"
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/model/capability"
+	"raftsim/internal/model/rule"
 	"raftsim/internal/model/script"
 	"raftsim/internal/util/testcache"
 	"raftsim/scenarios"
@@ -63,6 +65,8 @@ func (r *Runner) Run(t *testing.T, job Job) {
 		return
 	}
 	batch := triage.NewBatch(scenarios.Options{Subject: r.Subject}, r.Known)
+	assessment := assess.New([]scenarios.File{f}, r.Known)
+	batch.Each = func(run *scenarios.Result) { assessment.Add(run) }
 	batch.Found = func(failed *scenarios.Result) {
 		r.deadline.remember(t.Name() + ": " + failed.Line() + "\n" + r.Commands(t, failed))
 	}
@@ -91,14 +95,21 @@ func (r *Runner) Run(t *testing.T, job Job) {
 		t.Errorf("incomplete: stopped after %d of %d seeds, just before -timeout; raise it, or run fewer seeds",
 			summary.Runs, seeds.Len())
 	}
-	if reason := batch.Untested(); reason != "" && !t.Failed() {
-		t.Skip("not tested: " + reason)
+	if row := assessment.Rows[0]; row.Case != nil && !t.Failed() {
+		skipIfIncomplete(t, job, row.Line())
 	}
-	if lacks := batch.Partly(); lacks != "" && !t.Failed() {
+}
+
+// skipIfIncomplete keeps a case or a rule that was not fully tested from counting as a pass.
+func skipIfIncomplete(t *testing.T, job Job, l assess.Line) {
+	if l.Outcome == rule.Partly {
 		if job.Partly != nil {
 			job.Partly()
 		}
-		t.Skip("not tested: it held only partly: " + lacks)
+		t.Skip("not tested: it held only partly: " + l.Text)
+	}
+	if l.Incomplete() {
+		t.Skip("not tested: " + l.Text)
 	}
 }
 

@@ -9,11 +9,9 @@ import (
 	"slices"
 	"strings"
 
-	"raftsim/internal/generate/cases"
 	"raftsim/internal/model/assertion"
 	"raftsim/internal/model/library"
 	"raftsim/internal/model/noeffect"
-	"raftsim/internal/model/rule"
 	"raftsim/scenarios"
 )
 
@@ -34,17 +32,14 @@ type Batch struct {
 	Sampler
 	// Found, if not nil, is called with the first failure of each cause that is not known.
 	Found func(*scenarios.Result)
+	// Each, if not nil, is called with every run.
+	Each func(*scenarios.Result)
 
 	omitted    Unexercised
 	unchecked  SkippedChecks
 	vacuous    VacuousChecks
 	assertions assertion.Summary
 	groups     []*Group
-	// missed is the reason why a passing run was no instance of its case, and happened is set once one was.
-	missed   string
-	happened bool
-	// evidence is the sum of the runs of a rule's test.
-	evidence rule.Evidence
 }
 
 // NewBatch returns an empty batch. Its Options are the given ones, changed to continue after known failures. Known may
@@ -80,13 +75,8 @@ func (b *Batch) Add(r scenarios.Result) {
 		b.omitted.Add(slices.DeleteFunc(slices.Clone(r.Omissions), isVacuous))
 	}
 	b.assertions.Add(r.Assertions)
-	if c := cases.At(r.File); c != nil && c.Rule != nil && len(r.Rules) > 0 {
-		b.evidence.Add(&r.Rules[0])
-	}
-	if r.Missed != nil {
-		b.missed = r.Missed.Reason
-	} else if r.Verdict == scenarios.Pass {
-		b.happened = true
+	if b.Each != nil {
+		b.Each(&r)
 	}
 	for _, one := range Failures(&r) {
 		b.addFailure(one)
@@ -101,22 +91,6 @@ func isVacuous(n noeffect.Note) bool {
 		}
 	}
 	return false
-}
-
-// Untested returns the reason why the runs are of a case that took place in none of them, or "".
-func (b *Batch) Untested() string {
-	if b.happened {
-		return ""
-	}
-	return b.missed
-}
-
-// Partly describes what the runs of a rule's test have left untested, or returns "" unless the rule held only in part.
-func (b *Batch) Partly() string {
-	if b.evidence.Outcome() != rule.Partly {
-		return ""
-	}
-	return b.evidence.String()
 }
 
 func (b *Batch) addFailure(r scenarios.Result) {

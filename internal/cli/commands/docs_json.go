@@ -69,6 +69,7 @@ var runFields = fieldTable("json-run", "The JSON of a run, from run, fuzz and re
 	{"known", "True if --known accepts every failure."},
 	{"failures", "All failures, if there are several. Each also has id, event, at_s and after."},
 	{"replay", "The command that replays the run."},
+	{"assessment", "In the last record of a command that tests rules: the outcome of each case, rule and stage."},
 	{"rules", "The rules that this run tested or broke: name, outcome, situations, missing, detail and remedy. " +
 		"An outcome is never known or not run."},
 	{"checked, not_checked", "The checks that were made and skipped, if any was skipped."},

@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"raftsim/internal/campaign/assess"
 	"raftsim/internal/campaign/fuzz"
 	"raftsim/internal/campaign/triage"
 	"raftsim/internal/engine/verdict"
@@ -15,9 +16,6 @@ import (
 	"raftsim/internal/model/signature"
 	"raftsim/scenarios"
 )
-
-// knownFailure replaces the verdict of a known failure in tables and totals. It does not affect the exit code.
-const knownFailure scenarios.Verdict = "known"
 
 func addKnownFlag(cmd *cobra.Command, path *Optional[string]) {
 	AddInputFile(cmd, path, "known",
@@ -259,7 +257,7 @@ func writePages(s Streams, reports *reportsFlag, file scenarios.File, r *scenari
 func (t *Table) excuseUnreached(s Streams, unreached []scenarios.Unreached) []scenarios.Unreached {
 	var remaining []scenarios.Unreached
 	for _, u := range unreached {
-		if t.index[u.File.Path].verdicts[knownFailure] == 0 {
+		if t.Row(u.File.Path).Verdicts[assess.KnownFailure] == 0 {
 			remaining = append(remaining, u)
 			continue
 		}

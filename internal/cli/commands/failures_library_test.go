@@ -7,9 +7,6 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
-
-	"raftsim/internal/failure"
-	"raftsim/scenarios"
 )
 
 func TestLibraryBugsComeLastAndCanBeAccepted(t *testing.T) {
@@ -47,12 +44,4 @@ func TestLibraryBugsComeLastAndCanBeAccepted(t *testing.T) {
 	got = mysim(t, twoBugs(), "merge", "r.jsonl", "--known", "library")
 	require.Zero(t, got.code, got.out+got.err)
 	require.Contains(t, got.out, "known bug of hashicorp/raft v1.7.3")
-}
-
-func TestLibraryBugDoesNotStopLaterStages(t *testing.T) {
-	r := &runner{failed: &failures{}}
-	result := scenarios.Result{Verdict: scenarios.Violation, Property: "monotonic"}
-	require.True(t, r.blocks(&result))
-	result.Fields = failure.Fields{LibraryBug: "hashicorp/deposed-leader"}
-	require.False(t, r.blocks(&result))
 }

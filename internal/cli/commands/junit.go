@@ -8,7 +8,9 @@ import (
 	"slices"
 	"strings"
 
+	"raftsim/internal/campaign/assess"
 	"raftsim/internal/campaign/fuzz"
+	"raftsim/internal/model/rule"
 	"raftsim/scenarios"
 )
 
@@ -53,7 +55,7 @@ func (c *junitCase) fault(verdict scenarios.Verdict, f *junitFault) {
 	switch verdict {
 	case scenarios.Violation:
 		c.Failure = f
-	case scenarios.Inconclusive, knownFailure:
+	case scenarios.Inconclusive, assess.KnownFailure:
 		f.Type, c.Skipped = "", f
 	default:
 		c.Error = f
@@ -120,7 +122,7 @@ func writeJUnit(path string, s Streams, name string, r *fuzz.Report, unfinished 
 		}
 		verdict := scenarios.Verdict(g.Verdict)
 		if g.Known != 0 {
-			verdict = knownFailure
+			verdict = assess.KnownFailure
 			fault.Message = "known failure, " + fault.Message
 		}
 		c := junitCase{Class: name, Name: g.Title() + ": " + g.Message, Time: "0"}
@@ -137,42 +139,71 @@ func writeJUnit(path string, s Streams, name string, r *fuzz.Report, unfinished 
 func (t *Table) junit(s Streams, m *mutantFlag, unreached []scenarios.Unreached) *junitSuite {
 	u := &junitSuite{Name: s.Called() + " run", Warnings: strings.Join(t.unchecked.Warnings(), "\n")}
 	var total float64
-	for _, r := range t.rows {
-		if r.runs == 0 {
-			if r.notRun != "" { // or else the sweep was interrupted
-				skipped := &junitFault{Message: notRun + ": " + r.notRun}
-				u.Cases = append(u.Cases, junitCase{Class: u.Name, Name: r.name, Time: "0", Skipped: skipped})
+	for _, r := range t.Rows {
+		if r.Runs == 0 {
+			if r.Skipped != "" { // or else the sweep was interrupted
+				skipped := &junitFault{Message: assess.NotRun + ": " + r.Skipped.String()}
+				u.Cases = append(u.Cases, junitCase{Class: u.Name, Name: r.Name, Time: "0", Skipped: skipped})
 			}
 			continue
 		}
-		total += r.wall.Seconds()
-		c := junitCase{Class: u.Name, Name: r.name, Time: seconds(r.wall.Seconds())}
-		text := strings.Join(r.failures, "")
+		total += r.Wall.Seconds()
+		c := junitCase{Class: u.Name, Name: r.Name, Time: seconds(r.Wall.Seconds())}
+		text, worst := strings.Join(t.notesOf(r).failures, ""), r.Worst()
 		for _, missed := range unreached {
-			if t.index[missed.File.Path] == r {
-				r.worst = scenarios.Violation
+			if t.Row(missed.File.Path) == r {
+				worst = scenarios.Violation
 				text += fmt.Sprintf("no seed reached %q, which the scenario lists under sometimes\n", missed.State)
 			}
 		}
 		if text != "" {
 			first, _, _ := strings.Cut(text, "\n")
-			failed := r.runs - r.verdicts[scenarios.Pass] - r.verdicts[knownFailure]
-			message := fmt.Sprintf("%d of %s failed: %s", failed, Count(r.runs, "run"), first)
-			c.fault(r.worst, &junitFault{Message: message, Text: text})
-		} else if known := r.verdicts[knownFailure]; known > 0 {
-			c.fault(knownFailure, &junitFault{Message: Count(known, "known failure") + " in " + Count(r.runs, "run")})
-		} else if reason := r.untested(); reason != "" {
+			failed := r.Runs - r.Verdicts[scenarios.Pass] - r.Verdicts[assess.KnownFailure]
+			message := fmt.Sprintf("%d of %s failed: %s", failed, Count(r.Runs, "run"), first)
+			c.fault(worst, &junitFault{Message: message, Text: text})
+		} else if known := r.Verdicts[assess.KnownFailure]; known > 0 {
+			c.fault(assess.KnownFailure, &junitFault{Message: Count(known, "known failure") + " in " + Count(r.Runs, "run")})
+		} else if reason := r.Untested(); reason != "" {
 			c.Skipped = &junitFault{Message: "not tested: " + reason}
 		}
-		if r.basic != nil && r.basic.Rule != nil {
-			r.describeRule(&c, t.breachText(s, m, r.basic.Name))
+		if r.IsRule() {
+			c.describeRule(r.Line(), t.breachText(s, m, r.Case.Name))
 		}
 		u.Cases = append(u.Cases, c)
 	}
-	for _, l := range t.otherLines() {
-		fault := &junitFault{Message: l.text, Text: t.breachText(s, m, l.name)}
-		u.Cases = append(u.Cases, junitCase{Class: u.Name, Name: l.name, Time: "0", Failure: fault})
+	for _, l := range t.OtherLines() {
+		fault := &junitFault{Message: l.Text, Text: t.breachText(s, m, l.Name)}
+		u.Cases = append(u.Cases, junitCase{Class: u.Name, Name: l.Name, Time: "0", Failure: fault})
 	}
 	u.Time = seconds(total)
 	return u
+}
+
+// breachText lists an example of each new failure that is reported under a name, with the command that replays it.
+func (t *Table) breachText(s Streams, m *mutantFlag, name string) string {
+	var text strings.Builder
+	for _, f := range t.FindingsOf(name) {
+		if !f.Known {
+			text.WriteString(failureText(s, m, f.Example))
+		}
+	}
+	return text.String()
+}
+
+// describeRule gives a rule's JUnit case the outcome of its line. failures describes the failures that belong to it.
+func (c *junitCase) describeRule(l assess.Line, failures string) {
+	outcome, text := l.Outcome, l.Text
+	c.Failure = nil // the failures of its own runs may belong to another line
+	switch {
+	case outcome == assess.Failed:
+		c.Skipped, c.Error, c.Failure = nil, nil, &junitFault{Message: text, Text: failures}
+	case c.Error != nil || c.Skipped != nil && outcome == assess.Accepted:
+	case outcome == rule.Held:
+		c.Skipped = nil
+	case l.Remedy != "":
+		c.Skipped = &junitFault{Message: outcome + ": " + text + "; " + l.Remedy}
+	default:
+		c.Skipped = &junitFault{Message: outcome + ": " + text}
+	}
+	c.Output = outcome + ": " + text
 }

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"raftsim/internal/campaign/assess"
 	"raftsim/scenarios"
 )
 
@@ -16,9 +17,9 @@ func printOutcome(s Streams, runs string, virtual time.Duration, n map[scenarios
 		color, label string
 	}{
 		{scenarios.Pass, green, "passed"},
-		{untestedCase, yellow, "passed without testing their case"},
+		{assess.UntestedCase, yellow, "passed without testing their case"},
 		{scenarios.Violation, red, "failed"},
-		{knownFailure, yellow, "failed with a known cause"},
+		{assess.KnownFailure, yellow, "failed with a known cause"},
 		{scenarios.Inconclusive, yellow, "inconclusive"},
 		{scenarios.Error, red, "could not be run"},
 	} {

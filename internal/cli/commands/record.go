@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 
+	"raftsim/internal/campaign/assess"
 	"raftsim/internal/cli/sweep"
 	"raftsim/internal/failure"
 	"raftsim/internal/model/assertion"
@@ -60,7 +61,9 @@ type Record struct {
 	// Failures lists all failures of a run that has several. The other fields describe the one that decides its outcome.
 	Failures []failureRecord `json:"failures,omitempty"`
 	// Rules lists the rules of Raft that the run has tested or broken.
-	Rules []ruleRecord `json:"rules,omitempty"`
+	Rules []assess.RuleRecord `json:"rules,omitempty"`
+	// Assessment is set in the last record of a command that tests rules, and covers all its runs.
+	Assessment *assess.Record `json:"assessment,omitempty"`
 	sweep.RunJSON
 }
 
@@ -88,7 +91,7 @@ func (s Streams) NewRecord(r *scenarios.Result, replay cmdline.Command) Record {
 		Arch:         s.Subject.Capabilities().Architecture,
 		NotExercised: r.NotExercised, NotChecked: r.NotJudged, Site: signature.Site(r.Stack, r.Fatal),
 		Code: r.Code, Fields: r.Fields, Exemptions: r.Exemptions, Checked: checked, Warnings: r.Warnings,
-		Services: r.Services, Rules: ruleRecords(r),
+		Services: r.Services, Rules: assess.RuleRecords(r),
 		RunJSON: sweep.NewRunJSON(&r.Measurements), Assertions: r.Assertions,
 	}
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"raftsim/internal/campaign/assess"
 	"raftsim/internal/campaign/retest"
 	"raftsim/internal/campaign/triage"
 	"raftsim/internal/util/cmdline"
@@ -230,14 +231,14 @@ func (f *retestFlags) print(s Streams, saved *retest.Failure, r *retest.Result) 
 
 // printRetestScenarios prints the outcome in each scenario of a failure, which tells a partial fix from none.
 func printRetestScenarios(s Streams, saved *retest.Failure, results []retest.Result) {
-	var lines []resultLine
+	var lines []assess.Line
 	for i, r := range results {
-		l := resultLine{title: saved.Examples[i].File.Path, outcome: string(r.Outcome), color: yellow, text: r.Reason}
+		l := assess.Line{Title: saved.Examples[i].File.Path, Outcome: string(r.Outcome), Text: r.Reason}
 		switch r.Outcome {
 		case retest.StillFails:
-			l.color, l.text = red, fmt.Sprintf("in run %d, with seed %d", r.Runs, r.Failed.Seed)
+			l.Text = fmt.Sprintf("in run %d, with seed %d", r.Runs, r.Failed.Seed)
 		case retest.Gone:
-			l.color, l.text = green, "no failure in "+Count(r.Runs, "run")
+			l.Text = "no failure in " + Count(r.Runs, "run")
 		}
 		lines = append(lines, l)
 	}

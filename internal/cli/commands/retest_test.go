@@ -10,9 +10,7 @@ import (
 	"golang.org/x/text/encoding/unicode"
 
 	"raftsim/internal/campaign/retest"
-	"raftsim/internal/model/script"
 	"raftsim/internal/util/cmdline"
-	"raftsim/scenarios"
 )
 
 func TestRetestReadsEverySavedForm(t *testing.T) {
@@ -100,14 +98,6 @@ func TestRetestAnswersForEachScenario(t *testing.T) {
 	require.Equal(t, []retestScenarioRecord{
 		{Scenario: "a.yaml", Outcome: retest.Gone, Runs: 10}, {Scenario: "b.yaml", Outcome: retest.Gone, Runs: 10},
 	}, record.Scenarios)
-}
-
-func TestRetestHintCountsOneScenarioOfARow(t *testing.T) {
-	table := NewTable([]scenarios.File{{Path: "small", Scenario: &script.Scenario{}}})
-	table.index["large"] = table.index["small"]
-	table.Add(&scenarios.Result{File: "small", Verdict: scenarios.Pass})
-	table.Add(&scenarios.Result{File: "large", Verdict: scenarios.Violation, Property: "no-panic", ID: "no-panic/exit"})
-	require.Equal(t, retest.Rate{Failed: 1, Runs: 1}, table.rateOf(table.leadingBreach()))
 }
 
 func TestOnlyRetestBuildsAgain(t *testing.T) {

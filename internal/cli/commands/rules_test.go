@@ -7,14 +7,11 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"raftsim/internal/campaign/triage"
-	"raftsim/internal/engine/verdict"
+	"raftsim/internal/campaign/assess"
 	"raftsim/internal/generate/cases"
 	"raftsim/internal/model/capability"
-	"raftsim/internal/model/rule"
 	"raftsim/raft"
 	"raftsim/raft/replica"
-	"raftsim/scenarios"
 	"raftsim/scenarios/subject"
 	"raftsim/sim"
 )
@@ -37,9 +34,12 @@ func TestRunPrintsOneLinePerRule(t *testing.T) {
 	got = raftsim(t, "run", "rules/late-votes", "--seed", "1", "--json")
 	var record Record
 	require.NoError(t, json.Unmarshal([]byte(got.out), &record))
-	require.Equal(t, []ruleRecord{
+	require.Equal(t, []assess.RuleRecord{
 		{Name: "late-votes", Outcome: "held", Situations: 2, Detail: "2 of 2 situations"},
 	}, record.Rules)
+	require.Equal(t, []assess.Line{
+		{Name: "late-votes", Title: "late votes are not counted", Outcome: "held", Text: "2 of 2 situations"},
+	}, record.Assessment.Lines)
 }
 
 func TestFailureThatBreaksNoRuleFailsTheRun(t *testing.T) {
@@ -73,31 +73,4 @@ func TestRuleInOwnFileMustBeProvoked(t *testing.T) {
 	got := raftsim(t, "run", "mine.yaml", "--seed", "1")
 	require.Equal(t, ExitInconclusive, got.code, got.out+got.err)
 	require.Contains(t, got.out, "cannot check rule snapshots: no snapshot was sent")
-}
-
-func TestEveryFailureOfARunCountsForItsRule(t *testing.T) {
-	const answered, votes = "committed-entries/answered-before-commit", "durable-promises/two-votes"
-	var files []scenarios.File
-	for _, name := range []string{rule.OneVote, rule.AnswerAfterCommit} {
-		f, err := scenarios.Load("rules/" + name)
-		require.NoError(t, err)
-		files = append(files, f)
-	}
-	r := scenarios.Result{
-		File: files[0].Path, Verdict: scenarios.Violation, ID: answered,
-		Property: "committed-entries", Code: "answered-before-commit",
-		Others: []verdict.Failure{
-			{ID: votes, Verdict: scenarios.Violation, Property: "durable-promises", Code: "two-votes"},
-		},
-		Rules: []rule.Evidence{{Rule: rule.OneVote, Checkable: true}},
-	}
-	require.Equal(t, []ruleRecord{
-		{Name: rule.AnswerAfterCommit, Outcome: ruleFailed, Detail: answered},
-		{Name: rule.OneVote, Outcome: ruleFailed, Detail: votes},
-	}, ruleRecords(&r))
-
-	table := NewTable(files)
-	table.known = &triage.Known{Entries: []*triage.Entry{{Cause: triage.SymptomOf(&r).Cause()}}}
-	table.Add(&r)
-	require.Equal(t, "0 of 2 rules held, 1 failed, 1 failed with a known cause", table.rulesSummary())
 }

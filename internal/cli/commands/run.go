@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"raftsim/internal/campaign/assess"
 	"raftsim/internal/campaign/triage"
 	"raftsim/internal/generate/cases"
 	"raftsim/internal/model/capability"
@@ -26,7 +27,7 @@ type runFlags struct {
 	turns       bool
 	// byDefault is set if raftsim has chosen the scenarios of a costly subject.
 	byDefault bool
-	effort    Optional[effort]
+	effort    Optional[assess.Effort]
 	all       bool
 	coverage  bool
 	known     Optional[string]
@@ -95,7 +96,7 @@ run, compares the two event by event, and checks nothing else.`,
 	}
 	cmd.Flags().BoolVar(&f.all, "all", false, "run every built-in scenario")
 	f.seeds.Add(cmd)
-	AddOptional(cmd, &f.effort, "effort", "level", parseEffort,
+	AddOptional(cmd, &f.effort, "effort", "level", assess.ParseEffort,
 		"size of a server's default run: quick, normal or thorough")
 	cmd.Flags().BoolVar(&f.json, "json", false, "print one JSON object per run instead of the report")
 	AddOptional(cmd, &f.workers, "workers", "n", ReadCount(mostWorkers), "number of parallel runs (default: one per CPU)")
@@ -150,25 +151,19 @@ func run(ctx context.Context, s Streams, paths []string, f runFlags) error {
 		return err
 	}
 	f.options.Continue = failed.known.Continue()
-	r := &runner{s: s, f: &f, seeds: seeds, effort: f.chosenEffort(), table: NewTable(files), failed: failed}
-	jobs, total := r.firstJobs(files)
+	r := &runner{s: s, f: &f, table: NewTable(files), failed: failed}
+	r.table.Known = failed.known
+	r.campaign = &assess.Runner{Assessment: r.table.Assessment, Observer: r, Plan: assess.Plan{
+		Sweep: scenarios.SweepOptions{Workers: f.workers.Value, Turns: f.turns, Run: f.options},
+		Seeds: seeds, Effort: f.chosenEffort(), Faults: f.faults.selection(), Default: f.byDefault, First: f.first,
+	}}
 	if f.determinism {
+		jobs, total := r.campaign.FirstJobs()
 		return checkDeterminism(ctx, s, jobs, total, &f)
 	}
-	if f.byDefault {
-		if err := r.addStages(); err != nil {
-			return err
-		}
-	}
-	r.table.known = failed.known
-	r.sampler = &triage.Sampler{Options: f.options, Known: failed.known}
 	r.progress = newProgress(s, 0)
-	r.sweep(ctx, jobs)
-	if seeds == nil && s.Subject.Capabilities().Has(capability.Costly) {
-		r.repeatRules(ctx)
-	}
-	err = r.runStages(ctx)
-	r.progress.Stop()
+	err = r.campaign.Run(ctx)
+	r.finish()
 	if err != nil {
 		return err
 	}
@@ -176,35 +171,14 @@ func run(ctx context.Context, s Streams, paths []string, f runFlags) error {
 }
 
 // chosenEffort returns the effort of a run. Seeds without --effort select only the cases and rules.
-func (f *runFlags) chosenEffort() effort {
+func (f *runFlags) chosenEffort() assess.Effort {
 	switch {
 	case f.effort.Given:
 		return f.effort.Value
 	case f.seeds.one.Given || f.seeds.many.Given:
-		return effortQuick
+		return assess.Quick
 	}
-	return effortNormal
-}
-
-// firstJobs returns the jobs of the first sweep, and the number of their runs.
-func (r *runner) firstJobs(files []scenarios.File) (jobs []scenarios.Job, runs uint64) {
-	for _, file := range files {
-		job := scenarios.Job{File: file, Seeds: r.seeds}
-		if r.seeds == nil {
-			job.Seeds = file.SeedsFor(r.s.Subject)
-		}
-		if r.seeds == nil && r.f.byDefault {
-			job.Seeds = firstStageSeeds(job.Seeds, r.effort)
-		}
-		jobs = append(jobs, job)
-	}
-	if r.seeds == nil && r.effort != effortThorough {
-		fitToBudget(r.s, jobs)
-	}
-	for _, job := range jobs {
-		runs += runsOf(job)
-	}
-	return jobs, runs
+	return assess.Normal
 }
 
 // indented sets a text of several lines in by two blanks.

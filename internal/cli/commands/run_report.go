@@ -7,6 +7,7 @@ import (
 	"errors"
 	"slices"
 
+	"raftsim/internal/campaign/assess"
 	"raftsim/scenarios"
 )
 
@@ -16,17 +17,16 @@ const screenLines = 40
 // report prints the results, and returns the command's outcome.
 func (r *runner) report(ctx context.Context, skipped skippedScenarios) error {
 	t, f := r.table, r.f
-	unstarted := slices.ContainsFunc(t.rows, func(row *row) bool { return row.runs == 0 && row.notRun == "" })
-	interrupted := ctx.Err() != nil && (r.sum.Interrupted || unstarted)
-	r.sum.Verdicts = t.verdicts
+	unstarted := slices.ContainsFunc(t.Rows, func(row *assess.Row) bool { return row.Runs == 0 && row.Skipped == "" })
+	interrupted := ctx.Err() != nil && (r.campaign.Summary.Interrupted || unstarted)
 	if !f.json {
-		r.failed.brief = f.byDefault && len(t.rules()) > 0
+		r.failed.brief = f.byDefault && len(t.Rules()) > 0
 		r.failed.listSeeds = !r.failed.brief
 		r.failed.findReplaced(ctx, r.s, f.options, r.files())
 	}
 	untested := ""
-	if CodeFor(t.verdicts) == ExitPass {
-		untested = t.whyInconclusive()
+	if CodeFor(t.Verdicts) == ExitPass {
+		untested = t.WhyInconclusive()
 	}
 	out := r.s.ForReport(f.json)
 	if f.byDefault {
@@ -63,16 +63,16 @@ func (r *runner) fitToScreen(out Streams, interrupted bool, untested string) {
 // print prints the report. It returns the unreached states that fail the command, and the exit code. untested is the
 // reason why runs without a failure are no pass, or "".
 func (r *runner) print(out Streams, interrupted bool, untested string) ([]scenarios.Unreached, Exit) {
-	f, t, sum, took := r.f, r.table, r.sum, r.progress.took(interrupted)
+	f, t, sum, took := r.f, r.table, r.campaign.Summary, r.progress.took(interrupted)
 	if !f.json {
 		r.failed.print(out)
 		t.printResults(out)
 	}
 	t.PrintUntold(out)
 	sum.Unreached = t.excuseUnreached(out, sum.Unreached)
-	hasRules := len(t.rules()) > 0
+	hasRules := len(t.Rules()) > 0
 	if !hasRules {
-		printOutcome(out, took, t.virtual(), t.outcomes(), sum.Interrupted)
+		printOutcome(out, took, t.Virtual(), t.Totals(), sum.Interrupted)
 	}
 	if untested != "" && !hasRules {
 		out.Printf("inconclusive: %s\n", untested)
@@ -82,7 +82,7 @@ func (r *runner) print(out Streams, interrupted bool, untested string) ([]scenar
 	} else if sum.Runs > 0 && !hasRules {
 		out.Printf("%s; --coverage gives details\n", whatWentWrong(sum.Faults))
 	}
-	if t.onlyCases() && !f.json && !interrupted {
+	if t.OnlyCases() && !f.json && !interrupted {
 		t.printNextSteps(out, &f.mutant)
 	}
 	code := Exit(CodeOf(conclude(out, sum, interrupted || untested != "")))

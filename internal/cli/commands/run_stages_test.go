@@ -8,6 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"raftsim/internal/campaign/assess"
 	"raftsim/internal/model/capability"
 	"raftsim/raft"
 	"raftsim/raft/replica"
@@ -45,12 +46,12 @@ func TestPassEndsWithGeneratedRuns(t *testing.T) {
 	require.Zero(t, got.code, got.out+got.err)
 	require.Regexp(t, `election +pass +3 of 3 runs`, got.out)
 	require.Regexp(t, `generated runs +pass +50 of 50 runs`, got.out)
-	require.NotContains(t, got.out, notRun)
+	require.NotContains(t, got.out, assess.NotRun)
 
 	got = mysim(t, correctSubject(), "run", "--effort", "quick", "--junit", "r.xml")
 	require.Zero(t, got.code, got.out+got.err)
 	require.Regexp(t, `election +pass +1 of 1 run`, got.out)
-	require.Regexp(t, `not run +`+tooLittleEffort, got.out)
+	require.Regexp(t, `not run +`+assess.TooLittleEffort.String(), got.out)
 	require.Regexp(t, `\npass: .*; not run: .*generated runs \(`, got.out)
 	require.NotZero(t, readJUnit(t, "r.xml").Skipped)
 }
@@ -68,7 +69,7 @@ func TestOnlyNewFailuresSkipLaterStages(t *testing.T) {
 	inFolder(t, nil)
 	got := mysim(t, unrestartableSubject(), "run")
 	require.Equal(t, ExitViolation, got.code, got.out+got.err)
-	require.Regexp(t, `not run +`+failedEarlier, got.out)
+	require.Regexp(t, `not run +`+assess.FailedEarlier.String(), got.out)
 
 	got = mysim(t, unrestartableSubject(), "run", "cases/election", "--seed", "1")
 	writeKnown(t, regexp.MustCompile(`(?s)- check: .*?\n\n`).FindString(got.out))
@@ -91,7 +92,7 @@ func TestFailedFaultFreeRunEndsTheDefaultRun(t *testing.T) {
 func TestStageEndsAtItsLimit(t *testing.T) {
 	inFolder(t, nil)
 	under := correctSubject()
-	under.Declared.Cluster.BootCalls = stageCalls / 10
+	under.Declared.Cluster.BootCalls = assess.StageCalls / 10
 	got := mysim(t, under, "run", "--seed", "1", "--effort", "normal")
 	require.Zero(t, got.code, got.out+got.err)
 	require.Regexp(t, `generated runs +pass +10 of 50 runs, up to the limit of system calls`, got.out)

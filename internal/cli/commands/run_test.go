@@ -11,6 +11,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"raftsim/internal/campaign/assess"
 	"raftsim/internal/model/noeffect"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject"
@@ -263,18 +264,18 @@ func TestUnexercised(t *testing.T) {
 
 // What a core has no method for is one line for each method, however many scenarios ask for it.
 func TestMissingMethodsAreToldOnce(t *testing.T) {
-	table := &Table{}
+	table := NewTable(nil)
 	for range 2 {
-		r := &row{}
+		r := &assess.Row{}
 		for range 2 {
-			r.unexercised.add(&scenarios.Result{Verdict: scenarios.Pass, Omissions: []noeffect.Note{
+			table.notesOf(r).unexercised.add(&scenarios.Result{Verdict: scenarios.Pass, Omissions: []noeffect.Note{
 				{Line: 5, Topic: "join", Reason: "its core has no ChangeMembers"},
 				{Line: 7, Round: 1, Topic: "join", Reason: "its core has no ChangeMembers"},
 				{Line: 8, Topic: "remove", Reason: "its core has no ChangeMembers"},
 				{Line: 9, Topic: "transfer", Reason: "its core has no TransferLeader"},
 			}})
 		}
-		table.rows = append(table.rows, r)
+		table.Rows = append(table.Rows, r)
 	}
 	var err bytes.Buffer
 	table.PrintUntold(Streams{Err: &err, program: program{Subject: &subject.Subject{Name: "mini", Version: "v0"}}})

@@ -7,55 +7,27 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"raftsim/internal/campaign/assess"
 	"raftsim/internal/campaign/triage"
-	"raftsim/internal/generate/cases"
 	"raftsim/internal/model/assertion"
 	"raftsim/scenarios"
 )
 
-// Table collects a sweep, a row for each file.
+// Table renders an assessment, with notes on what its runs did not exercise or check.
 type Table struct {
-	rows       []*row
-	index      map[string]*row // by path
+	*assess.Assessment
+	notes      map[*assess.Row]*rowNotes
 	unchecked  triage.SkippedChecks
 	assertions assertion.Summary
-	// verdicts counts the runs of all rows.
-	verdicts map[scenarios.Verdict]uint64
-	// known, which may be nil, tells the known failures of a run from its new ones.
-	known *triage.Known
-	// breaches lists the violations by scenario and kind.
-	breaches []*breach
-	// runsOf counts the runs by path. The row of a snapshot test has the runs of several scenarios.
-	runsOf map[string]uint64
 	// brevity says how far lines are merged to fit a screen.
 	brevity brevity
 }
 
-type row struct {
-	name     string
-	file     scenarios.File
-	verdicts map[scenarios.Verdict]uint64
-	runs     uint64
-	events   uint64
-	commits  uint64
-	virtual  time.Duration
-	// failures are those told, with their commands; worst is the worst verdict, and wall how long the runs took.
+type rowNotes struct {
+	// failures holds the texts for the JUnit report, and causes the cause of each.
 	failures    []string
 	causes      []triage.Cause
-	worst       scenarios.Verdict
-	wall        time.Duration
 	unexercised unexercised
-
-	commitsUnknown bool
-	// notRun is the reason why the sweep has ended before the row's first run, or "" for an interruption.
-	notRun string
-	// basic is set if the row is a case or a rule.
-	basic *caseTally
-	// stage is set if the row belongs to a later stage of the default run.
-	stage *stage
-	// planned counts the runs that sweeps were given. limited is set if the stage's limit has left some out.
-	planned uint64
-	limited bool
 }
 
 // tellMost is how many failures of one file are printed; more of them say little.
@@ -63,71 +35,36 @@ const tellMost = 5
 
 // NewTable returns an empty table for the files.
 func NewTable(files []scenarios.File) *Table {
-	t := &Table{index: map[string]*row{}, verdicts: map[scenarios.Verdict]uint64{}, runsOf: map[string]uint64{}}
-	named := map[string]int{}
-	for _, f := range files {
-		named[f.Scenario.Name]++
-	}
-	for _, f := range files {
-		name := f.Scenario.Name
-		if named[name] > 1 {
-			name += " (" + f.Path + ")"
-		}
-		t.addRow(f, name)
-	}
-	return t
+	return &Table{Assessment: assess.New(files, nil), notes: map[*assess.Row]*rowNotes{}}
 }
 
-func (t *Table) addRow(f scenarios.File, name string) *row {
-	r := &row{name: name, file: f, verdicts: map[scenarios.Verdict]uint64{}}
-	if c := cases.At(f.Path); c != nil && f.Draw != nil {
-		r.basic = &caseTally{Case: c}
+func (t *Table) notesOf(r *assess.Row) *rowNotes {
+	if t.notes[r] == nil {
+		t.notes[r] = &rowNotes{}
 	}
-	t.rows = append(t.rows, r)
-	t.index[f.Path] = r
-	return r
+	return t.notes[r]
 }
 
 // Add counts a run.
-func (t *Table) Add(r *scenarios.Result) {
-	w := t.index[r.File]
-	w.verdicts[r.Verdict]++
-	t.verdicts[r.Verdict]++
-	w.runs++
-	t.runsOf[r.File]++
-	w.events += r.Events
-	w.commits += r.Commits
-	w.commitsUnknown = w.commitsUnknown || r.CommitsUnknown
-	w.virtual += r.Virtual
-	w.wall += r.Wall
-	if graver(r.Verdict, w.worst) {
-		w.worst = r.Verdict
-	}
-	if w.basic != nil {
-		w.basic.add(r)
-	}
-	t.addBreaches(r)
-	w.unexercised.add(r)
+func (t *Table) Add(r *scenarios.Result) { t.addNotes(t.Assessment.Add(r)) }
+
+func (t *Table) addNotes(r *scenarios.Result) {
+	t.notesOf(t.Row(r.File)).unexercised.add(r)
 	t.unchecked.Add(r)
 	t.assertions.Add(r.Assertions)
 }
 
-// graver says whether a verdict is worse than another.
-func graver(a, b scenarios.Verdict) bool {
-	order := []scenarios.Verdict{"", scenarios.Pass, scenarios.Inconclusive, scenarios.Error, scenarios.Violation}
-	return slices.Index(order, a) > slices.Index(order, b)
-}
-
 // keep stores a scenario's first new failures for the JUnit report. A cause that is not stored yet always is.
-func (t *Table) keep(s Streams, r *scenarios.Result, m *mutantFlag, known *triage.Known) {
-	w := t.index[r.File]
+func (t *Table) keep(s Streams, r *scenarios.Result, m *mutantFlag) {
+	row := t.Row(r.File)
+	w := t.notesOf(row)
 	for _, one := range triage.Failures(r) {
-		if w.basic != nil && t.onlyCases() && inAudit(&one) {
+		if row.Case != nil && t.OnlyCases() && assess.InAudit(&one) {
 			continue // it belongs to the line of its rule or check
 		}
 		symptom := triage.SymptomOf(&one)
 		repeated := slices.Contains(w.causes, symptom.Cause())
-		if known.Match(symptom) != nil || len(w.failures) >= tellMost && repeated || len(w.failures) == maxKept {
+		if t.Known.Match(symptom) != nil || len(w.failures) >= tellMost && repeated || len(w.failures) == maxKept {
 			continue
 		}
 		w.failures, w.causes = append(w.failures, failureText(s, m, &one)), append(w.causes, symptom.Cause())
@@ -149,8 +86,8 @@ const maxKept = 100
 // Print prints the table, names to the left and figures to the right.
 func (t *Table) Print(s Streams) {
 	columns := []scenarios.Verdict{scenarios.Pass, scenarios.Violation, scenarios.Inconclusive, scenarios.Error}
-	if t.verdicts[knownFailure] > 0 {
-		columns = append(columns, knownFailure)
+	if t.Verdicts[assess.KnownFailure] > 0 {
+		columns = append(columns, assess.KnownFailure)
 	}
 	header := PlainCells("scenario", "seeds")
 	for _, v := range columns {
@@ -158,32 +95,32 @@ func (t *Table) Print(s Streams) {
 	}
 	rows := [][]Cell{append(header, PlainCells("virtual time", "events", "commits")...)}
 	unplayed := 0
-	for _, r := range t.rows {
-		if r.basic != nil && r.basic.Rule != nil {
+	for _, r := range t.Rows {
+		if r.IsRule() {
 			continue // it has a line of its own
 		}
-		if r.runs == 0 {
+		if r.Runs == 0 {
 			unplayed++ // the sweep was interrupted
 			continue
 		}
-		cells := PlainCells(r.name, fmt.Sprint(r.runs))
+		cells := PlainCells(r.Name, fmt.Sprint(r.Runs))
 		for _, v := range columns {
-			c := Cell{Text: fmt.Sprint(r.verdicts[v])}
-			if r.verdicts[v] > 0 {
+			c := Cell{Text: fmt.Sprint(r.Verdicts[v])}
+			if r.Verdicts[v] > 0 {
 				c.color = verdictColor(v)
 			}
 			cells = append(cells, c)
 		}
-		commits := fmt.Sprint(r.commits)
-		if r.commitsUnknown && r.commits == 0 {
+		commits := fmt.Sprint(r.Commits)
+		if r.CommitsUnknown && r.Commits == 0 {
 			commits = "-"
 		}
-		totals := PlainCells(r.virtual.Round(time.Second).String(), fmt.Sprint(r.events), commits)
+		totals := PlainCells(r.Virtual.Round(time.Second).String(), fmt.Sprint(r.Events), commits)
 		rows = append(rows, append(cells, totals...))
 	}
 	PrintCells(s, rows)
 	if unplayed > 0 {
-		s.Sayf("%s of %d did not start\n", Count(uint64(unplayed), "scenario"), len(t.rows))
+		s.Sayf("%s of %d did not start\n", Count(uint64(unplayed), "scenario"), len(t.Rows))
 	}
 }
 
@@ -224,21 +161,6 @@ func PrintCells(s Streams, rows [][]Cell) {
 	}
 }
 
-// endEarly records why the rows without runs will get none.
-func (t *Table) endEarly(reason string) {
-	for _, r := range t.rows {
-		r.notRun = reason
-	}
-}
-
-// virtual is the time that passed in all runs together.
-func (t *Table) virtual() (sum time.Duration) {
-	for _, r := range t.rows {
-		sum += r.virtual
-	}
-	return sum
-}
-
 // ToTheLeft returns how to write the names of a column so that they stand to its left where figures stand to the right.
 func ToTheLeft(names []string) func(string) string {
 	widest := 0
@@ -250,13 +172,13 @@ func ToTheLeft(names []string) func(string) string {
 
 // PrintUntold prints what the runs did not exercise or check.
 func (t *Table) PrintUntold(s Streams) {
-	for _, r := range t.rows {
-		if !t.onlyCases() && (r.basic == nil || r.basic.Rule == nil) { // their lines say what matters
-			r.unexercised.print(s, r.name)
+	for _, r := range t.Rows {
+		if !t.OnlyCases() && !r.IsRule() { // their lines say what matters
+			t.notesOf(r).unexercised.print(s, r.Name)
 		}
 	}
 	t.printLacks(s)
-	if len(t.rules()) == 0 || s.listUnchecked != nil && *s.listUnchecked {
+	if len(t.Rules()) == 0 || s.listUnchecked != nil && *s.listUnchecked {
 		printUnchecked(s, &t.unchecked)
 	} else {
 		printCaveats(s, &t.unchecked) // the lines of the rules say what was checked

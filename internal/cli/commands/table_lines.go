@@ -4,15 +4,11 @@ import (
 	"slices"
 	"strings"
 
+	"raftsim/internal/campaign/assess"
+	"raftsim/internal/campaign/retest"
 	"raftsim/internal/model/rule"
+	"raftsim/scenarios"
 )
-
-// resultLine is the line of a case, a rule or a stage.
-type resultLine struct {
-	// name is the name in commands, or "".
-	name                        string
-	title, outcome, color, text string
-}
 
 // brevity is a step in shortening a report. Each includes the ones before it.
 type brevity int
@@ -25,18 +21,12 @@ const (
 	mergeSymptoms
 )
 
-func (r *row) line(outcome func(*row) (outcome, color, text string)) resultLine {
-	l := resultLine{name: r.basic.Name, title: r.basic.Title}
-	l.outcome, l.color, l.text = outcome(r)
-	return l
-}
-
 // ruleLines returns the lines of the rules.
-func (t *Table) ruleLines() []resultLine {
-	var lines []resultLine
-	for _, r := range t.rules() {
-		if r.stage == nil {
-			lines = append(lines, r.line((*row).ruleOutcome))
+func (t *Table) ruleLines() []assess.Line {
+	var lines []assess.Line
+	for _, r := range t.Rules() {
+		if r.Stage() == "" {
+			lines = append(lines, r.Line())
 		}
 	}
 	if t.brevity >= mergeRules {
@@ -46,57 +36,55 @@ func (t *Table) ruleLines() []resultLine {
 }
 
 // stageLines returns the lines of the later stages. The stages that did not start share one.
-func (t *Table) stageLines() (lines []resultLine) {
-	skipped, reason := t.skippedStages(), ""
-	for _, r := range t.rows {
+func (t *Table) stageLines() (lines []assess.Line) {
+	skipped, reason := t.SkippedStages(), ""
+	for _, r := range t.Rows {
 		switch {
-		case r.stage == nil:
-		case slices.Contains(skipped, r.stage.title):
-			_, _, reason = r.outcome()
-		case r.basic.Rule != nil:
-			lines = append(lines, r.line((*row).ruleOutcome))
+		case r.Stage() == "":
+		case slices.Contains(skipped, r.Stage()):
+			reason = r.Skipped.String()
 		default:
-			lines = append(lines, r.line((*row).outcome))
+			lines = append(lines, r.Line())
 		}
 	}
 	switch len(skipped) {
 	case 0:
 		return lines
 	case 1:
-		return append(lines, resultLine{title: skipped[0], outcome: notRun, color: yellow, text: reason})
+		return append(lines, assess.Line{Title: skipped[0], Outcome: assess.NotRun, Text: reason})
 	}
 	text := reason + " (" + strings.Join(skipped, ", ") + ")"
-	return append(lines, resultLine{title: "later stages", outcome: notRun, color: yellow, text: text})
+	return append(lines, assess.Line{Title: "later stages", Outcome: assess.NotRun, Text: text})
 }
 
 // maxNamed bounds the names in a line that stands for several that passed.
 const maxNamed = 5
 
 // mergePassed replaces the lines with a good outcome by a single one, which comes first.
-func mergePassed(lines []resultLine, outcome, noun string) []resultLine {
+func mergePassed(lines []assess.Line, outcome, noun string) []assess.Line {
 	var names []string
-	rest := slices.DeleteFunc(slices.Clone(lines), func(l resultLine) bool {
-		if l.outcome == outcome {
-			names = append(names, l.name)
+	rest := slices.DeleteFunc(slices.Clone(lines), func(l assess.Line) bool {
+		if l.Outcome == outcome {
+			names = append(names, l.Name)
 		}
-		return l.outcome == outcome
+		return l.Outcome == outcome
 	})
 	if len(names) < 2 {
 		return lines
 	}
-	merged := resultLine{title: Count(uint64(len(names)), noun), outcome: outcome, color: green}
-	merged.text = strings.Join(names, ", ")
+	merged := assess.Line{Title: Count(uint64(len(names)), noun), Outcome: outcome}
+	merged.Text = strings.Join(names, ", ")
 	if len(names) > maxNamed {
-		merged.text = "all that are not listed below"
+		merged.Text = "all that are not listed below"
 	}
 	return slices.Insert(rest, 0, merged)
 }
 
 // shareLines replaces the lines that were untested for one reason by a single line. noun says what they stand for.
-func shareLines(lines []resultLine, noun string) (shared []resultLine) {
+func shareLines(lines []assess.Line, noun string) (shared []assess.Line) {
 	for i, l := range lines {
-		same := func(other resultLine) bool { return other.outcome == l.outcome && other.text == l.text }
-		if !slices.Contains([]string{rule.NotProvoked, rule.NotCheckable, notRun}, l.outcome) {
+		same := func(other assess.Line) bool { return other.Outcome == l.Outcome && other.Text == l.Text }
+		if !slices.Contains([]string{rule.NotProvoked, rule.NotCheckable, assess.NotRun}, l.Outcome) {
 			shared = append(shared, l)
 			continue
 		}
@@ -106,14 +94,14 @@ func shareLines(lines []resultLine, noun string) (shared []resultLine) {
 		var names []string
 		for _, other := range lines[i:] {
 			if same(other) {
-				names = append(names, other.name)
+				names = append(names, other.Name)
 			}
 		}
 		if len(names) > 1 {
-			l.title = Count(uint64(len(names)), noun)
+			l.Title = Count(uint64(len(names)), noun)
 		}
-		if len(names) > 1 && len(names) < len(lines) && l.outcome != notRun {
-			l.text += " (" + strings.Join(names, ", ") + ")"
+		if len(names) > 1 && len(names) < len(lines) && l.Outcome != assess.NotRun {
+			l.Text += " (" + strings.Join(names, ", ") + ")"
 		}
 		shared = append(shared, l)
 	}
@@ -121,13 +109,23 @@ func shareLines(lines []resultLine, noun string) (shared []resultLine) {
 }
 
 // printLines prints a block of lines in columns.
-func printLines(s Streams, lines []resultLine) {
+func printLines(s Streams, lines []assess.Line) {
 	var titles, outcomes []string
 	for _, l := range lines {
-		titles, outcomes = append(titles, l.title), append(outcomes, l.outcome)
+		titles, outcomes = append(titles, l.Title), append(outcomes, l.Outcome)
 	}
 	title, outcome := ToTheLeft(titles), ToTheLeft(outcomes)
 	for _, l := range lines {
-		s.Printf("  %s  %s  %s\n", title(l.title), s.paint(l.color, outcome(l.outcome)), l.text)
+		s.Printf("  %s  %s  %s\n", title(l.Title), s.paint(outcomeColor(l.Outcome), outcome(l.Outcome)), l.Text)
 	}
+}
+
+func outcomeColor(outcome string) string {
+	switch outcome {
+	case assess.Passed, rule.Held, string(retest.Gone):
+		return green
+	case assess.Failed, string(scenarios.Error), string(retest.StillFails):
+		return red
+	}
+	return yellow
 }

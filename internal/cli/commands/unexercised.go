@@ -46,8 +46,8 @@ func (u *unexercised) lack(why, action string) {
 // printLacks prints, for each method that the subject lacks, the actions that needed it.
 func (t *Table) printLacks(s Streams) {
 	actions, files := map[string][]string{}, map[string]uint64{}
-	for _, r := range t.rows {
-		for why, list := range r.unexercised.lacks {
+	for _, r := range t.Rows {
+		for why, list := range t.notesOf(r).unexercised.lacks {
 			actions[why] = append(actions[why], list...)
 			files[why]++
 		}

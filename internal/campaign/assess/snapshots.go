@@ -1,4 +1,4 @@
-package commands
+package assess
 
 import (
 	"cmp"
@@ -22,15 +22,15 @@ func stateMachineStage() *stage {
 	}
 }
 
-func runStateMachineStage(ctx context.Context, r *runner, jobs []scenarios.Job) error {
+func runStateMachineStage(ctx context.Context, r *Runner, jobs []scenarios.Job) error {
 	r.sweep(ctx, jobs[:1])
 	seeds := jobs[1].Seeds
-	e := &escalation{r: r, row: r.table.index[jobs[1].File.Path], seed: seeds[0].First, clean: true}
+	e := &escalation{r: r, row: r.index[jobs[1].File.Path], seed: seeds[0].First, clean: true}
 	found, err := e.search(ctx)
 	if err != nil || !e.goesOn(ctx) {
 		return err
 	}
-	tally := &e.row.basic.evidence
+	tally := &e.row.Evidence
 	if found.Reason != "" && tally.Total() == 0 {
 		*tally = rule.Evidence{Rule: rule.SnapshotRecovery, Checkable: true, Reason: found.Reason, Remedy: found.Remedy}
 		return nil
@@ -51,8 +51,8 @@ func runStateMachineStage(ctx context.Context, r *runner, jobs []scenarios.Job) 
 // escalation runs the test of snapshots with one load after the other. Each run stands alone, so it replays like any
 // other, and the line shows the evidence of the load that achieved the most.
 type escalation struct {
-	r    *runner
-	row  *row
+	r    *Runner
+	row  *Row
 	seed uint64
 	// clean is set while every run has passed.
 	clean bool
@@ -73,8 +73,8 @@ func (e *escalation) goesOn(ctx context.Context) bool {
 // search returns the threshold. If an earlier command has found it, only its load is run: the other runs would pass
 // again, and add nothing to the line.
 func (e *escalation) search(ctx context.Context) (found threshold, err error) {
-	memo, loads := e.r.s.Subject.Capabilities().Memo, cases.SnapshotLoads()
-	name := fmt.Sprint("snapshot threshold ", e.seed, e.r.f.faults.selection().Suffix())
+	memo, loads := e.r.subject().Capabilities().Memo, cases.SnapshotLoads()
+	name := fmt.Sprint("snapshot threshold ", e.seed, e.r.Faults.Suffix())
 	if memo != nil {
 		data, ok := memo.Load(name)
 		if ok && json.Unmarshal(data, &found) == nil && found.Load >= 0 && found.Load < len(loads) {
@@ -91,7 +91,7 @@ func (e *escalation) search(ctx context.Context) (found threshold, err error) {
 		err = memo.Store(name, data)
 	}
 	if err != nil {
-		e.r.progress.Aside(func() { e.r.s.Sayf("the snapshot threshold cannot be cached: %v\n", err) })
+		e.r.Observer.Warn(fmt.Sprintf("the snapshot threshold cannot be cached: %v", err))
 	}
 	return found, nil
 }
@@ -129,7 +129,7 @@ func (e *escalation) escalate(ctx context.Context) (found threshold, err error) 
 	if best.Count(rule.SnapshotOverState) == 0 {
 		found.Reason = joinReasons(reasons)
 	}
-	e.row.basic.evidence = best
+	e.row.Evidence = best
 	return found, nil
 }
 
@@ -179,13 +179,13 @@ func isComplete(e *rule.Evidence, smallest bool) bool {
 
 // try runs one load with the first seed, and returns its evidence.
 func (e *escalation) try(ctx context.Context, load cases.SnapshotLoad) (rule.Evidence, error) {
-	before, runs := e.row.basic.evidence, e.row.runs
-	e.row.basic.evidence = rule.Evidence{}
+	before, runs := e.row.Evidence, e.row.Runs
+	e.row.Evidence = rule.Evidence{}
 	err := e.sweep(ctx, load, script.Seeds{{First: e.seed, Last: e.seed}})
-	if e.row.runs == runs { // after an interruption, the line shows the last load that ran
-		e.row.basic.evidence = before
+	if e.row.Runs == runs { // after an interruption, the line shows the last load that ran
+		e.row.Evidence = before
 	}
-	return e.row.basic.evidence, err
+	return e.row.Evidence, err
 }
 
 func (e *escalation) sweep(ctx context.Context, load cases.SnapshotLoad, seeds script.Seeds) error {
@@ -193,11 +193,11 @@ func (e *escalation) sweep(ctx context.Context, load cases.SnapshotLoad, seeds s
 		return nil
 	}
 	r := e.r
-	file, err := scenarios.LoadFor(r.s.Subject, load.Path()+r.f.faults.selection().Suffix())
+	file, err := scenarios.LoadFor(r.subject(), load.Path()+r.Faults.Suffix())
 	if err != nil {
 		return err
 	}
-	e.row.file, r.table.index[file.Path] = file, e.row
+	e.row.File, r.index[file.Path] = file, e.row
 	r.each = func(result *scenarios.Result) { e.clean = e.clean && result.Verdict == scenarios.Pass }
 	defer func() { r.each = nil }()
 	r.sweep(ctx, []scenarios.Job{{File: file, Seeds: seeds}})

@@ -1,4 +1,4 @@
-package commands
+package assess
 
 import (
 	"errors"
@@ -7,17 +7,19 @@ import (
 	"raftsim/internal/model/script"
 )
 
-// effort is the value of --effort. It selects counts of runs, never times, so every machine gets the same result.
-type effort string
+// Effort is the value of --effort. It selects counts of runs, never times, so every machine gets the same result.
+type Effort string
 
+// The levels of effort.
 const (
-	effortQuick    effort = "quick"
-	effortNormal   effort = "normal"
-	effortThorough effort = "thorough"
+	Quick    Effort = "quick"
+	Normal   Effort = "normal"
+	Thorough Effort = "thorough"
 )
 
-func parseEffort(text string) (effort, error) {
-	if e := effort(text); slices.Contains([]effort{effortQuick, effortNormal, effortThorough}, e) {
+// ParseEffort returns the level with a name.
+func ParseEffort(text string) (Effort, error) {
+	if e := Effort(text); slices.Contains([]Effort{Quick, Normal, Thorough}, e) {
 		return e, nil
 	}
 	return "", errors.New("want quick, normal or thorough")
@@ -26,18 +28,18 @@ func parseEffort(text string) (effort, error) {
 // amount is a count for each effort.
 type amount struct{ quick, normal, thorough uint64 }
 
-func (a amount) at(e effort) uint64 {
+func (a amount) at(e Effort) uint64 {
 	switch e {
-	case effortQuick:
+	case Quick:
 		return a.quick
-	case effortThorough:
+	case Thorough:
 		return a.thorough
 	}
 	return a.normal
 }
 
 // budgetScale returns the factor for the limits on system calls.
-func (e effort) budgetScale() int64 { return int64(amount{1, 1, 10}.at(e)) }
+func (e Effort) budgetScale() int64 { return int64(amount{1, 1, 10}.at(e)) }
 
 // seedSet returns the set-th range of count seeds, so that different sets share no seed. The first set is 1..count.
 func seedSet(set, count uint64) script.Seeds {

@@ -1,0 +1,193 @@
+// Package assess plans the runs of a test, and decides what they show.
+//
+// A [Runner] executes scenarios, and the later stages of a default run. An [Assessment] takes their results, and
+// decides the outcome of each scenario, case and rule, and the rule that each failure counts for. The text report,
+// JSON, JUnit and go test only render it.
+package assess
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"raftsim/internal/campaign/triage"
+	"raftsim/internal/engine/verdict"
+	"raftsim/internal/generate/cases"
+	"raftsim/internal/model/rule"
+	"raftsim/scenarios"
+)
+
+// KnownFailure replaces the verdict of a run whose failures are all known. It does not affect the exit code.
+const KnownFailure scenarios.Verdict = "known"
+
+// Assessment collects the results of runs, in a row for each scenario.
+type Assessment struct {
+	Rows []*Row
+	// Verdicts counts the runs of all rows.
+	Verdicts map[scenarios.Verdict]uint64
+	// Known, which may be nil, separates the known failures from the new ones.
+	Known *triage.Known
+
+	// index and runsOf hold the rows and the counts of runs by path. A row may have several variants of its scenario.
+	index    map[string]*Row
+	runsOf   map[string]uint64
+	findings []*Finding
+}
+
+// Row sums up the runs of one scenario.
+type Row struct {
+	Name string
+	File scenarios.File
+	// Case is set if the row is a case, a rule or a later stage.
+	Case *cases.Case
+
+	Verdicts              map[scenarios.Verdict]uint64
+	Runs, Events, Commits uint64
+	CommitsUnknown        bool
+	Virtual, Wall         time.Duration
+	// Skipped is the reason why a row without runs has none, or "" after an interruption.
+	Skipped Skip
+	// Example is the first run with the most severe new failure, or nil.
+	Example *scenarios.Result
+	// Missed is the reason of the first passing run in which the case did not take place, or nil.
+	Missed *verdict.Unchecked
+	// Evidence is the sum of the runs of a rule's test.
+	Evidence rule.Evidence
+
+	// happened counts the passing runs in which the case took place. failures and known count the runs with new and
+	// with known failures, except those in an audit, which follows the case.
+	happened, known uint64
+	failures        codeCounts
+	// breaches and knownBreaches count the runs of all scenarios that have broken the row's rule.
+	breaches, knownBreaches codeCounts
+	// stage is set if the row belongs to a later stage of the default run.
+	stage *stage
+	// planned counts the runs that sweeps were given. limited is set if the stage's limit has left some out.
+	planned uint64
+	limited bool
+}
+
+// New returns an assessment of some scenarios, without runs. known may be nil.
+func New(files []scenarios.File, known *triage.Known) *Assessment {
+	a := &Assessment{
+		Known: known, Verdicts: map[scenarios.Verdict]uint64{}, index: map[string]*Row{}, runsOf: map[string]uint64{},
+	}
+	named := map[string]int{}
+	for _, f := range files {
+		named[f.Scenario.Name]++
+	}
+	for _, f := range files {
+		name := f.Scenario.Name
+		if named[name] > 1 {
+			name += " (" + f.Path + ")"
+		}
+		a.addRow(f, name)
+	}
+	return a
+}
+
+func (a *Assessment) addRow(f scenarios.File, name string) *Row {
+	r := &Row{Name: name, File: f, Verdicts: map[scenarios.Verdict]uint64{}}
+	if f.Draw != nil {
+		r.Case = cases.At(f.Path)
+	}
+	a.Rows = append(a.Rows, r)
+	a.index[f.Path] = r
+	return r
+}
+
+// Row returns the row of a scenario's path, or nil.
+func (a *Assessment) Row(path string) *Row { return a.index[path] }
+
+// Add counts a run of one of the scenarios. It returns the run as it was counted: with the failure that decides its
+// outcome first, and with the verdict [KnownFailure] if all its failures are known.
+func (a *Assessment) Add(run *scenarios.Result) *scenarios.Result {
+	r, accepted := a.Known.Decisive(run)
+	if accepted {
+		r.Verdict = KnownFailure
+	}
+	a.Verdicts[r.Verdict]++
+	a.runsOf[r.File]++
+	a.index[r.File].add(&r)
+	a.addFindings(&r)
+	return &r
+}
+
+func (r *Row) add(run *scenarios.Result) {
+	r.Verdicts[run.Verdict]++
+	r.Runs++
+	r.Events += run.Events
+	r.Commits += run.Commits
+	r.CommitsUnknown = r.CommitsUnknown || run.CommitsUnknown
+	r.Virtual += run.Virtual
+	r.Wall += run.Wall
+	if r.Case == nil {
+		return
+	}
+	for i := range run.Rules {
+		r.Evidence.Add(&run.Rules[i])
+	}
+	beforeAudit := func(one scenarios.Result) bool { return !InAudit(&one) }
+	passed := run.Verdict == scenarios.Pass || !slices.ContainsFunc(run.Split(), beforeAudit)
+	switch {
+	case passed && run.Missed == nil:
+		r.happened++
+	case passed:
+		r.Missed = cmp.Or(r.Missed, run.Missed)
+	case run.Verdict == KnownFailure:
+		r.known++
+	case triage.Failed(run) && run.Verdict != scenarios.Error:
+		r.failures.add(cmp.Or(run.ID, run.Property, run.Detail), 1)
+	}
+	if triage.Failed(run) && (r.Example == nil || triage.Severity(run.Verdict) > triage.Severity(r.Example.Verdict)) {
+		r.Example = new(*run)
+	}
+}
+
+// Worst returns the most severe verdict of the row's runs. Known failures count as passes.
+func (r *Row) Worst() scenarios.Verdict {
+	for _, v := range []scenarios.Verdict{scenarios.Violation, scenarios.Error, scenarios.Inconclusive} {
+		if r.Verdicts[v] > 0 {
+			return v
+		}
+	}
+	return scenarios.Pass
+}
+
+// IsRule reports whether the row is the test of a rule.
+func (r *Row) IsRule() bool { return r.Case != nil && r.Case.Rule != nil }
+
+// Stage returns the title of the later stage to which the row belongs, or "".
+func (r *Row) Stage() string {
+	if r.stage == nil {
+		return ""
+	}
+	return r.stage.title
+}
+
+// Rules returns the rows of the rules, except those of later stages that have not run.
+func (a *Assessment) Rules() []*Row {
+	return slices.DeleteFunc(slices.Clone(a.Rows), func(r *Row) bool {
+		return !r.IsRule() || r.stage != nil && r.Runs == 0
+	})
+}
+
+// Virtual returns the virtual time of all runs together.
+func (a *Assessment) Virtual() (sum time.Duration) {
+	for _, r := range a.Rows {
+		sum += r.Virtual
+	}
+	return sum
+}
+
+// OnlyCases reports whether every row is a case or a rule.
+func (a *Assessment) OnlyCases() bool {
+	return !slices.ContainsFunc(a.Rows, func(r *Row) bool { return r.Case == nil })
+}
+
+// endEarly records why the rows without runs will get none.
+func (a *Assessment) endEarly(reason Skip) {
+	for _, r := range a.Rows {
+		r.Skipped = reason
+	}
+}

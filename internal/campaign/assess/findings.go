@@ -1,0 +1,184 @@
+package assess
+
+import (
+	"cmp"
+	"slices"
+
+	"raftsim/internal/campaign/triage"
+	"raftsim/internal/engine/verdict"
+	"raftsim/internal/model/rule"
+	"raftsim/internal/model/script"
+	"raftsim/scenarios"
+)
+
+// This file decides under which line a failure is reported. One bug shows in many scenarios, and some failures fit
+// several rules, so the tests of the rules decide: a failure belongs to the rule whose own test has produced it.
+
+// Finding stands for the violations of one kind that one scenario has had.
+type Finding struct {
+	// Example is the scenario's first such violation. Runs counts them.
+	Example *scenarios.Result
+	Runs    uint64
+	// rule is the rule that the run alone points to, or "". ownTest is set if the scenario tests that rule.
+	rule    string
+	ownTest bool
+	// Known is set if the failure is accepted.
+	Known bool
+	// needsLoss is set once the failure has vanished in a run that lost no unsynced changes.
+	needsLoss bool
+}
+
+// addFindings records the violations of a run, and counts all so far for their rules.
+func (a *Assessment) addFindings(r *scenarios.Result) {
+	if !triage.Failed(r) && r.Verdict != KnownFailure {
+		return
+	}
+	for _, one := range r.Split() {
+		if one.Property == "" || one.Verdict != scenarios.Violation && one.Verdict != KnownFailure {
+			continue
+		}
+		f := &Finding{Example: &one}
+		f.Known = r.Verdict == KnownFailure || a.Known.Match(triage.SymptomOf(&one)) != nil
+		if broken, tested := BrokenRule(&one), testedRule(&one); broken != nil {
+			f.rule, f.ownTest = broken.Name, tested != nil && tested.Name == broken.Name
+		}
+		i := slices.IndexFunc(a.findings, func(other *Finding) bool {
+			return other.Example.File == one.File && other.label() == f.label() && other.rule == f.rule &&
+				other.Known == f.Known
+		})
+		if i < 0 {
+			i, a.findings = len(a.findings), append(a.findings, f)
+		}
+		a.findings[i].Runs++
+		a.findings[i].needsLoss = a.findings[i].needsLoss || one.Losses == verdict.LossesNeeded
+	}
+	for _, row := range a.Rules() {
+		row.breaches, row.knownBreaches = a.countFindings(row.Case.Name)
+	}
+}
+
+// owner returns the name of the rule under which a finding is reported, or else the name of its check.
+func (a *Assessment) owner(f *Finding) string {
+	var claims []string
+	needsLoss, durability := false, ""
+	for _, other := range a.findings {
+		same := other.label() == f.label() && other.Known == f.Known
+		if same && other.ownTest && (f.rule == "" || rule.SharesStatement(f.rule, other.rule)) {
+			claims = append(claims, other.rule)
+		}
+		// Nodes that never campaign also leave a stale candidate without a winner.
+		if other.ownTest && other.Example.ID == "progress/no-campaign" && f.Example.ID == "progress/no-winner" {
+			claims = append(claims, other.rule)
+		}
+		needsLoss = needsLoss || same && other.needsLoss
+		if other.needsLoss && other.rule != "" && aboutDurability(other.rule) {
+			durability = cmp.Or(durability, other.rule)
+		}
+	}
+	switch {
+	case needsLoss && durability != "" && (f.rule == "" && len(claims) == 0 || f.rule != "" && !aboutDurability(f.rule)):
+		return durability // a node that has lost its state breaks other rules too
+	case f.ownTest:
+		return f.rule
+	case len(claims) > 0 && !slices.Contains(claims, f.rule):
+		return claims[0]
+	}
+	return cmp.Or(f.rule, f.Example.Property)
+}
+
+func aboutDurability(name string) bool { return rule.Named(name).Area == rule.Durability }
+
+// FindingsOf returns the findings that are reported under a name.
+func (a *Assessment) FindingsOf(name string) []*Finding {
+	return slices.DeleteFunc(slices.Clone(a.findings), func(f *Finding) bool { return a.owner(f) != name })
+}
+
+// countFindings counts the new and the known failures that are reported under a name.
+func (a *Assessment) countFindings(name string) (fresh, known codeCounts) {
+	for _, f := range a.FindingsOf(name) {
+		if f.Known {
+			known.add(f.label(), f.Runs)
+		} else {
+			fresh.add(f.label(), f.Runs)
+		}
+	}
+	return fresh, known
+}
+
+// label names the failure in a line.
+func (f *Finding) label() string {
+	if f.inLibrary() {
+		return f.Example.ID + " (library bug)"
+	}
+	return f.Example.ID
+}
+
+func (f *Finding) inLibrary() bool { return f.Example.Fields.LibraryBug != "" }
+
+// OtherLines returns a line for each new failure that no rule with a row accounts for, such as a panic. Without
+// rules, only the failures of audits need one, because the line of their case does not show them.
+func (a *Assessment) OtherLines() (lines []Line) {
+	rules := a.Rules()
+	for _, f := range a.findings {
+		name := a.owner(f)
+		listed := slices.ContainsFunc(rules, func(r *Row) bool { return r.Case.Name == name }) ||
+			slices.ContainsFunc(lines, func(l Line) bool { return l.Name == name })
+		if f.Known || listed || len(rules) == 0 && !(a.OnlyCases() && InAudit(f.Example)) {
+			continue
+		}
+		fresh, _ := a.countFindings(name)
+		l := Line{Name: name, Title: name, Outcome: Failed, Text: fresh.describe(countRuns)}
+		if r := rule.Named(name); r != nil {
+			l.Title = r.Title
+		}
+		lines = append(lines, l)
+	}
+	return lines
+}
+
+// InAudit reports whether a violation occurred in the audit, after the scenario itself had passed.
+func InAudit(r *scenarios.Result) bool {
+	return r.AuditAt > 0 && r.At > r.AuditAt && (r.Verdict == scenarios.Violation || r.Verdict == KnownFailure)
+}
+
+// Leading returns the new failure to look into first, or nil. It prefers the subject's own to a library's,
+// and then one from the test of its own rule.
+func (a *Assessment) Leading() *Finding {
+	fresh := slices.DeleteFunc(slices.Clone(a.findings), func(f *Finding) bool { return f.Known })
+	if len(fresh) == 0 {
+		return nil
+	}
+	if own := slices.DeleteFunc(slices.Clone(fresh), (*Finding).inLibrary); len(own) > 0 {
+		fresh = own
+	}
+	return fresh[max(slices.IndexFunc(fresh, func(f *Finding) bool { return f.ownTest && a.owner(f) == f.rule }), 0)]
+}
+
+// testedRule returns the rule that a result's scenario tests, or nil.
+func testedRule(r *scenarios.Result) *rule.Rule {
+	if len(r.Rules) == 0 {
+		return nil
+	}
+	return rule.Named(r.Rules[len(r.Rules)-1].Rule)
+}
+
+// BrokenRule returns the rule that a run's failure breaks, or nil.
+func BrokenRule(r *scenarios.Result) *rule.Rule {
+	if r.Property == "" || r.Verdict != scenarios.Violation && r.Verdict != KnownFailure {
+		return nil
+	}
+	tested := testedRule(r)
+	aboutReads := tested != nil && (tested.Name == rule.FreshReads || tested.Area == rule.StateMachine)
+	listed := tested != nil && slices.Contains(tested.Symptoms, r.Property+"/"+r.Code)
+	if r.Property == script.Linearizability && r.WritesAccounted && !aboutReads && !listed {
+		tested = nil // no write was lost, so the wrong read is not a symptom of that rule
+	}
+	hadSnapshot := r.SnapshotsSent > 0 || r.States.Has(script.StateSnapshotInstalled)
+	if tested != nil && tested.Name == rule.Snapshots && !hadSnapshot {
+		tested = nil // the test did not get as far as a snapshot
+	}
+	return rule.BrokenBy(r.Property, r.Code, &r.Fields, tested)
+}
+
+// RunsOf returns the number of runs of the scenario that has had a finding.
+func (a *Assessment) RunsOf(f *Finding) uint64 { return a.runsOf[f.Example.File] }

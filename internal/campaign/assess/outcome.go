@@ -1,0 +1,135 @@
+package assess
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"raftsim/internal/model/rule"
+	"raftsim/scenarios"
+)
+
+// The outcomes of a line, beside those of [rule.Evidence.Outcome] and the verdicts of runs.
+const (
+	Passed = "pass"
+	Failed = "FAIL"
+	// Accepted is the outcome of a line whose failures are all known.
+	Accepted = "known"
+	// NotTested is the outcome of a case that took place in none of its runs.
+	NotTested = "not tested"
+	NotRun    = "not run"
+)
+
+// Line is the outcome of a case, a rule, a stage, or a check whose failure belongs to no rule.
+type Line struct {
+	// Name is the name in commands, or "".
+	Name    string `json:"name,omitempty"`
+	Title   string `json:"title"`
+	Outcome string `json:"outcome"`
+	// Text backs the outcome. Remedy, which may be empty, says how to complete the test.
+	Text   string `json:"detail"`
+	Remedy string `json:"remedy,omitempty"`
+}
+
+// Incomplete reports whether the line's runs have neither failed nor completed its test.
+func (l Line) Incomplete() bool {
+	return slices.Contains([]string{NotTested, rule.Partly, rule.NotProvoked, rule.NotCheckable}, l.Outcome)
+}
+
+// Line returns the outcome of a row that has a Case.
+func (r *Row) Line() Line {
+	l := Line{Name: r.Case.Name, Title: r.Case.Title}
+	if r.IsRule() {
+		l.Outcome, l.Text = r.ruleOutcome()
+	} else {
+		l.Outcome, l.Text = r.caseOutcome()
+	}
+	if l.Outcome == NotTested {
+		l.Remedy = r.Missed.Remedy
+	} else if l.Incomplete() {
+		l.Remedy = remedyOf(&r.Evidence)
+	}
+	return l
+}
+
+// Untested returns the reason why a row is a case that took place in none of its passing runs, or "".
+func (r *Row) Untested() string {
+	if r.happened == 0 && r.Missed != nil {
+		return r.Missed.Reason
+	}
+	return ""
+}
+
+func (r *Row) caseOutcome() (outcome, text string) {
+	of := func(n uint64) string { return fmt.Sprintf("%d of %s", n, countRuns(r.Runs)) }
+	switch errors := r.Verdicts[scenarios.Error]; {
+	case r.Runs == 0:
+		return NotRun, r.Skipped.String()
+	case errors > 0 && r.Example.Verdict == scenarios.Error:
+		return string(scenarios.Error), of(errors) + ": " + r.Example.Detail
+	case len(r.failures) > 0 && r.Example.Verdict == scenarios.Violation:
+		return Failed, r.failures.describe(of)
+	case len(r.failures) > 0:
+		return string(r.Example.Verdict), r.failures.describe(of)
+	case errors > 0: // the only violations were in audits
+		return string(scenarios.Error), of(errors) + " could not be run"
+	case r.known > 0:
+		return Accepted, of(r.known) + " failed with a known cause"
+	case r.Untested() != "":
+		return NotTested, r.Untested()
+	case r.limited:
+		return Passed, fmt.Sprintf("%d of %s, up to the limit of system calls: %s",
+			r.happened, countRuns(r.planned), r.Case.Happened)
+	}
+	return Passed, of(r.happened) + ": " + r.Case.Happened
+}
+
+// ruleOutcome returns the outcome of a rule's row, and a clause that backs it.
+func (r *Row) ruleOutcome() (outcome, text string) {
+	switch {
+	case len(r.breaches) > 0:
+		return Failed, r.breaches.describe(countRuns)
+	case len(r.knownBreaches) > 0:
+		return Accepted, r.knownBreaches.describe(countRuns)
+	case r.Runs == 0:
+		return NotRun, r.Skipped.String()
+	case r.Evidence.Outcome() == rule.Held:
+		return rule.Held, describeEvidence(&r.Evidence)
+	case r.Evidence.Outcome() == rule.Partly && r.Example != nil && r.Example.Verdict == scenarios.Violation:
+		met, required := r.Evidence.Progress()
+		return rule.Partly, fmt.Sprintf("%d of %d situations; a run failed with %s", met, required, r.Example.ID)
+	case r.Evidence.Outcome() == rule.Partly:
+		return rule.Partly, describeEvidence(&r.Evidence)
+	case r.Example != nil && r.Example.Verdict == scenarios.Error:
+		return rule.NotProvoked, "the run ended with an error"
+	case r.Example != nil && r.Evidence.Reason == "":
+		return rule.NotProvoked, "the run failed first with " + cmp.Or(r.Example.ID, r.Example.Property)
+	case r.Verdicts[KnownFailure] > 0 && r.Evidence.Reason == "":
+		return rule.NotProvoked, "a known failure came first"
+	}
+	return r.Evidence.Outcome(), r.Evidence.String()
+}
+
+// describeEvidence returns the text of a rule that no run has broken.
+func describeEvidence(e *rule.Evidence) string {
+	states, sites := uint64(e.Count(rule.DiskStates)), uint64(e.Count(rule.CrashSites))
+	if states == 0 {
+		return e.String()
+	}
+	return fmt.Sprintf("%s at %s, in %s", count(states, "disk state"), count(sites, "site"), e)
+}
+
+// remedyOf returns the first change that would complete the test of a rule, or "".
+func remedyOf(e *rule.Evidence) string {
+	remedy := e.Remedy
+	for _, missing := range e.Missing() {
+		remedy = cmp.Or(remedy, missing.Remedy)
+	}
+	return remedy
+}
+
+// NeedsMoreSeeds reports whether another seed could complete the test of a rule.
+func (r *Row) NeedsMoreSeeds() bool {
+	outcome, _ := r.ruleOutcome()
+	return r.Runs > 0 && r.Evidence.NeedsMoreSeeds() && (outcome == rule.Partly || outcome == rule.NotProvoked)
+}

@@ -1,0 +1,127 @@
+package assess
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"raftsim/internal/generate/cases"
+	"raftsim/internal/model/rule"
+	"raftsim/scenarios"
+)
+
+// This file sums up all rows.
+
+// tested reports whether any matching rule has held, at least in part, or failed.
+func (a *Assessment) tested(match func(*rule.Rule) bool) bool {
+	return slices.ContainsFunc(a.Rules(), func(r *Row) bool {
+		outcome, _ := r.ruleOutcome()
+		return match(r.Case.Rule) && slices.Contains([]string{rule.Held, rule.Partly, Failed, Accepted}, outcome)
+	})
+}
+
+// UntestedAreas names the parts of Raft that a run of all rules has not tested.
+func (a *Assessment) UntestedAreas() (areas []string) {
+	if len(a.Rules()) < len(cases.Rules()) {
+		return nil
+	}
+	if !a.tested((*rule.Rule).TestsReplication) {
+		areas = append(areas, string(rule.Replication))
+	}
+	if !a.tested(func(r *rule.Rule) bool { return r.Area == rule.Durability }) {
+		areas = append(areas, string(rule.Durability))
+	}
+	return areas
+}
+
+// RulesSummary says how many rules held.
+func (a *Assessment) RulesSummary() string {
+	counts := map[string]uint64{}
+	for _, r := range a.Rules() {
+		outcome, _ := r.ruleOutcome()
+		counts[outcome]++
+	}
+	text := fmt.Sprintf("%d of %s held", counts[rule.Held], count(uint64(len(a.Rules())), "rule"))
+	for _, outcome := range []string{Failed, Accepted, rule.Partly, rule.NotProvoked, rule.NotCheckable, NotRun} {
+		label := map[string]string{Failed: "failed", Accepted: "failed with a known cause"}[outcome]
+		if counts[outcome] > 0 {
+			text += fmt.Sprintf(", %d %s", counts[outcome], cmp.Or(label, outcome))
+		}
+	}
+	switch areas := a.UntestedAreas(); len(areas) {
+	case 1:
+		text += "; " + areas[0] + " was not tested"
+	case 2:
+		text += "; " + strings.Join(areas, " and ") + " were not tested"
+	}
+	if skipped := a.SkippedStages(); len(skipped) > 0 {
+		text += "; not run: " + strings.Join(skipped, ", ")
+	}
+	return text
+}
+
+// OtherFailures returns a clause that names what has failed apart from the rules, or "".
+func (a *Assessment) OtherFailures() string {
+	var names []string
+	for _, l := range a.OtherLines() {
+		names = append(names, l.Name)
+	}
+	if len(names) > 0 {
+		return strings.Join(names, " and ") + " failed; "
+	}
+	if !slices.ContainsFunc(a.Rules(), func(r *Row) bool { return len(r.breaches) > 0 }) {
+		return "a scenario failed; "
+	}
+	return ""
+}
+
+// WhyInconclusive says why runs without a failure are no pass, or returns "". If there are scenario files
+// too, those decide.
+func (a *Assessment) WhyInconclusive() string {
+	isCase := func(r *Row) bool {
+		return r.Case != nil && r.stage == nil && (r.Case.Rule == nil || a.OnlyCases())
+	}
+	tested := func(r *Row) bool { return isCase(r) && r.Untested() == "" }
+	switch {
+	case a.Skips(OverLimit):
+		return OverLimit.String()
+	case slices.ContainsFunc(a.Rows, isCase) && !slices.ContainsFunc(a.Rows, tested):
+		return "no case was tested"
+	case a.OnlyCases() && slices.Contains(a.UntestedAreas(), string(rule.Replication)):
+		return "replication was not tested"
+	}
+	return ""
+}
+
+// UntestedCase replaces the verdict of the passing runs of a case that never took place, in the totals.
+const UntestedCase scenarios.Verdict = "untested"
+
+// Totals counts the runs by verdict for the line of totals.
+func (a *Assessment) Totals() map[scenarios.Verdict]uint64 {
+	n := maps.Clone(a.Verdicts)
+	for _, r := range a.Rows {
+		if r.Untested() != "" {
+			n[scenarios.Pass] -= r.Verdicts[scenarios.Pass]
+			n[UntestedCase] += r.Verdicts[scenarios.Pass]
+		}
+	}
+	return n
+}
+
+// SkippedStages returns the titles of the later stages without a run.
+func (a *Assessment) SkippedStages() (titles []string) {
+	for _, r := range a.Rows {
+		ran := func(other *Row) bool { return other.stage == r.stage && other.Runs > 0 }
+		if r.stage != nil && !slices.ContainsFunc(a.Rows, ran) && !slices.Contains(titles, r.stage.title) {
+			titles = append(titles, r.stage.title)
+		}
+	}
+	return titles
+}
+
+// Skips reports whether a reason has kept a scenario of the first stage from running.
+func (a *Assessment) Skips(reason Skip) bool {
+	return slices.ContainsFunc(a.Rows, func(r *Row) bool { return r.Runs == 0 && r.Skipped == reason && r.stage == nil })
+}
