@@ -3,7 +3,6 @@ package scenarios_test
 import (
 	"cmp"
 	"flag"
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -12,6 +11,7 @@ import (
 
 	"raftsim/internal/campaign/testrun"
 	"raftsim/internal/campaign/triage"
+	"raftsim/internal/campaign/userfile"
 	"raftsim/internal/model/script"
 	"raftsim/scenarios"
 )
@@ -28,7 +28,7 @@ var (
 const shortSeeds = 10
 
 // notRun lists the project's YAML files that are no scenarios, or that other tests run.
-const notRun = "testdata/not-run.txt"
+const notRun = userfile.NotRun
 
 // TestScenarios runs the built-in scenarios, and every other .yaml or .yml file under this directory. Those are the
 // user's: -short and -most do not reduce their seeds, so they get the verdict of raftsim run.
@@ -58,19 +58,17 @@ func TestScenarios(t *testing.T) {
 
 // usersFiles returns the YAML files under this directory that are not the project's, with forward slashes.
 func usersFiles(t *testing.T, builtIn []scenarios.File) (names []string) {
-	list, err := os.ReadFile(notRun)
-	require.NoError(t, err)
 	ours := map[string]bool{}
-	for line := range strings.Lines(string(list)) {
-		ours[strings.TrimSpace(line)] = true
-	}
 	for _, f := range builtIn {
 		ours[f.Short()+".yaml"] = true
 	}
-	paths, err := testrun.Find(".")
+	found, err := userfile.Scenarios(".", *knownFile)
 	require.NoError(t, err)
-	for _, path := range paths {
-		if name := filepath.ToSlash(path); !ours[name] && !testrun.IsKnownFile(path, *knownFile) {
+	for _, note := range found.Notes {
+		t.Log(note)
+	}
+	for _, path := range found.Paths {
+		if name := filepath.ToSlash(path); !ours[name] {
 			names = append(names, name)
 		}
 	}

@@ -112,6 +112,7 @@ var product = scope{
 		{"internal/campaign/triage/", "groups and repeats runs after they have ended"},
 		{"internal/campaign/assess/", "plans runs and sums up their results, outside any run"},
 		{"internal/campaign/retest/", "plans runs and counts their results, outside any run"},
+		{"internal/campaign/userfile/", "finds and recognizes files before any run"},
 		{"internal/campaign/worker/", "talks to subprocesses, between runs"},
 		{"scenarios/cli/", "the command line's entry point"},
 		{"internal/cli/commands/", "the command line: reads flags and files, and starts simulations"},

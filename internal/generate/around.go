@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"raftsim/internal/model/capability"
+	"raftsim/internal/model/noeffect"
 	"raftsim/internal/model/script"
 	"raftsim/scenarios/subject"
 )
@@ -13,6 +14,36 @@ import (
 // disturbances of timers and message delays, as far as the subject and the selection allow. The result expects safety,
 // linearizability and liveness; the original's deadlines and counts no longer apply. Around does not modify base.
 func Around(base *script.Scenario, seed uint64, under *subject.Subject, faults Selection) *script.Scenario {
+	s, _ := around(base, seed, under, faults)
+	return s
+}
+
+// NotesOnBase translates the omissions in a run of [Around]'s variation to the lines of base. It drops those about
+// added disturbances.
+func NotesOnBase(
+	notes []noeffect.Note, base *script.Scenario, seed uint64, under *subject.Subject, faults Selection,
+) (translated []noeffect.Note) {
+	if !slices.ContainsFunc(notes, func(n noeffect.Note) bool { return n.Line > 0 }) {
+		return notes
+	}
+	s, origins := around(base, seed, under, faults)
+	for _, n := range notes {
+		if n.Line > 0 {
+			i := slices.IndexFunc(s.Timeline, func(e script.Entry) bool { return e.Position.Line == n.Line })
+			if i < 0 || origins[i].Position.Line == 0 {
+				continue
+			}
+			n.Line, n.Round = origins[i].Position.Line, origins[i].Round
+		}
+		translated = append(translated, n)
+	}
+	return translated
+}
+
+// around also returns the variation's entries with the positions and rounds that they have in base.
+func around(
+	base *script.Scenario, seed uint64, under *subject.Subject, faults Selection,
+) (*script.Scenario, []script.Entry) {
 	w := begin(seed, "fuzz-around")
 	name, seeds := w.s.Name, w.s.Seeds
 	w.s = clone(base)
@@ -24,9 +55,6 @@ func Around(base *script.Scenario, seed uint64, under *subject.Subject, faults S
 			Count: 2, Every: 100 * time.Millisecond, Keys: 2, Mix: script.Mix{Get: percent(50), Put: percent(50)},
 			Timeout: max(s.Cluster.ElectionTimeout.Max, 500*time.Millisecond),
 		}
-	}
-	for i := range s.Timeline {
-		s.Timeline[i].Round = 0 // repeats are expanded
 	}
 	w.retime(w.roll("times"))
 
@@ -41,7 +69,12 @@ func Around(base *script.Scenario, seed uint64, under *subject.Subject, faults S
 	if under.Capabilities().Has(capability.OpaqueDisk) {
 		f.addAudit(false, 0)
 	}
-	return finish(s)
+	slices.SortStableFunc(s.Timeline, byTime)
+	origins := slices.Clone(s.Timeline)
+	for i := range s.Timeline {
+		s.Timeline[i].Round = 0 // repeats are expanded
+	}
+	return finish(s), origins
 }
 
 // maxTimeline is the longest timeline that [script.Read] accepts.

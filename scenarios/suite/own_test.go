@@ -34,9 +34,9 @@ func TestLinksAreFollowedOnce(t *testing.T) {
 		t.Skip(err)
 	}
 	require.NoError(t, os.Symlink(dir, filepath.Join(elsewhere, "back")))
-	paths, err := owned([]string{dir, dir})
+	found, err := owned([]string{dir, dir})
 	require.NoError(t, err)
-	require.Equal(t, []string{filepath.Join(dir, "link", "a.yaml")}, paths)
+	require.Equal(t, []string{filepath.Join(dir, "link", "a.yaml")}, found.Paths)
 }
 
 func TestFailureBeforeAStuckRunIsPrinted(t *testing.T) {

@@ -13,6 +13,7 @@ import (
 
 	"raftsim/internal/campaign/testrun"
 	"raftsim/internal/campaign/triage"
+	"raftsim/internal/campaign/userfile"
 	"raftsim/internal/generate/cases"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/script"
@@ -104,7 +105,10 @@ func Run(t *testing.T, under *subject.Subject, folders ...string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, path := range own {
+	for _, note := range own.Notes {
+		t.Log(note)
+	}
+	for _, path := range own.Paths {
 		t.Run(strings.TrimSuffix(filepath.ToSlash(path), filepath.Ext(path)), func(t *testing.T) {
 			f, err := scenarios.LoadFor(under, path)
 			if err != nil {
@@ -191,24 +195,25 @@ func seedsOf(f scenarios.File, asked script.Seeds, usual uint64) script.Seeds {
 
 // owned returns the paths of the scenarios under [Folder], which need not exist, and under other directories, which
 // must have some.
-func owned(folders []string) ([]string, error) {
-	paths, err := testrun.Find(Folder)
+func owned(folders []string) (userfile.Found, error) {
+	all, err := userfile.Scenarios(Folder, *knownFlag)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return nil, err
+		return all, err
 	}
 	for _, folder := range folders {
-		more, err := testrun.Find(folder)
+		more, err := userfile.Scenarios(folder, *knownFlag)
 		if err != nil {
-			return nil, err
+			return all, err
 		}
-		if len(more) == 0 {
-			return nil, fmt.Errorf("directory %s has no .yaml or .yml files", folder)
+		if len(more.Paths) == 0 {
+			return all, fmt.Errorf("directory %s has no .yaml or .yml files", folder)
 		}
-		for _, path := range more {
-			if !slices.Contains(paths, path) {
-				paths = append(paths, path)
+		all.Notes = append(all.Notes, more.Notes...)
+		for _, path := range more.Paths {
+			if !slices.Contains(all.Paths, path) {
+				all.Paths = append(all.Paths, path)
 			}
 		}
 	}
-	return slices.DeleteFunc(paths, func(path string) bool { return testrun.IsKnownFile(path, *knownFlag) }), nil
+	return all, nil
 }

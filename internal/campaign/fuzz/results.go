@@ -74,6 +74,8 @@ type Failure struct {
 	Site string `json:"site,omitempty"`
 	// Faults are the kinds of fault that took effect or were requested.
 	Faults []string `json:"faults,omitempty"`
+	// Situations is the result of [triage.Situations].
+	Situations []string `json:"situations,omitzero"`
 	// LostFiles and Losses come from the [scenarios.Result].
 	LostFiles []string         `json:"lost_files,omitempty"`
 	Losses    verdict.LossTest `json:"losses,omitempty"`
@@ -224,6 +226,9 @@ func resumed(path string, f *os.File, h Header) (*recorded, error) {
 		return nil, err
 	}
 	_, err = f.Seek(r.sound, io.SeekStart)
+	if err == nil && r.unterminated {
+		_, err = f.WriteString("\n")
+	}
 	return r, err
 }
 
@@ -311,7 +316,7 @@ func newFailure(place uint64, r *scenarios.Result, replay, shrink string) *Failu
 		Place: place, Seed: r.Seed, Verdict: string(r.Verdict), Property: r.Property, Roles: []string{}, Line: r.Line(),
 		Events: r.Events, Replay: replay, Shrink: shrink, Reads: s.Reads, Code: r.Code, Fields: r.Fields,
 		Site: s.Site, Faults: s.Faults, Name: s.Scenario, Fingerprint: fmt.Sprintf("%016x", r.Fingerprint), Stack: r.Stack,
-		After: r.After, LostFiles: r.LostFiles, Losses: r.Losses,
+		After: r.After, LostFiles: r.LostFiles, Losses: r.Losses, Situations: triage.Situations(r),
 	}
 	for _, role := range r.Roles {
 		f.Roles = append(f.Roles, role.String())
@@ -399,6 +404,8 @@ type recorded struct {
 	assertions assertion.Summary
 	// sound is where the last line of totals ends.
 	sound int64
+	// unterminated is set if that line lacks its line end.
+	unterminated bool
 }
 
 // beginning is how every file of results begins.
@@ -417,21 +424,25 @@ func read(path string, from io.Reader, each func(*Failure)) (*recorded, error) {
 	var assertions assertion.Summary
 	for n := 1; ; n++ {
 		text, err := readLine(in)
-		if n == 1 && err == errTooLong {
+		at += int64(len(text))
+		first, unterminated := r.header.Format == 0, err == io.EOF
+		if first && err == errTooLong {
 			return nil, noResults(path)
 		}
-		if err == io.EOF {
-			if n == 1 && !bytes.HasPrefix(text, beginning[:min(len(beginning), len(text))]) {
-				return nil, noResults(path)
-			}
-			break // what a kill left of the last line is nothing
-		}
-		if err != nil {
+		if err != nil && !unterminated {
 			return nil, fmt.Errorf("%s:%d: %w", path, n, err)
 		}
-		at += int64(len(text))
-		if n == 1 {
-			text = bytes.TrimPrefix(text, []byte("\ufeff"))
+		text = bytes.TrimSpace(bytes.TrimPrefix(text, []byte("\ufeff")))
+		if unterminated && !json.Valid(text) {
+			if first && !bytes.HasPrefix(text, beginning[:min(len(beginning), len(text))]) {
+				return nil, noResults(path)
+			}
+			break // the file has ended, or its writer was killed within a record
+		}
+		if len(text) == 0 {
+			continue
+		}
+		if first {
 			if err := json.Unmarshal(text, &r.header); err != nil || r.header.Format == 0 {
 				return nil, noResults(path)
 			}
@@ -463,6 +474,7 @@ func read(path string, from io.Reader, each func(*Failure)) (*recorded, error) {
 				each(&since[i])
 			}
 			r.totals, r.sound, since = *l.Totals, at, since[:0]
+			r.unterminated = unterminated
 		default:
 			return nil, fmt.Errorf("%s:%d: corrupt line: neither a failure nor totals", path, n)
 		}

@@ -8,7 +8,9 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"math"
 	"slices"
+	"strings"
 
 	"raftsim/internal/campaign/triage"
 	"raftsim/internal/engine/verdict"
@@ -34,10 +36,26 @@ type Example struct {
 	File scenarios.File
 	// Seeds are the seeds that failed, if they are known.
 	Seeds []uint64
+	// Listed are the seeds with which raftsim run would run the file, or nil. All of them must pass.
+	Listed script.Seeds
 	// Faults are the kinds of fault that took effect in the old run, if they are known.
 	Faults []string
+	// Situations are those that the failure may depend on; see [triage.Situations]. If they are unknown, it is nil, and
+	// every situation of the scenario's rules must arise.
+	Situations []string
 	// Rate is how often the old build failed this scenario. If it is unknown, the examples share the failure's rate.
 	Rate Rate
+}
+
+// AddRun accounts for a further failed run. Two bugs can have one code, so the situations of both runs must arise. A
+// fault that one of them lacks is not needed.
+func (e *Example) AddRun(situations, faults []string) {
+	if e.Situations == nil || situations == nil {
+		e.Situations = nil
+	} else {
+		e.Situations = appendNew(slices.Clip(e.Situations), situations...)
+	}
+	e.Faults = slices.DeleteFunc(slices.Clone(e.Faults), func(f string) bool { return !slices.Contains(faults, f) })
 }
 
 // ID names the failure as --failure does. It is empty if any violation matches.
@@ -88,7 +106,11 @@ type Result struct {
 	AssumedOneIn uint64
 	// Runs counts the runs, and Provoked those that passed although the situation of the old failure arose.
 	Runs, Provoked uint64
-	// Reason says why the result is inconclusive.
+	// Known counts the runs with a known failure, and Other those with a failure that is retested separately.
+	Known, Other uint64
+	// NotExercised describes the parts of a scenario file that had no effect, as raftsim run does.
+	NotExercised []string
+	// Reason says why the result is inconclusive, or why it still fails although no single run has failed.
 	Reason string
 	// OverLimit reports that the limit of runs is the reason.
 	OverLimit bool
@@ -98,6 +120,21 @@ type Result struct {
 	Caveats []string
 	// Examples holds the result of each example, in order, if the failure has several.
 	Examples []Result
+}
+
+// Tally describes runs that did not have the saved failure. It counts those with an accepted one.
+func (r *Result) Tally() string {
+	var accepted []string
+	if r.Known > 0 {
+		accepted = append(accepted, fmt.Sprintf("%d failed with a known cause", r.Known))
+	}
+	if r.Other > 0 {
+		accepted = append(accepted, fmt.Sprintf("%d had another saved failure", r.Other))
+	}
+	if accepted == nil {
+		return fmt.Sprintf("no failure in %d runs", r.Runs)
+	}
+	return fmt.Sprintf("%d runs, of which %s", r.Runs, strings.Join(accepted, " and "))
 }
 
 // firstFreshSeed is above the default seeds of a scenario. The old build has passed some of those.
@@ -146,7 +183,9 @@ func combine(results []Result) Result {
 		return cmp.Compare(slices.Index(order, a.Outcome), slices.Index(order, b.Outcome))
 	})
 	all.Needed, all.Runs, all.Provoked, all.Caveats, all.Examples = 0, 0, 0, nil, results
+	all.Known, all.Other, all.NotExercised = 0, 0, nil
 	for _, r := range results {
+		all.Known, all.Other = all.Known+r.Known, all.Other+r.Other
 		all.Needed, all.Runs, all.Provoked = all.Needed+r.Needed, all.Runs+r.Runs, all.Provoked+r.Provoked
 		all.Caveats = appendNew(all.Caveats, r.Caveats...)
 	}
@@ -173,15 +212,19 @@ type trial struct {
 	result Result
 	// rules is the evidence of the runs that count, for each rule that the scenario tests.
 	rules []rule.Evidence
+	// counted is the number of runs that count, and arose that of each of the example's situations.
+	counted uint64
+	arose   map[string]uint64
 	// missing says why the first unprovoked run did not count.
 	missing string
-	// ended is set by a run that still fails, or by an error, which the other seeds would repeat.
+	omitted triage.Unexercised
+	// ended is set once further runs cannot change the outcome.
 	ended bool
 }
 
 func newTrial(f *Failure, e *Example, o Options) *trial {
 	limit, oneIn := budget(o.Run.Subject.Capabilities())
-	t := &trial{failure: f, example: e, o: o}
+	t := &trial{failure: f, example: e, o: o, arose: map[string]uint64{}}
 	rate, shares := e.Rate, uint64(1)
 	if !rate.Known() {
 		rate, shares = f.Rate, uint64(len(f.Examples))
@@ -195,13 +238,66 @@ func newTrial(f *Failure, e *Example, o Options) *trial {
 		t.result.Needed, t.result.AssumedOneIn = share(neededForOneIn(oneIn)), oneIn
 		t.provokeAtLeast = minRuns
 	}
+	listed := min(e.Listed.Len(), math.MaxUint32)
+	if e.File.Scenario.Violates() != "" {
+		t.result.Needed = max(t.result.Needed, listed+uint64(len(e.Seeds)))
+	} else { // the old build may have passed these seeds too, so they are no evidence of a fix
+		t.result.Needed += listed
+	}
 	// Twice the runs leave room for a situation that has become rarer.
 	t.limit = min(cmp.Or(o.Limit, limit), 2*t.result.Needed)
 	return t
 }
 
-// run runs the saved seeds, which are the most likely to fail, and then fresh ones. It calls each after every run.
+// run runs the saved seeds, which are the most likely to fail, the file's seeds, and then fresh ones. It calls each
+// after every run.
 func (t *trial) run(ctx context.Context, each func()) {
+	e := t.example
+	if reason := e.File.Skip(t.o.Run.Subject); reason != "" {
+		t.result.Reason = "the scenario does not apply: " + reason
+		return
+	}
+	var saved script.Seeds
+	for _, seed := range e.Seeds {
+		saved = append(saved, script.SeedRange{First: seed, Last: seed})
+	}
+	t.sweep(ctx, saved, each)
+	t.checkStates(t.sweep(ctx, e.Listed, each).Unreached)
+	t.sweep(ctx, freshSeeds(slices.Concat(saved, e.Listed), t.limit), each)
+}
+
+// freshSeeds returns a range of seeds that has none of the used ones.
+func freshSeeds(used script.Seeds, count uint64) script.Seeds {
+	slices.SortFunc(used, func(a, b script.SeedRange) int { return cmp.Compare(a.First, b.First) })
+	first := uint64(firstFreshSeed)
+	for _, r := range used {
+		if r.First < first+count && r.Last >= first {
+			first = r.Last + 1
+		}
+	}
+	return script.Seeds{{First: first, Last: first + count - 1}}
+}
+
+// checkStates applies the `sometimes` states that the listed seeds have not reached, which fail raftsim run.
+func (t *trial) checkStates(unreached []scenarios.Unreached) {
+	for _, u := range unreached {
+		switch {
+		case t.ended:
+		case t.result.Known > 0:
+			t.result.NotExercised = append(t.result.NotExercised, triage.UnreachedAfterKnown(u))
+		case t.failure.Check == "":
+			t.result.Outcome, t.result.Reason, t.ended = StillFails, triage.Unreached(u), true
+		default:
+			t.result.Reason = cmp.Or(t.result.Reason, triage.Unreached(u))
+		}
+	}
+}
+
+// sweep runs seeds until the trial is done.
+func (t *trial) sweep(ctx context.Context, seeds script.Seeds, each func()) scenarios.Summary {
+	if len(seeds) == 0 || t.done() {
+		return scenarios.Summary{}
+	}
 	options := t.o.Run
 	options.Continue = t.o.Known.Continue()
 	for i := range t.o.Others {
@@ -210,21 +306,20 @@ func (t *trial) run(ctx context.Context, each func()) {
 		}
 	}
 	sweep := scenarios.SweepOptions{Workers: t.o.Workers, Run: options}
-	if t.failure.Check == verdict.Determinism {
-		sampler := &triage.Sampler{Options: options}
+	sampler := &triage.Sampler{Options: options, Known: t.o.Known}
+	switch t.failure.Check {
+	case "":
+		sweep.Verify = sampler.Verify
+	case verdict.Determinism:
+		sampler.Known = nil
 		sweep.Verify = func(ctx context.Context, _ uint64, file scenarios.File, r *scenarios.Result) {
 			sampler.Repeat(ctx, file, r)
 		}
 	}
-	var seeds script.Seeds
-	for _, seed := range t.example.Seeds {
-		seeds = append(seeds, script.SeedRange{First: seed, Last: seed})
-	}
-	seeds = append(seeds, script.SeedRange{First: firstFreshSeed, Last: firstFreshSeed + t.limit})
-
 	running, stop := context.WithCancel(ctx)
 	defer stop()
-	scenarios.Sweep(running, []scenarios.Job{{File: t.example.File, Seeds: seeds}}, sweep, func(r scenarios.Result) {
+	jobs := []scenarios.Job{{File: t.example.File, Seeds: seeds}}
+	return scenarios.Sweep(running, jobs, sweep, func(r scenarios.Result) {
 		if t.done() {
 			return // the run was in flight when the trial ended
 		}
@@ -244,16 +339,29 @@ func (t *trial) done() bool { return t.ended || t.enough() || t.result.Runs >= t
 
 func (t *trial) add(r *scenarios.Result) {
 	t.result.Runs++
+	isListed := t.example.Listed != nil && t.result.Runs <= uint64(len(t.example.Seeds))+t.example.Listed.Len()
+	if isListed && t.example.File.Draw == nil {
+		t.omitted.AddRun(r)
+	}
 	failures, counts := violationsOf(r), true
+	var withKnown, withOther uint64
 	for i := range failures {
 		one := &failures[i]
 		known := t.o.Known.Match(triage.SymptomOf(one)) != nil
 		saved := slices.ContainsFunc(t.o.Others, func(other Failure) bool { return other.Check != "" && other.matches(one) })
 		switch {
 		case t.failure.matches(one) && (!known || t.failure.Check != ""):
-			t.result.Outcome, t.result.Failed, t.ended = StillFails, one, true
+			t.result.Outcome, t.result.Failed, t.result.Reason, t.ended = StillFails, one, "", true
 			return
-		case known || saved:
+		case known && t.failure.Check == "": // it may be the failure in question
+			t.missing, counts, withKnown = cmp.Or(t.missing, "a known failure: "+one.Line()), false, 1
+		case known:
+			withKnown = 1
+		case saved:
+			withOther = 1
+		case one.Verdict == scenarios.Inconclusive && isListed:
+			t.result.Reason = cmp.Or(t.result.Reason, fmt.Sprintf("seed %d is inconclusive: %s", r.Seed, one.Line()))
+			counts = false
 		case one.Verdict == scenarios.Inconclusive:
 			t.missing, counts = cmp.Or(t.missing, one.Line()), false
 		default:
@@ -261,6 +369,7 @@ func (t *trial) add(r *scenarios.Result) {
 			t.ended = t.ended || one.Verdict == scenarios.Error
 		}
 	}
+	t.result.Known, t.result.Other = t.result.Known+withKnown, t.result.Other+withOther
 	if !counts {
 		return
 	}
@@ -268,8 +377,8 @@ func (t *trial) add(r *scenarios.Result) {
 		t.missing = cmp.Or(t.missing, missing)
 		return
 	}
-	t.result.Provoked++
 	t.addEvidence(r)
+	t.countSituations(r)
 }
 
 // violationsOf returns a run's failures as they would be if the scenario expected none, as a minimal file does.
@@ -293,19 +402,28 @@ func (t *trial) conclude() Result {
 	if r.Outcome == StillFails {
 		return r
 	}
-	r.Outcome = Inconclusive
+	r.Outcome, r.NotExercised = Inconclusive, append(t.omitted.Lines(), r.NotExercised...)
 	switch {
 	case r.Failed != nil:
 		r.Reason = "the new build fails in another way, which may hide the saved failure or be the same bug"
+	case r.Reason != "":
 	case t.enough():
 		r.Outcome, r.Caveats = Gone, append(t.partlyTested(), r.Caveats...)
 	case r.Runs < t.limit:
 		r.Reason = fmt.Sprintf("interrupted after %d of %d runs", r.Runs, r.Needed)
 	case r.Runs < r.Needed:
 		r.OverLimit = true
-		r.Reason = fmt.Sprintf("no failure in %d runs, but only %d would show a fix", r.Runs, r.Needed)
+		r.Reason = fmt.Sprintf("%s, but only %d would show a fix", r.Tally(), r.Needed)
 	case r.Provoked >= t.provokeAtLeast:
-		r.Reason = fmt.Sprintf("no failure in %d runs, but %s", r.Runs, describePartly(t.incompleteRule()))
+		r.Reason = fmt.Sprintf("%s, but %s", r.Tally(), describePartly(t.incompleteRule()))
+		if t.example.Situations == nil {
+			r.Reason += "; to require only the failure's own situation, retest the old build's run --json"
+		}
+	case t.counted >= t.provokeAtLeast:
+		r.Reason = fmt.Sprintf("the failure's situation arose in %d of %d runs, and %d are needed: %s",
+			r.Provoked, r.Runs, t.provokeAtLeast, t.describeRarest())
+	case r.Known == r.Runs:
+		r.Reason = fmt.Sprintf("all %d runs failed with a known cause, which may be or hide the saved failure", r.Runs)
 	default:
 		r.Reason = fmt.Sprintf("the situation arose in %d of %d runs, and %d are needed: %s",
 			r.Provoked, r.Runs, t.provokeAtLeast, t.missing)

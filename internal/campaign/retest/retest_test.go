@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/campaign/scenariotest"
+	"raftsim/internal/campaign/triage"
 	"raftsim/internal/model/rule"
 	"raftsim/raft"
 	"raftsim/raft/replica"
@@ -148,8 +149,9 @@ func TestEveryExampleMustPass(t *testing.T) {
 }
 
 func TestRuleNeedsItsSituations(t *testing.T) {
-	answer := func(r scenarios.Result) Result {
+	answer := func(r scenarios.Result, situations ...string) Result {
 		f := panicFailure(t, failover)
+		f.Examples[0].Situations = situations
 		f.Check, f.Code, f.Rate = "election-safety", "", Rate{2, 2}
 		trial := newTrial(f, &f.Examples[0], Options{})
 		r.Verdict, r.Checked, r.Elections = scenarios.Pass, []string{f.Check}, 1
@@ -170,7 +172,15 @@ func TestRuleNeedsItsSituations(t *testing.T) {
 	require.Contains(t, r.Reason, "only partly tested: 1 of 2 situations")
 
 	e.Required[1].Futile = true
-	r = answer(scenarios.Result{Rules: []rule.Evidence{e}, Exemptions: []string{"backlog", "commit-index-ignored"}})
+	run := scenarios.Result{Rules: []rule.Evidence{e}, Exemptions: []string{"backlog", "commit-index-ignored"}}
+	require.Equal(t, Inconclusive, answer(run).Outcome, "the failure may need any situation")
+	r = answer(run, "first", "second")
+	require.Equal(t, Inconclusive, r.Outcome)
+	require.Equal(t, "the failure's situation arose in 0 of 20 runs, and 10 are needed: no second", r.Reason)
+	require.Equal(t, Inconclusive, answer(scenarios.Result{}, triage.SnapshotSent).Outcome)
+	require.Equal(t, Gone, answer(scenarios.Result{SnapshotsSent: 1}, triage.SnapshotSent).Outcome)
+
+	r = answer(run, "first")
 	require.Equal(t, Gone, r.Outcome)
 	require.Len(t, r.Caveats, 2)
 	require.Contains(t, r.Caveats[0], "only partly tested")

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"raftsim/internal/campaign/triage"
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/failure"
 	"raftsim/internal/model/noeffect"
@@ -100,11 +101,49 @@ func (t *trial) addEvidence(r *scenarios.Result) {
 	}
 }
 
-// incompleteRule returns a rule with a situation that no run has had although some seed could, or nil. A saved failure
-// does not say which situation it needs, so it may be that one.
+// countSituations sets Provoked to the number of runs with the rarest of the failure's situations.
+func (t *trial) countSituations(r *scenarios.Result) {
+	t.counted++
+	t.result.Provoked = t.counted
+	for _, what := range t.example.Situations {
+		switch {
+		case what == triage.SnapshotSent && r.SnapshotsSent > 0,
+			slices.ContainsFunc(r.Rules, func(e rule.Evidence) bool { return e.Count(what) > 0 }):
+			t.arose[what]++
+		case requirement(r.Rules, what).Moot: // this run has shown that the build cannot have such a bug
+			t.arose[what]++
+			t.result.Caveats = appendNew(t.result.Caveats, "a situation cannot apply to this build: "+singular(what))
+		}
+		t.result.Provoked = min(t.result.Provoked, t.arose[what])
+	}
+}
+
+// requirement returns the requirement for a situation, or the zero value.
+func requirement(rules []rule.Evidence, what string) rule.Requirement {
+	for _, e := range rules {
+		if i := slices.IndexFunc(e.Required, func(r rule.Requirement) bool { return r.What == what }); i >= 0 {
+			return e.Required[i]
+		}
+	}
+	return rule.Requirement{}
+}
+
+func singular(what string) string { return strings.ReplaceAll(what, "(s)", "") }
+
+// describeRarest names the failure's rarest situation, and says why it was missing.
+func (t *trial) describeRarest() string {
+	what := slices.MinFunc(t.example.Situations, func(a, b string) int { return cmp.Compare(t.arose[a], t.arose[b]) })
+	if reason := requirement(t.rules, what).Reason; reason != "" {
+		return "no " + singular(what) + ", because " + reason
+	}
+	return "no " + singular(what)
+}
+
+// incompleteRule returns a rule with a situation that no run has had, or nil. One that no seed can bring about is
+// excused only if the failure's own situations are known.
 func (t *trial) incompleteRule() *rule.Evidence {
 	for i := range t.rules {
-		if t.rules[i].NeedsMoreSeeds() {
+		if t.rules[i].NeedsMoreSeeds() || t.example.Situations == nil && len(t.rules[i].Missing()) > 0 {
 			return &t.rules[i]
 		}
 	}

@@ -82,7 +82,7 @@ func (r *Runner) Run(t *testing.T, job Job) {
 		})
 	})
 	for _, u := range summary.Unreached {
-		t.Errorf("%s: no seed reached %q, which the scenario lists under sometimes", u.File.Path, u.State)
+		t.Errorf("%s: %s", u.File.Path, triage.Unreached(u))
 	}
 	for _, u := range summary.Unconfirmed {
 		t.Log(triage.Unconfirmed(u))

@@ -11,7 +11,6 @@ import (
 
 	"raftsim/internal/model/assertion"
 	"raftsim/internal/model/library"
-	"raftsim/internal/model/noeffect"
 	"raftsim/scenarios"
 )
 
@@ -37,9 +36,10 @@ type Batch struct {
 
 	omitted    Unexercised
 	unchecked  SkippedChecks
-	vacuous    VacuousChecks
 	assertions assertion.Summary
 	groups     []*Group
+	// excused describes the `sometimes` states that known failures may have prevented.
+	excused []string
 }
 
 // NewBatch returns an empty batch. Its Options are the given ones, changed to continue after known failures. Known may
@@ -62,6 +62,9 @@ func (b *Batch) Sweep(ctx context.Context, job scenarios.Job) scenarios.Summary 
 		}
 	}
 	if slices.ContainsFunc(b.groups, func(g *Group) bool { return g.Known != nil }) {
+		for _, u := range sum.Unreached {
+			b.excused = append(b.excused, UnreachedAfterKnown(u))
+		}
 		sum.Unreached = nil
 	}
 	return sum
@@ -70,10 +73,7 @@ func (b *Batch) Sweep(ctx context.Context, job scenarios.Job) scenarios.Summary 
 // Add records a run.
 func (b *Batch) Add(r scenarios.Result) {
 	b.unchecked.Add(&r)
-	b.vacuous.Add(&r)
-	if r.Verdict == scenarios.Pass {
-		b.omitted.Add(slices.DeleteFunc(slices.Clone(r.Omissions), isVacuous))
-	}
+	b.omitted.AddRun(&r)
 	b.assertions.Add(r.Assertions)
 	if b.Each != nil {
 		b.Each(&r)
@@ -81,16 +81,6 @@ func (b *Batch) Add(r scenarios.Result) {
 	for _, one := range Failures(&r) {
 		b.addFailure(one)
 	}
-}
-
-// isVacuous reports whether [VacuousChecks] counts a note.
-func isVacuous(n noeffect.Note) bool {
-	for _, kind := range vacuousKinds {
-		if n.Topic == kind.topic {
-			return true
-		}
-	}
-	return false
 }
 
 func (b *Batch) addFailure(r scenarios.Result) {
@@ -116,7 +106,7 @@ func (b *Batch) addFailure(r scenarios.Result) {
 func (b *Batch) Report(logf func(format string, args ...any), fail func(example *scenarios.Result, text string)) {
 	summary := []string{b.unchecked.Summary(), b.unchecked.Exemptions()}
 	details := slices.Concat(
-		b.unchecked.Skipped(), b.unchecked.Warnings(), b.omitted.Lines(), b.vacuous.Lines(), b.assertions.Lines())
+		b.unchecked.Skipped(), b.unchecked.Warnings(), b.omitted.Lines(), b.excused, b.assertions.Lines())
 	for _, line := range slices.Concat(summary, details) {
 		if line != "" {
 			logf("%s", line)

@@ -34,6 +34,13 @@ const (
 	often = 5
 )
 
+// AddRun records a run's omissions if it passed. A failure ends a run early, so it omits entries for that reason alone.
+func (u *Unexercised) AddRun(r *scenarios.Result) {
+	if r.Verdict == scenarios.Pass {
+		u.Add(r.Omissions)
+	}
+}
+
 // Add records the omissions of a run that passed.
 func (u *Unexercised) Add(notes []noeffect.Note) {
 	u.runs++
@@ -58,7 +65,7 @@ func (u *Unexercised) Lines() (lines []string) {
 	rounds := map[topic][]string{}
 	for _, t := range u.topics {
 		late := t.Reason == timeline.Unchanged && t.missed*often >= u.runs
-		if (u.runs-t.missed)*rarely > u.runs && !late {
+		if (u.runs-t.missed)*rarely > u.runs && !late && !tooOftenVacuous(t.Topic, t.missed, u.runs) {
 			continue
 		}
 		group := topic{Note: t.Note, missed: t.missed}
@@ -110,4 +117,14 @@ func listRounds(numbers []string) string {
 func Unconfirmed(u scenarios.Unreached) string {
 	return fmt.Sprintf("%s: not checked: no run reached %q under sometimes, which only the file's own seeds must reach",
 		u.File.Path, u.State)
+}
+
+// Unreached describes a `sometimes` state that none of a file's own seeds has reached.
+func Unreached(u scenarios.Unreached) string {
+	return fmt.Sprintf("no seed reached %q, which the scenario lists under sometimes", u.State)
+}
+
+// UnreachedAfterKnown describes such a state if it fails nothing, because some runs had known failures.
+func UnreachedAfterKnown(u scenarios.Unreached) string {
+	return fmt.Sprintf("not exercised: no seed reached %q, and known failures may have ended runs early", u.State)
 }

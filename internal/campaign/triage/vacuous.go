@@ -16,8 +16,8 @@ var vacuousKinds = [...]struct {
 
 // VacuousChecks counts the runs that passed a check only because it had nothing to examine.
 type VacuousChecks struct {
-	passed   int
-	counts   [len(vacuousKinds)]int
+	passed   uint64
+	counts   [len(vacuousKinds)]uint64
 	examples [len(vacuousKinds)]string
 }
 
@@ -37,13 +37,24 @@ func (c *VacuousChecks) Add(r *scenarios.Result) {
 	}
 }
 
-// Lines describes the vacuous checks. An occasional kind is listed only if it affects most runs.
+// Lines describes the vacuous checks.
 func (c *VacuousChecks) Lines() []string {
 	var lines []string
 	for i, kind := range vacuousKinds {
-		if n := c.counts[i]; 2*n > c.passed || n > 0 && !kind.occasional {
+		if n := c.counts[i]; tooOftenVacuous(kind.topic, n, c.passed) {
 			lines = append(lines, fmt.Sprintf("not exercised in %d of %d runs that passed: %s", n, c.passed, c.examples[i]))
 		}
 	}
 	return lines
+}
+
+// tooOftenVacuous reports whether an omission is a vacuous check that must be listed. An occasional kind is listed only
+// if it affects most runs.
+func tooOftenVacuous(topic string, missed, passed uint64) bool {
+	for _, kind := range vacuousKinds {
+		if kind.topic == topic {
+			return 2*missed > passed || missed > 0 && !kind.occasional
+		}
+	}
+	return false
 }

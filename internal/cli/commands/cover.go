@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"maps"
 	"os"
@@ -16,6 +15,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"raftsim/internal/campaign/userfile"
 	"raftsim/internal/explain/where"
 	"raftsim/internal/linux/source"
 	"raftsim/scenarios"
@@ -112,39 +112,21 @@ func readCoverage(name string) (*source.Profile, error) {
 // rest. The output of an earlier merge is left out.
 func splitCoverage(args []string, output string) (rest, files []string, err error) {
 	for _, arg := range args {
-		if isCoverage(arg) {
+		if userfile.KindOf(arg) == userfile.Coverage {
 			files = append(files, arg)
 			continue
 		}
 		rest = append(rest, arg)
-		if info, err := os.Stat(arg); err != nil || !info.IsDir() {
+		if !isDirectory(arg) {
 			continue
 		}
-		entries, err := os.ReadDir(arg)
+		found, err := userfile.OfKind(arg, userfile.Coverage)
 		if err != nil {
 			return nil, nil, err
 		}
-		for _, e := range entries {
-			if name := filepath.Join(arg, e.Name()); isCoverage(name) && !sameFile(name, output) {
-				files = append(files, name)
-			}
-		}
+		files = append(files, slices.DeleteFunc(found, func(name string) bool { return sameFile(name, output) })...)
 	}
 	return rest, files, nil
-}
-
-// isCoverage reports whether a path names a readable LCOV file.
-func isCoverage(name string) bool {
-	if info, err := os.Stat(name); err != nil || !info.Mode().IsRegular() {
-		return false
-	}
-	file, err := os.Open(name)
-	if err != nil {
-		return false
-	}
-	head := make([]byte, 3)
-	_, err = io.ReadFull(file, head)
-	return errors.Join(err, file.Close()) == nil && source.IsLCOV(head)
 }
 
 // mergeCoverage returns the union of the coverage files among merge's arguments, and the other arguments. The union is

@@ -3,8 +3,11 @@ package commands
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"iter"
+	"maps"
 	"runtime"
+	"slices"
 	"sync"
 	"time"
 
@@ -36,6 +39,19 @@ func (t *twice) compare(o scenarios.Options) {
 	if t.diff != nil {
 		t.changes = capability.DescribeChanges(o.Subject.Capabilities().RealFiles, began)
 	}
+}
+
+// checkDeterminismFlags refuses the flags that --check-determinism would ignore, because it gives no verdict on a run.
+func (f *runFlags) checkDeterminismFlags() error {
+	given := map[string]bool{
+		"json": f.json, "junit": f.junit.Given, "reports": f.reports.folder.Given, "coverage": f.coverage,
+	}
+	for _, name := range slices.Sorted(maps.Keys(given)) {
+		if f.determinism && given[name] {
+			return fmt.Errorf("--check-determinism cannot be combined with --%s", name)
+		}
+	}
+	return nil
 }
 
 // checkDeterminism executes every run twice, in parallel batches, and stops at the first run that differs.

@@ -68,12 +68,14 @@ var runFields = fieldTable("json-run", "The JSON of a run, from run, fuzz and re
 	{"site", "The location of a panic."},
 	{"known", "True if --known accepts every failure."},
 	{"failures", "All failures, if there are several. Each also has id, event, at_s and after."},
+	{"situations, faults", "What a failure may depend on, for retest."},
 	{"replay", "The command that replays the run."},
 	{"assessment", "In the last record of a command that tests rules: the outcome of each case, rule and stage."},
 	{"rules", "The rules that this run tested or broke: name, outcome, situations, missing, detail and remedy. " +
 		"An outcome is never known or not run."},
 	{"checked, not_checked", "The checks that were made and skipped, if any was skipped."},
 	{"not_exercised, exemptions, warnings", "Faults and settings without effect, weakened checks, and suspicious events."},
+	{"unreached", "In the last record: each sometimes state that no seed reached, which fails the command."},
 	{"assertions", "The tallies of assertions and workload commands."},
 	{"virtual_s, wall_s, events, commits, elections, term, ops, ops_unknown", "The size of the run."},
 	{"first_leader_s, leaderless_s, failover_s, downtime_s, split_votes, unrecovered", "Outages, as in sweep."},
@@ -94,6 +96,7 @@ var retestFields = fieldTable("json-retest", "The JSON of retest, for each failu
 	{"failure, outcome, reason", "The check and code; gone, still fails or inconclusive; and why it is inconclusive."},
 	{"before, assumed_one_in", "The old build's failed runs and all its runs, or else the assumed rate."},
 	{"needed, runs, provoked", "The runs that would show a fix, those made, and the passes in which the situation arose."},
+	{"known, not_exercised", "The number of runs with a known failure; the parts of a scenario without effect."},
 	{"detail, replay", "The run that failed, if any."},
 	{"caveats, scenarios", "What the passes did not test; each scenario's outcome, if there are several."},
 })

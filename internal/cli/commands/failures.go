@@ -8,7 +8,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"raftsim/internal/campaign/assess"
 	"raftsim/internal/campaign/fuzz"
 	"raftsim/internal/campaign/triage"
 	"raftsim/internal/engine/verdict"
@@ -251,18 +250,4 @@ func writePages(s Streams, reports *reportsFlag, file scenarios.File, r *scenari
 		}
 	}
 	return nil
-}
-
-// excuseUnreached drops the unreached `sometimes` states of scenarios whose runs known failures may have cut short.
-func (t *Table) excuseUnreached(s Streams, unreached []scenarios.Unreached) []scenarios.Unreached {
-	var remaining []scenarios.Unreached
-	for _, u := range unreached {
-		if t.Row(u.File.Path).Verdicts[assess.KnownFailure] == 0 {
-			remaining = append(remaining, u)
-			continue
-		}
-		s.Printf("%s: not exercised: no seed reached %q, and known failures may have ended runs early\n",
-			u.File.Path, u.State)
-	}
-	return remaining
 }

@@ -34,7 +34,12 @@ func (s Streams) recordOf(r *scenarios.Result, m *mutantFlag, known *triage.Know
 		decisive, accepted = known.Decisive(r)
 	}
 	record := s.NewRecord(&decisive, m.replay(&decisive))
-	record.Known = accepted
+	record.Known, record.Situations = accepted, triage.Situations(r)
+	for _, fault := range r.AllFaults {
+		if triage.Failed(r) && fault.Fired > 0 {
+			record.Faults = append(record.Faults, fault.Kind)
+		}
+	}
 	if len(r.Others) == 0 {
 		return record
 	}

@@ -11,6 +11,7 @@ import (
 
 	"raftsim/internal/campaign/fuzz"
 	"raftsim/internal/campaign/triage"
+	"raftsim/internal/generate"
 	"raftsim/internal/model/capability"
 	"raftsim/scenarios"
 )
@@ -44,7 +45,9 @@ type campaign struct {
 	met       meetings
 	faults    []scenarios.Fault
 	unchecked triage.SkippedChecks
-	vacuous   triage.VacuousChecks
+	// omitted is used for the variations of a file, and vacuous for generated scenarios, which share no entries.
+	omitted triage.Unexercised
+	vacuous triage.VacuousChecks
 }
 
 // start loads the failures of a resumed file and starts the progress line.
@@ -79,7 +82,7 @@ func (c *campaign) each(p *fuzz.Played) bool {
 	c.withSnapshots += min(p.Result.SnapshotsSent, 1)
 	c.faults = scenarios.AddFaults(c.faults, p.Result.AllFaults)
 	c.unchecked.Add(&p.Result)
-	c.vacuous.Add(&p.Result)
+	c.addOmissions(&p.Result)
 	failed := triage.Failed(&p.Result)
 	if failed {
 		c.err = c.recordFailure(p)
@@ -93,6 +96,17 @@ func (c *campaign) each(p *fuzz.Played) bool {
 	}
 	return c.err == nil && !c.found
 }
+
+func (c *campaign) addOmissions(r *scenarios.Result) {
+	switch base, under := c.f.scenario, c.f.options.Subject; {
+	case base == nil || base.Draw != nil:
+		c.vacuous.Add(r)
+	case r.Verdict == scenarios.Pass:
+		c.omitted.Add(generate.NotesOnBase(r.Omissions, base.For(under, r.Seed), r.Seed, under, c.f.faults.selection()))
+	}
+}
+
+func (c *campaign) notExercised() []string { return append(c.omitted.Lines(), c.vacuous.Lines()...) }
 
 // unordered records a canceled run, or a run that finished behind one.
 func (c *campaign) unordered(p *fuzz.Played) {
@@ -212,15 +226,16 @@ func (c *campaign) end(ctx context.Context, seedsRemain bool) error {
 	}
 	c.failed.revisit(ctx, c.s, c.f.options)
 	if junit := c.f.junit; junit.Given {
-		unwritten = errors.Join(unwritten,
-			writeJUnit(junit.Value, c.s, "fuzz "+c.f.strategy, &c.failed.Report, interrupted, c.unchecked.Warnings()...))
+		name, notes := "fuzz "+c.f.strategy, append(c.notExercised(), limitsOf(&c.unchecked)...)
+		err := writeJUnit(junit.Value, c.s, name, &c.failed.Report, interrupted, c.unchecked.Warnings(), notes)
+		unwritten = errors.Join(unwritten, err)
 	}
 	out := c.s.ForReport(c.f.json)
 	if !c.f.json {
 		c.failed.print(out)
 	}
 	printUnchecked(out, &c.unchecked)
-	for _, line := range c.vacuous.Lines() {
+	for _, line := range c.notExercised() {
 		out.Printf("%s\n", line)
 	}
 	if !interrupted && len(c.abandoned) > 0 {

@@ -10,6 +10,7 @@ import (
 
 	"raftsim/internal/campaign/assess"
 	"raftsim/internal/campaign/fuzz"
+	"raftsim/internal/campaign/triage"
 	"raftsim/internal/model/rule"
 	"raftsim/scenarios"
 )
@@ -28,6 +29,8 @@ type junitSuite struct {
 	Skipped  int         `xml:"skipped,attr"`
 	Time     string      `xml:"time,attr"`
 	Cases    []junitCase `xml:"testcase"`
+	// Output lists the checks that were skipped or weakened.
+	Output string `xml:"system-out,omitempty"`
 	// Warnings names the settings without effect, one per line.
 	Warnings string `xml:"system-err,omitempty"`
 }
@@ -40,7 +43,7 @@ type junitCase struct {
 	Error   *junitFault `xml:"error"`
 	// Skipped is for what was not settled: it neither passed nor failed.
 	Skipped *junitFault `xml:"skipped"`
-	// Output is the evidence for a rule.
+	// Output is the evidence for a rule, or what the runs did not exercise.
 	Output string `xml:"system-out,omitempty"`
 }
 
@@ -105,13 +108,23 @@ func (u *junitSuite) addSkipped(skipped skippedScenarios) {
 	}
 }
 
+// limitsOf lists the skipped checks and the exemptions.
+func limitsOf(checks *triage.SkippedChecks) []string {
+	if exemptions := checks.Exemptions(); exemptions != "" {
+		return append(checks.Skipped(), exemptions)
+	}
+	return checks.Skipped()
+}
+
 // writeJUnit writes the result of a fuzz campaign: one case for the runs that passed, and one per group of failures.
 // Known failures are skipped cases.
-func writeJUnit(path string, s Streams, name string, r *fuzz.Report, unfinished bool, warnings ...string) error {
+func writeJUnit(path string, s Streams, name string, r *fuzz.Report, unfinished bool, warnings, notes []string) error {
 	name = s.Called() + " " + name
 	u := junitSuite{Name: name, Time: seconds(r.RunS), Warnings: strings.Join(warnings, "\n")}
 	passed := r.Runs - r.Violations - r.Inconclusive - r.Errors
-	u.Cases = append(u.Cases, junitCase{Class: name, Name: Count(passed, "run") + " passed", Time: seconds(r.RunS)})
+	output := strings.Join(append([]string{Count(passed, "run") + " passed"}, notes...), "\n")
+	// CI systems follow a test by its name, so the name has no count.
+	u.Cases = append(u.Cases, junitCase{Class: name, Name: "runs that passed", Time: seconds(r.RunS), Output: output})
 	for _, g := range r.Groups {
 		fault := &junitFault{Message: Count(g.Count, "run") + ": " + g.Failures[0].Line, Type: g.Property}
 		for _, f := range g.Failures {
@@ -138,6 +151,7 @@ func writeJUnit(path string, s Streams, name string, r *fuzz.Report, unfinished 
 // junit is what a sweep came to: a case for each scenario.
 func (t *Table) junit(s Streams, m *mutantFlag, unreached []scenarios.Unreached) *junitSuite {
 	u := &junitSuite{Name: s.Called() + " run", Warnings: strings.Join(t.unchecked.Warnings(), "\n")}
+	u.Output = strings.Join(limitsOf(&t.unchecked), "\n")
 	var total float64
 	for _, r := range t.Rows {
 		if r.Runs == 0 {
@@ -149,17 +163,21 @@ func (t *Table) junit(s Streams, m *mutantFlag, unreached []scenarios.Unreached)
 		}
 		total += r.Wall.Seconds()
 		c := junitCase{Class: u.Name, Name: r.Name, Time: seconds(r.Wall.Seconds())}
+		c.Output = strings.Join(t.notesOf(r).unexercised.lines(), "\n")
 		text, worst := strings.Join(t.notesOf(r).failures, ""), r.Worst()
 		for _, missed := range unreached {
 			if t.Row(missed.File.Path) == r {
 				worst = scenarios.Violation
-				text += fmt.Sprintf("no seed reached %q, which the scenario lists under sometimes\n", missed.State)
+				text += triage.Unreached(missed) + "\n"
 			}
 		}
 		if text != "" {
 			first, _, _ := strings.Cut(text, "\n")
 			failed := r.Runs - r.Verdicts[scenarios.Pass] - r.Verdicts[assess.KnownFailure]
 			message := fmt.Sprintf("%d of %s failed: %s", failed, Count(r.Runs, "run"), first)
+			if failed == 0 {
+				message = first
+			}
 			c.fault(worst, &junitFault{Message: message, Text: text})
 		} else if known := r.Verdicts[assess.KnownFailure]; known > 0 {
 			c.fault(assess.KnownFailure, &junitFault{Message: Count(known, "known failure") + " in " + Count(r.Runs, "run")})

@@ -1,6 +1,7 @@
 package commands
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -9,13 +10,14 @@ import (
 	"slices"
 	"strings"
 
+	"raftsim/internal/campaign/userfile"
 	"raftsim/internal/model/script"
 	"raftsim/scenarios"
 )
 
-// load reads the files named, those of a folder among them, or all shipped ones. All that is wrong with any of them is said at once.
-// A file that is named twice counts once.
-func load(s Streams, paths []string) ([]scenarios.File, error) {
+// load reads the named files and directories, or all built-in scenarios, and prints the errors of all of them. A file
+// that is named twice counts once. otherInputs are no scenarios, even if one of the directories holds them.
+func load(s Streams, paths []string, otherInputs ...string) ([]scenarios.File, error) {
 	if len(paths) == 0 {
 		return scenarios.Shipped()
 	}
@@ -26,7 +28,7 @@ func load(s Streams, paths []string) ([]scenarios.File, error) {
 	seen := map[string]bool{}
 	bad := false
 	for _, path := range expandCases(paths) {
-		several, ok := loadNamed(s, path)
+		several, ok := loadNamed(s, path, otherInputs)
 		bad = bad || !ok
 		for _, file := range several {
 			if name := filepath.Clean(file.Path); !seen[name] {
@@ -68,8 +70,8 @@ func (s Streams) plays(path, of string) error {
 	return nil
 }
 
-// loadNamed reads the one file of a name, or all of a folder. It says what is wrong with any, and returns whether nothing is.
-func loadNamed(s Streams, path string) ([]scenarios.File, bool) {
+// loadNamed reads one file or a directory. It prints any errors, and reports whether there were none.
+func loadNamed(s Streams, path string, otherInputs []string) ([]scenarios.File, bool) {
 	file, saved, err := loadSaved(s, path)
 	if !saved {
 		file, err = scenarios.LoadFor(s.Subject, path)
@@ -80,7 +82,7 @@ func loadNamed(s Streams, path string) ([]scenarios.File, bool) {
 	info, missing := os.Stat(path)
 	switch {
 	case missing == nil && info.IsDir():
-		return loadFolder(s, path)
+		return loadFolder(s, path, otherInputs)
 	case errors.Is(missing, fs.ErrNotExist):
 		if _, dangling := os.Lstat(path); dangling == nil {
 			break
@@ -89,36 +91,56 @@ func loadNamed(s Streams, path string) ([]scenarios.File, bool) {
 			return folder, true
 		}
 	}
-	sayBadScenario(s, err)
+	sayBadScenario(s, cmp.Or(wrongKind(path), err))
 	return nil, false
 }
 
-// isYAML says whether a file's name ends as scenarios' names do.
-func isYAML(name string) bool {
-	ext := strings.ToLower(filepath.Ext(name))
-	return ext == ".yaml" || ext == ".yml"
+// wrongKind says what to do with one of raftsim's outputs that a command cannot read. It returns nil for other files.
+func wrongKind(path string) error {
+	kind, remedy := userfile.KindOf(path), ""
+	switch kind {
+	case userfile.Results:
+		remedy = "pass it to raftsim merge or raftsim retest"
+	case userfile.Records:
+		remedy = "pass it to raftsim retest"
+	case userfile.Findings:
+		remedy = "pass the results files of raftsim fuzz that it was merged from"
+	case userfile.History:
+		remedy = "pass it to raftsim check"
+	case userfile.JUnit, userfile.HTML, userfile.Coverage, userfile.Core:
+		remedy = "pass the scenario that it was written for"
+	default:
+		return nil
+	}
+	return fmt.Errorf("%s is %s; %s", path, kind, remedy)
 }
 
-// loadFolder reads the files of a folder whose names end in .yaml or .yml, but hidden ones, in the order of their names.
-func loadFolder(s Streams, path string) (files []scenarios.File, ok bool) {
-	entries, err := os.ReadDir(path)
+// pathsOf prints the notes of a search, and returns its files.
+func pathsOf(s Streams, found userfile.Found) []string {
+	for _, note := range found.Notes {
+		s.Sayf("%s\n", note)
+	}
+	return found.Paths
+}
+
+func isDirectory(path string) bool {
+	info, err := os.Stat(path)
+	return err == nil && info.IsDir()
+}
+
+// loadFolder reads the scenarios anywhere under a directory.
+func loadFolder(s Streams, path string, otherInputs []string) (files []scenarios.File, ok bool) {
+	found, err := userfile.Scenarios(path, slices.Concat(otherInputs, s.SubjectFiles)...)
 	if err != nil {
 		sayBadScenario(s, err)
 		return nil, false
 	}
 	ok = true
-	for _, e := range entries {
-		if strings.HasPrefix(e.Name(), ".") || !isYAML(e.Name()) {
-			continue
-		}
-		name := filepath.Join(path, e.Name())
+	for _, name := range pathsOf(s, found) {
 		if strings.HasPrefix(name, "-") {
 			name = "." + string(filepath.Separator) + name // or it would be a flag where it is replayed
 		}
-		info, err := os.Stat(name) // before it can be taken for the name of a shipped one
-		if err == nil && info.IsDir() {
-			continue
-		}
+		_, err := os.Stat(name) // before it can be taken for the name of a shipped one
 		var file scenarios.File
 		if err == nil {
 			file, err = scenarios.LoadFor(s.Subject, name)

@@ -117,12 +117,14 @@ func TestAFolderOfScenarios(t *testing.T) {
 	require.Equal(t, "raftsim replay "+filepath.Join("some", "a.yaml")+" --seed 2", all[0].Replay)
 	require.Equal(t, "fuzz-2", play("fuzz")[0].Scenario, "a name that means something goes before a folder")
 	require.Len(t, play("fuzz/"), 2)
-	require.Contains(t, play(".")[0].Replay, "."+string(filepath.Separator)+"-dash.yaml")
 
 	refuses(filepath.Join("other", "bad.yaml")+":1:1: duration is missing", "run", "some", "other")
 	refuses(filepath.Join("other", "worse.yaml")+":1:1: the file is empty", "run", "some", "other")
 	refuses("some is a directory of 2 scenarios; name one, such as "+filepath.Join("some", "a.yaml")+"\n", "replay",
 		"some", "--seed", "1")
+
+	require.NoError(t, os.RemoveAll("other"))
+	require.Contains(t, play(".")[0].Replay, "."+string(filepath.Separator)+"-dash.yaml")
 
 	// What a folder names is never looked for among the shipped ones.
 	if err := os.Symlink("nowhere", filepath.Join("some", "leader-failure.yaml")); err == nil {

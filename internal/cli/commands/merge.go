@@ -7,13 +7,12 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
-	"path/filepath"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	"raftsim/internal/campaign/fuzz"
+	"raftsim/internal/campaign/userfile"
 	"raftsim/scenarios"
 )
 
@@ -33,8 +32,9 @@ func mergeCommand(s Streams) *cobra.Command {
 		Long: `Combine the results files that raftsim fuzz wrote with --out or --resume into one report.
 
 Failures are grouped by cause, rarest first, with the commands that replay and shrink them.
-A directory selects its .jsonl files. --known applies to all saved failures, whether or not the
-campaign used it. If another build found a failure, merge repeats the run and reports any change.
+A directory selects the .jsonl files anywhere under it. --known applies to all saved failures,
+whether or not the campaign used it. If another build found a failure, merge repeats the run and
+reports any change.
 
 Missing and unfinished shards are listed, and make the exit code 5 unless a run failed. Otherwise
 the exit code is the same as for raftsim fuzz.`,
@@ -64,7 +64,7 @@ func merge(ctx context.Context, s Streams, args []string, f *mergeFlags) error {
 	if len(args) == 0 {
 		return writeCoverage(s, profile, f.cover.Value)
 	}
-	paths, err := resultFiles(args)
+	paths, err := resultFiles(s, args)
 	if err != nil {
 		return err
 	}
@@ -92,7 +92,7 @@ func merge(ctx context.Context, s Streams, args []string, f *mergeFlags) error {
 		err = writeFile(f.out.Value, func(w io.Writer) error { return writeFindings(w, &all.Report) })
 	}
 	if f.junit.Given && err == nil {
-		err = writeJUnit(f.junit.Value, s, "fuzz", &all.Report, unfinished)
+		err = writeJUnit(f.junit.Value, s, "fuzz", &all.Report, unfinished, nil, nil)
 	}
 	if profile != nil && err == nil {
 		err = writeCoverage(out, profile, f.cover.Value)
@@ -120,25 +120,22 @@ func printGaps(s Streams, r *fuzz.Report) {
 // mostUnfinished is how many parts are named that were not played to their end.
 const mostUnfinished = 5
 
-// resultFiles are the files named, and those of folders, which end in .jsonl.
-func resultFiles(args []string) (paths []string, err error) {
+// resultFiles replaces each directory among the arguments by the results files under it.
+func resultFiles(s Streams, args []string) (paths []string, err error) {
 	for _, arg := range args {
-		info, err := os.Stat(arg)
-		if err != nil || !info.IsDir() {
-			paths = append(paths, arg) // what is wrong with it the reading tells
+		if !isDirectory(arg) {
+			if kind := userfile.KindOf(arg); kind == userfile.Findings || kind == userfile.Records {
+				return nil, wrongKind(arg)
+			}
+			paths = append(paths, arg)
 			continue
 		}
-		entries, err := os.ReadDir(arg)
+		found, err := userfile.JSONLines(arg, userfile.Results)
 		if err != nil {
 			return nil, err
 		}
-		before := len(paths)
-		for _, e := range entries {
-			if !e.IsDir() && filepath.Ext(e.Name()) == ".jsonl" {
-				paths = append(paths, filepath.Join(arg, e.Name()))
-			}
-		}
-		if len(paths) == before {
+		paths = append(paths, pathsOf(s, found)...)
+		if len(found.Paths) == 0 {
 			return nil, fmt.Errorf("directory %s has no .jsonl files", arg)
 		}
 	}

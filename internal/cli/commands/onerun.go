@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"raftsim/internal/campaign/userfile"
 	tell "raftsim/internal/explain"
 	"raftsim/internal/failure"
 	"raftsim/internal/generate/cases"
@@ -54,7 +55,7 @@ func (r *oneRun) generated() bool {
 	if r.origin == "" {
 		return r.file.Source == nil
 	}
-	return !isYAML(r.origin) && (strings.HasPrefix(r.origin, scenarios.Fuzz) || cases.At(r.origin) != nil)
+	return !userfile.IsYAML(r.origin) && (strings.HasPrefix(r.origin, scenarios.Fuzz) || cases.At(r.origin) != nil)
 }
 
 // with returns options that reach the selected failure.

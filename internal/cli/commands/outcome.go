@@ -9,6 +9,9 @@ import (
 	"raftsim/scenarios"
 )
 
+// unreachedState counts, beside the verdicts of runs, the `sometimes` states that fail a command.
+const unreachedState scenarios.Verdict = "unreached"
+
 // printOutcome prints the line that sums up a command. Runs describes how much was run, such as "20 runs".
 func printOutcome(s Streams, runs string, virtual time.Duration, n map[scenarios.Verdict]uint64, unfinished bool) {
 	var parts []string
@@ -26,6 +29,9 @@ func printOutcome(s Streams, runs string, virtual time.Duration, n map[scenarios
 		if n[part.verdict] > 0 {
 			parts = append(parts, s.paint(part.color, grouped(n[part.verdict])+" "+part.label))
 		}
+	}
+	if n[unreachedState] > 0 {
+		parts = append(parts, s.paint(red, "but "+Count(n[unreachedState], "expected state")+" never occurred"))
 	}
 	allPassed := len(parts) == 1 && n[scenarios.Pass] > 0
 	switch {

@@ -10,6 +10,8 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+
+	"raftsim/internal/campaign/userfile"
 )
 
 // Annotations of the flags that name a file.
@@ -18,7 +20,7 @@ const (
 	writesFile = "raftsim_writes_file"
 )
 
-// AddFile declares a flag that names a file or directory to be written. [checkOutputs] applies to it.
+// AddFile declares a flag that names a file or directory to be written. List it in [outputFormats].
 func AddFile(cmd *cobra.Command, o *Optional[string], name, usage string) {
 	addPath(cmd, o, writesFile, name, "", usage)
 }
@@ -50,8 +52,8 @@ func pathFlags(cmd *cobra.Command, access string) (flags []pathFlag) {
 	return flags
 }
 
-// checkOutputs refuses a command line that would write over one of its inputs, or write two outputs to one file. It
-// runs before every command. Only --force, where a command has it, replaces an input.
+// checkOutputs refuses a command line that would overwrite one of its inputs or a file of another kind, or write two
+// outputs to one file. It runs before every command. Only --force, where a command has it, replaces any file.
 func checkOutputs(s Streams, cmd *cobra.Command, args []string) error {
 	outputs := pathFlags(cmd, writesFile)
 	if force := cmd.Flag("force"); len(outputs) == 0 || force != nil && force.Value.String() == "true" {
@@ -71,6 +73,11 @@ func checkOutputs(s Streams, cmd *cobra.Command, args []string) error {
 			if samePath(other.path, out.path) {
 				return fmt.Errorf("--%s and --%s both write to %s; name two files", other.name, out.name, out.path)
 			}
+		}
+	}
+	for _, out := range outputs {
+		if err := formatOf(cmd, out.name).checkReplaceable(out); err != nil {
+			return err
 		}
 	}
 	return nil
@@ -98,14 +105,12 @@ func inputsOf(cmd *cobra.Command, args []string) (inputs []string) {
 				inputs = append(inputs, h.files()...)
 			}
 		case "merge":
-			results, _ := resultFiles([]string{arg})
-			inputs = append(inputs, results...)
+			if found, err := userfile.JSONLines(arg, userfile.Results); err == nil {
+				inputs = append(inputs, found.Paths...)
+			}
 		default:
-			entries, _ := os.ReadDir(arg)
-			for _, e := range entries {
-				if isYAML(e.Name()) {
-					inputs = append(inputs, filepath.Join(arg, e.Name()))
-				}
+			if found, err := userfile.Scenarios(arg); err == nil {
+				inputs = append(inputs, found.Paths...)
 			}
 		}
 	}

@@ -31,7 +31,7 @@ func TestOutputsCannotOverwriteInputs(t *testing.T) {
 		"sweep x.yaml@cluster.nodes=5 --report x.yaml",
 		"check logs/h.jsonl --picture logs/h.jsonl",
 		"check logs --picture logs/h.jsonl",
-		"merge logs --junit logs/h.jsonl",
+		"merge logs/h.jsonl --junit logs/h.jsonl",
 	} {
 		got := raftsim(t, strings.Fields(line)...)
 		require.Equal(t, ExitUsage, got.code, line)

@@ -60,11 +60,22 @@ type Record struct {
 	Known bool `json:"known,omitempty"`
 	// Failures lists all failures of a run that has several. The other fields describe the one that decides its outcome.
 	Failures []failureRecord `json:"failures,omitempty"`
+	// Situations and Faults are what the failure of a run may depend on.
+	Situations []string `json:"situations,omitzero"`
+	Faults     []string `json:"faults,omitempty"`
 	// Rules lists the rules of Raft that the run has tested or broken.
 	Rules []assess.RuleRecord `json:"rules,omitempty"`
 	// Assessment is set in the last record of a command that tests rules, and covers all its runs.
 	Assessment *assess.Record `json:"assessment,omitempty"`
+	// Unreached is set in the last record. Each item fails the command, although no single run has failed.
+	Unreached []unreachedRecord `json:"unreached,omitempty"`
 	sweep.RunJSON
+}
+
+// unreachedRecord is a `sometimes` state that none of a file's seeds has reached.
+type unreachedRecord struct {
+	File  string `json:"file"`
+	State string `json:"state"`
 }
 
 // subjectName returns the name of a subject in results, which is "" for the built-in Raft.

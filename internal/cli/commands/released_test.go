@@ -51,7 +51,8 @@ func TestReleasedFilesOfAServer(t *testing.T) {
 	require.Contains(t, got.out, "3 failed with a known cause")
 
 	got = raftsim(t, "replay", "nats.jsonl:2", "--seed", "3")
-	require.Contains(t, got.err, "warning: nats.jsonl:2: recorded with nats ")
+	require.Equal(t, ExitUsage, got.code)
+	require.Contains(t, got.err, "try raftsim replay --server nats nats.jsonl:2 --seed 3")
 
 	standIn := &subject.Subject{Name: "nats", Boot: mine("v1").Boot}
 	require.NotContains(t, mysim(t, standIn, "replay", "nats.jsonl:2", "--seed", "3").err, "recorded with")

@@ -353,6 +353,7 @@ func describe(s Streams, run *oneRun, r *scenarios.Result) {
 		actions := strings.Join(slices.Compact(generated), ", ")
 		s.Printf("  not exercised: %s (%s)\n", Count(n, "generated action"), actions)
 	}
+	printUnconfirmed(s, run.file, r)
 	var skipped triage.SkippedChecks
 	skipped.Add(r)
 	printUnchecked(s, &skipped)

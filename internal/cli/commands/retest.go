@@ -25,6 +25,8 @@ type retestFlags struct {
 	known   Optional[string]
 	json    bool
 	mutant  mutantFlag
+	// situations is in the form of [retest.FormatSituations].
+	situations string
 	// options are given to every run.
 	options scenarios.Options
 }
@@ -50,7 +52,8 @@ often the old build failed. For each failure it answers:
 
 FILE is a results file of raftsim fuzz, the output of raftsim run --json, a trace, a minimal file
 from raftsim shrink, or any scenario. A trace or scenario does not say how often the old build
-failed; give --failed, or retest assumes 1 run in 20 for a server and 1 in 200 otherwise.`,
+failed; give --failed, or retest assumes 1 run in 20 for a server and 1 in 200 otherwise.
+A scenario must also pass with its own seeds. A directory selects all such files under it.`,
 		Example: `  raftsim retest night.jsonl                 every failure of a campaign
   raftsim retest trace.txt minimal.yaml
   raftsim retest my.yaml --failed 3/200      the old build failed 3 of 200 runs`,
@@ -71,6 +74,8 @@ failed; give --failed, or retest assumes 1 run in 20 for a server and 1 in 200 o
 	AddOptional(cmd, &f.seed, "seed", "seed", readSeed, "a seed with which the old build failed the scenario")
 	cmd.Flags().StringVar(&f.failure, "failure", "", "retest only this failure: `check[/code]`")
 	AddOptional(cmd, &f.failed, "failed", "k/n", retest.ParseRate, "the old build failed k of n runs")
+	cmd.Flags().StringVar(&f.situations, "situations", "",
+		"the failure's situations: a `list` that raftsim run prints (default: all)")
 	AddOptional(cmd, &f.runs, "runs", "n", ReadCount(maxRetestRuns),
 		"limit of runs per scenario (default: 1000 for a server, else 100000)")
 	AddOptional(cmd, &f.workers, "workers", "n", ReadCount(mostWorkers),
@@ -95,6 +100,8 @@ type retestRecord struct {
 	Detail       string         `json:"detail,omitempty"`
 	Replay       string         `json:"replay,omitempty"`
 	Caveats      []string       `json:"caveats,omitempty"`
+	Known        uint64         `json:"known,omitempty"`
+	NotExercised []string       `json:"not_exercised,omitempty"`
 
 	Scenarios []retestScenarioRecord `json:"scenarios,omitempty"`
 }
@@ -180,6 +187,7 @@ func (f *retestFlags) print(s Streams, saved *retest.Failure, r *retest.Result) 
 		record := retestRecord{
 			Failure: retestName(saved), Outcome: r.Outcome, Before: saved.Rate, AssumedOneIn: r.AssumedOneIn,
 			Needed: r.Needed, Runs: r.Runs, Provoked: r.Provoked, Reason: r.Reason, Caveats: r.Caveats,
+			Known: r.Known, NotExercised: r.NotExercised,
 		}
 		for i, e := range r.Examples {
 			one := retestScenarioRecord{
@@ -200,11 +208,13 @@ func (f *retestFlags) print(s Streams, saved *retest.Failure, r *retest.Result) 
 		when := fmt.Sprintf(", in run %d", r.Runs)
 		if r.Examples != nil {
 			when = ""
+		} else if r.Failed == nil {
+			when = "\n  " + r.Reason
 		}
 		s.Printf("%s: %s%s\n", s.paint(red, string(r.Outcome)), retestName(saved), when)
 	case retest.Gone:
-		s.Printf("%s: %s\n  no failure in %s; the situation arose in %d\n", s.paint(green, string(r.Outcome)),
-			retestName(saved), Count(r.Runs, "run"), r.Provoked)
+		s.Printf("%s: %s\n  %s; the situation arose in %d\n", s.paint(green, string(r.Outcome)),
+			retestName(saved), r.Tally(), r.Provoked)
 		if saved.Rate.Known() {
 			s.Printf("  the old build failed %d of %s\n", saved.Rate.Failed, Count(saved.Rate.Runs, "run"))
 		} else {
@@ -216,6 +226,9 @@ func (f *retestFlags) print(s Streams, saved *retest.Failure, r *retest.Result) 
 		}
 	case retest.Inconclusive:
 		s.Printf("%s: %s\n  %s\n", s.paint(yellow, string(r.Outcome)), retestName(saved), r.Reason)
+	}
+	for _, line := range r.NotExercised {
+		s.Printf("  %s\n", line)
 	}
 	if r.Outcome != retest.Gone {
 		printRetestScenarios(s, saved, r.Examples)
@@ -238,7 +251,7 @@ func printRetestScenarios(s Streams, saved *retest.Failure, results []retest.Res
 		case retest.StillFails:
 			l.Text = fmt.Sprintf("in run %d, with seed %d", r.Runs, r.Failed.Seed)
 		case retest.Gone:
-			l.Text = "no failure in " + Count(r.Runs, "run")
+			l.Text = r.Tally()
 		}
 		lines = append(lines, l)
 	}
@@ -252,5 +265,9 @@ func (f *mutantFlag) retest(r *scenarios.Result, rate retest.Rate) cmdline.Comma
 	}
 	id := (&retest.Failure{Check: r.Property, Code: r.Code}).ID()
 	c := cmdline.Command{Verb: "retest", Scenario: r.File, Seeds: cmdline.Seed(r.Seed), Failure: id}
-	return f.with(c.With("--failed", rate.String()))
+	c = c.With("--failed", rate.String())
+	if situations := retest.FormatSituations(r); situations != "" {
+		c = c.With("--situations", situations)
+	}
+	return f.with(c)
 }

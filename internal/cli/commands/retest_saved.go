@@ -19,9 +19,11 @@ import (
 	"raftsim/internal/campaign/fuzz"
 	"raftsim/internal/campaign/retest"
 	"raftsim/internal/campaign/triage"
+	"raftsim/internal/campaign/userfile"
 	"raftsim/internal/engine/verdict"
 	tell "raftsim/internal/explain"
 	"raftsim/internal/failure"
+	"raftsim/internal/model/capability"
 	"raftsim/internal/model/script"
 	"raftsim/internal/util/cmdline"
 	"raftsim/scenarios"
@@ -41,18 +43,18 @@ func (f *retestFlags) load(
 		return nil, nil, fmt.Errorf("--failure %s: unknown code; raftsim docs %s lists the codes",
 			Quoted(f.failure), check)
 	}
-	paths, err = resultFiles(paths)
+	paths, err = f.expand(s, paths)
 	if err != nil {
 		return nil, nil, err
 	}
 	var campaigns []string
 	for _, path := range paths {
 		var found []retest.Failure
-		switch start := startOf(path); {
-		case bytes.HasPrefix(start, []byte(`{"raftsim_fuzz":`)):
+		switch userfile.KindOf(path) {
+		case userfile.Results:
 			campaigns = append(campaigns, path)
-		case bytes.HasPrefix(start, []byte(`{"scenario":`)):
-			found, err = failuresOfRecords(s, path)
+		case userfile.Records:
+			found, err = f.failuresOfRecords(s, path)
 		default:
 			found, err = f.failuresOfFile(s, path)
 		}
@@ -79,6 +81,12 @@ func (f *retestFlags) load(
 			if f.failed.Given {
 				e.Rate = retest.Rate{}
 			}
+			if f.situations != "" {
+				e.Situations, err = retest.ParseSituations(e.File.Path, f.situations)
+				if err != nil {
+					return nil, nil, fmt.Errorf("--situations: %w", err)
+				}
+			}
 			files = append(files, e.File)
 		}
 	}
@@ -94,20 +102,30 @@ func openText(path string) (io.Reader, io.Closer, error) {
 	return transform.NewReader(file, unicode.BOMOverride(transform.Nop)), file, nil
 }
 
-// startOf returns the first bytes of a regular file, or nil. The file's reader reports any error.
-func startOf(path string) []byte {
-	if !isRegularFile(path) {
-		return nil
+// expand replaces each directory by the saved runs under it, and by the scenarios that run finds there.
+func (f *retestFlags) expand(s Streams, args []string) (paths []string, err error) {
+	for _, arg := range args {
+		if !isDirectory(arg) {
+			paths = append(paths, arg)
+			continue
+		}
+		saved, savedErr := userfile.OfKind(arg, userfile.Results, userfile.Records, userfile.Trace)
+		lines, linesErr := userfile.JSONLines(arg, userfile.Results, userfile.Records)
+		written, writtenErr := userfile.Scenarios(arg, append([]string{f.known.Value}, s.SubjectFiles...)...)
+		if err := cmp.Or(savedErr, linesErr, writtenErr); err != nil {
+			return nil, err
+		}
+		found := slices.Concat(saved, pathsOf(s, lines), pathsOf(s, written))
+		if len(found) == 0 {
+			return nil, fmt.Errorf("directory %s has no results files, traces or scenarios", arg)
+		}
+		if len(saved) > 0 { // results often lie beside a list of known failures
+			found = slices.DeleteFunc(found, func(p string) bool { return userfile.KindOf(p) == userfile.OtherYAML })
+		}
+		slices.Sort(found)
+		paths = append(paths, slices.Compact(found)...)
 	}
-	text, file, err := openText(path)
-	if err != nil {
-		return nil
-	}
-	start, err := io.ReadAll(io.LimitReader(text, 64))
-	if errors.Join(err, file.Close()) != nil {
-		return nil
-	}
-	return start
+	return paths, nil
 }
 
 // failureFor returns the failure with a check and code, which it adds if there is none.
@@ -157,7 +175,9 @@ func failuresOfCampaigns(s Streams, paths []string, known *triage.Known) ([]rete
 			if err != nil {
 				return nil, err
 			}
-			one.Examples = append(one.Examples, retest.Example{File: file, Seeds: []uint64{saved.Seed}, Faults: saved.Faults})
+			one.Examples = append(one.Examples, retest.Example{
+				File: file, Seeds: []uint64{saved.Seed}, Faults: saved.Faults, Situations: saved.Situations,
+			})
 		}
 	}
 	return all, nil
@@ -191,12 +211,16 @@ func readRecords(path string, each func(*Record) error) (err error) {
 }
 
 // failuresOfRecords reads the output of run --json. A failure's rate covers the scenarios that showed it.
-func failuresOfRecords(s Streams, path string) ([]retest.Failure, error) {
+func (f *retestFlags) failuresOfRecords(s Streams, path string) ([]retest.Failure, error) {
 	var all []retest.Failure
+	var unreached []string
 	runs, passes := map[string]uint64{}, map[string]uint64{}
 	err := readRecords(path, func(r *Record) error {
 		if _, err := s.Subject.Plays(r.Subject); err != nil {
 			return err
+		}
+		for _, u := range r.Unreached {
+			unreached = append(unreached, u.File)
 		}
 		name := scenarioOfCommand(r.Replay)
 		runs[name]++
@@ -219,11 +243,13 @@ func failuresOfRecords(s Streams, path string) ([]retest.Failure, error) {
 					return err
 				}
 				file.Path = name
-				i, one.Examples = len(one.Examples), append(one.Examples, retest.Example{File: file})
+				example := retest.Example{File: file, Faults: r.Faults, Situations: r.Situations}
+				i, one.Examples = len(one.Examples), append(one.Examples, example)
 			}
 			if e := &one.Examples[i]; !slices.Contains(e.Seeds, r.Seed) {
 				e.Seeds = append(e.Seeds[:min(len(e.Seeds), maxSavedSeeds-1)], r.Seed)
 				e.Rate.Failed++
+				e.AddRun(r.Situations, r.Faults)
 			}
 		}
 		return nil
@@ -244,6 +270,10 @@ func failuresOfRecords(s Streams, path string) ([]retest.Failure, error) {
 			one.Rate = retest.Rate{}
 		}
 	}
+	for _, name := range slices.Compact(unreached) {
+		more, loadErr := f.failuresOfFile(s, name)
+		all, err = append(all, more...), cmp.Or(err, loadErr)
+	}
 	return all, err
 }
 
@@ -253,7 +283,7 @@ const maxSavedSeeds = 5
 // scenarioOfCommand returns the scenario that a stored command runs.
 func scenarioOfCommand(line string) string { return cmp.Or(cmdline.Parse(line).Scenario, line) }
 
-// failuresOfFile reads a trace or a scenario.
+// failuresOfFile reads a trace, a scenario, or a group of built-in scenarios.
 func (f *retestFlags) failuresOfFile(s Streams, path string) ([]retest.Failure, error) {
 	trace, err := scenarios.OpenTrace(path)
 	if err == nil {
@@ -263,11 +293,17 @@ func (f *retestFlags) failuresOfFile(s Streams, path string) ([]retest.Failure, 
 	if !errors.Is(err, scenarios.ErrNoTrace) {
 		return nil, err
 	}
-	file, err := LoadOne(s, path)
-	if err != nil {
-		return nil, err
+	files, err := load(s, []string{path})
+	var all []retest.Failure
+	for _, file := range files {
+		all = append(all, f.failureOfScenario(s, file))
 	}
-	one := retest.Failure{Examples: []retest.Example{{File: file}}}
+	return all, err
+}
+
+// failureOfScenario returns the violation that a scenario expects, or else a failure that matches any violation.
+func (f *retestFlags) failureOfScenario(s Streams, file scenarios.File) retest.Failure {
+	var one retest.Failure
 	seeds := file.Scenario.Seeds
 	for _, e := range file.Scenario.Expect {
 		if v, ok := e.Want.(script.Violates); ok {
@@ -278,13 +314,18 @@ func (f *retestFlags) failuresOfFile(s Streams, path string) ([]retest.Failure, 
 	if one.Check != "" && len(seeds) == 1 && seeds[0].First == 1 && seeds.Len() > 1 {
 		one.Rate = retest.Rate{Failed: seeds.Len(), Runs: seeds.Len()}
 	}
-	switch {
-	case f.seed.Given:
-		one.Examples[0].Seeds = []uint64{f.seed.Value}
-	case one.Check != "" || seeds.Len() == 1:
-		one.Examples[0].Seeds = []uint64{seeds[0].First}
+	example := retest.Example{File: file, Listed: file.SeedsFor(s.Subject)}
+	if example.Listed == nil {
+		example.Listed = seeds
 	}
-	return []retest.Failure{one}, nil
+	if f.seed.Given {
+		example.Seeds = []uint64{f.seed.Value}
+	}
+	if f.seed.Given && (file.Draw != nil || s.Subject.Capabilities().Has(capability.Costly)) {
+		example.Listed = nil // as for run --seed; the default seeds would take far longer than the retest itself
+	}
+	one.Examples = []retest.Example{example}
+	return one
 }
 
 // failureOfTrace reads a trace. It records the failed check, so every code of that check matches.

@@ -51,7 +51,7 @@ func runCommand(s Streams) *cobra.Command {
 		Long: `Run scenarios with many seeds, on all CPUs, and print a table of the results.
 
 Without arguments or flags, run takes a short tour of the built-in scenarios. A directory selects
-its .yaml and .yml files. Select a built-in scenario by name, such as "leader-failure", or a whole
+all YAML files under it. Select a built-in scenario by name, such as "leader-failure", or a whole
 group, such as "mit-6.5840". The group "cases" has five scenarios that adapt to any Raft: election,
 leader failure, rapid timeouts, late joiner and log inconsistency. The group "rules" tests each rule
 of Raft by itself; "raftsim docs rules" lists them.
@@ -116,8 +116,8 @@ run, compares the two event by event, and checks nothing else.`,
 }
 
 func run(ctx context.Context, s Streams, paths []string, f runFlags) error {
-	if f.determinism && f.json {
-		return errors.New("--check-determinism cannot be combined with --json")
+	if err := f.checkDeterminismFlags(); err != nil {
+		return err
 	}
 	if known := script.Properties(); f.options.Without != "" && !slices.Contains(known, f.options.Without) {
 		return fmt.Errorf("--without %s: unknown property; want one of %s",
@@ -127,7 +127,7 @@ func run(ctx context.Context, s Streams, paths []string, f runFlags) error {
 	if err != nil {
 		return err
 	}
-	files, err := load(s, paths)
+	files, err := load(s, paths, f.known.Value)
 	if err != nil {
 		return err
 	}
@@ -193,11 +193,8 @@ func conclude(s Streams, sum scenarios.Summary, incomplete bool) error {
 	if incomplete && code == ExitPass {
 		code = ExitInconclusive
 	}
-	for _, u := range sum.Unconfirmed {
-		s.Sayf("%s\n", triage.Unconfirmed(u))
-	}
 	for _, u := range sum.Unreached {
-		s.Sayf("%s: no seed reached %q, which the scenario lists under sometimes\n", u.File.Path, u.State)
+		s.Sayf("%s: %s\n", u.File.Path, triage.Unreached(u))
 		code = ExitViolation
 	}
 	return End(code)

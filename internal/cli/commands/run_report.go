@@ -5,10 +5,10 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"maps"
 	"slices"
 
 	"raftsim/internal/campaign/assess"
-	"raftsim/scenarios"
 )
 
 // screenLines is the number of lines into which the report of a default run should fit.
@@ -32,9 +32,9 @@ func (r *runner) report(ctx context.Context, skipped skippedScenarios) error {
 	if f.byDefault {
 		r.fitToScreen(out, interrupted, untested)
 	}
-	unreached, outcome := r.print(out, interrupted, untested)
+	outcome := r.print(out, interrupted, untested)
 	if f.junit.Given {
-		suite := t.junit(r.s, &f.mutant, unreached)
+		suite := t.junit(r.s, &f.mutant, r.campaign.Summary.Unreached)
 		suite.addSkipped(skipped)
 		if interrupted {
 			suite.addUnfinished(r.progress.took(true))
@@ -51,7 +51,7 @@ func (r *runner) fitToScreen(out Streams, interrupted bool, untested string) {
 	for r.table.brevity < mergeSymptoms {
 		var draft bytes.Buffer
 		out.Out, out.Err = &draft, &draft
-		_, _ = r.print(out, interrupted, untested) // only the length of the draft matters
+		_ = r.print(out, interrupted, untested) // only the length of the draft matters
 		if bytes.Count(draft.Bytes(), []byte("\n")) <= screenLines {
 			return
 		}
@@ -60,19 +60,20 @@ func (r *runner) fitToScreen(out Streams, interrupted bool, untested string) {
 	}
 }
 
-// print prints the report. It returns the unreached states that fail the command, and the exit code. untested is the
-// reason why runs without a failure are no pass, or "".
-func (r *runner) print(out Streams, interrupted bool, untested string) ([]scenarios.Unreached, Exit) {
+// print prints the report. It returns the exit code. untested is the reason why runs without a failure are no pass,
+// or "".
+func (r *runner) print(out Streams, interrupted bool, untested string) Exit {
 	f, t, sum, took := r.f, r.table, r.campaign.Summary, r.progress.took(interrupted)
 	if !f.json {
 		r.failed.print(out)
 		t.printResults(out)
 	}
 	t.PrintUntold(out)
-	sum.Unreached = t.excuseUnreached(out, sum.Unreached)
 	hasRules := len(t.Rules()) > 0
 	if !hasRules {
-		printOutcome(out, took, t.Virtual(), t.Totals(), sum.Interrupted)
+		totals := maps.Clone(t.Totals())
+		totals[unreachedState] = uint64(len(sum.Unreached))
+		printOutcome(out, took, t.Virtual(), totals, sum.Interrupted)
 	}
 	if untested != "" && !hasRules {
 		out.Printf("inconclusive: %s\n", untested)
@@ -89,5 +90,5 @@ func (r *runner) print(out Streams, interrupted bool, untested string) ([]scenar
 	if hasRules {
 		t.printRulesSummary(out, took, code)
 	}
-	return sum.Unreached, code
+	return code
 }

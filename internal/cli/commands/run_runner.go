@@ -8,6 +8,7 @@ import (
 	"raftsim/internal/campaign/assess"
 	"raftsim/internal/campaign/fuzz"
 	"raftsim/internal/campaign/triage"
+	"raftsim/internal/model/script"
 	"raftsim/scenarios"
 )
 
@@ -20,7 +21,8 @@ type runner struct {
 	table    *Table
 	failed   *failures
 	progress *progress
-	// latest is the record that --json has not printed yet, because the last one carries the assessment.
+	// latest is the record that --json has not printed yet, because the last one carries the results of the
+	// command as a whole.
 	latest *Record
 	// unwritten holds the errors of writing reports.
 	unwritten error
@@ -54,7 +56,8 @@ func (r *runner) Ran(run, counted *scenarios.Result) {
 	if f.json {
 		r.printLatest()
 		r.latest = new(s.recordOf(run, &f.mutant, t.Known))
-		if !slices.ContainsFunc(t.Rows, (*assess.Row).IsRule) {
+		mayMissState := counted.Verdict != scenarios.Violation && slices.ContainsFunc(t.Rows, expectsStates)
+		if !mayMissState && !slices.ContainsFunc(t.Rows, (*assess.Row).IsRule) {
 			r.printLatest()
 		}
 	}
@@ -73,6 +76,13 @@ func (r *runner) Ran(run, counted *scenarios.Result) {
 	})
 }
 
+func expectsStates(row *assess.Row) bool {
+	return slices.ContainsFunc(row.File.Scenario.Expect, func(e script.Expectation) bool {
+		_, ok := e.Want.(script.Sometimes)
+		return ok
+	})
+}
+
 func (r *runner) printLatest() {
 	if r.latest == nil {
 		return
@@ -87,8 +97,14 @@ func (r *runner) printLatest() {
 
 // finish prints the last record, and ends the progress line.
 func (r *runner) finish() {
+	r.table.settleStates(&r.campaign.Summary)
 	if r.latest != nil {
-		r.latest.Assessment = r.table.Record()
+		if slices.ContainsFunc(r.table.Rows, (*assess.Row).IsRule) {
+			r.latest.Assessment = r.table.Record()
+		}
+		for _, u := range r.campaign.Summary.Unreached {
+			r.latest.Unreached = append(r.latest.Unreached, unreachedRecord{u.File.Path, u.State})
+		}
 	}
 	r.printLatest()
 	r.progress.Stop()

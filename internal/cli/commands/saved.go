@@ -11,6 +11,7 @@ import (
 
 	"raftsim/internal/campaign/fuzz"
 	"raftsim/internal/campaign/triage"
+	"raftsim/internal/campaign/userfile"
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/linux/abi"
 	"raftsim/internal/model/script"
@@ -44,8 +45,9 @@ func loadSaved(s Streams, name string) (scenarios.File, bool, error) {
 	if err != nil {
 		return scenarios.File{}, true, err
 	}
-	if _, other := s.Subject.Plays(header.Subject); other != nil {
-		s.Sayf("warning: %s: %v, so a pass says nothing about the saved failure\n", name, other)
+	if _, err := s.Subject.Plays(header.Subject); err != nil {
+		setScenario(&saved, name)
+		return scenarios.File{}, true, fmt.Errorf("cannot run %s: %w; try %s", name, err, saved.Replay)
 	}
 	file, err := scenarios.Parse(name, []byte(saved.Scenario))
 	return file, true, err
@@ -68,7 +70,7 @@ func useSaved(f *fuzz.Failure) {
 		}
 		return
 	}
-	if name := cmdline.Parse(f.Replay).Scenario; f.Source == Source() && !isYAML(name) {
+	if name := cmdline.Parse(f.Replay).Scenario; f.Source == Source() && !userfile.IsYAML(name) {
 		return // this build generates it from the seed
 	}
 	setScenario(f, fmt.Sprintf("%s:%d", f.Path, f.Place))

@@ -45,6 +45,10 @@ func wanted(d *driver, whats ...string) bool {
 
 // try repeats a trial while one of its situations is wanted. reason says why they are missing if that does not help.
 func try(d *driver, trial func(*driver), reason string, whats ...string) {
+	for _, what := range whats {
+		r := d.evidence.Require(what)
+		r.Tried, r.Skipped = r.Tried || !d.over, d.over
+	}
 	for i := 0; i < attempts && wanted(d, whats...); i++ {
 		trial(d)
 		if wanted(d, whats...) {

@@ -2,7 +2,6 @@ package source
 
 import (
 	"bufio"
-	"bytes"
 	"errors"
 	"fmt"
 	"io"
@@ -48,9 +47,6 @@ func (p *Profile) WriteLCOV(w io.Writer) error {
 	return err
 }
 
-// IsLCOV reports whether a file's first bytes are those of a tracefile.
-func IsLCOV(head []byte) bool { return bytes.HasPrefix(head, []byte("TN:")) }
-
 // lcovReader holds the state of [ReadLCOV].
 type lcovReader struct {
 	Profile
@@ -80,6 +76,9 @@ func ReadLCOV(name string, from io.Reader) (*Profile, error) {
 var errNotLCOV = errors.New("not a line of a coverage file from raftsim")
 
 func (r *lcovReader) add(line string) error {
+	if strings.TrimSpace(line) == "" {
+		return nil
+	}
 	key, value, _ := strings.Cut(line, ":")
 	if (key == "TN" || key == "SF") != (r.open == nil) {
 		return errNotLCOV

@@ -24,6 +24,8 @@ type Requirement struct {
 	Futile bool
 	// Moot is set if the subject cannot have that bug, so that the situation is not required of it.
 	Moot bool
+	// Tried is set once a trial for the situation has begun, and Skipped if the run was over when one was due.
+	Tried, Skipped bool
 }
 
 // Evidence is what one or more runs have shown of a rule.

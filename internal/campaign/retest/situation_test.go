@@ -1,0 +1,68 @@
+package retest
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/campaign/triage"
+	"raftsim/internal/model/rule"
+	"raftsim/internal/model/script"
+	"raftsim/scenarios"
+)
+
+func TestSituationsOfAFailure(t *testing.T) {
+	const path = "rules/" + rule.UpToDate
+	tried, skipped := rule.Requirement{Tried: true}, rule.Requirement{Skipped: true}
+	for want, required := range map[string][]rule.Requirement{
+		"1,3":  {tried, skipped, tried},
+		"1":    {skipped, skipped, skipped},
+		"3":    {{Futile: true}, {Moot: true}, {}},
+		"2":    {skipped, {Tried: true, Skipped: true}},
+		"none": nil,
+	} {
+		for i := range required {
+			required[i].What = numbered(path)[i]
+		}
+		r := &scenarios.Result{File: path, Verdict: scenarios.Violation, Rules: []rule.Evidence{{Required: required}}}
+		require.Equal(t, want, FormatSituations(r))
+		parsed, err := ParseSituations(path, want)
+		require.NoError(t, err)
+		require.Equal(t, triage.Situations(r), parsed)
+	}
+	require.Equal(t, "snapshot", FormatSituations(&scenarios.Result{Verdict: scenarios.Violation, SnapshotsSent: 1}))
+	for _, text := range []string{"0", "99", "1,", "none,1"} {
+		_, err := ParseSituations(path, text)
+		require.Error(t, err, text)
+	}
+}
+
+func TestExampleNeedsTheSituationsOfAllItsRuns(t *testing.T) {
+	e := Example{Situations: []string{"a"}, Faults: []string{"crash", "cut"}}
+	e.AddRun([]string{"b", "a"}, []string{"cut"})
+	require.Equal(t, Example{Situations: []string{"a", "b"}, Faults: []string{"cut"}}, e)
+	e.AddRun(nil, nil)
+	e.AddRun([]string{"a"}, nil)
+	require.Nil(t, e.Situations)
+}
+
+func TestFreshSeedsRepeatNoListedSeed(t *testing.T) {
+	used := script.Seeds{{First: 1515, Last: 1515}, {First: 1, Last: 1510}, {First: 1526, Last: 1530}}
+	require.Equal(t, script.Seeds{{First: 1516, Last: 1525}}, freshSeeds(used, 10))
+}
+
+func TestInconclusiveSeedOfTheFileIsNoFix(t *testing.T) {
+	f := panicFailure(t, failover)
+	f.Examples[0].Listed = script.Seeds{{First: 2, Last: 3}}
+	for inconclusive, want := range map[uint64]Outcome{3: Inconclusive, 4: Gone} {
+		trial := newTrial(f, &f.Examples[0], Options{})
+		for run := uint64(1); !trial.done(); run++ {
+			r := scenarios.Result{Verdict: scenarios.Pass, Checked: []string{f.Check}}
+			if run == inconclusive {
+				r.Verdict = scenarios.Inconclusive
+			}
+			trial.add(&r)
+		}
+		require.Equal(t, want, trial.conclude().Outcome)
+	}
+}
