@@ -11,6 +11,7 @@ import (
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/script"
+	"raftsim/internal/util/abandon"
 	"raftsim/scenarios/subject"
 )
 
@@ -99,8 +100,8 @@ func Sweep(ctx context.Context, jobs []Job, o SweepOptions, each func(Result)) S
 			s.stop()
 		}()
 	}
-	done.Wait()
-	s.summary.Interrupted = !s.finished()
+	abandon.Do(ctx, done.Wait)
+	s.summary.Interrupted = !s.close()
 	for _, place := range slices.Sorted(maps.Keys(s.early)) { // finished behind an abandoned run
 		s.report(s.early[place])
 	}
@@ -128,6 +129,8 @@ type sweep struct {
 	stopped, empty   bool
 	each             func(Result)
 	summary          Summary
+	// closed is set once the results are final. An abandoned run may still end later.
+	closed bool
 	// runs counts the runs of each file, and unchecked those that could not make a check.
 	runs      map[string]uint64
 	unchecked map[string]map[string]uint64
@@ -159,6 +162,9 @@ func (s *sweep) take(workers int) (task, bool) {
 func (s *sweep) deliver(place uint64, r Result) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	if s.closed {
+		return
+	}
 	if s.early == nil {
 		s.early = map[uint64]Result{}
 	}
@@ -224,9 +230,11 @@ func (s *sweep) stop() {
 	s.room.Broadcast()
 }
 
-func (s *sweep) finished() bool {
+// close refuses further results, and reports whether all runs were delivered.
+func (s *sweep) close() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	s.closed = true
 	return s.empty && s.delivered == s.taken
 }
 

@@ -14,6 +14,7 @@ import (
 	"raftsim/internal/campaign/fuzz/coverage"
 	"raftsim/internal/generate"
 	"raftsim/internal/model/script"
+	"raftsim/internal/util/abandon"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject"
 )
@@ -111,12 +112,15 @@ func Run(ctx context.Context, o Options, each func(*Played) bool) error {
 	for range o.Workers {
 		workers.Go(func() { e.work(ctx) })
 	}
-	workers.Wait()
+	abandon.Do(ctx, workers.Wait)
+	e.mu.Lock() // an abandoned run may still end
+	defer e.mu.Unlock()
 	if o.Unordered != nil && !e.over {
 		for _, place := range slices.Sorted(maps.Keys(e.early)) {
 			o.Unordered(e.played(new(e.early[place])))
 		}
 	}
+	e.over = true
 	return e.err
 }
 
@@ -206,6 +210,9 @@ func (e *engine) take(ctx context.Context) (world, bool) {
 	}
 	w := e.ready[0]
 	e.ready = e.ready[1:]
+	// The run counts as canceled until its result replaces this one.
+	stopped := scenarios.Result{File: w.file.Path, Seed: w.seed, Verdict: scenarios.Stopped}
+	e.early[w.place] = done{world: w, result: stopped, canceled: true}
 	return w, true
 }
 

@@ -137,7 +137,7 @@ func (sc *scouting) guess(j job) scenarios.Result {
 // lookAhead returns the next unknown runs of a search that starts as s does.
 func (s shrinker) lookAhead(f scenarios.File, runs int) (found []job) {
 	s.tried, s.asked, s.scouting = map[string]bool{}, map[question]bool{}, &scouting{limit: runs}
-	s.o.Stop, s.o.Each = nil, nil
+	s.o.Stop, s.o.Each, s.o.Improved = nil, nil, nil
 	defer func() {
 		if r := recover(); r != nil && r != (endOfScouting{}) {
 			panic(r)

@@ -53,6 +53,9 @@ type Options struct {
 	Stop func() bool
 	// Each, if not nil, is called after every accepted change with the run count and the remaining entries.
 	Each func(runs uint64, entries int)
+	// Improved, if not nil, receives the scenario after every accepted change, for a caller that may not wait for the
+	// end. It has failed once with its seed, and has had none of the final checks.
+	Improved func(*Minimum)
 }
 
 // Minimum is the result of shrinking.
@@ -109,6 +112,7 @@ func shrinkWith(f scenarios.File, seed uint64, o Options, known *memo) (*Minimum
 	o.Run = scenarios.Options{Subject: o.Run.Subject, Boot: o.Run.Boot, HistoryBudget: o.Run.HistoryBudget, Mutant: o.Run.Mutant,
 		Unwatched: o.Run.Unwatched, Without: o.Run.Without, Failure: o.Run.Failure, Continue: o.Run.Continue}
 	s := &shrinker{o: o, seed: seed, tried: map[string]bool{}, others: fewOthers, brief: brief}
+	s.origin = Minimum{from: f.Path, seed: seed, mutant: o.Mutant}
 	if known != nil {
 		s.memo, s.asked = known, map[question]bool{}
 		defer s.memo.close()

@@ -45,6 +45,8 @@ func signOf(r *scenarios.Result) sign {
 type shrinker struct {
 	o    Options
 	want sign
+	// origin holds only the fields that name the original run.
+	origin Minimum
 	// violates is the expectation that every candidate has.
 	violates script.Violates
 	// atEnd says that the violation shows only once the run has ended and settled.
@@ -154,6 +156,13 @@ func (s *shrinker) try(sc *script.Scenario) bool {
 	}
 	s.now, s.seed, s.result = f, seed, res
 	s.better++
+	if s.o.Improved != nil {
+		m := s.origin
+		m.Seeds, m.Result, m.Runs = oneSeed(seed), res, s.runs
+		if err := m.write(f); err == nil { // the final result reports such an error
+			s.o.Improved(&m)
+		}
+	}
 	if s.o.Each != nil {
 		s.o.Each(s.runs, len(f.Scenario.Timeline))
 	}

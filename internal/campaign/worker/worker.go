@@ -15,6 +15,7 @@ import (
 	"os"
 	"os/exec"
 	"strings"
+	"time"
 )
 
 // Role is a kind of worker. Its value is the environment variable that selects it.
@@ -65,6 +66,14 @@ func Self(args ...string) *exec.Cmd {
 
 // Call sends a request and waits for the reply.
 func (c *Client[Request, Reply]) Call(request Request) (Reply, error) {
+	return c.CallUnless(nil, request)
+}
+
+// ErrCanceled reports that a worker was killed because its request was canceled.
+var ErrCanceled = errors.New("the request was canceled")
+
+// CallUnless is like Call, but polls canceled, if that is not nil, and kills the worker once it returns an error.
+func (c *Client[Request, Reply]) CallUnless(canceled func() error, request Request) (Reply, error) {
 	var reply Reply
 	text, err := json.Marshal(request)
 	if err == nil && c.cmd == nil {
@@ -73,6 +82,41 @@ func (c *Client[Request, Reply]) Call(request Request) (Reply, error) {
 	if err != nil {
 		return reply, err
 	}
+	if canceled == nil {
+		return c.exchange(text)
+	}
+	stop := killIf(canceled, c.cmd.Process)
+	reply, err = c.exchange(text)
+	if killed := stop(); killed {
+		c.Close()
+		return reply, ErrCanceled
+	}
+	return reply, err
+}
+
+// killIf kills a process once canceled returns an error. stop ends the polling, and reports whether it did.
+func killIf(canceled func() error, process *os.Process) (stop func() bool) {
+	const interval = 50 * time.Millisecond
+	stopped, killed := make(chan struct{}), make(chan bool)
+	timer := time.AfterFunc(interval, func() { // most calls are shorter, and need no goroutine
+		for canceled() == nil {
+			select {
+			case <-stopped:
+				killed <- false
+				return
+			case <-time.After(interval):
+			}
+		}
+		killed <- process.Kill() == nil
+	})
+	return func() bool {
+		close(stopped)
+		return !timer.Stop() && <-killed
+	}
+}
+
+// exchange sends an encoded request to the running worker, and reads the reply.
+func (c *Client[Request, Reply]) exchange(text []byte) (reply Reply, err error) {
 	if _, err := c.stdin.Write(append(text, '\n')); err != nil {
 		return reply, c.stop()
 	}

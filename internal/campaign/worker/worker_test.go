@@ -8,6 +8,7 @@ import (
 	"runtime"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 )
@@ -22,6 +23,8 @@ func TestMain(m *testing.M) {
 			switch request {
 			case "exit":
 				os.Exit(0)
+			case "hang":
+				time.Sleep(time.Minute)
 			case "panic":
 				panic("boom")
 			case "log":

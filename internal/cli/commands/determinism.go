@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"raftsim/internal/model/capability"
+	"raftsim/internal/util/abandon"
 	"raftsim/scenarios"
 )
 
@@ -66,7 +67,7 @@ func checkDeterminism(ctx context.Context, s Streams, jobs []scenarios.Job, tota
 			t := &batch[i]
 			done.Go(func() { t.compare(options) })
 		}
-		done.Wait()
+		abandon.Do(ctx, done.Wait)
 		if ctx.Err() != nil {
 			break // interrupted runs stop at different events
 		}

@@ -1,6 +1,7 @@
 package commands
 
 import (
+	"context"
 	"fmt"
 	"slices"
 	"strconv"
@@ -237,14 +238,14 @@ func (all *failures) printKnown(s Streams) {
 
 // writePages writes the HTML reports of a run's failures if --reports asks for them. Each cause has its own quota.
 // Failures that skip lists get no report.
-func writePages(s Streams, reports *reportsFlag, file scenarios.File, r *scenarios.Result, o scenarios.Options,
-	m *mutantFlag, skip *triage.Known) error {
+func writePages(ctx context.Context, s Streams, reports *reportsFlag, file scenarios.File, r *scenarios.Result,
+	o scenarios.Options, m *mutantFlag, skip *triage.Known) error {
 	if !reports.folder.Given || r.Property == verdict.Determinism {
 		return nil
 	}
 	for _, one := range triage.Failures(r) {
 		if symptom := triage.SymptomOf(&one); skip.Match(symptom) == nil {
-			if err := reports.write(s, file, &one, fmt.Sprint(symptom.Cause()), o, m); err != nil {
+			if err := reports.write(ctx, s, file, &one, fmt.Sprint(symptom.Cause()), o, m); err != nil {
 				return err
 			}
 		}

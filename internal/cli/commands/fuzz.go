@@ -195,23 +195,21 @@ func fuzzWorlds(ctx context.Context, s Streams, f fuzzFlags) error {
 	if err != nil {
 		return err
 	}
-	limit := &timeLimit{now: time.Now}
+	starting, running, release := ctx, ctx, func() {}
 	if f.time.Given {
-		limit.deadline = time.Now().Add(f.time.Value - s.Startup)
+		starting, running, release = limitTime(ctx, f.time.Value-s.Startup)
 	}
-	starting, running, release := limit.contexts(ctx)
 	defer release()
 	if o.Shard.Total > 1 {
 		s.Sayf("running shard %v, selected by %s\n", o.Shard, by)
 	}
-	c := &campaign{f: &f, log: log, failed: failed, met: meetings{}}
+	c := &campaign{running: running, f: &f, log: log, failed: failed, met: meetings{}}
 	if err := c.start(s); err != nil {
 		return errors.Join(err, log.Close())
 	}
 	defer c.Stop()
 	sampler := &triage.Sampler{Options: o.Run, Known: failed.known}
 	o.Verify = func(_ context.Context, index uint64, file scenarios.File, r *scenarios.Result) {
-		limit.finished(r.Wall)
 		sampler.Verify(running, index, file, r)
 	}
 	o.Run.Canceled, o.Unordered = running.Err, c.unordered

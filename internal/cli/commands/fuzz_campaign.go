@@ -13,6 +13,7 @@ import (
 	"raftsim/internal/campaign/triage"
 	"raftsim/internal/generate"
 	"raftsim/internal/model/capability"
+	"raftsim/internal/util/abandon"
 	"raftsim/scenarios"
 )
 
@@ -22,6 +23,8 @@ type campaign struct {
 	f      *fuzzFlags
 	log    *fuzz.Log
 	failed *failures
+	// running bounds every run, also those that repeat a failure for a report.
+	running context.Context
 
 	begun, nextFlush time.Time
 	// before are the totals of the resumed file.
@@ -135,7 +138,9 @@ func (c *campaign) recordFailure(p *fuzz.Played) error {
 		return group == nil || one.Events < group.Failures[0].Events
 	})
 	if isExample && (f.out.Given || f.resume.Given) && r.Shrink() != "" {
-		failure.Checkpoints = triage.Checkpoints(p.File, r.Seed, f.options, r.Events)
+		failure.Checkpoints, _ = abandon.Call(c.running, func() []byte {
+			return triage.Checkpoints(p.File, r.Seed, f.options, r.Events)
+		})
 	}
 	return errors.Join(c.log.Record(p, failure), c.report(p, failure))
 }
@@ -163,7 +168,7 @@ func (c *campaign) report(p *fuzz.Played, failure *fuzz.Failure) (err error) {
 		if !f.json && !c.found && f.now().Sub(c.begun) >= plainEvery {
 			announce(c.s, first)
 		}
-		err = writePages(c.s, &f.reports, p.File, r, f.options, &f.mutant, c.failed.known)
+		err = writePages(c.running, c.s, &f.reports, p.File, r, f.options, &f.mutant, c.failed.known)
 	})
 	return err
 }
@@ -224,7 +229,7 @@ func (c *campaign) end(ctx context.Context, seedsRemain bool) error {
 	if interrupted {
 		runs = "interrupted after " + runs
 	}
-	c.failed.revisit(ctx, c.s, c.f.options)
+	c.failed.revisit(c.running, c.s, c.f.options)
 	if junit := c.f.junit; junit.Given {
 		name, notes := "fuzz "+c.f.strategy, append(c.notExercised(), limitsOf(&c.unchecked)...)
 		err := writeJUnit(junit.Value, c.s, name, &c.failed.Report, interrupted, c.unchecked.Warnings(), notes)

@@ -15,24 +15,6 @@ import (
 	"raftsim/scenarios"
 )
 
-func TestTimeLimitAllowsOneAverageRun(t *testing.T) {
-	deadline := time.Unix(1000, 0)
-	now := deadline.Add(time.Hour)
-	l := timeLimit{deadline: deadline, now: func() time.Time { return now }}
-	require.False(t, l.overrun(), "the first run finishes")
-	l.finished(4 * time.Second)
-	l.finished(8 * time.Second)
-	now = deadline.Add(5 * time.Second)
-	require.False(t, l.overrun())
-	now = deadline.Add(7 * time.Second)
-	require.True(t, l.overrun())
-
-	starting, running, release := l.contexts(t.Context())
-	defer release()
-	<-running.Done()
-	require.Error(t, starting.Err())
-}
-
 // slowFirstRun returns options under which seed 1 lasts until it is interrupted, and seed 2 fails. Seed 3
 // interrupts, so with two workers seed 2 has finished by then.
 func slowFirstRun(t *testing.T, ctx context.Context, interrupt func()) scenarios.Options {

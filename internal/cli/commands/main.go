@@ -13,6 +13,7 @@ import (
 	"syscall"
 
 	"raftsim/internal/campaign/worker/subprocess"
+	"raftsim/internal/util/abandon"
 	"raftsim/internal/util/collector"
 	"raftsim/scenarios/subject"
 )
@@ -29,6 +30,7 @@ func Main(ext Extension, under ...*subject.Subject) {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	// After the first Ctrl-C what was found so far is printed; a second one ends the program at once.
 	context.AfterFunc(ctx, stop)
+	ctx = abandon.After(ctx, abandon.Grace)
 	s := terminal(os.Stdin, os.Stdout, os.Stderr)
 	var err error
 	if s.program, err = programFor(under); err != nil {

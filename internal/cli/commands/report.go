@@ -1,6 +1,8 @@
 package commands
 
 import (
+	"bytes"
+	"context"
 	"fmt"
 	"io"
 	"os"
@@ -13,6 +15,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"raftsim/internal/util/abandon"
 	"raftsim/scenarios"
 )
 
@@ -43,7 +46,7 @@ func (f *reportFlag) write(s Streams, again *scenarios.Replay, r *scenarios.Resu
 		}
 	}
 	done := s.Busy("writing the report")
-	err := writeReport(s, path, again, r, m)
+	err := writeFile(path, func(w io.Writer) error { return writeReport(s, w, again, r, m) })
 	done()
 	if err != nil {
 		return err
@@ -81,8 +84,8 @@ func (f *reportsFlag) add(cmd *cobra.Command) {
 }
 
 // write writes the page of a run that failed, unless there are enough of its kind, and says where.
-func (f *reportsFlag) write(s Streams, file scenarios.File, r *scenarios.Result, kind string, o scenarios.Options,
-	m *mutantFlag) error {
+func (f *reportsFlag) write(ctx context.Context, s Streams, file scenarios.File, r *scenarios.Result, kind string,
+	o scenarios.Options, m *mutantFlag) error {
 	if !f.folder.Given || r.Verdict == scenarios.Error || r.Fatal || f.written[kind] == tellMost {
 		return nil
 	}
@@ -94,9 +97,20 @@ func (f *reportsFlag) write(s Streams, file scenarios.File, r *scenarios.Result,
 	}
 	f.written[kind]++
 	path := filepath.Join(f.folder.Value, reportName(r))
-	again := file.Again(r, o)
-	compare(again, file, r.Seed)
-	if err := writeReport(s, path, again, r, m); err != nil {
+	var page bytes.Buffer
+	err, finished := abandon.Call(ctx, func() error {
+		again := file.Again(r, o)
+		compare(again, file, r.Seed)
+		return writeReport(s, &page, again, r, m)
+	})
+	if !finished {
+		s.Sayf("  no time was left for %s; raftsim replay --report writes it\n", path)
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	if err := os.WriteFile(path, page.Bytes(), 0o666); err != nil {
 		return err
 	}
 	s.Sayf("  report: %s\n", path)
@@ -145,7 +159,7 @@ func Browse(path string) error {
 const openerFails = 3 * time.Second
 
 // writeReport writes the page of a run, with the commands that investigate it further.
-func writeReport(s Streams, path string, again *scenarios.Replay, r *scenarios.Result, m *mutantFlag) error {
+func writeReport(s Streams, w io.Writer, again *scenarios.Replay, r *scenarios.Result, m *mutantFlag) error {
 	again.SourceDirs = s.sourceDirs()
 	next := []scenarios.ReportCommand{
 		{Does: "replay this run", Line: s.forOthers(m.replay(r))},
@@ -154,5 +168,5 @@ func writeReport(s Streams, path string, again *scenarios.Replay, r *scenarios.R
 	if shrink := s.forOthers(m.shrink(r)); shrink != "" {
 		next = append(next, scenarios.ReportCommand{Does: "shrink it to a minimal scenario", Line: shrink})
 	}
-	return writeFile(path, func(w io.Writer) error { return again.WriteReport(w, next...) })
+	return again.WriteReport(w, next...)
 }

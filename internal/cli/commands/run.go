@@ -151,7 +151,7 @@ func run(ctx context.Context, s Streams, paths []string, f runFlags) error {
 		return err
 	}
 	f.options.Continue = failed.known.Continue()
-	r := &runner{s: s, f: &f, table: NewTable(files), failed: failed}
+	r := &runner{ctx: ctx, s: s, f: &f, table: NewTable(files), failed: failed}
 	r.table.Known = failed.known
 	r.campaign = &assess.Runner{Assessment: r.table.Assessment, Observer: r, Plan: assess.Plan{
 		Sweep: scenarios.SweepOptions{Workers: f.workers.Value, Turns: f.turns, Run: f.options},

@@ -1,6 +1,7 @@
 package commands
 
 import (
+	"context"
 	"errors"
 	"slices"
 	"time"
@@ -14,8 +15,9 @@ import (
 
 // runner prints the runs of one `raftsim run` as they end. It implements [assess.Observer].
 type runner struct {
-	s Streams
-	f *runFlags
+	ctx context.Context
+	s   Streams
+	f   *runFlags
 
 	campaign *assess.Runner
 	table    *Table
@@ -71,7 +73,7 @@ func (r *runner) Ran(run, counted *scenarios.Result) {
 		if !f.json && !r.campaign.Stopped() && !s.Still && time.Since(r.progress.begun) >= plainEvery {
 			announce(s, first)
 		}
-		err := writePages(s, &f.reports, t.Row(counted.File).File, counted, f.options, &f.mutant, t.Known)
+		err := writePages(r.ctx, s, &f.reports, t.Row(counted.File).File, counted, f.options, &f.mutant, t.Known)
 		r.unwritten = errors.Join(r.unwritten, err)
 	})
 }

@@ -15,6 +15,7 @@ import (
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/linux/abi"
 	"raftsim/internal/model/script"
+	"raftsim/internal/util/abandon"
 	"raftsim/internal/util/cmdline"
 	"raftsim/scenarios"
 )
@@ -103,7 +104,11 @@ func (all *failures) revisit(ctx context.Context, s Streams, o scenarios.Options
 			all.notes[g] = []string{"found by another build, " + f.Source + "; the run may differ now", searchHint(s, f)}
 		default:
 			done := s.Busy("repeating a run that another build saved")
-			if change := repeatSaved(f, o); change != "" {
+			change, finished := abandon.Call(ctx, func() string { return repeatSaved(f, o) })
+			if !finished {
+				change = "the run may differ now"
+			}
+			if change != "" {
 				all.notes[g] = []string{"found by another build, " + f.Source + "; " + change, searchHint(s, f)}
 			}
 			done()

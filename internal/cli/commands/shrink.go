@@ -1,11 +1,16 @@
 package commands
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
+	"math"
 	"os"
+	"os/signal"
+	"sync/atomic"
+	"syscall"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -13,6 +18,7 @@ import (
 	"raftsim/internal/campaign/shrink"
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/model/capability"
+	"raftsim/internal/util/abandon"
 	"raftsim/scenarios"
 )
 
@@ -85,13 +91,38 @@ replay.`,
 // defaultShrinkTime bounds shrinking for subjects whose runs take seconds each, such as real servers.
 const defaultShrinkTime = 10 * time.Minute
 
-// deadline returns a function that reports whether --time has passed.
-func (f *shrinkFlags) deadline() func() bool {
-	start, limit := time.Now(), defaultShrinkTime
+// limit returns a context that ends with --time or at a signal, and another one that only a signal ends.
+func (f *shrinkFlags) limit(ctx context.Context) (searching, signaled context.Context, release func()) {
+	signaled, stop := signal.NotifyContext(ctx, os.Interrupt, syscall.SIGTERM)
+	limit := defaultShrinkTime
 	if f.time.Given {
-		limit = f.time.Value
+		limit = cmp.Or(f.time.Value, math.MaxInt64)
 	}
-	return func() bool { return limit > 0 && time.Since(start) >= limit }
+	searching, _, end := limitTime(signaled, limit)
+	return searching, signaled, func() {
+		end()
+		stop()
+	}
+}
+
+var errNotReproduced = errors.New("stopped before the failure was reproduced, so there is no result")
+
+// shrinkWithin returns the smallest scenario that was found before ctx ended.
+func shrinkWithin(ctx context.Context, file scenarios.File, seed uint64, o shrink.Options) (*shrink.Minimum, error) {
+	var best atomic.Pointer[shrink.Minimum]
+	o.Improved = best.Store
+	o.Stop = func() bool { return ctx.Err() != nil }
+	var final *shrink.Minimum
+	var err error
+	finished := abandon.Do(ctx, func() { final, err = shrink.Shrink(file, seed, o) })
+	// Ctrl-C also kills the worker that runs the unmutated Raft, which is an error of the search.
+	if finished && (err == nil || !errors.Is(ctx.Err(), context.Canceled)) {
+		return final, err
+	}
+	if best.Load() == nil {
+		return nil, errNotReproduced
+	}
+	return best.Load(), nil
 }
 
 // spare refuses to overwrite a non-empty file. Even an earlier result may have been edited.
@@ -114,7 +145,15 @@ func shrinkRun(ctx context.Context, s Streams, path string, f shrinkFlags) error
 	file, seed := run.file, run.seed
 	f.options = run.with(f.options)
 	f.options.Mutant = Mutated
-	original := file.Run(seed, f.options)
+	searching, signaled, release := f.limit(ctx)
+	defer release()
+	first := f.options
+	first.Canceled = signaled.Err
+	original, finished := abandon.Call(searching, func() scenarios.Result { return file.Run(seed, first) })
+	if !finished || original.Verdict == scenarios.Stopped {
+		s.Sayf("%v\n", errNotReproduced)
+		return Exit(ExitInconclusive)
+	}
 	if original.Fatal {
 		return fmt.Errorf("cannot shrink %s with seed %d, because it crashes or hangs the process: %s",
 			file.Path, seed, original.Detail)
@@ -127,12 +166,15 @@ func shrinkRun(ctx context.Context, s Streams, path string, f shrinkFlags) error
 	if err != nil {
 		return err
 	}
-	defer end()
+	defer func() {
+		if searching.Err() == nil { // an abandoned search may still use the worker, which ends with this process
+			end()
+		}
+	}()
 	if sound == nil && !f.options.Subject.Capabilities().Has(capability.Reference) {
 		sound = shrink.Sound // compare with the built-in Raft
 	}
 	o := shrink.Options{Sound: sound, Run: f.options, Runs: uint64(f.runs.Value), Mutant: f.mutant.argument}
-	o.Stop = f.deadline()
 	text := "shrinking " + file.Scenario.Name
 	p := s.Pulse(func() string { return text })
 	o.Each = func(runs uint64, entries int) {
@@ -140,8 +182,12 @@ func shrinkRun(ctx context.Context, s Streams, path string, f shrinkFlags) error
 			text = fmt.Sprintf("shrinking %s: %s, %s left", file.Scenario.Name, Count(runs, "run"), EntriesOf(entries))
 		})
 	}
-	m, err := shrink.Shrink(file, seed, o)
+	m, err := shrinkWithin(searching, file, seed, o)
 	p.Stop()
+	if errors.Is(err, errNotReproduced) {
+		s.Sayf("%v\n", err)
+		return Exit(ExitInconclusive)
+	}
 	if errors.Is(err, shrink.ErrPasses) {
 		s.Sayf("%s with seed %d: %v\n", file.Path, seed, err)
 		return Exit(ExitNothingRan)
@@ -164,6 +210,10 @@ func shrinkRun(ctx context.Context, s Streams, path string, f shrinkFlags) error
 	if f.out.Given {
 		m.Result.File = f.out.Value
 		s.SayVerbatimf("  replay: %s\n", s.ForUser(verdict.ReplayCommand(&m.Result))) // the file names its mutant
+	}
+	if signaled.Err() != nil {
+		s.Sayf("interrupted; this is the smallest scenario so far\n")
+		return Exit(ExitInconclusive)
 	}
 	return nil
 }

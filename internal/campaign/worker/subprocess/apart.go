@@ -75,7 +75,10 @@ func (p *Players) Play(path string, source []byte, seed uint64, o scenarios.Opti
 	q.Continue, q.Failure = o.Continue, o.Failure
 	w := p.take()
 	defer p.give(w)
-	a, err := w.Call(q)
+	a, err := w.CallUnless(o.Canceled, q)
+	if errors.Is(err, worker.ErrCanceled) {
+		return scenarios.Result{File: path, Seed: seed, Verdict: scenarios.Stopped, History: &checker.History{}}
+	}
 	var exit *worker.ExitError
 	if errors.As(err, &exit) {
 		r := p.fatal(exit, &q)
