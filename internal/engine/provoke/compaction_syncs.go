@@ -28,11 +28,15 @@ type snapshotSyncs struct {
 	d *driver
 	// familiar holds the paths that were synced before the load began.
 	familiar map[string]bool
-	// limit bounds a stall. It is 0 while no sync is stalled.
+	// limit bounds a stall during which no wave ends. It is 0 while no sync is stalled.
 	limit time.Duration
-	nodes [sim.MaxNodes + 1]syncingNode
-	// blocked counts the stalls without enough writes. Of the others, overlapped is set for a file that is named like a
-	// snapshot, and overlappedUnnamed for any other.
+	// lastWave is when the latest wave ended, and waveTime the duration of the latest one that no stall has delayed.
+	lastWave, waveTime time.Duration
+	// lastBlocked is when a stall last reached its limit.
+	lastBlocked time.Duration
+	nodes       [sim.MaxNodes + 1]syncingNode
+	// blocked counts the stalls that stopped the writes. Of the others, overlapped is set for a file that is named like
+	// a snapshot, and overlappedUnnamed for any other.
 	blocked                       int
 	overlapped, overlappedUnnamed bool
 }
@@ -90,13 +94,24 @@ func (s *snapshotSyncs) stalls(id raft.NodeID, file string) bool {
 	}
 	begun := &stall{since: d.world.Now(), named: named}
 	n.stall = begun
-	d.world.At(begun.since+s.limit, func() {
-		if n.stall == begun {
-			s.blocked++
-			s.release(id)
-		}
-	})
+	s.releaseIfBlocking(id, begun)
 	return true
+}
+
+// releaseIfBlocking ends a stall once it has stopped the writes. The evidence is that no wave ends for twice as long as
+// a wave takes otherwise. A subject that is merely slow does not block, and its snapshot must still meet the writes.
+func (s *snapshotSyncs) releaseIfBlocking(id raft.NodeID, current *stall) {
+	world := s.d.world
+	deadline := max(current.since, s.lastWave) + max(s.limit, 2*s.waveTime)
+	switch {
+	case s.nodes[id].stall != current:
+	case world.Now() < deadline:
+		world.At(deadline, func() { s.releaseIfBlocking(id, current) })
+	default:
+		s.blocked++
+		s.lastBlocked = world.Now()
+		s.release(id)
+	}
 }
 
 // stallFor sets the limit of later stalls. 0 ends those in progress too.
@@ -129,6 +144,10 @@ func (s *snapshotSyncs) stalling() bool {
 
 // wrote records a wave of writes that began at the given time, and has been acknowledged.
 func (s *snapshotSyncs) wrote(began time.Duration) {
+	s.lastWave = s.d.world.Now()
+	if s.lastBlocked < began {
+		s.waveTime = s.lastWave - began
+	}
 	for _, id := range s.d.voters() {
 		current := s.nodes[id].stall
 		if current == nil || began < current.since {

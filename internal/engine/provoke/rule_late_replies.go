@@ -29,13 +29,20 @@ const (
 // a leader return in a later term to a follower that acknowledged entries which have since been replaced.
 func lateReplies(d *driver) {
 	const unseen = "no reply arrived while the leader had a later entry in flight"
+	blank := func(e *event) bool { return e.Kind == wire.AppendReply && e.OK && e.acknowledges() == 0 }
+	// A leader that takes a heartbeat's reply for an acknowledgement may never repair the log of a lagging follower, and
+	// then the cluster does not settle for another trial. So this trial precedes the one that leaves a follower behind.
+	d.settle()
+	d.wait(d.heartbeats(2))
+	if d.trace.first(0, blank) != nil {
+		delayReplies(d, lateHeartbeatReply)
+	}
 	repeatRejections(d)
 	try(d, func(d *driver) { delayReplies(d, lateAck) }, unseen, lateAck)
 	try(d, func(d *driver) { delayReplies(d, repeatedAck) }, unseen, repeatedAck)
 	cannot(d, "the leader gives up a call before its repetition is answered", repeatedAck)
 	d.settle()
 	d.wait(d.heartbeats(2))
-	blank := func(e *event) bool { return e.Kind == wire.AppendReply && e.OK && e.acknowledges() == 0 }
 	if d.trace.first(0, blank) == nil && d.evidence.Count(lateAck) > 0 {
 		moot(d, lateHeartbeatReply) // it is a message of its own, or names an index as any acknowledgement does
 	}
@@ -47,7 +54,7 @@ func lateReplies(d *driver) {
 }
 
 // repeatRejections gives a new leader more rejections of one index than there are entries before it. A leader that
-// steps back for each then leaves its log. This comes first, while the log is short.
+// steps back for each then leaves its log. This comes early, while the log is short.
 func repeatRejections(d *driver) {
 	const longestLog = 16
 	old, short := leaveBehind(d)

@@ -83,7 +83,7 @@ func (d *trial) measureHeartbeat() time.Duration {
 func (u *trial) measureElections(count int, heartbeat time.Duration) []time.Duration {
 	var samples []time.Duration
 	w := &u.stopwatch
-	attempts := 0
+	attempts, previous := 0, raft.None
 	for follower := raft.NodeID(1); attempts < count; follower = follower%w.nodes + 1 {
 		healed := u.world.Now()
 		if !u.await(func() bool { return w.followed(max(healed, w.lastCampaign)) }) {
@@ -100,11 +100,14 @@ func (u *trial) measureElections(count int, heartbeat time.Duration) []time.Dura
 		if !changed {
 			break
 		}
-		// A node that campaigns between two heartbeats was not waiting for this leader.
-		candidate := slices.Index(w.campaigned[:], w.lastCampaign)
-		if silence := w.silence[candidate]; w.lastCampaign > start && silence > heartbeat {
+		// A node that campaigns between two heartbeats was not waiting for this leader. Nor was the previous
+		// candidate if its link is intact: in hashicorp/raft, a pre-vote can follow the leader's return.
+		candidate := raft.NodeID(slices.Index(w.campaigned[:], w.lastCampaign))
+		continues := candidate == previous && candidate != follower
+		if silence := w.silence[candidate]; w.lastCampaign > start && silence > heartbeat && !continues {
 			samples = append(samples, silence)
 		}
+		previous = candidate
 		attempts++
 	}
 	return samples
