@@ -49,15 +49,18 @@ func TestBugsOfAStateMachine(t *testing.T) {
 		{"restart-ignores-snapshot", snapshots, "different-value-after-recovery", `absent .* restarted from its snapshot`},
 	} {
 		t.Run(test.bug+"/"+filepath.Base(test.path), func(t *testing.T) {
+			t.Parallel()
 			under, err := server.Open(file, "-bug="+test.bug)
 			require.NoError(t, err)
 			f, err := scenarios.LoadFor(under, test.path)
 			require.NoError(t, err)
-			r := f.Run(1, scenarios.Options{Subject: under})
-			require.Equal(t, test.code, r.Code, r.Line())
-			require.Regexp(t, test.detail, r.Detail)
-			if test.code == "" {
-				require.Equal(t, rule.Held, r.Rules[0].Outcome(), r.Rules[0].String())
+			for seed := range nativetest.Seeds(t) {
+				r := f.Run(seed, scenarios.Options{Subject: under})
+				require.Equal(t, test.code, r.Code, r.Line())
+				require.Regexp(t, test.detail, r.Detail)
+				if test.code == "" {
+					require.Equal(t, rule.Held, r.Rules[0].Outcome(), r.Rules[0].String())
+				}
 			}
 		})
 	}

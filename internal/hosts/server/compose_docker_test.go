@@ -23,7 +23,7 @@ func probeImage(t *testing.T) (name, archive string) {
 	nativetest.Require(t)
 	t.Setenv("CGO_ENABLED", "0")
 	binary := filepath.Join(t.TempDir(), "probe")
-	nativetest.Go(t, "build", "-o", binary, "./testdata/probe")
+	nativetest.Build(t, binary, "./testdata/probe")
 	entries := []imagetest.Entry{imagetest.Copy(t, "probe", binary)}
 	for dir := range strings.FieldsSeq("plain nocopy ro missing missing-ro device fresh-device memory") {
 		entries = append(entries, imagetest.Dir(dir), imagetest.File(dir+"/image", ""))

@@ -24,7 +24,7 @@ func composeProjects(t *testing.T) func(lines ...string) server.Compose {
 	nativetest.Require(t)
 	t.Setenv("CGO_ENABLED", "0")
 	binary := filepath.Join(t.TempDir(), "roles")
-	nativetest.Go(t, "build", "-o", binary, "./testdata/roles")
+	nativetest.Build(t, binary, "./testdata/roles")
 	roles := imagetest.Image{
 		Tags: []string{"roles:latest", "other:latest"}, Config: image.Config{Entrypoint: []string{"/roles"}},
 		Layers: [][]byte{imagetest.Tar(t, imagetest.Copy(t, "roles", binary))},

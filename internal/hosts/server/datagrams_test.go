@@ -19,7 +19,7 @@ func TestJSONOverUDP(t *testing.T) {
 	nativetest.Require(t)
 	t.Setenv("CGO_ENABLED", "0")
 	binary := filepath.Join(t.TempDir(), "datagrams")
-	nativetest.Go(t, "build", "-o", binary, "./testdata/datagrams")
+	nativetest.Build(t, binary, "./testdata/datagrams")
 	useImages(t, imagetest.Image{
 		Tags: []string{"udp:latest"}, Config: image.Config{Entrypoint: []string{"/udp"}},
 		Layers: [][]byte{imagetest.Tar(t, imagetest.Copy(t, "udp", binary))},

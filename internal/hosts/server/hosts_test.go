@@ -28,7 +28,7 @@ wire: none
 func buildAgent(t *testing.T) func(text string) string {
 	t.Helper()
 	file, elector := build(t, "agent"), filepath.Join(t.TempDir(), "elector")
-	nativetest.Go(t, "build", "-o", elector, "./testdata/elector")
+	nativetest.Build(t, elector, "./testdata/elector")
 	return func(text string) string {
 		path := file(text)
 		require.NoError(t, os.Link(elector, filepath.Join(filepath.Dir(path), "elector")))

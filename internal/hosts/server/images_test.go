@@ -25,10 +25,11 @@ func useImages(t *testing.T, images ...imagetest.Image) {
 	t.Setenv(image.CacheVariable, t.TempDir())
 }
 
-// programLayer returns a layer with the program beside a server file as /usr/bin/NAME.
+// programLayer returns a layer with the program beside a server file as /usr/bin/NAME, and with its libraries.
 func programLayer(t *testing.T, serverFile string, extra ...imagetest.Entry) []byte {
 	t.Helper()
 	program := strings.TrimSuffix(serverFile, ".yaml")
+	extra = append(extra, imagetest.Libraries(t, program)...)
 	return imagetest.Tar(t, append(extra, imagetest.Copy(t, "usr/bin/"+filepath.Base(program), program))...)
 }
 

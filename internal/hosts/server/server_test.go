@@ -68,7 +68,7 @@ func buildFrom(t *testing.T, source string) func(text string) string {
 	nativetest.Require(t)
 	name := filepath.Base(source)
 	binary := filepath.Join(t.TempDir(), name)
-	nativetest.Go(t, "build", "-o", binary, source)
+	nativetest.Build(t, binary, source)
 	return func(text string) string {
 		dir := t.TempDir()
 		require.NoError(t, os.Link(binary, filepath.Join(dir, name)))

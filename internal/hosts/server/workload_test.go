@@ -279,7 +279,7 @@ expect: [{always: safety}]
 func TestTemplatesInComposeImages(t *testing.T) {
 	nativetest.Require(t)
 	binary := filepath.Join(t.TempDir(), "store")
-	nativetest.Go(t, "build", "-o", binary, "./testdata/store")
+	nativetest.Build(t, binary, "./testdata/store")
 	const dir, script = "opt/antithesis/test/v1/main/", "#!/bin/bash\n"
 	shell := strings.TrimPrefix(prelude, script)
 	base := imagetest.Tar(t, imagetest.Programs(t, "bash", "sleep")...)

@@ -20,7 +20,7 @@ func buildServer(t testing.TB) string {
 	t.Helper()
 	nativetest.Require(t)
 	dir := t.TempDir()
-	nativetest.Go(t, "build", "-o", filepath.Join(dir, "testraft"), ".")
+	nativetest.Build(t, filepath.Join(dir, "testraft"), ".")
 	text, err := os.ReadFile("server.yaml")
 	require.NoError(t, err)
 	file := filepath.Join(dir, "server.yaml")
@@ -39,6 +39,7 @@ timeline:
 `
 
 func TestLeadersThatStepDownAreNotASplitVote(t *testing.T) {
+	t.Parallel()
 	under, err := server.Open(buildServer(t), "-bug=reject-by-error", "-quirk=checkquorum")
 	require.NoError(t, err)
 	x := scenariotest.Parse(t, laggingQuorum).Explain(1, scenarios.Options{Subject: under})
@@ -60,11 +61,13 @@ func failuresOf(t *testing.T, file, name, bugs string) (r scenarios.Result, ids 
 }
 
 func TestFollowerThatAnswersWithErrorsShowsItsLog(t *testing.T) {
+	t.Parallel()
 	_, ids := failuresOf(t, buildServer(t), rule.LateAppends, "late-append-truncates,reject-by-error")
 	require.Equal(t, []string{"durable-promises/entry-deleted"}, ids)
 }
 
 func TestRuleDoesNotHoldOnceItsChecksHaveEnded(t *testing.T) {
+	t.Parallel()
 	under, err := server.Open(buildServer(t), "-bug=prev-term-unchecked")
 	require.NoError(t, err)
 	f, err := scenarios.Load("rules/" + rule.PreviousEntry)
@@ -75,6 +78,7 @@ func TestRuleDoesNotHoldOnceItsChecksHaveEnded(t *testing.T) {
 }
 
 func TestLeaderReadsCannotBeCheckedWithoutRoles(t *testing.T) {
+	t.Parallel()
 	file := buildServer(t)
 	text, err := os.ReadFile(file)
 	require.NoError(t, err)
@@ -84,6 +88,7 @@ func TestLeaderReadsCannotBeCheckedWithoutRoles(t *testing.T) {
 }
 
 func TestEarlyAnswersAndCommitsMaskNoRule(t *testing.T) {
+	t.Parallel()
 	const answered, committed = "committed-entries/answered-before-commit", "committed-entries/not-acknowledged"
 	file := buildServer(t)
 

@@ -121,6 +121,7 @@ var causes = map[string][]string{
 }
 
 func TestEveryBugIsExplainedByItsRule(t *testing.T) {
+	t.Parallel()
 	file := buildServer(t)
 	list, err := exec.Command(filepath.Join(filepath.Dir(file), "testraft"), "-bugs").Output()
 	require.NoError(t, err)
@@ -128,6 +129,7 @@ func TestEveryBugIsExplainedByItsRule(t *testing.T) {
 
 	for _, want := range explanations {
 		t.Run(want.bug, func(t *testing.T) {
+			t.Parallel()
 			x := explain(t, file, want)
 			text := x.Text()
 			t.Log(text)

@@ -19,12 +19,14 @@ func crashPoints(t *testing.T, file string, flags ...string) scenarios.Result {
 }
 
 func TestCrashPointsPassACorrectJournal(t *testing.T) {
+	t.Parallel()
 	r := crashPoints(t, buildServer(t), "-storage=correct")
 	require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
 	require.Equal(t, rule.Held, r.Rules[0].Outcome(), r.Rules[0].String())
 }
 
 func TestCrashPointsNameTheWindowOfABug(t *testing.T) {
+	t.Parallel()
 	file := buildServer(t)
 	for bug, want := range map[string]string{
 		"term-in-place":     `between truncating \S+/term.json to 0 B and writing \S+/term.json`,

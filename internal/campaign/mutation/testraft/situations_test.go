@@ -17,6 +17,7 @@ import (
 	"raftsim/internal/generate/cases"
 	"raftsim/internal/hosts/server"
 	"raftsim/internal/model/rule"
+	"raftsim/internal/util/tier"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject"
 )
@@ -120,58 +121,90 @@ func runRule(t *testing.T, under *subject.Subject, name string, seed uint64) sce
 	return r
 }
 
-// A run in which a bug survives must not count the situation that reveals it, nor report its rule as held. The sample
-// has a few bugs with one habit each. `make situations` runs them all.
+// sampled returns all cases with -matrix, and otherwise a sample that is larger in CI.
+func sampled(t *testing.T, all []string) []string {
+	switch {
+	case *matrix:
+		return all
+	case tier.Includes(t, tier.CI):
+		return tier.Sample(t, all, 32)
+	}
+	return tier.Sample(t, all, 8)
+}
+
+// A run in which a bug survives must not count the situation that reveals it, nor report its rule as held.
+// `make situations` runs every pair of a bug and a habit.
 func TestCountedSituationRevealsItsBug(t *testing.T) {
+	t.Parallel()
 	file := buildServer(t)
 	all := habits(t, file)
-	for i, bug := range slices.Sorted(maps.Keys(revealing)) {
-		name, situation := revealing[bug][0], revealing[bug][1]
-		for j, habit := range all {
-			inSample := i%4 == 0 && j == i%len(all) || bug == "vote-not-saved" && habit == "prevote"
+	const regression = "vote-not-saved/prevote"
+	var pairs []string
+	for _, bug := range slices.Sorted(maps.Keys(revealing)) {
+		for _, habit := range all {
 			harmless := func(h string) bool { return slices.Contains(strings.Split(habit, ","), h) }
-			if !*matrix && !inSample || slices.ContainsFunc(disarmed[bug], harmless) {
-				continue
+			if pair := bug + "/" + habit; pair != regression && !slices.ContainsFunc(disarmed[bug], harmless) {
+				pairs = append(pairs, pair)
 			}
-			t.Run(bug+"/"+cmp.Or(habit, "none"), func(t *testing.T) {
-				under, err := server.Open(file, "-bug="+bug, "-quirk="+habit)
-				require.NoError(t, err)
-				for seed := uint64(1); seed <= *matrixSeeds; seed++ {
-					if r := runRule(t, under, name, seed); r.Verdict == scenarios.Pass {
-						require.Zero(t, r.Rules[0].Count(situation), "seed %d: %s", seed, r.Rules[0].Counts())
-						require.NotEqual(t, rule.Held, r.Rules[0].Outcome(), "seed %d", seed)
-						t.Logf("seed %d: survived, %s: %s", seed, r.Rules[0].Outcome(), r.Rules[0].String())
-					}
-				}
-			})
 		}
+	}
+	for _, pair := range append(sampled(t, pairs), regression) {
+		bug, habit, _ := strings.Cut(pair, "/")
+		name, situation := revealing[bug][0], revealing[bug][1]
+		t.Run(bug+"/"+cmp.Or(habit, "none"), func(t *testing.T) {
+			t.Parallel()
+			under, err := server.Open(file, "-bug="+bug, "-quirk="+habit)
+			require.NoError(t, err)
+			for seed := uint64(1); seed <= *matrixSeeds; seed++ {
+				if r := runRule(t, under, name, seed); r.Verdict == scenarios.Pass {
+					require.Zero(t, r.Rules[0].Count(situation), "seed %d: %s", seed, r.Rules[0].Counts())
+					require.NotEqual(t, rule.Held, r.Rules[0].Outcome(), "seed %d", seed)
+					t.Logf("seed %d: survived, %s: %s", seed, r.Rules[0].Outcome(), r.Rules[0].String())
+				}
+			}
+		})
 	}
 }
 
 func TestRevealingSituationsAreRequired(t *testing.T) {
+	t.Parallel()
 	for bug, row := range revealing {
 		require.Contains(t, rule.Named(row[0]).Situations, row[1], bug)
 	}
 }
 
-// The sample runs each rule with one of the mixtures.
+// Without -matrix, each rule runs with one of the mixtures, and a sample of the other pairs follows.
 func TestHabitsRaiseNoAlarm(t *testing.T) {
+	t.Parallel()
 	file := buildServer(t)
-	for _, habit := range habits(t, file) {
-		mixture := slices.Index(mixtures, habit)
-		if !*matrix && mixture < 0 {
-			continue
+	all := habits(t, file)
+	var fixed, others []string
+	for i, c := range cases.Rules() {
+		for _, habit := range all {
+			if habit == mixtures[i%len(mixtures)] {
+				fixed = append(fixed, habit+"/"+c.Name)
+			} else {
+				others = append(others, habit+"/"+c.Name)
+			}
 		}
+	}
+	rulesOf := map[string][]string{}
+	for _, pair := range slices.Concat(fixed, sampled(t, others)) {
+		habit, name, _ := strings.Cut(pair, "/")
+		rulesOf[habit] = append(rulesOf[habit], name)
+	}
+	for habit, names := range rulesOf {
 		t.Run(cmp.Or(habit, "none"), func(t *testing.T) {
+			t.Parallel()
 			under, err := server.Open(file, "-quirk="+habit)
 			require.NoError(t, err)
-			for i, c := range cases.Rules() {
-				for seed := uint64(1); seed <= *matrixSeeds && (*matrix || i%len(mixtures) == mixture); seed++ {
-					r := runRule(t, under, c.Name, seed)
+			for _, name := range names {
+				for seed := uint64(1); seed <= *matrixSeeds; seed++ {
+					r := runRule(t, under, name, seed)
 					require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
 					require.Empty(t, r.Rules[0].Warning)
 					if e := &r.Rules[0]; e.Outcome() != rule.Held {
-						t.Logf("%s, seed %d: %s: %s", c.Name, seed, e.Outcome(), e)
+						t.Logf("%s, seed %d: %s: %s", name, seed, e.Outcome(), e)
 					}
 				}
 			}
@@ -180,6 +213,7 @@ func TestHabitsRaiseNoAlarm(t *testing.T) {
 }
 
 func TestTimersThatLibrariesShareAreWarnings(t *testing.T) {
+	t.Parallel()
 	file := buildServer(t)
 	for option, want := range map[string][2]string{
 		"refusal-resets-timer": {"failover", `restarts its election timer when it refuses a vote.*failover took \d`},
@@ -195,6 +229,7 @@ func TestTimersThatLibrariesShareAreWarnings(t *testing.T) {
 }
 
 func TestRulesNameAClusterThatCannotFailOver(t *testing.T) {
+	t.Parallel()
 	under, err := server.Open(buildServer(t), "-bug=no-failover")
 	require.NoError(t, err)
 	for _, name := range []string{rule.OneVote, rule.Heartbeats, rule.LateAppends} {
@@ -205,6 +240,7 @@ func TestRulesNameAClusterThatCannotFailOver(t *testing.T) {
 }
 
 func TestFailureFieldsSelectTheBrokenRule(t *testing.T) {
+	t.Parallel()
 	file := buildServer(t)
 	for bug, want := range map[string]string{
 		"leader-keeps-role": rule.HigherTerm, "half-wins": rule.MajorityElects, "follower-counts-votes": rule.LateVotes,
@@ -216,6 +252,7 @@ func TestFailureFieldsSelectTheBrokenRule(t *testing.T) {
 }
 
 func TestOwnEntriesStandInForWrites(t *testing.T) {
+	t.Parallel()
 	file := buildServer(t)
 	text, err := os.ReadFile(file)
 	require.NoError(t, err)
@@ -232,12 +269,14 @@ func TestOwnEntriesStandInForWrites(t *testing.T) {
 }
 
 func TestAppendIsLateOnOneOrderedConnection(t *testing.T) {
+	t.Parallel()
 	under, err := server.Open(buildServer(t), "-quirk=one-connection,one-in-flight", "-bug=late-append-truncates")
 	require.NoError(t, err)
 	require.Equal(t, "durable-promises/entry-deleted", runRule(t, under, rule.LateAppends, 1).ID)
 }
 
 func TestInexactLastIndexProvesNoDurability(t *testing.T) {
+	t.Parallel()
 	under, err := server.Open(buildServer(t), "-option=last-index-from-zero")
 	require.NoError(t, err)
 	e := runRule(t, under, rule.DurableEntries, 1).Rules[0]

@@ -13,6 +13,7 @@ import (
 )
 
 func TestAuditWritesUntilASnapshotIsSent(t *testing.T) {
+	t.Parallel()
 	under, err := server.Open(buildServer(t), "-snapshot-every=128")
 	require.NoError(t, err)
 	run := func(writes int) scenarios.Result {
@@ -30,6 +31,7 @@ func TestAuditWritesUntilASnapshotIsSent(t *testing.T) {
 
 // Without snapshots, this Raft saves its whole log for each write, so the cost of the writes grows with their square.
 func TestAuditStopsWritesThatGetTooExpensive(t *testing.T) {
+	t.Parallel()
 	under, err := server.Open(buildServer(t), "-snapshot-every=0")
 	require.NoError(t, err)
 	const text = `

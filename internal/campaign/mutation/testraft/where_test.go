@@ -108,6 +108,7 @@ func whereOf(t *testing.T, file string, want explained) *where.Report {
 }
 
 func TestWhereShowsTheFaultyLine(t *testing.T) {
+	t.Parallel()
 	file, faulty := buildServer(t), faultyLines(t)
 	var tried int
 	var missed []string

@@ -2,14 +2,17 @@
 package nativetest
 
 import (
+	"iter"
 	"os"
 	"os/exec"
+	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/hosts/native"
 	"raftsim/internal/util/testcache"
+	"raftsim/internal/util/tier"
 )
 
 // Require skips a test under -short, where native programs cannot run, or if the given command fails. With
@@ -28,6 +31,18 @@ func Require(tb testing.TB, command ...string) {
 		tb.Skip(command, err)
 	}
 	require.NoError(tb, err, command)
+}
+
+// Seeds returns the seeds for a property that holds with every seed: one by default, and one more in each higher tier.
+// A native run depends on how its program was built, so a test must not rely on what one seed happens to do.
+func Seeds(tb testing.TB) iter.Seq[uint64] {
+	seeds := []uint64{1}
+	for _, higher := range []tier.Tier{tier.CI, tier.All} {
+		if tier.Includes(tb, higher) {
+			seeds = append(seeds, uint64(len(seeds)+1))
+		}
+	}
+	return slices.Values(seeds)
 }
 
 // Go runs the go command.

@@ -65,12 +65,21 @@ var library = regexp.MustCompile(`(/\S+) \(0x`)
 // Programs returns programs of this machine in /bin, with the libraries and the loader that they need.
 func Programs(tb testing.TB, names ...string) (entries []Entry) {
 	tb.Helper()
-	seen := map[string]bool{}
+	var files []string
 	for _, name := range names {
 		real, err := exec.LookPath(name)
 		require.NoError(tb, err)
-		entries = append(entries, Copy(tb, "bin/"+filepath.Base(name), real))
-		listing, err := exec.Command("ldd", real).Output()
+		entries, files = append(entries, Copy(tb, "bin/"+filepath.Base(name), real)), append(files, real)
+	}
+	return append(entries, Libraries(tb, files...)...)
+}
+
+// Libraries returns the dynamic loader and the shared libraries that some programs of this machine need.
+func Libraries(tb testing.TB, programs ...string) (entries []Entry) {
+	tb.Helper()
+	seen := map[string]bool{}
+	for _, program := range programs {
+		listing, err := exec.Command("ldd", program).Output()
 		if err != nil { // a static program
 			continue
 		}

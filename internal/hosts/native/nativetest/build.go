@@ -1,0 +1,45 @@
+package nativetest
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"sync"
+	"syscall"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
+
+// built holds the programs in memory, because a test binary has no hook that could remove a shared directory.
+var built = struct {
+	sync.Mutex
+	programs map[string][]byte
+}{programs: map[string][]byte{}}
+
+// Build writes the program of a Go package to a file. It links each package once per test binary and environment, so
+// the package's source must not change during the tests.
+func Build(tb testing.TB, file, pkg string) {
+	tb.Helper()
+	program := link(tb, pkg)
+	// A process that is forked while the file is open for writing would make its execution fail with ETXTBSY.
+	syscall.ForkLock.RLock()
+	defer syscall.ForkLock.RUnlock()
+	require.NoError(tb, os.WriteFile(file, program, 0o755))
+}
+
+func link(tb testing.TB, pkg string) []byte {
+	tb.Helper()
+	dir, err := os.Getwd()
+	require.NoError(tb, err)
+	key := strings.Join([]string{dir, pkg, os.Getenv("CGO_ENABLED"), os.Getenv("GOFLAGS")}, "\x00")
+	built.Lock()
+	defer built.Unlock()
+	if built.programs[key] == nil {
+		file := filepath.Join(tb.TempDir(), "program")
+		Go(tb, "build", "-o", file, pkg)
+		built.programs[key], err = os.ReadFile(file)
+		require.NoError(tb, err)
+	}
+	return built.programs[key]
+}

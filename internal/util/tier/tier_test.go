@@ -1,0 +1,64 @@
+package tier_test
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/util/tier"
+)
+
+// recorder keeps a skip or a failure from ending the real test.
+type recorder struct {
+	testing.TB
+	skipped, failed bool
+}
+
+func (r *recorder) Skip(...any)  { r.skipped = true }
+func (r *recorder) Fatal(...any) { r.failed = true }
+
+func TestRequireSkipsOnlyHigherTiers(t *testing.T) {
+	for value, want := range map[string][]tier.Tier{"": {tier.CI, tier.All}, "ci": {tier.All}, "all": nil} {
+		t.Setenv(tier.Variable, value)
+		var skipped []tier.Tier
+		for needed := range tier.All + 1 {
+			r := &recorder{TB: t}
+			tier.Require(r, needed)
+			require.False(t, r.failed)
+			if r.skipped {
+				skipped = append(skipped, needed)
+			}
+		}
+		if testing.Short() {
+			want = []tier.Tier{tier.Default, tier.CI, tier.All}
+		}
+		require.Equal(t, want, skipped, value)
+	}
+}
+
+func TestUnknownTierFailsTheTest(t *testing.T) {
+	t.Setenv(tier.Variable, "al")
+	r := &recorder{TB: t}
+	tier.Require(r, tier.All)
+	require.True(t, r.failed)
+}
+
+func TestSamplesRepeatAndCoverTheMatrix(t *testing.T) {
+	names := strings.Split("abcdefghijklmnopqrst", "")
+	seen := map[string]bool{}
+	for commit := range 50 {
+		t.Setenv(tier.SampleVariable, strconv.Itoa(commit))
+		sample := tier.Sample(t, names, 4)
+		require.Len(t, sample, 4)
+		slices.Reverse(names)
+		require.Equal(t, sample, tier.Sample(t, names, 4))
+		for _, name := range sample {
+			seen[name] = true
+		}
+	}
+	require.Len(t, seen, len(names))
+	require.ElementsMatch(t, names, tier.Sample(t, names, 100))
+}
