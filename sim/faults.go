@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -168,19 +169,22 @@ func (w *World) Impeded(from, to raft.NodeID) bool {
 	if from == raft.None || to == raft.None {
 		return w.cutsClients(from, to)
 	}
-	return slices.ContainsFunc(w.cuts, func(c cut) bool { return c.parts(from, to) })
+	l := w.existingLink(from, to)
+	return l != nil && (l.severed != 0 || l.filter != nil)
 }
 
-// cutsClients says whether a cut keeps apart the clients, which are raft.None, and a node.
-func (w *World) cutsClients(from, to raft.NodeID) bool {
-	return w.clientCuts != 0 && slices.ContainsFunc(w.cuts, func(c cut) bool { return c.clients && c.from == from && c.to == to })
-}
+// Matched reports whether a cut or hold has applied to any message, even if it has been undone since. It is false for
+// a partition.
+func (w *World) Matched(id CutID) bool { return id-1 < CutID(len(w.matched)) && w.matched[id-1] }
 
-// cutsOut says whether a cut of some messages keeps back this one.
-//
-//go:noinline
-func (w *World) cutsOut(from, to raft.NodeID, m Message) bool {
-	return slices.ContainsFunc(w.cuts, func(c cut) bool { return c.names != "" && !c.hold && c.parts(from, to) && w.named(m, c.names) })
+// cutsClients reports whether a cut separates the clients, which are raft.None, from a node.
+func (w *World) cutsClients(from, to raft.NodeID) (found bool) {
+	for _, c := range w.clientCuts {
+		if c.from == from && c.to == to {
+			w.matched[c.id-1], found = true, true
+		}
+	}
+	return found
 }
 
 // mixText adds a text to the fingerprint.
@@ -192,8 +196,8 @@ func (w *World) mixText(text string) {
 
 // Undo undoes one partition, cut or hold. It returns false when it has been undone already.
 func (w *World) Undo(id CutID) bool {
-	i := slices.IndexFunc(w.cuts, func(c cut) bool { return c.id == id })
-	if i < 0 {
+	i, found := slices.BinarySearchFunc(w.cuts, id, func(c *cut, id CutID) int { return cmp.Compare(c.id, id) })
+	if !found {
 		return false
 	}
 	c := w.cuts[i]
@@ -203,9 +207,6 @@ func (w *World) Undo(id CutID) bool {
 	}
 	w.mark(Event{Kind: kind, From: c.from, Node: c.to})
 	w.unsever(i)
-	if c.hold {
-		w.release()
-	}
 	return true
 }
 
@@ -213,7 +214,7 @@ func (w *World) Undo(id CutID) bool {
 func (w *World) Mend(from, to raft.NodeID) bool {
 	mended := false
 	for i := len(w.cuts) - 1; i >= 0; i-- {
-		if c := &w.cuts[i]; c.groups == nil && !c.hold && c.from == from && c.to == to {
+		if c := w.cuts[i]; c.groups == nil && !c.hold && c.from == from && c.to == to {
 			if !mended {
 				w.mark(Event{Kind: EventMend, From: from, Node: to})
 			}
@@ -226,7 +227,7 @@ func (w *World) Mend(from, to raft.NodeID) bool {
 
 // Heal undoes every partition and every cut. It returns false when there is none.
 func (w *World) Heal() bool {
-	if !slices.ContainsFunc(w.cuts, func(c cut) bool { return !c.hold }) {
+	if !slices.ContainsFunc(w.cuts, func(c *cut) bool { return !c.hold }) {
 		return false
 	}
 	w.mark(Event{Kind: EventHeal})
@@ -239,39 +240,42 @@ func (w *World) Heal() bool {
 }
 
 func (w *World) sever(c cut) CutID {
-	w.lastCut++
-	c.id = w.lastCut
-	w.cuts = append(w.cuts, c)
-	*w.tally(&c)++
-	w.count(&c, 1)
+	w.matched = append(w.matched, false)
+	c.id = CutID(len(w.matched))
+	w.cuts = append(w.cuts, &c)
+	if c.clients {
+		w.clientCuts = append(w.clientCuts, &c)
+	}
+	w.eachLink(&c, func(l *link) { l.attach(&c) })
 	return c.id
 }
 
 func (w *World) unsever(i int) {
 	c := w.cuts[i]
-	w.cuts = slices.Delete(w.cuts, i, i+1)
-	*w.tally(&c)--
-	w.count(&c, -1)
-}
-
-// tally is how many of its kind are in force.
-func (w *World) tally(c *cut) *int {
-	switch {
-	case c.hold:
-		return &w.holds
-	case c.clients:
-		return &w.clientCuts
+	if i == 0 { // cuts mostly end in the order in which they began
+		w.cuts = w.cuts[1:]
+	} else {
+		w.cuts = slices.Delete(w.cuts, i, i+1)
 	}
-	return &w.severed
+	if c.clients {
+		w.clientCuts = without(w.clientCuts, c)
+	}
+	w.eachLink(c, func(l *link) { w.detach(l, c) })
 }
 
-// count adds to the links that a cut parts.
-func (w *World) count(c *cut, by int32) {
+// eachLink visits the links between nodes that a cut affects.
+func (w *World) eachLink(c *cut, visit func(*link)) {
+	if c.groups == nil {
+		if l := w.existingLink(c.from, c.to); l != nil && !c.clients {
+			visit(l)
+		}
+		return
+	}
 	last := raft.NodeID(len(w.nodes))
 	for from := raft.NodeID(1); from <= last; from++ {
 		for to := raft.NodeID(1); to <= last; to++ {
 			if c.parts(from, to) {
-				*w.between(from, to).tally(c) += by
+				visit(w.between(from, to))
 			}
 		}
 	}
@@ -282,10 +286,10 @@ func (w *World) severNewest(c *cut) {
 	id := raft.NodeID(len(w.nodes))
 	for other := raft.NodeID(1); other < id; other++ {
 		if c.parts(other, id) {
-			*w.between(other, id).tally(c)++
+			w.between(other, id).attach(c)
 		}
 		if c.parts(id, other) {
-			*w.between(id, other).tally(c)++
+			w.between(id, other).attach(c)
 		}
 	}
 }

@@ -1,10 +1,6 @@
 package sim
 
-import (
-	"slices"
-
-	"raftsim/raft"
-)
+import "raftsim/raft"
 
 // Hold queues messages from one node to another, including those in flight, until [World.Undo] delivers them together
 // and in order. Loss still applies, and the reverse direction is unaffected. [World.Heal] and [World.Mend] do not
@@ -36,46 +32,26 @@ func (w *World) Held(from, to raft.NodeID) uint64 {
 	return w.between(from, to).held
 }
 
-// tally is how many cuts, or holds, part the two.
-func (l *link) tally(c *cut) *int32 {
-	switch {
-	case c.hold:
-		return &l.holding
-	case c.names != "":
-		return &l.thinned
-	}
-	return &l.severed
-}
-
-// holdsBack says whether a hold keeps back a message that has come up on a link.
-func (w *World) holdsBack(from, to raft.NodeID, m Message) bool {
-	return w.between(from, to).holding != 0 && slices.ContainsFunc(w.cuts, func(c cut) bool {
-		return c.hold && c.parts(from, to) && (c.names == "" || w.named(m, c.names)) && (c.match == nil || c.match(m))
-	})
-}
-
-// hold keeps back what comes up on a link that is held.
-func (w *World) hold(n *node, e queued) bool {
-	p := w.packets.at(e.ref())
-	from := raft.NodeID(p.from)
-	if !w.holdsBack(from, n.id, p.message) {
+// hold queues an arriving message if a hold applies to it, and reports whether it did.
+func (w *World) hold(l *link, e queued, m Message) bool {
+	if l.filter == nil || !w.matches(l.filter, m, true) {
 		return false
 	}
-	w.between(from, n.id).held++
+	l.held++
 	w.counters.Held++
-	w.kept = append(w.kept, e)
+	l.filter.kept = append(l.filter.kept, e)
 	return true
 }
 
-// release has come up again, now, what no hold keeps back any more.
-func (w *World) release() {
-	still := w.kept[:0]
-	for _, e := range w.kept {
-		if p := w.packets.at(e.ref()); w.holdsBack(raft.NodeID(p.from), raft.NodeID(e.id()), p.message) {
+// release schedules a link's queued messages for now, except those to which a hold still applies.
+func (w *World) release(f *filter) {
+	still := f.kept[:0]
+	for _, e := range f.kept {
+		if w.matches(f, w.packets.at(e.ref()).message, true) {
 			still = append(still, e)
 			continue
 		}
 		w.queue.pushAgain(w.now, e.what)
 	}
-	w.kept = still
+	f.kept = still
 }

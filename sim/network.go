@@ -14,10 +14,10 @@ type link struct {
 	// last is when the latest message arrives that kept the order, free when all that was sent has left, which takes time where there is a
 	// bandwidth.
 	last, free time.Duration
-	// severed is how many cuts and partitions part the two, thinned how many cuts keep back some messages only.
-	severed, thinned int32
-	// holding is how many holds keep back what arrives.
-	holding int32
+	// severed counts the cuts and partitions that drop every message.
+	severed int32
+	// filter is nil unless the link has a cut or a hold.
+	filter *filter
 	// held counts what holds have kept back.
 	held uint64
 
@@ -203,7 +203,7 @@ func (n *node) Send(to raft.NodeID, m Message) {
 		return
 	}
 	l := w.between(n.id, to)
-	if l.severed != 0 || l.thinned != 0 && w.cutsOut(n.id, to, m) {
+	if l.filter != nil && w.matches(l.filter, m, false) || l.severed != 0 {
 		w.dropMessage(m, n.id, to, DropCut, w.cause, true)
 		return
 	}
@@ -227,18 +227,18 @@ func (n *node) Send(to raft.NodeID, m Message) {
 // arrive takes a message off the network.
 func (w *World) arrive(e queued) {
 	n, p := w.nodes[e.id()-1], w.packets.at(e.ref())
-	if w.severed|w.holds == 0 || w.passes(e, n, p) {
+	if len(w.cuts) == 0 || w.passes(e, n, p) {
 		w.deliver(e, n, p)
 	}
 }
 
 // passes says whether no hold and no cut keeps a message from arriving.
 func (w *World) passes(e queued, n *node, p *packet) bool {
-	if w.holds != 0 && w.hold(n, e) {
+	l := w.between(raft.NodeID(p.from), n.id)
+	if w.hold(l, e, p.message) {
 		return false
 	}
-	from := raft.NodeID(p.from)
-	if l := w.between(from, n.id); l.severed != 0 || l.thinned != 0 && w.cutsOut(from, n.id, p.message) {
+	if l.filter != nil && w.matches(l.filter, p.message, false) || l.severed != 0 {
 		w.beginVain(e.at)
 		w.dropPacket(e.ref(), n.id, DropCut)
 		return false
@@ -333,6 +333,14 @@ func (w *World) between(from, to raft.NodeID) *link {
 	return &w.links[int(from-1)*w.stride+int(to-1)]
 }
 
+// existingLink returns the link between two nodes, or nil if there is none.
+func (w *World) existingLink(from, to raft.NodeID) *link {
+	if w.node(from) == nil || w.node(to) == nil || from == to {
+		return nil
+	}
+	return w.between(from, to)
+}
+
 // growLinks makes the links to and from the newest node.
 func (w *World) growLinks() {
 	count := len(w.nodes)
@@ -349,8 +357,8 @@ func (w *World) growLinks() {
 		*w.between(other, id) = w.linkDraws.link(ofLink.of(uint64(other), uint64(id)), m)
 		*w.between(id, other) = w.linkDraws.link(ofLink.of(uint64(id), uint64(other)), m)
 	}
-	for i := range w.cuts {
-		w.severNewest(&w.cuts[i])
+	for _, c := range w.cuts {
+		w.severNewest(c)
 	}
 }
 
@@ -369,7 +377,8 @@ func (w *World) Connected(from, to raft.NodeID) bool {
 
 // Holding reports whether a hold keeps back all messages from one node to the other.
 func (w *World) Holding(from, to raft.NodeID) bool {
-	return slices.ContainsFunc(w.cuts, func(c cut) bool {
-		return c.hold && c.names == "" && c.match == nil && c.parts(from, to)
+	l := w.existingLink(from, to)
+	return l != nil && l.filter != nil && slices.ContainsFunc(l.filter.cuts, func(c *cut) bool {
+		return c.hold && c.names == "" && c.match == nil
 	})
 }

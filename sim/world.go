@@ -31,12 +31,10 @@ type World struct {
 	nodes  []*node
 	links  []link
 	stride int
-	// cuts are the cuts, partitions and holds in force: severed is how many are between nodes, clientCuts how many between clients and
-	// nodes, and holds how many are holds.
-	cuts                       []cut
-	severed, clientCuts, holds int
-	// kept is what holds keep back, in the order in which it came up.
-	kept []queued
+	// cuts lists the cuts, partitions and holds in force by ID, and clientCuts those between clients and nodes.
+	cuts, clientCuts []*cut
+	// matched has an element for each [CutID] issued; see [World.Matched].
+	matched []bool
 
 	packets  slab[packet]
 	hosts    []*host
@@ -53,7 +51,6 @@ type World struct {
 	// latest is how links were last set.
 	latest    *manner
 	linkDraws linkDraws
-	lastCut   CutID
 	streams   streams
 	failure   *Failure
 	patience  patience

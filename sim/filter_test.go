@@ -1,0 +1,34 @@
+package sim
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"raftsim/raft"
+)
+
+func TestReleaseExaminesOnlyItsOwnLink(t *testing.T) {
+	const nodes = 10
+	w := New(Config{})
+	for range nodes {
+		w.AddAbsent(nil)
+	}
+	var holds []CutID
+	examined := 0
+	for to := raft.NodeID(2); to <= nodes; to++ {
+		holds = append(holds, w.HoldIf(1, to, func(Message) bool {
+			examined++
+			return true
+		}))
+		w.node(1).Send(to, &raft.Message{Kind: raft.MsgTimeoutNow})
+	}
+	unused := w.Hold(2, 1)
+	w.RunUntil(1)
+	for _, id := range holds {
+		require.True(t, w.Undo(id))
+		require.True(t, w.Matched(id))
+	}
+	require.False(t, w.Matched(unused))
+	require.Equal(t, len(holds), examined)
+}
