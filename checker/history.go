@@ -32,7 +32,9 @@ type History struct {
 	initial string
 	// events says that times are the places of events in their order.
 	events bool
-	labels Labels
+	// anonymous is set by [History.IgnoreClientOrder].
+	anonymous bool
+	labels    Labels
 	// lines has the line number of each record that [ReadHistory] read.
 	lines []uint32
 }

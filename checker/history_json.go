@@ -181,12 +181,12 @@ func (r *texts) text(raw []byte) string {
 	return *known
 }
 
-// end is when the operation is over for its client: at once, if it never had an answer, since it may have been given up at any time.
-func (r *record) end() time.Duration {
-	if r.Unknown {
-		return r.Call
+// end returns the time from which the client is free again. It may have given up an unanswered operation at once.
+func (o *Operation) end() time.Duration {
+	if o.Unknown {
+		return o.Call
 	}
-	return r.Return
+	return o.Return
 }
 
 // oneAtATime returns an error for each call by a client that still had an operation in flight, up to maxErrors.

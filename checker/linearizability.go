@@ -33,8 +33,8 @@ import (
 //
 // An operation without a known outcome may have taken effect at any time after its call, or never; all tiers take it so.
 //
-// What is not checked: anything across keys, and the order of operations of one client beyond
-// what their times say. Times are believed.
+// A client's operations on a key keep their order even where their times touch (linearizability_clients.go). Nothing
+// is checked across keys, and times are trusted.
 
 // DefaultBudget is the default number of search steps per key. It is ample for the built-in scenarios, and takes a
 // few seconds to exhaust.
@@ -167,7 +167,7 @@ func linearizable(h *History, budget int, order orderFunc) Outcome {
 		budget = DefaultBudget
 	}
 	out := Outcome{Verdict: VerdictLinearizable, Tier: TierWitness}
-	var w work
+	w := work{history: h}
 	if len(h.records.packed) > 0 {
 		w.checkLong(h, budget, order, longLimits{window: 1 << 13, batch: 1 << 18}, out.merge)
 		return out
@@ -214,6 +214,8 @@ type item struct {
 	effect effect
 	// lasts says that what the operation leaves is needed after its return, so that others that return then come first.
 	lasts bool
+	// handle is the position in the order of recording.
+	handle uint32
 }
 
 // optional says that the operation need not have taken effect.
@@ -271,7 +273,7 @@ func (k *oneKey) items(h *History, order orderFunc, buffer []item) []item {
 		if r.Unknown {
 			ret = forever
 		}
-		items = append(items, item{op: &r.Operation, call: r.Call, ret: ret, order: order(int(i), r)})
+		items = append(items, item{op: &r.Operation, call: r.Call, ret: ret, order: order(int(i), r), handle: i})
 	}
 	byCall(items)
 	return items
@@ -287,6 +289,10 @@ func byCall(items []item) {
 
 // work holds what one key after the other is checked in.
 type work struct {
+	history *History
+	// clients caches [History.classifyClients].
+	clients  map[uint64]clientKind
+	returns  []time.Duration
 	items    []item
 	order    []item
 	active   []*item
@@ -329,7 +335,7 @@ func (w *work) key(items []item, start string, budget int) Outcome {
 		}
 		return out
 	}
-	return out
+	return w.checkTies(out, items, begin, budget)
 }
 
 // through is how many operations the segments have.
@@ -371,6 +377,9 @@ func (w *work) search(seg segment, budget int) (found searched, steps int) {
 	items, ok := w.windows.narrow(seg.items, seg.start, states)
 	if !ok {
 		return impossible, steps
+	}
+	if w.explorer.after != nil {
+		w.explorer.ties = w.findTies(items) // narrowing has reordered them
 	}
 	found = w.explorer.search(items, seg.start, states, budget-steps)
 	return found, steps + w.explorer.steps

@@ -130,7 +130,7 @@ func itemsOf(ops []handled, buffer []item) []item {
 	items := slices.Grow(buffer[:0], len(ops))
 	for i := range ops {
 		o := &ops[i]
-		items = append(items, item{op: &o.Operation, call: o.Call, ret: o.deadline(), order: o.order})
+		items = append(items, item{op: &o.Operation, call: o.Call, ret: o.deadline(), order: o.order, handle: uint32(o.handle)})
 	}
 	byCall(items)
 	return items
@@ -153,7 +153,9 @@ const wholeKey time.Duration = math.MinInt64
 // diagnose adds the culprit to a violation that was found in ops, and reorders ops. If they are an excerpt, since is
 // its start: an earlier write may have taken effect before the excerpt, so its value is not listed as possible.
 func (w *work) diagnose(out *Outcome, ops []handled, start string, since time.Duration, budget int) {
-	slices.SortStableFunc(ops, func(a, b handled) int { return cmp.Compare(a.deadline(), b.deadline()) })
+	slices.SortStableFunc(ops, func(a, b handled) int {
+		return cmp.Or(cmp.Compare(a.deadline(), b.deadline()), cmp.Compare(a.Call, b.Call))
+	})
 	d := diagnosis{work: w, ops: ops, start: start, budget: 4 * min(max(budget, DefaultBudget), math.MaxInt/4)}
 	at, ok := d.firstFailure(out.To)
 	if !ok {
@@ -169,7 +171,9 @@ func (w *work) diagnose(out *Outcome, ops []handled, start string, since time.Du
 	c.Partial = !exhaustive
 	var possible []string
 	for _, v := range candidates {
-		ops[at].Operation = Operation{Op: kv.Get, Result: kv.Result{Value: v}, Call: op.Call, Return: op.Return}
+		ops[at].Operation = Operation{
+			Client: op.Client, Op: kv.Get, Result: kv.Result{Value: v}, Call: op.Call, Return: op.Return,
+		}
 		switch d.probe(at) {
 		case VerdictLinearizable:
 			possible, c.Possible = append(possible, v), append(c.Possible, l.value(v))
@@ -205,7 +209,7 @@ func (d *diagnosis) probe(last int) Verdict {
 	for i := last + 1; i < len(d.ops); i++ {
 		if o := &d.ops[i]; o.Call <= d.ops[last].Return && o.mayWrite() {
 			inFlight := o.unanswered()
-			d.items = append(d.items, item{op: &inFlight, call: o.Call, ret: forever, order: o.order})
+			d.items = append(d.items, item{op: &inFlight, call: o.Call, ret: forever, order: o.order, handle: uint32(o.handle)})
 		}
 	}
 	byCall(d.items)
@@ -245,7 +249,8 @@ func (d *diagnosis) candidates(at int, since time.Duration) (values []string, ex
 		extended := value
 		for _, a := range appends {
 			included := a.Call <= base.deadline() && strings.Contains(value, a.Value)
-			if a.deadline() < culprit.Call && a.Return >= base.Call && !included {
+			precedes := a.deadline() < culprit.Call || a.deadline() == culprit.Call && a.Client == culprit.Client
+			if precedes && a.Return >= base.Call && !included {
 				extended += a.Value
 			}
 		}

@@ -100,6 +100,10 @@ func (w *work) streamWitness(h *History, order orderFunc, window int) (failed []
 			streams[r.Key] = k
 		}
 		k.count++
+		if k.failedAt < 0 && r.deadline() <= k.cursor.lastCall { // it may precede an operation that is already placed
+			k.failedAt, k.pending = handle, nil
+			failed = append(failed, k)
+		}
 		if k.failedAt >= 0 {
 			continue
 		}
@@ -119,7 +123,7 @@ func (w *work) advance(k *keyStream, now time.Duration) bool {
 	rest, ok := w.followWitness(w.items, &k.cursor, now)
 	k.pending = nil
 	for _, it := range rest {
-		k.pending = append(k.pending, handled{Operation: *it.op, order: it.order})
+		k.pending = append(k.pending, handled{Operation: *it.op, handle: int(it.handle), order: it.order})
 	}
 	return ok
 }

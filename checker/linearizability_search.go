@@ -24,10 +24,13 @@ import (
 //  5. For the same reason, where there is such a write, any state can be left for an unseen one; it needs no other write to do that.
 //  6. There is no way on if an operation needs a state that is gone, and none that could bring it back is called before it returns. From an unseen
 //     state only a write can.
+//
+// An operation that waits for an earlier one of its client cannot be next. Rules 1, 4 and 5 treat it as not yet called.
 
 // explorer holds what one search after the other is done in.
 type explorer struct {
 	items []item
+	ties
 	// ends are the operations that must take effect, in the order of their returns; end has the place of each in it.
 	ends, end []int32
 	// called is how many operations were called by each of the ends.
@@ -51,7 +54,9 @@ type explorer struct {
 	resets, soonest []int32
 	// refused says that one under way waits for another state.
 	refused bool
-	round   uint32
+	// refusalAhead is set if a refused cas is yet to be called, or is blocked.
+	refusalAhead bool
+	round        uint32
 
 	here     situation
 	stack    []turn
@@ -329,13 +334,18 @@ func (x *explorer) settle() bool {
 		if x.at != x.here.end {
 			x.admit(x.here.end)
 		}
+		unblocked := false
 		for slot, i := range x.occupant {
-			if !x.left(slot, i) {
+			if !x.left(slot, i) || x.blocked(i) {
 				continue
 			}
 			if e := &x.items[i].effect; e.kind <= seesNot && (e.kind == sees) == (e.from == x.here.state) {
 				x.do(slot) // rule 1
+				unblocked = unblocked || x.after != nil && x.followed[i]
 			}
+		}
+		if unblocked {
+			continue
 		}
 		due := x.ends[x.here.end]
 		if slot := x.slot[due]; x.here.done[slot/64]&(1<<(slot%64)) != 0 {
@@ -349,7 +359,7 @@ func (x *explorer) settle() bool {
 			x.here.state = unseen
 			continue
 		}
-		if x.here.state == unseen && x.refusals < x.admitted && x.discharge() {
+		if x.here.state == unseen && !x.refusalAhead && x.discharge() {
 			continue
 		}
 		return x.hopeful()
@@ -359,17 +369,24 @@ func (x *explorer) settle() bool {
 // count counts who under way cares about which state.
 func (x *explorer) count() {
 	x.round++
-	x.refused = false
+	x.refused, x.refusalAhead = false, x.refusals >= x.admitted
 	for slot, i := range x.occupant {
 		if !x.left(slot, i) {
 			continue
 		}
 		switch e := &x.items[i].effect; e.kind {
 		case sees:
-			x.uses[e.from].at(x.round).reads++
+			if u := x.uses[e.from].at(x.round); x.blocked(i) {
+				u.others++
+			} else {
+				u.reads++
+			}
 		case seesNot:
+			if e.from < 0 { // it fits every state, and is left only because it is blocked
+				continue
+			}
 			x.uses[e.from].at(x.round).others++
-			x.refused = true
+			x.refused, x.refusalAhead = true, x.refusalAhead || x.blocked(i)
 		case writes:
 			x.uses[e.to].at(x.round).sources++
 		case swaps:
@@ -401,7 +418,7 @@ func (x *explorer) settled(s keyState) bool {
 
 // harmless says whether rule 4 is for the operation.
 func (x *explorer) harmless(i int32) bool {
-	if x.items[i].optional() {
+	if x.items[i].optional() || x.blocked(i) {
 		return false
 	}
 	switch e := &x.items[i].effect; e.kind {
@@ -496,10 +513,10 @@ func (x *explorer) branch() {
 		}
 		it := &x.items[i]
 		to, ok := it.effect.after(here)
-		if !ok || it.effect.kind <= seesNot {
+		if !ok || it.effect.kind <= seesNot || x.blocked(i) {
 			continue
 		}
-		if x.refusals < x.admitted {
+		if !x.refusalAhead {
 			switch {
 			case here != unseen && x.harmless(i):
 				leave = true
@@ -543,7 +560,7 @@ func (x *explorer) branch() {
 func (x *explorer) offer(first int32, c choice) {
 	e := &x.items[c.op].effect
 	for n := int(first); n < len(x.choices); n++ {
-		if o := &x.choices[n]; x.items[o.op].effect.same(e) {
+		if o := &x.choices[n]; x.items[o.op].effect.same(e) && x.exchangeable(o.op, c.op) {
 			if x.end[c.op] < x.end[o.op] || x.end[c.op] == x.end[o.op] && c.op < o.op {
 				o.op = c.op
 			}

@@ -49,7 +49,8 @@ func (w *work) followWitness(items []item, c *witnessCursor, now time.Duration) 
 	for required > 0 && !due(&w.order[required-1]) {
 		required--
 	}
-	reads := newReads(w.active, w.order)
+	reads := newReads(w.active, w.order, w.returns)
+	w.returns, reads.ordersClients = reads.returns, w.ordersClients()
 	for i := 0; ; i++ {
 		if c.lastCall, ok = reads.place(i, c.value, c.lastCall); !ok {
 			return nil, false
@@ -68,7 +69,8 @@ func (w *work) followWitness(items []item, c *witnessCursor, now time.Duration) 
 		if it.op.Unknown && it.op.Op == kv.Append && len(c.value)+len(it.op.Value) > kv.MaxAppended {
 			continue // the store rejected it, and the response was lost
 		}
-		if c.lastCall = max(c.lastCall, it.call); it.ret < c.lastCall || reads.due() < c.lastCall {
+		c.lastCall = max(c.lastCall, it.call)
+		if it.ret < c.lastCall || reads.due() < c.lastCall || reads.blocked(it, i+1) {
 			return nil, false
 		}
 		if c.value, ok = it.op.apply(c.value); !ok {
@@ -82,17 +84,15 @@ func (w *work) followWitness(items []item, c *witnessCursor, now time.Duration) 
 type reads struct {
 	// later are those called after something that has no place yet had returned, in the order of calls; open are the others.
 	later, open []*item
+	order       []item
 	// returns has for each place of the order when the first of those from there on returns.
-	returns []time.Duration
+	returns       []time.Duration
+	ordersClients bool
 }
 
-// newReads takes the gets in the order of calls. It keeps and alters what it is given of them.
-func newReads(gets []*item, order []item) *reads {
-	r := &reads{later: gets}
-	if len(gets) == 0 {
-		return r
-	}
-	r.returns = make([]time.Duration, len(order)+1)
+// newReads takes the gets in call order, and reuses buffer for the returns.
+func newReads(gets []*item, order []item, buffer []time.Duration) reads {
+	r := reads{later: gets, order: order, returns: slices.Grow(buffer[:0], len(order)+1)[:len(order)+1]}
 	r.returns[len(order)] = forever
 	for i := len(order) - 1; i >= 0; i-- {
 		r.returns[i] = min(order[i].ret, r.returns[i+1])
@@ -100,12 +100,25 @@ func newReads(gets []*item, order []item) *reads {
 	return r
 }
 
+// blocked reports whether an operation must follow one of its client's that is open, or in the order from place i on.
+func (r *reads) blocked(it *item, i int) bool {
+	if !r.ordersClients {
+		return false
+	}
+	for ; i < len(r.order) && r.returns[i] == it.call; i++ {
+		if r.order[i].tiedTo(it) {
+			return true
+		}
+	}
+	return slices.ContainsFunc(r.open, func(get *item) bool { return get.tiedTo(it) })
+}
+
 // place puts what fits before the i-th of the order, where the value is this one, and returns the latest call so far. It returns
 // false if one of them had returned by then.
 func (r *reads) place(i int, value string, lastCall time.Duration) (time.Duration, bool) {
 	for len(r.open)+len(r.later) > 0 {
 		r.admit(r.returns[i])
-		k := slices.IndexFunc(r.open, func(it *item) bool { return it.op.Result.Value == value })
+		k := slices.IndexFunc(r.open, func(it *item) bool { return it.op.Result.Value == value && !r.blocked(it, i) })
 		if k < 0 {
 			break
 		}

@@ -117,6 +117,7 @@ func TestTheTiersAgreeWithPorcupine(t *testing.T) {
 				require.False(t, once(k.items), "seed %d, key %s: every value has one writer", seed, k.name)
 			}
 		}
+		h.IgnoreClientOrder() // as porcupine does
 		count[want.String()]++
 		if _, unknown := h.Len(); unknown > 0 {
 			count["pending"]++
@@ -377,7 +378,7 @@ func TestZonesDoNotDependOnTheProcessors(t *testing.T) {
 func brokenHistory(data []byte) *History {
 	times := []time.Duration{math.MinInt64, math.MinInt64 + 1, -1, 0, 1, 2, 3, 5, 8, 13, math.MaxInt64 - 1, math.MaxInt64}
 	texts := []string{"", "a", "b", "c", "d", "ab", "\xff", "thin air"}
-	h := &History{}
+	h := &History{anonymous: true}
 	for ; len(data) >= 8 && h.records.count < 7; data = data[8:] {
 		bits := binary.LittleEndian.Uint64(data)
 		draw := func(n int) int {

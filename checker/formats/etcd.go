@@ -133,6 +133,7 @@ type etcdBuilder struct {
 
 func (x *etcdIndex) build(byRevision bool) *checker.History {
 	b := &etcdBuilder{etcdIndex: x, byRevision: byRevision, h: &checker.History{}, leased: map[int64][]kv.Request{}}
+	b.h.IgnoreClientOrder() // one request becomes several operations
 	for _, b.op = range x.ops {
 		if b.op.succeeded() {
 			b.addCompleted()

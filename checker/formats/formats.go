@@ -103,14 +103,17 @@ type format struct {
 }
 
 var (
-	own          = format{"raftsim", readOwn}
-	etcd         = format{etcdFormat, readEtcd}
-	jepsenEDN    = jepsen("Jepsen EDN", dialect{read: (*eventLog).readForms})
-	jepsenJSON   = jepsen("Jepsen JSON", dialect{read: (*eventLog).readForms, json: true})
-	jepsenText   = jepsen("Jepsen text", dialect{read: (*eventLog).readText})
-	jepsenLog    = jepsen("Jepsen log", dialect{read: (*eventLog).readLog})
-	porcupineLog = jepsen("Jepsen log", dialect{read: (*eventLog).readLog, porcupine: true})
+	own           = format{"raftsim", readOwn}
+	etcd          = format{etcdFormat, readEtcd}
+	porcupineJSON = format{"porcupine JSON", readPorcupine}
+	jepsenEDN     = jepsen("Jepsen EDN", dialect{read: (*eventLog).readForms})
+	jepsenJSON    = jepsen("Jepsen JSON", dialect{read: (*eventLog).readForms, json: true})
+	jepsenText    = jepsen("Jepsen text", dialect{read: (*eventLog).readText})
+	jepsenLog     = jepsen("Jepsen log", dialect{read: (*eventLog).readLog})
+	porcupineLog  = jepsen("Jepsen log", dialect{read: (*eventLog).readLog, porcupine: true})
 
+	// etcdRequest tells etcd's reports, which also consist of porcupine's operations, from those of other models.
+	etcdRequest = regexp.MustCompile(`"(Txn|Range)"\s*:|"Type"\s*:\s*"(range|txn|lease\w+|defragment|compact|watch)"`)
 	// logLine matches a line from any of Jepsen's loggers, and porcupineLine one in the layout that porcupine parses.
 	logLine       = regexp.MustCompile(`\b(INFO|WARN)\b.*\bjepsen\.[a-z]`)
 	porcupineLine = regexp.MustCompile(`^\s*(INFO|WARN)\s+jepsen\.\S+\s+-\s`)
@@ -176,8 +179,11 @@ func formatOfObject(text []byte) format {
 		switch n {
 		case "process", "type", "f":
 			return jepsenJSON
-		case "ClientId", "Input", "Output":
-			return etcd
+		case "ClientId", "Input", "Output", "input", "output":
+			if etcdRequest.Match(text) {
+				return etcd
+			}
+			return porcupineJSON
 		}
 	}
 	return own

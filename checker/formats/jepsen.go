@@ -21,7 +21,7 @@ import (
 //   - :fail: it did not happen. A failed cas says nothing about the current value.
 //   - :info, or no completion: it may take effect at any later time, or never.
 //
-// Only the order of events counts. Like Knossos, the reader ignores :time.
+// Only the order of events counts. Like Knossos, the reader orders nothing by :time.
 
 // dialect describes how one of Jepsen's file formats differs from the others.
 type dialect struct {
@@ -84,6 +84,7 @@ func readJepsen(text []byte, d dialect, g *guard) (*History, error) {
 	if !keyed && j.data == registers && !d.porcupine {
 		h.Initial = []string{"", "0"} // Knossos defaults to nil, and its own test histories start at 0
 	}
+	j.times.report(h)
 	h.note(j.failed, "failed operation", "left out: :fail means that it did not happen")
 	h.note(nilReads, "read", "of nil not checked: Knossos accepts nil in any state")
 	if nilReads > 0 {

@@ -27,6 +27,7 @@ type eventLog struct {
 	events []event
 	// skipped has the numbers of the lines that hold no client operation and that the user may have meant as one.
 	skipped []int
+	times   timeOrder
 }
 
 // add appends an event, unless it belongs to the nemesis, Jepsen's fault injector.
@@ -62,6 +63,7 @@ func (l *eventLog) readForms(text []byte) error {
 		if err != nil {
 			return fmt.Errorf("line %d: %w", e.line, err)
 		}
+		l.times.add(&e, &form)
 		if err := l.add(e); err != nil {
 			return err
 		}
