@@ -58,6 +58,9 @@ type Config struct {
 	Draw func(n uint64) uint64
 	// Memory lets simulations reuse allocations. It may be nil.
 	Memory *Memory
+	// DirectVoter lets a joining node vote before it has learned of its membership. A cluster that has added it with
+	// [Change].Direct may need that vote to elect the leader that will inform it.
+	DirectVoter bool
 }
 
 // limits fills in what was left 0, and checks the rest.

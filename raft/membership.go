@@ -125,6 +125,7 @@ func (c *Core) configure(now time.Duration, config *Configuration, index Index) 
 	m := &c.members
 	ids, incarnations, peers := slices.Clone(m.ids), slices.Clone(m.incarnations), c.peers
 	m.lay(config, index, c.id, c.birth.Incarnation)
+	m.known = m.known || c.cfg.DirectVoter
 	c.peers = make([]peer, len(m.ids))
 	c.granted = make([]bool, len(m.ids))
 	c.indexes = make([]Index, len(m.ids))

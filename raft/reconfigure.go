@@ -48,6 +48,9 @@ type Change struct {
 	Learn []NodeID
 	// Remove lists nodes to remove. Removal is immediate unless other nodes join.
 	Remove []NodeID
+	// Direct lists those nodes of Join that become voters without catching up first, with their incarnations. They
+	// count towards the quorum even while they are down, and must start with [Config].DirectVoter.
+	Direct []Member
 }
 
 // String returns something like "have n4 join and n1 leave".
@@ -139,6 +142,7 @@ func (c *Core) changed(now time.Duration, change *Change) (*Configuration, error
 		}
 		next.Learners = append(next.Learners, learner)
 	}
+	next.promoteDirectly(was, change)
 	swap := next.swap(change)
 	for _, id := range change.Remove {
 		if !swap {
@@ -149,6 +153,18 @@ func (c *Core) changed(now time.Duration, change *Change) (*Configuration, error
 	next.endSwap()
 	byID(next.Learners)
 	return next, nil
+}
+
+// promoteDirectly makes voters of the nodes that join without catching up. A wiped voter first takes a step as a
+// learner, because a joint configuration cannot have two incarnations of one ID.
+func (c *Configuration) promoteDirectly(was *Configuration, change *Change) {
+	for _, m := range change.Direct {
+		if slices.Contains(change.Join, m.ID) && find(was.Voters, m.ID) == nil {
+			c.without(m.ID, &c.Learners)
+			c.Voters = append(c.Voters, Member{ID: m.ID, Incarnation: m.Incarnation})
+			byID(c.Voters)
+		}
+	}
 }
 
 // swap has those who join, and are no voters yet, come in the same step as the voters go who leave. It says whether anybody is to come.

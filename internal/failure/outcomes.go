@@ -58,8 +58,16 @@ var (
 		"the run ended without a leader, expected {name} {text}", "An outage or a request lasted longer than expected")
 
 	// WrongMembers has the unexpected voters in Added, the missing ones in Removed and the learners in Group.
-	WrongMembers = define("members", "wrong-members", Stall|Votes, "",
-		"the members are {text}, expected {voters}", "The last membership change is incomplete").summarizedBy(misplaced)
+	// OtherText is set, here and in WrongLearners, only if the members are those that the timeline has requested.
+	WrongMembers = Define(Kind{
+		Check: "members", Code: "wrong-members", About: Stall | Votes,
+		Detail:  "the members are {text}, expected {voters}{other_text}",
+		Was:     []string{"the members are {text}, expected {voters}"},
+		Summary: "The last membership change is incomplete", Summarize: misplaced,
+	})
+	WrongLearners = define("members", "wrong-learners", Stall|Votes, "",
+		"the learners differ from {name}: the members are {text}{other_text}",
+		"The learners are not the expected ones")
 	ReplicaBehind = define("replicas-identical", "behind", Stall, "",
 		"{peer} has applied entries up to {index}, {node} up to {applied}", "").summarizedBy(noneApplied)
 	ReplicasDiffer = define("replicas-identical", "different-state", Disk, RuleSameCommands,
@@ -128,6 +136,9 @@ func noneApplied(f *Fields) string {
 }
 
 func misplaced(f *Fields) string {
+	if f.OtherText != "" {
+		return "The members are not the expected ones"
+	}
 	var parts []string
 	say := func(list []raft.NodeID, one, several string) {
 		if len(list) == 1 {

@@ -55,6 +55,9 @@ type Options struct {
 	Memory *Memory
 	// Applied, if not nil, is called for each applied entry.
 	Applied func(node raft.NodeID, a Applied)
+	// Incarnation, if not 0, replaces the random incarnation of a joining node, so that [raft.Change].Direct can name
+	// it before it starts. It must differ for each disk that the node ID has had.
+	Incarnation raft.Incarnation
 }
 
 // Applied describes an applied entry.
@@ -142,7 +145,7 @@ func boot(id raft.NodeID, env Env, o Options) (Process, error) {
 		Linger: max(cmp.Or(o.BatchDelay, DefaultBatchDelay), 0), MaxUncommittedBytes: o.MaxUncommittedBytes,
 		MaxAppendBytes: o.MaxAppendBytes, MaxEntries: o.MaxEntries, MaxReads: o.MaxReads,
 		Draw:   func(n uint64) uint64 { return env.Draw("election-timeout", n) },
-		Memory: o.Memory.forCore(),
+		Memory: o.Memory.forCore(), DirectVoter: o.Incarnation != 0,
 	}, raft.Restored{Birth: found.Birth, HardState: found.HardState, Snapshot: latest, Entries: found.Entries}, env.Now())
 	if err != nil {
 		return nil, err

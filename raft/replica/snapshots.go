@@ -50,6 +50,10 @@ func (r *Replica) openLog(latest *raft.Snapshot) (wal.Recovered, error) {
 // whom nobody has heard of, whatever was known of the name.
 func (r *Replica) birth() (raft.Birth, error) {
 	b := raft.Birth{Cluster: r.opts.Cluster}
+	if len(r.opts.Voters) == 0 && r.opts.Incarnation != 0 {
+		b.Incarnation = r.opts.Incarnation
+		return b, nil
+	}
 	if len(r.opts.Voters) == 0 {
 		const above = uint64(raft.FirstIncarnation) + 1
 		b.Incarnation = raft.Incarnation(above + r.env.Draw("incarnation", 1<<62))

@@ -78,8 +78,11 @@ func (n *node) Reconfigure(c *replica.Change) error {
 }
 
 // nextChanges plans the next step. Replaced incarnations leave first, so no configuration lists a name twice. New nodes
-// then join as learners. Promotions, demotions and removals come last, together.
+// then join as learners. Promotions, direct voters, demotions and removals come last, together.
 func (n *node) nextChanges(c *replica.Change) ([]MemberChange, error) {
+	direct := func(id uint64) bool {
+		return slices.ContainsFunc(c.Direct, func(m raft.Member) bool { return m.ID == nameOf(id) })
+	}
 	var additions, rest []MemberChange
 	for _, name := range slices.Concat(c.Join, c.Learn) {
 		id, listed := n.membership.ids[name], n.members.named(name)
@@ -93,9 +96,9 @@ func (n *node) nextChanges(c *replica.Change) ([]MemberChange, error) {
 			return nil, fmt.Errorf("%s was removed and needs a new ID", name)
 		case standing == Stranger && n.style.noLearners:
 			additions = append(additions, MemberChange{id, Voter})
-		case standing == Stranger:
+		case standing == Stranger && !direct(id):
 			additions = append(additions, MemberChange{id, Learner})
-		case votes && standing == Learner:
+		case votes && standing != Voter:
 			rest = append(rest, MemberChange{id, Voter})
 		case !votes && standing == Voter:
 			rest = append(rest, MemberChange{id, Learner})
@@ -105,7 +108,7 @@ func (n *node) nextChanges(c *replica.Change) ([]MemberChange, error) {
 		return additions, nil
 	}
 	for _, change := range rest {
-		if change.To == Voter && !n.caughtUp(change.ID) {
+		if change.To == Voter && !direct(change.ID) && !n.caughtUp(change.ID) {
 			return nil, fmt.Errorf("%s is still catching up: it has %d of %d committed entries",
 				idName(change.ID), n.can.Match(change.ID), n.now.Commit)
 		}

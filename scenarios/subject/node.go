@@ -167,6 +167,7 @@ func (n *node) birth() raft.Birth {
 	b := raft.Birth{Cluster: n.opts.Cluster, Incarnation: raft.FirstIncarnation}
 	if len(n.opts.Voters) == 0 {
 		b.Incarnation += 1 + raft.Incarnation(n.env.Draw("incarnation", 1<<40))
+		b.Incarnation = cmp.Or(n.opts.Incarnation, b.Incarnation)
 		return b
 	}
 	for _, id := range n.opts.Voters {

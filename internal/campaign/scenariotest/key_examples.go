@@ -194,6 +194,7 @@ func addActions(examples map[string]string) {
 	}
 	for _, a := range [][2]string{
 		{"join.nodes", "nodes: <<n4|[n4, n5]>>"}, {"join.as", "nodes: n4, as: <<voter|learner>>"},
+		{"join.catch_up", "nodes: n4<<|, catch_up: false>>"}, {"join.start", "nodes: n4<<|, start: false>>"},
 		{"join.instead_of", "nodes: n4<<|, instead_of: follower>>"},
 		{"burst.requests", "requests: <<2|5>>"}, {"burst.within", "requests: 5<<|, within: 1s>>"},
 		{"disk.rot", "<<sync: 1ms|rot: log>>"},
@@ -217,6 +218,7 @@ func addExpectations(examples map[string]string) {
 		{"liveness", "<<always: safety|liveness: core>>"},
 		{"liveness.within", "liveness: {within: <<20s|1ms>>}"},
 		{"members", "members: [n1, n2<<, n3|>>]"},
+		{"learners", "learners: [<<|n3>>]"},
 		{"lag", `<<always: safety|during: 0s..5s, lag: "< 1">>`},
 		{"leaderless", "<<always: safety|leaderless: " + never + ">>"},
 		{"failover", "<<always: safety|failover: " + never + ">>"},

@@ -1,6 +1,8 @@
 package shrink
 
 import (
+	"slices"
+
 	"raftsim/internal/model/script"
 	"raftsim/raft"
 )
@@ -75,7 +77,10 @@ func withoutNode(sc *script.Scenario, id raft.NodeID) *script.Scenario {
 			c.Expect[i].Want = l
 		}
 		if m, ok := c.Expect[i].Want.(script.Members); ok {
-			m.Nodes = renumber(m.Nodes, id)
+			if slices.Equal(m.Nodes, []raft.NodeID{id}) {
+				return nil
+			}
+			m.Nodes, m.Learners = renumber(m.Nodes, id), renumber(m.Learners, id)
 			c.Expect[i].Want = m
 		}
 	}

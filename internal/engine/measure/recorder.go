@@ -99,7 +99,12 @@ func (r *Recorder) End(now time.Duration, client int, answered bool) {
 		r.writes--
 		r.owed = !answered
 	}
-	r.each(func(w *Window) { w.addRequest(q.since, now, !answered) })
+	r.each(func(w *Window) {
+		w.addRequest(q.since, now, !answered)
+		if answered && w.overlaps(q.since, now) {
+			w.Answered++
+		}
+	})
 	if answered && (q.write || r.writes == 0 && !r.owed) {
 		r.each(func(w *Window) { w.addStall(r.stalledAt, now) })
 		r.stalled, r.stalledAt = r.inFlight > 0, now

@@ -24,6 +24,8 @@ type Window struct {
 	Downtime Period
 	// Requests counts the requests that were in flight in the window, and Abandoned those that a client gave up.
 	Requests, Abandoned uint64
+	// Answered counts those of the requests that have been answered.
+	Answered uint64
 	// Slowest is the longest request. Time before From does not count, but time after To does.
 	Slowest Period
 	// Over counts, for each limit given to [Recorder.Track], the requests that took longer or were abandoned.
@@ -55,8 +57,12 @@ func (w *Window) addLeaderless(start, end time.Duration) {
 
 func (w *Window) addStall(start, end time.Duration) { w.Downtime.keepLonger(w.clip(start, end)) }
 
+func (w *Window) overlaps(start, end time.Duration) bool {
+	return end >= w.From && (w.To == 0 || start < w.To)
+}
+
 func (w *Window) addRequest(start, end time.Duration, abandoned bool) {
-	if end < w.From || w.To != 0 && start >= w.To {
+	if !w.overlaps(start, end) {
 		return
 	}
 	start = max(start, w.From)

@@ -22,6 +22,8 @@ func (t *timeline) act(e *entry) {
 			if w.Crash(id) {
 				t.crashedBy[id] = e.place + 1
 				e.effects++
+			} else if int(id) > t.p.Scenario.Cluster.Nodes && w.Boots(id) == 0 {
+				e.futile = fmt.Sprintf("%v had not started; to keep it down, write join: {nodes: %[1]v, start: false}", id)
 			}
 		}
 		t.p.Watch.Note("line %d: crash %v", e.Position.Line, e.nodes)
@@ -96,14 +98,10 @@ func (t *timeline) act(e *entry) {
 		t.p.Watch.Note("line %d: pause %v", e.Position.Line, e.nodes)
 		t.p.Watch.UpdateRoles()
 	case script.Partition:
-		if len(e.groups) > 1 {
-			e.cuts = append(e.cuts, w.Partition(e.groups))
-			e.effects++
-		}
+		t.partition(e)
 		t.p.Watch.Note("line %d: partition %v", e.Position.Line, e.groups)
 		t.p.Watch.LinksChanged()
 	case script.Hold:
-		e.held = t.held(e)
 		if names := strings.Join(a.Messages, " "); names != "" {
 			t.eachLink(e, func(from, to raft.NodeID) sim.CutID { return w.HoldSome(from, to, names) })
 		} else {
@@ -121,7 +119,7 @@ func (t *timeline) act(e *entry) {
 		t.p.Watch.LinksChanged()
 	case script.SetNetwork, script.SetTimeouts:
 		t.changes = append(t.changes, e.place)
-		e.effects = t.apply(e)
+		e.effects, e.disturbed = t.apply(e), t.disturbed()
 		if e.groups != nil {
 			t.p.Watch.Note("line %d: network from %v to %v", e.Position.Line, e.groups[0], e.groups[1])
 		} else {
@@ -180,7 +178,6 @@ func (t *timeline) undo(e *entry) {
 		for _, c := range e.cuts {
 			w.Undo(c)
 		}
-		e.held = t.held(e) - e.held
 		t.p.Watch.Note("line %d: the held messages are released", e.Position.Line)
 	case script.SetTimers:
 		t.changes = slices.DeleteFunc(t.changes, func(i int) bool { return i == e.place })
@@ -208,6 +205,7 @@ func (t *timeline) undo(e *entry) {
 	case script.SetNetwork, script.SetTimeouts:
 		t.changes = slices.DeleteFunc(t.changes, func(i int) bool { return i == e.place })
 		t.apply(e)
+		e.undisturbed = e.disturbed == t.disturbed()
 		t.p.Watch.Note("line %d: the change of %s ends", e.Position.Line, a.Verb())
 	}
 }
@@ -254,17 +252,6 @@ func (t *timeline) eachLink(e *entry, part func(from, to raft.NodeID) sim.CutID)
 			}
 		}
 	}
-}
-
-// held is how many messages have been held by now on the links between the ends of an entry.
-func (t *timeline) held(e *entry) uint64 {
-	sum := uint64(0)
-	for _, from := range e.groups[0] {
-		for _, to := range e.groups[1] {
-			sum += t.p.World.Held(from, to)
-		}
-	}
-	return sum
 }
 
 // setTimers brings the timers that an entry changes to what they are to be now. It returns how many nodes' it set.

@@ -64,7 +64,8 @@ func (t *timeline) ask(e *entry) {
 	byAction := snapshot && t.p.caps.Has(capability.Operated) // the server file's action stands in for the process
 	for _, n := range t.p.Watch.Nodes() {
 		if p := t.p.World.Process(n.ID); p != nil && e.beyond == "" && !byAction {
-			e.beyond = cmp.Or(cannotPace(p, e.Action), subject.Cannot(p, e.Action.Verb()))
+			e.beyond = cmp.Or(cannotPace(p, e.Action), subject.Cannot(p, e.Action.Verb()),
+				t.p.cannotJoinDirectly(p, e.Action))
 		}
 	}
 	// A fault that selects messages by name is still injected, because the subject's own message names may match.

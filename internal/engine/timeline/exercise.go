@@ -117,7 +117,47 @@ func (p *Play) lack(e *entry, quiet bool) string {
 	if what == "" && stallsFiles(*e.Entry) && !e.stalled {
 		return "no such file was synced during the fault"
 	}
-	return what
+	return cmp.Or(what, p.timeline.missedMessages(e))
+}
+
+// missedMessages returns the reason if a fault on links has affected no message, or else "".
+func (t *timeline) missedMessages(e *entry) string {
+	matched := slices.ContainsFunc(e.cuts, t.p.World.Matched)
+	switch a := e.Action.(type) {
+	case script.Hold:
+		if !matched {
+			return "no message was held"
+		}
+	case script.Cut:
+		if !matched {
+			return "no message was dropped"
+		}
+	case script.SetNetwork:
+		c := &a.Change
+		positive := func(chance *script.PPM) bool { return chance != nil && *chance > 0 }
+		byChance := positive(c.Loss) || positive(c.Duplicate) || positive(c.Reorder)
+		delays := c.Latency != nil || c.Tail != nil || c.Bandwidth != nil
+		if byChance && !delays && (e.undisturbed || e.disturbed == t.disturbed()) {
+			return "no message was lost, duplicated or reordered"
+		}
+	}
+	return ""
+}
+
+// disturbed counts the messages that any link has lost, duplicated or reordered.
+func (t *timeline) disturbed() uint64 {
+	c := t.p.World.Counters()
+	return c.Lost + c.Duplicated + c.Reordered
+}
+
+// TookEffect reports whether an entry with this action has had an effect. For an await, its event must have occurred.
+func (p *Play) TookEffect(verb string) bool {
+	for i := range p.timeline.entries {
+		if e := &p.timeline.entries[i]; e.Action.Verb() == verb && e.effects > 0 {
+			return true
+		}
+	}
+	return false
 }
 
 // lack is what an entry lacks that says so itself.
@@ -139,14 +179,12 @@ func (e *entry) lack(quiet bool) string {
 		return "the event was not observed"
 	case e.effects == 0:
 		return cmp.Or(e.futile, "it had no effect")
-	case e.Action.Verb() == "hold" && e.phase == done && e.held == 0:
-		return "no message was held"
 	case quiet:
 		return ""
 	case e.burst != nil && e.burst.Answered == 0:
 		return noeffect.Unanswered
 	}
-	if _, ok := e.Action.(script.Partition); ok && e.Trigger.Ends() && e.phase == done && e.acknowledged == 0 {
+	if e.leftQuorum && e.Trigger.Ends() && e.phase == done && e.acknowledged == 0 {
 		return "no write was acknowledged during the partition"
 	}
 	return ""

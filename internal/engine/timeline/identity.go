@@ -3,8 +3,10 @@ package timeline
 import (
 	"slices"
 
+	"raftsim/internal/model/script"
 	"raftsim/raft"
 	"raftsim/raft/replica"
+	"raftsim/scenarios/subject"
 )
 
 // introducible is a process that must be told the identity of a node before it can add that node.
@@ -33,17 +35,20 @@ func (m *membership) identify(leader raft.NodeID, change *replica.Change) {
 		return
 	}
 	for _, id := range slices.Concat(change.Join, change.Learn) {
-		n := m.p.Watch.Node(id)
+		incarnation := m.assigned(id)
+		if n := m.p.Watch.Node(id); n.View != nil {
+			incarnation = n.View.Incarnation()
+		}
 		switch {
-		case n.View == nil:
+		case incarnation == 0:
 			target.Introduce(id, 0)
-		case m.retired(raft.Member{ID: id, Incarnation: n.View.Incarnation()}):
+		case m.retired(raft.Member{ID: id, Incarnation: incarnation}):
 			target.Introduce(id, 0)
 			m.p.Watch.Note("%v was removed, so it is wiped and joins under a new ID", id)
 			m.p.timeline.wipe(id)
 			m.p.World.Restart(id)
 		default:
-			target.Introduce(id, n.View.Incarnation())
+			target.Introduce(id, incarnation)
 		}
 	}
 }
@@ -53,4 +58,44 @@ func (m *membership) retired(member raft.Member) bool {
 	return m.members().Find(member.ID) == nil && slices.ContainsFunc(m.admitted, func(old raft.Member) bool {
 		return old.ID == member.ID && old.Incarnation == member.Incarnation
 	})
+}
+
+// assigned returns the incarnation of a node that may be added without ever contacting the leader. As an operator
+// would, the timeline chooses it in advance. It is 0 for any other node, which picks its own.
+func (m *membership) assigned(id raft.NodeID) raft.Incarnation {
+	names := func(s script.Selector) bool { return s.Node == id }
+	for i := range m.p.Scenario.Timeline {
+		j, ok := m.p.Scenario.Timeline[i].Action.(script.Join)
+		if !ok || !j.Direct && !j.Down || !names(j.Nodes) && !slices.ContainsFunc(j.Nodes.List, names) {
+			continue
+		}
+		incarnation := raft.FirstIncarnation + raft.Incarnation(m.wipes[id])
+		if int(id) > m.p.Scenario.Cluster.Nodes {
+			incarnation++ // the first one denotes an initial member
+		}
+		return incarnation
+	}
+	return 0
+}
+
+// nameDirectVoters puts the current incarnations into a join that does not wait for its nodes to catch up.
+func (m *membership) nameDirectVoters(w *wanted) {
+	if j, _ := w.entry.Action.(script.Join); j.Direct {
+		w.change.Direct = nil
+		for _, id := range w.change.Join {
+			w.change.Direct = append(w.change.Direct, raft.Member{ID: id, Incarnation: m.assigned(id)})
+		}
+	}
+}
+
+// cannotJoinDirectly returns the reason why a process would ignore `catch_up: false`, or "".
+func (p *Play) cannotJoinDirectly(process replica.Process, a script.Action) string {
+	switch process.(type) {
+	case *replica.Replica, introducible:
+		return ""
+	}
+	if j, _ := a.(script.Join); j.Direct && p.subject.Has(subject.Learners) {
+		return "it adds every voter as a learner first, so it cannot apply catch_up: false"
+	}
+	return ""
 }

@@ -7,6 +7,7 @@ import (
 	"raftsim/internal/model/script"
 	"raftsim/raft"
 	"raftsim/raft/replica"
+	"raftsim/sim"
 )
 
 // membership asks the leader for the changes of members that the timeline wants, again and again, until they are committed.
@@ -17,6 +18,8 @@ type membership struct {
 	asking bool
 	// admitted holds every incarnation that has been a member; see noteMembers.
 	admitted []raft.Member
+	// wipes counts the wipes of each node.
+	wipes [sim.MaxNodes + 1]uint32
 }
 
 // wanted is a change that is not committed yet.
@@ -62,6 +65,7 @@ func (m *membership) ask() {
 	}
 	if leader := m.p.Watch.Leader(); leader != raft.None {
 		for _, w := range m.wanted {
+			m.nameDirectVoters(w)
 			m.identify(leader, &w.change)
 			m.p.Watch.MembersChanging()
 			m.p.World.Reconfigure(leader, &w.change)
@@ -83,6 +87,9 @@ func (m *membership) settle() {
 			return false
 		}
 		w.entry.effects++
+		if k := slices.IndexFunc(w.change.Join, m.wipedAndDown); k >= 0 {
+			w.entry.ignored = w.change.Join[k].String() + " was still down after its wipe; let it join a moment later"
+		}
 		m.p.contacts = contacts{reconfigured: true}
 		return true
 	})
@@ -94,7 +101,8 @@ func (m *membership) done(change *replica.Change) bool {
 		return false
 	}
 	for _, id := range change.Join {
-		if v := observe.MemberOf(m.members().Configuration.Voters, id); v == nil || m.p.Watch.Node(id).Up && !m.p.Watch.Node(id).Is(*v) {
+		v, n := observe.MemberOf(m.members().Configuration.Voters, id), m.p.Watch.Node(id)
+		if v == nil || n.Up && !n.Is(*v) || m.wipedAndDown(id) && m.assigned(id) != 0 {
 			return false
 		}
 	}
@@ -104,6 +112,12 @@ func (m *membership) done(change *replica.Change) bool {
 		}
 	}
 	return !slices.ContainsFunc(change.Remove, m.members().Configuration.Member) && !slices.ContainsFunc(change.Remove, m.coming)
+}
+
+// wipedAndDown reports whether a voter has lost its disk and is not running, so that no leader can know of the loss.
+func (m *membership) wipedAndDown(id raft.NodeID) bool {
+	v, n := observe.MemberOf(m.members().Configuration.Voters, id), m.p.Watch.Node(id)
+	return v != nil && n.Wiped && !n.Up && !n.Keeps(*v) && v.Incarnation != m.assigned(id)
 }
 
 // coming says whether the leader of the day goes by a configuration, committed or not, that has a node in it. Without a leader
@@ -125,7 +139,7 @@ func (m *membership) joining() bool {
 // join has nodes come, and become members.
 func (t *timeline) join(e *entry, a *script.Join) {
 	for _, id := range e.nodes {
-		if t.p.World.Boots(id) == 0 {
+		if t.p.World.Boots(id) == 0 && !a.Down {
 			t.p.World.Restart(id)
 		}
 	}
@@ -144,6 +158,7 @@ func (t *timeline) wipe(id raft.NodeID) bool {
 	if !t.p.World.Wipe(id) {
 		return false
 	}
+	t.p.membership.wipes[id]++
 	t.p.Watch.Wiped(id)
 	t.p.contacts.spans[id] = contact{}
 	return true

@@ -136,7 +136,7 @@ func (p *Play) start(id raft.NodeID, env replica.Env) (replica.Process, error) {
 	o := p.options(options)
 	o.Timeouts = p.Timeouts(id)
 	if p.Watch.Node(id).Wiped || int(id) > p.Scenario.Cluster.Nodes {
-		o.Voters = nil
+		o.Voters, o.Incarnation = nil, p.membership.assigned(id)
 	}
 	process, err := p.boot(id, env, o)
 	if err == nil && p.caps.Has(capability.Operated) {

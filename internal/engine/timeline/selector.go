@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"raftsim/internal/engine/observe"
 	"raftsim/internal/model/script"
 	"raftsim/raft"
 )
@@ -81,6 +82,8 @@ func (b *binding) pick(group []raft.NodeID, s *script.Selector) ([]raft.NodeID, 
 		return b.some(group, s, b.born(b.free()), s.Count)
 	case script.SelLearner:
 		return b.some(group, s, b.learners(), 1)
+	case script.SelLearners:
+		return b.some(group, s, b.allLearners(), nodes)
 	case script.SelRest, script.SelAll:
 		for _, id := range b.free() {
 			group = b.take(group, id)
@@ -144,8 +147,18 @@ func (b *binding) born(ids []raft.NodeID) []raft.NodeID {
 	return slices.DeleteFunc(ids, func(id raft.NodeID) bool { return int(id) > b.p.Scenario.Cluster.Nodes && b.p.World.Boots(id) == 0 })
 }
 
-// learners returns the learners that run and are not picked yet.
+// allLearners returns the learners that the action can apply to, and that are not picked yet.
+func (b *binding) allLearners() []raft.NodeID {
+	return slices.DeleteFunc(b.free(), func(id raft.NodeID) bool {
+		return observe.MemberOf(b.p.Watch.Members.Configuration.Learners, id) == nil
+	})
+}
+
+// learners returns the running learners that are not picked yet, or for a restart those that are down.
 func (b *binding) learners() []raft.NodeID {
+	if b.from == downNode {
+		return b.allLearners()
+	}
 	var ids []raft.NodeID
 	for _, l := range b.p.Watch.Members.Configuration.Learners {
 		if b.p.Watch.Runs(l) && !b.picked[l.ID] {

@@ -76,8 +76,11 @@ type entry struct {
 	burst                *workload.Burst
 	// faults is what the disks had failed when it started; once it is undone, what they failed while it lasted.
 	faults int
-	// held is how many messages had been held when it started; once it is undone, how many were while it lasted.
-	held uint64
+	// disturbed is [timeline.disturbed] at the start of a `network` entry, and undisturbed is set if it ended with that.
+	disturbed   uint64
+	undisturbed bool
+	// leftQuorum is set for a partition in which some node reaches a quorum.
+	leftQuorum bool
 	// met says what was under way when it started, a bit for each metric from Candidacies on.
 	met uint8
 	// futile, if set, is the reason why the entry may have had no effect.
@@ -348,31 +351,17 @@ func (t *timeline) bindJoin(e *entry, a *script.Join) bool {
 	return ok
 }
 
-// bindPartition picks the groups; whom none picks makes up one more.
-func (t *timeline) bindPartition(e *entry, groups []script.Selector) bool {
-	b := t.p.bind(e.site(), anyNode)
-	e.groups = e.groups[:0]
-	for i := range groups {
-		g, ok := b.group(&groups[i])
-		if !ok {
-			return false
-		}
-		if len(g) > 0 {
-			e.groups = append(e.groups, g)
-		}
-	}
-	if rest := b.free(); len(rest) > 0 {
-		e.groups = append(e.groups, rest)
-	}
-	return true
-}
-
-// bindCut picks both ends. They may share nodes, unless `to` says rest.
+// bindCut picks both ends. They may share nodes, unless one of them is rest.
 func (t *timeline) bindCut(e *entry, fromWhom, toWhom *script.Selector) bool {
 	if fromWhom.Kind == script.SelClients || toWhom.Kind == script.SelClients {
 		return t.bindClientCut(e, fromWhom, toWhom)
 	}
 	b := t.p.bind(e.site(), anyNode)
+	if fromWhom.Kind == script.SelRest {
+		to, ok := b.group(toWhom)
+		e.groups = [][]raft.NodeID{b.free(), to}
+		return ok
+	}
 	from, ok := b.group(fromWhom)
 	if !ok {
 		return false

@@ -319,8 +319,8 @@ timeline:
 func TestPartitionWithoutWrites(t *testing.T) {
 	_, r := faults(t, `
 duration: 3s
-timeline: [{during: 1s..2s, partition: [[n1], [n2], [n3]]}]
-`+scenariotest.Clients)
+timeline: [{during: 1s..2s, partition: [[n1], rest]}]
+clients: {mix: {get: 100%}}`)
 	require.Equal(t, []string{"line 3: partition: no write was acknowledged during the partition"}, r.NotExercised)
 }
 

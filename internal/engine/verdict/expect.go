@@ -20,6 +20,8 @@ type expectations struct {
 	r *Run
 	// others are what the file expects of another Raft alone, for [Result].NotJudged.
 	others []string
+	// warnings describe periods that an expectation has left out.
+	warnings []string
 	// timed are those with a time, in its order; end those without, in the order of the file.
 	timed []judgement
 	end   []func()
@@ -72,8 +74,9 @@ func (x *expectations) add(want script.Want) {
 	case script.NoLeader:
 		x.none = append(x.none, want)
 		x.timed = append(x.timed, judgement{want.From, x.leaderless})
+		x.requireActivity(script.LeaderPresent, want.From, want.To)
 	case script.Lag:
-		x.byOrDuring(want.By, want.From, want.To, func() { x.lag(want.Lag) })
+		x.lag(want)
 	case script.LeaderIs:
 		x.byOrDuring(want.By, want.From, want.To, func() { x.leaderIs(want.Node) })
 	case script.Timing:
@@ -89,12 +92,13 @@ func (x *expectations) add(want script.Want) {
 		x.liveness = &want
 	case script.Members:
 		x.membership = true
-		x.by(want.By, func() { x.members(want.Nodes) })
+		x.by(want.By, func() { x.members(want) })
 	case script.ReplicasIdentical:
 		x.replicas = true
 		x.end = append(x.end, x.replicasIdentical)
 	case script.Counts:
 		x.counts(&want)
+		x.requireActivity(script.CountsHold, want.From, want.To)
 	case script.Violates:
 		// What is to be violated is judged even where the file does not list it.
 		x.history = x.history || want.Property == script.Linearizability
@@ -182,38 +186,34 @@ func (r *Run) judgeHistory() {
 	}
 }
 
-// lag judges how many committed entries the members that run have not applied.
-func (x *expectations) lag(want script.Comparison) {
-	w := x.r.watch
-	if gap := w.Capabilities().Need(capability.Indexes | capability.Logs); gap.Open() {
-		x.r.cannotCheck(script.CountsHold, gap)
-		return
-	}
-	for _, n := range w.Running() {
-		if behind := uint64(w.Commit - min(n.Seen.Applied, w.Commit)); !want.Holds(behind) {
-			x.r.miss(failure.Lag, failure.Fields{
-				Node: n.ID, Count: behind, Commit: w.Commit, Name: want.Op.String(), Limit: want.Value,
-			})
+// lag checks how many committed entries the running members have not applied.
+func (x *expectations) lag(want script.Lag) {
+	w, measured := x.r.watch, false
+	x.byOrDuring(want.By, want.From, want.To, func() {
+		if w.Capabilities().Need(capability.Indexes | capability.Logs).Open() {
 			return
 		}
-	}
-}
-
-// members checks that the voters are exactly the named nodes, and that no change is in progress.
-func (x *expectations) members(want []raft.NodeID) {
-	config := x.r.watch.Members.Configuration
-	ids := func(members []raft.Member) (all []raft.NodeID) {
-		for _, m := range members {
-			all = append(all, m.ID)
+		for _, n := range w.Running() {
+			measured = measured || w.Commit > 0
+			if behind := uint64(w.Commit - min(n.Seen.Applied, w.Commit)); !want.Lag.Holds(behind) {
+				x.r.miss(failure.Lag, failure.Fields{
+					Node: n.ID, Count: behind, Commit: w.Commit, Name: want.Lag.Op.String(), Limit: want.Lag.Value,
+				})
+				return
+			}
 		}
-		return all
-	}
-	if voters := ids(config.Voters); config.Joint() || len(config.Learners) > 0 || !slices.Equal(voters, want) {
-		x.r.miss(failure.WrongMembers, failure.Fields{
-			Text: config.String(), Voters: want, Group: ids(config.Learners),
-			Added: failure.Without(voters, want), Removed: failure.Without(want, voters),
-		})
-	}
+	})
+	x.by(script.Deadline{At: max(want.By.At, want.To), End: want.By.End}, func() {
+		switch gap := w.Capabilities().Need(capability.Indexes | capability.Logs); {
+		case measured:
+		case gap.Open():
+			x.r.cannotCheck(script.CountsHold, gap)
+		case w.Commit == 0:
+			x.r.lacksEvidence(script.CountsHold, "no entry was committed to measure lag with")
+		default:
+			x.r.lacksEvidence(script.CountsHold, "no member was running to measure lag at")
+		}
+	})
 }
 
 // counts judges comparisons over a window, from just after the events at its start to just after those at its end.
@@ -285,6 +285,9 @@ func (x *expectations) miscounted(window *script.Counts, c script.Comparison, co
 func (x *expectations) replicasIdentical() {
 	x.digests = x.r.watch.Capabilities().Has(capability.Digests)
 	nodes := x.r.watch.Running()
+	if !x.digests { // compareDigests counts its own replicas
+		x.requireReplicas(nodes)
+	}
 	if !x.r.progress.hopeless || x.r.progress.led() {
 		x.r.sameReplicas(nodes)
 		return
@@ -325,5 +328,12 @@ func (r *Run) replicaBehind(ahead, behind *observe.Node) {
 	}
 	f := failure.Fields{Node: behind.ID, Applied: behind.Seen.Applied, Peer: ahead.ID, Index: ahead.Seen.Applied}
 	f.Last = behind.Seen.LastIndex
-	r.miss(cmp.Or(lateReplicas[whyBehind(behind, ahead)], failure.ReplicaBehind), f, ahead.ID, behind.ID)
+	kind := cmp.Or(lateReplicas[whyBehind(behind, ahead)], failure.ReplicaBehind)
+	if id := r.watch.Leader(); id != raft.None {
+		leader := r.watch.Node(id)
+		if lockedOut := r.whyLockedOut(behind, leader); lockedOut != nil {
+			kind, f.Term, f.OtherTerm = lockedOut, leader.Seen.Term, behind.Seen.Term
+		}
+	}
+	r.miss(kind, f, ahead.ID, behind.ID)
 }

@@ -127,6 +127,9 @@ func (x *expectations) leaderWithin(l *leaderWithin) {
 		return
 	}
 	if !l.happened || l.met || r.watch.Led() && l.within(r) {
+		if !r.play.TookEffect(l.Of) {
+			r.lacksEvidence(script.LeaderPresent, "no "+l.Of+" took effect, so there is nothing to count terms from")
+		}
 		return
 	}
 	r.miss(failure.TooManyTerms,

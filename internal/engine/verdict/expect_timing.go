@@ -76,6 +76,13 @@ func (x *expectations) checkTiming(want *script.Timing, w *measure.Window) {
 		r.miss(kind, fields)
 	case byClients && w.Requests == 0:
 		r.cannotTell(script.TimingHolds, fmt.Sprintf("no client request to measure %s with", want.Measure))
+	case byClients && w.Answered == 0:
+		r.lacksEvidence(script.TimingHolds, fmt.Sprintf("no request was answered to measure %s with", want.Measure))
+	case !byClients && (want.To == 0 && m.NeverLed || want.To != 0 && w.Leaderless == want.To-want.From):
+		r.lacksEvidence(script.TimingHolds,
+			fmt.Sprintf("there was no leader, but the limit on %s exceeds the time measured", want.Measure))
+	default:
+		x.warnOfUnmeasuredStart(want, w.From)
 	}
 }
 

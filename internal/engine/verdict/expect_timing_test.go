@@ -37,7 +37,7 @@ func TestTimingExpectations(t *testing.T) {
 	)
 	for _, c := range []struct{ entry, holds, fails, property, detail string }{
 		{twice, `failover: "< 1.5s"`, `leaderless: "< 2s"`, script.TimingHolds, "in total"},
-		{outage, `during: 1s..2s, failover: "<= 1s"`, `during: 1s..2s, failover: "< 1s"`,
+		{outage, `during: 0.9s..2s, failover: "<= 1s"`, `during: 1s..2s, failover: "< 1s"`,
 			script.TimingHolds, "no leader for 1s from t=1.000s"},
 		{outage, `downtime: "< 1.6s"`, `downtime: "< 1s"`, script.TimingHolds, "no write was acknowledged"},
 		{outage, `during: 3s..4s, latency: "<= 20ms"`, `during: 3s..4s, latency: "< 20ms"`,

@@ -253,6 +253,8 @@ func (p *progress) laggard(leader *observe.Node) (first stall) {
 		s := &n.Seen
 		found := stall{fields: failure.Fields{Node: n.ID, Last: s.LastIndex, Commit: s.Commit, Applied: s.Applied}}
 		switch _, named := n.View.Leader(); {
+		case p.r.whyLockedOut(n, leader) == replicaMixed:
+			found.kind, found.symptom, found.fields.OtherTerm = stuckMixed, notFollowing, s.Term
 		case s.Term != to.Term || named && s.Leader != leader.ID:
 			found.kind, found.symptom = stuckNotFollowing, notFollowing
 		case s.LastIndex != to.LastIndex || s.Commit != to.LastIndex || s.Applied != to.LastIndex:

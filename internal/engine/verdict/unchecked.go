@@ -53,7 +53,7 @@ func (r *Run) reportCoverage(res *Result) {
 	if host, ok := r.play.World.Resource().(interface{ Warnings() []string }); ok {
 		res.Warnings = host.Warnings()
 	}
-	res.Warnings = append(slices.Clip(res.Warnings), r.latencyWarnings()...)
+	res.Warnings = slices.Concat(res.Warnings, r.latencyWarnings(), r.expect.warnings)
 	if r.play.Workload().Counts().StaleReads > 0 {
 		res.Exemptions = append(slices.Clip(res.Exemptions), "stale-reads")
 	}
@@ -114,10 +114,14 @@ func (r *Run) coverage() (checked []string, unchecked []Unchecked) {
 			wanted = append(wanted, name)
 		}
 	}
+	idle := r.ended && r.idle()
 	for _, name := range wanted {
 		gap := caps.Check(name)
 		if name == script.Linearizability && !gap.Open() && r.play.Answered() == 0 {
 			gap = capability.Gap{Reason: "no operation was answered", Remedy: "add clients, or raise their timeout"}
+		}
+		if idle && !gap.Open() && slices.Contains(checker.Properties(), name) {
+			gap.Reason = noNodeRan
 		}
 		leaderOnly := caps.Has(capability.LeaderReads) && !caps.Has(capability.FollowerReads)
 		if name == script.Linearizability && !gap.Open() && leaderOnly && r.watch.Hidden() {

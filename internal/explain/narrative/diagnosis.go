@@ -109,7 +109,9 @@ var countCauses = []proposer{
 
 // stallCauses explain an availability failure. The last row continues with majorityCauses.
 var stallCauses = []proposer{
+	{"members-as-requested", is(failure.WrongMembers, failure.WrongLearners), membersAsRequested},
 	{"no-majority", nil, noMajority},
+	{"term-not-adopted", aheadInTerm, termNotAdopted},
 	{"snapshot-loop", nil, snapshotLoop},
 	{"late-majority", nil, lateMajority},
 }

@@ -108,6 +108,27 @@ func laggard(q query, v *Violation, at int) raft.NodeID {
 	return behind
 }
 
+// otherRequest is the cause of an unexpected membership in a cluster that has done all that was asked of it.
+const otherRequest Cause = "the timeline asks for other members than the scenario expects"
+
+// membersAsRequested diagnoses an expectation that contradicts the timeline.
+func membersAsRequested(_ *finder, v *Violation) Diagnosis {
+	if v.Fields.OtherText == "" {
+		return Diagnosis{}
+	}
+	return stalled(otherRequest, "the timeline has asked for "+v.Fields.Text, "")
+}
+
+// ignoredTerm is the cause of a node that cannot rejoin, because its term is ahead of its leader's.
+const ignoredTerm Cause = "the leader never adopts a node's later term"
+
+// termNotAdopted classifies a failure whose code and message already state that cause.
+func termNotAdopted(*finder, *Violation) Diagnosis { return Diagnosis{Class: ignoredTerm} }
+
+func aheadInTerm(v *Violation) bool {
+	return v.Code == "follower-in-later-term" || v.Code == "mixed-check-quorum"
+}
+
 // noMajority adds the state of the cluster, and diagnoses a message storm or the lack of a connected majority.
 func noMajority(f *finder, v *Violation) Diagnosis {
 	powerless := f.cluster(v.at)

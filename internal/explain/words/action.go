@@ -113,6 +113,8 @@ func join(a script.Join, s *timeline.Started) string {
 	switch {
 	case a.InsteadOf != nil && len(s.Groups) > 0:
 		return "the cluster is asked to let " + nodes + " join in place of " + endpoints(s.Groups[0]...)
+	case a.Direct:
+		return "the cluster is asked to let " + nodes + " join and vote without catching up"
 	case a.Learner:
 		return "the cluster is asked to let " + nodes + " join without a vote"
 	}

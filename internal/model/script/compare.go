@@ -115,6 +115,10 @@ func (r *reader) comparison(p pair) (Comparison, bool) {
 	if !ok {
 		return c, false
 	}
+	if s == "0" { // any other number might be meant as a bound
+		c.Op = Equal
+		return c, true
+	}
 	digits := strings.TrimLeft(s, "<>=!")
 	for i, op := range compareOps {
 		if s[:len(s)-len(digits)] == op {
@@ -124,8 +128,10 @@ func (r *reader) comparison(p pair) (Comparison, bool) {
 	digits = strings.Trim(digits, " ")
 	v, err := strconv.ParseUint(digits, 10, 64)
 	switch {
+	case c.Op == 0 && decimal(s) && p.key == "lag":
+		r.on(p.value, `%s has no operator; write lag: "<= %[1]s"`, s)
 	case c.Op == 0 && decimal(s):
-		r.on(p.value, `%s has no operator; write ">= %s" or "== %s"`, s, s, s)
+		r.on(p.value, `%s has no operator; write %s: "== %[1]s", "<= %[1]s" or ">= %[1]s"`, s, p.key)
 	case c.Op == 0 || !decimal(digits):
 		r.on(p.value, `%s is not a comparison like ">= 1"; operators are < <= == != >= >`, quote(s))
 	case err != nil:

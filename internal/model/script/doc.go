@@ -121,6 +121,7 @@
 //	    restart: n3                # also boots a node that has yet to join
 //	  - at: 15s
 //	    join: n6                   # a learner until it has caught up; or [n6, n7], or {nodes: n6, as: learner}
+//	                               # {nodes: n6, catch_up: false, start: false} adds a voter that is down
 //	  - at: 15.1s
 //	    join: {nodes: n7, instead_of: n1}   # one change promotes n7 and removes n1
 //	  - at: 15.2s
@@ -189,6 +190,7 @@
 //	  - latency: {p99: "< 300ms"}  # or "< 300ms" for every request
 //	  - liveness: {within: 5s}     # heal only a quorum, which must recover; core derives the limit from the timeouts
 //	  - members: [n1, n2, n3, n4, n5]
+//	    learners: none
 //	  - replicas: identical
 //	  - during: 5s..7s             # default the whole run
 //	    commits: ">= 1"            # or elections, split_votes, terms, rpcs, bytes, ...; with < <= == != >= >
@@ -217,6 +219,7 @@
 // # Selectors
 //
 // Selectors are resolved from left to right when their entry starts, and no node is selected twice: leader, follower
-// (a random one), followers (all), candidate, learner, majority, minority (the largest), random(k), region(name), all,
+// (a random one), followers (all), candidate, learner, learners, majority, minority (the largest), random(k),
+// region(name), all,
 // rest (the nodes not yet selected), a node's name, or a list of these.
 package script

@@ -5,14 +5,13 @@ import (
 	"slices"
 
 	"raftsim/checker"
-	"raftsim/raft"
 )
 
 var (
 	wantKeys = slices.Concat(
-		[]string{"always", "history", "leader", "liveness", "members", "replicas", "lag"},
+		[]string{"always", "history", "leader", "liveness", "members", "learners", "replicas", "lag"},
 		measureKeys, metricNames, []string{"sometimes", "violates", "audit", "rule"})
-	deadlineKeys = []string{"leader", "members", "replicas", "lag"}
+	deadlineKeys = []string{"leader", "members", "learners", "replicas", "lag"}
 	windowKeys   = slices.Concat([]string{"leader", "lag"}, measureKeys, metricNames)
 	expectKeys   = slices.Concat(
 		[]string{"by", "during"}, wantKeys, []string{"within", "of", "subject"}, provokingKeys)
@@ -29,10 +28,9 @@ func (r *reader) expect(n, root *node) {
 		items, _ = r.list(n, "expectations")
 	}
 	for _, item := range items {
-		if e, ok := r.expectation(item); ok {
-			r.to.Expect = append(r.to.Expect, e)
-		}
+		r.item(item)
 	}
+	r.mergeMembers()
 	r.agree(root)
 }
 
@@ -73,91 +71,39 @@ func (r *reader) agree(root *node) {
 	}
 }
 
-func (r *reader) expectation(n *node) (Expectation, bool) {
-	e := Expectation{Position: n.pos}
-	if n.kind == scalar && n.text == "audit" {
-		e.Want = Audit{}
-		return e, true
-	}
-	f, ok := r.mapping(n, "an expectation", expectKeys)
-	if !ok {
-		return e, false
-	}
-	wants := f.among(wantKeys)
-	if len(wants) == 0 {
-		if !f.odd {
-			r.at(n.pos, "the expectation is empty; give one of %s", join(wantKeys))
-		}
-		return e, false
-	}
-	counts := f.among(metricNames)
-	if len(wants) > 1 && len(wants) != len(counts) {
-		r.at(wants[1].pos, "%s and %s are two expectations; make them two items", wants[0].key, wants[1].key)
-		return e, false
-	}
-	want := wants[0]
-	if !r.fitting(f, want.key) {
-		return e, false
-	}
-	if s := f.get("subject"); s != nil {
-		if e.Subject, ok = r.subject(s); !ok {
-			return e, false
-		}
-	}
+// check reads one check of an item. f has the keys of that check, and the qualifiers that apply to it.
+func (r *reader) check(f fields, want pair) (w Want, ok bool) {
 	switch want.key {
 	case "always":
-		e.Want, ok = r.always(want.value)
+		w, ok = r.always(want.value)
 	case "history":
 		ok = r.only(want.value, "linearizable")
-		e.Want = Linearizable{}
+		w = Linearizable{}
 	case "leader":
-		e.Want, ok = r.leader(f, want.value)
+		w, ok = r.leader(f, want.value)
 	case "liveness":
-		e.Want, ok = r.liveness(want.value)
+		w, ok = r.liveness(want.value)
 	case "members":
-		e.Want, ok = r.members(f, want.value)
+		w, ok = r.members(f, want.value)
+	case "learners":
+		w, ok = r.learners(f, want.value)
 	case "replicas":
-		e.Want, ok = r.replicas(f, want.value)
+		w, ok = r.replicas(f, want.value)
 	case "lag":
-		e.Want, ok = r.lag(f, want)
+		w, ok = r.lag(f, want)
 	case string(Leaderless), string(Failover), string(Downtime), string(Latency):
-		e.Want, ok = r.timeLimits(f, want)
+		w, ok = r.timeLimits(f, want)
 	case "sometimes":
 		names, sound := r.names(want.value, "state", "states", stateNames())
-		e.Want, ok = Sometimes{names}, sound
+		w, ok = Sometimes{names}, sound
 	case "violates":
-		e.Want, ok = r.violates(want.value)
+		w, ok = r.violates(want.value)
 	case "audit", "rule":
-		e.Want, ok = r.provocation(f, want)
+		w, ok = r.provocation(f, want)
 	default:
-		e.Want, ok = r.counts(f, counts)
+		w, ok = r.counts(f, f.among(metricNames))
 	}
-	return e, ok
-}
-
-// fitting checks that what goes along with an expectation belongs to it.
-func (r *reader) fitting(f fields, want string) bool {
-	ok := true
-	for _, p := range f.among(append([]string{"by", "during", "within", "of"}, provokingKeys...)) {
-		whose := ""
-		switch {
-		case p.key == "by" && !slices.Contains(deadlineKeys, want):
-			whose = join(deadlineKeys)
-		case p.key == "during" && !slices.Contains(windowKeys, want):
-			whose = join(windowKeys)
-		case (p.key == "within" || p.key == "of") && want != "leader":
-			whose = "leader"
-		case (p.key == "without" || p.key == "snapshot_writes") && want != "audit" && want != "rule":
-			whose = "audit or rule"
-		case (p.key == "snapshot_value_size" || p.key == "snapshot_idle") && want != "rule":
-			whose = "rule"
-		default:
-			continue
-		}
-		r.at(p.pos, "%s cannot be used with %s, only with %s", p.key, want, whose)
-		ok = false
-	}
-	return ok
+	return w, ok
 }
 
 func (r *reader) always(n *node) (Want, bool) {
@@ -280,6 +226,9 @@ func (r *reader) noLeader(f fields, n *node, none bool) (Want, bool) {
 func (r *reader) lag(f fields, p pair) (Want, bool) {
 	by, window, sound := r.deadlineOrWindow(f)
 	c, ok := r.comparison(p)
+	if p.value.text == "0" {
+		c.Op = LessEqual
+	}
 	if ok && (c.Op != Less && c.Op != LessEqual) {
 		r.on(p.value, `want an upper bound like "< 100"`)
 		ok = false
@@ -306,31 +255,6 @@ func (r *reader) liveness(n *node) (Want, bool) {
 	}
 	t, ok := r.time(within, "s", 1)
 	return Liveness{t}, ok
-}
-
-func (r *reader) members(f fields, n *node) (Want, bool) {
-	by, sound := r.by(f)
-	items, ok := r.list(n, "nodes")
-	m := Members{By: by}
-	for _, item := range items {
-		s, read := r.scalar(item, "a node like n1")
-		if !read {
-			ok = false
-			continue
-		}
-		id, known, isNode := r.node(item, s)
-		switch {
-		case !isNode:
-			r.on(item, "%s is not a node like n1", quote(s))
-		case known && slices.Contains(m.Nodes, id):
-			r.on(item, "%v is named twice", id)
-			known = false
-		}
-		ok = ok && known
-		m.Nodes = append(m.Nodes, id)
-	}
-	slices.Sort[[]raft.NodeID](m.Nodes)
-	return m, ok && sound
 }
 
 func (r *reader) replicas(f fields, n *node) (Want, bool) {

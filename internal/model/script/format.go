@@ -314,13 +314,7 @@ func action(a Action) (verb, what string) {
 	case Wipe:
 		what = a.Nodes.String()
 	case Join:
-		what = a.Nodes.String()
-		switch {
-		case a.InsteadOf != nil:
-			what = fmt.Sprintf("{nodes: %s, instead_of: %v}", what, a.InsteadOf)
-		case a.Learner:
-			what = "{nodes: " + what + ", as: learner}"
-		}
+		what = a.format()
 	case Partition:
 		var groups []string
 		for _, g := range a.Groups {
@@ -445,11 +439,9 @@ func (w *writer) expectation(want Want) {
 		}
 	case Members:
 		w.key(2, "- by", want.By.String())
-		names := make([]string, len(want.Nodes))
-		for i, id := range want.Nodes {
-			names[i] = id.String()
+		for _, key := range want.keys() {
+			w.line(4, key)
 		}
-		w.key(4, "members", "["+strings.Join(names, ", ")+"]")
 	case ReplicasIdentical:
 		w.line(2, "- replicas: identical")
 	case Counts:

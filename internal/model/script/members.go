@@ -57,7 +57,7 @@ func nodeNumber(s string) (raft.NodeID, bool) {
 }
 
 var (
-	joinKeys   = []string{"nodes", "as", "instead_of"}
+	joinKeys   = []string{"nodes", "as", "instead_of", "catch_up", "start"}
 	joinAsWord = []string{"voter", "learner"}
 )
 
@@ -76,6 +76,16 @@ func (r *reader) join(n *node) (Action, bool) {
 		if as := f.get("as"); as != nil {
 			word, ok := r.word(as, "kind of member", joinAsWord)
 			j.Learner, sound = word == "learner", ok
+		}
+		if catchUp := f.get("catch_up"); catchUp != nil {
+			j.Direct = !r.yes(catchUp)
+			if j.Learner {
+				r.on(catchUp, "only a voter waits to catch up; leave out catch_up or as")
+				sound = false
+			}
+		}
+		if start := f.get("start"); start != nil {
+			j.Down = !r.yes(start)
 		}
 		if of := f.get("instead_of"); of != nil {
 			s, ok := r.selector(of)
@@ -98,6 +108,26 @@ func (r *reader) join(n *node) (Action, bool) {
 		sound = r.apart(j, n)
 	}
 	return j, sound
+}
+
+// format returns the join in scenario syntax.
+func (j Join) format() string {
+	var keys []string
+	if j.InsteadOf != nil {
+		keys = append(keys, "instead_of: "+j.InsteadOf.String())
+	} else if j.Learner {
+		keys = append(keys, "as: learner")
+	}
+	if j.Direct {
+		keys = append(keys, "catch_up: false")
+	}
+	if j.Down {
+		keys = append(keys, "start: false")
+	}
+	if len(keys) == 0 {
+		return j.Nodes.String()
+	}
+	return "{nodes: " + j.Nodes.String() + ", " + join(keys) + "}"
 }
 
 // apart says whether nobody is named both to come and to leave.

@@ -195,6 +195,9 @@ func (r *reader) linkRule(n *node) LinkRule {
 		l.From, l.To = r.linkEnd(between.items[0]), r.linkEnd(between.items[1])
 	case between == nil && len(ends) == 2:
 		l.From, l.To, l.OneWay = r.linkEnd(f.get("from")), r.linkEnd(f.get("to")), true
+	case between == nil && len(ends) == 1:
+		r.on(n, "a link has two ends; for all links %s some nodes, write {at: 0s, network: %s} in the timeline",
+			ends[0].key, flow(f.pairs))
 	default:
 		r.on(n, "a link has two ends; write between: [us, eu] for both directions, or from and to for one")
 	}

@@ -1,6 +1,7 @@
 package script
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/google/jsonschema-go/jsonschema"
@@ -44,17 +45,18 @@ func expectationSchema() *jsonschema.Schema {
 	always.AnyOf[1] = oneWord(append([]string{"safety"}, properties...)...)
 	soon := object("", property{"within", "The time limit for recovery.", aTime()})
 	soon.Required = []string{"within"}
-	members := listOf(matching(nodePattern), 1)
-	members.UniqueItems = true
+	members, learners := listOf(matching(nodePattern), 1), listOf(matching(nodePattern), 0)
+	members.UniqueItems, learners.UniqueItems = true, true
+	zero := &jsonschema.Schema{Enum: []any{0, "0"}}
 	by := &jsonschema.Schema{AnyOf: []*jsonschema.Schema{aTime(), oneWord("end")}}
 
 	percentiles := object("")
 	for _, key := range percentileKeys {
 		add(percentiles, property{key, "The bound on this percentile.", matching(timeLimitFormat)})
 	}
-	s := object("One expectation.",
+	s := object("One or more checks.",
 		property{"by",
-			"The moment at which leader, members, replicas or lag is checked. end is after the cluster has settled.",
+			"The moment at which leader, members, learners or lag is checked. end is after the cluster has settled.",
 			with(by, "end")},
 		property{"during", "The window for counts, measurements, lag, leader: none or a named leader.", aWindow()},
 		property{"always", "Invariants to check after every event. safety selects all of them.", always},
@@ -66,9 +68,14 @@ func expectationSchema() *jsonschema.Schema {
 			"At the end, heals only a random quorum. It must elect a leader, commit its log and serve a client within a " +
 				"time limit. With core, the limit follows from the timeouts, and grows while a backlog is replicating.",
 			&jsonschema.Schema{AnyOf: []*jsonschema.Schema{oneWord("core"), soon}}},
-		property{"members", "The exact membership of the cluster.", members},
-		property{"replicas", "All running nodes with the same applied index have the same state.", oneWord("identical")},
-		property{"lag", "A bound on the committed entries that each running member has yet to apply.", matching(lagFormat)},
+		property{"members", "The exact voters. Without learners, the cluster must have no other members.",
+			anyOf(members, matching(nodePattern))},
+		property{"learners", "The exact learners. They may also appear in members.",
+			anyOf(learners, matching(nodePattern), oneWord("none"))},
+		property{"replicas", "At the end, every running member has caught up, even one that is still cut off, " +
+			"and all have the same state.", oneWord("identical")},
+		property{"lag", "A bound on the committed entries that each running member has yet to apply.",
+			anyOf(matching(lagFormat), zero)},
 		property{"leaderless", "The total time without a leader.", matching(timeLimitFormat)},
 		property{"failover", "The longest single period without a leader.", matching(timeLimitFormat)},
 		property{"downtime", "The longest period in which clients waited and no write was acknowledged.",
@@ -76,7 +83,7 @@ func expectationSchema() *jsonschema.Schema {
 		property{"latency", "The latency of every client request, or of a percentile: " + join(percentileKeys) + ".",
 			anyOf(matching(timeLimitFormat), percentiles)},
 	)
-	add(s, comparisonsSchema(matching(comparisonFormat))...)
+	add(s, comparisonsSchema(matching(comparisonFormat), zero)...)
 	add(s,
 		property{"sometimes", "States that at least one of the file's seeds reaches.", oneOrMore(stateNames())},
 		property{"violates", "Records a known failure: the run passes only if it violates this property. " +
@@ -97,20 +104,29 @@ func expectationSchema() *jsonschema.Schema {
 		property{"subject", "Restricts the expectation to one Raft implementation, such as raftsim.",
 			matching(subjectPattern)},
 	)
-	s.OneOf = having("always", "history", "leader", "liveness", "members", "replicas", "lag", "sometimes", "violates")
-	s.OneOf = append(s.OneOf, needing(metricNames...))
-	s.OneOf = append(s.OneOf, having(measureKeys...)...)
-	s.OneOf = append(s.OneOf, having("audit", "rule")...)
+	s.AnyOf = having(wantKeys...)
 	s.DependentRequired = map[string][]string{"within": {"of", "leader"}, "of": {"within", "leader"}}
 	s.DependentRequired["snapshot_value_size"], s.DependentRequired["snapshot_idle"] = []string{"rule"}, []string{"rule"}
 	s.DependentSchemas = map[string]*jsonschema.Schema{
-		"by":              {AnyOf: having(deadlineKeys...), Not: &jsonschema.Schema{Required: []string{"within"}}},
+		"by": {
+			AnyOf: []*jsonschema.Schema{
+				{Properties: map[string]*jsonschema.Schema{"by": oneWord("end")}}, {Not: needing(checksWithout("by")...)},
+			},
+			Not: needing("within"),
+		},
 		"without":         {AnyOf: having("audit", "rule")},
 		"snapshot_writes": {AnyOf: having("audit", "rule")},
 		"during": {
-			AnyOf: having(windowKeys...), Not: needing("by"),
+			Not:        needing(append(checksWithout("during"), "by")...),
 			Properties: map[string]*jsonschema.Schema{"leader": {Not: oneWord("elected")}},
 		},
 	}
 	return s
+}
+
+// checksWithout returns the checks that a qualifier cannot modify.
+func checksWithout(qualifier string) []string {
+	return slices.DeleteFunc(slices.Clone(wantKeys), func(key string) bool {
+		return slices.Contains(qualified(qualifier), key)
+	})
 }

@@ -102,7 +102,7 @@ var beyondSchema = map[string]bool{
 	"seeds that end before they start": true, "seeds given twice": true, "too many seeds": true, "seed too large": true,
 	"window that ends before it starts": true, "window of no length": true, "after the duration": true,
 	"unknown node in a cluster of one": true, "no minority": true,
-	"node in two groups": true, "leader in two groups": true, "rest not last": true, "rest of nobody": true,
+	"leader in two groups": true, "rest not last": true, "rest of nobody": true,
 	"all and others": true, "followers twice": true, "more picked than there are": true,
 	"burst without clients": true, "repeat without a distance": true, "repeat beyond the duration": true,
 	"repeat of a milestone": true, "repeat of too many": true, "repeats nested too deep": true,

@@ -31,23 +31,24 @@ func withClients() *jsonschema.Schema {
 
 func actionSchema() *jsonschema.Schema {
 	network := linkChangeSchema(
-		property{"from", "The senders. With from and to, only that direction changes.", ref("selector")},
-		property{"to", "The receivers.", ref("selector")})
+		property{"from", "The senders. With from or to, only that direction changes.", with(ref("selector"), "all")},
+		property{"to", "The receivers.", with(ref("selector"), "all")})
+	network.DependentRequired = nil
 	least := 1
 	timeouts := object("",
 		property{"election", "The range of the randomized election timeout.", times()},
 		property{"heartbeat", "How often a leader sends heartbeats.", aTime()})
 	timeouts.MinProperties = &least
 	cut := object("",
-		property{"from", "The senders.", withClients()},
-		property{"to", "The receivers.", withClients()},
+		property{"from", "The senders.", with(withClients(), "all")},
+		property{"to", "The receivers.", with(withClients(), "all")},
 		property{"messages", "Only these messages between nodes are dropped.", oneOrMore(MessageNames())})
-	cut.Required = endKeys
+	cut.MinProperties = &least
 	hold := object("",
-		property{"from", "The senders.", ref("selector")},
-		property{"to", "The receivers.", ref("selector")},
+		property{"from", "The senders.", with(ref("selector"), "all")},
+		property{"to", "The receivers.", with(ref("selector"), "all")},
 		property{"messages", "Only these messages are held.", oneOrMore(MessageNames())})
-	hold.Required = endKeys
+	hold.MinProperties = &least
 	timers := object("",
 		property{"late", "How late timers fire.", times()},
 		property{"early", "How early timers fire.", times()})
@@ -82,13 +83,17 @@ func actionSchema() *jsonschema.Schema {
 	disk.DependentSchemas = map[string]*jsonschema.Schema{"rot": {MaxProperties: &least}}
 	joining := object("",
 		property{"nodes", "The nodes to add.", namesSchema()},
-		property{"as", "Their role. A voter starts as a learner and is promoted once it has caught up.",
+		property{"as", "Their role. To promote a learner, join it again as a voter.",
 			with(oneWord(joinAsWord...), "voter")},
+		property{"catch_up", "A voter starts as a learner, and is promoted once it has caught up. " +
+			"With false, it counts towards the quorum at once.", with(yes(), true)},
+		property{"start", "With false, new nodes stay down until a restart names them.", with(yes(), true)},
 		property{"instead_of", "Nodes to remove in the same configuration change that promotes the new ones.",
 			ref("selector")})
 	joining.Required = []string{"nodes"}
 	joining.DependentSchemas = map[string]*jsonschema.Schema{
 		"instead_of": {Properties: map[string]*jsonschema.Schema{"as": oneWord("voter")}},
+		"catch_up":   {Properties: map[string]*jsonschema.Schema{"as": oneWord("voter")}},
 	}
 	burst := object("",
 		property{"requests", "The total number of requests.", whole(1, mostRequests)},
@@ -115,7 +120,8 @@ func actionSchema() *jsonschema.Schema {
 		property{"wipe", "Crashes nodes and erases their disks. They restart as non-members and must join again.",
 			ref("selector")},
 		property{"partition",
-			"Splits the nodes into groups that cannot reach each other. Unlisted nodes form one more group.",
+			"Splits the nodes into groups that cannot reach each other. Unlisted nodes form one more group. " +
+				"A node in several groups reaches all of them.",
 			listOf(ref("selector"), 2)},
 		property{"cut", "Drops the messages from some nodes to others, one way.", cut},
 		property{"hold",

@@ -227,7 +227,7 @@ type (
 	// Pause suspends nodes, queueing their messages and timers. With `during`, they resume at the end.
 	Pause struct{ Nodes Selector }
 	// Partition splits the nodes into groups; the last may be `rest`. Unselected nodes form one more group. Clients are
-	// unaffected.
+	// unaffected. A node that several groups name reaches all of them; see [Selector.Shareable].
 	Partition struct{ Groups []Selector }
 	// Cut cuts the links from every node of From to every node of To, one way. One of them may be the clients. Messages, when not empty, names
 	// the only RPCs that are cut.
@@ -269,6 +269,8 @@ type (
 		Nodes     Selector
 		Learner   bool
 		InsteadOf *Selector
+		// Direct adds voters without waiting for them to catch up. Down leaves new nodes down until a [Restart].
+		Direct, Down bool
 	}
 	// Remove removes nodes from the cluster, retrying until the change commits. The nodes keep running.
 	Remove struct{ Nodes Selector }
@@ -356,6 +358,8 @@ const (
 	SelClients
 	// SelAwaited selects the node at which the [Await] called Name completed.
 	SelAwaited
+	// SelLearners selects every learner.
+	SelLearners
 )
 
 // Selector picks nodes when its entry starts.
@@ -451,12 +455,14 @@ type (
 	// derives it from the timeouts), the quorum must elect a leader, commit and apply its pending entries, and serve a
 	// client.
 	Liveness struct{ Within time.Duration }
-	// Members: by this time the members are exactly these.
+	// Members: by this time the voters are exactly Nodes, and the learners exactly Learners. Without Nodes, only the
+	// learners are checked.
 	Members struct {
-		By    Deadline
-		Nodes []raft.NodeID
+		By       Deadline
+		Nodes    []raft.NodeID
+		Learners []raft.NodeID
 	}
-	// ReplicasIdentical: at the end replicas that are up agree byte for byte at the same applied index.
+	// ReplicasIdentical: at the end, the running members have applied the same entries and have the same state.
 	ReplicasIdentical struct{}
 	// Counts: the comparisons hold over From..To; the whole run when To is 0.
 	Counts struct {

@@ -12,11 +12,12 @@ import (
 
 // selectorWords are the selectors that are one word.
 var selectorWords = []string{
-	"leader", "follower", "followers", "candidate", "learner", "majority", "minority", "rest", "all",
+	"leader", "follower", "followers", "candidate", "learner", "learners", "majority", "minority", "rest", "all",
 }
 
 var selectorKinds = []SelectorKind{
-	SelLeader, SelFollower, SelFollowers, SelCandidate, SelLearner, SelMajority, SelMinority, SelRest, SelAll,
+	SelLeader, SelFollower, SelFollowers, SelCandidate, SelLearner, SelLearners, SelMajority, SelMinority,
+	SelRest, SelAll,
 }
 
 // groupPattern matches the name of a Raft group in leader(GROUP).
@@ -27,8 +28,8 @@ var groupName = regexp.MustCompile("^" + groupPattern + "$")
 // clientsWord stands for all clients, at the end of a cut.
 const clientsWord = "clients"
 
-const selectorForms = "leader, follower, followers, candidate, learner, majority, minority, random(2), rest, all, " +
-	"region(us), node(winner), a node like n1, or a list of these"
+const selectorForms = "leader, follower, followers, candidate, learner, learners, majority, minority, random(2), " +
+	"rest, all, region(us), node(winner), a node like n1, or a list of these"
 
 // String returns the selector in scenario syntax.
 func (s Selector) String() string {
@@ -59,6 +60,12 @@ func (s Selector) String() string {
 		}
 	}
 	return "nobody"
+}
+
+// Shareable reports whether a selector means the same nodes each time that an entry repeats it, so that several groups
+// of a partition can share it. A random selector picks other nodes instead.
+func (s Selector) Shareable() bool {
+	return slices.Contains([]SelectorKind{SelLeader, SelFollowers, SelLearners, SelNode, SelAwaited}, s.Kind)
 }
 
 // pick is one selector that is no list, with where it stands.
@@ -211,7 +218,7 @@ func (r *reader) distinct(picks []pick) bool {
 		switch p.Kind {
 		case SelRest:
 			switch {
-			case i == 0:
+			case len(picks) == 1:
 				r.on(p.at, "rest must follow another selector; write all")
 			case i < len(picks)-1:
 				r.on(p.at, "rest must be the last selector")
@@ -222,7 +229,7 @@ func (r *reader) distinct(picks []pick) bool {
 			if len(picks) > 1 {
 				r.on(p.at, "all cannot be combined with other selectors; use it alone, or end with rest")
 			}
-		case SelLeader, SelFollowers, SelNode, SelAwaited:
+		case SelLeader, SelFollowers, SelLearners, SelNode, SelAwaited:
 			if at, twice := first[word]; twice {
 				r.on(p.at, "%s is selected twice, first at %d:%d", word, at.Line, at.Column)
 			}

@@ -321,17 +321,52 @@ func (r *reader) partition(n *node) (Action, bool) {
 		return nil, false
 	}
 	var p Partition
-	var picked []pick
+	var groups [][]pick
 	for _, item := range items {
 		group, picks, sound := r.picks(item)
 		ok = ok && sound
 		p.Groups = append(p.Groups, group)
-		picked = append(picked, picks...)
+		groups = append(groups, picks)
 	}
 	if single := (Selector{Kind: SelList, List: p.Groups}); ok && r.partsSingleNodes(p.Groups) {
 		r.notice(n, "%v also separates these nodes from each other; to keep them together, write [%v, rest]", single, single)
 	}
-	return p, ok && r.distinct(picked)
+	return p, ok && r.overlap(items, groups)
+}
+
+// overlap validates the groups of a partition. They may share nodes, but a group within another separates nothing.
+func (r *reader) overlap(items []*node, groups [][]pick) bool {
+	if len(groups) > mostNodes {
+		r.on(items[mostNodes], "a partition has at most %d groups", mostNodes)
+		return false
+	}
+	var picked []pick
+	holders := map[string][]int{}
+	for g, group := range groups {
+		shared := make([]int, g) // with each earlier group
+		for _, p := range group {
+			earlier := holders[p.String()]
+			if !p.Shareable() || slices.Contains(earlier, g) {
+				picked = append(picked, p)
+				continue
+			}
+			if len(earlier) == 0 {
+				picked = append(picked, p)
+			}
+			for _, other := range earlier {
+				shared[other]++
+			}
+			holders[p.String()] = append(earlier, g)
+		}
+		for other, count := range shared {
+			if count == min(len(group), len(groups[other])) {
+				r.on(items[g], "one of groups %d and %d contains the other, so nothing separates them; "+
+					"for a bridge n3, write [[n1, n3], [n2, n3]]", other+1, g+1)
+				return false
+			}
+		}
+	}
+	return r.distinct(picked)
 }
 
 // partsSingleNodes says whether a partition names single nodes, and not all there are.
@@ -348,6 +383,10 @@ var (
 
 // ends reads which links an action is about, and which messages on them.
 func (r *reader) ends(n *node, verb string) (from, to Selector, messages []string, ok bool) {
+	if n.kind == list || n.kind == scalar {
+		r.on(n, "a %s has a direction; write {from: n1, to: n2}, and a second entry for the reverse", verb)
+		return from, to, nil, false
+	}
 	f, ok := r.mapping(n, verb, cutKeys)
 	if !ok {
 		return from, to, nil, false
@@ -379,12 +418,10 @@ func (r *reader) clientEnds(f fields, verb string) (from, to Selector, ok bool) 
 		r.on(at, "%s applies only between nodes; use cut to disconnect clients", verb)
 	case f.get("messages") != nil:
 		r.on(f.get("messages"), "only RPCs between nodes can be selected; client links are cut entirely")
-	case other == nil:
-		r.on(at, "the other end is missing; a cut is {from: clients, to: leader}")
 	case isClients(other):
 		r.on(other, "clients do not talk to each other")
 	default:
-		s, ok := r.selector(other)
+		s, ok := r.selector(orAll(other, at))
 		if at == f.get("from") {
 			return clients, s, ok
 		}
@@ -393,19 +430,33 @@ func (r *reader) clientEnds(f fields, verb string) (from, to Selector, ok bool) 
 	return from, to, false
 }
 
+// orAll returns an end of a link, or the selector all if that end is left out.
+func orAll(end, parent *node) *node {
+	if end == nil {
+		return &node{kind: scalar, pos: parent.pos, name: parent.name, text: "all"}
+	}
+	return end
+}
+
 // nodeEnds reads the ends of links between nodes.
 func (r *reader) nodeEnds(n *node, f fields, verb string) (from, to Selector, ok bool) {
-	for _, key := range endKeys {
-		if f.get(key) == nil && !f.odd {
-			r.on(n, "%s is missing; a %s is {from: leader, to: followers}", key, verb)
-		}
-	}
-	if f.get("from") == nil || f.get("to") == nil {
+	if len(n.pairs) == 0 {
+		r.on(n, "from or to is missing; a %s is {from: leader, to: followers}", verb)
 		return from, to, false
 	}
-	from, fromPicks, fromOK := r.picks(f.get("from"))
-	to, toPicks, toOK := r.picks(f.get("to"))
-	if !fromOK || !toOK || !r.distinct(fromPicks) {
+	from, fromPicks, fromOK := r.picks(orAll(f.get("from"), n))
+	to, toPicks, toOK := r.picks(orAll(f.get("to"), n))
+	if !fromOK || !toOK || f.odd {
+		return from, to, false
+	}
+	isRest := func(picks []pick) bool { return len(picks) == 1 && picks[0].Kind == SelRest }
+	switch {
+	case isRest(fromPicks) && (isRest(toPicks) || to.Kind == SelAll), isRest(toPicks) && f.get("from") == nil:
+		r.on(n, "rest means the nodes that the other end leaves; write {from: rest, to: leader}, or all for every node")
+		return from, to, false
+	case isRest(fromPicks):
+		return fromPicks[0].Selector, to, r.distinct(slices.Concat(toPicks, fromPicks))
+	case !r.distinct(fromPicks):
 		return from, to, false
 	}
 	// The ends may share nodes, as in all the links into n1, unless rest is who `from` leaves.

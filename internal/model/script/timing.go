@@ -133,13 +133,10 @@ func (r *reader) timeLimit(n *node, quantile PPM) TimeLimit {
 
 // deadlineOrWindow reads `by` or `during`. The one that does not apply is zero.
 func (r *reader) deadlineOrWindow(f fields) (by Deadline, window DurationRange, ok bool) {
-	switch during := f.get("during"); {
-	case during == nil:
-		by, ok = r.by(f)
-	case f.get("by") != nil:
-		r.on(f.get("by"), "by and during cannot be combined; write two expectations")
-	default:
+	if during := f.get("during"); during != nil {
 		window, ok = r.windowWithin(during)
+	} else {
+		by, ok = r.by(f)
 	}
 	return by, window, ok
 }

@@ -1,0 +1,88 @@
+package verdict
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"raftsim/internal/engine/observe"
+	"raftsim/internal/engine/timeline"
+	"raftsim/internal/model/capability"
+	"raftsim/internal/model/script"
+)
+
+const noNodeRan = "no node was running"
+
+// lacksEvidence records that an expectation had nothing to examine. If the subject could not have shown it in any
+// case, that is the reason given.
+func (r *Run) lacksEvidence(property, reason string) {
+	r.cannotTell(property, cmp.Or(r.watch.Capabilities().Check(property).Reason, reason))
+}
+
+// anyNodeRuns reports whether some node is up and not paused.
+func (r *Run) anyNodeRuns() bool {
+	return slices.ContainsFunc(r.watch.Nodes(), func(n *observe.Node) bool { return n.Up && !r.play.World.Paused(n.ID) })
+}
+
+// idle reports whether no node is running, and none has ever sent a message or led.
+func (r *Run) idle() bool {
+	return r.play.World.Counters().Messages == 0 && r.watch.Elections == 0 && r.play.Answered() == 0 && !r.anyNodeRuns()
+}
+
+// requireActivity leaves a property unchecked if no node runs in a window, which is the whole run if to is 0. Such a
+// window meets every upper bound.
+func (x *expectations) requireActivity(property string, from, to time.Duration) {
+	r := x.r
+	if to == 0 {
+		x.end = append(x.end, func() {
+			if r.idle() {
+				r.lacksEvidence(property, noNodeRan)
+			}
+		})
+		return
+	}
+	ran, sent := false, uint64(0)
+	x.timed = append(x.timed,
+		judgement{from, func() { ran, sent = r.anyNodeRuns(), r.play.World.Counters().Messages }},
+		judgement{max(from, to-1), func() { // before the end of a fault with the same window
+			if !ran && !r.anyNodeRuns() && r.play.World.Counters().Messages == sent {
+				r.lacksEvidence(property, fmt.Sprintf("%s from %v to %v", noNodeRan, from, to))
+			}
+		}})
+}
+
+// requireReplicas leaves `replicas` unchecked if the running members offer nothing to compare. The only member of a
+// cluster is identical to itself.
+func (x *expectations) requireReplicas(running []*observe.Node) {
+	w := x.r.watch
+	members := len(w.Members.Configuration.Voters) + len(w.Members.Configuration.Learners)
+	switch {
+	case len(running) < min(2, members):
+		x.r.lacksEvidence(script.ReplicasAgree, "fewer than two replicas were running")
+	case w.Capabilities().Has(capability.Indexes) && x.r.applied() == 0:
+		x.r.lacksEvidence(script.ReplicasAgree, "no running replica had applied an entry")
+	}
+}
+
+// startupElections is the number of election timeouts that an undisturbed cluster may need for its first leader.
+const startupElections = 4
+
+// warnOfUnmeasuredStart reports the wait for the first leader, which a limit without a window leaves out, if that wait
+// exceeds the limit and is more than an ordinary start.
+func (x *expectations) warnOfUnmeasuredStart(want *script.Timing, wait time.Duration) {
+	r := x.r
+	k := slices.IndexFunc(want.Limits, func(l script.TimeLimit) bool { return wait > l.Longest() })
+	if want.To != 0 || k < 0 {
+		return
+	}
+	elections := time.Duration(startupElections)
+	if slices.ContainsFunc(r.play.Started(), func(s timeline.Started) bool { return s.At < wait }) {
+		elections = 1
+	}
+	if wait > r.startup()+elections*r.scenario.Cluster.ElectionTimeout.Max {
+		x.warnings = append(x.warnings, fmt.Sprintf(
+			"%s: %s leaves out the wait for the first leader, which exceeded its limit of %v; "+
+				"add during: 0s..%v to include it", r.scenario.Name, want.Measure, want.Limits[k].Value, r.scenario.Duration))
+	}
+}

@@ -1,0 +1,149 @@
+package verdict_test
+
+import (
+	"encoding/json"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/campaign/scenariotest"
+	"raftsim/internal/model/noeffect"
+	"raftsim/internal/model/script"
+	"raftsim/scenarios"
+)
+
+// emptyRuns are the columns of emptyRunOutcomes.
+var emptyRuns = []string{
+	// No node ever runs.
+	"clients: {count: 2}\ntimeline: [{at: 0s, crash: all}]",
+	// No node runs from 1s on.
+	"clients: {count: 2}\ntimeline: [{at: 1s, crash: all}]",
+	// There is never a leader.
+	"clients: {count: 2}\ntimeline: [{at: 0s, partition: [n1, n2, n3]}, {at: 1s, crash: leader}]",
+	// There is no request.
+	"clients: {rate: 0/s}\ntimeline: [{at: 1s, crash: follower}]",
+	// The event for the crash never comes.
+	"clients: {count: 2}\ntimeline: [{at: 1s, crash: candidate}]",
+}
+
+// emptyRunOutcomes has a letter for each of emptyRuns: F for a violation, ? for an inconclusive run, n for a pass whose
+// result says that the check was not made, and a dot for a pass with evidence.
+func emptyRunOutcomes() map[string]string {
+	table := map[string]string{
+		`always: safety`:                                 "n....",
+		`always: election-safety`:                        "?....",
+		`history: linearizable`:                          "?.??.",
+		`leader: elected`:                                "FFF..",
+		`leader: elected, by: 2s`:                        "FFF..",
+		`leader: n1, during: 0s..3s`:                     "FFFFF",
+		`leader: none, during: 2s..3s`:                   "??.FF",
+		`leader: elected, within: {terms: 9}, of: crash`: "FF?.?",
+		`liveness: core`:                                 ".....", // it restarts and heals a quorum, and sends its own request
+		`members: [n1, n2, n3]`:                          "??...",
+		`learners: none`:                                 "??...",
+		`replicas: identical`:                            "???..",
+		`lag: "< 99"`:                                    "???..",
+		`lag: "< 99", during: 2s..3s`:                    "???..",
+		`leaderless: "< 1h"`:                             "FFF..",
+		`leaderless: "< 1h", during: 2s..3s`:             "???..",
+		`failover: "< 1h"`:                               "FFF..",
+		`failover: "< 1h", during: 2s..3s`:               "???..",
+		`downtime: "< 1h"`:                               "FFF?.",
+		`downtime: "< 1h", during: 2s..3s`:               "????.",
+		`latency: "< 1h", during: 2s..3s`:                "F???.",
+		`violates: election-safety`:                      "FFFFF",
+		`sometimes: snapshot-installed`:                  "nnnnn", // the command fails unless another seed reaches it
+		`audit: all`:                                     "...n.", // like a rule, it first restarts and heals all nodes
+		`rule: one-vote-per-term`:                        ".....",
+	}
+	for m := script.Commits; m <= script.SplitVotes; m++ {
+		table[m.String()+`: "< 9999999"`] = "?...."
+		table[m.String()+`: "< 9999999", during: 2s..3s`] = "??..."
+	}
+	return table
+}
+
+// runUserFile runs a scenario from a file, because only a user's file must have all its expectations checked.
+func runUserFile(t *testing.T, text string) scenarios.Result {
+	t.Helper()
+	path := filepath.Join(t.TempDir(), "test.yaml")
+	require.NoError(t, os.WriteFile(path, []byte("name: test\n"+text), 0o600))
+	f, err := scenarios.Load(path)
+	require.NoError(t, err)
+	return f.Run(1, scenarios.Options{})
+}
+
+func TestNoExpectationPassesOnNothing(t *testing.T) {
+	aboutHistory := func(n noeffect.Note) bool { return n.Topic == noeffect.History }
+	for expect, want := range emptyRunOutcomes() {
+		got := ""
+		for _, run := range emptyRuns {
+			r := runUserFile(t, "duration: 3s\n"+run+"\nexpect: {"+expect+"}")
+			require.NotEqual(t, scenarios.Error, r.Verdict, r.Line())
+			state, sometimes := strings.CutPrefix(expect, "sometimes: ")
+			switch {
+			case r.Verdict == scenarios.Violation:
+				got += "F"
+			case r.Verdict == scenarios.Inconclusive:
+				got += "?"
+			case len(r.Unchecked) > 0, slices.ContainsFunc(r.Omissions, aboutHistory), sometimes && !r.States.Has(state):
+				got += "n"
+			default:
+				got += "."
+			}
+		}
+		assert.Equal(t, want, got, expect)
+	}
+}
+
+func TestEveryExpectationHasEmptyRunOutcomes(t *testing.T) {
+	var schema struct {
+		Defs struct {
+			Expectation struct{ AnyOf []struct{ Required []string } }
+		} `json:"$defs"`
+	}
+	require.NoError(t, json.Unmarshal(script.Schema(), &schema))
+	var inSchema, inTable []string
+	for _, check := range schema.Defs.Expectation.AnyOf {
+		inSchema = append(inSchema, check.Required...)
+	}
+	for expect := range emptyRunOutcomes() {
+		if key, _, _ := strings.Cut(expect, ":"); !slices.Contains(inTable, key) {
+			inTable = append(inTable, key)
+		}
+	}
+	require.ElementsMatch(t, inSchema, inTable)
+}
+
+func TestOneRunningReplicaIsNotCompared(t *testing.T) {
+	const file = "duration: 2s\nexpect: {replicas: identical}\n"
+	require.Equal(t, scenarios.Inconclusive, runUserFile(t, file+"timeline: [{at: 1s, crash: followers}]").Verdict)
+	require.Equal(t, scenarios.Pass, runUserFile(t, file+"cluster: {nodes: 1}").Verdict)
+}
+
+func TestReplicasMustCatchUpAsDocumented(t *testing.T) {
+	r := runUserFile(t, "duration: 2s\nexpect: {replicas: identical}"+scenariotest.Clients+
+		"timeline: [{at: 1s, partition: [[follower], rest]}]")
+	require.Equal(t, "follower-behind", r.Code)
+	require.Contains(t, string(script.Schema()), "every running member has caught up")
+}
+
+func TestUnmeasuredWaitForFirstLeaderIsReported(t *testing.T) {
+	const file = "duration: 4s\nclients: {count: 2}\n"
+	const split = file + "timeline: [{during: 0s..3s, partition: [n1, n2, n3]}]\n"
+	for _, measure := range []string{"latency", "downtime", "leaderless", "failover"} {
+		r := runUserFile(t, split+"expect: {"+measure+`: "< 1s"}`)
+		require.Len(t, r.Warnings, 1)
+		require.Contains(t, r.Warnings[0], "add during: 0s..4s")
+		require.Empty(t, r.NotExercised)
+		r = runUserFile(t, split+"expect: {during: 0s..4s, "+measure+`: "< 1s"}`)
+		require.Equal(t, scenarios.Violation, r.Verdict)
+		require.Empty(t, runUserFile(t, split+"expect: {"+measure+`: "< 5s"}`).Warnings)
+		require.Empty(t, runUserFile(t, file+"expect: {"+measure+`: "< 140ms"}`).Warnings)
+	}
+}

@@ -1,0 +1,68 @@
+package verdict
+
+import (
+	"cmp"
+	"slices"
+
+	"raftsim/internal/engine/timeline"
+	"raftsim/internal/failure"
+	"raftsim/internal/model/script"
+	"raftsim/raft"
+)
+
+// members checks the committed voters and learners, and that no joint change is in progress.
+func (x *expectations) members(want script.Members) {
+	r, config := x.r, x.r.watch.Members.Configuration
+	have := script.Members{Nodes: idsOf(config.Voters), Learners: idsOf(config.Learners)}
+	f := failure.Fields{Text: config.String(), Voters: want.Nodes, Group: have.Learners}
+	if asked := r.requestedMembers(); !config.Joint() && asked.String() == have.String() {
+		f.OtherText = "; that is what the timeline has asked for, and " + have.String() + " expects it"
+	}
+	wrongVoters := len(want.Nodes) > 0 && (config.Joint() || !slices.Equal(have.Nodes, want.Nodes))
+	wrongLearners := !slices.Equal(have.Learners, want.Learners)
+	switch onlyVoters := len(want.Nodes) > 0 && len(want.Learners) == 0; {
+	case wrongVoters, wrongLearners && onlyVoters:
+		f.Added, f.Removed = failure.Without(have.Nodes, want.Nodes), failure.Without(want.Nodes, have.Nodes)
+		r.miss(failure.WrongMembers, f)
+	case wrongLearners:
+		f.Name = want.String()
+		r.miss(failure.WrongLearners, f)
+	case !r.anyNodeRuns():
+		r.lacksEvidence(script.MembersAgree, noNodeRan)
+	}
+}
+
+func idsOf(members []raft.Member) (ids []raft.NodeID) {
+	for _, m := range members {
+		ids = append(ids, m.ID)
+	}
+	return ids
+}
+
+// requestedMembers returns the membership that results from the joins and removals that have started.
+func (r *Run) requestedMembers() (m script.Members) {
+	for id := range r.scenario.Cluster.Nodes {
+		m.Nodes = append(m.Nodes, raft.NodeID(id+1))
+	}
+	remove := func(ids []raft.NodeID) {
+		m.Nodes, m.Learners = failure.Without(m.Nodes, ids), failure.Without(m.Learners, ids)
+	}
+	started := r.play.Started()
+	slices.SortStableFunc(started, func(a, b timeline.Started) int { return cmp.Compare(a.Event, b.Event) })
+	for _, s := range started {
+		switch a := r.scenario.Timeline[s.Entry].Action.(type) {
+		case script.Remove:
+			remove(s.Nodes)
+		case script.Join:
+			remove(append(slices.Concat(s.Groups...), s.Nodes...))
+			if a.Learner {
+				m.Learners = append(m.Learners, s.Nodes...)
+			} else {
+				m.Nodes = append(m.Nodes, s.Nodes...)
+			}
+		}
+	}
+	slices.Sort(m.Nodes)
+	slices.Sort(m.Learners)
+	return m
+}

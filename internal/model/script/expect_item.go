@@ -1,0 +1,126 @@
+package script
+
+import (
+	"slices"
+	"strconv"
+)
+
+// qualifierKeys are the keys of an item that modify a check.
+var qualifierKeys = slices.Concat([]string{"by", "during", "within", "of"}, provokingKeys)
+
+// qualified returns the checks that a qualifier can modify.
+func qualified(qualifier string) []string {
+	switch qualifier {
+	case "by":
+		return deadlineKeys
+	case "during":
+		return windowKeys
+	case "within", "of":
+		return []string{"leader"}
+	case "without", "snapshot_writes":
+		return []string{"audit", "rule"}
+	}
+	return []string{"rule"}
+}
+
+// item reads an item of `expect`, and adds an expectation for each of its checks. Its counts form one expectation.
+func (r *reader) item(n *node) {
+	if n.kind == scalar && n.text == "audit" {
+		r.to.Expect = append(r.to.Expect, Expectation{Position: n.pos, Want: Audit{}})
+		return
+	}
+	if k := slices.IndexFunc(n.pairs, func(p pair) bool { return p.key == "at" }); k >= 0 {
+		r.at(n.pairs[k].pos, "at belongs to the timeline; to check at that moment, write by: %s", n.pairs[k].value.flow())
+		return
+	}
+	f, ok := r.mapping(n, "an expectation", expectKeys)
+	wants, counts := f.among(wantKeys), f.among(metricNames)
+	if ok && len(wants) == 0 && !f.odd {
+		r.at(n.pos, "the expectation is empty; give one of %s", join(wantKeys))
+	}
+	if len(wants) == 0 || !r.qualifiersFit(f, wants) {
+		return
+	}
+	e := Expectation{Position: n.pos}
+	if s := f.get("subject"); s != nil {
+		e.Subject, _ = r.subject(s)
+	}
+	for _, want := range wants {
+		own := fields{odd: f.odd, pairs: []pair{want}}
+		if metricOf(want.key) != 0 {
+			if want.key != counts[0].key {
+				continue
+			}
+			own.pairs = slices.Clone(counts)
+		}
+		for _, p := range f.among(qualifierKeys) {
+			if slices.Contains(qualified(p.key), want.key) {
+				own.pairs = append(own.pairs, p)
+			}
+		}
+		e.Want, ok = r.check(own, want)
+		if ok {
+			r.to.Expect = append(r.to.Expect, e)
+		}
+	}
+}
+
+// qualifiersFit reports whether an item's time applies to all of its checks, and each other qualifier to some.
+func (r *reader) qualifiersFit(f fields, wants []pair) bool {
+	ok := true
+	for _, p := range f.among(qualifierKeys) {
+		fits := func(want pair) bool { return slices.Contains(qualified(p.key), want.key) }
+		misfits := slices.DeleteFunc(slices.Clone(wants), fits)
+		switch {
+		case p.key == "by" && f.get("during") != nil:
+			r.on(p.value, "by and during cannot be combined; write two expectations")
+		case len(misfits) == 0, p.key == "by" && p.value.text == "end": // a check without a time lasts to the end
+			continue
+		case p.key == "by" || p.key == "during":
+			r.at(p.pos, "%s cannot be used with %s; write the item %s", p.key, misfits[0].key, retimed(p, misfits[0]))
+		case len(misfits) < len(wants):
+			continue
+		default:
+			r.at(p.pos, "%s cannot be used with %s, only with %s", p.key, wants[0].key, join(qualified(p.key)))
+		}
+		ok = false
+	}
+	return ok
+}
+
+// retimed returns the valid item that comes closest to a check with a time that it does not take.
+func retimed(time, want pair) string {
+	check := want.key + ": " + want.value.flow()
+	if time.key == "by" && slices.Contains(windowKeys, want.key) {
+		return "{during: 0s.." + time.value.flow() + ", " + check + "}"
+	}
+	if window, err := parseTimes(time.value.text, "s"); err == nil && (want.key == "members" || want.key == "learners") {
+		return "{by: " + window.Max.String() + ", " + check + "}"
+	}
+	return "{" + check + "}"
+}
+
+// flow formats a value in one line, for a message that shows what to write.
+func (n *node) flow() string {
+	switch {
+	case n.kind == mapping:
+		return flow(n.pairs)
+	case n.kind == list:
+		var items []string
+		for _, item := range n.items {
+			items = append(items, item.flow())
+		}
+		return "[" + join(items) + "]"
+	case n.quoted:
+		return strconv.Quote(visible(n.text))
+	}
+	return visible(n.text)
+}
+
+func flow(pairs []pair) string {
+	var keys []string
+	for _, p := range pairs {
+		keys = append(keys, visible(p.key)+": "+p.value.flow())
+	}
+	return "{" + join(keys) + "}"
+}

@@ -1,0 +1,101 @@
+package script
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"raftsim/raft"
+)
+
+func (r *reader) members(f fields, n *node) (Want, bool) {
+	by, valid := r.by(f)
+	voters, ok := r.nodeList(n)
+	return Members{By: by, Nodes: voters}, ok && valid
+}
+
+func (r *reader) learners(f fields, n *node) (Want, bool) {
+	by, valid := r.by(f)
+	if n.kind == list && len(n.items) == 0 || n.text == "none" {
+		return Members{By: by}, valid
+	}
+	learners, ok := r.nodeList(n)
+	return Members{By: by, Learners: learners}, ok && valid
+}
+
+// nodeList reads the name of a node or a list of names, and returns them sorted.
+func (r *reader) nodeList(n *node) ([]raft.NodeID, bool) {
+	items, ok := []*node{n}, true
+	if n.kind != scalar {
+		items, ok = r.list(n, "nodes")
+	}
+	var ids []raft.NodeID
+	for _, item := range items {
+		id, known := r.namedNode(item, "a node like n1")
+		switch {
+		case !known:
+			ok = false
+		case slices.Contains(ids, id):
+			r.on(item, "%v is named twice", id)
+			ok = false
+		default:
+			ids = append(ids, id)
+		}
+	}
+	slices.Sort(ids)
+	return ids, ok
+}
+
+// mergeMembers combines `members` and `learners` for the same moment, because `members` alone expects no learners.
+// A node in both lists is a learner.
+func (r *reader) mergeMembers() {
+	type moment struct {
+		by      Deadline
+		subject string
+	}
+	var merged []Expectation
+	latest := map[moment]int{}
+	for _, e := range r.to.Expect {
+		m, ok := e.Want.(Members)
+		if !ok {
+			merged = append(merged, e)
+			continue
+		}
+		at := moment{m.By, e.Subject}
+		i, found := latest[at]
+		if !found {
+			latest[at], merged = len(merged), append(merged, e)
+			continue
+		}
+		other := merged[i].Want.(Members)
+		switch {
+		case len(m.Nodes) == 0 && (len(other.Nodes) == 0 || len(other.Learners) > 0):
+			r.at(e.Position, "line %d already expects the learners at this time; write one list", merged[i].Position.Line)
+		case len(m.Nodes) > 0 && len(other.Nodes) > 0:
+			merged = append(merged, e)
+		default:
+			m.Nodes, m.Learners = append(m.Nodes, other.Nodes...), append(m.Learners, other.Learners...)
+			m.Nodes = slices.DeleteFunc(m.Nodes, func(id raft.NodeID) bool { return slices.Contains(m.Learners, id) })
+			if len(m.Nodes) == 0 {
+				r.at(e.Position, "every member is a learner; add the voters to members")
+			}
+			merged[i].Want = m
+		}
+	}
+	r.to.Expect = merged
+}
+
+// String returns the expected membership in scenario syntax, without its deadline.
+func (m Members) String() string { return "{" + join(m.keys()) + "}" }
+
+func (m Members) keys() []string {
+	format := func(ids []raft.NodeID) string { return strings.ReplaceAll(fmt.Sprint(ids), " ", ", ") }
+	var keys []string
+	if len(m.Nodes) > 0 {
+		keys = append(keys, "members: "+format(m.Nodes))
+	}
+	if len(m.Learners) > 0 || len(m.Nodes) == 0 {
+		keys = append(keys, "learners: "+format(m.Learners))
+	}
+	return keys
+}
