@@ -9,3 +9,5 @@
 - {check: progress, code: best-log-removed, note: A removed leader blocks elections}
 - {check: progress, code: best-log-learner, note: A promoted learner blocks elections}
 - {check: progress, code: candidate-unknown, note: A newcomer's vote requests are ignored}
+- {check: progress, code: mixed-check-quorum, note: A node without CheckQuorum never rejoins}
+- {check: replicas-identical, code: mixed-check-quorum, note: A node without CheckQuorum never rejoins}
