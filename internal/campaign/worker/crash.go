@@ -17,7 +17,7 @@ type crashFilter struct {
 // maxCrash bounds the retained report. The reason and the crashing goroutine come first.
 const maxCrash = 8 << 10
 
-var crashStart = regexp.MustCompile(`^(fatal error: |runtime: |panic: |unexpected fault address |SIG[A-Z]+: )`)
+var crashStart = regexp.MustCompile(`^(fatal error: |runtime(/cgo)?: |panic: |unexpected fault address |SIG[A-Z]+: )`)
 
 func (f *crashFilter) Write(b []byte) (int, error) {
 	for part := range bytes.Lines(b) {

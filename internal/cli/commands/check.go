@@ -2,6 +2,7 @@ package commands
 
 import (
 	"bufio"
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -66,7 +67,7 @@ exhausted, 4 no completed operation.`,
 		ValidArgsFunction: func(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
 			return nil, cobra.ShellCompDirectiveDefault
 		},
-		RunE: func(_ *cobra.Command, args []string) error { return check(s, args, f) },
+		RunE: func(cmd *cobra.Command, args []string) error { return check(cmd.Context(), s, args, f) },
 	}
 	cmd.Flags().BoolVar(&f.json, "json", false, "print each verdict as one JSON object")
 	AddFile(cmd, &f.picture, "picture", "write an HTML timeline of the violation to this file")
@@ -120,8 +121,7 @@ type checkedCulprit struct {
 // emptyHistory is the verdict on a history without a completed operation.
 const emptyHistory scenarios.Verdict = "empty"
 
-func check(s Streams, paths []string, f checkFlags) error {
-	LeaveSignals()
+func check(ctx context.Context, s Streams, paths []string, f checkFlags) error {
 	defer memory.Frugal()()
 	limit := memory.Limit() / 4 * 3
 	if limit > 0 {
@@ -134,6 +134,10 @@ func check(s Streams, paths []string, f checkFlags) error {
 	if len(found) != 1 && f.picture.Value != "" {
 		return fmt.Errorf("--picture needs exactly one history, found %d", len(found))
 	}
+	if s.isProcess && os.Getenv(supervisedVariable) == "" && mayExhaustMemory(found, limit) {
+		return checkInChild(ctx)
+	}
+	LeaveSignals()
 	if len(found) == 1 {
 		_, err := checkOne(s, found[0], f, limit, true)
 		return err

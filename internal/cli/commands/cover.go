@@ -65,6 +65,7 @@ func finishCoverage(s Streams, c *source.Coverage, profile *source.Profile, file
 	case collected != nil:
 		profile.Merge(collected)
 		err = writeCoverage(s, profile, file)
+		printCoverageLimits(s, collected)
 	case err != nil:
 		err = fmt.Errorf("no source lines, because %w", err)
 	case len(profile.Files) > 0: // a resumed campaign had no runs left
@@ -185,6 +186,19 @@ func writeCoverage(s Streams, p *source.Profile, file string) error {
 		s.Printf("%s with other names never ran\n", Count(others, "function"))
 	}
 	return nil
+}
+
+// printCoverageLimits says which code the figure leaves out, and which files other tools will not find.
+func printCoverageLimits(s Streams, p *source.Profile) {
+	names := slices.Sorted(maps.Keys(p.Files))
+	if slices.ContainsFunc(names, func(name string) bool { return path.Ext(name) != ".go" }) {
+		s.Printf("only the executable's lines are counted; link your own shared libraries statically to include them\n")
+	}
+	if missing := slices.DeleteFunc(names, isRegularFile); len(missing) > 0 {
+		s.Printf("warning: genhtml needs the source, but %d of %s cannot be found, such as %s; "+
+			"collect coverage in a directory that holds the source\n",
+			len(missing), Count(uint64(len(p.Files)), "file"), missing[0])
+	}
 }
 
 // uncoveredFunction is a function that never ran. percent is the share of its file's lines that did.

@@ -7,7 +7,7 @@ import (
 	"raftsim/internal/util/abandon"
 )
 
-// overtime is the time that runs in progress get to finish after --time. With [abandon.Grace], it leaves half a second
+// overtime is the time that runs in progress get to finish after --time. With [abandon.Grace], it leaves enough time
 // for the report of a command that has to end within two seconds.
 const overtime = time.Second
 

@@ -46,6 +46,7 @@ func Main(ext Extension, under ...*subject.Subject) {
 			os.Exit(code)
 		}
 	}
+	s.isProcess = true
 	code := Execute(ctx, os.Args[1:], s)
 	stop()
 	os.Exit(code)

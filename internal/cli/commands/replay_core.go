@@ -4,8 +4,10 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"path"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -175,23 +177,76 @@ func (d *coreDump) write() error {
 	if err != nil {
 		return err
 	}
-	if err := errors.Join(snapshot.WriteCore(file, executable), file.Close()); err != nil {
+	sparse := &sparseFile{file: file}
+	if err := errors.Join(snapshot.WriteCore(sparse, executable), file.Close()); err != nil {
 		return err
 	}
 	d.moment = fmt.Sprintf("at %v, after event %d", d.run.Now(), d.run.Event())
 	if d.core.line.Given {
 		d.moment = fmt.Sprintf("before %v, at %v, in event %d", d.core.line.Value, d.run.Now(), d.run.Event())
 	}
-	command := []string{"gdb", executable, name}
-	if snapshot.IsGo {
-		command = []string{"dlv", "core", executable, name}
+	command, err := d.debugger(snapshot)
+	if err != nil {
+		return err
 	}
-	d.advice = "open it with\n  " + cmdline.Join(command) + "\n"
-	if !source.HasDebugInfo(bytes.NewReader(snapshot.Image)) {
+	d.advice = "open it with\n  " + cmdline.Join(append(command, executable, name)) + "\n" + sparse.note()
+	switch err := source.CheckDebugInfo(bytes.NewReader(snapshot.Image), snapshot.Executable); {
+	case errors.Is(err, source.ErrNoDebugFile):
+		d.advice += "to show variables, the debugger needs the program's separate file of debug information\n"
+	case err != nil:
 		d.advice += "the program has no debug information, which a debugger needs to show variables; " +
 			"build it unstripped, and find a failing seed again\n"
 	}
 	return nil
+}
+
+// sparseFile measures a file that is written with holes.
+type sparseFile struct {
+	file       io.WriterAt
+	size, data int64
+}
+
+func (f *sparseFile) WriteAt(b []byte, offset int64) (int, error) {
+	f.size, f.data = max(f.size, offset+int64(len(b))), f.data+int64(len(b))
+	return f.file.WriteAt(b, offset)
+}
+
+// note returns a line if a copy of the file could take much more space than the file does.
+func (f *sparseFile) note() string {
+	const negligible = 64 << 20
+	if f.size-f.data < negligible {
+		return ""
+	}
+	return fmt.Sprintf("the file is sparse, with %d MiB of data in %d MiB; compress it before you send it\n",
+		f.data>>20, f.size>>20)
+}
+
+// debugger returns the start of the debugger's command. It copies the libraries of an image next to the core file,
+// because gdb cannot unwind a stack with those of this machine.
+func (d *coreDump) debugger(snapshot *source.Snapshot) ([]string, error) {
+	if snapshot.IsGo {
+		return []string{"dlv", "core"}, nil
+	}
+	libraries, dir := snapshot.Libraries(), d.core.file.Value+".lib"
+	switch {
+	case snapshot.Executable != "" || len(libraries) == 0:
+		return []string{"gdb"}, nil
+	case d.s.Remote != nil:
+		return []string{"gdb", "-iex", "set sysroot ROOT-OF-THE-IMAGE"}, nil
+	}
+	if err := os.MkdirAll(dir, 0o777); err != nil {
+		return nil, err
+	}
+	for name, original := range libraries {
+		data, err := os.ReadFile(original)
+		if err != nil {
+			return nil, err
+		}
+		if err := os.WriteFile(filepath.Join(dir, name), data, 0o666); err != nil {
+			return nil, err
+		}
+	}
+	return []string{"gdb", "-iex", "set sysroot " + dir, "-iex", "set solib-search-path " + dir}, nil
 }
 
 // executable returns the path of the program for a debugger. One from an image is copied next to the core file.

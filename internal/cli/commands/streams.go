@@ -30,6 +30,8 @@ type Streams struct {
 	// Remote is set if the user is on another machine, and remoteKeys if that user's input is a terminal.
 	Remote     Remote
 	remoteKeys bool
+	// isProcess is set if the command has the arguments and standard streams of this process.
+	isProcess bool
 	// listUnchecked is the value of --unchecked, for the commands that have it.
 	listUnchecked *bool
 }

@@ -8,6 +8,7 @@ import (
 	"io"
 	"path"
 	"slices"
+	"sort"
 	"strings"
 )
 
@@ -69,7 +70,7 @@ func (s *Snapshot) WriteCore(w io.WriterAt, executable string) error {
 	headers := []elf.Prog64{{Type: uint32(elf.PT_NOTE), Off: offset, Filesz: uint64(len(notes)), Align: 4}}
 	offset = (offset + uint64(len(notes)) + s.PageSize - 1) &^ (s.PageSize - 1)
 	for _, m := range s.Mappings {
-		size := m.End - m.Start
+		size := s.readableSize(m)
 		headers = append(headers, elf.Prog64{
 			Type: uint32(elf.PT_LOAD), Flags: uint32(m.Flags), Off: offset, Vaddr: m.Start, Filesz: size, Memsz: size,
 			Align: s.PageSize,
@@ -96,12 +97,23 @@ func (s *Snapshot) WriteCore(w io.WriterAt, executable string) error {
 	return err
 }
 
+// readableSize leaves out the part of a mapping that lies beyond the end of its file. etcd maps 10 GB for a database of
+// a few pages.
+func (s *Snapshot) readableSize(m Mapping) uint64 {
+	page, pages := make([]byte, s.PageSize), int((m.End-m.Start)/s.PageSize)
+	unreadable := func(i int) bool { return !s.Read(m.Start+uint64(i)*s.PageSize, page) }
+	if unreadable(pages - 1) {
+		pages = sort.Search(pages, unreadable)
+	}
+	return uint64(pages) * s.PageSize
+}
+
 func (s *Snapshot) writeMemory(w io.WriterAt, segment *elf.Prog64) error {
 	chunkSize := 16 * s.PageSize
 	buffer, zeros := make([]byte, chunkSize), make([]byte, chunkSize)
 	for at := uint64(0); at < segment.Filesz; at += chunkSize {
 		chunk := buffer[:min(chunkSize, segment.Filesz-at)]
-		if !s.Read(segment.Vaddr+at, chunk) { // a mapping may extend beyond its file
+		if !s.Read(segment.Vaddr+at, chunk) { // it may have guard pages
 			for page := uint64(0); page < uint64(len(chunk)); page += s.PageSize {
 				if part := chunk[page:][:s.PageSize]; !s.Read(segment.Vaddr+at+page, part) {
 					clear(part)
@@ -183,10 +195,4 @@ func (s *Snapshot) files(executable string) []byte {
 		}
 	}
 	return append(appendWords(appendWords(nil, uint64(len(ranges)/3), s.PageSize), ranges...), names...)
-}
-
-// HasDebugInfo reports whether an executable has the DWARF data with which a debugger shows variables.
-func HasDebugInfo(file io.ReaderAt) bool {
-	image, err := elf.NewFile(file)
-	return err == nil && (image.Section(".debug_info") != nil || image.Section(".zdebug_info") != nil)
 }

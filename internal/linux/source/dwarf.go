@@ -29,6 +29,9 @@ func findSpan(spans []span, address uint64) *span {
 
 // unitReader adds one compilation unit to a table.
 type unitReader struct {
+	unit *dwarf.Entry
+	// units holds all units of the program, by offset.
+	units     []*unitReader
 	data      *dwarf.Data
 	image     *elf.File
 	table     *Table
@@ -38,31 +41,50 @@ type unitReader struct {
 	known map[*dwarf.LineFile]int32
 }
 
-func (t *Table) readDWARF(image *elf.File) error {
-	if cmp.Or(image.Section(".debug_line"), image.Section(".zdebug_line")) == nil {
-		return ErrNoDebugInfo
+// gnuDwoName marks a skeleton unit before DWARF 5.
+const gnuDwoName dwarf.Attr = 0x2130
+
+// readDWARF reads the lines of an executable. name is its path, or "".
+func (t *Table) readDWARF(image *elf.File, name string) error {
+	debug := debugImage(image, name)
+	if debug == nil {
+		return whyNoDWARF(image)
 	}
-	data, err := image.DWARF()
+	data, err := debug.DWARF()
 	if err != nil {
 		return fmt.Errorf("%w: %w", errDamaged, err)
 	}
-	for units := data.Reader(); ; units.SkipChildren() {
-		unit, err := units.Next()
-		if err == nil && unit == nil {
-			return nil
-		}
-		if err == nil && unit.Tag == dwarf.TagCompileUnit {
-			r := unitReader{data: data, image: image, table: t, known: map[*dwarf.LineFile]int32{}}
-			err = r.add(unit)
-		}
+	var units []*unitReader
+	split := false
+	for entries := data.Reader(); ; entries.SkipChildren() {
+		unit, err := entries.Next()
 		if err != nil {
 			return fmt.Errorf("%w: %w", errDamaged, err)
 		}
+		if unit == nil {
+			break
+		}
+		split = split || unit.Tag == dwarf.TagSkeletonUnit || unit.Val(gnuDwoName) != nil
+		r := &unitReader{unit: unit, data: data, image: image, table: t, known: map[*dwarf.LineFile]int32{}}
+		r.directory, _ = unit.Val(dwarf.AttrCompDir).(string)
+		units = append(units, r)
 	}
+	for _, r := range units {
+		if r.unit.Tag != dwarf.TagCompileUnit {
+			continue
+		}
+		r.units = units
+		if err := r.add(r.unit); err != nil {
+			return fmt.Errorf("%w: %w", errDamaged, err)
+		}
+	}
+	if split && len(t.Sites) == 0 {
+		return ErrSplitDWARF
+	}
+	return nil
 }
 
 func (r *unitReader) add(unit *dwarf.Entry) error {
-	r.directory, _ = unit.Val(dwarf.AttrCompDir).(string)
 	sites, err := r.statements(unit)
 	if err != nil || len(sites) == 0 {
 		return err
@@ -179,21 +201,38 @@ func (r *unitReader) spans(unit *dwarf.Entry) (functions, inlined []span, err er
 }
 
 func (r *unitReader) describe(entry *dwarf.Entry) Function {
-	name, _ := r.inherited(entry, dwarf.AttrName).(string)
-	line, _ := r.inherited(entry, dwarf.AttrDeclLine).(int64)
-	f := Function{Name: cmp.Or(name, "?"), File: -1, Line: int32(line)}
-	if file, ok := r.inherited(entry, dwarf.AttrDeclFile).(int64); ok && uint64(file) < uint64(len(r.files)) {
-		f.File = r.fileIndex(r.files[file])
-	}
-	return f
+	name, _ := r.declaring(entry, dwarf.AttrName).Val(dwarf.AttrName).(string)
+	line, _ := r.declaring(entry, dwarf.AttrDeclLine).Val(dwarf.AttrDeclLine).(int64)
+	file := r.declaredFile(r.declaring(entry, dwarf.AttrDeclFile))
+	return Function{Name: cmp.Or(name, "?"), File: file, Line: int32(line)}
 }
 
-// inherited returns an attribute of a function, which may be stated by its declaration or its abstract instance.
-func (r *unitReader) inherited(entry *dwarf.Entry, attribute dwarf.Attr) any {
+// declaredFile returns the index of an entry's file, or -1. The entry's number refers to the files of its own unit,
+// which after link-time optimization is not the unit with the code.
+func (r *unitReader) declaredFile(entry *dwarf.Entry) int32 {
+	after, _ := slices.BinarySearchFunc(r.units, entry.Offset, func(u *unitReader, offset dwarf.Offset) int {
+		return cmp.Compare(u.unit.Offset, offset)
+	})
+	owner := r.units[max(after-1, 0)]
+	if owner.files == nil {
+		if lines, err := r.data.LineReader(owner.unit); err == nil && lines != nil {
+			owner.files = lines.Files()
+		}
+	}
+	number, ok := entry.Val(dwarf.AttrDeclFile).(int64)
+	if !ok || uint64(number) >= uint64(len(owner.files)) {
+		return -1
+	}
+	return owner.fileIndex(owner.files[number])
+}
+
+// declaring returns the entry that states an attribute of a function: its own, its declaration or its abstract
+// instance. If none does, it returns one without the attribute.
+func (r *unitReader) declaring(entry *dwarf.Entry, attribute dwarf.Attr) *dwarf.Entry {
 	const maxReferences = 4
 	for range maxReferences {
-		if value := entry.Val(attribute); value != nil {
-			return value
+		if entry.Val(attribute) != nil {
+			break
 		}
 		offset, ok := entry.Val(dwarf.AttrAbstractOrigin).(dwarf.Offset)
 		if !ok {
@@ -210,5 +249,5 @@ func (r *unitReader) inherited(entry *dwarf.Entry, attribute dwarf.Attr) any {
 		}
 		entry = next
 	}
-	return nil
+	return entry
 }

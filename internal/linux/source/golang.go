@@ -191,6 +191,11 @@ func (r *goReader) add(name string, record []byte, address, size uint64) {
 	}
 	t, runs := r.table, []lineRun(nil)
 	function := Function{Name: name, File: -1}
+	// A function that starts outside the user's files is a library's, or a wrapper that the compiler has generated. The
+	// compiler does not mark every instruction that it inlines there.
+	files.seek(0)
+	inlined.seek(0)
+	foreign := inlined.value < 0 && r.fileAt(word(record, fieldUnit), files.value) < 0
 	for offset := uint64(0); offset < size; {
 		files.seek(offset)
 		file := r.fileAt(word(record, fieldUnit), files.value)
@@ -204,10 +209,10 @@ func (r *goReader) add(name string, record []byte, address, size uint64) {
 		if lines.value > 0 {
 			site := Site{
 				Address: address + offset, File: file, Line: lines.value, Function: int32(len(t.Functions)),
-				Inlined: inlined.value >= 0,
+				Inlined: foreign || inlined.value >= 0,
 			}
 			runs = append(runs, lineRun{site, offset, end})
-			if function.File < 0 && inlined.value < 0 {
+			if function.File < 0 && !site.Inlined {
 				function.File, function.Line = file, lines.value
 			}
 		}

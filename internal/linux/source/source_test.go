@@ -263,7 +263,7 @@ func TestPclntab(t *testing.T) {
 	require.ErrorIs(t, err, ErrUnknownGo)
 }
 
-func TestCoreFileHasMemoryAndHoles(t *testing.T) {
+func TestCoreFileHasOnlyReadableMemory(t *testing.T) {
 	const page = 4096
 	s := &Snapshot{
 		Machine: elf.EM_X86_64, PageSize: page, Threads: []ThreadState{{ID: 7, General: make([]byte, 216)}},
@@ -281,7 +281,7 @@ func TestCoreFileHasMemoryAndHoles(t *testing.T) {
 	core, err := elf.NewFile(bytes.NewReader(data))
 	require.NoError(t, err)
 	require.Equal(t, elf.ET_CORE, core.Type)
-	require.Equal(t, append(bytes.Repeat([]byte{9}, 2*page), make([]byte, page)...), data[core.Progs[1].Off:])
+	require.Equal(t, bytes.Repeat([]byte{9}, 2*page), data[core.Progs[1].Off:])
 	require.Contains(t, string(data[:core.Progs[1].Off]), "/bin/kv\x00")
 }
 

@@ -84,9 +84,15 @@ type Machine struct {
 
 // Reasons why a program has no table. Each completes a sentence that starts with the program's name.
 var (
-	ErrNoDebugInfo = errors.New("has no line table; compile it with debug information (-g), and do not strip it")
-	ErrOnlyLibrary = errors.New("has lines only for libraries and generated code")
-	ErrUnknownGo   = errors.New("was built by a Go release whose line table raftsim cannot read (it needs 1.18 or later)")
+	ErrNoDebugInfo = errors.New("has no line table; " +
+		"compile it with debug information (-g, or debug = true in Cargo's profile), and do not strip it")
+	ErrOnlyLibrary = errors.New("has lines only for libraries and generated code; " +
+		"compile your own code with debug information (-g, or debug = true in Cargo's profile)")
+	ErrSplitDWARF = errors.New("has split debug information, which raftsim cannot read; " +
+		`build it without -gsplit-dwarf, or with split-debuginfo = "off" in Cargo's profile`)
+	ErrNoDebugFile = errors.New("has its debug information in a separate file that is missing or of another build; " +
+		"put that file beside the program or, in an image, use the unstripped program")
+	ErrUnknownGo = errors.New("was built by a Go release whose line table raftsim cannot read (it needs 1.18 or later)")
 )
 
 // Read returns the table of an ELF executable.
@@ -99,7 +105,11 @@ func Read(file io.ReaderAt, m Machine) (*Table, error) {
 	if image.Section(".go.buildinfo") != nil {
 		t.Language, err = Go, t.readGo(file, image, m)
 	} else {
-		err = t.readDWARF(image)
+		path := ""
+		if named, ok := file.(interface{ Name() string }); ok {
+			path = named.Name()
+		}
+		err = t.readDWARF(image, path)
 	}
 	if err != nil {
 		return nil, err

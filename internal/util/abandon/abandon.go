@@ -10,7 +10,7 @@ import (
 )
 
 // Grace is the usual time that canceled work gets to end by itself.
-const Grace = 500 * time.Millisecond
+const Grace = 250 * time.Millisecond
 
 type key struct{}
 

@@ -1,5 +1,6 @@
 // Package quietinit drops the warning that Starlark logs, while it is initialized, if it cannot reserve 4 GiB of
 // address space. Starlark works without it, and the line would precede the output of every command under ulimit -v.
+// Under a limit that would barely fit the reservation, this package prevents it.
 //
 // Go initializes the packages whose imports are ready in the order of their paths. This package imports less than
 // Starlark does, and so comes first. A test in package scripted checks that order.
@@ -22,8 +23,11 @@ func (f filter) Write(line []byte) (int, error) {
 
 func init() { log.SetOutput(filter{log.Writer()}) }
 
-// Done removes the filter. Call it once Starlark has been initialized.
+var restoreLimit = preventReservation()
+
+// Done removes the filter, and restores the limit. Call it once Starlark has been initialized.
 func Done() {
+	restoreLimit()
 	if f, ok := log.Writer().(filter); ok {
 		log.SetOutput(f.next)
 	}

@@ -1,0 +1,5 @@
+//go:build !linux
+
+package quietinit
+
+func preventReservation() (undo func()) { return func() {} }
