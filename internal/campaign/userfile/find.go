@@ -48,6 +48,7 @@ func Scenarios(dir string, otherInputs ...string) (found Found, err error) {
 			found.Paths = append(found.Paths, path)
 		}
 	})
+	found.Paths = distinct(found.Paths)
 	return found, err
 }
 
@@ -81,6 +82,7 @@ func JSONLines(dir string, wanted ...Kind) (found Found, err error) {
 			found.skip(path, kind)
 		}
 	})
+	found.Paths = distinct(found.Paths)
 	return found, err
 }
 
@@ -91,7 +93,19 @@ func OfKind(dir string, wanted ...Kind) (paths []string, err error) {
 			paths = append(paths, path)
 		}
 	})
-	return paths, err
+	return distinct(paths), err
+}
+
+// distinct keeps the first path of each file, which a link such as "latest" may repeat.
+func distinct(paths []string) []string {
+	seen := map[string]bool{}
+	return slices.DeleteFunc(paths, func(path string) bool {
+		target, linkErr := filepath.EvalSymlinks(path)
+		target, err := filepath.Abs(target)
+		repeated := linkErr == nil && err == nil && seen[target]
+		seen[target] = true
+		return repeated
+	})
 }
 
 // walk visits every file under a directory, and follows symbolic links unless they lead back to one of its ancestors.
@@ -101,6 +115,9 @@ func walk(dir string, ancestors []fs.FileInfo, hidden bool, visit func(path stri
 		return err
 	}
 	entries, err := os.ReadDir(dir)
+	if errors.Is(err, fs.ErrPermission) && (hidden || self.Name() == "lost+found") { // they are not the user's
+		return nil
+	}
 	if err != nil {
 		return err
 	}

@@ -57,6 +57,7 @@ func TestScenarios(t *testing.T) {
 		require.NoError(t, os.WriteFile(name, []byte(text), 0o666))
 	}
 	require.NoError(t, os.Symlink("..", "b/loop"))
+	require.NoError(t, os.Symlink("b/c", "latest"))
 	found, err := Scenarios(".", "./known.yaml")
 	require.NoError(t, err)
 	require.Equal(t, Found{

@@ -212,8 +212,10 @@ func TestUnreachedStateIsNamedByEveryCommand(t *testing.T) {
 	}
 }
 
-func TestDeterminismCheckRefusesOutputsThatItCannotWrite(t *testing.T) {
-	inFolder(t, map[string]string{"x.yaml": calm})
+func TestOutputsThatWouldNotBeWrittenAreRefused(t *testing.T) {
+	inFolder(t, map[string]string{"x.yaml": calm, "a.info": "TN:\nSF:a.go\nDA:1,1\nend_of_record\n"})
+	require.Contains(t, exits(t, ExitUsage, "fuzz --seed 1 --print --junit r.xml"), "--print runs nothing")
+	require.Contains(t, exits(t, ExitUsage, "merge a.info --cover b.info --junit r.xml"), "need a results file")
 	for _, flag := range []string{"--json", "--junit r.xml", "--reports r", "--coverage"} {
 		require.Contains(t, exits(t, ExitUsage, "run x.yaml --check-determinism "+flag), "cannot be combined")
 	}

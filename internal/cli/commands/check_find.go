@@ -80,7 +80,7 @@ func folderHistories(root string) (found []foundHistory, err error) {
 					return filepath.SkipDir
 				}
 			}
-		case d.Type().IsRegular() && slices.Contains(historyNames, strings.ToLower(filepath.Ext(path))):
+		case isFile(path) && slices.Contains(historyNames, strings.ToLower(filepath.Ext(path))):
 			found = append(found, foundHistory{name: path})
 		}
 		return nil

@@ -118,7 +118,7 @@ func splitCoverage(args []string, output string) (rest, files []string, err erro
 			continue
 		}
 		rest = append(rest, arg)
-		if !isDirectory(arg) {
+		if output == "" || !isDirectory(arg) {
 			continue
 		}
 		found, err := userfile.OfKind(arg, userfile.Coverage)

@@ -164,6 +164,8 @@ func fuzzWorlds(ctx context.Context, s Streams, f fuzzFlags) error {
 	switch guided := f.strategy == fuzz.Guided; {
 	case f.print && !f.from.Given:
 		return errors.New("--print requires --seed")
+	case f.print && (f.out.Given || f.resume.Given || f.junit.Given || f.reports.folder.Given):
+		return errors.New("--print runs nothing, so it writes no results or reports; redirect it to save the scenario")
 	case f.corpus.Given && !guided:
 		return errors.New("--corpus requires --strategy guided")
 	case f.resume.Given && guided && !f.corpus.Given:

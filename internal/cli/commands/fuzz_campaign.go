@@ -150,8 +150,12 @@ func (c *campaign) report(p *fuzz.Played, failure *fuzz.Failure) (err error) {
 	f, r := c.f, &p.Result
 	known, first := c.failed.add(failure)
 	if p.Scenario != nil { // the seed alone does not reproduce it
+		text := failure.Scenario
+		if name := subjectName(c.s.Subject); name != "" && p.Scenario.Subject == "" { // or another Raft would pass it
+			text += fmt.Sprintf("subject: %q\n", name)
+		}
 		err = writeFile(r.File, func(w io.Writer) error {
-			_, err := io.WriteString(w, failure.Scenario)
+			_, err := io.WriteString(w, text)
 			return err
 		})
 	}

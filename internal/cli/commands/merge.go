@@ -61,6 +61,9 @@ func merge(ctx context.Context, s Streams, args []string, f *mergeFlags) error {
 	if err != nil {
 		return err
 	}
+	if len(args) == 0 && (f.out.Given || f.junit.Given) {
+		return errors.New("--out and --junit need a results file, but every argument is a coverage file")
+	}
 	if len(args) == 0 {
 		return writeCoverage(s, profile, f.cover.Value)
 	}

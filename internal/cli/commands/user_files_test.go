@@ -3,6 +3,7 @@ package commands
 import (
 	"encoding/json"
 	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -135,4 +136,20 @@ func TestSavedFailureNeedsItsSubject(t *testing.T) {
 	for _, command := range []string{"replay", "run", "shrink", "retest", "sweep", "fuzz"} {
 		require.Regexp(t, `recorded with mine v1.*mysim replay r.jsonl:0`, exits(t, ExitUsage, command+" r.jsonl:0"))
 	}
+}
+
+func TestSavedScenarioOfAFailureNeedsItsSubject(t *testing.T) {
+	inFolder(t, nil)
+	mysim(t, broken(), "fuzz", "--nodes", "3", "--count", "6")
+	saved, err := filepath.Glob("failed-*.yaml")
+	require.NoError(t, err)
+	require.NotEmpty(t, saved)
+	require.Equal(t, ExitViolation, mysim(t, broken(), "replay", saved[0]).code)
+	require.Contains(t, exits(t, ExitUsage, "replay "+saved[0]), "recorded with mine v1")
+}
+
+func TestCheckFindsLinkedHistories(t *testing.T) {
+	inFolder(t, map[string]string{"stale": contentOf(t, "testdata/stale-read.jsonl"), "d/README": ""})
+	require.NoError(t, os.Symlink("../stale", "d/h.jsonl"))
+	exits(t, ExitViolation, "check d")
 }
