@@ -4,29 +4,58 @@ on:
   push:
     branches: [main]
   pull_request:
+  schedule:
+    - cron: "17 3 * * *"
+  workflow_dispatch:
 
 permissions:
   contents: read
 
 jobs:
-  ci:
+  # Together, these jobs run the steps of .ci/run.
+  commit:
+    if: github.event_name == 'push' || github.event_name == 'pull_request'
+    name: ${{ matrix.name }}
     runs-on: ubuntu-latest
-    timeout-minutes: 60
+    timeout-minutes: 40
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - {name: test, steps: readme clone}
+          - {name: heavy, steps: heavy clone skips}
+          - {name: lint, steps: modules generate lint api clone}
+          - {name: examples, steps: compose subjects example clone skips}
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
         with:
-          fetch-depth: 0 # the lint step compares with an earlier commit
-      - uses: actions/setup-go@v5
+          fetch-depth: 0 # lint, api and the upgrade tests read earlier commits
+      - uses: ./.github/actions/setup
         with:
-          go-version: "1.26"
-          cache-dependency-path: "**/go.sum"
-      - uses: actions/cache@v4
+          job: ${{ matrix.name }}
+      - run: .ci/run ${{ matrix.steps }}
+
+  nightly:
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    name: ${{ matrix.name }}
+    runs-on: ubuntu-latest
+    timeout-minutes: 180
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - {name: all, go: "1.26", command: .ci/run all}
+          - {name: mutation, go: "1.26", command: make mutation}
+          - {name: situations, go: "1.26", command: make situations}
+          - {name: next-go, go: "1.27", command: .ci/run readme}
+    steps:
+      - uses: actions/checkout@v6
         with:
-          # setup-go saves Go's build cache only when go.sum changes.
-          path: |
-            ~/.cache/go-build
-            ~/.cache/raftsim
-            ~/.cache/raftsim-tools
-          key: builds-${{ github.sha }}
-          restore-keys: builds-
-      - run: .ci/run
+          fetch-depth: 0
+      - uses: ./.github/actions/setup
+        with:
+          job: ${{ matrix.name }}
+          go-version: ${{ matrix.go }}
+      - run: ${{ matrix.command }}
+        env:
+          RAFTSIM_REQUIRE_NATIVE: "1"

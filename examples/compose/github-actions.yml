@@ -1,5 +1,6 @@
 # Save this as .github/workflows/raftsim.yml in a repository that has a compose file.
 # Set the repository variable RAFTSIM_REPOSITORY to the owner/name of your copy of raftsim.
+# If that copy is private, also set the secret RAFTSIM_TOKEN to a token that can read it.
 name: raftsim
 
 on: [push, pull_request]
@@ -12,26 +13,27 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 30
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
         with:
           path: project
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
         with:
           repository: ${{ vars.RAFTSIM_REPOSITORY || 'RAFTSIM_REPOSITORY/is-not-set' }}
+          token: ${{ secrets.RAFTSIM_TOKEN || github.token }}
           path: raftsim
-      - uses: actions/setup-go@v5
+      - uses: actions/setup-go@v6
         with:
           go-version-file: raftsim/go.mod
           cache-dependency-path: raftsim/go.sum
       - run: go -C raftsim install ./cmd/raftsim
       # If your Dockerfile copies a program that is built outside it, build that here.
-      - name: The five cases
+      - name: The default run
         working-directory: project
         run: raftsim run --compose . --build --reports ../results --junit ../cases.xml
       - name: Random faults
         working-directory: project
         run: raftsim fuzz --compose . --time 5m --reports ../results --out ../fuzz.jsonl --junit ../fuzz.xml
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v6
         if: failure()
         with:
           name: raftsim-results
