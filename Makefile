@@ -14,7 +14,10 @@ ALL = ./... $(sort $(dir $(wildcard ./.ci/*/*.go)))
 # Without PGO and vet (lint runs vet), no package is compiled twice. Tests that build programs inherit these flags.
 # The flags are set once, because they are part of the key under which mutants are cached.
 TEST_GOFLAGS := $(strip $(filter-out -pgo=off -vet=off,$(GOFLAGS)) -pgo=off -vet=off)
-test sweep long servers native mutation mutation-sample explanations where catches crash-live: export GOFLAGS = $(TEST_GOFLAGS)
+HEAVY = sweep long servers native mutation mutation-sample situations explanations where catches crash-live others
+test $(HEAVY): export GOFLAGS = $(TEST_GOFLAGS)
+# These targets select their tests by topic, whatever their tier.
+$(HEAVY): export RAFTSIM_TESTS = all
 
 # The race detector is slow, so it covers only packages that start goroutines.
 RACED = ./internal/campaign/fuzz ./internal/campaign/live ./raft/server/...
@@ -41,17 +44,19 @@ help: ## list the targets
 build: ## build the commands into bin/
 	$(GO) build -o bin/ ./cmd/...
 
-test: ## run the short tests, in about three minutes
+test: ## run the short tests, a part of go test ./...
 	$(TEST) -short $(ALL)
 
-sweep: long mutation-sample ## run the long tests: 50 seeds per scenario (SEEDS=200 for all), mutants, the commands in the docs
+# Runs the long tests: 50 seeds per scenario (SEEDS=200 for all), mutants, the commands in the docs.
+sweep: long mutation-sample
 	$(TEST) ./scenarios -run '^TestScenarios$$' -most $(SEEDS)
 
 # The part of sweep that neither `raftsim run --all` nor `make mutation` repeats.
 long:
 	$(TEST) $$($(GO) run ./.ci/long -except $$($(GO) list $(MUTATION)) $(ALL)) -skip '^TestScenarios$$'
 
-servers: native ## run the tests of native programs (Linux); a test is skipped if its program is not installed
+# Runs the tests of native programs (Linux); a test is skipped if its program is not installed.
+servers: native
 	$(TEST) ./internal/linux/tracer/... ./internal/linux/kernel/...
 
 # The part of servers that neither `make test` nor `make long` repeats.
@@ -144,5 +149,5 @@ module: ## copy the tree under another module path: make module MODULE=example.c
 dist: ## build Linux, macOS and Windows archives and Debian packages into bin/dist
 	$(GO) run ./.ci/dist
 
-ci: ## run every CI step
+ci: ## run .ci/run; .ci/run all adds the slow steps and tests
 	.ci/run

@@ -31,7 +31,7 @@ const shortSeeds = 10
 const notRun = userfile.NotRun
 
 // TestScenarios runs the built-in scenarios, and every other .yaml or .yml file under this directory. Those are the
-// user's: -short and -most do not reduce their seeds, so they get the verdict of raftsim run.
+// user's, and run first. -short and -most do not reduce their seeds, so they get the verdict of raftsim run.
 func TestScenarios(t *testing.T) {
 	files, err := scenarios.Shipped()
 	require.NoError(t, err)
@@ -39,11 +39,6 @@ func TestScenarios(t *testing.T) {
 	known, err := triage.LoadTestKnown(*knownFile)
 	require.NoError(t, err)
 	runner := testrun.New(t, testrun.Config{Known: known, Commands: commands, Root: ".."})
-	for _, f := range files {
-		t.Run(f.Short(), func(t *testing.T) {
-			runner.Run(t, testrun.Job{File: f, Seeds: seeds(t, f), UntilReached: *most > 0 && *oneSeed+*someSeeds == ""})
-		})
-	}
 	for _, name := range usersFiles(t, files) {
 		t.Run(strings.TrimSuffix(name, ".yaml"), func(t *testing.T) {
 			f, err := scenarios.Load(filepath.FromSlash(name))
@@ -52,6 +47,11 @@ func TestScenarios(t *testing.T) {
 			}
 			f.Path = "scenarios/" + name // as it is typed in the repository's root
 			runner.Run(t, testrun.Job{File: f, Seeds: askedSeeds(t)})
+		})
+	}
+	for _, f := range files {
+		t.Run(f.Short(), func(t *testing.T) {
+			runner.Run(t, testrun.Job{File: f, Seeds: seeds(t, f), UntilReached: *most > 0 && *oneSeed+*someSeeds == ""})
 		})
 	}
 }

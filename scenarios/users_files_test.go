@@ -52,6 +52,13 @@ func TestUsersFilesAreFoundAnywhere(t *testing.T) {
 	require.NotContains(t, out, "editor")
 }
 
+func TestUsersFilesRunFirst(t *testing.T) {
+	files := map[string]string{"mine.yaml": fails}
+	out, passed := goTest(t, files, "-test.run=^TestScenarios$/^(mine|basic-election)$", "-test.v")
+	require.False(t, passed)
+	require.Regexp(t, `(?s)replay scenarios/mine.yaml.*=== RUN +TestScenarios/basic-election`, out)
+}
+
 func TestUsersFilesGetTheVerdictOfRun(t *testing.T) {
 	const stop = "timeline: [{during: 500ms..800ms, stop: all}]\n"
 	for name, c := range map[string]struct {

@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/util/tier"
 )
 
 func TestReadEvents(t *testing.T) {
@@ -61,7 +63,7 @@ func TestCheckSkips(t *testing.T) {
 }
 
 func TestAllowancesAreComplete(t *testing.T) {
-	for _, a := range append(allowed(true), allowed(false)...) {
+	for _, a := range append(allowed(true, tier.CI), allowed(false, tier.All)...) {
 		require.NotEmpty(t, a.reason, a.name)
 		for _, pattern := range []string{a.name, a.message} {
 			require.NotEmpty(t, pattern, a.reason)

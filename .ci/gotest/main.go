@@ -11,6 +11,8 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+
+	"raftsim/internal/util/tier"
 )
 
 func main() {
@@ -72,5 +74,9 @@ func skips(dir string) error {
 		}
 		all = append(all, results...)
 	}
-	return checkSkips(all, allowed(os.Geteuid() == 0), os.Stdout)
+	selected, err := tier.Parse(os.Getenv(tier.Variable))
+	if err != nil {
+		return err
+	}
+	return checkSkips(all, allowed(os.Geteuid() == 0, selected), os.Stdout)
 }

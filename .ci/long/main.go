@@ -1,5 +1,6 @@
 // Long prints the arguments with which `go test` runs the tests that -short skips or shortens, and no others. With
-// -native it selects the tests that run native programs, and without it the rest.
+// -native it selects the tests that run native programs, and without it the rest. With -heavy it selects instead the
+// tests that do more in the tier of RAFTSIM_TESTS than under plain go test.
 //
 //	go test $(go run ./.ci/long ./...)
 package main
@@ -19,19 +20,31 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"raftsim/internal/util/tier"
 )
 
 func main() {
 	native := flag.Bool("native", false, "select the tests that run native programs")
 	except := flag.String("except", "", "leave out the package with this import `path`")
+	onlyHeavy := flag.Bool("heavy", false, "select the tests that "+tier.Variable+" turns on or extends")
 	flag.Parse()
-	if err := run(flag.Args(), *native, *except); err != nil {
+	selected, err := tier.Parse(os.Getenv(tier.Variable))
+	if err == nil {
+		err = run(flag.Args(), *except, func(files []*ast.File) []string {
+			if *onlyHeavy {
+				return heavy(files, selected)
+			}
+			return long(files, *native)
+		})
+	}
+	if err != nil {
 		fmt.Fprintln(os.Stderr, "long:", err)
 		os.Exit(1)
 	}
 }
 
-func run(patterns []string, native bool, except string) error {
+func run(patterns []string, except string, choose func([]*ast.File) []string) error {
 	cmd := exec.Command("go", append([]string{"list", "-json=ImportPath,Dir,TestGoFiles,XTestGoFiles"}, patterns...)...)
 	cmd.Stderr = os.Stderr
 	out, err := cmd.Output()
@@ -57,12 +70,12 @@ func run(patterns []string, native bool, except string) error {
 			}
 			files = append(files, f)
 		}
-		if found := long(files, native); len(found) > 0 && p.ImportPath != except {
+		if found := choose(files); len(found) > 0 && p.ImportPath != except {
 			packages, tests = append(packages, p.ImportPath), append(tests, found...)
 		}
 	}
 	if len(tests) == 0 {
-		return errors.New("no test asks for testing.Short")
+		return errors.New("no test is selected; check the packages, and " + tier.Variable + " for -heavy")
 	}
 	slices.Sort(tests)
 	fmt.Println("-run", "^("+strings.Join(slices.Compact(tests), "|")+")$", strings.Join(packages, " "))
@@ -75,11 +88,24 @@ func long(files []*ast.File, native bool) []string {
 	if native {
 		return natives
 	}
-	return slices.DeleteFunc(callers(files, "testing.Short"), func(t string) bool { return slices.Contains(natives, t) })
+	shortened := callers(files, "testing.Short", "tier.Require", "tier.Includes")
+	return slices.DeleteFunc(shortened, func(t string) bool { return slices.Contains(natives, t) })
 }
 
-// callers returns the tests that call a function of another package, directly or through helpers in these files.
-func callers(files []*ast.File, target string) []string {
+// heavy returns the tests in these files that do more in a tier than in the default one.
+func heavy(files []*ast.File, selected tier.Tier) []string {
+	var targets []string
+	if selected >= tier.CI {
+		targets = append(targets, "tier.CI", "tier.Sample", "nativetest.Seeds")
+	}
+	if selected >= tier.All {
+		targets = append(targets, "tier.All")
+	}
+	return callers(files, targets...)
+}
+
+// callers returns the tests that use one of some names of other packages, directly or through helpers in these files.
+func callers(files []*ast.File, targets ...string) []string {
 	names := map[string][]string{} // what each function names
 	for _, f := range files {
 		for _, d := range f.Decls {
@@ -100,7 +126,10 @@ func callers(files []*ast.File, target string) []string {
 			})
 		}
 	}
-	found := map[string]bool{target: true}
+	found := map[string]bool{}
+	for _, target := range targets {
+		found[target] = true
+	}
 	for more := true; more; {
 		more = false
 		for fn, named := range names {

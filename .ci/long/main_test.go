@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/util/tier"
 )
 
 func TestLong(t *testing.T) {
@@ -42,4 +44,21 @@ func seeds() int {
 	require.NoError(t, err)
 	require.Equal(t, []string{"TestFewer", "TestSkipped"}, long([]*ast.File{f}, false))
 	require.Equal(t, []string{"TestServer"}, long([]*ast.File{f}, true))
+}
+
+func TestHeavySelectsByTier(t *testing.T) {
+	f, err := parser.ParseFile(token.NewFileSet(), "x_test.go", `package x
+
+func TestPlain(t *testing.T)  { tier.Require(t, tier.Default) }
+func TestInCI(t *testing.T)   { helper(t) }
+func TestSeeds(t *testing.T)  { nativetest.Seeds(t) }
+func TestRarely(t *testing.T) { tier.Require(t, tier.All) }
+func helper(t *testing.T)     { tier.Require(t, tier.CI) }
+`, 0)
+	require.NoError(t, err)
+	files := []*ast.File{f}
+	require.Empty(t, heavy(files, tier.Default))
+	require.Equal(t, []string{"TestInCI", "TestSeeds"}, heavy(files, tier.CI))
+	require.Equal(t, []string{"TestInCI", "TestRarely", "TestSeeds"}, heavy(files, tier.All))
+	require.Equal(t, []string{"TestInCI", "TestPlain", "TestRarely"}, long(files, false))
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"raftsim/internal/util/tier"
 	"raftsim/raft"
 	"raftsim/raft/server"
 )
@@ -100,9 +101,7 @@ func TestDataOfFormat1(t *testing.T) {
 // A cluster of the earlier version becomes one of this version under load, a node at a time; each comes back on its own log and snapshots,
 // among nodes of both versions. The last is killed instead of stopped.
 func TestRollingUpgrade(t *testing.T) {
-	if testing.Short() {
-		t.Skip("compiles the earlier version")
-	}
+	tier.Require(t, tier.CI)
 	t.Parallel()
 	c := newCluster(t, 3)
 	c.program = buildEarlier(t)

@@ -18,6 +18,7 @@ import (
 	"raftsim/internal/campaign/mutation"
 	"raftsim/internal/model/script"
 	"raftsim/internal/util/testcache"
+	"raftsim/internal/util/tier"
 	"raftsim/scenarios"
 )
 
@@ -161,9 +162,7 @@ clients: {count: 2, rate: 50/s, keys: 2}
 // A fault of the core is found in real nodes by the invariants that they are held to: here one that acknowledges what is not on
 // the disk yet.
 func TestFaultOfTheCoreIsFound(t *testing.T) {
-	if testing.Short() {
-		t.Skip("it builds another raftd")
-	}
+	tier.Require(t, tier.CI)
 	root, err := filepath.Abs("../../..")
 	require.NoError(t, err)
 	text, err := os.ReadFile(filepath.Join(root, mutation.Folder, "ack-before-fsync"+mutation.Extension))

@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/util/tier"
 )
 
 func TestInsertOldBodies(t *testing.T) {
@@ -17,9 +19,7 @@ func TestInsertOldBodies(t *testing.T) {
 }
 
 func TestMutantThatDropsAStoreIsRelinked(t *testing.T) {
-	if testing.Short() {
-		t.Skip("builds a raftsim")
-	}
+	tier.Require(t, tier.CI)
 	t.Parallel()
 	w := atWork(t, shipped(t, "lease-kept-over-transfer"))
 	require.NoError(t, w.relinkEitherForm(t.Context(), filepath.Join(w.dir, "raftsim")))

@@ -14,21 +14,47 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/campaign/mutation"
+	"raftsim/internal/util/tier"
 )
 
-// explainedByDefault are the mutants whose explanations are tested without -every. They cover elections, replication,
+// explainedByDefault are the mutants that every sample of the tier all includes. They cover elections, replication,
 // commits, durability, sessions, membership and reads.
 var explainedByDefault = []string{
 	canary, "vote-without-log-check", "prev-term-unchecked", "figure-8", "ack-before-fsync", "vote-not-restored",
 	"session-not-deduplicated", "change-before-term-entry", "read-unconfirmed", "lease-promise-forgotten",
 }
 
+// sampledMutants returns the mutants whose explanations and scenarios are tested without -every.
+func sampledMutants(t *testing.T, c *mutation.Checkout) []string {
+	all, err := c.Shipped()
+	require.NoError(t, err)
+	sample := append(tier.Sample(t, namesOf(all), 4), canary)
+	if tier.Includes(t, tier.All) {
+		sample = append(sample, explainedByDefault...)
+	}
+	return sample
+}
+
+func namesOf(mutants []*mutation.Mutant) (names []string) {
+	for _, m := range mutants {
+		names = append(names, m.Name)
+	}
+	return names
+}
+
+// requireTier skips a test that builds a mutant, unless its tier or -every is selected.
+func requireTier(t *testing.T, needed tier.Tier) {
+	t.Helper()
+	if *every {
+		needed = tier.Default
+	}
+	tier.Require(t, needed)
+}
+
 // The explanation of what a mutant did wrong has the event at which it went wrong: the first after which the shipped core, given the same run, is
 // another, or has sent something else.
 func TestExplanationsHaveWhatWentWrong(t *testing.T) {
-	if testing.Short() {
-		t.Skip("builds raftsims")
-	}
+	requireTier(t, tier.CI)
 	c := open(t)
 	all, err := c.Shipped()
 	require.NoError(t, err)
@@ -36,14 +62,15 @@ func TestExplanationsHaveWhatWentWrong(t *testing.T) {
 		_, err := c.Find(name)
 		require.NoError(t, err)
 	}
+	sample := sampledMutants(t, c)
 	shipped := filepath.Join(t.TempDir(), "raftsim")
-	build := exec.CommandContext(t.Context(), "go", "build", "-o", shipped, "./cmd/raftsim")
+	build := exec.CommandContext(t.Context(), "go", "build", "-pgo=off", "-o", shipped, "./cmd/raftsim")
 	build.Dir = c.Root
 	require.NoError(t, build.Run())
 	for _, m := range all {
 		t.Run(m.Name, func(t *testing.T) {
 			t.Parallel()
-			if !*every && !slices.Contains(explainedByDefault, m.Name) {
+			if !*every && !slices.Contains(sample, m.Name) {
 				t.Skip("builds a raftsim; all are with -every")
 			}
 			broken, err := c.Build(t.Context(), m)

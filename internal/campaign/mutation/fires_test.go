@@ -11,6 +11,7 @@ import (
 	"raftsim/internal/campaign/mutation"
 	"raftsim/internal/model/script"
 	"raftsim/internal/util/testcache"
+	"raftsim/internal/util/tier"
 	"raftsim/scenarios"
 )
 
@@ -45,8 +46,8 @@ func TestEveryInvariantFires(t *testing.T) {
 			t.Parallel()
 			name := fires[property]
 			require.NotEmpty(t, name, "a property that has never fired does not count: ship a mutant that it sees")
-			if testing.Short() && name != canary {
-				t.Skip("builds a raftsim; only the canary is built with -short")
+			if name != canary {
+				requireTier(t, tier.CI)
 			}
 			c := open(t)
 			world, err := scenarios.Load(cmp.Or(worlds[property], scenarios.Chaos))
@@ -92,7 +93,8 @@ func TestReadsAreSeenByRefinementWithinTenRuns(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			c := open(t)
-			if testing.Short() || !*every && name != "read-unconfirmed" && name != "lease-promise-forgotten" {
+			requireTier(t, tier.All)
+			if !*every && name != "read-unconfirmed" && name != "lease-promise-forgotten" {
 				t.Skip("builds a raftsim; all are with -every")
 			}
 			m, err := c.Find(name)
@@ -141,9 +143,7 @@ func TestEveryExpectationFires(t *testing.T) {
 			t.Parallel()
 			f := fires[property]
 			require.NotEmpty(t, f.mutant, "a property that has never fired does not count: ship a mutant that it sees")
-			if testing.Short() {
-				t.Skip("builds a raftsim; only the canary is built with -short")
-			}
+			requireTier(t, tier.CI)
 			c := open(t)
 			world, err := scenarios.Load(f.world)
 			require.NoError(t, err)
@@ -158,9 +158,7 @@ func TestEveryExpectationFires(t *testing.T) {
 
 // The scenario has no crash, so only a comparison with the disk can reveal the wrong durable index.
 func TestOverstatedDurableIndexIsCaught(t *testing.T) {
-	if testing.Short() {
-		t.Skip("builds a mutant")
-	}
+	requireTier(t, tier.CI)
 	f, err := scenarios.Load("testdata/old-write-after-snapshot-bounded.yaml")
 	require.NoError(t, err)
 	hunter := mutation.Hunter{Checkout: open(t), Worlds: []scenarios.File{f}}

@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/campaign/mutation"
+	"raftsim/internal/util/tier"
 	"raftsim/scenarios"
 )
 
@@ -55,6 +56,7 @@ func TestEveryHeadIsProven(t *testing.T) {
 	c := open(t)
 	files, err := scenarios.Shipped()
 	require.NoError(t, err)
+	sample := sampledMutants(t, c)
 	for _, f := range files {
 		name := f.Short()
 		if strings.Contains(name, "/") || name == "lease-beyond-bound" {
@@ -65,7 +67,8 @@ func TestEveryHeadIsProven(t *testing.T) {
 		require.NoError(t, err)
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			if testing.Short() || !*every && !slices.Contains(explainedByDefault, m.Name) {
+			requireTier(t, tier.CI)
+			if !*every && !slices.Contains(sample, m.Name) {
 				t.Skip("builds a raftsim: go test ./internal/campaign/mutation -every")
 			}
 			h := mutation.Hunter{Checkout: c, Worlds: []scenarios.File{f}, Hunts: 1, Seeds: 40}

@@ -5,10 +5,12 @@ import (
 	"path/filepath"
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/campaign/mutation"
+	"raftsim/internal/util/tier"
 	"raftsim/scenarios"
 )
 
@@ -25,14 +27,6 @@ func unmended(t *testing.T, c *mutation.Checkout) []*mutation.Mutant {
 // Building every mutant takes minutes. The short tests show that they all apply and type-check.
 var every = flag.Bool("every", false, "build and run every mutant, instead of a sample")
 
-// sampledRegressions are run without -every. The message storm is not among them: on a busy machine, one of its runs
-// can outlast the hunter's limit of real time.
-var sampledRegressions = []string{
-	"clock-set-back-costs-a-vote",
-	"leader-with-its-clock-set-back",
-	"snapshot-in-small-parts",
-}
-
 // Every file in scenarios/regressions has a mutant that reverts its fix, and fails with that mutant.
 func TestEveryRegressionFailsWithItsMendUndone(t *testing.T) {
 	c := open(t)
@@ -43,19 +37,19 @@ func TestEveryRegressionFailsWithItsMendUndone(t *testing.T) {
 	slices.Sort(files)
 	all := unmended(t, c)
 	require.Len(t, files, len(all), "each built-in regression has a mutant of its name, and is in scenarios/builtin.go")
-	for _, name := range sampledRegressions {
-		require.True(t, slices.ContainsFunc(all, func(m *mutation.Mutant) bool { return m.Name == name }), name)
-	}
+	sample := tier.Sample(t, namesOf(all), 3)
 	for k, m := range all {
 		require.Equal(t, m.Name+".yaml", filepath.Base(files[k]))
 		t.Run(m.Name, func(t *testing.T) {
 			t.Parallel()
-			if testing.Short() || !*every && !slices.Contains(sampledRegressions, m.Name) {
+			requireTier(t, tier.CI)
+			if !*every && !slices.Contains(sample, m.Name) {
 				t.Skip("builds a raftsim: go test ./internal/campaign/mutation -every")
 			}
 			file, err := scenarios.Load(regressions + "/" + m.Name)
 			require.NoError(t, err)
-			h := mutation.Hunter{Checkout: c, Worlds: []scenarios.File{file}, Hunts: 1, Seeds: 5}
+			// On a busy machine, a run of the message storm can outlast the default limit of real time.
+			h := mutation.Hunter{Checkout: c, Worlds: []scenarios.File{file}, Hunts: 1, Seeds: 5, Patience: time.Hour}
 			score, err := h.Hunt(t.Context(), m)
 			require.NoError(t, err)
 			require.Empty(t, score.Alarms, "runs that the shipped core fails")

@@ -10,6 +10,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/util/tier"
 )
 
 // atWork prepares the building of a mutant.
@@ -69,9 +71,7 @@ func code(t *testing.T, program string) []byte {
 
 func TestARelinkedMutantIsThatOfAWholeBuild(t *testing.T) {
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("builds a raftsim; only the canary is built with -short")
-	}
+	tier.Require(t, tier.CI)
 	w := atWork(t, shipped(t, "commit-goes-back"))
 	relinked, whole := filepath.Join(w.dir, "relinked"), filepath.Join(w.dir, "whole")
 	require.NoError(t, w.relink(t.Context(), relinked))
@@ -85,15 +85,14 @@ func TestARelinkedMutantIsThatOfAWholeBuild(t *testing.T) {
 
 // Who knows a struct by its old size must not meet one of another.
 func TestAMutantThatAltersWhatOthersSeeIsBuiltAsAWhole(t *testing.T) {
+	tier.Require(t, tier.CI)
 	t.Parallel()
 	m, err := Parse("wider.mutant", []byte("about: a\nsource: b\nproperty: monotonic\n\n--- raft/core.go\n type Config struct {\n+\tWider [3]uint64\n"))
 	require.NoError(t, err)
 	w := atWork(t, m)
 	require.ErrorContains(t, w.relink(t.Context(), filepath.Join(w.dir, "raftsim")), "fingerprint mismatch: raftsim/raft ")
 	require.NoFileExists(t, filepath.Join(w.dir, "raftsim"))
-	if testing.Short() {
-		t.Skip("builds a raftsim; only the canary is built with -short")
-	}
+	tier.Require(t, tier.All)
 	w.Cache = t.TempDir()
 	raftsim, err := w.Build(t.Context(), m)
 	require.NoError(t, err)

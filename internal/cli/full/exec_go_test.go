@@ -12,6 +12,7 @@ import (
 
 	"raftsim/internal/cli/commands"
 	"raftsim/internal/hosts/wasi/guest"
+	"raftsim/internal/util/tier"
 )
 
 // cancelOnRead interrupts a command when its program first reads stdin.
@@ -23,9 +24,7 @@ func (cancel cancelOnRead) Read([]byte) (int, error) {
 }
 
 func TestExecBehavesLikeGoTest(t *testing.T) {
-	if testing.Short() {
-		t.Skip("compiles a program for WebAssembly")
-	}
+	tier.Require(t, tier.CI)
 	program := guest.BuildTest(t, "testdata/exec")
 	dir := t.TempDir()
 	var out bytes.Buffer

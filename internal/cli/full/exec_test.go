@@ -8,6 +8,7 @@ import (
 
 	"raftsim/internal/cli/commands"
 	"raftsim/internal/hosts/wasi/guest"
+	"raftsim/internal/util/tier"
 )
 
 const flaky = `package flaky
@@ -35,9 +36,7 @@ func TestFine(t *testing.T) {}
 `
 
 func TestExecFindsAFlakyTestAndHasItAgain(t *testing.T) {
-	if testing.Short() {
-		t.Skip("compiles a program for WebAssembly, which takes a minute where it was not done before")
-	}
+	tier.Require(t, tier.CI)
 	inFolder(t, map[string]string{"go.mod": "module example.com/flaky\n\ngo 1.26\n", "flaky_test.go": flaky})
 	program := guest.BuildTest(t, ".")
 	t.Setenv("GOOS", "wasip1")

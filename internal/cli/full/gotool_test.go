@@ -15,6 +15,7 @@ import (
 
 	"raftsim/internal/hosts/native/nativetest"
 	"raftsim/internal/util/testcache"
+	"raftsim/internal/util/tier"
 )
 
 func TestGoRejectsBadFlags(t *testing.T) {
@@ -62,9 +63,7 @@ func TestRunPatternIsNarrowedToOneTest(t *testing.T) {
 }
 
 func TestPreemption(t *testing.T) {
-	if testing.Short() {
-		t.Skip("compiles the standard library with preemption points")
-	}
+	tier.Require(t, tier.CI)
 	require.NoError(t, testcache.DependOnModule())
 	t.Setenv(asCommand, "1") // the go command calls this test binary as raftsim
 	t.Chdir("testdata/preempt")
@@ -87,6 +86,7 @@ func TestPreemption(t *testing.T) {
 
 // TestOtherGoReleases covers the supported releases that did not build this test. The go command downloads them.
 func TestOtherGoReleases(t *testing.T) {
+	tier.Require(t, tier.All)
 	nativetest.Require(t)
 	require.NoError(t, testcache.DependOnModule())
 	t.Setenv(asCommand, "1")

@@ -15,6 +15,7 @@ import (
 
 	"raftsim/internal/campaign/mutation"
 	"raftsim/internal/cli/commands"
+	"raftsim/internal/util/tier"
 )
 
 // Mutants are built from source, which is found from any directory.
@@ -93,9 +94,7 @@ func TestMutantsAreListed(t *testing.T) {
 
 // A mutant that was caught is played again by the line that came with it, and its own lines carry it.
 func TestMutantFlag(t *testing.T) {
-	if testing.Short() {
-		t.Skip("builds a raftsim")
-	}
+	tier.Require(t, tier.CI)
 	run := func(args ...string) (commands.Record, int) {
 		cmd := process(t, args...)
 		var out strings.Builder
@@ -171,9 +170,7 @@ func TestScoreboardOfTheDocs(t *testing.T) {
 
 // The scoreboard is a table for people and an object a mutant for programs, and a survivor is exit code 1.
 func TestMutantsScoreboard(t *testing.T) {
-	if testing.Short() {
-		t.Skip("builds a raftsim for every mutant")
-	}
+	tier.Require(t, tier.All)
 	t.Setenv(asCommand, "1") // what is shrunk asks this program
 	dir := t.TempDir()
 	harmless := filepath.Join(dir, "harmless"+mutation.Extension)

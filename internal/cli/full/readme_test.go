@@ -19,6 +19,7 @@ import (
 
 	"raftsim/internal/hosts/native/nativetest"
 	"raftsim/internal/util/testcache"
+	"raftsim/internal/util/tier"
 	"raftsim/raft/server/port"
 )
 
@@ -41,14 +42,13 @@ import (
 // campaign with --time gets two runs. Go commands run in the checkout until a page has made a module of its own, or has
 // changed to an example, which is then copied.
 func TestDocumentsSayWhatWorks(t *testing.T) {
-	if testing.Short() {
-		t.Skip("runs every command of every page, which takes minutes")
-	}
+	tier.Require(t, tier.CI)
 	checkDocuments(t, "raftsim/cmd/...", func(_ *testing.T, b block) bool { return !b.has("needs") })
 }
 
 // TestServerExamples runs the examples that need a real server, with one seed each.
 func TestServerExamples(t *testing.T) {
+	tier.Require(t, tier.All)
 	nativetest.Require(t)
 	checkDocuments(t, "raftsim/cmd/raftsim", func(t *testing.T, b block) bool {
 		if b.has("needs") {
@@ -63,7 +63,7 @@ func checkDocuments(t *testing.T, programs string, selected func(*testing.T, blo
 	root, names := documents(t)
 	require.NoError(t, testcache.DependOnModule())
 	bin := t.TempDir()
-	out, err := exec.Command("go", "build", "-o", bin, programs).CombinedOutput()
+	out, err := exec.Command("go", "build", "-pgo=off", "-o", bin, programs).CombinedOutput()
 	require.NoError(t, err, "%s", out)
 	ran, skipped := 0, false
 	for _, name := range names {

@@ -17,6 +17,7 @@ import (
 	"raftsim/internal/cli/commands"
 	"raftsim/internal/explain/where"
 	"raftsim/internal/hosts/native/nativetest"
+	"raftsim/internal/util/tier"
 )
 
 // sourceRecord holds the fields of --json that the tests of source lines read.
@@ -76,12 +77,14 @@ func requireObservingChangesNothing(t *testing.T, function string, run ...string
 const writes = "name: writes\nduration: 4s\ncluster: {nodes: 3}\nclients: {count: 1, rate: 5/s}\n"
 
 func TestSourceLinesOfEtcd(t *testing.T) {
+	tier.Require(t, tier.CI)
 	nativetest.Require(t, "etcd", "--version")
 	inFolder(t, map[string]string{"s.yaml": writes})
 	requireObservingChangesNothing(t, "raft.Step", "s.yaml", "--seed=1", "--server=etcd")
 }
 
 func TestSourceLinesOfRaftd(t *testing.T) {
+	tier.Require(t, tier.CI)
 	nativetest.Require(t)
 	bin := t.TempDir()
 	nativetest.Go(t, "build", "-o", bin, "raftsim/cmd/raftd")

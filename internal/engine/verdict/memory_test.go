@@ -8,13 +8,12 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"raftsim/internal/util/tier"
 	"raftsim/scenarios"
 )
 
 func TestRunsStayWithinTheMemoryLimit(t *testing.T) {
-	if testing.Short() {
-		t.Skip("simulates an hour")
-	}
+	tier.Require(t, tier.CI)
 	const limit = "128MiB"
 	if os.Getenv("GOMEMLIMIT") != limit {
 		child := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^"+t.Name()+"$")

@@ -12,6 +12,7 @@ import (
 	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/hosts/native/nativetest"
 	"raftsim/internal/hosts/serverfile"
+	"raftsim/internal/util/tier"
 	"raftsim/scenarios"
 )
 
@@ -83,6 +84,8 @@ expect: {liveness: core}
 `
 
 func TestEtcd(t *testing.T) {
+	t.Parallel()
+	tier.Require(t, tier.CI)
 	nativetest.Require(t, "etcd", "--version")
 	o := open(t, "etcd")
 	requireRepeatablePass(t, administration, o)
@@ -141,6 +144,7 @@ expect: [{replicas: identical}]
 `
 
 func TestNATS(t *testing.T) {
+	t.Parallel()
 	nativetest.Require(t, "/usr/sbin/nats-server", "--version")
 	o := open(t, "nats")
 	requireRepeatablePass(t, strings.Replace(slowPowerFailure(), "lost", "kept", 1), o)
@@ -150,6 +154,7 @@ func TestNATS(t *testing.T) {
 }
 
 func TestPySyncObj(t *testing.T) {
+	t.Parallel()
 	nativetest.Require(t, "/usr/bin/python3", "-c", "import pysyncobj")
 	requireBuiltinPass(t, "basic-election", open(t, "testdata/syncobj/syncobj.yaml"))
 }

@@ -8,6 +8,7 @@ import (
 
 	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/generate/cases"
+	"raftsim/internal/util/tier"
 	"raftsim/scenarios"
 )
 
@@ -19,6 +20,8 @@ func runCase(t *testing.T, path string, o scenarios.Options) scenarios.Result {
 }
 
 func TestCases(t *testing.T) {
+	t.Parallel()
+	tier.Require(t, tier.CI)
 	file := build(t, "elector")
 	const named = electorFile + "size: 3\nservice: \"db{id}\"\n"
 	t.Run("without a client or member commands, and with fixed timeouts", func(t *testing.T) {

@@ -15,6 +15,7 @@ import (
 	"raftsim/internal/hosts/server"
 	"raftsim/internal/linux/image"
 	"raftsim/internal/linux/image/imagetest"
+	"raftsim/internal/util/tier"
 )
 
 // probeImage provides an image of testdata/probe under a name of its own, and returns that name and its archive.
@@ -102,6 +103,7 @@ volumes:
 `
 
 func TestComposeBehavesAsDocker(t *testing.T) {
+	tier.Require(t, tier.All)
 	name, archive := probeImage(t)
 	dir := writeProject(t, map[string]string{
 		".env":         "COMPOSE_FILE=base.yaml:more.yaml\nCOMPOSE_PROJECT_NAME=" + name + "\nPROBE_IMAGE=" + name + "\n",

@@ -13,10 +13,12 @@ import (
 	"raftsim/internal/hosts/server"
 	"raftsim/internal/linux/image"
 	"raftsim/internal/linux/image/imagetest"
+	"raftsim/internal/util/tier"
 	"raftsim/scenarios"
 )
 
 func TestComposeWithoutConfiguration(t *testing.T) {
+	tier.Require(t, tier.CI)
 	project := composeProjects(t)
 	cluster := func(lines ...string) server.Compose {
 		return project(append([]string{"a node 7001 b:7005 c:7002", "b node 7005", "c node 7002"}, lines...)...)

@@ -13,6 +13,7 @@ import (
 	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/hosts/native/nativetest"
 	"raftsim/internal/model/script"
+	"raftsim/internal/util/tier"
 	"raftsim/scenarios"
 )
 
@@ -28,6 +29,7 @@ expect: [{history: linearizable}, {replicas: identical}]
 `
 
 func TestEtcdAPI(t *testing.T) {
+	t.Parallel()
 	nativetest.Require(t, "etcd", "--version")
 	o := open(t, "etcd")
 	r := scenariotest.Play(t, everydayUse, o)
@@ -45,6 +47,8 @@ func TestEtcdAPI(t *testing.T) {
 
 // etcd delivers a long history in batches, which here takes longer than the audit waits for a silent watch.
 func TestEtcdWatchThatCatchesUpDoesNotStall(t *testing.T) {
+	t.Parallel()
+	tier.Require(t, tier.All)
 	nativetest.Require(t, "etcd", "--version")
 	r := scenariotest.Play(t, `
 duration: 4s
@@ -58,6 +62,8 @@ timeline: [{at: 3s, burst: {requests: 11000, within: 900ms}}]
 }
 
 func TestEtcdBugs(t *testing.T) {
+	t.Parallel()
+	tier.Require(t, tier.All)
 	nativetest.Require(t, "etcd", "--version")
 	version, err := exec.Command("etcd", "--version").Output()
 	require.NoError(t, err)

@@ -11,6 +11,7 @@ import (
 	"raftsim/internal/engine/observe"
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/hosts/server"
+	"raftsim/internal/util/tier"
 	"raftsim/internal/wire"
 	"raftsim/raft"
 	"raftsim/scenarios"
@@ -25,6 +26,8 @@ expect: [{always: safety}]
 `
 
 func TestGroupsOnPorts(t *testing.T) {
+	t.Parallel()
+	tier.Require(t, tier.CI)
 	file := build(t, "elector")
 	two := electorFile + "election_timeout: 300ms..600ms\nprocesses: {second: {command: [./elector, -port=7100]}}\n"
 	under, summary, err := server.OpenContext(t.Context(), file(two))
@@ -42,6 +45,8 @@ func TestGroupsOnPorts(t *testing.T) {
 }
 
 func TestRulesAndAuditInSecondaryGroup(t *testing.T) {
+	t.Parallel()
+	tier.Require(t, tier.All)
 	file := build(t, "elector")
 	two := electorFile + "election_timeout: 300ms..600ms\nprocesses: {second: {command: [./elector, -port=7100]}}\n"
 	expecting := func(want string) string { return "duration: 2s\ncluster: {nodes: 4}\nexpect: [" + want + "]\n" }
@@ -84,6 +89,7 @@ log: {leader: '(?P<group>\w+) leads (?P<term>\d+)'}
 `
 
 func TestGroupsInLogs(t *testing.T) {
+	t.Parallel()
 	file := build(t, "elector")
 	const scenario = `
 duration: 3s

@@ -45,6 +45,7 @@ func notesFiles(t *testing.T) func(args, rest string) string {
 }
 
 func TestGuessedClients(t *testing.T) {
+	t.Parallel()
 	file := notesFiles(t)
 	for name, c := range map[string]struct {
 		args, rest string
@@ -88,6 +89,7 @@ func TestGuessedClients(t *testing.T) {
 }
 
 func TestDeclaredOperationsAreTested(t *testing.T) {
+	t.Parallel()
 	file := notesFiles(t)
 	for operation, want := range map[string]string{
 		`delete: {url: "http://{ip}:8000/kv/{key}"}`: `the client's delete \(line 10\) does not work: it succeeds at ` +
@@ -102,6 +104,7 @@ func TestDeclaredOperationsAreTested(t *testing.T) {
 }
 
 func TestCommandClientWithDeletesAndCounters(t *testing.T) {
+	t.Parallel()
 	file := build(t, "store")
 	o := open(t, file(commandStore+"  also: [delete, increment]"))
 	require.True(t, o.Subject.Capabilities().Has(capability.Deletes|capability.Increments))

@@ -19,6 +19,7 @@ expect: [{history: linearizable}, {liveness: core}]
 `
 
 func TestHabits(t *testing.T) {
+	t.Parallel()
 	file := build(t, "store")
 	t.Run("an error in a 200 response is no acknowledgement", func(t *testing.T) {
 		requireVerdict(t, scenarios.Pass, scenariotest.Play(t, faultFree, open(t, file(httpStore), "-bug=refuse-200")))

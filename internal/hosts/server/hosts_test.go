@@ -86,6 +86,7 @@ func runLogged(t *testing.T, o scenarios.Options, duration, timeline string) (sc
 }
 
 func TestHosts(t *testing.T) {
+	t.Parallel()
 	file := buildAgent(t)
 	for name, test := range map[string]func(*testing.T, func(string) string){
 		"further hosts fail with their node":           testFurtherHosts,

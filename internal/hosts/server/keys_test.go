@@ -8,6 +8,7 @@ import (
 
 	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/hosts/native/nativetest"
+	"raftsim/internal/util/tier"
 	"raftsim/scenarios"
 )
 
@@ -15,11 +16,14 @@ var keys = flag.String("keys", `^(cluster|timeline\.timeouts)\.`,
 	"test the scenario keys whose paths match this pattern; . selects all, which takes minutes")
 
 func TestEveryKeyTakesEffectOrIsReported(t *testing.T) {
+	t.Parallel()
+	tier.Require(t, tier.CI)
 	nativetest.Require(t, "etcd", "--version")
 	scenariotest.CheckKeys(t, open(t, "etcd").Subject, *keys)
 }
 
 func TestConfigureReachesOneServerAtItsRestart(t *testing.T) {
+	t.Parallel()
 	nativetest.Require(t, "etcd", "--version")
 	o := open(t, "etcd")
 	// Only a node without PreVote raises its term while it is cut off.

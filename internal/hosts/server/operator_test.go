@@ -13,6 +13,7 @@ import (
 	"raftsim/internal/hosts/native/nativetest"
 	"raftsim/internal/hosts/server"
 	"raftsim/internal/model/script"
+	"raftsim/internal/util/tier"
 	"raftsim/raft"
 	"raftsim/scenarios"
 )
@@ -55,6 +56,8 @@ func requireExercised(t *testing.T, r scenarios.Result) {
 }
 
 func TestOperator(t *testing.T) {
+	t.Parallel()
+	tier.Require(t, tier.CI)
 	file := build(t, "journal")
 	correct := open(t, file(journalFile))
 	with := func(bug string) scenarios.Options { return open(t, file(journalFile), "-bug="+bug) }
@@ -246,6 +249,7 @@ timeline:
 }
 
 func TestNATSReplicasAreCompared(t *testing.T) {
+	t.Parallel()
 	nativetest.Require(t, "/usr/sbin/nats-server", "--version")
 	r := scenariotest.Play(t, `
 duration: 40s
@@ -259,6 +263,7 @@ expect: [{history: linearizable}, {replicas: identical}]
 
 // NATS has no stream, and so no digest, before the rule's first write.
 func TestReplicasAreComparedAfterARule(t *testing.T) {
+	t.Parallel()
 	nativetest.Require(t, "/usr/sbin/nats-server", "--version")
 	r := scenariotest.Play(t, `
 origin: rules/heartbeats

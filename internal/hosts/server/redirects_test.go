@@ -14,6 +14,7 @@ import (
 
 // n1 answers every request of the store, whichever node the client has asked.
 func TestAnswersAreAttributedAfterRedirects(t *testing.T) {
+	t.Parallel()
 	o := open(t, build(t, "store")(strings.Replace(httpStore, "log:", "#", 1))) // clients then know no leader
 	recorder := recording.NewRecorder(recording.Keep{})
 	o = recorder.Listen(o)

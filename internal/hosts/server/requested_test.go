@@ -27,6 +27,7 @@ def decode(stream):
 `
 
 func TestRequestedDecoding(t *testing.T) {
+	t.Parallel()
 	file := build(t, "elector")
 	const timed = electorFile + "election_timeout: 300ms..600ms\n"
 	withDecoder := func(statement string) string {
@@ -88,6 +89,7 @@ func TestRequestedDecoding(t *testing.T) {
 }
 
 func TestKeyLogs(t *testing.T) {
+	t.Parallel()
 	nativetest.Require(t, "/usr/bin/python3", "-c", "import ssl")
 	dir := t.TempDir()
 	path := withCertificate(t, filepath.Join(dir, "server.yaml"))

@@ -78,6 +78,7 @@ func buildFrom(t *testing.T, source string) func(text string) string {
 }
 
 func TestVerdicts(t *testing.T) {
+	t.Parallel()
 	file := build(t, "store")
 	t.Run("a correct server passes alike in any directory", func(t *testing.T) {
 		r := scenariotest.Play(t, powerFailure, open(t, file(httpStore)))
@@ -199,6 +200,7 @@ expect: [{history: linearizable}]
 }
 
 func TestOpenExplainsMistakes(t *testing.T) {
+	t.Parallel()
 	file := build(t, "store")
 	for _, c := range []struct{ old, new, want string }{
 		{"./store", "no-such-store", `store.yaml:2: cannot find the program "no-such-store" on PATH`},

@@ -10,6 +10,7 @@ import (
 )
 
 func TestShrinkKeepsTheAwaitThatAFailureNeeds(t *testing.T) {
+	t.Parallel()
 	o := open(t, build(t, "journal")(journalFile), "-bug=remove-first")
 	f := scenariotest.Parse(t, `
 duration: 1s

@@ -13,11 +13,13 @@ import (
 	"raftsim/internal/hosts/server"
 	"raftsim/internal/linux/image"
 	"raftsim/internal/linux/image/imagetest"
+	"raftsim/internal/util/tier"
 	"raftsim/scenarios/suite"
 )
 
 // suite.Run fails unless replication is tested, so a pass shows that the project has run.
 func TestSuiteRunsAComposeProject(t *testing.T) {
+	tier.Require(t, tier.CI)
 	nativetest.Require(t)
 	t.Setenv("CGO_ENABLED", "0")
 	dir := t.TempDir()

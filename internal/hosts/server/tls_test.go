@@ -31,6 +31,7 @@ func withCertificate(t *testing.T, file string) string {
 }
 
 func TestTLSOfGoPrograms(t *testing.T) {
+	t.Parallel()
 	file := build(t, "elector")
 	text := strings.Replace(electorFile, "[./elector]", `[./elector, "-tls={here}"]`, 1)
 	text += "election_timeout: 300ms..600ms\n"
@@ -53,6 +54,7 @@ expect: [{always: safety}]
 // TestClientTLS requires a client certificate from the key-value client, etcd's own workload, member commands, actions
 // and the digest.
 func TestClientTLS(t *testing.T) {
+	t.Parallel()
 	nativetest.Require(t, "etcd", "--version")
 	src, _ := serverfile.Builtin("etcd")
 	text := strings.NewReplacer("http://{ip}:2379", "https://{ip}:2379",
@@ -99,6 +101,7 @@ const linesDecoder = `def decode(stream):
 `
 
 func TestCaptureWithKeyLogAndDecoder(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	path := withCertificate(t, filepath.Join(dir, "server.yaml"))
 	require.NoError(t, os.WriteFile(path, []byte(opensslFile), 0o600))
@@ -112,6 +115,7 @@ func TestCaptureWithKeyLogAndDecoder(t *testing.T) {
 }
 
 func TestDate(t *testing.T) {
+	t.Parallel()
 	const text = `name: dated
 command: [/bin/sh, -c, "openssl verify -CAfile {here}/cert.pem {here}/cert.pem || exit 1; echo leads; sleep 999"]
 log: {leader: leads}

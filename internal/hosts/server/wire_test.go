@@ -37,6 +37,7 @@ func requireVerdict(t *testing.T, want scenarios.Verdict, r scenarios.Result) {
 }
 
 func TestWire(t *testing.T) {
+	t.Parallel()
 	file := build(t, "elector")
 	under, summary, err := server.OpenContext(t.Context(), file(electorFile))
 	require.NoError(t, err)

@@ -18,6 +18,7 @@ import (
 	"raftsim/internal/linux/image/imagetest"
 	"raftsim/internal/model/assertion"
 	"raftsim/internal/model/script"
+	"raftsim/internal/util/tier"
 	"raftsim/raft"
 	"raftsim/scenarios"
 )
@@ -71,6 +72,8 @@ func failureIDs(r scenarios.Result) (ids []string) {
 }
 
 func TestWorkloadCommands(t *testing.T) {
+	t.Parallel()
+	tier.Require(t, tier.CI)
 	file := build(t, "store")
 	with := func(t *testing.T, text string, commands map[string]string) scenarios.Options {
 		return open(t, addCommands(t, file(text), commands))
@@ -208,6 +211,7 @@ func TestCRLFInAnImageIsRefused(t *testing.T) {
 }
 
 func TestAssertionsUnderANameWithCRAreAnError(t *testing.T) {
+	t.Parallel()
 	nativetest.Require(t)
 	file := filepath.Join(t.TempDir(), "a.yaml")
 	text := "name: a\ncommand: [/bin/sh, -c, \"echo >> $ANTITHESIS_SDK_LOCAL_OUTPUT\\r\\nsleep 100\"]\n"
@@ -217,6 +221,7 @@ func TestAssertionsUnderANameWithCRAreAnError(t *testing.T) {
 }
 
 func TestBadWorkloads(t *testing.T) {
+	t.Parallel()
 	nativetest.Require(t)
 	for _, c := range []struct {
 		keys, name, text string
@@ -251,6 +256,8 @@ func TestBadWorkloads(t *testing.T) {
 
 // TestDocumentedLock runs the example of docs/servers.md, as it is and with the bug that the page suggests.
 func TestDocumentedLock(t *testing.T) {
+	t.Parallel()
+	tier.Require(t, tier.CI)
 	nativetest.Require(t, "etcd", "--version")
 	example, err := os.ReadFile("../../../examples/lock/parallel_driver_lock.py")
 	require.NoError(t, err)
@@ -312,6 +319,7 @@ x-raftsim: {nodes: [a, b, c], client: none, log: {leader: 'leader of term (?P<te
 }
 
 func TestSetUpAwaitsALeaderThatOnlyMessagesShow(t *testing.T) {
+	t.Parallel()
 	o := open(t, addCommands(t, build(t, "elector")(electorFile+"election_timeout: 300ms..600ms\n"+withWorkload),
 		map[string]string{
 			"first_a":            `always 'a vote was cast' grep -q '"Vote":"node' /nodes/*/app/data/state`,

@@ -31,6 +31,7 @@ expect: [{always: safety}]
 )
 
 func TestStartupTestsWhatItLearns(t *testing.T) {
+	t.Parallel()
 	file := buildFrom(t, "../../campaign/mutation/testraft")
 	const polite, line = "-refusal-status=200", `unknown: ['^\s*not the']`
 	t.Run("a refusal with status 200 stops a client that reads", func(t *testing.T) {

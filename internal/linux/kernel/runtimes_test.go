@@ -18,6 +18,7 @@ import (
 
 	"raftsim/internal/linux/kernel"
 	"raftsim/internal/util/testcache"
+	"raftsim/internal/util/tier"
 )
 
 // copyPrebuilt reports whether it has taken a compiler's output from the directory that .ci/arm64 fills, which spares
@@ -50,9 +51,7 @@ func build(t *testing.T, compiler string, args ...string) {
 
 // Each program sends 200 lines of random values, times and addresses to the next host, which prints them.
 func TestRuntimesAreDeterministic(t *testing.T) {
-	if testing.Short() {
-		t.Skip("compiles and starts several runtimes")
-	}
+	tier.Require(t, tier.CI)
 	out := t.TempDir()
 	config := kernel.Config{Mounts: map[string]string{"/src": "testdata", "/out": out}, Hosts: map[string]netip.Addr{}}
 	for i := range byte(3) {

@@ -11,7 +11,7 @@ import (
 	"raftsim/scenarios"
 )
 
-// Only a follower restarts, so the leader's next append reveals the loss, and no election can reveal it first.
+// Only the followers restart, so the first candidate is a node that has acknowledged the lost entries.
 func TestIgnoredDiskErrorIsNamedAsTheCause(t *testing.T) {
 	t.Parallel()
 	const scenario = `
@@ -21,7 +21,8 @@ cluster: {nodes: 3}
 clients: {count: 1, rate: 10/s, mix: {put: 100%}}
 timeline:
   - {during: 3s..4500ms, disk: DISK, on: all}
-  - {during: 4s..4500ms, crash: follower}
+  - {during: 4s..4500ms, crash: followers}
+  - {at: 4s, crash: leader}
 `
 	file := buildServer(t)
 	explain := func(disk, flag string, seed uint64) string {
