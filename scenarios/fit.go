@@ -59,6 +59,11 @@ func (f File) Skip(under *subject.Subject) string {
 	if f.builtIn() && f.Scenario.Name != Chaos { // chaos-5 is useful with any subset of its faults
 		needs = append(needs, faultmodel.Features(f.Scenario)...)
 		faults = faultmodel.Injected(f.Scenario)
+		for _, e := range f.Scenario.Timeline {
+			if gap := under.Capabilities().Cluster.Members.AmidFaults(e.Action); gap.Open() {
+				return gap.Reason
+			}
+		}
 	}
 	for _, feature := range subject.Features() {
 		if slices.Contains(needs, feature) && !under.Has(feature) {

@@ -76,6 +76,11 @@ type Fields struct {
 	Outside string `json:"outside,omitzero"`
 	// ReasonWas is the Reason that earlier releases gave, if it differs. Known-failure entries may still quote it.
 	ReasonWas string `json:"reason_was,omitzero"`
+	// Joiner is a node that was meant to join, and whose own cluster explains the failure. JoinerSign says how that
+	// cluster has shown, in the event JoinerEvent.
+	Joiner      raft.NodeID `json:"joiner,omitzero"`
+	JoinerEvent uint64      `json:"joiner_event,omitzero"`
+	JoinerSign  string      `json:"joiner_sign,omitzero"`
 	// LibraryBug is the ID of the known bug of the subject's Raft library that the failure is, or "". It is part of the
 	// failure's group. LibraryEvidence says what in the run shows that.
 	LibraryBug      string `json:"library_bug,omitzero"`

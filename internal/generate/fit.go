@@ -31,7 +31,8 @@ func Fit(s *script.Scenario, seed uint64, under *subject.Subject, faults Selecti
 	if under.Capabilities().Has(capability.Costly) {
 		f.s = limitCrashLoops(f.s)
 	}
-	f.delayTimeline(under.Capabilities().Cluster.Warmup)
+	cluster := under.Capabilities().Cluster
+	f.delayTimeline(max(cluster.Warmup, cluster.FormedBy(f.s.Cluster.Nodes)))
 	return finish(f.s)
 }
 
@@ -51,7 +52,9 @@ func (f *fitter) forbids(fault subject.Fault) bool { return !f.faults.Allows(f.u
 
 func (f *fitter) fitCluster() {
 	c := &f.s.Cluster
-	if f.under.Capabilities().Has(capability.OwnMembership) && !f.under.Has(subject.Membership) {
+	caps := f.under.Capabilities()
+	adds := f.under.Has(subject.Membership) && !caps.Cluster.Members.AmidFaults(script.Join{}).Open()
+	if caps.Has(capability.OwnMembership) && !adds {
 		c.Nodes = min(c.Nodes, maxReplicas)
 	}
 	if size := f.under.Capabilities().Cluster.Size; size > 0 {
@@ -152,7 +155,13 @@ func (f *fitter) supports(action script.Action) bool {
 	if slices.ContainsFunc(faultmodel.Faults(action), f.forbids) || f.under.Capabilities().Action(action).Open() {
 		return false
 	}
+	cluster := f.under.Capabilities().Cluster
+	if cluster.Members.AmidFaults(action).Open() {
+		return false
+	}
 	switch a := action.(type) {
+	case script.Wipe: // with an empty disk, the founder's command line starts a second cluster
+		return cluster.Founder == 0 || a.Nodes.Kind == script.SelNode && int(a.Nodes.Node) != int(cluster.Founder)
 	case script.Configure:
 		return len(a.Keys) > 0
 	case script.Remove:

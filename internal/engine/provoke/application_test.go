@@ -76,7 +76,7 @@ func TestAdviceForNodesThatStartDifferently(t *testing.T) {
 	}
 	describe("{ip}")
 	_, err := server.Open(file)
-	require.ErrorContains(t, err, "no message of hashicorp/raft was seen, so the cluster may not have formed")
+	require.ErrorContains(t, err, "n1 leads only itself; n2 leads only itself; n3 leads only itself")
 
 	describe("{peers}")
 	under, err := server.Open(file)

@@ -23,7 +23,7 @@ func (p *Play) startWorkload(start func(workload.Env) workload.Workload) {
 func (p *Play) workloadEnv() workload.Env {
 	return workload.Env{
 		Scenario: p.Scenario, Capabilities: p.caps, World: p.World, Watch: p.Watch, Meter: &p.meter,
-		Delivers: p.delivers, Served: p.noteContacts,
+		Delivers: p.delivers, Served: p.noteContacts, Ready: p.Ready,
 		AppliesSlowly: func(id raft.NodeID) bool { return p.applyTime(id).Max > 0 },
 	}
 }

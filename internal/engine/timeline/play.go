@@ -9,6 +9,7 @@ import (
 	"raftsim/internal/engine/observe"
 	"raftsim/internal/engine/workload"
 	"raftsim/internal/model/capability"
+	"raftsim/internal/model/operator"
 	"raftsim/internal/model/script"
 	"raftsim/internal/model/template"
 	"raftsim/raft"
@@ -60,6 +61,7 @@ type Play struct {
 	afterEvent    func()
 	contacts      contacts
 	guessedLeader bool
+	formation     operator.Formation
 }
 
 // New sets up a scenario's simulation at time 0.
@@ -144,6 +146,9 @@ func (p *Play) start(id raft.NodeID, env replica.Env) (replica.Process, error) {
 	}
 	if err == nil && p.applyTime(id).Max > 0 {
 		p.paceApply(id, process)
+	}
+	if node, ok := process.(operator.Forming); ok {
+		p.formation = node.Formation()
 	}
 	if err == nil {
 		p.joinAPI(process)

@@ -77,7 +77,7 @@ func (r *Run) awaitCluster(commands *template.Runner) bool {
 	bound := r.startup() + progressRounds*r.progress.round(nil, r.scenario.Network.Latency.Max)
 	_, ok := r.waitFor(bound, func() bool {
 		switch {
-		case !commands.Listening():
+		case !commands.Listening() || !r.play.Ready():
 			return false
 		case r.watch.Capabilities().HasAny(capability.Roles | capability.WireElections):
 			return r.watch.Led()

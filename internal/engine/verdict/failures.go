@@ -88,6 +88,7 @@ func (r *Run) newFailure(f *observe.Finding, earlier []Failure) Failure {
 		if clause := r.provocation.preceded; clause != "" {
 			one.Detail += "; " + clause
 		}
+		r.noteFormation(&one)
 		r.adviseDiskless(&one)
 		r.notePOSIX(&one)
 		r.labelOutsideModel(&one)

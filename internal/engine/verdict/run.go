@@ -130,6 +130,8 @@ type Run struct {
 	ended, brokenOff bool
 	// canceled is set once [Options].Canceled has ended the run.
 	canceled bool
+	// unformedAtEnd is set if the clients were still waiting for the cluster at the end of the duration.
+	unformedAtEnd bool
 }
 
 // Scenario runs a scenario with a seed. path is the file name used in the Result, and memory may be nil. A panic in the
@@ -272,7 +274,8 @@ func (r *Run) toEnd() {
 	ok := r.playScenario()
 	if ok {
 		r.play.Close()
-		ok = r.finishStops()
+		r.unformedAtEnd = !r.play.Ready()
+		ok = r.finishStops() && r.awaitFormation()
 	}
 	if ok {
 		switch want := r.expect.liveness; {

@@ -53,7 +53,7 @@ func (r *Run) reportCoverage(res *Result) {
 	if host, ok := r.play.World.Resource().(interface{ Warnings() []string }); ok {
 		res.Warnings = host.Warnings()
 	}
-	res.Warnings = slices.Concat(res.Warnings, r.latencyWarnings(), r.expect.warnings)
+	res.Warnings = slices.Concat(res.Warnings, r.latencyWarnings(), r.formationWarnings(), r.expect.warnings)
 	if r.play.Workload().Counts().StaleReads > 0 {
 		res.Exemptions = append(slices.Clip(res.Exemptions), "stale-reads")
 	}

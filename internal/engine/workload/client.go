@@ -69,6 +69,9 @@ const mostTries = 5
 func (c *client) Wake() {
 	switch {
 	case c.stopped():
+	case !c.busy && !c.oneShot && !c.w.ready():
+		c.due = c.w.World.Now() + max(c.w.spec.Every, time.Millisecond)
+		c.w.World.WakeAt(c.host, c.due)
 	case !c.busy:
 		if !c.oneShot {
 			c.begin()

@@ -197,14 +197,14 @@ func (w *KeyValue) rejectedAsInvalid(q *kv.Request) {
 
 // RolesChanged implements [Workload].
 func (w *KeyValue) RolesChanged() {
-	if w.prober != nil {
+	if w.prober != nil && w.ready() {
 		w.prober.rolesChanged()
 	}
 }
 
 // FaultsChanged implements [Workload].
 func (w *KeyValue) FaultsChanged() {
-	if w.prober != nil {
+	if w.prober != nil && w.ready() {
 		w.prober.survey()
 	}
 }

@@ -62,9 +62,13 @@ type Env struct {
 	Delivers func(from, to raft.NodeID) bool
 	// AppliesSlowly reports whether a fault is slowing a node's state machine.
 	AppliesSlowly func(raft.NodeID) bool
+	// Ready, unless it is nil, reports whether the cluster has formed, so that clients may start.
+	Ready func() bool
 	// Served must be called when a node has answered a request.
 	Served func(node raft.NodeID, write bool)
 }
+
+func (e *Env) ready() bool { return e.Ready == nil || e.Ready() }
 
 // Counts are the totals of a workload.
 type Counts struct {

@@ -208,6 +208,9 @@ func locate(q query, v *Violation, d Diagnosis) Diagnosis {
 	d.Headline, d.Rule = cmp.Or(d.Headline, summary(v)), words.Sentence(cmp.Or(d.Rule, v.kind.Rule))
 	slices.Sort(d.Evidence)
 	d.Evidence = slices.Compact(d.Evidence)
+	if v.Fields.Joiner != raft.None {
+		return d
+	}
 	at := v.at
 	if d.Node = cmp.Or(d.Node, v.Fields.Node); d.Node == raft.None && len(v.Nodes) == 1 {
 		d.Node = v.Nodes[0]

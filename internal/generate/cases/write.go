@@ -82,7 +82,7 @@ func newWriter(under *subject.Subject, seed uint64, faults faultmodel.Selection)
 	if w.caps.Has(capability.Streams) {
 		w.unit, w.start = max(w.unit, minStreamUnit), max(w.start, minStreamStart)
 	}
-	w.start += min(w.caps.Startup, time.Hour)
+	w.start += min(max(w.caps.Startup, w.caps.Cluster.FormedBy(w.nodes)), time.Hour)
 	return w
 }
 
@@ -93,6 +93,9 @@ func (w *writer) at(units int) time.Duration { return w.start + time.Duration(un
 func (w *writer) boot() int {
 	return int(min((w.caps.Startup+w.unit-1)/w.unit, 20))
 }
+
+// joining returns how many units a node may need to join a cluster that forms in that way.
+func (w *writer) joining() int { return int(w.caps.Cluster.FormedBy(w.nodes) / w.unit) }
 
 // jitter returns a random time below a limit, so that seeds meet the protocol in different states.
 func (w *writer) jitter(limit time.Duration) time.Duration {
@@ -245,7 +248,8 @@ func (w *writer) hurryClocks(step int) int {
 
 // joins reports whether the late node is added by a membership change. Otherwise it is a member from the start.
 func (w *writer) joins() bool {
-	return w.caps.Cluster.Size == 0 && w.under.Has(subject.Membership) && w.allows(subject.FaultMembership)
+	return w.caps.Cluster.Size == 0 && w.under.Has(subject.Membership) && w.allows(subject.FaultMembership) &&
+		!w.caps.Cluster.Members.NoAdd
 }
 
 func (w *writer) lateJoiner() {
@@ -261,15 +265,15 @@ func (w *writer) lateJoiner() {
 		w.nodes--
 		w.expect = append(w.expect, "members: ["+strings.Join(members, ", ")+"]")
 		// A server may refuse changes for some time after it has started.
-		w.end = w.at(16 + w.boot())
-		w.stop(w.at(10+w.boot()), w.at(14+w.boot()), "leader")
+		w.end = w.at(16 + w.boot() + w.joining())
+		w.stop(w.end-6*w.unit, w.end-2*w.unit, "leader")
 		return
 	}
 	if w.nodes > 1 {
 		w.late = 1
 		w.add("at: %v, restart: n%d", arrival, w.nodes)
 	}
-	w.stopLeaderForGood(12 + w.boot())
+	w.stopLeaderForGood(12 + w.boot() + w.joining())
 }
 
 func (w *writer) logInconsistency() {

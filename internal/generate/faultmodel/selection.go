@@ -70,6 +70,10 @@ func (s Selection) Check(under *subject.Subject) error {
 // operatorGap returns the reason why an operator cannot inject a fault into a subject, if it takes an operator.
 func operatorGap(under *subject.Subject, f subject.Fault) capability.Gap {
 	switch caps := under.Capabilities(); {
+	case f == subject.FaultMembership:
+		return caps.Cluster.Members.AmidFaults(script.Join{})
+	case f == subject.FaultWipe:
+		return caps.Cluster.Members.AmidFaults(script.Wipe{})
 	case f == subject.FaultUpgrade:
 		return caps.Action(script.Upgrade{})
 	case f == subject.FaultAction && caps.Has(capability.Operated) && len(caps.Operator.Actions) == 0:

@@ -12,6 +12,7 @@ import (
 	"raftsim/internal/hosts/serverclient"
 	"raftsim/internal/hosts/serverfile"
 	"raftsim/internal/linux/kernel"
+	"raftsim/internal/model/capability"
 	"raftsim/raft"
 	"raftsim/raft/replica"
 )
@@ -19,6 +20,15 @@ import (
 const (
 	commandTimeout   = time.Minute
 	maxCommandOutput = 1 << 20
+)
+
+type memberOperation = serverclient.MemberOperation
+
+const (
+	addMember          = serverclient.AddMember
+	promoteMember      = serverclient.PromoteMember
+	removeMember       = serverclient.RemoveMember
+	transferLeadership = serverclient.TransferLeadership
 )
 
 // admitted reports whether the server should be running. A node that joins as a voter starts without waiting for the
@@ -41,19 +51,28 @@ func (n *node) Reconfigure(change *replica.Change) error {
 	if m == nil {
 		return nil
 	}
-	name, steps := "add", commands.Add
+	op := addMember
 	switch m.status {
 	case promoting:
-		name, steps = "promote", commands.Promote
+		op = promoteMember
 	case removing:
-		name, steps = "remove", commands.Remove
+		op = removeMember
+	}
+	// Only the server file can promise that a success means a committed change. Otherwise the new member has to show it.
+	learned := op == addMember && commands.Add == nil
+	switch f, joiner := &n.cluster.formation, n.cluster.nodes[m.id]; {
+	case !learned:
+	case f.joined(m.id):
+		n.cluster.confirm(m)
+		return nil
+	case f.reached(m.id) || joiner == nil || joiner.down || !joiner.serves():
+		return nil
 	}
 	n.changing = true
 	pending, changes := m.status, n.cluster.changes
-	n.runSteps(steps, m, func(err error) {
+	n.administer(op, m, func(err error) {
 		n.changing = false
-		n.main.logOutcome(name, m, err)
-		if err == nil && m.status == pending && n.cluster.changes == changes { // no later leader was faster
+		if err == nil && !learned && m.status == pending && n.cluster.changes == changes { // no later leader was faster
 			n.cluster.confirm(m)
 		}
 	})
@@ -62,9 +81,47 @@ func (n *node) Reconfigure(change *replica.Change) error {
 
 // TransferLeadership implements [replica.Transferable].
 func (n *node) TransferLeadership(to raft.NodeID) error {
-	m := n.cluster.member(to)
-	n.runSteps(n.file.Members.Transfer, m, func(err error) { n.main.logOutcome("transfer to", m, err) })
+	n.administer(transferLeadership, n.cluster.member(to), func(error) {})
 	return nil
+}
+
+// administer runs the member command of the server file, or else the guessed one.
+func (n *node) administer(op memberOperation, m *member, done func(error)) {
+	commands, plan := &n.file.Members, &n.server.found.Joins
+	steps, guess := commands.Add, plan.Add
+	switch op {
+	case promoteMember:
+		steps, guess = commands.Promote, nil
+	case removeMember:
+		steps, guess = commands.Remove, plan.Remove
+	case transferLeadership:
+		steps, guess = commands.Transfer, plan.Transfer
+	}
+	finished := func(err error) {
+		n.main.logOutcome(string(op), m, err)
+		done(err)
+	}
+	switch {
+	case steps != nil:
+		n.runSteps(steps, m, finished)
+	case guess != nil:
+		guess.send(n, m.id, func(reply serverclient.Reply) { finished(reply.Err) })
+	default: // the node asks by itself
+		done(errors.ErrUnsupported)
+	}
+}
+
+func (s *server) canAdd() bool {
+	return s.file.Members.Add != nil || s.found.Joins.Add != nil || s.found.Joins.ByItself
+}
+
+func (s *server) canRemove() bool { return s.file.Members.Remove != nil || s.found.Joins.Remove != nil }
+
+func (s *server) memberLimits() capability.MemberLimits {
+	return capability.MemberLimits{
+		NoAdd: !s.canAdd() && s.canRemove(), NoRemove: s.canAdd() && !s.canRemove(),
+		LearnedAdd: s.canAdd() && s.file.Members.Add == nil, LearnedRemove: s.found.Joins.Remove != nil,
+	}
 }
 
 func (h *host) logOutcome(operation string, m *member, err error) {

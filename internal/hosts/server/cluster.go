@@ -49,6 +49,11 @@ type member struct {
 	captured serverfile.Vars
 	// participated is set once the node has run Raft in any boot.
 	participated bool
+	// startedAs identifies the disk with which the server has had its first start, and firstFiles counts the files that
+	// the disk had before. gaveUp is set once the server has exited by itself.
+	startedAs  raft.Incarnation
+	firstFiles int
+	gaveUp     bool
 }
 
 // cluster is the state that the nodes of one run share. At most one membership change is pending at a time.
@@ -83,6 +88,8 @@ type cluster struct {
 	records   map[*serverfile.Placement]*hostRecord
 	// firstOptions are those of the first node that booted.
 	firstOptions replica.Options
+	formation    formation
+	admission    admission
 }
 
 func (c *cluster) elected(id raft.NodeID, term raft.Term) {
@@ -110,12 +117,18 @@ func newCluster() *cluster {
 // decoderSource returns the decoder of a run that starts with the given number of nodes, and its tap.
 type decoderSource func(nodes int) (*decoder, *wire.Tap)
 
-func clusterOf(env native.Env, o replica.Options, source decoderSource) *cluster {
+// clusterOf returns the cluster of a run. Only the first boot, which creates it, needs more than env.
+func clusterOf(s *server, env native.Env, o replica.Options, source decoderSource) *cluster {
 	type key struct{}
 	return env.Shared(key{}, func() any {
 		c := newCluster()
 		c.firstOptions = o
 		c.decoder, c.tap = source(len(o.Voters))
+		c.formation = formation{world: env.World(), server: s, cluster: c}
+		c.admission = admission{formation: &c.formation, plan: &s.found.Joins}
+		if c.decoder != nil {
+			c.decoder.formation = &c.formation
+		}
 		return c
 	}).(*cluster)
 }
@@ -148,6 +161,7 @@ func (c *cluster) begin(change *raft.Change, adding status) *member {
 	}
 	if m.status == absent {
 		m.joinedAs, m.captured = m.disk, nil
+		c.formation.rejoins(m.id)
 	}
 	m.status = next
 	c.updateConfigurations()

@@ -189,6 +189,10 @@ func (d *derivation) survey(ctx context.Context) error {
 			return err
 		})
 	})
+	if err != nil && d.found.Unformed && ctx.Err() == nil {
+		v.found.SharedLocalhost = false // the start-up check decides that again
+		err = d.formProposed(ctx, err)
+	}
 	if err != nil {
 		return err
 	}
@@ -235,7 +239,7 @@ func (d *derivation) plan() (compose.Plan, error) {
 		if plan.Settings["client"], err = d.found.clientSetting(); err != nil {
 			return plan, err
 		}
-	} else if !d.project.HasWorkload() {
+	} else if !d.project.HasWorkload() && !d.found.Unformed {
 		plan.Settings["client"] = "none" // the survey has looked for one
 	}
 	return plan, nil
@@ -311,7 +315,7 @@ func (d *derivation) summary() []string {
 		lines = append(lines, "the nodes run "+name+", so its built-in server file applies, with the project's command"+
 			d.describeUnused())
 	}
-	if !d.project.Sets("client") && !d.project.HasWorkload() {
+	if !d.project.Sets("client") && !d.project.HasWorkload() && !d.found.Unformed {
 		lines = append(lines, d.found.describeClient())
 	}
 	return slices.Concat(lines, d.project.Notes, d.found.Notes)

@@ -70,7 +70,7 @@ func (h *host) launch() {
 	if h.daemons[0].process != nil {
 		return
 	}
-	if !h.dependenciesReady() {
+	if h.cluster.admission.holds(h) || !h.dependenciesReady() {
 		h.after(dependencyPoll, h.launch)
 		return
 	}
@@ -119,7 +119,9 @@ func (d *daemon) commandLine() []string {
 	if h.node.upgraded {
 		command = slices.Concat(h.file.Upgrade, d.program.Args)
 	}
-	if h.node.joins() {
+	// Flags often have to precede a program's other arguments, which the file can then keep under args.
+	command = slices.Insert(command, len(command)-len(d.program.Args), h.node.firstStartArgs()...)
+	if h.node.joins() || h.server.found.Joins.adds(h.node.id) {
 		command = append(command, h.file.Members.JoinArgs...)
 	}
 	return append(serverfile.ExpandAll(command, h.vars()), h.server.desc.args...)
@@ -139,6 +141,7 @@ func (d *daemon) exec(args []string, main bool, exited func(*native.ExitError)) 
 		if h.node != nil {
 			h.node.matchRole(d, line)
 			h.node.observeLine(line)
+			h.cluster.formation.logged(h.node.id, line)
 		}
 	}
 	stdout, stderr := &native.Lines{Each: line}, &native.Lines{Each: line}
@@ -175,6 +178,9 @@ func (d *daemon) restart() {
 func (d *daemon) exited(err *native.ExitError) {
 	h := d.host
 	r := h.cluster.record(h.spec)
+	if h.node != nil {
+		h.cluster.formation.exited(h.node.id)
+	}
 	r.exits, r.lastExit = r.exits+1, err
 	r.completed = r.completed || d.name == "" && err.Exit.Code == 0
 	switch {

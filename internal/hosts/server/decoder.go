@@ -37,6 +37,8 @@ type decoder struct {
 	// outdated, if set, is called with [record.Record.Outdated], and unmapped with each record that is not Raft's.
 	outdated func(path string)
 	unmapped func(mapping.Link, *record.Record)
+	// formation, if set, sees the messages of all groups.
+	formation *formation
 	// keyLog is nil if the nodes do not use TLS.
 	keyLog *keyLog
 	// capture is nil unless the traffic is being shown.

@@ -20,6 +20,7 @@ const (
 func (n *node) daemonExited(d *daemon, err *native.ExitError) {
 	h, covered := d.host.machine, n.coveredByPolicy(d, err)
 	n.forgetState()
+	n.cluster.member(n.id).gaveUp = true
 	switch status, restart := n.cluster.member(n.id).status, n.file.Log.Restart; {
 	case status == absent || status == removing:
 		h.Log("raftsim: the removed server has exited")
@@ -28,6 +29,9 @@ func (n *node) daemonExited(d *daemon, err *native.ExitError) {
 		d.host.after(restartDelay, func() { n.whenAdmitted(d.host, d.restart) })
 	case covered:
 		d.restartByPolicy(err)
+	case n.failedToJoin(err):
+		h.Warn("restarted, because it has not joined yet: " + err.Error())
+		d.host.after(n.cluster.admission.election(), d.restart)
 	case err.Exit.Code == 0 && n.env.World().Boots(n.id) == 1 && !n.served && (n.machine.Pristine() || !n.server.checked):
 		h.Abort(fmt.Errorf("%w; %s", err, d.foregroundHint()))
 	case n.machine.Pristine() && !n.served && d.isServer() && n.file.Nodes == nil && d.program.Restart == nil:
@@ -41,8 +45,17 @@ func (n *node) daemonExited(d *daemon, err *native.ExitError) {
 	case n.machine.Pristine() && !n.served:
 		h.Abort(fmt.Errorf("%w; check its command line, or set restart: on-failure if it needs its peers to be up", err))
 	default:
+		n.cluster.formation.nodes[n.id].restartAdvice = n.restartAdvice(d, err)
 		h.Crashed(err)
 	}
+}
+
+// failedToJoin reports whether a server has given up after asking to join, as many do while the leader is away. It is
+// no member yet, so an operator would start it again.
+func (n *node) failedToJoin(err *native.ExitError) bool {
+	f := &n.cluster.formation
+	return n.server.checked && n.server.found.Joins.grows() && n.id != f.founder() && !err.Accidental() &&
+		!f.nodes[n.id].spoke && !f.reached(n.id) && n.env.World().Boots(n.id) == 1 && !n.served
 }
 
 func (d *daemon) foregroundHint() string {

@@ -163,6 +163,9 @@ func (l *groupLeaders) elected(name string, leader groupLeader) {
 
 // sent passes on a message that a node has written.
 func (d *decoder) sent(m *wire.Message) {
+	if d.formation != nil {
+		d.formation.sent(m)
+	}
 	if !m.Secondary {
 		d.leaders.primary = cmp.Or(m.Group, d.leaders.primary)
 		d.observer.Sent(m)
@@ -182,6 +185,9 @@ func (d *decoder) sent(m *wire.Message) {
 
 // delivered passes on a message that has reached its receiver.
 func (d *decoder) delivered(m *wire.Message) {
+	if d.formation != nil {
+		d.formation.delivered(m)
+	}
 	if !m.Secondary {
 		d.observer.Delivered(m)
 		d.states[m.To].received(m)

@@ -292,13 +292,8 @@ func (w *writeSearch) grows(before int) bool {
 
 // send makes one write at the peer with an index, and waits for the reply.
 func (w *writeSearch) send(e *endpoint, peer int, guess *serverclient.Guess, key string) serverclient.Reply {
-	const header = `{"name": "guess", "size": 1, "command": ["guess"], "port": 1, "client": `
-	f, err := serverfile.Parse("guess", []byte(header+guess.JSON()+"}"))
+	s, err := w.trial.server.withOnlyClient(guess.JSON())
 	if err != nil {
-		return serverclient.Reply{Err: err}
-	}
-	s := &server{file: f, found: &findings{}, schema: w.trial.server.schema}
-	if err := s.findMethods(); err != nil {
 		return serverclient.Reply{Err: err}
 	}
 	q := kv.Request{Op: kv.Put, Key: key, Value: "c1-" + strconv.FormatInt(w.trial.cluster.number(), 10)}

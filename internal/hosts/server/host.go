@@ -149,6 +149,8 @@ func (h *host) vars() serverfile.Vars {
 	members, timeouts := o.Voters, acceptable(o.Timeouts)
 	if members == nil {
 		members = h.cluster.registered()
+	} else if h.server.found.Joins.AddFrom != raft.None {
+		members = h.cluster.admission.members(members, h.machine.ID)
 	}
 	var peers, others []string
 	if template := h.file.Peer; template != nil {

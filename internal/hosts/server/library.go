@@ -34,20 +34,6 @@ func (s *server) recognizeLibrary() *library.Library {
 	return library.Recognize(modules, protocol)
 }
 
-// joinHint returns advice for nodes that link a Raft library and start in different ways, but have exchanged no Raft
-// message. Otherwise it returns "".
-func (u *trial) joinHint() string {
-	if u.decoder == nil || u.file.Nodes == nil || u.undecoded() == nil {
-		return ""
-	}
-	l := u.server.recognizeLibrary()
-	if l == nil {
-		return ""
-	}
-	return "\nno message of " + l.Name + " was seen, so the cluster may not have formed. If a node asks to join only " +
-		"once, delay it until there is a leader, with depends_on and a healthcheck"
-}
-
 // libraryNotes names a library whose version is known. Otherwise the line about the protocol already names it.
 func libraryNotes(l *library.Library) []string {
 	if l == nil || l.Version == "" {

@@ -28,7 +28,7 @@ func (s *survey) withEitherLocalhost(ctx context.Context, trial func() error) er
 	initial := s.found
 	err := trial()
 	failed, ok := errors.AsType[*startupError](err)
-	if !ok || !failed.missesPeer || s.desc.file.Localhost.Text != "" || s.desc.file.SharesLocalhost() || ctx.Err() != nil {
+	if !ok || !failed.missesPeer || !s.mayShareLocalhost() || ctx.Err() != nil {
 		return err
 	}
 	s.found = initial
@@ -37,5 +37,13 @@ func (s *survey) withEitherLocalhost(ctx context.Context, trial func() error) er
 	if second == nil {
 		return nil
 	}
+	if apart := s.separationOf(second); apart != nil && apart.certain {
+		return fmt.Errorf("with localhost: shared, %w", second)
+	}
 	return fmt.Errorf("%w\nlocalhost: shared was tried, and is not enough: %s", err, disproof(second))
+}
+
+// mayShareLocalhost reports whether localhost: shared is neither in effect nor ruled out.
+func (s *survey) mayShareLocalhost() bool {
+	return s.desc.file.Localhost.Text == "" && !s.desc.file.SharesLocalhost() && !s.found.SharedLocalhost
 }

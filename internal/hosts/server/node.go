@@ -81,7 +81,7 @@ func (s *server) bootNode(id raft.NodeID, env replica.Env, o replica.Options, so
 		machine.Abort(err)
 		return nil, err
 	}
-	c := clusterOf(machine.Env, o, source)
+	c := clusterOf(s, machine.Env, o, source)
 	n := &node{id: id, env: machine.Env, server: s, file: s.file, cluster: c, machine: machine, options: o}
 	n.logged, n.gateway, n.backlog = state{role: raft.Follower}, gateway{node: n}, backlog{machine: machine}
 	if s.file.Disk.Text == "posix" {
@@ -99,6 +99,7 @@ func (s *server) bootNode(id raft.NodeID, env replica.Env, o replica.Options, so
 		n.hosts = append(n.hosts, h)
 	}
 	c.nodes[id] = n
+	c.admission.booted()
 	g := &n.gateway
 	g.transport = &serverclient.Transport{Host: clientHost{n.machine.Kernel}, Secure: g.tlsHost(), Names: n.main.names}
 	if n.machine.Pristine() && !n.joins() {

@@ -83,7 +83,7 @@ func (hosts hostList) lastDelayedStart() (latest time.Duration) {
 
 // noteHosts records the time that the start order takes, and the exits during a check that has passed.
 func (d *trial) noteHosts() {
-	if delay := d.hosts().lastDelayedStart(); delay > 0 {
+	if delay := d.hosts().lastDelayedStart(); delay > 0 && !d.found.Joins.staged() {
 		d.found.Timing.Startup += rounded(delay)
 	}
 	relays := func(h *host) bool { return h.node == nil && len(h.machine.Kernel.Listening()) > 0 }
@@ -181,7 +181,7 @@ func (d *trial) hostAt(addr netip.Addr) *host {
 // silentNode returns a node that has started but listens on no TCP port, or nil.
 func (d *trial) silentNode() *node {
 	for id := raft.NodeID(1); int(id) <= d.file.StartupNodes(); id++ {
-		if n := d.cluster.nodes[id]; !n.serves() {
+		if n := d.cluster.nodes[id]; !n.serves() && !d.cluster.admission.holds(n.main) {
 			return n
 		}
 	}

@@ -30,7 +30,13 @@ func (s *server) shape() capability.Cluster {
 	c := capability.Cluster{Size: s.file.Size, MaxLatency: s.found.MaxLatency}
 	c.BootCalls, c.CallsPerSecond = s.found.BootCalls, s.found.CallsPerSecond
 	usual := s.found.Timing.Startup + max(usualStart*cmp.Or(s.found.Timing.ElectionMax, time.Second), 2*time.Second)
-	c.Warmup = max(s.found.Ready-usual, 0)
+	c.Warmup, c.Members = max(s.found.Ready-usual, 0), s.memberLimits()
+	plan := &s.found.Joins
+	c.Founder, c.PerJoin = plan.Founder, plan.PerNode
+	c.Forming = plan.Took - time.Duration(s.file.StartupNodes())*plan.PerNode
+	if plan.Fixed {
+		c.Size = s.file.StartupNodes()
+	}
 	for id := raft.NodeID(1); int(id) <= s.file.Layout.MaxNodes(); id++ {
 		for _, host := range s.file.Layout.Hosts(id) {
 			if host.Service != nil {

@@ -67,6 +67,8 @@ type surveyResult struct {
 	// Builtin names the built-in server that the nodes run, or is "". Decoded is set if Raft's messages were seen.
 	Builtin string
 	Decoded bool
+	// Unformed is set if the nodes have not joined each other, which leaves the search for a client to the start-up check.
+	Unformed bool
 	// Sought holds the names and addresses that the nodes tried in vain to reach. It is not nil.
 	Sought []string
 	Notes  []string
@@ -94,8 +96,9 @@ func (d *trial) runSurvey(p *compose.Project, names []string, routes serverclien
 	var result surveyResult
 	var err error
 	if result.Nodes, err = v.recognize(); err != nil {
-		return result, err
+		return v.proposeNodes(), err
 	}
+	result.Unformed = v.unformed(result.Nodes)
 	d.decoder.unmapped, result.Decoded = nil, v.firstMessage > 0
 	result.Notes, result.Sought = v.describe(result.Nodes), v.sought(result.Nodes)
 	if v.firstLeader > slowStart {

@@ -35,6 +35,10 @@ type gateway struct {
 // Request implements [replica.Process]. The request has already crossed the simulated network, so a client on the
 // node's own host passes it to the server.
 func (n *node) Request(from replica.ClientID, q *kv.Request) {
+	if !n.server.checked && !n.cluster.formation.Formed() { // the clients of a scenario wait by themselves
+		n.env.Answer(from, &replica.Response{Session: q.Session, Seq: q.Seq, Status: kv.NotLeader})
+		return
+	}
 	n.cluster.requests++
 	if request := *q; n.backlog.resuming() {
 		n.backlog.deferRequest(func() { n.gateway.send(from, request) })
@@ -58,11 +62,13 @@ func (g *gateway) do(q kv.Request, done func(serverclient.Reply)) {
 	if g.client == nil {
 		g.client = g.clientFor(g.node.server, g.node.main.vars())
 	}
+	begun := g.node.env.World().Now()
 	g.client.Do(q, func(reply serverclient.Reply) {
 		g.logResponse(&q, reply.Raw)
 		g.lastError = reply.Err
 		if reply.Err == nil {
 			g.node.served, g.node.servedSinceStart = true, true
+			g.node.cluster.formation.served(g.node.id, &q, begun)
 		}
 		if g.replied != nil {
 			g.replied(q, reply)

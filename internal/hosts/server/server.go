@@ -84,6 +84,7 @@ func (s *description) with(found findings) (*server, error) {
 		c.file.Localhost.Text = "shared"
 	}
 	c.file.Date.Time = cmp.Or(found.date, c.file.Date.Time)
+	c.applyJoins()
 	err := c.dropOutdatedProtos()
 	for _, keys := range found.ClientKeys {
 		err = errors.Join(err, c.addClientKeys(keys))
@@ -155,8 +156,8 @@ func (s *server) subject() *subject.Subject {
 		{subject.NamedRPCs, s.found.Protocol != nil},
 		{subject.Learners, s.file.Members.Promote != nil},
 		{subject.SetTimeouts, under.Survives(subject.FaultCrash)},
-		{subject.Membership, s.file.Members.Add != nil},
-		{subject.Transfer, s.file.Members.Transfer != nil},
+		{subject.Membership, s.canAdd() || s.canRemove()},
+		{subject.Transfer, s.file.Members.Transfer != nil || s.found.Joins.Transfer != nil},
 		{subject.PreVote, s.file.Has(subject.PreVote)},
 		{subject.CheckQuorum, s.file.Has(subject.CheckQuorum)},
 	} {

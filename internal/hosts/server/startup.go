@@ -31,11 +31,11 @@ func (s *description) check(ctx context.Context, assumed findings) (findings, er
 
 func (u *trial) start() error {
 	u.setPhase("starting the nodes")
-	if u.server.interpretsResponses() && u.decoder != nil {
+	if u.server.interpretsResponses() && u.decoder != nil && !u.found.Joins.grows() {
 		u.writeEarly(nil)
 	}
 	timing := u.file.Timing()
-	deadline := 30*time.Second + timing.Startup + 4*timing.ElectionMax
+	deadline := 30*time.Second + timing.Startup + 4*timing.ElectionMax + u.found.Joins.Delay
 	for u.runFor(startupPoll) {
 		if err := (requestedDecoding{u}).failure(); err != nil {
 			return err
@@ -48,12 +48,19 @@ func (u *trial) start() error {
 		} else if silent := u.silentNode(); problem != nil && silent != nil {
 			n, problem = silent, errSilent(silent.main.spec)
 		}
+		overdue := u.world.Now() >= deadline+u.hosts().orderAllowance()
 		if problem == nil && !u.awaitsElection() {
-			return u.finish()
+			u.servedAt = cmp.Or(u.servedAt, u.world.Now())
+			if overdue || !u.awaitsMembers() {
+				return u.finish()
+			}
 		}
 		hopeless := u.consensus.hopeless() && u.world.Now() >= u.file.Startup
-		if problem != nil && (hopeless || u.world.Now() >= deadline+u.hosts().orderAllowance()) {
-			return u.giveUp(n, fmt.Errorf("%w%s", problem, u.joinHint()))
+		if problem != nil && (hopeless || overdue) {
+			if apart := u.separation(); apart != nil && apart.certain && !apart.ended && u.hosts().waitingHost() == nil {
+				return u.unformed()
+			}
+			return u.giveUp(n, problem)
 		}
 		u.setPhase(u.awaited())
 	}
@@ -65,6 +72,8 @@ func (u *trial) awaited() string {
 	switch {
 	case u.silentNode() != nil:
 		return "waiting for a listener"
+	case u.servedAt > 0 || !u.formation().Formed():
+		return "waiting for the nodes to join"
 	case u.stopwatch.leader == raft.None && u.undecoded() == nil || !u.file.Client.Present():
 		return "waiting for a leader"
 	}
@@ -149,7 +158,11 @@ func (u *trial) diagnose(n *node) error {
 
 // finish completes a check that has passed.
 func (u *trial) finish() error {
-	u.found.Operations, u.found.Ready = u.client.Have, u.world.Now()
+	if err := u.checkFormed(); err != nil {
+		return err
+	}
+	begun := u.world.Now()
+	u.found.Operations, u.found.Ready = u.client.Have, u.servedAt
 	u.watchdog.starting, u.found.BootCalls = false, u.watchdog.work().Calls
 	u.noteHosts()
 	if err := u.collectBytecode(); err != nil {
@@ -162,7 +175,11 @@ func (u *trial) finish() error {
 	if err := u.learn(); err != nil {
 		return err
 	}
-	if elapsed := u.world.Now() - u.found.Ready; elapsed >= time.Second {
+	if apart := u.separation(); apart != nil && apart.certain { // the other nodes have taken writes on their own
+		return u.unformed()
+	}
+	u.fitJoins()
+	if elapsed := u.world.Now() - begun; elapsed >= time.Second {
 		u.found.CallsPerSecond = (u.watchdog.work().Calls - u.found.BootCalls) * 1000 / elapsed.Milliseconds()
 	}
 	// A crash during the measurements followed a fault, so it is left for the scenarios to find.

@@ -9,6 +9,7 @@ import (
 	"raftsim/internal/hosts/runcache"
 	"raftsim/internal/hosts/serverclient"
 	"raftsim/internal/model/capability"
+	"raftsim/raft"
 	"raftsim/scenarios/subject"
 )
 
@@ -45,7 +46,12 @@ type findings struct {
 	PollsClock bool
 	// SharedLocalhost is set if the nodes have found each other only with localhost: shared.
 	SharedLocalhost bool
+	Joins           joinPlan
 	Bytecode        bytecode
+	// Apart is set for nodes that are not expected to join each other.
+	Apart bool
+	// Soloists lists the nodes that have led a cluster of their own before joining.
+	Soloists []raft.NodeID
 	// Summary describes the findings to the user.
 	Summary []string
 	// Details lists the lines of Summary that call for no action.
@@ -57,6 +63,8 @@ type findings struct {
 	// date, if set, replaces that of the server file. outdatedProto is a .proto file that the trial has disproved.
 	date          time.Time
 	outdatedProto string
+	// nodes, unless it is 0, replaces the size of a trial's cluster.
+	nodes int
 	// groups is set in a trial that has no plans for groups yet.
 	groups *groupSurvey
 	// memo is set if the findings have been cached.
@@ -81,7 +89,9 @@ type survey struct {
 }
 
 func newSurvey(d *description) *survey {
-	return &survey{d, findings{Timing: d.file.Timing(), Operations: declaredOperations(&d.file.Client)}}
+	return &survey{d, findings{
+		Timing: d.file.Timing(), Operations: declaredOperations(&d.file.Client), Joins: declaredPlan(d.file),
+	}}
 }
 
 // checkOnce takes the findings from the cache, or else runs the start-up check and stores them.
@@ -111,12 +121,17 @@ func (s *survey) checkOnce(ctx context.Context) (findings, error) {
 	}
 	check := func() error {
 		return s.withEitherLocalhost(ctx, func() error {
-			return s.untilSchemaFits(func() error { return s.checkGroups(ctx) })
+			return s.untilFormed(ctx, func() error {
+				return s.untilSchemaFits(func() error { return s.checkGroups(ctx) })
+			})
 		})
 	}
 	err = s.checkWithDate(check, &certificates)
 	if err == nil && !s.found.CutShort {
 		err = s.completeClient(ctx, check)
+	}
+	if err == nil {
+		err = s.completeJoins(ctx)
 	}
 	s.desc.programs.Consulted = nil
 	if s.found.SharedLocalhost {

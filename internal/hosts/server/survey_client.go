@@ -77,8 +77,9 @@ func (s *survey) completeClient(ctx context.Context, check func() error) error {
 func restart(t *trial, phase string) bool {
 	t.setPhase(phase)
 	t.watchdog.starting = false
-	return t.runFor(startupPoll) && t.within(2*t.found.Ready+measureLimit, func() bool {
-		return t.client.Done() && t.silentNode() == nil && (t.found.Protocol == nil || t.stopwatch.followed(0))
+	return t.runFor(startupPoll) && t.within(2*max(t.found.Ready, t.found.Joins.Took)+measureLimit, func() bool {
+		return t.client.Done() && t.silentNode() == nil && t.formation().Formed() &&
+			(t.found.Protocol == nil || t.stopwatch.followed(0))
 	})
 }
 
@@ -97,6 +98,7 @@ func (s *survey) addWrite(ctx context.Context, check func() error) error {
 	without := s.found
 	s.found = newSurvey(s.desc).found
 	s.found.SharedLocalhost, s.found.OutdatedProtos = without.SharedLocalhost, without.OutdatedProtos
+	s.found.Joins, s.found.Soloists = without.Joins, without.Soloists
 	s.found.ClientKeys = []string{write.Incomplete().JSON()}
 	guessed, err := s.desc.with(s.found)
 	if err == nil {

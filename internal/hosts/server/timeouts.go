@@ -69,6 +69,9 @@ func (n *node) Receive(from raft.NodeID, packet replica.Message) {
 		packet = c.packet()
 	}
 	n.checkStorm(from, packet)
+	if p, ok := packet.(*kernel.Packet); ok {
+		n.cluster.formation.packet(from, n.id, len(p.Data) > 0)
+	}
 	if from == n.cluster.latestLeader {
 		n.heardTerm = n.cluster.latestTerm
 	}

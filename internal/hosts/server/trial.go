@@ -1,7 +1,9 @@
 package server
 
 import (
+	"cmp"
 	"context"
+	"sync"
 	"time"
 
 	"raftsim/internal/engine/await"
@@ -46,6 +48,10 @@ type trial struct {
 	phase string
 	// client sends each operation once.
 	client *workload.Trial
+	// servedAt is when the cluster first worked, or 0.
+	servedAt time.Duration
+	// linksLibrary reports whether the nodes embed a known Raft library.
+	linksLibrary func() bool
 	// earlyWrites is set if a client that only writes was served before the nodes had sent a Raft message.
 	earlyWrites bool
 	// writes counts the writes at the leader that are known to have had an effect.
@@ -79,12 +85,13 @@ func newTrial(ctx context.Context, desc *description, assumed findings, surveyin
 			d.watchdog.noteLine(id, line)
 		}},
 	})
-	d.stopwatch.nodes = raft.NodeID(d.file.StartupNodes())
+	d.stopwatch.nodes = raft.NodeID(cmp.Or(assumed.nodes, d.file.StartupNodes()))
+	d.linksLibrary = sync.OnceValue(func() bool { return s.recognizeLibrary() != nil })
 	d.listen()
 	d.options = replica.Options{
 		Timeouts: raft.Timeouts{ElectionMin: time.Second / 2, ElectionMax: time.Second, Heartbeat: time.Second / 10},
 	}
-	for range d.file.StartupNodes() {
+	for range d.stopwatch.nodes {
 		d.options.Voters = append(d.options.Voters, d.world.AddNode(d.bootTrialNode))
 	}
 	d.client = d.startTrial(d.found.Operations)

@@ -22,6 +22,8 @@ type startupError struct {
 	log string
 	// missesPeer is set if a host looked for another one at localhost.
 	missesPeer bool
+	// separation is set if the nodes have not formed one cluster.
+	separation *separation
 	// cause is set if the error blames the server.
 	cause error
 }
@@ -37,7 +39,9 @@ func (d *trial) errorf(format string, args ...any) error {
 }
 
 func (d *trial) withLog(err error) *startupError {
-	return &startupError{error: err, log: d.log.String(), missesPeer: d.hosts().missesPeerAtLocalhost()}
+	return &startupError{
+		error: err, log: d.log.String(), missesPeer: d.hosts().missesPeerAtLocalhost(), separation: d.separation(),
+	}
 }
 
 // broken returns the error for a server that does not work as its file describes.

@@ -18,7 +18,7 @@ type commandHosts struct {
 }
 
 func (s *description) commandHosts(w *sim.World) template.Hosts {
-	return commandHosts{s.file, clusterOf(native.EnvOf(w), replica.Options{}, nil)}
+	return commandHosts{s.file, clusterOf(nil, native.EnvOf(w), replica.Options{}, nil)}
 }
 
 // Listening implements [template.Hosts].

@@ -243,8 +243,8 @@ func (c *writeCheck) conclude() error {
 	line := "unknown: [" + strings.Join(items, ", ") + "]"
 	if !c.trial.file.Client.WriteOnly() {
 		return c.trial.errorf("the client of %s treats a refusal as a success:\n    %s\n"+
-			"The leader answers a write with %v. To treat such refusals as errors, add under client:\n    %s%s",
-			c.trial.file.Name.Text, strings.Join(examples, "\n    "), c.successes[kv.Put][0], line, c.trial.joinHint())
+			"The leader answers a write with %v. To treat such refusals as errors, add under client:\n    %s",
+			c.trial.file.Name.Text, strings.Join(examples, "\n    "), c.successes[kv.Put][0], line)
 	}
 	c.trial.found.notef("%s, which is a refusal; assuming client: {%s}", examples[0], line)
 	c.trial.found.Refusals = refusals

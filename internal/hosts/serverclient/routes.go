@@ -22,8 +22,9 @@ const (
 type Routes struct {
 	routes []route
 	// all also holds the routes that are no writes, and api what the Go files declare.
-	all []route
-	api goAPI
+	all     []route
+	api     goAPI
+	members memberAPI
 	// prefixes are paths under which routers are mounted, and bodies the JSON of types that may be requests.
 	prefixes []string
 	bodies   []string
@@ -67,6 +68,7 @@ func (r *Routes) Scan(text string) {
 		if prefixWord.MatchString(before+after) && !slices.Contains(r.prefixes, found.path) {
 			r.prefixes = append(r.prefixes, found.path)
 		}
+		r.members.addRoute(found, text[m[1]:end])
 		if found.method != "" || routingWord.MatchString(before) {
 			found.query, found.body = handlerFields(text[m[1]:end])
 			r.add(found)
@@ -76,6 +78,7 @@ func (r *Routes) Scan(text string) {
 		}
 	}
 	r.api.scan(text)
+	r.members.scan(text)
 	for _, body := range requestTypes(text) {
 		if !slices.Contains(r.bodies, body) {
 			r.bodies = append(r.bodies, body)

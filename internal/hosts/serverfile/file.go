@@ -157,6 +157,10 @@ func (l *Log) HasGroups() bool { return l.Leader != nil && l.Leader.SubexpIndex(
 // Members holds the administrative operations.
 type Members struct {
 	script.Position
+	Form Text `key:"form" doc:"How n1 gets the other initial nodes: add, or late starts. Default: as needed."`
+
+	FirstStartArgs []Template `key:"first_start_args" doc:"Extra arguments for a joiner while its directory is new."`
+
 	JoinArgs []Template `key:"join_args" doc:"Extra arguments for a node that joins a running cluster."`
 	Add      []Step     `key:"add" doc:"Registers {member}, before its server starts."`
 	Promote  []Step     `key:"promote" doc:"Makes {member} a voter, if add only made it a learner."`

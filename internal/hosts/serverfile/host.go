@@ -33,6 +33,8 @@ type Host struct {
 	Program
 	Service *Template `key:"service" doc:"Name of the host in scenarios, reports and depends_on. It also resolves."`
 
+	FirstStartArgs []Template `key:"first_start_args" doc:"Arguments before args, while the node's directory is new."`
+
 	Init      []Init              `key:"init" doc:"Commands that run to completion before each start of the command."`
 	Processes map[string]*Program `key:"processes" doc:"Further processes, by name."`
 
@@ -145,7 +147,7 @@ func (h *Host) Commands() []*[]Template {
 
 // launchTemplates returns the templates through which the programs of a host can receive their settings.
 func (h *Host) launchTemplates() []Template {
-	var templates []Template
+	templates := slices.Clone(h.FirstStartArgs)
 	for _, command := range h.Commands() {
 		templates = append(templates, *command...)
 	}
@@ -171,7 +173,7 @@ func (f *File) nodeHosts() []*Host {
 
 // launchTemplates returns the templates through which a node can receive its settings.
 func (f *File) launchTemplates() []Template {
-	templates := slices.Clone(f.Members.JoinArgs)
+	templates := slices.Concat(f.Members.JoinArgs, f.Members.FirstStartArgs)
 	for _, h := range f.nodeHosts() {
 		templates = append(templates, h.launchTemplates()...)
 	}

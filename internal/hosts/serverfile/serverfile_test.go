@@ -96,7 +96,9 @@ func TestParseErrors(t *testing.T) {
 		{"log:", "files: [{path: a}]\nlog:", "either text or from"},
 		{"log:", "files: [{path: a, from: absent}]\nlog:", ":8:25: from: stat absent"},
 		{"log:", "files: [{path: a, from: .}]\nlog:", "not a regular file"},
-		{"log:", "members: {add: [{command: [a]}]}\nlog:", "add and remove need each other"},
+		{"log:", "members: {form: add}\nlog:", "form: add needs add"},
+		{"log:", "members: {form: later}\nlog:", "did you mean"},
+		{"log:", "services: {a: {command: [a], first_start_args: [b]}}\nlog:", "for the main host of a node"},
 		{"log:", "members: {transfer: [{accept: 1}]}\nlog:", "a step is either"},
 		{"log:", "members: {transfer: [{command: [a], capture: '(?P<ip>.)'}]}\nlog:", "{ip} is a built-in"},
 	} {

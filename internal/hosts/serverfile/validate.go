@@ -40,7 +40,7 @@ func (d *decoder) validate(f *File) {
 	for _, command := range f.Commands() {
 		v.startsWithProgram(*command)
 	}
-	v.templates(nodeVars, slices.Concat(f.Members.JoinArgs, f.Client.Command)...)
+	v.templates(nodeVars, slices.Concat(f.Members.JoinArgs, f.Members.FirstStartArgs, f.Client.Command)...)
 	if f.Peer != nil {
 		v.templates(peerVars, *f.Peer)
 	}
@@ -164,8 +164,11 @@ func (v validator) members(m *Members) {
 	if m.Add == nil && (m.Promote != nil || m.JoinArgs != nil) {
 		v.errorf(m.Position, "promote and join_args need add")
 	}
-	if (m.Add == nil) != (m.Remove == nil) {
-		v.errorf(m.Position, "add and remove need each other")
+	if m.Form.Line > 0 {
+		v.words("way to form the cluster", []Text{m.Form}, []string{FormAdd, FormLate})
+	}
+	if m.Form.Text == FormAdd && m.Add == nil {
+		v.errorf(m.Form.Position, "form: add needs add; without form, raftsim looks for such a request")
 	}
 	for _, steps := range m.operations() {
 		available := memberVars

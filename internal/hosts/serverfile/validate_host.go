@@ -157,6 +157,9 @@ func (v validator) requireCommands(l *Layout) {
 		default:
 			v.errorf(p.Position, "command is missing for %s", p.Name)
 		}
+		if p.FirstStartArgs != nil && !p.IsMain() {
+			v.errorf(p.Position, "first_start_args is for the main host of a node, which %s is not; use init", p.Name)
+		}
 		if p.ReadOnly && p.Image == nil {
 			v.errorf(p.Position, "read_only needs an image, and %s has none", p.Name)
 		}

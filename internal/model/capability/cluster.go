@@ -18,6 +18,12 @@ type Cluster struct {
 	MaxLatency time.Duration
 	// Warmup is how much longer than an election the cluster took to start working without faults.
 	Warmup time.Duration
+	// Founder is the node that the others join, or [raft.None] if all know their members from the start.
+	Founder raft.NodeID
+	// Forming and PerJoin are the fixed part of [Cluster.FormedBy], and the part for each node.
+	Forming, PerJoin time.Duration
+	// Members restricts the membership changes of a subject that has some.
+	Members MemberLimits
 	// BootCalls and CallsPerSecond count the system calls of all hosts in the start-up check: until the cluster worked,
 	// and in each virtual second after that. They are 0 if they are unknown.
 	BootCalls, CallsPerSecond int64
@@ -27,6 +33,11 @@ type Cluster struct {
 type Service struct {
 	Name string
 	Node raft.NodeID
+}
+
+// FormedBy returns when a number of nodes have usually joined each other, or 0 if they need not.
+func (c *Cluster) FormedBy(nodes int) time.Duration {
+	return max(c.Forming+time.Duration(nodes)*c.PerJoin, 0)
 }
 
 // FitLatency returns a latency, lowered to MaxLatency if necessary.

@@ -78,7 +78,7 @@ func (s Set) Action(action script.Action) Gap {
 		}
 		return s.Operable()
 	}
-	return Gap{}
+	return memberGap(action, s.Cluster.Members.NoAdd, s.Cluster.Members.NoRemove)
 }
 
 func (o *Operator) unknown(action string) Gap {

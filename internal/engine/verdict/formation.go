@@ -1,0 +1,82 @@
+package verdict
+
+import (
+	"slices"
+
+	"raftsim/internal/engine/observe"
+	"raftsim/internal/failure"
+	"raftsim/internal/model/script"
+)
+
+// awaitFormation follows the scenario's duration, so that the final checks and the rules get one cluster. Raft promises
+// nothing to a node that no leader was told about. It returns false if the run is over.
+func (r *Run) awaitFormation() bool {
+	formation := r.play.Formation()
+	if formation == nil {
+		return true
+	}
+	formed := func() bool { return formation.Formed() && formation.Separation() == "" }
+	// A file that injects faults before the cluster has formed asks whether the joins survive them.
+	if formed() || r.play.Disturbed() && r.scenario.Generator() == "" {
+		return true
+	}
+	r.watch.Note("waiting for the cluster to form")
+	cluster := r.opts.Subject.Capabilities().Cluster
+	round := r.progress.round(nil, r.scenario.Network.Latency.Max)
+	if _, ok := r.waitFor(cluster.FormedBy(r.scenario.Cluster.Nodes)+progressRounds*round, formed); !ok {
+		return false
+	}
+	text := "the nodes have not formed one cluster: " + formation.Separation()
+	switch {
+	case formation.Separation() == "":
+		return true
+	case r.play.Disturbed():
+		f := finding(failure.CannotCheck, failure.Fields{
+			Reason: script.Progress, Text: text + "; to have a join repeated after a fault or a late start, set members.add",
+		})
+		f.Kind, f.At = observe.Unsettled, r.Now()
+		r.watch.Found(f)
+	default:
+		r.watch.Fault(text + "; if a node asks to join before the first election, set members: {form: late}, " +
+			"and otherwise members.add")
+	}
+	return false
+}
+
+// formationWarnings warns if a scenario has ended before its clients could start.
+func (r *Run) formationWarnings() []string {
+	if !r.unformedAtEnd || r.scenario.Clients.Count == 0 {
+		return nil
+	}
+	return []string{"the clients never started, because the cluster had not formed within the scenario's duration"}
+}
+
+// noteFormation adds to a violation what the way in which its nodes have started shows about it.
+func (r *Run) noteFormation(f *Failure) {
+	formation := r.play.Formation()
+	if formation == nil {
+		return
+	}
+	for _, n := range r.watch.Nodes() {
+		accused := f.Fields.Node == n.ID || slices.Contains(f.Nodes, n.ID)
+		if advice := formation.RestartAdvice(n.ID); accused && f.Property == script.NoPanic && advice != "" {
+			f.Detail += "; " + advice
+		}
+		own := formation.OwnCluster(n.ID)
+		if own == nil {
+			continue
+		}
+		// The node's own cluster explains the keys that it has served, entries that no leader has sent it, and its absence.
+		if own.Keys[f.Fields.Key] || accused && (!own.Joined && f.Property == script.Progress || unsentEntry(f)) {
+			f.Fields.Joiner, f.Fields.JoinerEvent, f.Fields.JoinerSign = n.ID, own.Event, own.Sign
+			f.Detail += "; " + f.Fields.OwnCluster()
+			return
+		}
+	}
+	if text := formation.Separation(); text != "" && f.Property == script.Progress {
+		f.Detail += "; the nodes have never formed one cluster: " + text
+	}
+}
+
+// unsentEntry reports whether a failure rests on the premise that a node has only the entries that leaders have sent.
+func unsentEntry(f *Failure) bool { return f.Code == "accepted-without-previous" }

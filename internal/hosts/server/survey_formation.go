@@ -1,0 +1,257 @@
+package server
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"raftsim/internal/failure"
+	"raftsim/internal/hosts/serverfile"
+	"raftsim/raft"
+)
+
+const (
+	// slowElection is the time that a founder is given if the assumed timeouts were not enough.
+	slowElection = 20 * time.Second
+	// largestRuleCluster is the most nodes that the test of a rule asks for.
+	largestRuleCluster = 5
+)
+
+const addAdvice = `to have raftsim add the nodes, complete this, and add it to the server file or under x-raftsim:
+    members:
+      form: add
+      add: [{method: POST, url: "http://{ip}:PORT/join", body: '{"id": "{member}", "addr": "{member_ip}:RAFT_PORT"}'}]
+or, if a node joins by a flag:
+    members: {first_start_args: [JOIN_FLAG, "%s:PORT"]}`
+
+// declaredPlan returns the plan that members.form asks for.
+func declaredPlan(f *serverfile.File) joinPlan {
+	switch f.Members.Form.Text {
+	case serverfile.FormAdd:
+		return joinPlan{Founder: 1, AddFrom: 1, Delay: f.Startup}
+	case serverfile.FormLate:
+		return joinPlan{Founder: 1, LateNodes: true, Delay: f.Startup}
+	}
+	return joinPlan{}
+}
+
+// separationOf returns the separation for which a trial has failed, or nil. Nodes that miss each other at localhost are
+// left to [survey.withEitherLocalhost].
+func (s *survey) separationOf(err error) *separation {
+	failed, ok := errors.AsType[*startupError](err)
+	if !ok || failed.missesPeer && s.mayShareLocalhost() {
+		return nil
+	}
+	return failed.separation
+}
+
+// remedy is a way to form a cluster. plan returns nil if it turns out not to apply.
+type remedy struct {
+	name string
+	plan func() *joinPlan
+}
+
+// remedies returns the ways that may bring separate nodes together, the likeliest first.
+func (s *survey) remedies(ctx context.Context, apart *separation) (all []remedy) {
+	add := func(name string, plan joinPlan) {
+		plan.Founder = apart.founder
+		all = append(all, remedy{name, func() *joinPlan { return &plan }})
+	}
+	if apart.joined {
+		add("making the client wait", joinPlan{})
+	}
+	late := joinPlan{LateNodes: apart.asked, LateServices: apart.scripts}
+	if apart.asked || apart.scripts != nil {
+		add("joining after the first election", late)
+	}
+	if s.desc.file.Members.Add != nil {
+		add("members.add", joinPlan{AddFrom: 1})
+	}
+	if apart.asked || apart.scripts != nil {
+		late.Delay = slowElection
+		add(fmt.Sprintf("joining after %v", slowElection), late)
+	}
+	if s.desc.file.Members.Add == nil && !apart.ended {
+		all = append(all, remedy{"a guessed request to join", func() *joinPlan {
+			found := s.found
+			found.Joins = joinPlan{Founder: apart.founder}
+			if found.Joins.Add = s.desc.guessMemberRequest(ctx, found, addMember); found.Joins.Add == nil {
+				return nil
+			}
+			found.Joins.AddFrom = 1
+			return &found.Joins
+		}})
+	}
+	return all
+}
+
+// untilFormed runs a trial. If its nodes stay separate, it repeats the trial with each remedy.
+func (s *survey) untilFormed(ctx context.Context, trial func() error) error {
+	initial := s.found
+	err := trial()
+	apart := s.separationOf(err)
+	if apart == nil || initial.Joins.grows() || ctx.Err() != nil {
+		return err
+	}
+	initial.Soloists = apart.soloists
+	tried := ""
+	for _, r := range s.remedies(ctx, apart) {
+		s.found = initial
+		plan := r.plan()
+		if plan == nil {
+			continue
+		}
+		s.found.Joins = *plan
+		again := trial()
+		if s.separationOf(again) == nil || ctx.Err() != nil {
+			return again
+		}
+		tried += fmt.Sprintf("\n%s was tried, and is not enough: %s", r.name, disproof(again))
+	}
+	s.found = initial
+	switch {
+	case !apart.certain && apart.serves:
+		s.found.Apart = true
+		return trial()
+	case !apart.certain:
+		return err
+	case apart.soloists != nil:
+		tried += fmt.Sprintf("\nonly one node may bootstrap the cluster; give that flag to %v alone, under nodes", apart.founder)
+	}
+	if s.desc.file.Members.Add == nil && !apart.ended {
+		tried += "\n" + fmt.Sprintf(addAdvice, s.desc.file.Layout.Main(apart.founder).Name)
+	}
+	return fmt.Errorf("%w%s", err, tried)
+}
+
+// completeJoins follows the start-up check of a cluster that has formed by joining. It finds out how further nodes
+// join, and guesses the member commands that the file lacks.
+func (s *survey) completeJoins(ctx context.Context) error {
+	plan, file := &s.found.Joins, s.desc.file
+	if !plan.grows() || s.found.CutShort {
+		return nil
+	}
+	s.found.notef("%s", plan.describe())
+	if s.found.Soloists != nil {
+		s.found.notef("before joining, %s led a cluster of its own; a write that it acknowledges there is lost, so only "+
+			"%v should bootstrap", eachOf(s.found.Soloists), plan.Founder)
+	}
+	if file.Size == 0 {
+		s.planGrowth(ctx)
+	}
+	if file.Members.Remove == nil {
+		plan.Remove = s.desc.guessMemberRequest(ctx, s.found, removeMember)
+	}
+	if file.Members.Transfer == nil {
+		plan.Transfer = s.desc.guessMemberRequest(ctx, s.found, transferLeadership)
+	}
+	var used []string
+	for _, r := range []*memberRequest{plan.Add, plan.Remove, plan.Transfer} {
+		if r != nil {
+			used = append(used, r.Description)
+		}
+	}
+	if used != nil {
+		s.found.notef("members: %s", strings.Join(used, "; "))
+	}
+	return ctx.Err()
+}
+
+func eachOf(ids []raft.NodeID) string {
+	if len(ids) == 1 {
+		return ids[0].String()
+	}
+	return "each of " + failure.List(ids)
+}
+
+func (p *joinPlan) describe() string {
+	how := "the other nodes join it"
+	switch {
+	case p.AddFrom != raft.None:
+		how = "raftsim adds the other nodes"
+	case p.LateNodes:
+		how = "raftsim starts the other nodes after its election, because an earlier join fails"
+	case p.LateServices != nil:
+		how = fmt.Sprintf("raftsim starts %s after its election, because an earlier join fails",
+			strings.Join(p.LateServices, ", "))
+	}
+	return fmt.Sprintf("%v starts the cluster, and %s; clients wait until it has formed (%v)", p.Founder, how,
+		rounded(p.Took))
+}
+
+// joiners returns the nodes of the start-up check other than the founder.
+func (p *joinPlan) joiners(f *serverfile.File) (ids []raft.NodeID) {
+	for id := raft.NodeID(1); int(id) <= f.StartupNodes(); id++ {
+		if id != p.Founder {
+			ids = append(ids, id)
+		}
+	}
+	return ids
+}
+
+// planGrowth finds a way to form the larger clusters that some rules need, or else fixes the size.
+func (s *survey) planGrowth(ctx context.Context) {
+	base, file := s.found.Joins, s.desc.file
+	next, joiners := raft.NodeID(file.StartupNodes()+1), base.joiners(file)
+	if int(next) > file.Layout.MaxNodes() {
+		s.found.Joins.Fixed = true
+		return
+	}
+	base.LikeJoiners = file.Members.JoinArgs == nil && file.WithJoinersLike(joiners[0], joiners[1]) != nil
+	err := s.tryGrowth(ctx, base)
+	if err != nil && base.AddFrom == raft.None {
+		if found := s.found; file.Members.Add == nil {
+			found.Joins, found.nodes = base, int(next)
+			base.Add = s.desc.guessMemberRequest(ctx, found, addMember)
+		}
+		if file.Members.Add != nil || base.Add != nil {
+			base.AddFrom = next
+			err = s.tryGrowth(ctx, base)
+		}
+	}
+	if err != nil {
+		s.found.Joins.Fixed = true
+		s.found.notef("the cluster keeps its size, because a larger one does not form (%s); to change that, describe how "+
+			"%v joins under members", disproof(err), next)
+	}
+}
+
+// tryGrowth forms a large cluster with a plan, and keeps the plan if that works.
+func (s *survey) tryGrowth(ctx context.Context, plan joinPlan) error {
+	found, file := s.found, s.desc.file
+	found.Joins, found.Operations, found.nodes = plan, 0, min(largestRuleCluster, file.Layout.MaxNodes())
+	t, err := newTrial(ctx, s.desc, found, false)
+	if err != nil {
+		return err
+	}
+	defer t.close()
+	t.setPhase("forming a larger cluster")
+	t.watchdog.starting = false
+	if !t.runFor(startupPoll) || !t.within(2*(plan.Took+t.cluster.admission.election()), t.formation().Formed) {
+		if t.world.Stopped() || ctx.Err() != nil {
+			return t.failure()
+		}
+		return t.unformed()
+	}
+	f, last := t.formation(), raft.NodeID(found.nodes)
+	// A node that has taken another's ID replaces it.
+	if formed := t.world.Now(); found.Protocol != nil && file.Voters == 0 && !found.Groups.PartialPrimary &&
+		!t.await(func() bool { return t.stopwatch.followed(formed) }) {
+		return errors.New("the leader does not keep sending to all nodes")
+	}
+	plan.ByItself = !plan.adds(last) && f.nodes[last].asked != raft.None
+	plan.PerNode = max(f.formedAt()-plan.Took, 0) / time.Duration(found.nodes-file.StartupNodes())
+	s.found.Joins = plan
+	return nil
+}
+
+// applyJoins describes the nodes that start like the joiners of the start-up check.
+func (s *server) applyJoins() {
+	if plan := &s.found.Joins; plan.LikeJoiners {
+		joiners := plan.joiners(s.file)
+		s.file = cmp.Or(s.file.WithJoinersLike(joiners[0], joiners[1]), s.file)
+	}
+}
