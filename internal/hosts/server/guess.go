@@ -1,12 +1,14 @@
 package server
 
+import "raftsim/internal/hosts/serverclient"
+
 // outcome is the result of trying a guessed request.
 type outcome uint8
 
 const (
 	// refused: the server has answered with an error, which costs nothing.
 	refused outcome = iota
-	// noRoute: the server lacks the method or URL, so the route's other guesses fail too.
+	// noRoute: the method or URL is missing or of no use, so the route's other guesses fail too.
 	noRoute
 	// wrongEffect: the request has succeeded, but has failed its test. That costs several heartbeats.
 	wrongEffect
@@ -17,6 +19,19 @@ const (
 	// confirmed: the request has passed its test.
 	confirmed
 )
+
+// disproved returns the outcome of a request that has not passed its test.
+func disproved(reply serverclient.Reply) outcome {
+	switch {
+	case reply.Err == nil:
+		return wrongEffect
+	case reply.Raw == nil:
+		return unanswered
+	case isNoSuchRoute(reply.Raw.Status):
+		return noRoute
+	}
+	return refused
+}
 
 // guessBudget bounds the guesses of one search that have the wrong effect. An unanswered one counts silenceCost times.
 const guessBudget, silenceCost = 24, 6

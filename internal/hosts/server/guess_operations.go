@@ -15,8 +15,23 @@ import (
 // This file looks for the operations that a client lacks. A guess must have the right effect, and must not be weaker
 // than the requests that the user has described: the server has made no claim about it.
 
-// Bounds on the guesses for one operation that cost time, because they get no response or have the wrong effect.
-const maxSilent, maxWrong = 3, 12
+// tryEach tries those of some guesses that are valid for a server's client. try receives the server with the guess.
+func tryEach(base *server, guesses []*serverclient.Guess, try func(*serverclient.Guess, *server) outcome) {
+	tryGuesses(slices.Collect(slices.Chunk(guesses, 1)), func(guess *serverclient.Guess) outcome {
+		if s := extend(base, guess); s != nil {
+			return try(guess, s)
+		}
+		return refused
+	})
+}
+
+// outcome is [disproved] for a port that is known to speak the protocol, where a closed connection is a quick refusal.
+func (e *exchange) outcome() outcome {
+	if e.answered() && !e.accepted() {
+		return refused
+	}
+	return disproved(e.Reply)
+}
 
 // extend returns a server whose client also has the guesses, or nil if they are not valid for it.
 func extend(s *server, guesses ...*serverclient.Guess) *server {
@@ -61,29 +76,23 @@ func (o *operationTrial) guessRead(routes *serverclient.Routes) *serverclient.Gu
 func (o *operationTrial) findRead(
 	base *server, name serverfile.OperationName, routes *serverclient.Routes, key string,
 	fill func() (string, error), test func(*server) error,
-) *serverclient.Guess {
-	silent, like, unset := 0, kv.Get, ""
+) (found *serverclient.Guess) {
+	like, unset, value := kv.Get, "", ""
 	if name == serverfile.OpCounter {
 		like, unset = kv.Increment, "0"
 	}
-	value, wrong := "", 0
-	for _, guess := range serverclient.GuessOperation(name, &base.file.Client, base.schema, routes) {
-		s := extend(base, guess)
-		if s == nil || silent == maxSilent || wrong == 2*maxWrong {
-			continue
-		}
+	guesses := serverclient.GuessOperation(name, &base.file.Client, base.schema, routes)
+	tryEach(base, guesses, func(guess *serverclient.Guess, s *server) outcome {
+		var err error
 		if value == "" {
-			var err error
-			if value, err = fill(); err != nil {
-				return nil
-			}
+			value, err = fill()
+		}
+		if err != nil {
+			return hopeless
 		}
 		e := o.call(s, o.writer, kv.Get, key)
-		if !e.answered() {
-			silent++
-		}
 		if e.Raw == nil {
-			continue
+			return e.outcome()
 		}
 		for _, located := range guess.Locate(name, e.Raw, key, value) {
 			s = extend(base, located)
@@ -95,43 +104,43 @@ func (o *operationTrial) findRead(
 				s = extend(base, located)
 			}
 			if s != nil && o.expect(s, o.newKey(like), unset) == nil && test(s) == nil {
-				return located
+				found = located
+				return confirmed
 			}
 		}
 		if e.accepted() { // the request may have been a write
-			value, wrong = "", wrong+1
+			value = ""
 		}
-	}
-	return nil
+		return e.outcome()
+	})
+	return found
 }
 
 // guessOptional returns the guesses that describe an optional operation, or nil.
-func (o *operationTrial) guessOptional(op kv.Op, routes *serverclient.Routes) []*serverclient.Guess {
-	name, key, silent, wrong := serverclient.OperationOf(op), "", 0, 0
-	for _, guess := range serverclient.GuessOperation(name, &o.server.file.Client, o.server.schema, routes) {
-		s := extend(o.server, guess)
-		if s == nil || silent == maxSilent || wrong == maxWrong {
-			continue
-		}
+func (o *operationTrial) guessOptional(op kv.Op, routes *serverclient.Routes) (found []*serverclient.Guess) {
+	key := ""
+	guesses := serverclient.GuessOperation(serverclient.OperationOf(op), &o.server.file.Client, o.server.schema, routes)
+	tryEach(o.server, guesses, func(guess *serverclient.Guess, s *server) outcome {
 		if key == "" {
 			key = o.newKey(op)
 			if op != kv.Increment && !o.call(s, o.writer, kv.Put, key).accepted() {
-				return nil
+				return hopeless
 			}
 		}
-		e := o.call(s, o.writer, op, key)
-		if !e.answered() {
-			silent++
+		switch e := o.call(s, o.writer, op, key); {
+		case !e.answered():
+			return unanswered
+		case e.Status != kv.OK:
+			return refused
 		}
-		if e.Status != kv.OK {
-			continue
+		found = o.complete(guess, op, key, routes)
+		if found != nil {
+			return confirmed
 		}
-		if guesses := o.complete(guess, op, key, routes); guesses != nil {
-			return guesses
-		}
-		key, wrong = "", wrong+1
-	}
-	return nil
+		key = ""
+		return wrongEffect
+	})
+	return found
 }
 
 // complete tests a request that has just succeeded for a key. It adds the description of a missing key for a delete,
@@ -220,12 +229,19 @@ func (o *operationTrial) isolate() (all []isolatedAnswers) {
 func (o *operationTrial) addRead(found *findings, routes *serverclient.Routes) bool {
 	base, guess := o.server, o.guessRead(routes)
 	var write *serverclient.Guess
-	for _, other := range serverclient.Respell(&base.file.Client) {
-		// A write that the server refuses would look like a cluster that is down.
-		if s := extend(base, other); guess == nil && s != nil && o.call(s, o.writer, kv.Put, probeKey).accepted() {
-			o.server, write = s, other
-			guess = o.guessRead(routes)
-		}
+	if guess == nil {
+		tryEach(base, serverclient.Respell(&base.file.Client), func(other *serverclient.Guess, s *server) outcome {
+			// A write that the server refuses would look like a cluster that is down.
+			e := o.call(s, o.writer, kv.Put, probeKey)
+			if e.accepted() {
+				o.server, write = s, other
+				guess = o.guessRead(routes)
+			}
+			if guess != nil {
+				return confirmed
+			}
+			return e.outcome()
+		})
 	}
 	var answers []isolatedAnswers
 	if guess != nil {

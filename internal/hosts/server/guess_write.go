@@ -23,9 +23,6 @@ const (
 	// probeTimeout is the time within which a response must come, unless the leader's heartbeats are slower.
 	probeTimeout = 3 * time.Second
 	probeRepeats = 3
-	// maxFruitless bounds the guesses of a family that succeed without an entry, or that get no response from a port
-	// that has answered others. Each costs several heartbeats.
-	maxFruitless = 24
 	// noticeableWait is far longer than a server needs to refuse a request.
 	noticeableWait = 100 * time.Millisecond
 )
@@ -38,8 +35,7 @@ type writeSearch struct {
 	protocol  record.Protocol
 	raftPorts map[nodePort]bool
 	// patience is the time within which the leader sends an entry that it has appended.
-	patience  time.Duration
-	fruitless int
+	patience time.Duration
 	// newest is the position of the latest new entry outside any named group. Its term is 0 if there is none.
 	newest entryID
 }
@@ -122,8 +118,7 @@ func (w *writeSearch) search(peers []*node, leader int) (tried []*endpoint) {
 				continue
 			}
 			tried = append(tried, e)
-			e.write = w.searchPort(e)
-			if e.write != nil {
+			if w.searchPort(e) {
 				return tried
 			}
 		}
@@ -153,79 +148,58 @@ func correspondingPorts(peers []*node, leader int, port uint16) []int {
 	return ports
 }
 
-// searchPort returns the first guess that is a write at the leader's port, or nil.
-func (w *writeSearch) searchPort(e *endpoint) *serverclient.Guess {
-	for _, family := range serverclient.GuessWrites(w.trial.server.schema, w.routes, w.protocol, e.ofPeers) {
-		w.fruitless = 0
-		for _, route := range family {
-			guess, reply, reachable := w.tryRoute(e, route)
-			if !reachable {
-				break
-			}
-			if guess == nil {
-				continue
-			}
-			guess.LearnSuccess(reply.Raw)
-			guess = w.forOneLog(e, guess)
-			if guess == nil {
-				continue
-			}
-			// A follower's refusal may look like a success.
-			var refusal serverclient.Reply
-			forwarded := w.appends(func() { refusal = w.send(e, e.follower(), guess, "k1") })
-			if !forwarded && refusal.Err == nil && !guess.Exclude(reply.Raw, refusal.Raw) {
-				continue
-			}
-			guess.ExcludeOtherOutcomes(reply.Raw)
-			return guess
-		}
-	}
-	return nil
+// searchPort sets the first guess that is a write at the leader's port, and reports whether there is one.
+func (w *writeSearch) searchPort(e *endpoint) bool {
+	families := serverclient.GuessWrites(w.trial.server.schema, w.routes, w.protocol, e.ofPeers)
+	return slices.ContainsFunc(families, func(family serverclient.Family) bool {
+		return tryGuesses(family, func(guess *serverclient.Guess) outcome { return w.try(e, guess) })
+	})
 }
 
-// tryRoute tries the guesses for one method or URL, and returns the one that is a write. reachable is false if the port
-// speaks another protocol, or if the search has to end.
-func (w *writeSearch) tryRoute(e *endpoint, route []*serverclient.Guess) (
-	found *serverclient.Guess, reply serverclient.Reply, reachable bool,
-) {
-	for len(route) > 0 {
-		guess := route[0]
-		route = route[1:]
-		successes := 0
-		for ; successes < probeRepeats; successes++ {
-			before, begun := len(w.trial.entries), w.trial.world.Now()
-			reply = w.send(e, e.leader, guess, "k1")
-			if reply.Raw != nil {
-				e.answered = guess.Protocol()
-			}
-			if reply.Err == nil && w.grows(before) {
-				continue
-			}
-			if w.trial.world.Now()-begun >= noticeableWait && reply.Err != nil && successes == 0 {
-				w.noteWait(e, guess, len(w.trial.entries) > before)
-			}
-			if reply.Err == nil {
-				w.fruitless++
-			}
-			break
+// try repeats a guess at the leader, for as long as it appends entries.
+func (w *writeSearch) try(e *endpoint, guess *serverclient.Guess) outcome {
+	var reply serverclient.Reply
+	for successes := range probeRepeats {
+		before, begun := len(w.trial.entries), w.trial.world.Now()
+		reply = w.send(e, e.leader, guess, "k1")
+		if reply.Raw != nil {
+			e.answered = guess.Protocol()
 		}
-		silent := reply.Err != nil && reply.Raw == nil
-		if silent { // a handler may panic, or wait, on a request that it does not expect
-			w.fruitless += maxFruitless / 4
+		if w.trial.world.Now()-begun >= noticeableWait && reply.Err != nil && successes == 0 {
+			w.noteWait(e, guess, len(w.trial.entries) > before)
 		}
 		switch {
-		case successes == probeRepeats:
-			return guess, reply, true
-		case silent && (e.answered == "" || e.answered != guess.Protocol()), w.fruitless >= maxFruitless:
-			return nil, reply, false
-		case successes > 0 && reply.Err != nil && guess.WithNewKeys() != nil:
-			// The route may create a key, but not overwrite it.
-			route = append([]*serverclient.Guess{guess.WithNewKeys()}, route...)
-		case reply.Raw != nil && isNoSuchRoute(reply.Raw.Status):
-			return nil, reply, true
+		case reply.Err == nil && w.grows(before):
+		case reply.Err != nil && reply.Raw == nil && (e.answered == "" || e.answered != guess.Protocol()):
+			return hopeless
+		case reply.Err != nil && successes > 0 && guess.WithNewKeys() != nil:
+			return w.try(e, guess.WithNewKeys()) // the route may create a key, but not overwrite it
+		default:
+			return disproved(reply)
 		}
 	}
-	return nil, reply, true
+	if guess.MayBeRedis(reply.Raw) && w.try(e, serverclient.GuessRedis()) == confirmed {
+		return confirmed
+	}
+	return w.adopt(e, guess, reply.Raw)
+}
+
+// adopt makes a guess that appends entries the endpoint's write, if its responses can be interpreted.
+func (w *writeSearch) adopt(e *endpoint, guess *serverclient.Guess, success *serverclient.Response) outcome {
+	guess.LearnSuccess(success)
+	guess = w.forOneLog(e, guess)
+	if guess == nil {
+		return noRoute
+	}
+	// A follower's refusal may look like a success.
+	var refusal serverclient.Reply
+	forwarded := w.appends(func() { refusal = w.send(e, e.follower(), guess, "k1") })
+	if !forwarded && refusal.Err == nil && !guess.Exclude(success, refusal.Raw) {
+		return noRoute
+	}
+	guess.ExcludeOtherOutcomes(success)
+	e.write = guess
+	return confirmed
 }
 
 // noteWait suspects a request that the leader has kept waiting in vain, if a follower responds to it or the port has

@@ -135,7 +135,7 @@ func (g *gateway) clientFor(s *server, vars serverfile.Vars) serverclient.Client
 	return &commandClient{node: n}
 }
 
-// tcpHost returns the host for connections to client.line, client.rpc or client.gob.
+// tcpHost returns the host for connections to the address of a line, redis, rpc or gob client.
 func (g *gateway) tcpHost() serverclient.Host {
 	if !g.node.file.Client.TLS.Enabled() {
 		return g.transport.Host

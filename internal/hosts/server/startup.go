@@ -124,9 +124,13 @@ func (u *trial) learnMissing() {
 func (u *trial) trialProblem(ports []uint16) error {
 	p := u.problem()
 	err := fmt.Errorf("a %s still fails: %w", p.Step, p.Err)
+	tcp, _ := u.suspect().gateway.client.(*serverclient.TCP)
 	switch {
 	case p.Err == nil:
 		return errors.New("no request was answered")
+	case tcp != nil && len(tcp.Unfinished()) > 0:
+		return fmt.Errorf("%w; the server has sent %.100q, but neither the end of that reply nor of the connection", err,
+			tcp.Unfinished())
 	case errors.Is(err, serverclient.ErrNotSent):
 		return fmt.Errorf("%w; the server listens on ports %v", err, ports)
 	case p.Step != workload.ReadOfMissingKey || !errors.As(err, new(*serverclient.ResponseError)):

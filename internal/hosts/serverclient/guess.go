@@ -122,14 +122,14 @@ func GuessWrites(schema *framing.Schema, routes *Routes, protocol record.Protoco
 	case !ofPeers:
 		// The protocols that the source shows come first, and a line before HTTP, whose empty line may end a simple parser.
 		return slices.Concat(builtin, routes.api.rpcFamilies(), routes.api.gobFamilies(),
-			[]Family{guessLines(), guessGRPC(schema), guessHTTP(), routes.Family()})
+			[]Family{guessLines(), guessGRPC(schema), guessHTTP(), routes.Family(), {{GuessRedis()}}})
 	case protocol == record.NetRPC:
 		return append(routes.api.rpcFamilies(), guessHTTP(), routes.Family()) // rpc.HandleHTTP shares its port
 	case protocol == record.Gob:
 		return routes.api.gobFamilies()
 	case protocol == record.GRPC:
 		return []Family{guessGRPC(schema)}
-	case protocol == record.HTTP:
+	case protocol == record.HTTP || protocol == record.HTTPProto:
 		return []Family{guessHTTP(), routes.Family()}
 	}
 	return builtin
@@ -146,7 +146,7 @@ func NewGuess(client map[string]any) *Guess { return &Guess{client: client} }
 
 // Protocol returns the guess's key in client, if it spells out its requests, and otherwise "".
 func (g *Guess) Protocol() string {
-	for _, key := range []string{"http", "grpc", "line", "rpc", "gob"} {
+	for _, key := range []string{"http", "grpc", "line", "redis", "rpc", "gob"} {
 		if g.client[key] != nil {
 			return key
 		}
@@ -454,6 +454,8 @@ func Template(protocol, port string) string {
 		return `{grpc: {` + at + `, write: {method: METHOD, request: {FIELD: "{value}"}}}}`
 	case "line":
 		return `{line: {` + at + `, write: "COMMAND {key} {value}", ok: "^OK"}}`
+	case "redis":
+		return `{redis: {` + at + `, write: "COMMAND {key} {value}"}}`
 	case "rpc":
 		return `{rpc: {` + at + `, write: {method: SERVICE.METHOD, ` + args + `}}}`
 	case "gob":

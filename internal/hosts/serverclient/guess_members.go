@@ -52,7 +52,7 @@ var (
 	removeName   = regexp.MustCompile(`(?i)leave|^/remove$|(remove|delete|del)[\W_]?` + memberNoun + `|` + memberNoun + `[\W_]?remove`)
 	transferName = regexp.MustCompile(`(?i)transfer|(move|change)[\W_]?leader`)
 	// memberCollection matches a route whose HTTP method is the verb.
-	memberCollection = regexp.MustCompile(`(?i)/` + memberNoun + `(/|/[:{<][^/]*)?$`)
+	memberCollection = regexp.MustCompile(`(?i)/` + memberNoun + `(/[:{<][^/]*)*/?$`)
 	declaredName     = regexp.MustCompile(`\b(?:func(?: \([^()]*\))?|def|fn|function) (\w+)`)
 	quotedName       = regexp.MustCompile(`["']([A-Za-z][\w-]{1,30})["',]`)
 
@@ -202,7 +202,7 @@ func (r *Routes) memberFamily(op MemberOperation) (family Family) {
 	for _, prefix := range r.mounts() {
 		for _, found := range routes[:min(len(routes), maxRoutes)] {
 			for method := range strings.FieldsSeq(cmp.Or(found.method, methods)) {
-				family = append(family, memberRequests(op, method, prefix+found.path, fields))
+				family = append(family, memberRequests(op, method, mounted(prefix, found.path), fields))
 			}
 		}
 	}

@@ -197,7 +197,7 @@ func (d *derivation) fromRoutes(model *serverfile.Request, routes *Routes) {
 			if r.method != "" {
 				methods = []string{r.method}
 			}
-			for _, path := range fillPath(prefix + r.path) {
+			for _, path := range fillPath(mounted(prefix, r.path)) {
 				for _, target := range d.withValues(path + r.query) {
 					for _, body := range []string{r.body, pairBody, "{value}"} {
 						for _, body := range d.withValues(body) {
@@ -320,6 +320,7 @@ var saysMissing = regexp.MustCompile(
 func (g *Guess) WithMissing(name serverfile.OperationName, r *Response) *Guess {
 	const grpcNotFound = 5
 	switch phrase := saysMissing.Find(r.Body); {
+	case r.protocol == "redis": // a null needs no description
 	case r.protocol == "" && r.Status == http.StatusNotFound, r.protocol == "gRPC" && r.Status == grpcNotFound:
 		return g.withResponseKey(name, "missing", r.Status)
 	case phrase != nil:
@@ -337,7 +338,9 @@ func (g *Guess) Describe(name serverfile.OperationName) string {
 		_, path, _ := splitURL(url)
 		return method + " " + path
 	}
-	if line, ok := keys[string(name)].(string); ok {
+	if line, ok := keys[string(name)].(string); ok && g.Protocol() == "redis" {
+		return "the Redis command " + line
+	} else if ok {
 		return "the line " + line
 	}
 	args, isText := request["args"].(string)

@@ -40,17 +40,21 @@ type route struct {
 var (
 	// pathLiteral matches "/kv/{key}", "POST /put" and `${leader}/submit`.
 	pathLiteral = regexp.MustCompile(
-		`["'\x60](?:([A-Z]{3,6}) +)?(?:\$?\{[\w.]+\}|%[sv])?(/[A-Za-z][\w/{}<>:.*-]*)["'\x60?]`)
+		`["'\x60](?:([A-Z]{3,6}) +)?(?:\$?\{[\w.]+\}|%[sv])?(/[A-Za-z:{<*][\w/{}<>:.*-]*)["'\x60?]`)
 	// methodWord matches app.post(, @PutMapping, methods=["POST"] and http.MethodPost.
 	methodWord  = regexp.MustCompile(`(?i)(?:\b|method|map|http)(post|put|patch|get|delete)(?:\b|mapping)`)
 	routingWord = regexp.MustCompile(`(?i)handle|route|mapping|path|context|endpoint|url`)
 	prefixWord  = regexp.MustCompile(`(?i)group|prefix|\.use\(|mount|nest\(|scope\(|requestmapping|\.route\(.*func`)
-	parameter   = regexp.MustCompile(`^[:{<*]`)
+	// assignee and receiver match the variables in `shelf := api.Group(` and in `shelf.PUT(`.
+	assignee  = regexp.MustCompile(`(\w+) *:?= `)
+	receiver  = regexp.MustCompile(`(\w+)\.\w+\( *$`)
+	parameter = regexp.MustCompile(`^[:{<*]`)
 )
 
 // Scan adds the routes and request types in the text of a source file.
 func (r *Routes) Scan(text string) {
 	matches := pathLiteral.FindAllStringSubmatchIndex(text, -1)
+	groups := map[string]string{} // the path of each variable that holds a group of routes
 	for i, m := range matches {
 		before := text[max(0, m[0]-lineSize):m[0]]
 		after, _, _ := strings.Cut(text[m[1]:min(len(text), m[1]+lineSize)], "\n")
@@ -65,8 +69,15 @@ func (r *Routes) Scan(text string) {
 		} else {
 			found.method = methodIn(before + " " + after)
 		}
-		if prefixWord.MatchString(before+after) && !slices.Contains(r.prefixes, found.path) {
-			r.prefixes = append(r.prefixes, found.path)
+		if parent := receiver.FindStringSubmatch(before); parent != nil {
+			found.path = groups[parent[1]] + found.path
+		}
+		isGroup := prefixWord.MatchString(before + after)
+		if isGroup {
+			r.prefixes = addOnce(r.prefixes, found.path)
+		}
+		if variable := assignee.FindStringSubmatch(before); isGroup && variable != nil {
+			groups[variable[1]] = strings.TrimSuffix(found.path, "/")
 		}
 		r.members.addRoute(found, text[m[1]:end])
 		if found.method != "" || routingWord.MatchString(before) {
@@ -115,10 +126,10 @@ func (r *Routes) add(found route) {
 	segments := slices.DeleteFunc(strings.Split(found.path, "/"), func(s string) bool {
 		return s == "" || parameter.MatchString(s)
 	})
-	if len(segments) == 0 {
-		return
+	last := "" // an earlier word may be a mere prefix, as in /node/put
+	if len(segments) > 0 {
+		last = segments[len(segments)-1]
 	}
-	last := segments[len(segments)-1] // an earlier word may be a mere prefix, as in /node/put
 	writes := hasWord(last, writeVerbs) >= 0
 	switch {
 	case strings.Contains(last, "."), found.method == "DELETE", found.method == "GET" && !writes:
@@ -145,6 +156,14 @@ func (r *Routes) mounts() []string {
 	return mounts
 }
 
+// mounted returns a path below a prefix, unless it has that prefix already or is a part of it.
+func mounted(prefix, path string) string {
+	if strings.HasPrefix(path+"/", prefix+"/") || strings.HasPrefix(prefix, path+"/") {
+		return path
+	}
+	return prefix + path
+}
+
 // LikelyProtocol returns the key of the client that the source suggests for a port that has answered nothing, or "".
 func (r *Routes) LikelyProtocol() string {
 	switch {
@@ -161,6 +180,7 @@ func (r *Routes) Family() Family {
 	routes := slices.Clone(r.routes)
 	slices.SortStableFunc(routes, func(a, b route) int { return cmp.Compare(a.rank, b.rank) })
 	var family Family
+	seen := map[string]bool{}
 	for _, prefix := range r.mounts() {
 		for _, found := range routes[:min(len(routes), maxRoutes)] {
 			bodies := slices.Concat([]string{found.body}, r.bodies[:min(len(r.bodies), maxBodies)], usualBodies())
@@ -168,13 +188,15 @@ func (r *Routes) Family() Family {
 			if found.method == "GET" {
 				bodies, found.query = []string{""}, cmp.Or(found.query, pairQuery)
 			}
-			for _, path := range fillPath(prefix + found.path) {
+			for _, path := range fillPath(mounted(prefix, found.path)) {
 				for method := range strings.FieldsSeq(cmp.Or(found.method, "POST PUT")) {
 					route := httpRoute(method, path+found.query, bodies...)
 					if found.query == "" {
 						route = append(route, httpRoute(method, path+pairQuery, "")...)
 					}
-					family = append(family, route)
+					if first := route[0].JSON(); !seen[first] {
+						seen[first], family = true, append(family, route)
+					}
 				}
 			}
 		}

@@ -17,12 +17,22 @@ import (
 	"raftsim/raft/kv"
 )
 
-// TCP is the client that a server file describes under client.line, client.rpc or client.gob. Each request has a
+// TCP is the client that a server file describes under line, redis, rpc or gob. Each request has a
 // connection of its own, so a reply cannot be taken for that to another request.
 type TCP struct {
 	Interpreter
 	Host    Host
 	Address netip.AddrPort
+	// open is a call with an incomplete response, or else the latest one.
+	open *tcpCall
+}
+
+// Unfinished returns the bytes that have arrived for a request, but are not a whole response.
+func (c *TCP) Unfinished() []byte {
+	if c.open == nil || c.open.ended {
+		return nil
+	}
+	return c.open.input
 }
 
 // tcpCall is a request in flight.
@@ -32,6 +42,7 @@ type tcpCall struct {
 	// parse returns io.ErrUnexpectedEOF until the input holds a whole response.
 	parse func(input []byte, atEOF bool) (Response, error)
 	input []byte
+	ended bool
 }
 
 // Do implements [Client].
@@ -45,6 +56,9 @@ func (c *TCP) Do(q kv.Request, done func(Reply)) {
 	if err != nil {
 		done(rejected(err))
 		return
+	}
+	if len(c.Unfinished()) == 0 {
+		c.open = call
 	}
 	call.start(c.Host, c.Address, c.finish(op, done))
 }
@@ -65,6 +79,9 @@ func CheckMessages(spec *serverfile.Client) error {
 }
 
 func newTCPCall(spec *serverfile.Client, op operation) (*tcpCall, error) {
+	if spec.Redis != nil {
+		return newRedisCall(op), nil
+	}
 	if op.Line != nil {
 		end := "\n"
 		if spec.Lines.CRLF {
@@ -148,6 +165,7 @@ func (c *tcpCall) start(host Host, address netip.AddrPort, done func(Response, e
 	var conn Conn
 	var cancel func()
 	finish := func(r Response, err error) {
+		c.ended = true
 		cancel()
 		conn.Close()
 		done(r, err)
@@ -239,10 +257,18 @@ func parseJSONRPC(input []byte, _ bool) (Response, error) {
 	if _, answers := fields["id"]; !answers {
 		return Response{}, cmp.Or(err, fmt.Errorf("%.100q is no JSON-RPC response", input))
 	}
-	if fields["error"] != nil {
-		return messageResponse("rpc", nil, cmp.Or(fmt.Sprint(fields["error"]), "an empty error"))
+	if fields["error"] == nil {
+		return messageResponse("rpc", fields["result"], "")
 	}
-	return messageResponse("rpc", fields["result"], "")
+	text, isText := fields["error"].(string)
+	if !isText {
+		text = compactJSON(fields["error"])
+	}
+	const invalidRequest = "-32600" // JSON-RPC 2.0, section 5.1
+	if lookup(fields, "error.code") == invalidRequest {
+		text += " (transport: json sends JSON-RPC 1.0; for 2.0, use a line client)"
+	}
+	return messageResponse("rpc", nil, cmp.Or(text, "an empty error"))
 }
 
 // messageResponse returns the status 1 with the text of an error, or else 0 with a string or with a value as JSON.

@@ -23,6 +23,7 @@ type Client struct {
 	HTTP    *HTTP      `key:"http" doc:"One HTTP request per operation."`
 	GRPC    *GRPC      `key:"grpc" doc:"One unary gRPC call per operation."`
 	Lines   *Lines     `key:"line" doc:"One line of text per operation, over TCP."`
+	Redis   *Redis     `key:"redis" doc:"One command of the Redis protocol per operation. Default: SET and GET."`
 	RPC     *RPC       `key:"rpc" doc:"One call of Go's net/rpc per operation."`
 	Gob     *Messages  `key:"gob" doc:"One gob value per operation, over TCP."`
 	Command []Template `key:"command" doc:"Program that takes Maelstrom lin-kv requests on standard input."`
@@ -199,20 +200,24 @@ func (v validator) requests(c *Client) {
 	if c.Etcd != nil {
 		v.address(c.Etcd)
 	}
-	others := []bool{c.Command != nil, c.HTTP != nil, c.GRPC != nil, c.Lines != nil, c.RPC != nil, c.Gob != nil}
+	others := []bool{
+		c.Command != nil, c.HTTP != nil, c.GRPC != nil, c.Lines != nil, c.Redis != nil, c.RPC != nil, c.Gob != nil,
+	}
 	for _, set := range others {
 		if set {
 			kinds++
 		}
 	}
 	if kinds != 1 {
-		v.errorf(c.Position, "client needs exactly one of http, grpc, line, rpc, gob, command, nats and raftd")
+		v.errorf(c.Position, "client needs exactly one of http, grpc, line, redis, rpc, gob, command, nats and raftd")
 	}
 	switch c.Kind() {
 	case "grpc":
 		v.address(&c.GRPC.Address)
 	case "line":
 		v.lines(c.Lines)
+	case "redis":
+		v.redis(c.Redis)
 	case "gob":
 		v.address(&c.Gob.Address)
 	case "rpc":

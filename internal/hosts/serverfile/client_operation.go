@@ -60,6 +60,8 @@ func (c *Client) described() (string, any) {
 		return "grpc", c.GRPC
 	case c.Lines != nil:
 		return "line", c.Lines
+	case c.Redis != nil:
+		return "redis", c.Redis
 	case c.RPC != nil:
 		return "rpc", c.RPC
 	case c.Gob != nil:
@@ -68,7 +70,7 @@ func (c *Client) described() (string, any) {
 	return "", nil
 }
 
-// Kind returns http, grpc, line, rpc or gob if the file spells out the client's requests, and otherwise "".
+// Kind returns http, grpc, line, redis, rpc or gob if the file spells out the client's requests, and otherwise "".
 func (c *Client) Kind() string {
 	kind, _ := c.described()
 	return kind
@@ -92,7 +94,10 @@ func (c *Client) Operations() map[OperationName]*Operation {
 			response.describe(&o)
 		}
 		if o.Line != nil && (name == OpRead || name == OpCounter) {
-			o.Read = &ReadResponse{Missing: c.Lines.Missing}
+			o.Read = &ReadResponse{}
+			if c.Lines != nil {
+				o.Read.Missing = c.Lines.Missing
+			}
 		}
 		all[name] = &o
 	}

@@ -49,18 +49,24 @@ func schemaIn(program []byte) *Schema {
 		}
 	}
 	s := &Schema{methods: map[string][]definition{}}
-	var withServices []string
+	var wanted []string
 	for _, name := range slices.Sorted(maps.Keys(l.found)) {
-		if len(l.found[name].GetService()) > 0 {
-			withServices = append(withServices, name)
+		if len(l.found[name].GetService()) > 0 || slices.ContainsFunc(l.found[name].GetMessageType(), declaresTerm) {
+			wanted = append(wanted, name)
 		}
 	}
-	for _, name := range withServices {
+	for _, name := range wanted {
 		if file := l.link(name); file != nil {
 			s.add(file, name)
 		}
 	}
 	return s
+}
+
+func declaresTerm(m *descriptorpb.DescriptorProto) bool {
+	return slices.ContainsFunc(m.GetField(), func(f *descriptorpb.FieldDescriptorProto) bool {
+		return plainName(f.GetName()) == "term"
+	})
 }
 
 // occurrences returns the offsets at which the pattern occurs.

@@ -81,15 +81,18 @@ func (g *grpcBody) decode(payload []byte) (record.Value, error) {
 }
 
 func (g *grpcBody) decodeAs(d definition, payload []byte) (record.Value, error) {
-	descriptor := d.Input()
 	if g.template.Reply {
-		descriptor = d.Output()
+		return messageType{d.Output(), d.source}.decode(payload)
 	}
-	m, c := dynamicpb.NewMessage(descriptor), protoConverter{source: d.source}
+	return messageType{d.Input(), d.source}.decode(payload)
+}
+
+func (t messageType) decode(payload []byte) (record.Value, error) {
+	m, c := dynamicpb.NewMessage(t.MessageDescriptor), protoConverter{source: t.source}
 	options := proto.UnmarshalOptions{AllowPartial: true, RecursionLimit: record.MaxDepth}
 	if err := options.Unmarshal(payload, m); err != nil {
 		// The library varies its error texts between builds, so they are left out.
-		return record.Value{}, c.mismatch(descriptor)
+		return record.Value{}, c.mismatch(t.MessageDescriptor)
 	}
 	v := c.message(m)
 	return v, c.err

@@ -35,6 +35,7 @@ type httpRequest struct {
 	call         uint64
 	method, path string
 	etcd         bool
+	proto        *protoCall
 }
 
 // httpSide is the state of one direction.
@@ -159,7 +160,10 @@ func (h *http1) request(end int64) error {
 		return errTooManyInFlight
 	}
 	h.requests++
-	request := httpRequest{h.requests, r.Method, r.URL.Path, r.Header.Get("X-Etcd-Cluster-ID") != ""}
+	request := httpRequest{
+		h.requests, r.Method, r.URL.Path, r.Header.Get("X-Etcd-Cluster-ID") != "",
+		h.conn.schema.newProtoCall(r.URL.Path, r.Header.Get("Content-Type")),
+	}
 	h.unanswered = append(h.unanswered, request)
 	s := &h.sides[FromClient]
 	if request.etcd {
@@ -167,7 +171,7 @@ func (h *http1) request(end int64) error {
 	} else {
 		decoder := h.jsonBody(request, FromClient, r.Header)
 		decoder.query = r.URL.RawQuery
-		s.body.decoder = decoder
+		s.body.decoder = request.proto.body(decoder, 0)
 	}
 	return s.begin(r.ContentLength, len(r.TransferEncoding) > 0, end)
 }
@@ -196,7 +200,7 @@ func (h *http1) response(end int64) error {
 		case request.method == http.MethodHead:
 			return nil
 		case !request.etcd:
-			s.body.decoder = withStatus(h.jsonBody(request, FromServer, r.Header), r.StatusCode)
+			s.body.decoder = request.proto.body(h.jsonBody(request, FromServer, r.Header), r.StatusCode)
 		case r.StatusCode == http.StatusOK:
 			s.body.decoder = etcdResponseBody(h.conn, request.path)
 		}

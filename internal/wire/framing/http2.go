@@ -50,6 +50,7 @@ type h2Headers struct {
 }
 
 type h2Stream struct {
+	proto  *protoCall
 	path   string
 	bodies [2]body
 }
@@ -146,7 +147,10 @@ func (h *h2) headerFragment(dir Direction, id uint32, fragment []byte, last bool
 			b.decoder = newGRPCBody(h.conn, template, s.headers.encoding)
 		} else {
 			decoder := &jsonBody{conn: h.conn, template: template, encoding: s.headers.encoding, query: query}
-			b.decoder = withStatus(decoder, s.headers.status)
+			if dir == FromClient {
+				stream.proto = h.conn.schema.newProtoCall(path, s.headers.contentType)
+			}
+			b.decoder = stream.proto.body(decoder, s.headers.status)
 		}
 	}
 	if text := grpcError(s.headers.grpcStatus, s.headers.grpcMessage); text != "" && dir == FromServer {

@@ -14,6 +14,8 @@ type Schema struct {
 	// methods is keyed by the HTTP path, /package.Service/Method. The first definition is used. The others come from
 	// copies of its file, and show whether that file is out of date.
 	methods map[string][]definition
+	// routes holds the messages that may be sent over plain HTTP.
+	routes []protoRoute
 }
 
 // definition is a method, and the path of the file or program that describes it.
@@ -37,6 +39,7 @@ func LoadProto(paths ...string) (*Schema, error) {
 }
 
 func (s *Schema) add(file protoreflect.FileDescriptor, source string) {
+	s.addRoutes(file, source)
 	for i := range file.Services().Len() {
 		methods := file.Services().Get(i).Methods()
 		for j := range methods.Len() {
@@ -55,6 +58,9 @@ func Path(m protoreflect.MethodDescriptor) string {
 func (s *Schema) Merge(other *Schema) *Schema {
 	merged := &Schema{methods: map[string][]definition{}}
 	for _, source := range []*Schema{s, other} {
+		if source != nil {
+			merged.routes = append(merged.routes, source.routes...)
+		}
 		for _, path := range source.Methods() {
 			merged.methods[path] = append(merged.methods[path], source.methods[path]...)
 		}

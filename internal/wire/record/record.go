@@ -14,6 +14,7 @@ type Protocol string
 const (
 	GRPC      Protocol = "gRPC"
 	HTTP      Protocol = "JSON over HTTP"
+	HTTPProto Protocol = "protobuf over HTTP"
 	JSON      Protocol = "JSON over TCP"
 	Datagram  Protocol = "JSON over UDP"
 	NetRPC    Protocol = "net/rpc"
