@@ -1,9 +1,13 @@
 package commands
 
 import (
+	"cmp"
 	"fmt"
 	"time"
 )
+
+// slowRun is the age from which the progress line shows how long a run has taken.
+const slowRun = 3 * time.Second
 
 // progress tells on stderr how far a sweep is.
 type progress struct {
@@ -35,14 +39,18 @@ func (p *progress) text() string {
 	if p.bad > 0 {
 		text += fmt.Sprintf(", %d failed", p.bad)
 	}
+	running, age := p.s.Activity.Slowest()
+	if age >= slowRun { // the finished runs say nothing about the time that it needs
+		return fmt.Sprintf("%s: %s for %v", text, running, age.Round(time.Second))
+	}
 	if took := time.Since(p.begun); p.done > 0 {
 		left := time.Duration(float64(took) / float64(p.done) * float64(p.total-min(p.done, p.total)))
 		if left >= 2*time.Second {
 			text += ", about " + roughly(left) + " left"
 		}
 	}
-	if p.what != "" {
-		text += ": " + p.what
+	if what := cmp.Or(running, p.what); what != "" {
+		text += ": " + what
 	}
 	return text
 }

@@ -74,6 +74,10 @@ func (p *Pulse) beat(quit chan struct{}) {
 }
 
 func (p *Pulse) show() {
+	if hint := p.s.Activity.TakeHint(); hint != "" {
+		p.clear()
+		p.s.Sayf("%s\n", hint)
+	}
 	line := p.line()
 	if activity := p.s.Activity.Describe(); activity != "" {
 		line = strings.TrimSpace(line + " (" + activity + ")")

@@ -232,7 +232,7 @@ func (p *progress) checkService(limit time.Duration) bool {
 func (p *progress) await(perEntry, limit time.Duration) bool {
 	r := p.r
 	limit += p.within
-	shortest, slow, loop := p.shortestLog(), p.newSlowBacklog(), loopWatch{}
+	shortest, slow, loop, commits := p.shortestLog(), p.newSlowBacklog(), loopWatch{}, commitWatch{}
 	for t := r.Now(); t < p.begun+p.within; {
 		p.noteHalfway(p.begun + p.within)
 		if t = min(t+p.interval(), p.begun+p.within); !r.playUntil(t) {
@@ -246,7 +246,7 @@ func (p *progress) await(perEntry, limit time.Duration) bool {
 			shortest = now
 		}
 		slow.extend()
-		if loop.endless(p) {
+		if loop.endless(p) || commits.expired(p) {
 			p.within = t - p.begun
 		}
 	}

@@ -138,6 +138,17 @@ func (d *trial) obstacles() string {
 		d.loopbackListeners() + strings.Join(exits[:min(len(exits), maxObstacles)], "") + d.watchdog.repetitions()
 }
 
+// earlyHint names an obstacle that waiting does not remove, for a start-up that is slow to give up. It may return "".
+func (d *trial) earlyHint() string {
+	switch {
+	case d.stopwatch.leader != raft.None || d.servedAt > 0:
+		return ""
+	case !d.file.SharesLocalhost() && d.hosts().missesPeerAtLocalhost():
+		return "the nodes seem to look for each other at localhost; if so, set localhost: shared"
+	}
+	return strings.TrimSpace(d.loopbackListeners())
+}
+
 // describeAddress adds the name of the host, if the file gives it one.
 func (d *trial) describeAddress(address netip.AddrPort) string {
 	if p := d.file.Layout.At(address.Addr()); p != nil && (p.Service != nil || !p.IsMain()) {

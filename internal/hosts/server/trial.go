@@ -101,6 +101,7 @@ func newTrial(ctx context.Context, desc *description, assumed findings, surveyin
 func (d *trial) close() {
 	d.world.Close()
 	d.setPhase("")
+	d.server.desc.programs.Meter.SetHint("")
 }
 
 func (d *trial) setPhase(name string) {
@@ -134,6 +135,7 @@ func (d *trial) runFor(duration time.Duration) bool {
 	end := d.world.Now() + duration
 	if d.watchdog.starting {
 		d.watchdog.noteMilestones()
+		d.server.desc.programs.Meter.SetHint(d.earlyHint())
 	}
 	for d.ctx.Err() == nil && !d.world.Stopped() && !d.watchdog.stuck {
 		next, ok := d.world.Next()

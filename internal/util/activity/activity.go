@@ -24,6 +24,16 @@ type Meter struct {
 	// busiest was chosen at the time chosen.
 	busiest string
 	chosen  time.Time
+	// runs holds the runs in progress, the oldest first.
+	runs []*run
+	// hint is the current advice, and taken lists the advice that has been shown.
+	hint  string
+	taken []string
+}
+
+type run struct {
+	name  string
+	begun time.Time
 }
 
 // host accumulates the real time of all hosts with one name.
@@ -59,6 +69,59 @@ func (m *Meter) SetPhase(name string) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.phase = name
+}
+
+// SetHint records why the current step may not end, or "" once that no longer holds.
+func (m *Meter) SetHint(text string) {
+	if m == nil {
+		return
+	}
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.hint = text
+}
+
+// TakeHint returns the current hint, or "" if it has returned that before.
+func (m *Meter) TakeHint() string {
+	if m == nil {
+		return ""
+	}
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if slices.Contains(m.taken, m.hint) {
+		return ""
+	}
+	m.taken = append(m.taken, m.hint)
+	return m.hint
+}
+
+// Begin records the start of a run. The result must be called at its end.
+func (m *Meter) Begin(scenario string, seed uint64) (end func()) {
+	if m == nil {
+		return func() {}
+	}
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	r := &run{fmt.Sprintf("%s seed %d", scenario, seed), time.Now()}
+	m.runs = append(m.runs, r)
+	return func() {
+		m.mu.Lock()
+		defer m.mu.Unlock()
+		m.runs = slices.DeleteFunc(m.runs, func(other *run) bool { return other == r })
+	}
+}
+
+// Slowest returns the run that has been in progress the longest and its age, or "" and 0.
+func (m *Meter) Slowest() (name string, age time.Duration) {
+	if m == nil {
+		return "", 0
+	}
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if len(m.runs) == 0 {
+		return "", 0
+	}
+	return m.runs[0].name, time.Since(m.runs[0].begun)
 }
 
 // Enter records that a host starts to run at a virtual time. The result must be called when it stops.

@@ -1,0 +1,41 @@
+package verdict
+
+import (
+	"slices"
+	"time"
+
+	"raftsim/raft"
+)
+
+// commitWatch detects a leader that does not commit an entry of its term, although every node has acknowledged it. The
+// extensions of a wait are for elections and backlogs, and neither accounts for that. The logs still grow, because the
+// new client repeats its write.
+type commitWatch struct {
+	// term is 0 unless such an entry has been seen, at the time since and with the commit index commit.
+	term   raft.Term
+	commit raft.Index
+	since  time.Duration
+}
+
+// expired reports whether the commit index has stood still for the whole bound.
+func (c *commitWatch) expired(p *progress) bool {
+	leader, now := p.r.watch.Leader(), p.r.Now()
+	if want := p.r.expect.liveness; want != nil && want.Within != 0 || !p.onWire() || leader == raft.None {
+		return false
+	}
+	led := p.wire(leader)
+	if led.Term == c.term && led.Commit == c.commit {
+		// Only a later message with a commit index shows that it has not moved.
+		return c.term != 0 && led.AnnouncedAt-c.since >= progressRounds*p.round(p.nodes, p.latency(p.nodes))
+	}
+	*c = commitWatch{}
+	lags := func(id raft.NodeID) bool {
+		return id != leader && (p.wire(id).Term != led.Term || p.wire(id).Acked < led.Last)
+	}
+	// A decoded commit index may be one too low.
+	if led.IndexesKnown && led.CommitKnown && led.LastTerm == led.Term && led.Commit+1 < led.Last &&
+		!slices.ContainsFunc(p.nodes, lags) {
+		*c = commitWatch{led.Term, led.Commit, now}
+	}
+	return false
+}
