@@ -141,7 +141,6 @@ func (d *daemon) exec(args []string, main bool, exited func(*native.ExitError)) 
 		if h.node != nil {
 			h.node.matchRole(d, line)
 			h.node.observeLine(line)
-			h.cluster.formation.logged(h.node.id, line)
 		}
 	}
 	stdout, stderr := &native.Lines{Each: line}, &native.Lines{Each: line}

@@ -22,7 +22,7 @@ func TestFirstMemberGuess(t *testing.T) {
 			"/join?Addr=h:8&RaftAddr=h:7&Voter=true"},
 		{AddMember, `app.put("/members/:id/:host/:port", f)`, "/members/b/h/7"},
 		{RemoveMember, `r.DELETE("/nodes/{node}", f)`, `/nodes/b"`},
-		{RemoveMember, `r.DELETE("/keys/{key}", f); r.GET("/nodes", f)`, ""},
+		{RemoveMember, `r.DELETE("/keys/{key}", f)` + "\n" + `r.GET("/nodes", f)`, ""},
 		{TransferLeadership, `r.POST("/join", f)`, ""},
 	} {
 		var routes Routes
