@@ -32,7 +32,9 @@ func TestClientMustSeeItsOwnWrite(t *testing.T) {
 		"another reader":         {func(ops []Operation) { ops[2].Client = 2 }, VerdictLinearizable},
 		"unknown outcome":        {func(ops []Operation) { ops[1].Unknown = true }, VerdictLinearizable},
 		"overlap on another key": {func(ops []Operation) { ops[3].Call = 350 }, VerdictLinearizable},
-		"one instant":            {func(ops []Operation) { ops[1].Call, ops[2].Return = 300, 300 }, VerdictNotLinearizable},
+		"one instant": {func(ops []Operation) {
+			ops[1].Call, ops[2].Return = 300, 300
+		}, VerdictNotLinearizable},
 		"one instant, lines out of order": {func(ops []Operation) {
 			ops[1].Call, ops[2].Return = 300, 300
 			ops[0], ops[3] = ops[3], ops[0]

@@ -130,7 +130,8 @@ func itemsOf(ops []handled, buffer []item) []item {
 	items := slices.Grow(buffer[:0], len(ops))
 	for i := range ops {
 		o := &ops[i]
-		items = append(items, item{op: &o.Operation, call: o.Call, ret: o.deadline(), order: o.order, handle: uint32(o.handle)})
+		items = append(items,
+			item{op: &o.Operation, call: o.Call, ret: o.deadline(), order: o.order, handle: uint32(o.handle)})
 	}
 	byCall(items)
 	return items
@@ -209,7 +210,8 @@ func (d *diagnosis) probe(last int) Verdict {
 	for i := last + 1; i < len(d.ops); i++ {
 		if o := &d.ops[i]; o.Call <= d.ops[last].Return && o.mayWrite() {
 			inFlight := o.unanswered()
-			d.items = append(d.items, item{op: &inFlight, call: o.Call, ret: forever, order: o.order, handle: uint32(o.handle)})
+			d.items = append(d.items,
+				item{op: &inFlight, call: o.Call, ret: forever, order: o.order, handle: uint32(o.handle)})
 		}
 	}
 	byCall(d.items)

@@ -23,7 +23,8 @@ func (t *timeline) act(e *entry) {
 				t.crashedBy[id] = e.place + 1
 				e.effects++
 			} else if int(id) > t.p.Scenario.Cluster.Nodes && w.Boots(id) == 0 {
-				e.futile = fmt.Sprintf("%v had not started; to keep it down, write join: {nodes: %[1]v, start: false}", id)
+				e.futile = fmt.Sprintf(
+					"%v had not started; to keep it down, write join: {nodes: %[1]v, start: false}", id)
 			}
 		}
 		t.p.Watch.Note("line %d: crash %v", e.Position.Line, e.nodes)

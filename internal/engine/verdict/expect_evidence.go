@@ -83,6 +83,7 @@ func (x *expectations) warnOfUnmeasuredStart(want *script.Timing, wait time.Dura
 	if wait > r.startup()+elections*r.scenario.Cluster.ElectionTimeout.Max {
 		x.warnings = append(x.warnings, fmt.Sprintf(
 			"%s: %s leaves out the wait for the first leader, which exceeded its limit of %v; "+
-				"add during: 0s..%v to include it", r.scenario.Name, want.Measure, want.Limits[k].Value, r.scenario.Duration))
+				"add during: 0s..%v to include it",
+			r.scenario.Name, want.Measure, want.Limits[k].Value, r.scenario.Duration))
 	}
 }

@@ -43,7 +43,7 @@ func emptyRunOutcomes() map[string]string {
 		`leader: n1, during: 0s..3s`:                     "FFFFF",
 		`leader: none, during: 2s..3s`:                   "??.FF",
 		`leader: elected, within: {terms: 9}, of: crash`: "FF?.?",
-		`liveness: core`:                                 ".....", // it restarts and heals a quorum, and sends its own request
+		`liveness: core`:                                 ".....", // it heals a quorum, and has its own client
 		`members: [n1, n2, n3]`:                          "??...",
 		`learners: none`:                                 "??...",
 		`replicas: identical`:                            "???..",

@@ -30,7 +30,8 @@ func (r *reader) item(n *node) {
 		return
 	}
 	if k := slices.IndexFunc(n.pairs, func(p pair) bool { return p.key == "at" }); k >= 0 {
-		r.at(n.pairs[k].pos, "at belongs to the timeline; to check at that moment, write by: %s", n.pairs[k].value.flow())
+		r.at(n.pairs[k].pos, "at belongs to the timeline; to check at that moment, write by: %s",
+			n.pairs[k].value.flow())
 		return
 	}
 	f, ok := r.mapping(n, "an expectation", expectKeys)

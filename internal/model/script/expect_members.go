@@ -54,7 +54,7 @@ func (r *reader) mergeMembers() {
 		subject string
 	}
 	var merged []Expectation
-	latest := map[moment]int{}
+	first, hasLearners := map[moment]int{}, map[moment]bool{}
 	for _, e := range r.to.Expect {
 		m, ok := e.Want.(Members)
 		if !ok {
@@ -62,25 +62,27 @@ func (r *reader) mergeMembers() {
 			continue
 		}
 		at := moment{m.By, e.Subject}
-		i, found := latest[at]
+		if len(m.Nodes) == 0 && hasLearners[at] {
+			r.at(e.Position, "the learners at this time are already expected; write one list")
+			continue
+		}
+		hasLearners[at] = hasLearners[at] || len(m.Nodes) == 0
+		i, found := first[at]
 		if !found {
-			latest[at], merged = len(merged), append(merged, e)
+			first[at], merged = len(merged), append(merged, e)
 			continue
 		}
 		other := merged[i].Want.(Members)
-		switch {
-		case len(m.Nodes) == 0 && (len(other.Nodes) == 0 || len(other.Learners) > 0):
-			r.at(e.Position, "line %d already expects the learners at this time; write one list", merged[i].Position.Line)
-		case len(m.Nodes) > 0 && len(other.Nodes) > 0:
+		if len(m.Nodes) > 0 && len(other.Nodes) > 0 {
 			merged = append(merged, e)
-		default:
-			m.Nodes, m.Learners = append(m.Nodes, other.Nodes...), append(m.Learners, other.Learners...)
-			m.Nodes = slices.DeleteFunc(m.Nodes, func(id raft.NodeID) bool { return slices.Contains(m.Learners, id) })
-			if len(m.Nodes) == 0 {
-				r.at(e.Position, "every member is a learner; add the voters to members")
-			}
-			merged[i].Want = m
+			continue
 		}
+		m.Nodes, m.Learners = append(m.Nodes, other.Nodes...), append(m.Learners, other.Learners...)
+		m.Nodes = slices.DeleteFunc(m.Nodes, func(id raft.NodeID) bool { return slices.Contains(m.Learners, id) })
+		if len(m.Nodes) == 0 {
+			r.at(e.Position, "every member is a learner; add the voters to members")
+		}
+		merged[i].Want = m
 	}
 	r.to.Expect = merged
 }

@@ -110,7 +110,8 @@ func expectationSchema() *jsonschema.Schema {
 	s.DependentSchemas = map[string]*jsonschema.Schema{
 		"by": {
 			AnyOf: []*jsonschema.Schema{
-				{Properties: map[string]*jsonschema.Schema{"by": oneWord("end")}}, {Not: needing(checksWithout("by")...)},
+				{Properties: map[string]*jsonschema.Schema{"by": oneWord("end")}},
+				{Not: needing(checksWithout("by")...)},
 			},
 			Not: needing("within"),
 		},
