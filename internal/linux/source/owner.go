@@ -17,6 +17,8 @@ type goOwner struct {
 	goroot string
 	// gopath is set for a build without modules, in which libraries lie beside the user's code.
 	gopath bool
+	// dir is the main package's directory, if such a build was made outside GOPATH.
+	dir string
 }
 
 func newGoOwner(info *buildinfo.BuildInfo, goroot string) goOwner {
@@ -24,6 +26,9 @@ func newGoOwner(info *buildinfo.BuildInfo, goroot string) goOwner {
 	switch parts := strings.Split(info.Path, "/"); {
 	case info.Main.Path != "":
 		o.roots = []string{info.Main.Path}
+	case parts[0] == "_":
+		// A directory outside GOPATH has this prefix, as do the packages that it imports by relative paths.
+		o.roots, o.gopath, o.dir = []string{"_"}, true, strings.TrimPrefix(info.Path, "_")
 	case info.Path != "command-line-arguments" && info.Path != "":
 		length := 1
 		if slices.Contains([]string{"github.com", "gitlab.com", "bitbucket.org"}, parts[0]) {
@@ -52,6 +57,11 @@ func (o *goOwner) owns(file string) bool {
 			o.gopath && strings.Contains(file, "/src/"+root+"/") {
 			return true
 		}
+	}
+	if o.dir != "" && path.IsAbs(file) {
+		// The binary does not record GOPATH, but its packages are below a src that does not contain the program.
+		parent, _, inSrc := strings.Cut(file, "/src/")
+		return !inSrc || strings.HasPrefix(file, o.dir+"/") || strings.HasPrefix(o.dir+"/", parent+"/src/")
 	}
 	return !o.gopath && (path.IsAbs(file) || strings.HasPrefix(file, "./")) && !strings.Contains(file, "@v")
 }

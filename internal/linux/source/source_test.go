@@ -44,6 +44,11 @@ func TestGoOwnerSeparatesLibraries(t *testing.T) {
 			[]string{"/go/src/github.com/me/kv/raft.go", "github.com/me/kv/raft.go"},
 			[]string{"/go/src/github.com/me/library/log.go", "github.com/me/library/log.go"},
 		},
+		{
+			&buildinfo.BuildInfo{Path: "_/home/me/src/kv/cmd"}, "/usr/lib/go/src/",
+			[]string{"/home/me/src/kv/cmd/main.go", "/home/me/src/kv/raft/log.go", "_/home/me/src/kv/cmd/main.go"},
+			[]string{"/home/me/go/src/github.com/me/library/log.go", "/usr/lib/go/src/net/dial.go", "net/dial.go"},
+		},
 		{&buildinfo.BuildInfo{Path: "command-line-arguments"}, "", []string{"./main.go"}, []string{"fmt/print.go"}},
 	} {
 		owner := newGoOwner(c.info, c.goroot)
