@@ -200,7 +200,7 @@ func (h *host) configurePolling(c *kernel.Config) {
 	}
 	report := c.Busy
 	c.Busy = func(loop kernel.BusyLoop) {
-		h.server.found.PollsClock = h.server.found.PollsClock || loop.Instructions <= 1
+		h.server.found.PollsClock = h.server.found.PollsClock || loop.Instructions <= 1 && !loop.Select
 		report(loop)
 	}
 }

@@ -105,7 +105,7 @@ func (t *thread) preempt(loop int) {
 	t.busy.spun += pause
 	h.spinner, h.spinLoop = t, loop
 	if t.busy.spun >= reportedSpin {
-		t.reportBusy(BusyLoop{Instructions: loop})
+		t.reportBusy(BusyLoop{Instructions: loop, Select: t.tracee.AtSelect()})
 	}
 }
 

@@ -157,11 +157,16 @@ type BusyLoop struct {
 	Program string
 	// Instructions is the length of a loop that makes no system call, or 0 for a loop that reads the clock.
 	Instructions int
+	// Select is set for a Go loop that polls channels. Its Instructions are not counted.
+	Select bool
 	// Interrupt sends the process SIGINT, unless it has ended.
 	Interrupt func()
 }
 
 func (b BusyLoop) String() string {
+	if b.Select {
+		return b.Program + " polls channels in a select with a default; a loop that waits should block or sleep"
+	}
 	if b.Instructions <= 1 { // the tracer counts a loop on the time stamp counter as one instruction
 		return b.Program + " polls the clock in a loop, which raftsim slows down; a loop that waits should sleep"
 	}

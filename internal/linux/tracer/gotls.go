@@ -50,30 +50,38 @@ func (t *Thread) hookKeyLog(program *Program, file *os.File, sites *fileSites, b
 	}
 }
 
-// findKeyLog looks the function up in the table that Go keeps for stack traces, which survives stripping. The table's
-// addresses are relative to a base that depends on the linker, so they are compared with that of goAnchorFunction.
+// findGoFunction returns the address of a function, or 0. It uses the table that Go keeps for stack traces, which
+// survives stripping. The table's addresses are relative to a base that depends on the linker, so they are compared
+// with that of goAnchorFunction.
+func findGoFunction(image *elf.File, name string, anchorAddress uint64) uint64 {
+	section, text := source.GoSection(image), image.Section(".text")
+	if section == nil || text == nil {
+		return 0
+	}
+	data, err := section.Data()
+	if err != nil || !bytes.Contains(data, []byte(name)) {
+		return 0
+	}
+	table, err := gosym.NewTable(nil, gosym.NewLineTable(data, text.Addr))
+	if err != nil {
+		return 0
+	}
+	function, anchor := table.LookupFunc(name), table.LookupFunc(goAnchorFunction)
+	if function == nil || anchor == nil {
+		return 0
+	}
+	return function.Entry - anchor.Entry + anchorAddress
+}
+
 func findKeyLog(file *os.File, anchorAddress uint64) keyLogSite {
 	image, err := elf.NewFile(file)
 	if err != nil {
 		return keyLogSite{}
 	}
-	section, text := source.GoSection(image), image.Section(".text")
-	if section == nil || text == nil {
+	entry, text := findGoFunction(image, keyLogFunction, anchorAddress), image.Section(".text")
+	if entry == 0 {
 		return keyLogSite{}
 	}
-	data, err := section.Data()
-	if err != nil || !bytes.Contains(data, []byte(keyLogFunction)) {
-		return keyLogSite{}
-	}
-	table, err := gosym.NewTable(nil, gosym.NewLineTable(data, text.Addr))
-	if err != nil {
-		return keyLogSite{}
-	}
-	function, anchor := table.LookupFunc(keyLogFunction), table.LookupFunc(goAnchorFunction)
-	if function == nil || anchor == nil {
-		return keyLogSite{}
-	}
-	entry := function.Entry - anchor.Entry + anchorAddress
 	prologue := make([]byte, 32)
 	if _, err := text.ReadAt(prologue, int64(entry-text.Addr)); err != nil {
 		return keyLogSite{}

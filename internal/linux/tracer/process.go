@@ -80,6 +80,7 @@ type Process struct {
 	// realStack is the alternate signal stack that the real kernel knows, or nil if that is uncertain.
 	realStack *signalStack
 	keyLog    keyLogHook
+	selects   selectTraps
 	// goAnchor is the address of goAnchorFunction in memory, or 0.
 	goAnchor uint64
 	// random generates the results of instructions that return random numbers.
@@ -173,6 +174,7 @@ func (tr *Tracer) Start(program Program) (*Thread, error) {
 	if sites.goAnchor != 0 {
 		p.goAnchor = sites.goAnchor + entry - image.Entry
 	}
+	t.trapSelects(original, sites, entry-image.Entry)
 	t.hookKeyLog(&program, original, sites, entry-image.Entry)
 	if sites.isGo && sites.goAnchor == 0 {
 		p.warn("its Go runtime is not recognized for patching, so " + unrecognizedGo)
@@ -332,6 +334,7 @@ func (t *Thread) fork(flags uint64) *Thread {
 		return nil
 	}
 	p := &Process{tracer: t.tracer, pid: int(pid), contexts: t.contexts, redirects: t.redirects, heap: t.heap}
+	p.selects = t.selects.clone()
 	p.files, p.keyLog, p.unrecognized = slices.Clone(t.files), t.keyLog, t.unrecognized
 	p.patches, p.observation = t.patches, t.observation
 	p.random.Seed(t.random.Uint64(), t.random.Uint64())

@@ -21,7 +21,8 @@ type fileSites struct {
 	// goAnchor is the link address of the function goAnchorFunction, or 0 if Go's runtime was not recognized.
 	goAnchor uint64
 	// lines is read only for observed processes.
-	lines fileLines
+	lines   fileLines
+	selects fileSelects
 }
 
 // goText returns the start of a Go program's code, which holds the runtime, or nil for another file.

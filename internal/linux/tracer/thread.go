@@ -103,6 +103,7 @@ func (t *Thread) Run() (Stop, error) {
 	} else {
 		t.prepareRun()
 	}
+	t.selects.streak = 0
 	for ticks, budget := 0, t.tracer.Shared.Budget; t.err == nil; {
 		s := t.resume(unix.PTRACE_CONT, 0)
 		if s == stopCall && t.tracer.Shared.Parked {
@@ -211,6 +212,17 @@ func (t *Thread) handleSignal(s stop) (Stop, bool) {
 	}
 	info := new(Siginfo)
 	t.ptrace(unix.PTRACE_GETSIGINFO, 0, unsafe.Pointer(info))
+	if isTrap(s) && info.Code > 0 {
+		trapped, preempt := t.passSelect()
+		if preempt {
+			t.regs = t.state()
+			t.capture(elsewhere)
+			return Stop{Loop: 1}, true
+		}
+		if trapped {
+			return Stop{}, false
+		}
+	}
 	switch r := &t.regs; {
 	case info.Code <= 0: // a signal from outside the simulation, which is dropped
 	case r.IP >= inproc.ScheduleAddress && r.IP < inproc.DataAddress && s != stop(unix.SIGILL):
