@@ -121,6 +121,7 @@ var product = scope{
 		{"internal/cli/full/", "the command line: reads flags and files, and runs worlds"},
 		{"scenarios/subjects/small/cmd/", "a command line, too"},
 		{"internal/hosts/compose/", "translates compose files before any run"},
+		{"internal/hosts/lab/", "builds a server before any run; its runs are repeated like those of any other"},
 		{"internal/hosts/native/", "runs real programs; their determinism is checked by repeating runs"},
 		{"internal/hosts/runcache/", "reads and writes the cache, before and after a run"},
 		{"internal/hosts/serverclient/", "uses the codecs of net/http and gRPC, without their I/O"},

@@ -13,6 +13,7 @@ import (
 	"raftsim/internal/campaign/triage"
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/generate/cases"
+	"raftsim/internal/model/capability"
 	"raftsim/internal/model/rule"
 	"raftsim/scenarios"
 )
@@ -27,6 +28,8 @@ type Assessment struct {
 	Verdicts map[scenarios.Verdict]uint64
 	// Known, which may be nil, separates the known failures from the new ones.
 	Known *triage.Known
+	// Unimplemented lists the parts of Raft that the subject is known to lack.
+	Unimplemented []capability.Part
 
 	// index and runsOf hold the rows and the counts of runs by path. A row may have several variants of its scenario.
 	index    map[string]*Row

@@ -68,6 +68,7 @@ func (r *Runner) subject() *subject.Subject { return r.Sweep.Run.Subject }
 
 // Run runs the scenarios of the assessment, and then the later stages of a default run. A failed run is no error.
 func (r *Runner) Run(ctx context.Context) error {
+	r.Unimplemented = r.subject().Capabilities().Unimplemented
 	jobs, _ := r.FirstJobs()
 	if r.Default {
 		if err := r.addStages(); err != nil {

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"raftsim/internal/generate/cases"
+	"raftsim/internal/model/capability"
 	"raftsim/internal/model/rule"
 	"raftsim/scenarios"
 )
@@ -33,6 +34,9 @@ func (a *Assessment) UntestedAreas() (areas []string) {
 	if !a.tested(func(r *rule.Rule) bool { return r.Area == rule.Durability }) {
 		areas = append(areas, string(rule.Durability))
 	}
+	if slices.Contains(a.Unimplemented, capability.PartSnapshots) {
+		areas = append(areas, "log compaction")
+	}
 	return areas
 }
 
@@ -53,8 +57,8 @@ func (a *Assessment) RulesSummary() string {
 	switch areas := a.UntestedAreas(); len(areas) {
 	case 1:
 		text += "; " + areas[0] + " was not tested"
-	case 2:
-		text += "; " + strings.Join(areas, " and ") + " were not tested"
+	case 2, 3:
+		text += "; " + strings.Join(areas[:len(areas)-1], ", ") + " and " + areas[len(areas)-1] + " were not tested"
 	}
 	if skipped := a.SkippedStages(); len(skipped) > 0 {
 		text += "; not run: " + strings.Join(skipped, ", ")
@@ -89,7 +93,8 @@ func (a *Assessment) WhyInconclusive() string {
 		return OverLimit.String()
 	case slices.ContainsFunc(a.Rows, isCase) && !slices.ContainsFunc(a.Rows, tested):
 		return "no case was tested"
-	case a.OnlyCases() && slices.Contains(a.UntestedAreas(), string(rule.Replication)):
+	case a.OnlyCases() && slices.Contains(a.UntestedAreas(), string(rule.Replication)) &&
+		!slices.Contains(a.Unimplemented, capability.PartReplication):
 		return "replication was not tested"
 	}
 	return ""

@@ -69,6 +69,7 @@ func groupSubjectFlags(root *cobra.Command, s Streams) {
 // waysIn lists the ways to test a Raft other than the built-in one.
 const waysIn = `  raftsim run --compose compose.yaml       a compose project, in any language (Linux, or Docker)
   raftsim run --server etcd                a server: etcd, nats, raftd or a server file (Linux, or Docker)
+  raftsim run --lab DIR                    a solution of MIT's 6.5840 (6.824) lab (Linux, or Docker)
   raftsim run cases rules --node PROGRAM   a Maelstrom node, native or compiled to WASI
   go test -exec 'raftsim exec' ./...       existing tests, in virtual time
   go doc raftsim/scenarios/subject         a Go core without threads or I/O, through an adapter`

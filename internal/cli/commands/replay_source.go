@@ -83,7 +83,7 @@ func (f *sourceFlag) record(s Streams, r *scenarios.Replay, x *scenarios.Explana
 	if report == nil || f.whole {
 		return report
 	}
-	brief := where.Report{Steps: slices.Clone(report.Steps), Missing: report.Missing}
+	brief := where.Report{Steps: slices.Clone(report.Steps), Waiting: report.Waiting, Missing: report.Missing}
 	for i := range brief.Steps {
 		brief.Steps[i].Lines = brief.Steps[i].Shown(false)
 	}

@@ -97,6 +97,9 @@ func addNativeParts(
 	if flags.server != "" {
 		addServer(job, serverWords(flags.server)[0])
 	}
+	if flags.lab != "" {
+		return true, addLab(ctx, s, job, flags.lab)
+	}
 	if flags.compose.files == nil {
 		return true, nil
 	}

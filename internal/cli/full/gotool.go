@@ -66,20 +66,15 @@ func wrapGo(s commands.Streams, cmd *cobra.Command) *cobra.Command {
 }
 
 func runGo(ctx context.Context, s commands.Streams, verb string, line *goLine) error {
-	if err := checkGo(ctx, line.chdir); err != nil {
+	if err := checkGo(ctx, line.chdir, nil); err != nil {
 		return err
 	}
-	self, err := os.Executable()
+	self, err := quotedSelf()
 	if err != nil {
 		return err
 	}
-	quote := "'" // the go command knows quotes, but no escapes
-	if strings.Contains(self, quote) {
-		quote = `"`
-	}
-	self = quote + self + quote
 	args := slices.Concat([]string{verb}, line.chdir)
-	args = append(args, fmt.Sprintf("-toolexec=%s go toolexec %v", self, line.maxStall))
+	args = append(args, toolexecFlag(self, line.maxStall))
 	if verb == "test" {
 		replay := line.replay()
 		args = append(args, fmt.Sprintf("-exec=%s go testexec '%v' '%s' '%s'",
@@ -95,10 +90,27 @@ func runGo(ctx context.Context, s commands.Streams, verb string, line *goLine) e
 	return forwardExit(err)
 }
 
-// checkGo fails unless the go command's version, target and GOFLAGS allow preemption.
-func checkGo(ctx context.Context, chdir []string) error {
+// quotedSelf returns the path of this program for a flag of the go command, which knows quotes but no escapes.
+func quotedSelf() (string, error) {
+	self, err := os.Executable()
+	quote := "'"
+	if strings.Contains(self, quote) {
+		quote = `"`
+	}
+	return quote + self + quote, err
+}
+
+// toolexecFlag returns the flag with which the go command adds preemption points.
+func toolexecFlag(self string, maxStall time.Duration) string {
+	return fmt.Sprintf("-toolexec=%s go toolexec %v", self, maxStall)
+}
+
+// checkGo fails unless the go command's version, target and GOFLAGS allow preemption. A nil environ is inherited.
+func checkGo(ctx context.Context, chdir, environ []string) error {
 	args := slices.Concat([]string{"env"}, chdir, []string{"-json", "GOVERSION", "GOOS", "GOARCH", "GOFLAGS"})
-	out, err := exec.CommandContext(ctx, "go", args...).Output()
+	cmd := exec.CommandContext(ctx, "go", args...)
+	cmd.Env = environ
+	out, err := cmd.Output()
 	if exit, ok := errors.AsType[*exec.ExitError](err); ok {
 		return fmt.Errorf("go env failed: %s", strings.TrimSpace(string(exit.Stderr)))
 	} else if err != nil {

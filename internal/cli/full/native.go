@@ -101,6 +101,8 @@ func (n *nodeFlags) files(ctx context.Context) []string {
 	switch {
 	case n.server != "":
 		return serverFiles(serverWords(n.server)[0])
+	case n.lab != "":
+		return labFiles(n.lab)
 	case n.compose.files != nil:
 		return n.compose.inputs(ctx)
 	}

@@ -20,6 +20,10 @@ func openServer(_ context.Context, s commands.Streams, _ string, _ startupOption
 	return s, errMutantBuild
 }
 
+func openLab(_ context.Context, s commands.Streams, _ string, _ startupOptions) (commands.Streams, error) {
+	return s, errMutantBuild
+}
+
 func openCompose(_ context.Context, s commands.Streams, _ *composeFlags, _ startupOptions) (commands.Streams, error) {
 	return s, errMutantBuild
 }

@@ -48,6 +48,9 @@ func takeNode(ctx context.Context, s commands.Streams, args []string) (commands.
 	if err == nil && flags.server != "" {
 		s, err = openServer(ctx, s, flags.server, startupOptionsOf(rest))
 	}
+	if err == nil && flags.lab != "" {
+		s, err = openLab(ctx, s, flags.lab, startupOptionsOf(rest))
+	}
 	if err == nil && flags.compose.files != nil {
 		s, err = openCompose(ctx, s, &flags.compose, startupOptionsOf(rest))
 	}

@@ -13,9 +13,9 @@ import (
 	"raftsim/internal/hosts/maelstrom"
 )
 
-// nodeFlags are the flags that select a subject: a server, a compose project or a node program.
+// nodeFlags are the flags that select a subject: a server, a compose project, a lab solution or a node program.
 type nodeFlags struct {
-	server                string
+	server, lab           string
 	path, electionTimeout string
 	profile               maelstrom.Profile
 	compose               composeFlags
@@ -27,6 +27,7 @@ type nodeFlags struct {
 func (n *nodeFlags) declare(f *pflag.FlagSet) {
 	p := &n.profile
 	f.StringVar(&n.server, "server", "", "run a real `server` as every node: etcd, nats, raftd or a server file")
+	f.StringVar(&n.lab, "lab", "", "build and run the solution of MIT's 6.5840 (6.824) Raft lab in this `directory`")
 	n.compose.declare(f)
 	addContainerFlag(f, &n.container)
 	f.StringVar(&n.path, "node", "", "run this `program` as every node; it must speak Maelstrom's protocol")
@@ -80,12 +81,18 @@ func (n *nodeFlags) take(args []string) (rest []string, err error) {
 
 // native reports whether the flags select native programs.
 func (n *nodeFlags) native() bool {
-	return n.server != "" || n.compose.files != nil || n.path != "" && isNative(n.path)
+	return n.server != "" || n.lab != "" || n.compose.files != nil || n.path != "" && isNative(n.path)
 }
 
 func (n *nodeFlags) check() error {
 	if err := n.compose.check(); err != nil {
 		return err
+	}
+	if slices.Contains(n.typed, "--lab") {
+		if n.lab == "" || len(n.typed) > 2 {
+			return errors.New("--lab needs a directory, and cannot be combined with the flags of another subject")
+		}
+		return nil
 	}
 	if n.compose.files != nil {
 		if slices.ContainsFunc(n.typed, func(w string) bool { return w == "--server" || strings.HasPrefix(w, "--node") }) {

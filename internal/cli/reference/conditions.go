@@ -11,6 +11,11 @@ var conditions = map[string]string{
 		"terms.",
 	"leader-append-only/sent-two-commands": "A leader's messages give one index two commands.",
 
+	"state-machine-safety/snapshot-outdated": "With --lab, a snapshot on the apply channel moves the service " +
+		"backwards. Usually two goroutines send on the channel, or a late InstallSnapshot is accepted.",
+	"no-panic/call-blocked": "With --lab, a call into the solution does not return. Usually a goroutine holds the " +
+		"lock while it sends on the apply channel, waits for a reply or locks again.",
+
 	"log-matching/entries-differ": "Two logs, or the appends of two leaders, have the same index and term " +
 		"with different commands.",
 	"log-matching/sent-different-prefix": "Two leaders send the same index and term after different entries.",

@@ -51,6 +51,9 @@ const tooSmall = "the cluster is too small to keep a majority when one node fail
 // Gap returns the reason why a subject with the given capabilities cannot be tested for a rule, or the zero Gap.
 func Gap(under *subject.Subject, caps capability.Set, want script.Rule) capability.Gap {
 	r := rule.Named(want.Name)
+	if gap := caps.Unfinished(r); gap.Open() {
+		return gap
+	}
 	needed := []subject.Fault{subject.FaultDelay}
 	if r.Needs&rule.Crashes != 0 {
 		needed = append(needed, subject.FaultCrash)

@@ -39,6 +39,9 @@ func (r *Run) findingOf(f *sim.Failure) observe.Finding {
 		if breach := (*subject.Breach)(nil); errors.As(f.Err, &breach) {
 			kind, fields.Text, fields.Reason = failure.Breach, breach.Sentence, breach.Detail
 		}
+		if found, ok := errors.AsType[*failure.Error](f.Err); ok {
+			kind, fields = found.Kind, found.Fields
+		}
 	case sim.FailureBoot:
 		kind = failure.NoBoot
 	case sim.FailureEndless:

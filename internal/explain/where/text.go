@@ -22,6 +22,9 @@ type Block struct {
 
 // Text formats the report for a terminal, without a final newline. Unless whole is set, it has only the selected lines.
 func (r *Report) Text(whole bool) string {
+	if r.Waiting != nil {
+		return "where: the goroutines of the blocked node\n    " + strings.Join(r.Waiting, "\n    ")
+	}
 	if len(r.Steps) == 0 {
 		return "where: no source lines, because " + r.Missing
 	}

@@ -5,10 +5,12 @@ package where
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/explain/narrative"
 	"raftsim/internal/explain/recording"
+	"raftsim/internal/failure"
 	"raftsim/internal/linux/source"
 	"raftsim/raft"
 )
@@ -17,6 +19,8 @@ import (
 type Report struct {
 	// Steps starts with the step of the wrong action. The others are earlier, or the sender's reaction to it.
 	Steps []Step `json:"steps,omitempty"`
+	// Waiting replaces the steps of a node that is blocked. It has a line for each distinct stack of its goroutines.
+	Waiting []string `json:"waiting,omitempty"`
 	// Missing is a clause that says why there are no steps.
 	Missing string `json:"missing,omitempty"`
 
@@ -81,6 +85,9 @@ func Unavailable(o *verdict.Options) *Report {
 
 // OfFailure returns the lines of the steps that a diagnosis points to.
 func (r *Run) OfFailure(d *narrative.Diagnosis) *Report {
+	if failure.Lookup(r.Result.Property, r.Result.Code) == failure.CallBlocked {
+		return &Report{Waiting: strings.Split(r.Result.Stack, "\n"), Missing: "the node is blocked"}
+	}
 	all, about := findSteps(r.Recording), topicOf(d.Rule)
 	focus := all.ofFailure(d, r.Result, about)
 	if len(focus) == 0 {

@@ -141,6 +141,7 @@ func (d *daemon) exec(args []string, main bool, exited func(*native.ExitError)) 
 		if h.node != nil {
 			h.node.matchRole(d, line)
 			h.node.observeLine(line)
+			h.node.monitorLine(line)
 		}
 	}
 	stdout, stderr := &native.Lines{Each: line}, &native.Lines{Each: line}

@@ -60,6 +60,8 @@ type description struct {
 	methods serverclient.Methods
 	// digestFrom names the built-in server whose digest is used, if the file has none of its own.
 	digestFrom string
+	// generated is nil for a file that a user has written.
+	generated *Generated
 }
 
 // server is a description as corrected by findings. Nodes boot from it. Each trial has its own, and adds to its

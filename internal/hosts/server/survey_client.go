@@ -39,6 +39,10 @@ func (s *survey) completeClient(ctx context.Context, check func() error) error {
 			return err
 		}
 	}
+	if s.desc.generated != nil { // its client is correct, so a wrong answer is for the scenarios to report
+		s.found.Operations |= optionalOperations(client)
+		return nil
+	}
 	t, err := newTrial(ctx, s.desc, s.found, false)
 	if err != nil {
 		return err

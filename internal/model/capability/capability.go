@@ -138,6 +138,10 @@ type Set struct {
 	Hints []Hint
 	// Details lists the lines of the start-up check's summary that a command prints only on request.
 	Details []string
+	// Monitored lists the invariants that the subject's host verifies by itself.
+	Monitored []string
+	// Unimplemented lists the parts of Raft that the subject is known to lack. Its result is then incomplete.
+	Unimplemented []Part
 	// Waived lists the checks, or parts such as "promises/pre-vote", that the subject does not guarantee.
 	Waived []string
 	// WritesOnlyAccepted is set if the response to a write does not claim that it is committed.

@@ -1,6 +1,10 @@
 package capability
 
-import "raftsim/internal/model/script"
+import (
+	"slices"
+
+	"raftsim/internal/model/script"
+)
 
 // waived is the gap of a check that the subject does not guarantee.
 var waived = Gap{"the subject does not guarantee it", "remove it from the subject's Unjudged"}
@@ -31,7 +35,8 @@ var runNeeds = map[string][]Capability{
 	script.Workload:        {Sandboxed},
 }
 
-// Check returns the gap of one of [script.Properties]. An invariant applies if node state or the wire verifies it.
+// Check returns the gap of one of [script.Properties]. An invariant applies if node state, the wire or the host
+// verifies it.
 func (s Set) Check(name string) Gap {
 	if s.Waives(name) {
 		return waived
@@ -42,7 +47,7 @@ func (s Set) Check(name string) Gap {
 	if alternatives, ok := runNeeds[name]; ok {
 		return s.Need(alternatives...)
 	}
-	if s.ByState(name) || s.ByWire(name) {
+	if s.ByState(name) || s.ByWire(name) || slices.Contains(s.Monitored, name) {
 		return Gap{}
 	}
 	wire, possible := s.WireChecks[name]

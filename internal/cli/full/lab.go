@@ -1,0 +1,78 @@
+//go:build !mutated
+
+package full
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+
+	"raftsim/internal/cli/commands"
+	"raftsim/internal/cli/container"
+	"raftsim/internal/hosts/lab"
+	"raftsim/internal/util/activity"
+	"raftsim/scenarios/subject"
+)
+
+// labProgramVariable passes the host's build of a solution to the container, which has no Go.
+const labProgramVariable = "RAFTSIM_LAB_PROGRAM"
+
+// openLab makes the solution in a directory the subject.
+func openLab(ctx context.Context, s commands.Streams, dir string, o startupOptions) (commands.Streams, error) {
+	solution, program, err := buildLab(ctx, s, dir)
+	if err != nil {
+		return s, err
+	}
+	s.Activity = new(activity.Meter)
+	return openChecked(ctx, s, o, func(ctx context.Context) (*subject.Subject, []string, error) {
+		defer s.Busy("checking " + dir)()
+		return solution.Open(ctx, program)
+	})
+}
+
+// buildLab compiles a solution with preemption points.
+func buildLab(ctx context.Context, s commands.Streams, dir string) (_ *lab.Solution, program string, err error) {
+	solution, err := lab.Find(dir)
+	if err != nil {
+		return nil, "", fmt.Errorf("--lab: %w", err)
+	}
+	if s.Remote != nil {
+		return solution, os.Getenv(labProgramVariable), nil
+	}
+	if err := checkGo(ctx, []string{"-C", solution.Root}, lab.BuildEnv()); err != nil {
+		return nil, "", fmt.Errorf("--lab: %w", err)
+	}
+	self, err := quotedSelf()
+	if err != nil {
+		return nil, "", err
+	}
+	cache, err := os.UserCacheDir()
+	if err != nil {
+		return nil, "", fmt.Errorf("--lab needs a cache directory for its build: %w", err)
+	}
+	done := s.Busy("compiling " + dir + ", which takes a minute the first time")
+	program, err = solution.Build(ctx, filepath.Join(cache, "raftsim", "lab"), toolexecFlag(self, defaultMaxStall))
+	done()
+	return solution, program, startupError(ctx, s, err, false)
+}
+
+// labFiles returns the student's source files.
+func labFiles(dir string) []string {
+	solution, err := lab.Find(dir)
+	if err != nil {
+		return nil // building the solution reports the error
+	}
+	return solution.Files()
+}
+
+// addLab builds a solution on the host, and adds the program and its source to a job.
+func addLab(ctx context.Context, s commands.Streams, job *container.Job, dir string) error {
+	solution, program, err := buildLab(ctx, s, dir)
+	if err != nil {
+		return err
+	}
+	job.Inputs = append(job.Inputs, dir, solution.Root, program)
+	job.PathLists[labProgramVariable] = []string{program}
+	return nil
+}

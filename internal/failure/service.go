@@ -1,0 +1,30 @@
+package failure
+
+// Failures at the interface between a Raft and its service, which raftsim sees if it supplies the service.
+var (
+	CommandsDiffer = define("state-machine-safety", "commands-differ", 0, RuleSameCommands,
+		"{node} applied {text:q} at index {index}, where {peer} had applied {other_text:q}", "")
+	SnapshotOutdated = define("state-machine-safety", "snapshot-outdated", 0, RuleMonotonic,
+		"{node} applied a snapshot of index {index} after index {applied}", "")
+	SnapshotMislabeled = define("state-machine-safety", "snapshot-mislabeled", 0, RuleRestore,
+		"{node} applied a snapshot as index {other_index}, but its data is that of index {index}", "")
+	SnapshotUnreadable = define("state-machine-safety", "snapshot-unreadable", 0, RuleRestore,
+		"{node} gave its service a snapshot of {bytes} bytes that no service has written", "")
+	WrongStartIndex = define("state-machine-safety", "wrong-start-index", 0, RuleSameCommands,
+		"{node} applied a command at index {index}, for which Start had returned index {other_index}", "")
+	CallBlocked = define("no-panic", "call-blocked", 0, "",
+		"{node} is blocked: {name} has not returned for {duration}", "")
+)
+
+// Error is a failure with which a host halts a node.
+type Error struct {
+	Kind   *Kind
+	Fields Fields
+	// Goroutines lists where the node's goroutines wait, or is empty.
+	Goroutines string
+}
+
+func (e *Error) Error() string { return e.Kind.Message(e.Fields) }
+
+// Stack returns the text that results show below the message.
+func (e *Error) Stack() string { return e.Goroutines }

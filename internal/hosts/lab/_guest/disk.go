@@ -1,0 +1,60 @@
+package main
+
+import (
+	"encoding/binary"
+	"fmt"
+	"hash/crc32"
+	"io"
+	"os"
+	"sync/atomic"
+)
+
+// disk saves to two files in turn, so a power failure can tear only the newer copy. A copy has a checksum of the rest,
+// its version and the lengths of the state and the snapshot, as 32-bit words, and then these two.
+type disk struct {
+	files   [2]*os.File
+	version uint32
+	saving  atomic.Bool
+}
+
+const headerSize = 16
+
+// open returns the newest intact copy.
+func (d *disk) open() (state, snapshot []byte) {
+	for i := range d.files {
+		d.files[i] = must(os.OpenFile(fmt.Sprint("persister.", i), os.O_RDWR|os.O_CREATE|os.O_SYNC, 0o644))
+		data := must(io.ReadAll(d.files[i]))
+		if len(data) < headerSize {
+			continue
+		}
+		word := func(n int) uint32 { return binary.BigEndian.Uint32(data[4*n:]) }
+		middle := headerSize + int(word(2))
+		end := middle + int(word(3))
+		if end <= len(data) && word(0) == crc32.ChecksumIEEE(data[4:end]) && word(1) > d.version {
+			d.version = word(1)
+			state, snapshot = append([]byte(nil), data[headerSize:middle]...), append([]byte(nil), data[middle:end]...)
+		}
+	}
+	// A process that was killed during a save leaves a copy that is visible but not yet durable.
+	check(d.files[d.version%2].Sync())
+	if d.version == 0 {
+		dir := must(os.Open("."))
+		check(dir.Sync())
+		check(dir.Close())
+	}
+	return state, snapshot
+}
+
+// save is called with the persister's lock held.
+func (d *disk) save(state, snapshot []byte) {
+	d.saving.Store(true)
+	defer d.saving.Store(false)
+	d.version++
+	data := make([]byte, 4, headerSize+len(state)+len(snapshot))
+	for _, word := range []uint32{d.version, uint32(len(state)), uint32(len(snapshot))} {
+		data = binary.BigEndian.AppendUint32(data, word)
+	}
+	data = append(append(data, state...), snapshot...)
+	binary.BigEndian.PutUint32(data, crc32.ChecksumIEEE(data[4:]))
+	must(d.files[d.version%2].WriteAt(data, 0))
+}

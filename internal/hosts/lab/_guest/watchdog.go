@@ -1,0 +1,117 @@
+package main
+
+import (
+	"cmp"
+	"fmt"
+	"path"
+	"runtime"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+)
+
+const (
+	// Waits are counted in ticks, so that a pause or a jump of the clock counts only once. maxTicks outlasts a lost call.
+	tick, maxTicks = 500 * time.Millisecond, 8
+	// maxHandlers is the number of RPC handlers in a row that may block. A few are no worse than lost messages.
+	maxHandlers = 10
+)
+
+// watchdog reports a call into the solution that does not return.
+type watchdog struct {
+	mu    sync.Mutex
+	ticks int
+	// calls holds the service's calls in progress, and handlers the RPCs that began after the last one returned.
+	calls, handlers []*call
+}
+
+type call struct {
+	name  string
+	began int
+}
+
+func (w *watchdog) begin(list *[]*call, name string) *call {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	c := &call{name, w.ticks}
+	*list = append(*list, c)
+	return c
+}
+
+func (w *watchdog) run(name string, f func()) {
+	c := w.begin(&w.calls, name)
+	f()
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.calls = slices.DeleteFunc(w.calls, func(other *call) bool { return other == c })
+}
+
+func (w *watchdog) runHandler(name string, f func()) {
+	w.begin(&w.handlers, name)
+	f()
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.handlers = nil
+}
+
+// probe reveals a lock that is never released on a node that gets no requests.
+func (w *watchdog) probe(r raft) {
+	for range time.Tick(2 * tick) {
+		w.run("GetState", func() { r.GetState() })
+	}
+}
+
+// watch does not count the time on a slow disk, because the course's persister never waits.
+func (w *watchdog) watch(d *disk) {
+	for range time.Tick(tick) {
+		if d.saving.Load() {
+			continue
+		}
+		if name := w.advance(); name != "" {
+			reportGoroutines()
+			report("blocked in %s for %d ms", name, (maxTicks * tick).Milliseconds())
+			return
+		}
+	}
+}
+
+// advance counts a tick, and returns the name of a blocked call, or "".
+func (w *watchdog) advance() string {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.ticks++
+	for _, list := range [][]*call{w.calls, w.handlers[min(maxHandlers, len(w.handlers)):]} {
+		if len(list) > 0 && w.ticks-list[0].began > maxTicks {
+			return list[0].name
+		}
+	}
+	return ""
+}
+
+// reportGoroutines prints one line for each distinct stack, with only the solution's frames.
+func reportGoroutines() {
+	dump := make([]byte, 8<<20)
+	var stacks []string
+	for _, goroutine := range strings.Split(string(dump[:runtime.Stack(dump, true)]), "\n\n") {
+		goroutine, _, _ = strings.Cut(goroutine, "\ncreated by ")
+		lines := strings.Split(goroutine, "\n")
+		var frames []string
+		for i := 2; i < len(lines); i += 2 {
+			place, _, _ := strings.Cut(strings.TrimSpace(lines[i]), " +0x")
+			if strings.HasPrefix(place, module+"/") && !strings.Contains(place, "_gen.go:") {
+				function := path.Base(lines[i-1][:max(0, strings.LastIndex(lines[i-1], "("))])
+				_, method, _ := strings.Cut(function, ").")
+				frames = append(frames, fmt.Sprintf("%s (%s)", cmp.Or(method, function), path.Base(place)))
+			}
+		}
+		if frames != nil {
+			state := strings.FieldsFunc(lines[0], func(r rune) bool { return strings.ContainsRune("[,]", r) })[1]
+			stacks = append(stacks, strings.Replace(state, "IO wait", "Call", 1)+" in "+strings.Join(frames, " from "))
+		}
+	}
+	slices.Sort(stacks)
+	for _, stack := range slices.Compact(stacks) {
+		report("waiting: %s", stack)
+	}
+}

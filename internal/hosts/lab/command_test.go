@@ -1,0 +1,128 @@
+package lab
+
+import (
+	"io/fs"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/hosts/native/nativetest"
+	"raftsim/internal/util/tier"
+)
+
+// command runs raftsim on the solution in dir, and requires an exit code.
+type command func(t *testing.T, code int, dir, line string) string
+
+func buildCommand(t *testing.T) command {
+	nativetest.Require(t)
+	work := t.TempDir()
+	program := filepath.Join(work, "program")
+	nativetest.Go(t, "build", "-o", program, "raftsim/cmd/raftsim")
+	goCache, err := exec.Command("go", "env", "GOCACHE").Output()
+	require.NoError(t, err)
+	return func(t *testing.T, code int, dir, line string) string {
+		t.Helper()
+		cmd := exec.Command(program, append(strings.Fields(line), "--lab", dir)...)
+		cmd.Dir = work
+		cmd.Env = append(os.Environ(), "XDG_CACHE_HOME="+work, "GOCACHE="+strings.TrimSpace(string(goCache)))
+		output, err := cmd.CombinedOutput()
+		require.Equal(t, code, cmd.ProcessState.ExitCode(), "%v\n%s", err, output)
+		return string(output)
+	}
+}
+
+// listing describes the files below a directory.
+func listing(t *testing.T, dir string) (all []any) {
+	require.NoError(t, filepath.Walk(dir, func(name string, info fs.FileInfo, err error) error {
+		if err == nil {
+			all = append(all, name, info.Size(), info.ModTime())
+		}
+		return err
+	}))
+	return all
+}
+
+func TestEveryLayoutPasses(t *testing.T) {
+	tier.Require(t, tier.CI)
+	raftsim := buildCommand(t)
+	for name, l := range layouts {
+		t.Run(name, func(t *testing.T) {
+			dir, rule := l.write(t), "power-failure"
+			if l.Snapshots {
+				rule = "snapshot-recovery"
+			}
+			before := listing(t, dir)
+			output := raftsim(t, 0, dir, "run --json --seed 1 rules/"+rule)
+			require.Regexp(t, `"name":"`+rule+`","outcome":"(held|partly)"`, output)
+			require.Equal(t, !l.Snapshots, strings.Contains(output, "the solution has no snapshots"))
+			require.Equal(t, before, listing(t, dir))
+		})
+	}
+}
+
+func TestBugsAtTheInterface(t *testing.T) {
+	tier.Require(t, tier.All)
+	raftsim := buildCommand(t)
+	const send = "applyCh <- m"
+	for name, c := range map[string]struct{ old, new, want string }{
+		"gap":       {send, "if m.CommandIndex != 30 { applyCh <- m }", "applied index 31 after index 29"},
+		"different": {send, "if me == 0 && m.CommandIndex == 30 { m.Command = nil }; " + send, "at index 30, where"},
+		"no data":   {"Snapshot: []byte(s.Data[\"\"])", "Snapshot: nil", "snapshot of 0 bytes"},
+		"index":     {"return r.log.lastIndex(),", "return r.log.lastIndex() + 1,", "Start had returned index 2"},
+		"deadlock": {
+			send, "n.mu.Lock(); applyCh <- m; applyCh <- ApplyMsg{}; n.mu.Unlock()",
+			`(?s)where: the goroutines.*chan send in \S+ \(adapter.go:\d+\).*Lock in lock .* from Snapshot`,
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			output := raftsim(t, 1, layouts["6.5840"].write(t, c.old, c.new), "replay rules/snapshot-recovery --seed 1")
+			require.Regexp(t, c.want, output)
+			require.NotContains(t, output, "_gen.go")
+		})
+	}
+}
+
+func TestFromFailureToVerifiedFix(t *testing.T) {
+	tier.Require(t, tier.All)
+	raftsim, l := buildCommand(t), layouts["relative"]
+	output := raftsim(t, 2, l.write(t, "r.broadcast()", "r.typo()"), "run")
+	require.Regexp(t, `\n +raft/adapter.go:\d+:\d+: r.typo undefined`, output)
+
+	broken := l.write(t, "&n.votedFor,", "")
+	output = raftsim(t, 1, broken, "replay rules/durable-votes --seed 1")
+	require.Regexp(t, `(?s)where: .*election.go:\d+ +[^\n]*votedFor`, output)
+	require.NotContains(t, output, "_gen.go")
+	const retest = "retest rules/durable-votes --seed 1 --failure durable-promises/two-votes-across-restart --failed 3/3"
+	require.Contains(t, raftsim(t, 1, broken, retest), "still fails")
+	require.Contains(t, raftsim(t, 0, l.write(t), retest), "gone")
+}
+
+func TestUnfinishedSolutionIsIncomplete(t *testing.T) {
+	tier.Require(t, tier.All)
+	raftsim := buildCommand(t)
+	polling := []string{"return &Raft{n}", "go func() { for { n.mu.Lock(); n.mu.Unlock() } }(); return &Raft{n}"}
+	onlyElections := slices.Concat(withoutReplication, withoutPersistence, polling)
+	for want, edits := range map[string][]string{
+		"; log compaction was not tested":                              nil,
+		"; replication, durability and log compaction were not tested": onlyElections,
+	} {
+		output := raftsim(t, 0, layouts["relative"].write(t, edits...), "run --effort quick")
+		require.Regexp(t, "\nincomplete: .*"+want, output)
+		require.NotContains(t, output, "polls the clock")
+	}
+}
+
+func TestCorrectSolutionPassesTheDefaultRun(t *testing.T) {
+	tier.Require(t, tier.All)
+	profile := filepath.Join(t.TempDir(), "cover.info")
+	require.Contains(t, buildCommand(t)(t, 0, layouts["raft1"].write(t), "run --cover "+profile), "\npass: ")
+	covered, err := os.ReadFile(profile)
+	require.NoError(t, err)
+	require.Contains(t, string(covered), "raft1/follower.go")
+	require.NotContains(t, string(covered), "_gen.go")
+}

@@ -1,0 +1,240 @@
+package lab
+
+import (
+	"fmt"
+	"go/ast"
+	"io/fs"
+	"os"
+	"path"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// Solution is a Raft package with the lab's interface.
+type Solution struct {
+	// Dir is the package's directory, and Root that of its module, or the src of its GOPATH. Both are absolute.
+	Dir, Root string
+
+	// module is the import path of Root, and goMod the text of its go.mod. Without that file, the path is made up.
+	module, goMod string
+	// rpcDir and persisterDir hold the packages that the harness replaces. The latter may be Dir.
+	rpcDir, persisterDir string
+	// own holds the student's files, including those of imported packages. course holds the tester's files in Dir and
+	// persisterDir, and codec those of labgob.
+	own, course, codec []*file
+	raftType           string
+	missing            []missingPart
+}
+
+const (
+	makeSignature = "func Make(peers []*labrpc.ClientEnd, me int, persister *Persister, applyCh chan ApplyMsg)"
+	// maxDepth bounds the search below the given directory.
+	maxDepth = 6
+)
+
+// Find reads the one solution in or below a directory.
+func Find(dir string) (*Solution, error) {
+	s := &Solution{}
+	var err error
+	if s.Dir, err = findPackage(dir); err != nil {
+		return nil, err
+	}
+	files, err := parseDir(s.Dir)
+	if err != nil {
+		return nil, fmt.Errorf("the solution does not compile:\n%w", err)
+	}
+	at := slices.IndexFunc(files, hasMake)
+	if at < 0 {
+		return nil, fmt.Errorf("%s has no %s", s.Dir, makeSignature)
+	}
+	imports := files[at].Imports
+	rpc := slices.IndexFunc(imports, func(i *ast.ImportSpec) bool { return path.Base(importPath(i)) == "labrpc" })
+	if rpc < 0 {
+		return nil, fmt.Errorf("%s does not import labrpc; test a Raft with its own network with --server", files[at].path)
+	}
+	s.findModule(importPath(imports[rpc]))
+	if s.rpcDir = s.resolve(s.Dir, importPath(imports[rpc])); s.rpcDir == "" {
+		return nil, fmt.Errorf("%s imports %s, which is not in %s; use the whole tree of the course",
+			files[at].path, imports[rpc].Path.Value, s.Root)
+	}
+	if err := s.load(s.Dir, map[string]bool{s.rpcDir: true}); err != nil {
+		return nil, fmt.Errorf("the solution does not compile:\n%w", err)
+	}
+	if s.persisterDir == "" {
+		return nil, fmt.Errorf("neither %s nor a package that it imports has the course's persister.go", s.Dir)
+	}
+	if s.raftType = findRaftType(s.own); s.raftType == "" {
+		return nil, fmt.Errorf("%s has no type with the methods Start(command) and GetState()", s.Dir)
+	}
+	s.findMissingParts()
+	return s, nil
+}
+
+// Files returns the student's source files and settings, starting with those in Dir.
+func (s *Solution) Files() (paths []string) {
+	for _, f := range s.own {
+		paths = append(paths, f.path)
+	}
+	return append(paths, filepath.Join(s.Dir, settingsName))
+}
+
+func hasMake(f *file) bool {
+	return nil != find(f.File, func(d *ast.FuncDecl) bool {
+		return d.Name.Name == "Make" && d.Recv == nil && d.Type.Params.NumFields() == 4 &&
+			find(d.Type, func(*ast.ChanType) bool { return true }) != nil
+	})
+}
+
+func findRaftType(files []*file) (name string) {
+	found := contains(files, func(state *ast.FuncDecl) bool {
+		name = receiver(state)
+		return state.Name.Name == "GetState" &&
+			contains(files, func(d *ast.FuncDecl) bool { return d.Name.Name == "Start" && receiver(d) == name })
+	})
+	if !found {
+		return ""
+	}
+	return name
+}
+
+// findPackage returns the real path of the package with Make.
+func findPackage(dir string) (string, error) {
+	root, err := filepath.Abs(dir)
+	if err == nil {
+		root, err = filepath.EvalSymlinks(root)
+	}
+	if err == nil {
+		_, err = os.ReadDir(root)
+	}
+	if err != nil {
+		return "", fmt.Errorf("want the directory of a solution: %w", err)
+	}
+	// A stray copy of raft.go has neither the persister nor a tester beside it. It counts only if there is no other.
+	var found, stray []string
+	err = fs.WalkDir(os.DirFS(root), ".", func(name string, entry fs.DirEntry, err error) error {
+		if err == nil && !entry.IsDir() {
+			return nil
+		}
+		hidden := name != "." && strings.HasPrefix(path.Base(name), ".")
+		if err != nil || hidden || path.Base(name) == "vendor" || strings.Count(name, "/") >= maxDepth {
+			return fs.SkipDir
+		}
+		files, err := parseDir(filepath.Join(root, name))
+		// A syntax error may hide Make from the parser.
+		broken := func(f *file) bool { return err != nil && strings.Contains(f.text, "\nfunc Make(peers []*labrpc.") }
+		switch {
+		case !slices.ContainsFunc(files, hasMake) && !slices.ContainsFunc(files, broken):
+		case slices.ContainsFunc(files, isTester):
+			found = append(found, name)
+			return fs.SkipDir
+		default:
+			stray = append(stray, name)
+		}
+		return nil
+	})
+	if found == nil {
+		found = stray
+	}
+	switch {
+	case err != nil:
+		return "", err
+	case len(found) == 0:
+		return "", fmt.Errorf("no Go package in or below %s has the lab's %s", dir, makeSignature)
+	case len(found) > 1:
+		return "", fmt.Errorf("%s has several solutions; name one of these directories: %s", dir, strings.Join(found, ", "))
+	}
+	return filepath.Join(root, found[0]), nil
+}
+
+var (
+	moduleLine = regexp.MustCompile(`(?m)^\s*module\s+"?([^\s"]+)`)
+	goLine     = regexp.MustCompile(`(?m)^go \S+`)
+)
+
+// findModule takes the go.mod that accounts for the import path of labrpc. Without one, the package's parent directory
+// becomes a module.
+func (s *Solution) findModule(rpcPath string) {
+	for dir := s.Dir; dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
+		text, err := os.ReadFile(filepath.Join(dir, "go.mod"))
+		if m := moduleLine.FindSubmatch(text); err == nil && m != nil && strings.HasPrefix(rpcPath, string(m[1])+"/") {
+			s.Root, s.module, s.goMod = dir, string(m[1]), string(text)
+			return
+		}
+	}
+	s.Root, s.module = filepath.Dir(s.Dir), path.Dir(rpcPath)
+	if strings.HasPrefix(s.module, ".") {
+		s.module = "lab"
+	}
+}
+
+// resolve returns the directory in Root that a package in another imports, or "".
+func (s *Solution) resolve(from, imported string) string {
+	rest, inModule := strings.CutPrefix(imported, s.module+"/")
+	dir := filepath.Join(s.Root, rest)
+	if strings.HasPrefix(imported, ".") {
+		dir = filepath.Join(from, imported)
+	} else if !inModule && s.goMod != "" {
+		return ""
+	}
+	sources, err := fs.Glob(os.DirFS(dir), "*.go")
+	if err != nil || sources == nil || !strings.HasPrefix(dir, s.Root+string(filepath.Separator)) {
+		return ""
+	}
+	return dir
+}
+
+// isDependency reports whether an import may be of another module.
+func (s *Solution) isDependency(spec *ast.ImportSpec) bool {
+	host, _, _ := strings.Cut(importPath(spec), "/")
+	return strings.Contains(host, ".") && s.resolve(s.Dir, importPath(spec)) == ""
+}
+
+func (s *Solution) importPathOf(dir string) string {
+	return s.module + filepath.ToSlash(strings.TrimPrefix(dir, s.Root))
+}
+
+// load sorts the files of a package, and of the packages that the student's files import.
+func (s *Solution) load(dir string, seen map[string]bool) error {
+	if dir == "" || seen[dir] {
+		return nil
+	}
+	seen[dir] = true
+	files, err := parseDir(dir)
+	if err != nil {
+		return err
+	}
+	if s.persisterDir == "" && slices.ContainsFunc(files, isPersister) {
+		s.persisterDir = dir
+	}
+	var imported []string
+	for _, f := range files {
+		switch {
+		case filepath.Base(dir) == "labgob":
+			s.codec = append(s.codec, f)
+		case dir == s.Dir && isTester(f), dir != s.Dir && dir == s.persisterDir:
+			s.course = append(s.course, f)
+		default:
+			s.own = append(s.own, f)
+			for _, spec := range f.Imports {
+				imported = append(imported, s.resolve(dir, importPath(spec)))
+			}
+		}
+	}
+	for _, next := range imported {
+		if err := s.load(next, seen); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func isPersister(f *file) bool { return f.declares("MakePersister") }
+
+// isTester reports whether a file beside the solution is the course's. Its name does not tell, because students also
+// call files config.go or server.go.
+func isTester(f *file) bool {
+	usesTesting := slices.ContainsFunc(f.Imports, func(i *ast.ImportSpec) bool { return importPath(i) == "testing" })
+	return !f.declares("Raft") && (usesTesting || isPersister(f) || f.declares("rfsrv") || f.declares("Rfproxy"))
+}
