@@ -10,6 +10,8 @@ var (
 		"{node} applied a snapshot as index {other_index}, but its data is that of index {index}", "")
 	SnapshotUnreadable = define("state-machine-safety", "snapshot-unreadable", 0, RuleRestore,
 		"{node} gave its service a snapshot of {bytes} bytes that no service has written", "")
+	SnapshotErased = define("state-machine-safety", "snapshot-erased", 0, RuleRestore,
+		"{node} saved an empty snapshot over its earlier one, restarted, and began to apply at index {index}", "")
 	WrongStartIndex = define("state-machine-safety", "wrong-start-index", 0, RuleSameCommands,
 		"{node} applied a command at index {index}, for which Start had returned index {other_index}", "")
 	CallBlocked = define("no-panic", "call-blocked", 0, "",

@@ -49,7 +49,7 @@ func outcomes() reference.Table {
 			{"FAIL", "A check failed. A failure counts for the rule that it breaks, whichever scenario found it."},
 			{"known", "Every failure on this line is accepted by --known."},
 			{"pass", "Nothing failed. On the last line, see how many rules held."},
-			{"incomplete", "Nothing failed, but replication, durability or a missing part was not tested. The exit code is 0."},
+			{"incomplete", "Nothing failed, but replication, durability or a lab part was not tested. The exit code is 0."},
 			{"inconclusive", "Nothing failed, but a requested check could not be made, or too little was tested."},
 			{"error", "A run could not be executed, which says nothing about the subject."},
 		},

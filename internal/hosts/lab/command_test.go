@@ -87,6 +87,14 @@ func TestBugsAtTheInterface(t *testing.T) {
 	}
 }
 
+func TestErasedSnapshotIsNamed(t *testing.T) {
+	tier.Require(t, tier.All)
+	dir := layouts["6.5840"].write(t,
+		"persister.Save(", "if len(n.log.Entries) > 0 { defer persister.Save(state, nil) }; persister.Save(",
+		"SnapshotValid: true", `SnapshotValid: s.Data[""] != ""`)
+	require.Contains(t, buildCommand(t)(t, 1, dir, "run rules/snapshot-recovery --seed 1"), "snapshot-erased")
+}
+
 func TestFromFailureToVerifiedFix(t *testing.T) {
 	tier.Require(t, tier.All)
 	raftsim, l := buildCommand(t), layouts["relative"]

@@ -52,7 +52,7 @@ func Find(dir string) (*Solution, error) {
 	imports := files[at].Imports
 	rpc := slices.IndexFunc(imports, func(i *ast.ImportSpec) bool { return path.Base(importPath(i)) == "labrpc" })
 	if rpc < 0 {
-		return nil, fmt.Errorf("%s does not import labrpc; test a Raft with its own network with --server", files[at].path)
+		return nil, fmt.Errorf("%s does not import labrpc; test any other Raft with --server", files[at].path)
 	}
 	s.findModule(importPath(imports[rpc]))
 	if s.rpcDir = s.resolve(s.Dir, importPath(imports[rpc])); s.rpcDir == "" {
@@ -67,6 +67,9 @@ func Find(dir string) (*Solution, error) {
 	}
 	if s.raftType = findRaftType(s.own); s.raftType == "" {
 		return nil, fmt.Errorf("%s has no type with the methods Start(command) and GetState()", s.Dir)
+	}
+	if s.isSkeleton() {
+		return nil, fmt.Errorf("%s has an empty RequestVote; implement elections first", s.Dir)
 	}
 	s.findMissingParts()
 	return s, nil
@@ -143,7 +146,8 @@ func findPackage(dir string) (string, error) {
 	case len(found) == 0:
 		return "", fmt.Errorf("no Go package in or below %s has the lab's %s", dir, makeSignature)
 	case len(found) > 1:
-		return "", fmt.Errorf("%s has several solutions; name one of these directories: %s", dir, strings.Join(found, ", "))
+		return "", fmt.Errorf("%s has several solutions; name one of these directories: %s",
+			dir, strings.Join(found, ", "))
 	}
 	return filepath.Join(root, found[0]), nil
 }

@@ -39,6 +39,7 @@ func TestFindNamesWhatIsMissing(t *testing.T) {
 		require.NoError(t, os.RemoveAll(filepath.Join(root, "src", name)))
 		return root
 	}
+	skeleton := append([]string{"defer r.lock()(); *p = r.onVote(q)", ""}, withoutReplication...)
 	twice := l.write(t)
 	require.NoError(t, os.CopyFS(filepath.Join(twice, "old"), os.DirFS(l.write(t))))
 	for want, dir := range map[string]string{
@@ -49,6 +50,7 @@ func TestFindNamesWhatIsMissing(t *testing.T) {
 		"has the course's persister.go":         without("raft/persister.go"),
 		"does not import labrpc":                l.write(t, `"6.5840/labrpc"`, ""),
 		"methods Start(command) and GetState()": l.write(t, "GetState", "State"),
+		"has an empty RequestVote":              l.write(t, skeleton...),
 		"does not compile":                      l.write(t, "type Raft struct{ *node }", "func unclosed() {"),
 	} {
 		_, err := Find(dir)
@@ -68,6 +70,23 @@ func TestMissingParts(t *testing.T) {
 		require.Len(t, s.missing, 1)
 		require.Equal(t, part, s.missing[0].part)
 	}
+}
+
+func TestTheTesterDecidesHowSnapshotsAreDelivered(t *testing.T) {
+	find := func(tester string, edits ...string) *Solution {
+		root := layouts["6.824"].write(t, edits...)
+		text := testerStandIn + "func applier() { " + tester + " }"
+		require.NoError(t, os.WriteFile(filepath.Join(root, "src/raft/config.go"), []byte(text), 0o644))
+		s, err := Find(root)
+		require.NoError(t, err)
+		return s
+	}
+	require.True(t, find("", "SnapshotValid: true,", "").lacks(capability.PartSnapshots))
+	require.False(t, find("_ = m.SnapshotValid", "SnapshotValid: true,", "").lacks(capability.PartSnapshots))
+	require.True(t, find("").installsConditionally())
+	require.True(t, find("_ = m.SnapshotValid && r.CondInstallSnapshot()").installsConditionally())
+	require.False(t, find("_ = m.SnapshotValid").installsConditionally())
+	require.False(t, find("", "r.broadcast()", "r.CondInstallSnapshot()").installsConditionally())
 }
 
 func FuzzAdaptKeepsSyntaxAndLines(f *testing.F) {

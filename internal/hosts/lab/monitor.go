@@ -18,6 +18,8 @@ type monitor struct {
 	first map[int64]application
 	// waiting holds the goroutines that a node has listed before it reports a blocked call.
 	waiting map[raft.NodeID][]string
+	// erased holds the nodes that have saved an empty snapshot over another.
+	erased map[raft.NodeID]bool
 }
 
 type application struct {
@@ -26,7 +28,8 @@ type application struct {
 }
 
 func newMonitor() server.Monitor {
-	return (&monitor{first: map[int64]application{}, waiting: map[raft.NodeID][]string{}}).check
+	m := &monitor{first: map[int64]application{}, waiting: map[raft.NodeID][]string{}, erased: map[raft.NodeID]bool{}}
+	return m.check
 }
 
 func (m *monitor) check(node raft.NodeID, line string) *failure.Error {
@@ -47,7 +50,9 @@ func (m *monitor) check(node raft.NodeID, line string) *failure.Error {
 	case matches("applied %d after %d: %q", &index, &previous, &text):
 		own := application{node, cmp.Or(text, "no command")}
 		first := cmp.Or(m.first[index], own)
-		if index != previous+1 {
+		if previous == 0 && index > 1 && m.erased[node] { // it has restarted without a snapshot
+			e.Kind = failure.SnapshotErased
+		} else if index != previous+1 {
 			e.Kind = failure.AppliedOutOfOrder
 		} else if first.command != own.command {
 			e.Kind, f.Peer, f.Text, f.OtherText = failure.CommandsDiffer, first.node, own.command, first.command
@@ -64,6 +69,8 @@ func (m *monitor) check(node raft.NodeID, line string) *failure.Error {
 		e.Kind = failure.SnapshotUnreadable
 	case matches("Start returned index %d for entry %d", &claimed, &index):
 		e.Kind = failure.WrongStartIndex
+	case line == "erasing the saved snapshot":
+		m.erased[node] = true
 	case strings.HasPrefix(line, "waiting: "):
 		m.waiting[node] = append(m.waiting[node], line)
 	case matches("blocked in %s for %d ms", &f.Name, &amount):

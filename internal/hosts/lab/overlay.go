@@ -63,7 +63,7 @@ func (s *Solution) addHarness(o overlay) error {
 	mainDir := filepath.Join(s.Root, mainPackage)
 	o.addGenerated(mainDir, "solution.go", fmt.Sprintf(
 		"package main\n\nconst module, takesSnapshots, installsConditionally = %q, %v, %v\n",
-		s.module, !s.lacks(capability.PartSnapshots), s.implements("CondInstallSnapshot", 3)))
+		s.module, !s.lacks(capability.PartSnapshots), s.installsConditionally()))
 	type placement struct{ name, dir, pkg string }
 	places := []placement{
 		{"rpc", s.rpcDir, "labrpc"},
@@ -168,7 +168,8 @@ func noteUses(used map[string]bool, root ast.Node) {
 			return false
 		case *ast.Ident:
 			// Obj is the declaration in the same file, if there is one.
-			if n.Name != "_" && n.Name != "init" && (n.Obj == nil || n.Obj.Pos() < root.Pos() || n.Obj.Pos() > root.End()) {
+			local := n.Obj != nil && root.Pos() <= n.Obj.Pos() && n.Obj.Pos() < root.End()
+			if !local && n.Name != "_" && n.Name != "init" {
 				used[n.Name] = true
 			}
 		}

@@ -19,6 +19,13 @@ func (s *Solution) lacks(part capability.Part) bool {
 	return slices.ContainsFunc(s.missing, func(m missingPart) bool { return m.part == part })
 }
 
+// isSkeleton reports whether not even elections have been begun.
+func (s *Solution) isSkeleton() bool {
+	return !s.implements("Start", 1) && contains(s.own, func(f *ast.FuncDecl) bool {
+		return f.Name.Name == "RequestVote" && f.Body != nil && len(f.Body.List) == 0
+	})
+}
+
 func (s *Solution) findMissingParts() {
 	add := func(part capability.Part, evidence string) {
 		s.missing = append(s.missing, missingPart{part, evidence})
@@ -32,21 +39,38 @@ func (s *Solution) findMissingParts() {
 	switch {
 	case !s.implements("Snapshot", 2):
 		add(capability.PartSnapshots, "Snapshot is missing or ignores its arguments")
-	case !contains(s.own, func(name *ast.Ident) bool { return name.Name == "SnapshotValid" }):
-		// Before 2021, each solution had its own way to hand a snapshot to the service.
-		add(capability.PartSnapshots, "ApplyMsg has no SnapshotValid")
+	case !uses(slices.Concat(s.own, s.course), "SnapshotValid"):
+		// Without a tester for snapshots, as before 2021, each solution has its own way to hand one to the service.
+		add(capability.PartSnapshots, "nothing sets SnapshotValid")
 	}
+}
+
+// installsConditionally reports whether the service must offer each snapshot to CondInstallSnapshot. That is up to the
+// tester, if there is one, because solutions of other years keep the method for their own use.
+func (s *Solution) installsConditionally() bool {
+	const method = "CondInstallSnapshot"
+	return s.implements(method, 3) &&
+		(uses(s.course, method) || !uses(s.course, "SnapshotValid") && !uses(s.own, method))
+}
+
+// uses reports whether the body of any function has a name.
+func uses(files []*file, name string) bool {
+	return contains(files, func(f *ast.FuncDecl) bool { return f.Body != nil && mentions(f.Body, name) })
+}
+
+func mentions(root ast.Node, name string) bool {
+	return find(root, func(ident *ast.Ident) bool { return ident.Name == name }) != nil
 }
 
 // implements reports whether Raft has a method with that many parameters, and the method uses any of them.
 func (s *Solution) implements(method string, parameters int) bool {
 	return contains(s.own, func(f *ast.FuncDecl) bool {
-		if f.Name.Name != method || receiver(f) != s.raftType || f.Type.Params.NumFields() != parameters || f.Body == nil {
+		if f.Name.Name != method || receiver(f) != s.raftType || f.Type.Params.NumFields() != parameters {
 			return false
 		}
 		for _, field := range f.Type.Params.List {
 			for _, parameter := range field.Names {
-				if find(f.Body, func(name *ast.Ident) bool { return name.Name == parameter.Name }) != nil {
+				if f.Body != nil && mentions(f.Body, parameter.Name) {
 					return true
 				}
 			}

@@ -15,6 +15,8 @@ type disk struct {
 	files   [2]*os.File
 	version uint32
 	saving  atomic.Bool
+	// hasSnapshot describes the newest copy.
+	hasSnapshot bool
 }
 
 const headerSize = 16
@@ -42,6 +44,7 @@ func (d *disk) open() (state, snapshot []byte) {
 		check(dir.Sync())
 		check(dir.Close())
 	}
+	d.hasSnapshot = len(snapshot) > 0
 	return state, snapshot
 }
 
@@ -49,6 +52,10 @@ func (d *disk) open() (state, snapshot []byte) {
 func (d *disk) save(state, snapshot []byte) {
 	d.saving.Store(true)
 	defer d.saving.Store(false)
+	if d.hasSnapshot && len(snapshot) == 0 {
+		report("erasing the saved snapshot")
+	}
+	d.hasSnapshot = len(snapshot) > 0
 	d.version++
 	data := make([]byte, 4, headerSize+len(state)+len(snapshot))
 	for _, word := range []uint32{d.version, uint32(len(state)), uint32(len(snapshot))} {

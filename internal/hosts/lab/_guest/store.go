@@ -30,7 +30,7 @@ type store struct {
 	calls watchdog
 	// flushedTerm is the latest term in which digest has added an entry.
 	flushedTerm atomic.Int64
-	// Only the goroutine that reads the apply channel uses these. restored is the index of the latest installed snapshot.
+	// Only the reader of the apply channel uses these. restored is the index of the latest installed snapshot.
 	snapshotEvery, restored int
 
 	mu      sync.Mutex

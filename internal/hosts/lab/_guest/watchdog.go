@@ -12,7 +12,7 @@ import (
 )
 
 const (
-	// Waits are counted in ticks, so that a pause or a jump of the clock counts only once. maxTicks outlasts a lost call.
+	// Waits are counted in ticks, so that a pause or a clock jump counts once. maxTicks outlasts a lost call.
 	tick, maxTicks = 500 * time.Millisecond, 8
 	// maxHandlers is the number of RPC handlers in a row that may block. A few are no worse than lost messages.
 	maxHandlers = 10
