@@ -85,6 +85,15 @@ func (c *Core) ship(k int) {
 	}
 }
 
+// cheapResend is the most snapshot data, in bytes, that is sent again without evidence of a loss.
+const cheapResend = 8 << 10
+
+// congested reports whether a snapshot's chunks may still be queued on a slow link, where copies would only delay them.
+// Heartbeats queue behind the chunks, so a reply without progress indicates a loss, and silence does not.
+func (p *peer) congested() bool {
+	return p.Heard == p.heardAtResend && p.Shipment.Sent-p.Shipment.Acked > cheapResend
+}
+
 // handleInstallReply learns how far a snapshot has come.
 func (c *Core) handleInstallReply(now time.Duration, from int, m *Message) error {
 	p, r := &c.peers[from], &m.InstallReply

@@ -84,7 +84,8 @@ func (c *Core) HeartbeatTimeout(now time.Duration) {
 		}
 		p := &c.peers[k]
 		p.Unblock()
-		if p.State == tracker.Install {
+		if p.State == tracker.Install && !p.congested() {
+			p.heardAtResend = p.Heard
 			p.Shipment.Resend(uint64(len(p.snapshot.Data)))
 			c.due = true
 		}
