@@ -64,7 +64,7 @@ func (u *Unexercised) Lines() (lines []string) {
 	var groups []topic
 	rounds := map[topic][]string{}
 	for _, t := range u.topics {
-		late := t.Reason == timeline.Unchanged && t.missed*often >= u.runs
+		late := (t.Reason == timeline.Unchanged || t.Reason == timeline.Unpromoted) && t.missed*often >= u.runs
 		if (u.runs-t.missed)*rarely > u.runs && !late && !tooOftenVacuous(t.Topic, t.missed, u.runs) {
 			continue
 		}

@@ -123,3 +123,6 @@ func (p *Play) Observed() (names []string) {
 	}
 	return names
 }
+
+// AwaitedNode returns the node at which an await has completed, or [raft.None].
+func (p *Play) AwaitedNode(name string) raft.NodeID { return p.timeline.awaits.nodes[name] }

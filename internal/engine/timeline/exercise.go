@@ -17,6 +17,9 @@ const NotComeTo = "the run ended before it was due"
 // Unchanged is the reason given for a membership change that had not committed when the run ended.
 const Unchanged = "the membership change was not committed"
 
+// Unpromoted replaces [Unchanged] for a join that lacks only its promotion.
+const Unpromoted = "a node joined as a learner, but was not promoted"
+
 // Untried describes each timeline entry that had no effect. quiet reports whether the scenario expects no responses
 // during an entry.
 func (p *Play) Untried(quiet func(*script.Entry) bool) []string {
@@ -108,6 +111,9 @@ func (p *Play) lack(e *entry, quiet bool) string {
 		return p.caps.Event(a.Event).Reason
 	}
 	what := e.lack(quiet)
+	if what == Unchanged && p.membership.unpromoted(e) {
+		return Unpromoted
+	}
 	if a, ok := e.Action.(script.SetDisk); ok && what == "" && (a.Full || a.FailSyncs) && !p.timeline.metFaults(e) {
 		return "no write occurred during the fault"
 	}

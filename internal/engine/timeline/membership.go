@@ -120,6 +120,13 @@ func (m *membership) wipedAndDown(id raft.NodeID) bool {
 	return v != nil && n.Wiped && !n.Up && !n.Keeps(*v) && v.Incarnation != m.assigned(id)
 }
 
+// unpromoted reports whether all nodes of a join as voters are members, and some of them only learners.
+func (m *membership) unpromoted(e *entry) bool {
+	j, ok := e.Action.(script.Join)
+	absent := func(id raft.NodeID) bool { return m.members().Find(id) == nil }
+	return ok && !j.Learner && !slices.ContainsFunc(e.nodes, absent) && len(m.members().Voters(e.nodes)) < len(e.nodes)
+}
+
 // coming says whether the leader of the day goes by a configuration, committed or not, that has a node in it. Without a leader
 // it may be.
 func (m *membership) coming(id raft.NodeID) bool {

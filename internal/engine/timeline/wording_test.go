@@ -128,11 +128,38 @@ func TestLinkFaultWithoutMessagesIsNotExercised(t *testing.T) {
 
 func TestMistimedJoinsAreNotExercised(t *testing.T) {
 	for entries, advice := range map[string]string{
-		"{at: 1s, wipe: n3}, {at: 1s, join: n3}":  "let it join a moment later",
-		"{at: 0s, crash: n4}, {at: 1s, join: n4}": "write join: {nodes: n4, start: false}",
+		"{at: 1s, wipe: n3}, {at: 1s, join: n3}":    "let it join a moment later",
+		"{at: 1s, join: {nodes: n4, start: false}}": "was not promoted",
+		"{at: 0s, crash: n4}, {at: 1s, join: n4}":   "write join: {nodes: n4, start: false}",
 	} {
 		r := scenariotest.Play(t, "duration: 2s\ntimeline: ["+entries+"]", scenarios.Options{})
 		require.Len(t, r.NotExercised, 1)
 		require.Contains(t, r.NotExercised[0], advice)
+	}
+}
+
+func TestAwaitedNodeAsExpectedLeader(t *testing.T) {
+	file := func(await string) string {
+		return "duration: 3s\ntimeline: [{at: 1s, await: {" + await + "}}]\nexpect: {during: 1s..3s, leader: node(a)}"
+	}
+	requireCleanPass(t, file("name: a, nodes: leader"))
+	require.Equal(t, "other-leader", scenariotest.Play(t, file("name: a, nodes: follower"), scenarios.Options{}).Code)
+	require.Len(t, scenariotest.Play(t, file("name: a, event: compact"), scenarios.Options{}).Unchecked, 1)
+	_, err := script.Read("test.yaml", []byte("name: test\n"+file("name: b")))
+	require.ErrorContains(t, err, `no await is named "a"`)
+}
+
+func TestSnapshotCrossesSlowOrLossyLink(t *testing.T) {
+	for _, link := range []string{"bandwidth: 64KiB/s", "loss: 30%"} {
+		requireCleanPass(t, `
+duration: 8s
+cluster: {snapshot_chunk: 16KiB}
+clients: {rate: 0/s, keys: 1000, value_size: 4KiB, mix: {put: 100%}}
+timeline:
+  - {at: 1s, burst: 30}
+  - {at: 3s, snapshot: all}
+  - {at: 4s, network: {to: n4, `+link+`}}
+  - {at: 4s, join: n4}
+expect: {by: 8s, members: [n1, n2, n3, n4]}`)
 	}
 }

@@ -78,7 +78,7 @@ func (x *expectations) add(want script.Want) {
 	case script.Lag:
 		x.lag(want)
 	case script.LeaderIs:
-		x.byOrDuring(want.By, want.From, want.To, func() { x.leaderIs(want.Node) })
+		x.byOrDuring(want.By, want.From, want.To, func() { x.leaderIs(&want) })
 	case script.Timing:
 		x.timing(&want)
 	case script.LeaderWithin:

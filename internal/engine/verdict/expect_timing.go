@@ -1,6 +1,7 @@
 package verdict
 
 import (
+	"cmp"
 	"fmt"
 	"time"
 
@@ -27,11 +28,13 @@ func (x *expectations) byOrDuring(by script.Deadline, from, to time.Duration, ch
 }
 
 // leaderIs checks that a majority follows a particular node.
-func (x *expectations) leaderIs(want raft.NodeID) {
-	r := x.r
+func (x *expectations) leaderIs(named *script.LeaderIs) {
+	r, want := x.r, cmp.Or(named.Node, x.r.play.AwaitedNode(named.Await))
 	switch leader := r.play.ReachableLeader(); {
 	case r.watch.Hidden():
 		r.cannotTell(script.LeaderPresent, noRoles)
+	case want == raft.None:
+		r.lacksEvidence(script.LeaderPresent, "the await "+named.Await+" had not completed, so it names no leader")
 	case leader == raft.None:
 		r.miss(failure.NamedLeaderMissing, failure.Fields{Node: want})
 	case leader != want:

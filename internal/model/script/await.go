@@ -232,4 +232,5 @@ func (r *reader) checkAwaitUses() {
 			r.on(use.at, "no await is named %s; add an entry with await: {name: ...}", quote(use.name))
 		}
 	}
+	r.awaits.uses = nil
 }

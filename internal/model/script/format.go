@@ -421,7 +421,11 @@ func (w *writer) expectation(want Want) {
 		w.line(4, "leader: none")
 	case LeaderIs:
 		w.deadlineOrWindow(want.By, want.From, want.To)
-		w.key(4, "leader", want.Node.String())
+		if want.Await != "" {
+			w.key(4, "leader", "node("+want.Await+")")
+		} else {
+			w.key(4, "leader", want.Node.String())
+		}
 	case Timing:
 		w.timing(&want)
 	case Lag:

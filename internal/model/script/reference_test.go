@@ -131,6 +131,7 @@ var forms = map[string]string{
 	ratePattern:        "rate",
 	namePattern:        "name",
 	mutantPattern:      "name or file",
+	awaitedPattern:     "`node(NAME)`",
 	nodePattern:        "node",
 	actionNamePattern:  "name",
 	filesPattern:       "pattern",

@@ -10,6 +10,8 @@ import (
 	"raftsim/internal/model/rule"
 )
 
+const awaitedPattern = `^node\([a-z0-9-]+\)$`
+
 // comparisonsSchema is the metrics, each with what it may be compared with.
 func comparisonsSchema(values ...*jsonschema.Schema) []property {
 	var all []property
@@ -61,9 +63,9 @@ func expectationSchema() *jsonschema.Schema {
 		property{"during", "The window for counts, measurements, lag, leader: none or a named leader.", aWindow()},
 		property{"always", "Invariants to check after every event. safety selects all of them.", always},
 		property{"history", "Checks that the client history is linearizable.", oneWord("linearizable")},
-		property{"leader", "elected: a majority follows a leader. A node: a majority follows that node. " +
-			"none: there is no leader at any time in the window.",
-			anyOf(oneWord("elected", "none"), matching(nodePattern))},
+		property{"leader", "elected: a majority follows a leader. A node, or node(NAME): a majority follows " +
+			"that node. none: there is no leader at any time in the window.",
+			anyOf(oneWord("elected", "none"), matching(nodePattern), matching(awaitedPattern))},
 		property{"liveness",
 			"At the end, heals only a random quorum. It must elect a leader, commit its log and serve a client within a " +
 				"time limit. With core, the limit follows from the timeouts, and grows while a backlog is replicating.",

@@ -65,6 +65,8 @@ type LeaderIs struct {
 	Node     raft.NodeID
 	By       Deadline
 	From, To time.Duration
+	// Await, if set, replaces Node with the node at which the [Await] of this name has completed.
+	Await string
 }
 
 // Key implements [Want].
@@ -141,15 +143,21 @@ func (r *reader) deadlineOrWindow(f fields) (by Deadline, window DurationRange, 
 	return by, window, ok
 }
 
-// leaderIs reads `leader: n2`.
+// leaderIs reads `leader: n2` or `leader: node(NAME)`.
 func (r *reader) leaderIs(f fields, n *node) (Want, bool) {
-	id, ok := r.namedNode(n, "elected, none or a node like n1")
+	var id raft.NodeID
+	awaited, ok := r.awaitedSelector(n, n.text)
+	if ok {
+		r.checkAwaitUses()
+	} else {
+		id, ok = r.namedNode(n, "elected, none or a node like n1")
+	}
 	if others := f.among([]string{"within", "of"}); ok && len(others) > 0 {
 		r.at(others[0].pos, "%s requires leader: elected; for a named leader use by or during", others[0].key)
 		ok = false
 	}
 	by, window, valid := r.deadlineOrWindow(f)
-	return LeaderIs{Node: id, By: by, From: window.Min, To: window.Max}, ok && valid
+	return LeaderIs{Node: id, Await: awaited.Name, By: by, From: window.Min, To: window.Max}, ok && valid
 }
 
 // deadlineOrWindow starts an expectation with `during`, or with `by` if to is 0.
