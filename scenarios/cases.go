@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"raftsim/internal/engine/compaction"
 	"raftsim/internal/engine/verdict"
 	"raftsim/internal/generate"
 	"raftsim/internal/generate/cases"
@@ -18,6 +19,22 @@ func caseFile(c *cases.Case) File {
 	return File{
 		Path: c.Path(), Scenario: generate.All(c.ScenarioName()), basic: c,
 		Draw: func(seed uint64) *script.Scenario { return c.Scenario(nil, seed, generate.Selection{}) },
+	}
+}
+
+// loadedCase returns the file's case, with the load that makes the subject take a snapshot if the case needs one.
+func (f File) loadedCase(under *subject.Subject) *cases.Case {
+	c := f.basic
+	if !c.NeedsLoad() {
+		return c
+	}
+	return c.WithLoad(compaction.For(c.Name, under, f.faults).LoadOf(c.Name))
+}
+
+// explainNoSnapshot gives a run that has lacked a snapshot the reason of the survey, which has tried larger loads.
+func (f File) explainNoSnapshot(r *Result, under *subject.Subject) {
+	if c := f.basic; c != nil && c.NeedsLoad() && len(r.Rules) > 0 {
+		r.Rules[0].ExplainNoSnapshot(compaction.For(c.Name, under, f.faults).Reason)
 	}
 }
 

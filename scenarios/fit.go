@@ -23,7 +23,7 @@ func (f File) For(under *subject.Subject, seed uint64) *script.Scenario {
 		return generate.Around(f.around.For(under, seed), seed, under, f.faults)
 	}
 	if f.basic != nil {
-		return f.basic.Scenario(under, seed, f.faults)
+		return f.loadedCase(under).Scenario(under, seed, f.faults)
 	}
 	s, caps := f.Scenario, under.Capabilities()
 	if f.sized != nil && caps.Cluster.Size > 0 {

@@ -94,6 +94,7 @@ func (f File) Run(seed uint64, o Options) Result {
 		reuse(memory, &res)
 	}
 	f.warnIgnored(&res, o.Subject)
+	f.explainNoSnapshot(&res, o.Subject)
 	checkProvoked(&res, f.own)
 	if f.own {
 		requireChecks(&res, o)

@@ -142,6 +142,7 @@ var product = scope{
 		{"internal/util/abandon/", "stops waiting for canceled runs, whose results are dropped"},
 		{"internal/util/collector/", "looks at GOGC before any world runs"},
 		{"internal/util/memory/", "reads memory limits and tunes the GC"},
+		{"internal/engine/compaction/cache.go", "shares the results of deterministic runs between workers"},
 		{"internal/engine/verdict/memory.go", "aborts a run that does not fit in memory, and changes no event"},
 		{"internal/engine/verdict/result.go", "says in words what a run was, once it is over"},
 		{"internal/hosts/wasi/exec/", "plays programs that are no nodes, many at once and with the machine's files"},

@@ -25,6 +25,8 @@ type Dialect struct {
 	ShowsMembers bool
 	// Joins means that the cluster forms by adding nodes to the first, so the initial voters are unknown.
 	Joins bool
+	// AllVoteFirst means that every node took part in the first election, so that none was left to be added.
+	AllVoteFirst bool
 	// Volatile declares that nodes keep nothing across a restart. It cannot be learned.
 	Volatile bool
 	// Required means that the user has configured the decoding, so that a run in which it fails is an error.

@@ -114,6 +114,11 @@ func TestOneBugFailsOneLine(t *testing.T) {
 	}
 }
 
+func TestCrashRecoveryOwnsTheLossThatItFinds(t *testing.T) {
+	r := violation("rules/"+rule.CrashRecovery, "durable-promises/entry-forgotten")
+	require.Equal(t, rule.CrashRecovery, BrokenRule(&r).Name)
+}
+
 func TestFailureInAuditDoesNotFailItsCase(t *testing.T) {
 	const forgotten = "durable-promises/term-forgotten"
 	for at, want := range map[time.Duration]string{time.Second: Failed, 3 * time.Second: "pass"} {

@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"raftsim/internal/campaign/triage"
-	"raftsim/internal/generate/cases"
 	"raftsim/internal/generate/faultmodel"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/script"
@@ -36,8 +35,6 @@ type Observer interface {
 	Reduced(seeds, usual uint64)
 	// Ran reports a run, as it ended and as [Assessment.Add] has counted it.
 	Ran(run, counted *scenarios.Result)
-	// Warn reports a problem that changes no result.
-	Warn(text string)
 }
 
 // Runner executes the sweeps of one command, and adds their results to an assessment.
@@ -58,10 +55,6 @@ type Runner struct {
 	callsBefore int64
 	// blocked is set after a failure that keeps later stages from starting, and stopped once no run may start.
 	blocked, stopped bool
-	// snapshotLoad is the load under which the subject has taken snapshots, or is zero.
-	snapshotLoad cases.SnapshotLoad
-	// each, if set, receives every result of a sweep before the assessment does.
-	each func(*scenarios.Result)
 }
 
 func (r *Runner) subject() *subject.Subject { return r.Sweep.Run.Subject }
@@ -159,9 +152,6 @@ func (r *Runner) sweep(ctx context.Context, jobs []scenarios.Job) {
 
 func (r *Runner) record(ctx context.Context, run scenarios.Result) {
 	r.sampler.CompareLosses(ctx, r.index[run.File].File, &run)
-	if r.each != nil {
-		r.each(&run)
-	}
 	counted := r.Add(&run)
 	r.done++
 	r.blocked = r.blocked || r.blocks(counted)

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"raftsim/internal/engine/compaction"
 	"raftsim/internal/generate"
 	"raftsim/internal/generate/cases"
 	"raftsim/internal/model/capability"
@@ -33,10 +34,13 @@ type stage struct {
 // laterStages returns the stages in the order in which they run.
 func laterStages() []*stage {
 	return []*stage{
-		stateMachineStage(),
+		{
+			title: "the state machine and snapshots", seeds: amount{normal: 1, thorough: 4}, run: runStateMachineStage,
+			paths: []string{cases.RuleGroup + "/" + rule.IdenticalReplicas, cases.RuleGroup + "/" + rule.SnapshotRecovery},
+		},
 		{
 			title: "crash points", paths: []string{cases.RuleGroup + "/" + rule.CrashRecovery},
-			seeds: amount{normal: 1, thorough: 8}, run: runCrashPoints,
+			seeds: amount{normal: 1, thorough: 8},
 		},
 		{
 			title: "generated runs", paths: []string{scenarios.Fuzz}, seeds: amount{normal: 50, thorough: 500},
@@ -45,15 +49,32 @@ func laterStages() []*stage {
 	}
 }
 
-// runCrashPoints selects the scenario whose writes reach the threshold that the previous stage has found.
-func runCrashPoints(ctx context.Context, r *Runner, jobs []scenarios.Job) error {
-	return r.sweepInstead(ctx, jobs[0], cases.CrashPath(r.snapshotLoad)+r.Faults.Suffix())
+// runStateMachineStage compares the replicas, and then tests snapshots. A small load may miss a situation by being
+// short, so a longer one follows if it has.
+func runStateMachineStage(ctx context.Context, r *Runner, jobs []scenarios.Job) error {
+	goesOn := func() bool { return !r.stopped && !r.blocked && ctx.Err() == nil }
+	r.sweep(ctx, jobs[:1])
+	if goesOn() {
+		r.sweep(ctx, jobs[1:])
+	}
+	row := r.index[jobs[1].File.Path]
+	if e := &row.Evidence; goesOn() && e.Count(rule.SnapshotOverState) > 0 && e.NeedsMoreSeeds() &&
+		r.snapshotLoad().Writes < cases.RepeatableWrites {
+		longer := fmt.Sprintf("%s-%d-writes", row.Case.Path(), cases.RepeatableWrites)
+		return r.sweepInstead(ctx, jobs[1], longer+r.Faults.Suffix())
+	}
+	return nil
+}
+
+// snapshotLoad returns the load under which the subject takes snapshots, or the zero load.
+func (r *Runner) snapshotLoad() script.SnapshotLoad {
+	return compaction.For(rule.SnapshotRecovery, r.subject(), r.Faults).Load
 }
 
 // runSearch runs the generated scenarios. Their most expensive part are the writes that lead to a snapshot, so those
-// are left out if an earlier stage has shown that they would not reach one.
+// are left out if the survey has shown that they would not reach one.
 func runSearch(ctx context.Context, r *Runner, jobs []scenarios.Job) error {
-	faults, load := r.Faults, r.snapshotLoad
+	faults, load := r.Faults, r.snapshotLoad()
 	reachable := load.Writes > 0 && load.Writes <= generate.MaxSnapshotWrites && load.ValueSize == 0
 	caps := r.subject().Capabilities()
 	if !reachable && caps.Has(capability.WireLogs|capability.Writes) && !r.subject().Has(subject.Snapshots) {

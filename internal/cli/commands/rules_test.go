@@ -20,7 +20,7 @@ func TestRunPrintsOneLinePerRule(t *testing.T) {
 	inFolder(t, nil)
 	got := raftsim(t, "run", "rules", "--seed", "1")
 	require.Zero(t, got.code, got.out+got.err)
-	require.Regexp(t, `^  one vote per term +held +4 of 4 situations\n`, got.out)
+	require.Regexp(t, `^  one vote per term +held +4 of 4 situations; 1 more cannot apply: a new leader `, got.out)
 	require.Regexp(t, `\n  snapshots keep later entries +partly +2 of 3 situations; no snapshot reached a `, got.out)
 	all := len(cases.Rules())
 	require.Regexp(t, fmt.Sprintf(`\npass: \d+ of %d rules held, \d partly \(%d runs in .*\)\n$`, all, all), got.out)
@@ -29,7 +29,7 @@ func TestRunPrintsOneLinePerRule(t *testing.T) {
 	require.Zero(t, got.code, got.out+got.err)
 	require.Regexp(t, `\d rules +not checkable +it needs the fault crash, which is excluded \(durable-votes, `, got.out)
 	require.Regexp(t, `\nincomplete: \d+ of \d+ rules held, .*4 not checkable; durability was not tested `, got.out)
-	require.Equal(t, 5, readJUnit(t, "r.xml").Skipped, "one more is partly tested without a restart")
+	require.Equal(t, 6, readJUnit(t, "r.xml").Skipped, "two more are partly tested without a restart")
 
 	got = raftsim(t, "run", "rules/late-votes", "--seed", "1", "--json")
 	var record Record

@@ -41,8 +41,6 @@ func (r *runner) files() map[string]scenarios.File {
 
 func (r *runner) Planned(runs uint64) { r.progress.Update(func() { r.progress.total = runs }) }
 
-func (r *runner) Warn(text string) { r.progress.Aside(func() { r.s.Sayf("%s\n", text) }) }
-
 func (r *runner) Reduced(seeds, usual uint64) {
 	r.s.Sayf("the nodes make %s system calls per second, so each scenario gets %s; for more, add --seeds 1..%d\n",
 		grouped(uint64(r.s.Subject.Capabilities().Cluster.CallsPerSecond)), Count(seeds, "seed"), usual)

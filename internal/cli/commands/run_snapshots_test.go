@@ -1,7 +1,6 @@
 package commands
 
 import (
-	"regexp"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -32,29 +31,19 @@ func compactingSubject(every int) *subject.Subject {
 	return under
 }
 
-func TestLoadRisesUntilTheLogIsCompacted(t *testing.T) {
-	if testing.Short() {
-		t.Skip("makes six default runs")
-	}
+func TestRulesShareTheLoadThatCompactsTheLog(t *testing.T) {
 	inFolder(t, nil)
-	loadsOf := func(under *subject.Subject) (loads []string) {
-		got := mysim(t, under, "run", "--json")
-		require.Zero(t, got.code, got.err)
-		name := regexp.MustCompile(`"scenario":"rule-snapshot-recovery(.*?)"`)
-		for _, match := range name.FindAllStringSubmatch(got.out, -1) {
-			loads = append(loads, match[1])
-		}
-		return loads
+	run := func(under *subject.Subject) string {
+		return mysim(t, under, "run", "rules/snapshot-recovery", "rules/snapshots", "--seed", "1").out
 	}
-
 	under := compactingSubject(1000)
-	require.Equal(t, []string{"", "-1500-writes"}, loadsOf(under))
-	require.Equal(t, []string{"-1500-writes"}, loadsOf(under), "the threshold is remembered")
-	require.Regexp(t, `snapshots restore the state +held`, mysim(t, under, "run").out)
+	require.Regexp(t, `restore the state +held.*\n.*keep later entries +partly`, run(under))
 
 	never := compactingSubject(0)
-	require.Equal(t, []string{"", "-1500-writes", "-11000-writes", "-large-values"}, loadsOf(never))
-	require.Equal(t, []string{""}, loadsOf(never))
 	require.Regexp(t, `restore the state +not provoked +no snapshot was sent .* missed 11000 writes.*, or 600 writes`,
-		mysim(t, never, "run").out)
+		run(never))
+
+	remembered := compactingSubject(1000)
+	remembered.Declared.Memo = never.Declared.Memo
+	require.Contains(t, run(remembered), "missed 11000 writes", "a later command does not survey again")
 }

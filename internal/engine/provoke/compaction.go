@@ -21,6 +21,8 @@ const (
 	// The limit on the work of a load is a base, an amount for each write, and one unit for some bytes of its value; see
 	// [operator.Metered]. A server that batches writes needs about half as much.
 	baseWork, workPerWrite, bytesPerWork = 40_000, 6, 256
+	// unbatchedWrites is the number of writes that the limit also grants to a server that does not batch.
+	unbatchedWrites = 200
 )
 
 // bulkLoad writes in waves to a connected group. Each wave also has the operations that must not be applied twice.
@@ -54,6 +56,7 @@ func newBulkLoad(r *replicas, load script.SnapshotLoad, fillers []item, syncs *s
 
 func (l *bulkLoad) renewLimit() {
 	l.workLimit = work(l.r.d) + baseWork + int64(l.Writes)*(workPerWrite+int64(l.ValueSize)/bytesPerWork)
+	l.workLimit += int64(min(l.Writes, unbatchedWrites)) * workPerMissedWrite
 }
 
 // work returns the cost of the run so far, or 0 if the subject is cheap.
@@ -127,11 +130,7 @@ func (l *bulkLoad) idle() {
 		d.until(l.Idle, func() bool { return l.syncs.stalling() || l.exhausted() })
 		return
 	}
-	d.note("all nodes pause for %v, so that their snapshot timers expire", l.Idle)
-	for _, id := range d.running() {
-		d.pause(id)
-	}
-	d.wait(l.Idle)
+	d.pauseAll(l.Idle)
 	l.syncs.stallFor(d.timeouts(patience)) // an election comes before the next write
 	d.resume(d.voters()...)
 	l.writer = raft.None

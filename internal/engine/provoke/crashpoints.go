@@ -3,6 +3,7 @@ package provoke
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"time"
 
 	"raftsim/internal/engine/crashpoints"
@@ -35,6 +36,8 @@ type crashTest struct {
 	obstacle string
 	// broken is set once the cluster has not recovered. The run may continue after that failure, but the test ends.
 	broken bool
+	// shown lists the requests in which victims have shown their state after a restart.
+	shown []*event
 }
 
 // attempt is one repetition of an activity.
@@ -53,13 +56,29 @@ type attempt struct {
 	snapshotIndex int64
 }
 
-// explore repeats an activity until it has no state left to try. The activity reports whether it took place.
+// explore tries the states of an activity, and counts its situation if none is left.
 func (x *crashTest) explore(situation string, activity func() bool) {
-	d, explorer, workLimit := x.d, x.explorer, work(x.d)+activityWork
-	explorer.Activity, x.obstacle = situation, ""
-	if situation == crashesInCompaction {
-		explorer.Activity = crashesInAppend // it consists of appends, whose states have been tried
+	x.conclude(situation, x.exhaust(situation, activity))
+}
+
+// conclude counts a situation or records its obstacle. The control alters what a restarted node has shown.
+func (x *crashTest) conclude(situation string, complete bool) {
+	if !complete {
+		x.d.evidence.Require(situation).Reason = x.obstacle
+		return
 	}
+	for _, shown := range slices.Backward(append([]*event{nil}, x.shown...)) {
+		if x.d.evidence.Count(situation) == 0 {
+			x.d.sawAt(shown, situation, 1)
+		}
+	}
+}
+
+// exhaust repeats an activity, and reports whether it has no state left to try. The activity reports whether it took
+// place.
+func (x *crashTest) exhaust(name string, activity func() bool) bool {
+	d, explorer, workLimit := x.d, x.explorer, work(x.d)+activityWork
+	explorer.Activity, x.obstacle = name, ""
 	states, sites, complete := explorer.States(), explorer.Sites(), false
 	for failures := 0; !complete && x.obstacle == "" && !d.over && !x.broken; {
 		x.hit = nil
@@ -93,11 +112,7 @@ func (x *crashTest) explore(situation string, activity func() bool) {
 	}
 	d.saw(rule.DiskStates, explorer.States()-states)
 	d.saw(rule.CrashSites, explorer.Sites()-sites)
-	if complete {
-		d.saw(situation, 1)
-	} else {
-		d.evidence.Require(situation).Reason = x.obstacle
-	}
+	return complete
 }
 
 // arm slows a node's disk, so that a message which does not wait for its sync is answered before the sync ends, and
@@ -180,6 +195,9 @@ func (x *crashTest) verify() {
 	d.favor(victim)
 	d.restart(victim)
 	shown := d.await(from, d.timeouts(3)+d.bootTime(), func(e *event) bool { return e.campaigns(victim) })
+	if shown != nil {
+		x.shown = append(x.shown, shown)
+	}
 	if shown != nil && shown.Has.All(wire.HasIndex) && shown.Index < x.snapshotIndex && !x.hit.Torn() {
 		x.lacksSnapshot = true // the next attempt lets it rejoin
 		return

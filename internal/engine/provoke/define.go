@@ -2,8 +2,10 @@ package provoke
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 
+	"raftsim/internal/engine/observe"
 	"raftsim/internal/model/rule"
 )
 
@@ -15,16 +17,49 @@ type test struct {
 	// position orders the rules in tables.
 	position int
 	provoke  func(*driver)
+	// controls has the control of each required situation.
+	controls map[string]control
+}
+
+// requirement lists situations that a rule requires, with their control.
+type requirement struct {
+	control    control
+	situations []string
+}
+
+func requires(c control, situation string, more ...string) requirement {
+	return requirement{c, append([]string{situation}, more...)}
 }
 
 // tests is complete once the package is initialized.
 var tests []test
 
-// define registers a rule. Run go generate after changing a definition, to update [rule.All].
-func define(position int, provoke func(*driver), r rule.Rule) struct{} {
+// define registers a rule. Its Situations come from the requirements, so none lacks a control. Run go generate
+// after changing a definition, to update [rule.All].
+func define(position int, provoke func(*driver), r rule.Rule, first requirement, more ...requirement) struct{} {
+	controls := map[string]control{}
+	r.Situations = nil
+	for _, required := range append([]requirement{first}, more...) {
+		for _, what := range required.situations {
+			r.Situations, controls[what] = append(r.Situations, what), required.control
+		}
+	}
 	// determinism: it runs only while the package is initialized
-	tests = append(tests, test{r, position, provoke})
+	tests = append(tests, test{r, position, provoke, controls})
 	return struct{}{}
+}
+
+// run provokes the rule's situations, and records the wire checks meanwhile for the controls.
+func (t test) run(d *driver) {
+	var group *observe.Group
+	if d.group != nil {
+		group = &d.group.Group
+	}
+	d.controls, d.blind, d.trace.recording = maps.Clone(t.controls), map[string]string{}, d.watch.RecordWire(group)
+	if d.trace.recording != nil {
+		defer d.trace.recording.Stop()
+	}
+	t.provoke(d)
 }
 
 func testOf(name string) test {

@@ -45,6 +45,12 @@ type driver struct {
 	// nextKey is the key of the next write. Writes take the keys in turn, so that a read shows a loss.
 	nextKey int
 
+	// controls has the controls of the rule under test, and blind the latest reason why each has not fired.
+	controls map[string]control
+	blind    map[string]string
+	// readUnchecked is set if the latest read of the contested key was allowed to be stale.
+	readUnchecked bool
+
 	evidence rule.Evidence
 	faults   []timeline.Fault
 }
@@ -79,13 +85,6 @@ func (d *driver) note(format string, args ...any) {
 func (d *driver) missed(reason string) {
 	if d.evidence.Reason == "" {
 		d.evidence.Reason = reason
-	}
-}
-
-// saw counts situations, unless a failure has ended the run before they were checked.
-func (d *driver) saw(what string, count int) {
-	if !d.over {
-		d.evidence.Saw(what, count)
 	}
 }
 

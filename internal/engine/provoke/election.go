@@ -180,6 +180,8 @@ func (v *election) win(d *driver, winner raft.NodeID, voters []raft.NodeID) *eve
 	return led
 }
 
+const winnerHasNewerLog = "a new leader appends an entry at once, so it refuses its rivals for their logs"
+
 // beginsWithEntry reports whether the leader of a term has sent an entry of that term although no client wrote one.
 func beginsWithEntry(d *driver, from mark, term int64) bool {
 	return d.trace.first(from, func(e *event) bool {

@@ -47,7 +47,7 @@ func testGroups(d *driver, r *rule.Rule) {
 		in := inGroup(d, g)
 		in.note("testing the rule in group %s", g.Name)
 		if r.Needs&rule.Writes == 0 || in.findKeys(d) {
-			testOf(r.Name).provoke(in)
+			testOf(r.Name).run(in)
 		}
 		in.endFaults()
 		in.trace.detach()

@@ -6,7 +6,7 @@
 // find the violations.
 //
 // A rule lists the situations that it requires: one for each history of the receiver in which its code can differ. They
-// are counted by functions of the trace alone, and only where a node with the bug would have revealed it.
+// are counted by functions of the trace alone, and only once their control shows that a wrong answer would have failed.
 package provoke
 
 import (
@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"raftsim/internal/engine/timeline"
+	"raftsim/internal/failure"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/model/script"
@@ -37,6 +38,8 @@ type Env struct {
 	// AnsweredEarly reports whether the run has continued after a premature commit or answer. An acknowledged write
 	// may then be lost without a further bug, so reads show nothing.
 	AnsweredEarly func() bool
+	// DisabledBy returns the ID of an earlier failure after which the run ignores a kind of failure, or "".
+	DisabledBy func(*failure.Kind, failure.Origin) string
 	// CheckHistory checks what the clients have been told so far.
 	CheckHistory func() bool
 	// Preceded sets a clause about the latest fault, which the failures from now on mention. "" removes it.
@@ -91,7 +94,7 @@ func Rule(env Env, want script.Rule) (*rule.Evidence, []timeline.Fault) {
 		d.missed(tooSmall)
 	case !findWrites(d, rule.Named(want.Name)):
 	default:
-		testOf(want.Name).provoke(d)
+		testOf(want.Name).run(d)
 		// A test of the state machine may leave a node too far behind, so it checks the recovery itself.
 		if rule.Named(want.Name).Area != rule.StateMachine {
 			explainMissing(d)
@@ -102,6 +105,12 @@ func Rule(env Env, want script.Rule) (*rule.Evidence, []timeline.Fault) {
 	d.evidence.Reason = cmp.Or(d.evidence.Reason, "the situation did not arise")
 	for _, missing := range d.evidence.Missing() {
 		r := d.evidence.Require(missing.What)
+		if blind := d.blind[r.What]; blind != "" {
+			r.Reason = blind
+			if d.evidence.Total() == 0 {
+				d.evidence.Reason = blind
+			}
+		}
 		if d.over {
 			r.Reason = cmp.Or(r.Reason, "the run ended first")
 		}

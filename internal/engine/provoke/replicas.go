@@ -58,6 +58,11 @@ func newReplicas(d *driver) *replicas {
 		d.missed("the client cannot read, and there is no digest")
 		return nil
 	}
+	return newData(d)
+}
+
+// newData chooses the keys. The driver must have clients.
+func newData(d *driver) *replicas {
 	r := &replicas{d: d, calls: map[item][]*workload.Call{}}
 	for _, number := range d.clients.UsedKeys() {
 		r.inherited = append(r.inherited, item{number: number})

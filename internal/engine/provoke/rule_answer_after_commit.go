@@ -12,8 +12,7 @@ var _ = define(170, replacedWrites, rule.Rule{
 	About:      "Writes wait at an isolated leader until they time out, or until other entries commit in their place.",
 	Statements: []string{failure.RuleAnswerCommitted},
 	Symptoms:   lostWrites(),
-	Situations: []string{writeReplaced, writeExpired},
-})
+}, requires(lostWrite, writeReplaced, writeExpired))
 
 const (
 	writeReplaced = "write(s) waited until the leader was replaced"
@@ -55,8 +54,7 @@ func replaceWaitingWrites(d *driver) {
 	d.endFaults()
 	d.finish(d.timeouts(1), v.calls...)
 	if appended && waiting == len(v.calls) && d.settle() != raft.None {
-		readKeys(d)
-		d.saw(writeReplaced, waiting)
+		countCheckedWrites(d, writeReplaced, waiting)
 	}
 }
 
@@ -72,7 +70,14 @@ func expireWaitingWrites(d *driver) {
 		d.finish(d.heartbeats(2), v.calls...)
 	})
 	if v != nil && waited && v.appended(d) && d.settle() != raft.None {
-		readKeys(d)
-		d.saw(writeExpired, 1)
+		countCheckedWrites(d, writeExpired, 1)
+	}
+}
+
+// countCheckedWrites reads the keys, and counts situations if the reads or the entries show the fate of the writes.
+func countCheckedWrites(d *driver, what string, count int) {
+	read := readKeys(d)
+	if read || d.findsWrites() {
+		d.saw(what, count)
 	}
 }

@@ -1,10 +1,10 @@
 package provoke
 
 import (
-	"fmt"
 	"slices"
 
 	"raftsim/internal/engine/crashpoints"
+	"raftsim/internal/failure"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/wire"
 	"raftsim/raft"
@@ -24,22 +24,20 @@ const (
 
 var _ = define(300, exploreCrashPoints, rule.Rule{
 	Name: rule.CrashRecovery, Title: "crash recovery", Area: rule.Durability, Section: "Figure 2, §7", Nodes: 3,
-	Needs: rule.Messages | rule.Writes | rule.Crashes, Later: true,
+	Needs: rule.Messages | rule.Writes | rule.Crashes | rule.Compaction, Later: true,
 	About: "A node restarts from each distinct state that a power failure can leave while it votes, appends, " +
 		"truncates, compacts or installs a snapshot.",
 	Check: "durable-promises", Code: "entry-forgotten",
-	Symptoms: append(lostWrites(), "no-panic", "progress", "log-matching", "leader-append-only"),
-	Situations: []string{
-		crashesInAppend, crashesInProposal, crashesInVote, crashesInCampaign, crashesInTruncation, crashesInStart,
-		crashesInInstall, crashesInCompaction,
-	},
-})
+	Statements: []string{failure.RuleSyncFirst, failure.RulePersistVote, failure.RulePersistent},
+	Symptoms:   append(lostWrites(), "no-panic", "progress", "log-matching", "leader-append-only"),
+},
+	requires(either(lostEntry, lostWrite), crashesInAppend, crashesInProposal),
+	requires(lostTerm, crashesInVote, crashesInCampaign),
+	requires(either(lostEntry, lostWrite), crashesInTruncation, crashesInStart, crashesInInstall, crashesInCompaction),
+)
 
 // appendWrites is the number of writes in a row that must show no new state. They cross sector and page boundaries.
 const appendWrites = 64
-
-// snapshotGaps lists how many writes a follower misses, until the leader sends it a snapshot.
-var snapshotGaps = [...]int{40, 200}
 
 func exploreCrashPoints(d *driver) {
 	if d.group != nil { // the groups share their files
@@ -57,19 +55,81 @@ func exploreCrashPoints(d *driver) {
 	x := &crashTest{d: d, explorer: crashpoints.New()}
 	// Each seed meets the sites at other offsets, and in another phase of the snapshot cycle.
 	d.fill(leader, int(d.world.Draw("writes before crash points", appendWrites)))
-	x.explore(crashesInAppend, func() bool { return x.appendEntries(appendWrites, 1) })
+	x.explore(crashesInAppend, x.appendEntries)
 	x.explore(crashesInProposal, x.propose)
 	x.explore(crashesInVote, func() bool { return x.election(false) })
 	x.explore(crashesInCampaign, func() bool { return x.election(true) })
 	x.explore(crashesInTruncation, x.truncate)
 	x.explore(crashesInStart, x.start)
-	gap := x.findSnapshotGap()
-	if gap == 0 {
-		return
+	if x.sendsSnapshot() {
+		x.explore(crashesInInstall, x.install)
+		x.exploreCompactions()
 	}
-	x.explore(crashesInInstall, func() bool { return x.install(gap) })
-	const batch = 4
-	x.explore(crashesInCompaction, func() bool { return x.appendEntries(gap, batch) })
+}
+
+// exploreCompactions tries both roles, because either may be the only one that compacts.
+func (x *crashTest) exploreCompactions() {
+	complete, compacted := true, false
+	for _, atLeader := range []bool{false, true} {
+		// It consists of appends, whose states have been tried.
+		complete = complete && x.exhaust(crashesInAppend, func() bool {
+			finished, seen := x.compact(atLeader)
+			compacted = compacted || seen
+			return finished
+		})
+	}
+	if complete && !compacted {
+		x.obstacle = "no node's files showed a compaction"
+	}
+	x.conclude(crashesInCompaction, complete && compacted)
+}
+
+// compact takes a node through the load that leads to a snapshot. It reports whether the node has kept its power to
+// the end, and whether it has then compacted its log by itself.
+func (x *crashTest) compact(atLeader bool) (finished, compacted bool) {
+	d := x.d
+	leader := d.settle()
+	if leader == raft.None {
+		return false, false
+	}
+	victim := leader
+	if !atLeader {
+		victim = d.others(leader)[0]
+	}
+	x.arm(victim)
+	from, compaction := d.trace.mark(), watchCompaction(d, victim)
+	for writes := d.snapshotWrites(); writes > 0; writes -= fillBatch {
+		if !x.write(leader, fillBatch) {
+			return false, false
+		}
+		compaction.poll()
+	}
+	if !compaction.seen {
+		d.awaitSnapshotTimer()
+	}
+	x.idle(d.heartbeats(2))
+	installed := d.trace.first(from, func(e *event) bool { return e.deliveredTo(victim, wire.Snapshot) }) != nil
+	return x.armed, x.armed && compaction.poll() && !installed
+}
+
+// sendsSnapshot reports whether a follower that misses the load is sent a snapshot.
+func (x *crashTest) sendsSnapshot() bool {
+	d := x.d
+	if d.over || x.broken {
+		return false
+	}
+	follower := x.fallBehind()
+	if follower == raft.None {
+		d.missed("the leader did not serve the writes")
+		return false
+	}
+	from := d.trace.mark()
+	d.restart(follower)
+	if x.awaitSnapshot(from, follower) == nil {
+		lacksSnapshot(d, crashesInInstall, crashesInCompaction)
+		return false
+	}
+	return true
 }
 
 // acknowledged reports whether a node has acknowledged a leader's log up to a position.
@@ -78,27 +138,36 @@ func acknowledged(d *driver, id raft.NodeID, end position) bool {
 	return later(acked, end) == acked
 }
 
-// appendEntries has a follower append some writes, in batches.
-func (x *crashTest) appendEntries(writes, batch int) bool {
+// appendEntries has a follower append writes, one at a time.
+func (x *crashTest) appendEntries() bool {
 	d := x.d
 	leader := d.settle()
 	if leader == raft.None {
 		return false
 	}
 	x.arm(d.others(leader)[0])
-	for ; writes > 0 && x.armed; writes -= batch {
+	for range appendWrites {
 		before := d.trace.nodes[x.victim].acked
-		x.guaranteed = func() bool { return batch == 1 && d.trace.nodes[x.victim].acked != before }
-		if !d.fill(leader, batch) {
+		x.guaranteed = func() bool { return d.trace.nodes[x.victim].acked != before }
+		if !x.write(leader, 1) {
 			return false
 		}
-		end := d.trace.nodes[leader].led
-		if !x.until(d.timeouts(2), func() bool { return acknowledged(d, x.victim, end) }) {
-			return false
-		}
-		x.idle(d.moment())
 	}
 	return true
+}
+
+// write makes some writes at once, and reports whether the victim has stored them and still has its power.
+func (x *crashTest) write(leader raft.NodeID, writes int) bool {
+	d := x.d
+	if !d.fill(leader, writes) {
+		return false
+	}
+	end := d.trace.nodes[leader].led
+	if !x.until(d.timeouts(2), func() bool { return x.victim == leader || acknowledged(d, x.victim, end) }) {
+		return false
+	}
+	x.idle(d.moment())
+	return x.armed
 }
 
 // propose has a leader commit a write with a bare majority, so that the write depends on the leader's own copy.
@@ -204,9 +273,10 @@ func (x *crashTest) start() bool {
 	return true
 }
 
-// fallBehind cuts the power of a follower, and makes some writes. It returns the follower, or raft.None.
-func (x *crashTest) fallBehind(writes int) raft.NodeID {
-	d := x.d
+// fallBehind cuts the power of a follower during the load that leads to a snapshot. It returns that node,
+// or raft.None.
+func (x *crashTest) fallBehind() raft.NodeID {
+	d, writes := x.d, x.d.snapshotWrites()
 	leader := d.settle()
 	if leader == raft.None {
 		return raft.None
@@ -221,6 +291,7 @@ func (x *crashTest) fallBehind(writes int) raft.NodeID {
 	d.until(d.heartbeats(2), func() bool { return d.trace.nodes[leader].led.index-base.index >= int64(writes) })
 	d.wait(d.heartbeats(2))
 	x.missedUpTo = d.trace.nodes[leader].led.index
+	d.awaitSnapshotTimer()
 	return follower
 }
 
@@ -235,42 +306,11 @@ func (x *crashTest) awaitSnapshot(from mark, follower raft.NodeID) *event {
 	return first
 }
 
-// findSnapshotGap returns how many writes a follower must miss to be sent a snapshot, or 0.
-func (x *crashTest) findSnapshotGap() int {
-	d := x.d
-	gaps := snapshotGaps[:]
-	if d.load.Writes > 0 {
-		gaps = []int{d.load.Writes}
-	}
-	for _, gap := range gaps {
-		if d.over || x.broken {
-			return 0
-		}
-		follower := x.fallBehind(gap)
-		if follower == raft.None {
-			d.missed("the leader did not serve the writes")
-			return 0
-		}
-		from := d.trace.mark()
-		d.restart(follower)
-		if x.awaitSnapshot(from, follower) != nil {
-			return gap
-		}
-	}
-	most := gaps[len(gaps)-1]
-	for _, what := range []string{crashesInInstall, crashesInCompaction} {
-		r := d.evidence.Require(what)
-		r.Futile, r.Reason = true, fmt.Sprintf("a follower that was %d entries behind got no snapshot", most)
-		r.Remedy = snapshotRemedy()
-	}
-	return 0
-}
-
 // install has a follower install a snapshot. After a crash that has left it without one, the same follower tries again.
-func (x *crashTest) install(gap int) bool {
+func (x *crashTest) install() bool {
 	d, follower := x.d, x.victim
 	if !x.lacksSnapshot {
-		follower = x.fallBehind(gap)
+		follower = x.fallBehind()
 	}
 	if follower == raft.None {
 		return false

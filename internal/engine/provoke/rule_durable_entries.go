@@ -14,9 +14,11 @@ var _ = define(140, crashAfterAppend, rule.Rule{
 	About: "A follower loses power as it acknowledges new or replaced entries, and a leader as it answers the " +
 		"client.",
 	Check: "durable-promises", Code: "entry-forgotten", Statements: []string{failure.RuleSyncFirst},
-	Symptoms:   lostWrites(),
-	Situations: []string{appendedShown, replacedShown, leaderCopy},
-})
+	Symptoms: lostWrites(),
+},
+	requires(lostEntry, appendedShown, replacedShown),
+	requires(either(lostWrite, lostOwnCopy), leaderCopy),
+)
 
 const (
 	appendedShown = "follower log(s) checked after an append and a crash"
@@ -75,7 +77,7 @@ func countKeptLog(d *driver, what string, id raft.NodeID) {
 	case hidesLoss(d, from, id):
 		cannot(d, "a vote request's last index may be too high by one", what)
 	default:
-		d.saw(what, 1)
+		d.sawAt(d.trace.logShown(from, id), what, 1)
 	}
 }
 
@@ -118,8 +120,21 @@ func crashLeader(d *driver) {
 	d.restart(leader)
 	d.favor(raft.None)
 	if len(group) < d.majority() {
-		moot(d, leaderCopy) // in an even cluster, every majority includes a follower with the entry
-	} else if d.commit(group, 1) != raft.None && (d.checksWrites() || announced != nil) {
-		d.saw(leaderCopy, 1)
+		moot(d, "in an even cluster, every majority includes a follower with the entry", leaderCopy)
+	} else if d.commit(group, 1) != raft.None {
+		d.sawAt(announced, leaderCopy, 1)
 	}
 }
+
+// lostOwnCopy is the control for a successor that lacks an entry whose commit the leader has announced in an event.
+var lostOwnCopy = onWire("leader-completeness", func(f *forgery, announced *event) {
+	if announced == nil {
+		return
+	}
+	f.after(announced)
+	f.pass(wire.Message{
+		Kind: wire.Vote, From: announced.From, To: announced.To, Has: f.checker.Dialect.Fields[wire.Vote],
+		Term: announced.Term + 1, Index: announced.Commit - 1,
+	})
+	f.announce(announced.From, announced.Term+1, 0)
+})

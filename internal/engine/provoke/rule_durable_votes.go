@@ -15,8 +15,10 @@ var _ = define(130, crashAfterVote, rule.Rule{
 		"it in the same term.",
 	Check: "durable-promises", Code: "term-forgotten",
 	Statements: []string{failure.RulePersistVote, failure.RulePersistent},
-	Situations: []string{atRestartedVoter, atRestartedWinner, termShown},
-})
+},
+	requires(secondVote, atRestartedVoter, atRestartedWinner),
+	requires(lostTerm, termShown),
+)
 
 const (
 	termShown    = "restarted node(s) sent a term"
@@ -67,7 +69,7 @@ func restartAndAsk(d *driver, what string, deposed bool) {
 			return
 		}
 		if beginsWithEntry(d, from, v.term) && d.ownWrites == nil {
-			moot(d, what) // its log is newer than that of any rival in its term
+			moot(d, winnerHasNewerLog, what)
 		}
 	} else {
 		only(d, v.background, requestsOf(winner, old))
@@ -142,8 +144,12 @@ func crashAfterNewTerm(d *driver) {
 	if d.await(from, d.timeouts(patience)+d.bootTime(), func(e *event) bool { return e.follows(old) }) == nil {
 		return
 	}
+	// The reply to a separate heartbeat does not bind the node to its term.
+	d.await(from, d.timeouts(1), func(e *event) bool { return e.follows(old) && e.Kind == wire.AppendReply })
 	if d.trace.nodes[old].term >= term+2 {
-		d.saw(termShown, d.crashAndListen(old))
+		crashed := d.trace.mark()
+		shown := d.crashAndListen(old)
+		d.sawAt(d.trace.logShown(crashed, old), termShown, shown)
 	}
 }
 

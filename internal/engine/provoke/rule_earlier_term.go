@@ -13,8 +13,10 @@ var _ = define(60, earlierTerms, rule.Rule{
 	About: "A deposed leader's appends reach a voter, and a follower of its successor. An outdated " +
 		"vote request reaches a node without a vote.",
 	Check: "monotonic", Code: "answered-in-earlier-term", Statements: []string{failure.RuleStaleTerm},
-	Situations: []string{outdatedAtVoter, outdatedAtFollower, outdatedVote},
-})
+},
+	requires(onWire("monotonic", (*forgery).accept), outdatedAtVoter, outdatedAtFollower),
+	requires(armed(grantedEarlierTerm), outdatedVote),
+)
 
 const (
 	outdatedAtVoter    = "outdated append(s) reached a voter"

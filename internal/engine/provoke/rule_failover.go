@@ -18,10 +18,9 @@ var _ = define(72, failOver, rule.Rule{
 	Needs: rule.Messages,
 	About: "Each node stops in turn. Votes split. A node with a stale log campaigns more often than the one that can win.",
 	Check: "election-safety", Code: "two-leaders",
-	Failures:   []string{"progress/no-campaign", "progress/no-failover"},
-	Symptoms:   []string{script.Progress},
-	Situations: []string{withoutFollower, withoutLeader, afterSplitVote, againstStale},
-})
+	Failures: []string{"progress/no-campaign", "progress/no-failover"},
+	Symptoms: []string{script.Progress},
+}, requires(armed(noFailover), withoutFollower, withoutLeader, afterSplitVote, againstStale))
 
 const (
 	withoutFollower = "write(s) committed with each follower down in turn"
@@ -50,7 +49,7 @@ func failOver(d *driver) {
 	}
 	try(d, splitVotes, "no majority campaigned in one term", afterSplitVote)
 	if !writes(d) {
-		moot(d, againstStale) // no log is ever stale
+		needsWrites(d, againstStale)
 		return
 	}
 	try(d, func(d *driver) { raceStaleCandidate(d, false) }, "the stale node's requests did not arrive", againstStale)

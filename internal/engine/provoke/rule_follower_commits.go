@@ -16,8 +16,7 @@ var _ = define(125, followerCommits, rule.Rule{
 	Needs: rule.Messages | rule.Writes,
 	About: "A follower is elected, and shows its commit index before it can commit an entry.",
 	Check: "committed-entries", Code: "not-acknowledged", Failures: []string{"progress/commit-not-learned"},
-	Situations: []string{commitShown},
-})
+}, requires(armed(commitNotLearned), commitShown))
 
 const commitShown = "former follower(s) announced a commit index"
 

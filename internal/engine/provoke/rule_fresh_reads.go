@@ -19,9 +19,8 @@ var _ = define(180, staleReads, rule.Rule{
 	Statements: []string{
 		failure.RuleConfirmRead, failure.RuleCommitBeforeRead, failure.RuleApplyBeforeRead, failure.RuleReadIndex,
 	},
-	Symptoms:   []string{"linearizability"},
-	Situations: []string{atDeposedLeader, atIsolatedFollower, atNewLeader},
-})
+	Symptoms: []string{"linearizability"},
+}, requires(staleRead, atDeposedLeader, atIsolatedFollower, atNewLeader))
 
 const (
 	atDeposedLeader    = "read(s) at a deposed leader"
@@ -44,7 +43,7 @@ func staleReads(d *driver) {
 		readAtDeposed(d, true)
 	}
 	if !d.watch.Capabilities().Has(capability.FollowerReads) {
-		moot(d, atIsolatedFollower) // it is declared to be stale
+		moot(d, "reads at followers are declared to be stale", atIsolatedFollower)
 	}
 	try(d, readAtFollower, "the other nodes committed nothing", atIsolatedFollower)
 	if !d.readsMessages() {
@@ -77,7 +76,7 @@ func readAtDeposed(d *driver, paused bool) {
 		d.missed("no leader took over from the isolated one")
 		return
 	}
-	from, call := d.trace.mark(), d.clients.Get(old, contestedKey, d.timeouts(2))
+	from, call := d.trace.mark(), readContested(d, old)
 	if paused {
 		d.wait(d.moment())
 		d.resume(old)
@@ -99,7 +98,7 @@ func readAtFollower(d *driver) {
 	rest := without(d.voters(), follower)
 	d.split(rest)
 	if overwrite(d, rest) != raft.None && !d.over {
-		d.finish(d.heartbeats(4), d.clients.Get(follower, contestedKey, d.timeouts(2)))
+		d.finish(d.heartbeats(4), readContested(d, follower))
 		d.saw(atIsolatedFollower, 1)
 	}
 }
@@ -124,7 +123,7 @@ func readAtNewLeader(d *driver) {
 	if led == nil {
 		return
 	}
-	call := d.clients.Get(led.From, contestedKey, d.timeouts(2))
+	call := readContested(d, led.From)
 	d.finish(d.heartbeats(1), call)
 	d.release(entries)
 	d.finish(d.heartbeats(4), call)
@@ -157,7 +156,7 @@ func readWithLateReplies(d *driver, duringRead bool) {
 	if overwrite(d, rest) == raft.None || d.over {
 		return
 	}
-	call := d.clients.Get(old, contestedKey, d.timeouts(2))
+	call := readContested(d, old)
 	d.finish(d.moment(), call)
 	d.release(replies)
 	d.finish(d.heartbeats(2), call)
@@ -172,4 +171,17 @@ const contestedKey = 0
 // overwrite has a connected group write the contested key, and returns the node that acknowledged it, or raft.None.
 func overwrite(d *driver, group []raft.NodeID) raft.NodeID {
 	return d.commitWith(group, 1, func(id raft.NodeID) *workload.Call { return d.putKey(id, contestedKey) })
+}
+
+func readContested(d *driver, id raft.NodeID) *workload.Call {
+	d.readUnchecked = !d.clients.RequiresFreshRead(id) && !d.world.Paused(id) // a paused leader leads when it resumes
+	return d.clients.Get(id, contestedKey, d.timeouts(2))
+}
+
+// staleRead is the control for the latest [readContested].
+func staleRead(d *driver, e *event) string {
+	if d.readUnchecked {
+		return "only a leader's reads are declared to be fresh, and that node was not seen to lead"
+	}
+	return wrongRead(d, e)
 }

@@ -18,8 +18,11 @@ var _ = define(70, electionTimers, rule.Rule{
 		"and after a rejection.",
 	Check: "election-safety", Code: "two-leaders",
 	Statements: []string{failure.RuleResetTimer, failure.RuleVoteResetsTimer, failure.RuleLeaderHasNoTimer},
-	Situations: []string{quietFollower, quietCandidate, timerAfterVote, timerAfterRejection},
-})
+},
+	requires(armed(timerNotReset), quietFollower, quietCandidate),
+	requires(armed(voteKeepsTimer), timerAfterVote),
+	requires(armed(rejectionKeepsTimer), timerAfterRejection),
+)
 
 const (
 	quietFollower       = "timeout(s) elapsed while a follower received heartbeats"
@@ -53,11 +56,11 @@ var (
 
 func electionTimers(d *driver) {
 	idleLeader(d)
-	if d.preVotes() { // a pre-vote that comes too soon deposes no leader
-		moot(d, timerAfterVote, timerAfterRejection)
+	if d.preVotes() {
+		moot(d, "the nodes use PreVote, so an early timeout deposes no leader", timerAfterVote, timerAfterRejection)
 	}
 	if !writes(d) {
-		moot(d, timerAfterRejection) // no log ever lags
+		needsWrites(d, timerAfterRejection)
 	}
 	if !paces(d) {
 		cannot(d, "the clocks may not be changed", timerAfterVote, timerAfterRejection)
@@ -111,7 +114,7 @@ func rejectWithAgedTimer(d *driver) (reply *event, age time.Duration) {
 	case d.trace.first(from, func(e *event) bool { return e.campaigns(short) }) != nil:
 		return nil, 0
 	case d.trace.first(from, func(e *event) bool { return e.follows(short) }) != nil:
-		moot(d, timerAfterRejection) // it accepts heartbeats whatever its log holds
+		moot(d, "a follower accepted a heartbeat although its log lagged", timerAfterRejection)
 		return nil, 0
 	}
 	return d.trace.first(from, func(e *event) bool { return e.sentBy(short, wire.AppendReply) && e.To == leader }), age

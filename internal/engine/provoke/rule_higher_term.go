@@ -17,9 +17,12 @@ var _ = define(50, higherTerms, rule.Rule{
 	About: "A leader learns of a higher term from a reply, an append, also as its heartbeat is due, or a vote " +
 		"request. A candidate learns of it from a reply.",
 	Check: "election-safety", Code: "two-leaders", Statements: []string{failure.RuleAdoptTerm},
-	Failures:   []string{"monotonic/sent-entry-from-later-term"},
-	Situations: []string{leaderToldByReply, leaderToldByAppend, leaderToldByRequest, candidateToldByReply},
-})
+	Failures: []string{"monotonic/sent-entry-from-later-term"},
+},
+	requires(armed(leaderIgnoresTerm), leaderToldByReply),
+	requires(unelectedLeader, leaderToldByAppend, leaderToldByRequest),
+	requires(armed(candidateIgnoresTerm), candidateToldByReply),
+)
 
 const (
 	leaderToldByReply    = "old leader(s) received a reply with a higher term"
@@ -62,7 +65,7 @@ func higherTerms(d *driver) {
 		}
 	}
 	if d.preVotes() {
-		moot(d, candidateToldByReply) // it does not campaign in a term that its voters have left
+		moot(d, "the nodes use PreVote, so none campaigns in a term that its voters have left", candidateToldByReply)
 	}
 	try(d, outpaceCandidate, unreached, candidateToldByReply)
 }
@@ -141,8 +144,12 @@ func deposeByRequest(d *driver, behind bool) {
 	if request != nil && d.trace.adopted(request) && !showsAdoptedTerm(d, from, leader) {
 		return
 	}
-	if tally(d, from, higherTerm) == 0 && request != nil && d.trace.handled(request) {
-		moot(d, leaderToldByRequest) // it ignores candidates while it leads (dissertation §4.2.3)
+	if tally(d, from, higherTerm) > 0 || request == nil || !d.trace.handled(request) {
+		return
+	}
+	leadsOn := func(e *event) bool { return e.leads(leader) && e.Term < request.Term && e.at-request.at > d.moment() }
+	if d.trace.first(request.place, leadsOn) != nil {
+		moot(d, "the leader ignored a candidate and kept its term (dissertation §4.2.3)", leaderToldByRequest)
 	}
 }
 

@@ -6,7 +6,6 @@ import (
 	"raftsim/internal/failure"
 	"raftsim/internal/model/rule"
 	"raftsim/raft"
-	"raftsim/scenarios/subject"
 )
 
 const (
@@ -16,11 +15,14 @@ const (
 
 var _ = define(190, compareReplicas, rule.Rule{
 	Name: rule.IdenticalReplicas, Title: "replicas hold the same data", Area: rule.StateMachine, Section: "§2",
-	Nodes: 3, Needs: rule.Writes, Later: true, Situations: []string{replicasCompared, restartsCompared},
+	Nodes: 3, Needs: rule.Writes, Later: true,
 	About:      "Each node leads in turn, and every key is read from it, before and after all nodes restart.",
 	Statements: []string{failure.RuleDeterministic, failure.RuleRecoverState},
 	Symptoms:   stateMachineSymptoms(),
-})
+},
+	requires(armed(failure.AppliedStateDiffers), replicasCompared),
+	requires(armed(failure.RecoveredStateDiffers), restartsCompared),
+)
 
 func stateMachineSymptoms() []string {
 	return []string{"replicas-identical", "linearizability", "no-panic", "progress"}
@@ -34,9 +36,7 @@ func compareReplicas(d *driver) {
 	if len(r.compare(raft.None)) == len(d.voters()) {
 		d.saw(replicasCompared, 1)
 	}
-	if !d.allows(subject.FaultCrash) {
-		d.evidence.Require(restartsCompared).Moot = true
-	} else if len(r.restartAll(d.others()[0], restartedFromFiles)) == len(d.voters()) {
+	if mayRestart(d, restartsCompared) && len(r.restartAll(d.others()[0], restartedFromFiles)) == len(d.voters()) {
 		d.saw(restartsCompared, 1)
 	}
 	r.checkProgress()

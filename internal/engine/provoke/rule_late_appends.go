@@ -12,9 +12,8 @@ var _ = define(90, lateAppends, rule.Rule{
 	Needs: rule.Messages | rule.Writes,
 	About: "An append with entries, and one without, arrive after later ones. The follower then shows its log.",
 	Check: "log-matching", Code: "accepted-without-previous", Statements: []string{failure.RuleKeepMatching},
-	Symptoms:   []string{"log-matching", claimedUnreceived},
-	Situations: []string{lateEntries, lateHeartbeat},
-})
+	Symptoms: []string{"log-matching", claimedUnreceived},
+}, requires(lostEntry, lateEntries, lateHeartbeat))
 
 const (
 	lateEntries    = "late append(s) with entries"
@@ -48,7 +47,7 @@ func tryLateness(d *driver, what string) {
 func lateAppends(d *driver) {
 	for _, what := range []string{lateEntries, lateHeartbeat} {
 		if what == lateHeartbeat && d.trace.first(0, func(e *event) bool { return e.Kind == wire.Heartbeat }) != nil {
-			moot(d, what) // a separate heartbeat has no position at which to cut the log
+			moot(d, "heartbeats are messages of their own, without a position at which to cut the log", what)
 		}
 		tryLateness(d, what)
 		for i := 0; i < bursts && wanted(d, what); i++ {
@@ -94,17 +93,16 @@ func delayAppend(d *driver, what string, way lateness) {
 	if way != together {
 		d.release(all)
 	}
-	classify := lateAppend(follower)
+	compaction, writes := watchCompaction(d, follower), int64(d.snapshotWrites())
 	if what == compactedAppend {
-		d.fill(leader, snapshotWrites)
-		classify = appendBelowSnapshot
+		compaction.fill(leader, d.snapshotWrites())
 	}
 	// Two entries follow, because the last index in a vote request may be too high by one.
 	d.finish(d.heartbeats(2), d.put(leader))
 	d.finish(d.heartbeats(2), d.put(leader))
 	passed := func() bool {
 		n := &d.trace.nodes[follower]
-		return n.acked.index > first.End()+1 && (what != compactedAppend || n.told >= first.End()+snapshotWrites)
+		return n.acked.index > first.End()+1 && (what != compactedAppend || n.told >= first.End()+writes)
 	}
 	if way != together && !d.until(d.timeouts(4), passed) {
 		expire(d, leader)
@@ -113,6 +111,10 @@ func delayAppend(d *driver, what string, way lateness) {
 		}
 	}
 	d.wait(d.moment())
+	classify := lateAppend(follower)
+	if what == compactedAppend {
+		classify = appendBelowSnapshot(compaction.poll(), writes)
+	}
 	// No later append may repair the log before the follower has shown it.
 	sent := d.trace.sentSoFar(from, fromLeader)
 	only(d, func(m *wire.Message) bool { return m.To != follower && m.From != follower || sent(m) })

@@ -13,8 +13,7 @@ var _ = define(110, lateReplies, rule.Rule{
 	Needs: rule.Messages | rule.Writes,
 	About: "Replies arrive repeatedly, after the leader's log has grown, and after it was replaced.",
 	Check: "committed-entries", Code: "not-acknowledged", Statements: []string{failure.RuleMajorityCopies},
-	Situations: []string{lateAck, repeatedAck, lateHeartbeatReply, earlierMatch, earlierReply},
-})
+}, requires(earlyCommit, lateAck, repeatedAck, lateHeartbeatReply, earlierMatch, earlierReply))
 
 const (
 	lateAck            = "acknowledgement(s) arrived after the leader's log had grown"
@@ -42,9 +41,11 @@ func lateReplies(d *driver) {
 	try(d, func(d *driver) { delayReplies(d, repeatedAck) }, unseen, repeatedAck)
 	cannot(d, "the leader gives up a call before its repetition is answered", repeatedAck)
 	d.settle()
+	idle := d.trace.mark()
 	d.wait(d.heartbeats(2))
-	if d.trace.first(0, blank) == nil && d.evidence.Count(lateAck) > 0 {
-		moot(d, lateHeartbeatReply) // it is a message of its own, or names an index as any acknowledgement does
+	answered := d.trace.first(idle, func(e *event) bool { return e.follows(e.From) }) != nil
+	if answered && d.trace.first(0, blank) == nil && d.evidence.Count(lateAck) > 0 {
+		moot(d, "the replies to heartbeats are messages of their own, or name an index", lateHeartbeatReply)
 	}
 	try(d, func(d *driver) { delayReplies(d, lateHeartbeatReply) }, unseen, lateHeartbeatReply)
 	if len(d.voters()) < 5 {
@@ -107,8 +108,7 @@ func delayReplies(d *driver, what string) {
 		if first == nil {
 			return
 		}
-		if what == repeatedAck && d.await(first.place+1, d.heartbeats(2), answers) == nil {
-			moot(d, what) // the leader does not repeat an append that is unanswered
+		if what == repeatedAck && !awaitRepetition(d, first, answers) {
 			return
 		}
 	}
@@ -123,6 +123,22 @@ func delayReplies(d *driver, what string) {
 	d.release(replies)
 	d.wait(d.heartbeats(2))
 	tally(d, from, lateReply)
+}
+
+// awaitRepetition reports whether a follower whose reply is held answers again. A leader that lets a whole election
+// timeout pass instead has only one append in flight, because a slower repetition would not keep its follower.
+func awaitRepetition(d *driver, first *event, answers func(*event) bool) bool {
+	if d.await(first.place+1, d.heartbeats(2), answers) != nil {
+		return true
+	}
+	crawl(d, without(d.voters(), first.To)...)
+	if d.await(first.place+1, d.timeouts(1), answers) != nil {
+		return true
+	}
+	if d.leader() == first.To {
+		moot(d, "the leader waited for a whole election timeout for the reply to one append", repeatedAck)
+	}
+	return false
 }
 
 // lateReply classifies the reply that would complete a majority for the leader's last entry, if replies were taken to

@@ -12,8 +12,7 @@ var _ = define(30, lateVotes, rule.Rule{
 	Needs: rule.Messages,
 	About: "A candidate's votes arrive in its next election, and after another node's higher term.",
 	Check: "election-safety", Code: "minority-leader", Statements: []string{failure.RuleMajorityVotes},
-	Situations: []string{voteInNextElection, voteAfterHigherTerm},
-})
+}, requires(unelectedLeader, voteInNextElection, voteAfterHigherTerm))
 
 const (
 	voteInNextElection  = "vote(s) that arrived in the next election"
@@ -58,7 +57,7 @@ func votesInNextElection(d *driver) {
 		return
 	}
 	v.depose(d, old)
-	candidate := v.candidates[0]
+	candidate, blocks := v.candidates[0], false
 	for range lateVoteRounds {
 		from, term := d.trace.mark(), d.trace.nodes[candidate].term
 		d.wait(d.moment())
@@ -67,18 +66,61 @@ func votesInNextElection(d *driver) {
 		}
 		only(d, v.background, preVotesOf(candidate))
 		pace(d, evenClock, candidate)
-		if !d.until(d.timeouts(4), func() bool { return d.trace.nodes[candidate].term > term }) {
-			cannot(d, "the candidate starts no other election while its votes are held", voteInNextElection)
+		began, limit := d.world.Now(), d.timeouts(4)
+		if blocks && !d.preVotes() {
+			limit = d.timeouts(1)
+		}
+		if !d.until(limit, func() bool { return d.trace.nodes[candidate].term > term }) {
+			releaseIntoHiddenElection(d, v, term)
 			return
 		}
+		// A sender that waits for each reply hides the elections that begin meanwhile.
+		blocks = blocks || d.trace.nodes[candidate].term > term+1 || d.world.Now()-began > d.timeouts(1)+d.moment()
 		only(d, v.background, votesUpTo(candidate, term))
 		if d.await(from, d.moment(), func(e *event) bool { return e.delivered && e.grants() }) != nil {
 			d.wait(d.heartbeats(1))
-			tally(d, from, lateVote)
+			if lostElection(d, candidate) {
+				tally(d, from, lateVote)
+			}
 			return
 		}
 	}
 	cannot(d, "the candidate's calls time out before its next election", voteInNextElection)
+}
+
+// releaseIntoHiddenElection delivers the votes of a term to a candidate that has been silent for a timeout. If it then
+// asks in a later term instead of leading, its next election had begun.
+func releaseIntoHiddenElection(d *driver, v *election, term int64) {
+	const silent = "the candidate starts no other election while its votes are held"
+	if d.preVotes() { // it needs replies for that, which arrive after the votes
+		cannot(d, silent, voteInNextElection)
+		return
+	}
+	from, candidate := d.trace.mark(), v.candidates[0]
+	only(d, v.background, votesUpTo(candidate, term))
+	next := d.await(from, d.moment(), func(e *event) bool {
+		return e.leads(candidate) || e.sentBy(candidate, wire.Vote) && e.Term > term
+	})
+	d.wait(d.heartbeats(1))
+	votes := d.trace.since(from, func(e *event) bool { return e.delivered && e.grants() })
+	if next == nil || next.Kind != wire.Vote || len(votes)+1 < d.majority() {
+		cannot(d, silent, voteInNextElection)
+		return
+	}
+	last := *votes[len(votes)-1]
+	last.node.term = next.Term
+	if lostElection(d, candidate) {
+		d.sawAt(&last, voteInNextElection, 1)
+	}
+}
+
+// lostElection reports whether a candidate is known not to lead. Its silence does not show that if it makes calls,
+// because its heartbeats may wait for an unanswered one. It must then campaign again.
+func lostElection(d *driver, id raft.NodeID) bool {
+	term := d.trace.nodes[id].term
+	return !d.trace.paired || d.await(d.trace.mark(), d.timeouts(patience), func(e *event) bool {
+		return e.sentBy(id, wire.PreVote) || e.sentBy(id, wire.Vote) && e.Term > term
+	}) != nil
 }
 
 // votesAfterHigherTerm holds a candidate's votes until it has answered its rival in the next term.

@@ -12,8 +12,7 @@ var _ = define(100, minorityEntry, rule.Rule{
 	Needs: rule.Messages | rule.Writes,
 	About: "A leader's entry reaches at most half of the nodes, which acknowledge it repeatedly.",
 	Check: "committed-entries", Code: "not-acknowledged", Statements: []string{failure.RuleMajorityCopies},
-	Situations: []string{oneCopyShort},
-})
+}, requires(earlyCommit, oneCopyShort))
 
 const oneCopyShort = "write(s) stayed one copy short of a majority"
 

@@ -13,9 +13,8 @@ var _ = define(20, minorityElection, rule.Rule{
 	About: "A candidate reaches at most half of the nodes, which vote repeatedly and in several terms, or refuse.",
 	Check: "election-safety", Code: "minority-leader", Statements: []string{failure.RuleMajorityVotes},
 	// A second vote would have been reported first, so one of the two leaders had no majority.
-	Failures:   []string{"election-safety/two-leaders"},
-	Situations: []string{oneVoteShort, repeatedVote, refusedVote},
-})
+	Failures: []string{"election-safety/two-leaders"},
+}, requires(unelectedLeader, oneVoteShort, repeatedVote, refusedVote))
 
 const (
 	oneVoteShort = "candidate(s) ended one vote short of a majority"
@@ -25,9 +24,14 @@ const (
 
 func minorityElection(d *driver) {
 	try(d, campaignInMinority, "no candidate campaigned with only a minority", oneVoteShort)
-	// With three nodes, one vote wins. Without a repeated request, no vote is repeated.
-	if d.majority() < 3 || d.trace.first(0, d.trace.repeatsRequest) == nil {
-		moot(d, repeatedVote)
+	if d.majority() >= 3 && d.trace.paired && wanted(d, repeatedVote) {
+		answerLate(d)
+	}
+	switch {
+	case d.majority() < 3:
+		moot(d, "with three nodes, the first vote wins", repeatedVote)
+	case d.evidence.Count(oneVoteShort) > 0 && d.trace.first(0, d.trace.repeatsRequest) == nil:
+		moot(d, "a candidate waited out a whole election with a single request to each node", repeatedVote)
 	}
 	try(d, campaignInMinority, "no voter answered one candidate twice in a term", repeatedVote)
 	try(d, campaignAgainstRival, "no two nodes campaigned in one term with their requests still open", refusedVote)
@@ -76,6 +80,24 @@ func campaignInMinority(d *driver) {
 	tally(d, from, minorityVote)
 }
 
+// answerLate delivers too few votes shortly before their election ends. A repeated request may be waiting for them.
+func answerLate(d *driver) {
+	old := d.settle()
+	if old == raft.None {
+		return
+	}
+	from, v := d.trace.mark(), openElection(d, old, d.others(old), 1)
+	if v == nil {
+		return
+	}
+	candidate := v.candidates[0]
+	voters := without(d.voters(), candidate, old)[:d.majority()-2]
+	v.deliver(d, requestsOf(candidate, voters...), voters...)
+	runFor(d, d.cluster.ElectionTimeout.Min*3/4, candidate)
+	v.win(d, candidate, voters)
+	tally(d, from, minorityVote)
+}
+
 // campaignAgainstRival gives a candidate one vote less than it needs, and a refusal.
 func campaignAgainstRival(d *driver) {
 	old := d.settle()
@@ -95,10 +117,7 @@ func campaignAgainstRival(d *driver) {
 
 // minorityVote classifies the events of a candidate that lacks one vote.
 func minorityVote(t *trace, e *event) string {
-	id, n := e.From, &e.node
-	if e.delivered {
-		id = e.To
-	}
+	id, n := e.actor(), &e.node
 	if n.vote != id || n.won || n.heard {
 		return ""
 	}

@@ -15,8 +15,7 @@ var _ = define(10, secondVoteRequest, rule.Rule{
 	Needs: rule.Messages,
 	About: "A second candidate asks a voter before and after the winner's append, its rival, the loser and the winner.",
 	Check: "durable-promises", Code: "two-votes", Statements: []string{failure.RuleOneVote},
-	Situations: []string{atVoter, atFollower, atCandidate, atLoser, atWinner},
-})
+}, requires(secondVote, atVoter, atFollower, atCandidate, atLoser, atWinner))
 
 // contest describes one election between two candidates.
 type contest struct {
@@ -72,7 +71,7 @@ func (c contest) run(d *driver) {
 	d.wait(d.moment())
 	appends := d.trace.sentSoFar(led.place, fromLeader)
 	if beginsWithEntry(d, led.place, v.term) && d.ownWrites == nil {
-		moot(d, atWinner) // its log is now newer than that of any rival in its term
+		moot(d, winnerHasNewerLog, atWinner)
 	}
 	announce := func(ids ...raft.NodeID) {
 		v.deliver(d, func(m *wire.Message) bool { return appends(m) && slices.Contains(ids, m.To) }, ids...)
@@ -96,7 +95,7 @@ func (c contest) run(d *driver) {
 	if sent > 0 && d.trace.first(led.place, func(e *event) bool { return e.deposes(rival, v.term-1) }) == nil {
 		// The append is queued behind the winner's request, on one connection. Only a third candidate could ask.
 		if len(d.voters()) == 3 {
-			moot(d, atLoser)
+			moot(d, "the winner's messages arrive in order, and three nodes leave no third candidate", atLoser)
 		}
 		cannot(d, "the winner's append cannot overtake its vote request", atLoser)
 	}

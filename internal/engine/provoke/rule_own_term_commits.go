@@ -18,8 +18,7 @@ var _ = define(120, figure8, rule.Rule{
 	Nodes: 3, Needs: rule.Messages | rule.Writes,
 	About: "A leader copies an entry of an earlier term to a bare majority (Figure 8).",
 	Check: "committed-entries", Code: "earlier-term", Statements: []string{failure.RuleOwnTerm},
-	Situations: []string{inheritedOnMajority},
-})
+}, requires(onWire("committed-entries", (*forgery).commitAcknowledged), inheritedOnMajority))
 
 const (
 	inheritedOnMajority = "write(s) of an earlier term reached a bare majority"

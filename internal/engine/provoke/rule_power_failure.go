@@ -13,9 +13,8 @@ var _ = define(150, outageAfterWrite, rule.Rule{
 	Needs: rule.Writes | rule.Crashes,
 	About: "All nodes lose power as a write is acknowledged, and again after further writes.",
 	Check: "durable-promises", Code: "entry-forgotten", Statements: []string{failure.RuleSyncFirst},
-	Symptoms:   lostWrites(),
-	Situations: []string{firstOutage, secondOutage},
-})
+	Symptoms: lostWrites(),
+}, requires(either(lostEntry, lostWrite), firstOutage, secondOutage))
 
 const (
 	firstOutage  = "outage(s) followed by a check of the logs or writes"
@@ -24,29 +23,35 @@ const (
 
 func outageAfterWrite(d *driver) {
 	for _, what := range []string{firstOutage, secondOutage} {
-		if cutPower(d) {
-			d.saw(what, 1)
-		}
+		cutPower(d, what)
 	}
 	cannot(d, "neither the logs nor the writes are visible after the outage", firstOutage, secondOutage)
 }
 
-// cutPower cuts the power of all nodes as a write is acknowledged, and reports whether a loss would have shown.
-func cutPower(d *driver) (checked bool) {
+// cutPower cuts the power of all nodes as a write is acknowledged, and counts a situation if a loss would have shown.
+func cutPower(d *driver, what string) {
 	leader := d.settle()
 	if leader == raft.None || d.commit(d.running(), 2) == raft.None {
 		d.unsettled = true
 		d.missed("no write was acknowledged")
-		return false
+		return
 	}
+	// shown is the request in which a follower has shown its log, if checked is set.
+	var shown *event
+	checked := false
 	if running := d.running(); d.readsMessages() {
 		from := d.trace.mark()
 		checked = d.crashAndListen(running...) == len(running) && d.showsLogs() &&
 			!slices.ContainsFunc(running, func(id raft.NodeID) bool { return hidesLoss(d, from, id) })
+		if checked {
+			shown = d.trace.logShown(from, without(running, leader)[0])
+		}
 	} else {
 		d.crash(running...)
 		d.restart(d.voters()...)
 	}
 	d.recover() // it reads the keys before any write can replace a lost one
-	return checked || d.watch.Leader() != raft.None && d.checksWrites()
+	if checked || d.watch.Leader() != raft.None && d.checksWrites() {
+		d.sawAt(shown, what, 1)
+	}
 }

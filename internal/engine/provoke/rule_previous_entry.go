@@ -15,8 +15,11 @@ var _ = define(80, mismatchedAppends, rule.Rule{
 	Check: "log-matching", Code: "accepted-without-previous",
 	Statements: []string{failure.RuleConsistency, failure.RuleAckMatching, failure.RuleLogMatching},
 	Symptoms:   []string{"log-matching", claimedUnreceived},
-	Situations: []string{beyondLog, afterConflict, suffixReplaced, repairedState},
-})
+},
+	requires(onWire("log-matching", (*forgery).acceptEntries), beyondLog, afterConflict),
+	requires(onWire("durable-promises", (*forgery).keepSuffix), suffixReplaced),
+	requires(wrongRead, repairedState),
+)
 
 const (
 	beyondLog      = "append(s) began beyond the follower's log"
@@ -122,8 +125,9 @@ func replaceSuffix(d *driver) {
 		return
 	}
 	d.split(v.rest)
+	from := d.trace.mark()
 	if d.listen(just(v.old)) > 0 && stale.index > d.trace.nodes[v.old].acked.index {
-		d.saw(suffixReplaced, 1)
+		d.sawAt(d.trace.logShown(from, v.old), suffixReplaced, 1)
 	}
 	readAsLeader(d, v.old)
 }

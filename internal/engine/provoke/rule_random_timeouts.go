@@ -18,8 +18,10 @@ var _ = define(74, randomTimeouts, rule.Rule{
 	Needs: rule.Messages,
 	About: "Followers lose their leader together, and isolated candidates campaign again. Their timeouts are compared.",
 	Check: "election-safety", Code: "two-leaders", Statements: []string{ruleRandomTimeouts},
-	Situations: []string{followerTimeouts, candidateTimeouts},
-})
+},
+	requires(armed(equalTimeouts), followerTimeouts),
+	requires(armed(noTimeout), candidateTimeouts),
+)
 
 const (
 	followerTimeouts  = "comparison(s) of the followers' timeouts"
@@ -123,6 +125,11 @@ func compareElections(d *driver) {
 		unread = d.trace.mark()
 		return len(gaps) >= timeoutSamples || len(gaps) >= 2 && spread(gaps) > timerTolerance(d) && !hasty()
 	})
+	if d.trace.hidesElections(from, id, leader) || len(gaps) > 1 && spread(gaps) <= timerTolerance(d) &&
+		gaps[0] > d.timeouts(5)/4 {
+		cannot(d, "the candidate's requests wait for earlier calls, so they do not show its timeouts", candidateTimeouts)
+		return
+	}
 	if !decided {
 		return
 	}
@@ -138,6 +145,17 @@ func compareElections(d *driver) {
 			gaps[0].Round(time.Millisecond), measureFailover(d))
 	}
 	d.saw(candidateTimeouts, 1)
+}
+
+// hidesElections reports whether a candidate's requests to a peer have skipped a term since a mark.
+func (t *trace) hidesElections(from mark, id, peer raft.NodeID) bool {
+	requests := t.since(from, func(e *event) bool { return e.sentBy(id, wire.Vote) && e.To == peer })
+	for i := 1; i < len(requests); i++ {
+		if requests[i].Term > requests[i-1].Term+1 {
+			return true
+		}
+	}
+	return false
 }
 
 // electionGaps returns the intervals between a node's elections after a term, by its requests to one peer.

@@ -22,13 +22,13 @@ const (
 
 var _ = define(200, recoverFromSnapshots, rule.Rule{
 	Name: rule.SnapshotRecovery, Title: "snapshots restore the state", Area: rule.StateMachine, Section: "§7",
-	Nodes: 3, Needs: rule.Writes, Later: true,
-	Situations: []string{rule.RestartFromSnapshot, rule.SnapshotOverState, restoredOverDeleted, concurrentSnapshot},
+	Nodes: 3, Needs: rule.Writes | rule.Compaction, Later: true,
 	About: "A follower misses writes on slow disks, and gets a snapshot. Then all nodes restart. The replicas are " +
 		"compared after each step.",
 	Statements: []string{failure.RuleRecoverState},
 	Symptoms:   stateMachineSymptoms(),
-})
+}, requires(armed(failure.RecoveredStateDiffers),
+	rule.RestartFromSnapshot, rule.SnapshotOverState, restoredOverDeleted, concurrentSnapshot))
 
 const (
 	// repeatedWrites is the largest load that is repeated, so that restored nodes take snapshots in their turn.
@@ -62,7 +62,7 @@ func recoverFromSnapshots(d *driver) {
 // requireWhatIsPossible marks the situations that no seed can bring about.
 func (t *snapshotTest) requireWhatIsPossible() {
 	d := t.d
-	d.evidence.Require(rule.RestartFromSnapshot).Moot = !d.allows(subject.FaultCrash)
+	mayRestart(d, rule.RestartFromSnapshot)
 	if !d.clients.Supports(kv.Delete) {
 		t.futile(restoredOverDeleted, "the client has no delete", "add delete to the client, if the store has one")
 	}
@@ -88,13 +88,7 @@ func (t *snapshotTest) cycle(absent raft.NodeID) bool {
 	if t.converge() == raft.None {
 		return false
 	}
-	group := without(d.voters(), absent)
-	back := &catchUp{node: absent, next: d.trace.mark(), received: logEnd(d), opaque: !d.showsLogs()}
-	d.split(group)
-	load := newBulkLoad(t.replicas, t.load, t.fillers, syncs)
-	load.run(group)
-	// A load that has ended early may have reached the threshold, but recovery from it would cost as much again.
-	caughtUp := load.problem == "" && t.awaitCatchUp(back, load)
+	back, load, caughtUp := t.missLoad(absent, syncs)
 	installed := caughtUp && back.installed
 	switch {
 	case back.sent != nil && !caughtUp && load.problem == "":
@@ -103,12 +97,12 @@ func (t *snapshotTest) cycle(absent raft.NodeID) bool {
 		return false
 	case !caughtUp:
 		d.evidence.Checkable = false
-		t.missedSnapshot(cmp.Or(load.problem, "a follower did not catch up after "+describeWrites(t.load)))
+		t.missedSnapshot(t.whyNoSnapshot(back, load, caughtUp))
 		return false
 	case installed:
 		t.recovered(absent, back.String())
 	case !back.opaque:
-		t.missedSnapshot("no snapshot was sent to a follower that had missed " + describeLoad(t.load))
+		t.missedSnapshot(t.whyNoSnapshot(back, load, caughtUp))
 		if !syncs.tookSnapshot() {
 			return false
 		}
@@ -116,16 +110,38 @@ func (t *snapshotTest) cycle(absent raft.NodeID) bool {
 		const hidden = "the messages do not show whether a follower catches up by a snapshot"
 		t.futile(rule.SnapshotOverState, hidden, "")
 		t.futile(restoredOverDeleted, hidden, "")
-		t.missedSnapshot("no snapshot appeared in the messages or the files after " + describeLoad(t.load))
+		t.missedSnapshot(t.whyNoSnapshot(back, load, caughtUp))
 		t.recovered(absent, "caught up after it had missed "+describeWrites(t.load))
 	}
 	t.checkRecoveries(back, load)
 	return installed
 }
 
+// missLoad keeps a node away during the load, and then lets it catch up.
+func (t *snapshotTest) missLoad(absent raft.NodeID, syncs *snapshotSyncs) (_ *catchUp, _ *bulkLoad, caughtUp bool) {
+	d := t.d
+	group := without(d.voters(), absent)
+	back := &catchUp{node: absent, next: d.trace.mark(), received: logEnd(d), opaque: !d.showsLogs()}
+	d.split(group)
+	load := newBulkLoad(t.replicas, t.load, t.fillers, syncs)
+	load.run(group)
+	// A load that has ended early may have reached the threshold, but recovery from it would cost as much again.
+	return back, load, load.problem == "" && t.awaitCatchUp(back, load)
+}
+
+func (t *snapshotTest) whyNoSnapshot(back *catchUp, load *bulkLoad, caughtUp bool) string {
+	switch {
+	case !caughtUp:
+		return cmp.Or(load.problem, "a follower did not catch up after "+describeWrites(t.load))
+	case back.opaque:
+		return "no snapshot appeared in the messages or the files after " + describeLoad(t.load)
+	}
+	return "no snapshot was sent to a follower that had missed " + describeLoad(t.load)
+}
+
 func (t *snapshotTest) missedSnapshot(reason string) {
 	t.d.missed(reason)
-	t.d.evidence.Remedy = snapshotRemedy()
+	t.d.evidence.NoSnapshot, t.d.evidence.Remedy = reason, snapshotRemedy()
 }
 
 // checkRecoveries compares the replicas after a node has caught up, and after each node has restarted.

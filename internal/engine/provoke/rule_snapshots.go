@@ -1,7 +1,7 @@
 package provoke
 
 import (
-	"fmt"
+	"slices"
 
 	"raftsim/internal/failure"
 	"raftsim/internal/model/rule"
@@ -11,12 +11,11 @@ import (
 
 var _ = define(160, outdatedSnapshots, rule.Rule{
 	Name: rule.Snapshots, Title: "snapshots keep later entries", Area: rule.Durability, Section: "§7", Nodes: 3,
-	Needs: rule.Messages | rule.Writes | rule.Crashes,
+	Needs: rule.Messages | rule.Writes | rule.Crashes | rule.Compaction,
 	About: "A snapshot reaches a follower that has later entries, and an append one that has compacted them.",
 	Check: "durable-promises", Code: "entry-forgotten", Statements: []string{failure.RuleKeepMatching},
-	Symptoms:   []string{claimedUnreceived, "no-panic"},
-	Situations: []string{snapshotBelowCommit, snapshotBelowEnd, compactedAppend},
-})
+	Symptoms: []string{claimedUnreceived, "no-panic"},
+}, requires(lostEntry, snapshotBelowCommit, snapshotBelowEnd, compactedAppend))
 
 // outdatedSnapshots delivers snapshots to a follower that has later entries: one that it knows to be committed, and
 // one that it does not. The follower then shows its log.
@@ -28,24 +27,18 @@ func outdatedSnapshots(d *driver) {
 		snapshotBelowUncommitted(d)
 	}
 	tryLateness(d, compactedAppend)
-	cannot(d, "appends share a connection, and the follower handled them in order", compactedAppend)
 	cannot(d, "the leader sends no later entries while a snapshot is unanswered", snapshotBelowCommit)
 	cannot(d, "the leader sends no snapshot to a follower whose acknowledgements are late", snapshotBelowEnd)
+	cannot(d, "no append was handled late by a follower that had compacted its log", compactedAppend)
 }
 
 const (
 	snapshotBelowCommit = "late snapshot(s)"
 	snapshotBelowEnd    = "snapshot(s) reached a follower with later, uncommitted entries"
 	compactedAppend     = "late append(s) of compacted entries"
+	// maxWaitingWrites bounds the writes that wait at a leader together.
+	maxWaitingWrites = 256
 )
-
-// snapshotWrites is the number of writes within which a subject must compact its log to be tested.
-const snapshotWrites = 40
-
-// snapshotRemedy is the same for every rule that needs a snapshot, so that a result gives it once.
-func snapshotRemedy() string {
-	return fmt.Sprintf("if the server takes snapshots, set its threshold below %d entries", snapshotWrites)
-}
 
 // lateSnapshot holds the first snapshot for a follower until it has caught up by another one, and has compacted its
 // own log. It reports whether the leader sent a snapshot.
@@ -55,10 +48,12 @@ func lateSnapshot(d *driver) bool {
 		return false
 	}
 	follower, base := d.others(leader)[0], d.trace.nodes[leader].led
+	writes := int64(d.snapshotWrites())
 	d.crash(follower)
-	d.fill(leader, snapshotWrites)
+	d.fill(leader, d.snapshotWrites())
 	// A leader that answers early may not have sent the entries yet.
-	d.until(d.heartbeats(2), func() bool { return d.trace.nodes[leader].led.index-base.index >= snapshotWrites })
+	d.until(d.heartbeats(2), func() bool { return d.trace.nodes[leader].led.index-base.index >= writes })
+	d.awaitSnapshotTimer()
 	from, end := d.trace.mark(), d.trace.nodes[leader].led
 	all := d.hold("snapshots", d.voters(), just(follower), kinds(wire.Snapshot))
 	d.restart(follower)
@@ -66,15 +61,16 @@ func lateSnapshot(d *driver) bool {
 		return e.Kind == wire.Snapshot && e.To == follower || e.From == follower && e.acknowledges() >= end.index
 	})
 	switch {
-	case first == nil || end.index-base.index < snapshotWrites && first.Kind != wire.Snapshot:
+	case first == nil || end.index-base.index < writes && first.Kind != wire.Snapshot:
 		d.missed("a restarted follower neither caught up nor got a snapshot")
 		return false
 	case first.Kind != wire.Snapshot:
 		d.evidence.Checkable = false
-		d.missed(fmt.Sprintf("no snapshot was sent to a follower that was %d entries behind", snapshotWrites))
+		lacksSnapshot(d, snapshotBelowCommit, snapshotBelowEnd, compactedAppend)
 		d.evidence.Remedy = snapshotRemedy()
 		return false
 	}
+	leader = first.From
 	late := d.hold("copies of the first snapshot", d.voters(), just(follower), func(m *wire.Message) bool {
 		return m == first.Message
 	})
@@ -85,7 +81,7 @@ func lateSnapshot(d *driver) bool {
 		expire(d, leader)
 	}
 	if d.until(d.heartbeats(3), passed) {
-		d.fill(leader, snapshotWrites)
+		d.fill(leader, d.snapshotWrites())
 	}
 	from = d.trace.mark()
 	d.release(late)
@@ -105,7 +101,7 @@ func snapshotBelowUncommitted(d *driver) {
 	follower := followers[0]
 	d.hold("replies", just(follower), just(leader), kinds(wire.AppendReply))
 	all := d.hold("replies", followers[1:], just(leader), kinds(wire.AppendReply))
-	_, base := d.startWrites(leader, snapshotWrites)
+	_, base := d.startWrites(leader, min(d.snapshotWrites(), maxWaitingWrites))
 	d.wait(d.heartbeats(1))
 	end := d.trace.nodes[leader].led
 	d.hold("later entries", just(leader), followers[1:], func(m *wire.Message) bool {
@@ -141,11 +137,17 @@ func outdatedSnapshot(t *trace, e *event) string {
 	return snapshotBelowEnd
 }
 
-// appendBelowSnapshot classifies a late append after which so many entries are committed that its receiver has
-// compacted it.
-func appendBelowSnapshot(t *trace, e *event) string {
-	if lateAppend(e.To)(t, e) == lateEntries && e.node.told >= e.End()+snapshotWrites {
-		return compactedAppend
+// appendBelowSnapshot classifies a late append whose receiver has taken or been sent a snapshot since, and knows of so
+// many later commits that the snapshot covers the append.
+func appendBelowSnapshot(compacted bool, writes int64) classifier {
+	return func(t *trace, e *event) string {
+		if lateAppend(e.To)(t, e) != lateEntries || e.node.told < e.End()+writes {
+			return ""
+		}
+		covers := func(s *event) bool { return s.deliveredTo(e.To, wire.Snapshot) && s.Index >= e.End() }
+		if compacted || slices.ContainsFunc(t.events[:e.place], covers) {
+			return compactedAppend
+		}
+		return ""
 	}
-	return ""
 }

@@ -1,7 +1,10 @@
 package provoke
 
 import (
+	"slices"
+
 	"raftsim/internal/failure"
+	"raftsim/internal/model/capability"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/wire"
 	"raftsim/raft"
@@ -10,13 +13,13 @@ import (
 
 var _ = define(40, outdatedCandidates, rule.Rule{
 	Name: rule.UpToDate, Title: "up-to-date logs win", Area: rule.Elections, Section: "§5.4.1", Nodes: 3,
-	Needs: rule.Messages | rule.Writes,
+	Needs: rule.Messages | rule.Writes | rule.Compaction,
 	About: "Nodes with a shorter log, or a longer one of an earlier term, ask voters, also after a restart or a " +
 		"compaction.",
 	Check: "leader-completeness", Code: "elected-without-entry", Statements: []string{failure.RuleUpToDate},
-	Symptoms:   []string{"leader-completeness/elected-with-short-log", "progress/no-winner"},
-	Situations: []string{shorterLog, longerLog, shorterAfterRestart, shorterAfterCompaction},
-})
+	Symptoms: []string{"leader-completeness/elected-with-short-log", "progress/no-winner"},
+}, requires(onWire("leader-completeness", (*forgery).elect),
+	shorterLog, longerLog, shorterAfterRestart, shorterAfterCompaction))
 
 const (
 	shorterLog             = "candidate(s) with a shorter log asked for a vote"
@@ -30,10 +33,9 @@ func outdatedCandidates(d *driver) {
 	const unanswered = "no node that was free to vote answered that request"
 	askOutgrown(d)
 	try(d, askWithShorterLog, unanswered, shorterLog)
-	if !d.allows(subject.FaultCrash) {
-		moot(d, shorterAfterRestart)
+	if mayRestart(d, shorterAfterRestart) {
+		try(d, askRestarted, unanswered, shorterAfterRestart)
 	}
-	try(d, askRestarted, unanswered, shorterAfterRestart)
 	try(d, askCompacted, unanswered, shorterAfterCompaction)
 	try(d, askWithLongerLog, "no isolated leader's log outgrew that of its successor", longerLog)
 }
@@ -114,53 +116,70 @@ func askRestarted(d *driver) {
 	}))
 }
 
-// askCompacted writes until the leader sends a snapshot to a node that is behind. If that covers the whole log, the
-// leader knows the end of its log only from the snapshot.
+// askCompacted asks voters that have appended nothing since their compaction. Such a voter may know the end of its log
+// only from the snapshot.
 func askCompacted(d *driver) {
+	if !d.Subject.Has(subject.Snapshots) && !d.watch.Capabilities().HasAny(capability.Costly|capability.OwnFeatures) {
+		moot(d, "the Raft is declared to have no snapshots", shorterAfterCompaction)
+		return
+	}
 	leader, short := leaveBehind(d)
 	if leader == raft.None {
 		return
 	}
-	var snapshot *event
-	for i := 0; i < snapshotWrites && snapshot == nil; i++ {
-		from := d.trace.mark()
-		if d.finish(d.timeouts(2), d.put(leader)) == 0 {
-			return
-		}
-		snapshot = d.await(from, d.heartbeats(1), func(e *event) bool { return e.sentBy(leader, wire.Snapshot) })
-	}
-	if snapshot == nil {
-		snapshot = nextSnapshot(d, leader, 0)
-	}
-	if snapshot == nil {
-		moot(d, shorterAfterCompaction) // the rule about snapshots reports a subject that sends none
-		return
-	}
-	// A leader that waits for each reply sends it late. If it compacts at regular intervals, it does so again at twice
-	// the index.
-	if missing := 2*snapshot.Index - d.trace.nodes[leader].led.index; missing > 0 && missing < snapshot.Index {
-		d.commit(without(d.voters(), short), int(min(missing, snapshotWrites)))
-		snapshot = nextSnapshot(d, leader, snapshot.Index)
-	}
-	if snapshot == nil || snapshot.Index < d.trace.nodes[leader].led.index {
-		cannot(d, "no snapshot covered the whole log", shorterAfterCompaction)
-		return
-	}
-	d.hold("appends", just(leader), d.voters(), fromLeader)
 	group := d.voters()
-	if !d.trace.paired || d.preVotes() { // the leader would not answer, and its followers have compacted alike
+	if !d.trace.paired || d.preVotes() { // the leader would not answer
 		group = without(group, leader)
 	}
+	compacted := writeUntilCompacted(d, leader, without(group, short))
+	if len(compacted) == 0 {
+		return
+	}
+	end := d.trace.nodes[leader].led
+	d.hold("appends", just(leader), d.voters(), fromLeader)
 	askInVain(d, short, group, outdatedRequest(shorterAfterCompaction, func(t *trace, e *event) bool {
-		return shorter(t, e) && e.node.end().index == snapshot.Index
+		return shorter(t, e) && slices.Contains(compacted, e.To) && e.node.end() == end
 	}))
 }
 
-// nextSnapshot waits until a leader sends a snapshot beyond an index, and returns it or nil.
-func nextSnapshot(d *driver, leader raft.NodeID, index int64) *event {
-	return d.await(d.trace.mark(), d.timeouts(patience/2), func(e *event) bool {
-		return e.sentBy(leader, wire.Snapshot) && e.Index > index
-	})
+// writeUntilCompacted makes one write at a time, and returns the first of some nodes to compact after one.
+func writeUntilCompacted(d *driver, leader raft.NodeID, ids []raft.NodeID) (compacted []raft.NodeID) {
+	var watches []*compactionWatch
+	for _, id := range ids {
+		watches = append(watches, watchCompaction(d, id))
+	}
+	poll := func(from mark) {
+		sent := d.trace.first(from, func(e *event) bool {
+			return e.sentBy(leader, wire.Snapshot) && e.Index >= d.trace.nodes[leader].led.index
+		})
+		for _, w := range watches {
+			if w.poll() || w.id == leader && sent != nil {
+				compacted = append(compacted, w.id)
+			}
+		}
+	}
+	workLimit := work(d) + activityWork
+	for i := 0; i < d.snapshotWrites() && len(compacted) == 0 && work(d) < workLimit; i++ {
+		from := d.trace.mark()
+		if d.finish(d.timeouts(2), d.put(leader)) == 0 {
+			return nil
+		}
+		d.wait(d.heartbeats(2)) // for the followers to learn of the commit
+		poll(from)
+	}
+	if len(compacted) == 0 {
+		d.isolateAll() // a new leader would append an entry
+		d.awaitSnapshotTimer()
+		poll(0)
+	}
+	switch {
+	case len(compacted) > 0:
+	case d.load.Writes > 0:
+		cannot(d, "neither the files nor the messages of a voter showed a compaction", shorterAfterCompaction)
+	default:
+		lacksSnapshot(d, shorterAfterCompaction)
+	}
+	return compacted
 }
 
 // askWithLongerLog lets a deposed leader campaign. It must then vote for a node with a shorter log.

@@ -27,12 +27,11 @@ var writeRepeated = failure.Define(failure.Kind{
 
 var _ = define(175, unacknowledgedWrites, rule.Rule{
 	Name: "writes-once", Title: "a write takes effect once", Area: rule.Clients, Section: "§8", Nodes: 3,
-	Needs:      rule.Writes | rule.Reads,
-	About:      "A leader is deposed after sending a write that its successor commits. The server must not retry it.",
-	Situations: []string{deposedWrite},
-	Failures:   []string{"linearizability/write-repeated"},
-	Symptoms:   []string{"linearizability/increment-repeated"},
-})
+	Needs:    rule.Writes | rule.Reads,
+	About:    "A leader is deposed after sending a write that its successor commits. The server must not retry it.",
+	Failures: []string{"linearizability/write-repeated"},
+	Symptoms: []string{"linearizability/increment-repeated"},
+}, requires(armed(writeRepeated), deposedWrite))
 
 // unacknowledgedWrites leaves a leader in doubt about each kind of write. A server that takes the loss of its
 // leadership for a failure, and sends the request to the next leader, has it applied twice.
@@ -51,6 +50,7 @@ func unacknowledgedWrites(d *driver) {
 			continue
 		}
 		d.evidence.Require(s.what)
+		d.controls[s.what] = d.controls[deposedWrite]
 		last = s.op
 		for range attempts {
 			if deposeDuring(d, s.op, false) {

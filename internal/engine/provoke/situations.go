@@ -5,6 +5,7 @@ import (
 
 	"raftsim/internal/model/capability"
 	"raftsim/raft"
+	"raftsim/scenarios/subject"
 )
 
 // This file counts situations, and records why the others are missing.
@@ -23,12 +24,29 @@ func habitsOf(d *driver) habits {
 	}
 }
 
-// tally counts the situations since a mark, and returns their number.
+// saw counts situations that no single message completes.
+func (d *driver) saw(what string, count int) { d.sawAt(nil, what, count) }
+
+// sawAt counts situations, unless a failure has ended the run before they were checked. A required situation counts
+// only from the first time that its control fires.
+func (d *driver) sawAt(e *event, what string, count int) {
+	if d.over || count <= 0 {
+		return
+	}
+	if c := d.controls[what]; c != nil && d.evidence.Count(what) == 0 {
+		d.blind[what] = c(d, e)
+	}
+	if d.blind[what] == "" {
+		d.evidence.Saw(what, count)
+	}
+}
+
+// tally counts the situations since a mark. It returns how many arose, whether or not their controls fired.
 func tally(d *driver, from mark, classify classifier) (total int) {
 	d.trace.habits = habitsOf(d)
 	for _, e := range d.trace.events[from:] {
 		if what := classify(d.trace, e); what != "" {
-			d.saw(what, 1)
+			d.sawAt(e, what, 1)
 			total++
 		}
 	}
@@ -74,11 +92,41 @@ func cannot(d *driver, reason string, whats ...string) {
 	}
 }
 
-// moot records that the bugs which some situations reveal can do no harm in this subject.
-func moot(d *driver, whats ...string) {
+// cannotUntil is like [cannot], with a change by which the user can bring the situations about.
+func cannotUntil(d *driver, reason, remedy string, whats ...string) {
 	for _, what := range whats {
-		d.evidence.Require(what).Moot = true
+		if wanted(d, what) {
+			d.evidence.Require(what).Remedy = remedy
+		}
 	}
+	cannot(d, reason, whats...)
+}
+
+// moot records that the bugs which some situations reveal can do no harm in this subject. evidence is what the run has
+// shown or the user has declared. That something was not seen is no evidence; see [cannot].
+func moot(d *driver, evidence string, whats ...string) {
+	for _, what := range whats {
+		if !d.over {
+			r := d.evidence.Require(what)
+			r.Moot, r.Reason = true, evidence
+		}
+	}
+}
+
+// mayRestart reports whether nodes may be restarted, and otherwise records that for a situation that needs it.
+func mayRestart(d *driver, what string) bool {
+	switch {
+	case !d.Subject.Survives(subject.FaultCrash):
+		moot(d, "the nodes are declared not to restart", what)
+	case !d.allows(subject.FaultCrash):
+		cannot(d, "it needs the fault crash, which is excluded", what)
+	}
+	return d.allows(subject.FaultCrash)
+}
+
+// needsWrites records that a situation needs a log that lags, which a subject without writes never has.
+func needsWrites(d *driver, what string) {
+	cannotUntil(d, "no log lags without writes", capability.AddClient, what)
 }
 
 // explainMissing finds out whether situations are missing because the cluster cannot replace its leader. If so,

@@ -19,6 +19,8 @@ const (
 	// staleWrites is the number of writes that an isolated leader receives. Its log must stay longer than that of its
 	// successor, which may append an entry of its own before the write that it gets.
 	staleWrites = 4
+	// fillBatch is the number of writes that [driver.fill] has in flight.
+	fillBatch = 4
 )
 
 // settle ends all faults, waits for a leader that all running nodes follow, and has it commit a write if there are
@@ -331,10 +333,9 @@ func readEach(d *driver, keys []int, get func(raft.NodeID, int, time.Duration) *
 
 // fill makes some writes, and reports whether the leader kept serving them.
 func (d *driver) fill(leader raft.NodeID, writes int) bool {
-	const batch = 4
-	for ; writes > 0; writes -= batch {
+	for ; writes > 0; writes -= fillBatch {
 		var calls []*workload.Call
-		for range min(batch, writes) {
+		for range min(fillBatch, writes) {
 			calls = append(calls, d.put(leader))
 		}
 		if d.finish(d.timeouts(2), calls...) == 0 {

@@ -19,6 +19,16 @@ type event struct {
 	place     mark
 	// node is the state of the receiver before a delivery, or of the sender before it sent the message.
 	node tracedNode
+	// inputs is the length of the trace's recording before the event.
+	inputs int
+}
+
+// actor returns the node whose state the event holds.
+func (e *event) actor() raft.NodeID {
+	if e.delivered {
+		return e.To
+	}
+	return e.From
 }
 
 // mark is a position in the trace.
@@ -45,6 +55,8 @@ type trace struct {
 	// converted holds the messages of packets that are not decoded from the wire.
 	converted map[packetKey][]*wire.Message
 	detach    func()
+	// recording is nil unless a rule is being tested on decoded messages.
+	recording *check.Recording
 	// groups selects the Raft groups whose messages can be held. If it is nil, that is the primary group alone.
 	groups func(name string) bool
 }
@@ -74,7 +86,11 @@ func (t *trace) add(m *wire.Message, delivered bool) {
 		id = m.To
 	}
 	n := t.refresh(id)
-	t.events = append(t.events, &event{m, t.world.Now(), delivered, t.mark(), *n})
+	e := &event{Message: m, at: t.world.Now(), delivered: delivered, place: t.mark(), node: *n}
+	if t.recording != nil {
+		e.inputs = t.recording.Len()
+	}
+	t.events = append(t.events, e)
 	if delivered {
 		n.receive(m)
 		return

@@ -7,9 +7,11 @@ import (
 	"raftsim/internal/engine/observe"
 	"raftsim/internal/engine/provoke"
 	"raftsim/internal/engine/timeline"
+	"raftsim/internal/failure"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/model/script"
+	"raftsim/scenarios/subject"
 )
 
 // provocation holds the state of a run's audit and of its tests of rules.
@@ -78,6 +80,10 @@ func (r *Run) provoke() {
 			}
 			faults = provoke.Audit(r.provokeEnv(), want)
 		case script.Rule:
+			if r.opts.sighting != nil {
+				*r.opts.sighting, r.brokenOff = provoke.TryLoad(r.provokeEnv(), want), true
+				return
+			}
 			var evidence *rule.Evidence
 			r.continuation.tested = rule.Named(want.Name)
 			evidence, faults = provoke.Rule(r.provokeEnv(), want)
@@ -96,6 +102,17 @@ func (r *Run) provoke() {
 	if !r.over() {
 		r.checkOutcomes()
 	}
+}
+
+// TryLoad runs the scenario of a rule only to see whether its load leads to a snapshot. The run continues after
+// violations, and failed reports whether it had any failure.
+func TryLoad(sc *script.Scenario, under *subject.Subject) (s provoke.Sighting, failed bool) {
+	o := Options{Subject: under, sighting: &s, ignore: func(*observe.Finding) bool {
+		failed = true
+		return true
+	}}
+	result := Scenario(sc.Name, sc, 1, o, nil)
+	return s, failed || result.Verdict == Error
 }
 
 // transferSnapshot compares the replicas before the audit's restarts can repair a wrongly installed snapshot.
@@ -127,6 +144,9 @@ func (r *Run) provokeEnv() provoke.Env {
 		CompareDigests: r.compareDigestsNow,
 		AnsweredEarly:  func() bool { return r.continuation.answers != "" },
 		Preceded:       func(clause string) { r.provocation.preceded = clause },
+		DisabledBy: func(k *failure.Kind, origin failure.Origin) string {
+			return r.continuation.invalidatedBy(&observe.Finding{Property: k.Check, Code: k.Code, Origin: origin})
+		},
 		CheckHistory: func() bool {
 			r.checkOutcomes()
 			if !r.over() {

@@ -91,3 +91,8 @@ func (w *KeyValue) failHistory(k *failure.Kind, f failure.Fields) {
 		}
 	}
 }
+
+// RequiresFreshRead reports whether a read that a node answers now becomes part of the history.
+func (w *KeyValue) RequiresFreshRead(node raft.NodeID) bool {
+	return !w.mayBeStale(node, w.World.Now())
+}

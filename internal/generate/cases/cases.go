@@ -31,6 +31,7 @@ type Case struct {
 
 	// variant distinguishes the scenarios of a rule that has several.
 	variant string
+	load    script.SnapshotLoad
 	about   string
 	write   func(*writer)
 	// missing returns what a passing run lacks to be an instance of the case, or the zero Gap.
@@ -111,7 +112,7 @@ func At(path string) *Case {
 	path, _, _ = strings.Cut(path, ":")
 	match := func(c Case) bool { return c.Path() == path }
 	if strings.HasPrefix(path, RuleGroup+"/") {
-		return find(slices.Concat(snapshotCases(), crashCases(), ruleCases()), match)
+		return find(slices.Concat(ruleCases(), variants()), match)
 	}
 	return find(All(), match)
 }

@@ -43,10 +43,6 @@ func (w *writer) rule(r *rule.Rule) {
 			w.nodes = min(w.nodes, most)
 		}
 	}
-	compacts := r.Name == rule.Snapshots || r.Name == rule.UpToDate
-	if compacts && w.under.Has(subject.Snapshots) && !w.caps.Has(capability.OwnFeatures) {
-		w.options = ", snapshot_every: 8"
-	}
 	if r.Name == rule.OwnTermCommits && w.caps.Has(capability.Internals) {
 		w.options = ", max_entries: 1" // so that the earlier entry is acknowledged without the leader's no-op
 	}
@@ -55,6 +51,9 @@ func (w *writer) rule(r *rule.Rule) {
 		w.keys = crashKeys
 	}
 	w.expect = append(w.expect, "rule: "+r.Name+w.without())
+	if r.Needs&rule.Compaction != 0 {
+		w.snapshots(r)
+	}
 }
 
 // without returns the key that keeps an audit or a rule from the faults that the selection rules out, or "".

@@ -1,19 +1,24 @@
 package cases
 
 import (
+	"cmp"
 	"fmt"
 	"time"
 
+	"raftsim/internal/generate/faultmodel"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/model/script"
 	"raftsim/scenarios/subject"
 )
 
+// RepeatableWrites is the largest [SnapshotLoad] that a test can afford to repeat.
+const RepeatableWrites = 1500
+
 // SnapshotLoad is one attempt to make a subject compact its log.
 type SnapshotLoad struct {
 	script.SnapshotLoad
-	// Variant ends the name of the load's scenario. It is empty for the first.
+	// Variant, if set, ends the name of a scenario that always has this load.
 	Variant string
 	// OnlyAfterSnapshots is set if the load is worth its cost only for a subject that is known to take snapshots.
 	OnlyAfterSnapshots bool
@@ -31,41 +36,68 @@ func SnapshotLoads() []SnapshotLoad {
 	longest := load("22000-writes", 22_000, 0, minutes)
 	longest.OnlyAfterSnapshots = true
 	return []SnapshotLoad{
-		load("", script.DefaultSnapshotWrites, 0, 0),
-		load("1500-writes", 1500, 0, minutes),
+		load("", rule.FewWrites, 0, 0),
+		load("", rule.FewWrites, 0, minutes),
+		load("", 200, 0, 0),
+		load("1500-writes", RepeatableWrites, 0, minutes),
 		load("11000-writes", 11_000, 0, minutes),
 		longest,
 		load("large-values", 600, 16<<10, hour),
 	}
 }
 
-func snapshotCases() (all []Case) {
-	for _, load := range SnapshotLoads() {
-		all = append(all, load.testCase())
+// Repeatable reports whether a test can afford to repeat the load.
+func (l SnapshotLoad) Repeatable() bool { return l.Writes <= RepeatableWrites && l.ValueSize == 0 }
+
+// Probe returns the scenario that tries the load.
+func (l SnapshotLoad) Probe(under *subject.Subject, faults faultmodel.Selection) *script.Scenario {
+	return At(RuleGroup+"/"+rule.SnapshotRecovery).WithLoad(l.SnapshotLoad).Scenario(under, 1, faults)
+}
+
+// variants returns the tests of rules whose names fix their loads.
+func variants() (all []Case) {
+	for _, c := range ruleCases() {
+		for _, l := range SnapshotLoads() {
+			if l.Variant != "" && (c.Name == rule.SnapshotRecovery || c.Name == rule.CrashRecovery && l.Repeatable()) {
+				c.variant, c.load = l.Variant, l.SnapshotLoad
+				all = append(all, c)
+			}
+		}
 	}
 	return all
 }
 
-// Path returns the name by which the load's scenario is loaded.
-func (l SnapshotLoad) Path() string { return new(l.testCase()).Path() }
-
-func (l SnapshotLoad) testCase() Case {
-	r := rule.Named(rule.SnapshotRecovery)
-	return Case{
-		Name: r.Name, variant: l.Variant, Title: r.Title, Rule: r, about: r.About,
-		write: func(w *writer) { w.snapshots(r, l.SnapshotLoad) },
-	}
+// NeedsLoad reports whether the case should be given the load under which its subject takes a snapshot.
+func (c *Case) NeedsLoad() bool {
+	return c.Rule != nil && c.Rule.Needs&rule.Compaction != 0 && c.load.Writes == 0
 }
 
-// snapshots lowers the threshold of a subject that takes it from the scenario, so that the load crosses it repeatedly.
-func (w *writer) snapshots(r *rule.Rule, load script.SnapshotLoad) {
+// WithLoad returns a copy of the test of a rule that has a load.
+func (c *Case) WithLoad(load script.SnapshotLoad) *Case {
+	loaded := *c
+	loaded.load = load
+	return &loaded
+}
+
+// snapshots writes the load of a rule. It lowers the threshold of a subject that takes it from the scenario, so that
+// the load crosses it repeatedly.
+func (w *writer) snapshots(r *rule.Rule) {
 	const snapshotsPerLoad = 8
-	w.rule(r)
-	if w.caps.Has(capability.ServerFile) || w.under.Has(subject.Snapshots) {
-		w.options = fmt.Sprint(", snapshot_every: ", load.Writes/snapshotsPerLoad)
+	load, lowest := w.load, 8
+	switch r.Name {
+	case rule.SnapshotRecovery:
+		load.Writes = cmp.Or(load.Writes, script.DefaultSnapshotWrites)
+	case rule.CrashRecovery:
+		lowest = 16 // leaves room for plain appends
+	}
+	settable := w.under.Has(subject.Snapshots) && (r.Later || !w.caps.Has(capability.OwnFeatures))
+	if settable || w.caps.Has(capability.ServerFile) {
+		w.options = fmt.Sprint(", snapshot_every: ", max(load.Writes/snapshotsPerLoad, lowest))
 	}
 	want := &w.expect[len(w.expect)-1]
-	*want += fmt.Sprint(", snapshot_writes: ", load.Writes)
+	if load.Writes > 0 {
+		*want += fmt.Sprint(", snapshot_writes: ", load.Writes)
+	}
 	if load.ValueSize > 0 {
 		*want += fmt.Sprintf(", snapshot_value_size: %dB", load.ValueSize)
 	}

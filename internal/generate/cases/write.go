@@ -46,11 +46,13 @@ type writer struct {
 	timeline, expect []string
 	// options holds further keys of the cluster, each after a comma.
 	options string
+	load    script.SnapshotLoad
 }
 
 // Scenario returns the case for a subject. It leaves out the faults that the selection does not allow.
 func (c *Case) Scenario(under *subject.Subject, seed uint64, faults faultmodel.Selection) *script.Scenario {
 	w := newWriter(under, seed, faults)
+	w.load = c.load
 	c.write(w)
 	if c.Rule == nil {
 		w.expect = append(w.expect, "audit: all"+w.without())

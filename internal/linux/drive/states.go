@@ -182,3 +182,13 @@ func (c *fileCrash) tearAs(tear Tear, write []dataChange) {
 	}
 	c.writes.POSIXOnly = c.writes.POSIXOnly || tear == Short && len(write) == 1
 }
+
+// Files returns the drive's files and directories by their current paths.
+func (d *Drive) Files() map[string]*File {
+	files := map[string]*File{}
+	// determinism: each file has its own path
+	for f, path := range d.paths() {
+		files[path] = f
+	}
+	return files
+}

@@ -22,7 +22,8 @@ type Requirement struct {
 	Reason, Remedy string
 	// Futile is set if no seed can bring the situation about, although the subject can have the bug that it shows.
 	Futile bool
-	// Moot is set if the subject cannot have that bug, so that the situation is not required of it.
+	// Moot is set if the subject cannot have that bug, so that the situation is not required of it. Reason is then the
+	// evidence for that.
 	Moot bool
 	// Tried is set once a trial for the situation has begun, and Skipped if the run was over when one was due.
 	Tried, Skipped bool
@@ -42,6 +43,24 @@ type Evidence struct {
 	Reason, Remedy string
 	// Warning describes a departure from the paper that mature libraries share. The rule then does not count as held.
 	Warning string
+	// NoSnapshot is the reason that the run has given for the situations that lack a snapshot, or "".
+	NoSnapshot string
+}
+
+// ExplainNoSnapshot replaces that reason by one that covers more than this run.
+func (e *Evidence) ExplainNoSnapshot(reason string) {
+	if e.NoSnapshot == "" || reason == "" {
+		return
+	}
+	if e.Reason == e.NoSnapshot {
+		e.Reason = reason
+	}
+	for i := range e.Required {
+		if r := &e.Required[i]; r.Reason == e.NoSnapshot {
+			r.Reason = reason
+		}
+	}
+	e.NoSnapshot = reason
 }
 
 // Saw adds to the count of a situation.
@@ -103,10 +122,10 @@ func (e *Evidence) Add(other *Evidence) {
 	}
 	for _, r := range other.Required {
 		own := e.Require(r.What)
-		if own.Reason == "" || r.Futile && !own.Futile {
-			own.Reason, own.Remedy, own.Futile = r.Reason, r.Remedy, r.Futile
+		// Evidence that a situation does not apply outweighs the runs in which it merely did not arise.
+		if !own.Moot && (own.Reason == "" || r.Moot || r.Futile && !own.Futile) {
+			own.Reason, own.Remedy, own.Futile, own.Moot = r.Reason, r.Remedy, r.Futile, r.Moot
 		}
-		own.Moot = own.Moot || r.Moot
 	}
 	e.Warning = cmp.Or(e.Warning, other.Warning)
 	e.Checkable = e.Checkable || other.Checkable
@@ -171,7 +190,21 @@ func (e *Evidence) String() string {
 			text += ", because " + reason
 		}
 	}
-	return text
+	return text + e.describeMoot()
+}
+
+// describeMoot returns a clause with the evidence that some situations do not apply, or "".
+func (e *Evidence) describeMoot() string {
+	var reasons []string
+	for _, r := range e.Required {
+		if r.Moot && e.Count(r.What) == 0 {
+			reasons = append(reasons, r.Reason)
+		}
+	}
+	if len(reasons) == 0 {
+		return ""
+	}
+	return fmt.Sprintf("; %d more cannot apply: %s", len(reasons), strings.Join(slices.Compact(reasons), "; "))
 }
 
 // Counts lists the situations with their counts, or gives the reason why there was none.

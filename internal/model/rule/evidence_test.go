@@ -28,8 +28,8 @@ func TestHeldNeedsEveryRequiredSituation(t *testing.T) {
 	require.Equal(t, "2 of 2 situations", sum.String())
 	require.Equal(t, "4 reads, 2 late votes", sum.Counts())
 
-	vote.Moot = true
-	require.Equal(t, "1 of 1 situation", run(read.What, vote, read).String())
+	vote.Moot, vote.Reason = true, "one vote wins"
+	require.Equal(t, "1 of 1 situation; 1 more cannot apply: one vote wins", run(read.What, vote, read).String())
 }
 
 func TestManyMissingSituationsShareAName(t *testing.T) {

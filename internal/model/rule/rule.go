@@ -33,6 +33,8 @@ const (
 	Reads
 	// Crashes: nodes may lose power and restart.
 	Crashes
+	// Compaction: some of its situations need the load under which the subject takes a snapshot.
+	Compaction
 )
 
 // The names of the rules to which other code refers. Names are permanent, because scenario files contain them.
@@ -71,6 +73,9 @@ const (
 	RestartFromSnapshot = "restart(s) from a snapshot"
 	SnapshotOverState   = "snapshot(s) installed over older state"
 )
+
+// FewWrites is the number of writes within which a test expects a snapshot, unless its scenario gives another.
+const FewWrites = 40
 
 // Rule is one rule of the Raft paper.
 type Rule struct {

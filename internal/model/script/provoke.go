@@ -80,7 +80,8 @@ func (r *reader) provocation(f fields, want pair) (Want, bool) {
 func (r *reader) snapshotLoad(f fields, name string, valid bool) (load SnapshotLoad, ok bool) {
 	before := len(r.errs) + r.more
 	for _, p := range f.among([]string{"snapshot_writes", "snapshot_value_size", "snapshot_idle"}) {
-		takesKey := name == rule.SnapshotRecovery || name == rule.CrashRecovery && p.key == "snapshot_writes"
+		takesKey := name == rule.SnapshotRecovery ||
+			valid && rule.Named(name).Needs&rule.Compaction != 0 && p.key != "snapshot_value_size"
 		switch {
 		case valid && !takesKey:
 			r.at(p.pos, "%s cannot be used with this rule, only with %s", p.key, rule.SnapshotRecovery)

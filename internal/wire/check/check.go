@@ -46,6 +46,8 @@ type Checker struct {
 	writes    writes
 	// preVotesShowLogs is set once a request for a pre-vote has named the end of a log.
 	preVotesShowLogs bool
+	// recording is nil unless the inputs are being recorded.
+	recording *Recording
 }
 
 // New returns a Checker for a cluster that has sent no messages yet.
@@ -55,6 +57,9 @@ func New(c Config) *Checker {
 
 // Sent checks a message that a node has written during the given event.
 func (c *Checker) Sent(event uint64, m *wire.Message) {
+	if c.recording != nil { // saves an allocation
+		c.recording.add(func(c *Checker) { c.Sent(event, m) })
+	}
 	c.event, c.clock = event, c.clock+1
 	n := c.node(m.From)
 	if m.SideFed {
@@ -80,6 +85,9 @@ func (c *Checker) Sent(event uint64, m *wire.Message) {
 
 // Delivered records that a message has reached its receiver during the given event.
 func (c *Checker) Delivered(event uint64, m *wire.Message) {
+	if c.recording != nil { // saves an allocation
+		c.recording.add(func(c *Checker) { c.Delivered(event, m) })
+	}
 	c.event, c.clock = event, c.clock+1
 	if m.Arrival == 0 {
 		m.Arrival = c.clock
@@ -96,15 +104,19 @@ func (c *Checker) Delivered(event uint64, m *wire.Message) {
 
 // Restarted records that a node's program has ended. Its later messages come from a new process.
 func (c *Checker) Restarted(event uint64, id raft.NodeID) {
+	c.recording.add(func(c *Checker) { c.Restarted(event, id) })
 	c.node(id).restart(event)
 	if c.Dialect.Volatile {
-		c.Erased(id)
+		c.node(id).erase()
 	}
 }
 
 // Erased records that a node's disk was wiped or rolled back, which releases the node from its earlier votes and
 // acknowledgements. The rules about the cluster as a whole still apply.
-func (c *Checker) Erased(id raft.NodeID) { c.node(id).erase() }
+func (c *Checker) Erased(id raft.NodeID) {
+	c.recording.add(func(c *Checker) { c.Erased(id) })
+	c.node(id).erase()
+}
 
 // EntryTerm returns the term of an entry in the log of a term's leader, or 0 if the messages do not show it.
 func (c *Checker) EntryTerm(leaderTerm, index int64) int64 {

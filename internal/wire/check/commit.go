@@ -32,6 +32,8 @@ func (c *Checker) countAck(m *wire.Message) {
 	switch {
 	case m.Request != nil:
 		index = max(index, c.verifiable(m.Request))
+	case m.Term > t.number && !m.Has.All(wire.HasOK) && c.Dialect.Fields[m.Kind].All(wire.HasOK):
+		return // it only tells a deposed leader of the new term
 	case !m.Has.All(wire.HasIndex):
 		index = p.offered
 	}

@@ -31,6 +31,7 @@ type members struct {
 	requested bool
 	// committedAt is the index of the latest configuration that is known to be committed, or 0.
 	committedAt int64
+	founding    wire.Founding
 }
 
 func newMembers(voters int) members {
@@ -43,7 +44,10 @@ func newMembers(voters int) members {
 
 // MembersChanging records that a membership change has been requested. A leader can use a configuration before any
 // message shows it, so the call must precede the request.
-func (c *Checker) MembersChanging() { c.members.changing, c.members.requested = true, true }
+func (c *Checker) MembersChanging() {
+	c.recording.add((*Checker).MembersChanging)
+	c.members.changing, c.members.requested = true, true
+}
 
 // QuorumsChecked reports whether the rules that count votes and acknowledgements still apply. They end at a membership
 // change that the messages do not show. A group that has shown one configuration is expected to show the next.
@@ -81,6 +85,9 @@ func (c *Checker) noteMembers(m *wire.Message) {
 	for i := range m.Entries {
 		e := &m.Entries[i]
 		if !e.Configuration || e.Index > 0 && e.Index <= c.Dialect.Bootstrap && !c.Dialect.Joins {
+			continue
+		}
+		if c.Dialect.AllVoteFirst && !c.membersVary() && c.members.founding.Restates(e, e.Index) {
 			continue
 		}
 		c.members.changing = true

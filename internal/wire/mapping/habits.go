@@ -87,6 +87,8 @@ func (h *habits) learnBootstrap(s *sample, seen *observed) {
 	case len(votes) > 0 && (votes[0].LogTerm > 0 || seen.protocol == record.Raftd):
 		d.Bootstrap = max(votes[0].Index+d.Shift.Last, 0)
 	}
+	d.AllVoteFirst = !seen.builtIn() && allVoteFirst(s.messages)
+	var founding wire.Founding
 	campaigned, unelected, reconfigured := false, false, false
 	for i := range s.messages {
 		m := &s.messages[i]
@@ -98,7 +100,8 @@ func (h *habits) learnBootstrap(s *sample, seen *observed) {
 			if !seen.builtIn() && m.Has.All(wire.HasIndex) && e.Has.All(wire.HasTerm) && e.Term == m.Term {
 				d.Bootstrap = max(min(d.Bootstrap, index-1), 0)
 			}
-			reconfigured = reconfigured || e.Configuration && index > d.Bootstrap
+			restates := e.Configuration && d.AllVoteFirst && founding.Restates(&e, index)
+			reconfigured = reconfigured || e.Configuration && index > d.Bootstrap && !restates
 		}
 	}
 	d.Joins = unelected || reconfigured
@@ -106,6 +109,21 @@ func (h *habits) learnBootstrap(s *sample, seen *observed) {
 		h.assume(wire.LeadsWithoutVotes, "votes and acknowledgements are not counted in the messages: the first leader "+
 			"asked for no votes, so the cluster is taken to grow from that node")
 	}
+}
+
+// allVoteFirst reports whether every node has sent or been sent a vote request, up to the term of the first leader.
+func allVoteFirst(messages []wire.Message) bool {
+	first := slices.IndexFunc(messages, func(m wire.Message) bool { return m.Kind.FromLeader() })
+	if first < 0 {
+		return false
+	}
+	voters := map[raft.NodeID]bool{}
+	for i := range messages {
+		if m := &messages[i]; m.Kind == wire.Vote && m.Term <= messages[first].Term {
+			voters[m.From], voters[m.To] = true, true
+		}
+	}
+	return !slices.ContainsFunc(messages, func(m wire.Message) bool { return !voters[m.From] || !voters[m.To] })
 }
 
 func (h *habits) learnNumbering(s *sample, seen *observed, firstIndex *int64) {

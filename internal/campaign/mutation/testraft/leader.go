@@ -1,6 +1,7 @@
 package main
 
 import (
+	"fmt"
 	"log"
 	"time"
 )
@@ -26,6 +27,9 @@ func (n *node) becomeLeader() {
 			p.match = old.match
 		}
 		n.progress[peer] = p
+	}
+	if initialConfiguration.on && n.log.lastIndex() == 0 || hiddenMembers.on {
+		n.appendConfiguration()
 	}
 	if noOp.on {
 		n.appendCommand(command{Op: "noop"})
@@ -78,6 +82,12 @@ func (n *node) majorityHeardSince(t time.Time) bool {
 
 func (n *node) appendCommand(c command) {
 	n.log.Entries = append(n.log.Entries, entry{Term: n.term, Command: c})
+	n.saveLog()
+}
+
+func (n *node) appendConfiguration() {
+	members := fmt.Sprintf("%d voters in term %d", n.size(), n.term)
+	n.log.Entries = append(n.log.Entries, entry{Term: n.term, Command: command{Op: "noop"}, Configuration: members})
 	n.saveLog()
 }
 
@@ -183,7 +193,7 @@ func (n *node) advanceCommit() {
 func sendTo[Reply any](n *node, p *progress, peer, path string, request any, handle func(Reply)) {
 	go func() {
 		var reply Reply
-		err := post(n.client, "http://"+peer+path, request, &reply)
+		err := n.call(peer, path, request, &reply)
 		n.mu.Lock()
 		defer n.mu.Unlock()
 		p.busy = false

@@ -11,6 +11,8 @@ type command struct {
 type entry struct {
 	Term    int     `json:"term"`
 	Command command `json:"command"`
+	// Configuration describes the members, which never change.
+	Configuration string `json:"configuration,omitempty"`
 }
 
 // snapshot is the store after the entry at Index. Data is never modified.

@@ -19,8 +19,9 @@ const (
 // node is one Raft server. Methods expect mu to be held, unless they are HTTP handlers or say otherwise.
 type node struct {
 	config
-	client *http.Client
-	mu     sync.Mutex
+	client  *http.Client
+	senders map[string]*sender
+	mu      sync.Mutex
 	// turn is held by the client that is being served, if they are served one at a time.
 	turn sync.Mutex
 
@@ -58,6 +59,10 @@ func start(c config) (*node, error) {
 		client:   &http.Client{Timeout: c.rpcTimeout, Transport: transport},
 		waiters:  map[int][]waiter{},
 		progress: map[string]*progress{},
+		senders:  map[string]*sender{},
+	}
+	for _, peer := range c.peers {
+		n.senders[peer] = &sender{}
 	}
 	if err := n.load(); err != nil {
 		return nil, err
@@ -66,6 +71,12 @@ func start(c config) (*node, error) {
 	log.Printf("starting in term %d with last index %d", n.term, n.log.lastIndex())
 	n.mu.Lock()
 	defer n.mu.Unlock()
+	if bootstrapEntry.on && n.log.lastIndex() == 0 {
+		n.appendConfiguration()
+	}
+	if timerCompacts.on {
+		n.spawn(n.compactPeriodically)
+	}
 	n.timer = time.AfterFunc(c.electionMax, n.onTimeout)
 	n.resetTimer()
 	return n, nil

@@ -7,6 +7,8 @@ import (
 	"io"
 	"log"
 	"net/http"
+	"sync"
+	"sync/atomic"
 )
 
 const (
@@ -52,13 +54,33 @@ func serve[Request, Reply any](n *node, handle func(Request) Reply) http.Handler
 func send[Reply any](n *node, peer, path string, request any, handle func(Reply)) {
 	go func() {
 		var reply Reply
-		if err := post(n.client, "http://"+peer+path, request, &reply); err != nil {
+		if err := n.call(peer, path, request, &reply); err != nil {
 			return // the next heartbeat or election repeats the request
 		}
 		n.mu.Lock()
 		defer n.mu.Unlock()
 		handle(reply)
 	}()
+}
+
+// sender serializes the calls to one peer.
+type sender struct {
+	turn   sync.Mutex
+	latest atomic.Int64
+}
+
+// call makes a request without holding the node's lock.
+func (n *node) call(peer, path string, request, reply any) error {
+	if blockingSenders.on {
+		s := n.senders[peer]
+		number := s.latest.Add(1)
+		s.turn.Lock()
+		defer s.turn.Unlock()
+		if s.latest.Load() != number {
+			return errors.New("a later request is waiting")
+		}
+	}
+	return post(n.client, "http://"+peer+path, request, reply)
 }
 
 func post(client *http.Client, url string, request, reply any) error {

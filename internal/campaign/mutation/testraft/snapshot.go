@@ -1,8 +1,11 @@
 package main
 
 import (
+	"errors"
 	"log"
 	"maps"
+	"os"
+	"path/filepath"
 	"time"
 )
 
@@ -20,7 +23,7 @@ type snapshotReply struct {
 
 // compact replaces the applied entries with a snapshot, once there are enough of them.
 func (n *node) compact() {
-	if n.snapshotEvery <= 0 || n.commit-n.log.Snapshot.Index < n.snapshotEvery {
+	if n.snapshotEvery <= 0 || n.commit-n.log.Snapshot.Index < n.snapshotEvery || leaderCompacts.on && n.role != leader {
 		return
 	}
 	compacted := raftLog{Snapshot: snapshot{Index: n.commit, Term: n.log.term(n.commit), Data: maps.Clone(n.data)}}
@@ -28,7 +31,19 @@ func (n *node) compact() {
 		compacted.Entries = n.log.after(n.commit)
 	}
 	n.log = compacted
+	if compactionRemovesLog.on {
+		if err := errors.Join(os.Remove(filepath.Join(n.dir, logFile)), syncDir(n.dir)); err != nil {
+			log.Fatal(err)
+		}
+	}
 	n.saveLog()
+}
+
+func (n *node) compactPeriodically() {
+	for {
+		n.sleep(5 * time.Minute)
+		n.compact()
+	}
 }
 
 func (n *node) sendSnapshot(peer string) {

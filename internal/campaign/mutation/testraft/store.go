@@ -150,7 +150,9 @@ func (n *node) commitTo(index int) {
 		}
 		delete(n.waiters, n.commit)
 	}
-	n.compact()
+	if !timerCompacts.on {
+		n.compact()
+	}
 }
 
 func (n *node) resultOf(c command) result {

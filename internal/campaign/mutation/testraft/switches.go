@@ -137,11 +137,18 @@ var (
 var (
 	options toggles
 
-	ownEntries        = options.add("own-entries", "a leader appends an entry at every fifth heartbeat")
-	refusalResets     = options.add("refusal-resets-timer", "every vote request restarts the election timer")
-	lastIndexFromZero = options.add("last-index-from-zero", "a vote request counts entries from 0, and has 0 for none")
-	saveErrorIgnored  = options.add("save-error-ignored", "a node that cannot save its state carries on")
-	timeoutDrawnOnce  = options.add("timeout-drawn-once", "a node draws its election timeout when it starts")
+	ownEntries           = options.add("own-entries", "a leader appends an entry at every fifth heartbeat")
+	refusalResets        = options.add("refusal-resets-timer", "every vote request restarts the election timer")
+	lastIndexFromZero    = options.add("last-index-from-zero", "a vote request counts entries from 0, and has 0 for none")
+	saveErrorIgnored     = options.add("save-error-ignored", "a node that cannot save its state carries on")
+	initialConfiguration = options.add("initial-configuration", "the first leader's first entry lists the members")
+	bootstrapEntry       = options.add("bootstrap-entry", "every log begins with a configuration of term 0")
+	hiddenMembers        = options.add("hidden-members", "each leader appends another configuration")
+	blockingSenders      = options.add("blocking-senders", "one sender per peer waits for each reply, and skips requests")
+	leaderCompacts       = options.add("leader-compacts", "only a leader compacts its log")
+	timerCompacts        = options.add("timer-compacts", "a node looks at its snapshot threshold only every five minutes")
+	compactionRemovesLog = options.add("compaction-removes-log", "a bug: compaction removes the log before it saves it")
+	timeoutDrawnOnce     = options.add("timeout-drawn-once", "a node draws its election timeout when it starts")
 )
 
 func (ts *toggles) add(name, description string) *toggle {

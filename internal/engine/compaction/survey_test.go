@@ -1,0 +1,59 @@
+package compaction
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/engine/provoke"
+	"raftsim/internal/generate/cases"
+	"raftsim/internal/model/rule"
+	"raftsim/internal/model/script"
+)
+
+func TestEscalation(t *testing.T) {
+	type sighting = provoke.Sighting
+	for name, c := range map[string]struct {
+		// from is the index of the first load with the outcome then. The loads before it lead to no snapshot.
+		from int
+		then outcome
+		// found and recovery are the writes of the load that is found, and of that for the test of recovery.
+		tried, found, recovery int
+		reason                 string
+	}{
+		"sent at once":  {0, outcome{Sighting: sighting{Sent: true}}, 1, 40, 100, ""},
+		"sent later":    {3, outcome{Sighting: sighting{Sent: true}}, 4, 1500, 1500, ""},
+		"never":         {99, outcome{}, 6, 0, 100, "none after 11000, or 600"},
+		"only in files": {2, outcome{Sighting: sighting{Taken: true, Reason: "unsent"}}, 7, 200, 200, "unsent"},
+		"in files, with opaque messages": {
+			2, outcome{Sighting: sighting{Taken: true, Opaque: true, Reason: "?"}}, 3, 200, 200, "",
+		},
+		"overloaded": {
+			3, outcome{Sighting: sighting{Taken: true, Overloaded: true, Reason: "slow"}}, 5, 0, 100, "none after 200; slow",
+		},
+		"failed": {3, outcome{Failed: true}, 4, 0, 1500, "none after 200"},
+	} {
+		loads, tried := cases.SnapshotLoads(), 0
+		s := escalate(loads, func(l cases.SnapshotLoad) outcome {
+			tried++
+			if slices.Index(loads, l) >= c.from {
+				return c.then
+			}
+			return outcome{Sighting: sighting{Reason: fmt.Sprint("none after ", l.Writes)}}
+		})
+		got := []int{tried, s.Load.Writes, s.LoadOf(rule.SnapshotRecovery).Writes}
+		require.Equal(t, []int{c.tried, c.found, c.recovery}, got, name)
+		require.Equal(t, c.reason, s.Reason, name)
+	}
+}
+
+func TestRulesWriteAsMuchAsTheSnapshotTook(t *testing.T) {
+	for entries, want := range map[int]int{0: 200, 10: rule.FewWrites, 104: 104, 9000: 400} {
+		s := Survey{Load: script.SnapshotLoad{Writes: 200, Idle: time.Minute}, Entries: entries}
+		require.Equal(t, script.SnapshotLoad{Writes: want, Idle: time.Minute}, s.LoadOf(rule.Snapshots))
+	}
+	require.Zero(t, Survey{}.LoadOf(rule.Snapshots))
+}

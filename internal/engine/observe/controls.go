@@ -1,0 +1,31 @@
+package observe
+
+import (
+	"slices"
+
+	"raftsim/checker"
+	"raftsim/internal/wire/check"
+)
+
+// RecordWire starts a recording of the wire checks of a secondary group, or of the primary one if group is nil. It
+// returns nil unless messages are being decoded.
+func (w *Watch) RecordWire(group *Group) *check.Recording {
+	switch {
+	case !w.wireShows():
+		return nil
+	case group != nil:
+		return w.wire.groups.Checker(group.Name).Record()
+	}
+	return w.wire.check.Record()
+}
+
+// Enabled reports whether the scenario, the options and the subject all leave a check on.
+func (w *Watch) Enabled(name string) bool {
+	selected := w.Invariants == nil || slices.Contains(w.Invariants, name) || !slices.Contains(checker.Properties(), name)
+	return selected && w.Judges(name) && !w.Subject.Capabilities().Waives(name)
+}
+
+// ChecksState reports whether an invariant is being verified on the state that the nodes report.
+func (w *Watch) ChecksState(invariant string) bool {
+	return w.Enabled(invariant) && w.Capabilities().ByState(invariant) && w.check.Violation() == nil
+}
