@@ -1,6 +1,8 @@
 package explain
 
 import (
+	"slices"
+
 	"raftsim/internal/explain/narrative"
 	"raftsim/internal/model/library"
 )
@@ -15,5 +17,5 @@ func (p *Replay) addLibrary(x *narrative.Explanation, v *narrative.Violation) {
 	if rule == "" && len(v.Contradicting) > 0 {
 		rule = library.Unexplained
 	}
-	x.Advice = append(p.o.Subject.Capabilities().Library.Advice(rule), x.Advice...)
+	x.Advice = slices.Concat(library.Resemblance(&v.Fields), p.o.Subject.Capabilities().Library.Advice(rule), x.Advice)
 }

@@ -115,6 +115,9 @@ type Message struct {
 	LastIndex int64
 	// OK means that a vote was granted, an append accepted, or a snapshot completely installed.
 	OK bool
+	// Mismatch means that a rejected append has failed the check of its previous entry, and not a write. Few protocols
+	// show that.
+	Mismatch bool
 	// SideFed means that the sender has been sent log entries in a message that is not Raft's, such as the reply to a
 	// request for missing entries. The appends that it has received then do not bound its log.
 	SideFed bool

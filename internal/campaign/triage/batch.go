@@ -133,7 +133,7 @@ func (b *Batch) Report(logf func(format string, args ...any), fail func(example 
 		if g.replaced != nil {
 			text, entry = text+"; "+g.replaced.Note, strings.Join(g.replaced.Entries, "")
 		}
-		for _, line := range library.Describe(&g.Example.Fields) {
+		for _, line := range append(library.Describe(&g.Example.Fields), library.Resemblance(&g.Example.Fields)...) {
 			text += "\n" + line
 		}
 		if entry != "" {

@@ -168,7 +168,7 @@ func (all *failures) printGroup(s Streams, g *fuzz.Group) {
 	}
 	notes := library.Describe(&example.Fields)
 	if rule, _ := all.Explain(g); notes == nil {
-		notes = s.Subject.Capabilities().Library.Advice(rule)
+		notes = append(library.Resemblance(&example.Fields), s.Subject.Capabilities().Library.Advice(rule)...)
 	}
 	for _, note := range notes {
 		s.Printf("  %s\n", note)

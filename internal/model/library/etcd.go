@@ -9,7 +9,7 @@ import (
 // messages do not show, and an application's own mistakes look the same.
 var etcd = Library{
 	Name: "etcd's raft", protocol: record.Etcd,
-	modules: []string{"go.etcd.io/raft/v3", "go.etcd.io/etcd/raft/v3"},
+	modules: []string{"go.etcd.io/raft/v3", "go.etcd.io/etcd/raft/v3", "go.etcd.io/etcd"},
 	advice: []advice{
 		{
 			[]string{failure.RuleDurable, failure.RuleSyncFirst, failure.RulePersistent, failure.RulePersistVote},

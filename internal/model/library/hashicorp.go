@@ -53,7 +53,7 @@ var hashicorp = Library{
 	},
 }
 
-func hashicorpBug(id, title string, issue int, shows func(*Witness, string, *failure.Fields) string) Bug {
+func hashicorpBug(id, title string, issue int, shows matcher) Bug {
 	b := Bug{
 		ID: "hashicorp/" + id, Title: title, Release: "hashicorp/raft v1.7.3", shows: shows,
 		page: "scenarios/subjects/hashicorp/found/README.md",
@@ -67,13 +67,14 @@ func hashicorpBug(id, title string, issue int, shows func(*Witness, string, *fai
 // repeated is how often an exchange must recur to explain a stall.
 const repeated = 3
 
-func deposedLeader(w *Witness, id string, f *failure.Fields) string {
+// deposedLeader and [heartbeatRace] argue from the term in memory within one boot, which no store can change.
+func deposedLeader(w *Witness, id string, f *failure.Fields) (string, bool) {
 	term := int64(f.Term)
 	switch id {
 	case "monotonic/sent-entry-from-later-term":
 		if n := w.node(f.Node); n.term(term).led && n.latest >= int64(f.EntryTerm) {
 			return fmt.Sprintf("%v led term %d, and has since had entries of term %d, without a restart",
-				f.Node, term, f.EntryTerm)
+				f.Node, term, f.EntryTerm), true
 		}
 	case "leader-completeness/elected-with-short-log":
 		term = int64(f.OtherTerm)
@@ -82,21 +83,21 @@ func deposedLeader(w *Witness, id string, f *failure.Fields) string {
 		for _, c := range w.lateCommits {
 			if c.term == term && c.before < int64(f.Index) && int64(f.Index) <= c.index {
 				return fmt.Sprintf("%v announced commit index %d in term %d only after it had entries of term %d",
-					c.node, c.index, term, c.later)
+					c.node, c.index, term, c.later), true
 			}
 		}
 	}
-	return ""
+	return "", false
 }
 
-func heartbeatRace(w *Witness, id string, f *failure.Fields) string {
+func heartbeatRace(w *Witness, id string, f *failure.Fields) (string, bool) {
 	switch id {
 	case "monotonic/answered-in-earlier-term":
 		n := w.node(f.Node)
 		for _, pair := range [][2]raft.Term{{f.Term, f.OtherTerm}, {f.OtherTerm, f.Term}} {
 			if n.term(int64(pair[0])).heartbeats.overlaps(n.term(int64(pair[1])).entering) {
 				return fmt.Sprintf("%v handled a heartbeat of term %d while it was entering term %d, without a restart",
-					f.Node, pair[0], pair[1])
+					f.Node, pair[0], pair[1]), true
 			}
 		}
 	case "election-safety/" + failure.TwoLeaders.Code, "election-safety/" + failure.MinorityLeader.Code:
@@ -104,14 +105,15 @@ func heartbeatRace(w *Witness, id string, f *failure.Fields) string {
 			n := w.node(leader)
 			if t := n.term(int64(f.Term)); t.heartbeats.from > 0 && 0 < n.campaign && n.campaign < int64(f.Term) {
 				return fmt.Sprintf("%v campaigned in term %d, and leads term %d after a heartbeat of that term",
-					leader, n.campaign, f.Term)
+					leader, n.campaign, f.Term), true
 			}
 		}
 	}
-	return ""
+	return "", false
 }
 
-func olderSnapshot(w *Witness, id string, f *failure.Fields) string {
+// olderSnapshot is proven if the node had a later snapshot. Otherwise its log store may have deleted too much.
+func olderSnapshot(w *Witness, id string, f *failure.Fields) (string, bool) {
 	victim := f.Node
 	if id == "progress/follower-stuck-at-snapshot" { // as a leader, it no longer finds the entry before the next append
 		victim = f.Peer
@@ -125,13 +127,16 @@ func olderSnapshot(w *Witness, id string, f *failure.Fields) string {
 		shows = shows && w.node(f.Node).snapshot.rejections < repeated
 	case "durable-promises/entry-deleted":
 	default:
-		return ""
+		return "", false
 	}
 	if s.index == 0 || !shows {
-		return ""
+		return "", false
+	}
+	if s.newer > s.index && (int64(f.Index) <= s.newer || id == "no-panic/halt") {
+		return fmt.Sprintf("%v received a snapshot of index %d when it had one of index %d", victim, s.index, s.newer), true
 	}
 	return fmt.Sprintf("%v received a snapshot of index %d after it had acknowledged entry %d",
-		victim, s.index, s.acknowledged)
+		victim, s.index, s.acknowledged), false
 }
 
 // stuckFollowers returns the nodes whose failure to catch up could explain a failure.
@@ -145,56 +150,61 @@ func stuckFollowers(w *Witness, id string, f *failure.Fields) []raft.NodeID {
 	return nil
 }
 
-func entryAfterSnapshot(w *Witness, id string, f *failure.Fields) string {
+// entryAfterSnapshot is never proven: no message shows whether the library or the store has dropped the entry.
+func entryAfterSnapshot(w *Witness, id string, f *failure.Fields) (string, bool) {
 	for _, follower := range stuckFollowers(w, id, f) {
 		n := w.node(follower)
 		if s := n.snapshot; s.rejections >= repeated && s.matches && s.last > s.index {
 			return fmt.Sprintf("%v holds entries up to %d, and rejected %d appends that follow its snapshot of index %d",
-				follower, s.last, s.rejections, s.index)
+				follower, s.last, s.rejections, s.index), false
 		}
 		if n.rejectedFirst >= repeated {
 			return fmt.Sprintf("%v has acknowledged entry %d, and rejected %d appends that begin at index 1",
-				follower, n.acknowledged, n.rejectedFirst)
+				follower, n.acknowledged, n.rejectedFirst), false
 		}
 	}
-	return ""
+	return "", false
 }
 
-func conflictingEntries(w *Witness, id string, f *failure.Fields) string {
+// conflictingEntries needs an old entry at the snapshot's index. The last index in a rejection includes the snapshot,
+// so only a higher one or a failed comparison shows that. It is proven if a correct store would hold the entry too.
+func conflictingEntries(w *Witness, id string, f *failure.Fields) (string, bool) {
 	followers, needed := stuckFollowers(w, id, f), repeated
 	if id == "leader-completeness/vote-for-stale-log" && int64(f.Index) == w.node(f.Node).snapshot.index {
 		followers, needed = []raft.NodeID{f.Node}, 1
 	}
 	for _, follower := range followers {
-		if s := w.node(follower).snapshot; s.rejections >= needed && !s.matches && s.last >= s.index {
+		n := w.node(follower)
+		if s := n.snapshot; s.rejections >= needed && !s.matches && (s.last > s.index || s.last == s.index && s.mismatch) {
 			return fmt.Sprintf("%v installed a snapshot of index %d, kept its old log up to index %d, and rejects the "+
-				"append that follows the snapshot", follower, s.index, s.last)
+				"append that follows the snapshot", follower, s.index, s.last), s.last <= n.reach
 		}
 	}
-	return ""
+	return "", false
 }
 
-func staleLeader(w *Witness, id string, _ *failure.Fields) string {
+func staleLeader(w *Witness, id string, _ *failure.Fields) (string, bool) {
 	for _, candidate := range w.ids() {
 		if n := w.node(candidate); id == "progress/no-winner" && n.refusals >= repeated {
 			return fmt.Sprintf("%v received a snapshot as a candidate, and has since rejected %d candidates whose logs "+
-				"were as recent as its own", candidate, n.refusals)
+				"were as recent as its own", candidate, n.refusals), n.refusedPreVote
 		}
 	}
-	return ""
+	return "", false
 }
 
-func tornVote(w *Witness, id string, f *failure.Fields) string {
+// tornVote is proven if the node has shown since its restart that its log store has kept the entry.
+func tornVote(w *Witness, id string, f *failure.Fields) (string, bool) {
 	n := w.node(f.Node)
 	earlier := slices.DeleteFunc(slices.Clone(n.votes), func(v vote) bool { return v.term >= int64(f.Term) })
 	if id != "leader-completeness/vote-for-stale-log-after-restart" || len(earlier) == 0 {
-		return ""
+		return "", false
 	}
 	last := slices.MaxFunc(earlier, func(a, b vote) int { return cmp.Compare(a.term, b.term) })
 	torn := func(v vote) bool { return v.term == int64(f.Term) && v.candidate != f.Peer }
 	if last.candidate != f.Peer || !slices.ContainsFunc(n.interrupted, torn) {
-		return ""
+		return "", false
 	}
 	return fmt.Sprintf("%v crashed while it was voting in term %d, and repeats its vote for %v from term %d",
-		f.Node, f.Term, f.Peer, last.term)
+		f.Node, f.Term, f.Peer, last.term), n.shown >= int64(f.Index)
 }

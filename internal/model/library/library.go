@@ -37,9 +37,12 @@ type Bug struct {
 	Title, Release, page string
 	// Upstream is the earliest report, or "".
 	Upstream string
-	// shows returns a sentence with the evidence that a failure is this bug, or "".
-	shows func(w *Witness, id string, f *failure.Fields) string
+	shows    matcher
 }
+
+// matcher returns a sentence with the signs that a failure is a bug, or "". proven reports whether the messages also
+// rule out the application's stores as the cause.
+type matcher func(w *Witness, id string, f *failure.Fields) (evidence string, proven bool)
 
 // Link returns the write-up's path in raftsim's source, with the anchor of its section.
 func (b *Bug) Link() string {
@@ -127,4 +130,12 @@ func Describe(f *failure.Fields) []string {
 		link += ", and " + b.Upstream
 	}
 	return []string{"known bug of " + b.Release + ": " + b.Title, "evidence: " + f.LibraryEvidence, link}
+}
+
+// Resemblance returns the line about a known bug that a failure only resembles, or nil.
+func Resemblance(f *failure.Fields) []string {
+	if f.LibraryBug != "" || f.LibraryEvidence == "" {
+		return nil
+	}
+	return []string{f.LibraryEvidence}
 }

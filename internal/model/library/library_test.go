@@ -27,6 +27,7 @@ func TestRecognize(t *testing.T) {
 		{[]*debug.Module{store, hashi}, record.GRPC, "hashicorp/raft v1.7.1"},
 		{[]*debug.Module{core}, "", "etcd's raft v3.6.0"},
 		{[]*debug.Module{fork}, record.Hashicorp, "hashicorp/raft v1.7.3, replaced by ../raft"},
+		{[]*debug.Module{{Path: "go.etcd.io/etcd", Version: "v3.4.0"}}, "", "etcd's raft v3.4.0"},
 		{nil, record.Hashicorp, "hashicorp/raft"},
 		{[]*debug.Module{hashi, core}, record.Etcd, "etcd's raft v3.6.0"},
 		{[]*debug.Module{hashi, core}, record.GRPC, ""},
@@ -148,7 +149,7 @@ func TestBugNeedsItsEvidence(t *testing.T) {
 			[]step{all(has25(3), thrice(handles(2, appendOf(3, 0, 0), false, 0)))}},
 		{"conflicting-entries", "progress/follower-stuck-at-snapshot", failure.Fields{},
 			all(has25(2), thrice(installs, refuses(25))),
-			[]step{thrice(installs, refuses(0)), all(has25(2), installs, refuses(25))}},
+			[]step{thrice(installs, refuses(20)), all(has25(2), installs, refuses(25))}},
 		{"stale-leader", "progress/no-winner", failure.Fields{},
 			all(polls, installs, polls, refusesRival(9)),
 			[]step{all(polls, installs, refusesRival(8)), all(installs, polls, refusesRival(9))}},
@@ -164,10 +165,10 @@ func TestBugNeedsItsEvidence(t *testing.T) {
 			run(w)
 			check, code, _ := strings.Cut(id, "/")
 			c.fields.Node = 1
-			bug, _ := w.Match(check, code, &c.fields)
-			return bug
+			_, text := w.Match(check, code, &c.fields)
+			return text
 		}
-		require.Equal(t, "hashicorp/"+c.bug, match(c.shows, c.id), c.id)
+		require.Contains(t, match(c.shows, c.id), Find("hashicorp/"+c.bug).Link(), c.id)
 		require.Empty(t, match(c.shows, "linearizability/wrong-read"), c.id)
 		for i, miss := range c.misses {
 			require.Empty(t, match(miss, c.id), "%s, near miss %d", c.id, i)

@@ -2,6 +2,8 @@ package library
 
 import (
 	"cmp"
+	"fmt"
+	"math"
 	"slices"
 
 	"raftsim/internal/failure"
@@ -29,6 +31,9 @@ type lateCommit struct {
 type node struct {
 	// acknowledged is the last entry that it accepted in an append, and acknowledgedIn the term of that append.
 	acknowledged, acknowledgedIn int64
+	// reach bounds the end of a log that holds only what the node was sent or has created as a leader. Its last entry
+	// has at most the term reachTerm.
+	reach, reachTerm int64
 	// votes lists the votes that it has granted, and interrupted the requests that a crash left unanswered.
 	votes, interrupted []vote
 	// olderAtExit is the value of older when its process last ended after it had exchanged messages.
@@ -47,6 +52,8 @@ type boot struct {
 	// snapshot is the last one that it has installed, unless it has accepted an append since. older is the last one that
 	// ended before an entry that it had acknowledged.
 	snapshot, older snapshot
+	// newest is the highest snapshot that it has installed or sent, and shown the highest log end that it has named.
+	newest, shown int64
 	// rejectedFirst counts its rejections of appends that begin at index 1, since it last accepted one.
 	rejectedFirst int
 	// candidate is set from its request for votes until a leader's append or heartbeat, and end is the end of its log in
@@ -54,6 +61,8 @@ type boot struct {
 	candidate, misled bool
 	end               [2]int64
 	refusals          int
+	// refusedPreVote is set if the last of those rejections was of a pre-vote, for which no store is read.
+	refusedPreVote bool
 }
 
 type vote struct {
@@ -84,6 +93,9 @@ type snapshot struct {
 	// rejections counts the rejected appends that follow index, and last is the node's last index in the latest.
 	rejections int
 	last       int64
+	// mismatch is [wire.Message].Mismatch of that rejection, and newer the newest snapshot that the node had before.
+	mismatch bool
+	newer    int64
 }
 
 // NewWitness returns a witness for a run of a number of nodes, or nil if the library is nil or has no known bugs.
@@ -94,17 +106,32 @@ func (l *Library) NewWitness(nodes int) *Witness {
 	return &Witness{library: l, nodes: make([]node, nodes+1)}
 }
 
-// Match returns the ID of the known bug that a failure is, with the evidence, or "" if the run shows none.
-func (w *Witness) Match(check, code string, f *failure.Fields) (id, evidence string) {
+// Match returns the ID of the known bug that a failure is, with the evidence. That takes the version in which the bug
+// was examined, and messages that rule out the application. With less, the ID is "", and the text names the bug that
+// the failure resembles, if there is one.
+func (w *Witness) Match(check, code string, f *failure.Fields) (id, text string) {
 	if w == nil || f.RaftGroup != "" {
 		return "", ""
 	}
 	for _, b := range w.library.bugs {
-		if text := b.shows(w, check+"/"+code, f); text != "" {
-			return b.ID, text
+		evidence, proven := b.shows(w, check+"/"+code, f)
+		var doubt string
+		switch {
+		case evidence == "":
+			continue
+		case !proven:
+			doubt = "a bug in the application's stores would look the same"
+		case w.library.Version == "":
+			doubt = "the program's version is unknown"
+		case w.library.String() != b.Release:
+			doubt = "the program has " + w.library.Version
+		default:
+			return b.ID, evidence
 		}
+		text = cmp.Or(text, fmt.Sprintf("this resembles a known bug of %s, but %s: %s; see %s in raftsim's source",
+			b.Release, doubt, evidence, b.Link()))
 	}
-	return "", ""
+	return "", text
 }
 
 // node returns an empty record for an ID that is not a node's.
@@ -163,8 +190,8 @@ func (w *Witness) Delivered(m *wire.Message) {
 		n.latest = max(n.latest, m.Term)
 	case wire.Snapshot:
 		n.latest, n.misled = max(n.latest, m.Term), n.candidate
-		if m.Index < n.acknowledged {
-			n.older = snapshot{index: m.Index, acknowledged: n.acknowledged}
+		if held := max(n.acknowledged, n.newest); m.Index < held {
+			n.older = snapshot{index: m.Index, acknowledged: held, newer: n.newest}
 		}
 	}
 }
@@ -178,6 +205,10 @@ func (w *Witness) Sent(m *wire.Message) {
 	n := w.node(m.From)
 	if m.Kind == wire.Vote || m.Kind == wire.PreVote {
 		n.candidate, n.end = true, [2]int64{m.LogTerm, m.Index}
+	}
+	n.shown = max(n.shown, n.end[1], m.LastIndex)
+	if m.Kind == wire.Snapshot {
+		n.newest = max(n.newest, m.Index)
 	}
 	if m.Kind == wire.PreVote {
 		n.polled = w.now
@@ -199,6 +230,7 @@ func (w *Witness) Sent(m *wire.Message) {
 	case !m.Kind.FromLeader():
 	case n.latest <= m.Term:
 		n.latest, t.led, t.commit = m.Term, true, max(t.commit, m.Commit)
+		n.reach, n.reachTerm = math.MaxInt64, m.Term // a leader may hold entries that it never sends
 		n.candidate, n.misled, n.refusals = false, false, 0
 	case t.led && m.Commit > t.commit:
 		w.lateCommits = append(w.lateCommits, lateCommit{m.From, m.Term, n.latest, t.commit, m.Commit})
@@ -222,12 +254,16 @@ func (n *node) replied(m *wire.Message, now uint64) {
 		}
 		if n.misled && !m.OK && current && slices.Compare([]int64{q.LogTerm, q.Index}, n.end[:]) >= 0 {
 			n.refusals++
+			n.refusedPreVote = q.Kind == wire.PreVote
 		}
 	case wire.Heartbeat:
 		if t := n.term(q.Term); m.OK || t.heartbeats.to == 0 {
 			t.heartbeats.to = now
 		}
 	case wire.Snapshot:
+		if m.OK {
+			n.newest = max(n.newest, q.Index)
+		}
 		if m.OK && q.Index != n.snapshot.index {
 			n.snapshot = snapshot{index: q.Index, matches: n.acknowledged >= q.Index && n.acknowledgedIn >= q.LogTerm}
 		}
@@ -243,11 +279,15 @@ func (n *node) appended(m *wire.Message, current bool) {
 			n.acknowledged, n.acknowledgedIn = q.End(), q.Term
 		}
 		n.snapshot, n.rejectedFirst = snapshot{}, 0
+		n.reach = max(n.reach, q.End())
+		if last := len(q.Entries) - 1; last >= 0 && q.Entries[last].Term > n.reachTerm { // it replaces any older suffix
+			n.reach, n.reachTerm = q.End(), q.Entries[last].Term
+		}
 	case !current:
 	case q.Index == 0 && 0 < m.LastIndex && m.LastIndex <= n.acknowledged:
 		n.rejectedFirst++
 	case q.Index > 0 && q.Index == n.snapshot.index:
 		n.snapshot.rejections++
-		n.snapshot.last = m.LastIndex
+		n.snapshot.last, n.snapshot.mismatch = m.LastIndex, m.Mismatch
 	}
 }

@@ -158,6 +158,7 @@ func (m *Mapper) hashicorpMessage(link Link, r *record.Record) *wire.Message {
 	// LastLog is read before the entries are appended, so it is current only in a rejection.
 	if reply.Kind == wire.AppendReply && !reply.OK {
 		reply.Has, reply.LastIndex = reply.Has|wire.HasLastIndex, r.Body.Get("LastLog").Int
+		reply.Mismatch = r.Body.Get("NoRetryBackoff").Int == 1
 	}
 	return reply
 }

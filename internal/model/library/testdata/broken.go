@@ -1,0 +1,66 @@
+// This file puts switchable bugs between hashicorp/raft and the stores of examples/library.
+package main
+
+import (
+	"errors"
+	"flag"
+	"time"
+
+	"github.com/hashicorp/raft"
+)
+
+var bug = flag.String("bug", "", "bug to switch on")
+
+func newBrokenRaft(
+	c *raft.Config, fsm raft.FSM, logs, _ *journal, snapshots raft.SnapshotStore, transport raft.Transport,
+) (*raft.Raft, error) {
+	c.SnapshotThreshold, c.TrailingLogs, c.SnapshotInterval = 20, 10, time.Second
+	store := brokenStore{logs}
+	return raft.NewRaft(c, fsm, store, store, brokenSnapshots{snapshots}, transport)
+}
+
+type brokenStore struct{ *journal }
+
+func (s brokenStore) StoreLogs(entries []*raft.Log) error {
+	last, err := s.LastIndex()
+	switch {
+	case err != nil:
+		return err
+	case *bug == "refuses-gaps" && entries[0].Index > last+1:
+		return errors.New("gap in the log")
+	case *bug == "volatile-entries":
+		return s.InmemStore.StoreLogs(entries)
+	}
+	return s.journal.StoreLogs(entries)
+}
+
+func (s brokenStore) DeleteRange(first, last uint64) error {
+	if *bug == "deletes-too-much" {
+		last += 100
+	}
+	return s.journal.DeleteRange(first, last)
+}
+
+func (s brokenStore) Set(key, value []byte) error {
+	if *bug == "volatile-vote" {
+		return s.InmemStore.Set(key, value)
+	}
+	return s.journal.Set(key, value)
+}
+
+func (s brokenStore) SetUint64(key []byte, value uint64) error {
+	if *bug == "volatile-term" {
+		return s.InmemStore.SetUint64(key, value)
+	}
+	return s.journal.SetUint64(key, value)
+}
+
+type brokenSnapshots struct{ raft.SnapshotStore }
+
+func (s brokenSnapshots) List() ([]*raft.SnapshotMeta, error) {
+	list, err := s.SnapshotStore.List()
+	if *bug == "oldest-snapshot" && len(list) > 1 {
+		list = list[1:]
+	}
+	return list, err
+}
