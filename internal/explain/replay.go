@@ -2,6 +2,7 @@ package explain
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"io"
 	"strings"
@@ -46,6 +47,7 @@ type Replay struct {
 	instead string
 
 	recorded *recording.Run
+	err      error
 	// where caches the result of Where.
 	where *where.Report
 }
@@ -81,11 +83,17 @@ func (p *Replay) recording() *recording.Run {
 		if p.result.Verdict == verdict.Stopped {
 			o.StopAtEvent = p.result.Events
 		}
-		p.run(o)
+		again := p.run(o)
+		if again.Verdict == verdict.Error && p.result.Verdict != verdict.Error {
+			p.err = errors.New("cannot record the run to explain it: " + again.Detail)
+		}
 		p.recorded = &r.Run
 	}
 	return p.recorded
 }
+
+// Err returns the error that has cut the recording short, or nil. The explanation then has only the failure itself.
+func (p *Replay) Err() error { return p.err }
 
 // keep says which events are recorded of a run that has too many: those around what was wrong.
 func (p *Replay) keep() recording.Keep {
@@ -172,9 +180,13 @@ func (p *Replay) Explain() Explanation {
 			v.Culprit = &c.Operation
 		}
 	}
+	recorded := p.recording()
+	if p.err != nil {
+		return Explanation{Summary: v.Detail}
+	}
 	compared := p.withoutLosses()
 	v.LossesIrrelevant = compared != nil && compared.Same != nil
-	told := narrative.Explain(p.recording(), &v)
+	told := narrative.Explain(recorded, &v)
 	events := map[uint64]bool{} // a check may fail at one that has a line of its own
 	for i := range told.Steps {
 		events[told.Steps[i].Event] = true

@@ -228,6 +228,9 @@ func replay(ctx context.Context, s Streams, path string, f replayFlags) error {
 	if err := f.report.write(s, again, &res, &f.mutant); err != nil {
 		return err
 	}
+	if err := again.Err(); err != nil {
+		return err
+	}
 	if (run.lacksFailure(s, &res) || run.lostFailure(s, &res, &f.mutant)) && res.Verdict == scenarios.Pass {
 		return Exit(ExitInconclusive) // a different run that passes says nothing about the recorded failure
 	}

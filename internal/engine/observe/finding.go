@@ -50,6 +50,7 @@ func (w *Watch) Found(f Finding) {
 		return
 	}
 	if w.finding == nil {
+		f = w.asError(f)
 		if w.Continues != nil && w.Continues(&f) {
 			return
 		}

@@ -39,6 +39,8 @@ type wireWatch struct {
 	hasGroups bool
 	// sideFed is set once a message has had [wire.Message].SideFed.
 	sideFed bool
+	// skipped describes the first traffic that a decoder may have failed to recognize, or is "".
+	skipped string
 }
 
 // tapWire starts observing the messages of a process that has just booted, if they are decoded.

@@ -43,6 +43,7 @@ func (s *server) newDecoder(nodes int) (*decoder, *wire.Tap) {
 	tap := wire.NewTap(&dialect)
 	scripts := scripted.NewRun(s.desc.decoders, nil)
 	scripts.InterruptWhen(tap.Interrupted)
+	scripts.OnSkip(tap.Skipped)
 	return &decoder{
 		layout: s.file.Layout, schema: s.schema, mapper: p.Learned.NewMapper(s.mappingOptions()), observer: tap,
 		scripts:     scripts,

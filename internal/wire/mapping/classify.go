@@ -123,6 +123,9 @@ func (m *Mapper) classify(
 		sameLabel && s.outcome && named != 0
 	switch {
 	case answers && request != nil && (named == 0 || sameLabel || related(named, request.Kind)):
+		if request.Kind == wire.TimeoutNow { // Raft defines no reply to it
+			return 0
+		}
 		return request.Kind + 1
 	case answers && named != 0 && named != wire.TimeoutNow:
 		return requestOf(named) + 1

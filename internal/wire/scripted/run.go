@@ -18,6 +18,7 @@ type Run struct {
 	// used marks the decoders that have been given a connection.
 	used   []bool
 	budget *budget
+	skips  skips
 }
 
 // NewRun returns the state for a simulation. print receives the output of the decoders, and may be nil.
@@ -109,6 +110,7 @@ func (r *Run) step(d *Decoder, s *stream, b []byte) (int, []record.Record, error
 	if err != nil {
 		return 0, nil, fmt.Errorf("%s:%d: %w", d.file, d.decode.Position().Line, err)
 	}
+	r.skips.note(d, s, result, len(records))
 	return consumed, records, nil
 }
 
@@ -149,6 +151,8 @@ type stream struct {
 	// abandoned is the error that ended the latest call, if that needed more than the bytes that have arrived.
 	abandoned error
 	arrived   int
+	// hadMessage is set once decode has returned a message.
+	hadMessage bool
 }
 
 func (s *stream) setEnds(sender, receiver raft.NodeID, fromClient bool) {

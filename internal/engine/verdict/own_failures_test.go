@@ -1,0 +1,52 @@
+package verdict_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"raftsim/internal/campaign/scenariotest"
+	"raftsim/internal/model/capability"
+	"raftsim/internal/wire"
+	"raftsim/raft"
+	"raftsim/scenarios"
+	"raftsim/sim"
+)
+
+// withTap returns the options for tapped nodes that ignore a message if a function with access to the tap says so.
+func withTap(ignore func(*wire.Tap, *raft.Message) bool) scenarios.Options {
+	var world *sim.World
+	o := onTheWire(func(m *raft.Message) bool { return ignore(world.Process(m.To).(wire.Source).WireTap(), m) })
+	o.Start = func(w *sim.World) { world = w }
+	return o
+}
+
+func TestPanicBelongsToTheCodeThatRaisedIt(t *testing.T) {
+	const scenario = "duration: 2s\nclients: {count: 0}"
+	r := scenariotest.Play(t, scenario, withTap(func(tap *wire.Tap, _ *raft.Message) bool {
+		tap.Sent(nil)
+		return false
+	}))
+	require.Equal(t, scenarios.Error, r.Verdict, r.Line())
+	require.Contains(t, r.Detail, "a bug in raftsim")
+
+	for have, want := range map[capability.Capability]scenarios.Verdict{
+		0: scenarios.Violation, capability.Sandboxed: scenarios.Error,
+	} {
+		o := onTheWire(func(*raft.Message) bool { panic("elsewhere") })
+		o.Subject.Declared.Have |= have
+		require.Equal(t, want, scenariotest.Play(t, scenario, o).Verdict)
+	}
+}
+
+func TestSkippedTrafficGivesNoViolationByAbsence(t *testing.T) {
+	for lost, want := range map[raft.MessageKind]scenarios.Verdict{0: scenarios.Pass, raft.MsgVoteReply: scenarios.Error} {
+		r := scenariotest.Play(t, "duration: 2s\nclients: {count: 0}", withTap(func(tap *wire.Tap, m *raft.Message) bool {
+			tap.Skipped("d.star began to return None")
+			return m.Kind == lost
+		}))
+		require.Equal(t, want, r.Verdict, r.Line())
+		require.Equal(t, lost != 0, strings.Contains(r.Detail, "d.star began to return None"))
+	}
+}
