@@ -10,6 +10,9 @@ import (
 type Record struct {
 	// Lines has the outcome of each case, rule and stage, and of each check whose failure belongs to no rule.
 	Lines []Line `json:"lines"`
+	// NotTested and Functions say what a default run has left out.
+	NotTested []Omission `json:"not_tested,omitempty"`
+	Functions *Functions `json:"functions,omitempty"`
 }
 
 // Record returns the outcomes of all runs so far.

@@ -70,7 +70,8 @@ var runFields = fieldTable("json-run", "The JSON of a run, from run, fuzz and re
 	{"failures", "All failures, if there are several. Each also has id, event, at_s and after."},
 	{"situations, faults", "What a failure may depend on, for retest."},
 	{"replay", "The command that replays the run."},
-	{"assessment", "In the last record of a command that tests rules: the outcome of each case, rule and stage."},
+	{"assessment", "In the last record of a command that tests rules: lines, the outcome of each case, rule and " +
+		"stage. A default run adds not_tested and functions, which say what it left out."},
 	{"rules", "The rules that this run tested or broke: name, outcome, situations, missing, detail and remedy. " +
 		"An outcome is never known or not run."},
 	{"checked, not_checked", "The checks that were made and skipped, if any was skipped."},

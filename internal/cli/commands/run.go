@@ -11,6 +11,7 @@ import (
 
 	"raftsim/internal/campaign/assess"
 	"raftsim/internal/campaign/triage"
+	"raftsim/internal/explain/where"
 	"raftsim/internal/generate/cases"
 	"raftsim/internal/model/capability"
 	"raftsim/internal/model/script"
@@ -27,14 +28,16 @@ type runFlags struct {
 	turns       bool
 	// byDefault is set if raftsim has chosen the scenarios of a costly subject.
 	byDefault bool
-	effort    Optional[assess.Effort]
-	all       bool
-	coverage  bool
-	known     Optional[string]
-	junit     Optional[string]
-	faults    faultFlags
-	mutant    mutantFlag
-	reports   reportsFlag
+	// covered is set if --cover observes the programs.
+	covered  bool
+	effort   Optional[assess.Effort]
+	all      bool
+	coverage bool
+	known    Optional[string]
+	junit    Optional[string]
+	faults   faultFlags
+	mutant   mutantFlag
+	reports  reportsFlag
 	// options are given to every run.
 	options scenarios.Options
 }
@@ -79,6 +82,7 @@ run, compares the two event by event, and checks nothing else.`,
 			if len(args) == 0 && !f.all && s.Subject.Capabilities().Has(capability.Costly) {
 				args, f.turns, f.byDefault = slices.Concat(cases.Paths(), cases.RulePaths()), true, true
 			}
+			f.covered = cmd.Flags().Changed("cover")
 			if f.effort.Given && !f.byDefault {
 				return errors.New("--effort applies to the default run of a server; select seeds with --seeds instead")
 			}
@@ -160,6 +164,9 @@ func run(ctx context.Context, s Streams, paths []string, f runFlags) error {
 	if f.determinism {
 		jobs, total := r.campaign.FirstJobs()
 		return checkDeterminism(ctx, s, jobs, total, &f)
+	}
+	if f.byDefault && !f.covered && where.Unavailable(&f.options) == nil {
+		r.functions = r.campaign.WatchFunctions()
 	}
 	r.progress = newProgress(s, 0)
 	err = r.campaign.Run(ctx)

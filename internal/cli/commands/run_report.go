@@ -69,6 +69,9 @@ func (r *runner) print(out Streams, interrupted bool, untested string) Exit {
 		t.printResults(out)
 	}
 	t.PrintUntold(out)
+	if CodeFor(t.Verdicts) == ExitPass && !interrupted {
+		printOmissions(out, r.assessment)
+	}
 	hasRules := len(t.Rules()) > 0
 	if !hasRules {
 		totals := maps.Clone(t.Totals())

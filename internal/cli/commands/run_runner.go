@@ -26,6 +26,9 @@ type runner struct {
 	// latest is the record that --json has not printed yet, because the last one carries the results of the
 	// command as a whole.
 	latest *Record
+	// functions is nil unless the calls of the user's functions are recorded. assessment is set after the last run.
+	functions  func() *assess.Functions
+	assessment *assess.Record
 	// unwritten holds the errors of writing reports.
 	unwritten error
 }
@@ -98,9 +101,16 @@ func (r *runner) printLatest() {
 // finish prints the last record, and ends the progress line.
 func (r *runner) finish() {
 	r.table.settleStates(&r.campaign.Summary)
+	r.assessment = r.table.Record()
+	if r.f.byDefault {
+		r.assessment.NotTested = r.campaign.Omissions()
+	}
+	if r.functions != nil {
+		r.assessment.Functions = r.functions()
+	}
 	if r.latest != nil {
 		if slices.ContainsFunc(r.table.Rows, (*assess.Row).IsRule) {
-			r.latest.Assessment = r.table.Record()
+			r.latest.Assessment = r.assessment
 		}
 		for _, u := range r.campaign.Summary.Unreached {
 			r.latest.Unreached = append(r.latest.Unreached, unreachedRecord{u.File.Path, u.State})

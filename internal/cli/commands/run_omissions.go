@@ -1,0 +1,36 @@
+package commands
+
+import (
+	"slices"
+	"strings"
+
+	"raftsim/internal/campaign/assess"
+)
+
+// namedFunctions is the number of functions that the report of a default run names.
+const namedFunctions = 3
+
+// printOmissions says what a pass has left out.
+func printOmissions(s Streams, a *assess.Record) {
+	var parts []string
+	for _, o := range a.NotTested {
+		parts = append(parts, strings.Join(o.What, ", ")+" ("+o.Remedy+")")
+	}
+	if parts != nil {
+		s.Printf("not tested: %s\n", strings.Join(parts, "; "))
+	}
+	if a.Functions == nil || len(a.Functions.NeverRan) == 0 {
+		return
+	}
+	var likely, others []string
+	for _, name := range a.Functions.NeverRan {
+		if raftFunction.MatchString(name) && !accessor.MatchString(name) {
+			likely = append(likely, name)
+		} else {
+			others = append(others, name)
+		}
+	}
+	names := slices.Concat(likely, others)
+	s.Printf("never ran: %d of %s, such as %s (--cover FILE has the lines)\n", len(names),
+		Count(uint64(a.Functions.Total), "function"), strings.Join(names[:min(len(names), namedFunctions)], ", "))
+}
