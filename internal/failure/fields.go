@@ -82,7 +82,7 @@ type Fields struct {
 	JoinerEvent uint64      `json:"joiner_event,omitzero"`
 	JoinerSign  string      `json:"joiner_sign,omitzero"`
 	// LibraryBug is the ID of the known bug of the subject's Raft library that the failure is, or "". It is part of the
-	// failure's group. LibraryEvidence says what in the run shows that.
+	// failure's group. LibraryEvidence says what in the run shows that, or else which bug it only resembles.
 	LibraryBug      string `json:"library_bug,omitzero"`
 	LibraryEvidence string `json:"library_evidence,omitzero"`
 }

@@ -41,6 +41,7 @@ const (
 		"unsynced writes"
 	RuleDurable = "in Raft, a node saves its term, its vote and its log before it replies, and recovers them when " +
 		"it restarts"
+	RuleStartable   = "a node must start from whatever a power failure leaves of its files, including a torn or empty one"
 	RulePersistent  = "in Raft, the term, the vote and the log must survive a restart"
 	RuleLogMatching = "in Raft, two logs that have an entry with the same index and term are identical up to " +
 		"that entry"

@@ -58,6 +58,11 @@ func (g *Group) showsLoss() bool {
 func (r *Report) Explain(g *Group) (rule string, lostFiles []string) {
 	fits := g.Property != script.Progress && g.Property != script.ReplicasAgree && g.losses.explains()
 	if fits && slices.ContainsFunc(r.Groups, func(other Group) bool { return other.showsLoss() }) {
+		// A node that cannot start has not been shown to forget its term, its vote or its log.
+		forgets := func(other Group) bool { return other.showsLoss() && other.Property != script.NoPanic }
+		if g.Property == script.NoPanic && !slices.ContainsFunc(r.Groups, forgets) {
+			return failure.RuleStartable, g.losses.files
+		}
 		return failure.RuleDurable, g.losses.files
 	}
 	return g.ownRule(), nil

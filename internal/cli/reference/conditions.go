@@ -63,6 +63,7 @@ var conditions = map[string]string{
 
 	"monotonic/answered-in-earlier-term": "A node answers in a term below one that it had sent before the request " +
 		"arrived, or grants its vote to an outdated request.",
+	"monotonic/refused-without-term": "A node rejects an append of a term that it has left, with a reply of term 0.",
 	"monotonic/sent-entry-from-later-term": "A leader's message carries or follows an entry of a later term than " +
 		"its own.",
 

@@ -63,6 +63,7 @@ type GroupView struct {
 func (w *Watch) ViewGroup(name string, onWire func(m *wire.Message, delivered bool)) *GroupView {
 	v := &GroupView{name: name, source: w, onWire: onWire}
 	v.shadow.world, v.shadow.hidden.shown = w.world, subject.ShowsAll
+	v.shadow.Scenario = w.Scenario
 	v.shadow.wire = &wireWatch{w: &v.shadow, nodes: make([]wireNode, len(w.nodes))}
 	w.groupView = v
 	return v

@@ -137,7 +137,7 @@ func (w *Watch) judge(n *Node, was *raft.Status) {
 
 // roleChanged records that a node has a new role or term.
 func (w *Watch) roleChanged(n *Node, was *raft.Status) {
-	if n.Seen.Role == raft.Leader && w.member(n) {
+	if n.Seen.Role == raft.Leader && w.member(n) && n.Seen.Term >= was.Term { // an earlier term corrects a guess
 		w.Elections++
 	}
 	w.states.roleChanged(n, was)

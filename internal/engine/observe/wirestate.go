@@ -35,6 +35,8 @@ type WireState struct {
 	AckedAt, RejectedAt time.Duration
 	// LowestRejected is the lowest previous index of an append that it has rejected since Acked last rose, or 0.
 	LowestRejected raft.Index
+	// IgnoredTerm is the highest term in the replies after which it has kept leading Term, or 0.
+	IgnoredTerm raft.Term
 	// Snapshot counts the arrivals of the last snapshot in Term.
 	Snapshot SnapshotState
 	// Settled reports whether it has taken part in a successful append since the latest membership change or wipe.
@@ -56,6 +58,8 @@ type wireNode struct {
 	last, commit      raft.Index
 	// truncated is set when the node has replaced entries, until the watch has counted that.
 	truncated bool
+	// deposedAt is when a reply was taken to end its leadership, and toldAt its latest reply with a higher term since.
+	deposedAt, toldAt time.Duration
 	// asked holds, by ID, the term of the latest request that each peer has delivered.
 	asked [sim.MaxNodes + 1]raft.Term
 }
@@ -111,7 +115,7 @@ func (n *wireNode) showRole(s *raft.Status) {
 
 func (n *wireNode) restart() {
 	n.role, n.term, n.vote, n.leader, n.commit = raft.Follower, 0, raft.None, raft.None, 0
-	n.LedAt = 0
+	n.LedAt, n.IgnoredTerm = 0, 0
 }
 
 // enter moves the node to a term, and reports whether that is its current term.
@@ -121,6 +125,9 @@ func (n *wireNode) enter(term raft.Term) bool {
 	}
 	return term == n.term
 }
+
+// ignoredTimeouts is the number of election timeouts after which a leader has evidently ignored a higher term.
+const ignoredTimeouts = 3
 
 func (ww *wireWatch) noteSent(n *wireNode, m *wire.Message) {
 	now, accepted := ww.w.world.Now(), m.Kind.IsReply() && (m.OK || !m.Has.All(wire.HasOK))
@@ -142,6 +149,11 @@ func (ww *wireWatch) noteSent(n *wireNode, m *wire.Message) {
 	}
 	if term > n.Term {
 		n.WireState = WireState{Term: term, CampaignedAt: n.CampaignedAt, Settled: n.Settled}
+	}
+	// Replies that keep coming for several timeouts answer new requests, so the guess that it has stepped down is wrong.
+	if m.Kind.FromLeader() && term == n.Term && term < n.term && n.role == raft.Follower &&
+		n.toldAt-n.deposedAt > ignoredTimeouts*ww.w.Scenario.Cluster.ElectionTimeout.Max {
+		n.IgnoredTerm, n.term, n.vote = n.term, term, m.From
 	}
 	if !n.enter(term) {
 		return // the message was built earlier
@@ -229,7 +241,13 @@ func (ww *wireWatch) noteDelivered(n *wireNode, m *wire.Message) {
 		n.commit = max(n.commit, min(raft.Index(m.Commit), n.Acked))
 	case m.Kind == wire.AppendReply && m.OK && term <= n.term && n.role == raft.Leader:
 		n.Settled = true
-	case m.Kind.IsReply() && m.Kind != wire.PreVoteReply && n.role == raft.Leader:
+	case !m.Kind.IsReply() || m.Kind == wire.PreVoteReply || term <= n.Term:
+	case n.IgnoredTerm > 0:
+		n.IgnoredTerm = max(n.IgnoredTerm, term)
+	case n.role == raft.Leader:
 		n.enter(term) // a deposed leader may send nothing more
+		n.deposedAt, n.toldAt = ww.w.world.Now(), 0
+	case n.role == raft.Follower:
+		n.toldAt = ww.w.world.Now()
 	}
 }

@@ -84,11 +84,12 @@ func TestSnapshotLoopIsNamedAndEndsTheRun(t *testing.T) {
 	endless := runExchanges(t, func(now time.Duration) []exchange { return loop(now, 20, true) })
 	require.Equal(t, "follower-stuck-at-snapshot", endless.Code, endless.Line())
 	require.Regexp(t, `n2 has installed the snapshot of index 20 from n1 \d+ times`, endless.Detail)
-	require.Equal(t, "hashicorp/conflicting-entries", endless.Fields.LibraryBug)
+	require.Empty(t, endless.Fields.LibraryBug, "no message has brought n2 the entries up to 25")
+	require.Contains(t, endless.Fields.LibraryEvidence, library.Find("hashicorp/conflicting-entries").Link())
 
 	refused := runExchanges(t, func(now time.Duration) []exchange { return loop(now, 20, false) })
 	require.Equal(t, "follower-needs-snapshot", refused.Code, refused.Line())
-	require.Empty(t, refused.Fields.LibraryBug, "the application may have failed to restore it")
+	require.Empty(t, refused.Fields.LibraryEvidence, "the application may have failed to restore it")
 	require.Less(t, 5*endless.Virtual, refused.Virtual)
 
 	resent := runExchanges(t, func(now time.Duration) []exchange {

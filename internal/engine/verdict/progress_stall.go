@@ -75,6 +75,9 @@ var (
 	stuckStaleLeader = stuck("stale-leader", "{node} campaigns but still believes that {peer} leads",
 		"in Raft, a node rejects candidates only while it hears from a leader")
 
+	stuckDeposed = stuck("higher-term-ignored", "{peer} keeps leading after replies with term {other_term}",
+		failure.RuleAdoptTerm)
+
 	stuckUncommitted = stuck("not-committed", "", "")
 	stuckJoint       = stuck("joint-configuration", "", "")
 

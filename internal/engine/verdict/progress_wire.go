@@ -76,6 +76,9 @@ func (p *progress) wireStall() stall {
 			return loop
 		case !s.RepliesKnown:
 			p.exempt(exemptHidden)
+		case s.Term > led.Term && led.IgnoredTerm > 0:
+			f.OtherTerm = led.IgnoredTerm
+			return stall{stuckDeposed, notFollowing, f}
 		case s.Term != led.Term || max(s.AckedAt, s.RejectedAt) <= p.begun:
 			return stall{stuckNotFollowing, notFollowing, f}
 		case s.RejectedAt > p.begun && (behind || s.AckedAt <= p.begun):

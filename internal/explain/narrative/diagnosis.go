@@ -32,6 +32,8 @@ type Diagnosis struct {
 	Damage  Moment      `json:"damage,omitzero"`
 
 	lossesFit bool
+	// facts lists what the texts state.
+	facts []fact
 }
 
 // Moment is an event at a node.
@@ -110,6 +112,7 @@ var countCauses = []proposer{
 // stallCauses explain an availability failure. The last row continues with majorityCauses.
 var stallCauses = []proposer{
 	{"members-as-requested", is(failure.WrongMembers, failure.WrongLearners), membersAsRequested},
+	{"higher-term-ignored", hasCode("higher-term-ignored"), keepsLeading},
 	{"no-majority", nil, noMajority},
 	{"term-not-adopted", aheadInTerm, termNotAdopted},
 	{"snapshot-loop", nil, snapshotLoop},
@@ -120,6 +123,7 @@ var stallCauses = []proposer{
 var majorityCauses = []proposer{
 	{"timers-or-disruption", leaderless, unled},
 	{"unstable-leaders", nil, unstableLeaders},
+	{"not-committed", led, uncommitted},
 	{"not-replicated", led, unreplicated},
 	{"standstill", led, standstill},
 	{"late-election", led, lateElection},
@@ -159,7 +163,7 @@ func (f *finder) diagnose(v *Violation, table []proposer) (d Diagnosis) {
 			continue
 		}
 		first := len(f.cited)
-		p := row.find(f, v)
+		p := f.propose(row, v)
 		p.Name = cmp.Or(p.Name, row.name)
 		for _, i := range f.cited[first:] {
 			p.Evidence = append(p.Evidence, f.Events[i].ID)

@@ -217,7 +217,7 @@ func noteBallot(f *finder, i int) {
 	case withheld != "":
 		f.note(i, fmt.Sprintf("%v gives no pre-vote, because %s", e.Node, withheld))
 	case ignored != "":
-		f.note(i, fmt.Sprintf("%v ignores it, because %s (CheckQuorum)", e.Node, ignored))
+		f.note(i, fmt.Sprintf("%v ignores it, because %s%s", e.Node, ignored, checkQuorumLabel(f.query)))
 	case voted && voter.Vote == e.From:
 	case voted && voter.Vote == e.Node:
 		f.note(i, fmt.Sprintf("%v has already voted for itself", e.Node))

@@ -251,7 +251,7 @@ func obeys(f *finder, v *Violation) Diagnosis {
 	if now.Role == raft.Leader {
 		is = "leads"
 	}
-	d := Diagnosis{Rule: words.OlderTerm}
+	d := Diagnosis{Rule: words.OlderTerm, facts: []fact{accepted{v.at}}}
 	if v.is(failure.AcksUnverified) {
 		d.Text = fmt.Sprintf("it acknowledges the entries up to %d", v.Fields.Index)
 	}

@@ -50,6 +50,8 @@ type Violation struct {
 	since, at int
 	// leader is the leader that a majority follows at the end of a stall, and behind the node that lags, if any.
 	leader, behind raft.NodeID
+	// unled is set once the nodes' states have shown no such leader.
+	unled bool
 }
 
 // resolved returns a copy with its kind, which is never nil.

@@ -167,7 +167,9 @@ func lateMajority(f *finder, v *Violation) (d Diagnosis) {
 	if leader := f.leader(v.at); leader != raft.None && f.followed(leader, v.at) {
 		rest.leader, rest.behind = leader, laggard(f.query, v, v.at)
 	}
+	rest.unled = leaderless(&rest)
 	d = f.diagnose(&rest, majorityCauses)
+	d.Class = cmp.Or(d.Class, Unexplained) // the messages may refute every proposal
 	if lost > 0 && d.Text != "" && v.Property == script.TimingHolds {
 		d.Text = why + ", and then " + d.Text
 	}

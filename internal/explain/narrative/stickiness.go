@@ -7,6 +7,7 @@ import (
 
 	"raftsim/internal/explain/recording"
 	"raftsim/internal/explain/words"
+	"raftsim/internal/model/script"
 	"raftsim/raft"
 	"raftsim/scenarios/subject"
 )
@@ -41,6 +42,14 @@ func whyIgnored(q query, i int) string {
 		return "it still led term " + fmt.Sprint(voter.Term)
 	}
 	return heardLeader(q, i, timeout.Max)
+}
+
+// checkQuorumLabel names the feature only if the cluster is known to have it.
+func checkQuorumLabel(q query) string {
+	if q.Scenario.Anywhere(script.HasCheckQuorum) {
+		return " (CheckQuorum)"
+	}
+	return ""
 }
 
 // heardLeader says how long before an event its node had heard from its leader, or returns "" if that exceeds a limit.
@@ -88,8 +97,8 @@ func stickyVoters(f *finder, since, at int) Diagnosis {
 	first := &f.Events[last[0]]
 	f.follow(f.stood(first.From, first.Term, last[0]), cause)
 	voters, reason := citeVoters(f, last, whyIgnored)
-	why := fmt.Sprintf("%s ignored %v's vote request for term %d: %s (CheckQuorum)",
-		voters, first.From, first.Term, reason)
+	why := fmt.Sprintf("%s ignored %v's vote request for term %d: %s%s",
+		voters, first.From, first.Term, reason, checkQuorumLabel(f.query))
 	if terms > 1 {
 		why += fmt.Sprintf(". That happened in %d terms", terms)
 	}

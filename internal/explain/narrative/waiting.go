@@ -66,6 +66,10 @@ func activityOf(q query, s *recording.State, at int) string {
 		return text + " and has no entry of that term, without which it cannot commit " +
 			words.Entries(s.Commit+1, s.LastIndex)
 	case s.Role == raft.Leader && s.Commit < s.LastIndex:
+		if acknowledged, _ := acknowledgedBy(q, s, at); acknowledged > s.Commit {
+			return fmt.Sprintf("%s and has announced commit index %d; a majority has acknowledged entry %d",
+				text, s.Commit, acknowledged)
+		}
 		return text + " and waits for a majority to acknowledge " + words.Entries(s.Commit+1, s.LastIndex)
 	case s.Role != raft.Leader && (leader == raft.None || q.Nodes[leader-1].At(at).Term < s.Term):
 		return text + " and waits for a leader"

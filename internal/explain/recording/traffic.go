@@ -24,6 +24,8 @@ type Transmission struct {
 	Match raft.Index
 	// Delivered is false for the sending. Rejected marks a reply that says no.
 	Delivered, Rejected bool
+	// HasCommit is set if the message has a commit index.
+	HasCommit bool
 	// CandidateID is the ID field of a vote request, or "".
 	CandidateID string
 	// Error is the text of an RPC error. Kind is then that of the missing reply.
@@ -63,7 +65,7 @@ func (r *Recorder) transmitted(m *wire.Message, delivered bool) {
 	r.Traffic = append(r.Traffic, Transmission{
 		Event: r.main, At: r.now, Kind: m.Kind, From: m.From, To: m.To, Term: raft.Term(m.Term),
 		Append: appendOf(m), Delivered: delivered, Rejected: m.Has.All(wire.HasOK) && !m.OK,
-		CandidateID: m.CandidateID, Match: matchOf(m),
+		CandidateID: m.CandidateID, Match: matchOf(m), HasCommit: m.Has.All(wire.HasCommit),
 	})
 }
 

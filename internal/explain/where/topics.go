@@ -75,7 +75,7 @@ var topics = []topic{
 		names: []string{"next", "conflict", "reject", "success", "match"}, stalled: lastRefusal(wire.Append),
 	},
 	{
-		rules: []string{failure.RuleMajorityCopies, failure.RuleOwnTerm},
+		rules: []string{failure.RuleMajorityCopies, failure.RuleOwnTerm, words.Commits},
 		names: []string{"commit", "match", "majority", "quorum", "reply"}, decided: lastHandled(wire.AppendReply),
 		revealsLater: true,
 	},

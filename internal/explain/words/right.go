@@ -44,3 +44,7 @@ const (
 	Replaced   = inRaft + "a deposed leader abandons its uncommitted requests, because other entries may take their " +
 		"indexes"
 )
+
+// Commits is the rule for a leader that does not advance its commit index.
+const Commits = "in Raft, a leader commits an entry of its own term once a majority has it, and with it all earlier " +
+	"entries (paper §5.4.2)"

@@ -40,6 +40,10 @@ func (c *Checker) checkReplyKeepsLog(n *node, m *wire.Message) {
 	if !ok || t == nil || t.disputed || t.leader != m.To || m.Term > number {
 		return
 	}
+	outdated := c.refusesOutdated(n, m, number)
+	if outdated {
+		return
+	}
 	prev, hasPrev := m.Index, failed(m) && m.Has.All(wire.HasIndex)
 	if q := m.Request; q != nil {
 		prev, hasPrev = q.Index, q.Has.All(wire.HasIndex)

@@ -21,6 +21,12 @@ var (
 		Detail:  "{node} sent {name} to {peer} in term {term}, but was in term {other_term} before the request arrived",
 		Summary: "{node} answers {peer} in term {term} after it has reached term {other_term} (paper §5.1)",
 	})
+	refusedWithoutTerm = failure.Define(failure.Kind{
+		Check: monotonic, Code: "refused-without-term", Rule: failure.RuleStaleTerm,
+		Detail: "{node}, in term {other_term}, refused an append of term {term} from {peer} with a reply of term 0",
+		Summary: "{node} refuses an outdated append, but its reply has term 0, so {peer} does not learn of term " +
+			"{other_term} (paper §5.1)",
+	})
 	laterEntry = failure.Define(failure.Kind{
 		Check: monotonic, Code: "sent-entry-from-later-term",
 		Rule:    "in Raft, a leader that learns of a later term stops sending in its own",
@@ -65,6 +71,22 @@ func (c *Checker) checkEntryTerms(m *wire.Message) bool {
 		Index: raft.Index(latest.index), EntryTerm: raft.Term(latest.term),
 	}, m.From)
 	return false
+}
+
+// refusesOutdated reports whether a node rejects an append of a term that it has left, which says nothing about its
+// log. It also checks that the reply can depose the leader.
+func (c *Checker) refusesOutdated(n *node, m *wire.Message, term int64) bool {
+	if !failed(m) || len(n.shown) == 0 {
+		return false
+	}
+	latest := n.shown[len(n.shown)-1]
+	if m.Term == 0 && latest.term > term && n.precedes(latest, m) {
+		c.report(refusedWithoutTerm, failure.Fields{
+			Node: n.id, Peer: m.To, Term: raft.Term(term), OtherTerm: raft.Term(latest.term), Events: []uint64{latest.event},
+		}, n.id, m.To)
+	}
+	// Without its term, the reply may come from a later one that the node has not shown yet.
+	return latest.term > term || m.Term == 0
 }
 
 func (c *Checker) checkTerm(n *node, m *wire.Message) {

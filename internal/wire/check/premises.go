@@ -17,7 +17,8 @@ func BreaksLogs(check, code string) bool {
 // NeedsLogs reports whether a rule argues from the reconstructed logs. The others need only terms and votes.
 func NeedsLogs(check, code string) bool {
 	return !isOneOf(check, code,
-		failure.TwoLeaders, failure.MinorityLeader, failure.TwoVotes, voteForgotten, termForgotten, staleTerm)
+		failure.TwoLeaders, failure.MinorityLeader, failure.TwoVotes, voteForgotten, termForgotten, staleTerm,
+		refusedWithoutTerm)
 }
 
 // BreaksCommits reports whether a violation is a premature commit, after which a committed entry may be replaced.

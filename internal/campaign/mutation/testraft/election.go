@@ -118,6 +118,9 @@ func (n *node) onVote(request voteRequest) voteReply {
 	if stickyLeader.on && n.role == follower && time.Since(n.leaderSeen) < n.electionMin {
 		return voteReply{Term: n.term}
 	}
+	if leaderIgnoresVotes.on && n.role == leader {
+		return voteReply{Term: n.term}
+	}
 	if refusalResets.on {
 		n.resetTimer()
 	}

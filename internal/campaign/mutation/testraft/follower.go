@@ -30,6 +30,9 @@ func (r appendReply) rpcError() error {
 }
 
 func (n *node) onAppend(request appendRequest) appendReply {
+	if request.Term < n.term && refusalWithoutTerm.on {
+		return appendReply{}
+	}
 	if request.Term < n.term && !staleAppendAccepted.on {
 		return appendReply{Term: n.term}
 	}

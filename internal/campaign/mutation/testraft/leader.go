@@ -171,6 +171,9 @@ func (n *node) acknowledge(peer string, index int) {
 }
 
 func (n *node) advanceCommit() {
+	if commitStopsAtOld.on && n.log.term(n.commit+1) != n.term {
+		return
+	}
 	needed := n.majority()
 	if commitMinority.on {
 		needed = n.size() / 2
