@@ -83,6 +83,9 @@ func (r *reader) snapshotLoad(f fields, name string, valid bool) (load SnapshotL
 		takesKey := name == rule.SnapshotRecovery ||
 			valid && rule.Named(name).Needs&rule.Compaction != 0 && p.key != "snapshot_value_size"
 		switch {
+		case valid && !takesKey && p.key != "snapshot_value_size":
+			r.at(p.pos, "%s cannot be used with this rule, only with %s, %s, %s and %s",
+				p.key, rule.SnapshotRecovery, rule.CrashRecovery, rule.Snapshots, rule.UpToDate)
 		case valid && !takesKey:
 			r.at(p.pos, "%s cannot be used with this rule, only with %s", p.key, rule.SnapshotRecovery)
 		case p.key == "snapshot_writes":

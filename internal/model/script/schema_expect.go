@@ -97,10 +97,10 @@ func expectationSchema() *jsonschema.Schema {
 			oneWord(rule.Names()...)},
 		property{"without", "With audit or rule, the faults that it must not inject.", oneOrMore(ProvokingFaults())},
 		property{"snapshot_writes", "With audit, the most writes with which it first makes a leader send a snapshot. " +
-			"With snapshot-recovery or crash-recovery, the writes that a follower misses.",
+			"With a rule that needs a snapshot, the writes that a follower misses.",
 			whole(1, mostSnapshotWrites)},
 		property{"snapshot_value_size", "With snapshot-recovery, the size of those values.", matching(sizePattern)},
-		property{"snapshot_idle", "With snapshot-recovery, the time that passes after those writes.", aTime()},
+		property{"snapshot_idle", "With a rule that needs a snapshot, the time that passes after those writes.", aTime()},
 		property{"within", "With leader: elected, a limit on the terms that the election may take.", within},
 		property{"of", "The action whose last occurrence starts the count for within.", oneWord(verbKeys...)},
 		property{"subject", "Restricts the expectation to one Raft implementation, such as raftsim.",
