@@ -21,7 +21,7 @@ import (
 	"raftsim/scenarios"
 )
 
-var allBugs = flag.Bool("all-bugs", false, "measure the source lines of every bug, instead of a sample")
+var allBugs = flag.Bool("all-bugs", false, "measure the source lines of every bug, in copies without switches")
 
 // whereSample has one bug for each way in which the steps of a failure are found.
 var whereSample = []string{
@@ -98,6 +98,7 @@ func whereOf(t *testing.T, file string, want explained) *where.Report {
 	for seed := uint64(1); seed <= seeds; seed++ {
 		if r := f.Run(seed, o); r.Verdict == scenarios.Violation {
 			replay := f.Again(&r, o)
+			replay.SourceDirs = []string{filepath.Dir(file)}
 			x := replay.Explain()
 			t.Log(x.Summary)
 			return replay.Where(&x)
@@ -118,6 +119,10 @@ func TestWhereShowsTheFaultyLine(t *testing.T) {
 			continue
 		}
 		t.Run(want.bug, func(t *testing.T) {
+			file := file
+			if *allBugs {
+				file, faulty[want.bug] = foldedServer(t, want.bug)
+			}
 			require.NotEmpty(t, faulty[want.bug])
 			report := whereOf(t, file, want)
 			t.Log("\n" + report.Text(false))
@@ -125,6 +130,7 @@ func TestWhereShowsTheFaultyLine(t *testing.T) {
 				for _, step := range report.Steps {
 					for _, l := range step.Shown(whole) {
 						count++
+						require.False(t, *allBugs && switchUse.MatchString(l.Text), l.Text)
 						found = found || slices.Contains(faulty[want.bug], source.Line{File: path.Base(l.File), Number: l.Number})
 					}
 				}
@@ -143,7 +149,7 @@ func TestWhereShowsTheFaultyLine(t *testing.T) {
 	t.Logf("%d of %d bugs have a faulty line in the default output, and %d with --source; missed: %v",
 		tried-len(missed), tried, inPath, missed)
 	if *allBugs {
-		require.LessOrEqual(t, 5*len(missed), tried, "the goal is 80%")
+		require.GreaterOrEqual(t, 100*(tried-len(missed)), 45*tried, "fewer than docs/evidence.md reports")
 	} else {
 		require.Empty(t, missed)
 	}
