@@ -70,8 +70,9 @@ mutation: ## test that every mutant is caught and explained, and that scenarios 
 mutation-sample:
 	$(TEST) $(MUTATION)
 
-situations: ## test every bug of the test Raft with every habit; MATRIX_SEEDS=3 for more seeds
-	$(TEST) $(MUTATION)/testraft -run 'TestCountedSituation|TestHabits' -timeout 0 -matrix -matrix-seeds $(or $(MATRIX_SEEDS),1)
+situations: ## test every bug of the test Raft with every habit and variant; MATRIX_SEEDS=3 for more seeds
+	$(TEST) $(MUTATION)/testraft -run 'TestCountedSituation|TestHabits|TestSurvivingBug' -timeout 0 \
+		-matrix -matrix-seeds $(or $(MATRIX_SEEDS),1)
 
 explanations: ## test that every mutant is caught, and that its explanation shows the first wrong step
 	$(TEST) $(MUTATION) -every -run TestExplanationsHaveWhatWentWrong

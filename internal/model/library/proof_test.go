@@ -81,3 +81,49 @@ func TestProofRulesOutTheStores(t *testing.T) {
 		}
 	}
 }
+
+// A run can show a library's bug and fail for another reason.
+func TestBugMustConcernTheFailure(t *testing.T) {
+	type fields = failure.Fields
+	installs := handles(2, message(wire.Snapshot, 3, 20, 3), true, 0)
+	refuses := handles(2, appendOf(3, 20, 20), false, 25)
+	has25 := func(term int64) step { return handles(2, appendOf(term, 24, 0), true, 0) }
+	votes := func(term int64) step { return handles(2, message(wire.Vote, term, 5, 1), true, 0) }
+	for id, c := range map[string]struct {
+		run       step
+		related   fields
+		unrelated []fields
+	}{
+		"committed-entries/not-acknowledged": {
+			all(sends(appendOf(2, 5, 4)), handles(2, appendOf(3, 6, 7), true, 0), sends(appendOf(2, 5, 7))),
+			fields{Term: 2, Index: 7}, []fields{{Term: 1, Index: 7}, {Term: 2, Index: 8}, {Term: 2, Index: 4}},
+		},
+		"election-safety/two-leaders": {
+			all(sends(message(wire.Vote, 1, 0, 0)), receives(2, message(wire.Heartbeat, 2, 0, 0))),
+			fields{Term: 2}, []fields{{Term: 3}},
+		},
+		"durable-promises/entry-deleted": {all(has25(3), installs), fields{Index: 25}, []fields{{Index: 20}, {Index: 26}}},
+		"progress/follower-stuck-at-snapshot": {
+			all(has25(3), installs, refuses), fields{Peer: 1, Index: 25}, []fields{{Peer: 2, Index: 25}, {Peer: 1, Index: 26}},
+		},
+		"no-panic/halt": {
+			all(has25(3), installs, restart), fields{Reason: "panic: log not found"}, []fields{{Reason: "panic: nil map"}},
+		},
+		"leader-completeness/vote-for-stale-log": {
+			all(has25(2), installs, refuses), fields{Index: 20}, []fields{{Index: 21}},
+		},
+		"leader-completeness/vote-for-stale-log-after-restart": {
+			all(votes(2), receives(3, message(wire.Vote, 3, 5, 1)), restart),
+			fields{Peer: 2, Term: 3}, []fields{{Peer: 2, Term: 4}, {Peer: 1, Term: 3}},
+		},
+	} {
+		_, text := matchIn("v1.7.3", c.run, id, c.related)
+		require.NotEmpty(t, text, id)
+		_, text = matchIn("v1.7.3", c.run, "log-matching/other", c.related)
+		require.Empty(t, text, id)
+		for _, f := range c.unrelated {
+			_, text = matchIn("v1.7.3", c.run, id, f)
+			require.Empty(t, text, "%s: %+v", id, f)
+		}
+	}
+}
