@@ -19,6 +19,8 @@ type habits struct {
 	droppedFromEntries wire.Fields
 	// lowestLast, if set, replaces a lower last index, which is a special value for an empty log.
 	lowestLast *int64
+	// emptyPrevious is set if the previous index -1 is such a value.
+	emptyPrevious bool
 	// initialCommit, if set, is the highest commit index that is dropped.
 	initialCommit *int64
 	notes         []string
@@ -40,6 +42,9 @@ func (h *habits) apply(m *wire.Message) {
 	m.Has &^= h.dropped[m.Kind]
 	for i := range m.Entries {
 		m.Entries[i].Has &^= h.droppedFromEntries
+	}
+	if h.emptyPrevious {
+		raiseEmptyPrevious(m)
 	}
 	if h.lowestLast != nil && (m.Kind == wire.Vote || m.Kind == wire.PreVote) {
 		m.Index = max(m.Index, *h.lowestLast)
@@ -127,6 +132,9 @@ func allVoteFirst(messages []wire.Message) bool {
 }
 
 func (h *habits) learnNumbering(s *sample, seen *observed, firstIndex *int64) {
+	if firstIndex == nil || *firstIndex == 1 {
+		s = h.learnEmptyPrevious(s)
+	}
 	appends := pick(s.faultFree(), 0, wire.Append)
 	// empty is the previous index of an append that starts the log.
 	empty := emptyIndex(s, appends)

@@ -59,6 +59,7 @@ func TestHabitsAreToldFromBugs(t *testing.T) {
 	}
 	empty := voteLine(2, 0, 0)
 	wholeLog := []string{appendLine(0, 0, "a"), appendLine(1, 1, "ab"), appendLine(2, 2, "abc"), idle, settled}
+	skipsZero := append([]string{appendLine(-1, 0, "a")}, writes(0, 0, 3)[1:]...)
 	samePlace := []string{appendLine(0, 0, "a"), appendLine(0, 0, "b"), appendLine(0, 0, "c"), idle, settled}
 	for _, test := range []struct {
 		name   string
@@ -94,6 +95,10 @@ func TestHabitsAreToldFromBugs(t *testing.T) {
 			voteLine(3, 4, 2), "last 4:t2", []string{"last-index-inexact"}},
 		{"-1 for an empty log", script(voteLine(2, -1, 0), writes(0, 0, 3), voteLine(3, 3, 2)),
 			voteLine(3, -1, 0), "last 0:t0", nil},
+		{"-1 before the entry 1", script(voteLine(2, -1, 0), skipsZero, voteLine(3, 3, 2)),
+			appendLine(-1, 2, "ab"), "prev 0:t0 2 entries commit 2", nil},
+		{"a leader that skips an entry", script(voteLine(2, -1, 0), skipsZero, voteLine(3, 0, 2)),
+			appendLine(1, 1, "b"), "prev 2:t2 1 entry commit 2", []string{"initial-commit-index"}},
 		{"a wrong last index is no numbering", script(empty, writes(0, 0, 3), voteLine(3, 0, 2)),
 			voteLine(3, 1, 2), "last 1:t2", nil},
 		{"followers replace their log", script(empty, wholeLog, voteLine(3, 3, 2)),

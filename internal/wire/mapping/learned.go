@@ -44,7 +44,9 @@ func (k *observedKind) stored() *[]any {
 }
 
 func (h *habits) stored() *[]any {
-	return &[]any{&h.dialect, &h.dropped, &h.droppedFromEntries, &h.lowestLast, &h.initialCommit, &h.notes}
+	return &[]any{
+		&h.dialect, &h.dropped, &h.droppedFromEntries, &h.lowestLast, &h.initialCommit, &h.notes, &h.emptyPrevious,
+	}
 }
 
 func (o *observed) MarshalJSON() ([]byte, error)     { return json.Marshal(o.stored()) }
