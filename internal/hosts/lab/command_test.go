@@ -22,7 +22,7 @@ func buildCommand(t *testing.T) command {
 	nativetest.Require(t)
 	work := t.TempDir()
 	program := filepath.Join(work, "program")
-	nativetest.Go(t, "build", "-o", program, "raftsim/cmd/raftsim")
+	nativetest.Build(t, program, "raftsim/cmd/raftsim")
 	goCache, err := exec.Command("go", "env", "GOCACHE").Output()
 	require.NoError(t, err)
 	return func(t *testing.T, code int, dir, line string) string {

@@ -24,10 +24,12 @@ import (
 const settingsName = "raftsim.yaml"
 
 // In the course, all peers share one generator of random numbers. Here each has its own, so randseednop keeps a
-// rand.Seed from giving them equal timeouts.
+// rand.Seed from giving them equal timeouts. They also share one run of init, so files that it creates must not
+// survive a restart.
 const serverFile = `
 name: lab
-command: [./` + programName + `, "{id-1}", "{peers}", "{snapshot_every}"]
+command: [./` + programName + `, "{id-1}", "{peers}", "{snapshot_every}", "{dir}"]
+workdir: /tmp
 peer: "{ip}:7000"
 env: {GOMAXPROCS: "1", GODEBUG: "randseednop=1,randautoseed=1"}
 skip_faults: [%s]
@@ -59,7 +61,7 @@ func lacksFields(c *capability.Set) bool {
 
 // Open runs the start-up check on the result of [Solution.Build], and returns the subject and lines for the user.
 func (s *Solution) Open(ctx context.Context, program string) (*subject.Subject, []string, error) {
-	skipped, client := "disk-error", clientKeys // the lab's Save cannot fail
+	skipped, client := "disk-error, stop", clientKeys // in the lab, Save cannot fail, and peers only crash
 	if s.lacks(capability.PartPersistence) {
 		skipped += ", crash"
 	}

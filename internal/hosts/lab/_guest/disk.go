@@ -22,9 +22,9 @@ type disk struct {
 const headerSize = 16
 
 // open returns the newest intact copy.
-func (d *disk) open() (state, snapshot []byte) {
+func (d *disk) open(path string) (state, snapshot []byte) {
 	for i := range d.files {
-		d.files[i] = must(os.OpenFile(fmt.Sprint("persister.", i), os.O_RDWR|os.O_CREATE|os.O_SYNC, 0o644))
+		d.files[i] = must(os.OpenFile(fmt.Sprint(path, "/persister.", i), os.O_RDWR|os.O_CREATE|os.O_SYNC, 0o644))
 		data := must(io.ReadAll(d.files[i]))
 		if len(data) < headerSize {
 			continue
@@ -40,7 +40,7 @@ func (d *disk) open() (state, snapshot []byte) {
 	// A process that was killed during a save leaves a copy that is visible but not yet durable.
 	check(d.files[d.version%2].Sync())
 	if d.version == 0 {
-		dir := must(os.Open("."))
+		dir := must(os.Open(path))
 		check(dir.Sync())
 		check(dir.Close())
 	}

@@ -1,7 +1,8 @@
 // This program is a key-value server on top of a solution. The build replaces the import paths that start with LAB, and
 // adds a file with the constants that describe the solution.
 //
-// Its arguments are the node's index, the addresses of all nodes, and the number of entries between snapshots.
+// Its arguments are the node's index, the addresses of all nodes, the number of entries between snapshots, and the
+// directory of the persister.
 
 package main
 
@@ -36,7 +37,7 @@ func main() {
 	}
 	s := newStore(cmp.Or(must(strconv.Atoi(os.Args[3])), defaultSnapshotEvery))
 	var d disk
-	state, snapshot := d.open()
+	state, snapshot := d.open(os.Args[4])
 	if len(snapshot) > 0 && takesSnapshots {
 		s.restore(snapshot, anyIndex)
 	}
