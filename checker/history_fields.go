@@ -229,7 +229,8 @@ func (f *fieldSet) anyFields(text []byte) error {
 }
 
 func jsonError(err error) error {
-	if err == io.EOF || err == io.ErrUnexpectedEOF {
+	// Since Go 1.27, the decoder may report the end of the input as a syntax error, which only its text identifies.
+	if err == io.EOF || err == io.ErrUnexpectedEOF || err.Error() == "unexpected end of JSON input" {
 		return errors.New("not JSON: unterminated object")
 	}
 	return fmt.Errorf("not JSON: %w", err)
