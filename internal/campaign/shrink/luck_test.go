@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/campaign/shrink"
+	"raftsim/internal/util/tier"
 	"raftsim/raft"
 	"raftsim/raft/replica"
 	"raftsim/scenarios"
@@ -82,9 +83,7 @@ func TestAFailureThatTakesLuckIsShrunk(t *testing.T) {
 
 // Where even that is in vain, there is budget left to finish what there is.
 func TestTheSearchForLuckLeavesSomeOfTheBudget(t *testing.T) {
-	if testing.Short() {
-		t.Skip("plays five thousand runs")
-	}
+	tier.Require(t, tier.CI)
 	o := withoutLuck(2500, 2500*time.Millisecond)
 	f, seed := lucky(t, 45, o)
 	m, err := shrink.Shrink(f, seed, shrink.Options{Run: o})

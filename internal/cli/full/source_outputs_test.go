@@ -8,9 +8,11 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"raftsim/internal/hosts/native/nativetest"
+	"raftsim/internal/util/tier"
 )
 
 func TestCoverageAndCoreOfEtcd(t *testing.T) {
+	tier.Require(t, tier.CI)
 	nativetest.Require(t, "etcd", "--version")
 	inFolder(t, map[string]string{"s.yaml": writes})
 	succeeds := func(line string) string {

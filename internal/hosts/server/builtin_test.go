@@ -99,6 +99,7 @@ func TestEtcd(t *testing.T) {
 }
 
 func TestRaftd(t *testing.T) {
+	tier.Require(t, tier.CI)
 	nativetest.Require(t)
 	bin := t.TempDir()
 	nativetest.Go(t, "build", "-o", bin, "raftsim/cmd/raftd")

@@ -11,6 +11,7 @@ import (
 	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/hosts/server"
 	"raftsim/internal/model/capability"
+	"raftsim/internal/util/tier"
 	"raftsim/scenarios"
 )
 
@@ -45,6 +46,7 @@ func notesFiles(t *testing.T) func(args, rest string) string {
 }
 
 func TestGuessedClients(t *testing.T) {
+	tier.Require(t, tier.CI)
 	t.Parallel()
 	file := notesFiles(t)
 	for name, c := range map[string]struct {

@@ -9,6 +9,7 @@ import (
 
 	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/hosts/server"
+	"raftsim/internal/util/tier"
 	"raftsim/scenarios"
 )
 
@@ -31,6 +32,7 @@ func TestAuditWritesUntilASnapshotIsSent(t *testing.T) {
 
 // Without snapshots, this Raft saves its whole log for each write, so the cost of the writes grows with their square.
 func TestAuditStopsWritesThatGetTooExpensive(t *testing.T) {
+	tier.Require(t, tier.CI)
 	t.Parallel()
 	under, err := server.Open(buildServer(t), "-snapshot-every=0")
 	require.NoError(t, err)
