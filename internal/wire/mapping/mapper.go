@@ -51,6 +51,9 @@ type Mapper struct {
 	habits habits
 	// sideFed lists the nodes for which [wire.Message.SideFed] holds.
 	sideFed []raft.NodeID
+	// fragments holds the unfinished messages. writesZeros is set once an append has had its last field, which is zero.
+	fragments   []fragment
+	writesZeros bool
 	// failure is set by a record that contradicts wire.fields or the rules for decoders.
 	failure error
 	// folded and kinds cache the results of fold and kindOfName.
@@ -92,7 +95,7 @@ func (m *Mapper) Map(link Link, r *record.Record) ([]*wire.Message, error) {
 		message = m.hashicorpMessage(link, r)
 	default:
 		var isEnvelope bool
-		messages, isEnvelope = m.raftpbMessages(r)
+		messages, isEnvelope = m.raftpbMessages(link, r)
 		switch {
 		case isEnvelope && m.seen.raftpb:
 		case r.Undescribed && !(m.seen.raftpb && r.Reply):
@@ -138,7 +141,10 @@ func (m *Mapper) MapJSON(from, to raft.NodeID, line []byte) ([]*wire.Message, er
 }
 
 // Forget releases the state of a connection that has ended. Without it, the state is evicted later.
-func (m *Mapper) Forget(conn uint64) { m.calls.forget(conn) }
+func (m *Mapper) Forget(conn uint64) {
+	m.calls.forget(conn)
+	m.fragments = slices.DeleteFunc(m.fragments, func(f fragment) bool { return f.conn == conn })
+}
 
 // undecoded handles a record without a body. It returns an error if that may have been a Raft message.
 func (m *Mapper) undecoded(link Link, r *record.Record) error {

@@ -142,12 +142,12 @@ type raftpbSearch struct {
 const maxEnvelopes = 6
 
 // raftpbMessages returns the messages in a record, and whether it is an envelope of such messages.
-func (m *Mapper) raftpbMessages(r *record.Record) ([]*wire.Message, bool) {
+func (m *Mapper) raftpbMessages(link Link, r *record.Record) ([]*wire.Message, bool) {
 	if m.seen.protocol != "" && !m.seen.raftpb {
 		return nil, false
 	}
 	s := raftpbSearch{mapper: m, undescribed: r.Undescribed}
-	s.visit(r.Body, 0)
+	s.visit(m.reassemble(link, r), 0)
 	if m.seen.raftpb = m.seen.raftpb || len(s.messages) > 0; m.seen.raftpb {
 		for _, message := range s.messages {
 			m.seen.kinds[message.Kind].label = r.Method
