@@ -11,6 +11,8 @@ import (
 	"raftsim/internal/campaign/scenariotest"
 	"raftsim/internal/hosts/native/nativetest"
 	"raftsim/internal/hosts/server"
+	"raftsim/internal/linux/image"
+	"raftsim/internal/linux/image/imagetest"
 	"raftsim/internal/model/rule"
 	"raftsim/internal/util/tier"
 	"raftsim/raft"
@@ -42,7 +44,9 @@ func buildJoiner(t *testing.T) joinerDir {
 	nativetest.Require(t)
 	dir := t.TempDir()
 	const example = "../../../examples/library/"
-	for _, file := range []string{example + "go.mod", example + "go.sum", example + "journal.go", "testdata/joiner/main.go"} {
+	for _, file := range []string{
+		example + "go.mod", example + "go.sum", example + "journal.go", "testdata/joiner/main.go",
+	} {
 		data, err := os.ReadFile(file)
 		require.NoError(t, err)
 		require.NoError(t, os.WriteFile(filepath.Join(dir, filepath.Base(file)), data, 0o600))
@@ -194,4 +198,32 @@ expect: [{members: [n1, n2]}, {leader: n2}]`, o)
 	require.NotContains(t, notes, "removes a member")
 	_, _, err := dir.try(t, oneBootstrap+"args: [-learners]")
 	require.ErrorContains(t, err, "have not formed one cluster")
+}
+
+func TestComposeProjectsThatJoin(t *testing.T) {
+	tier.Require(t, tier.All)
+	dir := string(buildJoiner(t))
+	useImages(t, imagetest.Image{
+		Tags: []string{"joiner:latest"}, Config: image.Config{Entrypoint: []string{"joiner"}},
+		Layers: [][]byte{programLayer(t, dir+"/joiner.yaml")},
+	})
+	for _, c := range []struct{ flag, note string }{
+		{"", "n3 starts the cluster, and raftsim adds the other nodes"},
+		{"-join=seed", "n3 starts the cluster, and raftsim starts the other nodes after its election"},
+	} {
+		file := filepath.Join(dir, "compose.yaml")
+		require.NoError(t, os.WriteFile(file, []byte(strings.ReplaceAll(`
+services:
+  a: {image: joiner, command: -id=alpha -ip=a FLAG}
+  b: {image: joiner, command: -id=beta -ip=b FLAG}
+  seed: {image: joiner, command: -id=gamma -ip=seed -bootstrap}
+x-raftsim: {skip_faults: [crash]}`, "FLAG", c.flag)), 0o600))
+		under, notes, err := server.OpenContext(t.Context(), file)
+		require.NoError(t, err)
+		require.Contains(t, strings.Join(notes, "\n"), c.note)
+		_, r := runNamed(t, scenarios.Options{Subject: under}, "cases/late-joiner")
+		require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
+		require.Nil(t, r.Missed)
+		require.NotZero(t, r.Ops)
+	}
 }

@@ -23,6 +23,8 @@ const (
 	// probeTimeout is the time within which a response must come, unless the leader's heartbeats are slower.
 	probeTimeout = 3 * time.Second
 	probeRepeats = 3
+	// latePort is how long a search without a result waits for another port.
+	latePort = 10 * time.Second
 	// noticeableWait is far longer than a server needs to refuse a request.
 	noticeableWait = 100 * time.Millisecond
 )
@@ -102,7 +104,23 @@ func (w *writeSearch) observe(m *wire.Message, listener raft.NodeID, port uint16
 
 // search tries the leader's ports, first those that Raft does not use. It returns the ports that it has tried, of which
 // only the last may have a write.
-func (w *writeSearch) search(peers []*node, leader int) (tried []*endpoint) {
+func (w *writeSearch) search(peers []*node, leader int) []*endpoint {
+	listeners := func() (count int) {
+		for _, n := range peers {
+			count += len(n.listening())
+		}
+		return count
+	}
+	before, tried := listeners(), w.searchPorts(peers, leader)
+	found := len(tried) > 0 && tried[len(tried)-1].write != nil
+	// Some servers open their port for clients only a while after they have a leader.
+	if !found && w.trial.within(latePort, func() bool { return listeners() > before }) && w.trial.runFor(latePort/2) {
+		return w.searchPorts(peers, leader)
+	}
+	return tried
+}
+
+func (w *writeSearch) searchPorts(peers []*node, leader int) (tried []*endpoint) {
 	var all []*endpoint
 	for _, port := range sortedPorts(peers[leader]) {
 		e := &endpoint{peers: peers, ports: correspondingPorts(peers, leader, port), leader: leader}

@@ -126,13 +126,19 @@ func spellings(nodes []*node, leader int, api uint16) (all []memberRequest) {
 		return eachNode(nodes, func(n *node) string { return strconv.Itoa(ports[n.id-1]) })
 	}
 	var addresses, urls []perNode
-	for _, port := range append(slices.DeleteFunc(sortedPorts(nodes[leader]), func(p uint16) bool { return p == api }), api) {
+	others := slices.DeleteFunc(sortedPorts(nodes[leader]), func(port uint16) bool { return port == api })
+	for _, port := range append(others, api) {
 		ports := portsOf(port)
 		addresses = append(addresses, distinctSettings(nodes, func(_, value string) bool {
 			host, ok := strings.CutSuffix(value, ":"+ports[0])
 			return ok && host != "" && host != "0.0.0.0"
 		})...)
-		numeric := eachNode(nodes, func(n *node) string { return n.main.spec.Addr.String() + ":" + ports[n.id-1] })
+		numeric := eachNode(nodes, func(n *node) string {
+			if n.file.SharesLocalhost() && ports[0] != ports[1] {
+				return "127.0.0.1:" + ports[n.id-1]
+			}
+			return n.main.spec.Addr.String() + ":" + ports[n.id-1]
+		})
 		addresses = append(addresses, numeric)
 		urls = append(urls, eachNode(nodes, func(n *node) string { return "http://" + numeric[n.id-1] }))
 	}

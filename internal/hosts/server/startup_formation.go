@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"net/netip"
 	"slices"
 	"time"
 
@@ -26,6 +27,8 @@ type separation struct {
 	certain, serves bool
 	// ended is set if a node has exited or does not listen, so that no request can add it.
 	ended bool
+	// local is set if the founder has a port that is open only at localhost.
+	local bool
 	// joined is set if the cluster did form, but the trial's client had written to a node before that.
 	joined bool
 }
@@ -56,7 +59,8 @@ func (u *trial) expectsJoins() bool {
 // writtenApart reports whether a node besides the founder has served the client alone. A log line proves less: two
 // nodes that log a leadership may also be a violation, which is for the scenarios to report.
 func (u *trial) writtenApart() bool {
-	return slices.ContainsFunc(u.soloists(), func(id raft.NodeID) bool { return len(u.formation().nodes[id].own.Keys) > 0 })
+	f := u.formation()
+	return slices.ContainsFunc(u.soloists(), func(id raft.NodeID) bool { return len(f.nodes[id].own.Keys) > 0 })
 }
 
 func (u *trial) soloists() []raft.NodeID {
@@ -78,6 +82,11 @@ func (u *trial) separation() *separation {
 	}
 	s := &separation{founder: f.founder(), soloists: u.soloists(), certain: u.expectsJoins(), serves: u.servedAt > 0}
 	s.ended = u.world.Stopped() || u.watchdog.stuck || u.silentNode() != nil
+	if n := u.cluster.nodes[s.founder]; n != nil {
+		s.local = slices.ContainsFunc(n.machine.Kernel.Listening(), func(port uint16) bool {
+			return !n.machine.Kernel.Accepts(netip.AddrPortFrom(n.main.spec.Addr, port))
+		})
+	}
 	for _, id := range missing {
 		s.asked = s.asked || f.nodes[id].asked != raft.None || len(u.cluster.nodes[id].machine.Kernel.Refused()) > 0
 	}
@@ -153,14 +162,17 @@ func (u *trial) wonRace() bool {
 func (u *trial) unformed() error {
 	f, details := u.formation(), ""
 	suspect := u.cluster.nodes[append(f.outsiders(), f.founder())[0]]
+	output := lastOutput(suspect.main.spec.Name, suspect.machine.Output())
+	if f.nodes[suspect.id].own != nil { // it shows only an election
+		output = ""
+	}
 	for id, e := range u.cluster.admission.nodes {
 		if e.failure != nil {
 			details += fmt.Sprintf("; the request for n%d: %v", id, e.failure)
 		}
 	}
 	err := u.withLog(fmt.Errorf("the nodes of %s have not formed one cluster after %v: %s%s%s%s", u.file.Name.Text,
-		u.world.Now().Round(time.Second), f.describe(), details, u.obstacles(),
-		lastOutput(suspect.main.spec.Name, suspect.machine.Output())))
+		u.world.Now().Round(time.Second), f.describe(), details, u.obstacles(), output))
 	err.cause = errors.New(f.describe() + details)
 	return err
 }

@@ -24,6 +24,7 @@ const addAdvice = `to have raftsim add the nodes, complete this, and add it to t
     members:
       form: add
       add: [{method: POST, url: "http://{ip}:PORT/join", body: '{"id": "{member}", "addr": "{member_ip}:RAFT_PORT"}'}]
+      # or: add: [{command: [YOUR_TOOL, add, "{member}", "{member_ip}:RAFT_PORT"]}]
 or, if a node joins by a flag:
     members: {first_start_args: [JOIN_FLAG, "%s:PORT"]}`
 
@@ -75,17 +76,24 @@ func (s *survey) remedies(ctx context.Context, apart *separation) (all []remedy)
 		add(fmt.Sprintf("joining after %v", slowElection), late)
 	}
 	if s.desc.file.Members.Add == nil && !apart.ended {
-		all = append(all, remedy{"a guessed request to join", func() *joinPlan {
-			found := s.found
-			found.Joins = joinPlan{Founder: apart.founder}
-			if found.Joins.Add = s.desc.guessMemberRequest(ctx, found, addMember); found.Joins.Add == nil {
-				return nil
-			}
-			found.Joins.AddFrom = 1
-			return &found.Joins
-		}})
+		all = append(all, remedy{"a guessed request to join", func() *joinPlan { return s.guessAdd(ctx, apart) }})
 	}
 	return all
+}
+
+// guessAdd returns a plan that adds all nodes with a guessed request, or nil. It may assume localhost: shared, for
+// which nodes that never connect give no other sign than their listeners.
+func (s *survey) guessAdd(ctx context.Context, apart *separation) *joinPlan {
+	s.found.Joins = joinPlan{Founder: apart.founder}
+	add := s.desc.guessMemberRequest(ctx, s.found, addMember)
+	if add == nil && apart.local && s.mayShareLocalhost() {
+		s.found.SharedLocalhost = true
+		add = s.desc.guessMemberRequest(ctx, s.found, addMember)
+	}
+	if add == nil {
+		return nil
+	}
+	return &joinPlan{Founder: apart.founder, AddFrom: 1, Add: add}
 }
 
 // untilFormed runs a trial. If its nodes stay separate, it repeats the trial with each remedy.
@@ -119,7 +127,8 @@ func (s *survey) untilFormed(ctx context.Context, trial func() error) error {
 	case !apart.certain:
 		return err
 	case apart.soloists != nil:
-		tried += fmt.Sprintf("\nonly one node may bootstrap the cluster; give that flag to %v alone, under nodes", apart.founder)
+		tried += fmt.Sprintf("\nonly one node should bootstrap; if a flag does that, give it to %v alone",
+			apart.founder)
 	}
 	if s.desc.file.Members.Add == nil && !apart.ended {
 		tried += "\n" + fmt.Sprintf(addAdvice, s.desc.file.Layout.Main(apart.founder).Name)

@@ -232,6 +232,8 @@ func guessHTTP() Family {
 		}
 	}
 	add("PUT", "/{key}", "{value}")
+	add("PUT", "/", pair)
+	add("POST", "/", pair)
 	return family
 }
 

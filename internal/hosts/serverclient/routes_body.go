@@ -17,7 +17,8 @@ var (
 	// bodyField matches req.body.x, data["x"] and payload.get("x"), and queryField their like for a query.
 	bodyField = regexp.MustCompile(
 		`\b(?:body|data|json|payload|req|request)(?:\??\.get\(["'](\w+)|\[["'](\w+))|\bbody\??\.(\w+)\b[^(]`)
-	queryField = regexp.MustCompile(`(?:(?:Query\(\)\.Get|Query|FormValue|args\.get)\(["']|args\[["']|\bquery\.)(\w+)`)
+	queryField = regexp.MustCompile(
+		`(?:(?:Query\(\)\.Get|Query|FormValue|args\.get)\(["']|(?:args|params|query)\[["']|\bquery\.)(\w+)`)
 	// destructured matches { a, b } = req.body.
 	destructured = regexp.MustCompile(`\{([\w\s,]+)\}\s*=\s*[\w.]*\bbody\b`)
 
