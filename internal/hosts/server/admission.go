@@ -112,12 +112,13 @@ func (a *admission) poll() {
 	a.watchFounder()
 	waiting := !a.founded
 	for _, id := range f.initial(a.manages) {
-		if n := f.cluster.nodes[id]; !waiting && !n.down {
+		if n := f.cluster.nodes[id]; !waiting && !n.down && !f.world.Paused(id) {
 			waiting = !a.advance(n)
 		}
 	}
-	a.polling, a.finished = waiting, a.finished || !waiting
-	if waiting {
+	// A boot starts the polling again, but the end of a pause does not.
+	a.polling, a.finished = waiting || f.initial(f.world.Paused) != nil, a.finished || !waiting
+	if a.polling {
 		f.world.At(f.world.Now()+admissionPoll, a.poll)
 	}
 }

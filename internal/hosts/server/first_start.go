@@ -43,7 +43,8 @@ func (n *node) restartAdvice(d *daemon, err *native.ExitError) string {
 	}
 	for _, word := range slices.Concat(d.program.Command, d.program.Args) {
 		// The output has to be about the same step, or any damaged file would get this advice.
-		if m := foundingFlag.FindStringSubmatch(word.Text); m != nil && err.Output.Contains(regexp.MustCompile("(?i)"+m[1])) {
+		m := foundingFlag.FindStringSubmatch(word.Text)
+		if m != nil && err.Output.Contains(regexp.MustCompile("(?i)"+m[1])) {
 			return fmt.Sprintf("if %s is only for a node's first start, move it to that node's first_start_args", m[0])
 		}
 	}

@@ -153,7 +153,8 @@ func (f *formation) logged(id raft.NodeID, line string) {
 	if a.spoke || a.own != nil || a.bursts > 0 && !f.onWire() {
 		return
 	}
-	if own := f.server.file.Log.Leader; own != nil && own.MatchString(line) || own == nil && saysLeader.MatchString(line) {
+	own := f.server.file.Log.Leader
+	if own != nil && own.MatchString(line) || own == nil && saysLeader.MatchString(line) {
 		f.ledAlone(a, "it logged that it leads")
 	}
 }

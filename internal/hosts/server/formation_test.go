@@ -128,7 +128,7 @@ timeline: [{at: 7s, remove: n3}]`, o)
 	t.Run("separate clusters are an error", func(t *testing.T) {
 		_, _, err := dir.try(t, noGuesses+"args: [-bootstrap]")
 		require.ErrorContains(t, err, "n1 leads only itself; n2 leads only itself; n3 leads only itself")
-		require.ErrorContains(t, err, "form: add")
+		require.ErrorContains(t, err, "add: [{method: POST")
 	})
 }
 
@@ -136,7 +136,8 @@ func TestWaysToJoin(t *testing.T) {
 	tier.Require(t, tier.All)
 	dir := buildJoiner(t)
 	t.Run("a request before the election", func(t *testing.T) {
-		o, notes := dir.open(t, noGuesses+"nodes: {n1: {args: [-bootstrap]}, n2: {args: [-join=n1]}, n3: {args: [-join=n1]}}")
+		o, notes := dir.open(t, noGuesses+
+			"nodes: {n1: {args: [-bootstrap]}, n2: {args: [-join=n1]}, n3: {args: [-join=n1]}}")
 		require.Contains(t, notes, "raftsim starts the other nodes after its election")
 		requireGrowth(t, o)
 		_, r := runNamed(t, o, "cases/election")
@@ -149,7 +150,7 @@ func TestWaysToJoin(t *testing.T) {
 		require.Nil(t, r.Missed)
 	})
 	t.Run("learners are promoted", func(t *testing.T) {
-		o, _ := dir.open(t, noGuesses+oneBootstrap+"args: [-learners]"+addVoter+
+		o, _ := dir.open(t, noGuesses+oneBootstrap+"args: [-learners]"+addVoter+"  form: add\n"+
 			`  promote: [{method: POST, url: "http://{ip}:7000/promote/store-{member_id-1}/{member_ip}:7001"}]`)
 		requireGrowth(t, o)
 	})

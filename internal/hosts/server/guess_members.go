@@ -61,7 +61,7 @@ type memberGuess struct {
 	route int
 }
 
-// candidates returns the requests of a family for a port. All routes get the likeliest spelling before any gets the next.
+// candidates returns the requests of a family for a port. All routes get the likeliest spelling first.
 func (m *memberSearch) candidates(family serverclient.Family, port uint16) (all []memberGuess) {
 	t, seen := m.trial, map[string]bool{}
 	for _, r := range spellings(t.cluster.nodes[1:t.stopwatch.nodes+1], int(m.leader().id)-1, port) {

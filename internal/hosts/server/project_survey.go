@@ -67,7 +67,7 @@ type surveyResult struct {
 	// Builtin names the built-in server that the nodes run, or is "". Decoded is set if Raft's messages were seen.
 	Builtin string
 	Decoded bool
-	// Unformed is set if the nodes have not joined each other, which leaves the search for a client to the start-up check.
+	// Unformed is set if the nodes have not joined each other. The start-up check then looks for a client.
 	Unformed bool
 	// Sought holds the names and addresses that the nodes tried in vain to reach. It is not nil.
 	Sought []string

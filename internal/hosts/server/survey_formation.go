@@ -22,7 +22,6 @@ const (
 
 const addAdvice = `to have raftsim add the nodes, complete this, and add it to the server file or under x-raftsim:
     members:
-      form: add
       add: [{method: POST, url: "http://{ip}:PORT/join", body: '{"id": "{member}", "addr": "{member_ip}:RAFT_PORT"}'}]
       # or: add: [{command: [YOUR_TOOL, add, "{member}", "{member_ip}:RAFT_PORT"]}]
 or, if a node joins by a flag:
@@ -71,7 +70,7 @@ func (s *survey) remedies(ctx context.Context, apart *separation) (all []remedy)
 	if s.desc.file.Members.Add != nil {
 		add("members.add", joinPlan{AddFrom: 1})
 	}
-	if apart.asked || apart.scripts != nil {
+	if (apart.asked || apart.scripts != nil) && (apart.certain || apart.serves) {
 		late.Delay = slowElection
 		add(fmt.Sprintf("joining after %v", slowElection), late)
 	}
@@ -221,7 +220,7 @@ func (s *survey) planGrowth(ctx context.Context) {
 			err = s.tryGrowth(ctx, base)
 		}
 	}
-	if err != nil {
+	if err != nil && file.Nodes[next.String()] == nil { // otherwise scenarios may use the nodes that the file describes
 		s.found.Joins.Fixed = true
 		s.found.notef("the cluster keeps its size, because a larger one does not form (%s); to change that, describe how "+
 			"%v joins under members", disproof(err), next)

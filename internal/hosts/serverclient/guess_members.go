@@ -48,15 +48,17 @@ func (g *Guess) DescribeMember(op MemberOperation) string {
 const memberNoun = `(voter|peer|member|node|server|replica|follower|cluster|raft)s?`
 
 var (
-	addName      = regexp.MustCompile(`(?i)join|(add|register)[\W_]?` + memberNoun + `|` + memberNoun + `[\W_]?add(\W|$)`)
-	removeName   = regexp.MustCompile(`(?i)leave|^/remove$|(remove|delete|del)[\W_]?` + memberNoun + `|` + memberNoun + `[\W_]?remove`)
+	addName    = regexp.MustCompile(`(?i)join|(add|register)[\W_]?` + memberNoun + `|` + memberNoun + `[\W_]?add(\W|$)`)
+	removeName = regexp.MustCompile(
+		`(?i)leave|^/remove$|(remove|delete|del)[\W_]?` + memberNoun + `|` + memberNoun + `[\W_]?remove`)
 	transferName = regexp.MustCompile(`(?i)transfer|(move|change)[\W_]?leader`)
 	// memberCollection matches a route whose HTTP method is the verb.
 	memberCollection = regexp.MustCompile(`(?i)/` + memberNoun + `(/[:{<][^/]*)*/?$`)
 	declaredName     = regexp.MustCompile(`\b(?:func(?: \([^()]*\))?|def|fn|function) (\w+)`)
 	quotedName       = regexp.MustCompile(`["']([A-Za-z][\w-]{1,30})["',]`)
 
-	idField      = regexp.MustCompile(`(?i)^(raft|new|target)?[_-]?(voter|peer|member|node|server|replica|follower)?[_-]?(id|name)$`)
+	idField = regexp.MustCompile(
+		`(?i)^(raft|new|target)?[_-]?(voter|peer|member|node|server|replica|follower)?[_-]?(id|name)$`)
 	addressField = regexp.MustCompile(`(?i)(addr|address|url|bind|endpoint)$`)
 	apiField     = regexp.MustCompile(`(?i)http|api|client|grpc|rest|service`)
 	nodeField    = regexp.MustCompile(`(?i)^(node|peer|member|server|target|to)$`)
@@ -191,7 +193,8 @@ func (r *Routes) memberFamily(op MemberOperation) (family Family) {
 	}
 	routes := slices.DeleteFunc(slices.Clone(r.members.routes), func(found memberRoute) bool { return found.op != op })
 	if op == AddMember { // without it there is no cluster, so it is worth trying without the source
-		fields = append(fields, "id addr", "id address node_id nodeId addr", "node_id nodeId raft_addr raftAddr raft_address")
+		fields = append(fields, "id addr", "id address node_id nodeId addr",
+			"node_id nodeId raft_addr raftAddr raft_address")
 		for path := range strings.FieldsSeq("/join /raft/join /cluster/join") {
 			routes = addOnce(routes, memberRoute{op, "", path})
 		}

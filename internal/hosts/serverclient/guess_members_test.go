@@ -16,7 +16,8 @@ func TestFirstMemberGuess(t *testing.T) {
 		op           MemberOperation
 		source, want string
 	}{
-		{AddMember, `mux.HandleFunc("/add-peer", s.addPeer)` + "\n}\n" + `func (s *S) addPeer() { q("peerId"); q("peerAddr") }`,
+		{AddMember, `mux.HandleFunc("/add-peer", s.addPeer)` + "\n}\n" +
+			`func (s *S) addPeer() { q("peerId"); q("peerAddr") }`,
 			"/add-peer?peerId=b&peerAddr=h:7"},
 		{AddMember, "r.POST(\"/join\", f)\ntype JoinBody struct {\n Addr string\n RaftAddr string\n Voter bool\n}",
 			"/join?Addr=h:8&RaftAddr=h:7&Voter=true"},

@@ -186,12 +186,18 @@ func (r *Routes) Family() Family {
 			bodies := slices.Concat([]string{found.body}, r.bodies[:min(len(r.bodies), maxBodies)], usualBodies())
 			bodies = slices.DeleteFunc(bodies, func(body string) bool { return body == "" })
 			if found.method == "GET" {
-				bodies, found.query = []string{""}, cmp.Or(found.query, pairQuery)
+				found.query = cmp.Or(found.query, pairQuery)
+			}
+			methods := cmp.Or(found.method, "POST PUT")
+			if found.method == "" && found.query != "" {
+				methods += " GET"
 			}
 			for _, path := range fillPath(mounted(prefix, found.path)) {
-				for method := range strings.FieldsSeq(cmp.Or(found.method, "POST PUT")) {
+				for method := range strings.FieldsSeq(methods) {
 					route := httpRoute(method, path+found.query, bodies...)
-					if found.query == "" {
+					if method == "GET" {
+						route = httpRoute(method, path+found.query, "")
+					} else if found.query == "" {
 						route = append(route, httpRoute(method, path+pairQuery, "")...)
 					}
 					if first := route[0].JSON(); !seen[first] {

@@ -42,7 +42,8 @@ func plainName[Name ~string](name Name) string {
 func hasTerm(m protoreflect.MessageDescriptor, depth int) bool {
 	for i := range m.Fields().Len() {
 		f := m.Fields().Get(i)
-		if strings.HasSuffix(plainName(f.Name()), "term") || depth > 0 && f.Message() != nil && hasTerm(f.Message(), depth-1) {
+		if strings.HasSuffix(plainName(f.Name()), "term") ||
+			depth > 0 && f.Message() != nil && hasTerm(f.Message(), depth-1) {
 			return true
 		}
 	}
@@ -119,7 +120,8 @@ func (s *Schema) newProtoCall(urlPath, contentType string) *protoCall {
 
 // body returns the decoder for one direction of a call, which may be nil. status is 0 for the request.
 func (c *protoCall) body(text *jsonBody, status int) bodyDecoder {
-	if c == nil || text.template.Reply && (!c.binary || status != http.StatusOK || c.route.reply.MessageDescriptor == nil) {
+	if c == nil ||
+		text.template.Reply && (!c.binary || status != http.StatusOK || c.route.reply.MessageDescriptor == nil) {
 		return withStatus(text, status)
 	}
 	return &protoBody{text, c}

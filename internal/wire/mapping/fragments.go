@@ -36,7 +36,8 @@ func (m *Mapper) reassemble(link Link, r *record.Record) record.Value {
 		return r.Body
 	}
 	body := r.Body
-	if i := slices.IndexFunc(m.fragments, func(f fragment) bool { return f.conn == link.Conn && f.call == r.Call }); i >= 0 {
+	i := slices.IndexFunc(m.fragments, func(f fragment) bool { return f.conn == link.Conn && f.call == r.Call })
+	if i >= 0 {
 		body.Fields = slices.Clone(body.Fields)
 		part := payload(body)
 		part.Text = m.fragments[i].data + part.Text
