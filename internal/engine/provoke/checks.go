@@ -11,7 +11,7 @@ import (
 const repetitions = 3
 
 func (d *driver) fail(kind *failure.Kind, f failure.Fields) {
-	if !d.watch.Capabilities().Waives(kind.Check) {
+	if !d.watch.Capabilities().Waives(kind.Check) && !d.loop.endedWait {
 		if d.group != nil {
 			f.RaftGroup = d.group.Name
 		}

@@ -42,6 +42,7 @@ type driver struct {
 	grantsEarly bool
 	// unsettled is set once the cluster has failed to settle, after which no trial is repeated.
 	unsettled bool
+	loop      snapshotLoop
 	// nextKey is the key of the next write. Writes take the keys in turn, so that a read shows a loss.
 	nextKey int
 
@@ -112,14 +113,22 @@ func (d *driver) wait(limit time.Duration) {
 }
 
 // until runs the simulation up to the first instant at which a condition holds. It reports false if the time limit has
-// passed or the run is over.
+// passed, a follower is in a snapshot loop, or the run is over.
 func (d *driver) until(limit time.Duration, holds func() bool) bool {
 	if d.over {
 		return false
 	}
-	outcome := await.Until(d.world, d.RunUntil, d.world.Now()+limit, await.EveryEvent, holds)
+	met, before := false, d.reinstalls()
+	outcome := await.Until(d.world, d.RunUntil, d.world.Now()+limit, await.EveryEvent, func() bool {
+		met = holds()
+		return d.loop.endless(before, d.reinstalls(), d.world.Now(), d.timeouts(1)) || met
+	})
 	d.over = d.over || outcome == await.Ended
-	return outcome == await.Met
+	if outcome == await.Met && !met {
+		d.unsettled, d.loop.endedWait = true, true
+		d.missed(snapshotLoops)
+	}
+	return outcome == await.Met && met
 }
 
 // await returns the first matching event from a mark on, waiting for it if necessary. It returns nil if there is none.

@@ -30,7 +30,7 @@ func (d *driver) saw(what string, count int) { d.sawAt(nil, what, count) }
 // sawAt counts situations, unless a failure has ended the run before they were checked. A required situation counts
 // only from the first time that its control fires.
 func (d *driver) sawAt(e *event, what string, count int) {
-	if d.over || count <= 0 {
+	if d.over || d.loop.endedWait || count <= 0 {
 		return
 	}
 	if c := d.controls[what]; c != nil && d.evidence.Count(what) == 0 {
@@ -106,7 +106,7 @@ func cannotUntil(d *driver, reason, remedy string, whats ...string) {
 // shown or the user has declared. That something was not seen is no evidence; see [cannot].
 func moot(d *driver, evidence string, whats ...string) {
 	for _, what := range whats {
-		if !d.over {
+		if !d.over && !d.loop.endedWait {
 			r := d.evidence.Require(what)
 			r.Moot, r.Reason = true, evidence
 		}

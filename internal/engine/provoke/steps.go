@@ -149,7 +149,7 @@ func (d *driver) commitWith(group []raft.NodeID, writes int, put func(raft.NodeI
 	if d.clients == nil && d.ownWrites == nil {
 		return d.leaderAmong(group, end-d.world.Now())
 	}
-	for try := 0; d.world.Now() < end && !d.over && len(group) > 0; try++ {
+	for try := 0; d.world.Now() < end && !d.over && !d.loop.endedWait && len(group) > 0; try++ {
 		target := group[try%len(group)] // if roles are hidden, only a write shows who leads
 		if !d.watch.Hidden() {
 			target = d.leaderAmong(group, end-d.world.Now())
