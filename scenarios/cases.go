@@ -75,7 +75,9 @@ func checkHappened(r *Result, sc *script.Scenario, under *subject.Subject) {
 			e.Fired = append(e.Fired, fault.Kind)
 		}
 	}
-	if gap := c.Missing(e); gap.Open() {
+	if gap := c.Missing(e); !gap.Open() {
+		r.Instance = c.Instance(e)
+	} else {
 		r.Missed = &verdict.Unchecked{Check: c.Title, Reason: gap.Reason, Remedy: gap.Remedy}
 		r.Omissions = append(slices.Clip(r.Omissions), noeffect.Note{Topic: c.Title, Reason: gap.Reason})
 		r.NotExercised = noeffect.Lines(r.Omissions)

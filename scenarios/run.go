@@ -81,6 +81,7 @@ type Mirror interface {
 // Run runs the scenario with a seed. A panic in the subject is reported in the Result.
 func (f File) Run(seed uint64, o Options) Result {
 	elapsed := stopwatch()
+	defer o.Subject.Capabilities().Meter.Begin(f.Path, seed)()
 	var res Result
 	if o.Elsewhere != nil && !o.Heard() {
 		source := f.Source

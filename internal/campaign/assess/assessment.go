@@ -57,6 +57,8 @@ type Row struct {
 	// Evidence is the sum of the runs of a rule's test.
 	Evidence rule.Evidence
 
+	// instance is [scenarios.Result].Instance of the latest run in which the case took place.
+	instance string
 	// happened counts the passing runs in which the case took place. failures and known count the runs with new and
 	// with known failures, except those in an audit, which follows the case.
 	happened, known uint64
@@ -135,6 +137,7 @@ func (r *Row) add(run *scenarios.Result) {
 	switch {
 	case passed && run.Missed == nil:
 		r.happened++
+		r.instance = run.Instance
 	case passed:
 		r.Missed = cmp.Or(r.Missed, run.Missed)
 	case run.Verdict == KnownFailure:

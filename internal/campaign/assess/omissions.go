@@ -7,6 +7,7 @@ import (
 	"raftsim/internal/explain/where"
 	"raftsim/internal/linux/source"
 	"raftsim/internal/model/capability"
+	"raftsim/internal/model/script"
 	"raftsim/scenarios"
 	"raftsim/scenarios/subject"
 )
@@ -41,6 +42,10 @@ func (r *Runner) Omissions() (all []Omission) {
 			continue
 		}
 		remedy := r.remedyFor(a.fault)
+		change := map[string]script.Action{"join": script.Join{}, "remove": script.Remove{}}[a.kind]
+		if gap := r.subject().Capabilities().Cluster.Members.AmidFaults(change); gap.Open() {
+			remedy = gap.Remedy
+		}
 		i := slices.IndexFunc(all, func(o Omission) bool { return o.Remedy == remedy })
 		if i < 0 {
 			i, all = len(all), append(all, Omission{Remedy: remedy})

@@ -79,9 +79,9 @@ func (r *Row) caseOutcome() (outcome, text string) {
 		return NotTested, r.Untested()
 	case r.limited:
 		return Passed, fmt.Sprintf("%d of %s, up to the limit of system calls: %s",
-			r.happened, countRuns(r.planned), r.Case.Happened)
+			r.happened, countRuns(r.planned), cmp.Or(r.instance, r.Case.Happened))
 	}
-	return Passed, of(r.happened) + ": " + r.Case.Happened
+	return Passed, of(r.happened) + ": " + cmp.Or(r.instance, r.Case.Happened)
 }
 
 // ruleOutcome returns the outcome of a rule's row, and a clause that backs it.

@@ -120,6 +120,8 @@ type Result struct {
 	// Checked names the checks that the run made, and Unchecked describes those that it could not make.
 	Checked   []string
 	Unchecked []Unchecked
+	// Instance says in which form a case took place, such as by a join or by a late start. It may be "".
+	Instance string
 	// Warnings describe suspicious events that violate no check, such as a child process that died of a signal.
 	Warnings []string
 	// Exemptions names the premises, missing evidence and untested guesses that limited a check in this run.

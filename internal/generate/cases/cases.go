@@ -18,6 +18,8 @@ const Group = "cases"
 // FaultFree is the name of the case that injects no fault before its audit.
 const FaultFree = "election"
 
+const lateJoiner = "late-joiner"
+
 // Case is one of the five cases, or the test of a rule.
 type Case struct {
 	// Name is the case's name in commands, and Title in prose.
@@ -60,7 +62,7 @@ func All() []Case {
 			write:    (*writer).rapidTimeouts, missing: (*Evidence).rapidTimeouts,
 		},
 		{
-			Name: "late-joiner", Title: "late joiner", Classic: "late-joiner",
+			Name: lateJoiner, Title: "late joiner", Classic: "late-joiner",
 			Happened: "a node started after the election, and caught up",
 			about:    "A node arrives after the election, and is then needed for a majority.",
 			write:    (*writer).lateJoiner, missing: (*Evidence).lateJoiner,

@@ -38,6 +38,17 @@ func (c *Case) Missing(e *Evidence) capability.Gap {
 	return c.missing(e)
 }
 
+// Instance describes a run in which the case took place, if it has several forms, and otherwise returns "".
+func (c *Case) Instance(e *Evidence) string {
+	switch {
+	case c.Name != lateJoiner:
+		return ""
+	case e.fired("join") || e.Capabilities.Cluster.Founder != 0:
+		return "a new member joined after the election, and caught up"
+	}
+	return "a node started after the election, and caught up; no member was added"
+}
+
 // unseen returns the gap for an await whose event did not occur.
 func (e *Evidence) unseen(await, reason string) capability.Gap {
 	switch {
@@ -83,7 +94,7 @@ func (e *Evidence) lateJoiner() capability.Gap {
 	switch {
 	case e.Scenario.Cluster.Late > 0 && e.tooSmall():
 		return gapTooSmall
-	case !e.fired("join", "restart"):
+	case !e.fired("join", "restart") && (e.Capabilities.Cluster.Founder == 0 || !e.fired("pause")):
 		return capability.Gap{Reason: "no node started late"}
 	}
 	if gap := e.unseen(awaitFirst, "no leader was elected until the last node had started"); gap.Open() {

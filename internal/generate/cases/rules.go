@@ -39,6 +39,11 @@ func RulePaths() []string { return paths(Rules()) }
 func (w *writer) rule(r *rule.Rule) {
 	if w.caps.Cluster.Size == 0 {
 		w.nodes = r.Nodes
+		// Where nodes join by themselves, the checks allow for a change that no message has shown yet. Half of the voters
+		// may then be a quorum, so only an odd size reveals a minority.
+		if w.caps.Cluster.Founder != 0 && w.nodes%2 == 0 {
+			w.nodes++
+		}
 		if most := w.caps.MaxVoters; most > 0 {
 			w.nodes = min(w.nodes, most)
 		}

@@ -271,7 +271,10 @@ func (w *writer) lateJoiner() {
 		w.stop(w.end-6*w.unit, w.end-2*w.unit, "leader")
 		return
 	}
-	if w.nodes > 1 {
+	// Only the last nodes can start late. If the others need the last one, n1 is held back before its program starts.
+	if w.nodes > 2 && int(w.caps.Cluster.Founder) == w.nodes && w.allows(subject.FaultPause) {
+		w.add("during: 0s..%v, pause: n1", arrival)
+	} else if w.nodes > 1 {
 		w.late = 1
 		w.add("at: %v, restart: n%d", arrival, w.nodes)
 	}

@@ -29,7 +29,7 @@ func (s *server) capabilities() *capability.Set {
 	c := &capability.Set{Have: capability.Native | capability.Sizes | s.found.Operations, MaxVoters: s.file.Voters}
 	c.Commands, c.RealFiles, c.Architecture = s.desc.plan, &s.desc.programs.Files, abi.Native().Name
 	c.Cluster, c.Details, c.WritesOnlyAccepted = s.shape(), s.found.Details, s.found.WritesOnlyAccepted
-	c.Memo = s.found.memo
+	c.Memo, c.Meter = s.found.memo, s.desc.programs.Meter
 	grant := func(have capability.Capability, condition bool) {
 		if condition {
 			c.Have |= have

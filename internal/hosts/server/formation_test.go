@@ -147,7 +147,7 @@ func TestWaysToJoin(t *testing.T) {
 		o, _ := dir.open(t, noGuesses+oneBootstrap+"members: {first_start_args: [-join=n1]}")
 		_, r := runNamed(t, o, "cases/late-joiner")
 		require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
-		require.Nil(t, r.Missed)
+		require.Contains(t, r.Instance, "a new member joined")
 	})
 	t.Run("learners are promoted", func(t *testing.T) {
 		o, _ := dir.open(t, noGuesses+oneBootstrap+"args: [-learners]"+addVoter+"  form: add\n"+

@@ -44,17 +44,20 @@ func (s *server) newDecoder(nodes int) (*decoder, *wire.Tap) {
 	scripts := scripted.NewRun(s.desc.decoders, nil)
 	scripts.InterruptWhen(tap.Interrupted)
 	scripts.OnSkip(tap.Skipped)
-	return &decoder{
-		layout: s.file.Layout, schema: s.schema, mapper: p.Learned.NewMapper(s.mappingOptions()), observer: tap,
+	d := &decoder{
+		layout: s.file.Layout, schema: s.schema, observer: tap,
 		scripts:     scripts,
 		keyLog:      newKeyLog(p.TLS),
 		connections: map[kernel.Stream]*connection{},
 		foreign:     func(port uint16, _ error) bool { return slices.Contains(p.Foreign, port) },
-	}, tap
+	}
+	d.mapper = p.Learned.NewMapper(s.mappingOptions(d))
+	return d, tap
 }
 
-func (s *server) mappingOptions() mapping.Options {
-	options := mapping.Options{Fields: s.file.Wire.FieldNames(), Values: s.file.Wire.FieldValues(), Node: s.nodeNamed}
+func (s *server) mappingOptions(d *decoder) mapping.Options {
+	options := mapping.Options{Fields: s.file.Wire.FieldNames(), Values: s.file.Wire.FieldValues()}
+	options.Node = func(name string) raft.NodeID { return cmp.Or(s.nodeNamed(name), d.nodeAtLocalhost(name)) }
 	options.Route = s.groupRouter()
 	if first := s.file.Wire.FirstIndex.Text; first != "" {
 		options.FirstIndex = new(int64(first[0] - '0'))
@@ -68,7 +71,7 @@ func (d *trial) listen() {
 		return
 	}
 	d.decoder = &decoder{
-		layout: d.file.Layout, schema: d.server.schema, mapper: mapping.New(d.server.mappingOptions()), observer: d,
+		layout: d.file.Layout, schema: d.server.schema, observer: d,
 		connections: map[kernel.Stream]*connection{},
 		scripts:     d.server.desc.newScripts(d.ctx, nil),
 		keyLog:      newKeyLog(true),
@@ -79,6 +82,7 @@ func (d *trial) listen() {
 		},
 		outdated: func(path string) { d.found.outdatedProto = cmp.Or(d.found.outdatedProto, path) },
 	}
+	d.decoder.mapper = mapping.New(d.server.mappingOptions(d.decoder))
 }
 
 func (d *trial) Sent(m *wire.Message) {

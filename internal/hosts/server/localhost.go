@@ -5,6 +5,10 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strconv"
+	"strings"
+
+	"raftsim/raft"
 )
 
 const sharedLocalhostNote = "the nodes look for each other at localhost, so localhost: shared is assumed"
@@ -46,4 +50,21 @@ func (s *survey) withEitherLocalhost(ctx context.Context, trial func() error) er
 // mayShareLocalhost reports whether localhost: shared is neither in effect nor ruled out.
 func (s *survey) mayShareLocalhost() bool {
 	return s.desc.file.Localhost.Text == "" && !s.desc.file.SharesLocalhost() && !s.found.SharedLocalhost
+}
+
+// nodeAtLocalhost returns the node that an address of a shared localhost means, or [raft.None].
+func (d *decoder) nodeAtLocalhost(address string) raft.NodeID {
+	host, digits, _ := strings.Cut(address, ":")
+	port, err := strconv.ParseUint(digits, 10, 16)
+	if err != nil || host != "localhost" && host != "127.0.0.1" && host != "" || d.formation == nil ||
+		!d.formation.server.file.SharesLocalhost() {
+		return raft.None
+	}
+	c := d.formation.cluster
+	for _, n := range c.nodes {
+		if n != nil && !n.down && slices.Contains(n.listening(), uint16(port)) {
+			return n.id
+		}
+	}
+	return d.layout.NodeAt(c.listeners[uint16(port)])
 }

@@ -124,6 +124,10 @@ func (in *Interpreter) finish(op operation, done func(Reply)) func(Response, err
 // saysNotLeader matches the flag of a JSON object by which a node refuses a request that only the leader serves.
 var saysNotLeader = regexp.MustCompile(`(?i)[{,]\s*"(not|wrong)_?leader"\s*:\s*true`)
 
+// saysError matches a plain text that reports an error. A guessed write cannot have seen every response, and no user
+// has claimed that its status alone means success.
+var saysError = regexp.MustCompile(`(?i)^\s*(\w+ ){0,2}(error|fail|failed|failure)\b`)
+
 func (in *Interpreter) interpret(op operation, r Response) Reply {
 	switch {
 	case in.Spec.IsUnknown(r.Status, r.Body): // first, because a refusal may also say "swapped": false
@@ -141,7 +145,7 @@ func (in *Interpreter) interpret(op operation, r Response) Reply {
 		return extract(&op.CAS.Extract, op.vars, r.Body)
 	case in.Spec.IsDefinite(r.Status, r.Body):
 		return rejected(&ResponseError{Response: r})
-	case !r.OK():
+	case !r.OK(), op.Read == nil && in.Spec.Guess != nil && *in.Spec.Guess && saysError.Match(r.Body):
 		return failed(&ResponseError{Response: r})
 	}
 	switch reason := errorInBody(r.Body, op.vars["key"]); {

@@ -11,6 +11,7 @@ import (
 
 	"raftsim/internal/model/library"
 	"raftsim/internal/model/template"
+	"raftsim/internal/util/activity"
 )
 
 // Capability is a set of flags.
@@ -164,6 +165,8 @@ type Set struct {
 	Architecture string
 	// RealFiles is set if runs read the files of this machine.
 	RealFiles RealFiles
+	// Meter shows the runs in progress to the user. It may be nil.
+	Meter *activity.Meter
 	// Memo is nil if nothing about the subject is kept between commands.
 	Memo Memo
 	// Startup is how long a node needs after a boot, including the cluster's warm-up. The subject fills it in.
