@@ -88,6 +88,7 @@ func (x *crashTest) exhaust(name string, activity func() bool) bool {
 		}
 		switch {
 		case x.hit != nil:
+			failures = 0 // each crash may cost an attempt, as when the next leader has not compacted its log
 			x.verify()
 		case tookPlace:
 			complete = true
