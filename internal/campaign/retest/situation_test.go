@@ -1,6 +1,7 @@
 package retest
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -16,7 +17,7 @@ func TestSituationsOfAFailure(t *testing.T) {
 	tried, skipped := rule.Requirement{Tried: true}, rule.Requirement{Skipped: true}
 	for want, required := range map[string][]rule.Requirement{
 		"1,3":  {tried, skipped, tried},
-		"1":    {skipped, skipped, skipped},
+		"1,2":  {skipped, skipped},
 		"3":    {{Futile: true}, {Moot: true}, {}},
 		"2":    {skipped, {Tried: true, Skipped: true}},
 		"none": nil,
@@ -25,6 +26,7 @@ func TestSituationsOfAFailure(t *testing.T) {
 			required[i].What = numbered(path)[i]
 		}
 		r := &scenarios.Result{File: path, Verdict: scenarios.Violation, Rules: []rule.Evidence{{Required: required}}}
+		r.Rules[0].EndedInTrial = slices.ContainsFunc(required, func(r rule.Requirement) bool { return r.Tried })
 		require.Equal(t, want, FormatSituations(r))
 		parsed, err := ParseSituations(path, want)
 		require.NoError(t, err)

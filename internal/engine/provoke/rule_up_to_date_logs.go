@@ -42,6 +42,7 @@ func outdatedCandidates(d *driver) {
 
 // askOutgrown lets the log grow while a candidate's requests are held. They are real requests even with PreVote.
 func askOutgrown(d *driver) {
+	defer beginTrial(d, shorterLog)()
 	leader := d.settle()
 	if leader == raft.None {
 		return

@@ -61,12 +61,21 @@ func wanted(d *driver, whats ...string) bool {
 	})
 }
 
+// beginTrial records that the steps until end is called aim at some situations, for [rule.Evidence.Suspects].
+func beginTrial(d *driver, whats ...string) (end func()) {
+	skipped := d.over
+	return func() {
+		d.evidence.EndedInTrial = d.evidence.EndedInTrial || d.over && !skipped
+		for _, what := range whats {
+			r := d.evidence.Require(what)
+			r.Tried, r.Skipped = r.Tried || !skipped, skipped
+		}
+	}
+}
+
 // try repeats a trial while one of its situations is wanted. reason says why they are missing if that does not help.
 func try(d *driver, trial func(*driver), reason string, whats ...string) {
-	for _, what := range whats {
-		r := d.evidence.Require(what)
-		r.Tried, r.Skipped = r.Tried || !d.over, d.over
-	}
+	defer beginTrial(d, whats...)()
 	for i := 0; i < attempts && wanted(d, whats...); i++ {
 		trial(d)
 		if wanted(d, whats...) {

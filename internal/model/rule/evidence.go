@@ -37,6 +37,8 @@ type Evidence struct {
 	Situations []Situation
 	// Required lists the situations that the rule requires, whether or not they occurred.
 	Required []Requirement
+	// EndedInTrial is set if a single run ended within a trial that names its situations.
+	EndedInTrial bool
 	// Checkable is false if the subject cannot be tested for the rule.
 	Checkable bool
 	// Reason says why there was no situation. Remedy, which may be empty, says what to change.
