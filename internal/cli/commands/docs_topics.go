@@ -14,12 +14,14 @@ func Topics() []reference.Topic {
 	}
 	return []reference.Topic{
 		topic("the rules of Raft, and the scenario that tests each", reference.Rules()),
+		topic("the situations that each rule requires", reference.Situations()),
 		topic("what is checked, and the evidence that each check needs", reference.Checks()),
 		topic("the failure codes of each check", reference.Codes()),
 		{Name: "exemptions", About: "premises, missing evidence and guesses that limit a check", Tables: reference.Caveats()},
 		topic("the states that a scenario can expect under sometimes", states()),
 		topic("the exit codes and verdicts", exitCodes()),
 		topic("the words of a result, such as held and partly", outcomes()),
+		topic("terms such as situation, stage and audit", reference.Glossary()),
 		{Name: "json", About: "the fields that --json prints", Tables: []reference.Table{
 			runFields, replayFields, retestFields,
 		}},

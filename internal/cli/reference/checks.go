@@ -158,6 +158,20 @@ func Rules() Table {
 	return t
 }
 
+// Situations lists the situations that each rule requires.
+func Situations() Table {
+	t := Table{
+		Name: "rule-situations", Header: []string{"rule", "situations"},
+		Title: "The situations that must arise before a rule is held.",
+	}
+	for _, r := range rule.All() {
+		if len(r.Situations) > 0 {
+			t.Rows = append(t.Rows, []string{r.Name, strings.Join(r.Situations, "; ")})
+		}
+	}
+	return t
+}
+
 // Caveats lists the names that a result can have under exemptions, in one table for each kind.
 func Caveats() []Table {
 	table := func(name, column, title string, caveats []failure.Caveat) Table {

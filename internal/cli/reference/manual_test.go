@@ -20,7 +20,7 @@ import (
 var update = flag.Bool("update", false, "rewrite the generated tables of the manual")
 
 // onlyInTerminal lists the topics for which the manual refers to raftsim docs.
-var onlyInTerminal = []string{"codes", "states"}
+var onlyInTerminal = []string{"codes", "states", "rule-situations"}
 
 func TestManualIsCurrent(t *testing.T) {
 	var tables []reference.Table
@@ -29,7 +29,7 @@ func TestManualIsCurrent(t *testing.T) {
 			tables = append(tables, topic.Tables...)
 		}
 	}
-	for _, page := range []string{"docs/checks.md", "docs/results.md", "docs/server-file.md"} {
+	for _, page := range []string{"docs/checks.md", "docs/limits.md", "docs/results.md", "docs/server-file.md"} {
 		had, err := os.ReadFile(path.Join(root, page))
 		require.NoError(t, err)
 		want := string(had)

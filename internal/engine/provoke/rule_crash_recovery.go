@@ -25,7 +25,7 @@ const (
 var _ = define(300, exploreCrashPoints, rule.Rule{
 	Name: rule.CrashRecovery, Title: "crash recovery", Area: rule.Durability, Section: "Figure 2, §7", Nodes: 3,
 	Needs: rule.Messages | rule.Writes | rule.Crashes | rule.Compaction, Later: true,
-	About: "A node restarts from each distinct state that a power failure can leave while it votes, appends, " +
+	About: "A node restarts after power failures between its file operations, while it votes, appends, " +
 		"truncates, compacts or installs a snapshot.",
 	Check: "durable-promises", Code: "entry-forgotten",
 	Statements: []string{failure.RuleSyncFirst, failure.RulePersistVote, failure.RulePersistent},

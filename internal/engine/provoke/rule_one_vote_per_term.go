@@ -13,7 +13,8 @@ import (
 var _ = define(10, secondVoteRequest, rule.Rule{
 	Name: rule.OneVote, Title: "one vote per term", Area: rule.Elections, Section: "§5.2", Nodes: 3,
 	Needs: rule.Messages,
-	About: "A second candidate asks a voter before and after the winner's append, its rival, the loser and the winner.",
+	About: "Two candidates campaign in one term. Nodes that have voted are asked again, " +
+		"before and after the election is decided.",
 	Check: "durable-promises", Code: "two-votes", Statements: []string{failure.RuleOneVote},
 }, requires(secondVote, atVoter, atFollower, atCandidate, atLoser, atWinner))
 

@@ -79,7 +79,7 @@ func keys(s *jsonschema.Schema) string {
 	row := func(key string, p *jsonschema.Schema) {
 		about := strings.ReplaceAll(p.Description, "|", `\|`)
 		value := strings.Join(values(p), ", ")
-		if len(value) > 120 {
+		if len(value) > 120 || key == "expect" {
 			value = sections[key[strings.LastIndex(key, ".")+1:]]
 		}
 		if !defaults {
@@ -114,6 +114,8 @@ func keys(s *jsonschema.Schema) string {
 var sections = map[string]string{
 	"always":    "`safety`, [checks](checks.md)",
 	"violates":  "a [check](checks.md)",
+	"expect":    "list of [expectations](#expectations)",
+	"rule":      "a [rule](checks.md#rules)",
 	"sometimes": "[states](#states)",
 	"needs":     "[features](go-core.md#what-your-raft-implements)",
 	"of":        "an [action](#actions)",
