@@ -101,6 +101,11 @@ func TestOperatorFormsCluster(t *testing.T) {
 	require.Contains(t, notes, "n1 starts the cluster, and raftsim adds the other nodes")
 	requireGrowth(t, o)
 
+	t.Run("commits are checked once the cluster has formed", func(t *testing.T) {
+		_, r := runNamed(t, o, "rules/majority-commits")
+		require.Equal(t, scenarios.Pass, r.Verdict, r.Line())
+		require.Equal(t, rule.Held, r.Rules[0].Outcome(), r.Rules[0].String())
+	})
 	t.Run("clients wait", func(t *testing.T) {
 		r := scenariotest.Play(t, `
 duration: 4s

@@ -112,7 +112,24 @@ func (c *Checker) recount(t *term, index int64) {
 	}
 }
 
+// endSoleCommits withdraws the justification of all indexes, which a leader gets while it may be a quorum by itself,
+// once the cluster has outgrown that. The announced commits stay justified, and [Checker.recount] finds the others.
+func (c *Checker) endSoleCommits() {
+	if c.terms.justified() != unbounded || !c.Dialect.Joins || !c.commitsNeedAcks() {
+		return
+	}
+	announced := c.members.committedAt
+	for _, t := range c.terms.list {
+		announced = max(announced, t.commit.index)
+		if t.justified == unbounded {
+			t.justified = announced
+		}
+		announced = max(announced, t.justified)
+	}
+}
+
 func (c *Checker) checkCommit(t *term, index int64) {
+	c.endSoleCommits()
 	c.recount(t, index)
 	holds := t.holds(index)
 	if index <= t.justified || c.mayCommit(t, index) {
