@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"regexp"
+	"slices"
 
 	"golang.org/x/text/encoding/unicode"
 	"golang.org/x/text/encoding/unicode/utf32"
@@ -175,18 +176,18 @@ func formatOfObject(text []byte) format {
 	if names == nil {
 		return jepsenEDN
 	}
-	for _, n := range names {
-		switch n {
-		case "process", "type", "f":
-			return jepsenJSON
-		case "ClientId", "Input", "Output", "input", "output":
-			if etcdRequest.Match(text) {
-				return etcd
-			}
-			return porcupineJSON
-		}
+	has := func(keys ...string) bool {
+		return slices.ContainsFunc(names, func(name string) bool { return slices.Contains(keys, name) })
 	}
-	return own
+	switch {
+	case has("process", "type", "f"): // Jepsen's events may have any other keys
+		return jepsenJSON
+	case !has("ClientId", "Input", "Output", "input", "output"):
+		return own
+	case etcdRequest.Match(text):
+		return etcd
+	}
+	return porcupineJSON
 }
 
 // firstNames returns the names in a JSON object that begins text, as far as they are there, or nil if it is none.

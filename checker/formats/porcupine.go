@@ -22,7 +22,7 @@ type porcupineOperation struct {
 		Op         json.RawMessage
 		Key, Value string
 	}
-	Output struct {
+	Output *struct {
 		Value   string
 		Unknown bool
 	}
@@ -69,7 +69,7 @@ func readPorcupine(in io.Reader, g *guard) (*History, error) {
 			return nil, fmt.Errorf("line %d: %w", line, err)
 		}
 		o.addTo(h)
-		if o.op() != kv.Get && o.Output.Value != "" {
+		if o.op() != kv.Get && o.result() != "" {
 			ignored++
 		}
 		lines = append(lines, line)
@@ -95,7 +95,16 @@ func readPorcupine(in io.Reader, g *guard) (*History, error) {
 func (o *porcupineOperation) op() kv.Op { return porcupineOps[strings.ToLower(string(o.Input.Op))] }
 
 // unknown reports whether no response arrived. Porcupine has no mark for that, so its users set the latest return.
-func (o *porcupineOperation) unknown() bool { return o.Output.Unknown || *o.Return == math.MaxInt64 }
+func (o *porcupineOperation) unknown() bool {
+	return o.Output != nil && o.Output.Unknown || *o.Return == math.MaxInt64
+}
+
+func (o *porcupineOperation) result() string {
+	if o.Output == nil {
+		return ""
+	}
+	return o.Output.Value
+}
 
 func (o *porcupineOperation) decode(dec *json.Decoder) error {
 	var syntax *json.SyntaxError
@@ -114,6 +123,9 @@ func (o *porcupineOperation) decode(dec *json.Decoder) error {
 		return otherModel("want Op 0 for get, 1 for put and 2 for append, or their names")
 	case o.Call == nil || o.Return == nil:
 		return errors.New("the operation needs the times Call and Return")
+	case o.op() == kv.Get && o.Output == nil && !o.unknown():
+		return errors.New(`the get has no Output; write {"Value": ""} for an absent key, ` +
+			`or {"Unknown": true} if no response arrived`)
 	case *o.Return < *o.Call && !o.unknown():
 		return fmt.Errorf("return %d is before call %d", *o.Return, *o.Call)
 	}
@@ -129,7 +141,7 @@ func (o *porcupineOperation) addTo(h *History) {
 	}
 	handle := h.Call(client, &kv.Request{Op: o.op(), Key: o.Input.Key, Value: o.Input.Value}, *o.Call)
 	if !o.unknown() {
-		h.Return(handle, kv.Result{Value: o.Output.Value}, *o.Return)
+		h.Return(handle, kv.Result{Value: o.result()}, *o.Return)
 		h.Completed++
 	}
 }

@@ -74,3 +74,27 @@ func FuzzReadPorcupine(f *testing.F) {
 		}
 	})
 }
+
+func TestJepsenEventsMayHaveInputAndOutput(t *testing.T) {
+	h, err := formats.Read(strings.NewReader(`{"input":1,"process":0,"type":"invoke","f":"write","value":1}
+{"output":1,"process":0,"type":"ok","f":"write","value":1}`))
+	require.NoError(t, err)
+	require.Equal(t, 1, h.Completed)
+}
+
+func TestPorcupineGetNeedsAnOutput(t *testing.T) {
+	for end, valid := range map[string]bool{
+		`"Return":4}`:                           false,
+		`"Return":4,"Output":null}`:             false,
+		`"Return":4,"Output":{}}`:               true,
+		`"Return":4,"Output":{"Unknown":true}}`: true,
+		`"Return":9223372036854775807}`:         true,
+	} {
+		_, err := formats.Read(strings.NewReader(`{"ClientId":0,"Input":{"Op":0,"Key":"a"},"Call":3,` + end))
+		if valid {
+			require.NoError(t, err, end)
+		} else {
+			require.ErrorContains(t, err, "line 1: the get has no Output", end)
+		}
+	}
+}
